@@ -23,20 +23,26 @@ import (
 )
 
 // countWorkers counts the worker Machines and MachinePools, which must be
-// deleted before the control plane. The count is only needed during a deletion,
-// and is read without a cache.
+// deleted before the control plane. The count is only needed during a deletion.
+// Each deleted worker triggers an observation, so the Machines come from the cache
+// until the cache contains no worker.
 func (o *Observer) countWorkers(ctx context.Context, s *scope.Scope, snap *model.Snapshot) error {
 	if !snap.ControlPlane.Deleting && !snap.Cluster.Deleting {
 		return nil
 	}
-	here := []client.ListOption{client.InNamespace(s.Cluster.Namespace), client.MatchingLabels{clusterv1.ClusterNameLabel: s.Cluster.Name}}
-	machines := &clusterv1.MachineList{}
-	if err := o.Live.List(ctx, machines, here...); err != nil {
-		return fmt.Errorf("failed to list Machines of cluster %s: %w", s.ClusterKey(), err)
-	}
-	for _, m := range machines.Items {
-		if _, ok := m.Labels[clusterv1.MachineControlPlaneLabel]; !ok {
-			snap.Cluster.Workers++
+	here := []client.ListOption{client.InNamespace(s.Cluster.Namespace), client.MatchingLabels{clusterv1.ClusterNameLabel: s.Cluster.Name}, client.UnsafeDisableDeepCopy}
+	for _, reader := range []client.Reader{o.Client, o.Live} {
+		machines := &clusterv1.MachineList{}
+		if err := reader.List(ctx, machines, here...); err != nil {
+			return fmt.Errorf("failed to list Machines of cluster %s: %w", s.ClusterKey(), err)
+		}
+		for i := range machines.Items {
+			if _, ok := machines.Items[i].Labels[clusterv1.MachineControlPlaneLabel]; !ok {
+				snap.Cluster.Workers++
+			}
+		}
+		if snap.Cluster.Workers > 0 {
+			break
 		}
 	}
 	pools := &clusterv1.MachinePoolList{}

@@ -97,3 +97,24 @@ func TestNothingIsReadWhileAllServersAreDeleted(t *testing.T) {
 		t.Errorf("while a worker remains: %s", snap.Etcd.Members.Reason)
 	}
 }
+
+// The deletion of 1,000 workers must not list 1,000 Machines 1,000 times. Servers are only
+// deleted if the API server confirms that no worker remains.
+func TestWorkersAreCountedInTheCacheFirst(t *testing.T) {
+	w, withoutWorker := clustertest.New(t, 0), clustertest.New(t, 0)
+	w.Create(w.Management, &clusterv1.Machine{ObjectMeta: metav1.ObjectMeta{
+		Namespace: w.Cluster.Namespace, Name: "worker", Labels: map[string]string{clusterv1.ClusterNameLabel: w.Cluster.Name},
+	}})
+	if err := w.Management.Delete(t.Context(), w.ControlPlane); err != nil {
+		t.Fatal(err)
+	}
+	for late, cache := range map[bool]client.Client{false: w.Management, true: withoutWorker.Management} {
+		live, seen := counted(w.Management)
+		o := observer(w, &network{})
+		o.Client, o.Live = cache, live
+		workers := look(t, w, o).Cluster.Workers
+		if got := seen.taken(); workers != 1 || strings.Contains(got, "list MachineList") != late {
+			t.Errorf("the cache is late: %t; %d workers, requests: %s", late, workers, got)
+		}
+	}
+}
