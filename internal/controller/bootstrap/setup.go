@@ -38,11 +38,13 @@ func (r *Reconciler) SetupWithManager(ctx context.Context, mgr ctrl.Manager, opt
 	}
 	log := ctrl.LoggerFrom(ctx).WithValues("controller", controllerName)
 	filter := predicates.ResourceHasFilterLabel(mgr.GetScheme(), log, r.WatchFilter)
+	// One resync of each RKE2Config is sufficient.
+	changed := predicate.ResourceVersionChangedPredicate{}
 	err := ctrl.NewControllerManagedBy(mgr).
 		Named(controllerName).
 		WithOptions(options).
 		For(&bootstrapv1.RKE2Config{}, builder.WithPredicates(filter)).
-		Watches(&clusterv1.Machine{}, handler.EnqueueRequestsFromMapFunc(r.machineToConfigs)).
+		Watches(&clusterv1.Machine{}, handler.EnqueueRequestsFromMapFunc(r.machineToConfigs), builder.WithPredicates(changed)).
 		// Cluster API always installs the MachinePool CRD, even if the feature gate is disabled.
 		Watches(&clusterv1.MachinePool{}, handler.EnqueueRequestsFromMapFunc(poolToConfig),
 			builder.WithPredicates(predicate.GenerationChangedPredicate{})).
@@ -51,7 +53,7 @@ func (r *Reconciler) SetupWithManager(ctx context.Context, mgr ctrl.Manager, opt
 		Watches(&controlplanev1.RKE2ControlPlane{}, handler.EnqueueRequestsFromMapFunc(r.controlPlaneToConfigs),
 			builder.WithPredicates(controlPlaneChanged())).
 		WatchesMetadata(&corev1.Secret{}, handler.EnqueueRequestsFromMapFunc(r.secretToConfigs),
-			builder.WithPredicates(predicate.NewPredicateFuncs(func(o client.Object) bool { return clusterOfSecret(o) != "" }))).
+			builder.WithPredicates(changed, predicate.NewPredicateFuncs(func(o client.Object) bool { return clusterOfSecret(o) != "" }))).
 		Complete(r)
 	if err != nil {
 		return fmt.Errorf("failed to set up controller %s: %w", controllerName, err)
