@@ -27,6 +27,7 @@ type settings struct {
 	concurrency   int
 	syncPeriod    time.Duration
 	healthAddress string
+	profiler      string
 	qps           float32
 	burst         int
 	clusters      int
@@ -58,7 +59,6 @@ const allPhases = "All"
 // withoutEffect are flags of existing Deployments that Drover accepts and
 // ignores, with the reason.
 var withoutEffect = map[string]string{
-	"profiler-address":                   "the diagnostics endpoint serves profiles",
 	"runtime-extension-client-cert-file": "Drover calls no runtime extensions",
 	"runtime-extension-client-key-file":  "Drover calls no runtime extensions",
 }
@@ -71,6 +71,7 @@ func (s *settings) addTo(f *pflag.FlagSet) {
 	f.IntVar(&s.concurrency, "concurrency", 10, "Number of objects that each controller reconciles simultaneously.")
 	f.DurationVar(&s.syncPeriod, "sync-period", 10*time.Minute, "Minimum interval at which watched objects are reconciled (e.g. 15m).")
 	f.StringVar(&s.healthAddress, "health-addr", ":9440", "Address of the health endpoints /healthz and /readyz.")
+	f.StringVar(&s.profiler, "profiler-address", "", "Address of the pprof profiler, without authentication (e.g. localhost:6060). If empty, only the diagnostics endpoint serves profiles.")
 	f.Float32Var(&s.qps, "kube-api-qps", 100, "Maximum requests per second to the management cluster.")
 	f.IntVar(&s.burst, "kube-api-burst", 200, "Maximum burst of requests to the management cluster.")
 	f.IntVar(&s.clusters, "clustercache-concurrency", 100, "Number of workload clusters to connect to simultaneously.")
@@ -138,6 +139,7 @@ func (s *settings) options(rest []string) (controller.Options, error) {
 		ClusterQPS:         s.clusterQPS,
 		ClusterBurst:       s.clusterBurst,
 		HealthAddress:      s.healthAddress,
+		ProfilerAddress:    s.profiler,
 		ScratchDir:         s.scratchDir,
 		Webhooks:           s.webhooks,
 		Metrics:            *metrics,

@@ -69,6 +69,8 @@ type Options struct {
 
 	// HealthAddress is the address of /healthz and /readyz.
 	HealthAddress string
+	// ProfilerAddress is the address of /debug/pprof without authentication, empty for none.
+	ProfilerAddress string
 	// Metrics configures the metrics endpoint.
 	Metrics metricsserver.Options
 
@@ -180,6 +182,7 @@ func managerOptions(scheme *runtime.Scheme, server webhook.Server, o Options) ct
 		// A stopped manager releases the lease immediately.
 		LeaderElectionReleaseOnCancel: true,
 		HealthProbeBindAddress:        o.HealthAddress,
+		PprofBindAddress:              o.ProfilerAddress,
 		Metrics:                       o.Metrics,
 		WebhookServer:                 server,
 		NewClient:                     newClient,

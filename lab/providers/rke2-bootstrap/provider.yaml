@@ -11,6 +11,7 @@ processes:
   - --webhook-cert-dir=${CERTDIR}
   - --health-addr=${ADDRESS}:9450
   - --diagnostics-address=${ADDRESS}:9451
+  - --profiler-address=${ADDRESS}:9452
   - --insecure-diagnostics=true
   webhook:
     port: 9453

@@ -11,6 +11,7 @@ processes:
   - --webhook-cert-dir=${CERTDIR}
   - --health-addr=${ADDRESS}:9460
   - --diagnostics-address=${ADDRESS}:9461
+  - --profiler-address=${ADDRESS}:9462
   - --insecure-diagnostics=true
   webhook:
     port: 9463
