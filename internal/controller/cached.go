@@ -1,12 +1,9 @@
 package controller
 
 import (
-	"slices"
-
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/cache"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
@@ -44,17 +41,6 @@ func withoutBootstrapData(in any) (any, error) {
 		}
 	}
 	return ownFields(in)
-}
-
-// withoutDetails keeps only labels and health of the static pods of workload clusters.
-// Their watch only triggers a reconcile, which reads them from the API server.
-func withoutDetails(in any) (any, error) {
-	if pod, ok := in.(*corev1.Pod); ok {
-		ready := slices.DeleteFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool { return c.Type != corev1.PodReady })
-		pod.Annotations, pod.OwnerReferences = nil, nil
-		pod.Spec, pod.Status = corev1.PodSpec{}, corev1.PodStatus{Phase: pod.Status.Phase, Conditions: ready}
-	}
-	return cache.TransformStripManagedFields()(in)
 }
 
 // lacksBootstrapData reports whether withoutBootstrapData removed the content.

@@ -6,13 +6,10 @@ import (
 	"fmt"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/cluster-api/controllers/clustercache"
 	ctrl "sigs.k8s.io/controller-runtime"
-	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
 
@@ -29,6 +26,7 @@ import (
 	"github.com/drover-project/drover/internal/workload"
 	"github.com/drover-project/drover/internal/workload/connect"
 	"github.com/drover-project/drover/internal/workload/etcd"
+	"github.com/drover-project/drover/internal/workload/monitor"
 )
 
 // userAgent identifies Drover in requests to workload clusters.
@@ -37,7 +35,9 @@ const userAgent = "drover"
 // addControlPlane adds the control-plane controllers and their connections to
 // workload clusters.
 func addControlPlane(ctx context.Context, mgr ctrl.Manager, o Options) error {
-	clusters, err := clustercache.SetupWithManager(ctx, mgr, o.connections(mgr.GetClient()), controller.Options{MaxConcurrentReconciles: o.ClusterConcurrency})
+	watched := &monitor.Monitor{}
+	clusters, err := clustercache.SetupWithManager(ctx, mgr, o.connections(mgr.GetClient()),
+		controller.Options{MaxConcurrentReconciles: o.ClusterConcurrency, NewQueue: watched.NewQueue})
 	if err != nil {
 		return fmt.Errorf("failed to set up the connections to workload clusters: %w", err)
 	}
@@ -61,11 +61,13 @@ func addControlPlane(ctx context.Context, mgr ctrl.Manager, o Options) error {
 		Keeper:      &upkeep.Upkeep{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Nodes: clusters, Servers: connector, Authorities: connector, Now: time.Now, CrossNamespaceReferences: o.Webhooks.CrossNamespaceReferences},
 		Clusters:    clusters,
 		Rest:        connector.Rest,
+		SetAtRest:   watched.SetAtRest,
 		Recorder:    recorder,
 		WatchFilter: o.WatchFilter,
 		Restores:    restores,
 		Trace:       o.Trace,
 	}
+	watched.Connections, watched.Changed = clusters, r.WorkloadChanged
 	return r.SetupWithManager(mgr, clusters, controller.Options{MaxConcurrentReconciles: o.Concurrency})
 }
 
@@ -101,21 +103,6 @@ func (o Options) connections(secrets client.Reader) clustercache.Options {
 			_, ok := scope.ControlPlaneOf(cluster)
 			return ok
 		},
-		Cache:  workloadCache(),
 		Client: clustercache.ClientOptions{QPS: o.ClusterQPS, Burst: o.ClusterBurst, UserAgent: userAgent},
-	}
-}
-
-// workloadCache restricts the cache of workload clusters to the watched objects: the
-// static pods of servers.
-func workloadCache() clustercache.CacheOptions {
-	return clustercache.CacheOptions{
-		DefaultTransform: withoutDetails,
-		ByObject: map[client.Object]cache.ByObject{
-			&corev1.Pod{}: {
-				Namespaces: map[string]cache.Config{metav1.NamespaceSystem: {}},
-				Label:      workload.ServerPods(),
-			},
-		},
 	}
 }

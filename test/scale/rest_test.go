@@ -63,7 +63,7 @@ func TestNeedsOfACluster(t *testing.T) {
 		management.remove(t, fmt.Sprintf("c%d", i))
 	}
 	g.Eventually(func() float64 { return (before - m.sum(t, "go_goroutines")) / clusters }).WithTimeout(patience).WithPolling(time.Second).
-		Should(BeNumerically("~", 17, 4), "goroutines of a cluster")
+		Should(BeNumerically("~", 7, 3), "goroutines of a cluster")
 }
 
 // TestFigures prints the resources that CLUSTERS healthy control planes need during

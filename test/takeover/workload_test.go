@@ -97,7 +97,3 @@ func (unreachable) GetRESTConfig(context.Context, client.ObjectKey) (*rest.Confi
 func (unreachable) GetHealthCheckingState(context.Context, client.ObjectKey) clustercache.HealthCheckingState {
 	return clustercache.HealthCheckingState{}
 }
-
-func (unreachable) Watch(context.Context, client.ObjectKey, clustercache.Watcher) error {
-	return clustercache.ErrClusterNotConnected
-}

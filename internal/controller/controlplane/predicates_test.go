@@ -3,7 +3,6 @@ package controlplane
 import (
 	"testing"
 
-	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/event"
@@ -24,24 +23,6 @@ func TestMachineChanged(t *testing.T) {
 		update := event.UpdateEvent{ObjectOld: machine(condition, metav1.ConditionTrue), ObjectNew: machine(condition, metav1.ConditionUnknown)}
 		if got := machineChanged().Update(update); got != want {
 			t.Errorf("condition %s: %v, want %v", condition, got, want)
-		}
-	}
-}
-
-// Without this, each control plane would be observed twice after a restart.
-func TestHealthyPodsAtTheStartOfAWatch(t *testing.T) {
-	for name, test := range map[string]struct {
-		initial bool
-		ready   corev1.ConditionStatus
-		want    bool
-	}{
-		"healthy, from the initial list": {initial: true, ready: corev1.ConditionTrue, want: false},
-		"failed, from the initial list":  {initial: true, ready: corev1.ConditionFalse, want: true},
-		"new":                            {ready: corev1.ConditionTrue, want: true},
-	} {
-		pod := &corev1.Pod{Status: corev1.PodStatus{Conditions: []corev1.PodCondition{{Type: corev1.PodReady, Status: test.ready}}}}
-		if got := podChanged().Create(event.CreateEvent{Object: pod, IsInInitialList: test.initial}); got != test.want {
-			t.Errorf("%s: %v, want %v", name, got, test.want)
 		}
 	}
 }

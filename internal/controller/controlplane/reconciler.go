@@ -56,7 +56,6 @@ type Keeper interface {
 // Clusters is the required part of Cluster API's ClusterCache.
 type Clusters interface {
 	GetHealthCheckingState(ctx context.Context, cluster client.ObjectKey) clustercache.HealthCheckingState
-	Watch(ctx context.Context, cluster client.ObjectKey, watcher clustercache.Watcher) error
 }
 
 // Reconciler reconciles RKE2ControlPlanes. A Reconciler is safe for concurrent
@@ -73,6 +72,9 @@ type Reconciler struct {
 	// Rest closes the connections to the etcd members of a control plane that needs no
 	// action. Nil keeps the connections until their idle time has passed.
 	Rest func(*scope.Scope)
+	// SetAtRest receives after each observation whether the control plane of a cluster is
+	// healthy and in its desired state. SetAtRest may be nil.
+	SetAtRest func(cluster client.ObjectKey, atRest bool)
 	// Recorder records events.
 	Recorder events.EventRecorder
 	// WatchFilter is the required value of the label cluster.x-k8s.io/watch-filter.
@@ -163,7 +165,6 @@ func (r *Reconciler) reconcile(ctx context.Context, s *scope.Scope) (ctrl.Result
 	if r.awaitsConnection(ctx, s) {
 		return ctrl.Result{RequeueAfter: unreachableInterval}, nil
 	}
-	r.watchWorkload(ctx, s.ClusterKey())
 	run := r.run(ctx, s)
 	if run.gone {
 		r.forget(ctx, client.ObjectKeyFromObject(s.ControlPlane))
@@ -176,6 +177,9 @@ func (r *Reconciler) reconcile(ctx context.Context, s *scope.Scope) (ctrl.Result
 		r.Rest(run.scope)
 	}
 	rep := report.Make(r.input(ctx, run))
+	if r.SetAtRest != nil {
+		r.SetAtRest(s.ClusterKey(), atRest(run, rep.Status.Conditions) && !isUnreachable(run.snapshot))
+	}
 	later, err := r.publish(ctx, run.scope, rep)
 	err = kerrors.NewAggregate([]error{run.err, err})
 	r.reportWaits(ctx, run)

@@ -6,6 +6,7 @@ import (
 	. "github.com/onsi/gomega"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
@@ -18,10 +19,11 @@ func TestConnectionsAreClosedAtRest(t *testing.T) {
 	w.joinedServer()
 	w.expectQuiet()
 
-	closed := 0
+	closed, resting := 0, false
 	r := &Reconciler{
 		Client: underTest.Client, Live: underTest.Live, Observer: underTest.Observer, Actor: underTest.Actor, Keeper: underTest.Keeper,
 		Clusters: underTest.Clusters, Recorder: underTest.Recorder, Rest: func(*scope.Scope) { closed++ },
+		SetAtRest: func(_ client.ObjectKey, atRest bool) { resting = atRest },
 	}
 	reconcile := func() {
 		t.Helper()
@@ -30,10 +32,12 @@ func TestConnectionsAreClosedAtRest(t *testing.T) {
 	}
 	reconcile()
 	w.g.Expect(closed).To(Equal(1))
+	w.g.Expect(resting).To(BeTrue())
 
 	seen.show(w.namespace, nil)
 	reconcile()
 	w.g.Expect(closed).To(Equal(1), "the server has not joined")
+	w.g.Expect(resting).To(BeFalse())
 }
 
 // No watch reports a change of etcd. Upkeep notices the change.
@@ -69,4 +73,23 @@ func TestPauseIsCheckedWithoutCopies(t *testing.T) {
 	// Other goroutines also allocate.
 	w.g.Eventually(allocations).WithTimeout(patience).Should(BeNumerically("<", 30))
 	w.g.Expect(err).NotTo(HaveOccurred())
+}
+
+// Garbage determines the CPU time and the memory of a manager with many clusters.
+func TestAllocationsAtRest(t *testing.T) {
+	w := newWorld(t)
+	w.joinedServer()
+	w.expectQuiet()
+	request := ctrl.Request{NamespacedName: client.ObjectKey{Namespace: w.namespace, Name: "demo-cp"}}
+	for name, test := range map[string]struct {
+		reconcile reconcile.Func
+		limit     int
+	}{"reconcile": {underTest.Reconcile, 3600}, "upkeep": {underTest.ReconcileUpkeep, 5200}} {
+		// Other goroutines also allocate.
+		w.g.Eventually(func() (allocations float64, err error) {
+			allocations = testing.AllocsPerRun(10, func() { _, err = test.reconcile(w.ctx, request) })
+			t.Logf("%s: %.0f allocations", name, allocations)
+			return allocations, err
+		}).WithTimeout(patience).Should(BeNumerically("<", test.limit), name)
+	}
 }

@@ -35,10 +35,7 @@ const (
 // watches connects the two controllers. The fields are empty in tests without a
 // manager.
 type watches struct {
-	// main is the controller whose watches of workload clusters serve both.
-	main controller.Controller
-	// woken and upkeepWoken receive control planes that one controller wants the main
-	// and the upkeep controller to reconcile.
+	// woken and upkeepWoken receive control planes for the main and the upkeep controller.
 	woken, upkeepWoken chan event.GenericEvent
 	// started returns when the first reconcile began.
 	started func() time.Time
@@ -59,6 +56,14 @@ const (
 func (r *Reconciler) awaitsConnection(ctx context.Context, s *scope.Scope) bool {
 	return r.watches.started != nil && time.Since(r.watches.started()) < connectionGrace && s.InitializedOnRecord() &&
 		r.Clusters.GetHealthCheckingState(ctx, s.ClusterKey()).LastProbeTime.IsZero()
+}
+
+// WorkloadChanged triggers a reconcile and the upkeep of a Cluster's control plane.
+func (r *Reconciler) WorkloadChanged(ctx context.Context, cluster client.ObjectKey) {
+	for _, request := range r.ofCluster(ctx, cluster) {
+		wake(ctx, r.watches.woken, request.NamespacedName)
+		wake(ctx, r.watches.upkeepWoken, request.NamespacedName)
+	}
 }
 
 // wake sends a control plane to a controller. Without a manager, the channel is nil.
@@ -105,8 +110,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, connections Source, opti
 			clustercache.WatchForProbeFailure(report.ContactGrace)))
 		u = u.WatchesRawSource(connections.GetClusterSource(upkeepControllerName, r.clusterToControlPlane))
 	}
-	var err error
-	if r.watches.main, err = b.Build(r); err != nil {
+	if err := b.Complete(r); err != nil {
 		return fmt.Errorf("failed to set up controller %s: %w", controllerName, err)
 	}
 	if err := u.Complete(reconcile.Func(r.ReconcileUpkeep)); err != nil {

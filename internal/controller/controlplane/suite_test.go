@@ -99,10 +99,6 @@ func (unreachable) GetHealthCheckingState(context.Context, client.ObjectKey) clu
 	return clustercache.HealthCheckingState{}
 }
 
-func (unreachable) Watch(context.Context, client.ObjectKey, clustercache.Watcher) error {
-	return clustercache.ErrClusterNotConnected
-}
-
 // workloads makes up what is seen of workload clusters and lets actions fail,
 // by namespace. All else is real.
 type workloads struct {
