@@ -31,6 +31,8 @@ type reported struct {
 	// observed is the time of the last observation, published the time of the last write
 	// of the status.
 	observed, published time.Time
+	// turn is the time of the next observation while an unreachable cluster waits, zero otherwise.
+	turn time.Time
 }
 
 // update changes the memory of a control plane, and returns the memory before

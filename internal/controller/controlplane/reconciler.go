@@ -87,6 +87,7 @@ type Reconciler struct {
 
 	watches    watches
 	memory     memory
+	turns      turns
 	traceFails atomic.Bool
 }
 
@@ -164,6 +165,10 @@ func (r *Reconciler) reconcile(ctx context.Context, s *scope.Scope) (ctrl.Result
 	}
 	if r.awaitsConnection(ctx, s) {
 		return ctrl.Result{RequeueAfter: unreachableInterval}, nil
+	}
+	if wait := r.untilTurn(ctx, s, time.Now()); wait > 0 {
+		// The ClusterCache does not report that a probe succeeds again.
+		return ctrl.Result{RequeueAfter: min(wait, unreachableInterval)}, nil
 	}
 	run := r.run(ctx, s)
 	if run.gone {

@@ -1,0 +1,59 @@
+package controlplane
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/drover-project/drover/internal/management/desired"
+	"github.com/drover-project/drover/internal/management/scope"
+)
+
+// turnInterval is the minimum interval between two observations of any unreachable
+// clusters. A network failure makes hundreds of clusters unreachable at once. Their new
+// conditions would otherwise occupy all workers and the management cluster for a minute.
+const turnInterval = 500 * time.Millisecond
+
+// turns distributes the observations of unreachable clusters over time, in the order of
+// arrival. The zero value is ready to use.
+type turns struct {
+	mu   sync.Mutex
+	free time.Time
+}
+
+// take returns the next free time.
+func (t *turns) take(now time.Time) time.Time {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	turn := now
+	if t.free.After(now) {
+		turn = t.free
+	}
+	t.free = turn.Add(turnInterval)
+	return turn
+}
+
+// untilTurn returns how long a control plane waits for the next observation. Only
+// unreachable clusters without urgent work wait.
+func (r *Reconciler) untilTurn(ctx context.Context, s *scope.Scope, now time.Time) time.Duration {
+	waits := !isUrgent(s) && r.Clusters.GetHealthCheckingState(ctx, s.ClusterKey()).ConsecutiveFailures > 0
+	_, m := r.memory.update(client.ObjectKeyFromObject(s.ControlPlane), func(m *reported) {
+		if waits && m.turn.IsZero() {
+			m.turn = r.turns.take(now)
+		}
+		if !waits || !m.turn.After(now) {
+			m.turn = time.Time{}
+		}
+	})
+	return max(0, m.turn.Sub(now))
+}
+
+// isUrgent reports whether a user or another controller waits for Drover.
+func isUrgent(s *scope.Scope) bool {
+	cp := s.ControlPlane
+	return !s.InitializedOnRecord() || cp.Generation != cp.Status.ObservedGeneration || s.Restore != nil ||
+		!cp.DeletionTimestamp.IsZero() || !s.Cluster.DeletionTimestamp.IsZero() ||
+		s.HasDeletingMachine() || len(s.Machines.Filter(desired.Marked)) > 0
+}
