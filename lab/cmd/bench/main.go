@@ -58,9 +58,11 @@ func command() *cobra.Command {
 			if compare == "" {
 				return report.Add(docs, computer)
 			}
+			load := bench.Load()
 			results, err := measureAll(c.Context(), strings.Split(compare, ","))
-			// The last phase is quiet, so that this load comes from other programs, too.
-			computer.Load = max(computer.Load, bench.Here().Load)
+			for i := range results {
+				results[i].Load = max(load, bench.Load())
+			}
 			return errors.Join(err, report.Add(docs, computer, results...))
 		},
 	}
@@ -71,6 +73,8 @@ func command() *cobra.Command {
 	f.IntVar(&o.Upgrades, "upgrades", 10, "Number of clusters that are upgraded simultaneously.")
 	f.DurationVar(&o.Boot, "boot", 2*time.Minute, "Time that each new machine needs during an upgrade.")
 	f.DurationVar(&o.Rest, "rest", 11*time.Minute, "Duration of the phase without changes. Providers check each cluster every 10 minutes.")
+	f.DurationVar(&o.Latency, "latency", 0, "Time that is added to each round trip to a workload cluster.")
+	f.StringVar((*string)(&o.Until), "until", string(bench.After), fmt.Sprintf("Last phase of the measurement, one of %v.", bench.Phases))
 	c.AddCommand(&cobra.Command{
 		Use: "measure", Hidden: true, Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {

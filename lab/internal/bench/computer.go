@@ -20,16 +20,12 @@ type Computer struct {
 	Date     string `json:"date"`
 	// ClusterAPI is the version of Cluster API and KubeadmControlPlane.
 	ClusterAPI string `json:"clusterAPI"`
-	// Load is the load average around the measurement, which is more than 1 if other
-	// programs use the computer.
-	Load float64 `json:"load"`
 }
 
 // Here describes this computer.
 func Here() Computer {
 	c := Computer{Kernel: first("/proc/sys/kernel/osrelease", ""), Date: time.Now().UTC().Format(time.DateOnly)}
 	c.Hardware = fmt.Sprintf("%d cores (%s), %.0f GiB of memory", runtime.NumCPU(), first("/proc/cpuinfo", "model name"), bytesIn("/proc/meminfo", "MemTotal:")/(1<<30))
-	c.Load, _ = strconv.ParseFloat(strings.Fields(first("/proc/loadavg", "") + " 0")[0], 64)
 	if info, ok := debug.ReadBuildInfo(); ok {
 		for _, module := range info.Deps {
 			if module.Path == "sigs.k8s.io/cluster-api" {
@@ -40,9 +36,15 @@ func Here() Computer {
 	return c
 }
 
-// peak returns the sum of the maximum resident memory of all processes of the
+// Load returns the load average of this computer.
+func Load() float64 {
+	load, _ := strconv.ParseFloat(strings.Fields(first("/proc/loadavg", "") + " 0")[0], 64)
+	return load
+}
+
+// memoryOf returns the sum of a field of /proc/PID/status for all processes of the
 // providers, in bytes.
-func peak(providers []*provider.Provider) float64 {
+func memoryOf(providers []*provider.Provider, field string) float64 {
 	programs := map[string]bool{}
 	for _, p := range providers {
 		for _, process := range p.Processes {
@@ -52,9 +54,8 @@ func peak(providers []*provider.Provider) float64 {
 	sum := 0.0
 	folders, _ := filepath.Glob("/proc/[0-9]*")
 	for _, folder := range folders {
-		// Processes can end at any time.
-		if program, err := os.Readlink(filepath.Join(folder, "exe")); err == nil && programs[filepath.Base(program)] {
-			sum += bytesIn(filepath.Join(folder, "status"), "VmHWM:")
+		if program, _, _ := strings.Cut(first(filepath.Join(folder, "cmdline"), ""), "\x00"); programs[filepath.Base(program)] {
+			sum += bytesIn(filepath.Join(folder, "status"), field)
 		}
 	}
 	return sum

@@ -2,14 +2,9 @@ package bench
 
 import (
 	"context"
-	"errors"
 	"fmt"
+	"slices"
 	"time"
-
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/utils/ptr"
-	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
 const (
@@ -20,11 +15,6 @@ const (
 	// release is the time until Go has returned the memory of deleted clusters: garbage is
 	// collected every two minutes at least.
 	release = 4 * time.Minute
-	// atOnce is the number of clusters that are created simultaneously. With more, most
-	// writes of Cluster API fail because of conflicts.
-	atOnce = 15
-	// poll is the interval at which the end of a phase is checked.
-	poll = time.Second
 )
 
 // pauses are the times before phases that do not include the rest of the previous work.
@@ -62,17 +52,46 @@ const (
 type Result struct {
 	Options
 	Phases map[Phase]Usage `json:"phases"`
-	// HookWait contains the 50th and 99th percentile of the time from the end of a
-	// drain to the release of the pre-terminate hook, in seconds, for both upgrades.
-	HookWait map[Phase][2]float64 `json:"hookWait"`
+	// Note describes unusual circumstances of a run. Add the text to the stored result by hand.
+	Note string `json:"note,omitempty"`
+	// Load is the load average around the measurement, which is more than 1 if other
+	// programs use the computer.
+	Load float64 `json:"load"`
 	// Peak is the maximum memory of the program, in bytes.
 	Peak float64 `json:"peak"`
 }
 
-// Measure runs all phases with one program. The process must be in a network
+// Phases contains all phases, in order.
+var Phases = []Phase{Idle, Create, Restart, Rest, Upgrade, Unreachable, UpgradeRest, Delete, After}
+
+// work returns the work of each phase. A phase without work is skipped.
+func (r *run) work() map[Phase]func(context.Context) error {
+	o, unreachable := r.options, r.options.unreachable()
+	work := map[Phase]func(context.Context) error{
+		Idle: r.rest, Create: r.create, Restart: r.restart, After: r.rest,
+		Rest:    func(ctx context.Context) error { return sleep(ctx, o.Rest) },
+		Upgrade: func(ctx context.Context) error { return r.upgrade(ctx, unreachable, o.Upgrades) },
+		Delete:  func(ctx context.Context) error { r.reach(unreachable, true); return r.delete(ctx) },
+	}
+	if unreachable > 0 {
+		work[Unreachable] = func(ctx context.Context) error { r.reach(unreachable, false); return r.rest(ctx) }
+		work[UpgradeRest] = func(ctx context.Context) error { return r.upgrade(ctx, unreachable+o.Upgrades, o.Upgrades) }
+	}
+	return work
+}
+
+// unreachable returns the number of clusters that become unreachable.
+func (o Options) unreachable() int { return o.Clusters * 3 / 10 }
+
+// Measure runs the phases with one program. The process must be in a network
 // namespace of its own. progress is called after each phase. If a phase fails, the result
 // contains the phases before.
 func Measure(ctx context.Context, o Options, progress func(Phase, Usage)) (*Result, error) {
+	last := slices.Index(Phases, o.Until)
+	if last < 0 {
+		return nil, fmt.Errorf("phase %q is unknown: use one of %v", o.Until, Phases)
+	}
+	o.Upgrades = max(1, min(o.Upgrades, (o.Clusters-o.unreachable())/2))
 	r, err := start(ctx, o)
 	if err != nil {
 		return nil, err
@@ -80,33 +99,18 @@ func Measure(ctx context.Context, o Options, progress func(Phase, Usage)) (*Resu
 	if err := r.startProgram(ctx); err != nil {
 		return nil, err
 	}
-	unreachable := o.Clusters * 3 / 10
-	o.Upgrades = min(o.Upgrades, (o.Clusters-unreachable)/2)
-	result := &Result{Options: o, Phases: map[Phase]Usage{}, HookWait: map[Phase][2]float64{}}
-	for _, step := range []struct {
-		phase Phase
-		do    func(context.Context) error
-	}{
-		{Idle, r.rest},
-		{Create, r.create},
-		{Restart, r.restart},
-		{Rest, func(ctx context.Context) error { return sleep(ctx, o.Rest) }},
-		{Upgrade, func(ctx context.Context) error { return r.upgrade(ctx, unreachable, o.Upgrades) }},
-		{Unreachable, func(ctx context.Context) error { r.reach(unreachable, false); return r.rest(ctx) }},
-		{UpgradeRest, func(ctx context.Context) error { return r.upgrade(ctx, unreachable+o.Upgrades, o.Upgrades) }},
-		{Delete, func(ctx context.Context) error { r.reach(unreachable, true); return r.delete(ctx) }},
-		{After, r.rest},
-	} {
-		usage, err := r.measure(ctx, step.phase, step.do)
+	result, work := &Result{Options: o, Phases: map[Phase]Usage{}}, r.work()
+	for _, phase := range Phases[:last+1] {
+		if work[phase] == nil {
+			continue
+		}
+		usage, err := r.measure(ctx, phase, work[phase])
 		if err != nil {
-			return result, fmt.Errorf("%s, %d clusters, phase %s: %w", r.program.Name, o.Clusters, step.phase, err)
+			return result, fmt.Errorf("%s, %d clusters, phase %s: %w", r.program.Name, o.Clusters, phase, err)
 		}
-		progress(step.phase, usage)
-		result.Phases[step.phase] = usage
-		if step.phase == Upgrade || step.phase == UpgradeRest {
-			result.HookWait[step.phase] = r.hooks.take()
-		}
-		result.Peak = max(result.Peak, peak(r.provided))
+		progress(phase, usage)
+		result.Phases[phase] = usage
+		result.Peak = max(result.Peak, memoryOf(r.provided, "VmHWM:"))
 	}
 	return result, nil
 }
@@ -123,175 +127,15 @@ func (r *run) measure(ctx context.Context, phase Phase, do func(context.Context)
 	}
 	if phase == Restart {
 		r.stopProgram()
-		before = Usage{}
+		before = Usage{Probes: before.Probes, Workload: before.Workload} // the other totals begin again
 	}
 	began := time.Now()
 	if err := do(ctx); err != nil {
 		return Usage{}, err
 	}
 	after, _, _, err := r.scrape(ctx)
-	after.Seconds = time.Since(began).Seconds()
+	after.Seconds, after.HookWait = time.Since(began).Seconds(), r.hooks.take()
 	return after.since(before), err
 }
 
 func (r *run) rest(ctx context.Context) error { return sleep(ctx, quiet) }
-
-func (r *run) create(ctx context.Context) error {
-	for i := range r.options.Clusters {
-		if err := r.awaitReady(ctx, 0, i, r.program.from, atOnce); err != nil {
-			return err
-		}
-		for _, object := range r.program.objects(clusterName(i), r.options.Workers) {
-			if err := r.client.Create(ctx, object); err != nil {
-				return fmt.Errorf("create %T %s: %w", object, object.GetName(), err)
-			}
-		}
-	}
-	if err := r.awaitReady(ctx, 0, r.options.Clusters, r.program.from, 0); err != nil {
-		return err
-	}
-	return r.awaitWorkers(ctx)
-}
-
-// awaitWorkers returns when all workers have a Node that is ready.
-func (r *run) awaitWorkers(ctx context.Context) error {
-	return until(ctx, func() (string, error) {
-		list := &clusterv1.MachineDeploymentList{}
-		if err := r.client.List(ctx, list); err != nil {
-			return "", err
-		}
-		missing := r.options.Clusters * r.options.Workers
-		for i := range list.Items {
-			missing -= int(ptr.Deref(list.Items[i].Status.ReadyReplicas, 0))
-		}
-		if missing == 0 {
-			return "", nil
-		}
-		return fmt.Sprintf("%d workers are not ready", missing), nil
-	})
-}
-
-// restart returns when the program is connected to all clusters and has had no
-// work for two polls.
-func (r *run) restart(ctx context.Context) error {
-	if err := r.startProgram(context.WithoutCancel(ctx)); err != nil {
-		return err
-	}
-	idle := 0
-	return until(ctx, func() (string, error) {
-		_, connected, busy, err := r.scrape(ctx)
-		if idle++; connected < r.options.Clusters || busy > 0 {
-			idle = 0
-		}
-		if idle == 2 {
-			return "", err
-		}
-		return fmt.Sprintf("connected to %d clusters, %.0f reconciles are queued", connected, busy), err
-	})
-}
-
-func (r *run) upgrade(ctx context.Context, first, number int) error {
-	r.machines.bootTime.Store(int64(r.options.Boot))
-	for i := first; i < first+number; i++ {
-		patch := client.RawPatch("application/merge-patch+json", []byte(`{"spec":{"version":"`+r.program.to+`"}}`))
-		if err := r.client.Patch(ctx, r.program.object(controlPlaneGroup, r.program.controlPlane, clusterName(i), nil), patch); err != nil {
-			return fmt.Errorf("upgrade %s: %w", clusterName(i), err)
-		}
-		// Real rollouts do not begin at the same moment. Otherwise all servers would join at once.
-		if err := sleep(ctx, r.options.Boot/time.Duration(number)); err != nil {
-			return err
-		}
-	}
-	return r.awaitReady(ctx, first, number, r.program.to, 0)
-}
-
-// reach makes the first clusters reachable or unreachable.
-func (r *run) reach(number int, reachable bool) {
-	for i := range number {
-		r.fleet.Reach(clusterName(i), reachable)
-	}
-}
-
-// awaitReady returns when all servers of the given control planes run a version, except
-// of some control planes.
-func (r *run) awaitReady(ctx context.Context, first, number int, version string, except int) error {
-	if number <= except {
-		return nil
-	}
-	return until(ctx, func() (string, error) {
-		list := &unstructured.UnstructuredList{}
-		list.SetGroupVersionKind(r.program.kind())
-		// A copy of all control planes at each poll would need much of the computer's CPU time.
-		if err := r.client.List(ctx, list, client.UnsafeDisableDeepCopy); err != nil {
-			return "", err
-		}
-		ready := map[string]bool{}
-		for _, item := range list.Items {
-			ready[item.GetName()] = upToDate(item.Object, version)
-		}
-		var pending []string
-		for i := first; i < first+number; i++ {
-			if name := clusterName(i); !ready[name] {
-				pending = append(pending, name)
-			}
-		}
-		if len(pending) <= except {
-			return "", nil
-		}
-		return fmt.Sprintf("%d control planes are not up-to-date, such as %s", len(pending), pending[0]), nil
-	})
-}
-
-// upToDate reports whether all servers run a version. The control plane comes from a
-// cache and may be older than the last upgrade.
-func upToDate(controlPlane map[string]any, version string) bool {
-	desired, _, _ := unstructured.NestedString(controlPlane, "spec", "version")
-	generation, _, _ := unstructured.NestedInt64(controlPlane, "metadata", "generation")
-	observed, _, _ := unstructured.NestedInt64(controlPlane, "status", "observedGeneration")
-	for _, field := range []string{"replicas", "upToDateReplicas", "readyReplicas"} {
-		if n, _, _ := unstructured.NestedInt64(controlPlane, "status", field); n != servers {
-			return false
-		}
-	}
-	return observed >= generation && desired == version
-}
-
-func (r *run) delete(ctx context.Context) error {
-	return until(ctx, func() (string, error) {
-		list := &clusterv1.ClusterList{}
-		if err := r.client.List(ctx, list); err != nil || len(list.Items) == 0 {
-			return "", err
-		}
-		for i := range list.Items {
-			if !list.Items[i].DeletionTimestamp.IsZero() {
-				continue
-			}
-			if err := r.client.Delete(ctx, &list.Items[i]); client.IgnoreNotFound(err) != nil {
-				return err.Error(), nil //nolint:nilerr // requests can time out while many clusters are deleted
-			}
-		}
-		return fmt.Sprintf("%d clusters exist, such as %s", len(list.Items), list.Items[0].Name), nil
-	})
-}
-
-// until calls check until check returns neither a missing condition nor an error.
-func until(ctx context.Context, check func() (missing string, err error)) error {
-	for {
-		missing, err := check()
-		if err != nil || missing == "" {
-			return err
-		}
-		if err := sleep(ctx, poll); err != nil {
-			return errors.Join(errors.New(missing), err)
-		}
-	}
-}
-
-func sleep(ctx context.Context, d time.Duration) error {
-	select {
-	case <-ctx.Done():
-		return ctx.Err()
-	case <-time.After(d):
-		return nil
-	}
-}

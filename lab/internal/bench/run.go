@@ -45,6 +45,10 @@ type Options struct {
 	// Boot is the time that each new machine needs during an upgrade. Real machines need
 	// minutes, so that the work of simultaneous upgrades is distributed.
 	Boot time.Duration `json:"boot,omitempty"`
+	// Latency is added to each round trip to a workload cluster.
+	Latency time.Duration `json:"latency,omitempty"`
+	// Until is the last phase.
+	Until Phase `json:"-"`
 	// Rest is the duration of the phase Rest. The providers check each control plane at
 	// least every 10 minutes, so shorter phases show a part of the work at rest.
 	Rest time.Duration `json:"-"`
@@ -108,7 +112,7 @@ func start(ctx context.Context, o Options) (*run, error) {
 	}
 	core := all[0]
 	r.provided = all[1:]
-	folder, err := runfolder.At(filepath.Join(Dir, fmt.Sprint(o.Program, "-", o.Clusters)))
+	folder, err := runfolder.At(filepath.Join(Dir, fmt.Sprint(o.Program, "-", o.Clusters, "-", o.Workers)))
 	if err != nil {
 		return nil, err
 	}
@@ -138,7 +142,7 @@ func (r *run) startInfrastructure(ctx context.Context) (err error) {
 		}
 		listeners = append(listeners, listener)
 	}
-	if r.fleet, err = fleet.New(ctx, listeners...); err != nil {
+	if r.fleet, err = fleet.New(ctx, r.options.Latency, listeners...); err != nil {
 		return err
 	}
 	scheme := runtime.NewScheme()

@@ -14,17 +14,26 @@ import (
 type Usage struct {
 	// Seconds is the duration of the phase.
 	Seconds float64 `json:"seconds"`
+	// HookWait contains the 50th and 99th percentile of the time from the end of a
+	// drain to the release of the pre-terminate hook, in seconds.
+	HookWait [2]float64 `json:"hookWait,omitzero"`
 	// CPU is the time of processors, in seconds.
 	CPU float64 `json:"cpu"`
-	// Reads, Writes and Workload are requests: to the management cluster, and to the
-	// API servers of workload clusters.
-	Reads    float64 `json:"reads"`
-	Writes   float64 `json:"writes"`
+	// Reads and Writes are requests to the management cluster.
+	Reads  float64 `json:"reads"`
+	Writes float64 `json:"writes"`
+	// Probes are the health probes of workload clusters, Workload all other requests to
+	// workload clusters.
+	Probes   float64 `json:"probes"`
 	Workload float64 `json:"workload"`
 	// Memory (resident, in bytes), Goroutines and Files are values at the end.
 	Memory     float64 `json:"memory"`
 	Goroutines float64 `json:"goroutines"`
 	Files      float64 `json:"files"`
+	// Anonymous is Memory without the pages of program files, which Linux can remove from
+	// memory at any time. Heap is the size of the objects in use at the last garbage collection.
+	Anonymous float64 `json:"anonymous"`
+	Heap      float64 `json:"heap"`
 }
 
 // since subtracts the totals of an earlier usage.
@@ -32,6 +41,7 @@ func (u Usage) since(before Usage) Usage {
 	u.CPU -= before.CPU
 	u.Reads -= before.Reads
 	u.Writes -= before.Writes
+	u.Probes -= before.Probes
 	u.Workload -= before.Workload
 	return u
 }
@@ -44,8 +54,8 @@ func (u Usage) CPUPerMinute() float64 { return u.CPU / max(u.Seconds, 1) * 60 }
 
 // String returns the usage in one line.
 func (u Usage) String() string {
-	return fmt.Sprintf("%.0f s, %.2f CPU s, %.0f MB, %.0f goroutines, %.0f files, management API %.0f reads %.0f writes, workload APIs %.0f requests",
-		u.Seconds, u.CPU, u.Megabytes(), u.Goroutines, u.Files, u.Reads, u.Writes, u.Workload)
+	return fmt.Sprintf("%.0f s, %.2f CPU s, %.0f MB (anonymous %.0f, heap %.0f), %.0f goroutines, %.0f files, management API %.0f reads %.0f writes, workload APIs %.0f probes %.0f requests, hooks %.2f s",
+		u.Seconds, u.CPU, u.Megabytes(), u.Anonymous/1e6, u.Heap/1e6, u.Goroutines, u.Files, u.Reads, u.Writes, u.Probes, u.Workload, u.HookWait)
 }
 
 // scrape reads the metrics of all processes. connected is the number of connected
@@ -61,6 +71,8 @@ func (r *run) scrape(ctx context.Context) (u Usage, connected int, busy float64,
 		// Not every process connects to workload clusters.
 		connected = max(connected, int(m.Sum("capi_cluster_cache_connection_up")))
 	}
+	probes, others := r.fleet.Requests()
+	u.Probes, u.Workload, u.Anonymous = float64(probes), float64(others), memoryOf(r.provided, "RssAnon:")
 	return u, connected, busy, nil
 }
 
@@ -70,8 +82,8 @@ func (u *Usage) add(m metrics.Families) {
 	u.Memory += m.Sum("process_resident_memory_bytes")
 	u.Files += m.Sum("process_open_fds")
 	u.Goroutines += m.Sum("go_goroutines")
-	reads, writes, workload := m.Requests(netip.AddrPortFrom(address, management.Port).String())
+	u.Heap += m.Sum("go_gc_heap_live_bytes")
+	reads, writes := m.Requests(netip.AddrPortFrom(address, management.Port).String())
 	u.Reads += reads
 	u.Writes += writes
-	u.Workload += workload
 }

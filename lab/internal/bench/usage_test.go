@@ -21,7 +21,7 @@ rest_client_requests_total{code="200",host="127.128.4.1:16443",method="PATCH"} 1
 	m, err := metrics.Parse(strings.NewReader(text))
 	g.Expect(err).NotTo(HaveOccurred())
 	u.add(m)
-	g.Expect(u).To(Equal(Usage{Reads: 7, Writes: 2, Workload: 17}))
+	g.Expect(u).To(Equal(Usage{Reads: 7, Writes: 2}))
 }
 
 func TestUpToDate(t *testing.T) {

@@ -63,17 +63,16 @@ func (f Families) Sum(name string) (total float64) {
 }
 
 // Requests returns the numbers of reads and writes that a program sent to the API server at host (NAME:PORT as in its
-// kubeconfig), and of requests to all other API servers.
-func (f Families) Requests(host string) (reads, writes, others float64) {
+// kubeconfig).
+func (f Families) Requests(host string) (reads, writes float64) {
 	f.Each("rest_client_requests_total", func(labels map[string]string, n float64) {
 		switch {
 		case labels["host"] != host:
-			others += n
 		case labels["method"] == http.MethodGet:
 			reads += n
 		default:
 			writes += n
 		}
 	})
-	return reads, writes, others
+	return reads, writes
 }

@@ -18,6 +18,8 @@ import (
 	"net/netip"
 	"strings"
 	"sync"
+	"sync/atomic"
+	"time"
 
 	"github.com/go-logr/logr"
 	corev1 "k8s.io/api/core/v1"
@@ -32,6 +34,9 @@ import (
 type Fleet struct {
 	objects inmemory.Manager
 	api     http.Handler
+	latency time.Duration
+
+	probes, requests atomic.Int64
 
 	mu       sync.RWMutex
 	created  int // clusters, which also counts those that were deleted
@@ -41,15 +46,16 @@ type Fleet struct {
 }
 
 // New starts a Fleet without clusters. Each listener must accept connections to all
-// loopback addresses, and serves API servers and supervisors. The Fleet ends with
-// ctx.
-func New(ctx context.Context, listeners ...net.Listener) (*Fleet, error) {
+// loopback addresses, and serves API servers and supervisors. latency is added to each
+// round trip. The Fleet ends with ctx.
+func New(ctx context.Context, latency time.Duration, listeners ...net.Listener) (*Fleet, error) {
 	scheme := runtime.NewScheme()
 	if err := errors.Join(clientgoscheme.AddToScheme(scheme), apiextensionsv1.AddToScheme(scheme)); err != nil {
 		return nil, err
 	}
 	f := &Fleet{
-		objects: inmemory.NewManager(scheme), clusters: map[string]*cluster{}, machines: map[string]*cluster{}, networks: map[netip.Prefix]*cluster{},
+		objects: inmemory.NewManager(scheme), latency: latency,
+		clusters: map[string]*cluster{}, machines: map[string]*cluster{}, networks: map[netip.Prefix]*cluster{},
 	}
 	if err := f.objects.Start(ctx); err != nil {
 		return nil, fmt.Errorf("start the API servers: %w", err)
@@ -116,7 +122,26 @@ func (f *Fleet) certificate(info *tls.ClientHelloInfo) (*tls.Certificate, error)
 	return &c.serving, nil
 }
 
+// coreAgent is a part of the user agent of Cluster API's core manager.
+const coreAgent = "cluster-api-controller-manager"
+
+// Requests returns the number of health probes and of all other requests since the
+// start, without the requests of Cluster API's core manager. The metrics of client-go
+// are no substitute, because port-forwards are missing there.
+func (f *Fleet) Requests() (probes, others int64) { return f.probes.Load(), f.requests.Load() }
+
+func (f *Fleet) count(r *http.Request) {
+	switch {
+	case strings.Contains(r.UserAgent(), coreAgent):
+	case r.URL.Path == "/":
+		f.probes.Add(1)
+	default:
+		f.requests.Add(1)
+	}
+}
+
 func (f *Fleet) serve(w http.ResponseWriter, r *http.Request) {
+	f.count(r)
 	switch {
 	case r.URL.Path == "/ping":
 		_, _ = io.WriteString(w, "pong")
@@ -156,65 +181,4 @@ func (f *Fleet) Delete(name string) {
 		delete(f.networks, c.network)
 		f.objects.DeleteResourceGroup(name)
 	}
-}
-
-// Reach makes a cluster reachable or unreachable. An unreachable cluster accepts
-// connections, and neither reads nor sends data.
-func (f *Fleet) Reach(name string, reachable bool) {
-	f.mu.RLock()
-	c, ok := f.clusters[name]
-	f.mu.RUnlock()
-	if !ok || c.cut == !reachable {
-		return
-	}
-	if c.cut = !reachable; c.cut {
-		c.traffic.Lock()
-	} else {
-		c.traffic.Unlock()
-	}
-}
-
-// gate closes connections to clusters without a server, and stops the traffic of
-// unreachable clusters.
-type gate struct {
-	net.Listener
-	fleet *Fleet
-}
-
-// Accept implements net.Listener.
-func (g gate) Accept() (net.Conn, error) {
-	for {
-		conn, err := g.Listener.Accept()
-		if err != nil {
-			return nil, err
-		}
-		if c, err := g.fleet.at(conn.LocalAddr().String()); err == nil && c.started.Load() {
-			return gated{conn, &c.traffic}, nil
-		}
-		_ = conn.Close()
-	}
-}
-
-type gated struct {
-	net.Conn
-	traffic *sync.RWMutex
-}
-
-// Read implements net.Conn.
-func (c gated) Read(b []byte) (int, error) {
-	n, err := c.Conn.Read(b)
-	c.pass()
-	return n, err
-}
-
-// Write implements net.Conn.
-func (c gated) Write(b []byte) (int, error) {
-	c.pass()
-	return c.Conn.Write(b)
-}
-
-// pass returns when the cluster is reachable.
-func (c gated) pass() {
-	c.traffic.RLock()
-	defer c.traffic.RUnlock()
 }

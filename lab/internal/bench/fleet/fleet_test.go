@@ -4,8 +4,10 @@ import (
 	"context"
 	"crypto/tls"
 	"fmt"
+	"io"
 	"net"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	. "github.com/onsi/gomega"
@@ -27,7 +29,7 @@ func startCluster(t *testing.T) (*Fleet, *rest.Config) {
 	g := NewWithT(t)
 	listener, err := net.Listen("tcp4", ":0")
 	g.Expect(err).NotTo(HaveOccurred())
-	f, err := New(t.Context(), listener)
+	f, err := New(t.Context(), time.Millisecond, listener)
 	g.Expect(err).NotTo(HaveOccurred())
 	authority := &secret.Certificate{Purpose: secret.ClusterCA, KeyEncryptionAlgorithm: bootstrapv1.EncryptionAlgorithmECDSAP256}
 	g.Expect(authority.Generate()).To(Succeed())
@@ -88,13 +90,15 @@ func TestRKE2RemovesMembersOnRequest(t *testing.T) {
 // KubeadmControlPlane uses SPDY in a WebSocket.
 func TestPortForwardByWebSocket(t *testing.T) {
 	g := NewWithT(t)
-	_, config := startCluster(t)
+	f, config := startCluster(t)
 	target := kubernetes.NewForConfigOrDie(config).CoreV1().RESTClient().Post().Resource("pods").Namespace(metav1.NamespaceSystem).Name("etcd-a").SubResource("portforward").URL()
 	dialer, err := portforward.NewSPDYOverWebsocketDialer(target, config)
 	g.Expect(err).NotTo(HaveOccurred())
 	connection, _, err := dialer.Dial(portforward.PortForwardProtocolV1Name)
 	g.Expect(err).NotTo(HaveOccurred())
 	g.Expect(connection.Close()).To(Succeed())
+	_, requests := f.Requests()
+	g.Expect(requests).To(BeEquivalentTo(1), "a port-forward is a request")
 }
 
 func TestUnreachableClusterDoesNotRespond(t *testing.T) {
@@ -109,4 +113,19 @@ func TestUnreachableClusterDoesNotRespond(t *testing.T) {
 	f.Reach("c", true)
 	_, err = nodes.List(t.Context(), metav1.ListOptions{})
 	g.Expect(err).NotTo(HaveOccurred())
+}
+
+// The clock of this test is simulated.
+func TestLatencyIsAddedOnce(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		g := NewWithT(t)
+		near, far := net.Pipe()
+		conn, began := withLatency(near, time.Second), time.Now()
+		for _, part := range []string{"a", "b", "c"} {
+			g.Expect(io.WriteString(conn, part)).To(Equal(1))
+		}
+		g.Expect(conn.Close()).To(Succeed())
+		g.Expect(io.ReadAll(far)).To(BeEquivalentTo("abc"))
+		g.Expect(time.Since(began)).To(Equal(time.Second))
+	})
 }

@@ -26,7 +26,7 @@ const dataFile = "performance.json"
 var files embed.FS
 
 var templates = template.Must(template.New("").Funcs(template.FuncMap{
-	"number": number, "memory": memory, "rest": func(r bench.Result) bench.Usage { return r.Phases[bench.Rest] },
+	"number": number, "count": count, "memory": memory, "rest": func(r bench.Result) bench.Usage { return r.Phases[bench.Rest] },
 }).ParseFS(files, "*.tmpl"))
 
 // Data contains all measurements and the computer on which they were made.
@@ -87,7 +87,7 @@ func read(folder string) (Data, error) {
 }
 
 func order(a, b bench.Result) int {
-	return cmp.Or(cmp.Compare(a.Workers, b.Workers), cmp.Compare(a.Clusters, b.Clusters), cmp.Compare(a.Program, b.Program))
+	return cmp.Or(cmp.Compare(a.Workers, b.Workers), cmp.Compare(a.Clusters, b.Clusters), cmp.Compare(a.Latency, b.Latency), cmp.Compare(a.Program, b.Program))
 }
 
 // pages returns the files of the page by their path.
@@ -97,9 +97,10 @@ func (d Data) pages() (map[string][]byte, error) {
 		template string
 		data     any
 	}{
-		"performance.md":                {"page.md.tmpl", d},
-		"images/performance-memory.svg": {"chart.svg.tmpl", d.chart("Memory, in MB", memory)},
-		"images/performance-cpu.svg":    {"chart.svg.tmpl", d.chart("CPU time for one minute at rest, in seconds", func(r bench.Result) float64 { return r.Phases[bench.Rest].CPUPerMinute() })},
+		"performance.md":                 {"page.md.tmpl", d},
+		"images/performance-memory.svg":  {"chart.svg.tmpl", d.chart("Memory at rest, in MB", false, memory)},
+		"images/performance-workers.svg": {"chart.svg.tmpl", d.chart("Memory at rest with workers, in MB", true, memory)},
+		"images/performance-cpu.svg":     {"chart.svg.tmpl", d.chart("CPU time for one minute at rest, in seconds", false, func(r bench.Result) float64 { return r.Phases[bench.Rest].CPUPerMinute() })},
 	} {
 		var text bytes.Buffer
 		if err := templates.ExecuteTemplate(&text, view.template, view.data); err != nil {
@@ -110,9 +111,16 @@ func (d Data) pages() (map[string][]byte, error) {
 	return out, nil
 }
 
-// memory returns the memory at the end of the upgrade in MB. At rest, Linux can remove
-// pages of the program file from memory at any time, which makes programs incomparable.
-func memory(r bench.Result) float64 { return r.Phases[bench.Upgrade].Megabytes() }
+// memory returns the memory at rest in MB.
+func memory(r bench.Result) float64 { return r.Phases[bench.Rest].Megabytes() }
+
+// count returns a number with a noun, as in "2 clusters".
+func count(n int, noun string) string {
+	if n != 1 {
+		noun += "s"
+	}
+	return strconv.Itoa(n) + " " + noun
+}
 
 // number formats a value with two or more significant digits.
 func number(v float64) string {

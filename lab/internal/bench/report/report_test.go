@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+	"time"
 
 	. "github.com/onsi/gomega"
 
@@ -13,7 +14,7 @@ import (
 func result(program string, clusters int, memory float64) bench.Result {
 	return bench.Result{
 		Options: bench.Options{Program: program, Clusters: clusters}, Peak: 2 * memory,
-		Phases: map[bench.Phase]bench.Usage{bench.Rest: {CPU: 1}, bench.Upgrade: {Memory: memory}},
+		Phases: map[bench.Phase]bench.Usage{bench.Rest: {CPU: 1, Memory: memory}},
 	}
 }
 
@@ -29,7 +30,7 @@ func TestNewResultsReplaceOldOnes(t *testing.T) {
 	g.Expect(data.Results).To(HaveLen(3))
 	page, err := os.ReadFile(filepath.Join(folder, "performance.md"))
 	g.Expect(err).NotTo(HaveOccurred())
-	g.Expect(string(page)).To(ContainSubstring("| memory at the end (MB) | 100 | 400 | 0.25 |"))
+	g.Expect(string(page)).To(ContainSubstring("| memory (MB) | 100 | 400 | 0.25 |"))
 	g.Expect(Add(folder, bench.Computer{Hardware: "4 cores"}, result("drover", 50, 1))).To(Succeed())
 	data, err = read(folder)
 	g.Expect(err).NotTo(HaveOccurred())
@@ -66,8 +67,17 @@ func TestSizesAreNearMeasuredOnes(t *testing.T) {
 func TestOnlyCommonPhasesAreCompared(t *testing.T) {
 	g := NewWithT(t)
 	c := Comparison{Drover: result("drover", 50, 100e6), KCP: result("kcp", 50, 200e6)}
-	g.Expect(c.Rows()).To(ContainElement(Row{"memory at the end (MB)", 100, 200}))
-	delete(c.KCP.Phases, bench.Upgrade)
-	g.Expect(c.Rows()).NotTo(ContainElement(HaveField("Name", "memory at the end (MB)")))
-	g.Expect(Comparison{Drover: c.Drover}.Rows()).To(ContainElement(Row{"memory at the end (MB)", 100, 0}))
+	g.Expect(c.Rows()).To(ContainElement(Row{"memory (MB)", 100, 200}))
+	delete(c.KCP.Phases, bench.Rest)
+	g.Expect(c.Rows()).NotTo(ContainElement(HaveField("Name", "memory (MB)")))
+	g.Expect(Comparison{Drover: c.Drover}.Rows()).To(ContainElement(Row{"memory (MB)", 100, 0}))
+}
+
+func TestFlagsRepeatTheMeasurement(t *testing.T) {
+	g := NewWithT(t)
+	r := result("drover", 2, 1)
+	r.Workers, r.Latency, r.Upgrades, r.Boot = 100, 50*time.Millisecond, 1, 30*time.Second
+	g.Expect(Comparison{Drover: r}.Flags()).To(Equal("--clusters=2 --workers=100 --latency=50ms --until=rest --compare=drover"))
+	r.Phases[bench.Upgrade], r.Phases[bench.After] = bench.Usage{}, bench.Usage{}
+	g.Expect(Comparison{Drover: r, KCP: r}.Flags()).To(Equal("--clusters=2 --workers=100 --latency=50ms --upgrades=1 --boot=30s"))
 }

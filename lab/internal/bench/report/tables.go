@@ -1,8 +1,8 @@
 package report
 
 import (
+	"fmt"
 	"math"
-	"strconv"
 
 	"github.com/drover-project/drover/lab/internal/bench"
 )
@@ -20,7 +20,7 @@ func (d Data) Comparisons() []Comparison {
 		}
 		c := Comparison{Drover: drover}
 		for _, r := range d.Results {
-			if r.Program == "kcp" && r.Clusters == drover.Clusters && r.Workers == drover.Workers {
+			if r.Program == "kcp" && r.Clusters == drover.Clusters && r.Workers == drover.Workers && r.Latency == drover.Latency {
 				c.KCP = r
 			}
 		}
@@ -30,7 +30,7 @@ func (d Data) Comparisons() []Comparison {
 }
 
 // Largest returns the result of Drover with the most clusters, without measurements that
-// ended before the upgrade.
+// ended before the rest.
 func (d Data) Largest() bench.Result {
 	var largest bench.Result
 	for _, r := range d.Results {
@@ -65,51 +65,41 @@ func (c Comparison) Complete(phase bench.Phase) bool {
 // Rows returns the table of one comparison, with the complete phases.
 func (c Comparison) Rows() []Row {
 	var rows []Row
-	add := func(name string, phase bench.Phase, value func(bench.Result) float64) {
-		if c.Complete(phase) {
-			rows = append(rows, Row{name, value(c.Drover), value(c.KCP)})
+	for _, s := range sections(float64(c.Drover.Clusters)) {
+		if !c.Complete(s.phase) {
+			continue
+		}
+		title := "**" + s.title + ":** "
+		for _, f := range s.figures {
+			rows = append(rows, Row{title + f.name, f.value(c.Drover.Phases[s.phase]), f.value(c.KCP.Phases[s.phase])})
+			title = ""
 		}
 	}
-	usage := func(name string, phase bench.Phase, value func(bench.Usage) float64) {
-		add(name, phase, func(r bench.Result) float64 { return value(r.Phases[phase]) })
-	}
-	hook := func(name string, phase bench.Phase, percentile int) {
-		add(name, phase, func(r bench.Result) float64 { return r.HookWait[phase][percentile] })
-	}
-	seconds, cpu := func(u bench.Usage) float64 { return u.Seconds }, func(u bench.Usage) float64 { return u.CPU }
-	reads, writes := func(u bench.Usage) float64 { return u.Reads }, func(u bench.Usage) float64 { return u.Writes }
+	return append(rows, Row{"**Whole run:** maximum memory (MB)", c.Drover.Peak / 1e6, c.KCP.Peak / 1e6})
+}
 
-	hourly := func(u bench.Usage, n float64) float64 { return n / max(u.Seconds, 1) * 3600 }
-	usage("**At rest:** CPU time per minute (s)", bench.Rest, bench.Usage.CPUPerMinute)
-	usage("goroutines", bench.Rest, func(u bench.Usage) float64 { return u.Goroutines })
-	usage("open files and connections", bench.Rest, func(u bench.Usage) float64 { return u.Files })
-	usage("reads of the management cluster per hour", bench.Rest, func(u bench.Usage) float64 { return hourly(u, u.Reads) })
-	usage("writes to the management cluster per hour", bench.Rest, func(u bench.Usage) float64 { return hourly(u, u.Writes) })
-	add("requests to each workload cluster per hour", bench.Rest, func(r bench.Result) float64 {
-		return hourly(r.Phases[bench.Rest], r.Phases[bench.Rest].Workload) / float64(r.Clusters)
-	})
-	usage("**Create all clusters:** duration (s)", bench.Create, seconds)
-	usage("CPU time (s)", bench.Create, cpu)
-	usage("writes to the management cluster", bench.Create, writes)
-	usage("**Restart, until no work is left:** duration (s)", bench.Restart, seconds)
-	usage("CPU time (s)", bench.Restart, cpu)
-	usage("memory at the end (MB)", bench.Restart, bench.Usage.Megabytes)
-	usage("**Upgrade:** duration (s)", bench.Upgrade, seconds)
-	usage("CPU time (s)", bench.Upgrade, cpu)
-	usage("reads of the management cluster", bench.Upgrade, reads)
-	usage("writes to the management cluster", bench.Upgrade, writes)
-	usage("memory at the end (MB)", bench.Upgrade, bench.Usage.Megabytes)
-	hook("hook released after the drain, median (s)", bench.Upgrade, 0)
-	hook("hook released after the drain, 99th percentile (s)", bench.Upgrade, 1)
-	usage("**30 % of the clusters are unreachable:** CPU time per minute (s)", bench.Unreachable, bench.Usage.CPUPerMinute)
-	usage("reads of the management cluster in one minute", bench.Unreachable, reads)
-	usage("**Upgrade of other clusters meanwhile:** duration (s)", bench.UpgradeRest, seconds)
-	hook("hook released after the drain, 99th percentile (s)", bench.UpgradeRest, 1)
-	usage("**Delete all clusters:** duration (s)", bench.Delete, seconds)
-	usage("CPU time (s)", bench.Delete, cpu)
-	usage("memory afterwards (MB)", bench.After, bench.Usage.Megabytes)
-	add("maximum memory of the whole run (MB)", bench.After, func(r bench.Result) float64 { return r.Peak / 1e6 })
-	return rows
+// Flags returns the flags that repeat the measurement.
+func (c Comparison) Flags() string {
+	o := c.Drover.Options
+	flags := fmt.Sprint("--clusters=", o.Clusters)
+	add := func(needed bool, name string, value any) {
+		if needed {
+			flags += fmt.Sprintf(" --%s=%v", name, value)
+		}
+	}
+	var last bench.Phase
+	for _, phase := range bench.Phases {
+		if c.Complete(phase) {
+			last = phase
+		}
+	}
+	add(o.Workers > 0, "workers", o.Workers)
+	add(o.Latency > 0, "latency", o.Latency)
+	add(c.Complete(bench.Upgrade), "upgrades", o.Upgrades)
+	add(c.Complete(bench.Upgrade), "boot", o.Boot)
+	add(last != bench.After, "until", last)
+	add(c.KCP.Program == "", "compare", o.Program)
+	return flags
 }
 
 // Size is a recommendation for a number of clusters.
@@ -142,40 +132,3 @@ func (d Data) Sizes() []Size {
 }
 
 func up(v, step float64) float64 { return math.Ceil(v/step) * step }
-
-// Bar is one bar of a chart.
-type Bar struct {
-	Label, Class string
-	Value, Width float64
-	Y            int
-}
-
-// Chart is a bar chart with one row for each program and size.
-type Chart struct {
-	Title  string
-	Bars   []Bar
-	Height int
-}
-
-const (
-	rowHeight = 24
-	barWidth  = 350
-)
-
-func (d Data) chart(title string, value func(bench.Result) float64) Chart {
-	c := Chart{Title: title, Height: 50}
-	longest := 1e-9 // not 0, because values are divided by the longest
-	for _, r := range d.Results {
-		if r.Workers != 0 || value(r) == 0 {
-			continue
-		}
-		label := bench.Programs[r.Program].Name + ", " + strconv.Itoa(r.Clusters)
-		c.Bars = append(c.Bars, Bar{Label: label, Class: r.Program, Value: value(r), Y: c.Height})
-		c.Height += rowHeight
-		longest = max(longest, value(r))
-	}
-	for i := range c.Bars {
-		c.Bars[i].Width = math.Round(c.Bars[i].Value / longest * barWidth)
-	}
-	return c
-}

@@ -37,7 +37,7 @@ func ReadActivity(ctx context.Context, dial DialFunc, address, host string) (Act
 }
 
 func activity(m metrics.Families, host string) Activity {
-	reads, writes, _ := m.Requests(host)
+	reads, writes := m.Requests(host)
 	return Activity{
 		Reconciles: int(m.Sum("controller_runtime_reconcile_total")), Active: int(m.Sum("controller_runtime_active_workers")),
 		Reads: int(reads), Writes: int(writes),
