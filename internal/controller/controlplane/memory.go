@@ -33,6 +33,8 @@ type reported struct {
 	observed, published time.Time
 	// turn is the time of the next observation while an unreachable cluster waits, zero otherwise.
 	turn time.Time
+	// evidence is the result of collectsEvidence for the last observation.
+	evidence bool
 }
 
 // update changes the memory of a control plane, and returns the memory before

@@ -2,6 +2,7 @@ package controlplane
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"time"
 
@@ -9,6 +10,7 @@ import (
 
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/model"
 )
 
 // turnInterval is the minimum interval between two observations of any unreachable
@@ -40,6 +42,7 @@ func (t *turns) take(now time.Time) time.Time {
 func (r *Reconciler) untilTurn(ctx context.Context, s *scope.Scope, now time.Time) time.Duration {
 	waits := !isUrgent(s) && r.Clusters.GetHealthCheckingState(ctx, s.ClusterKey()).ConsecutiveFailures > 0
 	_, m := r.memory.update(client.ObjectKeyFromObject(s.ControlPlane), func(m *reported) {
+		waits = waits && !m.evidence
 		if waits && m.turn.IsZero() {
 			m.turn = r.turns.take(now)
 		}
@@ -56,4 +59,12 @@ func isUrgent(s *scope.Scope) bool {
 	return !s.InitializedOnRecord() || cp.Generation != cp.Status.ObservedGeneration || s.Restore != nil ||
 		!cp.DeletionTimestamp.IsZero() || !s.Cluster.DeletionTimestamp.IsZero() ||
 		s.HasDeletingMachine() || len(s.Machines.Filter(desired.Marked)) > 0
+}
+
+// collectsEvidence reports whether Drover measures how long a server has been unreachable,
+// or a member unmatched. The next observation must not wait: a lost connection resets
+// these durations, and the time without a connection would otherwise count as evidence.
+func collectsEvidence(s model.Snapshot) bool {
+	return slices.ContainsFunc(s.Machines, func(m model.Machine) bool { return s.Unreachable(&m) }) ||
+		slices.ContainsFunc(s.Etcd.Members.Value, func(m model.Member) bool { return m.Machine == "" })
 }

@@ -16,6 +16,7 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/model"
 )
 
 // failedProbes is the number of failed health probes of every cluster.
@@ -63,5 +64,24 @@ func TestUrgentWorkNeedsNoTurn(t *testing.T) {
 		r, s := &Reconciler{Clusters: failedProbes(1), turns: turns{free: deleted.Add(time.Hour)}}, runningControlPlane("a")
 		change(s)
 		NewWithT(t).Expect(r.untilTurn(t.Context(), s, deleted.Time)).To(BeZero(), name)
+	}
+}
+
+func TestEvidenceNeedsNoTurn(t *testing.T) {
+	now := time.Now()
+	members := func(list ...model.Member) model.Etcd { return model.Etcd{Members: model.Known(list, now)} }
+	for name, test := range map[string]struct {
+		last model.Snapshot
+		want time.Duration
+	}{
+		"nothing is known":      {model.Snapshot{Machines: []model.Machine{{Name: "m"}}}, time.Hour},
+		"a member is unmatched": {model.Snapshot{Etcd: members(model.Member{ID: 1})}, 0},
+		"a server is unreachable": {model.Snapshot{ControlPlane: model.ControlPlane{Datastore: model.External}, Machines: []model.Machine{{
+			Name: "m", NodeName: "m", Node: model.Known(model.Node{Exists: true, Ready: model.ConditionUnknown}, now),
+		}}}, 0},
+	} {
+		r := &Reconciler{Clusters: failedProbes(1), turns: turns{free: now.Add(time.Hour)}}
+		r.memory.update(client.ObjectKey{Name: "a"}, func(m *reported) { m.evidence = collectsEvidence(test.last) })
+		NewWithT(t).Expect(r.untilTurn(t.Context(), runningControlPlane("a"), now)).To(Equal(test.want), name)
 	}
 }
