@@ -66,6 +66,8 @@ func addControlPlane(ctx context.Context, mgr ctrl.Manager, o Options) error {
 		WatchFilter: o.WatchFilter,
 		Restores:    restores,
 		Trace:       o.Trace,
+
+		DetailInterval: 10 * time.Second,
 	}
 	watched.Connections, watched.Changed = clusters, r.WorkloadChanged
 	return r.SetupWithManager(mgr, clusters, controller.Options{MaxConcurrentReconciles: o.Concurrency})

@@ -3,7 +3,6 @@ package takeover_test
 import (
 	"context"
 	"encoding/json"
-	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -21,6 +20,7 @@ import (
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/test/apiserver"
 	"github.com/drover-project/drover/test/caprke2"
 )
 
@@ -165,15 +165,13 @@ func (w *world) objects() map[string]*unstructured.Unstructured {
 // resync reconciles all objects until nothing changes, and then three more times, in which nothing may change.
 func (w *world) resync() {
 	w.Helper()
-	versions := func() string {
-		objects := w.objects()
-		var b strings.Builder
-		for _, key := range sortedKeys(objects) {
-			fmt.Fprintf(&b, "%s %s\n", key, objects[key].GetResourceVersion())
+	objects := func() (all []client.Object) {
+		for _, object := range w.objects() {
+			all = append(all, object)
 		}
-		return b.String()
+		return all
 	}
-	reconcile := func() string {
+	apiserver.ExpectQuiet(w.T, servers.Client, objects, func() {
 		request := func(name string) ctrl.Request {
 			return ctrl.Request{NamespacedName: client.ObjectKey{Namespace: w.namespace, Name: name}}
 		}
@@ -187,13 +185,7 @@ func (w *world) resync() {
 				w.Expect(err).NotTo(HaveOccurred())
 			}
 		}
-		return versions()
-	}
-	w.Eventually(func() bool { return versions() == reconcile() }).WithTimeout(patience).Should(BeTrue(), "it never comes to rest")
-	settled := versions()
-	for range 3 {
-		w.Expect(reconcile()).To(Equal(settled), "written without a change")
-	}
+	})
 }
 
 func template(namespace string, owner metav1.OwnerReference) *unstructured.Unstructured {

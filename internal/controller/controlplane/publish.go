@@ -24,11 +24,6 @@ import (
 	"github.com/drover-project/drover/internal/report"
 )
 
-// detailInterval is the minimum interval between two writes of the status if only
-// details change. Cluster API reports each step of a Machine's creation and deletion,
-// and each of them would otherwise cause a write.
-const detailInterval = 10 * time.Second
-
 // publish updates the status of the control plane and the conditions of its
 // Machines. If changed details are not written yet, the result is the time until then.
 func (r *Reconciler) publish(ctx context.Context, s *scope.Scope, rep report.Report) (time.Duration, error) {
@@ -39,7 +34,7 @@ func (r *Reconciler) publish(ctx context.Context, s *scope.Scope, rep report.Rep
 		}
 	}
 	updated, key, now := s.ControlPlane.DeepCopy(), client.ObjectKeyFromObject(s.ControlPlane), time.Now()
-	later := detailInterval - now.Sub(r.memory.of(key).published)
+	later := r.DetailInterval - now.Sub(r.memory.of(key).published)
 	switch {
 	case equality.Semantic.DeepEqual(updated.Status, rep.Status):
 		later = 0

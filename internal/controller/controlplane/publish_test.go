@@ -2,6 +2,7 @@ package controlplane
 
 import (
 	"testing"
+	"time"
 
 	. "github.com/onsi/gomega"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -38,7 +39,7 @@ func TestDetailsAreWrittenLater(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			g := NewWithT(t)
 			w := clustertest.New(t, 0)
-			r := &Reconciler{Client: w.Management}
+			r := &Reconciler{Client: w.Management, DetailInterval: time.Hour}
 			publish := func(status controlplanev1.RKE2ControlPlaneStatus) bool {
 				later, err := r.publish(t.Context(), w.Scope(), report.Report{Status: status})
 				g.Expect(err).NotTo(HaveOccurred())

@@ -75,6 +75,10 @@ type Reconciler struct {
 	// SetAtRest receives after each observation whether the control plane of a cluster is
 	// healthy and in its desired state. SetAtRest may be nil.
 	SetAtRest func(cluster client.ObjectKey, atRest bool)
+	// DetailInterval is the minimum interval between two writes of the status if only
+	// details change. Cluster API reports each step of a Machine's creation and deletion.
+	// With zero, each step causes a write.
+	DetailInterval time.Duration
 	// Recorder records events.
 	Recorder events.EventRecorder
 	// WatchFilter is the required value of the label cluster.x-k8s.io/watch-filter.

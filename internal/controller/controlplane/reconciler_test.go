@@ -1,8 +1,6 @@
 package controlplane
 
 import (
-	"fmt"
-	"strings"
 	"testing"
 
 	. "github.com/onsi/gomega"
@@ -17,6 +15,7 @@ import (
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/report"
+	"github.com/drover-project/drover/test/apiserver"
 )
 
 func TestFirstServerIsMadeOnceAndNothingIsWrittenAfterwards(t *testing.T) {
@@ -47,43 +46,30 @@ func TestFirstServerIsMadeOnceAndNothingIsWrittenAfterwards(t *testing.T) {
 	w.g.Expect(w.machines()).To(HaveLen(1))
 }
 
-// expectQuiet reconciles on its own account until nothing changes any more,
-// and then twice again, in which nothing may change.
+// expectQuiet waits until further reconciles write nothing.
 func (w *world) expectQuiet() {
 	w.Helper()
-	reconcileNow := func() string {
-		w.reconcileWith(underTest)
-		return w.versions()
-	}
-	w.g.Eventually(func() bool { return w.versions() == reconcileNow() }).WithTimeout(patience).Should(BeTrue())
-	settled := w.versions()
-	for range 2 {
-		w.g.Expect(reconcileNow()).To(Equal(settled))
-	}
+	apiserver.ExpectQuiet(w.T, underTest.Client, w.objects, func() { w.reconcileWith(underTest) })
 }
 
-// versions has the resource versions of everything in the namespace.
-func (w *world) versions() string {
-	var b strings.Builder
-	add := func(obj client.Object) {
-		fmt.Fprintf(&b, "%T %s %s\n", obj, obj.GetName(), obj.GetResourceVersion())
-	}
-	add(w.get())
+// objects returns all objects that the reconciler writes.
+func (w *world) objects() []client.Object {
+	all := []client.Object{w.get()}
 	for _, m := range w.machines() {
-		add(&m)
+		all = append(all, &m)
 	}
 	for _, c := range w.configs() {
-		add(&c)
+		all = append(all, &c)
 	}
 	for _, i := range w.infra() {
-		add(&i)
+		all = append(all, &i)
 	}
 	for _, name := range []string{"demo-ca", "demo-cca", "demo-etcd", "demo-peer-etcd", "demo-kubeconfig", "demo-token"} {
 		if s := w.secret(name); s != nil {
-			add(s)
+			all = append(all, s)
 		}
 	}
-	return b.String()
+	return all
 }
 
 func TestMissingTemplateIsNamedAndEnds(t *testing.T) {

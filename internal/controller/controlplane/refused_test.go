@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/test/apiserver"
 )
 
 // The API server refuses each attempt with the name of another new machine. Repeated attempts cause only one status
@@ -28,17 +29,20 @@ func TestRefusedCreationIsReportedOnce(t *testing.T) {
 	w.controlPlane()
 	w.awaitCondition(controlplanev1.ScalingUpCondition, metav1.ConditionTrue, "Failed to create a Machine", "is forbidden")
 
+	attempt := func() {
+		_, err := underTest.Reconcile(w.ctx, ctrl.Request{NamespacedName: client.ObjectKey{Namespace: w.namespace, Name: "demo-cp"}})
+		w.g.Expect(err).To(MatchError(ContainSubstring("is forbidden")))
+	}
+	apiserver.ExpectQuiet(t, underTest.Client, func() []client.Object { return []client.Object{w.get()} }, attempt)
 	before := w.get()
 	for range attempts {
-		_, err := underTest.Reconcile(w.ctx, ctrl.Request{NamespacedName: client.ObjectKeyFromObject(before)})
-		w.g.Expect(err).To(MatchError(ContainSubstring("is forbidden")))
+		attempt()
 	}
 	w.g.Expect(w.get().ResourceVersion).To(Equal(before.ResourceVersion))
 
 	// Another change of the object does not end the series of events.
 	w.poke("by somebody")
-	_, err := underTest.Reconcile(w.ctx, ctrl.Request{NamespacedName: client.ObjectKeyFromObject(before)})
-	w.g.Expect(err).To(HaveOccurred())
+	attempt()
 	failed := func() []eventsv1.Event { return w.events(controlplanev1.FailedInitializationEvent) }
 	w.g.Eventually(failed).WithTimeout(patience).Should(ConsistOf(HaveField("Series", Not(BeNil()))))
 }
