@@ -33,6 +33,8 @@ type reported struct {
 	observed, published time.Time
 	// turn is the time of the next observation while an unreachable cluster waits, zero otherwise.
 	turn time.Time
+	// outage is true if the cluster responded neither to the last observation nor to the probe before.
+	outage bool
 	// evidence is the result of collectsEvidence for the last observation.
 	evidence bool
 }

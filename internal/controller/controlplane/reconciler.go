@@ -182,7 +182,7 @@ func (r *Reconciler) reconcile(ctx context.Context, s *scope.Scope) (ctrl.Result
 	if !run.observed {
 		return ctrl.Result{}, run.err
 	}
-	r.memory.update(client.ObjectKeyFromObject(s.ControlPlane), func(m *reported) { m.evidence = collectsEvidence(run.snapshot) })
+	r.rememberForTurn(ctx, s, run.snapshot)
 	if r.Rest != nil && run.decision.Settled() {
 		r.Rest(run.scope)
 	}

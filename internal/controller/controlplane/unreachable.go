@@ -38,11 +38,12 @@ func (t *turns) take(now time.Time) time.Time {
 }
 
 // untilTurn returns how long a control plane waits for the next observation. Only
-// unreachable clusters without urgent work wait.
+// unreachable clusters without urgent work wait. At the end of an outage, all clusters
+// respond at once, so the first observation afterwards also needs a turn.
 func (r *Reconciler) untilTurn(ctx context.Context, s *scope.Scope, now time.Time) time.Duration {
-	waits := !isUrgent(s) && r.Clusters.GetHealthCheckingState(ctx, s.ClusterKey()).ConsecutiveFailures > 0
+	urgent, failed := isUrgent(s), r.probeFailed(ctx, s)
 	_, m := r.memory.update(client.ObjectKeyFromObject(s.ControlPlane), func(m *reported) {
-		waits = waits && !m.evidence
+		waits := (failed || m.outage) && !urgent && !m.evidence
 		if waits && m.turn.IsZero() {
 			m.turn = r.turns.take(now)
 		}
@@ -51,6 +52,18 @@ func (r *Reconciler) untilTurn(ctx context.Context, s *scope.Scope, now time.Tim
 		}
 	})
 	return max(0, m.turn.Sub(now))
+}
+
+// rememberForTurn stores the facts of an observation that untilTurn needs.
+func (r *Reconciler) rememberForTurn(ctx context.Context, s *scope.Scope, observed model.Snapshot) {
+	outage := isUnreachable(observed) && r.probeFailed(ctx, s)
+	r.memory.update(client.ObjectKeyFromObject(s.ControlPlane), func(m *reported) {
+		m.outage, m.evidence = outage, collectsEvidence(observed)
+	})
+}
+
+func (r *Reconciler) probeFailed(ctx context.Context, s *scope.Scope) bool {
+	return r.Clusters.GetHealthCheckingState(ctx, s.ClusterKey()).ConsecutiveFailures > 0
 }
 
 // isUrgent reports whether a user or another controller waits for Drover.

@@ -42,7 +42,20 @@ func TestUnreachableClustersTakeTurns(t *testing.T) {
 	g.Expect(r.untilTurn(t.Context(), s, now.Add(10*time.Second))).To(Equal(140*time.Second), "the next turn comes after all others")
 	g.Expect(r.reconcile(t.Context(), s)).To(HaveField("RequeueAfter", unreachableInterval), "nothing is observed")
 	r.Clusters = failedProbes(0)
-	g.Expect(r.untilTurn(t.Context(), s, now)).To(BeZero(), "the cluster responds again")
+	g.Expect(r.untilTurn(t.Context(), s, now)).To(BeZero(), "the cluster responds again, and no outage was observed")
+}
+
+func TestFirstObservationAfterAnOutageNeedsATurn(t *testing.T) {
+	g, now, s := NewWithT(t), time.Now(), runningControlPlane("a")
+	r := &Reconciler{Clusters: failedProbes(5), turns: turns{free: now.Add(time.Minute)}}
+	unobserved := model.Snapshot{ControlPlane: model.ControlPlane{Initialized: true}}
+	r.rememberForTurn(t.Context(), s, unobserved)
+	r.Clusters = failedProbes(0)
+	g.Expect(r.untilTurn(t.Context(), s, now)).To(Equal(time.Minute))
+	now = now.Add(time.Minute)
+	g.Expect(r.untilTurn(t.Context(), s, now)).To(BeZero())
+	r.rememberForTurn(t.Context(), s, unobserved)
+	g.Expect(r.untilTurn(t.Context(), s, now)).To(BeZero(), "a failed observation is no outage while probes succeed")
 }
 
 func TestUrgentWorkNeedsNoTurn(t *testing.T) {
@@ -81,7 +94,7 @@ func TestEvidenceNeedsNoTurn(t *testing.T) {
 		}}}, 0},
 	} {
 		r := &Reconciler{Clusters: failedProbes(1), turns: turns{free: now.Add(time.Hour)}}
-		r.memory.update(client.ObjectKey{Name: "a"}, func(m *reported) { m.evidence = collectsEvidence(test.last) })
+		r.rememberForTurn(t.Context(), runningControlPlane("a"), test.last)
 		NewWithT(t).Expect(r.untilTurn(t.Context(), runningControlPlane("a"), now)).To(Equal(test.want), name)
 	}
 }
