@@ -76,6 +76,9 @@ func manage(ctx context.Context, s settings, options controller.Options) error {
 	}
 	config = rest.AddUserAgent(config, "drover")
 	config.QPS, config.Burst = s.qps, s.burst
+	if err := mergeWorkloadHosts(config); err != nil {
+		return err
+	}
 	mgr, err := controller.New(ctx, config, options)
 	if err != nil {
 		return err

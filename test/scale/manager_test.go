@@ -108,19 +108,21 @@ type figures struct {
 
 func (m *manager) figures(t *testing.T, management *managementCluster) figures {
 	t.Helper()
-	host := func(address string) string {
-		return fmt.Sprintf("host=%q", strings.Trim(strings.TrimPrefix(address, "https:"), "/"))
-	}
 	here, kubelets := host(management.Config.Host), management.workload.kubelets
 	reads := m.sum(t, "rest_client_requests_total", here, `method="GET"`)
 	return figures{
 		at: time.Now(), cpu: m.sum(t, "process_cpu_seconds_total"), managementReads: reads,
 		managementWrites: m.sum(t, "rest_client_requests_total", here) - reads,
-		workloadRequests: m.sum(t, "rest_client_requests_total", host(management.workload.config.Host)),
+		workloadRequests: m.sum(t, "rest_client_requests_total", `host="workload"`),
 		memory:           m.sum(t, "process_resident_memory_bytes"), heap: m.sum(t, "go_memstats_heap_inuse_bytes"),
 		goroutines: m.sum(t, "go_goroutines"), files: m.sum(t, "process_open_fds"),
 		opened: kubelets.opened.Load(), open: kubelets.open.Load(),
 	}
+}
+
+// host returns the label of an API server in rest_client_requests_total.
+func host(address string) string {
+	return fmt.Sprintf("host=%q", strings.Trim(strings.TrimPrefix(address, "https:"), "/"))
 }
 
 // since describes the time since earlier figures.

@@ -64,6 +64,9 @@ func TestNeedsOfACluster(t *testing.T) {
 	}
 	g.Eventually(func() float64 { return (before - m.sum(t, "go_goroutines")) / clusters }).WithTimeout(patience).WithPolling(time.Second).
 		Should(BeNumerically("~", 7, 3), "goroutines of a cluster")
+	g.Expect(m.sum(t, "rest_client_requests_total", host(workload.config.Host))).To(BeZero(), "series of deleted clusters")
+	figures := m.figures(t, management)
+	g.Expect([]float64{figures.managementReads, figures.workloadRequests}).NotTo(ContainElement(BeZero()))
 }
 
 // TestFigures prints the resources that CLUSTERS healthy control planes need during
