@@ -1,4 +1,4 @@
-// Package await waits for objects of an API server, and for the start of controllers.
+// Package await waits for objects of an API server, for the start of controllers, and for durations.
 package await
 
 import (
@@ -80,5 +80,15 @@ func Manager(ctx context.Context, m manager.Manager, timeout time.Duration) erro
 		return fmt.Errorf("failed to start the controllers: %w", err)
 	case <-time.After(timeout):
 		return errors.New("failed to start the controllers: the management cluster does not return their objects")
+	}
+}
+
+// Duration returns after a duration, or with the error of ctx if ctx ends earlier.
+func Duration(ctx context.Context, d time.Duration) error {
+	select {
+	case <-ctx.Done():
+		return ctx.Err()
+	case <-time.After(d):
+		return nil
 	}
 }

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"github.com/drover-project/drover/lab/internal/await"
 )
 
 const (
@@ -42,6 +44,9 @@ const (
 	Unreachable Phase = "unreachable"
 	// UpgradeRest upgrades as many other clusters meanwhile.
 	UpgradeRest Phase = "upgradeRest"
+	// Reconnect is the time from the end of the outage until the program is connected to all
+	// clusters and no reconcile is due.
+	Reconnect Phase = "reconnect"
 	// Delete deletes all clusters.
 	Delete Phase = "delete"
 	// After is a quiet minute without clusters.
@@ -62,20 +67,20 @@ type Result struct {
 }
 
 // Phases contains all phases, in order.
-var Phases = []Phase{Idle, Create, Restart, Rest, Upgrade, Unreachable, UpgradeRest, Delete, After}
+var Phases = []Phase{Idle, Create, Restart, Rest, Upgrade, Unreachable, UpgradeRest, Reconnect, Delete, After}
 
 // work returns the work of each phase. A phase without work is skipped.
 func (r *run) work() map[Phase]func(context.Context) error {
 	o, unreachable := r.options, r.options.unreachable()
 	work := map[Phase]func(context.Context) error{
-		Idle: r.rest, Create: r.create, Restart: r.restart, After: r.rest,
-		Rest:    func(ctx context.Context) error { return sleep(ctx, o.Rest) },
+		Idle: r.rest, Create: r.create, Restart: r.restart, Delete: r.delete, After: r.rest,
+		Rest:    func(ctx context.Context) error { return await.Duration(ctx, o.Rest) },
 		Upgrade: func(ctx context.Context) error { return r.upgrade(ctx, unreachable, o.Upgrades) },
-		Delete:  func(ctx context.Context) error { r.reach(unreachable, true); return r.delete(ctx) },
 	}
 	if unreachable > 0 {
 		work[Unreachable] = func(ctx context.Context) error { r.reach(unreachable, false); return r.rest(ctx) }
 		work[UpgradeRest] = func(ctx context.Context) error { return r.upgrade(ctx, unreachable+o.Upgrades, o.Upgrades) }
+		work[Reconnect] = func(ctx context.Context) error { r.reach(unreachable, true); return r.awaitIdle(ctx) }
 	}
 	return work
 }
@@ -118,7 +123,7 @@ func Measure(ctx context.Context, o Options, progress func(Phase, Usage)) (*Resu
 func (r *run) measure(ctx context.Context, phase Phase, do func(context.Context) error) (Usage, error) {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
-	if err := sleep(ctx, pauses[phase]); err != nil {
+	if err := await.Duration(ctx, pauses[phase]); err != nil {
 		return Usage{}, err
 	}
 	before, _, _, err := r.scrape(ctx)
@@ -138,4 +143,4 @@ func (r *run) measure(ctx context.Context, phase Phase, do func(context.Context)
 	return after.since(before), err
 }
 
-func (r *run) rest(ctx context.Context) error { return sleep(ctx, quiet) }
+func (r *run) rest(ctx context.Context) error { return await.Duration(ctx, quiet) }

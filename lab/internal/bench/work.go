@@ -12,6 +12,8 @@ import (
 	"k8s.io/utils/ptr"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/drover-project/drover/lab/internal/await"
 )
 
 const (
@@ -60,12 +62,16 @@ func (r *run) awaitWorkers(ctx context.Context) error {
 	})
 }
 
-// restart returns when the program is connected to all clusters and has had no
-// work for two polls.
 func (r *run) restart(ctx context.Context) error {
 	if err := r.startProgram(context.WithoutCancel(ctx)); err != nil {
 		return err
 	}
+	return r.awaitIdle(ctx)
+}
+
+// awaitIdle returns when the program is connected to all clusters and has had no
+// work for two polls.
+func (r *run) awaitIdle(ctx context.Context) error {
 	idle := 0
 	return until(ctx, func() (string, error) {
 		_, connected, busy, err := r.scrape(ctx)
@@ -87,7 +93,7 @@ func (r *run) upgrade(ctx context.Context, first, number int) error {
 			return fmt.Errorf("upgrade %s: %w", clusterName(i), err)
 		}
 		// Real rollouts do not begin at the same moment. Otherwise all servers would join at once.
-		if err := sleep(ctx, r.options.Boot/time.Duration(number)); err != nil {
+		if err := await.Duration(ctx, r.options.Boot/time.Duration(number)); err != nil {
 			return err
 		}
 	}
@@ -171,17 +177,8 @@ func until(ctx context.Context, check func() (missing string, err error)) error 
 		if err != nil || missing == "" {
 			return err
 		}
-		if err := sleep(ctx, poll); err != nil {
+		if err := await.Duration(ctx, poll); err != nil {
 			return errors.Join(errors.New(missing), err)
 		}
-	}
-}
-
-func sleep(ctx context.Context, d time.Duration) error {
-	select {
-	case <-ctx.Done():
-		return ctx.Err()
-	case <-time.After(d):
-		return nil
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/drover-project/drover/lab/internal/await"
 	"github.com/drover-project/drover/lab/internal/host/control"
 	"github.com/drover-project/drover/lab/internal/scenario/timeline"
 )
@@ -44,7 +45,7 @@ func (c *Cluster) loseNodeWhileDraining(ctx context.Context) {
 	cut := time.Now()
 	c.disturb(ctx, victim, control.Cut)
 	c.waitNodeLost(ctx, victim, cut)
-	require(pass(ctx, lostTime))
+	require(await.Duration(ctx, lostTime))
 	c.r.Note("the network of %s works again", victim.Name)
 	c.disturb(ctx, victim, control.Heal)
 }

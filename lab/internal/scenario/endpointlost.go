@@ -8,6 +8,7 @@ import (
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/drover-project/drover/lab/internal/await"
 	"github.com/drover-project/drover/lab/internal/host/control"
 	"github.com/drover-project/drover/lab/internal/scenario/timeline"
 )
@@ -29,7 +30,7 @@ func playEndpointBlackhole(ctx context.Context, r *Run) {
 	r.waitEvent(ctx, "the replacement to join", timeline.Event{Kind: timeline.MemberAdded, At: c.began})
 	machines := must(c.servers(ctx))
 	lost := time.Now()
-	c.loseEndpoint(ctx, func() { require(pass(ctx, endpointLost)) })
+	c.loseEndpoint(ctx, func() { require(await.Duration(ctx, endpointLost)) })
 	for _, m := range machines {
 		if m.Spec.Version == versionNew {
 			continue // it is joining

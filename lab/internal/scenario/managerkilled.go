@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/drover-project/drover/lab/internal/await"
 	"github.com/drover-project/drover/lab/internal/beside"
 	"github.com/drover-project/drover/lab/internal/host/control"
 	"github.com/drover-project/drover/lab/internal/scenario/timeline"
@@ -25,7 +26,7 @@ var managerKilled = Scenario{
 func playManagerKilled(ctx context.Context, r *Run) {
 	c := r.incident(ctx, Spec{Name: "killed", Servers: 3, Version: versionOld, MaxSurge: 1, DrainSeconds: 60}, 0)
 	c.askForUpgrade(ctx)
-	kills := r.killManager(ctx, func(ctx context.Context, kills int) error { return pass(ctx, managerLife(kills)) }, func() {
+	kills := r.killManager(ctx, func(ctx context.Context, kills int) error { return await.Duration(ctx, managerLife(kills)) }, func() {
 		c.WaitComplete(ctx, c.Spec.Servers, versionNew)
 	})
 	r.Check("manager", "was killed many times", kills >= 10, "%d times", kills)

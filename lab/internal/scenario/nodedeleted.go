@@ -7,6 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
+	"github.com/drover-project/drover/lab/internal/await"
 	"github.com/drover-project/drover/lab/internal/scenario/timeline"
 )
 
@@ -25,7 +26,7 @@ func playNodeDeleted(ctx context.Context, r *Run) {
 	victim := c.follower(ctx)
 	c.deleteNode(ctx, victim)
 	r.waitEvent(ctx, "RKE2 to take the member out", timeline.Event{Kind: timeline.MemberGone, Node: victim.Status.NodeRef.Name})
-	require(pass(ctx, undisturbed))
+	require(await.Duration(ctx, undisturbed))
 	left := timeline.Departures(r.Log.Events())
 	var others []string
 	for _, d := range left {

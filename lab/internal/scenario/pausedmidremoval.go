@@ -8,6 +8,7 @@ import (
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/cluster-api/util/conditions"
 
+	"github.com/drover-project/drover/lab/internal/await"
 	"github.com/drover-project/drover/lab/internal/scenario/timeline"
 )
 
@@ -43,7 +44,7 @@ func playPausedMidRemoval(ctx context.Context, r *Run) {
 		c.setPaused(ctx, true)
 		paused = time.Now()
 	})
-	require(pass(ctx, pauseTime))
+	require(await.Duration(ctx, pauseTime))
 	changes := r.interventions(paused, func(e timeline.Event) bool { return e.Object != heldHook })
 	r.checkNone("control plane", "nothing changes while the Cluster is paused", changes, "%d changes in %s", len(changes), pauseTime)
 	c.setPaused(ctx, false)

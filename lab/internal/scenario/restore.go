@@ -7,6 +7,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
+	"github.com/drover-project/drover/lab/internal/await"
 	"github.com/drover-project/drover/lab/internal/host/control"
 	"github.com/drover-project/drover/lab/internal/scenario/timeline"
 )
@@ -104,7 +105,7 @@ func (r *Run) killAtEachChange(ctx context.Context, steps func()) {
 	known := changes()
 	kills := r.killManager(ctx, func(ctx context.Context, _ int) error {
 		for changes() == known {
-			if err := pass(ctx, pollPeriod/5); err != nil {
+			if err := await.Duration(ctx, pollPeriod/5); err != nil {
 				return err
 			}
 		}

@@ -121,16 +121,6 @@ func (r *Run) script(ctx context.Context, machine, script string) (output string
 	return output, nil
 }
 
-// pass returns after some time in which something is watched.
-func pass(ctx context.Context, long time.Duration) error {
-	select {
-	case <-ctx.Done():
-		return ctx.Err()
-	case <-time.After(long):
-		return nil
-	}
-}
-
 // watch looks for faults again and again for some time. The first faults end the watch.
 func (r *Run) watch(ctx context.Context, long time.Duration, look func(context.Context) ([]string, error)) (looks int, faults []string) {
 	deadline := time.Now().Add(long)

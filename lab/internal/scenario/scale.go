@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/drover-project/drover/lab/internal/await"
 	"github.com/drover-project/drover/lab/internal/scenario/probe"
 	"github.com/drover-project/drover/lab/internal/scenario/timeline"
 )
@@ -50,7 +51,7 @@ func (c *Cluster) scale(ctx context.Context, servers int) time.Duration {
 func (c *Cluster) watchForPair(ctx context.Context) <-chan string {
 	found := make(chan string, 1)
 	go func() {
-		for pass(ctx, 100*time.Millisecond) == nil {
+		for await.Duration(ctx, 100*time.Millisecond) == nil {
 			if text := c.readThroughPair(ctx); text != "" {
 				found <- text
 				return

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/drover-project/drover/lab/internal/await"
 	"github.com/drover-project/drover/lab/internal/host/control"
 	"github.com/drover-project/drover/lab/internal/scenario/timeline"
 )
@@ -29,7 +30,7 @@ func playServerReboots(ctx context.Context, r *Run) {
 	r.Note("the host of %s is off for %s", victim.Name, rebootTime)
 	off := time.Now()
 	c.disturb(ctx, victim, control.Kill)
-	require(pass(ctx, rebootTime))
+	require(await.Duration(ctx, rebootTime))
 	taken := r.interventions(off, func(e timeline.Event) bool { return e.Machine == victim.Name || e.Node == node })
 	r.checkNone(victim.Name, "is left alone while its host is off", taken, "%d steps against it", len(taken))
 	if len(taken) > 0 {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/drover-project/drover/lab/internal/await"
 	"github.com/drover-project/drover/lab/internal/host/control"
 	"github.com/drover-project/drover/lab/internal/scenario/probe"
 )
@@ -52,7 +53,7 @@ func (c *Cluster) rest(ctx context.Context) probe.Activity {
 	r := c.r
 	before := must(r.managerActivity(ctx))
 	r.Note("nothing happens for %s", steadyTime)
-	require(pass(ctx, steadyTime))
+	require(await.Duration(ctx, steadyTime))
 	// A change of an irrelevant label on a Machine triggers reconciles.
 	label := time.Now().Format("150405")
 	patch(ctx, r.Management, &must(c.servers(ctx))[0], fields{"metadata": fields{"labels": fields{"scenario.example.com/steady": label}}})

@@ -37,7 +37,7 @@ func sections(clusters float64) []section {
 	hourly := func(f figure) figure {
 		return figure{f.name + ", per cluster and hour", func(u bench.Usage) float64 { return f.value(u) / max(u.Seconds, 1) * 3600 / clusters }}
 	}
-	size := []figure{resident, heap, goroutines, openFiles}
+	size := []figure{resident, anonymous, heap, goroutines, openFiles}
 	return []section{
 		{bench.Rest, "At rest", []figure{cpuRate, resident, anonymous, heap, goroutines, openFiles, hourly(reads), hourly(writes), hourly(probes), hourly(requests)}},
 		{bench.Create, "Create all clusters", []figure{duration, cpu, writes}},
@@ -45,6 +45,7 @@ func sections(clusters float64) []section {
 		{bench.Upgrade, "Upgrade", []figure{duration, cpu, reads, writes, resident, hookMedian, hookTail}},
 		{bench.Unreachable, "30 % of the clusters are unreachable for a minute", []figure{cpu, reads}},
 		{bench.UpgradeRest, "Upgrade of other clusters meanwhile", []figure{duration, hookMedian, hookTail}},
+		{bench.Reconnect, "End of the outage, until all clusters are connected", []figure{duration, cpu}},
 		{bench.Delete, "Delete all clusters", []figure{duration, cpu}},
 		{bench.After, "After the deletion", size},
 		{bench.Idle, "Before the first cluster", size},
