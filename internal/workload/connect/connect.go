@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"time"
 
+	"sigs.k8s.io/cluster-api/util/collections"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/drover-project/drover/internal/management/scope"
@@ -92,6 +93,9 @@ func (s *Session) routes() []etcd.Route {
 // name of the pod from the manifest and the node.
 func portForward(w *workload.Cluster) etcd.Dialer {
 	return func(ctx context.Context, node string) (net.Conn, error) {
+		if etcd.IsMachineTarget(node) {
+			return nil, etcd.ErrNoRoute
+		}
 		return w.DialPod(ctx, workload.SystemNamespace, "etcd-"+node, etcd.Port)
 	}
 }
@@ -102,6 +106,10 @@ func clientPort(s *scope.Scope) etcd.Route {
 	addresses := map[string][]string{}
 	for _, node := range s.NodeNames() {
 		addresses[node] = s.AddressesOf(node)
+	}
+	for name, m := range s.Machines {
+		alone := scope.Scope{Machines: collections.FromMachines(m)}
+		addresses[etcd.MachineTarget(name)] = alone.AddressesOf(m.Status.NodeRef.Name)
 	}
 	return etcd.Route{Path: model.ClientPort, Dial: func(ctx context.Context, node string) (net.Conn, error) {
 		var problems []error

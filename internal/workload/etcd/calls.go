@@ -157,7 +157,7 @@ func (c *Cluster) call(ctx context.Context, node, what string, do func(context.C
 		c.drop(node, conn)
 		c.remember(node, true)
 	}
-	return fmt.Errorf("etcd on node %s: %s: %w", node, what, err)
+	return fmt.Errorf("%s: %s: %w", Describe(node), what, err)
 }
 
 func hex(id uint64) string { return strconv.FormatUint(id, 16) }

@@ -130,7 +130,7 @@ func (p *Pool) closeIdle() {
 }
 
 // Cluster provides access to the etcd members of one cluster. Members are
-// identified by their node.
+// identified by their node, or by a MachineTarget.
 type Cluster struct {
 	now         func() time.Time
 	fingerprint string
@@ -220,7 +220,7 @@ func (c *Cluster) connect(node string) (*grpc.ClientConn, error) {
 		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: 10 * time.Second, Timeout: CallTimeout}),
 	)
 	if err != nil {
-		return nil, fmt.Errorf("etcd on node %s: %w", node, err)
+		return nil, fmt.Errorf("%s: %w", Describe(node), err)
 	}
 	return opened, nil
 }

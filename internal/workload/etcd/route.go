@@ -78,6 +78,8 @@ func dialFirst(ctx context.Context, routes []Route, node string) (net.Conn, mode
 		case begun < len(routes):
 			begin()
 			next.Reset(headStart)
+		case ended == begun && len(problems) == 0:
+			return nil, "", errors.New("the Machine has no IP address in status.addresses")
 		case ended == begun:
 			return nil, "", errors.Join(problems...)
 		}

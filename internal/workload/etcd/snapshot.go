@@ -20,7 +20,7 @@ const snapshotStall = 30 * time.Second
 // contain a part of the snapshot.
 func (c *Cluster) Snapshot(ctx context.Context, node string, w io.Writer) error {
 	if err := c.snapshot(ctx, node, w); err != nil {
-		return fmt.Errorf("etcd on node %s: snapshot: %w", node, err)
+		return fmt.Errorf("%s: snapshot: %w", Describe(node), err)
 	}
 	return nil
 }
