@@ -48,16 +48,17 @@ func (r registration) current() desired.Registration {
 // host returns the host at which the machine joins.
 func (r registration) host() (string, error) { return r.through(r.current()) }
 
-// directAddresses returns the addresses of servers that a joining server tries before the control-plane endpoint. With
-// the other methods the user has chosen the host, and workers need no answer from etcd.
+// directAddresses returns the addresses of servers that a joining server tries before the host. The host may be a load
+// balancer, or a server that is gone when the machine boots. With the method "address" the user has chosen the host, and
+// workers need no answer from etcd.
 func (r registration) directAddresses() []string {
-	if !r.IsServer() || r.current().Method != controlplanev1.RegistrationControlPlaneEndpoint {
+	method := r.current().Method
+	if !r.IsServer() || method == controlplanev1.RegistrationAddress {
 		return nil
 	}
 	// The machine checks which servers respond. A server that joined a moment ago may not count as joined here.
-	servers := slices.DeleteFunc(slices.Clone(r.servers), func(m clusterv1.Machine) bool { return !m.DeletionTimestamp.IsZero() })
 	var hosts []string
-	for _, address := range addressesOf(servers, controlplanev1.RegistrationInternalFirst) {
+	for _, address := range addressesOf(slices.DeleteFunc(slices.Clone(r.servers), isReleased), method) {
 		if address != "" && !r.hasAddress(address) {
 			hosts = append(hosts, address)
 		}
@@ -89,8 +90,8 @@ func (r registration) certified(server *clusterv1.Machine, wanted desired.Regist
 }
 
 // through returns the host for a method. If the host is the address of a server, the server must be in the list of the
-// control plane (healthy and not leaving). After a change of the method, a server with a Node and without an unhealthy
-// member is enough.
+// control plane. After a change of the method, a server with a Node and without an unhealthy member is enough. A worker
+// gets only one address, and therefore waits for a server that stays.
 func (r registration) through(method desired.Registration) (string, error) {
 	switch method.Method {
 	case controlplanev1.RegistrationControlPlaneEndpoint:
@@ -110,7 +111,7 @@ func (r registration) through(method desired.Registration) (string, error) {
 			return r.Joined, nil
 		}
 		for _, address := range r.serverAddresses(method) {
-			if address != "" && !r.hasAddress(address) {
+			if address != "" && !r.hasAddress(address) && (r.IsServer() || !r.leaves(method, address)) {
 				return address, nil
 			}
 		}
@@ -125,8 +126,22 @@ func (r registration) serverAddresses(method desired.Registration) []string {
 		return r.controlPlane.Status.AvailableServerIPs
 	}
 	return addressesOf(slices.DeleteFunc(slices.Clone(r.servers), func(m clusterv1.Machine) bool {
-		return !m.DeletionTimestamp.IsZero() || !hasJoined(&m)
+		return isReleased(m) || !hasJoined(&m)
 	}), method.Method)
+}
+
+// leaves reports whether an address belongs to a server that is being deleted.
+func (r registration) leaves(method desired.Registration, address string) bool {
+	return slices.ContainsFunc(r.servers, func(m clusterv1.Machine) bool {
+		return !m.DeletionTimestamp.IsZero() && report.AddressFor(&m, method.Method) == address
+	})
+}
+
+// isReleased reports whether the host of a server may be deleted at any moment. Until then a leaving server accepts
+// joins, also after the drain.
+func isReleased(m clusterv1.Machine) bool {
+	_, held := m.Annotations[controlplanev1.PreTerminateHookCleanupAnnotation]
+	return !m.DeletionTimestamp.IsZero() && !held
 }
 
 // hasJoined reports whether a server has a Node and no member known to be unhealthy.
@@ -134,12 +149,17 @@ func hasJoined(m *clusterv1.Machine) bool {
 	return m.Status.NodeRef.IsDefined() && !conditions.IsFalse(m, controlplanev1.MachineEtcdMemberHealthyCondition)
 }
 
-// addressesOf returns the addresses of servers. Servers that have joined come first, and of these the up-to-date ones,
-// which stay the longest.
+// addressesOf returns the addresses of servers. Working servers come first, and of these the ones that stay the longest.
 func addressesOf(servers []clusterv1.Machine, method controlplanev1.RegistrationMethod) []string {
 	rank := func(m *clusterv1.Machine) (rank int) {
-		if !hasJoined(m) {
+		if !hasJoined(m) || conditions.IsFalse(m, controlplanev1.MachineAPIServerPodHealthyCondition) {
+			rank += 8
+		}
+		if !m.DeletionTimestamp.IsZero() {
 			rank += 2
+			if _, queued := m.Annotations[controlplanev1.PreDrainHookLoadBalancerExclusionAnnotation]; !queued {
+				rank += 2
+			}
 		}
 		if conditions.IsFalse(m, controlplanev1.MachineUpToDateCondition) {
 			rank++

@@ -75,8 +75,7 @@ func TestHostToJoinThrough(t *testing.T) {
 	}
 }
 
-// A joining server that registers at the endpoint first tries all servers that
-// stay. A server without a Node may have joined a moment ago.
+// A joining server first tries the other servers. A server without a Node may have joined a moment ago.
 func TestDirectAddresses(t *testing.T) {
 	server := func(name, address string) clusterv1.Machine {
 		return madeWith(name, "control-plane-endpoint", "{}", clusterv1.MachineAddress{Type: clusterv1.MachineInternalIP, Address: address})
@@ -94,7 +93,7 @@ func TestDirectAddresses(t *testing.T) {
 	}
 	servers[len(servers)-1].Status.NodeRef.Name = ""
 	for method, want := range map[controlplanev1.RegistrationMethod]string{
-		"": "10.0.0.3 10.0.0.1 10.0.0.2 10.0.0.4", "control-plane-endpoint": "10.0.0.3 10.0.0.1 10.0.0.2 10.0.0.4", "address": "", "internal-first": "", "external-only-ips": "",
+		"": "10.0.0.3 10.0.0.1 10.0.0.2 10.0.0.4", "control-plane-endpoint": "10.0.0.3 10.0.0.1 10.0.0.2 10.0.0.4", "address": "", "internal-first": "10.0.0.3 10.0.0.1 10.0.0.2 10.0.0.4", "external-only-ips": "",
 	} {
 		machine := server("x", "10.0.0.99")
 		delete(machine.Annotations, controlplanev1.RegistrationAnnotation)
@@ -192,5 +191,39 @@ func TestHasServer(t *testing.T) {
 		if got := join.hasServer(); got != test.want {
 			t.Errorf("%s: %v", name, got)
 		}
+	}
+}
+
+func TestHeldServersAreJoinTargets(t *testing.T) {
+	server := func(address string, hooks ...string) clusterv1.Machine {
+		m := madeWith(address, "", "{}", clusterv1.MachineAddress{Type: clusterv1.MachineInternalIP, Address: address})
+		m.DeletionTimestamp = ptr.To(metav1.Now())
+		for _, hook := range hooks {
+			m.Annotations[hook] = ""
+		}
+		return m
+	}
+	const preDrain, preTerminate = controlplanev1.PreDrainHookLoadBalancerExclusionAnnotation, controlplanev1.PreTerminateHookCleanupAnnotation
+	crashes := server("crashes")
+	crashes.DeletionTimestamp = nil
+	crashes.Status.Conditions = []metav1.Condition{{Type: controlplanev1.MachineAPIServerPodHealthyCondition, Status: metav1.ConditionFalse}}
+	cp := &controlplanev1.RKE2ControlPlane{}
+	cp.Spec.RegistrationMethod, cp.Status.AvailableServerIPs = controlplanev1.RegistrationInternalFirst, []string{"queued"}
+	join := registration{Target: &Target{Cluster: &clusterv1.Cluster{}}, controlPlane: cp, servers: []clusterv1.Machine{
+		crashes, server("released"), server("drained", preTerminate), server("queued", preDrain, preTerminate),
+	}}
+	join.Cluster.Spec.ControlPlaneEndpoint.Host = "endpoint"
+	for method, want := range map[string]string{"control-plane-endpoint": "endpoint", "internal-first": "queued", "internal-only-ips": "queued"} {
+		join.Machine = ptr.To(madeWith("x", method, "{}"))
+		if got := strings.Join(join.directAddresses(), " "); got != "queued drained crashes" {
+			t.Errorf("%s: the server tries %q", method, got)
+		}
+		if got, err := join.host(); err != nil || got != want {
+			t.Errorf("%s: %q, %v; want %q", method, got, err, want)
+		}
+	}
+	join.Machine = &clusterv1.Machine{}
+	if got, err := join.host(); err == nil {
+		t.Errorf("the only address of a worker is the leaving server %q", got)
 	}
 }

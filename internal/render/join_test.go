@@ -23,6 +23,10 @@ func once(code string) string {
 	return startsRKE2 + `[ "$1" != start ] || [ -e "$CALLS.2" ] || { touch "$CALLS.2"; exit ` + code + `; }`
 }
 
+// hangsOnce has the first start hang.
+const hangsOnce = startsRKE2 + `rm -f "$CALLS.hangs"
+[ "$1" != start ] || [ -e "$CALLS.2" ] || { touch "$CALLS.2" "$CALLS.hangs"; exec /bin/sleep 300; }`
+
 // TestServerToJoin lets the script choose among servers, of which one works and one is itself joining.
 func TestServerToJoin(t *testing.T) {
 	joining, works := loopbackHosts()
@@ -37,6 +41,8 @@ func TestServerToJoin(t *testing.T) {
 		own                string
 		systemctl, journal string
 		want               []string
+		// lacks are programs that the host does not have.
+		lacks []string
 	}{
 		"no server is known":          {want: []string{endpoint}},
 		"one works":                   {servers: []string{"127.0.0.9", works}, want: []string{worksURL}},
@@ -48,6 +54,12 @@ func TestServerToJoin(t *testing.T) {
 		"the server has failed since": {servers: []string{works}, systemctl: once("124"), journal: "hangs", want: []string{worksURL, "stop", endpoint}},
 		"the endpoint leads back":     {systemctl: once("124"), journal: "hangs", want: []string{endpoint, "stop", endpoint}},
 		"RKE2 takes long":             {servers: []string{works}, systemctl: once("124"), want: []string{worksURL, worksURL}},
+		"timeout of BusyBox":          {servers: []string{works}, systemctl: once("143"), want: []string{worksURL, worksURL}},
+		"no timeout":                  {lacks: []string{"timeout"}, servers: []string{joining, works}, want: []string{worksURL}},
+		"no timeout, RKE2 refuses":    {lacks: []string{"timeout"}, servers: []string{works}, systemctl: once("1"), want: []string{worksURL, endpoint}},
+		"no timeout, RKE2 hangs":      {lacks: []string{"timeout"}, systemctl: hangsOnce, journal: "hangs", want: []string{endpoint, "stop", endpoint}},
+		"no bash":                     {lacks: []string{"bash"}, servers: []string{joining, works}, systemctl: once("1"), want: []string{supervisorURL(joining), worksURL}},
+		"no bash and no timeout":      {lacks: []string{"bash", "timeout"}, servers: []string{works}, want: []string{worksURL}},
 	} {
 		for name, shell := range shells(t) {
 			t.Run(name+"/"+title, func(t *testing.T) {
@@ -61,6 +73,10 @@ func TestServerToJoin(t *testing.T) {
 				}
 				if c.journal != "" {
 					programs["journalctl"] = `echo "level=info msg=\"Waiting to retrieve etcd cluster member list: x\""`
+				}
+				for _, name := range c.lacks {
+					// Seconds pass at once only while RKE2 hangs.
+					programs[name], programs["sleep"] = "exit 127", `[ "$1" != 1 ] || [ -e "$CALLS.hangs" ] || /bin/sleep 1`
 				}
 				m := machineOf(t, shell, &in, programs)
 				if c.own != "" {

@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/cluster-api/util/conditions"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/version"
 )
 
@@ -101,7 +102,7 @@ func (r reporter) machinesUpToDate() metav1.Condition {
 		controlplanev1.NotUpToDateReason, controlplanev1.UpToDateUnknownReason, controlplanev1.UpToDateReason)
 }
 
-// summary aggregates listOf condition of all Machines, with the aggregation of
+// summary aggregates one condition of all Machines, with the aggregation of
 // Cluster API.
 func (r reporter) summary(of, kind, notReason, unknownReason, reason string) metav1.Condition {
 	if len(r.machines) == 0 {
@@ -138,10 +139,11 @@ func listOf(address string) []string {
 	return []string{address}
 }
 
-// machineAddresses returns listOf address of each server that accepts new nodes.
+// machineAddresses returns one address of each server that accepts new nodes.
 // Servers that are about to be replaced or deleted come last, so that nodes join
 // through servers that stay. The other servers are sorted by age, so that the
-// order is stable.
+// order is stable. If no healthy server stays, the result has the servers that
+// may still work: a replacement has to join through one of them.
 func (r reporter) machineAddresses(method controlplanev1.RegistrationMethod) []string {
 	if r.initialized() && !r.Snapshot.WorkloadObserved() {
 		// Unreachable servers may still accept nodes. An empty list would prevent
@@ -152,13 +154,19 @@ func (r reporter) machineAddresses(method controlplanev1.RegistrationMethod) []s
 	slices.SortStableFunc(machines, func(a, b *clusterv1.Machine) int {
 		return cmp.Or(cmp.Compare(r.departureRank(a.Name), r.departureRank(b.Name)), a.CreationTimestamp.Compare(b.CreationTimestamp.Time))
 	})
-	var out []string
-	for _, m := range machines {
-		if address := AddressFor(m, method); r.accepts(m.Name) && address != "" && !slices.Contains(out, address) {
-			out = append(out, address)
+	addresses := func(fits func(model.Machine) bool) (out []string) {
+		for _, m := range machines {
+			seen, ok := r.Snapshot.MachineByName(m.Name)
+			if address := AddressFor(m, method); ok && fits(seen) && address != "" && !slices.Contains(out, address) {
+				out = append(out, address)
+			}
 		}
+		return out
 	}
-	return out
+	if out := addresses(r.accepts); len(out) > 0 {
+		return out
+	}
+	return addresses(r.mayAccept)
 }
 
 // departureRank returns 0 for a server that stays. For the other servers, a
@@ -171,17 +179,21 @@ func (r reporter) departureRank(machine string) int {
 	return len(r.Order) - i
 }
 
-// accepts reports whether a server is known to accept new nodes.
-func (r reporter) accepts(machine string) bool {
-	m, ok := r.Snapshot.MachineByName(machine)
-	if !ok || m.Deleting || !m.NodeReady() {
+// accepts reports whether a server stays and is known to accept new nodes.
+func (r reporter) accepts(m model.Machine) bool {
+	member, listed := r.Snapshot.MemberOf(m.Name)
+	return r.mayAccept(m) && !m.Deleting && m.NodeReady() && (!r.Snapshot.ControlPlane.HasMembers() || listed && member.HealthyVoter())
+}
+
+// mayAccept reports whether a server runs, and no known fact prevents a join.
+func (r reporter) mayAccept(m model.Machine) bool {
+	api := m.Components["kube-apiserver"]
+	if !m.Node.Value.Exists || r.Snapshot.Unreachable(&m) || m.HostGone() || m.Deleting && !m.PreTerminateHook || api.Known && !api.Value {
 		return false
 	}
-	if !r.Snapshot.ControlPlane.HasMembers() {
-		return true
-	}
-	member, listed := r.Snapshot.MemberOf(machine)
-	return listed && member.HealthyVoter()
+	member, listed := r.Snapshot.MemberOf(m.Name)
+	return !r.Snapshot.ControlPlane.HasMembers() || !r.Snapshot.Etcd.Members.Known ||
+		listed && member.Voter() && (member.Answers.Value || !member.Answers.Known)
 }
 
 // AddressFor returns the address of a server that the registration method

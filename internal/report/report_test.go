@@ -168,6 +168,11 @@ func TestCounters(t *testing.T) {
 }
 
 func TestServerAddresses(t *testing.T) {
+	deleteAll := func(in *Input) {
+		for i := range in.Snapshot.Machines {
+			in.Snapshot.Machines[i].Deleting, in.Snapshot.Machines[i].PreTerminateHook = true, true
+		}
+	}
 	for name, test := range map[string]struct {
 		method controlplanev1.RegistrationMethod
 		change func(in *Input)
@@ -183,6 +188,17 @@ func TestServerAddresses(t *testing.T) {
 			silence(in)
 			in.ControlPlane.Status.AvailableServerIPs = []string{"10.1.0.9"}
 		}, "10.1.0.9"},
+		"all are held": {controlplanev1.RegistrationInternalFirst, deleteAll, "10.1.0.1 10.1.0.2 10.1.0.3"},
+		"one is held, one released, one stopped": {controlplanev1.RegistrationInternalFirst, func(in *Input) {
+			deleteAll(in)
+			in.Snapshot.Machines[0].PreTerminateHook = false
+			in.Snapshot.Etcd.Members.Value[1].Answers = model.Known(false, now)
+		}, "10.1.0.3"},
+		"the only one that stays has no API server": {controlplanev1.RegistrationInternalFirst, func(in *Input) {
+			deleteAll(in)
+			in.Snapshot.Machines[0].Deleting = false
+			in.Snapshot.Machines[0].Components["kube-apiserver"] = model.Known(false, now)
+		}, "10.1.0.2 10.1.0.3"},
 		"internal only":    {controlplanev1.RegistrationInternalOnlyIPs, func(*Input) {}, "10.1.0.1 10.1.0.2 10.1.0.3"},
 		"the endpoint":     {controlplanev1.RegistrationControlPlaneEndpoint, func(*Input) {}, "10.0.0.1"},
 		"who goes is last": {controlplanev1.RegistrationInternalFirst, func(in *Input) { in.Order = []string{"cp-a", "cp-b"} }, "10.1.0.3 10.1.0.2 10.1.0.1"},
