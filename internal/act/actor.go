@@ -98,6 +98,12 @@ func (a *Actor) do(ctx context.Context, s *scope.Scope, snap model.Snapshot, act
 		return a.excludeFromLoadBalancers(ctx, s, snap, act)
 	case model.ReleasePreDrainHook:
 		return a.releasePreDrainHook(ctx, s, act)
+	case model.SetNodeRef:
+		return a.setNodeRef(ctx, s, act)
+	case model.BlockJoins:
+		return a.blockJoins(ctx, s, snap)
+	case model.AllowJoins:
+		return a.removeMember(ctx, s, snap, model.RemoveMember{Member: snap.Etcd.Placeholder, Name: "placeholder"})
 	case model.MoveLeader:
 		return a.moveLeader(ctx, s, snap, act)
 	case model.RequestMemberRemoval:

@@ -47,11 +47,40 @@ func (a *Actor) restoreHooks(ctx context.Context, s *scope.Scope, act model.Rest
 	})
 }
 
-// releasePreDrainHook allows the Machine controller to drain the Machine's Node.
+// releasePreDrainHook allows the Machine controller to drain the Machine's Node. The
+// Machine controller drains no Node once it has recorded a wait for the pre-terminate
+// hook, so that record is removed first (ADR 22).
 func (a *Actor) releasePreDrainHook(ctx context.Context, s *scope.Scope, act model.ReleasePreDrainHook) error {
+	if d := s.Machines[act.Machine].Status.Deletion; d != nil && !d.WaitForPreTerminateHookStartTime.IsZero() {
+		err := a.patchMachineStatus(ctx, s, act.Machine, func(status *clusterv1.MachineStatus) {
+			status.Deletion.WaitForPreTerminateHookStartTime = metav1.Time{}
+		})
+		if err != nil {
+			return err
+		}
+	}
 	return a.annotateMachine(ctx, s, act.Machine, func(annotations map[string]string) {
 		delete(annotations, controlplanev1.PreDrainHookLoadBalancerExclusionAnnotation)
 	})
+}
+
+// setNodeRef names the Node that the Machine controller can't find by the provider ID.
+func (a *Actor) setNodeRef(ctx context.Context, s *scope.Scope, act model.SetNodeRef) error {
+	return a.patchMachineStatus(ctx, s, act.Machine, func(status *clusterv1.MachineStatus) { status.NodeRef.Name = act.Node })
+}
+
+// patchMachineStatus updates the status of a Machine in the API and in the scope, for
+// later writes of the same action. The request fails if the Machine has changed since
+// the decision.
+func (a *Actor) patchMachineStatus(ctx context.Context, s *scope.Scope, name string, change func(*clusterv1.MachineStatus)) error {
+	updated := s.Machines[name].DeepCopy()
+	change(&updated.Status)
+	patch := client.MergeFromWithOptions(s.Machines[name], client.MergeFromWithOptimisticLock{})
+	if err := a.Client.Status().Patch(ctx, updated, patch); err != nil {
+		return refuseIfChanged(err, "Machine "+name, "patch the status of")
+	}
+	s.Machines[name], s.Newer = updated, append(s.Newer, updated)
+	return nil
 }
 
 // releasePreTerminateHook allows the Machine controller to delete the host.

@@ -1,6 +1,7 @@
 package act
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -106,6 +107,19 @@ func (a *Actor) removeMember(ctx context.Context, s *scope.Scope, snap model.Sna
 	return nil
 }
 
+// blockJoins adds the placeholder. The next observation shows whether a server was faster.
+func (a *Actor) blockJoins(ctx context.Context, s *scope.Scope, snap model.Snapshot) error {
+	access, err := a.members(ctx, s)
+	if err != nil {
+		return err
+	}
+	voter, err := otherVoter(snap, 0)
+	if err != nil {
+		return err
+	}
+	return access.AddPlaceholder(ctx, voter)
+}
+
 func (a *Actor) members(ctx context.Context, s *scope.Scope) (*etcd.Cluster, error) {
 	session, err := a.open(ctx, s)
 	if err != nil {
@@ -114,10 +128,11 @@ func (a *Actor) members(ctx context.Context, s *scope.Scope) (*etcd.Cluster, err
 	return session.Etcd(ctx)
 }
 
+// nodeOf returns the target through which a member is reached.
 func nodeOf(snap model.Snapshot, member uint64) string {
 	for _, m := range snap.Etcd.Members.Value {
 		if m.ID == member {
-			return m.Node
+			return cmp.Or(m.Node, etcd.MachineTarget(m.Machine))
 		}
 	}
 	return ""
@@ -128,8 +143,8 @@ func nodeOf(snap model.Snapshot, member uint64) string {
 func otherVoter(snap model.Snapshot, member uint64) (string, error) {
 	best := ""
 	for _, m := range quorum.HealthyVoters(snap.Etcd.Members.Value) {
-		if m.ID != member && m.Node != "" && (best == "" || m.Leader) {
-			best = m.Node
+		if m.ID != member && (m.Node != "" || m.Machine != "") && (best == "" || m.Leader) {
+			best = nodeOf(snap, m.ID)
 		}
 	}
 	if best == "" {

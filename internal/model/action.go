@@ -63,7 +63,24 @@ type ExcludeFromLoadBalancers struct {
 	Machine string `json:"machine"`
 }
 
-// ReleasePreDrainHook allows the Machine controller to drain the Machine's Node.
+// SetNodeRef sets status.nodeRef of a Machine that is being deleted, so that the
+// Machine controller drains and deletes the Node.
+type SetNodeRef struct {
+	Machine string `json:"machine"`
+	Node    string `json:"node"`
+}
+
+// BlockJoins adds a placeholder to etcd: a learner that never starts. etcd accepts
+// one learner at a time, so the server of the Machine can't join any more.
+type BlockJoins struct {
+	Machine string `json:"machine"`
+}
+
+// AllowJoins removes the placeholder from etcd.
+type AllowJoins struct{}
+
+// ReleasePreDrainHook allows the Machine controller to drain the Machine's Node,
+// also if the Machine controller has skipped the drain before.
 type ReleasePreDrainHook struct {
 	Machine string `json:"machine"`
 }
@@ -152,6 +169,9 @@ func (DeleteMachine) action()            {}
 func (RestoreHooks) action()             {}
 func (ExcludeFromLoadBalancers) action() {}
 func (ReleasePreDrainHook) action()      {}
+func (SetNodeRef) action()               {}
+func (BlockJoins) action()               {}
+func (AllowJoins) action()               {}
 func (MoveLeader) action()               {}
 func (RequestMemberRemoval) action()     {}
 func (RemoveMember) action()             {}
@@ -190,6 +210,19 @@ func (a ExcludeFromLoadBalancers) Describe() string {
 func (a ReleasePreDrainHook) Describe() string {
 	return fmt.Sprintf("release the pre-drain hook of Machine %s", a.Machine)
 }
+
+// Describe implements Action.
+func (a SetNodeRef) Describe() string {
+	return fmt.Sprintf("record Node %s in the status of Machine %s", a.Node, a.Machine)
+}
+
+// Describe implements Action.
+func (a BlockJoins) Describe() string {
+	return fmt.Sprintf("add a placeholder to etcd, so that Machine %s can't join", a.Machine)
+}
+
+// Describe implements Action.
+func (AllowJoins) Describe() string { return "remove the placeholder from etcd" }
 
 // Describe implements Action.
 func (a MoveLeader) Describe() string {

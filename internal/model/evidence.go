@@ -32,10 +32,38 @@ func (s *Snapshot) Unreachable(m *Machine) bool {
 	return s.Etcd.Members.Known && !etcdAnswers
 }
 
+// IsUnhealthy reports whether a provisioned server is known not to work: the Node is
+// missing or not Ready, or a component or the etcd member reports a problem.
+func (s *Snapshot) IsUnhealthy(m *Machine) bool {
+	if m.NodeAbsent && m.InfrastructureReady || m.Node.Known && s.IsNotReady(m) || m.HasUnhealthyComponent() {
+		return true
+	}
+	member, _ := s.MemberOf(m.Name)
+	return member.Answers.Known && !member.Healthy()
+}
+
+// IsNotReady reports whether the Node is worse than it can be. Without a CNI a
+// Node is never Ready, but its kubelet reports.
+func (s *Snapshot) IsNotReady(m *Machine) bool {
+	lacksNetworkOnly := s.ControlPlane.NetworkOptional && m.Node.Known && m.Node.Value.Exists && m.Node.Value.Ready == ConditionFalse
+	return !m.NodeReady() && !lacksNetworkOnly
+}
+
+// HasUnhealthyComponent reports whether a static pod is known to be unhealthy.
+func (m *Machine) HasUnhealthyComponent() bool {
+	for _, c := range m.Components {
+		if c.Known && !c.Value {
+			return true
+		}
+	}
+	return false
+}
+
 // HasFailed reports whether the host of a Machine is proven not to come back as
 // a server, and names the evidence. It is the only definition of a failed host.
 // An unreachable server counts as failed only if a replacement was requested: a
-// user deleted the Machine, or a MachineHealthCheck marked the Machine.
+// user deleted the Machine, chose the Machine for deletion or took back the change
+// that created the Machine, or a MachineHealthCheck marked the Machine.
 func (s *Snapshot) HasFailed(m *Machine) (evidence string, failed bool) {
 	member, _ := s.MemberOf(m.Name)
 	switch {
@@ -45,7 +73,7 @@ func (s *Snapshot) HasFailed(m *Machine) (evidence string, failed bool) {
 		return "its infrastructure machine no longer exists", true
 	case m.MemberForgotten && !m.Deleting:
 		return "", false
-	case (m.Deleting || m.Unhealthy != nil) && m.UnreachableFor >= FailureAfter:
+	case (m.Deleting || m.DeletionPriority || m.Superseded || m.Unhealthy != nil) && m.UnreachableFor >= FailureAfter:
 		return "neither its Node nor its etcd member has responded for " + m.UnreachableFor.Truncate(time.Minute).String(), true
 	default:
 		return "", false

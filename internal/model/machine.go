@@ -51,6 +51,9 @@ type Machine struct {
 	// Outdated holds one short reason for each way in which the Machine
 	// differs from the spec. Empty means up-to-date.
 	Outdated []string `json:"outdated,omitzero"`
+	// Superseded is true for an outdated Machine that was created for a change which
+	// the spec no longer asks for, while servers from before that change exist.
+	Superseded bool `json:"superseded,omitzero"`
 	// OutdatedAt is when an up-to-date Machine becomes outdated only because
 	// time passes. Zero for never.
 	OutdatedAt time.Time `json:"outdatedAt,omitzero"`
@@ -77,6 +80,9 @@ type Machine struct {
 	// UnreachableFor is how long Drover has observed without interruption that
 	// the server is unreachable (Snapshot.Unreachable), by Drover's own clock.
 	UnreachableFor time.Duration `json:"unreachableForNanoseconds,omitzero"`
+	// UnhealthyFor is how long Drover has observed without interruption that the
+	// server is unhealthy (Snapshot.IsUnhealthy). Each step of a join begins with zero.
+	UnhealthyFor time.Duration `json:"unhealthyForNanoseconds,omitzero"`
 
 	// Deleting is true from the deletion timestamp on.
 	Deleting bool `json:"deleting,omitzero"`
@@ -86,6 +92,9 @@ type Machine struct {
 	Phase Phase `json:"phase,omitzero"`
 	// PhaseSince is when the phase began.
 	PhaseSince time.Time `json:"phaseSince,omitzero"`
+	// DrainSkipped is true when the Machine waits for pre-terminate hooks, and
+	// nothing shows that the drain and the wait for volumes were completed or waived.
+	DrainSkipped bool `json:"drainSkipped,omitzero"`
 	// Detail is the Machine controller's own text about the deletion. Detail is
 	// for messages only.
 	Detail string `json:"detail,omitzero"`
@@ -109,6 +118,9 @@ type Machine struct {
 	// NodeName is the name of the Machine's Node, by status.nodeRef or the
 	// provider ID. Empty until the Node is known.
 	NodeName string `json:"nodeName,omitzero"`
+	// NodeRefMissing is true when only the etcd member shows which Node belongs to
+	// the Machine. The Machine controller can't find such a Node.
+	NodeRefMissing bool `json:"nodeRefMissing,omitzero"`
 	// NodeAbsent is true when the workload cluster was read and has no Node of the
 	// Machine. An empty NodeName alone does not prove that there is no Node.
 	NodeAbsent bool `json:"nodeAbsent,omitzero"`
@@ -171,6 +183,10 @@ type Node struct {
 // a join for as long as RKE2 runs, but a server whose first boot succeeds joins
 // within minutes.
 const JoinTime = 20 * time.Minute
+
+// SlowJoin is how long a server may be without an etcd member before its join
+// counts as slow.
+const SlowJoin = 5 * time.Minute
 
 // NodeReady reports whether the Machine's Node is known to be Ready.
 func (m Machine) NodeReady() bool {

@@ -126,6 +126,9 @@ type Etcd struct {
 	Members Fact[[]Member] `json:"members"`
 	// Path is how the list was read, empty while the list is unknown.
 	Path Path `json:"path,omitzero"`
+	// Placeholder is the ID of the learner that BlockJoins has added, 0 for none.
+	// The placeholder is not among the Members.
+	Placeholder uint64 `json:"placeholder,string,omitzero"`
 }
 
 // Path is a way to an etcd member.

@@ -20,6 +20,9 @@ func (o *Observer) durations(s *scope.Scope, snap *model.Snapshot) {
 			// duration starts again.
 			facts[fmt.Sprintf("unreachable %s %d", m.UID, m.Node.Value.ReadySince.Unix())] = &m.UnreachableFor
 		}
+		if member, _ := snap.MemberOf(m.Name); snap.IsUnhealthy(m) {
+			facts[fmt.Sprintf("unhealthy %s %s %s", m.UID, member.Label(), m.NodeName)] = &m.UnhealthyFor
+		}
 		if m.Node.Value.Excluded {
 			facts["excluded "+m.UID] = &m.Node.Value.ExcludedFor
 		}

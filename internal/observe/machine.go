@@ -32,6 +32,7 @@ func (o *Observer) machine(s *scope.Scope, m *clusterv1.Machine, w workloadView)
 	}
 	if node := membership.NodeOf(m, w.nodes); node != nil {
 		out.NodeName = node.Name
+		out.NodeRefMissing = !m.Status.NodeRef.IsDefined() && (m.Spec.ProviderID == "" || m.Spec.ProviderID != node.Spec.ProviderID)
 	} else {
 		out.NodeName = m.Status.NodeRef.Name
 	}
@@ -44,8 +45,30 @@ func (o *Observer) machine(s *scope.Scope, m *clusterv1.Machine, w workloadView)
 	out.Unhealthy, out.RemediationFor = remediationRequest(m), remediation(desired.RemediationFor(m))
 	hooks(m, &out)
 	deletion(m, &out)
+	out.DrainSkipped = out.Phase == model.PhaseWaitingForPreTerm && !drainEnded(m, infra)
+	out.Superseded = !out.UpToDate() && !out.Deleting && superseded(s, m)
 	nodeFacts(s, w, &out)
 	return out
+}
+
+// superseded reports whether a Machine differs from the spec in a way in which an older
+// Machine does not. Reasons that depend on the time do not count.
+func superseded(s *scope.Scope, m *clusterv1.Machine) bool {
+	differences := func(m *clusterv1.Machine) []string {
+		return desired.Outdated(s.ControlPlane, m, s.Configs[m.Name], s.Infrastructure[m.Name].Object, time.Time{})
+	}
+	own := differences(m)
+	for _, older := range s.Machines {
+		// Without its objects, a Machine only seems to match the spec.
+		if !older.CreationTimestamp.Before(&m.CreationTimestamp) || s.Configs[older.Name] == nil || s.Infrastructure[older.Name].Object == nil {
+			continue
+		}
+		shared := differences(older)
+		if slices.ContainsFunc(own, func(reason string) bool { return !slices.Contains(shared, reason) }) {
+			return true
+		}
+	}
+	return false
 }
 
 // goneFact reports whether the host is deleted, which is known only if the

@@ -138,14 +138,11 @@ func (o *Observer) registration(ctx context.Context, s *scope.Scope, c *model.Cl
 	c.Registration = o.accepts(ctx, s, addresses[0])
 }
 
-// slowJoin is how long Drover has seen a Machine before a join counts as slow.
-const slowJoin = 5 * time.Minute
-
 // slowJoins looks for RKE2 on servers that take long to join.
 func (o *Observer) slowJoins(ctx context.Context, s *scope.Scope, snap *model.Snapshot) {
 	for i := range snap.Machines {
 		m := &snap.Machines[i]
-		if _, listed := snap.MemberOf(m.Name); listed || !snap.Etcd.Members.Known || !m.NodeAbsent || m.SeenFor < slowJoin || len(m.Addresses) == 0 {
+		if _, listed := snap.MemberOf(m.Name); listed || !snap.Etcd.Members.Known || !m.NodeAbsent || m.SeenFor < model.SlowJoin || len(m.Addresses) == 0 {
 			continue
 		}
 		address := net.JoinHostPort(m.Addresses[0], strconv.Itoa(scope.RegistrationPort))

@@ -195,7 +195,7 @@ func (o *Observer) etcd(ctx context.Context, s *scope.Scope, w workloadView) mod
 	if read.Members.Known {
 		addNodes(s, w, read)
 	}
-	return model.Etcd{Members: read.Members, Path: read.Path}
+	return model.Etcd{Members: read.Members, Path: read.Path, Placeholder: read.Placeholder}
 }
 
 // findForgotten marks the Machines whose etcd member was not removed by RKE2 or Drover,

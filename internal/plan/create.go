@@ -28,10 +28,7 @@ func (v *view) cannotCreate() (model.Wait, bool) {
 			return v.quorumBlocked("", "no server can join", verdict), true
 		}
 	}
-	if w, blocked := v.cannotReplace(); blocked {
-		return w, true
-	}
-	return v.registrationRefused()
+	return v.cannotReplace()
 }
 
 // cannotReplace returns what would still prevent the creation of a joining server
@@ -90,17 +87,17 @@ func (v *view) templateWait(message string) model.Wait {
 
 // registrationRefused returns a wait if the registration address refuses
 // connections. A timeout is no proof, because the nodes may reach addresses that
-// the management cluster can't reach. With an external datastore and no
-// remaining server, the next server does not register with another server.
+// the management cluster can't reach. A refusal may come from a firewall, too. So a
+// refusal only keeps a rollout from beginning, and missing servers are still created.
 func (v *view) registrationRefused() (model.Wait, bool) {
-	if !v.Cluster.Registration.Known || v.Cluster.Registration.Value || v.ControlPlane.Datastore == model.External && len(v.staying) == 0 {
+	if !v.Cluster.Registration.Known || v.Cluster.Registration.Value {
 		return model.Wait{}, false
 	}
 	return model.Wait{
 		Message: fmt.Sprintf("no server can join: %s refuses connections, and new servers register there", v.Cluster.RegistrationAddress),
 		Blockers: []model.Blocker{{
 			Kind: "registration address", Name: v.Cluster.RegistrationAddress, Since: v.Cluster.Registration.At,
-			Unblock: "forward port 9345 of the load balancer to the servers, or change spec.registrationMethod",
+			Unblock: "forward port 9345 of the load balancer to the servers, let no firewall reject Drover, or change spec.registrationMethod",
 		}},
 		NeedsOperator: true,
 		Recheck:       later,

@@ -20,20 +20,24 @@ var deleteSurplusServer = Rule{
 		if m == nil || len(v.staying) <= v.ControlPlane.Replicas {
 			return pass()
 		}
-		why := "there are more servers than desired"
-		if !m.UpToDate() {
-			why = outdatedReason(m)
-		}
-		return do(model.DeleteMachine{Machine: m.Name, Why: why})
+		return deleteSurplus(m)
 	},
+}
+
+func deleteSurplus(m *model.Machine) (model.Decision, bool) {
+	why := "there are more servers than desired"
+	if !m.UpToDate() {
+		why = outdatedReason(m)
+	}
+	return do(model.DeleteMachine{Machine: m.Name, Why: why})
 }
 
 func outdatedReason(m *model.Machine) string {
 	return "the Machine is outdated: " + strings.Join(m.Outdated, ", ")
 }
 
-// nextToDelete returns the server that leaves next: outdated servers with the
-// annotation delete-machine first, then other servers with the annotation,
+// nextToDelete returns the server that leaves next: unhealthy servers that need no
+// repair first, then outdated servers with the annotation delete-machine, other servers with the annotation,
 // outdated servers, and all others. Among them, a server in the failure domain
 // with the most servers comes first, then the oldest. Nil if all staying
 // Machines are paused.
@@ -44,7 +48,7 @@ func (v *view) nextToDelete() *model.Machine {
 	}
 	return slices.MinFunc(candidates, func(a, b *model.Machine) int {
 		return cmp.Or(
-			cmp.Compare(deletionRank(a), deletionRank(b)),
+			cmp.Compare(v.deletionRank(a), v.deletionRank(b)),
 			cmp.Compare(v.serversInDomainOf(b), v.serversInDomainOf(a)),
 			a.Created.Compare(b.Created),
 			cmp.Compare(a.Name, b.Name),
@@ -52,8 +56,10 @@ func (v *view) nextToDelete() *model.Machine {
 	})
 }
 
-func deletionRank(m *model.Machine) int {
+func (v *view) deletionRank(m *model.Machine) int {
 	switch {
+	case v.needsNoRepair(m):
+		return v.cost(m) - 4 // below all other ranks
 	case m.DeletionPriority && !m.UpToDate():
 		return 0
 	case m.DeletionPriority:

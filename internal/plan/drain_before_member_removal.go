@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/quorum"
 )
 
 // drainBeforeMemberRemoval releases the drain when everything before the drain is
@@ -22,6 +23,12 @@ var drainBeforeMemberRemoval = Rule{
 		m := v.leaver
 		if v.stage != beforeDrain && v.stage != draining {
 			return pass()
+		}
+		if m.NodeRefMissing {
+			return do(model.SetNodeRef{Machine: m.Name, Node: m.NodeName})
+		}
+		if len(v.staying) == 0 && m.Phase == model.PhaseWaitingForPreTerm {
+			return v.replace(m, quorum.Verdict{Why: "Cluster API drains no Node while all control-plane Machines are being deleted"})
 		}
 		if m.PreDrainHook && m.Phase == model.PhaseWaitingForPreDrain {
 			return do(model.ReleasePreDrainHook{Machine: m.Name})

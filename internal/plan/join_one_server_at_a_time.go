@@ -1,13 +1,14 @@
 package plan
 
 import (
-	"strings"
+	"fmt"
+	"time"
 
 	"github.com/drover-project/drover/internal/model"
 )
 
-// joinOneServerAtATime waits for a server that is joining. An outdated Machine
-// that has not joined is deleted, because the change of the spec may correct the
+// joinOneServerAtATime waits for a server that is joining. An outdated or
+// surplus Machine that has not joined is deleted, because the change of the spec may correct the
 // cause.
 var joinOneServerAtATime = Rule{
 	Name: "join_one_server_at_a_time",
@@ -15,6 +16,7 @@ var joinOneServerAtATime = Rule{
 	Next: "once the member of the server votes, the next server is created, or the server that it replaces leaves",
 	Options: []string{
 		"check the joining Machine: the bootstrap log (journalctl -u rke2-server, /var/log/cloud-init-output.log) and port 9345 of the registration address",
+		"if a change of the spec is the cause, set the spec back",
 		"delete the Machine if the server never joins; another one is created",
 	},
 	decide: func(v *view) (model.Decision, bool) {
@@ -28,9 +30,68 @@ var joinOneServerAtATime = Rule{
 		if !ok {
 			return pass()
 		}
-		if _, listed := v.MemberOf(m.Name); !m.UpToDate() && !m.Paused && m.NodeAbsent && !listed {
-			return do(model.DeleteMachine{Machine: m.Name, Why: "the server has not joined and differs from the spec: " + strings.Join(m.Outdated, ", ")})
+		if v.needNotJoin(m) {
+			return deleteJoiner(m)
 		}
 		return wait(v.joiningWait(m, ""))
 	},
+}
+
+// joining returns the first staying Machine that is not yet a full server.
+func (v *view) joining() (*model.Machine, bool) {
+	for _, m := range v.staying {
+		if !v.joined(m) && !v.hasLeft(m) {
+			return m, true
+		}
+	}
+	return nil, false
+}
+
+// hasLeft reports whether RKE2 has removed the member of a staying server, usually
+// because a user deleted the Node. Such a server does not join again.
+func (v *view) hasLeft(m *model.Machine) bool {
+	if _, listed := v.MemberOf(m.Name); listed || !v.Etcd.Members.Known || !m.Node.Known || m.MemberForgotten {
+		return false
+	}
+	return !m.Node.Value.Exists || m.Node.Value.RemovalRequested || m.Node.Value.Ready == model.ConditionUnknown
+}
+
+// joiningWait says what a joining Machine waits for. A step of the join that takes
+// too long needs an operator.
+func (v *view) joiningWait(m *model.Machine, held string) model.Wait {
+	member, listed := v.MemberOf(m.Name)
+	late := m.UnhealthyFor >= model.SlowJoin || listed && m.UnhealthyFor >= model.FailureAfter
+	w := model.Wait{Machine: held, NeedsOperator: late, Recheck: 5 * time.Second}
+	what := "its Node to register"
+	switch {
+	case m.HostGone():
+		what, w.Recheck = "nothing any more: its infrastructure machine no longer exists", 0
+	case !m.InfrastructureReady:
+		what, w.Recheck = "its infrastructure to be provisioned", 0
+	case listed && !member.Started():
+		what, w.Recheck = "its etcd member to start", shortly
+	case listed && member.Learner:
+		what, w.Recheck = "its etcd member to be promoted to a voter", shortly
+	case listed && member.Node != "":
+		what = "Node " + member.Node + " to get the provider ID of the Machine, from the kubelet or the cloud-controller-manager"
+	case listed:
+		what += ": the etcd member votes, and kube-apiserver or the kubelet does not work yet"
+	case m.JoinUnanswered:
+		what = "a server to answer its join request: RKE2 runs on the host, but etcd has no member of the Machine. " +
+			"A load balancer may send the request back to the joining server (docs/operate/registration.md)"
+	case v.Cluster.Registration.Known && !v.Cluster.Registration.Value:
+		what += "; " + v.Cluster.RegistrationAddress + " refuses connections from Drover, and new servers register there"
+	case late:
+		what += ": rke2-server has not started or has not reached the cluster"
+	}
+	unblock := "wait until the Machine's etcd member is a voter; if the server never joins, check the bootstrap log or delete the Machine"
+	if listed && member.Voter() {
+		unblock = "wait until the Machine has a Node; do not stop the host, because the quorum may need its member"
+	}
+	if late {
+		unblock = "check the logs on the host; if a change of the spec is the cause, set the spec back, otherwise delete the Machine"
+	}
+	w.Message = fmt.Sprintf("Machine %s is joining and waits for %s", m.Name, what)
+	w.Blockers = []model.Blocker{machineBlocker(m, unblock)}
+	return w
 }

@@ -2,7 +2,8 @@ package plan
 
 import "github.com/drover-project/drover/internal/model"
 
-// keepDeletionHooks restores deletion hooks that were removed by mistake.
+// keepDeletionHooks restores deletion hooks that were removed by mistake, and the
+// pre-drain hook of a Machine whose drain the Machine controller has given up.
 var keepDeletionHooks = Rule{
 	Name:    "keep_deletion_hooks",
 	Why:     "The host of a Machine without Drover's hooks can be deleted while etcd still lists the member, which permanently costs a vote.",
@@ -15,6 +16,9 @@ var keepDeletionHooks = Rule{
 			}
 		}
 		for _, m := range v.leaving {
+			if !m.Paused && !m.PreDrainHook && v.stageOf(m) == beforeDrain {
+				return do(model.RestoreHooks{Machine: m.Name})
+			}
 			if !m.Paused && v.lacksHook(m) {
 				return do(model.RestoreHooks{Machine: m.Name, PreTerminateOnly: true})
 			}

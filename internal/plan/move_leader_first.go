@@ -65,7 +65,7 @@ func (v *view) nextLeader(from model.Member) (model.Member, bool) {
 func (v *view) leaderRank(m model.Member) int {
 	machine, ok := v.MachineByName(m.Machine)
 	switch {
-	case !ok:
+	case !ok, !machine.Deleting && v.IsUnhealthy(&machine):
 		return 2
 	case machine.Deleting:
 		return 3

@@ -38,6 +38,7 @@ func rules() []Rule {
 		startRestoredServer,
 		deleteFormerNodes,
 		keepDeletionHooks,
+		removePlaceholder,
 		removeFailedMemberFirst,
 		removeUnmatchedMember,
 		replaceFailedServerFirst,

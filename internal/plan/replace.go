@@ -2,6 +2,7 @@ package plan
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/quorum"
@@ -16,18 +17,41 @@ func (v *view) makeSafe(m *model.Machine, member model.Member) (model.Decision, 
 	}
 	have, want := v.healthyVotersStaying(), v.votersToKeep()
 	if have >= want || !v.mayVote(m, member) || v.isFull() || v.removalIsUnderWay(m) {
-		return pass() // a removal that has begun continues
+		return v.keepLastHealthy(m)
 	}
 	verdict.Why = fmt.Sprintf("%d healthy voters would remain, %d are required", have, want)
 	return v.replace(m, verdict)
 }
 
+// keepLastHealthy holds a healthy server until a staying server is healthy, too. A
+// voter alone does not replace a server: its scheduler may crash.
+func (v *view) keepLastHealthy(m *model.Machine) (model.Decision, bool) {
+	if !v.isLastHealthy(m) {
+		return pass()
+	}
+	return v.replace(m, quorum.Verdict{Why: "no healthy server would remain"})
+}
+
+// isLastHealthy reports whether a leaving server is healthy, and no staying server is.
+// A removal that has begun continues. So does a drain if there is no room, because
+// other deleted Machines can't leave before.
+func (v *view) isLastHealthy(m *model.Machine) bool {
+	if !m.Node.Known || !v.joined(m) || m.HostGone() || v.IsUnhealthy(m) || v.removalIsUnderWay(m) || v.stageOf(m) == released || !m.PreDrainHook && !v.hasRoom() {
+		return false
+	}
+	return !slices.ContainsFunc(v.staying, func(other *model.Machine) bool {
+		_, unhealthy := v.unhealthyWait(other)
+		return !unhealthy
+	})
+}
+
 // mayVote reports whether the quorum may rest on a member. A member is unreachable
 // while its kubelet restarts or its host reboots. That is no reason to do without a
-// replacement, until the server is proven to have failed.
+// replacement, until the server is proven to have failed. A server without a Node has
+// never served, and needs no replacement.
 func (v *view) mayVote(m *model.Machine, member model.Member) bool {
 	_, failed := v.HasFailed(m)
-	return member.HealthyVoter() || member.Voter() && !member.Answers.Known && !m.NodeReady() && !failed
+	return m.NodeName != "" && (member.HealthyVoter() || member.Voter() && !member.Answers.Known && !m.NodeReady() && !failed)
 }
 
 // isFull reports whether no further replacement may be created while Machines
@@ -58,30 +82,49 @@ func (v *view) votersToKeep() int {
 func (v *view) replace(m *model.Machine, why quorum.Verdict) (model.Decision, bool) {
 	held := fmt.Sprintf("Machine %s can't leave (%s)", m.Name, why.Why)
 	if joiner, ok := v.joining(); ok {
+		if v.needNotJoin(joiner) {
+			return deleteJoiner(joiner)
+		}
 		w := v.joiningWait(joiner, m.Name)
 		w.Message = held + ": " + w.Message
 		return wait(w)
 	}
-	if len(v.staying) >= v.ControlPlane.Replicas && !v.ControlPlane.HasMembers() {
-		return wait(model.Wait{Machine: m.Name, Message: held, Blockers: v.idleStaying(), Recheck: later})
-	}
-	if len(v.staying) >= v.ControlPlane.Replicas {
-		return wait(v.quorumBlocked(m.Name, fmt.Sprintf("Machine %s can't leave", m.Name), v.unhealthyStaying(why)))
+	// A drain needs one Machine that stays, also if there is no room.
+	if len(v.staying) >= v.ControlPlane.Replicas || !v.hasRoom() && len(v.staying) > 0 {
+		return v.awaitStaying(m, held, why)
 	}
 	if w, blocked := v.cannotCreate(); blocked {
 		w.Machine = m.Name
 		w.Message = held + ", and no replacement can be created: " + w.Message
 		return wait(w)
 	}
-	if !v.hasRoom() {
-		return wait(model.Wait{
-			Machine:  m.Name,
-			Message:  fmt.Sprintf("%s, and there are already %d Machines", held, len(v.machines)),
-			Blockers: []model.Blocker{machineBlocker(v.leaving[len(v.leaving)-1], "wait until a deleted Machine is gone")},
-			Recheck:  later,
-		})
-	}
 	return do(model.CreateMachine{Purpose: model.Rescue, FailureDomain: v.nextFailureDomain()})
+}
+
+// awaitStaying is for a Machine that can't leave although no further server may be
+// created: a staying server has to become healthy, or to make room.
+func (v *view) awaitStaying(m *model.Machine, held string, why quorum.Verdict) (model.Decision, bool) {
+	if next := v.nextToDelete(); next != nil && v.needsNoRepair(next) {
+		return deleteSurplus(next)
+	}
+	if why = v.unhealthyStaying(why); len(why.Members) > 0 {
+		return wait(v.quorumBlocked(m.Name, fmt.Sprintf("Machine %s can't leave", m.Name), why))
+	}
+	for _, other := range v.staying {
+		if w, unhealthy := v.unhealthyWait(other); unhealthy {
+			w.Machine, w.Message = m.Name, held+": "+w.Message
+			return wait(w)
+		}
+	}
+	if idle := v.idleStaying(); len(idle) > 0 {
+		return wait(model.Wait{Machine: m.Name, Message: held, Blockers: idle, Recheck: later})
+	}
+	return wait(model.Wait{
+		Machine:  m.Name,
+		Message:  fmt.Sprintf("%s, and there are already %d Machines", held, len(v.machines)),
+		Blockers: []model.Blocker{machineBlocker(v.leaving[len(v.leaving)-1], "wait until a deleted Machine is gone")},
+		Recheck:  later,
+	})
 }
 
 // unhealthyStaying names the staying members that are not healthy, if the
@@ -104,15 +147,15 @@ func (v *view) unhealthyStaying(why quorum.Verdict) quorum.Verdict {
 // Machine controller has passed that hook because no server was to stay. Once
 // the Node is drained, the server is held only as the last one that answers.
 func (v *view) keepServing(m *model.Machine) (model.Decision, bool) {
-	if !v.mayServe(m) || v.stage == released || v.isFull() {
+	if !v.mayServe(m) || v.stage == released {
 		return pass()
 	}
 	have, want := v.workingStaying(), 1
 	if m.PreDrainHook {
 		want = v.votersToKeep()
 	}
-	if have >= want {
-		return pass()
+	if have >= want || v.isFull() {
+		return v.keepLastHealthy(m)
 	}
 	return v.replace(m, quorum.Verdict{Why: fmt.Sprintf("%d healthy servers would remain, %d are required", have, want)})
 }

@@ -4,7 +4,8 @@ import "github.com/drover-project/drover/internal/model"
 
 // replaceOutdatedServer changes one server after the other: with surge the new
 // server is created first. Without surge the old server is deleted first, and only
-// when everything that the new one needs is proven to be there.
+// when everything that the new one needs is proven to be there. So is a server whose
+// unhealthy member keeps the new server from joining.
 var replaceOutdatedServer = Rule{
 	Name:    "replace_outdated_server",
 	Why:     "A change of version or configuration reaches a server only by replacing the server.",
@@ -14,19 +15,19 @@ var replaceOutdatedServer = Rule{
 		if len(v.outdated()) == 0 {
 			return pass()
 		}
-		if v.ControlPlane.MaxSurge > 0 {
-			return v.create(model.Surge)
-		}
 		if w, blocked := v.cannotReplace(); blocked {
 			return wait(w)
 		}
-		if w, refused := v.registrationRefused(); refused {
+		m := v.nextToDelete()
+		if w, refused := v.registrationRefused(); refused && !v.needsNoRepair(m) {
 			return wait(w)
+		}
+		if v.ControlPlane.MaxSurge > 0 && (v.acceptsJoin() || !v.needsNoRepair(m)) {
+			return v.create(model.Surge)
 		}
 		if data := v.Cluster.BootstrapData; !data.Known {
 			return wait(v.prerequisiteWait("the bootstrap data of the replacement could not be rendered: "+data.Reason, "wait until everything that the spec refers to can be read"))
 		}
-		m := v.nextToDelete()
 		return do(model.DeleteMachine{Machine: m.Name, Why: outdatedReason(m)})
 	},
 }

@@ -72,20 +72,11 @@ func (v *view) remediationRank(m *model.Machine) int {
 		return 1
 	case v.Etcd.Members.Known && (!listed || !member.Healthy()):
 		return 2
-	case hasUnhealthyComponent(m):
+	case m.HasUnhealthyComponent():
 		return 3
 	default:
 		return 4
 	}
-}
-
-func hasUnhealthyComponent(m *model.Machine) bool {
-	for _, c := range m.Components {
-		if c.Known && !c.Value {
-			return true
-		}
-	}
-	return false
 }
 
 // remediationHeld says why an unhealthy server is not replaced now.
@@ -136,14 +127,14 @@ func (v *view) withoutReplacement(m *model.Machine) (model.Wait, bool) {
 }
 
 // memberHasFailed reports whether a marked server does not contribute to the
-// quorum: its member reports a problem, or is unreachable on a host that has
-// failed or never registered a Node.
+// cluster: its member reports a problem, its host has failed, or the server has
+// joined others and never registered a Node.
 func (v *view) memberHasFailed(m *model.Machine, member model.Member) bool {
 	if member.Answers.Known && !member.Answers.Value {
 		return true
 	}
 	_, failed := v.HasFailed(m)
-	return failed || !member.Healthy() && m.NodeName == ""
+	return failed || m.NodeName == "" && (!member.Healthy() || len(v.machines) > 1)
 }
 
 // mayBeUnmatched reports whether an unmatched member may belong to a server with
@@ -171,7 +162,7 @@ func (v *view) heldWithoutMembers(m *model.Machine) (model.Wait, bool) {
 // turnHeld holds a server that leaves like any other: one at a time, and the only
 // server only if the operator allows that.
 func (v *view) turnHeld(m *model.Machine) (model.Wait, bool) {
-	if v.leaver != nil {
+	if v.leaver != nil && (!v.IsUnhealthy(m) || !v.isLastHealthy(v.leaver)) { // the last healthy server waits for this replacement
 		return model.Wait{
 			Machine:  m.Name,
 			Message:  fmt.Sprintf("%s until Machine %s is gone: one server leaves at a time", notReplaced(m), v.leaver.Name),
@@ -187,7 +178,7 @@ func (v *view) turnHeld(m *model.Machine) (model.Wait, bool) {
 		w.Machine, w.Message = m.Name, notReplaced(m)+": "+w.Message
 		return w, true
 	}
-	if v.ControlPlane.Replicas == 1 && len(v.staying) == 1 && !v.ControlPlane.Remediation.SingleServer {
+	if v.ControlPlane.Replicas == 1 && len(v.staying) == 1 && v.leaver == nil && !v.ControlPlane.Remediation.SingleServer {
 		return v.singleServerWait(m, "the server is the only one"), true
 	}
 	return model.Wait{}, false
@@ -196,15 +187,12 @@ func (v *view) turnHeld(m *model.Machine) (model.Wait, bool) {
 // worseServer returns the wait for another server that stays and is unhealthy while
 // m, although marked, is not.
 func (v *view) worseServer(m *model.Machine) (model.Wait, bool) {
-	if _, unhealthy := v.unhealthyWait(m); unhealthy || v.isNotReady(m) {
+	if _, unhealthy := v.unhealthyWait(m); unhealthy {
 		return model.Wait{}, false
 	}
 	for _, other := range v.staying {
 		if w, unhealthy := v.unhealthyWait(other); unhealthy {
 			return w, true
-		}
-		if v.isNotReady(other) {
-			return notReadyWait(other), true
 		}
 	}
 	return model.Wait{}, false

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/quorum"
 )
 
 // RequireHealthyControlPlane is the name of the rule that waits for unhealthy
@@ -13,7 +14,8 @@ import (
 const RequireHealthyControlPlane = "require_healthy_control_plane"
 
 // requireHealthyControlPlane begins nothing new while a server that stays is
-// unhealthy: its member, its static pods or its Node.
+// unhealthy: its member, its static pods or its Node. A missing server is created
+// whenever etcd accepts a join.
 var requireHealthyControlPlane = Rule{
 	Name: RequireHealthyControlPlane,
 	Why:  "Each change costs tolerance for a while; a cluster with an unhealthy server has none to spare.",
@@ -23,11 +25,15 @@ var requireHealthyControlPlane = Rule{
 		"create a MachineHealthCheck, or set spec.remediation.unreachableSeconds",
 	},
 	decide: func(v *view) (model.Decision, bool) {
-		if v.nothingToChange() {
+		if len(v.staying) < v.ControlPlane.Replicas && v.acceptsJoin() {
 			return pass()
 		}
+		changes := !v.nothingToChange()
 		for _, m := range v.staying {
-			if w, unhealthy := v.unhealthyWait(m); unhealthy {
+			if !changes && !v.hasLeft(m) {
+				continue
+			}
+			if w, unhealthy := v.unhealthyWait(m); unhealthy && !v.needsNoRepair(m) {
 				return wait(w)
 			}
 		}
@@ -35,15 +41,27 @@ var requireHealthyControlPlane = Rule{
 	},
 }
 
+// acceptsJoin reports whether the datastore accepts another server. Without access to
+// etcd, the static pods stand for the members.
+func (v *view) acceptsJoin() bool {
+	if v.ControlPlane.Datastore == model.Inaccessible {
+		return !slices.ContainsFunc(v.staying, func(m *model.Machine) bool {
+			etcd, observed := m.Components["etcd"]
+			return observed && !etcd.Value
+		})
+	}
+	return quorum.Join(v.Etcd.Members.Value).OK
+}
+
 func (v *view) nothingToChange() bool {
 	return len(v.staying) == v.ControlPlane.Replicas && len(v.outdated()) == 0
 }
 
-// unhealthyWait says what is wrong with a server. A Node need not be Ready for
-// another server to join: without a CNI no Node ever is, and the CNI may come
-// later. The Node has to be Ready for the next server to be replaced, unless no
-// CNI is to be expected at all.
+// unhealthyWait says what is wrong with a server.
 func (v *view) unhealthyWait(m *model.Machine) (model.Wait, bool) {
+	if v.hasLeft(m) {
+		return leftWait(m), true
+	}
 	if member, ok := v.MemberOf(m.Name); ok && !member.Healthy() {
 		trouble, _ := member.UnhealthyReason()
 		return waitForServer(m, "etcd member %s of Machine %s is not healthy: the member %s", member.Label(), m.Name, trouble), true
@@ -53,33 +71,36 @@ func (v *view) unhealthyWait(m *model.Machine) (model.Wait, bool) {
 			return waitForServer(m, "%s of Machine %s is not healthy: %s", name, m.Name, c.Reason), true
 		}
 	}
-	if len(v.staying) >= v.ControlPlane.Replicas && v.isNotReady(m) {
-		return notReadyWait(m), true
+	if v.IsNotReady(m) {
+		return waitForServer(m, "Node %s of Machine %s is not Ready", m.NodeName, m.Name), true
 	}
 	return model.Wait{}, false
 }
 
-func notReadyWait(m *model.Machine) model.Wait {
-	return waitForServer(m, "Node %s of Machine %s is not Ready", m.NodeName, m.Name)
+func leftWait(m *model.Machine) model.Wait {
+	cause := "its etcd member was removed"
+	if !m.Node.Value.Exists {
+		cause = "its Node " + m.NodeName + " was deleted, and RKE2 has removed the etcd member"
+	}
+	return model.Wait{
+		Message: fmt.Sprintf("Machine %s has left the cluster: %s", m.Name, cause), Recheck: later, NeedsOperator: true,
+		Blockers: []model.Blocker{machineBlocker(m, "delete the Machine: Drover replaces the server")},
+	}
 }
 
 // waitForServer waits for a server to become healthy. Without evidence of a failure,
 // the server may only be starting, so the advice is not to delete the Machine.
 func waitForServer(m *model.Machine, format string, args ...any) model.Wait {
-	failed := m.UnreachableFor >= model.FailureAfter
+	failed := max(m.UnreachableFor, m.UnhealthyFor) >= model.FailureAfter
 	unblock := "wait until the server is healthy, or repair the server"
 	if failed {
 		unblock = "repair the server, or delete its Machine"
+	}
+	if failed && m.UpToDate() {
+		unblock += "; if a change of the spec is the cause, set the spec back instead"
 	}
 	return model.Wait{
 		Message: fmt.Sprintf(format, args...), Recheck: shortly, NeedsOperator: failed,
 		Blockers: []model.Blocker{machineBlocker(m, unblock)},
 	}
-}
-
-// isNotReady reports whether the Node is worse than it can be. Without a CNI a
-// Node is never Ready, but its kubelet reports.
-func (v *view) isNotReady(m *model.Machine) bool {
-	lacksNetworkOnly := v.ControlPlane.NetworkOptional && m.Node.Known && m.Node.Value.Exists && m.Node.Value.Ready == model.ConditionFalse
-	return !m.NodeReady() && !lacksNetworkOnly
 }

@@ -21,7 +21,7 @@ func TestExternalDatastore(t *testing.T) {
 		{name: "an even number is as good", given: healthy(2, external), rule: plan.Settled},
 		{name: "a server has joined when its Node is there", given: healthy(2, external, replicas(3)), action: model.CreateMachine{Purpose: model.ScaleUp}, rule: "create_missing_server"},
 		{name: "one at a time", given: healthy(2, external, replicas(4), joining(3)), rule: "join_one_server_at_a_time", blames: "cp-3"},
-		{name: "no join where registration is refused", given: healthy(2, external, replicas(3), refused), rule: "create_missing_server", blames: "10.0.0.1:9345"},
+		{name: "no rollout where registration is refused", given: healthy(2, external, outdated(1, 2), refused), rule: "replace_outdated_server", blames: "10.0.0.1:9345"},
 		{name: "all servers gone: the data are elsewhere", given: healthy(0, external, replicas(3)), action: model.CreateMachine{Purpose: model.ScaleUp}, rule: "create_missing_server"},
 		{name: "all servers gone, and nothing listens where they registered", given: healthy(0, external, replicas(3), refused), action: model.CreateMachine{Purpose: model.ScaleUp}, rule: "create_missing_server"},
 		{name: "all servers gone, and the data with them: etcd is inside", given: healthy(0, external, hidden, replicas(3)), rule: "never_reinitialize_cluster", blames: "cp"},
@@ -49,7 +49,7 @@ func TestExternalDatastore(t *testing.T) {
 		{name: "no API server answers: the next server brings one", given: healthy(1, external, deleting(1, model.PhaseWaitingForPreDrain), machine(1, func(m *model.Machine) {
 			m.Node = model.Unknown[model.Node]("no API server", now)
 		})), action: rescue, rule: "replacement_before_drain"},
-		{name: "no room for another: they make it", given: healthy(4, external, replicas(2), deleting(1, model.PhaseWaitingForPreDrain), deleting(2, model.PhaseWaitingForPreDrain), deleting(3, model.PhaseWaitingForPreDrain), deleting(4, model.PhaseWaitingForPreDrain)), action: model.ExcludeFromLoadBalancers{Machine: "cp-1"}},
+		{name: "no room for another: they make it", given: healthy(4, external, replicas(2), deleting(1, model.PhaseWaitingForPreDrain), deleting(2, model.PhaseWaitingForPreDrain), deleting(3, model.PhaseWaitingForPreDrain)), action: model.ExcludeFromLoadBalancers{Machine: "cp-1"}},
 		{name: "drained already, and now the last that answers", given: healthy(3, external, notReady(2), notReady(3), deleting(1, model.PhaseWaitingForPreTerm)), action: rescue, rule: "replacement_before_drain"},
 		{name: "hooks of others come first", given: healthy(3, external, deleting(1, model.PhaseWaitingForPreTerm), machine(1, func(m *model.Machine) {
 			m.ForeignPreTerminate = []model.Hook{{Name: "backup", Owner: "velero"}}

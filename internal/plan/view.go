@@ -19,8 +19,8 @@ const (
 	beforeDrain
 	// draining: the pre-drain hook is released.
 	draining
-	// drained: the Node is drained, the volumes are detached, and only
-	// pre-terminate hooks hold the Machine.
+	// drained: only pre-terminate hooks hold the Machine. The Node is drained and
+	// the volumes are detached, or there is nothing to drain.
 	drained
 	// released: our pre-terminate hook is off, and the host is being deleted.
 	released
@@ -84,7 +84,7 @@ func (v *view) stageOf(m *model.Machine) stage {
 		return notLeaving
 	case m.Phase.PastHooks(), !m.PreTerminateHook:
 		return released
-	case m.Phase == model.PhaseWaitingForPreTerm && m.PreDrainHook && m.NodeName != "" && len(v.staying) > 0:
+	case m.Phase == model.PhaseWaitingForPreTerm && v.drainIsDue(m):
 		return beforeDrain
 	case m.Phase == model.PhaseWaitingForPreTerm:
 		return drained
@@ -93,6 +93,22 @@ func (v *view) stageOf(m *model.Machine) stage {
 	default:
 		return beforeDrain
 	}
+}
+
+// drainIsDue reports whether a Machine that waits for the pre-terminate hook has to
+// return to the pre-drain hook. While no Machine stays, a server that runs no pods
+// any more does not wait for the Machine that a drain needs.
+func (v *view) drainIsDue(m *model.Machine) bool {
+	switch {
+	case m.NodeName == "" || !m.PreDrainHook && !m.DrainSkipped:
+		return false
+	case m.PreDrainHook && len(v.staying) > 0:
+		return true
+	}
+	_, failed := v.HasFailed(m)
+	_, listed := v.MemberOf(m.Name)
+	nodeDeleted := m.Node.Known && !m.Node.Value.Exists
+	return !failed && !nodeDeleted && !v.removalIsUnderWay(m) && (listed || !v.Etcd.Members.Known)
 }
 
 // joinsDespiteRelease reports whether a released host may still become a member
@@ -126,15 +142,17 @@ func (v *view) urgency(m *model.Machine) stage {
 }
 
 // cost is what the loss of a Machine's member costs: nothing, an unhealthy
-// member, a healthy one.
+// member, the healthy member of an unhealthy server, a healthy server.
 func (v *view) cost(m *model.Machine) int {
 	switch member, listed := v.MemberOf(m.Name); {
-	case !listed:
+	case !listed && v.ControlPlane.HasMembers():
 		return 0
-	case !member.HealthyVoter():
+	case listed && !member.HealthyVoter():
 		return 1
-	default:
+	case v.IsUnhealthy(m):
 		return 2
+	default:
+		return 3
 	}
 }
 
@@ -170,11 +188,12 @@ func (v *view) joined(m *model.Machine) bool {
 	return listed && member.Voter() && member.Started()
 }
 
-// healthyVotersStaying counts the Machines that stay and have a healthy voter.
+// healthyVotersStaying counts the Machines that stay and have a Node and a healthy
+// voter.
 func (v *view) healthyVotersStaying() int {
 	n := 0
 	for _, m := range v.staying {
-		if member, ok := v.MemberOf(m.Name); ok && member.HealthyVoter() {
+		if member, ok := v.MemberOf(m.Name); ok && member.HealthyVoter() && m.NodeName != "" {
 			n++
 		}
 	}

@@ -73,42 +73,6 @@ func (v *view) quorumBlocked(machine, what string, verdict quorum.Verdict) model
 	return model.Wait{Machine: machine, Message: what + ": " + verdict.Why, Blockers: blockers, Recheck: shortly}
 }
 
-// joining returns the first staying Machine that is not yet a full server.
-func (v *view) joining() (*model.Machine, bool) {
-	for _, m := range v.staying {
-		if !v.joined(m) {
-			return m, true
-		}
-	}
-	return nil, false
-}
-
-// joiningWait says what a joining Machine waits for.
-func (v *view) joiningWait(m *model.Machine, held string) model.Wait {
-	w := model.Wait{Machine: held}
-	member, listed := v.MemberOf(m.Name)
-	what := "its Node to register"
-	switch {
-	case m.HostGone():
-		what = "nothing any more: its infrastructure machine no longer exists"
-	case !m.InfrastructureReady:
-		what = "its infrastructure to be provisioned"
-	case listed && member.Learner:
-		what, w.Recheck = "its etcd member to be promoted to a voter", shortly
-	case listed && !member.Started():
-		what, w.Recheck = "its etcd member to start", shortly
-	case m.JoinUnanswered:
-		what = "a server to answer its join request: RKE2 runs on the host, but etcd has no member of the Machine. " +
-			"A load balancer may send the request back to the joining server (docs/operate/registration.md)"
-		w.Recheck = 5 * time.Second
-	default:
-		w.Recheck = 5 * time.Second
-	}
-	w.Message = fmt.Sprintf("Machine %s is joining and waits for %s", m.Name, what)
-	w.Blockers = []model.Blocker{machineBlocker(m, "wait until the Machine's etcd member is a voter; if the server never joins, check the bootstrap log or delete the Machine")}
-	return w
-}
-
 // detail is the Machine controller's own text about a deletion, for messages.
 func detail(m *model.Machine) string {
 	if m.Detail == "" {

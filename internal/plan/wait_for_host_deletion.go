@@ -2,8 +2,10 @@ package plan
 
 import (
 	"fmt"
+	"time"
 
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/quorum"
 )
 
 // waitForHostDeletion waits for a Machine that has passed our hooks. The next one
@@ -22,6 +24,18 @@ var waitForHostDeletion = Rule{
 		if v.stage != released {
 			return pass()
 		}
+		// RKE2 removes a placeholder after 5 minutes, and the host may still run.
+		keptOut := v.Etcd.Members.Known && v.mayJoin(m) && !quorum.AfterJoinAndLoss(v.Etcd.Members.Value).OK
+		if keptOut && v.Etcd.Placeholder == 0 && v.canBlockJoin(m) {
+			return do(model.BlockJoins{Machine: m.Name})
+		}
+		if member, listed := v.MemberOf(m.Name); listed && m.NodeAbsent && !m.Paused && !member.Leader && v.removalOfAnother(m) == nil && v.isSpare(m) {
+			return do(model.RemoveMember{Member: member.ID, Precondition: model.Drained, Why: "the server has joined after its release", Name: member.Label(), Machine: m.Name})
+		}
+		var recheck time.Duration
+		if keptOut {
+			recheck = shortly
+		}
 		message := fmt.Sprintf("Machine %s is released and its host is being deleted", m.Name)
 		if m.Phase.PastHooks() { // before, Cluster API still reports the hooks
 			message += detail(m)
@@ -29,6 +43,7 @@ var waitForHostDeletion = Rule{
 		return wait(model.Wait{
 			Machine:  m.Name,
 			Message:  message,
+			Recheck:  recheck,
 			Blockers: []model.Blocker{machineBlocker(m, "wait until the infrastructure provider has deleted the host and Cluster API the Node")},
 		})
 	},

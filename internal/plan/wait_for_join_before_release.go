@@ -12,19 +12,20 @@ import (
 // waitForJoinBeforeRelease holds a server that was deleted while joining, if the
 // cluster could not lose the server again: between the release of the Machine and
 // the end of its host, the server can become a voter. Once etcd lists the member,
-// the server leaves like every other.
+// the server leaves like every other. A server that does not join soon is kept out by a
+// placeholder (ADR 23).
 var waitForJoinBeforeRelease = Rule{
 	Name: "wait_for_join_before_release",
 	Why:  "A server that is released while joining can become a voter before the host is deleted, which costs the quorum.",
 	Step: MemberRemoval,
-	Next: "the server joins and is then removed like every other, or is released when no join is to be expected any more",
+	Next: "the server joins and is then removed like every other, or is released while a placeholder in etcd prevents the join",
 	Options: []string{
 		"wait until another server has joined",
 		"delete the infrastructure machine if the host never starts",
 	},
 	decide: func(v *view) (model.Decision, bool) {
 		m := v.leaver
-		if v.stage != drained || !v.ControlPlane.HasMembers() || !v.Etcd.Members.Known || !v.mayJoin(m) {
+		if v.stage != drained || !v.ControlPlane.HasMembers() || !v.Etcd.Members.Known || !v.mayJoin(m) || v.Etcd.Placeholder != 0 {
 			return pass()
 		}
 		w := model.Wait{Machine: m.Name, Recheck: min(v.joinTimeLeft(m), shortly)}
@@ -42,11 +43,21 @@ var waitForJoinBeforeRelease = Rule{
 		if verdict.OK {
 			return pass()
 		}
+		if v.canBlockJoin(m) {
+			return do(model.BlockJoins{Machine: m.Name})
+		}
 		w.Message = fmt.Sprintf("Machine %s was deleted while joining, and the cluster could not lose the server again (%s); "+
-			"the Machine is released when its member is removed, or after %s without a join", m.Name, verdict.Why, model.JoinTime)
+			"the Machine is released when its member is removed, or when Drover has blocked the join (after %s, if etcd is healthy)", m.Name, verdict.Why, model.FailureAfter)
 		w.Blockers = []model.Blocker{machineBlocker(m, "wait until etcd lists the Machine's member or another server has joined")}
 		return wait(w)
 	},
+}
+
+// canBlockJoin reports whether a placeholder keeps the server out. An unmatched member
+// may show that the server has joined already.
+func (v *view) canBlockJoin(m *model.Machine) bool {
+	members := v.Etcd.Members.Value
+	return m.SeenFor >= model.FailureAfter && quorum.Join(members).OK && !slices.ContainsFunc(members, func(member model.Member) bool { return member.Machine == "" })
 }
 
 // unstartedMember returns a member that no Machine is known for because the member

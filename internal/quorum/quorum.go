@@ -9,6 +9,7 @@ package quorum
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/drover-project/drover/internal/model"
@@ -49,14 +50,18 @@ func Has(members []model.Member) Verdict {
 }
 
 // AfterRemoval reports whether the other members have quorum after the removal
-// of a member. The removal itself requires quorum. The last voter can never be
-// removed.
+// of a member. The last voter can never be removed.
+//
+// The removal itself requires quorum. A list with a healthy member comes from a
+// linearizable read, which proves the quorum: if the other voters are one too few,
+// an unreachable member has given the missing vote.
 func AfterRemoval(members []model.Member, id uint64) Verdict {
-	if now := Has(members); !now.OK {
+	voters, healthy := count(members, id)
+	down := slices.ContainsFunc(members, func(m model.Member) bool { return m.ID == id && m.Answers.Known && !m.Answers.Value })
+	if now := Has(members); !now.OK && (down || healthy < Size(voters)) {
 		now.Why = "a removal requires quorum: " + now.Why
 		return now
 	}
-	voters, healthy := count(members, id)
 	if voters == 0 {
 		return Verdict{Why: "the member is the last voter, and its removal would delete all data"}
 	}

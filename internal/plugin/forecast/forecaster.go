@@ -48,7 +48,7 @@ func newForecaster(s model.Snapshot) (*forecaster, error) {
 	f.names = sighting.Names
 	v := sighting.View
 	f.world = environment.World{
-		Replicas: v.Replicas, Surge: v.Surge, Initialized: v.Initialized, WholeDeleted: v.WholeDeleted,
+		Replicas: v.Replicas, Surge: v.Surge, Initialized: v.Initialized, WholeDeleted: v.WholeDeleted, Placeholder: v.Placeholder,
 		Restore: v.Restore, LossAccepted: v.LossAccepted, StorageAway: v.StorageAway, FormerNodes: v.FormerNodes, FromMember: v.FromMember, RolloutSnapshot: v.RolloutSnapshot,
 	}
 	for i, sight := range v.Servers {
@@ -138,7 +138,7 @@ func (f *forecaster) look() model.Snapshot {
 	seen := v.Snapshot(&f.names)
 	s := f.first
 	s.Now, s.ControlPlane.Initialized, s.Machines, s.Etcd.Members = seen.Now, v.Initialized, seen.Machines, seen.Etcd.Members
-	s.Restore = f.restore(seen.Restore)
+	s.Restore, s.Etcd.Placeholder = f.restore(seen.Restore), seen.Etcd.Placeholder
 	if s.RolloutSnapshot != nil {
 		seen.RolloutSnapshot.Name = s.RolloutSnapshot.Name
 		s.RolloutSnapshot = seen.RolloutSnapshot
@@ -225,7 +225,7 @@ func (f *forecaster) complete(m *model.Machine) {
 	if s.Has(environment.NodeRef) && was.NodeName != "" {
 		m.NodeName = was.NodeName
 	}
-	m.Components = nil
+	m.Components, m.UnhealthyFor = nil, was.UnhealthyFor
 	for name, c := range was.Components {
 		if c.Known && !c.Value && m.NodeReady() {
 			if m.Components == nil {

@@ -30,7 +30,7 @@ type Replay struct {
 
 // New returns a Replay in which the given faults may have happened.
 func New(faults environment.Budget) *Replay {
-	return &Replay{Assumptions: environment.Assumptions{FailuresDuringRemoval: true, Restarts: true, HooksGetLost: true, Upkeep: true, Elections: true, NodesDisappearFirst: true}, may: faults}
+	return &Replay{Assumptions: environment.Assumptions{FailuresDuringRemoval: true, Restarts: true, HooksGetLost: true, Upkeep: true, Elections: true, NodesDisappearFirst: true, Observed: true}, may: faults}
 }
 
 // Gap is the error for a change that the model can't make, or a decision that

@@ -73,6 +73,12 @@ func (w *World) carryOut(c Choice, on, to int) outcome {
 		return w.releasePreTerminate(on)
 	case DropHooks:
 		return w.dropHooks(on)
+	case BlockJoins:
+		return w.blockJoins()
+	case AllowJoins:
+		return w.allowJoins()
+	case SetNodeRef:
+		return outcome{done: true} // in the model, the step NodeRefSet stands for both writers
 	case StartRestore:
 		return w.startRestore()
 	case DeleteFormerNodes:
@@ -97,6 +103,7 @@ func (w *World) create() outcome {
 	}
 	s := PreDrainHook | PreTerminateHook
 	s.SetMachine(Staying)
+	s.setDefect(w.Defect)
 	w.Servers[i] = s
 	all, staying := w.machines()
 	for _, s := range w.Servers {
@@ -104,7 +111,7 @@ func (w *World) create() outcome {
 			all-- // a pause may last for ever
 		}
 	}
-	if most := int(w.Replicas+w.Surge) + 1; all > most {
+	if most := int(w.Replicas+w.Surge) + 1; all > most && staying > 1 {
 		out.breach = "I9: more Machines than replicas, surge and one rescue"
 	}
 	if out.breach == "" && staying > int(w.Replicas+w.Surge) {
@@ -125,8 +132,7 @@ func (w *World) deleteMachine(on int) outcome {
 	if out.breach == "" {
 		out.breach = w.snapshotBreach(*s)
 	}
-	joined := s.Listed() || s.Has(NodeRef)
-	returns := joined && s.Host() == Unresponsive && !w.looksHealthy(*s) && !s.Has(Marked) || s.Has(Forgotten) && s.Host() == Up
+	returns := s.Has(NodeRef) && s.Host() == Unresponsive && !w.looksHealthy(*s) && *s&(Marked|Superseded) == 0 || s.Has(Forgotten) && s.Host() == Up
 	if returns && !w.WholeDeleted {
 		out.breach = "I17: a server that may come back is deleted without a request"
 	}
@@ -162,7 +168,7 @@ func (w *World) releasePreDrain(on int) outcome {
 		return outcome{}
 	}
 	out := outcome{done: true, breach: w.drainBreach(on)}
-	s.Clear(PreDrainHook)
+	s.Clear(PreDrainHook | DrainSkipped)
 	return out
 }
 
@@ -210,7 +216,7 @@ func (w *World) releasePreTerminate(on int) outcome {
 	if s.Has(ForeignHook) {
 		out.breach = "I13: a foreign hook is ignored"
 	}
-	if s.Phase() != WaitingForPreTerminate {
+	if s.Phase() != WaitingForPreTerminate || w.runsPods(*s) {
 		out.breach = "I1: a server is released before its drain"
 	}
 	if s.Member() == Voter && w.Initialized && !w.membersHidden() {

@@ -54,6 +54,15 @@ const (
 	// EtcdReset: a user resets etcd on one server by hand, and lets the others join
 	// again.
 	EtcdReset
+	// BadChange: a user changes the spec so that new servers do not work, and sets
+	// the spec back later.
+	BadChange
+	// SurgeChange: a user changes maxSurge.
+	SurgeChange
+	// ComponentFailure: a scheduler crashes until a user repairs the server.
+	ComponentFailure
+	// FirewallRule: connections from Drover to port 9345 are refused for a while.
+	FirewallRule
 	NumFaults
 )
 

@@ -28,6 +28,9 @@ const (
 	DeleteFormerNodes
 	CompleteRestore
 	TakeSnapshot
+	SetNodeRef
+	BlockJoins
+	AllowJoins
 )
 
 // Choice is a decision of the planner about a View. On and To are servers as
@@ -91,6 +94,12 @@ func InstructionOf(a model.Action) Instruction {
 		return Instruction{Choice: Choice{Verb: CompleteRestore}}
 	case model.TakeSnapshot:
 		return Instruction{Choice: Choice{Verb: TakeSnapshot}}
+	case model.SetNodeRef:
+		return Instruction{Choice: Choice{Verb: SetNodeRef}, machine: a.Machine}
+	case model.BlockJoins:
+		return Instruction{Choice: Choice{Verb: BlockJoins}}
+	case model.AllowJoins:
+		return Instruction{Choice: Choice{Verb: AllowJoins}}
 	default:
 		panic(fmt.Sprintf("the model does not know the action %T", a))
 	}

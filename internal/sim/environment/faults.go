@@ -98,57 +98,25 @@ func (s Server) canStillJoin() bool {
 	return s.Host() == Unprovisioned || s.Host() == Up || s.Host() == Unresponsive
 }
 
+// faultOf is the fault of the Budget that a step costs.
+var faultOf = map[Kind]Fault{
+	HostFails: HostFailure, HostStalls: HostOutage, KubeletFails: KubeletFailure, EtcdFails: EtcdFailure, NodeDeleted: NodeDelete,
+	RemovalsStop: RemovalOutage, ForeignHookAdded: ForeignHookAddition, HooksRemoved: HookLoss, InfrastructureDisappears: InfrastructureLoss,
+	HostStartsEarly: EarlyStart, KubeletRestarts: KubeletRestart, MachinePaused: MachinePause, UserPauses: Pause, UserDeletes: UserDelete,
+	UserScalesUp: ScaleUp, UserScalesDown: ScaleDown, UserUpgrades: Upgrade, UserDeletesAll: WholeDelete,
+	UserRestores: RestoreRequest, UserRestoresMember: RestoreRequest, StorageFails: StorageOutage, RestoreFails: RestoreFailure, EtcdResets: EtcdReset,
+	UserBreaksJoin: BadChange, UserBreaksEtcd: BadChange, UserBreaksAPIServer: BadChange, UserBreaksScheduler: BadChange, UserBreaksKubelet: BadChange,
+	SpecMatchesAgain: BadChange, UserChangesSurge: SurgeChange, ComponentFails: ComponentFailure, FirewallRefuses: FirewallRule,
+}
+
 // FaultOf returns the fault of the Budget that a step costs. The second result
 // is false for a step without a limit.
 func FaultOf(k Kind) (Fault, bool) {
-	switch k {
-	case HostFails:
-		return HostFailure, true
-	case HostStalls:
-		return HostOutage, true
-	case KubeletFails:
-		return KubeletFailure, true
-	case EtcdFails:
-		return EtcdFailure, true
-	case NodeDeleted:
-		return NodeDelete, true
-	case RemovalsStop:
-		return RemovalOutage, true
-	case ForeignHookAdded:
-		return ForeignHookAddition, true
-	case HooksRemoved:
-		return HookLoss, true
-	case InfrastructureDisappears:
-		return InfrastructureLoss, true
-	case HostStartsEarly:
-		return EarlyStart, true
-	case KubeletRestarts:
-		return KubeletRestart, true
-	case MachinePaused:
-		return MachinePause, true
-	case UserPauses:
-		return Pause, true
-	case UserDeletes:
-		return UserDelete, true
-	case UserScalesUp:
-		return ScaleUp, true
-	case UserScalesDown:
-		return ScaleDown, true
-	case UserUpgrades:
-		return Upgrade, true
-	case UserDeletesAll:
-		return WholeDelete, true
-	case UserRestores, UserRestoresMember:
-		return RestoreRequest, true
-	case StorageFails:
-		return StorageOutage, true
-	case RestoreFails:
-		return RestoreFailure, true
-	case EtcdResets:
-		return EtcdReset, true
-	default:
-		return 0, false
+	if k <= lastProgress {
+		return 0, false // most steps of an exploration
 	}
+	f, limited := faultOf[k]
+	return f, limited
 }
 
 func (w *World) applyFault(st Step) {
@@ -172,6 +140,14 @@ func (w *World) applyFault(st Step) {
 		w.applyRestore(st.Kind)
 	case EtcdResets:
 		w.resetEtcd(st.Server)
+	case UserBreaksJoin, UserBreaksEtcd, UserBreaksAPIServer, UserBreaksScheduler, UserBreaksKubelet:
+		w.breakSpec(NoJoin + Defect(st.Kind-UserBreaksJoin))
+	case UserChangesSurge:
+		w.Surge = 1 - w.Surge
+	case FirewallRefuses:
+		w.Firewall = true
+	case PlaceholderExpires:
+		w.Placeholder = false
 	case ControllerRestarts:
 		w.forgetTimes()
 	default:
@@ -193,6 +169,7 @@ func (w *World) resetEtcd(on int8) {
 		}
 	}
 	w.Servers[on].Set(Leader)
+	w.Placeholder = false
 }
 
 func (s *Server) suffer(k Kind) {
@@ -226,6 +203,10 @@ func (s *Server) suffer(k Kind) {
 		s.Set(Paused)
 	case UserDeletes:
 		s.SetMachine(Deleting)
+	case ComponentFails:
+		s.Set(ComponentFailed)
+	case SpecMatchesAgain:
+		s.Clear(Outdated)
 	case LeaderLost:
 		s.Clear(Leader)
 	case RestoreFails:

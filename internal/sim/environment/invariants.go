@@ -7,8 +7,7 @@ import "github.com/drover-project/drover/internal/model"
 // member at the same time.
 func (w *World) removalBreach(on int, abrupt bool) string {
 	s := w.Servers[on]
-	drainToCome := s.Phase() < WaitingForPreTerminate || s.Has(PreDrainHook|NodeRef) && w.drains(s)
-	if w.kubeletHealthy(s) && s.Node() == Ready && s.Machine() != NoMachine && drainToCome {
+	if w.runsPods(s) {
 		return "I1: the member of a healthy server is removed before the drain"
 	}
 	if s.Machine() == Staying && (s.Host() == Up || s.Host() == Unresponsive) {
@@ -40,6 +39,13 @@ func (w *World) removalBreach(on int, abrupt bool) string {
 	return ""
 }
 
+// runsPods reports whether a server works and its Node was not drained. The pods of
+// a Node that a user has deleted end without a drain.
+func (w *World) runsPods(s Server) bool {
+	drained := s.Phase() >= WaitingForPreTerminate && !s.Has(DrainSkipped)
+	return w.kubeletHealthy(s) && (s.Node() == Ready || s.Node() == NotReady) && s.Machine() != NoMachine && !s.nodeTerminating() && !drained
+}
+
 // leaveBreach checks I4: no server begins to leave while another healthy server
 // is drained or past the drain.
 func (w *World) leaveBreach(on int) string {
@@ -65,11 +71,11 @@ const (
 // replacementBreach checks I12: a healthy server leaves only if enough other
 // servers are healthy. Enough is the number of replicas with maxSurge 1, and
 // one less with maxSurge 0. Without room for another replacement, fewer are
-// enough.
+// enough. The last server whose components work is never drained.
 func (w *World) replacementBreach(on int) string {
 	all, _ := w.machines()
 	s := w.Servers[on]
-	if !w.kubeletHealthy(s) || !s.Has(NodeRef) || s.stopsSoon() || s.Removal() != NotRequested || all > int(w.Replicas+w.Surge) {
+	if !w.kubeletHealthy(s) || !s.Has(NodeRef) || s.stopsSoon() || s.Removal() != NotRequested {
 		return ""
 	}
 	if !w.looksHealthy(s) {
@@ -79,12 +85,14 @@ func (w *World) replacementBreach(on int) string {
 	if w.Surge == 0 {
 		enough--
 	}
-	for _, s := range w.Servers {
-		if s.Machine() == Staying && w.looksHealthy(s) {
+	schedules := s.Has(ComponentFailed) || s.Node() != Ready
+	for i, other := range w.Servers {
+		if other.Machine() == Staying && other.Has(NodeRef) && w.looksHealthy(other) {
 			enough--
 		}
+		schedules = schedules || i != on && other.Has(NodeRef) && !other.Has(ComponentFailed)
 	}
-	if enough > 0 {
+	if room := all <= int(w.Replicas+w.Surge); enough > 0 && room || !schedules && (room || s.Has(PreDrainHook)) {
 		return earlyLeave
 	}
 	return ""
@@ -93,8 +101,8 @@ func (w *World) replacementBreach(on int) string {
 // orderBreach checks I16: no healthy server is replaced before a failed server.
 func (w *World) orderBreach(on int) string {
 	s := w.Servers[on]
-	if w.WholeDeleted || !w.kubeletHealthy(s) || !w.looksHealthy(s) || s.stopsSoon() || s.Has(Marked) && s.Node() != Ready {
-		return "" // a marked server that is back looks like a failed one
+	if w.WholeDeleted || !w.kubeletHealthy(s) || !w.looksHealthy(s) || s.stopsSoon() || s.Has(ComponentFailed) || s.Node() != Ready {
+		return "" // the server is not healthy, or not known to be healthy
 	}
 	for i, s := range w.Servers {
 		if i != on && s.Machine() == Staying && s.Member() == Voter && s.needsRepair() && s.Node() != Ready {
@@ -176,12 +184,12 @@ func (w *World) AtGoal() bool {
 		if s == 0 {
 			continue
 		}
-		if s.Machine() != Staying || s.Has(Outdated) || !s.Has(PreDrainHook|PreTerminateHook) || s.Node() != Ready || !w.kubeletHealthy(s) {
+		if s.Machine() != Staying || s&(Outdated|ComponentFailed) != 0 || !s.Has(PreDrainHook|PreTerminateHook) || s.Node() != Ready || !w.kubeletHealthy(s) {
 			return false
 		}
 		n++
 	}
-	return n == int(w.Replicas) && (w.External || w.Leader() >= 0) && w.Restore == NotRestoring
+	return n == int(w.Replicas) && (w.External || w.Leader() >= 0) && w.Restore == NotRestoring && !w.Placeholder
 }
 
 // DecisionBreach checks the invariants that concern a decision alone: I6 and
@@ -206,7 +214,7 @@ func DecisionBreach(d *model.Decision, v *View) string {
 // needsMembers reports whether an action depends on etcd's member list.
 func needsMembers(a model.Action) bool {
 	switch a.(type) {
-	case model.CreateMachine, model.DeleteMachine, model.MoveLeader, model.RequestMemberRemoval, model.RemoveMember, model.ReleasePreTerminateHook:
+	case model.CreateMachine, model.DeleteMachine, model.MoveLeader, model.RequestMemberRemoval, model.RemoveMember, model.ReleasePreTerminateHook, model.BlockJoins, model.AllowJoins:
 		return true
 	default:
 		return false
@@ -219,7 +227,7 @@ func needsMembers(a model.Action) bool {
 // whose host exists stays until an operator acts.
 func (r Assumptions) CanRecover(w *World) bool {
 	for _, s := range w.Servers {
-		if r.NoHealthCheck && s.Machine() == Staying && s.needsRepair() && s.Host() != Deleted {
+		if r.NoHealthCheck && s.Machine() == Staying && s.needsRepair() && s.Host() != Deleted && s.Defect() == NoDefect {
 			return false
 		}
 	}

@@ -23,7 +23,10 @@ func machineSteps(out []Step, w *World, n int8) []Step {
 			return add(out, DrainBegins, n)
 		}
 	case Draining:
-		if !w.drains(s) || s.Has(DrainSkipped) || s.Node() != Ready || s.Host() == Deleted || w.kubeletHealthy(s) {
+		if !w.drains(s) {
+			return add(out, DrainGivenUp, n)
+		}
+		if s.Has(DrainSkipped) || s.Node() != Ready || s.Host() == Deleted || w.kubeletHealthy(s) {
 			return add(out, DrainEnds, n)
 		}
 	case WaitingForPreTerminate:
@@ -76,30 +79,20 @@ func (w *World) drains(s Server) bool {
 
 func (w *World) applyMachine(st Step, s *Server) {
 	switch st.Kind {
-	case DeletionBegins:
+	case DeletionBegins, DrainBegins:
 		switch {
-		case !w.drains(*s), s.Has(DrainSkipped):
-			s.SetPhase(WaitingForPreTerminate)
+		case !w.drains(*s) || s.Has(DrainSkipped):
+			w.reachPreTerminate(s)
 		case s.Has(PreDrainHook):
 			s.SetPhase(WaitingForPreDrain)
 		default:
 			s.SetPhase(Draining)
 		}
-	case DrainBegins:
-		if w.drains(*s) && !s.Has(DrainSkipped) {
-			s.SetPhase(Draining)
-			return
-		}
-		s.reachPreTerminate()
-	case DrainEnds:
-		s.reachPreTerminate()
+	case DrainEnds, DrainGivenUp:
+		w.reachPreTerminate(s)
 	case DeletionRestarts:
 		s.SetPhase(WaitingForPreDrain)
-		s.Set(DrainSkipped)
 	case NodeFound:
-		if s.Phase() == WaitingForPreTerminate {
-			s.Set(DrainSkipped)
-		}
 		s.SetPhase(WaitingForPreDrain)
 		w.register(s)
 	case NodeRefSet:
@@ -125,8 +118,9 @@ func (w *World) applyMachine(st Step, s *Server) {
 }
 
 // reachPreTerminate moves a Machine to the phase that lasts until all
-// pre-terminate hooks are released.
-func (s *Server) reachPreTerminate() {
+// pre-terminate hooks are released. The Machine controller also gives up a drain
+// that has begun.
+func (w *World) reachPreTerminate(s *Server) {
 	s.SetPhase(WaitingForPreTerminate)
-	s.Clear(DrainSkipped)
+	flag(s, DrainSkipped, !w.drains(*s))
 }

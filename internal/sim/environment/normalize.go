@@ -52,7 +52,7 @@ func (s *Server) normalize() {
 		s.Clear(Forgotten)
 	}
 	if s.Machine() == Deleting {
-		s.Clear(Marked)
+		s.Clear(Marked | MatchedSpec | Superseded)
 	}
 }
 

@@ -30,7 +30,7 @@ func Observe(s *model.Snapshot, before *Observation) (*Observation, error) {
 	out := &Observation{of: everySource, View: View{
 		Replicas: uint8(s.ControlPlane.Replicas), Surge: uint8(s.ControlPlane.MaxSurge),
 		Initialized: s.ControlPlane.Initialized, WholeDeleted: s.ControlPlane.Deleting || s.Cluster.Deleting,
-		External: s.ControlPlane.Datastore == model.External, Paused: s.Cluster.Paused, EtcdUnknown: !s.Etcd.Members.Known,
+		External: s.ControlPlane.Datastore == model.External, Paused: s.Cluster.Paused, EtcdUnknown: !s.Etcd.Members.Known, Placeholder: s.Etcd.Placeholder != 0,
 	}}
 	out.restore(s.Restore)
 	out.rolloutSnapshot(s.RolloutSnapshot)
@@ -162,6 +162,8 @@ func (o *Observation) machine(s *model.Snapshot, m *model.Machine) VisibleServer
 	flag(&out, Outdated, !m.UpToDate())
 	flag(&out, Provisioned, m.InfrastructureReady)
 	flag(&out, Marked, m.Unhealthy != nil && !m.Deleting)
+	flag(&out, DrainSkipped, m.DrainSkipped)
+	flag(&out, Superseded, m.Superseded)
 	flag(&out, Paused, m.Paused)
 	flag(&out, Restored, m.Restored)
 	flag(&out, Forgotten, m.MemberForgotten)

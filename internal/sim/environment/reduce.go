@@ -22,7 +22,7 @@ func (r Assumptions) Reduce(w *World) {
 		if w.WholeDeleted {
 			s.forgetAllButMachine()
 		}
-		if s.Machine() == Staying && !s.Has(Marked) {
+		if s.Machine() == Staying && *s&(Marked|Superseded) == 0 {
 			s.Clear(UnreachableLong) // without a request to replace the server, its silence has no effect
 		}
 		if s.Machine() != Deleting {
@@ -49,18 +49,23 @@ func (s *Server) forgetAllButMachine() {
 // true if the Machine controller drains the Node.
 func (s *Server) forgetLeaving(drains, hooksGetLost bool) {
 	s.Clear(Outdated) // the Machine is not replaced again
+	if s.Has(NodeRef) && s.Defect() == KubeletCrash || s.Host() >= Failed {
+		s.setDefect(NoDefect) // the defect has had its effect
+	}
 	if s.Phase() == NotBegun && drains {
 		s.SetPhase(WaitingForPreDrain) // until then the planner waits
 	}
 	if s.Phase() == WaitingForPreTerminate && s.Has(PreDrainHook) && drains {
 		s.SetPhase(WaitingForPreDrain) // until then the planner waits
-		s.Set(DrainSkipped)
 	}
-	if !s.Has(PreDrainHook) {
+	if s.Phase() == WaitingForPreDrain && s.Has(PreDrainHook) && !hooksGetLost {
+		s.Clear(DrainSkipped) // the release of the hook does the same
+	}
+	if s.Phase() == WaitingForPreDrain && *s&(PreDrainHook|DrainSkipped) == 0 && !hooksGetLost {
+		s.SetPhase(Draining) // no hook is left
+	}
+	if s.Phase() >= WaitingForPreTerminate && *s&(PreDrainHook|DrainSkipped) == 0 {
 		s.SetExcluded(Included) // the pre-drain hook does not come back
-		if s.Phase() == WaitingForPreDrain && !s.Has(DrainSkipped) && !hooksGetLost {
-			s.SetPhase(Draining) // no hook is left
-		}
 	}
 	if s.Excluded() == JustExcluded && (s.Phase() != WaitingForPreDrain || s.neverResponds() && s.Node() == Unknown) {
 		s.SetExcluded(Settled)
@@ -100,7 +105,7 @@ func (s *Server) forgetMemberless() {
 // is possible.
 func (s Step) Immediate() bool {
 	switch s.Kind {
-	case DeletionBegins, DrainBegins, DrainEnds, DeletionRestarts, HostDeletionBegins, HostDeleted, LoadBalancerTimeout, NodeTurnsUnknown:
+	case DeletionBegins, DrainBegins, DrainEnds, DrainGivenUp, DeletionRestarts, HostDeletionBegins, HostDeleted, LoadBalancerTimeout, NodeTurnsUnknown:
 		return true
 	default:
 		return false

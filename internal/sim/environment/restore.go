@@ -177,6 +177,6 @@ func (w *World) normalizeRestore() {
 		w.LossAccepted, w.StorageAway, w.FormerNodes, w.FromMember = false, false, false, false
 	}
 	if w.Restore == RestoreStarted {
-		w.LossAccepted, w.FromMember = false, false
+		w.LossAccepted, w.FromMember, w.Placeholder = false, false, false
 	}
 }

@@ -45,7 +45,7 @@ func joinSteps(out []Step, w *World, n int8, quorum bool) []Step {
 	s := w.Servers[n]
 	switch s.Member() {
 	case NoMember:
-		if s&(Joined|PodsStopped|JoinTimedOut) != 0 {
+		if s&(Joined|PodsStopped|JoinTimedOut) != 0 || s.Defect() == NoJoin {
 			return out
 		}
 		if s.Has(Restored) {
@@ -61,7 +61,9 @@ func joinSteps(out []Step, w *World, n int8, quorum bool) []Step {
 			return add(out, BecomesLearner, n)
 		}
 	case Unstarted:
-		return add(out, MemberStarts, n)
+		if s.Defect() != NoEtcd {
+			return add(out, MemberStarts, n)
+		}
 	case Learner:
 		if quorum && w.Leader() >= 0 {
 			return add(out, MemberPromoted, n)
@@ -123,7 +125,7 @@ func nodeSteps(out []Step, w *World, n int8) []Step {
 
 // canRegister reports whether the kubelet can register the Node.
 func (w *World) canRegister(s Server) bool {
-	if s.Node() != NoNode || s.Has(NodeRef) {
+	if s.Node() != NoNode || s.Has(NodeRef) || s.Defect() != NoDefect && s.Defect() <= NoAPIServer {
 		return false
 	}
 	if w.External {
@@ -135,6 +137,8 @@ func (w *World) canRegister(s Server) bool {
 // register creates the Node. The Machine controller finds the Node later.
 func (w *World) register(s *Server) {
 	s.SetNode(Ready)
+	flag(s, ComponentFailed, s.Defect() == NoScheduler)
+	flag(s, KubeletFailed, s.Defect() == KubeletCrash)
 	if w.External {
 		s.SetMember(Voter)
 		s.Set(Joined)

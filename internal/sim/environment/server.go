@@ -23,9 +23,9 @@ const (
 	Paused
 	// Marked: a MachineHealthCheck requests a replacement.
 	Marked
-	// DrainSkipped: the deletion has reached the pre-terminate hook once and
-	// returned to the pre-drain hook. The Machine controller does not drain
-	// again.
+	// DrainSkipped: the deletion has reached the pre-terminate hook without a
+	// complete drain. The Machine controller does not drain until Drover releases
+	// the pre-drain hook.
 	DrainSkipped
 	// JoinTimedOut: model.JoinTime has passed, and the server has not joined.
 	JoinTimedOut
@@ -54,6 +54,12 @@ const (
 	// Forgotten: etcd was reset by hand and does not list the member any more. The
 	// server can join again.
 	Forgotten
+	// ComponentFailed: the scheduler or the controller manager crashes.
+	ComponentFailed
+	// MatchedSpec: the Machine was up-to-date before a bad change.
+	MatchedSpec
+	// Superseded: the Machine was created for a change that is reverted.
+	Superseded
 )
 
 // Positions of the fields that are wider than one bit.
@@ -67,6 +73,7 @@ const (
 	memberAt   = 15
 	responseAt = 17 // of a VisibleServer
 	flagsAt    = 19
+	defectAt   = 61
 )
 
 // MachineState is the state of the Machine object.

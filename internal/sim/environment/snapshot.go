@@ -2,6 +2,7 @@ package environment
 
 import (
 	"cmp"
+	"math"
 	"time"
 
 	"github.com/drover-project/drover/internal/model"
@@ -59,6 +60,9 @@ func (e *Buffer) Snapshot(v *View, n *Names) model.Snapshot {
 		}
 	}
 	s.Etcd.Members = model.Known(e.members, Now)
+	if v.Placeholder {
+		s.Etcd.Placeholder = math.MaxUint64
+	}
 	return s
 }
 
@@ -105,7 +109,7 @@ func (v *View) datastore() model.Datastore {
 func (v *View) cluster() model.Cluster {
 	return model.Cluster{
 		Name: "cluster", InfrastructureReady: true, Endpoint: "192.0.2.1:6443", TemplateName: "MachineTemplate/cp", Deleting: v.WholeDeleted, Paused: v.Paused,
-		Template: model.Known(true, Now), Certificates: model.Known(true, Now), Registration: model.Known(true, Now), BootstrapData: model.Known(true, Now),
+		Template: model.Known(true, Now), Certificates: model.Known(true, Now), Registration: model.Known(!v.Firewall, Now), BootstrapData: model.Known(true, Now),
 		RegistrationAddress: "192.0.2.1:9345",
 	}
 }
@@ -141,6 +145,7 @@ var phases = [...]model.Phase{
 var (
 	outdatedVersion = []string{"version"}
 	failedCheck     = &model.RemediationRequest{Since: Now, Why: "Node not Ready"}
+	failedScheduler = map[string]model.Fact[bool]{"kube-scheduler": {Known: true, Reason: "the pod is not ready", At: Now}}
 	foreignHook     = []model.Hook{{Name: "backup", Owner: "example"}}
 	address         = []string{"192.0.2.10"}
 	peer            = []string{"https://192.0.2.10:2380"}
@@ -155,7 +160,7 @@ func (v *View) machine(i int, n *Names) model.Machine {
 		Restored: s.Has(Restored), InfrastructureReady: s.Has(Provisioned), InfrastructureGone: model.Known(sight&hostDeleted != 0, Now),
 	}
 	if m.SeenFor, m.Paused = longAgo, s.Has(Paused); !s.Has(JoinTimedOut) && !s.Has(NodeRef) {
-		m.Created, m.SeenFor = Now.Add(-momentAgo), momentAgo
+		m.Created, m.SeenFor = Now.Add(-momentAgo), model.FailureAfter // before, the planner only waits
 	}
 	if s.Has(UnreachableLong) && !v.WorkloadUnknown && (v.External || !v.EtcdUnknown) {
 		m.UnreachableFor = longAgo
@@ -163,6 +168,13 @@ func (v *View) machine(i int, n *Names) model.Machine {
 	m.MemberForgotten = s.Has(Forgotten) && !v.WorkloadUnknown && !v.EtcdUnknown
 	if s.Has(Outdated) {
 		m.Outdated = outdatedVersion
+	}
+	m.Superseded, m.DrainSkipped = s.Has(Superseded), s.Has(DrainSkipped)
+	if s.Has(ComponentFailed|NodeRef) && !v.WorkloadUnknown {
+		m.Components = failedScheduler
+	}
+	if s&(ComponentFailed|Superseded) != 0 {
+		m.UnhealthyFor = longAgo
 	}
 	if s.Has(Marked) {
 		m.Unhealthy = failedCheck

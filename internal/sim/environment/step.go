@@ -9,6 +9,7 @@ const (
 	DeletionBegins Kind = iota
 	DrainBegins
 	DrainEnds
+	DrainGivenUp
 	DeletionRestarts
 	HostDeletionBegins
 	HostDeleted
@@ -61,6 +62,10 @@ const (
 	StorageReturns
 	// The user deletes the restore of a member, because etcd has quorum again.
 	UserCancels
+	// A user corrects a mistake.
+	UserReverts
+	ComponentRepaired
+	FirewallAccepts
 	// The snapshot that a rollout requires is in the bucket.
 	SnapshotTaken
 	lastProgress = SnapshotTaken
@@ -90,6 +95,18 @@ const (
 	StorageFails
 	RestoreFails
 	EtcdResets
+	// A bad change, one for each Defect.
+	UserBreaksJoin
+	UserBreaksEtcd
+	UserBreaksAPIServer
+	UserBreaksScheduler
+	UserBreaksKubelet
+	SpecMatchesAgain
+	UserChangesSurge
+	ComponentFails
+	FirewallRefuses
+	// PlaceholderExpires: RKE2 removes the placeholder after 5 minutes.
+	PlaceholderExpires
 	// LeaderLost: etcd elects a new leader because of a delay. Only replays
 	// include this step: the planner waits while there is no leader.
 	LeaderLost
@@ -132,6 +149,9 @@ type Assumptions struct {
 	// Explorations exclude them, so that the planner alone must keep the
 	// promises.
 	Upkeep bool
+	// Observed is for replays, in which the cause of a change is unknown. A server
+	// with a Defect counts as a slow server there.
+	Observed bool
 	// Sorted is for sorted Worlds, in which equal servers are neighbors: only
 	// the first of equal servers has steps.
 	Sorted bool
@@ -165,7 +185,10 @@ func (r Assumptions) Steps(out []Step, w *World) []Step {
 	if r.Restarts && w.measuresTime() {
 		out = add(out, ControllerRestarts, -1)
 	}
-	return restoreSteps(userSteps(out, w), w)
+	if r.placeholderMayExpire(w) {
+		out = add(out, PlaceholderExpires, -1)
+	}
+	return restoreSteps(r.mistakeSteps(userSteps(out, w), w), w)
 }
 
 // add appends a step.
@@ -183,7 +206,7 @@ func (w *World) Apply(st Step) {
 
 func (w *World) applyProgress(st Step, s *Server) {
 	switch st.Kind {
-	case DeletionBegins, DrainBegins, DrainEnds, DeletionRestarts, HostDeletionBegins, HostDeleted, MachineDeleted, NodeFound, NodeRefSet:
+	case DeletionBegins, DrainBegins, DrainEnds, DrainGivenUp, DeletionRestarts, HostDeletionBegins, HostDeleted, MachineDeleted, NodeFound, NodeRefSet:
 		w.applyMachine(st, s)
 	case HostProvisioned, HostReported, StartsCluster, BecomesLearner, MemberStarts, MemberPromoted, StalledLearnerEvicted, NodeRegisters, APIResponds:
 		w.applyJoin(st, s)
@@ -223,6 +246,12 @@ func (w *World) applyProgress(st Step, s *Server) {
 		s.Set(bothHooks)
 	case DataAreVerified, UserAcceptsLoss, StorageReturns, UserCancels:
 		w.applyRestore(st.Kind)
+	case UserReverts:
+		w.revertSpec()
+	case ComponentRepaired:
+		s.Clear(ComponentFailed)
+	case FirewallAccepts:
+		w.Firewall = false
 	case SnapshotTaken:
 		w.RolloutSnapshot = SnapshotAvailable
 	default:

@@ -28,6 +28,7 @@ var phrases = [...]string{
 	ReleasePreTerminate: "release the pre-terminate hook of Machine {on}", DropHooks: "remove the deletion hooks of Machine {on}",
 	Finish: "remove the finalizer of the control plane", StartRestore: "start the restore",
 	DeleteFormerNodes: "delete the Nodes of former servers", CompleteRestore: "complete the restore", TakeSnapshot: "take a snapshot",
+	SetNodeRef: "record the Node in the status of Machine {on}", BlockJoins: "add a placeholder to etcd", AllowJoins: "remove the placeholder from etcd",
 }
 
 // Text returns the choice in words. The indices on and to are those of the
@@ -47,6 +48,7 @@ var sentences = [numKinds]string{
 	DeletionBegins:     "the Machine controller begins the deletion of %s",
 	DrainBegins:        "the Machine controller drains %s",
 	DrainEnds:          "the Machine controller has drained %s",
+	DrainGivenUp:       "the Machine controller gives up the drain of %s",
 	DeletionRestarts:   "the Machine controller returns to the pre-drain hook of %s",
 	HostDeletionBegins: "the Machine controller begins to delete the host of %s",
 	HostDeleted:        "the host of %s is deleted",
@@ -117,6 +119,20 @@ var sentences = [numKinds]string{
 	EtcdResets:               "a user resets etcd on %s",
 	LeaderLost:               "%s loses the leadership",
 	ControllerRestarts:       "Drover restarts",
+
+	UserBreaksJoin:      "a user changes the spec so that RKE2 does not start",
+	UserBreaksEtcd:      "a user changes the spec so that etcd does not start",
+	UserBreaksAPIServer: "a user changes the spec so that the API server does not start",
+	UserBreaksScheduler: "a user changes the spec so that the scheduler crashes",
+	UserBreaksKubelet:   "a user changes the spec so that the kubelet crashes",
+	UserReverts:         "a user sets the spec back",
+	SpecMatchesAgain:    "a user sets the spec back to that of %s",
+	UserChangesSurge:    "a user changes maxSurge",
+	ComponentFails:      "the scheduler of %s crashes",
+	ComponentRepaired:   "a user repairs the scheduler of %s",
+	FirewallRefuses:     "a firewall refuses connections from Drover to port 9345",
+	FirewallAccepts:     "the firewall accepts connections to port 9345",
+	PlaceholderExpires:  "RKE2 removes the placeholder",
 }
 
 // Text returns the step in words.
@@ -142,6 +158,7 @@ func (s Server) String() string {
 	}
 	say(s.Machine() != NoMachine && !s.Has(PreDrainHook), "without pre-drain hook")
 	say(s.Machine() != NoMachine && !s.Has(PreTerminateHook), "without pre-terminate hook")
+	say(s.Has(DrainSkipped|NodeRef), "drain skipped")
 	say(s.Has(ForeignHook), "with a foreign hook")
 	say(s.Has(Outdated), "outdated")
 	say(s.Has(Restored), "starts with restored data")
@@ -149,6 +166,8 @@ func (s Server) String() string {
 	say(s.Machine() != NoMachine && s.Host() != Unprovisioned && !s.Has(Provisioned), "host not reported")
 	say(s.Has(KubeletFailed), "kubelet failed")
 	say(s.Has(EtcdFailed), "etcd failed")
+	say(s.Has(ComponentFailed), "scheduler failed")
+	say(s.Defect() != NoDefect, "created with a bad spec")
 	say(s.Has(PodsStopped), "static pods stopped")
 	say(s.Has(Forgotten), "can join again")
 	parts = append(parts, [...]string{"no Node", "Node Ready", "Node not Ready", "Node Unknown"}[s.Node()])

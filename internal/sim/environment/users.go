@@ -16,7 +16,8 @@ func clockSteps(out []Step, w *World, n int8) []Step {
 	if s.Machine() == NoMachine && s.Listed() && !s.Has(Unmatched) {
 		out = add(out, UnmatchedTimeout, n)
 	}
-	if s.Machine() != NoMachine && s.Has(Provisioned) && s&(NodeRef|JoinTimedOut) == 0 && !s.Listed() {
+	// A revert must not depend on this timeout.
+	if s.Machine() != NoMachine && s.Has(Provisioned) && s&(NodeRef|JoinTimedOut) == 0 && !s.Listed() && (s.Defect() == NoDefect || w.membersHidden()) {
 		out = add(out, JoinTimeout, n)
 	}
 	return out
@@ -98,6 +99,7 @@ func (w *World) outdateAll() {
 	for i := range w.Servers {
 		if w.Servers[i].Machine() != NoMachine {
 			w.Servers[i].Set(Outdated)
+			w.Servers[i].Clear(MatchedSpec)
 		}
 	}
 }

@@ -13,8 +13,9 @@ const (
 	fromWorkload = 7<<nodeAt | 3<<excludedAt | 3<<askedAt
 	// fromEtcd: the member list, and the status of each member.
 	fromEtcd = 3<<memberAt | 3<<responseAt | VisibleServer(Leader|Unmatched)
-	// visibleBits are all bits. UnreachableLong and Forgotten depend on two sources.
-	visibleBits = fromManagement | fromWorkload | fromEtcd | VisibleServer(UnreachableLong|Forgotten)
+	// visibleBits are all bits. UnreachableLong and Forgotten depend on two sources. Replays
+	// do not compare the other flags.
+	visibleBits = fromManagement | fromWorkload | fromEtcd | VisibleServer(UnreachableLong|Forgotten|DrainSkipped|ComponentFailed|Superseded)
 )
 
 // hostDeleted has the position of the host.
@@ -40,11 +41,16 @@ func (w *World) visible(s Server) VisibleServer {
 	if s.nodeRefPending() {
 		out &^= fromWorkload
 	}
+	if s.Phase() != WaitingForPreTerminate {
+		out &^= VisibleServer(DrainSkipped)
+	}
 	kubeletAnswers := !s.Has(KubeletFailed) && s.Node() != NotReady
+	byNode := s.Node() != NoNode && !s.nodeRefPending() && (kubeletAnswers || w.ClientPorts)
+	byAddress := w.ClientPorts && s.Has(Provisioned) && !s.Has(NodeRef) && s.Member() == Voter && s.runsEtcd()
 	switch {
 	case w.membersHidden():
 		out &^= fromEtcd
-	case !s.Listed() || s.Node() == NoNode || s.nodeRefPending() || !kubeletAnswers && !w.ClientPorts || s.Host() != Up:
+	case !s.Listed() || !byNode && !byAddress || s.Host() != Up:
 	case s.runsEtcd():
 		out |= VisibleServer(Responds) << responseAt
 	default:
@@ -80,6 +86,8 @@ type View struct {
 	LossAccepted, StorageAway, FormerNodes, FromMember bool
 	// RolloutSnapshot is as in a World.
 	RolloutSnapshot SnapshotState
+	// Firewall and Placeholder are as in a World.
+	Firewall, Placeholder bool
 	// EtcdUnknown and WorkloadUnknown are true when the source could not be
 	// read.
 	EtcdUnknown, WorkloadUnknown bool
@@ -89,6 +97,7 @@ type View struct {
 // member list comes only from a reachable voter.
 func Look(w *World) View {
 	v := View{Replicas: w.Replicas, Surge: w.Surge, Initialized: w.Initialized, WholeDeleted: w.WholeDeleted, Paused: w.Paused, External: w.membersHidden(), Inaccessible: w.Inaccessible, Restore: w.Restore, LossAccepted: w.LossAccepted, StorageAway: w.StorageAway, FormerNodes: w.FormerNodes, FromMember: w.FromMember, RolloutSnapshot: w.RolloutSnapshot}
+	v.Firewall, v.Placeholder = w.Firewall, w.Placeholder
 	leaderless := w.Leader() < 0
 	v.EtcdUnknown = true
 	for i, s := range w.Servers {
@@ -96,7 +105,7 @@ func Look(w *World) View {
 			continue
 		}
 		sight := w.visible(s)
-		if sight.Response() == Responds && s.Member() == Voter {
+		if sight.Response() == Responds && s.Member() == Voter && s.Node() != NoNode {
 			v.EtcdUnknown = false
 		}
 		if sight.Response() == Responds && leaderless {

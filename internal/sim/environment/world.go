@@ -40,6 +40,12 @@ type World struct {
 	FromMember bool
 	// RolloutSnapshot is the progress of the snapshot that a rollout requires.
 	RolloutSnapshot SnapshotState
+	// Defect is what the spec does to new servers.
+	Defect Defect
+	// Firewall is true while connections from Drover to port 9345 are refused.
+	Firewall bool
+	// Placeholder is true while etcd lists Drover's learner that never starts.
+	Placeholder bool
 	// FaultsLeft is which faults may still happen.
 	FaultsLeft Budget
 }
@@ -123,7 +129,7 @@ func (w *World) machines() (all, staying int) {
 // kubelet uses only the API server of its own host, and that API server only
 // its own etcd member.
 func (w *World) kubeletHealthy(s Server) bool {
-	return s.healthyVoter() && !s.Has(KubeletFailed) && w.Quorum()
+	return s.healthyVoter() && !s.Has(KubeletFailed) && s.Defect() != NoAPIServer && w.Quorum()
 }
 
 // apiResponds reports whether Drover can reach an API server.
@@ -156,7 +162,7 @@ func (w *World) canJoin() bool {
 		default:
 		}
 	}
-	return w.Quorum()
+	return w.Quorum() && !w.Placeholder
 }
 
 // canRemove reports whether etcd accepts the removal of a member. With its

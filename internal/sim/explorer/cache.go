@@ -101,7 +101,7 @@ func (j *Verdict) write(out *bytes.Buffer) {
 
 // packView appends a sorted View, packed like a World without a Budget.
 func (p packing) packView(out []uint64, v *environment.View) []uint64 {
-	out = append(out, uint64(v.Replicas)|uint64(v.Surge)<<8|bit(v.Initialized)<<16|bit(v.WholeDeleted)<<17|bit(v.EtcdUnknown)<<18|bit(v.WorkloadUnknown)<<19|bit(v.External)<<20|bit(v.Inaccessible)<<21|bit(v.Paused)<<22|uint64(v.Restore)<<23|bit(v.LossAccepted)<<25|bit(v.StorageAway)<<26|bit(v.FormerNodes)<<27|bit(v.FromMember)<<28|uint64(v.RolloutSnapshot)<<29)
+	out = append(out, uint64(v.Replicas)|uint64(v.Surge)<<8|bit(v.Initialized)<<16|bit(v.WholeDeleted)<<17|bit(v.EtcdUnknown)<<18|bit(v.WorkloadUnknown)<<19|bit(v.External)<<20|bit(v.Inaccessible)<<21|bit(v.Paused)<<22|uint64(v.Restore)<<23|bit(v.LossAccepted)<<25|bit(v.StorageAway)<<26|bit(v.FormerNodes)<<27|bit(v.FromMember)<<28|uint64(v.RolloutSnapshot)<<29|bit(v.Firewall)<<31|bit(v.Placeholder)<<32)
 	for _, s := range v.Servers[:p.servers] {
 		out = append(out, uint64(s))
 	}

@@ -56,6 +56,7 @@ var rulesLeftOut = []mutation{
 	{name: "start_restored_server", run: restoring(1), breach: "I"},
 	{name: "delete_former_nodes", run: restoring(1), breach: "I"},
 	{name: "keep_deletion_hooks", run: small(1, 1, environment.BudgetOf(environment.HookLoss)), breach: "I3"},
+	{name: "remove_placeholder", run: small(1, 1, environment.BudgetOf(environment.BadChange)), breach: "I3"},
 	{name: "remove_failed_member_first", run: small(3, 0, environment.BudgetOf(environment.HostFailure)), breach: "I3"},
 	{name: "remove_unmatched_member", run: small(2, 1, environment.BudgetOf(environment.HookLoss, environment.UserDelete)), breach: "I3"},
 	{name: "replace_failed_server_first", run: Options{Start: environment.Start{Servers: 3, Surge: 1, Budget: environment.BudgetOf(environment.InfrastructureLoss)}, Assumptions: environment.Assumptions{NoHealthCheck: true}}, breach: "I3"},

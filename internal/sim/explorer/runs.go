@@ -86,9 +86,9 @@ func ExternalDatastorePairs(servers, surge int) []Options {
 // RestorePairs returns an exploration for a restore and any other fault.
 func RestorePairs(servers, surge int) []Options {
 	var out []Options
-	for f := range environment.NumFaults {
-		if f == environment.KubeletFailure || f == environment.EtcdReset {
-			continue // see Pairs and docs/safety.md
+	for f := range environment.EtcdReset { // see docs/safety.md
+		if f == environment.KubeletFailure {
+			continue // see Pairs
 		}
 		o := Options{Start: environment.Start{Servers: servers, Surge: surge}, Assumptions: environment.Assumptions{Restarts: true}}
 		o.Budget = environment.BudgetOf(environment.RestoreRequest, f)
@@ -97,9 +97,23 @@ func RestorePairs(servers, surge int) []Options {
 	return out
 }
 
+// MistakePairs returns an exploration for a mistake in the configuration and any fault
+// of Pairs, beginning with up-to-date servers.
+func MistakePairs(servers, surge int) []Options {
+	var out []Options
+	for mistake := environment.BadChange; mistake < environment.NumFaults; mistake++ {
+		for f := range environment.RestoreRequest {
+			if f != environment.KubeletFailure {
+				out = append(out, Options{Start: environment.Start{Servers: servers, Surge: surge, AtRest: true, ClientPorts: true, Budget: environment.BudgetOf(mistake, f)}})
+			}
+		}
+	}
+	return out
+}
+
 func pairs(start environment.Start, excluded func(a, b environment.Fault) bool) []Options {
 	var out []Options
-	// RestorePairs explores the faults from RestoreRequest on.
+	// RestorePairs and MistakePairs explore the faults from RestoreRequest on.
 	for a := range environment.RestoreRequest {
 		for b := a; b < environment.RestoreRequest; b++ {
 			if !excluded(a, b) {

@@ -24,7 +24,7 @@ func (p packing) words() int { return wishWords + p.servers + budgetWords }
 
 // pack appends a sorted World.
 func (p packing) pack(out []uint64, w *environment.World) []uint64 {
-	out = append(out, uint64(w.Replicas)|uint64(w.Surge)<<8|bit(w.Initialized)<<16|bit(w.RemovalsIgnored)<<17|bit(w.WholeDeleted)<<18|bit(w.ClientPorts)<<19|bit(w.External)<<20|bit(w.Inaccessible)<<21|bit(w.Paused)<<22|uint64(w.Restore)<<23|bit(w.LossAccepted)<<25|bit(w.StorageAway)<<26|bit(w.FormerNodes)<<27|bit(w.FromMember)<<28|uint64(w.RolloutSnapshot)<<29)
+	out = append(out, uint64(w.Replicas)|uint64(w.Surge)<<8|bit(w.Initialized)<<16|bit(w.RemovalsIgnored)<<17|bit(w.WholeDeleted)<<18|bit(w.ClientPorts)<<19|bit(w.External)<<20|bit(w.Inaccessible)<<21|bit(w.Paused)<<22|uint64(w.Restore)<<23|bit(w.LossAccepted)<<25|bit(w.StorageAway)<<26|bit(w.FormerNodes)<<27|bit(w.FromMember)<<28|uint64(w.RolloutSnapshot)<<29|bit(w.Firewall)<<31|bit(w.Placeholder)<<32|uint64(w.Defect)<<33)
 	for _, s := range w.Servers[:p.servers] {
 		out = append(out, uint64(s))
 	}
@@ -34,7 +34,8 @@ func (p packing) pack(out []uint64, w *environment.World) []uint64 {
 func (p packing) unpack(words []uint64) environment.World {
 	wish := words[0]
 	w := environment.World{Replicas: uint8(wish), Surge: uint8(wish >> 8), Initialized: wish>>16&1 == 1, RemovalsIgnored: wish>>17&1 == 1, WholeDeleted: wish>>18&1 == 1, ClientPorts: wish>>19&1 == 1, External: wish>>20&1 == 1, Inaccessible: wish>>21&1 == 1, Paused: wish>>22&1 == 1,
-		Restore: environment.RestoreState(wish >> 23 & 3), LossAccepted: wish>>25&1 == 1, StorageAway: wish>>26&1 == 1, FormerNodes: wish>>27&1 == 1, FromMember: wish>>28&1 == 1, RolloutSnapshot: environment.SnapshotState(wish >> 29 & 3)}
+		Restore: environment.RestoreState(wish >> 23 & 3), LossAccepted: wish>>25&1 == 1, StorageAway: wish>>26&1 == 1, FormerNodes: wish>>27&1 == 1, FromMember: wish>>28&1 == 1, RolloutSnapshot: environment.SnapshotState(wish >> 29 & 3),
+		Firewall: wish>>31&1 == 1, Placeholder: wish>>32&1 == 1, Defect: environment.Defect(wish >> 33 & 7)}
 	for i, s := range words[wishWords : wishWords+p.servers] {
 		w.Servers[i] = environment.Server(s)
 	}

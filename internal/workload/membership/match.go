@@ -53,8 +53,8 @@ func namesMachine(member, machine string) bool { return strings.HasSuffix(member
 //  2. the Node through which the member responded,
 //  3. the member name that RKE2 recorded on the Node,
 //  4. the Node's name in the member's name,
-//  5. for a member without a name: its peer address, if no other
-//     Machine has the same address.
+//  5. for a member without a name, or one that responded without a Node: its
+//     peer address, if no other Machine has the same address.
 //
 // A server with a member by one criterion gets no other member by a later
 // criterion.
@@ -68,7 +68,8 @@ func Match(members []etcd.Member, servers []Server, answered map[uint64]string) 
 			return s.Node != "" && strings.HasPrefix(m.Name, s.Node+"-") && len(m.Name) == len(s.Node)+len("-0a1b2c3d")
 		},
 		func(m etcd.Member, s Server) bool {
-			return m.Name == "" && isAt(m, s) && !slices.ContainsFunc(servers, func(other Server) bool {
+			node, responded := answered[m.ID]
+			return (m.Name == "" || responded && node == "") && isAt(m, s) && !slices.ContainsFunc(servers, func(other Server) bool {
 				return other.Machine != s.Machine && isAt(m, other)
 			})
 		},

@@ -31,9 +31,13 @@ type Membership struct {
 	Path model.Path
 	// Node is the Node of each member ID, empty if unknown.
 	Node map[uint64]string
+	// Placeholder is the ID of Drover's placeholder, which is not among the Members.
+	// Zero for none.
+	Placeholder uint64
 }
 
-// answer is the response of one node.
+// answer is the response of one node. The node is empty for a member that was asked
+// at the address of its Machine.
 type answer struct {
 	node   string
 	path   model.Path
@@ -44,13 +48,19 @@ type answer struct {
 // Read requests the status of all servers simultaneously, and then the member
 // list from one voter. Failures become unknown facts.
 func Read(ctx context.Context, c Members, servers []Server, now func() time.Time) Membership {
-	answers := statusOfAll(ctx, c, servers)
+	var nodes []string
+	for _, s := range servers {
+		if s.Node != "" && !s.Gone {
+			nodes = append(nodes, s.Node)
+		}
+	}
+	answers := statusOfAll(ctx, c, nodes)
 	list, err := readList(ctx, c, answers)
 	at := now()
 	if err != nil {
 		return Membership{Members: model.Unknown[[]model.Member](err.Error(), at)}
 	}
-	return combine(list, servers, answers, at)
+	return combine(list, servers, append(answers, askByAddress(ctx, c, list.members, servers, answers)...), at)
 }
 
 // FromList returns the membership for a member list from another source. The
@@ -63,13 +73,7 @@ func FromList(members []etcd.Member, path model.Path, servers []Server, at time.
 	return out
 }
 
-func statusOfAll(ctx context.Context, c Members, servers []Server) []answer {
-	var nodes []string
-	for _, s := range servers {
-		if s.Node != "" && !s.Gone {
-			nodes = append(nodes, s.Node)
-		}
-	}
+func statusOfAll(ctx context.Context, c Members, nodes []string) []answer {
 	answers := make([]answer, len(nodes))
 	var wg sync.WaitGroup
 	for i, node := range nodes {
@@ -172,9 +176,15 @@ func combine(list listing, servers []Server, answers []answer, at time.Time) Mem
 			byID[a.status.ID], answered[a.status.ID] = a, a.node
 		}
 	}
+	out := Membership{Path: list.path, Node: map[uint64]string{}}
+	if i := slices.IndexFunc(list.members, etcd.Member.IsPlaceholder); i >= 0 {
+		if list.path != model.Supervisor { // that list may be outdated
+			out.Placeholder = list.members[i].ID
+		}
+		list.members = slices.Delete(slices.Clone(list.members), i, i+1)
+	}
 	matched := Match(list.members, servers, answered)
 	leader, furthest := leaderOf(byID), furthestIndex(byID)
-	out := Membership{Path: list.path, Node: map[uint64]string{}}
 	members := make([]model.Member, 0, len(list.members))
 	for _, listed := range list.members {
 		m := model.Member{ID: listed.ID, Name: listed.Name, PeerURLs: listed.PeerURLs, Learner: listed.Learner}
@@ -209,7 +219,7 @@ func unanswered(m etcd.Member, node string, own answer, at time.Time) model.Fact
 	case node != "" && own.node == "":
 		return model.Unknown[bool]("Node "+node+" does not exist, or is being deleted and has no Machine", at)
 	case own.node == "":
-		return model.Unknown[bool]("the node of the member is unknown", at)
+		return model.Unknown[bool]("the member has no Node, and does not respond at the address of a Machine", at)
 	case own.err == nil:
 		return model.Known(false, at)
 	case errors.Is(own.err, etcd.ErrNotRunning):

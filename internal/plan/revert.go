@@ -1,0 +1,50 @@
+package plan
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/drover-project/drover/internal/model"
+)
+
+// isUndesired reports whether the spec asks for the deletion of a staying Machine, or
+// of any one Machine. No rule waits for the repair of such a server, so that setting
+// the spec back ends a bad rollout.
+func (v *view) isUndesired(m *model.Machine) bool {
+	most := v.ControlPlane.Replicas
+	if !m.DeletionPriority && slices.ContainsFunc(v.staying, func(other *model.Machine) bool { return !other.UpToDate() }) {
+		most += v.ControlPlane.MaxSurge
+	}
+	return !m.Paused && (!m.UpToDate() || len(v.staying) > most)
+}
+
+// needNotJoin reports whether a joining server is deleted instead of awaited. Its
+// member, if there is one, leaves like every other. Without access to etcd that is
+// not possible, so a server that is only surplus joins first.
+func (v *view) needNotJoin(m *model.Machine) bool {
+	return m.NodeAbsent && v.isUndesired(m) && (!m.UpToDate() || v.ControlPlane.Datastore != model.Inaccessible)
+}
+
+func deleteJoiner(m *model.Machine) (model.Decision, bool) {
+	if m.UpToDate() {
+		return deleteSurplus(m)
+	}
+	return do(model.DeleteMachine{Machine: m.Name, Why: "the server has not joined and differs from the spec: " + strings.Join(m.Outdated, ", ")})
+}
+
+// needsNoRepair reports whether an unhealthy server is the next to leave instead of
+// blocking a change. The server must report its problem: for silence, see
+// Snapshot.HasFailed. The problem must last, unless the server is the next anyway.
+func (v *view) needsNoRepair(m *model.Machine) bool {
+	if !v.IsUnhealthy(m) || !v.isUndesired(m) || v.Unreachable(m) {
+		return false
+	}
+	// An election or an alarm is a problem of the whole cluster.
+	if member, _ := v.MemberOf(m.Name); v.ControlPlane.HasMembers() && !member.Healthy() && (!member.Answers.Known || len(member.Alarms) > 0 || !v.isSpare(m)) {
+		return false
+	}
+	isNext := !m.UpToDate() && len(v.staying) > 1 && !slices.ContainsFunc(v.staying, func(other *model.Machine) bool {
+		return other != m && (!other.UpToDate() || v.IsUnhealthy(other))
+	})
+	return m.UnhealthyFor >= model.FailureAfter || m.DeletionPriority || isNext
+}

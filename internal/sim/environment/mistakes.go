@@ -1,0 +1,100 @@
+package environment
+
+// Defect is what a bad change of the spec does to each server that is created with
+// the change.
+type Defect uint8
+
+// The defects, in the order of their steps.
+const (
+	NoDefect Defect = iota
+	// NoJoin: RKE2 does not start.
+	NoJoin
+	// NoEtcd: the member is added and does not start.
+	NoEtcd
+	// NoAPIServer: the member votes, and no Node registers. A kubelet that does not
+	// register has the same signs.
+	NoAPIServer
+	// NoScheduler: the Node registers, and a component crashes.
+	NoScheduler
+	// KubeletCrash: the kubelet fails after the Node has registered.
+	KubeletCrash
+)
+
+// Defect returns the defect with which the server was created.
+func (s Server) Defect() Defect { return Defect(s >> defectAt) }
+
+func (s *Server) setDefect(d Defect) { *s = *s&^(7<<defectAt) | Server(d)<<defectAt }
+
+// mistakeSteps appends the mistakes of users, and their corrections.
+func (r Assumptions) mistakeSteps(out []Step, w *World) []Step {
+	if w.WholeDeleted {
+		return out
+	}
+	if w.FaultsLeft[SurgeChange] > 0 && (w.Replicas > 1 || r.Observed) {
+		out = add(out, UserChangesSurge, -1)
+	}
+	if r.Observed {
+		return observedReverts(out, w)
+	}
+	if w.Defect != NoDefect {
+		out = add(out, UserReverts, -1)
+	} else if w.FaultsLeft[BadChange] > 0 {
+		for k := UserBreaksJoin; k <= UserBreaksKubelet; k++ {
+			out = add(out, k, -1)
+		}
+	}
+	if w.FaultsLeft[FirewallRule] > 0 && !w.Firewall {
+		out = add(out, FirewallRefuses, -1)
+	}
+	// A missing server must be replaced without a repair.
+	_, staying := w.machines()
+	repairs := staying >= int(w.Replicas)
+	if w.Firewall && repairs {
+		out = add(out, FirewallAccepts, -1)
+	}
+	for i, s := range w.Servers {
+		switch {
+		case s.Has(ComponentFailed):
+			if repairs && s.Defect() == NoDefect {
+				out = add(out, ComponentRepaired, int8(i))
+			}
+		case w.FaultsLeft[ComponentFailure] > 0 && s.Machine() == Staying && s.Node() == Ready:
+			out = add(out, ComponentFails, int8(i))
+		}
+	}
+	return out
+}
+
+// observedReverts lets any outdated Machine match the spec again: a trace does not
+// show with which spec a Machine was created.
+func observedReverts(out []Step, w *World) []Step {
+	for i, s := range w.Servers {
+		if w.FaultsLeft[BadChange] > 0 && s.Machine() == Staying && s.Has(Outdated) {
+			out = add(out, SpecMatchesAgain, int8(i))
+		}
+	}
+	return out
+}
+
+// breakSpec applies a bad change.
+func (w *World) breakSpec(d Defect) {
+	before := w.Servers
+	w.outdateAll()
+	w.Defect = d
+	for i, s := range before {
+		flag(&w.Servers[i], MatchedSpec, s.Machine() == Staying && !s.Has(Outdated))
+	}
+}
+
+// revertSpec takes the bad change back.
+func (w *World) revertSpec() {
+	w.Defect = NoDefect
+	for i := range w.Servers {
+		switch s := &w.Servers[i]; {
+		case s.Has(MatchedSpec):
+			s.Clear(MatchedSpec | Outdated)
+		case s.Defect() != NoDefect:
+			s.Set(Outdated | Superseded)
+		}
+	}
+}

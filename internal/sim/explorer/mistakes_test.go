@@ -1,0 +1,28 @@
+package explorer
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/drover-project/drover/internal/sim/environment"
+)
+
+// TestMistakes explores mistakes of users without a MachineHealthCheck, which would
+// hide that Drover waits for a server that never works.
+func TestMistakes(t *testing.T) {
+	for name, faults := range map[string][]environment.Fault{
+		"Machines are deleted":                   {environment.UserDelete, environment.UserDelete, environment.UserDelete},
+		"a bad change":                           {environment.BadChange},
+		"a bad change and a deletion":            {environment.BadChange, environment.UserDelete},
+		"a scheduler crashes and a host is lost": {environment.ComponentFailure, environment.InfrastructureLoss},
+		"a firewall refuses and a host is lost":  {environment.FirewallRule, environment.InfrastructureLoss},
+		"maxSurge changes":                       {environment.SurgeChange},
+	} {
+		for _, start := range []environment.Start{{Servers: 1, Surge: 1}, {Servers: 1, Surge: 1, ClientPorts: true}, {Servers: 3}, {Servers: 3, Surge: 1, ClientPorts: true}} {
+			start.Budget, start.AtRest = environment.BudgetOf(faults...), len(faults) > 1
+			t.Run(fmt.Sprintf("%s, %s, client ports %t", name, controlPlane(start.Servers, start.Surge), start.ClientPorts), func(t *testing.T) {
+				mustHold(t, Options{Start: start, Assumptions: environment.Assumptions{NoHealthCheck: true}})
+			})
+		}
+	}
+}
