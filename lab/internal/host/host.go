@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/go-logr/logr"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/klog/v2"
 	ctrl "sigs.k8s.io/controller-runtime"
 
@@ -125,8 +126,13 @@ func (h *host) start(ctx context.Context, down func()) error {
 		return err
 	}
 	machines.Releases = h.Releases
+	programs, _, err := h.imagesOfNodes()
+	if err != nil {
+		return err
+	}
 	cloud := infra.NewCloud(ctx, infra.Config{
-		Machines: machines, LabBinary: self, KubeBinary: filepath.Join(h.bin, "kube"), Timing: balancer.DefaultTiming, Log: h.log,
+		Machines: machines, LabBinary: self, KubeBinary: filepath.Join(h.bin, "kube"), Programs: programs,
+		Timing: balancer.DefaultTiming, Log: h.log,
 	})
 	h.lab = &lab{machines: machines, cloud: cloud, down: down, status: control.Status{StartedAt: time.Now()}}
 	if len(h.providers) > 1 {
@@ -171,6 +177,9 @@ func (h *host) startManagement(ctx context.Context) error {
 		}, end)
 	}
 	h.lab.startWith(func(wait context.Context, name string) error { return h.addPlane(ctx, wait, name) })
+	h.lab.prepare = func(wait context.Context, cluster types.NamespacedName) error {
+		return startWithin(ctx, wait, func(ctx context.Context) error { return h.prepareManagement(ctx, plane, cluster) })
+	}
 	h.lab.ready.Store(true)
 	return nil
 }

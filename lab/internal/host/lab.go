@@ -23,6 +23,8 @@ type lab struct {
 	down     func()
 	status   control.Status // without Ready
 	ready    atomic.Bool
+	// prepare is set before ready, and stays nil if the management cluster starts empty.
+	prepare func(wait context.Context, cluster types.NamespacedName) error
 }
 
 var _ control.Lab = (*lab)(nil)

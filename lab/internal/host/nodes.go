@@ -4,10 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/netip"
 	"os"
 	"path/filepath"
 	"time"
+
+	"k8s.io/apimachinery/pkg/util/wait"
+	"k8s.io/client-go/rest"
 
 	"github.com/drover-project/drover/lab/internal/infra/balancer"
 	"github.com/drover-project/drover/lab/internal/machine"
@@ -20,8 +22,6 @@ import (
 )
 
 const (
-	// servicePort is the port of the Service kubernetes.
-	servicePort = 443
 	// nodeTimeout limits the boot of one node.
 	nodeTimeout = time.Minute
 	// manager is the path of the manager in the images of Cluster API providers.
@@ -64,30 +64,30 @@ func (h *host) startBare(ctx context.Context) error {
 		return err
 	}
 	h.step("stand-in for cert-manager")
-	if err := certmanager.Start(ctx, plane.REST(), plane.CA(), plane.ServingCertificate, h.log); err != nil {
+	if err := h.serveProviders(ctx, plane, plane.REST()); err != nil {
 		return err
 	}
-	go h.startInfrastructureLater(ctx, plane)
 	h.lab.ready.Store(true)
+	return nil
+}
+
+// serveProviders starts for a cluster what clusterctl can't install there: the stand-in for cert-manager, with the
+// authority of signer, and the controllers of the infrastructure provider.
+func (h *host) serveProviders(ctx context.Context, signer *management.Plane, cluster *rest.Config) error {
+	if err := certmanager.Start(ctx, cluster, signer.CA(), signer.ServingCertificate, h.log); err != nil {
+		return err
+	}
+	go h.startInfrastructureLater(ctx, cluster)
 	return nil
 }
 
 // serveAPIToPods serves the API at the cluster address of the Service kubernetes, which is the only address that pods
 // know.
 func (h *host) serveAPIToPods(ctx context.Context) error {
-	if err := h.lab.machines.AddAddress(management.ServiceAddress); err != nil {
-		return err
-	}
-	b, err := balancer.New([]balancer.Service{{
-		Listen: netip.AddrPortFrom(management.ServiceAddress, servicePort),
-		Port:   management.Port,
-		// There is only one API server, so health checks have no effect.
-		Check: func(context.Context, netip.AddrPort) error { return nil },
-	}}, balancer.DefaultTiming)
+	b, err := h.startAPIService(ctx, management.ServiceAddress)
 	if err != nil {
 		return err
 	}
-	context.AfterFunc(ctx, b.Close)
 	b.SetBackends([]balancer.Backend{{Name: "kube-apiserver", IP: h.lab.machines.Home().Address()}})
 	return nil
 }
@@ -136,13 +136,17 @@ func (h *host) imagesOfNodes() (programs map[string]string, images cri.Catalog, 
 }
 
 // startInfrastructureLater starts the infrastructure provider when the required kinds exist.
-func (h *host) startInfrastructureLater(ctx context.Context, plane *management.Plane) {
-	err := plane.AwaitKinds(ctx, infrastructureKinds...)
-	if err == nil {
-		h.log.Info("the kinds of the infrastructure provider are there: it starts")
-		err = h.lab.cloud.StartProvider(ctx, plane.REST())
-	}
-	if err != nil && ctx.Err() == nil {
-		h.log.Error(err, "the infrastructure provider does not start")
-	}
+func (h *host) startInfrastructureLater(ctx context.Context, cluster *rest.Config) {
+	// On a busy computer, the load balancer of a workload cluster closes connections. The only error is the end of ctx.
+	_ = wait.PollUntilContextCancel(ctx, time.Second, true, func(ctx context.Context) (bool, error) {
+		err := management.AwaitKinds(ctx, cluster, infrastructureKinds...)
+		if err == nil {
+			h.log.Info("the kinds of the infrastructure provider are there: it starts")
+			err = startWithin(ctx, ctx, func(ctx context.Context) error { return h.lab.cloud.StartProvider(ctx, cluster) })
+		}
+		if err != nil && ctx.Err() == nil {
+			h.log.Error(err, "the infrastructure provider does not start")
+		}
+		return err == nil, nil
+	})
 }

@@ -48,6 +48,8 @@ type Config struct {
 	// LabBinary and KubeBinary are the programs that machines run.
 	LabBinary  string
 	KubeBinary string
+	// Programs are further program files of all machines, by name. Pods can run these programs.
+	Programs map[string]string
 	// Timing of the load balancers.
 	Timing balancer.Timing
 	Log    logr.Logger

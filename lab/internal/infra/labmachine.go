@@ -135,7 +135,8 @@ func (r *machineReconciler) boot(ctx context.Context, object *labv1.LabMachine, 
 	spec := machine.Spec{
 		Name: object.Name, Hostname: hostname, Cluster: cluster.Name, Role: machine.Worker,
 		BootstrapData: data, Format: format, ProviderID: "lab://" + cluster.Name + "/" + object.Name, FailureDomain: object.Spec.FailureDomain,
-		LabBinary: r.config.LabBinary, KubeBinary: r.config.KubeBinary, Release: object.Spec.Release, IPFamily: object.Spec.IPFamily,
+		LabBinary: r.config.LabBinary, KubeBinary: r.config.KubeBinary, Programs: r.config.Programs,
+		Release: object.Spec.Release, IPFamily: object.Spec.IPFamily,
 	}
 	if util.IsControlPlaneMachine(machineOwner) {
 		spec.Role = machine.ControlPlane

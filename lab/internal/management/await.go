@@ -24,7 +24,7 @@ const discoveryPeriod = 250 * time.Millisecond
 func (p *Plane) AwaitNodes(ctx context.Context, count int) error {
 	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
-	c, err := p.installClient()
+	c, err := installClient(p.rest)
 	if err != nil {
 		return err
 	}
@@ -43,8 +43,8 @@ func (p *Plane) AwaitNodes(ctx context.Context, count int) error {
 
 // AwaitKinds waits until the API server serves all kinds. names are the names of the definitions. The wait is limited
 // only by ctx.
-func (p *Plane) AwaitKinds(ctx context.Context, names ...string) error {
-	c, err := p.installClient()
+func AwaitKinds(ctx context.Context, config *rest.Config, names ...string) error {
+	c, err := installClient(config)
 	if err != nil {
 		return err
 	}
@@ -55,7 +55,7 @@ func (p *Plane) AwaitKinds(ctx context.Context, names ...string) error {
 	// On a busy computer, clients can discover the kinds only some time after the definitions are established.
 	var last error
 	err = wait.PollUntilContextCancel(ctx, discoveryPeriod, true, func(context.Context) (bool, error) {
-		last = p.discover(kinds)
+		last = discover(config, kinds)
 		return last == nil, nil
 	})
 	if err != nil {
@@ -64,8 +64,7 @@ func (p *Plane) AwaitKinds(ctx context.Context, names ...string) error {
 	return nil
 }
 
-func (p *Plane) discover(kinds []schema.GroupKind) error {
-	config := p.REST()
+func discover(config *rest.Config, kinds []schema.GroupKind) error {
 	httpClient, err := rest.HTTPClientFor(config)
 	if err != nil {
 		return fmt.Errorf("discover kinds: %w", err)

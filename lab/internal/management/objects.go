@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
+	"k8s.io/client-go/rest"
 	"k8s.io/client-go/util/retry"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -35,7 +36,7 @@ func LabCRDs() ([]*apiextensionsv1.CustomResourceDefinition, error) {
 func (p *Plane) InstallKinds(ctx context.Context, now ...*provider.Provider) error {
 	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
-	c, err := p.installClient()
+	c, err := installClient(p.rest)
 	if err != nil {
 		return err
 	}
@@ -76,7 +77,7 @@ func (p *Plane) InstallKinds(ctx context.Context, now ...*provider.Provider) err
 func (p *Plane) PassToProvider(ctx context.Context, which *provider.Provider) error {
 	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
-	c, err := p.installClient()
+	c, err := installClient(p.rest)
 	if err != nil {
 		return err
 	}
@@ -116,12 +117,12 @@ func (p *Plane) createWebhooks(ctx context.Context, c client.Client, which *prov
 	return nil
 }
 
-func (p *Plane) installClient() (client.WithWatch, error) {
+func installClient(config *rest.Config) (client.WithWatch, error) {
 	scheme := runtime.NewScheme()
 	if err := errors.Join(clientgoscheme.AddToScheme(scheme), apiextensionsv1.AddToScheme(scheme)); err != nil {
 		return nil, fmt.Errorf("install kinds: %w", err)
 	}
-	c, err := client.NewWithWatch(p.rest, client.Options{Scheme: scheme})
+	c, err := client.NewWithWatch(config, client.Options{Scheme: scheme})
 	if err != nil {
 		return nil, fmt.Errorf("install kinds: %w", err)
 	}

@@ -22,7 +22,7 @@ const onlyRoot = `Object{spec: Object.spec{
 
 // runPodsAsRoot makes every new pod run as root, independent of its security context.
 func (p *Plane) runPodsAsRoot(ctx context.Context) error {
-	c, err := p.installClient()
+	c, err := installClient(p.rest)
 	if err != nil {
 		return err
 	}

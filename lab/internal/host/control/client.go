@@ -98,6 +98,14 @@ func (c *Client) AddManagement(ctx context.Context, name string) error {
 	return c.post(ctx, "/managements/"+url.PathEscape(name), nil, nil)
 }
 
+// PrepareManagement prepares a workload cluster of the first management cluster for `clusterctl init`. A laboratory can
+// prepare one cluster.
+func (c *Client) PrepareManagement(ctx context.Context, cluster types.NamespacedName) error {
+	ctx, cancel := context.WithTimeout(ctx, providerTimeout)
+	defer cancel()
+	return c.post(ctx, "/clusters/"+url.PathEscape(cluster.Namespace)+"/"+url.PathEscape(cluster.Name)+"/management", nil, nil)
+}
+
 // Down requests the end of the laboratory, and does not wait for the end.
 func (c *Client) Down(ctx context.Context) error { return c.post(ctx, "/down", nil, nil) }
 

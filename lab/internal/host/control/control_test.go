@@ -74,6 +74,10 @@ func (f *fakeLab) AddManagement(_ context.Context, name string) error {
 	return fmt.Errorf("a management cluster %s was started already", name)
 }
 
+func (f *fakeLab) PrepareManagement(_ context.Context, cluster types.NamespacedName) error {
+	return fmt.Errorf("%s has no kubeconfig", cluster)
+}
+
 func (f *fakeLab) Down() { close(f.down) }
 
 // start serves a fake lab on a socket whose path is too long for a socket address.
@@ -151,6 +155,7 @@ func TestRefusals(t *testing.T) {
 		"no provider under test":   client.StopProvider(ctx),
 		"started with [-v=2 -x]":   client.StartProvider(ctx, StartRequest{Args: []string{"-v=2", "-x"}}),
 		"cluster x/y was started":  client.AddManagement(ctx, "x/y"),
+		"a/b has no kubeconfig":    client.PrepareManagement(ctx, types.NamespacedName{Namespace: "a", Name: "b"}),
 		"addr must be IP:PORT":     second(client.DialContext(ctx, "tcp", "localhost:1")),
 		"connection refused":       second(client.DialContext(ctx, "tcp", "127.0.0.1:1")),
 		"does not answer":          NewClient(filepath.Join(t.TempDir(), "control.sock")).Down(ctx),

@@ -11,6 +11,7 @@
 //	POST /provider/start                     StartRequest; starts the provider under test, answers when it is ready
 //	POST /provider/stop                      ends the provider under test
 //	POST /managements/NAME                   starts one more management cluster, answers when it is ready
+//	POST /clusters/NAMESPACE/NAME/management   prepares a workload cluster for `clusterctl init`
 //	POST /down                               ends the lab
 //
 // Failures are answered with a 4xx or 5xx status and {"error": "…"}.

@@ -38,6 +38,8 @@ type Lab interface {
 	// AddManagement starts another management cluster with the same providers, and returns when all are ready. ctx
 	// limits only the wait.
 	AddManagement(ctx context.Context, name string) error
+	// PrepareManagement prepares a workload cluster for `clusterctl init`. ctx limits only the wait.
+	PrepareManagement(ctx context.Context, cluster types.NamespacedName) error
 	// Down starts the end of the laboratory, and returns immediately.
 	Down()
 }
@@ -87,6 +89,9 @@ func routes(lab Lab) *http.ServeMux {
 	mux.HandleFunc("POST /managements/{name}", func(w http.ResponseWriter, r *http.Request) {
 		answer(w, nil, lab.AddManagement(r.Context(), r.PathValue("name")))
 	})
+	mux.HandleFunc("POST /clusters/{namespace}/{name}/management", func(w http.ResponseWriter, r *http.Request) {
+		answer(w, nil, lab.PrepareManagement(r.Context(), clusterOf(r)))
+	})
 	for _, fault := range Faults {
 		mux.HandleFunc("POST /machines/{name}/"+string(fault), func(w http.ResponseWriter, r *http.Request) {
 			answer(w, nil, lab.Disturb(r.PathValue("name"), fault))
@@ -94,11 +99,14 @@ func routes(lab Lab) *http.ServeMux {
 	}
 	for _, fault := range []Fault{Blackhole, Heal} {
 		mux.HandleFunc("POST /balancers/{namespace}/{name}/"+string(fault), func(w http.ResponseWriter, r *http.Request) {
-			cluster := types.NamespacedName{Namespace: r.PathValue("namespace"), Name: r.PathValue("name")}
-			answer(w, nil, lab.Blackhole(cluster, fault == Blackhole))
+			answer(w, nil, lab.Blackhole(clusterOf(r), fault == Blackhole))
 		})
 	}
 	return mux
+}
+
+func clusterOf(r *http.Request) types.NamespacedName {
+	return types.NamespacedName{Namespace: r.PathValue("namespace"), Name: r.PathValue("name")}
 }
 
 func read(r *http.Request, request any) error {
