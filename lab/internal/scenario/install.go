@@ -34,7 +34,7 @@ var installRelease = Scenario{
 }
 
 func playInstall(ctx context.Context, r *Run) {
-	i := r.newInstallation(ctx)
+	i := r.newInstallation(must(r.Lab.LocalManagementKubeconfig(ctx, "")))
 	err := attempt(func() { i.play(ctx) })
 	require(errors.Join(err, i.keepLogs(ctx)))
 }
@@ -58,10 +58,8 @@ type installation struct {
 	kubeconfig string
 }
 
-func (r *Run) newInstallation(ctx context.Context) *installation {
-	return &installation{
-		r: r, repository: must(repository.Lay(filepath.Join(r.dir, "repository"))), kubeconfig: must(r.Lab.LocalManagementKubeconfig(ctx, "")),
-	}
+func (r *Run) newInstallation(kubeconfig string) *installation {
+	return &installation{r: r, repository: must(repository.Lay(filepath.Join(r.dir, "repository"))), kubeconfig: kubeconfig}
 }
 
 // clusterctl runs clusterctl on the management cluster and returns the output.

@@ -36,7 +36,7 @@ func playMove(ctx context.Context, r *Run) {
 	c.startClients(ctx)
 	require(r.WaitFor(ctx, "every condition to be known", c.settled))
 	before := c.picture(ctx)
-	c.moveTo(ctx, target)
+	c.moveTo(ctx, "the second management cluster", target, must(r.Lab.LocalManagementKubeconfig(ctx, secondPlane)))
 	c.judgeMove(ctx, before)
 	r.Figure(timeline.Took("longest gap of the writer during the move", c.clients.writer.Figures(time.Now()).Longest))
 	c.safeUpgrade(ctx, "Moved to another management cluster, and upgraded there")
@@ -51,14 +51,14 @@ func (r *Run) addManagement(ctx context.Context) client.WithWatch {
 }
 
 // moveTo moves the cluster and continues in the other management cluster.
-func (c *Cluster) moveTo(ctx context.Context, target client.WithWatch) {
+func (c *Cluster) moveTo(ctx context.Context, where string, target client.WithWatch, kubeconfig string) {
 	r := c.r
 	// What follows the machines here would take the move for their end.
 	c.unfollow()
-	r.Note("clusterctl moves the cluster to the second management cluster")
+	r.Note("clusterctl moves the cluster to %s", where)
 	began := time.Now()
 	r.clusterctl(ctx, clusterctl.Config{}, "move", "--namespace="+namespace,
-		"--kubeconfig="+must(r.Lab.LocalManagementKubeconfig(ctx, "")), "--to-kubeconfig="+must(r.Lab.LocalManagementKubeconfig(ctx, secondPlane)))
+		"--kubeconfig="+must(r.Lab.LocalManagementKubeconfig(ctx, "")), "--to-kubeconfig="+kubeconfig)
 	r.Note("moved after %s", time.Since(began).Round(time.Second))
 	c.source, r.Management = r.Management, target
 }

@@ -13,6 +13,16 @@ import (
 
 // judgeMove records whether all objects were moved, none remained, and none was changed during and after the move.
 func (c *Cluster) judgeMove(ctx context.Context, before *picture) {
+	c.awaitArrival(ctx, before)
+	c.r.Note("complete in the second management cluster; nothing may be replaced for %s", quietTime)
+	c.staysQuiet(ctx)
+	after := c.picture(ctx)
+	c.judgeArrival(before, after)
+	c.judgeWorld(before, after)
+}
+
+// awaitArrival records whether all objects have left and have their status again, and follows the moved Machines.
+func (c *Cluster) awaitArrival(ctx context.Context, before *picture) {
 	r := c.r
 	left := must(objectsOf(ctx, c.source, c.Spec.Name, graphKinds))
 	r.checkNone("first management cluster", "nothing of the cluster is left", slices.Sorted(maps.Keys(left)), "%d objects left", len(left))
@@ -32,11 +42,6 @@ func (c *Cluster) judgeMove(ctx context.Context, before *picture) {
 	// From here on what was known of the machines is true again.
 	c.Machines.FollowAt(ctx, r.Management)
 	c.WaitComplete(ctx, c.Spec.Servers, c.Spec.Version)
-	r.Note("complete in the second management cluster; nothing may be replaced for %s", quietTime)
-	c.staysQuiet(ctx)
-	after := c.picture(ctx)
-	c.judgeArrival(before, after)
-	c.judgeWorld(before, after)
 }
 
 // staysQuiet checks for quietTime whether the machines stay the same objects, and returns early after a change.

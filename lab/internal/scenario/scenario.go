@@ -45,7 +45,7 @@ type Setup struct {
 // same time.
 func All() []Scenario {
 	return []Scenario{
-		foundingBug, takeover, moveCluster,
+		foundingBug, takeover, moveCluster, selfHosted, selfHostedSingle, clusterClassUpgrade,
 		steady, deleteCluster, serverReboots, managerKilled, etcdBroken, allDeleted, surgeZero, scale313, managerUpgraded,
 		foundingBugControl, clockSkew, specErrorAndFailedServer,
 		slowDisk, hostKilledDraining, nodeDeletedRunning, nodeDeletedLeaving, endpointBlackhole, hostKilledRemoved, unhealthyReplaced,
@@ -97,6 +97,10 @@ type Lab interface {
 	// LocalManagementKubeconfig writes a kubeconfig of a management cluster, "" for the first, that programs outside of
 	// the laboratory can use until ctx ends.
 	LocalManagementKubeconfig(ctx context.Context, name string) (path string, err error)
+	// LocalWorkloadKubeconfig does the same for a cluster whose objects are in the named management cluster.
+	LocalWorkloadKubeconfig(ctx context.Context, management string, cluster client.ObjectKey) (path string, err error)
+	// PrepareManagement prepares a workload cluster for `clusterctl init`.
+	PrepareManagement(ctx context.Context, cluster client.ObjectKey) error
 	// S3 is the access to the S3 service of a laboratory whose Setup has S3.
 	S3() management.S3
 	// PID is the root of the laboratory's process tree.
