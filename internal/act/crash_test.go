@@ -103,6 +103,7 @@ func (c *crashing) core() {
 		case hasHook(m, controlplanev1.PreDrainHookLoadBalancerExclusionAnnotation):
 			c.phase(m, model.PhaseWaitingForPreDrain)
 		case hasHook(m, controlplanev1.PreTerminateHookCleanupAnnotation):
+			m.Status.Deletion = &clusterv1.MachineDeletionStatus{NodeDrainStartTime: metav1.Now(), WaitForNodeVolumeDetachStartTime: metav1.Now()}
 			c.phase(m, model.PhaseWaitingForPreTerm)
 		default:
 			c.destroy(m)

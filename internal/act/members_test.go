@@ -4,8 +4,13 @@ import (
 	"testing"
 
 	. "github.com/onsi/gomega"
+	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/plan"
+	"github.com/drover-project/drover/internal/workload/membership"
+	"github.com/drover-project/drover/test/loopback"
 )
 
 // roles returns a leader and two followers, each with its Machine.
@@ -89,4 +94,40 @@ func TestNothingIsDoneWithoutAConnection(t *testing.T) {
 		f.Expect(f.actor.Do(t.Context(), s, snap, action)).To(beRefused("no connection"), "%T", action)
 	}
 	f.Expect(f.writes).To(BeEmpty())
+}
+
+// A real etcd with one voter keeps its quorum beside the placeholder.
+func TestPlaceholder(t *testing.T) {
+	f := setUp(t, 1, 1)
+	join := func() error {
+		_, err := pb.NewClusterClient(f.Etcd.Conn(f.Etcd.Members[0])).MemberAdd(t.Context(), &pb.MemberAddRequest{PeerURLs: []string{"http://" + loopback.Address().String()}, IsLearner: true})
+		return err
+	}
+	f.settled(model.BlockJoins{Machine: "m1"})
+	blocked := f.observe().Etcd
+	f.Expect(blocked.Placeholder).NotTo(BeZero())
+	f.Expect(blocked.Members.Value).To(ConsistOf(Satisfy(model.Member.HealthyVoter)))
+	f.Expect(join()).To(MatchError(ContainSubstring("too many learner members")))
+	f.Expect(f.do(model.AllowJoins{})).To(Succeed())
+	f.Expect(f.observe().Etcd.Placeholder).To(BeZero())
+	f.Expect(join()).To(Succeed())
+}
+
+// The Machine controller does not find a Node without the provider ID of the Machine.
+func TestNodeWithoutProviderIDIsDrained(t *testing.T) {
+	f := setUp(t, 3, 3)
+	f.leave("m2", model.PhaseWaitingForPreDrain)
+	m, node := f.machine("m2"), f.node("n2")
+	m.Status.NodeRef.Name, m.Status.Conditions[0].Reason = "", string(model.PhaseWaitingForPreTerm)
+	f.Expect(f.Management.Status().Update(t.Context(), m)).To(Succeed())
+	node.Annotations[controlplanev1.EtcdNodeNameAnnotation] = "n2-" + membership.Suffix("m2")
+	f.Expect(f.Workload.Update(t.Context(), node)).To(Succeed())
+
+	snap := f.observe()
+	snap.ControlPlane.Replicas = 2
+	action := plan.Decide(snap).Action
+	f.Expect(action).To(Equal(model.SetNodeRef{Machine: "m2", Node: "n2"}))
+	f.Expect(f.do(action)).To(Succeed())
+	f.Expect(f.machine("m2").Status.NodeRef.Name).To(Equal("n2"))
+	f.Expect(f.observe().Machines[2].NodeRefMissing).To(BeFalse())
 }

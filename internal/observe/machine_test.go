@@ -125,3 +125,23 @@ func TestGoneNodeAndGoneInfrastructure(t *testing.T) {
 	g.Expect(m.Node).To(And(HaveField("Known", true), HaveField("Value.Exists", false)))
 	g.Expect(m.InfrastructureGone).To(And(HaveField("Known", true), HaveField("Value", true)))
 }
+
+// An outdated Machine is superseded only if a later change than that of an older Machine
+// has created the Machine.
+func TestSuperseded(t *testing.T) {
+	g, w := NewWithT(t), clustertest.New(t, 0)
+	w.AddServer(0)
+	w.AddServer(1)
+	const earlier, later = "v1.35.0+rke2r1", "v1.37.0+rke2r1"
+	for versions, want := range map[[2]string]bool{
+		{clustertest.Version, later}: true, {earlier, later}: true, {earlier, earlier}: false, {earlier, clustertest.Version}: false,
+	} {
+		s := w.Scope()
+		for i, name := range s.Names() {
+			s.Machines[name].Spec.Version, s.Machines[name].CreationTimestamp = versions[i], metav1.Unix(int64(1+i), 0)
+		}
+		snap, err := observer(w, &network{}).Observe(t.Context(), s)
+		g.Expect(err).NotTo(HaveOccurred())
+		g.Expect([]bool{snap.Machines[0].Superseded, snap.Machines[1].Superseded}).To(Equal([]bool{false, want}), "%v", versions)
+	}
+}

@@ -16,6 +16,7 @@ import (
 // and messages that also stand in conditions and events. A new field has to be
 // added here after a check.
 var texts = []string{
+	"BlockJoins.Machine",
 	"Blocker.Kind", "Blocker.Name", "Blocker.Unblock",
 	"Cluster.CertificateProblem", "Cluster.Endpoint", "Cluster.FailureDomains", "Cluster.Name", "Cluster.PendingVersion", "Cluster.RegistrationAddress", "Cluster.TemplateName",
 	"CompleteRestore.Restore",
@@ -41,6 +42,7 @@ var texts = []string{
 	"Restore.FormerNodes", "Restore.Name", "Restore.Problem", "Restore.Source", "RestoreHooks.Machine",
 	"Result.Reason", "Result.State",
 	"RolloutSnapshot.Name",
+	"SetNodeRef.Machine", "SetNodeRef.Node",
 	"StartRestore.Restore",
 	"TakeSnapshot.Snapshot",
 	"Wait.Machine", "Wait.Message", "Wait.Rule",

@@ -115,7 +115,7 @@ func (w *World) orderBreach(on int) string {
 // drainBreach checks the release of a pre-drain hook.
 func (w *World) drainBreach(on int) string {
 	s := w.Servers[on]
-	if all, _ := w.machines(); w.kubeletHealthy(s) && s.Node() == Ready && s.Excluded() != Settled && all > 1 {
+	if w.kubeletHealthy(s) && s.Node() == Ready && s.Excluded() != Settled {
 		return earlyDrain
 	}
 	if breach := w.replacementBreach(on); breach != "" {

@@ -129,6 +129,16 @@ var classics = []mutation{
 		}),
 	},
 	{
+		name: "a drain that was given up counts as a drain", run: small(1, 1, environment.BudgetOf(environment.UserDelete)), breach: "I1:",
+		decide: func(s model.Snapshot) model.Decision {
+			s.Machines = slices.Clone(s.Machines)
+			for i := range s.Machines {
+				s.Machines[i].DrainSkipped = false
+			}
+			return plan.Decide(s)
+		},
+	},
+	{
 		name: "a server is drained before status.nodeRef is set", run: small(1, 1, environment.BudgetOf(environment.UserDelete)), breach: "I14",
 		decide: instead(func(s model.Snapshot) model.Action {
 			for _, m := range s.Machines {

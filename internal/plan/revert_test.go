@@ -1,0 +1,105 @@
+package plan_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/plan"
+)
+
+func crashes(i int, component string, since time.Duration) change {
+	return machine(i, func(m *model.Machine) {
+		m.Components, m.UnhealthyFor = map[string]model.Fact[bool]{component: model.Known(false, now)}, since
+	})
+}
+
+// withoutNode makes a server a voter whose Node has never registered.
+func withoutNode(i int, since time.Duration) change {
+	return machine(i, func(m *model.Machine) {
+		m.NodeName, m.NodeAbsent, m.Node, m.SeenFor, m.UnhealthyFor = "", true, model.Fact[model.Node]{}, since, since
+	})
+}
+
+func TestRevert(t *testing.T) {
+	deletes := func(name string) model.Action { return model.DeleteMachine{Machine: name, Why: whyOutdated} }
+	unjoined := model.DeleteMachine{Machine: "cp-2", Why: "the server has not joined and differs from the spec: version v1.36.3+rke2r1, desired v1.36.3+rke2r2"}
+	failed := model.DeleteMachine{Machine: "cp-3", Why: "neither its Node nor its etcd member has responded for 5m0s, and " + whyOutdated}
+	const waits = plan.RequireHealthyControlPlane
+	run(t, []tcase{
+		{name: "before the revert", given: healthy(4, replicas(3), outdated(1, 2, 3), crashes(4, "kube-scheduler", time.Hour)), rule: waits, blames: "cp-4"},
+		{name: "with surge", given: healthy(4, replicas(3), outdated(4), crashes(4, "kube-scheduler", 0)), action: deletes("cp-4")},
+		{name: "without surge", given: healthy(3, surge(0), outdated(3), crashes(3, "kube-controller-manager", 0)), action: deletes("cp-3")},
+		{name: "a correction instead", given: healthy(4, replicas(3), outdated(1, 2, 3, 4), crashes(4, "kube-scheduler", time.Hour)), action: deletes("cp-4")},
+		{name: "a component that restarts", given: healthy(3, surge(0), outdated(1, 2, 3), crashes(3, "kube-scheduler", time.Minute)), rule: waits},
+		{name: "the only server has the bad spec", given: healthy(1, outdated(1), crashes(1, "kube-scheduler", time.Hour)), action: model.CreateMachine{Purpose: model.Surge}},
+		{name: "an alarm deletes no server", given: healthy(3, outdated(3), crashes(3, "etcd", time.Hour), member(3, func(m *model.Member) { m.Alarms = []string{"NOSPACE"} })), rule: waits},
+		{name: "a voter without a Node", given: healthy(2, replicas(1), outdated(2), withoutNode(2, 0), silent(2)), action: unjoined},
+		{name: "beside a deleted server", given: healthy(2, replicas(1), deleting(1, model.PhaseWaitingForPreDrain), outdated(2), withoutNode(2, 0)), action: unjoined},
+		{name: "replicas are set back", given: healthy(1, joining(2)), action: model.DeleteMachine{Machine: "cp-2", Why: "there are more servers than desired"}},
+		{name: "the new host stops", given: healthy(3, surge(0), outdated(3), dead(3), machine(3, func(m *model.Machine) { m.Superseded = true })), action: failed},
+		{name: "delete-machine", given: healthy(3, surge(0), outdated(3), dead(3), machine(3, func(m *model.Machine) { m.DeletionPriority = true })), action: failed},
+		{name: "an old host reboots", given: healthy(3, surge(0), outdated(3), dead(3)), rule: waits},
+	})
+}
+
+func TestBadServerIsNoReplacement(t *testing.T) {
+	leaves := deleting(1, model.PhaseWaitingForPreDrain)
+	run(t, []tcase{
+		{name: "no Node", given: healthy(2, replicas(1), leaves, withoutNode(2, 0)), rule: "replacement_before_drain", blames: "cp-2"},
+		{name: "no scheduler", given: healthy(2, replicas(1), leaves, crashes(2, "kube-scheduler", 0)), rule: "replacement_before_drain", blames: "cp-2"},
+	})
+}
+
+func TestDeletedServerWithoutANode(t *testing.T) {
+	deleted := func(since time.Duration, more ...change) model.Snapshot {
+		return healthy(2, append([]change{replicas(1), withoutNode(2, since), silent(2), deleting(2, model.PhaseWaitingForPreTerm)}, more...)...)
+	}
+	placeholder := func(s *model.Snapshot) { s.Etcd.Placeholder = 9 }
+	released := machine(2, func(m *model.Machine) { m.PreTerminateHook, m.Phase = false, model.PhaseDeletingInfra })
+	remove := model.RemoveMember{Member: 2, Precondition: model.Drained, Name: "node-cp-2-0000000a", Machine: "cp-2"}
+	late := remove
+	late.Why = "the server has joined after its release"
+	run(t, []tcase{
+		{name: "the list proves the quorum", given: deleted(0), action: remove},
+		{name: "the server may join soon", given: deleted(time.Minute, removed(2)), rule: "wait_for_join_before_release"},
+		{name: "the server is kept out", given: deleted(2*time.Minute, removed(2)), action: model.BlockJoins{Machine: "cp-2"}},
+		{name: "and released", given: deleted(2*time.Minute, removed(2), placeholder), action: model.ReleasePreTerminateHook{Machine: "cp-2"}},
+		{name: "the host still runs", given: deleted(3*time.Minute, removed(2), placeholder, released), rule: "wait_for_host_deletion"},
+		{name: "the placeholder has expired", given: deleted(8*time.Minute, removed(2), released), action: model.BlockJoins{Machine: "cp-2"}},
+		{name: "the server was faster", given: deleted(8*time.Minute, released), action: late},
+		{name: "the host is gone", given: healthy(1, placeholder), action: model.AllowJoins{}},
+	})
+}
+
+func TestMissingServerIsCreated(t *testing.T) {
+	create := model.CreateMachine{Purpose: model.ScaleUp}
+	run(t, []tcase{
+		{name: "a scheduler crashes", given: healthy(2, replicas(3), crashes(1, "kube-scheduler", 0)), action: create},
+		{name: "a firewall refuses", given: healthy(2, replicas(3), func(s *model.Snapshot) { s.Cluster.Registration = model.Known(false, now) }), action: create},
+		{name: "a Node was deleted", given: healthy(2, replicas(3), removed(2), machine(2, func(m *model.Machine) { m.Node.Value = model.Node{} })), action: create},
+		{name: "etcd accepts no join", given: healthy(4, replicas(5), silent(2)), blames: "cp-2"},
+	})
+}
+
+func TestWaitNamesTheComponent(t *testing.T) {
+	for want, given := range map[string]func(time.Duration) []change{
+		"kube-scheduler of Machine cp-2": func(d time.Duration) []change { return []change{crashes(2, "kube-scheduler", d)} },
+		"kube-apiserver or the kubelet":  func(d time.Duration) []change { return []change{withoutNode(2, d)} },
+		"rke2-server":                    func(d time.Duration) []change { return []change{withoutNode(2, d), removed(2)} },
+		"etcd member to start": func(d time.Duration) []change {
+			return []change{withoutNode(2, d), member(2, func(m *model.Member) { m.Name, m.Learner = "", true })}
+		},
+	} {
+		after := func(d time.Duration) model.Wait {
+			return plan.Decide(healthy(2, append(given(d), replicas(1), outdated(1))...)).Waits[0]
+		}
+		if w := after(time.Minute); w.NeedsOperator {
+			t.Errorf("%s: a server that starts needs an operator: %+v", want, w)
+		}
+		if w := after(5 * time.Minute); !w.NeedsOperator || !strings.Contains(w.Message, want) || !strings.Contains(w.Blockers[0].Unblock, "set the spec back") {
+			t.Errorf("%s: %+v", want, w)
+		}
+	}
+}
