@@ -16,11 +16,14 @@ import (
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	"github.com/drover-project/drover/internal/bootstrapdata"
 	"github.com/drover-project/drover/internal/controller"
+	"github.com/drover-project/drover/internal/workload"
 )
 
 // settings are the command line flags. The names are those of the existing RKE2
 // provider, so that an existing Deployment only has to change its image.
 type settings struct {
+	flags         *pflag.FlagSet
+	timeouts      workload.Timeouts
 	provider      string
 	namespace     string
 	watchFilter   string
@@ -64,12 +67,14 @@ var withoutEffect = map[string]string{
 }
 
 func (s *settings) addTo(f *pflag.FlagSet) {
+	s.flags = f
+	s.timeouts.AddFlags(f, workload.CallTimeout)
 	f.StringVar(&s.provider, "provider", bothProviders, "Provider to run: bootstrap, control-plane or both.")
 	f.StringVar(&s.namespace, "namespace", "", "Namespace that the controllers watch. If empty, all namespaces are watched.")
 	f.StringVar(&s.watchFilter, "watch-filter", "",
 		fmt.Sprintf("Value of the label %s that the controllers watch. If empty, all objects are watched.", clusterv1.WatchLabel))
 	f.IntVar(&s.concurrency, "concurrency", 10, "Number of objects that each controller reconciles simultaneously.")
-	f.DurationVar(&s.syncPeriod, "sync-period", 10*time.Minute, "Minimum interval at which watched objects are reconciled (e.g. 15m).")
+	f.DurationVar(&s.syncPeriod, "sync-period", 10*time.Minute, "Minimum interval at which watched objects are reconciled (e.g. 15m). Without this flag, a healthy control plane gets a short check at the default interval, and is observed completely every 2 hours.")
 	f.StringVar(&s.healthAddress, "health-addr", ":9440", "Address of the health endpoints /healthz and /readyz.")
 	f.StringVar(&s.profiler, "profiler-address", "", "Address of the pprof profiler, without authentication (e.g. localhost:6060). If empty, only the diagnostics endpoint serves profiles.")
 	f.Float32Var(&s.qps, "kube-api-qps", 100, "Maximum requests per second to the management cluster.")
@@ -79,9 +84,9 @@ func (s *settings) addTo(f *pflag.FlagSet) {
 	f.IntVar(&s.clusterBurst, "clustercachetracker-client-burst", 30, "Maximum burst of requests to each workload cluster.")
 
 	f.BoolVar(&s.leaderElect, "leader-elect", false, "Enable leader election. Enabling this ensures that only one manager is active.")
-	f.DurationVar(&s.leaseDuration, "leader-elect-lease-duration", 15*time.Second, "Interval after which a new leader is elected if the leader does not renew its lease.")
-	f.DurationVar(&s.renewDeadline, "leader-elect-renew-deadline", 10*time.Second, "Duration for which the leader retries to renew its lease before it gives up leadership.")
-	f.DurationVar(&s.retryPeriod, "leader-elect-retry-period", 2*time.Second, "Interval between attempts to acquire or renew the lease.")
+	f.DurationVar(&s.leaseDuration, "leader-elect-lease-duration", time.Minute, "Interval after which a new leader is elected if the leader does not renew its lease.")
+	f.DurationVar(&s.renewDeadline, "leader-elect-renew-deadline", 40*time.Second, "Duration for which the leader retries to renew its lease before it gives up leadership.")
+	f.DurationVar(&s.retryPeriod, "leader-elect-retry-period", 5*time.Second, "Interval between attempts to acquire or renew the lease.")
 
 	s.addWebhooksTo(f)
 	f.StringSliceVar(&s.skipMigration, "skip-crd-migration-phases", nil,
@@ -134,7 +139,6 @@ func (s *settings) options(rest []string) (controller.Options, error) {
 		Namespace:          s.namespace,
 		WatchFilter:        s.watchFilter,
 		Concurrency:        s.concurrency,
-		SyncPeriod:         s.syncPeriod,
 		ClusterConcurrency: s.clusters,
 		ClusterQPS:         s.clusterQPS,
 		ClusterBurst:       s.clusterBurst,
@@ -179,5 +183,26 @@ func (s *settings) options(rest []string) (controller.Options, error) {
 	if s.decisionTrace != "" && !o.ControlPlane {
 		return controller.Options{}, fmt.Errorf("--decision-trace requires --provider %s or %s", controlPlaneProvider, bothProviders)
 	}
-	return o, nil
+	err = s.setTimes(&o)
+	return o, err
+}
+
+// setTimes validates and sets the intervals and timeouts.
+func (s *settings) setTimes(o *controller.Options) error {
+	if s.syncPeriod < 0 {
+		return fmt.Errorf("--sync-period %s is invalid: the interval must not be negative", s.syncPeriod)
+	}
+	o.SyncPeriod, o.Timeouts = s.syncPeriod, s.timeouts
+	if s.flags.Changed("sync-period") {
+		o.ControlPlaneSyncPeriod = s.syncPeriod
+	}
+	// A command line that shortens only the lease must remain valid.
+	election := &o.LeaderElection
+	if !s.flags.Changed("leader-elect-renew-deadline") {
+		election.RenewDeadline = min(election.RenewDeadline, election.LeaseDuration*2/3)
+	}
+	if !s.flags.Changed("leader-elect-retry-period") {
+		election.RetryPeriod = min(election.RetryPeriod, election.RenewDeadline/5)
+	}
+	return s.timeouts.Validate()
 }

@@ -44,7 +44,7 @@ never writes. If you may not read an object, the missing permission is listed, a
 }
 
 func (e *explaining) once(ctx context.Context, s *session, out io.Writer) error {
-	ctx, cancel := context.WithTimeout(ctx, lookTimeout)
+	ctx, cancel := context.WithTimeout(ctx, lookTimeout(ctx))
 	defer cancel()
 	result, err := s.explain(ctx)
 	if err != nil {
@@ -109,7 +109,7 @@ func (e *explaining) follow(ctx context.Context, s *session, out io.Writer) erro
 
 // look returns one Explanation within lookTimeout.
 func (s *session) look(ctx context.Context) (explain.Explanation, error) {
-	ctx, cancel := context.WithTimeout(ctx, lookTimeout)
+	ctx, cancel := context.WithTimeout(ctx, lookTimeout(ctx))
 	defer cancel()
 	return s.explain(ctx)
 }

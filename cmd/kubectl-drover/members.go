@@ -30,7 +30,7 @@ Exit codes: 0 all members are healthy voters, 1 failure, 3 a member is joining, 
 }
 
 func (l *listing) run(ctx context.Context, s *session, out io.Writer) error {
-	ctx, cancel := context.WithTimeout(ctx, lookTimeout)
+	ctx, cancel := context.WithTimeout(ctx, lookTimeout(ctx))
 	defer cancel()
 	v, err := s.see(ctx, nil)
 	if err != nil {

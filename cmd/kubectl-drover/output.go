@@ -12,12 +12,14 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/drover-project/drover/internal/plugin/explain"
+	"github.com/drover-project/drover/internal/workload"
 )
 
 // clusterFlags are the flags of every command about one Cluster.
 type clusterFlags struct {
-	access access
-	output output
+	access   access
+	output   output
+	timeouts workload.Timeouts
 }
 
 // command adds the flags, and runs the command with a session for the Cluster that
@@ -25,16 +27,21 @@ type clusterFlags struct {
 func (f *clusterFlags) command(c *cobra.Command, run func(context.Context, *session, io.Writer) error) *cobra.Command {
 	f.access.add(c.Flags())
 	f.output.add(c.Flags())
+	// The first request to an API server includes the connection and the discovery.
+	f.timeouts.AddFlags(c.Flags(), workload.DialTimeout)
 	c.Args = cobra.ExactArgs(1)
 	c.RunE = func(cmd *cobra.Command, args []string) error {
 		if err := f.output.check(); err != nil {
+			return err
+		}
+		if err := f.timeouts.Validate(); err != nil {
 			return err
 		}
 		s, err := f.access.open(args[0])
 		if err != nil {
 			return err
 		}
-		return run(cmd.Context(), s, cmd.OutOrStdout())
+		return run(workload.WithTimeouts(cmd.Context(), f.timeouts), s, cmd.OutOrStdout())
 	}
 	return c
 }

@@ -51,7 +51,7 @@ Exit codes: 0 the control plane matches the spec in the end, 1 failure, 4 the ch
 }
 
 func (p *planning) run(ctx context.Context, s *session, replicas *int32, out io.Writer) error {
-	ctx, cancel := context.WithTimeout(ctx, lookTimeout)
+	ctx, cancel := context.WithTimeout(ctx, lookTimeout(ctx))
 	defer cancel()
 	result := outlook{}
 	v, err := s.see(ctx, func(sc *scope.Scope) error { return result.change(sc, p.version, replicas) })

@@ -30,9 +30,11 @@ import (
 // userAgent is the user agent for all API servers.
 const userAgent = "kubectl-drover"
 
-// lookTimeout is the deadline of one observation. Each call has a shorter
+// lookTimeout returns the deadline of one observation. Each call has a shorter
 // deadline.
-const lookTimeout = time.Minute
+func lookTimeout(ctx context.Context) time.Duration {
+	return 3 * workload.TimeoutsOf(ctx).Observation()
+}
 
 // access is the kubeconfig, chosen by the rules of kubectl.
 type access struct {

@@ -71,8 +71,8 @@ func IsRefused(err error) bool {
 // Do carries out one action on the control plane of the scope. The action must
 // have been decided on this scope and snapshot. The objects in the scope may come
 // from a cache. The result is nil if the action is done, a Refused if an object has
-// changed since it was read, and any other error if a read or write failed, so
-// that the result of the action is unknown.
+// changed since it was read or the snapshot is too old, and any other error if a read
+// or write failed, so that the result of the action is unknown.
 func (a *Actor) Do(ctx context.Context, s *scope.Scope, snap model.Snapshot, action model.Action) error {
 	changed, err := s.Changed(ctx, a.Live)
 	if changed != "" {
@@ -80,7 +80,7 @@ func (a *Actor) Do(ctx context.Context, s *scope.Scope, snap model.Snapshot, act
 		return refuse("%s since the decision", changed)
 	}
 	if err == nil {
-		err = a.do(ctx, s, snap, action)
+		err = a.doInTime(ctx, s, snap, action)
 	}
 	a.report(s, action, err)
 	return err

@@ -68,6 +68,7 @@ func addControlPlane(ctx context.Context, mgr ctrl.Manager, o Options) error {
 		Trace:       o.Trace,
 
 		DetailInterval: 10 * time.Second,
+		SyncPeriod:     o.ControlPlaneSyncPeriod,
 	}
 	watched.Connections, watched.Changed = clusters, r.WorkloadChanged
 	return r.SetupWithManager(mgr, clusters, controller.Options{MaxConcurrentReconciles: o.Concurrency})
@@ -105,6 +106,6 @@ func (o Options) connections(secrets client.Reader) clustercache.Options {
 			_, ok := scope.ControlPlaneOf(cluster)
 			return ok
 		},
-		Client: clustercache.ClientOptions{QPS: o.ClusterQPS, Burst: o.ClusterBurst, UserAgent: userAgent},
+		Client: clustercache.ClientOptions{QPS: o.ClusterQPS, Burst: o.ClusterBurst, UserAgent: userAgent, Timeout: o.Timeouts.Total()},
 	}
 }

@@ -30,6 +30,7 @@ import (
 	"github.com/drover-project/drover/internal/bootstrapdata"
 	"github.com/drover-project/drover/internal/controller/bootstrap"
 	"github.com/drover-project/drover/internal/controller/controlplane"
+	"github.com/drover-project/drover/internal/workload"
 )
 
 // Options configures the manager.
@@ -48,6 +49,11 @@ type Options struct {
 	// SyncPeriod is the minimum interval at which all watched objects are
 	// reconciled.
 	SyncPeriod time.Duration
+	// ControlPlaneSyncPeriod is the longest interval between two complete observations of a
+	// control plane. With zero, control planes at rest get the cheaper checks of ADR 20.
+	ControlPlaneSyncPeriod time.Duration
+	// Timeouts limit the requests to workload clusters. Zero means the defaults.
+	Timeouts workload.Timeouts
 
 	// ClusterConcurrency is the number of workload clusters that are connected to
 	// simultaneously. ClusterQPS and ClusterBurst limit the requests to each
@@ -174,6 +180,7 @@ func (o Options) bootstrapData() bootstrapdata.Settings {
 
 func managerOptions(scheme *runtime.Scheme, server webhook.Server, o Options) ctrl.Options {
 	options := ctrl.Options{
+		BaseContext:                func() context.Context { return workload.WithTimeouts(context.Background(), o.Timeouts) },
 		Scheme:                     scheme,
 		LeaderElection:             o.LeaderElection.Enabled,
 		LeaderElectionID:           o.leaderID(),

@@ -6,15 +6,32 @@ import (
 
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/workload"
 )
 
-// durations sets how long states have lasted, measured with Drover's own clock.
-// Timestamps from other machines are never compared with that clock.
-func (o *Observer) durations(s *scope.Scope, snap *model.Snapshot) {
+const (
+	// evidenceInterval is the time between two observations while evidence accumulates.
+	evidenceInterval = 15 * time.Second
+	// maxGap is the longest time between two observations through which a state counts as
+	// uninterrupted. The gap is shorter than model.FailureAfter, so that two observations
+	// never prove a failure.
+	maxGap = evidenceInterval + workload.LongestObservation + 5*time.Second
+)
+
+// Recheck returns the time until the next observation that lets the evidence of a failure
+// accumulate, zero if there is no such evidence.
+func Recheck(snap model.Snapshot) time.Duration {
+	if len(evidence(&snap)) == 0 {
+		return 0
+	}
+	return evidenceInterval
+}
+
+// evidence returns the durations of the current states that can prove a failure.
+func evidence(snap *model.Snapshot) map[string]*time.Duration {
 	facts := map[string]*time.Duration{}
 	for i := range snap.Machines {
 		m := &snap.Machines[i]
-		facts["Machine "+m.UID] = &m.SeenFor
 		if snap.Unreachable(m) {
 			// If the kubelet reported in the meantime, ReadySince differs and the
 			// duration starts again.
@@ -23,6 +40,22 @@ func (o *Observer) durations(s *scope.Scope, snap *model.Snapshot) {
 		if member, _ := snap.MemberOf(m.Name); snap.IsUnhealthy(m) {
 			facts[fmt.Sprintf("unhealthy %s %s %s", m.UID, member.Label(), m.NodeName)] = &m.UnhealthyFor
 		}
+	}
+	for i := range snap.Etcd.Members.Value {
+		if m := &snap.Etcd.Members.Value[i]; m.Machine == "" {
+			facts[fmt.Sprintf("unmatched %x", m.ID)] = &m.UnmatchedFor
+		}
+	}
+	return facts
+}
+
+// durations sets how long states have lasted, measured with Drover's own clock.
+// Timestamps from other machines are never compared with that clock.
+func (o *Observer) durations(s *scope.Scope, snap *model.Snapshot) {
+	ages, facts := map[string]*time.Duration{}, evidence(snap)
+	for i := range snap.Machines {
+		m := &snap.Machines[i]
+		ages["Machine "+m.UID] = &m.SeenFor
 		if m.Node.Value.Excluded {
 			facts["excluded "+m.UID] = &m.Node.Value.ExcludedFor
 		}
@@ -30,12 +63,7 @@ func (o *Observer) durations(s *scope.Scope, snap *model.Snapshot) {
 			facts["removal requested "+m.UID] = &m.Node.Value.RemovalRequestedFor
 		}
 	}
-	for i := range snap.Etcd.Members.Value {
-		if m := &snap.Etcd.Members.Value[i]; m.Machine == "" {
-			facts[fmt.Sprintf("unmatched %x", m.ID)] = &m.UnmatchedFor
-		}
-	}
-	o.memory.measure(string(s.Cluster.UID), snap.Now, facts)
+	o.memory.measure(string(s.Cluster.UID), snap.Now, ages, facts)
 	for i := range snap.Machines {
 		m := &snap.Machines[i]
 		if limit := snap.ControlPlane.Remediation.UnreachableLimit; m.Unhealthy == nil && limit > 0 && m.UnreachableFor >= limit {

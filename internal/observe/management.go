@@ -8,7 +8,6 @@ import (
 	"strconv"
 	"strings"
 	"syscall"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -20,6 +19,7 @@ import (
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/workload"
 )
 
 // countWorkers counts the worker Machines and MachinePools, which must be
@@ -151,9 +151,6 @@ func (o *Observer) slowJoins(ctx context.Context, s *scope.Scope, snap *model.Sn
 	}
 }
 
-// dialTimeout bounds one attempt to connect.
-const dialTimeout = 2 * time.Second
-
 // accepts reports whether connections to an address are accepted. A time-out
 // proves nothing: nodes may reach what the management cluster does not.
 func (o *Observer) accepts(ctx context.Context, s *scope.Scope, address string) model.Fact[bool] {
@@ -161,7 +158,7 @@ func (o *Observer) accepts(ctx context.Context, s *scope.Scope, address string) 
 	if fact, recent := o.memory.recent(key, o.Now()); recent {
 		return fact
 	}
-	ctx, cancel := context.WithTimeout(ctx, dialTimeout)
+	ctx, cancel := context.WithTimeout(ctx, workload.TimeoutsOf(ctx).TCP())
 	defer cancel()
 	conn, err := o.Dial(ctx, "tcp", address)
 	at := o.Now()

@@ -12,29 +12,35 @@ import (
 // start at zero, which only delays decisions.
 type memory struct {
 	mu *sync.Mutex
-	// since is when a state began, by cluster UID and state. A state that ends is
+	// since is when a state was observed, by cluster UID and state. A state that ends is
 	// removed.
-	since map[string]map[string]time.Time
+	since map[string]map[string]span
 	// facts are the last results of expensive observations, by key.
 	facts map[string]model.Fact[bool]
 }
 
 func newMemory() memory {
-	return memory{mu: &sync.Mutex{}, since: map[string]map[string]time.Time{}, facts: map[string]model.Fact[bool]{}}
+	return memory{mu: &sync.Mutex{}, since: map[string]map[string]span{}, facts: map[string]model.Fact[bool]{}}
 }
 
+// span is the first and the last observation of a state.
+type span struct{ first, last time.Time }
+
 // measure receives all current states of a cluster and sets how long each state
-// has lasted. All other states are forgotten.
-func (m memory) measure(cluster string, now time.Time, facts map[string]*time.Duration) {
+// has lasted. All other states are forgotten. After a gap, the ages continue. The
+// observed states begin again, because they may have been interrupted.
+func (m memory) measure(cluster string, now time.Time, ages, observed map[string]*time.Duration) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	seen := make(map[string]time.Time, len(facts))
-	for fact, duration := range facts {
-		since, known := m.since[cluster][fact]
-		if !known {
-			since = now
+	seen := make(map[string]span, len(ages)+len(observed))
+	for _, states := range []map[string]*time.Duration{ages, observed} {
+		for state, duration := range states {
+			before, known := m.since[cluster][state]
+			if !known || ages[state] == nil && now.Sub(before.last) > maxGap {
+				before.first = now
+			}
+			seen[state], *duration = span{before.first, now}, now.Sub(before.first)
 		}
-		seen[fact], *duration = since, now.Sub(since)
 	}
 	if m.since[cluster] = seen; len(seen) == 0 {
 		delete(m.since, cluster)

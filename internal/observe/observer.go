@@ -60,7 +60,7 @@ func New(o Options) *Observer {
 }
 
 // Observe returns a Snapshot of the control plane. The duration depends on the
-// slowest server, and is at most about 7 seconds if a server does not respond.
+// slowest server: a server that does not respond uses up the dial timeout.
 func (o *Observer) Observe(ctx context.Context, s *scope.Scope) (model.Snapshot, error) {
 	snap := model.Snapshot{ControlPlane: controlPlane(s), Cluster: cluster(s, o.Now())}
 	if err := o.countWorkers(ctx, s, &snap); err != nil {
@@ -130,6 +130,7 @@ func (o *Observer) workload(ctx context.Context, s *scope.Scope, deletesAll bool
 	if err != nil {
 		return workloadView{at: o.Now(), problem: err.Error()}
 	}
+	began := o.Now() // the age of an observation counts from here
 	var nodes map[string]*corev1.Node
 	var pods []corev1.Pod
 	var nodesErr, podsErr error
@@ -140,7 +141,7 @@ func (o *Observer) workload(ctx context.Context, s *scope.Scope, deletesAll bool
 	if nodesErr != nil {
 		return workloadView{at: o.Now(), problem: nodesErr.Error()}
 	}
-	w := workloadView{at: o.Now(), session: session, nodes: nodes, pods: podsByNode(pods)}
+	w := workloadView{at: began, session: session, nodes: nodes, pods: podsByNode(pods)}
 	if podsErr != nil {
 		w.podsProblem = podsErr.Error()
 	}

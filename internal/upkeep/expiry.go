@@ -9,6 +9,7 @@ import (
 	"time"
 
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+	"sigs.k8s.io/cluster-api/util/annotations"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -49,11 +50,12 @@ func (u *Upkeep) certificates(ctx context.Context, s *scope.Scope) error {
 	var mu sync.Mutex
 	var errs []error
 	var wg sync.WaitGroup
-	for _, m := range s.Machines {
-		if !m.DeletionTimestamp.IsZero() || !m.Status.NodeRef.IsDefined() {
+	for _, name := range unpaused(s) {
+		m, config := s.Machines[name], s.Configs[name]
+		if !m.DeletionTimestamp.IsZero() || !m.Status.NodeRef.IsDefined() || config != nil && annotations.HasPaused(config) {
 			continue
 		}
-		if expiry, recorded := desired.CertificatesExpiry(m, s.Configs[m.Name]); recorded && !u.expiries.known(m.UID) {
+		if expiry, recorded := desired.CertificatesExpiry(m, config); recorded && !u.expiries.known(m.UID) {
 			// After a restart, the servers of all clusters are not asked at the same time.
 			u.expiries.set(m.UID, now, now.Add(rand.N(expiryIntervalOf(s, expiry, now))))
 		}
@@ -67,12 +69,12 @@ func (u *Upkeep) certificates(ctx context.Context, s *scope.Scope) error {
 			}
 			if err != nil {
 				ctrl.LoggerFrom(ctx).V(1).Info("Failed to read the certificate expiry of a server", "Machine", m.Name, "cause", err.Error())
-				if _, known := desired.CertificatesExpiry(m, s.Configs[m.Name]); known {
+				if _, known := desired.CertificatesExpiry(m, config); known {
 					u.expiries.set(m.UID, now, now.Add(expiryRetry))
 				}
 				return
 			}
-			if err := u.recordExpiry(ctx, s.Configs[m.Name], expiry); err != nil {
+			if err := u.recordExpiry(ctx, config, expiry); err != nil {
 				mu.Lock()
 				defer mu.Unlock()
 				errs = append(errs, fmt.Errorf("certificates of Machine %s: %w", m.Name, err))

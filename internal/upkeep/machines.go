@@ -20,7 +20,7 @@ import (
 // the spec to the Machines that are not being deleted, and makes the control
 // plane their controller.
 func (u *Upkeep) machines(ctx context.Context, s *scope.Scope) error {
-	return each(s.Names(), "Machine", func(name string) error {
+	return each(unpaused(s), "Machine", func(name string) error {
 		m := s.Machines[name]
 		if !m.DeletionTimestamp.IsZero() {
 			return nil
@@ -115,7 +115,7 @@ func (u *Upkeep) apply(ctx context.Context, obj *unstructured.Unstructured, mana
 // deleted, so that a user can unblock a deletion.
 func (u *Upkeep) timeouts(ctx context.Context, s *scope.Scope) error {
 	want := desired.Deletion(s.ControlPlane)
-	return each(s.Names(), "Machine", func(name string) error {
+	return each(unpaused(s), "Machine", func(name string) error {
 		m := s.Machines[name]
 		if m.DeletionTimestamp.IsZero() {
 			return nil

@@ -19,7 +19,7 @@ import (
 // infrastructure applies labels and annotations of the spec to the
 // infrastructure machines.
 func (u *Upkeep) infrastructure(ctx context.Context, s *scope.Scope) error {
-	return each(s.Names(), "infrastructure of Machine", func(name string) error {
+	return each(unpaused(s), "infrastructure of Machine", func(name string) error {
 		infra, ok := s.Infrastructure[name]
 		if !ok || infra.Object == nil || !s.Machines[name].DeletionTimestamp.IsZero() {
 			return nil
@@ -30,7 +30,7 @@ func (u *Upkeep) infrastructure(ctx context.Context, s *scope.Scope) error {
 
 // configs applies labels and annotations of the spec to the RKE2Configs.
 func (u *Upkeep) configs(ctx context.Context, s *scope.Scope) error {
-	return each(s.Names(), "RKE2Config of Machine", func(name string) error {
+	return each(unpaused(s), "RKE2Config of Machine", func(name string) error {
 		config, ok := s.Configs[name]
 		if !ok || !s.Machines[name].DeletionTimestamp.IsZero() {
 			return nil
@@ -45,7 +45,7 @@ func (u *Upkeep) configs(ctx context.Context, s *scope.Scope) error {
 // The request that created the object also owns them, so an apply would keep
 // them.
 func (u *Upkeep) metadata(ctx context.Context, s *scope.Scope, obj client.Object, kind schema.GroupVersionKind) error {
-	if !obj.GetDeletionTimestamp().IsZero() {
+	if !obj.GetDeletionTimestamp().IsZero() || isPaused(s, obj, controlplanev1.MetadataFieldManager) {
 		return nil
 	}
 	owned := appliedBy(obj, controlplanev1.MetadataFieldManager).at("metadata")

@@ -23,13 +23,17 @@ func (u *Upkeep) nodes(ctx context.Context, s *scope.Scope) error {
 	if len(wanted) == 0 {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, workload.CallTimeout)
-	defer cancel()
 	c, err := u.connected(ctx, s)
 	if c == nil {
 		return err
 	}
-	return each(s.NodeNames(), "Node", func(name string) error {
+	var nodes []string
+	for _, name := range unpaused(s) {
+		if ref := s.Machines[name].Status.NodeRef; ref.IsDefined() {
+			nodes = append(nodes, ref.Name)
+		}
+	}
+	return each(nodes, "Node", func(name string) error {
 		return annotateNode(ctx, c, name, wanted)
 	})
 }
@@ -48,6 +52,8 @@ func (u *Upkeep) connected(ctx context.Context, s *scope.Scope) (client.Client, 
 }
 
 func annotateNode(ctx context.Context, c client.Client, name string, wanted map[string]string) error {
+	ctx, cancel := workload.ForCalls(ctx, 2)
+	defer cancel()
 	node := &corev1.Node{}
 	err := c.Get(ctx, client.ObjectKey{Name: name}, node)
 	if apierrors.IsNotFound(err) {

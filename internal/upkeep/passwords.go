@@ -25,9 +25,9 @@ const (
 	// before Drover deletes the Secret. A node that joins has the Secret before the
 	// Node exists.
 	passwordUnused = 10 * time.Minute
-	// passwordsTimeout is the timeout for the deletion of passwords. The next run
+	// passwordCalls is the time for the deletion of passwords, in call timeouts. The next run
 	// deletes the rest.
-	passwordsTimeout = time.Minute
+	passwordCalls = 12
 	// pageSize is the maximum number of objects in one list request.
 	pageSize = 500
 )
@@ -41,7 +41,7 @@ func (u *Upkeep) passwords(ctx context.Context, s *scope.Scope) error {
 	if !leavesPasswords(s) || !u.passwordRuns.due(s.Cluster.UID, now) {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, passwordsTimeout)
+	ctx, cancel := workload.ForCalls(ctx, passwordCalls)
 	defer cancel()
 	c, err := u.connected(ctx, s)
 	if c == nil {

@@ -32,8 +32,6 @@ func (u *Upkeep) snapshots(ctx context.Context, s *scope.Scope) error {
 	if err != nil || s3 == nil || s3.S3CredentialSecret == nil || !release.HasS3ConfigSecret() {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, workload.CallTimeout)
-	defer cancel()
 	c, err := u.connected(ctx, s)
 	if c == nil {
 		return err
@@ -58,6 +56,8 @@ func moreThanDefault(retention string) bool {
 
 // saveS3Settings creates or updates the Secret if the content differs.
 func saveS3Settings(ctx context.Context, c client.Client, data map[string][]byte) error {
+	ctx, cancel := workload.ForCalls(ctx, 2)
+	defer cancel()
 	secret := &corev1.Secret{
 		ObjectMeta: metav1.ObjectMeta{Namespace: metav1.NamespaceSystem, Name: controlplanev1.S3ConfigSecretName},
 		Type:       s3SecretType, Data: data,

@@ -16,7 +16,7 @@ import (
 
 // PodsOn lists the pods of a Node.
 func (c *Cluster) PodsOn(ctx context.Context, node string) ([]corev1.Pod, error) {
-	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
+	ctx, cancel := ForCalls(ctx, 1)
 	defer cancel()
 	list := &corev1.PodList{}
 	if err := c.client.List(ctx, list, client.MatchingFields{"spec.nodeName": node}); err != nil {
@@ -27,7 +27,7 @@ func (c *Cluster) PodsOn(ctx context.Context, node string) ([]corev1.Pod, error)
 
 // DisruptionBudgets lists the PodDisruptionBudgets of a namespace.
 func (c *Cluster) DisruptionBudgets(ctx context.Context, namespace string) ([]policyv1.PodDisruptionBudget, error) {
-	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
+	ctx, cancel := ForCalls(ctx, 1)
 	defer cancel()
 	list := &policyv1.PodDisruptionBudgetList{}
 	if err := c.client.List(ctx, list, client.InNamespace(namespace)); err != nil {
@@ -38,7 +38,7 @@ func (c *Cluster) DisruptionBudgets(ctx context.Context, namespace string) ([]po
 
 // NamespaceLabels returns the labels of a namespace.
 func (c *Cluster) NamespaceLabels(ctx context.Context, name string) (map[string]string, error) {
-	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
+	ctx, cancel := ForCalls(ctx, 1)
 	defer cancel()
 	namespace := &corev1.Namespace{}
 	if err := c.client.Get(ctx, client.ObjectKey{Name: name}, namespace); err != nil {
@@ -49,7 +49,7 @@ func (c *Cluster) NamespaceLabels(ctx context.Context, name string) (map[string]
 
 // VolumeAttachments lists the volumes that are attached to a Node.
 func (c *Cluster) VolumeAttachments(ctx context.Context, node string) ([]storagev1.VolumeAttachment, error) {
-	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
+	ctx, cancel := ForCalls(ctx, 1)
 	defer cancel()
 	list := &storagev1.VolumeAttachmentList{}
 	if err := c.client.List(ctx, list); err != nil {
@@ -67,7 +67,7 @@ func (c *Cluster) VolumeAttachments(ctx context.Context, node string) ([]storage
 // ClaimOf returns the claim of a PersistentVolume as namespace/name, empty if
 // there is none or the PersistentVolume can't be read.
 func (c *Cluster) ClaimOf(ctx context.Context, volume string) string {
-	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
+	ctx, cancel := ForCalls(ctx, 1)
 	defer cancel()
 	pv := &corev1.PersistentVolume{}
 	if err := c.client.Get(ctx, client.ObjectKey{Name: volume}, pv); err != nil || pv.Spec.ClaimRef == nil {

@@ -27,10 +27,10 @@ type Kubeconfigs struct {
 	Adjust func(*rest.Config)
 }
 
-// GetRESTConfig implements Connections. Each request has the timeout
-// CallTimeout.
+// GetRESTConfig implements Connections. Each request has the call timeout of
+// the context.
 func (k Kubeconfigs) GetRESTConfig(ctx context.Context, cluster client.ObjectKey) (*rest.Config, error) {
-	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
+	ctx, cancel := ForCalls(ctx, 1)
 	defer cancel()
 	key := client.ObjectKey{Namespace: cluster.Namespace, Name: secrets.Names(cluster.Name).Kubeconfig}
 	secret := &corev1.Secret{}
@@ -41,7 +41,7 @@ func (k Kubeconfigs) GetRESTConfig(ctx context.Context, cluster client.ObjectKey
 	if err != nil {
 		return nil, fmt.Errorf("kubeconfig in Secret %s: %w", key, err)
 	}
-	config.Timeout, config.UserAgent = CallTimeout, k.UserAgent
+	config.Timeout, config.UserAgent = TimeoutsOf(ctx).Call, k.UserAgent
 	if k.Adjust != nil {
 		k.Adjust(config)
 	}

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -50,9 +49,6 @@ func ServerPods() labels.Selector {
 // SystemNamespace is the namespace of RKE2's static pods.
 const SystemNamespace = metav1.NamespaceSystem
 
-// CallTimeout is the timeout of each call to the workload API server.
-const CallTimeout = 3 * time.Second
-
 // ErrNotConnected means that there is no connection to the workload cluster.
 var ErrNotConnected = errors.New("no connection to the workload cluster")
 
@@ -93,7 +89,7 @@ func (c *Clusters) Connect(ctx context.Context, key client.ObjectKey) (*Cluster,
 // Node returns a Node. The result is nil without an error if the Node does not
 // exist.
 func (c *Cluster) Node(ctx context.Context, name string) (*corev1.Node, error) {
-	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
+	ctx, cancel := ForCalls(ctx, 1)
 	defer cancel()
 	node := &corev1.Node{}
 	err := c.client.Get(ctx, client.ObjectKey{Name: name}, node)
@@ -129,7 +125,7 @@ func (c *Cluster) Nodes(ctx context.Context, role string, names []string) (map[s
 }
 
 func (c *Cluster) withRole(ctx context.Context, role string) (map[string]*corev1.Node, error) {
-	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
+	ctx, cancel := ForCalls(ctx, 1)
 	defer cancel()
 	list := &corev1.NodeList{}
 	if err := c.client.List(ctx, list, client.HasLabels{role}); err != nil {
@@ -151,7 +147,7 @@ func IsServer(node *corev1.Node) bool {
 
 // ControlPlanePods lists the static pods of all servers.
 func (c *Cluster) ControlPlanePods(ctx context.Context) ([]corev1.Pod, error) {
-	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
+	ctx, cancel := ForCalls(ctx, 1)
 	defer cancel()
 	list := &corev1.PodList{}
 	err := c.client.List(ctx, list, client.InNamespace(SystemNamespace), client.MatchingLabelsSelector{Selector: ServerPods()})
@@ -165,7 +161,7 @@ func (c *Cluster) ControlPlanePods(ctx context.Context) ([]corev1.Pod, error) {
 // changes, no request is sent. The patch fails if the Node has changed since the
 // read.
 func (c *Cluster) PatchNode(ctx context.Context, node *corev1.Node, change func(*corev1.Node)) error {
-	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
+	ctx, cancel := ForCalls(ctx, 1)
 	defer cancel()
 	updated := node.DeepCopy()
 	change(updated)
@@ -181,7 +177,7 @@ func (c *Cluster) PatchNode(ctx context.Context, node *corev1.Node, change func(
 
 // DeleteNode deletes a Node. A Node that does not exist is not an error.
 func (c *Cluster) DeleteNode(ctx context.Context, name string) error {
-	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
+	ctx, cancel := ForCalls(ctx, 1)
 	defer cancel()
 	node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name}}
 	if err := client.IgnoreNotFound(c.client.Delete(ctx, node)); err != nil {

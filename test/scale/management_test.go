@@ -2,7 +2,6 @@ package scale
 
 import (
 	"fmt"
-	"net"
 	"testing"
 	"time"
 
@@ -20,6 +19,7 @@ import (
 	"github.com/drover-project/drover/internal/workload/etcd"
 	"github.com/drover-project/drover/internal/workload/etcd/etcdtest"
 	"github.com/drover-project/drover/test/apiserver"
+	"github.com/drover-project/drover/test/loopback"
 )
 
 // managementCluster contains control planes whose servers have all joined.
@@ -71,11 +71,10 @@ func (m *managementCluster) status(t *testing.T, obj client.Object) {
 // add adds a control plane with all its servers.
 func (m *managementCluster) add(t *testing.T, name string) {
 	t.Helper()
-	host, _, _ := net.SplitHostPort(m.workload.config.Host)
 	cluster := &clusterv1.Cluster{
 		ObjectMeta: metav1.ObjectMeta{Namespace: clustertest.Namespace, Name: name},
 		Spec: clusterv1.ClusterSpec{
-			ControlPlaneEndpoint: clusterv1.APIEndpoint{Host: host, Port: 6443},
+			ControlPlaneEndpoint: clusterv1.APIEndpoint{Host: serverAddress, Port: 6443},
 			ControlPlaneRef:      clusterv1.ContractVersionedObjectReference{APIGroup: controlplanev1.GroupVersion.Group, Kind: "RKE2ControlPlane", Name: name},
 			InfrastructureRef:    clusterv1.ContractVersionedObjectReference{APIGroup: clustertest.InfraGroup, Kind: "LabCluster", Name: name},
 		},
@@ -89,7 +88,7 @@ func (m *managementCluster) add(t *testing.T, name string) {
 			Annotations:     map[string]string{controlplanev1.FirstServerByAnnotation: controlplanev1.FirstServerByDrover, controlplanev1.InitializedAnnotation: "true"},
 			OwnerReferences: []metav1.OwnerReference{*metav1.NewControllerRef(cluster, clusterv1.GroupVersion.WithKind("Cluster"))},
 		},
-		Spec: controlplanev1.RKE2ControlPlaneSpec{Version: clustertest.Version, Replicas: ptr.To[int32](servers)},
+		Spec: controlplanev1.RKE2ControlPlaneSpec{Version: clustertest.Version, Replicas: ptr.To(int32(len(m.workload.members.Members)))},
 	}
 	cp.Spec.MachineTemplate.Spec.InfrastructureRef = clusterv1.ContractVersionedObjectReference{APIGroup: clustertest.InfraGroup, Kind: "LabMachineTemplate", Name: "t"}
 	m.create(t, cp)
@@ -117,10 +116,17 @@ func (m *managementCluster) addServer(t *testing.T, cluster *clusterv1.Cluster, 
 	m.create(t, server.Infrastructure)
 	m.create(t, server.Config)
 	m.create(t, server.Machine)
-	server.Machine.Status.NodeRef.Name = node
-	server.Machine.Status.Initialization.InfrastructureProvisioned = ptr.To(true)
-	server.Machine.Status.Addresses = clusterv1.MachineAddresses{{Type: clusterv1.MachineInternalIP, Address: "127.0.0.1"}}
+	provision(server.Machine, node)
 	m.status(t, server.Machine)
+}
+
+// serverAddress is the address of all Machines and endpoints.
+var serverAddress = loopback.Address().Addr().String()
+
+func provision(m *clusterv1.Machine, node string) {
+	m.Status.NodeRef.Name = node
+	m.Status.Initialization.InfrastructureProvisioned = ptr.To(true)
+	m.Status.Addresses = clusterv1.MachineAddresses{{Type: clusterv1.MachineInternalIP, Address: serverAddress}}
 }
 
 func (m *managementCluster) secrets(t *testing.T, cluster string) {

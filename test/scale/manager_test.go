@@ -26,7 +26,7 @@ type manager struct{ metrics string }
 
 // startManager starts the program in the environment variable DROVER. Without the
 // variable, the program is built from the current source.
-func startManager(t *testing.T, m *managementCluster) *manager {
+func startManager(t *testing.T, m *managementCluster, flags ...string) *manager {
 	t.Helper()
 	program := os.Getenv("DROVER")
 	if program == "" {
@@ -43,6 +43,7 @@ func startManager(t *testing.T, m *managementCluster) *manager {
 	}
 	cmd := exec.CommandContext(context.WithoutCancel(t.Context()), program, "--provider=control-plane", "--kubeconfig="+kubeconfig, "--webhook-port=0",
 		"--skip-crd-migration-phases=All", "--health-addr=0", "--insecure-diagnostics", "--diagnostics-address="+diagnostics.String())
+	cmd.Args = append(cmd.Args, flags...)
 	cmd.Stdout, cmd.Stderr = log, log
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)

@@ -20,7 +20,7 @@ const patience = 5 * time.Minute
 // settled starts a manager and waits until n control planes are settled.
 func settled(t *testing.T, n int) (*manager, *managementCluster) {
 	t.Helper()
-	management := startManagement(t, startWorkload(t))
+	management := startManagement(t, startWorkload(t, servers))
 	for i := range n {
 		management.add(t, fmt.Sprintf("c%d", i))
 	}

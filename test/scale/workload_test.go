@@ -1,6 +1,7 @@
 package scale
 
 import (
+	"net"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
@@ -25,31 +26,40 @@ type workloadCluster struct {
 	config   *rest.Config
 	kubelets *kubelets
 	members  *etcdtest.Cluster
+	// url is the address of the API server for the manager.
+	url            string
+	kubeletAddress *net.TCPAddr
 }
 
-func startWorkload(t *testing.T) *workloadCluster {
+func startWorkload(t *testing.T, n int) *workloadCluster {
 	t.Helper()
 	server := apiserver.Start(t, apiserver.Options{})
 	api, err := server.Client(clientgoscheme.Scheme)
 	if err != nil {
 		t.Fatal(err)
 	}
-	w := &workloadCluster{api: api, config: server.Config, members: etcdtest.Start(t, servers)}
+	w := &workloadCluster{api: api, config: server.Config, members: etcdtest.Start(t, n), url: server.Config.Host}
 	w.kubelets = &kubelets{members: w.members}
-	address := w.kubelets.serve(t)
+	w.kubeletAddress = w.kubelets.serve(t)
 	for _, member := range w.members.Members {
-		node := clustertest.Node(member.Node())
-		node.Status.Addresses = []corev1.NodeAddress{{Type: corev1.NodeInternalIP, Address: address.IP.String()}}
-		node.Status.DaemonEndpoints.KubeletEndpoint.Port = int32(address.Port)
-		w.create(t, node)
-		for _, component := range []string{workload.APIServer, workload.ControllerManager, workload.Scheduler, workload.Etcd} {
-			pod := clustertest.Pod(component, node.Name)
-			pod.Spec.Containers = []corev1.Container{{Name: component, Image: component}}
-			pod.Status.Phase = corev1.PodRunning
-			w.create(t, pod)
-		}
+		w.addNode(t, member.Node())
 	}
 	return w
+}
+
+// addNode adds the Node of a server with its static pods.
+func (w *workloadCluster) addNode(t *testing.T, name string) {
+	t.Helper()
+	node := clustertest.Node(name)
+	node.Status.Addresses = []corev1.NodeAddress{{Type: corev1.NodeInternalIP, Address: w.kubeletAddress.IP.String()}}
+	node.Status.DaemonEndpoints.KubeletEndpoint.Port = int32(w.kubeletAddress.Port)
+	w.create(t, node)
+	for _, component := range []string{workload.APIServer, workload.ControllerManager, workload.Scheduler, workload.Etcd} {
+		pod := clustertest.Pod(component, node.Name)
+		pod.Spec.Containers = []corev1.Container{{Name: component, Image: component}}
+		pod.Status.Phase = corev1.PodRunning
+		w.create(t, pod)
+	}
 }
 
 // create creates an object with its status.
@@ -70,7 +80,7 @@ func (w *workloadCluster) create(t *testing.T, obj client.Object) {
 func (w *workloadCluster) kubeconfig(t *testing.T) []byte {
 	t.Helper()
 	config := clientcmdapi.NewConfig()
-	config.Clusters["it"] = &clientcmdapi.Cluster{Server: w.config.Host, CertificateAuthorityData: w.config.CAData}
+	config.Clusters["it"] = &clientcmdapi.Cluster{Server: w.url, CertificateAuthorityData: w.config.CAData}
 	config.AuthInfos["it"] = &clientcmdapi.AuthInfo{ClientCertificateData: w.config.CertData, ClientKeyData: w.config.KeyData}
 	config.Contexts["it"] = &clientcmdapi.Context{Cluster: "it", AuthInfo: "it"}
 	config.CurrentContext = "it"

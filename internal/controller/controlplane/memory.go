@@ -35,8 +35,8 @@ type reported struct {
 	turn time.Time
 	// outage is true if the cluster responded neither to the last observation nor to the probe before.
 	outage bool
-	// evidence is the result of collectsEvidence for the last observation.
-	evidence bool
+	// prepared is the input of the last upkeep.
+	prepared secretsInput
 }
 
 // update changes the memory of a control plane, and returns the memory before

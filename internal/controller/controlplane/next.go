@@ -1,50 +1,114 @@
 package controlplane
 
 import (
+	"cmp"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/util/wait"
-	"k8s.io/utils/ptr"
-	ctrl "sigs.k8s.io/controller-runtime"
-	"sigs.k8s.io/controller-runtime/pkg/handler"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/observe"
 )
 
-// atRest reports whether the control plane is healthy and in its desired state.
-func atRest(run run, conditions []metav1.Condition) bool {
-	return run.decision.Settled() && healthy(conditions)
+const (
+	// restInterval is the interval for healthy control planes in their desired state.
+	// Watches report most changes, and upkeep checks etcd in between (checkEtcd).
+	restInterval = 2 * time.Hour
+	// recheckInterval is the interval for all other control planes, unless a wait
+	// has a shorter one.
+	recheckInterval = time.Minute
+	// unreachableInterval is the shortest interval while the workload cluster is
+	// unreachable. The ClusterCache reports when the connection is restored.
+	unreachableInterval = 15 * time.Second
+	// turnInterval is the minimum interval between two observations of any unreachable
+	// clusters. A network failure makes hundreds of clusters unreachable at once. Their new
+	// conditions would otherwise occupy all workers and the management cluster for a minute.
+	turnInterval = 500 * time.Millisecond
+	// afterActions and afterRefusal are the intervals if a run has left an action pending.
+	afterActions = 10 * time.Millisecond
+	afterRefusal = time.Second
+)
+
+// situation contains everything that the time of the next observation depends on.
+type situation struct {
+	now time.Time
+	// starting is true while the first upkeep or the first connection is missing.
+	starting bool
+	// outage is true if the cluster does not respond, or did not at the last observation:
+	// at the end of an outage, all clusters respond at once.
+	outage bool
+	// urgent is true if a user or another controller waits for Drover.
+	urgent bool
+	// turn is the turn of this control plane, zero for none. freeTurn is the first turn
+	// that no control plane has.
+	turn, freeTurn time.Time
+
+	// run is nil until this reconcile has observed. The fields above apply before the
+	// observation, the fields below afterwards.
+	run        *run
+	conditions []metav1.Condition
+	// unpublished is the time until postponed details of the status are due, zero for none.
+	unpublished time.Duration
+	// syncPeriod is the longest interval, zero for the default.
+	syncPeriod time.Duration
+	// random is a number in [0, 1).
+	random float64
 }
 
-// next returns when the next reconcile begins if no watch triggers one earlier. Checks
-// of clusters that are at rest or unreachable never delay a rollout.
-func next(run run, conditions []metav1.Condition) ctrl.Result {
-	result := ctrl.Result{RequeueAfter: interval(run, conditions), Priority: ptr.To(0)}
-	if atRest(run, conditions) || isUnreachable(run.snapshot) {
-		result.Priority = ptr.To(handler.LowPriority)
-	}
-	return result
+// schedule is the time of the next observation.
+type schedule struct {
+	// after is the time until the next reconcile. Zero means: observe now.
+	after time.Duration
+	// background is true if the observation must not delay rollouts of other clusters.
+	background bool
+	// turn and freeTurn are the values for the next situation.
+	turn, freeTurn time.Time
 }
 
-func isUnreachable(s model.Snapshot) bool { return s.ControlPlane.Initialized && !s.WorkloadObserved() }
+// next returns when a control plane is observed next, unless a watch reports a change
+// earlier. next is pure. No answer is unsafe: a late observation only resets evidence.
+func next(s situation) schedule {
+	out := schedule{freeTurn: s.freeTurn}
+	switch {
+	case s.run != nil:
+		out.after = interval(s)
+		out.background = atRest(*s.run, s.conditions) || isUnreachable(s.run.snapshot)
+	case s.starting:
+		out.after = unreachableInterval
+	case s.outage && !s.urgent:
+		turn := s.turn
+		if turn.IsZero() {
+			turn = s.now.Add(max(0, s.freeTurn.Sub(s.now)))
+			out.freeTurn = turn.Add(turnInterval)
+		}
+		if turn.After(s.now) {
+			// The ClusterCache does not report that a probe succeeds again.
+			out.turn, out.after = turn, min(turn.Sub(s.now), unreachableInterval)
+		}
+	}
+	return out
+}
 
-func interval(run run, conditions []metav1.Condition) time.Duration {
-	if run.again > 0 {
-		return run.again
+func interval(s situation) time.Duration {
+	run := s.run
+	switch {
+	case run.refused:
+		return afterRefusal
+	case run.decision.Action != nil:
+		return afterActions
 	}
-	after := recheckInterval
-	if atRest(run, conditions) {
-		// After a restart all control planes are reconciled at the same time.
-		after = wait.Jitter(restInterval, 0.1)
-	}
+	after := shortened(cmp.Or(s.syncPeriod, restInterval), s.random)
 	sooner := func(d time.Duration) {
 		if d > 0 {
 			after = min(after, d)
 		}
 	}
+	if !atRest(*run, s.conditions) {
+		sooner(recheckInterval)
+	}
+	sooner(observe.Recheck(run.snapshot))
 	for _, w := range run.decision.Waits {
 		sooner(w.Recheck)
 	}
@@ -57,8 +121,23 @@ func interval(run run, conditions []metav1.Condition) time.Duration {
 			sooner(m.OutdatedAt.Sub(run.snapshot.Now) + time.Second)
 		}
 	}
+	sooner(s.unpublished)
 	return after
 }
+
+// shortened returns an interval that is up to a tenth shorter, because all control planes
+// are reconciled at the same time after a restart.
+func shortened(d time.Duration, random float64) time.Duration {
+	return d - time.Duration(random*float64(d/10))
+}
+
+// atRest reports whether the control plane is healthy and in its desired state. The
+// conditions alone are no proof, because they keep their values at the start of an outage.
+func atRest(run run, conditions []metav1.Condition) bool {
+	return run.decision.Settled() && healthy(conditions) && !isUnreachable(run.snapshot) && observe.Recheck(run.snapshot) == 0
+}
+
+func isUnreachable(s model.Snapshot) bool { return s.ControlPlane.Initialized && !s.WorkloadObserved() }
 
 // healthy reports whether the conditions of the servers' components and of etcd are
 // true. With an external datastore there is no condition of etcd.

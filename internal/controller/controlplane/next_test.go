@@ -24,6 +24,10 @@ func TestNextReconcile(t *testing.T) {
 	}
 	unreachable := waits(2 * time.Second)
 	unreachable.snapshot.ControlPlane.Initialized = true
+	unmatched := run{snapshot: model.Snapshot{Etcd: model.Etcd{Members: model.Known([]model.Member{{ID: 1}}, now)}}}
+	silent := run{snapshot: model.Snapshot{ControlPlane: model.ControlPlane{Datastore: model.External}, Machines: []model.Machine{{
+		Node: model.Known(model.Node{Exists: true, Ready: model.ConditionUnknown}, now),
+	}}}}
 	due := run{snapshot: model.Snapshot{Now: now, Machines: []model.Machine{{OutdatedAt: now.Add(time.Minute)}}}}
 	for name, c := range map[string]struct {
 		run              run
@@ -40,15 +44,22 @@ func TestNextReconcile(t *testing.T) {
 		"a member is to be promoted": {waits(2 * time.Second), metav1.ConditionTrue, metav1.ConditionTrue, 2 * time.Second, false},
 		"the cluster is unreachable": {unreachable, metav1.ConditionTrue, metav1.ConditionTrue, unreachableInterval, true},
 		"a Machine becomes outdated": {due, metav1.ConditionTrue, metav1.ConditionTrue, time.Minute + time.Second, true},
-		"more actions follow":        {run{again: time.Millisecond, decision: model.Decision{Action: model.FinishDeletion{}}}, metav1.ConditionTrue, metav1.ConditionTrue, time.Millisecond, false},
+		"more actions follow":        {run{decision: model.Decision{Action: model.FinishDeletion{}}}, metav1.ConditionTrue, metav1.ConditionTrue, afterActions, false},
+		"actions were refused":       {run{refused: true, decision: model.Decision{Action: model.FinishDeletion{}}}, metav1.ConditionTrue, metav1.ConditionTrue, time.Second, false},
+		"an outage has just begun":   {run{snapshot: unreachable.snapshot}, metav1.ConditionTrue, metav1.ConditionTrue, recheckInterval, true},
+		"a member is unmatched":      {unmatched, metav1.ConditionTrue, metav1.ConditionTrue, 15 * time.Second, false},
+		"a server is unreachable":    {silent, metav1.ConditionTrue, "", 15 * time.Second, false},
 	} {
 		conditions := []metav1.Condition{{Type: controlplanev1.ControlPlaneComponentsHealthyCondition, Status: c.components}}
 		if c.etcd != "" {
 			conditions = append(conditions, metav1.Condition{Type: controlplanev1.EtcdClusterHealthyCondition, Status: c.etcd})
 		}
-		got := next(c.run, conditions)
-		if got.RequeueAfter < c.want || got.RequeueAfter > c.want+c.want/10 {
+		got := next(situation{run: &c.run, conditions: conditions}).result()
+		if got.RequeueAfter != c.want {
 			t.Errorf("%s: next reconcile after %s, want %s", name, got.RequeueAfter, c.want)
+		}
+		if got := next(situation{run: &c.run, conditions: conditions, syncPeriod: 40 * time.Second, random: 0.5}); got.after != min(c.want, 38*time.Second) {
+			t.Errorf("%s: with a sync period, next reconcile after %s", name, got.after)
 		}
 		if *got.Priority < 0 != c.low {
 			t.Errorf("%s: priority %d", name, *got.Priority)

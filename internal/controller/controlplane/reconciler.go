@@ -13,6 +13,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"sync/atomic"
 	"time"
 
@@ -32,6 +33,7 @@ import (
 	"github.com/drover-project/drover/internal/plan"
 	"github.com/drover-project/drover/internal/report"
 	"github.com/drover-project/drover/internal/upkeep"
+	"github.com/drover-project/drover/internal/workload"
 )
 
 // Observer observes a control plane.
@@ -79,6 +81,9 @@ type Reconciler struct {
 	// details change. Cluster API reports each step of a Machine's creation and deletion.
 	// With zero, each step causes a write.
 	DetailInterval time.Duration
+	// SyncPeriod is the longest interval between two observations of a reachable cluster,
+	// and between two runs of upkeep. Zero means restInterval and upkeepInterval.
+	SyncPeriod time.Duration
 	// Recorder records events.
 	Recorder events.EventRecorder
 	// WatchFilter is the required value of the label cluster.x-k8s.io/watch-filter.
@@ -95,26 +100,13 @@ type Reconciler struct {
 	traceFails atomic.Bool
 }
 
-const (
-	// timeout is the timeout of one reconcile. An observation takes up to 7 s if a
-	// server does not respond, and a reconcile needs several observations.
-	timeout = 3 * time.Minute
-	// restInterval is the interval for healthy control planes in their desired state.
-	// Watches report most changes, and upkeep checks etcd in between (checkEtcd).
-	restInterval = 2 * time.Hour
-	// upkeepInterval is the interval of upkeep.
-	upkeepInterval = 10 * time.Minute
-	// recheckInterval is the interval for all other control planes, unless a wait
-	// has a shorter one.
-	recheckInterval = time.Minute
-	// unreachableInterval is the shortest interval while the workload cluster is
-	// unreachable. The ClusterCache reports when the connection is restored.
-	unreachableInterval = 15 * time.Second
-)
+// timeout returns the timeout of one reconcile, which needs several observations. The
+// default is 3 minutes.
+func timeout(ctx context.Context) time.Duration { return 9 * workload.TimeoutsOf(ctx).Observation() }
 
 // Reconcile brings one control plane closer to its desired state.
 func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
-	ctx, cancel := context.WithTimeout(ctx, timeout)
+	ctx, cancel := context.WithTimeout(ctx, timeout(ctx))
 	defer cancel()
 
 	cp, err := r.read(ctx, req.NamespacedName)
@@ -155,24 +147,9 @@ func (r *Reconciler) read(ctx context.Context, key client.ObjectKey) (*controlpl
 	return cp, nil
 }
 
-// awaitsUpkeep reports whether a new control plane without servers waits for the
-// first upkeep, which creates its Secrets. The end of the upkeep triggers the
-// next reconcile.
-func (r *Reconciler) awaitsUpkeep(s *scope.Scope) bool {
-	return r.memory.of(client.ObjectKeyFromObject(s.ControlPlane)).upkeep == nil && len(s.Machines)+len(s.Foreign) == 0 &&
-		!s.InitializedOnRecord() && s.ControlPlane.DeletionTimestamp.IsZero() && s.Cluster.DeletionTimestamp.IsZero()
-}
-
 func (r *Reconciler) reconcile(ctx context.Context, s *scope.Scope) (ctrl.Result, error) {
-	if r.awaitsUpkeep(s) {
-		return ctrl.Result{}, nil
-	}
-	if r.awaitsConnection(ctx, s) {
-		return ctrl.Result{RequeueAfter: unreachableInterval}, nil
-	}
-	if wait := r.untilTurn(ctx, s, time.Now()); wait > 0 {
-		// The ClusterCache does not report that a probe succeeds again.
-		return ctrl.Result{RequeueAfter: min(wait, unreachableInterval)}, nil
+	if after := r.untilObservation(ctx, s, time.Now()); after > 0 {
+		return ctrl.Result{RequeueAfter: after}, nil
 	}
 	run := r.run(ctx, s)
 	if run.gone {
@@ -188,7 +165,7 @@ func (r *Reconciler) reconcile(ctx context.Context, s *scope.Scope) (ctrl.Result
 	}
 	rep := report.Make(r.input(ctx, run))
 	if r.SetAtRest != nil {
-		r.SetAtRest(s.ClusterKey(), atRest(run, rep.Status.Conditions) && !isUnreachable(run.snapshot))
+		r.SetAtRest(s.ClusterKey(), atRest(run, rep.Status.Conditions))
 	}
 	later, err := r.publish(ctx, run.scope, rep)
 	err = kerrors.NewAggregate([]error{run.err, err})
@@ -202,11 +179,7 @@ func (r *Reconciler) reconcile(ctx context.Context, s *scope.Scope) (ctrl.Result
 			m.members = run.snapshot.Etcd.Members.Value
 		}
 	})
-	result := next(run, rep.Status.Conditions)
-	if later > 0 {
-		result.RequeueAfter = min(result.RequeueAfter, later)
-	}
-	return result, nil
+	return next(situation{run: &run, conditions: rep.Status.Conditions, unpublished: later, syncPeriod: r.SyncPeriod, random: rand.Float64()}).result(), nil
 }
 
 // withoutCluster removes the finalizer of a control plane that is being deleted

@@ -29,8 +29,8 @@ type run struct {
 	decision model.Decision
 	// actions is the number of attempted actions.
 	actions int
-	// again is the time until the next reconcile if more actions are pending.
-	again time.Duration
+	// refused is true if the run has ended because of refusals.
+	refused bool
 	// gone is true if the control plane no longer exists.
 	gone bool
 	// err is the error of the last observation or action.
@@ -43,10 +43,9 @@ const (
 	maxActions = 10
 	// maxRefusals is the maximum number of refusals in one reconcile.
 	maxRefusals = 2
-	// afterActions and afterRefusal are the requeue times after these limits are
-	// reached.
-	afterActions = 10 * time.Millisecond
-	afterRefusal = time.Second
+	// maxRun is the time after which a reconcile begins no further action, so that the
+	// status is also updated on a slow network.
+	maxRun = 30 * time.Second
 )
 
 // run observes, decides and acts until the planner has no action.
@@ -56,7 +55,7 @@ const (
 // restore, so a scope with a restore is read again without a cache.
 func (r *Reconciler) run(ctx context.Context, s *scope.Scope) run {
 	out := run{scope: s}
-	refusals := 0
+	refusals, began := 0, time.Now()
 	live := false
 	for {
 		snapshot, err := r.Observer.Observe(ctx, s)
@@ -72,8 +71,7 @@ func (r *Reconciler) run(ctx context.Context, s *scope.Scope) run {
 			return out
 		case !live && s.Restore != nil:
 			// Observe again without a cache.
-		case out.actions == maxActions:
-			out.again = afterActions
+		case out.actions == maxActions, out.actions > 0 && time.Since(began) > maxRun:
 			return out
 		default:
 			r.traceBegin(ctx, out)
@@ -83,7 +81,7 @@ func (r *Reconciler) run(ctx context.Context, s *scope.Scope) run {
 		}
 		if act.IsRefused(err) {
 			if refusals++; refusals > maxRefusals {
-				out.again = afterRefusal
+				out.refused = true
 				return out
 			}
 		} else if err != nil {

@@ -34,15 +34,15 @@ func runningControlPlane(name string) *scope.Scope {
 func TestUnreachableClustersTakeTurns(t *testing.T) {
 	g, r, now := NewWithT(t), &Reconciler{Clusters: failedProbes(1)}, time.Now()
 	for i := range 300 {
-		g.Expect(r.untilTurn(t.Context(), runningControlPlane(strconv.Itoa(i)), now)).To(Equal(time.Duration(i) * time.Second / 2))
+		g.Expect(untilTurn(t, r, runningControlPlane(strconv.Itoa(i)), now)).To(Equal(time.Duration(i) * time.Second / 2))
 	}
 	s := runningControlPlane("20")
-	g.Expect(r.untilTurn(t.Context(), s, now.Add(time.Second))).To(Equal(9*time.Second), "an event does not change the turn")
-	g.Expect(r.untilTurn(t.Context(), s, now.Add(10*time.Second))).To(BeZero())
-	g.Expect(r.untilTurn(t.Context(), s, now.Add(10*time.Second))).To(Equal(140*time.Second), "the next turn comes after all others")
+	g.Expect(untilTurn(t, r, s, now.Add(time.Second))).To(Equal(9*time.Second), "an event does not change the turn")
+	g.Expect(untilTurn(t, r, s, now.Add(10*time.Second))).To(BeZero())
+	g.Expect(untilTurn(t, r, s, now.Add(10*time.Second))).To(Equal(140*time.Second), "the next turn comes after all others")
 	g.Expect(r.reconcile(t.Context(), s)).To(HaveField("RequeueAfter", unreachableInterval), "nothing is observed")
 	r.Clusters = failedProbes(0)
-	g.Expect(r.untilTurn(t.Context(), s, now)).To(BeZero(), "the cluster responds again, and no outage was observed")
+	g.Expect(untilTurn(t, r, s, now)).To(BeZero(), "the cluster responds again, and no outage was observed")
 }
 
 func TestFirstObservationAfterAnOutageNeedsATurn(t *testing.T) {
@@ -51,11 +51,11 @@ func TestFirstObservationAfterAnOutageNeedsATurn(t *testing.T) {
 	unobserved := model.Snapshot{ControlPlane: model.ControlPlane{Initialized: true}}
 	r.rememberForTurn(t.Context(), s, unobserved)
 	r.Clusters = failedProbes(0)
-	g.Expect(r.untilTurn(t.Context(), s, now)).To(Equal(time.Minute))
+	g.Expect(untilTurn(t, r, s, now)).To(Equal(time.Minute))
 	now = now.Add(time.Minute)
-	g.Expect(r.untilTurn(t.Context(), s, now)).To(BeZero())
+	g.Expect(untilTurn(t, r, s, now)).To(BeZero())
 	r.rememberForTurn(t.Context(), s, unobserved)
-	g.Expect(r.untilTurn(t.Context(), s, now)).To(BeZero(), "a failed observation is no outage while probes succeed")
+	g.Expect(untilTurn(t, r, s, now)).To(BeZero(), "a failed observation is no outage while probes succeed")
 }
 
 func TestUrgentWorkNeedsNoTurn(t *testing.T) {
@@ -76,25 +76,15 @@ func TestUrgentWorkNeedsNoTurn(t *testing.T) {
 	} {
 		r, s := &Reconciler{Clusters: failedProbes(1), turns: turns{free: deleted.Add(time.Hour)}}, runningControlPlane("a")
 		change(s)
-		NewWithT(t).Expect(r.untilTurn(t.Context(), s, deleted.Time)).To(BeZero(), name)
+		NewWithT(t).Expect(untilTurn(t, r, s, deleted.Time)).To(BeZero(), name)
 	}
 }
 
-func TestEvidenceNeedsNoTurn(t *testing.T) {
-	now := time.Now()
-	members := func(list ...model.Member) model.Etcd { return model.Etcd{Members: model.Known(list, now)} }
-	for name, test := range map[string]struct {
-		last model.Snapshot
-		want time.Duration
-	}{
-		"nothing is known":      {model.Snapshot{Machines: []model.Machine{{Name: "m"}}}, time.Hour},
-		"a member is unmatched": {model.Snapshot{Etcd: members(model.Member{ID: 1})}, 0},
-		"a server is unreachable": {model.Snapshot{ControlPlane: model.ControlPlane{Datastore: model.External}, Machines: []model.Machine{{
-			Name: "m", NodeName: "m", Node: model.Known(model.Node{Exists: true, Ready: model.ConditionUnknown}, now),
-		}}}, 0},
-	} {
-		r := &Reconciler{Clusters: failedProbes(1), turns: turns{free: now.Add(time.Hour)}}
-		r.rememberForTurn(t.Context(), runningControlPlane("a"), test.last)
-		NewWithT(t).Expect(r.untilTurn(t.Context(), runningControlPlane("a"), now)).To(Equal(test.want), name)
-	}
+// untilTurn triggers a reconcile and returns the time until the turn of the control plane.
+func untilTurn(t *testing.T, r *Reconciler, s *scope.Scope, now time.Time) time.Duration {
+	t.Helper()
+	after := r.untilObservation(t.Context(), s, now)
+	turn := max(0, r.memory.of(client.ObjectKeyFromObject(s.ControlPlane)).turn.Sub(now))
+	NewWithT(t).Expect(after).To(Equal(min(turn, unreachableInterval)))
+	return turn
 }

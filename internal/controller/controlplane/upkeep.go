@@ -4,12 +4,12 @@ import (
 	"context"
 	"errors"
 	"maps"
+	"math/rand/v2"
 	"slices"
 	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/util/wait"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -20,6 +20,8 @@ import (
 )
 
 const (
+	// upkeepInterval is the interval of upkeep.
+	upkeepInterval = 10 * time.Minute
 	// firstUpkeepRetry is the time until the first retry after a failure. Each
 	// further retry doubles the time, up to upkeepInterval.
 	firstUpkeepRetry = 10 * time.Second
@@ -36,7 +38,7 @@ const UpkeepFailedEvent = "UpkeepFailed"
 // a decision about servers. Reconcile writes the result into the status, because
 // only Reconcile writes the status.
 func (r *Reconciler) ReconcileUpkeep(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
-	ctx, cancel := context.WithTimeout(ctx, timeout)
+	ctx, cancel := context.WithTimeout(ctx, timeout(ctx))
 	defer cancel()
 	cp, err := r.read(ctx, req.NamespacedName)
 	if err != nil || cp == nil {
@@ -54,15 +56,21 @@ func (r *Reconciler) ReconcileUpkeep(ctx context.Context, req ctrl.Request) (ctr
 	}
 	problems, now := r.Keeper.Run(ctx, s), time.Now()
 	before, after := r.memory.update(req.NamespacedName, func(m *reported) {
-		m.upkeep = m.upkeep.next(problems, now, cp.Name)
+		m.upkeep, m.prepared = m.upkeep.next(problems, now, cp.Name), secretsInputOf(s)
 	})
+	if awaitsUpkeep(s, before) {
+		wake(ctx, r.watches.woken, req.NamespacedName)
+	}
 	r.reportUpkeep(ctx, s, before.upkeep, after.upkeep)
 	if now.Sub(after.observed) >= upkeepInterval/2 { // an event also triggers an observation
 		r.checkEtcd(ctx, s, after.members)
 	}
 	again := after.upkeep.retry(now)
+	if r.SyncPeriod > 0 {
+		again = min(again, r.SyncPeriod)
+	}
 	if len(after.upkeep) == 0 {
-		again = wait.Jitter(again, 0.1) // after a restart, all upkeep runs at the same time
+		again = shortened(again, rand.Float64())
 	}
 	return ctrl.Result{RequeueAfter: again}, nil
 }

@@ -13,19 +13,15 @@ import (
 	"github.com/drover-project/drover/internal/workload"
 )
 
-const (
-	// apiServerPort is the port of the API server, which is fixed in RKE2.
-	apiServerPort = 6443
-	// expiryTimeout is the timeout for reading a certificate.
-	expiryTimeout = 3 * time.Second
-)
+// apiServerPort is the port of the API server, which is fixed in RKE2.
+const apiServerPort = 6443
 
 // APIServerExpiry returns when the serving certificate of the API server on a
 // node expires. The request goes to the API server on this node, through the
 // endpoint of the workload cluster. The error wraps workload.ErrNotConnected if
 // there is no connection.
 func (c *Connector) APIServerExpiry(ctx context.Context, s *scope.Scope, node string) (time.Time, error) {
-	ctx, cancel := context.WithTimeout(ctx, expiryTimeout)
+	ctx, cancel := context.WithTimeout(ctx, workload.TimeoutsOf(ctx).Dial)
 	defer cancel()
 	ca, err := secrets.LookupCA(ctx, c.Secrets, s.ClusterKey(), secrets.ServerCA)
 	if err != nil {

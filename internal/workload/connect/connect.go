@@ -7,7 +7,6 @@ import (
 	"errors"
 	"net"
 	"strconv"
-	"time"
 
 	"sigs.k8s.io/cluster-api/util/collections"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -114,7 +113,7 @@ func clientPort(s *scope.Scope) etcd.Route {
 	return etcd.Route{Path: model.ClientPort, Dial: func(ctx context.Context, node string) (net.Conn, error) {
 		var problems []error
 		for _, address := range addresses[node] {
-			conn, err := (&net.Dialer{Timeout: clientPortTimeout}).DialContext(ctx, "tcp", net.JoinHostPort(address, strconv.Itoa(etcd.Port)))
+			conn, err := (&net.Dialer{Timeout: workload.TimeoutsOf(ctx).TCP()}).DialContext(ctx, "tcp", net.JoinHostPort(address, strconv.Itoa(etcd.Port)))
 			if err == nil {
 				return conn, nil
 			}
@@ -126,7 +125,3 @@ func clientPort(s *scope.Scope) etcd.Route {
 		return nil, errors.Join(problems...)
 	}}
 }
-
-// clientPortTimeout is the timeout for one address. Most management clusters
-// can't reach the nodes.
-const clientPortTimeout = time.Second

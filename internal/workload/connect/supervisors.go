@@ -46,7 +46,7 @@ func firstResponse[T any](ctx context.Context, r client.Reader, s *scope.Scope, 
 	if err != nil {
 		return none, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, supervisor.Timeout)
+	ctx, cancel := context.WithCancel(ctx) // each request has its own deadline
 	defer cancel()
 	type answer struct {
 		value T

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"sync"
 
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/workload/etcd"
@@ -48,8 +49,15 @@ func (c *Connector) Voters(ctx context.Context, s *scope.Scope) (Survivors, erro
 
 func voters(ctx context.Context, s *scope.Scope, members *etcd.Cluster) Survivors {
 	out := Survivors{Cluster: members}
-	for _, node := range s.NodeNames() {
-		status, err := members.Status(ctx, node)
+	nodes := s.NodeNames()
+	statuses, errs := make([]etcd.Status, len(nodes)), make([]error, len(nodes))
+	var wg sync.WaitGroup // the timeouts of failed servers must not add up
+	for i, node := range nodes {
+		wg.Go(func() { statuses[i], errs[i] = members.Status(ctx, node) })
+	}
+	wg.Wait()
+	for i, node := range nodes {
+		status, err := statuses[i], errs[i]
 		if err != nil {
 			out.Failures = append(out.Failures, err)
 			continue

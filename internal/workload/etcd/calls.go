@@ -9,6 +9,9 @@ import (
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/connectivity"
+
+	"github.com/drover-project/drover/internal/workload"
 )
 
 // Member is one entry of etcd's member list.
@@ -48,13 +51,9 @@ type Alarm struct {
 	Kind string
 }
 
-// Status returns the status of the member on a node. The timeout is shorter if
-// the member recently did not respond, so that a failed server does not delay
-// every observation.
+// Status returns the status of the member on a node.
 func (c *Cluster) Status(ctx context.Context, node string) (Status, error) {
 	var out Status
-	ctx, cancel := context.WithTimeout(ctx, c.timeout(node))
-	defer cancel()
 	err := c.call(ctx, node, "status", func(ctx context.Context, conn *grpc.ClientConn) error {
 		r, err := pb.NewMaintenanceClient(conn).Status(ctx, &pb.StatusRequest{})
 		if err != nil {
@@ -141,23 +140,42 @@ func (c *Cluster) Remove(ctx context.Context, voterNode string, id uint64) error
 }
 
 func (c *Cluster) call(ctx context.Context, node, what string, do func(context.Context, *grpc.ClientConn) error) error {
-	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
-	defer cancel()
-	conn, err := c.begin(node)
+	conn, err := c.begin(node, workload.TimeoutsOf(ctx))
 	if err != nil {
 		return err
 	}
 	defer c.end(conn)
-	err = classify(do(ctx, conn.ClientConn))
+	if err = dial(ctx, conn.ClientConn); err == nil {
+		ctx, cancel := workload.ForCalls(ctx, 1)
+		defer cancel()
+		err = classify(do(ctx, conn.ClientConn))
+	}
 	if err == nil {
-		c.remember(node, false)
 		return nil
 	}
 	if isConnectionFailure(err) {
 		c.drop(node, conn)
-		c.remember(node, true)
 	}
 	return fmt.Errorf("%s: %s: %w", Describe(node), what, err)
+}
+
+// dial waits until an attempt to connect has ended. If the attempt has failed, the next
+// call returns the cause immediately.
+func dial(ctx context.Context, conn *grpc.ClientConn) error {
+	timeout := workload.TimeoutsOf(ctx).Dial
+	dialing, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	for state := conn.GetState(); state == connectivity.Idle || state == connectivity.Connecting; state = conn.GetState() {
+		conn.Connect()
+		if conn.WaitForStateChange(dialing, state) {
+			continue
+		}
+		if err := ctx.Err(); err != nil {
+			return classify(err)
+		}
+		return fmt.Errorf("%w: no connection within %s", ErrUnreachable, timeout)
+	}
+	return nil
 }
 
 func hex(id uint64) string { return strconv.FormatUint(id, 16) }

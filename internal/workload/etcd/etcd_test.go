@@ -9,6 +9,7 @@ import (
 
 	. "github.com/onsi/gomega"
 
+	"github.com/drover-project/drover/internal/workload"
 	"github.com/drover-project/drover/internal/workload/etcd"
 	"github.com/drover-project/drover/internal/workload/etcd/etcdtest"
 )
@@ -177,22 +178,20 @@ func TestSilentMemberTimesOut(t *testing.T) {
 	begin := time.Now()
 	_, err := access.Status(ctx, "n0")
 	g.Expect(err).To(MatchError(etcd.ErrOutcomeUnknown))
-	g.Expect(time.Since(begin)).To(BeNumerically("<", etcd.CallTimeout))
+	g.Expect(time.Since(begin)).To(BeNumerically("<", workload.DialTimeout))
 }
 
-func TestSilentMemberIsGivenLessTimeAgain(t *testing.T) {
+func TestDialAndCallHaveSeparateTimeouts(t *testing.T) {
 	g := NewWithT(t)
 	c := etcdtest.Start(t, 1)
-	c.Blackhole("n0")
-	access := c.Access(etcd.NewPool(time.Now))
-	took := func() time.Duration {
-		begin := time.Now()
-		_, err := access.Status(t.Context(), "n0")
-		g.Expect(err).To(HaveOccurred())
-		return time.Since(begin)
+	status := func(timeouts workload.Timeouts) error {
+		_, err := c.Access(etcd.NewPool(time.Now)).Status(workload.WithTimeouts(t.Context(), timeouts), "n0")
+		return err
 	}
-	first := took()
-	g.Expect(took()).To(BeNumerically("<", first-500*time.Millisecond))
+	g.Expect(status(workload.Timeouts{Dial: time.Hour, Call: time.Nanosecond})).To(MatchError(etcd.ErrOutcomeUnknown))
+	c.Blackhole("n0")
+	g.Expect(status(workload.Timeouts{Dial: 50 * time.Millisecond, Call: time.Hour})).To(And(
+		MatchError(etcd.ErrUnreachable), MatchError(ContainSubstring("no connection within 50ms"))))
 }
 
 func TestForeignServerIsNotTrusted(t *testing.T) {

@@ -8,6 +8,7 @@ import (
 
 	. "github.com/onsi/gomega"
 
+	"github.com/drover-project/drover/internal/workload"
 	"github.com/drover-project/drover/internal/workload/etcd"
 	"github.com/drover-project/drover/internal/workload/etcd/etcdtest"
 )
@@ -44,8 +45,9 @@ func TestUnusedTunnelIsClosed(t *testing.T) {
 	}
 	access, err := etcd.NewPool(time.Now).Cluster("uid-1", c.Authority, route)
 	g.Expect(err).NotTo(HaveOccurred())
+	ctx := workload.WithTimeouts(t.Context(), workload.Timeouts{Dial: 3 * time.Second, Call: 2 * time.Second})
 	for range 2 {
-		_, err = access.Status(t.Context(), "n0")
+		_, err = access.Status(ctx, "n0")
 		g.Expect(err).NotTo(HaveOccurred())
 		select {
 		case <-closed:

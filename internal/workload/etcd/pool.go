@@ -13,22 +13,14 @@ import (
 	"google.golang.org/grpc/keepalive"
 
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/workload"
 )
 
 const (
 	// Port is etcd's client port.
 	Port = 2379
-	// CallTimeout is the timeout of each call, including the connection.
-	CallTimeout = 3 * time.Second
-	// shortTimeout is the timeout of a status call if the member did not respond
-	// within the last unreachableLife.
-	shortTimeout    = 1500 * time.Millisecond
-	unreachableLife = time.Minute
 	// idleLife is how long the client of an idle member is kept.
 	idleLife = 2 * time.Minute
-	// tunnelLife is how long an idle connection stays open. A rollout uses the
-	// connections every 2 seconds. At rest, an open tunnel would only occupy 1 MB.
-	tunnelLife = 3 * time.Second
 )
 
 // Pool contains the connections to etcd members, separate for each cluster. A
@@ -69,7 +61,7 @@ func (p *Pool) Cluster(uid string, authority Authority, routes ...Route) (*Clust
 	if err != nil {
 		return nil, err
 	}
-	c := &Cluster{now: p.now, fingerprint: print, issuer: issuer, routes: routes, conns: map[string]*pooled{}, paths: map[string]model.Path{}, unreachable: map[string]time.Time{}, used: p.now()}
+	c := &Cluster{now: p.now, fingerprint: print, issuer: issuer, routes: routes, conns: map[string]*pooled{}, paths: map[string]model.Path{}, used: p.now()}
 	p.clusters[uid] = c
 	return c, nil
 }
@@ -142,8 +134,6 @@ type Cluster struct {
 	used   time.Time
 	// paths are the routes of the connections by node.
 	paths map[string]model.Path
-	// unreachable is when a node's member last did not respond.
-	unreachable map[string]time.Time
 }
 
 type pooled struct {
@@ -160,35 +150,14 @@ func (c *Cluster) use(routes []Route) {
 	c.used = c.now()
 }
 
-// timeout returns the timeout for a node's member.
-func (c *Cluster) timeout(node string) time.Duration {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if at, ok := c.unreachable[node]; ok && c.now().Sub(at) < unreachableLife {
-		return shortTimeout
-	}
-	return CallTimeout
-}
-
-// remember records whether a node's member was unreachable.
-func (c *Cluster) remember(node string, unreachable bool) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if unreachable {
-		c.unreachable[node] = c.now()
-	} else {
-		delete(c.unreachable, node)
-	}
-}
-
 // begin returns the connection to a node's member for one call. gRPC connects with
 // the first call. Call end after the call.
-func (c *Cluster) begin(node string) (conn *pooled, err error) {
+func (c *Cluster) begin(node string, t workload.Timeouts) (conn *pooled, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	conn, ok := c.conns[node]
 	if !ok {
-		opened, err := c.connect(node)
+		opened, err := c.connect(node, t)
 		if err != nil {
 			return nil, err
 		}
@@ -207,17 +176,20 @@ func (c *Cluster) end(conn *pooled) {
 }
 
 // connect returns a new connection to a node's member.
-func (c *Cluster) connect(node string) (*grpc.ClientConn, error) {
+func (c *Cluster) connect(node string, t workload.Timeouts) (*grpc.ClientConn, error) {
 	opened, err := grpc.NewClient("passthrough:///"+node,
 		grpc.WithTransportCredentials(credentials.NewTLS(c.issuer.tlsConfig())),
-		grpc.WithContextDialer(func(ctx context.Context, _ string) (net.Conn, error) { return c.open(ctx, node) }),
+		grpc.WithContextDialer(func(ctx context.Context, _ string) (net.Conn, error) {
+			return c.open(workload.WithTimeouts(ctx, t), node)
+		}),
 		grpc.WithNoProxy(),
-		grpc.WithIdleTimeout(tunnelLife),
+		// An idle tunnel occupies 1 MB, but must last while another member times out.
+		grpc.WithIdleTimeout(t.Total()),
 		grpc.WithDisableServiceConfig(),
-		grpc.WithConnectParams(grpc.ConnectParams{Backoff: backoff.DefaultConfig, MinConnectTimeout: CallTimeout}),
+		grpc.WithConnectParams(grpc.ConnectParams{Backoff: backoff.DefaultConfig, MinConnectTimeout: t.Total()}),
 		// Without pings, a tunnel to a failed node would appear open for minutes. etcd
 		// allows an interval of 5 seconds or more.
-		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: 10 * time.Second, Timeout: CallTimeout}),
+		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: 10 * time.Second, Timeout: t.Call}),
 	)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", Describe(node), err)

@@ -21,8 +21,8 @@ type Route struct {
 }
 
 // headStart is the time before the next route is tried in parallel, so that a
-// failed kubelet or a network that drops packets does not consume the timeout of
-// a call.
+// failed kubelet or a network that drops packets does not consume the dial
+// timeout.
 const headStart = 500 * time.Millisecond
 
 // ErrNoRoute means that a route does not exist for a node, for example because

@@ -43,14 +43,14 @@ func TestTheFirstWayThatOpensIsTaken(t *testing.T) {
 		"the kubelet hangs":               {way(model.PortForward, never, nil), way(model.ClientPort, 0, nil), model.ClientPort, headStart, ""},
 		"the kubelet fails":               {way(model.PortForward, 0, down), way(model.ClientPort, 0, nil), model.ClientPort, 0, ""},
 		"the kubelet is slow and first":   {way(model.PortForward, 2*headStart, nil), way(model.ClientPort, never, nil), model.PortForward, 2 * headStart, ""},
-		"both hang":                       {way(model.PortForward, never, nil), way(model.ClientPort, never, nil), "", CallTimeout, "deadline"},
+		"both hang":                       {way(model.PortForward, never, nil), way(model.ClientPort, never, nil), "", workload.DialTimeout, "deadline"},
 		"nothing listens, says a kubelet": {way(model.PortForward, 0, workload.ErrRefused), way(model.ClientPort, 0, nil), "", 0, "refused"},
 		"both fail":                       {way(model.PortForward, 0, down), way(model.ClientPort, 0, errors.New("no route")), "", 0, "port-forward: kubelet is down\nclient port: no route"},
 		"one way only":                    {way(model.PortForward, 0, down), way(model.ClientPort, 0, ErrNoRoute), "", 0, "port-forward: kubelet is down"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				ctx, cancel := context.WithTimeout(t.Context(), CallTimeout)
+				ctx, cancel := context.WithTimeout(t.Context(), workload.DialTimeout)
 				defer cancel()
 				begin := time.Now()
 				conn, path, err := dialFirst(ctx, []Route{c.forward, c.port}, "n1")

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
+
+	"github.com/drover-project/drover/internal/workload"
 )
 
 // snapshotStall is how long the stream of a snapshot may stand still. The stream
@@ -27,14 +29,15 @@ func (c *Cluster) Snapshot(ctx context.Context, node string, w io.Writer) error 
 
 func (c *Cluster) snapshot(ctx context.Context, node string, w io.Writer) error {
 	// The pool would close a connection that is used for minutes.
-	conn, err := c.connect(node)
+	conn, err := c.connect(node, workload.TimeoutsOf(ctx))
 	if err != nil {
 		return err
 	}
 	defer func() { _ = conn.Close() }()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	stalled := time.AfterFunc(snapshotStall, cancel)
+	stall := max(snapshotStall, workload.TimeoutsOf(ctx).Total())
+	stalled := time.AfterFunc(stall, cancel)
 	defer stalled.Stop()
 	stream, err := pb.NewMaintenanceClient(conn).Snapshot(ctx, &pb.SnapshotRequest{})
 	if err != nil {
@@ -51,6 +54,6 @@ func (c *Cluster) snapshot(ctx context.Context, node string, w io.Writer) error 
 		if _, err := w.Write(part.Blob); err != nil {
 			return err
 		}
-		stalled.Reset(snapshotStall)
+		stalled.Reset(stall)
 	}
 }

@@ -19,11 +19,9 @@ import (
 
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/management/secrets"
+	"github.com/drover-project/drover/internal/workload"
 	"github.com/drover-project/drover/internal/workload/etcd"
 )
-
-// Timeout is the timeout of one request.
-const Timeout = 3 * time.Second
 
 // maxBytes is the maximum size of a response.
 const maxBytes = 1 << 20
@@ -112,7 +110,8 @@ func get(ctx context.Context, url string, authority []byte, password string) ([]
 	if err != nil {
 		return nil, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, Timeout)
+	timeouts := workload.TimeoutsOf(ctx)
+	ctx, cancel := context.WithTimeout(ctx, timeouts.Total())
 	defer cancel()
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
 	if err != nil {
@@ -121,7 +120,10 @@ func get(ctx context.Context, url string, authority []byte, password string) ([]
 	if password != "" {
 		request.SetBasicAuth(secrets.ServerUser, password)
 	}
-	transport := &http.Transport{TLSClientConfig: &tls.Config{RootCAs: roots, MinVersion: tls.VersionTLS12}, DisableKeepAlives: true}
+	transport := &http.Transport{
+		DialContext: (&net.Dialer{Timeout: timeouts.TCP()}).DialContext, TLSHandshakeTimeout: timeouts.Dial - timeouts.TCP(), ResponseHeaderTimeout: timeouts.Call,
+		TLSClientConfig: &tls.Config{RootCAs: roots, MinVersion: tls.VersionTLS12}, DisableKeepAlives: true,
+	}
 	response, err := (&http.Client{Transport: transport}).Do(request)
 	if err != nil {
 		return nil, fmt.Errorf("request to the supervisor: %w", err)

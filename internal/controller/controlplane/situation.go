@@ -1,0 +1,86 @@
+package controlplane
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/handler"
+
+	"github.com/drover-project/drover/internal/management/desired"
+	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/model"
+)
+
+// turns distributes the observations of unreachable clusters over time, in the order of
+// arrival. The zero value is ready to use.
+type turns struct {
+	mu   sync.Mutex
+	free time.Time
+}
+
+// untilObservation returns how long a triggered reconcile is postponed.
+func (r *Reconciler) untilObservation(ctx context.Context, s *scope.Scope, now time.Time) time.Duration {
+	key := client.ObjectKeyFromObject(s.ControlPlane)
+	last := r.memory.of(key)
+	in := situation{
+		now: now, starting: awaitsUpkeep(s, last) || r.awaitsConnection(ctx, s),
+		outage: last.outage || r.probeFailed(ctx, s), urgent: isUrgent(s), turn: last.turn,
+	}
+	r.turns.mu.Lock()
+	defer r.turns.mu.Unlock()
+	in.freeTurn = r.turns.free
+	out := next(in)
+	r.turns.free = out.freeTurn
+	r.memory.update(key, func(m *reported) { m.turn = out.turn })
+	return out.after
+}
+
+// result returns a schedule for the work queue.
+func (s schedule) result() ctrl.Result {
+	if s.background {
+		return ctrl.Result{RequeueAfter: s.after, Priority: ptr.To(handler.LowPriority)}
+	}
+	return ctrl.Result{RequeueAfter: s.after, Priority: ptr.To(0)}
+}
+
+// secretsInput is what upkeep needs to create the Secrets of a new cluster. The
+// kubeconfig needs the endpoint, which usually appears later than the control plane.
+type secretsInput struct {
+	controlPlane types.UID
+	endpoint     bool
+}
+
+func secretsInputOf(s *scope.Scope) secretsInput {
+	return secretsInput{s.ControlPlane.UID, s.Cluster.Spec.ControlPlaneEndpoint.IsValid()}
+}
+
+// awaitsUpkeep reports whether upkeep has yet to try to create the Secrets of a new control
+// plane. Until then, a missing Secret is no fault. The end of the upkeep triggers the next
+// reconcile.
+func awaitsUpkeep(s *scope.Scope, last reported) bool {
+	return last.prepared != secretsInputOf(s) && len(s.Machines)+len(s.Foreign) == 0 &&
+		!s.InitializedOnRecord() && s.ControlPlane.DeletionTimestamp.IsZero() && s.Cluster.DeletionTimestamp.IsZero()
+}
+
+// rememberForTurn stores whether an observation has found an outage.
+func (r *Reconciler) rememberForTurn(ctx context.Context, s *scope.Scope, observed model.Snapshot) {
+	outage := isUnreachable(observed) && r.probeFailed(ctx, s)
+	r.memory.update(client.ObjectKeyFromObject(s.ControlPlane), func(m *reported) { m.outage = outage })
+}
+
+func (r *Reconciler) probeFailed(ctx context.Context, s *scope.Scope) bool {
+	return r.Clusters.GetHealthCheckingState(ctx, s.ClusterKey()).ConsecutiveFailures > 0
+}
+
+// isUrgent reports whether a user or another controller waits for Drover.
+func isUrgent(s *scope.Scope) bool {
+	cp := s.ControlPlane
+	return !s.InitializedOnRecord() || cp.Generation != cp.Status.ObservedGeneration || s.Restore != nil ||
+		!cp.DeletionTimestamp.IsZero() || !s.Cluster.DeletionTimestamp.IsZero() ||
+		s.HasDeletingMachine() || len(s.Machines.Filter(desired.Marked)) > 0
+}
