@@ -13,6 +13,10 @@ import (
 	"github.com/drover-project/drover/lab/internal/scenario/timeline"
 )
 
+// versionCandidate is older than versionNew also for Cluster API, which can't order versions that differ only in rke2rN.
+// With such versions, Cluster API 1.14.2 never upgrades the workers of a topology (docs/operate/rollouts.md).
+const versionCandidate = "v1.36.3-rc1+rke2r1"
+
 var clusterClassUpgrade = Scenario{
 	Name: "clusterclass-upgrade",
 	Purpose: "A cluster of a ClusterClass is upgraded through spec.topology.version. Each machine is replaced once, and the " +
@@ -21,7 +25,7 @@ var clusterClassUpgrade = Scenario{
 }
 
 func playClusterClassUpgrade(ctx context.Context, r *Run) {
-	s := Spec{Name: "topology", Servers: 3, Workers: 1, Version: versionOld, MaxSurge: 1, DrainSeconds: 300}
+	s := Spec{Name: "topology", Servers: 3, Workers: 1, Version: versionCandidate, MaxSurge: 1, DrainSeconds: 300}
 	c := r.createFrom(ctx, s, s.classObjects())
 	c.runPods(ctx, briefSeconds)
 	pods := c.runWorkerPods(ctx)
@@ -123,8 +127,8 @@ func (c *Cluster) checkReplacedOnce(role timeline.Role, desired int) {
 			created[e.Version]++
 		}
 	}
-	c.r.Check("machines", fmt.Sprintf("each %s is replaced once", role), created[versionOld] == desired && created[versionNew] == desired,
-		"%d desired, %d old and %d new were created", desired, created[versionOld], created[versionNew])
+	c.r.Check("machines", fmt.Sprintf("each %s is replaced once", role), created[c.Spec.Version] == desired && created[versionNew] == desired,
+		"%d desired, %d old and %d new were created", desired, created[c.Spec.Version], created[versionNew])
 }
 
 // earlyWorkers returns the workers that got the newer version while an older server existed. A kubelet must not be newer
@@ -134,7 +138,7 @@ func earlyWorkers(events []timeline.Event) []string {
 	old := map[string]bool{}
 	for _, e := range events {
 		switch created := e.Kind == timeline.MachineCreated; {
-		case created && e.Role == timeline.Server && e.Version == versionOld:
+		case created && e.Role == timeline.Server && e.Version != versionNew:
 			old[e.Machine] = true
 		case created && e.Role == timeline.Worker && e.Version == versionNew && len(old) > 0:
 			early = append(early, e.Machine)

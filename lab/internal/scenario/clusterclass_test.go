@@ -27,7 +27,7 @@ func TestAWorkerBesideAnOlderServerIsEarly(t *testing.T) {
 }
 
 func TestOnlyOneReplacementPasses(t *testing.T) {
-	c := &Cluster{r: &Run{Log: &timeline.Log{}}}
+	c := &Cluster{r: &Run{Log: &timeline.Log{}}, Spec: Spec{Version: versionOld}}
 	c.r.Log.Append(machineCreated("old", timeline.Server, versionOld))
 	c.r.Log.Append(machineCreated("worker", timeline.Worker, versionNew))
 	for replacements, want := range []bool{false, true, false} {
