@@ -132,6 +132,7 @@ func New(ctx context.Context, config *rest.Config, o Options) (ctrl.Manager, err
 	if err != nil {
 		return nil, err
 	}
+	config = reconnecting(config, hangTime)
 	server, err := o.webhookServer(config, scheme)
 	if err != nil {
 		return nil, err

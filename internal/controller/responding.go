@@ -24,5 +24,9 @@ func (r responding) GetUncachedClient(ctx context.Context, cluster client.Object
 		// The text becomes part of the status, and therefore must not contain the number.
 		return nil, fmt.Errorf("the last health probes failed: %w", clustercache.ErrClusterNotConnected)
 	}
-	return r.ClusterCache.GetUncachedClient(ctx, cluster)
+	c, err := r.ClusterCache.GetUncachedClient(ctx, cluster)
+	if err != nil {
+		return nil, err
+	}
+	return reconnectingClient{c, hangTime}, nil
 }
