@@ -19,7 +19,7 @@ var removeFromLoadBalancersBeforeDrain = Rule{
 		if m == nil || !m.PreDrainHook || m.Phase != model.PhaseWaitingForPreDrain {
 			return pass()
 		}
-		if !v.ControlPlane.ExcludeFromLoadBalancers || len(v.machines) == 1 {
+		if !v.ControlPlane.ExcludeFromLoadBalancers {
 			return pass()
 		}
 		if !m.Node.Known && m.HostGone() {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/drover-project/drover/internal/workload"
 	"github.com/drover-project/drover/internal/workload/etcd"
 )
 
@@ -20,6 +21,9 @@ func askByAddress(ctx context.Context, c Members, members []etcd.Member, servers
 			targets = append(targets, etcd.MachineTarget(s.Machine))
 		}
 	}
+	// After a slow first round, the observation must remain young enough for an action.
+	ctx, cancel := workload.ForCalls(ctx, 1)
+	defer cancel()
 	var out []answer
 	for _, a := range statusOfAll(ctx, c, targets) {
 		// An address may lead to another server, as a virtual IP does.
