@@ -169,6 +169,13 @@ scenarios: build ## Play all scenarios of the laboratory (real etcd, API server,
 short-scenarios: build ## Play the scenarios that `make test` plays
 	SCENARIOS=short $(PLAY) -timeout 60m ./scenarios
 
+# Flags of bin/lab soak, such as SOAK="--seed 7 --servers 1".
+SOAK ?=
+
+.PHONY: soak
+soak: laboratory ## Let a random operator work on a cluster, and check the guarantees (see docs/soak.md)
+	$(BIN)/lab soak $(SOAK)
+
 .PHONY: e2e
 e2e: build ## Play the scenarios that also run on published releases of RKE2, from the folder RKE2=DIR (needs root; see docs/laboratory.md)
 	$(BIN)/lab scenario run --all --rke2 "$(RKE2)"

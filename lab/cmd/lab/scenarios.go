@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/spf13/cobra"
@@ -11,11 +12,11 @@ import (
 )
 
 func scenarioCommands() []*cobra.Command {
-	return []*cobra.Command{scenario.Command(startForScenario), scenario.DemoCommand(startForScenario)}
+	return []*cobra.Command{scenario.Command(startForScenario), scenario.DemoCommand(startForScenario), scenario.SoakCommand(startForScenario)}
 }
 
 func startForScenario(ctx context.Context, dir string, setup scenario.Setup, say func(string)) (scenario.Lab, error) {
-	provider := "drover"
+	provider := cmp.Or(setup.Provider, "drover")
 	if setup.Nodes > 0 {
 		provider = labclient.NoProvider
 	}

@@ -34,8 +34,6 @@ type Cluster struct {
 	// clients use the cluster since began; nil before.
 	clients *clients
 	began   time.Time
-	// slowPods is true if slow pods run on the servers.
-	slowPods bool
 	// hurt contains the Machines that can't leave in order, with the checks that they can't pass.
 	hurt map[string][]string
 

@@ -22,6 +22,7 @@ var deleteCluster = Scenario{
 
 func playDelete(ctx context.Context, r *Run) {
 	rest := r.Create(ctx, Spec{Name: "at-rest", Servers: 3, Workers: 1, Version: versionOld, MaxSurge: 1, DrainSeconds: 60})
+	rest.coverServers(ctx)
 	rest.deleteAll(ctx, "at rest")
 	mid := r.Create(ctx, Spec{Name: "mid-rollout", Servers: 3, Version: versionOld, MaxSurge: 1, DrainSeconds: 300})
 	mid.runPods(ctx, stopSeconds)

@@ -20,10 +20,11 @@ func playExternalDatastore(ctx context.Context, r *Run) {
 	r.startDatastore(ctx)
 	c := r.incident(ctx, Spec{
 		Name: "outside", Servers: 2, Version: versionOld, MaxSurge: 1, DrainSeconds: 60, Datastore: datastoreName + "-endpoint",
-	}, briefSeconds)
+	}, 0)
 	c.upgrade(ctx)
 	c.remediate(ctx, &must(c.servers(ctx))[0])
 	c.WaitComplete(ctx, c.Spec.Servers, versionNew)
+	c.waitPods(ctx)
 	c.waitServersGone(ctx, c.deleteServers(ctx)...)
 	c.WaitComplete(ctx, c.Spec.Servers, versionNew)
 	c.WaitNodesGone(ctx)
@@ -53,13 +54,21 @@ func drainedFirst(events []timeline.Event, hurt map[string][]string) []timeline.
 			}
 		}
 		f := timeline.Finding{Subject: d.Machine, Rule: "out of the load balancer, then without pods, then released"}
-		f.OK = !excluded.IsZero() && excluded.Before(released)
-		f.Measured = fmt.Sprintf("released %s after it was taken out, no pod ran on it", released.Sub(excluded).Round(time.Second))
+		f.Measured = "no pod was seen to leave"
 		if !pods.IsZero() {
-			f.OK = f.OK && excluded.Before(pods) && pods.Before(released)
+			f.OK = !excluded.IsZero() && excluded.Before(pods) && pods.Before(released)
 			f.Measured = fmt.Sprintf("pods gone %s after it was taken out, released %s after that", pods.Sub(excluded).Round(time.Second), released.Sub(pods).Round(time.Second))
 		}
 		out = append(out, f)
 	}
 	return out
+}
+
+// deleteServers deletes every Machine of the control plane, like a user, and returns their names.
+func (c *Cluster) deleteServers(ctx context.Context) []string {
+	machines := must(c.servers(ctx))
+	for _, m := range machines {
+		c.deleteMachine(ctx, &m)
+	}
+	return machineNames(machines)
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/drover-project/drover/lab/internal/scenario/judge"
 	"github.com/drover-project/drover/lab/internal/scenario/probe"
 	"github.com/drover-project/drover/lab/internal/scenario/timeline"
 )
@@ -135,8 +136,9 @@ func (c *clients) finish(ctx context.Context, r *Run) {
 	lost, acked, err := c.writer.Lost(ctx, c.unexpected)
 	require(err)
 	slices.Sort(lost)
-	r.Check("writer", "no acknowledged write is lost", len(lost) == 0 && acked > 0, "%d acknowledged, %d lost %v, %d unanswered (%s)",
-		acked, len(lost), lost, write.Failed, cmp.Or(shorten(write.LastError), "no error"))
+	writes := judge.Writes(acked, lost)
+	writes.Measured += fmt.Sprintf(", %d unanswered (%s)", write.Failed, cmp.Or(shorten(write.LastError), "no error"))
+	r.Add(writes)
 	r.Check("reader", "was answered", read.Answered > 0, "%d answers, %d failures (%s)", read.Answered, read.Failed,
 		cmp.Or(shorten(read.LastError), "no error"))
 	r.Figure(

@@ -10,19 +10,6 @@ import (
 	"github.com/drover-project/drover/lab/internal/scenario/timeline"
 )
 
-var hostKilledDraining = Scenario{
-	Name:    "host-killed-draining",
-	Purpose: "A host loses power during the drain. Pods and kubelet do not respond any more, and the server still leaves.",
-	play:    playHostKilledDraining,
-}
-
-func playHostKilledDraining(ctx context.Context, r *Run) {
-	c := r.incident(ctx, Spec{Name: "draining", Servers: 3, Version: versionOld, MaxSurge: 1, DrainSeconds: 60}, stopSeconds)
-	victim := c.drainFollower(ctx)
-	c.killHost(ctx, victim)
-	c.end(ctx, versionOld)
-}
-
 // killHost stops a machine permanently, and skips the checks that this server can't pass.
 func (c *Cluster) killHost(ctx context.Context, m *clusterv1.Machine) {
 	c.r.Note("the host of %s loses its power", m.Name)

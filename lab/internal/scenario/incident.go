@@ -31,12 +31,15 @@ const (
 // deadHost contains the checks that a server without its host or Node can't pass.
 var deadHost = []string{timeline.RuleExcluded, timeline.RulePodsFirst, timeline.RuleNodeReady}
 
-// incident makes a cluster, with pods that need some seconds to stop on its servers (none for 0), and starts clients.
+// incident makes a cluster, with pods that need some seconds to stop on its servers (0 for quick pods), and starts
+// clients.
 func (r *Run) incident(ctx context.Context, s Spec, podSeconds int) *Cluster {
 	c := r.Create(ctx, s)
 	c.waitNodesSettled(ctx)
 	if podSeconds > 0 {
 		c.runPods(ctx, podSeconds)
+	} else {
+		c.coverServers(ctx)
 	}
 	c.startClients(ctx)
 	return c
@@ -200,11 +203,15 @@ func (c *Cluster) leaving(ctx context.Context) []timeline.Finding {
 		c.EtcdLogs.Read(ctx)
 	}
 	return slices.DeleteFunc(timeline.CheckLeaving(c.r.Log.Events()), func(f timeline.Finding) bool {
-		return slices.Contains(c.hurt[f.Subject], f.Rule) || !c.slowPods && f.Rule == timeline.RulePodsFirst
+		return slices.Contains(c.hurt[f.Subject], f.Rule)
 	})
 }
 
 // annotate sets an annotation in the management cluster. nil removes the annotation.
 func (c *Cluster) annotate(ctx context.Context, o client.Object, key string, value any) {
-	patch(ctx, c.r.Management, o, fields{"metadata": fields{"annotations": fields{key: value}}})
+	patch(ctx, c.r.Management, o, annotation(key, value))
+}
+
+func annotation(key string, value any) fields {
+	return fields{"metadata": fields{"annotations": fields{key: value}}}
 }

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/drover-project/drover/lab/internal/await"
-	"github.com/drover-project/drover/lab/internal/beside"
 	"github.com/drover-project/drover/lab/internal/host/control"
 	"github.com/drover-project/drover/lab/internal/scenario/timeline"
 )
@@ -31,14 +30,14 @@ func playManagerKilled(ctx context.Context, r *Run) {
 	})
 	r.Check("manager", "was killed many times", kills >= 10, "%d times", kills)
 	c.end(ctx, versionNew)
-	c.checkPlanned()
+	c.checkReplaced(c.Spec.Servers)
 }
 
-// checkPlanned records that each server was replaced once and no more.
-func (c *Cluster) checkPlanned() {
+// checkReplaced records that exactly this number of servers came and left.
+func (c *Cluster) checkReplaced(servers int) {
 	events := c.r.Log.Events()
 	made, left := timeline.ServersCreated(events), len(timeline.Departures(events))
-	c.r.Check("control plane", "no Machine beyond the planned ones is replaced", made == 2*c.Spec.Servers && left == c.Spec.Servers,
+	c.r.Check("control plane", "no Machine beyond the planned ones is replaced", made == c.Spec.Servers+servers && left == servers,
 		"%d servers were ever created, %d left", made, left)
 }
 
@@ -61,24 +60,6 @@ func (r *Run) killManager(ctx context.Context, next func(ctx context.Context, ki
 	stop()
 	require(errors.Join(err, <-done))
 	return kills
-}
-
-var managerUpgraded = Scenario{
-	Name: "manager-upgraded",
-	Purpose: "Drover is upgraded during an upgrade of the cluster. The new version continues the upgrade, and replaces no " +
-		"server twice.",
-	play: playManagerUpgraded,
-}
-
-func playManagerUpgraded(ctx context.Context, r *Run) {
-	next := must(beside.Program("drover-next"))
-	c := r.incident(ctx, Spec{Name: "upgraded", Servers: 3, Version: versionOld, MaxSurge: 1, DrainSeconds: 60}, 0)
-	c.askForUpgrade(ctx)
-	r.waitRollout(ctx)
-	r.Note("ending the manager and starting another build of it")
-	require(r.restartManager(ctx, control.StartRequest{Program: next}))
-	c.end(ctx, versionNew)
-	c.checkPlanned()
 }
 
 // restartManager stops the manager and starts the manager with the request.

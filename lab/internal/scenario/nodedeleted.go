@@ -50,16 +50,3 @@ func (c *Cluster) deleteNode(ctx context.Context, m *clusterv1.Machine) {
 	require(c.Workload.Delete(ctx, node), "delete Node", node.Name)
 	c.hurt[m.Name] = append(append(c.hurt[m.Name], deadHost...), timeline.RuleStep)
 }
-
-var nodeDeletedLeaving = Scenario{
-	Name: "node-deleted-leaving",
-	Purpose: "A user deletes the Node of a server during the drain. The server still leaves, and Drover does not wait for the " +
-		"deleted Node.",
-	play: playNodeDeletedLeaving,
-}
-
-func playNodeDeletedLeaving(ctx context.Context, r *Run) {
-	c := r.incident(ctx, Spec{Name: "impatient", Servers: 3, Version: versionOld, MaxSurge: 1, DrainSeconds: 60}, briefSeconds)
-	c.deleteNode(ctx, c.drainFollower(ctx))
-	c.end(ctx, versionOld)
-}

@@ -62,7 +62,9 @@ func playOne(ctx context.Context, s Scenario, o Options) (err error) {
 	r.Page.Subtitle = s.Purpose
 	stopScreen := r.showLive()
 	err = r.inLab(ctx, dir, o.Start, s)
-	r.followTraces(ctx)
+	if !s.withoutModel {
+		r.followTraces(ctx)
+	}
 	stopScreen()
 	ok := r.report(err, s, o)
 	err = errors.Join(err, r.writeResult(s, ok, err, o.Results))

@@ -19,6 +19,7 @@ var scale313 = Scenario{
 
 func playScale(ctx context.Context, r *Run) {
 	c := r.Create(ctx, Spec{Name: "scale", Servers: 3, Version: versionOld, MaxSurge: 1, DrainSeconds: 60})
+	c.coverServers(ctx)
 	c.startClients(ctx)
 	pair := c.watchForPair(ctx)
 	down := c.scale(ctx, 1)

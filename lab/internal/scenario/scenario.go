@@ -23,12 +23,16 @@ type Scenario struct {
 	Short bool
 	// setup configures the laboratory. The zero value is the usual configuration.
 	setup Setup
+	// withoutModel leaves out the comparison of the decision trace with the model.
+	withoutModel bool
 	// play runs the steps. A step that fails ends the run.
 	play func(ctx context.Context, r *Run)
 }
 
 // Setup configures the laboratory of a scenario.
 type Setup struct {
+	// Provider is the folder of the provider under test, "" for Drover.
+	Provider string
 	// ProviderLater leaves the processes of the provider under test, its admission and its conversion out, until
 	// StartProvider is called. Its kinds are there.
 	ProviderLater bool
@@ -46,11 +50,13 @@ type Setup struct {
 func All() []Scenario {
 	return []Scenario{
 		foundingBug, takeover, moveCluster, selfHosted, selfHostedSingle, clusterClassUpgrade,
+		badChangeSurgeZero, badChangeReverted,
 		steady, deleteCluster, serverReboots, managerKilled, etcdBroken, allDeleted, surgeZero, scale313, managerUpgraded,
 		foundingBugControl, clockSkew, specErrorAndFailedServer,
 		slowDisk, hostKilledDraining, nodeDeletedRunning, nodeDeletedLeaving, endpointBlackhole, hostKilledRemoved, unhealthyReplaced,
 		pausedMidRemoval, externalDatastore, hostUnreported, legacyEtcd, fixedNames, singleServerReplace, installRelease, ignitionBoot,
 		restoreAfterQuorumLoss, restoreKilledHalfway, restoreIntoNewManagement, restoreWrongToken, resetByHand, snapshotBeforeUpgrade,
+		onlyServerDeleted, voterWithoutNode,
 	}
 }
 

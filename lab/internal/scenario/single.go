@@ -31,6 +31,7 @@ func (r *Run) replaceOnly(ctx context.Context, s Spec, title string) {
 		Data:       map[string]string{"written": "before the upgrade"},
 	}
 	require(c.Workload.Create(ctx, kept), "write before the upgrade")
+	c.coverServers(ctx)
 	c.startClients(ctx)
 	c.upgrade(ctx)
 	took := time.Since(c.began)

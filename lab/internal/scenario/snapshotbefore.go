@@ -20,6 +20,7 @@ var snapshotBeforeUpgrade = Scenario{
 func playSnapshotBefore(ctx context.Context, r *Run) {
 	backups := r.keepBackups(ctx)
 	c := r.Create(ctx, Spec{Name: "before", Servers: 1, Version: versionOld, MaxSurge: 1, DrainSeconds: 30, Backups: backups, SnapshotBefore: "Rollout"})
+	c.coverServers(ctx)
 	began := time.Now()
 	c.upgrade(ctx)
 	r.Figure(timeline.Took("upgrade of the only server, with a snapshot", time.Since(began)))
@@ -33,6 +34,7 @@ func playSnapshotBefore(ctx context.Context, r *Run) {
 	}
 	c.WaitNodesGone(ctx)
 	c.CheckMembers(ctx)
+	r.Add(c.leaving(ctx)...)
 }
 
 // rolloutSnapshots returns the times of the snapshots from before rollouts by name, zero for a snapshot that is not

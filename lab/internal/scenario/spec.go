@@ -1,6 +1,8 @@
 package scenario
 
 import (
+	"fmt"
+
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/drover-project/drover/lab/internal/management"
@@ -18,8 +20,10 @@ type Spec struct {
 	Servers, Workers int
 	Version          string
 	MaxSurge         int
-	// DrainSeconds bounds the drain of a machine.
+	// DrainSeconds bounds the drain of a machine; 0 means no limit.
 	DrainSeconds int
+	// NodeGraceSeconds is the time after which a Node without a heartbeat is not Ready; 0 for the default.
+	NodeGraceSeconds int
 	// ControlPlane is the name of the control plane, if different from the name of the cluster.
 	ControlPlane string
 	// Format is the format of the bootstrap data, if not the default.
@@ -113,6 +117,9 @@ func (s Spec) serverConfig() fields {
 		}
 	}
 	config := fields{"cni": "none", "disableComponents": disabled}
+	if s.NodeGraceSeconds > 0 {
+		config["kubeControllerManager"] = fields{"extraArgs": []any{fmt.Sprintf("node-monitor-grace-period=%ds", s.NodeGraceSeconds)}}
+	}
 	if s.Datastore != "" {
 		config["externalDatastoreSecret"] = fields{"name": s.Datastore, "namespace": namespace}
 	} else {

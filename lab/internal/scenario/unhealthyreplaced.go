@@ -33,18 +33,9 @@ func playUnhealthyReplaced(ctx context.Context, r *Run) {
 }
 
 // remediate stops the host of a server permanently, and waits until a MachineHealthCheck has marked its Machine and the
-// control plane has replaced the Machine. The MachineHealthCheck marks servers whose Node has not been Ready for 20 seconds.
+// control plane has replaced the Machine.
 func (c *Cluster) remediate(ctx context.Context, victim *clusterv1.Machine) {
-	create(ctx, c.r.Management, &clusterv1.MachineHealthCheck{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: c.Spec.Name},
-		Spec: clusterv1.MachineHealthCheckSpec{
-			ClusterName: c.Spec.Name,
-			Selector:    metav1.LabelSelector{MatchLabels: map[string]string{clusterv1.MachineControlPlaneLabel: ""}},
-			Checks: clusterv1.MachineHealthCheckChecks{UnhealthyNodeConditions: []clusterv1.UnhealthyNodeCondition{
-				{Type: corev1.NodeReady, Status: corev1.ConditionUnknown, TimeoutSeconds: ptr.To[int32](20)},
-			}},
-		},
-	})
+	create(ctx, c.r.Management, c.healthCheck())
 	c.killHost(ctx, victim)
 	c.hurt[victim.Name] = append(c.hurt[victim.Name], timeline.RuleStep) // the dead member goes before anything can be drained
 	require(c.r.WaitFor(ctx, "Machine "+victim.Name+" to be replaced", func(ctx context.Context) (bool, string, error) {
@@ -65,4 +56,18 @@ func (c *Cluster) checkRecord(ctx context.Context, victim string) {
 	c.r.Check("control plane", "the last remediation is on record", last == victim, "of %q", last)
 	_, open := plane.GetAnnotations()["controlplane.cluster.x-k8s.io/remediation-in-progress"]
 	c.r.Check("control plane", "no remediation is left open", !open, "open: %t", open)
+}
+
+// healthCheck marks servers whose Node has not been Ready for 20 seconds.
+func (c *Cluster) healthCheck() *clusterv1.MachineHealthCheck {
+	return &clusterv1.MachineHealthCheck{
+		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: c.Spec.Name},
+		Spec: clusterv1.MachineHealthCheckSpec{
+			ClusterName: c.Spec.Name,
+			Selector:    metav1.LabelSelector{MatchLabels: map[string]string{clusterv1.MachineControlPlaneLabel: ""}},
+			Checks: clusterv1.MachineHealthCheckChecks{UnhealthyNodeConditions: []clusterv1.UnhealthyNodeCondition{
+				{Type: corev1.NodeReady, Status: corev1.ConditionUnknown, TimeoutSeconds: ptr.To[int32](20)},
+			}},
+		},
+	}
 }

@@ -22,6 +22,8 @@ const (
 	// checks a drain every 20 s, so a pod that ends shortly after 60 s would cost 80 s and distort the measurement.
 	trapSlack    = 2
 	graceSeconds = 90
+	// coverPods is more than the number of servers that exist at one time.
+	coverPods = 7
 	// termMark is the output of a slow pod after SIGTERM.
 	termMark = "received SIGTERM"
 )
@@ -83,9 +85,18 @@ func slowBudget() *policyv1.PodDisruptionBudget {
 
 // runPods puts one pod that needs some seconds to stop on each server, protected by a budget, and waits until all are ready.
 func (c *Cluster) runPods(ctx context.Context, seconds int) {
-	c.slowPods = true
 	c.r.Note("running %d pods that need %d s to stop, one per server, with a disruption budget", c.Spec.Servers, seconds)
 	create(ctx, c.Workload, slowBudget(), slowDeployment(c.Spec.Servers, seconds))
+	c.waitPods(ctx)
+}
+
+// coverServers puts a pod that stops quickly on each server. Spare pods are pending, so each new server gets a pod, too.
+// The budget requires one pod, which suits every number of servers.
+func (c *Cluster) coverServers(ctx context.Context) {
+	c.r.Note("running a pod on each server, with a disruption budget")
+	budget := slowBudget()
+	budget.Spec.MaxUnavailable, budget.Spec.MinAvailable = nil, ptr.To(intstr.FromInt32(1))
+	create(ctx, c.Workload, budget, slowDeployment(coverPods, trapSlack+1))
 	c.waitPods(ctx)
 }
 

@@ -16,6 +16,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/backoff"
 	"k8s.io/apimachinery/pkg/util/wait"
 
 	"github.com/drover-project/drover/lab/internal/scenario/timeline"
@@ -28,6 +29,11 @@ const (
 	etcdTimeout  = time.Second
 	etcdPort     = "2379"
 )
+
+// reconnect finds a member soon after its return. By default, gRPC waits up to two minutes.
+var reconnect = grpc.WithConnectParams(grpc.ConnectParams{
+	Backoff: backoff.Config{BaseDelay: time.Second, Multiplier: 2, MaxDelay: 4 * time.Second}, MinConnectTimeout: 10 * time.Second,
+})
 
 // DialFunc opens a connection to an address inside the laboratory.
 type DialFunc func(ctx context.Context, network, address string) (net.Conn, error)
@@ -76,7 +82,7 @@ func (e *Etcd) Client(ip string) (*clientv3.Client, error) {
 	c, err := clientv3.New(clientv3.Config{
 		Endpoints: []string{"https://" + net.JoinHostPort(ip, etcdPort)}, TLS: e.tls.Clone(), DialTimeout: etcdTimeout,
 		Logger: zap.NewNop(),
-		DialOptions: []grpc.DialOption{grpc.WithContextDialer(func(ctx context.Context, addr string) (net.Conn, error) {
+		DialOptions: []grpc.DialOption{reconnect, grpc.WithContextDialer(func(ctx context.Context, addr string) (net.Conn, error) {
 			return e.dial(ctx, "tcp", addr)
 		})},
 	})
@@ -158,11 +164,20 @@ type Membership struct {
 // FollowMembers polls the member list until ctx ends and notes what changed.
 func FollowMembers(ctx context.Context, e *Etcd, addresses func() []string, log *timeline.Log) *Membership {
 	m := &Membership{log: log, known: map[uint64]Member{}}
+	missed := false
 	go wait.NonSlidingUntilWithContext(ctx, func(ctx context.Context) {
 		asked := time.Now()
-		if list, err := e.Members(ctx, m.leaderFirst(addresses())); err == nil {
-			m.take(list, asked)
+		list, err := e.Members(ctx, m.leaderFirst(addresses()))
+		if err != nil {
+			missed = true
+			log.Append(timeline.Event{Kind: timeline.QuorumMissed})
+			return
 		}
+		if missed {
+			missed = false
+			log.Append(timeline.Event{Kind: timeline.QuorumBack})
+		}
+		m.take(list, asked)
 	}, memberPeriod)
 	return m
 }

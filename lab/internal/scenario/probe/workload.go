@@ -5,6 +5,7 @@ import (
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/drover-project/drover/lab/internal/scenario/timeline"
@@ -12,12 +13,13 @@ import (
 
 const removeAnnotation = "etcd.rke2.cattle.io/remove"
 
-// FollowWorkload follows Nodes, their Leases, and the pods that match the selector in namespace, in the workload
+// FollowWorkload follows Nodes, their Leases, and the budgets and the pods that match the selector in namespace, in the workload
 // cluster, until ctx ends.
 func FollowWorkload(ctx context.Context, c client.WithWatch, namespace string, selector client.MatchingLabels, log *timeline.Log) {
 	go follow(ctx, c, &corev1.NodeList{}, record(log, nodeEvents))
 	go follow(ctx, c, &coordinationv1.LeaseList{}, record(log, leaseEvents), client.InNamespace(corev1.NamespaceNodeLease))
 	go follow(ctx, c, &corev1.PodList{}, record(log, podEvents), client.InNamespace(namespace), selector)
+	go follow(ctx, c, &policyv1.PodDisruptionBudgetList{}, record(log, budgetEvents), client.InNamespace(namespace))
 }
 
 // record returns a function that appends the events of a change to log. events returns the differences between two
@@ -99,4 +101,11 @@ func podEvents(before, now *corev1.Pod, gone bool) []timeline.Event {
 		add(timeline.PodGone)
 	}
 	return out
+}
+
+func budgetEvents(before, now *policyv1.PodDisruptionBudget, _ bool) []timeline.Event {
+	if now.Spec.MinAvailable == nil || before != nil && before.Generation == now.Generation {
+		return nil
+	}
+	return []timeline.Event{{Kind: timeline.BudgetSet, Detail: now.Spec.MinAvailable.String()}}
 }

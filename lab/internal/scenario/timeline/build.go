@@ -8,7 +8,7 @@ import (
 // Build converts events to a chart that ends at end. The events may be in any order. Each name in clients gets a row,
 // even without a gap.
 func Build(events []Event, end time.Time, clients ...string) Chart {
-	events = dated(events)
+	events = Dated(events)
 	b := &builder{machineOf: map[string]string{}, rows: map[string]*building{}, chart: Chart{End: end}}
 	for _, name := range clients {
 		b.chart.Clients = append(b.chart.Clients, Client{Name: name})

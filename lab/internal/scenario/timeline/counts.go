@@ -63,7 +63,7 @@ func FewestVoters(events []Event, from time.Time) int {
 
 // StampedRemovals returns the number of removed members, and for how many of them a member's log contains the time.
 func StampedRemovals(events []Event) (stamped, gone int) {
-	for _, e := range dated(events) {
+	for _, e := range Dated(events) {
 		if e.Kind != MemberGone {
 			continue
 		}
@@ -101,7 +101,7 @@ func LeaderMovedFirst(events []Event) bool {
 
 // LeadersText words the changes of leadership and the member calls in their order.
 func LeadersText(events []Event) string {
-	events = dated(events)
+	events = Dated(events)
 	calls := map[time.Time]string{}
 	for _, d := range Departures(events) {
 		for _, c := range d.Calls {

@@ -17,7 +17,7 @@ type Departure struct {
 
 // Departures finds the servers that left or are leaving, in the order in which they were deleted.
 func Departures(events []Event) []Departure {
-	events = dated(events)
+	events = Dated(events)
 	nodes := map[string]string{}
 	servers := map[string]bool{}
 	var out []Departure

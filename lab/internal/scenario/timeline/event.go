@@ -53,9 +53,25 @@ const (
 	RemoveRPC Kind = "remove-rpc"
 	// ClientGap: a client went without an answer from Since to At (Object = client).
 	ClientGap Kind = "client-gap"
+	// QuorumMissed: no member served a linearizable read. QuorumBack: a member has served one again.
+	QuorumMissed Kind = "quorum-missed"
+	QuorumBack   Kind = "quorum-back"
+	// BudgetSet: a disruption budget requires another number of pods (Detail = minAvailable).
+	BudgetSet Kind = "budget-set"
+	// FaultBegan and FaultEnded: the operator injected a fault, or ended the fault (Machine, Node, Object = fault).
+	FaultBegan Kind = "fault-began"
+	FaultEnded Kind = "fault-ended"
+	// SpecBroken and SpecReverted: the operator made a bad change (Object = component), or set the spec back.
+	SpecBroken   Kind = "spec-broken"
+	SpecReverted Kind = "spec-reverted"
+	// AdviceFollowed: the operator deleted a Machine on the provider's advice (Machine, Detail = advice).
+	AdviceFollowed Kind = "advice-followed"
 	// Note: something the run itself did (Detail).
 	Note Kind = "note"
 )
+
+// NodeDeleted is the fault of an operator who deletes the Node of a server.
+const NodeDeleted = "node deleted"
 
 // Event is one observation.
 type Event struct {
@@ -78,6 +94,11 @@ type Event struct {
 	Version string `json:"version,omitempty"`
 	Object  string `json:"object,omitempty"`
 	Detail  string `json:"detail,omitempty"`
+}
+
+// Votes reports whether the event shows a new voter.
+func (e Event) Votes() bool {
+	return e.Kind == MemberVoter || e.Kind == MemberAdded && e.Detail == "voter"
 }
 
 // Role is the role of a machine in its cluster.

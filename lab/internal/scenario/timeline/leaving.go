@@ -51,7 +51,7 @@ var orderChecks = []struct {
 // also counts as a failure.
 func CheckLeaving(events []Event) []Finding {
 	var out []Finding
-	exact := dated(events)
+	exact := Dated(events)
 	departures := Departures(exact)
 	for _, d := range departures {
 		for _, check := range orderChecks {

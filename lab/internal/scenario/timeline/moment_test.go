@@ -156,8 +156,8 @@ func TestAnAnnotationThatWasSeenLate(t *testing.T) {
 }
 
 func TestDatedIsStable(t *testing.T) {
-	once := dated(sorted(busy()))
-	if twice := dated(once); !slices.Equal(once, twice) {
+	once := Dated(sorted(busy()))
+	if twice := Dated(once); !slices.Equal(once, twice) {
 		t.Errorf("dated again:\n%v\nwant\n%v", twice, once)
 	}
 	for _, e := range once {

@@ -1,0 +1,131 @@
+package judge
+
+import (
+	"os/exec"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/drover-project/drover/lab/internal/scenario/timeline"
+)
+
+func TestTheJudgeSharesNoCodeWithTheProduct(t *testing.T) {
+	// The scenarios and their probes supply the judge's facts, so the same applies to them.
+	out, err := exec.Command("go", "list", "-deps", ".", "..").CombinedOutput()
+	if err != nil || !strings.Contains(string(out), "scenario/timeline") {
+		t.Fatalf("go list: %v\n%s", err, out)
+	}
+	for name := range strings.FieldsSeq(string(out)) {
+		if strings.HasPrefix(name, "github.com/drover-project/drover/internal/") {
+			t.Errorf("the judge depends on %s", name)
+		}
+	}
+}
+
+var start = time.Date(2026, 1, 2, 3, 0, 0, 0, time.UTC)
+
+// run returns a cluster with the servers a, b and c, and then one event every 10 s for each word kind:server[:detail].
+func run(words string) []timeline.Event {
+	all := "budget-set::1"
+	for _, server := range []string{"a", "b", "c"} {
+		all += strings.ReplaceAll(" machine-created:X member-added:X:voter node-ready:X pod-running:X ", "X", server)
+	}
+	var events []timeline.Event
+	for i, word := range strings.Fields(all + words) {
+		part := strings.Split(word+"::", ":")
+		e := timeline.Event{
+			At: start.Add(time.Duration(i) * 10 * time.Second), Kind: timeline.Kind(part[0]),
+			Machine: part[1], Node: part[1], Object: part[1], Detail: part[2],
+		}
+		if part[2] == "node" {
+			e.Object = timeline.NodeDeleted
+		}
+		if revision, ok := strings.CutPrefix(part[2], "r"); ok {
+			e.Revision, _ = strconv.ParseInt(revision, 10, 64)
+		}
+		events = append(events, e)
+	}
+	return events
+}
+
+func broken(findings []timeline.Finding) (rules []string) {
+	for _, f := range timeline.Violations(findings) {
+		rules = append(rules, f.Rule)
+	}
+	return rules
+}
+
+func TestEachCheckCanFail(t *testing.T) {
+	const drain, undrained = " machine-deleting:a pod-terminating:a pod-gone:a ", " machine-deleting:a member-gone:a "
+	missed := func(reads int) string { return strings.Repeat(" quorum-missed ", reads) }
+	for name, tc := range map[string]struct {
+		events string
+		want   []string
+	}{
+		"the right order":               {drain + "node-remove-asked:a member-gone:a machine-gone:a", nil},
+		"no drain":                      {undrained, []string{RuleDrained}},
+		"the pod still stops":           {"machine-deleting:a pod-terminating:a node-remove-asked:a pod-gone:a member-gone:a", []string{RuleDrained}},
+		"the watch of pods is late":     {"machine-deleting:a node-remove-asked:a:r9 pod-gone:a:r8", nil},
+		"the host is off":               {"fault-began:a" + undrained, nil},
+		"the host still boots":          {"fault-began:a fault-ended:a" + undrained, nil},
+		"the host is back":              {"fault-began:a fault-ended:a lease-renewed:a" + undrained, []string{RuleDrained}},
+		"another host is off":           {"fault-began:b" + undrained, []string{RuleDrained}},
+		"a Node lost without a fault":   {"node-not-ready:a" + undrained, []string{RuleDrained}},
+		"an eviction against a budget":  {"budget-set::3" + drain, []string{RuleBudget}},
+		"the budget was opened":         {"budget-set::3 budget-set::2" + drain, nil},
+		"the budget came later":         {drain + "budget-set::3", nil},
+		"a pod ends with its host":      {"budget-set::3" + undrained + "machine-gone:a", []string{RuleDrained, RuleBudget}},
+		"the voter of a rebooting host": {"fault-began:a member-gone:a", []string{RuleRequested}},
+		"the voter of a deleted Node":   {"fault-began:a:node member-gone:a", nil},
+		"the member stays":              {drain + "machine-gone:a", []string{RuleHost}},
+		"the member goes last":          {drain + "machine-gone:a member-gone:a", []string{RuleHost}},
+		"no quorum":                     {missed(lostReads), []string{RuleQuorum}},
+		"no quorum with one fault":      {"fault-began:a" + missed(lostReads), []string{RuleQuorum}},
+		"no quorum with two faults":     {"fault-began:a fault-began:b" + missed(lostReads), nil},
+		"two elections":                 {missed(lostReads-1) + "quorum-back" + missed(lostReads-1), nil},
+		"advice after a revert":         {"spec-broken machine-created:d spec-reverted advice-followed:d", []string{RuleRevert}},
+		"advice for a destroyed host":   {"spec-broken machine-created:d spec-reverted fault-began:d advice-followed:d", nil},
+	} {
+		if got := broken(Final(run(tc.events))); !slices.Equal(got, tc.want) {
+			t.Errorf("%s: got %q, want %q", name, got, tc.want)
+		}
+	}
+}
+
+func TestSoFarWaitsForLateWatches(t *testing.T) {
+	const early = "machine-deleting:a member-gone:a lease-renewed:b"
+	if got := SoFar(run(early)); len(got) > 0 {
+		t.Errorf("judged too early: %v", got)
+	}
+	if got := broken(SoFar(run(early + " lease-renewed:b"))); !slices.Equal(got, []string{RuleDrained}) {
+		t.Errorf("got %q", got)
+	}
+}
+
+func TestWrites(t *testing.T) {
+	if !Writes(5, nil).OK || Writes(5, []int{3}).OK || Writes(0, nil).OK {
+		t.Error("only acknowledged writes of which none is lost may pass")
+	}
+}
+
+func TestConverges(t *testing.T) {
+	goal := Goal{Since: start.Add(2 * time.Minute), Servers: 1, Stall: time.Minute}
+	talk := strings.Repeat(" control-plane lease-renewed:a ", 2)
+	for name, tc := range map[string]struct {
+		events  string
+		missing []string
+		ok      bool
+	}{
+		"slow progress":          {talk + "machine-created:d" + talk + "member-added:d" + talk, []string{"d"}, true},
+		"only conditions change": {talk + talk, []string{"d"}, false},
+		"at rest":                {talk + talk, nil, true},
+		"endless replacements":   {strings.Repeat(" machine-created:d", 4), []string{"d"}, false},
+	} {
+		events := run(tc.events)
+		if got := goal.Converges(events, tc.missing, events[len(events)-1].At); got.OK != tc.ok {
+			t.Errorf("%s: %+v", name, got)
+		}
+	}
+}

@@ -1,0 +1,69 @@
+package judge
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/drover-project/drover/lab/internal/scenario/timeline"
+)
+
+// isProgress matches events that happen a limited number of times for each Machine. Conditions can change forever.
+var isProgress = is(
+	timeline.MachineCreated, timeline.MachineBooted, timeline.MachineJoined, timeline.MachineDeleting, timeline.MachineGone,
+	timeline.MemberAdded, timeline.MemberVoter, timeline.MemberGone, timeline.NodeExcluded, timeline.NodeGone, timeline.PodGone,
+	timeline.AdviceFollowed,
+)
+
+// Quiet returns for how long the cluster has made no progress, counted from since at the earliest.
+func Quiet(events []timeline.Event, since, now time.Time) time.Duration {
+	return min(now.Sub(since), now.Sub(last(events, isProgress).At))
+}
+
+// Goal is the state that a cluster must reach.
+type Goal struct {
+	// Since is the time of the operator's last step.
+	Since   time.Time
+	Servers int
+	// Stall is the longest time without progress.
+	Stall time.Duration
+}
+
+// Converges fails if something is missing, and the cluster makes no progress or replaces servers without end.
+func (g Goal) Converges(events []timeline.Event, missing []string, now time.Time) timeline.Finding {
+	created, advice := 0, 0
+	for _, e := range events {
+		switch {
+		case e.Kind == timeline.MachineCreated && e.At.After(g.Since):
+			created++
+		case e.Kind == timeline.AdviceFollowed:
+			advice++
+		}
+	}
+	var faults []string
+	if quiet := Quiet(events, g.Since, now); len(missing) > 0 && quiet > g.Stall {
+		faults = append(faults, fmt.Sprintf("no progress for %s: %s", quiet.Round(time.Second), strings.Join(missing, "; ")))
+	}
+	if created > 2*g.Servers+1 {
+		faults = append(faults, fmt.Sprintf("%d Machines were created for %d servers after the last step", created, g.Servers))
+	}
+	return finding(RuleConverges, faults, "with %d new Machines after the last step; advice was followed %d times", created, advice)
+}
+
+// revertEnough checks that the operator did not have to delete a Machine whose only fault was a bad spec.
+func (h history) revertEnough() timeline.Finding {
+	var faults, bad []string
+	broken := false
+	for _, e := range h.seen {
+		switch {
+		case is(timeline.SpecBroken, timeline.SpecReverted)(e):
+			broken = e.Kind == timeline.SpecBroken
+		case e.Kind == timeline.MachineCreated && broken:
+			bad = append(bad, e.Machine)
+		case e.Kind == timeline.AdviceFollowed && slices.Contains(bad, e.Machine) && h.working(h.nodeOf(e.Machine), e.At):
+			faults = append(faults, fmt.Sprintf("the operator had to delete Machine %s: %s", e.Machine, e.Detail))
+		}
+	}
+	return finding(RuleRevert, faults, "%d Machines had a bad spec", len(bad))
+}

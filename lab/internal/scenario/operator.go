@@ -1,0 +1,168 @@
+package scenario
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/drover-project/drover/lab/internal/await"
+	"github.com/drover-project/drover/lab/internal/host/control"
+	"github.com/drover-project/drover/lab/internal/scenario/judge"
+	"github.com/drover-project/drover/lab/internal/scenario/timeline"
+)
+
+const (
+	// lullTime is the time without progress after which the operator stops waiting. Cluster API checks a drain every 20 s.
+	lullTime = 30 * time.Second
+	// stallTime is the time without progress after which a run fails. RKE2 and Drover wait up to 5 minutes for a member.
+	stallTime   = 6 * time.Minute
+	lookPeriod  = time.Second
+	lookTimeout = 15 * time.Second
+)
+
+var errViolated = errors.New("the run ended at the first violation")
+
+// operator plays steps on a cluster while the judge watches. Spec contains the desired state.
+type operator struct {
+	*Cluster
+	// manager is the program of the provider under test, "" for the provider's own.
+	manager string
+	stall   time.Duration
+
+	// acted is the beginning of the last step that was no wait.
+	acted    time.Time
+	remedies map[*clusterv1.Machine]control.Fault
+	skipped  int
+	// checked is true if a MachineHealthCheck exists.
+	checked bool
+}
+
+// play plays the steps, undoes what holds the cluster up, and records the findings about the converged cluster.
+func (o *operator) play(ctx context.Context, steps []step) {
+	o.acted, o.remedies = time.Now(), map[*clusterv1.Machine]control.Fault{}
+	in := intent{}
+	for _, s := range steps {
+		op := must(findOperation(s.name))
+		o.r.Note("step %s", s)
+		if !slices.Contains([]string{"sleep", "wait", "expect"}, s.name) {
+			o.acted = time.Now()
+		}
+		op.do(o, ctx, s.argument)
+		in.take(op, s.argument)
+	}
+	for _, op := range operations {
+		if in.has(op.undoes...) {
+			o.r.Note("after the last step: %s", op.name)
+			op.do(o, ctx, "")
+		}
+	}
+	if o.Spec.Servers == 1 && o.Spec.MaxSurge == 0 {
+		o.r.Note("after the last step: surge=1")
+		o.setSurge(ctx, "1")
+	}
+	o.converge(ctx)
+	o.r.Figure(timeline.Took("from the first change to a complete cluster", time.Since(o.began)))
+	o.finish(ctx)
+	o.r.Add(judge.Final(o.r.Log.Events())...)
+	o.drawPage(o.Spec.Name)
+}
+
+// poll returns when done is true, and ends the run at the first violation.
+func (o *operator) poll(ctx context.Context, done func(context.Context) bool) {
+	for {
+		o.demand(judge.SoFar(o.r.Log.Events())...)
+		lookCtx, cancel := context.WithTimeout(ctx, lookTimeout)
+		ok := done(lookCtx)
+		cancel()
+		if ok {
+			return
+		}
+		require(await.Duration(ctx, lookPeriod))
+	}
+}
+
+func (o *operator) demand(findings ...timeline.Finding) {
+	if violations := timeline.Violations(findings); len(violations) > 0 {
+		o.r.Add(violations...)
+		o.drawPage(o.Spec.Name)
+		require(errViolated)
+	}
+}
+
+func (o *operator) quiet(since time.Time) time.Duration {
+	return judge.Quiet(o.r.Log.Events(), since, time.Now())
+}
+
+// retry repeats a request until the request succeeds or is refused as invalid.
+func (o *operator) retry(ctx context.Context, request func(context.Context) error) {
+	began := time.Now()
+	var err error
+	o.poll(ctx, func(ctx context.Context) bool {
+		err = request(ctx)
+		return err == nil || apierrors.IsInvalid(err) || o.quiet(began) > o.stall
+	})
+	require(err)
+}
+
+func (o *operator) set(ctx context.Context, c client.Client, object client.Object, change fields) {
+	o.retry(ctx, func(ctx context.Context) error { return attempt(func() { patch(ctx, c, object, change) }) })
+}
+
+func (o *operator) setPlane(ctx context.Context, change fields) {
+	o.set(ctx, o.r.Management, o.planeAt(controlPlaneKind.Version), change)
+}
+
+// moments are the events for which the operator can wait. Events find the same phase on a fast and on a slow computer.
+var moments = map[string]func(timeline.Event) bool{
+	"created": func(e timeline.Event) bool { return e.Kind == timeline.MachineCreated },
+	"learner": func(e timeline.Event) bool { return e.Kind == timeline.MemberAdded },
+	"voter":   timeline.Event.Votes,
+	"draining": func(e timeline.Event) bool {
+		return e.Kind == timeline.MachineStep && e.Object == clusterv1.MachineDeletingDrainingNodeReason
+	},
+	"evicted": func(e timeline.Event) bool { return e.Kind == timeline.PodTerminating },
+	"removed": func(e timeline.Event) bool { return e.Kind == timeline.MemberGone },
+}
+
+// settled is the moment at which the cluster has its desired state.
+const settled = "settled"
+
+var momentNames = append(slices.Sorted(maps.Keys(moments)), settled)
+
+func (o *operator) happened(moment string) bool {
+	return moment != settled && slices.ContainsFunc(o.r.Log.Events(), func(e timeline.Event) bool { return e.At.After(o.acted) && moments[moment](e) })
+}
+
+func (o *operator) sleep(ctx context.Context, long string) {
+	end := time.Now().Add(must(time.ParseDuration(long)))
+	o.poll(ctx, func(context.Context) bool { return time.Now().After(end) })
+}
+
+// wait waits for a moment that may never come.
+func (o *operator) wait(ctx context.Context, moment string) {
+	o.poll(ctx, func(ctx context.Context) bool {
+		return o.happened(moment) || o.quiet(o.acted) > lullTime || time.Since(o.acted) > o.stall || len(o.differences(ctx)) == 0
+	})
+}
+
+// expect waits for a moment that must come.
+func (o *operator) expect(ctx context.Context, moment string) {
+	if moment == settled {
+		o.converge(ctx)
+		return
+	}
+	o.poll(ctx, func(ctx context.Context) bool {
+		if o.quiet(o.acted) > o.stall {
+			require(fmt.Errorf("step expect=%s: no progress for %s: %s", moment, o.stall, strings.Join(o.differences(ctx), "; ")))
+		}
+		return o.happened(moment)
+	})
+}

@@ -1,0 +1,109 @@
+package scenario
+
+import (
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"time"
+)
+
+// step is an operation with its argument, written as name or name=argument.
+type step struct{ name, argument string }
+
+// String returns the step as parseSteps reads it.
+func (s step) String() string { return strings.TrimSuffix(s.name+"="+s.argument, "=") }
+
+func stepsText(steps []step) string { return strings.Trim(fmt.Sprint(steps), "[]") }
+
+// parseSteps reads steps that are separated by spaces.
+func parseSteps(text string) ([]step, error) {
+	var steps []step
+	for word := range strings.FieldsSeq(text) {
+		name, argument, _ := strings.Cut(word, "=")
+		op, err := findOperation(name)
+		if err != nil {
+			return nil, err
+		}
+		switch long, _ := time.ParseDuration(argument); {
+		case name == "sleep" && long <= 0:
+			return nil, fmt.Errorf("step %q: sleep needs a positive duration, such as sleep=10s", word)
+		case name == "sleep":
+		case len(op.arguments) == 0 && argument != "":
+			return nil, fmt.Errorf("step %q: %s has no argument", word, name)
+		case len(op.arguments) > 0 && !slices.Contains(op.arguments, argument):
+			return nil, fmt.Errorf("step %q: %s needs one of: %s", word, name, strings.Join(op.arguments, ", "))
+		}
+		steps = append(steps, step{name, argument})
+	}
+	if len(steps) == 0 {
+		return nil, errors.New("the list of steps is empty")
+	}
+	return steps, nil
+}
+
+func findOperation(name string) (operation, error) {
+	var names []string
+	for _, op := range operations {
+		if op.name == name {
+			return op, nil
+		}
+		names = append(names, op.name)
+	}
+	return operation{}, fmt.Errorf("no step is called %q; there are: %s", name, strings.Join(names, ", "))
+}
+
+// intent is what the steps so far have set: the last argument of each operation that no later step has undone.
+type intent map[string]string
+
+func (in intent) has(names ...string) bool {
+	return slices.ContainsFunc(names, func(name string) bool { _, ok := in[name]; return ok })
+}
+
+func (in intent) take(op operation, argument string) {
+	in[op.name] = argument
+	for _, name := range op.undoes {
+		delete(in, name)
+	}
+}
+
+// randomSteps returns count operations with waits between them. The list depends only on the arguments.
+func randomSteps(seed uint64, servers, count int) []step {
+	random := rand.New(rand.NewPCG(seed, uint64(servers)))
+	var urn []operation
+	for _, op := range operations {
+		urn = append(urn, slices.Repeat([]operation{op}, op.weight)...)
+	}
+	in := intent{"scale": fmt.Sprint(servers), "surge": "1"}
+	var steps []step
+	for count > 0 {
+		op := pick(random, urn)
+		argument := pick(random, op.arguments)
+		if len(op.undoes) > 0 && !in.has(op.undoes...) || op.useful != nil && !op.useful(in, argument) {
+			continue
+		}
+		in.take(op, argument)
+		steps = append(steps, step{op.name, argument})
+		count--
+		switch chance := random.IntN(10); {
+		case op.name == "bad" && !in.has("pause", "hold"):
+			// A bad spec does no harm before a server has the spec.
+			steps = append(steps, step{"wait", pick(random, []string{"created", "voter", "voter", "settled"})})
+		case chance < 4:
+		case chance < 7 || in.has("pause"):
+			steps = append(steps, step{"sleep", pick(random, []string{"1s", "3s", "10s"})})
+		default:
+			steps = append(steps, step{"wait", pick(random, momentNames)})
+		}
+	}
+	return steps
+}
+
+// pick returns the zero value if there is no choice.
+func pick[T any](random *rand.Rand, choices []T) (choice T) {
+	if len(choices) > 0 {
+		choice = choices[random.IntN(len(choices))]
+	}
+	return choice
+}

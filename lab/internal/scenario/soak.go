@@ -1,0 +1,136 @@
+package scenario
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"math/rand/v2"
+	"os/exec"
+	"path/filepath"
+	"strconv"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/drover-project/drover/lab/internal/host/control"
+	"github.com/drover-project/drover/lab/internal/scenario/timeline"
+)
+
+// mostSteps would take days.
+const mostSteps = 10000
+
+// soak contains the flags of `lab soak`.
+type soak struct {
+	seed                    uint64
+	servers, count          int
+	list, manager, provider string
+	stall                   time.Duration
+	dryRun                  bool
+}
+
+// SoakCommand returns `lab soak`, in which a random operator works on a cluster.
+func SoakCommand(start StartFunc) *cobra.Command {
+	var s soak
+	o := Options{Start: start}
+	c := &cobra.Command{
+		Use: "soak", Short: "Let a random operator work on a cluster, and check the guarantees", Args: cobra.NoArgs, SilenceUsage: true,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if !cmd.Flags().Changed("seed") {
+				s.seed = rand.Uint64N(1_000_000)
+			}
+			o.Out = cmd.OutOrStdout()
+			return s.run(cmd.Context(), cmd.Flags().Changed("play"), o)
+		},
+	}
+	f := c.Flags()
+	f.Uint64Var(&s.seed, "seed", 0, "seed of the steps (default: a random seed)")
+	f.IntVar(&s.servers, "servers", 3, "number of servers at the start: 1 or 3")
+	f.IntVar(&s.count, "steps", 8, "number of steps, without the waits between them")
+	f.StringVar(&s.list, "play", "", `play these steps instead of random ones, such as "bad=etcd wait=created revert"`)
+	f.BoolVar(&s.dryRun, "dry-run", false, "print the steps and start nothing")
+	f.StringVar(&s.manager, "manager", "", "program that runs instead of the provider's manager, such as an older build")
+	f.StringVar(&s.provider, "provider", "", "folder of another provider, as for lab up")
+	f.DurationVar(&s.stall, "stall", stallTime, "time without progress after which the run fails")
+	f.StringVar(&o.HTML, "html", "", "write the timeline as one HTML page to this file")
+	c.MarkFlagsMutuallyExclusive("play", "seed")
+	c.MarkFlagsMutuallyExclusive("play", "steps")
+	return c
+}
+
+func (s *soak) validate() (err error) {
+	switch {
+	case s.servers != 1 && s.servers != 3:
+		return fmt.Errorf("--servers must be 1 or 3, not %d", s.servers)
+	case s.count < 1 || s.count > mostSteps:
+		return fmt.Errorf("--steps must be between 1 and %d, not %d", mostSteps, s.count)
+	case s.stall < 2*lullTime:
+		return fmt.Errorf("--stall must be at least %s, not %s", 2*lullTime, s.stall)
+	case s.manager == "":
+		return nil
+	}
+	if s.manager, err = filepath.Abs(s.manager); err == nil {
+		_, err = exec.LookPath(s.manager)
+	}
+	if err != nil {
+		return fmt.Errorf("failed to find the program of --manager: %w", err)
+	}
+	return nil
+}
+
+func (s *soak) run(ctx context.Context, fixed bool, o Options) (err error) {
+	if err := s.validate(); err != nil {
+		return err
+	}
+	steps, origin := randomSteps(s.seed, s.servers, s.count), fmt.Sprintf("seed %d", s.seed)
+	if fixed {
+		origin = "fixed list"
+		if steps, err = parseSteps(s.list); err != nil {
+			return err
+		}
+	}
+	purpose := fmt.Sprintf("%s: --servers %d --play %q", origin, s.servers, stepsText(steps))
+	if s.dryRun {
+		_, err := fmt.Fprintln(o.Out, purpose)
+		return err
+	}
+	log := &timeline.Log{}
+	err = Play(ctx, []Scenario{{
+		Name: "soak", Purpose: purpose, withoutModel: true, setup: Setup{Provider: s.provider, ProviderLater: s.manager != ""},
+		play: func(ctx context.Context, r *Run) {
+			log = r.Log
+			s.play(ctx, r, steps)
+		},
+	}}, o)
+	if errors.Is(err, ErrFailed) {
+		printTimeline(o.Out, log.Events())
+		return fmt.Errorf("%w: %s", ErrFailed, purpose)
+	}
+	return err
+}
+
+func (s *soak) play(ctx context.Context, r *Run, steps []step) {
+	if s.manager != "" {
+		require(r.Lab.StartProvider(ctx, control.StartRequest{Program: s.manager}), "start", s.manager)
+	}
+	// No drain timeout: a timeout would excuse a missing drain.
+	c := r.incident(ctx, Spec{Name: "soak", Servers: s.servers, Version: versionOld, MaxSurge: 1, NodeGraceSeconds: 30}, 0)
+	o := &operator{Cluster: c, manager: s.manager, stall: s.stall}
+	o.play(ctx, steps)
+	r.Figure(timeline.Figure{Name: "skipped steps", Value: strconv.Itoa(o.skipped)})
+}
+
+// printTimeline prints steps and changes with the time of day, which findings and logs also use.
+func printTimeline(out io.Writer, events []timeline.Event) {
+	_, _ = fmt.Fprintln(out, "\ntimeline:")
+	p := newProgress(nil)
+	for _, e := range events {
+		line := p.line(e)
+		if e.Kind == timeline.Note {
+			line = "> " + e.Detail
+		}
+		if line != "" {
+			_, _ = fmt.Fprintln(out, e.At.Format(time.TimeOnly), line)
+		}
+	}
+}

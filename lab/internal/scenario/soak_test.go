@@ -1,0 +1,73 @@
+package scenario
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+)
+
+func TestRandomStepsRepeatAndCoverEveryOperation(t *testing.T) {
+	drawn := map[step]bool{}
+	for seed := range uint64(1000) {
+		servers := 1 + 2*int(seed%2)
+		steps := randomSteps(seed, servers, 8)
+		again, err := parseSteps(stepsText(randomSteps(seed, servers, 8)))
+		if err != nil || !slices.Equal(steps, again) {
+			t.Fatalf("seed %d: %v, then %v: %v", seed, steps, again, err)
+		}
+		steps = slices.DeleteFunc(steps, func(s step) bool { return s.name == "wait" || s.name == "sleep" })
+		if len(steps) != 8 {
+			t.Fatalf("seed %d: %v", seed, steps)
+		}
+		for _, s := range steps {
+			drawn[s], drawn[step{name: s.name}] = true, true
+		}
+	}
+	for _, op := range operations {
+		for _, argument := range append([]string{""}, op.arguments...) {
+			if s := (step{op.name, argument}); op.weight > 0 && !drawn[s] {
+				t.Errorf("%s is never drawn", s)
+			}
+		}
+	}
+}
+
+func TestEveryStepIsDocumented(t *testing.T) {
+	page := string(must(os.ReadFile("../../../docs/soak.md")))
+	for _, op := range operations {
+		if !strings.Contains(page, "`"+op.name+"`") && !strings.Contains(page, "`"+op.name+"=") {
+			t.Errorf("docs/soak.md lacks the step %s", op.name)
+		}
+	}
+}
+
+func TestSoakExplainsItsFailures(t *testing.T) {
+	t.Setenv("TMPDIR", t.TempDir())
+	for args, want := range map[string]string{
+		"--servers=2":           "1 or 3",
+		"--steps=0":             "between 1 and",
+		"--stall=1s":            "at least 1m",
+		"--manager=missing":     "--manager",
+		"--play=":               "empty",
+		"--play=upgrde":         "there are: upgrade",
+		"--play=bad=proxy":      "one of: apiserver",
+		"--play=revert=now":     "no argument",
+		"--play=sleep=5":        "positive duration",
+		"--play=pause --seed=1": "[play seed]",
+		"--seed=7 --servers=1":  `seed 7: --servers 1 --play "` + stepsText(randomSteps(7, 1, 8)),
+	} {
+		c := SoakCommand(func(context.Context, string, Setup, func(string)) (Lab, error) {
+			return nil, errors.New("no laboratory")
+		})
+		c.SetArgs(strings.Fields(args))
+		c.SetOut(&bytes.Buffer{})
+		c.SetErr(&bytes.Buffer{})
+		if err := c.Execute(); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: got %v, want %q", args, err, want)
+		}
+	}
+}
