@@ -141,7 +141,7 @@ $(BIN)/golangci-lint: tools/lint/go.mod tools/lint/go.sum
 unit: prerequisites envtest ## Run the tests that need no laboratory
 	go -C api test ./...
 	go test -timeout 60m ./... # a slow computer fails no test
-	go -C lab test $$(go -C lab list ./... | grep -v /scenarios)
+	go -C lab test $$(go -C lab list ./... | grep -v -e /scenarios -e /conformance)
 
 # How long each kind is looked at.
 FUZZTIME ?= 60s
@@ -186,6 +186,14 @@ SAMPLES ?= lab/samples
 .PHONY: compat
 compat: build ## Apply the manifests in SAMPLES=DIR, written for any RKE2 provider, in the laboratory, boot their servers, and print what becomes of each file
 	$(BIN)/lab compat --samples "$(SAMPLES)"
+
+# Nothing chosen: all of them. docs/conformance.md lists the names.
+SPECS ?=
+
+.PHONY: conformance
+conformance: laboratory repository ## Run Cluster API's own end-to-end specs in the laboratory; SPECS="a b" runs those
+	@$(PROGRESS) "building bin/conformance" go -C lab build -ldflags '-s -w' -o $(BIN)/conformance ./conformance
+	$(BIN)/conformance $(SPECS)
 
 # Flags of bin/bench, such as BENCH="--clusters=200 --compare=drover".
 BENCH ?=
