@@ -1,9 +1,13 @@
 package plan
 
-import "github.com/drover-project/drover/internal/model"
+import (
+	"slices"
+
+	"github.com/drover-project/drover/internal/model"
+)
 
 // keepDeletionHooks restores deletion hooks that were removed by mistake, and the
-// pre-drain hook of a Machine whose drain the Machine controller has given up.
+// pre-drain hook of a Machine that has to leave from the first step again.
 var keepDeletionHooks = Rule{
 	Name:    "keep_deletion_hooks",
 	Why:     "The host of a Machine without Drover's hooks can be deleted while etcd still lists the member, which permanently costs a vote.",
@@ -16,7 +20,7 @@ var keepDeletionHooks = Rule{
 			}
 		}
 		for _, m := range v.leaving {
-			if !m.Paused && !m.PreDrainHook && v.stageOf(m) == beforeDrain {
+			if !m.Paused && !m.PreDrainHook && v.leavesAgain(m) {
 				return do(model.RestoreHooks{Machine: m.Name})
 			}
 			if !m.Paused && v.lacksHook(m) {
@@ -25,6 +29,13 @@ var keepDeletionHooks = Rule{
 		}
 		return pass()
 	},
+}
+
+// leavesAgain reports whether the Machine controller has given up the drain, or whether
+// a drained server has become the last healthy one. Unhealthy servers then leave first.
+func (v *view) leavesAgain(m *model.Machine) bool {
+	s := v.stageOf(m)
+	return s == beforeDrain || s == drained && slices.ContainsFunc(v.leaving, v.IsUnhealthy) && v.isLastHealthy(m)
 }
 
 // lacksHook reports whether a leaving Machine lost its pre-terminate hook by

@@ -33,10 +33,9 @@ func (v *view) keepLastHealthy(m *model.Machine) (model.Decision, bool) {
 }
 
 // isLastHealthy reports whether a leaving server is healthy, and no staying server is.
-// A removal that has begun continues. So does a drain if there is no room, because
-// other deleted Machines can't leave before.
+// A removal that has begun continues.
 func (v *view) isLastHealthy(m *model.Machine) bool {
-	if !m.Node.Known || !v.joined(m) || m.HostGone() || v.IsUnhealthy(m) || v.removalIsUnderWay(m) || v.stageOf(m) == released || !m.PreDrainHook && !v.hasRoom() {
+	if !m.Node.Known || !v.joined(m) || m.HostGone() || v.IsUnhealthy(m) || v.removalIsUnderWay(m) || v.stageOf(m) == released {
 		return false
 	}
 	return !slices.ContainsFunc(v.staying, func(other *model.Machine) bool {
@@ -69,6 +68,12 @@ func (v *view) hasRoom() bool {
 	return len(v.staying)+len(v.leaving) < v.ControlPlane.Replicas+v.ControlPlane.MaxSurge+1
 }
 
+// allNeedADrain reports whether all Machines are being deleted and have a Node. A drain
+// needs a Machine that stays, so none of them can make room for a replacement.
+func (v *view) allNeedADrain() bool {
+	return len(v.staying) == 0 && !slices.ContainsFunc(v.leaving, func(m *model.Machine) bool { return m.NodeName == "" })
+}
+
 // votersToKeep is how many healthy voters must stay when a server leaves.
 func (v *view) votersToKeep() int {
 	if v.ControlPlane.MaxSurge == 0 {
@@ -89,8 +94,7 @@ func (v *view) replace(m *model.Machine, why quorum.Verdict) (model.Decision, bo
 		w.Message = held + ": " + w.Message
 		return wait(w)
 	}
-	// A drain needs one Machine that stays, also if there is no room.
-	if len(v.staying) >= v.ControlPlane.Replicas || !v.hasRoom() && len(v.staying) > 0 {
+	if len(v.staying) >= v.ControlPlane.Replicas || !v.hasRoom() && !v.allNeedADrain() {
 		return v.awaitStaying(m, held, why)
 	}
 	if w, blocked := v.cannotCreate(); blocked {

@@ -162,7 +162,8 @@ func (v *view) heldWithoutMembers(m *model.Machine) (model.Wait, bool) {
 // turnHeld holds a server that leaves like any other: one at a time, and the only
 // server only if the operator allows that.
 func (v *view) turnHeld(m *model.Machine) (model.Wait, bool) {
-	if v.leaver != nil && (!v.IsUnhealthy(m) || !v.isLastHealthy(v.leaver)) { // the last healthy server waits for this replacement
+	// The last healthy server waits for this replacement.
+	if v.leaver != nil && (!v.IsUnhealthy(m) || !v.isLastHealthy(v.leaver) || slices.ContainsFunc(v.leaving, v.IsUnhealthy)) {
 		return model.Wait{
 			Machine:  m.Name,
 			Message:  fmt.Sprintf("%s until Machine %s is gone: one server leaves at a time", notReplaced(m), v.leaver.Name),

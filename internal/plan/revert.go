@@ -34,7 +34,8 @@ func deleteJoiner(m *model.Machine) (model.Decision, bool) {
 
 // needsNoRepair reports whether an unhealthy server is the next to leave instead of
 // blocking a change. The server must report its problem: for silence, see
-// Snapshot.HasFailed. The problem must last, unless the server is the next anyway.
+// Snapshot.HasFailed. The problem must last, unless the server is the next anyway and
+// its member shows that the host runs.
 func (v *view) needsNoRepair(m *model.Machine) bool {
 	if !v.IsUnhealthy(m) || !v.isUndesired(m) || v.Unreachable(m) {
 		return false
@@ -43,7 +44,7 @@ func (v *view) needsNoRepair(m *model.Machine) bool {
 	if member, _ := v.MemberOf(m.Name); v.ControlPlane.HasMembers() && !member.Healthy() && (!member.Answers.Known || len(member.Alarms) > 0 || !v.isSpare(m)) {
 		return false
 	}
-	isNext := !m.UpToDate() && len(v.staying) > 1 && !slices.ContainsFunc(v.staying, func(other *model.Machine) bool {
+	isNext := v.ControlPlane.HasMembers() && !m.UpToDate() && len(v.staying) > 1 && !slices.ContainsFunc(v.staying, func(other *model.Machine) bool {
 		return other != m && (!other.UpToDate() || v.IsUnhealthy(other))
 	})
 	return m.UnhealthyFor >= model.FailureAfter || m.DeletionPriority || isNext

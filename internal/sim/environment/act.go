@@ -219,7 +219,7 @@ func (w *World) releasePreTerminate(on int) outcome {
 	if s.Phase() != WaitingForPreTerminate || w.runsPods(*s) {
 		out.breach = "I1: a server is released before its drain"
 	}
-	if s.Listed() && w.Initialized && !w.membersHidden() {
+	if s.Listed() && s.matched() && w.Initialized && !w.membersHidden() {
 		out.breach = "I11: a host is released while etcd lists its member"
 	}
 	s.Clear(PreDrainHook | PreTerminateHook)

@@ -71,7 +71,7 @@ const (
 // replacementBreach checks I12: a healthy server leaves only if enough other
 // servers are healthy. Enough is the number of replicas with maxSurge 1, and
 // one less with maxSurge 0. Without room for another replacement, fewer are
-// enough. The last server whose components work is never drained.
+// enough. The last server whose components work never leaves.
 func (w *World) replacementBreach(on int) string {
 	all, _ := w.machines()
 	s := w.Servers[on]
@@ -92,7 +92,7 @@ func (w *World) replacementBreach(on int) string {
 		}
 		schedules = schedules || i != on && other.Has(NodeRef) && !other.Has(ComponentFailed)
 	}
-	if room := all <= int(w.Replicas+w.Surge); enough > 0 && room || !schedules && (room || s.Has(PreDrainHook)) {
+	if enough > 0 && all <= int(w.Replicas+w.Surge) || !schedules {
 		return earlyLeave
 	}
 	return ""

@@ -64,9 +64,6 @@ func (s *Server) forgetLeaving(drains, hooksGetLost bool) {
 	if s.Phase() == WaitingForPreDrain && *s&(PreDrainHook|DrainSkipped) == 0 && !hooksGetLost {
 		s.SetPhase(Draining) // no hook is left
 	}
-	if s.Phase() >= WaitingForPreTerminate && *s&(PreDrainHook|DrainSkipped) == 0 {
-		s.SetExcluded(Included) // the pre-drain hook does not come back
-	}
 	if s.Excluded() == JustExcluded && (s.Phase() != WaitingForPreDrain || s.neverResponds() && s.Node() == Unknown) {
 		s.SetExcluded(Settled)
 	}

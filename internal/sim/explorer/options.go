@@ -96,7 +96,7 @@ func (o Options) decider() Planner {
 // one rescue, and unmatched members.
 func (o Options) room() int {
 	n := o.Servers + o.Surge + 1 + int(o.Budget[environment.ScaleUp])
-	for _, f := range []environment.Fault{environment.HostFailure, environment.HostOutage, environment.KubeletFailure, environment.EtcdFailure, environment.InfrastructureLoss, environment.EarlyStart, environment.HookLoss, environment.MachinePause, environment.SurgeChange, environment.BadChange, environment.UserDelete} {
+	for _, f := range []environment.Fault{environment.HostFailure, environment.HostOutage, environment.KubeletFailure, environment.EtcdFailure, environment.InfrastructureLoss, environment.EarlyStart, environment.HookLoss, environment.MachinePause, environment.SurgeChange, environment.BadChange, environment.UserDelete, environment.Upgrade} {
 		n += int(o.Budget[f])
 	}
 	return min(n, environment.MaxServers)

@@ -105,6 +105,10 @@ func (w *worker) sort(e *exploration, id uint32) {
 		}
 		w.Reduce(&s.world)
 		s.world.Sort()
+		if e.servers < environment.MaxServers && s.world.Servers[e.servers] != 0 {
+			w.found = &finding{state: id, move: i, breach: "I9: more servers than the faults of this exploration explain"}
+			return
+		}
 		en := entry{origin: origin{from: id, move: uint32(i)}, edge: -1, fault: s.move.fault()}
 		if s.progress {
 			en.edge = int32(len(w.edges))
