@@ -56,7 +56,7 @@ func addControlPlane(ctx context.Context, mgr ctrl.Manager, o Options) error {
 	r := &controlplane.Reconciler{
 		Client:      mgr.GetClient(),
 		Live:        mgr.GetAPIReader(),
-		Observer:    observe.New(observe.Options{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Connector: connector, BootstrapData: o.bootstrapData(), Storage: &buckets}),
+		Observer:    observe.New(observe.Options{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Connector: connector, AskSurvivors: true, BootstrapData: o.bootstrapData(), Storage: &buckets}),
 		Actor:       act.New(act.Options{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Connector: connector, Recorder: recorder}),
 		Keeper:      &upkeep.Upkeep{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Nodes: clusters, Servers: connector, Authorities: connector, Now: time.Now, CrossNamespaceReferences: o.Webhooks.CrossNamespaceReferences},
 		Clusters:    clusters,

@@ -129,6 +129,9 @@ type Etcd struct {
 	// Placeholder is the ID of the learner that BlockJoins has added, 0 for none.
 	// The placeholder is not among the Members.
 	Placeholder uint64 `json:"placeholder,string,omitzero"`
+	// Leaderless are the Nodes of the voters that respond, if no read with quorum
+	// succeeded and none of these voters has a leader. Leaderless is for reports only.
+	Leaderless []string `json:"leaderless,omitzero"`
 }
 
 // Path is a way to an etcd member.

@@ -33,6 +33,8 @@ type Options struct {
 	// Storage opens the bucket with the data of a restore. Nil means that the bucket is
 	// not checked.
 	Storage *storage.Storage
+	// AskSurvivors permits direct connections to etcd members to detect a lost quorum.
+	AskSurvivors bool
 	// Now is the clock. Nil means the wall clock.
 	Now func() time.Time
 	// Dial opens TCP connections to the registration address and to joining
@@ -80,6 +82,7 @@ func (o *Observer) Observe(ctx context.Context, s *scope.Scope) (model.Snapshot,
 	snap.ControlPlane.NetworkOptional = networkOptional(s, w)
 	snap.Etcd = o.etcd(ctx, s, w)
 	findForgotten(&snap, w)
+	o.findLeaderless(ctx, s, &snap)
 	snap.Restore = o.restore(ctx, s, w)
 	snap.RolloutSnapshot = o.rolloutSnapshot(ctx, s, snap.Machines)
 	snap.Now = o.Now()
