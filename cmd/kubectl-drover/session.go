@@ -89,7 +89,7 @@ func newSession(config *rest.Config, key client.ObjectKey) (*session, error) {
 	s := &session{client: c, denied: denied, key: key}
 	s.connector = &connect.Connector{Secrets: c, Clusters: workload.New(clusters), Members: etcd.NewPool(time.Now)}
 	s.observer = observe.New(observe.Options{
-		Client: c, Live: c, Connector: s.connector, Dial: notFromHere,
+		Client: c, Live: c, Connector: s.connector, Dial: notFromHere, AskSurvivors: true,
 		// The flags of the manager are not known here.
 		BootstrapData: bootstrapdata.Settings{CrossNamespaceReferences: true},
 	})

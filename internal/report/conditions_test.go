@@ -85,6 +85,31 @@ var cases = map[string]struct {
 			{"Available", isUnknown, "InspectionFailed", ""},
 		},
 	},
+	"a read proves quorum although two members are unreachable": {
+		change: func(in *Input) {
+			in.Snapshot.Etcd.Path = model.PortForward
+			for i := 1; i < 3; i++ {
+				in.Snapshot.Etcd.Members.Value[i].Answers = model.Unknown[bool]("no Node", now)
+			}
+		},
+		want: []want{{"EtcdClusterHealthy", isUnknown, "HealthUnknown", "no Node"}, {"Available", isTrue, "Available", ""}},
+	},
+	"one member has no space": {
+		change: func(in *Input) { in.Snapshot.Etcd.Members.Value[1].Alarms = []string{"NOSPACE"} },
+		want:   []want{{"Available", isFalse, "NotAvailable", "etcd rejects writes because of the alarm NOSPACE"}},
+	},
+	"quorum was lost a moment ago": {
+		change: func(in *Input) {
+			in.ControlPlane.Status = Make(*in).Status
+			silence(in)
+			in.Snapshot.Etcd.Leaderless = []string{"node-cp-a"}
+		},
+		want: []want{
+			{"Available", isFalse, "NotAvailable", "etcd has no quorum: the voters that respond have no leader: node-cp-a"},
+			{"EtcdClusterHealthy", isFalse, "NotHealthy", "etcd has no quorum"},
+			{"ControlPlaneComponentsHealthy", isUnknown, "ConnectionDown", ""},
+		},
+	},
 	"etcd could not be read": {
 		change: func(in *Input) {
 			in.Snapshot.Etcd.Members = model.Unknown[[]model.Member]("read tcp 10.9.9.9:41840->10.1.0.1:2379: reset", now)

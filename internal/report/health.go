@@ -4,12 +4,12 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/model"
-	"github.com/drover-project/drover/internal/quorum"
 )
 
 func (r reporter) initializedCondition() metav1.Condition {
@@ -57,6 +57,9 @@ func (r reporter) unobserved(kind string) (metav1.Condition, bool) {
 // etcd reports the health of the members in etcd's member list.
 func (r reporter) etcd() metav1.Condition {
 	const kind = controlplanev1.EtcdClusterHealthyCondition
+	if q := QuorumOf(r.Snapshot); len(r.Snapshot.Etcd.Leaderless) > 0 {
+		return no(kind, controlplanev1.NotHealthyReason, NoQuorum+": "+q.Why)
+	}
 	if c, ok := r.unobserved(kind); ok {
 		return c
 	}
@@ -179,7 +182,7 @@ func (r reporter) healthyServer(m model.Machine) (healthy, known bool) {
 		}
 		member, listed := r.Snapshot.MemberOf(m.Name)
 		switch {
-		case !listed, member.Answers.Known && !member.Healthy():
+		case !listed, member.Answers.Known && !works(member):
 			return false, true
 		case !member.Answers.Known:
 			return false, false
@@ -189,7 +192,7 @@ func (r reporter) healthyServer(m model.Machine) (healthy, known bool) {
 }
 
 // available reports whether the control plane can serve requests: the control
-// plane is initialized and has certificates, etcd has quorum, and at least one
+// plane is initialized and has certificates, etcd accepts writes, and at least one
 // server is healthy.
 func (r reporter) available(others []metav1.Condition) metav1.Condition {
 	const kind = controlplanev1.AvailableCondition
@@ -199,10 +202,10 @@ func (r reporter) available(others []metav1.Condition) metav1.Condition {
 	case !r.initialized():
 		return no(kind, controlplanev1.WaitingForRKE2ServerReason, "Waiting for the API server of the first server to respond")
 	}
-	if c, ok := r.unobserved(kind); ok {
+	missing, unclear := r.etcdProblems()
+	if c, ok := r.unobserved(kind); ok && len(missing) == 0 {
 		return c
 	}
-	missing, unclear := r.quorumProblems()
 	if c, _ := find(others, controlplanev1.CertificatesAvailableCondition); c.Status == metav1.ConditionFalse {
 		missing = append(missing, "Certificates are not available: "+c.Message)
 	} else if c.Status == metav1.ConditionUnknown {
@@ -233,29 +236,16 @@ func (r reporter) available(others []metav1.Condition) metav1.Condition {
 	}
 }
 
-// quorumProblems returns why etcd has no quorum, or why the quorum is unknown.
-// An unreachable member can be healthy.
-func (r reporter) quorumProblems() (missing, unclear []string) {
-	if !r.Snapshot.ControlPlane.HasMembers() {
-		return nil, nil
+// etcdProblems returns why etcd accepts no writes, or why that is unknown.
+func (r reporter) etcdProblems() (missing, unclear []string) {
+	switch q, alarms := QuorumOf(r.Snapshot), Alarms(r.Snapshot); {
+	case !r.Snapshot.ControlPlane.HasMembers():
+	case q.Lost:
+		missing = []string{NoQuorum + ": " + q.Why}
+	case len(alarms) > 0:
+		missing = []string{"etcd rejects writes because of the alarm " + strings.Join(alarms, ", ")}
+	case !q.Confirmed:
+		unclear = []string{"etcd: " + q.Why}
 	}
-	members := r.Snapshot.Etcd.Members
-	if !members.Known {
-		return nil, []string{"etcd's member list could not be read: " + members.Reason}
-	}
-	verdict := quorum.Has(members.Value)
-	if verdict.OK {
-		return nil, nil
-	}
-	unreachable := 0
-	for _, m := range quorum.Voters(members.Value) {
-		if !m.Answers.Known {
-			unreachable++
-		}
-	}
-	voters := len(quorum.Voters(members.Value))
-	if len(quorum.HealthyVoters(members.Value))+unreachable >= quorum.Size(voters) && voters > 0 {
-		return nil, []string{"etcd: " + verdict.Why}
-	}
-	return []string{"etcd has no quorum: " + verdict.Why}, nil
+	return missing, unclear
 }

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/drover-project/drover/internal/model"
-	"github.com/drover-project/drover/internal/quorum"
 )
 
 // MemberHealth contains the number of etcd members by state. Each member counts
@@ -18,8 +17,7 @@ type MemberHealth struct {
 	// Healthy and Unhealthy are voters. Unreachable voters have an unknown state.
 	// Joining members are learners, or have not started yet.
 	Healthy, Unhealthy, Unreachable, Joining int
-	// FailureTolerance is the number of healthy voters that can fail before quorum
-	// is lost. The number is negative once quorum is lost.
+	// FailureTolerance is Quorum.Tolerance.
 	FailureTolerance int
 }
 
@@ -41,8 +39,7 @@ func HealthOf(s model.Snapshot) MemberHealth {
 			out.Unreachable++
 		}
 	}
-	voters := quorum.Voters(s.Etcd.Members.Value)
-	out.FailureTolerance = len(quorum.HealthyVoters(s.Etcd.Members.Value)) - quorum.Size(len(voters))
+	out.FailureTolerance = QuorumOf(s).Tolerance
 	return out
 }
 

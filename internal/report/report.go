@@ -35,8 +35,7 @@ type Input struct {
 	Order []string
 	// Held are the waits that block all rollouts.
 	Held []model.Wait
-	// LastContact is when the workload API server last responded to a health probe,
-	// zero for never.
+	// LastContact is when the workload cluster was last observed, zero for never.
 	LastContact time.Time
 	// Failures are the errors of this reconcile, one sentence each.
 	Failures []string
@@ -134,7 +133,7 @@ func (r reporter) initialized() bool {
 // keepsLastConditions reports whether the previous conditions stay because the
 // workload cluster has been unreachable for a short time only.
 func (r reporter) keepsLastConditions() bool {
-	return r.initialized() && !r.Snapshot.WorkloadObserved() && !r.LastContact.IsZero() &&
+	return r.initialized() && !r.Snapshot.WorkloadObserved() && !QuorumOf(r.Snapshot).Lost && !r.LastContact.IsZero() &&
 		r.Snapshot.Now.Sub(r.LastContact) < ContactGrace
 }
 

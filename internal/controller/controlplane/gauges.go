@@ -19,6 +19,8 @@ var (
 	membersGauge          = describe("drover_etcd_members", "etcd members by state: healthy, unhealthy, unreachable (state unknown) or joining.", "state")
 	membersKnownGauge     = describe("drover_etcd_members_known", "1 while etcd's member list can be read, 0 otherwise.")
 	failureToleranceGauge = describe("drover_etcd_failure_tolerance", "Number of healthy voters that can fail before quorum is lost. Negative once quorum is lost.")
+	quorumGauge           = describe("drover_etcd_quorum_confirmed", "1 while etcd is known to have quorum, 0 if quorum is lost or unknown.")
+	alarmGauge            = describe("drover_etcd_alarm", "1 for each alarm of etcd, such as NOSPACE or CORRUPT.", "alarm")
 	upkeepGauge           = describe("drover_upkeep_failing", "1 for each step of a control plane's upkeep that fails repeatedly.", "step")
 )
 
@@ -39,8 +41,12 @@ type state struct {
 	// decided is false before the first decision.
 	decided, settled bool
 	waits            []string
-	// health is nil if the control plane has no etcd members.
+	// health is nil if the control plane has no etcd members, or is paused.
 	health *report.MemberHealth
+	quorum report.Quorum
+	alarms []string
+	// needsQuorum is false before the first server has started, and during the deletion.
+	needsQuorum bool
 	// upkeep contains the steps that fail repeatedly.
 	upkeep []string
 }
@@ -69,13 +75,17 @@ func (s *state) decide(snapshot model.Snapshot, d model.Decision) {
 	}
 	if snapshot.ControlPlane.HasMembers() {
 		health := report.HealthOf(snapshot)
-		s.health = &health
+		s.health, s.quorum, s.alarms = &health, report.QuorumOf(snapshot), report.Alarms(snapshot)
+		s.needsQuorum = snapshot.ControlPlane.Initialized && !snapshot.ControlPlane.Deleting && !snapshot.Cluster.Deleting
 	}
 }
 
+// pause removes the series of etcd, because a paused control plane is not observed.
+func (s *state) pause() { s.health = nil }
+
 // Describe implements prometheus.Collector.
 func (*gauges) Describe(to chan<- *prometheus.Desc) {
-	for _, d := range []*prometheus.Desc{waitGauge, settledGauge, membersGauge, membersKnownGauge, failureToleranceGauge, upkeepGauge} {
+	for _, d := range []*prometheus.Desc{waitGauge, settledGauge, membersGauge, membersKnownGauge, failureToleranceGauge, quorumGauge, alarmGauge, upkeepGauge} {
 		to <- d
 	}
 }
@@ -107,10 +117,18 @@ func (s state) collect(set func(d *prometheus.Desc, value float64, labels ...str
 		return
 	}
 	set(membersKnownGauge, number(s.health.Known))
+	if s.needsQuorum {
+		set(quorumGauge, number(s.quorum.Confirmed))
+	}
+	if s.quorum.Confirmed || s.quorum.Lost {
+		set(failureToleranceGauge, float64(s.quorum.Tolerance))
+	}
+	for _, alarm := range s.alarms {
+		set(alarmGauge, 1, alarm)
+	}
 	if !s.health.Known {
 		return
 	}
-	set(failureToleranceGauge, float64(s.health.FailureTolerance))
 	set(membersGauge, float64(s.health.Healthy), "healthy")
 	set(membersGauge, float64(s.health.Unhealthy), "unhealthy")
 	set(membersGauge, float64(s.health.Unreachable), "unreachable")

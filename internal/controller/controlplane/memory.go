@@ -22,6 +22,8 @@ type reported struct {
 	waits map[string]report.WaitStart
 	// phases are the deletion phases of the Machines that are being deleted.
 	phases map[string]report.PhaseStart
+	// contact is the result of lastContact while observations fail, nil otherwise.
+	contact *time.Time
 	// failure is the message of the last action, empty unless the action failed.
 	failure string
 	// upkeep is nil until the first upkeep.

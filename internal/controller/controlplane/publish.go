@@ -50,6 +50,27 @@ func (r *Reconciler) publish(ctx context.Context, s *scope.Scope, rep report.Rep
 	return later, kerrors.NewAggregate(append(errs, written.Await(ctx, r.Client, updated)))
 }
 
+// lastContact returns when the workload cluster was last observed. Between observations,
+// which are hours apart at rest, watches and the probe observe the cluster. After a failed
+// observation the probe no longer counts: an API server also answers the probe without etcd.
+func (r *Reconciler) lastContact(ctx context.Context, run run) time.Time {
+	contact := r.Clusters.GetHealthCheckingState(ctx, run.scope.ClusterKey()).LastProbeSuccessTime
+	r.memory.update(client.ObjectKeyFromObject(run.scope.ControlPlane), func(m *reported) {
+		switch {
+		case run.snapshot.WorkloadObserved():
+			m.contact, contact = nil, run.snapshot.Now
+		case m.contact != nil:
+			contact = *m.contact
+		default:
+			if m.observed.After(contact) {
+				contact = m.observed
+			}
+			m.contact = &contact
+		}
+	})
+	return contact
+}
+
 // withoutDetails returns a status without messages, and without the difference between
 // conditions that are false and unknown.
 func withoutDetails(status controlplanev1.RKE2ControlPlaneStatus) controlplanev1.RKE2ControlPlaneStatus {

@@ -121,6 +121,9 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 		return ctrl.Result{}, err
 	}
 	isPaused, _, err := paused.EnsurePausedCondition(ctx, r.Client, s.Cluster, cp)
+	if isPaused {
+		measured.gauges.update(req.NamespacedName, (*state).pause)
+	}
 	if err != nil || isPaused {
 		return ctrl.Result{}, ignoreNotFound(err)
 	}
@@ -218,12 +221,6 @@ func withoutFinalizer(all []string) []string {
 	return out
 }
 
-// lastContact returns when the workload API server last responded to a health
-// probe.
-func (r *Reconciler) lastContact(ctx context.Context, s *scope.Scope) time.Time {
-	return r.Clusters.GetHealthCheckingState(ctx, s.ClusterKey()).LastProbeSuccessTime
-}
-
 // ignoreNotFound removes errors about objects that no longer exist.
 func ignoreNotFound(err error) error { return kerrors.FilterOut(err, apierrors.IsNotFound) }
 
@@ -236,7 +233,7 @@ func (r *Reconciler) input(ctx context.Context, run run) report.Input {
 		Decision:     run.decision,
 		Order:        plan.DepartureOrder(run.snapshot),
 		Held:         plan.RolloutHeld(run.snapshot),
-		LastContact:  r.lastContact(ctx, run.scope),
+		LastContact:  r.lastContact(ctx, run),
 	}
 	for _, name := range run.scope.Names() {
 		in.Machines = append(in.Machines, run.scope.Machines[name])

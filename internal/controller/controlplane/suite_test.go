@@ -95,7 +95,10 @@ func (unreachable) GetRESTConfig(context.Context, client.ObjectKey) (*rest.Confi
 	return nil, clustercache.ErrClusterNotConnected
 }
 
-func (unreachable) GetHealthCheckingState(context.Context, client.ObjectKey) clustercache.HealthCheckingState {
+func (unreachable) GetHealthCheckingState(_ context.Context, key client.ObjectKey) clustercache.HealthCheckingState {
+	if at, ok := probeSuccesses.Load(key.Namespace); ok {
+		return clustercache.HealthCheckingState{LastProbeSuccessTime: at.(time.Time)}
+	}
 	return clustercache.HealthCheckingState{}
 }
 

@@ -53,6 +53,10 @@ type Reported struct {
 	Settled bool
 	// Health are the conditions of etcd and components that are not true.
 	Health []string
+	// QuorumLost is true when the controller has evidence that etcd has no quorum.
+	QuorumLost bool
+	// AvailableUnknown is true when the controller can't observe whether the control plane works.
+	AvailableUnknown bool
 }
 
 // Explanation is the description of a control plane.
@@ -141,6 +145,7 @@ func Explain(in Input) Explanation {
 	e.State = state(in, d, e)
 	e.Doing = doing(s, d, e)
 	e.Next, e.Options = next(d, e.State)
+	e.leadWithOutage(in)
 	return e
 }
 
@@ -208,6 +213,8 @@ func doing(s model.Snapshot, d model.Decision, e Explanation) string {
 		return "restoring data"
 	case !s.ControlPlane.Initialized:
 		return "the first server starts the cluster"
+	case slices.ContainsFunc(s.Machines, lostNode):
+		return "the Node of a server was deleted"
 	case e.Servers.Rollout > 0:
 		return "rolling out"
 	case e.Servers.Current-e.Servers.Leaving < e.Servers.Desired:

@@ -7,6 +7,7 @@ import (
 
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/quorum"
+	"github.com/drover-project/drover/internal/report"
 )
 
 // Members is etcd's own member list with the health of each member.
@@ -54,7 +55,7 @@ const voter = "voter"
 func MembersOf(s model.Snapshot, denied []Denied) Members {
 	out := Members{
 		Namespace: s.ControlPlane.Namespace, Cluster: s.Cluster.Name, Quorum: quorumLine(s), List: []Row{}, Denied: denied,
-		Path: s.Etcd.Path, Has: s.Etcd.Members.Known && quorum.Has(s.Etcd.Members.Value).OK,
+		Path: s.Etcd.Path, Has: report.QuorumOf(s).Confirmed,
 	}
 	if !s.Etcd.Members.Known {
 		out.Unknown = s.Etcd.Members.Reason
@@ -109,11 +110,14 @@ func unhealthyMembers(s model.Snapshot) []Row {
 // quorumLine returns the number of voters, healthy voters and learners, and the
 // failure tolerance.
 func quorumLine(s model.Snapshot) string {
+	q := report.QuorumOf(s)
 	switch {
 	case s.ControlPlane.Datastore == model.Inaccessible:
 		return "members are unreachable: no Secret holds etcd's certificate authorities"
 	case !s.ControlPlane.HasMembers():
 		return "external datastore, no etcd members"
+	case len(s.Etcd.Leaderless) > 0:
+		return "NO QUORUM: " + q.Why
 	case !s.Etcd.Members.Known:
 		return "unknown: " + s.Etcd.Members.Reason
 	}
@@ -133,12 +137,12 @@ func quorumLine(s model.Snapshot) string {
 		line += fmt.Sprintf(", %d unreachable", unreachable)
 	}
 	switch size := quorum.Size(voters); {
-	case healthy+unreachable < size:
+	case q.Lost:
 		return line + fmt.Sprintf(", NO QUORUM: %s required", plural(size, "healthy voter"))
-	case healthy < size:
+	case !q.Confirmed:
 		return line + fmt.Sprintf(", quorum not confirmed: %s required", plural(size, "healthy voter"))
 	}
-	return line + fmt.Sprintf(", failure tolerance %d", healthy-quorum.Size(voters))
+	return line + fmt.Sprintf(", failure tolerance %d", q.Tolerance)
 }
 
 func plural(n int, what string) string {

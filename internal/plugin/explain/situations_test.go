@@ -188,8 +188,8 @@ var usualSituations = map[string]func() *Input{
 	},
 	"quorum missing": func() *Input {
 		in := healthy(3)
-		in.silent("cp-b")
-		in.silent("cp-c")
+		in.disconnect()
+		in.Snapshot.Etcd.Leaderless = []string{"node-cp-a"}
 		in.deleted("cp-a", model.PhaseWaitingForPreTerm, ago(4*time.Minute), "")
 		return in
 	},

@@ -38,11 +38,11 @@ func concerns(o Obstacle, w model.Wait) bool {
 // stuck reports whether a wait needs an operator: because of its rule, its
 // blockers, or its duration.
 func stuck(s model.Snapshot, w model.Wait) bool {
-	if w.Rule == plan.RequireHealthyControlPlane {
-		return !slices.ContainsFunc(w.Blockers, func(b model.Blocker) bool { return starts(s, b) })
-	}
 	if w.NeedsOperator {
 		return true
+	}
+	if w.Rule == plan.RequireHealthyControlPlane {
+		return !slices.ContainsFunc(w.Blockers, func(b model.Blocker) bool { return starts(s, b) })
 	}
 	return slices.ContainsFunc(w.Blockers, func(b model.Blocker) bool { return blocked(s, b) })
 }
@@ -51,7 +51,7 @@ func blocked(s model.Snapshot, b model.Blocker) bool {
 	switch b.Kind {
 	case "Machine":
 		m, ok := s.MachineByName(b.Name)
-		return ok && (foreignHolds(m) || neverJoins(s, m))
+		return ok && (foreignHolds(m) || lostNode(m) || neverJoins(s, m))
 	case "etcd member":
 		return !slices.ContainsFunc(s.Etcd.Members.Value, func(m model.Member) bool { return m.Label() == b.Name && m.Learner })
 	case "Cluster":
@@ -68,10 +68,15 @@ func foreignHolds(m model.Machine) bool {
 	return m.Phase == model.PhaseWaitingForPreDrain && len(m.ForeignPreDrain) > 0
 }
 
+// lostNode reports whether the Node of a server that stays was deleted.
+func lostNode(m model.Machine) bool {
+	return !m.Deleting && m.NodeName != "" && m.Node.Known && !m.Node.Value.Exists
+}
+
 // starts reports whether a new server may still be starting.
 func starts(s model.Snapshot, b model.Blocker) bool {
 	m, ok := s.MachineByName(b.Name)
-	return b.Kind == "Machine" && ok && !m.Deleting && s.Now.Sub(m.Created) < model.JoinTime
+	return b.Kind == "Machine" && ok && !m.Deleting && !lostNode(m) && s.Now.Sub(m.Created) < model.JoinTime
 }
 
 // neverJoins reports whether a server had enough time to join, or can't join
@@ -95,6 +100,10 @@ func unhealthyComponents(s model.Snapshot) []string {
 	var out []string
 	for _, m := range s.Machines {
 		if m.Deleting || m.NodeName == "" || !m.Node.Known {
+			continue
+		}
+		if lostNode(m) {
+			out = append(out, "Node "+m.NodeName+" of Machine "+m.Name+" no longer exists")
 			continue
 		}
 		if !m.NodeReady() {

@@ -1,0 +1,38 @@
+package explain
+
+import (
+	"strings"
+
+	"github.com/drover-project/drover/internal/report"
+)
+
+// leadWithOutage puts a fault of the whole cluster before the current operation. The
+// advice of a rule is replaced, because such advice assumes that etcd works.
+func (e *Explanation) leadWithOutage(in Input) {
+	s := in.Snapshot
+	if !s.ControlPlane.Initialized || s.ControlPlane.Deleting || s.Cluster.Deleting || s.Restore != nil || len(s.Machines) == 0 {
+		return
+	}
+	switch q, alarms := report.QuorumOf(s), report.Alarms(s); {
+	case q.Lost, !q.Confirmed && in.Reported.QuorumLost:
+		e.block(report.NoQuorum, "Drover continues when more than half of the voters work",
+			"start the hosts of the other voters, and RKE2 on the hosts; do not delete hosts (docs/operate/quorum-lost.md)",
+			"if too many servers are lost, create an RKE2Restore (docs/operate/restore.md)")
+	case len(alarms) > 0:
+		e.block("etcd has the alarm "+strings.Join(alarms, ", "), "etcd accepts writes again when all alarms are disarmed",
+			"remove the cause and disarm the alarm (docs/operate/quorum-lost.md#etcd-has-an-alarm)")
+	case len(in.Denied) > 0 && !in.Reported.AvailableUnknown:
+		// Only a permission is missing.
+	case !s.WorkloadObserved():
+		e.Doing = "the workload cluster is unreachable"
+	case s.ControlPlane.HasMembers() && !q.Confirmed:
+		e.Doing = "the quorum of etcd is unknown"
+	}
+}
+
+func (e *Explanation) block(doing, next string, options ...string) {
+	e.Doing = doing
+	if e.State != Paused {
+		e.State, e.Next, e.Options = Blocked, next, options
+	}
+}

@@ -1,0 +1,60 @@
+package explain
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/plan"
+)
+
+// disconnect makes the workload cluster unknown.
+func (in *Input) disconnect() {
+	const why = "no connection to the workload cluster"
+	in.Limited, in.Snapshot.Etcd = "etcd members are unreachable: "+why, model.Etcd{Members: model.Unknown[[]model.Member](why, now)}
+	for i := range in.Snapshot.Machines {
+		in.Snapshot.Machines[i].Node = model.Unknown[model.Node](why, now)
+	}
+}
+
+// The first line names a fault of the cluster instead of the pending scale up.
+func TestHeadline(t *testing.T) {
+	for name, test := range map[string]struct {
+		change func(*Input)
+		want   string
+		quorum bool
+	}{
+		"healthy":     {func(*Input) {}, "scaling up", true},
+		"unreachable": {(*Input).disconnect, "the workload cluster is unreachable", false},
+		"no leader": {func(in *Input) {
+			in.disconnect()
+			in.Snapshot.Etcd.Leaderless = []string{"node-cp-a"}
+		}, "etcd has no quorum, blocked", false},
+		"only the manager reaches etcd": {func(in *Input) {
+			in.disconnect()
+			in.Reported.QuorumLost = true
+		}, "etcd has no quorum, blocked", false},
+		"no list": {func(in *Input) { in.Snapshot.Etcd = model.Etcd{} }, "the quorum of etcd is unknown", false},
+		"no space": {func(in *Input) {
+			in.member("cp-a").Alarms, in.member("cp-b").Alarms = []string{"NOSPACE"}, []string{"NOSPACE"}
+		}, "etcd has the alarm NOSPACE, blocked", true},
+		"unreachable voters": {func(in *Input) {
+			in.member("cp-b").Answers, in.member("cp-c").Answers = model.Fact[bool]{}, model.Fact[bool]{}
+		}, "scaling up", true},
+		"deleted Node": {func(in *Input) {
+			in.machine("cp-c").Node, in.machine("cp-c").Created = model.Known(model.Node{}, now), ago(time.Minute)
+		}, "the Node of a server was deleted, blocked", true},
+	} {
+		in := healthy(3)
+		in.Snapshot.ControlPlane.Replicas, in.Snapshot.Etcd.Path = 5, model.PortForward
+		test.change(in)
+		in.Decision = plan.Decide(in.Snapshot)
+		if got, _, _ := strings.Cut(Explain(*in).Text(), "\n"); !strings.Contains(got, test.want) {
+			t.Errorf("%s: %q, want %q", name, got, test.want)
+		}
+		if got := MembersOf(in.Snapshot, nil); got.Has != test.quorum || strings.Contains(got.Quorum, "failure tolerance") != test.quorum {
+			t.Errorf("%s: quorum is %v: %s", name, got.Has, got.Quorum)
+		}
+	}
+}
