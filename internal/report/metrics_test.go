@@ -20,6 +20,10 @@ func TestHealthOf(t *testing.T) {
 		t.Errorf("%+v", got)
 	}
 	silent(&in, 0)
+	if got := HealthOf(in.Snapshot); got.FailureTolerance != 0 {
+		t.Errorf("the unreachable voter may work: %+v", got)
+	}
+	silent(&in, 2)
 	if got := HealthOf(in.Snapshot); got.FailureTolerance != -1 {
 		t.Errorf("%+v", got)
 	}

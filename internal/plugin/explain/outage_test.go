@@ -43,6 +43,7 @@ func TestHeadline(t *testing.T) {
 			in.member("cp-b").Answers, in.member("cp-c").Answers = model.Fact[bool]{}, model.Fact[bool]{}
 		}, "scaling up", true},
 		"deleted Node": {func(in *Input) {
+			in.unlist("cp-c")
 			in.machine("cp-c").Node, in.machine("cp-c").Created = model.Known(model.Node{}, now), ago(time.Minute)
 		}, "the Node of a server was deleted, blocked", true},
 	} {

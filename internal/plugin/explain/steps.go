@@ -42,6 +42,9 @@ func leaving(s model.Snapshot, d model.Decision) *Leaving {
 			continue
 		}
 		step := stepOf(m, d)
+		if s.ControlPlane.HasMembers() && !s.Etcd.Members.Known && m.PreTerminateHook {
+			step = min(step, plan.Quorum) // a later step would suggest that the member is removed
+		}
 		if m.Phase == model.PhaseNotDeleting {
 			m.Phase, m.PhaseSince, m.Detail = model.PhaseNone, m.DeletingSince, ""
 		}
