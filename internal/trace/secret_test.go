@@ -25,7 +25,7 @@ var texts = []string{
 	"Decision.Rule",
 	"DeleteMachine.Machine", "DeleteMachine.Why",
 	"DropHooks.Machine",
-	"Etcd.Path",
+	"Etcd.Leaderless", "Etcd.Path",
 	"ExcludeFromLoadBalancers.Machine",
 	"Fact.Reason",
 	"Hook.Name", "Hook.Owner",
