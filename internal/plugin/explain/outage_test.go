@@ -44,6 +44,7 @@ func TestHeadline(t *testing.T) {
 		}, "scaling up", true},
 		"deleted Node": {func(in *Input) {
 			in.unlist("cp-c")
+			in.Snapshot.ControlPlane.Replicas = 3 // missing servers would be created first
 			in.machine("cp-c").Node, in.machine("cp-c").Created = model.Known(model.Node{}, now), ago(time.Minute)
 		}, "the Node of a server was deleted, blocked", true},
 	} {
