@@ -120,8 +120,7 @@ spec:
   clusterName: ${CLUSTER_NAME}
   replicas: ${WORKER_MACHINE_COUNT}
   selector:
-    matchLabels:
-      cluster.x-k8s.io/cluster-name: ${CLUSTER_NAME}
+    matchLabels: {}
   template:
     spec:
       clusterName: ${CLUSTER_NAME}

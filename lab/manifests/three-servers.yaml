@@ -88,8 +88,7 @@ spec:
   clusterName: demo
   replicas: 1
   selector:
-    matchLabels:
-      cluster.x-k8s.io/cluster-name: demo
+    matchLabels: {}
   template:
     spec:
       clusterName: demo

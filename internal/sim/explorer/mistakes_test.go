@@ -26,3 +26,10 @@ func TestMistakes(t *testing.T) {
 		}
 	}
 }
+
+// TestMistakeAndAnyFault explores one server.
+func TestMistakeAndAnyFault(t *testing.T) {
+	for _, o := range MistakePairs(1, 1) {
+		mustHold(t, o)
+	}
+}
