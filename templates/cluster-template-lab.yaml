@@ -86,8 +86,8 @@ spec:
   clusterName: ${CLUSTER_NAME}
   replicas: ${WORKER_MACHINE_COUNT}
   selector:
-    matchLabels:
-      cluster.x-k8s.io/cluster-name: ${CLUSTER_NAME}
+    # Cluster API sets labels that select only the Machines of this MachineDeployment.
+    matchLabels: {}
   template:
     spec:
       clusterName: ${CLUSTER_NAME}
