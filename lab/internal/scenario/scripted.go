@@ -47,7 +47,6 @@ var managerUpgraded = Scenario{
 var onlyServerDeleted = Scenario{
 	Name:    "only-server-deleted",
 	Purpose: "A user deletes the only Machine while a budget allows no eviction. The server is drained, and the budget holds the drain.",
-	Short:   true,
 	play: scripted(Spec{Name: "only", Servers: 1, MaxSurge: 1}, 0,
 		"protect delete=oldest expect=draining sleep=15s unprotect", inOrder, replaced(1)),
 }
