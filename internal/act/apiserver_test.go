@@ -121,12 +121,13 @@ func TestOnARealAPIServer(t *testing.T) {
 	r.Expect(m.DeletionTimestamp.IsZero()).To(BeFalse())
 
 	m.Status.Conditions = []metav1.Condition{{Type: clusterv1.MachineDeletingCondition, Status: metav1.ConditionTrue, Reason: clusterv1.MachineDeletingWaitingForPreTerminateHookReason, LastTransitionTime: metav1.Now()}}
-	m.Status.Deletion = &clusterv1.MachineDeletionStatus{WaitForPreDrainHookStartTime: metav1.Now(), WaitForPreTerminateHookStartTime: metav1.Now()}
+	m.Status.Deletion = &clusterv1.MachineDeletionStatus{WaitForPreDrainHookStartTime: metav1.Now(), NodeDrainStartTime: metav1.Now(), WaitForPreTerminateHookStartTime: metav1.Now()}
 	r.Expect(r.c.Status().Update(t.Context(), m)).To(Succeed())
 	r.Expect(r.do(model.ReleasePreDrainHook{Machine: name})).To(Succeed())
 	m = r.scope().Machines[name]
 	r.Expect(m.Annotations).NotTo(HaveKey(controlplanev1.PreDrainHookLoadBalancerExclusionAnnotation))
 	r.Expect(m.Status.Deletion.WaitForPreTerminateHookStartTime.IsZero()).To(BeTrue(), "this time disables the drain")
+	r.Expect(m.Status.Deletion.NodeDrainStartTime.IsZero()).To(BeTrue(), "the timeout begins again")
 	r.Expect(m.Status.Deletion.WaitForPreDrainHookStartTime.IsZero()).To(BeFalse())
 	r.Expect(r.do(model.ReleasePreTerminateHook{Machine: name})).To(Succeed(), "it never became a server")
 	m = r.scope().Machines[name]

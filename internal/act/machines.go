@@ -53,7 +53,8 @@ func (a *Actor) restoreHooks(ctx context.Context, s *scope.Scope, act model.Rest
 func (a *Actor) releasePreDrainHook(ctx context.Context, s *scope.Scope, act model.ReleasePreDrainHook) error {
 	if d := s.Machines[act.Machine].Status.Deletion; d != nil && !d.WaitForPreTerminateHookStartTime.IsZero() {
 		err := a.patchMachineStatus(ctx, s, act.Machine, func(status *clusterv1.MachineStatus) {
-			status.Deletion.WaitForPreTerminateHookStartTime = metav1.Time{}
+			// The wait for a replacement must not use up the timeouts.
+			status.Deletion = &clusterv1.MachineDeletionStatus{WaitForPreDrainHookStartTime: d.WaitForPreDrainHookStartTime}
 		})
 		if err != nil {
 			return err

@@ -86,10 +86,13 @@ func (v *view) joiningWait(m *model.Machine, held string) model.Wait {
 	}
 	unblock := "wait until the Machine's etcd member is a voter; if the server never joins, check the bootstrap log or delete the Machine"
 	if listed && member.Voter() {
-		unblock = "wait until the Machine has a Node; do not stop the host, because the quorum may need its member"
+		unblock = "wait until the Machine has a Node"
 	}
 	if late {
 		unblock = "check the logs on the host; if a change of the spec is the cause, set the spec back, otherwise delete the Machine"
+	}
+	if listed && member.Voter() {
+		unblock += "; do not stop the host, because the quorum may need its member"
 	}
 	w.Message = fmt.Sprintf("Machine %s is joining and waits for %s", m.Name, what)
 	w.Blockers = []model.Blocker{machineBlocker(m, unblock)}

@@ -1,10 +1,6 @@
 package plan
 
-import (
-	"slices"
-
-	"github.com/drover-project/drover/internal/model"
-)
+import "github.com/drover-project/drover/internal/model"
 
 // keepDeletionHooks restores deletion hooks that were removed by mistake, and the
 // pre-drain hook of a Machine that has to leave from the first step again.
@@ -35,7 +31,7 @@ var keepDeletionHooks = Rule{
 // a drained server has become the last healthy one. Unhealthy servers then leave first.
 func (v *view) leavesAgain(m *model.Machine) bool {
 	s := v.stageOf(m)
-	return s == beforeDrain || s == drained && slices.ContainsFunc(v.leaving, v.IsUnhealthy) && v.isLastHealthy(m)
+	return s == beforeDrain || s == drained && v.anotherLeavesUnhealthy(m) && v.isLastHealthy(m)
 }
 
 // lacksHook reports whether a leaving Machine lost its pre-terminate hook by

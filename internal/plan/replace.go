@@ -32,16 +32,31 @@ func (v *view) keepLastHealthy(m *model.Machine) (model.Decision, bool) {
 	return v.replace(m, quorum.Verdict{Why: "no healthy server would remain"})
 }
 
-// isLastHealthy reports whether a leaving server is healthy, and no staying server is.
-// A removal that has begun continues.
+// isLastHealthy reports whether a leaving server is healthy and no staying server is, or
+// whether the server has the last working API server. A removal that has begun continues.
 func (v *view) isLastHealthy(m *model.Machine) bool {
-	if !m.Node.Known || !v.joined(m) || m.HostGone() || v.IsUnhealthy(m) || v.removalIsUnderWay(m) || v.stageOf(m) == released {
+	if !m.Node.Known || !v.joined(m) || m.HostGone() || v.removalIsUnderWay(m) || v.stageOf(m) == released {
 		return false
+	}
+	if v.IsUnhealthy(m) {
+		return servesAPI(m) && !slices.ContainsFunc(v.machines, func(other *model.Machine) bool { return other != m && v.joined(other) && servesAPI(other) })
 	}
 	return !slices.ContainsFunc(v.staying, func(other *model.Machine) bool {
 		_, unhealthy := v.unhealthyWait(other)
 		return !unhealthy
 	})
+}
+
+// servesAPI reports whether the API server of a server works. A kubelet reports only
+// through that API server.
+func servesAPI(m *model.Machine) bool {
+	pod := m.Components["kube-apiserver"]
+	return m.Node.Value.Exists && m.Node.Value.Ready != model.ConditionUnknown && (pod.Value || !pod.Known)
+}
+
+// anotherLeavesUnhealthy reports whether another deleted server is unhealthy.
+func (v *view) anotherLeavesUnhealthy(than *model.Machine) bool {
+	return slices.ContainsFunc(v.leaving, func(m *model.Machine) bool { return m != than && v.IsUnhealthy(m) })
 }
 
 // mayVote reports whether the quorum may rest on a member. A member is unreachable

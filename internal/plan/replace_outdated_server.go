@@ -19,7 +19,7 @@ var replaceOutdatedServer = Rule{
 			return wait(w)
 		}
 		m := v.nextToDelete()
-		if w, refused := v.registrationRefused(); refused && !v.needsNoRepair(m) {
+		if w, refused := v.registrationRefused(); refused && (!m.Superseded || !v.needsNoRepair(m)) {
 			return wait(w)
 		}
 		if v.ControlPlane.MaxSurge > 0 && (v.acceptsJoin() || !v.needsNoRepair(m)) {

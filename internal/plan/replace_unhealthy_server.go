@@ -163,7 +163,7 @@ func (v *view) heldWithoutMembers(m *model.Machine) (model.Wait, bool) {
 // server only if the operator allows that.
 func (v *view) turnHeld(m *model.Machine) (model.Wait, bool) {
 	// The last healthy server waits for this replacement.
-	if v.leaver != nil && (!v.IsUnhealthy(m) || !v.isLastHealthy(v.leaver) || slices.ContainsFunc(v.leaving, v.IsUnhealthy)) {
+	if v.leaver != nil && (!v.IsUnhealthy(m) || !v.isLastHealthy(v.leaver) || v.anotherLeavesUnhealthy(v.leaver)) {
 		return model.Wait{
 			Machine:  m.Name,
 			Message:  fmt.Sprintf("%s until Machine %s is gone: one server leaves at a time", notReplaced(m), v.leaver.Name),

@@ -34,6 +34,7 @@ func TestRevert(t *testing.T) {
 		{name: "a correction instead", given: healthy(4, replicas(3), outdated(1, 2, 3, 4), crashes(4, "kube-scheduler", time.Hour)), action: deletes("cp-4")},
 		{name: "a component that restarts", given: healthy(3, surge(0), outdated(1, 2, 3), crashes(3, "kube-scheduler", time.Minute)), rule: waits},
 		{name: "the only server has the bad spec", given: healthy(1, outdated(1), crashes(1, "kube-scheduler", time.Hour)), action: model.CreateMachine{Purpose: model.Surge}},
+		{name: "no replacement may join", given: healthy(3, surge(0), outdated(1, 2, 3), crashes(3, "kube-scheduler", time.Hour), func(s *model.Snapshot) { s.Cluster.Registration = model.Known(false, now) }), blames: "10.0.0.1:9345"},
 		{name: "an alarm deletes no server", given: healthy(3, outdated(3), crashes(3, "etcd", time.Hour), member(3, func(m *model.Member) { m.Alarms = []string{"NOSPACE"} })), rule: waits},
 		{name: "a voter without a Node", given: healthy(2, replicas(1), outdated(2), withoutNode(2, 0), silent(2)), action: unjoined},
 		{name: "beside a deleted server", given: healthy(2, replicas(1), deleting(1, model.PhaseWaitingForPreDrain), outdated(2), withoutNode(2, 0)), action: unjoined},
@@ -48,6 +49,7 @@ func TestBadServerIsNoReplacement(t *testing.T) {
 	leaves := deleting(1, model.PhaseWaitingForPreDrain)
 	run(t, []tcase{
 		{name: "no Node", given: healthy(2, replicas(1), leaves, withoutNode(2, 0)), rule: "replacement_before_drain", blames: "cp-2"},
+		{name: "no API server, beside a smaller problem", given: healthy(2, replicas(1), leaves, crashes(1, "kube-scheduler", 0), crashes(2, "kube-apiserver", time.Hour)), rule: "replacement_before_drain", blames: "cp-2"},
 		{name: "no scheduler", given: healthy(2, replicas(1), leaves, crashes(2, "kube-scheduler", 0)), rule: "replacement_before_drain", blames: "cp-2"},
 	})
 }
@@ -100,6 +102,8 @@ func TestWaitNamesTheComponent(t *testing.T) {
 		}
 		if w := after(5 * time.Minute); !w.NeedsOperator || !strings.Contains(w.Message, want) || !strings.Contains(w.Blockers[0].Unblock, "set the spec back") {
 			t.Errorf("%s: %+v", want, w)
+		} else if strings.Contains(w.Message, "votes") != strings.Contains(w.Blockers[0].Unblock, "do not stop the host") {
+			t.Errorf("%s: the warning is for voters: %+v", want, w)
 		}
 	}
 }

@@ -142,12 +142,12 @@ func (v *view) urgency(m *model.Machine) stage {
 }
 
 // cost is what the loss of a Machine's member costs: nothing, an unhealthy
-// member, the healthy member of an unhealthy server, a healthy server.
+// member or API server, another unhealthy server, a healthy server.
 func (v *view) cost(m *model.Machine) int {
 	switch member, listed := v.MemberOf(m.Name); {
 	case !listed && v.ControlPlane.HasMembers():
 		return 0
-	case listed && !member.HealthyVoter():
+	case listed && !member.HealthyVoter(), m.Node.Known && !servesAPI(m):
 		return 1
 	case v.IsUnhealthy(m):
 		return 2

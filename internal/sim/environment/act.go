@@ -149,6 +149,7 @@ func (w *World) restoreHooks(c Choice, on int) outcome {
 	s.Set(PreTerminateHook)
 	if !c.PreTerminateOnly {
 		s.Set(PreDrainHook)
+		flag(s, DrainSkipped, s.Phase() == WaitingForPreTerminate) // an earlier drain no longer counts
 	}
 	return outcome{done: *s != before}
 }
