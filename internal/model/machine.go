@@ -81,7 +81,8 @@ type Machine struct {
 	// the server is unreachable (Snapshot.Unreachable), by Drover's own clock.
 	UnreachableFor time.Duration `json:"unreachableForNanoseconds,omitzero"`
 	// UnhealthyFor is how long Drover has observed without interruption that the
-	// server is unhealthy (Snapshot.IsUnhealthy). Each step of a join begins with zero.
+	// server is unhealthy (Snapshot.IsUnhealthy) or its member is unreachable.
+	// Each step of a join begins with zero.
 	UnhealthyFor time.Duration `json:"unhealthyForNanoseconds,omitzero"`
 
 	// Deleting is true from the deletion timestamp on.

@@ -20,7 +20,7 @@ func drainEnded(m *clusterv1.Machine, infra scope.External) bool {
 		return true // the Machine controller drains no Node whose host is being deleted
 	}
 	d, limits := cmp.Or(m.Status.Deletion, &clusterv1.MachineDeletionStatus{}), m.Spec.Deletion
-	ended := func(exclusion string, condition clusterv1.ConditionType, began metav1.Time, timeout *int32) bool {
+	ended := func(exclusion string, condition clusterv1.ConditionType, began metav1.Time, timeout *int32) bool { //nolint:staticcheck // see below
 		if _, excluded := m.Annotations[exclusion]; excluded {
 			return true
 		}

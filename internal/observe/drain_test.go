@@ -38,7 +38,7 @@ func TestDrainNeedsEvidence(t *testing.T) {
 			}
 			m.Spec.Deletion.NodeDrainTimeoutSeconds, m.Spec.Deletion.NodeVolumeDetachTimeoutSeconds = &test.timeout, &test.timeout
 			g.Expect(w.Management.Update(t.Context(), m)).To(Succeed())
-			step := func(kind clusterv1.ConditionType, status corev1.ConditionStatus) metav1.Time {
+			step := func(kind clusterv1.ConditionType, status corev1.ConditionStatus) metav1.Time { //nolint:staticcheck // Cluster API writes these
 				if status == "" {
 					return metav1.Time{}
 				}

@@ -37,8 +37,9 @@ func evidence(snap *model.Snapshot) map[string]*time.Duration {
 			// duration starts again.
 			facts[fmt.Sprintf("unreachable %s %d", m.UID, m.Node.Value.ReadySince.Unix())] = &m.UnreachableFor
 		}
-		if member, _ := snap.MemberOf(m.Name); snap.IsUnhealthy(m) {
-			facts[fmt.Sprintf("unhealthy %s %s %s", m.UID, member.Label(), m.NodeName)] = &m.UnhealthyFor
+		if member, listed := snap.MemberOf(m.Name); snap.IsUnhealthy(m) || listed && !member.Healthy() {
+			// A host that is back after a reboot begins with zero.
+			facts[fmt.Sprintf("unhealthy %s %s %s %t", m.UID, member.Label(), m.NodeName, m.NodeName != "" && snap.Unreachable(m))] = &m.UnhealthyFor
 		}
 	}
 	for i := range snap.Etcd.Members.Value {

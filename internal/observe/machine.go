@@ -51,11 +51,15 @@ func (o *Observer) machine(s *scope.Scope, m *clusterv1.Machine, w workloadView)
 	return out
 }
 
-// superseded reports whether a Machine differs from the spec in a way in which an older
-// Machine does not. Reasons that depend on the time do not count.
+// superseded reports whether a Machine differs from the spec in a part in which an older
+// Machine matches the spec. Reasons that depend on the time do not count.
 func superseded(s *scope.Scope, m *clusterv1.Machine) bool {
 	differences := func(m *clusterv1.Machine) []string {
-		return desired.Outdated(s.ControlPlane, m, s.Configs[m.Name], s.Infrastructure[m.Name].Object, time.Time{})
+		parts := desired.Outdated(s.ControlPlane, m, s.Configs[m.Name], s.Infrastructure[m.Name].Object, time.Time{})
+		for i, reason := range parts {
+			parts[i], _, _ = strings.Cut(reason, " ") // the first word names the part
+		}
+		return parts
 	}
 	own := differences(m)
 	for _, older := range s.Machines {
@@ -64,7 +68,7 @@ func superseded(s *scope.Scope, m *clusterv1.Machine) bool {
 			continue
 		}
 		shared := differences(older)
-		if slices.ContainsFunc(own, func(reason string) bool { return !slices.Contains(shared, reason) }) {
+		if slices.ContainsFunc(own, func(part string) bool { return !slices.Contains(shared, part) }) {
 			return true
 		}
 	}

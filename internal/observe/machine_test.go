@@ -126,15 +126,14 @@ func TestGoneNodeAndGoneInfrastructure(t *testing.T) {
 	g.Expect(m.InfrastructureGone).To(And(HaveField("Known", true), HaveField("Value", true)))
 }
 
-// An outdated Machine is superseded only if a later change than that of an older Machine
-// has created the Machine.
+// An outdated Machine is superseded after a revert, and not after a further change.
 func TestSuperseded(t *testing.T) {
 	g, w := NewWithT(t), clustertest.New(t, 0)
 	w.AddServer(0)
 	w.AddServer(1)
 	const earlier, later = "v1.35.0+rke2r1", "v1.37.0+rke2r1"
 	for versions, want := range map[[2]string]bool{
-		{clustertest.Version, later}: true, {earlier, later}: true, {earlier, earlier}: false, {earlier, clustertest.Version}: false,
+		{clustertest.Version, later}: true, {earlier, later}: false, {earlier, earlier}: false, {earlier, clustertest.Version}: false,
 	} {
 		s := w.Scope()
 		for i, name := range s.Names() {

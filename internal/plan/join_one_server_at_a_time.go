@@ -53,7 +53,8 @@ func (v *view) hasLeft(m *model.Machine) bool {
 	if _, listed := v.MemberOf(m.Name); listed || !v.Etcd.Members.Known || !m.Node.Known || m.MemberForgotten {
 		return false
 	}
-	return !m.Node.Value.Exists || m.Node.Value.RemovalRequested || m.Node.Value.Ready == model.ConditionUnknown
+	// A Node that does not report may remain from a former Machine with the same provider ID.
+	return !m.Node.Value.Exists || m.Node.Value.RemovalRequested && m.NodeReady() || m.UnhealthyFor >= model.JoinTime
 }
 
 // joiningWait says what a joining Machine waits for. A step of the join that takes

@@ -38,7 +38,7 @@ func (v *view) isLastHealthy(m *model.Machine) bool {
 	if !m.Node.Known || !v.joined(m) || m.HostGone() || v.removalIsUnderWay(m) || v.stageOf(m) == released {
 		return false
 	}
-	if v.IsUnhealthy(m) {
+	if member, listed := v.MemberOf(m.Name); v.IsUnhealthy(m) || listed && !member.Healthy() {
 		return servesAPI(m) && !slices.ContainsFunc(v.machines, func(other *model.Machine) bool { return other != m && v.joined(other) && servesAPI(other) })
 	}
 	return !slices.ContainsFunc(v.staying, func(other *model.Machine) bool {
@@ -112,7 +112,12 @@ func (v *view) replace(m *model.Machine, why quorum.Verdict) (model.Decision, bo
 	if len(v.staying) >= v.ControlPlane.Replicas || !v.hasRoom() && !v.allNeedADrain() {
 		return v.awaitStaying(m, held, why)
 	}
-	if w, blocked := v.cannotCreate(); blocked {
+	w, blocked := v.cannotCreate()
+	if len(v.staying) == 0 && m.UnhealthyFor >= model.FailureAfter && servesAPI(m) && v.isSpare(m) {
+		// The member of m may prevent the join, and the drain needs only the Machine.
+		w, blocked = v.cannotReplace()
+	}
+	if blocked {
 		w.Machine = m.Name
 		w.Message = held + ", and no replacement can be created: " + w.Message
 		return wait(w)
@@ -124,6 +129,14 @@ func (v *view) replace(m *model.Machine, why quorum.Verdict) (model.Decision, bo
 // created: a staying server has to become healthy, or to make room.
 func (v *view) awaitStaying(m *model.Machine, held string, why quorum.Verdict) (model.Decision, bool) {
 	if next := v.nextToDelete(); next != nil && v.needsNoRepair(next) {
+		waits := v.rolloutHeld()
+		if w, blocked := v.cannotReplace(); blocked {
+			waits = append(waits, w)
+		}
+		if len(waits) > 0 && len(v.staying) <= v.ControlPlane.Replicas {
+			waits[0].Machine, waits[0].Message = m.Name, held+": "+waits[0].Message
+			return wait(waits[0])
+		}
 		return deleteSurplus(next)
 	}
 	if why = v.unhealthyStaying(why); len(why.Members) > 0 {

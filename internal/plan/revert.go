@@ -37,6 +37,12 @@ func deleteJoiner(m *model.Machine) (model.Decision, bool) {
 // Snapshot.HasFailed. The problem must last, unless the server is the next anyway and
 // its member shows that the host runs.
 func (v *view) needsNoRepair(m *model.Machine) bool {
+	if (m.Superseded || m.DeletionPriority) && m.UnhealthyFor >= model.FailureAfter && servesAPI(m) {
+		// A bad change can also cut the path to the member of a running server.
+		if member, listed := v.MemberOf(m.Name); listed && !member.Answers.Known {
+			return v.isUndesired(m) && v.isSpare(m)
+		}
+	}
 	if !v.IsUnhealthy(m) || !v.isUndesired(m) || v.Unreachable(m) {
 		return false
 	}

@@ -41,6 +41,10 @@ func TestRevert(t *testing.T) {
 		{name: "replicas are set back", given: healthy(1, joining(2)), action: model.DeleteMachine{Machine: "cp-2", Why: "there are more servers than desired"}},
 		{name: "the new host stops", given: healthy(3, surge(0), outdated(3), dead(3), machine(3, func(m *model.Machine) { m.Superseded = true })), action: failed},
 		{name: "delete-machine", given: healthy(3, surge(0), outdated(3), dead(3), machine(3, func(m *model.Machine) { m.DeletionPriority = true })), action: failed},
+		{name: "no path to the new member", given: healthy(2, replicas(1), outdated(2), silent(2), machine(2, func(m *model.Machine) { m.Superseded, m.UnhealthyFor = true, time.Hour })), action: deletes("cp-2")},
+		{name: "the worse server leaves", given: healthy(2, replicas(1), outdated(1, 2), crashes(1, "kube-scheduler", time.Hour), crashes(2, "kube-apiserver", time.Hour)), action: deletes("cp-2")},
+		{name: "a hold applies beside a deleted server", blames: "cp", given: healthy(2, replicas(1), deleting(1, model.PhaseWaitingForPreDrain), outdated(2), crashes(2, "kube-scheduler", time.Hour),
+			func(s *model.Snapshot) { s.ControlPlane.RolloutHeld = "look first" })},
 		{name: "an old host reboots", given: healthy(3, surge(0), outdated(3), dead(3)), rule: waits},
 	})
 }
@@ -81,6 +85,7 @@ func TestMissingServerIsCreated(t *testing.T) {
 		{name: "a scheduler crashes", given: healthy(2, replicas(3), crashes(1, "kube-scheduler", 0)), action: create},
 		{name: "a firewall refuses", given: healthy(2, replicas(3), func(s *model.Snapshot) { s.Cluster.Registration = model.Known(false, now) }), action: create},
 		{name: "a Node was deleted", given: healthy(2, replicas(3), removed(2), machine(2, func(m *model.Machine) { m.Node.Value = model.Node{} })), action: create},
+		{name: "a joining server has the Node of a former one", given: healthy(2, replicas(3), dead(2), removed(2)), rule: "join_one_server_at_a_time"},
 		{name: "etcd accepts no join", given: healthy(4, replicas(5), silent(2)), blames: "cp-2"},
 	})
 }
@@ -106,4 +111,20 @@ func TestWaitNamesTheComponent(t *testing.T) {
 			t.Errorf("%s: the warning is for voters: %+v", want, w)
 		}
 	}
+}
+
+// The drain needs a new Machine, whose server can join only after the drain.
+func TestAllDeletedBesideAnUnreachableMember(t *testing.T) {
+	all := func(p model.Phase) change {
+		return func(s *model.Snapshot) {
+			for i := range s.Machines {
+				s.Machines[i].Deleting, s.Machines[i].Phase = true, p
+			}
+			s.Machines[1].UnhealthyFor = time.Hour
+		}
+	}
+	run(t, []tcase{
+		{name: "the Machine", given: healthy(3, all(model.PhaseWaitingForPreTerm), silent(2)), action: model.CreateMachine{Purpose: model.Rescue}},
+		{name: "the drain", given: healthy(3, all(model.PhaseWaitingForPreDrain), silent(2), excluded(2, time.Hour), joining(4)), action: model.ReleasePreDrainHook{Machine: "cp-2"}},
+	})
 }

@@ -28,8 +28,8 @@ const s3SecretType = "etcd.k3s.cattle.io/s3-config-secret"
 func (u *Upkeep) snapshots(ctx context.Context, s *scope.Scope) error {
 	config := desired.ServerConfig(s.ControlPlane, s.ControlPlane.Spec.ServerConfig)
 	s3 := config.Etcd.BackupConfig.S3
-	release, err := version.Parse(s.ControlPlane.Spec.Version)
-	if err != nil || s3 == nil || s3.S3CredentialSecret == nil || !release.HasS3ConfigSecret() {
+	release, _ := version.Parse(s.ControlPlane.Spec.Version)
+	if release.IsZero() || s3 == nil || s3.S3CredentialSecret == nil || !release.HasS3ConfigSecret() {
 		return nil
 	}
 	c, err := u.connected(ctx, s)

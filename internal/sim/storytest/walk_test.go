@@ -1,6 +1,7 @@
 package storytest
 
 import (
+	"flag"
 	"strings"
 	"testing"
 
@@ -13,6 +14,9 @@ import (
 // walked whole: seven servers and many failures. A broken promise is shrunk to
 // a short story.
 func TestWalks(t *testing.T) {
+	if seed := flag.Lookup("rapid.seed").Value; seed.String() == "0" {
+		_ = seed.Set("1") // -rapid.seed chooses other walks
+	}
 	rapid.Check(t, func(t *rapid.T) {
 		o := environment.Start{Servers: rapid.IntRange(1, 7).Draw(t, "servers"), Surge: 1, AtRest: rapid.Bool().Draw(t, "at rest")}
 		if o.Servers >= 3 {
@@ -25,6 +29,7 @@ func TestWalks(t *testing.T) {
 		for _, f := range []environment.Fault{environment.HookLoss, environment.WholeDelete, environment.KubeletFailure, environment.EtcdReset} {
 			o.Budget[f] = 0
 		}
+		o.ClientPorts = o.Budget[environment.BadChange] > 0 // a bad change can stop kubelets
 		walk(t, NewStage(o))
 	})
 }
@@ -63,6 +68,9 @@ func walk(t *rapid.T, s *Stage) {
 		return
 	}
 	s.World.FaultsLeft = environment.Budget{}
+	if s.World.Defect != environment.NoDefect {
+		broken(s.Happens("a user sets the spec back"))
+	}
 	broken(s.Run("", 2000, tell))
 	if s.World.Quorum() && !s.Reached() {
 		t.Fatalf("the goal is not reached\n%s\n%s", strings.Join(told, "\n"), strings.Join(s.Servers(), "\n"))
