@@ -10,6 +10,7 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/quorum"
 )
 
 func (r reporter) initializedCondition() metav1.Condition {
@@ -57,8 +58,8 @@ func (r reporter) unobserved(kind string) (metav1.Condition, bool) {
 // etcd reports the health of the members in etcd's member list.
 func (r reporter) etcd() metav1.Condition {
 	const kind = controlplanev1.EtcdClusterHealthyCondition
-	if q := QuorumOf(r.Snapshot); len(r.Snapshot.Etcd.Leaderless) > 0 {
-		return no(kind, controlplanev1.NotHealthyReason, NoQuorum+": "+q.Why)
+	if q := quorum.StateOf(r.Snapshot); len(r.Snapshot.Etcd.Leaderless) > 0 {
+		return no(kind, controlplanev1.NotHealthyReason, quorum.LostMessage+": "+q.Why)
 	}
 	if c, ok := r.unobserved(kind); ok {
 		return c
@@ -182,7 +183,7 @@ func (r reporter) healthyServer(m model.Machine) (healthy, known bool) {
 		}
 		member, listed := r.Snapshot.MemberOf(m.Name)
 		switch {
-		case !listed, member.Answers.Known && !works(member):
+		case !listed, member.Answers.Known && !quorum.Works(member):
 			return false, true
 		case !member.Answers.Known:
 			return false, false
@@ -238,10 +239,10 @@ func (r reporter) available(others []metav1.Condition) metav1.Condition {
 
 // etcdProblems returns why etcd accepts no writes, or why that is unknown.
 func (r reporter) etcdProblems() (missing, unclear []string) {
-	switch q, alarms := QuorumOf(r.Snapshot), Alarms(r.Snapshot); {
+	switch q, alarms := quorum.StateOf(r.Snapshot), quorum.Alarms(r.Snapshot); {
 	case !r.Snapshot.ControlPlane.HasMembers():
 	case q.Lost:
-		missing = []string{NoQuorum + ": " + q.Why}
+		missing = []string{quorum.LostMessage + ": " + q.Why}
 	case len(alarms) > 0:
 		missing = []string{"etcd rejects writes because of the alarm " + strings.Join(alarms, ", ")}
 	case !q.Confirmed:

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/quorum"
 )
 
 // MemberHealth contains the number of etcd members by state. Each member counts
@@ -39,7 +40,7 @@ func HealthOf(s model.Snapshot) MemberHealth {
 			out.Unreachable++
 		}
 	}
-	out.FailureTolerance = QuorumOf(s).Tolerance
+	out.FailureTolerance = quorum.StateOf(s).Tolerance
 	return out
 }
 

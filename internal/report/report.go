@@ -16,6 +16,7 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/quorum"
 )
 
 // Input is the input of a Report. Make does not modify the Input.
@@ -133,7 +134,7 @@ func (r reporter) initialized() bool {
 // keepsLastConditions reports whether the previous conditions stay because the
 // workload cluster has been unreachable for a short time only.
 func (r reporter) keepsLastConditions() bool {
-	return r.initialized() && !r.Snapshot.WorkloadObserved() && !QuorumOf(r.Snapshot).Lost && !r.LastContact.IsZero() &&
+	return r.initialized() && !r.Snapshot.WorkloadObserved() && !quorum.StateOf(r.Snapshot).Lost && !r.LastContact.IsZero() &&
 		r.Snapshot.Now.Sub(r.LastContact) < ContactGrace
 }
 

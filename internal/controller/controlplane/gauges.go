@@ -9,6 +9,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/quorum"
 	"github.com/drover-project/drover/internal/report"
 )
 
@@ -43,7 +44,7 @@ type state struct {
 	waits            []string
 	// health is nil if the control plane has no etcd members, or is paused.
 	health *report.MemberHealth
-	quorum report.Quorum
+	quorum quorum.State
 	alarms []string
 	// needsQuorum is false before the first server has started, and during the deletion.
 	needsQuorum bool
@@ -75,7 +76,7 @@ func (s *state) decide(snapshot model.Snapshot, d model.Decision) {
 	}
 	if snapshot.ControlPlane.HasMembers() {
 		health := report.HealthOf(snapshot)
-		s.health, s.quorum, s.alarms = &health, report.QuorumOf(snapshot), report.Alarms(snapshot)
+		s.health, s.quorum, s.alarms = &health, quorum.StateOf(snapshot), quorum.Alarms(snapshot)
 		s.needsQuorum = snapshot.ControlPlane.Initialized && !snapshot.ControlPlane.Deleting && !snapshot.Cluster.Deleting
 	}
 }

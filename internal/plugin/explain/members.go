@@ -7,7 +7,6 @@ import (
 
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/quorum"
-	"github.com/drover-project/drover/internal/report"
 )
 
 // Members is etcd's own member list with the health of each member.
@@ -55,7 +54,7 @@ const voter = "voter"
 func MembersOf(s model.Snapshot, denied []Denied) Members {
 	out := Members{
 		Namespace: s.ControlPlane.Namespace, Cluster: s.Cluster.Name, Quorum: quorumLine(s), List: []Row{}, Denied: denied,
-		Path: s.Etcd.Path, Has: report.QuorumOf(s).Confirmed,
+		Path: s.Etcd.Path, Has: quorum.StateOf(s).Confirmed,
 	}
 	if !s.Etcd.Members.Known {
 		out.Unknown = s.Etcd.Members.Reason
@@ -110,7 +109,7 @@ func unhealthyMembers(s model.Snapshot) []Row {
 // quorumLine returns the number of voters, healthy voters and learners, and the
 // failure tolerance.
 func quorumLine(s model.Snapshot) string {
-	q := report.QuorumOf(s)
+	q := quorum.StateOf(s)
 	switch {
 	case s.ControlPlane.Datastore == model.Inaccessible:
 		return "members are unreachable: no Secret holds etcd's certificate authorities"

@@ -3,7 +3,7 @@ package explain
 import (
 	"strings"
 
-	"github.com/drover-project/drover/internal/report"
+	"github.com/drover-project/drover/internal/quorum"
 )
 
 // leadWithOutage puts a fault of the whole cluster before the current operation. The
@@ -13,9 +13,9 @@ func (e *Explanation) leadWithOutage(in Input) {
 	if !s.ControlPlane.Initialized || s.ControlPlane.Deleting || s.Cluster.Deleting || s.Restore != nil || len(s.Machines) == 0 {
 		return
 	}
-	switch q, alarms := report.QuorumOf(s), report.Alarms(s); {
+	switch q, alarms := quorum.StateOf(s), quorum.Alarms(s); {
 	case q.Lost, !q.Confirmed && in.Reported.QuorumLost:
-		e.block(report.NoQuorum, "Drover continues when more than half of the voters work",
+		e.block(quorum.LostMessage, "Drover continues when more than half of the voters work",
 			"start the hosts of the other voters, and RKE2 on the hosts; do not delete hosts (docs/operate/quorum-lost.md)",
 			"if too many servers are lost, create an RKE2Restore (docs/operate/restore.md)")
 	case len(alarms) > 0:

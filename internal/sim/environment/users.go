@@ -3,7 +3,7 @@ package environment
 // clockSteps let the durations pass that Drover measures.
 func clockSteps(out []Step, w *World, n int8) []Step {
 	s := w.Servers[n]
-	quiet := s.Node() == Unknown || s.Node() == NoNode && s.Listed()
+	quiet := s.Node() == Unknown || s.Node() == NoNode && (s.Listed() || s.Has(NodeRef))
 	if quiet && !s.Has(UnreachableLong) && s.Machine() != NoMachine && !w.reachable(s) {
 		out = add(out, UnreachableTimeout, n)
 	}

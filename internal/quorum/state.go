@@ -1,4 +1,4 @@
-package report
+package quorum
 
 import (
 	"fmt"
@@ -6,15 +6,14 @@ import (
 	"strings"
 
 	"github.com/drover-project/drover/internal/model"
-	"github.com/drover-project/drover/internal/quorum"
 )
 
-// NoQuorum begins every message about a lost quorum.
-const NoQuorum = "etcd has no quorum"
+// LostMessage begins every message about a lost quorum.
+const LostMessage = "etcd has no quorum"
 
-// Quorum is the state of etcd's quorum for conditions, metrics and the kubectl plugin.
+// State is the state of etcd's quorum for conditions, metrics and the kubectl plugin.
 // Without evidence, the quorum is neither confirmed nor lost.
-type Quorum struct {
+type State struct {
 	Confirmed, Lost bool
 	// Tolerance is the number of voters that can certainly fail. Tolerance is negative
 	// only if quorum is lost.
@@ -23,18 +22,18 @@ type Quorum struct {
 	Why string
 }
 
-// QuorumOf returns the Quorum of a control plane with etcd members.
-func QuorumOf(s model.Snapshot) Quorum {
+// StateOf returns the State of a control plane with etcd members.
+func StateOf(s model.Snapshot) State {
 	if nodes := s.Etcd.Leaderless; len(nodes) > 0 {
-		return Quorum{Lost: true, Tolerance: -1, Why: "the voters that respond have no leader: " + strings.Join(nodes, ", ")}
+		return State{Lost: true, Tolerance: -1, Why: "the voters that respond have no leader: " + strings.Join(nodes, ", ")}
 	}
 	if !s.Etcd.Members.Known {
-		return Quorum{Why: "the member list could not be read: " + s.Etcd.Members.Reason}
+		return State{Why: "the member list could not be read: " + s.Etcd.Members.Reason}
 	}
-	voters := quorum.Voters(s.Etcd.Members.Value)
-	size, working, stopped := quorum.Size(len(voters)), 0, 0
+	voters := Voters(s.Etcd.Members.Value)
+	size, working, stopped := Size(len(voters)), 0, 0
 	for _, m := range voters {
-		if works(m) {
+		if Works(m) {
 			working++
 		} else if m.Answers.Known && !m.Answers.Value {
 			stopped++
@@ -42,18 +41,18 @@ func QuorumOf(s model.Snapshot) Quorum {
 	}
 	// On these paths the list is read linearizably, which needs quorum.
 	if s.Etcd.Path == model.PortForward || s.Etcd.Path == model.ClientPort || working >= size {
-		return Quorum{Confirmed: true, Tolerance: max(0, working-size)}
+		return State{Confirmed: true, Tolerance: max(0, working-size)}
 	}
 	why := fmt.Sprintf("%d of %d voters are healthy, %d are required", working, len(voters), size)
 	if len(voters)-stopped < size {
-		return Quorum{Lost: true, Tolerance: working - size, Why: why}
+		return State{Lost: true, Tolerance: working - size, Why: why}
 	}
-	return Quorum{Why: why}
+	return State{Why: why}
 }
 
-// works reports whether a member is healthy apart from alarms. A member with an alarm
+// Works reports whether a member is healthy apart from alarms. A member with an alarm
 // still votes.
-func works(m model.Member) bool {
+func Works(m model.Member) bool {
 	m.Alarms = nil
 	return m.Healthy()
 }
