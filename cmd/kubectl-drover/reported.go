@@ -12,7 +12,7 @@ import (
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plugin/explain"
-	"github.com/drover-project/drover/internal/quorum"
+	"github.com/drover-project/drover/internal/report"
 )
 
 // reported returns what the manager has reported in the status of a control
@@ -35,7 +35,7 @@ func reported(cp *controlplanev1.RKE2ControlPlane) explain.Reported {
 		controlplanev1.RollingOutCondition, controlplanev1.ScalingUpCondition, controlplanev1.ScalingDownCondition, controlplanev1.DeletingCondition,
 	}, changes)
 	if c := conditions.Get(cp, controlplanev1.AvailableCondition); c != nil {
-		out.QuorumLost, out.AvailableUnknown = strings.Contains(c.Message, quorum.LostMessage), c.Status == metav1.ConditionUnknown
+		out.QuorumLost, out.AvailableUnknown = strings.Contains(c.Message, report.NoQuorum), c.Status == metav1.ConditionUnknown
 	}
 	for _, kind := range []string{controlplanev1.AvailableCondition, controlplanev1.EtcdClusterHealthyCondition, controlplanev1.ControlPlaneComponentsHealthyCondition} {
 		if c := conditions.Get(cp, kind); c != nil && c.Status != metav1.ConditionTrue {

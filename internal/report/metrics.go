@@ -44,6 +44,18 @@ func HealthOf(s model.Snapshot) MemberHealth {
 	return out
 }
 
+// NoQuorum begins every message about a lost quorum.
+const NoQuorum = quorum.LostMessage
+
+// Quorum is the state of etcd's quorum, with the alarms of all members.
+type Quorum struct {
+	quorum.State
+	Alarms []string
+}
+
+// QuorumOf returns the Quorum of a Snapshot.
+func QuorumOf(s model.Snapshot) Quorum { return Quorum{quorum.StateOf(s), quorum.Alarms(s)} }
+
 // PhaseStart is the current phase of a Machine's deletion and when the phase
 // began.
 type PhaseStart struct {

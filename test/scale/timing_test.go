@@ -47,7 +47,7 @@ func TestRolloutAtARoundTripOf800ms(t *testing.T) {
 		g.Expect(management.api.Patch(ctx, obj, client.RawPatch(types.MergePatchType, []byte(text)))).To(Succeed())
 	}
 	patch(old, `{"metadata":{"finalizers":["`+clusterv1.MachineFinalizer+`"],"annotations":{"`+clusterv1.ExcludeNodeDrainingAnnotation+`":""}}}`)
-	patch(old, `{"metadata":{"finalizers":["`+clusterv1.MachineFinalizer+`"],"annotations":{"`+clusterv1.ExcludeWaitForNodeVolumeDetachAnnotation+`":""}}}`)
+	patch(old, `{"metadata":{"annotations":{"`+clusterv1.ExcludeWaitForNodeVolumeDetachAnnotation+`":""}}}`)
 	patch(cp, `{"spec":{"files":[{"path":"/etc/motd","content":"new"}]}}`)
 	m := startManager(t, management)
 

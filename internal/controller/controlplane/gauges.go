@@ -9,7 +9,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/drover-project/drover/internal/model"
-	"github.com/drover-project/drover/internal/quorum"
 	"github.com/drover-project/drover/internal/report"
 )
 
@@ -44,8 +43,7 @@ type state struct {
 	waits            []string
 	// health is nil if the control plane has no etcd members, or is paused.
 	health *report.MemberHealth
-	quorum quorum.State
-	alarms []string
+	quorum report.Quorum
 	// needsQuorum is false before the first server has started, and during the deletion.
 	needsQuorum bool
 	// upkeep contains the steps that fail repeatedly.
@@ -76,7 +74,7 @@ func (s *state) decide(snapshot model.Snapshot, d model.Decision) {
 	}
 	if snapshot.ControlPlane.HasMembers() {
 		health := report.HealthOf(snapshot)
-		s.health, s.quorum, s.alarms = &health, quorum.StateOf(snapshot), quorum.Alarms(snapshot)
+		s.health, s.quorum = &health, report.QuorumOf(snapshot)
 		s.needsQuorum = snapshot.ControlPlane.Initialized && !snapshot.ControlPlane.Deleting && !snapshot.Cluster.Deleting
 	}
 }
@@ -124,7 +122,7 @@ func (s state) collect(set func(d *prometheus.Desc, value float64, labels ...str
 	if s.quorum.Confirmed || s.quorum.Lost {
 		set(failureToleranceGauge, float64(s.quorum.Tolerance))
 	}
-	for _, alarm := range s.alarms {
+	for _, alarm := range s.quorum.Alarms {
 		set(alarmGauge, 1, alarm)
 	}
 	if !s.health.Known {
