@@ -1,11 +1,13 @@
 package scenario
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"math/rand/v2"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"strconv"
@@ -58,7 +60,7 @@ func SoakCommand(start StartFunc) *cobra.Command {
 	return c
 }
 
-func (s *soak) validate() (err error) {
+func (s *soak) validate(html string) (err error) {
 	switch {
 	case s.servers != 1 && s.servers != 3:
 		return fmt.Errorf("--servers must be 1 or 3, not %d", s.servers)
@@ -66,7 +68,13 @@ func (s *soak) validate() (err error) {
 		return fmt.Errorf("--steps must be between 1 and %d, not %d", mostSteps, s.count)
 	case s.stall < 2*lullTime:
 		return fmt.Errorf("--stall must be at least %s, not %s", 2*lullTime, s.stall)
-	case s.manager == "":
+	}
+	for flag, folder := range map[string]string{"--provider": s.provider, "--html": filepath.Dir(html)} {
+		if _, err := os.ReadDir(cmp.Or(folder, ".")); err != nil {
+			return fmt.Errorf("failed to read the folder of %s: %w", flag, err)
+		}
+	}
+	if s.manager == "" {
 		return nil
 	}
 	if s.manager, err = filepath.Abs(s.manager); err == nil {
@@ -79,7 +87,7 @@ func (s *soak) validate() (err error) {
 }
 
 func (s *soak) run(ctx context.Context, fixed bool, o Options) (err error) {
-	if err := s.validate(); err != nil {
+	if err := s.validate(o.HTML); err != nil {
 		return err
 	}
 	steps, origin := randomSteps(s.seed, s.servers, s.count), fmt.Sprintf("seed %d", s.seed)

@@ -52,6 +52,8 @@ func TestSoakExplainsItsFailures(t *testing.T) {
 		"--steps=0":             "between 1 and",
 		"--stall=1s":            "at least 1m",
 		"--manager=missing":     "--manager",
+		"--provider=missing":    "--provider",
+		"--html=missing/x.html": "--html",
 		"--play=":               "empty",
 		"--play=upgrde":         "there are: upgrade",
 		"--play=bad=proxy":      "one of: apiserver",
