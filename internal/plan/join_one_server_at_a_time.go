@@ -33,7 +33,11 @@ var joinOneServerAtATime = Rule{
 		if v.needNotJoin(m) {
 			return deleteJoiner(m)
 		}
-		return wait(v.joiningWait(m, ""))
+		waits := []model.Wait{v.joiningWait(m, "")}
+		if !m.UpToDate() {
+			waits = append(waits, v.replacementHeld()...)
+		}
+		return wait(waits...)
 	},
 }
 
@@ -63,20 +67,23 @@ func (v *view) joiningWait(m *model.Machine, held string) model.Wait {
 	member, listed := v.MemberOf(m.Name)
 	late := m.UnhealthyFor >= model.SlowJoin || listed && m.UnhealthyFor >= model.FailureAfter
 	w := model.Wait{Machine: held, NeedsOperator: late, Recheck: 5 * time.Second}
-	what := "its Node to register"
+	what, unblock := "its Node to register", v.joinAdvice(m, late)
 	switch {
 	case m.HostGone():
 		what, w.Recheck = "nothing any more: its infrastructure machine no longer exists", 0
 	case !m.InfrastructureReady:
-		what, w.Recheck = "its infrastructure to be provisioned", 0
+		what, w.Recheck, w.NeedsOperator = "its infrastructure to be provisioned", 0, v.joinTimeLeft(m) <= 0
+		unblock = "wait for the infrastructure provider, or check the Machine's condition InfrastructureReady: " +
+			"is a host free? If a change of the spec is the cause, set the spec back"
 	case listed && !member.Started():
 		what, w.Recheck = "its etcd member to start", shortly
 	case listed && member.Learner:
 		what, w.Recheck = "its etcd member to be promoted to a voter", shortly
 	case listed && member.Node != "":
 		what = "Node " + member.Node + " to get the provider ID of the Machine, from the kubelet or the cloud-controller-manager"
-	case listed:
-		what += ": the etcd member votes, and kube-apiserver or the kubelet does not work yet"
+	case listed && late:
+		what += ": the etcd member votes, and kube-apiserver or the kubelet does not work"
+	case listed: // every server votes before its Node registers
 	case m.JoinUnanswered:
 		what = "a server to answer its join request: RKE2 runs on the host, but etcd has no member of the Machine. " +
 			"A load balancer may send the request back to the joining server (docs/operate/registration.md)"
@@ -85,17 +92,24 @@ func (v *view) joiningWait(m *model.Machine, held string) model.Wait {
 	case late:
 		what += ": rke2-server has not started or has not reached the cluster"
 	}
-	unblock := "wait until the Machine's etcd member is a voter; if the server never joins, check the bootstrap log or delete the Machine"
-	if listed && member.Voter() {
-		unblock = "wait until the Machine has a Node"
-	}
-	if late {
-		unblock = "check the logs on the host; if a change of the spec is the cause, set the spec back, otherwise delete the Machine"
-	}
 	if listed && member.Voter() {
 		unblock += "; do not stop the host, because the quorum may need its member"
 	}
 	w.Message = fmt.Sprintf("Machine %s is joining and waits for %s", m.Name, what)
 	w.Blockers = []model.Blocker{machineBlocker(m, unblock)}
 	return w
+}
+
+// joinAdvice says what ends the wait for a server whose host runs.
+func (v *view) joinAdvice(m *model.Machine, late bool) string {
+	switch member, listed := v.MemberOf(m.Name); {
+	case late && v.isOnlyVoter(m):
+		return "repair the server, or correct the spec and delete the Machine: a new server then takes over the data"
+	case late:
+		return "check the logs on the host; if a change of the spec is the cause, set the spec back, otherwise delete the Machine"
+	case listed && member.Voter():
+		return "wait until the Machine has a Node"
+	default:
+		return "wait until the Machine's etcd member is a voter; if the server never joins, check the bootstrap log or delete the Machine"
+	}
 }

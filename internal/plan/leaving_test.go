@@ -104,8 +104,8 @@ func TestBeforeTheDrain(t *testing.T) {
 			rule:  "drain_before_member_removal", blames: "cp-1",
 		},
 		{
-			name:   "two deletions by a user: one more server than surge allows is made in need",
-			given:  healthy(4, replicas(3), deleting(1, model.PhaseWaitingForPreDrain), deleting(2, model.PhaseWaitingForPreDrain)),
+			name:   "two deletions by a user, both past the hook: one more server than surge allows is made in need",
+			given:  healthy(4, replicas(3), deleting(1, model.PhaseWaitingForPreTerm), deleting(2, model.PhaseDraining)),
 			action: model.CreateMachine{Purpose: model.Rescue},
 		},
 		{

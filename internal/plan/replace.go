@@ -15,7 +15,7 @@ func (v *view) makeSafe(m *model.Machine, member model.Member) (model.Decision, 
 	if !verdict.OK {
 		return v.replace(m, verdict)
 	}
-	have, want := v.healthyVotersStaying(), v.votersToKeep()
+	have, want := v.remainingAfter(m, v.votes), v.votersToKeep()
 	if have >= want || !v.mayVote(m, member) || v.isFull() || v.removalIsUnderWay(m) {
 		return v.keepLastHealthy(m)
 	}
@@ -32,8 +32,9 @@ func (v *view) keepLastHealthy(m *model.Machine) (model.Decision, bool) {
 	return v.replace(m, quorum.Verdict{Why: "no healthy server would remain"})
 }
 
-// isLastHealthy reports whether a leaving server is healthy and no staying server is, or
-// whether the server has the last working API server. A removal that has begun continues.
+// isLastHealthy reports whether a leaving server is healthy, no staying server is, and too
+// few deleted servers are; or whether the server has the last working API server. A
+// removal that has begun continues.
 func (v *view) isLastHealthy(m *model.Machine) bool {
 	if !m.Node.Known || !v.joined(m) || m.HostGone() || v.removalIsUnderWay(m) || v.stageOf(m) == released {
 		return false
@@ -41,10 +42,11 @@ func (v *view) isLastHealthy(m *model.Machine) bool {
 	if member, listed := v.MemberOf(m.Name); v.IsUnhealthy(m) || listed && !member.Healthy() {
 		return servesAPI(m) && !slices.ContainsFunc(v.machines, func(other *model.Machine) bool { return other != m && v.joined(other) && servesAPI(other) })
 	}
-	return !slices.ContainsFunc(v.staying, func(other *model.Machine) bool {
+	healthy := func(other *model.Machine) bool {
 		_, unhealthy := v.unhealthyWait(other)
 		return !unhealthy
-	})
+	}
+	return !slices.ContainsFunc(v.staying, healthy) && v.remainingAfter(m, healthy) < max(1, v.votersToKeep())
 }
 
 // servesAPI reports whether the API server of a server works. A kubelet reports only
@@ -105,6 +107,9 @@ func (v *view) replace(m *model.Machine, why quorum.Verdict) (model.Decision, bo
 		if v.needNotJoin(joiner) {
 			return deleteJoiner(joiner)
 		}
+		if d, ok := v.makeRoom(m, held); ok && !joiner.InfrastructureReady {
+			return d, true
+		}
 		w := v.joiningWait(joiner, m.Name)
 		w.Message = held + ": " + w.Message
 		return wait(w)
@@ -125,19 +130,25 @@ func (v *view) replace(m *model.Machine, why quorum.Verdict) (model.Decision, bo
 	return do(model.CreateMachine{Purpose: model.Rescue, FailureDomain: v.nextFailureDomain()})
 }
 
+// makeRoom deletes a staying server that needs no repair, so that the replacement of m
+// gets its place or its host.
+func (v *view) makeRoom(m *model.Machine, held string) (model.Decision, bool) {
+	next := v.nextToDelete()
+	if next == nil || !v.needsNoRepair(next) {
+		return pass()
+	}
+	if waits := v.replacementHeld(); len(waits) > 0 {
+		waits[0].Machine, waits[0].Message = m.Name, held+": "+waits[0].Message
+		return wait(waits[0])
+	}
+	return deleteSurplus(next)
+}
+
 // awaitStaying is for a Machine that can't leave although no further server may be
 // created: a staying server has to become healthy, or to make room.
 func (v *view) awaitStaying(m *model.Machine, held string, why quorum.Verdict) (model.Decision, bool) {
-	if next := v.nextToDelete(); next != nil && v.needsNoRepair(next) {
-		waits := v.rolloutHeld()
-		if w, blocked := v.cannotReplace(); blocked {
-			waits = append(waits, w)
-		}
-		if len(waits) > 0 && len(v.staying) <= v.ControlPlane.Replicas {
-			waits[0].Machine, waits[0].Message = m.Name, held+": "+waits[0].Message
-			return wait(waits[0])
-		}
-		return deleteSurplus(next)
+	if d, ok := v.makeRoom(m, held); ok {
+		return d, true
 	}
 	if why = v.unhealthyStaying(why); len(why.Members) > 0 {
 		return wait(v.quorumBlocked(m.Name, fmt.Sprintf("Machine %s can't leave", m.Name), why))
@@ -182,7 +193,7 @@ func (v *view) keepServing(m *model.Machine) (model.Decision, bool) {
 	if !v.mayServe(m) || v.stage == released {
 		return pass()
 	}
-	have, want := v.workingStaying(), 1
+	have, want := v.remainingAfter(m, (*model.Machine).NodeReady), 1
 	if m.PreDrainHook {
 		want = v.votersToKeep()
 	}
@@ -197,9 +208,6 @@ func (v *view) keepServing(m *model.Machine) (model.Decision, bool) {
 func (v *view) mayServe(m *model.Machine) bool {
 	return m.NodeReady() || m.NodeName != "" && !m.Node.Known && !m.HostGone()
 }
-
-// workingStaying counts the Machines that stay and whose Nodes are Ready.
-func (v *view) workingStaying() int { return len(v.staying) - len(v.idleStaying()) }
 
 // idleStaying are the Machines that stay and whose Nodes are not Ready.
 func (v *view) idleStaying() []model.Blocker {

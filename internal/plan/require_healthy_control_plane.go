@@ -95,6 +95,8 @@ func waitForServer(m *model.Machine, format string, args ...any) model.Wait {
 	unblock := "wait until the server is healthy, or repair the server"
 	if failed {
 		unblock = "repair the server, or delete its Machine"
+	} else if m.Superseded {
+		unblock = fmt.Sprintf("wait: the spec was set back, and Drover replaces the server if the problem lasts for %s", model.FailureAfter)
 	}
 	if failed && m.UpToDate() {
 		unblock += "; if a change of the spec is the cause, set the spec back instead"

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/quorum"
 )
 
 // isUndesired reports whether the spec asks for the deletion of a staying Machine, or
@@ -22,7 +23,31 @@ func (v *view) isUndesired(m *model.Machine) bool {
 // member, if there is one, leaves like every other. Without access to etcd that is
 // not possible, so a server that is only surplus joins first.
 func (v *view) needNotJoin(m *model.Machine) bool {
-	return m.NodeAbsent && v.isUndesired(m) && (!m.UpToDate() || v.ControlPlane.Datastore != model.Inaccessible)
+	if !m.NodeAbsent || !v.isUndesired(m) || m.UpToDate() && v.ControlPlane.Datastore == model.Inaccessible || v.isOnlyVoter(m) {
+		return false
+	}
+	// A Node that only lacks its provider ID may run pods, so its replacement is a rollout.
+	member, _ := v.MemberOf(m.Name)
+	return member.Node == "" || len(v.replacementHeld()) == 0
+}
+
+// replacementHeld returns what prevents the deletion of an outdated server. Nothing
+// prevents the deletion of a surplus server.
+func (v *view) replacementHeld() []model.Wait {
+	if len(v.staying) > v.ControlPlane.Replicas {
+		return nil
+	}
+	waits := v.rolloutHeld()
+	if w, blocked := v.cannotReplace(); blocked {
+		waits = append(waits, w)
+	}
+	return waits
+}
+
+// isOnlyVoter reports whether a server has the only copy of the data.
+func (v *view) isOnlyVoter(m *model.Machine) bool {
+	voters := quorum.Voters(v.Etcd.Members.Value)
+	return len(voters) == 1 && voters[0].Machine == m.Name
 }
 
 func deleteJoiner(m *model.Machine) (model.Decision, bool) {

@@ -49,6 +49,50 @@ func TestRevert(t *testing.T) {
 	})
 }
 
+// Without a cloud-controller-manager, a server works although its Machine has no Node.
+func TestNodeWithoutProviderID(t *testing.T) {
+	lacksID := func(i int) change {
+		return func(s *model.Snapshot) {
+			outdated(i)(s)
+			withoutNode(i, time.Hour)(s)
+			s.Etcd.Members.Value[i-1].Node = "h1"
+		}
+	}
+	held := func(s *model.Snapshot) { s.ControlPlane.RolloutHeld = "look first" }
+	noTemplate := func(s *model.Snapshot) { s.Cluster.Template = model.Known(false, now) }
+	deletes := model.DeleteMachine{Machine: "cp-3", Why: "the server has not joined and differs from the spec: version v1.36.3+rke2r1, desired v1.36.3+rke2r2"}
+	const waits = "join_one_server_at_a_time"
+	run(t, []tcase{
+		{name: "the only server", given: healthy(1, lacksID(1)), rule: waits, blames: "cp-1"},
+		{name: "the only server without any Node", given: healthy(1, outdated(1), withoutNode(1, time.Hour)), rule: waits, blames: "cp-1"},
+		{name: "a hold", given: healthy(3, surge(0), lacksID(3), held), rule: waits, blames: "cp"},
+		{name: "no replacement", given: healthy(3, surge(0), lacksID(3), noTemplate), rule: waits},
+		{name: "a revert", given: healthy(3, surge(0), lacksID(3)), action: deletes},
+		{name: "a surplus server", given: healthy(3, replicas(2), lacksID(3), held), action: deletes},
+	})
+}
+
+func TestNoSpareHost(t *testing.T) {
+	leaves := func(i int) change { return deleting(i, model.PhaseWaitingForPreDrain) }
+	noHost := func(i int, since time.Duration) change {
+		return func(s *model.Snapshot) {
+			joining(i)(s)
+			machine(i, func(m *model.Machine) { m.InfrastructureReady, m.SeenFor = false, since })(s)
+		}
+	}
+	run(t, []tcase{
+		{name: "the bad server frees its host", given: healthy(2, replicas(1), leaves(1), leaves(2), crashes(2, "kube-scheduler", time.Hour), excluded(2, time.Hour), noHost(3, 0)), action: model.ReleasePreDrainHook{Machine: "cp-2"}},
+		{name: "one replacement for the first of two", given: healthy(4, replicas(3), leaves(1), leaves(2), excluded(1, time.Hour)), action: model.ReleasePreDrainHook{Machine: "cp-1"}},
+		{name: "no replacement for the first of two", given: healthy(3, leaves(1), leaves(2), noHost(4, 0)), rule: "replacement_before_drain", blames: "cp-4"},
+	})
+	for since, needsOperator := range map[time.Duration]bool{model.JoinTime - time.Minute: false, model.JoinTime: true} {
+		w := plan.Decide(healthy(1, outdated(1), noHost(2, since))).Waits[0]
+		if w.NeedsOperator != needsOperator || !strings.Contains(w.Blockers[0].Unblock, "InfrastructureReady") {
+			t.Errorf("without a host for %s: %+v", since, w)
+		}
+	}
+}
+
 func TestBadServerIsNoReplacement(t *testing.T) {
 	leaves := deleting(1, model.PhaseWaitingForPreDrain)
 	run(t, []tcase{
@@ -102,8 +146,8 @@ func TestWaitNamesTheComponent(t *testing.T) {
 		after := func(d time.Duration) model.Wait {
 			return plan.Decide(healthy(2, append(given(d), replicas(1), outdated(1))...)).Waits[0]
 		}
-		if w := after(time.Minute); w.NeedsOperator {
-			t.Errorf("%s: a server that starts needs an operator: %+v", want, w)
+		if w := after(time.Minute); w.NeedsOperator || strings.Contains(w.Message, "does not work") {
+			t.Errorf("%s: a server that starts is reported as a fault: %+v", want, w)
 		}
 		if w := after(5 * time.Minute); !w.NeedsOperator || !strings.Contains(w.Message, want) || !strings.Contains(w.Blockers[0].Unblock, "set the spec back") {
 			t.Errorf("%s: %+v", want, w)

@@ -188,16 +188,24 @@ func (v *view) joined(m *model.Machine) bool {
 	return listed && member.Voter() && member.Started()
 }
 
-// healthyVotersStaying counts the Machines that stay and have a Node and a healthy
-// voter.
-func (v *view) healthyVotersStaying() int {
+// remainingAfter counts the servers that work and remain when m has left. A deleted
+// server counts while its pre-drain hook holds the server: otherwise each of several
+// deleted servers would need a spare host before the first one leaves.
+func (v *view) remainingAfter(m *model.Machine, works func(*model.Machine) bool) int {
 	n := 0
-	for _, m := range v.staying {
-		if member, ok := v.MemberOf(m.Name); ok && member.HealthyVoter() && m.NodeName != "" {
+	for _, other := range v.machines {
+		held := other.PreDrainHook && v.stageOf(other) == beforeDrain && !v.removalIsUnderWay(other)
+		if other != m && (!other.Deleting || held) && works(other) {
 			n++
 		}
 	}
 	return n
+}
+
+// votes reports whether a server has a Node and a healthy voter.
+func (v *view) votes(m *model.Machine) bool {
+	member, listed := v.MemberOf(m.Name)
+	return listed && member.HealthyVoter() && m.NodeName != ""
 }
 
 // outdated are the staying Machines that differ from the spec and may be

@@ -18,10 +18,10 @@ var waitForJoinBeforeRelease = Rule{
 	Name: "wait_for_join_before_release",
 	Why:  "A server that is released while joining can become a voter before the host is deleted, which costs the quorum.",
 	Step: MemberRemoval,
-	Next: "the server joins and is then removed like every other, or is released while a placeholder in etcd prevents the join",
+	Next: "the Machine is released while a placeholder in etcd prevents a join; a server that joins before is removed like every other",
 	Options: []string{
-		"wait until another server has joined",
-		"delete the infrastructure machine if the host never starts",
+		"no action is needed while all etcd members are healthy",
+		"do not stop the host, and do not delete the infrastructure machine of a host that runs: the server may become a voter at any moment",
 	},
 	decide: func(v *view) (model.Decision, bool) {
 		m := v.leaver
@@ -48,7 +48,7 @@ var waitForJoinBeforeRelease = Rule{
 		}
 		w.Message = fmt.Sprintf("Machine %s was deleted while joining, and the cluster could not lose the server again (%s); "+
 			"the Machine is released when its member is removed, or when Drover has blocked the join (after %s, if etcd is healthy)", m.Name, verdict.Why, model.FailureAfter)
-		w.Blockers = []model.Blocker{machineBlocker(m, "wait until etcd lists the Machine's member or another server has joined")}
+		w.Blockers = []model.Blocker{machineBlocker(m, "wait until Drover has blocked the join, or until etcd lists the Machine's member")}
 		return wait(w)
 	},
 }

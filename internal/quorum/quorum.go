@@ -58,7 +58,7 @@ func Has(members []model.Member) Verdict {
 func AfterRemoval(members []model.Member, id uint64) Verdict {
 	voters, healthy := count(members, id)
 	down := slices.ContainsFunc(members, func(m model.Member) bool { return m.ID == id && m.Answers.Known && !m.Answers.Value })
-	if now := Has(members); !now.OK && (down || healthy < Size(voters)) {
+	if now := Has(members); !now.OK && down {
 		now.Why = "a removal requires quorum: " + now.Why
 		return now
 	}

@@ -34,7 +34,7 @@ func (w *World) lastServerBreach(on int) string {
 		return ""
 	}
 	for i, other := range w.Servers {
-		if i != on && other.Machine() == Staying && w.looksHealthy(other) {
+		if i != on && other.remains() && w.looksHealthy(other) {
 			return ""
 		}
 	}

@@ -87,7 +87,7 @@ func (w *World) replacementBreach(on int) string {
 	}
 	schedules := s.Has(ComponentFailed) || s.Node() != Ready
 	for i, other := range w.Servers {
-		if other.Machine() == Staying && other.Has(NodeRef) && w.looksHealthy(other) {
+		if i != on && other.remains() && other.Has(NodeRef) && w.looksHealthy(other) {
 			enough--
 		}
 		schedules = schedules || i != on && other.Has(NodeRef) && !other.Has(ComponentFailed)
@@ -96,6 +96,11 @@ func (w *World) replacementBreach(on int) string {
 		return earlyLeave
 	}
 	return ""
+}
+
+// remains reports whether a server stays, or waits for its turn to leave.
+func (s Server) remains() bool {
+	return s.Machine() == Staying || s.Machine() == Deleting && s.Has(PreDrainHook|PreTerminateHook)
 }
 
 // orderBreach checks I16: no healthy server is replaced before a failed server.

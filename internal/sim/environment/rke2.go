@@ -23,6 +23,18 @@ func hostSteps(out []Step, w *World, n int8, quorum bool) []Step {
 	return out
 }
 
+// awaitsFreeHost reports whether a server has no host, and other servers have as many
+// hosts as replicas and surge.
+func (w *World) awaitsFreeHost(s Server) bool {
+	free := int(w.Replicas + w.Surge)
+	for _, other := range w.Servers {
+		if other.Host() != Unprovisioned && other.Host() != Deleted {
+			free--
+		}
+	}
+	return s.Host() == Unprovisioned && free <= 0
+}
+
 // provisionSteps starts a host and reports it, usually in one step. A host that
 // is still being created when its Machine is released is not reported any more.
 func provisionSteps(out []Step, s Server, n int8) []Step {

@@ -138,6 +138,9 @@ type Assumptions struct {
 	HooksGetLost bool
 	// NoHealthCheck means that no MachineHealthCheck marks failed servers.
 	NoHealthCheck bool
+	// NoSpareHost means that there are only as many hosts as replicas and surge. A further
+	// Machine waits until a host is free.
+	NoSpareHost bool
 	// Restarts lets Drover restart at any time.
 	Restarts bool
 	// Elections lets etcd lose the leader without a fault.
@@ -171,7 +174,9 @@ func (r Assumptions) Steps(out []Step, w *World) []Step {
 		if r.NodesDisappearFirst && w.deletesNode(s) {
 			out = add(out, NodeDisappears, n)
 		}
-		out = hostSteps(out, w, n, quorum)
+		if !r.NoSpareHost || !w.awaitsFreeHost(s) {
+			out = hostSteps(out, w, n, quorum)
+		}
 		out = clockSteps(out, w, n)
 		out = r.otherSteps(out, s, n)
 		out = r.faultSteps(out, w, n)

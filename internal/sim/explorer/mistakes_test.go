@@ -27,6 +27,25 @@ func TestMistakes(t *testing.T) {
 	}
 }
 
+// TestMistakesWithoutASpareHost explores bare metal and quotas: a replacement gets a
+// host only when another server has left.
+func TestMistakesWithoutASpareHost(t *testing.T) {
+	const bad, deletes = environment.BadChange, environment.UserDelete
+	for _, start := range []environment.Start{
+		{Servers: 1, Surge: 1, Budget: environment.BudgetOf(bad, deletes)},
+		{Servers: 1, Surge: 1, Budget: environment.BudgetOf(deletes, deletes)},
+		{Servers: 3, Surge: 1, Budget: environment.BudgetOf(bad, deletes)},
+		{Servers: 3, Surge: 1, Budget: environment.BudgetOf(deletes, deletes, deletes)},
+		{Servers: 3, Budget: environment.BudgetOf(bad, deletes)},
+		{Servers: 3, Budget: environment.BudgetOf(deletes, deletes)},
+	} {
+		start.AtRest, start.ClientPorts = true, true
+		t.Run(fmt.Sprintf("%s, %d bad changes, %d deletions", controlPlane(start.Servers, start.Surge), start.Budget[bad], start.Budget[deletes]), func(t *testing.T) {
+			mustHold(t, Options{Start: start, Assumptions: environment.Assumptions{NoHealthCheck: true, NoSpareHost: true}})
+		})
+	}
+}
+
 // TestMistakeAndAnyFault explores one server.
 func TestMistakeAndAnyFault(t *testing.T) {
 	for _, o := range MistakePairs(1, 1) {
