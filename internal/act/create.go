@@ -7,6 +7,7 @@ import (
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
@@ -50,6 +51,30 @@ func (a *Actor) createMachine(ctx context.Context, s *scope.Scope, act model.Cre
 		return err
 	}
 	s.Newer = append(s.Newer, server.Machine)
+	return a.resumeDeletions(ctx, s, server.Machine.Name)
+}
+
+// resumeDeletions changes the Machines whose drain the Machine controller has skipped for
+// lack of a Machine that stays. The Machine controller does not watch for such a Machine,
+// and would return to the pre-drain hook only at its next resync, within 10 minutes.
+func (a *Actor) resumeDeletions(ctx context.Context, s *scope.Scope, replacement string) error {
+	var held []*clusterv1.Machine
+	for _, m := range s.Machines {
+		if m.DeletionTimestamp.IsZero() {
+			return nil
+		}
+		if metav1.HasAnnotation(m.ObjectMeta, controlplanev1.PreDrainHookLoadBalancerExclusionAnnotation) && !metav1.HasAnnotation(m.ObjectMeta, clusterv1.PausedAnnotation) {
+			held = append(held, m)
+		}
+	}
+	for _, m := range held {
+		updated := m.DeepCopy()
+		updated.Annotations[controlplanev1.ReplacementAnnotation] = replacement
+		if err := a.Client.Patch(ctx, updated, client.MergeFrom(m)); client.IgnoreNotFound(err) != nil {
+			return fmt.Errorf("failed to annotate Machine %s with its replacement %s: %w", m.Name, replacement, err)
+		}
+		s.Newer = append(s.Newer, updated)
+	}
 	return nil
 }
 

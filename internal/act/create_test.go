@@ -95,3 +95,25 @@ func (f *fixture) expectWhole(n int) {
 		f.Expect(list.Items).To(HaveLen(n), kind)
 	}
 }
+
+func TestReplacementResumesSkippedDrains(t *testing.T) {
+	for _, allDeleted := range []bool{false, true} {
+		f := setUp(t, 3, 3)
+		f.leave("m0", model.PhaseWaitingForPreDrain)
+		f.leave("m1", model.PhaseWaitingForPreDrain)
+		if allDeleted {
+			f.leave("m2", model.PhaseWaitingForPreDrain)
+		}
+		paused := f.machine("m1")
+		paused.Annotations[clusterv1.PausedAnnotation] = ""
+		f.Expect(f.Management.Update(t.Context(), paused)).To(Succeed())
+
+		f.Expect(f.do(model.CreateMachine{Purpose: model.Rescue})).To(Succeed())
+		f.Expect(f.machine("m1").ResourceVersion).To(Equal(paused.ResourceVersion))
+		replacement, changed := f.machine("m0").Annotations[controlplanev1.ReplacementAnnotation]
+		f.Expect(changed).To(Equal(allDeleted))
+		if allDeleted {
+			f.Expect(f.machine(replacement).DeletionTimestamp).To(BeNil())
+		}
+	}
+}

@@ -79,6 +79,10 @@ const (
 	// RemediationForAnnotation, on a replacement, contains the LastRemediationStatus of the replaced server as JSON.
 	RemediationForAnnotation = "controlplane.cluster.x-k8s.io/remediation-for"
 
+	// ReplacementAnnotation contains the name of the Machine that Drover created while all Machines were being deleted.
+	// Drover never reads the annotation.
+	ReplacementAnnotation = "rke2.controlplane.cluster.x-k8s.io/replacement"
+
 	// PreTerminateHookCleanupAnnotation blocks the deletion of a Machine after the drain until its etcd member is
 	// removed.
 	PreTerminateHookCleanupAnnotation = "pre-terminate.delete.hook.machine.cluster.x-k8s.io/rke2-cleanup"
