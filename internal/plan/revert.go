@@ -46,6 +46,9 @@ func (v *view) replacementHeld() []model.Wait {
 
 // isOnlyVoter reports whether a server has the only copy of the data.
 func (v *view) isOnlyVoter(m *model.Machine) bool {
+	if v.ControlPlane.Datastore == model.Inaccessible {
+		return len(v.machines) == 1
+	}
 	voters := quorum.Voters(v.Etcd.Members.Value)
 	return len(voters) == 1 && voters[0].Machine == m.Name
 }

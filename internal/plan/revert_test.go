@@ -22,6 +22,13 @@ func withoutNode(i int, since time.Duration) change {
 	})
 }
 
+func datastore(d model.Datastore) change {
+	return func(s *model.Snapshot) {
+		s.ControlPlane.Datastore = d
+		membersUnknown(s)
+	}
+}
+
 func TestRevert(t *testing.T) {
 	deletes := func(name string) model.Action { return model.DeleteMachine{Machine: name, Why: whyOutdated} }
 	unjoined := model.DeleteMachine{Machine: "cp-2", Why: "the server has not joined and differs from the spec: version v1.36.3+rke2r1, desired v1.36.3+rke2r2"}
@@ -65,6 +72,7 @@ func TestNodeWithoutProviderID(t *testing.T) {
 	run(t, []tcase{
 		{name: "the only server", given: healthy(1, lacksID(1)), rule: waits, blames: "cp-1"},
 		{name: "the only server without any Node", given: healthy(1, outdated(1), withoutNode(1, time.Hour)), rule: waits, blames: "cp-1"},
+		{name: "the only server of a legacy cluster", given: healthy(1, outdated(1), withoutNode(1, time.Hour), datastore(model.Inaccessible)), rule: waits, blames: "cp-1"},
 		{name: "a hold", given: healthy(3, surge(0), lacksID(3), held), rule: waits, blames: "cp"},
 		{name: "no replacement", given: healthy(3, surge(0), lacksID(3), noTemplate), rule: waits},
 		{name: "a revert", given: healthy(3, surge(0), lacksID(3)), action: deletes},
@@ -84,6 +92,14 @@ func TestNoSpareHost(t *testing.T) {
 		{name: "the bad server frees its host", given: healthy(2, replicas(1), leaves(1), leaves(2), crashes(2, "kube-scheduler", time.Hour), excluded(2, time.Hour), noHost(3, 0)), action: model.ReleasePreDrainHook{Machine: "cp-2"}},
 		{name: "one replacement for the first of two", given: healthy(4, replicas(3), leaves(1), leaves(2), excluded(1, time.Hour)), action: model.ReleasePreDrainHook{Machine: "cp-1"}},
 		{name: "no replacement for the first of two", given: healthy(3, leaves(1), leaves(2), noHost(4, 0)), rule: "replacement_before_drain", blames: "cp-4"},
+	})
+	drained, create := deleting(1, model.PhaseWaitingForPreTerm), model.CreateMachine{Purpose: model.Rescue}
+	hostGone := machine(2, func(m *model.Machine) { m.InfrastructureGone = model.Known(true, now) })
+	run(t, []tcase{
+		{name: "a Node is deleted only beside a Machine that stays", given: healthy(4, replicas(3), drained, leaves(2), leaves(3), leaves(4)), action: create},
+		{name: "also without access to etcd", given: healthy(4, replicas(3), drained, leaves(2), leaves(3), leaves(4), datastore(model.Inaccessible)), action: create},
+		{name: "also with an external datastore", given: healthy(4, replicas(3), drained, leaves(2), leaves(3), leaves(4), datastore(model.External)), action: create},
+		{name: "a deleted server without a host does not remain", given: healthy(3, surge(0), drained, leaves(2), hostGone), action: create},
 	})
 	for since, needsOperator := range map[time.Duration]bool{model.JoinTime - time.Minute: false, model.JoinTime: true} {
 		w := plan.Decide(healthy(1, outdated(1), noHost(2, since))).Waits[0]

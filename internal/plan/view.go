@@ -190,11 +190,15 @@ func (v *view) joined(m *model.Machine) bool {
 
 // remainingAfter counts the servers that work and remain when m has left. A deleted
 // server counts while its pre-drain hook holds the server: otherwise each of several
-// deleted servers would need a spare host before the first one leaves.
+// deleted servers would need a spare host before the first one leaves. Without a Machine
+// that stays, none counts, because the Machine controller would not delete the Node of m.
 func (v *view) remainingAfter(m *model.Machine, works func(*model.Machine) bool) int {
+	if len(v.staying) == 0 {
+		return 0
+	}
 	n := 0
 	for _, other := range v.machines {
-		held := other.PreDrainHook && v.stageOf(other) == beforeDrain && !v.removalIsUnderWay(other)
+		held := other.PreDrainHook && v.stageOf(other) == beforeDrain && !other.HostGone() && !v.removalIsUnderWay(other)
 		if other != m && (!other.Deleting || held) && works(other) {
 			n++
 		}

@@ -100,7 +100,7 @@ func (w *World) replacementBreach(on int) string {
 
 // remains reports whether a server stays, or waits for its turn to leave.
 func (s Server) remains() bool {
-	return s.Machine() == Staying || s.Machine() == Deleting && s.Has(PreDrainHook|PreTerminateHook)
+	return s.Machine() == Staying || s.Machine() == Deleting && s.Has(PreDrainHook|PreTerminateHook) && s.Host() != Deleted
 }
 
 // orderBreach checks I16: no healthy server is replaced before a failed server.
