@@ -18,6 +18,13 @@ var confirmMemberRemoval = Rule{
 		if v.ControlPlane.HasMembers() && !v.neverBecameAServer(m) && !v.Etcd.Members.Known {
 			return wait(v.unknownMembers(m.Name, "Machine "+m.Name+" is not released"))
 		}
+		// The Machine controller deletes the Node only beside a Machine that stays. A Node that
+		// remains keeps its pods, and keeps out a new server with the same name.
+		if len(v.staying) == 0 && m.Node.Value.Exists && (v.hasRoom() || v.allNeedADrain()) {
+			if _, blocked := v.cannotCreate(); !blocked {
+				return v.create(model.Rescue)
+			}
+		}
 		return do(model.ReleasePreTerminateHook{Machine: m.Name})
 	},
 }

@@ -99,6 +99,9 @@ func TestNoSpareHost(t *testing.T) {
 		{name: "a Node is deleted only beside a Machine that stays", given: healthy(4, replicas(3), drained, leaves(2), leaves(3), leaves(4)), action: create},
 		{name: "also without access to etcd", given: healthy(4, replicas(3), drained, leaves(2), leaves(3), leaves(4), datastore(model.Inaccessible)), action: create},
 		{name: "also with an external datastore", given: healthy(4, replicas(3), drained, leaves(2), leaves(3), leaves(4), datastore(model.External)), action: create},
+		{name: "also the Node of a failed server", given: healthy(3, drained, dead(1), removed(1), leaves(2), leaves(3)), action: create},
+		{name: "unless no Machine can be created", action: model.ReleasePreTerminateHook{Machine: "cp-1"},
+			given: healthy(3, drained, dead(1), removed(1), leaves(2), leaves(3), func(s *model.Snapshot) { s.Cluster.Template = model.Known(false, now) })},
 		{name: "a deleted server without a host does not remain", given: healthy(3, surge(0), drained, leaves(2), hostGone), action: create},
 	})
 	for since, needsOperator := range map[time.Duration]bool{model.JoinTime - time.Minute: false, model.JoinTime: true} {
