@@ -1,7 +1,5 @@
 # Linters for all three modules. Run by `make lint`.
 version: "2"
-run:
-  timeout: 15m
 linters:
   default: none
   enable:
