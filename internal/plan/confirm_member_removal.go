@@ -20,7 +20,7 @@ var confirmMemberRemoval = Rule{
 		}
 		// The Machine controller deletes the Node only beside a Machine that stays. A Node that
 		// remains keeps its pods, and keeps out a new server with the same name.
-		if len(v.staying) == 0 && m.Node.Value.Exists && (v.hasRoom() || v.allNeedADrain()) {
+		if len(v.staying) == 0 && m.Node.Value.Exists && v.hasRoom() {
 			if _, blocked := v.cannotCreate(); !blocked {
 				return v.create(model.Rescue)
 			}
