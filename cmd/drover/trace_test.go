@@ -17,7 +17,7 @@ func decided(second int, rule string) trace.Record {
 	now := time.Date(2026, 12, 1, 10, 0, second, 0, time.UTC)
 	return trace.Record{
 		Time: now, ControlPlane: "default/demo", UID: "1",
-		Snapshot: model.Snapshot{Now: now}, Decision: model.Decision{Rule: rule}, Result: trace.Result{State: trace.None},
+		Snapshot: model.Observation{Now: now}, Decision: model.Decision{Rule: rule}, Result: trace.Result{State: trace.None},
 	}
 }
 

@@ -23,7 +23,7 @@ import (
 // seen is one observation of a control plane.
 type seen struct {
 	scope    *scope.Scope
-	snapshot model.Snapshot
+	snapshot model.Observation
 	// reported is the status that the manager reported.
 	reported explain.Reported
 }
@@ -54,7 +54,7 @@ func (s *session) see(ctx context.Context, change func(*scope.Scope) error) (*se
 // estimateDurations replaces the durations that the manager measures by the
 // timestamps of the API servers, because this process has just started. The
 // result is for messages only.
-func estimateDurations(s *model.Snapshot) {
+func estimateDurations(s *model.Observation) {
 	for i := range s.Machines {
 		m := &s.Machines[i]
 		m.SeenFor = s.Now.Sub(m.Created)

@@ -82,7 +82,7 @@ func (p *planning) run(ctx context.Context, s *session, replicas *int32, out io.
 
 // assume adds a warning for each unreachable member, which the forecast takes
 // for healthy.
-func (o *outlook) assume(s model.Snapshot) {
+func (o *outlook) assume(s model.Observation) {
 	for _, m := range s.Etcd.Members.Value {
 		if what, sure := m.UnhealthyReason(); !sure {
 			o.Warnings = append(o.Warnings, fmt.Sprintf("The plan assumes that etcd member %s is healthy, but the member %s", m.Label(), what))

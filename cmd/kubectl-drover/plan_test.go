@@ -19,7 +19,7 @@ import (
 )
 
 // single returns a control plane with one healthy server cp-a.
-func single() (*scope.Scope, model.Snapshot) {
+func single() (*scope.Scope, model.Observation) {
 	now := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 	sc := &scope.Scope{
 		Cluster: &clusterv1.Cluster{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "prod"}},
@@ -31,7 +31,7 @@ func single() (*scope.Scope, model.Snapshot) {
 	sc.ControlPlane.Status.Version = "v1.35.7+rke2r1"
 	sc.ControlPlane.Spec.MachineTemplate.Spec.InfrastructureRef = clusterv1.ContractVersionedObjectReference{APIGroup: "example.com", Kind: "MetalMachineTemplate", Name: "prod"}
 	sc.ControlPlane.Status.Initialization.ControlPlaneInitialized = ptr.To(true)
-	s := model.Snapshot{
+	s := model.Observation{
 		Now:          now,
 		ControlPlane: model.ControlPlane{Namespace: "shop", Name: "prod-cp", Replicas: 1, MaxSurge: 1, Initialized: true, ExcludeFromLoadBalancers: true, LoadBalancerSettle: 5 * time.Second},
 		Cluster: model.Cluster{

@@ -15,8 +15,8 @@ import (
 )
 
 // atRest returns a control plane with one server that matches the spec.
-func atRest(now time.Time) model.Snapshot {
-	return model.Snapshot{
+func atRest(now time.Time) model.Observation {
+	return model.Observation{
 		Now: now,
 		ControlPlane: model.ControlPlane{
 			Namespace: "demo", Name: "cp", Replicas: 1, MaxSurge: 1, Version: "v1.36.3+rke2r1", Initialized: true,
@@ -34,7 +34,7 @@ func atRest(now time.Time) model.Snapshot {
 }
 
 // traced writes a trace of the snapshots and returns its path.
-func traced(t *testing.T, snapshots ...model.Snapshot) string {
+func traced(t *testing.T, snapshots ...model.Observation) string {
 	t.Helper()
 	var out bytes.Buffer
 	w := trace.NewWriter(&out)

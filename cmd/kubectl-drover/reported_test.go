@@ -39,7 +39,7 @@ func TestReported(t *testing.T) {
 		cp := &controlplanev1.RKE2ControlPlane{}
 		cp.Status = report.Make(report.Input{
 			ControlPlane: cp, Cluster: &clusterv1.Cluster{}, Decision: c.decision, Failures: c.failures,
-			Snapshot: model.Snapshot{Now: at, ControlPlane: model.ControlPlane{Replicas: c.replicas}},
+			Snapshot: model.Observation{Now: at, ControlPlane: model.ControlPlane{Replicas: c.replicas}},
 		}).Status
 		got := reported(cp)
 		if len(got.Health) != 3 {

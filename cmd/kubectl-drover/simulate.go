@@ -124,7 +124,7 @@ func (s *simulation) check() error {
 		return fmt.Errorf("--without-rule %s: no rule has that name; the rules are %s", s.withoutRule, strings.Join(names, ", "))
 	}
 	rest := slices.Delete(rules, at, at+1)
-	o.Decide = func(snapshot model.Snapshot) model.Decision { return plan.DecideWith(rest, snapshot) }
+	o.Decide = func(snapshot model.Observation) model.Decision { return plan.DecideWith(rest, snapshot) }
 	return nil
 }
 

@@ -73,7 +73,7 @@ func IsRefused(err error) bool {
 // from a cache. The result is nil if the action is done, a Refused if an object has
 // changed since it was read or the snapshot is too old, and any other error if a read
 // or write failed, so that the result of the action is unknown.
-func (a *Actor) Do(ctx context.Context, s *scope.Scope, snap model.Snapshot, action model.Action) error {
+func (a *Actor) Do(ctx context.Context, s *scope.Scope, snap model.Observation, action model.Action) error {
 	changed, err := s.Changed(ctx, a.Live)
 	if changed != "" {
 		// This is no event, because the cache was outdated and the next decision follows immediately.
@@ -86,7 +86,7 @@ func (a *Actor) Do(ctx context.Context, s *scope.Scope, snap model.Snapshot, act
 	return err
 }
 
-func (a *Actor) do(ctx context.Context, s *scope.Scope, snap model.Snapshot, action model.Action) error {
+func (a *Actor) do(ctx context.Context, s *scope.Scope, snap model.Observation, action model.Action) error {
 	switch act := action.(type) {
 	case model.CreateMachine:
 		return a.createMachine(ctx, s, act)

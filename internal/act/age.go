@@ -12,7 +12,7 @@ import (
 
 // doInTime carries out an action unless the observation is too old. The remaining time is
 // the deadline of all requests, because an action may read or connect before its write.
-func (a *Actor) doInTime(ctx context.Context, s *scope.Scope, snap model.Snapshot, action model.Action) error {
+func (a *Actor) doInTime(ctx context.Context, s *scope.Scope, snap model.Observation, action model.Action) error {
 	if _, protects := action.(model.RestoreHooks); protects {
 		return a.do(ctx, s, snap, action) // late hooks are safer than none
 	}
@@ -39,7 +39,7 @@ func (a *Actor) doInTime(ctx context.Context, s *scope.Scope, snap model.Snapsho
 // read before etcd. If no member responded, no decision relies on a healthy member, and
 // the time counts from the last attempt: the timeouts of all paths to etcd together would
 // otherwise prevent every action, even a restore.
-func oldestRead(snap model.Snapshot) time.Time {
+func oldestRead(snap model.Observation) time.Time {
 	oldest := snap.Now
 	include := func(at time.Time) {
 		if !at.IsZero() && at.Before(oldest) {

@@ -38,9 +38,9 @@ func slowed(c client.WithWatch, get, list time.Duration) client.WithWatch {
 }
 
 // observedNow returns a snapshot whose Node was read some time before etcd.
-func observedNow(nodeAge time.Duration) model.Snapshot {
+func observedNow(nodeAge time.Duration) model.Observation {
 	now := time.Now()
-	return model.Snapshot{
+	return model.Observation{
 		Now: now, ControlPlane: model.ControlPlane{Datastore: model.Embedded}, Etcd: model.Etcd{Members: model.Known([]model.Member{{ID: 1}}, now)},
 		Machines: []model.Machine{{Name: "m0", NodeName: "n0", Node: model.Known(model.Node{Exists: true}, now.Add(-nodeAge))}},
 	}

@@ -62,7 +62,7 @@ func (f *fixture) record(crash func(n int) error) {
 	}
 }
 
-func (f *fixture) observe() model.Snapshot {
+func (f *fixture) observe() model.Observation {
 	f.t.Helper()
 	o := observe.New(observe.Options{Client: f.Management, Live: f.Management, Connector: f.Connector()})
 	snap, err := o.Observe(f.t.Context(), f.Scope())

@@ -17,7 +17,7 @@ import (
 
 // excludeFromLoadBalancers labels the Node, so that external load balancers
 // remove the server.
-func (a *Actor) excludeFromLoadBalancers(ctx context.Context, s *scope.Scope, snap model.Snapshot, act model.ExcludeFromLoadBalancers) error {
+func (a *Actor) excludeFromLoadBalancers(ctx context.Context, s *scope.Scope, snap model.Observation, act model.ExcludeFromLoadBalancers) error {
 	return a.patchNode(ctx, s, snap, act.Machine, func(node *corev1.Node) {
 		if node.Labels == nil {
 			node.Labels = map[string]string{}
@@ -28,7 +28,7 @@ func (a *Actor) excludeFromLoadBalancers(ctx context.Context, s *scope.Scope, sn
 
 // askForMemberRemoval sets the annotation with which RKE2 is asked to remove the
 // member of a Node. RKE2 stops the static pods of the server at the same time.
-func (a *Actor) askForMemberRemoval(ctx context.Context, s *scope.Scope, snap model.Snapshot, act model.RequestMemberRemoval) error {
+func (a *Actor) askForMemberRemoval(ctx context.Context, s *scope.Scope, snap model.Observation, act model.RequestMemberRemoval) error {
 	return a.patchNode(ctx, s, snap, act.Machine, func(node *corev1.Node) {
 		if node.Annotations == nil {
 			node.Annotations = map[string]string{}
@@ -37,7 +37,7 @@ func (a *Actor) askForMemberRemoval(ctx context.Context, s *scope.Scope, snap mo
 	})
 }
 
-func (a *Actor) patchNode(ctx context.Context, s *scope.Scope, snap model.Snapshot, machine string, change func(*corev1.Node)) error {
+func (a *Actor) patchNode(ctx context.Context, s *scope.Scope, snap model.Observation, machine string, change func(*corev1.Node)) error {
 	session, err := a.open(ctx, s)
 	if err != nil {
 		return err
@@ -54,7 +54,7 @@ func (a *Actor) patchNode(ctx context.Context, s *scope.Scope, snap model.Snapsh
 }
 
 // moveLeader moves the leadership and verifies the result with the new leader.
-func (a *Actor) moveLeader(ctx context.Context, s *scope.Scope, snap model.Snapshot, act model.MoveLeader) error {
+func (a *Actor) moveLeader(ctx context.Context, s *scope.Scope, snap model.Observation, act model.MoveLeader) error {
 	access, err := a.members(ctx, s)
 	if err != nil {
 		return err
@@ -79,7 +79,7 @@ func (a *Actor) moveLeader(ctx context.Context, s *scope.Scope, snap model.Snaps
 // removeMember removes a member through another voter and then reads the member
 // list. Only the member list shows whether the member is removed, because a
 // request can time out after the removal.
-func (a *Actor) removeMember(ctx context.Context, s *scope.Scope, snap model.Snapshot, act model.RemoveMember) error {
+func (a *Actor) removeMember(ctx context.Context, s *scope.Scope, snap model.Observation, act model.RemoveMember) error {
 	access, err := a.members(ctx, s)
 	if err != nil {
 		return err
@@ -108,7 +108,7 @@ func (a *Actor) removeMember(ctx context.Context, s *scope.Scope, snap model.Sna
 }
 
 // blockJoins adds the placeholder. The next observation shows whether a server was faster.
-func (a *Actor) blockJoins(ctx context.Context, s *scope.Scope, snap model.Snapshot) error {
+func (a *Actor) blockJoins(ctx context.Context, s *scope.Scope, snap model.Observation) error {
 	access, err := a.members(ctx, s)
 	if err != nil {
 		return err
@@ -129,7 +129,7 @@ func (a *Actor) members(ctx context.Context, s *scope.Scope) (*etcd.Cluster, err
 }
 
 // nodeOf returns the target through which a member is reached.
-func nodeOf(snap model.Snapshot, member uint64) string {
+func nodeOf(snap model.Observation, member uint64) string {
 	for _, m := range snap.Etcd.Members.Value {
 		if m.ID == member {
 			return cmp.Or(m.Node, etcd.MachineTarget(m.Machine))
@@ -140,7 +140,7 @@ func nodeOf(snap model.Snapshot, member uint64) string {
 
 // otherVoter returns the node of a healthy voter other than the given member,
 // the leader if possible.
-func otherVoter(snap model.Snapshot, member uint64) (string, error) {
+func otherVoter(snap model.Observation, member uint64) (string, error) {
 	best := ""
 	for _, m := range quorum.HealthyVoters(snap.Etcd.Members.Value) {
 		if m.ID != member && (m.Node != "" || m.Machine != "") && (best == "" || m.Leader) {

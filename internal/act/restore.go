@@ -88,7 +88,7 @@ func (a *Actor) adoptIdentity(ctx context.Context, s *scope.Scope) error {
 
 // deleteFormerNodes deletes the Nodes of former servers. RKE2 deletes their
 // passwords.
-func (a *Actor) deleteFormerNodes(ctx context.Context, s *scope.Scope, snap model.Snapshot) error {
+func (a *Actor) deleteFormerNodes(ctx context.Context, s *scope.Scope, snap model.Observation) error {
 	session, err := a.open(ctx, s)
 	if err != nil {
 		return err

@@ -40,18 +40,18 @@ var mayImport = map[string][]string{
 	"internal/render":        {"internal/version", "api"},
 	"internal/management":    {"internal/version", "api"},
 	"internal/workload":      {"internal/model", "internal/version", "internal/management", "api"},
-	"internal/snapshot":      {"internal/management", "api"},
+	"internal/backup":        {"internal/management", "api"},
 	"internal/bootstrapdata": {"internal/version", "internal/report", "internal/render", "internal/management", "internal/workload", "api"},
-	"internal/observe":       {"internal/snapshot", "internal/model", "internal/version", "internal/management", "internal/workload", "internal/bootstrapdata", "api"},
+	"internal/observe":       {"internal/backup", "internal/model", "internal/version", "internal/management", "internal/workload", "internal/bootstrapdata", "api"},
 	"internal/act":           {"internal/model", "internal/quorum", "internal/version", "internal/management", "internal/workload", "api"},
-	"internal/upkeep":        {"internal/snapshot", "internal/model", "internal/version", "internal/management", "internal/workload", "api"},
+	"internal/upkeep":        {"internal/backup", "internal/model", "internal/version", "internal/management", "internal/workload", "api"},
 	"internal/conversion":    {"api"},
 	"internal/admission":     {"internal/version", "internal/render", "api"},
 	"internal/certificates":  {},
 	"internal/controller": {
 		"internal/conversion", "internal/admission", "internal/certificates", "internal/model", "internal/version", "internal/plan",
 		"internal/report", "internal/render", "internal/management", "internal/workload", "internal/bootstrapdata", "internal/observe",
-		"internal/act", "internal/upkeep", "internal/snapshot", "internal/trace", "api",
+		"internal/act", "internal/upkeep", "internal/backup", "internal/trace", "api",
 	},
 	"internal/plugin": {"internal/model", "internal/quorum", "internal/plan", "internal/sim", "internal/management", "internal/workload", "api"},
 	"cmd": {
@@ -155,7 +155,7 @@ func TestPurePackagesReachNoIO(t *testing.T) {
 	}
 }
 
-// The clock enters pure packages only as Snapshot.Now.
+// The clock enters pure packages only as Observation.Now.
 func TestPurePackagesHaveNoClock(t *testing.T) {
 	clock := []string{"Now", "Since", "Until", "Sleep", "After", "Tick", "NewTimer", "NewTicker", "AfterFunc"}
 	for _, p := range list(t) {

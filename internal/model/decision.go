@@ -2,7 +2,7 @@ package model
 
 import "time"
 
-// Decision is the planner's answer to a Snapshot: one Action, or one or more
+// Decision is the planner's answer to an Observation: one Action, or one or more
 // Waits, or neither when nothing is left to do.
 type Decision struct {
 	// Rule is the name of the rule that decided.

@@ -12,14 +12,14 @@ const FailureAfter = 2 * time.Minute
 
 // WorkloadObserved reports whether any part of the workload cluster could be
 // observed.
-func (s *Snapshot) WorkloadObserved() bool {
+func (s *Observation) WorkloadObserved() bool {
 	return s.Etcd.Members.Known || slices.ContainsFunc(s.Machines, func(m Machine) bool { return m.Node.Known })
 }
 
 // Unreachable reports whether neither the kubelet nor the etcd member of a
 // server gives a sign of life. A Node that is not Ready is a sign of life: only
 // a running kubelet reports that. What could not be read proves nothing.
-func (s *Snapshot) Unreachable(m *Machine) bool {
+func (s *Observation) Unreachable(m *Machine) bool {
 	kubeletReports := m.Node.Value.Exists && m.Node.Value.Ready != ConditionUnknown
 	if !m.Node.Known && !m.NodeAbsent || kubeletReports {
 		return false
@@ -34,7 +34,7 @@ func (s *Snapshot) Unreachable(m *Machine) bool {
 
 // IsUnhealthy reports whether a provisioned server is known not to work: the Node is
 // missing or not Ready, or a component or the etcd member reports a problem.
-func (s *Snapshot) IsUnhealthy(m *Machine) bool {
+func (s *Observation) IsUnhealthy(m *Machine) bool {
 	if m.NodeAbsent && m.InfrastructureReady || m.Node.Known && s.IsNotReady(m) || m.HasUnhealthyComponent() {
 		return true
 	}
@@ -44,7 +44,7 @@ func (s *Snapshot) IsUnhealthy(m *Machine) bool {
 
 // IsNotReady reports whether the Node is worse than it can be. Without a CNI a
 // Node is never Ready, but its kubelet reports.
-func (s *Snapshot) IsNotReady(m *Machine) bool {
+func (s *Observation) IsNotReady(m *Machine) bool {
 	lacksNetworkOnly := s.ControlPlane.NetworkOptional && m.Node.Known && m.Node.Value.Exists && m.Node.Value.Ready == ConditionFalse
 	return !m.NodeReady() && !lacksNetworkOnly
 }
@@ -64,7 +64,7 @@ func (m *Machine) HasUnhealthyComponent() bool {
 // An unreachable server counts as failed only if a replacement was requested: a
 // user deleted the Machine, chose the Machine for deletion or took back the change
 // that created the Machine, or a MachineHealthCheck marked the Machine.
-func (s *Snapshot) HasFailed(m *Machine) (evidence string, failed bool) {
+func (s *Observation) HasFailed(m *Machine) (evidence string, failed bool) {
 	member, _ := s.MemberOf(m.Name)
 	switch {
 	case member.Answers.Known && member.Answers.Value:

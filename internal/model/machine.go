@@ -78,10 +78,10 @@ type Machine struct {
 	// restart of Drover begins with zero.
 	SeenFor time.Duration `json:"seenForNanoseconds,omitzero"`
 	// UnreachableFor is how long Drover has observed without interruption that
-	// the server is unreachable (Snapshot.Unreachable), by Drover's own clock.
+	// the server is unreachable (Observation.Unreachable), by Drover's own clock.
 	UnreachableFor time.Duration `json:"unreachableForNanoseconds,omitzero"`
 	// UnhealthyFor is how long Drover has observed without interruption that the
-	// server is unhealthy (Snapshot.IsUnhealthy) or its member is unreachable.
+	// server is unhealthy (Observation.IsUnhealthy) or its member is unreachable.
 	// Each step of a join begins with zero.
 	UnhealthyFor time.Duration `json:"unhealthyForNanoseconds,omitzero"`
 
@@ -195,7 +195,7 @@ func (m Machine) NodeReady() bool {
 }
 
 // MachineByName returns the Machine of that name.
-func (s *Snapshot) MachineByName(name string) (Machine, bool) {
+func (s *Observation) MachineByName(name string) (Machine, bool) {
 	for _, m := range s.Machines {
 		if m.Name == name {
 			return m, true
@@ -206,7 +206,7 @@ func (s *Snapshot) MachineByName(name string) (Machine, bool) {
 
 // MemberOf returns the etcd member of a Machine. The second result is false when
 // etcd lists no member of the Machine or the list is unknown.
-func (s *Snapshot) MemberOf(machine string) (Member, bool) {
+func (s *Observation) MemberOf(machine string) (Member, bool) {
 	for _, m := range s.Etcd.Members.Value {
 		if m.Machine == machine {
 			return m, true

@@ -3,7 +3,7 @@ package model
 import "time"
 
 // Restore is the replacement of a cluster's data by the data of a snapshot, in new
-// machines. As long as a Snapshot has a Restore, no other rule decides about
+// machines. As long as an Observation has a Restore, no other rule decides about
 // servers.
 type Restore struct {
 	// Name is the name of the RKE2Restore.

@@ -20,7 +20,7 @@ const (
 
 // Recheck returns the time until the next observation that lets the evidence of a failure
 // accumulate, zero if there is no such evidence.
-func Recheck(snap model.Snapshot) time.Duration {
+func Recheck(snap model.Observation) time.Duration {
 	if len(evidence(&snap)) == 0 {
 		return 0
 	}
@@ -28,7 +28,7 @@ func Recheck(snap model.Snapshot) time.Duration {
 }
 
 // evidence returns the durations of the current states that can prove a failure.
-func evidence(snap *model.Snapshot) map[string]*time.Duration {
+func evidence(snap *model.Observation) map[string]*time.Duration {
 	facts := map[string]*time.Duration{}
 	for i := range snap.Machines {
 		m := &snap.Machines[i]
@@ -52,7 +52,7 @@ func evidence(snap *model.Snapshot) map[string]*time.Duration {
 
 // durations sets how long states have lasted, measured with Drover's own clock.
 // Timestamps from other machines are never compared with that clock.
-func (o *Observer) durations(s *scope.Scope, snap *model.Snapshot) {
+func (o *Observer) durations(s *scope.Scope, snap *model.Observation) {
 	ages, facts := map[string]*time.Duration{}, evidence(snap)
 	for i := range snap.Machines {
 		m := &snap.Machines[i]

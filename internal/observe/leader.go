@@ -15,7 +15,7 @@ const leaderTimeout = 5 * time.Second
 
 // findLeaderless looks for evidence of a lost quorum. Without quorum neither the API
 // server nor the member list responds, but a running member still returns its status.
-func (o *Observer) findLeaderless(ctx context.Context, s *scope.Scope, snap *model.Snapshot) {
+func (o *Observer) findLeaderless(ctx context.Context, s *scope.Scope, snap *model.Observation) {
 	hasQuorum := snap.Etcd.Members.Known && snap.Etcd.Path != model.Supervisor
 	if !o.AskSurvivors || hasQuorum || !snap.ControlPlane.Initialized || !snap.ControlPlane.HasMembers() ||
 		deletesAllServers(*snap) || s.Restore != nil {

@@ -26,7 +26,7 @@ import (
 // deleted before the control plane. The count is only needed during a deletion.
 // Each deleted worker triggers an observation, so the Machines come from the cache
 // until the cache contains no worker.
-func (o *Observer) countWorkers(ctx context.Context, s *scope.Scope, snap *model.Snapshot) error {
+func (o *Observer) countWorkers(ctx context.Context, s *scope.Scope, snap *model.Observation) error {
 	if !snap.ControlPlane.Deleting && !snap.Cluster.Deleting {
 		return nil
 	}
@@ -116,7 +116,7 @@ func (o *Observer) kubeconfigError(ctx context.Context, s *scope.Scope) error {
 // then the registration address and the bootstrap data of the next server are
 // relevant. Without any server, the registration address refuses all
 // connections, which must not prevent the next server.
-func mayCreate(snap model.Snapshot) bool {
+func mayCreate(snap model.Observation) bool {
 	if !snap.ControlPlane.Initialized || snap.ControlPlane.Deleting || snap.Cluster.Deleting || len(snap.Machines) == 0 {
 		return false
 	}
@@ -139,7 +139,7 @@ func (o *Observer) registration(ctx context.Context, s *scope.Scope, c *model.Cl
 }
 
 // slowJoins looks for RKE2 on servers that take long to join.
-func (o *Observer) slowJoins(ctx context.Context, s *scope.Scope, snap *model.Snapshot) {
+func (o *Observer) slowJoins(ctx context.Context, s *scope.Scope, snap *model.Observation) {
 	for i := range snap.Machines {
 		m := &snap.Machines[i]
 		if _, listed := snap.MemberOf(m.Name); listed || !snap.Etcd.Members.Known || !m.NodeAbsent || m.SeenFor < model.SlowJoin || len(m.Addresses) == 0 {

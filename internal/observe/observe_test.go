@@ -33,7 +33,7 @@ func observer(w *clustertest.World, n *network) *observe.Observer {
 	return observe.New(observe.Options{Client: w.Management, Live: w.Management, Connector: w.Connector(), Dial: n.dial})
 }
 
-func look(t *testing.T, w *clustertest.World, o *observe.Observer) model.Snapshot {
+func look(t *testing.T, w *clustertest.World, o *observe.Observer) model.Observation {
 	t.Helper()
 	snap, err := o.Observe(t.Context(), w.Scope())
 	if err != nil {
@@ -139,7 +139,7 @@ func TestForgottenMember(t *testing.T) {
 	g.Expect(snap.Machines[1].MemberForgotten).To(BeTrue())
 }
 
-func memberNamed(s model.Snapshot, name string) model.Member {
+func memberNamed(s model.Observation, name string) model.Member {
 	for _, m := range s.Etcd.Members.Value {
 		if m.Name == name {
 			return m

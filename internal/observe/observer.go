@@ -11,10 +11,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/backup/storage"
 	"github.com/drover-project/drover/internal/bootstrapdata"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
-	"github.com/drover-project/drover/internal/snapshot/storage"
 	"github.com/drover-project/drover/internal/workload"
 	"github.com/drover-project/drover/internal/workload/connect"
 	"github.com/drover-project/drover/internal/workload/membership"
@@ -42,7 +42,7 @@ type Options struct {
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)
 }
 
-// Observer creates Snapshots. An Observer remembers how long states have lasted
+// Observer creates Observations. An Observer remembers how long states have lasted
 // and when the registration address last accepted a connection. An Observer is
 // safe for concurrent use.
 type Observer struct {
@@ -61,12 +61,12 @@ func New(o Options) *Observer {
 	return &Observer{Options: o, memory: newMemory()}
 }
 
-// Observe returns a Snapshot of the control plane. The duration depends on the
+// Observe returns an Observation of the control plane. The duration depends on the
 // slowest server: a server that does not respond uses up the dial timeout.
-func (o *Observer) Observe(ctx context.Context, s *scope.Scope) (model.Snapshot, error) {
-	snap := model.Snapshot{ControlPlane: controlPlane(s), Cluster: cluster(s, o.Now())}
+func (o *Observer) Observe(ctx context.Context, s *scope.Scope) (model.Observation, error) {
+	snap := model.Observation{ControlPlane: controlPlane(s), Cluster: cluster(s, o.Now())}
 	if err := o.countWorkers(ctx, s, &snap); err != nil {
-		return model.Snapshot{}, err
+		return model.Observation{}, err
 	}
 	all := deletesAllServers(snap)
 	var wg sync.WaitGroup
@@ -118,7 +118,7 @@ type workloadView struct {
 
 // deletesAllServers reports whether all servers are being deleted with the control plane.
 // Workers are deleted before.
-func deletesAllServers(snap model.Snapshot) bool {
+func deletesAllServers(snap model.Observation) bool {
 	return (snap.ControlPlane.Deleting || snap.Cluster.Deleting) && snap.Cluster.Workers == 0
 }
 
@@ -204,7 +204,7 @@ func (o *Observer) etcd(ctx context.Context, s *scope.Scope, w workloadView) mod
 
 // findForgotten marks the Machines whose etcd member was not removed by RKE2 or Drover,
 // and is not listed. RKE2 records the name of a member that it has removed.
-func findForgotten(snap *model.Snapshot, w workloadView) {
+func findForgotten(snap *model.Observation, w workloadView) {
 	for i := range snap.Machines {
 		m := &snap.Machines[i]
 		node := w.nodes[m.NodeName]

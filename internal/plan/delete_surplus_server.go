@@ -90,7 +90,7 @@ func (v *view) serversInDomainOf(m *model.Machine) int {
 // DepartureOrder returns the names of the staying Machines that are to be
 // replaced or deleted, in order. The order can change while servers are created
 // and deleted.
-func DepartureOrder(s model.Snapshot) []string {
+func DepartureOrder(s model.Observation) []string {
 	v := newView(&s)
 	v.staying = slices.Clone(v.staying)
 	surplus := len(v.staying) - v.ControlPlane.Replicas

@@ -11,8 +11,8 @@ import (
 // A server that only reboots is neither deleted nor removed from etcd, whatever
 // else is pending.
 func TestSilenceIsNoFailure(t *testing.T) {
-	held := func(s *model.Snapshot) { s.ControlPlane.RolloutHeld = "freeze" }
-	noTemplate := func(s *model.Snapshot) { s.Cluster.Template = model.Known(false, now) }
+	held := func(s *model.Observation) { s.ControlPlane.RolloutHeld = "freeze" }
+	noTemplate := func(s *model.Observation) { s.Cluster.Template = model.Known(false, now) }
 	const healthyFirst = "require_healthy_control_plane"
 	run(t, []tcase{
 		{name: "nothing is pending", given: healthy(3, dead(2)), rule: plan.Settled},
@@ -28,7 +28,7 @@ func TestSilenceIsNoFailure(t *testing.T) {
 // A Machine that waits for its drain keeps its etcd member while its kubelet
 // restarts: Drover has not observed that the server is unreachable.
 func TestKubeletRestartsBeforeTheDrain(t *testing.T) {
-	restarts := func(unreachable time.Duration) model.Snapshot {
+	restarts := func(unreachable time.Duration) model.Observation {
 		return healthy(4, replicas(3), deleting(2, model.PhaseWaitingForPreDrain), excluded(2, 0), silent(2), machine(2, func(m *model.Machine) {
 			m.Node.Value.Ready, m.Node.Value.ReadySince, m.UnreachableFor = model.ConditionFalse, ago(time.Hour), unreachable
 		}))
@@ -42,8 +42,8 @@ func TestKubeletRestartsBeforeTheDrain(t *testing.T) {
 // Faults of the spec that do not keep a server from being created never keep a
 // failed server from being replaced.
 func TestFailedServerDespiteSpecProblems(t *testing.T) {
-	problem := func(s *model.Snapshot) { s.ControlPlane.Problems = []string{"maxSurge is 2"} }
-	noData := func(s *model.Snapshot) { s.Cluster.BootstrapData = model.Known(false, now) }
+	problem := func(s *model.Observation) { s.ControlPlane.Problems = []string{"maxSurge is 2"} }
+	noData := func(s *model.Observation) { s.Cluster.BootstrapData = model.Known(false, now) }
 	run(t, []tcase{
 		{name: "deleted", given: healthy(3, problem, dead(2), marked(2)), action: remediate("2", 0)},
 		{name: "and replaced", given: healthy(2, problem, replicas(3)), action: model.CreateMachine{Purpose: model.ScaleUp}},
@@ -54,7 +54,7 @@ func TestFailedServerDespiteSpecProblems(t *testing.T) {
 // Without surge, a healthy server is deleted only when its replacement is known to
 // get bootstrap data.
 func TestReplacementIsRenderedFirst(t *testing.T) {
-	data := func(f model.Fact[bool]) change { return func(s *model.Snapshot) { s.Cluster.BootstrapData = f } }
+	data := func(f model.Fact[bool]) change { return func(s *model.Observation) { s.Cluster.BootstrapData = f } }
 	const rule = "replace_outdated_server"
 	run(t, []tcase{
 		{name: "rendered", given: healthy(3, surge(0), outdated(1)), action: model.DeleteMachine{Machine: "cp-1", Why: whyOutdated}},
@@ -78,16 +78,16 @@ func TestPausedMachines(t *testing.T) {
 		{name: "no member is removed", given: healthy(3, dead(2), deleting(2, model.PhaseNone), paused(2)), rule: "create_missing_server"},
 		{name: "no replacement", given: healthy(3, outdated(2), paused(2)), rule: plan.Settled, blames: "cp-2"},
 		{name: "a rollout passes by", given: healthy(4, replicas(3), outdated(1, 2), paused(1)), action: model.DeleteMachine{Machine: "cp-2", Why: whyOutdated}},
-		{name: "not even when everything is deleted", given: healthy(1, paused(1), func(s *model.Snapshot) { s.Cluster.Deleting = true }), rule: "delete_whole_control_plane", blames: "cp-1"},
+		{name: "not even when everything is deleted", given: healthy(1, paused(1), func(s *model.Observation) { s.Cluster.Deleting = true }), rule: "delete_whole_control_plane", blames: "cp-1"},
 	})
 }
 
 func TestPausedControlPlane(t *testing.T) {
-	pause := func(s *model.Snapshot) { s.Cluster.Paused = true }
-	for name, given := range map[string]model.Snapshot{
+	pause := func(s *model.Observation) { s.Cluster.Paused = true }
+	for name, given := range map[string]model.Observation{
 		"a removal is under way": healthy(4, replicas(3), deleting(2, model.PhaseWaitingForPreTerm), pause),
 		"servers are missing":    healthy(1, replicas(3), pause),
-		"everything is deleted":  healthy(3, pause, func(s *model.Snapshot) { s.Cluster.Deleting = true }),
+		"everything is deleted":  healthy(3, pause, func(s *model.Observation) { s.Cluster.Deleting = true }),
 	} {
 		if d := decideChecked(t, given); d.Action != nil || d.Rule != "respect_pause" || len(d.Waits) != 1 {
 			t.Errorf("%s: %+v", name, d)
@@ -100,8 +100,8 @@ func TestUnreachableLimit(t *testing.T) {
 	unasked := machine(2, func(m *model.Machine) { m.Unhealthy = &model.RemediationRequest{Why: "Node not Ready", ByDrover: true} })
 	run(t, []tcase{
 		{name: "replaced", given: healthy(3, dead(2), unasked), action: remediate("2", 0)},
-		{name: "not while rollouts are held", given: healthy(3, dead(2), unasked, func(s *model.Snapshot) { s.ControlPlane.RolloutHeld = "freeze" }), rule: plan.Settled, blames: "cp"},
-		{name: "not with a fault in the spec", given: healthy(3, dead(2), unasked, func(s *model.Snapshot) { s.ControlPlane.Problems = []string{"maxSurge"} }), rule: plan.Settled, blames: "cp"},
-		{name: "not without a replacement", given: healthy(3, dead(2), unasked, func(s *model.Snapshot) { s.Cluster.Template = model.Known(false, now) }), rule: plan.Settled, blames: "LabMachineTemplate demo/cp"},
+		{name: "not while rollouts are held", given: healthy(3, dead(2), unasked, func(s *model.Observation) { s.ControlPlane.RolloutHeld = "freeze" }), rule: plan.Settled, blames: "cp"},
+		{name: "not with a fault in the spec", given: healthy(3, dead(2), unasked, func(s *model.Observation) { s.ControlPlane.Problems = []string{"maxSurge"} }), rule: plan.Settled, blames: "cp"},
+		{name: "not without a replacement", given: healthy(3, dead(2), unasked, func(s *model.Observation) { s.Cluster.Template = model.Known(false, now) }), rule: plan.Settled, blames: "LabMachineTemplate demo/cp"},
 	})
 }

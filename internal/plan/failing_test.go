@@ -87,7 +87,7 @@ func TestWhoLeadsIsAlive(t *testing.T) {
 	run(t, []tcase{
 		{
 			name: "a member without a Machine",
-			given: healthy(3, func(s *model.Snapshot) {
+			given: healthy(3, func(s *model.Observation) {
 				s.Etcd.Members.Value = append(s.Etcd.Members.Value, model.Member{
 					ID: 9, Name: "gone-0000000a", Leader: true, UnmatchedFor: time.Hour, NodeReady: model.ConditionFalse, Answers: model.Unknown[bool]("no Node", now),
 				})

@@ -15,12 +15,12 @@ func ago(d time.Duration) time.Time { return now.Add(-d) }
 
 // change alters a snapshot; tests are made of a healthy control plane and the
 // changes that matter.
-type change func(*model.Snapshot)
+type change func(*model.Observation)
 
 // healthy is a settled control plane with n servers cp-1 … cp-n, all up to
 // date, all voters, cp-1 leading.
-func healthy(n int, changes ...change) model.Snapshot {
-	s := model.Snapshot{
+func healthy(n int, changes ...change) model.Observation {
+	s := model.Observation{
 		Now: now,
 		ControlPlane: model.ControlPlane{
 			Namespace: "demo", Name: "cp", Replicas: n, MaxSurge: 1, Version: "v1.36.3+rke2r2", Initialized: true,
@@ -46,7 +46,7 @@ func healthy(n int, changes ...change) model.Snapshot {
 	return s
 }
 
-func addServer(s *model.Snapshot, i int) {
+func addServer(s *model.Observation, i int) {
 	name := fmt.Sprintf("cp-%d", i)
 	s.Machines = append(s.Machines, model.Machine{
 		Name: name, Created: ago(time.Duration(100-i) * time.Hour), SeenFor: time.Hour, PreDrainHook: true, PreTerminateHook: true,
@@ -60,12 +60,12 @@ func addServer(s *model.Snapshot, i int) {
 
 // machine alters one Machine.
 func machine(i int, f func(*model.Machine)) change {
-	return func(s *model.Snapshot) { f(&s.Machines[i-1]) }
+	return func(s *model.Observation) { f(&s.Machines[i-1]) }
 }
 
 // member alters one etcd member.
 func member(i int, f func(*model.Member)) change {
-	return func(s *model.Snapshot) { f(&s.Etcd.Members.Value[i-1]) }
+	return func(s *model.Observation) { f(&s.Etcd.Members.Value[i-1]) }
 }
 
 // deleting marks a Machine as being deleted in a phase; from the drain on our
@@ -81,19 +81,19 @@ func deleting(i int, p model.Phase) change {
 }
 
 func outdated(is ...int) change {
-	return func(s *model.Snapshot) {
+	return func(s *model.Observation) {
 		for _, i := range is {
 			s.Machines[i-1].Outdated = []string{"version v1.36.3+rke2r1, desired v1.36.3+rke2r2"}
 		}
 	}
 }
 
-func replicas(n int) change { return func(s *model.Snapshot) { s.ControlPlane.Replicas = n } }
-func surge(n int) change    { return func(s *model.Snapshot) { s.ControlPlane.MaxSurge = n } }
+func replicas(n int) change { return func(s *model.Observation) { s.ControlPlane.Replicas = n } }
+func surge(n int) change    { return func(s *model.Observation) { s.ControlPlane.MaxSurge = n } }
 
 // dead makes a server's etcd and Node silent for a long time.
 func dead(i int) change {
-	return func(s *model.Snapshot) {
+	return func(s *model.Observation) {
 		s.Etcd.Members.Value[i-1].Answers = model.Known(false, now)
 		s.Etcd.Members.Value[i-1].NodeReady = model.ConditionFalse
 		s.Machines[i-1].Node.Value.Ready = model.ConditionUnknown
@@ -107,7 +107,7 @@ func silent(i int) change {
 }
 
 func removed(id uint64) change {
-	return func(s *model.Snapshot) {
+	return func(s *model.Observation) {
 		var rest []model.Member
 		for _, m := range s.Etcd.Members.Value {
 			if m.ID != id {
@@ -118,7 +118,7 @@ func removed(id uint64) change {
 	}
 }
 
-func membersUnknown(s *model.Snapshot) {
+func membersUnknown(s *model.Observation) {
 	s.Etcd.Members = model.Unknown[[]model.Member]("no voter answered", now)
 }
 
@@ -128,7 +128,7 @@ func excluded(i int, since time.Duration) change {
 
 // joining adds a server that has not joined yet.
 func joining(i int) change {
-	return func(s *model.Snapshot) {
+	return func(s *model.Observation) {
 		s.Machines = append(s.Machines, model.Machine{
 			Name: fmt.Sprintf("cp-%d", i), Created: ago(time.Minute), SeenFor: time.Minute, PreDrainHook: true, PreTerminateHook: true,
 			InfrastructureGone: model.Known(false, now), NodeAbsent: true,
@@ -140,7 +140,7 @@ func joining(i int) change {
 // give, either an action or a rule that waits.
 type tcase struct {
 	name   string
-	given  model.Snapshot
+	given  model.Observation
 	action model.Action // nil when it must wait
 	rule   string       // the rule that must decide; checked when not empty
 	blames string       // name of a blocker that must be among the waits

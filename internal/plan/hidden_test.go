@@ -11,7 +11,7 @@ import (
 // While etcd can't be asked, its members stop before they are off the list:
 // those that are left have to be enough for that.
 func TestHiddenEtcd(t *testing.T) {
-	hidden := func(s *model.Snapshot) { s.ControlPlane.Datastore = model.Inaccessible }
+	hidden := func(s *model.Observation) { s.ControlPlane.Datastore = model.Inaccessible }
 	const leave, change = "keep_quorum_without_etcd_access", "require_etcd_access"
 	drained := deleting(1, model.PhaseWaitingForPreTerm)
 	run(t, []tcase{
@@ -37,7 +37,7 @@ func TestHiddenEtcd(t *testing.T) {
 
 // A single server whose etcd can't be asked is not replaced on anybody's word.
 func TestHiddenEtcdIsNotRemediated(t *testing.T) {
-	given := healthy(1, func(s *model.Snapshot) {
+	given := healthy(1, func(s *model.Observation) {
 		s.ControlPlane.Datastore = model.Inaccessible
 		s.ControlPlane.Remediation.SingleServer = true
 	}, marked(1))

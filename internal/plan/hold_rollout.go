@@ -64,4 +64,4 @@ func (v *view) rolloutHeld() []model.Wait {
 
 // RolloutHeld returns the waits that block all rollouts, even if no server is
 // outdated. Waits without a rule are not part of a decision.
-func RolloutHeld(s model.Snapshot) []model.Wait { return newView(&s).rolloutHeld() }
+func RolloutHeld(s model.Observation) []model.Wait { return newView(&s).rolloutHeld() }

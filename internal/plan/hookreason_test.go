@@ -16,7 +16,7 @@ func TestHookReasonMatrix(t *testing.T) {
 	for _, p := range phases {
 		for _, foreign := range []bool{false, true} {
 			for _, exclusion := range []bool{false, true} {
-				s := healthy(4, replicas(3), deleting(2, p), func(s *model.Snapshot) { s.ControlPlane.ExcludeFromLoadBalancers = exclusion })
+				s := healthy(4, replicas(3), deleting(2, p), func(s *model.Observation) { s.ControlPlane.ExcludeFromLoadBalancers = exclusion })
 				if foreign {
 					s.Machines[1].ForeignPreTerminate = []model.Hook{{Name: "backup", Owner: "ops"}}
 				}

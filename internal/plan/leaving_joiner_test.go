@@ -10,7 +10,7 @@ import (
 // A host that was deleted while it joins can become a voter between its release
 // and its end.
 func TestJoinerIsLetInFirst(t *testing.T) {
-	joiner := func(n int, age time.Duration, changes ...change) model.Snapshot {
+	joiner := func(n int, age time.Duration, changes ...change) model.Observation {
 		s := healthy(n, append([]change{joining(n + 1)}, changes...)...)
 		m := &s.Machines[n]
 		m.InfrastructureReady, m.SeenFor = true, age
@@ -47,8 +47,8 @@ func unreported(m *model.Machine) { m.InfrastructureReady, m.Addresses = false, 
 // A member has no name until it has started. A Machine that is deleted in these
 // moments may own the member.
 func TestUnstartedMemberHoldsJoiner(t *testing.T) {
-	deleted := func(seen time.Duration, name string) model.Snapshot {
-		return healthy(3, joining(4), machine(4, func(m *model.Machine) { m.SeenFor = seen }), deleting(4, model.PhaseWaitingForPreTerm), func(s *model.Snapshot) {
+	deleted := func(seen time.Duration, name string) model.Observation {
+		return healthy(3, joining(4), machine(4, func(m *model.Machine) { m.SeenFor = seen }), deleting(4, model.PhaseWaitingForPreTerm), func(s *model.Observation) {
 			s.Etcd.Members.Value = append(s.Etcd.Members.Value, model.Member{
 				ID: 9, Name: name, Learner: true, PeerURLs: []string{"https://10.0.0.4:2380"}, Answers: model.Unknown[bool]("not started", now),
 			})

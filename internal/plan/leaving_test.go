@@ -38,7 +38,7 @@ func TestBeforeTheDrain(t *testing.T) {
 		},
 		{
 			name: "exclusion can be switched off",
-			given: healthy(4, replicas(3), deleting(1, model.PhaseWaitingForPreDrain), func(s *model.Snapshot) {
+			given: healthy(4, replicas(3), deleting(1, model.PhaseWaitingForPreDrain), func(s *model.Observation) {
 				s.ControlPlane.ExcludeFromLoadBalancers = false
 			}),
 			action: model.ReleasePreDrainHook{Machine: "cp-1"},
@@ -65,7 +65,7 @@ func TestBeforeTheDrain(t *testing.T) {
 		},
 		{
 			name: "while a leader is elected nobody seems to work: the drain is held",
-			given: healthy(4, replicas(3), deleting(1, model.PhaseWaitingForPreDrain), excluded(1, time.Minute), func(s *model.Snapshot) {
+			given: healthy(4, replicas(3), deleting(1, model.PhaseWaitingForPreDrain), excluded(1, time.Minute), func(s *model.Observation) {
 				for i := range s.Etcd.Members.Value {
 					s.Etcd.Members.Value[i].Leader, s.Etcd.Members.Value[i].Answers = false, model.Known(false, now)
 				}
@@ -124,7 +124,7 @@ func TestBeforeTheDrain(t *testing.T) {
 		},
 		{
 			name:  "no replacement without bootstrap data",
-			given: healthy(3, deleting(1, model.PhaseWaitingForPreDrain), func(s *model.Snapshot) { s.Cluster.BootstrapData = model.Known(false, now) }),
+			given: healthy(3, deleting(1, model.PhaseWaitingForPreDrain), func(s *model.Observation) { s.Cluster.BootstrapData = model.Known(false, now) }),
 			rule:  "replacement_before_drain", blames: "cp",
 		},
 	})
@@ -220,7 +220,7 @@ func TestAfterTheDrain(t *testing.T) {
 		},
 		{
 			name: "a first server that never answered is released without a list",
-			given: healthy(1, deleting(1, model.PhaseWaitingForPreTerm), membersUnknown, func(s *model.Snapshot) {
+			given: healthy(1, deleting(1, model.PhaseWaitingForPreTerm), membersUnknown, func(s *model.Observation) {
 				s.ControlPlane.Initialized, s.Machines[0].NodeName = false, ""
 			}),
 			action: model.ReleasePreTerminateHook{Machine: "cp-1"},
@@ -237,7 +237,7 @@ func TestAfterTheDrain(t *testing.T) {
 		},
 		{
 			name: "external datastore: released after the drain, no member asked for",
-			given: healthy(4, replicas(3), deleting(2, model.PhaseWaitingForPreTerm), membersUnknown, func(s *model.Snapshot) {
+			given: healthy(4, replicas(3), deleting(2, model.PhaseWaitingForPreTerm), membersUnknown, func(s *model.Observation) {
 				s.ControlPlane.Datastore = model.External
 			}),
 			action: model.ReleasePreTerminateHook{Machine: "cp-2"},

@@ -1,6 +1,6 @@
 // Package plan decides the one next step of a control plane's life.
 //
-// Decide reads a Snapshot and nothing else: no clock, no client, no memory.
+// Decide reads an Observation and nothing else: no clock, no client, no memory.
 // Decide asks an ordered list of small named rules, and the first rule with an
 // answer wins. What a rule forbids or waits for carries the rule's name to
 // conditions, events and the command line.
@@ -89,11 +89,11 @@ func Of(name string) Rule {
 
 // Decide returns the next step for the snapshot. The same snapshot always leads
 // to the same decision.
-func Decide(s model.Snapshot) model.Decision { return DecideWith(ordered, s) }
+func Decide(s model.Observation) model.Decision { return DecideWith(ordered, s) }
 
 // DecideWith is Decide for a chosen list of rules. A test can leave a rule out
 // and see what goes wrong.
-func DecideWith(rules []Rule, s model.Snapshot) model.Decision {
+func DecideWith(rules []Rule, s model.Observation) model.Decision {
 	v := newView(&s)
 	for _, r := range rules {
 		d, ok := r.decide(v)

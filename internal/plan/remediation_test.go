@@ -30,7 +30,7 @@ func replaces(i int, age time.Duration, retry int) change {
 
 // limits are the user's.
 func limits(maxRetry int, retryPeriod time.Duration) change {
-	return func(s *model.Snapshot) {
+	return func(s *model.Observation) {
 		p := model.RemediationPolicy{RetryPeriod: retryPeriod, MinHealthyPeriod: time.Hour}
 		if maxRetry >= 0 {
 			p.MaxRetry = &maxRetry
@@ -39,9 +39,9 @@ func limits(maxRetry int, retryPeriod time.Duration) change {
 	}
 }
 
-func singleServer(s *model.Snapshot) { s.ControlPlane.Remediation.SingleServer = true }
+func singleServer(s *model.Observation) { s.ControlPlane.Remediation.SingleServer = true }
 
-func external(s *model.Snapshot) {
+func external(s *model.Observation) {
 	s.ControlPlane.Datastore = model.External
 	membersUnknown(s)
 }
@@ -62,7 +62,7 @@ func TestRemediation(t *testing.T) {
 		{name: "a dead server although another one joins", given: healthy(4, replicas(5), dead(2), marked(2), joining(5)), action: remediate("2", 0)},
 		{name: "a working server waits for one that leaves", given: healthy(4, replicas(3), marked(2), notReady(2), deleting(1, model.PhaseDraining)), rule: "drain_before_member_removal", blames: "cp-1"},
 		{name: "a working server waits for one that joins", given: healthy(3, replicas(4), notReady(2), marked(2), joining(4)), rule: "join_one_server_at_a_time", blames: "cp-4"},
-		{name: "no quorum, no removal", given: healthy(3, dead(1), dead(2), marked(1), marked(2), func(s *model.Snapshot) { s.Etcd.Members.Value[2].Leader = true }), rule: plan.Settled, blames: "node-cp-1-0000000a"},
+		{name: "no quorum, no removal", given: healthy(3, dead(1), dead(2), marked(1), marked(2), func(s *model.Observation) { s.Etcd.Members.Value[2].Leader = true }), rule: plan.Settled, blames: "node-cp-1-0000000a"},
 		{name: "members unknown", given: healthy(3, dead(2), marked(2), membersUnknown), rule: "join_one_server_at_a_time", blames: "demo"},
 		{name: "two of five are dead: the older first", given: healthy(5, dead(2), dead(4), marked(2), marked(4)), action: remediate("2", 0)},
 		{name: "two of five are dead: the second while the first leaves", given: healthy(5, dead(2), dead(4), marked(4), deleting(2, model.PhaseDraining), removed(2)), action: remediate("4", 0)},
@@ -82,7 +82,7 @@ func TestRemediation(t *testing.T) {
 		{name: "the only server stays", given: healthy(1, notReady(1), marked(1)), rule: plan.Settled, blames: "cp"},
 		{name: "the only server, allowed, while its member works", given: healthy(1, notReady(1), marked(1), singleServer), action: remediate("1", 0)},
 		{name: "the only server, allowed, with a dead member: the data would go", given: healthy(1, dead(1), marked(1), singleServer), rule: plan.Settled, blames: "node-cp-1-0000000a"},
-		{name: "before there are data the first server is replaced", given: healthy(0, replicas(3), joining(1), marked(1), membersUnknown, func(s *model.Snapshot) {
+		{name: "before there are data the first server is replaced", given: healthy(0, replicas(3), joining(1), marked(1), membersUnknown, func(s *model.Observation) {
 			s.ControlPlane.Initialized = false
 		}), action: remediate("1", 0)},
 		{name: "external datastore", given: healthy(3, external, notReady(2), marked(2)), action: remediate("2", 0)},
@@ -100,12 +100,12 @@ func TestRemediation(t *testing.T) {
 			m.InfrastructureReady = true
 		}), marked(2)), rule: "replacement_before_drain", blames: "cp-2"},
 		{name: "external datastore, nobody else works, allowed", given: healthy(1, external, notReady(1), marked(1), singleServer), action: remediate("1", 0)},
-		{name: "everything is being deleted", given: healthy(3, dead(2), marked(2), func(s *model.Snapshot) { s.Cluster.Deleting = true }), action: model.DropHooks{Machine: "cp-1"}},
+		{name: "everything is being deleted", given: healthy(3, dead(2), marked(2), func(s *model.Observation) { s.Cluster.Deleting = true }), action: model.DropHooks{Machine: "cp-1"}},
 	})
 }
 
 func TestRemediationLimits(t *testing.T) {
-	broken := func(changes ...change) model.Snapshot {
+	broken := func(changes ...change) model.Observation {
 		return healthy(3, append([]change{dead(2), marked(2)}, changes...)...)
 	}
 	run(t, []tcase{
@@ -158,7 +158,7 @@ func TestFailedSurplusLeavesFirst(t *testing.T) {
 
 func TestEtcdHop(t *testing.T) {
 	to := func(version string) change {
-		return func(s *model.Snapshot) {
+		return func(s *model.Observation) {
 			s.ControlPlane.Version = version
 			for i := range s.Machines {
 				s.Machines[i].Outdated = []string{"version"}
@@ -166,10 +166,10 @@ func TestEtcdHop(t *testing.T) {
 		}
 	}
 	at := func(i int, release, etcd string) change {
-		return func(s *model.Snapshot) { s.Machines[i-1].Version, s.Etcd.Members.Value[i-1].Version = release, etcd }
+		return func(s *model.Observation) { s.Machines[i-1].Version, s.Etcd.Members.Value[i-1].Version = release, etcd }
 	}
 	all := func(release, etcd string) change {
-		return func(s *model.Snapshot) {
+		return func(s *model.Observation) {
 			for i := range s.Machines {
 				at(i+1, release, etcd)(s)
 			}
@@ -187,7 +187,7 @@ func TestEtcdHop(t *testing.T) {
 		{name: "nothing is known", given: healthy(3, to("v1.34.1+rke2r1"), all("v1.30.0+rke2r1", "")), action: surge},
 		{name: "3.6.7 to 3.7", given: healthy(3, to("v1.37.0+rke2r1"), all("v1.36.1+rke2r1", "3.6.7")), rule: hop, blames: "cp"},
 		{name: "3.6.12 to 3.7", given: healthy(3, to("v1.37.0+rke2r1"), all("v1.36.2+rke2r1", "3.6.12")), action: surge},
-		{name: "without surge, before anything is deleted", given: healthy(3, func(s *model.Snapshot) { s.ControlPlane.MaxSurge = 0 }, to("v1.34.1+rke2r1"), all("v1.33.6+rke2r1", "3.5.21")), rule: hop},
+		{name: "without surge, before anything is deleted", given: healthy(3, func(s *model.Observation) { s.ControlPlane.MaxSurge = 0 }, to("v1.34.1+rke2r1"), all("v1.33.6+rke2r1", "3.5.21")), rule: hop},
 		{name: "no rescue by a server that must not join", given: healthy(3, to("v1.34.1+rke2r1"), all("v1.33.6+rke2r1", "3.5.21"), deleting(1, model.PhaseWaitingForPreDrain)), rule: "replacement_before_drain", blames: "cp"},
 		{name: "nothing to change, nothing to hold", given: healthy(3, all("v1.33.6+rke2r1", "3.5.21")), rule: plan.Settled},
 	})

@@ -11,7 +11,7 @@ import (
 
 // restoring requests a restore of verified data.
 func restoring(changes ...func(*model.Restore)) change {
-	return func(s *model.Snapshot) {
+	return func(s *model.Observation) {
 		s.Restore = &model.Restore{Name: "back", Source: "snapshot nightly", TakenAt: ago(6 * time.Hour), Copy: model.Known(true, now)}
 		for _, c := range changes {
 			c(s.Restore)
@@ -39,7 +39,7 @@ func TestRestore(t *testing.T) {
 		{name: "no consent is needed without hosts", given: healthy(1, membersUnknown, machine(1, hostGone), restoring()), action: model.StartRestore{Restore: "back"}},
 		{name: "the newest member, but there is quorum", given: healthy(3, restoring(func(r *model.Restore) { r.NewestMember = true })), rule: "accept_loss_before_restore"},
 		{name: "with consent", given: healthy(3, restoring(accepted)), action: model.StartRestore{Restore: "back"}},
-		{name: "not without a template", given: healthy(3, restoring(accepted), func(s *model.Snapshot) { s.Cluster.Template = model.Known(false, now) }), rule: "remove_former_servers_before_restore"},
+		{name: "not without a template", given: healthy(3, restoring(accepted), func(s *model.Observation) { s.Cluster.Template = model.Known(false, now) }), rule: "remove_former_servers_before_restore"},
 		{name: "all servers are deleted", given: healthy(3, restoring(started)), action: model.DeleteMachine{Machine: "cp-1", Why: why}},
 		{name: "and released without a drain", given: healthy(1, restoring(started), deleting(1, model.PhaseWaitingForPreDrain)), action: model.ReleasePreTerminateHook{Machine: "cp-1"}},
 		{name: "a host that remains is waited for", given: healthy(1, restoring(started), deleting(1, model.PhaseDeletingInfra), machine(1, bare)), rule: "remove_former_servers_before_restore", blames: "cp-1"},
@@ -51,7 +51,7 @@ func TestRestore(t *testing.T) {
 		{name: "not while the Node is unknown", given: healthy(1, replicas(3), restored(1), restoring(started), machine(1, func(m *model.Machine) { m.Node = model.Unknown[model.Node]("no connection", now) })), rule: "delete_former_nodes"},
 		{name: "the end", given: healthy(1, replicas(3), restored(1), restoring(started)), action: model.CompleteRestore{Restore: "back"}},
 		{name: "afterwards the others join", given: healthy(1, replicas(3)), action: model.CreateMachine{Purpose: model.ScaleUp}},
-		{name: "the deletion of everything comes first", given: healthy(1, restoring(started), func(s *model.Snapshot) { s.ControlPlane.Deleting = true }), action: model.DropHooks{Machine: "cp-1"}},
+		{name: "the deletion of everything comes first", given: healthy(1, restoring(started), func(s *model.Observation) { s.ControlPlane.Deleting = true }), action: model.DropHooks{Machine: "cp-1"}},
 	})
 }
 

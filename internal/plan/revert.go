@@ -62,7 +62,7 @@ func deleteJoiner(m *model.Machine) (model.Decision, bool) {
 
 // needsNoRepair reports whether an unhealthy server is the next to leave instead of
 // blocking a change. The server must report its problem: for silence, see
-// Snapshot.HasFailed. The problem must last, unless the server is the next anyway and
+// Observation.HasFailed. The problem must last, unless the server is the next anyway and
 // its member shows that the host runs.
 func (v *view) needsNoRepair(m *model.Machine) bool {
 	if (m.Superseded || m.DeletionPriority) && m.UnhealthyFor >= model.FailureAfter && servesAPI(m) {

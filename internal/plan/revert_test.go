@@ -23,7 +23,7 @@ func withoutNode(i int, since time.Duration) change {
 }
 
 func datastore(d model.Datastore) change {
-	return func(s *model.Snapshot) {
+	return func(s *model.Observation) {
 		s.ControlPlane.Datastore = d
 		membersUnknown(s)
 	}
@@ -41,7 +41,7 @@ func TestRevert(t *testing.T) {
 		{name: "a correction instead", given: healthy(4, replicas(3), outdated(1, 2, 3, 4), crashes(4, "kube-scheduler", time.Hour)), action: deletes("cp-4")},
 		{name: "a component that restarts", given: healthy(3, surge(0), outdated(1, 2, 3), crashes(3, "kube-scheduler", time.Minute)), rule: waits},
 		{name: "the only server has the bad spec", given: healthy(1, outdated(1), crashes(1, "kube-scheduler", time.Hour)), action: model.CreateMachine{Purpose: model.Surge}},
-		{name: "no replacement may join", given: healthy(3, surge(0), outdated(1, 2, 3), crashes(3, "kube-scheduler", time.Hour), func(s *model.Snapshot) { s.Cluster.Registration = model.Known(false, now) }), blames: "10.0.0.1:9345"},
+		{name: "no replacement may join", given: healthy(3, surge(0), outdated(1, 2, 3), crashes(3, "kube-scheduler", time.Hour), func(s *model.Observation) { s.Cluster.Registration = model.Known(false, now) }), blames: "10.0.0.1:9345"},
 		{name: "an alarm deletes no server", given: healthy(3, outdated(3), crashes(3, "etcd", time.Hour), member(3, func(m *model.Member) { m.Alarms = []string{"NOSPACE"} })), rule: waits},
 		{name: "a voter without a Node", given: healthy(2, replicas(1), outdated(2), withoutNode(2, 0), silent(2)), action: unjoined},
 		{name: "beside a deleted server", given: healthy(2, replicas(1), deleting(1, model.PhaseWaitingForPreDrain), outdated(2), withoutNode(2, 0)), action: unjoined},
@@ -51,7 +51,7 @@ func TestRevert(t *testing.T) {
 		{name: "no path to the new member", given: healthy(2, replicas(1), outdated(2), silent(2), machine(2, func(m *model.Machine) { m.Superseded, m.UnhealthyFor = true, time.Hour })), action: deletes("cp-2")},
 		{name: "the worse server leaves", given: healthy(2, replicas(1), outdated(1, 2), crashes(1, "kube-scheduler", time.Hour), crashes(2, "kube-apiserver", time.Hour)), action: deletes("cp-2")},
 		{name: "a hold applies beside a deleted server", blames: "cp", given: healthy(2, replicas(1), deleting(1, model.PhaseWaitingForPreDrain), outdated(2), crashes(2, "kube-scheduler", time.Hour),
-			func(s *model.Snapshot) { s.ControlPlane.RolloutHeld = "look first" })},
+			func(s *model.Observation) { s.ControlPlane.RolloutHeld = "look first" })},
 		{name: "an old host reboots", given: healthy(3, surge(0), outdated(3), dead(3)), rule: waits},
 	})
 }
@@ -59,14 +59,14 @@ func TestRevert(t *testing.T) {
 // Without a cloud-controller-manager, a server works although its Machine has no Node.
 func TestNodeWithoutProviderID(t *testing.T) {
 	lacksID := func(i int) change {
-		return func(s *model.Snapshot) {
+		return func(s *model.Observation) {
 			outdated(i)(s)
 			withoutNode(i, time.Hour)(s)
 			s.Etcd.Members.Value[i-1].Node = "h1"
 		}
 	}
-	held := func(s *model.Snapshot) { s.ControlPlane.RolloutHeld = "look first" }
-	noTemplate := func(s *model.Snapshot) { s.Cluster.Template = model.Known(false, now) }
+	held := func(s *model.Observation) { s.ControlPlane.RolloutHeld = "look first" }
+	noTemplate := func(s *model.Observation) { s.Cluster.Template = model.Known(false, now) }
 	deletes := model.DeleteMachine{Machine: "cp-3", Why: "the server has not joined and differs from the spec: version v1.36.3+rke2r1, desired v1.36.3+rke2r2"}
 	const waits = "join_one_server_at_a_time"
 	run(t, []tcase{
@@ -83,7 +83,7 @@ func TestNodeWithoutProviderID(t *testing.T) {
 func TestNoSpareHost(t *testing.T) {
 	leaves := func(i int) change { return deleting(i, model.PhaseWaitingForPreDrain) }
 	noHost := func(i int, since time.Duration) change {
-		return func(s *model.Snapshot) {
+		return func(s *model.Observation) {
 			joining(i)(s)
 			machine(i, func(m *model.Machine) { m.InfrastructureReady, m.SeenFor = false, since })(s)
 		}
@@ -101,7 +101,7 @@ func TestNoSpareHost(t *testing.T) {
 		{name: "also with an external datastore", given: healthy(4, replicas(3), drained, leaves(2), leaves(3), leaves(4), datastore(model.External)), action: create},
 		{name: "also the Node of a failed server", given: healthy(3, drained, dead(1), removed(1), leaves(2), leaves(3)), action: create},
 		{name: "unless no Machine can be created", action: model.ReleasePreTerminateHook{Machine: "cp-1"},
-			given: healthy(3, drained, dead(1), removed(1), leaves(2), leaves(3), func(s *model.Snapshot) { s.Cluster.Template = model.Known(false, now) })},
+			given: healthy(3, drained, dead(1), removed(1), leaves(2), leaves(3), func(s *model.Observation) { s.Cluster.Template = model.Known(false, now) })},
 		{name: "a deleted server without a host does not remain", given: healthy(3, surge(0), drained, leaves(2), hostGone), action: create},
 	})
 	for since, needsOperator := range map[time.Duration]bool{model.JoinTime - time.Minute: false, model.JoinTime: true} {
@@ -122,10 +122,10 @@ func TestBadServerIsNoReplacement(t *testing.T) {
 }
 
 func TestDeletedServerWithoutANode(t *testing.T) {
-	deleted := func(since time.Duration, more ...change) model.Snapshot {
+	deleted := func(since time.Duration, more ...change) model.Observation {
 		return healthy(2, append([]change{replicas(1), withoutNode(2, since), silent(2), deleting(2, model.PhaseWaitingForPreTerm)}, more...)...)
 	}
-	placeholder := func(s *model.Snapshot) { s.Etcd.Placeholder = 9 }
+	placeholder := func(s *model.Observation) { s.Etcd.Placeholder = 9 }
 	released := machine(2, func(m *model.Machine) { m.PreTerminateHook, m.Phase = false, model.PhaseDeletingInfra })
 	remove := model.RemoveMember{Member: 2, Precondition: model.Drained, Name: "node-cp-2-0000000a", Machine: "cp-2"}
 	late := remove
@@ -146,7 +146,7 @@ func TestMissingServerIsCreated(t *testing.T) {
 	create := model.CreateMachine{Purpose: model.ScaleUp}
 	run(t, []tcase{
 		{name: "a scheduler crashes", given: healthy(2, replicas(3), crashes(1, "kube-scheduler", 0)), action: create},
-		{name: "a firewall refuses", given: healthy(2, replicas(3), func(s *model.Snapshot) { s.Cluster.Registration = model.Known(false, now) }), action: create},
+		{name: "a firewall refuses", given: healthy(2, replicas(3), func(s *model.Observation) { s.Cluster.Registration = model.Known(false, now) }), action: create},
 		{name: "a Node was deleted", given: healthy(2, replicas(3), removed(2), machine(2, func(m *model.Machine) { m.Node.Value = model.Node{} })), action: create},
 		{name: "a joining server has the Node of a former one", given: healthy(2, replicas(3), dead(2), removed(2)), rule: "join_one_server_at_a_time"},
 		{name: "etcd accepts no join", given: healthy(4, replicas(5), silent(2)), blames: "cp-2"},
@@ -179,7 +179,7 @@ func TestWaitNamesTheComponent(t *testing.T) {
 // The drain needs a new Machine, whose server can join only after the drain.
 func TestAllDeletedBesideAnUnreachableMember(t *testing.T) {
 	all := func(p model.Phase) change {
-		return func(s *model.Snapshot) {
+		return func(s *model.Observation) {
 			for i := range s.Machines {
 				s.Machines[i].Deleting, s.Machines[i].Phase = true, p
 			}

@@ -9,8 +9,8 @@ import (
 )
 
 func TestHeldRollout(t *testing.T) {
-	held := func(s *model.Snapshot) { s.ControlPlane.RolloutHeld = "freeze until Monday" }
-	pending := func(s *model.Snapshot) { s.Cluster.PendingVersion = "v1.37.0+rke2r1" }
+	held := func(s *model.Observation) { s.ControlPlane.RolloutHeld = "freeze until Monday" }
+	pending := func(s *model.Observation) { s.Cluster.PendingVersion = "v1.37.0+rke2r1" }
 	old := "the Machine is outdated: version v1.36.3+rke2r1, desired v1.36.3+rke2r2"
 	const rule = "hold_rollout"
 	run(t, []tcase{
@@ -34,7 +34,7 @@ func TestHeldRollout(t *testing.T) {
 
 func TestDepartureOrder(t *testing.T) {
 	for name, c := range map[string]struct {
-		given model.Snapshot
+		given model.Observation
 		want  []string
 	}{
 		"none":           {healthy(3), nil},
@@ -60,7 +60,7 @@ func TestDepartureOrder(t *testing.T) {
 // Ready, and that must not keep servers from being replaced. A kubelet that
 // does not report is another matter.
 func TestReplacingWithoutANetwork(t *testing.T) {
-	without := func(s *model.Snapshot) {
+	without := func(s *model.Observation) {
 		s.ControlPlane.NetworkOptional = true
 		for i := range s.Machines {
 			s.Machines[i].Node.Value.Ready = model.ConditionFalse
@@ -74,7 +74,7 @@ func TestReplacingWithoutANetwork(t *testing.T) {
 			rule: "require_healthy_control_plane", blames: "cp-2"},
 		{name: "not without a Node", given: healthy(3, outdated(1), without, machine(2, func(m *model.Machine) { m.Node.Value = model.Node{} })),
 			rule: "require_healthy_control_plane", blames: "cp-2"},
-		{name: "not where there was a network", given: healthy(3, outdated(1), without, func(s *model.Snapshot) { s.ControlPlane.NetworkOptional = false }),
+		{name: "not where there was a network", given: healthy(3, outdated(1), without, func(s *model.Observation) { s.ControlPlane.NetworkOptional = false }),
 			rule: "require_healthy_control_plane", blames: "cp-1"},
 	})
 }

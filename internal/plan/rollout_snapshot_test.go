@@ -8,7 +8,7 @@ import (
 
 // snapshotRequired requires a snapshot before the rollout.
 func snapshotRequired(requested bool, available model.Fact[bool]) change {
-	return func(s *model.Snapshot) {
+	return func(s *model.Observation) {
 		s.RolloutSnapshot = &model.RolloutSnapshot{Name: "before", Requested: requested, Available: available}
 	}
 }
@@ -17,7 +17,7 @@ func snapshotRequired(requested bool, available model.Fact[bool]) change {
 func TestSnapshotBeforeRollout(t *testing.T) {
 	const rule = "take_snapshot_before_rollout"
 	none := snapshotRequired(false, model.Known(false, now))
-	noTemplate := func(s *model.Snapshot) { s.Cluster.Template = model.Known(false, now) }
+	noTemplate := func(s *model.Observation) { s.Cluster.Template = model.Known(false, now) }
 	taken := snapshotRequired(true, model.Known(true, now))
 	surged := model.CreateMachine{Purpose: model.Surge}
 	run(t, []tcase{

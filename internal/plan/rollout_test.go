@@ -10,20 +10,20 @@ import (
 )
 
 func TestCreating(t *testing.T) {
-	fresh := func(s *model.Snapshot) {
+	fresh := func(s *model.Observation) {
 		s.ControlPlane.Initialized, s.ControlPlane.Replicas = false, 3
 		membersUnknown(s)
 	}
 	run(t, []tcase{
 		{name: "the first server", given: healthy(0, fresh), action: model.CreateMachine{Purpose: model.First}, rule: "start_first_server_alone"},
-		{name: "not before the infrastructure", given: healthy(0, fresh, func(s *model.Snapshot) { s.Cluster.InfrastructureReady = false }), blames: "demo"},
-		{name: "not before the endpoint", given: healthy(0, fresh, func(s *model.Snapshot) { s.Cluster.Endpoint = "" }), blames: "demo"},
-		{name: "not without the template", given: healthy(0, fresh, func(s *model.Snapshot) { s.Cluster.Template = model.Known(false, now) }), blames: "LabMachineTemplate demo/cp"},
-		{name: "not without whole Secrets", given: healthy(0, fresh, func(s *model.Snapshot) {
+		{name: "not before the infrastructure", given: healthy(0, fresh, func(s *model.Observation) { s.Cluster.InfrastructureReady = false }), blames: "demo"},
+		{name: "not before the endpoint", given: healthy(0, fresh, func(s *model.Observation) { s.Cluster.Endpoint = "" }), blames: "demo"},
+		{name: "not without the template", given: healthy(0, fresh, func(s *model.Observation) { s.Cluster.Template = model.Known(false, now) }), blames: "LabMachineTemplate demo/cp"},
+		{name: "not without whole Secrets", given: healthy(0, fresh, func(s *model.Observation) {
 			s.Cluster.Certificates, s.Cluster.CertificateProblem = model.Known(false, now), "Secret demo-ca: key tls.key is missing"
 		}), blames: "cp"},
-		{name: "not with an unreadable version", given: healthy(0, fresh, func(s *model.Snapshot) { s.Cluster.BootstrapData = model.Known(false, now) }), rule: "start_first_server_alone", blames: "cp"},
-		{name: "not beside Machines of others", given: healthy(0, fresh, func(s *model.Snapshot) { s.ControlPlane.ForeignMachines = []string{"theirs"} }), rule: "start_first_server_alone", blames: "theirs"},
+		{name: "not with an unreadable version", given: healthy(0, fresh, func(s *model.Observation) { s.Cluster.BootstrapData = model.Known(false, now) }), rule: "start_first_server_alone", blames: "cp"},
+		{name: "not beside Machines of others", given: healthy(0, fresh, func(s *model.Observation) { s.ControlPlane.ForeignMachines = []string{"theirs"} }), rule: "start_first_server_alone", blames: "theirs"},
 		{name: "only one first server", given: healthy(0, fresh, joining(1)), rule: "start_first_server_alone", blames: "cp-1"},
 		{name: "a first server that never came up is replaced after a change", given: healthy(0, fresh, joining(1), outdated(1)),
 			action: model.DeleteMachine{Machine: "cp-1", Why: "the server never joined and differs from the spec: version v1.36.3+rke2r1, desired v1.36.3+rke2r2"}},
@@ -33,14 +33,14 @@ func TestCreating(t *testing.T) {
 		{name: "a learner has not joined", given: healthy(2, replicas(3), member(2, func(m *model.Member) { m.Learner = true })), rule: "join_one_server_at_a_time", blames: "cp-2"},
 		{name: "a voter without a Node has not joined", given: healthy(2, replicas(3), machine(2, func(m *model.Machine) { m.NodeName = "" })), rule: "join_one_server_at_a_time", blames: "cp-2"},
 		{name: "no join while a voter is down", given: healthy(2, replicas(3), silent(2)), blames: "cp-2"},
-		{name: "no rollout where registration is refused", given: healthy(1, outdated(1), func(s *model.Snapshot) { s.Cluster.Registration = model.Known(false, now) }), blames: "10.0.0.1:9345"},
-		{name: "a registration that can't be probed is tried", given: healthy(1, replicas(3), func(s *model.Snapshot) {
+		{name: "no rollout where registration is refused", given: healthy(1, outdated(1), func(s *model.Observation) { s.Cluster.Registration = model.Known(false, now) }), blames: "10.0.0.1:9345"},
+		{name: "a registration that can't be probed is tried", given: healthy(1, replicas(3), func(s *model.Observation) {
 			s.Cluster.Registration = model.Unknown[bool]("time-out", now)
 		}), action: model.CreateMachine{Purpose: model.ScaleUp}},
 		{name: "unknown members: nothing", given: healthy(1, replicas(3), membersUnknown), rule: "join_one_server_at_a_time", blames: "demo"},
 		{name: "a Node need not be Ready for the next to join", given: healthy(1, replicas(3), machine(1, func(m *model.Machine) { m.Node.Value.Ready = model.ConditionFalse })),
 			action: model.CreateMachine{Purpose: model.ScaleUp}},
-		{name: "the emptiest failure domain", given: healthy(2, replicas(3), func(s *model.Snapshot) {
+		{name: "the emptiest failure domain", given: healthy(2, replicas(3), func(s *model.Observation) {
 			s.Cluster.FailureDomains = []string{"a", "b", "c"}
 			s.Machines[0].FailureDomain, s.Machines[1].FailureDomain = "a", "c"
 		}), action: model.CreateMachine{Purpose: model.ScaleUp, FailureDomain: "b"}},
@@ -69,7 +69,7 @@ func TestRolling(t *testing.T) {
 			action: model.DeleteMachine{Machine: "cp-3", Why: old}},
 		{name: "no surge: the old one first", given: healthy(3, surge(0), outdated(1, 2, 3)), action: model.DeleteMachine{Machine: "cp-1", Why: old}},
 		{name: "scale down", given: healthy(3, replicas(1)), action: model.DeleteMachine{Machine: "cp-1", Why: "there are more servers than desired"}},
-		{name: "the crowded failure domain first", given: healthy(3, replicas(2), func(s *model.Snapshot) {
+		{name: "the crowded failure domain first", given: healthy(3, replicas(2), func(s *model.Observation) {
 			s.Cluster.FailureDomains = []string{"a", "b"}
 			s.Machines[0].FailureDomain, s.Machines[1].FailureDomain, s.Machines[2].FailureDomain = "a", "b", "b"
 		}), action: model.DeleteMachine{Machine: "cp-2", Why: "there are more servers than desired"}},
@@ -85,7 +85,7 @@ func TestRolling(t *testing.T) {
 		{name: "but not on short silence", given: healthy(3, outdated(1, 2, 3), dead(2), machine(2, func(m *model.Machine) {
 			m.UnreachableFor = 10 * time.Second
 		})), rule: "require_healthy_control_plane", blames: "cp-2"},
-		{name: "an invalid spec stops a rollout", given: healthy(2, surge(0), outdated(1, 2), func(s *model.Snapshot) {
+		{name: "an invalid spec stops a rollout", given: healthy(2, surge(0), outdated(1, 2), func(s *model.Observation) {
 			s.ControlPlane.Problems = []string{"maxSurge 0 needs at least 3 replicas"}
 		}), rule: "hold_rollout", blames: "cp"},
 	})
@@ -108,7 +108,7 @@ func TestRulesAreExplained(t *testing.T) {
 	}
 }
 
-func decideChecked(t *testing.T, s model.Snapshot) model.Decision {
+func decideChecked(t *testing.T, s model.Observation) model.Decision {
 	t.Helper()
 	d := plan.Decide(s)
 	checkWaits(t, d)

@@ -14,8 +14,8 @@ const whyOutdated = "the Machine is outdated: version v1.36.3+rke2r1, desired v1
 func TestExternalDatastore(t *testing.T) {
 	rescue := model.CreateMachine{Purpose: model.Rescue}
 	undrained := func(i int) change { return machine(i, func(m *model.Machine) { m.PreDrainHook = true }) }
-	refused := func(s *model.Snapshot) { s.Cluster.Registration = model.Known(false, now) }
-	hidden := func(s *model.Snapshot) { s.ControlPlane.Datastore = model.Inaccessible }
+	refused := func(s *model.Observation) { s.Cluster.Registration = model.Known(false, now) }
+	hidden := func(s *model.Observation) { s.ControlPlane.Datastore = model.Inaccessible }
 	run(t, []tcase{
 		{name: "settled", given: healthy(3, external), rule: plan.Settled},
 		{name: "an even number is as good", given: healthy(2, external), rule: plan.Settled},
@@ -64,12 +64,12 @@ func TestExternalDatastore(t *testing.T) {
 			action: model.ReleasePreTerminateHook{Machine: "cp-3"}},
 		{name: "one leaves at a time", given: healthy(3, external, deleting(1, model.PhaseDraining), deleting(2, model.PhaseWaitingForPreDrain)), rule: "drain_before_member_removal", blames: "cp-1"},
 		{name: "hooks that were lost are put back", given: healthy(3, external, machine(2, func(m *model.Machine) { m.PreDrainHook = false })), action: model.RestoreHooks{Machine: "cp-2"}},
-		{name: "deleted as a whole", given: healthy(3, external, func(s *model.Snapshot) { s.ControlPlane.Deleting = true }), action: model.DropHooks{Machine: "cp-1"}},
+		{name: "deleted as a whole", given: healthy(3, external, func(s *model.Observation) { s.ControlPlane.Deleting = true }), action: model.DropHooks{Machine: "cp-1"}},
 	})
 }
 
 // etcdHop asks for etcd 3.6 while the servers run an early 3.5.
-func etcdHop(s *model.Snapshot) {
+func etcdHop(s *model.Observation) {
 	s.ControlPlane.Version = "v1.33.12+rke2r1"
 	for i := range s.Machines {
 		s.Machines[i].Version = "v1.33.6+rke2r1"
@@ -106,25 +106,25 @@ func TestEvenCounts(t *testing.T) {
 
 // Whatever state a control plane is in, its deletion goes on at once.
 func TestDeletionFromOddStates(t *testing.T) {
-	whole := func(s *model.Snapshot) { s.ControlPlane.Deleting = true }
-	cluster := func(s *model.Snapshot) { s.Cluster.Deleting = true }
-	noNodes := func(s *model.Snapshot) {
+	whole := func(s *model.Observation) { s.ControlPlane.Deleting = true }
+	cluster := func(s *model.Observation) { s.Cluster.Deleting = true }
+	noNodes := func(s *model.Observation) {
 		for i := range s.Machines {
 			s.Machines[i].NodeName, s.Machines[i].NodeAbsent = "", false
 			s.Machines[i].Node = model.Unknown[model.Node]("no connection", now)
 		}
 	}
-	hostsGone := func(s *model.Snapshot) {
+	hostsGone := func(s *model.Observation) {
 		for i := range s.Machines {
 			s.Machines[i].InfrastructureGone = model.Known(true, now)
 		}
 	}
-	prerequisites := func(s *model.Snapshot) {
+	prerequisites := func(s *model.Observation) {
 		s.Cluster.Template, s.Cluster.InfrastructureReady, s.Cluster.Endpoint = model.Known(false, now), false, ""
 		s.Cluster.Certificates, s.Cluster.CertificateProblem = model.Known(false, now), "Secret demo-ca is gone"
 		s.ControlPlane.Problems = []string{"spec.version is no version"}
 	}
-	fresh := func(s *model.Snapshot) { s.ControlPlane.Initialized = false; membersUnknown(s) }
+	fresh := func(s *model.Observation) { s.ControlPlane.Initialized = false; membersUnknown(s) }
 	bare := func(i int) change {
 		return machine(i, func(m *model.Machine) { m.PreDrainHook, m.PreTerminateHook = false, false })
 	}
@@ -147,7 +147,7 @@ func TestDeletionFromOddStates(t *testing.T) {
 		{name: "a foreign hook holds the last", given: healthy(1, whole, bare(1), deleting(1, model.PhaseWaitingForPreTerm), bare(1), machine(1, func(m *model.Machine) {
 			m.ForeignPreTerminate = []model.Hook{{Name: "backup"}}
 		})), rule: "delete_whole_control_plane", blames: "cp-1"},
-		{name: "orphans are left alone", given: healthy(1, whole, bare(1), deleting(1, model.PhaseDeletingInfra), func(s *model.Snapshot) {
+		{name: "orphans are left alone", given: healthy(1, whole, bare(1), deleting(1, model.PhaseDeletingInfra), func(s *model.Observation) {
 			s.Etcd.Members.Value = append(s.Etcd.Members.Value, model.Member{ID: 9, Name: "node-old-0000000a", NodeReady: model.ConditionFalse, UnmatchedFor: time.Hour})
 		}), rule: "delete_whole_control_plane", blames: "cp-1"},
 		{name: "external datastore", given: healthy(3, whole, external, hostsGone, noNodes), action: drop},

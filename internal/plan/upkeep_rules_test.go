@@ -33,7 +33,7 @@ func TestHooksAreKept(t *testing.T) {
 
 func TestOrphanMembers(t *testing.T) {
 	orphan := func(since time.Duration, f func(*model.Member)) change {
-		return func(s *model.Snapshot) {
+		return func(s *model.Observation) {
 			m := model.Member{ID: 9, Name: "node-old-0000000b", Answers: model.Known(false, now), NodeReady: model.ConditionFalse, UnmatchedFor: since}
 			if f != nil {
 				f(&m)
@@ -55,23 +55,23 @@ func TestOrphanMembers(t *testing.T) {
 }
 
 func TestTeardown(t *testing.T) {
-	whole := func(s *model.Snapshot) { s.ControlPlane.Deleting = true }
-	noHooks := func(s *model.Snapshot) {
+	whole := func(s *model.Observation) { s.ControlPlane.Deleting = true }
+	noHooks := func(s *model.Observation) {
 		for i := range s.Machines {
 			s.Machines[i].PreDrainHook, s.Machines[i].PreTerminateHook = false, false
 		}
 	}
 	run(t, []tcase{
-		{name: "workers first", given: healthy(3, whole, func(s *model.Snapshot) { s.Cluster.Workers = 2 }), rule: "delete_whole_control_plane", blames: "demo"},
-		{name: "workers first, also in the middle of an upgrade", given: healthy(4, replicas(3), whole, deleting(1, model.PhaseDraining), func(s *model.Snapshot) { s.Cluster.Workers = 1 }),
+		{name: "workers first", given: healthy(3, whole, func(s *model.Observation) { s.Cluster.Workers = 2 }), rule: "delete_whole_control_plane", blames: "demo"},
+		{name: "workers first, also in the middle of an upgrade", given: healthy(4, replicas(3), whole, deleting(1, model.PhaseDraining), func(s *model.Observation) { s.Cluster.Workers = 1 }),
 			rule: "delete_whole_control_plane", blames: "demo"},
 		{name: "hooks are dropped", given: healthy(3, whole), action: model.DropHooks{Machine: "cp-1"}},
 		{name: "Machines are deleted together", given: healthy(3, whole, noHooks, deleting(1, model.PhaseDeletingInfra)),
 			action: model.DeleteMachine{Machine: "cp-2", Why: "the control plane is being deleted"}},
 		{name: "also with nothing known", given: healthy(3, whole, membersUnknown), action: model.DropHooks{Machine: "cp-1"}},
 		{name: "also in the middle of a removal", given: healthy(3, whole, deleting(2, model.PhaseWaitingForPreTerm)), action: model.DropHooks{Machine: "cp-1"}},
-		{name: "no server is made while the Cluster goes", given: healthy(0, external, replicas(3), func(s *model.Snapshot) { s.Cluster.Deleting = true }), rule: "delete_whole_control_plane", blames: "demo"},
-		{name: "the Cluster's deletion counts too", given: healthy(1, func(s *model.Snapshot) { s.Cluster.Deleting = true }), action: model.DropHooks{Machine: "cp-1"}},
+		{name: "no server is made while the Cluster goes", given: healthy(0, external, replicas(3), func(s *model.Observation) { s.Cluster.Deleting = true }), rule: "delete_whole_control_plane", blames: "demo"},
+		{name: "the Cluster's deletion counts too", given: healthy(1, func(s *model.Observation) { s.Cluster.Deleting = true }), action: model.DropHooks{Machine: "cp-1"}},
 		{name: "the last ones are waited for", given: healthy(1, whole, noHooks, deleting(1, model.PhaseDeletingInfra)), rule: "delete_whole_control_plane", blames: "cp-1"},
 		{name: "then the object is let go", given: healthy(0, whole), action: model.FinishDeletion{}},
 	})

@@ -26,11 +26,11 @@ const (
 	released
 )
 
-// view is a Snapshot with the derived sets that several rules need. A view holds
-// nothing that is not computed from the Snapshot.
+// view is an Observation with the derived sets that several rules need. A view holds
+// nothing that is not computed from the Observation.
 type view struct {
-	*model.Snapshot
-	// machines are all Machines of the Snapshot, staying the Machines that are not
+	*model.Observation
+	// machines are all Machines of the Observation, staying the Machines that are not
 	// being deleted.
 	machines, staying []*model.Machine
 	// leaving are the Machines being deleted, the one that may leave first. A
@@ -45,7 +45,7 @@ type view struct {
 
 // newView refers to Machines by pointer: there are millions of decisions in an
 // exploration, and every rule goes through the Machines.
-func newView(s *model.Snapshot) *view {
+func newView(s *model.Observation) *view {
 	v := &view{Snapshot: s}
 	n := len(s.Machines)
 	all := make([]*model.Machine, 0, 2*n)

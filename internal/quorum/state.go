@@ -23,7 +23,7 @@ type State struct {
 }
 
 // StateOf returns the State of a control plane with etcd members.
-func StateOf(s model.Snapshot) State {
+func StateOf(s model.Observation) State {
 	if nodes := s.Etcd.Leaderless; len(nodes) > 0 {
 		return State{Lost: true, Tolerance: -1, Why: "the voters that respond have no leader: " + strings.Join(nodes, ", ")}
 	}
@@ -59,7 +59,7 @@ func Works(m model.Member) bool {
 
 // Alarms returns the alarms of all members, sorted and without duplicates. With an alarm
 // of any member, all members reject writes.
-func Alarms(s model.Snapshot) []string {
+func Alarms(s model.Observation) []string {
 	var out []string
 	for _, m := range s.Etcd.Members.Value {
 		out = append(out, m.Alarms...)

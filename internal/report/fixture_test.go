@@ -28,7 +28,7 @@ func healthy(n int) Input {
 			ObjectMeta: metav1.ObjectMeta{Name: "demo"},
 			Spec:       clusterv1.ClusterSpec{ControlPlaneEndpoint: clusterv1.APIEndpoint{Host: "10.0.0.1", Port: 6443}},
 		},
-		Snapshot: model.Snapshot{
+		Snapshot: model.Observation{
 			Now: now,
 			ControlPlane: model.ControlPlane{
 				Namespace: "default", Name: "demo", Replicas: n, MaxSurge: 1, Version: "v1.36.3+rke2r1", Initialized: true,

@@ -156,7 +156,7 @@ func componentProblems(m model.Machine) (unhealthy, unclear []string) {
 // hasLeft reports whether a Machine is no longer a server: its member is
 // removed, or the Machine has passed all deletion hooks. The state of its pods
 // is irrelevant from then on.
-func hasLeft(s model.Snapshot, m model.Machine) bool {
+func hasLeft(s model.Observation, m model.Machine) bool {
 	if !m.Deleting {
 		return false
 	}

@@ -22,8 +22,8 @@ type MemberHealth struct {
 	FailureTolerance int
 }
 
-// HealthOf returns the member health of a Snapshot.
-func HealthOf(s model.Snapshot) MemberHealth {
+// HealthOf returns the member health of an Observation.
+func HealthOf(s model.Observation) MemberHealth {
 	if !s.Etcd.Members.Known {
 		return MemberHealth{}
 	}
@@ -53,8 +53,8 @@ type Quorum struct {
 	Alarms []string
 }
 
-// QuorumOf returns the Quorum of a Snapshot.
-func QuorumOf(s model.Snapshot) Quorum { return Quorum{quorum.StateOf(s), quorum.Alarms(s)} }
+// QuorumOf returns the Quorum of an Observation.
+func QuorumOf(s model.Observation) Quorum { return Quorum{quorum.StateOf(s), quorum.Alarms(s)} }
 
 // PhaseStart is the current phase of a Machine's deletion and when the phase
 // began.
@@ -67,7 +67,7 @@ type PhaseStart struct {
 // by UID. The Machine controller records the start of some phases. Other phases
 // start at the first observation, which requires the result of the previous
 // call.
-func PhaseStarts(before map[string]PhaseStart, s model.Snapshot) map[string]PhaseStart {
+func PhaseStarts(before map[string]PhaseStart, s model.Observation) map[string]PhaseStart {
 	out := map[string]PhaseStart{}
 	for _, m := range s.Machines {
 		if !m.Deleting || m.Phase == model.PhaseNone || m.Phase == model.PhaseNotDeleting {

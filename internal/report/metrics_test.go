@@ -33,9 +33,9 @@ func TestHealthOf(t *testing.T) {
 	}
 }
 
-// look returns a Snapshot with one Machine in a phase, or without a Machine.
-func look(at time.Duration, phase model.Phase, since time.Duration) model.Snapshot {
-	s := model.Snapshot{Now: now.Add(at)}
+// look returns an Observation with one Machine in a phase, or without a Machine.
+func look(at time.Duration, phase model.Phase, since time.Duration) model.Observation {
+	s := model.Observation{Now: now.Add(at)}
 	if phase != model.PhaseNone {
 		s.Machines = []model.Machine{{UID: "u", Deleting: true, Phase: phase, PhaseSince: now.Add(since)}, {UID: "stays"}}
 	}
@@ -46,7 +46,7 @@ func look(at time.Duration, phase model.Phase, since time.Duration) model.Snapsh
 func TestTimeInEachPhase(t *testing.T) {
 	var stays map[string]PhaseStart
 	var got []PhaseDuration
-	for _, s := range []model.Snapshot{
+	for _, s := range []model.Observation{
 		look(0, "NotDeleting", -time.Hour), // core has not begun
 		look(1*time.Second, model.PhaseWaitingForPreDrain, 0),
 		look(9*time.Second, model.PhaseDraining, 7*time.Second),

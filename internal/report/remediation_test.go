@@ -85,23 +85,23 @@ func TestLastRemediation(t *testing.T) {
 	older := &controlplanev1.LastRemediationStatus{Machine: "cp-u", Timestamp: at(3 * time.Hour), RetryCount: 1}
 	for name, c := range map[string]struct {
 		status *controlplanev1.LastRemediationStatus
-		change func(s *model.Snapshot)
+		change func(s *model.Observation)
 		want   *controlplanev1.LastRemediationStatus
 	}{
-		"none":                 {nil, func(*model.Snapshot) {}, nil},
-		"kept from the status": {older, func(*model.Snapshot) {}, older},
-		"lost status, by Machine": {nil, func(s *model.Snapshot) {
+		"none":                 {nil, func(*model.Observation) {}, nil},
+		"kept from the status": {older, func(*model.Observation) {}, older},
+		"lost status, by Machine": {nil, func(s *model.Observation) {
 			s.Machines[1].RemediationFor = &model.Remediation{Machine: "cp-x", At: now.Add(-time.Hour)}
 		}, &controlplanev1.LastRemediationStatus{Machine: "cp-x", Timestamp: at(time.Hour)}},
-		"the one in progress": {older, func(s *model.Snapshot) {
+		"the one in progress": {older, func(s *model.Observation) {
 			s.Machines[1].RemediationFor = &model.Remediation{Machine: "cp-x", At: now.Add(-time.Hour)}
 			s.ControlPlane.Remediation.InProgress = &model.Remediation{Machine: "cp-b", At: now.Add(-time.Minute), Retry: 1}
 		}, &controlplanev1.LastRemediationStatus{Machine: "cp-b", Timestamp: at(time.Minute), RetryCount: 1}},
-		"the latest of several Machines": {older, func(s *model.Snapshot) {
+		"the latest of several Machines": {older, func(s *model.Observation) {
 			s.Machines[0].RemediationFor = &model.Remediation{Machine: "cp-y", At: now.Add(-time.Hour), Retry: 4}
 			s.Machines[2].RemediationFor = &model.Remediation{Machine: "cp-x", At: now.Add(-2 * time.Hour)}
 		}, &controlplanev1.LastRemediationStatus{Machine: "cp-y", Timestamp: at(time.Hour), RetryCount: 4}},
-		"an older record than the status": {older, func(s *model.Snapshot) {
+		"an older record than the status": {older, func(s *model.Observation) {
 			s.Machines[0].RemediationFor = &model.Remediation{Machine: "cp-y", At: now.Add(-4 * time.Hour)}
 		}, older},
 	} {

@@ -2,7 +2,7 @@
 // observation and a decision: conditions, status, events and metrics.
 //
 // The package is pure: the same Input gives the same Report. All texts are based
-// on the Snapshot that the decision was made on, so that the displayed reasons
+// on the Observation that the decision was made on, so that the displayed reasons
 // are the actual reasons. Texts contain no durations and no counters that change
 // in each reconcile. If nothing changes, the Report stays the same.
 package report
@@ -29,7 +29,7 @@ type Input struct {
 	// controller.
 	Machines []*clusterv1.Machine
 	// Snapshot and Decision are the last of the reconcile.
-	Snapshot model.Snapshot
+	Snapshot model.Observation
 	Decision model.Decision
 	// Order contains the names of the Machines that are to be replaced or deleted,
 	// in order.

@@ -34,7 +34,7 @@ func (r reporter) waits() []controlplanev1.Wait {
 }
 
 // wait returns one wait. The wait and its blockers keep their times from the
-// current status, because the Snapshot has the time of the last observation for
+// current status, because the Observation has the time of the last observation for
 // some blockers.
 func (r reporter) wait(w model.Wait) controlplanev1.Wait {
 	var before controlplanev1.Wait

@@ -48,7 +48,7 @@ func TestWaitsInStatus(t *testing.T) {
 	}
 }
 
-// A wait keeps its start time, even if other facts change. In the Snapshot, some blockers have the time of the last
+// A wait keeps its start time, even if other facts change. In the Observation, some blockers have the time of the last
 // observation.
 func TestWaitsKeepTheirTimes(t *testing.T) {
 	in := healthy(3)

@@ -26,7 +26,7 @@ func TestAnActionIsToldBeforeIt(t *testing.T) {
 	if err := w.Begin(at(9, act, rule("another"))); err != nil {
 		t.Fatal(err)
 	}
-	short := func(r *trace.Record) { r.Outcome, r.Snapshot, r.Decision = true, model.Snapshot{}, model.Decision{} }
+	short := func(r *trace.Record) { r.Outcome, r.Snapshot, r.Decision = true, model.Observation{}, model.Decision{} }
 	want := []trace.Record{
 		at(0, act, outcome(trace.Begun)),
 		at(1, act, outcome(trace.Failed), short),

@@ -11,7 +11,7 @@ import (
 
 // essence is the part of a record that decides whether the record is written.
 type essence struct {
-	Snapshot model.Snapshot
+	Snapshot model.Observation
 	Decision model.Decision
 	Result   Result
 }

@@ -15,7 +15,7 @@ const Version = 4
 // Record is one decision about a control plane, with the observation before it
 // and the result.
 type Record struct {
-	// Time is when the record was made. Snapshot.Now is the time of the
+	// Time is when the record was made. Observation.Now is the time of the
 	// observation.
 	Time time.Time `json:"time"`
 	// ControlPlane is namespace/name.
@@ -34,9 +34,9 @@ type Record struct {
 	// only the result, and belongs to the record before it.
 	Outcome bool `json:"outcome,omitzero"`
 
-	Snapshot model.Snapshot `json:"snapshot,omitzero"`
-	Decision model.Decision `json:"decision,omitzero"`
-	Result   Result         `json:"result"`
+	Snapshot model.Observation `json:"snapshot,omitzero"`
+	Decision model.Decision    `json:"decision,omitzero"`
+	Result   Result            `json:"result"`
 }
 
 // Result is the result of a decision.

@@ -31,7 +31,7 @@ func TestTimesOfLooksAreNoNews(t *testing.T) {
 func look(v reflect.Value, later time.Duration) {
 	switch v.Kind() {
 	case reflect.Struct:
-		if strings.HasPrefix(v.Type().Name(), "Fact[") || v.Type() == reflect.TypeFor[model.Snapshot]() {
+		if strings.HasPrefix(v.Type().Name(), "Fact[") || v.Type() == reflect.TypeFor[model.Observation]() {
 			for _, name := range []string{"At", "Now"} {
 				if f := v.FieldByName(name); f.IsValid() {
 					before, _ := f.Interface().(time.Time)

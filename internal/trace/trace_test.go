@@ -131,7 +131,7 @@ func at(seconds int, change ...func(*trace.Record)) trace.Record {
 	now := time.Date(2026, 12, 1, 10, 0, seconds, 500, time.UTC)
 	r := trace.Record{
 		Time: now, ControlPlane: "default/demo", UID: "1",
-		Snapshot: model.Snapshot{
+		Snapshot: model.Observation{
 			Now:          now,
 			ControlPlane: model.ControlPlane{Namespace: "default", Name: "demo", Replicas: 1},
 			Machines:     []model.Machine{{Name: "demo-a", Components: map[string]model.Fact[bool]{"etcd": model.Known(true, now)}}},

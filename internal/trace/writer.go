@@ -127,7 +127,7 @@ func (f *former) leaveOut() {
 func (w *Writer) put(f *former, r Record, now essence) error {
 	r.Unchanged, r.LastSeen, r.Lost = f.unchanged, f.lastSeen, f.lost
 	if f.said != nil && f.said.Result.State == Begun && f.said.sameDecision(now) {
-		r.Outcome, r.Snapshot, r.Decision = true, model.Snapshot{}, model.Decision{}
+		r.Outcome, r.Snapshot, r.Decision = true, model.Observation{}, model.Decision{}
 	}
 	if err := w.line(r); err != nil {
 		f.said = nil

@@ -12,9 +12,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/backup/storage"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
-	"github.com/drover-project/drover/internal/snapshot/storage"
 	"github.com/drover-project/drover/internal/version"
 	"github.com/drover-project/drover/internal/workload"
 )

@@ -103,7 +103,7 @@ func steps() []step {
 }
 
 // Run runs all steps and returns the failed steps. A missing or invalid Secret
-// is not a failed step, because the Snapshot reports the Secret. Run stops if
+// is not a failed step, because the Observation reports the Secret. Run stops if
 // the control plane or its Cluster is paused.
 func (u *Upkeep) Run(ctx context.Context, s *scope.Scope) []Problem {
 	deleting := !s.ControlPlane.DeletionTimestamp.IsZero() || !s.Cluster.DeletionTimestamp.IsZero()
@@ -126,7 +126,7 @@ func (u *Upkeep) Run(ctx context.Context, s *scope.Scope) []Problem {
 	return problems
 }
 
-// withoutExpected removes errors that need no report. The Snapshot reports
+// withoutExpected removes errors that need no report. The Observation reports
 // invalid Secrets. After a conflict, the watch of the changed object triggers
 // the next upkeep.
 func withoutExpected(err error) error {

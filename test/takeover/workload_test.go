@@ -19,29 +19,29 @@ type workloads struct {
 	observer *observe.Observer
 
 	mu      sync.Mutex
-	overlay map[string]func(*model.Snapshot)
-	last    map[string]model.Snapshot
+	overlay map[string]func(*model.Observation)
+	last    map[string]model.Observation
 }
 
 // show sets what is seen from now on.
-func (w *workloads) show(namespace string, overlay func(*model.Snapshot)) {
+func (w *workloads) show(namespace string, overlay func(*model.Observation)) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.overlay == nil {
-		w.overlay, w.last = map[string]func(*model.Snapshot){}, map[string]model.Snapshot{}
+		w.overlay, w.last = map[string]func(*model.Observation){}, map[string]model.Observation{}
 	}
 	w.overlay[namespace] = overlay
 }
 
 // snapshot returns the last observation.
-func (w *workloads) snapshot(namespace string) model.Snapshot {
+func (w *workloads) snapshot(namespace string) model.Observation {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.last[namespace]
 }
 
 // Observe implements controlplane.Observer.
-func (w *workloads) Observe(ctx context.Context, s *scope.Scope) (model.Snapshot, error) {
+func (w *workloads) Observe(ctx context.Context, s *scope.Scope) (model.Observation, error) {
 	snapshot, err := w.observer.Observe(ctx, s)
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -57,7 +57,7 @@ func (*workloads) CheckEtcd(context.Context, *scope.Scope, []model.Member) error
 
 // working reports every Machine as a healthy server: a Ready Node, healthy pods and, without an external datastore, a
 // started voter.
-func working(s *model.Snapshot) {
+func working(s *model.Observation) {
 	var members []model.Member
 	for i := range s.Machines {
 		m := &s.Machines[i]
@@ -81,7 +81,7 @@ func working(s *model.Snapshot) {
 }
 
 // unseen shows nothing: the workload cluster does not answer.
-func unseen(*model.Snapshot) {}
+func unseen(*model.Observation) {}
 
 // unreachable is a ClusterCache without a connection.
 type unreachable struct{}

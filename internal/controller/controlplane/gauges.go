@@ -65,7 +65,7 @@ func (g *gauges) forget(key client.ObjectKey) {
 	delete(g.of, key)
 }
 
-func (s *state) decide(snapshot model.Snapshot, d model.Decision) {
+func (s *state) decide(snapshot model.Observation, d model.Decision) {
 	s.decided, s.settled, s.waits, s.health = true, d.Settled(), nil, nil
 	for _, w := range d.Waits {
 		if !slices.Contains(s.waits, w.Rule) {

@@ -68,7 +68,7 @@ func TestEtcdSeriesAndAlerts(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			g, registry := NewWithT(t), prometheus.NewRegistry()
-			s := model.Snapshot{Etcd: test.etcd, ControlPlane: model.ControlPlane{Initialized: !test.starts, Deleting: test.deleted}}
+			s := model.Observation{Etcd: test.etcd, ControlPlane: model.ControlPlane{Initialized: !test.starts, Deleting: test.deleted}}
 			newInstruments(registry).show(client.ObjectKey{Namespace: "demo", Name: "cp"}, s, model.Decision{}, nil, nil)
 			series := etcdSeries(g, registry, "demo")
 			t.Run("alerts", func(t *testing.T) { expectAlerts(t, series, strings.Fields(test.alerts)) })

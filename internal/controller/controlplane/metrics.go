@@ -66,7 +66,7 @@ var removalReasons = map[model.Precondition]string{model.Drained: "drained", mod
 // count counts an action, the path of a member's removal, and how long the
 // Machine controller waited for the release of a hook. The Machine controller
 // records that time in whole seconds.
-func (i *instruments) count(action model.Action, s model.Snapshot, err error) {
+func (i *instruments) count(action model.Action, s model.Observation, err error) {
 	i.actions.WithLabelValues(model.KindOf(action), string(result(err).State)).Inc()
 	if err != nil {
 		return
@@ -83,7 +83,7 @@ func (i *instruments) count(action model.Action, s model.Snapshot, err error) {
 	}
 }
 
-func (i *instruments) observeHeld(s model.Snapshot, machine, hook string, phase model.Phase) {
+func (i *instruments) observeHeld(s model.Observation, machine, hook string, phase model.Phase) {
 	m, ok := s.MachineByName(machine)
 	if !ok || m.Phase != phase || m.PhaseSince.IsZero() {
 		return
@@ -93,7 +93,7 @@ func (i *instruments) observeHeld(s model.Snapshot, machine, hook string, phase 
 
 // show updates the gauges of a control plane, and counts what has changed since
 // the previous reconcile.
-func (i *instruments) show(key client.ObjectKey, s model.Snapshot, d model.Decision, waits []report.LongWait, ended []report.PhaseDuration) {
+func (i *instruments) show(key client.ObjectKey, s model.Observation, d model.Decision, waits []report.LongWait, ended []report.PhaseDuration) {
 	i.gauges.update(key, func(shown *state) { shown.decide(s, d) })
 	for _, w := range waits {
 		i.waits.WithLabelValues(w.Rule).Inc()

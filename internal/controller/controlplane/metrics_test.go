@@ -30,7 +30,7 @@ func TestActionsAreCounted(t *testing.T) {
 	registry := prometheus.NewRegistry()
 	i := newInstruments(registry)
 	now := time.Now()
-	s := model.Snapshot{Now: now, Machines: []model.Machine{{Name: "m", Phase: model.PhaseWaitingForPreTerm, PhaseSince: now.Add(-3 * time.Second)}}}
+	s := model.Observation{Now: now, Machines: []model.Machine{{Name: "m", Phase: model.PhaseWaitingForPreTerm, PhaseSince: now.Add(-3 * time.Second)}}}
 	i.count(model.RequestMemberRemoval{Machine: "m"}, s, nil)
 	i.count(model.RequestMemberRemoval{Machine: "m"}, s, errors.New("no connection"))
 	i.count(model.RemoveMember{Machine: "m", Precondition: model.HostFailed}, s, nil)
@@ -74,7 +74,7 @@ func TestWhatIsTrueNow(t *testing.T) {
 	member := func(id uint64, answers bool) model.Member {
 		return model.Member{ID: id, Name: "m", Answers: model.Known(answers, now)}
 	}
-	s := model.Snapshot{Now: now, Etcd: model.Etcd{Members: model.Known([]model.Member{member(1, true), member(2, true), member(3, false)}, now)}}
+	s := model.Observation{Now: now, Etcd: model.Etcd{Members: model.Known([]model.Member{member(1, true), member(2, true), member(3, false)}, now)}}
 	d := model.Decision{Rule: "a", Waits: []model.Wait{{Rule: "a"}, {Rule: "a"}}}
 	i.show(key, s, d, []report.LongWait{{Rule: "a"}}, []report.PhaseDuration{{Phase: model.PhaseDraining, Took: time.Minute}})
 	i.show(key, s, d, nil, nil)

@@ -137,7 +137,9 @@ func atRest(run run, conditions []metav1.Condition) bool {
 	return run.decision.Settled() && healthy(conditions) && !isUnreachable(run.snapshot) && observe.Recheck(run.snapshot) == 0
 }
 
-func isUnreachable(s model.Snapshot) bool { return s.ControlPlane.Initialized && !s.WorkloadObserved() }
+func isUnreachable(s model.Observation) bool {
+	return s.ControlPlane.Initialized && !s.WorkloadObserved()
+}
 
 // healthy reports whether the conditions of the servers' components and of etcd are
 // true. With an external datastore there is no condition of etcd.

@@ -24,11 +24,11 @@ func TestNextReconcile(t *testing.T) {
 	}
 	unreachable := waits(2 * time.Second)
 	unreachable.snapshot.ControlPlane.Initialized = true
-	unmatched := run{snapshot: model.Snapshot{Etcd: model.Etcd{Members: model.Known([]model.Member{{ID: 1}}, now)}}}
-	silent := run{snapshot: model.Snapshot{ControlPlane: model.ControlPlane{Datastore: model.External}, Machines: []model.Machine{{
+	unmatched := run{snapshot: model.Observation{Etcd: model.Etcd{Members: model.Known([]model.Member{{ID: 1}}, now)}}}
+	silent := run{snapshot: model.Observation{ControlPlane: model.ControlPlane{Datastore: model.External}, Machines: []model.Machine{{
 		Node: model.Known(model.Node{Exists: true, Ready: model.ConditionUnknown}, now),
 	}}}}
-	due := run{snapshot: model.Snapshot{Now: now, Machines: []model.Machine{{OutdatedAt: now.Add(time.Minute)}}}}
+	due := run{snapshot: model.Observation{Now: now, Machines: []model.Machine{{OutdatedAt: now.Add(time.Minute)}}}}
 	for name, c := range map[string]struct {
 		run              run
 		components, etcd metav1.ConditionStatus

@@ -21,7 +21,7 @@ func TestProbeDoesNotExtendTheGrace(t *testing.T) {
 	w.awaitCondition(controlplanev1.AvailableCondition, metav1.ConditionTrue)
 	start := time.Now()
 	onlyProbe := func(after time.Duration) {
-		seen.show(w.namespace, func(s *model.Snapshot) {
+		seen.show(w.namespace, func(s *model.Observation) {
 			s.Now = start.Add(after)
 			probeSuccesses.Store(w.namespace, s.Now)
 			// The status shows which observation was the last.

@@ -38,7 +38,7 @@ import (
 
 // Observer observes a control plane.
 type Observer interface {
-	Observe(ctx context.Context, s *scope.Scope) (model.Snapshot, error)
+	Observe(ctx context.Context, s *scope.Scope) (model.Observation, error)
 	// CheckEtcd returns an error unless etcd's members are confirmed to be those of the
 	// last observation.
 	CheckEtcd(ctx context.Context, s *scope.Scope, members []model.Member) error
@@ -47,7 +47,7 @@ type Observer interface {
 // Actor carries out one action. The error is an act.Refused if a precondition of
 // the action no longer holds.
 type Actor interface {
-	Do(ctx context.Context, s *scope.Scope, snap model.Snapshot, action model.Action) error
+	Do(ctx context.Context, s *scope.Scope, snap model.Observation, action model.Action) error
 }
 
 // Keeper runs the upkeep.

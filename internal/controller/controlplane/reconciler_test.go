@@ -90,7 +90,7 @@ func TestMissingTemplateIsNamedAndEnds(t *testing.T) {
 func TestSpecThatCannotBeFollowed(t *testing.T) {
 	w := newWorld(t)
 	w.create(w.template())
-	seen.show(w.namespace, func(s *model.Snapshot) {
+	seen.show(w.namespace, func(s *model.Observation) {
 		s.Cluster.BootstrapData = model.Fact[bool]{Known: true, Reason: `spec.version "1.36" is not an RKE2 version`}
 	})
 	w.controlPlane()

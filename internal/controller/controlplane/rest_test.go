@@ -49,7 +49,7 @@ func TestEtcdIsCheckedAtRest(t *testing.T) {
 	members := func() []model.Member { return underTest.memory.of(request.NamespacedName).members }
 	w.g.Eventually(members).Should(HaveLen(1))
 
-	seen.show(w.namespace, func(s *model.Snapshot) {
+	seen.show(w.namespace, func(s *model.Observation) {
 		joined(s)
 		s.Etcd.Members.Value = append(s.Etcd.Members.Value, model.Member{ID: 99, Name: "stranger", Learner: true})
 	})

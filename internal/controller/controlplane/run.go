@@ -25,7 +25,7 @@ type run struct {
 	scope *scope.Scope
 	// observed is true if snapshot and decision are set.
 	observed bool
-	snapshot model.Snapshot
+	snapshot model.Observation
 	decision model.Decision
 	// actions is the number of attempted actions.
 	actions int

@@ -11,20 +11,20 @@ import (
 	"github.com/drover-project/drover/internal/workload/clustertest"
 )
 
-// sequence shows the next Snapshot at each observation, and accepts every action.
+// sequence shows the next Observation at each observation, and accepts every action.
 type sequence struct {
 	Observer
-	snapshots []model.Snapshot
+	snapshots []model.Observation
 	observed  int
 	done      []model.Action
 }
 
-func (s *sequence) Observe(context.Context, *scope.Scope) (model.Snapshot, error) {
+func (s *sequence) Observe(context.Context, *scope.Scope) (model.Observation, error) {
 	s.observed++
 	return s.snapshots[min(s.observed, len(s.snapshots))-1], nil
 }
 
-func (s *sequence) Do(_ context.Context, _ *scope.Scope, _ model.Snapshot, action model.Action) error {
+func (s *sequence) Do(_ context.Context, _ *scope.Scope, _ model.Observation, action model.Action) error {
 	s.done = append(s.done, action)
 	return nil
 }
@@ -32,15 +32,15 @@ func (s *sequence) Do(_ context.Context, _ *scope.Scope, _ model.Snapshot, actio
 // Each observation asks all members of etcd, and each read without a cache is work for the management cluster. The Actor
 // compares the cached objects with three reads of its own. Nothing else is read without a cache.
 func TestCostOfAnAction(t *testing.T) {
-	deleted := model.Snapshot{ControlPlane: model.ControlPlane{Deleting: true}}
+	deleted := model.Observation{ControlPlane: model.ControlPlane{Deleting: true}}
 	for name, c := range map[string]struct {
 		restore   *scope.Restore
-		snapshots []model.Snapshot
+		snapshots []model.Observation
 		reads     []string
 	}{
-		"usually": {snapshots: []model.Snapshot{deleted, {}}},
+		"usually": {snapshots: []model.Observation{deleted, {}}},
 		"during a restore, the decision is made again": {
-			restore: &scope.Restore{Name: "r"}, snapshots: []model.Snapshot{deleted, deleted, {}},
+			restore: &scope.Restore{Name: "r"}, snapshots: []model.Observation{deleted, deleted, {}},
 			reads: []string{"get *v1beta2.RKE2ControlPlane", "get *v1beta2.Cluster", "list *v1beta2.MachineList"},
 		},
 	} {

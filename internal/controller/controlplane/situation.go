@@ -68,7 +68,7 @@ func awaitsUpkeep(s *scope.Scope, last reported) bool {
 }
 
 // rememberForTurn stores whether an observation has found an outage.
-func (r *Reconciler) rememberForTurn(ctx context.Context, s *scope.Scope, observed model.Snapshot) {
+func (r *Reconciler) rememberForTurn(ctx context.Context, s *scope.Scope, observed model.Observation) {
 	outage := isUnreachable(observed) && r.probeFailed(ctx, s)
 	r.memory.update(client.ObjectKeyFromObject(s.ControlPlane), func(m *reported) { m.outage = outage })
 }

@@ -16,7 +16,7 @@ import (
 func TestLateEndpointCausesNoWarning(t *testing.T) {
 	w := newWorld(t)
 	var warning atomic.Value
-	seen.show(w.namespace, func(s *model.Snapshot) {
+	seen.show(w.namespace, func(s *model.Observation) {
 		for _, wait := range plan.Decide(*s).Waits {
 			if wait.NeedsOperator {
 				warning.Store(wait.Message)

@@ -109,15 +109,15 @@ type workloads struct {
 	actor    *act.Actor
 
 	mu      sync.Mutex
-	overlay map[string]func(*model.Snapshot)
+	overlay map[string]func(*model.Observation)
 	fault   map[string]func(model.Action) error
 }
 
-func (w *workloads) show(namespace string, overlay func(*model.Snapshot)) {
+func (w *workloads) show(namespace string, overlay func(*model.Observation)) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.overlay == nil {
-		w.overlay = map[string]func(*model.Snapshot){}
+		w.overlay = map[string]func(*model.Observation){}
 	}
 	w.overlay[namespace] = overlay
 }
@@ -132,7 +132,7 @@ func (w *workloads) fail(namespace string, fault func(model.Action) error) {
 }
 
 // Observe implements Observer.
-func (w *workloads) Observe(ctx context.Context, s *scope.Scope) (model.Snapshot, error) {
+func (w *workloads) Observe(ctx context.Context, s *scope.Scope) (model.Observation, error) {
 	snapshot, err := w.observer.Observe(ctx, s)
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -152,7 +152,7 @@ func (w *workloads) CheckEtcd(ctx context.Context, s *scope.Scope, members []mod
 }
 
 // Do implements Actor.
-func (w *workloads) Do(ctx context.Context, s *scope.Scope, snap model.Snapshot, action model.Action) error {
+func (w *workloads) Do(ctx context.Context, s *scope.Scope, snap model.Observation, action model.Action) error {
 	w.mu.Lock()
 	fault := w.fault[s.Cluster.Namespace]
 	w.mu.Unlock()

@@ -48,7 +48,7 @@ func TestUnreachableClustersTakeTurns(t *testing.T) {
 func TestFirstObservationAfterAnOutageNeedsATurn(t *testing.T) {
 	g, now, s := NewWithT(t), time.Now(), runningControlPlane("a")
 	r := &Reconciler{Clusters: failedProbes(5), turns: turns{free: now.Add(time.Minute)}}
-	unobserved := model.Snapshot{ControlPlane: model.ControlPlane{Initialized: true}}
+	unobserved := model.Observation{ControlPlane: model.ControlPlane{Initialized: true}}
 	r.rememberForTurn(t.Context(), s, unobserved)
 	r.Clusters = failedProbes(0)
 	g.Expect(untilTurn(t, r, s, now)).To(Equal(time.Minute))

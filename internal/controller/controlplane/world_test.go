@@ -202,7 +202,7 @@ func (w *world) poke(reason string) {
 }
 
 // joined reports every Machine as a healthy server: a Ready Node, healthy pods and a started voter.
-func joined(s *model.Snapshot) {
+func joined(s *model.Observation) {
 	var members []model.Member
 	for i := range s.Machines {
 		m := &s.Machines[i]

@@ -16,20 +16,20 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/act"
+	"github.com/drover-project/drover/internal/backup/bucket"
+	"github.com/drover-project/drover/internal/backup/buckettest"
+	"github.com/drover-project/drover/internal/backup/file"
+	"github.com/drover-project/drover/internal/backup/storage"
 	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/observe"
 	"github.com/drover-project/drover/internal/plan"
-	"github.com/drover-project/drover/internal/snapshot/bucket"
-	"github.com/drover-project/drover/internal/snapshot/buckettest"
-	"github.com/drover-project/drover/internal/snapshot/file"
-	"github.com/drover-project/drover/internal/snapshot/storage"
 	"github.com/drover-project/drover/internal/workload/clustertest"
 )
 
 // snapshot is a snapshot of RKE2, and token opens it (package file).
 const (
-	snapshot = "../../snapshot/file/testdata/rke2.zip"
+	snapshot = "../../backup/file/testdata/rke2.zip"
 	token    = "dd1348667b6482783b31c4e0bd2af4c6"
 )
 

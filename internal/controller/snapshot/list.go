@@ -16,10 +16,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/backup/bucket"
+	"github.com/drover-project/drover/internal/backup/file"
+	"github.com/drover-project/drover/internal/backup/storage"
 	"github.com/drover-project/drover/internal/management/restores"
-	"github.com/drover-project/drover/internal/snapshot/bucket"
-	"github.com/drover-project/drover/internal/snapshot/file"
-	"github.com/drover-project/drover/internal/snapshot/storage"
 )
 
 const (

@@ -22,11 +22,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/backup/bucket"
+	"github.com/drover-project/drover/internal/backup/buckettest"
+	"github.com/drover-project/drover/internal/backup/file"
+	"github.com/drover-project/drover/internal/backup/storage"
 	"github.com/drover-project/drover/internal/management/secrets"
-	"github.com/drover-project/drover/internal/snapshot/bucket"
-	"github.com/drover-project/drover/internal/snapshot/buckettest"
-	"github.com/drover-project/drover/internal/snapshot/file"
-	"github.com/drover-project/drover/internal/snapshot/storage"
 	"github.com/drover-project/drover/internal/workload/clustertest"
 )
 

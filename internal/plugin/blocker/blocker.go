@@ -31,7 +31,7 @@ type Finder struct {
 
 // Find returns the obstacles for every Machine that is being deleted, by the
 // phase of the deletion. The errors are about objects that could not be read.
-func (f Finder) Find(ctx context.Context, s *scope.Scope, snap model.Snapshot) ([]explain.Obstacle, []error) {
+func (f Finder) Find(ctx context.Context, s *scope.Scope, snap model.Observation) ([]explain.Obstacle, []error) {
 	var out []explain.Obstacle
 	var errs []error
 	for _, m := range snap.Machines {

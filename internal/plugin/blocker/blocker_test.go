@@ -82,16 +82,16 @@ func budget(name, app string, change func(*policyv1.PodDisruptionBudget)) *polic
 	return b
 }
 
-func leaving(phase model.Phase) (*scope.Scope, model.Snapshot) {
+func leaving(phase model.Phase) (*scope.Scope, model.Observation) {
 	machine := &clusterv1.Machine{ObjectMeta: metav1.ObjectMeta{
 		Namespace: "demo", Name: "m1", Labels: map[string]string{"tier": "control"}, DeletionTimestamp: ptr.To(at(time.Hour)),
 		Finalizers: []string{clusterv1.MachineFinalizer, "example.com/audit"},
 	}}
 	s := &scope.Scope{Cluster: &clusterv1.Cluster{}, Machines: collections.FromMachines(machine), Infrastructure: map[string]scope.External{}}
-	return s, model.Snapshot{Now: now, Machines: []model.Machine{{Name: "m1", NodeName: "n1", Deleting: true, Phase: phase}, {Name: "m2", NodeName: "n1"}}}
+	return s, model.Observation{Now: now, Machines: []model.Machine{{Name: "m1", NodeName: "n1", Deleting: true, Phase: phase}, {Name: "m2", NodeName: "n1"}}}
 }
 
-func found(t *testing.T, f Finder, s *scope.Scope, snap model.Snapshot) []explain.Obstacle {
+func found(t *testing.T, f Finder, s *scope.Scope, snap model.Observation) []explain.Obstacle {
 	t.Helper()
 	out, errs := f.Find(t.Context(), s, snap)
 	if len(errs) > 0 {

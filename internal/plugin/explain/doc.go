@@ -2,6 +2,6 @@
 // step of a leaving server, the waits with their blockers, what comes next, and
 // what an operator can do.
 //
-// The package is pure. An Explanation depends on a Snapshot, the planner's
+// The package is pure. An Explanation depends on an Observation, the planner's
 // decision, and the obstacles that were found.
 package explain

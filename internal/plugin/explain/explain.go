@@ -27,9 +27,9 @@ const (
 // Input is the input of Explain.
 type Input struct {
 	// Snapshot is the observation, Decision the planner's decision on it.
-	Snapshot model.Snapshot
+	Snapshot model.Observation
 	Decision model.Decision
-	// Obstacles are the objects that block Machines, beyond the Snapshot.
+	// Obstacles are the objects that block Machines, beyond the Observation.
 	Obstacles []Obstacle
 	// Denied are the missing permissions.
 	Denied []Denied
@@ -178,7 +178,7 @@ func reportedDecision(r Reported, own model.Decision) model.Decision {
 }
 
 // count counts the servers.
-func count(s model.Snapshot) Servers {
+func count(s model.Observation) Servers {
 	out := Servers{Desired: s.ControlPlane.Replicas, Current: len(s.Machines)}
 	outdated, leavesOutdated := 0, false
 	for _, m := range s.Machines {
@@ -205,7 +205,7 @@ func count(s model.Snapshot) Servers {
 	return out
 }
 
-func doing(s model.Snapshot, d model.Decision, e Explanation) string {
+func doing(s model.Observation, d model.Decision, e Explanation) string {
 	switch {
 	case s.ControlPlane.Deleting || s.Cluster.Deleting:
 		return "being deleted"
@@ -233,7 +233,7 @@ func doing(s model.Snapshot, d model.Decision, e Explanation) string {
 }
 
 // foreignHooks returns the foreign hooks that the Machine controller waits for.
-func foreignHooks(s model.Snapshot) []Obstacle {
+func foreignHooks(s model.Observation) []Obstacle {
 	var out []Obstacle
 	for _, m := range s.Machines {
 		switch {

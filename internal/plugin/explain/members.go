@@ -50,8 +50,8 @@ type Row struct {
 // voter is the Role of a started member that counts for quorum.
 const voter = "voter"
 
-// MembersOf returns the Members of a Snapshot.
-func MembersOf(s model.Snapshot, denied []Denied) Members {
+// MembersOf returns the Members of an Observation.
+func MembersOf(s model.Observation, denied []Denied) Members {
 	out := Members{
 		Namespace: s.ControlPlane.Namespace, Cluster: s.Cluster.Name, Quorum: quorumLine(s), List: []Row{}, Denied: denied,
 		Path: s.Etcd.Path, Has: quorum.StateOf(s).Confirmed,
@@ -66,7 +66,7 @@ func MembersOf(s model.Snapshot, denied []Denied) Members {
 	return out
 }
 
-func row(s model.Snapshot, m model.Member) Row {
+func row(s model.Observation, m model.Member) Row {
 	r := Row{
 		ID: strconv.FormatUint(m.ID, 16), Name: m.Name, Machine: m.Machine, Leader: m.Leader, Lag: m.Lag, Alarms: m.Alarms, PeerURLs: m.PeerURLs,
 		Etcd: m.Version, Path: m.Path,
@@ -96,7 +96,7 @@ func (r Row) label() string {
 }
 
 // unhealthyMembers returns the members that are not known to be healthy.
-func unhealthyMembers(s model.Snapshot) []Row {
+func unhealthyMembers(s model.Observation) []Row {
 	var out []Row
 	for _, m := range s.Etcd.Members.Value {
 		if !m.Healthy() {
@@ -108,7 +108,7 @@ func unhealthyMembers(s model.Snapshot) []Row {
 
 // quorumLine returns the number of voters, healthy voters and learners, and the
 // failure tolerance.
-func quorumLine(s model.Snapshot) string {
+func quorumLine(s model.Observation) string {
 	q := quorum.StateOf(s)
 	switch {
 	case s.ControlPlane.Datastore == model.Inaccessible:

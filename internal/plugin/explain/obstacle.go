@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// Obstacle is an object that blocks a Machine, beyond what a Snapshot holds: a
+// Obstacle is an object that blocks a Machine, beyond what an Observation holds: a
 // pod that is not evicted, a volume that is still attached, a finalizer. No
 // decision depends on obstacles.
 type Obstacle struct {

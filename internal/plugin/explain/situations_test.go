@@ -14,7 +14,7 @@ func ago(d time.Duration) time.Time { return now.Add(-d) }
 
 // healthy returns a control plane of n healthy servers that matches the spec.
 func healthy(n int) *Input {
-	s := model.Snapshot{
+	s := model.Observation{
 		Now: now,
 		ControlPlane: model.ControlPlane{
 			Namespace: "shop", Name: "prod-cp", Replicas: n, MaxSurge: 1, Version: "v1.36.3+rke2r1", Initialized: true,

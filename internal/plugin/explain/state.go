@@ -37,7 +37,7 @@ func concerns(o Obstacle, w model.Wait) bool {
 
 // stuck reports whether a wait needs an operator: because of its rule, its
 // blockers, or its duration.
-func stuck(s model.Snapshot, w model.Wait) bool {
+func stuck(s model.Observation, w model.Wait) bool {
 	if w.NeedsOperator {
 		return true
 	}
@@ -47,7 +47,7 @@ func stuck(s model.Snapshot, w model.Wait) bool {
 	return slices.ContainsFunc(w.Blockers, func(b model.Blocker) bool { return blocked(s, b) })
 }
 
-func blocked(s model.Snapshot, b model.Blocker) bool {
+func blocked(s model.Observation, b model.Blocker) bool {
 	switch b.Kind {
 	case "Machine":
 		m, ok := s.MachineByName(b.Name)
@@ -74,14 +74,14 @@ func lostNode(m model.Machine) bool {
 }
 
 // starts reports whether a new server may still be starting.
-func starts(s model.Snapshot, b model.Blocker) bool {
+func starts(s model.Observation, b model.Blocker) bool {
 	m, ok := s.MachineByName(b.Name)
 	return b.Kind == "Machine" && ok && !m.Deleting && !lostNode(m) && s.Now.Sub(m.Created) < model.JoinTime
 }
 
 // neverJoins reports whether a server had enough time to join, or can't join
 // any more.
-func neverJoins(s model.Snapshot, m model.Machine) bool {
+func neverJoins(s model.Observation, m model.Machine) bool {
 	switch {
 	case m.Deleting, !m.HostGone() && s.Now.Sub(m.Created) < model.JoinTime:
 		return false
@@ -96,7 +96,7 @@ func neverJoins(s model.Snapshot, m model.Machine) bool {
 
 // unhealthyComponents returns a sentence for each Node and static pod that is
 // not known to be healthy. Members are reported elsewhere.
-func unhealthyComponents(s model.Snapshot) []string {
+func unhealthyComponents(s model.Observation) []string {
 	var out []string
 	for _, m := range s.Machines {
 		if m.Deleting || m.NodeName == "" || !m.Node.Known {

@@ -60,9 +60,9 @@ var (
 	ErrEndless = errors.New("nothing settles")
 )
 
-// Make returns the Forecast for a Snapshot: the planner and a model of the
+// Make returns the Forecast for an Observation: the planner and a model of the
 // environment without failures take turns.
-func Make(s model.Snapshot) (*Forecast, error) {
+func Make(s model.Observation) (*Forecast, error) {
 	f, err := newForecaster(s)
 	if err != nil {
 		return nil, err

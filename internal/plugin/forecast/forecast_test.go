@@ -16,9 +16,9 @@ import (
 	"github.com/drover-project/drover/internal/sim/storytest"
 )
 
-// fleet returns a Snapshot with n healthy servers in two failure domains. Later
+// fleet returns an Observation with n healthy servers in two failure domains. Later
 // names are older. The first member is the leader.
-func fleet(n, surge int, outdated bool) model.Snapshot {
+func fleet(n, surge int, outdated bool) model.Observation {
 	now := time.Date(2026, 6, 1, 0, 0, 0, 0, time.UTC)
 	s := (&environment.View{}).Snapshot(&environment.Names{})
 	s.Now = now
@@ -44,7 +44,7 @@ func fleet(n, surge int, outdated bool) model.Snapshot {
 	return s
 }
 
-func foresee(t *testing.T, s model.Snapshot) *Forecast {
+func foresee(t *testing.T, s model.Observation) *Forecast {
 	t.Helper()
 	f, err := Make(s)
 	if err != nil {
@@ -128,7 +128,7 @@ func TestForecastKeepsTheOrder(t *testing.T) {
 	}
 }
 
-// Failure domains and ages come from the Snapshot: the oldest server of the
+// Failure domains and ages come from the Observation: the oldest server of the
 // largest domain is replaced first.
 func TestForecastKnowsDomainsAndAges(t *testing.T) {
 	f := foresee(t, fleet(3, 1, true))
@@ -149,16 +149,16 @@ func TestForecastKnowsDomainsAndAges(t *testing.T) {
 // A Forecast that needs an operator ends with the wait.
 func TestForecastEndsWithAWait(t *testing.T) {
 	for name, c := range map[string]struct {
-		change func(s *model.Snapshot)
+		change func(s *model.Observation)
 		rule   string
 	}{
-		"template missing":       {func(s *model.Snapshot) { s.Cluster.Template = model.Known(false, s.Now) }, "replace_outdated_server"},
-		"registration refused":   {func(s *model.Snapshot) { s.Cluster.Registration = model.Known(false, s.Now) }, "replace_outdated_server"},
-		"spec can't be followed": {func(s *model.Snapshot) { s.ControlPlane.Problems = []string{"no"} }, "hold_rollout"},
-		"a static pod does not work": {func(s *model.Snapshot) {
+		"template missing":       {func(s *model.Observation) { s.Cluster.Template = model.Known(false, s.Now) }, "replace_outdated_server"},
+		"registration refused":   {func(s *model.Observation) { s.Cluster.Registration = model.Known(false, s.Now) }, "replace_outdated_server"},
+		"spec can't be followed": {func(s *model.Observation) { s.ControlPlane.Problems = []string{"no"} }, "hold_rollout"},
+		"a static pod does not work": {func(s *model.Observation) {
 			s.Machines[1].Components = map[string]model.Fact[bool]{"kube-scheduler": model.Known(false, s.Now)}
 		}, "require_healthy_control_plane"},
-		"two hosts are silent": {func(s *model.Snapshot) {
+		"two hosts are silent": {func(s *model.Observation) {
 			for i := range 2 {
 				s.Machines[i].Node.Value.Ready, s.Machines[i].Node.Value.ReadySince = model.ConditionUnknown, s.Now.Add(-time.Hour)
 				s.Etcd.Members.Value[i].Answers, s.Etcd.Members.Value[i].Leader = model.Unknown[bool]("silent", s.Now), false
@@ -228,7 +228,7 @@ func TestForecastWithExternalDatastore(t *testing.T) {
 }
 
 // The reason of a health check and the record of a remediation come from the
-// Snapshot.
+// Observation.
 func TestForecastKnowsUnhealthyServers(t *testing.T) {
 	s := fleet(3, 1, false)
 	s.Machines[1].Unhealthy = &model.RemediationRequest{Since: s.Now.Add(-time.Minute), Why: "the disk is full"}

@@ -11,10 +11,10 @@ import (
 )
 
 // forecaster makes one Forecast in a World whose servers have the names, ages,
-// failure domains and members of a Snapshot.
+// failure domains and members of an Observation.
 type forecaster struct {
 	environment.Assumptions
-	first model.Snapshot
+	first model.Observation
 	world environment.World
 	// external is true when there are no etcd members to see. The members of
 	// the World then stand for healthy servers.
@@ -29,7 +29,7 @@ type forecaster struct {
 	out     Forecast
 }
 
-func newForecaster(s model.Snapshot) (*forecaster, error) {
+func newForecaster(s model.Observation) (*forecaster, error) {
 	f := &forecaster{
 		Assumptions: environment.Assumptions{NoHealthCheck: true, Upkeep: true}, first: s, domains: map[string]string{},
 		external: s.ControlPlane.Datastore != model.Embedded, out: Forecast{Events: []Event{}},
@@ -61,8 +61,8 @@ func newForecaster(s model.Snapshot) (*forecaster, error) {
 	return f, nil
 }
 
-// withMembers returns the Snapshot with a member for every server.
-func withMembers(s model.Snapshot) model.Snapshot {
+// withMembers returns the Observation with a member for every server.
+func withMembers(s model.Observation) model.Observation {
 	s.ControlPlane.Datastore = model.Embedded
 	var members []model.Member
 	for i, m := range s.Machines {
@@ -131,9 +131,9 @@ func (f *forecaster) forget() {
 	}
 }
 
-// look returns the first Snapshot with the servers as they are in the World
+// look returns the first Observation with the servers as they are in the World
 // now.
-func (f *forecaster) look() model.Snapshot {
+func (f *forecaster) look() model.Observation {
 	v := environment.Look(&f.world)
 	seen := v.Snapshot(&f.names)
 	s := f.first
@@ -161,7 +161,7 @@ func (f *forecaster) look() model.Snapshot {
 	return s
 }
 
-// restore adds to a Restore what only the first Snapshot knows.
+// restore adds to a Restore what only the first Observation knows.
 func (f *forecaster) restore(now *model.Restore) *model.Restore {
 	was := f.first.Restore
 	if now == nil || was == nil {
@@ -191,10 +191,10 @@ func (f *forecaster) born(name string) time.Time {
 // Machine was deleted.
 const justNow = time.Second
 
-// clock converts a time of the Snapshot to the clock of the model.
+// clock converts a time of the Observation to the clock of the model.
 func (f *forecaster) clock(t time.Time) time.Time { return t.Add(environment.Now.Sub(f.first.Now)) }
 
-// complete adds to a Machine what only the first Snapshot knows.
+// complete adds to a Machine what only the first Observation knows.
 func (f *forecaster) complete(m *model.Machine) {
 	s := f.world.Servers[slices.Index(f.names.Machine[:], m.Name)]
 	if s.Has(environment.NodeRef) {

@@ -22,7 +22,7 @@ type course struct {
 
 // follow fails the test if two servers leave or join at the same time, or a
 // member is removed before the drain.
-func follow(t *testing.T, s model.Snapshot, f *Forecast) course {
+func follow(t *testing.T, s model.Observation, f *Forecast) course {
 	t.Helper()
 	c := course{voters: map[string]bool{}, machines: len(s.Machines), most: len(s.Machines), fewest: len(s.Machines)}
 	for _, m := range s.Machines {

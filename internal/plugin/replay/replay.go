@@ -44,7 +44,7 @@ func (g Gap) Error() string { return g.Reason }
 // mayNot report whether the action may have been carried out, and whether the
 // action may not have been carried out. The error is a Gap or
 // environment.ErrNotModelled.
-func (r *Replay) Next(s model.Snapshot, d model.Decision, mayDone, mayNot bool) error {
+func (r *Replay) Next(s model.Observation, d model.Decision, mayDone, mayNot bool) error {
 	if again := plan.Decide(s); !reflect.DeepEqual(again.Action, d.Action) || again.Rule != d.Rule {
 		return Gap{fmt.Sprintf("the planner would decide otherwise today: %s, not %s", inWords(again), inWords(d))}
 	}

@@ -14,7 +14,7 @@ import (
 
 // observed is one observation of a story.
 type observed struct {
-	snapshot model.Snapshot
+	snapshot model.Observation
 	decision model.Decision
 	done     bool
 }
@@ -187,9 +187,9 @@ func TestReplayFollowsAServerThatJoinsEarly(t *testing.T) {
 	}
 }
 
-// unreported returns the Snapshot as long as the infrastructure provider has
+// unreported returns the Observation as long as the infrastructure provider has
 // not reported a host.
-func unreported(s model.Snapshot, machine string) model.Snapshot {
+func unreported(s model.Observation, machine string) model.Observation {
 	s.Machines, s.Etcd.Members.Value = slices.Clone(s.Machines), slices.Clone(s.Etcd.Members.Value)
 	for i := range s.Machines {
 		if m := &s.Machines[i]; m.Name == machine {
@@ -228,17 +228,17 @@ func TestReplayDoesNotAskWhetherADeletedServerIsOutdated(t *testing.T) {
 func TestReplayFindsWhatTheModelCanNotDo(t *testing.T) {
 	all := record(t, environment.Start{Servers: 3, Surge: 1}, 1)
 	for name, tc := range map[string]struct {
-		change func(s *model.Snapshot)
+		change func(s *model.Observation)
 		want   string
 	}{
-		"a member vanishes from a server that is drained": {func(s *model.Snapshot) {
+		"a member vanishes from a server that is drained": {func(s *model.Observation) {
 			for _, m := range s.Machines {
 				if m.Phase == model.PhaseDraining {
 					s.Etcd.Members.Value = withoutMemberOf(s.Etcd.Members.Value, m.Name)
 				}
 			}
 		}, "the model can't get from"},
-		"a Machine appears without an action": {func(s *model.Snapshot) {
+		"a Machine appears without an action": {func(s *model.Observation) {
 			extra := s.Machines[0]
 			extra.Name, extra.UID = "cp-99", "cp-99"
 			s.Machines = append(s.Machines, extra)

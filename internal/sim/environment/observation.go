@@ -9,7 +9,7 @@ import (
 	"github.com/drover-project/drover/internal/plan"
 )
 
-// Observation is a model.Snapshot in the terms of the model.
+// Observation is a model.Observation in the terms of the model.
 type Observation struct {
 	View View
 	// Names identify the servers. The name of an unmatched member is its ID.
@@ -18,12 +18,12 @@ type Observation struct {
 	of Sources
 }
 
-// ErrNotModelled is returned for a Snapshot that the model can't express.
+// ErrNotModelled is returned for an Observation that the model can't express.
 var ErrNotModelled = errors.New("the model has no place for it")
 
-// Observe returns the Observation for a Snapshot. Servers keep the indices of
+// Observe returns the Observation for an Observation. Servers keep the indices of
 // the Observation before, which is nil for the first.
-func Observe(s *model.Snapshot, before *Observation) (*Observation, error) {
+func Observe(s *model.Observation, before *Observation) (*Observation, error) {
 	if s.ControlPlane.Datastore == model.Inaccessible {
 		return nil, fmt.Errorf("etcd that can't be reached: %w", ErrNotModelled)
 	}
@@ -63,7 +63,7 @@ func Observe(s *model.Snapshot, before *Observation) (*Observation, error) {
 	return out, nil
 }
 
-// restore adds what the Snapshot shows of a restore.
+// restore adds what the Observation shows of a restore.
 func (o *Observation) restore(r *model.Restore) {
 	if r == nil {
 		return
@@ -85,7 +85,7 @@ func (o *Observation) restore(r *model.Restore) {
 // one Machine is possible: the infrastructure provider has not reported the
 // address by which the member is matched. The result is empty for any other
 // member.
-func unnamedOwner(s *model.Snapshot, member *model.Member) string {
+func unnamedOwner(s *model.Observation, member *model.Member) string {
 	if member.Machine != "" || member.Started() {
 		return ""
 	}
@@ -103,7 +103,7 @@ func unnamedOwner(s *model.Snapshot, member *model.Member) string {
 	return name
 }
 
-func anyNodeKnown(s *model.Snapshot) bool {
+func anyNodeKnown(s *model.Observation) bool {
 	for i := range s.Machines {
 		if s.Machines[i].Node.Known {
 			return true
@@ -148,8 +148,8 @@ func (o *Observation) place(name string, before *Observation) (int, error) {
 	return 0, fmt.Errorf("more than %d servers: %w", MaxServers, ErrNotModelled)
 }
 
-// machine returns what the Snapshot shows of a Machine and its Node.
-func (o *Observation) machine(s *model.Snapshot, m *model.Machine) VisibleServer {
+// machine returns what the Observation shows of a Machine and its Node.
+func (o *Observation) machine(s *model.Observation, m *model.Machine) VisibleServer {
 	out := Server(0)
 	out.SetMachine(Staying)
 	if m.Deleting {
@@ -214,8 +214,8 @@ func phaseOf(p model.Phase) Phase {
 	}
 }
 
-// addNode adds what the Snapshot shows of a Node.
-func addNode(out *Server, s *model.Snapshot, n *model.Node) {
+// addNode adds what the Observation shows of a Node.
+func addNode(out *Server, s *model.Observation, n *model.Node) {
 	switch n.Ready {
 	case model.ConditionTrue:
 		out.SetNode(Ready)
@@ -242,7 +242,7 @@ func addNode(out *Server, s *model.Snapshot, n *model.Node) {
 	}
 }
 
-// visibleMember returns what the Snapshot shows of a member.
+// visibleMember returns what the Observation shows of a member.
 func visibleMember(m *model.Member) VisibleServer {
 	out := Server(0)
 	switch {

@@ -68,7 +68,7 @@ func (v *View) rolloutSnapshot() *model.RolloutSnapshot {
 	}
 }
 
-// rolloutSnapshot adds what the Snapshot shows of a RolloutSnapshot.
+// rolloutSnapshot adds what the Observation shows of a RolloutSnapshot.
 func (o *Observation) rolloutSnapshot(s *model.RolloutSnapshot) {
 	switch {
 	case s == nil:

@@ -8,7 +8,7 @@ import (
 	"github.com/drover-project/drover/internal/model"
 )
 
-// Now is the time of every Snapshot. The model has no clock, only the durations
+// Now is the time of every Observation. The model has no clock, only the durations
 // that the planner would measure.
 var Now = time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)
 
@@ -30,19 +30,19 @@ type Names struct {
 	Age [MaxServers]int
 }
 
-// Buffer makes Snapshots that share memory.
+// Buffer makes Observations that share memory.
 type Buffer struct {
 	machines []model.Machine
 	members  []model.Member
 }
 
 // Snapshot returns what package observe would return for the View.
-func (v *View) Snapshot(n *Names) model.Snapshot { return (&Buffer{}).Snapshot(v, n) }
+func (v *View) Snapshot(n *Names) model.Observation { return (&Buffer{}).Snapshot(v, n) }
 
 // Snapshot returns the Snapshot of a View. The result is valid until the next
 // call.
-func (e *Buffer) Snapshot(v *View, n *Names) model.Snapshot {
-	s := model.Snapshot{Now: Now, ControlPlane: v.controlPlane(), Cluster: v.cluster()}
+func (e *Buffer) Snapshot(v *View, n *Names) model.Observation {
+	s := model.Observation{Now: Now, ControlPlane: v.controlPlane(), Cluster: v.cluster()}
 	e.machines, e.members = e.machines[:0], e.members[:0]
 	for _, i := range inOrder(&n.Age) {
 		if v.Servers[i].Server().Machine() != NoMachine {
@@ -140,7 +140,7 @@ var phases = [...]model.Phase{
 	WaitingForPreTerminate: model.PhaseWaitingForPreTerm, DeletingHost: model.PhaseDeletingInfra, DeletingNode: model.PhaseDeletingNode,
 }
 
-// Values that are the same in every Snapshot. The planner never compares
+// Values that are the same in every Observation. The planner never compares
 // addresses.
 var (
 	outdatedVersion = []string{"version"}

@@ -19,12 +19,12 @@ func without(name string) Planner {
 			rest = append(rest, r)
 		}
 	}
-	return func(s model.Snapshot) model.Decision { return plan.DecideWith(rest, s) }
+	return func(s model.Observation) model.Decision { return plan.DecideWith(rest, s) }
 }
 
 // instead returns the planner with another decision where f returns an action.
-func instead(f func(model.Snapshot) model.Action) Planner {
-	return func(s model.Snapshot) model.Decision {
+func instead(f func(model.Observation) model.Action) Planner {
+	return func(s model.Observation) model.Decision {
 		if a := f(s); a != nil {
 			return model.Decision{Rule: "mutation", Action: a}
 		}
@@ -118,7 +118,7 @@ func TestEveryRuleIsNeeded(t *testing.T) {
 var classics = []mutation{
 	{
 		name: "the member is removed before the drain", run: small(3, 1, environment.BudgetOf()), breach: "I1",
-		decide: instead(func(s model.Snapshot) model.Action {
+		decide: instead(func(s model.Observation) model.Action {
 			for _, m := range s.Machines {
 				member, listed := s.MemberOf(m.Name)
 				if m.Deleting && listed && !member.Leader && m.Phase == model.PhaseWaitingForPreDrain {
@@ -130,7 +130,7 @@ var classics = []mutation{
 	},
 	{
 		name: "a drain that was given up counts as a drain", run: small(1, 1, environment.BudgetOf(environment.UserDelete)), breach: "I1:",
-		decide: func(s model.Snapshot) model.Decision {
+		decide: func(s model.Observation) model.Decision {
 			s.Machines = slices.Clone(s.Machines)
 			for i := range s.Machines {
 				s.Machines[i].DrainSkipped = false
@@ -140,7 +140,7 @@ var classics = []mutation{
 	},
 	{
 		name: "a server is drained before status.nodeRef is set", run: small(1, 1, environment.BudgetOf(environment.UserDelete)), breach: "I14",
-		decide: instead(func(s model.Snapshot) model.Action {
+		decide: instead(func(s model.Observation) model.Action {
 			for _, m := range s.Machines {
 				if m.Phase == model.PhaseWaitingForPreDrain && m.PreDrainHook && m.NodeName == "" {
 					return model.ReleasePreDrainHook{Machine: m.Name}
@@ -151,7 +151,7 @@ var classics = []mutation{
 	},
 	{
 		name: "RKE2 is asked to remove one of two members", run: small(1, 1, environment.BudgetOf()), breach: "I2",
-		decide: instead(func(s model.Snapshot) model.Action {
+		decide: instead(func(s model.Observation) model.Action {
 			for _, m := range s.Machines {
 				member, listed := s.MemberOf(m.Name)
 				if listed && !member.Leader && m.Phase == model.PhaseWaitingForPreTerm && !m.Node.Value.RemovalRequested {
@@ -163,7 +163,7 @@ var classics = []mutation{
 	},
 	{
 		name: "no Machine is created while another is being deleted", run: small(3, 0, environment.BudgetOf(environment.HostFailure)), breach: "I3",
-		decide: func(s model.Snapshot) model.Decision {
+		decide: func(s model.Observation) model.Decision {
 			d := plan.Decide(s)
 			for _, m := range s.Machines {
 				if _, creates := d.Action.(model.CreateMachine); creates && m.Deleting {
@@ -177,7 +177,7 @@ var classics = []mutation{
 	},
 	{
 		name: "a rebooting server is deleted because a rollout is pending", run: small(3, 1, environment.BudgetOf(environment.HostOutage)), breach: "I17",
-		decide: instead(func(s model.Snapshot) model.Action {
+		decide: instead(func(s model.Observation) model.Action {
 			for i := range s.Machines {
 				if m := &s.Machines[i]; !m.Deleting && !m.UpToDate() && s.Unreachable(m) {
 					return model.DeleteMachine{Machine: m.Name}
@@ -188,7 +188,7 @@ var classics = []mutation{
 	},
 	{
 		name: "a restarting kubelet counts as a failed host, by the clock of the workload cluster", run: small(3, 1, environment.BudgetOf(environment.KubeletRestart, environment.UserDelete)), breach: "I1",
-		decide: instead(func(s model.Snapshot) model.Action {
+		decide: instead(func(s model.Observation) model.Action {
 			for _, m := range s.Machines {
 				member, listed := s.MemberOf(m.Name)
 				node := m.Node.Value
@@ -201,7 +201,7 @@ var classics = []mutation{
 	},
 	{
 		name: "the pause of a Machine is ignored", run: small(2, 1, environment.BudgetOf(environment.MachinePause, environment.UserDelete)), breach: "I18",
-		decide: func(s model.Snapshot) model.Decision {
+		decide: func(s model.Observation) model.Decision {
 			s.Machines = slices.Clone(s.Machines)
 			for i := range s.Machines {
 				s.Machines[i].Paused = false
@@ -211,7 +211,7 @@ var classics = []mutation{
 	},
 	{
 		name: "an unreachable member counts as failed", run: small(3, 1, environment.BudgetOf(environment.HostOutage)), breach: "I",
-		decide: instead(func(s model.Snapshot) model.Action {
+		decide: instead(func(s model.Observation) model.Action {
 			for _, m := range s.Etcd.Members.Value {
 				if !m.Answers.Known && m.Machine != "" {
 					return model.RemoveMember{Member: m.ID, Machine: m.Machine, Precondition: model.HostFailed}
@@ -222,7 +222,7 @@ var classics = []mutation{
 	},
 	{
 		name: "with an external datastore, Drover does not wait for a replacement", run: externalDatastore(small(1, 1, environment.BudgetOf(environment.UserDelete))), breach: "I12",
-		decide: instead(func(s model.Snapshot) model.Action {
+		decide: instead(func(s model.Observation) model.Action {
 			for _, m := range s.Machines {
 				switch {
 				case !m.Deleting || !m.PreTerminateHook:
@@ -237,7 +237,7 @@ var classics = []mutation{
 	},
 	{
 		name: "two servers leave at once", run: small(3, 1, environment.BudgetOf(environment.UserDelete)), breach: "I",
-		decide: instead(func(s model.Snapshot) model.Action {
+		decide: instead(func(s model.Observation) model.Action {
 			for _, m := range s.Machines {
 				if m.PreDrainHook && m.Phase == model.PhaseWaitingForPreDrain {
 					return model.ReleasePreDrainHook{Machine: m.Name}

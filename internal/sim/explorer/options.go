@@ -102,5 +102,5 @@ func (o Options) room() int {
 	return min(n, environment.MaxServers)
 }
 
-// Planner decides on a Snapshot. Tests use planners with mistakes.
-type Planner func(model.Snapshot) model.Decision
+// Planner decides on an Observation. Tests use planners with mistakes.
+type Planner func(model.Observation) model.Decision

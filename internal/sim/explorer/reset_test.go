@@ -34,7 +34,7 @@ func TestResetByHand(t *testing.T) {
 func TestResetByHandThatIsNotRecognized(t *testing.T) {
 	mutation{
 		run: resetting(3, 1), breach: "I17",
-		decide: func(s model.Snapshot) model.Decision {
+		decide: func(s model.Observation) model.Decision {
 			s.Machines = slices.Clone(s.Machines)
 			for i := range s.Machines {
 				s.Machines[i].MemberForgotten = false

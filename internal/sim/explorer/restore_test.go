@@ -44,7 +44,7 @@ func TestRestore(t *testing.T) {
 func TestSecondRestoredServerIsFound(t *testing.T) {
 	mutation{
 		run: restoring(1, environment.HostOutage), breach: "I21",
-		decide: instead(func(s model.Snapshot) model.Action {
+		decide: instead(func(s model.Observation) model.Action {
 			if s.Restore == nil || !s.Restore.Started || len(s.Machines) != 1 || !s.Machines[0].Restored || s.Machines[0].NodeName != "" {
 				return nil
 			}

@@ -96,7 +96,7 @@ func (s *Stage) Apply(st environment.Step) error {
 }
 
 // Snapshot returns what the planner sees now.
-func (s *Stage) Snapshot() model.Snapshot {
+func (s *Stage) Snapshot() model.Observation {
 	v := environment.Look(&s.World)
 	return v.Snapshot(&s.names)
 }

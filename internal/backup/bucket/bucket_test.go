@@ -6,8 +6,8 @@ import (
 
 	. "github.com/onsi/gomega"
 
-	"github.com/drover-project/drover/internal/snapshot/bucket"
-	"github.com/drover-project/drover/internal/snapshot/buckettest"
+	"github.com/drover-project/drover/internal/backup/bucket"
+	"github.com/drover-project/drover/internal/backup/buckettest"
 )
 
 func TestObjects(t *testing.T) {

@@ -5,10 +5,10 @@ import (
 	"time"
 )
 
-// Snapshot is everything that the planner knows. A Snapshot is never atomic: the
+// Observation is everything that the planner knows. An Observation is never atomic: the
 // management API, the workload API and etcd are read one after the other. An
-// action is carried out only if the Snapshot was read past all caches.
-type Snapshot struct {
+// action is carried out only if the Observation was read past all caches.
+type Observation struct {
 	// Now is the time of the observation. The planner has no other clock.
 	Now time.Time `json:"now"`
 

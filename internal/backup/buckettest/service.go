@@ -13,7 +13,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/drover-project/drover/internal/snapshot/bucket"
+	"github.com/drover-project/drover/internal/backup/bucket"
 )
 
 // Secret is the secret key of the service.
