@@ -150,6 +150,13 @@ type StartRestore struct {
 	Restore string `json:"restore"`
 }
 
+// RefuseRestore records that the restore will never start.
+type RefuseRestore struct {
+	Restore string `json:"restore"`
+	// Why is the cause and the advice, for the condition of the RKE2Restore.
+	Why string `json:"why"`
+}
+
 // DeleteFormerNodes deletes the Nodes of former servers (Restore.FormerNodes). RKE2
 // then accepts new servers with the same host names.
 type DeleteFormerNodes struct{}
@@ -179,6 +186,7 @@ func (ReleasePreTerminateHook) action()  {}
 func (DropHooks) action()                {}
 func (FinishDeletion) action()           {}
 func (StartRestore) action()             {}
+func (RefuseRestore) action()            {}
 func (DeleteFormerNodes) action()        {}
 func (CompleteRestore) action()          {}
 func (TakeSnapshot) action()             {}
@@ -262,6 +270,11 @@ func (FinishDeletion) Describe() string {
 
 // Describe implements Action.
 func (a StartRestore) Describe() string { return "start restore " + a.Restore }
+
+// Describe implements Action.
+func (a RefuseRestore) Describe() string {
+	return fmt.Sprintf("refuse restore %s (%s)", a.Restore, a.Why)
+}
 
 // Describe implements Action.
 func (DeleteFormerNodes) Describe() string { return "delete the Nodes of former servers" }

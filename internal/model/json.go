@@ -13,7 +13,7 @@ func Actions() []Action {
 	return []Action{
 		CreateMachine{}, DeleteMachine{}, RestoreHooks{}, ExcludeFromLoadBalancers{}, ReleasePreDrainHook{}, MoveLeader{},
 		RequestMemberRemoval{}, RemoveMember{}, ReleasePreTerminateHook{}, DropHooks{}, FinishDeletion{}, StartRestore{}, DeleteFormerNodes{}, CompleteRestore{}, TakeSnapshot{},
-		SetNodeRef{}, BlockJoins{}, AllowJoins{},
+		SetNodeRef{}, BlockJoins{}, AllowJoins{}, RefuseRestore{},
 	}
 }
 

@@ -7,7 +7,7 @@ import (
 
 // Observation is everything that the planner knows. An Observation is never atomic: the
 // management API, the workload API and etcd are read one after the other. An
-// action is carried out only if the Observation was read past all caches.
+// action is refused if an object has changed since the Observation.
 type Observation struct {
 	// Now is the time of the observation. The planner has no other clock.
 	Now time.Time `json:"now"`
@@ -22,8 +22,8 @@ type Observation struct {
 	// Etcd is the membership as etcd reports it.
 	Etcd Etcd `json:"etcd"`
 
-	// Restore is the restore that was requested or is in progress, nil for none.
-	Restore *Restore `json:"restore,omitzero"`
+	// Operation is the operation that was requested or is in progress.
+	Operation
 
 	// RolloutSnapshot is the snapshot that the current rollout requires, nil for none.
 	RolloutSnapshot *RolloutSnapshot `json:"rolloutSnapshot,omitzero"`

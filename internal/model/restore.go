@@ -3,8 +3,7 @@ package model
 import "time"
 
 // Restore is the replacement of a cluster's data by the data of a snapshot, in new
-// machines. As long as an Observation has a Restore, no other rule decides about
-// servers.
+// machines.
 type Restore struct {
 	// Name is the name of the RKE2Restore.
 	Name string `json:"name"`
@@ -25,9 +24,35 @@ type Restore struct {
 	// NewestMember is true for the data of an etcd member that survived the loss of
 	// quorum.
 	NewestMember bool `json:"newestMember,omitzero"`
+	// OtherCluster is the ID of the cluster that the data belong to, empty for the
+	// cluster's own data. OtherClusterAccepted is true when the user has confirmed the ID.
+	OtherCluster         string `json:"otherCluster,omitzero"`
+	OtherClusterAccepted bool   `json:"otherClusterAccepted,omitzero"`
+	// NewerSnapshot is a snapshot in the bucket with newer data than the copy of a
+	// member, empty for none.
+	NewerSnapshot string `json:"newerSnapshot,omitzero"`
+	// Survivors is what the etcd members say when they are asked directly. They are asked
+	// only for NewestMember before the start. Otherwise Survivors is nil.
+	Survivors *Fact[Survivors] `json:"survivors,omitzero"`
+	// DataVersion is the RKE2 release of the data, and NewVersion that of the new servers.
+	// Both are empty unless they differ.
+	DataVersion string `json:"dataVersion,omitzero"`
+	NewVersion  string `json:"newVersion,omitzero"`
+	// Supersedes is the name of a started operation that ends when this restore starts,
+	// empty for none. The servers of that operation are former servers.
+	Supersedes string `json:"supersedes,omitzero"`
 	// Started is true from the moment on that former servers may be deleted. The
 	// restore can't be canceled any more.
 	Started bool `json:"started,omitzero"`
 	// FormerNodes are the Nodes of former servers, which the data contain.
 	FormerNodes []string `json:"formerNodes,omitzero"`
+}
+
+// Survivors describes the etcd members that respond. Members that do not respond prove
+// nothing.
+type Survivors struct {
+	// WithLeader is the Node of a member that knows a leader, empty for none.
+	WithLeader string `json:"withLeader,omitzero"`
+	// Ahead is the Node of a member with newer data than the verified copy, empty for none.
+	Ahead string `json:"ahead,omitzero"`
 }

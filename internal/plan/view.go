@@ -46,7 +46,7 @@ type view struct {
 // newView refers to Machines by pointer: there are millions of decisions in an
 // exploration, and every rule goes through the Machines.
 func newView(s *model.Observation) *view {
-	v := &view{Snapshot: s}
+	v := &view{Observation: s}
 	n := len(s.Machines)
 	all := make([]*model.Machine, 0, 2*n)
 	for i := range s.Machines {

@@ -54,6 +54,10 @@ const (
 	// of a Machine means that the server starts with the restored data.
 	RestoreAnnotation = "rke2.controlplane.cluster.x-k8s.io/restore"
 
+	// EndedOperationsAnnotation lists the latest operations that have ended, as JSON. An operation in the list never runs
+	// again, even if its object and its record were deleted.
+	EndedOperationsAnnotation = "rke2.controlplane.cluster.x-k8s.io/ended-operations"
+
 	// RemediationInProgressAnnotation contains a LastRemediationStatus as JSON, from the deletion of an unhealthy
 	// server until the creation of its replacement.
 	RemediationInProgressAnnotation = "controlplane.cluster.x-k8s.io/remediation-in-progress"

@@ -5,6 +5,8 @@ import (
 )
 
 // RKE2RestoreSpec names the data to restore and the Cluster that receives the data.
+//
+// +kubebuilder:validation:XValidation:rule="(has(self.verifyOnly) && self.verifyOnly) == (has(oldSelf.verifyOnly) && oldSelf.verifyOnly)",message="verifyOnly can't change: create another RKE2Restore"
 type RKE2RestoreSpec struct {
 	// clusterName is the name of a Cluster in the namespace of the RKE2Restore. Create the RKE2Restore before the
 	// Cluster to start a new Cluster with the data.
@@ -22,6 +24,22 @@ type RKE2RestoreSpec struct {
 	// which status.snapshot.takenAt shows. acceptLossSince is required if a server may still have newer data.
 	// +optional
 	AcceptLossSince metav1.Time `json:"acceptLossSince,omitempty,omitzero"`
+
+	// acceptOtherCluster confirms that the data of another cluster may be restored. The Cluster then gets the certificate
+	// authorities and the tokens of the other cluster. The value must be that of status.snapshot.otherCluster.
+	// +optional
+	// +kubebuilder:validation:MaxLength=64
+	AcceptOtherCluster string `json:"acceptOtherCluster,omitempty"`
+
+	// restoreVersion sets spec.version of the control plane to the version of the data when the restore starts. Use
+	// restoreVersion to roll back an upgrade. If not set, the new servers get the current spec.version.
+	// +optional
+	RestoreVersion bool `json:"restoreVersion,omitempty"`
+
+	// verifyOnly makes the RKE2Restore a drill: Drover runs all checks of a restore, and changes nothing. A drill needs no
+	// consent, and does not stop rollouts or repairs.
+	// +optional
+	VerifyOnly bool `json:"verifyOnly,omitempty"`
 }
 
 // RestoreSource is the data to restore. Set exactly one field.
@@ -74,6 +92,16 @@ type RestoredSnapshot struct {
 	// version is the newest RKE2 release of the servers in the snapshot.
 	// +optional
 	Version string `json:"version,omitempty"`
+
+	// otherCluster is set only if the data belong to another cluster. The value is the UID of the namespace kube-system of
+	// that cluster.
+	// +optional
+	OtherCluster string `json:"otherCluster,omitempty"`
+
+	// newerSnapshot is set only for the source newestMember. The value is a file in the bucket that has newer data than the
+	// member.
+	// +optional
+	NewerSnapshot string `json:"newerSnapshot,omitempty"`
 }
 
 // Condition types of an RKE2Restore.
@@ -82,7 +110,7 @@ const (
 	// snapshot, and a prepared copy is in the bucket. No server is deleted before.
 	SnapshotVerifiedCondition = "SnapshotVerified"
 	// RestoreCompletedCondition is true when the API server responds with the restored data, and the Nodes of former
-	// servers are deleted.
+	// servers are deleted. For a drill, the condition is true when all checks have passed.
 	RestoreCompletedCondition = "Completed"
 )
 
@@ -102,6 +130,15 @@ const (
 	RestoreInProgressReason = "InProgress"
 	// RestorePendingReason means that no server was deleted yet. Delete the RKE2Restore to cancel the restore.
 	RestorePendingReason = "Pending"
+	// RestoreRefusedReason means that the restore will never start, or that a drill has found an obstacle. The message
+	// contains the cause. The reason is final.
+	RestoreRefusedReason = "Refused"
+	// RestoreSupersededReason means that another restore has replaced this one after its start. The reason is final.
+	RestoreSupersededReason = "Superseded"
+	// RestoreDrillPassedReason is the reason of Completed when true, for an RKE2Restore with verifyOnly.
+	RestoreDrillPassedReason = "DrillPassed"
+	// SnapshotDamagedReason means that the file is not a usable etcd snapshot.
+	SnapshotDamagedReason = "Damaged"
 )
 
 // RKE2Restore restores the data of a cluster into new machines: Drover verifies the data, deletes all servers, and

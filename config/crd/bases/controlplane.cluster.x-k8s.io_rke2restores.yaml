@@ -80,6 +80,12 @@ spec:
                   which status.snapshot.takenAt shows. acceptLossSince is required if a server may still have newer data.
                 format: date-time
                 type: string
+              acceptOtherCluster:
+                description: |-
+                  acceptOtherCluster confirms that the data of another cluster may be restored. The Cluster then gets the certificate
+                  authorities and the tokens of the other cluster. The value must be that of status.snapshot.otherCluster.
+                maxLength: 64
+                type: string
               clusterName:
                 description: |-
                   clusterName is the name of a Cluster in the namespace of the RKE2Restore. Create the RKE2Restore before the
@@ -89,6 +95,11 @@ spec:
                 x-kubernetes-validations:
                 - message: 'clusterName can''t change: create another RKE2Restore'
                   rule: self == oldSelf
+              restoreVersion:
+                description: |-
+                  restoreVersion sets spec.version of the control plane to the version of the data when the restore starts. Use
+                  restoreVersion to roll back an upgrade. If not set, the new servers get the current spec.version.
+                type: boolean
               source:
                 description: source is the data to restore.
                 maxProperties: 1
@@ -109,10 +120,19 @@ spec:
                 x-kubernetes-validations:
                 - message: 'source can''t change: create another RKE2Restore'
                   rule: self == oldSelf
+              verifyOnly:
+                description: |-
+                  verifyOnly makes the RKE2Restore a drill: Drover runs all checks of a restore, and changes nothing. A drill needs no
+                  consent, and does not stop rollouts or repairs.
+                type: boolean
             required:
             - clusterName
             - source
             type: object
+            x-kubernetes-validations:
+            - message: 'verifyOnly can''t change: create another RKE2Restore'
+              rule: (has(self.verifyOnly) && self.verifyOnly) == (has(oldSelf.verifyOnly)
+                && oldSelf.verifyOnly)
           status:
             description: status is the observed state of the restore.
             properties:
@@ -179,6 +199,16 @@ spec:
               snapshot:
                 description: snapshot describes the verified snapshot.
                 properties:
+                  newerSnapshot:
+                    description: |-
+                      newerSnapshot is set only for the source newestMember. The value is a file in the bucket that has newer data than the
+                      member.
+                    type: string
+                  otherCluster:
+                    description: |-
+                      otherCluster is set only if the data belong to another cluster. The value is the UID of the namespace kube-system of
+                      that cluster.
+                    type: string
                   revision:
                     description: revision is the revision of etcd's newest key.
                     format: int64

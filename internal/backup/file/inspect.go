@@ -5,7 +5,12 @@
 package file
 
 import (
+	"context"
 	"errors"
+	"io"
+	"os"
+	"path/filepath"
+	"time"
 
 	"github.com/drover-project/drover/internal/management/secrets"
 )
@@ -38,8 +43,11 @@ type Facts struct {
 	ClusterID string
 	// TokenHash is the hash of the token that opens the snapshot. See TokenHash.
 	TokenHash string
-	// Identity is what the servers of the cluster share. Identity is secret.
-	Identity Identity
+	// Sealed are RKE2's encrypted bootstrap data. See Open.
+	Sealed []byte
+	// LastWrite is the latest time that a Lease in the data contains, by the clocks of the
+	// cluster. Zero if unknown.
+	LastWrite time.Time
 	// Nodes are the Nodes of the cluster in the order of their names.
 	Nodes []Node
 }
@@ -67,24 +75,31 @@ type Identity struct {
 	AgentToken string
 }
 
-// Inspect reads a snapshot and proves that the file is complete and that the
-// token opens the snapshot. A packed file is unpacked beside the file for the
-// time of the call. With ErrWrongToken, all Facts but the Identity are valid.
-func Inspect(path, token string) (Facts, error) {
-	unpacked, remove, err := unpack(path)
+// Receive stores what write writes in the folder, and returns the path of the unpacked
+// file. size is the expected number of bytes, 0 if unknown.
+func Receive(_ context.Context, dir string, _ int64, write func(io.Writer) error) (string, error) {
+	out, err := os.Create(filepath.Join(dir, "received"))
+	if err != nil {
+		return "", err
+	}
+	if err := errors.Join(write(out), out.Close()); err != nil {
+		return "", err
+	}
+	path, _, err := unpack(out.Name())
+	return path, err
+}
+
+// Inspect reads an unpacked snapshot and proves that the file is complete.
+func Inspect(_ context.Context, path string) (Facts, error) {
+	size, err := verify(path)
 	if err != nil {
 		return Facts{}, err
 	}
-	defer remove()
-	size, err := verify(unpacked)
-	if err != nil {
-		return Facts{}, err
-	}
-	facts, bootstrap, err := scan(unpacked)
-	facts.Size = size
-	if err != nil {
-		return facts, err
-	}
-	facts.Identity, err = open(bootstrap, token, facts.TokenHash)
+	facts, sealed, err := scan(path)
+	facts.Size, facts.Sealed = size, sealed
 	return facts, err
 }
+
+// Open returns what the servers of the cluster share. The error is ErrWrongToken if the
+// token does not open the snapshot.
+func (f Facts) Open(token string) (Identity, error) { return open(f.Sealed, token, f.TokenHash) }

@@ -39,11 +39,12 @@ func (r *Reconciler) verify(ctx context.Context, namespace, name, token string, 
 	if err := write(original, func(w io.Writer) error { return d.write(ctx, io.MultiWriter(w, hash)) }); err != nil {
 		return nil, err
 	}
-	facts, err := file.Inspect(original, token)
+	facts, _ := file.Inspect(ctx, original)
+	id, err := facts.Open(token)
 	if errors.Is(err, file.ErrWrongToken) {
 		if former, lookupErr := secrets.LookupFormerToken(ctx, r.Live, namespace, facts.TokenHash); lookupErr == nil {
 			token = former
-			facts, err = file.Inspect(original, token)
+			id, err = facts.Open(token)
 		}
 	}
 	if errors.Is(err, file.ErrWrongToken) {
@@ -60,7 +61,7 @@ func (r *Reconciler) verify(ctx context.Context, namespace, name, token string, 
 		// Several management clusters may use the same folder.
 		Copy:    fmt.Sprintf("%s%s-%x", restores.CopyPrefix, name, hash.Sum(nil)[:8]),
 		TakenAt: d.takenAt.UTC().Truncate(time.Second), SizeBytes: facts.Size, Revision: facts.Revision, Version: newestServer(facts.Nodes),
-		Identity: restores.Identity{Token: token, Authorities: facts.Identity.Authorities, AgentToken: facts.Identity.AgentToken},
+		Identity: restores.Identity{Token: token, Authorities: id.Authorities, AgentToken: id.AgentToken},
 	}
 	if err := b.PutFile(ctx, record.Copy, prepared, map[string]string{bucket.TokenHash: facts.TokenHash, bucket.ClusterID: facts.ClusterID}); err != nil {
 		return nil, err

@@ -5,8 +5,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
-	"path/filepath"
 	"strings"
 	"time"
 
@@ -97,16 +97,15 @@ func (r *Reconciler) take(ctx context.Context, cp *controlplanev1.RKE2ControlPla
 		return "", fmt.Errorf("failed to create a folder for the snapshot: %w", err)
 	}
 	defer func() { _ = os.RemoveAll(dir) }()
-	path := filepath.Join(dir, "data")
-	out, err := os.Create(path)
+	path, err := file.Receive(ctx, dir, 0, func(w io.Writer) error { return members.Snapshot(ctx, source.Node, w) })
 	if err != nil {
 		return "", err
 	}
-	if err := errors.Join(members.Snapshot(ctx, source.Node, out), out.Close()); err != nil {
+	facts, err := file.Inspect(ctx, path)
+	if err != nil {
 		return "", err
 	}
-	facts, err := file.Inspect(path, token)
-	if err != nil {
+	if _, err := facts.Open(token); err != nil {
 		return "", err
 	}
 	name := fmt.Sprintf("%s-%s-%d", base, source.Node, time.Now().Unix())
