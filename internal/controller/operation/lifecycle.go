@@ -1,0 +1,197 @@
+// Package operation contains the lifecycle that all objects share which refer to a Cluster
+// by name, such as snapshots and restores: finding the Cluster, pause, watch filter, owner,
+// queue and conditions.
+package operation
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"reflect"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/equality"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+	"sigs.k8s.io/cluster-api/util/annotations"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/scope"
+)
+
+// Target is what an object refers to. Both objects are from a cache.
+type Target struct {
+	// Cluster is nil if the Cluster does not exist.
+	Cluster *clusterv1.Cluster
+	// ControlPlane is nil until both objects exist.
+	ControlPlane *controlplanev1.RKE2ControlPlane
+}
+
+// Object is an object with conditions.
+type Object interface {
+	client.Object
+	GetConditions() []metav1.Condition
+	SetConditions([]metav1.Condition)
+}
+
+// Kind is what differs between the controllers.
+type Kind[T Object] struct {
+	// Name is the name of the controller.
+	Name string
+	// New returns an empty object.
+	New func() T
+	// NewList returns an empty list.
+	NewList func() client.ObjectList
+	// ClusterName returns the name of the object's Cluster, empty if it is not known yet.
+	ClusterName func(T) string
+	// Owned makes the Cluster an owner of the object.
+	Owned bool
+	// Concurrency is the number of objects that are reconciled simultaneously.
+	Concurrency int
+	// Timeout is the timeout for one reconcile. The default is one minute.
+	Timeout time.Duration
+	// ControlPlaneChanged reports whether a change of the control plane needs a reconcile.
+	// It is optional. Changes of spec, labels, owners and pause always need one.
+	ControlPlaneChanged func(before, after *controlplanev1.RKE2ControlPlane) bool
+	// Reconcile gets an object that was read without a cache, also if it is being deleted.
+	// It is not called during a pause, or if the Cluster does not match the watch filter.
+	// The result is the time until the next call, or zero to wait for a change.
+	Reconcile func(ctx context.Context, object T, t Target) (after time.Duration, err error)
+	// Gone is called if the object no longer exists. It is optional.
+	Gone func(ctx context.Context, key client.ObjectKey) error
+}
+
+// Lifecycle is what all controllers share.
+type Lifecycle struct {
+	// Client reads from the manager's cache.
+	Client client.Client
+	// Live reads without a cache.
+	Live client.Reader
+	// WatchFilter is the required value of the Cluster's label cluster.x-k8s.io/watch-filter.
+	// If empty, the objects of all Clusters are reconciled.
+	WatchFilter string
+}
+
+// Paused reports whether the Cluster, the control plane or the object is paused. It reads
+// without a cache, because a pause can begin during long work. An object that no longer
+// exists, or was created again, counts as paused: the result of the work is not for it.
+func (l Lifecycle) Paused(ctx context.Context, object client.Object, t Target) (bool, error) {
+	all := []client.Object{object}
+	if t.Cluster != nil {
+		all = append(all, t.Cluster)
+	}
+	if t.ControlPlane != nil {
+		all = append(all, t.ControlPlane)
+	}
+	for _, known := range all {
+		current := empty(known)
+		err := l.Live.Get(ctx, client.ObjectKeyFromObject(known), current)
+		if client.IgnoreNotFound(err) != nil {
+			return false, fmt.Errorf("failed to find out whether %s is paused: %w", known.GetName(), err)
+		}
+		if err != nil || current.GetUID() != known.GetUID() || paused(current) {
+			return true, nil
+		}
+	}
+	return false, nil
+}
+
+// empty returns an empty object of the same type. A read into a copy would keep removed fields.
+func empty(like client.Object) client.Object {
+	object, _ := reflect.New(reflect.TypeOf(like).Elem()).Interface().(client.Object)
+	return object
+}
+
+// paused follows Cluster API: a Cluster is paused by its spec, other objects by an annotation.
+func paused(object client.Object) bool {
+	if cluster, ok := object.(*clusterv1.Cluster); ok {
+		return ptr.Deref(cluster.Spec.Paused, false)
+	}
+	return annotations.HasPaused(object)
+}
+
+// reconciler is the controller of one kind.
+type reconciler[T Object] struct {
+	Lifecycle
+	kind Kind[T]
+}
+
+// Reconcile implements reconcile.Reconciler.
+func (r reconciler[T]) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
+	ctx, cancel := context.WithTimeout(ctx, cmp.Or(r.kind.Timeout, time.Minute))
+	defer cancel()
+	// The cache can lack what the last reconcile wrote, and the work would be repeated.
+	object := r.kind.New()
+	err := r.Live.Get(ctx, req.NamespacedName, object)
+	if apierrors.IsNotFound(err) && r.kind.Gone != nil {
+		return ctrl.Result{}, r.kind.Gone(ctx, req.NamespacedName)
+	}
+	if err != nil {
+		return ctrl.Result{}, client.IgnoreNotFound(err)
+	}
+	t, err := r.target(ctx, client.ObjectKey{Namespace: req.Namespace, Name: r.kind.ClusterName(object)})
+	if err != nil || !r.admits(object, t) {
+		return ctrl.Result{}, err
+	}
+	if err := r.own(ctx, object, t.Cluster); err != nil {
+		return ctrl.Result{}, err
+	}
+	after, err := r.kind.Reconcile(ctx, object, t)
+	if err != nil {
+		return ctrl.Result{}, err
+	}
+	return ctrl.Result{RequeueAfter: after}, nil
+}
+
+func (l Lifecycle) target(ctx context.Context, key client.ObjectKey) (Target, error) {
+	if key.Name == "" {
+		return Target{}, nil
+	}
+	cluster, cp := &clusterv1.Cluster{}, &controlplanev1.RKE2ControlPlane{}
+	if err := l.Client.Get(ctx, key, cluster); err != nil {
+		return Target{}, client.IgnoreNotFound(err)
+	}
+	key, ok := scope.ControlPlaneOf(cluster)
+	if !ok {
+		return Target{Cluster: cluster}, nil
+	}
+	if err := l.Client.Get(ctx, key, cp); err != nil {
+		return Target{Cluster: cluster}, client.IgnoreNotFound(err)
+	}
+	return Target{Cluster: cluster, ControlPlane: cp}, nil
+}
+
+func (l Lifecycle) admits(object client.Object, t Target) bool {
+	if t.Cluster != nil && (paused(t.Cluster) || l.WatchFilter != "" && t.Cluster.Labels[clusterv1.WatchLabel] != l.WatchFilter) {
+		return false
+	}
+	return !paused(object) && (t.ControlPlane == nil || !paused(t.ControlPlane))
+}
+
+// own makes the Cluster an owner, in place of a former Cluster of the same name.
+func (r reconciler[T]) own(ctx context.Context, object T, cluster *clusterv1.Cluster) error {
+	if !r.kind.Owned || cluster == nil || !cluster.DeletionTimestamp.IsZero() || !object.GetDeletionTimestamp().IsZero() {
+		return nil
+	}
+	before := clone(object)
+	if err := controllerutil.SetOwnerReference(cluster, object, r.Client.Scheme()); err != nil {
+		return fmt.Errorf("failed to set the owner: %w", err)
+	}
+	if equality.Semantic.DeepEqual(before.GetOwnerReferences(), object.GetOwnerReferences()) {
+		return nil
+	}
+	if err := r.Client.Patch(ctx, object, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})); err != nil {
+		return fmt.Errorf("failed to set the owner: %w", err)
+	}
+	return nil
+}
+
+func clone[T Object](object T) T {
+	out, _ := object.DeepCopyObject().(T)
+	return out
+}
