@@ -42,7 +42,7 @@ func (r *Reconciler) verify(ctx context.Context, namespace, name, token string, 
 	facts, _ := file.Inspect(ctx, original)
 	id, err := facts.Open(token)
 	if errors.Is(err, file.ErrWrongToken) {
-		if former, lookupErr := secrets.LookupFormerToken(ctx, r.Live, namespace, facts.TokenHash); lookupErr == nil {
+		if former, _, lookupErr := secrets.LookupKeptToken(ctx, r.Live, namespace, facts.TokenHash); lookupErr == nil {
 			token = former
 			id, err = facts.Open(token)
 		}

@@ -112,7 +112,7 @@ func TestSnapshotOnDemand(t *testing.T) {
 	f.Expect(conditions.IsTrue(s, controlplanev1.SnapshotAvailableCondition)).To(BeTrue(), conditions.GetMessage(s, controlplanev1.SnapshotAvailableCondition))
 	f.Expect(s.Status).To(And(HaveField("File", HavePrefix("before-n0-")), HaveField("NodeName", "n0"), HaveField("TokenHash", file.TokenHash(token))))
 	f.Expect(s.Status.TakenAt.Time).To(BeTemporally("~", time.Now(), time.Minute))
-	kept, err := secrets.LookupFormerToken(t.Context(), f.Management, clustertest.Namespace, s.Status.TokenHash)
+	kept, _, err := secrets.LookupKeptToken(t.Context(), f.Management, clustertest.Namespace, s.Status.TokenHash)
 	f.Expect(kept, err).To(Equal(token))
 
 	t.Log("after a crash before the status was written, the file is found again")

@@ -116,19 +116,18 @@ func LookupAgentToken(ctx context.Context, r client.Reader, cluster client.Objec
 	return lookupValue(ctx, r, client.ObjectKey{Namespace: cluster.Namespace, Name: Names(cluster.Name).AgentToken})
 }
 
-// LookupFormerToken reads the token with a hash that was stored with a snapshot. The token is secret.
-func LookupFormerToken(ctx context.Context, r client.Reader, namespace, hash string) (string, error) {
-	return lookupValue(ctx, r, client.ObjectKey{Namespace: namespace, Name: FormerToken(hash)})
-}
-
 func lookupValue(ctx context.Context, r client.Reader, key client.ObjectKey) (string, error) {
 	secret, err := get(ctx, r, key)
 	if err != nil {
 		return "", err
 	}
+	return tokenOf(secret)
+}
+
+func tokenOf(secret *corev1.Secret) (string, error) {
 	token := Line(secret.Data[ValueKey])
 	if token == "" {
-		return "", &ContentError{Secret: key, Problem: fmt.Sprintf("key %s is missing; %s", ValueKey, solution)}
+		return "", &ContentError{Secret: client.ObjectKeyFromObject(secret), Problem: fmt.Sprintf("key %s is missing; %s", ValueKey, solution)}
 	}
 	return token, nil
 }
