@@ -19,6 +19,7 @@ var acceptLossBeforeRestore = Rule{
 		"if etcd has lost quorum and a server still runs, restore the data of the server: spec.source.newestMember",
 		"delete the RKE2Restore to cancel the restore",
 	},
+	exempt: true,
 	decide: func(v *view) (model.Decision, bool) {
 		r := v.Restore
 		switch {

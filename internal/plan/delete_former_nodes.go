@@ -9,6 +9,7 @@ var deleteFormerNodes = Rule{
 	Why:     "The restored data contain the Nodes of former servers. RKE2 rejects a new server with the name of such a Node, and pods seem to run there.",
 	Next:    "the other servers join one after the other",
 	Options: []string{"check the API server of the restored server"},
+	exempt:  true,
 	decide: func(v *view) (model.Decision, bool) {
 		r, m := v.Restore, v.restoredServer()
 		if r == nil || m == nil {

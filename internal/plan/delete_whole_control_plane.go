@@ -17,6 +17,7 @@ var deleteWholeControlPlane = Rule{
 		"delete the remaining workers, or the whole Cluster, which deletes everything in order",
 		"check the finalizers of the remaining Machines and infrastructure machines",
 	},
+	exempt: true,
 	decide: func(v *view) (model.Decision, bool) {
 		if !v.wholeIsDeleted() {
 			return pass()

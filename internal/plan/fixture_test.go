@@ -13,7 +13,7 @@ var now = time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)
 
 func ago(d time.Duration) time.Time { return now.Add(-d) }
 
-// change alters a snapshot; tests are made of a healthy control plane and the
+// change alters an observation; tests are made of a healthy control plane and the
 // changes that matter.
 type change func(*model.Observation)
 
@@ -136,7 +136,7 @@ func joining(i int) change {
 	}
 }
 
-// tcase is one row of a rule's table: a snapshot and the decision it must
+// tcase is one row of a rule's table: an observation and the decision it must
 // give, either an action or a rule that waits.
 type tcase struct {
 	name   string

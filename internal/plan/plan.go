@@ -24,6 +24,9 @@ type Rule struct {
 	// Options are what an operator can do to end a wait sooner.
 	Options []string
 
+	// exempt is true if no operation restricts the rule: the rule belongs to an
+	// operation, or ends all operations. All other rules are ordinary.
+	exempt bool
 	decide func(*view) (model.Decision, bool)
 }
 
@@ -87,8 +90,8 @@ func Of(name string) Rule {
 	return Rule{}
 }
 
-// Decide returns the next step for the snapshot. The same snapshot always leads
-// to the same decision.
+// Decide returns the next step for an observation. The same observation always
+// leads to the same decision.
 func Decide(s model.Observation) model.Decision { return DecideWith(ordered, s) }
 
 // DecideWith is Decide for a chosen list of rules. A test can leave a rule out
@@ -99,6 +102,9 @@ func DecideWith(rules []Rule, s model.Observation) model.Decision {
 		d, ok := r.decide(v)
 		if !ok {
 			continue
+		}
+		if v.HasOperation() && !r.exempt {
+			d = v.withinOperation(d)
 		}
 		d.Rule = r.Name
 		for i := range d.Waits {

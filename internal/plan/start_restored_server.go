@@ -16,6 +16,7 @@ var startRestoredServer = Rule{
 		"check the Machine: the bootstrap log (/run/cluster-api/bootstrap.log, journalctl -u rke2-server)",
 		"delete a Machine that never starts; Drover creates another one",
 	},
+	exempt: true,
 	decide: func(v *view) (model.Decision, bool) {
 		if v.Restore == nil {
 			return pass()

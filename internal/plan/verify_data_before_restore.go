@@ -16,6 +16,7 @@ var verifyDataBeforeRestore = Rule{
 		"delete the RKE2Restore to cancel the restore, if no server was deleted yet",
 		"check the bucket and its credentials: spec.serverConfig.etcd.backupConfig.s3 of the control plane",
 	},
+	exempt: true,
 	decide: func(v *view) (model.Decision, bool) {
 		r := v.Restore
 		if r == nil || v.restoredServer() != nil {
