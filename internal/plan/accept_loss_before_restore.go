@@ -2,47 +2,73 @@ package plan
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/drover-project/drover/internal/model"
-	"github.com/drover-project/drover/internal/quorum"
 )
 
-// acceptLossBeforeRestore starts no restore that may lose data without the consent
-// of the user.
+// acceptLossBeforeRestore starts no restore that may lose data, or that brings the data of
+// another cluster, without the consent of the user. The rule asks only when nothing else
+// prevents the start, so that a consent takes effect at once.
 var acceptLossBeforeRestore = Rule{
 	Name: "accept_loss_before_restore",
-	Why:  "A restore loses all changes after the time of the snapshot.",
+	Why:  "A restore loses all changes after the time of the snapshot. The data of another cluster also replace the certificate authorities and the tokens.",
 	Next: "all servers are deleted, and a new server starts with the restored data",
 	Options: []string{
-		"confirm the loss: set spec.acceptLossSince of the RKE2Restore to the time in the message",
+		"confirm the restore: set the fields of the RKE2Restore that the message names",
 		"if etcd has lost quorum and a server still runs, restore the data of the server: spec.source.newestMember",
 		"delete the RKE2Restore to cancel the restore",
 	},
 	exempt: true,
 	decide: func(v *view) (model.Decision, bool) {
 		r := v.Restore
-		switch {
-		case r == nil || r.Started || v.restoredServer() != nil || r.LossAccepted && !r.NewestMember:
-			return pass()
-		case r.NewestMember && v.Etcd.Members.Known && quorum.Has(v.Etcd.Members.Value).OK:
-			return wait(v.restoreWait("etcd has quorum, and the cluster needs no restore", "delete the RKE2Restore"))
-		case r.NewestMember || !v.mayHaveNewerData():
+		if r == nil || r.Started {
 			return pass()
 		}
-		since := r.TakenAt.UTC().Format(time.RFC3339)
-		return wait(v.restoreWait(fmt.Sprintf("all changes since %s would be lost", since),
-			fmt.Sprintf("set spec.acceptLossSince to %q to confirm the loss, or delete the RKE2Restore", since)))
+		if _, blocked := v.restoreBlocker(); blocked {
+			return pass()
+		}
+		reasons, consents := v.missingConsents()
+		if len(consents) == 0 {
+			return pass()
+		}
+		unblock := strings.Join(consents, " and ") + ", or delete the RKE2Restore"
+		if r.NewerSnapshot != "" && !r.LossAccepted {
+			unblock += " and create another one with spec.source.file: " + r.NewerSnapshot
+		}
+		if r.DataVersion != "" {
+			reasons = append(reasons, fmt.Sprintf("the data have version %s, and the new servers get version %s unless you set spec.restoreVersion of the RKE2Restore",
+				r.DataVersion, r.NewVersion))
+		}
+		return wait(v.restoreWait(strings.Join(reasons, "; "), unblock))
 	},
 }
 
-// mayHaveNewerData reports whether a server may have data that the snapshot does
-// not contain.
-func (v *view) mayHaveNewerData() bool {
-	for _, m := range v.machines {
-		if v.ControlPlane.Initialized && !m.HostGone() {
-			return true
+// missingConsents returns what the user has not confirmed yet, and how to confirm each.
+func (v *view) missingConsents() (reasons, consents []string) {
+	r := v.Restore
+	// The copy of a member has the newest data, unless a superseded restore has started a server since.
+	isNewest := r.NewestMember && r.Supersedes == ""
+	if !r.LossAccepted && (r.NewerSnapshot != "" || !isNewest && v.mayHaveNewerData()) {
+		since := r.TakenAt.UTC().Format(time.RFC3339)
+		reason := fmt.Sprintf("all changes since %s would be lost", since)
+		if r.NewerSnapshot != "" {
+			reason = fmt.Sprintf("snapshot %s has newer data than the member, and %s", r.NewerSnapshot, reason)
 		}
+		reasons = append(reasons, reason)
+		consents = append(consents, fmt.Sprintf("set spec.acceptLossSince to %q to confirm the loss", since))
 	}
-	return false
+	if r.OtherCluster != "" && !r.OtherClusterAccepted {
+		reasons = append(reasons, fmt.Sprintf("the data belong to another cluster, and Cluster %s would get the certificate authorities and tokens of that cluster", v.Cluster.Name))
+		consents = append(consents, fmt.Sprintf("set spec.acceptOtherCluster to %q to confirm the other cluster", r.OtherCluster))
+	}
+	return reasons, consents
+}
+
+// mayHaveNewerData reports whether a server may have data that the snapshot does
+// not contain. A first server accepts data before Drover has seen its API respond.
+func (v *view) mayHaveNewerData() bool {
+	return slices.ContainsFunc(v.machines, func(m *model.Machine) bool { return !m.HostGone() })
 }

@@ -8,7 +8,7 @@ var deleteFormerNodes = Rule{
 	Name:    "delete_former_nodes",
 	Why:     "The restored data contain the Nodes of former servers. RKE2 rejects a new server with the name of such a Node, and pods seem to run there.",
 	Next:    "the other servers join one after the other",
-	Options: []string{"check the API server of the restored server"},
+	Options: []string{"check the API server of the restored server", supersede},
 	exempt:  true,
 	decide: func(v *view) (model.Decision, bool) {
 		r, m := v.Restore, v.restoredServer()
@@ -16,7 +16,9 @@ var deleteFormerNodes = Rule{
 			return pass()
 		}
 		if !m.Node.Known || v.ControlPlane.HasMembers() && !v.Etcd.Members.Known {
-			return wait(v.unknownMembers(m.Name, "the restore is not complete"))
+			w := v.unknownMembers(m.Name, "the restore is not complete")
+			w.Blockers[0].Unblock += "; " + supersede
+			return wait(w)
 		}
 		if len(r.FormerNodes) > 0 {
 			return do(model.DeleteFormerNodes{})

@@ -35,6 +35,7 @@ func rules() []Rule {
 	return []Rule{
 		respectPause,
 		deleteWholeControlPlane,
+		refuseNeedlessRestore,
 		verifyDataBeforeRestore,
 		acceptLossBeforeRestore,
 		removeFormerServersBeforeRestore,
@@ -57,6 +58,7 @@ func rules() []Rule {
 		removeMemberSafely,
 		waitForJoinBeforeRelease,
 		confirmMemberRemoval,
+		neverDowngradeServers,
 		etcdUpgradePath,
 		startFirstServerAlone,
 		neverReinitializeCluster,

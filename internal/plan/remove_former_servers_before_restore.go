@@ -12,22 +12,23 @@ var removeFormerServersBeforeRestore = Rule{
 	Why:  "A former server that comes back would be a second cluster with the same name, address and certificates.",
 	Next: "a new server starts with the restored data",
 	Options: []string{
+		"before the start, correct what is named as a blocker: until then no server is deleted",
 		"check the finalizers of the remaining Machines and infrastructure machines",
 		"if a host no longer exists, delete its infrastructure machine",
 	},
 	exempt: true,
 	decide: func(v *view) (model.Decision, bool) {
 		r := v.Restore
-		if r == nil || v.restoredServer() != nil {
+		if r == nil {
 			return pass()
 		}
-		if w, blocked := v.missingPrerequisite(); blocked && !r.Started {
-			return wait(w)
-		}
 		if !r.Started {
+			if w, blocked := v.restoreBlocker(); blocked {
+				return wait(w)
+			}
 			return do(model.StartRestore{Restore: r.Name})
 		}
-		if len(v.machines) == 0 {
+		if len(v.machines) == 0 || v.restoredServer() != nil {
 			return pass()
 		}
 		return v.removeWithoutDrain(v.machines, "restore "+r.Name+" replaces all servers")

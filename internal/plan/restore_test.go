@@ -37,7 +37,7 @@ func TestRestore(t *testing.T) {
 		{name: "no consent", given: healthy(3, restoring()), rule: "accept_loss_before_restore", blames: "back"},
 		{name: "no consent without quorum", given: healthy(3, membersUnknown, restoring()), rule: "accept_loss_before_restore"},
 		{name: "no consent is needed without hosts", given: healthy(1, membersUnknown, machine(1, hostGone), restoring()), action: model.StartRestore{Restore: "back"}},
-		{name: "the newest member, but there is quorum", given: healthy(3, restoring(func(r *model.Restore) { r.NewestMember = true })), rule: "accept_loss_before_restore"},
+		{name: "the newest member, but there is quorum", given: healthy(3, restoring(func(r *model.Restore) { r.NewestMember = true })), action: refusedForQuorum},
 		{name: "with consent", given: healthy(3, restoring(accepted)), action: model.StartRestore{Restore: "back"}},
 		{name: "not without a template", given: healthy(3, restoring(accepted), func(s *model.Observation) { s.Cluster.Template = model.Known(false, now) }), rule: "remove_former_servers_before_restore"},
 		{name: "all servers are deleted", given: healthy(3, restoring(started)), action: model.DeleteMachine{Machine: "cp-1", Why: why}},

@@ -15,6 +15,7 @@ var startRestoredServer = Rule{
 	Options: []string{
 		"check the Machine: the bootstrap log (/run/cluster-api/bootstrap.log, journalctl -u rke2-server)",
 		"delete a Machine that never starts; Drover creates another one",
+		supersede,
 	},
 	exempt: true,
 	decide: func(v *view) (model.Decision, bool) {
@@ -33,6 +34,7 @@ var startRestoredServer = Rule{
 		}
 		w := v.joiningWait(m, "")
 		w.Message = fmt.Sprintf("Machine %s starts the cluster with the data of %s; its API server has not responded yet", m.Name, v.Restore.Source)
+		w.Blockers[0].Unblock += "; " + supersede
 		return wait(w)
 	},
 }
@@ -60,15 +62,21 @@ func (v *view) restoreFailed(m *model.Machine) string {
 }
 
 func (v *view) createRestoredServer() (model.Decision, bool) {
-	if len(v.ControlPlane.ForeignMachines) > 0 {
-		return wait(v.foreignMachines())
-	}
-	if v.WorkloadObserved() {
-		return wait(v.restoreWait("a server still responds at the endpoint "+v.Cluster.Endpoint+" although no Machine exists",
-			"stop the server: two clusters would have the same endpoint"))
-	}
-	if w, blocked := v.missingPrerequisite(); blocked {
+	if w, blocked := v.cannotCreateRestored(); blocked {
 		return wait(w)
 	}
 	return do(model.CreateMachine{Purpose: model.Restored, FailureDomain: v.nextFailureDomain()})
+}
+
+// cannotCreateRestored returns what prevents the creation of the restored server when the
+// former servers are gone.
+func (v *view) cannotCreateRestored() (model.Wait, bool) {
+	if len(v.ControlPlane.ForeignMachines) > 0 {
+		return v.foreignMachines(), true
+	}
+	if len(v.machines) == 0 && v.WorkloadObserved() {
+		return v.restoreWait("a server still responds at the endpoint "+v.Cluster.Endpoint+" although no Machine exists",
+			"stop the server: two clusters would have the same endpoint"), true
+	}
+	return v.missingPrerequisite()
 }

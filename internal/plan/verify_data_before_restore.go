@@ -13,7 +13,8 @@ var verifyDataBeforeRestore = Rule{
 	Why:  "A snapshot can be damaged, or belong to another token or release. The servers may hold the only other copy of the data.",
 	Next: "all servers are deleted, and a new server starts with the restored data",
 	Options: []string{
-		"delete the RKE2Restore to cancel the restore, if no server was deleted yet",
+		"before the start, delete the RKE2Restore to cancel the restore",
+		supersede,
 		"check the bucket and its credentials: spec.serverConfig.etcd.backupConfig.s3 of the control plane",
 	},
 	exempt: true,
@@ -22,19 +23,26 @@ var verifyDataBeforeRestore = Rule{
 		if r == nil || v.restoredServer() != nil {
 			return pass()
 		}
+		correct, await := "correct what the message names, or delete the RKE2Restore", "wait until Drover has verified the data"
+		if r.Started {
+			correct, await = "correct what the message names; "+supersede, await+"; "+supersede
+		}
 		switch {
 		case r.Problem != "":
-			return wait(v.restoreWait(r.Problem, "correct what the message names, or delete the RKE2Restore"))
+			return wait(v.restoreWait(r.Problem, correct))
 		case r.Copy.Known && r.Copy.Value:
 			return pass()
 		case r.Copy.Known:
-			return wait(v.restoreWait("the data are not verified: "+r.Copy.Reason, "correct what the message names, or delete the RKE2Restore"))
+			return wait(v.restoreWait("the data are not verified: "+r.Copy.Reason, correct))
 		}
-		w := v.restoreWait(r.Copy.Reason, "wait until Drover has verified the data")
+		w := v.restoreWait(r.Copy.Reason, await)
 		w.NeedsOperator = false
 		return wait(w)
 	},
 }
+
+// supersede is the way out of a started restore. The deletion of its RKE2Restore ends nothing.
+const supersede = "if the restore can't finish, create another RKE2Restore, which supersedes this one"
 
 // restoreWait is a wait of the restore that needs an operator.
 func (v *view) restoreWait(reason, unblock string) model.Wait {

@@ -81,6 +81,8 @@ func (w *World) carryOut(c Choice, on, to int) outcome {
 		return outcome{done: true} // in the model, the step NodeRefSet stands for both writers
 	case StartRestore:
 		return w.startRestore()
+	case RefuseRestore:
+		return w.refuseRestore()
 	case DeleteFormerNodes:
 		return w.deleteFormerNodes()
 	case CompleteRestore:

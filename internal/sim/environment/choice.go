@@ -31,6 +31,7 @@ const (
 	SetNodeRef
 	BlockJoins
 	AllowJoins
+	RefuseRestore
 )
 
 // Choice is a decision of the planner about a View. On and To are servers as
@@ -88,6 +89,8 @@ func InstructionOf(a model.Action) Instruction {
 		return Instruction{Choice: Choice{Verb: Finish}}
 	case model.StartRestore:
 		return Instruction{Choice: Choice{Verb: StartRestore}}
+	case model.RefuseRestore:
+		return Instruction{Choice: Choice{Verb: RefuseRestore}}
 	case model.DeleteFormerNodes:
 		return Instruction{Choice: Choice{Verb: DeleteFormerNodes}}
 	case model.CompleteRestore:

@@ -104,6 +104,14 @@ func (w *World) startRestore() outcome {
 	return out
 }
 
+func (w *World) refuseRestore() outcome {
+	done := w.Restore != NotRestoring && w.Restore != RestoreStarted
+	if done {
+		w.Restore = NotRestoring
+	}
+	return outcome{done: done}
+}
+
 // createRestored creates the server that starts with the restored data.
 func (w *World) createRestored() outcome {
 	out := outcome{done: true}

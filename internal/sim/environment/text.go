@@ -26,7 +26,7 @@ var phrases = [...]string{
 	MoveLeader: "move etcd leadership from {on} to {to}", RequestRemoval: "ask RKE2 to remove the etcd member of Machine {on}",
 	RemoveMember:        "remove the etcd member of {on} through another voter: {precondition}",
 	ReleasePreTerminate: "release the pre-terminate hook of Machine {on}", DropHooks: "remove the deletion hooks of Machine {on}",
-	Finish: "remove the finalizer of the control plane", StartRestore: "start the restore",
+	Finish: "remove the finalizer of the control plane", StartRestore: "start the restore", RefuseRestore: "refuse the restore",
 	DeleteFormerNodes: "delete the Nodes of former servers", CompleteRestore: "complete the restore", TakeSnapshot: "take a snapshot",
 	SetNodeRef: "record the Node in the status of Machine {on}", BlockJoins: "add a placeholder to etcd", AllowJoins: "remove the placeholder from etcd",
 }

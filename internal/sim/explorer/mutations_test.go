@@ -86,6 +86,8 @@ var rulesLeftOut = []mutation{
 var unnoticed = map[string]string{
 	"require_etcd_access":        "keep_quorum_without_etcd_access already keeps the last server",
 	"etcd_upgrade_path":          "a World has no releases",
+	"never_downgrade_servers":    "a World has no releases",
+	"refuse_needless_restore":    "the model refuses a start with quorum",
 	"hold_rollout":               "a World has no held rollouts, and a server that is not replaced breaks no invariant",
 	"never_reinitialize_cluster": "no invariant holds after the data are lost",
 }

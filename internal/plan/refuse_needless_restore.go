@@ -1,0 +1,38 @@
+package plan
+
+import (
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/quorum"
+)
+
+// refuseNeedlessRestore ends the restore of a member for good as soon as the cluster is
+// seen to have newer data than the copy. A restore that only waited would start at the
+// next outage.
+var refuseNeedlessRestore = Rule{
+	Name: "refuse_needless_restore",
+	Why:  "The copy of an etcd member is restored without consent. If etcd has quorum or a member has newer data, that restore would lose data.",
+	Next: "the RKE2Restore is refused for good, and rollouts and repairs go on",
+	Options: []string{
+		"for a later outage, create an RKE2Restore with another name",
+	},
+	exempt: true,
+	decide: func(v *view) (model.Decision, bool) {
+		r := v.Restore
+		// The record of a started restore may be read later than its Machine.
+		if r == nil || !r.NewestMember || r.Started || v.restoredServer() != nil {
+			return pass()
+		}
+		var seen model.Survivors
+		if r.Survivors != nil && r.Survivors.Known {
+			seen = r.Survivors.Value
+		}
+		switch {
+		case seen.WithLeader != "" || v.Etcd.Members.Known && quorum.Has(v.Etcd.Members.Value).OK:
+			return do(model.RefuseRestore{Restore: r.Name, Why: "etcd has quorum, and the cluster needs no restore: for a later outage, create an RKE2Restore with another name"})
+		case seen.Ahead != "":
+			return do(model.RefuseRestore{Restore: r.Name, Why: "the etcd member on Node " + seen.Ahead + " has newer data than the copy: create an RKE2Restore with another name"})
+		default:
+			return pass()
+		}
+	},
+}

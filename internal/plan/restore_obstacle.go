@@ -1,0 +1,60 @@
+package plan
+
+import (
+	"fmt"
+
+	"github.com/drover-project/drover/internal/model"
+)
+
+// RestoreObstacle returns the first wait that would stop the restore of the observation
+// before its start, apart from consent. A refusal counts as such a wait. The second result
+// is false if there is no obstacle, or no restore that has yet to start.
+func RestoreObstacle(s model.Observation) (model.Wait, bool) {
+	if s.Restore == nil || s.Restore.Started {
+		return model.Wait{}, false
+	}
+	d := DecideWith([]Rule{respectPause, deleteWholeControlPlane, refuseNeedlessRestore, verifyDataBeforeRestore, removeFormerServersBeforeRestore}, s)
+	v := newView(&s)
+	var w model.Wait
+	switch refusal, refused := d.Action.(model.RefuseRestore); {
+	case d.Rule == deleteWholeControlPlane.Name:
+		w = v.restoreWait("the control plane is being deleted", "create the Cluster again after its deletion")
+	case refused:
+		w = v.restoreWait(refusal.Why, "delete the RKE2Restore")
+	case d.Action == nil:
+		return d.Waits[0], true
+	default:
+		return model.Wait{}, false
+	}
+	w.Rule = d.Rule
+	return w, true
+}
+
+// restoreBlocker returns what would stop the restore after its start, as far as that can be
+// known before. No server is deleted as long as there is something.
+func (v *view) restoreBlocker() (model.Wait, bool) {
+	r := v.Restore
+	if m := v.restoredServer(); m != nil {
+		return v.restoreWait(fmt.Sprintf("Machine %s was created by a restore with this name, but no start is recorded", m.Name),
+			"if the wait lasts, delete the RKE2Restore; a further restore needs another name"), true
+	}
+	for _, m := range v.machines {
+		if m.Paused {
+			w := v.restoreWait(fmt.Sprintf("Machine %s is paused and can't be deleted", m.Name), "")
+			w.Blockers = []model.Blocker{machineBlocker(m, "remove the annotation cluster.x-k8s.io/paused from the Machine")}
+			return w, true
+		}
+	}
+	if w, blocked := v.cannotCreateRestored(); blocked {
+		w.NeedsOperator = true
+		return w, true
+	}
+	if data := v.Cluster.BootstrapData; !data.Known {
+		return v.prerequisiteWait("the bootstrap data of the new server could not be rendered: "+data.Reason, "wait until everything that the spec refers to can be read"), true
+	}
+	if r.Survivors != nil && !r.Survivors.Known {
+		return v.restoreWait("the etcd members could not be asked whether the copy is still the newest: "+r.Survivors.Reason,
+			"correct what the message names, or delete the RKE2Restore"), true
+	}
+	return model.Wait{}, false
+}
