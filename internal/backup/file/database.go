@@ -2,160 +2,140 @@ package file
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"fmt"
 	"hash/maphash"
-	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"go.etcd.io/bbolt"
 	"go.etcd.io/etcd/api/v3/mvccpb"
-	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/client-go/kubernetes/scheme"
-)
-
-// Names in etcd's database (go.etcd.io/etcd/server/v3/storage/schema), the same
-// since etcd 3.5.
-const (
-	// keyBucket contains every change of a key by revision.
-	keyBucket = "key"
-	// metaBucket and clusterBucket contain settings of the database and the cluster.
-	metaBucket, clusterBucket = "meta", "cluster"
-	// revisionLength is the length of a revision. One more byte marks a deletion.
-	revisionLength = 17
-)
-
-// Keys of RKE2 and of the Kubernetes API server.
-const (
-	bootstrapPrefix = "/bootstrap/"
-	nodePrefix      = "/registry/minions/"
-	systemNamespace = "/registry/namespaces/kube-system"
 )
 
 // openTimeout is the timeout for the lock of a database file.
 const openTimeout = 10 * time.Second
 
-// scan reads the Facts and the encrypted bootstrap data from a database.
-func scan(path string) (Facts, []byte, error) {
+// database is an intact database. Only the child process has one, and never closes
+// the file.
+type database struct {
+	tx *bbolt.Tx
+	// revision is etcd's latest revision.
+	revision int64
+	// latest reports for each change, in the order of the revisions, whether the
+	// change is the last of its key.
+	latest []bool
+}
+
+// openDatabase checks all pages and entries of a file. allow raises the memory limit.
+func openDatabase(path string, allow func(bytes int64)) (*database, error) {
+	// verify has checked all that Open reads, so an error is not the file's fault.
 	db, err := bbolt.Open(path, 0o400, &bbolt.Options{ReadOnly: true, Timeout: openTimeout})
 	if err != nil {
-		return Facts{}, nil, fmt.Errorf("%w: %w", ErrDamaged, err)
+		return nil, fmt.Errorf("failed to open the database: %w", err)
 	}
-	defer func() { _ = db.Close() }()
-	var facts Facts
-	var bootstrap []byte
-	err = db.View(func(tx *bbolt.Tx) error {
-		changes := tx.Bucket([]byte(keyBucket))
-		if changes == nil {
-			return ErrDamaged
+	tx, err := db.Begin(false)
+	if err != nil {
+		return nil, fmt.Errorf("failed to read the database: %w", err)
+	}
+	if <-tx.Check() != nil {
+		return nil, damage("the pages of the database are inconsistent")
+	}
+	if err := tx.ForEach(checkBucket); err != nil {
+		return nil, err
+	}
+	changes, meta := tx.Bucket([]byte(keyBucket)), tx.Bucket([]byte(metaBucket))
+	if changes == nil || meta == nil {
+		return nil, damage("the database is not etcd's")
+	}
+	d := &database{tx: tx}
+	// A compaction can remove the last change, if the change is a deletion.
+	last, _ := changes.Cursor().Last()
+	for _, revision := range [][]byte{last, meta.Get([]byte(scheduledCompaction)), meta.Get([]byte(finishedCompaction))} {
+		if revision != nil {
+			d.revision = max(d.revision, int64(binary.BigEndian.Uint64(revision)))
 		}
-		if cluster := tx.Bucket([]byte(clusterBucket)); cluster != nil {
-			facts.EtcdVersion = string(cluster.Get([]byte("clusterVersion")))
-		}
-		keys, err := readKeys(changes)
-		if err != nil {
-			return err
-		}
-		facts.Revision, facts.Keys = keys.revision, len(keys.existing)
-		bootstrap, err = keys.describe(changes, &facts)
-		return err
-	})
-	return facts, bootstrap, err
+	}
+	d.latest, err = findLatest(changes, allow)
+	return d, err
 }
 
-// contents are the existing keys of a database.
-type contents struct {
-	revision int64
-	// existing are the hashes of all keys. A database can contain millions of keys.
-	existing map[uint64]struct{}
-	// read are the latest revisions of the keys that describe reads.
-	read map[string][]byte
+// mark stands for a change in 16 bytes, because a database can contain millions of
+// changes. high and low are a hash of the key with a random seed. With 96 bits, two
+// of 100 million keys have the same hash in one of 10^13 runs.
+type mark struct {
+	high          uint64
+	low, position uint32
 }
 
-func readKeys(changes *bbolt.Bucket) (contents, error) {
-	out := contents{existing: map[uint64]struct{}{}, read: map[string][]byte{}}
-	seed := maphash.MakeSeed()
-	// The key is set in every change, so the variable can be reused.
+func findLatest(changes *bbolt.Bucket, allow func(bytes int64)) ([]bool, error) {
+	count := changes.Stats().KeyN
+	allow(int64(count) * 2 * 16)
+	marks := make([]mark, 0, count)
+	high, low := maphash.MakeSeed(), maphash.MakeSeed()
 	var change mvccpb.KeyValue
 	err := changes.ForEach(func(revision, value []byte) error {
-		if len(revision) < revisionLength {
-			return ErrDamaged
+		if err := readChange(&change, revision, value); err != nil {
+			return err
 		}
-		out.revision = int64(binary.BigEndian.Uint64(revision))
-		if len(value) == 0 {
-			return nil // a raised revision, see Prepare
-		}
-		if err := change.Unmarshal(value); err != nil {
-			return fmt.Errorf("%w: %w", ErrDamaged, err)
-		}
-		hash, key := maphash.Bytes(seed, change.Key), string(change.Key)
-		if len(revision) > revisionLength {
-			delete(out.existing, hash)
-			delete(out.read, key)
-			return nil
-		}
-		out.existing[hash] = struct{}{}
-		if strings.HasPrefix(key, bootstrapPrefix) || strings.HasPrefix(key, nodePrefix) || key == systemNamespace {
-			out.read[key] = bytes.Clone(revision)
-		}
+		marks = append(marks, mark{maphash.Bytes(high, change.Key), uint32(maphash.Bytes(low, change.Key)), uint32(len(marks))})
 		return nil
 	})
-	return out, err
+	slices.SortFunc(marks, func(a, b mark) int {
+		return cmp.Or(cmp.Compare(a.high, b.high), cmp.Compare(a.low, b.low), cmp.Compare(a.position, b.position))
+	})
+	latest := make([]bool, len(marks))
+	for i, m := range marks {
+		latest[m.position] = i+1 == len(marks) || marks[i+1].high != m.high || marks[i+1].low != m.low
+	}
+	return latest, err
 }
 
-// describe adds the facts that are the values of keys, and returns the encrypted
-// bootstrap data.
-func (c contents) describe(changes *bbolt.Bucket, facts *Facts) (bootstrap []byte, err error) {
-	found := 0
-	for _, key := range slices.Sorted(maps.Keys(c.read)) {
-		var change mvccpb.KeyValue
-		if err := change.Unmarshal(changes.Get(c.read[key])); err != nil {
-			return nil, fmt.Errorf("%w: %w", ErrDamaged, err)
+// readChange decodes an entry of keyBucket, and reuses the memory of change.
+func readChange(change *mvccpb.KeyValue, revision, value []byte) error {
+	*change = mvccpb.KeyValue{Key: change.Key[:0], Value: change.Value[:0]}
+	if change.Unmarshal(value) != nil {
+		return damage("a change of a key can't be decoded")
+	}
+	// Deletions and the empty change of `etcdutl snapshot restore --bump-revision` contain no revision.
+	written := len(revision) == revisionLength && len(change.Key) > 0
+	if written && change.ModRevision != int64(binary.BigEndian.Uint64(revision)) {
+		return damage("a change of a key has two different revisions")
+	}
+	return nil
+}
+
+// forEachKey visits the latest change of each existing key, in the order of the
+// revisions. revision and value are the entry, and stay valid after the call.
+func (d *database) forEachKey(visit func(change *mvccpb.KeyValue, revision, value []byte) error) error {
+	var change mvccpb.KeyValue
+	position := -1
+	return d.tx.Bucket([]byte(keyBucket)).ForEach(func(revision, value []byte) error {
+		if position++; !d.latest[position] || len(revision) > revisionLength {
+			return nil
 		}
-		switch name, isNode := strings.CutPrefix(key, nodePrefix); {
-		case isNode:
-			facts.Nodes = append(facts.Nodes, node(name, change.Value))
-		case key == systemNamespace:
-			facts.ClusterID = systemUID(change.Value)
-		default:
-			found++
-			facts.TokenHash, bootstrap = strings.TrimPrefix(key, bootstrapPrefix), change.Value
+		if err := readChange(&change, revision, value); err != nil || len(change.Key) == 0 {
+			return err
 		}
-	}
-	if found != 1 {
-		return nil, fmt.Errorf("%w: found %d", ErrNoIdentity, found)
-	}
-	return bootstrap, nil
+		return visit(&change, revision, value)
+	})
 }
 
-// node returns what a Node's object says, or only the name if the object is
-// encrypted.
-func node(name string, value []byte) Node {
-	object, ok := decode(value).(*corev1.Node)
-	if !ok {
-		return Node{Name: name}
+// checkBucket reads each byte that writeCopy can read. bbolt's own check skips small
+// buckets and all values.
+func checkBucket(name []byte, bucket *bbolt.Bucket) error {
+	if bucket == nil || len(name) == 0 || len(name) > bbolt.MaxKeySize {
+		return damage("the list of buckets is invalid")
 	}
-	_, controlPlane := object.Labels["node-role.kubernetes.io/control-plane"]
-	_, etcd := object.Labels["node-role.kubernetes.io/etcd"]
-	return Node{Name: name, Release: object.Status.NodeInfo.KubeletVersion, Server: controlPlane || etcd}
-}
-
-func systemUID(value []byte) string {
-	if object, ok := decode(value).(*corev1.Namespace); ok {
-		return string(object.UID)
-	}
-	return ""
-}
-
-// decode returns an object as the API server stores it, nil if the object can't
-// be read.
-func decode(value []byte) runtime.Object {
-	object, _, err := scheme.Codecs.UniversalDeserializer().Decode(value, nil, nil)
-	if err != nil {
-		return nil
-	}
-	return object
+	var previous []byte
+	seed, kind := maphash.MakeSeed(), string(name)
+	return bucket.ForEach(func(key, value []byte) error {
+		// The value is nil for a bucket within the bucket, which etcd never creates.
+		if value == nil || len(value) > maxValue || len(key) > bbolt.MaxKeySize || bytes.Compare(previous, key) >= 0 {
+			return damage("the entries of a bucket are inconsistent")
+		}
+		previous = key
+		_, _ = maphash.Bytes(seed, key), maphash.Bytes(seed, value)
+		return checkEntry(kind, key, value)
+	})
 }

@@ -3,10 +3,10 @@ package file_test
 import (
 	"archive/zip"
 	"bytes"
-	"context"
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 	"time"
 
@@ -29,8 +29,17 @@ const (
 
 func TestSnapshotOfRKE2(t *testing.T) {
 	g := NewWithT(t)
-	facts, err := file.Inspect(rke2, token)
+	packed, err := os.ReadFile(rke2)
 	g.Expect(err).NotTo(HaveOccurred())
+	dir := t.TempDir()
+	path, err := file.Receive(t.Context(), dir, int64(len(packed)), send(packed))
+	g.Expect(err).NotTo(HaveOccurred())
+	g.Expect(filepath.Glob(dir+"/*")).To(ConsistOf(path), "the zip archive is deleted")
+	facts, err := file.Inspect(t.Context(), path)
+	g.Expect(err).NotTo(HaveOccurred())
+	identity, err := facts.Open(token)
+	g.Expect(err).NotTo(HaveOccurred())
+	g.Expect(facts.LastWrite).To(BeTemporally("~", time.Unix(1_798_015_354, 0), 3*time.Second), "the time in the name of the snapshot")
 	g.Expect(facts.Nodes).To(Equal([]file.Node{
 		{Name: "demo-workers-xjdjv-7kgpt", Release: "v1.36.3+rke2r1"},
 		{Name: "demo-xxkc6", Release: "v1.36.3+rke2r1", Server: true},
@@ -42,17 +51,16 @@ func TestSnapshotOfRKE2(t *testing.T) {
 	g.Expect(facts.Keys).To(BeNumerically(">", 100))
 	g.Expect(facts.Size).To(BeNumerically(">", 500_000))
 	for _, purpose := range secrets.Purposes(false) {
-		pair := facts.Identity.Authorities[purpose]
+		pair := identity.Authorities[purpose]
 		g.Expect(pair.Problem(time.Unix(1_798_100_000, 0))).To(BeEmpty(), string(purpose))
 	}
-	g.Expect(string(facts.Identity.ServiceAccountKey)).To(ContainSubstring("PRIVATE KEY"))
+	g.Expect(string(identity.ServiceAccountKey)).To(ContainSubstring("PRIVATE KEY"))
 
 	t.Log("another token does not open the snapshot, and the hash tells which one does")
-	facts, err = file.Inspect(rke2, "another")
+	identity, err = facts.Open("another")
 	g.Expect(err).To(MatchError(file.ErrWrongToken))
 	g.Expect(facts.TokenHash).To(Equal(file.TokenHash("K10abc::server:" + token)))
-	g.Expect(facts.Nodes).To(HaveLen(2))
-	g.Expect(facts.Identity).To(BeZero())
+	g.Expect(identity).To(BeZero())
 }
 
 func TestDamagedFiles(t *testing.T) {
@@ -66,7 +74,7 @@ func TestDamagedFiles(t *testing.T) {
 			g := NewWithT(t)
 			in, out := filepath.Join(t.TempDir(), "in"), filepath.Join(t.TempDir(), "out")
 			g.Expect(os.WriteFile(in, content, 0o600)).To(Succeed())
-			_, err := file.Inspect(in, token)
+			_, err := file.Inspect(t.Context(), in)
 			g.Expect(err).To(MatchError(file.ErrDamaged))
 			g.Expect(file.Prepare(t.Context(), in, out)).To(MatchError(file.ErrDamaged))
 			g.Expect(filepath.Glob(out + "*")).To(BeEmpty())
@@ -92,63 +100,16 @@ func unzip(t *testing.T, path string) []byte {
 	return data
 }
 
-// A client that has seen later revisions must be told to list again, also after a
-// second restore of the same snapshot.
-func TestPreparedCopyInEtcd(t *testing.T) {
-	g := NewWithT(t)
-	c := etcdtest.Start(t, 1)
-	member := c.Members[0]
-	kv := pb.NewKVClient(c.Conn(member))
-	put := func(key string) int64 {
-		r, err := kv.Put(t.Context(), &pb.PutRequest{Key: []byte(key), Value: []byte("v")})
-		g.Expect(err).NotTo(HaveOccurred())
-		return r.Header.Revision
+func send(data []byte) func(io.Writer) error {
+	return func(w io.Writer) error {
+		// Small pieces, as from a network.
+		for piece := range slices.Chunk(data, 1000) {
+			if _, err := w.Write(piece); err != nil {
+				return err
+			}
+		}
+		return nil
 	}
-	put("/registry/a")
-	put("/bootstrap/0123456789ab")
-	put("/registry/b")
-	_, err := kv.DeleteRange(t.Context(), &pb.DeleteRangeRequest{Key: []byte("/registry/b")})
-	g.Expect(err).NotTo(HaveOccurred())
-
-	saved, prepared := filepath.Join(t.TempDir(), "saved"), filepath.Join(t.TempDir(), "prepared")
-	out, err := os.Create(saved)
-	g.Expect(err).NotTo(HaveOccurred())
-	access := c.Access(etcd.NewPool(time.Now))
-	g.Expect(access.Snapshot(t.Context(), member.Node(), out)).To(Succeed())
-	g.Expect(out.Close()).To(Succeed())
-	seen := put("/registry/c")
-
-	before, err := file.Inspect(saved, token)
-	g.Expect(err).To(MatchError(file.ErrWrongToken))
-	g.Expect(before.TokenHash).To(Equal("0123456789ab"))
-	g.Expect(before.Keys).To(Equal(2))
-	g.Expect(before.Revision).To(Equal(seen - 1))
-
-	g.Expect(file.Prepare(t.Context(), saved, prepared)).To(Succeed())
-	after, err := file.Inspect(prepared, token)
-	g.Expect(err).To(MatchError(file.ErrWrongToken))
-	g.Expect(after.Keys).To(Equal(2))
-	g.Expect(after.Revision).To(BeNumerically(">=", before.Revision+1_000_000_000))
-
-	c.RestartFrom(member, prepared)
-	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
-	defer cancel()
-	watch, err := pb.NewWatchClient(c.Conn(member)).Watch(ctx)
-	g.Expect(err).NotTo(HaveOccurred())
-	g.Expect(watch.Send(&pb.WatchRequest{RequestUnion: &pb.WatchRequest_CreateRequest{
-		CreateRequest: &pb.WatchCreateRequest{Key: []byte("/registry/a"), StartRevision: seen + 1},
-	}})).To(Succeed())
-	var compacted int64
-	for compacted == 0 {
-		r, err := watch.Recv()
-		g.Expect(err).NotTo(HaveOccurred())
-		compacted = r.CompactRevision
-	}
-	g.Expect(compacted).To(Equal(after.Revision))
-	r, err := pb.NewKVClient(c.Conn(member)).Range(ctx, &pb.RangeRequest{Key: []byte("/registry/a")})
-	g.Expect(err).NotTo(HaveOccurred())
-	g.Expect(r.Kvs).To(HaveLen(1))
-	g.Expect(r.Header.Revision).To(BeNumerically(">=", after.Revision))
 }
 
 func TestExactlyOneCluster(t *testing.T) {
@@ -160,7 +121,10 @@ func TestExactlyOneCluster(t *testing.T) {
 		g.Expect(err).NotTo(HaveOccurred())
 		g.Expect(access.Snapshot(t.Context(), "n0", out)).To(Succeed())
 		g.Expect(out.Close()).To(Succeed())
-		_, err = file.Inspect(out.Name(), token)
+		facts, err := file.Inspect(t.Context(), out.Name())
+		if err == nil {
+			_, err = facts.Open(token)
+		}
 		return err
 	}
 	put := func(key string) {

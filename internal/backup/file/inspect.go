@@ -7,9 +7,7 @@ package file
 import (
 	"context"
 	"errors"
-	"io"
-	"os"
-	"path/filepath"
+	"fmt"
 	"time"
 
 	"github.com/drover-project/drover/internal/management/secrets"
@@ -18,7 +16,8 @@ import (
 // Errors that callers distinguish. An error of this package wraps at most one of
 // them.
 var (
-	// ErrDamaged means that the file is not a complete snapshot.
+	// ErrDamaged means that the file is not a complete and intact snapshot. Another
+	// attempt with the same file has the same result.
 	ErrDamaged = errors.New("the file is not a complete etcd snapshot")
 	// ErrNoIdentity means that the snapshot does not contain the data of exactly
 	// one RKE2 cluster. RKE2 can't restore such a snapshot.
@@ -75,29 +74,23 @@ type Identity struct {
 	AgentToken string
 }
 
-// Receive stores what write writes in the folder, and returns the path of the unpacked
-// file. size is the expected number of bytes, 0 if unknown.
-func Receive(_ context.Context, dir string, _ int64, write func(io.Writer) error) (string, error) {
-	out, err := os.Create(filepath.Join(dir, "received"))
-	if err != nil {
-		return "", err
-	}
-	if err := errors.Join(write(out), out.Close()); err != nil {
-		return "", err
-	}
-	path, _, err := unpack(out.Name())
-	return path, err
-}
-
-// Inspect reads an unpacked snapshot and proves that the file is complete.
-func Inspect(_ context.Context, path string) (Facts, error) {
-	size, err := verify(path)
+// Inspect reads an unpacked snapshot, and proves that the file is complete and that
+// the structure of the database is intact. Damage within a value, from before etcd
+// computed the checksum, can stay unnoticed.
+func Inspect(ctx context.Context, path string) (Facts, error) {
+	size, err := verify(ctx, path)
 	if err != nil {
 		return Facts{}, err
 	}
-	facts, sealed, err := scan(path)
-	facts.Size, facts.Sealed = size, sealed
-	return facts, err
+	a, err := newTask(path, "", size).run(ctx)
+	if err != nil {
+		return Facts{}, err
+	}
+	if a.Bootstraps != 1 {
+		return Facts{}, fmt.Errorf("%w: found %d", ErrNoIdentity, a.Bootstraps)
+	}
+	a.Facts.Size = size
+	return a.Facts, nil
 }
 
 // Open returns what the servers of the cluster share. The error is ErrWrongToken if the

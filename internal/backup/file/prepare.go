@@ -2,15 +2,15 @@ package file
 
 import (
 	"context"
-	"crypto/sha256"
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"io"
 	"os"
+	"path/filepath"
 	"time"
 
 	"go.etcd.io/bbolt"
+	"go.etcd.io/etcd/api/v3/mvccpb"
 )
 
 const (
@@ -18,88 +18,155 @@ const (
 	minimumRaise = 1_000_000_000
 	// revisionsPerSecond is more than any cluster writes in the long run.
 	revisionsPerSecond = 10_000
+	// batchSize is the memory for one transaction in bytes, and entrySize is about what
+	// bbolt needs for an entry besides key and value.
+	batchSize, entrySize = 4 << 20, 256
 )
 
-// Prepare writes a copy of a snapshot, from which clients of the API server
+// Prepare writes a copy of an unpacked snapshot, from which clients of the API server
 // recover without a restart. Without Prepare, the revision goes back with a
 // restore: kubelets and controllers that have seen later revisions get neither an
 // error nor new events. In the copy, the latest revision is higher than any
 // revision that the cluster can have had, and all earlier revisions are marked as
-// compacted, so clients list all objects again.
+// compacted, so clients list all objects again. The new revision follows the clock,
+// because the same snapshot can be restored twice.
 //
-// The new revision follows the clock, because the same snapshot can be restored
-// twice. The copy is never packed. If Prepare fails, out does not exist.
+// The copy has no history, no free pages and no alarms, so a database that was at its
+// quota accepts writes again. The copy also lacks the Nodes of servers; see
+// formerServers. If Prepare fails, out is not written.
 func Prepare(ctx context.Context, in, out string) error {
-	unpacked, remove, err := unpack(in)
+	size, err := verify(ctx, in)
 	if err != nil {
 		return err
 	}
-	defer remove()
 	partial := out + ".partial"
-	defer func() { _ = os.Remove(partial) }()
-	if err := copyWithoutChecksum(ctx, unpacked, partial); err != nil {
-		return fmt.Errorf("failed to copy %s: %w", in, err)
+	// bbolt would add to the file of an interrupted attempt.
+	if err := os.Remove(partial); err != nil && !errors.Is(err, os.ErrNotExist) {
+		return err
 	}
-	if err := raiseRevision(partial, time.Now()); err != nil {
-		return fmt.Errorf("failed to raise the revision of the copy of %s: %w", in, err)
+	if err := needSpace(filepath.Dir(out), 0, size); err != nil {
+		return err
+	}
+	defer func() { _ = os.Remove(partial) }()
+	if _, err := newTask(in, partial, size).run(ctx); err != nil {
+		return fmt.Errorf("failed to copy the snapshot: %w", err)
 	}
 	if err := appendChecksum(ctx, partial); err != nil {
-		return fmt.Errorf("failed to complete the copy of %s: %w", in, err)
+		return fmt.Errorf("failed to complete the copy of the snapshot: %w", explainFull(err))
 	}
 	return os.Rename(partial, out)
 }
 
-func copyWithoutChecksum(ctx context.Context, from, to string) error {
-	in, err := os.Open(from)
-	if err != nil {
-		return err
+// formerServers returns the keys that tie the name of a server to its host. A restore
+// replaces all servers. A new host with an old name would be refused for its password
+// (k3s-io/k3s: pkg/nodepassword), or would inherit the provider ID of the old host.
+func formerServers(nodes []Node) map[string]bool {
+	keys := map[string]bool{}
+	for _, n := range nodes {
+		if n.Server {
+			keys[nodePrefix+n.Name] = true
+			keys["/registry/secrets/kube-system/"+n.Name+".node-password.rke2"] = true
+			keys[leasePrefix+"kube-node-lease/"+n.Name] = true
+			keys["/registry/csinodes/"+n.Name] = true
+		}
 	}
-	defer func() { _ = in.Close() }()
-	out, err := os.OpenFile(to, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
-	if err != nil {
-		return err
-	}
-	_, err = copyDatabase(ctx, out, in)
-	return errors.Join(err, out.Close())
+	return keys
 }
 
-// raiseRevision writes the same two entries as `etcdutl snapshot restore
-// --bump-revision --mark-compacted`: an empty change with the new revision, and an
-// order to compact up to the new revision. etcd carries out the order at its next
-// start.
-func raiseRevision(path string, now time.Time) error {
-	// The list of free pages is not part of etcd's files.
-	db, err := bbolt.Open(path, 0o600, &bbolt.Options{Timeout: openTimeout, NoFreelistSync: true, FreelistType: bbolt.FreelistMapType})
-	if err != nil {
-		return fmt.Errorf("%w: %w", ErrDamaged, err)
-	}
-	err = db.Update(func(tx *bbolt.Tx) error {
-		changes, meta := tx.Bucket([]byte(keyBucket)), tx.Bucket([]byte(metaBucket))
-		if changes == nil || meta == nil {
-			return ErrDamaged
-		}
-		latest, _ := changes.Cursor().Last()
-		if len(latest) < revisionLength {
-			return ErrDamaged
-		}
-		raised := max(int64(binary.BigEndian.Uint64(latest))+minimumRaise, now.Unix()*revisionsPerSecond)
-		revision := make([]byte, revisionLength)
-		binary.BigEndian.PutUint64(revision, uint64(raised))
-		revision[8] = '_'
-		return errors.Join(changes.Put(revision, nil), meta.Put([]byte("scheduledCompactRev"), revision))
+// writeCopy writes a new database without a checksum.
+func (d *database) writeCopy(path string, facts Facts, now time.Time) error {
+	// The list of free pages is not part of etcd's files. appendChecksum syncs the file.
+	db, err := bbolt.Open(path, 0o600, &bbolt.Options{
+		Timeout: openTimeout, PageSize: d.tx.DB().Info().PageSize, NoFreelistSync: true, NoSync: true, NoGrowSync: true,
 	})
-	return errors.Join(err, db.Close())
-}
-
-func appendChecksum(ctx context.Context, path string) error {
-	file, err := os.OpenFile(path, os.O_RDWR, 0)
 	if err != nil {
 		return err
 	}
-	hash := sha256.New()
-	_, err = io.Copy(hash, reader{ctx: ctx, Reader: file})
-	if err == nil {
-		_, err = file.Write(hash.Sum(nil))
+	w, omitted := &writer{db: db}, formerServers(facts.Nodes)
+	err = d.tx.ForEach(func(name []byte, bucket *bbolt.Bucket) error {
+		if err := w.begin(name); err != nil {
+			return err
+		}
+		switch string(name) {
+		case alarmBucket:
+			return nil
+		case keyBucket:
+			return d.forEachKey(func(change *mvccpb.KeyValue, revision, value []byte) error {
+				if omitted[string(change.Key)] {
+					return nil
+				}
+				return w.put(revision, value)
+			})
+		}
+		return bucket.ForEach(w.put)
+	})
+	if err != nil {
+		return err
 	}
-	return errors.Join(err, file.Sync(), file.Close())
+	if err := w.markCompacted(max(d.revision+minimumRaise, now.Unix()*revisionsPerSecond)); err != nil {
+		return err
+	}
+	return w.close()
+}
+
+// writer fills a database in transactions of a limited size.
+type writer struct {
+	db      *bbolt.DB
+	name    []byte
+	bucket  *bbolt.Bucket
+	pending int
+}
+
+// begin commits what was put, and continues with a bucket.
+func (w *writer) begin(name []byte) error {
+	if w.bucket != nil {
+		if err := w.bucket.Tx().Commit(); err != nil {
+			return err
+		}
+	}
+	tx, err := w.db.Begin(true)
+	if err != nil {
+		return err
+	}
+	if w.bucket, err = tx.CreateBucketIfNotExists(name); err != nil {
+		return err
+	}
+	// The keys arrive in order, so no page needs room for later keys.
+	w.bucket.FillPercent, w.name, w.pending = 1, name, 0
+	return nil
+}
+
+func (w *writer) put(key, value []byte) error {
+	if w.pending > batchSize {
+		if err := w.begin(w.name); err != nil {
+			return err
+		}
+	}
+	w.pending += len(key) + len(value) + entrySize
+	return w.bucket.Put(key, value)
+}
+
+// markCompacted records a finished compaction. etcd continues from that revision
+// (go.etcd.io/etcd/server/v3: storage/mvcc/kvstore.go).
+func (w *writer) markCompacted(main int64) error {
+	revision := make([]byte, revisionLength)
+	binary.BigEndian.PutUint64(revision, uint64(main))
+	revision[8] = '_'
+	if err := w.begin([]byte(metaBucket)); err != nil {
+		return err
+	}
+	return errors.Join(w.put([]byte(scheduledCompaction), revision), w.put([]byte(finishedCompaction), revision))
+}
+
+// close commits what was put, and ends the file after its last page.
+func (w *writer) close() error {
+	if err := w.bucket.Tx().Commit(); err != nil {
+		return err
+	}
+	path, size := w.db.Path(), int64(0)
+	err := w.db.View(func(tx *bbolt.Tx) error { size = tx.Size(); return nil })
+	if err = errors.Join(err, w.db.Close()); err != nil {
+		return err
+	}
+	return os.Truncate(path, size)
 }

@@ -1,0 +1,192 @@
+package file
+
+import (
+	"context"
+	"encoding/gob"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"runtime"
+	"runtime/debug"
+	"sync/atomic"
+	"time"
+)
+
+// bbolt trusts its files: a damaged page causes a panic in a goroutine of bbolt, a
+// memory fault or an endless loop. So only a child process opens databases.
+
+// childVariable turns each program that contains this package into the child process.
+const childVariable = "DROVER_READ_ETCD_SNAPSHOT"
+
+// Exit codes of the child process.
+const (
+	// exitCrash is the code of Go's runtime for panics and faults.
+	exitCrash  = 2
+	exitMemory = 3
+	exitTime   = 4
+)
+
+// task is the input of the child process.
+type task struct {
+	// In is the path of a snapshot. If Out is set, the child writes a database there.
+	In, Out string
+	// Memory in bytes and processor time are far more than an intact database needs.
+	// A slow disk or a busy host uses no processor time.
+	Memory int64
+	Time   time.Duration
+}
+
+// answer is the output of the child process.
+type answer struct {
+	Facts Facts
+	// Bootstraps is the number of keys with RKE2's bootstrap data.
+	Bootstraps int
+	// Damage describes a fault of the file, Failure any other error.
+	Damage, Failure string
+}
+
+// damage is an ErrDamaged with a cause. The cause never quotes the file.
+type damage string
+
+// Error implements error.
+func (d damage) Error() string { return ErrDamaged.Error() + ": " + string(d) }
+
+// Unwrap returns ErrDamaged.
+func (damage) Unwrap() error { return ErrDamaged }
+
+// executable is a variable for tests.
+var executable = os.Executable
+
+func newTask(in, out string, size int64) task {
+	return task{In: in, Out: out, Memory: 128<<20 + size/32, Time: time.Minute + time.Duration(size>>20)*time.Second}
+}
+
+// start starts the child process, which ends when input is closed. The system
+// closes input when the parent ends.
+func (t task) start(ctx context.Context) (child *exec.Cmd, input io.Closer, output io.Reader, err error) {
+	program, err := executable()
+	if err != nil {
+		return nil, nil, nil, err
+	}
+	// The standard error is dropped, because bbolt's panics quote the data.
+	child = exec.CommandContext(ctx, program)
+	child.Env = []string{childVariable + "=1"}
+	stdin, err := child.StdinPipe()
+	if err != nil {
+		return nil, nil, nil, err
+	}
+	if output, err = child.StdoutPipe(); err != nil {
+		return nil, nil, nil, err
+	}
+	if err := child.Start(); err != nil {
+		return nil, nil, nil, err
+	}
+	// If the child has ended, its exit code is the better error.
+	_ = gob.NewEncoder(stdin).Encode(t)
+	return child, stdin, output, nil
+}
+
+// run carries out the task in a child process.
+func (t task) run(ctx context.Context) (answer, error) {
+	child, _, output, err := t.start(ctx)
+	if err != nil {
+		return answer{}, fmt.Errorf("failed to start the process that reads the snapshot: %w", err)
+	}
+	var started bool
+	var a answer
+	messages := gob.NewDecoder(output)
+	if messages.Decode(&started) == nil && messages.Decode(&a) == nil {
+		_, _ = child.Process.Kill(), child.Wait()
+		return a, a.err()
+	}
+	_ = child.Wait()
+	switch code := child.ProcessState.ExitCode(); {
+	case ctx.Err() != nil:
+		return answer{}, ctx.Err()
+	case started && code == exitCrash:
+		return answer{}, damage("the pages of the database are inconsistent")
+	case started && code == exitMemory:
+		return answer{}, damage("reading the database exceeds the memory limit")
+	case started && code == exitTime:
+		return answer{}, damage("reading the database does not end")
+	}
+	// For example, the kernel has killed the child. That proves nothing about the file.
+	return answer{}, fmt.Errorf("failed to read the snapshot: the process ended with %s", child.ProcessState)
+}
+
+func (a answer) err() error {
+	switch {
+	case a.Damage != "":
+		return damage(a.Damage)
+	case a.Failure != "":
+		return errors.New(a.Failure)
+	}
+	return nil
+}
+
+func init() {
+	if os.Getenv(childVariable) == "" {
+		return
+	}
+	if serve() != nil {
+		os.Exit(1)
+	}
+	os.Exit(0)
+}
+
+// serve is the main function of the child process.
+func serve() error {
+	var t task
+	if err := gob.NewDecoder(os.Stdin).Decode(&t); err != nil {
+		return err
+	}
+	go func() {
+		_, _ = io.Copy(io.Discard, os.Stdin)
+		os.Exit(1)
+	}()
+	messages := gob.NewEncoder(os.Stdout)
+	if err := messages.Encode(true); err != nil {
+		return err
+	}
+	debug.SetGCPercent(25)
+	debug.SetMaxStack(16 << 20)
+	var memory atomic.Int64
+	memory.Store(t.Memory)
+	go watch(&memory, t.Time)
+
+	a, err := t.carryOut(func(bytes int64) { memory.Add(bytes) })
+	if cause, ok := errors.AsType[damage](err); ok {
+		a.Damage = string(cause)
+	} else if err != nil {
+		a.Failure = err.Error()
+	}
+	return messages.Encode(a)
+}
+
+// carryOut runs in the child process. allow raises the memory limit.
+func (t task) carryOut(allow func(bytes int64)) (answer, error) {
+	d, err := openDatabase(t.In, allow)
+	if err != nil {
+		return answer{}, err
+	}
+	a, err := d.describe()
+	if err != nil || t.Out == "" {
+		return a, err
+	}
+	return answer{}, explainFull(d.writeCopy(t.Out, a.Facts, time.Now()))
+}
+
+// watch ends the child process at its limits.
+func watch(memory *atomic.Int64, limit time.Duration) {
+	var stats runtime.MemStats
+	for range time.Tick(20 * time.Millisecond) {
+		if processorTime() > limit {
+			os.Exit(exitTime)
+		}
+		if runtime.ReadMemStats(&stats); int64(stats.HeapAlloc) > memory.Load() {
+			os.Exit(exitMemory)
+		}
+	}
+}
