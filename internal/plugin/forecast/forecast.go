@@ -73,8 +73,7 @@ func Make(s model.Observation) (*Forecast, error) {
 			return nil, fmt.Errorf("%w: after %d steps it goes round in circles", ErrEndless, len(f.out.Events))
 		}
 		seen[f.world] = true
-		snapshot := f.look()
-		d := plan.Decide(snapshot)
+		d := plan.Decide(f.look())
 		if d.Settled() {
 			f.out.Settled = true
 			break

@@ -20,7 +20,7 @@ import (
 // names are older. The first member is the leader.
 func fleet(n, surge int, outdated bool) model.Observation {
 	now := time.Date(2026, 6, 1, 0, 0, 0, 0, time.UTC)
-	s := (&environment.View{}).Snapshot(&environment.Names{})
+	s := (&environment.View{}).Observation(&environment.Names{})
 	s.Now = now
 	s.ControlPlane.Replicas, s.ControlPlane.MaxSurge, s.ControlPlane.Initialized, s.ControlPlane.Problems = n, surge, true, nil
 	s.Cluster.FailureDomains = []string{"a", "b"}
@@ -264,7 +264,7 @@ func TestForecastFromTheMiddle(t *testing.T) {
 	for _, o := range []environment.Start{{Servers: 3, Surge: 1}, {Servers: 3}, {Servers: 2, Surge: 1}, {Servers: 1, Surge: 1}} {
 		stage := storytest.NewStage(o)
 		for limit := 500; !stage.Reached(); limit-- {
-			s := stage.Snapshot()
+			s := stage.Observation()
 			if limit == 0 {
 				t.Fatalf("%+v: nothing settles", o)
 			}

@@ -41,7 +41,7 @@ func newForecaster(s model.Observation) (*forecaster, error) {
 	if seen.Restore == nil && seen.ControlPlane.Initialized && !seen.Etcd.Members.Known && len(seen.Machines) > 0 && !seen.ControlPlane.Deleting && !seen.Cluster.Deleting {
 		return nil, fmt.Errorf("%w: etcd's member list is unknown (%s)", ErrMembersUnknown, seen.Etcd.Members.Reason)
 	}
-	sighting, err := environment.Observe(&seen, nil)
+	sighting, err := environment.SightingOf(&seen, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -135,7 +135,7 @@ func (f *forecaster) forget() {
 // now.
 func (f *forecaster) look() model.Observation {
 	v := environment.Look(&f.world)
-	seen := v.Snapshot(&f.names)
+	seen := v.Observation(&f.names)
 	s := f.first
 	s.Now, s.ControlPlane.Initialized, s.Machines, s.Etcd.Members = seen.Now, v.Initialized, seen.Machines, seen.Etcd.Members
 	s.Restore, s.Etcd.Placeholder = f.restore(seen.Restore), seen.Etcd.Placeholder

@@ -21,7 +21,7 @@ type Replay struct {
 	environment.Assumptions
 	may environment.Budget
 
-	seen   *environment.Observation
+	seen   *environment.Sighting
 	worlds []environment.World
 	last   model.Decision
 	looks  int
@@ -51,7 +51,7 @@ func (r *Replay) Next(s model.Observation, d model.Decision, mayDone, mayNot boo
 	if r.seen == nil && s.ControlPlane.Datastore == model.Inaccessible {
 		return nil
 	}
-	next, err := environment.Observe(&s, r.seen)
+	next, err := environment.SightingOf(&s, r.seen)
 	if err != nil {
 		return err
 	}
@@ -97,7 +97,7 @@ func (r *Replay) Followed() int { return r.looks }
 // blind reports whether the manager has just started, or has just got access to
 // etcd, and has not reached the existing control plane yet. A control plane exists
 // if a Machine has a Node.
-func blind(o *environment.Observation) bool {
+func blind(o *environment.Sighting) bool {
 	exists := o.View.Initialized
 	for _, s := range o.View.Servers {
 		exists = exists || s != 0 && s.Server().Has(environment.NodeRef)
@@ -116,7 +116,7 @@ func inWords(d model.Decision) string {
 }
 
 // follow finds the Worlds that fit the next observation.
-func (r *Replay) follow(next *environment.Observation) error {
+func (r *Replay) follow(next *environment.Sighting) error {
 	var from []environment.World
 	for _, w := range r.worlds {
 		for _, done := range r.done {
@@ -173,7 +173,7 @@ func (r *Replay) after(w environment.World, done bool) (environment.World, bool)
 }
 
 // words describes an observation.
-func words(o *environment.Observation) string {
+func words(o *environment.Sighting) string {
 	var out []string
 	for i, s := range o.View.Servers {
 		if s != 0 {

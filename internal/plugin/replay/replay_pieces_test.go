@@ -14,7 +14,7 @@ import (
 // one of the two sources.
 func TestReplayFollowsWhatWasReadInPieces(t *testing.T) {
 	all := record(t, environment.Start{Servers: 3, Surge: 1}, 1)
-	members := func(x observed) int { return len(x.snapshot.Etcd.Members.Value) }
+	members := func(x observed) int { return len(x.seen.Etcd.Members.Value) }
 	tried := 0
 	for i := 1; i < len(all); i++ {
 		before, after := all[i-1], all[i]
@@ -23,8 +23,8 @@ func TestReplayFollowsWhatWasReadInPieces(t *testing.T) {
 		}
 		tried++
 		mixed := before
-		mixed.snapshot.Etcd = after.snapshot.Etcd
-		mixed.decision = plan.Decide(mixed.snapshot)
+		mixed.seen.Etcd = after.seen.Etcd
+		mixed.decision = plan.Decide(mixed.seen)
 		if err := replay(slices.Concat(all[:i], []observed{mixed}, all[i:])); err != nil {
 			t.Errorf("before observation %d: %v", i, err)
 		}
@@ -39,11 +39,11 @@ func TestReplayFollowsWhatWasReadInPieces(t *testing.T) {
 func lookAgain(first observed, change func(*model.Member)) (quiet, after observed) {
 	quiet, after = first, first
 	quiet.done = false
-	after.snapshot.Etcd.Members.Value = slices.Clone(first.snapshot.Etcd.Members.Value)
-	for i := range after.snapshot.Etcd.Members.Value {
-		change(&after.snapshot.Etcd.Members.Value[i])
+	after.seen.Etcd.Members.Value = slices.Clone(first.seen.Etcd.Members.Value)
+	for i := range after.seen.Etcd.Members.Value {
+		change(&after.seen.Etcd.Members.Value[i])
 	}
-	after.decision, after.done = plan.Decide(after.snapshot), false
+	after.decision, after.done = plan.Decide(after.seen), false
 	return quiet, after
 }
 
@@ -59,8 +59,8 @@ func TestReplayFollowsAnElection(t *testing.T) {
 // A member on a busy host may miss a deadline.
 func TestReplayFollowsAMemberThatIsLateOnce(t *testing.T) {
 	all := record(t, environment.Start{Servers: 3, Surge: 1}, 1)
-	i := slices.IndexFunc(all[0].snapshot.Etcd.Members.Value, func(m model.Member) bool { return !m.Leader })
-	id := all[0].snapshot.Etcd.Members.Value[i].ID
+	i := slices.IndexFunc(all[0].seen.Etcd.Members.Value, func(m model.Member) bool { return !m.Leader })
+	id := all[0].seen.Etcd.Members.Value[i].ID
 	quiet, late := lookAgain(all[0], func(m *model.Member) {
 		if m.ID == id {
 			m.Answers = model.Known(false, environment.Now)
@@ -80,7 +80,7 @@ func TestReplayFollowsAListOfTheSupervisor(t *testing.T) {
 	})
 	r := New(environment.BudgetOf(environment.HostFailure))
 	for _, x := range []observed{first, listed} {
-		if err := r.Next(x.snapshot, x.decision, x.done, !x.done); err != nil {
+		if err := r.Next(x.seen, x.decision, x.done, !x.done); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -93,14 +93,14 @@ func TestReplayFollowsAListOfTheSupervisor(t *testing.T) {
 func TestReplayFollowsANodeThatGoesBeforeItsMachine(t *testing.T) {
 	all := record(t, environment.Start{Servers: 3, Surge: 1}, 1)
 	for i, o := range all {
-		m := slices.IndexFunc(o.snapshot.Machines, func(m model.Machine) bool { return m.Phase == model.PhaseDeletingNode })
+		m := slices.IndexFunc(o.seen.Machines, func(m model.Machine) bool { return m.Phase == model.PhaseDeletingNode })
 		if m < 0 {
 			continue
 		}
 		gone := o
-		gone.snapshot.Machines = slices.Clone(o.snapshot.Machines)
-		gone.snapshot.Machines[m].Node = model.Known(model.Node{}, environment.Now)
-		gone.decision = plan.Decide(gone.snapshot)
+		gone.seen.Machines = slices.Clone(o.seen.Machines)
+		gone.seen.Machines[m].Node = model.Known(model.Node{}, environment.Now)
+		gone.decision = plan.Decide(gone.seen)
 		if err := replay(slices.Insert(slices.Clone(all), i+1, gone, gone)); err != nil {
 			t.Error(err)
 		}
@@ -124,7 +124,7 @@ func TestReplayFollowsANodeThatIsToldOfLater(t *testing.T) {
 		all = append(all, observe(t, s))
 	}
 	last := all[len(all)-1]
-	if m, _ := last.snapshot.MachineByName("cp-4"); m.Phase != model.PhaseWaitingForPreDrain || m.NodeName != "" || last.decision.Rule != "remove_from_load_balancers_before_drain" {
+	if m, _ := last.seen.MachineByName("cp-4"); m.Phase != model.PhaseWaitingForPreDrain || m.NodeName != "" || last.decision.Rule != "remove_from_load_balancers_before_drain" {
 		t.Errorf("%s at %q: %s", m.Phase, m.NodeName, last.decision.Rule)
 	}
 	if err := replayWith(environment.BudgetOf(environment.UserDelete), all); err != nil {
@@ -137,9 +137,9 @@ func TestReplayFollowsANodeThatIsToldOfLater(t *testing.T) {
 		t.Fatal(err)
 	}
 	half := observe(t, s)
-	half.snapshot = unreported(half.snapshot, "cp-4")
-	for i := range half.snapshot.Etcd.Members.Value {
-		if m := &half.snapshot.Etcd.Members.Value[i]; m.Machine == "" {
+	half.seen = unreported(half.seen, "cp-4")
+	for i := range half.seen.Etcd.Members.Value {
+		if m := &half.seen.Etcd.Members.Value[i]; m.Machine == "" {
 			m.Machine, m.UnmatchedFor = "cp-4", 0
 		}
 	}
@@ -154,9 +154,9 @@ func TestReplayFollowsANodeThatComesBack(t *testing.T) {
 	all := record(t, environment.Start{Servers: 3, Surge: 1, AtRest: true}, 1)
 	well := all[0]
 	away := well
-	away.snapshot.Machines = slices.Clone(well.snapshot.Machines)
-	away.snapshot.Machines[1].Node.Value.Ready = model.ConditionUnknown
-	away.decision, away.done = plan.Decide(away.snapshot), false
+	away.seen.Machines = slices.Clone(well.seen.Machines)
+	away.seen.Machines[1].Node.Value.Ready = model.ConditionUnknown
+	away.decision, away.done = plan.Decide(away.seen), false
 	var once environment.Budget
 	for i := range once {
 		once[i] = 1
@@ -171,11 +171,11 @@ func TestReplayBeginsWithTheFirstContact(t *testing.T) {
 	all := record(t, environment.Start{Servers: 1, Surge: 1}, 1)
 	unread := all[0]
 	unread.done = false
-	unread.snapshot.ControlPlane.Initialized = false
-	unread.snapshot.Etcd.Members = model.Unknown[[]model.Member]("no connection", environment.Now)
-	unread.snapshot.Machines = slices.Clone(unread.snapshot.Machines)
-	unread.snapshot.Machines[0].Node = model.Unknown[model.Node]("no connection", environment.Now)
-	unread.decision = plan.Decide(unread.snapshot)
+	unread.seen.ControlPlane.Initialized = false
+	unread.seen.Etcd.Members = model.Unknown[[]model.Member]("no connection", environment.Now)
+	unread.seen.Machines = slices.Clone(unread.seen.Machines)
+	unread.seen.Machines[0].Node = model.Unknown[model.Node]("no connection", environment.Now)
+	unread.decision = plan.Decide(unread.seen)
 	if err := replay(append([]observed{unread}, all...)); err != nil {
 		t.Error(err)
 	}

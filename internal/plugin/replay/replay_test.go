@@ -14,7 +14,7 @@ import (
 
 // observed is one observation of a story.
 type observed struct {
-	snapshot model.Observation
+	seen model.Observation
 	decision model.Decision
 	done     bool
 }
@@ -22,12 +22,12 @@ type observed struct {
 // observe lets Drover decide and act once.
 func observe(t *testing.T, s *storytest.Stage) observed {
 	t.Helper()
-	snapshot := s.Snapshot()
+	seen := s.Observation()
 	d, done, err := s.Drover()
 	if err != nil {
 		t.Fatal(err)
 	}
-	return observed{snapshot, d, done}
+	return observed{seen, d, done}
 }
 
 // record plays a story until the control plane matches the spec, with an
@@ -68,7 +68,7 @@ func replay(all []observed) error { return replayWith(environment.Budget{}, all)
 func replayWith(may environment.Budget, all []observed) error {
 	r := New(may)
 	for _, x := range all {
-		if err := r.Next(x.snapshot, x.decision, x.done, !x.done); err != nil {
+		if err := r.Next(x.seen, x.decision, x.done, !x.done); err != nil {
 			return err
 		}
 	}
@@ -101,12 +101,12 @@ func TestReplayFollowsADeletion(t *testing.T) {
 // hooks one Machine after the other, and upkeep restores all.
 func TestReplayFollowsUpkeep(t *testing.T) {
 	all := record(t, environment.Start{Servers: 3, Surge: 1}, 1)
-	foreign := all[0].snapshot
+	foreign := all[0].seen
 	foreign.Machines = slices.Clone(foreign.Machines)
 	for i := range foreign.Machines {
 		foreign.Machines[i].PreDrainHook = false
 	}
-	first := observed{snapshot: foreign, decision: plan.Decide(foreign), done: true}
+	first := observed{seen: foreign, decision: plan.Decide(foreign), done: true}
 	if err := replay(append([]observed{first}, all...)); err != nil {
 		t.Error(err)
 	}
@@ -116,13 +116,13 @@ func TestReplayFollowsUpkeep(t *testing.T) {
 // and the members later.
 func TestReplayBeginsWithWhatCanBeSeen(t *testing.T) {
 	all := record(t, environment.Start{Servers: 3, Surge: 1}, 1)
-	blind := all[0].snapshot
+	blind := all[0].seen
 	blind.Machines = slices.Clone(blind.Machines)
 	for i := range blind.Machines {
 		blind.Machines[i].Node = model.Unknown[model.Node]("no connection yet", environment.Now)
 	}
 	blind.Etcd.Members = model.Unknown[[]model.Member]("no connection yet", environment.Now)
-	first := observed{snapshot: blind, decision: plan.Decide(blind)}
+	first := observed{seen: blind, decision: plan.Decide(blind)}
 	if err := replay(append([]observed{first}, all...)); err != nil {
 		t.Error(err)
 	}
@@ -132,10 +132,10 @@ func TestReplayBeginsWithWhatCanBeSeen(t *testing.T) {
 // an observation ends the replay.
 func TestReplayBeginsWhenEtcdIsOpened(t *testing.T) {
 	all := record(t, environment.Start{Servers: 3, Surge: 1}, 1)
-	hidden := all[0].snapshot
+	hidden := all[0].seen
 	hidden.ControlPlane.Datastore = model.Inaccessible
 	hidden.Etcd.Members = model.Unknown[[]model.Member]("no Secret holds etcd's certificate authorities", environment.Now)
-	closed := observed{snapshot: hidden, decision: plan.Decide(hidden)}
+	closed := observed{seen: hidden, decision: plan.Decide(hidden)}
 	if err := replay(append([]observed{closed, closed}, all...)); err != nil {
 		t.Error(err)
 	}
@@ -163,14 +163,14 @@ func TestReplayFollowsAServerThatJoinsEarly(t *testing.T) {
 	early := func(others int) []observed {
 		all := record(t, environment.Start{Servers: 3, Surge: 1}, 1)
 		at := slices.IndexFunc(all, func(x observed) bool {
-			return slices.ContainsFunc(x.snapshot.Etcd.Members.Value, func(m model.Member) bool { return !m.Started() })
+			return slices.ContainsFunc(x.seen.Etcd.Members.Value, func(m model.Member) bool { return !m.Started() })
 		})
-		members := all[at].snapshot.Etcd.Members.Value
+		members := all[at].seen.Etcd.Members.Value
 		joiner := members[slices.IndexFunc(members, func(m model.Member) bool { return !m.Started() })].Machine
 		for i := range all[:at+1] {
-			all[i].snapshot = unreported(all[i].snapshot, joiner)
+			all[i].seen = unreported(all[i].seen, joiner)
 		}
-		s := &all[at].snapshot
+		s := &all[at].seen
 		for i := range others {
 			m, _ := s.MachineByName(joiner)
 			m.Name = []string{"x", "y"}[i]
@@ -210,7 +210,7 @@ func TestReplayDoesNotAskWhetherADeletedServerIsOutdated(t *testing.T) {
 	all := record(t, environment.Start{Servers: 3, Surge: 1}, 1)
 	changed := 0
 	for i := range all {
-		s := &all[i].snapshot
+		s := &all[i].seen
 		s.Machines = slices.Clone(s.Machines)
 		for k := range s.Machines {
 			if m := &s.Machines[k]; m.Phase == model.PhaseDeletingNode {
@@ -247,9 +247,9 @@ func TestReplayFindsWhatTheModelCanNotDo(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			r := New(environment.Budget{})
 			for _, x := range all {
-				tc.change(&x.snapshot)
-				x.decision = plan.Decide(x.snapshot)
-				if err := r.Next(x.snapshot, x.decision, x.done && x.decision.Action != nil, true); err != nil {
+				tc.change(&x.seen)
+				x.decision = plan.Decide(x.seen)
+				if err := r.Next(x.seen, x.decision, x.done && x.decision.Action != nil, true); err != nil {
 					if !IsGap(err) || !strings.Contains(err.Error(), tc.want) {
 						t.Fatalf("%v, want %q", err, tc.want)
 					}

@@ -126,7 +126,7 @@ func (o Instruction) Places(n *Names) (on, to int) {
 // mustFind panics if the planner names an object that is not in the Observation.
 func mustFind(place int, what any) int {
 	if place < 0 {
-		panic(fmt.Sprintf("the planner names %v, which is not in the snapshot", what))
+		panic(fmt.Sprintf("the planner names %v, which is not in the observation", what))
 	}
 	return place
 }

@@ -2,10 +2,10 @@ package environment
 
 import "slices"
 
-// Worlds returns every World that a first Observation may show. What an
-// Observation does not show is taken for healthy unless there is a sign of a
+// Worlds returns every World that a first Sighting may show. What an
+// Sighting does not show is taken for healthy unless there is a sign of a
 // failure.
-func (o *Observation) Worlds(may Budget) []World {
+func (o *Sighting) Worlds(may Budget) []World {
 	begin := World{Replicas: o.View.Replicas, Surge: o.View.Surge, Initialized: o.View.Initialized, WholeDeleted: o.View.WholeDeleted, Paused: o.View.Paused, External: o.View.External, Restore: o.View.Restore, LossAccepted: o.View.LossAccepted, StorageAway: o.View.StorageAway, FormerNodes: o.View.FormerNodes, FromMember: o.View.FromMember, Placeholder: o.View.Placeholder, FaultsLeft: may}
 	withClientPorts := begin
 	withClientPorts.ClientPorts = true
@@ -32,9 +32,9 @@ func (o *Observation) Worlds(may Budget) []World {
 	return worlds
 }
 
-// Distance returns how much a World differs from the Observation: the number of
+// Distance returns how much a World differs from the Sighting: the number of
 // servers that look different, and the number of phases between them.
-func (o *Observation) Distance(w *World) int {
+func (o *Sighting) Distance(w *World) int {
 	v := Look(w)
 	n := 0
 	if o.of&Management != 0 && (v.Replicas != o.View.Replicas || v.Surge != o.View.Surge || v.Initialized != o.View.Initialized || v.WholeDeleted != o.View.WholeDeleted || v.Paused != o.View.Paused || v.Restore != o.View.Restore || v.LossAccepted != o.View.LossAccepted || v.FromMember != o.View.FromMember) {
@@ -66,7 +66,7 @@ func towardsEnd(s Server) int {
 // visible returns the bits of a server that were observed. An unreachable
 // member may be healthy. If no member responds, any member may be the leader:
 // RKE2's supervisor lists members without their status.
-func (o *Observation) visible(i int) VisibleServer {
+func (o *Sighting) visible(i int) VisibleServer {
 	bits := fromManagement
 	if !o.View.WorkloadUnknown {
 		bits |= fromWorkload
@@ -99,9 +99,9 @@ func (o *Observation) visible(i int) VisibleServer {
 	return bits & o.of.bits()
 }
 
-// Split returns the part of the Observation that comes from some sources, and
+// Split returns the part of the Sighting that comes from some sources, and
 // the part that comes from the others.
-func (o *Observation) Split(first Sources) (earlier, later *Observation) {
+func (o *Sighting) Split(first Sources) (earlier, later *Sighting) {
 	one, other := *o, *o
 	one.of, other.of = first, everySource&^first
 	return &one, &other

@@ -1,296 +1,249 @@
 package environment
 
 import (
-	"errors"
-	"fmt"
-	"slices"
+	"cmp"
+	"math"
+	"time"
 
 	"github.com/drover-project/drover/internal/model"
-	"github.com/drover-project/drover/internal/plan"
 )
 
-// Observation is a model.Observation in the terms of the model.
-type Observation struct {
-	View View
-	// Names identify the servers. The name of an unmatched member is its ID.
-	Names Names
-	// of are the sources of the Observation.
-	of Sources
+// Now is the time of every Observation. The model has no clock, only the durations
+// that the planner would measure.
+var Now = time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)
+
+// Durations that are clearly below or above the limits of the planner.
+const (
+	momentAgo          = time.Second
+	longAgo            = time.Hour
+	loadBalancerSettle = 5 * time.Second
+)
+
+// Names identify the servers of a View, by their index. The planner breaks ties
+// by age, name and member ID only.
+type Names struct {
+	// Machine are the names of the Machines.
+	Machine [MaxServers]string
+	// Member are the IDs of the etcd members.
+	Member [MaxServers]uint64
+	// Age sorts the servers by age, the oldest first.
+	Age [MaxServers]int
 }
 
-// ErrNotModelled is returned for an Observation that the model can't express.
-var ErrNotModelled = errors.New("the model has no place for it")
-
-// Observe returns the Observation for an Observation. Servers keep the indices of
-// the Observation before, which is nil for the first.
-func Observe(s *model.Observation, before *Observation) (*Observation, error) {
-	if s.ControlPlane.Datastore == model.Inaccessible {
-		return nil, fmt.Errorf("etcd that can't be reached: %w", ErrNotModelled)
-	}
-	out := &Observation{of: everySource, View: View{
-		Replicas: uint8(s.ControlPlane.Replicas), Surge: uint8(s.ControlPlane.MaxSurge),
-		Initialized: s.ControlPlane.Initialized, WholeDeleted: s.ControlPlane.Deleting || s.Cluster.Deleting,
-		External: s.ControlPlane.Datastore == model.External, Paused: s.Cluster.Paused, EtcdUnknown: !s.Etcd.Members.Known, Placeholder: s.Etcd.Placeholder != 0,
-	}}
-	out.restore(s.Restore)
-	out.rolloutSnapshot(s.RolloutSnapshot)
-	for i := range s.Machines {
-		m := &s.Machines[i]
-		at, err := out.place(m.Name, before)
-		if err != nil {
-			return nil, err
-		}
-		out.View.Servers[at] = out.machine(s, m)
-	}
-	// etcd is reached through the workload cluster. If no Node could be read
-	// either, the workload cluster is unknown.
-	if !out.View.External {
-		out.View.WorkloadUnknown = out.View.WorkloadUnknown || out.View.EtcdUnknown && !anyNodeKnown(s)
-	}
-	for i := range s.Etcd.Members.Value {
-		m := &s.Etcd.Members.Value[i]
-		name, sight := out.nameOf(m, before), visibleMember(m)
-		if owner := unnamedOwner(s, m); owner != "" {
-			name = owner
-		}
-		at, err := out.place(name, before)
-		if err != nil {
-			return nil, err
-		}
-		out.View.Servers[at] |= sight
-		out.Names.Member[at] = m.ID
-	}
-	return out, nil
+// Buffer makes Observations that share memory.
+type Buffer struct {
+	machines []model.Machine
+	members  []model.Member
 }
 
-// restore adds what the Observation shows of a restore.
-func (o *Observation) restore(r *model.Restore) {
-	if r == nil {
-		return
-	}
-	verified := r.Copy.Known && r.Copy.Value
-	o.View.LossAccepted, o.View.FormerNodes = r.LossAccepted && !r.Started, len(r.FormerNodes) > 0
-	o.View.FromMember = r.NewestMember && !r.Started
-	switch {
-	case r.Started:
-		o.View.Restore, o.View.StorageAway = RestoreStarted, !verified
-	case verified:
-		o.View.Restore = DataVerified
-	default:
-		o.View.Restore = RestoreRequested
-	}
-}
+// Observation returns what package observe would return for the View.
+func (v *View) Observation(n *Names) model.Observation { return (&Buffer{}).Observation(v, n) }
 
-// unnamedOwner returns the Machine of a member that has not started, if only
-// one Machine is possible: the infrastructure provider has not reported the
-// address by which the member is matched. The result is empty for any other
-// member.
-func unnamedOwner(s *model.Observation, member *model.Member) string {
-	if member.Machine != "" || member.Started() {
-		return ""
-	}
-	name := ""
-	for i := range s.Machines {
-		m := &s.Machines[i]
-		if _, listed := s.MemberOf(m.Name); listed || m.InfrastructureReady || m.NodeName != "" {
-			continue
-		}
-		if name != "" {
-			return ""
-		}
-		name = m.Name
-	}
-	return name
-}
-
-func anyNodeKnown(s *model.Observation) bool {
-	for i := range s.Machines {
-		if s.Machines[i].Node.Known {
-			return true
+// Observation returns the Observation of a View. The result is valid until the next
+// call.
+func (e *Buffer) Observation(v *View, n *Names) model.Observation {
+	s := model.Observation{Now: Now, ControlPlane: v.controlPlane(), Cluster: v.cluster()}
+	e.machines, e.members = e.machines[:0], e.members[:0]
+	for _, i := range inOrder(&n.Age) {
+		if v.Servers[i].Server().Machine() != NoMachine {
+			e.machines = append(e.machines, v.machine(i, n))
 		}
 	}
-	return false
-}
-
-// nameOf returns the name of the member's server: that of its Machine, or the
-// former one if the Machine is gone.
-func (o *Observation) nameOf(m *model.Member, before *Observation) string {
-	if m.Machine != "" {
-		return m.Machine
+	s.Machines, s.Restore, s.RolloutSnapshot = e.machines, v.restore(), v.rolloutSnapshot()
+	if v.EtcdUnknown {
+		s.Etcd.Members = model.Unknown[[]model.Member]("no etcd voter gave the member list", Now)
+		return s
 	}
-	if before != nil {
-		if i := slices.Index(before.Names.Member[:], m.ID); i >= 0 && m.ID != 0 && o.Names.Machine[i] == "" {
-			return before.Names.Machine[i]
+	for _, i := range inOrder(&n.Member) {
+		if v.Servers[i].Server().Listed() {
+			e.members = append(e.members, v.member(i, n))
 		}
 	}
-	return fmt.Sprintf("member %x", m.ID)
+	s.Etcd.Members = model.Known(e.members, Now)
+	if v.Placeholder {
+		s.Etcd.Placeholder = math.MaxUint64
+	}
+	return s
 }
 
-// place returns the index of a server: the current one, the former one, or a
-// free one.
-func (o *Observation) place(name string, before *Observation) (int, error) {
-	names, former := &o.Names.Machine, &[MaxServers]string{}
-	if before != nil {
-		former = &before.Names.Machine
-	}
-	for _, known := range []*[MaxServers]string{names, former} {
-		if i := slices.Index(known[:], name); i >= 0 {
-			names[i] = name
-			return i, nil
+// inOrder returns the indices in the order of their values.
+func inOrder[T cmp.Ordered](value *[MaxServers]T) [MaxServers]int {
+	var out [MaxServers]int
+	for i := range out {
+		out[i] = i
+		for j := i; j > 0 && value[out[j]] < value[out[j-1]]; j-- {
+			out[j], out[j-1] = out[j-1], out[j]
 		}
-	}
-	for i := range names {
-		if names[i] == "" && former[i] == "" {
-			names[i] = name
-			return i, nil
-		}
-	}
-	return 0, fmt.Errorf("more than %d servers: %w", MaxServers, ErrNotModelled)
-}
-
-// machine returns what the Observation shows of a Machine and its Node.
-func (o *Observation) machine(s *model.Observation, m *model.Machine) VisibleServer {
-	out := Server(0)
-	out.SetMachine(Staying)
-	if m.Deleting {
-		out.SetMachine(Deleting)
-		out.SetPhase(phaseOf(m.Phase))
-	}
-	flag(&out, PreDrainHook, m.PreDrainHook)
-	flag(&out, PreTerminateHook, m.PreTerminateHook)
-	flag(&out, ForeignHook, len(m.ForeignPreTerminate) > 0)
-	flag(&out, Outdated, !m.UpToDate())
-	flag(&out, Provisioned, m.InfrastructureReady)
-	flag(&out, Marked, m.Unhealthy != nil && !m.Deleting)
-	flag(&out, DrainSkipped, m.DrainSkipped)
-	flag(&out, Superseded, m.Superseded)
-	flag(&out, Paused, m.Paused)
-	flag(&out, Restored, m.Restored)
-	flag(&out, Forgotten, m.MemberForgotten)
-	flag(&out, UnreachableLong, m.UnreachableFor >= model.FailureAfter)
-	flag(&out, NodeRef, m.NodeName != "")
-	_, listed := s.MemberOf(m.Name)
-	flag(&out, JoinTimedOut, m.InfrastructureReady && m.NodeName == "" && !listed && m.SeenFor >= model.JoinTime)
-	switch {
-	case m.NodeName == "":
-	case !m.Node.Known:
-		o.View.WorkloadUnknown = true
-	case m.Node.Value.Exists:
-		addNode(&out, s, &m.Node.Value)
-		if s.Etcd.Members.Known && !listed {
-			out.SetRemoval(NotRequested) // some releases of RKE2 keep the annotation
-		}
-	}
-	sight := VisibleServer(out)
-	if m.HostGone() {
-		sight |= hostDeleted
-	}
-	return sight
-}
-
-// flag sets a flag if on is true.
-func flag(s *Server, f Server, on bool) {
-	if on {
-		s.Set(f)
-	}
-}
-
-// phaseOf returns the phase in the terms of the model. Waiting for volumes is
-// part of Draining.
-func phaseOf(p model.Phase) Phase {
-	switch p {
-	case model.PhaseWaitingForPreDrain:
-		return WaitingForPreDrain
-	case model.PhaseDraining, model.PhaseWaitingForVolumes:
-		return Draining
-	case model.PhaseWaitingForPreTerm:
-		return WaitingForPreTerminate
-	case model.PhaseDeletingInfra:
-		return DeletingHost
-	case model.PhaseDeletingBootstrap, model.PhaseDeletingNode, model.PhaseDeletionCompleted:
-		return DeletingNode
-	default:
-		return NotBegun
-	}
-}
-
-// addNode adds what the Observation shows of a Node.
-func addNode(out *Server, s *model.Observation, n *model.Node) {
-	switch n.Ready {
-	case model.ConditionTrue:
-		out.SetNode(Ready)
-	case model.ConditionFalse:
-		out.SetNode(NotReady)
-	case model.ConditionUnknown:
-		out.SetNode(Unknown)
-	}
-	switch {
-	case !n.Excluded:
-	case n.ExcludedFor >= s.ControlPlane.LoadBalancerSettle:
-		out.SetExcluded(Settled)
-	default:
-		out.SetExcluded(JustExcluded)
-	}
-	if !n.RemovalRequested {
-		return
-	}
-	switch {
-	case n.RemovalRequestedFor >= plan.RemovalTimeout:
-		out.SetRemoval(RemovalTimeoutPassed)
-	default:
-		out.SetRemoval(Requested)
-	}
-}
-
-// visibleMember returns what the Observation shows of a member.
-func visibleMember(m *model.Member) VisibleServer {
-	out := Server(0)
-	switch {
-	case m.Voter():
-		out.SetMember(Voter)
-	case m.Started():
-		out.SetMember(Learner)
-	default:
-		out.SetMember(Unstarted)
-	}
-	flag(&out, Leader, m.Leader)
-	flag(&out, Unmatched, m.UnmatchedFor >= plan.UnmatchedGrace)
-	staying := *m
-	staying.HostDeletionPending = false // such a member still responds
-	sight := VisibleServer(out)
-	switch {
-	case !m.Answers.Known:
-	case m.Answers.Value && staying.Healthy():
-		sight |= VisibleServer(Responds) << responseAt
-	default:
-		sight |= VisibleServer(Fails) << responseAt
-	}
-	return sight
-}
-
-// Candidates returns the servers that look like this one: a healthy server
-// first, then the failures that have the same signs.
-func (s VisibleServer) Candidates() []Server {
-	well := s.Server()
-	flag(&well, Joined, well.Listed() || well.Has(NodeRef))
-	switch {
-	case s&hostDeleted != 0:
-		well.SetHost(Deleted)
-	case well.Has(Provisioned) || well.Listed():
-		well.SetHost(Up)
-	default:
-	}
-	if well.Host() != Up || well.Node() == Ready || well.Node() == NoNode && !well.Has(NodeRef) {
-		return []Server{well}
-	}
-	out := []Server{well}
-	for _, host := range []HostState{Unresponsive, Failed} {
-		other := well
-		other.SetHost(host)
-		out = append(out, other)
-	}
-	for _, f := range []Server{PodsStopped, EtcdFailed, KubeletFailed} {
-		out = append(out, well|f)
 	}
 	return out
+}
+
+func (v *View) controlPlane() model.ControlPlane {
+	return model.ControlPlane{
+		Namespace: "default", Name: "cp", Replicas: int(v.Replicas), MaxSurge: int(v.Surge), Version: "v1.36.3+rke2r1",
+		Problems: v.problems(), Deleting: v.WholeDeleted, Initialized: v.Initialized, Datastore: v.datastore(),
+		ExcludeFromLoadBalancers: true, LoadBalancerSettle: loadBalancerSettle,
+		Remediation: model.RemediationPolicy{SingleServer: true},
+	}
+}
+
+// problems returns the one fault of the spec that a scale down can cause.
+func (v *View) problems() []string {
+	if v.Surge == 0 && v.Replicas < 2 {
+		return []string{"maxSurge is 0 with one server"}
+	}
+	return nil
+}
+
+func (v *View) datastore() model.Datastore {
+	switch {
+	case v.Inaccessible:
+		return model.Inaccessible
+	case v.External:
+		return model.External
+	default:
+		return model.Embedded
+	}
+}
+
+func (v *View) cluster() model.Cluster {
+	return model.Cluster{
+		Name: "cluster", InfrastructureReady: true, Endpoint: "192.0.2.1:6443", TemplateName: "MachineTemplate/cp", Deleting: v.WholeDeleted, Paused: v.Paused,
+		Template: model.Known(true, Now), Certificates: model.Known(true, Now), Registration: model.Known(!v.Firewall, Now), BootstrapData: model.Known(true, Now),
+		RegistrationAddress: "192.0.2.1:9345",
+	}
+}
+
+// restore returns the Restore, nil for none.
+func (v *View) restore() *model.Restore {
+	if v.Restore == NotRestoring {
+		return nil
+	}
+	r := &model.Restore{
+		Name: "prod-1", Source: "snapshot nightly", TakenAt: Now.Add(-longAgo), LossAccepted: v.LossAccepted, Started: v.Restore == RestoreStarted, NewestMember: v.FromMember,
+		Copy: model.Known(true, Now),
+	}
+	if v.Restore == RestoreRequested {
+		r.Copy = model.Unknown[bool]("the data are being verified", Now)
+	}
+	if v.StorageAway {
+		r.Copy = model.Unknown[bool]("the bucket is unreachable", Now)
+	}
+	if v.FormerNodes && !v.WorkloadUnknown {
+		r.FormerNodes = []string{"former-node"}
+	}
+	return r
+}
+
+var phases = [...]model.Phase{
+	NotBegun: model.PhaseNone, WaitingForPreDrain: model.PhaseWaitingForPreDrain, Draining: model.PhaseDraining,
+	WaitingForPreTerminate: model.PhaseWaitingForPreTerm, DeletingHost: model.PhaseDeletingInfra, DeletingNode: model.PhaseDeletingNode,
+}
+
+// Values that are the same in every Observation. The planner never compares
+// addresses.
+var (
+	outdatedVersion = []string{"version"}
+	failedCheck     = &model.RemediationRequest{Since: Now, Why: "Node not Ready"}
+	failedScheduler = map[string]model.Fact[bool]{"kube-scheduler": {Known: true, Reason: "the pod is not ready", At: Now}}
+	foreignHook     = []model.Hook{{Name: "backup", Owner: "example"}}
+	address         = []string{"192.0.2.10"}
+	peer            = []string{"https://192.0.2.10:2380"}
+)
+
+func (v *View) machine(i int, n *Names) model.Machine {
+	sight := v.Servers[i]
+	s := sight.Server()
+	m := model.Machine{
+		Name: n.Machine[i], UID: n.Machine[i], Created: Now.Add(-longAgo + time.Duration(n.Age[i])*time.Second), Version: "v1.36.3+rke2r1",
+		PreDrainHook: s.Has(PreDrainHook), PreTerminateHook: s.Has(PreTerminateHook),
+		Restored: s.Has(Restored), InfrastructureReady: s.Has(Provisioned), InfrastructureGone: model.Known(sight&hostDeleted != 0, Now),
+	}
+	if m.SeenFor, m.Paused = longAgo, s.Has(Paused); !s.Has(JoinTimedOut) && !s.Has(NodeRef) {
+		m.Created, m.SeenFor = Now.Add(-momentAgo), model.FailureAfter // before, the planner only waits
+	}
+	if s.Has(UnreachableLong) && !v.WorkloadUnknown && (v.External || !v.EtcdUnknown) {
+		m.UnreachableFor = longAgo
+	}
+	m.MemberForgotten = s.Has(Forgotten) && !v.WorkloadUnknown && !v.EtcdUnknown
+	if s.Has(Outdated) {
+		m.Outdated = outdatedVersion
+	}
+	m.Superseded, m.DrainSkipped = s.Has(Superseded), s.Has(DrainSkipped)
+	if s.Has(ComponentFailed|NodeRef) && !v.WorkloadUnknown {
+		m.Components = failedScheduler
+	}
+	if s&(ComponentFailed|Superseded) != 0 {
+		m.UnhealthyFor = longAgo
+	}
+	if s.Has(Marked) {
+		m.Unhealthy = failedCheck
+	}
+	if s.Has(ForeignHook) {
+		m.ForeignPreTerminate = foreignHook
+	}
+	if s.Has(Provisioned) {
+		m.Addresses = address
+	}
+	if s.Machine() == Deleting {
+		m.Deleting, m.Phase = true, phases[s.Phase()]
+		m.DeletingSince = Now.Add(-longAgo + time.Duration(n.Age[i])*time.Second)
+		m.PhaseSince = m.DeletingSince
+	}
+	v.node(s, &m)
+	return m
+}
+
+func (v *View) node(s Server, m *model.Machine) {
+	if s.Has(NodeRef) || s.Node() != NoNode && !v.WorkloadUnknown {
+		m.NodeName = "node-" + m.Name
+	}
+	m.NodeAbsent = !v.WorkloadUnknown && m.NodeName == ""
+	switch {
+	case m.NodeName == "":
+		m.Node = model.Unknown[model.Node]("no Node is known for the Machine yet", Now)
+		return
+	case v.WorkloadUnknown:
+		m.Node = model.Unknown[model.Node]("the workload cluster could not be read", Now)
+		return
+	}
+	m.Node = model.Known(model.Node{
+		Exists: s.Node() != NoNode, Ready: readiness[s.Node()], ReadySince: Now.Add(-longAgo),
+		Excluded: s.Excluded() != Included, ExcludedFor: [...]time.Duration{Settled: longAgo}[s.Excluded()],
+		RemovalRequested: s.Removal() != NotRequested, RemovalRequestedFor: [...]time.Duration{RemovalTimeoutPassed: longAgo}[s.Removal()],
+	}, Now)
+}
+
+// readiness is the Ready condition by the state of the Node. ReadySince is
+// always long ago, because the clock of the workload cluster may be wrong.
+var readiness = [...]model.ConditionStatus{NoNode: model.ConditionFalse, Ready: model.ConditionTrue, NotReady: model.ConditionFalse, Unknown: model.ConditionUnknown}
+
+func (v *View) member(i int, n *Names) model.Member {
+	sight := v.Servers[i]
+	s := sight.Server()
+	m := model.Member{ID: n.Member[i], PeerURLs: peer, Learner: s.Member() != Voter, Leader: s.Has(Leader)}
+	if s.Member() != Unstarted {
+		m.Name = "node-" + n.Machine[i] + "-0000000a"
+	}
+	switch sight.Response() {
+	case Responds:
+		m.Answers = model.Known(true, Now)
+	case Fails:
+		m.Answers = model.Known(false, Now)
+	default:
+		m.Answers = model.Unknown[bool]("no answer", Now)
+	}
+	m.HostDeletionPending = s.hostDeletionPending()
+	m.HostDeletionPending = m.HostDeletionPending && s.matched()
+	// The remains of a deleted Machine's Node are no Node.
+	if m.NodeReady = model.ConditionFalse; s.Node() != Unknown || s.Machine() != NoMachine {
+		m.NodeReady = readiness[s.Node()]
+	}
+	switch {
+	case s.matched():
+		m.Machine = n.Machine[i]
+	case s.Has(Unmatched):
+		m.UnmatchedFor = longAgo
+	}
+	return m
 }

@@ -69,7 +69,7 @@ func (v *View) rolloutSnapshot() *model.RolloutSnapshot {
 }
 
 // rolloutSnapshot adds what the Observation shows of a RolloutSnapshot.
-func (o *Observation) rolloutSnapshot(s *model.RolloutSnapshot) {
+func (o *Sighting) rolloutSnapshot(s *model.RolloutSnapshot) {
 	switch {
 	case s == nil:
 	case s.Available.Known && s.Available.Value:

@@ -24,7 +24,7 @@ func (t *narrator) describe(w *environment.World) []string {
 			names.Machine[i] = t.names[i]
 		}
 	}
-	d := t.cache.decide(v.Snapshot(&names))
+	d := t.cache.decide(v.Observation(&names))
 	switch {
 	case d.Action != nil:
 		out = append(out, fmt.Sprintf("Drover would %s (%s)", d.Action.Describe(), d.Rule))

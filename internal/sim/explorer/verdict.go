@@ -53,9 +53,9 @@ func sample(s environment.VisibleServer) uint64 { return uint64(s) * 0x9e3779b97
 
 // repeatable checks I7 for a part of the Views.
 func repeatable(decide Planner, e *environment.Buffer, v *environment.View, n *environment.Names) string {
-	s := e.Snapshot(v, n)
+	s := e.Observation(v, n)
 	if !reflect.DeepEqual(decide(s), decide(s)) {
-		return "I7: the same snapshot led to another decision"
+		return "I7: the same observation led to another decision"
 	}
 	return ""
 }
@@ -92,8 +92,7 @@ func naming(oldest, lowest int) environment.Names {
 var letters = [environment.MaxServers + 1]string{"cp-a", "cp-b", "cp-c", "cp-d", "cp-e", "cp-f", "cp-g", "cp-h", "cp-i", "cp-j", "cp-k", "cp-l", "cp-m"}
 
 func (j *Verdict) ask(decide Planner, e *environment.Buffer, v *environment.View, n *environment.Names) environment.Choice {
-	snapshot := e.Snapshot(v, n)
-	d := decide(snapshot)
+	d := decide(e.Observation(v, n))
 	if fault := environment.DecisionBreach(&d, v); fault != "" && j.Fault == "" {
 		j.Fault = fault
 	}

@@ -95,17 +95,17 @@ func (s *Stage) Apply(st environment.Step) error {
 	return nil
 }
 
-// Snapshot returns what the planner sees now.
-func (s *Stage) Snapshot() model.Observation {
+// Observation returns what the planner sees now.
+func (s *Stage) Observation() model.Observation {
 	v := environment.Look(&s.World)
-	return v.Snapshot(&s.names)
+	return v.Observation(&s.names)
 }
 
 // Drover decides and acts once. The second result is true when the action was
 // carried out. The error is a Breach.
 func (s *Stage) Drover() (model.Decision, bool, error) {
 	v := environment.Look(&s.World)
-	d := plan.Decide(v.Snapshot(&s.names))
+	d := plan.Decide(v.Observation(&s.names))
 	if fault := environment.DecisionBreach(&d, &v); fault != "" {
 		return d, false, Breach(fault)
 	}
