@@ -38,7 +38,7 @@ func newForecaster(s model.Observation) (*forecaster, error) {
 	if f.external {
 		seen = withMembers(s)
 	}
-	if seen.Restore == nil && seen.ControlPlane.Initialized && !seen.Etcd.Members.Known && len(seen.Machines) > 0 && !seen.ControlPlane.Deleting && !seen.Cluster.Deleting {
+	if !seen.HasOperation() && seen.ControlPlane.Initialized && !seen.Etcd.Members.Known && len(seen.Machines) > 0 && !seen.ControlPlane.Deleting && !seen.Cluster.Deleting {
 		return nil, fmt.Errorf("%w: etcd's member list is unknown (%s)", ErrMembersUnknown, seen.Etcd.Members.Reason)
 	}
 	sighting, err := environment.SightingOf(&seen, nil)
@@ -49,7 +49,7 @@ func newForecaster(s model.Observation) (*forecaster, error) {
 	v := sighting.View
 	f.world = environment.World{
 		Replicas: v.Replicas, Surge: v.Surge, Initialized: v.Initialized, WholeDeleted: v.WholeDeleted, Placeholder: v.Placeholder,
-		Restore: v.Restore, LossAccepted: v.LossAccepted, StorageAway: v.StorageAway, FormerNodes: v.FormerNodes, FromMember: v.FromMember, RolloutSnapshot: v.RolloutSnapshot,
+		Operation: v.Operation, RolloutSnapshot: v.RolloutSnapshot,
 	}
 	for i, sight := range v.Servers {
 		if sight != 0 {

@@ -14,7 +14,7 @@ import (
 
 // observed is one observation of a story.
 type observed struct {
-	seen model.Observation
+	seen     model.Observation
 	decision model.Decision
 	done     bool
 }

@@ -41,7 +41,7 @@ func (r Assumptions) Act(w *World, c Choice, on, to int) (done bool, breach stri
 		out.breach = "I18: Drover acts on a paused Machine"
 	}
 	w.Normalize()
-	before.Restore = NotRestoring // the end of a restore is not the cause of an earlier loss
+	before.Operation = Operation{} // the end of an operation is not the cause of an earlier loss
 	if loss := lossBreach(w, r.HooksGetLost); loss != "" && out.breach == "" && !before.Lost() {
 		out.breach = loss
 	}
@@ -52,7 +52,7 @@ func (w *World) carryOut(c Choice, on, to int) outcome {
 	switch c.Verb {
 	case Create:
 		if c.Restored {
-			return w.createRestored()
+			return w.operate(c.Verb)
 		}
 		return w.create()
 	case Delete:
@@ -79,18 +79,10 @@ func (w *World) carryOut(c Choice, on, to int) outcome {
 		return w.allowJoins()
 	case SetNodeRef:
 		return outcome{done: true} // in the model, the step NodeRefSet stands for both writers
-	case StartRestore:
-		return w.startRestore()
-	case RefuseRestore:
-		return w.refuseRestore()
-	case DeleteFormerNodes:
-		return w.deleteFormerNodes()
-	case CompleteRestore:
-		return w.completeRestore()
 	case TakeSnapshot:
 		return w.takeSnapshot()
 	default:
-		return outcome{}
+		return w.operate(c.Verb)
 	}
 }
 
@@ -127,7 +119,7 @@ func (w *World) deleteMachine(on int) outcome {
 	if s.Machine() != Staying {
 		return outcome{}
 	}
-	if w.Restore == RestoreStarted {
+	if w.Operation.deletesServers() {
 		return w.deleteInRestore(s)
 	}
 	out := outcome{done: true, breach: w.orderBreach(on)}
@@ -209,10 +201,10 @@ func (w *World) removeMember(c Choice, on int) outcome {
 
 func (w *World) releasePreTerminate(on int) outcome {
 	s := &w.Servers[on]
-	if *s&bothHooks == 0 || w.Restore != RestoreStarted && !s.Has(PreTerminateHook) {
+	if *s&bothHooks == 0 || !w.Operation.deletesServers() && !s.Has(PreTerminateHook) {
 		return outcome{}
 	}
-	if w.Restore == RestoreStarted {
+	if w.Operation.deletesServers() {
 		return s.releaseInRestore()
 	}
 	out := outcome{done: true, breach: w.lastServerBreach(on)}

@@ -6,7 +6,7 @@ import "slices"
 // Sighting does not show is taken for healthy unless there is a sign of a
 // failure.
 func (o *Sighting) Worlds(may Budget) []World {
-	begin := World{Replicas: o.View.Replicas, Surge: o.View.Surge, Initialized: o.View.Initialized, WholeDeleted: o.View.WholeDeleted, Paused: o.View.Paused, External: o.View.External, Restore: o.View.Restore, LossAccepted: o.View.LossAccepted, StorageAway: o.View.StorageAway, FormerNodes: o.View.FormerNodes, FromMember: o.View.FromMember, Placeholder: o.View.Placeholder, FaultsLeft: may}
+	begin := World{Replicas: o.View.Replicas, Surge: o.View.Surge, Initialized: o.View.Initialized, WholeDeleted: o.View.WholeDeleted, Paused: o.View.Paused, External: o.View.External, Operation: o.View.Operation, Placeholder: o.View.Placeholder, FaultsLeft: may}
 	withClientPorts := begin
 	withClientPorts.ClientPorts = true
 	worlds := []World{begin, withClientPorts}
@@ -37,7 +37,7 @@ func (o *Sighting) Worlds(may Budget) []World {
 func (o *Sighting) Distance(w *World) int {
 	v := Look(w)
 	n := 0
-	if o.of&Management != 0 && (v.Replicas != o.View.Replicas || v.Surge != o.View.Surge || v.Initialized != o.View.Initialized || v.WholeDeleted != o.View.WholeDeleted || v.Paused != o.View.Paused || v.Restore != o.View.Restore || v.LossAccepted != o.View.LossAccepted || v.FromMember != o.View.FromMember) {
+	if o.of&Management != 0 && (v.Replicas != o.View.Replicas || v.Surge != o.View.Surge || v.Initialized != o.View.Initialized || v.WholeDeleted != o.View.WholeDeleted || v.Paused != o.View.Paused || v.Operation.recorded() != o.View.Operation.recorded()) {
 		n++
 	}
 	if o.of&EtcdItself != 0 && !o.View.EtcdUnknown && v.Placeholder != o.View.Placeholder {

@@ -56,7 +56,7 @@ func hostFaults(out []Step, w *World, n int8) []Step {
 	if w.FaultsLeft[EtcdFailure] > 0 && s.healthyVoter() {
 		out = add(out, EtcdFails, n)
 	}
-	if w.FaultsLeft[EtcdReset] > 0 && s.healthyVoter() && s.Machine() == Staying && w.Restore == NotRestoring {
+	if w.FaultsLeft[EtcdReset] > 0 && s.healthyVoter() && s.Machine() == Staying && !w.Operation.active() {
 		out = add(out, EtcdResets, n)
 	}
 	if w.FaultsLeft[RestoreFailure] > 0 && s.Has(Restored) && !s.Has(Joined) && host == Up {
@@ -137,7 +137,7 @@ func (w *World) applyFault(st Step) {
 	case UserPauses:
 		w.Paused = true
 	case UserRestores, UserRestoresMember, StorageFails:
-		w.applyRestore(st.Kind)
+		w.applyOperation(st.Kind)
 	case EtcdResets:
 		w.resetEtcd(st.Server)
 	case UserBreaksJoin, UserBreaksEtcd, UserBreaksAPIServer, UserBreaksScheduler, UserBreaksKubelet:

@@ -152,7 +152,7 @@ func lossBreach(after *World, fault bool) string {
 // be lost. If Drover's hooks get lost, I2 does not hold: the host may be
 // deleted before Drover can react.
 func (r Assumptions) StepBreach(st Step, before, after *World) string {
-	if (st.Kind == StaticPodsStop || st.Kind == RKE2RemovesMember) && !before.WholeDeleted && before.Restore == NotRestoring && !r.HooksGetLost {
+	if (st.Kind == StaticPodsStop || st.Kind == RKE2RemovesMember) && !before.WholeDeleted && !before.Operation.replacesData() && !r.HooksGetLost {
 		s := before.Servers[st.Server]
 		byUs := s.Removal() != NotRequested && !s.nodeTerminating()
 		if byUs && before.Quorum() && !after.Quorum() {
@@ -194,7 +194,7 @@ func (w *World) AtGoal() bool {
 		}
 		n++
 	}
-	return n == int(w.Replicas) && (w.External || w.Leader() >= 0) && w.Restore == NotRestoring && !w.Placeholder
+	return n == int(w.Replicas) && (w.External || w.Leader() >= 0) && !w.Operation.active() && !w.Placeholder
 }
 
 // DecisionBreach checks the invariants that concern a decision alone: I6 and
@@ -210,7 +210,7 @@ func DecisionBreach(d *model.Decision, v *View) string {
 			}
 		}
 	}
-	if v.EtcdUnknown && !v.External && v.Initialized && !v.WholeDeleted && v.Restore != RestoreStarted && needsMembers(d.Action) {
+	if v.EtcdUnknown && !v.External && v.Initialized && !v.WholeDeleted && !v.Operation.deletesServers() && needsMembers(d.Action) {
 		return "I6: etcd's members are unknown, but Drover would " + d.Action.Describe()
 	}
 	return ""
@@ -236,8 +236,5 @@ func (r Assumptions) CanRecover(w *World) bool {
 			return false
 		}
 	}
-	if w.Restore != NotRestoring && !w.restoredServer().Has(NodeRef) && (!w.FromMember || w.Restore != RestoreRequested) {
-		return true
-	}
-	return w.keepsQuorum() || w.WholeDeleted || !w.Initialized
+	return w.operationRecovers() || w.keepsQuorum() || w.WholeDeleted || !w.Initialized
 }

@@ -3,7 +3,7 @@ package environment
 // Normalize removes what no longer has an effect, so that Worlds with the same
 // meaning are equal.
 func (w *World) Normalize() {
-	w.normalizeRestore()
+	w.normalizeOperation()
 	w.normalizeSnapshot()
 	quorum := w.Quorum()
 	for i := range w.Servers {

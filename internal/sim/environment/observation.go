@@ -49,7 +49,7 @@ func (e *Buffer) Observation(v *View, n *Names) model.Observation {
 			e.machines = append(e.machines, v.machine(i, n))
 		}
 	}
-	s.Machines, s.Restore, s.RolloutSnapshot = e.machines, v.restore(), v.rolloutSnapshot()
+	s.Machines, s.Operation, s.RolloutSnapshot = e.machines, v.operation(), v.rolloutSnapshot()
 	if v.EtcdUnknown {
 		s.Etcd.Members = model.Unknown[[]model.Member]("no etcd voter gave the member list", Now)
 		return s
@@ -112,27 +112,6 @@ func (v *View) cluster() model.Cluster {
 		Template: model.Known(true, Now), Certificates: model.Known(true, Now), Registration: model.Known(!v.Firewall, Now), BootstrapData: model.Known(true, Now),
 		RegistrationAddress: "192.0.2.1:9345",
 	}
-}
-
-// restore returns the Restore, nil for none.
-func (v *View) restore() *model.Restore {
-	if v.Restore == NotRestoring {
-		return nil
-	}
-	r := &model.Restore{
-		Name: "prod-1", Source: "snapshot nightly", TakenAt: Now.Add(-longAgo), LossAccepted: v.LossAccepted, Started: v.Restore == RestoreStarted, NewestMember: v.FromMember,
-		Copy: model.Known(true, Now),
-	}
-	if v.Restore == RestoreRequested {
-		r.Copy = model.Unknown[bool]("the data are being verified", Now)
-	}
-	if v.StorageAway {
-		r.Copy = model.Unknown[bool]("the bucket is unreachable", Now)
-	}
-	if v.FormerNodes && !v.WorkloadUnknown {
-		r.FormerNodes = []string{"former-node"}
-	}
-	return r
 }
 
 var phases = [...]model.Phase{

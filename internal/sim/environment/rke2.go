@@ -61,7 +61,7 @@ func joinSteps(out []Step, w *World, n int8, quorum bool) []Step {
 			return out
 		}
 		if s.Has(Restored) {
-			if !w.StorageAway {
+			if !w.Operation.StorageAway {
 				out = add(out, StartsCluster, n)
 			}
 			return out

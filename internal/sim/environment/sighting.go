@@ -32,7 +32,7 @@ func SightingOf(s *model.Observation, before *Sighting) (*Sighting, error) {
 		Initialized: s.ControlPlane.Initialized, WholeDeleted: s.ControlPlane.Deleting || s.Cluster.Deleting,
 		External: s.ControlPlane.Datastore == model.External, Paused: s.Cluster.Paused, EtcdUnknown: !s.Etcd.Members.Known, Placeholder: s.Etcd.Placeholder != 0,
 	}}
-	out.restore(s.Restore)
+	out.View.Operation = operationOf(s.Operation)
 	out.rolloutSnapshot(s.RolloutSnapshot)
 	for i := range s.Machines {
 		m := &s.Machines[i]
@@ -61,24 +61,6 @@ func SightingOf(s *model.Observation, before *Sighting) (*Sighting, error) {
 		out.Names.Member[at] = m.ID
 	}
 	return out, nil
-}
-
-// restore adds what the Observation shows of a restore.
-func (o *Sighting) restore(r *model.Restore) {
-	if r == nil {
-		return
-	}
-	verified := r.Copy.Known && r.Copy.Value
-	o.View.LossAccepted, o.View.FormerNodes = r.LossAccepted && !r.Started, len(r.FormerNodes) > 0
-	o.View.FromMember = r.NewestMember && !r.Started
-	switch {
-	case r.Started:
-		o.View.Restore, o.View.StorageAway = RestoreStarted, !verified
-	case verified:
-		o.View.Restore = DataVerified
-	default:
-		o.View.Restore = RestoreRequested
-	}
 }
 
 // unnamedOwner returns the Machine of a member that has not started, if only

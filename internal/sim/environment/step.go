@@ -193,7 +193,7 @@ func (r Assumptions) Steps(out []Step, w *World) []Step {
 	if r.placeholderMayExpire(w) {
 		out = add(out, PlaceholderExpires, -1)
 	}
-	return restoreSteps(r.mistakeSteps(userSteps(out, w), w), w)
+	return operationSteps(r.mistakeSteps(userSteps(out, w), w), w)
 }
 
 // add appends a step.
@@ -250,7 +250,7 @@ func (w *World) applyProgress(st Step, s *Server) {
 	case HooksRestored:
 		s.Set(bothHooks)
 	case DataAreVerified, UserAcceptsLoss, StorageReturns, UserCancels:
-		w.applyRestore(st.Kind)
+		w.applyOperation(st.Kind)
 	case UserReverts:
 		w.revertSpec()
 	case ComponentRepaired:

@@ -81,10 +81,8 @@ type View struct {
 	// External is true when Drover sees no members. Inaccessible is true when
 	// there are members all the same.
 	External, Inaccessible bool
-	// Restore and the four values that follow are as in a World.
-	Restore                                            RestoreState
-	LossAccepted, StorageAway, FormerNodes, FromMember bool
-	// RolloutSnapshot is as in a World.
+	// Operation and RolloutSnapshot are as in a World.
+	Operation       Operation
 	RolloutSnapshot SnapshotState
 	// Firewall and Placeholder are as in a World.
 	Firewall, Placeholder bool
@@ -96,8 +94,10 @@ type View struct {
 // Look returns the View of a World. Without a leader, no member is healthy. The
 // member list comes only from a reachable voter.
 func Look(w *World) View {
-	v := View{Replicas: w.Replicas, Surge: w.Surge, Initialized: w.Initialized, WholeDeleted: w.WholeDeleted, Paused: w.Paused, External: w.membersHidden(), Inaccessible: w.Inaccessible, Restore: w.Restore, LossAccepted: w.LossAccepted, StorageAway: w.StorageAway, FormerNodes: w.FormerNodes, FromMember: w.FromMember, RolloutSnapshot: w.RolloutSnapshot}
-	v.Firewall, v.Placeholder = w.Firewall, w.Placeholder
+	v := View{
+		Replicas: w.Replicas, Surge: w.Surge, Initialized: w.Initialized, WholeDeleted: w.WholeDeleted, Paused: w.Paused, External: w.membersHidden(),
+		Inaccessible: w.Inaccessible, Operation: w.Operation, RolloutSnapshot: w.RolloutSnapshot, Firewall: w.Firewall, Placeholder: w.Placeholder,
+	}
 	leaderless := w.Leader() < 0
 	v.EtcdUnknown = true
 	for i, s := range w.Servers {

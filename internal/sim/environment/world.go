@@ -28,16 +28,8 @@ type World struct {
 	// Inaccessible is true when Drover can't reach the members. RKE2 removes a
 	// member when its Node is deleted.
 	Inaccessible bool
-	// Restore is the progress of a restore, LossAccepted whether the user has
-	// confirmed the loss of newer data.
-	Restore      RestoreState
-	LossAccepted bool
-	// StorageAway is true while the bucket with the restored data is unreachable.
-	StorageAway bool
-	// FormerNodes is true while the restored data contain Nodes of former servers.
-	FormerNodes bool
-	// FromMember is true for a restore of the data of a surviving member.
-	FromMember bool
+	// Operation is what a user has requested.
+	Operation Operation
 	// RolloutSnapshot is the progress of the snapshot that a rollout requires.
 	RolloutSnapshot SnapshotState
 	// Defect is what the spec does to new servers.
@@ -91,7 +83,7 @@ func (s Server) stopsSoon() bool {
 // host back, the voters are too few. Data that are deleted on purpose, do not exist
 // yet, or are external are never lost, and neither are data that are being restored.
 func (w *World) Lost() bool {
-	if w.WholeDeleted || !w.Initialized || w.External || w.Restore != NotRestoring {
+	if w.WholeDeleted || !w.Initialized || w.External || w.Operation.replacesData() {
 		return false
 	}
 	all, n := w.voters(func(s Server) bool {

@@ -73,7 +73,7 @@ func newExploration(o Options) *exploration {
 	if o.Workers == 0 {
 		o.Workers = runtime.GOMAXPROCS(0)
 	}
-	p := packing{servers: o.room()}
+	p := packing{environment.Codec{Servers: o.room()}}
 	e := &exploration{Options: o, cache: newCache(o.Decide, p), packing: p, shardBits: bits.Len(uint(2*o.Workers - 1))}
 	for range 1 << e.shardBits {
 		e.shards = append(e.shards, newShard(e.packing))
@@ -104,14 +104,14 @@ func (e *exploration) shardOf(h uint64) int { return int(h >> (64 - e.shardBits)
 
 func (e *exploration) world(id uint32) environment.World {
 	s, n := e.place(id)
-	return e.unpack(s.record(n))
+	return e.Unpack(s.record(n))
 }
 
 func (e *exploration) root(w environment.World) {
 	w.Normalize()
 	e.workers[0].Reduce(&w)
 	w.Sort()
-	key := e.pack(nil, &w)
+	key := e.Pack(nil, &w)
 	h := e.hash(key)
 	at := e.shardOf(h)
 	if n, fresh := e.shards[at].insert(h, key, origin{from: noOrigin}); fresh {
@@ -235,7 +235,7 @@ type added struct{ next, later []uint32 }
 
 func (e *exploration) addAll(at int) added {
 	var out added
-	words := e.words()
+	words := e.Words()
 	for _, w := range e.workers {
 		b := &w.buckets[at]
 		for i, entry := range b.entries {

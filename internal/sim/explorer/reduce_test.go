@@ -48,7 +48,7 @@ func mustStandForAll(t *testing.T, o Options) {
 	whole := walked(t, o)
 	for i, s := range whole.shards {
 		for n := range s.n {
-			if w := whole.unpack(s.record(n)); !reduced.hasStandIn(w) {
+			if w := whole.Unpack(s.record(n)); !reduced.hasStandIn(w) {
 				t.Fatalf("nothing stands for the end of this story:\n%s", whole.story(finding{state: whole.id(i, n), move: -1}))
 			}
 		}
@@ -102,7 +102,7 @@ func (e *exploration) hasStandIn(w environment.World) bool {
 func (e *exploration) reached(w environment.World) bool {
 	e.workers[0].Reduce(&w)
 	w.Sort()
-	key := e.pack(nil, &w)
+	key := e.Pack(nil, &w)
 	h := e.hash(key)
 	_, found := e.shards[e.shardOf(h)].find(h, key)
 	return found

@@ -105,7 +105,7 @@ func (w *worker) sort(e *exploration, id uint32) {
 		}
 		w.Reduce(&s.world)
 		s.world.Sort()
-		if e.servers < environment.MaxServers && s.world.Servers[e.servers] != 0 {
+		if e.Codec.Servers < environment.MaxServers && s.world.Servers[e.Codec.Servers] != 0 {
 			w.found = &finding{state: id, move: i, breach: "I9: more servers than the faults of this exploration explain"}
 			return
 		}
@@ -119,8 +119,8 @@ func (w *worker) sort(e *exploration, id uint32) {
 }
 
 func (w *worker) put(e *exploration, world *environment.World, en entry) {
-	var buffer [maxWords]uint64
-	key := e.pack(buffer[:0], world)
+	var buffer [environment.MaxWords]uint64
+	key := e.Pack(buffer[:0], world)
 	en.hash = e.hash(key)
 	b := &w.buckets[e.shardOf(en.hash)]
 	b.keys = append(b.keys, key...)

@@ -1,0 +1,149 @@
+package environment
+
+import "github.com/drover-project/drover/internal/model"
+
+// OperationKind is the kind of the operation in the slot.
+type OperationKind uint8
+
+// The kinds of operations.
+const (
+	NoOperation OperationKind = iota
+	Restore
+	numOperations
+)
+
+// Stage is the progress of an operation.
+type Stage uint8
+
+// The stages of an operation.
+const (
+	// Unverified: the object of the user exists, and Drover has not checked the request.
+	Unverified Stage = iota
+	// Verified: the request is checked. For a restore, a copy of the data is in the bucket.
+	Verified
+	// Started: the operation can't be canceled any more.
+	Started
+)
+
+// Operation is the one slot for what a user has requested. The zero value is the empty slot.
+type Operation struct {
+	Kind  OperationKind
+	Stage Stage
+
+	// The other fields belong to a restore.
+
+	// LossAccepted is true when the user has confirmed the loss of newer data.
+	LossAccepted bool
+	// StorageAway is true while the bucket with the restored data is unreachable.
+	StorageAway bool
+	// FormerNodes is true while the restored data contain Nodes of former servers.
+	FormerNodes bool
+	// FromMember is true for a restore of the data of a surviving member.
+	FromMember bool
+}
+
+// operationFlags are the flags of a Server that end with the operation.
+const operationFlags = Restored
+
+// behavior is what the model knows of one kind of operation. The functions take values:
+// a pointer would move every World of an exploration to the heap.
+type behavior struct {
+	// replacesData is true if the operation deletes all servers without the usual order,
+	// and brings data of its own.
+	replacesData bool
+	// steps appends the possible steps of the kind, also while the slot is empty. apply
+	// carries out a step, and ignores those of other kinds.
+	steps func(out []Step, w World) []Step
+	apply func(w World, k Kind) World
+	// act carries out an action that only this kind has.
+	act func(w World, v Verb) (World, outcome)
+	// normalize removes what has no effect.
+	normalize func(w World) World
+	// recovers reports whether the operation leads to the goal without quorum.
+	recovers func(w World) bool
+	// observation returns the slot for the planner. sighting is the reverse, and returns
+	// the empty slot for another kind.
+	observation func(v View) model.Operation
+	sighting    func(o model.Operation) Operation
+}
+
+var behaviors = [numOperations]behavior{
+	Restore: {
+		replacesData: true, steps: restoreSteps, apply: applyRestore, act: actInRestore, normalize: normalizeRestore,
+		recovers: restoreRecovers, observation: restoreObservation, sighting: restoreSighting,
+	},
+}
+
+// active reports whether the slot contains an operation.
+func (o Operation) active() bool { return o.Kind != NoOperation }
+
+// replacesData reports whether the data of the current servers are no longer needed.
+func (o Operation) replacesData() bool { return behaviors[o.Kind].replacesData }
+
+// deletesServers reports whether servers are deleted without the usual order.
+func (o Operation) deletesServers() bool { return o.Stage == Started && o.replacesData() }
+
+// recorded returns the part of the slot that the management cluster shows.
+func (o Operation) recorded() Operation {
+	o.StorageAway, o.FormerNodes = false, false
+	return o
+}
+
+func operationSteps(out []Step, w *World) []Step {
+	if w.WholeDeleted {
+		return out
+	}
+	for i := NoOperation + 1; i < numOperations; i++ {
+		out = behaviors[i].steps(out, *w)
+	}
+	return out
+}
+
+func (w *World) applyOperation(k Kind) {
+	for i := NoOperation + 1; i < numOperations; i++ {
+		*w = behaviors[i].apply(*w, k)
+	}
+}
+
+// operate carries out an action of the active operation.
+func (w *World) operate(v Verb) outcome {
+	var out outcome
+	if w.Operation.active() {
+		*w, out = behaviors[w.Operation.Kind].act(*w, v)
+	}
+	return out
+}
+
+// normalizeOperation also removes the remains of an operation that is over.
+func (w *World) normalizeOperation() {
+	if w.Operation.active() && !w.WholeDeleted {
+		*w = behaviors[w.Operation.Kind].normalize(*w)
+		return
+	}
+	w.Operation = Operation{}
+	for i := range w.Servers {
+		w.Servers[i].Clear(operationFlags)
+	}
+}
+
+func (w *World) operationRecovers() bool {
+	return w.Operation.active() && behaviors[w.Operation.Kind].recovers(*w)
+}
+
+// operation returns the slot for the planner.
+func (v *View) operation() model.Operation {
+	if !v.Operation.active() {
+		return model.Operation{}
+	}
+	return behaviors[v.Operation.Kind].observation(*v)
+}
+
+// operationOf returns what an Observation shows of the slot.
+func operationOf(o model.Operation) Operation {
+	for i := NoOperation + 1; i < numOperations; i++ {
+		if seen := behaviors[i].sighting(o); seen.active() {
+			return seen
+		}
+	}
+	return Operation{}
+}
