@@ -13,6 +13,7 @@ import (
 
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/operation"
 	"github.com/drover-project/drover/internal/workload"
 	"github.com/drover-project/drover/internal/workload/connect"
 )
@@ -117,11 +118,13 @@ func (a *Actor) do(ctx context.Context, s *scope.Scope, snap model.Observation, 
 	case model.FinishDeletion:
 		return a.finishDeletion(ctx, s)
 	case model.StartRestore:
-		return a.startRestore(ctx, s, act)
+		return a.recordRestore(ctx, s, act.Restore, operation.Started, "")
+	case model.RefuseRestore:
+		return a.recordRestore(ctx, s, act.Restore, operation.Refused, act.Why)
 	case model.DeleteFormerNodes:
 		return a.deleteFormerNodes(ctx, s, snap)
 	case model.CompleteRestore:
-		return a.completeRestore(ctx, s, act)
+		return a.recordRestore(ctx, s, act.Restore, operation.Completed, "")
 	case model.TakeSnapshot:
 		return a.takeSnapshot(ctx, s, act)
 	default:

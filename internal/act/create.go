@@ -39,10 +39,13 @@ func (a *Actor) createMachine(ctx context.Context, s *scope.Scope, act model.Cre
 		return fmt.Errorf("failed to create server: %w", err)
 	}
 	if act.Purpose == model.Restored {
-		if err := a.adoptIdentity(ctx, s); err != nil {
+		if s.Operation == nil || s.Operation.Record == nil {
+			return refuse("the data of the restore are not verified")
+		}
+		if err := a.restores().AdoptIdentity(ctx, s); err != nil {
 			return err
 		}
-		server.Machine.Annotations[controlplanev1.RestoreAnnotation] = s.Restore.Name
+		server.Machine.Annotations[controlplanev1.RestoreAnnotation] = s.Operation.Name
 	}
 	if replaces := replacementFor(s); replaces != "" {
 		server.Machine.Annotations[controlplanev1.RemediationForAnnotation] = replaces

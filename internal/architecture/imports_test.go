@@ -30,28 +30,30 @@ var forbidden = []string{"k8s.io", "sigs.k8s.io", "net", "os/exec", "database/sq
 // mayImport contains the allowed imports of each area of the product. Every area may import itself. Imports go
 // downwards, as in the table of docs/architecture.md.
 var mayImport = map[string][]string{
-	"internal/model":         {},
-	"internal/version":       {},
-	"internal/quorum":        {"internal/model"},
-	"internal/plan":          {"internal/model", "internal/quorum", "internal/version"},
-	"internal/trace":         {"internal/model"},
-	"internal/sim":           {"internal/model", "internal/plan"},
-	"internal/report":        {"internal/model", "internal/quorum", "internal/version", "api"},
-	"internal/render":        {"internal/version", "api"},
-	"internal/management":    {"internal/version", "api"},
-	"internal/workload":      {"internal/model", "internal/version", "internal/management", "api"},
-	"internal/backup":        {"internal/management", "api"},
-	"internal/bootstrapdata": {"internal/version", "internal/report", "internal/render", "internal/management", "internal/workload", "api"},
-	"internal/observe":       {"internal/backup", "internal/model", "internal/version", "internal/management", "internal/workload", "internal/bootstrapdata", "api"},
-	"internal/act":           {"internal/model", "internal/quorum", "internal/version", "internal/management", "internal/workload", "api"},
-	"internal/upkeep":        {"internal/backup", "internal/model", "internal/version", "internal/management", "internal/workload", "api"},
-	"internal/conversion":    {"api"},
-	"internal/admission":     {"internal/version", "internal/render", "api"},
-	"internal/certificates":  {},
+	"internal/model":             {},
+	"internal/version":           {},
+	"internal/quorum":            {"internal/model"},
+	"internal/plan":              {"internal/model", "internal/quorum", "internal/version"},
+	"internal/trace":             {"internal/model"},
+	"internal/sim":               {"internal/model", "internal/plan"},
+	"internal/report":            {"internal/model", "internal/quorum", "internal/version", "api"},
+	"internal/render":            {"internal/version", "api"},
+	"internal/operation":         {"api"},
+	"internal/management":        {"internal/operation", "internal/version", "api"},
+	"internal/workload":          {"internal/model", "internal/version", "internal/management", "api"},
+	"internal/backup":            {"internal/management", "api"},
+	"internal/operation/restore": {"internal/operation", "internal/backup", "internal/model", "internal/version", "internal/management", "internal/workload", "api"},
+	"internal/bootstrapdata":     {"internal/operation", "internal/version", "internal/report", "internal/render", "internal/management", "internal/workload", "api"},
+	"internal/observe":           {"internal/operation", "internal/operation/restore", "internal/backup", "internal/model", "internal/version", "internal/management", "internal/workload", "internal/bootstrapdata", "api"},
+	"internal/act":               {"internal/operation", "internal/operation/restore", "internal/model", "internal/quorum", "internal/version", "internal/management", "internal/workload", "api"},
+	"internal/upkeep":            {"internal/backup", "internal/model", "internal/version", "internal/management", "internal/workload", "api"},
+	"internal/conversion":        {"api"},
+	"internal/admission":         {"internal/operation", "internal/version", "internal/render", "api"},
+	"internal/certificates":      {},
 	"internal/controller": {
 		"internal/conversion", "internal/admission", "internal/certificates", "internal/model", "internal/version", "internal/plan",
 		"internal/report", "internal/render", "internal/management", "internal/workload", "internal/bootstrapdata", "internal/observe",
-		"internal/act", "internal/upkeep", "internal/backup", "internal/trace", "api",
+		"internal/act", "internal/upkeep", "internal/backup", "internal/trace", "internal/operation", "internal/operation/restore", "api",
 	},
 	"internal/plugin": {"internal/model", "internal/quorum", "internal/plan", "internal/sim", "internal/management", "internal/workload", "api"},
 	"cmd": {
@@ -93,6 +95,9 @@ func list(t *testing.T) []listed {
 func area(importPath string) string {
 	path := strings.TrimPrefix(importPath, module)
 	parts := strings.SplitN(path, "/", 3)
+	if _, known := mayImport[path]; known {
+		return path
+	}
 	if parts[0] == "internal" && len(parts) > 1 {
 		return parts[0] + "/" + parts[1]
 	}

@@ -43,15 +43,15 @@ func (r *Renderer) NextServer(ctx context.Context, s *scope.Scope) error {
 	if err != nil {
 		return err
 	}
-	if s.Restore != nil {
-		machine.Annotations[controlplanev1.RestoreAnnotation] = s.Restore.Name
-	}
 	machine.Spec.InfrastructureRef.Kind = strings.TrimSuffix(s.Template.Ref.Kind, clusterv1.TemplateSuffix)
 	// After a move, the status of the Cluster may not be set yet, although the cluster is initialized.
 	cluster := s.Cluster.DeepCopy()
 	cluster.Status.Initialization.ControlPlaneInitialized = ptr.To(true)
 
 	t := &Target{Config: desired.Config(s.ControlPlane, cluster, name), Machine: machine, Cluster: cluster}
+	if s.Operation != nil {
+		machine.Annotations[controlplanev1.RestoreAnnotation], t.record = s.Operation.Name, s.Operation.Record
+	}
 	var servers []clusterv1.Machine
 	for _, name := range s.Names() {
 		servers = append(servers, *s.Machines[name])

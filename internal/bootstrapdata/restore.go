@@ -7,7 +7,7 @@ import (
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/internal/management/restores"
+	"github.com/drover-project/drover/internal/operation"
 	"github.com/drover-project/drover/internal/render"
 )
 
@@ -18,11 +18,14 @@ func (r *Renderer) restore(ctx context.Context, t *Target, in *render.Input) err
 		return nil
 	}
 	name := t.Machine.Annotations[controlplanev1.RestoreAnnotation]
-	record, err := restores.Lookup(ctx, r.Reader, client.ObjectKey{Namespace: t.Machine.Namespace, Name: name})
-	if err != nil {
-		return err
+	record := t.record
+	if record == nil {
+		var err error
+		if record, err = operation.Lookup(ctx, r.Reader, client.ObjectKey{Namespace: t.Machine.Namespace, Name: name}); err != nil {
+			return err
+		}
 	}
-	if record == nil || record.Completed {
+	if record == nil || record.Phase.Ended() || record.Phase == operation.Canceled {
 		return WaitFor(bootstrapv1.DataSecretNotAvailableReason, "restore %s is already complete or not verified: delete Machine %s", name, t.Machine.Name).LookAgain()
 	}
 	in.Role, in.Restore, t.DataOutlived = render.FirstServer, record.Copy, true

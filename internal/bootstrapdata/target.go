@@ -10,6 +10,7 @@ import (
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/operation"
 )
 
 // Target is an RKE2Config with its owner and its Cluster.
@@ -21,6 +22,8 @@ type Target struct {
 	Cluster *clusterv1.Cluster
 	// Joined is the host that the current data of a pool join through, empty if unknown.
 	Joined string
+	// record is the record of the restore that the Machine names. If nil, the record is read.
+	record *operation.Record
 
 	// SecretsFound is set by Render if all required Secrets of the cluster exist.
 	SecretsFound bool

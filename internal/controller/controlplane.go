@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/client-go/rest"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/cluster-api/controllers/clustercache"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -18,10 +19,13 @@ import (
 	"github.com/drover-project/drover/internal/backup/storage"
 	"github.com/drover-project/drover/internal/controller/controlplane"
 	"github.com/drover-project/drover/internal/controller/eventseries"
+	"github.com/drover-project/drover/internal/controller/operation"
 	"github.com/drover-project/drover/internal/controller/restore"
 	"github.com/drover-project/drover/internal/controller/snapshot"
 	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/observe"
+	restores "github.com/drover-project/drover/internal/operation/restore"
 	"github.com/drover-project/drover/internal/upkeep"
 	"github.com/drover-project/drover/internal/workload"
 	"github.com/drover-project/drover/internal/workload/connect"
@@ -49,14 +53,20 @@ func addControlPlane(ctx context.Context, mgr ctrl.Manager, o Options) error {
 	connector := &connect.Connector{Secrets: mgr.GetClient(), Clusters: workload.New(clusters), Members: members}
 	recorder := eventseries.Recorder(mgr.GetEventRecorder("rke2-control-plane-controller"), mgr.GetScheme())
 	buckets := storage.Storage{Reader: mgr.GetAPIReader(), CrossNamespaceReferences: o.Webhooks.CrossNamespaceReferences}
-	restores, err := addSnapshots(mgr, o, buckets, connector)
+	observing := observe.Options{
+		Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Connector: connector, AskSurvivors: true, BootstrapData: o.bootstrapData(), Storage: &buckets,
+	}
+	if observing.ManagementCA, err = authorities(mgr.GetConfig()); err != nil {
+		return err
+	}
+	operations, err := addOperations(mgr, o, observing)
 	if err != nil {
 		return err
 	}
 	r := &controlplane.Reconciler{
 		Client:      mgr.GetClient(),
 		Live:        mgr.GetAPIReader(),
-		Observer:    observe.New(observe.Options{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Connector: connector, AskSurvivors: true, BootstrapData: o.bootstrapData(), Storage: &buckets}),
+		Observer:    observe.New(observing),
 		Actor:       act.New(act.Options{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Connector: connector, Recorder: recorder}),
 		Keeper:      &upkeep.Upkeep{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Nodes: clusters, Servers: connector, Authorities: connector, Now: time.Now, CrossNamespaceReferences: o.Webhooks.CrossNamespaceReferences},
 		Clusters:    clusters,
@@ -64,7 +74,7 @@ func addControlPlane(ctx context.Context, mgr ctrl.Manager, o Options) error {
 		SetAtRest:   watched.SetAtRest,
 		Recorder:    recorder,
 		WatchFilter: o.WatchFilter,
-		Restores:    restores,
+		Operations:  operations,
 		Trace:       o.Trace,
 
 		DetailInterval: 10 * time.Second,
@@ -74,10 +84,19 @@ func addControlPlane(ctx context.Context, mgr ctrl.Manager, o Options) error {
 	return r.SetupWithManager(mgr, clusters, controller.Options{MaxConcurrentReconciles: o.Concurrency})
 }
 
-// addSnapshots adds the controllers of snapshots and restores. The result is false if
+// authorities returns the certificate authorities of an API server in PEM format.
+func authorities(config *rest.Config) ([]byte, error) {
+	only := &rest.Config{TLSClientConfig: rest.TLSClientConfig{CAData: config.CAData, CAFile: config.CAFile}}
+	if err := rest.LoadTLSFiles(only); err != nil {
+		return nil, fmt.Errorf("failed to read the certificate authority of the management cluster: %w", err)
+	}
+	return only.CAData, nil
+}
+
+// addOperations adds the controllers of snapshots and restores. The result is false if
 // their kinds are not installed: a Deployment of the former provider may run Drover's
 // image with the former CustomResourceDefinitions.
-func addSnapshots(mgr ctrl.Manager, o Options, buckets storage.Storage, members *connect.Connector) (bool, error) {
+func addOperations(mgr ctrl.Manager, o Options, observing observe.Options) (bool, error) {
 	for _, kind := range []string{"RKE2Restore", "RKE2Snapshot"} {
 		_, err := mgr.GetRESTMapper().RESTMapping(controlplanev1.GroupVersion.WithKind(kind).GroupKind(), controlplanev1.GroupVersion.Version)
 		if meta.IsNoMatchError(err) {
@@ -91,7 +110,14 @@ func addSnapshots(mgr ctrl.Manager, o Options, buckets storage.Storage, members 
 	if err := removeCopies(o.ScratchDir); err != nil {
 		return false, err
 	}
-	verifier := &restore.Reconciler{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Storage: buckets, Members: members, ScratchDir: o.ScratchDir, WatchFilter: o.WatchFilter}
+	buckets, members := *observing.Storage, observing.Connector
+	verifier := &restore.Reconciler{
+		Lifecycle: operation.Lifecycle{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), WatchFilter: o.WatchFilter},
+		Verifier:  &restores.Verifier{Live: mgr.GetAPIReader(), Storage: buckets, Members: members, ScratchDir: o.ScratchDir},
+		Observe: func(ctx context.Context, s *scope.Scope) (model.Observation, error) {
+			return observe.New(observing).Observe(ctx, s)
+		},
+	}
 	taker := &snapshot.Reconciler{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Storage: buckets, Members: members, ScratchDir: o.ScratchDir, WatchFilter: o.WatchFilter}
 	return true, errors.Join(verifier.SetupWithManager(mgr), taker.SetupWithManager(mgr))
 }

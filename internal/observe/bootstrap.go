@@ -8,6 +8,7 @@ import (
 	"github.com/drover-project/drover/internal/bootstrapdata"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/operation/restore"
 )
 
 // bootstrapData reports whether the bootstrap data of the next server can be
@@ -15,9 +16,6 @@ import (
 // After a failed read, the fact is unknown.
 func (o *Observer) bootstrapData(ctx context.Context, s *scope.Scope) model.Fact[bool] {
 	renderer := bootstrapdata.Renderer{Reader: o.Client, Settings: o.BootstrapData}
-	if s.Restore != nil {
-		renderer.Reader = o.Live // the record of the restore was written a moment ago
-	}
 	err := renderer.NextServer(ctx, s)
 	var fault *bootstrapdata.Wait
 	if err != nil && !errors.As(err, &fault) {
@@ -27,6 +25,14 @@ func (o *Observer) bootstrapData(ctx context.Context, s *scope.Scope) model.Fact
 		return unhealthy(fault.Message, o.Now())
 	}
 	return model.Known(true, o.Now())
+}
+
+// restoredBootstrapData is bootstrapData for the version that the restored server gets.
+func (o *Observer) restoredBootstrapData(ctx context.Context, s *scope.Scope) model.Fact[bool] {
+	afterwards := *s
+	afterwards.ControlPlane = s.ControlPlane.DeepCopy()
+	afterwards.ControlPlane.Spec.Version = restore.NewVersion(s)
+	return o.bootstrapData(ctx, &afterwards)
 }
 
 // recentBootstrapData remembers a success for the same spec, because a rollout

@@ -18,7 +18,7 @@ const leaderTimeout = 5 * time.Second
 func (o *Observer) findLeaderless(ctx context.Context, s *scope.Scope, snap *model.Observation) {
 	hasQuorum := snap.Etcd.Members.Known && snap.Etcd.Path != model.Supervisor
 	if !o.AskSurvivors || hasQuorum || !snap.ControlPlane.Initialized || !snap.ControlPlane.HasMembers() ||
-		deletesAllServers(*snap) || s.Restore != nil {
+		deletesAllServers(*snap) || s.Operation != nil {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, leaderTimeout)

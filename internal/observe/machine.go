@@ -14,6 +14,7 @@ import (
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/operation/restore"
 	"github.com/drover-project/drover/internal/workload/membership"
 )
 
@@ -37,7 +38,7 @@ func (o *Observer) machine(s *scope.Scope, m *clusterv1.Machine, w workloadView)
 		out.NodeName = m.Status.NodeRef.Name
 	}
 	out.NodeAbsent = w.problem == "" && out.NodeName == ""
-	out.Paused, out.Restored = annotations.HasPaused(m), isRestored(s, m)
+	out.Paused, out.Restored = annotations.HasPaused(m), restore.IsRestored(s, m)
 	_, out.DeletionPriority = m.Annotations[clusterv1.DeleteMachineAnnotation]
 	for _, a := range m.Status.Addresses {
 		out.Addresses = append(out.Addresses, a.Address)

@@ -15,6 +15,8 @@ import (
 	"github.com/drover-project/drover/internal/bootstrapdata"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/operation"
+	"github.com/drover-project/drover/internal/operation/restore"
 	"github.com/drover-project/drover/internal/workload"
 	"github.com/drover-project/drover/internal/workload/connect"
 	"github.com/drover-project/drover/internal/workload/membership"
@@ -33,6 +35,9 @@ type Options struct {
 	// Storage opens the bucket with the data of a restore. Nil means that the bucket is
 	// not checked.
 	Storage *storage.Storage
+	// ManagementCA contains the certificate authorities of the management cluster's API
+	// server, by which a cluster is recognized that manages itself. Empty if unknown.
+	ManagementCA []byte
 	// AskSurvivors permits direct connections to etcd members to detect a lost quorum.
 	AskSurvivors bool
 	// Now is the clock. Nil means the wall clock.
@@ -83,21 +88,29 @@ func (o *Observer) Observe(ctx context.Context, s *scope.Scope) (model.Observati
 	snap.Etcd = o.etcd(ctx, s, w)
 	findForgotten(&snap, w)
 	o.findLeaderless(ctx, s, &snap)
-	snap.Restore = o.restore(ctx, s, w)
+	snap.Restore = o.restores().Observe(ctx, s, w.nodes)
 	snap.RolloutSnapshot = o.rolloutSnapshot(ctx, s, snap.Machines)
 	snap.Now = o.Now()
 	o.durations(s, &snap)
 	o.slowJoins(ctx, s, &snap)
 	switch {
-	case snap.Restore != nil:
-		if s.Restore.Record != nil && !s.Restore.Started {
-			snap.Cluster.BootstrapData = o.bootstrapData(ctx, s)
+	case s.Operation != nil:
+		if s.Operation.Phase() == operation.Verified {
+			snap.Cluster.BootstrapData = o.restoredBootstrapData(ctx, s)
 		}
 	case mayCreate(snap):
 		o.registration(ctx, s, &snap.Cluster)
 		snap.Cluster.BootstrapData = o.recentBootstrapData(ctx, s)
 	}
 	return snap, nil
+}
+
+func (o *Observer) restores() restore.Observer {
+	out := restore.Observer{Secrets: o.Client, Storage: o.Storage, ManagementCA: o.ManagementCA, Now: o.Now}
+	if o.AskSurvivors {
+		out.Members = o.Connector
+	}
+	return out
 }
 
 // workloadView contains the results of one observation of the workload API
@@ -126,7 +139,7 @@ func deletesAllServers(snap model.Observation) bool {
 // the workload cluster, and its API server may have stopped: each read would last until
 // the time-out.
 func (o *Observer) workload(ctx context.Context, s *scope.Scope, deletesAll bool) workloadView {
-	if deletesAll || removesFormerServers(s) {
+	if deletesAll || restore.RemovesFormerServers(s) {
 		return workloadView{at: o.Now(), problem: "the workload cluster is not read while all servers are deleted"}
 	}
 	session, err := o.Connector.Open(ctx, s)

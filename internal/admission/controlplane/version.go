@@ -31,6 +31,9 @@ func changeOfVersion(l *finding.List, stored, object *controlplanev1.RKE2Control
 	path := specPath.Child("version")
 	asked, errAsked := version.Parse(stored.Spec.Version)
 	lowest, errLowest := version.Parse(stored.Status.Version)
+	if errAsked == nil && errLowest == nil && asked.Compare(lowest) < 0 && to.Compare(lowest) == 0 {
+		return // a restore of older data was canceled
+	}
 	if errAsked == nil && to.Compare(asked) < 0 {
 		if errLowest != nil || to.Compare(lowest) < 0 {
 			l.Refuse(field.Invalid(path, object.Spec.Version, downgrade(asked, to)))
@@ -54,7 +57,7 @@ func changeOfVersion(l *finding.List, stored, object *controlplanev1.RKE2Control
 func downgrade(from, to version.Version) string {
 	if version.IsDowngrade(from, to) {
 		return fmt.Sprintf("a downgrade from %s is not supported, because earlier releases of etcd and the API server may not be able to read the data: "+
-			"restore a snapshot into a new cluster instead", from)
+			"restore a snapshot from before the upgrade with spec.restoreVersion of the RKE2Restore (docs/operate/restore.md)", from)
 	}
 	return fmt.Sprintf("a downgrade from %s to an earlier build is not supported: use the same or a later release", from)
 }

@@ -21,7 +21,7 @@ func SetupWithManager(mgr ctrl.Manager, crossNamespace bool) error {
 		Empty:   func() *controlplanev1.RKE2ControlPlane { return &controlplanev1.RKE2ControlPlane{} },
 		Default: func(cp *controlplanev1.RKE2ControlPlane) { Default(&cp.Spec) },
 		Validate: func(stored, object *controlplanev1.RKE2ControlPlane) finding.List {
-			return Validate(stored, object, crossNamespace)
+			return ValidateWithRestore(mgr.GetAPIReader(), stored, object, crossNamespace)
 		},
 	})
 	if err != nil {

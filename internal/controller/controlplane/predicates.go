@@ -15,6 +15,7 @@ import (
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/management/secrets"
+	"github.com/drover-project/drover/internal/operation"
 	"github.com/drover-project/drover/internal/report"
 )
 
@@ -98,13 +99,13 @@ func clusterChanged() predicate.Predicate {
 	})
 }
 
-// restoreChanged accepts changes of the spec, and the end of a verification.
-func restoreChanged() predicate.Predicate {
-	return onUpdate(func(before, after *controlplanev1.RKE2Restore) bool {
-		const verified = controlplanev1.SnapshotVerifiedCondition
-		return before.Generation != after.Generation || before.DeletionTimestamp.IsZero() != after.DeletionTimestamp.IsZero() ||
-			conditions.GetReason(before, verified) != conditions.GetReason(after, verified) ||
-			conditions.GetMessage(before, verified) != conditions.GetMessage(after, verified)
+// requestChanged accepts changes of the spec, and a new cause of a failed verification. The
+// record reports all other progress.
+func requestChanged() predicate.Predicate {
+	return onUpdate(func(before, after client.Object) bool {
+		return before.GetGeneration() != after.GetGeneration() || before.GetUID() != after.GetUID() ||
+			before.GetDeletionTimestamp().IsZero() != after.GetDeletionTimestamp().IsZero() ||
+			operation.RequestOf(before).Failure != operation.RequestOf(after).Failure
 	})
 }
 
@@ -124,9 +125,9 @@ func secretOfCluster() predicate.Predicate {
 	return predicate.And(predicate.ResourceVersionChangedPredicate{}, predicate.NewPredicateFuncs(func(obj client.Object) bool {
 		cluster := obj.GetLabels()[clusterv1.ClusterNameLabel]
 		names := secrets.Names(cluster)
-		return cluster != "" && slices.Contains([]string{
+		return cluster != "" && (operation.IsRecord(obj) || slices.Contains([]string{
 			names.ServerCA, names.ClientCA, names.EtcdCA, names.EtcdPeerCA,
 			names.Token, names.AgentToken, names.Kubeconfig,
-		}, obj.GetName())
+		}, obj.GetName()))
 	}))
 }

@@ -89,8 +89,8 @@ type Reconciler struct {
 	// WatchFilter is the required value of the label cluster.x-k8s.io/watch-filter.
 	// If empty, all control planes are reconciled.
 	WatchFilter string
-	// Restores is true if RKE2Restores and RKE2Snapshots are installed and watched.
-	Restores bool
+	// Operations is true if the kinds of operations and snapshots are installed and watched.
+	Operations bool
 	// Trace receives every decision and its result. Nil disables the trace.
 	Trace Trace
 

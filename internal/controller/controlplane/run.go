@@ -51,12 +51,10 @@ const (
 // run observes, decides and acts until the planner has no action.
 //
 // The scope comes from a cache. That is safe because the Actor refuses an action if the
-// objects in the scope are outdated. The Actor does not compare the record of a
-// restore, so a scope with a restore is read again without a cache.
+// objects in the scope are outdated.
 func (r *Reconciler) run(ctx context.Context, s *scope.Scope) run {
 	out := run{scope: s}
 	refusals, began := 0, time.Now()
-	live := false
 	for {
 		snapshot, err := r.Observer.Observe(ctx, s)
 		if err != nil {
@@ -69,8 +67,6 @@ func (r *Reconciler) run(ctx context.Context, s *scope.Scope) run {
 		case out.decision.Action == nil:
 			r.traceDecision(ctx, out, nil)
 			return out
-		case !live && s.Restore != nil:
-			// Observe again without a cache.
 		case out.actions == maxActions, out.actions > 0 && time.Since(began) > maxRun:
 			return out
 		default:
@@ -88,8 +84,7 @@ func (r *Reconciler) run(ctx context.Context, s *scope.Scope) run {
 			out.err = fmt.Errorf("%s: %w", out.decision.Action.Describe(), err)
 			return out
 		}
-		live = s.Restore != nil
-		if s, err = r.reload(ctx, s, live); err != nil {
+		if s, err = r.reload(ctx, s); err != nil {
 			out.gone = apierrors.IsNotFound(err) || errors.Is(err, scope.ErrNoCluster)
 			if !out.gone {
 				out.err = err
@@ -113,10 +108,10 @@ func (r *Reconciler) do(ctx context.Context, s *scope.Scope, out run) error {
 	return err
 }
 
-// reload reads the scope again, without a cache if live is true, or if the cache does
+// reload reads the scope again, without a cache if the cache does
 // not contain everything in time that the last action has read and written.
-func (r *Reconciler) reload(ctx context.Context, s *scope.Scope, live bool) (*scope.Scope, error) {
-	live = live || slices.ContainsFunc(s.Newer, func(o client.Object) bool { return written.Await(ctx, r.Client, o) != nil })
+func (r *Reconciler) reload(ctx context.Context, s *scope.Scope) (*scope.Scope, error) {
+	live := slices.ContainsFunc(s.Newer, func(o client.Object) bool { return written.Await(ctx, r.Client, o) != nil })
 	reader := client.Reader(r.Client)
 	if live {
 		reader = r.Live

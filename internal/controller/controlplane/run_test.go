@@ -8,6 +8,7 @@ import (
 
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/operation"
 	"github.com/drover-project/drover/internal/workload/clustertest"
 )
 
@@ -34,22 +35,18 @@ func (s *sequence) Do(_ context.Context, _ *scope.Scope, _ model.Observation, ac
 func TestCostOfAnAction(t *testing.T) {
 	deleted := model.Observation{ControlPlane: model.ControlPlane{Deleting: true}}
 	for name, c := range map[string]struct {
-		restore   *scope.Restore
+		operation *operation.Operation
 		snapshots []model.Observation
-		reads     []string
 	}{
-		"usually": {snapshots: []model.Observation{deleted, {}}},
-		"during a restore, the decision is made again": {
-			restore: &scope.Restore{Name: "r"}, snapshots: []model.Observation{deleted, deleted, {}},
-			reads: []string{"get *v1beta2.RKE2ControlPlane", "get *v1beta2.Cluster", "list *v1beta2.MachineList"},
-		},
+		"usually":             {snapshots: []model.Observation{deleted, {}}},
+		"during an operation": {operation: &operation.Operation{Name: "r"}, snapshots: []model.Observation{deleted, {}}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			g := NewWithT(t)
 			w := clustertest.New(t, 0)
 			w.AddServer(0)
 			s := w.Scope()
-			s.Restore = c.restore
+			s.Operation = c.operation
 			world := &sequence{snapshots: c.snapshots}
 			live := &liveReader{Reader: w.Management, requests: &requests{}}
 			r := &Reconciler{Client: w.Management, Live: live, Observer: world, Actor: world}
@@ -58,7 +55,7 @@ func TestCostOfAnAction(t *testing.T) {
 			g.Expect(out.err).NotTo(HaveOccurred())
 			g.Expect(world.done).To(ConsistOf(model.FinishDeletion{}))
 			g.Expect(world.observed).To(Equal(len(c.snapshots)))
-			g.Expect(live.all).To(HaveExactElements(c.reads))
+			g.Expect(live.all).To(BeEmpty())
 		})
 	}
 }

@@ -23,6 +23,7 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/operation"
 	"github.com/drover-project/drover/internal/report"
 )
 
@@ -98,9 +99,11 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, connections Source, opti
 	r.watches.woken, r.watches.upkeepWoken = make(chan event.GenericEvent), make(chan event.GenericEvent)
 	b := r.watching(mgr, controllerName, machineChanged(), options).
 		WatchesRawSource(source.Channel(r.watches.woken, &handler.EnqueueRequestForObject{}))
-	if r.Restores {
-		b = b.Watches(&controlplanev1.RKE2Restore{}, handler.EnqueueRequestsFromMapFunc(r.ofRestore), builder.WithPredicates(restoreChanged())).
-			Watches(&controlplanev1.RKE2Snapshot{}, handler.EnqueueRequestsFromMapFunc(r.ofLabel), builder.WithPredicates(rolloutSnapshotChanged()))
+	if r.Operations {
+		for _, kind := range operation.Kinds() {
+			b = b.Watches(kind, handler.EnqueueRequestsFromMapFunc(r.ofRequest), builder.WithPredicates(requestChanged()))
+		}
+		b = b.Watches(&controlplanev1.RKE2Snapshot{}, handler.EnqueueRequestsFromMapFunc(r.ofLabel), builder.WithPredicates(rolloutSnapshotChanged()))
 	}
 	u := r.watching(mgr, upkeepControllerName, machineChangedForUpkeep(), options).
 		WatchesRawSource(source.Channel(r.watches.upkeepWoken, handler.Funcs{GenericFunc: enqueueUpkeep}))
@@ -164,13 +167,9 @@ func (r *Reconciler) ofCluster(ctx context.Context, key client.ObjectKey) []reco
 	return r.clusterToControlPlane(ctx, cluster)
 }
 
-// ofRestore maps an RKE2Restore to the control plane.
-func (r *Reconciler) ofRestore(ctx context.Context, obj client.Object) []reconcile.Request {
-	restore, ok := obj.(*controlplanev1.RKE2Restore)
-	if !ok {
-		return nil
-	}
-	return r.ofCluster(ctx, client.ObjectKey{Namespace: restore.Namespace, Name: restore.Spec.ClusterName})
+// ofRequest maps the request of an operation to the control plane.
+func (r *Reconciler) ofRequest(ctx context.Context, obj client.Object) []reconcile.Request {
+	return r.ofCluster(ctx, client.ObjectKey{Namespace: obj.GetNamespace(), Name: operation.RequestOf(obj).Cluster})
 }
 
 // ofLabel maps an object with the cluster name label to the control plane.

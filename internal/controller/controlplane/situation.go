@@ -80,7 +80,7 @@ func (r *Reconciler) probeFailed(ctx context.Context, s *scope.Scope) bool {
 // isUrgent reports whether a user or another controller waits for Drover.
 func isUrgent(s *scope.Scope) bool {
 	cp := s.ControlPlane
-	return !s.InitializedOnRecord() || cp.Generation != cp.Status.ObservedGeneration || s.Restore != nil ||
+	return !s.InitializedOnRecord() || cp.Generation != cp.Status.ObservedGeneration || s.Operation != nil ||
 		!cp.DeletionTimestamp.IsZero() || !s.Cluster.DeletionTimestamp.IsZero() ||
 		s.HasDeletingMachine() || len(s.Machines.Filter(desired.Marked)) > 0
 }

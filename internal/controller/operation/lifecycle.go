@@ -166,6 +166,13 @@ func (l Lifecycle) target(ctx context.Context, key client.ObjectKey) (Target, er
 	return Target{Cluster: cluster, ControlPlane: cp}, nil
 }
 
+// Admitted returns the Target of a Cluster whose object no longer exists, and reports whether
+// the pause and the watch filter allow work on the Cluster.
+func (l Lifecycle) Admitted(ctx context.Context, cluster client.ObjectKey) (Target, bool, error) {
+	t, err := l.target(ctx, cluster)
+	return t, err == nil && t.Cluster != nil && l.admits(t.Cluster, t), err
+}
+
 func (l Lifecycle) admits(object client.Object, t Target) bool {
 	if t.Cluster != nil && (paused(t.Cluster) || l.WatchFilter != "" && t.Cluster.Labels[clusterv1.WatchLabel] != l.WatchFilter) {
 		return false

@@ -5,205 +5,148 @@ package restore
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
-	"sigs.k8s.io/cluster-api/util/annotations"
+	"k8s.io/apimachinery/pkg/api/equality"
 	"sigs.k8s.io/cluster-api/util/conditions"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/internal/backup/storage"
-	"github.com/drover-project/drover/internal/management/restores"
+	"github.com/drover-project/drover/internal/backup/bucket"
+	lifecycle "github.com/drover-project/drover/internal/controller/operation"
 	"github.com/drover-project/drover/internal/management/scope"
-	"github.com/drover-project/drover/internal/management/secrets"
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/operation"
+	"github.com/drover-project/drover/internal/operation/restore"
 )
 
 // Reconciler verifies the data of RKE2Restores and reports the progress.
 type Reconciler struct {
-	// Client reads from a cache.
-	Client client.Client
-	// Live reads without a cache.
-	Live client.Reader
-	// Storage opens the bucket with the snapshots.
-	Storage storage.Storage
-	// Members provides access to etcd members without quorum.
-	Members Members
-	// ScratchDir is the folder for snapshots while they are verified. If empty, the
-	// system's folder for temporary files is used.
-	ScratchDir string
-	// WatchFilter is the required value of the label cluster.x-k8s.io/watch-filter. If
-	// empty, all RKE2Restores are reconciled.
-	WatchFilter string
+	lifecycle.Lifecycle
+	Verifier *restore.Verifier
+	// Observe observes a control plane for a drill. Observe must not share its memory with
+	// the controller of control planes.
+	Observe func(ctx context.Context, s *scope.Scope) (model.Observation, error)
 }
 
 const (
+	// verifications is the number of snapshots that are verified simultaneously. Each needs
+	// disk space and a processor.
+	verifications = 2
 	// verifyTimeout is the timeout for the verification of one snapshot.
 	verifyTimeout = 2 * time.Hour
 	// retryAfter is the minimum time until a failed verification is repeated.
 	retryAfter = 15 * time.Second
 	// recheckAfter is the time until the next look at objects that are not watched.
-	recheckAfter    = time.Minute
-	inProgressAfter = 5 * time.Second
+	recheckAfter = 15 * time.Second
 )
 
-// Reconcile verifies the data of one RKE2Restore if necessary, and updates the status.
-func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
-	ctx, cancel := context.WithTimeout(ctx, verifyTimeout)
-	defer cancel()
-	restore := &controlplanev1.RKE2Restore{}
-	if err := r.Client.Get(ctx, req.NamespacedName, restore); err != nil {
-		return ctrl.Result{}, client.IgnoreNotFound(err)
-	}
-	if !restore.DeletionTimestamp.IsZero() || r.WatchFilter != "" && restore.Labels[clusterv1.WatchLabel] != r.WatchFilter {
-		return ctrl.Result{}, nil
-	}
-	cluster, cp, err := r.controlPlane(ctx, restore)
-	if err != nil {
-		return ctrl.Result{}, err
-	}
-	if cp == nil {
-		return ctrl.Result{}, r.report(ctx, restore, waitingForCluster(restore))
-	}
-	if annotations.IsPaused(cluster, restore) {
-		return ctrl.Result{}, nil
-	}
-	if restore, err = r.own(ctx, restore, cluster); err != nil {
-		return ctrl.Result{}, err
-	}
-	record, err := restores.Lookup(ctx, r.Live, req.NamespacedName)
-	if err != nil {
-		return ctrl.Result{}, err
-	}
-	if record != nil && record.Completed {
-		return ctrl.Result{}, r.complete(ctx, restore, cp, record)
-	}
-	current, err := scope.FindRestore(ctx, r.Live, r.Client, cp, cluster.Name)
-	if err != nil {
-		return ctrl.Result{}, err
-	}
-	if current != nil && current.Name != restore.Name {
-		return ctrl.Result{RequeueAfter: recheckAfter}, r.report(ctx, restore, queued(current.Name))
-	}
-	if record == nil {
-		return r.verifyAndRecord(ctx, restore, cluster, cp)
-	}
-	started := current != nil && current.Started
-	after := recheckAfter
-	if started {
-		after = inProgressAfter // the end of the restore is not watched
-	}
-	return ctrl.Result{RequeueAfter: after}, r.report(ctx, restore, progress(cp, record, started))
+// SetupWithManager registers the controller and its watches.
+func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
+	return lifecycle.Register(mgr, r.Lifecycle, lifecycle.Kind[*controlplanev1.RKE2Restore]{
+		Name: "rke2restore", Owned: true, Concurrency: verifications, Timeout: verifyTimeout,
+		New:         func() *controlplanev1.RKE2Restore { return &controlplanev1.RKE2Restore{} },
+		NewList:     func() client.ObjectList { return &controlplanev1.RKE2RestoreList{} },
+		ClusterName: func(object *controlplanev1.RKE2Restore) string { return object.Spec.ClusterName },
+		Reconcile:   r.reconcile, Gone: r.gone, ControlPlaneChanged: progressChanged,
+	})
 }
 
-// complete deletes the prepared copy and reports the end of the restore. The copy of a
-// member's data stays, because there may be no other backup yet.
-func (r *Reconciler) complete(ctx context.Context, restore *controlplanev1.RKE2Restore, cp *controlplanev1.RKE2ControlPlane, record *restores.Record) error {
-	if restore.Spec.Source.File != "" && !conditions.IsTrue(restore, controlplanev1.RestoreCompletedCondition) {
-		b, err := r.Storage.Open(ctx, cp)
-		if err == nil {
-			err = b.Delete(ctx, record.Copy)
-		}
-		if err != nil {
-			ctrl.LoggerFrom(ctx).Error(err, "The prepared copy remains in the bucket", "copy", record.Copy)
-		}
-	}
-	return r.report(ctx, restore, completed(record))
+// progressChanged accepts changes of the waits, and the start and end of operations.
+func progressChanged(before, after *controlplanev1.RKE2ControlPlane) bool {
+	differs := func(key string) bool { return before.Annotations[key] != after.Annotations[key] }
+	return !equality.Semantic.DeepEqual(before.Status.Waits, after.Status.Waits) ||
+		differs(controlplanev1.RestoreAnnotation) || differs(controlplanev1.EndedOperationsAnnotation)
 }
 
-// controlPlane returns the Cluster and its control plane. The control plane is nil until
-// both exist.
-func (r *Reconciler) controlPlane(ctx context.Context, restore *controlplanev1.RKE2Restore) (*clusterv1.Cluster, *controlplanev1.RKE2ControlPlane, error) {
-	cluster := &clusterv1.Cluster{}
-	err := r.Client.Get(ctx, client.ObjectKey{Namespace: restore.Namespace, Name: restore.Spec.ClusterName}, cluster)
-	if err != nil {
-		return nil, nil, client.IgnoreNotFound(err)
+func (r *Reconciler) reconcile(ctx context.Context, object *controlplanev1.RKE2Restore, t lifecycle.Target) (time.Duration, error) {
+	q := operation.RequestOf(object)
+	if !object.DeletionTimestamp.IsZero() || q.ShowsEnd() && (q.Drill || t.ControlPlane == nil) {
+		return 0, nil
 	}
-	key, ok := scope.ControlPlaneOf(cluster)
-	if !ok {
-		return cluster, nil, nil
+	s, err := r.load(ctx, t)
+	switch {
+	case err != nil:
+		return 0, err
+	case s == nil && q.ShowsEnd():
+		return 0, nil
+	case s == nil:
+		return 0, r.report(ctx, object, waitingForCluster(object))
+	case q.Drill:
+		return r.drill(ctx, object, s)
+	}
+	op, err := s.Subject().State(ctx, r.Live, object.Name, q)
+	if err != nil {
+		return 0, err
+	}
+	if op.Phase().Ended() {
+		return 0, r.finish(ctx, object, s, op)
+	}
+	if slot := s.Operation; slot != nil && slot.Name != op.Name && op.Phase() != operation.Started && slot.Phase() != operation.Started {
+		return recheckAfter, r.report(ctx, object, queued(slot.Name))
+	}
+	// The copy of a restore that has started is never replaced: its source may be gone.
+	if op.Phase() == operation.Requested ||
+		op.Phase() == operation.Verified && errors.Is(restore.LookForCopy(ctx, r.Verifier.Storage, s.ControlPlane, op.Record), bucket.ErrNotFound) {
+		return r.verify(ctx, object, s, op)
+	}
+	return recheckAfter, r.report(ctx, object, progress(s, op.Name, op.Record))
+}
+
+// load reads the scope without a cache. The result is nil until the Cluster owns its control
+// plane.
+func (r *Reconciler) load(ctx context.Context, t lifecycle.Target) (*scope.Scope, error) {
+	if t.ControlPlane == nil {
+		return nil, nil //nolint:nilnil // there is no control plane yet
 	}
 	cp := &controlplanev1.RKE2ControlPlane{}
-	if err := r.Client.Get(ctx, key, cp); apierrors.IsNotFound(err) {
-		return cluster, nil, nil
-	} else if err != nil {
-		return nil, nil, err
+	if err := r.Live.Get(ctx, client.ObjectKeyFromObject(t.ControlPlane), cp); err != nil {
+		return nil, client.IgnoreNotFound(err)
 	}
-	return cluster, cp, nil
+	s, err := scope.Load(ctx, r.Live, r.Client, cp)
+	if errors.Is(err, scope.ErrNoCluster) || err == nil && s.Cluster.Name != t.Cluster.Name {
+		return nil, nil //nolint:nilnil // the Cluster does not own the control plane yet
+	}
+	return s, err
 }
 
-// own makes the Cluster an owner of the RKE2Restore. clusterctl then moves both, and
-// both are deleted together.
-func (r *Reconciler) own(ctx context.Context, restore *controlplanev1.RKE2Restore, cluster *clusterv1.Cluster) (*controlplanev1.RKE2Restore, error) {
-	for _, ref := range restore.OwnerReferences {
-		if ref.UID == cluster.UID {
-			return restore, nil
-		}
+// verify verifies the data and writes the record, on which the planner depends. A failure is
+// reported and repeated later, because the user may have to correct a Secret, the spec or the
+// bucket.
+func (r *Reconciler) verify(ctx context.Context, object *controlplanev1.RKE2Restore, s *scope.Scope, op *operation.Operation) (time.Duration, error) {
+	if err := r.discard(ctx, s, op.Name, op.Stored); err != nil {
+		return 0, err
 	}
-	owned := restore.DeepCopy()
-	owned.OwnerReferences = append(owned.OwnerReferences, metav1.OwnerReference{
-		APIVersion: clusterv1.GroupVersion.String(), Kind: "Cluster", Name: cluster.Name, UID: cluster.UID,
-	})
-	if err := r.Client.Patch(ctx, owned, client.MergeFromWithOptions(restore, client.MergeFromWithOptimisticLock{})); err != nil {
-		return nil, fmt.Errorf("failed to set the owner: %w", err)
+	record, retry, err := r.attempt(ctx, object, s)
+	if err != nil {
+		return retry, r.report(ctx, object, failed(err))
 	}
-	return owned, nil
+	// The Cluster may have been paused meanwhile, for a move to another management cluster.
+	if paused, err := r.Paused(ctx, object, lifecycle.Target{Cluster: s.Cluster, ControlPlane: s.ControlPlane}); paused || err != nil {
+		r.deleteCopy(ctx, s, record)
+		return recheckAfter, err
+	}
+	// The write fails if the planner has refused the restore meanwhile.
+	if _, err := record.Replacing(op.Stored).Save(ctx, r.Client, s.Cluster, op.Name); err != nil {
+		return 0, fmt.Errorf("failed to record the verified data: %w", err)
+	}
+	return recheckAfter, r.report(ctx, object, progress(s, op.Name, record))
 }
 
-// verifyAndRecord verifies the data and creates the record, on which the planner
-// depends. A failure is reported and repeated later, because the user may have to
-// correct a Secret, the spec or the bucket.
-func (r *Reconciler) verifyAndRecord(ctx context.Context, restore *controlplanev1.RKE2Restore, cluster *clusterv1.Cluster, cp *controlplanev1.RKE2ControlPlane) (ctrl.Result, error) {
-	if !conditions.Has(restore, controlplanev1.SnapshotVerifiedCondition) || conditions.GetReason(restore, controlplanev1.SnapshotVerifiedCondition) == controlplanev1.WaitingForClusterReason {
-		if err := r.report(ctx, restore, verifying()); err != nil {
-			return ctrl.Result{}, err
+// attempt verifies the data once. retry is the time until the next attempt, so that a large
+// snapshot is not read all the time.
+func (r *Reconciler) attempt(ctx context.Context, object *controlplanev1.RKE2Restore, s *scope.Scope) (record *operation.Record, retry time.Duration, err error) {
+	if !conditions.IsFalse(object, controlplanev1.SnapshotVerifiedCondition) {
+		if err := r.report(ctx, object, verifying()); err != nil {
+			return nil, retryAfter, err
 		}
 	}
 	began := time.Now()
-	record, err := r.verified(ctx, restore, cluster, cp)
-	if err == nil {
-		// The Cluster may have been paused meanwhile, for a move to another management
-		// cluster.
-		err = r.stillActive(ctx, restore, cluster)
-	}
-	if err == nil {
-		err = restores.Create(ctx, r.Client, cluster, client.ObjectKeyFromObject(restore), record)
-	}
-	if err != nil {
+	if record, err = r.Verifier.Verify(ctx, s, operation.RequestOf(object)); err != nil {
 		ctrl.LoggerFrom(ctx).Info("The data to restore are not verified", "cause", err.Error())
-		// A large snapshot is not read all the time.
-		return ctrl.Result{RequeueAfter: max(retryAfter, 10*time.Since(began))}, r.report(ctx, restore, failed(err))
 	}
-	return ctrl.Result{RequeueAfter: recheckAfter}, r.report(ctx, restore, progress(cp, record, false))
-}
-
-func (r *Reconciler) stillActive(ctx context.Context, restore *controlplanev1.RKE2Restore, cluster *clusterv1.Cluster) error {
-	now := &clusterv1.Cluster{}
-	if err := r.Live.Get(ctx, client.ObjectKeyFromObject(cluster), now); err != nil {
-		return fmt.Errorf("failed to read Cluster %s: %w", cluster.Name, err)
-	}
-	if annotations.IsPaused(now, restore) {
-		return fmt.Errorf("the restore is paused by Cluster %s or by RKE2Restore %s", cluster.Name, restore.Name)
-	}
-	return nil
-}
-
-func (r *Reconciler) verified(ctx context.Context, restore *controlplanev1.RKE2Restore, cluster *clusterv1.Cluster, cp *controlplanev1.RKE2ControlPlane) (*restores.Record, error) {
-	b, err := r.Storage.Open(ctx, cp)
-	if err != nil {
-		return nil, err
-	}
-	token, err := secrets.LookupToken(ctx, r.Live, client.ObjectKeyFromObject(cluster))
-	if err != nil {
-		return nil, err
-	}
-	d, err := r.source(ctx, restore, cp, b)
-	if err != nil {
-		return nil, err
-	}
-	return r.verify(ctx, restore.Namespace, restore.Name, token, d, b)
+	return record, max(retryAfter, 10*time.Since(began)), err
 }

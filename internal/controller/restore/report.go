@@ -1,105 +1,134 @@
 package restore
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
+	"slices"
 
-	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/cluster-api/util/conditions"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/internal/management/restores"
+	"github.com/drover-project/drover/internal/backup/file"
+	lifecycle "github.com/drover-project/drover/internal/controller/operation"
+	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/operation"
 )
 
-// state is what the status reports.
+// state is what the status reports. An empty condition stays as it is.
 type state struct {
 	verified, completed metav1.Condition
-	record              *restores.Record
+	record              *operation.Record
 }
 
 // report updates the status if it has changed.
-func (r *Reconciler) report(ctx context.Context, restore *controlplanev1.RKE2Restore, s state) error {
-	updated := restore.DeepCopy()
-	for kind, c := range map[string]metav1.Condition{controlplanev1.SnapshotVerifiedCondition: s.verified, controlplanev1.RestoreCompletedCondition: s.completed} {
-		if c.Status != "" {
-			c.Type, c.ObservedGeneration = kind, restore.Generation
-			conditions.Set(updated, c)
+func (r *Reconciler) report(ctx context.Context, object *controlplanev1.RKE2Restore, s state) error {
+	s.verified.Type, s.completed.Type = controlplanev1.SnapshotVerifiedCondition, controlplanev1.RestoreCompletedCondition
+	set := slices.DeleteFunc([]metav1.Condition{s.verified, s.completed}, func(c metav1.Condition) bool { return c.Status == "" })
+	return lifecycle.Report(ctx, r.Client, object, func(o *controlplanev1.RKE2Restore) {
+		if d := s.record; d != nil && !d.TakenAt.IsZero() {
+			o.Status.Snapshot = controlplanev1.RestoredSnapshot{
+				TakenAt: metav1.NewTime(d.TakenAt), SizeBytes: d.SizeBytes, Revision: d.Revision, Version: d.Version, OtherCluster: d.OtherCluster, NewerSnapshot: d.NewerSnapshot,
+			}
+		} else if s.verified.Status != "" && s.verified.Status != metav1.ConditionTrue {
+			o.Status.Snapshot = controlplanev1.RestoredSnapshot{}
 		}
-	}
-	if s.record != nil {
-		updated.Status.Snapshot = controlplanev1.RestoredSnapshot{
-			TakenAt: metav1.NewTime(s.record.TakenAt), SizeBytes: s.record.SizeBytes, Revision: s.record.Revision, Version: s.record.Version,
-		}
-	}
-	if equality.Semantic.DeepEqual(updated.Status, restore.Status) {
-		return nil
-	}
-	if err := r.Client.Status().Patch(ctx, updated, client.MergeFrom(restore)); err != nil {
-		return client.IgnoreNotFound(fmt.Errorf("failed to update the status: %w", err))
-	}
-	return nil
+	}, set...)
 }
 
 func condition(status metav1.ConditionStatus, reason, message string) metav1.Condition {
 	return metav1.Condition{Status: status, Reason: reason, Message: message}
 }
 
-func waitingForCluster(restore *controlplanev1.RKE2Restore) state {
-	message := fmt.Sprintf("Waiting for Cluster %s and its RKE2ControlPlane", restore.Spec.ClusterName)
-	return state{
-		verified:  condition(metav1.ConditionUnknown, controlplanev1.WaitingForClusterReason, message),
-		completed: condition(metav1.ConditionFalse, controlplanev1.RestorePendingReason, message),
-	}
+func pending(message string) metav1.Condition {
+	return condition(metav1.ConditionFalse, controlplanev1.RestorePendingReason, message)
+}
+
+func waitingForCluster(object *controlplanev1.RKE2Restore) state {
+	message := fmt.Sprintf("Waiting for Cluster %s and its RKE2ControlPlane", object.Spec.ClusterName)
+	return state{verified: condition(metav1.ConditionUnknown, controlplanev1.WaitingForClusterReason, message), completed: pending(message)}
 }
 
 func queued(other string) state {
-	return state{completed: condition(metav1.ConditionFalse, controlplanev1.RestorePendingReason, fmt.Sprintf("Waiting for RKE2Restore %s of the same Cluster", other))}
+	return state{completed: pending(fmt.Sprintf("Waiting for RKE2Restore %s of the same Cluster", other))}
 }
 
 func verifying() state {
 	return state{
 		verified:  condition(metav1.ConditionUnknown, controlplanev1.VerifyingReason, "Reading the data"),
-		completed: condition(metav1.ConditionFalse, controlplanev1.RestorePendingReason, "Verifying the data; no server is deleted yet"),
+		completed: pending("Verifying the data; no server is deleted yet"),
 	}
 }
 
 func failed(err error) state {
+	reason := controlplanev1.VerificationFailedReason
+	if errors.Is(err, file.ErrDamaged) {
+		reason = controlplanev1.SnapshotDamagedReason
+	}
 	return state{
-		verified:  condition(metav1.ConditionFalse, controlplanev1.VerificationFailedReason, err.Error()),
-		completed: condition(metav1.ConditionFalse, controlplanev1.RestorePendingReason, "The data are not verified, and no server is deleted: "+err.Error()),
+		verified:  condition(metav1.ConditionFalse, reason, err.Error()),
+		completed: pending("The data are not verified, and no server is deleted: " + err.Error()),
 	}
 }
 
 // progress reports what the control plane waits for.
-func progress(cp *controlplanev1.RKE2ControlPlane, record *restores.Record, started bool) state {
-	s := state{record: record, verified: condition(metav1.ConditionTrue, controlplanev1.SnapshotVerifiedReason, workersMessage(cp))}
-	reason, message := controlplanev1.RestorePendingReason, "The data are verified"
-	if started {
-		reason, message = controlplanev1.RestoreInProgressReason, "Servers are being replaced"
+func progress(s *scope.Scope, name string, record *operation.Record) state {
+	out := state{record: record, verified: verified(s.ControlPlane), completed: pending("The data are verified")}
+	if record.Phase == operation.Started {
+		out.completed.Reason, out.completed.Message = controlplanev1.RestoreInProgressReason, "Servers are being replaced"
 	}
-	if len(cp.Status.Waits) > 0 {
-		message += ": " + cp.Status.Waits[0].Message
+	switch slot, waits := s.Operation, s.ControlPlane.Status.Waits; {
+	case slot != nil && slot.Supersedes != nil && slot.Supersedes.Name == name:
+		out.completed.Message = fmt.Sprintf("Waiting for RKE2Restore %s, which supersedes this restore. To continue this restore, delete RKE2Restore %[1]s", slot.Name)
+	// Directly after the verification, the control plane still waits for something else.
+	case slot != nil && slot.Name == name && slot.Phase() == record.Phase && len(waits) > 0:
+		out.completed.Message += ": " + waits[0].Message
 	}
-	s.completed = condition(metav1.ConditionFalse, reason, message)
-	return s
+	return out
 }
 
-func completed(record *restores.Record) state {
-	return state{
-		record:    record,
-		verified:  condition(metav1.ConditionTrue, controlplanev1.SnapshotVerifiedReason, ""),
-		completed: condition(metav1.ConditionTrue, controlplanev1.RestoreCompletedReason, ""),
-	}
-}
-
-// workersMessage warns about workers that can't reach the new servers.
-func workersMessage(cp *controlplanev1.RKE2ControlPlane) string {
-	switch method := cp.Spec.RegistrationMethodOrDefault(); method {
-	case controlplanev1.RegistrationControlPlaneEndpoint, controlplanev1.RegistrationAddress:
-		return ""
+func ended(record *operation.Record) state {
+	switch record.Phase {
+	case operation.Completed:
+		return state{
+			record:    record,
+			verified:  condition(metav1.ConditionTrue, controlplanev1.SnapshotVerifiedReason, ""),
+			completed: condition(metav1.ConditionTrue, controlplanev1.RestoreCompletedReason, ""),
+		}
+	case operation.Superseded:
+		return state{completed: condition(metav1.ConditionFalse, controlplanev1.RestoreSupersededReason, "Another restore has replaced this restore")}
 	default:
-		return fmt.Sprintf("With registrationMethod %s, workers know only the addresses of the former servers: replace the workers after the restore", method)
+		out := state{completed: condition(metav1.ConditionFalse, controlplanev1.RestoreRefusedReason,
+			cmp.Or(record.Why, "A restore of this name was refused before. To restore, create an RKE2Restore with another name"))}
+		if record.TakenAt.IsZero() {
+			out.verified = out.completed
+		}
+		return out
 	}
+}
+
+// drilled reports the result of a drill. The record is nil if the data are not verified.
+func drilled(s *scope.Scope, record *operation.Record, reason string, obstacle model.Wait) state {
+	out := state{record: record, verified: verified(s.ControlPlane), completed: condition(metav1.ConditionFalse, reason, obstacle.Message)}
+	if record == nil {
+		out.verified = condition(metav1.ConditionFalse, controlplanev1.VerificationFailedReason, obstacle.Message)
+	}
+	if len(obstacle.Blockers) > 0 && obstacle.Blockers[0].Kind != string(model.RestoreOperation) {
+		out.completed.Message += "; " + obstacle.Blockers[0].Unblock
+	}
+	if reason == controlplanev1.RestoreDrillPassedReason {
+		out.completed = condition(metav1.ConditionTrue, reason, "All checks have passed, and nothing was changed")
+	}
+	return out
+}
+
+// verified warns about workers that can't reach the new servers.
+func verified(cp *controlplanev1.RKE2ControlPlane) metav1.Condition {
+	out := condition(metav1.ConditionTrue, controlplanev1.SnapshotVerifiedReason, "")
+	if method := cp.Spec.RegistrationMethodOrDefault(); method != controlplanev1.RegistrationControlPlaneEndpoint && method != controlplanev1.RegistrationAddress {
+		out.Message = fmt.Sprintf("With registrationMethod %s, workers know only the addresses of the former servers: replace the workers after the restore", method)
+	}
+	return out
 }

@@ -1,255 +1,264 @@
 package restore
 
 import (
-	"os"
+	"bytes"
+	"encoding/json"
+	"fmt"
 	"testing"
-	"time"
 
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/client-go/tools/events"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/cluster-api/util/conditions"
-	ctrl "sigs.k8s.io/controller-runtime"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/internal/act"
-	"github.com/drover-project/drover/internal/backup/bucket"
-	"github.com/drover-project/drover/internal/backup/buckettest"
 	"github.com/drover-project/drover/internal/backup/file"
-	"github.com/drover-project/drover/internal/backup/storage"
 	"github.com/drover-project/drover/internal/management/secrets"
-	"github.com/drover-project/drover/internal/model"
-	"github.com/drover-project/drover/internal/observe"
-	"github.com/drover-project/drover/internal/plan"
-	"github.com/drover-project/drover/internal/workload/clustertest"
+	"github.com/drover-project/drover/internal/workload/etcd/etcdtest"
 )
 
-// snapshot is a snapshot of RKE2, and token opens it (package file).
 const (
-	snapshot = "../../backup/file/testdata/rke2.zip"
-	token    = "dd1348667b6482783b31c4e0bd2af4c6"
+	isPending, inProgress = controlplanev1.RestorePendingReason, controlplanev1.RestoreInProgressReason
+	completed, refused    = controlplanev1.RestoreCompletedReason, controlplanev1.RestoreRefusedReason
 )
 
-// fixture is a control plane with one server and a bucket with a snapshot.
-type fixture struct {
-	*clustertest.World
-	Gomega
-	t        *testing.T
-	s3       *buckettest.Service
-	restorer *Reconciler
-	actor    *act.Actor
-	observer *observe.Observer
+var onlySnapshots = ConsistOf("prod/"+nightly, "prod/"+older)
+
+// The record of a canceled restore says nothing about the next restore of that name.
+func TestSameNameAfterACancel(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.request("back", nightly)
+	w.await("back", isPending, "all changes since 2025-12-17T05:40:00Z would be lost")
+
+	t.Log("the manager does not notice the deletion")
+	w.pause(true)
+	w.delete(&controlplanev1.RKE2Restore{}, "back")
+	w.request("back", "missing-n0-1765950000.zip", consent)
+	w.pause(false)
+	r := w.await("back", isPending, "does not exist")
+	w.Expect(conditions.IsFalse(r, controlplanev1.SnapshotVerifiedCondition)).To(BeTrue())
+	w.Expect(r.Status.Snapshot).To(BeZero())
+	w.Expect(w.s3.Keys()).To(onlySnapshots)
+
+	w.delete(&controlplanev1.RKE2Restore{}, "back")
+	w.request("back", older)
+	w.await("back", isPending, "all changes since 2025-12-16T15:46:40Z would be lost")
+	w.delete(&controlplanev1.RKE2Restore{}, "back")
+	w.Eventually(w.s3.Keys).Should(onlySnapshots, "a cancel deletes the copy")
+	w.untouched()
 }
 
-func setUp(t *testing.T) *fixture {
-	t.Helper()
-	f := &fixture{World: clustertest.New(t, 1), Gomega: NewWithT(t), t: t}
-	var settings bucket.Settings
-	f.s3, settings = buckettest.Start(t)
-	f.AddServer(0)
-	f.AddSecret("s3", map[string][]byte{"aws_access_key_id": []byte(settings.AccessKey), "aws_secret_access_key": []byte(settings.SecretKey), "ca.pem": settings.EndpointCA})
-	f.setToken("another")
-	cp := f.Scope().ControlPlane
-	reference := &corev1.ObjectReference{Name: "s3"}
-	cp.Spec.ServerConfig.Etcd.BackupConfig.S3 = &controlplanev1.EtcdS3{
-		Endpoint: settings.Endpoint, Bucket: settings.Bucket, Folder: settings.Folder, S3CredentialSecret: reference, EndpointCASecret: reference,
+// Whatever is deleted and created again, a completed restore deletes no server.
+func TestCompletedIsFinal(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.request("back", nightly, consent)
+	server := w.complete("back")
+	w.Expect(w.s3.Keys()).To(onlySnapshots, "the copy is deleted")
+	record := &corev1.Secret{}
+	w.Expect(api.Get(t.Context(), w.key("back-restore"), record)).To(Succeed())
+	w.Expect(record.Data).NotTo(HaveKey("identity"))
+
+	again := func(lose func(), from, reason string) {
+		t.Helper()
+		w.delete(&controlplanev1.RKE2Restore{}, "back")
+		lose()
+		w.request("back", from, consent)
+		w.await("back", reason)
+		w.Expect(w.machines()).To(ConsistOf(HaveField("Name", server)))
+		w.Expect(w.s3.Keys()).To(onlySnapshots)
 	}
-	cp.Annotations = map[string]string{controlplanev1.InitializedAnnotation: "true", controlplanev1.FirstServerByAnnotation: controlplanev1.FirstServerByDrover}
-	f.Expect(f.Management.Update(t.Context(), cp)).To(Succeed())
-
-	b, err := bucket.New(settings)
-	f.Expect(err).NotTo(HaveOccurred())
-	content, err := os.Open(snapshot)
-	f.Expect(err).NotTo(HaveOccurred())
-	defer func() { _ = content.Close() }()
-	info, err := content.Stat()
-	f.Expect(err).NotTo(HaveOccurred())
-	f.Expect(b.Put(t.Context(), "nightly.zip", content, info.Size(), nil)).To(Succeed())
-
-	buckets := storage.Storage{Reader: f.Management}
-	f.restorer = &Reconciler{Client: f.Management, Live: f.Management, Storage: buckets, Members: f.Connector(), ScratchDir: t.TempDir()}
-	f.actor = act.New(act.Options{Client: f.Management, Live: f.Management, Connector: f.Connector(), Recorder: events.NewFakeRecorder(100), Suffix: func() string { return "new" }})
-	f.observer = observe.New(observe.Options{Client: f.Management, Live: f.Management, Connector: f.Connector(), Storage: &buckets})
-	return f
+	loseRecord := func() { w.delete(&corev1.Secret{}, "back-restore") }
+	loseAnnotations := func() {
+		w.patch(&controlplanev1.RKE2ControlPlane{}, "cp", fmt.Sprintf(`{"metadata":{"annotations":{%q:null,%q:null}}}`, controlplanev1.RestoreAnnotation, controlplanev1.EndedOperationsAnnotation))
+	}
+	again(func() {}, nightly, completed)
+	again(loseRecord, nightly, completed)
+	again(loseAnnotations, nightly, completed)
+	again(func() {}, older, refused)
+	again(loseRecord, older, refused)
+	again(loseAnnotations, nightly, refused) // only the Machine remembers
 }
 
-func (f *fixture) setToken(value string) {
-	f.t.Helper()
-	f.replace(secrets.Names("c").Token, map[string][]byte{secrets.ValueKey: []byte(value)})
-}
-
-func (f *fixture) replace(name string, data map[string][]byte) {
-	f.t.Helper()
-	f.Expect(secrets.Replace(f.t.Context(), f.Management, f.Management, client.ObjectKeyFromObject(f.Cluster), name, metav1.OwnerReference{}, data)).To(Succeed())
-}
-
-func (f *fixture) request(source controlplanev1.RestoreSource) {
-	f.t.Helper()
-	f.Create(f.Management, &controlplanev1.RKE2Restore{
-		ObjectMeta: metav1.ObjectMeta{Namespace: clustertest.Namespace, Name: "back"},
-		Spec:       controlplanev1.RKE2RestoreSpec{ClusterName: "c", Source: source},
+// A restore that the first release has started goes on with its record.
+func TestRestoreOfTheFirstFormat(t *testing.T) {
+	t.Parallel()
+	const copied = "restore-back-0123456789abcdef"
+	w := newWorld(t, func(w *world, cp *controlplanev1.RKE2ControlPlane) {
+		cp.Annotations[controlplanev1.RestoreAnnotation] = "back"
+		w.Expect(w.bucket.PutFile(t.Context(), copied, snapshot, nil)).To(Succeed())
+		authority := etcdtest.NewAuthority(t, t.TempDir())
+		w.serverCA = authority.Certificate
+		identity, err := json.Marshal(map[string]any{"token": token, "authorities": map[string]any{"ca": map[string][]byte{"Cert": authority.Certificate, "Key": authority.Key}}})
+		w.Expect(err).NotTo(HaveOccurred())
+		w.setSecret("back-restore", map[string][]byte{
+			"record": []byte(`{"copy":"` + copied + `","takenAt":"2025-12-17T05:40:00Z","sizeBytes":700000,"revision":900,"version":"v1.36.3+rke2r1"}`), "identity": identity,
+		})
+		w.request("back", nightly, consent)
 	})
+	w.complete("back")
+	w.Expect(secrets.LookupCA(t.Context(), api, w.key("c"), secrets.ServerCA)).To(HaveField("Cert", w.serverCA))
+	w.Expect(w.await("back", completed).Status.Snapshot.Revision).To(BeEquivalentTo(900))
+	w.Expect(w.s3.Keys()).To(onlySnapshots)
 }
 
-// reconcile runs the controller once and returns the RKE2Restore.
-func (f *fixture) reconcile() *controlplanev1.RKE2Restore {
-	f.t.Helper()
-	r := &controlplanev1.RKE2Restore{}
-	key := client.ObjectKey{Namespace: clustertest.Namespace, Name: "back"}
-	_, err := f.restorer.Reconcile(f.t.Context(), ctrl.Request{NamespacedName: key})
-	f.Expect(err).NotTo(HaveOccurred())
-	f.Expect(f.Management.Get(f.t.Context(), key, r)).To(Succeed())
-	return r
+// A second restore waits for one that has not started, and supersedes one that has.
+func TestSupersede(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.request("a", nightly)
+	w.request("b", older)
+	w.await("b", isPending, "Waiting for RKE2Restore a of the same Cluster")
+	w.patch(&controlplanev1.RKE2Restore{}, "a", `{"spec":{"acceptLossSince":"2025-12-17T05:40:00Z"}}`)
+	w.await("a", inProgress, "RKE2Restore b, which supersedes")
+	w.delete(&controlplanev1.RKE2Restore{}, "b")
+	stuck := w.awaitServer("a")
+
+	w.delete(&controlplanev1.RKE2Restore{}, "a")
+	w.request("c", older)
+	w.await("c", isPending, "would be lost")
+	w.Expect(w.machines()).To(ConsistOf(HaveField("Name", stuck.Name)))
+	w.patch(&controlplanev1.RKE2Restore{}, "c", `{"spec":{"acceptLossSince":"2025-12-16T15:46:40Z"}}`)
+	server := w.complete("c")
+	w.Eventually(w.s3.Keys).Should(onlySnapshots)
+
+	w.request("a", nightly, consent)
+	w.await("a", controlplanev1.RestoreSupersededReason)
+	w.Expect(w.machines()).To(ConsistOf(HaveField("Name", server)))
 }
 
-// run lets the planner act until it waits, and returns the kinds of the actions and the
-// last decision.
-func (f *fixture) run() ([]string, model.Decision) {
-	f.t.Helper()
-	var kinds []string
-	for range 20 {
-		s := f.Scope()
-		snap, err := f.observer.Observe(f.t.Context(), s)
-		f.Expect(err).NotTo(HaveOccurred())
-		d := plan.Decide(snap)
-		if d.Action == nil {
-			return kinds, d
-		}
-		f.Expect(f.actor.Do(f.t.Context(), s, snap, d.Action)).To(Succeed(), d.Action.Describe())
-		if kinds = append(kinds, model.KindOf(d.Action)); kinds[len(kinds)-1] == "CompleteRestore" {
-			return kinds, d
-		}
-	}
-	f.t.Fatalf("no end: %v", kinds)
-	return nil, model.Decision{}
-}
-
-func (f *fixture) machine(name string) *clusterv1.Machine {
-	f.t.Helper()
-	m := f.Scope().Machines[name]
-	f.Expect(m).NotTo(BeNil())
-	return m.DeepCopy()
-}
-
-// A wrong token is found before anything is deleted. With the right one, and the consent
-// of the user, all servers are replaced by one with the data.
-func TestRestoreOfAFile(t *testing.T) {
-	f := setUp(t)
-	f.Connected = false
-	f.request(controlplanev1.RestoreSource{File: "nightly.zip"})
-	r := f.reconcile()
-	f.Expect(conditions.GetReason(r, controlplanev1.SnapshotVerifiedCondition)).To(Equal(controlplanev1.VerificationFailedReason))
-	f.Expect(conditions.GetMessage(r, controlplanev1.SnapshotVerifiedCondition)).To(And(ContainSubstring(file.TokenHash(token)), Not(ContainSubstring(token))))
-	done, d := f.run()
-	f.Expect(done).To(BeEmpty())
-	f.Expect(d.Waits[0]).To(And(HaveField("Rule", "verify_data_before_restore"), HaveField("NeedsOperator", true)))
-
-	f.setToken(token)
-	r = f.reconcile()
-	f.Expect(conditions.IsTrue(r, controlplanev1.SnapshotVerifiedCondition)).To(BeTrue(), conditions.GetMessage(r, controlplanev1.SnapshotVerifiedCondition))
-	f.Expect(r.Status.Snapshot.Version).To(Equal("v1.36.3+rke2r1"))
-	f.Expect(f.s3.Keys()).To(ContainElement(HavePrefix("prod/restore-back-")))
-	done, d = f.run()
-	f.Expect(done).To(BeEmpty())
-	f.Expect(d.Rule).To(Equal("accept_loss_before_restore"))
-
-	r.Spec.AcceptLossSince = r.Status.Snapshot.TakenAt
-	f.Expect(f.Management.Update(t.Context(), r)).To(Succeed())
-	f.s3.SetDown(true)
-	done, d = f.run()
-	f.Expect(done).To(BeEmpty(), "without the bucket nothing is deleted")
-	f.Expect(d.Rule).To(Equal("verify_data_before_restore"))
-	f.s3.SetDown(false)
-	done, d = f.run()
-	f.Expect(done).To(Equal([]string{"StartRestore", "DeleteMachine", "ReleasePreTerminateHook"}))
-	f.Expect(d.Rule).To(Equal("remove_former_servers_before_restore"))
-	f.Expect(f.machine("m0").Annotations).To(HaveKey(clusterv1.ExcludeNodeDrainingAnnotation))
-
-	t.Log("the host is deleted")
-	gone := f.machine("m0")
-	gone.Finalizers = nil
-	f.Expect(f.Management.Update(t.Context(), gone)).To(Succeed())
-	done, d = f.run()
-	f.Expect(done).To(Equal([]string{"CreateMachine"}))
-	f.Expect(d.Rule).To(Equal("start_restored_server"))
-	f.Expect(f.machine("cp-new").Annotations).To(HaveKeyWithValue(controlplanev1.RestoreAnnotation, "back"))
-	facts, err := file.Inspect(snapshot, token)
-	f.Expect(err).NotTo(HaveOccurred())
-	authority, err := secrets.LookupCA(t.Context(), f.Management, client.ObjectKeyFromObject(f.Cluster), secrets.ServerCA)
-	f.Expect(err).NotTo(HaveOccurred())
-	f.Expect(authority).To(Equal(facts.Identity.Authorities[secrets.ServerCA]), "the cluster has the authorities of the data")
-	f.complete()
-}
-
-// complete lets the new server start, and checks the end of the restore.
-func (f *fixture) complete() {
-	f.t.Helper()
-	f.t.Log("the new server responds, and the data contain the Node of a former server")
-	f.Connected = true
-	f.replace(secrets.CAName("c", secrets.EtcdCA), map[string][]byte{secrets.CertKey: f.Etcd.Authority.Certificate, secrets.PrivateKeyKey: f.Etcd.Authority.Key})
-	started := f.machine("cp-new")
-	started.Status.NodeRef.Name = "n0"
-	f.Expect(f.Management.Status().Update(f.t.Context(), started)).To(Succeed())
-	f.Create(f.Workload, clustertest.Node("n7"))
-	done, _ := f.run()
-	f.Expect(done).To(Equal([]string{"DeleteFormerNodes", "CompleteRestore"}))
-	nodes := &corev1.NodeList{}
-	f.Expect(f.Workload.List(f.t.Context(), nodes)).To(Succeed())
-	f.Expect(nodes.Items).To(ConsistOf(HaveField("Name", "n0")))
-	r := f.reconcile()
-	f.Expect(conditions.IsTrue(r, controlplanev1.RestoreCompletedCondition)).To(BeTrue())
-	f.Expect(f.s3.Keys()).To(Equal([]string{"prod/nightly.zip"}), "the prepared copy is deleted")
-
-	f.t.Log("the same RKE2Restore, created again, restores nothing")
-	f.Expect(f.Management.Delete(f.t.Context(), r)).To(Succeed())
-	f.request(r.Spec.Source)
-	f.Expect(f.Scope().Restore).To(BeNil())
-	f.Expect(conditions.IsTrue(f.reconcile(), controlplanev1.RestoreCompletedCondition)).To(BeTrue())
-}
-
-// The time of an uploaded file is not the time of its data.
-func TestTimeOfASnapshot(t *testing.T) {
-	modified := time.Unix(1_800_000_000, 0)
-	for name, want := range map[string]time.Time{
-		"etcd-snapshot-cp-a-1765950000.zip": time.Unix(1_765_950_000, 0), "etcd-snapshot-cp-a-1765950000": time.Unix(1_765_950_000, 0),
-		"before-1.37": modified, "copy-1765950000.db": modified,
+// Each obstacle stops a restore with consent before the first deletion, and fails a drill.
+func TestObstacles(t *testing.T) {
+	t.Parallel()
+	for message, obstacle := range map[string]func(*world){
+		"paused": func(w *world) {
+			w.patch(&clusterv1.Machine{}, "former", `{"metadata":{"annotations":{"cluster.x-k8s.io/paused":""}}}`)
+		},
+		"stranger": func(w *world) {
+			m := w.machines()[0]
+			w.create(&clusterv1.Machine{Spec: m.Spec, ObjectMeta: metav1.ObjectMeta{Name: "stranger", Labels: m.Labels, OwnerReferences: []metav1.OwnerReference{
+				{APIVersion: "example.com/v1", Kind: "Other", Name: "other", UID: "other", Controller: new(true)},
+			}}})
+		},
+		"its own management cluster": func(w *world) { w.selfHosted.Store(true) },
+		"etcd's quota of 100000 bytes": func(w *world) {
+			w.patch(&controlplanev1.RKE2ControlPlane{}, "cp", `{"spec":{"serverConfig":{"etcd":{"customConfig":{"extraArgs":["quota-backend-bytes=100000"]}}}}}`)
+		},
+		"can't use data of version": func(w *world) {
+			w.patch(&controlplanev1.RKE2ControlPlane{}, "cp", `{"spec":{"version":"v1.35.1+rke2r1"}}`)
+		},
+		"absent": func(w *world) {
+			files, err := json.Marshal([]bootstrapv1.File{{Path: "/etc/x", ContentFrom: &bootstrapv1.FileSource{Secret: &bootstrapv1.FileSourceRef{Name: "absent", Key: "x"}}}})
+			w.Expect(err).NotTo(HaveOccurred())
+			w.patch(&controlplanev1.RKE2ControlPlane{}, "cp", `{"spec":{"files":`+string(files)+`}}`)
+		},
 	} {
-		if got := takenAt(bucket.Object{Name: name, Modified: modified}); !got.Equal(want) {
-			t.Errorf("%s: %s", name, got)
-		}
+		t.Run(message, func(t *testing.T) {
+			t.Parallel()
+			w := newWorld(t)
+			obstacle(w)
+			w.request("drill", nightly, drill)
+			w.await("drill", refused, message)
+			w.request("back", nightly, consent)
+			w.await("back", isPending, "The data are verified", message)
+			w.untouched()
+		})
 	}
 }
 
-// The data of a member are restored only without quorum.
-func TestRestoreOfAMemberWithQuorum(t *testing.T) {
-	f := setUp(t)
-	f.setToken(token)
-	f.request(controlplanev1.RestoreSource{NewestMember: &controlplanev1.NewestMember{}})
-	r := f.reconcile()
-	f.Expect(conditions.GetMessage(r, controlplanev1.SnapshotVerifiedCondition)).To(ContainSubstring("the cluster has quorum and needs no restore"))
-}
-
-// A second RKE2Restore waits for the first.
-func TestOneRestoreAtATime(t *testing.T) {
-	f := setUp(t)
-	f.Create(f.Management, &controlplanev1.RKE2Restore{
-		ObjectMeta: metav1.ObjectMeta{Namespace: clustertest.Namespace, Name: "another"},
-		Spec:       controlplanev1.RKE2RestoreSpec{ClusterName: "c", Source: controlplanev1.RestoreSource{File: "x"}},
+// Bad data are a condition, and delete nothing.
+func TestUnusableData(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, func(w *world, _ *controlplanev1.RKE2ControlPlane) {
+		w.setSecret("c-token", map[string][]byte{secrets.ValueKey: []byte("another")})
 	})
-	f.request(controlplanev1.RestoreSource{File: "nightly.zip"})
-	f.Expect(conditions.GetMessage(f.reconcile(), controlplanev1.RestoreCompletedCondition)).To(Equal("Waiting for RKE2Restore another of the same Cluster"))
-	f.Expect(f.s3.Keys()).To(HaveLen(1), "nothing is verified meanwhile")
+	w.Expect(w.bucket.Put(t.Context(), "junk", bytes.NewReader(make([]byte, 8224)), 8224, nil)).To(Succeed())
+	w.request("junk", "junk", drill)
+	w.Expect(conditions.GetReason(w.await("junk", isPending, "not verified"), controlplanev1.SnapshotVerifiedCondition)).To(Equal(controlplanev1.SnapshotDamagedReason))
+
+	w.request("back", nightly, consent)
+	r := w.await("back", isPending, "create Secret rke2-token-"+file.TokenHash(token))
+	w.Expect(conditions.GetMessage(r, controlplanev1.RestoreCompletedCondition)).NotTo(ContainSubstring(token))
+	w.patch(&controlplanev1.RKE2ControlPlane{}, "cp", `{"spec":{"serverConfig":{"etcd":{"backupConfig":{"s3":null}}}}}`)
+	w.await("back", isPending, "set spec.serverConfig.etcd.backupConfig.s3")
+	w.untouched()
 }
 
-// Without a bucket the user learns at once what is missing.
-func TestRestoreNeedsABucket(t *testing.T) {
-	f := setUp(t)
-	cp := f.Scope().ControlPlane
-	cp.Spec.ServerConfig.Etcd.BackupConfig.S3 = nil
-	f.Expect(f.Management.Update(t.Context(), cp)).To(Succeed())
-	f.request(controlplanev1.RestoreSource{File: "nightly.zip"})
-	f.Expect(conditions.GetMessage(f.reconcile(), controlplanev1.SnapshotVerifiedCondition)).To(ContainSubstring("set spec.serverConfig.etcd.backupConfig.s3"))
+// A drill with consent changes nothing, and does not hold up the control plane.
+func TestDrill(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.request("back", nightly, drill, consent)
+	r := w.await("back", controlplanev1.RestoreDrillPassedReason)
+	w.Expect(conditions.IsTrue(r, controlplanev1.RestoreCompletedCondition)).To(BeTrue())
+	w.Expect(r.Status.Snapshot).To(And(HaveField("Version", "v1.36.3+rke2r1"), HaveField("OtherCluster", "")))
+	w.Eventually(w.s3.Keys).Should(onlySnapshots)
+	w.Expect(api.Get(t.Context(), w.key("back-restore"), &corev1.Secret{})).NotTo(Succeed())
+	w.untouched()
+	r.Spec.VerifyOnly = false
+	w.Expect(api.Update(t.Context(), r)).To(MatchError(ContainSubstring("verifyOnly can't change")))
+}
+
+// The data of a neighbour need a consent of their own, and the own token stays available.
+func TestDataOfAnotherCluster(t *testing.T) {
+	t.Parallel()
+	for name, own := range map[string]string{"its token is kept in the namespace": "another", "it has the same token": token} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			w := newWorld(t, func(w *world, _ *controlplanev1.RKE2ControlPlane) {
+				w.setSecret("c-token", map[string][]byte{secrets.ValueKey: []byte(own)})
+				if own == token {
+					authority := etcdtest.NewAuthority(t, t.TempDir())
+					w.setAuthority(secrets.ServerCA, authority.Certificate, authority.Key)
+				}
+				w.Expect(secrets.KeepToken(t.Context(), api, api, w.key("neighbour"), file.TokenHash(token), token)).To(Succeed())
+			})
+			w.request("back", nightly, consent, func(s *controlplanev1.RKE2RestoreSpec) { s.AcceptOtherCluster = "true" })
+			w.Expect(w.await("back", isPending, "another cluster").Status.Snapshot.OtherCluster).To(Equal(w.facts.ClusterID))
+			w.untouched()
+			w.Expect(secrets.LookupToken(t.Context(), api, w.key("c"))).To(Equal(own))
+
+			w.patch(&controlplanev1.RKE2Restore{}, "back", `{"spec":{"acceptOtherCluster":"`+w.facts.ClusterID+`"}}`)
+			w.awaitServer("back")
+			w.Expect(secrets.LookupToken(t.Context(), api, w.key("c"))).To(Equal(token))
+			w.Expect(secrets.LookupCA(t.Context(), api, w.key("c"), secrets.ServerCA)).To(HaveField("Cert", w.serverCA))
+			kept, _, err := secrets.LookupKeptToken(t.Context(), api, w.namespace, file.TokenHash(own))
+			w.Expect(kept, err).To(Equal(own))
+		})
+	}
+}
+
+// The version changes with the start, and not before.
+func TestRestoreVersion(t *testing.T) {
+	t.Parallel()
+	const upgraded = "v1.37.1+rke2r1"
+	w := newWorld(t, func(_ *world, cp *controlplanev1.RKE2ControlPlane) { cp.Spec.Version = upgraded })
+	w.request("back", nightly)
+	w.await("back", isPending, "the data have version v1.36.3+rke2r1", "spec.restoreVersion")
+	w.patch(&controlplanev1.RKE2Restore{}, "back", `{"spec":{"restoreVersion":true}}`)
+	w.Eventually(func() string {
+		return conditions.GetMessage(w.await("back", isPending), controlplanev1.RestoreCompletedCondition)
+	}).Should(HaveSuffix("would be lost"))
+	w.Expect(w.controlPlane().Spec.Version).To(Equal(upgraded))
+	w.patch(&controlplanev1.RKE2Restore{}, "back", `{"spec":{"acceptLossSince":"2025-12-17T05:40:00Z"}}`)
+	w.Expect(w.awaitServer("back").Spec.Version).To(Equal("v1.36.3+rke2r1"))
+	w.Expect(w.controlPlane().Spec.Version).To(Equal("v1.36.3+rke2r1"))
+}
+
+// No server is deleted without the copy, and a lost copy is made again.
+func TestCopyIsLost(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.request("back", nightly)
+	w.await("back", isPending, "would be lost")
+	w.pause(true)
+	copied := w.s3.Keys()[2]
+	w.Expect(w.bucket.Delete(t.Context(), copied[len("prod/"):])).To(Succeed())
+	w.patch(&controlplanev1.RKE2Restore{}, "back", `{"spec":{"acceptLossSince":"2025-12-17T05:40:00Z"}}`)
+	w.pause(false)
+	w.awaitServer("back")
+	w.Expect(w.s3.Keys()).To(ContainElement(copied))
 }

@@ -19,7 +19,7 @@ import (
 	"github.com/drover-project/drover/internal/backup/bucket"
 	"github.com/drover-project/drover/internal/backup/file"
 	"github.com/drover-project/drover/internal/backup/storage"
-	"github.com/drover-project/drover/internal/management/restores"
+	"github.com/drover-project/drover/internal/operation/restore"
 )
 
 const (
@@ -126,7 +126,7 @@ func contains(files []bucket.Object, name string) bool {
 // newest returns the newest snapshots. Prepared copies for restores are none.
 func newest(files []bucket.Object) []bucket.Object {
 	out := slices.DeleteFunc(slices.Clone(files), func(o bucket.Object) bool {
-		return file.TakenAt(o.Name).IsZero() || strings.HasPrefix(o.Name, restores.CopyPrefix)
+		return file.TakenAt(o.Name).IsZero() || strings.HasPrefix(o.Name, restore.CopyPrefix)
 	})
 	slices.SortFunc(out, func(a, b bucket.Object) int {
 		return cmp.Or(file.TakenAt(b.Name).Compare(file.TakenAt(a.Name)), cmp.Compare(a.Name, b.Name))

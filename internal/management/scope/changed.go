@@ -40,7 +40,7 @@ func (s *Scope) reload(ctx context.Context, r client.Reader) (*Scope, client.Obj
 	return now, key, nil
 }
 
-// Changed reads the control plane, its Cluster and its Machines again. The
+// Changed reads the control plane, its Cluster, its Machines and its operation again. The
 // result describes the first difference from the Scope that decisions depend on, and
 // is empty if there is no difference. The reader must not be cached. Newer then contains
 // the objects, so that a cache can catch up.
@@ -61,7 +61,12 @@ func (s *Scope) Changed(ctx context.Context, live client.Reader) (string, error)
 	if changed := s.ownerChanged(now); changed != "" {
 		return changed, nil
 	}
-	return s.machinesChanged(now), nil
+	if changed := s.machinesChanged(now); changed != "" || s.Operation == nil {
+		return changed, nil
+	}
+	changed, newer, err := s.Operation.Changed(ctx, live, s.ControlPlane.Namespace)
+	s.Newer = append(s.Newer, newer...)
+	return changed, err
 }
 
 // ownerChanged compares the control plane and its Cluster.

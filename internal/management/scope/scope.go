@@ -15,6 +15,7 @@ import (
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/operation"
 )
 
 // ErrNoCluster means that the control plane has no owner Cluster, or that the
@@ -55,15 +56,15 @@ type Scope struct {
 	// annotation, and no Secret contains the certificate authority for access to
 	// etcd.
 	EtcdInaccessible bool
-	// Restore is the restore that is requested or in progress, nil for none.
-	Restore *Restore
+	// Operation is the operation that is requested or in progress, nil for none.
+	Operation *operation.Operation
 	// Newer are objects that an action has read or written after the Scope was loaded. A new
 	// Machine has no creation timestamp, a deleted one has a deletion timestamp.
 	Newer []client.Object
 }
 
 // Load reads the Scope of a control plane. The reader cached may be cached even if c
-// is not. It provides RKE2Restores and what does not change after the creation: the
+// is not. It provides the requests of operations and what does not change after the creation: the
 // CRDs of infrastructure kinds, the infrastructure template, and the RKE2Configs and
 // infrastructure machines of existing Machines. The reader c confirms that such an
 // object does not exist. If an object of a single Machine can't be read, the error is
@@ -96,10 +97,15 @@ func Load(ctx context.Context, c, cached client.Reader, cp *controlplanev1.RKE2C
 	if s.EtcdInaccessible, err = lacksEtcdAccess(ctx, c, cp, s.ClusterKey()); err != nil {
 		return nil, err
 	}
-	if s.Restore, err = FindRestore(ctx, c, cached, cp, cluster.Name); err != nil {
+	if s.Operation, err = s.Subject().Find(ctx, c, cached); err != nil {
 		return nil, err
 	}
 	return s, nil
+}
+
+// Subject returns the objects that show which operations have started.
+func (s *Scope) Subject() operation.Subject {
+	return operation.Subject{Cluster: s.Cluster.Name, ControlPlane: s.ControlPlane, Machines: s.Machines}
 }
 
 // Machines lists the control-plane Machines of a cluster, split into the

@@ -1,0 +1,41 @@
+package restore
+
+import (
+	"context"
+	"time"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/operation"
+	"github.com/drover-project/drover/internal/plan"
+)
+
+// drill verifies the data, and asks the planner what would stop a restore of these data. Only
+// the status keeps the result.
+func (r *Reconciler) drill(ctx context.Context, object *controlplanev1.RKE2Restore, s *scope.Scope) (time.Duration, error) {
+	record, retry, failure := r.attempt(ctx, object, s)
+	if record != nil {
+		defer r.deleteFromBucket(ctx, s, record.Copy)
+	}
+	if failure != nil {
+		record = nil
+	}
+	s.Operation = &operation.Operation{Name: object.Name, Request: operation.RequestOf(object), Record: record}
+	seen, err := r.Observe(ctx, s)
+	if err != nil {
+		return 0, err
+	}
+	obstacle, blocked := plan.RestoreObstacle(seen)
+	_, refused := plan.Decide(seen).Action.(model.RefuseRestore)
+	switch {
+	case failure != nil && !refused:
+		return retry, r.report(ctx, object, failed(failure))
+	case blocked && !obstacle.NeedsOperator && !refused:
+		return retry, r.report(ctx, object, drilled(s, record, controlplanev1.RestorePendingReason, obstacle))
+	case blocked:
+		return 0, r.report(ctx, object, drilled(s, record, controlplanev1.RestoreRefusedReason, obstacle))
+	default:
+		return 0, r.report(ctx, object, drilled(s, record, controlplanev1.RestoreDrillPassedReason, model.Wait{}))
+	}
+}

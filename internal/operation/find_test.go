@@ -1,0 +1,143 @@
+package operation_test
+
+import (
+	"context"
+	"fmt"
+	"testing"
+	"time"
+
+	. "github.com/onsi/gomega"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/operation"
+	"github.com/drover-project/drover/internal/workload/clustertest"
+)
+
+func request() *controlplanev1.RKE2Restore {
+	return &controlplanev1.RKE2Restore{
+		ObjectMeta: metav1.ObjectMeta{Namespace: clustertest.Namespace, Name: "back", UID: "this"},
+		Spec:       controlplanev1.RKE2RestoreSpec{ClusterName: "c", Source: controlplanev1.RestoreSource{File: "a"}},
+	}
+}
+
+// The phase of a request for each combination of witnesses that a user, a tool or a crash
+// can leave behind.
+func TestState(t *testing.T) {
+	const firstFormat = `{"copy":"restore-back-0123456789abcdef","takenAt":"2026-01-01T21:04:05Z","sizeBytes":1,"revision":2`
+	record := func(phase, source, uid string) string {
+		return fmt.Sprintf(`{"cluster":"c","phase":%q,"source":%q,"request":%q,"copy":"x"}`, phase, source, uid)
+	}
+	for name, c := range map[string]struct {
+		record                      string
+		named, machine, noMachines  bool
+		listed                      operation.Phase
+		listedSource                string
+		showsCompleted, nameIsTaken bool
+		want                        operation.Phase
+	}{
+		"nothing":                                {want: operation.Requested},
+		"verified":                               {record: record("Verified", "file:a", "this"), want: operation.Verified},
+		"verified for a deleted object":          {record: record("Verified", "file:a", "former"), want: operation.Requested},
+		"verified for another source":            {record: record("Verified", "file:b", "former"), want: operation.Requested},
+		"canceled":                               {record: record("Canceled", "file:a", "this"), want: operation.Requested},
+		"a crash within the start":               {record: record("Started", "file:a", "this"), want: operation.Verified},
+		"a crash within the start, and a cancel": {record: record("Started", "file:a", "former"), want: operation.Requested},
+		"started":                                {record: record("Started", "file:a", "this"), named: true, want: operation.Started},
+		"started and moved":                      {record: record("Started", "file:a", "former"), named: true, want: operation.Started},
+		"started, and the annotations are lost":  {record: record("Started", "file:a", "this"), machine: true, want: operation.Started},
+		"started for another source":             {record: record("Started", "file:b", "former"), named: true, want: operation.Refused, nameIsTaken: true},
+		"started, and the record is lost":        {named: true, want: operation.Refused},
+		"only a Machine remembers":               {machine: true, want: operation.Refused},
+		"nothing is left to delete":              {named: true, noMachines: true, want: operation.Requested},
+		"completed":                              {record: record("Completed", "file:a", "former"), want: operation.Completed},
+		"completed for another source":           {record: record("Completed", "newestMember", "former"), want: operation.Refused, nameIsTaken: true},
+		"completed for another cluster":          {record: `{"cluster":"d","phase":"Completed","source":"file:a"}`, want: operation.Refused, nameIsTaken: true},
+		"only the list remembers":                {listed: operation.Completed, listedSource: "file:a", named: true, noMachines: true, want: operation.Completed},
+		"the list has another source":            {listed: operation.Completed, listedSource: "file:b", want: operation.Refused, nameIsTaken: true},
+		"an old backup of the record":            {record: record("Started", "file:a", "this"), named: true, listed: operation.Completed, want: operation.Completed},
+		"only the status remembers":              {showsCompleted: true, named: true, noMachines: true, want: operation.Completed},
+		"another Secret has the name":            {record: "password", want: operation.Refused, nameIsTaken: true},
+		"first format, verified":                 {record: firstFormat + "}", want: operation.Requested},
+		"first format, started":                  {record: firstFormat + "}", named: true, want: operation.Started},
+		"first format, completed":                {record: firstFormat + `,"completed":true}`, named: true, want: operation.Completed},
+	} {
+		t.Run(name, func(t *testing.T) {
+			g, w, object := NewWithT(t), clustertest.New(t, 0), request()
+			if !c.noMachines {
+				w.AddServer(0)
+			}
+			s := w.Scope().Subject()
+			if c.record != "" {
+				w.AddSecret("back-restore", map[string][]byte{"record": []byte(c.record)})
+			}
+			if c.named {
+				s.ControlPlane.Annotations = map[string]string{controlplanev1.RestoreAnnotation: "back"}
+			}
+			if c.machine {
+				s.Machines["m0"].Annotations[controlplanev1.RestoreAnnotation] = "back"
+			}
+			if c.listed != "" {
+				operation.ListEnd(s.ControlPlane, "back", c.listedSource, c.listed)
+			}
+			if c.showsCompleted {
+				object.Status.Conditions = []metav1.Condition{{Type: controlplanev1.RestoreCompletedCondition, Status: metav1.ConditionTrue}}
+			}
+			o, err := s.State(t.Context(), w.Management, "back", operation.RequestOf(object))
+			g.Expect(err).NotTo(HaveOccurred())
+			g.Expect(o.Phase()).To(Equal(c.want))
+			g.Expect(o.NameTaken).To(Equal(c.nameIsTaken))
+		})
+	}
+}
+
+// An operator sees a restore without the permission to read Secrets. An action is refused if
+// the object or the record has changed. A restore that has started continues without its object.
+func TestFind(t *testing.T) {
+	g, w, object := NewWithT(t), clustertest.New(t, 0), request()
+	s := w.Scope().Subject()
+	find := func(r client.Reader) *operation.Operation {
+		found, err := s.Find(t.Context(), r, r)
+		g.Expect(err).NotTo(HaveOccurred())
+		return found
+	}
+	changed := func(o *operation.Operation) string {
+		text, _, err := o.Changed(t.Context(), w.Management, clustertest.Namespace)
+		g.Expect(err).NotTo(HaveOccurred())
+		return text
+	}
+	record := &operation.Record{Source: "file:a", Request: "this", Data: operation.Data{Copy: "x", TakenAt: time.Unix(1, 0)}}
+	save := func(phase operation.Phase) {
+		record.Phase = phase
+		g.Expect(record.Save(t.Context(), w.Management, w.Cluster, "back")).Error().NotTo(HaveOccurred())
+	}
+	g.Expect(find(w.Management)).To(BeNil())
+	w.Create(w.Management, object)
+	g.Expect(find(w.Management).Phase()).To(Equal(operation.Requested))
+
+	save(operation.Verified)
+	object.Status.Conditions = []metav1.Condition{{Type: controlplanev1.SnapshotVerifiedCondition, Status: metav1.ConditionTrue, Reason: "Verified", LastTransitionTime: metav1.Now()}}
+	object.Status.Snapshot.Version = "v1.36.3+rke2r1"
+	g.Expect(w.Management.Status().Update(t.Context(), object)).To(Succeed())
+	operator := interceptor.NewClient(w.Management, interceptor.Funcs{Get: func(_ context.Context, _ client.WithWatch, key client.ObjectKey, _ client.Object, _ ...client.GetOption) error {
+		return apierrors.NewForbidden(corev1.Resource("secrets"), key.Name, nil)
+	}})
+	g.Expect(find(operator).Record.Version).To(Equal("v1.36.3+rke2r1"))
+
+	seen := find(w.Management)
+	g.Expect(changed(seen)).To(BeEmpty())
+	save(operation.Started)
+	g.Expect(changed(seen)).NotTo(BeEmpty())
+	seen = find(w.Management)
+	g.Expect(w.Management.Delete(t.Context(), object)).To(Succeed())
+	g.Expect(changed(seen)).NotTo(BeEmpty())
+
+	s.ControlPlane.Annotations = map[string]string{controlplanev1.RestoreAnnotation: "back"}
+	g.Expect(find(w.Management).Phase()).To(Equal(operation.Started))
+	save(operation.Completed)
+	g.Expect(find(w.Management)).To(BeNil())
+}
