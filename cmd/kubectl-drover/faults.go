@@ -35,6 +35,9 @@ var faultFlags = [len(environment.Budget{})]struct{ name, usage string }{
 	environment.RestoreRequest:      {"restores", "Maximum number of restores that a user requests"},
 	environment.StorageOutage:       {"storage-outages", "Maximum number of times the bucket with the restored data is unreachable"},
 	environment.RestoreFailure:      {"restore-failures", "Maximum number of servers on which RKE2 fails to restore the data"},
+	environment.RestoreCancel:       {"restore-cancels", "Maximum number of restores that a user cancels before the start"},
+	environment.CopyLoss:            {"copy-losses", "Maximum number of started restores whose copy is deleted from the bucket"},
+	environment.DoubtfulData:        {"doubtful-data", "Maximum number of restores whose data belong to another cluster, or are older than a snapshot"},
 	environment.EtcdReset:           {"etcd-resets", "Maximum number of times a user resets etcd by hand"},
 }
 

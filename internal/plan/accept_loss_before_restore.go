@@ -9,11 +9,14 @@ import (
 	"github.com/drover-project/drover/internal/model"
 )
 
+// AcceptLossBeforeRestore is the name of the rule that waits for the consent to a restore.
+const AcceptLossBeforeRestore = "accept_loss_before_restore"
+
 // acceptLossBeforeRestore starts no restore that may lose data, or that brings the data of
 // another cluster, without the consent of the user. The rule asks only when nothing else
 // prevents the start, so that a consent takes effect at once.
 var acceptLossBeforeRestore = Rule{
-	Name: "accept_loss_before_restore",
+	Name: AcceptLossBeforeRestore,
 	Why:  "A restore loses all changes after the time of the snapshot. The data of another cluster also replace the certificate authorities and the tokens.",
 	Next: "all servers are deleted, and a new server starts with the restored data",
 	Options: []string{

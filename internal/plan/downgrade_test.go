@@ -23,6 +23,7 @@ func TestNoDowngrade(t *testing.T) {
 		{name: "no missing server", given: healthy(2, replicas(3), lowered), rule: rule},
 		{name: "no remediation", given: healthy(3, lowered, dead(2), marked), rule: rule},
 		{name: "no replacement of a deleted server", given: healthy(3, lowered, deleting(1, model.PhaseWaitingForPreDrain)), rule: "replacement_before_drain", blames: "cp"},
+		{name: "no deletion of a joining server", given: healthy(3, joining(4), lowered, deleting(1, model.PhaseWaitingForPreDrain)), rule: "replacement_before_drain", blames: "cp-4"},
 		{name: "a rollout is reverted", given: healthy(3, lowered, reverts), action: model.CreateMachine{Purpose: model.Surge}},
 		{name: "a restore brings back the version", given: healthy(3, lowered, restoring(accepted)), action: start},
 	})

@@ -9,7 +9,8 @@ import (
 // respond. No server is deleted while a new server can't be created.
 var removeFormerServersBeforeRestore = Rule{
 	Name: "remove_former_servers_before_restore",
-	Why:  "A former server that comes back would be a second cluster with the same name, address and certificates.",
+	Why: "A former server that comes back would be a second cluster with the same name, address and certificates. " +
+		"A deletion can't be undone, so everything that the new server needs is checked first.",
 	Next: "a new server starts with the restored data",
 	Options: []string{
 		"before the start, correct what is named as a blocker: until then no server is deleted",

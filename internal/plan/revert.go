@@ -26,6 +26,9 @@ func (v *view) needNotJoin(m *model.Machine) bool {
 	if !m.NodeAbsent || !v.isUndesired(m) || m.UpToDate() && v.ControlPlane.Datastore == model.Inaccessible || v.isOnlyVoter(m) {
 		return false
 	}
+	if _, lower := v.downgrade(); lower {
+		return false
+	}
 	// A Node that only lacks its provider ID may run pods, so its replacement is a rollout.
 	member, _ := v.MemberOf(m.Name)
 	return member.Node == "" || len(v.replacementHeld()) == 0

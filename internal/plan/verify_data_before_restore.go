@@ -14,7 +14,7 @@ var verifyDataBeforeRestore = Rule{
 	Next: "all servers are deleted, and a new server starts with the restored data",
 	Options: []string{
 		"before the start, delete the RKE2Restore to cancel the restore",
-		supersede,
+		"after the start, " + supersede,
 		"check the bucket and its credentials: spec.serverConfig.etcd.backupConfig.s3 of the control plane",
 	},
 	exempt: true,

@@ -95,6 +95,9 @@ func (w *World) create() outcome {
 	if out.breach == "" {
 		out.breach = w.snapshotBreach(0)
 	}
+	if w.VersionLowered {
+		out.breach = downgrade
+	}
 	s := PreDrainHook | PreTerminateHook
 	s.SetMachine(Staying)
 	s.setDefect(w.Defect)
@@ -125,6 +128,9 @@ func (w *World) deleteMachine(on int) outcome {
 	out := outcome{done: true, breach: w.orderBreach(on)}
 	if out.breach == "" {
 		out.breach = w.snapshotBreach(*s)
+	}
+	if _, staying := w.machines(); w.VersionLowered && !w.WholeDeleted && staying <= int(w.Replicas) {
+		out.breach = downgrade
 	}
 	returns := s.Has(NodeRef) && s.Host() == Unresponsive && !w.looksHealthy(*s) && *s&(Marked|Superseded) == 0 || s.Has(Forgotten) && s.Host() == Up
 	if returns && !w.WholeDeleted {

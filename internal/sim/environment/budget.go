@@ -51,6 +51,14 @@ const (
 	StorageOutage
 	// RestoreFailure: RKE2 fails to start with the restored data.
 	RestoreFailure
+	// RestoreCancel: a user deletes the RKE2Restore before the start, and may have lowered
+	// spec.version for the restore.
+	RestoreCancel
+	// CopyLoss: the copy of a started restore is deleted from the bucket.
+	CopyLoss
+	// DoubtfulData: the data belong to another cluster, or the bucket has newer data than
+	// the member.
+	DoubtfulData
 	// EtcdReset: a user resets etcd on one server by hand, and lets the others join
 	// again.
 	EtcdReset

@@ -26,16 +26,16 @@ const (
 	enumeration = 1<<4 - 1
 )
 
-func (w *World) switches() [9]*bool {
-	return [...]*bool{&w.Initialized, &w.RemovalsIgnored, &w.WholeDeleted, &w.Paused, &w.ClientPorts, &w.External, &w.Inaccessible, &w.Firewall, &w.Placeholder}
+func (w *World) switches() [10]*bool {
+	return [...]*bool{&w.Initialized, &w.RemovalsIgnored, &w.WholeDeleted, &w.Paused, &w.ClientPorts, &w.External, &w.Inaccessible, &w.Firewall, &w.Placeholder, &w.VersionLowered}
 }
 
-func (v *View) switches() [9]*bool {
-	return [...]*bool{&v.Initialized, &v.WholeDeleted, &v.Paused, &v.External, &v.Inaccessible, &v.Firewall, &v.Placeholder, &v.EtcdUnknown, &v.WorkloadUnknown}
+func (v *View) switches() [10]*bool {
+	return [...]*bool{&v.Initialized, &v.WholeDeleted, &v.Paused, &v.External, &v.Inaccessible, &v.Firewall, &v.Placeholder, &v.EtcdUnknown, &v.WorkloadUnknown, &v.VersionLowered}
 }
 
-func (o *Operation) switches() [4]*bool {
-	return [...]*bool{&o.LossAccepted, &o.StorageAway, &o.FormerNodes, &o.FromMember}
+func (o *Operation) switches() [9]*bool {
+	return [...]*bool{&o.LossAccepted, &o.StorageAway, &o.FormerNodes, &o.FromMember, &o.NewerSnapshot, &o.OtherCluster, &o.OtherClusterAccepted, &o.Supersedes, &o.CopyGone}
 }
 
 // Pack appends a World.
@@ -74,7 +74,7 @@ func (c Codec) Unpack(words []uint64) World {
 // PackView appends a View, like a World with an empty Budget.
 func (c Codec) PackView(out []uint64, v *View) []uint64 {
 	switches := v.switches()
-	out = append(out, uint64(v.Replicas)|uint64(v.Surge)<<surgeAt|uint64(v.RolloutSnapshot)<<snapshotAt|
+	out = append(out, uint64(v.Replicas)|uint64(v.Surge)<<surgeAt|uint64(v.RolloutSnapshot)<<snapshotAt|uint64(v.Survivors)<<variantAt|
 		packSwitches(switches[:]...)<<switchesAt|v.Operation.pack()<<operationAt)
 	for _, s := range v.Servers[:c.Servers] {
 		out = append(out, uint64(s))

@@ -105,6 +105,7 @@ var faultOf = map[Kind]Fault{
 	HostStartsEarly: EarlyStart, KubeletRestarts: KubeletRestart, MachinePaused: MachinePause, UserPauses: Pause, UserDeletes: UserDelete,
 	UserScalesUp: ScaleUp, UserScalesDown: ScaleDown, UserUpgrades: Upgrade, UserDeletesAll: WholeDelete,
 	UserRestores: RestoreRequest, UserRestoresMember: RestoreRequest, StorageFails: StorageOutage, RestoreFails: RestoreFailure, EtcdResets: EtcdReset,
+	UserCancels: RestoreCancel, UserCancelsRollback: RestoreCancel, CopyDisappears: CopyLoss, OtherClusterFound: DoubtfulData, NewerSnapshotFound: DoubtfulData,
 	UserBreaksJoin: BadChange, UserBreaksEtcd: BadChange, UserBreaksAPIServer: BadChange, UserBreaksScheduler: BadChange, UserBreaksKubelet: BadChange,
 	SpecMatchesAgain: BadChange, UserChangesSurge: SurgeChange, ComponentFails: ComponentFailure, FirewallRefuses: FirewallRule,
 }
@@ -136,7 +137,7 @@ func (w *World) applyFault(st Step) {
 		w.WholeDeleted = true
 	case UserPauses:
 		w.Paused = true
-	case UserRestores, UserRestoresMember, StorageFails:
+	case UserRestores, UserRestoresMember, UserCancels, UserCancelsRollback, OtherClusterFound, NewerSnapshotFound, CopyDisappears, StorageFails:
 		w.applyOperation(st.Kind)
 	case EtcdResets:
 		w.resetEtcd(st.Server)

@@ -103,6 +103,9 @@ func (s Server) remains() bool {
 	return s.Machine() == Staying || s.Machine() == Deleting && s.Has(PreDrainHook|PreTerminateHook) && s.Host() != Deleted
 }
 
+// downgrade is the breach of I25.
+const downgrade = "I25: a server is created or replaced with a lower version than that of all servers"
+
 // orderBreach checks I16: no healthy server is replaced before a failed server.
 func (w *World) orderBreach(on int) string {
 	s := w.Servers[on]
@@ -159,8 +162,7 @@ func (r Assumptions) StepBreach(st Step, before, after *World) string {
 			return "I2: the removal that Drover requested from RKE2 costs the quorum"
 		}
 	}
-	// With the restore, a user cancels the only way out of an earlier loss.
-	return lossBreach(after, !st.Progress() || r.HooksGetLost || st.Kind == UserCancels)
+	return lossBreach(after, !st.Progress() || r.HooksGetLost)
 }
 
 // AwaitsOperator reports whether an operator has to act, although every server
@@ -194,7 +196,7 @@ func (w *World) AtGoal() bool {
 		}
 		n++
 	}
-	return n == int(w.Replicas) && (w.External || w.Leader() >= 0) && !w.Operation.active() && !w.Placeholder
+	return n == int(w.Replicas) && (w.External || w.Leader() >= 0) && !w.Operation.active() && !w.Placeholder && !w.VersionLowered
 }
 
 // DecisionBreach checks the invariants that concern a decision alone: I6 and

@@ -30,6 +30,9 @@ func (r Assumptions) mistakeSteps(out []Step, w *World) []Step {
 	if w.WholeDeleted {
 		return out
 	}
+	if w.VersionLowered {
+		out = add(out, UserRaisesVersion, -1)
+	}
 	if w.FaultsLeft[SurgeChange] > 0 && (w.Replicas > 1 || r.Observed) {
 		out = add(out, UserChangesSurge, -1)
 	}

@@ -30,7 +30,7 @@ func (s *Server) normalize() {
 		s.Clear(PodsStopped | KubeletFailed | EtcdFailed | Joined)
 	}
 	if s.Machine() == NoMachine {
-		*s &= 7<<hostAt | Joined | PodsStopped | KubeletFailed | EtcdFailed | NodeRef | 7<<nodeAt | 3<<memberAt | Leader | Unmatched
+		*s &= 7<<hostAt | Joined | PodsStopped | KubeletFailed | EtcdFailed | NodeRef | 7<<nodeAt | 3<<memberAt | Leader | Unmatched | Ahead
 		if !s.Listed() {
 			*s = 0 // the remains of a Node have no effect
 			return

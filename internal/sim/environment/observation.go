@@ -80,11 +80,21 @@ func inOrder[T cmp.Ordered](value *[MaxServers]T) [MaxServers]int {
 
 func (v *View) controlPlane() model.ControlPlane {
 	return model.ControlPlane{
-		Namespace: "default", Name: "cp", Replicas: int(v.Replicas), MaxSurge: int(v.Surge), Version: "v1.36.3+rke2r1",
+		Namespace: "default", Name: "cp", Replicas: int(v.Replicas), MaxSurge: int(v.Surge), Version: v.version(),
 		Problems: v.problems(), Deleting: v.WholeDeleted, Initialized: v.Initialized, Datastore: v.datastore(),
 		ExcludeFromLoadBalancers: true, LoadBalancerSettle: loadBalancerSettle,
 		Remediation: model.RemediationPolicy{SingleServer: true},
 	}
+}
+
+// serverVersion is the version of all servers.
+const serverVersion = "v1.36.3+rke2r1"
+
+func (v *View) version() string {
+	if v.VersionLowered {
+		return "v1.35.7+rke2r1"
+	}
+	return serverVersion
 }
 
 // problems returns the one fault of the spec that a scale down can cause.
@@ -134,7 +144,7 @@ func (v *View) machine(i int, n *Names) model.Machine {
 	sight := v.Servers[i]
 	s := sight.Server()
 	m := model.Machine{
-		Name: n.Machine[i], UID: n.Machine[i], Created: Now.Add(-longAgo + time.Duration(n.Age[i])*time.Second), Version: "v1.36.3+rke2r1",
+		Name: n.Machine[i], UID: n.Machine[i], Created: Now.Add(-longAgo + time.Duration(n.Age[i])*time.Second), Version: serverVersion,
 		PreDrainHook: s.Has(PreDrainHook), PreTerminateHook: s.Has(PreTerminateHook),
 		Restored: s.Has(Restored), InfrastructureReady: s.Has(Provisioned), InfrastructureGone: model.Known(sight&hostDeleted != 0, Now),
 	}
@@ -145,7 +155,7 @@ func (v *View) machine(i int, n *Names) model.Machine {
 		m.UnreachableFor = longAgo
 	}
 	m.MemberForgotten = s.Has(Forgotten) && !v.WorkloadUnknown && !v.EtcdUnknown
-	if s.Has(Outdated) {
+	if s.Has(Outdated) || v.VersionLowered {
 		m.Outdated = outdatedVersion
 	}
 	m.Superseded, m.DrainSkipped = s.Has(Superseded), s.Has(DrainSkipped)

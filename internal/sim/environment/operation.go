@@ -40,10 +40,19 @@ type Operation struct {
 	FormerNodes bool
 	// FromMember is true for a restore of the data of a surviving member.
 	FromMember bool
+	// NewerSnapshot is true if the bucket has newer data than that member.
+	NewerSnapshot bool
+	// OtherCluster is true for the data of another cluster, OtherClusterAccepted when the
+	// user has confirmed that.
+	OtherCluster, OtherClusterAccepted bool
+	// Supersedes is true until the start if another restore has started before.
+	Supersedes bool
+	// CopyGone is true when the copy of the restore that has started is deleted for good.
+	CopyGone bool
 }
 
 // operationFlags are the flags of a Server that end with the operation.
-const operationFlags = Restored
+const operationFlags = Restored | FormerRestored | Ahead
 
 // behavior is what the model knows of one kind of operation. The functions take values:
 // a pointer would move every World of an exploration to the heap.
@@ -61,6 +70,8 @@ type behavior struct {
 	normalize func(w World) World
 	// recovers reports whether the operation leads to the goal without quorum.
 	recovers func(w World) bool
+	// look adds to a View what Drover sees only during the operation.
+	look func(w World, v View) View
 	// observation returns the slot for the planner. sighting is the reverse, and returns
 	// the empty slot for another kind.
 	observation func(v View) model.Operation
@@ -70,7 +81,7 @@ type behavior struct {
 var behaviors = [numOperations]behavior{
 	Restore: {
 		replacesData: true, steps: restoreSteps, apply: applyRestore, act: actInRestore, normalize: normalizeRestore,
-		recovers: restoreRecovers, observation: restoreObservation, sighting: restoreSighting,
+		recovers: restoreRecovers, look: lookAtRestore, observation: restoreObservation, sighting: restoreSighting,
 	},
 }
 
@@ -85,7 +96,7 @@ func (o Operation) deletesServers() bool { return o.Stage == Started && o.replac
 
 // recorded returns the part of the slot that the management cluster shows.
 func (o Operation) recorded() Operation {
-	o.StorageAway, o.FormerNodes = false, false
+	o.StorageAway, o.FormerNodes, o.CopyGone = false, false, false
 	return o
 }
 
@@ -128,6 +139,12 @@ func (w *World) normalizeOperation() {
 
 func (w *World) operationRecovers() bool {
 	return w.Operation.active() && behaviors[w.Operation.Kind].recovers(*w)
+}
+
+func (w *World) lookAtOperation(v *View) {
+	if w.Operation.active() {
+		*v = behaviors[w.Operation.Kind].look(*w, *v)
+	}
 }
 
 // operation returns the slot for the planner.

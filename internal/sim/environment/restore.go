@@ -1,33 +1,64 @@
 package environment
 
+import "slices"
+
 // restoreSteps are the steps of the user who requests a restore, and of the
 // storage with the data.
 func restoreSteps(out []Step, w World) []Step {
 	o := w.Operation
-	if !o.active() && !w.External && w.FaultsLeft[RestoreRequest] > 0 {
+	if w.External {
+		return out
+	}
+	if w.FaultsLeft[RestoreRequest] > 0 && (!o.active() || o.Stage == Started && !o.StorageAway) {
 		out = add(out, UserRestores, -1)
-		if w.Initialized {
+		if w.Initialized && (!o.active() || w.survives()) {
 			out = add(out, UserRestoresMember, -1)
 		}
 	}
-	if o.Kind != Restore || w.External {
+	if o.Kind != Restore {
 		return out
 	}
-	if o.Stage == Unverified && !o.StorageAway && (!o.FromMember || w.survives()) {
-		out = add(out, DataAreVerified, -1)
-	}
 	switch {
-	case o.Stage == Started:
-	case o.FromMember && w.Quorum():
-		out = add(out, UserCancels, -1)
-	case !o.FromMember && !o.LossAccepted:
-		out = add(out, UserAcceptsLoss, -1)
+	case o.Stage != Started:
+		out = stepsBeforeStart(out, &w)
+	case !o.CopyGone && w.FaultsLeft[CopyLoss] > 0:
+		out = add(out, CopyDisappears, -1)
+	case o.CopyGone && !o.StorageAway && w.restoredServer() == 0:
+		out = add(out, UserSupersedes, -1)
 	}
 	if o.StorageAway {
 		return add(out, StorageReturns, -1)
 	}
 	if w.FaultsLeft[StorageOutage] > 0 {
 		out = add(out, StorageFails, -1)
+	}
+	return out
+}
+
+// stepsBeforeStart are the verification of the data, and the answers of the user.
+func stepsBeforeStart(out []Step, w *World) []Step {
+	o := w.Operation
+	if o.Stage == Unverified && !o.StorageAway && (!o.FromMember || w.survives()) {
+		out = add(out, DataAreVerified, -1)
+	}
+	if o.OtherCluster && !o.OtherClusterAccepted {
+		out = add(out, UserAcceptsOtherCluster, -1)
+	}
+	if !o.LossAccepted {
+		out = add(out, UserAcceptsLoss, -1)
+	}
+	if w.FaultsLeft[DoubtfulData] > 0 && !o.OtherCluster && !o.NewerSnapshot {
+		if o.FromMember {
+			out = add(out, NewerSnapshotFound, -1)
+		} else {
+			out = add(out, OtherClusterFound, -1)
+		}
+	}
+	if w.FaultsLeft[RestoreCancel] > 0 {
+		out = add(out, UserCancels, -1)
+		if w.Initialized && !o.Supersedes {
+			out = add(out, UserCancelsRollback, -1)
+		}
 	}
 	return out
 }
@@ -41,19 +72,40 @@ func (w *World) survives() bool {
 
 func applyRestore(w World, k Kind) World {
 	switch o := &w.Operation; k {
-	case UserRestores, UserRestoresMember:
-		*o = Operation{Kind: Restore, FromMember: k == UserRestoresMember}
-	case UserCancels:
-		*o = Operation{}
+	case UserRestores, UserRestoresMember, UserSupersedes:
+		if o.active() {
+			o.Stage, o.Supersedes = Verified, true // until then, the slot shows the started restore
+		}
+		o.Kind, o.FromMember = Restore, k == UserRestoresMember
+	case UserCancels, UserCancelsRollback:
+		o.withdraw()
+		w.VersionLowered = w.VersionLowered || k == UserCancelsRollback
 	case DataAreVerified:
 		o.Stage = Verified
+	case OtherClusterFound:
+		o.OtherCluster = true
+	case NewerSnapshotFound:
+		o.NewerSnapshot = true
 	case UserAcceptsLoss:
 		o.LossAccepted = true
+	case UserAcceptsOtherCluster:
+		o.OtherClusterAccepted = true
 	case StorageFails, StorageReturns:
 		o.StorageAway = k == StorageFails
+	case CopyDisappears:
+		o.CopyGone = true
 	default:
 	}
 	return w
+}
+
+// withdraw ends a restore before its start. A restore that was to be superseded goes on.
+func (o *Operation) withdraw() {
+	if o.Supersedes {
+		o.Stage = Started
+		return
+	}
+	*o = Operation{}
 }
 
 // restoredServer returns the server that starts with the restored data, 0 for none.
@@ -66,23 +118,53 @@ func (w *World) restoredServer() Server {
 	return 0
 }
 
-// restoreRecovers is false for a member that can't be copied, and after the restored server
-// has registered: that server needs quorum like any other.
-func restoreRecovers(w World) bool {
-	return !w.restoredServer().Has(NodeRef) && (!w.Operation.FromMember || w.Operation.Stage != Unverified)
+// acceptsWrites reports whether etcd has quorum and a leader. During an election, no
+// member can tell the quorum from its loss, and no member gets new data.
+func (w *World) acceptsWrites() bool { return w.Quorum() && w.Leader() >= 0 }
+
+// survivors returns what the members say that run.
+func (w *World) survivors() Survivors {
+	switch {
+	case !w.Operation.FromMember:
+		return SurvivorsAgree
+	case w.acceptsWrites():
+		return SurvivorHasLeader
+	case slices.ContainsFunc(w.Servers[:], func(s Server) bool { return s.Has(Ahead) && s.healthyVoter() }):
+		return SurvivorIsAhead
+	default:
+		return SurvivorsAgree
+	}
 }
 
-// normalizeRestore removes what has no effect after the start: the consent, and the former
-// etcd cluster when its servers are deleted.
-func normalizeRestore(w World) World {
-	if w.Operation.Stage != Started {
-		return w
+// restoreRecovers is false for a member that can't be copied or is refused, and after the
+// restored server has registered: that server needs quorum like any other.
+func restoreRecovers(w World) bool {
+	o := w.Operation
+	if o.Stage != Started && (!o.FromMember || o.Stage == Verified && w.survivors() == SurvivorsAgree) {
+		return true
 	}
+	return (o.Stage == Started || o.Supersedes) && !w.restoredServer().Has(NodeRef)
+}
+
+// normalizeRestore marks the members that get newer data than the copy. It removes what has
+// no effect after the start: the request, and the former etcd cluster when its servers are
+// deleted.
+func normalizeRestore(w World) World {
+	o := &w.Operation
+	if o.Stage == Started {
+		*o = Operation{Kind: Restore, Stage: Started, StorageAway: o.StorageAway, FormerNodes: o.FormerNodes, CopyGone: o.CopyGone}
+		w.Placeholder = false
+	}
+	outruns := o.FromMember && o.Stage == Verified && w.acceptsWrites()
 	for i := range w.Servers {
-		if w.Servers[i].Machine() == NoMachine {
-			w.Servers[i] = 0
+		switch s := &w.Servers[i]; {
+		case s.Machine() == NoMachine && (o.Stage == Started || o.Supersedes):
+			*s = 0
+		case !o.FromMember:
+			s.Clear(Ahead)
+		case outruns && s.healthyVoter():
+			s.Set(Ahead)
 		}
 	}
-	w.Operation.LossAccepted, w.Operation.FromMember, w.Placeholder = false, false, false
 	return w
 }

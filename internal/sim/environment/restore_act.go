@@ -1,5 +1,7 @@
 package environment
 
+import "slices"
+
 func actInRestore(w World, v Verb) (World, outcome) {
 	var out outcome
 	switch v {
@@ -18,31 +20,57 @@ func actInRestore(w World, v Verb) (World, outcome) {
 	return w, out
 }
 
-// startRestore checks that the data are safe before the first server is deleted.
+// startRestore also ends a superseded restore, whose server becomes a former server.
 func (w *World) startRestore() outcome {
-	o := &w.Operation
-	if o.FromMember && w.Quorum() {
-		return outcome{} // Drover asks the members again before the start
+	if w.Operation.Stage == Started {
+		return outcome{}
 	}
-	out := outcome{done: o.Stage != Started}
-	if o.Stage != Verified {
-		out.breach = "I19: servers are deleted before the data are verified"
-	}
-	for _, s := range w.Servers {
-		if w.Initialized && !o.LossAccepted && !o.FromMember && s.Machine() != NoMachine && s.Host() != Deleted {
-			out.breach = "I20: data are lost without the consent of the user"
+	out := outcome{done: true, breach: w.startBreach()}
+	for i := range w.Servers {
+		if s := &w.Servers[i]; s.Has(Restored) {
+			s.Clear(Restored)
+			s.Set(FormerRestored)
 		}
 	}
-	o.Stage, o.FormerNodes = Started, true
+	w.Operation, w.VersionLowered = Operation{Kind: Restore, Stage: Started, FormerNodes: true}, false
 	return out
+}
+
+// startBreach checks that the data are safe before the first server is deleted.
+func (w *World) startBreach() string {
+	o := w.Operation
+	hasData := func(s Server) bool {
+		return s.Machine() != NoMachine && s.Host() != Deleted && (w.Initialized || s.Member() == Voter)
+	}
+	isNewest := o.FromMember && !o.Supersedes
+	switch {
+	case o.Stage != Verified:
+		return "I19: servers are deleted before the data are verified"
+	case slices.ContainsFunc(w.Servers[:], func(s Server) bool { return s.Has(Paused) }):
+		return "I23: a restore starts although a Machine can't be deleted"
+	case w.survivors() == SurvivorHasLeader:
+		return "I24: a member is restored although etcd has quorum"
+	case w.survivors() == SurvivorIsAhead:
+		return "I24: a member is restored although a running member has newer data"
+	case o.OtherCluster && !o.OtherClusterAccepted:
+		return "I20: the data of another cluster are restored without the consent of the user"
+	case !o.LossAccepted && (o.NewerSnapshot || !isNewest && slices.ContainsFunc(w.Servers[:], hasData)):
+		return "I20: data are lost without the consent of the user"
+	default:
+		return ""
+	}
 }
 
 func (w *World) refuseRestore() outcome {
 	if w.Operation.Stage == Started {
-		return outcome{}
+		return outcome{done: true, breach: "I24: a restore is refused after its start"}
 	}
-	w.Operation = Operation{}
-	return outcome{done: true}
+	out := outcome{done: true}
+	if w.survivors() == SurvivorsAgree {
+		out.breach = "I24: a restore is refused without a cause"
+	}
+	w.Operation.withdraw()
+	return out
 }
 
 // createRestored creates the server that starts with the restored data.
@@ -53,7 +81,7 @@ func (w *World) createRestored() outcome {
 			out.breach = "I21: two servers start a cluster of the same name"
 		}
 	}
-	if w.Operation.Stage != Started {
+	if w.Operation.Stage != Started || w.Operation.CopyGone {
 		out.breach = "I19: a server starts with data that are not verified"
 	}
 	s := PreDrainHook | PreTerminateHook | Restored

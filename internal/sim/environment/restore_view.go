@@ -2,17 +2,56 @@ package environment
 
 import "github.com/drover-project/drover/internal/model"
 
+// Survivors is what the members say when Drover asks them before the restore of a member.
+type Survivors uint8
+
+// The answers.
+const (
+	// SurvivorsAgree: no member that runs has a leader, or newer data than the copy.
+	SurvivorsAgree Survivors = iota
+	SurvivorHasLeader
+	SurvivorIsAhead
+	SurvivorsUnknown
+)
+
+// lookAtRestore hides the server of a restore that is to be superseded.
+func lookAtRestore(w World, v View) View {
+	v.Survivors = w.survivors()
+	if w.Operation.Supersedes {
+		v.Operation.FormerNodes, v.Operation.CopyGone = false, false
+		for i := range v.Servers {
+			v.Servers[i] &^= VisibleServer(Restored)
+		}
+	}
+	return v
+}
+
 func restoreObservation(v View) model.Operation {
 	o := v.Operation
+	text := func(set bool, text string) string {
+		if set {
+			return text
+		}
+		return ""
+	}
 	r := &model.Restore{
 		Name: "prod-1", Source: "snapshot nightly", TakenAt: Now.Add(-longAgo), LossAccepted: o.LossAccepted, Started: o.Stage == Started, NewestMember: o.FromMember,
-		Copy: model.Known(true, Now),
+		OtherCluster: text(o.OtherCluster, "other-cluster"), OtherClusterAccepted: o.OtherClusterAccepted, NewerSnapshot: text(o.NewerSnapshot, "hourly"),
+		Supersedes: text(o.Supersedes, "prod-0"), Copy: model.Known(true, Now),
 	}
-	if o.Stage == Unverified {
-		r.Copy = model.Unknown[bool]("the data are being verified", Now)
-	}
-	if o.StorageAway {
+	switch {
+	case o.StorageAway:
 		r.Copy = model.Unknown[bool]("the bucket is unreachable", Now)
+	case o.Stage == Unverified:
+		r.Copy = model.Unknown[bool]("the data are being verified", Now)
+	case o.CopyGone:
+		r.Copy = model.Fact[bool]{Known: true, Reason: "the copy is no longer in the bucket", At: Now}
+	}
+	if o.FromMember {
+		r.Survivors = &model.Fact[model.Survivors]{
+			Known: v.Survivors != SurvivorsUnknown, Reason: text(v.Survivors == SurvivorsUnknown, "no connection"), At: Now,
+			Value: model.Survivors{WithLeader: text(v.Survivors == SurvivorHasLeader, "survivor"), Ahead: text(v.Survivors == SurvivorIsAhead, "survivor")},
+		}
 	}
 	if o.FormerNodes && !v.WorkloadUnknown {
 		r.FormerNodes = []string{"former-node"}
@@ -20,20 +59,23 @@ func restoreObservation(v View) model.Operation {
 	return model.Operation{Restore: r}
 }
 
+// restoreSighting takes a copy that is missing after its verification for an unreachable bucket.
 func restoreSighting(slot model.Operation) Operation {
 	r := slot.Restore
 	if r == nil {
 		return Operation{}
 	}
 	verified := r.Copy.Known && r.Copy.Value
-	o := Operation{Kind: Restore, FormerNodes: len(r.FormerNodes) > 0}
 	if r.Started {
-		o.Stage, o.StorageAway = Started, !verified
-		return o
+		return Operation{Kind: Restore, Stage: Started, StorageAway: !verified, FormerNodes: len(r.FormerNodes) > 0}
 	}
-	if verified {
-		o.Stage = Verified
+	o := Operation{
+		Kind: Restore, LossAccepted: r.LossAccepted, FromMember: r.NewestMember, Supersedes: r.Supersedes != "", NewerSnapshot: r.NewerSnapshot != "",
+		OtherCluster: r.OtherCluster != "" && !r.NewestMember,
 	}
-	o.LossAccepted, o.FromMember = r.LossAccepted, r.NewestMember
+	o.OtherClusterAccepted = o.OtherCluster && r.OtherClusterAccepted
+	if verified || o.Supersedes {
+		o.Stage, o.StorageAway = Verified, !verified
+	}
 	return o
 }

@@ -60,8 +60,8 @@ func joinSteps(out []Step, w *World, n int8, quorum bool) []Step {
 		if s&(Joined|PodsStopped|JoinTimedOut) != 0 || s.Defect() == NoJoin {
 			return out
 		}
-		if s.Has(Restored) {
-			if !w.Operation.StorageAway {
+		if s&(Restored|FormerRestored) != 0 {
+			if !w.Operation.StorageAway && !w.Operation.CopyGone {
 				out = add(out, StartsCluster, n)
 			}
 			return out

@@ -60,6 +60,10 @@ const (
 	MatchedSpec
 	// Superseded: the Machine was created for a change that is reverted.
 	Superseded
+	// FormerRestored: the server starts with the data of a restore that is superseded.
+	FormerRestored
+	// Ahead: the member has newer data than the copy of the current restore.
+	Ahead
 )
 
 // Positions of the fields that are wider than one bit.

@@ -55,15 +55,17 @@ const (
 	MachineUnpaused
 	// Drover's upkeep restores the hooks, independent of the planner.
 	HooksRestored
-	// A restore: Drover verifies the data, the user accepts the loss of newer data,
-	// and the bucket can be reached again.
+	// A restore: Drover verifies the data, the user gives each consent, and the bucket
+	// can be reached again.
 	DataAreVerified
+	UserAcceptsOtherCluster
 	UserAcceptsLoss
 	StorageReturns
-	// The user deletes the restore of a member, because etcd has quorum again.
-	UserCancels
+	// The user requests another restore, because the copy of the started one is gone.
+	UserSupersedes
 	// A user corrects a mistake.
 	UserReverts
+	UserRaisesVersion
 	ComponentRepaired
 	FirewallAccepts
 	// The snapshot that a rollout requires is in the bucket.
@@ -92,6 +94,11 @@ const (
 	UserDeletesAll
 	UserRestores
 	UserRestoresMember
+	UserCancels
+	UserCancelsRollback
+	OtherClusterFound
+	NewerSnapshotFound
+	CopyDisappears
 	StorageFails
 	RestoreFails
 	EtcdResets
@@ -243,22 +250,31 @@ func (w *World) applyProgress(st Step, s *Server) {
 		s.Clear(Marked)
 	case ForeignHookRemoved:
 		s.Clear(ForeignHook)
-	case PauseEnds:
-		w.Paused = false
 	case MachineUnpaused:
 		s.Clear(Paused)
 	case HooksRestored:
 		s.Set(bothHooks)
-	case DataAreVerified, UserAcceptsLoss, StorageReturns, UserCancels:
-		w.applyOperation(st.Kind)
-	case UserReverts:
-		w.revertSpec()
 	case ComponentRepaired:
 		s.Clear(ComponentFailed)
+	default:
+		w.applyToControlPlane(st.Kind)
+	}
+}
+
+// applyToControlPlane carries out progress that concerns no single server.
+func (w *World) applyToControlPlane(k Kind) {
+	switch k {
+	case PauseEnds:
+		w.Paused = false
+	case UserReverts:
+		w.revertSpec()
+	case UserRaisesVersion:
+		w.VersionLowered = false
 	case FirewallAccepts:
 		w.Firewall = false
 	case SnapshotTaken:
 		w.RolloutSnapshot = SnapshotAvailable
 	default:
+		w.applyOperation(k)
 	}
 }

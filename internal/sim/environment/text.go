@@ -87,11 +87,18 @@ var sentences = [numKinds]string{
 	MachineUnpaused:    "the pause of Machine %s ends",
 	HooksRestored:      "Drover restores the hooks of %s",
 
-	DataAreVerified: "the data to restore are verified",
-	UserAcceptsLoss: "a user accepts the loss of newer data",
-	StorageReturns:  "the bucket with the data is reachable again",
-	UserCancels:     "a user cancels the restore",
-	SnapshotTaken:   "the snapshot is in the bucket",
+	DataAreVerified:         "the data to restore are verified",
+	UserAcceptsLoss:         "a user accepts the loss of newer data",
+	StorageReturns:          "the bucket with the data is reachable again",
+	UserCancels:             "a user cancels the restore",
+	UserCancelsRollback:     "a user lowers spec.version and cancels the restore",
+	UserRaisesVersion:       "a user sets spec.version back",
+	OtherClusterFound:       "the data belong to another cluster",
+	UserAcceptsOtherCluster: "a user accepts the data of the other cluster",
+	NewerSnapshotFound:      "the bucket has newer data than the member",
+	CopyDisappears:          "the copy of the data is deleted from the bucket",
+	UserSupersedes:          "a user supersedes the restore by another one",
+	SnapshotTaken:           "the snapshot is in the bucket",
 
 	HostFails:                "the host of %s fails",
 	HostStalls:               "the host of %s stops responding",
@@ -162,6 +169,8 @@ func (s Server) String() string {
 	say(s.Has(ForeignHook), "with a foreign hook")
 	say(s.Has(Outdated), "outdated")
 	say(s.Has(Restored), "starts with restored data")
+	say(s.Has(FormerRestored), "starts with the data of a superseded restore")
+	say(s.Has(Ahead), "newer data than the copy")
 	parts = append(parts, "host "+[...]string{"being created", "up", "unresponsive", "failed", "deleted"}[s.Host()])
 	say(s.Machine() != NoMachine && s.Host() != Unprovisioned && !s.Has(Provisioned), "host not reported")
 	say(s.Has(KubeletFailed), "kubelet failed")

@@ -84,8 +84,10 @@ type View struct {
 	// Operation and RolloutSnapshot are as in a World.
 	Operation       Operation
 	RolloutSnapshot SnapshotState
-	// Firewall and Placeholder are as in a World.
-	Firewall, Placeholder bool
+	// Survivors is for the restore of a member.
+	Survivors Survivors
+	// Firewall, Placeholder and VersionLowered are as in a World.
+	Firewall, Placeholder, VersionLowered bool
 	// EtcdUnknown and WorkloadUnknown are true when the source could not be
 	// read.
 	EtcdUnknown, WorkloadUnknown bool
@@ -97,6 +99,7 @@ func Look(w *World) View {
 	v := View{
 		Replicas: w.Replicas, Surge: w.Surge, Initialized: w.Initialized, WholeDeleted: w.WholeDeleted, Paused: w.Paused, External: w.membersHidden(),
 		Inaccessible: w.Inaccessible, Operation: w.Operation, RolloutSnapshot: w.RolloutSnapshot, Firewall: w.Firewall, Placeholder: w.Placeholder,
+		VersionLowered: w.VersionLowered,
 	}
 	leaderless := w.Leader() < 0
 	v.EtcdUnknown = true
@@ -116,6 +119,7 @@ func Look(w *World) View {
 	if !w.Quorum() {
 		v.EtcdUnknown, v.WorkloadUnknown = true, true
 	}
+	w.lookAtOperation(&v)
 	return v
 }
 

@@ -38,6 +38,8 @@ type World struct {
 	Firewall bool
 	// Placeholder is true while etcd lists Drover's learner that never starts.
 	Placeholder bool
+	// VersionLowered is true while spec.version is lower than the version of all servers.
+	VersionLowered bool
 	// FaultsLeft is which faults may still happen.
 	FaultsLeft Budget
 }

@@ -111,6 +111,10 @@ func (x *expander) unread(w *environment.World, v environment.View) {
 	x.carryOut(w, &v, x.judge(&v), Move{Unread: environment.EtcdItself})
 	v.WorkloadUnknown = true
 	x.carryOut(w, &v, x.judge(&v), Move{Unread: environment.EtcdItself | environment.Workload})
+	if v.Operation.FromMember {
+		v.Survivors = environment.SurvivorsUnknown
+		x.carryOut(w, &v, x.judge(&v), Move{Unread: environment.EtcdItself | environment.Workload})
+	}
 }
 
 // carryOut adds the successors for every choice and each of its possible

@@ -50,9 +50,10 @@ func small(servers, surge int, b environment.Budget) Options {
 var rulesLeftOut = []mutation{
 	{name: "respect_pause", run: small(1, 1, environment.BudgetOf(environment.Pause)), breach: "I18"},
 	{name: "delete_whole_control_plane", run: small(1, 1, environment.BudgetOf(environment.WholeDelete)), breach: "I3"},
+	{name: "refuse_needless_restore", run: returningQuorum(), breach: "I24"},
 	{name: "verify_data_before_restore", run: restoring(1), breach: "I19"},
 	{name: "accept_loss_before_restore", run: restoring(1), breach: "I20"},
-	{name: "remove_former_servers_before_restore", run: restoring(1), breach: "I3"},
+	{name: "remove_former_servers_before_restore", run: restoring(1), breach: "I19"},
 	{name: "start_restored_server", run: restoring(1), breach: "I"},
 	{name: "delete_former_nodes", run: restoring(1), breach: "I"},
 	{name: "keep_deletion_hooks", run: small(1, 1, environment.BudgetOf(environment.HookLoss)), breach: "I3"},
@@ -86,8 +87,7 @@ var rulesLeftOut = []mutation{
 var unnoticed = map[string]string{
 	"require_etcd_access":        "keep_quorum_without_etcd_access already keeps the last server",
 	"etcd_upgrade_path":          "a World has no releases",
-	"never_downgrade_servers":    "a World has no releases",
-	"refuse_needless_restore":    "the model refuses a start with quorum",
+	"never_downgrade_servers":    "the rules that create and replace servers also check the version, and this rule names the cause",
 	"hold_rollout":               "a World has no held rollouts, and a server that is not replaced breaks no invariant",
 	"never_reinitialize_cluster": "no invariant holds after the data are lost",
 }
