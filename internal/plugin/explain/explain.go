@@ -209,6 +209,8 @@ func doing(s model.Observation, d model.Decision, e Explanation) string {
 	switch {
 	case s.ControlPlane.Deleting || s.Cluster.Deleting:
 		return "being deleted"
+	case s.Restore != nil && !s.Restore.Started:
+		return "a restore is requested"
 	case s.Restore != nil:
 		return "restoring data"
 	case !s.ControlPlane.Initialized:

@@ -25,6 +25,22 @@ var oddSituations = map[string]func() *Input{
 		in.Snapshot.ControlPlane.Remediation = model.RemediationPolicy{MaxRetry: &limit, MinHealthyPeriod: time.Hour}
 		return in
 	},
+	"restore of another cluster and version": func() *Input {
+		in := usualSituations["restore without consent"]()
+		r := in.Snapshot.Restore
+		r.OtherCluster, r.DataVersion, r.NewVersion = "0f9ab1c7", "v1.35.7+rke2r1", in.Snapshot.ControlPlane.Version
+		return in
+	},
+	"restore beside a paused Machine": func() *Input {
+		in := usualSituations["restore without consent"]()
+		in.machine("cp-b").Paused = true
+		return in
+	},
+	"started restore without its copy": func() *Input {
+		in := usualSituations["restore without consent"]()
+		in.Snapshot.Restore.Started, in.Snapshot.Restore.Copy = true, model.Fact[bool]{Known: true, Reason: "the verified copy is no longer in the bucket", At: now}
+		return in
+	},
 	"single server unhealthy": func() *Input {
 		in := healthy(1)
 		in.marked("cp-a")

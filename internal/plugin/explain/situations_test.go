@@ -141,6 +141,7 @@ var usualSituations = map[string]func() *Input{
 	"restore without consent": func() *Input {
 		in := healthy(3)
 		in.Snapshot.Restore = &model.Restore{Name: "prod-1", Source: "snapshot etcd-snapshot-cp-a-1765950000.zip", TakenAt: ago(6 * time.Hour), Copy: model.Known(true, now)}
+		in.Snapshot.Cluster.BootstrapData = model.Known(true, now)
 		return in
 	},
 	"snapshot before a rollout fails": func() *Input {

@@ -83,7 +83,12 @@ func Make(s model.Observation) (*Forecast, error) {
 			f.out.Gone = true
 			break
 		}
-		if f.drover(d) || f.surroundings() {
+		if w, resumes := f.resumesFormerRestore(d); resumes {
+			f.record(Event{Text: d.Action.Describe(), Rule: d.Rule})
+			f.out.Waits = []model.Wait{w}
+			break
+		}
+		if f.drover(d) || f.surroundings(d) {
 			continue
 		}
 		if d.Action != nil {
@@ -99,10 +104,11 @@ func Make(s model.Observation) (*Forecast, error) {
 	return &f.out, nil
 }
 
-// Steps that happen only if no other step is possible, and steps that never
-// happen without a failure.
+// Steps that happen only if no other step is possible, steps that happen only if Drover asks
+// for them, and steps that never happen without a failure.
 var (
-	lastResort = []environment.Kind{environment.NodeTurnsUnknown, environment.UnreachableTimeout, environment.StaticPodsStop, environment.RemovalTimeout, environment.UnmatchedTimeout, environment.PauseEnds, environment.MachineUnpaused, environment.UserAcceptsLoss}
+	lastResort = []environment.Kind{environment.NodeTurnsUnknown, environment.UnreachableTimeout, environment.StaticPodsStop, environment.RemovalTimeout, environment.UnmatchedTimeout, environment.PauseEnds, environment.MachineUnpaused}
+	consents   = []environment.Kind{environment.UserAcceptsOtherCluster, environment.UserAcceptsLoss}
 	unexpected = []environment.Kind{environment.NodeFound, environment.JoinTimeout, environment.StalledLearnerEvicted, environment.HealthCheckMarks, environment.HealthCheckUnmarks}
 )
 
@@ -153,15 +159,17 @@ func (f *forecaster) sum(v environment.Verb) {
 
 // surroundings carries out the next step of the environment. The result is
 // false when there is none.
-func (f *forecaster) surroundings() bool {
+func (f *forecaster) surroundings(d model.Decision) bool {
 	steps := slices.DeleteFunc(f.Steps(nil, &f.world), func(st environment.Step) bool {
-		return !st.Progress() || slices.Contains(unexpected, st.Kind)
+		return !st.Progress() || slices.Contains(unexpected, st.Kind) || slices.Contains(consents, st.Kind) && d.Rule != plan.AcceptLossBeforeRestore
 	})
 	if len(steps) == 0 {
 		return false
 	}
 	st := steps[0]
-	if i := slices.IndexFunc(steps, func(st environment.Step) bool { return !slices.Contains(lastResort, st.Kind) }); i >= 0 {
+	if i := slices.IndexFunc(steps, func(st environment.Step) bool {
+		return !slices.Contains(lastResort, st.Kind) && !slices.Contains(consents, st.Kind)
+	}); i >= 0 {
 		st = steps[i]
 	}
 	e := Event{Text: st.Text(&f.names.Machine)}

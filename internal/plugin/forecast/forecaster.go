@@ -34,6 +34,9 @@ func newForecaster(s model.Observation) (*forecaster, error) {
 		Assumptions: environment.Assumptions{NoHealthCheck: true, Upkeep: true}, first: s, domains: map[string]string{},
 		external: s.ControlPlane.Datastore != model.Embedded, out: Forecast{Events: []Event{}},
 	}
+	if s.Restore != nil && !s.Restore.Copy.Known && !s.Cluster.BootstrapData.Known {
+		f.first.Cluster.BootstrapData = model.Known(true, s.Now) // rendered only when the data are verified
+	}
 	seen := s
 	if f.external {
 		seen = withMembers(s)
@@ -159,22 +162,6 @@ func (f *forecaster) look() model.Observation {
 		s.Etcd.Members = f.first.Etcd.Members
 	}
 	return s
-}
-
-// restore adds to a Restore what only the first Observation knows.
-func (f *forecaster) restore(now *model.Restore) *model.Restore {
-	was := f.first.Restore
-	if now == nil || was == nil {
-		return now
-	}
-	now.Name, now.Source, now.Problem = was.Name, was.Source, was.Problem
-	if !was.TakenAt.IsZero() {
-		now.TakenAt = was.TakenAt
-	}
-	if was.Copy.Known && !was.Copy.Value {
-		now.Copy = was.Copy // the verification has failed
-	}
-	return now
 }
 
 // born returns when a Machine was created, by the clock of the model.

@@ -45,7 +45,7 @@ func (g Gap) Error() string { return g.Reason }
 // action may not have been carried out. The error is a Gap or
 // environment.ErrNotModelled.
 func (r *Replay) Next(s model.Observation, d model.Decision, mayDone, mayNot bool) error {
-	if again := plan.Decide(s); !reflect.DeepEqual(again.Action, d.Action) || again.Rule != d.Rule {
+	if again := plan.Decide(s); (!reflect.DeepEqual(again.Action, d.Action) || again.Rule != d.Rule) && !waitedInsteadOfRefusal(s, d, again) {
 		return Gap{fmt.Sprintf("the planner would decide otherwise today: %s, not %s", inWords(again), inWords(d))}
 	}
 	if r.seen == nil && s.ControlPlane.Datastore == model.Inaccessible {
@@ -106,6 +106,13 @@ func blind(o *environment.Sighting) bool {
 		return exists && o.View.WorkloadUnknown
 	}
 	return exists && o.View.EtcdUnknown
+}
+
+// waitedInsteadOfRefusal reports whether the decision is from a release that could not refuse
+// the restore of a member. Those releases recorded no survivors.
+func waitedInsteadOfRefusal(s model.Observation, recorded, again model.Decision) bool {
+	_, refuses := again.Action.(model.RefuseRestore)
+	return refuses && recorded.Action == nil && s.Restore.Survivors == nil
 }
 
 func inWords(d model.Decision) string {

@@ -1,0 +1,36 @@
+package forecast
+
+import (
+	"fmt"
+
+	"github.com/drover-project/drover/internal/model"
+)
+
+// restore returns the Restore of the first Observation with the progress of the model.
+func (f *forecaster) restore(now *model.Restore) *model.Restore {
+	if now == nil || f.first.Restore == nil {
+		return now
+	}
+	r := *f.first.Restore
+	r.Started, r.LossAccepted, r.OtherClusterAccepted, r.FormerNodes = now.Started, now.LossAccepted, now.OtherClusterAccepted || r.OtherClusterAccepted, now.FormerNodes
+	if r.TakenAt.IsZero() {
+		r.TakenAt = now.TakenAt
+	}
+	if failed := r.Copy.Known && !r.Copy.Value; !failed {
+		r.Copy = now.Copy
+	}
+	return &r
+}
+
+// resumesFormerRestore returns the end of the Forecast if a refusal lets a started restore
+// go on. The Observation shows only the name of that restore.
+func (f *forecaster) resumesFormerRestore(d model.Decision) (model.Wait, bool) {
+	if _, refused := d.Action.(model.RefuseRestore); !refused || f.first.Restore.Supersedes == "" {
+		return model.Wait{}, false
+	}
+	name := f.first.Restore.Supersedes
+	return model.Wait{
+		Rule: d.Rule, Message: fmt.Sprintf("restore %s is not superseded and goes on", name),
+		Blockers: []model.Blocker{{Kind: string(model.RestoreOperation), Name: name, Unblock: "repeat the command after the refusal to see the steps of this restore"}},
+	}, true
+}
