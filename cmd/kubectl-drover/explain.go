@@ -28,7 +28,7 @@ func explainCommand() *cobra.Command {
 		Long: `Explain the state of a control plane on one screen: the current step, the waits and their blockers, what comes next, and
 what you can do.
 
-The command reads with your own permissions, makes the same snapshot as the manager and uses the same planner. The command
+The command reads with your own permissions, makes the same observation as the manager and uses the same planner. The command
 never writes. If you may not read an object, the missing permission is listed, and the waits are those that the manager reported.
 
 ` + exitCodes,
@@ -148,11 +148,12 @@ func essence(e explain.Explanation) string {
 	return string(text)
 }
 
-func isTerminal(out io.Writer) bool {
-	file, ok := out.(*os.File)
+func isTerminal(stream any) bool {
+	file, ok := stream.(*os.File)
 	if !ok {
 		return false
 	}
 	info, err := file.Stat()
-	return err == nil && info.Mode()&os.ModeCharDevice != 0
+	null, _ := os.Stat(os.DevNull) // a character device as well, and the input of cron jobs
+	return err == nil && info.Mode()&os.ModeCharDevice != 0 && !os.SameFile(info, null)
 }

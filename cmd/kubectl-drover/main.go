@@ -60,11 +60,11 @@ func code(err error) int {
 func root() *cobra.Command {
 	c := &cobra.Command{
 		Use:           "kubectl-drover",
-		Short:         "Inspect RKE2 control planes that Drover manages",
+		Short:         "Inspect, back up and restore RKE2 control planes that Drover manages",
 		SilenceUsage:  true,
 		SilenceErrors: true,
 		Annotations:   map[string]string{cobra.CommandDisplayNameAnnotation: "kubectl drover"},
 	}
-	c.AddCommand(explainCommand(), planCommand(), membersCommand(), simulateCommand(), replayCommand())
+	c.AddCommand(explainCommand(), planCommand(), membersCommand(), snapshotCommand(), restoreCommand(), simulateCommand(), replayCommand())
 	return c
 }

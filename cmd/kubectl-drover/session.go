@@ -61,19 +61,29 @@ type session struct {
 // open returns a session for a Cluster in the chosen namespace. Nothing is read
 // yet.
 func (a *access) open(cluster string) (*session, error) {
+	config, key, err := a.load(cluster)
+	if err != nil {
+		return nil, err
+	}
+	return newSession(config, key)
+}
+
+// load returns the chosen management cluster, and the key of a Cluster in the chosen
+// namespace.
+func (a *access) load(cluster string) (*rest.Config, client.ObjectKey, error) {
 	// Log lines of libraries would disturb the output. Errors are returned anyway.
 	log.SetLogger(logr.Discard())
 	klog.SetLogger(logr.Discard())
 	kubeconfig := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(a.rules, &a.overrides)
 	config, err := kubeconfig.ClientConfig()
 	if err != nil {
-		return nil, fmt.Errorf("kubeconfig: %w", err)
+		return nil, client.ObjectKey{}, fmt.Errorf("kubeconfig: %w", err)
 	}
 	namespace, _, err := kubeconfig.Namespace()
 	if err != nil {
-		return nil, fmt.Errorf("kubeconfig: %w", err)
+		return nil, client.ObjectKey{}, fmt.Errorf("kubeconfig: %w", err)
 	}
-	return newSession(config, client.ObjectKey{Namespace: namespace, Name: cluster})
+	return config, client.ObjectKey{Namespace: namespace, Name: cluster}, nil
 }
 
 func newSession(config *rest.Config, key client.ObjectKey) (*session, error) {

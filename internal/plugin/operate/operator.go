@@ -1,0 +1,156 @@
+// Package operate requests snapshots and restores for an operator, and follows their
+// progress. The package writes only RKE2Snapshots and RKE2Restores, and reads no Secret.
+package operate
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"reflect"
+	"strings"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/util/validation"
+	"k8s.io/client-go/rest"
+	"k8s.io/utils/ptr"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+	"sigs.k8s.io/cluster-api/util/annotations"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/plugin/readonly"
+)
+
+var errNoCluster = errors.New("does not exist")
+
+// Operator acts on one Cluster with the permissions of a user.
+type Operator struct {
+	client  client.Client
+	cluster client.ObjectKey
+	console *Console
+	// pause is the time between two reads of an object.
+	pause time.Duration
+	// patience is how long reads may fail in a row while an object is followed.
+	patience time.Duration
+}
+
+// Options are common to snapshots and restores.
+type Options struct {
+	// Name is the name of the new object. If empty, a name is generated.
+	Name string
+	// Wait follows the object until its end.
+	Wait bool
+	// Timeout limits the wait for each object. Zero means no limit.
+	Timeout time.Duration
+}
+
+// New returns an Operator for a Cluster. Nothing is read yet.
+func New(config *rest.Config, cluster client.ObjectKey, console *Console) (*Operator, error) {
+	config = rest.CopyConfig(config)
+	if config.Timeout == 0 {
+		config.Timeout = readonly.CallTimeout
+	}
+	scheme := runtime.NewScheme()
+	if err := errors.Join(clusterv1.AddToScheme(scheme), controlplanev1.AddToScheme(scheme)); err != nil {
+		return nil, fmt.Errorf("failed to register kinds: %w", err)
+	}
+	c, err := client.New(config, client.Options{Scheme: scheme})
+	if err != nil {
+		return nil, fmt.Errorf("failed to create a client of the management cluster: %w", err)
+	}
+	return &Operator{client: c, cluster: cluster, console: console, pause: time.Second, patience: 2 * time.Minute}, nil
+}
+
+// controlPlane returns the control plane of the Cluster, or why Drover would not act on
+// a request.
+func (o *Operator) controlPlane(ctx context.Context) (*controlplanev1.RKE2ControlPlane, error) {
+	cluster := &clusterv1.Cluster{}
+	if err := o.client.Get(ctx, o.cluster, cluster); apierrors.IsNotFound(err) {
+		return nil, fmt.Errorf("the Cluster %s %w", o.cluster, errNoCluster)
+	} else if err != nil {
+		return nil, fmt.Errorf("failed to read Cluster %s: %w", o.cluster, err)
+	}
+	key, ok := scope.ControlPlaneOf(cluster)
+	if !ok {
+		return nil, fmt.Errorf("the Cluster %s has no RKE2ControlPlane", o.cluster)
+	}
+	cp := &controlplanev1.RKE2ControlPlane{}
+	if err := o.client.Get(ctx, key, cp); err != nil {
+		return nil, fmt.Errorf("failed to read RKE2ControlPlane %s: %w", key, err)
+	}
+	switch {
+	case !cluster.DeletionTimestamp.IsZero() || !cp.DeletionTimestamp.IsZero():
+		return nil, fmt.Errorf("the Cluster %s or its control plane is being deleted", o.cluster)
+	case ptr.Deref(cluster.Spec.Paused, false):
+		return nil, fmt.Errorf("the Cluster %s is paused: remove spec.paused", o.cluster)
+	case annotations.HasPaused(cp):
+		return nil, fmt.Errorf("RKE2ControlPlane %s is paused: remove the annotation %s", key, clusterv1.PausedAnnotation)
+	case cp.Spec.ServerConfig.ExternalDatastoreSecret != nil:
+		return nil, fmt.Errorf("RKE2ControlPlane %s has an external datastore: use the backups of the database", key)
+	case cp.Spec.ServerConfig.Etcd.BackupConfig.S3 == nil:
+		return nil, fmt.Errorf("RKE2ControlPlane %s has no bucket for snapshots: set spec.serverConfig.etcd.backupConfig.s3", key)
+	}
+	return cp, nil
+}
+
+// named returns the metadata of an object in the namespace of the Cluster.
+func (o *Operator) named(name string) metav1.ObjectMeta {
+	return metav1.ObjectMeta{Namespace: o.cluster.Namespace, Name: name}
+}
+
+// checkName returns an error if the name of a new object is invalid or in use.
+func (o *Operator) checkName(ctx context.Context, obj client.Object) error {
+	if problems := validation.IsDNS1123Subdomain(obj.GetName()); len(problems) > 0 {
+		return fmt.Errorf("invalid name %q: %s", obj.GetName(), strings.Join(problems, "; "))
+	}
+	switch err := o.client.Get(ctx, client.ObjectKeyFromObject(obj), blank(obj)); {
+	case err == nil:
+		return fmt.Errorf("%s already exists: choose another --name", title(obj))
+	case !apierrors.IsNotFound(err):
+		return fmt.Errorf("failed to read %s: %w", title(obj), err)
+	}
+	return nil
+}
+
+// create creates an object. An interrupt does not end the request, because the caller
+// must know whether the object exists.
+func (o *Operator) create(ctx context.Context, obj client.Object) error {
+	if ctx.Err() != nil {
+		return errInterrupted
+	}
+	// An older CRD would silently drop verifyOnly, and a drill would be a restore.
+	err := o.client.Create(context.WithoutCancel(ctx), obj, client.FieldValidation(metav1.FieldValidationStrict))
+	var status apierrors.APIStatus
+	switch {
+	case err == nil:
+		return nil
+	case strings.Contains(err.Error(), "unknown field"):
+		return fmt.Errorf("failed to create %s: %w; the installed Drover is older than this plugin", title(obj), err)
+	case errors.As(err, &status) && status.Status().Code < http.StatusInternalServerError:
+		return fmt.Errorf("failed to create %s: %w", title(obj), err)
+	default:
+		return fmt.Errorf("failed to create %s: %w; the object may exist nevertheless: %s", title(obj), err, kubectl("get", obj))
+	}
+}
+
+// blank returns an empty object of the same kind.
+func blank[T client.Object](obj T) T {
+	return reflect.New(reflect.TypeOf(obj).Elem()).Interface().(T)
+}
+
+func kind(obj client.Object) string { return reflect.TypeOf(obj).Elem().Name() }
+
+func title(obj client.Object) string { return kind(obj) + " " + obj.GetName() }
+
+// kubectl returns a command for an object.
+func kubectl(verb string, obj client.Object) string {
+	return fmt.Sprintf("kubectl %s %s %s -n %s", verb, strings.ToLower(kind(obj)), obj.GetName(), obj.GetNamespace())
+}
+
+// timestamp returns the current time for a name.
+func timestamp() string { return time.Now().UTC().Format("20060102-150405") }

@@ -1,0 +1,128 @@
+package operate
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"sigs.k8s.io/cluster-api/util/conditions"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+)
+
+func reason(r *controlplanev1.RKE2Restore) string {
+	return conditions.GetReason(r, controlplanev1.RestoreCompletedCondition)
+}
+
+func progress(r *controlplanev1.RKE2Restore) string {
+	return conditions.GetMessage(r, controlplanev1.RestoreCompletedCondition)
+}
+
+func inProgress(r *controlplanev1.RKE2Restore) bool {
+	return reason(r) == controlplanev1.RestoreInProgressReason
+}
+
+func completed(r *controlplanev1.RKE2Restore) bool {
+	return conditions.IsTrue(r, controlplanev1.RestoreCompletedCondition)
+}
+
+func ended(r *controlplanev1.RKE2Restore) bool {
+	return completed(r) || reason(r) == controlplanev1.RestoreRefusedReason || reason(r) == controlplanev1.RestoreSupersededReason
+}
+
+func unverified(r *controlplanev1.RKE2Restore) bool {
+	return conditions.IsFalse(r, controlplanev1.SnapshotVerifiedCondition)
+}
+
+// drill follows a drill to its end, and deletes the drill. An error means that the drill
+// has not passed, or still exists.
+func (o *Operator) drill(ctx context.Context, r *controlplanev1.RKE2Restore, cp *controlplanev1.RKE2ControlPlane, options RestoreOptions) (*controlplanev1.RKE2Restore, error) {
+	r, err := follow(ctx, o, r, options.Timeout, progress, func(r *controlplanev1.RKE2Restore) bool { return ended(r) || unverified(r) })
+	switch {
+	case err != nil, completed(r) && reason(r) == controlplanev1.RestoreDrillPassedReason:
+	case unverified(r):
+		c := conditions.Get(r, controlplanev1.SnapshotVerifiedCondition)
+		err = fmt.Errorf("the drill has failed (%s): %s", c.Reason, c.Message)
+	default:
+		err = fmt.Errorf("the drill has failed (%s): %s", reason(r), progress(r))
+		if data := r.Status.Snapshot; options.RestoreVersion == nil && otherVersion(data, cp) {
+			err = fmt.Errorf("%w; to restore the version %s of the data as well, use --restore-version", err, data.Version)
+		}
+	}
+	if failure := o.cleanUp(ctx, func(ctx context.Context) error {
+		err := o.client.Delete(ctx, r, client.Preconditions{UID: &r.UID})
+		if apierrors.IsConflict(err) {
+			return nil // the name belongs to another object now
+		}
+		return client.IgnoreNotFound(err)
+	}); failure != nil {
+		return r, join(err, fmt.Errorf("failed to delete the drill: %w; delete the drill: %s", failure, kubectl("delete", r)))
+	}
+	return r, err
+}
+
+// followRestore follows a restore to its end. If the wait ends earlier, followRestore
+// cancels a restore that has not started.
+func (o *Operator) followRestore(ctx context.Context, r *controlplanev1.RKE2Restore, confirmed controlplanev1.RestoredSnapshot, cp *controlplanev1.RKE2ControlPlane, timeout time.Duration) error {
+	r, err := follow(ctx, o, r, timeout, progress, func(r *controlplanev1.RKE2Restore) bool {
+		return ended(r) || !inProgress(r) && unconfirmed(r, confirmed) != nil
+	})
+	if !ended(r) {
+		var outcome error
+		why := cmp.Or(err, unconfirmed(r, confirmed))
+		if r, outcome = o.cancel(ctx, r, cp); !ended(r) {
+			return join(why, outcome)
+		}
+	}
+	if !completed(r) {
+		return fmt.Errorf("%s has ended (%s): %s", title(r), reason(r), progress(r))
+	}
+	if err := unconfirmed(r, confirmed); err != nil {
+		o.console.field("Warning", "The restore has started without further consent, but %s.", err)
+	}
+	o.console.line("%s is completed. Cluster %s has the data of %s.", title(r), o.cluster, moment(r.Status.Snapshot.TakenAt))
+	return nil
+}
+
+// cancel deletes an RKE2Restore that has neither started nor ended. The results are the
+// last state, and what the user has to know.
+func (o *Operator) cancel(ctx context.Context, r *controlplanev1.RKE2Restore, cp *controlplanev1.RKE2ControlPlane) (*controlplanev1.RKE2Restore, error) {
+	started, deleted := inProgress(r), false
+	err := o.cleanUp(ctx, func(ctx context.Context) (err error) {
+		for !started {
+			r, err = reread(ctx, o, r)
+			if deleted = errors.Is(err, errDeleted); err != nil && !deleted {
+				return err
+			}
+			// The control plane shows the start earlier than the status, and also after a
+			// deletion. So the loop looks again after the deletion.
+			now := blank(cp)
+			if err := o.client.Get(ctx, client.ObjectKeyFromObject(cp), now); client.IgnoreNotFound(err) != nil {
+				return fmt.Errorf("failed to read %s: %w", title(cp), err)
+			}
+			started = inProgress(r) || now.Annotations[controlplanev1.RestoreAnnotation] == r.Name
+			if started || deleted || ended(r) {
+				break
+			}
+			if err := o.client.Delete(ctx, r, client.Preconditions{UID: &r.UID, ResourceVersion: &r.ResourceVersion}); client.IgnoreNotFound(err) != nil {
+				return err
+			}
+		}
+		return nil
+	})
+	explain := fmt.Sprintf("kubectl drover explain %s -n %s --watch", o.cluster.Name, o.cluster.Namespace)
+	switch {
+	case started:
+		return r, errors.New("the restore has started and goes on; watch the restore: " + explain)
+	case err != nil && deleted:
+		return r, fmt.Errorf("%s is deleted, but may have started: %w; check: %s", title(r), err, explain)
+	case err != nil:
+		return r, fmt.Errorf("failed to cancel the restore: %w; the restore may still start, and stops all repairs; to cancel: %s", err, kubectl("delete", r))
+	default:
+		return r, errors.New("the restore is canceled before its start")
+	}
+}

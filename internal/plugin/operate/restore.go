@@ -1,0 +1,132 @@
+package operate
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/util/rand"
+	"k8s.io/utils/ptr"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+)
+
+// RestoreOptions describe a restore. Set at most one of File, Snapshot and NewestMember.
+type RestoreOptions struct {
+	Options
+	// File is the name of a snapshot in the bucket.
+	File string
+	// Snapshot is the name of an RKE2Snapshot.
+	Snapshot string
+	// NewestMember chooses the data of the etcd member with the newest data.
+	NewestMember bool
+	// VerifyOnly ends after the drill.
+	VerifyOnly bool
+	// Yes confirms the loss without a question.
+	Yes bool
+	// AcceptOtherCluster is the ID of another cluster whose data may be restored.
+	AcceptOtherCluster string
+	// RestoreVersion is nil if the user has not decided.
+	RestoreVersion *bool
+}
+
+// Restore verifies data with a drill, asks for consent, and restores the data. Without a
+// source, Restore lists the newest RKE2Snapshots and fails.
+//
+// An RKE2Restore can start without consent, and stops all repairs. So only a drill exists
+// until the user has confirmed.
+func (o *Operator) Restore(ctx context.Context, options RestoreOptions) error {
+	return printableError(o.restore(ctx, options))
+}
+
+func (o *Operator) restore(ctx context.Context, options RestoreOptions) error {
+	cp, err := o.controlPlane(ctx)
+	if errors.Is(err, errNoCluster) {
+		return fmt.Errorf(`%w: to restore into a new Cluster, see "A new management cluster" in docs/operate/restore.md`, err)
+	}
+	if err != nil {
+		return err
+	}
+	if options.Name != "" && cp.Annotations[controlplanev1.RestoreAnnotation] == options.Name {
+		return fmt.Errorf("a restore with the name %s has already happened: choose another --name", options.Name)
+	}
+	r, err := o.requested(ctx, options)
+	if err != nil {
+		return err
+	}
+	drill := r.DeepCopy()
+	drill.Spec.VerifyOnly = true
+	if !options.VerifyOnly || options.Name == "" {
+		drill.Name = o.uniqueName("drill")
+	}
+	if err := o.create(ctx, drill); err != nil {
+		return err
+	}
+	o.console.line("Verifying %s with the drill %s. The drill changes nothing.", source(drill), title(drill))
+	if options.VerifyOnly && !options.Wait {
+		o.console.line("Watch the drill: %s -w", kubectl("get", drill))
+		return nil
+	}
+	if drill, err = o.drill(ctx, drill, cp, options); err != nil {
+		return err
+	}
+	if options.VerifyOnly {
+		o.describe(drill, cp)
+		o.console.line("The drill has passed.")
+		return nil
+	}
+	if err := o.consent(ctx, r, drill, cp, options); err != nil {
+		return fmt.Errorf("%w; nothing was restored", err)
+	}
+	if err := o.create(ctx, r); err != nil {
+		return err
+	}
+	o.console.line("Created %s.", title(r))
+	if !options.Wait {
+		o.console.line("Watch the restore: %s -w", kubectl("get", r))
+		return nil
+	}
+	return o.followRestore(ctx, r, drill.Status.Snapshot, cp, options.Timeout)
+}
+
+// requested returns the RKE2Restore that the options describe, without consent to a loss.
+func (o *Operator) requested(ctx context.Context, options RestoreOptions) (r *controlplanev1.RKE2Restore, err error) {
+	r = &controlplanev1.RKE2Restore{
+		ObjectMeta: o.named(cmp.Or(options.Name, o.uniqueName("restore"))),
+		Spec: controlplanev1.RKE2RestoreSpec{
+			ClusterName: o.cluster.Name, AcceptOtherCluster: options.AcceptOtherCluster, RestoreVersion: ptr.Deref(options.RestoreVersion, false),
+		},
+	}
+	switch {
+	case options.NewestMember:
+		r.Spec.Source.NewestMember = &controlplanev1.NewestMember{}
+	case options.File != "":
+		r.Spec.Source.File = options.File
+	case options.Snapshot != "":
+		if r.Spec.Source.File, err = o.fileOf(ctx, options.Snapshot); err != nil {
+			return nil, err
+		}
+	default:
+		return nil, join(errors.New("choose the data with --snapshot, --file or --newest-member"), o.offer(ctx))
+	}
+	if !options.VerifyOnly && !options.Yes && o.console.in == nil {
+		return nil, errors.New("there is no terminal to confirm the restore: use --yes, or --verify-only to see what would be lost")
+	}
+	return r, o.checkName(ctx, r)
+}
+
+// uniqueName returns a name that was never used, because a restore happens once for each
+// name. The name has at most 63 characters.
+func (o *Operator) uniqueName(purpose string) string {
+	cluster := strings.TrimRight(o.cluster.Name[:min(len(o.cluster.Name), 30)], "-.")
+	return strings.Join([]string{cluster, purpose, timestamp(), rand.String(5)}, "-")
+}
+
+func source(r *controlplanev1.RKE2Restore) string {
+	if r.Spec.Source.NewestMember != nil {
+		return "the data of the newest etcd member"
+	}
+	return "snapshot " + r.Spec.Source.File
+}

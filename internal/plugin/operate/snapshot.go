@@ -1,0 +1,108 @@
+package operate
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"sigs.k8s.io/cluster-api/util/conditions"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+)
+
+// listed is the number of RKE2Snapshots that are offered for a restore.
+const listed = 10
+
+// Snapshot creates an RKE2Snapshot, and prints its file. After an interrupt or a timeout
+// the RKE2Snapshot remains.
+func (o *Operator) Snapshot(ctx context.Context, options Options, policy controlplanev1.SnapshotDeletionPolicy) error {
+	return printableError(o.snapshot(ctx, options, policy))
+}
+
+func (o *Operator) snapshot(ctx context.Context, options Options, policy controlplanev1.SnapshotDeletionPolicy) error {
+	if _, err := o.controlPlane(ctx); err != nil {
+		return err
+	}
+	s := &controlplanev1.RKE2Snapshot{
+		ObjectMeta: o.named(cmp.Or(options.Name, o.cluster.Name+"-"+timestamp())),
+		Spec:       controlplanev1.RKE2SnapshotSpec{ClusterName: o.cluster.Name, DeletionPolicy: policy},
+	}
+	if err := o.checkName(ctx, s); err != nil {
+		return err
+	}
+	if err := o.create(ctx, s); err != nil {
+		return err
+	}
+	o.console.line("Created %s for Cluster %s.", title(s), o.cluster)
+	if !options.Wait {
+		o.console.line("Watch the snapshot: %s -w", kubectl("get", s))
+		return nil
+	}
+	s, err := follow(ctx, o, s, options.Timeout, cause, func(s *controlplanev1.RKE2Snapshot) bool { return available(s) || fileMissing(s) })
+	switch {
+	case errors.Is(err, errDeleted):
+		return err
+	case err != nil:
+		return fmt.Errorf("%w; Drover keeps trying to take the snapshot: %s -w", err, kubectl("get", s))
+	case fileMissing(s):
+		return fmt.Errorf("the file of %s is missing: %s", title(s), cause(s))
+	}
+	o.console.field("File", "%s", s.Status.File)
+	o.console.field("Size", "%s", size(s.Status.SizeBytes))
+	o.console.field("Taken", "%s", moment(s.Status.TakenAt))
+	return nil
+}
+
+func available(s *controlplanev1.RKE2Snapshot) bool {
+	return conditions.IsTrue(s, controlplanev1.SnapshotAvailableCondition)
+}
+
+func fileMissing(s *controlplanev1.RKE2Snapshot) bool {
+	return conditions.GetReason(s, controlplanev1.SnapshotAvailableCondition) == controlplanev1.SnapshotFileMissingReason
+}
+
+func cause(s *controlplanev1.RKE2Snapshot) string {
+	return conditions.GetMessage(s, controlplanev1.SnapshotAvailableCondition)
+}
+
+// fileOf returns the file of an RKE2Snapshot of the Cluster.
+func (o *Operator) fileOf(ctx context.Context, name string) (string, error) {
+	s := &controlplanev1.RKE2Snapshot{ObjectMeta: o.named(name)}
+	if err := o.client.Get(ctx, client.ObjectKeyFromObject(s), s); err != nil {
+		return "", fmt.Errorf("failed to read RKE2Snapshot %s: %w", name, err)
+	}
+	// A move to another management cluster loses the status.
+	file := cmp.Or(s.Status.File, s.Spec.File)
+	switch {
+	case s.Spec.ClusterName != o.cluster.Name:
+		return "", fmt.Errorf("%s belongs to Cluster %s: if the file is in the bucket and folder of Cluster %s, use --file", title(s), s.Spec.ClusterName, o.cluster.Name)
+	case file == "" || fileMissing(s):
+		return "", fmt.Errorf("%s has no file: %s", title(s), cmp.Or(cause(s), "the snapshot is not taken yet"))
+	}
+	return file, nil
+}
+
+// offer prints the newest RKE2Snapshots of the Cluster.
+func (o *Operator) offer(ctx context.Context) error {
+	list := &controlplanev1.RKE2SnapshotList{}
+	if err := o.client.List(ctx, list, client.InNamespace(o.cluster.Namespace)); err != nil {
+		return fmt.Errorf("failed to list RKE2Snapshots: %w", err)
+	}
+	found := slices.DeleteFunc(list.Items, func(s controlplanev1.RKE2Snapshot) bool {
+		return s.Spec.ClusterName != o.cluster.Name || !available(&s)
+	})
+	if len(found) == 0 {
+		o.console.line("Cluster %s has no available RKE2Snapshot.", o.cluster)
+		return nil
+	}
+	slices.SortStableFunc(found, func(a, b controlplanev1.RKE2Snapshot) int { return b.Status.TakenAt.Compare(a.Status.TakenAt.Time) })
+	const row = "%-20s  %11s  %s"
+	o.console.line(row, "TAKEN", "SIZE", "RKE2SNAPSHOT")
+	for _, s := range found[:min(len(found), listed)] {
+		o.console.line(row, moment(s.Status.TakenAt), size(s.Status.SizeBytes), s.Name)
+	}
+	return nil
+}
