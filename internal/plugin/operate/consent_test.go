@@ -85,8 +85,12 @@ func TestRestoreIsRefusedEarly(t *testing.T) {
 	w.restore(RestoreOptions{Options: Options{Name: "My/Restore"}, File: "f", Yes: true})
 	w.fails(`invalid name "My/Restore"`)
 	w.start("first")
-	w.restore(RestoreOptions{Options: Options{Name: "first"}, File: "f", Yes: true})
-	w.fails("a restore with the name first has already happened")
+	w.cp.Annotations[controlplanev1.EndedOperationsAnnotation] = `[{"kind":"RKE2Restore","name":"former","phase":"Completed"}]`
+	w.update(w.cp)
+	for _, name := range []string{"first", "former"} {
+		w.restore(RestoreOptions{Options: Options{Name: name}, File: "f", Yes: true})
+		w.fails("the name " + name + " has already started or ended")
+	}
 	w.delete(w.cluster)
 	w.restore(RestoreOptions{File: "f", Yes: true})
 	w.fails("docs/operate/restore.md")

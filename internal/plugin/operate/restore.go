@@ -3,8 +3,10 @@ package operate
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/util/rand"
@@ -49,8 +51,8 @@ func (o *Operator) restore(ctx context.Context, options RestoreOptions) error {
 	if err != nil {
 		return err
 	}
-	if options.Name != "" && cp.Annotations[controlplanev1.RestoreAnnotation] == options.Name {
-		return fmt.Errorf("a restore with the name %s has already happened: choose another --name", options.Name)
+	if options.Name != "" && slices.Contains(usedNames(cp), options.Name) {
+		return fmt.Errorf("an operation with the name %s has already started or ended: choose another --name", options.Name)
 	}
 	r, err := o.requested(ctx, options)
 	if err != nil {
@@ -115,6 +117,20 @@ func (o *Operator) requested(ctx context.Context, options RestoreOptions) (r *co
 		return nil, errors.New("there is no terminal to confirm the restore: use --yes, or --verify-only to see what would be lost")
 	}
 	return r, o.checkName(ctx, r)
+}
+
+// usedNames returns the names of operations that have started or ended. An RKE2Restore with
+// such a name shows the former end, which would look like a success.
+func usedNames(cp *controlplanev1.RKE2ControlPlane) []string {
+	var ended []struct {
+		Name string `json:"name"`
+	}
+	_ = json.Unmarshal([]byte(cp.Annotations[controlplanev1.EndedOperationsAnnotation]), &ended) // an invalid list is empty
+	names := []string{cp.Annotations[controlplanev1.RestoreAnnotation]}
+	for _, e := range ended {
+		names = append(names, e.Name)
+	}
+	return names
 }
 
 // uniqueName returns a name that was never used, because a restore happens once for each
