@@ -173,7 +173,7 @@ short-scenarios: build ## Play the scenarios that `make test` plays
 SOAK ?=
 
 .PHONY: soak
-soak: laboratory ## Let a random operator work on a cluster, and check the guarantees (see docs/soak.md)
+soak: laboratory $(BIN)/versitygw ## Let a random operator work on a cluster, and check the guarantees (see docs/soak.md)
 	$(BIN)/lab soak $(SOAK)
 
 .PHONY: e2e

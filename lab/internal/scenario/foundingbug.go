@@ -113,8 +113,8 @@ type clients struct {
 	writer *probe.Writer
 	reader *probe.Answers
 	stop   context.CancelFunc
-	// unexpected says for which revisions writes may be missing in the end; nil means none.
-	unexpected func(revision int64) bool
+	// unexpected reports whether a write may be missing in the end; nil means none.
+	unexpected func(probe.Write) bool
 }
 
 // startClients starts a writer and a reader through the load balancer.

@@ -38,6 +38,8 @@ var (
 	machineDeploymentKind = clusterv1.GroupVersion.WithKind("MachineDeployment")
 	// controlPlaneKind is the kind of the control plane under test.
 	controlPlaneKind       = controlplanev1.GroupVersion.WithKind("RKE2ControlPlane")
+	restoreKind            = controlplanev1.GroupVersion.WithKind("RKE2Restore")
+	snapshotKind           = controlplanev1.GroupVersion.WithKind("RKE2Snapshot")
 	configKind             = bootstrapv1.GroupVersion.WithKind("RKE2Config")
 	configTemplateKind     = bootstrapv1.GroupVersion.WithKind("RKE2ConfigTemplate")
 	labClusterKind         = infrav1.GroupVersion.WithKind("LabCluster")

@@ -32,12 +32,18 @@ type operation struct {
 	useful func(in intent, argument string) bool
 	// undoes names the operations whose effect ends. After the last step, the operator undoes all of these.
 	undoes []string
-	do     action
+	// needs names the operations of which one must come earlier.
+	needs []string
+	// harmless is true if the step must change no server.
+	harmless bool
+	do       action
 }
 
 type action func(o *operator, ctx context.Context, argument string)
 
-var operations = []operation{
+var operations = slices.Concat(clusterOperations, restoreOperations)
+
+var clusterOperations = []operation{
 	{name: "upgrade", weight: 3, do: (*operator).nextVersion},
 	{name: "bad", arguments: slices.Sorted(maps.Keys(mistakes)), weight: 6, useful: without("bad"), do: (*operator).mistype},
 	{name: "revert", weight: 12, undoes: []string{"bad"}, do: (*operator).revert},
@@ -160,6 +166,7 @@ func (o *operator) mark(ctx context.Context, target string) {
 
 func setBudget(pods int) action {
 	return func(o *operator, ctx context.Context, _ string) {
+		o.budget = pods
 		o.set(ctx, o.Workload, slowBudget(), fields{"spec": fields{"minAvailable": pods}})
 	}
 }

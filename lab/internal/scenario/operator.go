@@ -16,6 +16,7 @@ import (
 	"github.com/drover-project/drover/lab/internal/await"
 	"github.com/drover-project/drover/lab/internal/host/control"
 	"github.com/drover-project/drover/lab/internal/scenario/judge"
+	"github.com/drover-project/drover/lab/internal/scenario/probe"
 	"github.com/drover-project/drover/lab/internal/scenario/timeline"
 )
 
@@ -43,17 +44,21 @@ type operator struct {
 	skipped  int
 	// checked is true if a MachineHealthCheck exists.
 	checked bool
+	// budget is the number of pods that the operator has last required, 0 before.
+	budget int
+	backups
 }
 
 // play plays the steps, undoes what holds the cluster up, and records the findings about the converged cluster.
 func (o *operator) play(ctx context.Context, steps []step) {
 	o.acted, o.remedies = time.Now(), map[*clusterv1.Machine]control.Fault{}
+	o.clients.unexpected = func(w probe.Write) bool { return judge.MayBeLost(o.r.Log.Events(), w.At) }
 	in := intent{}
 	for _, s := range steps {
 		op := must(findOperation(s.name))
 		o.r.Note("step %s", s)
 		if !slices.Contains([]string{"sleep", "wait", "expect"}, s.name) {
-			o.acted = time.Now()
+			o.begin(ctx, op)
 		}
 		op.do(o, ctx, s.argument)
 		in.take(op, s.argument)
@@ -61,6 +66,7 @@ func (o *operator) play(ctx context.Context, steps []step) {
 	for _, op := range operations {
 		if in.has(op.undoes...) {
 			o.r.Note("after the last step: %s", op.name)
+			o.begin(ctx, op)
 			op.do(o, ctx, "")
 		}
 	}
@@ -73,6 +79,20 @@ func (o *operator) play(ctx context.Context, steps []step) {
 	o.finish(ctx)
 	o.r.Add(judge.Final(o.r.Log.Events())...)
 	o.drawPage(o.Spec.Name)
+}
+
+// begin tells the judge whether a step may change servers. After a harmless step in a cluster that is not at rest,
+// servers may change because of earlier steps.
+func (o *operator) begin(ctx context.Context, op operation) {
+	o.acted = time.Now()
+	look, cancel := context.WithTimeout(ctx, lookTimeout)
+	defer cancel()
+	switch {
+	case !op.harmless:
+		o.r.Log.Append(timeline.Event{Kind: timeline.ChangingStep, Object: op.name})
+	case len(o.remedies) == 0 && len(o.differences(look)) == 0:
+		o.r.Log.Append(timeline.Event{Kind: timeline.HarmlessStep, Object: op.name})
+	}
 }
 
 // poll returns when done is true, and ends the run at the first violation.

@@ -4,11 +4,11 @@ import (
 	"context"
 	"time"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
 	"github.com/drover-project/drover/lab/internal/await"
 	"github.com/drover-project/drover/lab/internal/host/control"
+	"github.com/drover-project/drover/lab/internal/scenario/probe"
 	"github.com/drover-project/drover/lab/internal/scenario/timeline"
 )
 
@@ -35,26 +35,29 @@ var restoreKilledHalfway = Scenario{
 	},
 }
 
-// restoreFromSurvivor destroys two of three hosts and restores the data of the third. during calls restored, which waits for
-// the end of the restore.
+// restoreFromSurvivor destroys two of three hosts and restores the data of the third. A request from before the loss
+// stays refused. during calls restored, which waits for the end of the restore.
 func (r *Run) restoreFromSurvivor(ctx context.Context, during func(restored func())) {
 	backups := r.keepBackups(ctx)
 	c := r.incident(ctx, Spec{Name: "quorum", Servers: 3, Workers: 1, Version: versionOld, MaxSurge: 1, DrainSeconds: 60, Backups: backups}, 0)
 	pods := c.runWorkerPods(ctx)
+	needless := r.restore(ctx, c.Spec, "needless", memberSource())
+	needless.expectEnd(ctx, "Refused")
 	survivor := c.follower(ctx)
 	former := c.loseQuorum(ctx, survivor)
 	lost := time.Now()
 	applied := c.appliedRevision(ctx, survivor)
 	// A write that only the destroyed hosts had can't come back. Restored servers continue at a much higher revision.
-	c.clients.unexpected = func(revision int64) bool { return revision > applied && revision < 2*applied }
-	order := r.restore(ctx, c.Spec, fields{"newestMember": fields{}})
+	c.clients.unexpected = func(w probe.Write) bool { return w.Revision > applied && w.Revision < 2*applied }
+	order := r.restore(ctx, c.Spec, "survivor", memberSource())
 	var answers time.Duration
 	during(func() {
 		r.waitEvent(ctx, "an acknowledged write after the loss of quorum", timeline.Event{At: lost.Add(restoreGap), Kind: timeline.ClientGap, Object: "writer"})
 		answers = time.Since(lost)
-		order.waitFor(ctx, "Completed", metav1.ConditionTrue)
+		order.expectEnd(ctx, "Completed")
 	})
 	r.Figure(timeline.AtMost("from the loss of quorum to an answer of the API, new machines included", answers, restoreTarget))
+	needless.expectEnd(ctx, "Refused")
 	c.endRestore(ctx, lost, former, pods)
 }
 

@@ -31,10 +31,10 @@ func playRestoreIntoNewManagement(ctx context.Context, r *Run) {
 	began := time.Now()
 	c.Spec.Backups = r.keepBackups(ctx)
 	create(ctx, r.Management, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: token.Name}, Type: token.Type, Data: token.Data})
-	order := r.restore(ctx, c.Spec, fields{"file": file})
+	order := r.restore(ctx, c.Spec, "back", fileSource(file))
 	old := c.Workload
 	c = r.Create(ctx, c.Spec)
-	order.waitFor(ctx, "Completed", metav1.ConditionTrue)
+	order.expectEnd(ctx, "Completed")
 	r.Figure(timeline.Took("from an empty management cluster to a complete cluster", time.Since(began)))
 	c.checkKept(ctx, "data")
 	c.Workload = old
@@ -70,7 +70,12 @@ func (r *Run) createWithSnapshot(ctx context.Context, name string) (*Cluster, st
 }
 
 func (c *Cluster) write(ctx context.Context, name string) error {
-	return c.Workload.Create(ctx, &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}})
+	return c.Workload.Create(ctx, marker(name))
+}
+
+// marker returns an object whose existence shows from which time data are.
+func marker(name string) *corev1.ConfigMap {
+	return &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}}
 }
 
 // checkKept records that the data are those of the snapshot.
@@ -99,7 +104,7 @@ func playRestoreWrongToken(ctx context.Context, r *Run) {
 	require(r.Management.Get(ctx, client.ObjectKey{Namespace: namespace, Name: c.Spec.Name + "-token"}, token), "read the token")
 	right := string(token.Data["value"])
 	patch(ctx, r.Management, token, fields{"data": fields{"value": []byte("another")}})
-	order := r.restore(ctx, c.Spec, fields{"file": file})
+	order := r.restore(ctx, c.Spec, "back", fileSource(file))
 	refused := order.waitFor(ctx, "SnapshotVerified", metav1.ConditionFalse)
 	r.Check("restore", "is refused", refused.Reason == "VerificationFailed", "%s: %s", refused.Reason, refused.Message)
 	c.checkMachines(ctx, "none is deleted or created", before)
@@ -110,7 +115,7 @@ func playRestoreWrongToken(ctx context.Context, r *Run) {
 	order.waitFor(ctx, "SnapshotVerified", metav1.ConditionTrue)
 	c.checkMachines(ctx, "none is deleted before the loss is accepted", before)
 	order.acceptLoss(ctx)
-	order.waitFor(ctx, "Completed", metav1.ConditionTrue)
+	order.expectEnd(ctx, "Completed")
 	c.WaitComplete(ctx, c.Spec.Servers, c.Spec.Version)
 	c.checkKept(ctx, "data")
 	c.CheckMembers(ctx)

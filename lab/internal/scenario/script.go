@@ -20,6 +20,7 @@ func stepsText(steps []step) string { return strings.Trim(fmt.Sprint(steps), "[]
 // parseSteps reads steps that are separated by spaces.
 func parseSteps(text string) ([]step, error) {
 	var steps []step
+	in := intent{}
 	for word := range strings.FieldsSeq(text) {
 		name, argument, _ := strings.Cut(word, "=")
 		op, err := findOperation(name)
@@ -27,6 +28,8 @@ func parseSteps(text string) ([]step, error) {
 			return nil, err
 		}
 		switch long, _ := time.ParseDuration(argument); {
+		case len(op.needs) > 0 && !in.has(op.needs...):
+			return nil, fmt.Errorf("step %q needs an earlier step: %s", word, strings.Join(op.needs, " or "))
 		case name == "sleep" && long <= 0:
 			return nil, fmt.Errorf("step %q: sleep needs a positive duration, such as sleep=10s", word)
 		case name == "sleep":
@@ -35,6 +38,7 @@ func parseSteps(text string) ([]step, error) {
 		case len(op.arguments) > 0 && !slices.Contains(op.arguments, argument):
 			return nil, fmt.Errorf("step %q: %s needs one of: %s", word, name, strings.Join(op.arguments, ", "))
 		}
+		in.take(op, argument)
 		steps = append(steps, step{name, argument})
 	}
 	if len(steps) == 0 {
@@ -69,10 +73,29 @@ func (in intent) take(op operation, argument string) {
 }
 
 // randomSteps returns count operations with waits between them. The list depends only on the arguments.
-func randomSteps(seed uint64, servers, count int) []step {
+// With restores, the list contains a snapshot, a restore and a mistake, so count must be at least restoreSteps.
+func randomSteps(seed uint64, servers, count int, restores bool) []step {
 	random := rand.New(rand.NewPCG(seed, uint64(servers)))
+	if !restores {
+		return draw(random, clusterOperations, servers, count)
+	}
+	for {
+		if steps := draw(random, operations, servers, count); contains(steps, "restore") && contains(steps, restoreMistakes...) {
+			return steps
+		}
+	}
+}
+
+// restoreSteps is the length of the shortest list with restores.
+const restoreSteps = 3
+
+func contains(steps []step, names ...string) bool {
+	return slices.ContainsFunc(steps, func(s step) bool { return slices.Contains(names, s.name) })
+}
+
+func draw(random *rand.Rand, from []operation, servers, count int) []step {
 	var urn []operation
-	for _, op := range operations {
+	for _, op := range from {
 		urn = append(urn, slices.Repeat([]operation{op}, op.weight)...)
 	}
 	in := intent{"scale": fmt.Sprint(servers), "surge": "1"}
@@ -80,8 +103,12 @@ func randomSteps(seed uint64, servers, count int) []step {
 	for count > 0 {
 		op := pick(random, urn)
 		argument := pick(random, op.arguments)
-		if len(op.undoes) > 0 && !in.has(op.undoes...) || op.useful != nil && !op.useful(in, argument) {
+		if earlier := slices.Concat(op.undoes, op.needs); len(earlier) > 0 && !in.has(earlier...) || op.useful != nil && !op.useful(in, argument) {
 			continue
+		}
+		if slices.Contains(restoreMistakes, op.name) && random.IntN(2) == 0 {
+			// Only in a cluster at rest is every change of a server a violation.
+			steps = append(steps, step{"wait", settled})
 		}
 		in.take(op, argument)
 		steps = append(steps, step{op.name, argument})

@@ -28,7 +28,7 @@ type soak struct {
 	servers, count          int
 	list, manager, provider string
 	stall                   time.Duration
-	dryRun                  bool
+	dryRun, restores        bool
 }
 
 // SoakCommand returns `lab soak`, in which a random operator works on a cluster.
@@ -49,6 +49,7 @@ func SoakCommand(start StartFunc) *cobra.Command {
 	f.Uint64Var(&s.seed, "seed", 0, "seed of the steps (default: a random seed)")
 	f.IntVar(&s.servers, "servers", 3, "number of servers at the start: 1 or 3")
 	f.IntVar(&s.count, "steps", 8, "number of steps, without the waits between them")
+	f.BoolVar(&s.restores, "restores", false, "also take snapshots, restore them, and make mistakes with restores")
 	f.StringVar(&s.list, "play", "", `play these steps instead of random ones, such as "bad=etcd wait=created revert"`)
 	f.BoolVar(&s.dryRun, "dry-run", false, "print the steps and start nothing")
 	f.StringVar(&s.manager, "manager", "", "program that runs instead of the provider's manager, such as an older build")
@@ -57,6 +58,7 @@ func SoakCommand(start StartFunc) *cobra.Command {
 	f.StringVar(&o.HTML, "html", "", "write the timeline as one HTML page to this file")
 	c.MarkFlagsMutuallyExclusive("play", "seed")
 	c.MarkFlagsMutuallyExclusive("play", "steps")
+	c.MarkFlagsMutuallyExclusive("play", "restores")
 	return c
 }
 
@@ -66,6 +68,8 @@ func (s *soak) validate(html string) (err error) {
 		return fmt.Errorf("--servers must be 1 or 3, not %d", s.servers)
 	case s.count < 1 || s.count > mostSteps:
 		return fmt.Errorf("--steps must be between 1 and %d, not %d", mostSteps, s.count)
+	case s.restores && s.count < restoreSteps:
+		return fmt.Errorf("--steps must be at least %d with --restores, not %d", restoreSteps, s.count)
 	case s.stall < 2*lullTime:
 		return fmt.Errorf("--stall must be at least %s, not %s", 2*lullTime, s.stall)
 	}
@@ -90,7 +94,7 @@ func (s *soak) run(ctx context.Context, fixed bool, o Options) (err error) {
 	if err := s.validate(o.HTML); err != nil {
 		return err
 	}
-	steps, origin := randomSteps(s.seed, s.servers, s.count), fmt.Sprintf("seed %d", s.seed)
+	steps, origin := randomSteps(s.seed, s.servers, s.count, s.restores), fmt.Sprintf("seed %d", s.seed)
 	if fixed {
 		origin = "fixed list"
 		if steps, err = parseSteps(s.list); err != nil {
@@ -104,7 +108,8 @@ func (s *soak) run(ctx context.Context, fixed bool, o Options) (err error) {
 	}
 	log := &timeline.Log{}
 	err = Play(ctx, []Scenario{{
-		Name: "soak", Purpose: purpose, withoutModel: true, setup: Setup{Provider: s.provider, ProviderLater: s.manager != ""},
+		Name: "soak", Purpose: purpose, withoutModel: true,
+		setup: Setup{Provider: s.provider, ProviderLater: s.manager != "", S3: contains(steps, "snapshot")},
 		play: func(ctx context.Context, r *Run) {
 			log = r.Log
 			s.play(ctx, r, steps)
@@ -122,7 +127,11 @@ func (s *soak) play(ctx context.Context, r *Run, steps []step) {
 		require(r.Lab.StartProvider(ctx, control.StartRequest{Program: s.manager}), "start", s.manager)
 	}
 	// No drain timeout: a timeout would excuse a missing drain.
-	c := r.incident(ctx, Spec{Name: "soak", Servers: s.servers, Version: versionOld, MaxSurge: 1, NodeGraceSeconds: 30}, 0)
+	spec := Spec{Name: "soak", Servers: s.servers, Version: versionOld, MaxSurge: 1, NodeGraceSeconds: 30}
+	if contains(steps, "snapshot") {
+		spec.Backups = r.keepBackups(ctx)
+	}
+	c := r.incident(ctx, spec, 0)
 	o := &operator{Cluster: c, manager: s.manager, stall: s.stall}
 	o.play(ctx, steps)
 	r.Figure(timeline.Figure{Name: "skipped steps", Value: strconv.Itoa(o.skipped)})

@@ -13,14 +13,14 @@ import (
 func TestRandomStepsRepeatAndCoverEveryOperation(t *testing.T) {
 	drawn := map[step]bool{}
 	for seed := range uint64(1000) {
-		servers := 1 + 2*int(seed%2)
-		steps := randomSteps(seed, servers, 8)
-		again, err := parseSteps(stepsText(randomSteps(seed, servers, 8)))
+		servers, restores := 1+2*int(seed%2), seed%3 == 0
+		steps := randomSteps(seed, servers, 8, restores)
+		again, err := parseSteps(stepsText(randomSteps(seed, servers, 8, restores)))
 		if err != nil || !slices.Equal(steps, again) {
 			t.Fatalf("seed %d: %v, then %v: %v", seed, steps, again, err)
 		}
 		steps = slices.DeleteFunc(steps, func(s step) bool { return s.name == "wait" || s.name == "sleep" })
-		if len(steps) != 8 {
+		if len(steps) != 8 || restores != contains(steps, "snapshot") || restores != contains(steps, "restore") || restores != contains(steps, restoreMistakes...) {
 			t.Fatalf("seed %d: %v", seed, steps)
 		}
 		for _, s := range steps {
@@ -33,6 +33,13 @@ func TestRandomStepsRepeatAndCoverEveryOperation(t *testing.T) {
 				t.Errorf("%s is never drawn", s)
 			}
 		}
+	}
+}
+
+func TestASeedKeepsItsSteps(t *testing.T) {
+	const want = "delete-all sleep=10s bad=kubelet wait=voter revert cut=leader sleep=3s bad=etcd wait=created revert wait=settled bad=kubelet wait=voter revert"
+	if got := stepsText(randomSteps(7, 3, 8, false)); got != want {
+		t.Errorf("got %s", got)
 	}
 }
 
@@ -58,9 +65,11 @@ func TestSoakExplainsItsFailures(t *testing.T) {
 		"--play=upgrde":         "there are: upgrade",
 		"--play=bad=proxy":      "one of: apiserver",
 		"--play=revert=now":     "no argument",
+		"--play=restore":        "earlier step: snapshot",
+		"--restores --steps=2":  "at least 3",
 		"--play=sleep=5":        "positive duration",
 		"--play=pause --seed=1": "[play seed]",
-		"--seed=7 --servers=1":  `seed 7: --servers 1 --play "` + stepsText(randomSteps(7, 1, 8)),
+		"--seed=7 --servers=1":  `seed 7: --servers 1 --play "` + stepsText(randomSteps(7, 1, 8, false)),
 	} {
 		c := SoakCommand(func(context.Context, string, Setup, func(string)) (Lab, error) {
 			return nil, errors.New("no laboratory")

@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"fmt"
+	"maps"
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -38,6 +39,10 @@ type Spec struct {
 	Endpoint string
 	// Backups is the S3 service to which servers upload their snapshots, nil for none. See Run.keepBackups.
 	Backups *management.S3
+	// BackupConfig contains the fields of backupConfig other than s3.
+	BackupConfig fields
+	// Files are additional files of the servers.
+	Files []any
 	// SnapshotBefore is the kind of rollout that requires a snapshot, empty for none.
 	SnapshotBefore string
 	// APICheck makes the load balancer check port 6443 of a server also for port 9345. Users of RKE2 need this setting
@@ -102,6 +107,9 @@ func (s Spec) controlPlane() client.Object {
 	if s.SnapshotBefore != "" {
 		spec["rollout"] = fields{"snapshotBefore": s.SnapshotBefore}
 	}
+	if len(s.Files) > 0 {
+		spec["files"] = s.Files
+	}
 	plane := object(controlPlaneKind, s.Name, spec)
 	plane.SetAnnotations(s.Annotations)
 	return plane
@@ -134,11 +142,13 @@ func (s Spec) etcd() fields {
 		settings["customConfig"] = fields{"extraEnv": s.EtcdEnv}
 	}
 	if s.Backups != nil {
-		settings["backupConfig"] = fields{"s3": fields{
+		config := fields{"s3": fields{
 			"endpoint": s.Backups.Endpoint, "bucket": s.Backups.Bucket, "folder": s.Name,
 			"s3CredentialSecret": fields{"name": backupSecret, "namespace": namespace},
 			"endpointCAsecret":   fields{"name": backupSecret, "namespace": namespace},
 		}}
+		maps.Copy(config, s.BackupConfig)
+		settings["backupConfig"] = config
 	}
 	return settings
 }

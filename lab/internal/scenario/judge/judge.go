@@ -24,6 +24,7 @@ const (
 	RuleWrites    = "no acknowledged write is lost"
 	RuleConverges = "the cluster converges"
 	RuleRevert    = "a revert alone is enough"
+	RuleHarmless  = "snapshots and unconfirmed restores change no server"
 )
 
 const subject = "judge"
@@ -36,6 +37,8 @@ type history struct {
 	// seen is in the order of observation, and dated has the times of the components.
 	seen, dated []timeline.Event
 	horizon     time.Time
+	// former contains the result of formerServers.
+	former map[string]time.Time
 }
 
 // Final returns the findings about a run whose cluster is at rest.
@@ -51,7 +54,8 @@ func SoFar(events []timeline.Event) []timeline.Finding {
 
 func findings(events []timeline.Event, horizon time.Time) []timeline.Finding {
 	h := history{seen: events, dated: timeline.Dated(events), horizon: horizon}
-	return []timeline.Finding{h.drained(), h.requested(), h.hostLast(), h.budgetHeld(), h.quorumKept(), h.revertEnough()}
+	h.former = h.formerServers()
+	return []timeline.Finding{h.drained(), h.requested(), h.hostLast(), h.budgetHeld(), h.quorumKept(), h.revertEnough(), h.harmless()}
 }
 
 // Writes returns the finding about a writer. A writer without an acknowledged write proves nothing, and fails.
@@ -70,6 +74,7 @@ func finding(rule string, faults []string, measured string, args ...any) timelin
 
 // working reports whether no injected fault affects a Node at a time. A fault lasts until the kubelet reports again and
 // the Node is Ready. A Node that fails without an injected fault counts as working: the provider may be the cause.
+// A confirmed restore is a fault of all servers, and never ends.
 func (h history) working(node string, at time.Time) bool {
 	var hurt, healed, reports, ready bool
 	for _, e := range h.seen {
@@ -89,7 +94,7 @@ func (h history) working(node string, at time.Time) bool {
 		}
 		hurt = hurt && (!reports || !ready)
 	}
-	return !hurt
+	return !hurt && !h.givenUp(node, at)
 }
 
 // nodeOf returns the name of a Machine's Node. A host without a fixed name has the name of its Machine.

@@ -60,6 +60,8 @@ func broken(findings []timeline.Finding) (rules []string) {
 func TestEachCheckCanFail(t *testing.T) {
 	const drain, undrained = " machine-deleting:a pod-terminating:a pod-gone:a ", " machine-deleting:a member-gone:a "
 	missed := func(reads int) string { return strings.Repeat(" quorum-missed ", reads) }
+	restore := " machine-deleting:a machine-deleting:b machine-deleting:c machine-gone:a machine-gone:b machine-gone:c" + missed(lostReads) +
+		"machine-created:d quorum-back member-added:d:voter member-gone:a member-gone:b member-gone:c pod-running:d "
 	for name, tc := range map[string]struct {
 		events string
 		want   []string
@@ -87,6 +89,14 @@ func TestEachCheckCanFail(t *testing.T) {
 		"two elections":                 {missed(lostReads-1) + "quorum-back" + missed(lostReads-1), nil},
 		"advice after a revert":         {"spec-broken machine-created:d spec-reverted advice-followed:d", []string{RuleRevert}},
 		"advice for a destroyed host":   {"spec-broken machine-created:d spec-reverted fault-began:d advice-followed:d", nil},
+		"a confirmed restore":           {"restore-confirmed" + restore, nil},
+		"a restore without consent":     {restore, []string{RuleDrained, RuleHost, RuleBudget, RuleQuorum}},
+		"consent comes too late":        {undrained + "restore-confirmed", []string{RuleDrained}},
+		"a restore happens twice":       {"restore-confirmed" + restore + "machine-deleting:d machine-gone:d", []string{RuleHost, RuleBudget}},
+		"no quorum after a restore":     {"restore-confirmed" + restore + missed(lostReads), []string{RuleQuorum}},
+		"restored pods do not count":    {"restore-confirmed" + restore + "pod-running:a pod-terminating:d", []string{RuleBudget}},
+		"a harmless step drains":        {"harmless-step" + drain, []string{RuleHarmless}},
+		"a later step drains":           {"harmless-step changing-step" + drain, nil},
 	} {
 		if got := broken(Final(run(tc.events))); !slices.Equal(got, tc.want) {
 			t.Errorf("%s: got %q, want %q", name, got, tc.want)
@@ -107,6 +117,17 @@ func TestSoFarWaitsForLateWatches(t *testing.T) {
 func TestWrites(t *testing.T) {
 	if !Writes(5, nil).OK || Writes(5, []int{3}).OK || Writes(0, nil).OK {
 		t.Error("only acknowledged writes of which none is lost may pass")
+	}
+}
+
+func TestOnlyWritesBetweenTheSnapshotAndTheRestoreMayBeLost(t *testing.T) {
+	// Each note is a write. Its detail tells whether the write may be lost.
+	events := run(`note::no snapshot-asked:old note::no snapshot-asked:x note::yes machine-created:d snapshot-asked:unused note::yes
+		restore-confirmed:x note::yes machine-created:e note::no machine-created:f note::no snapshot-asked:y note::no machine-created:g`)
+	for i, e := range events {
+		if e.Kind == timeline.Note && MayBeLost(events, e.At) != (e.Detail == "yes") {
+			t.Errorf("event %d: want %s", i, e.Detail)
+		}
 	}
 }
 

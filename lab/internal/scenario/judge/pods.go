@@ -27,7 +27,7 @@ func (h history) drained() timeline.Finding {
 			}
 			withPods[call.Node] = true
 			if !slices.ContainsFunc(h.dated, func(e timeline.Event) bool {
-				return e.Kind == timeline.PodGone && e.Object == pod.Object && e.Before(call)
+				return e.Kind == timeline.PodGone && e.Object == pod.Object && e.Node == pod.Node && e.Before(call)
 			}) {
 				faults = append(faults, fmt.Sprintf("the member of %s went at %s, and pod %s was not gone", call.Node, clock(call), pod.Object))
 			}
@@ -41,7 +41,11 @@ func (h history) budgetHeld() timeline.Finding {
 	var faults []string
 	running, ended := map[string]string{}, 0
 	for _, e := range h.seen {
-		if e.Kind == timeline.PodRunning {
+		if e.Kind == timeline.RestoreConfirmed {
+			clear(running)
+		}
+		// Restored data contain pods of former servers.
+		if e.Kind == timeline.PodRunning && !h.givenUp(e.Node, e.At) {
 			running[e.Object] = e.Node
 		}
 		for pod, node := range running {

@@ -80,13 +80,15 @@ type Writer struct {
 	dialer
 	prefix string
 	done   chan struct{}
-	acked  []acknowledged
+	acked  []Write
 }
 
-// acknowledged is a write that was confirmed, with etcd's revision.
-type acknowledged struct {
-	number   int
-	revision int64
+// Write is a write that was acknowledged.
+type Write struct {
+	number int
+	// Revision is etcd's revision of the write, and At the time of the answer.
+	Revision int64
+	At       time.Time
 }
 
 // StartWriter starts a writer that ends with ctx. Its gaps go to log under "writer". config must not limit the rate of
@@ -107,7 +109,7 @@ func StartWriter(ctx context.Context, config *rest.Config, log *timeline.Log) (*
 			next++
 			revision, err := w.write(ctx, n)
 			if err == nil {
-				w.acked = append(w.acked, acknowledged{number: n, revision: revision})
+				w.acked = append(w.acked, Write{number: n, Revision: revision, At: time.Now()})
 			}
 			return err
 		})
@@ -140,9 +142,9 @@ func (w *Writer) write(ctx context.Context, n int) (int64, error) {
 }
 
 // Lost reads all ConfigMaps and returns the acknowledged writes that are missing, and the number of acknowledged
-// writes. Reads without an answer are repeated until ctx ends. Writes for whose revision unexpected returns true may be
+// writes. Reads without an answer are repeated until ctx ends. Writes for which unexpected returns true may be
 // missing; nil means none. Call Lost after the context of StartWriter has ended.
-func (w *Writer) Lost(ctx context.Context, unexpected func(revision int64) bool) (lost []int, acknowledged int, err error) {
+func (w *Writer) Lost(ctx context.Context, unexpected func(Write) bool) (lost []int, acknowledged int, err error) {
 	select {
 	case <-w.done:
 	case <-ctx.Done():
@@ -154,7 +156,7 @@ func (w *Writer) Lost(ctx context.Context, unexpected func(revision int64) bool)
 	}
 	for _, write := range w.acked {
 		n := write.number
-		if stored[w.object(n)][key(n)] != strconv.Itoa(n) && (unexpected == nil || !unexpected(write.revision)) {
+		if stored[w.object(n)][key(n)] != strconv.Itoa(n) && (unexpected == nil || !unexpected(write)) {
 			lost = append(lost, n)
 		}
 	}

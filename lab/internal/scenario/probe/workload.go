@@ -2,6 +2,7 @@ package probe
 
 import (
 	"context"
+	"reflect"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -84,7 +85,8 @@ func podEvents(before, now *corev1.Pod, gone bool) []timeline.Event {
 	if now.Spec.NodeName == "" {
 		return nil
 	}
-	if before == nil {
+	// After a restore, a pod that was pending in the snapshot can run on another Node.
+	if before == nil || before.Spec.NodeName != now.Spec.NodeName {
 		before = &corev1.Pod{}
 	}
 	var out []timeline.Event
@@ -104,7 +106,7 @@ func podEvents(before, now *corev1.Pod, gone bool) []timeline.Event {
 }
 
 func budgetEvents(before, now *policyv1.PodDisruptionBudget, _ bool) []timeline.Event {
-	if now.Spec.MinAvailable == nil || before != nil && before.Generation == now.Generation {
+	if now.Spec.MinAvailable == nil || before != nil && reflect.DeepEqual(before.Spec.MinAvailable, now.Spec.MinAvailable) {
 		return nil
 	}
 	return []timeline.Event{{Kind: timeline.BudgetSet, Detail: now.Spec.MinAvailable.String()}}

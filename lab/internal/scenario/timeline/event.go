@@ -66,6 +66,14 @@ const (
 	SpecReverted Kind = "spec-reverted"
 	// AdviceFollowed: the operator deleted a Machine on the provider's advice (Machine, Detail = advice).
 	AdviceFollowed Kind = "advice-followed"
+	// SnapshotAsked: the operator is about to request a snapshot. RestoreConfirmed: the operator is about to confirm the
+	// loss of all changes since that snapshot (Object = name of the snapshot).
+	SnapshotAsked    Kind = "snapshot-asked"
+	RestoreConfirmed Kind = "restore-confirmed"
+	// HarmlessStep: the cluster is at rest, and the operator begins a step that must change no server. ChangingStep: the
+	// operator begins a step that may change servers (Object = step).
+	HarmlessStep Kind = "harmless-step"
+	ChangingStep Kind = "changing-step"
 	// Note: something the run itself did (Detail).
 	Note Kind = "note"
 )

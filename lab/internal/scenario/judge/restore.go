@@ -1,0 +1,72 @@
+package judge
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/drover-project/drover/lab/internal/scenario/timeline"
+)
+
+// formerServers returns the Nodes that confirmed restores give up, each with the time of the confirmation.
+func (h history) formerServers() map[string]time.Time {
+	former := map[string]time.Time{}
+	var machines []string
+	for _, e := range h.dated {
+		switch e.Kind {
+		case timeline.MachineCreated:
+			machines = append(machines, e.Machine)
+		case timeline.RestoreConfirmed:
+			for _, machine := range machines {
+				former[h.nodeOf(machine)] = e.At
+			}
+			machines = nil
+		default:
+		}
+	}
+	return former
+}
+
+// givenUp reports whether the operator has confirmed, before a time, a restore that deletes the server of a Node.
+func (h history) givenUp(node string, at time.Time) bool {
+	since, former := h.former[node]
+	return former && at.After(since)
+}
+
+// MayBeLost reports whether a confirmed restore excuses the loss of a write that was acknowledged at a time: after the
+// request for the snapshot, and before the Machine for the restored data existed.
+func MayBeLost(events []timeline.Event, acknowledged time.Time) bool {
+	asked := map[string]time.Time{}
+	var from time.Time
+	for _, e := range events {
+		switch {
+		case e.Kind == timeline.SnapshotAsked:
+			asked[e.Object] = e.At
+		case e.Kind == timeline.RestoreConfirmed:
+			from = asked[e.Object]
+		case e.Kind == timeline.MachineCreated && !from.IsZero():
+			if acknowledged.After(from) && acknowledged.Before(e.At) {
+				return true
+			}
+			from = time.Time{}
+		}
+	}
+	return false
+}
+
+// harmless checks that a cluster at rest kept its servers until the operator's next step that may change servers.
+func (h history) harmless() timeline.Finding {
+	var faults, steps []string
+	rests := false
+	for _, e := range h.seen {
+		switch {
+		case e.Kind == timeline.HarmlessStep:
+			rests, steps = true, append(steps, e.Object)
+		case e.Kind == timeline.ChangingStep:
+			rests = false
+		case rests && is(timeline.MachineDeleting, timeline.MachineCreated)(e):
+			faults = append(faults, fmt.Sprintf("%s %s at %s, after step %s", e.Kind, e.Machine, clock(e), steps[len(steps)-1]))
+		}
+	}
+	return finding(RuleHarmless, faults, "%d steps at rest %v", len(steps), slices.Compact(slices.Sorted(slices.Values(steps))))
+}
