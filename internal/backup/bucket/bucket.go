@@ -1,7 +1,8 @@
 // Package bucket reads and writes the snapshots that RKE2 keeps in an S3 bucket.
 //
 // All settings mean the same as RKE2's own etcd-s3-* settings, and object names
-// are those that RKE2 uses: the file name below the folder.
+// are those that RKE2 uses: the file name below the folder. Objects in subfolders can
+// only be read, because a subfolder may belong to another cluster.
 package bucket
 
 import (
@@ -23,9 +24,10 @@ import (
 )
 
 const (
-	// defaultEndpoint and defaultRegion are RKE2's defaults.
-	defaultEndpoint = "s3.amazonaws.com"
-	defaultRegion   = "us-east-1"
+	// DefaultEndpoint is RKE2's default for Settings.Endpoint.
+	DefaultEndpoint = "s3.amazonaws.com"
+	// defaultRegion is RKE2's default.
+	defaultRegion = "us-east-1"
 	// notesFolder is the folder in which RKE2 stores the extra metadata of a
 	// snapshot under the name of the snapshot (k3s-io/k3s: pkg/etcd/snapshot).
 	notesFolder = ".metadata"
@@ -35,6 +37,9 @@ const (
 	stallTimeout = 2 * time.Minute
 	// retries is the maximum number of attempts of one request.
 	retries = 3
+	// partSize is the size of the parts of an upload, and the most that an upload
+	// keeps in memory. S3's 10,000 parts then allow 156 GiB.
+	partSize = 16 << 20
 )
 
 // Keys of the metadata that RKE2 stores with each snapshot.
@@ -108,7 +113,7 @@ func New(s Settings) (*Bucket, error) {
 	if err != nil {
 		return nil, err
 	}
-	client, err := minio.New(or(s.Endpoint, defaultEndpoint), &minio.Options{
+	client, err := minio.New(or(s.Endpoint, DefaultEndpoint), &minio.Options{
 		Creds: s.credentials(), Secure: !s.Insecure, Region: or(s.Region, defaultRegion),
 		BucketLookup: s.lookup(), Transport: transport, MaxRetries: retries,
 	})
@@ -127,9 +132,15 @@ func or(value, fallback string) string {
 
 func (s Settings) credentials() *credentials.Credentials {
 	if s.AccessKey == "" {
-		return credentials.NewIAM("")
+		return credentials.New(cloudRole())
 	}
 	return credentials.NewStaticV4(s.AccessKey, s.SecretKey, s.SessionToken)
+}
+
+// cloudRole has an HTTP client of its own. With the client of the bucket, the proxy
+// and the authorities of a user would also apply to the requests for the role's keys.
+func cloudRole() *credentials.IAM {
+	return &credentials.IAM{Client: &http.Client{Timeout: callTimeout}}
 }
 
 func (s Settings) lookup() minio.BucketLookupType {
@@ -175,6 +186,9 @@ func (b *Bucket) key(name string) string { return path.Join(b.folder, name) }
 // List returns the objects whose names begin with prefix, in the order of their
 // names. Objects in subfolders are omitted.
 func (b *Bucket) List(ctx context.Context, prefix string) ([]Object, error) {
+	if strings.ContainsAny(prefix, `/\`) {
+		return nil, invalidName("list", prefix)
+	}
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	folder := ""
@@ -195,6 +209,9 @@ func (b *Bucket) List(ctx context.Context, prefix string) ([]Object, error) {
 
 // Stat returns one object with its metadata.
 func (b *Bucket) Stat(ctx context.Context, name string) (Object, error) {
+	if !inFolder(name) {
+		return Object{}, invalidName("read", name)
+	}
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	info, err := b.client.StatObject(ctx, b.name, b.key(name), minio.StatObjectOptions{})
@@ -225,6 +242,9 @@ func object(name string, info minio.ObjectInfo) Object {
 // Get writes the content of an object to w. After an error, w may contain a part
 // of the content.
 func (b *Bucket) Get(ctx context.Context, name string, w io.Writer) error {
+	if !inFolder(name) {
+		return invalidName("read", name)
+	}
 	ctx, moving := watch(ctx)
 	defer moving.stop()
 	body, _, _, err := minio.Core{Client: b.client}.GetObject(ctx, b.name, b.key(name), minio.GetObjectOptions{})
@@ -232,19 +252,28 @@ func (b *Bucket) Get(ctx context.Context, name string, w io.Writer) error {
 		return b.failed("read", name, moving.cause(err))
 	}
 	defer func() { _ = body.Close() }()
-	if _, err := io.Copy(w, moving.reader(body)); err != nil {
+	if _, err := io.Copy(w, io.TeeReader(body, moving)); err != nil {
 		return b.failed("read", name, moving.cause(err))
 	}
 	return nil
 }
 
 // Put writes an object of exactly size bytes. The object appears only when it is
-// complete, and replaces an object of the same name.
+// complete, and replaces an object of the same name. Each request carries
+// Content-MD5, the one checksum that all S3 services verify, and is repeated after a
+// temporary failure.
 func (b *Bucket) Put(ctx context.Context, name string, r io.Reader, size int64, metadata map[string]string) error {
+	if !isFileName(name) {
+		return invalidName("write", name)
+	}
 	ctx, moving := watch(ctx)
 	defer moving.stop()
-	options := minio.PutObjectOptions{UserMetadata: metadata, ContentType: "application/octet-stream"}
-	if _, err := b.client.PutObject(ctx, b.name, b.key(name), moving.reader(r), size, options); err != nil {
+	options := minio.PutObjectOptions{
+		UserMetadata: metadata, ContentType: "application/octet-stream", PartSize: partSize, SendContentMd5: true, Progress: moving,
+		// Over plain HTTP the client would sign chunks, which not all services can read.
+		DisableContentSha256: true,
+	}
+	if _, err := b.client.PutObject(ctx, b.name, b.key(name), r, size, options); err != nil {
 		return b.failed("write", name, moving.cause(err))
 	}
 	return nil
@@ -267,6 +296,9 @@ func (b *Bucket) PutFile(ctx context.Context, name, path string, metadata map[st
 // Delete deletes an object and the extra metadata that RKE2 stored with the
 // object. An object that does not exist is not an error.
 func (b *Bucket) Delete(ctx context.Context, name string) error {
+	if !isFileName(name) {
+		return invalidName("delete", name)
+	}
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	for _, key := range []string{b.key(path.Join(notesFolder, name)), b.key(name)} {

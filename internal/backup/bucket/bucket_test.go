@@ -3,6 +3,7 @@ package bucket_test
 import (
 	"bytes"
 	"testing"
+	"time"
 
 	. "github.com/onsi/gomega"
 
@@ -17,9 +18,10 @@ func TestObjects(t *testing.T) {
 	g.Expect(err).NotTo(HaveOccurred())
 	content := []byte("snapshot")
 	metadata := map[string]string{bucket.TokenHash: "0123456789ab"}
-	for _, name := range []string{"etcd-snapshot-a-1", "other", ".metadata/etcd-snapshot-a-1"} {
+	for _, name := range []string{"etcd-snapshot-a-1", "other"} {
 		g.Expect(b.Put(t.Context(), name, bytes.NewReader(content), int64(len(content)), metadata)).To(Succeed())
 	}
+	s.Store("prod/.metadata/etcd-snapshot-a-1", content, time.Now())
 	g.Expect(s.Keys()).To(ContainElement("prod/other"))
 
 	list, err := b.List(t.Context(), "")

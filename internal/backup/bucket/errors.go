@@ -15,6 +15,9 @@ import (
 var (
 	// ErrNotFound means that the object does not exist.
 	ErrNotFound = errors.New("the object does not exist")
+	// ErrInvalidName means that a name is empty or leaves the folder, or names a
+	// subfolder where only a file name is allowed. No request was sent.
+	ErrInvalidName = errors.New("the name is not that of a file in the folder of the snapshots")
 	// ErrNoBucket means that the bucket does not exist.
 	ErrNoBucket = errors.New("the bucket does not exist")
 	// ErrAccessDenied means that the S3 service rejects the credentials, or that

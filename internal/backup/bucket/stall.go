@@ -3,7 +3,6 @@ package bucket
 import (
 	"context"
 	"errors"
-	"io"
 	"time"
 )
 
@@ -39,16 +38,11 @@ func (m *movement) cause(err error) error {
 	return err
 }
 
-// reader returns r. Each read shows that the transfer moves.
-func (m *movement) reader(r io.Reader) io.Reader { return moving{Reader: r, timer: m.timer} }
-
-type moving struct {
-	io.Reader
-	timer *time.Timer
-}
-
-// Read implements io.Reader.
-func (m moving) Read(b []byte) (int, error) {
+// Write notes that the transfer moves.
+func (m *movement) Write(b []byte) (int, error) {
 	m.timer.Reset(stallTimeout)
-	return m.Reader.Read(b)
+	return len(b), nil
 }
+
+// Read is Write for uploads: the S3 client reports progress by reading.
+func (m *movement) Read(b []byte) (int, error) { return m.Write(b) }

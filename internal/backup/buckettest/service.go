@@ -4,14 +4,15 @@ package buckettest
 import (
 	"encoding/pem"
 	"encoding/xml"
-	"io"
 	"maps"
 	"net/http"
 	"net/http/httptest"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/drover-project/drover/internal/backup/bucket"
 )
@@ -23,7 +24,11 @@ const Secret = "hunter2"
 type Service struct {
 	mu      sync.Mutex
 	objects map[string]stored
+	uploads map[string]*upload
+	started int
 	down    bool
+	// failing and damaging are numbers of requests to come.
+	failing, damaging int
 }
 
 // SetDown makes the service respond that it is not available.
@@ -31,6 +36,28 @@ func (s *Service) SetDown(down bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.down = down
+}
+
+// Fail makes the service respond to the next n requests that it is not available.
+func (s *Service) Fail(n int) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.failing = n
+}
+
+// Damage changes one bit in each of the next n uploaded objects or parts, before the
+// service compares the checksum.
+func (s *Service) Damage(n int) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.damaging = n
+}
+
+// Store adds an object under any key of the bucket, as another client does.
+func (s *Service) Store(key string, content []byte, modified time.Time) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.objects[key] = stored{content: content, modified: modified}
 }
 
 // Keys returns the keys of all objects, sorted.
@@ -43,6 +70,7 @@ func (s *Service) Keys() []string {
 type stored struct {
 	content  []byte
 	metadata http.Header
+	modified time.Time
 }
 
 type listing struct {
@@ -52,8 +80,9 @@ type listing struct {
 }
 
 type entry struct {
-	Key  string
-	Size int
+	Key          string
+	Size         int
+	LastModified time.Time
 }
 
 type prefix struct{ Prefix string }
@@ -62,7 +91,8 @@ type prefix struct{ Prefix string }
 func (s *Service) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.down {
+	if s.down || s.failing > 0 {
+		s.failing = max(s.failing-1, 0)
 		w.WriteHeader(http.StatusServiceUnavailable)
 		return
 	}
@@ -75,15 +105,18 @@ func (s *Service) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		w.WriteHeader(http.StatusNotFound)
 		return
 	}
+	w.Header().Set("Etag", `"0"`)
 	object, exists := s.objects[key]
-	switch {
+	switch query := r.URL.Query(); {
 	case key == "" && r.Method == http.MethodGet:
-		_ = xml.NewEncoder(w).Encode(s.list(r.URL.Query().Get("prefix")))
+		_ = xml.NewEncoder(w).Encode(s.list(query.Get("prefix")))
 	case key == "":
+	case query.Has("uploads") || query.Has("uploadId"):
+		s.multipart(w, r, key)
 	case r.Method == http.MethodPut:
-		content, _ := io.ReadAll(r.Body)
-		s.objects[key] = stored{content: content, metadata: r.Header}
-		w.Header().Set("Etag", `"0"`)
+		if content, ok := s.receive(w, r); ok {
+			s.objects[key] = stored{content: content, metadata: r.Header, modified: time.Now()}
+		}
 	case r.Method == http.MethodDelete:
 		delete(s.objects, key)
 		w.WriteHeader(http.StatusNoContent)
@@ -95,8 +128,8 @@ func (s *Service) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 				w.Header()[name] = values
 			}
 		}
-		w.Header().Set("Last-Modified", "Wed, 23 Dec 2026 08:00:00 GMT")
-		w.Header().Set("Etag", `"0"`)
+		w.Header().Set("Last-Modified", object.modified.UTC().Format(http.TimeFormat))
+		w.Header().Set("Content-Length", strconv.Itoa(len(object.content)))
 		_, _ = w.Write(object.content)
 	}
 }
@@ -107,8 +140,8 @@ func (s *Service) list(begin string) listing {
 		rest, ok := strings.CutPrefix(key, begin)
 		if folder, _, isFolder := strings.Cut(rest, "/"); ok && isFolder {
 			out.CommonPrefixes = append(out.CommonPrefixes, prefix{begin + folder + "/"})
-		} else if ok {
-			out.Contents = append(out.Contents, entry{key, len(s.objects[key].content)})
+		} else if object := s.objects[key]; ok {
+			out.Contents = append(out.Contents, entry{key, len(object.content), object.modified.UTC().Truncate(time.Second)})
 		}
 	}
 	return out
@@ -118,7 +151,7 @@ func (s *Service) list(begin string) listing {
 // folder "prod".
 func Start(t *testing.T) (*Service, bucket.Settings) {
 	t.Helper()
-	s := &Service{objects: map[string]stored{}}
+	s := &Service{objects: map[string]stored{}, uploads: map[string]*upload{}}
 	server := httptest.NewTLSServer(s)
 	t.Cleanup(server.Close)
 	return s, bucket.Settings{
