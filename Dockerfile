@@ -12,7 +12,8 @@ ARG TARGETOS TARGETARCH
 RUN CGO_ENABLED=0 GOOS=$TARGETOS GOARCH=$TARGETARCH \
     go build -trimpath -buildvcs=false -ldflags="-s -w -buildid=" -o /out/manager ./cmd/drover
 
-# Nothing but the program: no shell, no package manager, no files to write to.
+# Nothing but the program: no shell, no package manager, no files to write to. The program contains the public
+# certificate authorities.
 FROM scratch
 COPY LICENSE /LICENSE
 COPY --from=build /out/manager /manager
