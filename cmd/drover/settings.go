@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"time"
@@ -44,6 +45,7 @@ type settings struct {
 	skipMigration []string
 	decisionTrace string
 	scratchDir    string
+	cloudRole     []string
 	dataLimits    map[string]int
 	diagnostics   capiflags.ManagerOptions
 	logging       *logsv1.LoggingConfiguration
@@ -96,6 +98,8 @@ func (s *settings) addTo(f *pflag.FlagSet) {
 		fmt.Sprintf("Maximum size of compressed bootstrap data in bytes by kind of infrastructure, as KIND=BYTES. 0 disables the limit. Both providers need the same limits. The annotation %s of an RKE2Config takes precedence.", bootstrapv1.DataLimitAnnotation))
 	f.StringVar(&s.scratchDir, "scratch-dir", "",
 		"Folder for etcd snapshots while they are verified before a restore. The folder needs room for two copies of the data. If empty, the folder for temporary files is used.")
+	f.StringSliceVar(&s.cloudRole, "allow-cloud-role", []string{"*"},
+		"Control planes without s3CredentialSecret for which the manager uses its own cloud role, as patterns NAMESPACE or NAMESPACE/ENDPOINT/BUCKET, in which * matches any text. An empty value or none forbids the role.")
 	f.StringVar(&s.decisionTrace, "decision-trace", "",
 		"File to which every decision about a control plane is appended as a line of JSON: observation, decision and result. If empty, no decisions are recorded.")
 
@@ -183,8 +187,15 @@ func (s *settings) options(rest []string) (controller.Options, error) {
 	if s.decisionTrace != "" && !o.ControlPlane {
 		return controller.Options{}, fmt.Errorf("--decision-trace requires --provider %s or %s", controlPlaneProvider, bothProviders)
 	}
-	err = s.setTimes(&o)
+	err = errors.Join(s.setCloudRole(&o), s.setTimes(&o))
 	return o, err
+}
+
+func (s *settings) setCloudRole(o *controller.Options) error {
+	if err := o.CloudRole.Restrict(s.cloudRole); err != nil {
+		return fmt.Errorf("--allow-cloud-role: %w", err)
+	}
+	return nil
 }
 
 // setTimes validates and sets the intervals and timeouts.

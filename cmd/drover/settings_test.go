@@ -6,6 +6,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"reflect"
 	"regexp"
 	"slices"
 	"strings"
@@ -62,6 +63,23 @@ func TestDataLimits(t *testing.T) {
 		t.Errorf("%v", o.DataLimits)
 	}
 	if _, err := parse("--bootstrap-data-limit=A=-1"); err == nil || !strings.Contains(err.Error(), "--bootstrap-data-limit: A=-1") {
+		t.Errorf("%v", err)
+	}
+}
+
+func TestCloudRole(t *testing.T) {
+	for arg, patterns := range map[string][]string{
+		"--v=0": {"*"}, "--allow-cloud-role=": nil, "--allow-cloud-role=none": nil, "--allow-cloud-role=a,b/s3.example/*": {"a", "b/s3.example/*"},
+	} {
+		var want controller.Options
+		if err := want.CloudRole.Restrict(patterns); err != nil {
+			t.Fatal(err)
+		}
+		if o, err := parse(arg); err != nil || !reflect.DeepEqual(o.CloudRole, want.CloudRole) {
+			t.Errorf("%s: %+v, %v", arg, o.CloudRole, err)
+		}
+	}
+	if _, err := parse("--allow-cloud-role=a/b"); err == nil || !strings.Contains(err.Error(), `--allow-cloud-role: "a/b" is invalid`) {
 		t.Errorf("%v", err)
 	}
 }

@@ -132,12 +132,21 @@ func (v *resolver) s3(ctx context.Context, s3 *controlplanev1.EtcdS3, out *rende
 	if out.S3.CA, err = v.one(ctx, v.secret, field+".endpointCAsecret", s3.EndpointCASecret, "ca.pem"); err != nil {
 		return err
 	}
-	access, err := v.one(ctx, v.secret, field+".s3CredentialSecret", s3.S3CredentialSecret, "aws_access_key_id")
+	ref := s3.S3CredentialSecret
+	if ref == nil {
+		return nil
+	}
+	const credentials = field + ".s3CredentialSecret"
+	data, err := v.secret(ctx, credentials, ref.Namespace, ref.Name, "aws_access_key_id")
 	if err != nil {
 		return err
 	}
-	secret, err := v.one(ctx, v.secret, field+".s3CredentialSecret", s3.S3CredentialSecret, "aws_secret_access_key")
-	out.S3.AccessKey, out.S3.SecretKey = secrets.Line(access), secrets.Line(secret)
+	access, err := value(credentials, ref.Name, data, "aws_access_key_id")
+	if err != nil {
+		return err
+	}
+	secret, err := value(credentials, ref.Name, data, "aws_secret_access_key")
+	out.S3.AccessKey, out.S3.SecretKey, out.S3.SessionToken = secrets.Line(access), secrets.Line(secret), secrets.Line(data["aws_session_token"])
 	return err
 }
 

@@ -72,7 +72,7 @@ func TestEmptyValues(t *testing.T) {
 // newline.
 func TestNewlinesOfFiles(t *testing.T) {
 	data := map[string][]byte{}
-	for _, key := range []string{"endpoint", "username", "password", "aws_access_key_id", "aws_secret_access_key", "ca.pem"} {
+	for _, key := range []string{"endpoint", "username", "password", "aws_access_key_id", "aws_secret_access_key", "aws_session_token", "ca.pem"} {
 		data[key] = []byte(key + "\r\n")
 	}
 	ref := corev1.ObjectReference{Name: "a"}
@@ -88,7 +88,8 @@ func TestNewlinesOfFiles(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got.Datastore.Endpoint != "endpoint" || string(got.Datastore.CA) != "ca.pem\r\n" || got.S3.AccessKey != "aws_access_key_id" ||
-		got.S3.SecretKey != "aws_secret_access_key" || got.Registries["r"].Username != "username" || got.Registries["r"].Password != "password" {
+		got.S3.SecretKey != "aws_secret_access_key" || got.S3.SessionToken != "aws_session_token" ||
+		got.Registries["r"].Username != "username" || got.Registries["r"].Password != "password" {
 		t.Errorf("%+v, %+v", got, got.Datastore)
 	}
 }

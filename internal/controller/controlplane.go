@@ -52,7 +52,7 @@ func addControlPlane(ctx context.Context, mgr ctrl.Manager, o Options) error {
 	}
 	connector := &connect.Connector{Secrets: mgr.GetClient(), Clusters: workload.New(clusters), Members: members}
 	recorder := eventseries.Recorder(mgr.GetEventRecorder("rke2-control-plane-controller"), mgr.GetScheme())
-	buckets := storage.Storage{Reader: mgr.GetAPIReader(), CrossNamespaceReferences: o.Webhooks.CrossNamespaceReferences}
+	buckets := storage.Storage{Reader: mgr.GetAPIReader(), CloudRole: o.CloudRole, CrossNamespaceReferences: o.Webhooks.CrossNamespaceReferences}
 	observing := observe.Options{
 		Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Connector: connector, AskSurvivors: true, BootstrapData: o.bootstrapData(), Storage: &buckets,
 	}

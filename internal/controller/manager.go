@@ -27,6 +27,7 @@ import (
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1beta1 "github.com/drover-project/drover/api/controlplane/v1beta1"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/backup/storage"
 	"github.com/drover-project/drover/internal/bootstrapdata"
 	"github.com/drover-project/drover/internal/controller/bootstrap"
 	"github.com/drover-project/drover/internal/controller/controlplane"
@@ -65,6 +66,8 @@ type Options struct {
 	// ScratchDir is the folder for snapshots while they are verified. If empty, the
 	// system's folder for temporary files is used.
 	ScratchDir string
+	// CloudRole restricts the buckets at which the manager uses its cloud role.
+	CloudRole storage.CloudRole
 
 	// Webhooks configures the admission and conversion webhooks.
 	Webhooks Webhooks

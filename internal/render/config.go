@@ -175,40 +175,6 @@ func (s settings) addEtcd(etcd *controlplanev1.EtcdConfig) {
 	s.setString("etcd-snapshot-dir", backup.Directory)
 }
 
-// addS3 adds the bucket for snapshots. The certificate of the endpoint is verified unless the user disables the
-// verification.
-func (s settings) addS3(in *Input) {
-	s3, secrets := in.Server.Etcd.BackupConfig.S3, &in.Contents.S3
-	if s3 == nil {
-		return
-	}
-	s["etcd-s3"] = true
-	if in.s3FromSecret() {
-		// RKE2 ignores the Secret if another S3 setting exists.
-		s["etcd-s3-config-secret"] = controlplanev1.S3ConfigSecretName
-		return
-	}
-	s.setString("etcd-s3-endpoint", s3.Endpoint)
-	s.setString("etcd-s3-bucket", s3.Bucket)
-	s.setString("etcd-s3-region", s3.Region)
-	s.setString("etcd-s3-folder", s3.Folder)
-	s.setBool("etcd-s3-skip-ssl-verify", s3.EnforceSSLVerify != nil && !*s3.EnforceSSLVerify)
-	if s3.S3CredentialSecret != nil {
-		s["etcd-s3-access-key"] = secrets.AccessKey
-		s["etcd-s3-secret-key"] = secrets.SecretKey
-	}
-	if s3.EndpointCASecret != nil {
-		s["etcd-s3-endpoint-ca"] = s3CAPath
-	}
-}
-
-// s3FromSecret reports whether servers read the S3 settings and credentials from a Secret in the workload cluster. The
-// control-plane controller updates the Secret. A server can start without the Secret.
-func (in *Input) s3FromSecret() bool {
-	s3 := in.Server.Etcd.BackupConfig.S3
-	return s3 != nil && s3.S3CredentialSecret != nil && in.Version.HasS3ConfigSecret()
-}
-
 // addDatastore adds the settings of an external datastore.
 func (s settings) addDatastore(in *Input) {
 	store := in.Contents.Datastore

@@ -51,13 +51,16 @@ func serverField(name string, keys ...string) Field {
 }
 
 func etcdFields() []Field {
+	retention := serverField("etcd.backupConfig.retention", "etcd-snapshot-retention")
+	retention.Note, retention.Tests = "with s3, 0 or a number above 5 is also etcd-s3-retention", []string{"TestRetentionInTheBucket"}
+	directory := serverField("etcd.backupConfig.directory", "etcd-snapshot-dir")
+	directory.Files, directory.Note = []string{ScriptPath}, "the script creates the directory"
 	return append([]Field{
 		serverField("etcd.exposeMetrics", "etcd-expose-metrics"),
 		serverField("etcd.backupConfig.disableAutomaticSnapshots", "etcd-disable-snapshots"),
 		serverField("etcd.backupConfig.snapshotName", "etcd-snapshot-name"),
 		serverField("etcd.backupConfig.scheduleCron", "etcd-snapshot-schedule-cron"),
-		serverField("etcd.backupConfig.retention", "etcd-snapshot-retention"),
-		serverField("etcd.backupConfig.directory", "etcd-snapshot-dir"),
+		retention, directory,
 	}, componentFields("serverConfig.etcd.customConfig", "etcd", "etcd-arg", allServers)...)
 }
 
@@ -68,7 +71,9 @@ func s3Fields() []Field {
 	verify.Note, verify.Tests = "defaults to true", []string{"TestS3IsVerifiedByDefault"}
 	credentials := serverField("etcd.backupConfig.s3.s3CredentialSecret", "etcd-s3-config-secret")
 	credentials.Note = "the Secret " + controlplanev1.S3ConfigSecretName + " of the workload cluster contains all settings of s3, " +
-		"and config.yaml none of the other keys; RKE2 before 1.31: etcd-s3-access-key and etcd-s3-secret-key"
+		"and config.yaml none of the other keys; RKE2 before 1.31, or if files or commands set a key etcd-s3-*: " +
+		"etcd-s3-access-key, etcd-s3-secret-key and etcd-s3-session-token"
+	credentials.Files = []string{ScriptPath}
 	credentials.Tests = []string{"TestS3FromASecret", "TestSnapshotSettings (internal/upkeep)"}
 	return []Field{
 		serverField("etcd.backupConfig.s3.endpoint", "etcd-s3", "etcd-s3-endpoint"), authority, verify,
@@ -76,6 +81,9 @@ func s3Fields() []Field {
 		serverField("etcd.backupConfig.s3.bucket", "etcd-s3-bucket"),
 		serverField("etcd.backupConfig.s3.region", "etcd-s3-region"),
 		serverField("etcd.backupConfig.s3.folder", "etcd-s3-folder"),
+		serverField("etcd.backupConfig.s3.bucketLookupType", "etcd-s3-bucket-lookup-type"),
+		serverField("etcd.backupConfig.s3.insecure", "etcd-s3-insecure"),
+		serverField("etcd.backupConfig.s3.proxy", "etcd-s3-proxy"),
 	}
 }
 

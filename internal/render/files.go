@@ -82,7 +82,11 @@ func ownFiles(in *Input) ([]file, error) {
 	if err != nil {
 		return nil, err
 	}
-	files = slices.Concat(files, encryption, referencedFiles(in), registries)
+	restore, err := restoreFiles(in)
+	if err != nil {
+		return nil, err
+	}
+	files = slices.Concat(files, restore, encryption, referencedFiles(in), registries)
 	for _, name := range sortedKeys(in.Contents.Manifests) {
 		files = append(files, file{
 			path: in.dataPath("server", "manifests", name), mode: modeSecret, content: in.Contents.Manifests[name],
@@ -121,9 +125,6 @@ func referencedFiles(in *Input) []file {
 	}
 	if s3 := in.Server.Etcd.BackupConfig.S3; s3 != nil && s3.EndpointCASecret != nil && (in.Restore != "" || !in.s3FromSecret()) {
 		add(s3CAPath, modeGroup, contents.S3.CA)
-	}
-	if credentials := restoreEnvironment(in); in.Restore != "" && credentials != nil {
-		add(restoreEnvPath, modeSecret, credentials)
 	}
 	if store := contents.Datastore; in.Server.ExternalDatastoreSecret != nil && store != nil {
 		if len(store.CA) > 0 {

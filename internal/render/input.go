@@ -144,7 +144,7 @@ type Contents struct {
 
 // S3Secrets contains the credentials of the bucket for snapshots. Every field may be empty.
 type S3Secrets struct {
-	AccessKey, SecretKey string
+	AccessKey, SecretKey, SessionToken string
 	// CA is a PEM document.
 	CA []byte
 }

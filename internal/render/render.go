@@ -21,6 +21,7 @@ func Bootstrap(in Input) (Output, error) {
 func bootstrap(in *Input) (Output, error) {
 	in.found = &findings{}
 	warnWithoutEffect(in)
+	warnAboutS3Keys(in)
 	out := Output{Format: in.Config.AgentConfig.Format}
 	var err error
 	switch out.Format {

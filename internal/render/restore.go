@@ -4,12 +4,11 @@ import (
 	"errors"
 	"fmt"
 	"strings"
-
-	"k8s.io/utils/ptr"
 )
 
-// restoreEnvPath has the credentials of the bucket for the time of the restore.
-const restoreEnvPath = configDir + "/restore.env"
+// restoreConfigPath has the settings of the bucket for the time of the restore. RKE2 can't read the Secret with the
+// settings before the cluster exists, and other users can read flags. The name sorts after the user's drop-ins.
+const restoreConfigPath = configPath + ".d/~restore.yaml"
 
 // checkRestore validates that the machine can read the restored data.
 func (in *Input) checkRestore() error {
@@ -22,59 +21,62 @@ func (in *Input) checkRestore() error {
 	return nil
 }
 
-// restoreFlags returns the flags with which RKE2 replaces the data of etcd. The settings of the bucket are flags, because
-// RKE2 can't read the Secret with the settings before the cluster exists.
-func restoreFlags(in *Input) []string {
-	s3 := in.Server.Etcd.BackupConfig.S3
-	flags := []string{"--cluster-reset", "--cluster-reset-restore-path=" + in.Restore, "--etcd-s3", "--etcd-s3-timeout=1h"}
-	for _, flag := range []struct{ name, value string }{
-		{"endpoint", s3.Endpoint}, {"bucket", s3.Bucket}, {"region", s3.Region}, {"folder", s3.Folder},
-	} {
-		if flag.value != "" {
-			flags = append(flags, "--etcd-s3-"+flag.name+"="+flag.value)
-		}
+// restoreFiles returns the drop-in with which RKE2 downloads the data. The manager has stored the data where the spec
+// says, so empty values also override the settings of the machine.
+func restoreFiles(in *Input) ([]file, error) {
+	if in.Restore == "" {
+		return nil, nil
 	}
-	if !ptr.Deref(s3.EnforceSSLVerify, true) {
-		flags = append(flags, "--etcd-s3-skip-ssl-verify")
+	backup := &in.Server.Etcd.BackupConfig
+	s := settings{"etcd-s3": true, "etcd-s3-timeout": "1h", "etcd-s3-folder": "", "etcd-snapshot-dir": backup.Directory}
+	if backup.S3.S3CredentialSecret != nil {
+		s["etcd-s3-session-token"] = ""
 	}
-	if s3.EndpointCASecret != nil {
-		flags = append(flags, "--etcd-s3-endpoint-ca="+s3CAPath)
-	}
-	return flags
+	s.addBucket(in)
+	config, err := marshalFile(restoreConfigPath, s)
+	config.fixed = true
+	return []file{config}, err
 }
 
-// restoreEnvironment returns the credentials of the bucket as variables, which other users can't read, unlike flags.
-func restoreEnvironment(in *Input) []byte {
-	secrets := &in.Contents.S3
-	if secrets.AccessKey == "" {
-		return nil // RKE2 uses the role of the machine
-	}
-	return fmt.Appendf(nil, "AWS_ACCESS_KEY_ID=%s\nAWS_SECRET_ACCESS_KEY=%s\n", quote(secrets.AccessKey), quote(secrets.SecretKey))
-}
-
-// restoreData adds the step that replaces the data of etcd before the service starts for the first time. A reset that
-// was successful leaves the file reset-flag and ends with status 0. Once the service has started, the data must never be
-// replaced again, so the step leaves a file of its own.
+// restoreData adds the step that replaces the data of etcd. The step comes before the service is enabled, so that a
+// reboot starts no server with other data.
+//
+// RKE2 writes reset-flag before etcd starts, and ends with status 0 after every request to shut down, also for an error
+// such as a failed write to etcd (k3s-io/k3s: pkg/etcd, Reset; pkg/cluster, Start). Only RKE2's message proves the reset.
+//
+// Each try starts without data of etcd. Data that the host had before are moved aside. Once the service has started,
+// the data must never be replaced again, so the step leaves a file of its own. The names belong to the Machine, because
+// a host can be used again.
 func restoreData(b *strings.Builder, in *Input) {
-	flags := restoreFlags(in)
-	for i := range flags {
-		flags[i] = quote(flags[i])
-	}
 	step(b, "restore the etcd data")
-	fmt.Fprintf(b, `# bootstrap_restore: replaces the data of etcd. It can be run again after a failure.
+	b.WriteString(scriptEnvironment)
+	fmt.Fprintf(b, `bootstrap_server=%[1]s/server
+bootstrap_restored=$bootstrap_server/restored-%[4]s
+bootstrap_former=$bootstrap_server/db/before-restore-%[4]s
+# bootstrap_restore: replaces the data of etcd. It can be run again after a failure.
 bootstrap_restore() {
+    rm -rf "$bootstrap_server/db/etcd" "$bootstrap_server/db/reset-flag" || return
+    bootstrap_from=$(($(wc -c <"$bootstrap_log") + 1))
     (
-        set -a
-        [ ! -e %[1]s ] || . %[1]s
+        eval "$(bootstrap_environment rke2-server)"
         PATH="$PATH:/usr/local/bin:/opt/rke2/bin"
-        exec rke2 server %[2]s
-    ) && [ -e %[3]s ]
+        exec rke2 server --cluster-reset %[2]s
+    ) >>"$bootstrap_log" 2>&1 || return
+    if [ ! -e "$bootstrap_server/db/reset-flag" ] ||
+        ! tail -c "+$bootstrap_from" "$bootstrap_log" | grep 'cluster membership has been reset' >/dev/null; then
+        echo 'RKE2 ended before the reset of etcd was complete'
+        return 1
+    fi
 }
-bootstrap_restored=%[4]s
 if [ ! -e "$bootstrap_restored" ]; then
+    if [ ! -e "$bootstrap_former" ]; then
+        mkdir -p %[1]s
+        (umask 077 && mkdir -p "$bootstrap_server/db/etcd")
+        mv "$bootstrap_server/db/etcd" "$bootstrap_former"
+    fi
     bootstrap_retry 5 30 bootstrap_restore
     : >"$bootstrap_restored"
 fi
-rm -f %[1]s
-`, restoreEnvPath, strings.Join(flags, " \\\n            "), quote(in.dataPath("server", "db", "reset-flag")), quote(in.dataPath("server", "restored")))
+rm -f %[3]s
+`, quote(in.dataPath()), quote("--cluster-reset-restore-path="+in.Restore), quote(restoreConfigPath), quote(in.MemberSuffix))
 }

@@ -1,11 +1,15 @@
 package render
 
 import (
+	"encoding/base64"
+	"slices"
 	"strings"
 	"testing"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/utils/ptr"
 
+	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/version"
 )
@@ -48,4 +52,110 @@ func TestS3FromASecret(t *testing.T) {
 	if config["etcd-s3-access-key"] != "access" || config["etcd-s3-config-secret"] != nil || config["etcd-s3-bucket"] != "bucket" {
 		t.Errorf("before the Secret was known: %v", config)
 	}
+}
+
+// withBucket makes the machine a new first server with a bucket and credentials.
+func withBucket(in *Input) {
+	*in = restoredServer()
+	in.Restore, in.Contents.S3.SessionToken = "", "session"
+}
+
+// With a key of the user, RKE2 would ignore the Secret, so config.yaml has all settings.
+func TestUsersS3Keys(t *testing.T) {
+	const dropIn, key = configPath + ".d/s3.yaml", "etcd-s3-timeout: 9m\n"
+	packed, err := compress([]byte(key))
+	if err != nil {
+		t.Fatal(err)
+	}
+	files := func(f bootstrapv1.File) bootstrapv1.RKE2ConfigSpec {
+		return bootstrapv1.RKE2ConfigSpec{Files: []bootstrapv1.File{f}}
+	}
+	for name, c := range map[string]struct {
+		config bootstrapv1.RKE2ConfigSpec
+		field  string
+	}{
+		"inline":     {files(bootstrapv1.File{Path: dropIn, Content: key}), "files[0]"},
+		"JSON":       {files(bootstrapv1.File{Path: dropIn, Content: `{"etcd-s3-timeout":"9m"}`}), "files[0]"},
+		"encoded":    {files(bootstrapv1.File{Path: dropIn, Encoding: bootstrapv1.GzipBase64, Content: base64.StdEncoding.EncodeToString(packed)}), "files[0]"},
+		"referenced": {files(bootstrapv1.File{Path: dropIn, ContentFrom: &bootstrapv1.FileSource{Secret: &bootstrapv1.FileSourceRef{Name: "a", Key: "b"}}}), "files[0]"},
+		"command":    {bootstrapv1.RKE2ConfigSpec{PreRKE2Commands: []string{`printf 'debug: true\netcd-s3-timeout: 9m' >` + dropIn}}, "preRKE2Commands"},
+		"comment":    {files(bootstrapv1.File{Path: dropIn, Content: "# " + key}), ""},
+		"own Secret": {files(bootstrapv1.File{Path: dropIn, Content: "etcd-s3-config-secret: own"}), ""},
+		"manifest":   {files(bootstrapv1.File{Path: defaultDataDir + "/server/manifests/a.yaml", Content: key}), ""},
+		"flag":       {bootstrapv1.RKE2ConfigSpec{PostRKE2Commands: []string{"rke2 etcd-snapshot save --etcd-s3-endpoint a:1"}}, ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var in Input
+			withBucket(&in)
+			in.Config, in.Contents.Files = c.config, map[int][]byte{0: []byte(key)}
+			config := nodeConfig(t, in)
+			out, err := Bootstrap(in)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if c.field == "" {
+				if config["etcd-s3-config-secret"] == nil || config["etcd-s3-bucket"] != nil || strings.Contains(string(out.Data), "s secret") || len(out.Warnings) > 0 {
+					t.Errorf("the Secret is not used: %v, %v", config, out.Warnings)
+				}
+				return
+			}
+			for key, want := range map[string]any{
+				"etcd-s3-config-secret": nil, "etcd-s3-endpoint": "s3.example:9000", "etcd-s3-bucket": "snapshots", "etcd-s3-endpoint-ca": s3CAPath,
+				"etcd-s3-access-key": "access", "etcd-s3-secret-key": "it's secret", "etcd-s3-session-token": "session",
+			} {
+				if config[key] != want {
+					t.Errorf("%s: %v", key, config[key])
+				}
+			}
+			if contentsOf(t, in)[s3CAPath] == "" || strings.Contains(script(&in), s3ResetPath) {
+				t.Error("the authority is missing, or the script resets the key")
+			}
+			if len(out.Warnings) != 1 || !strings.HasPrefix(out.Warnings[0].String(), c.field+": sets etcd-s3-timeout only for RKE2") {
+				t.Errorf("%v", out.Warnings)
+			}
+		})
+	}
+}
+
+func TestRetentionInTheBucket(t *testing.T) {
+	for _, c := range []struct {
+		retention string
+		patch     int
+		secret    *corev1.ObjectReference
+		want      any
+	}{{"30", 8, nil, "30"}, {"0", 8, nil, "0"}, {"3", 8, nil, nil}, {"", 8, nil, nil}, {"30", 7, nil, nil}, {"30", 8, &corev1.ObjectReference{Name: "s3"}, nil}} {
+		in := firstServer()
+		in.Version = version.Version{Major: 1, Minor: 32, Patch: c.patch, Release: 1}
+		in.Server.Etcd.BackupConfig = controlplanev1.EtcdBackupConfig{Retention: c.retention, S3: &controlplanev1.EtcdS3{Endpoint: "s3.example", S3CredentialSecret: c.secret}}
+		if got := nodeConfig(t, in)["etcd-s3-retention"]; got != c.want {
+			t.Errorf("%+v: %v", c, got)
+		}
+	}
+}
+
+// imageWith is a run on a machine whose image has a file. calls are the lines of the script's drop-in and of its faults.
+func imageWith(path, content string, calls ...string) scriptCase {
+	return scriptCase{
+		change: func(in *Input) {
+			withBucket(in)
+			in.Config.AgentConfig.DataDir = "/opt/data"
+		},
+		stub: map[string]string{
+			"rke2": writing(path, content) + `; echo "rke2 version v1.36.3+rke2r1 (0123abc)"`, "kubectl": "echo system:node:a",
+			"systemctl": `[ "$1" != start ] || { echo start; cat '` + s3ResetPath + `' ` + FaultsPath + ` || true; } >>"$CALLS"`,
+		},
+		sentinel: true, calls: slices.Concat([]string{"start"}, calls),
+	}
+}
+
+var s3Cases = map[string]scriptCase{
+	"S3 keys of the image": imageWith(configPath+".d/zz.YML",
+		"# etcd-s3-folder: a\n\"etcd-s3-insecure\": true\netcd-s3-region: x\netcd-s3-endpoint: x\netcd-s3-retention: 9\netcd-s3-timeout: 1h\netcd-s3-proxy: http://u:hunter2@p",
+		`etcd-s3-endpoint: "s3.amazonaws.com"`, `etcd-s3-insecure: "false"`, `etcd-s3-proxy: ""`, `etcd-s3-region: "us-east-1"`, `etcd-s3-retention: "5"`, `etcd-s3-timeout: "5m"`,
+		"the machine sets etcd-s3-endpoint etcd-s3-insecure etcd-s3-proxy etcd-s3-region etcd-s3-retention etcd-s3-timeout without effect: use the fields of serverConfig.etcd.backupConfig"),
+	"S3 variables of the image": imageWith("/etc/default/rke2-server", "AWS_ACCESS_KEY_ID=a\n",
+		`etcd-s3-access-key: ""`, `etcd-s3-secret-key: ""`, `etcd-s3-session-token: ""`,
+		"the machine sets etcd-s3-access-key etcd-s3-secret-key etcd-s3-session-token without effect: use the fields of serverConfig.etcd.backupConfig"),
+	"the image has a bucket of its own": imageWith(configPath+".d/s3.yaml", "etcd-s3-bucket: b\netcd-s3-access-key: a\netcd-s3-secret-key: s\n"),
+	"the image has no S3 key":           imageWith(configPath+".d/s3.yaml", "etcd-s3: true\netcd-snapshot-name: etcd-s3-daily\netcd-s3-config-secret: own\n"),
 }

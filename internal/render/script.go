@@ -23,6 +23,13 @@ func script(in *Input) string {
 	if in.Config.AgentConfig.CISProfile != "" {
 		b.WriteString(scriptCIS)
 	}
+	makeSnapshotDir(&b, in)
+	if in.Restore != "" {
+		restoreData(&b, in)
+	}
+	if in.s3FromSecret() {
+		b.WriteString(scriptKeepS3Secret)
+	}
 	startService(&b, in)
 	annotate(&b, in)
 	commands(&b, "postRKE2Commands", in.Config.PostRKE2Commands)
@@ -193,9 +200,6 @@ func startService(b *strings.Builder, in *Input) {
 systemctl daemon-reload
 systemctl enable %[2]s
 `, other, unit)
-	if in.Restore != "" {
-		restoreData(b, in)
-	}
 	step(b, "start "+unit)
 	start := "systemctl start " + unit
 	if in.keepsEtcd() && in.Restore == "" { // a restore names the member

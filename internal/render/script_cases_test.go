@@ -25,26 +25,6 @@ var scriptCases = map[string]scriptCase{
 			"systemctl daemon-reload", "systemctl enable rke2-agent.service", "systemctl start rke2-agent.service",
 		},
 	},
-	"restored server": {
-		change:   func(in *Input) { *in = restoredServer() },
-		stub:     map[string]string{"rke2": resettingRKE2},
-		sentinel: true,
-		calls: append([]string{"curl https://get.rke2.io", goodInstall, startServer[0], startServer[1], startServer[2],
-			"rke2 server --cluster-reset --cluster-reset-restore-path=restore-prod-0123456789abcdef --etcd-s3 --etcd-s3-timeout=1h " +
-				"--etcd-s3-endpoint=s3.example:9000 --etcd-s3-bucket=snapshots --etcd-s3-region=eu-1 --etcd-s3-folder=prod's --etcd-s3-endpoint-ca=/etc/rancher/rke2/etcd-s3-ca.crt",
-		}, startServer[3]),
-	},
-	"the restore fails at first": {
-		change:   func(in *Input) { *in = restoredServer() },
-		stub:     map[string]string{"rke2": `[ "$1" != server ] || [ -e "$CALLS.2" ] || { touch "$CALLS.2"; exit 1; }` + "\n" + resettingRKE2},
-		sentinel: true,
-	},
-	"the restore leaves no sign of success": {
-		change:  func(in *Input) { *in = restoredServer() },
-		stub:    map[string]string{"rke2": `[ "$1" != server ] || exit 0` + "\n" + resettingRKE2},
-		code:    1,
-		failure: []string{"step: restore the etcd data\n"},
-	},
 	"users' commands": {
 		change: func(in *Input) {
 			in.Config.PreRKE2Commands = []string{
@@ -312,13 +292,6 @@ var installCases = map[string]scriptCase{
 		}, startServer...),
 	},
 }
-
-// resettingRKE2 is RKE2 that resets etcd.
-const resettingRKE2 = `[ -e "$CALLS.installed" ] || exit 127
-[ "$1" = server ] || { echo "rke2 version v1.36.3+rke2r1 (0123abc)"; exit; }
-echo "rke2 $*" >>"$CALLS"
-mkdir -p /var/lib/rancher/rke2/server/db
-: >/var/lib/rancher/rke2/server/db/reset-flag`
 
 var startServer = []string{
 	"systemctl mask rke2-agent.service", "systemctl daemon-reload", "systemctl enable rke2-server.service",

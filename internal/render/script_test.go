@@ -12,7 +12,7 @@ import (
 	"time"
 )
 
-// The script runs under each shell, with replaced programs and its own /run, /opt, /var/lib, /etc/sysctl.d and
+// The script runs under each shell, with replaced programs and its own /run, /opt, /var/lib, /etc and
 // /usr/local/share.
 
 // stubs returns the replaced programs for a run without failures. Each program records its calls.
@@ -55,7 +55,7 @@ type scriptCase struct {
 
 func TestScript(t *testing.T) {
 	for name, shell := range shells(t) {
-		for _, cases := range []map[string]scriptCase{scriptCases, installCases} {
+		for _, cases := range []map[string]scriptCase{scriptCases, installCases, restoreCases, s3Cases} {
 			for title, c := range cases {
 				t.Run(name+"/"+title, func(t *testing.T) {
 					t.Parallel()
@@ -132,7 +132,10 @@ type scriptResult struct {
 const scriptSandbox = `set -eu
 mount -t tmpfs none /run
 mount -t tmpfs none /var/lib
-mount -t tmpfs none /etc/sysctl.d
+mkdir /run/etc
+cp -a /etc/passwd /etc/group /etc/alternatives /run/etc 2>/dev/null || true
+mount --bind /run/etc /etc
+mkdir /etc/sysctl.d
 mount -t tmpfs none /usr/local/share
 mkdir /usr/local/share/rke2
 : >/usr/local/share/rke2/rke2-cis-sysctl.conf

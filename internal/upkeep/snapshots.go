@@ -3,7 +3,6 @@ package upkeep
 import (
 	"context"
 	"fmt"
-	"strconv"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
@@ -40,18 +39,10 @@ func (u *Upkeep) snapshots(ctx context.Context, s *scope.Scope) error {
 	if err != nil {
 		return err
 	}
-	// Releases since 1.31.12 apply retention only to the files on the servers (k3s-io/k3s: pkg/etcd/s3).
-	if retention := config.Etcd.BackupConfig.Retention; moreThanDefault(retention) {
+	if retention := config.Etcd.BackupConfig.BucketRetention(); retention != "" {
 		data["etcd-s3-retention"] = []byte(retention)
 	}
 	return saveS3Settings(ctx, c, data)
-}
-
-// moreThanDefault reports whether more snapshots are to be kept than the five that RKE2 keeps in a bucket by default. The
-// bucket contains the snapshots of all servers, so a lower number would leave no earlier ones.
-func moreThanDefault(retention string) bool {
-	n, err := strconv.Atoi(retention)
-	return err == nil && n > 5
 }
 
 // saveS3Settings creates or updates the Secret if the content differs.

@@ -85,7 +85,7 @@ func TestSnapshotSettings(t *testing.T) {
 
 // A higher retention also applies to the bucket.
 func TestSnapshotRetentionInTheBucket(t *testing.T) {
-	for retention, want := range map[string]string{"": "", "3": "", "30": "30", "many": ""} {
+	for retention, want := range map[string]string{"": "", "3": "", "0": "0", "30": "30", "many": ""} {
 		workload := fake.NewFakeClient()
 		s := snapshotScope()
 		s.ControlPlane.Spec.ServerConfig.Etcd.BackupConfig.Retention = retention

@@ -1,6 +1,8 @@
 package v1beta2
 
 import (
+	"strconv"
+
 	corev1 "k8s.io/api/core/v1"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
@@ -36,7 +38,7 @@ type EtcdBackupConfig struct {
 	ScheduleCron string `json:"scheduleCron,omitempty"`
 
 	// retention is the number of snapshots to keep on each server, as a string (etcd-snapshot-retention). A number above 5
-	// also applies to the bucket if s3CredentialSecret is set.
+	// also applies to the bucket, and so does 0, which keeps all snapshots (etcd-s3-retention).
 	// +optional
 	Retention string `json:"retention,omitempty"`
 
@@ -47,6 +49,15 @@ type EtcdBackupConfig struct {
 	// s3 configures the S3 bucket that snapshots are copied to (etcd-s3).
 	// +optional
 	S3 *EtcdS3 `json:"s3,omitempty"`
+}
+
+// BucketRetention returns the value of etcd-s3-retention, empty for RKE2's default of five. The bucket contains the
+// snapshots of all servers, so a lower number would leave no earlier ones. 0 keeps all snapshots.
+func (c *EtcdBackupConfig) BucketRetention() string {
+	if n, err := strconv.Atoi(c.Retention); err != nil || n >= 1 && n <= 5 {
+		return ""
+	}
+	return c.Retention
 }
 
 // EtcdS3 configures the S3 bucket that snapshots are copied to.
@@ -64,8 +75,9 @@ type EtcdS3 struct {
 	// +optional
 	EnforceSSLVerify *bool `json:"enforceSslVerify,omitempty"`
 
-	// s3CredentialSecret references a Secret with the keys aws_access_key_id and aws_secret_access_key
-	// (etcd-s3-access-key, etcd-s3-secret-key).
+	// s3CredentialSecret references a Secret with the keys aws_access_key_id and aws_secret_access_key, and
+	// optionally aws_session_token (etcd-s3-access-key, etcd-s3-secret-key, etcd-s3-session-token). If not set, the
+	// servers and the manager use their cloud roles.
 	// +optional
 	S3CredentialSecret *corev1.ObjectReference `json:"s3CredentialSecret,omitempty"`
 
@@ -80,4 +92,20 @@ type EtcdS3 struct {
 	// folder is the folder in the bucket (etcd-s3-folder).
 	// +optional
 	Folder string `json:"folder,omitempty"`
+
+	// bucketLookupType is how requests name the bucket: path for the path of the URL, dns for the host name, or auto,
+	// which is the default (etcd-s3-bucket-lookup-type).
+	// +optional
+	// +kubebuilder:validation:Enum=auto;dns;path
+	BucketLookupType string `json:"bucketLookupType,omitempty"`
+
+	// insecure uses plain HTTP instead of HTTPS. Snapshots are then not encrypted on the network (etcd-s3-insecure).
+	// +optional
+	Insecure bool `json:"insecure,omitempty"`
+
+	// proxy is the URL of the proxy through which the servers and the manager reach the S3 service, or none to ignore
+	// their proxy variables (etcd-s3-proxy). Everyone who can read this object can read a password in the URL.
+	// +optional
+	// +kubebuilder:validation:MaxLength=2048
+	Proxy string `json:"proxy,omitempty"`
 }

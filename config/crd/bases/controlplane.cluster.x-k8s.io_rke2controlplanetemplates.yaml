@@ -1317,7 +1317,7 @@ spec:
                                   retention:
                                     description: |-
                                       retention is the number of snapshots to keep on each server, as a string (etcd-snapshot-retention). A number above 5
-                                      also applies to the bucket if s3CredentialSecret is set.
+                                      also applies to the bucket, and so does 0, which keeps all snapshots (etcd-s3-retention).
                                     type: string
                                   s3:
                                     description: s3 configures the S3 bucket that
@@ -1326,6 +1326,15 @@ spec:
                                       bucket:
                                         description: bucket is the name of the bucket
                                           (etcd-s3-bucket).
+                                        type: string
+                                      bucketLookupType:
+                                        description: |-
+                                          bucketLookupType is how requests name the bucket: path for the path of the URL, dns for the host name, or auto,
+                                          which is the default (etcd-s3-bucket-lookup-type).
+                                        enum:
+                                        - auto
+                                        - dns
+                                        - path
                                         type: string
                                       endpoint:
                                         description: endpoint is the host and port
@@ -1385,14 +1394,26 @@ spec:
                                         description: folder is the folder in the bucket
                                           (etcd-s3-folder).
                                         type: string
+                                      insecure:
+                                        description: insecure uses plain HTTP instead
+                                          of HTTPS. Snapshots are then not encrypted
+                                          on the network (etcd-s3-insecure).
+                                        type: boolean
+                                      proxy:
+                                        description: |-
+                                          proxy is the URL of the proxy through which the servers and the manager reach the S3 service, or none to ignore
+                                          their proxy variables (etcd-s3-proxy). Everyone who can read this object can read a password in the URL.
+                                        maxLength: 2048
+                                        type: string
                                       region:
                                         description: region is the region of the bucket
                                           (etcd-s3-region).
                                         type: string
                                       s3CredentialSecret:
                                         description: |-
-                                          s3CredentialSecret references a Secret with the keys aws_access_key_id and aws_secret_access_key
-                                          (etcd-s3-access-key, etcd-s3-secret-key).
+                                          s3CredentialSecret references a Secret with the keys aws_access_key_id and aws_secret_access_key, and
+                                          optionally aws_session_token (etcd-s3-access-key, etcd-s3-secret-key, etcd-s3-session-token). If not set, the
+                                          servers and the manager use their cloud roles.
                                         properties:
                                           apiVersion:
                                             description: API version of the referent.
@@ -3316,7 +3337,7 @@ spec:
                                   retention:
                                     description: |-
                                       retention is the number of snapshots to keep on each server, as a string (etcd-snapshot-retention). A number above 5
-                                      also applies to the bucket if s3CredentialSecret is set.
+                                      also applies to the bucket, and so does 0, which keeps all snapshots (etcd-s3-retention).
                                     type: string
                                   s3:
                                     description: s3 configures the S3 bucket that
@@ -3325,6 +3346,15 @@ spec:
                                       bucket:
                                         description: bucket is the name of the bucket
                                           (etcd-s3-bucket).
+                                        type: string
+                                      bucketLookupType:
+                                        description: |-
+                                          bucketLookupType is how requests name the bucket: path for the path of the URL, dns for the host name, or auto,
+                                          which is the default (etcd-s3-bucket-lookup-type).
+                                        enum:
+                                        - auto
+                                        - dns
+                                        - path
                                         type: string
                                       endpoint:
                                         description: endpoint is the host and port
@@ -3384,14 +3414,26 @@ spec:
                                         description: folder is the folder in the bucket
                                           (etcd-s3-folder).
                                         type: string
+                                      insecure:
+                                        description: insecure uses plain HTTP instead
+                                          of HTTPS. Snapshots are then not encrypted
+                                          on the network (etcd-s3-insecure).
+                                        type: boolean
+                                      proxy:
+                                        description: |-
+                                          proxy is the URL of the proxy through which the servers and the manager reach the S3 service, or none to ignore
+                                          their proxy variables (etcd-s3-proxy). Everyone who can read this object can read a password in the URL.
+                                        maxLength: 2048
+                                        type: string
                                       region:
                                         description: region is the region of the bucket
                                           (etcd-s3-region).
                                         type: string
                                       s3CredentialSecret:
                                         description: |-
-                                          s3CredentialSecret references a Secret with the keys aws_access_key_id and aws_secret_access_key
-                                          (etcd-s3-access-key, etcd-s3-secret-key).
+                                          s3CredentialSecret references a Secret with the keys aws_access_key_id and aws_secret_access_key, and
+                                          optionally aws_session_token (etcd-s3-access-key, etcd-s3-secret-key, etcd-s3-session-token). If not set, the
+                                          servers and the manager use their cloud roles.
                                         properties:
                                           apiVersion:
                                             description: API version of the referent.

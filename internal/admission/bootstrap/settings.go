@@ -51,8 +51,8 @@ func files(l *finding.List, path *field.Path, files []bootstrapv1.File, policy r
 
 // proxy validates the proxy settings. Errors do not contain the values, because they can contain a password.
 func proxy(l *finding.List, path *field.Path, proxy *bootstrapv1.Proxy) {
-	proxyURL(l, path.Child("httpProxy"), proxy.HTTPProxy)
-	proxyURL(l, path.Child("httpsProxy"), proxy.HTTPSProxy)
+	ProxyURL(l, path.Child("httpProxy"), proxy.HTTPProxy)
+	ProxyURL(l, path.Child("httpsProxy"), proxy.HTTPSProxy)
 	for i, host := range proxy.NoProxy {
 		if host == "" || strings.ContainsAny(host, ", \t\n") {
 			l.Refuse(field.Invalid(path.Child("noProxy").Index(i), host, "use one host, domain or address range for each entry"))
@@ -60,7 +60,8 @@ func proxy(l *finding.List, path *field.Path, proxy *bootstrapv1.Proxy) {
 	}
 }
 
-func proxyURL(l *finding.List, path *field.Path, value string) {
+// ProxyURL validates the URL of a proxy, which may be empty. No finding contains the URL.
+func ProxyURL(l *finding.List, path *field.Path, value string) {
 	if value == "" {
 		return
 	}

@@ -133,7 +133,12 @@ func server(l *finding.List, path *field.Path, s *controlplanev1.RKE2ServerConfi
 	if strings.Contains(s3.Endpoint, "/") {
 		l.Warn(at.Child("endpoint"), "%q is not a host, so no snapshot reaches the bucket: use the host and the port, without https:// and without a path", s3.Endpoint)
 	}
-	if s3.Endpoint != "" && s3.EnforceSSLVerify == nil {
+	if s3.Proxy != "none" {
+		bootstrap.ProxyURL(l, at.Child("proxy"), s3.Proxy)
+	}
+	if s3.Insecure {
+		l.Warn(at.Child("insecure"), "snapshots are sent without encryption, and contain all data of the cluster: use plain HTTP only in a network that you trust")
+	} else if s3.Endpoint != "" && s3.EnforceSSLVerify == nil {
 		l.Warn(at.Child("enforceSslVerify"), "is not set, so RKE2 verifies the certificate of %s, in contrast to other providers: "+
 			"set true, with endpointCAsecret for a private certificate authority, or false to disable the verification", s3.Endpoint)
 	}

@@ -89,6 +89,17 @@ func TestValidate(t *testing.T) {
 		"S3, says nothing": {change: s3(nil), want: want{Warnings: []string{"spec.serverConfig.etcd.backupConfig.s3.enforceSslVerify: is not set, so RKE2 verifies the certificate of s3.example.com, in contrast to other providers: set true, with"}}},
 		"S3, verified":     {change: s3(ptr.To(true))},
 		"S3, unverified":   {change: s3(ptr.To(false))},
+		"S3, plain HTTP": {change: func(cp *controlPlane) {
+			cp.Spec.ServerConfig.Etcd.BackupConfig.S3 = &controlplanev1.EtcdS3{Endpoint: "s3.example.com", Insecure: true, Proxy: "none"}
+		}, want: want{Warnings: []string{"spec.serverConfig.etcd.backupConfig.s3.insecure: snapshots are sent without encryption"}}},
+		"S3, no URL of a proxy": {change: func(cp *controlPlane) {
+			s3(ptr.To(true))(cp)
+			cp.Spec.ServerConfig.Etcd.BackupConfig.S3.Proxy = "u:password@proxy"
+		}, want: want{Errors: []string{`spec.serverConfig.etcd.backupConfig.s3.proxy: Invalid value: "(not shown)"`}}},
+		"S3, a key in a drop-in": {change: func(cp *controlPlane) {
+			s3(ptr.To(true))(cp)
+			cp.Spec.PreRKE2Commands = []string{"echo 'etcd-s3-insecure: true' >/etc/rancher/rke2/config.yaml.d/a.yaml"}
+		}, want: want{Warnings: []string{"spec.preRKE2Commands: sets etcd-s3-insecure only for RKE2, not for the manager"}}},
 		"other namespaces": {change: func(cp *controlPlane) {
 			s := &cp.Spec.ServerConfig
 			s.AuditPolicySecret, s.CloudProviderConfigMap, s.ExternalDatastoreSecret = elsewhere, elsewhere, elsewhere

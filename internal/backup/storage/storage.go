@@ -21,6 +21,9 @@ import (
 // field is the field of a control plane with the bucket.
 const field = "serverConfig.etcd.backupConfig.s3"
 
+// sessionToken is the only optional key of the referenced Secrets.
+const sessionToken = "aws_session_token"
+
 // ErrNoBucket means that the control plane has no bucket for snapshots.
 var ErrNoBucket = errors.New("the control plane has no bucket for snapshots: set spec." + field)
 
@@ -30,10 +33,13 @@ type Storage struct {
 	Reader client.Reader
 	// CrossNamespaceReferences allows specs to reference Secrets in other namespaces.
 	CrossNamespaceReferences bool
+	// CloudRole restricts the buckets that are opened without a credential Secret.
+	CloudRole CloudRole
 }
 
 // Open returns the bucket of a control plane. Open sends no request to the bucket. No
-// error contains a secret.
+// error contains a secret. The error wraps ErrCloudRole if the bucket needs the manager's
+// cloud role and may not use the role.
 func (s Storage) Open(ctx context.Context, cp *controlplanev1.RKE2ControlPlane) (*bucket.Bucket, error) {
 	config := desired.ServerConfig(cp, cp.Spec.ServerConfig)
 	if config.Etcd.BackupConfig.S3 == nil {
@@ -44,10 +50,16 @@ func (s Storage) Open(ctx context.Context, cp *controlplanev1.RKE2ControlPlane) 
 		return nil, err
 	}
 	text := func(key string) string { return string(settings[key]) }
+	if text("etcd-s3-access-key") == "" {
+		if err := s.CloudRole.check(cp.Namespace, config.Etcd.BackupConfig.S3); err != nil {
+			return nil, err
+		}
+	}
 	return bucket.New(bucket.Settings{
 		Endpoint: text("etcd-s3-endpoint"), Region: text("etcd-s3-region"), Bucket: text("etcd-s3-bucket"), Folder: text("etcd-s3-folder"),
 		EndpointCA: settings["etcd-s3-endpoint-ca"], SkipSSLVerify: text("etcd-s3-skip-ssl-verify") == "true",
-		AccessKey: text("etcd-s3-access-key"), SecretKey: text("etcd-s3-secret-key"),
+		AccessKey: text("etcd-s3-access-key"), SecretKey: text("etcd-s3-secret-key"), SessionToken: text("etcd-s3-session-token"),
+		BucketLookup: text("etcd-s3-bucket-lookup-type"), Insecure: text("etcd-s3-insecure") == "true", Proxy: text("etcd-s3-proxy"),
 	})
 }
 
@@ -58,13 +70,17 @@ func (s Storage) Settings(ctx context.Context, namespace string, s3 *controlplan
 	data := map[string][]byte{"etcd-s3-skip-ssl-verify": []byte(strconv.FormatBool(skip))}
 	for key, value := range map[string]string{
 		"etcd-s3-endpoint": s3.Endpoint, "etcd-s3-bucket": s3.Bucket, "etcd-s3-region": s3.Region, "etcd-s3-folder": s3.Folder,
+		"etcd-s3-bucket-lookup-type": s3.BucketLookupType, "etcd-s3-proxy": s3.Proxy,
 	} {
 		if value != "" {
 			data[key] = []byte(value)
 		}
 	}
+	if s3.Insecure {
+		data["etcd-s3-insecure"] = []byte("true")
+	}
 	credentials, err := s.referenced(ctx, namespace, s3.S3CredentialSecret, map[string]string{
-		"aws_access_key_id": "etcd-s3-access-key", "aws_secret_access_key": "etcd-s3-secret-key",
+		"aws_access_key_id": "etcd-s3-access-key", "aws_secret_access_key": "etcd-s3-secret-key", sessionToken: "etcd-s3-session-token",
 	})
 	if err != nil {
 		return nil, fmt.Errorf("%s.s3CredentialSecret: %w", field, err)
@@ -99,10 +115,11 @@ func (s Storage) referenced(ctx context.Context, namespace string, ref *corev1.O
 	}
 	out := map[string][]byte{}
 	for from, to := range names {
-		if len(secret.Data[from]) == 0 {
+		if secrets.Line(secret.Data[from]) != "" {
+			out[to] = secret.Data[from]
+		} else if from != sessionToken {
 			return nil, fmt.Errorf("read Secret %s: the key %q is missing or empty", key, from)
 		}
-		out[to] = secret.Data[from]
 	}
 	return out, nil
 }

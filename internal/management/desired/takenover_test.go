@@ -63,3 +63,19 @@ func TestVerificationOfS3(t *testing.T) {
 		}
 	}
 }
+
+// A Machine whose record knows no connection settings of S3 is replaced only if you set one.
+func TestConnectionSettingsOfS3(t *testing.T) {
+	for s3, outdated := range map[controlplanev1.EtcdS3]bool{
+		{}: false, {Insecure: true}: true, {BucketLookupType: "path"}: true, {Proxy: "none"}: true,
+	} {
+		cp, server := server(t)
+		server.Machine.Annotations[controlplanev1.ServerConfigurationAnnotation] = `{"etcd":{"backupConfig":{"s3":{"endpoint":"s3.example.org"}}}}`
+		s3.Endpoint = "s3.example.org"
+		cp.Spec.ServerConfig = controlplanev1.RKE2ServerConfig{}
+		cp.Spec.ServerConfig.Etcd.BackupConfig.S3 = &s3
+		if got := desired.Outdated(cp, server.Machine, server.Config, server.Infrastructure, now); (len(got) > 0) != outdated {
+			t.Errorf("%+v: %v", s3, got)
+		}
+	}
+}

@@ -1,0 +1,173 @@
+package render
+
+import (
+	"bytes"
+	"compress/gzip"
+	"fmt"
+	"io"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"k8s.io/utils/ptr"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+)
+
+// RKE2 ignores the Secret with the settings of the bucket as soon as one key etcd-s3-* differs from its default
+// (k3s-io/k3s: pkg/etcd/s3, GetClient). If the spec shows that the user sets such a key, config.yaml has all settings.
+// The script resets the keys that only the machine shows, because the data of that machine have no credentials.
+
+// addS3 adds the bucket for snapshots.
+func (s settings) addS3(in *Input) {
+	backup := &in.Server.Etcd.BackupConfig
+	if backup.S3 == nil {
+		return
+	}
+	s["etcd-s3"] = true
+	if in.s3FromSecret() {
+		s["etcd-s3-config-secret"] = controlplanev1.S3ConfigSecretName
+		return
+	}
+	s.addBucket(in)
+	// Earlier releases apply etcd-snapshot-retention to the bucket.
+	if _, known := keyTable["etcd-s3-retention"].startsAt(in.Version); known {
+		s.setString("etcd-s3-retention", backup.BucketRetention())
+	}
+}
+
+// addBucket adds what RKE2 needs to reach the bucket. The certificate of the endpoint is verified unless the user
+// disables the verification.
+func (s settings) addBucket(in *Input) {
+	s3, secrets := in.Server.Etcd.BackupConfig.S3, &in.Contents.S3
+	s.setString("etcd-s3-endpoint", s3.Endpoint)
+	s.setString("etcd-s3-bucket", s3.Bucket)
+	s.setString("etcd-s3-region", s3.Region)
+	s.setString("etcd-s3-folder", s3.Folder)
+	s.setString("etcd-s3-bucket-lookup-type", s3.BucketLookupType)
+	s.setString("etcd-s3-proxy", s3.Proxy)
+	s.setBool("etcd-s3-insecure", s3.Insecure)
+	s.setBool("etcd-s3-skip-ssl-verify", !ptr.Deref(s3.EnforceSSLVerify, true))
+	if s3.S3CredentialSecret != nil {
+		s["etcd-s3-access-key"] = secrets.AccessKey
+		s["etcd-s3-secret-key"] = secrets.SecretKey
+		s.setString("etcd-s3-session-token", secrets.SessionToken)
+	}
+	if s3.EndpointCASecret != nil {
+		s["etcd-s3-endpoint-ca"] = s3CAPath
+	}
+}
+
+// s3FromSecret reports whether the server reads the S3 settings and credentials from a Secret in the workload cluster.
+// The control-plane controller updates the Secret. A server can start without the Secret.
+func (in *Input) s3FromSecret() bool {
+	s3 := in.Server.Etcd.BackupConfig.S3
+	return in.Role != Worker && s3 != nil && s3.S3CredentialSecret != nil && in.Version.HasS3ConfigSecret() && len(usersS3Keys(in)) == 0
+}
+
+var (
+	// s3Key matches a key in YAML or JSON, also inside a command, but no flag. The group contains the key.
+	s3Key = regexp.MustCompile(`(?:^|[^\w-]|\\n)(etcd-s3-[a-z-]+)\+?\\?["']?[ \t]*:`)
+	// commentLine matches a comment of YAML and of the shell.
+	commentLine = regexp.MustCompile(`(?m)^[ \t]*#.*$`)
+)
+
+// usersS3Keys returns the keys etcd-s3-* that the user's files and commands contain, by field.
+func usersS3Keys(in *Input) map[string][]string {
+	found := map[string][]string{}
+	search := func(field, text string) {
+		for _, match := range s3Key.FindAllStringSubmatch(commentLine.ReplaceAllString(text, ""), -1) {
+			if name := match[1]; keyTable[name].kind != 0 && name != "etcd-s3-config-secret" && !slices.Contains(found[field], name) {
+				found[field] = append(found[field], name)
+			}
+		}
+	}
+	for _, f := range userFiles(in) {
+		// A manifest may contain a Secret with these keys, and config.yaml can't be replaced.
+		if f.path != configPath && !strings.HasPrefix(f.path, in.dataPath("server", "manifests")+"/") {
+			search(f.field, f.text())
+		}
+	}
+	search("preRKE2Commands", strings.Join(in.Config.PreRKE2Commands, "\n"))
+	search("postRKE2Commands", strings.Join(in.Config.PostRKE2Commands, "\n"))
+	extra := &in.Config.AgentConfig.AdditionalUserData
+	search("agentConfig.additionalUserData", extra.Config+"\n"+strings.Join(joinPairs(extra.Data, ":\n"), "\n"))
+	return found
+}
+
+// text returns the first MiB of a compressed file, or all of another file, as on the machine. check reports wrong
+// encodings.
+func (f *file) text() string {
+	content, _ := f.decoded()
+	if packed, err := gzip.NewReader(bytes.NewReader(content)); err == nil {
+		content, _ = io.ReadAll(io.LimitReader(packed, 1<<20))
+	}
+	return string(content)
+}
+
+// warnAboutS3Keys names what the user's keys do not reach.
+func warnAboutS3Keys(in *Input) {
+	s3 := in.Server.Etcd.BackupConfig.S3
+	if s3 == nil || in.Role == Worker {
+		return
+	}
+	rotation := ""
+	if s3.S3CredentialSecret != nil {
+		rotation = "; the credentials are part of the bootstrap data, and running servers receive no new credentials"
+	}
+	found := usersS3Keys(in)
+	for _, field := range sortedKeys(found) {
+		in.warn(field, "sets %s only for RKE2, not for the manager%s: use the fields of serverConfig.etcd.backupConfig instead",
+			strings.Join(found[field], ", "), rotation)
+	}
+}
+
+// s3ResetPath sorts after the other drop-ins, so its keys apply.
+const s3ResetPath = configPath + ".d/~s3-from-secret.yaml"
+
+// scriptKeepS3Secret resets the keys with which RKE2 would ignore the Secret and have no bucket or no credentials. RKE2
+// also takes three keys from the variables AWS_*. A bucket with its own credentials works, and is left alone.
+const scriptKeepS3Secret = `bootstrap_step 'look for S3 settings of the machine'
+rm -f '` + s3ResetPath + `'
+bootstrap_keys=$(
+    {
+        grep -hsv '^ *#' ` + configPath + `.d/*.[Yy][Aa][Mm][Ll] ` + configPath + `.d/*.[Yy][Mm][Ll] | tr -d "\"'+ " |
+            tr -cs 'a-z0-9:-' '\n' | sed -n 's/^\(etcd-s3-[a-z-]*\):.*/\1/p' || true
+        grep -Eqs '^ *AWS_(ACCESS_KEY_ID|SECRET_ACCESS_KEY|SESSION_TOKEN)=.' /etc/default/rke2-server /etc/sysconfig/rke2-server &&
+            printf 'etcd-s3-%s\n' access-key secret-key session-token
+    } | sed '/config-secret/d' | LC_ALL=C sort -u | tr '\n' ' '
+) || true
+case $bootstrap_keys in
+'' | *'etcd-s3-access-key '*'etcd-s3-bucket '*) ;;
+*)
+    mkdir -p ` + configPath + `.d
+    for bootstrap_key in $bootstrap_keys; do
+        case $bootstrap_key in
+        *-endpoint) bootstrap_value=s3.amazonaws.com ;;
+        *-region) bootstrap_value=us-east-1 ;;
+        *-timeout) bootstrap_value=5m ;;
+        *-retention) bootstrap_value=5 ;;
+        *-insecure | *-verify) bootstrap_value=false ;;
+        *) bootstrap_value= ;;
+        esac
+        printf '%s: "%s"\n' "$bootstrap_key" "$bootstrap_value"
+    done >'` + s3ResetPath + `'
+    bootstrap_fault "the machine sets ${bootstrap_keys}without effect: use the fields of serverConfig.etcd.backupConfig"
+    ;;
+esac
+`
+
+// makeSnapshotDir creates backupConfig.directory. RKE2 creates only its default directory, and neither saves nor
+// downloads a snapshot without the directory. RKE2's working directory is <data-dir>/server.
+func makeSnapshotDir(b *strings.Builder, in *Input) {
+	dir := in.Server.Etcd.BackupConfig.Directory
+	if dir == "" || !in.keepsEtcd() {
+		return
+	}
+	if !path.IsAbs(dir) {
+		dir = in.dataPath("server", dir)
+	}
+	fmt.Fprintf(b, "mkdir -p %s && (umask 077 && mkdir -p %s) || bootstrap_fault 'the directory for snapshots could not be created'\n",
+		quote(path.Dir(path.Clean(dir))), quote(dir))
+}
