@@ -3,6 +3,7 @@ package act
 import (
 	"context"
 	"fmt"
+	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
@@ -19,12 +20,10 @@ func (a *Actor) takeSnapshot(ctx context.Context, s *scope.Scope, act model.Take
 	snapshot := &controlplanev1.RKE2Snapshot{
 		ObjectMeta: metav1.ObjectMeta{
 			Namespace: s.ControlPlane.Namespace, Name: act.Snapshot,
-			Labels: map[string]string{clusterv1.ClusterNameLabel: s.Cluster.Name, controlplanev1.RolloutSnapshotLabel: ""},
+			Labels:      map[string]string{clusterv1.ClusterNameLabel: s.Cluster.Name, controlplanev1.RolloutSnapshotLabel: ""},
+			Annotations: map[string]string{controlplanev1.RolloutServersAnnotation: strings.Join(s.Names(), ",")},
 		},
 		Spec: controlplanev1.RKE2SnapshotSpec{ClusterName: s.Cluster.Name, DeletionPolicy: controlplanev1.SnapshotDelete},
-	}
-	if filter := s.ControlPlane.Labels[clusterv1.WatchLabel]; filter != "" {
-		snapshot.Labels[clusterv1.WatchLabel] = filter
 	}
 	if err := a.Client.Create(ctx, snapshot); client.IgnoreAlreadyExists(err) != nil {
 		return fmt.Errorf("failed to create RKE2Snapshot %s: %w", act.Snapshot, err)

@@ -14,7 +14,7 @@ import (
 
 // The snapshot before a rollout is created once.
 func TestTakeSnapshot(t *testing.T) {
-	f := setUp(t, 1, 0)
+	f := setUp(t, 2, 0)
 	for range 2 {
 		f.Expect(f.do(model.TakeSnapshot{Snapshot: "before"})).To(Succeed())
 	}
@@ -22,4 +22,5 @@ func TestTakeSnapshot(t *testing.T) {
 	f.Expect(f.Management.Get(t.Context(), client.ObjectKey{Namespace: clustertest.Namespace, Name: "before"}, s)).To(Succeed())
 	f.Expect(s.Spec).To(Equal(controlplanev1.RKE2SnapshotSpec{ClusterName: "c", DeletionPolicy: controlplanev1.SnapshotDelete}))
 	f.Expect(s.Labels).To(HaveKey(controlplanev1.RolloutSnapshotLabel))
+	f.Expect(s.Annotations).To(HaveKeyWithValue(controlplanev1.RolloutServersAnnotation, "m0,m1"))
 }

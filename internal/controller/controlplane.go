@@ -118,7 +118,7 @@ func addOperations(mgr ctrl.Manager, o Options, observing observe.Options) (bool
 			return observe.New(observing).Observe(ctx, s)
 		},
 	}
-	taker := &snapshot.Reconciler{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Storage: buckets, Members: members, ScratchDir: o.ScratchDir, WatchFilter: o.WatchFilter}
+	taker := &snapshot.Reconciler{Lifecycle: verifier.Lifecycle, Storage: buckets, Members: members, ScratchDir: o.ScratchDir}
 	return true, errors.Join(verifier.SetupWithManager(mgr), taker.SetupWithManager(mgr))
 }
 

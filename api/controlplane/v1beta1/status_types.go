@@ -82,6 +82,11 @@ type RKE2ControlPlaneStatus struct {
 	// +kubebuilder:validation:MaxItems=32
 	Waits []controlplanev1.Wait `json:"waits,omitempty"`
 
+	// newestSnapshot is the newest snapshot of this cluster in the bucket. If not set, Drover has found none, or the
+	// control plane has no bucket.
+	// +optional
+	NewestSnapshot *controlplanev1.NewestSnapshotStatus `json:"newestSnapshot,omitempty"`
+
 	// v1beta2 holds the fields of the v1beta2 status that have a different type in v1beta1.
 	// +optional
 	V1Beta2 *RKE2ControlPlaneV1Beta2Status `json:"v1beta2,omitempty"`

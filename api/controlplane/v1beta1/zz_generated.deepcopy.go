@@ -197,6 +197,11 @@ func (in *RKE2ControlPlaneStatus) DeepCopyInto(out *RKE2ControlPlaneStatus) {
 			(*in)[i].DeepCopyInto(&(*out)[i])
 		}
 	}
+	if in.NewestSnapshot != nil {
+		in, out := &in.NewestSnapshot, &out.NewestSnapshot
+		*out = new(controlplanev1beta2.NewestSnapshotStatus)
+		(*in).DeepCopyInto(*out)
+	}
 	if in.V1Beta2 != nil {
 		in, out := &in.V1Beta2, &out.V1Beta2
 		*out = new(RKE2ControlPlaneV1Beta2Status)

@@ -31,6 +31,10 @@ const (
 	// UpkeepSucceededCondition is false while a step of the upkeep (certificate authorities, tokens, kubeconfig,
 	// metadata, …) fails repeatedly. The message lists the steps. Upkeep never delays a decision about servers.
 	UpkeepSucceededCondition = "UpkeepSucceeded"
+	// SnapshotRecentCondition is false if the newest snapshot in the bucket is older than the schedule allows, and
+	// unknown if the bucket can't be listed. The condition exists only with a bucket and scheduled snapshots, and has no
+	// effect on other conditions.
+	SnapshotRecentCondition = "SnapshotRecent"
 	// PausedCondition is true while the control plane or its Cluster is paused.
 	PausedCondition = clusterv1.PausedCondition
 )
@@ -101,6 +105,16 @@ const (
 	UpkeepSucceededReason = "UpkeepSucceeded"
 	// UpkeepFailedReason is the reason of UpkeepSucceeded when false.
 	UpkeepFailedReason = "UpkeepFailed"
+	// SnapshotRecentReason is the reason of SnapshotRecent when the newest snapshot is as recent as the schedule requires.
+	SnapshotRecentReason = "Recent"
+	// SnapshotNotDueReason is the reason of SnapshotRecent when the cluster is too young to need a snapshot.
+	SnapshotNotDueReason = "NotDueYet"
+	// SnapshotOverdueReason means that a scheduled snapshot has not arrived in the bucket.
+	SnapshotOverdueReason = "Overdue"
+	// InvalidScheduleReason means that RKE2 takes no snapshots with the value of scheduleCron.
+	InvalidScheduleReason = "InvalidSchedule"
+	// ListingFailedReason is the reason of SnapshotRecent when unknown. The message contains the cause.
+	ListingFailedReason = "ListingFailed"
 	// InternalErrorReason means that an operation failed. The message contains the error.
 	InternalErrorReason = clusterv1.InternalErrorReason
 )

@@ -59,7 +59,7 @@ type RKE2SnapshotStatus struct {
 	NodeName string `json:"nodeName,omitempty"`
 
 	// tokenHash identifies the token that opens the snapshot. Drover keeps the token in the Secret
-	// rke2-token-HASH as long as an RKE2Snapshot needs the token.
+	// rke2-token-HASH.
 	// +optional
 	TokenHash string `json:"tokenHash,omitempty"`
 }
@@ -74,6 +74,14 @@ const (
 	SnapshotPendingReason = "Pending"
 	// SnapshotFileMissingReason means that the bucket no longer contains the file.
 	SnapshotFileMissingReason = "FileMissing"
+	// SnapshotFileDamagedReason means that the copy of the data was damaged and was not stored. Drover tries again.
+	SnapshotFileDamagedReason = "Damaged"
+	// SnapshotInvalidNameReason means that file leads out of the folder of the control plane.
+	SnapshotInvalidNameReason = "InvalidName"
+	// SnapshotOfOtherClusterReason means that the file needs a token that the cluster has never had.
+	SnapshotOfOtherClusterReason = "OtherCluster"
+	// SnapshotDeletionFailedReason means that the file could not be deleted. Drover tries again.
+	SnapshotDeletionFailedReason = "DeletionFailed"
 )
 
 // RKE2SnapshotFinalizer blocks the deletion of an RKE2Snapshot until its file is deleted.
@@ -83,9 +91,13 @@ const RKE2SnapshotFinalizer = "rke2.controlplane.cluster.x-k8s.io/snapshot"
 // RKE2Snapshot when the file no longer exists.
 const ScheduledSnapshotLabel = "rke2.controlplane.cluster.x-k8s.io/scheduled"
 
-// RolloutSnapshotLabel marks an RKE2Snapshot that Drover created before a rollout. Drover deletes all but the newest
-// ones. Remove the label to keep an RKE2Snapshot.
+// RolloutSnapshotLabel marks an RKE2Snapshot that Drover created before a rollout. Drover deletes those of all but
+// the newest three rollouts. Remove the label to keep an RKE2Snapshot.
 const RolloutSnapshotLabel = "rke2.controlplane.cluster.x-k8s.io/before-rollout"
+
+// RolloutServersAnnotation contains the names of the servers' Machines when a snapshot before a rollout was requested,
+// separated by commas. Two successive snapshots with a common server belong to the same rollout.
+const RolloutServersAnnotation = "rke2.controlplane.cluster.x-k8s.io/servers"
 
 // RKE2Snapshot is a snapshot of the data of a cluster. Create an RKE2Snapshot to take a snapshot. Drover creates an
 // RKE2Snapshot for each snapshot that RKE2 takes on schedule. An RKE2Snapshot outlives its Cluster.

@@ -70,6 +70,11 @@ type RKE2ControlPlaneStatus struct {
 	// +kubebuilder:validation:MaxItems=32
 	Waits []Wait `json:"waits,omitempty"`
 
+	// newestSnapshot is the newest snapshot of this cluster in the bucket. If not set, Drover has found none, or the
+	// control plane has no bucket.
+	// +optional
+	NewestSnapshot *NewestSnapshotStatus `json:"newestSnapshot,omitempty"`
+
 	// observedGeneration is the generation of the spec that this status was computed from.
 	// +optional
 	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
@@ -100,6 +105,19 @@ type LastRemediationStatus struct {
 	// retryCount is the number of consecutive replacements before this replacement: 0 for the first.
 	// +required
 	RetryCount int `json:"retryCount"`
+}
+
+// NewestSnapshotStatus identifies the newest snapshot in the bucket.
+type NewestSnapshotStatus struct {
+	// file is the name of the file in the bucket.
+	// +required
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=1024
+	File string `json:"file"`
+
+	// takenAt is the time in the name of the file.
+	// +required
+	TakenAt metav1.Time `json:"takenAt"`
 }
 
 // RolloutStatus lists the servers that are to be replaced, and the reasons.

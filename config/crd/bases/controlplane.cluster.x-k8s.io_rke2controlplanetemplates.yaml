@@ -1839,6 +1839,24 @@ spec:
                 - retryCount
                 - timestamp
                 type: object
+              newestSnapshot:
+                description: |-
+                  newestSnapshot is the newest snapshot of this cluster in the bucket. If not set, Drover has found none, or the
+                  control plane has no bucket.
+                properties:
+                  file:
+                    description: file is the name of the file in the bucket.
+                    maxLength: 1024
+                    minLength: 1
+                    type: string
+                  takenAt:
+                    description: takenAt is the time in the name of the file.
+                    format: date-time
+                    type: string
+                required:
+                - file
+                - takenAt
+                type: object
               observedGeneration:
                 description: observedGeneration is the generation of the spec that
                   this status was computed from.

@@ -175,7 +175,7 @@ spec:
               tokenHash:
                 description: |-
                   tokenHash identifies the token that opens the snapshot. Drover keeps the token in the Secret
-                  rke2-token-HASH as long as an RKE2Snapshot needs the token.
+                  rke2-token-HASH.
                 type: string
             type: object
         required:

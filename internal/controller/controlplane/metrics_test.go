@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/drover-project/drover/internal/act"
+	"github.com/drover-project/drover/internal/controller/snapshot"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/report"
 )
@@ -134,7 +135,7 @@ func TestEveryMetricIsDocumented(t *testing.T) {
 		documented[m[1]] = true
 	}
 	descriptions := make(chan *prometheus.Desc, 100)
-	for _, c := range measured.collectors() {
+	for _, c := range append(measured.collectors(), snapshot.Collectors()...) {
 		c.Describe(descriptions)
 	}
 	close(descriptions)

@@ -41,7 +41,8 @@ func (r *Reconciler) publish(ctx context.Context, s *scope.Scope, rep report.Rep
 	case later > 0 && equality.Semantic.DeepEqual(withoutDetails(updated.Status), withoutDetails(rep.Status)):
 	default:
 		later, updated.Status = 0, rep.Status
-		// No other controller writes this status, and the cache contained the last one.
+		// The cache contained the last status. Only the listing of snapshots also writes a
+		// condition, and writes it again if this patch has replaced it.
 		if err := ignoreNotFound(r.Client.Status().Patch(ctx, updated, client.MergeFrom(s.ControlPlane))); err != nil {
 			errs = append(errs, fmt.Errorf("failed to update the status: %w", err))
 		}

@@ -58,6 +58,9 @@ type Kind[T Object] struct {
 	// ControlPlaneChanged reports whether a change of the control plane needs a reconcile.
 	// It is optional. Changes of spec, labels, owners and pause always need one.
 	ControlPlaneChanged func(before, after *controlplanev1.RKE2ControlPlane) bool
+	// Secret returns the name of a Secret of a cluster whose changes need a reconcile. It is
+	// optional. Only Secrets with the label cluster.x-k8s.io/cluster-name are watched.
+	Secret func(cluster string) string
 	// Reconcile gets an object that was read without a cache, also if it is being deleted.
 	// It is not called during a pause, or if the Cluster does not match the watch filter.
 	// The result is the time until the next call, or zero to wait for a change.

@@ -6,8 +6,10 @@ import (
 	"fmt"
 	"maps"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -26,6 +28,14 @@ import (
 // its Cluster or the control plane appears, goes, or changes spec, labels, owners or pause.
 func Register[T Object](mgr ctrl.Manager, l Lifecycle, k Kind[T]) error {
 	r := reconciler[T]{Lifecycle: l, kind: k}
+	b := ctrl.NewControllerManagedBy(mgr).Named(k.Name).
+		WithOptions(controller.Options{MaxConcurrentReconciles: k.Concurrency}).
+		For(k.New(), on(changed)).
+		Watches(&clusterv1.Cluster{}, handler.EnqueueRequestsFromMapFunc(r.ofCluster), on(changed)).
+		Watches(&controlplanev1.RKE2ControlPlane{}, handler.EnqueueRequestsFromMapFunc(r.ofControlPlane), on(r.controlPlaneChanged))
+	if k.Secret != nil {
+		b = b.Watches(&corev1.Secret{}, handler.EnqueueRequestsFromMapFunc(r.ofSecret), builder.WithPredicates(predicate.ResourceVersionChangedPredicate{}))
+	}
 	// Before the start of the manager, adding an index does not wait for the cache.
 	ctx, indexer := context.Background(), mgr.GetFieldIndexer()
 	err := errors.Join(
@@ -34,12 +44,7 @@ func Register[T Object](mgr ctrl.Manager, l Lifecycle, k Kind[T]) error {
 			return []string{k.ClusterName(object)}
 		}),
 		indexer.IndexField(ctx, &clusterv1.Cluster{}, k.Name, controlPlaneName),
-		ctrl.NewControllerManagedBy(mgr).Named(k.Name).
-			WithOptions(controller.Options{MaxConcurrentReconciles: k.Concurrency}).
-			For(k.New(), on(changed)).
-			Watches(&clusterv1.Cluster{}, handler.EnqueueRequestsFromMapFunc(r.ofCluster), on(changed)).
-			Watches(&controlplanev1.RKE2ControlPlane{}, handler.EnqueueRequestsFromMapFunc(r.ofControlPlane), on(r.controlPlaneChanged)).
-			Complete(r),
+		b.Complete(r),
 	)
 	if err != nil {
 		return fmt.Errorf("failed to set up controller %s: %w", k.Name, err)
@@ -87,6 +92,14 @@ func (r reconciler[T]) ofControlPlane(ctx context.Context, cp client.Object) []c
 	var out []ctrl.Request
 	r.eachOf(ctx, cp, &clusterv1.ClusterList{}, func(cluster client.Object) { out = append(out, r.ofCluster(ctx, cluster)...) })
 	return out
+}
+
+func (r reconciler[T]) ofSecret(ctx context.Context, secret client.Object) []ctrl.Request {
+	cluster := secret.GetLabels()[clusterv1.ClusterNameLabel]
+	if cluster == "" || secret.GetName() != r.kind.Secret(cluster) {
+		return nil
+	}
+	return r.ofCluster(ctx, &clusterv1.Cluster{ObjectMeta: metav1.ObjectMeta{Namespace: secret.GetNamespace(), Name: cluster}})
 }
 
 // eachOf visits the objects that refer to another object, from the index of the controller.

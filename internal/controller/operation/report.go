@@ -18,6 +18,14 @@ import (
 // the errors of other programs, and the API server refuses very long ones.
 const longestMessage = 4096
 
+// Shorten returns a text that fits into the message of a condition.
+func Shorten(text string) string {
+	if len(text) > longestMessage {
+		text = text[:longestMessage-len("...")] + "..."
+	}
+	return strings.ToValidUTF8(text, "")
+}
+
 // Report sets conditions and lets change, which may be nil, set the rest of the status. It
 // writes the status only if it changes, and updates object. An object that no longer exists
 // is no error. An object that was created again under the same name is an error.
@@ -27,10 +35,7 @@ func Report[T Object](ctx context.Context, c client.Client, object T, change fun
 		change(updated)
 	}
 	for _, condition := range conditions {
-		if len(condition.Message) > longestMessage {
-			condition.Message = condition.Message[:longestMessage-len("...")] + "..."
-		}
-		condition.Message, condition.ObservedGeneration = strings.ToValidUTF8(condition.Message, ""), object.GetGeneration()
+		condition.Message, condition.ObservedGeneration = Shorten(condition.Message), object.GetGeneration()
 		capiconditions.Set(updated, condition)
 	}
 	patch, err := statusPatch(object, updated)

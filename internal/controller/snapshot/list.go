@@ -10,15 +10,18 @@ import (
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/cluster-api/util/annotations"
-	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/cluster-api/util/conditions"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/backup/bucket"
 	"github.com/drover-project/drover/internal/backup/file"
-	"github.com/drover-project/drover/internal/backup/storage"
+	"github.com/drover-project/drover/internal/controller/operation"
+	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/operation/restore"
 )
 
@@ -28,95 +31,156 @@ const (
 	// mostListed is the maximum number of scheduled snapshots for which there are
 	// RKE2Snapshots. RKE2 never deletes the files of former servers.
 	mostListed = 50
-	// mostBeforeRollouts is the maximum number of snapshots that Drover keeps from before
-	// rollouts.
-	mostBeforeRollouts = 3
+	// mostExamined is the maximum number of files whose metadata one listing reads. Most
+	// files of a shared folder can belong to other clusters.
+	mostExamined = 1000
 )
 
-// List creates an RKE2Snapshot for each new file in the bucket of a control plane, and
-// deletes the RKE2Snapshots of files that RKE2 has deleted.
-func (r *Reconciler) List(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
-	cp := &controlplanev1.RKE2ControlPlane{}
-	if err := r.Client.Get(ctx, req.NamespacedName, cp); err != nil {
-		return ctrl.Result{}, client.IgnoreNotFound(err)
-	}
-	cluster := &clusterv1.Cluster{}
-	name := cp.Labels[clusterv1.ClusterNameLabel]
-	if err := r.Client.Get(ctx, client.ObjectKey{Namespace: cp.Namespace, Name: name}, cluster); err != nil {
-		return ctrl.Result{}, client.IgnoreNotFound(err)
-	}
-	if annotations.IsPaused(cluster, cp) || !cp.DeletionTimestamp.IsZero() || r.WatchFilter != "" && cp.Labels[clusterv1.WatchLabel] != r.WatchFilter {
-		return ctrl.Result{}, nil
-	}
-	b, err := r.Storage.Open(ctx, cp)
-	if errors.Is(err, storage.ErrNoBucket) {
-		return ctrl.Result{}, nil
-	}
-	var files []bucket.Object
-	if err == nil {
-		files, err = b.List(ctx, "")
-	}
-	if err != nil {
-		ctrl.LoggerFrom(ctx).Info("The snapshots in the bucket can't be listed", "cause", err.Error())
-		return ctrl.Result{RequeueAfter: listInterval}, nil
-	}
-	return ctrl.Result{RequeueAfter: listInterval}, r.mirror(ctx, cp, name, files)
+// listing is the content of a bucket.
+type listing struct {
+	bucket *bucket.Bucket
+	// all are the files in the folder.
+	all []bucket.Object
+	// own are the newest snapshots of the cluster, the newest first.
+	own []bucket.Object
 }
 
-func (r *Reconciler) mirror(ctx context.Context, cp *controlplanev1.RKE2ControlPlane, cluster string, files []bucket.Object) error {
+// clusterOf returns the name of a control plane's Cluster. Cluster API sets the owner and
+// the label some time after the creation.
+func clusterOf(cp *controlplanev1.RKE2ControlPlane) string {
+	for _, owner := range cp.OwnerReferences {
+		if owner.Kind == clusterv1.ClusterKind && strings.HasPrefix(owner.APIVersion, clusterv1.GroupVersion.Group+"/") {
+			return owner.Name
+		}
+	}
+	return cp.Labels[clusterv1.ClusterNameLabel]
+}
+
+// list keeps the token of a control plane with a bucket, and then shows what the bucket contains.
+func (r *Reconciler) list(ctx context.Context, cp *controlplanev1.RKE2ControlPlane, t operation.Target) (time.Duration, error) {
+	if t.ControlPlane == nil || t.ControlPlane.UID != cp.UID {
+		return 0, nil
+	}
+	if cp.Spec.ServerConfig.Etcd.BackupConfig.S3 == nil {
+		return 0, r.publish(ctx, cp, recency{})
+	}
+	own, failure := r.tokensOf(ctx, t.Cluster)
+	if failure == nil {
+		if err := own.keep(ctx); err != nil {
+			return 0, err
+		}
+	}
+	switch {
+	case !cp.DeletionTimestamp.IsZero():
+		return 0, forget(ctx, client.ObjectKeyFromObject(cp))
+	case secrets.IsNotFound(failure) && !scope.Initialized(cp):
+		return r.RetryAfter, nil // a Secret without the cluster's label is not watched
+	}
+	var found listing
+	if failure == nil {
+		found, failure = r.read(ctx, cp, own)
+	}
+	if paused, err := r.Paused(ctx, cp, t); paused || err != nil {
+		return r.RetryAfter, err
+	}
+	if failure != nil {
+		return r.RetryAfter, r.publish(ctx, cp, unlisted(cp, failure))
+	}
+	return listInterval, errors.Join(r.mirror(ctx, cp, t.Cluster.Name, found), r.publish(ctx, cp, judge(cp, found.own, time.Now())))
+}
+
+// read lists the bucket. The time limit leaves time to report a slow bucket.
+func (r *Reconciler) read(ctx context.Context, cp *controlplanev1.RKE2ControlPlane, own *tokens) (listing, error) {
+	ctx, cancel := context.WithTimeout(ctx, 4*time.Minute)
+	defer cancel()
+	b, err := r.Storage.Open(ctx, cp)
+	if err != nil {
+		return listing{}, err
+	}
+	out := listing{bucket: b}
+	if out.all, err = b.List(ctx, ""); err != nil {
+		return listing{}, err
+	}
+	for _, o := range newest(out.all) {
+		hash, err := r.hashOf(ctx, cp, b, o)
+		if err == nil {
+			err = own.check(ctx, hash)
+		}
+		switch {
+		case err == nil:
+			if out.own = append(out.own, o); len(out.own) == mostListed {
+				return out, nil
+			}
+		case !errors.Is(err, errOtherCluster) && !errors.Is(err, bucket.ErrNotFound) && !errors.Is(err, bucket.ErrInvalidName):
+			return listing{}, err
+		}
+	}
+	return out, nil
+}
+
+// hashOf returns the token hash in the metadata of a file.
+func (r *Reconciler) hashOf(ctx context.Context, cp *controlplanev1.RKE2ControlPlane, b *bucket.Bucket, o bucket.Object) (string, error) {
+	key := struct {
+		controlPlane   types.UID
+		name           string
+		size, modified int64
+	}{cp.UID, o.Name, o.Size, o.Modified.UnixNano()}
+	if hash, known := r.hashes.Get(key); known {
+		return hash.(string), nil
+	}
+	o, err := b.Stat(ctx, o.Name)
+	if err == nil {
+		r.hashes.Add(key, o.Metadata[bucket.TokenHash])
+	}
+	return o.Metadata[bucket.TokenHash], err
+}
+
+// mirror creates an RKE2Snapshot for each new file, and deletes those that are no longer kept.
+func (r *Reconciler) mirror(ctx context.Context, cp *controlplanev1.RKE2ControlPlane, cluster string, found listing) error {
 	known := &controlplanev1.RKE2SnapshotList{}
 	if err := r.Live.List(ctx, known, client.InNamespace(cp.Namespace), client.MatchingFields{"spec.clusterName": cluster}); err != nil {
 		return fmt.Errorf("failed to list RKE2Snapshots: %w", err)
 	}
-	listed := map[string]bool{}
 	var errs []error
-	scheduled := newest(files)
+	surplus := formerRollouts(known.Items)
 	for i := range known.Items {
 		s := &known.Items[i]
-		listed[s.Spec.File], listed[s.Status.File] = true, true
-		_, ours := s.Labels[controlplanev1.ScheduledSnapshotLabel]
+		_, scheduled := s.Labels[controlplanev1.ScheduledSnapshotLabel]
 		switch {
-		case ours && !contains(scheduled, s.Spec.File):
-			errs = append(errs, client.IgnoreNotFound(r.Client.Delete(ctx, s)))
-		case !ours && s.Status.File != "" && !contains(files, s.Status.File):
-			errs = append(errs, r.report(ctx, s, bucket.Object{}, fmt.Errorf("file %s: %w", s.Status.File, bucket.ErrNotFound)))
+		case !s.DeletionTimestamp.IsZero() || annotations.HasPaused(s):
+		case scheduled && !contains(found.own, s.Spec.File), slices.Contains(surplus, s.Name):
+			// The label may have been removed since, to keep the snapshot.
+			errs = append(errs, client.IgnoreNotFound(r.Client.Delete(ctx, s, client.Preconditions{UID: &s.UID, ResourceVersion: &s.ResourceVersion})))
+		case conditions.IsTrue(s, controlplanev1.SnapshotAvailableCondition) && !contains(found.all, s.Status.File):
+			// The snapshot may have been taken since the listing.
+			if _, err := found.bucket.Stat(ctx, s.Status.File); errors.Is(err, bucket.ErrNotFound) || errors.Is(err, bucket.ErrInvalidName) {
+				errs = append(errs, r.report(ctx, s, bucket.Object{}, err))
+			}
+		case conditions.GetReason(s, controlplanev1.SnapshotAvailableCondition) == controlplanev1.SnapshotFileMissingReason && contains(found.own, s.Status.File):
+			errs = append(errs, r.report(ctx, s, bucket.Object{}, nil))
 		}
 	}
-	for _, s := range formerRollouts(known.Items) {
-		errs = append(errs, client.IgnoreNotFound(r.Client.Delete(ctx, &s)))
-	}
-	for _, o := range scheduled {
-		if listed[o.Name] {
+	for _, o := range found.own {
+		if slices.ContainsFunc(known.Items, func(s controlplanev1.RKE2Snapshot) bool { return names(&s, cp, o.Name) }) {
 			continue
 		}
-		s := &controlplanev1.RKE2Snapshot{
+		if _, err := found.bucket.Stat(ctx, o.Name); errors.Is(err, bucket.ErrNotFound) {
+			continue // deleted with its RKE2Snapshot since the listing
+		}
+		errs = append(errs, r.Client.Create(ctx, &controlplanev1.RKE2Snapshot{
 			ObjectMeta: metav1.ObjectMeta{
 				Namespace: cp.Namespace, GenerateName: cluster + "-",
 				Labels: map[string]string{clusterv1.ClusterNameLabel: cluster, controlplanev1.ScheduledSnapshotLabel: ""},
 			},
 			Spec: controlplanev1.RKE2SnapshotSpec{ClusterName: cluster, File: o.Name},
-		}
-		if filter := cp.Labels[clusterv1.WatchLabel]; filter != "" {
-			s.Labels[clusterv1.WatchLabel] = filter
-		}
-		errs = append(errs, r.Client.Create(ctx, s))
+		}))
 	}
 	return errors.Join(errs...)
 }
 
-// formerRollouts returns the snapshots from before rollouts that are no longer kept. The
-// file is deleted with the RKE2Snapshot.
-func formerRollouts(all []controlplanev1.RKE2Snapshot) []controlplanev1.RKE2Snapshot {
-	var out []controlplanev1.RKE2Snapshot
-	for _, s := range all {
-		_, ours := s.Labels[controlplanev1.RolloutSnapshotLabel]
-		// A snapshot that is not complete belongs to the current rollout.
-		if ours && s.DeletionTimestamp.IsZero() && !s.Status.TakenAt.IsZero() {
-			out = append(out, s)
-		}
-	}
-	slices.SortFunc(out, func(a, b controlplanev1.RKE2Snapshot) int { return b.Status.TakenAt.Compare(a.Status.TakenAt.Time) })
-	return out[min(len(out), mostBeforeRollouts):]
+// names reports whether a snapshot names a file, or may be about to.
+func names(s *controlplanev1.RKE2Snapshot, cp *controlplanev1.RKE2ControlPlane, name string) bool {
+	return fileOf(s) == name || fileOf(s) == "" && !isScheduled(cp, name) && strings.HasPrefix(name, baseName(s.Name, cp)+"-")
 }
 
 func contains(files []bucket.Object, name string) bool {
@@ -126,10 +190,12 @@ func contains(files []bucket.Object, name string) bool {
 // newest returns the newest snapshots. Prepared copies for restores are none.
 func newest(files []bucket.Object) []bucket.Object {
 	out := slices.DeleteFunc(slices.Clone(files), func(o bucket.Object) bool {
-		return file.TakenAt(o.Name).IsZero() || strings.HasPrefix(o.Name, restore.CopyPrefix)
+		taken := file.TakenAt(o.Name)
+		// The API stores no later year.
+		return taken.IsZero() || taken.Year() > 9999 || taken.Unix() < 0 || strings.HasPrefix(o.Name, restore.CopyPrefix)
 	})
 	slices.SortFunc(out, func(a, b bucket.Object) int {
 		return cmp.Or(file.TakenAt(b.Name).Compare(file.TakenAt(a.Name)), cmp.Compare(a.Name, b.Name))
 	})
-	return out[:min(len(out), mostListed)]
+	return out[:min(len(out), mostExamined)]
 }

@@ -1,32 +1,82 @@
+// Package snapshot contains the controller of RKE2Snapshots and the listing of buckets. The
+// controller takes snapshots on request. The listing keeps the token of a cluster, shows
+// the snapshots that RKE2 takes on schedule, and reports when they stop arriving.
+//
+// Drover copies the data of an etcd member itself and does not request a snapshot from
+// RKE2. RKE2's request leaves a second file on the server, which no retention deletes,
+// and never ends without quorum.
 package snapshot
 
 import (
-	"fmt"
+	"cmp"
+	"context"
+	"errors"
+	"time"
 
+	"k8s.io/client-go/tools/events"
+	"k8s.io/utils/lru"
 	ctrl "sigs.k8s.io/controller-runtime"
-	"sigs.k8s.io/controller-runtime/pkg/builder"
-	"sigs.k8s.io/controller-runtime/pkg/controller"
-	"sigs.k8s.io/controller-runtime/pkg/predicate"
-	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/backup/storage"
+	"github.com/drover-project/drover/internal/controller/eventseries"
+	"github.com/drover-project/drover/internal/controller/operation"
+	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/management/secrets"
+	"github.com/drover-project/drover/internal/workload/connect"
 )
 
-// simultaneous is the number of snapshots that are taken simultaneously.
-const simultaneous = 2
+// Members provides access to etcd members. A connect.Connector is an implementation.
+type Members interface {
+	Voters(ctx context.Context, s *scope.Scope) (connect.Survivors, error)
+}
+
+// Reconciler takes and lists snapshots.
+type Reconciler struct {
+	operation.Lifecycle
+	// Storage opens the bucket with the snapshots.
+	Storage storage.Storage
+	// Members provides access to etcd members.
+	Members Members
+	// ScratchDir is the folder for new snapshots until they are in the bucket. If empty,
+	// the system's folder for temporary files is used.
+	ScratchDir string
+	// RetryAfter is the time until a failed snapshot, deletion or listing is repeated. The
+	// default is one minute.
+	RetryAfter time.Duration
+
+	recorder events.EventRecorder
+	source   func(context.Context, *controlplanev1.RKE2ControlPlane) (source, error)
+	// hashes contains the token hashes of files, because S3 needs a request for each.
+	hashes *lru.Cache
+}
 
 // SetupWithManager registers the controller that takes snapshots and the controller that
 // lists them.
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
-	changed := builder.WithPredicates(predicate.GenerationChangedPredicate{})
-	options := controller.Options{MaxConcurrentReconciles: simultaneous}
-	err := ctrl.NewControllerManagedBy(mgr).Named("rke2snapshot").WithOptions(options).For(&controlplanev1.RKE2Snapshot{}, changed).Complete(r)
-	if err != nil {
-		return fmt.Errorf("failed to set up controller rke2snapshot: %w", err)
+	r.RetryAfter, r.hashes = cmp.Or(r.RetryAfter, time.Minute), lru.New(20_000)
+	r.recorder = eventseries.Recorder(mgr.GetEventRecorder("rke2-snapshot-controller"), mgr.GetScheme())
+	if r.source == nil {
+		r.source = r.member
 	}
-	err = ctrl.NewControllerManagedBy(mgr).Named("rke2snapshot-list").WithOptions(options).For(&controlplanev1.RKE2ControlPlane{}, changed).Complete(reconcile.Func(r.List))
-	if err != nil {
-		return fmt.Errorf("failed to set up controller rke2snapshot-list: %w", err)
-	}
-	return nil
+	token := func(cluster string) string { return secrets.Names(cluster).Token }
+	return errors.Join(
+		operation.Register(mgr, r.Lifecycle, operation.Kind[*controlplanev1.RKE2Snapshot]{
+			Name:        "rke2snapshot",
+			New:         func() *controlplanev1.RKE2Snapshot { return &controlplanev1.RKE2Snapshot{} },
+			NewList:     func() client.ObjectList { return &controlplanev1.RKE2SnapshotList{} },
+			ClusterName: func(s *controlplanev1.RKE2Snapshot) string { return s.Spec.ClusterName },
+			Concurrency: 2, Timeout: time.Hour, Reconcile: r.reconcile,
+		}),
+		operation.Register(mgr, r.Lifecycle, operation.Kind[*controlplanev1.RKE2ControlPlane]{
+			Name:        "rke2snapshot-list",
+			New:         func() *controlplanev1.RKE2ControlPlane { return &controlplanev1.RKE2ControlPlane{} },
+			NewList:     func() client.ObjectList { return &controlplanev1.RKE2ControlPlaneList{} },
+			ClusterName: clusterOf,
+			// A listing mostly waits, and an unreachable bucket must not delay the tokens of others.
+			Concurrency: 10, Timeout: 5 * time.Minute, Reconcile: r.list,
+			ControlPlaneChanged: recencyChanged, Secret: token, Gone: forget,
+		}),
+	)
 }

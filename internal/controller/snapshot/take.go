@@ -10,30 +10,28 @@ import (
 	"strings"
 	"time"
 
-	"sigs.k8s.io/controller-runtime/pkg/client"
-
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/backup/bucket"
 	"github.com/drover-project/drover/internal/backup/file"
 	"github.com/drover-project/drover/internal/management/scope"
-	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/workload/connect"
 )
 
+// fileOf returns the name of a snapshot's file, empty before the snapshot is taken. A move to
+// another management cluster loses the status.
+func fileOf(s *controlplanev1.RKE2Snapshot) string { return cmp.Or(s.Status.File, s.Spec.File) }
+
 // file returns the file of a snapshot, and takes the snapshot if there is none. After a
 // crash, the file is found by its name.
-func (r *Reconciler) file(ctx context.Context, s *controlplanev1.RKE2Snapshot, cp *controlplanev1.RKE2ControlPlane) (bucket.Object, error) {
+func (r *Reconciler) file(ctx context.Context, s *controlplanev1.RKE2Snapshot, cp *controlplanev1.RKE2ControlPlane, own *tokens) (bucket.Object, error) {
 	b, err := r.Storage.Open(ctx, cp)
 	if err != nil {
 		return bucket.Object{}, err
 	}
-	for _, name := range []string{s.Status.File, s.Spec.File} {
-		if name != "" {
-			return b.Stat(ctx, name)
-		}
+	if name := fileOf(s); name != "" {
+		return b.Stat(ctx, name)
 	}
-	token, err := secrets.LookupToken(ctx, r.Live, client.ObjectKey{Namespace: s.Namespace, Name: s.Spec.ClusterName})
-	if err != nil {
+	if err := own.keep(ctx); err != nil {
 		return bucket.Object{}, err
 	}
 	base := baseName(s.Name, cp)
@@ -45,11 +43,11 @@ func (r *Reconciler) file(ctx context.Context, s *controlplanev1.RKE2Snapshot, c
 		if file.TakenAt(o.Name).Before(s.CreationTimestamp.Time) {
 			continue
 		}
-		if o, err = b.Stat(ctx, o.Name); err != nil || isOf(o, base, token) {
+		if o, err = b.Stat(ctx, o.Name); err != nil || isOf(o, base, own.current) {
 			return o, err
 		}
 	}
-	name, err := r.take(ctx, cp, b, base, token)
+	name, err := r.take(ctx, cp, b, base, own.current)
 	if err != nil {
 		return bucket.Object{}, err
 	}
@@ -59,11 +57,16 @@ func (r *Reconciler) file(ctx context.Context, s *controlplanev1.RKE2Snapshot, c
 // defaultName is the default of RKE2's setting etcd-snapshot-name.
 const defaultName = "etcd-snapshot"
 
+// isScheduled reports whether a name begins like those of scheduled snapshots.
+func isScheduled(cp *controlplanev1.RKE2ControlPlane, name string) bool {
+	return strings.HasPrefix(name, cmp.Or(cp.Spec.ServerConfig.Etcd.BackupConfig.SnapshotName, defaultName))
+}
+
 // baseName returns the beginning of the name of a snapshot's file. RKE2 deletes old files
 // whose names begin with the name of scheduled snapshots (k3s-io/k3s: pkg/etcd/s3,
 // SnapshotRetention), so the name must not begin with that name.
 func baseName(snapshot string, cp *controlplanev1.RKE2ControlPlane) string {
-	if strings.HasPrefix(snapshot, cmp.Or(cp.Spec.ServerConfig.Etcd.BackupConfig.SnapshotName, defaultName)) {
+	if isScheduled(cp, snapshot) {
 		return "keep-" + snapshot
 	}
 	return snapshot
@@ -77,27 +80,43 @@ func isOf(o bucket.Object, base, token string) bool {
 	return ok && !strings.Contains(rest, "-") && o.Metadata[bucket.TokenHash] == file.TokenHash(token)
 }
 
-// take copies the data of a member into the bucket, with the name and the metadata that
-// RKE2 would use. The data are complete if the token of the cluster opens them.
-func (r *Reconciler) take(ctx context.Context, cp *controlplanev1.RKE2ControlPlane, b *bucket.Bucket, base, token string) (string, error) {
+// source is the etcd member whose data are copied.
+type source struct {
+	node  string
+	size  int64
+	write func(io.Writer) error
+}
+
+// member returns a member that responds.
+func (r *Reconciler) member(ctx context.Context, cp *controlplanev1.RKE2ControlPlane) (source, error) {
 	cluster, err := scope.Load(ctx, r.Live, r.Client, cp)
 	if err != nil {
-		return "", err
+		return source{}, err
 	}
 	members, err := r.Members.Voters(ctx, cluster)
 	if err != nil {
-		return "", err
+		return source{}, err
 	}
 	if len(members.Members) == 0 {
-		return "", fmt.Errorf("no etcd member responds: %w", errors.Join(members.Failures...))
+		return source{}, fmt.Errorf("no etcd member responds: %w", errors.Join(members.Failures...))
 	}
-	source := preferred(members.Members)
+	m := preferred(members.Members)
+	return source{node: m.Node, size: m.Size, write: func(w io.Writer) error { return members.Snapshot(ctx, m.Node, w) }}, nil
+}
+
+// take copies the data of a member into the bucket, with the name and the metadata that
+// RKE2 would use. The data are complete if the token of the cluster opens them.
+func (r *Reconciler) take(ctx context.Context, cp *controlplanev1.RKE2ControlPlane, b *bucket.Bucket, base, token string) (string, error) {
+	from, err := r.source(ctx, cp)
+	if err != nil {
+		return "", err
+	}
 	dir, err := os.MkdirTemp(r.ScratchDir, "snapshot-")
 	if err != nil {
 		return "", fmt.Errorf("failed to create a folder for the snapshot: %w", err)
 	}
 	defer func() { _ = os.RemoveAll(dir) }()
-	path, err := file.Receive(ctx, dir, 0, func(w io.Writer) error { return members.Snapshot(ctx, source.Node, w) })
+	path, err := file.Receive(ctx, dir, from.size, from.write)
 	if err != nil {
 		return "", err
 	}
@@ -108,8 +127,8 @@ func (r *Reconciler) take(ctx context.Context, cp *controlplanev1.RKE2ControlPla
 	if _, err := facts.Open(token); err != nil {
 		return "", err
 	}
-	name := fmt.Sprintf("%s-%s-%d", base, source.Node, time.Now().Unix())
-	return name, b.PutFile(ctx, name, path, map[string]string{bucket.TokenHash: facts.TokenHash, bucket.ClusterID: facts.ClusterID, bucket.NodeName: source.Node})
+	name := fmt.Sprintf("%s-%s-%d", base, from.node, time.Now().Unix())
+	return name, b.PutFile(ctx, name, path, map[string]string{bucket.TokenHash: facts.TokenHash, bucket.ClusterID: facts.ClusterID, bucket.NodeName: from.node})
 }
 
 // preferred returns a member that does not lead, because the leader has more work.

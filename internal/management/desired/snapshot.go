@@ -13,7 +13,7 @@ import (
 )
 
 // RolloutSnapshotName returns the name of the RKE2Snapshot for the current rollout. The
-// name is the same as long as the rollout lasts. The name differs for each change of the
+// name is the same as long as the spec is. The name differs for each change of the
 // spec, and for each time at which Machines become outdated without a change. outdated
 // are the outdated Machines, configs the RKE2Configs by Machine name.
 func RolloutSnapshotName(cp *controlplanev1.RKE2ControlPlane, cluster string, outdated []*clusterv1.Machine, configs map[string]*bootstrapv1.RKE2Config, now time.Time) string {
