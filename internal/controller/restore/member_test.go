@@ -1,6 +1,9 @@
 package restore
 
 import (
+	"context"
+	"io"
+	"net"
 	"os"
 	"path/filepath"
 	"testing"
@@ -14,13 +17,19 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/backup/file"
+	"github.com/drover-project/drover/internal/backup/storage"
+	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/management/secrets"
+	"github.com/drover-project/drover/internal/operation"
+	"github.com/drover-project/drover/internal/operation/restore"
+	"github.com/drover-project/drover/internal/workload"
+	"github.com/drover-project/drover/internal/workload/connect"
 	"github.com/drover-project/drover/internal/workload/etcd"
 	"github.com/drover-project/drover/internal/workload/etcd/etcdtest"
 )
 
-// The life of restores of a member: on a healthy cluster, with a host on which etcd does not
-// run, and with a survivor that lacks changes of the newest snapshot.
+// The life of restores of a member: on a healthy cluster, and with a survivor that
+// lacks changes of the newest snapshot.
 func TestNewestMember(t *testing.T) {
 	t.Parallel()
 	c := etcdtest.Start(t, 3)
@@ -44,16 +53,11 @@ func TestNewestMember(t *testing.T) {
 	w.request("early", "")
 	w.await("early", refused, "needs no restore")
 
-	c.Kill(c.Members[0])
-	put(1, "/registry/later", nil)
-	saved, err := os.Create(filepath.Join(t.TempDir(), "saved"))
-	w.Expect(err).NotTo(HaveOccurred())
-	w.Expect(c.Access(etcd.NewPool(time.Now)).Snapshot(t.Context(), "n1", saved)).To(Succeed())
-	w.Expect(saved.Close()).To(Succeed())
-	const newer = "nightly-n1-1765940000" // its host's clock is slow
-	w.Expect(w.bucket.PutFile(t.Context(), newer, saved.Name(), nil)).To(Succeed())
+	lagging := c.Access(etcd.NewPool(time.Now))
+	newer := w.uploadNewer(lagging)
 	c.Kill(c.Members[1])
 	c.Kill(c.Members[2])
+	w.Eventually(func() (etcd.Status, error) { return lagging.Status(t.Context(), "n0") }).Should(HaveField("Leader", BeZero()))
 
 	t.Log("the refusal holds in the outage, also for an object that is created again")
 	w.delete(&controlplanev1.RKE2Restore{}, "early")
@@ -62,8 +66,6 @@ func TestNewestMember(t *testing.T) {
 	w.await("early", refused)
 
 	w.request("late", "")
-	w.await("late", isPending, "etcd does not run there")
-	c.Restart(c.Members[0])
 	r := w.await("late", isPending, "snapshot "+newer+" has newer data")
 	w.Expect(r.Status.Snapshot.NewerSnapshot).To(Equal(newer))
 	w.untouched()
@@ -75,4 +77,38 @@ func TestNewestMember(t *testing.T) {
 	w.request("late", nightly, consent)
 	w.await("late", refused, "another name")
 	w.Expect(w.s3.Keys()).To(ContainElement(HavePrefix("prod/restore-late-")))
+}
+
+// uploadNewer uploads a snapshot with a higher revision than the member's, from a host with a
+// slow clock.
+func (w *world) uploadNewer(access *etcd.Cluster) string {
+	const name = "nightly-n1-1765940000"
+	path, err := file.Receive(w.t.Context(), w.t.TempDir(), 0, func(out io.Writer) error { return access.Snapshot(w.t.Context(), "n1", out) })
+	w.Expect(err).NotTo(HaveOccurred())
+	raised := filepath.Join(w.t.TempDir(), "raised")
+	w.Expect(file.Prepare(w.t.Context(), path, raised)).To(Succeed())
+	w.Expect(w.bucket.PutFile(w.t.Context(), name, raised, nil)).To(Succeed())
+	return name
+}
+
+// Each reason for which no member responds has its own advice.
+func TestNoMemberResponds(t *testing.T) {
+	t.Parallel()
+	c, w := etcdtest.Start(t, 2), newWorld(t)
+	s, err := scope.Load(t.Context(), api, api, w.controlPlane())
+	w.Expect(err).NotTo(HaveOccurred())
+	s.Machines["former"].Status.NodeRef.Name = "n0"
+	w.setAuthority(secrets.EtcdCA, c.Authority.Certificate, c.Authority.Key)
+	verify := func(route etcd.Route) error {
+		verifier := restore.Verifier{Live: api, Storage: storage.Storage{Reader: api}, Members: &connect.Connector{Secrets: api, Members: etcd.NewPool(time.Now), Routes: []etcd.Route{route}}}
+		_, err := verifier.Verify(workload.WithTimeouts(t.Context(), workload.Timeouts{Dial: 3 * time.Second, Call: time.Minute}), s, operation.Request{Source: operation.NewestMember})
+		return err
+	}
+	dropped := etcd.Route{Dial: func(context.Context, string) (net.Conn, error) { return nil, os.ErrDeadlineExceeded }}
+	w.Eventually(verify).WithArguments(dropped).Should(MatchError(ContainSubstring("start a host and open the port")))
+	c.Kill(c.Members[0])
+	c.Kill(c.Members[1])
+	w.Eventually(verify).WithArguments(c.Route()).Should(MatchError(ContainSubstring("etcd does not run there")))
+	c.Restart(c.Members[0])
+	w.Eventually(verify).WithArguments(c.Route()).Should(MatchError(ContainSubstring("etcd serves no clients after a restart without quorum")))
 }

@@ -2,6 +2,7 @@ package restore
 
 import (
 	"context"
+	"fmt"
 	"io"
 	"os"
 	"sync/atomic"
@@ -30,7 +31,7 @@ const (
 	token    = "dd1348667b6482783b31c4e0bd2af4c6"
 	// nightly and older are names of the snapshot in the bucket.
 	nightly, older = "nightly-n0-1765950000.zip", "nightly-n0-1765900000.zip"
-	patience       = 3 * time.Minute
+	patience       = 45 * time.Second
 )
 
 // world is a namespace with the cluster of the snapshot, one server, and a bucket.
@@ -112,7 +113,7 @@ func (w *world) fillBucket() *controlplanev1.EtcdS3 {
 	}
 	w.serverCA = identity.Authorities[secrets.ServerCA].Cert
 	w.setSecret("c-token", map[string][]byte{secrets.ValueKey: []byte(token)})
-	w.setSecret("c-agent-token", map[string][]byte{secrets.ValueKey: []byte("agent")})
+	w.setSecret(secrets.Names("c").AgentToken, map[string][]byte{secrets.ValueKey: []byte("agent")})
 	w.setSecret("s3", map[string][]byte{"aws_access_key_id": []byte(settings.AccessKey), "aws_secret_access_key": []byte(settings.SecretKey), "ca.pem": settings.EndpointCA})
 	reference := &corev1.ObjectReference{Name: "s3"}
 	return &controlplanev1.EtcdS3{Endpoint: settings.Endpoint, Bucket: settings.Bucket, Folder: settings.Folder, S3CredentialSecret: reference, EndpointCASecret: reference}
@@ -215,8 +216,15 @@ func (w *world) untouched() {
 // awaitServer waits until the only Machine is that of a restore.
 func (w *world) awaitServer(restore string) clusterv1.Machine {
 	w.t.Helper()
-	w.Eventually(w.machines).Should(ConsistOf(HaveField("Annotations", HaveKeyWithValue(controlplanev1.RestoreAnnotation, restore))))
-	return w.machines()[0]
+	var found []clusterv1.Machine
+	w.Eventually(func() (restores []string) {
+		found = w.machines()
+		for _, m := range found {
+			restores = append(restores, m.Annotations[controlplanev1.RestoreAnnotation])
+		}
+		return restores
+	}).Should(ConsistOf(restore), func() string { return fmt.Sprint(w.controlPlane().Status.Waits) })
+	return found[0]
 }
 
 // complete lets the server of a restore start, and returns its name.

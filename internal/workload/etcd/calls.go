@@ -173,7 +173,7 @@ func dial(ctx context.Context, conn *grpc.ClientConn) error {
 		if err := ctx.Err(); err != nil {
 			return classify(err)
 		}
-		return fmt.Errorf("%w: no connection within %s", ErrUnreachable, timeout)
+		return fmt.Errorf("%w within %s", ErrNoConnection, timeout)
 	}
 	return nil
 }

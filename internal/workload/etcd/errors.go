@@ -41,6 +41,9 @@ var (
 	ErrNotRunning = errors.New("etcd is not running")
 	// ErrUnreachable means that the member is unreachable.
 	ErrUnreachable = errors.New("the member is unreachable")
+	// ErrNoConnection is ErrUnreachable if the attempt to connect has neither failed nor
+	// succeeded. After a restart, etcd listens but answers no handshake until it has quorum.
+	ErrNoConnection = fmt.Errorf("%w: no connection", ErrUnreachable)
 )
 
 // kinds maps etcd's errors to the errors of this package. If a request may have
