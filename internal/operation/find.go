@@ -140,7 +140,7 @@ func (s Subject) resolve(o *Operation) *Operation {
 	case q.ShowsEnd():
 		o.in(q.shown.Phase, stored).Record.Why = q.shown.Why
 		return o
-	case isListed && started:
+	case isListed && (started || stored != nil && stored.Phase == Started):
 		return o.in(listed.Phase, stored)
 	case isListed:
 		return o.in(listed.Phase, &Record{Source: listed.Source})

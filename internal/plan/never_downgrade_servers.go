@@ -7,7 +7,7 @@ import (
 	"github.com/drover-project/drover/internal/version"
 )
 
-// neverDowngradeServers changes nothing while spec.version is lower than the version of all
+// neverDowngradeServers changes nothing while spec.version has a lower minor version than all
 // servers. The webhook admits such a version for a restore, and the user may cancel the
 // restore afterwards.
 var neverDowngradeServers = Rule{
@@ -26,9 +26,9 @@ var neverDowngradeServers = Rule{
 	},
 }
 
-// downgrade returns a wait if the desired version is lower than that of every Machine. As
-// long as one Machine has the desired version, the user reverts a rollout. Unknown versions
-// do not block.
+// downgrade returns a wait if the desired version has a lower minor version than every Machine.
+// As long as one Machine has that minor version, the user may be reverting a rollout. Unknown
+// versions do not block.
 func (v *view) downgrade() (model.Wait, bool) {
 	if !v.ControlPlane.Initialized || len(v.machines) == 0 || v.machines[0].Version == v.ControlPlane.Version {
 		return model.Wait{}, false
@@ -40,7 +40,7 @@ func (v *view) downgrade() (model.Wait, bool) {
 	var lowest version.Version
 	for _, m := range v.machines {
 		runs, err := version.Parse(m.Version)
-		if err != nil || runs.Compare(desired) <= 0 {
+		if err != nil || runs.Major != desired.Major || runs.Minor <= desired.Minor {
 			return model.Wait{}, false
 		}
 		if lowest.IsZero() || runs.Compare(lowest) < 0 {

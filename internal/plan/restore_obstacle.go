@@ -53,7 +53,7 @@ func (v *view) restoreBlocker() (model.Wait, bool) {
 		return v.prerequisiteWait("the bootstrap data of the new server could not be rendered: "+data.Reason, "wait until everything that the spec refers to can be read"), true
 	}
 	if r.Survivors != nil && !r.Survivors.Known {
-		return v.restoreWait("the etcd members could not be asked whether the copy is still the newest: "+r.Survivors.Reason,
+		return v.restoreWait("it is unknown whether an etcd member has newer data than the copy: "+r.Survivors.Reason,
 			"correct what the message names, or delete the RKE2Restore"), true
 	}
 	return model.Wait{}, false

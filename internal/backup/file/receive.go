@@ -93,7 +93,7 @@ func (r *limitedReaderAt) ReadAt(b []byte, offset int64) (int, error) {
 }
 
 // sink writes one file within the limits for size and space. The limits apply to the
-// real bytes, whatever a header states.
+// real bytes, independent of what a header states.
 type sink struct {
 	ctx         context.Context
 	dir         string
