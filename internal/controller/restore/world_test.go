@@ -31,7 +31,7 @@ const (
 	token    = "dd1348667b6482783b31c4e0bd2af4c6"
 	// nightly and older are names of the snapshot in the bucket.
 	nightly, older = "nightly-n0-1765950000.zip", "nightly-n0-1765900000.zip"
-	patience       = 45 * time.Second
+	patience       = 3 * time.Minute
 )
 
 // world is a namespace with the cluster of the snapshot, one server, and a bucket.

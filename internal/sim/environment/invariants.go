@@ -104,7 +104,7 @@ func (s Server) remains() bool {
 }
 
 // downgrade is the breach of I25.
-const downgrade = "I25: a server is created or replaced with a lower version than that of all servers"
+const downgrade = "I25: a server is created or replaced with a lower minor version than that of all servers"
 
 // orderBreach checks I16: no healthy server is replaced before a failed server.
 func (w *World) orderBreach(on int) string {
