@@ -75,9 +75,6 @@ func madeByProvider(secret *corev1.Secret, owner metav1.OwnerReference) bool {
 	return secret.Type == secrets.Type || controller != nil && (sameObject(*controller, owner) || isConfig(*controller))
 }
 
-// moveLabel makes clusterctl move an object that has no owner.
-const moveLabel = "clusterctl.cluster.x-k8s.io/move"
-
 // movable returns the labels of a user's Secret with the label for clusterctl
 // move. clusterctl finds Secrets without an owner only by the names of Cluster
 // API, and two of the Secrets have other names.
@@ -89,8 +86,8 @@ func movable(secret *corev1.Secret) map[string]string {
 	if out == nil {
 		out = map[string]string{}
 	}
-	if _, exists := out[moveLabel]; !exists {
-		out[moveLabel] = ""
+	if _, exists := out[secrets.MoveLabel]; !exists {
+		out[secrets.MoveLabel] = ""
 	}
 	return out
 }

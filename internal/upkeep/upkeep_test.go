@@ -151,8 +151,8 @@ func TestSecretsOfUsersAreMoved(t *testing.T) {
 		secret corev1.Secret
 		want   map[string]string
 	}{
-		"new":            {corev1.Secret{}, map[string]string{moveLabel: ""}},
-		"labelled":       {corev1.Secret{ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{moveLabel: "no", "a": "b"}}}, map[string]string{moveLabel: "no", "a": "b"}},
+		"new":            {corev1.Secret{}, map[string]string{secrets.MoveLabel: ""}},
+		"labelled":       {corev1.Secret{ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{secrets.MoveLabel: "no", "a": "b"}}}, map[string]string{secrets.MoveLabel: "no", "a": "b"}},
 		"owned by other": {corev1.Secret{ObjectMeta: metav1.ObjectMeta{OwnerReferences: []metav1.OwnerReference{{Name: "x"}}}}, nil},
 	} {
 		if diff := cmp.Diff(test.want, movable(&test.secret)); diff != "" {

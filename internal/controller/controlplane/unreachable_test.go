@@ -17,6 +17,7 @@ import (
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/operation"
 )
 
 // failedProbes is the number of failed health probes of every cluster.
@@ -63,7 +64,7 @@ func TestUrgentWorkNeedsNoTurn(t *testing.T) {
 	for name, change := range map[string]func(*scope.Scope){
 		"the first server starts":      func(s *scope.Scope) { s.ControlPlane.Annotations, s.Machines = nil, nil },
 		"the spec has changed":         func(s *scope.Scope) { s.ControlPlane.Generation++ },
-		"a restore is requested":       func(s *scope.Scope) { s.Restore = &scope.Restore{} },
+		"a restore is requested":       func(s *scope.Scope) { s.Operation = &operation.Operation{} },
 		"the control plane is deleted": func(s *scope.Scope) { s.ControlPlane.DeletionTimestamp = deleted },
 		"the Cluster is deleted":       func(s *scope.Scope) { s.Cluster.DeletionTimestamp = deleted },
 		"a Machine is deleted":         func(s *scope.Scope) { s.Machines["m"].DeletionTimestamp = deleted },

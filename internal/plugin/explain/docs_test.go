@@ -65,8 +65,8 @@ func screens(page string) []string {
 }
 
 // ruleLike is what looks like the name of a rule: three words and more in snake
-// case, as code or behind the word rule. Names of metrics look alike, with a
-// prefix of their own.
+// case, as code or behind the word rule. Names of metrics and the keys of S3
+// credentials look alike, with prefixes of their own.
 var ruleLike = regexp.MustCompile("(?:`|rule )([a-z]+(?:_[a-z0-9]+){2,})(?:`|])")
 
 // Every page is in the index, and every rule that a page names exists.
@@ -81,7 +81,7 @@ func TestPagesAreListedAndNameRules(t *testing.T) {
 			t.Errorf("the index has no link to %s", name)
 		}
 		for _, match := range ruleLike.FindAllStringSubmatch(page, -1) {
-			if rule := match[1]; !rules[rule] && !strings.HasPrefix(rule, "drover_") {
+			if rule := match[1]; !rules[rule] && !strings.HasPrefix(rule, "drover_") && !strings.HasPrefix(rule, "aws_") {
 				t.Errorf("%s names the rule %s, which does not exist", name, rule)
 			}
 		}
