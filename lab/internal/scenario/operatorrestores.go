@@ -53,6 +53,7 @@ func (b *backups) nextName(prefix string) string {
 // snapshot takes a snapshot, and then writes a ConfigMap with its name, which a restore must lose.
 func (o *operator) snapshot(ctx context.Context, _ string) {
 	name := o.nextName("snapshot")
+	o.sleep(ctx, "1s") // the first step has no earlier writes otherwise
 	o.r.Log.Append(timeline.Event{Kind: timeline.SnapshotAsked, Object: name})
 	o.newestSnapshot, o.newestFile = name, o.takeSnapshot(ctx, name, o.waitFor)
 	o.retry(ctx, func(ctx context.Context) error { return client.IgnoreAlreadyExists(o.write(ctx, name)) })
