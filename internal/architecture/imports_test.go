@@ -38,11 +38,12 @@ var mayImport = map[string][]string{
 	"internal/sim":               {"internal/model", "internal/plan"},
 	"internal/report":            {"internal/model", "internal/quorum", "internal/version", "api"},
 	"internal/render":            {"internal/version", "api"},
-	"internal/operation":         {"api"},
+	"internal/backup/filename":   {},
+	"internal/operation":         {"internal/backup/filename", "api"},
 	"internal/management":        {"internal/operation", "internal/version", "api"},
 	"internal/workload":          {"internal/model", "internal/version", "internal/management", "api"},
 	"internal/backup":            {"internal/management", "api"},
-	"internal/operation/restore": {"internal/operation", "internal/backup", "internal/model", "internal/version", "internal/management", "internal/workload", "api"},
+	"internal/operation/restore": {"internal/backup/filename", "internal/operation", "internal/backup", "internal/model", "internal/version", "internal/management", "internal/workload", "api"},
 	"internal/bootstrapdata":     {"internal/operation", "internal/version", "internal/report", "internal/render", "internal/management", "internal/workload", "api"},
 	"internal/observe":           {"internal/operation", "internal/operation/restore", "internal/backup", "internal/model", "internal/version", "internal/management", "internal/workload", "internal/bootstrapdata", "api"},
 	"internal/act":               {"internal/operation", "internal/operation/restore", "internal/model", "internal/quorum", "internal/version", "internal/management", "internal/workload", "api"},
@@ -53,7 +54,7 @@ var mayImport = map[string][]string{
 	"internal/controller": {
 		"internal/conversion", "internal/admission", "internal/certificates", "internal/model", "internal/version", "internal/plan",
 		"internal/report", "internal/render", "internal/management", "internal/workload", "internal/bootstrapdata", "internal/observe",
-		"internal/act", "internal/upkeep", "internal/backup", "internal/trace", "internal/operation", "internal/operation/restore", "api",
+		"internal/act", "internal/upkeep", "internal/backup", "internal/backup/filename", "internal/trace", "internal/operation", "internal/operation/restore", "api",
 	},
 	"internal/plugin": {"internal/model", "internal/quorum", "internal/plan", "internal/sim", "internal/management", "internal/workload", "api"},
 	"cmd": {

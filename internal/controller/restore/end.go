@@ -8,7 +8,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/internal/backup/file"
+	"github.com/drover-project/drover/internal/backup/filename"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/operation"
 	"github.com/drover-project/drover/internal/operation/restore"
@@ -19,7 +19,7 @@ import (
 func (r *Reconciler) finish(ctx context.Context, object *controlplanev1.RKE2Restore, s *scope.Scope, op *operation.Operation) error {
 	if !op.NameTaken {
 		// A record of the first format has no source. The time identifies a file.
-		if name := object.Spec.Source.File; op.Record.Source == "" && name != "" && file.TakenAt(name).Equal(op.Record.TakenAt) {
+		if name := object.Spec.Source.File; op.Record.Source == "" && name != "" && filename.TakenAt(name).Equal(op.Record.TakenAt) {
 			op.Record.Source = op.Request.Source
 		}
 		if err := errors.Join(r.settle(ctx, s, op), r.settleDeleted(ctx, s, op.Record.Supersedes)); err != nil {

@@ -20,6 +20,7 @@ import (
 	"github.com/drover-project/drover/internal/backup/bucket"
 	"github.com/drover-project/drover/internal/backup/buckettest"
 	"github.com/drover-project/drover/internal/backup/file"
+	"github.com/drover-project/drover/internal/backup/filename"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/workload/clustertest"
@@ -173,7 +174,7 @@ func (w *world) request(name, from string, changes ...func(*controlplanev1.RKE2R
 }
 
 func consent(s *controlplanev1.RKE2RestoreSpec) {
-	s.AcceptLossSince = metav1.NewTime(file.TakenAt(s.Source.File))
+	s.AcceptLossSince = metav1.NewTime(filename.TakenAt(s.Source.File))
 }
 
 func drill(s *controlplanev1.RKE2RestoreSpec) { s.VerifyOnly = true }

@@ -13,7 +13,7 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/backup/bucket"
-	"github.com/drover-project/drover/internal/backup/file"
+	"github.com/drover-project/drover/internal/backup/filename"
 	"github.com/drover-project/drover/internal/backup/storage"
 	"github.com/drover-project/drover/internal/controller/operation"
 )
@@ -70,7 +70,7 @@ func (r *Reconciler) deleteFile(ctx context.Context, s *controlplanev1.RKE2Snaps
 	if err != nil {
 		return err
 	}
-	if o.Metadata[bucket.TokenHash] == "" || file.TakenAt(o.Name).IsZero() {
+	if o.Metadata[bucket.TokenHash] == "" || filename.TakenAt(o.Name).IsZero() {
 		return kept{errors.New("the file lacks the name or the metadata of a snapshot")}
 	}
 	own, err := r.tokensOf(ctx, t.Cluster)

@@ -18,7 +18,7 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/backup/bucket"
-	"github.com/drover-project/drover/internal/backup/file"
+	"github.com/drover-project/drover/internal/backup/filename"
 	"github.com/drover-project/drover/internal/controller/operation"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/management/secrets"
@@ -190,12 +190,12 @@ func contains(files []bucket.Object, name string) bool {
 // newest returns the newest snapshots. Prepared copies for restores are none.
 func newest(files []bucket.Object) []bucket.Object {
 	out := slices.DeleteFunc(slices.Clone(files), func(o bucket.Object) bool {
-		taken := file.TakenAt(o.Name)
+		taken := filename.TakenAt(o.Name)
 		// The API stores no later year.
 		return taken.IsZero() || taken.Year() > 9999 || taken.Unix() < 0 || strings.HasPrefix(o.Name, restore.CopyPrefix)
 	})
 	slices.SortFunc(out, func(a, b bucket.Object) int {
-		return cmp.Or(file.TakenAt(b.Name).Compare(file.TakenAt(a.Name)), cmp.Compare(a.Name, b.Name))
+		return cmp.Or(filename.TakenAt(b.Name).Compare(filename.TakenAt(a.Name)), cmp.Compare(a.Name, b.Name))
 	})
 	return out[:min(len(out), mostExamined)]
 }

@@ -13,6 +13,7 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/backup/file"
+	"github.com/drover-project/drover/internal/backup/filename"
 	"github.com/drover-project/drover/internal/management/secrets"
 )
 
@@ -112,7 +113,7 @@ func TestOnlyFilesOfTheClusterAreListed(t *testing.T) {
 	f.create(stale, f.credentials, f.token, f.cluster, f.cp)
 	f.adopt()
 	f.Eventually(f.files).Should(ConsistOf(current, former, copied))
-	f.Eventually(f.current).Should(HaveField("Status.NewestSnapshot", Equal(&controlplanev1.NewestSnapshotStatus{File: current, TakenAt: metav1.NewTime(file.TakenAt(current).Local())})))
+	f.Eventually(f.current).Should(HaveField("Status.NewestSnapshot", Equal(&controlplanev1.NewestSnapshotStatus{File: current, TakenAt: metav1.NewTime(filename.TakenAt(current).Local())})))
 	f.Expect(f.kept(token)()).To(Equal([]string{token, "origin"}), "the first cluster stays in the label")
 	f.expectIndependent(token)
 	f.expectIndependent("former")

@@ -14,7 +14,7 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/backup/bucket"
-	"github.com/drover-project/drover/internal/backup/file"
+	"github.com/drover-project/drover/internal/backup/filename"
 	"github.com/drover-project/drover/internal/controller/operation"
 )
 
@@ -46,7 +46,7 @@ func judge(cp *controlplanev1.RKE2ControlPlane, own []bucket.Object, now time.Ti
 	var out recency
 	for _, o := range own {
 		// The file of a host with a wrong clock must not hide that later snapshots are missing.
-		if taken := file.TakenAt(o.Name); taken.Before(now.Add(grace)) {
+		if taken := filename.TakenAt(o.Name); taken.Before(now.Add(grace)) {
 			out.newest = &controlplanev1.NewestSnapshotStatus{File: o.Name, TakenAt: metav1.NewTime(taken.UTC())}
 			break
 		}

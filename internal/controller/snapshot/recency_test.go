@@ -14,7 +14,7 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/backup/bucket"
-	"github.com/drover-project/drover/internal/backup/file"
+	"github.com/drover-project/drover/internal/backup/filename"
 )
 
 func initializedAt(at time.Time) metav1.Condition {
@@ -55,7 +55,7 @@ func TestRecencyIsReported(t *testing.T) {
 		cp := f.current()
 		f.Expect(cp.Status.NewestSnapshot).To(HaveField("File", newest))
 		f.Expect(conditions.IsTrue(cp, controlplanev1.InitializedCondition)).To(BeTrue(), "other conditions stay")
-		f.Expect(f.series()).To(Equal(map[string]float64{"drover_snapshot_recent": gauge, "drover_snapshot_newest_timestamp_seconds": float64(file.TakenAt(newest).Unix())}))
+		f.Expect(f.series()).To(Equal(map[string]float64{"drover_snapshot_recent": gauge, "drover_snapshot_newest_timestamp_seconds": float64(filename.TakenAt(newest).Unix())}))
 		f.listed()
 		f.Expect(f.current().ResourceVersion).To(Equal(cp.ResourceVersion), "nothing has changed")
 	}

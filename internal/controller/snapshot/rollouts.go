@@ -7,7 +7,7 @@ import (
 	"time"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/internal/backup/file"
+	"github.com/drover-project/drover/internal/backup/filename"
 )
 
 const (
@@ -64,7 +64,7 @@ func byRollout(all []controlplanev1.RKE2Snapshot) [][]beforeRollout {
 	for i := range all {
 		s := &all[i]
 		_, ours := s.Labels[controlplanev1.RolloutSnapshotLabel]
-		if taken := file.TakenAt(s.Spec.File); ours && s.DeletionTimestamp.IsZero() && !taken.IsZero() {
+		if taken := filename.TakenAt(s.Spec.File); ours && s.DeletionTimestamp.IsZero() && !taken.IsZero() {
 			b := beforeRollout{name: s.Name, taken: taken}
 			if servers := s.Annotations[controlplanev1.RolloutServersAnnotation]; servers != "" {
 				b.servers = strings.Split(servers, ",")

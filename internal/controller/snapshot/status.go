@@ -10,6 +10,7 @@ import (
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/backup/bucket"
 	"github.com/drover-project/drover/internal/backup/file"
+	"github.com/drover-project/drover/internal/backup/filename"
 	"github.com/drover-project/drover/internal/controller/operation"
 	"github.com/drover-project/drover/internal/model"
 )
@@ -24,7 +25,7 @@ func (r *Reconciler) report(ctx context.Context, s *controlplanev1.RKE2Snapshot,
 		if o.Name == "" {
 			return
 		}
-		taken := file.TakenAt(o.Name)
+		taken := filename.TakenAt(o.Name)
 		if taken.IsZero() {
 			taken = o.Modified
 		}

@@ -13,6 +13,7 @@ import (
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/backup/bucket"
 	"github.com/drover-project/drover/internal/backup/file"
+	"github.com/drover-project/drover/internal/backup/filename"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/workload/connect"
 )
@@ -40,7 +41,7 @@ func (r *Reconciler) file(ctx context.Context, s *controlplanev1.RKE2Snapshot, c
 		return bucket.Object{}, err
 	}
 	for _, o := range existing {
-		if file.TakenAt(o.Name).Before(s.CreationTimestamp.Time) {
+		if filename.TakenAt(o.Name).Before(s.CreationTimestamp.Time) {
 			continue
 		}
 		if o, err = b.Stat(ctx, o.Name); err != nil || isOf(o, base, own.current) {

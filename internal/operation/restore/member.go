@@ -10,6 +10,7 @@ import (
 
 	"github.com/drover-project/drover/internal/backup/bucket"
 	"github.com/drover-project/drover/internal/backup/file"
+	"github.com/drover-project/drover/internal/backup/filename"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/workload/connect"
 	"github.com/drover-project/drover/internal/workload/etcd"
@@ -81,9 +82,9 @@ func (v *Verifier) newerSnapshot(ctx context.Context, b *bucket.Bucket, clusterI
 		return "", err
 	}
 	files = slices.DeleteFunc(files, func(o bucket.Object) bool {
-		return file.TakenAt(o.Name).IsZero() || strings.HasPrefix(o.Name, CopyPrefix)
+		return filename.TakenAt(o.Name).IsZero() || strings.HasPrefix(o.Name, CopyPrefix)
 	})
-	slices.SortFunc(files, func(a, b bucket.Object) int { return file.TakenAt(b.Name).Compare(file.TakenAt(a.Name)) })
+	slices.SortFunc(files, func(a, b bucket.Object) int { return filename.TakenAt(b.Name).Compare(filename.TakenAt(a.Name)) })
 	read := 0
 	for _, o := range files {
 		o, err := b.Stat(ctx, o.Name)

@@ -21,6 +21,7 @@ import (
 
 	"github.com/drover-project/drover/internal/backup/bucket"
 	"github.com/drover-project/drover/internal/backup/file"
+	"github.com/drover-project/drover/internal/backup/filename"
 	"github.com/drover-project/drover/internal/backup/storage"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/management/secrets"
@@ -97,7 +98,7 @@ func (v *Verifier) source(ctx context.Context, s *scope.Scope, q operation.Reque
 
 // fileData returns the data of a file. If the name has no time, the time is that of the upload.
 func fileData(ctx context.Context, b *bucket.Bucket, o bucket.Object) data {
-	return data{takenAt: cmp.Or(file.TakenAt(o.Name), o.Modified), size: o.Size, write: func(w io.Writer) error { return b.Get(ctx, o.Name, w) }}
+	return data{takenAt: cmp.Or(filename.TakenAt(o.Name), o.Modified), size: o.Size, write: func(w io.Writer) error { return b.Get(ctx, o.Name, w) }}
 }
 
 // inspect stores the data on disk for the time of use.

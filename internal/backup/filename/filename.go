@@ -1,4 +1,5 @@
-package file
+// Package filename reads the names of RKE2's snapshot files.
+package filename
 
 import (
 	"regexp"
