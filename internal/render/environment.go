@@ -3,8 +3,9 @@ package render
 // scriptEnvironment reads the variables of a service from Environment= and EnvironmentFile= of its unit. The files are
 // not shell: nothing is expanded, and a value may contain spaces without quotes (systemd.exec(5)). The files override
 // Environment=. RKE2's usual files count even if systemctl can't show the unit.
-// Wildcards in the names of files are not supported.
-const scriptEnvironment = `# bootstrap_environment SERVICE: prints commands that export the variables of the service.
+// systemctl may show a new drop-in only after a reload. Wildcards in the names of files are not supported.
+const scriptEnvironment = `systemctl daemon-reload
+# bootstrap_environment SERVICE: prints commands that export the variables of the service.
 bootstrap_environment() {
     {
         printf 'EnvironmentFile=%s\n' "/etc/default/$1" "/etc/sysconfig/$1" "/usr/local/lib/systemd/system/$1.env"

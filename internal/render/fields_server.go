@@ -52,7 +52,7 @@ func serverField(name string, keys ...string) Field {
 
 func etcdFields() []Field {
 	retention := serverField("etcd.backupConfig.retention", "etcd-snapshot-retention")
-	retention.Note, retention.Tests = "with s3, 0 or a number above 5 is also etcd-s3-retention", []string{"TestRetentionInTheBucket"}
+	retention.Note, retention.Tests = "with s3, etcd-s3-retention is the same number, but 5 instead of 1 to 4", []string{"TestRetentionInTheBucket"}
 	directory := serverField("etcd.backupConfig.directory", "etcd-snapshot-dir")
 	directory.Files, directory.Note = []string{ScriptPath}, "the script creates the directory"
 	return append([]Field{
@@ -69,9 +69,9 @@ func s3Fields() []Field {
 	authority.Files = []string{s3CAPath}
 	verify := serverField("etcd.backupConfig.s3.enforceSslVerify", "etcd-s3-skip-ssl-verify")
 	verify.Note, verify.Tests = "defaults to true", []string{"TestS3IsVerifiedByDefault"}
-	credentials := serverField("etcd.backupConfig.s3.s3CredentialSecret", "etcd-s3-config-secret")
+	credentials := serverField("etcd.backupConfig.s3.s3CredentialSecret", "etcd-s3-config-secret", "etcd-s3-retention")
 	credentials.Note = "the Secret " + controlplanev1.S3ConfigSecretName + " of the workload cluster contains all settings of s3, " +
-		"and config.yaml none of the other keys; RKE2 before 1.31, or if files or commands set a key etcd-s3-*: " +
+		"and config.yaml only the default of etcd-s3-retention; RKE2 before 1.31, or if files or commands set a key etcd-s3-*: " +
 		"etcd-s3-access-key, etcd-s3-secret-key and etcd-s3-session-token"
 	credentials.Files = []string{ScriptPath}
 	credentials.Tests = []string{"TestS3FromASecret", "TestSnapshotSettings (internal/upkeep)"}

@@ -9,10 +9,12 @@ var keyTable = makeKeyTable()
 
 // sinceRelease contains the keys that some releases from 1.31 on do not support.
 var sinceRelease = map[string][]release{
-	"etcd-s3-retention":     {{31, 12, 1}, {32, 8, 1}, {33, 4, 1}, {34, 0, 1}},
-	"helm-controller-arg":   {{33, 13, 2}, {34, 10, 1}, {35, 7, 1}, {36, 3, 1}, {37, 0, 1}},
-	"prime":                 {{32, 13, 2}, {33, 10, 1}, {34, 6, 1}, {35, 3, 1}, {36, 0, 1}},
-	"write-kubeconfig-name": {{36, 4, 1}},
+	"etcd-s3-retention":          {{31, 12, 1}, {32, 8, 1}, {33, 4, 1}, {34, 0, 1}},
+	"etcd-s3-session-token":      {{30, 10, 1}, {31, 6, 1}, {32, 2, 1}, {33, 0, 1}},
+	"etcd-s3-bucket-lookup-type": {{30, 13, 1}, {31, 9, 1}, {32, 5, 1}, {33, 1, 1}},
+	"helm-controller-arg":        {{33, 13, 2}, {34, 10, 1}, {35, 7, 1}, {36, 3, 1}, {37, 0, 1}},
+	"prime":                      {{32, 13, 2}, {33, 10, 1}, {34, 6, 1}, {35, 3, 1}, {36, 0, 1}},
+	"write-kubeconfig-name":      {{36, 4, 1}},
 }
 
 func makeKeyTable() map[string]key {

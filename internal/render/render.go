@@ -22,6 +22,7 @@ func bootstrap(in *Input) (Output, error) {
 	in.found = &findings{}
 	warnWithoutEffect(in)
 	warnAboutS3Keys(in)
+	checkS3Release(in)
 	out := Output{Format: in.Config.AgentConfig.Format}
 	var err error
 	switch out.Format {

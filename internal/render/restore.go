@@ -28,11 +28,22 @@ func restoreFiles(in *Input) ([]file, error) {
 		return nil, nil
 	}
 	backup := &in.Server.Etcd.BackupConfig
-	s := settings{"etcd-s3": true, "etcd-s3-timeout": "1h", "etcd-s3-folder": "", "etcd-snapshot-dir": backup.Directory}
+	s := settings{
+		"etcd-s3": true, "etcd-s3-timeout": "1h", "etcd-snapshot-dir": backup.Directory,
+		"etcd-s3-endpoint": defaultS3Endpoint, "etcd-s3-region": defaultS3Region, "etcd-s3-folder": "",
+		"etcd-s3-insecure": false, "etcd-s3-bucket-lookup-type": "",
+		// With a log file, the script would not see the message that proves the reset.
+		"log": "",
+	}
+	// A host may need its own proxy and authority, but only if the service uses them, too.
+	if in.s3FromSecret() {
+		s["etcd-s3-proxy"], s["etcd-s3-endpoint-ca"], s["etcd-s3-skip-ssl-verify"] = "", "", false
+	}
 	if backup.S3.S3CredentialSecret != nil {
 		s["etcd-s3-session-token"] = ""
 	}
 	s.addBucket(in)
+	s.omitNewerS3Keys(in)
 	config, err := marshalFile(restoreConfigPath, s)
 	config.fixed = true
 	return []file{config}, err
@@ -49,7 +60,6 @@ func restoreFiles(in *Input) ([]file, error) {
 // a host can be used again.
 func restoreData(b *strings.Builder, in *Input) {
 	step(b, "restore the etcd data")
-	b.WriteString(scriptEnvironment)
 	fmt.Fprintf(b, `bootstrap_server=%[1]s/server
 bootstrap_restored=$bootstrap_server/restored-%[4]s
 bootstrap_former=$bootstrap_server/db/before-restore-%[4]s

@@ -24,6 +24,7 @@ mkdir -p $db/etcd/member
 	// firstTry ends the first reset after the commands in between.
 	firstTry, endOfFirstTry = `if [ ! -e "$CALLS.2" ]; then : >"$CALLS.2"` + "\n", "fi\n"
 
+	reload    = "systemctl daemon-reload"
 	resetCall = "rke2 server --cluster-reset --cluster-reset-restore-path=restore-prod-0123456789abcdef with before-restore-0a1b2c3d"
 )
 
@@ -41,11 +42,11 @@ func writing(path, content string) string {
 }
 
 func restoreCalls(calls ...string) []string {
-	return slices.Concat([]string{"curl https://get.rke2.io", goodInstall}, calls, startServer)
+	return slices.Concat([]string{"curl https://get.rke2.io", goodInstall, reload}, calls, startServer)
 }
 
 // failedResets are the calls of a restore that never works. The service is not even enabled.
-var failedResets = slices.Concat([]string{"curl https://get.rke2.io", goodInstall}, slices.Repeat([]string{resetCall, "sleep 30"}, 4), []string{resetCall})
+var failedResets = slices.Concat([]string{"curl https://get.rke2.io", goodInstall, reload}, slices.Repeat([]string{resetCall, "sleep 30"}, 4), []string{resetCall})
 
 var restoreCases = map[string]scriptCase{
 	"restored server": {
@@ -153,6 +154,7 @@ func TestSettingsOfARestore(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := map[string]any{
+		"log": "", "etcd-s3-skip-ssl-verify": false,
 		"etcd-s3": true, "etcd-s3-timeout": "1h", "etcd-snapshot-dir": "", "etcd-s3-endpoint": "s3.example:9000", "etcd-s3-bucket": "snapshots",
 		"etcd-s3-region": "eu-1", "etcd-s3-folder": "", "etcd-s3-endpoint-ca": s3CAPath, "etcd-s3-bucket-lookup-type": "path", "etcd-s3-insecure": true,
 		"etcd-s3-proxy": "http://u:hunter2@proxy", "etcd-s3-access-key": "access", "etcd-s3-secret-key": "it's secret", "etcd-s3-session-token": "hunter2",
@@ -166,4 +168,30 @@ func TestSettingsOfARestore(t *testing.T) {
 	if text := script(&in); strings.Contains(text, "hunter2") || strings.Contains(text, "s secret") {
 		t.Error("the script contains a secret")
 	}
+}
+
+// The keys of the machine must not lead the download elsewhere.
+func TestRestoreOverridesTheMachine(t *testing.T) {
+	in := restoredServer()
+	s3 := in.Server.Etcd.BackupConfig.S3
+	s3.Region, s3.Folder, s3.EndpointCASecret = "", "", nil
+	always := map[string]any{"log": "", "etcd-s3-region": "us-east-1", "etcd-s3-folder": "", "etcd-s3-insecure": false, "etcd-s3-bucket-lookup-type": ""}
+	ofTheHost := map[string]any{"etcd-s3-proxy": "", "etcd-s3-endpoint-ca": "", "etcd-s3-skip-ssl-verify": false}
+	expect := func(wanted ...map[string]any) {
+		t.Helper()
+		var got map[string]any
+		if err := yaml.UnmarshalStrict([]byte(contentsOf(t, in)[restoreConfigPath]), &got); err != nil {
+			t.Fatal(err)
+		}
+		for _, want := range wanted {
+			for key, value := range want {
+				if got[key] != value {
+					t.Errorf("%s is %#v, want %#v", key, got[key], value)
+				}
+			}
+		}
+	}
+	expect(always, ofTheHost)
+	s3.S3CredentialSecret = nil
+	expect(always, map[string]any{"etcd-s3-proxy": nil, "etcd-s3-endpoint-ca": nil, "etcd-s3-skip-ssl-verify": nil, "etcd-s3-access-key": nil})
 }

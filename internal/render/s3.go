@@ -2,6 +2,7 @@ package render
 
 import (
 	"bytes"
+	"cmp"
 	"compress/gzip"
 	"fmt"
 	"io"
@@ -26,14 +27,60 @@ func (s settings) addS3(in *Input) {
 		return
 	}
 	s["etcd-s3"] = true
+	// Without etcd-s3-retention, RKE2 copies etcd-snapshot-retention to that key (k3s-io/k3s#13770). RKE2 would then
+	// ignore the Secret, which has the real number, or keep too few snapshots in the bucket.
 	if in.s3FromSecret() {
 		s["etcd-s3-config-secret"] = controlplanev1.S3ConfigSecretName
+		s["etcd-s3-retention"] = defaultS3Retention
+	} else {
+		s.addBucket(in)
+		if backup.Retention != "" {
+			s["etcd-s3-retention"] = cmp.Or(backup.BucketRetention(), defaultS3Retention)
+		}
+	}
+	s.omitNewerS3Keys(in)
+}
+
+// RKE2's defaults.
+const (
+	defaultS3Endpoint  = "s3.amazonaws.com"
+	defaultS3Region    = "us-east-1"
+	defaultS3Retention = "5"
+)
+
+// omitNewerS3Keys removes the keys that the release does not know. A server can start without them.
+func (s settings) omitNewerS3Keys(in *Input) {
+	for name := range s {
+		if _, known := keyTable[name].startsAt(in.Version); !known && strings.HasPrefix(name, "etcd-s3-") {
+			delete(s, name)
+		}
+	}
+}
+
+// checkS3Release reports the settings that the release ignores, in config.yaml as well as in the Secret. A restored
+// server would then fail to download its data.
+func checkS3Release(in *Input) {
+	s3 := in.Server.Etcd.BackupConfig.S3
+	if s3 == nil || in.Role == Worker || in.Version.IsZero() {
 		return
 	}
-	s.addBucket(in)
-	// Earlier releases apply etcd-snapshot-retention to the bucket.
-	if _, known := keyTable["etcd-s3-retention"].startsAt(in.Version); known {
-		s.setString("etcd-s3-retention", backup.BucketRetention())
+	check := func(field, name, remedy string, needed bool) {
+		first, known := keyTable[name].startsAt(in.Version)
+		field = "serverConfig.etcd.backupConfig.s3." + field
+		switch {
+		case known:
+		case needed && in.Restore != "":
+			in.refuse(field, "RKE2 %s does not support %s, and can't download the snapshot: %s, or use %s or later", in.Version, name, remedy, first)
+		default:
+			in.warn(field, "RKE2 %s ignores %s, so uploads of snapshots can fail: %s, or use %s or later", in.Version, name, remedy, first)
+		}
+	}
+	// Without the key, RKE2 uses the path, except at a few large providers that also accept the host name.
+	if lookup := s3.BucketLookupType; lookup == "dns" || lookup == "path" {
+		check("bucketLookupType", "etcd-s3-bucket-lookup-type", "remove the field", lookup == "dns")
+	}
+	if s3.S3CredentialSecret != nil && in.Contents.S3.SessionToken != "" {
+		check("s3CredentialSecret", "etcd-s3-session-token", "use credentials without aws_session_token", true)
 	}
 }
 
@@ -118,7 +165,7 @@ func warnAboutS3Keys(in *Input) {
 	}
 	found := usersS3Keys(in)
 	for _, field := range sortedKeys(found) {
-		in.warn(field, "sets %s only for RKE2, not for the manager%s: use the fields of serverConfig.etcd.backupConfig instead",
+		in.warn(field, "sets %s only for RKE2, not for the manager%s: use the fields of serverConfig.etcd.backupConfig where they exist",
 			strings.Join(found[field], ", "), rotation)
 	}
 }
@@ -126,15 +173,28 @@ func warnAboutS3Keys(in *Input) {
 // s3ResetPath sorts after the other drop-ins, so its keys apply.
 const s3ResetPath = configPath + ".d/~s3-from-secret.yaml"
 
+// removeOwnDropIns removes what an earlier Machine has left on the host, because these drop-ins override all others.
+func removeOwnDropIns(b *strings.Builder, in *Input) {
+	if in.Role == Worker {
+		return
+	}
+	b.WriteString("rm -f " + quote(s3ResetPath))
+	if in.Restore == "" {
+		b.WriteString(" " + quote(restoreConfigPath))
+	}
+	b.WriteString("\n")
+}
+
 // scriptKeepS3Secret resets the keys with which RKE2 would ignore the Secret and have no bucket or no credentials. RKE2
 // also takes three keys from the variables AWS_*. A bucket with its own credentials works, and is left alone.
 const scriptKeepS3Secret = `bootstrap_step 'look for S3 settings of the machine'
-rm -f '` + s3ResetPath + `'
 bootstrap_keys=$(
     {
         grep -hsv '^ *#' ` + configPath + `.d/*.[Yy][Aa][Mm][Ll] ` + configPath + `.d/*.[Yy][Mm][Ll] | tr -d "\"'+ " |
             tr -cs 'a-z0-9:-' '\n' | sed -n 's/^\(etcd-s3-[a-z-]*\):.*/\1/p' || true
-        grep -Eqs '^ *AWS_(ACCESS_KEY_ID|SECRET_ACCESS_KEY|SESSION_TOKEN)=.' /etc/default/rke2-server /etc/sysconfig/rke2-server &&
+        unset AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY AWS_SESSION_TOKEN
+        eval "$(bootstrap_environment rke2-server)"
+        [ -z "${AWS_ACCESS_KEY_ID-}${AWS_SECRET_ACCESS_KEY-}${AWS_SESSION_TOKEN-}" ] ||
             printf 'etcd-s3-%s\n' access-key secret-key session-token
     } | sed '/config-secret/d' | LC_ALL=C sort -u | tr '\n' ' '
 ) || true
@@ -144,10 +204,10 @@ case $bootstrap_keys in
     mkdir -p ` + configPath + `.d
     for bootstrap_key in $bootstrap_keys; do
         case $bootstrap_key in
-        *-endpoint) bootstrap_value=s3.amazonaws.com ;;
-        *-region) bootstrap_value=us-east-1 ;;
+        *-endpoint) bootstrap_value=` + defaultS3Endpoint + ` ;;
+        *-region) bootstrap_value=` + defaultS3Region + ` ;;
         *-timeout) bootstrap_value=5m ;;
-        *-retention) bootstrap_value=5 ;;
+        *-retention) bootstrap_value=` + defaultS3Retention + ` ;;
         *-insecure | *-verify) bootstrap_value=false ;;
         *) bootstrap_value= ;;
         esac

@@ -37,7 +37,7 @@ func TestS3FromASecret(t *testing.T) {
 	}
 	config := nodeConfig(t, in)
 	for key := range config {
-		if strings.HasPrefix(key, "etcd-s3") && key != "etcd-s3" && key != "etcd-s3-config-secret" {
+		if strings.HasPrefix(key, "etcd-s3") && key != "etcd-s3" && key != "etcd-s3-config-secret" && key != "etcd-s3-retention" {
 			t.Errorf("%s is set", key)
 		}
 	}
@@ -107,7 +107,7 @@ func TestUsersS3Keys(t *testing.T) {
 					t.Errorf("%s: %v", key, config[key])
 				}
 			}
-			if contentsOf(t, in)[s3CAPath] == "" || strings.Contains(script(&in), s3ResetPath) {
+			if contentsOf(t, in)[s3CAPath] == "" || strings.Contains(script(&in), scriptKeepS3Secret) {
 				t.Error("the authority is missing, or the script resets the key")
 			}
 			if len(out.Warnings) != 1 || !strings.HasPrefix(out.Warnings[0].String(), c.field+": sets etcd-s3-timeout only for RKE2") {
@@ -118,12 +118,17 @@ func TestUsersS3Keys(t *testing.T) {
 }
 
 func TestRetentionInTheBucket(t *testing.T) {
+	secret := &corev1.ObjectReference{Name: "s3"}
 	for _, c := range []struct {
 		retention string
 		patch     int
 		secret    *corev1.ObjectReference
 		want      any
-	}{{"30", 8, nil, "30"}, {"0", 8, nil, "0"}, {"3", 8, nil, nil}, {"", 8, nil, nil}, {"30", 7, nil, nil}, {"30", 8, &corev1.ObjectReference{Name: "s3"}, nil}} {
+	}{
+		{"30", 8, nil, "30"}, {"0", 8, nil, "0"}, {"3", 8, nil, "5"}, {"", 8, nil, nil}, {"30", 7, nil, nil},
+		// RKE2 uses the Secret only with the default. The image can also set etcd-snapshot-retention.
+		{"30", 8, secret, "5"}, {"", 8, secret, "5"}, {"30", 7, secret, nil},
+	} {
 		in := firstServer()
 		in.Version = version.Version{Major: 1, Minor: 32, Patch: c.patch, Release: 1}
 		in.Server.Etcd.BackupConfig = controlplanev1.EtcdBackupConfig{Retention: c.retention, S3: &controlplanev1.EtcdS3{Endpoint: "s3.example", S3CredentialSecret: c.secret}}
@@ -148,14 +153,76 @@ func imageWith(path, content string, calls ...string) scriptCase {
 	}
 }
 
+// withUnit lets systemctl show the unit after a reload, and the user's commands export credentials of their own.
+func withUnit(unit string, c scriptCase) scriptCase {
+	change := c.change
+	c.change = func(in *Input) {
+		change(in)
+		in.Config.PreRKE2Commands = []string{"export AWS_ACCESS_KEY_ID=script"}
+	}
+	c.stub["systemctl"] = `[ "$1" != daemon-reload ] || : >/run/loaded; [ "$1" != cat ] || [ ! -e /run/loaded ] || echo ` + quote(unit) + "\n" + c.stub["systemctl"]
+	return c
+}
+
+var credentialsAreReset = []string{
+	`etcd-s3-access-key: ""`, `etcd-s3-secret-key: ""`, `etcd-s3-session-token: ""`,
+	"the machine sets etcd-s3-access-key etcd-s3-secret-key etcd-s3-session-token without effect: use the fields of serverConfig.etcd.backupConfig",
+}
+
 var s3Cases = map[string]scriptCase{
+	"S3 variables of a drop-in":     withUnit(`Environment="A=b" "AWS_SECRET_ACCESS_KEY=a"`, imageWith("/opt/env", "", credentialsAreReset...)),
+	"S3 variables of a unit's file": withUnit("EnvironmentFile=-/opt/env", imageWith("/opt/env", "AWS_SESSION_TOKEN=a", credentialsAreReset...)),
+	"empty S3 variables":            withUnit("Environment=AWS_ACCESS_KEY_ID=a\nEnvironmentFile=/opt/env", imageWith("/opt/env", `AWS_ACCESS_KEY_ID=""`)),
+	"S3 variables of the script":    withUnit("", imageWith("/opt/env", "")),
+	"the retention of config.yaml":  imageWith(configPath, "etcd-s3-retention: \"5\"\n"),
 	"S3 keys of the image": imageWith(configPath+".d/zz.YML",
 		"# etcd-s3-folder: a\n\"etcd-s3-insecure\": true\netcd-s3-region: x\netcd-s3-endpoint: x\netcd-s3-retention: 9\netcd-s3-timeout: 1h\netcd-s3-proxy: http://u:hunter2@p",
 		`etcd-s3-endpoint: "s3.amazonaws.com"`, `etcd-s3-insecure: "false"`, `etcd-s3-proxy: ""`, `etcd-s3-region: "us-east-1"`, `etcd-s3-retention: "5"`, `etcd-s3-timeout: "5m"`,
 		"the machine sets etcd-s3-endpoint etcd-s3-insecure etcd-s3-proxy etcd-s3-region etcd-s3-retention etcd-s3-timeout without effect: use the fields of serverConfig.etcd.backupConfig"),
-	"S3 variables of the image": imageWith("/etc/default/rke2-server", "AWS_ACCESS_KEY_ID=a\n",
-		`etcd-s3-access-key: ""`, `etcd-s3-secret-key: ""`, `etcd-s3-session-token: ""`,
-		"the machine sets etcd-s3-access-key etcd-s3-secret-key etcd-s3-session-token without effect: use the fields of serverConfig.etcd.backupConfig"),
+	"S3 variables of the image":         imageWith("/etc/default/rke2-server", "AWS_ACCESS_KEY_ID=a\n", credentialsAreReset...),
 	"the image has a bucket of its own": imageWith(configPath+".d/s3.yaml", "etcd-s3-bucket: b\netcd-s3-access-key: a\netcd-s3-secret-key: s\n"),
 	"the image has no S3 key":           imageWith(configPath+".d/s3.yaml", "etcd-s3: true\netcd-snapshot-name: etcd-s3-daily\netcd-s3-config-secret: own\n"),
+}
+
+func TestDropInsOfAnEarlierMachine(t *testing.T) {
+	for name, shell := range shells(t) {
+		for want, in := range map[string]Input{"10-image.yaml": joiningServer(), "10-image.yaml ~restore.yaml": restoredServer()} {
+			in.Config.PreRKE2Commands = []string{`echo $(LC_ALL=C ls ` + configPath + `.d) >>"$CALLS"; exit 1`}
+			host := writing(s3ResetPath, "") + "\n" + writing(restoreConfigPath, "") + "\n" + writing(configPath+".d/10-image.yaml", "") + "\n"
+			if got := runScript(t, shell, host+script(&in), stubs(), false); !slices.Equal(got.calls, []string{want}) {
+				t.Errorf("%s, %s: %q, want %q", name, in.Role, got.calls, want)
+			}
+		}
+	}
+}
+
+func TestS3SettingsOfLaterReleases(t *testing.T) {
+	const lookup, credentials = "bucketLookupType: RKE2 v1.32.4+rke2r1 ", "s3CredentialSecret: RKE2 v1.32.1+rke2r1 "
+	for _, c := range []struct {
+		patch                           int
+		lookup, token, restore, command string
+		warning, problem                string
+	}{
+		{patch: 5, lookup: "dns", token: "t", restore: "r"},
+		{patch: 2, lookup: "auto", token: "t", restore: "r"},
+		{patch: 1, restore: "r"},
+		{patch: 4, lookup: "dns", warning: lookup + "ignores etcd-s3-bucket-lookup-type"},
+		{patch: 4, lookup: "path", restore: "r", warning: lookup + "ignores"},
+		{patch: 4, lookup: "dns", restore: "r", problem: lookup + "does not support etcd-s3-bucket-lookup-type, and can't download the snapshot: remove the field, or use v1.32.5+rke2r1"},
+		{patch: 1, token: "t", warning: credentials + "ignores etcd-s3-session-token"},
+		{patch: 1, token: "t", command: "echo etcd-s3-timeout: 9m", warning: credentials + "ignores"},
+		{patch: 1, token: "t", restore: "r", problem: credentials + "does not support etcd-s3-session-token"},
+	} {
+		in := restoredServer()
+		in.Version = version.Version{Major: 1, Minor: 32, Patch: c.patch, Release: 1}
+		in.Server.Etcd.BackupConfig.S3.BucketLookupType, in.Contents.S3.SessionToken, in.Restore = c.lookup, c.token, c.restore
+		in.Config.PreRKE2Commands = []string{c.command}
+		out, err := Bootstrap(in)
+		if (err != nil) != (c.problem != "") || err != nil && !strings.Contains(err.Error(), c.problem) {
+			t.Errorf("%+v: %v", c, err)
+		}
+		if got := Problems(out.Warnings).Error(); (got != "") != (c.warning != "") || !strings.Contains(got, c.warning) {
+			t.Errorf("%+v: warnings %q", c, got)
+		}
+	}
 }

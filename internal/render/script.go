@@ -12,6 +12,7 @@ import (
 func script(in *Input) string {
 	var b strings.Builder
 	b.WriteString(scriptHead)
+	removeOwnDropIns(&b, in)
 	checkFiles(&b, in)
 	if isMarked(in.Config.AgentConfig.NodeName) {
 		b.WriteString(scriptNodeName)
@@ -24,6 +25,9 @@ func script(in *Input) string {
 		b.WriteString(scriptCIS)
 	}
 	makeSnapshotDir(&b, in)
+	if in.Restore != "" || in.s3FromSecret() {
+		b.WriteString(scriptEnvironment)
+	}
 	if in.Restore != "" {
 		restoreData(&b, in)
 	}
