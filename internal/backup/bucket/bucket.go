@@ -191,10 +191,7 @@ func (b *Bucket) List(ctx context.Context, prefix string) ([]Object, error) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
-	folder := ""
-	if b.folder != "" {
-		folder = path.Clean(b.folder) + "/"
-	}
+	folder, _ := path.Split(b.key("file"))
 	var out []Object
 	for info := range b.client.ListObjects(ctx, b.name, minio.ListObjectsOptions{Prefix: folder + prefix}) {
 		if info.Err != nil {

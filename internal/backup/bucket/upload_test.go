@@ -105,7 +105,7 @@ func TestNamesStayInTheFolder(t *testing.T) {
 	for _, key := range keys {
 		s.Store(key, []byte(key), modified)
 	}
-	outside := []string{"../other/x", "sub/../../other/x", "/x", ".", "..", "", "./x", "x/", "sub//x", `..\other\x`}
+	outside := []string{"../other/x", "sub/../../other/x", "/x", ".", "..", "", "./x", "x/", "sub//x", `..\x`}
 	for _, name := range outside {
 		_, err := b.Stat(t.Context(), name)
 		g.Expect(err).To(MatchError(bucket.ErrInvalidName), name)
@@ -124,4 +124,18 @@ func TestNamesStayInTheFolder(t *testing.T) {
 	g.Expect(read.String()).To(Equal("prod/sub/x"))
 	g.Expect(b.Stat(t.Context(), "sub/x")).To(HaveField("Modified", BeTemporally("==", modified)))
 	g.Expect(b.List(t.Context(), "")).To(ConsistOf(HaveField("Modified", BeTemporally("==", modified))))
+}
+
+// The keys are those of RKE2, which joins folder and name.
+func TestSpellingsOfTheFolder(t *testing.T) {
+	for folder, key := range map[string]string{"": "x", ".": "x", "./": "x", "/": "/x", "a/": "a/x", "/a": "/a/x", "./a//b": "a/b/x"} {
+		g := NewWithT(t)
+		s, settings := buckettest.Start(t)
+		settings.Folder = folder
+		b, err := bucket.New(settings)
+		g.Expect(err).NotTo(HaveOccurred())
+		g.Expect(b.Put(t.Context(), "x", strings.NewReader("data"), 4, nil)).To(Succeed())
+		g.Expect(s.Keys()).To(ConsistOf(key), folder)
+		g.Expect(b.List(t.Context(), "")).To(ConsistOf(HaveField("Name", "x")), folder)
+	}
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
@@ -16,6 +17,7 @@ import (
 	"github.com/drover-project/drover/internal/backup/filename"
 	"github.com/drover-project/drover/internal/backup/storage"
 	"github.com/drover-project/drover/internal/controller/operation"
+	"github.com/drover-project/drover/internal/management/secrets"
 )
 
 const (
@@ -79,6 +81,9 @@ func (r *Reconciler) deleteFile(ctx context.Context, s *controlplanev1.RKE2Snaps
 	}
 	if err := own.check(ctx, o.Metadata[bucket.TokenHash]); err != nil {
 		return err
+	}
+	if hash := o.Metadata[bucket.TokenHash]; own.unlabeled[hash] {
+		return kept{fmt.Errorf("the file may belong to another cluster, because Secret %s has no label %s", secrets.FormerToken(hash), clusterv1.ClusterNameLabel)}
 	}
 	if err := r.confirmDeletion(ctx, s, t); err != nil {
 		return err

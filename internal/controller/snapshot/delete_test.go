@@ -42,12 +42,14 @@ func TestFilesThatAreNotDeleted(t *testing.T) {
 		"in a subfolder":        {"sub/" + name, token, controlplanev1.SnapshotAvailableReason, "folder"},
 		"of a neighbor":         {name, "neighbor", controlplanev1.SnapshotOfOtherClusterReason, "another cluster"},
 		"of an unknown cluster": {name, "unknown", controlplanev1.SnapshotOfOtherClusterReason, "another cluster"},
+		"of a hand-made token":  {name, "by hand", controlplanev1.SnapshotAvailableReason, "has no label"},
 		"without metadata":      {name, "", controlplanev1.SnapshotAvailableReason, "metadata of a snapshot"},
 		"a copy for a restore":  {"restore-back-0123456789abcdef", token, controlplanev1.SnapshotAvailableReason, "name or the metadata"},
 	} {
 		t.Run(test, func(t *testing.T) {
 			f := running(t)
 			f.storeKept("neighbor", "staging")
+			f.storeKept("by hand", "")
 			s := f.snapshot("mine", c.file)
 			f.create(s)
 			if folder, _, elsewhere := strings.Cut(c.file, "/"+name); elsewhere {

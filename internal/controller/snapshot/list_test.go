@@ -88,12 +88,14 @@ func (f *fixture) expectIndependent(token string) {
 	}).Should(And(HaveField("OwnerReferences", BeEmpty()), HaveField("Labels", HaveKey("clusterctl.cluster.x-k8s.io/move"))))
 }
 
-// storeKept creates a Secret as earlier releases did.
+// storeKept creates a Secret as earlier releases did, or without a cluster as a user does.
 func (f *fixture) storeKept(token, cluster string) {
 	f.t.Helper()
 	secret := &corev1.Secret{ObjectMeta: f.named(secrets.FormerToken(file.TokenHash(token))), Type: secrets.Type, Data: map[string][]byte{secrets.ValueKey: []byte(token)}}
-	secret.Labels = map[string]string{clusterv1.ClusterNameLabel: cluster}
-	secret.OwnerReferences = []metav1.OwnerReference{{APIVersion: controlplanev1.GroupVersion.String(), Kind: "RKE2Snapshot", Name: "old", UID: "old"}}
+	if cluster != "" {
+		secret.Labels = map[string]string{clusterv1.ClusterNameLabel: cluster}
+		secret.OwnerReferences = []metav1.OwnerReference{{APIVersion: controlplanev1.GroupVersion.String(), Kind: "RKE2Snapshot", Name: "old", UID: "old"}}
+	}
 	f.create(secret)
 }
 
@@ -103,6 +105,8 @@ func TestOnlyFilesOfTheClusterAreListed(t *testing.T) {
 	f.storeKept("former", "prod")
 	f.storeKept("neighbor", "staging")
 	current, former, copied := f.put("etcd-snapshot", 3*time.Hour, token), f.put("etcd-snapshot", 4*time.Hour, "former"), f.put("copied", 5*time.Hour, "")
+	f.storeKept("by hand", "")
+	byHand := f.put("etcd-snapshot", 6*time.Hour, "by hand")
 	foreign := f.put("etcd-snapshot", time.Hour, "neighbor")
 	f.put("etcd-snapshot", 2*time.Hour, "unknown")
 	f.put("restore", 0, token)
@@ -112,7 +116,7 @@ func TestOnlyFilesOfTheClusterAreListed(t *testing.T) {
 	stale.Labels = map[string]string{controlplanev1.ScheduledSnapshotLabel: ""}
 	f.create(stale, f.credentials, f.token, f.cluster, f.cp)
 	f.adopt()
-	f.Eventually(f.files).Should(ConsistOf(current, former, copied))
+	f.Eventually(f.files).Should(ConsistOf(current, former, copied, byHand))
 	f.Eventually(f.current).Should(HaveField("Status.NewestSnapshot", Equal(&controlplanev1.NewestSnapshotStatus{File: current, TakenAt: metav1.NewTime(filename.TakenAt(current).Local())})))
 	f.Expect(f.kept(token)()).To(Equal([]string{token, "origin"}), "the first cluster stays in the label")
 	f.expectIndependent(token)
@@ -124,7 +128,7 @@ func TestOnlyFilesOfTheClusterAreListed(t *testing.T) {
 	f.await(mine, controlplanev1.SnapshotFileMissingReason)
 	f.Expect(f.bucket.Delete(t.Context(), former)).To(Succeed())
 	f.listed()
-	f.Expect(f.files()).To(ConsistOf(current, copied, mine.Spec.File))
+	f.Expect(f.files()).To(ConsistOf(current, copied, byHand, mine.Spec.File))
 }
 
 // A move pauses the Cluster while the bucket is read.

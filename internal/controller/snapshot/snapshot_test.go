@@ -60,6 +60,10 @@ func TestFileOfAnotherSnapshot(t *testing.T) {
 	g.Expect(baseName("etcd-snapshot-mine", cp)).To(Equal("keep-etcd-snapshot-mine"), "RKE2 would delete the file")
 	cp.Spec.ServerConfig.Etcd.BackupConfig.SnapshotName = "prod"
 	g.Expect(baseName("prod-before-v1.37.1", cp)).To(Equal("keep-prod-before-v1.37.1"))
+	for _, c := range [][3]string{{"prod-", "prod", "keep-prod"}, {"prod-cp", "prod", "keep-prod"}, {"production", "prod", "prod"}, {"k", "k8s", "saved-k8s"}} {
+		cp.Spec.ServerConfig.Etcd.BackupConfig.SnapshotName = c[0]
+		g.Expect(baseName(c[1], cp)).To(Equal(c[2]), c[0])
+	}
 }
 
 // startEtcd gives the cluster a real etcd member. meanwhile runs before each copy.

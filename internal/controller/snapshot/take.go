@@ -65,12 +65,15 @@ func isScheduled(cp *controlplanev1.RKE2ControlPlane, name string) bool {
 
 // baseName returns the beginning of the name of a snapshot's file. RKE2 deletes old files
 // whose names begin with the name of scheduled snapshots (k3s-io/k3s: pkg/etcd/s3,
-// SnapshotRetention), so the name must not begin with that name.
+// SnapshotRetention), so the name must not begin with that name, whatever node follows.
 func baseName(snapshot string, cp *controlplanev1.RKE2ControlPlane) string {
-	if isScheduled(cp, snapshot) {
-		return "keep-" + snapshot
+	scheduled := cmp.Or(cp.Spec.ServerConfig.Etcd.BackupConfig.SnapshotName, defaultName)
+	for _, base := range []string{snapshot, "keep-" + snapshot} {
+		if !isScheduled(cp, base) && !strings.HasPrefix(scheduled, base+"-") {
+			return base
+		}
 	}
-	return snapshot
+	return "saved-" + snapshot // the scheduled name begins with k
 }
 
 // isOf reports whether a file has the name <base>-<node>-<seconds> and belongs to the

@@ -24,6 +24,8 @@ type tokens struct {
 	current string
 	// own contains the hashes that were looked up.
 	own map[string]bool
+	// unlabeled contains the own hashes whose Secret names no cluster, because a user made the Secret.
+	unlabeled map[string]bool
 }
 
 func (r *Reconciler) tokensOf(ctx context.Context, cluster *clusterv1.Cluster) (*tokens, error) {
@@ -35,7 +37,10 @@ func (r *Reconciler) tokensOf(ctx context.Context, cluster *clusterv1.Cluster) (
 	if file.TokenHash(token) == "" {
 		return nil, fmt.Errorf("the token in Secret %s is not valid", secrets.Names(key.Name).Token)
 	}
-	return &tokens{Lifecycle: r.Lifecycle, cluster: key, current: token, own: map[string]bool{file.TokenHash(token): true}}, nil
+	return &tokens{
+		Lifecycle: r.Lifecycle, cluster: key, current: token,
+		own: map[string]bool{file.TokenHash(token): true}, unlabeled: map[string]bool{},
+	}, nil
 }
 
 // keep stores the current token.
@@ -44,7 +49,8 @@ func (t *tokens) keep(ctx context.Context) error {
 }
 
 // check returns errOtherCluster if the hash of a file is that of a token which the cluster
-// has never had. A file without a hash passes.
+// has never had. A file without a hash passes. A kept token without a cluster counts for
+// every cluster of the namespace, as in a restore.
 func (t *tokens) check(ctx context.Context, hash string) error {
 	if _, known := t.own[hash]; !known && hash != "" {
 		token, cluster, err := secrets.LookupKeptToken(ctx, t.Live, t.cluster.Namespace, hash)
@@ -59,7 +65,8 @@ func (t *tokens) check(ctx context.Context, hash string) error {
 			}
 			t.own[hash] = true
 		} else {
-			t.own[hash] = false
+			t.unlabeled[hash] = err == nil && cluster == ""
+			t.own[hash] = t.unlabeled[hash]
 		}
 	}
 	if hash != "" && !t.own[hash] {
