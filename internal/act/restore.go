@@ -2,6 +2,7 @@ package act
 
 import (
 	"context"
+	"errors"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
@@ -25,8 +26,8 @@ func (a *Actor) recordRestore(ctx context.Context, s *scope.Scope, name string, 
 	} else {
 		err = a.restores().End(ctx, s, op, phase, why)
 	}
-	if apierrors.IsConflict(err) || apierrors.IsAlreadyExists(err) {
-		return refuse("the control plane or the record of restore %s has changed since the decision", name)
+	if apierrors.IsConflict(err) || apierrors.IsAlreadyExists(err) || errors.Is(err, restore.ErrChanged) {
+		return refuse("the control plane or restore %s has changed since the decision", name)
 	}
 	return err
 }

@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/backup/filename"
 )
 
 // Operation is the state of one operation.
@@ -28,6 +29,9 @@ type Operation struct {
 	// NameTaken is true for a request that is refused because of its name. The record and the
 	// entry of the control plane belong to another operation.
 	NameTaken bool
+	// Resumes is true if the control plane has lost the annotation of the start, and all servers
+	// are already being deleted. The consent in the record still counts.
+	Resumes bool
 	// Supersedes is the started operation that this one replaces at its start, nil for none.
 	Supersedes *Operation
 }
@@ -128,10 +132,12 @@ func (s Subject) resolve(o *Operation) *Operation {
 	started := stored != nil && (stored.Phase == Started || stored.Phase == Requested) && begun
 	binding := started || stored != nil && stored.Phase.Ended()
 	differs := func(source string) bool { return q.Object != nil && source != "" && source != q.Source }
+	// A start that nothing else shows is repeated, with all checks.
+	interrupted := stored != nil && stored.Phase == Started && q.Object != nil && !differs(stored.Source)
 	switch {
 	case stored != nil && stored.Cluster != s.Cluster && stored.Phase != Verified && stored.Phase != Canceled:
 		return o.taken("a restore of Cluster " + stored.Cluster + " has used this name")
-	case isListed && differs(listed.Source), binding && differs(stored.Source):
+	case isListed && differs(listed.Source), binding && (differs(stored.Source) || stored.Source == "" && isOfAnotherTime(q, stored)):
 		return o.taken("a restore of other data has used this name")
 	case stored != nil && stored.Phase.Ended():
 		return o.in(stored.Phase, stored)
@@ -148,12 +154,24 @@ func (s Subject) resolve(o *Operation) *Operation {
 		return o.in(Started, stored)
 	case stored == nil && begun && len(s.Machines) > 0:
 		return o.in(Refused, &Record{Source: q.Source, Why: fmt.Sprintf(
-			"A restore of this name has started before, and its record (Secret %s) no longer exists. To restore again, create an RKE2Restore with another name", SecretName(o.Name))})
-	case stored != nil && (stored.Phase == Verified || stored.Phase == Started) && q.Object != nil && stored.Request == q.Object.GetUID() && !differs(stored.Source):
+			"A restore of this name has started before, and its record (Secret %s) no longer exists. To restore again, create an RKE2Restore with another name. "+
+				"The bucket may still have the data as the file restore-%s-…", SecretName(o.Name), o.Name)})
+	case interrupted && len(s.Machines.Filter(collections.ActiveMachines)) == 0:
+		o.Resumes = true // the copy may be all that is left
+		return o.in(Verified, stored)
+	case stored != nil && (stored.Phase == Verified || interrupted) && q.Object != nil && stored.Request == q.Object.GetUID() && !differs(stored.Source):
 		return o.in(Verified, stored)
 	default:
 		return o
 	}
+}
+
+// isOfAnotherTime reports whether a request names a file of another time than the record's. A
+// record of the first format has no source.
+func isOfAnotherTime(q Request, record *Record) bool {
+	name, _ := FileOf(q.Source)
+	taken := filename.TakenAt(name)
+	return !taken.IsZero() && !record.TakenAt.IsZero() && !taken.Equal(record.TakenAt)
 }
 
 // hasBegun reports whether the control plane or a Machine names the operation.

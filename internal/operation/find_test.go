@@ -1,6 +1,7 @@
 package operation_test
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"testing"
@@ -33,6 +34,7 @@ func TestState(t *testing.T) {
 		return fmt.Sprintf(`{"cluster":"c","phase":%q,"source":%q,"request":%q,"copy":"x"}`, phase, source, uid)
 	}
 	for name, c := range map[string]struct {
+		file                        string
 		record                      string
 		named, machine, noMachines  bool
 		listed                      operation.Phase
@@ -48,6 +50,10 @@ func TestState(t *testing.T) {
 		"a crash within the start":               {record: record("Started", "file:a", "this"), want: operation.Verified},
 		"a crash within the start, and a cancel": {record: record("Started", "file:a", "former"), want: operation.Requested},
 		"started":                                {record: record("Started", "file:a", "this"), named: true, want: operation.Started},
+		"started, and all else is lost":          {record: record("Started", "file:a", "former"), noMachines: true, want: operation.Verified},
+		"first format, another file":             {record: firstFormat + `,"completed":true}`, file: "a-1765950000", want: operation.Refused, nameIsTaken: true},
+		"first format, started for another file": {record: firstFormat + "}", file: "a-1765950000", named: true, want: operation.Refused, nameIsTaken: true},
+		"first format, the same file":            {record: firstFormat + "}", file: "a-1767301445", named: true, want: operation.Started},
 		"started and moved":                      {record: record("Started", "file:a", "former"), named: true, want: operation.Started},
 		"started, and the annotations are lost":  {record: record("Started", "file:a", "this"), machine: true, want: operation.Started},
 		"started for another source":             {record: record("Started", "file:b", "former"), named: true, want: operation.Refused, nameIsTaken: true},
@@ -68,6 +74,7 @@ func TestState(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			g, w, object := NewWithT(t), clustertest.New(t, 0), request()
+			object.Spec.Source.File = cmp.Or(c.file, "a")
 			if !c.noMachines {
 				w.AddServer(0)
 			}

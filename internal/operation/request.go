@@ -70,7 +70,7 @@ func RequestOf(object client.Object) Request {
 	}
 	s := r.Status.Snapshot
 	out.shown = &Record{Cluster: out.Cluster, Source: out.Source, Request: r.UID, Data: Data{
-		TakenAt: s.TakenAt.UTC(), SizeBytes: s.SizeBytes, Revision: s.Revision, Version: s.Version, OtherCluster: s.OtherCluster, NewerSnapshot: s.NewerSnapshot,
+		Copy: s.Copy, TakenAt: s.TakenAt.UTC(), SizeBytes: s.SizeBytes, Revision: s.Revision, Version: s.Version, OtherCluster: s.OtherCluster, NewerSnapshot: s.NewerSnapshot,
 	}}
 	switch c := cmp.Or(conditions.Get(r, controlplanev1.RestoreCompletedCondition), &metav1.Condition{}); {
 	case c.Status == metav1.ConditionTrue:

@@ -52,13 +52,15 @@ var acceptLossBeforeRestore = Rule{
 // missingConsents returns what the user has not confirmed yet, and how to confirm each.
 func (v *view) missingConsents() (reasons, consents []string) {
 	r := v.Restore
-	// The copy of a member has the newest data, unless a superseded restore has started a server since.
-	isNewest := r.NewestMember && r.Supersedes == ""
-	if !r.LossAccepted && (r.NewerSnapshot != "" || !isNewest && v.mayHaveNewerData()) {
+	// The data of a superseded restore may be newer, also if no server has them yet.
+	if !r.LossAccepted && (r.NewerSnapshot != "" || r.Supersedes != "" || !r.NewestMember && v.mayHaveNewerData()) {
 		since := r.TakenAt.UTC().Format(time.RFC3339)
 		reason := fmt.Sprintf("all changes since %s would be lost", since)
 		if r.NewerSnapshot != "" {
 			reason = fmt.Sprintf("snapshot %s has newer data than the member, and %s", r.NewerSnapshot, reason)
+		}
+		if r.Supersedes != "" {
+			reason = fmt.Sprintf("restore %s would be superseded, and %s", r.Supersedes, reason)
 		}
 		reasons = append(reasons, reason)
 		consents = append(consents, fmt.Sprintf("set spec.acceptLossSince to %q to confirm the loss", since))

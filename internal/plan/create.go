@@ -35,10 +35,10 @@ func (v *view) cannotCreate() (model.Wait, bool) {
 // after an unhealthy one has left. As long as there is something, no server may be
 // deleted for the sake of its replacement.
 func (v *view) cannotReplace() (model.Wait, bool) {
-	if w, lower := v.downgrade(); lower {
+	if w, risky := v.riskyUpgrade(); risky {
 		return w, true
 	}
-	if w, risky := v.riskyUpgrade(); risky {
+	if w, lower := v.downgrade(); lower {
 		return w, true
 	}
 	return v.missingPrerequisite()

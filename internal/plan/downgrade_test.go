@@ -26,6 +26,7 @@ func TestNoDowngrade(t *testing.T) {
 		{name: "no deletion of a joining server", given: healthy(3, joining(4), lowered, deleting(1, model.PhaseWaitingForPreDrain)), rule: "replacement_before_drain", blames: "cp-4"},
 		{name: "a rollout is reverted", given: healthy(3, lowered, reverts), action: model.CreateMachine{Purpose: model.Surge}},
 		{name: "a patch release is reverted late", given: healthy(3, lowered, func(s *model.Observation) { s.ControlPlane.Version = "v1.36.1+rke2r1" }), action: model.CreateMachine{Purpose: model.Surge}},
+		{name: "no minor version is skipped", given: healthy(3, lowered, func(s *model.Observation) { s.ControlPlane.Version = "v1.38.1+rke2r1" }), rule: rule},
 		{name: "a restore brings back the version", given: healthy(3, lowered, restoring(accepted)), action: start},
 	})
 	mustSay(t, healthy(3, lowered), "set spec.version back to v1.36.3+rke2r2")

@@ -8,11 +8,11 @@ import (
 )
 
 // neverDowngradeServers changes nothing while spec.version has a lower minor version than all
-// servers. The webhook admits such a version for a restore, and the user may cancel the
+// servers, or skips a minor version. The webhook admits such a version for a restore, and the user may cancel the
 // restore afterwards.
 var neverDowngradeServers = Rule{
 	Name: "never_downgrade_servers",
-	Why:  "An earlier release of etcd or of the API server may not be able to read the data. Only a restore brings back an earlier version.",
+	Why:  "An earlier release of etcd or of the API server may not be able to read the data, and Kubernetes supports one minor version at a time. Only a restore brings back an earlier version.",
 	Next: "missing and failed servers are replaced again",
 	Options: []string{
 		"set spec.version back to the version of the servers",
@@ -26,7 +26,8 @@ var neverDowngradeServers = Rule{
 	},
 }
 
-// downgrade returns a wait if the desired version has a lower minor version than every Machine.
+// downgrade returns a wait if the desired version has a lower minor version than every Machine, or
+// skips a minor version.
 // As long as one Machine has that minor version, the user may be reverting a rollout. Unknown
 // versions do not block.
 func (v *view) downgrade() (model.Wait, bool) {
@@ -38,18 +39,26 @@ func (v *view) downgrade() (model.Wait, bool) {
 		return model.Wait{}, false
 	}
 	var lowest version.Version
+	known := true
 	for _, m := range v.machines {
 		runs, err := version.Parse(m.Version)
-		if err != nil || runs.Major != desired.Major || runs.Minor <= desired.Minor {
-			return model.Wait{}, false
-		}
+		known = known && err == nil
 		if lowest.IsZero() || runs.Compare(lowest) < 0 {
 			lowest = runs
 		}
 	}
+	relation := "is lower than"
+	switch {
+	case !known:
+		return model.Wait{}, false
+	case version.SkipsMinor(lowest, desired) && len(v.outdated()) > 0:
+		relation = "is more than one minor version ahead of"
+	case lowest.Major != desired.Major || lowest.Minor <= desired.Minor:
+		return model.Wait{}, false
+	}
 	return model.Wait{
 		NeedsOperator: true,
-		Message:       fmt.Sprintf("spec.version %s is lower than version %s of the servers, and no server is created or replaced", desired, lowest),
+		Message:       fmt.Sprintf("spec.version %s %s version %s of the servers, and no server is created or replaced", desired, relation, lowest),
 		Blockers:      []model.Blocker{v.controlPlaneBlocker(fmt.Sprintf("set spec.version back to %s", lowest))},
 	}, true
 }

@@ -184,7 +184,7 @@ func TestEtcdHop(t *testing.T) {
 		{name: "3.5.26 everywhere", given: healthy(3, to("v1.34.1+rke2r1"), all("v1.33.7+rke2r3", "3.5.26")), action: surge},
 		{name: "to the bridge", given: healthy(3, to("v1.33.7+rke2r3"), all("v1.33.6+rke2r1", "3.5.21")), action: surge},
 		{name: "within 3.6", given: healthy(3, to("v1.36.3+rke2r1"), all("v1.35.0+rke2r1", "3.6.14")), action: surge},
-		{name: "nothing is known", given: healthy(3, to("v1.34.1+rke2r1"), all("v1.30.0+rke2r1", "")), action: surge},
+		{name: "nothing is known", given: healthy(3, to("v1.34.1+rke2r1"), all("", "")), action: surge},
 		{name: "3.6.7 to 3.7", given: healthy(3, to("v1.37.0+rke2r1"), all("v1.36.1+rke2r1", "3.6.7")), rule: hop, blames: "cp"},
 		{name: "3.6.12 to 3.7", given: healthy(3, to("v1.37.0+rke2r1"), all("v1.36.2+rke2r1", "3.6.12")), action: surge},
 		{name: "without surge, before anything is deleted", given: healthy(3, func(s *model.Observation) { s.ControlPlane.MaxSurge = 0 }, to("v1.34.1+rke2r1"), all("v1.33.6+rke2r1", "3.5.21")), rule: hop},

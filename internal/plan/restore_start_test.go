@@ -73,6 +73,7 @@ func TestConsents(t *testing.T) {
 		{name: "both", given: healthy(3, restoring(accepted, otherCluster, confirmed)), action: start},
 		{name: "a first server may run unseen", given: healthy(0, uninitialized, membersUnknown, joining(1), restoring()), rule: asks},
 		{name: "so may the server of a superseded restore", given: healthy(0, membersUnknown, joining(1), restoring(superseding)), rule: asks},
+		{name: "and so may its copy", given: healthy(0, membersUnknown, restoring(superseding)), rule: asks},
 		{name: "which is superseded with consent", given: healthy(0, membersUnknown, joining(1), restoring(superseding, accepted)), action: start},
 	})
 	mustSay(t, healthy(3, restoring(otherCluster)), "spec.acceptLossSince", `spec.acceptOtherCluster to "0f9a"`, "certificate authorities and tokens")

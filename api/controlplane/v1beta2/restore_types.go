@@ -93,6 +93,11 @@ type RestoredSnapshot struct {
 	// +optional
 	Version string `json:"version,omitempty"`
 
+	// copy is set only for the source newestMember. The value is the file in the bucket with the data of the member. Drover
+	// never deletes the file, and another restore can use it as source.file.
+	// +optional
+	Copy string `json:"copy,omitempty"`
+
 	// otherCluster is set only if the data belong to another cluster. The value is the UID of the namespace kube-system of
 	// that cluster.
 	// +optional

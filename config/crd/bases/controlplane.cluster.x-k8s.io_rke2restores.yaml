@@ -199,6 +199,11 @@ spec:
               snapshot:
                 description: snapshot describes the verified snapshot.
                 properties:
+                  copy:
+                    description: |-
+                      copy is set only for the source newestMember. The value is the file in the bucket with the data of the member. Drover
+                      never deletes the file, and another restore can use it as source.file.
+                    type: string
                   newerSnapshot:
                     description: |-
                       newerSnapshot is set only for the source newestMember. The value is a file in the bucket that has newer data than the

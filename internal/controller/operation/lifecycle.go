@@ -94,10 +94,13 @@ func (l Lifecycle) Paused(ctx context.Context, object client.Object, t Target) (
 	for _, known := range all {
 		current := empty(known)
 		err := l.Live.Get(ctx, client.ObjectKeyFromObject(known), current)
-		if client.IgnoreNotFound(err) != nil {
+		if apierrors.IsNotFound(err) {
+			return true, nil
+		}
+		if err != nil {
 			return false, fmt.Errorf("failed to find out whether %s is paused: %w", known.GetName(), err)
 		}
-		if err != nil || current.GetUID() != known.GetUID() || paused(current) {
+		if current.GetUID() != known.GetUID() || paused(current) {
 			return true, nil
 		}
 	}

@@ -14,11 +14,11 @@ import (
 // drill verifies the data, and asks the planner what would stop a restore of these data. Only
 // the status keeps the result.
 func (r *Reconciler) drill(ctx context.Context, object *controlplanev1.RKE2Restore, s *scope.Scope) (time.Duration, error) {
-	record, retry, failure := r.attempt(ctx, object, s)
+	record, retry, cause := r.attempt(ctx, object, s)
 	if record != nil {
 		defer r.deleteFromBucket(ctx, s, record.Copy)
 	}
-	if failure != nil {
+	if cause != nil {
 		record = nil
 	}
 	s.Operation = &operation.Operation{Name: object.Name, Request: operation.RequestOf(object), Record: record}
@@ -29,13 +29,19 @@ func (r *Reconciler) drill(ctx context.Context, object *controlplanev1.RKE2Resto
 	obstacle, blocked := plan.RestoreObstacle(seen)
 	_, refused := plan.Decide(seen).Action.(model.RefuseRestore)
 	switch {
-	case failure != nil && !refused:
-		return retry, r.report(ctx, object, failed(failure))
-	case blocked && !obstacle.NeedsOperator && !refused:
+	case cause != nil && !refused:
+		return retry, r.report(ctx, object, failed(cause))
+	case blocked && !refused && (!obstacle.NeedsOperator || incomplete(seen.Cluster)):
 		return retry, r.report(ctx, object, drilled(s, record, controlplanev1.RestorePendingReason, obstacle))
 	case blocked:
 		return 0, r.report(ctx, object, drilled(s, record, controlplanev1.RestoreRefusedReason, obstacle))
 	default:
 		return 0, r.report(ctx, object, drilled(s, record, controlplanev1.RestoreDrillPassedReason, model.Wait{}))
 	}
+}
+
+// incomplete reports whether the Cluster is still being provisioned, or a read has failed. An
+// obstacle may then pass without the user.
+func incomplete(c model.Cluster) bool {
+	return !c.InfrastructureReady || c.Endpoint == "" || !c.Template.Known || !c.Certificates.Known || !c.BootstrapData.Known
 }

@@ -51,6 +51,7 @@ func (r *Reconciler) settleDeleted(ctx context.Context, s *scope.Scope, name str
 
 // gone cancels the restore of a deleted RKE2Restore, unless the restore has started.
 func (r *Reconciler) gone(ctx context.Context, key client.ObjectKey) error {
+	r.failures.Delete(key)
 	record, err := operation.Lookup(ctx, r.Live, key)
 	if errors.Is(err, operation.ErrNoRecord) || err == nil && (record == nil || record.Phase != operation.Verified) {
 		return nil
@@ -74,7 +75,8 @@ func (r *Reconciler) discard(ctx context.Context, s *scope.Scope, name string, r
 	if record == nil || record.Phase == operation.Canceled {
 		return nil
 	}
-	own := record.Cluster == s.Cluster.Name
+	// Servers may have been deleted for the copy of a record that was started.
+	own := record.Cluster == s.Cluster.Name && record.Phase != operation.Started
 	record.Phase = operation.Canceled
 	if _, err := record.Save(ctx, r.Client, s.Cluster, name); err != nil {
 		return err

@@ -70,6 +70,11 @@ func TestNewestMember(t *testing.T) {
 	w.Expect(r.Status.Snapshot.NewerSnapshot).To(Equal(newer))
 	w.untouched()
 	w.patch(&controlplanev1.RKE2Restore{}, "late", `{"spec":{"acceptLossSince":"`+r.Status.Snapshot.TakenAt.UTC().Format(time.RFC3339)+`"}}`)
+	w.awaitServer("late")
+	w.request("second", "")
+	w.await("second", isPending, "restore the file "+r.Status.Snapshot.Copy)
+	w.Expect(r.Status.Snapshot.Copy).To(HavePrefix("restore-late-"))
+	w.delete(&controlplanev1.RKE2Restore{}, "second")
 	w.complete("late")
 
 	t.Log("the copy stays, also if the name is used again for a file")

@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/equality"
@@ -30,6 +31,16 @@ type Reconciler struct {
 	// Observe observes a control plane for a drill. Observe must not share its memory with
 	// the controller of control planes.
 	Observe func(ctx context.Context, s *scope.Scope) (model.Observation, error)
+
+	// failures contains the last failure for each client.ObjectKey.
+	failures sync.Map
+}
+
+// failure is a failed verification. It is not repeated before a time, unless a spec changes.
+type failure struct {
+	specs string
+	until time.Time
+	err   error
 }
 
 const (
@@ -139,14 +150,22 @@ func (r *Reconciler) verify(ctx context.Context, object *controlplanev1.RKE2Rest
 // attempt verifies the data once. retry is the time until the next attempt, so that a large
 // snapshot is not read all the time.
 func (r *Reconciler) attempt(ctx context.Context, object *controlplanev1.RKE2Restore, s *scope.Scope) (record *operation.Record, retry time.Duration, err error) {
+	key, specs := client.ObjectKeyFromObject(object), fmt.Sprint(object.UID, object.Generation, s.ControlPlane.Generation, s.Cluster.Generation)
+	if stored, ok := r.failures.Load(key); ok {
+		if f, _ := stored.(failure); f.specs == specs && time.Until(f.until) > time.Second {
+			return nil, time.Until(f.until), f.err
+		}
+	}
 	if !conditions.IsFalse(object, controlplanev1.SnapshotVerifiedCondition) {
 		if err := r.report(ctx, object, verifying()); err != nil {
 			return nil, retryAfter, err
 		}
 	}
 	began := time.Now()
-	if record, err = r.Verifier.Verify(ctx, s, operation.RequestOf(object)); err != nil {
+	record, err = r.Verifier.Verify(ctx, s, operation.RequestOf(object))
+	if retry = max(retryAfter, 10*time.Since(began)); err != nil {
+		r.failures.Store(key, failure{specs: specs, until: time.Now().Add(retry), err: err})
 		ctrl.LoggerFrom(ctx).Info("The data to restore are not verified", "cause", err.Error())
 	}
-	return record, max(retryAfter, 10*time.Since(began)), err
+	return record, retry, err
 }

@@ -32,6 +32,9 @@ func (r *Reconciler) report(ctx context.Context, object *controlplanev1.RKE2Rest
 			o.Status.Snapshot = controlplanev1.RestoredSnapshot{
 				TakenAt: metav1.NewTime(d.TakenAt), SizeBytes: d.SizeBytes, Revision: d.Revision, Version: d.Version, OtherCluster: d.OtherCluster, NewerSnapshot: d.NewerSnapshot,
 			}
+			if o.Spec.Source.NewestMember != nil && !o.Spec.VerifyOnly {
+				o.Status.Snapshot.Copy = d.Copy
+			}
 		} else if s.verified.Status != "" && s.verified.Status != metav1.ConditionTrue {
 			o.Status.Snapshot = controlplanev1.RestoredSnapshot{}
 		}

@@ -11,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/cluster-api/util/conditions"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
@@ -128,6 +129,49 @@ func TestSupersede(t *testing.T) {
 	w.request("a", nightly, consent)
 	w.await("a", controlplanev1.RestoreSupersededReason)
 	w.Expect(w.machines()).To(ConsistOf(HaveField("Name", server)))
+}
+
+// A started restore survives the loss of its object, its source and the annotations of the
+// control plane.
+func TestStartIsForgotten(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.patch(&clusterv1.Machine{}, "former", `{"metadata":{"finalizers":["example.com/host"]}}`)
+	w.request("back", nightly, consent)
+	w.await("back", inProgress, "being deleted")
+	w.pause(true)
+	w.delete(&controlplanev1.RKE2Restore{}, "back")
+	w.patch(&controlplanev1.RKE2ControlPlane{}, "cp", fmt.Sprintf(`{"metadata":{"annotations":{%q:null}}}`, controlplanev1.RestoreAnnotation))
+	w.Expect(w.bucket.Delete(t.Context(), nightly)).To(Succeed())
+	w.request("back", nightly)
+	w.pause(false)
+	w.await("back", inProgress)
+	w.patch(&clusterv1.Machine{}, "former", `{"metadata":{"finalizers":null}}`)
+	w.complete("back")
+}
+
+// Without the certificate authority, the data of another cluster would not be recognized.
+func TestAuthorityIsInvalid(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, func(w *world, _ *controlplanev1.RKE2ControlPlane) {
+		w.setAuthority(secrets.ServerCA, []byte("x"), []byte("x"))
+	})
+	w.request("back", nightly, consent)
+	w.await("back", isPending, "The data are not verified", "c-ca")
+}
+
+// A drill waits for a Cluster that is still being provisioned.
+func TestEarlyDrill(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	provisioned := func(value string) {
+		w.Expect(api.Status().Patch(t.Context(), w.cluster, client.RawPatch("application/merge-patch+json", []byte(`{"status":{"initialization":{"infrastructureProvisioned":`+value+`}}}`)))).To(Succeed())
+	}
+	provisioned("false")
+	w.request("drill", nightly, drill)
+	w.await("drill", isPending, "infrastructure")
+	provisioned("true")
+	w.await("drill", controlplanev1.RestoreDrillPassedReason)
 }
 
 // Each obstacle stops a restore with consent before the first deletion, and fails a drill.

@@ -12,6 +12,7 @@ import (
 	"github.com/drover-project/drover/internal/backup/file"
 	"github.com/drover-project/drover/internal/backup/filename"
 	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/operation"
 	"github.com/drover-project/drover/internal/workload/connect"
 	"github.com/drover-project/drover/internal/workload/etcd"
 )
@@ -28,6 +29,9 @@ func (v *Verifier) newestMember(ctx context.Context, s *scope.Scope) (data, erro
 	found, err := v.Members.Survivors(ctx, s)
 	if err != nil {
 		return data{}, err
+	}
+	if former := s.Operation; len(found.Members) == 0 && former != nil && former.Phase() == operation.Started {
+		return data{}, fmt.Errorf("no etcd member responds, because restore %s deletes the servers: its data are in the bucket, so restore the file %s", former.Name, former.Record.Copy)
 	}
 	if len(found.Members) == 0 {
 		return data{}, noMember(found.Failures)
@@ -56,7 +60,7 @@ func noMember(failures []error) error {
 	}
 	switch {
 	case len(failures) == 0:
-		return errors.New("no etcd member responds: no Machine has a voter; restore a snapshot")
+		return errors.New("no etcd member responds: no Machine has a voter; restore a snapshot, or the copy of a former restore (a file restore-… in the bucket)")
 	case errors.Is(errors.Join(failures...), etcd.ErrNoConnection):
 		return fmt.Errorf("no etcd member responds: %w; a host accepts the connection, but etcd serves no clients after a restart without quorum: "+
 			"copy the database from that host or reset etcd by hand (docs/operate/restore.md), or restore a snapshot", errors.Join(failures...))

@@ -56,8 +56,8 @@ func (o Observer) Observe(ctx context.Context, s *scope.Scope, nodes map[string]
 	}
 	if r := op.Record; r != nil {
 		out.TakenAt, out.OtherCluster, out.NewerSnapshot = r.TakenAt, r.OtherCluster, r.NewerSnapshot
-		out.LossAccepted = spec(op).AcceptLossSince.Time.Equal(r.TakenAt)
-		out.OtherClusterAccepted = r.OtherCluster != "" && (out.Started || spec(op).AcceptOtherCluster == r.OtherCluster)
+		out.LossAccepted = consent(op).LossSince.Equal(r.TakenAt)
+		out.OtherClusterAccepted = r.OtherCluster != "" && (out.Started || consent(op).OtherCluster == r.OtherCluster)
 		if next := NewVersion(s); r.Version != "" && r.Version != next {
 			out.DataVersion, out.NewVersion = r.Version, next
 		}
@@ -82,6 +82,15 @@ func spec(op *operation.Operation) controlplanev1.RKE2RestoreSpec {
 		return r.Spec
 	}
 	return controlplanev1.RKE2RestoreSpec{}
+}
+
+// consent returns what the user has confirmed.
+func consent(op *operation.Operation) operation.Consent {
+	out := operation.Consent{LossSince: spec(op).AcceptLossSince.UTC(), OtherCluster: spec(op).AcceptOtherCluster}
+	if op.Resumes && op.Supersedes == nil && out.LossSince.IsZero() && out.OtherCluster == "" {
+		return op.Record.Consent
+	}
+	return out
 }
 
 // survivors asks the members, because servers may have come back since the data were copied.

@@ -65,7 +65,11 @@ func versionProblem(s *scope.Scope) string {
 	if err != nil || desiredErr != nil || !version.IsDowngrade(data, desired) && !version.SkipsMinor(data, desired) {
 		return ""
 	}
-	return fmt.Sprintf("servers with version %s can't use data of version %s: set spec.version of the control plane to %s", desired, data, data)
+	advice := "set spec.restoreVersion of the RKE2Restore"
+	if s.Operation.Phase() == operation.Started {
+		advice = "set spec.version of the control plane to " + has
+	}
+	return fmt.Sprintf("servers with version %s can't use data of version %s: %s", desired, data, advice)
 }
 
 const (

@@ -132,6 +132,19 @@ func TestSteps(t *testing.T) {
 	f.Expect(nodes.Items).To(ConsistOf(HaveField("Name", "n0"), HaveField("Name", "n1")))
 }
 
+// A cancel between the two writes of the start prevents the start.
+func TestCancelWithinTheStart(t *testing.T) {
+	f := setUp(t)
+	object := f.Scope().Operation.Request.Object
+	f.After = func(string, client.Object) error {
+		f.After = func(string, client.Object) error { return nil }
+		return f.Management.Delete(t.Context(), object)
+	}
+	_, _, err := f.run()
+	f.Expect(act.IsRefused(err)).To(BeTrue())
+	f.Expect(f.Scope().Operation).To(BeNil())
+}
+
 // After a crash between the two writes of the start, the restore can still be canceled.
 func TestCrashWithinTheStart(t *testing.T) {
 	f := setUp(t)

@@ -9,7 +9,6 @@ import (
 	"crypto/sha256"
 	"crypto/x509"
 	"encoding/pem"
-	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -165,10 +164,10 @@ func (v *Verifier) open(ctx context.Context, s *scope.Scope, facts file.Facts, r
 	other := owner != "" && owner != s.Cluster.Name
 	if s.InitializedOnRecord() || len(s.Machines) > 0 {
 		current, err := secrets.LookupCA(ctx, v.Live, s.ClusterKey(), secrets.ServerCA)
-		if err != nil && !errors.As(err, new(*secrets.ContentError)) {
+		if err != nil {
 			return err
 		}
-		other = other || err == nil && !containsAuthority(identity.Authorities[secrets.ServerCA].Cert, current.Cert)
+		other = other || !containsAuthority(identity.Authorities[secrets.ServerCA].Cert, current.Cert)
 	}
 	if other {
 		record.OtherCluster = cmp.Or(facts.ClusterID, "unknown")

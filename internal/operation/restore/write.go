@@ -2,6 +2,7 @@ package restore
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -14,6 +15,9 @@ import (
 	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/operation"
 )
+
+// ErrChanged means that the RKE2Restore was changed or deleted before the start was complete.
+var ErrChanged = errors.New("the RKE2Restore has changed")
 
 // Writer writes the progress of restores. A write fails with a conflict if its object has
 // changed since the scope was loaded. The scope then contains what was written.
@@ -31,13 +35,19 @@ func (w Writer) Start(ctx context.Context, s *scope.Scope) error {
 	metav1.SetMetaDataAnnotation(&cp.ObjectMeta, controlplanev1.RestoreAnnotation, op.Name)
 	record := *op.Record
 	record.Phase = operation.Started
-	record.Consent = operation.Consent{LossSince: spec(op).AcceptLossSince.UTC(), OtherCluster: spec(op).AcceptOtherCluster}
+	record.Consent = consent(op)
 	if former := op.Supersedes; former != nil {
 		record.Supersedes = former.Name
 		operation.ListEnd(cp, former.Name, former.Record.Source, operation.Superseded)
 	}
 	if err := w.save(ctx, s, op.Name, &record); err != nil {
 		return err
+	}
+	// The user may have canceled the restore during the first write.
+	if changed, _, err := (&operation.Operation{Request: op.Request}).Changed(ctx, w.Live, cp.Namespace); err != nil {
+		return err
+	} else if changed != "" {
+		return ErrChanged
 	}
 	return w.patch(ctx, s, cp)
 }

@@ -49,7 +49,7 @@ func (o *Operator) consent(ctx context.Context, r, drill *controlplanev1.RKE2Res
 	}
 	r.Spec.AcceptOtherCluster = data.OtherCluster
 	// Otherwise the time would also confirm a newer snapshot that the user has not seen.
-	if losesKnownData(r, data) {
+	if losesKnownData(r, data) || mayRunRestore(now) {
 		r.Spec.AcceptLossSince = data.TakenAt
 	}
 	return nil
@@ -60,10 +60,17 @@ func losesKnownData(r *controlplanev1.RKE2Restore, data controlplanev1.RestoredS
 	return r.Spec.Source.NewestMember == nil || data.NewerSnapshot != ""
 }
 
+// mayRunRestore reports whether a restore has started whose end the control plane does not
+// list. Its object may be deleted. To supersede a restore always needs consent.
+func mayRunRestore(cp *controlplanev1.RKE2ControlPlane) bool {
+	names := usedNames(cp)
+	return names[0] != "" && !slices.Contains(names[1:], names[0])
+}
+
 // unconfirmed returns an error if the verified data of a restore need other consent than
 // the data that the user has confirmed.
 func unconfirmed(r *controlplanev1.RKE2Restore, confirmed controlplanev1.RestoredSnapshot) error {
-	difference := ""
+	var difference string
 	switch data := r.Status.Snapshot; {
 	case !conditions.IsTrue(r, controlplanev1.SnapshotVerifiedCondition):
 		return nil
@@ -71,7 +78,7 @@ func unconfirmed(r *controlplanev1.RKE2Restore, confirmed controlplanev1.Restore
 		difference = "the data belong to the cluster " + data.OtherCluster
 	case data.NewerSnapshot != "" && confirmed.NewerSnapshot == "":
 		difference = "snapshot " + data.NewerSnapshot + " has newer data than the member"
-	case losesKnownData(r, data) && !data.TakenAt.Equal(&confirmed.TakenAt):
+	case (losesKnownData(r, data) || !r.Spec.AcceptLossSince.IsZero()) && !data.TakenAt.Equal(&confirmed.TakenAt):
 		difference = "all changes since " + moment(data.TakenAt) + " would be lost"
 	case r.Spec.RestoreVersion && data.Version != confirmed.Version:
 		difference = "the data have the version " + cmp.Or(data.Version, "unknown")

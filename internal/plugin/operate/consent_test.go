@@ -255,3 +255,18 @@ func TestDrill(t *testing.T) {
 		w.Expect(w.next(true).Name).To(Equal("mine"))
 	})
 }
+
+// The planner asks for consent before a member supersedes a restore, also a deleted one.
+func TestMemberSupersedes(t *testing.T) {
+	w := newWorld(t)
+	cp, err := w.operator.controlPlane(t.Context())
+	w.Expect(err).NotTo(HaveOccurred())
+	cp.Annotations = map[string]string{controlplanev1.RestoreAnnotation: "stuck"}
+	w.Expect(w.operator.client.Update(t.Context(), cp)).To(Succeed())
+	w.run(func(ctx context.Context) error {
+		return w.operator.Restore(ctx, RestoreOptions{NewestMember: true, Yes: true})
+	})
+	w.pass(data())
+	w.Expect(w.end()).To(Succeed())
+	w.Expect(w.restores()).To(ConsistOf(HaveField("Spec.AcceptLossSince.Time", BeTemporally("==", data().TakenAt.Time))))
+}

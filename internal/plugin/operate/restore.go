@@ -119,7 +119,7 @@ func (o *Operator) requested(ctx context.Context, options RestoreOptions) (r *co
 	return r, o.checkName(ctx, r)
 }
 
-// usedNames returns the names of operations that have started or ended. An RKE2Restore with
+// usedNames returns the name of the latest start, and then those of all ends. An RKE2Restore with
 // such a name shows the former end, which would look like a success.
 func usedNames(cp *controlplanev1.RKE2ControlPlane) []string {
 	var ended []struct {

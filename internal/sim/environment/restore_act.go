@@ -42,7 +42,6 @@ func (w *World) startBreach() string {
 	hasData := func(s Server) bool {
 		return s.Machine() != NoMachine && s.Host() != Deleted && (w.Initialized || s.Member() == Voter)
 	}
-	isNewest := o.FromMember && !o.Supersedes
 	switch {
 	case o.Stage != Verified:
 		return "I19: servers are deleted before the data are verified"
@@ -54,7 +53,7 @@ func (w *World) startBreach() string {
 		return "I24: a member is restored although a running member has newer data"
 	case o.OtherCluster && !o.OtherClusterAccepted:
 		return "I20: the data of another cluster are restored without the consent of the user"
-	case !o.LossAccepted && (o.NewerSnapshot || !isNewest && slices.ContainsFunc(w.Servers[:], hasData)):
+	case !o.LossAccepted && (o.NewerSnapshot || o.Supersedes || !o.FromMember && slices.ContainsFunc(w.Servers[:], hasData)):
 		return "I20: data are lost without the consent of the user"
 	default:
 		return ""
