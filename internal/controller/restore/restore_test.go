@@ -76,11 +76,16 @@ func TestCompletedIsFinal(t *testing.T) {
 	loseAnnotations := func() {
 		w.patch(&controlplanev1.RKE2ControlPlane{}, "cp", fmt.Sprintf(`{"metadata":{"annotations":{%q:null,%q:null}}}`, controlplanev1.RestoreAnnotation, controlplanev1.EndedOperationsAnnotation))
 	}
+	mark := func(value string) {
+		w.patch(&clusterv1.Machine{}, server, fmt.Sprintf(`{"metadata":{"annotations":{%q:%s}}}`, controlplanev1.RestoreAnnotation, value))
+	}
+	mark("null") // as after a rollout
 	again(func() {}, nightly, completed)
 	again(loseRecord, nightly, completed)
 	again(loseAnnotations, nightly, completed)
 	again(func() {}, older, refused)
 	again(loseRecord, older, refused)
+	mark(`"back"`)
 	again(loseAnnotations, nightly, refused) // only the Machine remembers
 }
 
