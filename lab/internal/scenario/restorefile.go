@@ -4,6 +4,7 @@ import (
 	"context"
 	"net/url"
 	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -91,7 +92,7 @@ func (c *Cluster) checkKept(ctx context.Context, subject string) {
 
 var restoreWrongToken = Scenario{
 	Name: "restore-wrong-token",
-	Purpose: "The token of a cluster does not open the snapshot: the restore is refused before anything is deleted, and goes on " +
+	Purpose: "Neither the token of a cluster nor a kept token opens the snapshot: nothing is deleted, and the restore goes on " +
 		"with the right token.",
 	setup: Setup{S3: true},
 	play:  playRestoreWrongToken,
@@ -100,23 +101,28 @@ var restoreWrongToken = Scenario{
 func playRestoreWrongToken(ctx context.Context, r *Run) {
 	c, file := r.createWithSnapshot(ctx, "token")
 	before := must(c.machineIdentities(ctx))
-	token := &corev1.Secret{}
-	require(r.Management.Get(ctx, client.ObjectKey{Namespace: namespace, Name: c.Spec.Name + "-token"}, token), "read the token")
-	right := string(token.Data["value"])
+	kept := c.checkTokenKept(ctx)
+	token := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: c.Spec.Name + "-token"}}
 	patch(ctx, r.Management, token, fields{"data": fields{"value": []byte("another")}})
+	require(r.Management.Delete(ctx, kept), "delete the kept token")
 	order := r.restore(ctx, c.Spec, "back", fileSource(file))
 	refused := order.waitFor(ctx, "SnapshotVerified", metav1.ConditionFalse)
-	r.Check("restore", "is refused", refused.Reason == "VerificationFailed", "%s: %s", refused.Reason, refused.Message)
+	r.Check("restore", "waits, and names the Secret for the token", refused.Reason == "VerificationFailed" && strings.Contains(refused.Message, kept.Name),
+		"%s: %s", refused.Reason, refused.Message)
 	c.checkMachines(ctx, "none is deleted or created", before)
-	r.Check("data", "are served", c.write(ctx, "during") == nil, "a write after the refusal")
+	r.Check("data", "are served", c.write(ctx, "during") == nil, "a write after the failure")
 
-	r.Note("the right token is put back")
-	patch(ctx, r.Management, token, fields{"data": fields{"value": []byte(right)}})
+	r.Note("creating Secret %s with the right token, as the message advises", kept.Name)
+	create(ctx, r.Management, &corev1.Secret{
+		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: kept.Name}, Data: map[string][]byte{"value": kept.Data["value"]},
+	})
 	order.waitFor(ctx, "SnapshotVerified", metav1.ConditionTrue)
 	c.checkMachines(ctx, "none is deleted before the loss is accepted", before)
 	order.acceptLoss(ctx)
 	order.expectEnd(ctx, "Completed")
 	c.WaitComplete(ctx, c.Spec.Servers, c.Spec.Version)
 	c.checkKept(ctx, "data")
+	require(r.Management.Get(ctx, client.ObjectKeyFromObject(token), token), "read the token")
+	r.Check("token", "is that of the data", slices.Equal(token.Data["value"], kept.Data["value"]), "Secret %s", token.Name)
 	c.CheckMembers(ctx)
 }

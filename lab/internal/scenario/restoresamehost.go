@@ -61,8 +61,8 @@ func playRestoreSameHost(ctx context.Context, r *Run) {
 	c.CheckMembers(ctx)
 }
 
-// checkTokenKept records that the token is in a Secret that outlives the Cluster. No RKE2Snapshot exists yet.
-func (c *Cluster) checkTokenKept(ctx context.Context) {
+// checkTokenKept records that the token is in a Secret that outlives the Cluster, and returns the Secret.
+func (c *Cluster) checkTokenKept(ctx context.Context) *corev1.Secret {
 	token, kept := &corev1.Secret{}, &corev1.Secret{}
 	require(c.r.Management.Get(ctx, client.ObjectKey{Namespace: namespace, Name: c.Spec.Name + "-token"}, token), "read the token")
 	hash := sha256.Sum256(token.Data["value"])
@@ -71,8 +71,9 @@ func (c *Cluster) checkTokenKept(ctx context.Context) {
 		return true, "", c.r.Management.Get(ctx, key, kept)
 	}))
 	same := string(kept.Data["value"]) == string(token.Data["value"])
-	c.r.Check("token", "is kept before the first snapshot", same && len(kept.OwnerReferences) == 0,
+	c.r.Check("token", "is kept without an RKE2Snapshot", same && len(kept.OwnerReferences) == 0,
 		"Secret %s: same token %t, %d owners", key.Name, same, len(kept.OwnerReferences))
+	return kept
 }
 
 // checkHappensOnce deletes the record of a completed restore, and then creates the RKE2Restore again with its consent.
