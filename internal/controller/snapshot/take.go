@@ -65,7 +65,7 @@ func isScheduled(cp *controlplanev1.RKE2ControlPlane, name string) bool {
 
 // baseName returns the beginning of the name of a snapshot's file. RKE2 deletes old files
 // whose names begin with the name of scheduled snapshots (k3s-io/k3s: pkg/etcd/s3,
-// SnapshotRetention), so the name must not begin with that name, whatever node follows.
+// SnapshotRetention), so the name must not begin with that name, for any node.
 func baseName(snapshot string, cp *controlplanev1.RKE2ControlPlane) string {
 	scheduled := cmp.Or(cp.Spec.ServerConfig.Etcd.BackupConfig.SnapshotName, defaultName)
 	for _, base := range []string{snapshot, "keep-" + snapshot} {
