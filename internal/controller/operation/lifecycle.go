@@ -58,15 +58,22 @@ type Kind[T Object] struct {
 	// ControlPlaneChanged reports whether a change of the control plane needs a reconcile.
 	// It is optional. Changes of spec, labels, owners and pause always need one.
 	ControlPlaneChanged func(before, after *controlplanev1.RKE2ControlPlane) bool
-	// Secret returns the name of a Secret of a cluster whose changes need a reconcile. It is
-	// optional. Only Secrets with the label cluster.x-k8s.io/cluster-name are watched.
-	Secret func(cluster string) string
+	// Watches are other kinds whose changes need a reconcile.
+	Watches []Watch
 	// Reconcile gets an object that was read without a cache, also if it is being deleted.
 	// It is not called during a pause, or if the Cluster does not match the watch filter.
 	// The result is the time until the next call, or zero to wait for a change.
 	Reconcile func(ctx context.Context, object T, t Target) (after time.Duration, err error)
 	// Gone is called if the object no longer exists. It is optional.
 	Gone func(ctx context.Context, key client.ObjectKey) error
+}
+
+// Watch causes a reconcile of a Cluster's objects if an object of another kind appears, goes or changes.
+type Watch struct {
+	// Kind is an empty object.
+	Kind client.Object
+	// ClusterName returns the name of the object's Cluster, empty if the object does not matter.
+	ClusterName func(client.Object) string
 }
 
 // Lifecycle is what all controllers share.

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"maps"
 
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -33,8 +32,8 @@ func Register[T Object](mgr ctrl.Manager, l Lifecycle, k Kind[T]) error {
 		For(k.New(), on(changed)).
 		Watches(&clusterv1.Cluster{}, handler.EnqueueRequestsFromMapFunc(r.ofCluster), on(changed)).
 		Watches(&controlplanev1.RKE2ControlPlane{}, handler.EnqueueRequestsFromMapFunc(r.ofControlPlane), on(r.controlPlaneChanged))
-	if k.Secret != nil {
-		b = b.Watches(&corev1.Secret{}, handler.EnqueueRequestsFromMapFunc(r.ofSecret), builder.WithPredicates(predicate.ResourceVersionChangedPredicate{}))
+	for _, w := range k.Watches {
+		b = b.Watches(w.Kind, handler.EnqueueRequestsFromMapFunc(r.ofWatched(w)), builder.WithPredicates(predicate.ResourceVersionChangedPredicate{}))
 	}
 	// Before the start of the manager, adding an index does not wait for the cache.
 	ctx, indexer := context.Background(), mgr.GetFieldIndexer()
@@ -94,12 +93,14 @@ func (r reconciler[T]) ofControlPlane(ctx context.Context, cp client.Object) []c
 	return out
 }
 
-func (r reconciler[T]) ofSecret(ctx context.Context, secret client.Object) []ctrl.Request {
-	cluster := secret.GetLabels()[clusterv1.ClusterNameLabel]
-	if cluster == "" || secret.GetName() != r.kind.Secret(cluster) {
-		return nil
+func (r reconciler[T]) ofWatched(w Watch) handler.MapFunc {
+	return func(ctx context.Context, o client.Object) []ctrl.Request {
+		cluster := w.ClusterName(o)
+		if cluster == "" {
+			return nil
+		}
+		return r.ofCluster(ctx, &clusterv1.Cluster{ObjectMeta: metav1.ObjectMeta{Namespace: o.GetNamespace(), Name: cluster}})
 	}
-	return r.ofCluster(ctx, &clusterv1.Cluster{ObjectMeta: metav1.ObjectMeta{Namespace: secret.GetNamespace(), Name: cluster}})
 }
 
 // eachOf visits the objects that refer to another object, from the index of the controller.

@@ -1,7 +1,6 @@
 package snapshot
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -18,7 +17,6 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/backup/bucket"
-	"github.com/drover-project/drover/internal/backup/filename"
 	"github.com/drover-project/drover/internal/controller/operation"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/management/secrets"
@@ -101,7 +99,8 @@ func (r *Reconciler) read(ctx context.Context, cp *controlplanev1.RKE2ControlPla
 	if out.all, err = b.List(ctx, ""); err != nil {
 		return listing{}, err
 	}
-	for _, o := range newest(out.all) {
+	snapshots := restore.Snapshots(out.all)
+	for _, o := range snapshots[:min(len(snapshots), mostExamined)] {
 		hash, err := r.hashOf(ctx, cp, b, o)
 		if err == nil {
 			err = own.check(ctx, hash)
@@ -185,17 +184,4 @@ func names(s *controlplanev1.RKE2Snapshot, cp *controlplanev1.RKE2ControlPlane, 
 
 func contains(files []bucket.Object, name string) bool {
 	return slices.ContainsFunc(files, func(o bucket.Object) bool { return o.Name == name })
-}
-
-// newest returns the newest snapshots. Prepared copies for restores are none.
-func newest(files []bucket.Object) []bucket.Object {
-	out := slices.DeleteFunc(slices.Clone(files), func(o bucket.Object) bool {
-		taken := filename.TakenAt(o.Name)
-		// The API stores no later year.
-		return taken.IsZero() || taken.Year() > 9999 || taken.Unix() < 0 || strings.HasPrefix(o.Name, restore.CopyPrefix)
-	})
-	slices.SortFunc(out, func(a, b bucket.Object) int {
-		return cmp.Or(filename.TakenAt(b.Name).Compare(filename.TakenAt(a.Name)), cmp.Compare(a.Name, b.Name))
-	})
-	return out[:min(len(out), mostExamined)]
 }

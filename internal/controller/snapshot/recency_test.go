@@ -133,3 +133,21 @@ func TestJudge(t *testing.T) {
 		}
 	}
 }
+
+// The interval of the listing is longer than this test waits.
+func TestRequestedSnapshotClosesTheGap(t *testing.T) {
+	f := running(t)
+	f.startEtcd(func() {})
+	f.initialized(100 * time.Hour)
+	f.Eventually(f.recency).Should(HaveField("Reason", controlplanev1.SnapshotOverdueReason))
+
+	s := f.snapshot("now", "")
+	f.create(s)
+	f.await(s, controlplanev1.SnapshotAvailableReason)
+	f.Eventually(f.recency).Should(HaveField("Reason", controlplanev1.SnapshotRecentReason))
+	f.Expect(f.current().Status.NewestSnapshot).To(HaveField("File", s.Status.File))
+
+	f.delete(s)
+	f.Eventually(f.recency).Should(HaveField("Reason", controlplanev1.SnapshotOverdueReason))
+	f.Expect(f.current().Status.NewestSnapshot).To(BeNil())
+}

@@ -13,8 +13,11 @@ import (
 	"errors"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/client-go/tools/events"
 	"k8s.io/utils/lru"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+	"sigs.k8s.io/cluster-api/util/conditions"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -60,7 +63,6 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 	if r.source == nil {
 		r.source = r.member
 	}
-	token := func(cluster string) string { return secrets.Names(cluster).Token }
 	return errors.Join(
 		operation.Register(mgr, r.Lifecycle, operation.Kind[*controlplanev1.RKE2Snapshot]{
 			Name:        "rke2snapshot",
@@ -76,7 +78,26 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 			ClusterName: clusterOf,
 			// A listing mostly waits, and an unreachable bucket must not delay the tokens of others.
 			Concurrency: 10, Timeout: 5 * time.Minute, Reconcile: r.list,
-			ControlPlaneChanged: recencyChanged, Secret: token, Gone: forget,
+			ControlPlaneChanged: recencyChanged, Gone: forget,
+			Watches: []operation.Watch{{Kind: &corev1.Secret{}, ClusterName: clusterOfToken}, {Kind: &controlplanev1.RKE2Snapshot{}, ClusterName: clusterOfRequested}},
 		}),
 	)
+}
+
+// clusterOfToken returns the Cluster whose token a Secret contains.
+func clusterOfToken(secret client.Object) string {
+	if cluster := secret.GetLabels()[clusterv1.ClusterNameLabel]; secret.GetName() == secrets.Names(cluster).Token {
+		return cluster
+	}
+	return ""
+}
+
+// clusterOfRequested returns the Cluster of a snapshot that was taken on request, because its
+// arrival or deletion changes the bucket. The listing itself causes the changes of the others.
+func clusterOfRequested(o client.Object) string {
+	s, ok := o.(*controlplanev1.RKE2Snapshot)
+	if _, scheduled := o.GetLabels()[controlplanev1.ScheduledSnapshotLabel]; !ok || scheduled || !conditions.IsTrue(s, controlplanev1.SnapshotAvailableCondition) {
+		return ""
+	}
+	return s.Spec.ClusterName
 }

@@ -1,6 +1,7 @@
 package restore
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -73,6 +74,19 @@ func noMember(failures []error) error {
 	}
 }
 
+// Snapshots returns the snapshots among the files of a folder, the newest first. Prepared copies are none.
+func Snapshots(files []bucket.Object) []bucket.Object {
+	out := slices.DeleteFunc(slices.Clone(files), func(o bucket.Object) bool {
+		taken := filename.TakenAt(o.Name)
+		// The API stores no later year.
+		return taken.IsZero() || taken.Year() > 9999 || taken.Unix() < 0 || strings.HasPrefix(o.Name, CopyPrefix)
+	})
+	slices.SortFunc(out, func(a, b bucket.Object) int {
+		return cmp.Or(filename.TakenAt(b.Name).Compare(filename.TakenAt(a.Name)), cmp.Compare(a.Name, b.Name))
+	})
+	return out
+}
+
 // mostCompared is the maximum number of files that are read to find a snapshot that is not
 // damaged.
 const mostCompared = 3
@@ -85,12 +99,8 @@ func (v *Verifier) newerSnapshot(ctx context.Context, b *bucket.Bucket, clusterI
 	if err != nil {
 		return "", err
 	}
-	files = slices.DeleteFunc(files, func(o bucket.Object) bool {
-		return filename.TakenAt(o.Name).IsZero() || strings.HasPrefix(o.Name, CopyPrefix)
-	})
-	slices.SortFunc(files, func(a, b bucket.Object) int { return filename.TakenAt(b.Name).Compare(filename.TakenAt(a.Name)) })
 	read := 0
-	for _, o := range files {
+	for _, o := range Snapshots(files) {
 		o, err := b.Stat(ctx, o.Name)
 		if id := o.Metadata[bucket.ClusterID]; err == nil && id != "" && id != clusterID {
 			continue
