@@ -19,6 +19,7 @@ import (
 	"github.com/drover-project/drover/internal/observe"
 	"github.com/drover-project/drover/internal/upkeep"
 	"github.com/drover-project/drover/internal/workload"
+	"github.com/drover-project/drover/internal/workload/clustertest"
 	"github.com/drover-project/drover/internal/workload/connect"
 	"github.com/drover-project/drover/internal/workload/etcd"
 	"github.com/drover-project/drover/test/apiserver"
@@ -59,14 +60,14 @@ func prepare(ctx context.Context, s *apiserver.Server) error {
 		return err
 	}
 	c, live := mgr.GetClient(), mgr.GetAPIReader()
-	connector := &connect.Connector{Secrets: c, Clusters: workload.New(unreachable{}), Members: etcd.NewPool(time.Now)}
+	connector := &connect.Connector{Secrets: c, Clusters: workload.New(clustertest.Unreachable{}), Members: etcd.NewPool(time.Now)}
 	recorder := mgr.GetEventRecorder("test")
 	seen.observer = observe.New(observe.Options{Client: c, Live: live, Connector: connector})
 	servers = &controlplane.Reconciler{
 		Client: c, Live: live, Observer: seen,
 		Actor:    act.New(act.Options{Client: c, Live: live, Connector: connector, Recorder: recorder}),
-		Keeper:   &upkeep.Upkeep{Client: c, Live: live, Nodes: unreachable{}, Now: time.Now},
-		Clusters: unreachable{}, Recorder: recorder,
+		Keeper:   &upkeep.Upkeep{Client: c, Live: live, Nodes: clustertest.Unreachable{}, Now: time.Now},
+		Clusters: clustertest.Unreachable{}, Recorder: recorder,
 	}
 	configs = &bootstrap.Reconciler{Client: c, APIReader: live}
 	options := controller.Options{MaxConcurrentReconciles: 4}

@@ -4,9 +4,6 @@ import (
 	"context"
 	"sync"
 
-	"k8s.io/client-go/rest"
-	"sigs.k8s.io/cluster-api/controllers/clustercache"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
@@ -82,18 +79,3 @@ func working(s *model.Observation) {
 
 // unseen shows nothing: the workload cluster does not answer.
 func unseen(*model.Observation) {}
-
-// unreachable is a ClusterCache without a connection.
-type unreachable struct{}
-
-func (unreachable) GetUncachedClient(context.Context, client.ObjectKey) (client.Client, error) {
-	return nil, clustercache.ErrClusterNotConnected
-}
-
-func (unreachable) GetRESTConfig(context.Context, client.ObjectKey) (*rest.Config, error) {
-	return nil, clustercache.ErrClusterNotConnected
-}
-
-func (unreachable) GetHealthCheckingState(context.Context, client.ObjectKey) clustercache.HealthCheckingState {
-	return clustercache.HealthCheckingState{}
-}

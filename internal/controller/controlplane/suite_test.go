@@ -10,7 +10,6 @@ import (
 
 	"github.com/go-logr/logr"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
-	"k8s.io/client-go/rest"
 	"sigs.k8s.io/cluster-api/controllers/clustercache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
@@ -24,6 +23,7 @@ import (
 	"github.com/drover-project/drover/internal/trace"
 	"github.com/drover-project/drover/internal/upkeep"
 	"github.com/drover-project/drover/internal/workload"
+	"github.com/drover-project/drover/internal/workload/clustertest"
 	"github.com/drover-project/drover/internal/workload/connect"
 	"github.com/drover-project/drover/internal/workload/etcd"
 	"github.com/drover-project/drover/test/apiserver"
@@ -84,16 +84,8 @@ func prepare(_ context.Context, s *apiserver.Server) error {
 	return nil
 }
 
-// unreachable is a ClusterCache without a connection.
-type unreachable struct{}
-
-func (unreachable) GetUncachedClient(context.Context, client.ObjectKey) (client.Client, error) {
-	return nil, clustercache.ErrClusterNotConnected
-}
-
-func (unreachable) GetRESTConfig(context.Context, client.ObjectKey) (*rest.Config, error) {
-	return nil, clustercache.ErrClusterNotConnected
-}
+// unreachable has no connection, but may have had one.
+type unreachable struct{ clustertest.Unreachable }
 
 func (unreachable) GetHealthCheckingState(_ context.Context, key client.ObjectKey) clustercache.HealthCheckingState {
 	if at, ok := probeSuccesses.Load(key.Namespace); ok {

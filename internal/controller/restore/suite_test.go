@@ -13,8 +13,6 @@ import (
 
 	"github.com/go-logr/logr"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
-	"k8s.io/client-go/rest"
-	"sigs.k8s.io/cluster-api/controllers/clustercache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
 	"sigs.k8s.io/controller-runtime/pkg/log"
@@ -71,7 +69,7 @@ func prepare(_ context.Context, s *apiserver.Server) error {
 		return err
 	}
 	cached, live := mgr.GetClient(), mgr.GetAPIReader()
-	connector := &connect.Connector{Secrets: cached, Clusters: workload.New(unreachable{}), Members: etcd.NewPool(time.Now), Routes: []etcd.Route{{
+	connector := &connect.Connector{Secrets: cached, Clusters: workload.New(clustertest.Unreachable{}), Members: etcd.NewPool(time.Now), Routes: []etcd.Route{{
 		Path: model.ClientPort, Dial: func(ctx context.Context, node string) (net.Conn, error) {
 			if c := members.Load(); c != nil {
 				return c.Dial(ctx, node)
@@ -85,9 +83,9 @@ func prepare(_ context.Context, s *apiserver.Server) error {
 		Dial: func(context.Context, string, string) (net.Conn, error) { return nil, errors.New("no network") },
 	}}
 	servers := &controlplane.Reconciler{
-		Client: cached, Live: live, Observer: seen, Clusters: unreachable{}, Recorder: recorder, Operations: true,
+		Client: cached, Live: live, Observer: seen, Clusters: clustertest.Unreachable{}, Recorder: recorder, Operations: true,
 		Actor:  act.New(act.Options{Client: cached, Live: live, Connector: connector, Recorder: recorder}),
-		Keeper: &upkeep.Upkeep{Client: cached, Live: live, Nodes: unreachable{}, Now: time.Now},
+		Keeper: &upkeep.Upkeep{Client: cached, Live: live, Nodes: clustertest.Unreachable{}, Now: time.Now},
 	}
 	restores := &Reconciler{
 		Lifecycle: lifecycle.Lifecycle{Client: cached, Live: live},
@@ -98,21 +96,6 @@ func prepare(_ context.Context, s *apiserver.Server) error {
 	}
 	s.Go(mgr.Start)
 	return nil
-}
-
-// unreachable is a ClusterCache without a connection.
-type unreachable struct{}
-
-func (unreachable) GetUncachedClient(context.Context, client.ObjectKey) (client.Client, error) {
-	return nil, clustercache.ErrClusterNotConnected
-}
-
-func (unreachable) GetRESTConfig(context.Context, client.ObjectKey) (*rest.Config, error) {
-	return nil, clustercache.ErrClusterNotConnected
-}
-
-func (unreachable) GetHealthCheckingState(context.Context, client.ObjectKey) clustercache.HealthCheckingState {
-	return clustercache.HealthCheckingState{}
 }
 
 // runsAnnotation makes a Machine appear as a healthy server.
