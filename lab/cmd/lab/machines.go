@@ -1,8 +1,11 @@
 package main
 
 import (
+	"context"
 	"errors"
 	"fmt"
+	"io"
+	"time"
 
 	"github.com/spf13/cobra"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -63,13 +66,24 @@ func newMachineCommand(dir *string) *cobra.Command {
 }
 
 func newExecCommand(dir *string) *cobra.Command {
+	var stdin bool
+	var timeout time.Duration
 	c := &cobra.Command{
 		Use:     "exec NAME COMMAND…",
-		Short:   "Run a command inside a machine",
+		Short:   "Run a command inside a machine, and print its output at the end",
 		Example: "  lab machine exec demo-abcde journalctl -u rke2-server",
 		Args:    cobra.MinimumNArgs(2),
 		RunE: onLab(dir, func(cmd *cobra.Command, lab *labclient.Lab, args []string) error {
-			result, err := lab.Client.Exec(cmd.Context(), args[0], control.ExecRequest{Argv: args[1:]})
+			request := control.ExecRequest{Argv: args[1:]}
+			if stdin {
+				var err error
+				if request.Stdin, err = io.ReadAll(cmd.InOrStdin()); err != nil {
+					return fmt.Errorf("failed to read the input: %w", err)
+				}
+			}
+			ctx, cancel := context.WithTimeout(cmd.Context(), timeout)
+			defer cancel()
+			result, err := lab.Client.Exec(ctx, args[0], request)
 			if err != nil {
 				return err
 			}
@@ -84,6 +98,8 @@ func newExecCommand(dir *string) *cobra.Command {
 			return nil
 		}),
 	}
+	c.Flags().BoolVarP(&stdin, "stdin", "i", false, "pass the standard input to the command")
+	c.Flags().DurationVar(&timeout, "timeout", time.Hour, "end the command after this time")
 	// All arguments after the name belong to the command.
 	c.Flags().SetInterspersed(false)
 	return c
