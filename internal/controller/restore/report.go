@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -15,6 +16,8 @@ import (
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/operation"
+	"github.com/drover-project/drover/internal/operation/restore"
+	"github.com/drover-project/drover/internal/plan"
 )
 
 // state is what the status reports. An empty condition stays as it is.
@@ -85,11 +88,18 @@ func progress(s *scope.Scope, name string, record *operation.Record) state {
 	switch slot, waits := s.Operation, s.ControlPlane.Status.Waits; {
 	case slot != nil && slot.Supersedes != nil && slot.Supersedes.Name == name:
 		out.completed.Message = fmt.Sprintf("Waiting for RKE2Restore %s, which supersedes this restore. To continue this restore, delete RKE2Restore %[1]s", slot.Name)
-	// Directly after the verification, the control plane still waits for something else.
-	case slot != nil && slot.Name == name && slot.Phase() == record.Phase && len(waits) > 0:
+	case slot != nil && slot.Name == name && slot.Phase() == record.Phase && len(waits) > 0 && !isOver(waits[0], record):
 		out.completed.Message += ": " + waits[0].Message
+		if w := waits[0]; w.NeedsOperator && len(w.Blockers) > 0 && w.Blockers[0].Unblock != "" {
+			out.completed.Message += "; " + w.Blockers[0].Unblock
+		}
 	}
 	return out
+}
+
+// isOver reports whether the record has overtaken a wait. The status of the control plane follows later.
+func isOver(w controlplanev1.Wait, record *operation.Record) bool {
+	return strings.HasSuffix(w.Message, restore.BeingVerified) || record.Phase == operation.Started && w.Rule == plan.AcceptLossBeforeRestore
 }
 
 func ended(record *operation.Record) state {

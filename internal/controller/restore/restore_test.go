@@ -32,7 +32,7 @@ func TestSameNameAfterACancel(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.request("back", nightly)
-	w.await("back", isPending, "all changes since 2025-12-17T05:40:00Z would be lost")
+	w.await("back", isPending, "all changes since 2025-12-17T05:40:00Z would be lost", `set spec.acceptLossSince to "2025-12-17T05:40:00Z"`)
 
 	t.Log("the manager does not notice the deletion")
 	w.pause(true)
@@ -290,7 +290,7 @@ func TestRestoreVersion(t *testing.T) {
 	w.patch(&controlplanev1.RKE2Restore{}, "back", `{"spec":{"restoreVersion":true}}`)
 	w.Eventually(func() string {
 		return conditions.GetMessage(w.await("back", isPending), controlplanev1.RestoreCompletedCondition)
-	}).Should(HaveSuffix("would be lost"))
+	}).Should(ContainSubstring("would be lost; set spec.acceptLossSince"))
 	w.Expect(w.controlPlane().Spec.Version).To(Equal(upgraded))
 	w.patch(&controlplanev1.RKE2Restore{}, "back", `{"spec":{"acceptLossSince":"2025-12-17T05:40:00Z"}}`)
 	w.Expect(w.awaitServer("back").Spec.Version).To(Equal("v1.36.3+rke2r1"))

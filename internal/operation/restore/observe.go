@@ -21,6 +21,9 @@ import (
 	"github.com/drover-project/drover/internal/workload/membership"
 )
 
+// BeingVerified is the reason why the copy is unknown until the record is written.
+const BeingVerified = "the data are being verified"
+
 // lookTimeout is the timeout for one look at the bucket or at the members.
 const lookTimeout = 5 * time.Second
 
@@ -119,7 +122,7 @@ func (o Observer) copyOfData(ctx context.Context, s *scope.Scope) model.Fact[boo
 	case op.Record == nil && op.Request.Failure != "":
 		return missing(op.Request.Failure) // the condition is only the reason of the missing record
 	case op.Record == nil:
-		return model.Unknown[bool]("the data are being verified", o.Now())
+		return model.Unknown[bool](BeingVerified, o.Now())
 	case o.Storage == nil:
 		return model.Known(true, o.Now())
 	}
