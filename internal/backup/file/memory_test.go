@@ -1,0 +1,39 @@
+package file
+
+import (
+	"encoding/binary"
+	"fmt"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/onsi/gomega"
+	"go.etcd.io/bbolt"
+	"go.etcd.io/etcd/api/v3/mvccpb"
+)
+
+// The child process ends at its memory limit, which here is far below the size of the database.
+func TestDatabaseLargerThanTheHeap(t *testing.T) {
+	const size, heap, valueSize = 128 << 20, 50_000_000, 2 << 10
+	g, path := gomega.NewWithT(t), filepath.Join(t.TempDir(), "db")
+	db, err := bbolt.Open(path, 0o600, &bbolt.Options{NoSync: true, NoFreelistSync: true, NoGrowSync: true})
+	g.Expect(err).NotTo(gomega.HaveOccurred())
+	w := &writer{db: db}
+	g.Expect(w.begin([]byte(keyBucket))).To(gomega.Succeed())
+	for i := range int64(size / valueSize) {
+		change := mvccpb.KeyValue{Key: fmt.Append(nil, "/many/", i), ModRevision: i + 1, Value: make([]byte, valueSize)}
+		value, err := change.Marshal()
+		g.Expect(err).NotTo(gomega.HaveOccurred())
+		revision := append(binary.BigEndian.AppendUint64(nil, uint64(change.ModRevision)), "_\x00\x00\x00\x00\x00\x00\x00\x00"...)
+		g.Expect(w.put(revision, value)).To(gomega.Succeed())
+	}
+	g.Expect(w.markCompacted(1)).To(gomega.Succeed())
+	g.Expect(w.close()).To(gomega.Succeed())
+
+	copying := newTask(path, path+".out", size)
+	copying.Memory = heap
+	g.Expect(copying.run(t.Context())).Error().NotTo(gomega.HaveOccurred())
+	info, err := os.Stat(copying.Out)
+	g.Expect(err).NotTo(gomega.HaveOccurred())
+	g.Expect(info.Size()).To(gomega.BeNumerically(">", size))
+}
