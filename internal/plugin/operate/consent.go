@@ -18,8 +18,7 @@ import (
 // consent shows what a restore would cost, and writes the user's decisions into r.
 func (o *Operator) consent(ctx context.Context, r, drill *controlplanev1.RKE2Restore, cp *controlplanev1.RKE2ControlPlane, options RestoreOptions) error {
 	data := drill.Status.Snapshot
-	o.describe(drill, cp)
-	if err := o.describeServers(ctx, cp); err != nil {
+	if err := o.describe(ctx, drill, cp); err != nil {
 		return err
 	}
 	o.console.line("")
@@ -88,8 +87,8 @@ func unconfirmed(r *controlplanev1.RKE2Restore, confirmed controlplanev1.Restore
 	return errors.New("the data differ from what you confirmed: " + difference)
 }
 
-// describe prints what a drill has found.
-func (o *Operator) describe(drill *controlplanev1.RKE2Restore, cp *controlplanev1.RKE2ControlPlane) {
+// describe prints what a drill has found, and what a restore would cost.
+func (o *Operator) describe(ctx context.Context, drill *controlplanev1.RKE2Restore, cp *controlplanev1.RKE2ControlPlane) error {
 	c, data := o.console, drill.Status.Snapshot
 	c.line("")
 	c.field("Cluster", "%s, control plane %s", o.cluster, cp.Name)
@@ -105,6 +104,7 @@ func (o *Operator) describe(drill *controlplanev1.RKE2Restore, cp *controlplanev
 	if message := conditions.GetMessage(drill, controlplanev1.SnapshotVerifiedCondition); message != "" {
 		c.field("Note", "%s", message)
 	}
+	return o.describeServers(ctx, cp)
 }
 
 // describeServers prints the Machines that a restore deletes, and the other restores of
@@ -128,7 +128,7 @@ func (o *Operator) describeServers(ctx context.Context, cp *controlplanev1.RKE2C
 		switch other := &list.Items[i]; {
 		case other.Spec.ClusterName != o.cluster.Name, other.Spec.VerifyOnly, ended(other):
 		case inProgress(other):
-			o.console.field("Warning", "%s is in progress. The new restore supersedes %s.", title(other), other.Name)
+			o.console.field("Warning", "%s is in progress. A new restore supersedes %s.", title(other), other.Name)
 		default:
 			o.console.field("Warning", "%s has not started, and may run first. To cancel: %s", title(other), kubectl("delete", other))
 		}

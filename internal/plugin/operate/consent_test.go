@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/cluster-api/util/conditions"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/operation"
 )
 
 const question = "type the name of the Cluster (prod):"
@@ -85,7 +86,7 @@ func TestRestoreIsRefusedEarly(t *testing.T) {
 	w.restore(RestoreOptions{Options: Options{Name: "My/Restore"}, File: "f", Yes: true})
 	w.fails(`invalid name "My/Restore"`)
 	w.start("first")
-	w.cp.Annotations[controlplanev1.EndedOperationsAnnotation] = `[{"kind":"RKE2Restore","name":"former","phase":"Completed"}]`
+	operation.ListEnd(w.cp, "former", "", operation.Completed)
 	w.update(w.cp)
 	for _, name := range []string{"first", "former"} {
 		w.restore(RestoreOptions{Options: Options{Name: name}, File: "f", Yes: true})
@@ -205,16 +206,32 @@ func TestOtherRestoresAreNamed(t *testing.T) {
 	w.Expect(w.restores()).To(HaveLen(5))
 }
 
+func TestDrillNamesAPendingRestore(t *testing.T) {
+	w := newWorld(t)
+	w.other("waiting", "prod", controlplanev1.RestorePendingReason)
+	w.restore(RestoreOptions{File: "f", VerifyOnly: true})
+	w.pass(data())
+	w.Expect(w.end()).To(Succeed())
+	w.Expect(w.output()).To(ContainSubstring("RKE2Restore waiting has not started"))
+}
+
+func TestRefusalIsPrintedOnce(t *testing.T) {
+	w := newWorld(t)
+	w.report(w.confirmed(), data(), controlplanev1.RestoreRefusedReason, "etcd has quorum")
+	w.fails("etcd has quorum")
+	w.Expect(w.output()).NotTo(ContainSubstring("etcd has quorum"))
+}
+
 func TestDrill(t *testing.T) {
 	unusable := func(reason string) func(*world, *controlplanev1.RKE2Restore) {
 		return func(w *world, r *controlplanev1.RKE2Restore) {
 			conditions.Set(r, metav1.Condition{Type: controlplanev1.SnapshotVerifiedCondition, Status: metav1.ConditionFalse, Reason: reason, Message: "the cause"})
-			w.report(r, controlplanev1.RestoredSnapshot{}, controlplanev1.RestorePendingReason, "")
+			w.report(r, controlplanev1.RestoredSnapshot{}, controlplanev1.RestorePendingReason, "not verified: the cause")
 		}
 	}
 	for want, controller := range map[string]func(*world, *controlplanev1.RKE2Restore){
-		"(Damaged): the cause":            unusable(controlplanev1.SnapshotDamagedReason),
-		"(VerificationFailed): the cause": unusable(controlplanev1.VerificationFailedReason),
+		"(Damaged): the cause": unusable(controlplanev1.SnapshotDamagedReason),
+		"(VerificationFailed): the cause; to list the newest snapshots: kubectl drover restore prod": unusable(controlplanev1.VerificationFailedReason),
 		"(Completed)": func(w *world, r *controlplanev1.RKE2Restore) {
 			w.report(r, data(), controlplanev1.RestoreCompletedReason, "")
 		},
@@ -230,6 +247,7 @@ func TestDrill(t *testing.T) {
 				w.restore(RestoreOptions{File: "f", Yes: true, VerifyOnly: verifyOnly})
 				controller(w, w.next(true))
 				w.fails(want)
+				w.Expect(w.output()).NotTo(MatchRegexp("the cause|too old"), "the error has the message")
 				w.onlyDrilled()
 			})
 		}
@@ -246,7 +264,8 @@ func TestDrill(t *testing.T) {
 		w.restore(RestoreOptions{File: "f", VerifyOnly: true})
 		w.pass(data())
 		w.Expect(w.end()).To(Succeed())
-		w.Expect(w.output()).To(HaveSuffix("all changes since 2026-01-01T21:04:05Z\nThe drill has passed.\n"))
+		w.Expect(w.output()).To(HaveSuffix("all changes since 2026-01-01T21:04:05Z\n" +
+			"Deletes     the Machines of all servers, without a drain: cp-a, cp-b\nThe drill has passed. Nothing was deleted or restored.\n"))
 		w.onlyDrilled()
 	})
 	t.Run("no wait", func(t *testing.T) {

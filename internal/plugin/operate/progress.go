@@ -22,6 +22,19 @@ func progress(r *controlplanev1.RKE2Restore) string {
 	return conditions.GetMessage(r, controlplanev1.RestoreCompletedCondition)
 }
 
+// progressUnless returns progress, without the message of a failure that the error of the command repeats.
+func progressUnless(failed func(*controlplanev1.RKE2Restore) bool) func(*controlplanev1.RKE2Restore) string {
+	return func(r *controlplanev1.RKE2Restore) string {
+		if failed(r) {
+			return ""
+		}
+		return progress(r)
+	}
+}
+
+// endedInVain reports whether a restore was refused or superseded.
+func endedInVain(r *controlplanev1.RKE2Restore) bool { return ended(r) && !completed(r) }
+
 func inProgress(r *controlplanev1.RKE2Restore) bool {
 	return reason(r) == controlplanev1.RestoreInProgressReason
 }
@@ -41,12 +54,16 @@ func unverified(r *controlplanev1.RKE2Restore) bool {
 // drill follows a drill to its end, and deletes the drill. An error means that the drill
 // has not passed, or still exists.
 func (o *Operator) drill(ctx context.Context, r *controlplanev1.RKE2Restore, cp *controlplanev1.RKE2ControlPlane, options RestoreOptions) (*controlplanev1.RKE2Restore, error) {
-	r, err := follow(ctx, o, r, options.Timeout, progress, func(r *controlplanev1.RKE2Restore) bool { return ended(r) || unverified(r) })
+	failed := func(r *controlplanev1.RKE2Restore) bool { return endedInVain(r) || unverified(r) }
+	r, err := follow(ctx, o, r, options.Timeout, progressUnless(failed), func(r *controlplanev1.RKE2Restore) bool { return completed(r) || failed(r) })
 	switch {
 	case err != nil, completed(r) && reason(r) == controlplanev1.RestoreDrillPassedReason:
 	case unverified(r):
 		c := conditions.Get(r, controlplanev1.SnapshotVerifiedCondition)
 		err = fmt.Errorf("the drill has failed (%s): %s", c.Reason, c.Message)
+		if r.Spec.Source.File != "" {
+			err = o.withListHint(err)
+		}
 	default:
 		err = fmt.Errorf("the drill has failed (%s): %s", reason(r), progress(r))
 		if data := r.Status.Snapshot; options.RestoreVersion == nil && otherVersion(data, cp) {
@@ -68,7 +85,7 @@ func (o *Operator) drill(ctx context.Context, r *controlplanev1.RKE2Restore, cp 
 // followRestore follows a restore to its end. If the wait ends earlier, followRestore
 // cancels a restore that has not started.
 func (o *Operator) followRestore(ctx context.Context, r *controlplanev1.RKE2Restore, confirmed controlplanev1.RestoredSnapshot, cp *controlplanev1.RKE2ControlPlane, timeout time.Duration) error {
-	r, err := follow(ctx, o, r, timeout, progress, func(r *controlplanev1.RKE2Restore) bool {
+	r, err := follow(ctx, o, r, timeout, progressUnless(endedInVain), func(r *controlplanev1.RKE2Restore) bool {
 		return ended(r) || !inProgress(r) && unconfirmed(r, confirmed) != nil
 	})
 	if !ended(r) {

@@ -75,8 +75,10 @@ func (o *Operator) restore(ctx context.Context, options RestoreOptions) error {
 		return err
 	}
 	if options.VerifyOnly {
-		o.describe(drill, cp)
-		o.console.line("The drill has passed.")
+		if err := o.describe(ctx, drill, cp); err != nil {
+			return err
+		}
+		o.console.line("The drill has passed. Nothing was deleted or restored.")
 		return nil
 	}
 	if err := o.consent(ctx, r, drill, cp, options); err != nil {
@@ -108,7 +110,7 @@ func (o *Operator) requested(ctx context.Context, options RestoreOptions) (r *co
 		r.Spec.Source.File = options.File
 	case options.Snapshot != "":
 		if r.Spec.Source.File, err = o.fileOf(ctx, options.Snapshot); err != nil {
-			return nil, err
+			return nil, o.withListHint(err)
 		}
 	default:
 		return nil, join(errors.New("choose the data with --snapshot, --file or --newest-member"), o.offer(ctx))

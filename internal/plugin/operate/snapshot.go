@@ -96,13 +96,25 @@ func (o *Operator) offer(ctx context.Context) error {
 	})
 	if len(found) == 0 {
 		o.console.line("Cluster %s has no available RKE2Snapshot.", o.cluster)
-		return nil
 	}
 	slices.SortStableFunc(found, func(a, b controlplanev1.RKE2Snapshot) int { return b.Status.TakenAt.Compare(a.Status.TakenAt.Time) })
-	const row = "%-20s  %11s  %s"
-	o.console.line(row, "TAKEN", "SIZE", "RKE2SNAPSHOT")
-	for _, s := range found[:min(len(found), listed)] {
-		o.console.line(row, moment(s.Status.TakenAt), size(s.Status.SizeBytes), s.Name)
+	found = found[:min(len(found), listed)]
+	const row, heading = "%-20s  %11s  %-*s  %s", "RKE2SNAPSHOT"
+	width := len(heading)
+	for _, s := range found {
+		width = max(width, len(s.Name))
 	}
+	for i, s := range found {
+		if i == 0 {
+			o.console.line(row, "TAKEN", "SIZE", width, heading, "FILE")
+		}
+		o.console.line(row, moment(s.Status.TakenAt), size(s.Status.SizeBytes), width, s.Name, s.Status.File)
+	}
+	o.console.line("Drover reads the bucket every 10 minutes, so newer files may be missing here. --file takes any file of the bucket.")
 	return nil
+}
+
+// withListHint adds the command that lists the snapshots to an error about a source.
+func (o *Operator) withListHint(err error) error {
+	return fmt.Errorf("%w; to list the newest snapshots: kubectl drover restore %s -n %s", err, o.cluster.Name, o.cluster.Namespace)
 }

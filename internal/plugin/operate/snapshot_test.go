@@ -123,7 +123,8 @@ func TestRestoreChoosesAmongSnapshots(t *testing.T) {
 	w := newWorld(t)
 	w.restore(RestoreOptions{})
 	w.fails("choose the data with --snapshot, --file or --newest-member")
-	w.shows("has no available RKE2Snapshot")
+	const note = "Drover reads the bucket every 10 minutes, so newer files may be missing here. --file takes any file of the bucket.\n"
+	w.shows("has no available RKE2Snapshot.\n" + note)
 	for i := range listed + 1 {
 		w.existing(fmt.Sprintf("s%02d", i), "prod", taken.Add(time.Duration(i)*time.Hour), controlplanev1.SnapshotAvailableReason)
 	}
@@ -133,14 +134,16 @@ func TestRestoreChoosesAmongSnapshots(t *testing.T) {
 	w.existing("pending", "prod", newest, controlplanev1.SnapshotPendingReason)
 	w.restore(RestoreOptions{})
 	w.fails("choose the data")
-	rows := strings.Split(strings.TrimSpace(w.output()), "\n")[2:]
-	w.Expect(rows).To(HaveLen(listed))
-	w.Expect(rows[0]).To(Equal("2026-01-02T07:04:05Z      1.5 MiB  s10"))
-	w.Expect(rows[listed-1]).To(HaveSuffix("s01"))
+	rows := strings.Split(strings.Split(w.output(), "\n"+note)[1], "\n")
+	w.Expect(rows).To(HaveLen(1 + listed))
+	w.Expect(rows[0]).To(Equal("TAKEN                        SIZE  RKE2SNAPSHOT  FILE"))
+	w.Expect(rows[1]).To(Equal("2026-01-02T07:04:05Z      1.5 MiB  s10           s10.zip"))
+	w.Expect(rows[listed]).To(HaveSuffix("s01.zip"))
+	w.Expect(w.output()).To(HaveSuffix(note))
 
 	for name, want := range map[string]string{"foreign": "belongs to Cluster test", "lost": "has no file", "pending": "has no file", "typo": "not found"} {
 		w.restore(RestoreOptions{Snapshot: name})
-		w.fails(want)
+		w.fails(want, "to list the newest snapshots: kubectl drover restore prod -n "+w.cluster.Namespace)
 	}
 	w.Expect(w.creations()).To(BeZero())
 	w.restore(RestoreOptions{Snapshot: "s03", VerifyOnly: true})
