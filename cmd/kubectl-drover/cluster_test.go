@@ -46,6 +46,7 @@ func TestCluster(t *testing.T) {
 	t.Run("plan", w.plan)
 	t.Run("with few rights", w.withFewRights)
 	t.Run("with no rights", w.withNoRights)
+	t.Run("down for a restore", w.downForRestore)
 	t.Run("paused", w.paused)
 	t.Run("draining", w.draining)
 	t.Run("watch", w.watch)
@@ -218,7 +219,7 @@ func (w *fixture) draining(t *testing.T) {
 	g.Expect(out.String()).To(And(
 		ContainSubstring("Machine m0, step 4 of 9"),
 		ContainSubstring("Machine controller: DrainingNode"), ContainSubstring("Drain not completed yet"),
-		ContainSubstring("blocked by! Pod default/cart-0: PodDisruptionBudget cart allows 0 disruptions: 1 healthy pods, 1 required"),
+		ContainSubstring("blocked by! Pod default/cart-0: PodDisruptionBudget cart allows 0 disruptions: 1 healthy pod, 1 required"),
 		Not(ContainSubstring("etcd-n0")), Not(ContainSubstring("Forbidden")),
 	))
 	g.Expect(strings.Count(out.String(), "\n")).To(BeNumerically("<=", 24))

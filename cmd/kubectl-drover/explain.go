@@ -131,6 +131,7 @@ func (e *explaining) draw(out io.Writer, result explain.Explanation, terminal bo
 // essence returns the part of an Explanation whose change is printed: without
 // the time, the time of observations, and the lag of members.
 func essence(e explain.Explanation) string {
+	e = e.Quiet()
 	e.Now = time.Time{}
 	e.Waits, e.UnhealthyMembers = slices.Clone(e.Waits), slices.Clone(e.UnhealthyMembers)
 	for i := range e.Waits {

@@ -41,7 +41,7 @@ func (s *session) see(ctx context.Context, change func(*scope.Scope) error) (*se
 			return nil, err
 		}
 	}
-	snapshot, err := s.observer.Observe(ctx, sc)
+	snapshot, err := s.observe(ctx, sc)
 	if err != nil {
 		return nil, err
 	}
@@ -109,6 +109,9 @@ func refuses(denied []explain.Denied, cluster, resource string) bool {
 func (v *seen) limited() string {
 	s := v.snapshot
 	switch {
+	case s.Restore != nil && s.Restore.Started && len(s.Machines) == 0 && !s.WorkloadObserved():
+		// The manager waits longer for a former server that still responds.
+		return "the workload cluster is unreachable: " + s.Etcd.Members.Reason
 	case !s.ControlPlane.Initialized, len(s.Machines) == 0:
 		return ""
 	case s.ControlPlane.HasMembers() && !s.Etcd.Members.Known:
@@ -133,7 +136,7 @@ func (s *session) explain(ctx context.Context) (explain.Explanation, error) {
 		Reported: v.reported,
 	}
 	finder := blocker.Finder{Client: s.client}
-	if v.scope.HasDeletingMachine() {
+	if v.scope.HasDeletingMachine() && !awaitsRestoredServer(v.scope) { // a restore drains no Node
 		if session, err := s.connector.Open(ctx, v.scope); err == nil {
 			finder.Workload = session.Workload
 		}

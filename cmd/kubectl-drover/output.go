@@ -28,7 +28,7 @@ func (f *clusterFlags) command(c *cobra.Command, run func(context.Context, *sess
 	f.access.add(c.Flags())
 	f.output.add(c.Flags())
 	// The first request to an API server includes the connection and the discovery.
-	f.timeouts.AddFlags(c.Flags(), workload.DialTimeout)
+	f.timeouts.AddFlags(c.Flags(), defaultCall)
 	c.Args = cobra.ExactArgs(1)
 	c.RunE = func(cmd *cobra.Command, args []string) error {
 		if err := f.output.check(); err != nil {

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	admission "github.com/drover-project/drover/internal/admission/controlplane"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
@@ -66,6 +67,7 @@ func (p *planning) run(ctx context.Context, s *session, replicas *int32, out io.
 	}
 	result.Paused, result.Denied = paused(v.scope), s.denied.Denied()
 	result.assume(v.snapshot)
+	result.assumeConsent(v.scope, v.snapshot.Restore)
 	steps, err := forecast.Make(v.snapshot)
 	if err != nil {
 		return lacking(fmt.Errorf("failed to plan: %w", err), s.denied.Denied())
@@ -74,10 +76,26 @@ func (p *planning) run(ctx context.Context, s *session, replicas *int32, out io.
 	if err := p.output.write(out, result); err != nil {
 		return err
 	}
-	if !result.Settled && !result.Gone {
+	return result.outcome()
+}
+
+// outcome returns errBlocked if a step needs an operator.
+func (o outlook) outcome() error {
+	if o.Consent != nil || !o.Settled && !o.Gone {
 		return errBlocked
 	}
 	return nil
+}
+
+// assumeConsent takes spec.acceptLossSince for right while the time of the data is unknown.
+func (o *outlook) assumeConsent(sc *scope.Scope, r *model.Restore) {
+	if r == nil || !r.TakenAt.IsZero() || r.Copy.Known {
+		return
+	}
+	if object, ok := sc.Operation.Request.Object.(*controlplanev1.RKE2Restore); ok && !object.Spec.AcceptLossSince.IsZero() {
+		r.LossAccepted = true
+		o.Warnings = append(o.Warnings, "The plan assumes that spec.acceptLossSince of RKE2Restore "+r.Name+" is the time of the data, but the data are not verified yet")
+	}
 }
 
 // assume adds a warning for each unreachable member, which the forecast takes
@@ -164,6 +182,9 @@ func (o outlook) Text() string {
 	}
 	o.writeEvents(&b)
 	o.writeEnd(&b)
+	if o.Consent != nil {
+		fmt.Fprintf(&b, "The restore does not start without your consent:\n  %s\n", report.WaitText(*o.Consent))
+	}
 	explain.WriteDenied(&b, o.Denied)
 	return b.String()
 }

@@ -14,6 +14,7 @@ import (
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/operation"
 	"github.com/drover-project/drover/internal/plugin/forecast"
 	"github.com/drover-project/drover/test/pages"
 )
@@ -87,4 +88,39 @@ func TestPageShowsPlans(t *testing.T) {
 		}
 		return d.Expected
 	})
+}
+
+// The plan lists the steps after a missing consent, but does not succeed.
+func TestPlanOfARestore(t *testing.T) {
+	taken := time.Date(2026, 1, 1, 21, 4, 5, 0, time.UTC)
+	verified := model.Known(true, taken)
+	for name, tc := range map[string]struct {
+		restore  model.Restore
+		accepted time.Time
+		exit     int
+		says     string
+	}{
+		"no consent":      {model.Restore{TakenAt: taken, Copy: verified}, time.Time{}, exitBlocked, `set spec.acceptLossSince to "2026-01-01T21:04:05Z"`},
+		"wrong consent":   {model.Restore{TakenAt: taken, Copy: verified}, taken.Add(time.Hour), exitBlocked, "does not start without your consent"},
+		"another cluster": {model.Restore{TakenAt: taken, Copy: verified, LossAccepted: true, OtherCluster: "0f9a"}, taken, exitBlocked, "spec.acceptOtherCluster"},
+		"consent":         {model.Restore{TakenAt: taken, Copy: verified, LossAccepted: true}, taken, 0, "matches the spec"},
+		"unverified":      {model.Restore{}, time.Time{}, exitBlocked, "set spec.acceptLossSince to status.snapshot.takenAt"},
+		"early consent":   {model.Restore{}, taken, 0, "The plan assumes that spec.acceptLossSince"},
+	} {
+		sc, s := single()
+		object := &controlplanev1.RKE2Restore{Spec: controlplanev1.RKE2RestoreSpec{AcceptLossSince: metav1.NewTime(tc.accepted)}}
+		sc.Operation = &operation.Operation{Request: operation.Request{Object: object}}
+		tc.restore.Name, tc.restore.Source = "back", "snapshot nightly"
+		s.Restore, s.Cluster.BootstrapData = &tc.restore, verified
+		result := outlook{}
+		result.assumeConsent(sc, s.Restore)
+		steps, err := forecast.Make(s)
+		if err != nil {
+			t.Fatal(name, err)
+		}
+		result.Forecast = *steps
+		if got, text := code(result.outcome()), result.Text(); got != tc.exit || !strings.Contains(text, tc.says) || !strings.Contains(text, "start restore back") {
+			t.Errorf("%s: exit code %d, want %d and %q:\n%s", name, got, tc.exit, tc.says, text)
+		}
+	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/drover-project/drover/internal/plugin/explain"
 	"github.com/drover-project/drover/internal/plugin/replay"
 	"github.com/drover-project/drover/internal/trace"
 )
@@ -108,16 +109,20 @@ func summary(out io.Writer, planes []*followed, gaps int) error {
 	slices.SortFunc(planes, func(a, b *followed) int { return strings.Compare(a.name, b.name) })
 	unseen := 0
 	for _, p := range planes {
+		records, match := explain.Plural(p.records, "record"), "match"
+		if p.records == 1 {
+			match = "matches"
+		}
 		if p.ended == "" && p.replay.Followed() == 0 {
 			unseen++
-			_, _ = fmt.Fprintf(out, "%s: %d records, none with a member list\n", p.name, p.records)
+			_, _ = fmt.Fprintf(out, "%s: %s, none with a member list\n", p.name, records)
 			continue
 		}
 		if p.ended == "" {
-			_, _ = fmt.Fprintf(out, "%s: %d records match the model\n", p.name, p.records)
+			_, _ = fmt.Fprintf(out, "%s: %s %s the model\n", p.name, records, match)
 			continue
 		}
-		_, _ = fmt.Fprintf(out, "%s: %d records, then %s\n", p.name, p.records, p.ended)
+		_, _ = fmt.Fprintf(out, "%s: %s, then %s\n", p.name, records, p.ended)
 	}
 	if len(planes) == 0 {
 		_, _ = fmt.Fprintln(out, "the trace has no records")
@@ -126,7 +131,7 @@ func summary(out io.Writer, planes []*followed, gaps int) error {
 	case gaps > 0:
 		return errViolation
 	case unseen > 0:
-		return fmt.Errorf("%d of %d control planes could not be checked", unseen, len(planes))
+		return fmt.Errorf("%d of %s could not be checked", unseen, explain.Plural(len(planes), "control plane"))
 	default:
 		return nil
 	}

@@ -100,7 +100,7 @@ func TestReplaySaysWhenNothingWasSeen(t *testing.T) {
 	blind := atRest(time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC))
 	blind.Etcd.Members = model.Unknown[[]model.Member]("no voter answered", blind.Now)
 	out, err := callReplay(t, traced(t, blind))
-	if err == nil || errors.Is(err, errViolation) || out != "demo/cp: 1 records, none with a member list\n" {
+	if err == nil || errors.Is(err, errViolation) || out != "demo/cp: 1 record, none with a member list\n" {
 		t.Errorf("%v\n%s", err, out)
 	}
 }

@@ -17,11 +17,10 @@ const AcceptLossBeforeRestore = "accept_loss_before_restore"
 // prevents the start, so that a consent takes effect at once.
 var acceptLossBeforeRestore = Rule{
 	Name: AcceptLossBeforeRestore,
-	Why:  "A restore loses all changes after the time of the snapshot. The data of another cluster also replace the certificate authorities and the tokens.",
+	Why:  "A restore replaces the data of the cluster and can't be undone. All changes after the time of the snapshot are lost.",
 	Next: "all servers are deleted, and a new server starts with the restored data",
 	Options: []string{
 		"confirm the restore: set the fields of the RKE2Restore that the message names",
-		"if etcd has lost quorum and a server still runs, restore the data of the server: spec.source.newestMember",
 		"delete the RKE2Restore to cancel the restore",
 	},
 	exempt: true,
@@ -40,6 +39,9 @@ var acceptLossBeforeRestore = Rule{
 		unblock := strings.Join(consents, " and ") + ", or delete the RKE2Restore"
 		if r.NewerSnapshot != "" && !r.LossAccepted {
 			unblock += " and create another one with spec.source.file: " + r.NewerSnapshot
+		}
+		if !r.LossAccepted && !r.NewestMember && r.Supersedes == "" && v.mayHaveNewerData() && !v.seenWithQuorum() {
+			unblock += "; if etcd has lost quorum and a server still runs, an RKE2Restore with spec.source.newestMember restores the data of the server"
 		}
 		if r.DataVersion != "" {
 			reasons = append(reasons, fmt.Sprintf("the data have version %s, and the new servers get version %s unless you set spec.restoreVersion of the RKE2Restore",

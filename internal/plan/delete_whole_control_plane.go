@@ -58,6 +58,9 @@ func (v *view) workersLeft() model.Wait {
 
 func (v *view) lastMachines() model.Wait {
 	w := model.Wait{Message: fmt.Sprintf("%d control-plane Machines are being deleted", len(v.machines))}
+	if len(v.machines) == 1 {
+		w.Message = "1 control-plane Machine is being deleted"
+	}
 	for _, m := range v.machines {
 		unblock := "wait until the infrastructure provider has deleted the host and the hooks of others are gone"
 		if m.Paused {

@@ -16,11 +16,12 @@ func RestoreObstacle(s model.Observation) (model.Wait, bool) {
 	d := DecideWith([]Rule{respectPause, deleteWholeControlPlane, refuseNeedlessRestore, verifyDataBeforeRestore, removeFormerServersBeforeRestore}, s)
 	v := newView(&s)
 	var w model.Wait
-	switch refusal, refused := d.Action.(model.RefuseRestore); {
+	switch _, refused := d.Action.(model.RefuseRestore); {
 	case d.Rule == deleteWholeControlPlane.Name:
 		w = v.restoreWait("the control plane is being deleted", "create the Cluster again after its deletion")
 	case refused:
-		w = v.restoreWait(refusal.Why, "delete the RKE2Restore")
+		cause, _ := v.needless() // a drill uses up no name
+		w = v.restoreWait(cause, "delete the RKE2Restore")
 	case d.Action == nil:
 		return d.Waits[0], true
 	default:

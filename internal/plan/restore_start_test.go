@@ -139,3 +139,19 @@ func TestStartedRestoreNamesTheWayOut(t *testing.T) {
 		}
 	}
 }
+
+func TestAdviceFitsTheRestore(t *testing.T) {
+	missing := func(r *model.Restore) { r.Copy = model.Known(false, now) }
+	mustSay(t, healthy(3, restoring(missing)), "delete the RKE2Restore and create it with the right spec.source", "kubectl get rke2snapshots", "credentials")
+	if said := mustSay(t, healthy(3, membersUnknown, restoring(missing, ofMember(model.Survivors{}))), "correct what"); strings.Contains(said, "rke2snapshots") {
+		t.Errorf("a member has no file: %s", said)
+	}
+	mustSay(t, healthy(3, membersUnknown, restoring()), "spec.source.newestMember")
+	rule := plan.Of(plan.AcceptLossBeforeRestore)
+	if said := mustSay(t, healthy(3, restoring())) + rule.Why + strings.Join(rule.Options, " "); strings.Contains(said, "quorum") || strings.Contains(said, "another cluster") {
+		t.Errorf("the own snapshot of a healthy cluster: %s", said)
+	}
+	if w, _ := plan.RestoreObstacle(healthy(3, restoring(ofMember(model.Survivors{})))); !strings.HasSuffix(w.Message, "the cluster needs no restore") {
+		t.Errorf("a drill: %s", w.Message)
+	}
+}

@@ -13,7 +13,7 @@ var verifyDataBeforeRestore = Rule{
 	Why:  "A snapshot can be damaged, or belong to another token or release. The servers may hold the only other copy of the data.",
 	Next: "all servers are deleted, and a new server starts with the restored data",
 	Options: []string{
-		"before the start, delete the RKE2Restore to cancel the restore",
+		"before the start, delete the RKE2Restore to cancel the restore or to choose other data: spec.source is immutable",
 		"after the start, " + supersede,
 		"check the bucket and its credentials: spec.serverConfig.etcd.backupConfig.s3 of the control plane",
 	},
@@ -33,6 +33,10 @@ var verifyDataBeforeRestore = Rule{
 		case r.Copy.Known && r.Copy.Value:
 			return pass()
 		case r.Copy.Known:
+			if !r.Started && !r.NewestMember {
+				correct = "if the file is wrong, delete the RKE2Restore and create it with the right spec.source (kubectl get rke2snapshots -n " +
+					v.ControlPlane.Namespace + " lists the files); if the cause is the bucket, its credentials or another object, correct that object"
+			}
 			return wait(v.restoreWait("the data are not verified: "+r.Copy.Reason, correct))
 		}
 		w := v.restoreWait(r.Copy.Reason, await)

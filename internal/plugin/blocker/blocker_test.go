@@ -148,7 +148,7 @@ func TestPodsThatAreLeft(t *testing.T) {
 	s, snap := leaving(model.PhaseDraining)
 	want := []string{
 		"! shop/broken: PodDisruptionBudget b5 allows 0 disruptions: 0 healthy pods, 1 required",
-		"! shop/budgeted: PodDisruptionBudget b1 allows 0 disruptions: 1 healthy pods, 1 required",
+		"! shop/budgeted: PodDisruptionBudget b1 allows 0 disruptions: 1 healthy pod, 1 required",
 		"! shop/finalizer: is deleted, but has the finalizer example.com/hold",
 		"! shop/twice: covered by more than one PodDisruptionBudget, so that Kubernetes never evicts the pod: b3, b4",
 		"  shop/broken-and-let-go: is about to be evicted",

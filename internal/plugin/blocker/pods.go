@@ -152,8 +152,9 @@ func why(pod *corev1.Pod, behavior clusterv1.MachineDrainRuleDrainBehavior, budg
 	if len(covering) == 1 && forbids(&covering[0], pod) {
 		b := covering[0]
 		o := explain.Obstacle{
-			Stuck:   true,
-			Why:     fmt.Sprintf("PodDisruptionBudget %s allows %d disruptions: %d healthy pods, %d required", b.Name, b.Status.DisruptionsAllowed, b.Status.CurrentHealthy, b.Status.DesiredHealthy),
+			Stuck: true,
+			Why: fmt.Sprintf("PodDisruptionBudget %s allows %d disruptions: %s, %d required", b.Name,
+				b.Status.DisruptionsAllowed, explain.Plural(int(b.Status.CurrentHealthy), "healthy pod"), b.Status.DesiredHealthy),
 			Unblock: "add healthy pods, or change the budget",
 		}
 		for _, c := range b.Status.Conditions {

@@ -97,6 +97,9 @@ type Explanation struct {
 	Health   []string `json:"health,omitzero"`
 	Limited  string   `json:"limited,omitzero"`
 	Denied   []Denied `json:"denied,omitzero"`
+	// DownForRestore is true while the workload cluster is unreachable because a restore
+	// replaces its servers. The text then omits Limited, Quorum and Health.
+	DownForRestore bool `json:"downForRestore,omitzero"`
 }
 
 // Servers counts the servers.
@@ -117,12 +120,15 @@ type Wait struct {
 	Since time.Time `json:"since,omitzero"`
 	// Why is the reason for the rule.
 	Why string `json:"why,omitzero"`
+	// Stuck are the names of the blockers that need an operator.
+	Stuck []string `json:"stuck,omitzero"`
 }
 
 // Explain returns the Explanation.
 func Explain(in Input) Explanation {
 	s, d := in.Snapshot, in.Decision
 	in.Obstacles = slices.Concat(foreignHooks(s), in.Obstacles)
+	in.Reported.Settled = in.Reported.Settled && s.Restore == nil // such a status is older than the restore
 	if in.Limited != "" {
 		d = reportedDecision(in.Reported, d)
 	}
@@ -145,6 +151,12 @@ func Explain(in Input) Explanation {
 	e.State = state(in, d, e)
 	e.Doing = doing(s, d, e)
 	e.Next, e.Options = next(d, e.State)
+	if e.State == Blocked {
+		for i, w := range e.Waits {
+			e.Waits[i].Stuck = stuckBlockers(in, w.Wait)
+		}
+	}
+	e.DownForRestore = e.State == InProgress && len(in.Denied) == 0 && downForRestore(s)
 	e.leadWithOutage(in)
 	return e
 }

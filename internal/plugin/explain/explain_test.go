@@ -118,3 +118,15 @@ func TestJSON(t *testing.T) {
 		t.Errorf("%s", text)
 	}
 }
+
+// The mark, the state and the exit code agree.
+func TestBlockedWaitHasAMark(t *testing.T) {
+	for name, situation := range situations {
+		in := situation()
+		in.Decision = plan.Decide(in.Snapshot)
+		e := Explain(*in)
+		if text := e.Text(); len(e.Waits) > 0 && strings.Contains(text, "blocked by!") != (e.State == Blocked) {
+			t.Errorf("%s:\n%s", name, text)
+		}
+	}
+}

@@ -122,9 +122,9 @@ func quorumLine(s model.Observation) string {
 	}
 	members := s.Etcd.Members.Value
 	voters, healthy := len(quorum.Voters(members)), len(quorum.HealthyVoters(members))
-	line := fmt.Sprintf("%s, %d healthy", plural(voters, "voter"), healthy)
+	line := fmt.Sprintf("%s, %d healthy", Plural(voters, "voter"), healthy)
 	if learners := len(members) - voters; learners > 0 {
-		line += ", " + plural(learners, "learner")
+		line += ", " + Plural(learners, "learner")
 	}
 	unreachable := 0
 	for _, m := range quorum.Voters(members) {
@@ -137,14 +137,15 @@ func quorumLine(s model.Observation) string {
 	}
 	switch size := quorum.Size(voters); {
 	case q.Lost:
-		return line + fmt.Sprintf(", NO QUORUM: %s required", plural(size, "healthy voter"))
+		return line + fmt.Sprintf(", NO QUORUM: %s required", Plural(size, "healthy voter"))
 	case !q.Confirmed:
-		return line + fmt.Sprintf(", quorum not confirmed: %s required", plural(size, "healthy voter"))
+		return line + fmt.Sprintf(", quorum not confirmed: %s required", Plural(size, "healthy voter"))
 	}
 	return line + fmt.Sprintf(", failure tolerance %d", q.Tolerance)
 }
 
-func plural(n int, what string) string {
+// Plural returns a number with its noun, as in "1 voter" and "3 voters".
+func Plural(n int, what string) string {
 	if n == 1 {
 		return "1 " + what
 	}

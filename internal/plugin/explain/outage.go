@@ -1,8 +1,10 @@
 package explain
 
 import (
+	"slices"
 	"strings"
 
+	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/quorum"
 )
 
@@ -35,4 +37,19 @@ func (e *Explanation) block(doing, next string, options ...string) {
 	if e.State != Paused {
 		e.State, e.Next, e.Options = Blocked, next, options
 	}
+}
+
+// downForRestore reports whether the workload cluster is unreachable between the start of a
+// restore and the first Node of the restored server.
+func downForRestore(s model.Observation) bool {
+	return s.Restore != nil && s.Restore.Started && !s.WorkloadObserved() &&
+		!slices.ContainsFunc(s.Machines, func(m model.Machine) bool { return m.Restored && m.NodeName != "" })
+}
+
+// Quiet returns the Explanation without the faults that a restore causes on purpose.
+func (e Explanation) Quiet() Explanation {
+	if e.DownForRestore {
+		e.Limited, e.Health, e.Quorum = "", nil, "down as expected: etcd and the API server return with the restored server"
+	}
+	return e
 }

@@ -60,3 +60,31 @@ func TestHeadline(t *testing.T) {
 		}
 	}
 }
+
+// Only the downtime that a restore causes is left out.
+func TestDownForRestore(t *testing.T) {
+	for name, test := range map[string]struct {
+		change func(*Input)
+		quiet  bool
+	}{
+		"former servers are deleted": {func(*Input) {}, true},
+		"no server":                  {func(in *Input) { in.Snapshot.Machines = nil }, true},
+		"an outdated status":         {func(in *Input) { in.Reported.Settled = true }, true},
+		"not started":                {func(in *Input) { in.Snapshot.Restore.Started = false }, false},
+		"blocked":                    {func(in *Input) { in.machine("cp-a").Paused = true }, false},
+		"a missing permission":       {func(in *Input) { in.Denied = []Denied{{Verb: "get", Resource: "secrets"}} }, false},
+		"the server had responded":   {func(in *Input) { m := in.machine("cp-a"); m.Restored, m.Deleting = true, false }, false},
+	} {
+		in := situations["restore deletes the only server"]()
+		test.change(in)
+		in.Decision = plan.Decide(in.Snapshot)
+		e := Explain(*in)
+		text := e.Text()
+		if strings.Contains(text, "down as expected") != test.quiet || strings.Contains(text, "no connection") == test.quiet || strings.Contains(text, "NotAvailable") == test.quiet {
+			t.Errorf("%s:\n%s", name, text)
+		}
+		if e.Limited == "" || len(e.Health) == 0 {
+			t.Errorf("%s: the JSON has lost facts: %+v", name, e)
+		}
+	}
+}

@@ -31,6 +31,19 @@ var oddSituations = map[string]func() *Input{
 		r.OtherCluster, r.DataVersion, r.NewVersion = "0f9ab1c7", "v1.35.7+rke2r1", in.Snapshot.ControlPlane.Version
 		return in
 	},
+	"restore of a missing file": func() *Input {
+		in := usualSituations["restore without consent"]()
+		in.Snapshot.Restore.Copy = model.Fact[bool]{Known: true, Reason: "the file is not in the bucket", At: now}
+		return in
+	},
+	"restore deletes the only server": func() *Input {
+		in := healthy(1)
+		in.Snapshot.Restore = usualSituations["restore without consent"]().Snapshot.Restore
+		in.Snapshot.Restore.Started, in.Reported.Health = true, []string{"Available is False: NotAvailable"}
+		in.deleted("cp-a", model.PhaseDeletingInfra, ago(time.Minute), "")
+		in.disconnect()
+		return in
+	},
 	"restore beside a paused Machine": func() *Input {
 		in := usualSituations["restore without consent"]()
 		in.machine("cp-b").Paused = true

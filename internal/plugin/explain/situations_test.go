@@ -155,7 +155,7 @@ var usualSituations = map[string]func() *Input{
 		in := rolling()
 		in.deleted("cp-a", model.PhaseDraining, ago(12*time.Minute), "Drain not completed yet (started at 2026-01-02T02:52:05Z):\n* Pod shop/cart-0: cannot evict pod as it would violate the pod's disruption budget")
 		in.Obstacles = []Obstacle{
-			{Machine: "cp-a", Kind: "Pod", Name: "shop/cart-0", Why: "PodDisruptionBudget cart allows 0 disruptions: 1 healthy pods, 1 required", Stuck: true, Since: ago(11 * time.Minute)},
+			{Machine: "cp-a", Kind: "Pod", Name: "shop/cart-0", Why: "PodDisruptionBudget cart allows 0 disruptions: 1 healthy pod, 1 required", Stuck: true, Since: ago(11 * time.Minute)},
 			{Machine: "cp-a", Kind: "Pod", Name: "shop/db-0", Why: "is deleted, but has the finalizer example.com/backup", Stuck: true, Since: ago(5 * time.Minute)},
 			{Machine: "cp-a", Kind: "Pod", Name: "shop/web-1", Why: "is within its grace period of 10m0s", Since: ago(time.Minute)},
 		}

@@ -47,6 +47,29 @@ func stuck(s model.Observation, w model.Wait) bool {
 	return slices.ContainsFunc(w.Blockers, func(b model.Blocker) bool { return blocked(s, b) })
 }
 
+// stuckBlockers returns the names of the blockers that need an operator. A Machine is left
+// out if an obstacle shows more exactly what needs the operator.
+func stuckBlockers(in Input, w model.Wait) []string {
+	s := in.Snapshot
+	if !stuck(s, w) {
+		return nil
+	}
+	var all, proven []string
+	for _, b := range w.Blockers {
+		if b.Kind == "Machine" && slices.ContainsFunc(in.Obstacles, func(o Obstacle) bool { return o.Stuck && o.Machine == b.Name }) {
+			continue
+		}
+		all = append(all, b.Name)
+		if m, ok := s.MachineByName(b.Name); blocked(s, b) || ok && m.Paused {
+			proven = append(proven, b.Name)
+		}
+	}
+	if w.Rule == plan.RequireHealthyControlPlane || w.NeedsOperator && len(proven) == 0 {
+		return all
+	}
+	return proven
+}
+
 func blocked(s model.Observation, b model.Blocker) bool {
 	switch b.Kind {
 	case "Machine":

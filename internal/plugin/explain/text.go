@@ -2,6 +2,7 @@ package explain
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -30,6 +31,7 @@ func (p *page) line(heading, format string, args ...any) {
 
 // Text returns the Explanation for a terminal.
 func (e Explanation) Text() string {
+	e = e.Quiet()
 	p := &page{}
 	fmt.Fprintf(&p.Builder, "Cluster %s/%s, control plane %s, %s: %s, %s\n", e.Namespace, e.Cluster, e.ControlPlane, e.Version, e.Doing, e.State)
 	for _, reason := range e.Paused {
@@ -135,7 +137,7 @@ func (e Explanation) writeWaits(p *page) {
 				p.line("", "and %d more", len(w.Blockers)-n)
 				break
 			}
-			p.line("blocked by", "%s %s%s: %s", b.Kind, b.Name, since(b.Since, e.Now), b.Unblock)
+			p.line(blockedBy(slices.Contains(w.Stuck, b.Name)), "%s %s%s: %s", b.Kind, b.Name, since(b.Since, e.Now), b.Unblock)
 		}
 	}
 }
@@ -156,12 +158,15 @@ func (e Explanation) writeObstacles(p *page) {
 			p.line("", "and %d more", len(e.Obstacles)-i)
 			break
 		}
-		mark := ""
-		if o.Stuck {
-			mark = "!"
-		}
-		p.line("blocked by"+mark, "%s %s: %s%s", o.Kind, o.Name, o.Why, since(o.Since, e.Now))
+		p.line(blockedBy(o.Stuck), "%s %s: %s%s", o.Kind, o.Name, o.Why, since(o.Since, e.Now))
 	}
+}
+
+func blockedBy(stuck bool) string {
+	if stuck {
+		return "blocked by!"
+	}
+	return "blocked by"
 }
 
 // WriteDenied writes the missing permissions.

@@ -26,6 +26,9 @@ type Forecast struct {
 	// Waits are the waits at the end that need an operator or another
 	// controller.
 	Waits []model.Wait `json:"waits,omitzero"`
+	// Consent is the wait for the consent to a restore, nil if no consent is missing. The
+	// Events assume that the user confirms the restore.
+	Consent *model.Wait `json:"consent,omitzero"`
 }
 
 // Event is one step of a Forecast.
@@ -88,6 +91,7 @@ func Make(s model.Observation) (*Forecast, error) {
 			f.out.Waits = []model.Wait{w}
 			break
 		}
+		f.noteConsent(d)
 		if f.drover(d) || f.surroundings(d) {
 			continue
 		}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/plan"
 )
 
 // restore returns the Restore of the first Observation with the progress of the model.
@@ -12,7 +13,7 @@ func (f *forecaster) restore(now *model.Restore) *model.Restore {
 		return now
 	}
 	r := *f.first.Restore
-	r.Started, r.LossAccepted, r.OtherClusterAccepted, r.FormerNodes = now.Started, now.LossAccepted, now.OtherClusterAccepted || r.OtherClusterAccepted, now.FormerNodes
+	r.Started, r.LossAccepted, r.OtherClusterAccepted, r.FormerNodes = now.Started, now.LossAccepted || r.LossAccepted, now.OtherClusterAccepted || r.OtherClusterAccepted, now.FormerNodes
 	if r.TakenAt.IsZero() {
 		r.TakenAt = now.TakenAt
 	}
@@ -33,4 +34,17 @@ func (f *forecaster) resumesFormerRestore(d model.Decision) (model.Wait, bool) {
 		Rule: d.Rule, Message: fmt.Sprintf("restore %s is not superseded and goes on", name),
 		Blockers: []model.Blocker{{Kind: string(model.RestoreOperation), Name: name, Unblock: "repeat the command after the refusal to see the steps of this restore"}},
 	}, true
+}
+
+// noteConsent records the first wait for a consent.
+func (f *forecaster) noteConsent(d model.Decision) {
+	if d.Rule != plan.AcceptLossBeforeRestore || f.out.Consent != nil {
+		return
+	}
+	w := d.Waits[0]
+	if r := f.first.Restore; r.TakenAt.IsZero() { // the wait names a time of the model
+		w.Message = fmt.Sprintf("restore %s of %s: all changes since the time of the data would be lost", r.Name, r.Source)
+		w.Blockers[0].Unblock = "after the verification, set spec.acceptLossSince to status.snapshot.takenAt, or delete the RKE2Restore"
+	}
+	f.out.Consent = &w
 }

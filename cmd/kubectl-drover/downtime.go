@@ -1,0 +1,45 @@
+package main
+
+import (
+	"context"
+	"time"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/workload"
+)
+
+// defaultCall is the default of --workload-call-timeout.
+const defaultCall = workload.DialTimeout
+
+// briefCall is the time for a request to a workload cluster that is expected to be down.
+const briefCall = 2 * time.Second
+
+// observe returns an Observation. While a restore has stopped the workload cluster, a short
+// timeout replaces the default. A cluster that responds is then observed as usual.
+func (s *session) observe(ctx context.Context, sc *scope.Scope) (model.Observation, error) {
+	timeouts := workload.TimeoutsOf(ctx)
+	if timeouts.Call != defaultCall || !awaitsRestoredServer(sc) {
+		return s.observer.Observe(ctx, sc)
+	}
+	timeouts.Call = briefCall
+	first, err := s.observer.Observe(workload.WithTimeouts(ctx, timeouts), sc)
+	if err != nil || !first.WorkloadObserved() {
+		return first, err
+	}
+	return s.observer.Observe(ctx, sc)
+}
+
+// awaitsRestoredServer reports whether a restore has started whose server has no Node yet.
+func awaitsRestoredServer(sc *scope.Scope) bool {
+	if sc.Operation == nil || sc.ControlPlane.Annotations[controlplanev1.RestoreAnnotation] != sc.Operation.Name {
+		return false
+	}
+	for _, m := range sc.Machines {
+		if m.Annotations[controlplanev1.RestoreAnnotation] == sc.Operation.Name && m.Status.NodeRef.IsDefined() {
+			return false
+		}
+	}
+	return true
+}
