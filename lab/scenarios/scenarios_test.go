@@ -75,7 +75,7 @@ const shortSelection = "short"
 // chosen returns the scenarios that the variable asks for: all when it is empty, the short ones, or those it names.
 func chosen(names string) ([]scenario.Scenario, error) {
 	scenarios := scenario.All()
-	switch names {
+	switch strings.TrimSpace(names) {
 	case "":
 	case shortSelection:
 		scenarios = slices.DeleteFunc(scenarios, func(s scenario.Scenario) bool { return !s.Short })

@@ -1,6 +1,8 @@
 package main
 
 import (
+	"io"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -57,6 +59,17 @@ func TestClusterKey(t *testing.T) {
 	} {
 		if diff := cmp.Diff(want, clusterKey(text)); diff != "" {
 			t.Errorf("%q: %s", text, diff)
+		}
+	}
+}
+
+func TestUnknownCommandFails(t *testing.T) {
+	for _, line := range []string{"compta", "machine kil a", "balancer x", "management x", "scenario rn a", "scenario list x", "completion x"} {
+		root := newRootCommand()
+		root.SetArgs(strings.Fields(line))
+		root.SetOut(io.Discard)
+		if err := root.Execute(); err == nil || !strings.Contains(err.Error(), "unknown command") {
+			t.Errorf("lab %s: got %v, want an unknown command", line, err)
 		}
 	}
 }

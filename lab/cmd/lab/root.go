@@ -27,7 +27,20 @@ func newRootCommand() *cobra.Command {
 	)
 	root.AddCommand(newManagementCommand(&dir))
 	root.AddCommand(scenarioCommands()...)
+	root.InitDefaultCompletionCmd()
+	refuseUnknownCommands(root)
 	return root
+}
+
+// refuseUnknownCommands makes groups of commands check their arguments. cobra answers any argument of a command that
+// can't run with the help and with success.
+func refuseUnknownCommands(c *cobra.Command) {
+	if !c.Runnable() {
+		c.Args, c.RunE = cobra.NoArgs, func(c *cobra.Command, _ []string) error { return c.Help() }
+	}
+	for _, below := range c.Commands() {
+		refuseUnknownCommands(below)
+	}
 }
 
 // newProgress returns a function that prints lines with the seconds since now.
