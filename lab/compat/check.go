@@ -32,8 +32,9 @@ type check struct {
 }
 
 func (r *runner) checkOne(ctx context.Context, s *sample) row {
-	result := row{file: s.path, skipped: s.skipped, objects: len(s.objects), notes: s.notes}
-	if s.skipped != "" {
+	result := row{file: s.path, objects: len(s.objects), notes: s.notes}
+	if s.unreadable != nil {
+		result.fault("failed to read the file: %s", oneLine(s.unreadable.Error()))
 		return result
 	}
 	began := time.Now()

@@ -226,7 +226,7 @@ func (c *completion) find(kind schema.GroupVersionKind, wanted func(*unstructure
 			continue
 		}
 		// A file that is no manifest has no objects.
-		objects, _ := other.objectsFor(c.name, nil)
+		objects, _, _ := other.objectsFor(c.name)
 		if i := slices.IndexFunc(objects, wanted); i >= 0 {
 			c.take(objects[i], other)
 			return true

@@ -99,13 +99,13 @@ func TestTable(t *testing.T) {
 	rows := []row{
 		{file: "a/good.yaml", accepted: 9, objects: 9, controlPlanes: 1, rendered: 1, booted: 1, machines: 3, took: 20 * time.Second},
 		{file: "a/slip.yaml", accepted: 8, objects: 9, notes: []string{strings.Repeat("word ", 40)}},
-		{file: "b/values.yaml", skipped: "it is a template"},
+		{file: "b/values.yaml", notes: []string{"makes no cluster"}},
 	}
 	g := NewWithT(t)
 	var out bytes.Buffer
 	g.Expect(printTable(&out, rows)).To(BeTrue())
 	for _, want := range []string{
-		"\na/\n", "9 of 9    1 of 1    1 of 1  20 s", "\nb/\n", "skipped: it is a template", "2 files, 0 failed, 1 skipped",
+		"\na/\n", "9 of 9    1 of 1    1 of 1  20 s", "\nb/\n", "makes no cluster", "3 files, 0 failed",
 		"17 of 18 objects admitted; 1 of 1 control planes rendered, 1 booted", "0 of 3 Machines replaced",
 	} {
 		g.Expect(out.String()).To(ContainSubstring(want))

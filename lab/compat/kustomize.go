@@ -1,12 +1,14 @@
 package compat
 
 import (
+	"bytes"
+	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"path"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"sigs.k8s.io/kustomize/api/krusty"
 	"sigs.k8s.io/kustomize/api/types"
@@ -48,18 +50,23 @@ func buildFolder(root, file string) (manifest []byte, patches []string, err erro
 }
 
 // loadFile returns a file as a sample, nil if the file is no sample.
-func loadFile(root, file string, entry fs.DirEntry) (s *sample, patches []string, err error) {
+func loadFile(root, file string) (s *sample, patches []string) {
 	switch {
-	case slices.Contains(kustomizations, entry.Name()):
+	case slices.Contains(kustomizations, path.Base(file)):
 		raw, patches, err := buildFolder(root, file)
-		s := newSample(file, raw)
-		if err != nil {
-			s.skipped = "it can't be built: " + oneLine(err.Error())
-		}
-		return s, patches, nil
-	case slices.Contains([]string{".yaml", ".yml"}, path.Ext(file)):
+		return newSample(file, raw, err), patches
+	case slices.Contains([]string{".yaml", ".yml", ".json"}, strings.ToLower(path.Ext(file))):
 		raw, err := os.ReadFile(filepath.Join(root, file))
-		return newSample(file, raw), nil, err
+		if s = newSample(file, raw, err); s.unreadable != nil && isHelmTemplate(root, file) {
+			s.unreadable = errors.New("it is a template of a Helm chart: check the output of `helm template`")
+			s.ignored = !bytes.Contains(s.raw, []byte("RKE2"))
+		}
 	}
-	return nil, nil, nil
+	return s, nil
+}
+
+func isHelmTemplate(root, file string) bool {
+	chart, _, found := strings.Cut("./"+file, "/templates/")
+	_, err := os.Stat(filepath.Join(root, chart, "Chart.yaml"))
+	return found && err == nil
 }

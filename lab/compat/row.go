@@ -8,8 +8,6 @@ import (
 // row is the result for one file.
 type row struct {
 	file string
-	// skipped is the reason why the file was not applied. Empty if the file was applied.
-	skipped string
 	// accepted is the number of objects that were accepted without a change.
 	accepted, objects int
 	// rendered is the number of control planes whose first server has bootstrap data, booted the number of these
@@ -32,10 +30,7 @@ func (r *row) fault(format string, args ...any) {
 
 // verdict returns a short result for the progress output.
 func (r *row) verdict() string {
-	switch {
-	case r.skipped != "":
-		return r.file + ": skipped"
-	case len(r.faults) > 0:
+	if len(r.faults) > 0 {
 		return r.file + ": FAIL " + r.faults[0]
 	}
 	return r.file + ": ok"

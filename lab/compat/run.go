@@ -47,9 +47,9 @@ func Run(ctx context.Context, o Options) (err error) {
 	if err != nil {
 		return err
 	}
-	chosen := slices.DeleteFunc(slices.Clone(samples), func(s *sample) bool { return s.skipped == noneOfOurs || !s.matches(o.Only) })
-	if len(chosen) == 0 {
-		return fmt.Errorf("no samples: no file in %s has an object of RKE2's and a path with %q in it", o.Samples, o.Only)
+	chosen, err := choose(samples, o)
+	if err != nil {
+		return err
 	}
 	dir, err := os.MkdirTemp("", "lab-compat-")
 	if err != nil {
@@ -70,6 +70,20 @@ func Run(ctx context.Context, o Options) (err error) {
 		return fmt.Errorf("not compatible: see FAIL above; logs are kept in %s", logs)
 	}
 	return os.RemoveAll(dir)
+}
+
+// choose returns the samples to check. A folder or part of a path that selects none is an error.
+func choose(samples []*sample, o Options) ([]*sample, error) {
+	samples = slices.DeleteFunc(samples, func(s *sample) bool { return s.ignored || !s.matches(o.Only) })
+	for _, part := range o.Only {
+		if !slices.ContainsFunc(samples, func(s *sample) bool { return s.matches([]string{part}) }) {
+			return nil, fmt.Errorf("no samples: no file in %s has an object of RKE2's and a path with %q in it", o.Samples, part)
+		}
+	}
+	if len(samples) == 0 {
+		return nil, fmt.Errorf("no samples: no YAML or JSON file in %s has an object of RKE2's", o.Samples)
+	}
+	return samples, nil
 }
 
 // runner applies the samples in one laboratory.

@@ -1,13 +1,9 @@
 package compat
 
 import (
-	"bufio"
-	"bytes"
 	"crypto/sha256"
 	"encoding/hex"
-	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
 	"path"
@@ -16,10 +12,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	utiljson "k8s.io/apimachinery/pkg/util/json"
-	utilyaml "k8s.io/apimachinery/pkg/util/yaml"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
-	"sigs.k8s.io/yaml"
 )
 
 // sample is one file of the folder, with its variables substituted.
@@ -36,14 +29,13 @@ type sample struct {
 	added []*unstructured.Unstructured
 	// notes inform the reader.
 	notes []string
-	// skipped is the reason why the file is not applied. Empty if the file is applied.
-	skipped string
+	// ignored is true if the file has no object of RKE2's, like most files of a repository.
+	ignored bool
+	// unreadable is the reason why the file can't be checked, which is a failure.
+	unreadable error
 }
 
-// noneOfOurs is the most common reason to skip a file of a repository.
-const noneOfOurs = "it has no object of RKE2's"
-
-// loadSamples reads all YAML files below dir and builds all kustomizations, sorted by path.
+// loadSamples reads all YAML and JSON files below dir and builds all kustomizations, sorted by path.
 func loadSamples(dir string) ([]*sample, error) {
 	var samples []*sample
 	var patches []string
@@ -57,80 +49,55 @@ func loadSamples(dir string) ([]*sample, error) {
 			}
 			return nil
 		}
-		s, more, err := loadFile(dir, path, entry)
-		if s != nil {
+		if s, more := loadFile(dir, path); s != nil {
 			samples, patches = append(samples, s), append(patches, more...)
 		}
-		return err
+		return nil
 	})
 	if err != nil {
 		return nil, fmt.Errorf("read samples: %w", err)
 	}
 	samples = slices.DeleteFunc(samples, func(s *sample) bool { return slices.Contains(patches, s.path) })
 	for _, s := range samples {
-		if s.skipped != "" {
+		if s.ignored || s.unreadable != nil {
 			continue
 		}
 		complete(s, samples)
 		if !slices.ContainsFunc(append(slices.Clone(s.objects), s.added...), isOurs) {
-			s.skipped = noneOfOurs // a Cluster of another provider's class
+			s.ignored = true // a Cluster of another provider's class
 		}
 	}
 	return samples, nil
 }
 
-func newSample(path string, raw []byte) *sample {
-	s := &sample{path: path, raw: raw, name: sampleName(path)}
-	var err error
-	s.objects, err = s.objectsFor(s.name, &s.notes)
-	switch {
-	case err != nil && bytes.Contains(raw, []byte("kind: RKE2")):
-		s.skipped = "it is no manifest that kubectl could read: " + oneLine(err.Error())
-	case err != nil || !slices.ContainsFunc(s.objects, func(o *unstructured.Unstructured) bool { return isOurs(o) || isTopology(o) }):
-		s.skipped = noneOfOurs
+// newSample returns the sample for the content of a file, or for the failure to read the file.
+func newSample(path string, raw []byte, err error) *sample {
+	s := &sample{path: path, name: sampleName(path)}
+	if err == nil {
+		s.raw, err = asUTF8(raw)
 	}
+	if err == nil {
+		s.objects, s.notes, err = s.objectsFor(s.name)
+	}
+	s.ignored = err == nil && !slices.ContainsFunc(s.objects, func(o *unstructured.Unstructured) bool { return isOurs(o) || isTopology(o) })
+	if i := slices.IndexFunc(s.objects, func(o *unstructured.Unstructured) bool { return o.GetName() == "" }); i >= 0 && !s.ignored {
+		err = fmt.Errorf("a %s has no name", s.objects[i].GetKind())
+	}
+	s.unreadable = err
 	return s
 }
 
 func oneLine(text string) string { return strings.Join(strings.Fields(text), " ") }
 
 // objectsFor returns the objects of the file for a namespace. Namespaces in the file are omitted.
-func (s *sample) objectsFor(namespace string, notes *[]string) ([]*unstructured.Unstructured, error) {
-	var objects []*unstructured.Unstructured
-	reader := utilyaml.NewYAMLReader(bufio.NewReader(bytes.NewReader(substitute(s.raw, namespace))))
-	for number := 1; ; number++ {
-		document, err := reader.Read()
-		if errors.Is(err, io.EOF) {
-			return objects, nil
-		}
-		if err != nil {
-			return nil, err
-		}
-		o := &unstructured.Unstructured{Object: map[string]any{}}
-		content, err := yaml.YAMLToJSON(document)
-		if err == nil {
-			err = utiljson.Unmarshal(content, &o.Object) // keeps whole numbers whole
-		}
-		if err != nil {
-			return nil, fmt.Errorf("document %d: %w", number, err)
-		}
-		if len(o.Object) == 0 {
-			number-- // only comments
-			continue
-		}
-		if o.GetAPIVersion() == "" || o.GetKind() == "" || o.GetKind() == "Namespace" {
-			continue
-		}
-		if o.GetName() == "" {
-			return nil, fmt.Errorf("document %d: the %s has no name", number, o.GetKind())
-		}
-		if err := yaml.UnmarshalStrict(document, &map[string]any{}); err != nil && notes != nil {
-			*notes = append(*notes, fmt.Sprintf("document %d has a key twice; the last one counts, for kubectl too", number))
-		}
+func (s *sample) objectsFor(namespace string) (objects []*unstructured.Unstructured, notes []string, err error) {
+	objects, notes, err = parse(substitute(s.raw, namespace))
+	objects = slices.DeleteFunc(objects, func(o *unstructured.Unstructured) bool { return o.GetKind() == "Namespace" })
+	for _, o := range objects {
 		moveTo(o, namespace)
 		setRelease(o)
-		objects = append(objects, o)
 	}
+	return objects, notes, err
 }
 
 // moveTo moves an object and its references to a namespace.

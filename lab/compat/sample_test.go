@@ -69,7 +69,8 @@ func TestNamesAreLabelsAndDiffer(t *testing.T) {
 func TestSampleIsSubstitutedAndMoved(t *testing.T) {
 	g := NewWithT(t)
 	s := folder(t, map[string]string{"a.yaml": "# a comment alone is no object\n---" + controlPlane})["a.yaml"]
-	g.Expect(s.skipped).To(BeEmpty())
+	g.Expect(s.ignored).To(BeFalse())
+	g.Expect(s.unreadable).NotTo(HaveOccurred())
 	g.Expect(s.objects).To(HaveLen(1))
 	g.Expect(s.objects[0].GetNamespace()).To(Equal(s.name))
 	want := map[string]any{
@@ -109,19 +110,6 @@ spec: {controlPlaneRef: {apiGroup: controlplane.cluster.x-k8s.io, kind: RKE2Cont
 	}
 	alone := folder(t, map[string]string{"a.yaml": controlPlane})["a.yaml"]
 	g.Expect(alone.addedNames()).To(ConsistOf("Cluster a", "StandInCluster a", "StandInMachineTemplate servers", "Secret file", "Secret bucket"))
-}
-
-func TestWhatIsSkipped(t *testing.T) {
-	samples := folder(t, map[string]string{
-		"a.yaml": "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\n", "values.yml": "replicas: 3\n", "empty.yaml": "# nothing\n",
-		"chart.yaml": "kind: RKE2ControlPlane\n{{- if .Values.a }}\n  a: b: c\n", "README.md": "no YAML", ".git/x.yaml": "a: b",
-	})
-	g := NewWithT(t)
-	g.Expect(samples).To(HaveLen(4))
-	for _, path := range []string{"a.yaml", "values.yml", "empty.yaml"} {
-		g.Expect(samples[path].skipped).To(Equal(noneOfOurs), path)
-	}
-	g.Expect(samples["chart.yaml"].skipped).To(ContainSubstring("no manifest that kubectl could read"))
 }
 
 func TestKustomizationIsBuiltAndItsPatchesAreNotAppliedAlone(t *testing.T) {

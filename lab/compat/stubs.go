@@ -39,7 +39,7 @@ func stubKinds(samples []*sample, served meta.RESTMapper) stubs {
 		}
 	}
 	for _, s := range samples {
-		if s.skipped != "" {
+		if s.unreadable != nil {
 			continue
 		}
 		for _, o := range slices.Concat(s.objects, s.added) {

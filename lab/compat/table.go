@@ -64,9 +64,6 @@ func (t *table) row(r *row) {
 	}
 	admitted, rendered, booted, took := share(r.accepted, r.objects), share(r.rendered, r.controlPlanes), share(r.booted, r.controlPlanes),
 		fmt.Sprintf("%.0f s", r.took.Seconds())
-	if r.skipped != "" {
-		took, notes = "–", t.wrap("skipped: "+r.skipped)
-	}
 	if len(notes) == 0 {
 		notes = []string{""}
 	}
@@ -104,13 +101,9 @@ func (t *table) wrap(text string) []string {
 
 // sum prints the summary, and reports whether all files work.
 func (t *table) sum(rows []row) bool {
-	total, failed, skipped := row{}, 0, 0
+	total, failed := row{}, 0
 	for i := range rows {
 		r := &rows[i]
-		if r.skipped != "" {
-			skipped++
-			continue
-		}
 		if len(r.faults) > 0 {
 			failed++
 		}
@@ -123,7 +116,7 @@ func (t *table) sum(rows []row) bool {
 	t.line("RENDERED  control planes whose first server got its bootstrap data.")
 	t.line("BOOTED    first servers that booted from these data in a machine of the laboratory.")
 	t.line("")
-	t.line("%s, %d failed, %d skipped", count(len(rows)-skipped, "file"), failed, skipped)
+	t.line("%s, %d failed", count(len(rows), "file"), failed)
 	t.line("%d of %d objects admitted; %d of %d control planes rendered, %d booted", total.accepted, total.objects, total.rendered, total.controlPlanes, total.booted)
 	t.line("%d of %d Machines replaced when the files were applied again, also as %s", total.replaced, total.machines, oldVersion)
 	return failed == 0
