@@ -9,6 +9,7 @@ import (
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/input/address"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/report"
 )
@@ -79,14 +80,14 @@ func (r registration) hasServer() bool {
 // certified reports whether the certificate of a server contains the name that nodes use with this method. The
 // certificate always contains the endpoint and the addresses of the server.
 func (r registration) certified(server *clusterv1.Machine, wanted desired.Registration) bool {
-	if wanted.Method != controlplanev1.RegistrationAddress || wanted.Address == r.Cluster.Spec.ControlPlaneEndpoint.Host {
+	if wanted.Method != controlplanev1.RegistrationAddress || wanted.Address == address.Bare(r.Cluster.Spec.ControlPlaneEndpoint.Host) {
 		return true
 	}
 	if recorded, _ := desired.RecordedRegistration(server); recorded == wanted {
 		return true
 	}
 	config, known := desired.RecordedServerConfig(server)
-	return known && slices.Contains(config.TLSSan, wanted.Address)
+	return known && slices.Contains(address.BareAll(config.TLSSan), wanted.Address)
 }
 
 // through returns the host for a method. If the host is the address of a server, the server must be in the list of the
@@ -95,7 +96,7 @@ func (r registration) certified(server *clusterv1.Machine, wanted desired.Regist
 func (r registration) through(method desired.Registration) (string, error) {
 	switch method.Method {
 	case controlplanev1.RegistrationControlPlaneEndpoint:
-		if host := r.Cluster.Spec.ControlPlaneEndpoint.Host; host != "" {
+		if host := address.Bare(r.Cluster.Spec.ControlPlaneEndpoint.Host); host != "" {
 			return host, nil
 		}
 		return "", WaitFor(bootstrapv1.DataSecretNotAvailableReason,

@@ -9,6 +9,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
+	"github.com/drover-project/drover/internal/input/address"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/operation"
 )
@@ -61,9 +62,9 @@ func (t *Target) IsServer() bool {
 }
 
 // hasAddress reports whether the Machine has an address.
-func (t *Target) hasAddress(address string) bool {
+func (t *Target) hasAddress(host string) bool {
 	return t.Machine != nil && slices.ContainsFunc(t.Machine.Status.Addresses, func(a clusterv1.MachineAddress) bool {
-		return a.Address == address
+		return address.Bare(a.Address) == address.Bare(host)
 	})
 }
 

@@ -9,6 +9,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/input/address"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/version"
@@ -82,7 +83,7 @@ func cluster(s *scope.Scope, at time.Time) model.Cluster {
 		out.BootstrapData = unhealthy(fmt.Sprintf("spec.version %q: %v", s.ControlPlane.Spec.Version, err), at)
 	}
 	if c.Spec.ControlPlaneEndpoint.IsValid() {
-		out.Endpoint = c.Spec.ControlPlaneEndpoint.String()
+		out.Endpoint = address.WithPort(c.Spec.ControlPlaneEndpoint.Host, int(c.Spec.ControlPlaneEndpoint.Port))
 	}
 	for _, domain := range c.Status.FailureDomains {
 		if ptr.Deref(domain.ControlPlane, false) {

@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/cluster-api/util/conditions"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/input/address"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
@@ -41,7 +42,7 @@ func (o *Observer) machine(s *scope.Scope, m *clusterv1.Machine, w workloadView)
 	out.Paused, out.Restored = annotations.HasPaused(m), restore.IsRestored(s, m)
 	_, out.DeletionPriority = m.Annotations[clusterv1.DeleteMachineAnnotation]
 	for _, a := range m.Status.Addresses {
-		out.Addresses = append(out.Addresses, a.Address)
+		out.Addresses = append(out.Addresses, address.Bare(a.Address))
 	}
 	out.Unhealthy, out.RemediationFor = remediationRequest(m), remediation(desired.RemediationFor(m))
 	hooks(m, &out)

@@ -7,6 +7,7 @@ import (
 	"fmt"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
+	"github.com/drover-project/drover/internal/input/address"
 )
 
 // Bootstrap returns the bootstrap data of one machine. The error has the type Problems if settings can't be rendered.
@@ -20,6 +21,7 @@ func Bootstrap(in Input) (Output, error) {
 
 func bootstrap(in *Input) (Output, error) {
 	in.found = &findings{}
+	in.readAddresses()
 	warnWithoutEffect(in)
 	warnAboutS3Keys(in)
 	checkS3Release(in)
@@ -45,6 +47,13 @@ func bootstrap(in *Input) (Output, error) {
 	}
 	out.Warnings = in.found.warnings
 	return out, nil
+}
+
+// readAddresses brings IPv6 addresses, which may have brackets, into the form that RKE2 needs.
+func (in *Input) readAddresses() {
+	in.Server, in.Config.AgentConfig = address.InServer(in.Server), address.InAgent(in.Config.AgentConfig)
+	in.Cluster.EndpointHost, in.Cluster.RegistrationHost = address.Bare(in.Cluster.EndpointHost), address.Bare(in.Cluster.RegistrationHost)
+	in.JoinAddress, in.DirectAddresses = address.Bare(in.JoinAddress), address.BareAll(in.DirectAddresses)
 }
 
 // check validates that the input contains everything that the role requires, and nothing that the machine must not

@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/cluster-api/util/conditions"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/input/address"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/version"
 )
@@ -124,9 +125,9 @@ func (r reporter) summary(of, kind, notReason, unknownReason, reason string) met
 func (r reporter) serverAddresses() []string {
 	switch method := r.ControlPlane.Spec.RegistrationMethodOrDefault(); method {
 	case controlplanev1.RegistrationControlPlaneEndpoint:
-		return listOf(r.Cluster.Spec.ControlPlaneEndpoint.Host)
+		return listOf(address.Bare(r.Cluster.Spec.ControlPlaneEndpoint.Host))
 	case controlplanev1.RegistrationAddress:
-		return listOf(r.ControlPlane.Spec.RegistrationAddress)
+		return listOf(address.Bare(r.ControlPlane.Spec.RegistrationAddress))
 	default:
 		return r.machineAddresses(method)
 	}
@@ -216,7 +217,7 @@ func AddressFor(m *clusterv1.Machine, method controlplanev1.RegistrationMethod) 
 func addressOf(m *clusterv1.Machine, kind clusterv1.MachineAddressType) string {
 	for _, a := range m.Status.Addresses {
 		if a.Type == kind {
-			return a.Address
+			return address.Bare(a.Address)
 		}
 	}
 	return ""

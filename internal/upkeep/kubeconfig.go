@@ -19,6 +19,7 @@ import (
 	"sigs.k8s.io/cluster-api/util/kubeconfig"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/drover-project/drover/internal/input/address"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/management/secrets"
@@ -178,5 +179,6 @@ func firstCertificateEqual(a, b []byte) bool {
 }
 
 func endpointURL(cluster *clusterv1.Cluster) string {
-	return "https://" + cluster.Spec.ControlPlaneEndpoint.String()
+	endpoint := cluster.Spec.ControlPlaneEndpoint
+	return "https://" + address.WithPort(endpoint.Host, int(endpoint.Port))
 }

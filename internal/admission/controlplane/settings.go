@@ -12,6 +12,7 @@ import (
 	"github.com/drover-project/drover/internal/admission/bootstrap"
 	"github.com/drover-project/drover/internal/admission/finding"
 	"github.com/drover-project/drover/internal/admission/reference"
+	"github.com/drover-project/drover/internal/input/address"
 	"github.com/drover-project/drover/internal/render"
 	"github.com/drover-project/drover/internal/version"
 )
@@ -105,11 +106,11 @@ func (s *settings) registration(l *finding.List, path *field.Path) {
 		return
 	}
 	at := path.Child("registrationAddress")
-	switch address := s.registrationAddress; {
-	case address == "":
+	switch host := s.registrationAddress; {
+	case host == "":
 		l.Refuse(field.Required(at, registrationAddressRequired))
-	case !bootstrap.IsHost(address):
-		l.Refuse(field.Invalid(at, address, "not a valid host: use a host name or an address without a scheme and a port; nodes join through port 9345"))
+	case !bootstrap.IsHost(address.Bare(host)):
+		l.Refuse(field.Invalid(at, host, "not a valid host: use a host name or an address without a scheme and a port; nodes join through port 9345"))
 	}
 }
 

@@ -14,6 +14,7 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/backup/bucket"
+	"github.com/drover-project/drover/internal/input/address"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/secrets"
 )
@@ -69,7 +70,7 @@ func (s Storage) Settings(ctx context.Context, namespace string, s3 *controlplan
 	skip := !ptr.Deref(s3.EnforceSSLVerify, true)
 	data := map[string][]byte{"etcd-s3-skip-ssl-verify": []byte(strconv.FormatBool(skip))}
 	for key, value := range map[string]string{
-		"etcd-s3-endpoint": s3.Endpoint, "etcd-s3-bucket": s3.Bucket, "etcd-s3-region": s3.Region, "etcd-s3-folder": s3.Folder,
+		"etcd-s3-endpoint": address.InURL(s3.Endpoint), "etcd-s3-bucket": s3.Bucket, "etcd-s3-region": s3.Region, "etcd-s3-folder": s3.Folder,
 		"etcd-s3-bucket-lookup-type": s3.BucketLookupType, "etcd-s3-proxy": s3.Proxy,
 	} {
 		if value != "" {

@@ -13,6 +13,7 @@ import (
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/input/address"
 )
 
 // Adopted reports whether another provider created the first server of the
@@ -52,6 +53,7 @@ func normalized(spec bootstrapv1.RKE2ConfigSpec) bootstrapv1.RKE2ConfigSpec {
 	if !ptr.Deref(s.GzipUserData, false) {
 		s.GzipUserData = nil
 	}
+	s.AgentConfig = address.InAgent(s.AgentConfig)
 	s.AgentConfig.AdditionalUserData.Data = normalizedUserData(s.AgentConfig.AdditionalUserData.Data)
 	return s
 }

@@ -12,6 +12,7 @@ import (
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/input/address"
 )
 
 // Outdated returns the differences between a Machine and the spec of the control
@@ -52,7 +53,7 @@ func serverConfigDiffers(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machi
 	if !known {
 		return ""
 	}
-	fields := differingFields(ServerConfig(cp, recorded), ServerConfig(cp, cp.Spec.ServerConfig))
+	fields := differingFields(address.InServer(ServerConfig(cp, recorded)), address.InServer(ServerConfig(cp, cp.Spec.ServerConfig)))
 	if len(fields) == 0 {
 		return ""
 	}

@@ -7,6 +7,7 @@ import (
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/input/address"
 )
 
 // Registration is how nodes find the servers that they join: the registration of
@@ -33,7 +34,7 @@ type Registration struct {
 func RegistrationOf(cp *controlplanev1.RKE2ControlPlane) Registration {
 	r := Registration{Method: cp.Spec.RegistrationMethodOrDefault()}
 	if r.Method == controlplanev1.RegistrationAddress {
-		r.Address = cp.Spec.RegistrationAddress
+		r.Address = address.Bare(cp.Spec.RegistrationAddress)
 	}
 	return r
 }
@@ -46,8 +47,8 @@ func RecordedRegistration(m *clusterv1.Machine) (Registration, bool) {
 	if text == "" {
 		return Registration{}, false
 	}
-	method, address, _ := strings.Cut(text, "=")
-	return Registration{Method: controlplanev1.RegistrationMethod(method), Address: address}, true
+	method, host, _ := strings.Cut(text, "=")
+	return Registration{Method: controlplanev1.RegistrationMethod(method), Address: address.Bare(host)}, true
 }
 
 // String returns the value of the annotation.

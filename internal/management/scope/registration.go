@@ -1,10 +1,8 @@
 package scope
 
 import (
-	"net"
-	"strconv"
-
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/input/address"
 )
 
 // RegistrationPort is the port of RKE2's supervisor, which nodes join through.
@@ -30,7 +28,7 @@ func (s *Scope) RegistrationHosts() []string {
 func (s *Scope) RegistrationAddresses() []string {
 	var out []string
 	for _, host := range s.RegistrationHosts() {
-		out = append(out, net.JoinHostPort(host, strconv.Itoa(RegistrationPort)))
+		out = append(out, address.WithPort(host, RegistrationPort))
 	}
 	return out
 }
@@ -39,5 +37,5 @@ func nonEmpty(host string) []string {
 	if host == "" {
 		return nil
 	}
-	return []string{host}
+	return []string{address.Bare(host)}
 }

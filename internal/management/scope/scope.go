@@ -15,6 +15,7 @@ import (
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/input/address"
 	"github.com/drover-project/drover/internal/operation"
 )
 
@@ -196,8 +197,8 @@ func (s *Scope) AddressesOf(node string) []string {
 		}
 		for _, kind := range []clusterv1.MachineAddressType{clusterv1.MachineInternalIP, clusterv1.MachineExternalIP} {
 			for _, a := range m.Status.Addresses {
-				if a.Type == kind && a.Address != "" && !slices.Contains(out, a.Address) {
-					out = append(out, a.Address)
+				if host := address.Bare(a.Address); a.Type == kind && host != "" && !slices.Contains(out, host) {
+					out = append(out, host)
 				}
 			}
 		}

@@ -9,6 +9,7 @@ import (
 	"sigs.k8s.io/cluster-api/util/collections"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/input/address"
 )
 
 // Servers returns all servers that may run an etcd member: the Machines, and the
@@ -21,7 +22,7 @@ func Servers(machines collections.Machines, nodes map[string]*corev1.Node) []Ser
 		_, held := m.Annotations[controlplanev1.PreTerminateHookCleanupAnnotation]
 		server := Server{Machine: name, Node: m.Status.NodeRef.Name, Gone: true, HostDeletionPending: !m.DeletionTimestamp.IsZero() && !held}
 		for _, a := range m.Status.Addresses {
-			server.Addresses = append(server.Addresses, a.Address)
+			server.Addresses = append(server.Addresses, address.Bare(a.Address))
 		}
 		if node := NodeOf(m, nodes); node != nil {
 			server.Node, server.MemberName, server.Gone = node.Name, memberName(node), false

@@ -12,11 +12,11 @@ import (
 	"io"
 	"net"
 	"net/http"
-	"strconv"
 	"time"
 
 	"go.etcd.io/etcd/api/v3/etcdserverpb"
 
+	"github.com/drover-project/drover/internal/input/address"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/workload"
@@ -27,8 +27,8 @@ import (
 const maxBytes = 1 << 20
 
 // URL returns the URL of a server's supervisor.
-func URL(address string) string {
-	return "https://" + net.JoinHostPort(address, strconv.Itoa(scope.RegistrationPort))
+func URL(host string) string {
+	return "https://" + address.WithPort(host, scope.RegistrationPort)
 }
 
 // Ping checks whether the supervisor at a URL responds. The request needs no
