@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
+	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/apimachinery/pkg/api/apitesting/fuzzer"
 	metafuzzer "k8s.io/apimachinery/pkg/apis/meta/fuzzer"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -156,6 +157,9 @@ func likelyValues(serializer.CodecFactory) []any {
 				ref.Kind = oneOf(c, "", "DockerMachineTemplate")
 				ref.Name = oneOf(c, "", "servers")
 			}
+		},
+		func(value *apiextensionsv1.JSON, c randfill.Continue) {
+			value.Raw = []byte(oneOf(c, `"a"`, `""`, `false`, `7`, `[]`, `["a",1]`))
 		},
 		func(d *metav1.Duration, c randfill.Continue) {
 			c.FillNoCustom(d)

@@ -26,6 +26,10 @@ func agentFields() []Field {
 		key("protectKernelDefaults", "protect-kernel-defaults"), key("systemDefaultRegistry", "system-default-registry"),
 		key("enableContainerdSElinux", "selinux"), key("kubeletPath", "kubelet-path"), key("runtimeImage", "runtime-image"),
 		key("loadBalancerPort", "lb-server-port"), key("kubelet.extraArgs", "kubelet-arg"),
+		{
+			Path: extraConfigField, Roles: everyNode, Elsewhere: "keys of config.yaml that have no field",
+			Note: "see [RKE2 settings](../settings.md)", Tests: []string{"TestExtraConfig", "TestExtraConfigFindings"},
+		},
 	}
 	fields = append(fields, kubeletFields()...)
 	fields = append(fields, componentFields("agentConfig.kubeProxy", "kube-proxy", "kube-proxy-arg", everyNode)...)

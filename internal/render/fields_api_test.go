@@ -19,7 +19,9 @@ import (
 )
 
 // wholeTypes are types whose fields are not set separately.
-var wholeTypes = []reflect.Type{reflect.TypeFor[corev1.ObjectReference](), reflect.TypeFor[bootstrapv1.FileSourceRef]()}
+var wholeTypes = []reflect.Type{
+	reflect.TypeFor[corev1.ObjectReference](), reflect.TypeFor[bootstrapv1.FileSourceRef](), reflect.TypeFor[extraConfig](),
+}
 
 // apiFields returns the paths of all fields of the two specs.
 func apiFields() []string {

@@ -22,6 +22,7 @@ var samples = map[string]any{
 	"files[].path":                          samplePath,
 	"files[].permissions":                   "0600",
 	"files[].encoding":                      bootstrapv1.Base64,
+	"agentConfig.extraConfig":               extraConfig{"debug": {Raw: []byte("true")}},
 	"agentConfig.dataDir":                   "/sample",
 	"agentConfig.cisProfile":                bootstrapv1.CIS,
 	"agentConfig.format":                    bootstrapv1.CloudConfig,

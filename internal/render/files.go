@@ -65,6 +65,7 @@ func machineFiles(in *Input) ([]file, error) {
 func ownFiles(in *Input) ([]file, error) {
 	settings := nodeSettings(in)
 	checkSettings(in, settings)
+	settings.addExtra(in)
 	config, err := marshalFile(configPath, settings)
 	if err != nil {
 		return nil, err

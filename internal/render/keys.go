@@ -1,9 +1,9 @@
 package render
 
 import (
+	"cmp"
 	"fmt"
 	"path"
-	"slices"
 	"strconv"
 	"time"
 
@@ -147,10 +147,5 @@ func (k keyKind) fits(value any) bool {
 
 // sourceOf returns the API field or other source of a key.
 func sourceOf(name string) string {
-	for _, f := range append(Fields(), OtherSources()...) {
-		if slices.Contains(f.Keys, name) {
-			return f.Path
-		}
-	}
-	return configPath
+	return cmp.Or(fieldOf(name, false), configPath)
 }

@@ -15,6 +15,17 @@ var sinceRelease = map[string][]release{
 	"helm-controller-arg":        {{33, 13, 2}, {34, 10, 1}, {35, 7, 1}, {36, 3, 1}, {37, 0, 1}},
 	"prime":                      {{32, 13, 2}, {33, 10, 1}, {34, 6, 1}, {35, 3, 1}, {36, 0, 1}},
 	"write-kubeconfig-name":      {{36, 4, 1}},
+
+	"etcd-snapshot-reconcile-interval":       {{30, 11, 1}, {31, 7, 1}, {32, 3, 1}, {33, 0, 1}},
+	"node-external-dns":                      {{30, 9, 1}, {31, 5, 1}, {32, 0, 1}},
+	"node-internal-dns":                      {{30, 9, 1}, {31, 5, 1}, {32, 0, 1}},
+	"node-name-from-cloud-provider-metadata": {{30, 7, 1}, {31, 3, 1}, {32, 0, 1}},
+	"nonroot-devices":                        {{30, 7, 1}, {31, 3, 1}, {32, 0, 1}},
+}
+
+// shortKeys contains the short names of keys, which RKE2 also accepts in config.yaml.
+var shortKeys = map[string]string{
+	"c": "config", "d": "data-dir", "i": "node-ip", "l": "log", "o": "write-kubeconfig", "s": "server", "t": "token",
 }
 
 func makeKeyTable() map[string]key {
@@ -32,7 +43,7 @@ func makeKeyTable() map[string]key {
 
 	add(textKey, false, nodeTexts)
 	add(flagKey, false, nodeFlags)
-	add(numberKey, false, []string{"lb-server-port"})
+	add(numberKey, false, []string{"lb-server-port", "v"})
 	add(listKey, false, nodeLists)
 	for _, component := range []string{
 		"kube-apiserver", "kube-scheduler", "kube-controller-manager", "kube-proxy", "etcd", "cloud-controller-manager",
@@ -59,7 +70,7 @@ var (
 		"cluster-reset", "disable-apiserver", "disable-cloud-controller", "disable-controller-manager", "disable-etcd",
 		"disable-kube-proxy", "disable-scheduler", "embedded-registry", "enable-servicelb", "etcd-disable-snapshots",
 		"etcd-expose-metrics", "etcd-s3", "etcd-s3-insecure", "etcd-s3-skip-ssl-verify", "etcd-snapshot-compress",
-		"prime", "supervisor-metrics", "tls-san-security",
+		"prime", "supervisor-metrics", "tls-san-security", "disable-agent", "secrets-encryption",
 	}
 	serverLists = []string{
 		"cluster-cidr", "cluster-dns", "cni", "disable", "etcd-arg", "helm-controller-arg", "ingress-controller",
@@ -75,11 +86,11 @@ var (
 		"container-runtime-endpoint", "data-dir", "default-runtime", "image-credential-provider-bin-dir",
 		"image-credential-provider-config", "kubelet-path", "node-name", "pause-image",
 		"pod-security-admission-config-file", "private-registry", "profile", "resolv-conf", "runtime-image", "server",
-		"snapshotter", "system-default-registry", "token", "token-file",
+		"snapshotter", "system-default-registry", "token", "token-file", "log", "vmodule",
 	}
 	nodeFlags = []string{
 		"debug", "disable-default-registry-endpoint", "enable-pprof", "node-name-from-cloud-provider-metadata",
-		"nonroot-devices", "protect-kernel-defaults", "selinux", "with-node-id",
+		"nonroot-devices", "protect-kernel-defaults", "selinux", "with-node-id", "alsologtostderr",
 	}
 	nodeLists = []string{
 		"airgap-extra-registry", "control-plane-probe-configuration", "control-plane-resource-limits",

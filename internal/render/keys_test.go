@@ -109,6 +109,7 @@ func TestProfile(t *testing.T) {
 	}{
 		{36, "cis", "cis", ""}, {36, "cis-1.23", "cis", ""}, {30, "cis-1.23", "cis-1.23", ""}, {24, "cis-1.6", "cis-1.6", ""},
 		{36, "cis-1.6", "", `agentConfig.cisProfile: RKE2 v1.36.3+rke2r1 does not support the profile "cis-1.6": use "cis"`},
+		{36, "etcd", "etcd", ""}, {31, "etcd", "", `does not support the profile "etcd": use v1.31.10+rke2r1 or later`},
 		{37, "cis-1.5", "", `does not support the profile "cis-1.5"`},
 	} {
 		in := worker()

@@ -14,9 +14,16 @@ func profile(in *Input) string {
 	return string(chosen)
 }
 
-// checkProfile rejects profiles for Kubernetes before 1.25, because later releases of RKE2 do not start with them.
+// etcdProfile contains the first releases with the profile etcd (github.com/rancher/rke2: pkg/cli/cmds/profile_linux.go).
+var etcdProfile = key{since: []release{{30, 14, 1}, {31, 10, 1}, {32, 6, 1}, {33, 2, 1}}}
+
+// checkProfile rejects profiles with which the release does not start: the profiles for Kubernetes before 1.25 in later
+// releases, and the profile etcd in earlier releases.
 func checkProfile(in *Input) {
 	chosen := in.Config.AgentConfig.CISProfile
+	if first, ok := etcdProfile.startsAt(in.Version); chosen == bootstrapv1.EtcdProfile && !ok && !in.Version.IsZero() {
+		in.refuse("agentConfig.cisProfile", "RKE2 %s does not support the profile %q: use %s or later", in.Version, chosen, first)
+	}
 	if chosen != bootstrapv1.CIS15 && chosen != bootstrapv1.CIS16 || in.Version.IsZero() || in.Version.Major == 1 && in.Version.Minor < 25 {
 		return
 	}

@@ -1,6 +1,9 @@
 package v1beta2
 
-import corev1 "k8s.io/api/core/v1"
+import (
+	corev1 "k8s.io/api/core/v1"
+	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+)
 
 // Format is the format of the bootstrap data.
 // +kubebuilder:validation:Enum=cloud-config;ignition
@@ -14,7 +17,7 @@ const (
 )
 
 // CISProfile is a hardening profile that RKE2 validates a node against.
-// +kubebuilder:validation:Enum=cis;cis-1.23;cis-1.5;cis-1.6
+// +kubebuilder:validation:Enum=cis;cis-1.23;cis-1.5;cis-1.6;etcd
 type CISProfile string
 
 const (
@@ -26,6 +29,8 @@ const (
 	CIS15 CISProfile = "cis-1.5"
 	// CIS16 is a profile for Kubernetes before 1.25.
 	CIS16 CISProfile = "cis-1.6"
+	// EtcdProfile runs etcd as the user etcd, without the other settings of the profile "cis".
+	EtcdProfile CISProfile = "etcd"
 )
 
 // RKE2AgentConfig holds the settings of every RKE2 node. Most fields map to a key of /etc/rancher/rke2/config.yaml,
@@ -118,6 +123,13 @@ type RKE2AgentConfig struct {
 	// loadBalancerPort is the local port of RKE2's client load balancer for the supervisor (lb-server-port).
 	// +optional
 	LoadBalancerPort int `json:"loadBalancerPort,omitempty"`
+
+	// extraConfig are keys of config.yaml that have no field of their own, such as node-ip. A value is a string, a
+	// boolean, a number or a list, with at most 16 KiB. A key with a plus at the end, such as kubelet-arg+, appends to a
+	// list. Keys that have a field, and keys that Drover manages, are refused. An unknown key gets a warning.
+	// +optional
+	// +kubebuilder:validation:MaxProperties=128
+	ExtraConfig map[string]apiextensionsv1.JSON `json:"extraConfig,omitempty"`
 
 	// airGapped installs RKE2 from artifacts on the machine (/opt/rke2-artifacts, /opt/install.sh) instead of from the
 	// network.

@@ -7,7 +7,7 @@ import (
 )
 
 // CNI is a network plugin that is packaged with RKE2.
-// +kubebuilder:validation:Enum=none;calico;canal;cilium
+// +kubebuilder:validation:Enum=none;calico;canal;cilium;flannel
 type CNI string
 
 const (
@@ -19,6 +19,8 @@ const (
 	Canal CNI = "canal"
 	// Cilium installs Cilium.
 	Cilium CNI = "cilium"
+	// Flannel installs Flannel.
+	Flannel CNI = "flannel"
 )
 
 // DisabledKubernetesComponent is a Kubernetes component that can be disabled.
@@ -35,7 +37,7 @@ const (
 )
 
 // DisabledPluginComponent is a packaged chart that can be disabled.
-// +kubebuilder:validation:Enum=rke2-coredns;rke2-ingress-nginx;rke2-metrics-server;rke2-snapshot-controller;rke2-snapshot-controller-crd;rke2-snapshot-validation-webhook;rke2-traefik;rke2-traefik-crd
+// +kubebuilder:validation:Enum=rke2-coredns;rke2-ingress-nginx;rke2-metrics-server;rke2-snapshot-controller;rke2-snapshot-controller-crd;rke2-snapshot-validation-webhook;rke2-traefik;rke2-traefik-crd;rke2-runtimeclasses;rke2-security-responder;rancher-vsphere-cpi;rancher-vsphere-csi;harvester-cloud-provider;harvester-csi-driver;rke2-ovirt-csi-driver
 type DisabledPluginComponent string
 
 // IngressController is an ingress controller that is packaged with RKE2.

@@ -123,6 +123,7 @@ spec:
                             - cis-1.23
                             - cis-1.5
                             - cis-1.6
+                            - etcd
                             type: string
                           containerRuntimeEndpoint:
                             description: containerRuntimeEndpoint is the CRI socket
@@ -136,6 +137,15 @@ spec:
                             description: enableContainerdSElinux enables SELinux in
                               containerd (selinux).
                             type: boolean
+                          extraConfig:
+                            additionalProperties:
+                              x-kubernetes-preserve-unknown-fields: true
+                            description: |-
+                              extraConfig are keys of config.yaml that have no field of their own, such as node-ip. A value is a string, a
+                              boolean, a number or a list, with at most 16 KiB. A key with a plus at the end, such as kubelet-arg+, appends to a
+                              list. Keys that have a field, and keys that Drover manages, are refused. An unknown key gets a warning.
+                            maxProperties: 128
+                            type: object
                           format:
                             description: format is the format of the bootstrap data.
                               Defaults to cloud-config.
@@ -780,6 +790,7 @@ spec:
                             - cis-1.23
                             - cis-1.5
                             - cis-1.6
+                            - etcd
                             type: string
                           containerRuntimeEndpoint:
                             description: containerRuntimeEndpoint is the CRI socket
@@ -793,6 +804,15 @@ spec:
                             description: enableContainerdSElinux enables SELinux in
                               containerd (selinux).
                             type: boolean
+                          extraConfig:
+                            additionalProperties:
+                              x-kubernetes-preserve-unknown-fields: true
+                            description: |-
+                              extraConfig are keys of config.yaml that have no field of their own, such as node-ip. A value is a string, a
+                              boolean, a number or a list, with at most 16 KiB. A key with a plus at the end, such as kubelet-arg+, appends to a
+                              list. Keys that have a field, and keys that Drover manages, are refused. An unknown key gets a warning.
+                            maxProperties: 128
+                            type: object
                           format:
                             description: format is the format of the bootstrap data.
                               Defaults to cloud-config.

@@ -126,6 +126,7 @@ spec:
                             - cis-1.23
                             - cis-1.5
                             - cis-1.6
+                            - etcd
                             type: string
                           containerRuntimeEndpoint:
                             description: containerRuntimeEndpoint is the CRI socket
@@ -139,6 +140,15 @@ spec:
                             description: enableContainerdSElinux enables SELinux in
                               containerd (selinux).
                             type: boolean
+                          extraConfig:
+                            additionalProperties:
+                              x-kubernetes-preserve-unknown-fields: true
+                            description: |-
+                              extraConfig are keys of config.yaml that have no field of their own, such as node-ip. A value is a string, a
+                              boolean, a number or a list, with at most 16 KiB. A key with a plus at the end, such as kubelet-arg+, appends to a
+                              list. Keys that have a field, and keys that Drover manages, are refused. An unknown key gets a warning.
+                            maxProperties: 128
+                            type: object
                           format:
                             description: format is the format of the bootstrap data.
                               Defaults to cloud-config.
@@ -1257,6 +1267,7 @@ spec:
                             - calico
                             - canal
                             - cilium
+                            - flannel
                             type: string
                           cniMultusEnable:
                             description: cniMultusEnable installs Multus in addition
@@ -1293,6 +1304,13 @@ spec:
                                   - rke2-snapshot-validation-webhook
                                   - rke2-traefik
                                   - rke2-traefik-crd
+                                  - rke2-runtimeclasses
+                                  - rke2-security-responder
+                                  - rancher-vsphere-cpi
+                                  - rancher-vsphere-csi
+                                  - harvester-cloud-provider
+                                  - harvester-csi-driver
+                                  - rke2-ovirt-csi-driver
                                   type: string
                                 type: array
                             type: object
@@ -2212,6 +2230,7 @@ spec:
                             - cis-1.23
                             - cis-1.5
                             - cis-1.6
+                            - etcd
                             type: string
                           containerRuntimeEndpoint:
                             description: containerRuntimeEndpoint is the CRI socket
@@ -2225,6 +2244,15 @@ spec:
                             description: enableContainerdSElinux enables SELinux in
                               containerd (selinux).
                             type: boolean
+                          extraConfig:
+                            additionalProperties:
+                              x-kubernetes-preserve-unknown-fields: true
+                            description: |-
+                              extraConfig are keys of config.yaml that have no field of their own, such as node-ip. A value is a string, a
+                              boolean, a number or a list, with at most 16 KiB. A key with a plus at the end, such as kubelet-arg+, appends to a
+                              list. Keys that have a field, and keys that Drover manages, are refused. An unknown key gets a warning.
+                            maxProperties: 128
+                            type: object
                           format:
                             description: format is the format of the bootstrap data.
                               Defaults to cloud-config.
@@ -3295,6 +3323,7 @@ spec:
                             - calico
                             - canal
                             - cilium
+                            - flannel
                             type: string
                           cniMultusEnable:
                             description: cniMultusEnable installs Multus in addition
@@ -3331,6 +3360,13 @@ spec:
                                   - rke2-snapshot-validation-webhook
                                   - rke2-traefik
                                   - rke2-traefik-crd
+                                  - rke2-runtimeclasses
+                                  - rke2-security-responder
+                                  - rancher-vsphere-cpi
+                                  - rancher-vsphere-csi
+                                  - harvester-cloud-provider
+                                  - harvester-csi-driver
+                                  - rke2-ovirt-csi-driver
                                   type: string
                                 type: array
                             type: object

@@ -1,8 +1,12 @@
 package controlplane
 
 import (
+	"cmp"
+	"encoding/json"
 	"fmt"
 	"slices"
+	"strconv"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/validation/field"
@@ -21,9 +25,13 @@ type agreement struct {
 	value string
 }
 
+func (a agreement) changedFrom(was string) *field.Error {
+	return field.Invalid(a.path, a.value, fmt.Sprintf("%s must be equal on all servers of a cluster, so a rollout can't change the value: "+
+		"restore %q, or create a new cluster", a.key, was))
+}
+
 // agreements returns these settings. Settings from the Cluster (cluster-cidr,
-// service-cidr), and settings without a field (agent-token,
-// egress-selector-mode), can't be changed here.
+// service-cidr), and agent-token, can't be changed here.
 func agreements(cp *controlplanev1.RKE2ControlPlane) []agreement {
 	s, path := &cp.Spec.ServerConfig, specPath.Child("serverConfig")
 	disabled := func(c controlplanev1.DisabledKubernetesComponent) string {
@@ -92,9 +100,9 @@ func changeOfAgreement(l *finding.List, stored, object *controlplanev1.RKE2Contr
 		if now.value == was {
 			continue
 		}
-		l.Refuse(field.Invalid(now.path, now.value, fmt.Sprintf("%s must be equal on all servers of a cluster, so a rollout can't change the value: "+
-			"restore %q, or create a new cluster", now.key, was)))
+		l.Refuse(now.changedFrom(was))
 	}
+	changeOfExtraAgreement(l, stored, object)
 	const cni = "cni"
 	if now, was := object.Spec.ServerConfig.CNI, stored.Spec.ServerConfig.CNI; now != was {
 		l.Warn(specPath.Child("serverConfig", cni), "RKE2 installs %q in addition to the running network plugin %q and does not migrate pods: "+
@@ -105,4 +113,51 @@ func changeOfAgreement(l *finding.List, stored, object *controlplanev1.RKE2Contr
 	if now != nil && was != nil && target(now, object.Namespace) != target(was, stored.Namespace) {
 		l.Warn(external, "new servers use the datastore in Secret %s, which must be the same datastore as before", target(now, object.Namespace))
 	}
+}
+
+// changeOfExtraAgreement rejects changes of the keys of extraConfig that must be equal on all servers. A key that moves
+// from or to a file in config.yaml.d may keep its value, so this change gets a warning.
+func changeOfExtraAgreement(l *finding.List, stored, object *controlplanev1.RKE2ControlPlane) {
+	for _, c := range []struct{ key, rke2Default string }{{"egress-selector-mode", "agent"}, {"enable-servicelb", "false"}} {
+		was, now := extraValue(stored, c.key), extraValue(object, c.key)
+		change := agreement{specPath.Child("agentConfig", "extraConfig").Key(c.key), c.key, cmp.Or(now, c.rke2Default)}
+		switch {
+		case change.value == cmp.Or(was, c.rke2Default):
+		case was == "" && mentions(stored, c.key) || now == "" && mentions(object, c.key):
+			l.Warn(change.path, "must be equal on all servers of a cluster: use the same value as in files or commands, or new servers can't join")
+		default:
+			l.Refuse(change.changedFrom(cmp.Or(was, c.rke2Default)))
+		}
+	}
+}
+
+// extraValue returns the value of a key of extraConfig as text, empty if the key is not set or is no single value.
+func extraValue(cp *controlplanev1.RKE2ControlPlane, key string) string {
+	raw := cp.Spec.AgentConfig.ExtraConfig[key].Raw
+	var text string
+	if json.Unmarshal(raw, &text) != nil {
+		text = string(raw)
+	}
+	text = strings.TrimSpace(strings.TrimPrefix(text, "\ufeff"))
+	if flag, err := strconv.ParseBool(text); err == nil {
+		return strconv.FormatBool(flag)
+	}
+	if strings.HasPrefix(text, "[") || strings.HasPrefix(text, "{") {
+		return ""
+	}
+	return text
+}
+
+// mentions reports whether files, commands or user data may set a key. Admission can't read the content of a drop-in
+// that is encoded or comes from another object.
+func mentions(cp *controlplanev1.RKE2ControlPlane, key string) bool {
+	texts := slices.Concat(cp.Spec.PreRKE2Commands, []string{cp.Spec.AgentConfig.AdditionalUserData.Config})
+	for i := range cp.Spec.Files {
+		f := &cp.Spec.Files[i]
+		if strings.Contains(f.Path, "/config.yaml.d/") && (f.ContentFrom != nil || f.Encoding != "") {
+			return true
+		}
+		texts = append(texts, f.Content)
+	}
+	return strings.Contains(strings.Join(texts, "\n"), key)
 }

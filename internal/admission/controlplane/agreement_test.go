@@ -4,7 +4,9 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
+	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 
+	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/admission/findingtest"
 )
@@ -26,6 +28,15 @@ func TestChangeOfAgreement(t *testing.T) {
 			cp.Spec.ServerConfig.ExternalDatastoreSecret = &corev1.ObjectReference{Name: name}
 		}
 	}
+	extra := func(key, value string) func(*controlPlane) {
+		return func(cp *controlPlane) {
+			cp.Spec.AgentConfig.ExtraConfig = map[string]apiextensionsv1.JSON{key: {Raw: []byte(value)}}
+		}
+	}
+	inDropIn := func(cp *controlPlane) {
+		cp.Spec.Files = []bootstrapv1.File{{Path: "/etc/rancher/rke2/config.yaml.d/a.yaml", Content: "enable-servicelb: true"}}
+	}
+	const extraPath = "spec.agentConfig.extraConfig"
 	asItWas := func(*controlPlane) {}
 	const path = "spec.serverConfig."
 	for name, c := range map[string]struct {
@@ -50,6 +61,13 @@ func TestChangeOfAgreement(t *testing.T) {
 		"datastore":         {was: asItWas, now: externalDatastore, want: want{Errors: []string{path + `externalDatastoreSecret: Invalid value: "an external datastore": the datastore must be equal on all servers of a cluster, so a rollout can't change the value: restore "embedded etcd"`}}},
 		"another datastore": {was: datastore("a"), now: datastore("b"), want: want{Warnings: []string{path + "externalDatastoreSecret: new servers use the datastore in Secret own/b, which must be the same datastore as before"}}},
 		"network plugin":    {was: cni("canal"), now: cni("cilium"), want: want{Warnings: []string{path + `cni: RKE2 installs "cilium" in addition to the running network plugin "canal" and does not migrate pods`}}},
+		"egress":            {was: asItWas, now: extra("egress-selector-mode", `"pod"`), want: want{Errors: []string{extraPath + `[egress-selector-mode]: Invalid value: "pod": egress-selector-mode must be equal on all servers of a cluster, so a rollout can't change the value: restore "agent"`}}},
+		"default egress":    {was: asItWas, now: extra("egress-selector-mode", `"agent"`)},
+		"servicelb removed": {was: extra("enable-servicelb", "true"), now: asItWas, want: want{Errors: []string{extraPath + `[enable-servicelb]: Invalid value: "false"`}}},
+		"servicelb as text": {was: extra("enable-servicelb", "true"), now: extra("enable-servicelb", `"True"`)},
+		"servicelb null":    {was: extra("enable-servicelb", "false"), now: extra("enable-servicelb", "null")},
+		"from a drop-in":    {was: inDropIn, now: extra("enable-servicelb", "true"), want: want{Warnings: []string{extraPath + "[enable-servicelb]: must be equal on all servers"}}},
+		"another extra key": {was: asItWas, now: extra("debug", "true")},
 		"anything else":     {was: asItWas, now: func(cp *controlPlane) { cp.Spec.ServerConfig.TLSSan = []string{"a"} }},
 	} {
 		t.Run(name, func(t *testing.T) {
