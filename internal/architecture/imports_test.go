@@ -40,6 +40,7 @@ var mayImport = map[string][]string{
 	"internal/render":            {"internal/input", "internal/version", "api"},
 	"internal/input":             {"api"},
 	"internal/backup/filename":   {},
+	"internal/backup/schedule":   {},
 	"internal/operation":         {"internal/backup/filename", "api"},
 	"internal/management":        {"internal/input", "internal/operation", "internal/version", "api"},
 	"internal/workload":          {"internal/input", "internal/model", "internal/version", "internal/management", "api"},
@@ -50,12 +51,12 @@ var mayImport = map[string][]string{
 	"internal/act":               {"internal/operation", "internal/operation/restore", "internal/model", "internal/quorum", "internal/version", "internal/management", "internal/workload", "api"},
 	"internal/upkeep":            {"internal/input", "internal/backup", "internal/model", "internal/version", "internal/management", "internal/workload", "api"},
 	"internal/conversion":        {"internal/input", "api"},
-	"internal/admission":         {"internal/input", "internal/operation", "internal/version", "internal/render", "api"},
+	"internal/admission":         {"internal/input", "internal/backup/schedule", "internal/operation", "internal/version", "internal/render", "api"},
 	"internal/certificates":      {},
 	"internal/controller": {
 		"internal/conversion", "internal/admission", "internal/certificates", "internal/model", "internal/version", "internal/plan",
 		"internal/report", "internal/render", "internal/management", "internal/workload", "internal/bootstrapdata", "internal/observe",
-		"internal/act", "internal/upkeep", "internal/backup", "internal/backup/filename", "internal/trace", "internal/operation", "internal/operation/restore", "api",
+		"internal/act", "internal/upkeep", "internal/backup", "internal/backup/filename", "internal/backup/schedule", "internal/trace", "internal/operation", "internal/operation/restore", "api",
 	},
 	"internal/plugin": {"internal/model", "internal/quorum", "internal/plan", "internal/sim", "internal/management", "internal/workload", "api"},
 	"cmd": {

@@ -3,6 +3,9 @@ package bootstrap
 import (
 	"net/netip"
 	"regexp"
+	"strings"
+
+	"github.com/drover-project/drover/internal/input/address"
 )
 
 // hostName accepts more than DNS names, because names with underscores or
@@ -10,10 +13,11 @@ import (
 var hostName = regexp.MustCompile(`^[A-Za-z0-9_]([A-Za-z0-9_-]*[A-Za-z0-9_])?(\.[A-Za-z0-9_]([A-Za-z0-9_-]*[A-Za-z0-9_])?)*\.?$`)
 
 // IsHost reports whether s is an IP address or a valid host name, without a
-// port.
+// port. An IPv6 address can have brackets.
 func IsHost(s string) bool {
-	if _, err := netip.ParseAddr(s); err == nil {
+	if _, err := netip.ParseAddr(address.Bare(s)); err == nil {
 		return true
 	}
-	return len(s) <= 253 && hostName.MatchString(s)
+	// Only digits with dots are a wrong address, not a name.
+	return len(s) <= 253 && hostName.MatchString(s) && (!strings.Contains(s, ".") || strings.Trim(s, "0123456789.") != "")
 }

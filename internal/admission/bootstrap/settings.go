@@ -13,8 +13,8 @@ import (
 	"github.com/drover-project/drover/internal/render"
 )
 
-// Settings validates the settings of a machine: the references, and whether bootstrap data can be rendered. path is the
-// path of the settings in the object. The input contains the known properties of the machine.
+// Settings validates the settings of a machine: the references, the values, and whether bootstrap data can be rendered.
+// path is the path of the settings in the object. The input contains the known properties of the machine.
 func Settings(path *field.Path, machine render.Input, policy reference.Policy) finding.List {
 	var l finding.List
 	spec := &machine.Config
@@ -26,6 +26,7 @@ func Settings(path *field.Path, machine render.Input, policy reference.Policy) f
 	if spec.AgentConfig.Proxy != nil {
 		proxy(&l, agent.Child("proxy"), spec.AgentConfig.Proxy)
 	}
+	l.Add(Values(path, &machine, policy.Template))
 	problems, warnings := render.Check(machine)
 	for _, f := range problems {
 		l.Refuse(field.Invalid(path.Child(f.Field), field.OmitValueType{}, f.Text))

@@ -1,6 +1,7 @@
 package bootstrap_test
 
 import (
+	"strings"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
@@ -94,7 +95,9 @@ func TestSettings(t *testing.T) {
 		}}},
 		"checksum without air gap": {change: func(s *spec) { s.AgentConfig.AirGappedChecksum = "abc" },
 			want: want{Warnings: []string{"spec.agentConfig.airGappedChecksum: has no effect without airGapped: true"}}},
-		"checksum with air gap": {change: func(s *spec) { s.AgentConfig.AirGappedChecksum, s.AgentConfig.AirGapped = "abc", true }},
+		"checksum with air gap": {change: func(s *spec) {
+			s.AgentConfig.AirGappedChecksum, s.AgentConfig.AirGapped = strings.Repeat("a", 64), true
+		}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var s spec

@@ -33,6 +33,7 @@ func Template(stored, object *bootstrapv1.RKE2ConfigTemplate, crossNamespace boo
 		found := finding.List{Errors: t.Spec.Template.ObjectMeta.Validate(template.Child("metadata"))}
 		machine := render.Input{Role: render.Worker, Shared: true, Config: WithoutPlaceholders(t.Spec.Template.Spec)}
 		found.Add(Settings(template.Child("spec"), machine, reference.Policy{Namespace: t.Namespace, CrossNamespace: crossNamespace, Template: true}))
+		SharedHostname(&found, template.Child("spec"), &machine.Config)
 		return found
 	}
 	found := check(object)

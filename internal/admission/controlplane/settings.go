@@ -1,9 +1,11 @@
 package controlplane
 
 import (
+	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
@@ -12,7 +14,6 @@ import (
 	"github.com/drover-project/drover/internal/admission/bootstrap"
 	"github.com/drover-project/drover/internal/admission/finding"
 	"github.com/drover-project/drover/internal/admission/reference"
-	"github.com/drover-project/drover/internal/input/address"
 	"github.com/drover-project/drover/internal/render"
 	"github.com/drover-project/drover/internal/version"
 )
@@ -57,9 +58,11 @@ func (s *settings) check(path *field.Path, v version.Version, policy reference.P
 		l.Warn(path.Child("agentConfig", "nodeName"), "%q: only the first server receives this name, because node names must be unique; "+
 			"all other servers use their host names", name)
 	}
+	bootstrap.SharedHostname(&l, path, s.config)
 	machineTemplate := path.Child("machineTemplate")
 	l.Errors = append(l.Errors, s.machineTemplate.ObjectMeta.Validate(machineTemplate.Child("metadata"))...)
 	infrastructure(&l, machineTemplate.Child("spec", "infrastructureRef"), &s.machineTemplate.Spec.InfrastructureRef)
+	machineTaints(&l, machineTemplate.Child("spec", "taints"), s.machineTemplate.Spec.Taints)
 	timeouts(&l, machineTemplate.Child("spec", "deletion"), &s.machineTemplate.Spec.Deletion)
 	policy.Value(&l, path.Child("manifestsConfigMapReference"), reference.ConfigMap, s.manifests)
 	s.registration(&l, path)
@@ -82,6 +85,21 @@ func infrastructure(l *finding.List, path *field.Path, ref *clusterv1.ContractVe
 	} {
 		if part.value == "" {
 			l.Refuse(field.Required(path.Child(part.name), part.text))
+		}
+	}
+}
+
+// machineTaints refuses the keys with which Cluster API refuses the Machine of a server (ValidateMachineTaints).
+func machineTaints(l *finding.List, path *field.Path, taints []clusterv1.MachineTaint) {
+	reserved := []string{clusterv1.NodeUninitializedTaint.Key, clusterv1.NodeOutdatedRevisionTaint.Key, "node-role.kubernetes.io/master"}
+	for i, taint := range taints {
+		at := path.Index(i).Child("key")
+		prefix, _, _ := strings.Cut(taint.Key, "/")
+		if faults := validation.IsQualifiedName(taint.Key); len(faults) > 0 {
+			l.Refuse(field.Invalid(at, taint.Key, faults[0]))
+		} else if slices.Contains(reserved, taint.Key) || prefix != taint.Key && taint.Key != corev1.TaintNodeOutOfService &&
+			(prefix == "node.kubernetes.io" || prefix == "node.cloudprovider.kubernetes.io") {
+			l.Refuse(field.Invalid(at, taint.Key, "Cluster API refuses a Machine with this reserved taint: use another key"))
 		}
 	}
 }
@@ -109,7 +127,7 @@ func (s *settings) registration(l *finding.List, path *field.Path) {
 	switch host := s.registrationAddress; {
 	case host == "":
 		l.Refuse(field.Required(at, registrationAddressRequired))
-	case !bootstrap.IsHost(address.Bare(host)):
+	case !bootstrap.IsHost(host):
 		l.Refuse(field.Invalid(at, host, "not a valid host: use a host name or an address without a scheme and a port; nodes join through port 9345"))
 	}
 }
@@ -131,9 +149,6 @@ func server(l *finding.List, path *field.Path, s *controlplanev1.RKE2ServerConfi
 	at := path.Child("etcd", "backupConfig", "s3")
 	policy.Object(l, at.Child("endpointCAsecret"), reference.Secret, s3.EndpointCASecret)
 	policy.Object(l, at.Child("s3CredentialSecret"), reference.Secret, s3.S3CredentialSecret)
-	if strings.Contains(s3.Endpoint, "/") {
-		l.Warn(at.Child("endpoint"), "%q is not a host, so no snapshot reaches the bucket: use the host and the port, without https:// and without a path", s3.Endpoint)
-	}
 	if s3.Proxy != "none" {
 		bootstrap.ProxyURL(l, at.Child("proxy"), s3.Proxy)
 	}

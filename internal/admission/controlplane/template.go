@@ -36,7 +36,7 @@ func checkTemplate(t *controlplanev1.RKE2ControlPlaneTemplate, crossNamespace bo
 	l := finding.List{Errors: t.Spec.Template.ObjectMeta.Validate(template.Child("metadata"))}
 	spec := bootstrap.WithoutPlaceholders(t.Spec.Template.Spec)
 	common := templateSettings(&spec)
-	found := common.check(template.Child("spec"), version.Version{}, reference.Policy{Namespace: t.Namespace, CrossNamespace: crossNamespace})
+	found := common.check(template.Child("spec"), version.Version{}, reference.Policy{Namespace: t.Namespace, CrossNamespace: crossNamespace, Template: true})
 	l.Add(found.Soften(finding.InTemplate))
 	return l
 }

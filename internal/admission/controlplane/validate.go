@@ -5,8 +5,10 @@ import (
 	"k8s.io/utils/ptr"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/admission/bootstrap"
 	"github.com/drover-project/drover/internal/admission/finding"
 	"github.com/drover-project/drover/internal/admission/reference"
+	"github.com/drover-project/drover/internal/render"
 	"github.com/drover-project/drover/internal/version"
 )
 
@@ -20,6 +22,7 @@ func Validate(stored, object *controlplanev1.RKE2ControlPlane, crossNamespace bo
 		return found
 	}
 	found = found.Ratchet(check(stored, crossNamespace))
+	storedValues(&found, object)
 	changeOfVersion(&found, stored, object)
 	changeOfAgreement(&found, stored, object)
 	return found
@@ -42,6 +45,19 @@ func check(cp *controlplanev1.RKE2ControlPlane, crossNamespace bool) finding.Lis
 	size(&l, &cp.Spec)
 	annotations(&l, cp)
 	return l
+}
+
+// storedValues names the cost of a value that is accepted only because the value is stored. The planner does not know
+// that the replacement can't start.
+func storedValues(l *finding.List, cp *controlplanev1.RKE2ControlPlane) {
+	if len(l.Errors) > 0 || cp.Spec.MaxSurgeOrDefault() > 0 || cp.Spec.ReplicasOrDefault() < 2 {
+		return
+	}
+	release, _ := version.Parse(cp.Spec.Version) // check reports the error
+	machine := render.Input{Role: render.JoiningServer, Shared: true, Version: release, Config: cp.Spec.RKE2ConfigSpec, Server: cp.Spec.ServerConfig}
+	for _, err := range bootstrap.Values(specPath, &machine, false).Errors {
+		l.Warnings = append(l.Warnings, err.Field+": with maxSurge 0, a rollout deletes a healthy server, and the replacement can't start: correct the value now")
+	}
 }
 
 // size validates the number of servers and the fields that depend on the number.

@@ -103,6 +103,7 @@ func TestValidate(t *testing.T) {
 		"other namespaces": {change: func(cp *controlPlane) {
 			s := &cp.Spec.ServerConfig
 			s.AuditPolicySecret, s.CloudProviderConfigMap, s.ExternalDatastoreSecret = elsewhere, elsewhere, elsewhere
+			s.CloudProviderName = "external"
 			s.SecretsEncryption = &controlplanev1.SecretsEncryption{EncryptionKeySecret: elsewhere}
 			s.Etcd.BackupConfig.S3 = &controlplanev1.EtcdS3{EndpointCASecret: elsewhere, S3CredentialSecret: elsewhere}
 			cp.Spec.ManifestsConfigMapReference = *elsewhere

@@ -1,31 +1,19 @@
 package snapshot
 
 import (
-	"cmp"
-	"errors"
-	"strings"
 	"time"
-	_ "time/tzdata" // a schedule can name a time zone, and the image has no database
 
-	"github.com/robfig/cron/v3"
+	"github.com/drover-project/drover/internal/backup/schedule"
 )
 
-const (
-	// defaultSchedule is the default of RKE2's setting etcd-snapshot-schedule-cron.
-	defaultSchedule = "0 */12 * * *"
-	// grace is how late a snapshot may be: an hour for the end of daylight saving time, and
-	// the rest for the upload and the difference between the clocks.
-	grace = 90 * time.Minute
-)
+// grace is how late a snapshot may be: an hour for the end of daylight saving time, and
+// the rest for the upload and the difference between the clocks.
+const grace = 90 * time.Minute
 
 // deadline returns when the next scheduled snapshot after a time must be in the bucket. RKE2
-// uses the same parser (k3s-io/k3s: pkg/etcd, setSnapshotFunction) and the time zone of the
-// host. That zone is not known, so the latest of all zones counts.
-func deadline(schedule string, after time.Time) (time.Time, error) {
-	if strings.Contains(schedule, "TZ=") && !strings.Contains(schedule, " ") {
-		return time.Time{}, errors.New("a time zone needs a schedule") // the parser would panic
-	}
-	parsed, err := cron.ParseStandard(cmp.Or(schedule, defaultSchedule))
+// uses the time zone of the host. That zone is not known, so the latest of all zones counts.
+func deadline(cron string, after time.Time) (time.Time, error) {
+	parsed, err := schedule.Parse(cron)
 	if err != nil {
 		return time.Time{}, err
 	}
@@ -34,9 +22,6 @@ func deadline(schedule string, after time.Time) (time.Time, error) {
 		if next := parsed.Next(after.In(time.FixedZone("", int(offset.Seconds())))); next.After(latest) {
 			latest = next
 		}
-	}
-	if latest.IsZero() {
-		return time.Time{}, errors.New("the schedule names no date of the next five years")
 	}
 	return latest.Add(grace).UTC(), nil
 }

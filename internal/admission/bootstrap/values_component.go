@@ -1,0 +1,144 @@
+package bootstrap
+
+import (
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/util/validation"
+	"k8s.io/apimachinery/pkg/util/validation/field"
+	cliflag "k8s.io/component-base/cli/flag"
+
+	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+)
+
+// unless marks the values of a disabled component as unused.
+func (v value) unless(server *controlplanev1.RKE2ServerConfig, disabled controlplanev1.DisabledKubernetesComponent) value {
+	if slices.Contains(server.DisableComponents.KubernetesComponents, disabled) {
+		v.unused = "the component is disabled"
+	}
+	return v
+}
+
+var systemdVariable = regexp.MustCompile(`^[A-Za-z_]\w*$`)
+
+// kubelet validates the settings that have an effect on the kubelet, which is not a static Pod.
+func kubelet(v value, config *bootstrapv1.ComponentConfig) {
+	if config == nil {
+		return
+	}
+	v.child("extraArgs").checkEach(config.ExtraArgs, "kubelet-arg", func(v value) {
+		switch flag, content := argument(v); {
+		case flag == "node-labels":
+			labels(content)
+		case flag == "register-with-taints" && content.text != "":
+			taintSet{}.add(content)
+		}
+	})
+	for _, name := range sorted(config.ExtraEnv) {
+		if !systemdVariable.MatchString(name) {
+			v.child("extraEnv").entry(name).with(name, "").warn(name, "systemd ignores the variable: use letters, digits and underscores")
+		}
+	}
+}
+
+// component validates the settings of a static Pod. name begins its keys of config.yaml, except argKey.
+func component(v value, name, argKey string, config *bootstrapv1.ComponentConfig) {
+	if config == nil {
+		return
+	}
+	rule := func(v value) { argument(v) }
+	if name == "etcd" {
+		rule = etcdArgument
+	}
+	v.child("extraArgs").checkEach(config.ExtraArgs, argKey, rule)
+	v.child("overrideImage").check(config.OverrideImage, name+"-image", image)
+	for _, key := range sorted(config.ExtraEnv) {
+		variable(v.child("extraEnv").entry(key).with(key, name+"-extra-env"))
+	}
+	targets := map[string]bool{}
+	for _, source := range sorted(config.ExtraMounts) {
+		mount(v.child("extraMounts").entry(source).with(source+":"+config.ExtraMounts[source], name+"-extra-mount"), targets)
+	}
+}
+
+var flagName = regexp.MustCompile(`^[A-Za-z0-9][\w.-]*$`)
+
+// argument validates name=value, split as RKE2 does (k3s-io/k3s: pkg/util, GetArgs), and returns both parts. Findings
+// do not contain the values of unknown flags, which can be secret.
+func argument(v value) (string, value) {
+	content := v
+	v.shown = field.OmitValueType{}
+	flag, text, _ := strings.Cut(strings.TrimPrefix(v.text, "--"), "=")
+	flag, content.text = strings.TrimRight(strings.TrimPrefix(flag, "--"), "+-"), text
+	if !flagName.MatchString(flag) {
+		v.refuse(flag, "the component does not start with this argument: use name=value or --name=value, without spaces around the name")
+		return "", content
+	}
+	if strings.Contains(text, " --") {
+		v.warn(text, "everything after the first = is the value of %s: use one item for each argument", flag)
+		return "", content
+	}
+	// Kubernetes accepts underscores instead of dashes.
+	flag = strings.ReplaceAll(flag, "_", "-")
+	if flag == "feature-gates" {
+		for gate := range strings.SplitSeq(text, ",") {
+			if err := cliflag.NewMapStringBool(&map[string]bool{}).Set(gate); err != nil {
+				content.refuse(gate, "the component does not start with the feature gate %q: use Name=true or Name=false", gate)
+			}
+		}
+	}
+	return flag, content
+}
+
+// etcdArgument only warns: RKE2 writes name=value to the configuration file of etcd, and etcd ignores unknown names
+// (k3s-io/k3s: pkg/daemons/executor, ToConfigFile).
+func etcdArgument(v value) {
+	v.shown = field.OmitValueType{}
+	if flag, _, ok := strings.Cut(v.text, "="); !ok || !flagName.MatchString(strings.TrimLeft(flag, "-")) {
+		v.warn(flag, "has no effect: use name=value, also for true and false")
+	}
+}
+
+// variable validates the name of an environment variable of a static Pod.
+func variable(v value) {
+	name, _, cut := strings.Cut(v.text, "=")
+	if faults := validation.IsRelaxedEnvVarName(name); len(faults) > 0 {
+		v.refuse(name, "the kubelet refuses a static Pod with this variable: %s", faults[0])
+	} else if cut {
+		v.warn(v.text, "the name of the variable ends at the first =: use the name as the key, and the value as the value")
+	}
+}
+
+var hostPathTypes = []corev1.HostPathType{
+	corev1.HostPathUnset, corev1.HostPathDirectoryOrCreate, corev1.HostPathDirectory, corev1.HostPathFileOrCreate,
+	corev1.HostPathFile, corev1.HostPathSocket, corev1.HostPathCharDev, corev1.HostPathBlockDev,
+}
+
+// mount validates source:target[:ro|rw[:type]], split as RKE2 does (rancher/rke2: pkg/podtemplate, addExtraMounts).
+// targets contains the earlier targets of the Pod.
+func mount(v value, targets map[string]bool) {
+	const refused = "the kubelet refuses a static Pod with this mount: "
+	parts := strings.Split(v.text, ":")
+	if len(parts) < 2 || len(parts) > 4 || len(parts) == 3 && !slices.Contains([]string{"ro", "rw"}, strings.ToLower(parts[2])) {
+		v.warn(v.text, "RKE2 ignores the mount: use the path in the container as the value, with :ro or :rw at the end if necessary")
+		return
+	}
+	source, target := parts[0], parts[1]
+	switch {
+	case source == "" || target == "":
+		v.refuse(v.text, refused+"use the path on the host as the key, and the path in the container as the value")
+	case slices.Contains(strings.Split(source, "/"), ".."):
+		v.refuse(source, refused+"use a path on the host without ..")
+	case targets[target]:
+		v.refuse(target, refused+"use each path in the container once")
+	case len(parts) == 4 && !slices.Contains(hostPathTypes, corev1.HostPathType(parts[3])):
+		v.refuse(parts[3], refused+"use a type of hostPath volumes, such as File or DirectoryOrCreate")
+	case !path.IsAbs(source):
+		v.warn(source, "the key is the path on the host: use an absolute path")
+	}
+	targets[target] = true
+}
