@@ -27,7 +27,9 @@ var (
 func SharedHostname(l *finding.List, at *field.Path, config *bootstrapv1.RKE2ConfigSpec) {
 	agent, scripts := &config.AgentConfig, scriptsOf(config)
 	ownName := strings.Contains(agent.NodeName, "{{") && agent.Format != bootstrapv1.Ignition
-	if ownName || slices.ContainsFunc([]string{"node-name", "with-node-id", "node-name-from-cloud-provider-metadata"}, scripts.set) ||
+	const fromCloud = "node-name-from-cloud-provider-metadata"
+	_, namedByCloud := agent.ExtraConfig[fromCloud]
+	if ownName || namedByCloud || slices.ContainsFunc([]string{"node-name", "with-node-id", fromCloud}, scripts.set) ||
 		slices.ContainsFunc(scripts, ownHostname.MatchString) {
 		return
 	}

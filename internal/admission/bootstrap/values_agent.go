@@ -19,7 +19,8 @@ import (
 func agentValues(v value, machine *render.Input) {
 	agent := &machine.Config.AgentConfig
 	v.child("nodeLabels").checkEach(agent.NodeLabels, "node-label", labels)
-	nodeTaints(v.child("nodeTaints"), agent.NodeTaints)
+	v.child("nodeTaints").checkEach(agent.NodeTaints, "node-taint", taintSet{}.item)
+	extraValues(v.child("extraConfig"), agent)
 	for _, key := range sorted(agent.NodeAnnotations) {
 		annotationKey(v.child("nodeAnnotations").entry(key).with(key, ""))
 	}

@@ -30,14 +30,7 @@ func kubelet(v value, config *bootstrapv1.ComponentConfig) {
 	if config == nil {
 		return
 	}
-	v.child("extraArgs").checkEach(config.ExtraArgs, "kubelet-arg", func(v value) {
-		switch flag, content := argument(v); {
-		case flag == "node-labels":
-			labels(content)
-		case flag == "register-with-taints" && content.text != "":
-			taintSet{}.add(content)
-		}
-	})
+	v.child("extraArgs").checkEach(config.ExtraArgs, "kubelet-arg", kubeletArgument)
 	for _, name := range sorted(config.ExtraEnv) {
 		if !systemdVariable.MatchString(name) {
 			v.child("extraEnv").entry(name).with(name, "").warn(name, "systemd ignores the variable: use letters, digits and underscores")
@@ -92,6 +85,15 @@ func argument(v value) (string, value) {
 		}
 	}
 	return flag, content
+}
+
+func kubeletArgument(v value) {
+	switch flag, content := argument(v); {
+	case flag == "node-labels":
+		labels(content)
+	case flag == "register-with-taints" && content.text != "":
+		taintSet{}.add(content)
+	}
 }
 
 // etcdArgument only warns: RKE2 writes name=value to the configuration file of etcd, and etcd ignores unknown names

@@ -105,6 +105,15 @@ var values = []struct {
 			`[register-with-taints=a=b]`, `[feature-gates=A]`, `[feature-gates=A=yes]`,
 		},
 	},
+	{
+		path:     "agentConfig.extraConfig",
+		accepted: []string{`{kubelet-arg+: [v=2, ""], tls-san+: null}`},
+		warning:  []string{`{tls-san+: ["https://a"]}`},
+		refused: []string{
+			`{kubelet-arg+: node-labels=node-role.kubernetes.io/worker}`, `{kubelet-arg+: [node-labels=a b]}`,
+			`{kube-apiserver-arg+: [v 2]}`, `{etcd-extra-mount+: ["/a:"]}`,
+		},
+	},
 	{path: "agentConfig.kubelet.extraEnv", accepted: []string{`{A_b: "c d"}`}, warning: []string{`{a-b: c}`}},
 	{path: "agentConfig.kubeProxy.extraArgs", refused: []string{`[proxy-mode ipvs]`}},
 	{path: "agentConfig.kubeProxy.extraArgs", with: "serverConfig: {disableComponents: {kubernetesComponents: [kubeProxy]}}", warning: []string{`[proxy-mode ipvs]`}},
