@@ -58,7 +58,7 @@ func cloudConfig(in *Input) ([]byte, error) {
 	}
 	var body strings.Builder
 	for _, part := range []map[string]any{{"write_files": writes}, document, {"runcmd": []string{scriptCommand}}} {
-		text, err := marshalYAML(part, inBlock)
+		text, err := marshalYAML(part, cloudConfigLayout)
 		if err != nil {
 			return nil, fmt.Errorf("marshal the cloud-config: %w", err)
 		}
@@ -128,7 +128,7 @@ var providedKeys = map[string]string{
 func additionalUserData(in *Input) map[string]any {
 	extra := &in.Config.AgentConfig.AdditionalUserData
 	document := map[string]any{}
-	if err := yaml.Unmarshal([]byte(extra.Config), &document); err != nil {
+	if err := yaml.Unmarshal([]byte(unixText(extra.Config)), &document); err != nil {
 		in.refuse(userConfigField, "is not a YAML map: use a complete cloud-config document")
 	}
 	if document == nil {
@@ -140,7 +140,7 @@ func additionalUserData(in *Input) map[string]any {
 	for _, key := range sortedKeys(extra.Data) {
 		var value any
 		field := fmt.Sprintf("agentConfig.additionalUserData.data[%s]", key)
-		if err := yaml.Unmarshal([]byte(extra.Data[key]), &value); err != nil {
+		if err := yaml.Unmarshal(textFile([]byte(extra.Data[key])), &value); err != nil {
 			in.refuse(field, "is not YAML: use the value of the key as YAML text")
 		}
 		document[key] = value

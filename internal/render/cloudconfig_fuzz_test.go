@@ -61,14 +61,14 @@ func FuzzCloudConfig(f *testing.F) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got, ok := kept[path]; !ok || !bytes.Equal(got, content) {
+		if got, ok := kept[path]; !ok || !bytes.Equal(got, textFile(content)) {
 			t.Errorf("%q became %q", content, got)
 		}
 		if !bytes.Contains(kept[ScriptPath], []byte("\n"+command+"\n")) {
 			t.Errorf("the command is not in the script:\n%s", kept[ScriptPath])
 		}
 		var own any
-		if err := yaml.Unmarshal([]byte(value), &own); err != nil || !reflect.DeepEqual(document["own"], own) {
+		if err := yaml.Unmarshal(textFile([]byte(value)), &own); err != nil || !reflect.DeepEqual(document["own"], own) {
 			t.Errorf("the user's key: %v, wanted %v (%v)", document["own"], own, err)
 		}
 	})

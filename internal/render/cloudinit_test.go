@@ -88,14 +88,14 @@ func latin1(text string) string {
 func TestInstanceData(t *testing.T) {
 	texts := map[string]string{
 		"name={{ ds.meta_data.local_hostname }}\n":                                                    "name=host-1\n",
-		"{{ ds['meta_data'][\"local-hostname\"] }} and {{ .Values.x }}":                               "host-1 and {{ .Values.x }}",
-		"crlf\r\n{{ v1.region }}\r\n":                                                                 "crlf\r\nnorth\r\n",
-		"{{ local_hostname }}, {{ region | upper }}":                                                  "host-1, NORTH",
+		"{{ ds['meta_data'][\"local-hostname\"] }} and {{ .Values.x }}":                               "host-1 and {{ .Values.x }}\n",
+		"crlf\r\n{{ v1.region }}\r\n":                                                                 "crlf\nnorth\n",
+		"{{ local_hostname }}, {{ region | upper }}":                                                  "host-1, NORTH\n",
 		"{{- ds.meta_data.uuid -}}\n {{ .x }}\n  {{- v1.region }}\n":                                  "it's{{ .x }}north\n",
 		"{% if v1.region %}\na\nb\n{% endif %}\n":                                                     "a\nb\n",
-		"{{{ ds.meta_data.uuid }}}":                                                                   "{it's}",
+		"{{{ ds.meta_data.uuid }}}":                                                                   "{it's}\n",
 		"{% if v1.region == 'north' %}\nN {{ v1.region }}\n{% else %}\nS\n{% endif %}\n{{ 1 + 1 }}\n": "N north\n2\n",
-		"{% raw %}{{ ds.meta_data.uuid }}{% endraw %}\n{{ '{{' }} x {{ \"}}\" }}":                     "{{ ds.meta_data.uuid }}{{ x }}",
+		"{% raw %}{{ ds.meta_data.uuid }}{% endraw %}\n{{ '{{' }} x {{ \"}}\" }}":                     "{{ ds.meta_data.uuid }}{{ x }}\n",
 
 		"{{ .Values.a }} {{ $labels.b }} {{- range .c }} {{ printf \"%s\" .d }} {{ ansible }}": "",
 		"{% if a %}{# no comment #}{% endif %} {{ ${{ }} {%":                                   "",
@@ -115,7 +115,7 @@ func TestInstanceData(t *testing.T) {
 		path := "/x/" + string(rune('a'+len(want)))
 		in.Config.Files = append(in.Config.Files, bootstrapv1.File{Path: path, Content: text})
 		if want[path] = latin1(result); result == "" {
-			want[path] = latin1(text)
+			want[path] = latin1(text) + "\n"
 		}
 	}
 	read := cloudInit(t, mustBootstrap(t, in))[0]
@@ -147,9 +147,21 @@ func TestCloudInitReadsTheSame(t *testing.T) {
 		"", " ", " a", "a ", "\n", "\n a\n", "a\n\n\n", " a\nb\n", "\ta\nb", "a \nb", "'", "\"\\", "&a", "*a", "!a", "%a", "@a", "`a", "|", ">\n", "?", "#",
 		"🐑\u00a0ü", "\ufeffa", "a\u2028b", "a\u0085b", "\x00\x01\x7f", "\xff", "a\r\nb", "{{ ds }}", strings.Repeat("a b ", 1000),
 	}
+	// Files end with a newline, so the user data carry the texts as they are.
+	var values []any
+	for _, text := range texts {
+		if isPlain([]byte(text)) {
+			values = append(values, text)
+		}
+	}
+	userData, err := json.Marshal(map[string]any{"own": values})
+	if err != nil {
+		t.Fatal(err)
+	}
 	var documents [][]byte
 	for _, nodeName := range []string{"", "{{ ds.meta_data.local_hostname }}"} {
 		in := worker()
+		in.Config.AgentConfig.AdditionalUserData.Config = string(userData)
 		in.Config.AgentConfig.NodeName = nodeName
 		in.Contents.Files = map[int][]byte{}
 		for i, text := range texts {
@@ -159,8 +171,11 @@ func TestCloudInitReadsTheSame(t *testing.T) {
 		documents = append(documents, mustBootstrap(t, in))
 	}
 	for _, read := range cloudInit(t, documents...) {
+		if diff := cmp.Diff(values, read.Document["own"]); diff != "" {
+			t.Error(diff)
+		}
 		for i, text := range texts {
-			if got := read.Files[fmt.Sprint("/x", i)]; got != latin1(text) {
+			if got := read.Files[fmt.Sprint("/x", i)]; got != latin1(string(textFile([]byte(text)))) {
 				t.Errorf("%q became %q", text, got)
 			}
 		}

@@ -13,7 +13,7 @@ import (
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 )
 
-// TestUserContentIsKept uses content that YAML, templates or encodings could change.
+// TestUserContentIsKept uses content that YAML, templates or encodings could change. TestTextFiles pins the line ends.
 func TestUserContentIsKept(t *testing.T) {
 	contents := []string{
 		"  leading spaces\n\tand a tab\n", "no newline at the end", "", "\n\n", "trailing \n", "a: b # c\n", "{{ not.mine }}\n",
@@ -40,7 +40,7 @@ func TestUserContentIsKept(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			if string(text) != content {
+			if !bytes.Equal(text, textFile([]byte(content))) {
 				t.Errorf("%q became %q", content, text)
 			}
 		}
@@ -103,9 +103,9 @@ func TestFilesAsCloudInitTakesThem(t *testing.T) {
 		{Path: "/a", Permissions: " 0755\n"}:               {Path: "/a", Permissions: "0755"},
 		{Path: "/a", Permissions: "100755"}:                {Path: "/a", Permissions: "0755"},
 		{Path: "/a", Content: "#!/bin/sh\r\nls\r\n"}:       {Path: "/a", Content: "#!/bin/sh\nls\n"},
-		{Path: "/a", Content: "a", ContentFrom: nil}:       {Path: "/a", Content: "a"},
-		{Path: "/a", Content: "a", ContentFrom: &noSource}: {Path: "/a", Content: "a"},
-		{Path: "/a", Content: "a", Owner: " root:root "}:   {Path: "/a", Content: "a"},
+		{Path: "/a", Content: "a", ContentFrom: nil}:       {Path: "/a", Content: "a\n"},
+		{Path: "/a", Content: "a", ContentFrom: &noSource}: {Path: "/a", Content: "a\n"},
+		{Path: "/a", Content: "a", Owner: " root:root "}:   {Path: "/a", Content: "a\n"},
 	} {
 		in := worker()
 		in.Config.Files = []bootstrapv1.File{{Content: "without a path"}, given}

@@ -45,7 +45,7 @@ func configFields() []Field {
 	encodings := []string{"TestUserEncodings", "TestIgnitionOwnersModesEncodings"}
 	attributes := []string{"TestGolden", "TestIgnitionOwnersModesEncodings"}
 	secretContent := []string{"TestUserContentIsKept", "TestEveryReferenceIsRead (internal/bootstrapdata)"}
-	registryTLS := "/etc/rancher/rke2/tls/<registry>/"
+	registryTLS := registriesTLSDir + "/"
 	return []Field{
 		{Path: "files[].path", Roles: everyNode, Elsewhere: "path of " + file, Tests: content},
 		{Path: "files[].owner", Roles: everyNode, Elsewhere: "owner of " + file, Tests: attributes},
@@ -65,6 +65,7 @@ func configFields() []Field {
 		{
 			Path: "privateRegistriesConfig.configs{}.tls.tlsConfigSecret", Roles: everyNode,
 			Files: []string{registriesPath, registryTLS + "ca.crt", registryTLS + "tls.crt", registryTLS + "tls.key"},
+			Note:  "if two registries differ in a file, all files are in `" + registryTLS + "<registry>/`", Tests: []string{"TestRegistryTLSPaths"},
 		},
 		{Path: "privateRegistriesConfig.configs{}.tls.insecureSkipVerify", Roles: everyNode, Files: []string{registriesPath}},
 		{

@@ -1,7 +1,6 @@
 package render
 
 import (
-	"bytes"
 	"encoding/base64"
 	"fmt"
 	"path"
@@ -21,6 +20,9 @@ const (
 
 	ownerRoot = "root:root"
 )
+
+// formerCISScript is the script that CAPRKE2 runs for a profile. Users replace the script with files.
+const formerCISScript = "/opt/rke2-cis-script.sh"
 
 // file is a file on the machine. Drover's own files have no owner and no encoding: they belong to root and contain
 // plain text.
@@ -90,7 +92,7 @@ func ownFiles(in *Input) ([]file, error) {
 	files = slices.Concat(files, restore, encryption, referencedFiles(in), registries)
 	for _, name := range sortedKeys(in.Contents.Manifests) {
 		files = append(files, file{
-			path: in.dataPath("server", "manifests", name), mode: modeSecret, content: in.Contents.Manifests[name],
+			path: in.dataPath("server", "manifests", name), mode: modeSecret, content: textFile(in.Contents.Manifests[name]),
 		})
 	}
 	return files, nil
@@ -100,7 +102,7 @@ func ownFiles(in *Input) ([]file, error) {
 func referencedFiles(in *Input) []file {
 	var files []file
 	add := func(target, mode string, content []byte) {
-		files = append(files, file{path: target, mode: mode, content: content})
+		files = append(files, file{path: target, mode: mode, content: textFile(content)})
 	}
 	agent, contents := &in.Config.AgentConfig, &in.Contents
 	if agent.ResolvConf != nil {
@@ -122,7 +124,7 @@ func referencedFiles(in *Input) []file {
 		return files
 	}
 	if in.Server.AuditPolicySecret != nil {
-		add(auditPolicyPath, modeGroup, contents.AuditPolicy)
+		add(auditPolicyPath, modePublic, contents.AuditPolicy)
 	}
 	if s3 := in.Server.Etcd.BackupConfig.S3; s3 != nil && s3.EndpointCASecret != nil && (in.Restore != "" || !in.s3FromSecret()) {
 		add(s3CAPath, modeGroup, contents.S3.CA)
@@ -185,9 +187,8 @@ func userFiles(in *Input) []file {
 		if referenced, ok := in.Contents.Files[i]; ok && spec.ContentFrom != nil {
 			content = referenced
 		}
-		if spec.Encoding == "" && bytes.HasPrefix(content, []byte("#!")) {
-			// With a carriage return in the first line, Linux does not find the interpreter.
-			content = bytes.ReplaceAll(content, []byte("\r\n"), []byte("\n"))
+		if spec.Encoding == "" {
+			content = textFile(content)
 		}
 		f := file{
 			path: path.Clean("/" + spec.Path), owner: strings.TrimSpace(spec.Owner), mode: octal(spec.Permissions), encoding: spec.Encoding,
@@ -201,6 +202,9 @@ func userFiles(in *Input) []file {
 
 // check validates that a machine can write the file.
 func (f *file) check(in *Input) {
+	if f.path == formerCISScript && in.Config.AgentConfig.CISProfile != "" {
+		in.warn(f.field, "Drover prepares the machine for cisProfile without %s: run your script from preRKE2Commands", f.path)
+	}
 	if f.path == "/" {
 		in.refuse(f.field+".path", "a file can't replace the root directory")
 	}
@@ -221,7 +225,7 @@ func (f *file) decoded() ([]byte, error) {
 	content := f.content
 	if f.encoding == bootstrapv1.Base64 || f.encoding == bootstrapv1.GzipBase64 {
 		var err error
-		if content, err = base64.StdEncoding.DecodeString(strings.Join(strings.Fields(string(content)), "")); err != nil {
+		if content, err = base64.StdEncoding.DecodeString(strings.Join(strings.Fields(unixText(string(content))), "")); err != nil {
 			return nil, fmt.Errorf("the content is not base64, as specified by encoding: %s", f.encoding)
 		}
 	}
@@ -246,7 +250,11 @@ func octal(permissions string) string {
 // marshalFile returns a file with a value as YAML. Only root can read the file, because such files can contain
 // credentials.
 func marshalFile(target string, value any) (file, error) {
-	content, err := marshalYAML(value, inQuotes)
+	look := configLayout
+	if target == registriesPath {
+		look = registriesLayout
+	}
+	content, err := marshalYAML(value, look)
 	if err != nil {
 		return file{}, fmt.Errorf("%s: %w", target, err)
 	}

@@ -33,7 +33,8 @@ func TestIgnitionContentIsKept(t *testing.T) {
 		}
 		in.Contents.Files = map[int][]byte{1: []byte(content)}
 		got := ignitionFilesOf(t, in)
-		if got["/literal"] != "root:root 0644\n"+in.Config.Files[0].Content || got["/from"] != "root:root 0644\n"+content {
+		want := func(content string) string { return "root:root 0644\n" + string(textFile([]byte(content))) }
+		if got["/literal"] != want(in.Config.Files[0].Content) || got["/from"] != want(content) {
 			t.Errorf("%.40q became %.40q and %.40q", content, got["/literal"], got["/from"])
 		}
 	}
@@ -54,7 +55,7 @@ func TestIgnitionOwnersModesEncodings(t *testing.T) {
 	in.Contents.Files = map[int][]byte{1: packed}
 	got := ignitionFilesOf(t, in)
 	for path, want := range map[string]string{
-		"/a": "user:root 0640\nhi", "/b": "user:group 0007\nhi", "/c": "1000:0 0644\nhi", "/d": "root:group 0600\nhi",
+		"/a": "user:root 0640\nhi", "/b": "user:group 0007\nhi", "/c": "1000:0 0644\nhi", "/d": "root:group 0600\nhi\n",
 	} {
 		if diff := cmp.Diff(want, got[path]); diff != "" {
 			t.Errorf("%s:\n%s", path, diff)

@@ -46,7 +46,7 @@ func FuzzIgnition(f *testing.F) {
 				kept[file.Path] = contentOf(t, &file.Contents)
 			}
 		}
-		if got := kept[path]; encoding == "" && !bytes.Equal(got, content) {
+		if got := kept[path]; encoding == "" && !bytes.Equal(got, textFile(content)) {
 			t.Errorf("%q became %q", content, got)
 		}
 		if !bytes.Contains(kept[ScriptPath], []byte("\n"+command+"\n")) {

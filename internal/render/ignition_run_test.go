@@ -197,7 +197,7 @@ func TestIgnitionBootAfterFailure(t *testing.T) {
 			if !strings.Contains(got.output, "bootstrap: failed in step: enable rke2-agent.service (exit code 5)\n") {
 				t.Errorf("the console was not told:\n%s", got.output)
 			}
-			if got := m.read(t, "/etc/motd"); got != "  {{ hello }}\r\n" {
+			if got := m.read(t, "/etc/motd"); got != "  {{ hello }}\n" {
 				t.Errorf("/etc/motd: %q", got)
 			}
 			m.install(t, stubs())

@@ -23,15 +23,16 @@ func userIgnition(in *Input) (*types.Config, string) {
 	if len(extra.Data) > 0 {
 		in.warn("agentConfig.additionalUserData.data", "has no effect with format: ignition, because the keys belong to a cloud-config: use config")
 	}
+	text := unixText(extra.Config)
 	var document map[string]any
-	if err := yaml.Unmarshal([]byte(extra.Config), &document); err != nil {
+	if err := yaml.Unmarshal([]byte(text), &document); err != nil {
 		// The text may contain secrets, and the error may quote the text.
 		in.refuse(userConfigField, "is neither Butane YAML nor Ignition JSON: use a complete document")
 	}
 	if document == nil {
 		return nil, oldestRelease
 	}
-	data, found, err := compileButane(extra.Config, document)
+	data, found, err := compileButane(text, document)
 	if err != nil {
 		in.refuse(userConfigField, "%v", err)
 		return nil, oldestRelease

@@ -1,6 +1,7 @@
 package render
 
 import (
+	"bytes"
 	"maps"
 	"path"
 	"slices"
@@ -10,14 +11,14 @@ import (
 )
 
 // registriesFile is the content of /etc/rancher/rke2/registries.yaml. RKE2's parser defines the keys
-// (github.com/rancher/wharfie/pkg/registries).
+// (github.com/rancher/wharfie/pkg/registries). The order and the empty keys are those of CAPRKE2.
 type registriesFile struct {
-	Mirrors map[string]registryMirror `json:"mirrors,omitempty"`
-	Configs map[string]registryConfig `json:"configs,omitempty"`
+	Configs map[string]registryConfig `json:"configs"`
+	Mirrors map[string]registryMirror `json:"mirrors"`
 }
 
 type registryMirror struct {
-	Endpoints []string          `json:"endpoint,omitempty"`
+	Endpoints []string          `json:"endpoint"`
 	Rewrites  map[string]string `json:"rewrite,omitempty"`
 }
 
@@ -27,16 +28,16 @@ type registryConfig struct {
 }
 
 type registryAuth struct {
-	Username      string `json:"username,omitempty"`
-	Password      string `json:"password,omitempty"`
 	IdentityToken string `json:"identity_token,omitempty"`
+	Password      string `json:"password,omitempty"`
+	Username      string `json:"username,omitempty"`
 }
 
 type registryTLS struct {
 	CAFile             string `json:"ca_file,omitempty"`
 	CertFile           string `json:"cert_file,omitempty"`
-	KeyFile            string `json:"key_file,omitempty"`
 	InsecureSkipVerify bool   `json:"insecure_skip_verify,omitempty"`
+	KeyFile            string `json:"key_file,omitempty"`
 }
 
 // registryFiles returns registries.yaml and the TLS files that it references, none if no registry is configured.
@@ -45,17 +46,29 @@ func registryFiles(in *Input) ([]file, error) {
 	if len(registry.Mirrors) == 0 && len(registry.Configs) == 0 {
 		return nil, nil
 	}
-	document := registriesFile{Mirrors: map[string]registryMirror{}, Configs: map[string]registryConfig{}}
+	document := registriesFile{Mirrors: map[string]registryMirror{}}
+	if len(registry.Configs) > 0 {
+		document.Configs = map[string]registryConfig{}
+	}
 	for name, mirror := range registry.Mirrors {
 		document.Mirrors[name] = registryMirror{Endpoints: mirror.Endpoint, Rewrites: mirror.Rewrite}
 	}
 	var files []file
+	// Commands expect the TLS files where CAPRKE2 has them, so registries get separate directories only if necessary.
+	separate := tlsFilesDiffer(in)
 	for _, name := range sortedKeys(registry.Configs) {
-		config := registry.Configs[name]
+		config, dir := registry.Configs[name], registriesTLSDir
+		if separate {
+			dir = path.Join(dir, folderName(name))
+		}
 		secrets := in.Contents.Registries[name]
-		tls, tlsFiles := registryTLSFiles(name, &config, &secrets)
+		tls, tlsFiles := registryTLSFiles(dir, &config, &secrets)
 		document.Configs[name] = registryConfig{Auth: registryAuthOf(&secrets), TLS: tls}
-		files = append(files, tlsFiles...)
+		for _, f := range tlsFiles {
+			if !slices.ContainsFunc(files, func(other file) bool { return other.path == f.path }) {
+				files = append(files, f)
+			}
+		}
 	}
 	yamlFile, err := marshalFile(registriesPath, document)
 	if err != nil {
@@ -72,15 +85,31 @@ func registryAuthOf(secrets *RegistrySecrets) *registryAuth {
 	return &auth
 }
 
-// registryTLSFiles returns the TLS files of a registry, in a separate directory for each registry.
-func registryTLSFiles(name string, config *bootstrapv1.RegistryConfig, secrets *RegistrySecrets) (*registryTLS, []file) {
+// tlsFilesDiffer reports whether two registries need different content in the same TLS file.
+func tlsFilesDiffer(in *Input) bool {
+	var first [3][]byte
+	for name := range in.Config.PrivateRegistriesConfig.Configs {
+		secrets := in.Contents.Registries[name]
+		for i, content := range [][]byte{textFile(secrets.CA), textFile(secrets.Cert), textFile(secrets.Key)} {
+			if len(first[i]) == 0 {
+				first[i] = content
+			} else if len(content) > 0 && !bytes.Equal(first[i], content) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// registryTLSFiles returns the TLS files of a registry in a directory.
+func registryTLSFiles(dir string, config *bootstrapv1.RegistryConfig, secrets *RegistrySecrets) (*registryTLS, []file) {
 	tls := registryTLS{InsecureSkipVerify: config.TLS.InsecureSkipVerify}
 	var files []file
 	place := func(base, mode string, content []byte) string {
-		if len(content) == 0 {
+		if content = textFile(content); len(content) == 0 {
 			return ""
 		}
-		target := path.Join(registriesTLSDir, folderName(name), base)
+		target := path.Join(dir, base)
 		files = append(files, file{path: target, mode: mode, content: content})
 		return target
 	}

@@ -83,7 +83,7 @@ func TestSizeLimit(t *testing.T) {
 			in.Limit = awsLimit
 		}, []string{"because the infrastructure is an AWSMachinePool: set gzipUserData: true"}},
 		"too large": {func(in *Input) { large(in); in.Limit = awsLimit }, []string{
-			"but the maximum is 16384 because the infrastructure is an AWSMachinePool: remove large", "the largest parts are /etc/large (24576), /etc/rancher/rke2/bootstrap.sh (",
+			"but the maximum is 16384 because the infrastructure is an AWSMachinePool: remove large", "the largest parts are /etc/large (24577), /etc/rancher/rke2/bootstrap.sh (",
 		}},
 		"too large and compressed": {
 			func(in *Input) { large(in); in.Limit = awsLimit; in.Config.GzipUserData = ptr.To(true) },
@@ -93,7 +93,7 @@ func TestSizeLimit(t *testing.T) {
 			func(in *Input) {
 				in.Config.Files = []bootstrapv1.File{{Path: "/a", Content: strings.Repeat("a", 1<<20)}}
 			},
-			[]string{"the maximum is 1048576 because a Secret has this maximum size: set gzipUserData", "the largest parts are /a (1048576)"},
+			[]string{"the maximum is 1048576 because a Secret has this maximum size: set gzipUserData", "the largest parts are /a (1048577)"},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -148,7 +148,7 @@ func bootWhole(t *testing.T, shell string, in *Input) {
 		t.Errorf("config.yaml:\n%s", m.read(t, configPath))
 	}
 	for path, want := range map[string]string{
-		"/etc/motd": "  {{ hello }}\r\n\t\"it's\"\n", registriesTLSDir + "/a.example:5000/ca.crt": "a's ca\n",
+		"/etc/motd": "  {{ hello }}\n\t\"it's\"\n", registriesTLSDir + "/a.example:5000/ca.crt": "a's ca\n",
 		registriesTLSDir + "/b.example/ca.crt": "b's ca\n", registriesTLSDir + "/a.example:5000/tls.key": "a's key\n",
 	} {
 		if got := m.read(t, path); got != want {
