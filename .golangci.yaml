@@ -1,5 +1,7 @@
 # Linters for all three modules. Run by `make lint`.
 version: "2"
+run:
+  build-tags: [host]
 linters:
   default: none
   enable:

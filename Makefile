@@ -129,10 +129,15 @@ $(BIN)/controller-gen: tools/go.mod tools/go.sum
 export GOLANGCI_LINT_CACHE := $(BIN)/lint-cache
 
 .PHONY: lint
-lint: $(BIN)/golangci-lint $(BIN)/k3s/go.mod ## Run the linters over all modules
+lint: shellcheck $(BIN)/golangci-lint $(BIN)/k3s/go.mod ## Run the linters over all modules and shell scripts
 	@for module in . api lab; do \
 		$(PROGRESS) "linting $$module" sh -c "cd $$module && $(BIN)/golangci-lint run --config $(CURDIR)/.golangci.yaml ./..." || exit 1; \
 	done
+
+.PHONY: shellcheck
+shellcheck:
+	@command -v shellcheck >/dev/null || { echo "missing: shellcheck. Install the package shellcheck." >&2; exit 1; }
+	git ls-files -z '*.sh' | xargs -0 shellcheck .ci/run
 
 $(BIN)/golangci-lint: tools/lint/go.mod tools/lint/go.sum
 	@$(PROGRESS) "building bin/golangci-lint" go -C tools/lint build -o $@ github.com/golangci/golangci-lint/v2/cmd/golangci-lint
@@ -142,6 +147,23 @@ unit: prerequisites envtest ## Run the tests that need no laboratory
 	go -C api test ./...
 	go test -timeout 60m ./... # a slow computer fails no test
 	go -C lab test $$(go -C lab list ./... | grep -v -e /scenarios -e /conformance)
+
+# Nothing chosen: all of them. A pattern for `go test -run`.
+HOST_TESTS ?=
+
+.PHONY: host-test
+host-test: ## Run bootstrap data on Debian with real systemd, cloud-init and containerd (needs root; see docs/host-test.md)
+	@$(MAKE) --no-print-directory -j2 host-image host-programs
+	go test -tags host -count=1 -timeout 60m -v -run '$(HOST_TESTS)' ./test/host
+
+.PHONY: host-image
+host-image:
+	@$(PROGRESS) "building bin/host-image: Debian" scripts/host-image.sh $(BIN)/host-image
+
+# Fills the build cache while debootstrap keeps only one processor busy.
+.PHONY: host-programs
+host-programs:
+	@$(PROGRESS) "compiling the tests of the host" go build -tags host ./test/host/... ./internal/render
 
 # How long each kind is looked at.
 FUZZTIME ?= 60s

@@ -1,0 +1,53 @@
+//go:build host
+
+package host
+
+import (
+	"testing"
+
+	"github.com/drover-project/drover/internal/render"
+)
+
+// interrupted returns a joining server that has booted again after an interruption at a file /hold-*.
+func interrupted(t *testing.T, hold string, turnOff func(*Host)) *machine {
+	t.Helper()
+	m := newMachine(t, render.JoiningServer)
+	m.Write(hold, nil, 0o644)
+	m.seed(`
+agentConfig:
+  additionalUserData: {config: "bootcmd: ['[ ! -e /booted ] || rm -f /hold-*', touch /booted]"}
+postRKE2Commands: [echo post >>/root/commands]
+`)
+	m.Boot()
+	m.awaitHold()
+	m.wantNo(render.SentinelPath)
+	turnOff(m.Host)
+	m.Boot()
+	m.awaitBoot()
+	return m
+}
+
+// wantJoined checks that the steps after the start have run, and only once.
+func (m *machine) wantJoined() {
+	m.t.Helper()
+	m.wantSuccess()
+	m.want("cat /root/commands", "post")
+	m.want(memberName, "node-a-"+memberEnd)
+	m.Run("systemctl restart rke2-server")
+	m.wantSetting("server", "https://"+LoadBalancer+":9345")
+}
+
+func TestRebootDuringInstallation(t *testing.T) {
+	interrupted(t, "/hold-install", (*Host).PowerOff).wantJoined()
+}
+
+func TestRebootDuringStart(t *testing.T) {
+	interrupted(t, "/hold-start", (*Host).Shutdown).wantJoined()
+}
+
+func TestScriptRunsByHandAfterReboot(t *testing.T) {
+	m := interrupted(t, "/hold-install", (*Host).PowerOff)
+	m.runScriptAgain()
+	m.wantSuccess()
+	m.Run("test -e /run/installer.env") // the half installation did not count
+}

@@ -1,0 +1,94 @@
+//go:build host
+
+package host
+
+import (
+	"archive/tar"
+	"bytes"
+	"compress/gzip"
+	"context"
+	"crypto/sha256"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"sync"
+	"testing/fstest"
+)
+
+// Addresses on the loopback interface of a host with surroundings.
+const (
+	// Mirror serves /install.sh and /<version>/<artifact>. Mirror also answers as an HTTP proxy for every name.
+	Mirror = "http://localhost:8080"
+	// LoadBalancer and OtherServer accept connections on the ports of an RKE2 server.
+	LoadBalancer, OtherServer = "127.0.0.10", "127.0.0.11"
+)
+
+// standIn returns the program in ./rke2.
+var standIn = sync.OnceValues(func() ([]byte, error) {
+	dir, err := os.MkdirTemp("", "drover-stand-in-")
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = os.RemoveAll(dir) }()
+	cmd := exec.CommandContext(context.Background(), "go", "build", "-tags=host", "-ldflags=-s -w", "-o", dir, "./rke2")
+	cmd.Env = append(os.Environ(), "CGO_ENABLED=0")
+	if out, err := cmd.CombinedOutput(); err != nil {
+		return nil, fmt.Errorf("failed to build the stand-in for RKE2: %w\n%s", err, out)
+	}
+	return os.ReadFile(filepath.Join(dir, "rke2"))
+})
+
+// AddSurroundings makes Mirror, LoadBalancer and OtherServer answer. The mirror has these versions of RKE2.
+func (h *Host) AddSurroundings(versions ...string) {
+	h.t.Helper()
+	program, err := standIn()
+	must(h.t, err)
+	h.Write("/usr/libexec/surroundings", program, 0o755)
+	h.addUnit("surroundings.service", "multi-user.target")
+	h.Write("/srv/mirror/install.sh", file(h.t, "install.sh"), 0o644)
+	for _, version := range versions {
+		h.addArtifacts("/srv/mirror/"+version, version)
+	}
+}
+
+// AddAirGapArtifacts puts a version of RKE2 where an image without a network has it, and returns the value for
+// airGappedChecksum.
+func (h *Host) AddAirGapArtifacts(version string) string {
+	h.t.Helper()
+	h.Write("/opt/install.sh", file(h.t, "install.sh"), 0o644)
+	return h.addArtifacts("/opt/rke2-artifacts", version)
+}
+
+// addArtifacts writes the archive and the checksum file of a release, and returns the checksum of the checksum file.
+func (h *Host) addArtifacts(dir, version string) string {
+	h.t.Helper()
+	program, err := standIn()
+	must(h.t, err)
+	content := fstest.MapFS{
+		"bin/rke2":           {Mode: 0o755, Data: program},
+		"share/rke2/version": {Mode: 0o644, Data: []byte(version)},
+		"share/rke2/rke2-cis-sysctl.conf": {
+			Mode: 0o644, Data: []byte("kernel.panic=10\nkernel.panic_on_oops=1\nvm.overcommit_memory=1\nvm.panic_on_oom=0\n"),
+		},
+	}
+	for _, role := range []string{"server", "agent"} {
+		unit := "lib/systemd/system/rke2-" + role
+		content[unit+".service"] = &fstest.MapFile{Mode: 0o644, Data: bytes.ReplaceAll(file(h.t, "rke2.service"), []byte("ROLE"), []byte(role))}
+		content[unit+".env"] = &fstest.MapFile{Mode: 0o644, Data: []byte("HOME=/root\n")}
+	}
+	var archive bytes.Buffer
+	packed, err := gzip.NewWriterLevel(&archive, gzip.NoCompression)
+	must(h.t, err)
+	writer := tar.NewWriter(packed)
+	must(h.t, writer.AddFS(content))
+	must(h.t, writer.Close())
+	must(h.t, packed.Close())
+
+	name := "rke2.linux-" + runtime.GOARCH + ".tar.gz"
+	sums := fmt.Appendf(nil, "%x  %s\n", sha256.Sum256(archive.Bytes()), name)
+	h.Write(dir+"/"+name, archive.Bytes(), 0o644)
+	h.Write(dir+"/sha256sum-"+runtime.GOARCH+".txt", sums, 0o644)
+	return fmt.Sprintf("%x", sha256.Sum256(sums))
+}

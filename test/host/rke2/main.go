@@ -1,0 +1,107 @@
+//go:build host
+
+// Command rke2 stands in for RKE2 on a test host. Under other names, the program is kubectl and the surroundings of
+// the host. docs/host-test.md lists what the program checks.
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"os"
+	"os/signal"
+	"path/filepath"
+	"slices"
+	"strings"
+	"syscall"
+)
+
+func main() {
+	if err := run(filepath.Base(os.Args[0]), os.Args[1:]); err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		os.Exit(1)
+	}
+}
+
+func run(name string, args []string) error {
+	switch line := strings.Join(args, " "); {
+	case name == "surroundings":
+		return surroundings(context.Background())
+	case name == "kubectl":
+		return kubectl(args)
+	case line == "--version":
+		return printVersion()
+	case line == "server" || line == "agent":
+		ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
+		defer stop()
+		return node(ctx, line)
+	default:
+		return fmt.Errorf("the stand-in has no command %q", line)
+	}
+}
+
+func printVersion() error {
+	self, err := os.Executable()
+	if err != nil {
+		return err
+	}
+	version, err := os.ReadFile(filepath.Join(self, "../../share/rke2/version"))
+	if err != nil {
+		return err
+	}
+	fmt.Printf("rke2 version %s (stand-in)\ngo version go1\n", version)
+	return nil
+}
+
+// kubectl knows the name of the Node, and appends its annotations to /run/annotations.
+func kubectl(args []string) error {
+	var name []byte
+	var words []string
+	for _, arg := range args {
+		if path, ok := strings.CutPrefix(arg, "--kubeconfig="); ok {
+			name, _ = os.ReadFile(path) // checked below
+		} else if !strings.HasPrefix(arg, "--") {
+			words = append(words, arg)
+		}
+	}
+	switch {
+	case len(name) == 0:
+		return errors.New("no kubeconfig of the kubelet")
+	case slices.Equal(words, []string{"auth", "whoami"}):
+		fmt.Printf("system:node:%s", name)
+		return nil
+	case len(words) > 3 && slices.Equal(words[:3], []string{"annotate", "node", string(name)}):
+		before, _ := os.ReadFile("/run/annotations") // missing at first
+		return os.WriteFile("/run/annotations", append(before, strings.Join(words[3:], "\n")+"\n"...), 0o644)
+	default:
+		return fmt.Errorf("the stand-in has no command %q", words)
+	}
+}
+
+// surroundings serves the mirror, and opens the ports of a load balancer and of another server.
+func surroundings(ctx context.Context) error {
+	failed := make(chan error)
+	for _, address := range []string{"127.0.0.1:8080", "127.0.0.10:9345", "127.0.0.11:9345", "127.0.0.11:6443"} {
+		listener, err := new(net.ListenConfig).Listen(ctx, "tcp", address)
+		if err != nil {
+			return err
+		}
+		go func() { failed <- http.Serve(listener, http.FileServer(http.Dir("/srv/mirror"))) }()
+	}
+	if err := notifyReady(ctx); err != nil {
+		return err
+	}
+	return <-failed
+}
+
+// notifyReady ends the start of a unit with Type=notify (sd_notify(3)).
+func notifyReady(ctx context.Context) error {
+	conn, err := new(net.Dialer).DialContext(ctx, "unixgram", os.Getenv("NOTIFY_SOCKET"))
+	if err != nil {
+		return err
+	}
+	_, err = conn.Write([]byte("READY=1"))
+	return errors.Join(err, conn.Close())
+}
