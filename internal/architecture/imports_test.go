@@ -47,7 +47,7 @@ var mayImport = map[string][]string{
 	"internal/backup":            {"internal/input", "internal/management", "api"},
 	"internal/operation/restore": {"internal/backup/filename", "internal/operation", "internal/backup", "internal/model", "internal/version", "internal/management", "internal/workload", "api"},
 	"internal/bootstrapdata":     {"internal/input", "internal/operation", "internal/version", "internal/report", "internal/render", "internal/management", "internal/workload", "api"},
-	"internal/observe":           {"internal/input", "internal/operation", "internal/operation/restore", "internal/backup", "internal/model", "internal/version", "internal/management", "internal/workload", "internal/bootstrapdata", "api"},
+	"internal/observe":           {"internal/admission", "internal/input", "internal/operation", "internal/operation/restore", "internal/backup", "internal/model", "internal/version", "internal/management", "internal/workload", "internal/bootstrapdata", "api"},
 	"internal/act":               {"internal/operation", "internal/operation/restore", "internal/model", "internal/quorum", "internal/version", "internal/management", "internal/workload", "api"},
 	"internal/upkeep":            {"internal/input", "internal/backup", "internal/model", "internal/version", "internal/management", "internal/workload", "api"},
 	"internal/conversion":        {"internal/input", "api"},

@@ -9,6 +9,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	admission "github.com/drover-project/drover/internal/admission/controlplane"
 	"github.com/drover-project/drover/internal/input/address"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
@@ -62,6 +63,12 @@ func problems(cp *controlplanev1.RKE2ControlPlane) []string {
 	if cp.Spec.MaxSurgeOrDefault() == 0 && cp.Spec.ReplicasOrDefault() == 1 {
 		out = append(out, "maxSurge of the rollout strategy is 0, and the replacement of the only server would delete all data: "+
 			"set maxSurge to 1, and provide a second host for the rollout")
+	}
+	// Without a surge, a healthy server leaves before its replacement shows that it can't start.
+	if cp.Spec.MaxSurgeOrDefault() == 0 {
+		for _, err := range admission.FatalValues(cp) {
+			out = append(out, err.Error())
+		}
 	}
 	return out
 }

@@ -103,6 +103,12 @@ func TestProblemsOfTheSpec(t *testing.T) {
 		"no surge, one only": {func(s *controlplanev1.RKE2ControlPlaneSpec) {
 			s.Replicas, s.RolloutStrategy = ptr.To[int32](1), surge(intstr.FromInt32(0))
 		}, "set maxSurge to 1"},
+		"no surge, a label that the kubelet refuses": {func(s *controlplanev1.RKE2ControlPlaneSpec) {
+			s.Replicas, s.RolloutStrategy, s.AgentConfig.NodeLabels = ptr.To[int32](3), surge(intstr.FromInt32(0)), []string{"node-role.kubernetes.io/worker=true"}
+		}, "spec.agentConfig.nodeLabels[0]"},
+		"a surge shows that label at no cost": {func(s *controlplanev1.RKE2ControlPlaneSpec) {
+			s.AgentConfig.NodeLabels = []string{"node-role.kubernetes.io/worker=true"}
+		}, ""},
 		"unknown rollout": {func(s *controlplanev1.RKE2ControlPlaneSpec) {
 			s.RolloutStrategy = &controlplanev1.RolloutStrategy{Type: "OnDelete"}
 		}, "OnDelete"},

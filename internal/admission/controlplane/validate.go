@@ -22,7 +22,6 @@ func Validate(stored, object *controlplanev1.RKE2ControlPlane, crossNamespace bo
 		return found
 	}
 	found = found.Ratchet(check(stored, crossNamespace))
-	storedValues(&found, object)
 	changeOfVersion(&found, stored, object)
 	changeOfAgreement(&found, stored, object)
 	return found
@@ -47,17 +46,11 @@ func check(cp *controlplanev1.RKE2ControlPlane, crossNamespace bool) finding.Lis
 	return l
 }
 
-// storedValues names the cost of a value that is accepted only because the value is stored. The planner does not know
-// that the replacement can't start.
-func storedValues(l *finding.List, cp *controlplanev1.RKE2ControlPlane) {
-	if len(l.Errors) > 0 || cp.Spec.MaxSurgeOrDefault() > 0 || cp.Spec.ReplicasOrDefault() < 2 {
-		return
-	}
+// FatalValues returns the values with which no server can start. Only a stored control plane can have such values.
+func FatalValues(cp *controlplanev1.RKE2ControlPlane) field.ErrorList {
 	release, _ := version.Parse(cp.Spec.Version) // check reports the error
 	machine := render.Input{Role: render.JoiningServer, Shared: true, Version: release, Config: cp.Spec.RKE2ConfigSpec, Server: cp.Spec.ServerConfig}
-	for _, err := range bootstrap.Values(specPath, &machine, false).Errors {
-		l.Warnings = append(l.Warnings, err.Field+": with maxSurge 0, a rollout deletes a healthy server, and the replacement can't start: correct the value now")
-	}
+	return bootstrap.Values(specPath, &machine, false).Errors
 }
 
 // size validates the number of servers and the fields that depend on the number.

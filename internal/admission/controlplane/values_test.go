@@ -4,7 +4,6 @@ import (
 	"strings"
 	"testing"
 
-	"k8s.io/apimachinery/pkg/util/intstr"
 	"sigs.k8s.io/yaml"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
@@ -201,12 +200,10 @@ func TestStoredValuesStayUpdatable(t *testing.T) {
 	}
 }
 
-func TestStoredValueWithoutSurge(t *testing.T) {
+func TestStoredValueExcusesNoOther(t *testing.T) {
 	stored := written(t, "agentConfig: {nodeLabels: [kubernetes.io/role=a]}")
-	surge(intstr.FromInt32(0))(stored)
 	findingtest.Check(t, Validate(stored, stored, false), want{Warnings: []string{
 		"accepted because the stored object has the same error: spec.agentConfig.nodeLabels[0]",
-		"spec.agentConfig.nodeLabels[0]: with maxSurge 0, a rollout deletes a healthy server",
 	}})
 	more := stored.DeepCopy()
 	more.Spec.AgentConfig.NodeLabels = []string{"kubernetes.io/b=c", "kubernetes.io/role=a"}
