@@ -76,12 +76,19 @@ func TestRegistriesLayout(t *testing.T) {
 
 func TestRegistryTLSPaths(t *testing.T) {
 	all := RegistrySecrets{CA: []byte("ca"), Cert: []byte("cert"), Key: []byte("key")}
+	below := func(dirs ...string) map[string]string {
+		files := map[string]string{}
+		for _, dir := range dirs {
+			files[dir+"ca.crt"], files[dir+"tls.crt"], files[dir+"tls.key"] = "ca\n", "cert\n", "key\n"
+		}
+		return files
+	}
 	for name, c := range map[string]struct {
 		other RegistrySecrets
 		want  map[string]string
 	}{
-		"one with files": {RegistrySecrets{Username: "u"}, map[string]string{"ca.crt": "ca\n", "tls.crt": "cert\n", "tls.key": "key\n"}},
-		"the same files": {all, map[string]string{"ca.crt": "ca\n", "tls.crt": "cert\n", "tls.key": "key\n"}},
+		"one with files": {RegistrySecrets{Username: "u"}, below("", "a/")},
+		"the same files": {all, below("", "a/", "b:5000/")},
 		"two authorities": {
 			RegistrySecrets{CA: []byte("other")},
 			map[string]string{"a/ca.crt": "ca\n", "b:5000/ca.crt": "other\n", "a/tls.crt": "cert\n", "a/tls.key": "key\n"},

@@ -54,15 +54,15 @@ func registryFiles(in *Input) ([]file, error) {
 		document.Mirrors[name] = registryMirror{Endpoints: mirror.Endpoint, Rewrites: mirror.Rewrite}
 	}
 	var files []file
-	// Commands expect the TLS files where CAPRKE2 has them, so registries get separate directories only if necessary.
+	// Each registry has a directory. If no files differ, RKE2 reads them where commands for CAPRKE2 expect them.
 	separate := tlsFilesDiffer(in)
 	for _, name := range sortedKeys(registry.Configs) {
-		config, dir := registry.Configs[name], registriesTLSDir
-		if separate {
-			dir = path.Join(dir, folderName(name))
+		config, secrets := registry.Configs[name], in.Contents.Registries[name]
+		tls, tlsFiles := registryTLSFiles(path.Join(registriesTLSDir, folderName(name)), &config, &secrets)
+		if !separate {
+			files = append(files, tlsFiles...)
+			tls, tlsFiles = registryTLSFiles(registriesTLSDir, &config, &secrets)
 		}
-		secrets := in.Contents.Registries[name]
-		tls, tlsFiles := registryTLSFiles(dir, &config, &secrets)
 		document.Configs[name] = registryConfig{Auth: registryAuthOf(&secrets), TLS: tls}
 		for _, f := range tlsFiles {
 			if !slices.ContainsFunc(files, func(other file) bool { return other.path == f.path }) {

@@ -172,7 +172,7 @@ func TestReferencedSecrets(t *testing.T) {
 	data := w.hasData("cp-1")
 	files := filesOf(w, data)
 	for path, want := range map[string]string{
-		"audit-policy.yaml": "kind: Policy\n", "datastore-ca.crt": "ca\n", "tls/ca.crt": "registry ca\n",
+		"audit-policy.yaml": "kind: Policy\n", "datastore-ca.crt": "ca\n", "tls/ca.crt": "registry ca\n", "tls/r.example/ca.crt": "registry ca\n",
 	} {
 		w.Expect(files).To(HaveKeyWithValue("/etc/rancher/rke2/"+path, want))
 	}
