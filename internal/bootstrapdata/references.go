@@ -13,7 +13,7 @@ import (
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/internal/management/secrets"
+	"github.com/drover-project/drover/internal/input/text"
 	"github.com/drover-project/drover/internal/render"
 )
 
@@ -50,6 +50,9 @@ func (v *resolver) contents(ctx context.Context, in *render.Input, controlPlane 
 		data, err := v.configMap(ctx, "manifestsConfigMapReference", ref.Namespace, ref.Name)
 		if err != nil {
 			return out, err
+		}
+		for name, manifest := range data {
+			data[name] = text.Plain(manifest)
 		}
 		out.Manifests = data
 	}
@@ -94,7 +97,7 @@ func (v *resolver) agent(ctx context.Context, in *render.Input, out *render.Cont
 		return err
 	}
 	binaries, err := v.one(ctx, v.configMap, field, ref, "credential-provider-binaries")
-	out.CredentialProviderBinaries = secrets.Line(binaries)
+	out.CredentialProviderBinaries = text.Line(binaries)
 	return err
 }
 
@@ -111,11 +114,12 @@ func (v *resolver) server(ctx context.Context, in *render.Input, out *render.Con
 		return err
 	}
 	if encryption := in.Server.SecretsEncryption; encryption != nil {
-		out.EncryptionKey, err = v.one(ctx, v.secret, "serverConfig.secretsEncryption.encryptionKeySecret",
+		key, err := v.exact(ctx, v.secret, "serverConfig.secretsEncryption.encryptionKeySecret",
 			encryption.EncryptionKeySecret, "encryptionKey")
 		if err != nil {
 			return err
 		}
+		out.EncryptionKey = encryptionKey(key)
 	}
 	if err := v.s3(ctx, in.Server.Etcd.BackupConfig.S3, out); err != nil {
 		return err
@@ -132,6 +136,7 @@ func (v *resolver) s3(ctx context.Context, s3 *controlplanev1.EtcdS3, out *rende
 	if out.S3.CA, err = v.one(ctx, v.secret, field+".endpointCAsecret", s3.EndpointCASecret, "ca.pem"); err != nil {
 		return err
 	}
+	out.S3.CA = text.Certificates(out.S3.CA)
 	ref := s3.S3CredentialSecret
 	if ref == nil {
 		return nil
@@ -146,7 +151,7 @@ func (v *resolver) s3(ctx context.Context, s3 *controlplanev1.EtcdS3, out *rende
 		return err
 	}
 	secret, err := value(credentials, ref.Name, data, "aws_secret_access_key")
-	out.S3.AccessKey, out.S3.SecretKey, out.S3.SessionToken = secrets.Line(access), secrets.Line(secret), secrets.Line(data["aws_session_token"])
+	out.S3.AccessKey, out.S3.SecretKey, out.S3.SessionToken = text.Line(access), text.Line(secret), text.Line(data["aws_session_token"])
 	return err
 }
 
@@ -164,7 +169,7 @@ func (v *resolver) datastore(ctx context.Context, ref *corev1.ObjectReference, o
 		return err
 	}
 	out.Datastore = &render.Datastore{
-		Endpoint: secrets.Line(endpoint), CA: data["ca.pem"], Cert: data["cert.pem"], Key: data["key.pem"],
+		Endpoint: text.Line(endpoint), CA: text.Certificates(data["ca.pem"]), Cert: data["cert.pem"], Key: data["key.pem"],
 	}
 	if out.Datastore.Endpoint == "" { // RKE2 would start embedded etcd.
 		return WaitFor(bootstrapv1.DataSecretNotAvailableReason, "%s: the key endpoint of Secret %s is empty", field, ref.Name).LookAgain()
@@ -173,7 +178,8 @@ func (v *resolver) datastore(ctx context.Context, ref *corev1.ObjectReference, o
 		return WaitFor(bootstrapv1.DataSecretNotAvailableReason,
 			"%s: Secret %s has only one of the keys cert.pem and key.pem: set both or none", field, ref.Name).LookAgain()
 	}
-	return nil
+	out.Datastore.Cert, out.Datastore.Key, err = clientPair(field, ref.Name, data, "cert.pem", "key.pem")
+	return err
 }
 
 func (v *resolver) registries(ctx context.Context, in *render.Input, out *render.Contents) error {
@@ -189,8 +195,8 @@ func (v *resolver) registries(ctx context.Context, in *render.Input, out *render
 			if err != nil {
 				return err
 			}
-			registry.Username, registry.Password = secrets.Line(data["username"]), secrets.Line(data["password"])
-			registry.IdentityToken = secrets.Line(data["identity-token"])
+			registry.Username, registry.Password = text.Line(data["username"]), text.Line(data["password"])
+			registry.IdentityToken = text.Line(data["identity-token"])
 			if registry.IdentityToken == "" && (data["username"] == nil || data["password"] == nil) {
 				return WaitFor(bootstrapv1.DataSecretNotAvailableReason,
 					"%s.authSecret: Secret %s needs the keys username and password, or identity-token", field, ref.Name).
@@ -203,39 +209,20 @@ func (v *resolver) registries(ctx context.Context, in *render.Input, out *render
 			if err != nil {
 				return err
 			}
-			registry.CA, registry.Cert, registry.Key = data["ca.crt"], data[corev1.TLSCertKey], data[corev1.TLSPrivateKeyKey]
+			registry.CA, registry.Cert, registry.Key = text.Certificates(data["ca.crt"]), data[corev1.TLSCertKey], data[corev1.TLSPrivateKeyKey]
 			if len(registry.CA) == 0 && len(registry.Cert) == 0 || (len(registry.Cert) == 0) != (len(registry.Key) == 0) {
 				return WaitFor(bootstrapv1.DataSecretNotAvailableReason,
 					"%s.tls.tlsConfigSecret: Secret %s needs the key ca.crt, or tls.crt and tls.key, or all three", field, ref.Name).
 					LookAgain()
 			}
+			registry.Cert, registry.Key, err = clientPair(field+".tls.tlsConfigSecret", ref.Name, data, corev1.TLSCertKey, corev1.TLSPrivateKeyKey)
+			if err != nil {
+				return err
+			}
 		}
 		out.Registries[name] = registry
 	}
 	return nil
-}
-
-// readFunc reads all values of an object. keys are the required keys for messages.
-type readFunc func(ctx context.Context, field, namespace, name string, keys ...string) (map[string][]byte, error)
-
-// one returns one value of an optional reference.
-func (v *resolver) one(ctx context.Context, read readFunc, field string, ref *corev1.ObjectReference, key string) ([]byte, error) {
-	if ref == nil {
-		return nil, nil
-	}
-	data, err := read(ctx, field, ref.Namespace, ref.Name, key)
-	if err != nil {
-		return nil, err
-	}
-	return value(field, ref.Name, data, key)
-}
-
-func value(field, name string, data map[string][]byte, key string) ([]byte, error) {
-	content, ok := data[key]
-	if !ok {
-		return nil, WaitFor(bootstrapv1.DataSecretNotAvailableReason, "%s: the key %[3]q of %[2]s is missing", field, name, key).LookAgain()
-	}
-	return content, nil
 }
 
 func (v *resolver) secret(ctx context.Context, field, namespace, name string, keys ...string) (map[string][]byte, error) {
@@ -252,8 +239,8 @@ func (v *resolver) configMap(ctx context.Context, field, namespace, name string,
 		return nil, err
 	}
 	data := map[string][]byte{}
-	for key, text := range configMap.Data {
-		data[key] = []byte(text)
+	for key, content := range configMap.Data {
+		data[key] = []byte(content)
 	}
 	for key, content := range configMap.BinaryData {
 		data[key] = content

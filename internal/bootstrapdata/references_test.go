@@ -68,12 +68,12 @@ func TestEmptyValues(t *testing.T) {
 	}
 }
 
-// TestNewlinesOfFiles uses Secrets from files, which end with a newline. Single-line values must not contain the
-// newline.
+// TestNewlinesOfFiles uses Secrets from files, which have a byte order mark and end with a newline. Single-line
+// values must contain neither.
 func TestNewlinesOfFiles(t *testing.T) {
 	data := map[string][]byte{}
 	for _, key := range []string{"endpoint", "username", "password", "aws_access_key_id", "aws_secret_access_key", "aws_session_token", "ca.pem"} {
-		data[key] = []byte(key + "\r\n")
+		data[key] = []byte("\uFEFF" + key + "\r\n")
 	}
 	ref := corev1.ObjectReference{Name: "a"}
 	in := render.Input{Role: render.FirstServer}
@@ -87,7 +87,7 @@ func TestNewlinesOfFiles(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got.Datastore.Endpoint != "endpoint" || string(got.Datastore.CA) != "ca.pem\r\n" || got.S3.AccessKey != "aws_access_key_id" ||
+	if got.Datastore.Endpoint != "endpoint" || string(got.Datastore.CA) != "ca.pem\n" || got.S3.AccessKey != "aws_access_key_id" ||
 		got.S3.SecretKey != "aws_secret_access_key" || got.S3.SessionToken != "aws_session_token" ||
 		got.Registries["r"].Username != "username" || got.Registries["r"].Password != "password" {
 		t.Errorf("%+v, %+v", got, got.Datastore)

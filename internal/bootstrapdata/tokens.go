@@ -37,7 +37,12 @@ func (r *Renderer) tokens(ctx context.Context, t *Target, controlPlane *controlp
 	}
 	// In an adopted cluster, the CA file on the servers is known to be identical to the Secret only if the Secret has
 	// the canonical format.
-	pin := ours || secrets.IsCanonical(authority.Cert)
+	pin := ours
+	if !ours {
+		if pin, err = secrets.HasCanonicalServerCA(ctx, r.Reader, t.ClusterKey()); err != nil {
+			return err
+		}
+	}
 	switch {
 	case in.Role == render.Worker && pin:
 		in.Token, err = secrets.Pinned(agent, secrets.AgentUser, authority.Cert)

@@ -13,6 +13,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/tools/clientcmd"
+	"k8s.io/client-go/util/keyutil"
 	kubeadmv1 "sigs.k8s.io/cluster-api/api/bootstrap/kubeadm/v1beta2"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/cluster-api/util/certs"
@@ -124,8 +125,9 @@ func (u *Upkeep) kubeconfigAuthorities(ctx context.Context, s *scope.Scope) (ser
 	if err != nil {
 		return nil, authority{}, fmt.Errorf("the certificate in Secret %s/%s is invalid", s.Cluster.Namespace, name)
 	}
-	key, err := certs.DecodePrivateKeyPEM(clientCA.Key)
-	if err != nil || key == nil {
+	parsed, err := keyutil.ParsePrivateKeyPEM(clientCA.Key)
+	key, signs := parsed.(crypto.Signer)
+	if err != nil || !signs {
 		return nil, authority{}, fmt.Errorf("the key in Secret %s/%s is invalid", s.Cluster.Namespace, name)
 	}
 	return serverCA.Cert, authority{certificate: certificate, key: key}, nil

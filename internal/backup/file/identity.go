@@ -6,10 +6,8 @@ import (
 	"crypto/cipher"
 	"crypto/pbkdf2"
 	"crypto/sha1"
-	"crypto/sha256"
 	"encoding/base64"
 	"encoding/csv"
-	"encoding/hex"
 	"encoding/json"
 	"strings"
 
@@ -20,14 +18,7 @@ import (
 // in the key of the bootstrap data, in the metadata of files in S3, and in the
 // annotation etcd.rke2.cattle.io/snapshot-token-hash. The hash is empty for an
 // invalid token.
-func TokenHash(token string) string {
-	password, err := secrets.Password(token)
-	if err != nil {
-		return ""
-	}
-	sum := sha256.Sum256([]byte(password))
-	return hex.EncodeToString(sum[:])[:12]
-}
+func TokenHash(token string) string { return secrets.TokenHash(token) }
 
 // open decrypts the bootstrap data of a cluster. The data are JSON, encrypted
 // with a key that is derived from the token's password

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"strconv"
 
 	corev1 "k8s.io/api/core/v1"
@@ -15,8 +14,8 @@ import (
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/backup/bucket"
 	"github.com/drover-project/drover/internal/input/address"
+	"github.com/drover-project/drover/internal/input/text"
 	"github.com/drover-project/drover/internal/management/desired"
-	"github.com/drover-project/drover/internal/management/secrets"
 )
 
 // field is the field of a control plane with the bucket.
@@ -50,17 +49,17 @@ func (s Storage) Open(ctx context.Context, cp *controlplanev1.RKE2ControlPlane) 
 	if err != nil {
 		return nil, err
 	}
-	text := func(key string) string { return string(settings[key]) }
-	if text("etcd-s3-access-key") == "" {
+	setting := func(key string) string { return string(settings[key]) }
+	if setting("etcd-s3-access-key") == "" {
 		if err := s.CloudRole.check(cp.Namespace, config.Etcd.BackupConfig.S3); err != nil {
 			return nil, err
 		}
 	}
 	return bucket.New(bucket.Settings{
-		Endpoint: text("etcd-s3-endpoint"), Region: text("etcd-s3-region"), Bucket: text("etcd-s3-bucket"), Folder: text("etcd-s3-folder"),
-		EndpointCA: settings["etcd-s3-endpoint-ca"], SkipSSLVerify: text("etcd-s3-skip-ssl-verify") == "true",
-		AccessKey: text("etcd-s3-access-key"), SecretKey: text("etcd-s3-secret-key"), SessionToken: text("etcd-s3-session-token"),
-		BucketLookup: text("etcd-s3-bucket-lookup-type"), Insecure: text("etcd-s3-insecure") == "true", Proxy: text("etcd-s3-proxy"),
+		Endpoint: setting("etcd-s3-endpoint"), Region: setting("etcd-s3-region"), Bucket: setting("etcd-s3-bucket"), Folder: setting("etcd-s3-folder"),
+		EndpointCA: settings["etcd-s3-endpoint-ca"], SkipSSLVerify: setting("etcd-s3-skip-ssl-verify") == "true",
+		AccessKey: setting("etcd-s3-access-key"), SecretKey: setting("etcd-s3-secret-key"), SessionToken: setting("etcd-s3-session-token"),
+		BucketLookup: setting("etcd-s3-bucket-lookup-type"), Insecure: setting("etcd-s3-insecure") == "true", Proxy: setting("etcd-s3-proxy"),
 	})
 }
 
@@ -87,13 +86,15 @@ func (s Storage) Settings(ctx context.Context, namespace string, s3 *controlplan
 		return nil, fmt.Errorf("%s.s3CredentialSecret: %w", field, err)
 	}
 	for key, value := range credentials {
-		data[key] = []byte(secrets.Line(value))
+		data[key] = []byte(text.Line(value))
 	}
 	authority, err := s.referenced(ctx, namespace, s3.EndpointCASecret, map[string]string{"ca.pem": "etcd-s3-endpoint-ca"})
 	if err != nil {
 		return nil, fmt.Errorf("%s.endpointCAsecret: %w", field, err)
 	}
-	maps.Copy(data, authority)
+	for key, value := range authority {
+		data[key] = text.Certificates(value)
+	}
 	return data, nil
 }
 
@@ -116,7 +117,7 @@ func (s Storage) referenced(ctx context.Context, namespace string, ref *corev1.O
 	}
 	out := map[string][]byte{}
 	for from, to := range names {
-		if secrets.Line(secret.Data[from]) != "" {
+		if text.Line(secret.Data[from]) != "" {
 			out[to] = secret.Data[from]
 		} else if from != sessionToken {
 			return nil, fmt.Errorf("read Secret %s: the key %q is missing or empty", key, from)

@@ -66,13 +66,20 @@ func EnsureToken(ctx context.Context, c client.Writer, r client.Reader, cluster 
 // whether the token exists, so a cluster with servers never receives a new agent token.
 func EnsureAgentToken(ctx context.Context, c client.Writer, r client.Reader, cluster client.ObjectKey,
 	owner metav1.OwnerReference) (string, error) {
+	agent, err := get(ctx, r, agentTokenKey(cluster))
+	if err == nil && agent.Annotations[TokenFormatAnnotation] == "" {
+		err = recordTokenFormat(ctx, c, agent, textTokens)
+	}
+	if err != nil && !IsNotFound(err) {
+		return "", err
+	}
 	return ensureValue(ctx, c, r, cluster, Names(cluster.Name).AgentToken, owner)
 }
 
 func ensureValue(ctx context.Context, c client.Writer, r client.Reader, cluster client.ObjectKey, name string,
 	owner metav1.OwnerReference) (string, error) {
 	key := client.ObjectKey{Namespace: cluster.Namespace, Name: name}
-	token, err := lookupValue(ctx, r, key)
+	token, err := lookupValue(ctx, r, cluster, name)
 	if !IsNotFound(err) {
 		return token, err
 	}
@@ -84,7 +91,7 @@ func ensureValue(ctx context.Context, c client.Writer, r client.Reader, cluster 
 	if created, err := create(ctx, c, cluster, name, owner, map[string][]byte{ValueKey: []byte(token)}); created || err != nil {
 		return token, err
 	}
-	return lookupValue(ctx, r, key)
+	return lookupValue(ctx, r, cluster, name)
 }
 
 // create creates a Secret. The result is false if the Secret already exists.
@@ -99,6 +106,9 @@ func create(ctx context.Context, c client.Writer, cluster client.ObjectKey, name
 		},
 		Type: Type,
 		Data: data,
+	}
+	if name == Names(cluster.Name).AgentToken {
+		secret.Annotations = map[string]string{TokenFormatAnnotation: textTokens}
 	}
 	err = c.Create(ctx, secret)
 	if err != nil && !apierrors.IsAlreadyExists(err) {

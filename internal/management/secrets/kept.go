@@ -29,7 +29,11 @@ func LookupKeptToken(ctx context.Context, r client.Reader, namespace, hash strin
 	if err != nil {
 		return "", "", err
 	}
-	token, err = tokenOf(secret)
+	token, plain := readings(secret)
+	if TokenHash(token) != hash {
+		token = plain
+	}
+	token, err = nonEmpty(secret, token)
 	return token, secret.Labels[clusterv1.ClusterNameLabel], err
 }
 
@@ -62,7 +66,7 @@ func keeping(secret *corev1.Secret, cluster, token string) *corev1.Secret {
 	out.OwnerReferences = slices.DeleteFunc(out.OwnerReferences, func(o metav1.OwnerReference) bool { return o.Kind == "RKE2Snapshot" })
 	// The short and the long form of a token differ only before the last colon.
 	password := func(token string) string { return token[strings.LastIndex(token, ":")+1:] }
-	if password(Line(out.Data[ValueKey])) != password(token) {
+	if exact, plain := readings(out); password(exact) != password(token) && password(plain) != password(token) {
 		out.Data = map[string][]byte{ValueKey: []byte(token)}
 	}
 	return out

@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -62,6 +61,9 @@ func LookupCA(ctx context.Context, r client.Reader, cluster client.ObjectKey, pu
 			return CAPair{}, &ContentError{Secret: key, Problem: fmt.Sprintf("key %s is missing; %s", part.name, solution)}
 		}
 	}
+	if pair, err = pair.readable(); err != nil {
+		return CAPair{}, &ContentError{Secret: key, Problem: err.Error()}
+	}
 	if problem := pair.Problem(time.Now()); problem != "" {
 		return CAPair{}, &ContentError{Secret: key, Problem: problem}
 	}
@@ -105,36 +107,6 @@ func Pool(authority []byte) (*x509.CertPool, error) {
 	}
 	return pool, nil
 }
-
-// LookupToken reads the join token of servers. The token is secret.
-func LookupToken(ctx context.Context, r client.Reader, cluster client.ObjectKey) (string, error) {
-	return lookupValue(ctx, r, client.ObjectKey{Namespace: cluster.Namespace, Name: Names(cluster.Name).Token})
-}
-
-// LookupAgentToken reads the join token of workers. The token is secret. Not every cluster has an agent token.
-func LookupAgentToken(ctx context.Context, r client.Reader, cluster client.ObjectKey) (string, error) {
-	return lookupValue(ctx, r, client.ObjectKey{Namespace: cluster.Namespace, Name: Names(cluster.Name).AgentToken})
-}
-
-func lookupValue(ctx context.Context, r client.Reader, key client.ObjectKey) (string, error) {
-	secret, err := get(ctx, r, key)
-	if err != nil {
-		return "", err
-	}
-	return tokenOf(secret)
-}
-
-func tokenOf(secret *corev1.Secret) (string, error) {
-	token := Line(secret.Data[ValueKey])
-	if token == "" {
-		return "", &ContentError{Secret: client.ObjectKeyFromObject(secret), Problem: fmt.Sprintf("key %s is missing; %s", ValueKey, solution)}
-	}
-	return token, nil
-}
-
-// Line returns a value without trailing newlines, which kubectl create secret --from-file preserves. RKE2 removes a
-// trailing newline from its own settings, but a newline changes a password or a URL.
-func Line(value []byte) string { return strings.TrimRight(string(value), "\r\n") }
 
 func get(ctx context.Context, r client.Reader, key client.ObjectKey) (*corev1.Secret, error) {
 	secret := &corev1.Secret{}

@@ -129,7 +129,7 @@ func selfIssued(cert *x509.Certificate) bool {
 // IsCanonical reports whether a document is exactly one certificate in the format of standard PEM encoders.
 func IsCanonical(document []byte) bool {
 	block, rest := pem.Decode(document)
-	return block != nil && len(rest) == 0 && bytes.Equal(pem.EncodeToMemory(block), document)
+	return block != nil && block.Type == "CERTIFICATE" && len(rest) == 0 && bytes.Equal(pem.EncodeToMemory(block), document)
 }
 
 func parseCerts(document []byte) ([]*x509.Certificate, error) {

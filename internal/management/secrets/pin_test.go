@@ -127,9 +127,9 @@ func TestAuthorityOfAChain(t *testing.T) {
 		cert    []byte
 		problem string
 	}{
-		"whole":       {append(append([]byte{}, intermediate...), root...), ""},
-		"ends early":  {intermediate, `the certificate in tls.crt was signed by "root", and the chain to the root is missing`},
-		"wrong order": {append(append([]byte{}, root...), intermediate...), "not a certificate and its private key"},
+		"whole":         {append(append([]byte{}, intermediate...), root...), ""},
+		"ends early":    {intermediate, `the certificate in tls.crt was signed by "root", and the chain to the root is missing`},
+		"only the root": {root, "not a certificate and its private key"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			ctx := context.Background()

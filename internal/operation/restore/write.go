@@ -111,5 +111,5 @@ func (w Writer) AdoptIdentity(ctx context.Context, s *scope.Scope) error {
 			return err
 		}
 	}
-	return nil
+	return secrets.PreserveTokens(ctx, w.Client, w.Live, s.ClusterKey(), identity.Token, identity.AgentToken)
 }
