@@ -3,6 +3,7 @@
 package admission
 
 import (
+	"errors"
 	"fmt"
 
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -22,12 +23,12 @@ type Options struct {
 // SetupWithManager registers the admission webhooks with the manager's webhook server.
 func SetupWithManager(mgr ctrl.Manager, o Options) error {
 	if o.Bootstrap {
-		if err := bootstrap.SetupWithManager(mgr, o.CrossNamespaceReferences); err != nil {
+		if err := errors.Join(bootstrap.SetupWithManager(mgr, o.CrossNamespaceReferences), bootstrap.SetupUnsetWithManager(mgr)); err != nil {
 			return fmt.Errorf("failed to set up the webhooks of the bootstrap provider: %w", err)
 		}
 	}
 	if o.ControlPlane {
-		if err := controlplane.SetupWithManager(mgr, o.CrossNamespaceReferences); err != nil {
+		if err := errors.Join(controlplane.SetupWithManager(mgr, o.CrossNamespaceReferences), controlplane.SetupUnsetWithManager(mgr)); err != nil {
 			return fmt.Errorf("failed to set up the webhooks of the control-plane provider: %w", err)
 		}
 	}

@@ -22,6 +22,7 @@ type Options struct {
 // SetupWithManager serves the conversion webhook at the path /convert of the manager's webhook server. The manager's
 // scheme must contain both versions of the selected kinds.
 func SetupWithManager(mgr ctrl.Manager, o Options) error {
+	mgr.GetWebhookServer().Register("/convert", withoutUnset(mgr.GetScheme(), conversion.NewWebhookHandler(mgr.GetScheme(), mgr.GetConverterRegistry())))
 	if o.Bootstrap {
 		if err := serve(mgr, &bootstrapv1.RKE2Config{}, conversion.NewSpokeConverter(
 			&bootstrapv1beta1.RKE2Config{}, configFromHub, configToHub)); err != nil {

@@ -6,13 +6,16 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"maps"
 	"net/http"
 
 	jsonpatch "github.com/evanphx/json-patch/v5"
-	utiljson "k8s.io/apimachinery/pkg/util/json"
+	admissionv1 "k8s.io/api/admission/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
+
+	"github.com/drover-project/drover/internal/input/unset"
 )
 
 // defaulter sets defaults with a minimal patch. The defaulter of
@@ -22,60 +25,57 @@ import (
 type defaulter[T client.Object] struct {
 	decoder admission.Decoder
 	empty   func() T
-	set     func(T)
+	// The other fields are those of Kind.
+	set       func(T)
+	keep      func(stored, object T)
+	unowned   []string
+	converted bool
 }
 
-// Handle returns a patch with the defaults.
+// Handle returns a patch that removes unset fields and adds the defaults.
 func (d *defaulter[T]) Handle(_ context.Context, req admission.Request) admission.Response {
-	object := d.empty()
-	if err := d.decoder.DecodeRaw(req.Object, object); err != nil {
-		return admission.Errored(http.StatusBadRequest, err)
+	object, stored := d.empty(), d.empty()
+	raw, err := unset.Drop(req.Object.Raw, object)
+	if err == nil {
+		err = d.decoder.DecodeRaw(runtime.RawExtension{Raw: raw}, object)
 	}
-	if !object.GetDeletionTimestamp().IsZero() {
-		return admission.Allowed("")
+	if err == nil && d.keep != nil && len(req.OldObject.Raw) > 0 {
+		err = d.decoder.DecodeRaw(req.OldObject, stored)
 	}
-	raw, err := dropNulls(req.Object.Raw)
+	kept := raw
+	if err == nil && d.converted {
+		kept, err = json.Marshal(object)
+	}
+	if err == nil {
+		raw, err = disown(raw, req.Object.Raw, kept, d.unowned)
+	}
 	if err != nil {
 		return admission.Errored(http.StatusBadRequest, err)
 	}
-	defaulted, err := addDefaults(raw, object, func() { d.set(object) })
+	defaulted, err := addDefaults(raw, object, func() {
+		if d.keep != nil {
+			d.keep(stored, object)
+		}
+		if d.set != nil && object.GetDeletionTimestamp().IsZero() {
+			d.set(object)
+		}
+	})
 	if err != nil {
 		return admission.Errored(http.StatusInternalServerError, fmt.Errorf("failed to set defaults: %w", err))
 	}
-	if bytes.Equal(defaulted, req.Object.Raw) {
-		return admission.Allowed("")
+	response := admission.Allowed("")
+	if !bytes.Equal(defaulted, req.Object.Raw) {
+		response = admission.PatchResponseFromRaw(req.Object.Raw, defaulted)
 	}
-	return admission.PatchResponseFromRaw(req.Object.Raw, defaulted)
+	if response.Allowed && len(response.Patches) == 0 && req.RequestKind != nil && *req.RequestKind != req.Kind {
+		// The conversion has removed empty lists and maps, which would count as a change. Only after a patch does the
+		// API server continue with the converted object, and not with the object of the request.
+		response.PatchType, response.Patch = ptr.To(admissionv1.PatchTypeJSONPatch), []byte(patchWithoutEffect)
+	}
+	return response
 }
 
-// dropNulls removes fields with the value null from a spec, because they are not
-// set. The API server does the same, but not after a server-side apply, which a
-// ClusterClass uses for objects from patched templates.
-func dropNulls(raw []byte) ([]byte, error) {
-	var object map[string]any
-	if !bytes.Contains(raw, []byte("null")) {
-		return raw, nil
-	}
-	if err := utiljson.Unmarshal(raw, &object); err != nil {
-		return nil, err
-	}
-	dropNullsIn(object["spec"])
-	return json.Marshal(object)
-}
-
-func dropNullsIn(value any) {
-	switch v := value.(type) {
-	case []any:
-		for _, item := range v {
-			dropNullsIn(item)
-		}
-	case map[string]any:
-		maps.DeleteFunc(v, func(_ string, field any) bool { return field == nil })
-		for _, field := range v {
-			dropNullsIn(field)
-		}
-	}
-}
+const patchWithoutEffect = `[{"op":"copy","from":"/kind","path":"/kind"}]`
 
 // addDefaults returns raw with the changes that set makes to object, which was
 // decoded from raw.

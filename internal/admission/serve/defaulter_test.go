@@ -74,8 +74,8 @@ func TestDefaultsAreAddedAndNothingElse(t *testing.T) {
 			`{` + kind + `,"spec":{"replicas":3,"machineTemplate":{"spec":{"deletion":{"nodeDrainTimeoutSeconds":0}}}}}`,
 			`{` + kind + `,"spec":{"replicas":3,"machineTemplate":{"spec":{"deletion":{"nodeDrainTimeoutSeconds":0}}}}}`},
 		"forms this program would write otherwise": {
-			`{` + kind + `,"metadata":{"creationTimestamp":null},"spec":{"remediationStrategy":{"retryPeriod":"90m"},"agentConfig":{},"files":[],"manifestsConfigMapReference":{},"serverConfig":{"cni":""},"replicas":1}}`,
-			`{` + kind + `,"metadata":{"creationTimestamp":null},"spec":{"remediationStrategy":{"retryPeriod":"90m"},"agentConfig":{},"files":[],"manifestsConfigMapReference":{},"serverConfig":{"cni":""},"replicas":1,"machineTemplate":{"spec":{"deletion":{"nodeDrainTimeoutSeconds":120}}}}}`},
+			`{` + kind + `,"metadata":{"creationTimestamp":null},"spec":{"remediationStrategy":{"retryPeriod":"90m"},"agentConfig":{},"files":[],"manifestsConfigMapReference":{},"serverConfig":{"bindAddress":""},"replicas":1}}`,
+			`{` + kind + `,"metadata":{"creationTimestamp":null},"spec":{"remediationStrategy":{"retryPeriod":"90m"},"agentConfig":{},"files":[],"manifestsConfigMapReference":{},"serverConfig":{"bindAddress":""},"replicas":1,"machineTemplate":{"spec":{"deletion":{"nodeDrainTimeoutSeconds":120}}}}}`},
 		"fields this program does not know": {
 			`{` + kind + `,"spec":{"replicas":1,"later":{"a":[1,{"b":2.50}]}}}`,
 			`{` + kind + `,"spec":{"replicas":1,"later":{"a":[1,{"b":2.50}]},"machineTemplate":{"spec":{"deletion":{"nodeDrainTimeoutSeconds":120}}}}}`},

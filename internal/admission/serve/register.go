@@ -18,10 +18,17 @@ type Kind[T client.Object] struct {
 	// Empty returns an empty object.
 	Empty func() T
 	// Default sets defaults. Default is not called for objects that are being
-	// deleted.
+	// deleted, and may be nil.
 	Default func(T)
+	// Keep copies values that an update must not remove from the stored object, which
+	// is empty for a new object. Keep may be nil.
+	Keep func(stored, object T)
+	// Unowned are fields of the spec that Drover sets, and that must not conflict with a manifest.
+	Unowned []string
+	// Converted is true for a version that is not stored. The conversion omits empty values.
+	Converted bool
 	// Validate returns the errors and warnings about an object. stored is the
-	// object before an update, nil for a new object.
+	// object before an update, nil for a new object. Validate may be nil.
 	Validate func(stored, object T) finding.List
 }
 
@@ -34,8 +41,12 @@ func Register[T client.Object](mgr ctrl.Manager, kind Kind[T]) error {
 	}
 	server := mgr.GetWebhookServer()
 	server.Register(Path("mutate", gvk), &admission.Webhook{Handler: &defaulter[T]{
-		decoder: admission.NewDecoder(mgr.GetScheme()), empty: kind.Empty, set: kind.Default,
+		decoder: admission.NewDecoder(mgr.GetScheme()), empty: kind.Empty, set: kind.Default, keep: kind.Keep,
+		unowned: kind.Unowned, converted: kind.Converted,
 	}})
+	if kind.Validate == nil {
+		return nil
+	}
 	server.Register(Path("validate", gvk), admission.WithValidator[T](mgr.GetScheme(),
 		&validator[T]{kind: gvk.GroupKind(), find: kind.Validate}))
 	return nil

@@ -1,0 +1,53 @@
+package conversion
+
+import (
+	"bytes"
+	"encoding/json"
+	"io"
+	"net/http"
+
+	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	serializer "k8s.io/apimachinery/pkg/runtime/serializer/json"
+
+	"github.com/drover-project/drover/internal/input/unset"
+)
+
+// withoutUnset removes unset fields from the objects of a request. The API server converts an object before the
+// defaulter sees the object, and an empty duration or time can't be decoded.
+func withoutUnset(scheme *runtime.Scheme, next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		body, err := io.ReadAll(r.Body)
+		if err == nil {
+			body, err = dropUnset(scheme, body)
+		}
+		if err != nil {
+			http.Error(w, "failed to read the ConversionReview: "+err.Error(), http.StatusBadRequest)
+			return
+		}
+		r.Body = io.NopCloser(bytes.NewReader(body))
+		next.ServeHTTP(w, r)
+	})
+}
+
+func dropUnset(scheme *runtime.Scheme, body []byte) ([]byte, error) {
+	var review apiextensionsv1.ConversionReview
+	if err := json.Unmarshal(body, &review); err != nil || review.Request == nil {
+		return body, err
+	}
+	for i := range review.Request.Objects {
+		object := &review.Request.Objects[i]
+		gvk, err := serializer.DefaultMetaFactory.Interpret(object.Raw)
+		if err != nil {
+			return nil, err
+		}
+		kind, err := scheme.New(*gvk)
+		if err != nil {
+			return nil, err
+		}
+		if object.Raw, err = unset.Drop(object.Raw, kind); err != nil {
+			return nil, err
+		}
+	}
+	return json.Marshal(review)
+}

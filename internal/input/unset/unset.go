@@ -1,0 +1,129 @@
+// Package unset removes the fields of a spec that mean "not set" and that the schema would reject. Templates and charts
+// write null or an empty string for a variable without a value.
+package unset
+
+import (
+	"bytes"
+	"encoding/json"
+	"reflect"
+	"slices"
+	"strings"
+
+	utiljson "k8s.io/apimachinery/pkg/util/json"
+)
+
+// neverEmpty lists, by JSON name, where the Go type does not show whether the schema rejects an empty value. Other empty
+// values stay, so that the stored object equals the applied object. A test compares the result with the schemas.
+var neverEmpty = map[string]bool{
+	"artifactURL": true, "channelURL": true, "scriptURL": true, "scriptChecksum": true, "bucketLookupType": true,
+	"file": true, "value": true, "metadata": true, "deletion": true,
+	"registrationMethod": false, "type": false,
+}
+
+// alternatives are pairs of fields of which the schema allows only one, even if the other is empty.
+var alternatives = map[string]string{"config": "data", "data": "config"}
+
+// Drop returns the JSON of an object without the unset fields of its spec. kind is a value of the object's Go type. The
+// result is raw itself if nothing is unset.
+func Drop(raw []byte, kind any) ([]byte, error) {
+	var object map[string]any
+	if err := utiljson.Unmarshal(raw, &object); err != nil {
+		return nil, err
+	}
+	before, err := json.Marshal(object)
+	if err != nil {
+		return nil, err
+	}
+	if spec, known := fieldOf(reflect.TypeOf(kind).Elem(), "spec"); known {
+		if object["spec"] = clean(object["spec"], spec.Type); object["spec"] == nil {
+			delete(object, "spec")
+		}
+	}
+	after, err := json.Marshal(object)
+	if bytes.Equal(before, after) {
+		return raw, nil
+	}
+	return after, err
+}
+
+// clean removes what is unset in a value of a type. The API server also removes null, but not in a server-side apply.
+func clean(value any, t reflect.Type) any {
+	for t.Kind() == reflect.Pointer {
+		t = t.Elem()
+	}
+	switch v := value.(type) {
+	case []any:
+		if t.Kind() == reflect.Slice {
+			return cleanList(v, t.Elem())
+		}
+	case map[string]any:
+		for name, child := range v {
+			if t.Kind() == reflect.Map {
+				v[name] = clean(child, t.Elem())
+			} else if field, known := fieldOf(t, name); known {
+				v[name] = cleanField(v, name, field)
+			} else {
+				continue // free-form content
+			}
+			if v[name] == nil {
+				delete(v, name)
+			}
+		}
+	}
+	return value
+}
+
+// cleanField returns the value of a field, nil if the field is unset.
+func cleanField(parent map[string]any, name string, field reflect.StructField) any {
+	value := clean(parent[name], field.Type)
+	members, isObject := value.(map[string]any)
+	if value != "" && (!isObject || len(members) > 0) || !strings.Contains(field.Tag.Get("json"), ",omit") {
+		return value
+	}
+	drop, listed := neverEmpty[name]
+	if !listed {
+		drop = !isObject && hasSyntax(field.Type)
+	}
+	if other, exists := alternatives[name]; drop || exists && parent[other] != nil {
+		return nil
+	}
+	return value
+}
+
+// cleanList returns nil for a list whose items are all unset.
+func cleanList(items []any, t reflect.Type) any {
+	for i, item := range items {
+		// An item of plain text keeps its place, as under other providers: the item may be an empty line of a script.
+		if items[i] = clean(item, t); item == nil && !hasSyntax(t) {
+			items[i] = ""
+		}
+	}
+	kept := slices.DeleteFunc(items, func(item any) bool { return hasSyntax(t) && (item == nil || item == "") })
+	if len(kept) == 0 && len(items) > 0 {
+		return nil
+	}
+	return kept
+}
+
+// hasSyntax reports whether a type is more than plain text, for example an enumeration, a duration or a time.
+func hasSyntax(t reflect.Type) bool {
+	return t != reflect.TypeFor[string]() && t != reflect.TypeFor[*string]()
+}
+
+// fieldOf returns the field of a struct with a JSON name.
+func fieldOf(t reflect.Type, name string) (reflect.StructField, bool) {
+	if t.Kind() != reflect.Struct {
+		return reflect.StructField{}, false
+	}
+	for field := range t.Fields() {
+		own, _, _ := strings.Cut(field.Tag.Get("json"), ",")
+		if own == "" && field.Anonymous {
+			if inner, found := fieldOf(field.Type, name); found {
+				return inner, true
+			}
+		} else if own == name {
+			return field, true
+		}
+	}
+	return reflect.StructField{}, false
+}
