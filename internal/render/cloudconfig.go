@@ -48,6 +48,7 @@ func cloudConfig(in *Input) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+	files = expressions.inTemplateOrder(files)
 	document := additionalUserData(in)
 	if ntp := in.Config.AgentConfig.NTP; ntp != nil {
 		document["ntp"] = ntpConfig{Enabled: ntpEnabled(ntp), Servers: ntp.Servers}

@@ -64,7 +64,8 @@ func FuzzCloudConfig(f *testing.F) {
 		if got, ok := kept[path]; !ok || !bytes.Equal(got, textFile(content)) {
 			t.Errorf("%q became %q", content, got)
 		}
-		if !bytes.Contains(kept[ScriptPath], []byte("\n"+command+"\n")) {
+		// TestCommands has the changes of line ends and byte order marks.
+		if !strings.ContainsAny(command, "\r\ufeff") && !bytes.Contains(kept[ScriptPath], []byte("\n"+command+"\n")) {
 			t.Errorf("the command is not in the script:\n%s", kept[ScriptPath])
 		}
 		var own any

@@ -5,51 +5,170 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"mvdan.cc/sh/v3/syntax"
+
+	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 )
 
-// commands adds the user's commands. The commands run in the same shell as the later steps, because users export
-// variables for the install step. If a command fails, the failure is recorded and the next command runs, as with
-// cloud-init, because users run the same commands on different hosts. The commands run without -u and without the
-// script's arguments. The blank line after a command ends a backslash at the end of the command.
-func commands(b *strings.Builder, field string, list []string) {
-	if len(list) == 0 {
+// commands adds the user's shell. Both lists are the lines of one script, as with CAPRKE2, and Drover's steps are one
+// command between the lists. The blank line after a list ends a backslash at the end of the list.
+func commands(b *strings.Builder, in *Input) {
+	pre := newCommandList(in, "preRKE2Commands", in.Config.PreRKE2Commands)
+	post := newCommandList(in, "postRKE2Commands", in.Config.PostRKE2Commands)
+	complete := checkSyntax(in, pre, post)
+	part(b, "shell", nil)
+	for _, list := range []*commandList{pre, post} {
+		if in.Config.StopOnCommandFailure {
+			b.WriteString("\\set -e\n")
+		}
+		list.write(b)
+		if list == pre {
+			b.WriteString("bootstrap_rke2 \"$?\"\n")
+		}
+	}
+	// A here-document may end with the script, and would contain the line.
+	if complete {
+		b.WriteString("bootstrap_next \"$?\" 'done'\n")
+	}
+}
+
+// commandList is preRKE2Commands or postRKE2Commands.
+type commandList struct {
+	field string
+	// text has the entries as lines, and starts has the offset of each entry.
+	text   string
+	starts []int
+	// opaque is true if the text is too large for the parser, or if only cloud-init knows the final text.
+	opaque bool
+}
+
+// newCommandList joins the entries, without byte order marks and with the line ends of Unix. Carriage returns stay if
+// all of them are in quotes or here-documents, because such a script works. With Ignition, CAPRKE2 never keeps CRLF.
+func newCommandList(in *Input, field string, entries []string) *commandList {
+	lines := make([]string, 0, len(entries))
+	for _, entry := range entries {
+		lines = append(lines, strings.TrimPrefix(entry, "\ufeff")+"\n")
+	}
+	for _, end := range []string{"\r\n", "\r"} {
+		if end == "\r\n" && in.Config.AgentConfig.Format == bootstrapv1.Ignition || hasBareReturn(strings.Join(lines, "")) {
+			for i := range lines {
+				lines[i] = strings.ReplaceAll(lines[i], end, "\n")
+			}
+		}
+	}
+	list := &commandList{field: field, text: strings.Join(lines, "")}
+	offset := 0
+	for _, line := range lines {
+		list.starts = append(list.starts, offset)
+		offset += len(line)
+	}
+	list.opaque = !fitsParser(list.text) || in.instanceData.hasStatement(list.text)
+	return list
+}
+
+// entry returns the index of the entry at an offset of the text.
+func (l *commandList) entry(offset int) int {
+	next, _ := slices.BinarySearch(l.starts, offset+1)
+	return next - 1
+}
+
+// note is a line of Drover before an entry. The line reports a failure of the command before, and names the next step.
+type note struct {
+	offset         int
+	function, step string
+}
+
+// write adds the text with its notes. "&&" keeps "set -e" and ERR traps from seeing the restored $? a second time.
+func (l *commandList) write(b *strings.Builder) {
+	if l.text == "" {
 		return
 	}
-	b.WriteString("set +eu --\n")
-	for i := 0; i < len(list); {
-		n := statement(list[i:])
-		fmt.Fprintf(b, "bootstrap_step '%s[%d]'\n%s\n\nbootstrap_result $?\n", field, i, strings.Join(list[i:i+n], "\n"))
-		i += n
+	// Only a script that reads $_ gets the value back, because "set -x" would print the value.
+	end := " && :"
+	if readsLastArgument.MatchString(l.text) {
+		end = ` "${_-}" && : "${_-}"`
 	}
-	b.WriteString("set -eu\n")
+	last := 0
+	for _, n := range l.notes() {
+		fmt.Fprintf(b, "%s%s '%s' \"$?\"%s\n", l.text[last:n.offset], n.function, n.step, end)
+		last = n.offset
+	}
+	b.WriteString(l.text[last:] + "\n")
 }
 
 var (
-	// unfinished matches a command that continues in the next command.
-	unfinished = regexp.MustCompile(`(?:^|[^\\])(?:\\\\)*\\$|(?:&&|\||\{|\b(?:then|else|do))\s*$`)
-	// hereDocument matches the start of a here-document. A group contains the delimiter.
-	hereDocument = regexp.MustCompile(`(?:^|[^<])<<-?\s*(?:'([^']+)'|"([^"]+)"|\\?([A-Za-z_]\w*))`)
-	casePatterns = regexp.MustCompile(`\bcase\s.*\sin\s*$`)
+	readsLastArgument = regexp.MustCompile(`\$\{?_\b`)
+	readsStatus       = regexp.MustCompile(`\$\{?\?`)
+	// seesNotes matches code that runs later and would notice a note: traps for each command or function, and readers of
+	// PIPESTATUS, which no command can restore.
+	seesNotes = regexp.MustCompile(`\btrap\s(?s:.*)\b(?:DEBUG|RETURN)\b|(?:\(\s*\)|\b(?:function|alias|trap)\s)(?s:.*)PIPESTATUS`)
 )
 
-// statement returns the number of commands at the start of the list that form one shell statement. With cloud-init, all
-// commands are lines of one script, so a here-document or a condition can span several commands.
-func statement(list []string) int {
-	n := 1
-	for n < len(list) && unfinished.MatchString(list[n-1]) {
-		n++
+// notes returns a note for the start, and one for each entry in which a statement of the top level begins a line.
+func (l *commandList) notes() []note {
+	notes, current := []note{{0, "bootstrap_at", l.field + "[0]"}}, 0
+	// rest names all remaining entries as the last step.
+	rest := func() []note {
+		if current < len(l.starts)-1 {
+			notes[len(notes)-1].step = fmt.Sprintf("%s[%d-%d]", l.field, current, len(l.starts)-1)
+		}
+		return notes
 	}
-	var ends []string
-	for _, begin := range hereDocument.FindAllStringSubmatch(list[0], -1) {
-		ends = append(ends, begin[1]+begin[2]+begin[3])
+	if l.opaque {
+		return rest()
 	}
-	if casePatterns.MatchString(list[0]) {
-		ends = append(ends, "esac")
+	file, err := parseShell(l.text)
+	if err != nil {
+		return rest()
 	}
-	for _, end := range ends {
-		n = max(n, 1+slices.IndexFunc(list, func(command string) bool {
-			return slices.ContainsFunc(strings.Split(command, "\n"), func(line string) bool { return strings.TrimSpace(line) == end })
-		}))
+	for i, statement := range file.Stmts {
+		start := int(statement.Pos().Offset())
+		before := strings.TrimRight(l.text[:start], " \t")
+		source := l.text[start:]
+		if i+1 < len(file.Stmts) {
+			source = l.text[start:file.Stmts[i+1].Pos().Offset()]
+		}
+		beginsLine := strings.HasSuffix(before, "\n") && !strings.HasSuffix(before, "\\\n")
+		if entry := l.entry(start); entry > current && beginsLine && !readsPipeStatus(statement, source) {
+			function := "bootstrap_at"
+			if readsStatus.MatchString(l.text[start:firstCommandEnd(statement)]) {
+				function = "bootstrap_on"
+			}
+			notes, current = append(notes, note{len(before), function, fmt.Sprintf("%s[%d]", l.field, entry)}), entry
+		}
+		if seesNotes.MatchString(source) {
+			return rest()
+		}
 	}
-	return n
+	return notes
+}
+
+// readsPipeStatus reports whether a statement may read PIPESTATUS of the statement before.
+func readsPipeStatus(statement *syntax.Stmt, source string) bool {
+	_, defines := statement.Cmd.(*syntax.FuncDecl)
+	return !defines && strings.Contains(source, "PIPESTATUS")
+}
+
+// checkSyntax warns about commands that no shell can parse, and reports whether more lines can follow the commands. A
+// statement may begin in one list and end in the other. The parser's message may contain a secret.
+func checkSyntax(in *Input, pre, post *commandList) bool {
+	if pre.opaque || post.opaque {
+		return true
+	}
+	const steps = "\n:\n"
+	_, err := parseShell(pre.text + steps + post.text)
+	if err == nil {
+		return true
+	}
+	list, offset := pre, errorOffset(err)
+	if offset >= len(pre.text)+len(steps) && post.text != "" || pre.text == "" {
+		list, offset = post, offset-len(pre.text)-len(steps)
+	}
+	offset = max(0, min(offset, len(list.text)-1))
+	entry := list.entry(offset)
+	in.warn(fmt.Sprintf("%s[%d]", list.field, entry),
+		"line %d seems to be invalid for sh and bash, and a syntax error ends the bootstrap: check the entries as one script with \"bash -n\"",
+		1+strings.Count(list.text[list.starts[entry]:offset], "\n"))
+	return false
 }

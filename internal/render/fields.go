@@ -56,6 +56,7 @@ func configFields() []Field {
 		{Path: "files[].contentFrom.configMap", Roles: everyNode, Elsewhere: "content of " + file, Tests: secretContent},
 		{Path: "preRKE2Commands", Roles: everyNode, Files: []string{ScriptPath}, Tests: []string{"TestScript"}},
 		{Path: "postRKE2Commands", Roles: everyNode, Files: []string{ScriptPath}, Tests: []string{"TestScript"}},
+		{Path: "stopOnCommandFailure", Roles: everyNode, Files: []string{ScriptPath}, Tests: []string{"TestScript"}},
 		{Path: "privateRegistriesConfig.mirrors{}.endpoint", Roles: everyNode, Files: []string{registriesPath}},
 		{Path: "privateRegistriesConfig.mirrors{}.rewrite", Roles: everyNode, Files: []string{registriesPath}},
 		{

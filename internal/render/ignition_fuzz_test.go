@@ -49,7 +49,8 @@ func FuzzIgnition(f *testing.F) {
 		if got := kept[path]; encoding == "" && !bytes.Equal(got, textFile(content)) {
 			t.Errorf("%q became %q", content, got)
 		}
-		if !bytes.Contains(kept[ScriptPath], []byte("\n"+command+"\n")) {
+		// TestCommands has the changes of line ends and byte order marks.
+		if !strings.ContainsAny(command, "\r\ufeff") && !bytes.Contains(kept[ScriptPath], []byte("\n"+command+"\n")) {
 			t.Errorf("the command is not in the script:\n%s", kept[ScriptPath])
 		}
 		unit := document.Systemd.Units[len(document.Systemd.Units)-1]

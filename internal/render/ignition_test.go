@@ -86,7 +86,7 @@ func TestIgnitionGolden(t *testing.T) {
 }
 
 // filesStep is the part of the script that Ignition needs not.
-var filesStep = regexp.MustCompile(`(?s)bootstrap_step 'files'\n.*?(set \+eu --\n)?(bootstrap_step)`)
+var filesStep = regexp.MustCompile(`(?s)set -- [^\n]*\nbootstrap_step 'files'\n.*?(export |:\n})`)
 
 // TestIgnitionFiles compares with the cloud-config: the same files with the same owners, permissions and content.
 func TestIgnitionFiles(t *testing.T) {
@@ -109,10 +109,8 @@ func TestIgnitionFiles(t *testing.T) {
 					f.Owner = "daemon:daemon" // which cloud-init leaves to the script
 				}
 				if path == ScriptPath {
-					content = filesStep.ReplaceAllString(content, "$1$2")
-					content = strings.Replace(content, "echo success >\"$bootstrap_sentinel\"\n",
-						"mkdir -p '/etc/cluster-api'\necho success >'/etc/cluster-api/bootstrap-success.complete'\n"+
-							"echo success >\"$bootstrap_sentinel\"\n", 1)
+					content = filesStep.ReplaceAllString(content, "$1")
+					content = strings.Replace(content, quote(SentinelPath), quote(BootstrappedPath)+" "+quote(SentinelPath), 1)
 				}
 				want[path] = fmt.Sprintf("%s %s\n%s", f.Owner, f.Permissions, content)
 			}

@@ -2,7 +2,6 @@ package render
 
 import (
 	"fmt"
-	"path"
 	"strings"
 	"unicode"
 
@@ -50,13 +49,13 @@ func bootstrapUnit() types.Unit {
 	return types.Unit{Name: unitName, Enabled: ptr.To(true), Contents: ptr.To(bootstrapUnitText)}
 }
 
-// rememberSuccess prevents that later boots run the script again. The step comes before the sentinel and before
+// successFiles returns the files that record a successful start. BootstrappedPath comes before the sentinel and before
 // postRKE2Commands, because such a command may restart the machine.
-func rememberSuccess(b *strings.Builder, agent *bootstrapv1.RKE2AgentConfig) {
+func successFiles(agent *bootstrapv1.RKE2AgentConfig) []string {
 	if agent.Format == bootstrapv1.Ignition {
-		b.WriteString("mkdir -p " + quote(path.Dir(BootstrappedPath)) + "\n")
-		b.WriteString("echo success >" + quote(BootstrappedPath) + "\n")
+		return []string{BootstrappedPath, SentinelPath}
 	}
+	return []string{SentinelPath}
 }
 
 const (

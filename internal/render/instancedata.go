@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"reflect"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 	"unicode/utf8"
@@ -19,7 +18,12 @@ import (
 // mark is replaced by its expression, and all other braces are escaped.
 
 // instanceData contains the expressions that were replaced by marks. A nil instanceData has no expressions.
-type instanceData struct{ expressions []string }
+type instanceData struct {
+	expressions []string
+	// variables are the names that templates define, and filesFirst is true if the user's files define some.
+	variables  map[string]bool
+	filesFirst bool
+}
 
 // A mark is the number of an expression between two characters for private use, which no text contains. The trim
 // characters represent the whitespace that a tag removes: with a dash, as in {{- name -}}, all whitespace beside the
@@ -30,9 +34,17 @@ const (
 	trimLine              = "\uE0DE"
 )
 
+const (
+	rawPattern      = `(?s)\{%[-+]?\s*raw\s*-?%\}(.*?)\{%[-+]?\s*endraw\s*[-+]?%\}`
+	instanceAliases = `availability_zone|cloud_id|cloud_name|distro|distro_release|distro_version|instance_id|kernel_release|` +
+		`local_hostname|machine|platform|public_ssh_keys|python_version|region|subplatform|system_platform|unique_id|variant`
+)
+
 var (
 	// rawBlock matches text that Jinja2 does not change.
-	rawBlock = regexp.MustCompile(`(?s)\{%[-+]?\s*raw\s*-?%\}(.*?)\{%[-+]?\s*endraw\s*[-+]?%\}\n?`)
+	rawBlock = regexp.MustCompile(rawPattern + `\n?`)
+	// rawCommands matches the same in commands, where the line end stays.
+	rawCommands = regexp.MustCompile(rawPattern)
 	// templateTag matches an expression, or a statement such as {% if … %}.
 	templateTag = regexp.MustCompile(`\{\{(?:"[^"]*"|'[^']*'|[^"'{}])(?:"[^"]*"|'[^']*'|[^"'}]|\}[^}])*\}\}|\{%(?:"[^"]*"|'[^']*'|[^"'%]|%[^}])*%\}`)
 	// trimmed matches the whitespace that a tag removes. In the cloud-config, cloud-init would also remove line ends and
@@ -43,9 +55,7 @@ var (
 	// instanceRoot matches the use of a variable with data of the instance. instanceAlias matches the use of a variable
 	// that cloud-init copies from v1.
 	instanceRoot  = regexp.MustCompile(`(?:^|[^\w.$"'])(?:ds|v1|merged_cfg|merged_system_cfg|sys_info)\s*[.\[]`)
-	instanceAlias = regexp.MustCompile(`^\{\{-?\s*(?:availability_zone|cloud_id|cloud_name|distro|distro_release|distro_version|instance_id|` +
-		`kernel_release|local_hostname|machine|platform|public_ssh_keys|python_version|region|subplatform|system_platform|` +
-		`unique_id|variant)\s*(?:\|[^}]*|-)?\}\}$`)
+	instanceAlias = regexp.MustCompile(`^\{\{-?\s*(?:` + instanceAliases + `)\s*(?:[|.\[~][^}]*|-)?\}\}$`)
 )
 
 // takeFrom returns the settings with marks instead of the expressions for cloud-init. Values of Secrets do not change,
@@ -54,7 +64,10 @@ func (d *instanceData) takeFrom(in *Input) *Input {
 	out := *in
 	out.instanceData = d
 	out.Config, out.Server = *in.Config.DeepCopy(), *in.Server.DeepCopy()
+	d.learnFromFiles(in)
+	out.Config.PreRKE2Commands, out.Config.PostRKE2Commands = nil, nil
 	d.takeFromValue(reflect.ValueOf(&out.Config))
+	out.Config.PreRKE2Commands, out.Config.PostRKE2Commands = d.takeFromCommands(in.Config.PreRKE2Commands, in.Config.PostRKE2Commands)
 	d.takeFromValue(reflect.ValueOf(&out.Server))
 	contents := &out.Contents
 	for _, content := range []*[]byte{&contents.ResolvConf, &contents.CredentialProviderConfig, &contents.AuditPolicy, &contents.CloudProviderConfig} {
@@ -114,23 +127,24 @@ func (d *instanceData) takeFromText(text string) string {
 	if !strings.Contains(text, "{{") && !strings.Contains(text, "{%") {
 		return text
 	}
-	var out strings.Builder
-	last := 0
 	// If one statement uses data of the instance, the whole text is a template for cloud-init.
-	whole := slices.ContainsFunc(templateTag.FindAllString(rawBlock.ReplaceAllString(text, ""), -1), func(tag string) bool {
-		return strings.HasPrefix(tag, "{%") && instanceRoot.MatchString(tag)
-	})
-	for _, at := range rawBlock.FindAllStringSubmatchIndex(text, -1) {
-		out.WriteString(d.takeTags(text[last:at[0]], whole))
-		out.WriteString(text[at[2]:at[3]])
-		last = at[1]
-	}
-	out.WriteString(d.takeTags(text[last:], whole))
-	result := out.String()
+	whole := d.isTemplate(tagsOf(text))
+	result := outsideRaw(rawBlock, text, func(text string) string { return d.takeTags(text, whole) })
 	if rest, ok := strings.CutSuffix(result, trimLine+"\n"); ok {
 		result = rest + "\n" // The last line end belongs to the line before the statement.
 	}
 	return trimmed.ReplaceAllString(result, "")
+}
+
+// outsideRaw changes the text around raw blocks, and replaces each block by its content.
+func outsideRaw(raw *regexp.Regexp, text string, change func(string) string) string {
+	var out strings.Builder
+	last := 0
+	for _, at := range raw.FindAllStringSubmatchIndex(text, -1) {
+		out.WriteString(change(text[last:at[0]]) + text[at[2]:at[3]])
+		last = at[1]
+	}
+	return out.String() + change(text[last:])
 }
 
 func (d *instanceData) takeTags(text string, whole bool) string {
@@ -140,7 +154,7 @@ func (d *instanceData) takeTags(text string, whole bool) string {
 				return braces
 			}
 		}
-		instance := strings.HasPrefix(tag, "{{") && (instanceRoot.MatchString(tag) || instanceAlias.MatchString(tag))
+		instance := strings.HasPrefix(tag, "{{") && d.needsCloudInit(tag)
 		if !whole && !instance {
 			return tag
 		}

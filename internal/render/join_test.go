@@ -10,6 +10,9 @@ import (
 	"github.com/drover-project/drover/test/loopback"
 )
 
+// joiningPath is the file with the server at which RKE2 joins.
+const joiningPath = configPath + ".d/joining.yaml"
+
 // startsRKE2 is a systemctl that notes through which server RKE2 would join: RKE2 takes the last entry.
 const startsRKE2 = `
 case $1 in

@@ -18,8 +18,6 @@ const (
 	FaultsPath = StateDir + "/bootstrap-faults"
 	// LogPath contains the complete output of the steps. Only root can read the file.
 	LogPath = StateDir + "/bootstrap.log"
-	// stepPath contains the name of the current or last step.
-	stepPath = StateDir + "/bootstrap-step"
 )
 
 const (
@@ -40,10 +38,6 @@ const (
 	datastoreKeyPath        = configDir + "/datastore-key.crt"
 
 	defaultDataDir = "/var/lib/rancher/rke2"
-
-	// airGapDir and airGapScript are the places of RKE2's artifacts and install script on an air-gapped machine image.
-	airGapDir    = "/opt/rke2-artifacts"
-	airGapScript = "/opt/install.sh"
 )
 
 // dataPath returns a path in the directory of RKE2's state.

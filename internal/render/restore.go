@@ -2,8 +2,6 @@ package render
 
 import (
 	"errors"
-	"fmt"
-	"strings"
 )
 
 // restoreConfigPath has the settings of the bucket for the time of the restore. RKE2 can't read the Secret with the
@@ -47,46 +45,4 @@ func restoreFiles(in *Input) ([]file, error) {
 	config, err := marshalFile(restoreConfigPath, s)
 	config.fixed = true
 	return []file{config}, err
-}
-
-// restoreData adds the step that replaces the data of etcd. The step comes before the service is enabled, so that a
-// reboot starts no server with other data.
-//
-// RKE2 writes reset-flag before etcd starts, and ends with status 0 after every request to shut down, also for an error
-// such as a failed write to etcd (k3s-io/k3s: pkg/etcd, Reset; pkg/cluster, Start). Only RKE2's message proves the reset.
-//
-// Each try starts without data of etcd. Data that the host had before are moved aside. Once the service has started,
-// the data must never be replaced again, so the step leaves a file of its own. The names belong to the Machine, because
-// a host can be used again.
-func restoreData(b *strings.Builder, in *Input) {
-	step(b, "restore the etcd data")
-	fmt.Fprintf(b, `bootstrap_server=%[1]s/server
-bootstrap_restored=$bootstrap_server/restored-%[4]s
-bootstrap_former=$bootstrap_server/db/before-restore-%[4]s
-# bootstrap_restore: replaces the data of etcd. It can be run again after a failure.
-bootstrap_restore() {
-    rm -rf "$bootstrap_server/db/etcd" "$bootstrap_server/db/reset-flag" || return
-    bootstrap_from=$(($(wc -c <"$bootstrap_log") + 1))
-    (
-        eval "$(bootstrap_environment rke2-server)"
-        PATH="$PATH:/usr/local/bin:/opt/rke2/bin"
-        exec rke2 server --cluster-reset %[2]s
-    ) >>"$bootstrap_log" 2>&1 || return
-    if [ ! -e "$bootstrap_server/db/reset-flag" ] ||
-        ! tail -c "+$bootstrap_from" "$bootstrap_log" | grep 'cluster membership has been reset' >/dev/null; then
-        echo 'RKE2 ended before the reset of etcd was complete'
-        return 1
-    fi
-}
-if [ ! -e "$bootstrap_restored" ]; then
-    if [ ! -e "$bootstrap_former" ]; then
-        mkdir -p %[1]s
-        (umask 077 && mkdir -p "$bootstrap_server/db/etcd")
-        mv "$bootstrap_server/db/etcd" "$bootstrap_former"
-    fi
-    bootstrap_retry 5 30 bootstrap_restore
-    : >"$bootstrap_restored"
-fi
-rm -f %[3]s
-`, quote(in.dataPath()), quote("--cluster-reset-restore-path="+in.Restore), quote(restoreConfigPath), quote(in.MemberSuffix))
 }

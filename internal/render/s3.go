@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"compress/gzip"
-	"fmt"
 	"io"
 	"path"
 	"regexp"
@@ -185,41 +184,7 @@ func removeOwnDropIns(b *strings.Builder, in *Input) {
 	b.WriteString("\n")
 }
 
-// scriptKeepS3Secret resets the keys with which RKE2 would ignore the Secret and have no bucket or no credentials. RKE2
-// also takes three keys from the variables AWS_*. A bucket with its own credentials works, and is left alone.
-const scriptKeepS3Secret = `bootstrap_step 'look for S3 settings of the machine'
-bootstrap_keys=$(
-    {
-        grep -hsv '^ *#' ` + configPath + `.d/*.[Yy][Aa][Mm][Ll] ` + configPath + `.d/*.[Yy][Mm][Ll] | tr -d "\"'+ " |
-            tr -cs 'a-z0-9:-' '\n' | sed -n 's/^\(etcd-s3-[a-z-]*\):.*/\1/p' || true
-        unset AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY AWS_SESSION_TOKEN
-        eval "$(bootstrap_environment rke2-server)"
-        [ -z "${AWS_ACCESS_KEY_ID-}${AWS_SECRET_ACCESS_KEY-}${AWS_SESSION_TOKEN-}" ] ||
-            printf 'etcd-s3-%s\n' access-key secret-key session-token
-    } | sed '/config-secret/d' | LC_ALL=C sort -u | tr '\n' ' '
-) || true
-case $bootstrap_keys in
-'' | *'etcd-s3-access-key '*'etcd-s3-bucket '*) ;;
-*)
-    mkdir -p ` + configPath + `.d
-    for bootstrap_key in $bootstrap_keys; do
-        case $bootstrap_key in
-        *-endpoint) bootstrap_value=` + defaultS3Endpoint + ` ;;
-        *-region) bootstrap_value=` + defaultS3Region + ` ;;
-        *-timeout) bootstrap_value=5m ;;
-        *-retention) bootstrap_value=` + defaultS3Retention + ` ;;
-        *-insecure | *-verify) bootstrap_value=false ;;
-        *) bootstrap_value= ;;
-        esac
-        printf '%s: "%s"\n' "$bootstrap_key" "$bootstrap_value"
-    done >'` + s3ResetPath + `'
-    bootstrap_fault "the machine sets ${bootstrap_keys}without effect: use the fields of serverConfig.etcd.backupConfig"
-    ;;
-esac
-`
-
-// makeSnapshotDir creates backupConfig.directory. RKE2 creates only its default directory, and neither saves nor
-// downloads a snapshot without the directory. RKE2's working directory is <data-dir>/server.
+// makeSnapshotDir creates backupConfig.directory. RKE2's working directory is <data-dir>/server.
 func makeSnapshotDir(b *strings.Builder, in *Input) {
 	dir := in.Server.Etcd.BackupConfig.Directory
 	if dir == "" || !in.keepsEtcd() {
@@ -228,6 +193,5 @@ func makeSnapshotDir(b *strings.Builder, in *Input) {
 	if !path.IsAbs(dir) {
 		dir = in.dataPath("server", dir)
 	}
-	fmt.Fprintf(b, "mkdir -p %s && (umask 077 && mkdir -p %s) || bootstrap_fault 'the directory for snapshots could not be created'\n",
-		quote(path.Dir(path.Clean(dir))), quote(dir))
+	part(b, "snapshot-dir", values{"snapshots": path.Clean(dir)})
 }

@@ -107,7 +107,7 @@ func TestUsersS3Keys(t *testing.T) {
 					t.Errorf("%s: %v", key, config[key])
 				}
 			}
-			if contentsOf(t, in)[s3CAPath] == "" || strings.Contains(script(&in), scriptKeepS3Secret) {
+			if contentsOf(t, in)[s3CAPath] == "" || strings.Contains(script(&in), "look for S3 settings") {
 				t.Error("the authority is missing, or the script resets the key")
 			}
 			if len(out.Warnings) != 1 || !strings.HasPrefix(out.Warnings[0].String(), c.field+": sets etcd-s3-timeout only for RKE2") {
@@ -189,7 +189,7 @@ func TestDropInsOfAnEarlierMachine(t *testing.T) {
 		for want, in := range map[string]Input{"10-image.yaml": joiningServer(), "10-image.yaml ~restore.yaml": restoredServer()} {
 			in.Config.PreRKE2Commands = []string{`echo $(LC_ALL=C ls ` + configPath + `.d) >>"$CALLS"; exit 1`}
 			host := writing(s3ResetPath, "") + "\n" + writing(restoreConfigPath, "") + "\n" + writing(configPath+".d/10-image.yaml", "") + "\n"
-			if got := runScript(t, shell, host+script(&in), stubs(), false); !slices.Equal(got.calls, []string{want}) {
+			if got := runScript(t, shell, "if [ $# -eq 0 ]; then\n"+host+"fi\n"+script(&in), stubs(), false); !slices.Equal(got.calls, []string{want}) {
 				t.Errorf("%s, %s: %q, want %q", name, in.Role, got.calls, want)
 			}
 		}

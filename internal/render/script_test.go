@@ -55,7 +55,7 @@ type scriptCase struct {
 
 func TestScript(t *testing.T) {
 	for name, shell := range shells(t) {
-		for _, cases := range []map[string]scriptCase{scriptCases, installCases, restoreCases, s3Cases} {
+		for _, cases := range []map[string]scriptCase{scriptCases, installCases, restoreCases, s3Cases, stateCases} {
 			for title, c := range cases {
 				t.Run(name+"/"+title, func(t *testing.T) {
 					t.Parallel()

@@ -241,7 +241,7 @@ func bootHanging(t *testing.T, shell string, in *Input) {
 	if got := m.read(t, SentinelPath); got != "" {
 		t.Errorf("the sentinel is there before the service has started: %q", got)
 	}
-	if got, want := m.read(t, stepPath), "start rke2-"+in.Role.service()+".service\n"; got != want {
+	if got, want := m.read(t, StateDir+"/bootstrap-step"), "start rke2-"+in.Role.service()+".service\n"; got != want {
 		t.Errorf("step %q", got)
 	}
 	if err := os.WriteFile(filepath.Join(m.root, "goes-on"), []byte("\n"), 0o600); err != nil {

@@ -11,13 +11,18 @@ type RKE2ConfigSpec struct {
 	// +optional
 	Files []File `json:"files,omitempty"`
 
-	// preRKE2Commands are commands that run in order before RKE2 is installed.
+	// preRKE2Commands are the lines of a shell script that runs before RKE2 is installed.
 	// +optional
 	PreRKE2Commands []string `json:"preRKE2Commands,omitempty"`
 
-	// postRKE2Commands are commands that run in order after the RKE2 service has started.
+	// postRKE2Commands continue the script of preRKE2Commands after the RKE2 service has started.
 	// +optional
 	PostRKE2Commands []string `json:"postRKE2Commands,omitempty"`
+
+	// stopOnCommandFailure ends the bootstrap if a command of preRKE2Commands or postRKE2Commands fails, as "set -e" at
+	// the start of both lists does. By default, the failure is reported on the Node and the bootstrap continues.
+	// +optional
+	StopOnCommandFailure bool `json:"stopOnCommandFailure,omitempty"`
 
 	// privateRegistriesConfig is the content of /etc/rancher/rke2/registries.yaml: mirrors, credentials and TLS
 	// settings of the image registries.

@@ -518,14 +518,14 @@ spec:
                           user data and the machine decompresses user data. Defaults to false.
                         type: boolean
                       postRKE2Commands:
-                        description: postRKE2Commands are commands that run in order
+                        description: postRKE2Commands continue the script of preRKE2Commands
                           after the RKE2 service has started.
                         items:
                           type: string
                         type: array
                       preRKE2Commands:
-                        description: preRKE2Commands are commands that run in order
-                          before RKE2 is installed.
+                        description: preRKE2Commands are the lines of a shell script
+                          that runs before RKE2 is installed.
                         items:
                           type: string
                         type: array
@@ -667,6 +667,11 @@ spec:
                               "*" applies to every registry without a key of its own.
                             type: object
                         type: object
+                      stopOnCommandFailure:
+                        description: |-
+                          stopOnCommandFailure ends the bootstrap if a command of preRKE2Commands or postRKE2Commands fails, as "set -e" at
+                          the start of both lists does. By default, the failure is reported on the Node and the bootstrap continues.
+                        type: boolean
                     type: object
                 required:
                 - spec
@@ -1185,14 +1190,14 @@ spec:
                           user data and the machine decompresses user data. Defaults to false.
                         type: boolean
                       postRKE2Commands:
-                        description: postRKE2Commands are commands that run in order
+                        description: postRKE2Commands continue the script of preRKE2Commands
                           after the RKE2 service has started.
                         items:
                           type: string
                         type: array
                       preRKE2Commands:
-                        description: preRKE2Commands are commands that run in order
-                          before RKE2 is installed.
+                        description: preRKE2Commands are the lines of a shell script
+                          that runs before RKE2 is installed.
                         items:
                           type: string
                         type: array
@@ -1334,6 +1339,11 @@ spec:
                               "*" applies to every registry without a key of its own.
                             type: object
                         type: object
+                      stopOnCommandFailure:
+                        description: |-
+                          stopOnCommandFailure ends the bootstrap if a command of preRKE2Commands or postRKE2Commands fails, as "set -e" at
+                          the start of both lists does. By default, the failure is reported on the Node and the bootstrap continues.
+                        type: boolean
                     type: object
                 required:
                 - spec

@@ -804,14 +804,14 @@ spec:
                           Deprecated: use machineTemplate.nodeDrainTimeout, which takes precedence.
                         type: string
                       postRKE2Commands:
-                        description: postRKE2Commands are commands that run in order
+                        description: postRKE2Commands continue the script of preRKE2Commands
                           after the RKE2 service has started.
                         items:
                           type: string
                         type: array
                       preRKE2Commands:
-                        description: preRKE2Commands are commands that run in order
-                          before RKE2 is installed.
+                        description: preRKE2Commands are the lines of a shell script
+                          that runs before RKE2 is installed.
                         items:
                           type: string
                         type: array
@@ -1737,6 +1737,11 @@ spec:
                               type: string
                             type: array
                         type: object
+                      stopOnCommandFailure:
+                        description: |-
+                          stopOnCommandFailure ends the bootstrap if a command of preRKE2Commands or postRKE2Commands fails, as "set -e" at
+                          the start of both lists does. By default, the failure is reported on the Node and the bootstrap continues.
+                        type: boolean
                       version:
                         description: |-
                           version is the RKE2 release of the servers, for example v1.36.3+rke2r1. A control plane requires version. In a
@@ -2866,14 +2871,14 @@ spec:
                         type: object
                         x-kubernetes-map-type: atomic
                       postRKE2Commands:
-                        description: postRKE2Commands are commands that run in order
+                        description: postRKE2Commands continue the script of preRKE2Commands
                           after the RKE2 service has started.
                         items:
                           type: string
                         type: array
                       preRKE2Commands:
-                        description: preRKE2Commands are commands that run in order
-                          before RKE2 is installed.
+                        description: preRKE2Commands are the lines of a shell script
+                          that runs before RKE2 is installed.
                         items:
                           type: string
                         type: array
@@ -3793,6 +3798,11 @@ spec:
                               type: string
                             type: array
                         type: object
+                      stopOnCommandFailure:
+                        description: |-
+                          stopOnCommandFailure ends the bootstrap if a command of preRKE2Commands or postRKE2Commands fails, as "set -e" at
+                          the start of both lists does. By default, the failure is reported on the Node and the bootstrap continues.
+                        type: boolean
                     type: object
                 required:
                 - spec

@@ -4,6 +4,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -70,13 +71,16 @@ func annotateStep(g *WithT, dataDir string, annotations map[string]string) strin
 		if f.Path != render.ScriptPath {
 			continue
 		}
-		_, rest, found := strings.Cut(f.Content, "bootstrap_kubectl() {")
-		g.Expect(found).To(BeTrue(), f.Content)
-		functions, rest, found := strings.Cut(rest, "bootstrap_step 'annotate the Node'\nbootstrap_retry 60 5 ")
-		g.Expect(found).To(BeTrue(), rest)
-		call, _, found := strings.Cut(rest, "\nif [ -e ")
-		g.Expect(found).To(BeTrue(), rest)
-		return "bootstrap_kubectl() {" + functions + call
+		var step strings.Builder
+		for _, part := range []string{
+			`(?m)^bootstrap_data=.*\n`, `(?s)bootstrap_kubectl\(\) \{.*?\n\}\nbootstrap_annotate\(\) \{.*?\n\}\n`,
+			`(?s)set -- 'b='.*?\nbootstrap_retry 60 5 bootstrap_annotate "\$@"\n`,
+		} {
+			text := regexp.MustCompile(part).FindString(f.Content)
+			g.Expect(text).NotTo(BeEmpty(), part)
+			step.WriteString(text)
+		}
+		return "bootstrap_step() { :; }\nbootstrap_retry() { shift 2; \"$@\"; }\n" + step.String()
 	}
 	g.Expect(document.Files).To(BeNil(), "there is no script")
 	return ""

@@ -1,14 +1,13 @@
-package render
-
-// scriptEnvironment reads the variables of a service from Environment= and EnvironmentFile= of its unit. The files are
-// not shell: nothing is expanded, and a value may contain spaces without quotes (systemd.exec(5)). The files override
-// Environment=. RKE2's usual files count even if systemctl can't show the unit.
-// systemctl may show a new drop-in only after a reload. Wildcards in the names of files are not supported.
-const scriptEnvironment = `systemctl daemon-reload
+# shellcheck shell=sh disable=SC2154 # Other parts and the renderer set the variables.
+# Reads the variables of a service from Environment= and EnvironmentFile= of its unit. The files are not shell: nothing
+# is expanded, and a value may contain spaces without quotes (systemd.exec(5)). The files override Environment=. RKE2's
+# usual files count even if systemctl can't show the unit. systemctl may show a new drop-in only after a reload.
+# Wildcards in the names of files are not supported.
+systemctl daemon-reload
 # bootstrap_environment SERVICE: prints commands that export the variables of the service.
 bootstrap_environment() {
     {
-        printf 'EnvironmentFile=%s\n' "/etc/default/$1" "/etc/sysconfig/$1" "/usr/local/lib/systemd/system/$1.env"
+        printf 'EnvironmentFile=%s\n' "/etc/default/$1" "/etc/sysconfig/$1" "$bootstrap_prefix/lib/systemd/system/$1.env"
         systemctl cat "$1.service" || true
     } | awk -v unit="$1" -v q="'" '
     function put(name, value) {
@@ -63,4 +62,3 @@ bootstrap_environment() {
     }
     END { printf "%s", set; for (k = 1; k <= n; k++) file(files[k]) }'
 }
-`

@@ -1,0 +1,43 @@
+package render
+
+import (
+	"embed"
+	"strings"
+)
+
+// shellParts are the fixed parts of the script.
+//
+//go:embed sh/*.sh
+var shellParts embed.FS
+
+// values are variables of the script, by their names without the prefix bootstrap_.
+type values map[string]string
+
+// part adds the variables, the arguments as "$@", and the file sh/<name>.sh. Comment lines and indentation are left out,
+// because some infrastructure providers accept only 16 KiB. Therefore no part may contain a here-document.
+func part(b *strings.Builder, name string, variables values, arguments ...string) {
+	text, err := shellParts.ReadFile("sh/" + name + ".sh")
+	if err != nil {
+		panic(err) // The names are constants.
+	}
+	for _, key := range sortedKeys(variables) {
+		b.WriteString("bootstrap_" + key + "=" + quote(variables[key]) + "\n")
+	}
+	if len(arguments) > 0 {
+		b.WriteString("set --")
+		for _, argument := range arguments {
+			b.WriteString(" " + quote(argument))
+		}
+		b.WriteString("\n")
+	}
+	for line := range strings.Lines(string(text)) {
+		if line = strings.TrimSpace(line); line != "" && line[0] != '#' {
+			b.WriteString(line + "\n")
+		}
+	}
+}
+
+// quote returns s as one word for a POSIX shell.
+func quote(s string) string {
+	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
+}

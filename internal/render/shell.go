@@ -1,0 +1,94 @@
+package render
+
+import (
+	"errors"
+	"strings"
+
+	"mvdan.cc/sh/v3/syntax"
+)
+
+// The parser is recursive, so these limits bound its stack. Larger scripts run, but are not analysed.
+const (
+	maxParsedBytes    = 128 << 10
+	maxParsedBrackets = 4096
+)
+
+func fitsParser(text string) bool {
+	return len(text) <= maxParsedBytes && strings.Count(text, "(")+strings.Count(text, "{")+strings.Count(text, "[") <= maxParsedBrackets
+}
+
+// parseShell parses a script for bash, or else for a POSIX shell. The error is the one for bash.
+func parseShell(text string) (*syntax.File, error) {
+	// For a shell, a carriage return is an ordinary character. The parser would take it for a blank.
+	text = strings.ReplaceAll(text, "\r", "^")
+	file, err := syntax.NewParser(syntax.Variant(syntax.LangBash)).Parse(strings.NewReader(text), "")
+	if err == nil {
+		return file, nil
+	}
+	if file, posixErr := syntax.NewParser(syntax.Variant(syntax.LangPOSIX)).Parse(strings.NewReader(text), ""); posixErr == nil {
+		return file, nil
+	}
+	return nil, err
+}
+
+// errorOffset returns the place of an error of parseShell.
+func errorOffset(err error) int {
+	var invalid syntax.ParseError
+	if errors.As(err, &invalid) {
+		return int(invalid.Pos.Offset())
+	}
+	var foreign syntax.LangError
+	if errors.As(err, &foreign) {
+		return int(foreign.Pos.Offset())
+	}
+	return 0
+}
+
+// firstCommandEnd returns the offset at which the first simple command or test of a statement ends.
+func firstCommandEnd(statement *syntax.Stmt) uint {
+	end := statement.Pos().Offset()
+	found := false
+	syntax.Walk(statement, func(node syntax.Node) bool {
+		switch node.(type) {
+		case *syntax.FuncDecl:
+			found = true
+		case *syntax.CallExpr, *syntax.TestClause, *syntax.ArithmCmd, *syntax.DeclClause:
+			if !found {
+				end, found = max(end, node.End().Offset()), true
+			}
+		}
+		return !found
+	})
+	return end
+}
+
+// hasBareReturn reports whether a script may contain a carriage return outside of quotes and here-documents.
+func hasBareReturn(text string) bool {
+	if !strings.Contains(text, "\r") {
+		return false
+	}
+	if !fitsParser(text) {
+		return true
+	}
+	file, err := parseShell(text)
+	if err != nil {
+		return true
+	}
+	bare := []byte(text)
+	hide := func(node syntax.Node) {
+		end := min(node.End().Offset(), uint(len(bare)))
+		clear(bare[min(node.Pos().Offset(), end):end])
+	}
+	syntax.Walk(file, func(node syntax.Node) bool {
+		switch node := node.(type) {
+		case *syntax.SglQuoted, *syntax.DblQuoted:
+			hide(node)
+		case *syntax.Redirect:
+			if node.Hdoc != nil {
+				hide(node.Hdoc)
+			}
+		}
+		return true
+	})
+	return strings.Contains(string(bare), "\r")
+}
