@@ -44,7 +44,7 @@ fetch() {
 }
 
 unit() {
-    cat > "${PREFIX}/lib/systemd/system/rke2-$1.service" <<UNIT
+    cat > "${UNITS}/rke2-$1.service" <<UNIT
 [Unit]
 Description=Rancher Kubernetes Engine v2 ($1)
 Wants=network-online.target
@@ -76,15 +76,19 @@ tar) ;;
 rpm) fatal "this system has neither yum nor zypper: INSTALL_RKE2_METHOD must be tar" ;;
 *) fatal "unknown INSTALL_RKE2_METHOD '${METHOD}': it must be tar or rpm" ;;
 esac
-[ "${PREFIX}" = /usr/local ] || fatal "lab machines support only the prefix /usr/local, not ${PREFIX}"
+# systemd does not look below other prefixes.
+UNITS=/etc/systemd/system
+[ "${PREFIX}" != /usr/local ] || UNITS=/usr/local/lib/systemd/system
 
 choose_version
 fetch
 well_formed "${VERSION}" || fatal "'${VERSION}' is not an RKE2 version"
 info "unpacking tarball file to ${PREFIX}"
-mkdir -p "${PREFIX}/bin" "${PREFIX}/share/rke2" "${PREFIX}/lib/systemd/system"
+mkdir -p "${PREFIX}/bin" "${PREFIX}/share/rke2" "${UNITS}" /usr/local/bin /usr/local/share/rke2
 ln -sf "${KUBE}" "${PREFIX}/bin/rke2"
-printf '%s\n' "${VERSION}" > "${PREFIX}/share/rke2/version"
+# The services and the program of a lab machine use these two paths with every prefix.
+ln -sf "${KUBE}" /usr/local/bin/rke2
+printf '%s\n' "${VERSION}" > /usr/local/share/rke2/version
 echo '# A lab machine shares the kernel settings of the CIS profile with its computer.' > "${PREFIX}/share/rke2/rke2-cis-sysctl.conf"
 unit server agent
 unit agent server

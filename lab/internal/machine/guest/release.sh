@@ -4,8 +4,10 @@
 set -e
 
 INSTALL_RKE2_ARTIFACT_PATH="/run/lab/rke2/${INSTALL_RKE2_VERSION}"
+# shellcheck disable=SC2034 # for RKE2's script, which follows
 INSTALL_RKE2_TAR_PREFIX=/usr/local
 if [ -z "${INSTALL_RKE2_VERSION}" ] || [ ! -d "${INSTALL_RKE2_ARTIFACT_PATH}" ]; then
+    # shellcheck disable=SC2046 # all on one line
     echo "[ERROR] the laboratory was started without RKE2 '${INSTALL_RKE2_VERSION}', only with:" $(ls -d /run/lab/rke2/v*) >&2
     exit 1
 fi
@@ -31,6 +33,7 @@ CONFIG
 
 # The image lab/shell, which scenarios use, contains the shell of this computer.
 image="$(mktemp -d)"
+# shellcheck disable=SC2046 # one word for each library
 tar -chf "${image}/layer.tar" /bin/sh /bin/sleep $(ldd /bin/sh /bin/sleep | grep -o '/[^ :]*\.so[^ :]*' | sort -u) 2>/dev/null
 layer="$(sha256sum "${image}/layer.tar" | cut -d ' ' -f 1)"
 echo "{\"os\": \"linux\", \"architecture\": \"$(uname -m | sed 's/x86_64/amd64/; s/aarch64/arm64/')\", \"rootfs\": {\"type\": \"layers\", \"diff_ids\": [\"sha256:${layer}\"]}}" > "${image}/config.json"
