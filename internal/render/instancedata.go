@@ -55,7 +55,7 @@ var (
 	// instanceRoot matches the use of a variable with data of the instance. instanceAlias matches the use of a variable
 	// that cloud-init copies from v1.
 	instanceRoot  = regexp.MustCompile(`(?:^|[^\w.$"'])(?:ds|v1|merged_cfg|merged_system_cfg|sys_info)\s*[.\[]`)
-	instanceAlias = regexp.MustCompile(`^\{\{-?\s*(?:` + instanceAliases + `)\s*(?:[|.\[~][^}]*|-)?\}\}$`)
+	instanceAlias = regexp.MustCompile(`^\{\{-?\s*(?:` + instanceAliases + `)\s*([|.\[~][^}]*|-)?\}\}$`)
 )
 
 // takeFrom returns the settings with marks instead of the expressions for cloud-init. Values of Secrets do not change,
@@ -67,7 +67,7 @@ func (d *instanceData) takeFrom(in *Input) *Input {
 	d.learnFromFiles(in)
 	out.Config.PreRKE2Commands, out.Config.PostRKE2Commands = nil, nil
 	d.takeFromValue(reflect.ValueOf(&out.Config))
-	out.Config.PreRKE2Commands, out.Config.PostRKE2Commands = d.takeFromCommands(in.Config.PreRKE2Commands, in.Config.PostRKE2Commands)
+	out.Config.PreRKE2Commands, out.Config.PostRKE2Commands = d.takeFromCommands(in)
 	d.takeFromValue(reflect.ValueOf(&out.Server))
 	contents := &out.Contents
 	for _, content := range []*[]byte{&contents.ResolvConf, &contents.CredentialProviderConfig, &contents.AuditPolicy, &contents.CloudProviderConfig} {
@@ -128,8 +128,12 @@ func (d *instanceData) takeFromText(text string) string {
 		return text
 	}
 	// If one statement uses data of the instance, the whole text is a template for cloud-init.
-	whole := d.isTemplate(tagsOf(text))
-	result := outsideRaw(rawBlock, text, func(text string) string { return d.takeTags(text, whole) })
+	tags := tagsOf(text)
+	whole, takes := d.isTemplate(tags, nil), d.expressionsOf(tags, false)
+	if whole {
+		takes = func(string) bool { return true }
+	}
+	result := outsideRaw(text, func(text string) string { return d.takeTags(text, whole, takes) })
 	if rest, ok := strings.CutSuffix(result, trimLine+"\n"); ok {
 		result = rest + "\n" // The last line end belongs to the line before the statement.
 	}
@@ -137,25 +141,24 @@ func (d *instanceData) takeFromText(text string) string {
 }
 
 // outsideRaw changes the text around raw blocks, and replaces each block by its content.
-func outsideRaw(raw *regexp.Regexp, text string, change func(string) string) string {
+func outsideRaw(text string, change func(string) string) string {
 	var out strings.Builder
 	last := 0
-	for _, at := range raw.FindAllStringSubmatchIndex(text, -1) {
+	for _, at := range rawBlock.FindAllStringSubmatchIndex(text, -1) {
 		out.WriteString(change(text[last:at[0]]) + text[at[2]:at[3]])
 		last = at[1]
 	}
 	return out.String() + change(text[last:])
 }
 
-func (d *instanceData) takeTags(text string, whole bool) string {
+func (d *instanceData) takeTags(text string, whole bool, takes func(tag string) bool) string {
 	return templateTag.ReplaceAllStringFunc(text, func(tag string) string {
 		if written := writtenBrace.FindStringSubmatch(tag); written != nil && !whole {
 			if braces := written[1] + written[2]; hasTemplate([]byte(braces)) || strings.Contains(braces, "}}") || strings.Contains(braces, "%}") {
 				return braces
 			}
 		}
-		instance := strings.HasPrefix(tag, "{{") && d.needsCloudInit(tag)
-		if !whole && !instance {
+		if !takes(tag) {
 			return tag
 		}
 		before, after := "", ""
@@ -197,7 +200,54 @@ func (d *instanceData) complete(body string) string {
 	if !isMarked(body) {
 		return cloudConfigHeader + body
 	}
-	return templateHeader + cloudConfigHeader + d.restore(escapeBraces.Replace(body))
+	return templateHeader + cloudConfigHeader + d.restoreInYAML(escapeBraces.Replace(body))
+}
+
+var (
+	blockHeader = regexp.MustCompile(`[-:?] \|[-+]?\n$`)
+	// simpleExpression matches what some infrastructure providers replace as text, without Jinja2.
+	simpleExpression = regexp.MustCompile(`^\{\{\s*(?:ds|v1|` + instanceAliases + `)(?:\.\w+|\[(?:"[^"]*"|'[^']*')\])*\s*\}\}$`)
+	// capture matches a statement that gives a name to a part of the document, which is valid YAML already.
+	capture = regexp.MustCompile(`^\{%\+?\s*(?:macro\s+(\w+)|set\s+(\w+)\s*(?:\||%\}))`)
+)
+
+// restoreInYAML replaces each mark by its expression, with a filter that keeps the lines of the value in the scalar.
+func (d *instanceData) restoreInYAML(document string) string {
+	captured := map[string]bool{"caller": true}
+	for _, expression := range d.expressions {
+		if match := capture.FindStringSubmatch(expression); match != nil {
+			captured[match[1]+match[2]] = true
+		}
+	}
+	var out strings.Builder
+	// depth is the indentation of the current block literal, which the first line of the block has.
+	depth, first := 0, false
+	for line := range strings.Lines(document) {
+		if indent := len(line) - len(strings.TrimLeft(line, " ")); first {
+			depth = indent
+		} else if indent < depth && line != "\n" {
+			depth = 0
+		}
+		first = depth == 0 && blockHeader.MatchString(line)
+		filter := ""
+		if depth > 0 {
+			filter = "string | indent(" + strconv.Itoa(depth) + ", false, true)"
+		} else if strings.HasSuffix(line, "\"\n") {
+			filter = `replace('\\', '\\\\') | replace('"', '\\"') | replace('\n', '\\n') | replace('\r', '\\r')`
+		}
+		out.WriteString(markNumber.ReplaceAllStringFunc(line, func(mark string) string {
+			i, err := strconv.Atoi(mark[len(markStart) : len(mark)-len(markEnd)])
+			if err != nil || i >= len(d.expressions) {
+				return mark
+			}
+			tag := d.expressions[i]
+			if filter == "" || isStatement(tag) || simpleExpression.MatchString(tag) || overlap(usedNames(tag), captured) {
+				return tag
+			}
+			return "{{ (" + strings.TrimSpace(strings.TrimPrefix(tag[2:len(tag)-2], "+")) + ") | " + filter + " }}"
+		}))
+	}
+	return out.String()
 }
 
 // hasTemplate reports whether a template engine would evaluate a part of the content.

@@ -13,16 +13,10 @@ import (
 
 var (
 	// definition matches a statement that defines variables. A group contains the names.
-	definition = regexp.MustCompile(`^\{%[-+]?\s*(?:(?:set|with|macro)\s+([\w\s,]+)|for\s+([\w\s,()]+?)\s+in\b)`)
-	// selfContained matches a statement that needs no data: an assignment, a macro, or a loop over constants.
-	selfContained = regexp.MustCompile(`^\{%[-+]?\s*(?:(?:set|with|macro)\s|for\s.*\sin\s*(?:[\[('"]|range\b))`)
+	definition = regexp.MustCompile(`^\{%[-+]?\s*(?:(?:set|with|macro)\s+([\w\s,(]+)|for\s+([\w\s,()]+?)\s+in\b)`)
 	// variableUse matches a text in quotes, or a name that is no attribute. The group contains the name.
 	variableUse = regexp.MustCompile(`"[^"]*"|'[^']*'|[.$]\w+|(\w+)`)
-	// aliasUse matches a statement with a variable that cloud-init copies from v1.
-	aliasUse = regexp.MustCompile(`^\{%.*[^\w.$"'](?:` + instanceAliases + `)\b`)
-	// templateComment matches a comment of Jinja2, but not the shell's ${#name}.
-	templateComment = regexp.MustCompile(`(?s)(^|[^$])\{#.*?#\}`)
-	markNumber      = regexp.MustCompile(markStart + `(\d+)` + markEnd)
+	markNumber  = regexp.MustCompile(markStart + `(\d+)` + markEnd)
 	// trimmedSpaces matches what a tag removes in a command. CAPRKE2 writes line ends and tabs as escapes, which stay.
 	trimmedSpaces = regexp.MustCompile(` *` + trimBefore + `|` + trimAfter + ` *|` + trimLine)
 )
@@ -68,14 +62,89 @@ func overlap(a, b map[string]bool) bool {
 	return false
 }
 
-// needsCloudInit reports whether a tag uses data of the instance, or a variable of a template.
-func (d *instanceData) needsCloudInit(tag string) bool {
-	return instanceRoot.MatchString(tag) || instanceAlias.MatchString(tag) || len(d.variables) > 0 && overlap(usedNames(tag), d.variables)
+// isTemplate reports whether one of the tags is a statement with data of the instance, or with a variable other than own.
+func (d *instanceData) isTemplate(tags []string, own map[string]bool) bool {
+	return slices.ContainsFunc(tags, func(tag string) bool {
+		return isStatement(tag) && (instanceRoot.MatchString(tag) || d.usesVariable(tag, own))
+	})
 }
 
-// isTemplate reports whether one of the tags is a statement for cloud-init.
-func (d *instanceData) isTemplate(tags []string) bool {
-	return slices.ContainsFunc(tags, func(tag string) bool { return isStatement(tag) && d.needsCloudInit(tag) })
+// usesVariable reports whether a tag uses a variable of a template that the tag's own text does not define again.
+func (d *instanceData) usesVariable(tag string, own map[string]bool) bool {
+	names := usedNames(tag)
+	maps.DeleteFunc(names, func(name string, _ bool) bool { return own[name] })
+	return overlap(names, d.variables)
+}
+
+// The names that cloud-init's Jinja2 knows (https://jinja.palletsprojects.com/en/stable/templates/).
+var (
+	aliases  = usedNames(instanceAliases)
+	keywords = usedNames(`ds v1 merged_cfg merged_system_cfg sys_info and or not in is if elif else endif for recursive endfor set endset
+		with endwith macro endmacro call endcall caller filter endfilter do true false none True False None range dict namespace cycler joiner`)
+	filtersAndTests = usedNames(`abs attr batch capitalize center count d default dictsort e escape filesizeformat first float forceescape
+		format groupby indent int items join last length list lower map max min pprint random reject rejectattr replace reverse round safe
+		select selectattr slice sort string striptags sum title tojson trim truncate unique upper urlencode urlize wordcount wordwrap xmlattr
+		boolean callable defined divisibleby eq equalto escaped even ge greaterthan gt integer iterable le lessthan lt mapping ne number odd
+		sameas sequence undefined`)
+)
+
+var (
+	quotedText = regexp.MustCompile(`"[^"]*"|'[^']*'`)
+	// nameInTag matches a name. The first group is a dot, or what comes before a filter or test.
+	nameInTag = regexp.MustCompile(`(?:(\.|\||\bis\s+not\b|\bis\b|\bfilter\b)\s*)?\b([A-Za-z_]\w*)`)
+	// assigned matches what follows the name of an argument.
+	assigned = regexp.MustCompile(`^\s*=[^=]`)
+	// fieldAccess matches what follows a map. No alias is a map, so machine.hosts is not cloud-init's.
+	fieldAccess = regexp.MustCompile(`^(?:\.[A-Za-z_]\w*[^\w(]|\[')`)
+	// otherSyntax matches an expression that is no Jinja2, such as an action of a Go template.
+	otherSyntax = regexp.MustCompile(`^\{\{[-+]?\s*(?:[^-+\s\w'(\[{]|\}|(?:if|else|end|with|and|or)\b|range\s+[^\s(]|.*(?:[$\x60]|[\s(]\.))`)
+)
+
+func isOtherSyntax(tag string) bool {
+	return otherSyntax.MatchString(quotedText.ReplaceAllString(tag, "''"))
+}
+
+// usesUnknownName reports whether a tag has a name that neither cloud-init, nor a template, nor the tag's own text defines.
+func (d *instanceData) usesUnknownName(tag string, own map[string]bool) bool {
+	tag = quotedText.ReplaceAllString(tag, "''")
+	return slices.ContainsFunc(nameInTag.FindAllStringSubmatchIndex(tag, -1), func(at []int) bool {
+		name, rest := tag[at[4]:at[5]], tag[at[5]:]
+		if at[2] >= 0 {
+			return tag[at[2]] != '.' && !filtersAndTests[name] && !keywords[name]
+		}
+		known := keywords[name] || own[name] || d.variables[name] || aliases[name] && !fieldAccess.MatchString(rest)
+		return !known && !assigned.MatchString(rest)
+	})
+}
+
+// hasUnknownNames reports whether the tags of a text look like Jinja2 for another program.
+func (d *instanceData) hasUnknownNames(tags []string) bool {
+	own := definedNames(tags)
+	return slices.ContainsFunc(tags, func(tag string) bool { return !isOtherSyntax(tag) && d.usesUnknownName(tag, own) })
+}
+
+// expressionsOf returns the test for cloud-init's expressions in a text whose statements stay. In a template, constants
+// count too, except beside a Go template, which has constants such as {{"\n"}}.
+func (d *instanceData) expressionsOf(tags []string, template bool) func(tag string) bool {
+	own, foreign := definedNames(tags), d.hasUnknownNames(tags)
+	constants := template && !slices.ContainsFunc(tags, isOtherSyntax)
+	return func(tag string) bool {
+		switch names := usedNames(tag); {
+		case isStatement(tag):
+			return false
+		case instanceRoot.MatchString(tag):
+			return true
+		case isOtherSyntax(tag) || overlap(names, own):
+			return false
+		case d.usesUnknownName(tag, nil):
+			alias := instanceAlias.FindStringSubmatch(quotedText.ReplaceAllString(tag, "''"))
+			return alias != nil && !fieldAccess.MatchString(alias[1]+"}")
+		default:
+			// The shell's {{1,2},{3,4}} is no constant.
+			return overlap(names, d.variables) || overlap(names, aliases) && (!foreign || instanceAlias.MatchString(tag)) ||
+				constants && !strings.Contains(quotedText.ReplaceAllString(tag[2:], ""), "{")
+		}
+	}
 }
 
 // learnFromFiles notes the variables of the user's files. A file whose statements use no data of the instance may be
@@ -89,7 +158,7 @@ func (d *instanceData) learnFromFiles(in *Input) {
 		tags := tagsOf(in.Config.Files[i].Content + string(in.Contents.Files[i]))
 		// The variables of a loop end with the loop.
 		lasting := definedNames(slices.DeleteFunc(slices.Clone(tags), loopStart.MatchString))
-		if d.isTemplate(tags) || overlap(lasting, needed) {
+		if d.isTemplate(tags, nil) || overlap(lasting, needed) {
 			maps.Copy(d.variables, lasting)
 		}
 	}
@@ -97,36 +166,6 @@ func (d *instanceData) learnFromFiles(in *Input) {
 }
 
 var loopStart = regexp.MustCompile(`^\{%[-+]?\s*for\b`)
-
-// takeFromCommands processes the lists of commands as one text, and returns them.
-func (d *instanceData) takeFromCommands(pre, post []string) ([]string, []string) {
-	entries := slices.Concat(pre, post)
-	// No command can contain a NUL, so a NUL can stand for the end of an entry.
-	text := strings.Join(entries, "\x00")
-	if strings.Count(text, "\x00") != len(entries)-1 {
-		return pre, post
-	}
-	tags := tagsOf(text)
-	template := d.isTemplate(tags) || slices.ContainsFunc(tags, selfContained.MatchString) || slices.ContainsFunc(tags, aliasUse.MatchString)
-	// The variables apply only to the commands, because other texts come earlier, or may have the names by chance.
-	scope := instanceData{expressions: d.expressions, variables: maps.Clone(d.variables)}
-	if template {
-		maps.Copy(scope.variables, definedNames(tags))
-	}
-	text = outsideRaw(rawCommands, text, func(text string) string {
-		parts := strings.Split(text, "\x00")
-		for i, entry := range parts {
-			if template {
-				entry = templateComment.ReplaceAllString(entry, "$1")
-			}
-			parts[i] = scope.takeTags(entry, template && slices.ContainsFunc(tagsOf(entry), isStatement))
-		}
-		return strings.Join(parts, "\x00")
-	})
-	d.expressions = scope.expressions
-	entries = strings.Split(trimmedSpaces.ReplaceAllString(text, ""), "\x00")
-	return entries[:len(pre)], entries[len(pre):]
-}
 
 // hasStatement reports whether a text contains the mark of a statement.
 func (d *instanceData) hasStatement(text string) bool {
