@@ -5,6 +5,7 @@ package unset
 import (
 	"bytes"
 	"encoding/json"
+	"maps"
 	"reflect"
 	"slices"
 	"strings"
@@ -57,9 +58,10 @@ func clean(value any, t reflect.Type) any {
 			return cleanList(v, t.Elem())
 		}
 	case map[string]any:
-		for name, child := range v {
+		// The order decides which of two empty alternatives stays.
+		for _, name := range slices.Sorted(maps.Keys(v)) {
 			if t.Kind() == reflect.Map {
-				v[name] = clean(child, t.Elem())
+				v[name] = clean(v[name], t.Elem())
 			} else if field, known := fieldOf(t, name); known {
 				v[name] = cleanField(v, name, field)
 			} else {

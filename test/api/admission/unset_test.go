@@ -159,11 +159,12 @@ func TestEmptyAlternativeIsNotSet(t *testing.T) {
 	for name, userData := range map[string]map[string]any{
 		"data":   {"config": "", "data": map[string]any{"timezone": "UTC"}},
 		"config": {"config": "timezone: UTC\n", "data": map[string]any{}},
+		"both":   {"config": "", "data": map[string]any{}},
 	} {
 		object := parse(t, namespace, machineConfig)
 		object.SetName(name)
 		set(t, object, userData, "spec", "agentConfig", "additionalUserData")
-		applyAgain(t, object, "server-side", "server-side")
+		applyAgain(t, object, slices.Repeat([]string{"server-side"}, 20)...)
 	}
 }
 
@@ -191,6 +192,7 @@ func TestRegistrationAddressInBrackets(t *testing.T) {
 		set(t, object, "[fd00::10]", append([]string{"spec"}, path...)...)
 	}
 	set(t, object, []any{"[fd00::10]"}, "spec", "serverConfig", "tlsSan")
+	set(t, object, int64(1), "spec", "replicas")
 	set(t, object, "address", "spec", "registrationMethod")
 	applyAgain(t, object, "create")
 	warnings(t)
