@@ -35,6 +35,8 @@ func (s settings) setInt(key string, value int) {
 }
 
 func (s settings) setList(key string, values []string) {
+	// A template writes an empty item for a variable without a value. The kubelet does not start with such an item.
+	values = slices.DeleteFunc(slices.Clone(values), func(item string) bool { return strings.TrimSpace(item) == "" })
 	if len(values) > 0 {
 		s[key] = values
 	}

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
-	"net/netip"
 	"regexp"
 	"slices"
 	"strconv"
@@ -174,19 +173,10 @@ func extraWarning(in *Input, name string, value any) string {
 	switch {
 	case in.instanceData == nil && strings.Contains(text, "{{"):
 		return "the expression is not evaluated, because only cloud-init evaluates expressions: use the value"
-	case (name == "node-ip" || name == "node-external-ip") && !isMarked(text) && !areAddresses(text):
-		return "RKE2 requires IP addresses, and does not start unless a command replaces the value"
 	case name == "secrets-encryption":
 		return "has no effect, because RKE2 always encrypts Secrets"
 	case name == "private-registry" && text != registriesPath && len(registries.Mirrors)+len(registries.Configs) > 0:
 		return "RKE2 reads this file instead of privateRegistriesConfig: remove one of the two"
 	}
 	return ""
-}
-
-func areAddresses(list string) bool {
-	return !slices.ContainsFunc(strings.Split(list, ","), func(text string) bool {
-		_, err := netip.ParseAddr(strings.TrimSpace(text))
-		return err != nil
-	})
 }

@@ -59,6 +59,23 @@ of-tomorrow: 1.5
 	}
 }
 
+func TestEmptyItemsAndBracketsAreOmitted(t *testing.T) {
+	in := withExtra(t, firstServer(), `{tls-san+: ["[fd00::2]", null, 1], node-ip: "192.0.2.1,[fd00::3]", node-external-ip: ["[fd00::4]"]}`)
+	in.Cluster.EndpointHost, in.Cluster.RegistrationHost = "", ""
+	agent := &in.Config.AgentConfig
+	agent.NodeLabels, agent.NodeTaints, agent.Kubelet = []string{"", "a=b"}, []string{""}, &bootstrapv1.ComponentConfig{ExtraArgs: []string{" ", "v=2"}}
+	in.Server.TLSSan, in.Server.KubeAPIServer = []string{" ", "a.example,[fd00::1]"}, &bootstrapv1.ComponentConfig{ExtraArgs: []string{""}}
+	got := nodeConfig(t, in)
+	for key, want := range map[string]any{
+		"node-label": []any{"a=b"}, "node-taint": nil, "kubelet-arg": []any{"v=2"}, "kube-apiserver-arg": nil,
+		"tls-san": []any{"a.example,fd00::1", "fd00::2", "1"}, "node-ip": "192.0.2.1,fd00::3", "node-external-ip": []any{"fd00::4"},
+	} {
+		if diff := cmp.Diff(want, got[key]); diff != "" {
+			t.Errorf("%s:\n%s", key, diff)
+		}
+	}
+}
+
 func TestExtraConfigFindings(t *testing.T) {
 	old, cloud, mirrored := firstServer(), worker(), worker()
 	old.Version = version.Version{Major: 1, Minor: 31, Patch: 2, Release: 1}
@@ -106,7 +123,6 @@ func TestExtraConfigFindings(t *testing.T) {
 		{template, "kubelet-args: [hunter2]", "", "is no key of RKE2 1.31 to 1.37, and RKE2 ignores unknown keys: the nearest key is kubelet-arg"},
 		{server, "flannel-backend: none", "", "ignores unknown keys]"},
 		{old, "nonroot-devices: true", "", "ignores this key: use v1.31.3+rke2r1 or later"},
-		{server, "node-ip: hunter2", "", "requires IP addresses"},
 		{ignited(worker()), "node-ip: '{{ v1.a }}'", "", "the expression is not evaluated"},
 		{server, "secrets-encryption: false", "", "has no effect"},
 		{mirrored, "private-registry: /a", "", "instead of privateRegistriesConfig"},

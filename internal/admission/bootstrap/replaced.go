@@ -53,18 +53,40 @@ func scriptsOf(config *bootstrapv1.RKE2ConfigSpec) scripts {
 	return all
 }
 
-// editor matches the programs that replace text.
-var editor = regexp.MustCompile(`\b(?:sed|perl|awk|yq|envsubst|replace)\b`)
-
-// replace reports whether a script edits text, and names the part or a placeholder in the part.
-func (s scripts) replace(part string) bool {
-	words := append(capitals.FindAllString(part, -1), part)
-	return slices.ContainsFunc(s, func(script string) bool {
-		if strings.Contains(part, "$") && strings.Contains(script, "envsubst") {
-			return true
-		}
-		return slices.ContainsFunc(words, func(word string) bool { return len(word) > 1 && hasWord(script, word) }) && editor.MatchString(script)
+// HasUnreadableDropIn reports whether a file in config.yaml.d is encoded or comes from another object. Such a file may
+// set any key.
+func HasUnreadableDropIn(config *bootstrapv1.RKE2ConfigSpec) bool {
+	return slices.ContainsFunc(config.Files, func(f bootstrapv1.File) bool {
+		return strings.Contains(f.Path, "/config.yaml.d/") && (f.ContentFrom != nil || f.Encoding != "")
 	})
+}
+
+var (
+	// edit matches a program that replaces text, with its arguments up to the end of the command.
+	edit = regexp.MustCompile(`\b(?:sed|perl|awk|yq|envsubst|replace)\b(?:\\".*?\\"|"(?:\\.|[^"\\\n])*"|'.*?'|\\(?s:.)|[^\n;|&])*`)
+	// configuration matches the places of RKE2's configuration.
+	configuration = regexp.MustCompile(`config\.yaml|/etc/rancher`)
+)
+
+// replace reports whether a script names the configuration, and has a command that edits the part.
+func (s scripts) replace(part string) bool {
+	return slices.ContainsFunc(s, func(script string) bool {
+		return configuration.MatchString(script) &&
+			slices.ContainsFunc(edit.FindAllString(script, -1), func(command string) bool { return names(command, part) })
+	})
+}
+
+// mayReplace reports whether a script names the configuration, or edits an unknown file and names the part.
+func (s scripts) mayReplace(part string) bool {
+	return slices.ContainsFunc(s, func(script string) bool {
+		return configuration.MatchString(script) || names(script, part) && edit.MatchString(script)
+	})
+}
+
+// names reports whether a text names the part or a placeholder in the part. envsubst replaces all variables.
+func names(text, part string) bool {
+	return strings.Contains(part, "$") && strings.Contains(text, "envsubst") ||
+		slices.ContainsFunc(append(capitals.FindAllString(part, -1), part), func(word string) bool { return len(word) > 1 && hasWord(text, word) })
 }
 
 // set reports whether a script gives a key of config.yaml another value. key+ and sed's /key:/a only add items.

@@ -6,6 +6,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/admission/finding"
 	"github.com/drover-project/drover/internal/admission/reference"
 	"github.com/drover-project/drover/internal/render"
@@ -34,6 +35,7 @@ func Template(stored, object *bootstrapv1.RKE2ConfigTemplate, crossNamespace boo
 		machine := render.Input{Role: render.Worker, Shared: true, Config: WithoutPlaceholders(t.Spec.Template.Spec)}
 		found.Add(Settings(template.Child("spec"), machine, reference.Policy{Namespace: t.Namespace, CrossNamespace: crossNamespace, Template: true}))
 		SharedHostname(&found, template.Child("spec"), &machine.Config)
+		SharedAddresses(&found, template.Child("spec"), &machine.Config, &controlplanev1.RKE2ServerConfig{}, "")
 		return found
 	}
 	found := check(object)

@@ -22,7 +22,7 @@ func Values(path *field.Path, machine *render.Input, template bool) finding.List
 	var l finding.List
 	root := value{path: path, machine: &valueContext{
 		found: &l, version: machine.Version, template: template, scripts: scriptsOf(&machine.Config),
-		expressions: machine.Config.AgentConfig.Format != bootstrapv1.Ignition,
+		expressions: machine.Config.AgentConfig.Format != bootstrapv1.Ignition, unreadableDropIn: HasUnreadableDropIn(&machine.Config),
 	}}
 	agentValues(root.child("agentConfig"), machine)
 	server := address.InServer(machine.Server)
@@ -48,6 +48,8 @@ type valueContext struct {
 	// expressions reports whether cloud-init replaces expressions.
 	expressions bool
 	scripts     scripts
+	// unreadableDropIn reports whether a file may set any key.
+	unreadableDropIn bool
 }
 
 // value is one field, or one item of a field.
@@ -91,10 +93,10 @@ func (v value) check(text, key string, rule func(value)) {
 	}
 }
 
-// checkEach applies a rule to the items of a list, also to empty items. RKE2 removes the whitespace around an item.
+// checkEach applies a rule to the items of a list. The renderer omits empty items, and RKE2 removes the whitespace around an item.
 func (v value) checkEach(items []string, key string, rule func(value)) {
 	for i, item := range items {
-		rule(v.index(i).with(strings.TrimSpace(item), key))
+		v.index(i).check(strings.TrimSpace(item), key, rule)
 	}
 }
 
@@ -124,6 +126,10 @@ func (v value) refuse(part, format string, args ...any) {
 		found = found.Soften("accepted because your commands may replace the placeholder")
 	case scripts.set(v.key):
 		found = found.Soften("accepted because your files or commands also set " + v.key)
+	case v.key != "" && v.machine.unreadableDropIn:
+		found = found.Soften("accepted because a file in config.yaml.d may set " + v.key)
+	case scripts.mayReplace(part):
+		found = found.Soften("accepted because your commands may change the configuration")
 	}
 	v.machine.found.Add(found)
 }

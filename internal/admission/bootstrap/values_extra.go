@@ -1,41 +1,87 @@
 package bootstrap
 
 import (
-	"encoding/json"
+	"strconv"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/api/resource"
+	"k8s.io/apimachinery/pkg/util/validation/field"
+
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
+	"github.com/drover-project/drover/internal/input/address"
+	"github.com/drover-project/drover/internal/input/extra"
 )
 
-// extraValues applies the rules of a list field to the items that extraConfig adds to the same key. The renderer
-// validates the keys and the types, and refuses additions to labels and taints.
+// extraValues validates the values of extraConfig. Items that are added to the list of a field follow the rules of the
+// field. The renderer validates the keys and the types, and refuses additions to labels and taints.
 func extraValues(v value, agent *bootstrapv1.RKE2AgentConfig) {
-	for _, given := range sorted(agent.ExtraConfig) {
-		var rule func(value)
-		switch key := strings.TrimSuffix(given, "+"); {
-		case key == "tls-san":
-			rule = alternativeNames
-		case key == "kubelet-arg":
-			rule = kubeletArgument
-		case strings.HasPrefix(key, "kube-") && strings.HasSuffix(key, "-arg"):
-			rule = func(v value) { argument(v) }
-		case strings.HasSuffix(key, "-extra-mount"):
-			targets := map[string]bool{}
-			rule = func(v value) { mount(v, targets) }
-		default:
-			continue
+	config := address.InAgent(*agent).ExtraConfig
+	for _, given := range sorted(config) {
+		key := strings.TrimSuffix(given, "+")
+		if rule := extraRule(key); rule != nil {
+			v.entry(given).checkEach(extra.Items(config[given].Raw), key, rule)
 		}
-		var items []string
-		if raw := agent.ExtraConfig[given].Raw; json.Unmarshal(raw, &items) != nil {
-			items = make([]string, 1)
-			if json.Unmarshal(raw, &items[0]) != nil {
-				continue
-			}
-		}
-		v.entry(given).checkEach(items, strings.TrimSuffix(given, "+"), func(v value) {
-			if v.text != "" { // The renderer omits empty items here.
-				rule(v)
-			}
-		})
 	}
+}
+
+// extraRule returns the rule for the items of a key, nil if there is none.
+func extraRule(key string) func(value) {
+	switch {
+	case key == "tls-san":
+		return alternativeNames
+	case key == "node-ip" || key == "node-external-ip":
+		return ipAddresses
+	case key == "bind-address":
+		return func(v value) { ipAddress(v, v.text) }
+	case key == "control-plane-resource-requests" || key == "control-plane-resource-limits":
+		return pairs("etcd-memory=1Gi", quantity)
+	case key == "control-plane-probe-configuration":
+		return pairs("etcd-startup-period-seconds=10", probeNumber)
+	case key == "kubelet-arg":
+		return kubeletArgument
+	case strings.HasPrefix(key, "kube-") && strings.HasSuffix(key, "-arg"):
+		return func(v value) { argument(v) }
+	case strings.HasSuffix(key, "-extra-env"):
+		return assignedVariable
+	case strings.HasSuffix(key, "-extra-mount"):
+		targets := map[string]bool{}
+		return func(v value) { mount(v, targets) }
+	}
+	return nil
+}
+
+// pairs returns the rule for name=value with commas between the pairs (rancher/rke2: pkg/podtemplate, config.go).
+func pairs(example string, rule func(v value, text string)) func(value) {
+	return func(v value) {
+		for pair := range strings.SplitSeq(v.text, ",") {
+			if _, text, ok := strings.Cut(pair, "="); ok {
+				rule(v, text)
+			} else {
+				v.refuse(pair, "RKE2 does not start, because %q has no value: use a pair such as %s", pair, example)
+			}
+		}
+	}
+}
+
+// quantity accepts an empty text, which removes the default of RKE2.
+func quantity(v value, text string) {
+	if _, err := resource.ParseQuantity(text); err != nil && text != "" {
+		v.warn(text, "has no effect, because %q is not a quantity: use a value such as 500m or 1Gi", text)
+	}
+}
+
+func probeNumber(v value, text string) {
+	if n, err := strconv.ParseInt(text, 10, 32); err != nil || n < 0 {
+		v.refuse(text, "RKE2 does not start with the value %q: use a whole number from 0, without a unit", text)
+	}
+}
+
+// assignedVariable validates NAME=value. Findings do not contain the value, which can be secret.
+func assignedVariable(v value) {
+	if name, _, ok := strings.Cut(v.text, "="); ok {
+		variable(v.with(name, v.key))
+		return
+	}
+	v.shown = field.OmitValueType{}
+	v.warn(v.text, "RKE2 ignores the variable: use NAME=value")
 }

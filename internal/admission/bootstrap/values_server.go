@@ -20,11 +20,7 @@ func serverValues(v value, server *controlplanev1.RKE2ServerConfig) {
 	v.child("advertiseAddress").check(server.AdvertiseAddress, "advertise-address", advertiseAddress)
 	v.child("tlsSan").checkEach(server.TLSSan, "tls-san", alternativeNames)
 	v.child("serviceNodePortRange").check(server.ServiceNodePortRange, "service-node-port-range", portRange)
-	v.child("clusterDNS").check(strings.TrimSpace(server.ClusterDNS), "cluster-dns", func(v value) {
-		for item := range strings.SplitSeq(v.text, ",") {
-			ipAddress(v, item)
-		}
-	})
+	v.child("clusterDNS").check(strings.TrimSpace(server.ClusterDNS), "cluster-dns", ipAddresses)
 	v.child("clusterDomain").check(server.ClusterDomain, "cluster-domain", clusterDomain)
 	v.child("pauseImage").check(server.PauseImage, "pause-image", image)
 	v.child("cloudProviderName").check(server.CloudProviderName, "cloud-provider-name", cloudProvider)
@@ -55,6 +51,13 @@ func ipAddress(v value, text string) net.IP {
 		v.refuse(text, "RKE2 does not start, because %q is not an IP address: use an address without a prefix length, a port and spaces", text)
 	}
 	return ip
+}
+
+// ipAddresses validates addresses with commas between them. RKE2 removes no spaces around a comma.
+func ipAddresses(v value) {
+	for item := range strings.SplitSeq(v.text, ",") {
+		ipAddress(v, item)
+	}
 }
 
 func advertiseAddress(v value) {

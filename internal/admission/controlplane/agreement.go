@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/admission/bootstrap"
 	"github.com/drover-project/drover/internal/admission/finding"
 )
 
@@ -116,7 +117,8 @@ func changeOfAgreement(l *finding.List, stored, object *controlplanev1.RKE2Contr
 }
 
 // changeOfExtraAgreement rejects changes of the keys of extraConfig that must be equal on all servers. A key that moves
-// from or to a file in config.yaml.d may keep its value, so this change gets a warning.
+// from or to a file in config.yaml.d may keep its value, so this change gets a warning. RKE2 compares
+// enable-servicelb as DisableServiceLB (k3s-io/k3s: pkg/daemons/config, CriticalControlArgs).
 func changeOfExtraAgreement(l *finding.List, stored, object *controlplanev1.RKE2ControlPlane) {
 	for _, c := range []struct{ key, rke2Default string }{{"egress-selector-mode", "agent"}, {"enable-servicelb", "false"}} {
 		was, now := extraValue(stored, c.key), extraValue(object, c.key)
@@ -148,16 +150,11 @@ func extraValue(cp *controlplanev1.RKE2ControlPlane, key string) string {
 	return text
 }
 
-// mentions reports whether files, commands or user data may set a key. Admission can't read the content of a drop-in
-// that is encoded or comes from another object.
+// mentions reports whether files, commands or user data may set a key.
 func mentions(cp *controlplanev1.RKE2ControlPlane, key string) bool {
 	texts := slices.Concat(cp.Spec.PreRKE2Commands, []string{cp.Spec.AgentConfig.AdditionalUserData.Config})
 	for i := range cp.Spec.Files {
-		f := &cp.Spec.Files[i]
-		if strings.Contains(f.Path, "/config.yaml.d/") && (f.ContentFrom != nil || f.Encoding != "") {
-			return true
-		}
-		texts = append(texts, f.Content)
+		texts = append(texts, cp.Spec.Files[i].Content)
 	}
-	return strings.Contains(strings.Join(texts, "\n"), key)
+	return bootstrap.HasUnreadableDropIn(&cp.Spec.RKE2ConfigSpec) || strings.Contains(strings.Join(texts, "\n"), key)
 }

@@ -37,6 +37,7 @@ func checkTemplate(t *controlplanev1.RKE2ControlPlaneTemplate, crossNamespace bo
 	spec := bootstrap.WithoutPlaceholders(t.Spec.Template.Spec)
 	common := templateSettings(&spec)
 	found := common.check(template.Child("spec"), version.Version{}, reference.Policy{Namespace: t.Namespace, CrossNamespace: crossNamespace, Template: true})
+	bootstrap.SharedAddresses(&found, template.Child("spec"), common.config, common.server, common.registrationAddress)
 	l.Add(found.Soften(finding.InTemplate))
 	return l
 }

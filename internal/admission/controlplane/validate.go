@@ -41,6 +41,9 @@ func check(cp *controlplanev1.RKE2ControlPlane, crossNamespace bool) finding.Lis
 		l.Refuse(field.Invalid(specPath.Child("version"), cp.Spec.Version,
 			"not an RKE2 release: use vX.Y.Z+rke2rN, for example v1.36.3+rke2r1, or a pre-release such as v1.36.0-rc2+rke2r1"))
 	}
+	if cp.Spec.ReplicasOrDefault() > 1 {
+		bootstrap.SharedAddresses(&l, specPath, common.config, common.server, common.registrationAddress)
+	}
 	size(&l, &cp.Spec)
 	annotations(&l, cp)
 	return l

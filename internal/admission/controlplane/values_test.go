@@ -49,6 +49,7 @@ func outcome(t *testing.T, found finding.List, path string) string {
 
 const (
 	backupConfig = "serverConfig.etcd.backupConfig."
+	dropIn       = "path: /etc/rancher/rke2/config.yaml.d/a.yaml, "
 	bucketSet    = "serverConfig: {etcd: {backupConfig: {s3: {enforceSslVerify: true}}}}"
 )
 
@@ -71,10 +72,10 @@ var values = []struct {
 	},
 	{
 		path:     "agentConfig.nodeTaints",
-		accepted: []string{`["a=b:NoSchedule", "a:NoExecute", "node-role.kubernetes.io/etcd=:PreferNoSchedule"]`, `["a={{ ds.meta_data.a[1:] }}:NoSchedule"]`},
+		accepted: []string{`["", "a=b:NoSchedule", "a:NoExecute", "node-role.kubernetes.io/etcd=:PreferNoSchedule"]`, `["a={{ ds.meta_data.a[1:] }}:NoSchedule"]`},
 		warning:  []string{`["a:NoSchedule-"]`, `[a-]`},
 		refused: []string{
-			`["a=b:noschedule"]`, `[a=b]`, `[a]`, `[""]`, `["a:"]`, `["a b:NoSchedule"]`, `["a=b=c:NoSchedule"]`, `["a:b:NoSchedule"]`,
+			`["a=b:noschedule"]`, `[a=b]`, `[a]`, `["a:"]`, `["a b:NoSchedule"]`, `["a=b=c:NoSchedule"]`, `["a:b:NoSchedule"]`,
 			`["a=1:NoSchedule", "a=2:NoSchedule"]`, `["a:NoSchedule,b:NoSchedule"]`,
 		},
 	},
@@ -95,22 +96,25 @@ var values = []struct {
 	{
 		path: "agentConfig.kubelet.extraArgs",
 		accepted: []string{
-			`[max-pods=200, --v=2, fail-swap-on, "feature-gates+=A=true,B=false", "node-labels=a=b,c", "register-with-taints=a:NoSchedule,b:NoSchedule", register-with-taints=]`,
+			`["", max-pods=200, --v=2, fail-swap-on, "feature-gates+=A=true,B=false", "node-labels=a=b,c", "register-with-taints=a:NoSchedule,b:NoSchedule", register-with-taints=]`,
 			`["provider-id=metal3://{{ ds.meta_data.uuid }}", "eviction-hard=memory.available<1Gi"]`,
 		},
 		warning: []string{`[--v=2 --max-pods=200]`},
 		refused: []string{
-			`[--max-pods 200]`, `["max-pods: 200"]`, `[-v=2]`, `[""]`, `[=2]`, `[max-pods = 200]`, `[--node-labels=node-role.kubernetes.io/worker=]`,
+			`[--max-pods 200]`, `["max-pods: 200"]`, `[-v=2]`, `[=2]`, `[max-pods = 200]`, `[--node-labels=node-role.kubernetes.io/worker=]`,
 			`[register-with-taints=a=b]`, `[feature-gates=A]`, `[feature-gates=A=yes]`,
 		},
 	},
 	{
-		path:     "agentConfig.extraConfig",
-		accepted: []string{`{kubelet-arg+: [v=2, ""], tls-san+: null}`},
-		warning:  []string{`{tls-san+: ["https://a"]}`},
+		path: "agentConfig.extraConfig",
+		accepted: []string{`{kubelet-arg+: [v=2, ""], tls-san+: null}`, `{node-ip: "{{ ds.meta_data.local_ipv4 }}", etcd-extra-env+: [A=b=c]}`,
+			`{control-plane-resource-limits: "etcd-memory=1Gi,etcd-cpu=", control-plane-probe-configuration: [etcd-startup-period-seconds=10]}`},
+		warning: []string{`{tls-san+: ["https://a"]}`, `{control-plane-resource-requests: [kube-apiserver-memory=1GB]}`, `{etcd-extra-env+: [A]}`},
 		refused: []string{
 			`{kubelet-arg+: node-labels=node-role.kubernetes.io/worker}`, `{kubelet-arg+: [node-labels=a b]}`,
-			`{kube-apiserver-arg+: [v 2]}`, `{etcd-extra-mount+: ["/a:"]}`,
+			`{kube-apiserver-arg+: [v 2]}`, `{etcd-extra-mount+: ["/a:"]}`, `{kubelet-arg+: ["a b", 1]}`, `{kube-apiserver-extra-env+: ["=a"]}`,
+			`{node-ip: "10.0.0.5, fd00::1"}`, `{node-ip: eth0}`, `{node-external-ip: [10.0.0.5/24]}`, `{control-plane-resource-limits: [etcd-memory]}`,
+			`{control-plane-probe-configuration: [etcd-startup-period-seconds=10s]}`, `{control-plane-probe-configuration: "a=1,b=-1"}`,
 		},
 	},
 	{path: "agentConfig.kubelet.extraEnv", accepted: []string{`{A_b: "c d"}`}, warning: []string{`{a-b: c}`}},
@@ -124,8 +128,8 @@ var values = []struct {
 		refused:  []string{`{/a: ""}`, `{/a/../b: /b}`, `{/a: /c, /b: /c}`, `{/a: "/a:ro:file"}`},
 	},
 	{path: "serverConfig.etcd.customConfig.extraArgs", accepted: []string{`[-quota-backend-bytes=1]`}, warning: []string{`[--debug]`, `[a b=c]`}},
-	{path: "serverConfig.bindAddress", accepted: []string{"0.0.0.0", `"::"`, `"[fd00::1]"`}, refused: []string{"eth0", "10.0.0.1:6443", `"[10.0.0.1]"`}},
-	{path: "serverConfig.advertiseAddress", accepted: []string{"10.0.0.1", `"{{ ds.meta_data.local_ipv4 }}"`}, warning: []string{"127.0.0.1"}, refused: []string{"a.example", `"10.0.0.1,fd00::1"`, "10.0.0.256"}},
+	{path: "serverConfig.bindAddress", accepted: []string{"0.0.0.0", `"::"`, `"[::1]"`}, warning: []string{`"[fd00::1]"`}, refused: []string{"eth0", "10.0.0.1:6443", `"[10.0.0.1]"`}},
+	{path: "serverConfig.advertiseAddress", with: "replicas: 1", accepted: []string{"10.0.0.1", `"{{ ds.meta_data.local_ipv4 }}"`}, warning: []string{"127.0.0.1"}, refused: []string{"a.example", `"10.0.0.1,fd00::1"`, "10.0.0.256"}},
 	{path: "serverConfig.tlsSan", accepted: []string{`["a.example,b", "*.example", "[fd00::1]", "fd00::1", A_b]`}, warning: []string{`["https://a.example"]`, `["a:6443"]`, `[10.0.0.256]`}, refused: []string{`[ä.example]`}},
 	{path: "serverConfig.serviceNodePortRange", accepted: []string{"30000-32767", "30000+100"}, refused: []string{`"30000:32767"`, "2-1", "1-65536"}},
 	{path: "serverConfig.clusterDNS", accepted: []string{"10.43.0.10", `"10.43.0.10,fd00::a"`, `"[fd00::a]"`}, refused: []string{"10.43.0.10/32", `"10.43.0.10, fd00::a"`, "dns.example", "10.43.0.010"}},
@@ -149,12 +153,24 @@ var values = []struct {
 	},
 
 	// Values that something replaces before RKE2 reads them.
-	{path: "agentConfig.nodeLabels", with: `preRKE2Commands: ['sed -i "s/__zone__/$ZONE/" /etc/rancher/rke2/config.yaml']`, accepted: []string{`[a=__zone__]`}, warning: []string{`[a=@rack@]`}, refused: []string{`[a=b c]`}},
-	{path: "serverConfig.advertiseAddress", with: `files: [{path: /a.sh, content: 'sed -i "s/myip/$1/" $2'}]`, accepted: []string{"myip"}, warning: []string{"NODEIP"}, refused: []string{"ip"}},
-	{path: "serverConfig.clusterDNS", with: `preRKE2Commands: ['envsubst <a >b']`, accepted: []string{`"${DNS:-10.0.0.1}"`}, refused: []string{"10.0.0.1/32"}},
+	{path: "agentConfig.nodeLabels", with: `preRKE2Commands: ['sed -i "s/__zone__/$ZONE/" /etc/rancher/rke2/config.yaml']`, accepted: []string{`[a=__zone__]`}, warning: []string{`[a=@rack@]`, `[a=b c]`}},
+	{path: "serverConfig.advertiseAddress", with: `files: [{path: /a.sh, content: 'sed -i "s/myip/$1/" $2'}]`, warning: []string{"myip", "NODEIP"}, refused: []string{"ip"}},
+	{path: "serverConfig.clusterDNS", with: `preRKE2Commands: ['envsubst <a >b']`, warning: []string{`"${DNS:-10.0.0.1}"`}, refused: []string{"10.0.0.1/32"}},
+	{path: "serverConfig.clusterDNS", with: `preRKE2Commands: ['envsubst <a >config.yaml']`, accepted: []string{`"${DNS:-10.0.0.1}"`}},
+	{path: "agentConfig.nodeTaints", with: `preRKE2Commands: [sed -i /swap/d /etc/fstab, /opt/install-gpu-driver.sh]`, warning: []string{"[gpu]"}, refused: []string{"[other]"}},
+	{path: "serverConfig.advertiseAddress", with: `preRKE2Commands: ["ip -4 addr show eth1 | awk '{print $2}'; echo eth2", ls /etc/rancher]`, warning: []string{"eth1", "eth2"}},
+	{path: "serverConfig.advertiseAddress", with: `preRKE2Commands: [cd /etc/rancher/rke2, "sed -i -e 's|a|b|;' \\\n -e 's|myip|c|' *.yaml"]`, accepted: []string{"myip"}},
+	{path: "serverConfig.cloudProviderName", with: "{serverConfig: {cloudProviderConfigMap: {name: a}}, files: [{" + dropIn + "contentFrom: {secret: {name: a, key: b}}}]}", warning: []string{`""`}},
+	{path: "serverConfig.bindAddress", with: "files: [{" + dropIn + "encoding: base64, content: YTogYg==}]", warning: []string{"eth0"}},
 	{path: "serverConfig.bindAddress", with: `preRKE2Commands: ['echo "bind-address: $IP" >/etc/rancher/rke2/config.yaml.d/a.yaml']`, warning: []string{"eth0"}},
 	{path: "agentConfig.nodeLabels", with: `preRKE2Commands: ['sed -i "/node-label:/a\- a=b" a', 'echo "node-label+: [a]" >b']`, refused: []string{`[kubernetes.io/role=a]`}},
 	{path: "serverConfig.bindAddress", with: "agentConfig: {format: ignition}", refused: []string{`"{{ ds.meta_data.local_ipv4 }}"`}},
+
+	// One address for all servers.
+	{path: "agentConfig.extraConfig", accepted: []string{`{node-ip: "::"}`}, warning: []string{`{node-ip: 10.0.0.5}`, `{node-external-ip+: ["[fd00::1]"]}`}},
+	{path: "agentConfig.extraConfig", with: "replicas: 1", accepted: []string{`{node-ip: "10.0.0.5,[fd00::1]"}`}},
+	{path: "agentConfig.extraConfig", with: `preRKE2Commands: ['sed -i s/10.0.0.5/$IP/ config.yaml']`, accepted: []string{`{node-ip: 10.0.0.5}`}},
+	{path: "serverConfig.advertiseAddress", with: "serverConfig: {tlsSan: [10.0.0.10]}", accepted: []string{"10.0.0.10"}, warning: []string{"10.0.0.1"}},
 
 	// One host name for all servers.
 	{
@@ -200,6 +216,12 @@ func TestStoredValuesStayUpdatable(t *testing.T) {
 	}
 }
 
+func TestFatalValuesOfExtraConfig(t *testing.T) {
+	if found := FatalValues(written(t, "agentConfig: {extraConfig: {node-ip: eth0, control-plane-resource-limits: [a, etcd-memory=1GB]}}")); len(found) != 2 {
+		t.Error(found)
+	}
+}
+
 func TestStoredValueExcusesNoOther(t *testing.T) {
 	stored := written(t, "agentConfig: {nodeLabels: [kubernetes.io/role=a]}")
 	findingtest.Check(t, Validate(stored, stored, false), want{Warnings: []string{
@@ -218,6 +240,9 @@ func TestValuesInOtherKinds(t *testing.T) {
 		{"agentConfig.nodeLabels", "[node-role.kubernetes.io/worker=]", "refused", "refused", "warning"},
 		{"agentConfig.nodeLabels", `["zone=${ZONE}", "<set by a patch>"]`, "refused", "accepted", "accepted"},
 		{"agentConfig.nodeTaints", "[TO_BE_REPLACED, replaced-by-the-class]", "refused", "accepted", "accepted"},
+		{"agentConfig.nodeTaints", `[""]`, "accepted", "accepted", "accepted"},
+		{"agentConfig.extraConfig", "{node-ip: 10.0.0.5}", "accepted", "warning", "warning"},
+		{"agentConfig.extraConfig", "{bind-address: eth0}", "refused", "refused", "warning"},
 		{"agentConfig.nodeName", "a_b", "refused", "warning", "warning"},
 		{"agentConfig.additionalUserData.config", `"hostname: abc"`, "accepted", "warning", "warning"},
 	} {
@@ -238,10 +263,11 @@ func TestValuesInOtherKinds(t *testing.T) {
 func TestFindingsContainNoPasswords(t *testing.T) {
 	found := Validate(nil, written(t,
 		`agentConfig: {install: {scriptURL: "https://u:hunter2@a b"}, kubelet: {extraArgs: [--token hunter2, a=hunter2 --b], extraEnv: {a b: hunter2}}}`,
+		`agentConfig: {extraConfig: {node-ip: {a: hunter2}, etcd-extra-env+: [=hunter2, A hunter2]}}`,
 		`serverConfig: {etcd: {customConfig: {extraArgs: [a hunter2]}, backupConfig: {s3: {enforceSslVerify: true, endpoint: "u:hunter2@a"}}}}`,
 	), false)
 	text := found.Errors.ToAggregate().Error() + strings.Join(found.Warnings, "\n")
-	if len(found.Errors) != 2 || len(found.Warnings) != 4 || strings.Contains(text, "hunter2") {
+	if len(found.Errors) != 4 || len(found.Warnings) != 5 || strings.Contains(text, "hunter2") {
 		t.Error(text)
 	}
 }

@@ -2,8 +2,10 @@
 package address
 
 import (
+	"encoding/json"
 	"net"
 	"net/netip"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -54,7 +56,9 @@ func isIPv6(text string) bool {
 // InServer returns a copy of the settings with each address in the form that RKE2 needs.
 func InServer(config controlplanev1.RKE2ServerConfig) controlplanev1.RKE2ServerConfig {
 	out := *config.DeepCopy()
-	out.TLSSan = BareAll(out.TLSSan)
+	for i, names := range out.TLSSan {
+		out.TLSSan[i] = bareList(names)
+	}
 	out.BindAddress, out.AdvertiseAddress = Bare(out.BindAddress), Bare(out.AdvertiseAddress)
 	out.ClusterDNS = bareList(out.ClusterDNS)
 	if s3 := out.Etcd.BackupConfig.S3; s3 != nil {
@@ -71,7 +75,35 @@ func InAgent(config bootstrapv1.RKE2AgentConfig) bootstrapv1.RKE2AgentConfig {
 			out.Proxy.NoProxy[i] = bareList(hosts)
 		}
 	}
+	for key, value := range out.ExtraConfig {
+		if slices.Contains([]string{"tls-san", "node-ip", "node-external-ip", "bind-address"}, strings.TrimSuffix(key, "+")) {
+			value.Raw = bareJSON(value.Raw)
+			out.ExtraConfig[key] = value
+		}
+	}
 	return out
+}
+
+// bareJSON applies bareList to a string in JSON, or to the strings of a list.
+func bareJSON(raw []byte) []byte {
+	var text string
+	var items []json.RawMessage
+	var changed any
+	switch {
+	case json.Unmarshal(raw, &items) == nil:
+		for i := range items {
+			items[i] = bareJSON(items[i])
+		}
+		changed = items
+	case json.Unmarshal(raw, &text) == nil:
+		changed = bareList(text)
+	default:
+		return raw
+	}
+	if out, err := json.Marshal(changed); err == nil {
+		return out
+	}
+	return raw
 }
 
 // bareList applies Bare to hosts that are separated by commas.

@@ -5,11 +5,31 @@ import (
 	"testing"
 
 	. "github.com/onsi/gomega"
+	"sigs.k8s.io/yaml"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/desired"
 )
+
+func TestOmittedValuesOutdateNoMachine(t *testing.T) {
+	for settings, reasons := range map[string]int{
+		`agentConfig: {extraConfig: {node-ip: "", disable+: [""], tls-san+: [null], debug: " ", v: null}}`:                  0,
+		`agentConfig: {extraConfig: {node-external-ip: [null, "[fd00::1]"]}}`:                                               0,
+		`{agentConfig: {nodeTaints: [""], kubeProxy: {extraArgs: [""]}}, serverConfig: {kubeScheduler: {extraArgs: [""]}}}`: 0,
+		`agentConfig: {extraConfig: {node-external-ip: ""}}`:                                                                1,
+		`agentConfig: {extraConfig: {disable+: ["", a]}}`:                                                                   1,
+		`agentConfig: {extraConfig: {tls-san-security: false}}`:                                                             1,
+		`agentConfig: {nodeTaints: ["", "a:NoSchedule"]}`:                                                                   1,
+	} {
+		g := NewWithT(t)
+		cp, s := server(t)
+		g.Expect(yaml.Unmarshal([]byte(`agentConfig: {extraConfig: {node-external-ip: "fd00::1"}}`), &cp.Spec)).To(Succeed())
+		s.Config.Spec = *cp.Spec.RKE2ConfigSpec.DeepCopy()
+		g.Expect(yaml.Unmarshal([]byte(settings), &cp.Spec)).To(Succeed())
+		g.Expect(desired.Outdated(cp, s.Machine, s.Config, s.Infrastructure, now)).To(HaveLen(reasons), settings)
+	}
+}
 
 func TestBracketsOutdateNoMachine(t *testing.T) {
 	write := func(cp *controlplanev1.RKE2ControlPlane, host string) {

@@ -14,6 +14,7 @@ import (
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/input/address"
+	"github.com/drover-project/drover/internal/input/extra"
 )
 
 // Adopted reports whether another provider created the first server of the
@@ -54,6 +55,11 @@ func normalized(spec bootstrapv1.RKE2ConfigSpec) bootstrapv1.RKE2ConfigSpec {
 		s.GzipUserData = nil
 	}
 	s.AgentConfig = address.InAgent(s.AgentConfig)
+	for key, value := range s.AgentConfig.ExtraConfig {
+		// prune removes a key without items.
+		value.Raw = mustJSON(slices.DeleteFunc(extra.Items(value.Raw), func(item string) bool { return item == "" }))
+		s.AgentConfig.ExtraConfig[key] = value
+	}
 	s.AgentConfig.AdditionalUserData.Data = normalizedUserData(s.AgentConfig.AdditionalUserData.Data)
 	return s
 }
@@ -130,6 +136,7 @@ func fields(v any) map[string][]byte {
 	if err := json.Unmarshal(mustJSON(v), &tree); err != nil {
 		panic(fmt.Sprintf("value of type %T is not a JSON object: %v", v, err))
 	}
+	dropEmptyItems(tree)
 	out := map[string][]byte{}
 	for key, value := range tree {
 		if kept, ok := prune(value); ok {
@@ -137,6 +144,21 @@ func fields(v any) map[string][]byte {
 		}
 	}
 	return out
+}
+
+// dropEmptyItems removes the items that the renderer omits. NormalizedConfig
+// keeps these items, because its digest is stored.
+func dropEmptyItems(object map[string]any) {
+	for key, value := range object {
+		switch v := value.(type) {
+		case map[string]any:
+			dropEmptyItems(v)
+		case []any:
+			if slices.Contains([]string{"nodeLabels", "nodeTaints", "tlsSan", "extraArgs"}, key) {
+				object[key] = slices.DeleteFunc(v, func(item any) bool { return strings.TrimSpace(fmt.Sprint(item)) == "" })
+			}
+		}
+	}
 }
 
 // prune removes empty objects, empty lists and nulls. Booleans and numbers
