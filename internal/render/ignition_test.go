@@ -88,6 +88,9 @@ func TestIgnitionGolden(t *testing.T) {
 // filesStep is the part of the script that Ignition needs not.
 var filesStep = regexp.MustCompile(`(?s)set -- [^\n]*\nbootstrap_step 'files'\n.*?(export |:\n})`)
 
+// resumeStep is the part of the script that the unit replaces.
+var resumeStep = regexp.MustCompile(`(?s)\w+_script=.*?\nfi\n`)
+
 // TestIgnitionFiles compares with the cloud-config: the same files with the same owners, permissions and content.
 func TestIgnitionFiles(t *testing.T) {
 	for name, in := range ignitionInputs() {
@@ -109,7 +112,7 @@ func TestIgnitionFiles(t *testing.T) {
 					f.Owner = "daemon:daemon" // which cloud-init leaves to the script
 				}
 				if path == ScriptPath {
-					content = filesStep.ReplaceAllString(content, "$1")
+					content = filesStep.ReplaceAllString(resumeStep.ReplaceAllString(content, ""), "$1")
 					content = strings.Replace(content, quote(SentinelPath), quote(BootstrappedPath)+" "+quote(SentinelPath), 1)
 				}
 				want[path] = fmt.Sprintf("%s %s\n%s", f.Owner, f.Permissions, content)

@@ -17,7 +17,7 @@ const joiningPath = configPath + ".d/joining.yaml"
 const startsRKE2 = `
 case $1 in
 start) cat /etc/rancher/rke2/config.yaml /etc/rancher/rke2/config.yaml.d/*.yaml 2>/dev/null | sed -n 's/^server: //p' | tail -n 1 >>"$CALLS" ;;
-stop) echo stop >>"$CALLS" ;;
+stop) [ "$2" = rke2-agent.service ] || echo stop >>"$CALLS" ;;
 esac
 `
 
@@ -56,13 +56,17 @@ func TestServerToJoin(t *testing.T) {
 		"RKE2 refuses the endpoint":   {servers: []string{joining}, systemctl: once("1"), want: []string{endpoint, endpoint}},
 		"the server has failed since": {servers: []string{works}, systemctl: once("124"), journal: "hangs", want: []string{worksURL, "stop", endpoint}},
 		"the endpoint leads back":     {systemctl: once("124"), journal: "hangs", want: []string{endpoint, "stop", endpoint}},
-		"RKE2 takes long":             {servers: []string{works}, systemctl: once("124"), want: []string{worksURL, worksURL}},
-		"timeout of BusyBox":          {servers: []string{works}, systemctl: once("143"), want: []string{worksURL, worksURL}},
-		"no timeout":                  {lacks: []string{"timeout"}, servers: []string{joining, works}, want: []string{worksURL}},
-		"no timeout, RKE2 refuses":    {lacks: []string{"timeout"}, servers: []string{works}, systemctl: once("1"), want: []string{worksURL, endpoint}},
-		"no timeout, RKE2 hangs":      {lacks: []string{"timeout"}, systemctl: hangsOnce, journal: "hangs", want: []string{endpoint, "stop", endpoint}},
-		"no bash":                     {lacks: []string{"bash"}, servers: []string{joining, works}, systemctl: once("1"), want: []string{supervisorURL(joining), worksURL}},
-		"no bash and no timeout":      {lacks: []string{"bash", "timeout"}, servers: []string{works}, want: []string{worksURL}},
+		"a condition skips the start": {
+			servers: []string{works}, systemctl: startsRKE2 + `[ "$1" != is-active ] || [ -e "$CALLS.2" ] || { touch "$CALLS.2"; exit 3; }`,
+			want: []string{worksURL, worksURL},
+		},
+		"RKE2 takes long":          {servers: []string{works}, systemctl: once("124"), want: []string{worksURL, worksURL}},
+		"timeout of BusyBox":       {servers: []string{works}, systemctl: once("143"), want: []string{worksURL, worksURL}},
+		"no timeout":               {lacks: []string{"timeout"}, servers: []string{joining, works}, want: []string{worksURL}},
+		"no timeout, RKE2 refuses": {lacks: []string{"timeout"}, servers: []string{works}, systemctl: once("1"), want: []string{worksURL, endpoint}},
+		"no timeout, RKE2 hangs":   {lacks: []string{"timeout"}, systemctl: hangsOnce, journal: "hangs", want: []string{endpoint, "stop", endpoint}},
+		"no bash":                  {lacks: []string{"bash"}, servers: []string{joining, works}, systemctl: once("1"), want: []string{supervisorURL(joining), worksURL}},
+		"no bash and no timeout":   {lacks: []string{"bash", "timeout"}, servers: []string{works}, want: []string{worksURL}},
 	} {
 		for name, shell := range shells(t) {
 			t.Run(name+"/"+title, func(t *testing.T) {

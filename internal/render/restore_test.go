@@ -25,6 +25,7 @@ mkdir -p $db/etcd/member
 	firstTry, endOfFirstTry = `if [ ! -e "$CALLS.2" ]; then : >"$CALLS.2"` + "\n", "fi\n"
 
 	reload    = "systemctl daemon-reload"
+	disable   = "systemctl disable --now rke2-server.service"
 	resetCall = "rke2 server --cluster-reset --cluster-reset-restore-path=restore-prod-0123456789abcdef with before-restore-0a1b2c3d"
 )
 
@@ -42,11 +43,11 @@ func writing(path, content string) string {
 }
 
 func restoreCalls(calls ...string) []string {
-	return slices.Concat([]string{"curl https://get.rke2.io", goodInstall, reload}, calls, startServer)
+	return slices.Concat([]string{"curl https://get.rke2.io", goodInstall, reload, disable}, calls, startServer)
 }
 
 // failedResets are the calls of a restore that never works. The service is not even enabled.
-var failedResets = slices.Concat([]string{"curl https://get.rke2.io", goodInstall, reload}, slices.Repeat([]string{resetCall, "sleep 30"}, 4), []string{resetCall})
+var failedResets = slices.Concat([]string{"curl https://get.rke2.io", goodInstall, reload, disable}, slices.Repeat([]string{resetCall, "sleep 30"}, 4), []string{resetCall})
 
 var restoreCases = map[string]scriptCase{
 	"restored server": {

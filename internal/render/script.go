@@ -19,6 +19,9 @@ func script(in *Input) string {
 	b.WriteString(scriptHeader + "if [ \"${1-}\" != commands ]; then\n")
 	part(&b, "common", values{"data": in.dataPath(), "annotation": bootstrapv1.FaultsAnnotation})
 	b.WriteString("bootstrap_before() {\n")
+	if in.Config.AgentConfig.Format != bootstrapv1.Ignition {
+		part(&b, "resume", values{"script": ScriptPath})
+	}
 	removeOwnDropIns(&b, in)
 	checkFiles(&b, in)
 	if isMarked(in.Config.AgentConfig.NodeName) {
@@ -76,13 +79,15 @@ func nodeSteps(b *strings.Builder, in *Input) {
 	other := "rke2-agent.service"
 	if in.Role == Worker {
 		other = "rke2-server.service"
+		part(b, "keep-server", nil)
+	}
+	// The name comes first, because a reboot starts an enabled service. A restore names the member itself.
+	if in.keepsEtcd() && in.Restore == "" {
+		part(b, "member", values{"suffix": in.MemberSuffix})
 	}
 	part(b, "enable", values{"other": other})
-	if in.keepsEtcd() && in.Restore == "" { // a restore names the member
-		part(b, "member", values{"suffix": in.MemberSuffix})
-		if in.Role == JoiningServer {
-			joinCluster(b, in)
-		}
+	if in.keepsEtcd() && in.Role == JoiningServer {
+		joinCluster(b, in)
 	}
 	part(b, "start", nil, successFiles(agent)...)
 	// RKE2 has no option for annotations. The settings of a worker never change, so once is enough. The control-plane

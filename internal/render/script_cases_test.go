@@ -13,16 +13,20 @@ var scriptCases = map[string]scriptCase{
 	"server": {
 		sentinel: true,
 		calls: []string{
-			"curl https://get.rke2.io", goodInstall, "systemctl mask rke2-agent.service", "systemctl daemon-reload",
+			"curl https://get.rke2.io", goodInstall, "systemctl stop rke2-agent.service", "systemctl disable rke2-agent.service",
+			"systemctl mask rke2-agent.service", "systemctl daemon-reload",
 			"systemctl enable rke2-server.service", "systemctl start rke2-server.service",
+			"systemctl is-active rke2-server.service",
 		},
 	},
 	"worker": {
 		change:   func(in *Input) { *in = worker() },
 		sentinel: true,
 		calls: []string{
-			"curl https://get.rke2.io", "install agent v1.36.3+rke2r1", "systemctl mask rke2-server.service",
+			"curl https://get.rke2.io", "install agent v1.36.3+rke2r1", "systemctl stop rke2-server.service", "systemctl disable rke2-server.service",
+			"systemctl mask rke2-server.service",
 			"systemctl daemon-reload", "systemctl enable rke2-agent.service", "systemctl start rke2-agent.service",
+			"systemctl is-active rke2-agent.service",
 		},
 	},
 	"users' commands": {
@@ -36,8 +40,10 @@ var scriptCases = map[string]scriptCase{
 		sentinel: true,
 		calls: []string{
 			"pre ", "  here $document", "curl https://get.rke2.io", goodInstall + " via http://proxy",
+			"systemctl stop rke2-agent.service", "systemctl disable rke2-agent.service",
 			"systemctl mask rke2-agent.service", "systemctl daemon-reload", "systemctl enable rke2-server.service",
-			"systemctl start rke2-server.service", "post success",
+			"systemctl start rke2-server.service",
+			"systemctl is-active rke2-server.service", "post success",
 		},
 	},
 	"users' commands that are one for the shell": {
@@ -91,6 +97,21 @@ printf '#!/bin/sh\n[ -e "$0.2" ] || { touch "$0.2"; exit 7; }' >"$2"`},
 		calls:   append([]string{"curl https://get.rke2.io", goodInstall}, slices.Repeat([]string{"sleep 5"}, 59)...),
 		failure: []string{"step: start rke2-server.service\nexit code: 3\n", "the journal of rke2-server.service\n"},
 	},
+	"a condition skips the start": {
+		stub:    map[string]string{"systemctl": `[ "$1" != is-active ] || exit 3`},
+		code:    3,
+		failure: []string{"step: start rke2-server.service\nexit code: 3\n"},
+	},
+	"a server with data runs on a worker": {
+		change: func(in *Input) {
+			*in = worker()
+			in.Config.PreRKE2Commands = []string{"mkdir -p /var/lib/rancher/rke2/server/db/etcd/member"}
+		},
+		stub:    map[string]string{"systemctl": `case $1 in is-active) echo activating ;; stop | disable | mask) echo "$1" >>"$CALLS" ;; esac`},
+		code:    1,
+		calls:   []string{"curl https://get.rke2.io", "install agent v1.36.3+rke2r1"},
+		failure: []string{"rke2-server.service runs with etcd data"},
+	},
 	"start fails at first": {
 		stub:     map[string]string{"systemctl": `[ "$1" != start ] || [ -e "$CALLS.2" ] || { touch "$CALLS.2"; exit 3; }`},
 		sentinel: true,
@@ -140,16 +161,20 @@ printf '#!/bin/sh\n[ -e "$0.2" ] || { touch "$0.2"; exit 7; }' >"$2"`},
 			"curl https://get.rke2.io", goodInstall,
 			"useradd --system --user-group --no-create-home --shell /sbin/nologin --comment etcd user etcd",
 			"sysctl -p /etc/sysctl.d/60-rke2-cis.conf",
+			"systemctl stop rke2-agent.service", "systemctl disable rke2-agent.service",
 			"systemctl mask rke2-agent.service", "systemctl daemon-reload", "systemctl enable rke2-server.service",
 			"systemctl start rke2-server.service",
+			"systemctl is-active rke2-server.service",
 		},
 	},
 	"annotations of a worker's Node": {
 		change:   annotatedWorker,
 		sentinel: true,
 		calls: []string{
-			"curl https://get.rke2.io", "install agent v1.36.3+rke2r1", "systemctl mask rke2-server.service",
+			"curl https://get.rke2.io", "install agent v1.36.3+rke2r1", "systemctl stop rke2-server.service", "systemctl disable rke2-server.service",
+			"systemctl mask rke2-server.service",
 			"systemctl daemon-reload", "systemctl enable rke2-agent.service", "systemctl start rke2-agent.service",
+			"systemctl is-active rke2-agent.service",
 			"kubectl --kubeconfig=/opt/data/agent/kubelet.kubeconfig --request-timeout=30s " +
 				"auth whoami --output=jsonpath={.status.userInfo.username}",
 			"kubectl --kubeconfig=/opt/data/agent/kubelet.kubeconfig --request-timeout=30s annotate --overwrite node worker-1 " +
@@ -177,8 +202,10 @@ case $* in *whoami*) echo system:node:worker-1 ;; *) [ -e "$CALLS.3" ] || { touc
 		},
 		sentinel: true,
 		calls: []string{
-			"image server /opt/rke2-artifacts", "systemctl mask rke2-agent.service", "systemctl daemon-reload",
+			"image server /opt/rke2-artifacts", "systemctl stop rke2-agent.service", "systemctl disable rke2-agent.service",
+			"systemctl mask rke2-agent.service", "systemctl daemon-reload",
 			"systemctl enable rke2-server.service", "systemctl start rke2-server.service",
+			"systemctl is-active rke2-server.service",
 		},
 	},
 	"air-gapped, wrong checksum": {
@@ -294,8 +321,10 @@ var installCases = map[string]scriptCase{
 }
 
 var startServer = []string{
+	"systemctl stop rke2-agent.service", "systemctl disable rke2-agent.service",
 	"systemctl mask rke2-agent.service", "systemctl daemon-reload", "systemctl enable rke2-server.service",
 	"systemctl start rke2-server.service",
+	"systemctl is-active rke2-server.service",
 }
 
 // fixtureChecksum is the checksum of the checksum file runScript puts into /opt/rke2-artifacts.

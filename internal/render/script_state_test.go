@@ -35,7 +35,7 @@ func TestShellState(t *testing.T) {
 			m := machineOf(t, shell, &in, programs)
 			got, _ := m.boot(t)
 			if got.code != 0 || got.failure != "" || m.read(t, FaultsPath) != "" || !slices.Contains(got.calls, goodInstall) ||
-				got.calls[0] != "own curl yes" || got.calls[len(got.calls)-1] != "systemctl start rke2-server.service" {
+				got.calls[0] != "own curl yes" || got.calls[len(got.calls)-1] != "systemctl is-active rke2-server.service" {
 				t.Fatalf("%+v\n%s", got, m.read(t, "/run/own.log"))
 			}
 			m.checkMember(t, in.Role)

@@ -83,6 +83,14 @@ func TestOtherRoleIsOffBelowPrefix(t *testing.T) {
 	m.want("systemctl is-enabled rke2-server | sed s/masked/disabled/", "disabled")
 }
 
+func TestOtherRoleIsStopped(t *testing.T) {
+	m := newMachine(t, render.FirstServer)
+	m.Write("/etc/systemd/system/rke2-agent.service", []byte("[Service]\nExecStart=/bin/sleep infinity\n"), 0o644)
+	m.bootstrap(`preRKE2Commands: [systemctl start rke2-agent]`)
+	m.wantSuccess()
+	m.want("systemctl is-active rke2-agent", "inactive")
+}
+
 func TestAirGapBelowPrefixWithOtherMinorRelease(t *testing.T) {
 	m, _ := airGapped(t, render.FirstServer, "v1.33.5+rke2r1")
 	m.bootstrap(belowPrefix)

@@ -22,6 +22,7 @@ const (
 	// secret is part of every token, key and password.
 	secret    = "s3cret"
 	memberEnd = "0a1b2c3d"
+	hooks     = "/var/lib/cloud/scripts/per-boot/*"
 )
 
 // machine is a host with bootstrap data.
@@ -157,7 +158,7 @@ func (m *machine) wantSuccess(faults ...string) {
 	m.t.Helper()
 	m.Run("test -e " + render.SentinelPath)
 	m.wantRunning()
-	m.wantNo(render.FailurePath)
+	m.wantNo(render.FailurePath, hooks)
 	m.want("cat "+render.FaultsPath+" 2>/dev/null", strings.Join(faults, "\n"))
 	m.want("stat -c '%a %U' "+render.LogPath+" /etc/rancher/rke2/config.yaml "+render.ScriptPath, "600 root\n600 root\n700 root")
 	m.wantNoSecretInLogs()
@@ -170,7 +171,7 @@ func (m *machine) wantFailure(step string) {
 	m.want("head -n 1 "+render.FailurePath, "step: "+step)
 	m.want("stat -c '%a %U' "+render.FailurePath, "600 root")
 	m.want("grep -cF 'bootstrap: failed in step: "+step+"' /var/log/cloud-init-output.log", "1")
-	m.wantNo(render.SentinelPath)
+	m.wantNo(render.SentinelPath, hooks)
 	m.want("systemctl is-active "+own, "inactive")
 	m.want("cloud-init status", "status: error")
 	m.wantNoSecretInLogs()

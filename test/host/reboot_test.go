@@ -47,7 +47,7 @@ func TestRebootDuringStart(t *testing.T) {
 
 func TestScriptRunsByHandAfterReboot(t *testing.T) {
 	m := interrupted(t, "/hold-install", (*Host).PowerOff)
+	m.Run("test -e /run/installer.env") // the half installation did not count
 	m.runScriptAgain()
 	m.wantSuccess()
-	m.Run("test -e /run/installer.env") // the half installation did not count
 }

@@ -13,6 +13,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"runtime"
+	"strings"
 	"sync"
 	"testing/fstest"
 )
@@ -73,9 +74,10 @@ func (h *Host) addArtifacts(dir, version string) string {
 			Mode: 0o644, Data: []byte("kernel.panic=10\nkernel.panic_on_oops=1\nvm.overcommit_memory=1\nvm.panic_on_oom=0\n"),
 		},
 	}
-	for _, role := range []string{"server", "agent"} {
+	for role, other := range map[string]string{"server": "agent", "agent": "server"} {
 		unit := "lib/systemd/system/rke2-" + role
-		content[unit+".service"] = &fstest.MapFile{Mode: 0o644, Data: bytes.ReplaceAll(file(h.t, "rke2.service"), []byte("ROLE"), []byte(role))}
+		text := strings.NewReplacer("ROLE", role, "OTHER", other).Replace(string(file(h.t, "rke2.service")))
+		content[unit+".service"] = &fstest.MapFile{Mode: 0o644, Data: []byte(text)}
 		content[unit+".env"] = &fstest.MapFile{Mode: 0o644, Data: []byte("HOME=/root\n")}
 	}
 	var archive bytes.Buffer

@@ -7,6 +7,7 @@ bootstrap_faults=$bootstrap_dir/bootstrap-faults
 bootstrap_log=$bootstrap_dir/bootstrap.log
 bootstrap_current=$bootstrap_dir/bootstrap-step
 bootstrap_config=/etc/rancher/rke2/config.yaml
+bootstrap_hook=/var/lib/cloud/scripts/per-boot/rke2-bootstrap
 
 # bootstrap_step NAME: notes what runs now. Descriptor 7 is the console.
 bootstrap_step() {
@@ -20,6 +21,11 @@ bootstrap_fault() {
     printf '%s\n' "$1" >>"$bootstrap_faults"
     printf 'bootstrap: %s, going on\n' "$1" >&7
     printf '%s\n' "$1"
+}
+
+# bootstrap_unhook: the next boot does not run the script (resume.sh).
+bootstrap_unhook() {
+    [ ! -e "$bootstrap_hook" ] || { rm "$bootstrap_hook" && sync; }
 }
 
 # bootstrap_retry TIMES PAUSE COMMAND...: runs the command until it succeeds, pausing PAUSE seconds in between.

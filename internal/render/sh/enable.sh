@@ -1,10 +1,16 @@
 # shellcheck shell=sh disable=SC2154 # Other parts and the renderer set the variables.
-# Masks the service of the other role, because an image may contain both.
+# Turns off the service of the other role, because an image may contain both. The service may be missing, and systemctl
+# can't mask a unit file in /etc/systemd/system.
 bootstrap_step "enable $bootstrap_unit"
-systemctl mask "$bootstrap_other" || true
+for bootstrap_verb in stop disable mask; do
+    systemctl "$bootstrap_verb" "$bootstrap_other" || true
+done
+# After a power cut, the enabled service must find the release, the member's name and the mark of a restore.
+sync
 systemctl daemon-reload
 systemctl enable "$bootstrap_unit"
 bootstrap_step "start $bootstrap_unit"
+# "systemctl start" also succeeds if ExecCondition of the unit prevents the start.
 bootstrap_start() {
-    systemctl start "$bootstrap_unit"
+    systemctl start "$bootstrap_unit" && systemctl is-active "$bootstrap_unit"
 }

@@ -46,5 +46,5 @@ bootstrap_start() {
             bootstrap_prepare
         fi
     done
-    rm -f "$bootstrap_joining"
+    systemctl is-active "$bootstrap_unit" && rm -f "$bootstrap_joining"
 }

@@ -4,6 +4,8 @@
 # that only exported variables reach the steps.
 case ${1-} in
 steps)
+    # shellcheck disable=SC2034 # for resume.sh
+    bootstrap_restarts=$2
     bootstrap_before
     exec "${BASH:-/bin/sh}" "$0" commands
     ;;
@@ -39,7 +41,7 @@ rm -f "$bootstrap_sentinel" "$bootstrap_failure" "$bootstrap_faults"
 exec 7>&1
 bootstrap_code=0
 # With a redirection of the command itself, dash would change this process's descriptor 1 in the meantime.
-(exec "${BASH:-/bin/sh}" "$bootstrap_dir/script" steps </dev/null >>"$bootstrap_log" 2>&1) || bootstrap_code=$?
+(exec "${BASH:-/bin/sh}" "$bootstrap_dir/script" steps "${2:-0}" </dev/null >>"$bootstrap_log" 2>&1) || bootstrap_code=$?
 bootstrap_last=$(cat "$bootstrap_current")
 case $bootstrap_code:$bootstrap_last in
 *:done | 0:postRKE2Commands*)
@@ -56,6 +58,11 @@ case $bootstrap_code:$bootstrap_last in
         exit 0
     fi
     ;;
+esac
+# A step that fails during a shutdown is only interrupted. Late in a shutdown, systemd does not answer.
+[ ! -e "$bootstrap_hook" ] || case $(systemctl is-system-running) in
+stopping | offline | unknown | '') ;;
+*) bootstrap_unhook || true ;;
 esac
 cat "$bootstrap_log"
 umask 077

@@ -15,4 +15,5 @@ bootstrap_name_member() (
     mkdir -p "$bootstrap_etcd"
     printf '%s-%s' "${bootstrap_node:-$(uname -n)}" "$bootstrap_suffix" | tr '[:upper:]' '[:lower:]' >"$bootstrap_etcd/name"
 )
+bootstrap_step 'name the etcd member'
 bootstrap_name_member

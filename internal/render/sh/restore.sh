@@ -26,6 +26,8 @@ bootstrap_restore() {
     fi
 }
 if [ ! -e "$bootstrap_restored" ]; then
+    # The machine image may have enabled the service.
+    systemctl disable --now "$bootstrap_unit" || true
     if [ ! -e "$bootstrap_former" ]; then
         mkdir -p "$bootstrap_data"
         (umask 077 && mkdir -p "$bootstrap_server/db/etcd")

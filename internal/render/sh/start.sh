@@ -6,6 +6,7 @@ bootstrap_retry 60 5 bootstrap_start || {
     journalctl --unit "$bootstrap_unit" --lines 20 --no-pager || true
     exit "$bootstrap_code"
 }
+bootstrap_unhook
 # "$@" are the files that record the success.
 for bootstrap_file; do
     mkdir -p "${bootstrap_file%/*}"
