@@ -24,12 +24,12 @@ func commands(b *strings.Builder, in *Input) {
 		}
 		list.write(b)
 		if list == pre {
-			b.WriteString("bootstrap_rke2 \"$?\"\n")
+			b.WriteString(prefix + "rke2 \"$?\"\n")
 		}
 	}
 	// A here-document may end with the script, and would contain the line.
 	if complete {
-		b.WriteString("bootstrap_next \"$?\" 'done'\n")
+		b.WriteString(prefix + "next \"$?\" 'done'\n")
 	}
 }
 
@@ -107,7 +107,7 @@ var (
 
 // notes returns a note for the start, and one for each entry in which a statement of the top level begins a line.
 func (l *commandList) notes() []note {
-	notes, current := []note{{0, "bootstrap_at", l.field + "[0]"}}, 0
+	notes, current := []note{{0, prefix + "at", l.field + "[0]"}}, 0
 	// rest names all remaining entries as the last step.
 	rest := func() []note {
 		if current < len(l.starts)-1 {
@@ -131,9 +131,9 @@ func (l *commandList) notes() []note {
 		}
 		beginsLine := strings.HasSuffix(before, "\n") && !strings.HasSuffix(before, "\\\n")
 		if entry := l.entry(start); entry > current && beginsLine && !readsPipeStatus(statement, source) {
-			function := "bootstrap_at"
+			function := prefix + "at"
 			if readsStatus.MatchString(l.text[start:firstCommandEnd(statement)]) {
-				function = "bootstrap_on"
+				function = prefix + "on"
 			}
 			notes, current = append(notes, note{len(before), function, fmt.Sprintf("%s[%d]", l.field, entry)}), entry
 		}
@@ -150,8 +150,9 @@ func readsPipeStatus(statement *syntax.Stmt, source string) bool {
 	return !defines && strings.Contains(source, "PIPESTATUS")
 }
 
-// checkSyntax warns about commands that no shell can parse, and reports whether more lines can follow the commands. A
-// statement may begin in one list and end in the other. The parser's message may contain a secret.
+// checkSyntax warns about commands that no shell can parse, and reports whether more lines can follow the commands.
+// The parser also refuses some valid scripts. A statement may begin in one list and end in the other. The parser's
+// message may contain a secret.
 func checkSyntax(in *Input, pre, post *commandList) bool {
 	if pre.opaque || post.opaque {
 		return true
@@ -170,5 +171,5 @@ func checkSyntax(in *Input, pre, post *commandList) bool {
 	in.warn(fmt.Sprintf("%s[%d]", list.field, entry),
 		"line %d seems to be invalid for sh and bash, and a syntax error ends the bootstrap: check the entries as one script with \"bash -n\"",
 		1+strings.Count(list.text[list.starts[entry]:offset], "\n"))
-	return false
+	return !strings.Contains(err.Error(), "unclosed here-document")
 }

@@ -38,7 +38,7 @@ var (
 func runText(t *testing.T, shell, text string) (output, notes string, code int) {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "script")
-	const processes = `if [ "$1" = next ]; then shift 3; echo "$*" >>"$0.notes"; exit; fi; set --` + "\n"
+	const processes = `if [ "$1" = next ]; then shift 2; echo "$*" >>"$0.notes"; exit; fi; set --` + "\n"
 	if err := errors.Join(os.WriteFile(path, []byte(processes+text), 0o600), os.WriteFile(path+".notes", nil, 0o600)); err != nil {
 		t.Fatal(err)
 	}

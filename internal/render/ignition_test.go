@@ -86,7 +86,7 @@ func TestIgnitionGolden(t *testing.T) {
 }
 
 // filesStep is the part of the script that Ignition needs not.
-var filesStep = regexp.MustCompile(`(?s)set -- [^\n]*\nbootstrap_step 'files'\n.*?(export |:\n})`)
+var filesStep = regexp.MustCompile(`(?s)set -- [^\n]*\n_b_step 'files'\n.*?(export |:\n})`)
 
 // resumeStep is the part of the script that the unit replaces.
 var resumeStep = regexp.MustCompile(`(?s)\w+_script=.*?\nfi\n`)

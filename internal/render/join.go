@@ -13,9 +13,9 @@ func joinCluster(b *strings.Builder, in *Input) {
 	}
 	tries := make([]string, 0, len(in.DirectAddresses))
 	for _, host := range in.DirectAddresses {
-		tries = append(tries, "bootstrap_try_server "+quote(host)+" "+quote(supervisorURL(host)))
+		tries = append(tries, prefix+"try_server "+quote(host)+" "+quote(supervisorURL(host)))
 	}
-	b.WriteString("bootstrap_try_servers() {\n" + strings.Join(tries, " ||\n") + "\n}\n")
+	b.WriteString(prefix + "try_servers() {\n" + strings.Join(tries, " ||\n") + "\n}\n")
 	part(b, "find-server", values{"registration": supervisorURL(in.JoinAddress)})
 }
 

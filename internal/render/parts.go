@@ -10,6 +10,9 @@ import (
 //go:embed sh/*.sh
 var shellParts embed.FS
 
+// prefix replaces bootstrap_ in the names of the parts, to save space.
+const prefix = "_b_"
+
 // values are variables of the script, by their names without the prefix bootstrap_.
 type values map[string]string
 
@@ -21,7 +24,7 @@ func part(b *strings.Builder, name string, variables values, arguments ...string
 		panic(err) // The names are constants.
 	}
 	for _, key := range sortedKeys(variables) {
-		b.WriteString("bootstrap_" + key + "=" + quote(variables[key]) + "\n")
+		b.WriteString(prefix + key + "=" + quote(variables[key]) + "\n")
 	}
 	if len(arguments) > 0 {
 		b.WriteString("set --")
@@ -32,7 +35,7 @@ func part(b *strings.Builder, name string, variables values, arguments ...string
 	}
 	for line := range strings.Lines(string(text)) {
 		if line = strings.TrimSpace(line); line != "" && line[0] != '#' {
-			b.WriteString(line + "\n")
+			b.WriteString(strings.ReplaceAll(line, "bootstrap_", prefix) + "\n")
 		}
 	}
 }

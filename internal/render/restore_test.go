@@ -86,7 +86,7 @@ var restoreCases = map[string]scriptCase{
 		change:   restoring(writing("/var/lib/rancher/rke2/server/restored-0a1b2c3d", "")),
 		stub:     map[string]string{"rke2": resetWorks},
 		sentinel: true,
-		calls:    restoreCalls(),
+		calls:    append([]string{"curl https://get.rke2.io", goodInstall, reload}, startServer...),
 	},
 	"an earlier Machine on the host was restored": {
 		change:   restoring(writing("/var/lib/rancher/rke2/server/restored", ""), writing("/var/lib/rancher/rke2/server/restored-ffffffff", "")),

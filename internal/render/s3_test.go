@@ -189,7 +189,7 @@ func TestDropInsOfAnEarlierMachine(t *testing.T) {
 		for want, in := range map[string]Input{"10-image.yaml": joiningServer(), "10-image.yaml ~restore.yaml": restoredServer()} {
 			in.Config.PreRKE2Commands = []string{`echo $(LC_ALL=C ls ` + configPath + `.d) >>"$CALLS"; exit 1`}
 			host := writing(s3ResetPath, "") + "\n" + writing(restoreConfigPath, "") + "\n" + writing(configPath+".d/10-image.yaml", "") + "\n"
-			if got := runScript(t, shell, "if [ $# -eq 0 ]; then\n"+host+"fi\n"+script(&in), stubs(), false); !slices.Equal(got.calls, []string{want}) {
+			if got := runScript(t, shell, "if [ \"$0\" = \"$SCRIPT\" ]; then\n"+host+"fi\n"+script(&in), stubs(), false); !slices.Equal(got.calls, []string{want}) {
 				t.Errorf("%s, %s: %q, want %q", name, in.Role, got.calls, want)
 			}
 		}

@@ -16,9 +16,10 @@ const scriptHeader = `#!/bin/sh
 // (sh/main.sh). Drover's processes run only the first half, and the user's shell runs only the second half.
 func script(in *Input) string {
 	var b strings.Builder
-	b.WriteString(scriptHeader + "if [ \"${1-}\" != commands ]; then\n")
+	// The copy in StateDir is the user's shell by default, so that a command can change the shell with: exec bash "$0"
+	b.WriteString(scriptHeader + `if [ "${0##*/}" != script ] || [ "${1-}" = steps ] || [ "${1-}" = next ]; then` + "\n")
 	part(&b, "common", values{"data": in.dataPath(), "annotation": bootstrapv1.FaultsAnnotation})
-	b.WriteString("bootstrap_before() {\n")
+	b.WriteString(prefix + "before() {\n")
 	if in.Config.AgentConfig.Format != bootstrapv1.Ignition {
 		part(&b, "resume", values{"script": ScriptPath})
 	}
@@ -28,7 +29,7 @@ func script(in *Input) string {
 		part(&b, "node-name", nil)
 	}
 	exportProxy(&b, in)
-	b.WriteString(":\n}\nbootstrap_node_steps() {\n")
+	b.WriteString(":\n}\n" + prefix + "node_steps() {\n")
 	nodeSteps(&b, in)
 	b.WriteString("}\n")
 	part(&b, "main", nil)
@@ -62,6 +63,7 @@ func checkFiles(b *strings.Builder, in *Input) {
 func nodeSteps(b *strings.Builder, in *Input) {
 	agent := &in.Config.AgentConfig
 	install(b, in)
+	part(b, "check-release", nil)
 	part(b, "labels", nil)
 	if agent.CISProfile != "" {
 		part(b, "cis", nil)

@@ -272,9 +272,15 @@ var installCases = map[string]scriptCase{
 		calls:    startServer,
 	},
 	"another release is installed": {
-		stub:     map[string]string{"rke2": `echo "rke2 version v1.36.3+rke2r2 (0123abc)"`},
+		stub:     map[string]string{"rke2": `[ -e "$CALLS.installed" ] && r=1 || r=2; echo "rke2 version v1.36.3+rke2r$r (0123abc)"`},
 		sentinel: true,
 		calls:    append([]string{"curl https://get.rke2.io", goodInstall}, startServer...),
+	},
+	"the service keeps another minor release": {
+		stub:    map[string]string{"rke2": `echo "rke2 version v1.30.0+rke2r1 (0123abc)"`},
+		code:    1,
+		calls:   []string{"curl https://get.rke2.io", goodInstall},
+		failure: []string{"the machine image has RKE2 v1.30.0+rke2r1, not v1.36.3+rke2r1\n"},
 	},
 	"installed without the role's service": {
 		stub: map[string]string{

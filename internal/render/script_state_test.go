@@ -13,7 +13,7 @@ func TestShellState(t *testing.T) {
 	const state = `{ set +o; umask; trap; export -p; echo "$IFS $* $PWD ${kept-}"; } 2>/dev/null`
 	common := []string{
 		"set -euxfCa -- one two", "kept=yes", "umask 077", "IFS=:p-01", "trap 'exit 0' EXIT", "trap '' HUP", "LC_ALL=C.UTF-8 TMPDIR=/missing",
-		"exec >/run/own.log 2>&1 3>/run/own.3 7>/run/own.7 </dev/zero", "readonly bootstrap_code=5 bootstrap_file=x", "unset HOME",
+		"exec >/run/own.log 2>&1 3>/run/own.3 7>/run/own.7 </dev/zero", "readonly _b_code=5 _b_file=x", "unset HOME",
 		"mkdir /run/gone; cd /run/gone; rmdir /run/gone", "rm " + ScriptPath,
 		`mkdir /run/bin; printf '#!/bin/sh\necho "own curl $kept" >>"$CALLS"; exec /stubs/curl "$@"' >/run/bin/curl; chmod +x /run/bin/curl`,
 		"systemctl() { return 9; }; printf() { return 9; }; sed() { return 9; }; cat() { return 9; }; alias mkdir=false return=false",
@@ -61,7 +61,12 @@ var stateCases = map[string]scriptCase{
 		scriptCase{code: 4, calls: []string{}, failure: []string{"step: preRKE2Commands[1]\nexit code: 4\n"}}),
 	"stop after RKE2": commandsCase(true, []string{"set +e"}, []string{"false", "true"},
 		scriptCase{code: 1, sentinel: true, failure: []string{"step: postRKE2Commands[0]\nexit code: 1\n"}}),
-	"a post-command exits": commandsCase(false, nil, []string{"exit 0", "false"}, scriptCase{sentinel: true}),
+	"a post-command exits":                   commandsCase(false, nil, []string{"exit 0", "false"}, scriptCase{sentinel: true}),
+	"valid commands that the parser refuses": commandsCase(false, []string{"false && echo $((1 $op 2))"}, nil, scriptCase{sentinel: true}),
+	"such commands end with a failure":       commandsCase(false, nil, []string{"false && echo $((1 $op 2))"}, scriptCase{sentinel: true}),
+	"the commands change the shell": commandsCase(true, []string{`[ -n "$AGAIN" ] || AGAIN=1 exec bash "$0" "$@"`, "[[ $# == 0 ]]"}, nil,
+		scriptCase{sentinel: true, calls: append([]string{"curl https://get.rke2.io", goodInstall}, startServer...)}),
+	"a job inherits no descriptor": commandsCase(true, []string{"[ ! -e /proc/self/fd/7 ]"}, nil, scriptCase{sentinel: true}),
 	"the commands skip RKE2": commandsCase(false, []string{"if false; then"}, []string{"fi"},
 		scriptCase{code: 1, calls: []string{}, failure: []string{"the step ended the script before all steps were done"}}),
 	"a trap hides a failed step": commandsCase(false, []string{"trap 'exit 0' EXIT"}, []string{"true"},

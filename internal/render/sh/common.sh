@@ -6,20 +6,21 @@ bootstrap_sentinel=$bootstrap_dir/bootstrap-success.complete
 bootstrap_faults=$bootstrap_dir/bootstrap-faults
 bootstrap_log=$bootstrap_dir/bootstrap.log
 bootstrap_current=$bootstrap_dir/bootstrap-step
+bootstrap_console=$bootstrap_dir/.console
 bootstrap_config=/etc/rancher/rke2/config.yaml
 bootstrap_hook=/var/lib/cloud/scripts/per-boot/rke2-bootstrap
 
-# bootstrap_step NAME: notes what runs now. Descriptor 7 is the console.
+# bootstrap_step NAME: notes what runs now. Opening the console also for reading never blocks.
 bootstrap_step() {
     printf '%s\n' "$1" >"$bootstrap_current"
-    printf 'bootstrap: %s\n' "$1" >&7
+    printf 'bootstrap: %s\n' "$1" 1<>"$bootstrap_console"
     printf '== %s\n' "$1"
 }
 
 # bootstrap_fault WHAT: notes something of the user's that went wrong. The bootstrap goes on.
 bootstrap_fault() {
     printf '%s\n' "$1" >>"$bootstrap_faults"
-    printf 'bootstrap: %s, going on\n' "$1" >&7
+    printf 'bootstrap: %s, going on\n' "$1" 1<>"$bootstrap_console"
     printf '%s\n' "$1"
 }
 

@@ -1,7 +1,6 @@
 # shellcheck shell=sh disable=SC2154 # Other parts and the renderer set the variables.
 # Verifies and installs the artifacts of the machine image. Without an install script, the image must contain an
-# installed RKE2. Another patch release than the requested release is reported. Another minor release is refused, because
-# servers of different minor releases must join in order, and the control plane knows only the requested release.
+# installed RKE2.
 if [ -f /opt/install.sh ]; then
     if [ -n "$bootstrap_sum" ]; then
         bootstrap_step 'check the checksum of the artifacts'
@@ -14,11 +13,4 @@ if [ -f /opt/install.sh ]; then
 elif ! systemctl cat "$bootstrap_unit" >/dev/null 2>&1; then
     echo 'the machine image has neither /opt/install.sh nor an installed RKE2'
     exit 1
-fi
-if [ "$bootstrap_release" != "$bootstrap_wanted" ]; then
-    bootstrap_fault "the machine image has RKE2 ${bootstrap_release:-of an unknown release}, not $bootstrap_wanted"
-    case $bootstrap_release in
-    '' | "${bootstrap_wanted%"${bootstrap_wanted#*.*.}"}"*) ;;
-    *) exit 1 ;;
-    esac
 fi

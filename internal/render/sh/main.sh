@@ -7,41 +7,49 @@ steps)
     # shellcheck disable=SC2034 # for resume.sh
     bootstrap_restarts=$2
     bootstrap_before
-    exec "${BASH:-/bin/sh}" "$0" commands
+    exec "${BASH:-/bin/sh}" "$0"
     ;;
 next)
-    # next SUPERVISOR PATH CODE [STEP]: notes the result of a command. Then a step of the user begins, or RKE2 starts.
+    # next PATH CODE [STEP]: notes the result of a command. Then a step of the user begins, or RKE2 starts.
     exec </dev/null >>"$bootstrap_log" 2>&1
-    # shellcheck disable=SC3013 # dash, bash and BusyBox have -ef
-    [ /proc/self/fd/7 -ef "/proc/$2/fd/1" ] || exec 7>/dev/null
     umask 022
     bootstrap_path=${PATH-}
-    PATH=$3
-    [ "$4" -eq 0 ] || bootstrap_fault "$(cat "$bootstrap_current") failed (exit code $4)"
-    if [ $# -eq 5 ]; then
-        bootstrap_step "$5"
+    PATH=$2
+    [ "$3" -eq 0 ] || bootstrap_fault "$(cat "$bootstrap_current") failed (exit code $3)"
+    if [ $# -eq 4 ]; then
+        bootstrap_step "$4"
         exit
     fi
     # The user's directories stay in use if they exist, because exported variables may contain relative paths.
     env pwd -P >/dev/null 2>&1 || cd /
     [ -d "${TMPDIR-}" ] || unset TMPDIR
-    [ "${bootstrap_path:-$3}" = "$3" ] || PATH=$bootstrap_path:$3
+    [ "${bootstrap_path:-$2}" = "$2" ] || PATH=$bootstrap_path:$2
     export PATH
     unset IFS
     bootstrap_node_steps
+    echo postRKE2Commands >"$bootstrap_current"
     exit
     ;;
 esac
 
 bootstrap_failure=$bootstrap_dir/bootstrap-failure
 mkdir -p "$bootstrap_dir"
-rm -f "$bootstrap_sentinel" "$bootstrap_failure" "$bootstrap_faults"
+rm -f "$bootstrap_sentinel" "$bootstrap_failure" "$bootstrap_faults" "$bootstrap_console"
 # A command of the user may delete the script, or mount another file system there.
 (umask 077 && : >"$bootstrap_log" && : >"$bootstrap_current" && cp "$0" "$bootstrap_dir/script")
-exec 7>&1
+# The console is a named pipe that only this process keeps open. A detached job would keep an inherited descriptor.
+mkfifo -m 600 "$bootstrap_console"
+cat "$bootstrap_console" &
+exec 7>"$bootstrap_console"
+# bootstrap_show: closes the console, and prints the log.
+bootstrap_show() {
+    exec 7>&-
+    wait
+    rm -f "$bootstrap_console"
+    cat "$bootstrap_log"
+}
 bootstrap_code=0
-# With a redirection of the command itself, dash would change this process's descriptor 1 in the meantime.
-(exec "${BASH:-/bin/sh}" "$bootstrap_dir/script" steps "${2:-0}" </dev/null >>"$bootstrap_log" 2>&1) || bootstrap_code=$?
+"${BASH:-/bin/sh}" "$bootstrap_dir/script" steps "${2:-0}" </dev/null >>"$bootstrap_log" 2>&1 7>&- || bootstrap_code=$?
 bootstrap_last=$(cat "$bootstrap_current")
 case $bootstrap_code:$bootstrap_last in
 *:done | 0:postRKE2Commands*)
@@ -54,7 +62,7 @@ case $bootstrap_code:$bootstrap_last in
                 bootstrap_step 'done'
             fi
         } >>"$bootstrap_log" 2>&1
-        cat "$bootstrap_log"
+        bootstrap_show
         exit 0
     fi
     ;;
@@ -64,7 +72,7 @@ esac
 stopping | offline | unknown | '') ;;
 *) bootstrap_unhook || true ;;
 esac
-cat "$bootstrap_log"
+bootstrap_show
 umask 077
 {
     printf 'step: %s\nexit code: %s\n' "$bootstrap_last" "$bootstrap_code"

@@ -3,7 +3,7 @@
 # the user's state nor depend on that state. With -p, bash ignores exported functions.
 readonly bootstrap_shell="${BASH:-/bin/sh}" bootstrap_flags="-e${BASH:+p}" bootstrap_search="$PATH"
 bootstrap_next() {
-    /usr/bin/env -u SHELLOPTS -u BASHOPTS -u BASH_ENV "$bootstrap_shell" "$bootstrap_flags" "$0" next "$PPID" "$bootstrap_search" "$@"
+    /usr/bin/env -u SHELLOPTS -u BASHOPTS -u BASH_ENV "$bootstrap_shell" "$bootstrap_flags" "$0" next "$bootstrap_search" "$@"
 }
 
 # bootstrap_at STEP CODE: reports a failure of the command before, begins the step, and keeps $?.
@@ -22,4 +22,3 @@ bootstrap_on() {
 bootstrap_rke2() {
     bootstrap_next "$1" || exit "$?"
 }
-set --

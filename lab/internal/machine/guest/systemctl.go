@@ -83,10 +83,13 @@ func (s *systemctl) run(ctx context.Context, verb string, names []string) int {
 		"start": job, "stop": job, "restart": job,
 		"enable": file(enableUnit, "start"), "disable": file(disableUnit, "stop"),
 		"mask": file(maskUnit, "stop"), "unmask": file(unmaskUnit, ""),
-		"is-enabled": s.isEnabled, "is-active": status, "status": status,
+		"is-enabled": s.isEnabled, "is-active": status, "status": status, "cat": s.cat,
 	}[verb]
 	switch {
-	case slices.Contains([]string{"daemon-reload", "reset-failed", "is-system-running"}, verb):
+	case verb == "is-system-running":
+		s.print("running")
+		return 0
+	case slices.Contains([]string{"daemon-reload", "reset-failed"}, verb):
 		return 0
 	case !known:
 		return s.failf("Unknown command verb %s.", verb)
@@ -134,6 +137,18 @@ func (s *systemctl) isEnabled(name string) int {
 	}
 	s.print(word)
 	return code
+}
+
+// cat prints a unit file with its drop-ins.
+func (s *systemctl) cat(name string) int {
+	for _, path := range append([]string{findUnitFile(name).path}, dropins(name)...) {
+		data, err := os.ReadFile(path)
+		if err != nil {
+			return s.failf("No files found for %s.service.", name)
+		}
+		s.print("# " + path + "\n" + string(data))
+	}
+	return 0
 }
 
 // status implements is-active and status.
