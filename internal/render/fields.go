@@ -65,8 +65,11 @@ func configFields() []Field {
 		},
 		{
 			Path: "privateRegistriesConfig.configs{}.tls.tlsConfigSecret", Roles: everyNode,
-			Files: []string{registriesPath, registryTLS + "ca.crt", registryTLS + "tls.crt", registryTLS + "tls.key"},
-			Note:  "if two registries differ in a file, all files are in `" + registryTLS + "<registry>/`", Tests: []string{"TestRegistryTLSPaths"},
+			Files: []string{
+				registriesPath, registryTLS + "ca.crt", registryTLS + "tls.crt", registryTLS + "tls.key",
+				registryTLS + "<registry>/ca.crt", registryTLS + "<registry>/tls.crt", registryTLS + "<registry>/tls.key",
+			},
+			Note: "if two registries differ in a file, only the directories of the registries exist", Tests: []string{"TestRegistryTLSPaths"},
 		},
 		{Path: "privateRegistriesConfig.configs{}.tls.insecureSkipVerify", Roles: everyNode, Files: []string{registriesPath}},
 		{

@@ -76,10 +76,15 @@ func (s scripts) replace(part string) bool {
 	})
 }
 
-// mayReplace reports whether a script names the configuration, or edits an unknown file and names the part.
-func (s scripts) mayReplace(part string) bool {
+// mayReplace reports whether a script names the part and edits something, or edits the key in the configuration. Many
+// scripts only add other keys, and must excuse nothing.
+func (s scripts) mayReplace(key, part string) bool {
 	return slices.ContainsFunc(s, func(script string) bool {
-		return configuration.MatchString(script) || names(script, part) && edit.MatchString(script)
+		if names(script, part) {
+			return configuration.MatchString(script) || edit.MatchString(script)
+		}
+		return key != "" && configuration.MatchString(script) &&
+			slices.ContainsFunc(edit.FindAllString(script, -1), func(command string) bool { return hasWord(command, key) })
 	})
 }
 

@@ -128,7 +128,7 @@ func (v value) refuse(part, format string, args ...any) {
 		found = found.Soften("accepted because your files or commands also set " + v.key)
 	case v.key != "" && v.machine.unreadableDropIn:
 		found = found.Soften("accepted because a file in config.yaml.d may set " + v.key)
-	case scripts.mayReplace(part):
+	case scripts.mayReplace(v.key, part):
 		found = found.Soften("accepted because your commands may change the configuration")
 	}
 	v.machine.found.Add(found)

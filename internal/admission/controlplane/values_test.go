@@ -153,7 +153,8 @@ var values = []struct {
 	},
 
 	// Values that something replaces before RKE2 reads them.
-	{path: "agentConfig.nodeLabels", with: `preRKE2Commands: ['sed -i "s/__zone__/$ZONE/" /etc/rancher/rke2/config.yaml']`, accepted: []string{`[a=__zone__]`}, warning: []string{`[a=@rack@]`, `[a=b c]`}},
+	{path: "agentConfig.nodeLabels", with: `preRKE2Commands: ['sed -i "s/__zone__/$ZONE/" /etc/rancher/rke2/config.yaml']`, accepted: []string{`[a=__zone__]`}, warning: []string{`[a=@rack@]`}, refused: []string{`[a=b c]`, `[node-role.kubernetes.io/worker=true]`}},
+	{path: "agentConfig.nodeLabels", with: `preRKE2Commands: ['sed -i /^node-label:/,+1d /etc/rancher/rke2/config.yaml']`, warning: []string{`[a=b c]`}},
 	{path: "serverConfig.advertiseAddress", with: `files: [{path: /a.sh, content: 'sed -i "s/myip/$1/" $2'}]`, warning: []string{"myip", "NODEIP"}, refused: []string{"ip"}},
 	{path: "serverConfig.clusterDNS", with: `preRKE2Commands: ['envsubst <a >b']`, warning: []string{`"${DNS:-10.0.0.1}"`}, refused: []string{"10.0.0.1/32"}},
 	{path: "serverConfig.clusterDNS", with: `preRKE2Commands: ['envsubst <a >config.yaml']`, accepted: []string{`"${DNS:-10.0.0.1}"`}},
