@@ -22,8 +22,10 @@ import (
 const (
 	// Mirror serves /install.sh and /<version>/<artifact>. Mirror also answers as an HTTP proxy for every name.
 	Mirror = "http://localhost:8080"
-	// LoadBalancer and OtherServer accept connections on the ports of an RKE2 server.
-	LoadBalancer, OtherServer = "127.0.0.10", "127.0.0.11"
+	// LoadBalancer accepts connections on the ports of an RKE2 server.
+	LoadBalancer = "127.0.0.10"
+	// OtherServer accepts the same connections.
+	OtherServer = "127.0.0.11"
 )
 
 // standIn returns the program in ./rke2.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"sync"
 
-
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/observe"
