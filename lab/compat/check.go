@@ -177,10 +177,10 @@ func (c *check) judge(ctx context.Context, outcomes []outcome) error {
 	return nil
 }
 
-// refused adds a note about a refusal that no known mistake explains. Refusals of objects of other providers are not
-// faults of Drover.
+// refused reports a refusal that no known mistake explains. Refusals of objects of other providers are not faults of
+// Drover, but no server is checked without its Cluster and ClusterClass.
 func (c *check) refused(o outcome) {
-	if isOurs(o.object) {
+	if isOurs(o.object) || isA(o.object, clusterKind) || isA(o.object, classKind) {
 		c.row.fault("%s refused: %s", describe(o.object), o.refusal)
 		return
 	}

@@ -46,14 +46,16 @@ func TestSentence(t *testing.T) {
 }
 
 func TestOnlyRefusalsWithoutAReasonAreFaults(t *testing.T) {
-	ours := object("RKE2ControlPlane", "a", nil)
+	ours, cluster := object("RKE2ControlPlane", "a", nil), object("Cluster", "a", nil)
+	cluster.SetGroupVersionKind(clusterKind)
 	for name, test := range map[string]struct {
 		outcome      outcome
 		fault, notes string
 	}{
 		"accepted":              {outcome{object: ours, change: "created"}, "", "^$"},
 		"ours, no slip":         {outcome{object: ours, refusal: "no reason"}, "RKE2ControlPlane a refused: no reason", "^$"},
-		"somebody else's":       {outcome{object: object("Cluster", "a", nil), refusal: "no reason"}, "", "Cluster a refused by its own provider: no reason"},
+		"somebody else's":       {outcome{object: object("Other", "a", nil), refusal: "no reason"}, "", "Other a refused by its own provider: no reason"},
+		"the Cluster":           {outcome{object: cluster, refusal: "no reason"}, "Cluster a refused: no reason", "^$"},
 		"field that is nowhere": {outcome{object: ours, refusal: `unknown field "spec.a"`, onlyStrict: true}, "", "has no such field"},
 	} {
 		g, c := NewWithT(t), &check{sample: &sample{}, row: &row{}}
