@@ -94,7 +94,7 @@ func TestBootstrapDataThatCannotBeRendered(t *testing.T) {
 		"CIS profile": {func(cp *controlplanev1.RKE2ControlPlane) { cp.Spec.AgentConfig.CISProfile = "cis-1.6" }, `agentConfig.cisProfile: RKE2 v1.36.4+rke2r1 does not support the profile "cis-1.6"`},
 		"size": {func(cp *controlplanev1.RKE2ControlPlane) {
 			cp.Spec.Files = []bootstrapv1.File{{Path: "/etc/a", Content: strings.Repeat(secret, 200_000)}}
-		}, "the largest parts are /etc/a (1400000)"},
+		}, "the largest parts are /etc/a (1400001)"},
 		"limit of the infrastructure": {func(cp *controlplanev1.RKE2ControlPlane) {
 			cp.Spec.MachineTemplate.ObjectMeta.Annotations = map[string]string{bootstrapv1.DataLimitAnnotation: "1000"}
 		}, "but the maximum is 1000 because the annotation"},

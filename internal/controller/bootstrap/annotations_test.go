@@ -73,14 +73,14 @@ func annotateStep(g *WithT, dataDir string, annotations map[string]string) strin
 		}
 		var step strings.Builder
 		for _, part := range []string{
-			`(?m)^bootstrap_data=.*\n`, `(?s)bootstrap_kubectl\(\) \{.*?\n\}\nbootstrap_annotate\(\) \{.*?\n\}\n`,
-			`(?s)set -- 'b='.*?\nbootstrap_retry 60 5 bootstrap_annotate "\$@"\n`,
+			`(?m)^_b_data=.*\n`, `(?s)_b_kubectl\(\) \{.*?\n\}\n_b_annotate\(\) \{.*?\n\}\n`,
+			`(?s)set -- 'b='.*?\n_b_retry 60 5 _b_annotate "\$@"\n`,
 		} {
 			text := regexp.MustCompile(part).FindString(f.Content)
 			g.Expect(text).NotTo(BeEmpty(), part)
 			step.WriteString(text)
 		}
-		return "bootstrap_step() { :; }\nbootstrap_retry() { shift 2; \"$@\"; }\n" + step.String()
+		return "_b_step() { :; }\n_b_retry() { shift 2; \"$@\"; }\n" + step.String()
 	}
 	g.Expect(document.Files).To(BeNil(), "there is no script")
 	return ""

@@ -29,7 +29,7 @@ func TestPool(t *testing.T) {
 	w.Expect(err).NotTo(HaveOccurred())
 	w.Expect(nodeConfig(w, secret)).To(Equal(map[string]any{"token": w.pinned("node", token), "server": "https://10.0.0.1:9345"}))
 	w.Expect(filesOf(w, secret)["/etc/rancher/rke2/bootstrap.sh"]).To(
-		ContainSubstring("INSTALL_RKE2_VERSION='v1.36.3+rke2r1' INSTALL_RKE2_TYPE=agent"))
+		ContainSubstring("_b_unit='rke2-agent.service'\n_b_wanted='v1.36.3+rke2r1'"))
 	w.Expect(secret.Annotations[bootstrapv1.MadeFromAnnotation]).NotTo(ContainSubstring(token))
 	w.tells("BootstrapDataCreated", "Created the bootstrap data of MachinePool pool as worker with version v1.36.3+rke2r1")
 	w.reconciledWithoutWrite()
@@ -41,7 +41,7 @@ func TestDataOfAPoolFollow(t *testing.T) {
 	w.hasData("pool")
 
 	w.updatePool(func(p *clusterv1.MachinePool) { p.Spec.Template.Spec.Version = "v1.36.4+rke2r1" })
-	w.renewed("INSTALL_RKE2_VERSION='v1.36.4+rke2r1'")
+	w.renewed("_b_wanted='v1.36.4+rke2r1'")
 	w.tells("BootstrapDataRenewed",
 		"Renewed the bootstrap data of MachinePool pool: changed version (v1.36.4+rke2r1, previously v1.36.3+rke2r1)")
 
@@ -129,7 +129,7 @@ func TestPoolWithAMissingReference(t *testing.T) {
 	// A reconcile that began before the update may have rendered data without the change.
 	w.renewed("preRKE2Commands[0]")
 	before := w.data()
-	w.Expect(filesOf(w, before)).To(HaveKeyWithValue("/etc/motd", "hello"))
+	w.Expect(filesOf(w, before)).To(HaveKeyWithValue("/etc/motd", "hello\n"))
 
 	w.Expect(api.Delete(w.ctx, motd)).To(Succeed())
 	w.updateConfig(func(c *bootstrapv1.RKE2Config) { c.Spec.PreRKE2Commands = []string{"false"} })
