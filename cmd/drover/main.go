@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"os"
 	"runtime/debug"
+	"slices"
 
 	"github.com/spf13/pflag"
 	_ "golang.org/x/crypto/x509roots/fallback" // the image has no certificate authorities
@@ -19,6 +20,7 @@ import (
 	"k8s.io/klog/v2"
 	ctrl "sigs.k8s.io/controller-runtime"
 
+	"github.com/drover-project/drover/internal/buildinfo"
 	"github.com/drover-project/drover/internal/controller"
 )
 
@@ -46,7 +48,13 @@ func run(ctx context.Context, args []string) error {
 	flags.AddGoFlagSet(flag.CommandLine)
 	var s settings
 	s.addTo(flags)
+	version := flags.Bool("version", false, "Print the version and exit, as the command \"drover version\" does.")
 	if err := flags.Parse(args); err != nil {
+		return err
+	}
+	build := buildinfo.Get()
+	if *version || slices.Equal(flags.Args(), []string{"version"}) {
+		_, err := fmt.Print(build.Text())
 		return err
 	}
 	options, err := s.options(flags.Args())
@@ -58,6 +66,7 @@ func run(ctx context.Context, args []string) error {
 	}
 	defer logs.FlushLogs()
 	ctrl.SetLogger(klog.Background())
+	klog.Background().Info("Starting Drover", "version", build.Version, "commit", build.Commit)
 	if s.decisionTrace == "" {
 		return manage(ctx, s, options)
 	}

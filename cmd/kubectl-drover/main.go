@@ -11,6 +11,8 @@ import (
 	"syscall"
 
 	"github.com/spf13/cobra"
+
+	"github.com/drover-project/drover/internal/buildinfo"
 )
 
 // Errors that set an exit code. The result has already been printed.
@@ -61,10 +63,12 @@ func root() *cobra.Command {
 	c := &cobra.Command{
 		Use:           "kubectl-drover",
 		Short:         "Inspect, back up and restore RKE2 control planes that Drover manages",
+		Version:       buildinfo.Get().Text(),
 		SilenceUsage:  true,
 		SilenceErrors: true,
 		Annotations:   map[string]string{cobra.CommandDisplayNameAnnotation: "kubectl drover"},
 	}
-	c.AddCommand(explainCommand(), planCommand(), membersCommand(), snapshotCommand(), restoreCommand(), simulateCommand(), replayCommand())
+	c.AddCommand(explainCommand(), planCommand(), membersCommand(), snapshotCommand(), restoreCommand(), simulateCommand(), replayCommand(), versionCommand())
+	c.SetVersionTemplate("{{.Version}}")
 	return c
 }

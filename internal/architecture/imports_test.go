@@ -32,6 +32,7 @@ var forbidden = []string{"k8s.io", "sigs.k8s.io", "net", "os/exec", "database/sq
 var mayImport = map[string][]string{
 	"internal/model":             {},
 	"internal/version":           {},
+	"internal/buildinfo":         {},
 	"internal/quorum":            {"internal/model"},
 	"internal/plan":              {"internal/model", "internal/quorum", "internal/version"},
 	"internal/trace":             {"internal/model"},
@@ -62,7 +63,7 @@ var mayImport = map[string][]string{
 	"cmd": {
 		"internal/model", "internal/version", "internal/plan", "internal/sim", "internal/plugin", "internal/admission", "internal/controller",
 		"internal/management", "internal/workload", "internal/bootstrapdata", "internal/observe", "internal/act", "internal/upkeep",
-		"internal/report", "internal/trace", "api",
+		"internal/report", "internal/trace", "internal/buildinfo", "api",
 	},
 }
 
