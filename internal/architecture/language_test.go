@@ -29,6 +29,13 @@ var instead = map[string]string{
 	`(some|no|any)body|whoever|whatever`: "the name of the actor",
 }
 
+// The names of earlier releases may be quoted where they are kept or listed. The sentences
+// of these files are checked like all others.
+var (
+	keepsFormerNames = regexp.MustCompile(`/deprecated\.go:|/compatibility\.md$`)
+	quotedName       = regexp.MustCompile("`[^` ]+`|\"[^\" ]+\"")
+)
+
 // TestVocabulary checks the CRDs, the pages, and the comments and string literals of the
 // Go code. The literals include the texts of rules, conditions, events and metrics.
 func TestVocabulary(t *testing.T) {
@@ -37,6 +44,9 @@ func TestVocabulary(t *testing.T) {
 		patterns[regexp.MustCompile(`(?i)(\b|_)(`+words+`)(\b|_)`)] = term
 	}
 	check := func(position, text string) {
+		if keepsFormerNames.MatchString(position) {
+			text = quotedName.ReplaceAllString(text, "")
+		}
 		for pattern, term := range patterns {
 			if found := pattern.FindString(text); found != "" {
 				t.Errorf("%s: write %q instead of %q", position, term, strings.Trim(found, "_"))
