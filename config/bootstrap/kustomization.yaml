@@ -7,6 +7,9 @@ labels:
 - includeSelectors: true
   pairs:
     cluster.x-k8s.io/provider: bootstrap-rke2
+# Distinguishes Drover's objects from those of CAPRKE2. The selectors of existing Deployments can't change.
+- pairs:
+    app.kubernetes.io/part-of: drover
 resources:
 - namespace.yaml
 - ../crd

@@ -1,6 +1,7 @@
 # Permissions of the control-plane manager in the namespaces of clusters: the aggregation of all ClusterRoles with the
 # label below. An infrastructure provider with another API group than infrastructure.cluster.x-k8s.io needs a
 # ClusterRole with this label, and the verbs of the infrastructure rule, for its own group.
+# The role has no field rules: the field belongs to Kubernetes, and a second server-side apply would conflict.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -9,7 +10,6 @@ aggregationRule:
   clusterRoleSelectors:
   - matchLabels:
       rke2.controlplane.cluster.x-k8s.io/aggregate-to-manager: "true"
-rules: []
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole

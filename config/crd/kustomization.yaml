@@ -8,6 +8,10 @@ resources:
 - bases/controlplane.cluster.x-k8s.io_rke2controlplanetemplates.yaml
 - bases/controlplane.cluster.x-k8s.io_rke2restores.yaml
 - bases/controlplane.cluster.x-k8s.io_rke2snapshots.yaml
+# Deleting a definition deletes its objects, and with them the servers of all clusters. Flux and Argo CD must never do that.
+commonAnnotations:
+  argocd.argoproj.io/sync-options: Prune=false,Delete=false
+  kustomize.toolkit.fluxcd.io/prune: disabled
 patches:
 - path: conversion.yaml
   target:

@@ -50,19 +50,24 @@ spec:
           valueFrom:
             resourceFieldRef:
               resource: limits.memory
+              # Without a divisor the API server stores "0", which Argo CD reports as a difference.
+              divisor: "1"
         # With these three variables, Cluster API's ClusterCache detects the cluster that the
         # manager runs in, and connects to that cluster internally.
         - name: POD_NAMESPACE
           valueFrom:
             fieldRef:
+              apiVersion: v1
               fieldPath: metadata.namespace
         - name: POD_NAME
           valueFrom:
             fieldRef:
+              apiVersion: v1
               fieldPath: metadata.name
         - name: POD_UID
           valueFrom:
             fieldRef:
+              apiVersion: v1
               fieldPath: metadata.uid
         ports:
         - name: webhook

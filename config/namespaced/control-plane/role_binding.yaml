@@ -5,6 +5,7 @@ metadata:
   name: rke2-control-plane-manager-of-clusters
   namespace: default
   labels:
+    app.kubernetes.io/part-of: drover
     cluster.x-k8s.io/provider: control-plane-rke2
 roleRef:
   apiGroup: rbac.authorization.k8s.io
