@@ -85,8 +85,7 @@ func OtherSources() []Field {
 	return []Field{
 		{
 			Path: "Secret <cluster>-token", Roles: everyNode, Keys: []string{"token"}, Tests: []string{"TestRoles"},
-			Note: "joining nodes receive the token with the hash of the server CA; workers receive the token only in clusters that another " +
-				"provider created",
+			Note: "joining nodes receive the token with the hash of the server CA; workers receive the token only in adopted clusters",
 		},
 		{
 			Path: "Secret <cluster>-token-agent", Roles: everyNode, Keys: []string{"agent-token", "token"},
