@@ -6,16 +6,15 @@ import (
 	"github.com/drover-project/drover/internal/sim/environment"
 )
 
-// Run is a row of the README's table: one or more explorations of one control
-// plane.
+// Run is a row of the table in docs/explored.md: one or more explorations of one
+// control plane.
 type Run struct {
 	// Name is the control plane, Failures the faults in words.
 	Name, Failures string
 	Explorations   []Options
 }
 
-// Runs returns the explorations of `make explore`, which take about 40 minutes
-// on two cores.
+// Runs returns the explorations of `make explore`.
 func Runs() []Run {
 	var out []Run
 	for _, r := range []struct {
