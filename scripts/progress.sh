@@ -15,7 +15,8 @@ child=$!
 exec 3>&-
 trap 'kill $child 2>/dev/null; wait $child; exit 130' INT TERM
 (
-	while sleep 20; do
+	# A sleep that outlives this script must not hold the pipe of a caller open.
+	while sleep 20 >/dev/null 2>&1; do
 		echo "    ... $what: $(($(date +%s) - begin)) s"
 	done
 ) &

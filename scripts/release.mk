@@ -1,26 +1,59 @@
-# Included by the Makefile.
+# Included by the Makefile. docs/release.md explains the variables.
 
-##@ Releasing
+##@ Installing and releasing
 
 # Versions of Drover begin with 1.0: clusterctl compares them with those of the provider it replaces (metadata.yaml).
 VERSION ?= v1.0.0
 DIST ?= $(CURDIR)/dist
-IMAGE := ghcr.io/drover-project/drover
-# The time that everything in the image has: that of the last commit.
-SOURCE_DATE_EPOCH ?= $(shell git log -1 --format=%ct)
+# The plugin is built for all of these, the image for those of Linux.
+PLATFORMS ?= linux/amd64,linux/arm64,darwin/amd64,darwin/arm64,windows/amd64
+RELEASE_FLAGS ?= -trimpath
+
+# The scripts read their settings from the environment, so that no shell interprets them.
+RELEASE_TARGETS := push install release manifests image
+$(RELEASE_TARGETS): export VERSION := $(value VERSION)
+$(RELEASE_TARGETS): export DIST := $(DIST)
+$(RELEASE_TARGETS): export PLATFORMS := $(PLATFORMS)
+$(RELEASE_TARGETS): export RELEASE_FLAGS := $(RELEASE_FLAGS)
+ifneq ($(origin IMAGE),undefined)
+override IMAGE := $(value IMAGE)
+export IMAGE
+endif
+# The laboratory knows the manager by this name.
+repository: override IMAGE := ghcr.io/drover-project/drover
+
+.PHONY: push
+push: $(BIN)/release ## Build the image and push it to your registry: IMAGE=registry.example.com/team/drover
+	@scripts/release.sh push
+
+.PHONY: install
+install: $(BIN)/release $(BIN)/kustomize ## Install both providers with IMAGE into the current context of kubectl
+	@scripts/release.sh install
 
 .PHONY: release
-release: manifests image ## Make everything of a release: manifests, templates and the container image (VERSION, DIST)
-	@echo "$(VERSION) in $(DIST):" && cd $(DIST) && find release image -maxdepth 1 -mindepth 1 | sort
+release: $(BIN)/release $(BIN)/kustomize $(BIN)/cyclonedx-gomod ## Make everything of a release: manifests, image, plugin, SBOMs and checksums (VERSION, DIST)
+	@scripts/release.sh release
 
 .PHONY: manifests
-manifests: $(BIN)/kustomize ## Make what clusterctl reads: components of both providers, metadata and cluster templates
-	@$(PROGRESS) "laying out the manifests of $(VERSION)" scripts/release.sh $(VERSION) $(DIST)
+manifests: $(BIN)/release $(BIN)/kustomize ## Make the manifests for clusterctl and for kubectl, and the cluster templates (IMAGE, VERSION)
+	@scripts/release.sh manifests
 
 .PHONY: image
-image: ## Make the container image for amd64 and arm64, as an OCI layout
-	@$(PROGRESS) "building the image $(IMAGE):$(VERSION) (some minutes the first time)" \
-		go -C tools run ./image --source $(CURDIR) --out $(DIST)/image --name $(IMAGE):$(VERSION) --epoch $(SOURCE_DATE_EPOCH)
+image: $(BIN)/release ## Make the container image for amd64 and arm64, as an OCI layout
+	@scripts/release.sh image
+
+$(BIN)/release: tools/go.mod tools/go.sum $(wildcard tools/release/*.go)
+	@$(PROGRESS) "building bin/release" go -C tools build -o $@ ./release
+	@touch $@
 
 $(BIN)/kustomize: tools/go.mod tools/go.sum
 	@$(PROGRESS) "building bin/kustomize" go -C tools build -o $@ sigs.k8s.io/kustomize/kustomize/v5
+
+# An SBOM contains the hash of this program, so the program must not depend on the folder.
+$(BIN)/cyclonedx-gomod: tools/sbom/go.mod tools/sbom/go.sum
+	@$(PROGRESS) "building bin/cyclonedx-gomod" \
+		go -C tools/sbom build $(RELEASE_FLAGS) -o $@ github.com/CycloneDX/cyclonedx-gomod/cmd/cyclonedx-gomod
+
+$(BIN)/registry: $(wildcard tools/registry/*)
+	@$(PROGRESS) "building bin/registry: a registry for tests" go -C tools/registry build -o $@ .
+	@touch $@

@@ -1,31 +1,191 @@
 #!/usr/bin/env bash
-# Lays out a release: release.sh VERSION FOLDER. The manifests and templates go to FOLDER/release. Everything depends on
-# the source alone, and twice the same source gives twice the same bytes.
+# Usage: scripts/release.sh manifests|image|push|install|release
+# Run by the make targets of these names, with the settings of docs/release.md in the environment. The same source gives
+# the same bytes. macOS has bash 3.2.
 set -euo pipefail
-version=$1
-mkdir -p "$2"
-out=$(cd "$2" && pwd)
 cd "$(dirname "$0")/.."
 root=$PWD
-image=ghcr.io/drover-project/drover
+command=$1
+tool=$root/bin/release
 
-if [[ ! $version =~ ^v[0-9]+\.[0-9]+\.[0-9]+(-[0-9A-Za-z.-]+)?$ ]]; then
-	echo "VERSION $version is not a version: it has to look like v1.2.3 or v1.2.3-rc.1" >&2
+fail() {
+	printf '%s\n' "$@" >&2
 	exit 1
-fi
+}
 
-rm -rf "$out/release" && mkdir -p "$out/release"
+check_settings() {
+	if [[ -z ${IMAGE+set} && ($command == push || $command == install) ]]; then
+		fail "IMAGE is not set. Name a repository in your registry: make $command IMAGE=registry.example.com/team/drover"
+	fi
+	name=$("$tool" name "${IMAGE-ghcr.io/drover-project/drover}" "$VERSION")
+	[[ -n $DIST ]] || fail "DIST is empty. Name a folder for the output."
+	[[ ${PULL_SECRET-} =~ ^([a-z0-9]([a-z0-9.-]*[a-z0-9])?)?$ ]] || fail "PULL_SECRET is not the name of a Secret."
+	local switch
+	for switch in INSECURE_REGISTRY OVERWRITE; do
+		[[ ${!switch-} =~ ^(true|false|)$ ]] || fail "$switch must be true or false."
+	done
+}
+
+check_build_settings() {
+	[[ $name != *@* ]] || fail "IMAGE has a digest, but the digest of a new image is not known yet. Remove @${name#*@}."
+	local known platform
+	known=$(go tool dist list)
+	read -ra platforms <<<"${PLATFORMS//,/ }"
+	[[ " ${PLATFORMS//,/ }" == *" linux/"* ]] || fail "PLATFORMS has no platform for the image. Add one such as linux/amd64."
+	for platform in "${platforms[@]}"; do
+		grep -qxFe "$platform" <<<"$known" || fail "PLATFORMS has the unknown platform $platform. Write OS/ARCH, such as linux/amd64."
+	done
+	read -ra platforms <<<"$(printf '%s\n' "${platforms[@]}" | LC_ALL=C sort -u | tr '\n' ' ')"
+
+	commit='' epoch=0
+	# An archive of the source has no history.
+	if [[ -e .git ]]; then
+		commit=$(git rev-parse HEAD)
+		git diff --quiet HEAD || commit+=-dirty
+		epoch=$(git log -1 --no-show-signature --format=%ct)
+	fi
+	epoch=${SOURCE_DATE_EPOCH:-$epoch}
+	[[ $epoch =~ ^[0-9]+$ ]] || fail "SOURCE_DATE_EPOCH is not a number of seconds."
+}
+
+# components FOLDER writes the components of both providers, and drover.yaml.
+components() {
+	local provider
+	for provider in bootstrap control-plane; do
+		# The image is set on top of the tree, which itself stays as it is.
+		mkdir "$work/$provider"
+		(
+			cd "$work/$provider"
+			"$root/bin/kustomize" create --resources "../../config/$provider"
+			"$root/bin/kustomize" edit set image "ghcr.io/drover-project/drover=$name"
+			if [[ -n ${PULL_SECRET-} ]]; then
+				"$root/bin/kustomize" edit add patch --kind Deployment \
+					--patch '[{"op": "add", "path": "/spec/template/spec/imagePullSecrets", "value": [{"name": "'"$PULL_SECRET"'"}]}]'
+			fi
+			"$root/bin/kustomize" build .
+		) >"$1/$provider-components.yaml"
+	done
+	{ cat "$1/bootstrap-components.yaml" && echo --- && cat "$1/control-plane-components.yaml"; } | "$tool" defaults >"$1/drover.yaml"
+}
+
+# manifests fills $work/release.
+manifests() {
+	mkdir "$work/release"
+	components "$work/release"
+	install -m 644 metadata.yaml templates/*.yaml "$work/release/"
+}
+
+# publish replaces the last release in DIST. A build that fails or is cancelled earlier leaves that release as it is.
+publish() {
+	local provider folder
+	for provider in bootstrap control-plane; do
+		folder=$DIST/repository/$provider-rke2/$VERSION
+		rm -rf "$folder" && mkdir -p "$folder"
+		install -m 644 "$work/release/$provider-components.yaml" metadata.yaml templates/*.yaml "$folder/"
+	done
+	rm -rf "$DIST/release" && mv "$work/release" "$DIST/release"
+	echo "$VERSION with the image $name is in $DIST/release, and for clusterctl in $DIST/repository."
+}
+
+# compile COMMAND PLATFORM FILE builds a static program that does not depend on this computer, with LICENSE beside it.
+compile() {
+	local stamp=github.com/drover-project/drover/internal/buildinfo
+	# shellcheck disable=SC2086 # several flags, or none
+	CGO_ENABLED=0 GOOS=${2%/*} GOARCH=${2#*/} GOFLAGS='' GOWORK='' scripts/progress.sh "building $1 for $2 (some minutes the first time)" \
+		go build $RELEASE_FLAGS -buildvcs=false -ldflags="-s -w -buildid= -X $stamp.version=$VERSION -X $stamp.commit=$commit" -o "$3" "./cmd/$1"
+	install -m 644 LICENSE "$(dirname "$3")/"
+}
+
+image() {
+	local platform
+	for platform in "${platforms[@]}"; do
+		[[ $platform != linux/* ]] || compile drover "$platform" "$work/drover/${platform/\//_}/manager"
+	done
+	"$tool" image "$name" "$VERSION" "$epoch" "$work/image" "$work"/drover/*
+	mkdir -p "$DIST" && rm -rf "$DIST/image" && cp -R "$work/image" "$DIST/image"
+}
+
+# archive FOLDER FILE packs a folder. Unlike tar and zip, git writes both formats, and has the same flags on every system.
+archive() (
+	unset "${!GIT_@}"
+	export GIT_CONFIG_GLOBAL=/dev/null GIT_CONFIG_NOSYSTEM=1 GIT_AUTHOR_DATE="@$epoch +0000" GIT_COMMITTER_DATE="@$epoch +0000" TZ=UTC
+	cd "$1"
+	git init --quiet
+	git -c core.compression=0 add --force .
+	git -c user.name=Drover -c user.email= commit --quiet --message "$VERSION"
+	git -c tar.umask=022 archive --output "$2" HEAD
+)
+
+plugin() {
+	local platform folder program file archives=()
+	for platform in "${platforms[@]}"; do
+		folder=$work/kubectl-drover/${platform/\//_}
+		file=$work/release/kubectl-drover_${VERSION}_${platform/\//_}
+		if [[ $platform == windows/* ]]; then
+			program=$folder/kubectl-drover.exe archives+=("$file.zip")
+		else
+			program=$folder/kubectl-drover archives+=("$file.tar.gz")
+		fi
+		compile kubectl-drover "$platform" "$program"
+		archive "$folder" "${archives[${#archives[@]} - 1]}"
+		sbom "$program" "$file"
+	done
+	"$tool" krew "$VERSION" "${archives[@]}" >"$work/release/krew-drover.yaml"
+}
+
+# sbom PROGRAM NAME lists the modules that the linker has put into a program.
+sbom() {
+	bin/cyclonedx-gomod bin -json -std -noserial -notimestamp -version "$VERSION" -output "$2.cdx.json" "$1"
+}
+
+release() {
+	manifests
+	image
+	local folder sum=(sha256sum)
+	for folder in "$work"/drover/*; do
+		sbom "$folder/manager" "$work/release/drover_${VERSION}_${folder##*/}"
+	done
+	plugin
+	command -v sha256sum >/dev/null || sum=(shasum -a 256)
+	(cd "$work/release" && export LC_ALL=C && "${sum[@]}" -- *) >"$work/checksums.txt"
+	mv "$work/checksums.txt" "$work/release/"
+	publish
+}
+
+# `make push` notes each name with its digest here, and `make install` installs the last digest of a name. With the
+# tag alone, a second push would change nothing in the Deployments.
+pushed=$DIST/pushed.txt
+
+push() {
+	"$tool" access "$name"
+	image
+	scripts/progress.sh "pushing $name" "$tool" push "$name" "$work/image" | tee "$work/pushed"
+	grep -F "$name@" "$work/pushed" >>"$pushed"
+}
+
+install_providers() {
+	local digest=
+	[[ ! -f $pushed ]] || digest=$(awk -F@ -v name="$name" '$1 == name {digest = $2} END {print digest}' "$pushed")
+	if [[ -n $digest ]]; then
+		name+=@$digest
+		echo "The image is that of the last \`make push\`: $name"
+	elif [[ $name != *@* ]]; then
+		echo "$name was not pushed from this folder. A node that has an image with this tag keeps that image."
+	fi
+	components "$work"
+	scripts/install.sh "$work/drover.yaml"
+}
+
+check_settings
+[[ $command == manifests || $command == install ]] || check_build_settings
 work=$(mktemp -d "$root/.release-XXXXXX")
 trap 'rm -rf "$work"' EXIT
-
-# The image of the version is set on top of the tree, which itself stays as it is.
-kustomize=$root/bin/kustomize
-for provider in bootstrap control-plane; do
-	mkdir "$work/$provider"
-	cd "$work/$provider"
-	"$kustomize" create --resources "../../config/$provider"
-	"$kustomize" edit set image "$image:$version"
-	"$kustomize" build . >"$out/release/$provider-components.yaml"
-	cd "$root"
-done
-install -m 644 metadata.yaml templates/*.yaml "$out/release/"
+case $command in
+manifests)
+	manifests
+	publish
+	;;
+install) install_providers ;;
+image | push | release) "$command" ;;
+*) fail "unknown command $command" ;;
+esac
