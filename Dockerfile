@@ -2,15 +2,19 @@
 # without one.
 FROM --platform=$BUILDPLATFORM docker.io/library/golang:1.26 AS build
 WORKDIR /src
-COPY go.mod go.sum ./
+COPY go.mod go.sum go.work ./
 COPY api/go.mod api/go.sum api/
 RUN go mod download
 COPY api api
 COPY cmd cmd
 COPY internal internal
 ARG TARGETOS TARGETARCH
+# What `drover version` prints: --build-arg VERSION=v1.0.0 --build-arg COMMIT="$(git rev-parse HEAD)".
+ARG VERSION COMMIT
 RUN CGO_ENABLED=0 GOOS=$TARGETOS GOARCH=$TARGETARCH \
-    go build -trimpath -buildvcs=false -ldflags="-s -w -buildid=" -o /out/manager ./cmd/drover
+    go build -trimpath -buildvcs=false -o /out/manager -ldflags="-s -w -buildid= \
+    -X github.com/drover-project/drover/internal/buildinfo.version=$VERSION \
+    -X github.com/drover-project/drover/internal/buildinfo.commit=$COMMIT" ./cmd/drover
 
 # Nothing but the program: no shell, no package manager, no files to write to. The program contains the public
 # certificate authorities.

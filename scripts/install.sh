@@ -35,7 +35,10 @@ else
 fi
 [[ -z $other ]] || refuse "CAPRKE2 is installed in context $context. To replace CAPRKE2, follow docs/migrate-from-caprke2.md."
 
-if [[ -n ${PULL_SECRET-} ]]; then
+if [[ -z ${PULL_SECRET+set} ]]; then
+	secret=$(kube get deployments --all-namespaces -l "$providers" -o 'jsonpath={.items[*].spec.template.spec.imagePullSecrets[*].name}')
+	[[ -z $secret ]] || refuse "Drover pulls its image with Secret ${secret%% *}. Set PULL_SECRET=${secret%% *} to keep the Secret, or PULL_SECRET= to pull without one."
+elif [[ -n $PULL_SECRET ]]; then
 	steps=()
 	for namespace in rke2-bootstrap-system rke2-control-plane-system; do
 		found=$(kube get namespace "$namespace" --ignore-not-found -o name)

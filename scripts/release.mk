@@ -31,7 +31,7 @@ install: $(BIN)/release $(BIN)/kustomize ## Install both providers with IMAGE in
 	@scripts/release.sh install
 
 .PHONY: release
-release: $(BIN)/release $(BIN)/kustomize $(BIN)/cyclonedx-gomod ## Make everything of a release: manifests, image, plugin, SBOMs and checksums (VERSION, DIST)
+release: $(BIN)/release $(BIN)/kustomize ## Make everything of a release: manifests, image, plugin, SBOMs and checksums (VERSION, DIST)
 	@scripts/release.sh release
 
 .PHONY: manifests
@@ -44,16 +44,12 @@ image: $(BIN)/release ## Make the container image for amd64 and arm64, as an OCI
 
 $(BIN)/release: tools/go.mod tools/go.sum $(wildcard tools/release/*.go)
 	@$(PROGRESS) "building bin/release" go -C tools build -o $@ ./release
-	@touch $@
 
 $(BIN)/kustomize: tools/go.mod tools/go.sum
 	@$(PROGRESS) "building bin/kustomize" go -C tools build -o $@ sigs.k8s.io/kustomize/kustomize/v5
 
-# An SBOM contains the hash of this program, so the program must not depend on the folder.
-$(BIN)/cyclonedx-gomod: tools/sbom/go.mod tools/sbom/go.sum
-	@$(PROGRESS) "building bin/cyclonedx-gomod" \
-		go -C tools/sbom build $(RELEASE_FLAGS) -o $@ github.com/CycloneDX/cyclonedx-gomod/cmd/cyclonedx-gomod
-
 $(BIN)/registry: $(wildcard tools/registry/*)
 	@$(PROGRESS) "building bin/registry: a registry for tests" go -C tools/registry build -o $@ .
-	@touch $@
+
+# Several packages of tests use these programs at the same time.
+unit: $(BIN)/release $(BIN)/kustomize $(BIN)/registry

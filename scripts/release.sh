@@ -80,10 +80,12 @@ publish() {
 	local provider folder
 	for provider in bootstrap control-plane; do
 		folder=$DIST/repository/$provider-rke2/$VERSION
-		rm -rf "$folder" && mkdir -p "$folder"
+		rm -rf "$folder"
+		mkdir -p "$folder"
 		install -m 644 "$work/release/$provider-components.yaml" metadata.yaml templates/*.yaml "$folder/"
 	done
-	rm -rf "$DIST/release" && mv "$work/release" "$DIST/release"
+	rm -rf "$DIST/release"
+	mv "$work/release" "$DIST/release"
 	echo "$VERSION with the image $name is in $DIST/release, and for clusterctl in $DIST/repository."
 }
 
@@ -102,7 +104,11 @@ image() {
 		[[ $platform != linux/* ]] || compile drover "$platform" "$work/drover/${platform/\//_}/manager"
 	done
 	"$tool" image "$name" "$VERSION" "$epoch" "$work/image" "$work"/drover/*
-	mkdir -p "$DIST" && rm -rf "$DIST/image" && cp -R "$work/image" "$DIST/image"
+}
+
+publish_image() {
+	rm -rf "$DIST/image"
+	cp -R "$work/image" "$DIST/image"
 }
 
 # archive FOLDER FILE packs a folder. Unlike tar and zip, git writes both formats, and has the same flags on every system.
@@ -135,11 +141,15 @@ plugin() {
 
 # sbom PROGRAM NAME lists the modules that the linker has put into a program.
 sbom() {
-	bin/cyclonedx-gomod bin -json -std -noserial -notimestamp -version "$VERSION" -output "$2.cdx.json" "$1"
+	"$work/cyclonedx-gomod" bin -json -std -noserial -notimestamp -version "$VERSION" -output "$2.cdx.json" "$1"
 }
 
 release() {
 	manifests
+	# An SBOM contains the hash of this program, so the program is built like those of the release.
+	# shellcheck disable=SC2086 # several flags, or none
+	scripts/progress.sh "building cyclonedx-gomod" go -C tools/sbom build $RELEASE_FLAGS -ldflags='-s -w -buildid=' \
+		-o "$work/cyclonedx-gomod" github.com/CycloneDX/cyclonedx-gomod/cmd/cyclonedx-gomod
 	image
 	local folder sum=(sha256sum)
 	for folder in "$work"/drover/*; do
@@ -149,6 +159,7 @@ release() {
 	command -v sha256sum >/dev/null || sum=(shasum -a 256)
 	(cd "$work/release" && export LC_ALL=C && "${sum[@]}" -- *) >"$work/checksums.txt"
 	mv "$work/checksums.txt" "$work/release/"
+	publish_image
 	publish
 }
 
@@ -178,6 +189,7 @@ install_providers() {
 
 check_settings
 [[ $command == manifests || $command == install ]] || check_build_settings
+[[ $command == install ]] || mkdir -p -- "$DIST"
 work=$(mktemp -d "$root/.release-XXXXXX")
 trap 'rm -rf "$work"' EXIT
 case $command in
@@ -186,6 +198,11 @@ manifests)
 	publish
 	;;
 install) install_providers ;;
-image | push | release) "$command" ;;
+image)
+	image
+	publish_image
+	echo "The image $name is in $DIST/image."
+	;;
+push | release) "$command" ;;
 *) fail "unknown command $command" ;;
 esac
