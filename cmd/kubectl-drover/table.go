@@ -17,8 +17,13 @@ const (
 	tableEnd   = "<!-- explored: end -->\n"
 )
 
-// runSet makes the explorations of the README.
+// runSet makes the explorations of docs/explored.md.
 func (s *simulation) runSet(ctx context.Context, out, progress io.Writer) error {
+	if s.write != "" { // fail now, and not after an hour
+		if _, _, err := aroundTable(s.write); err != nil {
+			return err
+		}
+	}
 	var rows []string
 	var broken []string
 	for _, run := range explorer.Runs() {
@@ -78,14 +83,23 @@ func row(run explorer.Run, r *explorer.Result) string {
 
 // writeTable replaces the table between the marks of a file.
 func writeTable(path, table string) error {
+	before, after, err := aroundTable(path)
+	if err != nil {
+		return err
+	}
+	return os.WriteFile(path, []byte(before+tableBegin+"\n"+table+"\n"+tableEnd+after), 0o644)
+}
+
+// aroundTable returns the text of a file before and after the marks.
+func aroundTable(path string) (before, after string, err error) {
 	content, err := os.ReadFile(path)
 	if err != nil {
-		return fmt.Errorf("failed to write the table: %w", err)
+		return "", "", fmt.Errorf("failed to write the table: %w", err)
 	}
 	before, rest, ok := strings.Cut(string(content), tableBegin)
 	_, after, ok2 := strings.Cut(rest, tableEnd)
 	if !ok || !ok2 {
-		return fmt.Errorf("failed to write the table: %s does not have the marks %q and %q", path, strings.TrimSpace(tableBegin), strings.TrimSpace(tableEnd))
+		return "", "", fmt.Errorf("failed to write the table: %s does not have the marks %q and %q", path, strings.TrimSpace(tableBegin), strings.TrimSpace(tableEnd))
 	}
-	return os.WriteFile(path, []byte(before+tableBegin+"\n"+table+"\n"+tableEnd+after), 0o644)
+	return before, after, nil
 }
