@@ -18,6 +18,10 @@ func SetupWithManager(mgr ctrl.Manager, crossNamespace bool) error {
 	err := serve.Register(mgr, serve.Kind[*bootstrapv1.RKE2Config]{
 		Empty:   func() *bootstrapv1.RKE2Config { return &bootstrapv1.RKE2Config{} },
 		Default: func(c *bootstrapv1.RKE2Config) { Default(&c.Spec) },
+		Keep: func(stored, object *bootstrapv1.RKE2Config) finding.List {
+			KeepUserData(&stored.Spec, &object.Spec)
+			return finding.List{}
+		},
 		Validate: func(stored, object *bootstrapv1.RKE2Config) finding.List {
 			return Config(stored, object, crossNamespace)
 		},
@@ -28,6 +32,11 @@ func SetupWithManager(mgr ctrl.Manager, crossNamespace bool) error {
 	return serve.Register(mgr, serve.Kind[*bootstrapv1.RKE2ConfigTemplate]{
 		Empty:   func() *bootstrapv1.RKE2ConfigTemplate { return &bootstrapv1.RKE2ConfigTemplate{} },
 		Default: func(t *bootstrapv1.RKE2ConfigTemplate) { Default(&t.Spec.Template.Spec) },
+		Keep: func(stored, object *bootstrapv1.RKE2ConfigTemplate) finding.List {
+			KeepUserData(&stored.Spec.Template.Spec, &object.Spec.Template.Spec)
+			return finding.List{}
+		},
+		Same: sameTemplate,
 		Validate: func(stored, object *bootstrapv1.RKE2ConfigTemplate) finding.List {
 			return Template(stored, object, crossNamespace)
 		},

@@ -7,6 +7,8 @@ import (
 
 	controlplanev1beta1 "github.com/drover-project/drover/api/controlplane/v1beta1"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/admission/bootstrap"
+	"github.com/drover-project/drover/internal/admission/finding"
 	"github.com/drover-project/drover/internal/admission/serve"
 )
 
@@ -18,11 +20,15 @@ import (
 // +kubebuilder:webhook:verbs=create;update,path=/mutate-controlplane-cluster-x-k8s-io-v1beta1-rke2controlplane,mutating=true,failurePolicy=fail,matchPolicy=Exact,groups=controlplane.cluster.x-k8s.io,resources=rke2controlplanes,versions=v1beta1,name=clean.rke2controlplane.controlplane.cluster.x-k8s.io,sideEffects=None,admissionReviewVersions=v1
 // +kubebuilder:webhook:verbs=create;update,path=/mutate-controlplane-cluster-x-k8s-io-v1beta1-rke2controlplanetemplate,mutating=true,failurePolicy=fail,matchPolicy=Exact,groups=controlplane.cluster.x-k8s.io,resources=rke2controlplanetemplates,versions=v1beta1,name=clean.rke2controlplanetemplate.controlplane.cluster.x-k8s.io,sideEffects=None,admissionReviewVersions=v1
 
-// SetupUnsetWithManager registers the webhooks that only remove unset fields.
+// SetupUnsetWithManager registers the webhooks that remove unset fields and set no defaults.
 func SetupUnsetWithManager(mgr ctrl.Manager) error {
 	return errors.Join(
 		serve.Register(mgr, serve.Kind[*controlplanev1beta1.RKE2ControlPlane]{
 			Empty: func() *controlplanev1beta1.RKE2ControlPlane { return &controlplanev1beta1.RKE2ControlPlane{} }, Converted: true,
+			// Only the webhook of the request's version can give up the ownership of a formatted value.
+			Keep: func(stored, object *controlplanev1beta1.RKE2ControlPlane) finding.List {
+				return bootstrap.FormatUserData(&stored.Spec.RKE2ConfigSpec, &object.Spec.RKE2ConfigSpec)
+			},
 		}),
 		serve.Register(mgr, serve.Kind[*controlplanev1beta1.RKE2ControlPlaneTemplate]{
 			Empty: func() *controlplanev1beta1.RKE2ControlPlaneTemplate {
@@ -33,10 +39,11 @@ func SetupUnsetWithManager(mgr ctrl.Manager) error {
 			Empty: func() *controlplanev1.RKE2Snapshot { return &controlplanev1.RKE2Snapshot{} },
 			// A manifest with an empty file may be applied again after Drover has set the file.
 			Unowned: []string{"file"},
-			Keep: func(stored, object *controlplanev1.RKE2Snapshot) {
+			Keep: func(stored, object *controlplanev1.RKE2Snapshot) finding.List {
 				if object.Spec.File == "" {
 					object.Spec.File = stored.Spec.File
 				}
+				return finding.List{}
 			},
 		}),
 		serve.Register(mgr, serve.Kind[*controlplanev1.RKE2Restore]{

@@ -5,6 +5,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/admission/bootstrap"
 	"github.com/drover-project/drover/internal/admission/finding"
 	"github.com/drover-project/drover/internal/admission/serve"
 )
@@ -20,6 +21,9 @@ func SetupWithManager(mgr ctrl.Manager, crossNamespace bool) error {
 	err := serve.Register(mgr, serve.Kind[*controlplanev1.RKE2ControlPlane]{
 		Empty:   func() *controlplanev1.RKE2ControlPlane { return &controlplanev1.RKE2ControlPlane{} },
 		Default: func(cp *controlplanev1.RKE2ControlPlane) { Default(&cp.Spec) },
+		Keep: func(stored, object *controlplanev1.RKE2ControlPlane) finding.List {
+			return bootstrap.FormatUserData(&stored.Spec.RKE2ConfigSpec, &object.Spec.RKE2ConfigSpec)
+		},
 		Validate: func(stored, object *controlplanev1.RKE2ControlPlane) finding.List {
 			return ValidateWithRestore(mgr.GetAPIReader(), stored, object, crossNamespace)
 		},
@@ -35,6 +39,10 @@ func SetupWithManager(mgr ctrl.Manager, crossNamespace bool) error {
 	return serve.Register(mgr, serve.Kind[*controlplanev1.RKE2ControlPlaneTemplate]{
 		Empty:   func() *controlplanev1.RKE2ControlPlaneTemplate { return &controlplanev1.RKE2ControlPlaneTemplate{} },
 		Default: func(t *controlplanev1.RKE2ControlPlaneTemplate) { DefaultTemplate(&t.Spec.Template.Spec) },
+		Keep: func(stored, object *controlplanev1.RKE2ControlPlaneTemplate) finding.List {
+			bootstrap.KeepUserData(&stored.Spec.Template.Spec.RKE2ConfigSpec, &object.Spec.Template.Spec.RKE2ConfigSpec)
+			return finding.List{}
+		},
 		Validate: func(stored, object *controlplanev1.RKE2ControlPlaneTemplate) finding.List {
 			return ValidateTemplate(stored, object, crossNamespace)
 		},

@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 
@@ -12,9 +13,11 @@ import (
 	admissionv1 "k8s.io/api/admission/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/utils/ptr"
+	"sigs.k8s.io/cluster-api/util/topology"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
+	"github.com/drover-project/drover/internal/admission/finding"
 	"github.com/drover-project/drover/internal/input/unset"
 )
 
@@ -27,39 +30,34 @@ type defaulter[T client.Object] struct {
 	empty   func() T
 	// The other fields are those of Kind.
 	set       func(T)
-	keep      func(stored, object T)
+	keep      func(stored, object T) finding.List
+	same      func(stored, object T) bool
 	unowned   []string
 	converted bool
 }
 
 // Handle returns a patch that removes unset fields and adds the defaults.
 func (d *defaulter[T]) Handle(_ context.Context, req admission.Request) admission.Response {
-	object, stored := d.empty(), d.empty()
-	raw, err := unset.Drop(req.Object.Raw, object)
-	if err == nil {
-		err = d.decoder.DecodeRaw(runtime.RawExtension{Raw: raw}, object)
-	}
-	if err == nil && d.keep != nil && len(req.OldObject.Raw) > 0 {
-		err = d.decoder.DecodeRaw(req.OldObject, stored)
-	}
-	kept := raw
-	if err == nil && d.converted {
-		kept, err = json.Marshal(object)
-	}
-	if err == nil {
-		raw, err = disown(raw, req.Object.Raw, kept, d.unowned)
-	}
+	raw, object, stored, err := d.read(req)
 	if err != nil {
 		return admission.Errored(http.StatusBadRequest, err)
 	}
+	var found finding.List
 	defaulted, err := addDefaults(raw, object, func() {
 		if d.keep != nil {
-			d.keep(stored, object)
+			found = d.keep(stored, object)
 		}
 		if d.set != nil && object.GetDeletionTimestamp().IsZero() {
 			d.set(object)
 		}
 	})
+	kept := defaulted
+	if err == nil && d.converted {
+		kept, err = json.Marshal(object)
+	}
+	if err == nil {
+		defaulted, err = disown(defaulted, req.Object.Raw, kept, d.unowned)
+	}
 	if err != nil {
 		return admission.Errored(http.StatusInternalServerError, fmt.Errorf("failed to set defaults: %w", err))
 	}
@@ -72,7 +70,43 @@ func (d *defaulter[T]) Handle(_ context.Context, req admission.Request) admissio
 		// API server continue with the converted object, and not with the object of the request.
 		response.PatchType, response.Patch = ptr.To(admissionv1.PatchTypeJSONPatch), []byte(patchWithoutEffect)
 	}
+	if !topology.IsDryRunRequest(req, object) {
+		response.Warnings = found.Warnings
+	}
 	return response
+}
+
+// read returns the object of a request without unset fields, and the stored object, which is empty for a new object.
+func (d *defaulter[T]) read(req admission.Request) (raw []byte, object, stored T, err error) {
+	raw, object, err = d.decode(req.Object.Raw)
+	if err != nil || len(req.OldObject.Raw) == 0 || d.keep == nil && d.same == nil {
+		return raw, object, d.empty(), err
+	}
+	storedRaw, stored, err := d.decode(req.OldObject.Raw)
+	if err != nil || d.same == nil || !topology.IsDryRunRequest(req, object) || !d.same(stored, object) {
+		return raw, object, stored, err
+	}
+	var requested, old map[string]json.RawMessage
+	if err := errors.Join(json.Unmarshal(raw, &requested), json.Unmarshal(storedRaw, &old)); err != nil {
+		return nil, object, stored, err
+	}
+	if requested["spec"] = old["spec"]; old["spec"] == nil {
+		delete(requested, "spec")
+	}
+	if raw, err = json.Marshal(requested); err == nil {
+		raw, object, err = d.decode(raw)
+	}
+	return raw, object, stored, err
+}
+
+// decode returns an object without its unset fields, as JSON and as a value.
+func (d *defaulter[T]) decode(raw []byte) ([]byte, T, error) {
+	object := d.empty()
+	raw, err := unset.Drop(raw, object)
+	if err == nil {
+		err = d.decoder.DecodeRaw(runtime.RawExtension{Raw: raw}, object)
+	}
+	return raw, object, err
 }
 
 const patchWithoutEffect = `[{"op":"copy","from":"/kind","path":"/kind"}]`

@@ -20,9 +20,12 @@ type Kind[T client.Object] struct {
 	// Default sets defaults. Default is not called for objects that are being
 	// deleted, and may be nil.
 	Default func(T)
-	// Keep copies values that an update must not remove from the stored object, which
-	// is empty for a new object. Keep may be nil.
-	Keep func(stored, object T)
+	// Keep makes the changes that depend on the stored object, which is empty for a new
+	// object, and returns warnings. Keep may be nil.
+	Keep func(stored, object T) finding.List
+	// Same reports whether two specs differ only in their notation. A dry run of the topology
+	// controller then returns the stored spec, because any difference rotates a template. Same may be nil.
+	Same func(stored, object T) bool
 	// Unowned are fields of the spec that Drover sets, and that must not conflict with a manifest.
 	Unowned []string
 	// Converted is true for a version that is not stored. The conversion omits empty values.
@@ -42,7 +45,7 @@ func Register[T client.Object](mgr ctrl.Manager, kind Kind[T]) error {
 	server := mgr.GetWebhookServer()
 	server.Register(Path("mutate", gvk), &admission.Webhook{Handler: &defaulter[T]{
 		decoder: admission.NewDecoder(mgr.GetScheme()), empty: kind.Empty, set: kind.Default, keep: kind.Keep,
-		unowned: kind.Unowned, converted: kind.Converted,
+		same: kind.Same, unowned: kind.Unowned, converted: kind.Converted,
 	}})
 	if kind.Validate == nil {
 		return nil
