@@ -28,6 +28,9 @@ func disown(raw, requested, stored []byte, unowned []string) ([]byte, error) {
 		delete(spec, name)
 	}
 	entries, _ := member(object["metadata"], "f:managedFields").([]any)
+	if len(entries) == 0 {
+		return raw, nil
+	}
 	for _, item := range entries {
 		entry, _ := item.(map[string]any)
 		if entry["operation"] == string(metav1.ManagedFieldsOperationUpdate) && entry["apiVersion"] == object["apiVersion"] {

@@ -16,10 +16,15 @@ import (
 // with the webhooks in place.
 func storeUnchecked(t *testing.T, object *unstructured.Unstructured) {
 	t.Helper()
+	object.SetNamespace(space(t, map[string]string{unchecked: ""}))
+	NewWithT(t).Expect(kube.Create(t.Context(), object)).To(Succeed())
+	startChecking(t, object.GetNamespace())
+}
+
+// startChecking puts the webhooks in place for an unchecked namespace.
+func startChecking(t *testing.T, namespace string) {
+	t.Helper()
 	g := NewWithT(t)
-	namespace := space(t, map[string]string{unchecked: ""})
-	object.SetNamespace(namespace)
-	g.Expect(kube.Create(t.Context(), object)).To(Succeed())
 	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespace}}
 	g.Expect(kube.Patch(t.Context(), ns, client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"labels":{"`+unchecked+`":null}}}`)))).To(Succeed())
 	// The API server sees the label go with a delay.
