@@ -52,6 +52,11 @@ func (r *Renderer) input(ctx context.Context, t *Target, controlPlane *controlpl
 	}
 	if in.Role == render.JoiningServer && in.Server.ExternalDatastoreSecret != nil && !join.hasServer() {
 		in.Role, t.DataOutlived = render.FirstServer, true
+		if encryption := in.Server.SecretsEncryption; encryption != nil {
+			// RKE2 reads the encryption configuration from the datastore, and does not start if a newer file differs in
+			// one byte. CAPRKE2 names the key differently, and the key may have been rotated.
+			encryption.EncryptionKeySecret = nil
+		}
 	}
 	if err = r.restore(ctx, t, &in); err != nil {
 		return in, err
