@@ -27,8 +27,7 @@ type File struct {
 	// +optional
 	Permissions string `json:"permissions,omitempty"`
 
-	// encoding is the encoding of content. If not set, content is plain text. With format ignition, only base64 is
-	// supported.
+	// encoding is the encoding of content. If not set, content is plain text.
 	// +optional
 	Encoding Encoding `json:"encoding,omitempty"`
 

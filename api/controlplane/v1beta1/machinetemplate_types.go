@@ -20,12 +20,12 @@ type RKE2ControlPlaneMachineTemplate struct {
 	InfrastructureRef corev1.ObjectReference `json:"infrastructureRef,omitempty,omitzero"`
 
 	// nodeDrainTimeout is the timeout for draining the node, for example "2m". After the timeout, the deletion of the
-	// Machine continues even if pods remain. If not set or 0, there is no timeout. Fractions of a second are rounded
-	// up.
+	// Machine continues even if pods remain. Defaults to 2m. 0 means that there is no timeout. Fractions of a second
+	// are rounded up.
 	// +optional
 	NodeDrainTimeout *metav1.Duration `json:"nodeDrainTimeout,omitempty"`
 
-	// nodeVolumeDetachTimeout is the timeout for detaching the node's volumes. If not set or 0, there is no timeout.
+	// nodeVolumeDetachTimeout is the timeout for detaching the node's volumes. Defaults to 5m. 0 means that there is no timeout.
 	// Fractions of a second are rounded up.
 	// +optional
 	NodeVolumeDetachTimeout *metav1.Duration `json:"nodeVolumeDetachTimeout,omitempty"`

@@ -17,7 +17,7 @@ const (
 	MachineEtcdMemberHealthyCondition = "EtcdMemberHealthy"
 	// MachineUpToDateCondition reports whether the Machine matches the control plane's spec.
 	MachineUpToDateCondition = clusterv1.MachineUpToDateCondition
-	// MachineAgentHealthyCondition summarizes the pods of a server. Adopted Machines can have the condition.
+	// MachineAgentHealthyCondition reports whether the server's Node is ready.
 	MachineAgentHealthyCondition = "AgentHealthy"
 	// MachineNodeMetadataUpToDateCondition reports whether the Node has the desired annotations.
 	MachineNodeMetadataUpToDateCondition = "NodeMetadataUpToDate"

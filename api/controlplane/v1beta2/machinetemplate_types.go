@@ -53,13 +53,13 @@ type RKE2ControlPlaneMachineTemplateSpec struct {
 // +kubebuilder:validation:MinProperties=1
 type RKE2ControlPlaneMachineTemplateDeletionSpec struct {
 	// nodeDrainTimeoutSeconds is the timeout for draining the node, in seconds. After the timeout, the deletion of the
-	// Machine continues even if pods remain. If not set or 0, there is no timeout.
+	// Machine continues even if pods remain. Defaults to 120. 0 means that there is no timeout.
 	// +optional
 	// +kubebuilder:validation:Minimum=0
 	NodeDrainTimeoutSeconds *int32 `json:"nodeDrainTimeoutSeconds,omitempty"`
 
-	// nodeVolumeDetachTimeoutSeconds is the timeout for detaching the node's volumes, in seconds. If not set or 0,
-	// there is no timeout.
+	// nodeVolumeDetachTimeoutSeconds is the timeout for detaching the node's volumes, in seconds. Defaults to 300.
+	// 0 means that there is no timeout.
 	// +optional
 	// +kubebuilder:validation:Minimum=0
 	NodeVolumeDetachTimeoutSeconds *int32 `json:"nodeVolumeDetachTimeoutSeconds,omitempty"`
