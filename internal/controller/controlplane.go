@@ -63,12 +63,13 @@ func addControlPlane(ctx context.Context, mgr ctrl.Manager, o Options) error {
 	if err != nil {
 		return err
 	}
+	keeper := &upkeep.Upkeep{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Nodes: clusters, Servers: connector, Authorities: connector, Now: time.Now, CrossNamespaceReferences: o.Webhooks.CrossNamespaceReferences}
 	r := &controlplane.Reconciler{
 		Client:      mgr.GetClient(),
 		Live:        mgr.GetAPIReader(),
 		Observer:    observe.New(observing),
 		Actor:       act.New(act.Options{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Connector: connector, Recorder: recorder}),
-		Keeper:      &upkeep.Upkeep{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Nodes: clusters, Servers: connector, Authorities: connector, Now: time.Now, CrossNamespaceReferences: o.Webhooks.CrossNamespaceReferences},
+		Keeper:      keeper,
 		Clusters:    clusters,
 		Rest:        connector.Rest,
 		SetAtRest:   watched.SetAtRest,
@@ -80,7 +81,7 @@ func addControlPlane(ctx context.Context, mgr ctrl.Manager, o Options) error {
 		DetailInterval: 10 * time.Second,
 		SyncPeriod:     o.ControlPlaneSyncPeriod,
 	}
-	watched.Connections, watched.Changed = clusters, r.WorkloadChanged
+	watched.Connections, watched.Changed, keeper.NodesChanged = clusters, r.WorkloadChanged, r.WorkloadChanged
 	return r.SetupWithManager(mgr, clusters, controller.Options{MaxConcurrentReconciles: o.Concurrency})
 }
 

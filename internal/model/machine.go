@@ -176,6 +176,9 @@ type Node struct {
 	// has seen that request.
 	RemovalRequested    bool          `json:"removalRequested,omitzero"`
 	RemovalRequestedFor time.Duration `json:"removalRequestedForNanoseconds,omitzero"`
+	// AnnotationsOutdated is true while the Node lacks an annotation of the spec.
+	// AnnotationsOutdated is for conditions only.
+	AnnotationsOutdated bool `json:"annotationsOutdated,omitzero"`
 }
 
 // JoinTime is how long a server may take to join, counted from when Drover first

@@ -29,6 +29,13 @@ func Components(cp *controlplanev1.RKE2ControlPlane) []string {
 
 func nodeFacts(s *scope.Scope, w workloadView, out *model.Machine) {
 	out.Node = nodeFact(w, out.NodeName)
+	if out.Node.Value.Exists {
+		for key, value := range s.ControlPlane.Spec.AgentConfig.NodeAnnotations {
+			if current, found := w.nodes[out.NodeName].Annotations[key]; !found || current != value {
+				out.Node.Value.AnnotationsOutdated = true
+			}
+		}
+	}
 	out.Components = map[string]model.Fact[bool]{}
 	for _, name := range Components(s.ControlPlane) {
 		out.Components[name] = componentFact(w, out, name)

@@ -24,7 +24,10 @@ var podConditions = []struct{ component, kind string }{
 // OwnedMachineConditions returns the condition types that a Report sets on a
 // Machine.
 func OwnedMachineConditions() []string {
-	out := []string{controlplanev1.MachineUpToDateCondition, controlplanev1.MachineEtcdMemberHealthyCondition}
+	out := []string{
+		controlplanev1.MachineUpToDateCondition, controlplanev1.MachineEtcdMemberHealthyCondition,
+		controlplanev1.MachineAgentHealthyCondition, controlplanev1.MachineNodeMetadataUpToDateCondition,
+	}
 	for _, p := range podConditions {
 		out = append(out, p.kind)
 	}
@@ -46,6 +49,7 @@ func (r reporter) machineConditions(m *clusterv1.Machine) []metav1.Condition {
 		const kind = controlplanev1.MachineEtcdMemberHealthyCondition
 		out = append(out, r.fromWorkload(m, seen, kind, func() metav1.Condition { return r.member(seen) }))
 	}
+	out = append(out, r.caprke2Conditions(m, seen)...)
 	if c, ok := r.ownerRemediated(m, seen); ok {
 		out = append(out, c)
 	}

@@ -33,9 +33,16 @@ func (u *Upkeep) nodes(ctx context.Context, s *scope.Scope) error {
 			nodes = append(nodes, ref.Name)
 		}
 	}
-	return each(nodes, "Node", func(name string) error {
-		return annotateNode(ctx, c, name, wanted)
+	changed := false
+	err = each(nodes, "Node", func(name string) error {
+		annotated, err := annotateNode(ctx, c, name, wanted)
+		changed = changed || annotated
+		return err
 	})
+	if changed && u.NodesChanged != nil {
+		u.NodesChanged(ctx, s.ClusterKey())
+	}
+	return err
 }
 
 // connected returns a client of the workload cluster. Without a connection, both
@@ -51,19 +58,19 @@ func (u *Upkeep) connected(ctx context.Context, s *scope.Scope) (client.Client, 
 	return c, nil
 }
 
-func annotateNode(ctx context.Context, c client.Client, name string, wanted map[string]string) error {
+func annotateNode(ctx context.Context, c client.Client, name string, wanted map[string]string) (changed bool, err error) {
 	ctx, cancel := workload.ForCalls(ctx, 2)
 	defer cancel()
 	node := &corev1.Node{}
-	err := c.Get(ctx, client.ObjectKey{Name: name}, node)
+	err = c.Get(ctx, client.ObjectKey{Name: name}, node)
 	if apierrors.IsNotFound(err) {
-		return nil
+		return false, nil
 	}
 	if err != nil {
-		return fmt.Errorf("failed to read: %w", err)
+		return false, fmt.Errorf("failed to read: %w", err)
 	}
 	if includes(node.Annotations, wanted) {
-		return nil
+		return false, nil
 	}
 	updated := node.DeepCopy()
 	if updated.Annotations == nil {
@@ -71,7 +78,7 @@ func annotateNode(ctx context.Context, c client.Client, name string, wanted map[
 	}
 	maps.Copy(updated.Annotations, wanted)
 	if err := c.Patch(ctx, updated, client.MergeFrom(node)); err != nil {
-		return fmt.Errorf("failed to annotate: %w", err)
+		return false, fmt.Errorf("failed to annotate: %w", err)
 	}
-	return nil
+	return true, nil
 }

@@ -39,8 +39,15 @@ func TestNodeAnnotations(t *testing.T) {
 		Machines:     collections.FromMachines(machine("m-1", "server"), machine("m-2", ""), machine("m-3", "gone")),
 	}
 	s.ControlPlane.Spec.AgentConfig.NodeAnnotations = map[string]string{"a": "new", "b": ""}
-	if err := (&Upkeep{Nodes: oneCluster{workload}}).nodes(t.Context(), s); err != nil {
-		t.Fatal(err)
+	var changed []string
+	u := &Upkeep{Nodes: oneCluster{workload}, NodesChanged: func(_ context.Context, cluster client.ObjectKey) { changed = append(changed, cluster.Name) }}
+	for range 2 {
+		if err := u.nodes(t.Context(), s); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if diff := cmp.Diff([]string{"demo"}, changed); diff != "" {
+		t.Errorf("reported changes:\n%s", diff)
 	}
 	for name, want := range map[string]map[string]string{
 		"server": {"own": "kept", "a": "new", "b": ""},

@@ -48,6 +48,9 @@ type Upkeep struct {
 	// Authorities provides etcd's certificate authorities from the servers. Nil
 	// disables the corresponding step.
 	Authorities Authorities
+	// NodesChanged is called after Nodes of a cluster were annotated, which no watch
+	// reports. NodesChanged may be nil.
+	NodesChanged func(ctx context.Context, cluster client.ObjectKey)
 	// Now is the clock.
 	Now func() time.Time
 

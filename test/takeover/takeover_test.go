@@ -117,8 +117,8 @@ func (in *adopted) statusIsRebuilt() {
 	for _, m := range in.machines() {
 		in.Expect(conditions.IsTrue(&m, clusterv1.MachineUpToDateCondition)).To(BeTrue(), m.Name)
 		in.Expect(conditions.IsTrue(&m, controlplanev1.MachineAPIServerPodHealthyCondition)).To(BeTrue(), m.Name)
-		for _, former := range []string{controlplanev1.MachineAgentHealthyCondition, controlplanev1.MachineNodeMetadataUpToDateCondition} {
-			in.Expect(conditions.Has(&m, former)).To(BeFalse(), "%s of %s, which nobody keeps up to date any more", former, m.Name)
+		for _, kind := range []string{controlplanev1.MachineAgentHealthyCondition, controlplanev1.MachineNodeMetadataUpToDateCondition} {
+			in.Expect(conditions.IsTrue(&m, kind)).To(BeTrue(), "%s of %s, on which a readiness gate may depend", kind, m.Name)
 		}
 	}
 	config := &bootstrapv1.RKE2Config{}

@@ -3,7 +3,6 @@ package controlplane
 import (
 	"context"
 	"fmt"
-	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -12,7 +11,6 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	kerrors "k8s.io/apimachinery/pkg/util/errors"
-	"k8s.io/client-go/util/retry"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/cluster-api/util/conditions"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -92,10 +90,6 @@ func withoutDetails(status controlplanev1.RKE2ControlPlaneStatus) controlplanev1
 // apply removes conditions that it does not contain. Unlike a patch of the list of
 // conditions, an apply has no conflicts with other controllers.
 func (r *Reconciler) publishMachine(ctx context.Context, m *clusterv1.Machine, wanted []metav1.Condition) error {
-	m, err := r.withoutFormer(ctx, m)
-	if err != nil {
-		return ignoreNotFound(err)
-	}
 	updated := m.DeepCopy()
 	for _, c := range wanted {
 		conditions.Set(updated, c)
@@ -116,40 +110,13 @@ func (r *Reconciler) publishMachine(ctx context.Context, m *clusterv1.Machine, w
 	u.SetNamespace(m.Namespace)
 	u.SetName(m.Name)
 	u.SetUID(m.UID)
-	err = r.Client.Status().Apply(ctx, client.ApplyConfigurationFromUnstructured(u), client.FieldOwner(controlplanev1.FieldManager), client.ForceOwnership)
+	err := r.Client.Status().Apply(ctx, client.ApplyConfigurationFromUnstructured(u), client.FieldOwner(controlplanev1.FieldManager), client.ForceOwnership)
 	if err != nil {
 		return ignoreNotFound(err)
 	}
 	updated.SetResourceVersion(u.GetResourceVersion())
 	return written.Await(ctx, r.Client, updated)
 }
-
-// withoutFormer removes the conditions of another provider, which happens once for
-// an adopted Machine, and returns the Machine. Only a patch of the whole list can
-// remove them, so that conflicts with other controllers are possible.
-func (r *Reconciler) withoutFormer(ctx context.Context, m *clusterv1.Machine) (*clusterv1.Machine, error) {
-	if !slices.ContainsFunc(formerConditions, func(kind string) bool { return conditions.Has(m, kind) }) {
-		return m, nil
-	}
-	var updated *clusterv1.Machine
-	err := retry.RetryOnConflict(retry.DefaultBackoff, func() error {
-		latest := &clusterv1.Machine{}
-		if err := r.Live.Get(ctx, client.ObjectKeyFromObject(m), latest); err != nil {
-			return err
-		}
-		updated = latest.DeepCopy()
-		for _, kind := range formerConditions {
-			conditions.Delete(updated, kind)
-		}
-		return r.Client.Status().Patch(ctx, updated, client.MergeFromWithOptions(latest, client.MergeFromWithOptimisticLock{}))
-	})
-	return updated, err
-}
-
-// formerConditions are Machine conditions of another provider. Drover removes
-// them from adopted Machines, because no controller updates them and a
-// MachineHealthCheck may depend on them.
-var formerConditions = []string{controlplanev1.MachineAgentHealthyCondition, controlplanev1.MachineNodeMetadataUpToDateCondition}
 
 // reportWaits reports long waits in events, in the log and in metrics. The events
 // have the type Warning if an operator has to act.

@@ -1,0 +1,44 @@
+package report
+
+import (
+	"testing"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+
+	"github.com/drover-project/drover/internal/model"
+)
+
+func TestConditionsOfTheNode(t *testing.T) {
+	for name, c := range map[string]struct {
+		node            model.Fact[model.Node]
+		agent, metadata metav1.ConditionStatus
+	}{
+		"ready":               {model.Known(model.Node{Exists: true, Ready: model.ConditionTrue}, now), isTrue, isTrue},
+		"not ready":           {model.Known(model.Node{Exists: true, Ready: model.ConditionFalse}, now), isFalse, isTrue},
+		"no report":           {model.Known(model.Node{Exists: true, Ready: model.ConditionUnknown}, now), isUnknown, isTrue},
+		"without annotations": {model.Known(model.Node{Exists: true, Ready: model.ConditionTrue, AnnotationsOutdated: true}, now), isTrue, isFalse},
+		"deleted":             {model.Known(model.Node{}, now), isFalse, isUnknown},
+		"not read":            {model.Unknown[model.Node]("no connection", now), isUnknown, isUnknown},
+	} {
+		in := healthy(3)
+		in.Snapshot.Machines[0].Node = c.node
+		conditions := Make(in).MachineConditions["cp-a"]
+		if !is(conditions, "AgentHealthy", c.agent) || !is(conditions, "NodeMetadataUpToDate", c.metadata) {
+			t.Errorf("%s: %+v", name, conditions)
+		}
+	}
+}
+
+func TestGateOnTheMemberOpensWithAnExternalDatastore(t *testing.T) {
+	in := healthy(2)
+	in.Snapshot.ControlPlane.Datastore = model.External
+	in.Machines[0].Spec.ReadinessGates = []clusterv1.MachineReadinessGate{{ConditionType: "EtcdMemberHealthy"}}
+	conditions := Make(in).MachineConditions
+	if !is(conditions["cp-a"], "EtcdMemberHealthy", isTrue) {
+		t.Errorf("with the gate: %+v", conditions["cp-a"])
+	}
+	if c, found := find(conditions["cp-b"], "EtcdMemberHealthy"); found {
+		t.Errorf("without the gate: %+v", c)
+	}
+}
