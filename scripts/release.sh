@@ -29,6 +29,7 @@ check_settings() {
 check_build_settings() {
 	[[ $name != *@* ]] || fail "IMAGE has a digest, but the digest of a new image is not known yet. Remove @${name#*@}."
 	local known platform
+	: "${PLATFORMS=}"
 	known=$(go tool dist list)
 	read -ra platforms <<<"${PLATFORMS//,/ }"
 	[[ " ${PLATFORMS//,/ }" == *" linux/"* ]] || fail "PLATFORMS has no platform for the image. Add one such as linux/amd64."

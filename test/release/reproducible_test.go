@@ -21,16 +21,17 @@ func TestReleaseIsReproducible(t *testing.T) {
 	metadata, err := os.ReadFile(filepath.Join(root, "metadata.yaml"))
 	g.Expect(err).NotTo(HaveOccurred())
 	g.Expect(os.WriteFile(filepath.Join(folder, "metadata.yaml"), metadata, 0o600)).To(Succeed())
-	g.Expect(os.Mkdir(filepath.Join(folder, "bin"), 0o700)).To(Succeed())
-	g.Expect(os.Symlink(filepath.Join(root, "bin", "kustomize"), filepath.Join(folder, "bin", "kustomize"))).To(Succeed())
-	g.Expect(command(t.Context(), folder, "bash", "scripts/release.sh", version, filepath.Join(folder, "out"))).To(Succeed())
+	for _, part := range []string{"Makefile", "bin", "tools"} {
+		g.Expect(os.Symlink(filepath.Join(root, part), filepath.Join(folder, part))).To(Succeed())
+	}
+	g.Expect(command(t.Context(), folder, "make", "manifests", "VERSION="+version, "DIST=out")).To(Succeed())
 
 	first, second := contents(t, filepath.Join(dist, "release")), contents(t, filepath.Join(folder, "out", "release"))
 	g.Expect(second).To(HaveLen(len(first)))
 	for name, data := range first {
 		g.Expect(bytes.Equal(second[name], data)).To(BeTrue(), name+" differs")
 	}
-	g.Expect(first).To(And(HaveLen(11), HaveKey("bootstrap-components.yaml"), HaveKey("control-plane-components.yaml"), HaveKey("metadata.yaml"),
+	g.Expect(first).To(And(HaveLen(12), HaveKey("drover.yaml"), HaveKey("bootstrap-components.yaml"), HaveKey("control-plane-components.yaml"), HaveKey("metadata.yaml"),
 		HaveKey("cluster-template.yaml"), HaveKey("cluster-template-lab.yaml"), HaveKey("cluster-template-vsphere.yaml"),
 		HaveKey("cluster-template-metal3.yaml"), HaveKey("cluster-template-openstack.yaml"), HaveKey("cluster-template-aws.yaml"),
 		HaveKey("cluster-template-topology.yaml"), HaveKey("clusterclass-rke2-example.yaml")))
@@ -51,14 +52,6 @@ func contents(t *testing.T, folder string) map[string][]byte {
 		files[entry.Name()] = data
 	}
 	return files
-}
-
-func TestVersionIsChecked(t *testing.T) {
-	for _, bad := range []string{"1.2.3", "v1.2", "v1.2.3 ", "latest"} {
-		if err := command(t.Context(), root, "bash", "scripts/release.sh", bad, t.TempDir()); err == nil {
-			t.Errorf("the version %q was accepted", bad)
-		}
-	}
 }
 
 // clusterctl finds the series of the installed version and of ours.

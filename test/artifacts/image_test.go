@@ -1,4 +1,4 @@
-package release
+package artifacts
 
 import (
 	"archive/tar"
@@ -62,32 +62,17 @@ func (l ociLayout) read(t *testing.T, digest string, into any) []byte {
 	return data
 }
 
-// buildImage builds the image of a small program as that of the manager is
-// built: compiling the manager itself for two platforms takes minutes.
-func buildImage(t *testing.T, source string) ociLayout {
+// buildImage builds the image of a small program for the default platforms, in a new folder.
+func buildImage(t *testing.T) ociLayout {
 	t.Helper()
-	for name, content := range map[string]string{
-		"go.mod":  "module example.com/program\n\ngo 1.26\n",
-		"main.go": "package main\n\nfunc main() { print(\"hello\") }\n",
-		"LICENSE": "the license\n",
-	} {
-		if err := os.WriteFile(filepath.Join(source, name), []byte(content), 0o600); err != nil {
-			t.Fatal(err)
-		}
-	}
-	out := filepath.Join(t.TempDir(), "image")
-	err := command(t.Context(), filepath.Join(root, "tools"), "go", "run", "./image", "--source", source, "--package", ".",
-		"--out", out, "--name", "ghcr.io/drover-project/drover:"+version, "--epoch", "1700000000")
-	if err != nil {
-		t.Fatal(err)
-	}
-	return ociLayout(out)
+	r := smallTree(t)
+	r.make(t, "image", "SOURCE_DATE_EPOCH=1700000000")
+	return ociLayout(filepath.Join(r.dist, "image"))
 }
 
 func TestImage(t *testing.T) {
-	t.Parallel()
 	g := NewWithT(t)
-	l := buildImage(t, t.TempDir())
+	l := buildImage(t)
 	top := index{}
 	data, err := os.ReadFile(filepath.Join(string(l), "index.json"))
 	g.Expect(err).NotTo(HaveOccurred())
@@ -108,7 +93,7 @@ func TestImage(t *testing.T) {
 	}
 	g.Expect(programs).To(BeEmpty(), "platforms are missing")
 
-	again := buildImage(t, t.TempDir())
+	again := buildImage(t)
 	second, err := os.ReadFile(filepath.Join(string(again), "index.json"))
 	g.Expect(err).NotTo(HaveOccurred())
 	g.Expect(string(second)).To(Equal(string(data)), "a second build, in another folder, has another digest")
@@ -136,7 +121,7 @@ func (l ociLayout) checkImage(t *testing.T, d descriptor, machine string) {
 	g.Expect(program.mode).To(Equal(int64(0o555)))
 	g.Expect(program.data[:4]).To(Equal([]byte("\x7fELF")))
 	g.Expect(string(program.data[18:20])).To(Equal(machine))
-	g.Expect(bytes.Contains(program.data, []byte(root))).To(BeFalse(), "the program knows the folder it was built in")
+	g.Expect(bytes.Contains(program.data, []byte(t.Name()))).To(BeFalse(), "the program knows the folder it was built in")
 }
 
 type packed struct {
@@ -174,7 +159,7 @@ func unpack(t *testing.T, layer []byte) map[string]packed {
 // compiler, on top of nothing.
 func TestDockerfile(t *testing.T) {
 	g := NewWithT(t)
-	data, err := os.ReadFile(filepath.Join(root, "Dockerfile"))
+	data, err := os.ReadFile(filepath.Join(clone(t).folder, "Dockerfile"))
 	g.Expect(err).NotTo(HaveOccurred())
 	_, last, found := strings.Cut(string(data), "\nFROM scratch\n")
 	g.Expect(found).To(BeTrue())
@@ -184,5 +169,10 @@ func TestDockerfile(t *testing.T) {
 	}
 	g.Expect(steps).To(Equal([]string{"COPY LICENSE /LICENSE", "COPY --from=build /out/manager /manager", "WORKDIR /",
 		"USER 65532:65532", `ENTRYPOINT ["/manager"]`}))
-	g.Expect(string(data)).To(ContainSubstring(`-trimpath -buildvcs=false -ldflags="-s -w -buildid="`))
+	const stamp = "-X github.com/drover-project/drover/internal/buildinfo"
+	g.Expect(strings.ReplaceAll(string(data), "\\\n    ", "")).To(ContainSubstring(
+		`-trimpath -buildvcs=false -o /out/manager -ldflags="-s -w -buildid= ` + stamp + ".version=$VERSION " + stamp + `.commit=$COMMIT"`))
+	// Without go.work, the build would download a published version of the folder api.
+	g.Expect(string(data)).To(MatchRegexp(`(?m)^COPY .* go\.work `))
+	g.Expect(strings.Fields(read(t, clone(t).folder, ".dockerignore"))).To(ContainElement("!go.work"))
 }
