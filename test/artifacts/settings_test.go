@@ -17,7 +17,7 @@ var digest = "@sha256:" + strings.Repeat("0f", 32)
 
 func images(manifest string) []string {
 	var found []string
-	for _, match := range regexp.MustCompile(`(?m)^ +image: (\S+)$`).FindAllStringSubmatch(manifest, -1) {
+	for _, match := range regexp.MustCompile(`(?m)^ +image: '?(\S+?)'?$`).FindAllStringSubmatch(manifest, -1) {
 		found = append(found, match[1])
 	}
 	return found
