@@ -70,7 +70,7 @@ func run(ctx context.Context, args []string) error {
 	if s.decisionTrace == "" {
 		return manage(ctx, s, options)
 	}
-	decisions, err := openTrace(s.decisionTrace)
+	decisions, err := openTrace(s.decisionTrace, s.traceMaxSize)
 	if err != nil {
 		return err
 	}

@@ -44,6 +44,7 @@ type settings struct {
 	webhooks      controller.Webhooks
 	skipMigration []string
 	decisionTrace string
+	traceMaxSize  traceSize
 	scratchDir    string
 	cloudRole     []string
 	dataLimits    map[string]int
@@ -102,6 +103,9 @@ func (s *settings) addTo(f *pflag.FlagSet) {
 		"Control planes without s3CredentialSecret for which the manager uses its own cloud role, as patterns NAMESPACE or NAMESPACE/ENDPOINT/BUCKET, in which * matches any text. An empty value or none forbids the role.")
 	f.StringVar(&s.decisionTrace, "decision-trace", "",
 		"File to which every decision about a control plane is appended as a line of JSON: observation, decision and result. If empty, no decisions are recorded.")
+	s.traceMaxSize = defaultTraceSize
+	f.Var(&s.traceMaxSize, "decision-trace-max-size",
+		"Maximum size of the file of --decision-trace (e.g. 500Mi). A full file is renamed to FILE.1 and replaces that file, so the trace needs twice this size. 0 disables the limit.")
 
 	for name, why := range withoutEffect {
 		f.String(name, "", "Accepted for compatibility, has no effect: "+why+".")

@@ -24,7 +24,7 @@ func decided(second int, rule string) trace.Record {
 func TestTraceFileIsAppendedTo(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "decisions.ndjson")
 	for run, rules := range [][]string{{"a", "b", "b", "b"}, {"b"}} {
-		file, err := openTrace(path)
+		file, err := openTrace(path, defaultTraceSize)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -79,7 +79,7 @@ func tearLine(t *testing.T, path string) {
 }
 
 func TestTraceThatCannotBeOpened(t *testing.T) {
-	_, err := openTrace(filepath.Join(t.TempDir(), "missing", "decisions.ndjson"))
+	_, err := openTrace(filepath.Join(t.TempDir(), "missing", "decisions.ndjson"), defaultTraceSize)
 	if err == nil || !strings.Contains(err.Error(), "--decision-trace") || !strings.Contains(err.Error(), "missing/decisions.ndjson") {
 		t.Errorf("got %v", err)
 	}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -24,7 +25,11 @@ func replayCommand() *cobra.Command {
 
 The manager writes the file with --decision-trace (docs/decision-trace.md). This version's planner repeats each decision, and
 the model of "kubectl drover simulate" must be able to make each change between two observations. Otherwise the model lacks
-something that really happens, and the exit code is 2.`,
+something that really happens, and the exit code is 2.
+
+Traces of every earlier release can be read, also mixed in one file. Where another release decided otherwise than this
+planner, both decisions are shown, and the check continues with the recorded one. A line that can't be read is reported and
+skipped. Unless a killed manager left that line, the exit code is then 1.`,
 		Example: "  kubectl drover replay drover-decisions.ndjson",
 		Args:    cobra.ExactArgs(1),
 		RunE:    func(cmd *cobra.Command, args []string) error { return r.run(args[0], cmd.OutOrStdout()) },
@@ -44,8 +49,16 @@ type followed struct {
 	name    string
 	replay  *replay.Replay
 	records int
-	ended   string
+	// begun is true while the outcome of the last action is missing.
+	begun bool
+	// differences are the decisions of other releases that today's planner would not make.
+	differences []string
+	ended       string
+	gap         bool
 }
+
+// mostSkipped is the number of unreadable lines that are shown.
+const mostSkipped = 10
 
 func (r *replaying) run(path string, out io.Writer) error {
 	file, err := os.Open(path)
@@ -59,76 +72,110 @@ func (r *replaying) run(path string, out io.Writer) error {
 	}
 	planes := map[string]*followed{}
 	var order []*followed
-	gaps := 0
 	records := trace.NewReader(file)
-	for {
-		record, err := records.Next()
-		if errors.Is(err, io.EOF) {
-			break
-		}
-		if errors.Is(err, trace.ErrIncomplete) {
-			_, _ = fmt.Fprintf(out, "line %d is incomplete and skipped, as after a killed manager\n", records.Line())
-			continue
-		}
-		if err != nil {
-			return fmt.Errorf("failed to replay %s: %w", path, err)
-		}
+	unread := readRecords(records, out, func(record trace.Record) {
 		plane := planes[record.UID]
+		if plane == nil && record.Outcome {
+			return // the beginning of the file was cut off
+		}
 		if plane == nil {
 			plane = &followed{name: record.ControlPlane, replay: replay.New(budget)}
 			planes[record.UID] = plane
 			order = append(order, plane)
 		}
 		if plane.ended != "" {
-			continue
+			return
 		}
-		if !record.Outcome {
-			plane.records++
+		if err := plane.next(record, records); err != nil {
+			plane.ended, plane.gap = fmt.Sprintf("line %d: %v", records.Line(), err), replay.IsGap(err)
 		}
-		if err := plane.next(record); err != nil {
-			plane.ended = fmt.Sprintf("line %d: %v", records.Line(), err)
-			if replay.IsGap(err) {
-				gaps++
-			}
-		}
+	})
+	err = summary(out, order)
+	if unread != nil {
+		// A missing record can look like a gap in the model.
+		return fmt.Errorf("failed to replay %s: %w", path, unread)
 	}
-	return summary(out, order, gaps)
+	return err
 }
 
-func (f *followed) next(r trace.Record) error {
-	state := r.Result.State
+// readRecords calls use with each record that can be read. The error names the first line
+// that is neither a record nor the incomplete line of a killed manager.
+func readRecords(records *trace.Reader, out io.Writer, use func(trace.Record)) error {
+	var first error
+	for skipped := 0; ; {
+		record, err := records.Next()
+		switch {
+		case err == nil:
+			use(record)
+		case errors.Is(err, io.EOF) && skipped > 0:
+			return fmt.Errorf("%s skipped, first %w", explain.Plural(skipped, "line"), first)
+		case errors.Is(err, io.EOF):
+			return nil
+		case errors.Is(err, trace.ErrIncomplete):
+			_, _ = fmt.Fprintf(out, "line %d is incomplete and skipped, as after a killed manager\n", records.Line())
+		case errors.As(err, &trace.LineError{}):
+			first = cmp.Or(first, err)
+			if skipped++; skipped <= mostSkipped {
+				_, _ = fmt.Fprintf(out, "skipped %v\n", err)
+			}
+		default:
+			return err
+		}
+	}
+}
+
+// next follows the record that the Reader has returned last.
+func (f *followed) next(r trace.Record, from *trace.Reader) error {
+	state, begun := r.Result.State, f.begun
+	f.begun = state == trace.Begun
 	mayDone, mayNot := state == trace.Done || state == trace.Failed || state == trace.Begun, state != trace.Done
 	if r.Outcome {
-		f.replay.Outcome(mayDone, mayNot)
+		if begun {
+			f.replay.Outcome(mayDone, mayNot)
+		}
 		return nil
 	}
-	return f.replay.Next(r.Snapshot, r.Decision, mayDone, mayNot)
+	f.records++
+	if !from.OtherRelease() {
+		return f.replay.Next(r.Snapshot, r.Decision, mayDone, mayNot)
+	}
+	if difference := replay.Difference(r.Snapshot, r.Decision); difference != "" {
+		if unused := from.Unused(); len(unused) > 0 {
+			difference += "\n    the record also says: " + strings.Join(unused, "; ")
+		}
+		f.differences = append(f.differences, fmt.Sprintf("line %d (version %d): %s", from.Line(), from.Version(), difference))
+	}
+	return f.replay.NextAsRecorded(r.Snapshot, r.Decision, mayDone, mayNot)
 }
 
-func summary(out io.Writer, planes []*followed, gaps int) error {
-	slices.SortFunc(planes, func(a, b *followed) int { return strings.Compare(a.name, b.name) })
-	unseen := 0
+func summary(out io.Writer, planes []*followed) error {
+	slices.SortStableFunc(planes, func(a, b *followed) int { return strings.Compare(a.name, b.name) })
+	unseen, gap := 0, false
 	for _, p := range planes {
 		records, match := explain.Plural(p.records, "record"), "match"
 		if p.records == 1 {
 			match = "matches"
 		}
-		if p.ended == "" && p.replay.Followed() == 0 {
+		gap = gap || p.gap
+		switch {
+		case p.ended != "":
+			_, _ = fmt.Fprintf(out, "%s: %s, then %s\n", p.name, records, p.ended)
+		case p.replay.Followed() == 0:
 			unseen++
 			_, _ = fmt.Fprintf(out, "%s: %s, none with a member list\n", p.name, records)
-			continue
-		}
-		if p.ended == "" {
+		default:
 			_, _ = fmt.Fprintf(out, "%s: %s %s the model\n", p.name, records, match)
-			continue
 		}
-		_, _ = fmt.Fprintf(out, "%s: %s, then %s\n", p.name, records, p.ended)
+		if len(p.differences) > 0 {
+			_, _ = fmt.Fprintf(out, "  On %s of another release, today's planner would decide otherwise:\n  %s\n",
+				explain.Plural(len(p.differences), "record"), strings.Join(p.differences, "\n  "))
+		}
 	}
 	if len(planes) == 0 {
 		_, _ = fmt.Fprintln(out, "the trace has no records")
 	}
 	switch {
-	case gaps > 0:
+	case gap:
 		return errViolation
 	case unseen > 0:
 		return fmt.Errorf("%d of %s could not be checked", unseen, explain.Plural(len(planes), "control plane"))

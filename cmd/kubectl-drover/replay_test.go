@@ -84,12 +84,12 @@ func TestReplayPassesOverHalfALine(t *testing.T) {
 	first, rest, _ := strings.Cut(string(text), "\n")
 	for name, c := range map[string]struct{ line, want string }{
 		"half":      {first[:len(first)/2], "line 2 is incomplete and skipped, as after a killed manager\ndemo/cp: 2 records match the model\n"},
-		"something": {"}" + first, ""},
+		"something": {"}" + first, "skipped line 2: invalid JSON object: invalid character '}' looking for beginning of value\ndemo/cp: 2 records match the model\n"},
 	} {
 		if err := os.WriteFile(path, []byte(first+"\n"+c.line+"\n"+rest), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if out, err := callReplay(t, path); out != c.want || (err == nil) != (c.want != "") {
+		if out, err := callReplay(t, path); out != c.want || (err == nil) != (name == "half") {
 			t.Errorf("%s: %v\n%s", name, err, out)
 		}
 	}

@@ -12,6 +12,11 @@ import (
 // action, with the state Begun, and one with the outcome.
 const Version = 4
 
+// Revision identifies the planner that made the decisions. Increase it for a release
+// whose planner decides otherwise on the same observation. A replay must repeat only
+// the decisions of its own revision. Records without a revision are older.
+const Revision = 1
+
 // Record is one decision about a control plane, with the observation before it
 // and the result.
 type Record struct {
@@ -68,7 +73,8 @@ const (
 
 // line is a record with its version.
 type line struct {
-	V int `json:"v"`
+	V        int `json:"v"`
+	Revision int `json:"revision,omitzero"`
 	Record
 }
 

@@ -211,7 +211,7 @@ func TestReaderNamesTheLine(t *testing.T) {
 	for name, test := range map[string]struct{ line, want string }{
 		"a torn line":         {good[:len(good)/2], "line 3: incomplete JSON object"},
 		"two on a line":       {good + good, "line 3: invalid JSON object"},
-		"another version":     {strings.Replace(good, `"v":4`, `"v":3`, 1), "line 3: the record is of version 3, and only version 4 can be read"},
+		"another version":     {strings.Replace(good, `"v":4`, `"v":5`, 1), "line 3: the record is of version 5, and only versions 1 to 4 can be read"},
 		"no version":          {`{"time":"2026-12-01T10:00:00Z"}`, "line 3: the record is of version 0"},
 		"an unknown field":    {strings.Replace(good, `"replicas"`, `"copies"`, 1), `line 3: json: unknown field "copies"`},
 		"an unknown state":    {strings.Replace(good, `"state":"none"`, `"state":"half"`, 1), `line 3: result.state "half" is not known`},

@@ -25,10 +25,17 @@ type Writer struct {
 	former map[string]*former
 }
 
+// Rotator is an output that continues in a new file when a file is full.
+type Rotator interface {
+	// MakeRoom begins a new file unless the current file has room for size bytes, and
+	// reports whether a new file was begun.
+	MakeRoom(size int) (bool, error)
+}
+
 // former is the last record of a control plane.
 type former struct {
 	uid string
-	// said is nil when the last record could not be written.
+	// said is nil when the last record could not be written, or is in an earlier file.
 	said *essence
 	// held is the last omitted record. The fields unchanged and lastSeen are
 	// about the omitted records before it.
@@ -38,7 +45,8 @@ type former struct {
 	lost      int
 }
 
-// NewWriter returns a Writer to out.
+// NewWriter returns a Writer to out. If out is a Rotator, no record depends on a record
+// in an earlier file.
 func NewWriter(out io.Writer) *Writer { return &Writer{out: out, former: map[string]*former{}} }
 
 // Write writes the record unless it equals the last record of the control
@@ -126,10 +134,8 @@ func (f *former) leaveOut() {
 
 func (w *Writer) put(f *former, r Record, now essence) error {
 	r.Unchanged, r.LastSeen, r.Lost = f.unchanged, f.lastSeen, f.lost
-	if f.said != nil && f.said.Result.State == Begun && f.said.sameDecision(now) {
-		r.Outcome, r.Snapshot, r.Decision = true, model.Observation{}, model.Decision{}
-	}
-	if err := w.line(r); err != nil {
+	outcome := f.said != nil && f.said.Result.State == Begun && f.said.sameDecision(now)
+	if err := w.line(r, outcome); err != nil {
 		f.said = nil
 		f.lost++
 		return fmt.Errorf("record of the decision about %s: %w", r.ControlPlane, err)
@@ -138,17 +144,53 @@ func (w *Writer) put(f *former, r Record, now essence) error {
 	return nil
 }
 
-func (w *Writer) line(r Record) error {
+// line writes the record, or only its outcome if the action is in the same file.
+func (w *Writer) line(r Record, outcome bool) error {
+	text, err := w.encode(r, outcome)
+	if err != nil {
+		return err
+	}
+	rotated, err := w.makeRoom(len(text))
+	if err != nil {
+		return err
+	}
+	if rotated {
+		if text, err = w.encode(r, false); err != nil {
+			return err
+		}
+	}
+	_, err = w.out.Write(text)
+	w.torn = err != nil
+	return err
+}
+
+// makeRoom reports whether a new file was begun. Each control plane then writes its
+// next decision, also a settled one.
+func (w *Writer) makeRoom(size int) (bool, error) {
+	out, ok := w.out.(Rotator)
+	if !ok {
+		return false, nil
+	}
+	rotated, err := out.MakeRoom(size)
+	if rotated {
+		w.torn = false
+		for _, f := range w.former {
+			f.said = nil
+		}
+	}
+	return rotated, err
+}
+
+func (w *Writer) encode(r Record, outcome bool) ([]byte, error) {
+	if outcome {
+		r.Outcome, r.Snapshot, r.Decision = true, model.Observation{}, model.Decision{}
+	}
 	var b bytes.Buffer
 	if w.torn {
 		b.WriteByte('\n')
 	}
 	e := json.NewEncoder(&b)
 	e.SetEscapeHTML(false)
-	if err := e.Encode(line{V: Version, Record: r}); err != nil {
-		return err
-	}
-	_, err := w.out.Write(b.Bytes())
-	w.torn = err != nil
-	return err
+	err := e.Encode(line{V: Version, Revision: Revision, Record: r})
+	return b.Bytes(), err
 }

@@ -5,12 +5,10 @@ package replay
 import (
 	"errors"
 	"fmt"
-	"reflect"
 	"slices"
 	"strings"
 
 	"github.com/drover-project/drover/internal/model"
-	"github.com/drover-project/drover/internal/plan"
 	"github.com/drover-project/drover/internal/sim/environment"
 )
 
@@ -45,9 +43,15 @@ func (g Gap) Error() string { return g.Reason }
 // action may not have been carried out. The error is a Gap or
 // environment.ErrNotModelled.
 func (r *Replay) Next(s model.Observation, d model.Decision, mayDone, mayNot bool) error {
-	if again := plan.Decide(s); (!reflect.DeepEqual(again.Action, d.Action) || again.Rule != d.Rule) && !waitedInsteadOfRefusal(s, d, again) {
-		return Gap{fmt.Sprintf("the planner would decide otherwise today: %s, not %s", inWords(again), inWords(d))}
+	if difference := Difference(s, d); difference != "" {
+		return Gap{"the planner would decide otherwise today: " + difference}
 	}
+	return r.NextAsRecorded(s, d, mayDone, mayNot)
+}
+
+// NextAsRecorded is Next for the decision of another release, which today's planner
+// need not repeat.
+func (r *Replay) NextAsRecorded(s model.Observation, d model.Decision, mayDone, mayNot bool) error {
 	if r.seen == nil && s.ControlPlane.Datastore == model.Inaccessible {
 		return nil
 	}
@@ -106,20 +110,6 @@ func blind(o *environment.Sighting) bool {
 		return exists && o.View.WorkloadUnknown
 	}
 	return exists && o.View.EtcdUnknown
-}
-
-// waitedInsteadOfRefusal reports whether the decision is from a release that could not refuse
-// the restore of a member. Those releases recorded no survivors.
-func waitedInsteadOfRefusal(s model.Observation, recorded, again model.Decision) bool {
-	_, refuses := again.Action.(model.RefuseRestore)
-	return refuses && recorded.Action == nil && s.Restore.Survivors == nil
-}
-
-func inWords(d model.Decision) string {
-	if d.Action == nil {
-		return "nothing (" + d.Rule + ")"
-	}
-	return d.Action.Describe() + " (" + d.Rule + ")"
 }
 
 // follow finds the Worlds that fit the next observation.

@@ -21,7 +21,7 @@ func TestReplayFollowsARestoreOfAnEarlierRelease(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = file.Close() }()
-	var all []observed
+	r := New(environment.BudgetOf(environment.RestoreRequest, environment.RestoreRequest, environment.RestoreCancel))
 	for reader := trace.NewReader(file); ; {
 		record, err := reader.Next()
 		if errors.Is(err, io.EOF) {
@@ -29,11 +29,13 @@ func TestReplayFollowsARestoreOfAnEarlierRelease(t *testing.T) {
 		} else if err != nil {
 			t.Fatal(err)
 		}
-		all = append(all, observed{record.Snapshot, record.Decision, record.Result.State == trace.Done})
+		done := record.Result.State == trace.Done
+		if err := r.NextAsRecorded(record.Snapshot, record.Decision, done, !done); err != nil {
+			t.Fatalf("line %d: %v", reader.Line(), err)
+		}
 	}
-	may := environment.BudgetOf(environment.RestoreRequest, environment.RestoreRequest, environment.RestoreCancel)
-	if err := replayWith(may, all); err != nil || len(all) < 10 {
-		t.Errorf("%d records: %v", len(all), err)
+	if r.Followed() < 10 {
+		t.Errorf("%d records", r.Followed())
 	}
 }
 
