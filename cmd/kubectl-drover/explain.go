@@ -50,7 +50,7 @@ func (e *explaining) once(ctx context.Context, s *session, out io.Writer) error 
 	if err != nil {
 		return lacking(fmt.Errorf("failed to explain the control plane: %w", err), s.denied.Denied())
 	}
-	if err := e.output.write(out, result); err != nil {
+	if err := e.output.write(out, explanationWithFormerKeys(result)); err != nil {
 		return err
 	}
 	return outcome(result.State)
@@ -119,7 +119,7 @@ func (e *explaining) draw(out io.Writer, result explain.Explanation, terminal bo
 		// Up to the left corner, and everything cleared.
 		_, _ = io.WriteString(out, "\x1b[H\x1b[2J")
 	}
-	if err := e.output.write(out, result); err != nil {
+	if err := e.output.write(out, explanationWithFormerKeys(result)); err != nil {
 		return err
 	}
 	if !terminal && e.output.format == "" {

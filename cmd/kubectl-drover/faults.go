@@ -49,6 +49,7 @@ func (f *faults) add(flags *pflag.FlagSet, number uint8) {
 	for i, flag := range faultFlags {
 		flags.Uint8Var(&f[i], flag.name, number, flag.usage)
 	}
+	addFormerFlags(flags, formerFaultFlags)
 }
 
 // budget returns the Budget. The error names a flag with more than the maximum.

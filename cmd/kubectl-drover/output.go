@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -64,7 +65,7 @@ func (o *output) check() error {
 func (o *output) write(w io.Writer, result interface{ Text() string }) error {
 	text := result.Text()
 	if o.format == "json" {
-		encoded, err := json.MarshalIndent(result, "", "  ")
+		encoded, err := versioned(result)
 		if err != nil {
 			return fmt.Errorf("failed to encode JSON: %w", err)
 		}
@@ -72,6 +73,24 @@ func (o *output) write(w io.Writer, result interface{ Text() string }) error {
 	}
 	_, err := io.WriteString(w, text)
 	return err
+}
+
+// schemaVersion is a key of every JSON output. New keys do not change the number. The number
+// rises if a key or a value is ever removed or gets another meaning.
+const schemaVersion = 1
+
+// versioned returns the JSON object of a result with the key schemaVersion.
+func versioned(result any) ([]byte, error) {
+	encoded, err := json.Marshal(result)
+	if err != nil {
+		return nil, err
+	}
+	var object map[string]json.RawMessage
+	if err := json.Unmarshal(encoded, &object); err != nil {
+		return nil, err
+	}
+	object["schemaVersion"] = json.RawMessage(strconv.Itoa(schemaVersion))
+	return json.MarshalIndent(object, "", "  ")
 }
 
 // lacking adds the missing permissions to an error.

@@ -57,7 +57,7 @@ func (p *planning) run(ctx context.Context, s *session, replicas *int32, out io.
 	result := outlook{}
 	v, err := s.see(ctx, func(sc *scope.Scope) error { return result.change(sc, p.version, replicas) })
 	if errors.Is(err, errBlocked) {
-		if err := p.output.write(out, result); err != nil {
+		if err := p.output.write(out, outlookWithFormerKeys(result)); err != nil {
 			return err
 		}
 		return errBlocked
@@ -73,7 +73,7 @@ func (p *planning) run(ctx context.Context, s *session, replicas *int32, out io.
 		return lacking(fmt.Errorf("failed to plan: %w", err), s.denied.Denied())
 	}
 	result.Forecast = *steps
-	if err := p.output.write(out, result); err != nil {
+	if err := p.output.write(out, outlookWithFormerKeys(result)); err != nil {
 		return err
 	}
 	return result.outcome()

@@ -65,6 +65,7 @@ failures, and exits with code 2. docs/safety.md lists the guarantees and the lim
 	f.BoolVar(&s.set, "set", false, "Make the explorations of the README and print their table")
 	f.StringVar(&s.write, "write", "", "With --set, the file whose table is replaced")
 	f.BoolVarP(&s.quiet, "quiet", "q", false, "Do not print progress")
+	addFormerSimulateFlags(f)
 	return c
 }
 
@@ -72,6 +73,7 @@ func (s *simulation) run(ctx context.Context, out, progress io.Writer) error {
 	if s.set {
 		return s.runSet(ctx, out, progress)
 	}
+	s.withoutRule = currentRule(s.withoutRule, progress)
 	if err := s.check(); err != nil {
 		return err
 	}

@@ -36,6 +36,8 @@ type Event struct {
 	// Server is the Machine. New Machines are called new-1, new-2 and so on.
 	// Empty for the control plane itself.
 	Server string `json:"server,omitzero"`
+	// By is the actor of the step.
+	By Actor `json:"by"`
 	// Text is the step as a phrase without a full stop.
 	Text string `json:"text"`
 	// Rule is the rule of the planner, empty for steps that are not Drover's.
@@ -82,12 +84,12 @@ func Make(s model.Observation) (*Forecast, error) {
 			break
 		}
 		if _, gone := d.Action.(model.FinishDeletion); gone {
-			f.record(Event{Text: d.Action.Describe(), Rule: d.Rule})
+			f.record(Event{By: ByDrover, Text: d.Action.Describe(), Rule: d.Rule})
 			f.out.Gone = true
 			break
 		}
 		if w, resumes := f.resumesFormerRestore(d); resumes {
-			f.record(Event{Text: d.Action.Describe(), Rule: d.Rule})
+			f.record(Event{By: ByDrover, Text: d.Action.Describe(), Rule: d.Rule})
 			f.out.Waits = []model.Wait{w}
 			break
 		}
@@ -124,7 +126,7 @@ func (f *forecaster) drover(d model.Decision) bool {
 		return false
 	}
 	on, to := order.Places(&f.names)
-	e := Event{Text: d.Action.Describe(), Rule: d.Rule}
+	e := Event{By: ByDrover, Text: d.Action.Describe(), Rule: d.Rule}
 	if on >= 0 {
 		e.Server = f.names.Machine[on]
 	}
@@ -176,7 +178,7 @@ func (f *forecaster) surroundings(d model.Decision) bool {
 	}); i >= 0 {
 		st = steps[i]
 	}
-	e := Event{Text: st.Text(&f.names.Machine)}
+	e := Event{By: actorOf(st.Kind), Text: st.Text(&f.names.Machine)}
 	if st.Server >= 0 {
 		e.Server = f.names.Machine[st.Server]
 	}

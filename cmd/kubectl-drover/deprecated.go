@@ -1,0 +1,149 @@
+package main
+
+// This file keeps the names of earlier releases. docs/compatibility.md lists them.
+
+import (
+	"fmt"
+	"io"
+
+	"github.com/spf13/pflag"
+
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/plan"
+	"github.com/drover-project/drover/internal/plugin/explain"
+	"github.com/drover-project/drover/internal/plugin/forecast"
+)
+
+// Former names of flags, with today's names.
+var (
+	formerFaultFlags = map[string]string{
+		"deaths":         "host-failures",
+		"freezes":        "host-outages",
+		"kubelet-deaths": "kubelet-failures",
+		"rke2-silences":  "removal-outages",
+		"whole-deletes":  "control-plane-deletes",
+	}
+	formerSimulateFlags = map[string]string{
+		"blackouts":         "read-failures",
+		"deaths-in-removal": "failures-during-removal",
+		"hidden-etcd":       "inaccessible-etcd",
+		"whole":             "unreduced",
+	}
+)
+
+// addFormerFlags adds hidden flags that set the value of today's flags. cobra prints
+// the warning of a deprecated flag to stderr.
+func addFormerFlags(flags *pflag.FlagSet, names map[string]string) {
+	for name, currentName := range names {
+		current := flags.Lookup(currentName)
+		former := &pflag.Flag{
+			Name: name, Usage: current.Usage, DefValue: current.DefValue, NoOptDefVal: current.NoOptDefVal,
+			Value: sharedValue{current.Value, current}, Hidden: true, Deprecated: "use --" + currentName,
+		}
+		current.Value = sharedValue{current.Value, former}
+		flags.AddFlag(former)
+	}
+}
+
+// sharedValue is the value of a flag that has a second name.
+type sharedValue struct {
+	pflag.Value
+	other *pflag.Flag
+}
+
+// Set implements pflag.Value, and refuses to overwrite what the other name has set.
+func (v sharedValue) Set(text string) error {
+	before := v.String()
+	if err := v.Value.Set(text); err != nil {
+		return err
+	}
+	if v.other.Changed && v.String() != before {
+		return fmt.Errorf("--%s=%s is the same flag with another value: give only one of the two", v.other.Name, before)
+	}
+	return nil
+}
+
+func addFormerSimulateFlags(flags *pflag.FlagSet) {
+	addFormerFlags(flags, formerSimulateFlags)
+	flags.Bool("stale", false, "No effect")
+	stale := flags.Lookup("stale")
+	stale.Hidden, stale.Deprecated = true, "the flag has no effect: Drover refuses an action whose observation is out of date, so the model has no stale reads"
+}
+
+// currentRule returns today's name of the rule in --without-rule, and warns about a former
+// name. The result is empty for a removed rule: the planner is without that rule already.
+func currentRule(name string, warnings io.Writer) string {
+	if plan.IsRemovedRule(name) {
+		_, _ = fmt.Fprintf(warnings, "Rule %s has been removed, so no other rule is left out\n", name)
+		return ""
+	}
+	current := plan.CurrentRuleName(name)
+	if current != name {
+		_, _ = fmt.Fprintf(warnings, "Rule name %s has been deprecated, use %s; all of that rule is left out\n", name, current)
+	}
+	return current
+}
+
+// The JSON of explain and plan, with the former keys beside today's. A field hides the
+// embedded field of the same key.
+type (
+	explanationJSON struct {
+		explain.Explanation
+		Servers  serversJSON       `json:"servers"`
+		Leaving  *leavingJSON      `json:"leaving,omitzero"`
+		Waits    []explainWaitJSON `json:"waits,omitzero"`
+		Troubled []explain.Row     `json:"troubledMembers,omitzero"`
+		Broken   []string          `json:"broken,omitzero"`
+		Blind    string            `json:"blind,omitzero"`
+	}
+	serversJSON struct {
+		explain.Servers
+		Wished  int `json:"wished"`
+		Present int `json:"present"`
+	}
+	leavingJSON struct {
+		explain.Leaving
+		Behind []string `json:"behind,omitzero"`
+	}
+	explainWaitJSON struct {
+		explain.Wait
+		Operator bool `json:"operator,omitzero"`
+	}
+
+	outlookJSON struct {
+		outlook
+		Totals totalsJSON     `json:"totals"`
+		Waits  []planWaitJSON `json:"waits,omitzero"`
+	}
+	totalsJSON struct {
+		forecast.Totals
+		AskedRKE2   int `json:"askedRKE2"`
+		MemberCalls int `json:"memberCalls"`
+	}
+	planWaitJSON struct {
+		model.Wait
+		Operator bool `json:"operator,omitzero"`
+	}
+)
+
+func explanationWithFormerKeys(e explain.Explanation) explanationJSON {
+	out := explanationJSON{
+		Explanation: e, Servers: serversJSON{e.Servers, e.Servers.Desired, e.Servers.Current},
+		Troubled: e.UnhealthyMembers, Broken: e.UnhealthyComponents, Blind: e.Limited,
+	}
+	if e.Leaving != nil {
+		out.Leaving = &leavingJSON{*e.Leaving, e.Leaving.Queued}
+	}
+	for _, w := range e.Waits {
+		out.Waits = append(out.Waits, explainWaitJSON{w, w.NeedsOperator})
+	}
+	return out
+}
+
+func outlookWithFormerKeys(o outlook) outlookJSON {
+	out := outlookJSON{outlook: o, Totals: totalsJSON{o.Totals, o.Totals.RemovedByRKE2, o.Totals.RemovedByCall}}
+	for _, w := range o.Waits {
+		out.Waits = append(out.Waits, planWaitJSON{w, w.NeedsOperator})
+	}
+	return out
+}

@@ -1,0 +1,37 @@
+package forecast
+
+import "github.com/drover-project/drover/internal/sim/environment"
+
+// Actor is who or what makes an Event happen.
+type Actor string
+
+// The actors.
+const (
+	ByDrover            Actor = "Drover"
+	ByMachineController Actor = "core"
+	ByInfrastructure    Actor = "infrastructure"
+	ByRKE2              Actor = "RKE2"
+	ByTime              Actor = "time"
+	// ByOthers stands for users and all other controllers.
+	ByOthers Actor = "others"
+)
+
+func actorOf(step environment.Kind) Actor {
+	switch step {
+	case environment.DeletionBegins, environment.DrainBegins, environment.DrainEnds, environment.DrainGivenUp, environment.DeletionRestarts,
+		environment.HostDeletionBegins, environment.MachineDeleted, environment.NodeRefSet:
+		return ByMachineController
+	case environment.HostDeleted, environment.HostProvisioned, environment.HostReported:
+		return ByInfrastructure
+	case environment.StartsCluster, environment.BecomesLearner, environment.MemberStarts, environment.MemberPromoted, environment.NodeRegisters,
+		environment.APIResponds, environment.StaticPodsStop, environment.RKE2RemovesMember, environment.NodeDisappears, environment.NodeTurnsReady,
+		environment.LeaderElected:
+		return ByRKE2
+	case environment.NodeTurnsUnknown, environment.UnreachableTimeout, environment.LoadBalancerTimeout, environment.RemovalTimeout, environment.UnmatchedTimeout:
+		return ByTime
+	case environment.HooksRestored, environment.DataAreVerified, environment.SnapshotTaken:
+		return ByDrover
+	default:
+		return ByOthers
+	}
+}
