@@ -55,7 +55,7 @@ var mayImport = map[string][]string{
 	"internal/admission":         {"internal/input", "internal/backup/schedule", "internal/management/desired", "internal/operation", "internal/version", "internal/render", "api"},
 	"internal/certificates":      {},
 	"internal/controller": {
-		"internal/conversion", "internal/admission", "internal/certificates", "internal/model", "internal/version", "internal/plan",
+		"internal/conversion", "internal/admission", "internal/certificates", "internal/model", "internal/quorum", "internal/version", "internal/plan",
 		"internal/report", "internal/render", "internal/management", "internal/workload", "internal/bootstrapdata", "internal/observe",
 		"internal/act", "internal/upkeep", "internal/backup", "internal/backup/filename", "internal/backup/schedule", "internal/trace", "internal/operation", "internal/operation/restore", "api",
 	},

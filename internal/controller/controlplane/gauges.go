@@ -44,6 +44,8 @@ type state struct {
 	// health is nil if the control plane has no etcd members, or is paused.
 	health *report.MemberHealth
 	quorum report.Quorum
+	// mayFail is the value of mayFailGauge.
+	mayFail *float64
 	// needsQuorum is false before the first server has started, and during the deletion.
 	needsQuorum bool
 	// upkeep contains the steps that fail repeatedly.
@@ -74,7 +76,7 @@ func (s *state) decide(snapshot model.Observation, d model.Decision) {
 	}
 	if snapshot.ControlPlane.HasMembers() {
 		health := report.HealthOf(snapshot)
-		s.health, s.quorum = &health, report.QuorumOf(snapshot)
+		s.health, s.quorum, s.mayFail = &health, report.QuorumOf(snapshot), mayFail(snapshot)
 		s.needsQuorum = snapshot.ControlPlane.Initialized && !snapshot.ControlPlane.Deleting && !snapshot.Cluster.Deleting
 	}
 }
@@ -84,7 +86,7 @@ func (s *state) pause() { s.health = nil }
 
 // Describe implements prometheus.Collector.
 func (*gauges) Describe(to chan<- *prometheus.Desc) {
-	for _, d := range []*prometheus.Desc{waitGauge, settledGauge, membersGauge, membersKnownGauge, failureToleranceGauge, quorumGauge, alarmGauge, upkeepGauge} {
+	for _, d := range []*prometheus.Desc{waitGauge, settledGauge, membersGauge, membersKnownGauge, failureToleranceGauge, quorumGauge, alarmGauge, upkeepGauge, mayFailGauge} {
 		to <- d
 	}
 }
@@ -121,6 +123,9 @@ func (s state) collect(set func(d *prometheus.Desc, value float64, labels ...str
 	}
 	if s.quorum.Confirmed || s.quorum.Lost {
 		set(failureToleranceGauge, float64(s.quorum.Tolerance))
+	}
+	if s.mayFail != nil {
+		set(mayFailGauge, *s.mayFail)
 	}
 	for _, alarm := range s.quorum.Alarms {
 		set(alarmGauge, 1, alarm)

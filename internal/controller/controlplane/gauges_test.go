@@ -53,16 +53,16 @@ func TestEtcdSeriesAndAlerts(t *testing.T) {
 		etcd            model.Etcd
 		starts, deleted bool
 		// Empty values mean that there is no series.
-		tolerance, confirmed, alarm, alerts string
+		tolerance, mayFail, confirmed, alarm, alerts string
 	}{
-		"healthy":             {etcd: list(model.PortForward, works, works, works), tolerance: "1", confirmed: "1"},
-		"one host is down":    {etcd: list(model.ClientPort, works, works, unreachable), tolerance: "0", confirmed: "1", alerts: "WithoutTolerance"},
-		"a voter has no Node": {etcd: list(model.PortForward, works, unreachable), tolerance: "0", confirmed: "1"},
-		"a third joins":       {etcd: list(model.PortForward, works, works, learner), tolerance: "0", confirmed: "1"},
-		"no space":            {etcd: list(model.PortForward, full, full, full), tolerance: "1", confirmed: "1", alarm: "1", alerts: "Alarm"},
-		"no leader":           {etcd: model.Etcd{Leaderless: []string{"n"}}, tolerance: "-1", confirmed: "0", alerts: "QuorumLost QuorumUnconfirmed"},
+		"healthy":             {etcd: list(model.PortForward, works, works, works), tolerance: "1", mayFail: "1", confirmed: "1"},
+		"one host is down":    {etcd: list(model.ClientPort, works, works, unreachable), tolerance: "0", mayFail: "0", confirmed: "1", alerts: "WithoutTolerance"},
+		"a voter has no Node": {etcd: list(model.PortForward, works, unreachable), tolerance: "0", mayFail: "-1", confirmed: "1"},
+		"a third joins":       {etcd: list(model.PortForward, works, works, learner), tolerance: "0", mayFail: "0", confirmed: "1"},
+		"no space":            {etcd: list(model.PortForward, full, full, full), tolerance: "1", mayFail: "-2", confirmed: "1", alarm: "1", alerts: "Alarm"},
+		"no leader":           {etcd: model.Etcd{Leaderless: []string{"n"}}, tolerance: "-1", mayFail: "-1", confirmed: "0", alerts: "QuorumLost QuorumUnconfirmed"},
 		"no response":         {confirmed: "0", alerts: "QuorumUnconfirmed"},
-		"only RKE2 responds":  {etcd: list(model.Supervisor, unreachable), confirmed: "0", alerts: "QuorumUnconfirmed"},
+		"only RKE2 responds":  {etcd: list(model.Supervisor, unreachable), mayFail: "-1", confirmed: "0", alerts: "QuorumUnconfirmed"},
 		"new":                 {starts: true},
 		"deleted":             {deleted: true},
 	} {
@@ -74,6 +74,7 @@ func TestEtcdSeriesAndAlerts(t *testing.T) {
 			t.Run("alerts", func(t *testing.T) { expectAlerts(t, series, strings.Fields(test.alerts)) })
 			const labels = `name="cp",namespace="demo"}`
 			g.Expect(series["drover_etcd_failure_tolerance{"+labels]).To(Equal(test.tolerance))
+			g.Expect(series["drover_etcd_members_may_fail{"+labels]).To(Equal(test.mayFail))
 			g.Expect(series["drover_etcd_quorum_confirmed{"+labels]).To(Equal(test.confirmed))
 			g.Expect(series[`drover_etcd_alarm{alarm="NOSPACE",`+labels]).To(Equal(test.alarm))
 		})

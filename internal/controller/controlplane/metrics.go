@@ -32,7 +32,7 @@ func newInstruments(to prometheus.Registerer) *instruments {
 		actions:  counter("drover_actions_total", "Actions by kind and outcome: done, refused (a precondition no longer held) or failed.", "kind", "outcome"),
 		held:     histogram("drover_hook_held_seconds", "Time between the Machine controller waiting for a deletion hook of Drover and the release of the hook.", "hook"),
 		phases:   histogram("drover_leaving_phase_seconds", "Time that a leaving server spent in a phase of its Machine's deletion.", "phase"),
-		removals: counter("drover_member_removals_total", "Removed etcd members by path (rke2: requested from RKE2, call: removed through another voter) and by reason.", "path", "reason"),
+		removals: counter("drover_member_removals_total", "Removed etcd members by path (rke2: requested from RKE2, call: removed through another voter) and by reason.", "path", "reason", formerReasonLabel),
 	}
 	to.MustRegister(i.collectors()...)
 	return i
@@ -73,14 +73,18 @@ func (i *instruments) count(action model.Action, s model.Observation, err error)
 	}
 	switch a := action.(type) {
 	case model.RequestMemberRemoval:
-		i.removals.WithLabelValues(byRKE2, removalReasons[model.Drained]).Inc()
+		i.countRemoval(byRKE2, model.Drained)
 	case model.RemoveMember:
-		i.removals.WithLabelValues(byCall, removalReasons[a.Precondition]).Inc()
+		i.countRemoval(byCall, a.Precondition)
 	case model.ReleasePreDrainHook:
 		i.observeHeld(s, a.Machine, "pre-drain", model.PhaseWaitingForPreDrain)
 	case model.ReleasePreTerminateHook:
 		i.observeHeld(s, a.Machine, "pre-terminate", model.PhaseWaitingForPreTerm)
 	}
+}
+
+func (i *instruments) countRemoval(path string, why model.Precondition) {
+	i.removals.WithLabelValues(path, removalReasons[why], formerReason(removalReasons[why])).Inc()
 }
 
 func (i *instruments) observeHeld(s model.Observation, machine, hook string, phase model.Phase) {

@@ -49,8 +49,8 @@ drover_actions_total{kind="RemoveMember",outcome="done"} 1
 drover_actions_total{kind="RemoveMember",outcome="refused"} 1
 # HELP drover_member_removals_total Removed etcd members by path (rke2: requested from RKE2, call: removed through another voter) and by reason.
 # TYPE drover_member_removals_total counter
-drover_member_removals_total{path="rke2",reason="drained"} 1
-drover_member_removals_total{path="call",reason="host_failed"} 1
+drover_member_removals_total{ground="drained",path="rke2",reason="drained"} 1
+drover_member_removals_total{ground="host_dead",path="call",reason="host_failed"} 1
 `, "drover_actions_total", "drover_member_removals_total")
 	if n := testutil.CollectAndCount(i.held); n != 1 {
 		t.Errorf("%d hooks were held", n)
@@ -147,6 +147,7 @@ func TestEveryMetricIsDocumented(t *testing.T) {
 		}
 		delete(documented, n)
 	}
+	delete(documented, "drover_build_info") // registered by cmd/drover
 	for n := range documented {
 		t.Errorf("docs/operate/metrics.md names %s, which does not exist", n)
 	}
