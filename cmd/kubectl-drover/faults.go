@@ -33,7 +33,7 @@ var faultFlags = [len(environment.Budget{})]struct{ name, usage string }{
 	environment.FirewallRule:        {"firewall-rules", "Maximum number of times a firewall refuses connections from Drover to port 9345"},
 	environment.WholeDelete:         {"control-plane-deletes", "A user deletes the control plane (0 or 1)"},
 	environment.RestoreRequest:      {"restores", "Maximum number of restores that a user requests"},
-	environment.StorageOutage:       {"storage-outages", "Maximum number of times the bucket with the restored data is unreachable"},
+	environment.StorageOutage:       {"storage-outages", "Maximum number of times the bucket of a restore is unreachable"},
 	environment.RestoreFailure:      {"restore-failures", "Maximum number of servers on which RKE2 fails to restore the data"},
 	environment.RestoreCancel:       {"restore-cancels", "Maximum number of restores that a user cancels before the start"},
 	environment.CopyLoss:            {"copy-losses", "Maximum number of started restores whose copy is deleted from the bucket"},

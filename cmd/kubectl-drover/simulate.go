@@ -62,7 +62,7 @@ failures, and exits with code 2. docs/safety.md lists the guarantees and the lim
 	f.IntVar(&s.options.Workers, "workers", 0, "Number of goroutines, 0 for one per core")
 	f.StringVar(&s.withoutRule, "without-rule", "", "Name of a rule that the planner ignores")
 	f.StringVar(&s.save, "save", "", "File for the steps that break a guarantee")
-	f.BoolVar(&s.set, "set", false, "Make the explorations of the README and print their table")
+	f.BoolVar(&s.set, "set", false, "Make the explorations of docs/explored.md and print their table")
 	f.StringVar(&s.write, "write", "", "With --set, the file whose table is replaced")
 	f.BoolVarP(&s.quiet, "quiet", "q", false, "Do not print progress")
 	addFormerSimulateFlags(f)

@@ -7,7 +7,7 @@ var createMissingServer = Rule{
 	Name:    "create_missing_server",
 	Why:     "Fewer servers than desired tolerate fewer failures.",
 	Next:    "the new server joins etcd as a learner and becomes a voter",
-	Options: []string{"correct what is named as a blocker: until then no server can be created"},
+	Options: []string{"correct the blockers: until then no server can be created"},
 	decide: func(v *view) (model.Decision, bool) {
 		if len(v.staying) >= v.ControlPlane.Replicas {
 			return pass()

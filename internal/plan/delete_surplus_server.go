@@ -12,7 +12,7 @@ import (
 // first. That is also the second half of each replacement.
 var deleteSurplusServer = Rule{
 	Name:    "delete_surplus_server",
-	Why:     "One server more than desired is either the old half of a replacement or what a scale down removes.",
+	Why:     "After a replacement has joined, and after replicas is lowered, the control plane has more servers than desired.",
 	Next:    "load balancers stop sending clients to the server, then its Node is drained and the server leaves",
 	Options: []string{"to choose another server: kubectl annotate machine NAME cluster.x-k8s.io/delete-machine=yes"},
 	decide: func(v *view) (model.Decision, bool) {

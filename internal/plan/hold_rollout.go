@@ -13,8 +13,8 @@ import (
 // continues, and missing, surplus and failed servers are still handled.
 var holdRollout = Rule{
 	Name: "hold_rollout",
-	Why: "A server that is replaced for a change which another change follows is replaced twice; " +
-		"and an operator who wants to see first what a change would do can hold the rollout.",
+	Why: "Two changes in a row would replace each server twice. " +
+		"You can also hold a rollout to check first what a change would do.",
 	Next: "outdated servers are replaced one after the other; status.rollout of the control plane lists them",
 	Options: []string{
 		"remove the annotation rke2.controlplane.cluster.x-k8s.io/hold-rollout from the control plane, or correct the spec",

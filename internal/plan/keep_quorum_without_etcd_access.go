@@ -12,7 +12,7 @@ const provideAccess = "give Drover the certificate authorities of etcd (docs/ope
 
 // accessOptions are what an operator can do while Drover has no access to etcd.
 var accessOptions = []string{
-	"allow connections from the management cluster to port 9345 of the servers: Drover requests etcd's certificate authorities from the servers every five minutes",
+	"allow connections from the management cluster to port 9345 of the servers: Drover requests etcd's certificate authorities from the servers at least every 10 minutes",
 	"or create the Secrets <cluster>-etcd and <cluster>-peer-etcd with the certificate authorities (docs/operate/external-datastore.md)",
 }
 

@@ -13,7 +13,7 @@ var removeFormerServersBeforeRestore = Rule{
 		"A deletion can't be undone, so everything that the new server needs is checked first.",
 	Next: "a new server starts with the restored data",
 	Options: []string{
-		"before the start, correct what is named as a blocker: until then no server is deleted",
+		"before the start, correct the blockers: until then no server is deleted",
 		"check the finalizers of the remaining Machines and infrastructure machines",
 		"if a host no longer exists, delete its infrastructure machine",
 	},

@@ -10,7 +10,7 @@ var replaceOutdatedServer = Rule{
 	Name:    "replace_outdated_server",
 	Why:     "A change of version or configuration reaches a server only by replacing the server.",
 	Next:    "the replacement joins and votes, then the outdated server leaves",
-	Options: []string{"correct what is named as a blocker: until then no replacement can be created"},
+	Options: []string{"correct the blockers: until then no replacement can be created"},
 	decide: func(v *view) (model.Decision, bool) {
 		if len(v.outdated()) == 0 {
 			return pass()

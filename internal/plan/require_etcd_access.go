@@ -6,7 +6,7 @@ import "github.com/drover-project/drover/internal/model"
 // can leave.
 var requireEtcdAccess = Rule{
 	Name:    "require_etcd_access",
-	Why:     "A single server is replaced by way of two, and the step from two to one needs access to etcd.",
+	Why:     "To replace the only server, Drover adds a second server. Without access to etcd, the removal of the first server would cost the quorum.",
 	Next:    "with access to etcd, servers are replaced as in any other cluster",
 	Options: accessOptions,
 	decide: func(v *view) (model.Decision, bool) {
