@@ -27,6 +27,7 @@ func newRootCommand() *cobra.Command {
 	)
 	root.AddCommand(newManagementCommand(&dir))
 	root.AddCommand(scenarioCommands()...)
+	root.AddCommand(deprecatedCommands()...)
 	root.InitDefaultCompletionCmd()
 	refuseUnknownCommands(root)
 	return root

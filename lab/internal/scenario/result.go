@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -15,7 +16,9 @@ import (
 // Result is the outcome of one scenario, as one row of the table that many scenarios end with.
 type Result struct {
 	Scenario string `json:"scenario"`
-	OK       bool   `json:"ok"`
+	// Story repeats Scenario, for readers of the first release's results.
+	Story string `json:"story"`
+	OK    bool   `json:"ok"`
 	// Took is the time from the scenario's beginning to the end of its laboratory.
 	Took time.Duration `json:"took"`
 	// WriteGap and ReadGap are the longest silences of the clients through the load balancer; 0 without clients.
@@ -53,7 +56,7 @@ func (r *Run) writeResult(s Scenario, ok bool, ended error, file string) (err er
 		return nil
 	}
 	result := r.result
-	result.Scenario, result.OK, result.Took = s.Name, ok, time.Since(r.start)
+	result.Scenario, result.Story, result.OK, result.Took = s.Name, s.Name, ok, time.Since(r.start)
 	result.Failures = r.failures(ended)
 	for _, d := range timeline.Departures(r.Log.Events()) {
 		result.Calls += len(d.Calls)
@@ -91,6 +94,7 @@ func ReadResults(file string) (results []Result, err error) {
 		case err != nil:
 			return nil, fmt.Errorf("read results of %s: %w", file, err)
 		}
+		result.Scenario = cmp.Or(result.Scenario, result.Story)
 		results = append(results, result)
 	}
 }

@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -45,5 +46,21 @@ FAIL  bad: Machine m1: leaves in order: no
 `
 	if diff := cmp.Diff(want, out.String()); diff != "" {
 		t.Error(diff)
+	}
+}
+
+func TestResultsHaveTheKeysOfBothReleases(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "results")
+	if err := os.WriteFile(file, []byte(`{"story":"old","ok":true}`+"\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if err := (&Run{Log: &timeline.Log{}}).writeResult(Scenario{Name: "new"}, true, nil, file); err != nil {
+		t.Fatal(err)
+	}
+	if data, err := os.ReadFile(file); err != nil || !strings.Contains(string(data), `{"scenario":"new","story":"new",`) {
+		t.Errorf("got %s, %v", data, err)
+	}
+	if results, err := ReadResults(file); err != nil || len(results) != 2 || results[0].Scenario != "old" {
+		t.Errorf("got %+v, %v", results, err)
 	}
 }
