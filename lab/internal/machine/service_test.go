@@ -75,13 +75,11 @@ func TestServiceComesBack(t *testing.T) {
 func TestStartDuringThePauseBeforeARestart(t *testing.T) {
 	m := newManager(t)
 	boot(t, m, "m1", userData)
+	// A start that waited for the end of this pause would never return.
+	shell(t, m, "m1", "printf '\\nLAB_RESTART_DELAY=24h\\n' >>/usr/local/lib/systemd/system/rke2-server.env && systemctl restart rke2-server")
 	killed := mainPID(t, m, "m1")
-	began := time.Now()
 	if got := shell(t, m, "m1", "kill -9 "+killed+"; while kill -0 "+killed+" 2>/dev/null; do :; done; systemctl start rke2-server && systemctl is-active rke2-server"); got != "active" {
 		t.Errorf("start: %q", got)
-	}
-	if took := time.Since(began); took > 4*time.Second {
-		t.Errorf("it took %v: a start must not wait for RestartSec", took)
 	}
 	if got := shell(t, m, "m1", "systemctl stop rke2-server; systemctl is-active rke2-server"); got != "inactive" {
 		t.Errorf("stop: %q", got)

@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"sync"
 	"syscall"
 	"time"
@@ -28,6 +29,8 @@ const (
 const (
 	// restartDelay is RestartSec of RKE2's units.
 	restartDelay = 5 * time.Second
+	// restartDelayVariable replaces restartDelay in the environment of a unit, with a value such as 1h.
+	restartDelayVariable = "LAB_RESTART_DELAY"
 	// stopTimeout is systemd's DefaultTimeoutStopSec.
 	stopTimeout = 90 * time.Second
 )
@@ -95,9 +98,20 @@ func (u *unit) follow(main *process) {
 	}
 	u.setState(main, UnitActivating)
 	for again := true; again; {
-		time.Sleep(restartDelay)
+		time.Sleep(main.restartDelay())
 		again = !u.replace(main)
 	}
+}
+
+func (p *process) restartDelay() time.Duration {
+	for _, variable := range p.cmd.Env {
+		if name, value, _ := strings.Cut(variable, "="); name == restartDelayVariable {
+			if delay, err := time.ParseDuration(value); err == nil {
+				return delay
+			}
+		}
+	}
+	return restartDelay
 }
 
 // setState records the state of main, unless another main process has replaced main.
