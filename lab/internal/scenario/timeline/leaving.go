@@ -115,7 +115,7 @@ func podsFirst(events []Event, d Departure) (ok bool, measured string) {
 
 // untoldText explains why a check of the order has no result.
 func untoldText(call Event, what string, e Event) string {
-	return fmt.Sprintf("could not be told: the member was called %s, and %s %s", call.moment(), what, e.moment())
+	return fmt.Sprintf("the order is unknown: the member was called %s, and %s %s", call.moment(), what, e.moment())
 }
 
 // podsOf returns the watched pods of a node and when each went.

@@ -117,7 +117,7 @@ func TestWhatIsCertainOnABusyComputer(t *testing.T) {
 			if i < 0 {
 				t.Fatalf("not found: %q in %v", tc.rule, bad)
 			}
-			if untold := strings.Contains(bad[i].Measured, "could not be told"); untold != tc.untold {
+			if untold := strings.Contains(bad[i].Measured, "the order is unknown"); untold != tc.untold {
 				t.Errorf("measured %q", bad[i].Measured)
 			}
 		})

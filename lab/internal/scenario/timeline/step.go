@@ -35,7 +35,7 @@ func calledAtStep(events []Event, d Departure) (ok bool, measured string) {
 	case ok && len(possible) > 1:
 		measured = fmt.Sprintf("reason at the call: %s, to within %s", stepBeforeTerminate, round(doubt))
 	case doubt > stampUnit:
-		measured = "could not be told: the member was called " + call.moment() + ", " + measured
+		measured = "the order is unknown: the member was called " + call.moment() + ", " + measured
 	default:
 		// One of the two steps matches with certainty.
 	}
