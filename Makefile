@@ -32,13 +32,20 @@ test: unit short-scenarios ## Run unit tests, tests against a real API server, a
 laboratory: prerequisites $(BIN)/kube $(BIN)/capi-core drover kubectl-drover lab providers ## Build what a laboratory runs
 
 .PHONY: build
-build: laboratory $(BIN)/clusterctl $(BIN)/versitygw drover-next repository ## Build everything that scenarios use
+build: laboratory $(BIN)/clusterctl $(BIN)/versitygw repository ## Build everything that scenarios use, except the earlier Drover
 
 .PHONY: drover
 drover: ## Build the manager
 	@$(PROGRESS) "building bin/drover" go build -o $(BIN)/drover ./cmd/drover
 
-# Another build of the same code, to which a scenario upgrades.
+# The commit or tag from which the scenario manager-upgraded starts.
+EARLIER ?= f8f0bc6
+
+.PHONY: earlier-drover
+earlier-drover: ## Build an earlier Drover from the git history, for the scenario manager-upgraded (EARLIER=COMMIT)
+	@$(PROGRESS) "building Drover $(EARLIER)" scripts/earlier-drover.sh "$(EARLIER)" $(BIN)
+
+# Another build of the same code, for `lab soak --manager`.
 .PHONY: drover-next
 drover-next: drover
 	@$(PROGRESS) "building bin/drover-next" go build -ldflags '-s -w' -o $(BIN)/drover-next ./cmd/drover
@@ -143,7 +150,7 @@ $(BIN)/golangci-lint: tools/lint/go.mod tools/lint/go.sum
 	@$(PROGRESS) "building bin/golangci-lint" go -C tools/lint build -o $@ github.com/golangci/golangci-lint/v2/cmd/golangci-lint
 
 .PHONY: unit
-unit: prerequisites envtest ## Run the tests that need no laboratory
+unit: prerequisites envtest $(BIN)/clusterctl $(BIN)/kustomize ## Run the tests that need no laboratory
 	go -C api test ./...
 	go test -timeout 60m ./... # a slow computer fails no test
 	go -C lab test $$(go -C lab list ./... | grep -v -e /scenarios -e /conformance)
@@ -175,17 +182,20 @@ fuzz: ## Convert arbitrary objects between the API versions and render arbitrary
 	go test ./internal/conversion -run TestRoundTrip -count=1 -timeout 0 -v -args -fuzz-time $(FUZZTIME)
 
 .PHONY: explore
-explore: ## Walk all states of larger control planes than the tests do, and write the README's table
-	go run ./cmd/kubectl-drover simulate --set --write README.md
+explore: ## Walk all states of larger control planes than the tests do, and write the table in docs/explored.md
+	go run ./cmd/kubectl-drover simulate --set --write docs/explored.md
 
 # Nothing chosen: all of them, as many side by side as processors and memory have room for.
 SCENARIOS ?=
 SCENARIOS_AT_ONCE ?=
+# Flags of bin/lab scenario run, such as SCENARIO_FLAGS="--components DIR --image NAME=PROGRAM".
+SCENARIO_FLAGS ?=
 PLAY = SAMPLES="$(abspath $(SAMPLES))" SCENARIOS_AT_ONCE=$(SCENARIOS_AT_ONCE) go -C lab test -count=1 -v
 
 .PHONY: scenarios
 scenarios: build ## Play all scenarios of the laboratory (real etcd, API server, kubelet) and print a table; SCENARIOS="a b" plays those
-	SCENARIOS="$(SCENARIOS)" $(PLAY) -timeout 180m ./scenarios
+	@$(if $(filter manager-upgraded,$(or $(SCENARIOS),manager-upgraded)),$(MAKE) --no-print-directory earlier-drover)
+	SCENARIOS="$(SCENARIOS)" SCENARIO_FLAGS="$(SCENARIO_FLAGS)" $(PLAY) -timeout 180m ./scenarios
 
 .PHONY: short-scenarios
 short-scenarios: build ## Play the scenarios that `make test` plays

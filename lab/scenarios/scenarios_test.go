@@ -38,7 +38,8 @@ func TestScenarios(t *testing.T) {
 			t.Fatalf("bin/%s is missing: run make build first", name)
 		}
 	}
-	scenarios, err := chosen(os.Getenv("SCENARIOS"))
+	selection := setting("SCENARIOS")
+	scenarios, err := chosen(selection)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -48,13 +49,17 @@ func TestScenarios(t *testing.T) {
 	commands := map[string][]string{}
 	for _, s := range scenarios {
 		names = append(names, s.Name)
-		commands[s.Name] = []string{"scenario", "run", "--results", results, s.Name}
+		commands[s.Name] = append([]string{"scenario", "run", "--results", results, s.Name}, strings.Fields(os.Getenv("SCENARIO_FLAGS"))...)
 	}
-	if os.Getenv("SCENARIOS") == "" || os.Getenv("SCENARIOS") == shortSelection {
+	if selection == "" || selection == shortSelection {
 		// Manifests as people write them for their clusters: they are admitted, replace nothing when they are applied again,
 		// and their first servers boot.
+		samples, err := filepath.Abs(cmp.Or(os.Getenv("SAMPLES"), "../samples"))
+		if err != nil {
+			t.Fatal(err)
+		}
 		names = append(names, "samples")
-		commands["samples"] = []string{"compat", "--samples", cmp.Or(os.Getenv("SAMPLES"), "../samples")}
+		commands["samples"] = []string{"compat", "--samples", samples}
 	}
 	// They run side by side in this order. Parallel tests would start in any order, and a long one that comes last is waited for.
 	room := make(chan struct{}, atOnce(t))
@@ -67,6 +72,11 @@ func TestScenarios(t *testing.T) {
 		})
 	}
 	all.Wait()
+}
+
+// setting returns a variable of the environment, or else its deprecated form with STORIES.
+func setting(name string) string {
+	return cmp.Or(os.Getenv(name), os.Getenv(strings.Replace(name, "SCENARIOS", "STORIES", 1)))
 }
 
 // shortSelection is the value of SCENARIOS that selects the scenarios of `make test`.
@@ -132,7 +142,7 @@ func roomHere() int {
 // atOnce returns how many scenarios may run at a time.
 func atOnce(t *testing.T) int {
 	t.Helper()
-	text := os.Getenv("SCENARIOS_AT_ONCE")
+	text := setting("SCENARIOS_AT_ONCE")
 	if text == "" {
 		return roomHere()
 	}
@@ -153,6 +163,7 @@ func run(t *testing.T, lab string, args ...string) {
 		defer cancel()
 	}
 	cmd := exec.CommandContext(ctx, lab, args...)
+	cmd.Dir = "../.." // paths in SCENARIO_FLAGS start where make runs
 	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
 	cmd.WaitDelay = endTime
 	output := t.Output()

@@ -21,7 +21,7 @@ func startForScenario(ctx context.Context, dir string, setup scenario.Setup, say
 		provider = labclient.NoProvider
 	}
 	return labclient.Start(ctx, labclient.Options{
-		Arguments: host.Arguments{ProviderLater: setup.ProviderLater, Nodes: setup.Nodes, Releases: setup.Releases, S3: setup.S3},
+		Arguments: host.Arguments{ProviderLater: setup.ProviderLater, Nodes: setup.Nodes, Images: setup.Images, Releases: setup.Releases, S3: setup.S3},
 		Dir:       dir, Provider: provider, Step: say, EndWithCaller: true,
 	})
 }

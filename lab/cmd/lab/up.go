@@ -20,6 +20,7 @@ const downTimeout = time.Minute
 
 type upOptions struct {
 	labclient.Options
+	release   scenario.UserRelease
 	manifests []string
 	wait      bool
 	timeout   time.Duration
@@ -34,11 +35,12 @@ func newUpCommand(dir *string) *cobra.Command {
 		Example: "  lab up -f lab/manifests/three-servers.yaml\n" +
 			"  lab up --provider none\n" +
 			"  lab up --nodes 4\n" +
+			"  lab up --components release --image registry.example.com/team/provider=bin/manager\n" +
 			"  lab kubectl get machines -A -w",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if o.Nodes > 0 && !cmd.Flags().Changed("provider") {
-				o.Provider = labclient.NoProvider
+			if err := o.complete(cmd.Flags().Changed("provider")); err != nil {
+				return err
 			}
 			return up(cmd, *dir, o)
 		},
@@ -50,7 +52,26 @@ func newUpCommand(dir *string) *cobra.Command {
 	c.Flags().StringArrayVarP(&o.manifests, "filename", "f", nil, "manifest to apply: a file, a folder or - (repeatable)")
 	c.Flags().BoolVar(&o.wait, "wait", false, "wait until every Cluster of the manifests is available with all its machines")
 	c.Flags().DurationVar(&o.timeout, "timeout", 15*time.Minute, "how long --wait waits")
+	o.release.AddFlags(c.Flags())
 	return c
+}
+
+// complete derives the options that follow from the user's release and from the number of nodes.
+func (o *upOptions) complete(providerGiven bool) error {
+	if err := o.release.Read(); err != nil {
+		return err
+	}
+	if o.release.Nodes() > 0 && (providerGiven || o.S3) {
+		return errors.New("--components can't be combined with --provider or --s3")
+	}
+	o.Nodes, o.Images = max(o.Nodes, o.release.Nodes()), o.release.Images
+	if o.Nodes == 0 && len(o.Images) > 0 {
+		return errors.New("--image needs a management cluster that runs pods; add --components or --nodes")
+	}
+	if o.Nodes > 0 && !providerGiven {
+		o.Provider = labclient.NoProvider
+	}
+	return nil
 }
 
 func up(cmd *cobra.Command, dir string, o upOptions) error {
@@ -67,14 +88,16 @@ func up(cmd *cobra.Command, dir string, o upOptions) error {
 	if o.S3 {
 		_, _ = fmt.Fprintf(cmd.OutOrStdout(), "Flags of rke2 for the S3 service: %s\n", strings.Join(lab.S3().Flags(), " "))
 	}
-	if len(objects) > 0 {
+	err = o.release.Install(cmd.Context(), lab, say)
+	if err == nil && len(objects) > 0 {
 		say(fmt.Sprintf("applying %d objects", len(objects)))
-		if err := lab.Apply(cmd.Context(), objects); err != nil {
-			// A laboratory without the requested objects is incomplete, and is ended, also after an interrupt.
-			ctx, cancel := context.WithTimeout(context.WithoutCancel(cmd.Context()), downTimeout)
-			defer cancel()
-			return errors.Join(err, lab.Down(ctx))
-		}
+		err = lab.Apply(cmd.Context(), objects)
+	}
+	if err != nil {
+		// A laboratory without the requested objects is incomplete, and is ended, also after an interrupt.
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(cmd.Context()), downTimeout)
+		defer cancel()
+		return errors.Join(err, lab.Down(ctx))
 	}
 	say("ready")
 	if o.wait {
@@ -89,6 +112,10 @@ func checkedManifests(cmd *cobra.Command, o upOptions) ([]manifest.Object, error
 	objects, err := manifest.Load(o.manifests, cmd.InOrStdin())
 	if err != nil || len(objects) == 0 {
 		return nil, err
+	}
+	if o.release.Nodes() > 0 {
+		// The API server knows the kinds of the release.
+		return objects, nil
 	}
 	dirs, err := labclient.ProviderDirs(o.Provider)
 	if err != nil {

@@ -160,7 +160,7 @@ func (h *host) startManagement(ctx context.Context) error {
 	if h.ProviderLater {
 		now = h.providers[:1]
 	}
-	plane, end, err := h.startPlane(ctx, "", h.lab.machines.Home(), now, h.step)
+	plane, ends, err := h.startPlane(ctx, "", h.lab.machines.Home(), now, h.step)
 	if err != nil {
 		return err
 	}
@@ -171,10 +171,13 @@ func (h *host) startManagement(ctx context.Context) error {
 		}
 	}
 	// Processes that are started later run as long as the laboratory, not as long as the request.
+	h.lab.core.provide(starter(ctx, plane, h.providers[0]), ends[0])
 	if len(h.providers) > 1 {
-		h.lab.provide(func(wait context.Context, request control.StartRequest) (func(), error) {
-			return startLater(ctx, wait, plane, h.providers[1], request)
-		}, end)
+		var end func()
+		if !h.ProviderLater {
+			end = ends[1]
+		}
+		h.lab.provide(starter(ctx, plane, h.providers[1]), end)
 	}
 	h.lab.startWith(func(wait context.Context, name string) error { return h.addPlane(ctx, wait, name) })
 	h.lab.prepare = func(wait context.Context, cluster types.NamespacedName) error {

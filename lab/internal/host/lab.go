@@ -18,6 +18,8 @@ type lab struct {
 	underTest
 	managements
 
+	// core starts and stops Cluster API's manager.
+	core     underTest
 	machines *machine.Manager
 	cloud    *infra.Cloud
 	down     func()
@@ -34,6 +36,14 @@ func (l *lab) Status() control.Status {
 	status := l.status
 	status.Ready = l.ready.Load()
 	return status
+}
+
+// RestartCore implements control.Lab.
+func (l *lab) RestartCore(wait context.Context) error {
+	if l.core.StopProvider() != nil {
+		return errors.New("the lab runs no manager of Cluster API")
+	}
+	return l.core.StartProvider(wait, control.StartRequest{})
 }
 
 // Down implements control.Lab.

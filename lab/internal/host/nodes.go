@@ -2,9 +2,7 @@ package host
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"time"
 
@@ -13,26 +11,14 @@ import (
 
 	"github.com/drover-project/drover/lab/internal/infra/balancer"
 	"github.com/drover-project/drover/lab/internal/machine"
-	"github.com/drover-project/drover/lab/internal/machine/cri"
 	"github.com/drover-project/drover/lab/internal/machine/kubenode"
-	"github.com/drover-project/drover/lab/internal/machine/paths"
 	"github.com/drover-project/drover/lab/internal/machine/sandbox"
 	"github.com/drover-project/drover/lab/internal/management"
 	"github.com/drover-project/drover/lab/internal/management/certmanager"
 )
 
-const (
-	// nodeTimeout limits the boot of one node.
-	nodeTimeout = time.Minute
-	// manager is the path of the manager in the images of Cluster API providers.
-	manager = "/manager"
-)
-
-// managerImages are the images that nodes can run: the laboratory's program files, by the name of the image.
-var managerImages = map[string]string{
-	"registry.k8s.io/cluster-api/cluster-api-controller": "capi-core",
-	"ghcr.io/drover-project/drover":                      "drover",
-}
+// nodeTimeout limits the boot of one node.
+const nodeTimeout = time.Minute
 
 // infrastructureKinds are the kinds that the infrastructure provider requires.
 var infrastructureKinds = []string{
@@ -113,26 +99,6 @@ func (h *host) bootNode(ctx context.Context, plane *management.Plane, name strin
 		LabBinary: filepath.Join(h.bin, "lab"), KubeBinary: filepath.Join(h.bin, "kube"), Programs: programs,
 	})
 	return err
-}
-
-// imagesOfNodes returns the program files for nodes, and the images with these files. Programs that were not built have
-// no image.
-func (h *host) imagesOfNodes() (programs map[string]string, images cri.Catalog, err error) {
-	programs, images = map[string]string{}, cri.Catalog{}
-	for image, program := range managerImages {
-		path := filepath.Join(h.bin, program)
-		if _, err := os.Stat(path); errors.Is(err, os.ErrNotExist) {
-			continue
-		} else if err != nil {
-			return nil, nil, fmt.Errorf("image %s: %w", image, err)
-		}
-		programs[program] = path
-		images[image] = cri.Image{
-			Files:      map[string]string{manager: filepath.Join(paths.ProgramDir, program)},
-			Entrypoint: []string{manager},
-		}
-	}
-	return programs, images, nil
 }
 
 // startInfrastructureLater starts the infrastructure provider when the required kinds exist.

@@ -16,8 +16,8 @@ import (
 )
 
 // startPlane starts a management cluster with an infrastructure provider and all current providers. startPlane calls
-// step before each step. end ends the provider under test, and is nil if the provider does not run.
-func (h *host) startPlane(ctx context.Context, name string, site *machine.Site, now []*provider.Provider, step func(string)) (_ *management.Plane, end func(), err error) {
+// step before each step. ends contains a function for each of the current providers, which ends the provider.
+func (h *host) startPlane(ctx context.Context, name string, site *machine.Site, now []*provider.Provider, step func(string)) (_ *management.Plane, ends []func(), err error) {
 	step("management cluster (etcd, kube-apiserver)")
 	plane, err := management.Start(ctx, management.Config{Folder: h.Folder, Name: name, Site: site, Bin: h.bin, Providers: h.providers})
 	if err != nil {
@@ -31,17 +31,15 @@ func (h *host) startPlane(ctx context.Context, name string, site *machine.Site, 
 	if err := h.lab.cloud.StartProvider(ctx, plane.REST()); err != nil {
 		return nil, nil, err
 	}
-	for i, p := range now {
+	for _, p := range now {
 		step("provider " + p.Name)
 		running, err := plane.StartProvider(ctx, p, control.StartRequest{})
 		if err != nil {
 			return nil, nil, err
 		}
-		if i > 0 {
-			end = running.Stop
-		}
+		ends = append(ends, running.Stop)
 	}
-	return plane, end, nil
+	return plane, ends, nil
 }
 
 // addPlane starts another management cluster with the same programs as the first one. The cluster runs until life ends;
@@ -56,6 +54,23 @@ func (h *host) addPlane(life, wait context.Context, name string) error {
 		_, _, err := h.startPlane(ctx, name, site, h.providers, step)
 		return err
 	})
+}
+
+// starter returns the function that starts a provider again. After an upgrade, the function starts the new provider.
+func starter(life context.Context, plane *management.Plane, current *provider.Provider) startFunc {
+	return func(wait context.Context, request control.StartRequest) (func(), error) {
+		if request.Upgrade != "" {
+			next, err := provider.Load(request.Upgrade)
+			if err != nil {
+				return nil, err
+			}
+			if err := plane.Upgrade(wait, current, next); err != nil {
+				return nil, err
+			}
+			current = next
+		}
+		return startLater(life, wait, plane, current, request)
+	}
 }
 
 // startLater starts a provider on a management cluster whose kinds are installed. The API server calls the provider's

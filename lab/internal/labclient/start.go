@@ -58,7 +58,7 @@ func ProviderDirs(provider string) ([]string, error) {
 		dir = filepath.Join(bin, "providers", provider)
 	}
 	if _, err := os.Stat(dir); err != nil {
-		return nil, fmt.Errorf("provider %s: %w; give `%s`, a name in %s (run `make build` to fill it), or the path of a folder, with a slash in it",
+		return nil, fmt.Errorf("provider %s: %w; give `%s`, a name in %s (`make build` and `make earlier-drover` fill it), or the path of a folder, with a slash in it",
 			provider, err, NoProvider, filepath.Join(bin, "providers"))
 	}
 	dir, err = filepath.Abs(dir)

@@ -9,12 +9,15 @@ import (
 
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/util/retry"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 
 	"github.com/drover-project/drover/lab/api/crds"
 	"github.com/drover-project/drover/lab/internal/await"
@@ -101,6 +104,62 @@ func (p *Plane) PassToProvider(ctx context.Context, which *provider.Provider) er
 		}
 	}
 	return p.createWebhooks(ctx, c, which)
+}
+
+// Upgrade replaces the kinds and webhook configurations of a stopped provider by those of the next one.
+// Start the next provider afterwards, and call PassToProvider.
+func (p *Plane) Upgrade(ctx context.Context, old, next *provider.Provider) error {
+	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
+	defer cancel()
+	c, err := installClient(p.rest)
+	if err != nil {
+		return err
+	}
+	definitions, err := next.CRDs(p.address(), p.authority.pem())
+	if err != nil {
+		return err
+	}
+	var names []string
+	for _, crd := range definitions {
+		stored := &apiextensionsv1.CustomResourceDefinition{ObjectMeta: metav1.ObjectMeta{Name: crd.Name}}
+		if _, err := controllerutil.CreateOrPatch(ctx, c, stored, func() error {
+			stored.Labels, stored.Spec = crd.Labels, crd.Spec
+			return nil
+		}); err != nil {
+			return fmt.Errorf("upgrade kind %s: %w", crd.Name, err)
+		}
+		names = append(names, crd.Name)
+	}
+	if _, err := await.Kinds(ctx, c, names...); err != nil {
+		return err
+	}
+	return p.replaceWebhooks(ctx, c, old, next)
+}
+
+// replaceWebhooks changes configurations in place, so that no request passes without admission meanwhile.
+func (p *Plane) replaceWebhooks(ctx context.Context, c client.Client, old, next *provider.Provider) error {
+	before, err := old.Webhooks(p.address(), p.authority.pem())
+	if err != nil {
+		return err
+	}
+	after, err := next.Webhooks(p.address(), p.authority.pem())
+	if err != nil {
+		return err
+	}
+	for _, config := range before {
+		i := slices.IndexFunc(after, func(o *unstructured.Unstructured) bool {
+			return o.GetKind() == config.GetKind() && o.GetName() == config.GetName()
+		})
+		if i < 0 {
+			err = c.Delete(ctx, config)
+		} else {
+			err = c.Patch(ctx, after[i], client.Merge)
+		}
+		if client.IgnoreNotFound(err) != nil {
+			return fmt.Errorf("replace webhooks %s: %w", config.GetName(), err)
+		}
+	}
+	return nil
 }
 
 // createWebhooks creates the webhook configurations of a provider, which exist after a restart of the provider.

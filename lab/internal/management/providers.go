@@ -17,6 +17,8 @@ import (
 type StartRequest struct {
 	// Program is the program file of the first process. Empty means the program of the provider.
 	Program string `json:"program,omitempty"`
+	// Upgrade is the folder of a provider that replaces the provider from now on, with its kinds and webhooks.
+	Upgrade string `json:"upgrade,omitempty"`
 	// Args are additional arguments for all processes.
 	Args []string `json:"args,omitempty"`
 	// ClockAhead is the difference between the clock of the processes and the clock of the computer. Negative if the

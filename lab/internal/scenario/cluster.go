@@ -46,7 +46,11 @@ type Cluster struct {
 func (s Spec) key() client.ObjectKey { return client.ObjectKey{Namespace: namespace, Name: s.Name} }
 
 // Create creates the cluster, records events in the timeline, and returns when the cluster is complete.
-func (r *Run) Create(ctx context.Context, s Spec) *Cluster { return r.createFrom(ctx, s, s.Objects()) }
+func (r *Run) Create(ctx context.Context, s Spec) *Cluster {
+	// Other providers may join servers through the load balancer.
+	s.APICheck = s.APICheck || r.installed != nil
+	return r.createFrom(ctx, s, s.Objects())
+}
 
 // createFrom makes the cluster that s describes from the given objects.
 func (r *Run) createFrom(ctx context.Context, s Spec, objects []client.Object) *Cluster {

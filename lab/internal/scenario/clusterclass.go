@@ -51,25 +51,51 @@ func playClusterClassUpgrade(ctx context.Context, r *Run) {
 func (s Spec) classObjects() []client.Object {
 	infra, plane := templateOf(s.infraCluster()), templateOf(s.controlPlane(), "replicas", "version", "machineTemplate")
 	servers, workers, config := s.infraTemplate("servers"), s.infraTemplate("workers"), s.workerConfig()
-	class := object(clusterv1.GroupVersion.WithKind("ClusterClass"), s.Name, fields{
+	pools := []string{"workers"}
+	if s.PatchedUsers != "" {
+		pools = append(pools, patchedPool)
+	}
+	var classes, deployments []any
+	for _, pool := range pools {
+		classes = append(classes, fields{
+			"class": pool, "deletion": s.deletion(),
+			"bootstrap": fields{"templateRef": templateRef(config)}, "infrastructure": fields{"templateRef": templateRef(workers)},
+		})
+		deployments = append(deployments, fields{"class": pool, "name": pool, "replicas": int64(s.Workers)})
+	}
+	class := object(clusterClassKind, s.Name, fields{
 		"infrastructure": fields{"templateRef": templateRef(infra)},
 		"controlPlane": fields{
 			"templateRef": templateRef(plane), "machineInfrastructure": fields{"templateRef": templateRef(servers)}, "deletion": s.deletion(),
 			// The probes find the control plane by this name.
 			"naming": fields{"template": "{{ .cluster.name }}"},
 		},
-		"workers": fields{"machineDeployments": []any{fields{
-			"class": "workers", "deletion": s.deletion(),
-			"bootstrap": fields{"templateRef": templateRef(config)}, "infrastructure": fields{"templateRef": templateRef(workers)},
-		}}},
+		"workers": fields{"machineDeployments": classes},
 	})
+	if s.PatchedUsers != "" {
+		class.Object["spec"].(fields)["patches"] = s.classPatches()
+	}
 	cluster := specWithout(s.cluster(), "controlPlaneRef", "infrastructureRef")
 	cluster["topology"] = fields{
 		"classRef": fields{"name": class.GetName()}, "version": s.Version,
 		"controlPlane": fields{"replicas": int64(s.Servers)},
-		"workers":      fields{"machineDeployments": []any{fields{"class": "workers", "name": "workers", "replicas": int64(s.Workers)}}},
+		"workers":      fields{"machineDeployments": deployments},
 	}
 	return []client.Object{infra, plane, servers, workers, config, class, object(clusterKind, s.Name, cluster)}
+}
+
+// patchedPool is the class of workers to which classPatches apply.
+const patchedPool = "patched"
+
+// classPatches returns the patches of a ClusterClass that set PatchedUsers.
+func (s Spec) classPatches() []any {
+	return []any{fields{"name": "users", "definitions": []any{fields{
+		"selector": fields{
+			"apiVersion": configTemplateKind.GroupVersion().String(), "kind": configTemplateKind.Kind,
+			"matchResources": fields{"machineDeploymentClass": fields{"names": []any{patchedPool}}},
+		},
+		"jsonPatches": []any{fields{"op": "add", "path": "/spec/template/spec/agentConfig/additionalUserData/data/users", "value": s.PatchedUsers}},
+	}}}}
 }
 
 // templateOf returns a template for an object, without the fields that the topology sets.

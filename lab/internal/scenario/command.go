@@ -34,12 +34,16 @@ func listCommand() *cobra.Command {
 func runCommand(start StartFunc) *cobra.Command {
 	var all, tables bool
 	var html, results, releases string
+	var release UserRelease
 	c := &cobra.Command{
 		Use: "run NAME...", Short: "Run scenarios, each in a laboratory of its own", SilenceUsage: true,
 		RunE: func(cmd *cobra.Command, names []string) error {
 			scenarios, err := chosen(all, names)
 			if err == nil {
 				scenarios, err = useReleases(releases, scenarios, all)
+			}
+			if err == nil {
+				scenarios, err = release.use(scenarios, all)
 			}
 			if err != nil {
 				return err
@@ -52,6 +56,7 @@ func runCommand(start StartFunc) *cobra.Command {
 	}
 	c.Flags().StringVar(&results, "results", "", "append the outcome of each scenario to this file, as a line of JSON")
 	c.Flags().StringVar(&releases, ReleasesFlag, "", ReleasesUsage)
+	release.AddFlags(c.Flags())
 	c.Flags().BoolVar(&all, "all", false, "run all scenarios")
 	c.Flags().BoolVar(&tables, "timeline", false, "print the timeline as a table at the end")
 	c.Flags().StringVar(&html, "html", "", "write the timeline of the scenario as one HTML page to this file")

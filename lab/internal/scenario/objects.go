@@ -34,6 +34,7 @@ var scheme = func() *runtime.Scheme {
 // The kinds of the objects of a cluster.
 var (
 	clusterKind           = clusterv1.GroupVersion.WithKind("Cluster")
+	clusterClassKind      = clusterv1.GroupVersion.WithKind("ClusterClass")
 	machineKind           = clusterv1.GroupVersion.WithKind("Machine")
 	machineDeploymentKind = clusterv1.GroupVersion.WithKind("MachineDeployment")
 	// controlPlaneKind is the kind of the control plane under test.

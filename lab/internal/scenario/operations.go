@@ -184,6 +184,6 @@ func (o *operator) restart(ctx context.Context, _ string) {
 }
 
 func (o *operator) nextManager(ctx context.Context, _ string) {
-	o.manager = must(beside.Program("drover-next"))
-	o.restart(ctx, "")
+	o.manager = ""
+	require(o.r.restartManager(ctx, control.StartRequest{Upgrade: must(beside.Program("providers/drover"))}))
 }

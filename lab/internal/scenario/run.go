@@ -37,6 +37,11 @@ type Run struct {
 	// result is the result of the run as a row of a table.
 	result Result
 
+	// installed is the user's release, nil if the scenario has none.
+	installed *installedRelease
+	// progress receives the progress instead of out, if set.
+	progress func(string)
+
 	start  time.Time
 	dir    string // the run folder of its laboratory
 	out    io.Writer
@@ -64,6 +69,10 @@ func (r *Run) say(text string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.doing = text
+	if r.progress != nil {
+		r.progress(text)
+		return
+	}
 	if r.screen != nil {
 		return
 	}

@@ -99,17 +99,33 @@ func (r *Run) inLab(ctx context.Context, dir string, start StartFunc, s Scenario
 	memoryCtx, stopMemory := context.WithCancel(ctx)
 	defer stopMemory()
 	r.memory = probe.MeterMemory(memoryCtx, func() []int { return []int{r.Lab.PID(), os.Getpid()} })
-	config := r.Lab.Management()
-	// What the API server remarks on manifests is no part of a scenario.
-	config.WarningHandlerWithContext = rest.NoWarnings{}
-	r.Management, err = client.NewWithWatch(config, client.Options{Scheme: scheme})
-	if err != nil {
-		return fmt.Errorf("management client: %w", err)
+	if err := r.connect(); err != nil {
+		return err
 	}
 	playCtx, stop := context.WithCancel(ctx)
 	defer stop()
 	r.follow(playCtx)
-	return attempt(func() { s.play(playCtx, r) })
+	err = attempt(func() {
+		if s.components != nil {
+			r.install(playCtx, s.components)
+		}
+		s.play(playCtx, r)
+	})
+	if r.installed != nil && ctx.Err() == nil {
+		err = errors.Join(err, r.installed.keepLogs(ctx))
+	}
+	return err
+}
+
+// connect makes the client of the management cluster.
+func (r *Run) connect() (err error) {
+	config := r.Lab.Management()
+	// What the API server remarks on manifests is no part of a scenario.
+	config.WarningHandlerWithContext = rest.NoWarnings{}
+	if r.Management, err = client.NewWithWatch(config, client.Options{Scheme: scheme}); err != nil {
+		return fmt.Errorf("management client: %w", err)
+	}
+	return nil
 }
 
 // report prints the result, writes the page, and reports whether all checks succeeded.

@@ -10,8 +10,10 @@ import (
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/drover-project/drover/lab/internal/host"
 	"github.com/drover-project/drover/lab/internal/host/control"
 	"github.com/drover-project/drover/lab/internal/management"
+	"github.com/drover-project/drover/lab/internal/scenario/repository"
 )
 
 // Scenario is one scripted run.
@@ -23,6 +25,8 @@ type Scenario struct {
 	Short bool
 	// setup configures the laboratory. The zero value is the usual configuration.
 	setup Setup
+	// components is the release that clusterctl installs first, nil for none.
+	components *repository.Components
 	// withoutModel leaves out the comparison of the decision trace with the model.
 	withoutModel bool
 	// play runs the steps. A step that fails ends the run.
@@ -39,6 +43,8 @@ type Setup struct {
 	// Nodes is the number of nodes of the management cluster. If positive, neither Cluster API nor the provider under
 	// test is installed. The infrastructure provider starts when its kinds and the kinds of Cluster API exist.
 	Nodes int
+	// Images are further images that the nodes can run.
+	Images host.Images
 	// Releases is a folder with published releases of RKE2, which machines run; "" for the laboratory's own RKE2.
 	Releases string
 	// S3 starts an S3 service beside the first management cluster.
@@ -98,6 +104,8 @@ type Lab interface {
 	// StartProvider starts the provider under test, and returns when the provider is ready and its webhooks are
 	// configured. Call StartProvider in a laboratory with ProviderLater, or after StopProvider.
 	StartProvider(ctx context.Context, request control.StartRequest) error
+	// RestartCore restarts Cluster API's manager in a management cluster without nodes.
+	RestartCore(ctx context.Context) error
 	// AddManagement starts one more management cluster, on which everything runs that runs on the first one, and returns
 	// its client configuration. The machines and load balancers of the laboratory are common to all.
 	AddManagement(ctx context.Context, name string) (*rest.Config, error)

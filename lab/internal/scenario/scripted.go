@@ -37,13 +37,6 @@ var nodeDeletedLeaving = Scenario{
 		"delete=follower expect=evicted delete-node=leaving", inOrder, replaced(1)),
 }
 
-var managerUpgraded = Scenario{
-	Name: "manager-upgraded",
-	Purpose: "Drover is upgraded during an upgrade of the cluster. The new version continues the upgrade, and replaces no " +
-		"server twice.",
-	play: scripted(Spec{Name: "upgraded", Servers: 3, MaxSurge: 1}, 0, "upgrade expect=created upgrade-manager", inOrder, replaced(3)),
-}
-
 var onlyServerDeleted = Scenario{
 	Name:    "only-server-deleted",
 	Purpose: "A user deletes the only Machine while a budget allows no eviction. The server is drained, and the budget holds the drain.",

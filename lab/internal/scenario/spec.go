@@ -29,6 +29,10 @@ type Spec struct {
 	ControlPlane string
 	// Format is the format of the bootstrap data, if not the default.
 	Format string
+	// Users is the key users of the additional user data, if any.
+	Users string
+	// PatchedUsers adds a second class of workers to a ClusterClass, whose users a patch sets.
+	PatchedUsers string
 	// Hosts are the names of the hosts for servers, if fixed as on bare metal.
 	Hosts []any
 	// EtcdEnv are variables of etcd's environment.
@@ -171,10 +175,14 @@ func (s Spec) workerConfig() client.Object {
 }
 
 func (s Spec) agentConfig() fields {
-	if s.Format == "" {
-		return fields{}
+	config := fields{}
+	if s.Format != "" {
+		config["format"] = s.Format
 	}
-	return fields{"format": s.Format}
+	if s.Users != "" {
+		config["additionalUserData"] = fields{"data": fields{"users": s.Users}}
+	}
+	return config
 }
 
 func (s Spec) workers() client.Object {

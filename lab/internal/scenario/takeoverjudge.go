@@ -17,7 +17,6 @@ import (
 	"sigs.k8s.io/cluster-api/util/conditions"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/drover-project/drover/lab/internal/host/control"
 	"github.com/drover-project/drover/lab/internal/scenario/probe"
 	"github.com/drover-project/drover/lab/internal/scenario/timeline"
 )
@@ -37,6 +36,8 @@ var replacedKinds = []schema.GroupVersionKind{machineKind, labMachineKind, confi
 // takeoverWatch observes an adopted cluster.
 type takeoverWatch struct {
 	*Cluster
+	// bystander is the second adopted cluster.
+	bystander *Cluster
 	// before is the state after the end of CAPRKE2, and adopted the state once all servers have Drover's hooks.
 	before     *picture
 	adopted    *picture
@@ -49,9 +50,9 @@ type takeoverWatch struct {
 }
 
 // watchTakeover records the state after the end of CAPRKE2, and starts to observe the cluster.
-func (c *Cluster) watchTakeover(ctx context.Context) *takeoverWatch {
+func (c *Cluster) watchTakeover(ctx context.Context, bystander *Cluster) *takeoverWatch {
 	before := c.picture(ctx)
-	w := &takeoverWatch{Cluster: c, before: before, known: map[types.UID]bool{}}
+	w := &takeoverWatch{Cluster: c, bystander: bystander, before: before, known: map[types.UID]bool{}}
 	for _, o := range before.objects {
 		if slices.Contains(replacedKinds, o.GroupVersionKind()) {
 			w.known[o.GetUID()] = true
@@ -65,10 +66,9 @@ func (c *Cluster) watchTakeover(ctx context.Context) *takeoverWatch {
 }
 
 // start starts the provider under test and waits until it has adopted every server.
-func (w *takeoverWatch) start(ctx context.Context) {
-	w.r.Note("starting the provider under test on it, with a look at everything every %s", resyncPeriod)
+func (w *takeoverWatch) start(ctx context.Context, migrate func()) {
 	w.started = time.Now()
-	require(w.r.Lab.StartProvider(ctx, control.StartRequest{Args: []string{"--sync-period=" + resyncPeriod.String()}}), "start the provider under test")
+	migrate()
 	err := w.r.WaitFor(ctx, "hooks on every server", func(ctx context.Context) (bool, string, error) {
 		faults, err := w.faults(ctx)
 		return err == nil && len(faults) == 0, strings.Join(faults, "; "), err
@@ -76,13 +76,25 @@ func (w *takeoverWatch) start(ctx context.Context) {
 	w.r.Figure(timeline.Took("start of Drover to its hooks on every server", time.Since(w.started)))
 	require(err)
 	w.adopted = w.picture(ctx)
-	w.looks = must(w.r.managerActivity(ctx)).Reconciles
+	if w.r.installed == nil {
+		w.looks = must(w.r.managerActivity(ctx)).Reconciles
+	}
 }
 
-// faults lists all differences from an adopted cluster: missing hooks, outdated servers, and conditions of the control
-// plane.
+// faults lists the adoption faults of both clusters.
 func (w *takeoverWatch) faults(ctx context.Context) ([]string, error) {
-	machines, err := w.servers(ctx)
+	first, err := w.adoptionFaults(ctx)
+	if err != nil {
+		return nil, err
+	}
+	second, err := w.bystander.adoptionFaults(ctx)
+	return append(first, second...), err
+}
+
+// adoptionFaults lists all differences from an adopted cluster: missing hooks, outdated servers, and conditions of the
+// control plane.
+func (c *Cluster) adoptionFaults(ctx context.Context) ([]string, error) {
+	machines, err := c.servers(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -98,28 +110,32 @@ func (w *takeoverWatch) faults(ctx context.Context) ([]string, error) {
 			out = append(out, fmt.Sprintf("%s is not up to date: %s", m.Name, oneLine(text(c))))
 		}
 	}
-	plane, err := w.plane(ctx, controlPlaneKind.Version)
+	plane, err := c.plane(ctx, controlPlaneKind.Version)
 	if err != nil {
 		return nil, err
 	}
-	c, err := conditions.UnstructuredGet(plane, clusterv1.AvailableCondition)
+	available, err := conditions.UnstructuredGet(plane, clusterv1.AvailableCondition)
 	if err != nil {
 		return nil, fmt.Errorf("read the conditions of the control plane: %w", err)
 	}
-	if c == nil || c.Status != metav1.ConditionTrue {
-		out = append(out, "the control plane is not available: "+oneLine(text(c)))
+	if available == nil || available.Status != metav1.ConditionTrue {
+		out = append(out, "control plane "+c.Spec.Name+" is not available: "+oneLine(text(available)))
 	}
-	return append(out, w.planeFaults(ctx, w.Spec.Servers)...), nil
+	return append(out, c.planeFaults(ctx, c.Spec.Servers)...), nil
 }
 
 // rest observes the cluster for restTime, and returns early after a change.
 func (w *takeoverWatch) rest(ctx context.Context) {
-	w.r.Note("nothing may be replaced or rewritten for %s", restTime)
-	looks, faults := w.r.watch(ctx, restTime, func(ctx context.Context) ([]string, error) {
+	long := restTime
+	if w.r.installed != nil {
+		long = podRestTime
+	}
+	w.r.Note("nothing may be replaced or rewritten for %s", long)
+	looks, faults := w.r.watch(ctx, long, func(ctx context.Context) ([]string, error) {
 		faults, err := w.faults(ctx)
 		return append(faults, w.population.Changes(w.known)...), err
 	})
-	w.r.checkNone("servers", fmt.Sprintf("have their hooks and are up to date for %s", restTime), faults, "%d looks", looks)
+	w.r.checkNone("servers", fmt.Sprintf("have their hooks and are up to date for %s", long), faults, "%d looks", looks)
 }
 
 // judge records whether anything was replaced, rewritten or disturbed since the provider under test has come.
@@ -139,8 +155,10 @@ func (w *takeoverWatch) judge(ctx context.Context) {
 	r.checkNone("secrets", "are the same bytes", diff(before.secrets(), after.secrets()), "%d Secrets", len(revisions))
 	w.judgeWorld(before, after)
 	r.checkNone("control plane", "was available and not rolling out throughout", w.restless(), "conditions since the start")
-	looks := must(r.managerActivity(ctx)).Reconciles - w.looks
-	r.Check("provider", "looked at everything again and again", looks >= leastLooks, "%d reconciliations in %s", looks, restTime)
+	if r.installed == nil {
+		looks := must(r.managerActivity(ctx)).Reconciles - w.looks
+		r.Check("provider", "looked at everything again and again", looks >= leastLooks, "%d reconciliations in %s", looks, restTime)
+	}
 	r.Figure(
 		timeline.Took("longest gap of the writer until the upgrade", w.clients.writer.Figures(time.Now()).Longest),
 		timeline.Took("longest gap of the reader until the upgrade", w.clients.reader.Figures(time.Now()).Longest),

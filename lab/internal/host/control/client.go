@@ -92,6 +92,13 @@ func (c *Client) StopProvider(ctx context.Context) error {
 	return c.post(ctx, "/provider/stop", nil, nil)
 }
 
+// RestartCore restarts Cluster API's manager in the first management cluster, and returns when the manager is ready.
+func (c *Client) RestartCore(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, providerTimeout)
+	defer cancel()
+	return c.post(ctx, "/core/restart", nil, nil)
+}
+
 // AddManagement starts another management cluster and returns when the cluster is ready. The wait is limited only by
 // ctx.
 func (c *Client) AddManagement(ctx context.Context, name string) error {

@@ -70,6 +70,8 @@ func (f *fakeLab) StartProvider(_ context.Context, request StartRequest) error {
 	return fmt.Errorf("started with %v", request.Args)
 }
 
+func (f *fakeLab) RestartCore(context.Context) error { return nil }
+
 func (f *fakeLab) AddManagement(_ context.Context, name string) error {
 	return fmt.Errorf("a management cluster %s was started already", name)
 }

@@ -10,6 +10,7 @@
 //	POST /balancers/NAMESPACE/NAME/{blackhole,heal}   the load balancer of a Cluster
 //	POST /provider/start                     StartRequest; starts the provider under test, answers when it is ready
 //	POST /provider/stop                      ends the provider under test
+//	POST /core/restart                       restarts Cluster API's manager, answers when it is ready
 //	POST /managements/NAME                   starts one more management cluster, answers when it is ready
 //	POST /clusters/NAMESPACE/NAME/management   prepares a workload cluster for `clusterctl init`
 //	POST /down                               ends the lab

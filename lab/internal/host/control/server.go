@@ -35,6 +35,8 @@ type Lab interface {
 	StopProvider() error
 	// StartProvider starts the provider and returns when the provider is ready. ctx limits only the wait.
 	StartProvider(ctx context.Context, request StartRequest) error
+	// RestartCore restarts Cluster API's manager, and returns when the manager is ready. ctx limits only the wait.
+	RestartCore(ctx context.Context) error
 	// AddManagement starts another management cluster with the same providers, and returns when all are ready. ctx
 	// limits only the wait.
 	AddManagement(ctx context.Context, name string) error
@@ -86,6 +88,7 @@ func routes(lab Lab) *http.ServeMux {
 		answer(w, nil, err)
 	})
 	mux.HandleFunc("POST /provider/stop", func(w http.ResponseWriter, _ *http.Request) { answer(w, nil, lab.StopProvider()) })
+	mux.HandleFunc("POST /core/restart", func(w http.ResponseWriter, r *http.Request) { answer(w, nil, lab.RestartCore(r.Context())) })
 	mux.HandleFunc("POST /managements/{name}", func(w http.ResponseWriter, r *http.Request) {
 		answer(w, nil, lab.AddManagement(r.Context(), r.PathValue("name")))
 	})

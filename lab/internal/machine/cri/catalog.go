@@ -44,15 +44,15 @@ func (c Catalog) find(name string) (*Image, error) {
 	if c == nil {
 		return nil, nil
 	}
-	image, ok := c[repository(name)]
+	image, ok := c[Repository(name)]
 	if !ok {
 		return nil, fmt.Errorf("the laboratory has no image %s; it has %s", name, strings.Join(slices.Sorted(maps.Keys(c)), ", "))
 	}
 	return &image, nil
 }
 
-// repository returns the name of an image without tag and digest.
-func repository(name string) string {
+// Repository returns the name of an image without tag and digest.
+func Repository(name string) string {
 	name, _, _ = strings.Cut(name, "@")
 	if colon := strings.LastIndex(name, ":"); colon > strings.LastIndex(name, "/") {
 		name = name[:colon]

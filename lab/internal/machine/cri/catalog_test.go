@@ -41,7 +41,7 @@ func TestRepository(t *testing.T) {
 		"ghcr.io/a/b:v1@sha256:0123abcd": "ghcr.io/a/b",
 		"b":                              "b",
 	} {
-		if got := repository(name); got != want {
+		if got := Repository(name); got != want {
 			t.Errorf("%s: got %s, want %s", name, got, want)
 		}
 	}

@@ -100,3 +100,25 @@ func TestReleaseWithoutImage(t *testing.T) {
 	_, err := lay(t.TempDir(), s)
 	g.Expect(err).To(MatchError(ContainSubstring("no container has an image ghcr.io/drover-project/drover:VERSION")))
 }
+
+func TestAddComponents(t *testing.T) {
+	g := NewWithT(t)
+	r, err := lay(t.TempDir(), source(t))
+	g.Expect(err).NotTo(HaveOccurred())
+	dir := filepath.Join(source(t), RKE2)
+	_, err = ReadComponents(dir)
+	g.Expect(err).To(MatchError(ContainSubstring("metadata.yaml: ")))
+
+	series := "releaseSeries: [{major: 0, minor: 9}, {major: 0, minor: 25}, {major: 0, minor: 3}]"
+	g.Expect(os.WriteFile(filepath.Join(dir, metadataFile), []byte(series), 0o600)).To(Succeed())
+	c, err := ReadComponents(dir)
+	g.Expect(err).NotTo(HaveOccurred())
+	g.Expect(c.Images).To(HaveEach("ghcr.io/drover-project/drover:v1.2.3"))
+	g.Expect(r.Add(c)).To(Succeed())
+	for _, path := range []string{
+		"bootstrap-rke2/v0.25.0/bootstrap-components.yaml", "bootstrap-rke2/v0.25.0/metadata.yaml",
+		"control-plane-rke2/v0.25.0/control-plane-components.yaml", "control-plane-rke2/v0.25.0/metadata.yaml",
+	} {
+		g.Expect(filepath.Join(r.Dir, path)).To(BeAnExistingFile())
+	}
+}

@@ -1,0 +1,109 @@
+package host
+
+import (
+	"debug/elf"
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/drover-project/drover/lab/internal/machine/cri"
+	"github.com/drover-project/drover/lab/internal/machine/paths"
+)
+
+// manager is the path of the manager in the images of Cluster API providers.
+const manager = "/manager"
+
+// managerImages are the images that nodes can always run: the laboratory's program files, by the name of the image.
+var managerImages = map[string]string{
+	"registry.k8s.io/cluster-api/cluster-api-controller": "capi-core",
+	"ghcr.io/drover-project/drover":                      "drover",
+}
+
+// Images are the user's program files, by the name of the image without a tag. Images is the value of a repeatable flag.
+type Images map[string]string
+
+// Set adds NAME=PROGRAM, and checks that a container can run the program. A tag or digest in NAME is ignored.
+func (i *Images) Set(value string) error {
+	name, program, _ := strings.Cut(value, "=")
+	if name = cri.Repository(name); name == "" || program == "" || strings.ContainsAny(name, " \t") {
+		return errors.New("expected NAME=PROGRAM, such as registry.example.com/team/provider=bin/manager")
+	}
+	program, err := filepath.Abs(program)
+	if err != nil {
+		return fmt.Errorf("failed to find the program: %w", err)
+	}
+	if earlier, given := (*i)[name]; given && earlier != program {
+		return fmt.Errorf("image %s already has the program %s", name, earlier)
+	}
+	if err := checkProgram(program); err != nil {
+		return err
+	}
+	if *i == nil {
+		*i = Images{}
+	}
+	(*i)[name] = program
+	return nil
+}
+
+// String returns the names of the images.
+func (i *Images) String() string { return strings.Join(slices.Sorted(maps.Keys(*i)), ",") }
+
+// Type returns the form of a value, for the help.
+func (*Images) Type() string { return "NAME=PROGRAM" }
+
+// Has reports whether nodes can run the image.
+func (i *Images) Has(image string) bool {
+	name := cri.Repository(image)
+	return (*i)[name] != "" || managerImages[name] != ""
+}
+
+// checkProgram returns why a container without other files, whose user is not root, can't run the file.
+func checkProgram(path string) error {
+	info, err := os.Stat(path)
+	if err != nil {
+		return fmt.Errorf("failed to find the program: %w", err)
+	}
+	if !info.Mode().IsRegular() {
+		return fmt.Errorf("%s is not a file", path)
+	}
+	if info.Mode()&0o001 == 0 {
+		return fmt.Errorf("%s is not executable for the user of a container; run chmod a+rx", path)
+	}
+	file, err := elf.Open(path)
+	if err != nil {
+		return fmt.Errorf("%s is not a compiled program for Linux: %w", path, err)
+	}
+	defer func() { _ = file.Close() }()
+	if slices.ContainsFunc(file.Progs, func(p *elf.Prog) bool { return p.Type == elf.PT_INTERP }) {
+		return fmt.Errorf("%s needs shared libraries, but the image contains only the program; build with CGO_ENABLED=0", path)
+	}
+	return nil
+}
+
+// imagesOfNodes returns the program files for nodes, and the images with these files. Programs that were not built have
+// no image. The user's images replace those of the laboratory.
+func (h *host) imagesOfNodes() (programs map[string]string, images cri.Catalog, err error) {
+	programs, images = map[string]string{}, cri.Catalog{}
+	add := func(image, name, path string) {
+		programs[name] = path
+		images[image] = cri.Image{Files: map[string]string{manager: filepath.Join(paths.ProgramDir, name)}, Entrypoint: []string{manager}}
+	}
+	for image, program := range managerImages {
+		path := filepath.Join(h.bin, program)
+		if _, err := os.Stat(path); errors.Is(err, os.ErrNotExist) {
+			continue
+		} else if err != nil {
+			return nil, nil, fmt.Errorf("image %s: %w", image, err)
+		}
+		add(image, program, path)
+	}
+	// The files of different images often have the same name.
+	for i, image := range slices.Sorted(maps.Keys(h.Images)) {
+		add(image, fmt.Sprintf("image-%d", i+1), h.Images[image])
+	}
+	return programs, images, nil
+}
