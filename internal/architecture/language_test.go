@@ -32,7 +32,7 @@ var instead = map[string]string{
 // The names of earlier releases may be quoted where they are kept or listed. The sentences
 // of these files are checked like all others.
 var (
-	keepsFormerNames = regexp.MustCompile(`/deprecated\.go:|/compatibility\.md$`)
+	keepsFormerNames = regexp.MustCompile(`/deprecated\.go:|/(compatibility|decision-trace)\.md$`)
 	quotedName       = regexp.MustCompile("`[^` ]+`|\"[^\" ]+\"")
 )
 
