@@ -58,10 +58,11 @@ func command() *cobra.Command {
 			if compare == "" {
 				return report.Add(docs, computer)
 			}
-			load := bench.Load()
+			load, commit := bench.Load(), bench.Commit(c.Context())
 			results, err := measureAll(c.Context(), strings.Split(compare, ","))
+			load = max(load, bench.Load())
 			for i := range results {
-				results[i].Load = max(load, bench.Load())
+				results[i].Load, results[i].Commit = load, commit
 			}
 			return errors.Join(err, report.Add(docs, computer, results...))
 		},

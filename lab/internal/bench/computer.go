@@ -1,8 +1,10 @@
 package bench
 
 import (
+	"context"
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"runtime"
 	"runtime/debug"
@@ -40,6 +42,15 @@ func Here() Computer {
 func Load() float64 {
 	load, _ := strconv.ParseFloat(strings.Fields(first("/proc/loadavg", "") + " 0")[0], 64)
 	return load
+}
+
+// Commit returns the commit of the current folder, with "-dirty" if files are changed, or "unknown" without git.
+func Commit(ctx context.Context) string {
+	out, err := exec.CommandContext(ctx, "git", "describe", "--always", "--dirty", "--exclude=*").Output()
+	if err != nil {
+		return "unknown"
+	}
+	return strings.TrimSpace(string(out))
 }
 
 // memoryOf returns the sum of a field of /proc/PID/status for all processes of the

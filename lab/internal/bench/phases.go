@@ -57,7 +57,9 @@ const (
 type Result struct {
 	Options
 	Phases map[Phase]Usage `json:"phases"`
-	// Note describes unusual circumstances of a run. Add the text to the stored result by hand.
+	// Commit is the commit of the repository with which the result was stored.
+	Commit string `json:"commit,omitempty"`
+	// Note describes unusual circumstances of a run, for readers of the stored result. Add the text by hand.
 	Note string `json:"note,omitempty"`
 	// Load is the load average around the measurement, which is more than 1 if other
 	// programs use the computer.

@@ -2,52 +2,50 @@ package report
 
 import "github.com/drover-project/drover/lab/internal/bench"
 
-// figure is one value of a phase.
+// figure is one value of a result.
 type figure struct {
+	phase bench.Phase
 	name  string
 	value func(bench.Usage) float64
+	// timed is true for durations, which depend on other work of the computer.
+	timed bool
 }
 
-var (
-	duration   = figure{"duration (s)", func(u bench.Usage) float64 { return u.Seconds }}
-	cpu        = figure{"CPU time (s)", func(u bench.Usage) float64 { return u.CPU }}
-	cpuRate    = figure{"CPU time per minute (s)", bench.Usage.CPUPerMinute}
-	resident   = figure{"memory (MB)", bench.Usage.Megabytes}
-	anonymous  = figure{"memory without program files (MB)", func(u bench.Usage) float64 { return u.Anonymous / 1e6 }}
-	heap       = figure{"live heap (MB)", func(u bench.Usage) float64 { return u.Heap / 1e6 }}
-	goroutines = figure{"goroutines", func(u bench.Usage) float64 { return u.Goroutines }}
-	openFiles  = figure{"open files and connections", func(u bench.Usage) float64 { return u.Files }}
-	reads      = figure{"reads of the management cluster", func(u bench.Usage) float64 { return u.Reads }}
-	writes     = figure{"writes to the management cluster", func(u bench.Usage) float64 { return u.Writes }}
-	probes     = figure{"health probes", func(u bench.Usage) float64 { return u.Probes }}
-	requests   = figure{"other requests to workload clusters", func(u bench.Usage) float64 { return u.Workload }}
-	hookMedian = figure{"hook released after the drain, median (s)", func(u bench.Usage) float64 { return u.HookWait[0] }}
-	hookTail   = figure{"hook released after the drain, 99th percentile (s)", func(u bench.Usage) float64 { return u.HookWait[1] }}
-)
+func seconds(u bench.Usage) float64    { return u.Seconds }
+func cpu(u bench.Usage) float64        { return u.CPU }
+func millicores(u bench.Usage) float64 { return u.CPUPerMinute() / 60 * 1000 }
+func memory(u bench.Usage) float64     { return u.Anonymous / 1e6 }
+func reads(u bench.Usage) float64      { return u.Reads }
+func writes(u bench.Usage) float64     { return u.Writes }
+func probes(u bench.Usage) float64     { return u.Probes }
+func workload(u bench.Usage) float64   { return u.Workload }
 
-// section contains the rows of a table for one phase.
-type section struct {
-	phase   bench.Phase
-	title   string
-	figures []figure
+// phaseNames contains the words of the page for the compared phases.
+var phaseNames = map[bench.Phase]string{
+	bench.Rest: "At rest", bench.Restart: "Restart of the managers", bench.Create: "Creation", bench.Upgrade: "Upgrade", bench.Delete: "Deletion",
 }
 
-// sections returns the layout of the table for a number of clusters.
-func sections(clusters float64) []section {
-	hourly := func(f figure) figure {
-		return figure{f.name + ", per cluster and hour", func(u bench.Usage) float64 { return f.value(u) / max(u.Seconds, 1) * 3600 / clusters }}
+// figures returns the compared figures for a number of clusters.
+func figures(clusters int) []figure {
+	hourly := func(value func(bench.Usage) float64) func(bench.Usage) float64 {
+		return func(u bench.Usage) float64 { return value(u) / max(u.Seconds, 1) * 3600 / float64(clusters) }
 	}
-	size := []figure{resident, anonymous, heap, goroutines, openFiles}
-	return []section{
-		{bench.Rest, "At rest", []figure{cpuRate, resident, anonymous, heap, goroutines, openFiles, hourly(reads), hourly(writes), hourly(probes), hourly(requests)}},
-		{bench.Create, "Create all clusters", []figure{duration, cpu, writes}},
-		{bench.Restart, "Restart, until no work is left", []figure{duration, cpu, resident}},
-		{bench.Upgrade, "Upgrade", []figure{duration, cpu, reads, writes, resident, hookMedian, hookTail}},
-		{bench.Unreachable, "30 % of the clusters are unreachable for a minute", []figure{cpu, reads}},
-		{bench.UpgradeRest, "Upgrade of other clusters meanwhile", []figure{duration, hookMedian, hookTail}},
-		{bench.Reconnect, "End of the outage, until all clusters are connected", []figure{duration, cpu}},
-		{bench.Delete, "Delete all clusters", []figure{duration, cpu}},
-		{bench.After, "After the deletion", size},
-		{bench.Idle, "Before the first cluster", size},
+	all := []figure{
+		{phase: bench.Rest, name: "memory (MB)", value: memory},
+		{phase: bench.Rest, name: "memory, with program files (MB)", value: bench.Usage.Megabytes},
+		{phase: bench.Rest, name: "CPU (millicores)", value: millicores},
+		{phase: bench.Rest, name: "health probes, per cluster and hour", value: hourly(probes)},
+		{phase: bench.Rest, name: "other requests to workload clusters, per cluster and hour", value: hourly(workload)},
+		{phase: bench.Restart, name: "memory (MB)", value: memory},
+		{phase: bench.Restart, name: "CPU time (s)", value: cpu},
 	}
+	for _, phase := range []bench.Phase{bench.Create, bench.Upgrade, bench.Delete} {
+		all = append(all,
+			figure{phase: phase, name: "CPU time (s)", value: cpu},
+			figure{phase: phase, name: "reads of the management cluster", value: reads},
+			figure{phase: phase, name: "writes to the management cluster", value: writes},
+			figure{phase: phase, name: "requests to workload clusters, without probes", value: workload},
+			figure{phase: phase, name: "duration (s)", value: seconds, timed: true})
+	}
+	return all
 }

@@ -4,7 +4,7 @@ package report
 import (
 	"bytes"
 	"cmp"
-	"embed"
+	_ "embed"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -19,15 +19,18 @@ import (
 	"github.com/drover-project/drover/lab/internal/bench"
 )
 
-// dataFile contains the measurements, beside the page.
-const dataFile = "performance.json"
+const (
+	pageFile = "performance.md"
+	// dataFile contains the measurements, beside the page.
+	dataFile = "performance.json"
+)
 
-//go:embed *.tmpl
-var files embed.FS
+//go:embed page.md.tmpl
+var pageText string
 
-var templates = template.Must(template.New("").Funcs(template.FuncMap{
-	"number": number, "count": count, "memory": memory, "rest": func(r bench.Result) bench.Usage { return r.Phases[bench.Rest] },
-}).ParseFS(files, "*.tmpl"))
+var pageTemplate = template.Must(template.New(pageFile).Funcs(template.FuncMap{
+	"number": number, "count": count, "memory": memory, "millicores": millicores,
+}).Parse(pageText))
 
 // Data contains all measurements and the computer on which they were made.
 type Data struct {
@@ -58,12 +61,11 @@ func Add(folder string, computer bench.Computer, results ...bench.Result) error 
 	if err != nil {
 		return err
 	}
-	pages, err := data.pages()
+	page, err := data.page()
 	if err != nil {
 		return err
 	}
-	pages[dataFile] = append(text, '\n')
-	for name, content := range pages {
+	for name, content := range map[string][]byte{pageFile: page, dataFile: append(text, '\n')} {
 		if err := os.WriteFile(filepath.Join(folder, name), content, 0o644); err != nil { //nolint:gosec // a public page
 			return fmt.Errorf("write the page: %w", err)
 		}
@@ -86,33 +88,17 @@ func read(folder string) (Data, error) {
 	return data, nil
 }
 
-func order(a, b bench.Result) int {
-	return cmp.Or(cmp.Compare(a.Workers, b.Workers), cmp.Compare(a.Clusters, b.Clusters), cmp.Compare(a.Latency, b.Latency), cmp.Compare(a.Program, b.Program))
+func size(a, b bench.Result) int {
+	return cmp.Or(cmp.Compare(a.Workers, b.Workers), cmp.Compare(a.Clusters, b.Clusters), cmp.Compare(a.Latency, b.Latency))
 }
 
-// pages returns the files of the page by their path.
-func (d Data) pages() (map[string][]byte, error) {
-	out := map[string][]byte{}
-	for name, view := range map[string]struct {
-		template string
-		data     any
-	}{
-		"performance.md":                 {"page.md.tmpl", d},
-		"images/performance-memory.svg":  {"chart.svg.tmpl", d.chart("Memory at rest, in MB", false, memory)},
-		"images/performance-workers.svg": {"chart.svg.tmpl", d.chart("Memory at rest with workers, in MB", true, memory)},
-		"images/performance-cpu.svg":     {"chart.svg.tmpl", d.chart("CPU time for one minute at rest, in seconds", false, func(r bench.Result) float64 { return r.Phases[bench.Rest].CPUPerMinute() })},
-	} {
-		var text bytes.Buffer
-		if err := templates.ExecuteTemplate(&text, view.template, view.data); err != nil {
-			return nil, err
-		}
-		out[name] = text.Bytes()
-	}
-	return out, nil
-}
+func order(a, b bench.Result) int { return cmp.Or(size(a, b), cmp.Compare(a.Program, b.Program)) }
 
-// memory returns the memory at rest in MB.
-func memory(r bench.Result) float64 { return r.Phases[bench.Rest].Megabytes() }
+func (d Data) page() ([]byte, error) {
+	var text bytes.Buffer
+	err := pageTemplate.Execute(&text, d)
+	return text.Bytes(), err
+}
 
 // count returns a number with a noun, as in "2 clusters".
 func count(n int, noun string) string {

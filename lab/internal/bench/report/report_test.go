@@ -14,13 +14,12 @@ import (
 func result(program string, clusters int, memory float64) bench.Result {
 	return bench.Result{
 		Options: bench.Options{Program: program, Clusters: clusters}, Peak: 2 * memory,
-		Phases: map[bench.Phase]bench.Usage{bench.Rest: {CPU: 1, Memory: memory}},
+		Phases: map[bench.Phase]bench.Usage{bench.Rest: {CPU: 1, Anonymous: memory}},
 	}
 }
 
 func TestNewResultsReplaceOldOnes(t *testing.T) {
 	g, folder := NewWithT(t), t.TempDir()
-	g.Expect(os.Mkdir(filepath.Join(folder, "images"), 0o755)).To(Succeed())
 	computer := bench.Computer{Hardware: "2 cores"}
 	for _, r := range []bench.Result{result("drover", 50, 900e6), result("kcp", 50, 400e6), result("drover", 50, 100e6), result("drover", 200, 300e6)} {
 		g.Expect(Add(folder, computer, r)).To(Succeed())
@@ -30,7 +29,7 @@ func TestNewResultsReplaceOldOnes(t *testing.T) {
 	g.Expect(data.Results).To(HaveLen(3))
 	page, err := os.ReadFile(filepath.Join(folder, "performance.md"))
 	g.Expect(err).NotTo(HaveOccurred())
-	g.Expect(string(page)).To(ContainSubstring("| memory (MB) | 100 | 400 | 0.25 |"))
+	g.Expect(string(page)).To(ContainSubstring("| At rest | memory (MB) | 100 | 400 |"))
 	g.Expect(Add(folder, bench.Computer{Hardware: "4 cores"}, result("drover", 50, 1))).To(Succeed())
 	data, err = read(folder)
 	g.Expect(err).NotTo(HaveOccurred())
@@ -43,41 +42,53 @@ func TestPageIsCurrent(t *testing.T) {
 	g := NewWithT(t)
 	data, err := read(docs)
 	g.Expect(err).NotTo(HaveOccurred())
-	if len(data.Results) == 0 {
-		t.Skip("no measurement has been published")
-	}
-	pages, err := data.pages()
+	g.Expect(data.Comparison()).NotTo(BeNil(), "the page needs a run of both programs")
+	g.Expect(data.Results).To(HaveEach(HaveField("Commit", Not(BeEmpty()))))
+	want, err := data.page()
 	g.Expect(err).NotTo(HaveOccurred())
-	for name, want := range pages {
-		if got, err := os.ReadFile(filepath.Join(docs, name)); err != nil || string(got) != string(want) {
-			t.Errorf("docs/%s is not up-to-date (%v); run `bin/bench --compare=`", name, err)
-		}
+	if got, err := os.ReadFile(filepath.Join(docs, pageFile)); err != nil || string(got) != string(want) {
+		t.Errorf("docs/%s is not up-to-date (%v); run `bin/bench --compare=`", pageFile, err)
 	}
 }
 
-func TestSizesAreNearMeasuredOnes(t *testing.T) {
-	interrupted := bench.Result{Options: bench.Options{Program: "drover", Clusters: 1000}}
-	sizes := Data{Results: []bench.Result{result("drover", 30, 100e6), interrupted, result("kcp", 1000, 100e6)}}.Sizes()
-	if got := sizes[len(sizes)-1].Clusters; got != 100 {
-		t.Errorf("the largest recommended size is %d, want 100", got)
-	}
-}
-
-// A measurement can end earlier for one program than for the other.
-func TestOnlyCommonPhasesAreCompared(t *testing.T) {
+func TestABusyRunHasNoDurationsButNamesItsLosses(t *testing.T) {
 	g := NewWithT(t)
-	c := Comparison{Drover: result("drover", 50, 100e6), KCP: result("kcp", 50, 200e6)}
-	g.Expect(c.Rows()).To(ContainElement(Row{"memory (MB)", 100, 200}))
-	delete(c.KCP.Phases, bench.Rest)
-	g.Expect(c.Rows()).NotTo(ContainElement(HaveField("Name", "memory (MB)")))
-	g.Expect(Comparison{Drover: c.Drover}.Rows()).To(ContainElement(Row{"memory (MB)", 100, 0}))
+	run := Run{Drover: result("drover", 50, 100e6), KCP: result("kcp", 50, 200e6)}
+	run.Drover.Phases[bench.Delete] = bench.Usage{Seconds: 300, Reads: 40, Writes: 5}
+	run.KCP.Phases[bench.Delete] = bench.Usage{Seconds: 100, Reads: 10, Writes: 6}
+	duration := HaveField("Name", "duration (s)")
+	g.Expect(run.Table()).To(ContainElement(duration))
+	run.Drover.Load = 4
+	g.Expect(run.Table()).NotTo(ContainElement(duration))
+	g.Expect(run.Losses()).To(ConsistOf("**Deletion:** 4.0 times the reads of the management cluster, 3.0 times the duration"))
+}
+
+func TestOnlyComparableResultsShareATable(t *testing.T) {
+	g := NewWithT(t)
+	earlier, workers, slow := result("kcp", 200, 1), result("drover", 1, 1), result("drover", 300, 1)
+	earlier.Commit, workers.Workers, slow.Latency = "other", 100, time.Second
+	interrupted := bench.Result{Options: bench.Options{Program: "drover", Clusters: 1000}}
+	data := Data{Results: []bench.Result{result("drover", 50, 1), result("kcp", 50, 1), result("drover", 200, 1), earlier, slow, interrupted, workers}}
+	clusters := func(n int) OmegaMatcher { return HaveField("Drover.Clusters", n) }
+	g.Expect(data.Comparison()).To(clusters(50))
+	g.Expect(data.Growth()).To(HaveExactElements(clusters(50), clusters(200)))
+	g.Expect(data.Published()).To(HaveExactElements(clusters(50), clusters(200), clusters(1)))
+
+	// A measurement can end earlier for one program than for the other.
+	data.Results[0].Phases[bench.Upgrade] = bench.Usage{}
+	g.Expect(data.Comparison().Table()).To(HaveEach(HaveField("Phase", "At rest")))
+}
+
+func TestMemoryLimit(t *testing.T) {
+	// The maximum is 600 MB. A quarter more is 715 MiB.
+	NewWithT(t).Expect(Run{Drover: result("drover", 50, 300e6)}.MemoryLimit()).To(Equal(768))
 }
 
 func TestFlagsRepeatTheMeasurement(t *testing.T) {
 	g := NewWithT(t)
 	r := result("drover", 2, 1)
 	r.Workers, r.Latency, r.Upgrades, r.Boot = 100, 50*time.Millisecond, 1, 30*time.Second
-	g.Expect(Comparison{Drover: r}.Flags()).To(Equal("--clusters=2 --workers=100 --latency=50ms --until=rest --compare=drover"))
+	g.Expect(Run{Drover: r}.Flags()).To(Equal("--clusters=2 --workers=100 --latency=50ms --until=rest --compare=drover"))
 	r.Phases[bench.Upgrade], r.Phases[bench.After] = bench.Usage{}, bench.Usage{}
-	g.Expect(Comparison{Drover: r, KCP: r}.Flags()).To(Equal("--clusters=2 --workers=100 --latency=50ms --upgrades=1 --boot=30s"))
+	g.Expect(Run{Drover: r, KCP: r}.Flags()).To(Equal("--clusters=2 --workers=100 --latency=50ms --upgrades=1 --boot=30s"))
 }

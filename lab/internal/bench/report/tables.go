@@ -3,84 +3,138 @@ package report
 import (
 	"fmt"
 	"math"
+	"slices"
+	"strings"
 
 	"github.com/drover-project/drover/lab/internal/bench"
 )
 
-// Comparison contains the results of both programs for the same work. KCP is empty if
-// only Drover was measured.
-type Comparison struct{ Drover, KCP bench.Result }
+// Run contains the results of one run of the benchmark. KCP is empty if only Drover was measured.
+type Run struct{ Drover, KCP bench.Result }
 
-// Comparisons returns all measured sizes, the smallest first.
-func (d Data) Comparisons() []Comparison {
-	var out []Comparison
+// runs returns the runs that include Drover at rest, the smallest first.
+func (d Data) runs() []Run {
+	var runs []Run
 	for _, drover := range d.Results {
-		if drover.Program != "drover" {
+		run := Run{Drover: drover}
+		if drover.Program != "drover" || !run.Complete(bench.Rest) {
 			continue
 		}
-		c := Comparison{Drover: drover}
 		for _, r := range d.Results {
-			if r.Program == "kcp" && r.Clusters == drover.Clusters && r.Workers == drover.Workers && r.Latency == drover.Latency {
-				c.KCP = r
+			// A result of the same size can remain from an earlier run.
+			if r.Program == "kcp" && size(r, drover) == 0 && r.Commit == drover.Commit && r.Load == drover.Load {
+				run.KCP = r
 			}
 		}
-		out = append(out, c)
+		runs = append(runs, run)
 	}
-	return out
+	return runs
 }
 
-// Largest returns the result of Drover with the most clusters, without measurements that
-// ended before the rest.
-func (d Data) Largest() bench.Result {
-	var largest bench.Result
-	for _, r := range d.Results {
-		if r.Program == "drover" && r.Clusters > largest.Clusters && memory(r) > 0 {
-			largest = r
+// Comparison returns the run of both programs with the most figures and then the most clusters, or nil.
+func (d Data) Comparison() *Run {
+	var best *Run
+	for _, run := range d.runs() {
+		if run.KCP.Program != "" && (best == nil || len(run.rows()) >= len(best.rows())) {
+			best = &run
 		}
 	}
-	return largest
+	return best
 }
 
-// Row is a row of the table that compares both programs.
-type Row struct {
-	Name        string
-	Drover, KCP float64
+// Growth returns the runs that differ only in the number of clusters.
+func (d Data) Growth() []Run {
+	return slices.DeleteFunc(d.runs(), func(run Run) bool { return !run.plain() })
 }
 
-// Ratio returns Drover's value divided by that of KubeadmControlPlane.
-func (r Row) Ratio() string {
-	if r.KCP == 0 {
-		return ""
+// MostWorkers returns the run with the most workers in a cluster, or nil.
+func (d Data) MostWorkers() *Run {
+	if runs := d.runs(); len(runs) > 0 && runs[len(runs)-1].Drover.Workers > 0 {
+		return &runs[len(runs)-1]
 	}
-	return number(r.Drover / r.KCP)
+	return nil
 }
+
+// Published returns the runs from which the page has figures.
+func (d Data) Published() []Run {
+	return slices.DeleteFunc(d.runs(), func(run Run) bool {
+		same := func(other *Run) bool { return other != nil && size(other.Drover, run.Drover) == 0 }
+		return !run.plain() && !same(d.Comparison()) && !same(d.MostWorkers())
+	})
+}
+
+// plain reports whether the clusters have no workers and no latency.
+func (r Run) plain() bool { return r.Drover.Workers == 0 && r.Drover.Latency == 0 }
 
 // Complete reports whether all measured programs completed a phase.
-func (c Comparison) Complete(phase bench.Phase) bool {
-	_, drover := c.Drover.Phases[phase]
-	_, kcp := c.KCP.Phases[phase]
-	return drover && (kcp || c.KCP.Program == "")
+func (r Run) Complete(phase bench.Phase) bool {
+	_, drover := r.Drover.Phases[phase]
+	_, kcp := r.KCP.Phases[phase]
+	return drover && (kcp || r.KCP.Program == "")
 }
 
-// Rows returns the table of one comparison, with the complete phases.
-func (c Comparison) Rows() []Row {
+// Busy reports whether other work used the computer during the run.
+func (r Run) Busy() bool { return r.Drover.Load > 1 }
+
+// Rest returns what Drover needs at rest.
+func (r Run) Rest() bench.Usage { return r.Drover.Phases[bench.Rest] }
+
+// MemoryLimit returns Drover's maximum memory and a quarter more, in MiB, rounded up to a multiple of 64.
+func (r Run) MemoryLimit() int { return int(math.Ceil(r.Drover.Peak*1.25/(64<<20))) * 64 }
+
+// Row is one figure of both programs.
+type Row struct {
+	Phase, Name string
+	Drover, KCP float64
+	timed       bool
+}
+
+func (r Run) rows() []Row {
 	var rows []Row
-	for _, s := range sections(float64(c.Drover.Clusters)) {
-		if !c.Complete(s.phase) {
-			continue
-		}
-		title := "**" + s.title + ":** "
-		for _, f := range s.figures {
-			rows = append(rows, Row{title + f.name, f.value(c.Drover.Phases[s.phase]), f.value(c.KCP.Phases[s.phase])})
-			title = ""
+	for _, f := range figures(r.Drover.Clusters) {
+		if r.Complete(f.phase) {
+			rows = append(rows, Row{phaseNames[f.phase], f.name, f.value(r.Drover.Phases[f.phase]), f.value(r.KCP.Phases[f.phase]), f.timed})
 		}
 	}
-	return append(rows, Row{"**Whole run:** maximum memory (MB)", c.Drover.Peak / 1e6, c.KCP.Peak / 1e6})
+	return rows
 }
 
-// Flags returns the flags that repeat the measurement.
-func (c Comparison) Flags() string {
-	o := c.Drover.Options
+// Table returns the rows of the comparison. A busy run has no durations.
+func (r Run) Table() []Row {
+	return slices.DeleteFunc(r.rows(), func(row Row) bool { return row.timed && r.Busy() })
+}
+
+// loss is the ratio from which a figure of Drover is named as a loss.
+const loss = 1.1
+
+// Losses returns a line for each phase in which Drover needs more than KubeadmControlPlane, with the ratios.
+func (r Run) Losses() []string {
+	var lines []string
+	phase := ""
+	for _, row := range r.rows() {
+		if row.KCP == 0 || row.Drover < loss*row.KCP {
+			continue
+		}
+		name, _, _ := strings.Cut(row.Name, " (")
+		name, _, _ = strings.Cut(name, ",")
+		text := number(row.Drover/row.KCP) + " times the " + name
+		if row.Phase == phase {
+			lines[len(lines)-1] += ", " + text
+			continue
+		}
+		phase, lines = row.Phase, append(lines, "**"+row.Phase+":** "+text)
+	}
+	return lines
+}
+
+// ProbeRatio returns the probes of KubeadmControlPlane at rest, divided by those of Drover.
+func (r Run) ProbeRatio() float64 {
+	return r.KCP.Phases[bench.Rest].Probes / max(r.Rest().Probes, 1)
+}
+
+// Flags returns the flags that repeat the run.
+func (r Run) Flags() string {
+	o := r.Drover.Options
 	flags := fmt.Sprint("--clusters=", o.Clusters)
 	add := func(needed bool, name string, value any) {
 		if needed {
@@ -89,46 +143,15 @@ func (c Comparison) Flags() string {
 	}
 	var last bench.Phase
 	for _, phase := range bench.Phases {
-		if c.Complete(phase) {
+		if r.Complete(phase) {
 			last = phase
 		}
 	}
 	add(o.Workers > 0, "workers", o.Workers)
 	add(o.Latency > 0, "latency", o.Latency)
-	add(c.Complete(bench.Upgrade), "upgrades", o.Upgrades)
-	add(c.Complete(bench.Upgrade), "boot", o.Boot)
+	add(r.Complete(bench.Upgrade), "upgrades", o.Upgrades)
+	add(r.Complete(bench.Upgrade), "boot", o.Boot)
 	add(last != bench.After, "until", last)
-	add(c.KCP.Program == "", "compare", o.Program)
+	add(r.KCP.Program == "", "compare", o.Program)
 	return flags
 }
-
-// Size is a recommendation for a number of clusters.
-type Size struct {
-	Clusters int
-	// Memory is the recommended limit in MiB, CPU the recommended request in
-	// thousandths of a processor.
-	Memory, CPU float64
-}
-
-// extrapolation is the maximum ratio between a recommended size and the largest
-// measured one.
-const extrapolation = 4
-
-// Sizes calculates recommendations from the largest result: the maximum memory and
-// a quarter more, and twice the CPU time at rest.
-func (d Data) Sizes() []Size {
-	largest := d.Largest()
-	idle, rest, n := largest.Phases[bench.Idle], largest.Phases[bench.Rest], float64(largest.Clusters)
-	var sizes []Size
-	for _, clusters := range []int{10, 20, 50, 100, 200, 500, 1000, 2000} {
-		if clusters > extrapolation*largest.Clusters {
-			break
-		}
-		memory := idle.Memory + float64(clusters)*(largest.Peak-idle.Memory)/n
-		cpu := idle.CPUPerMinute() + float64(clusters)*max(0, rest.CPUPerMinute()-idle.CPUPerMinute())/n
-		sizes = append(sizes, Size{clusters, up(memory*1.25/(1<<20), 64), up(cpu/60*2*1000, 50)})
-	}
-	return sizes
-}
-
-func up(v, step float64) float64 { return math.Ceil(v/step) * step }
