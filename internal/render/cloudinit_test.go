@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
-	"os"
 	"os/exec"
 	"strings"
 	"testing"
@@ -12,6 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
+	"github.com/drover-project/drover/test/need"
 )
 
 // cloudInitProgram reads documents with cloud-init's own code: template engine, YAML parser and decoder of files. The
@@ -45,14 +45,7 @@ type readDocument struct {
 // cloudInit reads documents with the installed cloud-init.
 func cloudInit(t *testing.T, documents ...[]byte) []readDocument {
 	t.Helper()
-	// Debian's own interpreter has cloud-init's modules, another one in the PATH may not.
-	const python = "/usr/bin/python3"
-	if err := exec.CommandContext(t.Context(), python, "-c", "import cloudinit").Run(); err != nil {
-		if os.Getenv(needCloudInit) != "" {
-			t.Fatalf("%s is set and cloud-init is not installed (apt-get install cloud-init)", needCloudInit)
-		}
-		t.Skip("NOT TESTED: cloud-init is not installed (apt-get install cloud-init)")
-	}
+	python := need.PythonModule(t, "cloudinit", "cloud-init")
 	texts := make([]string, 0, len(documents))
 	for _, document := range documents {
 		texts = append(texts, string(document))

@@ -14,6 +14,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
+	"github.com/drover-project/drover/test/need"
 )
 
 // The machines in these tests are folders with the files of a config. Each boot runs the unit like systemd, inside the
@@ -232,12 +233,9 @@ func TestIgnitionRestartInCommand(t *testing.T) {
 	}
 }
 
-// TestIgnitionUnit has systemd read the unit, where there is a systemd.
+// TestIgnitionUnit has systemd read the unit.
 func TestIgnitionUnit(t *testing.T) {
-	analyze, err := exec.LookPath("systemd-analyze")
-	if err != nil {
-		t.Skipf("NOT TESTED with systemd-analyze: %v", err)
-	}
+	analyze := need.Program(t, "systemd-analyze", "systemd")
 	unit := bootstrapUnit()
 	path := filepath.Join(t.TempDir(), unit.Name)
 	if err := os.WriteFile(path, []byte(*unit.Contents), 0o600); err != nil {

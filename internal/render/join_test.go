@@ -113,7 +113,7 @@ func listen(t *testing.T, host, port string) {
 	t.Helper()
 	l, err := (&net.ListenConfig{}).Listen(t.Context(), "tcp", net.JoinHostPort(host, port))
 	if err != nil {
-		t.Skipf("NOT TESTED: %v", err)
+		t.Fatalf("stop the program that listens on port %s of all addresses: %v", port, err)
 	}
 	t.Cleanup(func() { _ = l.Close() })
 }

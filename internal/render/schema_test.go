@@ -8,21 +8,13 @@ import (
 	"testing"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
+	"github.com/drover-project/drover/test/need"
 )
-
-// needCloudInit is set where cloud-init has to be there, so that its part is not left out unnoticed.
-const needCloudInit = "DROVER_TEST_NEEDS_CLOUD_INIT"
 
 // TestCloudInitSchema validates the documents with cloud-init. cloud-init does not validate templates, so the template
 // header is removed, and the expressions count as text.
 func TestCloudInitSchema(t *testing.T) {
-	program, err := exec.LookPath("cloud-init")
-	if err != nil {
-		if os.Getenv(needCloudInit) != "" {
-			t.Fatalf("%s is set and cloud-init is not installed (apt-get install cloud-init)", needCloudInit)
-		}
-		t.Skip("NOT TESTED: cloud-init is not installed (apt-get install cloud-init)")
-	}
+	program := need.Program(t, "cloud-init", "cloud-init")
 	inputs := map[string]Input{"everything": everything(), "air-gapped": airGapped()}
 	for _, c := range truthCases() {
 		if c.in.Config.AgentConfig.Format == bootstrapv1.CloudConfig {

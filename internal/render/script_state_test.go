@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/drover-project/drover/test/need"
 )
 
 // TestShellState changes the user's shell in every way at once. Drover's steps neither notice nor undo the changes.
@@ -148,13 +150,11 @@ func TestImages(t *testing.T) {
 
 // TestVariablesOfTheScript finds variables that no part sets, which a check of single parts can't.
 func TestVariablesOfTheScript(t *testing.T) {
-	if _, err := exec.LookPath("shellcheck"); err != nil {
-		t.Skipf("NOT TESTED: %v", err)
-	}
+	shellcheck := need.Program(t, "shellcheck", "shellcheck")
 	restored, joining := restoredServer(), joiningServer()
 	restored.Config.AgentConfig.AirGapped, restored.Config.AgentConfig.CISProfile, joining.DirectAddresses = true, "cis", []string{"a"}
 	for _, in := range []Input{restored, joining} {
-		cmd := exec.CommandContext(t.Context(), "shellcheck", "--include=SC2154", "-")
+		cmd := exec.CommandContext(t.Context(), shellcheck, "--include=SC2154", "-")
 		cmd.Stdin = strings.NewReader(script(&in))
 		if output, err := cmd.CombinedOutput(); err != nil {
 			t.Errorf("%s: %v\n%s", in.Role, err, output)

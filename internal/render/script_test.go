@@ -10,6 +10,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/drover-project/drover/test/need"
 )
 
 // The script runs under each shell, with replaced programs and its own /run, /opt, /var/lib, /etc and
@@ -72,12 +74,9 @@ func shells(t *testing.T) map[string]string {
 	t.Helper()
 	found := map[string]string{}
 	for _, name := range []string{"dash", "bash"} {
-		path, err := exec.LookPath(name)
-		if err != nil {
-			t.Logf("NOT TESTED under %s: %v", name, err)
-			continue
+		if path, ok := need.Find(t, name, name); ok {
+			found[name] = path
 		}
-		found[name] = path
 	}
 	if len(found) == 0 {
 		t.Fatal("neither dash nor bash is installed; the script has to run under one of them")

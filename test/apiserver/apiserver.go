@@ -25,6 +25,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/webhook"
 
 	"github.com/drover-project/drover/test/loopback"
+	"github.com/drover-project/drover/test/need"
 )
 
 const (
@@ -136,7 +137,7 @@ func newEnvironment(ctx context.Context, o Options) (*envtest.Environment, error
 		}
 		environment.CRDDirectoryPaths = append(environment.CRDDirectoryPaths, folder)
 	}
-	programs, err := programs(ctx)
+	programs, err := need.FindEnvtest()
 	if err != nil {
 		return nil, err
 	}
@@ -159,29 +160,7 @@ func newEnvironment(ctx context.Context, o Options) (*envtest.Environment, error
 // Kubectl returns the path of kubectl beside the API server's own program.
 func Kubectl(t testing.TB) string {
 	t.Helper()
-	folder, err := programs(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
-	return filepath.Join(folder, "kubectl")
-}
-
-// programs is the folder with etcd and kube-apiserver.
-func programs(ctx context.Context) (string, error) {
-	folder := os.Getenv("KUBEBUILDER_ASSETS")
-	if folder == "" {
-		root, err := moduleFolder(ctx, droverModule)
-		if err != nil {
-			return "", err
-		}
-		folder = filepath.Join(root, "bin", "envtest")
-	}
-	for _, program := range []string{"etcd", "kube-apiserver"} {
-		if _, err := os.Stat(filepath.Join(folder, program)); err != nil {
-			return "", fmt.Errorf("find the API server; `make envtest` builds it: %w", err)
-		}
-	}
-	return folder, nil
+	return filepath.Join(need.Envtest(t), "kubectl")
 }
 
 // stop ends the functions of Go, waits for their end and stops the server.

@@ -13,7 +13,6 @@ import (
 	"strconv"
 	"strings"
 	"testing"
-	"time"
 
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
@@ -98,37 +97,7 @@ func read(t *testing.T, metrics io.Reader) map[string]float64 {
 	return series
 }
 
-// figures are the resources of the manager.
-type figures struct {
-	at time.Time
-	// cpu and requests are totals since the start, all others are current.
-	cpu, managementReads, managementWrites, workloadRequests float64
-	memory, heap, goroutines, files                          float64
-	opened, open                                             int64
-}
-
-func (m *manager) figures(t *testing.T, management *managementCluster) figures {
-	t.Helper()
-	here, kubelets := host(management.Config.Host), management.workload.kubelets
-	reads := m.sum(t, "rest_client_requests_total", here, `method="GET"`)
-	return figures{
-		at: time.Now(), cpu: m.sum(t, "process_cpu_seconds_total"), managementReads: reads,
-		managementWrites: m.sum(t, "rest_client_requests_total", here) - reads,
-		workloadRequests: m.sum(t, "rest_client_requests_total", `host="workload"`),
-		memory:           m.sum(t, "process_resident_memory_bytes"), heap: m.sum(t, "go_memstats_heap_inuse_bytes"),
-		goroutines: m.sum(t, "go_goroutines"), files: m.sum(t, "process_open_fds"),
-		opened: kubelets.opened.Load(), open: kubelets.open.Load(),
-	}
-}
-
 // host returns the label of an API server in rest_client_requests_total.
 func host(address string) string {
 	return fmt.Sprintf("host=%q", strings.Trim(strings.TrimPrefix(address, "https:"), "/"))
-}
-
-// since describes the time since earlier figures.
-func (f figures) since(before figures) string {
-	return fmt.Sprintf("%s at rest: %.2f CPU s, %.0f MB of memory (heap %.0f MB), %.0f goroutines, %.0f open files; management API: %.0f reads, %.0f writes; workload API: %.0f requests, %d tunnels opened, %d open",
-		f.at.Sub(before.at).Round(time.Second), f.cpu-before.cpu, f.memory/1e6, f.heap/1e6, f.goroutines, f.files,
-		f.managementReads-before.managementReads, f.managementWrites-before.managementWrites, f.workloadRequests-before.workloadRequests, f.opened-before.opened, f.open)
 }

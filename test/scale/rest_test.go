@@ -2,8 +2,6 @@ package scale
 
 import (
 	"fmt"
-	"os"
-	"strconv"
 	"testing"
 	"time"
 
@@ -65,26 +63,8 @@ func TestNeedsOfACluster(t *testing.T) {
 	g.Eventually(func() float64 { return (before - m.sum(t, "go_goroutines")) / clusters }).WithTimeout(patience).WithPolling(time.Second).
 		Should(BeNumerically("~", 7, 3), "goroutines of a cluster")
 	g.Expect(m.sum(t, "rest_client_requests_total", host(workload.config.Host))).To(BeZero(), "series of deleted clusters")
-	figures := m.figures(t, management)
-	g.Expect([]float64{figures.managementReads, figures.workloadRequests}).NotTo(ContainElement(BeZero()))
-}
-
-// TestFigures prints the resources that CLUSTERS healthy control planes need during
-// one minute, for comparisons.
-func TestFigures(t *testing.T) {
-	text, set := os.LookupEnv("CLUSTERS")
-	if !set {
-		t.Skip("CLUSTERS is not set")
-	}
-	clusters, err := strconv.Atoi(text)
-	if err != nil {
-		t.Fatal(err)
-	}
-	m, management := settled(t, clusters)
-	time.Sleep(time.Minute) // what the start has opened is closed
-	before := m.figures(t, management)
-	time.Sleep(time.Minute)
-	t.Log(m.figures(t, management).since(before))
+	g.Expect(m.sum(t, "rest_client_requests_total", host(management.Config.Host), `method="GET"`)).NotTo(BeZero(), "reads of the management cluster")
+	g.Expect(m.sum(t, "rest_client_requests_total", `host="workload"`)).NotTo(BeZero(), "requests to workload clusters")
 }
 
 // touch changes a static pod, which causes one reconcile of each control plane.

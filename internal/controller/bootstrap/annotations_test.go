@@ -18,13 +18,14 @@ import (
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	"github.com/drover-project/drover/internal/render"
 	"github.com/drover-project/drover/internal/version"
+	"github.com/drover-project/drover/test/need"
 )
 
 // TestWorkerAnnotatesItsNode runs that step of a worker's script, with a kubelet's rights, against an API server that
 // restricts nodes as RKE2's does.
 func TestWorkerAnnotatesItsNode(t *testing.T) {
 	g := NewWithT(t)
-	environment := &envtest.Environment{}
+	environment := &envtest.Environment{BinaryAssetsDirectory: need.Envtest(t)}
 	environment.ControlPlane.GetAPIServer().Configure().
 		Set("authorization-mode", "Node", "RBAC").Set("enable-admission-plugins", "NodeRestriction")
 	config, err := environment.Start()

@@ -21,6 +21,7 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/test/need"
 )
 
 // etcdSeries returns the series of etcd in a namespace, in the notation of Prometheus.
@@ -83,10 +84,7 @@ func TestEtcdSeriesAndAlerts(t *testing.T) {
 
 // expectAlerts has promtool evaluate the documented rules after 20 minutes of constant series.
 func expectAlerts(t *testing.T, series map[string]string, want []string) {
-	promtool, err := exec.LookPath("promtool")
-	if err != nil {
-		t.Skipf("NOT TESTED: %v", err)
-	}
+	promtool := need.Program(t, "promtool", "prometheus")
 	g, dir := NewWithT(t), t.TempDir()
 	page, err := os.ReadFile("../../../docs/operate/metrics.md")
 	g.Expect(err).NotTo(HaveOccurred())

@@ -173,12 +173,11 @@ func TestSilentMemberTimesOut(t *testing.T) {
 	c.Blackhole("n0")
 	access := c.Access(pool)
 
-	ctx, cancel := context.WithTimeout(t.Context(), 300*time.Millisecond)
+	// Only the deadline of the caller can end the call.
+	ctx, cancel := context.WithTimeout(workload.WithTimeouts(t.Context(), workload.Timeouts{Dial: 24 * time.Hour, Call: 24 * time.Hour}), 300*time.Millisecond)
 	defer cancel()
-	begin := time.Now()
 	_, err := access.Status(ctx, "n0")
 	g.Expect(err).To(MatchError(etcd.ErrOutcomeUnknown))
-	g.Expect(time.Since(begin)).To(BeNumerically("<", workload.DialTimeout))
 }
 
 func TestDialAndCallHaveSeparateTimeouts(t *testing.T) {

@@ -21,6 +21,7 @@ import (
 
 	labv1 "github.com/drover-project/drover/lab/api/v1beta2"
 	"github.com/drover-project/drover/lab/internal/infra/balancer"
+	"github.com/drover-project/drover/test/need"
 )
 
 // The world of all tests: a real API server, and machines that are only noted down.
@@ -67,8 +68,7 @@ func newEnvironment() (*envtest.Environment, error) {
 		return nil, fmt.Errorf("find Cluster API's kinds: %w", err)
 	}
 	return &envtest.Environment{
-		// `make envtest` provides the programs.
-		BinaryAssetsDirectory: "../../../bin/envtest",
+		BinaryAssetsDirectory: must(need.FindEnvtest()),
 		CRDDirectoryPaths:     []string{"../../api/crds", filepath.Join(strings.TrimSpace(string(core)), "core/config/crd/bases")},
 		ErrorIfCRDPathMissing: true,
 	}, nil

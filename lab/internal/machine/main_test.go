@@ -105,8 +105,8 @@ func runInSandbox() int {
 	problems := sandbox.Check(dir)
 	_ = os.RemoveAll(dir)
 	if len(problems) > 0 {
-		fmt.Fprintln(os.Stderr, "SKIP: no lab machine can run on this computer:", problems)
-		return 0
+		fmt.Fprintln(os.Stderr, "FAIL: no lab machine can run on this computer:", problems)
+		return 1
 	}
 	before := lookForTraces()
 	cmd := exec.Command(must(os.Executable()), os.Args[1:]...)

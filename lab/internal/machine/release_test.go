@@ -1,6 +1,7 @@
 package machine
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -9,6 +10,7 @@ import (
 	. "github.com/onsi/gomega"
 
 	"github.com/drover-project/drover/lab/internal/machine/cgroup"
+	"github.com/drover-project/drover/test/need"
 )
 
 // TestPublishedRelease boots a machine that installs a release with the release's own script, and looks for what containerd
@@ -16,9 +18,7 @@ import (
 func TestPublishedRelease(t *testing.T) {
 	g := NewWithT(t)
 	groups, err := cgroup.Create("test")
-	if err != nil {
-		t.Skipf("this computer has no control groups for machines: %v", err)
-	}
+	need.Capability(t, err == nil, fmt.Sprintf("control groups for machines (%v)", err))
 	g.Expect(cgroup.Remove(groups)).To(Succeed())
 	releases := t.TempDir()
 	// The script is the last part of what get.rke2.io answers, and sees the variables of the first part.

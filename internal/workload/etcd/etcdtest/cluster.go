@@ -22,6 +22,7 @@ import (
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/workload/etcd"
 	"github.com/drover-project/drover/test/loopback"
+	"github.com/drover-project/drover/test/need"
 )
 
 // Member is one etcd process. As with RKE2, the name is the name of the node with a suffix: n0-00000000 runs on node
@@ -48,15 +49,6 @@ type Cluster struct {
 	// answered.
 	blackholes map[string]bool
 	dials      map[string]int
-}
-
-func etcdBinary(t *testing.T) string {
-	t.Helper()
-	dir := os.Getenv("KUBEBUILDER_ASSETS")
-	if dir == "" {
-		t.Skip("KUBEBUILDER_ASSETS does not name the folder with the etcd binary")
-	}
-	return filepath.Join(dir, "etcd")
 }
 
 // Start starts n voters and waits for a leader.
@@ -102,7 +94,7 @@ func (c *Cluster) initialCluster() string {
 func (c *Cluster) start(m *Member, initial, state string) {
 	c.t.Helper()
 	file := func(name string) string { return filepath.Join(c.dir, name) }
-	m.process = exec.CommandContext(context.WithoutCancel(c.t.Context()), etcdBinary(c.t),
+	m.process = exec.CommandContext(context.WithoutCancel(c.t.Context()), filepath.Join(need.Envtest(c.t), "etcd"),
 		"--name", m.Name, "--data-dir", file(m.Name),
 		"--listen-client-urls", "https://"+m.client, "--advertise-client-urls", "https://"+m.client,
 		"--listen-peer-urls", "http://"+m.peer, "--initial-advertise-peer-urls", "http://"+m.peer,

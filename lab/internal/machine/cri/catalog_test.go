@@ -10,6 +10,8 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
+
+	"github.com/drover-project/drover/test/need"
 )
 
 // lookAround is an argument with which this test's own program tells what it sees.
@@ -65,9 +67,7 @@ func TestUnknownImage(t *testing.T) {
 }
 
 func TestContainerOfAnImage(t *testing.T) {
-	if os.Geteuid() != 0 {
-		t.Skip("only root can mount; machines of a lab run as root of their user namespace")
-	}
+	need.Capability(t, os.Geteuid() == 0, "root, to mount volumes")
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)

@@ -7,12 +7,12 @@ import (
 
 	. "github.com/onsi/gomega"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
+
+	"github.com/drover-project/drover/test/need"
 )
 
 func TestVolumes(t *testing.T) {
-	if os.Geteuid() != 0 {
-		t.Skip("only root can mount; machines of a lab run as root of their user namespace")
-	}
+	need.Capability(t, os.Geteuid() == 0, "root, to mount volumes")
 	c := serve(t)
 	volume, place := filepath.Join(c.dir, "volume"), t.TempDir()
 	c.Expect(os.Mkdir(volume, 0o755)).To(Succeed())
@@ -34,9 +34,7 @@ func TestVolumes(t *testing.T) {
 }
 
 func TestVolumeInReadOnlyFolder(t *testing.T) {
-	if os.Geteuid() != 0 {
-		t.Skip("only root can mount; machines of a lab run as root of their user namespace")
-	}
+	need.Capability(t, os.Geteuid() == 0, "root, to mount volumes")
 	c := serve(t)
 	message := filepath.Join(c.dir, "message")
 	c.Expect(os.WriteFile(message, nil, 0o600)).To(Succeed())

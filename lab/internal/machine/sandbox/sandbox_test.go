@@ -50,7 +50,7 @@ func startMain() int {
 func requireSandbox(t *testing.T) Gomega {
 	t.Helper()
 	if problems := Check(t.TempDir()); len(problems) > 0 {
-		t.Skipf("no sandbox on this computer: %v", problems)
+		t.Fatalf("no sandbox on this computer: %v", problems)
 	}
 	return NewWithT(t)
 }

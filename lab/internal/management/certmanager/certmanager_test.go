@@ -18,15 +18,17 @@ import (
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
+
+	"github.com/drover-project/drover/test/need"
 )
 
 // newAPI runs an API server with the stand-in on it.
 func newAPI(t *testing.T) client.Client {
 	t.Helper()
-	environment := &envtest.Environment{BinaryAssetsDirectory: "../../../../bin/envtest"}
+	environment := &envtest.Environment{BinaryAssetsDirectory: need.Envtest(t)}
 	config, err := environment.Start()
 	if err != nil {
-		t.Fatalf("start an API server (`make envtest` provides it): %v", err)
+		t.Fatalf("start an API server: %v", err)
 	}
 	t.Cleanup(func() { _ = environment.Stop() })
 	cert, key, err := certutil.GenerateSelfSignedCertKey("hook.default.svc", nil, nil)

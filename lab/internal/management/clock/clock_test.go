@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/drover-project/drover/test/need"
 )
 
 // printVariable makes this test program print its clock and end.
@@ -24,9 +26,7 @@ func TestMain(m *testing.M) {
 }
 
 func TestStart(t *testing.T) {
-	if runtime.GOARCH != "amd64" {
-		t.Skip("needs machine code for this processor")
-	}
+	need.Capability(t, runtime.GOARCH == "amd64", "an amd64 processor")
 	for _, ahead := range []time.Duration{3 * time.Minute, -3 * time.Minute, 0} {
 		cmd := exec.Command(os.Args[0])
 		cmd.Env = append(os.Environ(), printVariable+"=1")

@@ -12,21 +12,15 @@ import (
 	"sigs.k8s.io/cluster-api/cmd/clusterctl/client/cluster"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
+
+	"github.com/drover-project/drover/test/need"
 )
 
 func TestRegisterLeavesWhatInitLeaves(t *testing.T) {
-	if os.Getenv("KUBEBUILDER_ASSETS") == "" {
-		// `make unit` sets it; this is where it puts the binaries.
-		assets, err := filepath.Abs("../../../../bin/envtest")
-		if err != nil {
-			t.Fatal(err)
-		}
-		t.Setenv("KUBEBUILDER_ASSETS", assets)
-	}
 	g := NewWithT(t)
-	environment := &envtest.Environment{CRDDirectoryPaths: []string{"../../../api/crds"}, ErrorIfCRDPathMissing: true}
+	environment := &envtest.Environment{BinaryAssetsDirectory: need.Envtest(t), CRDDirectoryPaths: []string{"../../../api/crds"}, ErrorIfCRDPathMissing: true}
 	_, err := environment.Start()
-	g.Expect(err).NotTo(HaveOccurred(), "start an API server (`make envtest` provides it)")
+	g.Expect(err).NotTo(HaveOccurred(), "start an API server")
 	t.Cleanup(func() { _ = environment.Stop() })
 	kubeconfig := filepath.Join(t.TempDir(), "kubeconfig")
 	g.Expect(os.WriteFile(kubeconfig, environment.KubeConfig, 0o600)).To(Succeed())
