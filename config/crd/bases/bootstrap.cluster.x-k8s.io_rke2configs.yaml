@@ -445,9 +445,8 @@ spec:
                       - message: Only configMap or secret can be populated at once
                         rule: '!(has(self.secret) && has(self.configMap))'
                     encoding:
-                      description: |-
-                        encoding is the encoding of content. If not set, content is plain text. With format ignition, only base64 is
-                        supported.
+                      description: encoding is the encoding of content. If not set,
+                        content is plain text.
                       enum:
                       - base64
                       - gzip
@@ -1217,9 +1216,8 @@ spec:
                       - message: Only configMap or secret can be populated at once
                         rule: '!(has(self.secret) && has(self.configMap))'
                     encoding:
-                      description: |-
-                        encoding is the encoding of content. If not set, content is plain text. With format ignition, only base64 is
-                        supported.
+                      description: encoding is the encoding of content. If not set,
+                        content is plain text.
                       enum:
                       - base64
                       - gzip

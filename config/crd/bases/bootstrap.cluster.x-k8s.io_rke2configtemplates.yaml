@@ -488,9 +488,8 @@ spec:
                                   at once
                                 rule: '!(has(self.secret) && has(self.configMap))'
                             encoding:
-                              description: |-
-                                encoding is the encoding of content. If not set, content is plain text. With format ignition, only base64 is
-                                supported.
+                              description: encoding is the encoding of content. If
+                                not set, content is plain text.
                               enum:
                               - base64
                               - gzip
@@ -1160,9 +1159,8 @@ spec:
                                   at once
                                 rule: '!(has(self.secret) && has(self.configMap))'
                             encoding:
-                              description: |-
-                                encoding is the encoding of content. If not set, content is plain text. With format ignition, only base64 is
-                                supported.
+                              description: encoding is the encoding of content. If
+                                not set, content is plain text.
                               enum:
                               - base64
                               - gzip

@@ -445,9 +445,8 @@ spec:
                       - message: Only configMap or secret can be populated at once
                         rule: '!(has(self.secret) && has(self.configMap))'
                     encoding:
-                      description: |-
-                        encoding is the encoding of content. If not set, content is plain text. With format ignition, only base64 is
-                        supported.
+                      description: encoding is the encoding of content. If not set,
+                        content is plain text.
                       enum:
                       - base64
                       - gzip
@@ -599,12 +598,12 @@ spec:
                   nodeDrainTimeout:
                     description: |-
                       nodeDrainTimeout is the timeout for draining the node, for example "2m". After the timeout, the deletion of the
-                      Machine continues even if pods remain. If not set or 0, there is no timeout. Fractions of a second are rounded
-                      up.
+                      Machine continues even if pods remain. Defaults to 2m. 0 means that there is no timeout. Fractions of a second
+                      are rounded up.
                     type: string
                   nodeVolumeDetachTimeout:
                     description: |-
-                      nodeVolumeDetachTimeout is the timeout for detaching the node's volumes. If not set or 0, there is no timeout.
+                      nodeVolumeDetachTimeout is the timeout for detaching the node's volumes. Defaults to 5m. 0 means that there is no timeout.
                       Fractions of a second are rounded up.
                     type: string
                   readinessGates:
@@ -2522,9 +2521,8 @@ spec:
                       - message: Only configMap or secret can be populated at once
                         rule: '!(has(self.secret) && has(self.configMap))'
                     encoding:
-                      description: |-
-                        encoding is the encoding of content. If not set, content is plain text. With format ignition, only base64 is
-                        supported.
+                      description: encoding is the encoding of content. If not set,
+                        content is plain text.
                       enum:
                       - base64
                       - gzip
@@ -2597,14 +2595,14 @@ spec:
                           nodeDrainTimeoutSeconds:
                             description: |-
                               nodeDrainTimeoutSeconds is the timeout for draining the node, in seconds. After the timeout, the deletion of the
-                              Machine continues even if pods remain. If not set or 0, there is no timeout.
+                              Machine continues even if pods remain. Defaults to 120. 0 means that there is no timeout.
                             format: int32
                             minimum: 0
                             type: integer
                           nodeVolumeDetachTimeoutSeconds:
                             description: |-
-                              nodeVolumeDetachTimeoutSeconds is the timeout for detaching the node's volumes, in seconds. If not set or 0,
-                              there is no timeout.
+                              nodeVolumeDetachTimeoutSeconds is the timeout for detaching the node's volumes, in seconds. Defaults to 300.
+                              0 means that there is no timeout.
                             format: int32
                             minimum: 0
                             type: integer

@@ -491,9 +491,8 @@ spec:
                                   at once
                                 rule: '!(has(self.secret) && has(self.configMap))'
                             encoding:
-                              description: |-
-                                encoding is the encoding of content. If not set, content is plain text. With format ignition, only base64 is
-                                supported.
+                              description: encoding is the encoding of content. If
+                                not set, content is plain text.
                               enum:
                               - base64
                               - gzip
@@ -647,12 +646,12 @@ spec:
                           nodeDrainTimeout:
                             description: |-
                               nodeDrainTimeout is the timeout for draining the node, for example "2m". After the timeout, the deletion of the
-                              Machine continues even if pods remain. If not set or 0, there is no timeout. Fractions of a second are rounded
-                              up.
+                              Machine continues even if pods remain. Defaults to 2m. 0 means that there is no timeout. Fractions of a second
+                              are rounded up.
                             type: string
                           nodeVolumeDetachTimeout:
                             description: |-
-                              nodeVolumeDetachTimeout is the timeout for detaching the node's volumes. If not set or 0, there is no timeout.
+                              nodeVolumeDetachTimeout is the timeout for detaching the node's volumes. Defaults to 5m. 0 means that there is no timeout.
                               Fractions of a second are rounded up.
                             type: string
                           readinessGates:
@@ -2600,9 +2599,8 @@ spec:
                                   at once
                                 rule: '!(has(self.secret) && has(self.configMap))'
                             encoding:
-                              description: |-
-                                encoding is the encoding of content. If not set, content is plain text. With format ignition, only base64 is
-                                supported.
+                              description: encoding is the encoding of content. If
+                                not set, content is plain text.
                               enum:
                               - base64
                               - gzip
@@ -2677,14 +2675,14 @@ spec:
                                   nodeDrainTimeoutSeconds:
                                     description: |-
                                       nodeDrainTimeoutSeconds is the timeout for draining the node, in seconds. After the timeout, the deletion of the
-                                      Machine continues even if pods remain. If not set or 0, there is no timeout.
+                                      Machine continues even if pods remain. Defaults to 120. 0 means that there is no timeout.
                                     format: int32
                                     minimum: 0
                                     type: integer
                                   nodeVolumeDetachTimeoutSeconds:
                                     description: |-
-                                      nodeVolumeDetachTimeoutSeconds is the timeout for detaching the node's volumes, in seconds. If not set or 0,
-                                      there is no timeout.
+                                      nodeVolumeDetachTimeoutSeconds is the timeout for detaching the node's volumes, in seconds. Defaults to 300.
+                                      0 means that there is no timeout.
                                     format: int32
                                     minimum: 0
                                     type: integer

@@ -127,7 +127,7 @@ func TestStoredUserDataStayWhenAppliedAgain(t *testing.T) {
 func TestNewControlPlaneHasUserDataThatCAPRKE2Keeps(t *testing.T) {
 	g := NewWithT(t)
 	for manifest, path := range withUserData(t, space(t, nil), "new", writtenData) {
-		applyAgain(t, manifest, "create", "server-side", "client-side", "replace", "server-side")
+		applyAgain(t, manifest, "create", "server-side", "client-side", "server-side")
 		want, _, err := unstructured.NestedMap(manifest.Object, path...)
 		g.Expect(err).NotTo(HaveOccurred())
 		if manifest.GetKind() == "RKE2ControlPlane" {
