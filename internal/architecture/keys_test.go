@@ -29,6 +29,7 @@ var notMetadata = map[string]string{
 	"etcd.k3s.cattle.io/s3-config-secret": "a type of Secrets",
 	"node-role.kubernetes.io/master":      "a taint that admission refuses",
 	"kubernetes.io/hostname":              "part of a warning",
+	"ground":                              "a label of a metric",
 }
 
 // TestPageListsEveryKey finds annotations, labels, hooks and finalizers in the product: as
