@@ -16,6 +16,10 @@ export KUBEBUILDER_ASSETS := $(BIN)/envtest
 # A busy computer needs more than the 20 seconds that envtest allows an API server, and the one second of Gomega.
 export KUBEBUILDER_CONTROLPLANE_START_TIMEOUT := 5m
 export GOMEGA_DEFAULT_EVENTUALLY_TIMEOUT := 3m
+# Tests that need a missing program are skipped and listed in this file (see test/need). The name is new for each run,
+# because `go test` would otherwise use cached results and list nothing.
+export DROVER_TEST_SKIPPED := $(BIN)/skipped-$(shell date +%s)
+LIST_SKIPPED = [ ! -s $(DROVER_TEST_SKIPPED) ] || { echo; echo "NOT TESTED on this computer:"; sort -u $(DROVER_TEST_SKIPPED); }
 
 ##@ The two commands of the README
 
@@ -24,7 +28,8 @@ demo: laboratory ## Upgrade a three-server cluster in the laboratory, with live 
 	$(BIN)/lab demo
 
 .PHONY: test
-test: unit short-scenarios ## Run unit tests, tests against a real API server, and the shortest scenarios of each kind (40 minutes at most)
+test: unit short-scenarios ## Run unit tests, tests against a real API server, and the shortest scenarios of each kind (about 45 minutes on 2 cores)
+	@$(LIST_SKIPPED)
 
 ##@ Building
 
@@ -111,8 +116,16 @@ prerequisites:
 ##@ Checking
 
 .PHONY: verify
-verify: generate lint unit ## What must pass before a change is handed in: generated files, linters, unit tests, clean tree
+verify: generate tidy lint unit go-install-test ## What must pass before a change is handed in: generated files, linters, unit tests, clean tree
 	@scripts/clean-tree.sh
+
+.PHONY: tidy
+tidy: ## Let go.mod name the last commit of api, and tidy go.mod and go.sum
+	scripts/tidy.sh
+
+.PHONY: go-install-test
+go-install-test: ## Install both programs from the last commit with `go install`
+	go test -tags history -count=1 -timeout 60m ./test/goinstall
 
 .PHONY: generate
 generate: $(BIN)/controller-gen $(BIN)/crd-ref-docs ## Generate deep copies, CRDs, webhook configurations and the references from the Go code
@@ -154,6 +167,7 @@ unit: prerequisites envtest $(BIN)/clusterctl $(BIN)/kustomize ## Run the tests 
 	go -C api test ./...
 	go test -timeout 60m ./... # a slow computer fails no test
 	go -C lab test $$(go -C lab list ./... | grep -v -e /scenarios -e /conformance)
+	@$(LIST_SKIPPED)
 
 # Nothing chosen: all of them. A pattern for `go test -run`.
 HOST_TESTS ?=
