@@ -1,5 +1,5 @@
-// Package pages keeps the program output in docs/operate up-to-date. Tests use it when
-// they run with -rewrite.
+// Package pages connects tests and documentation. Tests take the commands of a page from the page (Read), and keep the
+// program output in docs/operate up-to-date (Rewrite).
 package pages
 
 import (

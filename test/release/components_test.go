@@ -1,6 +1,9 @@
 package release
 
 import (
+	"os"
+	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -178,6 +181,36 @@ func checkRule(t *testing.T, role string, rule rbacv1.PolicyRule) {
 		writes := slices.ContainsFunc(rule.Verbs, func(v string) bool { return !slices.Contains([]string{"get", "list", "watch"}, v) })
 		if cluster && writes && len(rule.ResourceNames) == 0 {
 			t.Errorf("%s: %v of others can be changed", role, rule.Resources)
+		}
+	}
+}
+
+// The file for kubectl and GitOps has the objects of the components, without variables. Neither Flux nor Argo CD deletes
+// a definition, or finds a field that the API server or a controller changes.
+func TestManifestForGitOps(t *testing.T) {
+	g := NewWithT(t)
+	data, err := os.ReadFile(filepath.Join(dist, "release", "drover.yaml"))
+	g.Expect(err).NotTo(HaveOccurred())
+	g.Expect(regexp.MustCompile(`.*(\$\{|caBundle:).*`).FindAllString(string(data), -1)).To(BeEmpty())
+	objects := released(t, "drover.yaml", nil)
+	g.Expect(objects).To(HaveLen(len(released(t, components[0].file, nil)) + len(released(t, components[1].file, nil))))
+	for _, object := range objects {
+		g.Expect(object.GetLabels()).To(HaveKeyWithValue("app.kubernetes.io/part-of", "drover"), identity(object))
+		if object.GetKind() == "CustomResourceDefinition" {
+			g.Expect(object.GetAnnotations()).To(HaveKeyWithValue("argocd.argoproj.io/sync-options", "Prune=false,Delete=false"), identity(object))
+			g.Expect(object.GetAnnotations()).To(HaveKeyWithValue("kustomize.toolkit.fluxcd.io/prune", "disabled"), identity(object))
+		}
+		if object.Object["aggregationRule"] != nil {
+			g.Expect(object.Object).NotTo(HaveKey("rules"), identity(object))
+		}
+	}
+	for _, deployment := range all[appsv1.Deployment](t, objects, "Deployment") {
+		// A selector can't change, so it must stay that of earlier releases and of CAPRKE2.
+		g.Expect(deployment.Spec.Selector.MatchLabels).To(And(HaveLen(2), HaveKey("control-plane"), HaveKey("cluster.x-k8s.io/provider")))
+		for _, variable := range deployment.Spec.Template.Spec.Containers[0].Env {
+			if resource := variable.ValueFrom.ResourceFieldRef; resource != nil {
+				g.Expect(resource.Divisor.String()).To(Equal("1"), variable.Name)
+			}
 		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"net/netip"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -39,7 +40,8 @@ type plane struct {
 	audit  string
 }
 
-func startPlane(t *testing.T) *plane {
+// startPlane starts the API server, with more arguments in the form NAME=VALUE.
+func startPlane(t *testing.T, more ...string) *plane {
 	t.Helper()
 	folder := t.TempDir()
 	policy := filepath.Join(folder, "policy.yaml")
@@ -55,6 +57,10 @@ func startPlane(t *testing.T) *plane {
 				Set("audit-policy-file", policy).Set("audit-log-path", p.audit).
 				// This plugin requires a permission for owner references that block the deletion of the owner.
 				Append("enable-admission-plugins", "OwnerReferencesPermissionEnforcement")
+			for _, argument := range more {
+				name, value, _ := strings.Cut(argument, "=")
+				arguments.Set(name, value)
+			}
 		},
 	})
 	p.config = server.Config

@@ -1,0 +1,129 @@
+package release
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	. "github.com/onsi/gomega"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/drover-project/drover/test/apiserver"
+)
+
+// installs goes every way of the page on one site. The objects of a cluster outlive all of them.
+func (m manual) installs(t *testing.T, r *reader) {
+	g := NewWithT(t)
+	r.run(t, m.install.Take(t, "Two commands", "make install"))
+	r.serves(t, "v1.0.0")
+	m.plugin(t, r)
+	m.followsRecipes(t, r)
+	cluster := m.createsCluster(t, r)
+	before := r.uids(t, cluster)
+
+	r.run(t, m.install.Take(t, "Upgrade", "make install"))
+	r.serves(t, "v1.0.1")
+	traces(t, r)
+	m.removes(t, r)
+
+	withKubectl := m.install.Take(t, "With kubectl", "kubectl apply")
+	r.run(t, withKubectl)
+	r.serves(t, "v1.0.0")
+	// The managers and Kubernetes have written their fields by now. A conflict or a difference ends the command.
+	r.run(t, typed("kubectl diff --server-side -f dist/release/drover.yaml"))
+	m.removes(t, r)
+
+	r.run(t, typed("kubectl create namespace team-a"))
+	r.run(t, m.install.Take(t, "One namespace only", "kubectl kustomize"))
+	r.serves(t, "v1.0.0")
+	r.newCluster(t, "team-a", "first", nil).started(t)
+	m.removes(t, r)
+	g.Expect(r.run(t, typed("kubectl -n team-a get rolebindings -o name"))).To(BeEmpty())
+
+	r.run(t, m.install.Take(t, "With clusterctl", "make manifests"))
+	r.configureClusterctl(t, m.install.Take(t, "With clusterctl", "providers:").Text)
+	r.run(t, m.install.Take(t, "With clusterctl", "clusterctl init"))
+	r.serves(t, "v1.0.0")
+	r.run(t, m.install.Take(t, "Upgrade", "clusterctl upgrade"))
+	r.serves(t, "v1.0.1")
+	r.run(t, m.install.Take(t, "Remove", "clusterctl delete"))
+	m.removes(t, r)
+	g.Expect(r.uids(t, cluster)).To(Equal(before))
+}
+
+func (m manual) removes(t *testing.T, r *reader) {
+	t.Helper()
+	r.run(t, m.install.Take(t, "Remove", "kubectl delete"))
+	r.replaced(t, droverObjects(t), nil)
+}
+
+func (m manual) plugin(t *testing.T, r *reader) {
+	g := NewWithT(t)
+	r.run(t, m.install.Take(t, "The kubectl plugin", "tar -x"))
+	g.Expect(r.run(t, typed("kubectl drover version"))).To(ContainSubstring("v1.0.0"))
+	g.Expect(os.Remove(filepath.Join(r.home, ".local", "bin", "kubectl-drover"))).To(Succeed())
+
+	inRepository := *r
+	inRepository.clone = root
+	inRepository.run(t, m.install.Take(t, "The kubectl plugin", "go install"))
+	g.Expect(filepath.Join(r.home, "go", "bin", "kubectl-drover")).To(BeARegularFile())
+}
+
+// createsCluster returns the objects of the cluster.
+func (m manual) createsCluster(t *testing.T, r *reader) []*unstructured.Unstructured {
+	for _, kind := range []string{"DevCluster", "DevMachineTemplate"} {
+		crd := apiserver.InfrastructureKind("infrastructure.cluster.x-k8s.io", "v1beta2", kind)
+		NewWithT(t).Expect(r.kube.Create(t.Context(), crd)).To(Succeed())
+	}
+	r.run(t, typed("kubectl wait crd/dev{cluster,machinetemplate}s.infrastructure.cluster.x-k8s.io --for=create --for=condition=Established --timeout=3m"))
+	r.configureClusterctl(t, "providers:\n")
+	out := r.run(t, m.install.Take(t, "Create a cluster", "clusterctl generate cluster"))
+	NewWithT(t).Expect(out).To(ContainSubstring("demo-servers"))
+	return released(t, "cluster-template.yaml", variables("default", "demo"))
+}
+
+// traces switches the decision trace on. The manager does not start if a folder in its arguments has lost its volume.
+func traces(t *testing.T, r *reader) {
+	page := readPage(t, "decision-trace.md")
+	save(t, filepath.Join(r.clone, "trace.yaml"), page.Take(t, "Switch on the trace", "op: add").Text)
+	r.run(t, page.Take(t, "Switch on the trace", "--patch-file"))
+	pod := r.deployment(t, components[1]).Spec.Template.Spec
+	g := NewWithT(t)
+	g.Expect(pod.Volumes).To(ConsistOf(HaveField("Name", "scratch"), HaveField("Name", "trace")))
+	g.Expect(pod.Containers[0].VolumeMounts).To(ConsistOf(HaveField("MountPath", "/scratch"), HaveField("MountPath", "/trace")))
+}
+
+// followsRecipes runs the commands of the recipes. The controllers of the other projects do not run here, so their
+// objects are only compared with what the commands have made.
+func (m manual) followsRecipes(t *testing.T, r *reader) {
+	g := NewWithT(t)
+	r.run(t, m.recipes.Take(t, "Air gap", "tar -c"))
+	g.Expect(strings.Fields(r.run(t, typed("tar -tzf dist/drover-v1.0.0.tar.gz")))).To(ContainElements(
+		"dist/image/index.json", "dist/release/drover.yaml", "dist/repository/bootstrap-rke2/v1.0.0/metadata.yaml"))
+
+	r.run(t, m.recipes.Take(t, "Recipes for installing", "make manifests"))
+	r.run(t, m.recipes.Take(t, "Cluster API Operator", "create configmap"))
+	objects := func(heading, kind string) []*unstructured.Unstructured {
+		block := m.recipes.Take(t, heading, "kind: "+kind)
+		return processed(t, block.Place, []byte(block.Text), nil)
+	}
+	for _, provider := range append(objects("Cluster API Operator", "BootstrapProvider"), objects("Rancher Turtles", "CAPIProvider")...) {
+		selector, _, _ := unstructured.NestedStringMap(provider.Object, "spec", "fetchConfig", "selector", "matchLabels")
+		g.Expect(selector).NotTo(BeEmpty())
+		selector["provider.cluster.x-k8s.io/version"], _, _ = unstructured.NestedString(provider.Object, "spec", "version")
+		found := &corev1.ConfigMapList{}
+		g.Expect(r.kube.List(t.Context(), found, client.InNamespace(provider.GetNamespace()), client.MatchingLabels(selector))).To(Succeed())
+		g.Expect(len(found.Items)).To(Equal(1), identity(provider))
+		g.Expect(found.Items[0].Data["metadata"]).To(ContainSubstring("releaseSeries"))
+		contained := processed(t, identity(provider), []byte(found.Items[0].Data["components"]), nil)
+		g.Expect(one[corev1.Namespace](t, contained, "Namespace").Name).To(Equal(provider.GetNamespace()))
+	}
+	images, _, _ := unstructured.NestedSlice(objects("Rancher Turtles", "ClusterctlConfig")[0].Object, "spec", "images")
+	g.Expect(images).To(ConsistOf(HaveKeyWithValue("name", components[0].label), HaveKeyWithValue("name", components[1].label)))
+	g.Expect(objects("Flux and Argo CD", "Kustomization")).To(HaveLen(1))
+	options, _, _ := unstructured.NestedStringSlice(objects("Flux and Argo CD", "Application")[0].Object, "spec", "syncPolicy", "syncOptions")
+	g.Expect(options).To(ConsistOf("ServerSideApply=true"))
+}

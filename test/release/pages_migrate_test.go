@@ -1,0 +1,205 @@
+package release
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	. "github.com/onsi/gomega"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/test/pages"
+)
+
+// pausedBefore contains the control planes that the user has paused, with the value of the annotation.
+var pausedBefore = map[string]string{"empty-servers": "", "text-servers": "until Monday"}
+
+// migration is a site with CAPRKE2 and the objects of a user.
+type migration struct {
+	manual
+	*reader
+	from predecessor
+}
+
+// migrates goes to Drover and back, first with kubectl and then with clusterctl.
+func (m manual) migrates(t *testing.T, r *reader) {
+	g := NewWithT(t)
+	x := migration{m, r, newPredecessor(t)}
+	r.configureClusterctl(t, x.from.entries)
+	fetch := m.migrate.Take(t, "Return to CAPRKE2", "clusterctl generate provider")
+	pause := m.migrate.Take(t, "Pause", "annotate")
+	for _, c := range components {
+		r.run(t, typed("clusterctl generate provider --"+strings.TrimSuffix(c.label, "-rke2")+" rke2 | kubectl create -f -"))
+	}
+	own := x.createUserObjects(t)
+	before := r.uids(t, own)
+
+	replace := m.migrate.Take(t, "With kubectl", "kubectl apply")
+	x.prepares(t, replace)
+	// The connection breaks before the last command. The reader then runs the block again.
+	r.run(t, typed(replace.Text[:strings.LastIndex(replace.Text, "&&")]))
+	x.finishes(t, replace)
+	// The whole page for a second time.
+	x.checksAndPauses(t)
+	x.finishes(t, replace)
+	r.run(t, fetch)
+	r.run(t, pause)
+	r.run(t, m.install.Take(t, "Remove", "kubectl delete"))
+	x.returns(t, m.migrate.Take(t, "Return to CAPRKE2", "--force-conflicts -f"))
+
+	// clusterctl takes the installed objects into its inventory.
+	initialize := m.migrate.Take(t, "Return to CAPRKE2", "clusterctl init")
+	r.run(t, initialize)
+	r.configureClusterctl(t, m.install.Take(t, "With clusterctl", "providers:").Text)
+	replace = m.migrate.Take(t, "With clusterctl", "clusterctl upgrade")
+	x.prepares(t, replace)
+	r.run(t, replace)
+	x.finishes(t, replace)
+	r.configureClusterctl(t, x.from.entries)
+	r.run(t, fetch)
+	r.run(t, pause)
+	r.run(t, m.install.Take(t, "Remove", "clusterctl delete"))
+	r.run(t, m.install.Take(t, "Remove", "kubectl delete"))
+	x.returns(t, initialize)
+
+	g.Expect(r.uids(t, own)).To(Equal(before))
+	saved, err := filepath.Glob(filepath.Join(r.home, "drover-migration", "objects-*"))
+	g.Expect(err).NotTo(HaveOccurred())
+	g.Expect(saved).To(HaveLen(3), "one file for each run")
+	g.Expect(os.ReadFile(saved[0])).To(ContainSubstring("name: running-servers"))
+}
+
+// createUserObjects returns what no step may delete.
+func (x migration) createUserObjects(t *testing.T) []*unstructured.Unstructured {
+	objects := processed(t, "objects of the user", []byte(`
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: rke2-control-plane-my-infrastructure
+  labels: {rke2.controlplane.cluster.x-k8s.io/aggregate-to-manager: "true", cluster.x-k8s.io/provider: control-plane-rke2}
+---
+apiVersion: v1
+kind: Secret
+metadata: {namespace: rke2-bootstrap-system, name: my-registry}
+---
+apiVersion: bootstrap.cluster.x-k8s.io/v1beta2
+kind: RKE2Config
+metadata: {namespace: default, name: server, labels: {cluster.x-k8s.io/control-plane: ""}}
+spec: {preRKE2Commands: ["true"]}
+---
+apiVersion: cluster.x-k8s.io/v1beta2
+kind: Machine
+metadata: {namespace: default, name: worker}
+spec:
+  clusterName: running
+  bootstrap: {dataSecretName: worker}
+  infrastructureRef: {apiGroup: infrastructure.cluster.x-k8s.io, kind: LabMachine, name: worker}
+`), nil)
+	for _, name := range []string{"running", "empty", "text"} {
+		objects = append(objects, released(t, "cluster-template-lab.yaml", variables("default", name))...)
+	}
+	for _, object := range objects {
+		if value, paused := pausedBefore[object.GetName()]; paused {
+			object.SetAnnotations(map[string]string{clusterv1.PausedAnnotation: value})
+		}
+		poll(t, func(ctx context.Context) error { return x.apply(ctx, object.DeepCopy()) })
+	}
+	for _, object := range x.from.objects {
+		if object.GetKind() == "CustomResourceDefinition" {
+			objects = append(objects, object)
+		}
+	}
+	return objects
+}
+
+// prepares does all steps before the replacement, and the steps of a reader who skips some. CAPRKE2 stays as it is.
+func (x migration) prepares(t *testing.T, replace pages.Block) {
+	g := NewWithT(t)
+	x.site.install(t, x.from.secrets)
+	installed := slices.Concat(x.from.objects, x.from.secrets)
+	before := x.uids(t, installed)
+	x.run(t, x.migrate.Take(t, "Check and save", "make manifests"))
+	x.run(t, typed("rm dist/release/drover.yaml dist/repository/control-plane-rke2/v1.0.0/*-components.yaml"))
+	for _, early := range []pages.Block{replace, x.migrate.Take(t, "Clean up", "clusterrole")} {
+		out, err := x.paste(early.Text)
+		g.Expect(err).To(HaveOccurred(), "%s without Drover's files:\n%s", early.Place, out)
+	}
+	x.checksAndPauses(t)
+	g.Expect(x.uids(t, installed)).To(Equal(before))
+	for _, c := range components {
+		g.Expect(x.deployment(t, c).Spec.Replicas).To(HaveValue(BeEquivalentTo(1)))
+	}
+}
+
+func (x migration) checksAndPauses(t *testing.T) {
+	for _, step := range []string{"DESIRED", "mktemp", "make manifests", "kind: Pod"} {
+		x.run(t, x.migrate.Take(t, "Check and save", step))
+	}
+	x.run(t, x.migrate.Take(t, "Pause", "annotate"))
+	NewWithT(t).Expect(x.pauses(t)).To(And(HaveLen(3), HaveKeyWithValue("running-servers", "migration")))
+}
+
+// finishes does the replacement and all later steps.
+func (x migration) finishes(t *testing.T, replace pages.Block) {
+	g := NewWithT(t)
+	x.run(t, replace)
+	x.serves(t, "v1.0.0")
+	objects := droverObjects(t)
+	before := x.uids(t, objects)
+	x.run(t, x.migrate.Take(t, "Clean up", "clusterrole"))
+	g.Expect(x.uids(t, objects)).To(Equal(before))
+	x.replaced(t, slices.Concat(x.from.objects, x.from.secrets), objects)
+	x.unmixed(t, objects)
+	x.serves(t, "v1.0.0")
+	x.run(t, x.migrate.Take(t, "End the pause", "annotate"))
+	g.Expect(x.pauses(t)).To(Equal(pausedBefore))
+	x.run(t, x.migrate.Take(t, "Check the result", "diff"))
+}
+
+func (x migration) returns(t *testing.T, install pages.Block) {
+	x.run(t, install)
+	x.replaced(t, droverObjects(t), x.from.objects)
+	x.unmixed(t, x.from.objects)
+	g := NewWithT(t)
+	g.Expect(x.run(t, x.migrate.Take(t, "Return to CAPRKE2", "returned-at"))).To(ContainSubstring("/server annotated"))
+	x.run(t, x.migrate.Take(t, "End the pause", "annotate"))
+	g.Expect(x.pauses(t)).To(Equal(pausedBefore))
+}
+
+// unmixed checks that objects with the same name in both projects have kept nothing that disturbs the new owner.
+func (x migration) unmixed(t *testing.T, objects []*unstructured.Unstructured) {
+	t.Helper()
+	describe := func(object *unstructured.Unstructured) []string {
+		parts := []string{object.GetAnnotations()[injectAnnotation]}
+		for _, path := range [][]string{{"webhooks"}, {"spec", "ports"}, {"spec", "template", "spec", "volumes"}, {"spec", "template", "spec", "containers"}} {
+			items, _, _ := unstructured.NestedSlice(object.Object, path...)
+			for _, item := range items {
+				fields := item.(map[string]any)
+				parts = append(parts, fmt.Sprint(fields["name"], fields["targetPort"], fields["args"]))
+			}
+		}
+		return parts
+	}
+	for _, object := range objects {
+		NewWithT(t).Expect(describe(x.stored(t, object))).To(Equal(describe(object)), identity(object))
+	}
+}
+
+// pauses returns the annotations of the paused control planes.
+func (x migration) pauses(t *testing.T) map[string]string {
+	list := &controlplanev1.RKE2ControlPlaneList{}
+	NewWithT(t).Expect(x.kube.List(t.Context(), list)).To(Succeed())
+	values := map[string]string{}
+	for _, controlPlane := range list.Items {
+		if value, paused := controlPlane.Annotations[clusterv1.PausedAnnotation]; paused {
+			values[controlPlane.Name] = value
+		}
+	}
+	return values
+}

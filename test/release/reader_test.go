@@ -1,0 +1,117 @@
+package release
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strings"
+	"syscall"
+	"testing"
+
+	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
+
+	"github.com/drover-project/drover/test/apiserver"
+	"github.com/drover-project/drover/test/pages"
+)
+
+// reader follows the pages on a site: with bash, kubectl, clusterctl and make, and with a new home folder.
+type reader struct {
+	*site
+	home string
+	// clone is the working directory. It has the folder config of the repository, and its own folder dist.
+	clone string
+	env   []string
+}
+
+// makeWrapper runs make in the repository, with the folder dist of the reader. Linking takes most of the time, so a push
+// or a release that has succeeded is not repeated with the same arguments.
+const makeWrapper = `#!/bin/sh
+case $1 in push | release) grep -qsxF "$*" "$PWD/made" && exit ;; esac
+"$REAL_MAKE" --no-print-directory -C "$REPOSITORY" DIST="$PWD/dist" "$@" && echo "$*" >>"$PWD/made"
+`
+
+func newReader(t *testing.T, s *site, clone string) *reader {
+	t.Helper()
+	r := &reader{site: s, home: t.TempDir(), clone: clone}
+	realMake, err := exec.LookPath("make")
+	if err != nil {
+		t.Fatal(err)
+	}
+	bin := filepath.Join(r.home, "bin")
+	save(t, filepath.Join(bin, "make"), makeWrapper)
+	for _, program := range []string{apiserver.Kubectl(t), filepath.Join(root, "bin", "clusterctl")} {
+		if err := os.Symlink(program, filepath.Join(bin, filepath.Base(program))); err != nil {
+			t.Fatal(err)
+		}
+	}
+	// Go keeps its settings and caches.
+	settings, err := exec.CommandContext(t.Context(), "go", "env", "GOENV", "GOCACHE", "GOMODCACHE").Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	folders := strings.Split(string(settings), "\n")
+	administrator := &clientcmdapi.AuthInfo{ClientCertificateData: s.config.CertData, ClientKeyData: s.config.KeyData}
+	r.env = append(slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "IMAGE=") || strings.HasPrefix(v, "VERSION=") }),
+		"GOENV="+folders[0], "GOCACHE="+folders[1], "GOMODCACHE="+folders[2], "GOBIN="+filepath.Join(r.home, "go", "bin"),
+		"HOME="+r.home, "XDG_CONFIG_HOME="+filepath.Join(r.home, ".config"), "DOCKER_CONFIG="+r.home,
+		"PATH="+strings.Join([]string{bin, filepath.Join(r.home, "go", "bin"), filepath.Join(r.home, ".local", "bin"), os.Getenv("PATH")}, ":"),
+		"KUBECONFIG="+apiserver.Kubeconfig(t, s.config, administrator), "CLUSTERCTL_DISABLE_VERSIONCHECK=true",
+		"REAL_MAKE="+realMake, "REPOSITORY="+root, "MAKEFLAGS=", "MAKELEVEL=",
+		// One platform, with the flags of the build cache.
+		"PLATFORMS=linux/"+runtime.GOARCH, "RELEASE_FLAGS=")
+	return r
+}
+
+// filled replaces the placeholders of the pages.
+func (r *reader) filled(text string) string {
+	return strings.NewReplacer("registry.example.com", r.registry, "/path/to/drover", r.clone, "linux_amd64", "linux_"+runtime.GOARCH).Replace(text)
+}
+
+// run runs a block and returns the output. Every command must succeed.
+func (r *reader) run(t *testing.T, block pages.Block) string {
+	t.Helper()
+	out, err := r.paste(block.Text, "-e", "-o", "pipefail")
+	if err != nil {
+		t.Fatalf("%s: %v\n%s\n%s", block.Place, err, block.Text, out)
+	}
+	return out
+}
+
+// paste runs commands in bash. Without options bash continues after a failure, as in a terminal.
+func (r *reader) paste(text string, options ...string) (string, error) {
+	cmd := exec.CommandContext(r.broken, "bash", append(options, "-c", r.filled(text))...)
+	cmd.Dir, cmd.Env = r.clone, append(r.env, "PWD="+r.clone)
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGTERM) }
+	out, err := cmd.CombinedOutput()
+	if cause := context.Cause(r.broken); cause != nil {
+		err = cause
+	}
+	return string(out), err
+}
+
+// typed is a command that is on no page.
+func typed(text string) pages.Block {
+	return pages.Block{Place: "command of the test", Text: text}
+}
+
+// configureClusterctl writes the configuration of clusterctl: the entries for rke2, and local replacements for what
+// clusterctl would download. The API server already has the kinds of Cluster API and cert-manager.
+func (r *reader) configureClusterctl(t *testing.T, providers string) {
+	t.Helper()
+	core := filepath.Join(r.home, "cluster-api", "v1.14.0", "core-components.yaml")
+	save(t, core, "{apiVersion: v1, kind: Namespace, metadata: {name: capi-system}}")
+	saveMetadata(t, filepath.Dir(core), 1, 14)
+	save(t, filepath.Join(r.home, ".config", "cluster-api", "clusterctl.yaml"), r.filled(providers)+
+		fmt.Sprintf("- {name: cluster-api, type: CoreProvider, url: %q}\ncert-manager: {url: %q}\n", core, filepath.Join(r.home, "none")))
+}
+
+func saveMetadata(t *testing.T, folder string, major, minor int) {
+	t.Helper()
+	save(t, filepath.Join(folder, "metadata.yaml"), fmt.Sprintf(
+		"apiVersion: clusterctl.cluster.x-k8s.io/v1alpha3\nkind: Metadata\nreleaseSeries: [{major: %d, minor: %d, contract: v1beta2}]\n", major, minor))
+}
