@@ -17,7 +17,7 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 )
 
-const version = "v1.2.3"
+const version = "v1.0.3"
 
 // root is the folder of the repository, dist the folder of the release, and drover the manager. Release and manager are
 // built for these tests.
