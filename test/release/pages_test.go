@@ -14,6 +14,7 @@ import (
 	"github.com/google/go-containerregistry/pkg/registry"
 	. "github.com/onsi/gomega"
 	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
@@ -22,6 +23,7 @@ import (
 	bootstrapv1beta1 "github.com/drover-project/drover/api/bootstrap/v1beta1"
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1beta1 "github.com/drover-project/drover/api/controlplane/v1beta1"
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/test/pages"
 )
 
@@ -88,6 +90,9 @@ func (r *reader) serves(t *testing.T, version string) {
 	config, controlPlane := &bootstrapv1beta1.RKE2Config{ObjectMeta: meta}, &controlplanev1beta1.RKE2ControlPlane{ObjectMeta: meta}
 	config.Spec.PrivateRegistriesConfig.Configs = map[string]bootstrapv1.RegistryConfig{"registry.example.com": {}}
 	controlPlane.Spec.Version, controlPlane.Spec.Replicas = "v1.36.3+rke2r1", new(int32)
+	controlPlane.Spec.RolloutStrategy = &controlplanev1.RolloutStrategy{Type: "RollingUpdate"}
+	controlPlane.Spec.MachineTemplate.InfrastructureRef = corev1.ObjectReference{
+		APIVersion: "infrastructure.cluster.x-k8s.io/v1beta2", Kind: "LabMachineTemplate", Name: "none"}
 	for _, invalid := range []client.Object{config, controlPlane} {
 		poll(t, func(ctx context.Context) error {
 			if cause := context.Cause(r.broken); cause != nil {
