@@ -2,7 +2,9 @@ package trace_test
 
 import (
 	"bytes"
+	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"os"
 	"reflect"
@@ -91,6 +93,45 @@ func TestEveryActionOfEarlierVersionsIsKept(t *testing.T) {
 			t.Errorf("%s:\ngot  %q\nwant %q", version, got, want)
 		}
 	}
+}
+
+// A key of the model is a key of the trace, so a rename would lock out the traces of f8f0bc6.
+func TestEveryKeyOfVersion4IsKept(t *testing.T) {
+	for line := range strings.Lines(everyField(t, "v4")) {
+		record, _ := firstRecord(t, line)
+		again, err := json.Marshal(record)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var released, today map[string]any
+		if err := errors.Join(json.Unmarshal([]byte(line), &released), json.Unmarshal(again, &today)); err != nil {
+			t.Fatal(err)
+		}
+		delete(released, "v")
+		kept := leaves("", today, map[string]any{})
+		for path, want := range leaves("", released, map[string]any{}) {
+			if kept[path] != want {
+				t.Errorf("%s: got %v, want %v", path, kept[path], want)
+			}
+		}
+	}
+}
+
+// leaves adds each plain value of a JSON document to out, under its path.
+func leaves(path string, value any, out map[string]any) map[string]any {
+	switch v := value.(type) {
+	case map[string]any:
+		for key, child := range v {
+			leaves(path+"."+key, child, out)
+		}
+	case []any:
+		for i, child := range v {
+			leaves(fmt.Sprintf("%s[%d]", path, i), child, out)
+		}
+	default:
+		out[path] = v
+	}
+	return out
 }
 
 func TestOtherValuesOfVersion2(t *testing.T) {
