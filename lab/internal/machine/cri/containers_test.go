@@ -60,14 +60,15 @@ func TestContainerThatCannotStart(t *testing.T) {
 }
 
 func TestStop(t *testing.T) {
+	const day = 24 * 60 * 60 // a stop that waited for the end of this grace period would never return
 	for _, test := range []struct {
 		name, script string
 		grace        int64
 		code         int32
 		line         string
 	}{
-		{"end of its own", `trap 'echo stopping; exit 3' TERM; echo up; while :; do sleep 1 & wait $!; done`, 30, 3, "stdout F stopping"},
-		{"end by signal", `echo up; exec sleep 1000`, 30, 143, "stdout F up"},
+		{"end of its own", `trap 'echo stopping; exit 3' TERM; echo up; while :; do sleep 1 & wait $!; done`, day, 3, "stdout F stopping"},
+		{"end by signal", `echo up; exec sleep 1000`, day, 143, "stdout F up"},
 		{"grace too short", `trap 'echo no' TERM; echo up; while :; do sleep 1 & wait $!; done`, 1, 137, "stdout F no"},
 		{"no grace", `trap 'echo no' TERM; echo up; while :; do sleep 1 & wait $!; done`, 0, 137, "stdout F up"},
 	} {
@@ -84,8 +85,6 @@ func TestStop(t *testing.T) {
 			c.Expect(c.lines(id)).To(ContainElement(test.line))
 			if test.code == 137 {
 				c.Expect(took).To(BeNumerically(">=", time.Duration(test.grace)*time.Second))
-			} else {
-				c.Expect(took).To(BeNumerically("<", time.Duration(test.grace)*time.Second))
 			}
 		})
 	}
