@@ -52,7 +52,7 @@ var mayImport = map[string][]string{
 	"internal/act":               {"internal/operation", "internal/operation/restore", "internal/model", "internal/quorum", "internal/version", "internal/management", "internal/workload", "api"},
 	"internal/upkeep":            {"internal/input", "internal/backup", "internal/model", "internal/version", "internal/management", "internal/workload", "api"},
 	"internal/conversion":        {"internal/input", "api"},
-	"internal/admission":         {"internal/input", "internal/backup/schedule", "internal/management/desired", "internal/operation", "internal/version", "internal/render", "api"},
+	"internal/admission":         {"internal/input", "internal/backup/schedule", "internal/operation", "internal/version", "internal/render", "api"},
 	"internal/certificates":      {},
 	"internal/controller": {
 		"internal/conversion", "internal/admission", "internal/certificates", "internal/model", "internal/quorum", "internal/version", "internal/plan",

@@ -2,25 +2,43 @@ package bootstrap
 
 import (
 	"bytes"
+	"io"
 	"maps"
 	"strings"
 
 	yamlv3 "go.yaml.in/yaml/v3"
+	formeryaml "gopkg.in/yaml.v3"
 	apiequality "k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/util/validation/field"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/yaml"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	"github.com/drover-project/drover/internal/admission/finding"
-	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/render"
 )
 
 // CAPRKE2's webhooks store additionalUserData.data in a notation of their own. ADR 26 explains what follows from that.
 
-// caprke2Notation returns the text that CAPRKE2 stores for a value: maps and lists are decoded as YAML 1.2 and encoded
-// again, as a block that can follow a key. An empty value counts as a map. The result can have another meaning.
+// encoder is the encoder of a YAML library.
+type encoder interface {
+	SetIndent(spaces int)
+	Encode(value any) error
+}
+
+// caprke2Notation returns the text that CAPRKE2 stores for a value. The result can have another meaning.
 func caprke2Notation(text string) string {
+	return notation(text, func(w io.Writer) encoder { return yamlv3.NewEncoder(w) })
+}
+
+// formerNotation is caprke2Notation for releases up to 0.25. Their library removes an empty first line of a block scalar.
+func formerNotation(text string) string {
+	return notation(text, func(w io.Writer) encoder { return formeryaml.NewEncoder(w) })
+}
+
+// notation decodes a map or a list as YAML 1.2 and encodes the value again, as a block that can follow a key. An empty
+// value counts as a map.
+func notation(text string, newEncoder func(io.Writer) encoder) string {
 	var value any = &map[string]any{}
 	lineEnd := "\n  "
 	if yamlv3.Unmarshal([]byte(text), value) != nil {
@@ -29,12 +47,33 @@ func caprke2Notation(text string) string {
 		}
 	}
 	var block strings.Builder
-	encoder := yamlv3.NewEncoder(&block)
-	encoder.SetIndent(2)
-	if encoder.Encode(value) != nil {
+	out := newEncoder(&block)
+	out.SetIndent(2)
+	if out.Encode(value) != nil {
 		return text
 	}
 	return strings.ReplaceAll("\n"+block.String(), "\n", lineEnd)
+}
+
+// maxFormattings limits the search of madeByCAPRKE2. Each empty first line of a block scalar needs one formatting.
+const maxFormattings = 8
+
+// madeByCAPRKE2 reports whether CAPRKE2 makes the stored value from a text. CAPRKE2 formats a value again with each write.
+func madeByCAPRKE2(stored, text string) bool {
+	for _, format := range []func(string) string{caprke2Notation, formerNotation} {
+		current := text
+		for range maxFormattings {
+			next := format(current)
+			if next == stored {
+				return true
+			}
+			if next == current {
+				break
+			}
+			current = next
+		}
+	}
+	return false
 }
 
 // stableNotation returns a text with the same meaning that CAPRKE2 would not change, or else the text itself.
@@ -55,21 +94,37 @@ func stableNotation(text string) string {
 	return text
 }
 
-// KeepUserData keeps each stored value of additionalUserData.data that CAPRKE2 made from the requested value.
-func KeepUserData(stored, spec *bootstrapv1.RKE2ConfigSpec) {
-	data := spec.AgentConfig.AdditionalUserData.Data
-	for key, was := range stored.AgentConfig.AdditionalUserData.Data {
-		if text, found := data[key]; found && text != was && caprke2Notation(text) == was {
-			data[key] = was
-		}
-	}
+func userDataPath(spec *field.Path) *field.Path {
+	return spec.Child("agentConfig", "additionalUserData", "data")
 }
 
-// FormatUserData is KeepUserData for a control plane, which also gets new and changed values in the notation of
-// CAPRKE2. CAPRKE2 formats the RKE2Config of each new server, and replaces the server if the control plane differs. The
-// result has a warning for each removed key.
-func FormatUserData(stored, spec *bootstrapv1.RKE2ConfigSpec) (found finding.List) {
-	KeepUserData(stored, spec)
+// KeepUserData keeps each stored value of additionalUserData.data that CAPRKE2 made from the requested value. The result
+// has a warning for each kept value with another meaning. path is the path of the spec.
+func KeepUserData(path *field.Path, stored, spec *bootstrapv1.RKE2ConfigSpec) (found finding.List) {
+	data := spec.AgentConfig.AdditionalUserData.Data
+	for _, key := range sorted(data) {
+		text := data[key]
+		was, known := stored.AgentConfig.AdditionalUserData.Data[key]
+		if !known || text == was || !madeByCAPRKE2(was, text) {
+			continue
+		}
+		data[key] = was
+		if !render.SameUserData(text, was) {
+			found.Warn(userDataPath(path).Key(key), "CAPRKE2 stored this text with another meaning, such as the string \"no\" for no. "+
+				"The stored value stays, so that no Machine is replaced: copy the stored value into your manifest, or write false to change such a value")
+		}
+	}
+	return found
+}
+
+// FormatUserData gives new and changed values of a control plane the notation of CAPRKE2. CAPRKE2 formats the RKE2Config
+// of each new server, and replaces the server if the control plane differs. The result has a warning for each removed
+// key. KeepUserData applies only to an adopted control plane: in others, the stored notation is Drover's own.
+func FormatUserData(stored, spec *bootstrapv1.RKE2ConfigSpec, adopted bool) (found finding.List) {
+	path := field.NewPath("spec")
+	if adopted {
+		found = KeepUserData(path, stored, spec)
+	}
 	data := spec.AgentConfig.AdditionalUserData.Data
 	for _, key := range sorted(data) {
 		if was, known := stored.AgentConfig.AdditionalUserData.Data[key]; known && was == data[key] {
@@ -77,7 +132,7 @@ func FormatUserData(stored, spec *bootstrapv1.RKE2ConfigSpec) (found finding.Lis
 		}
 		if instead := render.ProvidedKey(key); instead != "" {
 			delete(data, key)
-			found.Warn(field.NewPath("spec", "agentConfig", "additionalUserData", "data"),
+			found.Warn(userDataPath(path),
 				"the key %s has no effect and is not stored, because Drover generates the key: use %s", key, instead)
 			continue
 		}
@@ -86,21 +141,24 @@ func FormatUserData(stored, spec *bootstrapv1.RKE2ConfigSpec) (found finding.Lis
 	return found
 }
 
-// sameTemplate reports whether two templates differ only in their notation.
-func sameTemplate(a, b *bootstrapv1.RKE2ConfigTemplate) bool {
-	left, leftData := splitUserData(a.Spec.Template.Spec)
-	right, rightData := splitUserData(b.Spec.Template.Spec)
-	return apiequality.Semantic.DeepEqual(a.Spec.Template.ObjectMeta, b.Spec.Template.ObjectMeta) &&
-		bytes.Equal(desired.NormalizedConfig(left), desired.NormalizedConfig(right)) &&
-		maps.EqualFunc(leftData, rightData, func(x, y string) bool {
-			return render.SameUserData(x, y) || caprke2Notation(x) == y || caprke2Notation(y) == x
-		})
+// sameTemplate reports whether two templates differ only in their notation. An empty object is not a notation: a mirror
+// without endpoints has an effect.
+func sameTemplate(stored, object *bootstrapv1.RKE2ConfigTemplate) bool {
+	was, wasData := splitUserData(stored.Spec)
+	is, isData := splitUserData(object.Spec)
+	return apiequality.Semantic.DeepEqual(was, is) && maps.EqualFunc(wasData, isData, func(was, text string) bool {
+		return render.SameUserData(was, text) || madeByCAPRKE2(was, text) || madeByCAPRKE2(text, was)
+	})
 }
 
-// splitUserData returns a spec without additionalUserData.data, and the values of the field that have an effect.
-func splitUserData(spec bootstrapv1.RKE2ConfigSpec) (bootstrapv1.RKE2ConfigSpec, map[string]string) {
+// splitUserData returns a spec with its defaults and without additionalUserData.data, and the values of the field that
+// have an effect.
+func splitUserData(template bootstrapv1.RKE2ConfigTemplateSpec) (bootstrapv1.RKE2ConfigTemplateSpec, map[string]string) {
+	spec := &template.Template.Spec
 	data := maps.Clone(spec.AgentConfig.AdditionalUserData.Data)
 	maps.DeleteFunc(data, func(key, _ string) bool { return render.ProvidedKey(key) != "" })
 	spec.AgentConfig.AdditionalUserData.Data = nil
-	return spec, data
+	spec.GzipUserData = ptr.To(ptr.Deref(spec.GzipUserData, false))
+	Default(spec)
+	return template, data
 }

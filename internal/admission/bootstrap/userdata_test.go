@@ -3,7 +3,10 @@ package bootstrap
 import (
 	"bytes"
 	"cmp"
+	"strings"
 	"testing"
+
+	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	"github.com/drover-project/drover/internal/management/desired"
@@ -42,7 +45,7 @@ func withUsers(text string) *bootstrapv1.RKE2ConfigSpec {
 
 func formatted(stored *bootstrapv1.RKE2ConfigSpec, text string) string {
 	spec := withUsers(text)
-	FormatUserData(stored, spec)
+	FormatUserData(stored, spec, true)
 	return spec.AgentConfig.AdditionalUserData.Data["users"]
 }
 
@@ -62,6 +65,56 @@ func TestNotationOfUserData(t *testing.T) {
 			if got := formatted(withUsers(stored), "- changed"); got != "\n- changed\n" {
 				t.Errorf("a change of %q gives %q", stored, got)
 			}
+		}
+	}
+}
+
+func templateOf(spec *bootstrapv1.RKE2ConfigSpec) *bootstrapv1.RKE2ConfigTemplate {
+	out := &bootstrapv1.RKE2ConfigTemplate{}
+	out.Spec.Template.Spec = *spec
+	return out
+}
+
+// CAPRKE2 up to 0.25 removes one empty first line of a block with each write.
+func TestBlockThatBeginsWithEmptyLinesStays(t *testing.T) {
+	const text = "- |\n\n\n  ls\n"
+	for _, stored := range []string{"\n- |2\n\n\n  ls\n", "\n- |2\n\n  ls\n", "\n- |2\n  ls\n", "\n- |\n  ls\n"} {
+		if got := formatted(withUsers(stored), text); got != stored {
+			t.Errorf("the same manifest changes %q to %q", stored, got)
+		}
+		if !sameTemplate(templateOf(withUsers(stored)), templateOf(withUsers(text))) {
+			t.Errorf("the same ClusterClass replaces the workers of %q", stored)
+		}
+	}
+}
+
+func TestKeptValueWithAnotherMeaningGivesAWarning(t *testing.T) {
+	for _, c := range notations {
+		warnings := KeepUserData(field.NewPath("spec"), withUsers(c.caprke2), withUsers(c.text)).Warnings
+		warned := len(warnings) == 1 && strings.HasPrefix(warnings[0], "spec.agentConfig.additionalUserData.data[users]: ")
+		if warned != (c.drover != "") {
+			t.Errorf("%q: %q", c.text, warnings)
+		}
+	}
+}
+
+func TestRemovedQuotesChangeAControlPlaneOfDrover(t *testing.T) {
+	stored, spec := withUsers(`- lock_passwd: "no"`), withUsers("- lock_passwd: no")
+	FormatUserData(&bootstrapv1.RKE2ConfigSpec{}, stored, false)
+	FormatUserData(stored, spec, false)
+	if got := spec.AgentConfig.AdditionalUserData.Data["users"]; got != "\n- lock_passwd: false\n" {
+		t.Errorf("stored %q", got)
+	}
+}
+
+func TestEmptyObjectsWithAnEffectChangeATemplate(t *testing.T) {
+	for name, spec := range map[string]*bootstrapv1.RKE2ConfigSpec{
+		"mirror": {PrivateRegistriesConfig: bootstrapv1.Registry{Mirrors: map[string]bootstrapv1.Mirror{"docker.io": {}}}},
+		"ntp":    {AgentConfig: bootstrapv1.RKE2AgentConfig{NTP: &bootstrapv1.NTP{}}},
+	} {
+		with, without := templateOf(spec), &bootstrapv1.RKE2ConfigTemplate{}
+		if sameTemplate(without, with) || sameTemplate(with, without) {
+			t.Errorf("%s: the workers are not replaced", name)
 		}
 	}
 }

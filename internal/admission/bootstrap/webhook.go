@@ -1,6 +1,7 @@
 package bootstrap
 
 import (
+	"k8s.io/apimachinery/pkg/util/validation/field"
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
@@ -19,8 +20,7 @@ func SetupWithManager(mgr ctrl.Manager, crossNamespace bool) error {
 		Empty:   func() *bootstrapv1.RKE2Config { return &bootstrapv1.RKE2Config{} },
 		Default: func(c *bootstrapv1.RKE2Config) { Default(&c.Spec) },
 		Keep: func(stored, object *bootstrapv1.RKE2Config) finding.List {
-			KeepUserData(&stored.Spec, &object.Spec)
-			return finding.List{}
+			return KeepUserData(field.NewPath("spec"), &stored.Spec, &object.Spec)
 		},
 		Validate: func(stored, object *bootstrapv1.RKE2Config) finding.List {
 			return Config(stored, object, crossNamespace)
@@ -33,8 +33,7 @@ func SetupWithManager(mgr ctrl.Manager, crossNamespace bool) error {
 		Empty:   func() *bootstrapv1.RKE2ConfigTemplate { return &bootstrapv1.RKE2ConfigTemplate{} },
 		Default: func(t *bootstrapv1.RKE2ConfigTemplate) { Default(&t.Spec.Template.Spec) },
 		Keep: func(stored, object *bootstrapv1.RKE2ConfigTemplate) finding.List {
-			KeepUserData(&stored.Spec.Template.Spec, &object.Spec.Template.Spec)
-			return finding.List{}
+			return KeepUserData(field.NewPath("spec", "template", "spec"), &stored.Spec.Template.Spec, &object.Spec.Template.Spec)
 		},
 		Same: sameTemplate,
 		Validate: func(stored, object *bootstrapv1.RKE2ConfigTemplate) finding.List {

@@ -2,6 +2,8 @@ package controlplane
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -103,5 +105,19 @@ func annotations(l *finding.List, cp *controlplanev1.RKE2ControlPlane) {
 	text, ok := cp.Annotations[key]
 	if _, err := time.Parse(time.RFC3339, text); ok && err != nil {
 		l.Warn(field.NewPath("metadata", "annotations").Key(key), "%q is not a valid time, so no server is replaced: use a time such as 2026-03-09T09:00:00Z", text)
+	}
+}
+
+// changeOfMirrors warns about added and removed mirrors without settings. Such mirrors do not count in the comparison
+// with a Machine, because an upgrade of Drover would otherwise replace servers for earlier changes.
+func changeOfMirrors(l *finding.List, stored, object *controlplanev1.RKE2ControlPlane) {
+	was, is := stored.Spec.PrivateRegistriesConfig.Mirrors, object.Spec.PrivateRegistriesConfig.Mirrors
+	for _, name := range slices.Concat(slices.Sorted(maps.Keys(was)), slices.Sorted(maps.Keys(is))) {
+		before, had := was[name]
+		after, has := is[name]
+		if had != has && len(before.Endpoint)+len(before.Rewrite)+len(after.Endpoint)+len(after.Rewrite) == 0 {
+			l.Warn(field.NewPath("spec", "privateRegistriesConfig", "mirrors").Key(name), "adding or removing a mirror without endpoints replaces no server: "+
+				"to apply the change to running servers, set the annotation %s to the current time", controlplanev1.RestartedAtAnnotation)
+		}
 	}
 }

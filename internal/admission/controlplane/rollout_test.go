@@ -1,6 +1,7 @@
 package controlplane
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -8,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 	"k8s.io/utils/ptr"
 
+	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/admission/findingtest"
 )
@@ -73,5 +75,24 @@ func TestTwoShapesOfASetting(t *testing.T) {
 		"no restart": {change: restarted("now"), want: want{Warnings: []string{`metadata.annotations[cluster.x-k8s.io/restartedAt]: "now" is not a valid time, so no server is`}}},
 	} {
 		t.Run(name, func(t *testing.T) { findingtest.Check(t, Validate(nil, valid(c.change), false), c.want) })
+	}
+}
+
+func TestMirrorThatReplacesNoServerGivesAWarning(t *testing.T) {
+	type mirrors = map[string]bootstrapv1.Mirror
+	empty, full := mirrors{"docker.io": {}}, mirrors{"docker.io": {Endpoint: []string{"https://mirror.example.org"}}}
+	for name, c := range map[string]struct {
+		was, is mirrors
+		warned  bool
+	}{
+		"added": {nil, empty, true}, "removed": {empty, nil, true},
+		"unchanged": {empty, empty, false}, "with an endpoint": {nil, full, false}, "emptied": {full, empty, false},
+	} {
+		stored, object := &controlPlane{}, &controlPlane{}
+		stored.Spec.PrivateRegistriesConfig.Mirrors, object.Spec.PrivateRegistriesConfig.Mirrors = c.was, c.is
+		warnings := strings.Join(Validate(stored, object, false).Warnings, "\n")
+		if strings.Contains(warnings, "mirrors[docker.io]: adding or removing a mirror") != c.warned {
+			t.Errorf("%s: %s", name, warnings)
+		}
 	}
 }

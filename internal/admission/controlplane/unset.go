@@ -27,7 +27,7 @@ func SetupUnsetWithManager(mgr ctrl.Manager) error {
 			Empty: func() *controlplanev1beta1.RKE2ControlPlane { return &controlplanev1beta1.RKE2ControlPlane{} }, Converted: true,
 			// Only the webhook of the request's version can give up the ownership of a formatted value.
 			Keep: func(stored, object *controlplanev1beta1.RKE2ControlPlane) finding.List {
-				return bootstrap.FormatUserData(&stored.Spec.RKE2ConfigSpec, &object.Spec.RKE2ConfigSpec)
+				return bootstrap.FormatUserData(&stored.Spec.RKE2ConfigSpec, &object.Spec.RKE2ConfigSpec, adopted(stored))
 			},
 		}),
 		serve.Register(mgr, serve.Kind[*controlplanev1beta1.RKE2ControlPlaneTemplate]{

@@ -24,6 +24,7 @@ func Validate(stored, object *controlplanev1.RKE2ControlPlane, crossNamespace bo
 	found = found.Ratchet(check(stored, crossNamespace))
 	changeOfVersion(&found, stored, object)
 	changeOfAgreement(&found, stored, object)
+	changeOfMirrors(&found, stored, object)
 	return found
 }
 

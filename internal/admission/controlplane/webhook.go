@@ -1,6 +1,7 @@
 package controlplane
 
 import (
+	"k8s.io/apimachinery/pkg/util/validation/field"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
@@ -22,7 +23,7 @@ func SetupWithManager(mgr ctrl.Manager, crossNamespace bool) error {
 		Empty:   func() *controlplanev1.RKE2ControlPlane { return &controlplanev1.RKE2ControlPlane{} },
 		Default: func(cp *controlplanev1.RKE2ControlPlane) { Default(&cp.Spec) },
 		Keep: func(stored, object *controlplanev1.RKE2ControlPlane) finding.List {
-			return bootstrap.FormatUserData(&stored.Spec.RKE2ConfigSpec, &object.Spec.RKE2ConfigSpec)
+			return bootstrap.FormatUserData(&stored.Spec.RKE2ConfigSpec, &object.Spec.RKE2ConfigSpec, adopted(stored))
 		},
 		Validate: func(stored, object *controlplanev1.RKE2ControlPlane) finding.List {
 			return ValidateWithRestore(mgr.GetAPIReader(), stored, object, crossNamespace)
@@ -40,8 +41,8 @@ func SetupWithManager(mgr ctrl.Manager, crossNamespace bool) error {
 		Empty:   func() *controlplanev1.RKE2ControlPlaneTemplate { return &controlplanev1.RKE2ControlPlaneTemplate{} },
 		Default: func(t *controlplanev1.RKE2ControlPlaneTemplate) { DefaultTemplate(&t.Spec.Template.Spec) },
 		Keep: func(stored, object *controlplanev1.RKE2ControlPlaneTemplate) finding.List {
-			bootstrap.KeepUserData(&stored.Spec.Template.Spec.RKE2ConfigSpec, &object.Spec.Template.Spec.RKE2ConfigSpec)
-			return finding.List{}
+			return bootstrap.KeepUserData(field.NewPath("spec", "template", "spec"),
+				&stored.Spec.Template.Spec.RKE2ConfigSpec, &object.Spec.Template.Spec.RKE2ConfigSpec)
 		},
 		Validate: func(stored, object *controlplanev1.RKE2ControlPlaneTemplate) finding.List {
 			return ValidateTemplate(stored, object, crossNamespace)

@@ -62,7 +62,10 @@ func TestTopologyRotatesOnlyForRealChanges(t *testing.T) {
 	startChecking(t, namespace)
 	for _, version := range versions {
 		for name, c := range cases {
-			for _, change := range [][2]string{{"ops", "dev"}, {", timezone: UTC", ""}, {"content: a", "content: b"}, {"gzipUserData: false", "gzipUserData: true"}} {
+			for _, change := range [][2]string{
+				{"ops", "dev"}, {", timezone: UTC", ""}, {"content: a", "content: b"}, {"gzipUserData: false", "gzipUserData: true"},
+				{"files:", "privateRegistriesConfig: {mirrors: {docker.io: {}}}, files:"},
+			} {
 				if !rotates(t, template(version, name, strings.Replace(c.class, change[0], change[1], 1))) {
 					t.Errorf("%s in %s: the change %q is not rolled out", name, version, change)
 				}
