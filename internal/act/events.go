@@ -19,7 +19,7 @@ const FailedActionEvent = "ActionFailed"
 // maxNote is the maximum length of an event's note in the events API.
 const maxNote = 1024
 
-// report records one event for the result of an action.
+// report records the event for the result of an action.
 func (a *Actor) report(s *scope.Scope, action model.Action, err error) {
 	kind, reason, note := corev1.EventTypeNormal, model.KindOf(action), action.Describe()
 	series := note // repeated events form one series
@@ -36,6 +36,9 @@ func (a *Actor) report(s *scope.Scope, action model.Action, err error) {
 		note = note[:maxNote-3] + "..."
 	}
 	a.Recorder.Eventf(s.ControlPlane, nil, kind, reason, series, "%s", note)
+	if _, requested := action.(model.RequestMemberRemoval); requested && err == nil {
+		a.Recorder.Eventf(s.ControlPlane, nil, kind, formerRemovalEvent, series, "%s", note)
+	}
 }
 
 // failure returns the event reason for a failed action. The reasons are those of

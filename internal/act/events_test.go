@@ -15,7 +15,7 @@ import (
 func TestEveryActionHasAnEvent(t *testing.T) {
 	seen := map[string]bool{}
 	for _, action := range model.Actions() {
-		recorder := events.NewFakeRecorder(1)
+		recorder := events.NewFakeRecorder(2)
 		a := New(Options{Recorder: recorder})
 		a.report(&scope.Scope{ControlPlane: &controlplanev1.RKE2ControlPlane{}}, action, nil)
 		got := strings.Fields(<-recorder.Events)

@@ -7,6 +7,7 @@ import (
 	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/scope"
@@ -19,10 +20,10 @@ import (
 // remove the server.
 func (a *Actor) excludeFromLoadBalancers(ctx context.Context, s *scope.Scope, snap model.Observation, act model.ExcludeFromLoadBalancers) error {
 	return a.patchNode(ctx, s, snap, act.Machine, func(node *corev1.Node) {
-		if node.Labels == nil {
-			node.Labels = map[string]string{}
+		if node.Labels[corev1.LabelNodeExcludeBalancers] != "true" {
+			metav1.SetMetaDataLabel(&node.ObjectMeta, corev1.LabelNodeExcludeBalancers, "true")
+			a.noteTime(node, excludedAtAnnotation)
 		}
-		node.Labels[corev1.LabelNodeExcludeBalancers] = "true"
 	})
 }
 
@@ -30,10 +31,10 @@ func (a *Actor) excludeFromLoadBalancers(ctx context.Context, s *scope.Scope, sn
 // member of a Node. RKE2 stops the static pods of the server at the same time.
 func (a *Actor) askForMemberRemoval(ctx context.Context, s *scope.Scope, snap model.Observation, act model.RequestMemberRemoval) error {
 	return a.patchNode(ctx, s, snap, act.Machine, func(node *corev1.Node) {
-		if node.Annotations == nil {
-			node.Annotations = map[string]string{}
+		if node.Annotations[controlplanev1.EtcdRemoveAnnotation] != "true" {
+			metav1.SetMetaDataAnnotation(&node.ObjectMeta, controlplanev1.EtcdRemoveAnnotation, "true")
+			a.noteTime(node, removalRequestedAtAnnotation)
 		}
-		node.Annotations[controlplanev1.EtcdRemoveAnnotation] = "true"
 	})
 }
 
