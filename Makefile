@@ -67,6 +67,9 @@ lab: ## Build the laboratory's own program
 $(BIN)/k3s/go.mod: scripts/k3s.sh lab/go.mod $(wildcard lab/k3s/*/*.go lab/k3s/*/*/*.go)
 	@$(PROGRESS) "copying the source of k3s" scripts/k3s.sh $(BIN)/k3s
 
+# Go needs the copy for every command in lab.
+generate lab providers repository $(addprefix $(BIN)/,capi-core clusterctl kubeadm-bootstrap kubeadm-control-plane): | $(BIN)/k3s/go.mod
+
 # The heavy parts are built once; they change only with their versions.
 $(BIN)/kube: lab/go.mod lab/go.sum $(BIN)/k3s/go.mod $(wildcard lab/cmd/kube/*.go lab/internal/rke2/*.go)
 	@$(PROGRESS) "building bin/kube: etcd, Kubernetes $(KUBE_VERSION), k3s" \
