@@ -12,15 +12,16 @@ RELEASE_FLAGS ?= -trimpath
 # The scripts read their settings from the environment, so that no shell interprets them.
 RELEASE_TARGETS := push install release manifests image
 $(RELEASE_TARGETS): export VERSION := $(value VERSION)
-$(RELEASE_TARGETS): export DIST := $(DIST)
+export DIST
 $(RELEASE_TARGETS): export PLATFORMS := $(PLATFORMS)
 $(RELEASE_TARGETS): export RELEASE_FLAGS := $(RELEASE_FLAGS)
 ifneq ($(origin IMAGE),undefined)
 override IMAGE := $(value IMAGE)
 export IMAGE
 endif
-# The laboratory knows the manager by this name.
+# The laboratory knows the manager by this name. Its manifests must not replace those of the user.
 repository: override IMAGE := ghcr.io/drover-project/drover
+repository: override DIST := $(BIN)/dist
 
 .PHONY: push
 push: $(BIN)/release ## Build the image and push it to your registry: IMAGE=registry.example.com/team/drover

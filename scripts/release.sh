@@ -52,12 +52,14 @@ check_build_settings() {
 # components FOLDER writes the components of both providers, and drover.yaml.
 components() {
 	local provider
+	# kustomize accepts only relative paths.
+	ln -s "$root/config" "$work/config"
 	for provider in bootstrap control-plane; do
 		# The image is set on top of the tree, which itself stays as it is.
 		mkdir "$work/$provider"
 		(
 			cd "$work/$provider"
-			"$root/bin/kustomize" create --resources "../../config/$provider"
+			"$root/bin/kustomize" create --resources "../config/$provider"
 			"$root/bin/kustomize" edit set image "ghcr.io/drover-project/drover=$name"
 			if [[ -n ${PULL_SECRET-} ]]; then
 				"$root/bin/kustomize" edit add patch --kind Deployment \
@@ -191,7 +193,7 @@ install_providers() {
 check_settings
 [[ $command == manifests || $command == install ]] || check_build_settings
 [[ $command == install ]] || mkdir -p -- "$DIST"
-work=$(mktemp -d "$root/.release-XXXXXX")
+work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 case $command in
 manifests)
