@@ -53,8 +53,13 @@ fi
 # The apply below would remove a flag that you have added, such as --watch-filter. Other errors show in that apply.
 if [[ -n $managers && ${OVERWRITE-} != true ]]; then
 	trial=$(kube apply --server-side --dry-run=server -l control-plane=controller-manager -f "$manifest" 2>&1 >/dev/null || true)
-	[[ $trial != *conflict* ]] || refuse "${trial%%Please review*}" \
+	[[ $trial != *"Please review"* ]] || refuse "${trial%%Please review*}" \
 		"These fields were set by hand or by another tool. To replace the fields, run the command again with OVERWRITE=true."
+	# Flags from another `kubectl apply --server-side`, such as --namespace, cause no conflict.
+	flags=$(kube get deployments --all-namespaces -l "$providers" -o 'jsonpath={range .items[*].spec.template.spec.containers[*].args[*]}{@}{"\n"}{end}')
+	lost=$(grep -vxFf <(sed -n 's/^ *- --/--/p' "$manifest") <<<"$flags" || true)
+	[[ -z $lost ]] || refuse "The managers have flags that this installation would remove:" "$lost" \
+		"Upgrade in the way that you have installed. To remove the flags, run the command again with OVERWRITE=true."
 fi
 
 echo "==> installing Drover in context $context"
