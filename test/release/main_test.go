@@ -51,7 +51,7 @@ func run(m *testing.M) (int, error) {
 	if err := command(ctx, root, "make", "manifests", "VERSION="+version, "DIST="+dist); err != nil {
 		return 0, err
 	}
-	if err := command(ctx, root, "go", "build", "-o", drover, "./cmd/drover"); err != nil {
+	if err := command(ctx, root, "go", "build", "-ldflags=-s -w", "-o", drover, "./cmd/drover"); err != nil {
 		return 0, err
 	}
 	return m.Run(), nil

@@ -17,11 +17,15 @@ import (
 // installs goes every way of the page on one site. The objects of a cluster outlive all of them.
 func (m manual) installs(t *testing.T, r *reader) {
 	g := NewWithT(t)
+	r.configureClusterctl(t, "providers:\n")
+	r.run(t, m.install.Take(t, "Install Drover", "clusterctl init"))
 	r.run(t, m.install.Take(t, "Two commands", "make install"))
 	r.serves(t, "v1.0.0")
+	// The two commands are enough for a cluster.
+	cluster := m.createsCluster(t, r)
 	m.plugin(t, r)
 	m.followsRecipes(t, r)
-	cluster := m.createsCluster(t, r)
+	r.run(t, typed("kubectl create serviceaccount mine && kubectl label serviceaccount mine app.kubernetes.io/part-of=drover"))
 	before := r.uids(t, cluster)
 
 	r.run(t, m.install.Take(t, "Upgrade", "make install"))
@@ -40,6 +44,9 @@ func (m manual) installs(t *testing.T, r *reader) {
 	r.run(t, m.install.Take(t, "One namespace only", "kubectl kustomize"))
 	r.serves(t, "v1.0.0")
 	r.newCluster(t, "team-a", "first", nil).started(t)
+	out, err := r.paste(m.install.Take(t, "Two commands", "make install").Text)
+	g.Expect(err).To(HaveOccurred(), "make install has given the managers all namespaces")
+	g.Expect(out).To(ContainSubstring("--namespace="))
 	m.removes(t, r)
 	g.Expect(r.run(t, typed("kubectl -n team-a get rolebindings -o name"))).To(BeEmpty())
 
@@ -52,6 +59,7 @@ func (m manual) installs(t *testing.T, r *reader) {
 	r.run(t, m.install.Take(t, "Remove", "clusterctl delete"))
 	m.removes(t, r)
 	g.Expect(r.uids(t, cluster)).To(Equal(before))
+	r.run(t, typed("kubectl get serviceaccount mine"))
 }
 
 func (m manual) removes(t *testing.T, r *reader) {
@@ -79,7 +87,6 @@ func (m manual) createsCluster(t *testing.T, r *reader) []*unstructured.Unstruct
 		NewWithT(t).Expect(r.kube.Create(t.Context(), crd)).To(Succeed())
 	}
 	r.run(t, typed("kubectl wait crd/dev{cluster,machinetemplate}s.infrastructure.cluster.x-k8s.io --for=create --for=condition=Established --timeout=3m"))
-	r.configureClusterctl(t, "providers:\n")
 	out := r.run(t, m.install.Take(t, "Create a cluster", "clusterctl generate cluster"))
 	NewWithT(t).Expect(out).To(ContainSubstring("demo-servers"))
 	return released(t, "cluster-template.yaml", variables("default", "demo"))

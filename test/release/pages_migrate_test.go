@@ -41,6 +41,7 @@ func (m manual) migrates(t *testing.T, r *reader) {
 	before := r.uids(t, own)
 
 	replace := m.migrate.Take(t, "With kubectl", "kubectl apply")
+	x.pauseFails(t, pause)
 	x.prepares(t, replace)
 	// The connection breaks before the last command. The reader then runs the block again.
 	r.run(t, typed(replace.Text[:strings.LastIndex(replace.Text, "&&")]))
@@ -125,6 +126,9 @@ func (x migration) prepares(t *testing.T, replace pages.Block) {
 	installed := slices.Concat(x.from.objects, x.from.secrets)
 	before := x.uids(t, installed)
 	x.run(t, x.migrate.Take(t, "Check and save", "make manifests"))
+	out, err := x.paste(replace.Text)
+	g.Expect(err).To(HaveOccurred(), "%s without the check of the image:\n%s", replace.Place, out)
+	x.run(t, x.migrate.Take(t, "Check and save", "kind: Pod"))
 	x.run(t, typed("rm dist/release/drover.yaml dist/repository/control-plane-rke2/v1.0.0/*-components.yaml"))
 	for _, early := range []pages.Block{replace, x.migrate.Take(t, "Clean up", "clusterrole")} {
 		out, err := x.paste(early.Text)
@@ -137,8 +141,15 @@ func (x migration) prepares(t *testing.T, replace pages.Block) {
 	}
 }
 
+// pauseFails checks that an error in the first of several control planes is not lost.
+func (x migration) pauseFails(t *testing.T, pause pages.Block) {
+	const failing = `kubectl() { case $1 in get) printf 'a first <none>\na second <none>\n' ;; *) [ "$5" = second ] ;; esac; }`
+	out, err := x.paste(failing + "\n" + pause.Text)
+	NewWithT(t).Expect(err).To(HaveOccurred(), out)
+}
+
 func (x migration) checksAndPauses(t *testing.T) {
-	for _, step := range []string{"DESIRED", "mktemp", "make manifests", "kind: Pod"} {
+	for _, step := range []string{"current-context", "DESIRED", "mktemp", "make manifests", "kind: Pod"} {
 		x.run(t, x.migrate.Take(t, "Check and save", step))
 	}
 	x.run(t, x.migrate.Take(t, "Pause", "annotate"))

@@ -44,7 +44,9 @@ func TestPages(t *testing.T) {
 	images := httptest.NewServer(registry.New(registry.Logger(log.New(io.Discard, "", 0))))
 	t.Cleanup(images.Close)
 	clone := t.TempDir()
-	g.Expect(os.Symlink(filepath.Join(root, "config"), filepath.Join(clone, "config"))).To(Succeed())
+	for _, part := range []string{"config", "templates"} {
+		g.Expect(os.Symlink(filepath.Join(root, part), filepath.Join(clone, part))).To(Succeed())
+	}
 	m := manual{readPage(t, "install.md"), readPage(t, "install-recipes.md"), readPage(t, "migrate-from-caprke2.md")}
 
 	ran := 0

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
@@ -22,7 +23,7 @@ import (
 type reader struct {
 	*site
 	home string
-	// clone is the working directory. It has the folder config of the repository, and its own folder dist.
+	// clone is the working directory. It has the folders config and templates of the repository, and its own folder dist.
 	clone string
 	env   []string
 }
@@ -62,7 +63,7 @@ func newReader(t *testing.T, s *site, clone string) *reader {
 		"KUBECONFIG="+apiserver.Kubeconfig(t, s.config, administrator), "CLUSTERCTL_DISABLE_VERSIONCHECK=true",
 		"REAL_MAKE="+realMake, "REPOSITORY="+root, "MAKEFLAGS=", "MAKELEVEL=",
 		// One platform, with the flags of the build cache.
-		"PLATFORMS=linux/"+runtime.GOARCH, "RELEASE_FLAGS=")
+		"PLATFORMS=linux/"+runtime.GOARCH, "RELEASE_FLAGS=", "GOFLAGS=-buildvcs=false -ldflags=-s")
 	return r
 }
 
@@ -74,7 +75,9 @@ func (r *reader) filled(text string) string {
 // run runs a block and returns the output. Every command must succeed.
 func (r *reader) run(t *testing.T, block pages.Block) string {
 	t.Helper()
+	start := time.Now()
 	out, err := r.paste(block.Text, "-e", "-o", "pipefail")
+	t.Logf("%s took %s", block.Place, time.Since(start).Round(time.Millisecond))
 	if err != nil {
 		t.Fatalf("%s: %v\n%s\n%s", block.Place, err, block.Text, out)
 	}

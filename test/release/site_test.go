@@ -17,6 +17,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/drover-project/drover/test/apiserver"
 )
@@ -122,7 +123,7 @@ func (s *site) connect(w http.ResponseWriter, r *http.Request) {
 
 func (s *site) aggregateRoles(t *testing.T) error {
 	list := &rbacv1.ClusterRoleList{}
-	if err := s.kube.List(t.Context(), list); err != nil {
+	if err := s.kube.List(t.Context(), list, client.HasLabels{"cluster.x-k8s.io/provider"}); err != nil {
 		return err
 	}
 	var roles []*rbacv1.ClusterRole
@@ -130,7 +131,7 @@ func (s *site) aggregateRoles(t *testing.T) error {
 		roles = append(roles, &list.Items[i])
 	}
 	for _, role := range roles {
-		if role.AggregationRule == nil || !strings.HasPrefix(role.Name, "rke2-") {
+		if role.AggregationRule == nil {
 			continue
 		}
 		if rules := sum(t, role.AggregationRule, roles); !equality.Semantic.DeepEqual(rules, role.Rules) {
