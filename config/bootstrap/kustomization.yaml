@@ -20,6 +20,12 @@ resources:
 - cluster_role_binding.yaml
 - user_roles.yaml
 patches:
+# In a kustomization with both providers, kustomize can't tell which Service converts a kind.
+- target:
+    kind: CustomResourceDefinition
+    name: rke2config.*
+  patch: |
+    - {op: replace, path: /spec/conversion/webhook/clientConfig/service/name, value: rke2-bootstrap-webhook-service}
 - path: arguments.yaml
   target:
     kind: Deployment

@@ -21,6 +21,12 @@ resources:
 - infrastructure_roles.yaml
 - user_roles.yaml
 patches:
+# In a kustomization with both providers, kustomize can't tell which Service converts a kind.
+- target:
+    kind: CustomResourceDefinition
+    name: rke2controlplane.*
+  patch: |
+    - {op: replace, path: /spec/conversion/webhook/clientConfig/service/name, value: rke2-control-plane-webhook-service}
 - path: arguments.yaml
   target:
     kind: Deployment
