@@ -80,7 +80,7 @@ func TestMakeInstall(t *testing.T) {
 		g.Expect(installed).To(HaveExactElements(HavePrefix(images.Host+"/drover:"+version+"@"), installed[0]))
 		g.Expect(output(t, images.Pull(t, installed[0]))).To(Equal(text))
 	}
-	g.Expect(kubectl(deployments + "..imagePullSecrets[*].name}")).To(Equal("pull pull"))
+	g.Expect(strings.Fields(kubectl(deployments + "..imagePullSecrets[*].name}"))).To(Equal([]string{"pull", "pull"}))
 	r.refuses(t, "Set PULL_SECRET=pull", "install")
 	r = r.with("PULL_SECRET=pull")
 	r.make(t, "install")

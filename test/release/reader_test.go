@@ -87,7 +87,7 @@ func (r *reader) run(t *testing.T, block pages.Block) string {
 // paste runs commands in bash. Without options bash continues after a failure, as in a terminal.
 func (r *reader) paste(text string, options ...string) (string, error) {
 	cmd := exec.CommandContext(r.broken, "bash", append(options, "-c", r.filled(text))...)
-	cmd.Dir, cmd.Env = r.clone, append(r.env, "PWD="+r.clone)
+	cmd.Dir, cmd.Env = r.clone, slices.Concat(r.env, []string{"PWD=" + r.clone})
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGTERM) }
 	out, err := cmd.CombinedOutput()
