@@ -153,7 +153,7 @@ export GOLANGCI_LINT_CACHE := $(BIN)/lint-cache
 
 .PHONY: lint
 lint: shellcheck $(BIN)/golangci-lint $(BIN)/k3s/go.mod ## Run the linters over all modules and shell scripts
-	@for module in . api lab; do \
+	@for module in . api lab tools tools/registry; do \
 		$(PROGRESS) "linting $$module" sh -c "cd $$module && $(BIN)/golangci-lint run --config $(CURDIR)/.golangci.yaml ./..." || exit 1; \
 	done
 

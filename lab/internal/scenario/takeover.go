@@ -89,20 +89,21 @@ func (r *Run) goBack(ctx context.Context, c, bystander *Cluster) {
 func (r *Run) imitate(ctx context.Context, steps func(context.Context), specs ...Spec) {
 	// Without an error, the probes that the steps start run as long as ctx.
 	ctx, abort := context.WithCancelCause(ctx)
+	abortOn := func(err error) error {
+		if err != nil {
+			abort(err)
+		}
+		return err
+	}
 	faults := make([]error, len(specs))
 	var builders sync.WaitGroup
 	for i, s := range specs {
 		builders.Go(func() {
 			provider := formerprovider.Provider{Client: r.Management, Dial: r.Lab.DialContext, Cluster: s.key(), Say: r.say}
-			if faults[i] = provider.Build(ctx); faults[i] != nil {
-				abort(faults[i])
-			}
+			faults[i] = abortOn(provider.Build(ctx))
 		})
 	}
-	err := attempt(func() { steps(ctx) })
-	if err != nil {
-		abort(err)
-	}
+	err := abortOn(attempt(func() { steps(ctx) }))
 	builders.Wait()
 	require(errors.Join(append(faults, err)...), "create clusters as CAPRKE2 does")
 	r.Note("CAPRKE2 has finished, and stops")
