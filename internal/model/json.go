@@ -14,6 +14,7 @@ func Actions() []Action {
 		CreateMachine{}, DeleteMachine{}, RestoreHooks{}, ExcludeFromLoadBalancers{}, ReleasePreDrainHook{}, MoveLeader{},
 		RequestMemberRemoval{}, RemoveMember{}, ReleasePreTerminateHook{}, DropHooks{}, FinishDeletion{}, StartRestore{}, DeleteFormerNodes{}, CompleteRestore{}, TakeSnapshot{},
 		SetNodeRef{}, BlockJoins{}, AllowJoins{}, RefuseRestore{},
+		PrepareChange{}, AnnounceRestart{}, DrainNode{}, RestartServer{}, AllowRemediation{}, EndChange{},
 	}
 }
 

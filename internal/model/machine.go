@@ -51,6 +51,11 @@ type Machine struct {
 	// Outdated holds one short reason for each way in which the Machine
 	// differs from the spec. Empty means up-to-date.
 	Outdated []string `json:"outdated,omitzero"`
+	// Obstacles holds one short reason for each difference that can't be changed in
+	// place. Obstacles is empty with InPlaceNever.
+	Obstacles []string `json:"obstacles,omitzero"`
+	// Change is the Machine's change in place, nil for none.
+	Change *Change `json:"change,omitzero"`
 	// Superseded is true for an outdated Machine that was created for a change which
 	// the spec no longer asks for, while servers from before that change exist.
 	Superseded bool `json:"superseded,omitzero"`

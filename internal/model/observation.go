@@ -51,6 +51,8 @@ type ControlPlane struct {
 	// rollout.
 	MaxSurge int    `json:"maxSurge"`
 	Version  string `json:"version"`
+	// InPlace is whether outdated servers are changed in place.
+	InPlace InPlaceMode `json:"inPlace,omitzero"`
 	// Problems are faults of the spec that stop rollouts, each a sentence that
 	// names the field and the solution. Missing and failed servers are still
 	// replaced.

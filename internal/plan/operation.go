@@ -35,6 +35,8 @@ func classOf(a model.Action) class {
 	case model.DeleteMachine, model.ExcludeFromLoadBalancers, model.SetNodeRef, model.BlockJoins, model.ReleasePreDrainHook, model.MoveLeader,
 		model.RequestMemberRemoval, model.RemoveMember, model.ReleasePreTerminateHook, model.DropHooks, model.FinishDeletion:
 		return leave
+	case model.PrepareChange, model.AnnounceRestart, model.DrainNode, model.RestartServer, model.AllowRemediation, model.EndChange:
+		return restart
 	case model.RestoreHooks:
 		return keepHooks
 	case model.StartRestore, model.RefuseRestore, model.DeleteFormerNodes, model.CompleteRestore:

@@ -96,6 +96,19 @@ const (
 	PreDrainHookLoadBalancerExclusionAnnotation = "pre-drain.delete.hook.machine.cluster.x-k8s.io/rke2-lb-exclusion"
 )
 
+// Annotations of changes in place.
+const (
+	// InPlaceAnnotation, on a MachineDeployment, contains an InPlaceMode for its workers. Defaults to
+	// spec.rollout.inPlace.mode of the control plane.
+	InPlaceAnnotation = "rke2.controlplane.cluster.x-k8s.io/in-place"
+
+	// ChangeAnnotation, on a Machine, contains the step and the state of the Machine's change in place, as JSON.
+	ChangeAnnotation = "rke2.controlplane.cluster.x-k8s.io/change"
+
+	// CordonedAnnotation, on a Node, records that Drover has cordoned the Node. Drover uncordons no other Node.
+	CordonedAnnotation = "rke2.controlplane.cluster.x-k8s.io/cordoned"
+)
+
 // Annotations that RKE2 reads and writes on a server's Node.
 const (
 	// EtcdRemoveAnnotation, with the value "true", requests that RKE2 removes the node's etcd member.

@@ -45,6 +45,10 @@ type RolloutSpec struct {
 	// strategy is rolloutStrategy under the name of KubeadmControlPlane. Set maxSurge in only one of the two.
 	// +optional
 	Strategy *RolloutStrategy `json:"strategy,omitempty"`
+
+	// inPlace configures changes of running servers without a replacement.
+	// +optional
+	InPlace InPlaceSpec `json:"inPlace,omitempty,omitzero"`
 }
 
 // SnapshotBefore is the kind of rollout that requires a snapshot.

@@ -1052,6 +1052,29 @@ spec:
                                 minimum: 7
                                 type: integer
                             type: object
+                          inPlace:
+                            description: inPlace configures changes of running servers
+                              without a replacement.
+                            properties:
+                              healthTimeoutSeconds:
+                                description: |-
+                                  healthTimeoutSeconds is how long RKE2 may take to become healthy after its restart. After that time, the host
+                                  reverts the change by itself, unless the minor version of Kubernetes or etcd has changed. Defaults to 600.
+                                format: int32
+                                maximum: 7200
+                                minimum: 30
+                                type: integer
+                              mode:
+                                description: |-
+                                  mode is Never (the default), Prefer or Require. With Prefer and Require, Drover changes the version, the settings
+                                  of RKE2, the registries and the files on the running hosts, one server at a time. If another field has changed,
+                                  Prefer replaces the server, and Require waits and names the field. Failed servers are replaced in every mode.
+                                enum:
+                                - Never
+                                - Prefer
+                                - Require
+                                type: string
+                            type: object
                           snapshotBefore:
                             description: |-
                               snapshotBefore requests an RKE2Snapshot before servers are replaced: before each Rollout, or only before an upgrade
@@ -3111,6 +3134,29 @@ spec:
                                 format: int32
                                 minimum: 7
                                 type: integer
+                            type: object
+                          inPlace:
+                            description: inPlace configures changes of running servers
+                              without a replacement.
+                            properties:
+                              healthTimeoutSeconds:
+                                description: |-
+                                  healthTimeoutSeconds is how long RKE2 may take to become healthy after its restart. After that time, the host
+                                  reverts the change by itself, unless the minor version of Kubernetes or etcd has changed. Defaults to 600.
+                                format: int32
+                                maximum: 7200
+                                minimum: 30
+                                type: integer
+                              mode:
+                                description: |-
+                                  mode is Never (the default), Prefer or Require. With Prefer and Require, Drover changes the version, the settings
+                                  of RKE2, the registries and the files on the running hosts, one server at a time. If another field has changed,
+                                  Prefer replaces the server, and Require waits and names the field. Failed servers are replaced in every mode.
+                                enum:
+                                - Never
+                                - Prefer
+                                - Require
+                                type: string
                             type: object
                           snapshotBefore:
                             description: |-

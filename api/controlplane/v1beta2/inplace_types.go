@@ -1,0 +1,43 @@
+package v1beta2
+
+import "time"
+
+// InPlaceMode is whether a change reaches a running node in place or by a replacement.
+// +kubebuilder:validation:Enum=Never;Prefer;Require
+type InPlaceMode string
+
+const (
+	// InPlaceNever replaces the Machine for each change.
+	InPlaceNever InPlaceMode = "Never"
+	// InPlacePrefer changes a node in place if all changed fields allow that, and otherwise replaces the Machine.
+	InPlacePrefer InPlaceMode = "Prefer"
+	// InPlaceRequire never replaces a Machine for a change. If a field needs a replacement, the rollout waits.
+	InPlaceRequire InPlaceMode = "Require"
+)
+
+// InPlaceSpec configures changes of running nodes without a replacement.
+type InPlaceSpec struct {
+	// mode is Never (the default), Prefer or Require. With Prefer and Require, Drover changes the version, the settings
+	// of RKE2, the registries and the files on the running hosts, one server at a time. If another field has changed,
+	// Prefer replaces the server, and Require waits and names the field. Failed servers are replaced in every mode.
+	// +optional
+	Mode InPlaceMode `json:"mode,omitempty"`
+
+	// healthTimeoutSeconds is how long RKE2 may take to become healthy after its restart. After that time, the host
+	// reverts the change by itself, unless the minor version of Kubernetes or etcd has changed. Defaults to 600.
+	// +optional
+	// +kubebuilder:validation:Minimum=30
+	// +kubebuilder:validation:Maximum=7200
+	HealthTimeoutSeconds *int32 `json:"healthTimeoutSeconds,omitempty"`
+}
+
+// Enabled reports whether the mode allows changes in place.
+func (m InPlaceMode) Enabled() bool { return m == InPlacePrefer || m == InPlaceRequire }
+
+// HealthTimeout returns healthTimeoutSeconds or its default.
+func (s InPlaceSpec) HealthTimeout() time.Duration {
+	if s.HealthTimeoutSeconds == nil {
+		return 10 * time.Minute
+	}
+	return time.Duration(*s.HealthTimeoutSeconds) * time.Second
+}

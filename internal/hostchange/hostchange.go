@@ -1,0 +1,57 @@
+// Package hostchange describes a change of a running host as plain values. The renderer creates a Change, and a task
+// on the node applies the Change.
+package hostchange
+
+// Change is the difference between two rendered configurations of one node. A Change contains secrets.
+type Change struct {
+	// Service is "server" or "agent".
+	Service string
+	// DataDir is the directory of RKE2's state.
+	DataDir string
+	// From and To are the RKE2 releases before and after the change. They are equal if the release stays.
+	From, To string
+	// Source is where the release To comes from.
+	Source Source
+	// Reversible is false if the data can't be read by the release From afterwards: the minor version or the line of
+	// etcd changes on a server. The host then does not revert, and saves a local snapshot first.
+	Reversible bool
+	// Settings are the keys of config.yaml that change, sorted.
+	Settings []Setting
+	// Files are the other files that change, sorted by path.
+	Files []File
+}
+
+// Source is the origin of a release. A folder on the host takes precedence over the network.
+type Source struct {
+	// AirGapped forbids downloads.
+	AirGapped bool
+	// Checksum is the SHA-256 of the release's checksum file in lower case, empty for none.
+	Checksum string
+	// ArtifactURL is the address of the releases, empty for RKE2's own address.
+	ArtifactURL string
+	// Environment contains the proxy variables for downloads, as NAME=value.
+	Environment []string
+}
+
+// Setting is a key of config.yaml with its former and its new value. A value is a list of texts: empty if the key is not
+// set, and one text for a string, number or boolean.
+type Setting struct {
+	Key string
+	// List is true if the value is a list. Items that a user has added on the host stay.
+	List bool
+	// Plain is true if the new value is a number or a boolean, which has no quotes.
+	Plain    bool
+	Old, New []string
+}
+
+// File is a file that is written or removed.
+type File struct {
+	// Path is absolute and clean.
+	Path string
+	// Remove is true if the file is no longer desired. The fields below are then empty.
+	Remove bool
+	// Owner is "user:group" or "user", and Mode is octal, as in "0644".
+	Owner, Mode string
+	// Content is decoded.
+	Content []byte
+}

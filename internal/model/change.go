@@ -1,0 +1,157 @@
+package model
+
+import "time"
+
+// InPlaceMode is whether outdated servers are changed in place.
+type InPlaceMode string
+
+// The modes.
+const (
+	// InPlaceNever replaces outdated servers.
+	InPlaceNever InPlaceMode = ""
+	// InPlacePrefer replaces a server only if an obstacle prevents the change in place.
+	InPlacePrefer InPlaceMode = "Prefer"
+	// InPlaceRequire never replaces a server for a change of the spec.
+	InPlaceRequire InPlaceMode = "Require"
+)
+
+// ChangeStep is the step of a change in place that the planner has begun.
+type ChangeStep string
+
+// The steps, in order.
+const (
+	// StepPrepare stages the change on the host. The server is not affected.
+	StepPrepare ChangeStep = "Prepare"
+	// StepAnnounce marks the Machine as the one server that restarts. The step has no task.
+	StepAnnounce ChangeStep = "Announce"
+	// StepDrain cordons and drains the Node.
+	StepDrain ChangeStep = "Drain"
+	// StepSwitch applies the change and restarts RKE2. From this step on, the change can't be canceled.
+	StepSwitch ChangeStep = "Switch"
+	// StepEnded remembers a reverted change. The Machine and its Node have no marks any more.
+	StepEnded ChangeStep = "Ended"
+)
+
+// ChangeState is how far the current step is.
+type ChangeState string
+
+// The states of a step.
+const (
+	// ChangeRunning means that no result is known. During StepSwitch, the server may be down at any moment.
+	ChangeRunning ChangeState = "Running"
+	// ChangeSucceeded means that the step is complete.
+	ChangeSucceeded ChangeState = "Succeeded"
+	// ChangeBlocked means that StepPrepare has failed. Nothing has changed.
+	ChangeBlocked ChangeState = "Blocked"
+	// ChangeCanceled means that StepSwitch has changed nothing and never will.
+	ChangeCanceled ChangeState = "Canceled"
+	// ChangeReverted means that RKE2 was not healthy in time, and that the host has restored the former state.
+	ChangeReverted ChangeState = "Reverted"
+	// ChangeFailed means that RKE2 was not healthy in time, and that the host keeps the new state.
+	ChangeFailed ChangeState = "Failed"
+)
+
+// Change is a change in place of one Machine.
+type Change struct {
+	Step  ChangeStep  `json:"step"`
+	State ChangeState `json:"state"`
+	// Message is what the step waits for, or why the step has failed. Message is for messages only.
+	Message string `json:"message,omitzero"`
+	// For is how long Drover has seen this step in this state, by Drover's own clock.
+	For time.Duration `json:"forNanoseconds,omitzero"`
+	// Version is the RKE2 release after the change.
+	Version string `json:"version,omitzero"`
+	// Desired is true while the change leads to the current spec.
+	Desired bool `json:"desired,omitzero"`
+	// NeedsDrain is true if the minor version changes.
+	NeedsDrain bool `json:"needsDrain,omitzero"`
+	// Overdue is true if StepSwitch has lasted so long that the host must have finished or reverted the change.
+	Overdue bool `json:"overdue,omitzero"`
+	// SkipsRemediation is true while Drover keeps MachineHealthChecks away from the Machine.
+	SkipsRemediation bool `json:"skipsRemediation,omitzero"`
+}
+
+// Restarting reports whether the Machine is the one that restarts: from StepAnnounce until the change has ended.
+func (m Machine) Restarting() bool {
+	return m.Change != nil && m.Change.Step != StepPrepare && m.Change.Step != StepEnded
+}
+
+// PrepareChange begins a change to the current spec with StepPrepare. An earlier change in StepPrepare or StepEnded is
+// forgotten.
+type PrepareChange struct {
+	Machine string `json:"machine"`
+}
+
+// AnnounceRestart begins StepAnnounce: Cluster API shows the Machine as updating, and no MachineHealthCheck marks the
+// Machine.
+type AnnounceRestart struct {
+	Machine string `json:"machine"`
+}
+
+// DrainNode begins StepDrain.
+type DrainNode struct {
+	Machine string `json:"machine"`
+}
+
+// RestartServer begins StepSwitch. No other action and no repetition starts the task.
+type RestartServer struct {
+	Machine string `json:"machine"`
+}
+
+// AllowRemediation lets MachineHealthChecks mark a restarting Machine again.
+type AllowRemediation struct {
+	Machine string `json:"machine"`
+}
+
+// Outcome is how a change ends.
+type Outcome string
+
+// The outcomes.
+const (
+	// Applied means that the host has the new state. The Machine and its RKE2Config receive the new spec.
+	Applied Outcome = "applied"
+	// Reverted means that the host has restored the former state. The change remains with StepEnded.
+	Reverted Outcome = "reverted"
+	// Dropped means that the change is forgotten.
+	Dropped Outcome = "dropped"
+)
+
+// EndChange removes Drover's own marks from the Machine and its Node. The action needs the workload API, unless the
+// change is in StepPrepare or StepEnded, or the Machine is being deleted. The Node of a deleted Machine keeps its marks.
+type EndChange struct {
+	Machine string  `json:"machine"`
+	Outcome Outcome `json:"outcome"`
+}
+
+func (PrepareChange) action()    {}
+func (AnnounceRestart) action()  {}
+func (DrainNode) action()        {}
+func (RestartServer) action()    {}
+func (AllowRemediation) action() {}
+func (EndChange) action()        {}
+
+// Describe implements Action.
+func (a PrepareChange) Describe() string {
+	return "prepare the change on the host of Machine " + a.Machine
+}
+
+// Describe implements Action.
+func (a AnnounceRestart) Describe() string { return "mark Machine " + a.Machine + " as restarting" }
+
+// Describe implements Action.
+func (a DrainNode) Describe() string { return "drain the Node of Machine " + a.Machine }
+
+// Describe implements Action.
+func (a RestartServer) Describe() string {
+	return "apply the change and restart RKE2 on Machine " + a.Machine
+}
+
+// Describe implements Action.
+func (a AllowRemediation) Describe() string {
+	return "let MachineHealthChecks mark Machine " + a.Machine + " again"
+}
+
+// Describe implements Action.
+func (a EndChange) Describe() string {
+	return "end the change of Machine " + a.Machine + " (" + string(a.Outcome) + ")"
+}

@@ -1,0 +1,69 @@
+// Package nodetask runs tasks on the hosts of a workload cluster. A short privileged pod, of an image that the node
+// already has, starts a systemd unit on the host and returns the result. The unit needs no API server.
+package nodetask
+
+import (
+	"time"
+
+	"github.com/drover-project/drover/internal/hostchange"
+)
+
+// Verb is what a task does. There are no other verbs.
+type Verb string
+
+// The verbs.
+const (
+	// Prepare downloads, checks and stages a change. Nothing that RKE2 uses changes.
+	Prepare Verb = "prepare"
+	// Switch applies the prepared change, restarts RKE2, and reverts a reversible change if RKE2 is not healthy in time.
+	Switch Verb = "switch"
+	// Read returns the result of the Switch with the same ID. If that Switch has not begun, the result is Canceled, and
+	// the Switch never begins.
+	Read Verb = "read"
+)
+
+// Task is one verb for one change of one node. A host never runs a verb twice for the same ID.
+type Task struct {
+	// ID identifies the change: at most 40 lower-case letters, digits and dashes.
+	ID   string
+	Verb Verb
+	Node string
+	// Change and HealthTimeout are only for Prepare. HealthTimeout is how long the Switch waits for a healthy RKE2.
+	Change        hostchange.Change
+	HealthTimeout time.Duration
+}
+
+// State is how far a task is.
+type State string
+
+// The states of a task.
+const (
+	// Absent means that no pod reports on the task: there is none, or the pod has ended without a result.
+	Absent State = "Absent"
+	// Pending means that the pod has not started, and Running that the pod waits for the result.
+	Pending State = "Pending"
+	Running State = "Running"
+	// Succeeded means that the change is staged, or that RKE2 is healthy with the change.
+	Succeeded State = "Succeeded"
+	// Blocked means that Prepare has failed. Nothing has changed.
+	Blocked State = "Blocked"
+	// Canceled means that the Switch has changed nothing and never will.
+	Canceled State = "Canceled"
+	// Reverted means that the host has restored the former state.
+	Reverted State = "Reverted"
+	// Failed means that the host has the new state, and RKE2 was not healthy in time.
+	Failed State = "Failed"
+)
+
+// Result is the state of a task with its cause. The Message contains no secrets, and is the same for the same cause.
+type Result struct {
+	State   State
+	Message string
+}
+
+// Refused is the error of a task whose pod was not created: a policy or a quota refuses the pod, or the node has no
+// image for the pod.
+type Refused struct{ Reason string }
+
+// Error implements error.
+func (r Refused) Error() string { return r.Reason }
