@@ -105,6 +105,10 @@ const (
 	// ChangeAnnotation, on a Machine, contains the step and the state of the Machine's change in place, as JSON.
 	ChangeAnnotation = "rke2.controlplane.cluster.x-k8s.io/change"
 
+	// ChangedAtAnnotation, on a Machine, contains when the last applied change in place was created (RFC 3339), by the
+	// clock of the management cluster's API server.
+	ChangedAtAnnotation = "rke2.controlplane.cluster.x-k8s.io/changed-at"
+
 	// CordonedAnnotation, on a Node, records that Drover has cordoned the Node. Drover uncordons no other Node.
 	CordonedAnnotation = "rke2.controlplane.cluster.x-k8s.io/cordoned"
 )
