@@ -54,6 +54,9 @@ func (o *operator) differences(ctx context.Context) (out []string) {
 		if out = append(out, must(o.missing(ctx, o.Spec.Servers, o.Spec.Version))...); len(out) == 0 {
 			out = o.serverFaults(ctx)
 		}
+		if len(out) == 0 && o.inPlace {
+			out = slices.Concat(o.marks(ctx), o.hostFaults(ctx, hostState{o.Spec.Version, o.setting}))
+		}
 	})
 	if err != nil {
 		out = append(out, err.Error())

@@ -113,6 +113,8 @@ type clients struct {
 	writer *probe.Writer
 	reader *probe.Answers
 	stop   context.CancelFunc
+	// gap is the target for the longest silence, 0 for gapTarget.
+	gap time.Duration
 	// unexpected reports whether a write may be missing in the end; nil means none.
 	unexpected func(probe.Write) bool
 }
@@ -142,7 +144,7 @@ func (c *clients) finish(ctx context.Context, r *Run) {
 	r.Check("reader", "was answered", read.Answered > 0, "%d answers, %d failures (%s)", read.Answered, read.Failed,
 		cmp.Or(shorten(read.LastError), "no error"))
 	r.Figure(
-		timeline.AtMost("longest gap of the writer", write.Longest, gapTarget),
-		timeline.AtMost("longest gap of the reader", read.Longest, gapTarget),
+		timeline.AtMost("longest gap of the writer", write.Longest, cmp.Or(c.gap, gapTarget)),
+		timeline.AtMost("longest gap of the reader", read.Longest, cmp.Or(c.gap, gapTarget)),
 	)
 }

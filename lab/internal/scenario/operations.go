@@ -2,7 +2,6 @@ package scenario
 
 import (
 	"context"
-	"fmt"
 	"maps"
 	"slices"
 	"strconv"
@@ -41,7 +40,7 @@ type operation struct {
 
 type action func(o *operator, ctx context.Context, argument string)
 
-var operations = slices.Concat(clusterOperations, restoreOperations)
+var operations = slices.Concat(clusterOperations, restoreOperations, inPlaceOperations)
 
 var clusterOperations = []operation{
 	{name: "upgrade", weight: 3, do: (*operator).nextVersion},
@@ -70,8 +69,8 @@ var clusterOperations = []operation{
 	{name: "kill-manager", weight: 3, do: (*operator).restart},
 	{name: "upgrade-manager", do: (*operator).nextManager},
 	{name: "sleep", do: (*operator).sleep},
-	{name: "wait", arguments: momentNames, do: (*operator).wait},
-	{name: "expect", arguments: momentNames, do: (*operator).expect},
+	{name: "wait", arguments: allMoments, do: (*operator).wait},
+	{name: "expect", arguments: allMoments, do: (*operator).expect},
 }
 
 var hostFaults = []string{"kill", "cut", "destroy", "delete-node"}
@@ -95,6 +94,9 @@ var mistakes = map[string]struct{ list, value string }{
 func (o *operator) mistype(ctx context.Context, component string) {
 	mistake, spec := mistakes[component], fields{}
 	require(unstructured.SetNestedField(spec, []any{mistake.value}, strings.Split(mistake.list, ".")...))
+	if o.inPlace {
+		maps.Copy(spec, healthTimeout(shortHealthSeconds))
+	}
 	o.r.Log.Append(timeline.Event{Kind: timeline.SpecBroken, Object: component})
 	o.setPlane(ctx, fields{"spec": spec})
 }
@@ -111,13 +113,15 @@ func (o *operator) revert(ctx context.Context, _ string) {
 			}
 		}
 	}
+	if o.inPlace {
+		maps.Copy(change["spec"].(fields), healthTimeout(nil))
+	}
 	o.setPlane(ctx, change)
 	o.r.Log.Append(timeline.Event{Kind: timeline.SpecReverted})
 }
 
 func (o *operator) nextVersion(ctx context.Context, _ string) {
-	kubernetes, revision, _ := strings.Cut(o.Spec.Version, "+rke2r")
-	o.Spec.Version = fmt.Sprintf("%s+rke2r%d", kubernetes, must(strconv.Atoi(revision))+1)
+	o.Spec.Version = nextRevision(o.Spec.Version)
 	o.setPlane(ctx, fields{"spec": fields{"version": o.Spec.Version}})
 }
 

@@ -46,6 +46,9 @@ type operator struct {
 	checked bool
 	// budget is the number of pods that the operator has last required, 0 before.
 	budget int
+	// inPlace is true if the steps set a mode of changes in place, and setting is the number of the last setting.
+	inPlace bool
+	setting setting
 	backups
 }
 
@@ -53,12 +56,15 @@ type operator struct {
 func (o *operator) play(ctx context.Context, steps []step) {
 	o.acted, o.remedies = time.Now(), map[*clusterv1.Machine]control.Fault{}
 	o.clients.unexpected = func(w probe.Write) bool { return judge.MayBeLost(o.r.Log.Events(), w.At) }
+	if o.inPlace = contains(steps, "in-place"); o.inPlace {
+		o.Machines.FollowPorts(ctx, o.r.Lab.DialContext)
+	}
 	in := intent{}
 	for _, s := range steps {
 		op := must(findOperation(s.name))
 		o.r.Note("step %s", s)
 		if !slices.Contains([]string{"sleep", "wait", "expect"}, s.name) {
-			o.begin(ctx, op)
+			o.begin(ctx, op, s.argument)
 		}
 		op.do(o, ctx, s.argument)
 		in.take(op, s.argument)
@@ -66,7 +72,7 @@ func (o *operator) play(ctx context.Context, steps []step) {
 	for _, op := range operations {
 		if in.has(op.undoes...) {
 			o.r.Note("after the last step: %s", op.name)
-			o.begin(ctx, op)
+			o.begin(ctx, op, "")
 			op.do(o, ctx, "")
 		}
 	}
@@ -83,15 +89,19 @@ func (o *operator) play(ctx context.Context, steps []step) {
 
 // begin tells the judge whether a step may change servers. After a harmless step in a cluster that is not at rest,
 // servers may change because of earlier steps.
-func (o *operator) begin(ctx context.Context, op operation) {
+func (o *operator) begin(ctx context.Context, op operation, argument string) {
 	o.acted = time.Now()
 	look, cancel := context.WithTimeout(ctx, lookTimeout)
 	defer cancel()
+	kind := timeline.ChangingStep
 	switch {
-	case !op.harmless:
-		o.r.Log.Append(timeline.Event{Kind: timeline.ChangingStep, Object: op.name})
-	case len(o.remedies) == 0 && len(o.differences(look)) == 0:
-		o.r.Log.Append(timeline.Event{Kind: timeline.HarmlessStep, Object: op.name})
+	case op.harmless:
+		kind = timeline.HarmlessStep
+	case o.replacesNothing(step{op.name, argument}):
+		kind = timeline.InPlaceStep
+	}
+	if kind == timeline.ChangingStep || len(o.remedies) == 0 && len(o.differences(look)) == 0 {
+		o.r.Log.Append(timeline.Event{Kind: kind, Object: op.name})
 	}
 }
 
@@ -138,6 +148,7 @@ func (o *operator) set(ctx context.Context, c client.Client, object client.Objec
 
 func (o *operator) setPlane(ctx context.Context, change fields) {
 	o.set(ctx, o.r.Management, o.planeAt(controlPlaneKind.Version), change)
+	o.r.Log.Append(timeline.Event{Kind: timeline.SpecChanged})
 }
 
 // moments are the events for which the operator can wait. Events find the same phase on a fast and on a slow computer.
@@ -150,12 +161,31 @@ var moments = map[string]func(timeline.Event) bool{
 	},
 	"evicted": func(e timeline.Event) bool { return e.Kind == timeline.PodTerminating },
 	"removed": func(e timeline.Event) bool { return e.Kind == timeline.MemberGone },
+
+	"prepared":  func(e timeline.Event) bool { return e.Begins(timeline.StepAnnounce) },
+	"switching": func(e timeline.Event) bool { return e.Begins(timeline.StepSwitch) },
+	"down":      func(e timeline.Event) bool { return e.Kind == timeline.ProgramDown },
+	"reverted":  func(e timeline.Event) bool { return e.Begins(timeline.StepEnded) },
 }
 
 // settled is the moment at which the cluster has its desired state.
 const settled = "settled"
 
-var momentNames = append(slices.Sorted(maps.Keys(moments)), settled)
+var (
+	allMoments = append(slices.Sorted(maps.Keys(moments)), settled)
+	// Random lists draw from the moments of their kind of rollout. Each change of a list changes the steps of the seeds.
+	replacementMoments = rolloutMoments{
+		any: []string{"created", "draining", "evicted", "learner", "removed", "voter", settled},
+		bad: []string{"created", "voter", "voter", settled},
+	}
+	inPlaceMoments = rolloutMoments{
+		any: []string{"prepared", "switching", "down", "down", settled},
+		bad: []string{"switching", "down", "reverted", "reverted"},
+	}
+)
+
+// rolloutMoments are the moments after any step, and after a bad change.
+type rolloutMoments struct{ any, bad []string }
 
 func (o *operator) happened(moment string) bool {
 	return moment != settled && slices.ContainsFunc(o.r.Log.Events(), func(e timeline.Event) bool { return e.At.After(o.acted) && moments[moment](e) })
@@ -169,7 +199,9 @@ func (o *operator) sleep(ctx context.Context, long string) {
 // wait waits for a moment that may never come.
 func (o *operator) wait(ctx context.Context, moment string) {
 	o.poll(ctx, func(ctx context.Context) bool {
-		return o.happened(moment) || o.quiet(o.acted) > lullTime || time.Since(o.acted) > o.stall || len(o.differences(ctx)) == 0
+		// A host shows no progress while the host waits for a healthy RKE2.
+		lull := o.quiet(o.acted) > lullTime && len(judge.Switching(o.r.Log.Events())) == 0
+		return o.happened(moment) || lull || time.Since(o.acted) > o.stall || len(o.differences(ctx)) == 0
 	})
 }
 

@@ -84,6 +84,10 @@ func (p *progress) line(e timeline.Event) string {
 		return fmt.Sprintf("%s: %s %s", name, strings.ReplaceAll(string(e.Kind), "-", " "), e.Object)
 	case timeline.ClientGap:
 		return fmt.Sprintf("%s: no answer for %s", e.Object, e.At.Sub(e.Since).Round(10*time.Millisecond))
+	case timeline.ChangeState:
+		return fmt.Sprintf("%s: change in place: %s %s", name, e.Object, e.Detail)
+	case timeline.ProgramDown, timeline.ProgramUp:
+		return fmt.Sprintf("%s: %s is %s", name, e.Object, strings.TrimPrefix(string(e.Kind), "program-"))
 	case timeline.ControlPlaneState:
 		return p.planeLine(e)
 	case timeline.MachineStep:

@@ -16,7 +16,7 @@ const (
 
 // onReleases are the scenarios that can be started with published releases of RKE2. Some of the others need the laboratory's
 // own container runtime or RKE2. docs/laboratory.md says which scenarios have been tried.
-var onReleases = []string{foundingBug.Name, scale313.Name, singleServerReplace.Name, hostKilledDraining.Name}
+var onReleases = []string{foundingBug.Name, scale313.Name, singleServerReplace.Name, hostKilledDraining.Name, inPlaceSingle.Name}
 
 // published is true when scenarios run published releases.
 var published bool

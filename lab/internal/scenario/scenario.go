@@ -49,6 +49,8 @@ type Setup struct {
 	Releases string
 	// S3 starts an S3 service beside the first management cluster.
 	S3 bool
+	// InPlaceHooks lets Cluster API update workers through the runtime extension of the provider under test.
+	InPlaceHooks bool
 }
 
 // All returns the scenarios in the order of their runs. The longest scenarios come early, so that others run at the
@@ -57,6 +59,7 @@ func All() []Scenario {
 	return []Scenario{
 		foundingBug, takeover, moveCluster, selfHosted, selfHostedSingle, clusterClassUpgrade,
 		badChangeSurgeZero, badChangeReverted,
+		inPlaceThree, inPlacePowerLoss, inPlaceManagerKilled, inPlaceWorkers, inPlaceBadFlag, inPlaceSingle,
 		steady, deleteCluster, serverReboots, managerKilled, etcdBroken, allDeleted, surgeZero, scale313, managerUpgraded,
 		foundingBugControl, clockSkew, specErrorAndFailedServer,
 		slowDisk, hostKilledDraining, nodeDeletedRunning, nodeDeletedLeaving, endpointBlackhole, hostKilledRemoved, unhealthyReplaced,

@@ -72,37 +72,57 @@ func (in intent) take(op operation, argument string) {
 	}
 }
 
-// randomSteps returns count operations with waits between them. The list depends only on the arguments.
-// With restores, the list contains a snapshot, a restore and a mistake, so count must be at least restoreSteps.
-func randomSteps(seed uint64, servers, count int, restores bool) []step {
+// kinds are the optional kinds of steps in a random list.
+type kinds struct{ restores, inPlace bool }
+
+// fewestSteps is the length of the shortest list with these kinds.
+func (k kinds) fewestSteps() (n int) {
+	if k.restores {
+		n += 3
+	}
+	if k.inPlace {
+		n += 2
+	}
+	return max(n, 1)
+}
+
+// randomSteps returns count operations with waits between them. The list depends only on the arguments, and count must
+// be at least fewestSteps. With restores, the list contains a snapshot, a restore and a mistake. With changes in place,
+// the list begins with a mode and a change.
+func randomSteps(seed uint64, servers, count int, with kinds) []step {
 	random := rand.New(rand.NewPCG(seed, uint64(servers)))
-	if !restores {
-		return draw(random, clusterOperations, servers, count)
+	from := clusterOperations
+	if with.restores {
+		from = slices.Concat(from, restoreOperations)
+	}
+	if with.inPlace {
+		from = slices.Concat(from, inPlaceOperations)
 	}
 	for {
-		if steps := draw(random, operations, servers, count); contains(steps, "restore") && contains(steps, restoreMistakes...) {
+		steps := draw(random, from, servers, count, with.inPlace)
+		if !with.restores || contains(steps, "restore") && contains(steps, restoreMistakes...) {
 			return steps
 		}
 	}
 }
 
-// restoreSteps is the length of the shortest list with restores.
-const restoreSteps = 3
-
 func contains(steps []step, names ...string) bool {
 	return slices.ContainsFunc(steps, func(s step) bool { return slices.Contains(names, s.name) })
 }
 
-func draw(random *rand.Rand, from []operation, servers, count int) []step {
+func draw(random *rand.Rand, from []operation, servers, count int, inPlace bool) []step {
 	var urn []operation
 	for _, op := range from {
 		urn = append(urn, slices.Repeat([]operation{op}, op.weight)...)
 	}
 	in := intent{"scale": fmt.Sprint(servers), "surge": "1"}
 	var steps []step
-	for count > 0 {
+	for drawn := 0; drawn < count; {
 		op := pick(random, urn)
 		argument := pick(random, op.arguments)
+		if inPlace && !opensInPlace(drawn, step{op.name, argument}) {
+			continue
+		}
 		if earlier := slices.Concat(op.undoes, op.needs); len(earlier) > 0 && !in.has(earlier...) || op.useful != nil && !op.useful(in, argument) {
 			continue
 		}
@@ -112,16 +132,23 @@ func draw(random *rand.Rand, from []operation, servers, count int) []step {
 		}
 		in.take(op, argument)
 		steps = append(steps, step{op.name, argument})
-		count--
+		drawn++
+		moments := replacementMoments
+		if changesInPlace(in["in-place"]) {
+			moments = inPlaceMoments
+		}
 		switch chance := random.IntN(10); {
 		case op.name == "bad" && !in.has("pause", "hold"):
 			// A bad spec does no harm before a server has the spec.
-			steps = append(steps, step{"wait", pick(random, []string{"created", "voter", "voter", "settled"})})
+			steps = append(steps, step{"wait", pick(random, moments.bad)})
+		case inPlace && drawn == 2:
+			// The next step meets a change that has begun.
+			steps = append(steps, step{"wait", pick(random, moments.any)})
 		case chance < 4:
 		case chance < 7 || in.has("pause"):
 			steps = append(steps, step{"sleep", pick(random, []string{"1s", "3s", "10s"})})
 		default:
-			steps = append(steps, step{"wait", pick(random, momentNames)})
+			steps = append(steps, step{"wait", pick(random, moments.any)})
 		}
 	}
 	return steps

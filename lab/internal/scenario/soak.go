@@ -28,7 +28,8 @@ type soak struct {
 	servers, count          int
 	list, manager, provider string
 	stall                   time.Duration
-	dryRun, restores        bool
+	dryRun                  bool
+	kinds
 }
 
 // SoakCommand returns `lab soak`, in which a random operator works on a cluster.
@@ -50,6 +51,7 @@ func SoakCommand(start StartFunc) *cobra.Command {
 	f.IntVar(&s.servers, "servers", 3, "number of servers at the start: 1 or 3")
 	f.IntVar(&s.count, "steps", 8, "number of steps, without the waits between them")
 	f.BoolVar(&s.restores, "restores", false, "also take snapshots, restore them, and make mistakes with restores")
+	f.BoolVar(&s.inPlace, "in-place", false, "also change servers in place, and switch the mode")
 	f.StringVar(&s.list, "play", "", `play these steps instead of random ones, such as "bad=etcd wait=created revert"`)
 	f.BoolVar(&s.dryRun, "dry-run", false, "print the steps and start nothing")
 	f.StringVar(&s.manager, "manager", "", "program that runs instead of the provider's manager, such as an older build")
@@ -59,6 +61,7 @@ func SoakCommand(start StartFunc) *cobra.Command {
 	c.MarkFlagsMutuallyExclusive("play", "seed")
 	c.MarkFlagsMutuallyExclusive("play", "steps")
 	c.MarkFlagsMutuallyExclusive("play", "restores")
+	c.MarkFlagsMutuallyExclusive("play", "in-place")
 	return c
 }
 
@@ -68,8 +71,8 @@ func (s *soak) validate(html string) (err error) {
 		return fmt.Errorf("--servers must be 1 or 3, not %d", s.servers)
 	case s.count < 1 || s.count > mostSteps:
 		return fmt.Errorf("--steps must be between 1 and %d, not %d", mostSteps, s.count)
-	case s.restores && s.count < restoreSteps:
-		return fmt.Errorf("--steps must be at least %d with --restores, not %d", restoreSteps, s.count)
+	case s.count < s.fewestSteps():
+		return fmt.Errorf("--steps must be at least %d for these kinds of steps, not %d", s.fewestSteps(), s.count)
 	case s.stall < 2*lullTime:
 		return fmt.Errorf("--stall must be at least %s, not %s", 2*lullTime, s.stall)
 	}
@@ -94,7 +97,7 @@ func (s *soak) run(ctx context.Context, fixed bool, o Options) (err error) {
 	if err := s.validate(o.HTML); err != nil {
 		return err
 	}
-	steps, origin := randomSteps(s.seed, s.servers, s.count, s.restores), fmt.Sprintf("seed %d", s.seed)
+	steps, origin := randomSteps(s.seed, s.servers, s.count, s.kinds), fmt.Sprintf("seed %d", s.seed)
 	if fixed {
 		origin = "fixed list"
 		if steps, err = parseSteps(s.list); err != nil {

@@ -14,13 +14,17 @@ func TestRandomStepsRepeatAndCoverEveryOperation(t *testing.T) {
 	drawn := map[step]bool{}
 	for seed := range uint64(1000) {
 		servers, restores := 1+2*int(seed%2), seed%3 == 0
-		steps := randomSteps(seed, servers, 8, restores)
-		again, err := parseSteps(stepsText(randomSteps(seed, servers, 8, restores)))
+		with := kinds{restores: restores, inPlace: seed%5 < 2}
+		steps := randomSteps(seed, servers, 8, with)
+		again, err := parseSteps(stepsText(randomSteps(seed, servers, 8, with)))
 		if err != nil || !slices.Equal(steps, again) {
 			t.Fatalf("seed %d: %v, then %v: %v", seed, steps, again, err)
 		}
 		steps = slices.DeleteFunc(steps, func(s step) bool { return s.name == "wait" || s.name == "sleep" })
 		if len(steps) != 8 || restores != contains(steps, "snapshot") || restores != contains(steps, "restore") || restores != contains(steps, restoreMistakes...) {
+			t.Fatalf("seed %d: %v", seed, steps)
+		}
+		if begins := changesInPlace(steps[0].argument) && steps[1].isChange(); begins != with.inPlace || !begins && contains(steps, "in-place", "setting") {
 			t.Fatalf("seed %d: %v", seed, steps)
 		}
 		for _, s := range steps {
@@ -38,7 +42,7 @@ func TestRandomStepsRepeatAndCoverEveryOperation(t *testing.T) {
 
 func TestASeedKeepsItsSteps(t *testing.T) {
 	const want = "delete-all sleep=10s bad=kubelet wait=voter revert cut=leader sleep=3s bad=etcd wait=created revert wait=settled bad=kubelet wait=voter revert"
-	if got := stepsText(randomSteps(7, 3, 8, false)); got != want {
+	if got := stepsText(randomSteps(7, 3, 8, kinds{})); got != want {
 		t.Errorf("got %s", got)
 	}
 }
@@ -67,9 +71,10 @@ func TestSoakExplainsItsFailures(t *testing.T) {
 		"--play=revert=now":     "no argument",
 		"--play=restore":        "earlier step: snapshot",
 		"--restores --steps=2":  "at least 3",
+		"--in-place --steps=1":  "at least 2",
 		"--play=sleep=5":        "positive duration",
 		"--play=pause --seed=1": "[play seed]",
-		"--seed=7 --servers=1":  `seed 7: --servers 1 --play "` + stepsText(randomSteps(7, 1, 8, false)),
+		"--seed=7 --servers=1":  `seed 7: --servers 1 --play "` + stepsText(randomSteps(7, 1, 8, kinds{})),
 	} {
 		c := SoakCommand(func(context.Context, string, Setup, func(string)) (Lab, error) {
 			return nil, errors.New("no laboratory")

@@ -3,6 +3,8 @@ package scenario
 import (
 	"fmt"
 	"maps"
+	"strconv"
+	"strings"
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -14,6 +16,12 @@ var (
 	versionOld = "v1.36.3+rke2r1"
 	versionNew = "v1.36.3+rke2r2"
 )
+
+// nextRevision returns the version with the next number of RKE2's revision.
+func nextRevision(version string) string {
+	kubernetes, revision, _ := strings.Cut(version, "+rke2r")
+	return fmt.Sprintf("%s+rke2r%d", kubernetes, must(strconv.Atoi(revision))+1)
+}
 
 // Spec is a cluster that a scenario asks for.
 type Spec struct {
@@ -49,6 +57,10 @@ type Spec struct {
 	Files []any
 	// SnapshotBefore is the kind of rollout that requires a snapshot, empty for none.
 	SnapshotBefore string
+	// InPlace is the mode of changes in place, empty for none. Workers then have no surge.
+	InPlace string
+	// Commands run on servers before RKE2 is installed.
+	Commands []any
 	// APICheck makes the load balancer check port 6443 of a server also for port 9345. Users of RKE2 need this setting
 	// if their provider joins servers through the load balancer.
 	APICheck bool
@@ -108,8 +120,18 @@ func (s Spec) controlPlane() client.Object {
 			"deletion":          s.deletion(),
 		}},
 	}
+	rollout := fields{}
 	if s.SnapshotBefore != "" {
-		spec["rollout"] = fields{"snapshotBefore": s.SnapshotBefore}
+		rollout["snapshotBefore"] = s.SnapshotBefore
+	}
+	if s.InPlace != "" {
+		rollout["inPlace"] = fields{"mode": s.InPlace}
+	}
+	if len(rollout) > 0 {
+		spec["rollout"] = rollout
+	}
+	if len(s.Commands) > 0 {
+		spec["preRKE2Commands"] = s.Commands
 	}
 	if len(s.Files) > 0 {
 		spec["files"] = s.Files
@@ -186,7 +208,7 @@ func (s Spec) agentConfig() fields {
 }
 
 func (s Spec) workers() client.Object {
-	return object(machineDeploymentKind, s.Name+"-workers", fields{
+	spec := fields{
 		"clusterName": s.Name, "replicas": int64(s.Workers),
 		"selector": fields{"matchLabels": fields{"cluster.x-k8s.io/cluster-name": s.Name}},
 		"template": fields{"spec": fields{
@@ -194,5 +216,11 @@ func (s Spec) workers() client.Object {
 			"bootstrap":         fields{"configRef": ref(configTemplateKind, s.Name+"-workers")},
 			"infrastructureRef": ref(labMachineTemplateKind, s.Name+"-workers"),
 		}},
-	})
+	}
+	if s.InPlace != "" {
+		spec["rollout"] = fields{"strategy": fields{
+			"type": "RollingUpdate", "rollingUpdate": fields{"maxSurge": int64(0), "maxUnavailable": int64(1)},
+		}}
+	}
+	return object(machineDeploymentKind, s.Name+"-workers", spec)
 }

@@ -36,8 +36,13 @@ func (c *Cluster) waitWorkerPods(ctx context.Context, replicas int) error {
 
 // workerPods returns the running containers of the pods on workers, by the names of the pods.
 func (c *Cluster) workerPods(ctx context.Context) (map[string]string, error) {
+	return c.containers(ctx, workerLabels)
+}
+
+// containers returns the running containers of some pods, by the names of the pods.
+func (c *Cluster) containers(ctx context.Context, labels client.MatchingLabels) (map[string]string, error) {
 	list := &corev1.PodList{}
-	err := c.Workload.List(ctx, list, client.InNamespace(namespace), workerLabels)
+	err := c.Workload.List(ctx, list, client.InNamespace(namespace), labels)
 	out := map[string]string{}
 	for _, p := range list.Items {
 		for _, s := range p.Status.ContainerStatuses {

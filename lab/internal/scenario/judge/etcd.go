@@ -15,18 +15,20 @@ const (
 	lostTime  = 45 * time.Second
 )
 
-// quorumKept checks that etcd served linearizable reads whenever injected faults left a majority of the voters alone.
+// quorumKept checks that etcd served linearizable reads whenever injected faults and an announced restart left a
+// majority of the voters alone.
 func (h history) quorumKept() timeline.Finding {
-	voters := map[string]bool{}
+	voters, restarts := map[string]bool{}, switching{}
 	var failed []timeline.Event
 	var longest time.Duration
 	for _, e := range h.seen {
+		restarts.take(e)
 		switch {
 		case e.Votes():
 			voters[e.Node] = true
 		case e.Kind == timeline.MemberGone:
 			delete(voters, e.Node)
-		case e.Kind == timeline.QuorumBack, e.Kind == timeline.QuorumMissed && !h.majorityWorks(voters, e.At):
+		case e.Kind == timeline.QuorumBack, e.Kind == timeline.QuorumMissed && !h.majorityWorks(voters, restarts, e.At):
 			failed = nil
 		case e.Kind == timeline.QuorumMissed:
 			failed = append(failed, e)
@@ -40,10 +42,10 @@ func (h history) quorumKept() timeline.Finding {
 	return finding(RuleQuorum, nil, "reads failed for at most %s", longest.Round(time.Second))
 }
 
-func (h history) majorityWorks(voters map[string]bool, at time.Time) bool {
+func (h history) majorityWorks(voters, restarts map[string]bool, at time.Time) bool {
 	working := 0
 	for node := range voters {
-		if h.working(node, at) {
+		if h.working(node, at) && !restarts[node] {
 			working++
 		}
 	}

@@ -25,6 +25,9 @@ const (
 	RuleConverges = "the cluster converges"
 	RuleRevert    = "a revert alone is enough"
 	RuleHarmless  = "snapshots and unconfirmed restores change no server"
+	RuleOneDown   = "a server restarted only while the other voters ran"
+	RuleNotAgain  = "a reverted change is not tried again"
+	RuleInPlace   = "changes in place cost no Machine and no pod"
 )
 
 const subject = "judge"
@@ -55,7 +58,11 @@ func SoFar(events []timeline.Event) []timeline.Finding {
 func findings(events []timeline.Event, horizon time.Time) []timeline.Finding {
 	h := history{seen: events, dated: timeline.Dated(events), horizon: horizon}
 	h.former = h.formerServers()
-	return []timeline.Finding{h.drained(), h.requested(), h.hostLast(), h.budgetHeld(), h.quorumKept(), h.revertEnough(), h.harmless()}
+	out := []timeline.Finding{h.drained(), h.requested(), h.hostLast(), h.budgetHeld(), h.quorumKept(), h.revertEnough(), h.harmless()}
+	if slices.ContainsFunc(events, is(timeline.ChangeStep, timeline.InPlaceStep)) {
+		out = append(out, h.oneDown(), h.notAgain(), h.stayedInPlace())
+	}
+	return out
 }
 
 // Writes returns the finding about a writer. A writer without an acknowledged write proves nothing, and fails.

@@ -42,6 +42,9 @@ func run(words string) []timeline.Event {
 		if part[2] == "node" {
 			e.Object = timeline.NodeDeleted
 		}
+		if e.Kind == timeline.ChangeStep {
+			e.Object = part[2]
+		}
 		if revision, ok := strings.CutPrefix(part[2], "r"); ok {
 			e.Revision, _ = strconv.ParseInt(revision, 10, 64)
 		}
@@ -62,6 +65,10 @@ func TestEachCheckCanFail(t *testing.T) {
 	missed := func(reads int) string { return strings.Repeat(" quorum-missed ", reads) }
 	restore := " machine-deleting:a machine-deleting:b machine-deleting:c machine-gone:a machine-gone:b machine-gone:c" + missed(lostReads) +
 		"machine-created:d quorum-back member-added:d:voter member-gone:a member-gone:b member-gone:c pod-running:d "
+	change := func(server string, steps ...string) string {
+		return " change-step:" + server + ":" + strings.Join(steps, " change-step:"+server+":") + " "
+	}
+	reverted, later := change("a", "Prepare", "Switch", "Ended"), strings.Repeat(" note ", 3)
 	for name, tc := range map[string]struct {
 		events string
 		want   []string
@@ -97,6 +104,21 @@ func TestEachCheckCanFail(t *testing.T) {
 		"restored pods do not count":    {"restore-confirmed" + restore + "pod-running:a pod-terminating:d", []string{RuleBudget}},
 		"a harmless step drains":        {"harmless-step" + drain, []string{RuleHarmless}},
 		"a later step drains":           {"harmless-step changing-step" + drain, nil},
+		"restarts in turn":              {"in-place-step" + change("a", "Switch", "none") + change("b", "Switch"), nil},
+		"two restarts at once":          {change("a", "Switch") + change("b", "Switch"), []string{RuleOneDown}},
+		"a restart beside a fault":      {"fault-began:b" + later + change("a", "Switch"), []string{RuleOneDown}},
+		"a restart beside a new fault":  {"fault-began:b" + change("a", "Switch"), nil},
+		"a restart beside an outage":    {"program-down:b" + later + change("a", "Switch"), []string{RuleOneDown}},
+		"a restart after an outage":     {"program-down:b" + later + "program-up:b" + change("a", "Switch"), nil},
+		"no quorum during a restart":    {change("a", "Switch") + missed(lostReads), []string{RuleQuorum}},
+		"a fault during a restart":      {change("a", "Switch") + "fault-began:b" + missed(lostReads), nil},
+		"a fault after a restart":       {change("a", "Switch", "none") + "fault-began:b" + missed(lostReads), []string{RuleQuorum}},
+		"a second try":                  {reverted + change("a", "Prepare", "Switch"), []string{RuleNotAgain}},
+		"a try on the next server":      {reverted + change("b", "Prepare", "Switch"), []string{RuleNotAgain}},
+		"a try with another spec":       {reverted + "spec-changed" + change("a", "Prepare", "Switch"), nil},
+		"a change in place replaces":    {"in-place-step machine-created:d", []string{RuleInPlace}},
+		"a change in place evicts":      {"in-place-step pod-terminating:a", []string{RuleInPlace}},
+		"a replacement after a change":  {"in-place-step changing-step" + drain, nil},
 	} {
 		if got := broken(Final(run(tc.events))); !slices.Equal(got, tc.want) {
 			t.Errorf("%s: got %q, want %q", name, got, tc.want)
@@ -142,6 +164,8 @@ func TestConverges(t *testing.T) {
 		"slow progress":          {talk + "machine-created:d" + talk + "member-added:d" + talk, []string{"d"}, true},
 		"only conditions change": {talk + talk, []string{"d"}, false},
 		"at rest":                {talk + talk, nil, true},
+		"endless restarts":       {strings.Repeat(" change-step:a:Switch", 4), []string{"a"}, false},
+		"endless preparations":   {strings.Repeat(" change-step:a:Prepare", 8), []string{"a"}, false},
 		"endless replacements":   {strings.Repeat(" machine-created:d", 4), []string{"d"}, false},
 	} {
 		events := run(tc.events)

@@ -9,8 +9,13 @@ import (
 	"github.com/drover-project/drover/lab/internal/scenario/timeline"
 )
 
-// isProgress matches events that happen a limited number of times for each Machine. Conditions can change forever.
-var isProgress = is(
+// isProgress matches events that happen a limited number of times for each Machine, and restarts, which Converges
+// limits. Conditions can change forever.
+func isProgress(e timeline.Event) bool {
+	return isStepOfMachine(e) || e.Begins(timeline.StepSwitch)
+}
+
+var isStepOfMachine = is(
 	timeline.MachineCreated, timeline.MachineBooted, timeline.MachineJoined, timeline.MachineDeleting, timeline.MachineGone,
 	timeline.MemberAdded, timeline.MemberVoter, timeline.MemberGone, timeline.NodeExcluded, timeline.NodeGone, timeline.PodGone,
 	timeline.AdviceFollowed,
@@ -30,7 +35,7 @@ type Goal struct {
 	Stall time.Duration
 }
 
-// Converges fails if something is missing, and the cluster makes no progress or replaces servers without end.
+// Converges fails if something is missing, and the cluster makes no progress or replaces or restarts servers without end.
 func (g Goal) Converges(events []timeline.Event, missing []string, now time.Time) timeline.Finding {
 	created, advice := 0, 0
 	for _, e := range events {
@@ -47,6 +52,10 @@ func (g Goal) Converges(events []timeline.Event, missing []string, now time.Time
 	}
 	if created > 2*g.Servers+1 {
 		faults = append(faults, fmt.Sprintf("%d Machines were created for %d servers after the last step", created, g.Servers))
+	}
+	restarts := timeline.Count(events, g.Since, func(e timeline.Event) bool { return e.Begins(timeline.StepSwitch) })
+	if restarts > 2*g.Servers+1 {
+		faults = append(faults, fmt.Sprintf("%d restarts began for %d servers after the last step", restarts, g.Servers))
 	}
 	return finding(RuleConverges, faults, "with %d new Machines after the last step; advice was followed %d times", created, advice)
 }

@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -56,17 +57,24 @@ func MayBeLost(events []timeline.Event, acknowledged time.Time) bool {
 
 // harmless checks that a cluster at rest kept its servers until the operator's next step that may change servers.
 func (h history) harmless() timeline.Finding {
+	return h.untouched(RuleHarmless, timeline.HarmlessStep, changesMachines)
+}
+
+var changesMachines = is(timeline.MachineDeleting, timeline.MachineCreated)
+
+// untouched checks that nothing forbidden happened between a step of a kind and the next step that may change servers.
+func (h history) untouched(rule string, step timeline.Kind, forbidden func(timeline.Event) bool) timeline.Finding {
 	var faults, steps []string
 	rests := false
 	for _, e := range h.seen {
 		switch {
-		case e.Kind == timeline.HarmlessStep:
+		case e.Kind == step:
 			rests, steps = true, append(steps, e.Object)
 		case e.Kind == timeline.ChangingStep:
 			rests = false
-		case rests && is(timeline.MachineDeleting, timeline.MachineCreated)(e):
-			faults = append(faults, fmt.Sprintf("%s %s at %s, after step %s", e.Kind, e.Machine, clock(e), steps[len(steps)-1]))
+		case rests && forbidden(e):
+			faults = append(faults, fmt.Sprintf("%s %s at %s, after step %s", e.Kind, cmp.Or(e.Machine, e.Object), clock(e), steps[len(steps)-1]))
 		}
 	}
-	return finding(RuleHarmless, faults, "%d steps at rest %v", len(steps), slices.Compact(slices.Sorted(slices.Values(steps))))
+	return finding(rule, faults, "%d steps at rest %v", len(steps), slices.Compact(slices.Sorted(slices.Values(steps))))
 }

@@ -2,6 +2,7 @@ package probe
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -15,6 +16,7 @@ import (
 	"sigs.k8s.io/cluster-api/util/conditions"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/lab/internal/scenario/timeline"
 )
 
@@ -115,10 +117,28 @@ func machineEvents(before, now *clusterv1.Machine, gone bool) []timeline.Event {
 	if step := deletionStep(now); step.Object != "" && step != deletionStep(before) {
 		add(timeline.MachineStep, step)
 	}
+	was, is := ChangeOf(before), ChangeOf(now)
+	if is.Step != was.Step || is.ID != was.ID {
+		add(timeline.ChangeStep, timeline.Event{Node: now.Status.NodeRef.Name, Object: is.Step})
+	}
+	if is != was && is.State != "" {
+		add(timeline.ChangeState, timeline.Event{Node: now.Status.NodeRef.Name, Object: is.Step, Detail: is.State})
+	}
 	if gone {
 		add(timeline.MachineGone, timeline.Event{})
 	}
 	return out
+}
+
+// Change is what the probes read of the record of a change in place.
+type Change struct{ ID, Step, State string }
+
+// ChangeOf returns the record of a Machine. Without a record that can be read, the step is timeline.NoChange.
+func ChangeOf(m *clusterv1.Machine) (c Change) {
+	if json.Unmarshal([]byte(m.Annotations[controlplanev1.ChangeAnnotation]), &c) != nil {
+		return Change{Step: timeline.NoChange}
+	}
+	return c
 }
 
 func booted(m *clusterv1.Machine) bool {

@@ -74,6 +74,18 @@ const (
 	// operator begins a step that may change servers (Object = step).
 	HarmlessStep Kind = "harmless-step"
 	ChangingStep Kind = "changing-step"
+	// InPlaceStep: the cluster is at rest, its mode is not Never, and the operator begins a step that needs no
+	// replacement (Object = step).
+	InPlaceStep Kind = "in-place-step"
+	// SpecChanged: the operator has changed the control plane.
+	SpecChanged Kind = "spec-changed"
+	// ChangeStep: the record of a change in place has another step (Machine, Node, Object = step). ChangeState: the step
+	// has another state (also Detail = state).
+	ChangeStep  Kind = "change-step"
+	ChangeState Kind = "change-state"
+	// ProgramDown and ProgramUp: a program refuses connections, or accepts connections again (Machine, Node, Object).
+	ProgramDown Kind = "program-down"
+	ProgramUp   Kind = "program-up"
 	// Note: something the run itself did (Detail).
 	Note Kind = "note"
 )

@@ -1,0 +1,181 @@
+package scenario
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"strings"
+	"time"
+
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+
+	"github.com/drover-project/drover/lab/internal/await"
+	"github.com/drover-project/drover/lab/internal/host/control"
+	"github.com/drover-project/drover/lab/internal/scenario/probe"
+	"github.com/drover-project/drover/lab/internal/scenario/timeline"
+)
+
+var inPlaceBadFlag = Scenario{
+	Name: "in-place-bad-flag",
+	Purpose: "The API server of the only server gets a mistyped flag. The host reverts the change while no manager runs, the " +
+		"change is not tried again, and the corrected spec works.",
+	play: playInPlaceBadFlag,
+}
+
+// askWithFlag sets the spec to a state with a flag of the API server, and with a health timeout, nil for the default.
+func (c *inPlace) askWithFlag(ctx context.Context, to hostState, flag string, seconds any) {
+	c.r.Note("setting version %s, setting %d and the flag %s", to.version, to.setting, flag)
+	spec := to.spec()
+	spec["serverConfig"].(fields)["kubeAPIServer"] = fields{"extraArgs": []any{flag}}
+	maps.Copy(spec, healthTimeout(seconds))
+	c.PatchPlane(ctx, spec)
+	c.r.Log.Append(timeline.Event{Kind: timeline.SpecChanged})
+}
+
+func (c *inPlace) waitDown(ctx context.Context, program string, since time.Time) {
+	c.r.waitEvent(ctx, program+" to stop", timeline.Event{At: since, Kind: timeline.ProgramDown, Object: program})
+}
+
+// waitHost waits until the only server has a state.
+func (c *inPlace) waitHost(ctx context.Context, state hostState) {
+	c.waitNone(ctx, "the former state", func(ctx context.Context) []string { return c.hostFaults(ctx, state) })
+}
+
+func playInPlaceBadFlag(ctx context.Context, r *Run) {
+	const good = "audit-log-maxage=31"
+	c := r.startInPlace(ctx, Spec{Name: "typo", Servers: 1, Hosts: fixedHosts[:1], InPlace: requireInPlace}, 0)
+	c.clients.gap += shortHealthSeconds * time.Second
+	state, began := hostState{versionNew, 1}, time.Now()
+	c.askWithFlag(ctx, state, mistakes["apiserver"].value, shortHealthSeconds)
+	c.waitDown(ctx, "kube-apiserver", began)
+	down := time.Now()
+	r.Note("stopping the manager")
+	require(r.Lab.StopProvider(ctx), "stop the manager")
+	c.waitHost(ctx, hostState{version: versionOld})
+	r.Figure(timeline.Took("from the end of the API server to the former state", time.Since(down)))
+	r.Note("the server is back; starting the manager")
+	require(r.Lab.StartProvider(ctx, control.StartRequest{}), "start the manager")
+	c.checkWaits(ctx, "revert")
+	require(r.restartManager(ctx, control.StartRequest{}))
+	c.checkWaits(ctx, "revert")
+	c.checkNothingLeft(ctx)
+	server := must(c.servers(ctx))[0]
+	r.checkNone(server.Name, "has the former state", c.hostFaults(ctx, hostState{version: versionOld}), "%s", versionOld)
+	r.Check(server.Name, "the Machine has the former version", server.Spec.Version == versionOld, "%s", server.Spec.Version)
+
+	c.askWithFlag(ctx, state, good, nil)
+	r.Figure(timeline.Took("corrected change", c.reach(ctx, state)))
+	has := strings.Contains(c.arguments(ctx, &server, "kube-apiserver"), "--"+good)
+	r.Check(server.Name, "the API server has the corrected flag", has, "%t", has)
+	c.checkNothingLeft(ctx)
+	c.checkPods(ctx)
+	c.end(ctx, "A host reverts a bad flag")
+}
+
+var inPlacePowerLoss = Scenario{
+	Name: "in-place-power-loss",
+	Purpose: "The only server loses power at four moments of a change in place, and during a bad change. Each boot has the whole " +
+		"former state or the whole new state.",
+	play: playInPlacePowerLoss,
+}
+
+func playInPlacePowerLoss(ctx context.Context, r *Run) {
+	c := r.startInPlace(ctx, Spec{Name: "power", Servers: 1, Hosts: fixedHosts[:1], InPlace: requireInPlace}, 0)
+	// A slow boot is no reason for a replacement here.
+	require(r.Management.Delete(ctx, c.healthCheck()))
+	server, from := must(c.servers(ctx))[0], hostState{version: versionOld}
+	var to hostState
+	var began time.Time
+	step := func(name string) func() {
+		return func() {
+			r.waitEvent(ctx, "step "+name, timeline.Event{At: began, Kind: timeline.ChangeStep, Object: name})
+		}
+	}
+	for _, moment := range []struct {
+		name string
+		wait func()
+	}{
+		{"during the preparation", step(timeline.StepPrepare)},
+		{"when the restart is decided", step(timeline.StepSwitch)},
+		{"when the file is written", func() { c.waitFile(ctx, &server, to.setting) }},
+		{"while the API server is down", func() { c.waitDown(ctx, "kube-apiserver", began) }},
+	} {
+		to, began = hostState{nextRevision(from.version), from.setting + 1}, time.Now()
+		c.ask(ctx, to)
+		moment.wait()
+		c.losePower(ctx, &server, moment.name, from, to)
+		c.reach(ctx, to)
+		from = to
+	}
+	began = time.Now()
+	c.askWithFlag(ctx, hostState{nextRevision(from.version), from.setting + 1}, mistakes["apiserver"].value, shortHealthSeconds)
+	c.waitDown(ctx, "kube-apiserver", began)
+	c.losePower(ctx, &server, "during a bad change", from)
+	c.checkWaits(ctx, "revert")
+	c.checkNothingLeft(ctx)
+	c.end(ctx, "Power losses during changes in place")
+}
+
+// waitFile looks on the host, so that the power fails within milliseconds after the file has changed.
+func (c *inPlace) waitFile(ctx context.Context, m *clusterv1.Machine, s setting) {
+	ctx, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	must(c.r.script(ctx, m.Spec.InfrastructureRef.Name, fmt.Sprintf("until grep -qsx %d %s; do sleep 0.02; done", s, settingFile)))
+}
+
+// losePower turns the host off and on, and records that the server comes back with one of the states. Meanwhile, a hold
+// keeps the next attempt away.
+func (c *inPlace) losePower(ctx context.Context, m *clusterv1.Machine, moment string, states ...hostState) {
+	plane := c.planeAt(controlPlaneKind.Version)
+	c.disturb(ctx, m, control.Kill)
+	c.r.Note("the host has lost power %s", moment)
+	c.r.Log.Append(timeline.Event{Kind: timeline.FaultBegan, Machine: m.Name, Node: m.Status.NodeRef.Name})
+	c.annotate(ctx, plane, holdAnnotation, "scenario")
+	c.disturb(ctx, m, control.Boot)
+	booted := time.Now()
+	c.r.Log.Append(timeline.Event{Kind: timeline.FaultEnded, Machine: m.Name, Node: m.Status.NodeRef.Name})
+	var whole hostState
+	err := attempt(func() {
+		c.waitNone(ctx, "a whole state", func(ctx context.Context) (faults []string) {
+			if probe.ChangeOf(&must(c.servers(ctx))[0]).Step == timeline.StepSwitch {
+				return []string{"the change has not ended"}
+			}
+			for _, whole = range states {
+				if faults = c.hostFaults(ctx, whole); len(faults) == 0 {
+					break
+				}
+			}
+			return faults
+		})
+	})
+	c.r.Check("power loss "+moment, "leaves a whole state", err == nil, "%s, setting %d, from %s", whole.version, whole.setting, states[0].version)
+	require(err)
+	c.r.Figure(timeline.Took("boot after the power loss "+moment, time.Since(booted)))
+	c.annotate(ctx, plane, holdAnnotation, nil)
+}
+
+var inPlaceManagerKilled = Scenario{
+	Name:    "in-place-manager-killed",
+	Purpose: "Drover is killed after each step of an upgrade in place. The upgrade completes, and each server restarts once.",
+	play:    playInPlaceManagerKilled,
+}
+
+func playInPlaceManagerKilled(ctx context.Context, r *Run) {
+	c := r.startInPlace(ctx, Spec{Name: "killed", Servers: 3, MaxSurge: 1, InPlace: prefer}, 0)
+	state, seen := hostState{versionNew, 1}, 0
+	c.ask(ctx, state)
+	nextStep := func(ctx context.Context, _ int) error {
+		for before := seen; seen == before; {
+			if err := await.Duration(ctx, 20*time.Millisecond); err != nil {
+				return err
+			}
+			seen = timeline.Count(r.Log.Events(), c.began, func(e timeline.Event) bool { return e.Kind == timeline.ChangeState })
+		}
+		return nil
+	}
+	kills := r.killManager(ctx, nextStep, func() { r.Figure(timeline.Took("change in place", c.reach(ctx, state))) })
+	r.Check("manager", "was killed several times for each server", kills >= 2*c.Spec.Servers, "%d times", kills)
+	c.checkNothingLeft(ctx)
+	c.checkUndisturbed(ctx, 1)
+	c.end(ctx, "An upgrade in place with a manager that is killed")
+}
