@@ -27,7 +27,7 @@ func (o *Observer) machine(s *scope.Scope, m *clusterv1.Machine, w workloadView)
 		Created:             m.CreationTimestamp.Time,
 		Version:             m.Spec.Version,
 		FailureDomain:       m.Spec.FailureDomain,
-		Outdated:            desired.Outdated(s.ControlPlane, m, s.Configs[m.Name], infra.Object, o.Now()),
+		Outdated:            desired.Texts(desired.Differences(s.ControlPlane, m, s.Configs[m.Name], infra.Object, o.Now())),
 		OutdatedAt:          desired.OutdatedAt(s.ControlPlane, m, s.Configs[m.Name], o.Now()),
 		InfrastructureReady: ptr.Deref(m.Status.Initialization.InfrastructureProvisioned, false),
 		InfrastructureGone:  goneFact(infra, hasInfra, o.Now()),
@@ -56,10 +56,9 @@ func (o *Observer) machine(s *scope.Scope, m *clusterv1.Machine, w workloadView)
 // superseded reports whether a Machine differs from the spec in a part in which an older
 // Machine matches the spec. Reasons that depend on the time do not count.
 func superseded(s *scope.Scope, m *clusterv1.Machine) bool {
-	differences := func(m *clusterv1.Machine) []string {
-		parts := desired.Outdated(s.ControlPlane, m, s.Configs[m.Name], s.Infrastructure[m.Name].Object, time.Time{})
-		for i, reason := range parts {
-			parts[i], _, _ = strings.Cut(reason, " ") // the first word names the part
+	differences := func(m *clusterv1.Machine) (parts []desired.Part) {
+		for _, d := range desired.Differences(s.ControlPlane, m, s.Configs[m.Name], s.Infrastructure[m.Name].Object, time.Time{}) {
+			parts = append(parts, d.Part)
 		}
 		return parts
 	}
@@ -70,7 +69,7 @@ func superseded(s *scope.Scope, m *clusterv1.Machine) bool {
 			continue
 		}
 		shared := differences(older)
-		if slices.ContainsFunc(own, func(part string) bool { return !slices.Contains(shared, part) }) {
+		if slices.ContainsFunc(own, func(part desired.Part) bool { return !slices.Contains(shared, part) }) {
 			return true
 		}
 	}

@@ -32,7 +32,7 @@ func placeholders(config *bootstrapv1.RKE2ConfigSpec) Contents {
 		EncryptionKey: []byte(strings.Repeat("x", 32)), AuditPolicy: text, CloudProviderConfig: text, Datastore: &Datastore{Endpoint: "placeholder"},
 	}
 	for i := range config.Files {
-		if from := config.Files[i].ContentFrom; from != nil && *from != (bootstrapv1.FileSource{}) {
+		if isReferenced(&config.Files[i]) {
 			contents.Files[i] = placeholder(config.Files[i].Encoding)
 		}
 	}

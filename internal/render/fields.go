@@ -1,5 +1,7 @@
 package render
 
+import "slices"
+
 // Field describes how one field of the API reaches a node. docs/reference/node-config.md is generated from these rows,
 // and errors about a key of config.yaml contain the path of the field.
 type Field struct {
@@ -15,11 +17,51 @@ type Field struct {
 	Files []string
 	// Elsewhere describes the destination if it is neither a key nor a separate file.
 	Elsewhere string
+	// Update is how a change of the field reaches a running node, and Why is the reason or the exception.
+	Update Update
+	Why    string
 	// Note is a remark for the generated page.
 	Note string
 	// Tests are the names of tests for the field, in addition to the test for all rows. The directory of the test's
 	// package may follow in parentheses.
 	Tests []string
+}
+
+// Update is how a change of a field reaches a running node. The zero value counts as Replace.
+type Update string
+
+// The kinds of updates.
+const (
+	// InPlace fields can change on a running host.
+	InPlace Update = "in place"
+	// Replace fields need a new Machine.
+	Replace Update = "replace"
+	// Frozen fields can't change in a running cluster: admission refuses the change.
+	Frozen Update = "frozen"
+)
+
+// Reasons that several rows have.
+const (
+	noEffect       = "no effect on a running host"
+	sourceOnly     = "only the source of the next release"
+	firstBoot      = "only the first boot uses the field"
+	atRegistration = "counts when the Node registers"
+	equalOnServers = "must be equal on all servers"
+	ofContainers   = "existing containers depend on the field"
+)
+
+// with returns the row with a value in the column Update.
+func (f Field) with(update Update, why string) Field {
+	f.Update, f.Why = update, why
+	return f
+}
+
+// all returns rows with the same value in the column Update.
+func all(update Update, why string, rows ...Field) []Field {
+	for i := range rows {
+		rows[i] = rows[i].with(update, why)
+	}
+	return rows
 }
 
 // Sets of roles.
@@ -46,7 +88,7 @@ func configFields() []Field {
 	attributes := []string{"TestGolden", "TestIgnitionOwnersModesEncodings"}
 	secretContent := []string{"TestUserContentIsKept", "TestEveryReferenceIsRead (internal/bootstrapdata)"}
 	registryTLS := registriesTLSDir + "/"
-	return []Field{
+	files := []Field{
 		{Path: "files[].path", Roles: everyNode, Elsewhere: "path of " + file, Tests: content},
 		{Path: "files[].owner", Roles: everyNode, Elsewhere: "owner of " + file, Tests: attributes},
 		{Path: "files[].permissions", Roles: everyNode, Elsewhere: "mode of " + file, Tests: attributes},
@@ -54,9 +96,11 @@ func configFields() []Field {
 		{Path: "files[].content", Roles: everyNode, Elsewhere: "content of " + file, Tests: content},
 		{Path: "files[].contentFrom.secret", Roles: everyNode, Elsewhere: "content of " + file, Tests: secretContent},
 		{Path: "files[].contentFrom.configMap", Roles: everyNode, Elsewhere: "content of " + file, Tests: secretContent},
-		{Path: "preRKE2Commands", Roles: everyNode, Files: []string{ScriptPath}, Tests: []string{"TestScript"}},
-		{Path: "postRKE2Commands", Roles: everyNode, Files: []string{ScriptPath}, Tests: []string{"TestScript"}},
-		{Path: "stopOnCommandFailure", Roles: everyNode, Files: []string{ScriptPath}, Tests: []string{"TestScript"}},
+	}
+	script := func(path string) Field {
+		return Field{Path: path, Roles: everyNode, Files: []string{ScriptPath}, Tests: []string{"TestScript"}}
+	}
+	registries := []Field{
 		{Path: "privateRegistriesConfig.mirrors{}.endpoint", Roles: everyNode, Files: []string{registriesPath}},
 		{Path: "privateRegistriesConfig.mirrors{}.rewrite", Roles: everyNode, Files: []string{registriesPath}},
 		{
@@ -72,11 +116,17 @@ func configFields() []Field {
 			Note: "if two registries differ in a file, only the directories of the registries exist", Tests: []string{"TestRegistryTLSPaths"},
 		},
 		{Path: "privateRegistriesConfig.configs{}.tls.insecureSkipVerify", Roles: everyNode, Files: []string{registriesPath}},
-		{
-			Path: "gzipUserData", Roles: everyNode, Elsewhere: "compression of the bootstrap data",
-			Tests: []string{"TestGzip", "TestIgnitionGzip"},
-		},
 	}
+	gzip := Field{
+		Path: "gzipUserData", Roles: everyNode, Elsewhere: "compression of the bootstrap data",
+		Tests: []string{"TestGzip", "TestIgnitionGzip"},
+	}
+	return slices.Concat(
+		all(InPlace, "except [some files](#files)", files...),
+		all(Replace, firstBoot, script("preRKE2Commands"), script("postRKE2Commands")),
+		all(InPlace, noEffect, script("stopOnCommandFailure")),
+		all(InPlace, "", registries...), all(InPlace, noEffect, gzip),
+	)
 }
 
 // OtherSources returns the sources of settings that are not fields of RKE2ConfigSpec or RKE2ServerConfig.
@@ -101,13 +151,16 @@ func OtherSources() []Field {
 		},
 		{
 			Path: "RKE2ControlPlane spec.registrationMethod, spec.registrationAddress", Roles: joining, Keys: []string{"server"},
-			Note: "tls-san of all servers also contains the address", Tests: []string{"TestRoles"},
+			Note: "tls-san of all servers also contains the address", Tests: []string{"TestRoles"}, Update: Replace,
 		},
 		{
 			Path: "RKE2ControlPlane spec.manifestsConfigMapReference", Roles: allServers,
 			Files: []string{"<data-dir>/server/manifests/<key>"}, Tests: []string{"TestGolden"},
 		},
-		{Path: "Machine spec.version", Roles: everyNode, Files: []string{ScriptPath}, Tests: []string{"TestScript"}},
+		{
+			Path: "Machine spec.version", Roles: everyNode, Files: []string{ScriptPath}, Tests: []string{"TestScript"},
+			Update: InPlace, Why: "except a lower or skipped minor version, and a lower minor version of etcd",
+		},
 		{
 			Path: "Cluster spec.controlPlaneEndpoint.host", Roles: allServers, Keys: []string{"tls-san"},
 			Tests: []string{"TestRoles", "TestNoEmptySAN"},

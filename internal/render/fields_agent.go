@@ -1,5 +1,9 @@
 package render
 
+import "slices"
+
+const exceptArguments = "except [some arguments](#arguments)"
+
 // agentFields returns the fields of agentConfig.
 func agentFields() []Field {
 	key := func(name string, keys ...string) Field {
@@ -19,21 +23,26 @@ func agentFields() []Field {
 	profile.Files = []string{ScriptPath}
 	profile.Note = "the script prepares the machine; cis-1.23 is replaced by its current name cis"
 	profile.Tests = []string{"TestProfile", "TestScript"}
-	fields := []Field{
-		dataDir, key("nodeLabels", "node-label"), key("nodeTaints", "node-taint"), nodeName,
-		key("containerRuntimeEndpoint", "container-runtime-endpoint"), key("snapshotter", "snapshotter"), profile,
-		key("podSecurityAdmissionConfigFile", "pod-security-admission-config-file"), resolvConf, credentials,
-		key("protectKernelDefaults", "protect-kernel-defaults"), key("systemDefaultRegistry", "system-default-registry"),
-		key("enableContainerdSElinux", "selinux"), key("kubeletPath", "kubelet-path"), key("runtimeImage", "runtime-image"),
-		key("loadBalancerPort", "lb-server-port"), key("kubelet.extraArgs", "kubelet-arg"),
-		{
-			Path: extraConfigField, Roles: everyNode, Elsewhere: "keys of config.yaml that have no field",
-			Note: "see [RKE2 settings](../settings.md)", Tests: []string{"TestExtraConfig", "TestExtraConfigFindings"},
-		},
+	extra := Field{
+		Path: extraConfigField, Roles: everyNode, Elsewhere: "keys of config.yaml that have no field",
+		Note: "see [RKE2 settings](../settings.md)", Tests: []string{"TestExtraConfig", "TestExtraConfigFindings"},
 	}
-	fields = append(fields, kubeletFields()...)
-	fields = append(fields, componentFields("agentConfig.kubeProxy", "kube-proxy", "kube-proxy-arg", everyNode)...)
-	return append(fields, machineFields()...)
+	return slices.Concat([]Field{
+		dataDir.with(Replace, "the data stay in the former directory"),
+		key("nodeLabels", "node-label").with(Replace, "RKE2 never removes a label"),
+		key("nodeTaints", "node-taint").with(Replace, atRegistration), nodeName.with(Replace, atRegistration),
+		key("containerRuntimeEndpoint", "container-runtime-endpoint").with(Replace, ofContainers),
+		key("snapshotter", "snapshotter").with(Replace, ofContainers), profile.with(Replace, "the first boot prepares the host"),
+		key("podSecurityAdmissionConfigFile", "pod-security-admission-config-file").with(InPlace, ""),
+		resolvConf.with(InPlace, "running pods keep the former content"), credentials.with(InPlace, ""),
+		key("protectKernelDefaults", "protect-kernel-defaults").with(Replace, "a missing kernel setting would show only after a reboot"),
+		key("systemDefaultRegistry", "system-default-registry").with(InPlace, ""),
+		key("enableContainerdSElinux", "selinux").with(Replace, ofContainers),
+		key("kubeletPath", "kubelet-path").with(InPlace, ""), key("runtimeImage", "runtime-image").with(InPlace, ""),
+		key("loadBalancerPort", "lb-server-port").with(Replace, "running pods keep the former port"),
+		key("kubelet.extraArgs", "kubelet-arg").with(InPlace, exceptArguments),
+		extra.with(InPlace, "except [some keys](#keys)"),
+	}, kubeletFields(), componentFields("agentConfig.kubeProxy", "kube-proxy", "kube-proxy-arg", everyNode), machineFields())
 }
 
 // kubeletFields returns the fields for which RKE2 has no option.
@@ -42,24 +51,24 @@ func kubeletFields() []Field {
 		{
 			Path: "agentConfig.kubelet.extraEnv", Roles: everyNode,
 			Files: []string{"/etc/systemd/system/rke2-<service>.service.d/50-kubelet-environment.conf"},
-			Note:  "environment of the RKE2 service, which starts the kubelet",
+			Note:  "environment of the RKE2 service, which starts the kubelet", Update: InPlace,
 		},
 		{
 			Path: "agentConfig.kubelet.extraMounts", Elsewhere: "nowhere, with a warning",
-			Note: "the kubelet is a host process", Tests: []string{"TestWarnings"},
+			Note: "the kubelet is a host process", Tests: []string{"TestWarnings"}, Update: InPlace, Why: noEffect,
 		},
 		{
 			Path: "agentConfig.kubelet.overrideImage", Elsewhere: "nowhere, with a warning",
-			Note: "use kubeletPath or runtimeImage", Tests: []string{"TestWarnings"},
+			Note: "use kubeletPath or runtimeImage", Tests: []string{"TestWarnings"}, Update: InPlace, Why: noEffect,
 		},
 		{
-			Path: "agentConfig.nodeAnnotations", Roles: onlyWorker, Files: []string{ScriptPath},
+			Path: "agentConfig.nodeAnnotations", Roles: onlyWorker, Files: []string{ScriptPath}, Update: Replace, Why: firstBoot,
 			Note:  "set on the Node at first boot, with the kubelet's credentials",
 			Tests: []string{"TestScript", "TestWorkerAnnotatesItsNode (internal/controller/bootstrap)"},
 		},
 		{
 			Path: "agentConfig.nodeAnnotations", Roles: allServers, Elsewhere: "the Node, kept in sync by the control-plane controller",
-			Tests: []string{"TestNodeAnnotations (internal/upkeep)"},
+			Tests: []string{"TestNodeAnnotations (internal/upkeep)"}, Update: InPlace, Why: "in every mode, without a restart",
 		},
 	}
 }
@@ -73,35 +82,42 @@ func machineFields() []Field {
 	return []Field{
 		{
 			Path: "agentConfig.ntp.servers", Roles: everyNode, Elsewhere: clock, Tests: []string{"TestNTP", "TestIgnitionClock"},
+			Update: Replace, Why: firstBoot,
 		},
 		{
 			Path: "agentConfig.ntp.enabled", Roles: everyNode, Elsewhere: clock, Note: "defaults to true if servers are set",
-			Tests: []string{"TestNTP", "TestIgnitionClock"},
+			Tests: []string{"TestNTP", "TestIgnitionClock"}, Update: Replace, Why: firstBoot,
 		},
-		{Path: "agentConfig.airGapped", Roles: everyNode, Files: []string{ScriptPath}, Tests: []string{"TestScript"}},
+		{
+			Path: "agentConfig.airGapped", Roles: everyNode, Files: []string{ScriptPath}, Tests: []string{"TestScript"},
+			Update: InPlace, Why: sourceOnly,
+		},
 		{
 			Path: "agentConfig.airGappedChecksum", Roles: everyNode, Files: []string{ScriptPath}, Note: "with airGapped only",
-			Tests: []string{"TestScript"},
+			Tests: []string{"TestScript"}, Update: InPlace, Why: sourceOnly,
 		},
 		installField("scriptURL", "defaults to https://get.rke2.io"),
-		installField("scriptChecksum", ""), installField("artifactURL", ""), installField("channelURL", ""), installField("method", ""),
+		installField("scriptChecksum", ""), installField("artifactURL", "").with(InPlace, sourceOnly), installField("channelURL", ""),
+		installField("method", "").with(Replace, "a host keeps its kind of installation"),
 		proxyField("httpProxy", ""), proxyField("httpsProxy", ""),
 		proxyField("noProxy", "with httpProxy or httpsProxy only; Drover adds the addresses of the cluster"),
 		{
 			Path: "agentConfig.format", Roles: everyNode, Elsewhere: "format of the bootstrap data",
-			Tests: []string{"TestGolden", "TestIgnitionGolden"},
+			Tests: []string{"TestGolden", "TestIgnitionGolden"}, Update: Replace, Why: firstBoot,
 		},
 		{
 			Path: "agentConfig.additionalUserData.config", Roles: everyNode, Elsewhere: userData + "; merged into an Ignition config",
 			Note: "write_files, runcmd and ntp of a cloud-config are ignored", Tests: []string{"TestAdditionalUserData", "TestIgnitionUserConfig"},
+			Update: Replace, Why: firstBoot,
 		},
 		{
 			Path: "agentConfig.additionalUserData.data", Roles: everyNode, Elsewhere: userData,
 			Note: "cloud-config only, without write_files, runcmd and ntp; a warning with Ignition", Tests: []string{"TestAdditionalUserData"},
+			Update: Replace, Why: firstBoot,
 		},
 		{
 			Path: "agentConfig.additionalUserData.strict", Roles: everyNode, Elsewhere: "validation of config",
-			Note: "Ignition only", Tests: []string{"TestStrictChangesNoCloudConfig", "TestIgnitionStrict"},
+			Note: "Ignition only", Tests: []string{"TestStrictChangesNoCloudConfig", "TestIgnitionStrict"}, Update: InPlace, Why: noEffect,
 		},
 	}
 }
@@ -109,24 +125,29 @@ func machineFields() []Field {
 // componentFields returns the fields of a component for which RKE2 has all four
 // options.
 func componentFields(path, name, argKey string, roles []Role) []Field {
-	return []Field{
+	rows := all(InPlace, "", []Field{
 		{Path: path + ".extraArgs", Roles: roles, Keys: []string{argKey}},
 		{Path: path + ".extraEnv", Roles: roles, Keys: []string{name + "-extra-env"}},
 		{Path: path + ".extraMounts", Roles: roles, Keys: []string{name + "-extra-mount"}},
 		{Path: path + ".overrideImage", Roles: roles, Keys: []string{name + "-image"}},
+	}...)
+	if len(fixedArguments[argKey]) > 0 {
+		rows[0].Why = exceptArguments
 	}
+	return rows
 }
 
 func installField(name, note string) Field {
 	return Field{
 		Path: "agentConfig.install." + name, Roles: everyNode, Files: []string{ScriptPath}, Note: note,
-		Tests: []string{"TestScript"},
+		Tests: []string{"TestScript"}, Update: InPlace, Why: noEffect,
 	}
 }
 
 func proxyField(name, note string) Field {
 	return Field{
 		Path: "agentConfig.proxy." + name, Roles: everyNode, Note: note, Tests: []string{"TestProxy"},
-		Files: []string{ScriptPath, "/etc/systemd/system/rke2-<service>.service.d/" + proxyDropIn + ".conf"},
+		Files:  []string{ScriptPath, "/etc/systemd/system/rke2-<service>.service.d/" + proxyDropIn + ".conf"},
+		Update: Replace, Why: "the file contains the addresses at which the node has joined",
 	}
 }

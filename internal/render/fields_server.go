@@ -6,11 +6,17 @@ import (
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 )
 
+// Reasons that several rows have.
+const (
+	ofAddresses = "other nodes know the former address"
+	ofNetwork   = "the host keeps the former network plugin"
+)
+
 // serverFields returns the fields of serverConfig.
 func serverFields() []Field {
 	cloudConfig := Field{
 		Path: "serverConfig.cloudProviderConfigMap", Roles: everyNode, Keys: []string{"cloud-provider-config"},
-		Files: []string{cloudProviderConfigPath},
+		Files: []string{cloudProviderConfigPath}, Update: InPlace,
 	}
 	audit := serverField("auditPolicySecret", "audit-policy-file")
 	audit.Files = []string{auditPolicyPath}
@@ -20,12 +26,15 @@ func serverFields() []Field {
 		"disable-cloud-controller", "disable-kube-proxy", "disable-scheduler")
 	return slices.Concat(
 		[]Field{
-			audit, serverField("bindAddress", "bind-address"), serverField("advertiseAddress", "advertise-address"),
+			audit, serverField("bindAddress", "bind-address").with(Replace, ofAddresses),
+			serverField("advertiseAddress", "advertise-address").with(Replace, ofAddresses),
 			serverField("tlsSan", "tls-san"), serverField("serviceNodePortRange", "service-node-port-range"),
-			serverField("clusterDNS", "cluster-dns"), serverField("clusterDomain", "cluster-domain"), disabled,
-			serverField("disableComponents.pluginComponents", "disable"), serverField("cni", "cni"), multus,
+			serverField("clusterDNS", "cluster-dns").with(Frozen, equalOnServers),
+			serverField("clusterDomain", "cluster-domain").with(Frozen, equalOnServers),
+			disabled.with(Frozen, equalOnServers+"; scheduler: replace"), serverField("disableComponents.pluginComponents", "disable"),
+			serverField("cni", "cni").with(Replace, ofNetwork), multus.with(Replace, ofNetwork),
 			serverField("ingressController", "ingress-controller"),
-			{Path: "serverConfig.pauseImage", Roles: everyNode, Keys: []string{"pause-image"}},
+			{Path: "serverConfig.pauseImage", Roles: everyNode, Keys: []string{"pause-image"}, Update: InPlace},
 		},
 		etcdFields(), s3Fields(), encryptionFieldRows(),
 		componentFields("serverConfig.kubeAPIServer", "kube-apiserver", "kube-apiserver-arg", allServers),
@@ -34,20 +43,23 @@ func serverFields() []Field {
 		componentFields("serverConfig.cloudControllerManager", "cloud-controller-manager",
 			"kube-cloud-controller-manager-arg", allServers),
 		[]Field{
-			{Path: "serverConfig.cloudProviderName", Roles: everyNode, Keys: []string{"cloud-provider-name"}}, cloudConfig,
-			serverField("supervisorMetrics", "supervisor-metrics"), serverField("embeddedRegistry", "embedded-registry"),
+			{Path: "serverConfig.cloudProviderName", Roles: everyNode, Keys: []string{"cloud-provider-name"}, Update: Replace, Why: atRegistration},
+			cloudConfig,
+			serverField("supervisorMetrics", "supervisor-metrics").with(Frozen, equalOnServers),
+			serverField("embeddedRegistry", "embedded-registry").with(Frozen, equalOnServers),
 			{
 				Path: "serverConfig.externalDatastoreSecret", Roles: allServers,
 				Keys:  []string{"datastore-endpoint", "datastore-cafile", "datastore-certfile", "datastore-keyfile"},
 				Files: []string{datastoreCAPath, datastoreCertPath, datastoreKeyPath, ScriptPath},
-				Note:  "the script sets no name for the etcd member",
+				Note:  "the script sets no name for the etcd member", Update: Frozen, Why: "another Secret for the same datastore: replace",
 			},
 		},
 	)
 }
 
+// serverField returns the row of a field that a restart of RKE2 applies.
 func serverField(name string, keys ...string) Field {
-	return Field{Path: "serverConfig." + name, Roles: allServers, Keys: keys}
+	return Field{Path: "serverConfig." + name, Roles: allServers, Keys: keys, Update: InPlace}
 }
 
 func etcdFields() []Field {
@@ -60,7 +72,7 @@ func etcdFields() []Field {
 		serverField("etcd.backupConfig.disableAutomaticSnapshots", "etcd-disable-snapshots"),
 		serverField("etcd.backupConfig.snapshotName", "etcd-snapshot-name"),
 		serverField("etcd.backupConfig.scheduleCron", "etcd-snapshot-schedule-cron"),
-		retention, directory,
+		retention, directory.with(Replace, "the first boot creates the directory"),
 	}, componentFields("serverConfig.etcd.customConfig", "etcd", "etcd-arg", allServers)...)
 }
 
@@ -77,7 +89,7 @@ func s3Fields() []Field {
 	credentials.Tests = []string{"TestS3FromASecret", "TestSnapshotSettings (internal/upkeep)"}
 	return []Field{
 		serverField("etcd.backupConfig.s3.endpoint", "etcd-s3", "etcd-s3-endpoint"), authority, verify,
-		credentials,
+		credentials.with(InPlace, "to add or remove the field: replace, because the first boot resets the S3 settings of the host"),
 		serverField("etcd.backupConfig.s3.bucket", "etcd-s3-bucket"),
 		serverField("etcd.backupConfig.s3.region", "etcd-s3-region"),
 		serverField("etcd.backupConfig.s3.folder", "etcd-s3-folder"),
@@ -89,10 +101,10 @@ func s3Fields() []Field {
 
 func encryptionFieldRows() []Field {
 	return []Field{
-		serverField("secretsEncryption.provider", "secrets-encryption-provider"),
+		serverField("secretsEncryption.provider", "secrets-encryption-provider").with(Frozen, equalOnServers),
 		{
 			Path: encryptionField, Roles: allServers, Files: []string{"<data-dir>/server/cred/encryption-config.json"},
-			Note:  "32 random bytes encoded as base64; if not set, RKE2 generates a key",
+			Note: "32 random bytes encoded as base64; if not set, RKE2 generates a key", Update: Frozen, Why: equalOnServers,
 			Tests: []string{"TestEncryptionKey", "TestEncryptionKeyOfTheUser (internal/controller/bootstrap)"},
 		},
 	}

@@ -81,6 +81,9 @@ type Input struct {
 	// Shared is true if other machines use the same Config, and therefore can't have a constant name.
 	Shared bool `json:"-"`
 
+	// Adopted is true if another provider has created the running server. Its config.yaml contains all settings of S3.
+	Adopted bool `json:"-"`
+
 	found        *findings
 	instanceData *instanceData
 }

@@ -109,7 +109,7 @@ func (s settings) addBucket(in *Input) {
 // The control-plane controller updates the Secret. A server can start without the Secret.
 func (in *Input) s3FromSecret() bool {
 	s3 := in.Server.Etcd.BackupConfig.S3
-	return in.Role != Worker && s3 != nil && s3.S3CredentialSecret != nil && in.Version.HasS3ConfigSecret() && len(usersS3Keys(in)) == 0
+	return in.Role != Worker && !in.Adopted && s3 != nil && s3.S3CredentialSecret != nil && in.Version.HasS3ConfigSecret() && len(usersS3Keys(in)) == 0
 }
 
 var (

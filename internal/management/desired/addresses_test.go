@@ -27,7 +27,7 @@ func TestOmittedValuesOutdateNoMachine(t *testing.T) {
 		g.Expect(yaml.Unmarshal([]byte(`agentConfig: {extraConfig: {node-external-ip: "fd00::1"}}`), &cp.Spec)).To(Succeed())
 		s.Config.Spec = *cp.Spec.RKE2ConfigSpec.DeepCopy()
 		g.Expect(yaml.Unmarshal([]byte(settings), &cp.Spec)).To(Succeed())
-		g.Expect(desired.Outdated(cp, s.Machine, s.Config, s.Infrastructure, now)).To(HaveLen(reasons), settings)
+		g.Expect(desired.Texts(desired.Differences(cp, s.Machine, s.Config, s.Infrastructure, now))).To(HaveLen(reasons), settings)
 	}
 }
 
@@ -51,9 +51,9 @@ func TestBracketsOutdateNoMachine(t *testing.T) {
 		s.Config.Spec = *cp.Spec.RKE2ConfigSpec.DeepCopy()
 		for _, host := range []string{was, rewritten} {
 			write(cp, host)
-			g.Expect(desired.Outdated(cp, s.Machine, s.Config, s.Infrastructure, now)).To(BeEmpty())
+			g.Expect(desired.Texts(desired.Differences(cp, s.Machine, s.Config, s.Infrastructure, now))).To(BeEmpty())
 		}
 		write(cp, strings.Replace(rewritten, "10", "11", 1))
-		g.Expect(desired.Outdated(cp, s.Machine, s.Config, s.Infrastructure, now)).To(HaveLen(3))
+		g.Expect(desired.Texts(desired.Differences(cp, s.Machine, s.Config, s.Infrastructure, now))).To(HaveLen(3))
 	}
 }

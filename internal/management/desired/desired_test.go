@@ -60,7 +60,7 @@ func TestNewServer(t *testing.T) {
 	g.Expect(s.Machine.Spec.Bootstrap.ConfigRef.Name).To(Equal("cp-x"))
 	g.Expect(s.Machine.Spec.Deletion.NodeDrainTimeoutSeconds).To(HaveValue(BeEquivalentTo(120)))
 	g.Expect(s.Infrastructure.GetAnnotations()).To(HaveKeyWithValue(clusterv1.TemplateClonedFromGroupKindAnnotation, "LabMachineTemplate."+clustertest.InfraGroup))
-	g.Expect(desired.Outdated(cp, s.Machine, s.Config, s.Infrastructure, now)).To(BeEmpty())
+	g.Expect(desired.Texts(desired.Differences(cp, s.Machine, s.Config, s.Infrastructure, now))).To(BeEmpty())
 }
 
 func TestName(t *testing.T) {
@@ -242,7 +242,7 @@ func TestOutdated(t *testing.T) {
 			if tt.config != nil {
 				tt.config(s.Config)
 			}
-			NewWithT(t).Expect(desired.Outdated(cp, s.Machine, s.Config, s.Infrastructure, now)).To(Equal(tt.want))
+			NewWithT(t).Expect(desired.Texts(desired.Differences(cp, s.Machine, s.Config, s.Infrastructure, now))).To(Equal(tt.want))
 		})
 	}
 }
@@ -250,10 +250,10 @@ func TestOutdated(t *testing.T) {
 func TestMissingObjectsAreNoDifference(t *testing.T) {
 	g := NewWithT(t)
 	cp, s := server(t)
-	g.Expect(desired.Outdated(cp, s.Machine, nil, nil, now)).To(BeEmpty())
+	g.Expect(desired.Texts(desired.Differences(cp, s.Machine, nil, nil, now))).To(BeEmpty())
 	s.Infrastructure.SetAnnotations(nil)
 	cp.Spec.MachineTemplate.Spec.InfrastructureRef.Name = "big"
-	g.Expect(desired.Outdated(cp, s.Machine, s.Config, s.Infrastructure, now)).To(BeEmpty())
+	g.Expect(desired.Texts(desired.Differences(cp, s.Machine, s.Config, s.Infrastructure, now))).To(BeEmpty())
 }
 
 func TestUpdatedMachineKeepsWhatOnlyAReplacementChanges(t *testing.T) {

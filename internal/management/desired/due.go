@@ -15,6 +15,9 @@ import (
 type due struct {
 	at     time.Time
 	reason string
+	part   Part
+	// field is the setting that causes the reason.
+	field string
 }
 
 // dues returns all such times of a Machine, in the past and in the future.
@@ -22,11 +25,12 @@ func dues(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine, config *boo
 	var out []due
 	created := m.CreationTimestamp.Time
 	for _, restart := range []struct {
-		after time.Time
-		by    string
-	}{{cp.Spec.Rollout.After.Time, "rollout.after"}, {restartedAt(cp), "annotation " + controlplanev1.RestartedAtAnnotation}} {
+		after      time.Time
+		by, prefix string
+	}{{cp.Spec.Rollout.After.Time, "rollout.after", "spec."}, {restartedAt(cp), "annotation " + controlplanev1.RestartedAtAnnotation, ""}} {
 		if !restart.after.IsZero() && created.Before(restart.after) {
-			out = append(out, due{restart.after, fmt.Sprintf("created before %s (%s)", restart.after.UTC().Format(time.RFC3339), restart.by)})
+			reason := fmt.Sprintf("created before %s (%s)", restart.after.UTC().Format(time.RFC3339), restart.by)
+			out = append(out, due{restart.after, reason, PartRestart, restart.prefix + restart.by})
 		}
 	}
 	expiry, known := CertificatesExpiry(m, config)
@@ -40,7 +44,8 @@ func dues(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine, config *boo
 		// Without this exception, servers would be replaced endlessly.
 		at = expiry
 	}
-	return append(out, due{at, fmt.Sprintf("certificates expire at %s, replacement due %d days before", expiry.UTC().Format(time.RFC3339), *days)})
+	reason := fmt.Sprintf("certificates expire at %s, replacement due %d days before", expiry.UTC().Format(time.RFC3339), *days)
+	return append(out, due{at, reason, PartCertificates, "spec.rollout.before.certificatesExpiryDays"})
 }
 
 // restartedAt returns the time in the annotation, zero if the annotation is

@@ -63,7 +63,7 @@ func TestOutdatedByTime(t *testing.T) {
 			cp, s := server(t)
 			s.Machine.CreationTimestamp = metav1.NewTime(now.Add(-10 * day))
 			c.given(cp, &s)
-			g.Expect(desired.Outdated(cp, s.Machine, s.Config, s.Infrastructure, now)).To(Equal(c.want))
+			g.Expect(desired.Texts(desired.Differences(cp, s.Machine, s.Config, s.Infrastructure, now))).To(Equal(c.want))
 			g.Expect(desired.OutdatedAt(cp, s.Machine, s.Config, now)).To(Equal(c.at))
 		})
 	}

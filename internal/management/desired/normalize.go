@@ -39,8 +39,8 @@ func ServerConfig(cp *controlplanev1.RKE2ControlPlane, config controlplanev1.RKE
 	return out
 }
 
-// isAdopted reports whether another provider created the Machine.
-func isAdopted(m *clusterv1.Machine) bool {
+// IsAdopted reports whether another provider created the Machine.
+func IsAdopted(m *clusterv1.Machine) bool {
 	return m.Annotations[controlplanev1.MadeByAnnotation] != controlplanev1.MadeByDrover
 }
 
@@ -93,10 +93,9 @@ func normalizedUserData(data map[string]string) map[string]string {
 	return out
 }
 
-// withoutAdditions returns want if have contains all elements of want in order,
-// possibly with other elements between them. Otherwise have is returned
-// unchanged.
-func withoutAdditions[T any](have, want []T) []T {
+// withAdditions returns have if have contains all elements of want in order,
+// possibly with other elements between them. Otherwise want is returned.
+func withAdditions[T any](have, want []T) []T {
 	rest := want
 	for _, item := range have {
 		if len(rest) > 0 && bytes.Equal(mustJSON(item), mustJSON(rest[0])) {
@@ -104,9 +103,9 @@ func withoutAdditions[T any](have, want []T) []T {
 		}
 	}
 	if len(rest) == 0 {
-		return want
+		return have
 	}
-	return have
+	return want
 }
 
 // differingFields returns the names of the top-level JSON fields in which two

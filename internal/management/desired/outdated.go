@@ -15,35 +15,70 @@ import (
 	"github.com/drover-project/drover/internal/input/address"
 )
 
-// Outdated returns the differences between a Machine and the spec of the control
-// plane, one short reason for each. If an object or an annotation is missing or
+// Part is the part of the spec in which a Machine differs.
+type Part string
+
+// The parts.
+const (
+	PartVersion        Part = "version"
+	PartServerConfig   Part = "serverConfig"
+	PartRegistration   Part = "registration"
+	PartConfig         Part = "config"
+	PartInfrastructure Part = "infrastructure"
+	// PartRestart is rollout.after or the annotation that requests a restart.
+	PartRestart Part = "restart"
+	// PartCertificates is the expiry of the server's certificates.
+	PartCertificates Part = "certificates"
+)
+
+// Difference is one reason why a Machine is outdated.
+type Difference struct {
+	Part Part
+	// Text is the short reason for messages.
+	Text string
+	// Obstacles name the fields that need a replacement. Without obstacles, the difference can be made in place.
+	Obstacles []string
+}
+
+// Differences returns the differences between a Machine and the spec of the control
+// plane. If an object or an annotation is missing or
 // invalid, the comparison counts as equal, because Drover never replaces a
 // server on a guess. config and infra may be nil. now is the time for reasons
 // that depend on the time.
-func Outdated(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine, config *bootstrapv1.RKE2Config, infra *unstructured.Unstructured, now time.Time) []string {
-	var reasons []string
-	add := func(reason string) {
-		if reason != "" {
-			reasons = append(reasons, reason)
+func Differences(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine, config *bootstrapv1.RKE2Config, infra *unstructured.Unstructured, now time.Time) []Difference {
+	var out []Difference
+	add := func(part Part, text string, obstacles ...string) {
+		if text != "" {
+			out = append(out, Difference{part, text, obstacles})
 		}
 	}
 	if m.Spec.Version != cp.Spec.Version {
-		add(fmt.Sprintf("version %s, desired %s", orNone(m.Spec.Version), cp.Spec.Version))
+		add(PartVersion, fmt.Sprintf("version %s, desired %s", orNone(m.Spec.Version), cp.Spec.Version))
 	}
-	add(serverConfigDiffers(cp, m))
-	add(registrationDiffers(cp, m))
+	add(PartServerConfig, serverConfigDiffers(cp, m))
+	add(PartRegistration, registrationDiffers(cp, m), "spec.registrationMethod or spec.registrationAddress"+needsReplacement)
 	if config != nil {
-		add(configDiffers(cp, m, config))
+		add(PartConfig, configDiffers(cp, m, config))
 	}
 	if infra != nil {
-		add(templateDiffers(cp, infra))
+		add(PartInfrastructure, templateDiffers(cp, infra), "spec.machineTemplate.spec.infrastructureRef"+needsReplacement)
 	}
 	for _, d := range dues(cp, m, config) {
 		if !d.at.After(now) {
-			add(d.reason)
+			add(d.part, d.reason, d.field+needsReplacement)
 		}
 	}
-	return reasons
+	addObstacles(out, cp, m, config)
+	return out
+}
+
+// Texts returns the texts of differences.
+func Texts(differences []Difference) []string {
+	var texts []string
+	for _, d := range differences {
+		texts = append(texts, d.Text)
+	}
+	return texts
 }
 
 // serverConfigDiffers compares the decoded configurations, so that key order,
@@ -72,21 +107,7 @@ func RecordedServerConfig(m *clusterv1.Machine) (controlplanev1.RKE2ServerConfig
 }
 
 func configDiffers(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine, config *bootstrapv1.RKE2Config) string {
-	was, want := normalized(config.Spec), normalized(cp.Spec.RKE2ConfigSpec)
-	if _, injected := config.Annotations[bootstrapv1.TurtlesSystemAgentAnnotation]; injected {
-		was.Files = withoutAdditions(was.Files, want.Files)
-		was.PreRKE2Commands = withoutAdditions(was.PreRKE2Commands, want.PreRKE2Commands)
-		was.PostRKE2Commands = withoutAdditions(was.PostRKE2Commands, want.PostRKE2Commands)
-	}
-	// Upkeep writes the current annotations to the Node of a server, and the
-	// bootstrap data do not contain them.
-	was.AgentConfig.NodeAnnotations = want.AgentConfig.NodeAnnotations
-	if isAdopted(m) {
-		// The other provider did not pass the name to the node, so a changed name is
-		// not a difference.
-		was.AgentConfig.NodeName = want.AgentConfig.NodeName
-	}
-	fields := differingFields(was, want)
+	fields := differingFields(normalized(config.Spec), normalized(desiredConfig(cp, m, config)))
 	if len(fields) == 0 {
 		return ""
 	}

@@ -24,7 +24,7 @@ func UpdatedMachine(cp *controlplanev1.RKE2ControlPlane, cluster *clusterv1.Clus
 		annotations[key] = value
 	}
 	gates := ReadinessGates(cp)
-	if isAdopted(m) {
+	if IsAdopted(m) {
 		// The adoption of a cluster does not change the spec of any Machine, so that
 		// the previous provider can manage the cluster again.
 		gates = slices.Clone(cp.Spec.MachineTemplate.Spec.ReadinessGates)

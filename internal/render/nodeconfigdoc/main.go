@@ -3,6 +3,7 @@ package main
 
 import (
 	"fmt"
+	"maps"
 	"os"
 	"slices"
 	"strings"
@@ -30,6 +31,41 @@ If the check fails, the condition 'DataSecretAvailable' names the field.
 | '<registry>' | the name of a registry in 'privateRegistriesConfig', with '/' written as '%2F' |
 | '<key>' | a key of the ConfigMap |
 
+The column *Change* applies if [changes in place](../operate/in-place.md) are on. Otherwise, a change of a field replaces the Machine.
+
+| change | meaning |
+|---|---|
+| in place | Drover changes the running host and restarts RKE2. |
+| replace | The change needs a new Machine. |
+| frozen | Admission refuses the change once the first server runs. |
+
+`
+
+const exceptionsHead = `
+## Exceptions to changes in place
+
+A changed value, list item or file with an expression for cloud-init, such as '{{ ds.meta_data.local_hostname }}', needs a replacement.
+Unchanged expressions keep their values on the host.
+
+A change of the content of a Secret or ConfigMap is no change of the spec. To update running hosts, reference an object with another name.
+Drover sees an expression in a referenced object only when it prepares the change. The rollout then waits, also with the mode 'Prefer'.
+
+### Keys
+
+These keys of 'extraConfig', and of files in '/etc/rancher/rke2/config.yaml.d', do not change in place.
+A key that has a field follows the field. A key that Drover does not know needs a replacement.
+
+`
+
+const filesText = `
+A changed file also needs a replacement in these cases:
+
+- 'preRKE2Commands', 'postRKE2Commands' or 'additionalUserData' name the file, directly or in a script or unit of 'files'.
+  The commands do not run again. This also applies to Drover's files other than 'config.yaml', such as 'registries.yaml'.
+- The file is in 'config.yaml.d' and has 'contentFrom'.
+- The file is removed from the spec, and images usually have the file: %s.
+
+Drop-ins in '/etc/systemd/system/rke2-<service>.service.d' change in place. Drover restarts no service other than RKE2.
 `
 
 func main() {
@@ -47,14 +83,43 @@ func page() string {
 	table(&b, "Field", render.Fields())
 	b.WriteString("\n## What comes from other objects\n\n")
 	table(&b, "Object and field", render.OtherSources())
+	b.WriteString(strings.ReplaceAll(exceptionsHead, "'", "`"))
+	exceptions(&b, "Keys", render.KeyExceptions())
+	b.WriteString("\n### Arguments\n\nThese arguments need a replacement, because the Node or existing data depend on them.\n\n| Key | Arguments |\n|---|---|\n")
+	arguments := render.ArgumentExceptions()
+	for _, key := range slices.Sorted(maps.Keys(arguments)) {
+		fmt.Fprintf(&b, "| `%s` | %s |\n", key, quoted(arguments[key]))
+	}
+	b.WriteString("\n### Files\n\n")
+	exceptions(&b, "Files at or below", render.FileExceptions())
+	fmt.Fprintf(&b, strings.ReplaceAll(filesText, "'", "`"), quoted(render.ImageFiles()))
 	return b.String()
 }
 
+func exceptions(b *strings.Builder, first string, rows []render.Exception) {
+	fmt.Fprintf(b, "| %s | Change |\n|---|---|\n", first)
+	for _, row := range rows {
+		fmt.Fprintf(b, "| %s | %s |\n", quoted(row.Names), change(row.Update, row.Why))
+	}
+}
+
+// change returns the column Change. Other objects are not compared with the Machine, unless their row has a value.
+func change(update render.Update, why string) string {
+	switch {
+	case update == "":
+		return "new Machines only"
+	case why == "":
+		return string(update)
+	default:
+		return fmt.Sprintf("%s (%s)", update, why)
+	}
+}
+
 func table(b *strings.Builder, first string, fields []render.Field) {
-	fmt.Fprintf(b, "| %s | Where it goes | Roles |\n|---|---|---|\n", first)
+	fmt.Fprintf(b, "| %s | Where it goes | Roles | Change |\n|---|---|---|---|\n", first)
 	for i := range fields {
 		f := &fields[i]
-		fmt.Fprintf(b, "| `%s` | %s | %s |\n", f.Path, place(f), roles(f.Roles))
+		fmt.Fprintf(b, "| `%s` | %s | %s | %s |\n", f.Path, place(f), roles(f.Roles), change(f.Update, f.Why))
 	}
 }
 

@@ -1,0 +1,175 @@
+package desired
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+	"strings"
+
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+
+	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/render"
+	"github.com/drover-project/drover/internal/version"
+)
+
+const needsReplacement = " " + render.NeedsReplacement
+
+// Obstacles returns why a node can't change from one state to another in place, nothing if the node can. Each text
+// names a field.
+func Obstacles(from, to State) []string {
+	var texts []string
+	for _, found := range obstacles(from, to) {
+		texts = append(texts, obstacleText(found))
+	}
+	return texts
+}
+
+func obstacleText(found render.Finding) string { return "spec." + found.Field + " " + found.Text }
+
+// addObstacles adds the obstacles of a server's states to its differences.
+func addObstacles(differences []Difference, cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine, config *bootstrapv1.RKE2Config) {
+	index := func(parts ...Part) int {
+		return slices.IndexFunc(differences, func(d Difference) bool { return slices.Contains(parts, d.Part) })
+	}
+	first := index(PartVersion, PartServerConfig, PartConfig)
+	if first < 0 {
+		return
+	}
+	add := func(part Part, text string) {
+		d := &differences[max(index(part), first)]
+		d.Obstacles = append(d.Obstacles, text)
+	}
+	if config == nil {
+		// Even a new version needs the data directory of the host.
+		add(PartConfig, "a Machine without its RKE2Config"+needsReplacement)
+	}
+	if _, known := RecordedServerConfig(m); !known && index(PartConfig) >= 0 {
+		add(PartConfig, "a Machine without the annotation "+controlplanev1.ServerConfigurationAnnotation+needsReplacement)
+	}
+	from, to := ServerStates(cp, m, config)
+	from.Server, to.Server = ServerConfig(cp, from.Server), ServerConfig(cp, to.Server)
+	for _, found := range obstacles(from, to) {
+		switch top, _, _ := strings.Cut(found.Field, "."); top {
+		case "version":
+			add(PartVersion, obstacleText(found))
+		case "serverConfig":
+			add(PartServerConfig, obstacleText(found))
+		default:
+			add(PartConfig, obstacleText(found))
+		}
+	}
+}
+
+func obstacles(from, to State) []render.Finding {
+	var found []render.Finding
+	if why := versionObstacle(from.Version, to.Version); why != "" {
+		found = append(found, render.Obstacle("version", why))
+	}
+	was, want := from.tree(), to.tree()
+	if maps.EqualFunc(was, want, bytes.Equal) {
+		return found
+	}
+	var fixed []render.Finding
+	for _, name := range keysOf(was, want) {
+		if !bytes.Equal(was[name], want[name]) {
+			fixed = append(fixed, fieldObstacles(name, decode(was[name]), decode(want[name]))...)
+		}
+	}
+	if len(fixed) > 0 {
+		return append(found, slices.Compact(fixed)...)
+	}
+	// An invalid version is zero, for which the renderer omits the checks of releases.
+	release, _ := version.Parse(to.Version)
+	return append(found, render.Obstacles(
+		render.Input{Version: release, Config: from.Config, Server: from.Server},
+		render.Input{Version: release, Config: to.Config, Server: to.Server})...)
+}
+
+// versionObstacle returns why the release can't change in place, empty if the release can.
+func versionObstacle(from, to string) string {
+	was, wasErr := version.Parse(from)
+	want, wantErr := version.Parse(to)
+	etcdWas, etcdWant := version.EtcdIn(was), version.EtcdIn(want)
+	switch {
+	case from == to:
+		return ""
+	case wasErr != nil:
+		return fmt.Sprintf("the version %q is no release of RKE2", from)
+	case wantErr != nil:
+		return fmt.Sprintf("the version %q is no release of RKE2", to)
+	case cmp.Or(want.Major-was.Major, want.Minor-was.Minor) < 0:
+		return fmt.Sprintf("%s has a lower minor version than %s", to, from)
+	case version.SkipsMinor(was, want):
+		return fmt.Sprintf("the upgrade from %s to %s skips a minor version", from, to)
+	case etcdWant != version.Etcd{} && etcdWant.Minor < etcdWas.Minor:
+		return fmt.Sprintf("%s has a lower minor version of etcd than %s", to, from)
+	default:
+		return ""
+	}
+}
+
+// fieldObstacles compares two JSON values at a path of the table of fields.
+func fieldObstacles(path string, was, want any) []render.Finding {
+	if reflect.DeepEqual(was, want) {
+		return nil
+	}
+	switch update, isRow := render.UpdateOf(path); {
+	case update == render.InPlace:
+		return nil
+	case isRow:
+		return []render.Finding{render.Obstacle(path, "")}
+	}
+	left, right := children(path, was), children(path, want)
+	if len(left)+len(right) == 0 {
+		// The field has no row.
+		return []render.Finding{render.Obstacle(path, "")}
+	}
+	var found []render.Finding
+	for _, key := range keysOf(left, right) {
+		inner, _, _ := strings.Cut(key, " ")
+		found = append(found, fieldObstacles(inner, left[key], right[key])...)
+	}
+	return found
+}
+
+// children returns the values in an object or list by their path in the table. A space and the index or name follow
+// the path of an item.
+func children(path string, value any) map[string]any {
+	out := map[string]any{}
+	switch v := value.(type) {
+	case []any:
+		for i, item := range v {
+			out[fmt.Sprintf("%s[] %d", path, i)] = item
+		}
+	case map[string]any:
+		separator := "."
+		if render.IsMap(path) {
+			separator = "{} "
+		}
+		for key, item := range v {
+			out[path+separator+key] = item
+		}
+	}
+	return out
+}
+
+// keysOf returns the keys of both maps, sorted.
+func keysOf[V any](a, b map[string]V) []string {
+	keys := slices.AppendSeq(slices.Collect(maps.Keys(a)), maps.Keys(b))
+	slices.Sort(keys)
+	return slices.Compact(keys)
+}
+
+// decode returns the value of JSON that mustJSON has written, nil for no JSON.
+func decode(data []byte) (value any) {
+	if json.Unmarshal(data, &value) != nil {
+		return nil
+	}
+	return value
+}
