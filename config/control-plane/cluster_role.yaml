@@ -63,15 +63,23 @@ rules:
 - apiGroups: [cluster.x-k8s.io]
   resources: [machinepools]
   verbs: [list]
+# Changes in place: the mode and the desired spec of workers, and the rules for the drain before a minor upgrade.
+- apiGroups: [cluster.x-k8s.io]
+  resources: [machinedeployments]
+  verbs: [get, list, watch]
+- apiGroups: [cluster.x-k8s.io]
+  resources: [machinedrainrules]
+  verbs: [list]
 # The token has its Cluster as owner, with blockOwnerDeletion.
 - apiGroups: [cluster.x-k8s.io]
   resources: [clusters/finalizers]
   verbs: [update]
 # Certificate authorities, the kubeconfig, and Secrets that specs reference. The manager lists and watches only Secrets
 # with the label cluster.x-k8s.io/cluster-name, and reads other Secrets individually. RBAC does not support labels.
+# The manager deletes only the Secret that keeps the new state of a Machine during a change in place.
 - apiGroups: [""]
   resources: [secrets]
-  verbs: [get, list, watch, create, patch]
+  verbs: [get, list, watch, create, patch, delete]
 # ConfigMaps that specs reference, because the manager renders the bootstrap data of the next server before a healthy
 # server is deleted.
 - apiGroups: [""]

@@ -97,6 +97,7 @@ var unusedHere = map[string]string{
 	"/configmaps update": "the lock passes from a Machine that is gone to another",
 	"/configmaps delete": "the lock is released when the first server could not be prepared",
 	"/secrets update":    "bootstrap data that another manager began are completed",
+	"/secrets delete":    "a change in place has ended",
 	"/secrets patch":     "kubeconfigs are renewed, owners are repaired",
 	"bootstrap.cluster.x-k8s.io/rke2configs patch":                  "metadata are kept, managed fields of an old version are dropped",
 	"bootstrap.cluster.x-k8s.io/rke2configs delete":                 "what was made for a server that could not be created is taken back",
