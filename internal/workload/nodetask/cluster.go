@@ -1,0 +1,157 @@
+package nodetask
+
+import (
+	"context"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/drover-project/drover/internal/workload"
+)
+
+var idPattern = regexp.MustCompile(`^[a-z0-9][-a-z0-9]{0,39}$`)
+
+// Start creates the pod of a task, and for Prepare the pod's Secret. Start replaces a pod that has ended without a
+// result, and otherwise changes nothing that exists. The error is a Refused if a repetition alone does not help.
+func Start(ctx context.Context, c client.Client, t Task) error {
+	if !idPattern.MatchString(t.ID) || !slices.Contains([]Verb{Prepare, Switch, Read}, t.Verb) || t.Node == "" {
+		return fmt.Errorf("the task %q with the ID %q for Node %q is invalid", t.Verb, t.ID, t.Node)
+	}
+	var data []byte
+	if t.Verb == Prepare {
+		var err error
+		if data, err = archive(t); err != nil {
+			return err
+		}
+	}
+	ctx, cancel := workload.ForCalls(ctx, 4)
+	defer cancel()
+	pod := &corev1.Pod{}
+	exists, err := get(ctx, c, t, pod)
+	if err != nil {
+		return err
+	}
+	if exists && resultOf(t.Verb, pod).State == Absent {
+		if err := remove(ctx, c, pod); err != nil {
+			return err
+		}
+		exists = false
+	}
+	if !exists {
+		if pod, err = createPod(ctx, c, t); err != nil {
+			return err
+		}
+	}
+	if lacks, err := lacksSecret(ctx, c, t, pod); err != nil || !lacks {
+		return err
+	}
+	// The Secret comes second, so that the Secret never exists without an owner.
+	secret := &corev1.Secret{ObjectMeta: t.meta(), Data: map[string][]byte{archiveKey: data}}
+	secret.OwnerReferences = []metav1.OwnerReference{{APIVersion: "v1", Kind: "Pod", Name: pod.Name, UID: pod.UID}}
+	err = c.Create(ctx, secret)
+	if apierrors.IsAlreadyExists(err) {
+		// The Secret of a former pod, which the garbage collector is about to delete.
+		if err = remove(ctx, c, &corev1.Secret{ObjectMeta: t.meta()}); err == nil {
+			err = c.Create(ctx, secret)
+		}
+	}
+	return creationError("Secret", t, err)
+}
+
+// Look returns the state of a task, and only reads. A Prepare whose pod lacks its Secret is Absent.
+func Look(ctx context.Context, c client.Client, t Task) (Result, error) {
+	ctx, cancel := workload.ForCalls(ctx, 2)
+	defer cancel()
+	pod := &corev1.Pod{}
+	if exists, err := get(ctx, c, t, pod); err != nil || !exists {
+		return Result{State: Absent}, err
+	}
+	if lacks, err := lacksSecret(ctx, c, t, pod); err != nil || lacks {
+		return Result{State: Absent}, err
+	}
+	return resultOf(t.Verb, pod), nil
+}
+
+// Remove deletes the pods and Secrets of all tasks of a node, without waiting for the kubelet. Work that the host has
+// begun continues.
+func Remove(ctx context.Context, c client.Client, node string) error {
+	ctx, cancel := workload.ForCalls(ctx, 4)
+	defer cancel()
+	for _, kind := range []string{"Pod", "Secret"} {
+		list := &metav1.PartialObjectMetadataList{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: kind + "List"}}
+		if err := c.List(ctx, list, client.InNamespace(metav1.NamespaceSystem), client.MatchingLabels(labels(node))); err != nil {
+			return fmt.Errorf("failed to list the tasks of Node %s: %w", node, err)
+		}
+		for _, item := range list.Items {
+			item.TypeMeta = metav1.TypeMeta{APIVersion: "v1", Kind: kind}
+			if err := remove(ctx, c, &item); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func get(ctx context.Context, c client.Client, t Task, into client.Object) (exists bool, err error) {
+	meta := t.meta()
+	err = c.Get(ctx, client.ObjectKey{Namespace: meta.Namespace, Name: meta.Name}, into)
+	if client.IgnoreNotFound(err) != nil {
+		return false, fmt.Errorf("failed to read the task %s of Node %s: %w", t.Verb, t.Node, err)
+	}
+	return err == nil, nil
+}
+
+func remove(ctx context.Context, c client.Client, object client.Object) error {
+	if err := c.Delete(ctx, object, client.GracePeriodSeconds(0)); client.IgnoreNotFound(err) != nil {
+		return fmt.Errorf("failed to delete the task %s: %w", object.GetName(), err)
+	}
+	return nil
+}
+
+// lacksSecret reports whether a pod waits for a Secret that does not exist or belongs to a former pod.
+func lacksSecret(ctx context.Context, c client.Client, t Task, pod *corev1.Pod) (bool, error) {
+	if t.Verb != Prepare || resultOf(t.Verb, pod).State != Pending {
+		return false, nil
+	}
+	secret := &corev1.Secret{}
+	_, err := get(ctx, c, t, secret)
+	return !slices.ContainsFunc(secret.OwnerReferences, func(o metav1.OwnerReference) bool { return o.UID == pod.UID }), err
+}
+
+func createPod(ctx context.Context, c client.Client, t Task) (*corev1.Pod, error) {
+	node, pods := &corev1.Node{}, &corev1.PodList{}
+	if err := c.Get(ctx, client.ObjectKey{Name: t.Node}, node); err != nil {
+		return nil, fmt.Errorf("failed to read Node %s: %w", t.Node, err)
+	}
+	if node.Status.NodeInfo.OperatingSystem == string(corev1.Windows) {
+		return nil, Refused{"Node " + t.Node + " runs Windows, which is not supported"}
+	}
+	if err := c.List(ctx, pods, client.MatchingFields{"spec.nodeName": t.Node}); err != nil {
+		return nil, fmt.Errorf("failed to list the pods of Node %s: %w", t.Node, err)
+	}
+	image := imageOf(node, pods.Items)
+	if image == "" {
+		return nil, Refused{"Node " + t.Node + " has no image for the task's pod"}
+	}
+	pod := newPod(t, node, image)
+	return pod, creationError("pod", t, c.Create(ctx, pod))
+}
+
+func creationError(kind string, t Task, err error) error {
+	switch {
+	case err == nil:
+		return nil
+	case apierrors.IsForbidden(err) || apierrors.IsInvalid(err) || apierrors.IsBadRequest(err):
+		// The name contains the ID, which differs for each attempt.
+		cause := strings.ReplaceAll(err.Error(), t.meta().Name, "drover-"+string(t.Verb))
+		return Refused{oneLine(fmt.Sprintf("the workload cluster refuses the task's %s for Node %s: %s", kind, t.Node, cause))}
+	default:
+		return fmt.Errorf("failed to create the task's %s for Node %s: %w", kind, t.Node, err)
+	}
+}

@@ -1,0 +1,139 @@
+package nodetask
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+)
+
+const (
+	archiveFolder = "/task"
+	archiveKey    = "task.tar.gz"
+)
+
+func nodeHash(node string) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(node)))[:10] }
+
+// labels select the pods and Secrets of a node. The name of a node may be too long for a label.
+func labels(node string) map[string]string {
+	return map[string]string{
+		"app.kubernetes.io/name": "drover-task", "app.kubernetes.io/managed-by": "drover", "app.kubernetes.io/instance": nodeHash(node),
+	}
+}
+
+// meta is the same for the pod and its Secret.
+func (t Task) meta() metav1.ObjectMeta {
+	return metav1.ObjectMeta{
+		Namespace: metav1.NamespaceSystem, Name: fmt.Sprintf("drover-%s-%s-%s", t.Verb, t.ID, nodeHash(t.Node)), Labels: labels(t.Node),
+	}
+}
+
+// newPod returns the pod of a task. The pod runs only programs of the host, so any image serves.
+func newPod(t Task, node *corev1.Node, image string) *corev1.Pod {
+	input := "/dev/null"
+	if t.Verb == Prepare {
+		input = archiveFolder + "/" + archiveKey
+	}
+	pod := &corev1.Pod{ObjectMeta: t.meta(), Spec: corev1.PodSpec{
+		NodeName: t.Node, HostPID: true, HostNetwork: true, DNSPolicy: corev1.DNSDefault,
+		RestartPolicy: corev1.RestartPolicyNever, PriorityClassName: "system-node-critical",
+		Tolerations:                  []corev1.Toleration{{Operator: corev1.TolerationOpExists}},
+		AutomountServiceAccountToken: ptr.To(false), EnableServiceLinks: ptr.To(false), TerminationGracePeriodSeconds: ptr.To[int64](1),
+		Containers: []corev1.Container{{
+			Name: "task", Image: image, ImagePullPolicy: corev1.PullNever, WorkingDir: "/",
+			Command: []string{"/usr/bin/sh", "-c", `exec /usr/bin/nsenter -t 1 -m -- /bin/sh -c "$@" <` + input + " >/dev/termination-log", "task"},
+			Args:    []string{script("entry.sh"), "task", string(t.Verb), t.ID},
+			SecurityContext: &corev1.SecurityContext{
+				Privileged: ptr.To(true), RunAsUser: ptr.To[int64](0), RunAsGroup: ptr.To[int64](0),
+			},
+			TerminationMessagePolicy: corev1.TerminationMessageFallbackToLogsOnError,
+		}},
+	}}
+	mount := func(path string, source corev1.VolumeSource) {
+		c := &pod.Spec.Containers[0]
+		c.VolumeMounts = append(c.VolumeMounts, corev1.VolumeMount{Name: path[1:], MountPath: path, ReadOnly: true})
+		pod.Spec.Volumes = append(pod.Spec.Volumes, corev1.Volume{Name: path[1:], VolumeSource: source})
+	}
+	for _, path := range programFolders(node.Status.NodeInfo) {
+		mount(path, corev1.VolumeSource{HostPath: &corev1.HostPathVolumeSource{Path: path}})
+	}
+	if t.Verb == Prepare {
+		mount(archiveFolder, corev1.VolumeSource{Secret: &corev1.SecretVolumeSource{SecretName: pod.Name, DefaultMode: ptr.To[int32](0o400)}})
+	}
+	return pod
+}
+
+// programFolders returns the folders with the host's programs and libraries. The container runtime creates a missing
+// folder on the host, and fails if the root is read-only. Debian and Ubuntu have no /lib64 on arm64.
+func programFolders(host corev1.NodeSystemInfo) []string {
+	if host.Architecture == "arm64" && (strings.Contains(host.OSImage, "Debian") || strings.Contains(host.OSImage, "Ubuntu")) {
+		return []string{"/usr", "/lib"}
+	}
+	return []string{"/usr", "/lib", "/lib64"}
+}
+
+// imageOf returns an image that the node has, or "". The kubelet removes no image that is in use, and may demand the
+// pull secret of an image, which a static pod never has.
+func imageOf(node *corev1.Node, pods []corev1.Pod) string {
+	var static, public, private []string
+	for _, pod := range pods {
+		_, mirror := pod.Annotations[corev1.MirrorPodAnnotationKey]
+		switch image := pod.Spec.Containers[0].Image; {
+		case pod.Status.Phase != corev1.PodRunning:
+		case mirror:
+			static = append(static, image)
+		case len(pod.Spec.ImagePullSecrets) == 0:
+			public = append(public, image)
+		default:
+			private = append(private, image)
+		}
+	}
+	var unused []string
+	for _, image := range node.Status.Images {
+		unused = append(unused, image.Names...)
+	}
+	for _, images := range [][]string{static, public, private, unused} {
+		if len(images) > 0 {
+			return slices.Min(images)
+		}
+	}
+	return ""
+}
+
+// resultOf reads the state of a task from its pod.
+func resultOf(verb Verb, pod *corev1.Pod) Result {
+	var container corev1.ContainerState
+	if len(pod.Status.ContainerStatuses) > 0 {
+		container = pod.Status.ContainerStatuses[0].State
+	}
+	subject := "the task's pod on Node " + pod.Spec.NodeName
+	switch {
+	case container.Terminated != nil:
+		ended := container.Terminated
+		state, message, _ := strings.Cut(ended.Message, "\n")
+		results := []State{Succeeded, Canceled, Reverted, Failed}
+		if verb == Prepare {
+			results = []State{Succeeded, Blocked}
+		}
+		if ended.ExitCode == 0 && slices.Contains(results, State(state)) {
+			return Result{State(state), oneLine(message)}
+		}
+		return Result{Absent, oneLine(fmt.Sprintf("%s has ended without a result: %s %s", subject, ended.Reason, ended.Message))}
+	case pod.Status.Phase == corev1.PodFailed || pod.Status.Phase == corev1.PodSucceeded:
+		return Result{Absent, oneLine(fmt.Sprintf("%s has ended without a result: %s %s", subject, pod.Status.Reason, pod.Status.Message))}
+	case container.Running != nil || pod.Status.Phase == corev1.PodRunning:
+		return Result{State: Running}
+	case container.Waiting != nil && container.Waiting.Reason != "ContainerCreating":
+		return Result{Pending, oneLine(fmt.Sprintf("%s does not start: %s %s", subject, container.Waiting.Reason, container.Waiting.Message))}
+	default:
+		return Result{State: Pending}
+	}
+}
+
+func oneLine(text string) string {
+	return strings.Join(strings.Fields(strings.ToValidUTF8(text, "")), " ")
+}

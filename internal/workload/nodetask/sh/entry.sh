@@ -1,0 +1,95 @@
+# shellcheck shell=sh
+# Runs in the pod, in the mount namespace of the host. Hands a task to the unit, and prints the state and the message.
+# Usage: entry.sh VERB ID. For prepare, the input is the archive of the task.
+# The file "open" is the claim on the switch: a switch renames the file to "begun", and all else removes the file.
+# Both work on a full disk.
+set -eu
+export LC_ALL=C PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
+umask 077
+exec 3>&1 >&2
+verb=$1 id=$2 state=/var/lib/drover
+dir=$state/tasks/$id current=$state/current
+
+answer() {
+    printf '%s\n%s\n' "$1" "$2" >&3
+    exit 0
+}
+
+wake() {
+    systemctl is-active --quiet drover-task.service || systemctl start --no-block drover-task.service
+}
+
+# report FILE: waits for a result of the unit.
+report() {
+    flock -u 9
+    until [ -e "$dir/$1" ]; do
+        [ -e "$dir/open" ] || [ -e "$dir/begun" ] || answer Blocked 'The host has closed the task.'
+        wake
+        for _ in 1 2 3 4 5; do [ -e "$dir/$1" ] || sleep 0.2; done
+    done
+    cat "$dir/$1" >&3
+    exit 0
+}
+
+# close FOLDER: ends a task that does not switch, and removes the staged files and the secrets.
+close() {
+    rm -f "$1/open"
+    sync "$1"
+    if [ -e "$1/work/task.sh" ]; then
+        systemctl stop drover-task.service || true
+        sh "$1/work/task.sh" clean || true
+    fi
+    rm -rf "$1/work" "$1/trash"
+}
+
+receive() {
+    rm -rf "$state/new" && mkdir -p "$state/new/work" && tar -xzmf - -C "$state/new/work" && : >"$state/new/open" &&
+        find "$state/new" -exec sync {} + && sh "$state/new/work/task.sh" install &&
+        ln -sfn "tasks/$id" "$current" && mv "$state/new" "$dir" && sync "$state/tasks" "$state" "$state/.."
+}
+
+prepare() {
+    while [ ! -d "$dir" ] && [ -e "$current/begun" ] && [ ! -e "$current/switch.result" ]; do
+        flock -u 9
+        wake
+        sleep 1
+        flock 9
+    done
+    if [ ! -d "$dir" ]; then
+        [ ! -d "$current" ] || close "$current"
+        # shellcheck disable=SC2012 # The names are IDs.
+        ls -t "$state/tasks" | tail -n +200 | while read -r old; do rm -rf "$state/tasks/${old:?}"; done
+        if ! error=$(receive 2>&1); then
+            rm -rf "$state/new"
+            answer Blocked "failed to store the task in $state and /etc/systemd/system: ${error##*: }"
+        fi
+    fi
+    report prepare.result
+}
+
+if [ "$verb" = prepare ]; then
+    for program in awk cmp find flock gzip sed sha256sum systemctl tar timeout; do
+        command -v "$program" >/dev/null || answer Blocked "The host lacks the program $program."
+    done
+    error=$(mkdir -p "$state/tasks" 2>&1) || answer Blocked "failed to create $state: ${error##*: }"
+fi
+mkdir -p "$state/tasks"
+exec 9<"$state"
+flock 9
+[ "$verb" != prepare ] || prepare
+
+if [ ! -d "$dir" ]; then
+    [ "$verb" = switch ] || answer Failed "The host has no record of the change in $state. The state of the host is unknown."
+    mkdir "$dir"
+fi
+if [ "$verb" = switch ] && [ -e "$dir/open" ] && [ -e "$dir/work/task.sh" ] && grep -qsx Succeeded "$dir/prepare.result"; then
+    mv "$dir/open" "$dir/begun"
+    sync "$dir"
+fi
+if [ -e "$dir/begun" ]; then
+    [ -e "$dir/work/task.sh" ] || [ -e "$dir/switch.result" ] ||
+        answer Failed "The host has lost the files of the change in $state. The state of the host is unknown."
+    report switch.result
+fi
+close "$dir"
+answer Canceled 'The switch has not begun, and the host has closed the change.'

@@ -1,0 +1,155 @@
+# shellcheck shell=sh disable=SC2034,SC2154 # The parts of task.sh share variables.
+# The journal of the files. Each file of the change has its new content and a link to its former content on the target's
+# own file system. Applying and reverting only rename and remove, so they can be repeated, and need no free space.
+# The file journal/N has three lines: the target, the nearest folder that existed, and one of add, replace and remove.
+
+# entry FILE: reads a file of the journal.
+entry() {
+    { IFS= read -r target && IFS= read -r folder && read -r kind; } <"$1" || return
+    new=$folder/.drover-new-${1##*/} old=$folder/.drover-old-${1##*/}
+}
+
+# record TARGET KIND
+record() {
+    folder=$(dirname "$1")
+    until [ -e "$folder" ]; do folder=$(dirname "$folder"); done
+    [ -d "$folder" ] || fail "failed to write $1: $folder is not a folder."
+    [ -w "$folder" ] || fail "The folder $folder is read-only."
+    count=$((count + 1))
+    printf '%s\n' "$1" "$folder" "$2" >"journal/$count"
+    sync "journal/$count" journal
+    entry "journal/$count"
+    if [ "$2" != add ]; then
+        ln -Pf "$target" "$old" 2>/dev/null || try "keep a copy of $target" cp -pP "$target" "$old"
+        [ -L "$old" ] || sync "$old"
+    fi
+    sync "$folder"
+}
+
+# stage_file SOURCE TARGET OWNER MODE: like cloud-init, the function writes through symbolic links.
+stage_file() {
+    target=$(readlink -m "$2") kind=add
+    if [ -e "$target" ]; then
+        [ -f "$target" ] || fail "failed to write $2: the path is not a regular file."
+        kind=replace
+    fi
+    record "$target" "$kind"
+    try "write $2" cp "$1" "$new"
+    chown -- "$3" "$new" 2>/dev/null || fail "failed to write $2: the host lacks the owner $3."
+    try "set the mode of $2" chmod -- "$4" "$new"
+    try "write $2" sync "$new" "$folder"
+}
+
+# stage_release: places the files as RKE2's install script does. Masked units and the variables of the units stay.
+stage_release() {
+    (cd release && find . -type f | sort) >release.list
+    while IFS= read -r file; do
+        path=$prefix/${file#./}
+        case $file in
+        *.env) [ ! -e "$path" ] || continue ;;
+        *.service) [ "$prefix" = /usr/local ] || [ -e "$path" ] || path=/etc/systemd/system/${file##*/} ;;
+        esac
+        [ "$(readlink -m "$path")" = /dev/null ] || cmp -s "release/$file" "$path" ||
+            stage_file "release/$file" "$path" 0:0 "$(stat -c %a "release/$file")"
+    done <release.list
+}
+
+# stage_config: also sets remarks.
+stage_config() {
+    [ -f "$config" ] || fail "The file $config is missing."
+    error=$(awk -v unended="$(tail -c 1 "$config" | tr -d '\n' | wc -c)" -f merge.awk settings "$config" 2>&1 >config.yaml) || fail "$error"
+    cmp -s config.yaml "$config" || stage_file config.yaml "$config" "$(stat -Lc %u:%g "$config")" "$(stat -Lc %a "$config")"
+    while read -r kind key; do
+        case $kind in list | scalar) ;; *) continue ;; esac
+        for file in "$config".d/*.yaml "$config".d/*.yml; do
+            ! grep -qs "^[\"']*${key}[\"']* *:" "$file" || remarks="$remarks The file $file overrides the key $key."
+        done
+    done <settings
+}
+
+# stage: writes the journal. Nothing that RKE2 uses changes.
+stage() {
+    step='stage the files' count=0 remarks=''
+    discard
+    mkdir journal
+    [ ! -d release ] || [ "$installed" = "$to" ] || stage_release
+    [ ! -f packages/repository ] || stage_file repositories/rancher-rke2.repo "$(cat packages/repository)" 0:0 644
+    for file in files/*; do
+        [ -d "$file" ] || continue
+        path=$(cat "$file/path")
+        if [ -e "$file/content" ]; then
+            stage_file "$file/content" "$path" "$(cat "$file/owner")" "$(cat "$file/mode")"
+        elif [ -f "$path" ] || [ -L "$path" ]; then
+            record "$path" remove
+        fi
+    done
+    [ ! -s settings ] || stage_config
+    sync .
+}
+
+# discard: removes the journal with the new and former contents.
+discard() {
+    for item in journal/*; do
+        if [ -f "$item" ] && entry "$item"; then rm -f "$new" "$old" || true; fi
+    done
+    rm -rf journal
+}
+
+# sync_folders: writes the folders from that of the target up to the one that existed.
+sync_folders() {
+    parent=$target
+    until [ "$parent" = "$folder" ] || [ "$parent" = / ]; do
+        parent=$(dirname "$parent")
+        [ ! -d "$parent" ] || sync "$parent" || return
+    done
+}
+
+apply() {
+    install_packages new || return
+    for item in journal/*; do
+        [ -f "$item" ] || continue
+        entry "$item" || return
+        if [ "$kind" = remove ]; then
+            rm -f "$target" || return
+        elif [ -e "$new" ]; then
+            (umask 022 && mkdir -p "$(dirname "$target")") && mv -fT "$new" "$target" || return
+        fi
+        [ "$kind" = remove ] || ! command -v restorecon >/dev/null || restorecon "$target" || true
+        sync_folders || return
+    done
+    systemctl daemon-reload
+}
+
+restore() {
+    restored=0
+    install_packages old || restored=1
+    for item in journal/*; do
+        [ -f "$item" ] || continue
+        entry "$item" || return
+        if [ "$kind" = add ]; then
+            rm -f "$target" || restored=1
+            parent=$(dirname "$target")
+            while [ "$parent" != "$folder" ] && rmdir "$parent" 2>/dev/null; do parent=$(dirname "$parent"); done
+        elif [ -e "$old" ] || [ -L "$old" ]; then
+            # A target that apply has not reached is the former file, and mv refuses that.
+            mv -fT "$old" "$target" || cmp -s "$old" "$target" || restored=1
+        fi
+        sync_folders || restored=1
+    done
+    systemctl daemon-reload || restored=1
+    return "$restored"
+}
+
+# keep_former: copies the former files and packages for the way back by hand.
+keep_former() {
+    mkdir -p "$dir/former"
+    [ ! -d packages/old ] || mv packages/old "$dir/packages"
+    for item in journal/*; do
+        if [ ! -f "$item" ] || ! entry "$item"; then continue; fi
+        if [ "$kind" = add ]; then
+            printf '%s\n' "$target" >>"$dir/added"
+        else
+            mkdir -p "$dir/former$(dirname "$target")" && cp -pP "$old" "$dir/former$target"
+        fi
+    done
+}

@@ -1,0 +1,176 @@
+# shellcheck shell=sh disable=SC2154 # common.sh sets the variables.
+# The last part of task.sh. Usage: task.sh install|recover|run|clean
+# The name of the file phase.* is the phase of a switch: stage, apply, restart, check, and for a revert restore, reset
+# and recheck. Each phase can be repeated.
+
+# The start of the unit includes ExecStartPre, so RKE2 starts only after the files are whole.
+install_unit() {
+    file=/etc/systemd/system/drover-task.service
+    cat >"$file.new" <<UNIT
+[Unit]
+Description=Drover's task on this host
+ConditionPathExists=/var/lib/drover/current/work/task.sh
+RequiresMountsFor=/var/lib/drover
+Before=rke2-server.service rke2-agent.service
+StartLimitIntervalSec=0
+
+[Service]
+Type=simple
+EnvironmentFile=-/etc/default/rke2-$service
+EnvironmentFile=-/etc/sysconfig/rke2-$service
+ExecStartPre=/bin/sh /var/lib/drover/current/work/task.sh recover
+ExecStart=/bin/sh /var/lib/drover/current/work/task.sh run
+TimeoutStartSec=900
+Restart=on-failure
+RestartSec=5
+
+[Install]
+WantedBy=multi-user.target
+UNIT
+    chmod 644 "$file.new"
+    sync "$file.new"
+    mv "$file.new" "$file"
+    systemctl daemon-reload
+    systemctl enable --quiet drover-task.service
+    sync /etc/systemd/system /etc/systemd/system/multi-user.target.wants
+}
+
+enter() {
+    mv "phase.$phase" "phase.$1"
+    sync .
+    phase=$1
+    echo "phase $phase"
+}
+
+clean() {
+    discard
+    rm -f "$data/agent/.drover-images"
+    systemctl disable --quiet drover-task.service || true
+    mv "$work" "$dir/trash"
+    rm -rf "$dir/trash"
+}
+
+# finish VERB STATE MESSAGE
+finish() {
+    trap - EXIT
+    [ "$1 $2" = 'prepare Succeeded' ] || rm -rf reserve downloads release
+    printf '%s\n%.3500s\n' "$2" "${3# }" >"$dir/result"
+    sync "$dir/result"
+    mv "$dir/result" "$dir/$1.result"
+    sync "$dir"
+    echo "$1: $2"
+    [ "$1 $2" = 'prepare Succeeded' ] || clean
+    exit 0
+}
+
+prepare() {
+    trap 'finish prepare Blocked "${problem:-failed to $step. See journalctl --unit drover-task on the host.}"' EXIT
+    need_space /var/lib/drover 16
+    # Room for the result, if the disk is full at the end of the switch.
+    head -c 262144 /dev/urandom >reserve
+    locate
+    [ -x "$data/bin/kubectl" ] || fail "The program $data/bin/kubectl is missing."
+    fetch_release
+    stage
+    discard
+    : >phase.none
+    find . -exec sync {} +
+    finish prepare Succeeded "$remarks"
+}
+
+save_snapshot() {
+    [ ! -e reversible ] && [ "$service" = server ] || return 0
+    [ -d "$data/server/db/etcd/member" ] || [ -f "$manifests/etcd.yaml" ] || return 0
+    try 'save a local snapshot of etcd' timeout 300 "$program" etcd-snapshot save --name="before-${dir##*/}" --etcd-s3=false
+    name=$(printf '%s\n' "$output" | sed -n 's/.*Snapshot \([^ ]*\) saved.*/\1/p' | head -n 1)
+    remarks="$remarks The local snapshot ${name:-before-${dir##*/}} has the data from before the change."
+}
+
+begin() {
+    trap 'finish switch Canceled "${problem:-failed to $step. See journalctl --unit drover-task on the host.}"' EXIT
+    enter stage
+    need_space /var/lib/drover 16
+    locate
+    [ "$installed" = "$to" ] || [ -d release ] || [ -d packages ] || fail 'The release on the host has changed since the preparation.'
+    [ "$installed" != "$to" ] || rm -rf packages
+    stage
+    save_snapshot
+    remember
+    printf '%s' "$remarks" >remarks
+    sync remarks
+    trap - EXIT
+    enter apply
+}
+
+# give_up CAUSE: begins the revert, or ends a change that can't be reverted.
+give_up() {
+    rm -rf release
+    if [ ! -e reversible ]; then
+        failed "The host keeps the new state, because the change can't be reverted." "$1"
+    fi
+    { printf '%s' "$1" >cause && sync cause; } || true
+    enter restore
+}
+
+# failed SUMMARY CAUSE
+failed() {
+    keep_former || true
+    finish switch Failed "$1$(cat remarks) The former files are in $dir/former. $2"
+}
+
+# repair: makes the files whole, with the new or the former state.
+repair() {
+    if [ "$phase" = apply ]; then
+        if error=$(apply 2>&1); then enter restart; else give_up "failed to apply the change: $(echo "$error" | tail -n 1 | redact)"; fi
+    fi
+    if [ "$phase" = restore ]; then
+        error=$(restore 2>&1) || failed "The host has failed to restore the former state: $(echo "$error" | tail -n 1 | redact)." "$(cat cause)"
+        enter reset
+    fi
+}
+
+# stop_rke2: unlike a restart, a stop ends in time, and proves that an active service is a new process.
+stop_rke2() {
+    timeout 200 systemctl stop "$unit" || true
+}
+
+switch() {
+    [ "$phase" != none ] || begin
+    before=$(cat before.release)
+    repair
+    if [ "$phase" = restart ]; then stop_rke2 && enter check; fi
+    if [ "$phase" = check ]; then
+        if await_health "$to" "$before"; then
+            rm -rf "$dir"/../*/former "$dir"/../*/packages "$dir"/../*/added
+            finish switch Succeeded "$(cat remarks)"
+        fi
+        give_up "RKE2 was not healthy within $(cat health-timeout) seconds: $cause.$(diagnosis || true)"
+        repair
+    fi
+    if [ "$phase" = reset ]; then stop_rke2 && enter recheck; fi
+    if await_health "$before" "$to"; then
+        finish switch Reverted "The host has restored the former state, and RKE2 is healthy again. $(cat cause)"
+    fi
+    finish switch Reverted "The host has restored the former state, but RKE2 is still not healthy: $cause. $(cat cause)"
+}
+
+# A shutdown is no result: the task continues after the boot.
+trap 'trap - EXIT; exit 143' TERM
+phase=$(echo phase.*)
+phase=${phase#phase.}
+case $1 in
+install) install_unit ;;
+clean) clean ;;
+recover) [ -e "$dir/switch.result" ] || repair ;;
+run)
+    if [ -e "$dir/switch.result" ] || grep -qsx Blocked "$dir/prepare.result"; then
+        clean
+    elif [ "$phase" = stage ]; then
+        finish switch Canceled 'The switch was interrupted before the first change.'
+    elif [ -e "$dir/begun" ]; then
+        switch
+    elif [ ! -e "$dir/prepare.result" ]; then
+        prepare
+    fi
+    ;;
+esac
