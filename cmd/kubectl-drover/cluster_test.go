@@ -87,7 +87,7 @@ func (w *fixture) members(t *testing.T) {
 func (w *fixture) plan(t *testing.T) {
 	g := NewWithT(t)
 	var out bytes.Buffer
-	g.Expect((&planning{}).run(t.Context(), w.session(), nil, &out)).To(Succeed())
+	g.Expect((&planning{}).run(t.Context(), w.session(), &out)).To(Succeed())
 	g.Expect(out.String()).To(And(
 		ContainSubstring("Machine new-1\n   1. Drover: create a Machine (replacement of an outdated server): new-1 [replace_outdated_server]\n"),
 		ContainSubstring("delete Machine m0 (the Machine is outdated: version v1.36.2+rke2r1, desired v1.36.3+rke2r1) [delete_surplus_server]"),
@@ -95,7 +95,7 @@ func (w *fixture) plan(t *testing.T) {
 	))
 
 	out.Reset()
-	g.Expect((&planning{version: "v1.36.4+rke2r1", clusterFlags: clusterFlags{output: output{format: "json"}}}).run(t.Context(), w.session(), ptr.To[int32](5), &out)).To(Succeed())
+	g.Expect((&planning{proposal: proposal{version: "v1.36.4+rke2r1", replicas: ptr.To[int32](5)}, clusterFlags: clusterFlags{output: output{format: "json"}}}).run(t.Context(), w.session(), &out)).To(Succeed())
 	var got outlook
 	g.Expect(json.Unmarshal(out.Bytes(), &got)).To(Succeed())
 	g.Expect(got.Changes).To(ConsistOf("spec.version: v1.36.3+rke2r1 -> v1.36.4+rke2r1", "spec.replicas: 3 -> 5"))
@@ -106,12 +106,12 @@ func (w *fixture) plan(t *testing.T) {
 		"v1.38.0+rke2r1": "", "v1.35.1+rke2r1": "a downgrade from", "v1.36": "not an RKE2 release",
 	} {
 		out.Reset()
-		err := (&planning{version: version}).run(t.Context(), w.session(), nil, &out)
+		err := (&planning{proposal: proposal{version: version}}).run(t.Context(), w.session(), &out)
 		g.Expect(err).To(MatchError(errBlocked), version)
 		g.Expect(out.String()).To(And(ContainSubstring("REFUSED: spec.version"), ContainSubstring(why), Not(ContainSubstring("new-1"))), version)
 	}
 	out.Reset()
-	g.Expect((&planning{}).run(t.Context(), w.session(), ptr.To[int32](0), &out)).To(MatchError(errBlocked))
+	g.Expect((&planning{proposal: proposal{replicas: ptr.To[int32](0)}}).run(t.Context(), w.session(), &out)).To(MatchError(errBlocked))
 
 	// The change must not be stored.
 	stored := &controlplanev1.RKE2ControlPlane{}

@@ -86,7 +86,7 @@ func (e *explaining) follow(ctx context.Context, s *session, out io.Writer) erro
 			return last
 		case err != nil:
 			last = lacking(fmt.Errorf("failed to explain the control plane: %w", err), s.denied.Denied())
-			if text := "Error: " + last.Error() + "\n"; text != before {
+			if text := errorText(last); text != before {
 				before = text
 				_, _ = io.WriteString(out, text)
 			}

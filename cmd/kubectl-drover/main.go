@@ -38,7 +38,7 @@ func main() {
 	err := root().ExecuteContext(ctx)
 	stop()
 	if err != nil && code(err) == exitFailure {
-		fmt.Fprintln(os.Stderr, "Error:", err)
+		fmt.Fprint(os.Stderr, errorText(err))
 	}
 	os.Exit(code(err))
 }

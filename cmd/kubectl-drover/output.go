@@ -8,6 +8,8 @@ import (
 	"io"
 	"strconv"
 	"strings"
+	"unicode"
+	"unicode/utf16"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -69,10 +71,34 @@ func (o *output) write(w io.Writer, result interface{ Text() string }) error {
 		if err != nil {
 			return fmt.Errorf("failed to encode JSON: %w", err)
 		}
-		text = string(encoded) + "\n"
+		text = escaped(string(encoded)) + "\n"
 	}
 	_, err := io.WriteString(w, text)
 	return err
+}
+
+// escaped returns JSON with escapes for all characters that control a terminal. Package json escapes only some of them.
+func escaped(encoded string) string {
+	var b strings.Builder
+	for _, r := range encoded {
+		if r == '\n' || unicode.IsGraphic(r) {
+			b.WriteRune(r)
+			continue
+		}
+		for _, unit := range utf16.AppendRune(nil, r) {
+			fmt.Fprintf(&b, `\u%04x`, unit)
+		}
+	}
+	return b.String()
+}
+
+// errorText returns the printable lines of an error.
+func errorText(err error) string {
+	var b strings.Builder
+	for text := range strings.SplitSeq("Error: "+err.Error(), "\n") {
+		line(&b, "%s", text)
+	}
+	return b.String()
 }
 
 // schemaVersion is a key of every JSON output. New keys do not change the number. The number

@@ -5,30 +5,27 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"strings"
 
 	"github.com/spf13/cobra"
-	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	admission "github.com/drover-project/drover/internal/admission/controlplane"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plugin/explain"
 	"github.com/drover-project/drover/internal/plugin/forecast"
-	"github.com/drover-project/drover/internal/report"
 )
 
 // planning holds the flags of plan.
 type planning struct {
 	clusterFlags
-	version  string
-	replicas int32
+	proposal
 }
 
 func planCommand() *cobra.Command {
 	p := &planning{}
 	var c *cobra.Command
+	var file string
+	var replicas int32
 	c = p.command(&cobra.Command{
 		Use:   "plan CLUSTER",
 		Short: "List the steps of a change in advance",
@@ -38,24 +35,38 @@ The planner is that of the manager. Cluster API, the infrastructure provider, RK
 The command changes nothing. New Machines are called new-1, new-2 and so on.
 
 Exit codes: 0 the control plane matches the spec in the end, 1 failure, 4 the change is refused, or an operator has to act.`,
-		Example: "  kubectl drover plan prod -n shop --version v1.36.3+rke2r1\n  kubectl drover plan prod --replicas 5\n  kubectl drover plan prod",
+		Example: "  kubectl drover plan prod -n shop --version v1.36.3+rke2r1\n  kubectl drover plan prod --replicas 5\n" +
+			"  kubectl drover plan prod --version v1.36.3+rke2r1 --in-place Prefer\n  kubectl drover plan prod -f prod.yaml\n  kubectl drover plan prod",
 	}, func(ctx context.Context, s *session, out io.Writer) error {
-		var replicas *int32
 		if c.Flags().Changed("replicas") {
-			replicas = &p.replicas
+			p.replicas = &replicas
 		}
-		return p.run(ctx, s, replicas, out)
+		if c.Flags().Changed("filename") {
+			var err error
+			if p.manifest, err = readManifest(file, c.InOrStdin()); err != nil {
+				return fmt.Errorf("failed to read the manifest %q: %w", file, err)
+			}
+		}
+		return p.run(ctx, s, out)
 	})
 	c.Flags().StringVar(&p.version, "version", "", "New RKE2 version of the control plane")
-	c.Flags().Int32Var(&p.replicas, "replicas", 0, "New number of servers")
+	c.Flags().Int32Var(&replicas, "replicas", 0, "New number of servers")
+	c.Flags().StringVar(&p.inPlace, "in-place", "", "New mode of changes in place: Never, Prefer or Require")
+	c.Flags().StringVarP(&file, "filename", "f", "", `Manifest with the changed RKE2ControlPlane, or "-" for the standard input`)
 	return c
 }
 
-func (p *planning) run(ctx context.Context, s *session, replicas *int32, out io.Writer) error {
+func (p *planning) run(ctx context.Context, s *session, out io.Writer) error {
 	ctx, cancel := context.WithTimeout(ctx, lookTimeout(ctx))
 	defer cancel()
 	result := outlook{}
-	v, err := s.see(ctx, func(sc *scope.Scope) error { return result.change(sc, p.version, replicas) })
+	v, err := s.see(ctx, func(sc *scope.Scope) error {
+		if err := result.change(ctx, sc, p.proposal); err != nil {
+			return err
+		}
+		p.findTemplate(ctx, s.client, sc)
+		return nil
+	})
 	if errors.Is(err, errBlocked) {
 		if err := p.output.write(out, outlookWithFormerKeys(result)); err != nil {
 			return err
@@ -113,7 +124,7 @@ type outlook struct {
 	Namespace    string `json:"namespace"`
 	Cluster      string `json:"cluster"`
 	ControlPlane string `json:"controlPlane"`
-	// Changes are the requested changes, each as "field: before -> after".
+	// Changes are the requested changes, each as "field: before -> after" or "field: changed".
 	Changes []string `json:"changes,omitzero"`
 	// Refused are the errors of admission for the change, Warnings its
 	// warnings.
@@ -123,108 +134,4 @@ type outlook struct {
 	Paused []string         `json:"paused,omitzero"`
 	Denied []explain.Denied `json:"denied,omitzero"`
 	forecast.Forecast
-}
-
-// change modifies the observed control plane, and validates the change. The
-// error is errBlocked if admission refuses the change.
-func (o *outlook) change(sc *scope.Scope, version string, replicas *int32) error {
-	stored := sc.ControlPlane
-	o.Namespace, o.Cluster, o.ControlPlane = stored.Namespace, sc.Cluster.Name, stored.Name
-	changed := stored.DeepCopy()
-	if version != "" && version != stored.Spec.Version {
-		changed.Spec.Version = version
-		o.Changes = append(o.Changes, fmt.Sprintf("spec.version: %s -> %s", stored.Spec.Version, version))
-	}
-	if replicas != nil && *replicas != stored.Spec.ReplicasOrDefault() {
-		changed.Spec.Replicas = replicas
-		o.Changes = append(o.Changes, fmt.Sprintf("spec.replicas: %d -> %d", stored.Spec.ReplicasOrDefault(), *replicas))
-	}
-	if len(o.Changes) == 0 {
-		return nil
-	}
-	if _, managed := stored.Labels[clusterv1.ClusterTopologyOwnedLabel]; managed {
-		o.Warnings = append(o.Warnings, "The control plane belongs to a ClusterClass: make the change in spec.topology of the Cluster")
-	}
-	admission.Default(&changed.Spec)
-	// The manager decides whether references to other namespaces are allowed. The plan does not change them.
-	found := admission.Validate(stored, changed, true)
-	for _, e := range found.Errors {
-		o.Refused = append(o.Refused, e.Error())
-	}
-	o.Warnings = append(o.Warnings, found.Warnings...)
-	if len(o.Refused) > 0 {
-		o.Events = []forecast.Event{}
-		return errBlocked
-	}
-	sc.ControlPlane = changed
-	return nil
-}
-
-// Text returns the plan with a heading for each server.
-func (o outlook) Text() string {
-	var b strings.Builder
-	fmt.Fprintf(&b, "Plan for cluster %s/%s, control plane %s", o.Namespace, o.Cluster, o.ControlPlane)
-	if len(o.Changes) > 0 {
-		fmt.Fprintf(&b, ", with %s", strings.Join(o.Changes, ", "))
-	}
-	b.WriteString("\n")
-	for _, w := range o.Warnings {
-		fmt.Fprintf(&b, "Warning: %s\n", w)
-	}
-	for _, reason := range o.Paused {
-		fmt.Fprintf(&b, "Paused: %s. No step is carried out until the pause ends.\n", reason)
-	}
-	for _, reason := range o.Refused {
-		fmt.Fprintf(&b, "REFUSED: %s\n", reason)
-	}
-	if len(o.Refused) > 0 {
-		return b.String()
-	}
-	o.writeEvents(&b)
-	o.writeEnd(&b)
-	if o.Consent != nil {
-		fmt.Fprintf(&b, "The restore does not start without your consent:\n  %s\n", report.WaitText(*o.Consent))
-	}
-	explain.WriteDenied(&b, o.Denied)
-	return b.String()
-}
-
-func (o outlook) writeEvents(b *strings.Builder) {
-	server := "\x00" // no server's name
-	for i, e := range o.Events {
-		if e.Server != server {
-			server = e.Server
-			heading := "Machine " + server
-			if server == "" {
-				heading = "The control plane"
-			}
-			fmt.Fprintf(b, "\n%s\n", heading)
-		}
-		text := e.Text
-		if e.Rule != "" {
-			text = "Drover: " + e.Text + " [" + e.Rule + "]"
-		}
-		fmt.Fprintf(b, "%4d. %s\n", i+1, text)
-	}
-	b.WriteString("\n")
-}
-
-func (o outlook) writeEnd(b *strings.Builder) {
-	switch {
-	case len(o.Events) == 0 && o.Settled:
-		b.WriteString("No steps are necessary.\n")
-		return
-	case o.Settled:
-		b.WriteString("In the end, the control plane matches the spec.\n")
-	case o.Gone:
-		b.WriteString("In the end, the control plane is deleted.\n")
-	default:
-		b.WriteString("The change does not complete without an operator. The last wait:\n")
-		for _, w := range o.Waits {
-			fmt.Fprintf(b, "  %s\n", report.WaitText(w))
-		}
-	}
-	t := o.Totals
-	fmt.Fprintf(b, "Servers: %d replaced, %d created, %d deleted. Members: %d removed by RKE2, %d through another voter. Leader moves: %d.\n",
-		t.Replaced, t.Created, t.Deleted, t.RemovedByRKE2, t.RemovedByCall, t.LeaderMoves)
 }

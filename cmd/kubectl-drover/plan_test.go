@@ -59,7 +59,7 @@ func TestPlanTexts(t *testing.T) {
 			d.ScanArgs(t, "version", &version)
 		}
 		result := outlook{}
-		if err := result.change(sc, version, nil); err == nil {
+		if err := result.change(t.Context(), sc, proposal{version: version}); err == nil {
 			if s.ControlPlane.Version = sc.ControlPlane.Spec.Version; version != "" {
 				s.Machines[0].Outdated = []string{"version v1.35.7+rke2r1, desired " + version}
 			}

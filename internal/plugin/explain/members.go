@@ -170,7 +170,7 @@ func (m Members) Text() string {
 		table := columns(rows)
 		b.WriteString(strings.Join(table, "\n") + "\n\n")
 	}
-	fmt.Fprintf(&b, "etcd of %s/%s: %s\n", m.Namespace, m.Cluster, m.Quorum)
+	fmt.Fprintf(&b, "etcd of %s/%s: %s\n", m.Namespace, m.Cluster, Printable(m.Quorum))
 	WriteDenied(&b, m.Denied)
 	return b.String()
 }
@@ -200,7 +200,7 @@ func columns(rows [][]string) []string {
 			}
 			b.WriteString(cell + strings.Repeat(" ", width[i]-len([]rune(cell))+2))
 		}
-		out = append(out, b.String())
+		out = append(out, Printable(b.String()))
 	}
 	return out
 }

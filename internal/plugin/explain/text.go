@@ -25,7 +25,7 @@ type page struct{ strings.Builder }
 const indent = 12
 
 func (p *page) line(heading, format string, args ...any) {
-	text := strings.ReplaceAll(strings.TrimSpace(fmt.Sprintf(format, args...)), "\n", " ")
+	text := Printable(strings.TrimSpace(fmt.Sprintf(format, args...)))
 	fmt.Fprintf(&p.Builder, "%-*s%s\n", indent, heading, text)
 }
 
@@ -33,7 +33,7 @@ func (p *page) line(heading, format string, args ...any) {
 func (e Explanation) Text() string {
 	e = e.Quiet()
 	p := &page{}
-	fmt.Fprintf(&p.Builder, "Cluster %s/%s, control plane %s, %s: %s, %s\n", e.Namespace, e.Cluster, e.ControlPlane, e.Version, e.Doing, e.State)
+	fmt.Fprintf(&p.Builder, "Cluster %s/%s, control plane %s, %s, %s\n", e.Namespace, e.Cluster, e.ControlPlane, Printable(e.Version+": "+e.Doing), e.State)
 	for _, reason := range e.Paused {
 		p.line("Paused", "%s", reason)
 	}

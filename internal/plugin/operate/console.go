@@ -8,9 +8,10 @@ import (
 	"io"
 	"strings"
 	"time"
-	"unicode"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/drover-project/drover/internal/plugin/explain"
 )
 
 var errInterrupted = errors.New("interrupted")
@@ -32,7 +33,7 @@ func NewConsole(terminal io.Reader, out io.Writer) *Console {
 
 // line prints one line.
 func (c *Console) line(format string, args ...any) {
-	_, _ = fmt.Fprintln(c.out, printable(fmt.Sprintf(format, args...)))
+	_, _ = fmt.Fprintln(c.out, explain.Printable(fmt.Sprintf(format, args...)))
 }
 
 // field prints one line of a summary.
@@ -42,7 +43,7 @@ func (c *Console) field(label, format string, args ...any) {
 
 // ask returns the answer to a question. The end of the input is an error.
 func (c *Console) ask(ctx context.Context, format string, args ...any) (string, error) {
-	_, _ = io.WriteString(c.out, printable(fmt.Sprintf(format, args...))+" ")
+	_, _ = io.WriteString(c.out, explain.Printable(fmt.Sprintf(format, args...))+" ")
 	answered := make(chan bool, 1)
 	go func() { answered <- c.in.Scan() }() // a read from a terminal can't be canceled
 	select {
@@ -58,25 +59,12 @@ func (c *Console) ask(ctx context.Context, format string, args ...any) (string, 
 	}
 }
 
-// printable returns a text as one line, without characters that control a terminal.
-func printable(text string) string {
-	return strings.Map(func(r rune) rune {
-		switch {
-		case unicode.IsSpace(r):
-			return ' '
-		case !unicode.IsGraphic(r):
-			return unicode.ReplacementChar
-		}
-		return r
-	}, text)
-}
-
 // printableError returns an error with a printable text, nil for nil.
 func printableError(err error) error {
 	if err == nil {
 		return nil
 	}
-	return errors.New(printable(err.Error()))
+	return errors.New(explain.Printable(err.Error()))
 }
 
 func moment(t metav1.Time) string {

@@ -1,0 +1,149 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	admission "github.com/drover-project/drover/internal/admission/controlplane"
+	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/plugin/forecast"
+	"github.com/drover-project/drover/internal/plugin/manifest"
+)
+
+// proposal is the change that plan is asked about. The flags take precedence over the manifest.
+type proposal struct {
+	manifest manifest.Manifest
+	version  string
+	replicas *int32
+	inPlace  string
+}
+
+// readManifest reads a file, or the standard input for "-".
+func readManifest(name string, stdin io.Reader) (manifest.Manifest, error) {
+	if name == "-" {
+		return manifest.Read(stdin)
+	}
+	file, err := os.Open(name)
+	if err != nil {
+		return nil, err
+	}
+	m, err := manifest.Read(file)
+	return m, errors.Join(err, file.Close())
+}
+
+// checkMode returns an error for a mode that the schema refuses.
+func checkMode(mode controlplanev1.InPlaceMode) error {
+	if mode != "" && mode != controlplanev1.InPlaceNever && !mode.Enabled() {
+		return fmt.Errorf("the mode %q of changes in place is unknown: choose Never, Prefer or Require", mode)
+	}
+	return nil
+}
+
+// apply returns a copy of a control plane with the proposal.
+func (p proposal) apply(ctx context.Context, stored *controlplanev1.RKE2ControlPlane) (*controlplanev1.RKE2ControlPlane, error) {
+	changed := stored.DeepCopy()
+	if p.manifest != nil {
+		var err error
+		if changed, err = p.manifest.Apply(ctx, stored); err != nil {
+			return nil, err
+		}
+	}
+	if p.version != "" {
+		changed.Spec.Version = p.version
+	}
+	if p.replicas != nil {
+		changed.Spec.Replicas = p.replicas
+	}
+	if p.inPlace != "" {
+		changed.Spec.Rollout.InPlace.Mode = controlplanev1.InPlaceMode(p.inPlace)
+	}
+	return changed, checkMode(changed.Spec.Rollout.InPlace.Mode)
+}
+
+// change modifies the observed control plane, and validates the change. The
+// error is errBlocked if admission refuses the change.
+func (o *outlook) change(ctx context.Context, sc *scope.Scope, p proposal) error {
+	stored := sc.ControlPlane
+	o.Namespace, o.Cluster, o.ControlPlane = stored.Namespace, sc.Cluster.Name, stored.Name
+	changed, err := p.apply(ctx, stored)
+	if err != nil {
+		return err
+	}
+	o.Warnings = append(p.warnings(stored), admission.Keep(stored, changed).Warnings...)
+	admission.Default(&changed.Spec)
+	if o.Changes, err = changes(stored, changed); err != nil || len(o.Changes) == 0 {
+		return err
+	}
+	if _, managed := stored.Labels[clusterv1.ClusterTopologyOwnedLabel]; managed {
+		o.Warnings = append(o.Warnings, "The control plane belongs to a ClusterClass: make the change in spec.topology of the Cluster")
+	}
+	// The manager decides whether references to other namespaces are allowed.
+	found := admission.Validate(stored, changed, true)
+	for _, e := range found.Errors {
+		o.Refused = append(o.Refused, e.Error())
+	}
+	o.Warnings = append(o.Warnings, found.Warnings...)
+	if len(o.Refused) > 0 {
+		o.Events = []forecast.Event{}
+		return errBlocked
+	}
+	sc.ControlPlane = changed
+	return nil
+}
+
+// warnings returns in which ways the plan may differ from what the manifest does.
+func (p proposal) warnings(stored *controlplanev1.RKE2ControlPlane) []string {
+	var out []string
+	if p.manifest != nil && manifest.KeepsOmittedFields(stored) {
+		out = append(out, "The plan keeps the fields that the manifest omits, because kubectl apply has recorded no earlier manifest: set a field to null to remove the field")
+	}
+	if len(p.manifest) > 1 {
+		out = append(out, "The plan does not apply the other objects of the manifest, but a new infrastructure template counts as created")
+	}
+	return out
+}
+
+// findTemplate reads the infrastructure template again if the proposal names another template.
+func (p proposal) findTemplate(ctx context.Context, c client.Reader, sc *scope.Scope) {
+	ref, namespace := sc.ControlPlane.Spec.MachineTemplate.Spec.InfrastructureRef, sc.ControlPlane.Namespace
+	if ref != sc.Template.Ref {
+		sc.Template = scope.LookUp(ctx, c, c, ref, namespace)
+	}
+	if found := p.manifest.Find(ref.GroupKind(), namespace, ref.Name); sc.Template.Missing && len(found) > 0 {
+		sc.Template = scope.External{Ref: ref, Object: &found[0]}
+	}
+}
+
+// changes returns the changed fields. Only the fields of the flags have values.
+func changes(stored, changed *controlplanev1.RKE2ControlPlane) ([]string, error) {
+	before := stored.DeepCopy()
+	admission.Default(&before.Spec)
+	others, err := manifest.ChangedFields(before, changed)
+	mode := func(cp *controlplanev1.RKE2ControlPlane) controlplanev1.InPlaceMode {
+		if !cp.Spec.Rollout.InPlace.Mode.Enabled() {
+			return controlplanev1.InPlaceNever
+		}
+		return cp.Spec.Rollout.InPlace.Mode
+	}
+	var out []string
+	add := func(path string, was, is any) {
+		if others = slices.DeleteFunc(others, func(p string) bool { return p == path }); was != is {
+			out = append(out, fmt.Sprintf("%s: %v -> %v", path, was, is))
+		}
+	}
+	add("spec.version", before.Spec.Version, changed.Spec.Version)
+	add("spec.replicas", before.Spec.ReplicasOrDefault(), changed.Spec.ReplicasOrDefault())
+	add("spec.rollout.inPlace.mode", mode(before), mode(changed))
+	for _, path := range others {
+		out = append(out, path+": changed")
+	}
+	return out, err
+}

@@ -1,0 +1,140 @@
+// Package manifest computes what kubectl apply would make of a control plane, without a write.
+package manifest
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+
+	jsonpatch "github.com/evanphx/json-patch/v5"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	serializer "k8s.io/apimachinery/pkg/runtime/serializer/json"
+	"k8s.io/apimachinery/pkg/util/jsonmergepatch"
+	"k8s.io/apimachinery/pkg/util/yaml"
+
+	controlplanev1beta1 "github.com/drover-project/drover/api/controlplane/v1beta1"
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/conversion"
+	"github.com/drover-project/drover/internal/input/unset"
+	"github.com/drover-project/drover/internal/management/scope"
+)
+
+// MaxSize is the maximum size of a manifest in bytes.
+const MaxSize = 8 << 20
+
+// Manifest contains the objects of a file.
+type Manifest []unstructured.Unstructured
+
+// Read reads YAML or JSON documents. A list stands for its items.
+func Read(r io.Reader) (Manifest, error) {
+	data, err := io.ReadAll(io.LimitReader(r, MaxSize+1))
+	if err != nil {
+		return nil, err
+	}
+	if len(data) > MaxSize {
+		return nil, fmt.Errorf("the manifest is larger than %d MiB", MaxSize>>20)
+	}
+	out := Manifest{}
+	for decoder, n := yaml.NewYAMLOrJSONDecoder(bytes.NewReader(data), len(data)), 1; ; n++ {
+		var raw runtime.RawExtension
+		err := decoder.Decode(&raw)
+		if errors.Is(err, io.EOF) {
+			return out, nil
+		}
+		if err == nil && len(raw.Raw) > 0 {
+			err = out.add(raw.Raw)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("document %d: %w", n, err)
+		}
+	}
+}
+
+func (m *Manifest) add(raw []byte) error {
+	object, _, err := unstructured.UnstructuredJSONScheme.Decode(raw, nil, nil)
+	switch object := object.(type) {
+	case *unstructured.UnstructuredList:
+		*m = append(*m, object.Items...)
+	case *unstructured.Unstructured:
+		*m = append(*m, *object)
+	}
+	if err != nil {
+		return errors.New("not a Kubernetes object with apiVersion and kind") // the cause quotes the document, which may be a Secret
+	}
+	return nil
+}
+
+// Find returns the objects of a kind and name that are in a namespace or have no namespace.
+func (m Manifest) Find(kind schema.GroupKind, namespace, name string) Manifest {
+	return slices.DeleteFunc(slices.Clone(m), func(o unstructured.Unstructured) bool {
+		return o.GroupVersionKind().GroupKind() != kind || o.GetName() != name || o.GetNamespace() != "" && o.GetNamespace() != namespace
+	})
+}
+
+// KeepsOmittedFields reports whether kubectl apply removes no field of a control plane, because no manifest was applied
+// before.
+func KeepsOmittedFields(stored *controlplanev1.RKE2ControlPlane) bool {
+	return stored.Annotations[corev1.LastAppliedConfigAnnotation] == ""
+}
+
+// Apply returns a copy of a control plane with the spec, labels and annotations that kubectl apply would send. The
+// manifest must contain the control plane once, in v1beta1 or v1beta2. An unknown field is an error.
+func (m Manifest) Apply(ctx context.Context, stored *controlplanev1.RKE2ControlPlane) (*controlplanev1.RKE2ControlPlane, error) {
+	found := m.Find(scope.ControlPlaneKind, stored.Namespace, stored.Name)
+	if len(found) != 1 {
+		return nil, fmt.Errorf("the manifest must contain RKE2ControlPlane %s/%s once, not %d times", stored.Namespace, stored.Name, len(found))
+	}
+	object, last := found[0].DeepCopy(), stored.Annotations[corev1.LastAppliedConfigAnnotation]
+	delete(object.Object, "status")
+	applied := &controlplanev1.RKE2ControlPlane{}
+	var err error
+	switch version := object.GroupVersionKind().GroupVersion(); version {
+	case controlplanev1.GroupVersion:
+		err = merge(last, object, stored, applied)
+	case controlplanev1beta1.GroupVersion:
+		applied, err = conversion.EditAsV1Beta1(ctx, stored, func(before, after *controlplanev1beta1.RKE2ControlPlane) error {
+			return merge(last, object, before, after)
+		})
+	default:
+		err = fmt.Errorf("apiVersion %s is unknown: use %s", version, controlplanev1.GroupVersion)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("failed to apply RKE2ControlPlane %s of the manifest: %w", stored.Name, err)
+	}
+	out := stored.DeepCopy()
+	out.Spec, out.Labels, out.Annotations = applied.Spec, applied.Labels, applied.Annotations
+	return out, nil
+}
+
+// merge sets the fields of an object, and removes the fields that only the last applied object has.
+func merge(last string, object *unstructured.Unstructured, before, after runtime.Object) error {
+	current, err := json.Marshal(before)
+	if err != nil {
+		return err
+	}
+	modified, err := object.MarshalJSON()
+	if err != nil {
+		return err
+	}
+	patch, err := jsonmergepatch.CreateThreeWayJSONMergePatch([]byte(last), modified, current)
+	if err != nil {
+		return err
+	}
+	merged, err := jsonpatch.MergePatch(current, patch)
+	if err != nil {
+		return err
+	}
+	if merged, err = unset.Drop(merged, after); err != nil {
+		return err
+	}
+	none := runtime.NewScheme()
+	_, _, err = serializer.NewSerializerWithOptions(serializer.DefaultMetaFactory, none, none, serializer.SerializerOptions{Strict: true}).Decode(merged, nil, after)
+	return err
+}
