@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"os"
 	"slices"
 
 	cadvisor "github.com/google/cadvisor/info/v1"
@@ -26,6 +27,8 @@ import (
 	"k8s.io/kubernetes/pkg/volume/util/subpath"
 	"k8s.io/mount-utils"
 	"k8s.io/utils/ptr"
+
+	"github.com/drover-project/drover/lab/internal/machine/paths"
 )
 
 // What every machine says it has. The scheduler counts with it; nothing is limited.
@@ -75,13 +78,16 @@ type machine struct{ cadvisortest.Fake }
 
 // MachineInfo describes the same machine everywhere; only its ids differ.
 func (m *machine) MachineInfo() (*cadvisor.MachineInfo, error) {
+	bootID, err := os.ReadFile(paths.BootIDFile)
+	if err != nil {
+		return nil, err
+	}
 	return &cadvisor.MachineInfo{
 		NumCores:       cpus,
 		MemoryCapacity: memory,
 		MachineID:      "lab" + m.NodeName,
 		SystemUUID:     "lab-" + m.NodeName,
-		// The same for each start of the kubelet: a machine never boots again.
-		BootID: "lab-" + m.NodeName,
+		BootID:         string(bootID),
 	}, nil
 }
 

@@ -49,6 +49,7 @@ func newUpCommand(dir *string) *cobra.Command {
 	c.Flags().StringVar(&o.Releases, scenario.ReleasesFlag, "", scenario.ReleasesUsage)
 	c.Flags().IntVar(&o.Nodes, "nodes", 0, "nodes of the management cluster, one pod each; if set, Cluster API is not installed (use clusterctl init)")
 	c.Flags().BoolVar(&o.S3, "s3", false, "start an S3 service for snapshots, and print the flags with which rke2 uses the service")
+	c.Flags().BoolVar(&o.InPlaceUpdates, "in-place-updates", false, "run Cluster API with in-place updates, and register the runtime extension of the provider")
 	c.Flags().StringArrayVarP(&o.manifests, "filename", "f", nil, "manifest to apply: a file, a folder or - (repeatable)")
 	c.Flags().BoolVar(&o.wait, "wait", false, "wait until every Cluster of the manifests is available with all its machines")
 	c.Flags().DurationVar(&o.timeout, "timeout", 15*time.Minute, "how long --wait waits")
@@ -67,6 +68,9 @@ func (o *upOptions) complete(providerGiven bool) error {
 	o.Nodes, o.Images = max(o.Nodes, o.release.Nodes()), o.release.Images
 	if o.Nodes == 0 && len(o.Images) > 0 {
 		return errors.New("--image needs a management cluster that runs pods; add --components or --nodes")
+	}
+	if o.Nodes > 0 && o.InPlaceUpdates {
+		return errors.New("--in-place-updates can't be combined with --components or --nodes")
 	}
 	if o.Nodes > 0 && !providerGiven {
 		o.Provider = labclient.NoProvider

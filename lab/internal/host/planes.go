@@ -19,7 +19,9 @@ import (
 // step before each step. ends contains a function for each of the current providers, which ends the provider.
 func (h *host) startPlane(ctx context.Context, name string, site *machine.Site, now []*provider.Provider, step func(string)) (_ *management.Plane, ends []func(), err error) {
 	step("management cluster (etcd, kube-apiserver)")
-	plane, err := management.Start(ctx, management.Config{Folder: h.Folder, Name: name, Site: site, Bin: h.bin, Providers: h.providers})
+	plane, err := management.Start(ctx, management.Config{
+		Folder: h.Folder, Name: name, Site: site, Bin: h.bin, Providers: h.providers, InPlaceUpdates: h.InPlaceUpdates,
+	})
 	if err != nil {
 		return nil, nil, err
 	}

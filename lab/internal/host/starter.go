@@ -26,6 +26,8 @@ type Arguments struct {
 	Images Images `json:"images,omitempty"`
 	// S3 says that an S3 service runs beside the first management cluster.
 	S3 bool `json:"s3,omitempty"`
+	// InPlaceUpdates says that Cluster API updates Machines in place, with the runtime extension of the provider under test.
+	InPlaceUpdates bool `json:"inPlaceUpdates,omitempty"`
 }
 
 // CommandLine returns the command line arguments of the host.

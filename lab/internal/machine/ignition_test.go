@@ -47,7 +47,7 @@ func ignited(t *testing.T, script string) string {
 			{"name": "later.service", "enabled": true, "contents": first},
 			{"name": "rke2-agent.service", "mask": true},
 			{"name": "chronyd.service", "enabled": true},
-			{"name": "daemon.service", "enabled": true, "contents": "[Service]\nExecStart=/bin/true\n[Install]\nWantedBy=multi-user.target\n"},
+			{"name": "daemon.service", "enabled": true, "contents": "[Service]\nType=forking\nExecStart=/bin/true\n[Install]\nWantedBy=multi-user.target\n"},
 		}},
 	})
 	if err != nil {
@@ -86,7 +86,7 @@ func TestBootWithIgnition(t *testing.T) {
 	await(t, m, "m1", func(i Info) bool { return i.Bootstrap.State == guest.BootSucceeded })
 	for _, want := range []string{
 		"ignition: passwd.users has no effect on a lab machine\n", "Unit file chronyd.service does not exist",
-		"systemd: daemon.service is not started: a lab machine runs its own services and those of Type=oneshot, not of Type=simple\n",
+		"systemd: daemon.service is not started: a lab machine runs its own services and those of Type=oneshot or Type=simple, not of Type=forking\n",
 		"unpacking tarball file",
 	} {
 		if !strings.Contains(log, want) {

@@ -142,7 +142,7 @@ func TestBoot(t *testing.T) {
 	expect(t, m, "m1", [][2]string{
 		{"cat /etc/rancher/rke2/config.yaml", "token: secret"},
 		{"stat -c '%a %U' /etc/rancher/rke2/config.yaml", "640 root"},
-		{"cat /usr/local/share/rke2/version", "v1.36.3+rke2r1"},
+		{"rke2 --version", "rke2 version v1.36.3+rke2r1"},
 		{"cat /run/cluster-api/bootstrap-success.complete", "success"},
 		{"echo $(hostname) is $(cat /etc/hostname)", "m1 is m1"},
 		{"systemctl is-active rke2-server; systemctl is-active rke2-agent; systemctl is-enabled rke2-agent.service", "active\ninactive\nmasked"},

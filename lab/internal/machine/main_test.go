@@ -16,6 +16,7 @@ import (
 
 	"github.com/drover-project/drover/lab/internal/machine/guest"
 	"github.com/drover-project/drover/lab/internal/machine/sandbox"
+	"github.com/drover-project/drover/lab/internal/ownrelease"
 )
 
 // insideVariable marks the run of the tests that happens inside a sandbox.
@@ -54,6 +55,10 @@ func appletOf(argv []string) (applet func([]string) int, args []string) {
 // stubRKE2 is a service that notes its start, answers on port 9345 and says
 // it is ready. With a file /etc/rke2-broken it ends at once.
 func stubRKE2(args []string) int {
+	if args[0] == "--version" {
+		fmt.Println("rke2 version", os.Getenv(ownrelease.Variable))
+		return 0
+	}
 	fmt.Println("stub started:", strings.Join(args, " "), "mode", os.Getenv("STUB_MODE"))
 	if _, err := os.Stat("/etc/rke2-broken"); err == nil {
 		fmt.Println("stub is broken")

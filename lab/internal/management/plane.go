@@ -49,6 +49,8 @@ type Config struct {
 	// OnlyRoot is true if the laboratory has no other users. All pods then run as root, and the API server does not
 	// enforce Pod Security Standards.
 	OnlyRoot bool
+	// InPlaceUpdates is true if the providers run with their inPlaceArgs, and their runtime extensions are registered.
+	InPlaceUpdates bool
 }
 
 // Site is an address with its own ports and its own 127.0.0.1.

@@ -59,6 +59,9 @@ func (p *Plane) startProcesses(ctx context.Context, running *Running, which *pro
 		if err != nil {
 			return err
 		}
+		if p.config.InPlaceUpdates {
+			process.Argv = append(process.Argv, process.InPlaceArgs...)
+		}
 		if i == 0 && request.Program != "" {
 			process.Argv[0] = request.Program
 		}
@@ -70,6 +73,7 @@ func (p *Plane) startProcesses(ctx context.Context, running *Running, which *pro
 		if process.ReadyURL != "" {
 			waits = append(waits, func() error { return program.waitReady(readyCtx, httpOK(process.ReadyURL)) })
 		}
+		waits = append(waits, func() error { return p.registerExtension(readyCtx, process) })
 	}
 	for _, wait := range waits {
 		if err := wait(); err != nil {

@@ -2,7 +2,6 @@ package rke2
 
 import (
 	"context"
-	"crypto/sha256"
 	"errors"
 	"fmt"
 	"net/http"
@@ -10,13 +9,13 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/k3s-io/k3s/pkg/cli/cmds"
 	"github.com/k3s-io/k3s/pkg/daemons/config"
 	"github.com/k3s-io/k3s/pkg/daemons/executor"
 	"github.com/k3s-io/k3s/pkg/signals"
-	"github.com/k3s-io/k3s/pkg/util"
 	"github.com/sirupsen/logrus"
 	"github.com/urfave/cli/v2"
 	"k8s.io/apiserver/pkg/authentication/authenticator"
@@ -34,6 +33,8 @@ type node struct {
 	data                    string
 	apiReady                <-chan struct{}
 	etcdReady, runtimeReady chan struct{}
+	// apiWritten is true once this process has written the manifest of the API server.
+	apiWritten atomic.Bool
 }
 
 var _ executor.Executor = &node{}
@@ -41,7 +42,7 @@ var _ executor.Executor = &node{}
 // Bootstrap is called before every other method.
 func (n *node) Bootstrap(ctx context.Context, config *config.Node, agent cmds.Agent) error {
 	n.config, n.data = config, agent.DataDir
-	n.apiReady = util.APIServerReadyChan(ctx, config.AgentConfig.KubeConfigK3sController, util.DefaultAPIServerReadyTimeout)
+	n.apiReady = n.awaitAPI(ctx)
 	n.etcdReady, n.runtimeReady = make(chan struct{}), make(chan struct{})
 	return errors.Join(os.MkdirAll(config.AgentConfig.PodManifests, 0o750), n.linkTools())
 }
@@ -78,10 +79,6 @@ func (n *node) ETCD(ctx context.Context, running *sync.WaitGroup, settings *exec
 	if err != nil {
 		return fmt.Errorf("failed to write the configuration of etcd: %w", err)
 	}
-	content, err := os.ReadFile(file)
-	if err != nil {
-		return err
-	}
 	if settings.ForceNewCluster {
 		// RKE2 ends etcd after a cluster reset. Otherwise, the next start would find the data locked.
 		running.Go(func() {
@@ -92,7 +89,9 @@ func (n *node) ETCD(ctx context.Context, running *sync.WaitGroup, settings *exec
 		})
 	}
 	// As in RKE2, another configuration makes another pod, which the kubelet starts in place of the old one.
-	return n.writePod(etcd, []string{"--config-file=" + file}, fmt.Sprintf("FILE_HASH=%x", sha256.Sum256(content)))
+	return n.writePod(etcd, []string{"--config-file=" + file},
+		settings.ServerTrust.CertFile, settings.ServerTrust.KeyFile, settings.ServerTrust.TrustedCAFile,
+		settings.PeerTrust.CertFile, settings.PeerTrust.KeyFile, settings.PeerTrust.TrustedCAFile)
 }
 
 // CurrentETCDOptions returns the options that the member was first started with. k3s repeats them when the service starts
@@ -163,6 +162,8 @@ func (n *node) writePodAfter(ctx context.Context, ready <-chan struct{}, compone
 		case <-ready:
 			if err := n.writePod(component, args); err != nil {
 				signals.RequestShutdown(fmt.Errorf("failed to start %s: %w", component, err))
+			} else if component == apiServer {
+				n.apiWritten.Store(true)
 			}
 		}
 	}()

@@ -18,7 +18,6 @@ import (
 	"github.com/k3s-io/k3s/pkg/daemons/config"
 	"github.com/k3s-io/k3s/pkg/daemons/executor"
 	"github.com/sirupsen/logrus"
-	componentversion "k8s.io/component-base/version"
 	kubeletconfig "k8s.io/kubelet/config/v1beta1"
 	"sigs.k8s.io/yaml"
 
@@ -39,8 +38,9 @@ func (n *node) CRI(ctx context.Context, config *config.Node) error {
 	if err := os.MkdirAll(filepath.Dir(runtimeSocket), 0o755); err != nil {
 		return err
 	}
+	args := []string{"cri", "--socket", runtimeSocket, "--node-ip", config.AgentConfig.NodeIP, "--state", filepath.Join(n.data, "agent", "containers")}
 	// Not bound to ctx: containers live on when the service stops, as with containerd.
-	cmd := exec.Command(paths.LabBinary, "cri", "--socket", runtimeSocket, "--node-ip", config.AgentConfig.NodeIP) //nolint:noctx // see above
+	cmd := exec.Command(paths.LabBinary, args...) //nolint:noctx // see above
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	if err := start(cmd, "/var/log/cri.log"); err != nil {
 		return err
@@ -88,7 +88,7 @@ func start(cmd *exec.Cmd, log string) error {
 		return err
 	}
 	defer func() { _ = file.Close() }()
-	cmd.Env = append(kubeprogram.Environment(), "LAB_VERSION="+componentversion.Get().GitVersion, "PATH="+paths.SearchPath, "HOME=/root")
+	cmd.Env = append(kubeprogram.Environment(), "LAB_VERSION="+reportedRelease(), "PATH="+paths.SearchPath, "HOME=/root")
 	cmd.Stdout, cmd.Stderr = file, file
 	return cmd.Start()
 }

@@ -2,6 +2,8 @@ package rke2
 
 import (
 	"context"
+	"crypto/sha256"
+	"encoding/hex"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -15,8 +17,8 @@ import (
 	"github.com/sirupsen/logrus"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/intstr"
-	componentversion "k8s.io/component-base/version"
 	"sigs.k8s.io/yaml"
 
 	"github.com/drover-project/drover/lab/internal/kubeprogram"
@@ -64,9 +66,15 @@ func (h health) probe(path string, period, failures int32) *corev1.Probe {
 	}
 }
 
-func (n *node) pod(component string, args, env []string) corev1.Pod {
-	release := componentversion.Get().GitVersion
-	env = slices.Concat(env, []string{"LAB_VERSION=" + release}, kubeprogram.Environment(), n.options.StringSlice(component+extraEnv))
+func (n *node) pod(component string, args []string, fileHash string) corev1.Pod {
+	release, env := reportedRelease(), []string{"FILE_HASH=" + fileHash}
+	if component == etcd {
+		// The revisions of a release have the same etcd, which an upgrade then leaves running.
+		release, _, _ = strings.Cut(release, "+")
+	} else {
+		env = append(env, "LAB_VERSION="+release)
+	}
+	env = slices.Concat(env, kubeprogram.Environment(), n.options.StringSlice(component+extraEnv))
 	container := corev1.Container{
 		Name: component, Image: "lab/" + component + ":" + strings.ReplaceAll(release, "+", "-"), ImagePullPolicy: corev1.PullIfNotPresent,
 		Command: append([]string{paths.KubeBinary, component}, args...),
@@ -88,13 +96,33 @@ func (n *node) pod(component string, args, env []string) corev1.Pod {
 	}
 }
 
-// writePod puts a component's pod in place, with variables of the form NAME=VALUE. The kubelet never sees a part of the file.
-func (n *node) writePod(component string, args []string, env ...string) error {
-	data, err := yaml.Marshal(n.pod(component, args, env))
+// manifest returns a component's pod. As in RKE2, the UID is a hash of the pod, and the pod contains a hash of its files.
+func (n *node) manifest(component string, args, files []string) ([]byte, error) {
+	fileHash, err := hashFiles(args, files)
+	if err != nil {
+		return nil, fmt.Errorf("failed to hash the files of %s: %w", component, err)
+	}
+	pod := n.pod(component, args, fileHash)
+	data, err := yaml.Marshal(pod)
+	if err != nil {
+		return nil, err
+	}
+	sum := sha256.Sum256(data)
+	pod.UID = types.UID(hex.EncodeToString(sum[:16]))
+	return yaml.Marshal(pod)
+}
+
+// writePod puts a component's pod in place. files are those that the component reads and args do not name. The kubelet
+// never sees a part of the manifest.
+func (n *node) writePod(component string, args []string, files ...string) error {
+	data, err := n.manifest(component, args, files)
 	if err != nil {
 		return err
 	}
 	file := n.podFile(component)
+	if current, err := os.ReadFile(file); err == nil && slices.Equal(current, data) {
+		return nil
+	}
 	// The kubelet ignores files that begin with a dot.
 	temporary := filepath.Join(filepath.Dir(file), "."+component)
 	if err := os.WriteFile(temporary, data, 0o600); err != nil {

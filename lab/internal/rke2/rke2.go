@@ -20,9 +20,9 @@ import (
 	"github.com/k3s-io/k3s/pkg/daemons/executor"
 	"github.com/k3s-io/k3s/pkg/version"
 	"github.com/urfave/cli/v2"
-	componentversion "k8s.io/component-base/version"
 
 	"github.com/drover-project/drover/lab/internal/machine/paths"
+	"github.com/drover-project/drover/lab/internal/ownrelease"
 )
 
 // Main runs the command that os.Args name, for example `rke2 server`, and returns the exit code.
@@ -48,22 +48,24 @@ func run() error {
 	return app.Run(args)
 }
 
-// setVersions makes this process, and the programs that it starts, report the release that is installed.
+// setVersions makes this process report the release of the file bin/rke2 that has started the process.
 func setVersions() error {
-	installed, err := os.ReadFile(paths.RKE2VersionFile)
-	if err != nil {
-		return fmt.Errorf("failed to read the installed version: %w", err)
-	}
-	version.Version, version.GitCommit = strings.TrimSpace(string(installed)), "lab"
+	version.Version, version.GitCommit = os.Getenv(ownrelease.Variable), "lab"
 	// k3s ends when the Go release is not the one that Kubernetes was released with.
 	version.UpstreamGolang, _, _ = strings.Cut(runtime.Version(), " ")
-	if _, err := os.Stat(paths.ImageReleaseFile); err == nil {
-		return nil // The image may name any release. The laboratory's Kubernetes reports its own version.
-	}
-	if err := componentversion.SetDynamicVersion(version.Version); err != nil {
-		return fmt.Errorf("the laboratory cannot run version %s: %w", version.Version, err)
+	// The image may name any release. The laboratory's Kubernetes then reports its own version.
+	if _, err := os.Stat(paths.ImageReleaseFile); err != nil && !ownrelease.Runs(version.Version) {
+		return fmt.Errorf("the laboratory cannot run version %q, only releases of %s and %s", version.Version, ownrelease.Kubernetes, ownrelease.NextMinor)
 	}
 	return nil
+}
+
+// reportedRelease returns the version that the Kubernetes programs of this release report.
+func reportedRelease() string {
+	if ownrelease.Runs(version.Version) {
+		return version.Version
+	}
+	return ownrelease.Kubernetes
 }
 
 func newApp(node *node) *cli.App {

@@ -12,6 +12,8 @@ processes:
   - --diagnostics-address=${ADDRESS}:9441
   - --insecure-diagnostics=true
   - --feature-gates=ClusterTopology=true,MachinePool=true
+  inPlaceArgs:
+  - --feature-gates=RuntimeSDK=true,InPlaceUpdates=true
   webhook:
     port: 9443
     admission: true

@@ -12,9 +12,12 @@ processes:
   - --diagnostics-address=${ADDRESS}:9451
   - --insecure-diagnostics=true
   - --decision-trace=${LOG}-decisions.ndjson
+  inPlaceArgs:
+  - --runtime-extension
   webhook:
     port: 9453
     admission: true
+    runtimeExtension: true
     conversionGroups:
     - bootstrap.cluster.x-k8s.io
     - controlplane.cluster.x-k8s.io

@@ -29,6 +29,10 @@ type container struct {
 	logs    *logFile
 	log     *slog.Logger
 	created int64
+	pod     *runtimeapi.PodSandboxStatus // as at the creation of the container
+
+	recording  sync.Mutex
+	recordFile string // empty for no record
 
 	mu      sync.Mutex
 	started int64
@@ -49,13 +53,15 @@ func (s *service) CreateContainer(_ context.Context, q *runtimeapi.CreateContain
 		return nil, status.Error(codes.NotFound, err.Error())
 	}
 	c := &container{
-		id:      id,
-		sandbox: sandbox.GetId(),
-		config:  config,
-		image:   image,
-		rootDir: s.rootDir,
-		created: now(),
-		logs:    &logFile{path: filepath.Join(q.GetSandboxConfig().GetLogDirectory(), config.GetLogPath())},
+		id:         id,
+		sandbox:    sandbox.GetId(),
+		config:     config,
+		image:      image,
+		rootDir:    s.rootDir,
+		created:    now(),
+		pod:        sandbox,
+		recordFile: s.recordFile(id),
+		logs:       &logFile{path: filepath.Join(q.GetSandboxConfig().GetLogDirectory(), config.GetLogPath())},
 		log: s.log.With("pod", sandbox.GetMetadata().GetNamespace()+"/"+sandbox.GetMetadata().GetName(),
 			"container", config.GetMetadata().GetName(), "attempt", config.GetMetadata().GetAttempt(), "id", id),
 	}
@@ -69,6 +75,7 @@ func (s *service) StartContainer(_ context.Context, q *runtimeapi.StartContainer
 	if err != nil {
 		return nil, err
 	}
+	defer c.save()
 	if err := c.start(); err != nil {
 		return nil, err
 	}
@@ -92,6 +99,7 @@ func (c *container) start() error {
 	go func() {
 		<-process.done
 		c.log.Info("ended", "exitCode", process.exitCode)
+		c.save()
 	}()
 	return nil
 }
@@ -165,6 +173,7 @@ func (s *service) RemoveContainer(ctx context.Context, q *runtimeapi.RemoveConta
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	c.forget()
 	delete(s.containers, c.id)
 	return &runtimeapi.RemoveContainerResponse{}, nil
 }

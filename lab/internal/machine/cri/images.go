@@ -35,9 +35,15 @@ func (s *images) ImageStatus(_ context.Context, q *runtimeapi.ImageStatusRequest
 	return response, nil
 }
 
-// ListImages returns no images, because images have no versions that could be listed, and need no deletion.
+// pauseImage is on every machine without a catalog, like the image of sandboxes on a real node.
+const pauseImage = "docker.io/lab/pause:latest"
+
+// ListImages returns at most pauseImage, because other images have no versions that could be listed.
 func (s *images) ListImages(context.Context, *runtimeapi.ListImagesRequest) (*runtimeapi.ListImagesResponse, error) {
-	return &runtimeapi.ListImagesResponse{}, nil
+	if s.catalog != nil {
+		return &runtimeapi.ListImagesResponse{}, nil
+	}
+	return &runtimeapi.ListImagesResponse{Images: []*runtimeapi.Image{{Id: pauseImage, RepoTags: []string{pauseImage}, Size: 1 << 20, Pinned: true}}}, nil
 }
 
 // ImageFsInfo reports very little used space, so that the kubelet never deletes images.

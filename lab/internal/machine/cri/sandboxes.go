@@ -60,6 +60,7 @@ func (s *service) RemovePodSandbox(ctx context.Context, q *runtimeapi.RemovePodS
 	defer s.mu.Unlock()
 	for id, c := range s.containers {
 		if c.sandbox == q.GetPodSandboxId() {
+			c.forget()
 			delete(s.containers, id)
 		}
 	}

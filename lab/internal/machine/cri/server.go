@@ -7,8 +7,8 @@
 // exist. Containers see only the files of their image and volumes, and run as the user of their pod if the laboratory
 // has other users.
 //
-// The server is a separate process, so that containers continue when the kubelet or RKE2 restarts. The state is in
-// memory. All containers end with the server, even if the server is killed.
+// The server is a separate process, so that containers continue when the kubelet or RKE2 restarts. All containers end
+// with the server, even if the server is killed.
 package cri
 
 import (
@@ -45,12 +45,14 @@ type Options struct {
 	// Images are the images that can be pulled. nil means that all images exist, and that containers see all files of
 	// the machine.
 	Images Catalog
+	// StateDir is the folder in which the server records containers for its next start. Empty for none.
+	StateDir string
 	// Log receives a line for each start and end of a container.
 	Log io.Writer
 }
 
-// Main serves until SIGTERM or SIGINT and returns the exit code. The arguments are --socket and --node-ip. The log goes to
-// standard error.
+// Main serves until SIGTERM or SIGINT and returns the exit code. The arguments are --socket, --node-ip and --state.
+// The log goes to standard error.
 func Main(args []string) int {
 	if len(args) > 0 && args[0] == syncDelayCommand {
 		return syncDelayMain(args[1:])
@@ -62,6 +64,7 @@ func Main(args []string) int {
 	options := Options{Log: os.Stderr}
 	flags.StringVar(&options.Socket, "socket", "", "path of the unix socket to serve on")
 	flags.StringVar(&options.NodeIP, "node-ip", "", "address of this machine, which all its pods share")
+	flags.StringVar(&options.StateDir, "state", "", "folder in which containers are recorded")
 	if err := flags.Parse(args); err != nil {
 		return 2
 	}
@@ -87,6 +90,9 @@ func Run(ctx context.Context, options Options) error {
 	service := newService(options, slog.New(slog.NewTextHandler(options.Log, nil)))
 	if err := os.MkdirAll(service.rootDir, 0o755); err != nil {
 		return fmt.Errorf("folder of root file systems: %w", err)
+	}
+	if err := service.restore(); err != nil {
+		return err
 	}
 	streams, err := (&net.ListenConfig{}).Listen(ctx, "tcp", "127.0.0.1:0")
 	if err != nil {

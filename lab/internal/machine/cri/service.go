@@ -17,11 +17,12 @@ import (
 type service struct {
 	// All other calls return the error "unimplemented".
 	runtimeapi.UnimplementedRuntimeServiceServer
-	nodeIP  string
-	catalog Catalog
-	rootDir string // where containers with a root file system make it
-	log     *slog.Logger
-	streams streaming.Server
+	nodeIP   string
+	catalog  Catalog
+	rootDir  string // where containers with a root file system make it
+	stateDir string
+	log      *slog.Logger
+	streams  streaming.Server
 
 	mu         sync.Mutex
 	sandboxes  map[string]*runtimeapi.PodSandboxStatus
@@ -33,6 +34,7 @@ func newService(options Options, log *slog.Logger) *service {
 		nodeIP:     options.NodeIP,
 		catalog:    options.Images,
 		rootDir:    filepath.Join(filepath.Dir(options.Socket), "rootfs"),
+		stateDir:   options.StateDir,
 		log:        log,
 		sandboxes:  map[string]*runtimeapi.PodSandboxStatus{},
 		containers: map[string]*container{},

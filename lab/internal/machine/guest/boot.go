@@ -14,7 +14,7 @@ import (
 // boot processes the user data and records the result. At later boots, boot only starts the enabled services.
 func boot(ctx context.Context, m *manager) {
 	if isThere(paths.BootResultFile) {
-		m.startUnits(ctx)
+		m.startUnits()
 		return
 	}
 	result := BootResult{State: BootSucceeded}
@@ -37,7 +37,7 @@ func workOff(ctx context.Context, m *manager) error {
 		if err := runUserData(ctx, ignitionApplet, paths.IgnitionFile); err != nil {
 			return err
 		}
-		return m.startEnabled(ctx)
+		return m.startEnabled()
 	}
 	if isThere(paths.UserDataFile) {
 		return runUserData(ctx, cloudInit, paths.UserDataFile)

@@ -1,11 +1,11 @@
 package guest
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"maps"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -15,7 +15,7 @@ import (
 // startEnabled enables the services of the preset and starts them one after the other, like systemd at the first boot.
 // If a service fails, the next service starts all the same. Other enabled services do not start, because the machine
 // also sees the units of the computer that runs the laboratory.
-func (m *manager) startEnabled(ctx context.Context) error {
+func (m *manager) startEnabled() error {
 	enabled, err := applyPreset()
 	if err != nil {
 		return err
@@ -27,24 +27,57 @@ func (m *manager) startEnabled(ctx context.Context) error {
 			consolef("%s.service is not started: %v", name, err)
 			continue
 		}
-		if err := m.start(ctx, s); err != nil {
+		if err := m.start(s); err != nil {
 			errs = append(errs, fmt.Errorf("%s.service: %w", name, err))
 		}
 	}
 	return errors.Join(errs...)
 }
 
-// startUnits starts the enabled services of the machine, like systemd at each boot. A service that ends is restarted
-// (Restart=always).
-func (m *manager) startUnits(ctx context.Context) {
-	for name, u := range m.units {
-		if !unitEnabled(name) {
+// startUnits starts the enabled services, like systemd at each later boot: side by side, unless After= or Before= says
+// otherwise. Services of the computer that runs the laboratory do not start.
+func (m *manager) startUnits() {
+	foreign, err := os.ReadFile(computerUnitsFile)
+	if err != nil {
+		consolef("no service is started: %v", err)
+		return
+	}
+	enabled, services := map[string]unitSettings{}, map[string]service{}
+	for _, name := range enabledUnits() {
+		if m.units[name] == nil && slices.Contains(strings.Fields(string(foreign)), name) {
 			continue
 		}
-		if err := m.start(ctx, u); err != nil {
-			consolef("%s.service: %v", name, err)
+		if services[name], err = m.find(name); err != nil {
+			consolef("%s.service is not started: %v", name, err)
+			continue
 		}
+		// An own service starts without an order if a setting is not supported.
+		enabled[name], _ = readUnit(name)
 	}
+	var jobs []*job
+	for _, name := range inOrder(enabled) {
+		jobs = append(jobs, m.enqueue(name))
+	}
+	for _, j := range jobs {
+		go func() {
+			if err := m.carryOut(j, services[j.name]); err != nil {
+				consolef("%s.service: %v", j.name, err)
+			}
+		}()
+	}
+}
+
+// computerUnitsFile lists the services that are enabled on the computer.
+const computerUnitsFile = paths.RunDir + "/computer-units"
+
+// enabledUnits returns the names of the enabled services.
+func enabledUnits() []string {
+	// The pattern is valid, so there is no error.
+	names, _ := filepath.Glob(filepath.Join(wantsDir, "*.service"))
+	for i, path := range names {
+		names[i] = strings.TrimSuffix(filepath.Base(path), ".service")
+	}
+	return names
 }
 
 // applyPreset enables and disables services according to Ignition's preset, and returns the settings of the enabled

@@ -2,6 +2,7 @@ package guest
 
 import (
 	_ "embed"
+	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -23,6 +24,9 @@ var installScript string
 // installHost is the host of RKE2's install script.
 const installHost = "get.rke2.io"
 
+// releaseAddresses are the addresses of RKE2's releases and of a mirror, without a scheme.
+var releaseAddresses = []string{"github.com/rancher/rke2/releases/download/", "mirror.lab/rke2/"}
+
 // Exit codes of curl and wget.
 const (
 	curlNoURL      = 2
@@ -40,8 +44,8 @@ type download struct {
 	silent bool
 }
 
-// curlMain returns the install script, and runs the computer's curl for addresses in the laboratory's network. All
-// other requests fail, because the laboratory has no access to other networks.
+// curlMain returns the install script and releases, and runs the computer's curl for addresses in the laboratory's
+// network. All other requests fail, because the laboratory has no access to other networks.
 func curlMain(args []string) int {
 	d := parseCurl(args)
 	if d.url == "" {
@@ -52,6 +56,7 @@ func curlMain(args []string) int {
 		return delegate("curl", args)
 	}
 	body, found := content(d.url)
+	defer func() { _ = body.Close() }()
 	if !found && d.fail {
 		if !d.silent {
 			fmt.Fprintln(os.Stderr, "curl: (22) The requested URL returned error: 404")
@@ -71,6 +76,7 @@ func wgetMain(args []string) int {
 		return delegate("wget", args)
 	}
 	body, found := content(d.url)
+	defer func() { _ = body.Close() }()
 	if !found {
 		fmt.Fprintf(os.Stderr, "%s: ERROR 404: Not Found.\n", d.url)
 		return wgetHTTPError
@@ -82,26 +88,40 @@ func wgetMain(args []string) int {
 	return 0
 }
 
-func (d download) write(body string) error {
+func (d download) write(body io.Reader) error {
 	if d.output == "" {
-		_, err := io.WriteString(os.Stdout, body)
+		_, err := io.Copy(os.Stdout, body)
 		return err
 	}
-	if d.output == os.DevNull {
-		return nil
+	file, err := os.OpenFile(d.output, os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o644)
+	if err != nil {
+		return err
 	}
-	return os.WriteFile(d.output, []byte(body), 0o644)
+	_, err = io.Copy(file, body)
+	return errors.Join(err, file.Close())
 }
 
-// content returns the install script, or the text of an error response.
-func content(address string) (body string, found bool) {
+// content returns the install script, a file of a release, or the text of an error response.
+func content(address string) (body io.ReadCloser, found bool) {
+	notFound := io.NopCloser(strings.NewReader("404: Not Found\n"))
 	u, err := url.Parse(withScheme(address))
-	if err == nil && u.Host == installHost && strings.Trim(u.Path, "/") == "" {
+	if err != nil {
+		return notFound, false
+	}
+	if u.Host == installHost && strings.Trim(u.Path, "/") == "" {
 		if script, err := installer(); err == nil {
-			return script, true
+			return io.NopCloser(strings.NewReader(script)), true
 		}
 	}
-	return "404: Not Found\n", false
+	for _, releases := range releaseAddresses {
+		rest, below := strings.CutPrefix(u.Host+u.Path, releases)
+		if version, name, _ := strings.Cut(rest, "/"); below && name != "" {
+			if file, err := openArtifact(version, name); err == nil {
+				return file, true
+			}
+		}
+	}
+	return notFound, false
 }
 
 func withScheme(address string) string {
@@ -120,7 +140,7 @@ func isLocal(address string) bool {
 // delegate replaces this process by the computer's program with this name.
 func delegate(name string, args []string) int {
 	for dir := range strings.SplitSeq(paths.SearchPath, ":") {
-		if dir == paths.AppletDir {
+		if dir == paths.AppletDir || dir == usualDir {
 			continue
 		}
 		file := filepath.Join(dir, name)
@@ -137,7 +157,7 @@ func delegate(name string, args []string) int {
 // Options of curl and wget with a value.
 var (
 	curlShortValues = "AbcCdDeEFHKmoPQrtTuUwxXyYz"
-	curlLongValues  = []string{"cacert", "cert", "connect-timeout", "data", "header", "key", "max-time", "output", "proxy", "request", "retry", "retry-delay", "retry-max-time", "user", "user-agent", "write-out"}
+	curlLongValues  = []string{"cacert", "cert", "connect-timeout", "data", "header", "key", "max-filesize", "max-time", "output", "proto", "proto-redir", "speed-limit", "speed-time", "proxy", "request", "retry", "retry-delay", "retry-max-time", "user", "user-agent", "write-out"}
 	wgetShortValues = "OotTwP"
 	wgetLongValues  = []string{"output-document", "output-file", "tries", "timeout", "header"}
 )

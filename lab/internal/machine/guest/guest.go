@@ -34,24 +34,25 @@ const (
 // Applets are the commands of this package by name. The first argument or the name of the program file selects the
 // command. Each command returns its exit code.
 var Applets = map[string]func(args []string) int{
-	InitApplet:     initMain,
-	servicesApplet: servicesMain,
-	cloudInit:      cloudinit.Main,
-	ignitionApplet: ignition.Main,
-	"systemctl":    systemctlMain,
-	"journalctl":   journalctlMain,
-	"curl":         curlMain,
-	"wget":         wgetMain,
-	"swapoff":      doneMain,
-	"modprobe":     doneMain,
-	"hostnamectl":  doneMain,
-	"mount":        mountMain,
-	"sudo":         sudoMain,
-	"jq":           func([]string) int { return cli.Run() },
+	InitApplet:       initMain,
+	servicesApplet:   servicesMain,
+	cloudInit:        cloudinit.Main,
+	ignitionApplet:   ignition.Main,
+	"systemctl":      systemctlMain,
+	"journalctl":     journalctlMain,
+	"curl":           curlMain,
+	"wget":           wgetMain,
+	"swapoff":        doneMain,
+	"modprobe":       doneMain,
+	"hostnamectl":    doneMain,
+	"mount":          mountMain,
+	"sudo":           sudoMain,
+	artifactsCommand: artifactsMain,
+	"jq":             func([]string) int { return cli.Run() },
 }
 
 // commands are the applets in the PATH of a machine.
-var commands = []string{"systemctl", "journalctl", "curl", "wget", "swapoff", "modprobe", "hostnamectl", "mount", "jq", "sudo", cloudInit}
+var commands = []string{"systemctl", "journalctl", "curl", "wget", "swapoff", "modprobe", "hostnamectl", "mount", "jq", "sudo", cloudInit, artifactsCommand}
 
 // doneMain replaces commands that would change the computer, and services that a machine does not have. doneMain does
 // nothing and succeeds.

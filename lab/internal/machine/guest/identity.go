@@ -4,9 +4,12 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
+
+	"github.com/google/uuid"
 
 	"github.com/drover-project/drover/lab/internal/machine/paths"
 )
@@ -25,16 +28,27 @@ func writeIdentity(instance Instance) error {
 		{"/etc/resolv.conf", "# This machine has no name server.\n"},
 		{"/etc/machine-id", hex.EncodeToString(id[:16]) + "\n"},
 		{paths.InstanceFile, string(metadata)},
+		{paths.BootIDFile, uuid.NewString()},
 	}
 	for _, file := range files {
 		if err := replaceFile(file.path, []byte(file.content)); err != nil {
 			return err
 		}
 	}
+	return linkCommands()
+}
+
+// usualDir comes first in the usual PATH, which containers and scripts set by themselves.
+const usualDir = "/usr/local/sbin"
+
+func linkCommands() error {
+	errs := []error{os.MkdirAll(usualDir, 0o755), os.Symlink(paths.KubeBinary, paths.RKE2Program)}
 	for _, name := range commands {
-		if err := os.Symlink(paths.LabBinary, filepath.Join(paths.AppletDir, name)); err != nil {
-			return fmt.Errorf("install command: %w", err)
-		}
+		usual := filepath.Join(usualDir, name)
+		errs = append(errs, os.Symlink(paths.LabBinary, filepath.Join(paths.AppletDir, name)), os.RemoveAll(usual), os.Symlink(paths.LabBinary, usual))
+	}
+	if err := errors.Join(errs...); err != nil {
+		return fmt.Errorf("install commands: %w", err)
 	}
 	return nil
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"strings"
 
 	"golang.org/x/sys/unix"
 
@@ -47,7 +48,11 @@ func prepare(config Config) error {
 	if err := unix.Sethostname([]byte(config.Instance.Hostname)); err != nil {
 		return fmt.Errorf("set hostname %s: %w", config.Instance.Hostname, err)
 	}
+	computerUnits := enabledUnits()
 	if err := mountAll(config); err != nil {
+		return err
+	}
+	if err := replaceFile(computerUnitsFile, []byte(strings.Join(computerUnits, "\n"))); err != nil {
 		return err
 	}
 	if err := writeIdentity(config.Instance); err != nil {

@@ -1,13 +1,12 @@
 #!/bin/sh
 # Stands in for the RKE2 install script of https://get.rke2.io on a lab machine.
 # It takes the same variables and fails where the original fails; what it
-# "installs" is a link to the program that holds Kubernetes and RKE2.
+# installs is a release of the laboratory's own RKE2.
 set -e
 
 info() { echo "[INFO] " "$@"; }
 fatal() { echo "[ERROR] " "$@" >&2; exit 1; }
 
-KUBE=/run/lab/sbin/kube
 PREFIX="${INSTALL_RKE2_TAR_PREFIX:-/usr/local}"
 TYPE="${INSTALL_RKE2_TYPE:-${INSTALL_RKE2_EXEC:-server}}"
 METHOD="${INSTALL_RKE2_METHOD:-tar}"
@@ -43,30 +42,6 @@ fetch() {
     curl -fsSL -o /dev/null "${url}"
 }
 
-unit() {
-    cat > "${UNITS}/rke2-$1.service" <<UNIT
-[Unit]
-Description=Rancher Kubernetes Engine v2 ($1)
-Wants=network-online.target
-After=network-online.target
-Conflicts=rke2-$2.service
-
-[Install]
-WantedBy=multi-user.target
-
-[Service]
-Type=notify
-EnvironmentFile=-/etc/default/%N
-EnvironmentFile=-/etc/sysconfig/%N
-EnvironmentFile=-${PREFIX}/lib/systemd/system/%N.env
-KillMode=process
-TimeoutStartSec=0
-Restart=always
-RestartSec=5s
-ExecStart=${PREFIX}/bin/rke2 $1
-UNIT
-}
-
 case "${TYPE}" in
 server | agent) ;;
 *) fatal "unknown INSTALL_RKE2_TYPE '${TYPE}': it must be server or agent" ;;
@@ -76,19 +51,19 @@ tar) ;;
 rpm) fatal "this system has neither yum nor zypper: INSTALL_RKE2_METHOD must be tar" ;;
 *) fatal "unknown INSTALL_RKE2_METHOD '${METHOD}': it must be tar or rpm" ;;
 esac
-# systemd does not look below other prefixes.
-UNITS=/etc/systemd/system
-[ "${PREFIX}" != /usr/local ] || UNITS=/usr/local/lib/systemd/system
 
 choose_version
 fetch
 well_formed "${VERSION}" || fatal "'${VERSION}' is not an RKE2 version"
 info "unpacking tarball file to ${PREFIX}"
-mkdir -p "${PREFIX}/bin" "${PREFIX}/share/rke2" "${UNITS}" /usr/local/bin /usr/local/share/rke2
-ln -sf "${KUBE}" "${PREFIX}/bin/rke2"
-# The services and the program of a lab machine use these two paths with every prefix.
-ln -sf "${KUBE}" /usr/local/bin/rke2
-printf '%s\n' "${VERSION}" > /usr/local/share/rke2/version
-echo '# A lab machine shares the kernel settings of the CIS profile with its computer.' > "${PREFIX}/share/rke2/rke2-cis-sysctl.conf"
-unit server agent
-unit agent server
+FILES="$(mktemp -d)"
+/run/lab/bin/lab-artifacts "${VERSION}" "${FILES}"
+mkdir -p "${PREFIX}"
+tar -xzmf "${FILES}"/rke2.linux-*.tar.gz -C "${PREFIX}"
+rm -r "${FILES}"
+# systemd does not look below other prefixes.
+if [ "${PREFIX}" != /usr/local ]; then
+    sed -i "s|/usr/local|${PREFIX}|" "${PREFIX}"/lib/systemd/system/rke2-*.service
+    mkdir -p /etc/systemd/system
+    mv -f "${PREFIX}"/lib/systemd/system/rke2-*.service /etc/systemd/system/
+fi

@@ -5,11 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"sync"
-
-	"github.com/drover-project/drover/lab/internal/machine/paths"
 )
 
-// service is a service of a unit file: one of the machine's own services, or a program that runs once.
+// service is a service of a unit file: one of the machine's own services, or a fileUnit.
 type service interface {
 	Start(ctx context.Context) error
 	Stop(ctx context.Context) error
@@ -21,16 +19,17 @@ type manager struct {
 	// units are the own services of every machine. Only one of them can run at a time.
 	units map[string]*unit
 
-	mu       sync.Mutex
-	oneshots map[string]*oneshot // services of Type=oneshot that were requested
+	mu        sync.Mutex
+	fileUnits map[string]*fileUnit // other services that were requested
+	jobs      []*job
 }
 
 func newManager() *manager {
-	return &manager{oneshots: map[string]*oneshot{}, units: map[string]*unit{
-		"rke2-server": newUnit("rke2-server", paths.RKE2Binary, "server"),
-		"rke2-agent":  newUnit("rke2-agent", paths.RKE2Binary, "agent"),
-		NodeService:   newUnit(NodeService, paths.LabBinary, NodeService),
-	}}
+	m := &manager{fileUnits: map[string]*fileUnit{}, units: map[string]*unit{}}
+	for _, name := range []string{"rke2-server", "rke2-agent", NodeService} {
+		m.units[name] = &unit{name: name, state: UnitInactive}
+	}
+	return m
 }
 
 // errNotFound and errMasked are reasons of systemd for not starting a unit.
@@ -39,8 +38,7 @@ var (
 	errMasked   = errors.New("masked")
 )
 
-// find returns the service with this name. A service of another unit file must have Type=oneshot, because no other type
-// is supported.
+// find returns the service with this name. A service of another unit file must have Type=oneshot or Type=simple.
 func (m *manager) find(name string) (service, error) {
 	if u, ok := m.units[name]; ok {
 		return u, nil
@@ -56,29 +54,19 @@ func (m *manager) find(name string) (service, error) {
 	if err != nil {
 		return nil, err
 	}
-	if settings.kind != "oneshot" {
-		return nil, fmt.Errorf("a lab machine runs its own services and those of Type=oneshot, not of Type=%s", settings.kind)
+	if settings.kind != "oneshot" && settings.kind != "simple" {
+		return nil, fmt.Errorf("a lab machine runs its own services and those of Type=oneshot or Type=simple, not of Type=%s", settings.kind)
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if m.oneshots[name] == nil {
-		m.oneshots[name] = newOneshot(name)
+	if m.fileUnits[name] == nil {
+		m.fileUnits[name] = &fileUnit{name: name, state: UnitInactive}
 	}
-	return m.oneshots[name], nil
+	return m.fileUnits[name], nil
 }
 
-// act starts, stops or restarts a service.
-func (m *manager) act(ctx context.Context, s service, verb string) error {
-	if verb != "start" {
-		if err := s.Stop(ctx); err != nil || verb == "stop" {
-			return err
-		}
-	}
-	return m.start(ctx, s)
-}
-
-// start evaluates ExecCondition and the unit file, and starts the service.
-func (m *manager) start(ctx context.Context, s service) error {
+// launch evaluates ExecCondition and the unit file, and starts the service.
+func (m *manager) launch(ctx context.Context, s service) error {
 	switch file := findUnitFile(s.Status().Name); {
 	case file.masked:
 		return errMasked

@@ -9,7 +9,9 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
+	"time"
 
 	systemd "github.com/coreos/go-systemd/v22/unit"
 
@@ -18,16 +20,23 @@ import (
 
 // unitSettings are the supported settings of a unit file with its drop-ins.
 type unitSettings struct {
-	kind        string               // Type
-	remain      bool                 // RemainAfterExit
-	programs    map[string][]program // by the setting that names them
-	conditions  []string             // of ConditionPathExists
-	environment []string
+	kind          string               // Type
+	remain        bool                 // RemainAfterExit
+	programs      map[string][]program // by the setting that names them
+	conditions    []string             // of ConditionPathExists
+	environment   []string
+	restart       string        // Restart
+	restartDelay  time.Duration // RestartSec
+	noStartLimit  bool          // StartLimitIntervalSec=0
+	spareChildren bool          // KillMode=process
 	// after and before are names of services without their suffix.
 	after, before []string
 	// ignored are the names of settings without effect.
 	ignored []string
 }
+
+// defaultRestartDelay is systemd's DefaultRestartSec.
+const defaultRestartDelay = 100 * time.Millisecond
 
 // phases are the settings with programs, in the order in which the programs run.
 var phases = []string{"ExecStartPre", "ExecStart", "ExecStartPost"}
@@ -41,18 +50,33 @@ type program struct {
 
 // withoutEffect are settings that make no difference on a machine of the laboratory.
 var withoutEffect = []string{
-	"Description", "Documentation", "Wants", "WantedBy", "KillMode", "StandardOutput", "StandardError", "TimeoutStartSec", "User",
+	"Description", "Documentation", "Wants", "WantedBy", "StandardOutput", "StandardError", "TimeoutStartSec", "User",
 }
 
 // readUnit reads a unit file with its drop-ins.
-func readUnit(name string) (unitSettings, error) {
-	settings := unitSettings{kind: "simple"}
+func readUnit(name string) (unitSettings, error) { return readSettings(name, "") }
+
+// mainProgram returns ExecStart of one of the machine's own services, whose other programs do not run.
+func mainProgram(name string) ([]string, error) {
+	settings, err := readSettings(name, "ExecStart")
+	if err != nil {
+		return nil, err
+	}
+	if programs := settings.programs["ExecStart"]; len(programs) == 1 && len(programs[0].argv) > 0 {
+		return programs[0].argv, nil
+	}
+	return nil, fmt.Errorf("unit %s.service needs exactly one ExecStart=", name)
+}
+
+// readSettings reads the settings of a unit. If only is not empty, all other settings are left out.
+func readSettings(name, only string) (unitSettings, error) {
+	settings := unitSettings{kind: "simple", restartDelay: defaultRestartDelay}
 	for _, path := range append([]string{findUnitFile(name).path}, dropins(name)...) {
 		data, err := os.ReadFile(path)
 		if err != nil {
 			return unitSettings{}, fmt.Errorf("unit %s.service: %w", name, err)
 		}
-		if err := settings.add(data); err != nil {
+		if err := settings.add(data, only); err != nil {
 			return unitSettings{}, fmt.Errorf("unit %s.service: %s: %w", name, path, err)
 		}
 	}
@@ -65,12 +89,15 @@ func dropins(name string) []string {
 	return found
 }
 
-func (s *unitSettings) add(data []byte) error {
+func (s *unitSettings) add(data []byte, only string) error {
 	options, err := systemd.DeserializeOptions(bytes.NewReader(data))
 	if err != nil {
 		return err
 	}
 	for _, option := range options {
+		if only != "" && option.Name != only {
+			continue
+		}
 		if err := s.set(option.Name, option.Value); err != nil {
 			return fmt.Errorf("%s=: %w", option.Name, err)
 		}
@@ -84,6 +111,16 @@ func (s *unitSettings) set(name, value string) error {
 		s.kind = value
 	case "RemainAfterExit":
 		s.remain = slices.Contains([]string{"yes", "true", "on", "1"}, strings.ToLower(value))
+	case "Restart":
+		s.restart = value
+	case "RestartSec":
+		var err error
+		s.restartDelay, err = parseTimeSpan(value)
+		return err
+	case "StartLimitIntervalSec":
+		s.noStartLimit = value == "0"
+	case "KillMode":
+		s.spareChildren = value == "process" || value == "none"
 	case "ConditionPathExists":
 		s.conditions = extend(s.conditions, value, value)
 	case "After":
@@ -102,6 +139,19 @@ func (s *unitSettings) set(name, value string) error {
 		}
 	}
 	return nil
+}
+
+// parseTimeSpan reads the usual forms of systemd.time(7): 5, 5s, 5sec, 1min 30s.
+func parseTimeSpan(text string) (time.Duration, error) {
+	if _, err := strconv.ParseFloat(text, 64); err == nil {
+		text += "s"
+	}
+	return time.ParseDuration(strings.NewReplacer("min", "m", "sec", "s", " ", "").Replace(text))
+}
+
+// restarts reports whether the programs run again after they have ended with err.
+func (s *unitSettings) restarts(err error) bool {
+	return s.restart == "always" || s.restart == "on-failure" && err != nil
 }
 
 func (s *unitSettings) addProgram(phase, value string) error {

@@ -31,7 +31,7 @@ After=c.service
 Before=d.service
 RequiresMountsFor=/var
 `} {
-		if err := got.add([]byte(text)); err != nil {
+		if err := got.add([]byte(text), ""); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -61,7 +61,7 @@ func TestUnitSettingsRefuse(t *testing.T) {
 		"[Service]\nExecStart=@/bin/false a\n":   "ExecStart=: a lab machine does not know the meaning of '@'",
 	} {
 		settings := unitSettings{}
-		if err := settings.add([]byte(text)); err == nil || !strings.Contains(err.Error(), want) {
+		if err := settings.add([]byte(text), ""); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, want %q", text, err, want)
 		}
 	}

@@ -40,7 +40,7 @@ type systemctl struct {
 	stdout, stderr         bytes.Buffer
 }
 
-func (m *manager) systemctl(ctx context.Context, request ExecRequest) ExecResult {
+func (m *manager) systemctl(_ context.Context, request ExecRequest) ExecResult {
 	var verb string
 	var names []string
 	s := systemctl{manager: m}
@@ -60,12 +60,12 @@ func (m *manager) systemctl(ctx context.Context, request ExecRequest) ExecResult
 			names = append(names, strings.TrimSuffix(arg, ".service"))
 		}
 	}
-	code := s.run(ctx, verb, names)
+	code := s.run(verb, names)
 	return ExecResult{Stdout: s.stdout.Bytes(), Stderr: s.stderr.Bytes(), ExitCode: code}
 }
 
-func (s *systemctl) run(ctx context.Context, verb string, names []string) int {
-	job := func(name string) int { return s.job(ctx, verb, name) }
+func (s *systemctl) run(verb string, names []string) int {
+	job := func(name string) int { return s.job(verb, name) }
 	// file returns an action that changes unit files. With --now, a job follows.
 	file := func(change func(name string) error, then string) func(string) int {
 		return func(name string) int {
@@ -73,7 +73,7 @@ func (s *systemctl) run(ctx context.Context, verb string, names []string) int {
 				return s.failf("%v", err)
 			}
 			if s.now && then != "" {
-				return s.job(ctx, then, name)
+				return s.job(then, name)
 			}
 			return 0
 		}
@@ -103,15 +103,15 @@ func (s *systemctl) run(ctx context.Context, verb string, names []string) int {
 	return code
 }
 
-func (s *systemctl) job(ctx context.Context, verb, name string) int {
+func (s *systemctl) job(verb, name string) int {
 	service, err := s.find(name)
 	if err == nil && s.background {
 		// The end of the job shows in the unit's state and log.
-		go func() { _ = s.act(context.WithoutCancel(ctx), service, verb) }()
+		go func() { _ = s.act(service, verb) }()
 		return 0
 	}
 	if err == nil {
-		err = s.act(ctx, service, verb)
+		err = s.act(service, verb)
 	}
 	switch {
 	case err == nil:

@@ -38,7 +38,6 @@ const (
 // unit is one service of Type=notify with Restart=always and KillMode=process.
 type unit struct {
 	name string
-	argv []string
 
 	jobs  sync.Mutex // held while a stop is under way: a start waits for its end
 	mu    sync.Mutex
@@ -51,10 +50,6 @@ type process struct {
 	cmd   *exec.Cmd
 	ready chan struct{} // closed on READY=1
 	done  chan struct{} // closed when it has ended; cmd.ProcessState is set then
-}
-
-func newUnit(name string, argv ...string) *unit {
-	return &unit{name: name, argv: argv, state: UnitInactive}
 }
 
 // Start starts the unit unless it already runs. Start returns when the unit is ready, when its main process has ended,
@@ -203,12 +198,16 @@ func (u *unit) launch() error {
 	if err != nil {
 		return err
 	}
+	argv, err := mainProgram(u.name)
+	if err != nil {
+		return err
+	}
 	notify, err := listenNotify(u.name)
 	if err != nil {
 		return err
 	}
 	// The context of the job is not used, because the service continues after the job.
-	cmd := exec.CommandContext(context.Background(), u.argv[0], u.argv[1:]...)
+	cmd := exec.CommandContext(context.Background(), argv[0], argv[1:]...)
 	cmd.Env = append(append(environment(), extra...), "NOTIFY_SOCKET="+notify.LocalAddr().String())
 	cmd.Dir = "/"
 	cmd.Stdout, cmd.Stderr = log, log

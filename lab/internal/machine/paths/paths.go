@@ -11,6 +11,10 @@ const (
 	LabBinary = RunDir + "/sbin/lab"
 	// KubeBinary is the program with etcd, the Kubernetes components and kubectl, mounted read-only.
 	KubeBinary = RunDir + "/sbin/kube"
+	// RKE2Program is a link to KubeBinary. The file bin/rke2 of the laboratory's releases starts this program.
+	RKE2Program = RunDir + "/sbin/rke2"
+	// BootIDFile contains a text that differs at each boot.
+	BootIDFile = RunDir + "/boot-id"
 	// ProgramDir contains further programs of the machine, mounted read-only.
 	ProgramDir = RunDir + "/programs"
 	// ReleaseDir holds published releases of RKE2, mounted read-only. Most machines have none.
@@ -33,10 +37,6 @@ const (
 
 	// ImageReleaseFile contains the RKE2 release of the machine's image. Most images contain no release.
 	ImageReleaseFile = "/opt/rke2-artifacts/version"
-	// RKE2Binary is the result of the install script: a link to KubeBinary.
-	RKE2Binary = "/usr/local/bin/rke2"
-	// RKE2VersionFile contains the installed version (v1.36.3+rke2r1) and a line feed.
-	RKE2VersionFile = "/usr/local/share/rke2/version"
 	// UnitDir contains the systemd units and .env files of an RKE2 archive.
 	UnitDir = "/usr/local/lib/systemd/system"
 

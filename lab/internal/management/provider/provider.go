@@ -35,6 +35,8 @@ type Process struct {
 	Name string `json:"name"`
 	// Argv is the command line. Variables are replaced: see Variables.
 	Argv []string `json:"argv"`
+	// InPlaceArgs are further arguments in a laboratory with Cluster API's in-place updates.
+	InPlaceArgs []string `json:"inPlaceArgs,omitempty"`
 	// Webhook is set if the process serves admission or conversion webhooks.
 	Webhook *Webhook `json:"webhook,omitempty"`
 	// ReadyURL is a URL that returns 200 over HTTP once the process is ready. Variables are replaced. Without ReadyURL,
@@ -51,6 +53,8 @@ type Webhook struct {
 	ConversionGroups []string `json:"conversionGroups,omitempty"`
 	// Admission is true if the configurations in webhooks/ belong to this process.
 	Admission bool `json:"admission,omitempty"`
+	// RuntimeExtension is true if the process, with its InPlaceArgs, serves Cluster API's runtime hooks on Port.
+	RuntimeExtension bool `json:"runtimeExtension,omitempty"`
 }
 
 // Load reads and checks the provider.yaml of a folder.
