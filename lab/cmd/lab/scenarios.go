@@ -21,7 +21,10 @@ func startForScenario(ctx context.Context, dir string, setup scenario.Setup, say
 		provider = labclient.NoProvider
 	}
 	return labclient.Start(ctx, labclient.Options{
-		Arguments: host.Arguments{ProviderLater: setup.ProviderLater, Nodes: setup.Nodes, Images: setup.Images, Releases: setup.Releases, S3: setup.S3},
-		Dir:       dir, Provider: provider, Step: say, EndWithCaller: true,
+		Arguments: host.Arguments{
+			ProviderLater: setup.ProviderLater, Nodes: setup.Nodes, Images: setup.Images, Releases: setup.Releases, S3: setup.S3,
+			InPlaceUpdates: setup.InPlaceHooks,
+		},
+		Dir: dir, Provider: provider, Step: say, EndWithCaller: true,
 	})
 }

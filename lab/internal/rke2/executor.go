@@ -108,8 +108,11 @@ func (n *node) CurrentETCDOptions() (executor.InitialOptions, error) {
 	return options, yaml.Unmarshal(data, &options)
 }
 
-// APIServer starts the API server when etcd is ready.
+// APIServer starts the API server when etcd is ready. As in RKE2, the API server has no manifest until then.
 func (n *node) APIServer(ctx context.Context, args []string) error {
+	if err := os.Remove(n.podFile(apiServer)); err != nil && !errors.Is(err, os.ErrNotExist) {
+		return err
+	}
 	n.writePodAfter(ctx, n.etcdReady, apiServer, n.apiServerArgs(args))
 	return nil
 }
@@ -135,15 +138,18 @@ func (n *node) apiServerArgs(args []string) []string {
 	return out
 }
 
+// sharePort lets a new pod start while the former pod still runs. RKE2 does not give this flag to the API server.
+const sharePort = "--permit-port-sharing=true"
+
 // ControllerManager starts the controller manager when the API server is ready.
 func (n *node) ControllerManager(ctx context.Context, args []string) error {
-	n.writePodAfter(ctx, n.apiReady, controllerManager, args)
+	n.writePodAfter(ctx, n.apiReady, controllerManager, append([]string{sharePort}, args...))
 	return nil
 }
 
 // Scheduler starts the scheduler when a Node can run pods.
 func (n *node) Scheduler(ctx context.Context, nodeReady <-chan struct{}, args []string) error {
-	n.writePodAfter(ctx, nodeReady, scheduler, args)
+	n.writePodAfter(ctx, nodeReady, scheduler, append([]string{sharePort}, args...))
 	return nil
 }
 
