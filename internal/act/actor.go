@@ -11,6 +11,7 @@ import (
 	"k8s.io/client-go/tools/events"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/drover-project/drover/internal/inplace"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/operation"
@@ -26,6 +27,8 @@ type Options struct {
 	Live client.Reader
 	// Connector opens the workload clusters.
 	Connector *connect.Connector
+	// Changer carries out changes in place.
+	Changer *inplace.Changer
 	// Recorder receives an event on the control plane for each action, refusal and
 	// failure.
 	Recorder events.EventRecorder
@@ -128,7 +131,7 @@ func (a *Actor) do(ctx context.Context, s *scope.Scope, snap model.Observation, 
 	case model.TakeSnapshot:
 		return a.takeSnapshot(ctx, s, act)
 	default:
-		return fmt.Errorf("unknown action type %T", action)
+		return a.change(ctx, s, action)
 	}
 }
 

@@ -12,11 +12,8 @@ import (
 // formerRemovalEvent is recorded beside the event RequestMemberRemoval.
 const formerRemovalEvent = "AskForMemberRemoval"
 
-// Drover writes these annotations of a Node, and never reads them.
-const (
-	excludedAtAnnotation         = "rke2.controlplane.cluster.x-k8s.io/load-balancer-excluded-at"
-	removalRequestedAtAnnotation = "rke2.controlplane.cluster.x-k8s.io/member-removal-requested-at"
-)
+// removalRequestedAtAnnotation is an annotation of a Node that Drover writes and never reads.
+const removalRequestedAtAnnotation = "rke2.controlplane.cluster.x-k8s.io/member-removal-requested-at"
 
 // noteTime sets an annotation to the current time.
 func (a *Actor) noteTime(node *corev1.Node, annotation string) {

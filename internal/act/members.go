@@ -22,7 +22,7 @@ func (a *Actor) excludeFromLoadBalancers(ctx context.Context, s *scope.Scope, sn
 	return a.patchNode(ctx, s, snap, act.Machine, func(node *corev1.Node) {
 		if node.Labels[corev1.LabelNodeExcludeBalancers] != "true" {
 			metav1.SetMetaDataLabel(&node.ObjectMeta, corev1.LabelNodeExcludeBalancers, "true")
-			a.noteTime(node, excludedAtAnnotation)
+			a.noteTime(node, controlplanev1.LoadBalancerExcludedAtAnnotation)
 		}
 	})
 }

@@ -21,7 +21,7 @@ func (a *Actor) takeSnapshot(ctx context.Context, s *scope.Scope, act model.Take
 		ObjectMeta: metav1.ObjectMeta{
 			Namespace: s.ControlPlane.Namespace, Name: act.Snapshot,
 			Labels:      map[string]string{clusterv1.ClusterNameLabel: s.Cluster.Name, controlplanev1.RolloutSnapshotLabel: ""},
-			Annotations: map[string]string{controlplanev1.RolloutServersAnnotation: strings.Join(s.Names(), ",")},
+			Annotations: map[string]string{controlplanev1.RolloutServersAnnotation: strings.Join(configured(s), ",")},
 		},
 		Spec: controlplanev1.RKE2SnapshotSpec{ClusterName: s.Cluster.Name, DeletionPolicy: controlplanev1.SnapshotDelete},
 	}
@@ -29,4 +29,16 @@ func (a *Actor) takeSnapshot(ctx context.Context, s *scope.Scope, act model.Take
 		return fmt.Errorf("failed to create RKE2Snapshot %s: %w", act.Snapshot, err)
 	}
 	return nil
+}
+
+// configured returns the names of the servers. A change in place gives a server another
+// name here, as a replacement would, so that the retention sees the end of a rollout.
+func configured(s *scope.Scope) []string {
+	names := s.Names()
+	for i, name := range names {
+		if at := s.Machines[name].Annotations[controlplanev1.ChangedAtAnnotation]; at != "" {
+			names[i] += "@" + at
+		}
+	}
+	return names
 }

@@ -22,6 +22,7 @@ import (
 	"github.com/drover-project/drover/internal/controller/operation"
 	"github.com/drover-project/drover/internal/controller/restore"
 	"github.com/drover-project/drover/internal/controller/snapshot"
+	"github.com/drover-project/drover/internal/inplace"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/observe"
@@ -64,11 +65,12 @@ func addControlPlane(ctx context.Context, mgr ctrl.Manager, o Options) error {
 		return err
 	}
 	keeper := &upkeep.Upkeep{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Nodes: clusters, Servers: connector, Authorities: connector, Now: time.Now, CrossNamespaceReferences: o.Webhooks.CrossNamespaceReferences}
+	changer := &inplace.Changer{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Clusters: connector.Clusters, Settings: o.bootstrapData()}
 	r := &controlplane.Reconciler{
 		Client:      mgr.GetClient(),
 		Live:        mgr.GetAPIReader(),
 		Observer:    observe.New(observing),
-		Actor:       act.New(act.Options{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Connector: connector, Recorder: recorder}),
+		Actor:       act.New(act.Options{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Connector: connector, Changer: changer, Recorder: recorder}),
 		Keeper:      keeper,
 		Clusters:    clusters,
 		Rest:        connector.Rest,

@@ -28,7 +28,7 @@ func controlPlane(s *scope.Scope) model.ControlPlane {
 		Replicas:                 int(max(1, cp.Spec.ReplicasOrDefault())),
 		MaxSurge:                 int(cp.Spec.MaxSurgeOrDefault()),
 		Version:                  cp.Spec.Version,
-		Problems:                 problems(cp),
+		InPlace:                  inPlaceMode(cp),
 		ForeignMachines:          slices.Sorted(maps.Keys(s.Foreign)),
 		RolloutHeld:              rolloutHeld(cp),
 		Deleting:                 !cp.DeletionTimestamp.IsZero(),
@@ -55,12 +55,14 @@ func datastore(s *scope.Scope) model.Datastore {
 // problems returns errors in the spec that block the replacement of healthy
 // servers. Objects that another provider or an older release stored can have
 // such errors.
-func problems(cp *controlplanev1.RKE2ControlPlane) []string {
+func problems(cp *controlplanev1.RKE2ControlPlane, machines []model.Machine) []string {
 	var out []string
 	if t := cp.Spec.RolloutTypeOrDefault(); t != controlplanev1.RollingUpdateStrategyType {
 		out = append(out, fmt.Sprintf("the type %q of the rollout strategy is unknown: set the type to RollingUpdate or remove the field", t))
 	}
-	if cp.Spec.MaxSurgeOrDefault() == 0 && cp.Spec.ReplicasOrDefault() == 1 {
+	mode, hasObstacles := inPlaceMode(cp), func(m model.Machine) bool { return len(m.Obstacles) > 0 }
+	replaces := mode == model.InPlaceNever || mode == model.InPlacePrefer && slices.ContainsFunc(machines, hasObstacles)
+	if replaces && cp.Spec.MaxSurgeOrDefault() == 0 && cp.Spec.ReplicasOrDefault() == 1 {
 		out = append(out, "maxSurge of the rollout strategy is 0, and the replacement of the only server would delete all data: "+
 			"set maxSurge to 1, and provide a second host for the rollout")
 	}

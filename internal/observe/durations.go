@@ -64,7 +64,9 @@ func (o *Observer) durations(s *scope.Scope, snap *model.Observation) {
 			facts["removal requested "+m.UID] = &m.Node.Value.RemovalRequestedFor
 		}
 	}
+	complete := changeAges(s, snap, ages)
 	o.memory.measure(string(s.Cluster.UID), snap.Now, ages, facts)
+	complete()
 	for i := range snap.Machines {
 		m := &snap.Machines[i]
 		if limit := snap.ControlPlane.Remediation.UnreachableLimit; m.Unhealthy == nil && limit > 0 && m.UnreachableFor >= limit {

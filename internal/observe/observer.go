@@ -83,6 +83,7 @@ func (o *Observer) Observe(ctx context.Context, s *scope.Scope) (model.Observati
 	for _, name := range s.Names() {
 		snap.Machines = append(snap.Machines, o.machine(s, s.Machines[name], w))
 	}
+	snap.ControlPlane.Problems = problems(s.ControlPlane, snap.Machines)
 	snap.ControlPlane.Initialized = snap.ControlPlane.Initialized || w.hasServer()
 	snap.ControlPlane.NetworkOptional = networkOptional(s, w)
 	snap.Etcd = o.etcd(ctx, s, w)

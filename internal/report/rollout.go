@@ -24,8 +24,10 @@ func (r reporter) rollout() *controlplanev1.RolloutStatus {
 		if !ok || m.UpToDate() || len(out.Pending) == maxPending {
 			continue
 		}
-		reasons := slices.Clone(m.Outdated)
-		out.Pending = append(out.Pending, controlplanev1.PendingReplacement{Machine: name, Reasons: reasons[:min(len(reasons), maxReasons)]})
+		out.Pending = append(out.Pending, controlplanev1.PendingReplacement{
+			Machine: name, Reasons: slices.Clone(m.Outdated[:min(len(m.Outdated), maxReasons)]),
+			Obstacles: slices.Clone(m.Obstacles[:min(len(m.Obstacles), maxReasons)]),
+		})
 	}
 	if len(out.Pending) > 0 {
 		for _, w := range r.Held {

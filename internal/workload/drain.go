@@ -11,8 +11,7 @@ import (
 )
 
 // The reads below show what blocks the drain of a Node or the detachment of
-// volumes. The results are only for messages, and are read only while a Machine
-// is being deleted.
+// volumes.
 
 // PodsOn lists the pods of a Node.
 func (c *Cluster) PodsOn(ctx context.Context, node string) ([]corev1.Pod, error) {

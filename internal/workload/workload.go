@@ -86,6 +86,9 @@ func (c *Clusters) Connect(ctx context.Context, key client.ObjectKey) (*Cluster,
 	return &Cluster{key: key, client: wc, config: config}, nil
 }
 
+// Client returns the client of the cluster. The caller sets the deadlines.
+func (c *Cluster) Client() client.Client { return c.client }
+
 // Node returns a Node. The result is nil without an error if the Node does not
 // exist.
 func (c *Cluster) Node(ctx context.Context, name string) (*corev1.Node, error) {
@@ -157,15 +160,15 @@ func (c *Cluster) ControlPlanePods(ctx context.Context) ([]corev1.Pod, error) {
 	return list.Items, nil
 }
 
-// PatchNode updates labels and annotations of a Node in one request. If nothing
-// changes, no request is sent. The patch fails if the Node has changed since the
+// PatchNode updates labels, annotations and the cordon of a Node in one request. If
+// nothing changes, no request is sent. The patch fails if the Node has changed since the
 // read.
 func (c *Cluster) PatchNode(ctx context.Context, node *corev1.Node, change func(*corev1.Node)) error {
 	ctx, cancel := ForCalls(ctx, 1)
 	defer cancel()
 	updated := node.DeepCopy()
 	change(updated)
-	if maps.Equal(updated.Labels, node.Labels) && maps.Equal(updated.Annotations, node.Annotations) {
+	if maps.Equal(updated.Labels, node.Labels) && maps.Equal(updated.Annotations, node.Annotations) && updated.Spec.Unschedulable == node.Spec.Unschedulable {
 		return nil
 	}
 	patch := client.MergeFromWithOptions(node, client.MergeFromWithOptimisticLock{})

@@ -109,6 +109,10 @@ const (
 	// clock of the management cluster's API server.
 	ChangedAtAnnotation = "rke2.controlplane.cluster.x-k8s.io/changed-at"
 
+	// LoadBalancerExcludedAtAnnotation, on a Node, contains when Drover removed the Node from external load balancers.
+	// After a restart, Drover removes the label only from a Node with this annotation.
+	LoadBalancerExcludedAtAnnotation = "rke2.controlplane.cluster.x-k8s.io/load-balancer-excluded-at"
+
 	// CordonedAnnotation, on a Node, records that Drover has cordoned the Node. Drover uncordons no other Node.
 	CordonedAnnotation = "rke2.controlplane.cluster.x-k8s.io/cordoned"
 )

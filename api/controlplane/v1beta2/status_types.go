@@ -155,4 +155,10 @@ type PendingReplacement struct {
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=32
 	Reasons []string `json:"reasons,omitempty"`
+
+	// obstacles are the differences that can't be changed in place. Only set if rollout.inPlace.mode is Prefer or Require.
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=32
+	Obstacles []string `json:"obstacles,omitempty"`
 }

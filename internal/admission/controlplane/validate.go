@@ -68,7 +68,11 @@ func size(l *finding.List, spec *controlplanev1.RKE2ControlPlaneSpec) {
 		l.Warn(path, "%d servers tolerate no more failures than %d, because etcd needs more than half of its members: use %d or %d",
 			n, n-1, n-1, n+1)
 	}
-	if spec.MaxSurgeOrDefault() > 0 || n > 2 {
+	mode := spec.Rollout.InPlace.Mode
+	if n == 2 && embedded && mode.Enabled() {
+		l.Warn(specPath.Child("rollout", "inPlace", "mode"), "no server is changed in place, because the restart of one of 2 etcd members costs the quorum: use 1 or 3 replicas")
+	}
+	if spec.MaxSurgeOrDefault() > 0 || n > 2 || mode == controlplanev1.InPlaceRequire || n == 1 && mode.Enabled() {
 		return
 	}
 	strategy := specPath.Child("rolloutStrategy")
@@ -80,7 +84,7 @@ func size(l *finding.List, spec *controlplanev1.RKE2ControlPlaneSpec) {
 		return
 	}
 	l.Warn(maxSurgePath(strategy), "a rollout never replaces the only server, because all data would be lost: "+
-		"set 1 before you change the version or settings, and provide a second host for the rollout")
+		"before you change the version or settings, set rollout.inPlace.mode, or set 1 and provide a second host for the rollout")
 }
 
 // initialized reports whether the first server has started. The annotation

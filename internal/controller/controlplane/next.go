@@ -26,6 +26,8 @@ const (
 	// clusters. A network failure makes hundreds of clusters unreachable at once. Their new
 	// conditions would otherwise occupy all workers and the management cluster for a minute.
 	turnInterval = 500 * time.Millisecond
+	// followInterval is the shortest interval while a step of a change in place is running.
+	followInterval = time.Second
 	// afterActions and afterRefusal are the intervals if a run has left an action pending.
 	afterActions = 10 * time.Millisecond
 	afterRefusal = time.Second
@@ -119,6 +121,10 @@ func interval(s situation) time.Duration {
 		if !m.OutdatedAt.IsZero() {
 			// One second later, the time has certainly passed.
 			sooner(m.OutdatedAt.Sub(run.snapshot.Now) + time.Second)
+		}
+		if c := m.Change; c != nil && c.State == model.ChangeRunning {
+			// No watch reports the result of a task. A step that lasts is asked less often.
+			sooner(min(followInterval+c.For/30, unreachableInterval))
 		}
 	}
 	sooner(s.unpublished)

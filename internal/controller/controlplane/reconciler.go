@@ -48,6 +48,8 @@ type Observer interface {
 // the action no longer holds.
 type Actor interface {
 	Do(ctx context.Context, s *scope.Scope, snap model.Observation, action model.Action) error
+	// Follow updates the records of changes in place, also in the scope.
+	Follow(ctx context.Context, s *scope.Scope) error
 }
 
 // Keeper runs the upkeep.
@@ -248,6 +250,10 @@ func (r *Reconciler) input(ctx context.Context, run run) report.Input {
 	})
 	if now.failure != "" {
 		in.Failures = append(in.Failures, now.failure)
+	}
+	// An unreachable API server is expected while the only server restarts, and has its own conditions.
+	if run.followErr != nil && run.snapshot.WorkloadObserved() && kerrors.FilterOut(run.followErr, apierrors.IsConflict) != nil {
+		in.Failures = append(in.Failures, "Failed to follow a change in place: "+run.followErr.Error())
 	}
 	in.UpkeepFailures = now.upkeep.fact(run.snapshot.Now)
 	return in

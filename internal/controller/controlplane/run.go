@@ -35,6 +35,8 @@ type run struct {
 	gone bool
 	// err is the error of the last observation or action.
 	err error
+	// followErr is why the record of a change in place may be old. The planner waits for such a change.
+	followErr error
 }
 
 const (
@@ -55,6 +57,7 @@ const (
 func (r *Reconciler) run(ctx context.Context, s *scope.Scope) run {
 	out := run{scope: s}
 	refusals, began := 0, time.Now()
+	out.followErr = r.Actor.Follow(ctx, s)
 	for {
 		snapshot, err := r.Observer.Observe(ctx, s)
 		if err != nil {

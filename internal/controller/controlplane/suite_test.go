@@ -143,6 +143,9 @@ func (w *workloads) CheckEtcd(ctx context.Context, s *scope.Scope, members []mod
 	return err
 }
 
+// Follow implements Actor.
+func (w *workloads) Follow(ctx context.Context, s *scope.Scope) error { return w.actor.Follow(ctx, s) }
+
 // Do implements Actor.
 func (w *workloads) Do(ctx context.Context, s *scope.Scope, snap model.Observation, action model.Action) error {
 	w.mu.Lock()

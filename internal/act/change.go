@@ -1,0 +1,70 @@
+package act
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	kerrors "k8s.io/apimachinery/pkg/util/errors"
+	"sigs.k8s.io/cluster-api/util/annotations"
+
+	"github.com/drover-project/drover/internal/inplace"
+	"github.com/drover-project/drover/internal/management/desired"
+	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/workload"
+)
+
+// Follow updates the records of the changes in place, in the API and in the scope. Follow
+// does nothing that needs a decision.
+func (a *Actor) Follow(ctx context.Context, s *scope.Scope) error {
+	var errs []error
+	for _, name := range s.Names() {
+		m := s.Machines[name]
+		if _, changes := inplace.RecordOf(m); changes && !s.Paused() && !annotations.HasPaused(m) {
+			subject := inplace.Server(s, name)
+			errs = append(errs, a.Changer.Follow(ctx, subject))
+			s.Machines[name] = subject.Machine
+		}
+	}
+	return kerrors.NewAggregate(errs)
+}
+
+// change carries out an action of a change in place.
+func (a *Actor) change(ctx context.Context, s *scope.Scope, action model.Action) error {
+	var subject *inplace.Subject
+	states := func() (from, to desired.State) { return desired.ServerStates(s.ControlPlane, subject.Machine, subject.Config) }
+	var err error
+	switch act := action.(type) {
+	case model.PrepareChange:
+		subject = inplace.Server(s, act.Machine)
+		from, to := states()
+		err = a.Changer.Prepare(ctx, subject, from, to)
+	case model.AnnounceRestart:
+		subject = inplace.Server(s, act.Machine)
+		err = a.Changer.Announce(ctx, subject)
+	case model.DrainNode:
+		subject = inplace.Server(s, act.Machine)
+		err = a.Changer.Drain(ctx, subject)
+	case model.RestartServer:
+		subject = inplace.Server(s, act.Machine)
+		_, to := states()
+		err = a.Changer.Switch(ctx, subject, to)
+	case model.AllowRemediation:
+		subject = inplace.Server(s, act.Machine)
+		err = a.Changer.AllowRemediation(ctx, subject)
+	case model.EndChange:
+		subject = inplace.Server(s, act.Machine)
+		err = a.Changer.End(ctx, subject, act.Outcome)
+	default:
+		return fmt.Errorf("unknown action type %T", action)
+	}
+	if s.Newer = append(s.Newer, subject.Machine); subject.Config != nil {
+		s.Newer = append(s.Newer, subject.Config)
+	}
+	if apierrors.IsConflict(err) || errors.Is(err, workload.ErrNotConnected) {
+		return refuse("%v", err)
+	}
+	return err
+}

@@ -1,0 +1,183 @@
+package inplace
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/desired"
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/workload/nodetask"
+)
+
+// End removes Drover's marks from the Node and the Machine. With the outcome Applied, the Machine and the RKE2Config of
+// a server receive the new spec; Cluster API has already written the spec of a worker. The record changes last, so that
+// an interrupted End is repeated.
+func (c *Changer) End(ctx context.Context, s *Subject, outcome model.Outcome) error {
+	r, _ := RecordOf(s.Machine)
+	if err := c.release(ctx, s, r); err != nil {
+		return err
+	}
+	adopt := func(*clusterv1.Machine) {}
+	if outcome == model.Applied && s.IsServer() {
+		var err error
+		if adopt, err = c.apply(ctx, s); err != nil {
+			return err
+		}
+	}
+	err := c.patchMachine(ctx, s, func(m *clusterv1.Machine) {
+		adopt(m)
+		allowRemediation(m)
+		if s.IsServer() {
+			delete(m.Annotations, clusterv1.UpdateInProgressAnnotation)
+		}
+		if delete(m.Annotations, controlplanev1.ChangeAnnotation); outcome == model.Reverted {
+			r.at(model.StepEnded, model.ChangeReverted, r.Message).store(m)
+		}
+	})
+	if err != nil || r.Step != model.StepSwitch {
+		return err
+	}
+	return c.forget(ctx, s)
+}
+
+// release removes the tasks and the marks of the Node. The Node of a deleted Machine must stay cordoned.
+func (c *Changer) release(ctx context.Context, s *Subject, r Record) error {
+	if r.Step == model.StepEnded || s.node() == "" || !s.Machine.DeletionTimestamp.IsZero() {
+		return nil
+	}
+	cluster, err := c.Clusters.Connect(ctx, s.ClusterKey())
+	if err == nil {
+		err = nodetask.Remove(ctx, cluster.Client(), s.node())
+	}
+	if r.Step == model.StepPrepare && err != nil {
+		// The Node has no marks, and the next change removes the pod.
+		ctrl.LoggerFrom(ctx).Info("Failed to remove the task of a dropped change", "Machine", s.Machine.Name, "cause", err.Error())
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	node, err := cluster.Node(ctx, s.node())
+	if err != nil || node == nil {
+		return err
+	}
+	return cluster.PatchNode(ctx, node, func(node *corev1.Node) {
+		if _, own := node.Annotations[controlplanev1.CordonedAnnotation]; own {
+			node.Spec.Unschedulable = false
+			delete(node.Annotations, controlplanev1.CordonedAnnotation)
+		}
+		if _, own := node.Annotations[controlplanev1.LoadBalancerExcludedAtAnnotation]; own {
+			delete(node.Labels, corev1.LabelNodeExcludeBalancers)
+			delete(node.Annotations, controlplanev1.LoadBalancerExcludedAtAnnotation)
+		}
+	})
+}
+
+// apply writes the new spec of a server's RKE2Config, and returns the function that updates the Machine.
+func (c *Changer) apply(ctx context.Context, s *Subject) (func(*clusterv1.Machine), error) {
+	to, at, err := c.Applied(ctx, s)
+	if err != nil {
+		return nil, err
+	}
+	server, err := json.Marshal(to.Server)
+	if err != nil {
+		return nil, fmt.Errorf("failed to marshal the server configuration of Machine %s: %w", s.Machine.Name, err)
+	}
+	if s.Config != nil {
+		updated := s.Config.DeepCopy()
+		updated.Spec = to.Config
+		if err := c.Client.Patch(ctx, updated, client.MergeFromWithOptions(s.Config, client.MergeFromWithOptimisticLock{})); err != nil {
+			return nil, fmt.Errorf("failed to patch RKE2Config %s: %w", updated.Name, err)
+		}
+		s.Config = updated
+	}
+	return func(m *clusterv1.Machine) {
+		m.Spec.Version = to.Version
+		m.Annotations[controlplanev1.ChangedAtAnnotation] = at.UTC().Format(time.RFC3339)
+		// Without a record, the server configuration was not compared and has not changed.
+		if _, recorded := desired.RecordedServerConfig(m); recorded {
+			m.Annotations[controlplanev1.ServerConfigurationAnnotation] = string(server)
+		}
+	}, nil
+}
+
+// stateKey is the key of the Secret that keeps the new state during StepSwitch: the spec may change meanwhile.
+const stateKey = "state"
+
+func secretOf(m *clusterv1.Machine) *corev1.Secret {
+	return &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: m.Namespace, Name: m.Name + "-in-place"}}
+}
+
+// keep stores the new state.
+func (c *Changer) keep(ctx context.Context, s *Subject, to desired.State) error {
+	state, err := json.Marshal(to)
+	if err != nil {
+		return fmt.Errorf("failed to marshal the new state of Machine %s: %w", s.Machine.Name, err)
+	}
+	if err := c.forget(ctx, s); err != nil {
+		return err
+	}
+	secret := secretOf(s.Machine)
+	secret.Labels = map[string]string{clusterv1.ClusterNameLabel: s.Cluster.Name}
+	secret.OwnerReferences = []metav1.OwnerReference{{APIVersion: clusterv1.GroupVersion.String(), Kind: "Machine", Name: s.Machine.Name, UID: s.Machine.UID}}
+	secret.Type, secret.Data = clusterv1.ClusterSecretType, map[string][]byte{stateKey: state}
+	if err := c.Client.Create(ctx, secret); err != nil {
+		return fmt.Errorf("failed to create Secret %s: %w", secret.Name, err)
+	}
+	return nil
+}
+
+// kept returns the Secret with the new state, nil for none. A Secret of another owner does not count.
+func (c *Changer) kept(ctx context.Context, m *clusterv1.Machine) (*corev1.Secret, error) {
+	secret := secretOf(m)
+	err := c.Live.Get(ctx, client.ObjectKeyFromObject(secret), secret)
+	if err != nil && !apierrors.IsNotFound(err) {
+		return nil, fmt.Errorf("failed to read Secret %s: %w", secret.Name, err)
+	}
+	for _, owner := range secret.OwnerReferences {
+		if owner.Kind == "Machine" && owner.Name == m.Name {
+			return secret, nil
+		}
+	}
+	return nil, nil //nolint:nilnil // there is no such Secret
+}
+
+func (c *Changer) forget(ctx context.Context, s *Subject) error {
+	secret, err := c.kept(ctx, s.Machine)
+	if err != nil || secret == nil {
+		return err
+	}
+	if err := client.IgnoreNotFound(c.Client.Delete(ctx, secret)); err != nil {
+		return fmt.Errorf("failed to delete Secret %s: %w", secret.Name, err)
+	}
+	return nil
+}
+
+// Applied returns the state that Switch was called with, and the time of that call by the clock of the API server. If
+// the Secret was deleted, a server's spec stands in as long as the spec asks for the same state.
+func (c *Changer) Applied(ctx context.Context, s *Subject) (desired.State, time.Time, error) {
+	r, _ := RecordOf(s.Machine)
+	secret, err := c.kept(ctx, s.Machine)
+	if err != nil {
+		return desired.State{}, time.Time{}, err
+	}
+	var to desired.State
+	if secret != nil && json.Unmarshal(secret.Data[stateKey], &to) == nil {
+		return to, secret.CreationTimestamp.Time, nil
+	}
+	if _, to = desired.ServerStates(s.ControlPlane, s.Machine, s.Config); s.IsServer() && to.Digest() == r.Digest {
+		return to, c.now(), nil
+	}
+	return to, time.Time{}, fmt.Errorf("the new state of Machine %s is unknown, because Secret %s was deleted or edited: set the spec to what the change has applied, or delete the Machine",
+		s.Machine.Name, secretOf(s.Machine).Name)
+}

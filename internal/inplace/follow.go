@@ -1,0 +1,106 @@
+package inplace
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/workload"
+	"github.com/drover-project/drover/internal/workload/nodetask"
+)
+
+// startTime is how long the pod of a Switch may take to start. The reasons for a restart must not get old while a
+// kubelet is away.
+const startTime = 45 * time.Second
+
+// Follow does the harmless work of a running step, and writes the state of the step to the record. Follow never
+// restarts a node. Without a running step, Follow sends no request.
+func (c *Changer) Follow(ctx context.Context, s *Subject) error {
+	if !isRunning(s.Machine) {
+		return nil
+	}
+	// A cached record may show a drain that has ended.
+	current := &clusterv1.Machine{}
+	if err := c.Live.Get(ctx, client.ObjectKeyFromObject(s.Machine), current); err != nil {
+		return fmt.Errorf("failed to read Machine %s: %w", s.Machine.Name, err)
+	}
+	if s.Machine = current; !isRunning(current) {
+		return nil
+	}
+	cluster, err := c.Clusters.Connect(ctx, s.ClusterKey())
+	if err != nil {
+		return err
+	}
+	r, _ := RecordOf(current)
+	switch r.Step {
+	case model.StepPrepare:
+		r.State, r.Message, err = prepared(ctx, cluster, s.task(r, nodetask.Prepare))
+	case model.StepDrain:
+		r.State, r.Message, err = c.drain(ctx, cluster, s, r)
+	case model.StepSwitch:
+		r.State, r.Message, err = c.switched(ctx, cluster, s, r)
+	case model.StepAnnounce, model.StepEnded:
+	}
+	if err != nil {
+		return err
+	}
+	if err := c.patchMachine(ctx, s, r.store); err != nil || r.Step != model.StepPrepare || r.State == model.ChangeRunning {
+		return err
+	}
+	return nodetask.Remove(ctx, cluster.Client(), s.node()) // the Secret of the task is no longer needed
+}
+
+func isRunning(m *clusterv1.Machine) bool {
+	r, ok := RecordOf(m)
+	return ok && r.State == model.ChangeRunning
+}
+
+func prepared(ctx context.Context, cluster *workload.Cluster, task nodetask.Task) (model.ChangeState, string, error) {
+	result, err := nodetask.Look(ctx, cluster.Client(), task)
+	switch result.State {
+	case nodetask.Pending, nodetask.Running:
+		return model.ChangeRunning, result.Message, err
+	case nodetask.Succeeded:
+		return model.ChangeSucceeded, result.Message, err
+	case nodetask.Absent:
+		if result.Message == "" {
+			result.Message = "the pod of the task was deleted, or has ended without a result"
+		}
+	default:
+	}
+	return model.ChangeBlocked, result.Message, err
+}
+
+// results are the final states of a Switch.
+var results = map[nodetask.State]model.ChangeState{
+	nodetask.Succeeded: model.ChangeSucceeded, nodetask.Canceled: model.ChangeCanceled,
+	nodetask.Reverted: model.ChangeReverted, nodetask.Failed: model.ChangeFailed,
+}
+
+// switched returns the result of the Switch. If no pod reports the result, the task Read asks the host.
+func (c *Changer) switched(ctx context.Context, cluster *workload.Cluster, s *Subject, r Record) (model.ChangeState, string, error) {
+	result, err := nodetask.Look(ctx, cluster.Client(), s.task(r, nodetask.Switch))
+	if err == nil && result.State == nodetask.Absent {
+		result, err = nodetask.Look(ctx, cluster.Client(), s.task(r, nodetask.Read))
+	}
+	if state, final := results[result.State]; err != nil || final {
+		return state, result.Message, err
+	}
+	pending := r.ID + " pending"
+	switch {
+	case result.State == nodetask.Absent:
+		c.ages.forget(pending)
+		err = nodetask.Start(ctx, cluster.Client(), s.task(r, nodetask.Read))
+		if refused := (nodetask.Refused{}); errors.As(err, &refused) {
+			return model.ChangeRunning, "the result can't be read from the host: " + refused.Reason, nil
+		}
+	case result.State == nodetask.Pending && c.ages.of(pending, c.now()) > startTime:
+		err = nodetask.Remove(ctx, cluster.Client(), s.node())
+	}
+	return model.ChangeRunning, result.Message, err
+}

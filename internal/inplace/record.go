@@ -1,0 +1,82 @@
+package inplace
+
+import (
+	"encoding/json"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/desired"
+	"github.com/drover-project/drover/internal/model"
+)
+
+// Record is the change of one Machine, as stored in the annotation controlplanev1.ChangeAnnotation. A Record contains
+// no secrets.
+type Record struct {
+	// ID is the ID of the tasks. Each attempt has another ID.
+	ID      string            `json:"id"`
+	Step    model.ChangeStep  `json:"step"`
+	State   model.ChangeState `json:"state"`
+	Message string            `json:"message,omitzero"`
+	// Since is when the step or the state last changed. Since is for messages only.
+	Since metav1.Time `json:"since,omitzero"`
+	// Version and Digest describe the state after the change.
+	Version string `json:"version"`
+	Digest  string `json:"digest"`
+	// NeedsDrain is true if the minor version changes.
+	NeedsDrain bool `json:"needsDrain,omitzero"`
+	// HealthTimeoutSeconds is how long the host waits for a healthy RKE2.
+	HealthTimeoutSeconds int `json:"healthTimeoutSeconds"`
+}
+
+// RecordOf returns the change of a Machine. The second result is false without a valid record.
+func RecordOf(m *clusterv1.Machine) (Record, bool) {
+	var r Record
+	text, ok := m.Annotations[controlplanev1.ChangeAnnotation]
+	if !ok || json.Unmarshal([]byte(text), &r) != nil || r.ID == "" {
+		return Record{}, false
+	}
+	return r, true
+}
+
+// LeadsTo reports whether the change is the one that the spec asks for. A reverted change is tried again with another
+// timeout, because the timeout may have been the cause.
+func (r Record) LeadsTo(to desired.State, cp *controlplanev1.RKE2ControlPlane) bool {
+	return r.Digest == to.Digest() && r.HealthTimeoutSeconds == healthTimeoutSeconds(cp)
+}
+
+// OverdueAfter returns how long StepSwitch can last on a working host: a wait for health after the change, another
+// after the revert, and time for the snapshot and the restarts.
+func (r Record) OverdueAfter() time.Duration {
+	return 2*time.Duration(r.HealthTimeoutSeconds)*time.Second + 3*time.Minute
+}
+
+// skipValue is the value of the annotation cluster.x-k8s.io/skip-remediation that Drover has set. Drover removes no
+// annotation with another value.
+const skipValue = "drover: the node restarts"
+
+// SkipsRemediation reports whether Drover keeps MachineHealthChecks away from the Machine.
+func SkipsRemediation(m *clusterv1.Machine) bool {
+	return m.Annotations[clusterv1.MachineSkipRemediationAnnotation] == skipValue
+}
+
+func healthTimeoutSeconds(cp *controlplanev1.RKE2ControlPlane) int {
+	return int(cp.Spec.Rollout.InPlace.HealthTimeout() / time.Second)
+}
+
+// at returns the record in another step or state.
+func (r Record) at(step model.ChangeStep, state model.ChangeState, message string) Record {
+	r.Step, r.State, r.Message = step, state, message
+	return r
+}
+
+// store sets the annotation.
+func (r Record) store(m *clusterv1.Machine) {
+	if before, _ := RecordOf(m); before.ID != r.ID || before.Step != r.Step || before.State != r.State {
+		r.Since = metav1.Now()
+	}
+	text, _ := json.Marshal(r) // a Record has no value that fails
+	m.Annotations[controlplanev1.ChangeAnnotation] = string(text)
+}

@@ -1,0 +1,66 @@
+package observe
+
+import (
+	"fmt"
+	"time"
+
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/inplace"
+	"github.com/drover-project/drover/internal/management/desired"
+	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/model"
+)
+
+func inPlaceMode(cp *controlplanev1.RKE2ControlPlane) model.InPlaceMode {
+	if mode := cp.Spec.Rollout.InPlace.Mode; mode.Enabled() {
+		return model.InPlaceMode(mode)
+	}
+	return model.InPlaceNever
+}
+
+// change returns the change in place of a Machine whose differences are already observed.
+func change(s *scope.Scope, m *clusterv1.Machine, seen *model.Machine) *model.Change {
+	r, recorded := inplace.RecordOf(m)
+	if !recorded {
+		return nil
+	}
+	_, to := desired.ServerStates(s.ControlPlane, m, s.Configs[m.Name])
+	// The end of a change writes the RKE2Config before the Machine.
+	needed := !seen.UpToDate() || r.Step == model.StepSwitch
+	return &model.Change{
+		Step: r.Step, State: r.State, Message: r.Message, Version: r.Version, NeedsDrain: r.NeedsDrain,
+		Desired:          needed && len(seen.Obstacles) == 0 && r.LeadsTo(to, s.ControlPlane),
+		SkipsRemediation: inplace.SkipsRemediation(m),
+	}
+}
+
+// changeAges adds the ages of the changes. The result completes the changes once the ages are measured.
+func changeAges(s *scope.Scope, snap *model.Observation, ages map[string]*time.Duration) (complete func()) {
+	var checks []func()
+	for i := range snap.Machines {
+		c := snap.Machines[i].Change
+		if c == nil {
+			continue
+		}
+		r, _ := inplace.RecordOf(s.Machines[snap.Machines[i].Name])
+		var step time.Duration
+		ages[fmt.Sprintf("change %s %s", r.ID, r.Step)] = &step
+		ages[fmt.Sprintf("change %s %s %s", r.ID, r.Step, r.State)] = &c.For
+		checks = append(checks, func() { c.Overdue = r.Step == model.StepSwitch && step > r.OverdueAfter() })
+	}
+	return func() {
+		for _, check := range checks {
+			check()
+		}
+	}
+}
+
+// configuredAt returns when a Machine got its current spec, by the clock of the API server.
+func configuredAt(m *clusterv1.Machine) time.Time {
+	if at, err := time.Parse(time.RFC3339, m.Annotations[controlplanev1.ChangedAtAnnotation]); err == nil && at.After(m.CreationTimestamp.Time) {
+		return at
+	}
+	return m.CreationTimestamp.Time
+}
