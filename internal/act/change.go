@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	kerrors "k8s.io/apimachinery/pkg/util/errors"
 	"sigs.k8s.io/cluster-api/util/annotations"
@@ -21,11 +22,17 @@ import (
 func (a *Actor) Follow(ctx context.Context, s *scope.Scope) error {
 	var errs []error
 	for _, name := range s.Names() {
-		m := s.Machines[name]
-		if _, changes := inplace.RecordOf(m); changes && !s.Paused() && !annotations.HasPaused(m) {
-			subject := inplace.Server(s, name)
-			errs = append(errs, a.Changer.Follow(ctx, subject))
-			s.Machines[name] = subject.Machine
+		before, changes := inplace.RecordOf(s.Machines[name])
+		if !changes || s.Paused() || annotations.HasPaused(s.Machines[name]) {
+			continue
+		}
+		subject := inplace.Server(s, name)
+		errs = append(errs, a.Changer.Follow(ctx, subject))
+		s.Machines[name] = subject.Machine
+		// A wait reports all other states, but nothing waits for a success.
+		if r, _ := inplace.RecordOf(subject.Machine); r.State == model.ChangeSucceeded && r.Message != "" && r.Message != before.Message {
+			note := fmt.Sprintf("Machine %s, step %s: %s", name, r.Step, r.Message)
+			a.Recorder.Eventf(s.ControlPlane, nil, corev1.EventTypeNormal, ChangeNoteEvent, name+" "+string(r.Step), "%s", shortened(note))
 		}
 	}
 	return kerrors.NewAggregate(errs)
@@ -34,7 +41,9 @@ func (a *Actor) Follow(ctx context.Context, s *scope.Scope) error {
 // change carries out an action of a change in place.
 func (a *Actor) change(ctx context.Context, s *scope.Scope, action model.Action) error {
 	var subject *inplace.Subject
-	states := func() (from, to desired.State) { return desired.ServerStates(s.ControlPlane, subject.Machine, subject.Config) }
+	states := func() (from, to desired.State) {
+		return desired.ServerStates(s.ControlPlane, subject.Machine, subject.Config)
+	}
 	var err error
 	switch act := action.(type) {
 	case model.PrepareChange:

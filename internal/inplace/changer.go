@@ -91,6 +91,10 @@ func (c *Changer) startPrepare(ctx context.Context, s *Subject, r *Record, from,
 	if err != nil {
 		return err
 	}
+	if r.Empty = change.From == change.To && len(change.Settings)+len(change.Files) == 0; r.Empty {
+		r.State = model.ChangeSucceeded
+		return nil
+	}
 	r.NeedsDrain = changesMinor(change.From, change.To)
 	cluster, err := c.Clusters.Connect(ctx, s.ClusterKey())
 	if err != nil {
@@ -145,6 +149,9 @@ func (c *Changer) Switch(ctx context.Context, s *Subject, to desired.State) erro
 	}
 	if err := c.keep(ctx, s, to); err != nil {
 		return err
+	}
+	if r.Empty {
+		return c.patchMachine(ctx, s, r.at(model.StepSwitch, model.ChangeSucceeded, "").store)
 	}
 	if err := c.patchMachine(ctx, s, r.at(model.StepSwitch, model.ChangeRunning, "").store); err != nil {
 		return err

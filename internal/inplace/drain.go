@@ -15,6 +15,7 @@ import (
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/workload"
+	"github.com/drover-project/drover/internal/workload/drainrule"
 )
 
 // maxNamed is the number of pods that a message names.
@@ -25,7 +26,7 @@ func (c *Changer) drain(ctx context.Context, cluster *workload.Cluster, s *Subje
 	if _, excluded := s.Machine.Annotations[clusterv1.ExcludeNodeDrainingAnnotation]; excluded {
 		return model.ChangeSucceeded, "the Machine is excluded from drains", nil
 	}
-	if limit := time.Duration(ptr.Deref(s.Machine.Spec.Deletion.NodeDrainTimeoutSeconds, 0)) * time.Second; limit > 0 && c.Lasted(r) > limit {
+	if limit := time.Duration(ptr.Deref(s.Machine.Spec.Deletion.NodeDrainTimeoutSeconds, 0)) * time.Second; limit > 0 && c.ages.of(r.ID+" drain", c.now()) > limit {
 		return model.ChangeSucceeded, "nodeDrainTimeoutSeconds has passed", nil
 	}
 	if alone, err := cluster.HasOneNode(ctx); err != nil || alone {
@@ -83,4 +84,40 @@ func (c *Changer) evict(ctx context.Context, cluster *workload.Cluster, s *Subje
 	slices.Sort(refused)
 	slices.Sort(waiting)
 	return append(refused, waiting...), nil
+}
+
+// drained is a pod that has to leave the Node.
+type drained struct {
+	*corev1.Pod
+	// completes is true if the pod is awaited instead of evicted.
+	completes bool
+	order     int32
+}
+
+// nextPods returns the pods with the lowest order that have to leave the Node. A pod that has ended may stay.
+func (c *Changer) nextPods(ctx context.Context, cluster *workload.Cluster, s *Subject) ([]drained, error) {
+	pods, err := cluster.PodsOn(ctx, s.node())
+	if err != nil {
+		return nil, err
+	}
+	rules, err := drainrule.For(ctx, c.Live, s.Cluster, s.Machine)
+	if err != nil {
+		return nil, err
+	}
+	var next []drained
+	for i := range pods {
+		how, err := rules.Of(ctx, &pods[i], cluster.NamespaceLabels)
+		if err != nil {
+			return nil, err
+		}
+		pod := drained{Pod: &pods[i], completes: how.Behavior == clusterv1.MachineDrainRuleDrainBehaviorWaitCompleted, order: ptr.Deref(how.Order, 0)}
+		switch phase := pod.Status.Phase; {
+		case how.Behavior == clusterv1.MachineDrainRuleDrainBehaviorSkip, phase == corev1.PodSucceeded, phase == corev1.PodFailed:
+		case len(next) == 0 || pod.order < next[0].order:
+			next = []drained{pod}
+		case pod.order == next[0].order:
+			next = append(next, pod)
+		}
+	}
+	return next, nil
 }

@@ -55,8 +55,13 @@ func (c *Changer) Follow(ctx context.Context, s *Subject) error {
 	return nodetask.Remove(ctx, cluster.Client(), s.node()) // the Secret of the task is no longer needed
 }
 
+// isRunning reports whether the step has work. A complete drain is checked again, because a user or an interrupted End
+// may have uncordoned the Node. The Machine controller drains a deleted Machine.
 func isRunning(m *clusterv1.Machine) bool {
 	r, ok := RecordOf(m)
+	if r.Step == model.StepDrain {
+		return m.DeletionTimestamp.IsZero()
+	}
 	return ok && r.State == model.ChangeRunning
 }
 

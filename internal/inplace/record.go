@@ -10,6 +10,7 @@ import (
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/workload/nodetask"
 )
 
 // Record is the change of one Machine, as stored in the annotation controlplanev1.ChangeAnnotation. A Record contains
@@ -27,6 +28,8 @@ type Record struct {
 	Digest  string `json:"digest"`
 	// NeedsDrain is true if the minor version changes.
 	NeedsDrain bool `json:"needsDrain,omitzero"`
+	// Empty is true if the change has no effect on the host, and therefore no tasks.
+	Empty bool `json:"empty,omitzero"`
 	// HealthTimeoutSeconds is how long the host waits for a healthy RKE2.
 	HealthTimeoutSeconds int `json:"healthTimeoutSeconds"`
 }
@@ -47,10 +50,9 @@ func (r Record) LeadsTo(to desired.State, cp *controlplanev1.RKE2ControlPlane) b
 	return r.Digest == to.Digest() && r.HealthTimeoutSeconds == healthTimeoutSeconds(cp)
 }
 
-// OverdueAfter returns how long StepSwitch can last on a working host: a wait for health after the change, another
-// after the revert, and time for the snapshot and the restarts.
+// OverdueAfter returns how long StepSwitch can last on a working host.
 func (r Record) OverdueAfter() time.Duration {
-	return 2*time.Duration(r.HealthTimeoutSeconds)*time.Second + 3*time.Minute
+	return nodetask.Longest(time.Duration(r.HealthTimeoutSeconds) * time.Second)
 }
 
 // skipValue is the value of the annotation cluster.x-k8s.io/skip-remediation that Drover has set. Drover removes no

@@ -20,6 +20,16 @@ func inPlaceMode(cp *controlplanev1.RKE2ControlPlane) model.InPlaceMode {
 	return model.InPlaceNever
 }
 
+// obstacles returns what prevents a change in place, nil if the mode allows no such change.
+func obstacles(cp *controlplanev1.RKE2ControlPlane, differences []desired.Difference) (out []string) {
+	if cp.Spec.Rollout.InPlace.Mode.Enabled() {
+		for _, d := range differences {
+			out = append(out, d.Obstacles...)
+		}
+	}
+	return out
+}
+
 // change returns the change in place of a Machine whose differences are already observed.
 func change(s *scope.Scope, m *clusterv1.Machine, seen *model.Machine) *model.Change {
 	r, recorded := inplace.RecordOf(m)

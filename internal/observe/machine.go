@@ -21,13 +21,14 @@ import (
 
 func (o *Observer) machine(s *scope.Scope, m *clusterv1.Machine, w workloadView) model.Machine {
 	infra, hasInfra := s.Infrastructure[m.Name]
+	differences := desired.Differences(s.ControlPlane, m, s.Configs[m.Name], infra.Object, o.Now())
 	out := model.Machine{
 		Name:                m.Name,
 		UID:                 string(m.UID),
 		Created:             m.CreationTimestamp.Time,
 		Version:             m.Spec.Version,
 		FailureDomain:       m.Spec.FailureDomain,
-		Outdated:            desired.Texts(desired.Differences(s.ControlPlane, m, s.Configs[m.Name], infra.Object, o.Now())),
+		Outdated:            desired.Texts(differences),
 		OutdatedAt:          desired.OutdatedAt(s.ControlPlane, m, s.Configs[m.Name], o.Now()),
 		InfrastructureReady: ptr.Deref(m.Status.Initialization.InfrastructureProvisioned, false),
 		InfrastructureGone:  goneFact(infra, hasInfra, o.Now()),
@@ -49,12 +50,14 @@ func (o *Observer) machine(s *scope.Scope, m *clusterv1.Machine, w workloadView)
 	deletion(m, &out)
 	out.DrainSkipped = out.Phase == model.PhaseWaitingForPreTerm && !drainEnded(m, infra)
 	out.Superseded = !out.UpToDate() && !out.Deleting && superseded(s, m)
+	out.Obstacles = obstacles(s.ControlPlane, differences)
+	out.Change = change(s, m, &out)
 	nodeFacts(s, w, &out)
 	return out
 }
 
-// superseded reports whether a Machine differs from the spec in a part in which an older
-// Machine matches the spec. Reasons that depend on the time do not count.
+// superseded reports whether a Machine differs from the spec in a part in which a Machine
+// that was configured earlier matches the spec. Reasons that depend on the time do not count.
 func superseded(s *scope.Scope, m *clusterv1.Machine) bool {
 	differences := func(m *clusterv1.Machine) (parts []desired.Part) {
 		for _, d := range desired.Differences(s.ControlPlane, m, s.Configs[m.Name], s.Infrastructure[m.Name].Object, time.Time{}) {
@@ -65,7 +68,7 @@ func superseded(s *scope.Scope, m *clusterv1.Machine) bool {
 	own := differences(m)
 	for _, older := range s.Machines {
 		// Without its objects, a Machine only seems to match the spec.
-		if !older.CreationTimestamp.Before(&m.CreationTimestamp) || s.Configs[older.Name] == nil || s.Infrastructure[older.Name].Object == nil {
+		if !configuredAt(older).Before(configuredAt(m)) || s.Configs[older.Name] == nil || s.Infrastructure[older.Name].Object == nil {
 			continue
 		}
 		shared := differences(older)

@@ -43,18 +43,3 @@ func (c *Cluster) HasOneNode(ctx context.Context) (bool, error) {
 	}
 	return len(list.Items) < 2, nil
 }
-
-// NamespaceLabels returns the labels of all namespaces by name.
-func (c *Cluster) NamespaceLabels(ctx context.Context) (map[string]map[string]string, error) {
-	ctx, cancel := ForCalls(ctx, 1)
-	defer cancel()
-	list := &corev1.NamespaceList{}
-	if err := c.client.List(ctx, list); err != nil {
-		return nil, fmt.Errorf("failed to list namespaces: %w", err)
-	}
-	out := make(map[string]map[string]string, len(list.Items))
-	for i := range list.Items {
-		out[list.Items[i].Name] = list.Items[i].Labels
-	}
-	return out, nil
-}

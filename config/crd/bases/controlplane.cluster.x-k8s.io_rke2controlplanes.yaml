@@ -1871,6 +1871,15 @@ spec:
                           maxLength: 253
                           minLength: 1
                           type: string
+                        obstacles:
+                          description: obstacles are the differences that can't be
+                            changed in place. Only set if rollout.inPlace.mode is
+                            Prefer or Require.
+                          items:
+                            type: string
+                          maxItems: 32
+                          type: array
+                          x-kubernetes-list-type: atomic
                         reasons:
                           description: reasons are the differences between the server
                             and the spec.
@@ -3962,6 +3971,15 @@ spec:
                           maxLength: 253
                           minLength: 1
                           type: string
+                        obstacles:
+                          description: obstacles are the differences that can't be
+                            changed in place. Only set if rollout.inPlace.mode is
+                            Prefer or Require.
+                          items:
+                            type: string
+                          maxItems: 32
+                          type: array
+                          x-kubernetes-list-type: atomic
                         reasons:
                           description: reasons are the differences between the server
                             and the spec.

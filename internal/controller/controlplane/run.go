@@ -57,8 +57,8 @@ const (
 func (r *Reconciler) run(ctx context.Context, s *scope.Scope) run {
 	out := run{scope: s}
 	refusals, began := 0, time.Now()
-	out.followErr = r.Actor.Follow(ctx, s)
 	for {
+		out.followErr = r.Actor.Follow(ctx, s)
 		snapshot, err := r.Observer.Observe(ctx, s)
 		if err != nil {
 			out.err = fmt.Errorf("observe: %w", err)
