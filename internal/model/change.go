@@ -76,6 +76,11 @@ func (m Machine) Restarting() bool {
 	return m.Change != nil && m.Change.Step != StepPrepare && m.Change.Step != StepEnded
 }
 
+// MayBeDownForRestart reports whether Drover's own restart explains a server that does not work.
+func (m Machine) MayBeDownForRestart() bool {
+	return m.Change != nil && m.Change.Step == StepSwitch && !m.Change.Overdue
+}
+
 // PrepareChange begins a change to the current spec with StepPrepare. An earlier change in StepPrepare or StepEnded is
 // forgotten.
 type PrepareChange struct {

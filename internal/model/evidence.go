@@ -63,7 +63,8 @@ func (m *Machine) HasUnhealthyComponent() bool {
 // a server, and names the evidence. It is the only definition of a failed host.
 // An unreachable server counts as failed only if a replacement was requested: a
 // user deleted the Machine, chose the Machine for deletion or took back the change
-// that created the Machine, or a MachineHealthCheck marked the Machine.
+// that created the Machine, or a MachineHealthCheck marked the Machine. A restart by Drover
+// is no evidence until the restart is overdue, or the Machine is deleted.
 func (s *Observation) HasFailed(m *Machine) (evidence string, failed bool) {
 	member, _ := s.MemberOf(m.Name)
 	switch {
@@ -71,7 +72,7 @@ func (s *Observation) HasFailed(m *Machine) (evidence string, failed bool) {
 		return "", false
 	case m.HostGone():
 		return "its infrastructure machine no longer exists", true
-	case m.MemberForgotten && !m.Deleting:
+	case (m.MemberForgotten || m.MayBeDownForRestart()) && !m.Deleting:
 		return "", false
 	case (m.Deleting || m.DeletionPriority || m.Superseded || m.Unhealthy != nil) && m.UnreachableFor >= FailureAfter:
 		return "neither its Node nor its etcd member has responded for " + m.UnreachableFor.Truncate(time.Minute).String(), true

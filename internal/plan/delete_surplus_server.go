@@ -20,13 +20,13 @@ var deleteSurplusServer = Rule{
 		if m == nil || len(v.staying) <= v.ControlPlane.Replicas {
 			return pass()
 		}
-		return deleteSurplus(m)
+		return v.deleteSurplus(m)
 	},
 }
 
-func deleteSurplus(m *model.Machine) (model.Decision, bool) {
+func (v *view) deleteSurplus(m *model.Machine) (model.Decision, bool) {
 	why := "there are more servers than desired"
-	if !m.UpToDate() {
+	if v.isReplaced(m) {
 		why = outdatedReason(m)
 	}
 	return do(model.DeleteMachine{Machine: m.Name, Why: why})
@@ -39,18 +39,22 @@ func outdatedReason(m *model.Machine) string {
 // nextToDelete returns the server that leaves next: unhealthy servers that need no
 // repair first, then outdated servers with the annotation delete-machine, other servers with the annotation,
 // outdated servers, and all others. Among them, a server in the failure domain
-// with the most servers comes first, then the oldest. Nil if all staying
-// Machines are paused.
+// with the most servers comes first, then the oldest. With the mode Require, a rollout
+// loses its youngest server, which takes back a surge. Nil if all staying Machines are paused.
 func (v *view) nextToDelete() *model.Machine {
 	candidates := slices.DeleteFunc(slices.Clone(v.staying), func(m *model.Machine) bool { return m.Paused })
 	if len(candidates) == 0 {
 		return nil
 	}
+	age := 1
+	if v.ControlPlane.InPlace == model.InPlaceRequire && len(v.outdated()) > 0 {
+		age = -1
+	}
 	return slices.MinFunc(candidates, func(a, b *model.Machine) int {
 		return cmp.Or(
 			cmp.Compare(v.deletionRank(a), v.deletionRank(b)),
 			cmp.Compare(v.serversInDomainOf(b), v.serversInDomainOf(a)),
-			a.Created.Compare(b.Created),
+			age*a.Created.Compare(b.Created),
 			cmp.Compare(a.Name, b.Name),
 		)
 	})
@@ -64,10 +68,12 @@ func (v *view) deletionRank(m *model.Machine) int {
 		return 0
 	case m.DeletionPriority:
 		return 1
-	case !m.UpToDate():
+	case v.isReplaced(m):
 		return 2
-	default:
+	case !m.UpToDate() && v.ControlPlane.InPlace != model.InPlaceRequire:
 		return 3
+	default:
+		return 4
 	}
 }
 
@@ -95,12 +101,12 @@ func DepartureOrder(s model.Observation) []string {
 	v.staying = slices.Clone(v.staying)
 	surplus := len(v.staying) - v.ControlPlane.Replicas
 	var out []string
-	for surplus > 0 || len(v.outdated()) > 0 {
+	for surplus > 0 || v.replacesAny() {
 		m := v.nextToDelete()
 		if m == nil {
 			break
 		}
-		if surplus > 0 || !m.UpToDate() {
+		if surplus > 0 || v.isReplaced(m) {
 			out = append(out, m.Name)
 			surplus--
 		}

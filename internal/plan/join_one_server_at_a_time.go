@@ -31,10 +31,10 @@ var joinOneServerAtATime = Rule{
 			return pass()
 		}
 		if v.needNotJoin(m) {
-			return deleteJoiner(m)
+			return v.deleteJoiner(m)
 		}
 		waits := []model.Wait{v.joiningWait(m, "")}
-		if !m.UpToDate() {
+		if !m.UpToDate() && (v.ControlPlane.InPlace != model.InPlaceRequire || waits[0].NeedsOperator) {
 			waits = append(waits, v.replacementHeld()...)
 		}
 		return wait(waits...)

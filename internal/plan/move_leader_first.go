@@ -22,25 +22,31 @@ var moveLeaderFirst = Rule{
 		if !ok || !member.Voter() {
 			return pass()
 		}
-		if !slices.ContainsFunc(v.Etcd.Members.Value, func(m model.Member) bool { return m.Leader }) {
-			return wait(model.Wait{
-				Machine:  m.Name,
-				Message:  fmt.Sprintf("Machine %s can't leave yet: etcd reports no leader", m.Name),
-				Blockers: memberBlockers(v.Etcd.Members.Value, "wait until the voters have elected a leader"),
-				Recheck:  soon,
-			})
-		}
-		// An unreachable leader can't hand over. The others elect a new leader when
-		// the member is removed.
-		if !member.Leader || !member.Healthy() {
-			return pass()
-		}
-		to, found := v.nextLeader(member)
-		if !found {
-			return wait(v.quorumBlocked(m.Name, fmt.Sprintf("Machine %s can't leave: no other healthy voter can lead", m.Name), quorum.Has(v.Etcd.Members.Value)))
-		}
-		return do(model.MoveLeader{From: member.ID, To: to.ID, FromName: member.Label(), ToName: to.Label()})
+		return v.moveLeader(m, member, "leave")
 	},
+}
+
+// moveLeader passes when another voter leads. The argument next is what the server does
+// afterwards, for messages.
+func (v *view) moveLeader(m *model.Machine, member model.Member, next string) (model.Decision, bool) {
+	if !slices.ContainsFunc(v.Etcd.Members.Value, func(m model.Member) bool { return m.Leader }) {
+		return wait(model.Wait{
+			Machine:  m.Name,
+			Message:  fmt.Sprintf("Machine %s can't %s yet: etcd reports no leader", m.Name, next),
+			Blockers: memberBlockers(v.Etcd.Members.Value, "wait until the voters have elected a leader"),
+			Recheck:  soon,
+		})
+	}
+	// An unreachable leader can't hand over. The others elect a new leader when
+	// the member is removed.
+	if !member.Leader || !member.Healthy() {
+		return pass()
+	}
+	to, found := v.nextLeader(member)
+	if !found {
+		return wait(v.quorumBlocked(m.Name, fmt.Sprintf("Machine %s can't %s: no other healthy voter can lead", m.Name, next), quorum.Has(v.Etcd.Members.Value)))
+	}
+	return do(model.MoveLeader{From: member.ID, To: to.ID, FromName: member.Label(), ToName: to.Label()})
 }
 
 // nextLeader picks the voter that leads next: healthy, its Machine not being

@@ -42,11 +42,7 @@ func (v *view) isLastHealthy(m *model.Machine) bool {
 	if member, listed := v.MemberOf(m.Name); v.IsUnhealthy(m) || listed && !member.Healthy() {
 		return servesAPI(m) && !slices.ContainsFunc(v.machines, func(other *model.Machine) bool { return other != m && v.joined(other) && servesAPI(other) })
 	}
-	healthy := func(other *model.Machine) bool {
-		_, unhealthy := v.unhealthyWait(other)
-		return !unhealthy
-	}
-	return !slices.ContainsFunc(v.staying, healthy) && v.remainingAfter(m, healthy) < max(1, v.votersToKeep())
+	return !slices.ContainsFunc(v.staying, v.isHealthy) && v.remainingAfter(m, v.isHealthy) < max(1, v.votersToKeep())
 }
 
 // servesAPI reports whether the API server of a server works. A kubelet reports only
@@ -105,7 +101,7 @@ func (v *view) replace(m *model.Machine, why quorum.Verdict) (model.Decision, bo
 	held := fmt.Sprintf("Machine %s can't leave (%s)", m.Name, why.Why)
 	if joiner, ok := v.joining(); ok {
 		if v.needNotJoin(joiner) {
-			return deleteJoiner(joiner)
+			return v.deleteJoiner(joiner)
 		}
 		if d, ok := v.makeRoom(m, held); ok && !joiner.InfrastructureReady {
 			return d, true
@@ -141,7 +137,7 @@ func (v *view) makeRoom(m *model.Machine, held string) (model.Decision, bool) {
 		waits[0].Machine, waits[0].Message = m.Name, held+": "+waits[0].Message
 		return wait(waits[0])
 	}
-	return deleteSurplus(next)
+	return v.deleteSurplus(next)
 }
 
 // awaitStaying is for a Machine that can't leave although no further server may be

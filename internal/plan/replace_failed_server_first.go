@@ -26,7 +26,7 @@ var replaceFailedServerFirst = Rule{
 			if m.HostGone() {
 				return do(model.DeleteMachine{Machine: m.Name, Why: evidence})
 			}
-			if !m.UpToDate() && len(v.rolloutHeld()) == 0 {
+			if !m.UpToDate() && len(v.replacementHeld()) == 0 {
 				return do(model.DeleteMachine{Machine: m.Name, Why: evidence + ", and " + outdatedReason(m)})
 			}
 		}

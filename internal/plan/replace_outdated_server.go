@@ -8,11 +8,11 @@ import "github.com/drover-project/drover/internal/model"
 // unhealthy member keeps the new server from joining.
 var replaceOutdatedServer = Rule{
 	Name:    "replace_outdated_server",
-	Why:     "A change of version or configuration reaches a server only by replacing the server.",
+	Why:     "A change of version or configuration that is not made in place reaches a server only by replacing the server.",
 	Next:    "the replacement joins and votes, then the outdated server leaves",
 	Options: []string{"correct the blockers: until then no replacement can be created"},
 	decide: func(v *view) (model.Decision, bool) {
-		if len(v.outdated()) == 0 {
+		if !v.replacesAny() {
 			return pass()
 		}
 		if w, blocked := v.cannotReplace(); blocked {

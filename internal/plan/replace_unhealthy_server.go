@@ -81,6 +81,9 @@ func (v *view) remediationRank(m *model.Machine) int {
 
 // remediationHeld says why an unhealthy server is not replaced now.
 func (v *view) remediationHeld(m *model.Machine) (model.Wait, bool) {
+	if m.MayBeDownForRestart() && !m.HostGone() {
+		return v.changeWait(m, notReplaced(m)+": the server restarts for a change", "wait until the restart has ended or is overdue"), true
+	}
 	if _, w := v.retry(m); w != nil {
 		return *w, true
 	}
@@ -162,8 +165,8 @@ func (v *view) heldWithoutMembers(m *model.Machine) (model.Wait, bool) {
 // turnHeld holds a server that leaves like any other: one at a time, and the only
 // server only if the operator allows that.
 func (v *view) turnHeld(m *model.Machine) (model.Wait, bool) {
-	// The last healthy server waits for this replacement.
-	if v.leaver != nil && (!v.IsUnhealthy(m) || !v.isLastHealthy(v.leaver) || v.anotherLeavesUnhealthy(v.leaver)) {
+	// The last healthy server waits for this replacement, and every leaving server waits for an overdue restart.
+	if v.leaver != nil && m != v.switching() && (!v.IsUnhealthy(m) || !v.isLastHealthy(v.leaver) || v.anotherLeavesUnhealthy(v.leaver)) {
 		return model.Wait{
 			Machine:  m.Name,
 			Message:  fmt.Sprintf("%s until Machine %s is gone: one server leaves at a time", notReplaced(m), v.leaver.Name),

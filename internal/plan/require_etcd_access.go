@@ -13,6 +13,9 @@ var requireEtcdAccess = Rule{
 		if v.ControlPlane.Datastore != model.Inaccessible || v.ControlPlane.Replicas > 1 || len(v.staying) > 2 || v.nothingToChange() {
 			return pass()
 		}
+		if len(v.staying) == 1 && !v.replacesAny() {
+			return pass()
+		}
 		return wait(model.Wait{
 			Message:       "no server is replaced or removed: Drover has no access to etcd, and the step from two servers to one would cost the quorum",
 			Blockers:      []model.Blocker{v.controlPlaneBlocker(provideAccess + ", or keep three servers")},

@@ -25,7 +25,7 @@ var requireHealthyControlPlane = Rule{
 		"create a MachineHealthCheck, or set spec.remediation.unreachableSeconds",
 	},
 	decide: func(v *view) (model.Decision, bool) {
-		if len(v.staying) < v.ControlPlane.Replicas && v.acceptsJoin() {
+		if v.createsMissing() {
 			return pass()
 		}
 		changes := !v.nothingToChange()
@@ -39,6 +39,11 @@ var requireHealthyControlPlane = Rule{
 		}
 		return pass()
 	},
+}
+
+// createsMissing reports whether a server is missing and can join.
+func (v *view) createsMissing() bool {
+	return len(v.staying) < v.ControlPlane.Replicas && v.acceptsJoin()
 }
 
 // acceptsJoin reports whether the datastore accepts another server. Without access to
@@ -55,6 +60,12 @@ func (v *view) acceptsJoin() bool {
 
 func (v *view) nothingToChange() bool {
 	return len(v.staying) == v.ControlPlane.Replicas && len(v.outdated()) == 0
+}
+
+// isHealthy reports whether nothing is known to be wrong with a server whose Node was read.
+func (v *view) isHealthy(m *model.Machine) bool {
+	_, unhealthy := v.unhealthyWait(m)
+	return !unhealthy
 }
 
 // unhealthyWait says what is wrong with a server.

@@ -25,6 +25,9 @@ var respectPause = Rule{
 	},
 }
 
+// unpause says what ends the pause of a Machine.
+const unpause = "remove the annotation cluster.x-k8s.io/paused from the Machine"
+
 // pausedWaits returns a wait for each paused Machine that is to leave or to be
 // replaced. Nothing else waits for those Machines.
 func (v *view) pausedWaits() []model.Wait {
@@ -36,7 +39,7 @@ func (v *view) pausedWaits() []model.Wait {
 		out = append(out, model.Wait{
 			Rule: respectPause.Name, Machine: m.Name,
 			Message:       fmt.Sprintf("Machine %s is paused and stays as it is", m.Name),
-			Blockers:      []model.Blocker{machineBlocker(m, "remove the annotation cluster.x-k8s.io/paused from the Machine")},
+			Blockers:      []model.Blocker{machineBlocker(m, unpause)},
 			NeedsOperator: true,
 		})
 	}

@@ -41,7 +41,7 @@ func (v *view) restoreBlocker() (model.Wait, bool) {
 	}
 	for _, m := range v.machines {
 		if m.Paused {
-			w := v.restoreWait(fmt.Sprintf("Machine %s is paused and can't be deleted", m.Name), "remove the annotation cluster.x-k8s.io/paused from the Machine")
+			w := v.restoreWait(fmt.Sprintf("Machine %s is paused and can't be deleted", m.Name), unpause)
 			w.Blockers[0].Kind, w.Blockers[0].Name = "Machine", m.Name
 			return w, true
 		}

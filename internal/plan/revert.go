@@ -13,10 +13,15 @@ import (
 // the spec back ends a bad rollout.
 func (v *view) isUndesired(m *model.Machine) bool {
 	most := v.ControlPlane.Replicas
-	if !m.DeletionPriority && slices.ContainsFunc(v.staying, func(other *model.Machine) bool { return !other.UpToDate() }) {
+	if !m.DeletionPriority && slices.ContainsFunc(v.staying, v.mayNeedSurge) {
 		most += v.ControlPlane.MaxSurge
 	}
 	return !m.Paused && (!m.UpToDate() || len(v.staying) > most)
+}
+
+// mayNeedSurge reports whether one more server than desired may be the replacement of m.
+func (v *view) mayNeedSurge(m *model.Machine) bool {
+	return !m.UpToDate() && v.ControlPlane.InPlace != model.InPlaceRequire && (!v.allowsInPlace(m) || !v.isHealthy(m))
 }
 
 // needNotJoin reports whether a joining server is deleted instead of awaited. Its
@@ -27,6 +32,9 @@ func (v *view) needNotJoin(m *model.Machine) bool {
 		return false
 	}
 	if _, lower := v.downgrade(); lower {
+		return false
+	}
+	if _, forbidden := v.replacesNone(); forbidden && len(v.staying) <= v.ControlPlane.Replicas {
 		return false
 	}
 	// A Node that only lacks its provider ID may run pods, so its replacement is a rollout.
@@ -41,6 +49,9 @@ func (v *view) replacementHeld() []model.Wait {
 		return nil
 	}
 	waits := v.rolloutHeld()
+	if w, forbidden := v.replacesNone(); forbidden {
+		waits = append(waits, w)
+	}
 	if w, blocked := v.cannotReplace(); blocked {
 		waits = append(waits, w)
 	}
@@ -56,18 +67,21 @@ func (v *view) isOnlyVoter(m *model.Machine) bool {
 	return len(voters) == 1 && voters[0].Machine == m.Name
 }
 
-func deleteJoiner(m *model.Machine) (model.Decision, bool) {
+func (v *view) deleteJoiner(m *model.Machine) (model.Decision, bool) {
 	if m.UpToDate() {
-		return deleteSurplus(m)
+		return v.deleteSurplus(m)
 	}
 	return do(model.DeleteMachine{Machine: m.Name, Why: "the server has not joined and differs from the spec: " + strings.Join(m.Outdated, ", ")})
 }
 
-// needsNoRepair reports whether an unhealthy server is the next to leave instead of
+// needsNoRepair reports whether an unhealthy server is the next to leave or to restart instead of
 // blocking a change. The server must report its problem: for silence, see
 // Observation.HasFailed. The problem must last, unless the server is the next anyway and
 // its member shows that the host runs.
 func (v *view) needsNoRepair(m *model.Machine) bool {
+	if m.MayBeDownForRestart() {
+		return false
+	}
 	if (m.Superseded || m.DeletionPriority) && m.UnhealthyFor >= model.FailureAfter && servesAPI(m) {
 		// A bad change can also cut the path to the member of a running server.
 		if member, listed := v.MemberOf(m.Name); listed && !member.Answers.Known {
@@ -81,7 +95,7 @@ func (v *view) needsNoRepair(m *model.Machine) bool {
 	if member, _ := v.MemberOf(m.Name); v.ControlPlane.HasMembers() && !member.Healthy() && (!member.Answers.Known || len(member.Alarms) > 0 || !v.isSpare(m)) {
 		return false
 	}
-	isNext := v.ControlPlane.HasMembers() && !m.UpToDate() && len(v.staying) > 1 && !slices.ContainsFunc(v.staying, func(other *model.Machine) bool {
+	isNext := v.ControlPlane.HasMembers() && !m.UpToDate() && !v.allowsInPlace(m) && len(v.staying) > 1 && !slices.ContainsFunc(v.staying, func(other *model.Machine) bool {
 		return other != m && (!other.UpToDate() || v.IsUnhealthy(other))
 	})
 	return m.UnhealthyFor >= model.FailureAfter || m.DeletionPriority || isNext

@@ -30,13 +30,16 @@ var startFirstServerAlone = Rule{
 			return do(model.CreateMachine{Purpose: model.First, FailureDomain: v.nextFailureDomain()})
 		}
 		for _, m := range v.outdated() {
-			if m.NodeName == "" {
+			if m.NodeName == "" && v.ControlPlane.InPlace != model.InPlaceRequire {
 				return do(model.DeleteMachine{Machine: m.Name, Why: "the server never joined and differs from the spec: " + strings.Join(m.Outdated, ", ")})
 			}
 		}
 		first := v.staying[0]
 		w := v.joiningWait(first, "")
 		w.Message = fmt.Sprintf("Machine %s starts the cluster; its API server has not responded yet", first.Name)
+		if held, forbidden := v.replacesNone(); forbidden && !first.UpToDate() && w.NeedsOperator {
+			return wait(w, held)
+		}
 		return wait(w)
 	},
 }

@@ -6,9 +6,9 @@ import (
 	"github.com/drover-project/drover/internal/model"
 )
 
-// takeSnapshotBeforeRollout replaces no server for a change before the snapshot is
-// available that the control plane requires. The rule comes right before the rule
-// that begins a replacement: missing, surplus and failed servers need no snapshot.
+// takeSnapshotBeforeRollout replaces and restarts no server for a change before the snapshot is
+// available that the control plane requires. The rule comes right before the rules
+// that begin a restart or a replacement: missing, surplus and failed servers need no snapshot.
 // No snapshot is taken as long as the rollout can't begin, because the data would
 // be old when the rollout begins.
 var takeSnapshotBeforeRollout = Rule{
@@ -24,14 +24,18 @@ var takeSnapshotBeforeRollout = Rule{
 		if s == nil || s.Available.Known && s.Available.Value || len(v.outdated()) == 0 {
 			return pass()
 		}
-		if _, blocked := v.cannotReplace(); blocked {
+		if _, blocked := v.cannotReplace(); blocked && len(v.toChange()) == 0 {
 			return pass()
 		}
 		if !s.Requested && s.Available.Known {
 			return do(model.TakeSnapshot{Snapshot: s.Name})
 		}
+		change := "replaced"
+		if len(v.toChange()) > 0 {
+			change = "restarted"
+		}
 		return wait(model.Wait{
-			Message:       fmt.Sprintf("no server is replaced before snapshot %s is available: %s", s.Name, s.Available.Reason),
+			Message:       fmt.Sprintf("no server is %s before snapshot %s is available: %s", change, s.Name, s.Available.Reason),
 			Blockers:      []model.Blocker{{Kind: "RKE2Snapshot", Name: s.Name, Unblock: "wait until the snapshot is in the bucket, or remove spec.rollout.snapshotBefore from the control plane"}},
 			NeedsOperator: s.Available.Known,
 			Recheck:       later,

@@ -41,6 +41,8 @@ type view struct {
 	leaver *model.Machine
 	// stage is the leaver's.
 	stage stage
+	// restarting is the one Machine that restarts in place, nil for none.
+	restarting *model.Machine
 }
 
 // newView refers to Machines by pointer: there are millions of decisions in an
@@ -56,6 +58,9 @@ func newView(s *model.Observation) *view {
 	for _, m := range v.machines {
 		if !m.Deleting {
 			all = append(all, m)
+		}
+		if m.Restarting() && (v.restarting == nil || restartRank(m) > restartRank(v.restarting)) {
+			v.restarting = m
 		}
 	}
 	v.staying = all[n:len(all):len(all)]

@@ -1,0 +1,61 @@
+package plan
+
+import (
+	"slices"
+	"time"
+
+	"github.com/drover-project/drover/internal/model"
+)
+
+// CanceledRetry is how long Drover keeps a restart that never began, before the change is
+// prepared again.
+const CanceledRetry = 20 * time.Second
+
+// cancelChangeBeforeRestart drops a change that has had no effect on its host, if the
+// change is no longer desired or something else comes first. The rules that begin a
+// change come after the rule for each of these causes, so the change does not begin
+// again while the cause lasts.
+var cancelChangeBeforeRestart = Rule{
+	Name:    "cancel_change_before_restart",
+	Why:     "A server that waits for its restart gets no clients and no remediation. Holds, leaving servers and repairs can take long.",
+	Next:    "the server gets clients and pods again; a change that is still desired is prepared again later",
+	Options: []string{"no action is needed"},
+	decide: func(v *view) (model.Decision, bool) {
+		for _, m := range v.machines {
+			if canEnd(m) && v.isCanceled(m) {
+				return do(model.EndChange{Machine: m.Name, Outcome: model.Dropped})
+			}
+		}
+		return pass()
+	},
+}
+
+func (v *view) isCanceled(m *model.Machine) bool {
+	c := m.Change
+	switch {
+	case c.Step == model.StepSwitch && c.State != model.ChangeCanceled:
+		return false
+	case m.Deleting, !c.Desired, v.ControlPlane.InPlace == model.InPlaceNever:
+		return true
+	case c.Step == model.StepEnded:
+		return false
+	case c.Step == model.StepPrepare:
+		return !v.allowsInPlace(m)
+	case c.State == model.ChangeCanceled && c.For >= CanceledRetry:
+		return true
+	default:
+		return m != v.restarting || !slices.Contains(v.toChange(), m) || v.restartGivesWay()
+	}
+}
+
+// restartGivesWay reports whether something else comes before a restart. A short problem,
+// such as an election, only delays the restart.
+func (v *view) restartGivesWay() bool {
+	if v.leaver != nil || len(v.staying) != v.ControlPlane.Replicas || len(v.rolloutHeld()) > 0 || v.reverted() != nil {
+		return true
+	}
+	return slices.ContainsFunc(v.staying, func(m *model.Machine) bool {
+		lasts := m.Node.Known && v.IsNotReady(m) || m.UnhealthyFor >= model.FailureAfter
+		return lasts && !v.isHealthy(m) && !v.needsNoRepair(m)
+	})
+}

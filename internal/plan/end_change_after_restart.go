@@ -1,0 +1,47 @@
+package plan
+
+import "github.com/drover-project/drover/internal/model"
+
+// endChangeAfterRestart records what the host has done. A desired change ends only with a
+// healthy server. After a change of the spec, the Machine must show what its host runs, so
+// that the next change begins from there.
+var endChangeAfterRestart = Rule{
+	Name:    "end_change_after_restart",
+	Why:     "The Machine must show what its host runs, and the server must get clients and pods again before the next server restarts.",
+	Next:    "the next outdated server restarts, unless the host has reverted the change",
+	Options: []string{"no action is needed"},
+	decide: func(v *view) (model.Decision, bool) {
+		for _, m := range v.machines {
+			if !canEnd(m) || m.Change.Step != model.StepSwitch {
+				continue
+			}
+			if outcome, ended := v.outcomeOf(m); ended {
+				return do(model.EndChange{Machine: m.Name, Outcome: outcome})
+			}
+		}
+		return pass()
+	},
+}
+
+// outcomeOf returns how a restart ends, and whether the restart ends now.
+func (v *view) outcomeOf(m *model.Machine) (model.Outcome, bool) {
+	c := m.Change
+	// Until the kubelet reports again, a MachineHealthCheck would take the restart for a failure.
+	back := m.Deleting || c.Overdue || m.Node.Value.Ready != model.ConditionUnknown
+	switch c.State {
+	case model.ChangeSucceeded, model.ChangeFailed:
+		_, listed := v.MemberOf(m.Name)
+		healthy := v.isHealthy(m) && (listed || !v.ControlPlane.HasMembers())
+		return model.Applied, healthy || m.Deleting || !c.Desired && back
+	case model.ChangeReverted:
+		if m.Deleting {
+			return model.Dropped, true
+		}
+		return model.Reverted, back
+	case model.ChangeRunning:
+		_, failed := v.HasFailed(m)
+		return model.Dropped, m.Deleting && (failed || c.Overdue)
+	default:
+		return "", false
+	}
+}

@@ -1,0 +1,48 @@
+package plan
+
+import (
+	"fmt"
+
+	"github.com/drover-project/drover/internal/model"
+)
+
+// NeverRepeatRevertedChange is the name of the rule that stops a rollout after a host has
+// reverted the change.
+const NeverRepeatRevertedChange = "never_repeat_reverted_change"
+
+// neverRepeatRevertedChange stops the rollout until the spec changes. Missing and failed
+// servers are still handled.
+var neverRepeatRevertedChange = Rule{
+	Name: NeverRepeatRevertedChange,
+	Why:  "A change with which RKE2 did not become healthy on one host would also stop the next server, or a replacement.",
+	Next: "the rollout goes on with the changed spec",
+	Options: []string{
+		"correct the spec, or set the spec back",
+		"if the change was not the cause, set the spec back, and then make the change again",
+	},
+	decide: func(v *view) (model.Decision, bool) {
+		if m := v.reverted(); m != nil {
+			return wait(v.revertedWait(m))
+		}
+		return pass()
+	},
+}
+
+// reverted returns a Machine whose host has reverted the change to the current spec, nil for none.
+func (v *view) reverted() *model.Machine {
+	for _, m := range v.staying {
+		if c := m.Change; c != nil && c.Step == model.StepEnded && c.Desired && v.ControlPlane.InPlace != model.InPlaceNever {
+			return m
+		}
+	}
+	return nil
+}
+
+func (v *view) revertedWait(m *model.Machine) model.Wait {
+	return model.Wait{
+		Machine:       m.Name,
+		Message:       fmt.Sprintf("the host of Machine %s has reverted the change, and no server gets this change%s", m.Name, hostSays(m)),
+		Blockers:      []model.Blocker{v.controlPlaneBlocker("correct the spec, or set the spec back")},
+		NeedsOperator: true,
+	}
+}

@@ -1,0 +1,58 @@
+package plan
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/drover-project/drover/internal/model"
+)
+
+const (
+	// BlockedRetry is how long Drover waits before a blocked change is prepared again.
+	BlockedRetry = 2 * time.Minute
+	// SlowPrepare is how long a host may prepare a change before the wait needs an operator.
+	SlowPrepare = 10 * time.Minute
+)
+
+// prepareChangeBeforeRestart stages the change on all hosts at once.
+var prepareChangeBeforeRestart = Rule{
+	Name: "prepare_change_before_restart",
+	Why:  "A download that fails or a full disk costs nothing before the first restart. Later, the rollout would stop with servers that differ.",
+	Next: "the servers restart one after the other",
+	Options: []string{
+		"correct what the message names: Drover tries again every 2 minutes",
+		"to replace the servers instead, set spec.rollout.inPlace.mode to Never",
+	},
+	decide: func(v *view) (model.Decision, bool) {
+		var waits []model.Wait
+		for _, m := range v.toChange() {
+			switch c := m.Change; {
+			case c == nil, c.State == model.ChangeBlocked && c.For >= BlockedRetry:
+				return do(model.PrepareChange{Machine: m.Name})
+			case c.Step != model.StepPrepare, c.State == model.ChangeSucceeded:
+			case c.State == model.ChangeBlocked, preparesTooLong(m):
+				waits = append([]model.Wait{v.notPrepared(m)}, waits...)
+			default:
+				waits = append(waits, v.changeWait(m, fmt.Sprintf("the host of Machine %s prepares the change%s", m.Name, hostSays(m)), "wait until the host has prepared the change"))
+			}
+		}
+		if len(waits) == 0 {
+			return pass()
+		}
+		return wait(waits...)
+	},
+}
+
+func preparesTooLong(m *model.Machine) bool {
+	c := m.Change
+	return c != nil && c.Step == model.StepPrepare && c.State == model.ChangeRunning && c.For >= SlowPrepare
+}
+
+func (v *view) notPrepared(m *model.Machine) model.Wait {
+	if m.Change.State == model.ChangeBlocked {
+		return forOperator(v.changeWait(m, fmt.Sprintf("the change can't be prepared on Machine %s, and no server restarts%s", m.Name, hostSays(m)),
+			fmt.Sprintf("correct the cause: Drover tries again every %s", BlockedRetry)))
+	}
+	return forOperator(v.changeWait(m, fmt.Sprintf("the host of Machine %s has not prepared the change within %s, and no server restarts%s", m.Name, SlowPrepare, hostSays(m)),
+		"check the task pod on Node "+m.NodeName+" in the namespace kube-system, and the network of the host (docs/operate/in-place.md)"))
+}

@@ -1,0 +1,66 @@
+package plan
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/drover-project/drover/internal/model"
+)
+
+// RequireChangeInPlace is the name of the rule that names what the mode Require can't change.
+const RequireChangeInPlace = "require_change_in_place"
+
+// requireChangeInPlace names each outdated server that only a replacement would change,
+// when no other server is left to be changed in place.
+var requireChangeInPlace = Rule{
+	Name: RequireChangeInPlace,
+	Why:  "With the mode Require, no server is replaced for a change: there may be no spare host, or the hosts may have local data.",
+	Next: "outdated servers are changed in place",
+	Options: []string{
+		"set the named fields back",
+		"to replace the servers, set spec.rollout.inPlace.mode to Prefer, or delete one Machine after the other",
+	},
+	decide: func(v *view) (model.Decision, bool) {
+		if v.ControlPlane.InPlace != model.InPlaceRequire || len(v.toChange()) > 0 {
+			return pass()
+		}
+		var waits []model.Wait
+		for _, m := range slices.SortedFunc(slices.Values(v.outdated()), v.compareRestarts) {
+			if !v.changesInPlace(m) {
+				waits = append(waits, v.notInPlace(m))
+			}
+		}
+		if len(waits) == 0 {
+			return pass()
+		}
+		return wait(waits...)
+	},
+}
+
+func (v *view) notInPlace(m *model.Machine) model.Wait {
+	why := strings.Join(v.obstacles(m), "; ")
+	blocker := v.controlPlaneBlocker("change the named fields, or set spec.rollout.inPlace.mode to Prefer")
+	if why == "" {
+		why, blocker = "the server is unhealthy and runs no tasks", machineBlocker(m, "repair the server, or delete its Machine")
+	}
+	return forOperator(model.Wait{
+		Machine: m.Name, Blockers: []model.Blocker{blocker},
+		Message: fmt.Sprintf("Machine %s can't be changed in place, and the mode Require replaces no server: %s", m.Name, why),
+	})
+}
+
+// replacesNone returns a wait if the mode, or a change that a host has reverted, forbids
+// every replacement for a change.
+func (v *view) replacesNone() (model.Wait, bool) {
+	if m := v.reverted(); m != nil {
+		return v.revertedWait(m), true
+	}
+	if v.ControlPlane.InPlace != model.InPlaceRequire {
+		return model.Wait{}, false
+	}
+	return forOperator(model.Wait{
+		Message:  "no server is replaced for a change: spec.rollout.inPlace.mode is Require",
+		Blockers: []model.Blocker{v.controlPlaneBlocker("delete the Machine of the server that does not work, or set spec.rollout.inPlace.mode to Prefer")},
+	}), true
+}

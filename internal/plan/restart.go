@@ -1,0 +1,166 @@
+package plan
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/drover-project/drover/internal/model"
+)
+
+// twoServers is the obstacle of a control plane that has no quorum while a server restarts.
+const twoServers = "spec.replicas is 2, and the restart of one of two etcd members costs the quorum"
+
+// Obstacles returns why an outdated Machine can't be changed in place. The result is empty with the mode Never.
+func Obstacles(s model.Observation, m model.Machine) []string {
+	return (&view{Observation: &s}).obstacles(&m)
+}
+
+func (v *view) obstacles(m *model.Machine) []string {
+	if v.ControlPlane.InPlace != model.InPlaceNever && !m.UpToDate() && v.hasTwoVoters() {
+		return append(slices.Clone(m.Obstacles), twoServers)
+	}
+	return m.Obstacles
+}
+
+func (v *view) hasTwoVoters() bool {
+	return v.ControlPlane.Replicas == 2 && v.ControlPlane.Datastore != model.External
+}
+
+// allowsInPlace reports whether the mode and the differences allow a change in place.
+func (v *view) allowsInPlace(m *model.Machine) bool {
+	return v.ControlPlane.InPlace != model.InPlaceNever && !m.UpToDate() && len(m.Obstacles) == 0 && !v.hasTwoVoters()
+}
+
+// changesInPlace reports whether a change reaches a server without a replacement.
+func (v *view) changesInPlace(m *model.Machine) bool { return v.allowsInPlace(m) && !v.isStuck(m) }
+
+// isStuck reports whether an unhealthy server runs no tasks. The only server stays
+// without a surge, so a task is its only chance.
+func (v *view) isStuck(m *model.Machine) bool {
+	if v.ControlPlane.Replicas+v.ControlPlane.MaxSurge == 1 || !m.Node.Known {
+		return false
+	}
+	return (!servesAPI(m) || m.Superseded && preparesTooLong(m)) && v.needsNoRepair(m)
+}
+
+// isReplaced reports whether a change reaches a server by a replacement.
+func (v *view) isReplaced(m *model.Machine) bool {
+	return !m.UpToDate() && v.ControlPlane.InPlace != model.InPlaceRequire && !v.changesInPlace(m)
+}
+
+// replacesAny reports whether a server that is not paused is replaced for a change.
+func (v *view) replacesAny() bool { return slices.ContainsFunc(v.outdated(), v.isReplaced) }
+
+// toChange returns the servers that are changed in place now. No healthy server
+// restarts beside an unhealthy server that needs the change or a replacement.
+func (v *view) toChange() []*model.Machine {
+	if v.ControlPlane.InPlace == model.InPlaceNever {
+		return nil
+	}
+	unhealthyFirst := slices.ContainsFunc(v.staying, v.needsNoRepair)
+	return slices.DeleteFunc(v.outdated(), func(m *model.Machine) bool {
+		return !v.changesInPlace(m) || unhealthyFirst && !v.needsNoRepair(m)
+	})
+}
+
+// compareRestarts orders the servers that are changed in place. The leader is the last,
+// so that the leadership moves once.
+func (v *view) compareRestarts(a, b *model.Machine) int {
+	rank := func(m *model.Machine) int {
+		switch member, _ := v.MemberOf(m.Name); {
+		case m.Restarting():
+			return 0
+		case v.needsNoRepair(m):
+			return v.cost(m) + 1
+		case !member.Leader:
+			return 5
+		default:
+			return 6
+		}
+	}
+	return cmp.Or(cmp.Compare(rank(a), rank(b)), a.Created.Compare(b.Created), cmp.Compare(a.Name, b.Name))
+}
+
+// RestartOrder returns the names of the Machines that are to be changed in place, in order.
+// The order can change with the leader and with the health of the servers.
+func RestartOrder(s model.Observation) []string {
+	v := newView(&s)
+	var out []string
+	for _, m := range slices.SortedFunc(slices.Values(v.outdated()), v.compareRestarts) {
+		if v.changesInPlace(m) {
+			out = append(out, m.Name)
+		}
+	}
+	return out
+}
+
+// restartRank is how far the restart of a server is, 0 for none. A server that may go
+// down at any moment has the highest rank.
+func restartRank(m *model.Machine) int {
+	switch {
+	case !m.Restarting():
+		return 0
+	case m.Change.Step != model.StepSwitch:
+		return 1
+	case m.Change.State != model.ChangeRunning:
+		return 2
+	default:
+		return 3
+	}
+}
+
+// announced returns the server that restarts next, nil for none.
+func (v *view) announced() *model.Machine {
+	if m := v.restarting; m != nil && m.Change.Step != model.StepSwitch && !m.Paused && !m.Deleting {
+		return m
+	}
+	return nil
+}
+
+// switching returns the server that may go down at any moment, nil for none. A failed
+// server is down for good.
+func (v *view) switching() *model.Machine {
+	m := v.restarting
+	if m == nil || m.Change.Step != model.StepSwitch || m.Change.State != model.ChangeRunning {
+		return nil
+	}
+	if _, failed := v.HasFailed(m); failed {
+		return nil
+	}
+	return m
+}
+
+// isAlone reports whether a server is the whole control plane, which has no quorum to keep.
+func (v *view) isAlone() bool { return len(v.machines) == 1 && len(v.Etcd.Members.Value) <= 1 }
+
+// canEnd reports whether EndChange can be carried out.
+func canEnd(m *model.Machine) bool {
+	return m.Change != nil && !m.Paused && (m.Deleting || m.Node.Known || !m.Restarting())
+}
+
+// hostSays returns the message of a change, for the end of a sentence.
+func hostSays(m *model.Machine) string {
+	if m.Change.Message == "" {
+		return ""
+	}
+	return ": " + m.Change.Message
+}
+
+// changeWait is a wait for the current step of a change.
+func (v *view) changeWait(m *model.Machine, message, unblock string) model.Wait {
+	w := model.Wait{
+		Machine: m.Name, Message: message, Recheck: shortly,
+		Blockers: []model.Blocker{{Kind: "Machine", Name: m.Name, Since: v.Now.Add(-m.Change.For), Unblock: unblock}},
+	}
+	if m.Paused {
+		w.Blockers[0].Unblock = unpause
+		return forOperator(w)
+	}
+	return w
+}
+
+// forOperator returns the wait as one that only an operator ends.
+func forOperator(w model.Wait) model.Wait {
+	w.NeedsOperator, w.Recheck = true, later
+	return w
+}

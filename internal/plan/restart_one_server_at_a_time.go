@@ -1,0 +1,31 @@
+package plan
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/drover-project/drover/internal/model"
+)
+
+// restartOneServerAtATime chooses the server that restarts next. The following rules look
+// only at that server.
+var restartOneServerAtATime = Rule{
+	Name:    "restart_one_server_at_a_time",
+	Why:     "Each server that restarts costs tolerance for failures; two at once can cost the quorum.",
+	Next:    "load balancers stop sending clients to the server",
+	Options: []string{"repair the servers with unhealthy members, or delete their Machines", "end the pause of a Machine that is marked as restarting"},
+	decide: func(v *view) (model.Decision, bool) {
+		candidates := v.toChange()
+		if len(candidates) == 0 || v.announced() != nil {
+			return pass()
+		}
+		if m := v.restarting; m != nil {
+			return wait(v.changeWait(m, fmt.Sprintf("Machine %s is marked as restarting, and one server restarts at a time", m.Name), "wait until the change of the Machine has ended"))
+		}
+		m := slices.MinFunc(candidates, v.compareRestarts)
+		if w, unsafe := v.cannotRestart(m); unsafe {
+			return wait(w)
+		}
+		return do(model.AnnounceRestart{Machine: m.Name})
+	},
+}

@@ -1,0 +1,17 @@
+package plan
+
+import "github.com/drover-project/drover/internal/model"
+
+// restartServer is the last step that Drover takes. The host does the rest alone.
+var restartServer = Rule{
+	Name:    "restart_server",
+	Why:     "RKE2 reads its version and its configuration only when the service starts.",
+	Next:    "the host applies the change, restarts RKE2 and reports the result",
+	Options: []string{"no action is needed"},
+	decide: func(v *view) (model.Decision, bool) {
+		if m := v.announced(); m != nil {
+			return do(model.RestartServer{Machine: m.Name})
+		}
+		return pass()
+	},
+}

@@ -1,0 +1,51 @@
+package plan
+
+import (
+	"fmt"
+
+	"github.com/drover-project/drover/internal/model"
+)
+
+// waitForOverdueRestart ends the protection of a server whose restart takes too long. A
+// task reports through the API server of its own host, so a bad change can prevent every
+// result. The rules for failed and marked servers come before this rule.
+var waitForOverdueRestart = Rule{
+	Name: "wait_for_overdue_restart",
+	Why:  "A host whose API server does not start can't report. The server needs a repair or a replacement, and no other server may restart.",
+	Next: "the change ends when the host reports, or when the Machine is deleted",
+	Options: []string{
+		"check RKE2 on the host: journalctl -u rke2-server (docs/operate/in-place.md)",
+		"if the other servers have quorum, delete the Machine; never delete the Machine of the only server",
+		"if the change is the cause, set the spec back first: with the mode Prefer, Drover then replaces the server",
+	},
+	decide: func(v *view) (model.Decision, bool) {
+		if m := v.restarting; m != nil && m.Change.Overdue && m.Change.SkipsRemediation && !m.Paused {
+			return do(model.AllowRemediation{Machine: m.Name})
+		}
+		m := v.switching()
+		if m == nil || !m.Change.Overdue {
+			return pass()
+		}
+		w := forOperator(v.changeWait(m, fmt.Sprintf("the host of Machine %s has not reported the result of its restart in time%s", m.Name, hostSays(m)), v.wayOut(m)))
+		if m.Change.Desired || m.Paused || m.Deleting || v.isHealthy(m) || !v.isSpare(m) {
+			return wait(w)
+		}
+		if held := v.replacementHeld(); len(held) > 0 {
+			return wait(w, held[0])
+		}
+		return do(model.DeleteMachine{Machine: m.Name, Why: "the server has not come back from a change that is no longer desired"})
+	},
+}
+
+// wayOut says what ends the wait for a server that has not come back from its restart.
+func (v *view) wayOut(m *model.Machine) string {
+	const repair = "repair RKE2 on the host (docs/operate/in-place.md)"
+	switch {
+	case !v.isSpare(m) && v.ControlPlane.Datastore != model.External:
+		return repair + ", or restore a snapshot (docs/operate/restore.md); do not delete the Machine, because etcd needs its member"
+	case m.Change.Desired:
+		return repair + ", or delete the Machine; if the change is the cause, set the spec back first"
+	default:
+		return repair + ", or delete the Machine: Drover replaces the server"
+	}
+}

@@ -1,0 +1,32 @@
+package plan
+
+import (
+	"fmt"
+
+	"github.com/drover-project/drover/internal/model"
+)
+
+// WaitForRestart is the name of the rule that waits for the result of a restart.
+const WaitForRestart = "wait_for_restart"
+
+// waitForRestart lets no server join or leave until the host has reported. The rule comes
+// before all rules that need etcd or the workload API, which the only server takes along.
+var waitForRestart = Rule{
+	Name:    WaitForRestart,
+	Why:     "Until its host reports, a restarting server can go down at any moment. A join or a removal at that time can cost the quorum.",
+	Next:    "the change ends when the host has reported and the server is healthy",
+	Options: []string{"no action is needed; a restart that has begun can't be canceled"},
+	decide: func(v *view) (model.Decision, bool) {
+		m := v.switching()
+		if m == nil || m.Change.Overdue {
+			return pass()
+		}
+		message := fmt.Sprintf("Machine %s applies the change and restarts RKE2", m.Name)
+		if v.isAlone() {
+			message += "; the server is the only one, so the workload API is unreachable for a while"
+		} else {
+			message += hostSays(m)
+		}
+		return wait(v.changeWait(m, message, "wait until the host reports the result"))
+	},
+}

@@ -1,0 +1,44 @@
+package plan
+
+import (
+	"fmt"
+
+	"github.com/drover-project/drover/internal/model"
+)
+
+// waitForRestartedServer begins no further change before a restart has ended. The server
+// does not go down any more, so servers leave, and missing servers are created.
+var waitForRestartedServer = Rule{
+	Name: "wait_for_restarted_server",
+	Why:  "Only a healthy server proves that a change works. Without that proof, a bad change would reach all servers.",
+	Next: "the change ends, and the next outdated server restarts",
+	Options: []string{
+		"if the change is the cause, correct the spec or set the spec back",
+		"repair the server (docs/operate/in-place.md), or delete its Machine if the other servers have quorum",
+	},
+	decide: func(v *view) (model.Decision, bool) {
+		m := v.restarting
+		if m == nil || m.Change.Step != model.StepSwitch || v.createsMissing() {
+			return pass()
+		}
+		c := m.Change
+		problem := ""
+		if w, unhealthy := v.unhealthyWait(m); unhealthy {
+			problem = ": " + w.Message
+		}
+		switch {
+		case c.State == model.ChangeCanceled:
+			return wait(v.changeWait(m, fmt.Sprintf("the restart of Machine %s has not begun, and nothing has changed%s", m.Name, hostSays(m)),
+				fmt.Sprintf("no action is needed: Drover tries again after %s", CanceledRetry)))
+		case c.State == model.ChangeReverted:
+			return wait(v.changeWait(m, fmt.Sprintf("the host of Machine %s has reverted the change%s", m.Name, hostSays(m)), "wait until the kubelet reports again"))
+		case c.State == model.ChangeFailed:
+			return wait(forOperator(v.changeWait(m, fmt.Sprintf("Machine %s is not healthy after the change, and its host has not reverted the change%s", m.Name, hostSays(m)),
+				"correct the spec, or "+v.wayOut(m))))
+		case c.Overdue:
+			return wait(forOperator(v.changeWait(m, fmt.Sprintf("Machine %s is not healthy after its restart%s", m.Name, problem), "correct the spec, or "+v.wayOut(m))))
+		default:
+			return wait(v.changeWait(m, fmt.Sprintf("Machine %s has restarted and is not healthy yet%s", m.Name, problem), "wait until the server is healthy"))
+		}
+	},
+}
