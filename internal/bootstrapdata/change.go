@@ -3,8 +3,10 @@ package bootstrapdata
 import (
 	"context"
 	"errors"
+	"path"
 	"reflect"
 	"slices"
+	"strings"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
@@ -69,7 +71,8 @@ func (v *resolver) forgetLostFiles(ctx context.Context, was, want *render.Input)
 	for i := range want.Config.Files {
 		f := &want.Config.Files[i]
 		former := slices.IndexFunc(was.Config.Files, func(other bootstrapv1.File) bool { return reflect.DeepEqual(&other, f) })
-		if former < 0 {
+		// The files in RKE2's own directory can affect the other settings.
+		if former < 0 || strings.HasPrefix(path.Clean("/"+f.Path), path.Dir(render.ScriptPath)+"/") {
 			continue
 		}
 		alone := render.Input{Config: bootstrapv1.RKE2ConfigSpec{Files: []bootstrapv1.File{*f}}}

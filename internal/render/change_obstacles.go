@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"path"
 	"reflect"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -60,8 +59,11 @@ func (in *Input) needsServer() bool {
 // hostObstacles returns the keys and files that differ and can't change in place.
 func hostObstacles(was, want *hostState) []Finding {
 	var found []Finding
+	commands := firstBootTexts(want)
 	for _, name := range changedKeys(was, want) {
 		if why, blocked := keyObstacle(name, was.values(name), want.values(name)); blocked {
+			found = append(found, Obstacle(keyField(name, was, want), why))
+		} else if why := placeholderObstacle(was.values(name), want.values(name), commands); why != "" {
 			found = append(found, Obstacle(keyField(name, was, want), why))
 		}
 	}
@@ -72,13 +74,9 @@ func hostObstacles(was, want *hostState) []Finding {
 		found = append(found, Obstacle("serverConfig.etcd.backupConfig.s3.s3CredentialSecret",
 			"the first boot decides whether RKE2 reads the settings of S3 from a Secret"))
 	}
-	changed := changedFiles(was, want)
-	if len(changed) > 0 {
-		commands := firstBootTexts(want)
-		for _, target := range changed {
-			if why := fileObstacle(was, want, target, commands); why != "" {
-				found = append(found, Obstacle(fileField(target, was, want), why))
-			}
+	for _, target := range changedFiles(was, want) {
+		if why := fileObstacle(was, want, target, commands); why != "" {
+			found = append(found, Obstacle(fileField(target, was, want), why))
 		}
 	}
 	if from := source(want.in); was.in.Version != want.in.Version && isMarked(fmt.Sprint(from)) {
@@ -93,10 +91,7 @@ func keyObstacle(name string, was, want []string) (why string, blocked bool) {
 	if !keyChangesInPlace(name) && (name != "profile" || len(was) != 1 || len(want) != 1 || !strings.HasPrefix(was[0], want[0]+"-")) {
 		return "", true
 	}
-	only := func(items []string, keep func(string) bool) []string {
-		return slices.DeleteFunc(slices.Clone(items), func(item string) bool { return !keep(item) })
-	}
-	if !slices.Equal(only(was, isMarked), only(want, isMarked)) {
+	if differIn(was, want, isMarked) {
 		return hasExpression, true
 	}
 	for _, argument := range fixedArguments[name] {
@@ -104,11 +99,17 @@ func keyObstacle(name string, was, want []string) (why string, blocked bool) {
 			given, _, _ := strings.Cut(strings.TrimLeft(item, "- "), "=")
 			return strings.TrimRight(given, "+-") == argument
 		}
-		if !slices.Equal(only(was, sets), only(want, sets)) {
+		if differIn(was, want, sets) {
 			return "a running node keeps its " + argument, true
 		}
 	}
 	return "", false
+}
+
+// differIn reports whether two lists differ in the chosen items.
+func differIn(was, want []string, chosen func(string) bool) bool {
+	other := func(item string) bool { return !chosen(item) }
+	return !slices.Equal(slices.DeleteFunc(slices.Clone(was), other), slices.DeleteFunc(slices.Clone(want), other))
 }
 
 // keyField returns the field that has changed a key.
@@ -169,50 +170,6 @@ func fileObstacle(was, want *hostState, target string, commands map[string]strin
 		return dropInObstacle(was, want, target)
 	}
 	return ""
-}
-
-// firstBootTexts returns what runs at the first boot, by field: the commands with the scripts and units that they name.
-func firstBootTexts(s *hostState) map[string]string {
-	config, extra := &s.in.Config, &s.in.Config.AgentConfig.AdditionalUserData
-	texts := map[string]string{
-		"preRKE2Commands": strings.Join(config.PreRKE2Commands, "\n"), "postRKE2Commands": strings.Join(config.PostRKE2Commands, "\n"),
-		"agentConfig.additionalUserData": extra.Config + "\n" + strings.Join(joinPairs(extra.Data, ":\n"), "\n"),
-	}
-	for field, text := range texts {
-		text = commentLine.ReplaceAllString(text, "")
-		rest := sortedKeys(s.files)
-		for count := 0; count != len(rest); {
-			count = len(rest)
-			rest = slices.DeleteFunc(rest, func(target string) bool {
-				if !mentions(text, target) {
-					return false
-				}
-				f := s.files[target]
-				if content := f.text(); strings.HasPrefix(content, "#!") || slices.Contains([]string{".sh", ".service"}, path.Ext(target)) {
-					text += "\n" + commentLine.ReplaceAllString(content, "")
-				}
-				return true
-			})
-		}
-		texts[field] = text
-	}
-	return texts
-}
-
-// pathWord matches a word that may be a path.
-var pathWord = regexp.MustCompile(`[\w./*@+~%-]+`)
-
-// mentions reports whether a text names a file: by its path, by a pattern, or by its name in the current directory.
-func mentions(text, target string) bool {
-	base := path.Base(target)
-	if !strings.Contains(text, base) && !strings.Contains(text, "*") {
-		return false
-	}
-	return slices.ContainsFunc(pathWord.FindAllString(text, -1), func(word string) bool {
-		matched, _ := path.Match(path.Clean(word), target)
-		// A name without a dot may be any word.
-		return matched || word == "./"+base || word == base && strings.Contains(base, ".")
-	})
 }
 
 // dropInObstacle returns why a changed file in config.yaml.d needs a replacement, empty if all its keys change in place.

@@ -72,7 +72,10 @@ func obstacles(from, to State) []render.Finding {
 		found = append(found, render.Obstacle("version", why))
 	}
 	was, want := from.tree(), to.tree()
-	if maps.EqualFunc(was, want, bytes.Equal) {
+	// A new release alone needs no rendering, unless its source may contain an expression.
+	agent := &to.Config.AgentConfig
+	source := string(mustJSON([]any{agent.Install, agent.Proxy, agent.AirGappedChecksum}))
+	if maps.EqualFunc(was, want, bytes.Equal) && !strings.Contains(source, "{{") && !strings.Contains(source, "{%") {
 		return found
 	}
 	var fixed []render.Finding
@@ -84,11 +87,13 @@ func obstacles(from, to State) []render.Finding {
 	if len(fixed) > 0 {
 		return append(found, slices.Compact(fixed)...)
 	}
+	return append(found, render.Obstacles(from.input(), to.input())...)
+}
+
+func (s State) input() render.Input {
 	// An invalid version is zero, for which the renderer omits the checks of releases.
-	release, _ := version.Parse(to.Version)
-	return append(found, render.Obstacles(
-		render.Input{Version: release, Config: from.Config, Server: from.Server},
-		render.Input{Version: release, Config: to.Config, Server: to.Server})...)
+	release, _ := version.Parse(s.Version)
+	return render.Input{Version: release, Config: s.Config, Server: s.Server}
 }
 
 // versionObstacle returns why the release can't change in place, empty if the release can.

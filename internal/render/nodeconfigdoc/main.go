@@ -45,10 +45,10 @@ const exceptionsHead = `
 ## Exceptions to changes in place
 
 A changed value, list item or file with an expression for cloud-init, such as '{{ ds.meta_data.local_hostname }}', needs a replacement.
-Unchanged expressions keep their values on the host.
+So does a changed value with a placeholder in upper case that your commands replace with 'sed'. Unchanged values and items stay as they are on the host.
 
 A change of the content of a Secret or ConfigMap is no change of the spec. To update running hosts, reference an object with another name.
-Drover sees an expression in a referenced object only when it prepares the change. The rollout then waits, also with the mode 'Prefer'.
+Drover reads referenced objects only when it prepares the change. If their content needs a replacement, the rollout waits, also with the mode 'Prefer'.
 
 ### Keys
 
