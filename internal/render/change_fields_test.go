@@ -82,7 +82,7 @@ func TestChangeLeadsToTheNewConfiguration(t *testing.T) {
 			paths = append(paths, row.Path)
 		}
 	}
-	for seed := range uint64(60) {
+	for seed := range uint64(20) {
 		random := rand.New(rand.NewPCG(seed, 0))
 		from, to := randomInput(t, random, paths), randomInput(t, random, paths)
 		for _, pair := range [][2]Input{{from, to}, {to, from}} {

@@ -8,11 +8,12 @@ import (
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/hostchange"
 )
 
 // unknownContent is the content of a former reference. The object may be deleted, or may have changed since the host
 // received its content.
-const unknownContent = "(the content of a former reference)"
+const unknownContent = hostchange.Unknown
 
 // assumeContents sets the contents of a former configuration: the contents of to where the reference is the same, and
 // unknownContent elsewhere.
