@@ -18,6 +18,7 @@ import (
 	"k8s.io/component-base/logs"
 	_ "k8s.io/component-base/logs/json/register" // makes --logging-format=json known
 	"k8s.io/klog/v2"
+	"sigs.k8s.io/cluster-api/feature"
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/drover-project/drover/internal/buildinfo"
@@ -67,6 +68,10 @@ func run(ctx context.Context, args []string) error {
 	defer logs.FlushLogs()
 	ctrl.SetLogger(klog.Background())
 	klog.Background().Info("Starting Drover", "version", build.Version, "commit", build.Commit)
+	if feature.Gates.Enabled(feature.InPlaceUpdates) {
+		// Installations of CAPRKE2 set the gate. An adoption must not change how their Machines are rolled out.
+		klog.Background().Info("The feature gate InPlaceUpdates has no effect: set spec.rollout.inPlace.mode of an RKE2ControlPlane, and register the runtime extension for workers")
+	}
 	if s.decisionTrace == "" {
 		return manage(ctx, s, options)
 	}

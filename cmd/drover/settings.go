@@ -42,6 +42,7 @@ type settings struct {
 	renewDeadline time.Duration
 	retryPeriod   time.Duration
 	webhooks      controller.Webhooks
+	extension     bool
 	skipMigration []string
 	decisionTrace string
 	traceMaxSize  traceSize
@@ -123,6 +124,8 @@ func (s *settings) addWebhooksTo(f *pflag.FlagSet) {
 		"Secret in which the manager maintains the certificate of the webhook server. The manager reads the Secret through the API, no mount is required.")
 	f.StringVar(&s.webhooks.SecretNamespace, "webhook-cert-namespace", os.Getenv("POD_NAMESPACE"), "Namespace of --webhook-cert-secret and --webhook-service.")
 	f.StringVar(&s.webhooks.Service, "webhook-service", "", "Service of the webhooks, for which the certificate is issued.")
+	f.BoolVar(&s.extension, "runtime-extension", false,
+		"Serve Cluster API's in-place hooks for the workers of MachineDeployments on the port of the webhooks. Cluster API calls the hooks only if an ExtensionConfig registers the manager. Ignored if --webhook-port is 0.")
 	f.BoolVar(&s.webhooks.CrossNamespaceReferences, "allow-cross-namespace-references", false,
 		"Allow specs to reference Secrets and ConfigMaps in other namespaces. Every user who can create a cluster can then read them. Both providers need the same setting.")
 }
@@ -154,6 +157,7 @@ func (s *settings) options(rest []string) (controller.Options, error) {
 		ProfilerAddress:    s.profiler,
 		ScratchDir:         s.scratchDir,
 		Webhooks:           s.webhooks,
+		RuntimeExtension:   s.extension,
 		Metrics:            *metrics,
 		LeaderElection: controller.LeaderElection{
 			Enabled:       s.leaderElect,
@@ -178,6 +182,12 @@ func (s *settings) options(rest []string) (controller.Options, error) {
 		}
 		o.SkipMigrationPhases = append(o.SkipMigrationPhases, crdmigrator.Phase(phase))
 	}
+	err = errors.Join(s.setProviders(&o), s.setCloudRole(&o), s.setTimes(&o))
+	return o, err
+}
+
+// setProviders enables the providers, and validates the flags that need one of them.
+func (s *settings) setProviders(o *controller.Options) error {
 	switch s.provider {
 	case bootstrapProvider:
 		o.Bootstrap = true
@@ -186,13 +196,15 @@ func (s *settings) options(rest []string) (controller.Options, error) {
 	case bothProviders:
 		o.Bootstrap, o.ControlPlane = true, true
 	default:
-		return controller.Options{}, fmt.Errorf("--provider %q is invalid: use %s, %s or %s", s.provider, bootstrapProvider, controlPlaneProvider, bothProviders)
+		return fmt.Errorf("--provider %q is invalid: use %s, %s or %s", s.provider, bootstrapProvider, controlPlaneProvider, bothProviders)
 	}
 	if s.decisionTrace != "" && !o.ControlPlane {
-		return controller.Options{}, fmt.Errorf("--decision-trace requires --provider %s or %s", controlPlaneProvider, bothProviders)
+		return fmt.Errorf("--decision-trace requires --provider %s or %s", controlPlaneProvider, bothProviders)
 	}
-	err = errors.Join(s.setCloudRole(&o), s.setTimes(&o))
-	return o, err
+	if s.extension && !o.ControlPlane {
+		return fmt.Errorf("--runtime-extension requires --provider %s or %s", controlPlaneProvider, bothProviders)
+	}
+	return nil
 }
 
 func (s *settings) setCloudRole(o *controller.Options) error {

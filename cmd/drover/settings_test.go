@@ -53,6 +53,14 @@ func TestFlagsOfExistingDeployments(t *testing.T) {
 	}
 }
 
+// An installation of CAPRKE2 may have the gate, and another extension.
+func TestTheGateStartsNoExtension(t *testing.T) {
+	t.Cleanup(func() { _, _ = parse("--feature-gates=InPlaceUpdates=false") })
+	if o, err := parse("--feature-gates=InPlaceUpdates=true"); err != nil || o.RuntimeExtension {
+		t.Errorf("%v, runtime extension %v", err, o.RuntimeExtension)
+	}
+}
+
 func TestDataLimits(t *testing.T) {
 	o, err := parse("--bootstrap-data-limit=AWSMachine=0,MetalMachine=65536")
 	if err != nil {
@@ -104,7 +112,7 @@ func TestFlagsOfTheManifests(t *testing.T) {
 			t.Fatalf("%s: %v", provider, err)
 		}
 		if o.Bootstrap == o.ControlPlane || o.Bootstrap != (provider == bootstrapProvider) || !o.LeaderElection.Enabled ||
-			o.Concurrency != 10 || !o.Metrics.SecureServing || o.Metrics.BindAddress != ":8443" {
+			o.RuntimeExtension != o.ControlPlane || o.Concurrency != 10 || !o.Metrics.SecureServing || o.Metrics.BindAddress != ":8443" {
 			t.Errorf("%s: %+v", provider, o)
 		}
 		if w := o.Webhooks; w.Port != 9443 || w.Secret != "rke2-"+provider+"-webhook-certificate" || w.Service != "rke2-"+provider+"-webhook-service" {
@@ -152,8 +160,9 @@ func TestBadFlags(t *testing.T) {
 		"--concurrency=0": "at least 1",
 		"start":           `unexpected argument "start"`,
 		"--no-such-flag":  "unknown flag",
-		"--provider=bootstrap --decision-trace=f": "--decision-trace requires --provider control-plane or both",
-		"--tls-min-version=1.2.3":                 "unknown tls version",
+		"--provider=bootstrap --decision-trace=f":  "--decision-trace requires --provider control-plane or both",
+		"--provider=bootstrap --runtime-extension": "--runtime-extension requires --provider control-plane or both",
+		"--tls-min-version=1.2.3":                  "unknown tls version",
 	} {
 		if _, err := parse(strings.Fields(args)...); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want %q", args, err, want)

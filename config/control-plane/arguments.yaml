@@ -10,3 +10,7 @@
 - op: add
   path: /spec/template/spec/containers/0/args/-
   value: --webhook-service=rke2-control-plane-webhook-service
+# The hooks are always served, so that no upgrade leaves a registered extension without an answer.
+- op: add
+  path: /spec/template/spec/containers/0/args/-
+  value: --runtime-extension

@@ -71,6 +71,8 @@ type Options struct {
 
 	// Webhooks configures the admission and conversion webhooks.
 	Webhooks Webhooks
+	// RuntimeExtension serves Cluster API's in-place hooks with the webhooks. RuntimeExtension needs ControlPlane.
+	RuntimeExtension bool
 	// DataLimits are the maximum sizes of bootstrap data by kind of infrastructure.
 	DataLimits bootstrapdata.Limits
 	// SkipMigrationPhases are the phases of the CRD migration to skip.

@@ -12,6 +12,7 @@ import (
 
 	"github.com/drover-project/drover/internal/admission"
 	"github.com/drover-project/drover/internal/certificates"
+	"github.com/drover-project/drover/internal/controller/extension"
 	"github.com/drover-project/drover/internal/conversion"
 )
 
@@ -78,7 +79,7 @@ func (o Options) certificate() certificates.Options {
 	return c
 }
 
-// addWebhooks adds conversion and admission. The manager is ready only when the
+// addWebhooks adds conversion, admission and the runtime extension. The manager is ready only when the
 // webhooks are served. Until then, no Service sends requests to the manager.
 //
 // The controllers do not have to wait for the webhooks. The manager starts its
@@ -92,6 +93,12 @@ func addWebhooks(mgr ctrl.Manager, o Options) error {
 		Bootstrap: o.Bootstrap, ControlPlane: o.ControlPlane, CrossNamespaceReferences: o.Webhooks.CrossNamespaceReferences,
 	}); err != nil {
 		return fmt.Errorf("failed to serve admission: %w", err)
+	}
+	if o.RuntimeExtension {
+		hooks := &extension.Extension{Namespace: o.Namespace, WatchFilter: o.WatchFilter, Settings: o.bootstrapData(), Timeouts: o.Timeouts, UserAgent: userAgent}
+		if err := hooks.SetupWithManager(mgr); err != nil {
+			return fmt.Errorf("failed to serve the runtime extension: %w", err)
+		}
 	}
 	if err := mgr.AddReadyzCheck("webhooks", mgr.GetWebhookServer().StartedChecker()); err != nil {
 		return fmt.Errorf("failed to add a health check: %w", err)

@@ -1,0 +1,118 @@
+package extension
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	kubeversion "k8s.io/apimachinery/pkg/util/version"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/drover-project/drover/internal/inplace"
+	"github.com/drover-project/drover/internal/management/desired"
+	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/version"
+)
+
+// surroundings are the facts that are read once for a call.
+type surroundings struct {
+	// node is nil if the Node is missing or can't be read, and noNode is the cause.
+	node   *corev1.Node
+	noNode string
+	// skew is why the servers do not allow the version of the Machine.
+	skew string
+}
+
+// survey does not fail for an unreachable workload cluster, because an update must also end without that cluster.
+func (e *Extension) survey(ctx context.Context, d *deployment, w *worker) (surroundings, error) {
+	var s surroundings
+	var err error
+	if s.skew, err = e.skew(ctx, d, w.machine.Spec.Version); err != nil {
+		return s, err
+	}
+	name := w.machine.Status.NodeRef.Name
+	cluster, err := e.changer.Clusters.Connect(ctx, client.ObjectKeyFromObject(d.cluster))
+	if err == nil {
+		s.node, err = cluster.Node(ctx, name)
+	}
+	if s.noNode = "Node " + name + " does not exist"; err != nil {
+		s.noNode = err.Error()
+	}
+	return s, nil
+}
+
+// skew returns why a worker must not run a release yet: a kubelet must not have a higher minor version than any API
+// server. The Machine of a server receives a version only after the host runs that version.
+func (e *Extension) skew(ctx context.Context, d *deployment, release string) (string, error) {
+	servers, _, err := scope.Machines(ctx, e.live, d.controlPlane, d.cluster.Name)
+	if err != nil {
+		return "", err
+	}
+	if len(servers) == 0 {
+		return "RKE2ControlPlane " + d.controlPlane.Name + " has no server", nil
+	}
+	worker, errWorker := version.Parse(release)
+	for _, m := range servers.SortedByCreationTimestamp() {
+		server, errServer := version.Parse(m.Spec.Version)
+		if errWorker != nil || errServer != nil || cmp.Or(worker.Major-server.Major, worker.Minor-server.Minor) > 0 {
+			return fmt.Sprintf("version %s is newer than version %s of server %s: upgrade the control plane first", release, m.Spec.Version, m.Name), nil
+		}
+	}
+	return "", nil
+}
+
+// runs returns why the Node is not Ready with a release, empty if the Node is.
+func (s surroundings) runs(release string) string {
+	if s.node == nil {
+		return s.noNode
+	}
+	if !slices.ContainsFunc(s.node.Status.Conditions, func(c corev1.NodeCondition) bool {
+		return c.Type == corev1.NodeReady && c.Status == corev1.ConditionTrue
+	}) {
+		return "Node " + s.node.Name + " is not Ready"
+	}
+	kubelet := s.node.Status.NodeInfo.KubeletVersion
+	has, errHas := kubeversion.ParseGeneric(kubelet)
+	want, errWant := kubeversion.ParseGeneric(release)
+	if errHas != nil || errWant != nil || !has.EqualTo(want) {
+		return fmt.Sprintf("Node %s reports version %s, but the host should run %s. If the version stays, delete the Machine", s.node.Name, kubelet, release)
+	}
+	return ""
+}
+
+func (e *Extension) facts(d *deployment, w *worker, s surroundings) facts {
+	f := facts{superseded: w.superseded(d), skipsRemediation: inplace.SkipsRemediation(w.machine)}
+	var invalid error
+	if f.mode, invalid = d.mode(); invalid != nil {
+		f.paused = invalid.Error()
+	} else if paused := d.paused(); paused != "" {
+		f.paused = paused + " is paused"
+	}
+	spec := w.spec()
+	if change, ok := inplace.RecordOf(w.machine); ok {
+		f.change, f.lasted, f.leadsToSpec = change, e.changer.Lasted(change), change.LeadsTo(spec, d.controlPlane)
+		f.unproven = s.runs(change.Version)
+	}
+	if w.host == nil {
+		f.obstacle = "the state of the host is unknown, because Secret " + w.machine.Name + hostSuffix + " is missing or invalid"
+		return f
+	}
+	f.hasSpec = w.host.Digest() == spec.Digest()
+	f.obstacle = strings.Join(obstaclesBetween(*w.host, spec), "; ")
+	f.unfit = cmp.Or(s.skew, s.runs(w.host.Version))
+	return f
+}
+
+// obstaclesBetween returns why a worker needs a replacement. An air-gapped worker may have a version without a release:
+// only its image determines what the host runs.
+func obstaclesBetween(from, to desired.State) []string {
+	for _, text := range []string{from.Version, to.Version} {
+		if _, err := version.Parse(text); err != nil {
+			return []string{fmt.Sprintf("version %q is no release of RKE2 and needs a replacement", text)}
+		}
+	}
+	return desired.Obstacles(from, to)
+}
