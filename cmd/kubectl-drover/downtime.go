@@ -5,6 +5,7 @@ import (
 	"time"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/inplace"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/workload"
@@ -16,11 +17,11 @@ const defaultCall = workload.DialTimeout
 // briefCall is the time for a request to a workload cluster that is expected to be down.
 const briefCall = 2 * time.Second
 
-// observe returns an Observation. While a restore has stopped the workload cluster, a short
+// observe returns an Observation. While a restore or a restart has stopped the workload cluster, a short
 // timeout replaces the default. A cluster that responds is then observed as usual.
 func (s *session) observe(ctx context.Context, sc *scope.Scope) (model.Observation, error) {
 	timeouts := workload.TimeoutsOf(ctx)
-	if timeouts.Call != defaultCall || !awaitsRestoredServer(sc) {
+	if timeouts.Call != defaultCall || !awaitsRestoredServer(sc) && !onlyServerRestarts(sc) {
 		return s.observer.Observe(ctx, sc)
 	}
 	timeouts.Call = briefCall
@@ -42,4 +43,13 @@ func awaitsRestoredServer(sc *scope.Scope) bool {
 		}
 	}
 	return true
+}
+
+// onlyServerRestarts reports whether the only server applies a change within the expected time.
+func onlyServerRestarts(sc *scope.Scope) bool {
+	if len(sc.Machines) != 1 {
+		return false
+	}
+	r, _ := inplace.RecordOf(sc.Machines.Oldest())
+	return r.Step == model.StepSwitch && r.State == model.ChangeRunning && time.Since(r.Since.Time) <= r.OverdueAfter()
 }

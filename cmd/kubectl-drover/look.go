@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/cluster-api/util/conditions"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/inplace"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
@@ -26,6 +27,9 @@ type seen struct {
 	snapshot model.Observation
 	// reported is the status that the manager reported.
 	reported explain.Reported
+	// uncompared is true if the operator may not read an RKE2Config or an infrastructure machine. Differences
+	// between these objects and the spec are then unknown.
+	uncompared bool
 }
 
 // see observes the control plane with the manager's own Observer. The function
@@ -45,7 +49,7 @@ func (s *session) see(ctx context.Context, change func(*scope.Scope) error) (*se
 	if err != nil {
 		return nil, err
 	}
-	estimateDurations(&snapshot)
+	estimateDurations(sc, &snapshot)
 	out := &seen{scope: sc, snapshot: snapshot, reported: reported(sc.ControlPlane)}
 	s.complete(out)
 	return out, nil
@@ -54,12 +58,17 @@ func (s *session) see(ctx context.Context, change func(*scope.Scope) error) (*se
 // estimateDurations replaces the durations that the manager measures by the
 // timestamps of the API servers, because this process has just started. The
 // result is for messages only.
-func estimateDurations(s *model.Observation) {
+func estimateDurations(sc *scope.Scope, s *model.Observation) {
 	for i := range s.Machines {
 		m := &s.Machines[i]
 		m.SeenFor = s.Now.Sub(m.Created)
 		if s.Unreachable(m) && m.Node.Known {
 			m.UnreachableFor = s.Now.Sub(m.Node.Value.ReadySince)
+		}
+		if r, recorded := inplace.RecordOf(sc.Machines[m.Name]); recorded && m.Change != nil && !r.Since.IsZero() {
+			m.Change.For = s.Now.Sub(r.Since.Time)
+			// The record does not show when the step began, but the manager reports an overdue restart.
+			m.Change.Overdue = r.Step == model.StepSwitch && (m.Change.For > r.OverdueAfter() || reportedOverdue(sc.ControlPlane, m.Name))
 		}
 	}
 }
@@ -92,6 +101,12 @@ func (s *session) complete(v *seen) {
 		if len(m.Outdated) == 0 && refuses(denied, permission.Management, "") {
 			m.Outdated = reportedOutdated(v.scope.ControlPlane, v.scope.Machines[m.Name])
 		}
+		hidesConfig := v.scope.Configs[m.Name] == nil && refuses(denied, permission.Management, "rke2configs")
+		v.uncompared = v.uncompared || hidesConfig || apierrors.IsForbidden(v.scope.Infrastructure[m.Name].Err)
+		if c := m.Change; c != nil && hidesConfig {
+			// The manager soon drops a change that is not desired.
+			c.Desired = len(m.Obstacles) == 0 && c.Version == v.snapshot.ControlPlane.Version
+		}
 		if refuses(denied, permission.Workload, "pods") {
 			m.Components = nil
 		}
@@ -116,6 +131,8 @@ func (v *seen) limited() string {
 		return ""
 	case s.ControlPlane.HasMembers() && !s.Etcd.Members.Known:
 		return "etcd members are unreachable: " + s.Etcd.Members.Reason
+	case v.uncompared && s.ControlPlane.InPlace != model.InPlaceNever:
+		return "an RKE2Config or an infrastructure machine can't be compared with the spec"
 	}
 	for _, m := range s.Machines {
 		if m.NodeName == "" || m.Node.Known {
@@ -136,7 +153,7 @@ func (s *session) explain(ctx context.Context) (explain.Explanation, error) {
 		Reported: v.reported,
 	}
 	finder := blocker.Finder{Client: s.client}
-	if v.scope.HasDeletingMachine() && !awaitsRestoredServer(v.scope) { // a restore drains no Node
+	if slices.ContainsFunc(v.snapshot.Machines, blocker.Concerns) && !awaitsRestoredServer(v.scope) { // a restore drains no Node
 		if session, err := s.connector.Open(ctx, v.scope); err == nil {
 			finder.Workload = session.Workload
 		}

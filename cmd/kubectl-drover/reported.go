@@ -58,3 +58,10 @@ func reportedOutdated(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine)
 	}
 	return nil
 }
+
+// reportedOverdue reports whether the manager needs an operator for the restart of a Machine.
+func reportedOverdue(cp *controlplanev1.RKE2ControlPlane, machine string) bool {
+	return slices.ContainsFunc(cp.Status.Waits, func(w controlplanev1.Wait) bool {
+		return w.Machine == machine && w.NeedsOperator && (w.Rule == "wait_for_overdue_restart" || w.Rule == "wait_for_restarted_server")
+	})
+}

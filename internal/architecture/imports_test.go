@@ -65,7 +65,7 @@ var mayImport = map[string][]string{
 	"cmd": {
 		"internal/model", "internal/version", "internal/plan", "internal/sim", "internal/plugin", "internal/admission", "internal/controller",
 		"internal/management", "internal/workload", "internal/bootstrapdata", "internal/observe", "internal/act", "internal/upkeep",
-		"internal/report", "internal/trace", "internal/buildinfo", "api",
+		"internal/inplace", "internal/report", "internal/trace", "internal/buildinfo", "api",
 	},
 }
 

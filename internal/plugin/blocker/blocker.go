@@ -1,4 +1,4 @@
-// Package blocker finds the objects that block the deletion of a Machine: pods
+// Package blocker finds the objects that block the deletion or the drain of a Machine: pods
 // that are not evicted, volumes that are still attached, finalizers. No
 // decision depends on them.
 package blocker
@@ -30,12 +30,12 @@ type Finder struct {
 }
 
 // Find returns the obstacles for every Machine that is being deleted, by the
-// phase of the deletion. The errors are about objects that could not be read.
+// phase of the deletion, and for a drain before a restart. The errors are about objects that could not be read.
 func (f Finder) Find(ctx context.Context, s *scope.Scope, snap model.Observation) ([]explain.Obstacle, []error) {
 	var out []explain.Obstacle
 	var errs []error
 	for _, m := range snap.Machines {
-		if !m.Deleting {
+		if !Concerns(m) {
 			continue
 		}
 		found, err := f.ofMachine(ctx, s, m, snap.Now)
@@ -47,9 +47,14 @@ func (f Finder) Find(ctx context.Context, s *scope.Scope, snap model.Observation
 	return out, errs
 }
 
+// Concerns reports whether Find looks at a Machine.
+func Concerns(m model.Machine) bool {
+	return m.Deleting || m.Change != nil && m.Change.Step == model.StepDrain && m.Change.State == model.ChangeRunning
+}
+
 func (f Finder) ofMachine(ctx context.Context, s *scope.Scope, m model.Machine, now time.Time) ([]explain.Obstacle, error) {
 	switch {
-	case m.Phase == model.PhaseDraining && f.Workload != nil && m.NodeName != "":
+	case (m.Phase == model.PhaseDraining || !m.Deleting) && f.Workload != nil && m.NodeName != "":
 		return f.pods(ctx, s, m, now)
 	case m.Phase == model.PhaseWaitingForVolumes && f.Workload != nil && m.NodeName != "":
 		return f.volumes(ctx, m)

@@ -174,6 +174,20 @@ func TestPodsThatAreLeft(t *testing.T) {
 	}
 }
 
+// Pods block a server that stays only during the drain before its restart.
+func TestPodsBeforeARestart(t *testing.T) {
+	f := finder(t, nil, pod("budgeted", func(*corev1.Pod) {}), budget("b", "budgeted", func(*policyv1.PodDisruptionBudget) {}))
+	for change, want := range map[model.Change]int{
+		{Step: model.StepDrain, State: model.ChangeRunning}: 1, {Step: model.StepDrain, State: model.ChangeSucceeded}: 0, {Step: model.StepSwitch, State: model.ChangeRunning}: 0,
+	} {
+		s, snap := leaving(model.PhaseNone)
+		snap.Machines[0].Deleting, snap.Machines[0].Change = false, &change
+		if got := found(t, f, s, snap); len(got) != want || want > 0 && !got[0].Stuck {
+			t.Errorf("%+v: %+v", change, got)
+		}
+	}
+}
+
 func TestPodThatEnds(t *testing.T) {
 	ends := func(ago, grace time.Duration) explain.Obstacle {
 		return ending(pod("p", func(p *corev1.Pod) {

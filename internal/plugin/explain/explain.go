@@ -73,6 +73,10 @@ type Explanation struct {
 	Servers Servers `json:"servers"`
 	// Leaving is the server that leaves, nil for none.
 	Leaving *Leaving `json:"leaving,omitzero"`
+	// Changes are the changes in place, the server that restarts first.
+	Changes []Change `json:"changes,omitzero"`
+	// NotInPlace are the servers that Prefer replaces, or that Require leaves outdated.
+	NotInPlace []NotInPlace `json:"notInPlace,omitzero"`
 	// Action is the next action, Rule the rule that decided. Both are empty
 	// during a wait.
 	Action string `json:"action,omitzero"`
@@ -100,6 +104,9 @@ type Explanation struct {
 	// DownForRestore is true while the workload cluster is unreachable because a restore
 	// replaces its servers. The text then omits Limited, Quorum and Health.
 	DownForRestore bool `json:"downForRestore,omitzero"`
+	// DownForRestart is true while the workload cluster is unreachable, and its only server
+	// restarts within the expected time. The text then omits the faults.
+	DownForRestart bool `json:"downForRestart,omitzero"`
 }
 
 // Servers counts the servers.
@@ -108,9 +115,11 @@ type Servers struct {
 	Current  int `json:"current"`
 	UpToDate int `json:"upToDate"`
 	Leaving  int `json:"leaving"`
-	// Rollout is the number of the server that is being replaced, out of
+	// Rollout is the number of the server that is being replaced or changed, out of
 	// Desired. Zero when no server is outdated.
 	Rollout int `json:"rollout,omitzero"`
+	// Method is how that server is changed, empty while no method applies.
+	Method Method `json:"method,omitzero"`
 }
 
 // Wait is a wait with details about its rule.
@@ -127,15 +136,16 @@ type Wait struct {
 // Explain returns the Explanation.
 func Explain(in Input) Explanation {
 	s, d := in.Snapshot, in.Decision
-	in.Obstacles = slices.Concat(foreignHooks(s), in.Obstacles)
-	in.Reported.Settled = in.Reported.Settled && s.Restore == nil // such a status is older than the restore
-	if in.Limited != "" {
+	in.Reported.Settled = in.Reported.Settled && s.Restore == nil && len(changes(s)) == 0 // such a status is older than the restore or change
+	// The wait for a restart needs only the Machine, which is newer than the status.
+	if in.Limited != "" && d.Rule != plan.WaitForRestart {
 		d = reportedDecision(in.Reported, d)
 	}
+	in.Obstacles = slices.Concat(foreignHooks(s), failedChanges(s, d), in.Obstacles)
 	e := Explanation{
 		Namespace: s.ControlPlane.Namespace, Cluster: s.Cluster.Name, ControlPlane: s.ControlPlane.Name, Version: s.ControlPlane.Version,
 		Now: s.Now, Servers: count(s), Leaving: leaving(s, d), Obstacles: in.Obstacles, Quorum: quorumLine(s), UnhealthyMembers: unhealthyMembers(s), UnhealthyComponents: unhealthyComponents(s),
-		Paused: in.Paused, Failures: in.Reported.Failures, Limited: in.Limited, Denied: in.Denied,
+		Paused: in.Paused, Failures: in.Reported.Failures, Limited: in.Limited, Denied: in.Denied, Changes: changes(s), NotInPlace: notInPlace(s),
 	}
 	if in.Limited != "" {
 		e.Health = in.Reported.Health
@@ -157,6 +167,7 @@ func Explain(in Input) Explanation {
 		}
 	}
 	e.DownForRestore = e.State == InProgress && len(in.Denied) == 0 && downForRestore(s)
+	e.DownForRestart = e.State == InProgress && downForRestart(s)
 	e.leadWithOutage(in)
 	return e
 }
@@ -214,6 +225,9 @@ func count(s model.Observation) Servers {
 	case outdated > 0:
 		out.Rollout = max(1, out.Desired-outdated+1)
 	}
+	if out.Rollout > 0 {
+		out.Method = method(s)
+	}
 	return out
 }
 
@@ -229,7 +243,7 @@ func doing(s model.Observation, d model.Decision, e Explanation) string {
 		return "the first server starts the cluster"
 	case slices.ContainsFunc(s.Machines, lostNode):
 		return "the Node of a server was deleted"
-	case e.Servers.Rollout > 0:
+	case e.Servers.Rollout > 0, slices.ContainsFunc(s.Machines, model.Machine.Restarting):
 		return "rolling out"
 	case e.Servers.Current-e.Servers.Leaving < e.Servers.Desired:
 		return "scaling up"

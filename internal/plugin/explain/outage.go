@@ -16,6 +16,8 @@ func (e *Explanation) leadWithOutage(in Input) {
 		return
 	}
 	switch q, alarms := quorum.StateOf(s), quorum.Alarms(s); {
+	case e.DownForRestart:
+		e.Doing = "the only server restarts"
 	case q.Lost, !q.Confirmed && in.Reported.QuorumLost:
 		e.block(quorum.LostMessage, "Drover continues when more than half of the voters work",
 			"start the hosts of the other voters, and RKE2 on the hosts; do not delete hosts (docs/operate/quorum-lost.md)",
@@ -46,10 +48,22 @@ func downForRestore(s model.Observation) bool {
 		!slices.ContainsFunc(s.Machines, func(m model.Machine) bool { return m.Restored && m.NodeName != "" })
 }
 
-// Quiet returns the Explanation without the faults that a restore causes on purpose.
+// downForRestart reports whether the restart of the only server explains that the workload cluster or etcd does not respond.
+func downForRestart(s model.Observation) bool {
+	return len(s.Machines) == 1 && s.Machines[0].MayBeDownForRestart() && s.Machines[0].Change.State == model.ChangeRunning &&
+		(!s.WorkloadObserved() || s.ControlPlane.HasMembers() && !quorum.StateOf(s).Confirmed)
+}
+
+// Quiet returns the Explanation without the faults that a restore or a restart causes on purpose.
 func (e Explanation) Quiet() Explanation {
-	if e.DownForRestore {
+	switch {
+	case e.DownForRestore:
 		e.Limited, e.Health, e.Quorum = "", nil, "down as expected: etcd and the API server return with the restored server"
+	case e.DownForRestart && len(e.Denied) > 0:
+		e.Health = nil
+	case e.DownForRestart:
+		e.Limited, e.Health, e.UnhealthyMembers, e.UnhealthyComponents = "", nil, nil, nil
+		e.Quorum = "down as expected: the API server returns when RKE2 has restarted"
 	}
 	return e
 }

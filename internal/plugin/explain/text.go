@@ -68,6 +68,7 @@ func (e Explanation) Text() string {
 	if e.Leaving != nil {
 		e.Leaving.write(p, e.Now)
 	}
+	e.writeChanges(p)
 	e.writeWaits(p)
 	e.writeObstacles(p)
 	for _, failure := range e.Failures {
@@ -94,8 +95,11 @@ func (s Servers) text() string {
 	if s.Leaving > 0 {
 		out += fmt.Sprintf(", %d being removed", s.Leaving)
 	}
-	if s.Rollout > 0 {
+	switch s.Method {
+	case Replacement:
 		out += fmt.Sprintf("; server %d of %d is being replaced", s.Rollout, s.Desired)
+	case InPlace:
+		out += fmt.Sprintf("; server %d of %d is being changed in place", s.Rollout, s.Desired)
 	}
 	return out
 }
@@ -142,9 +146,14 @@ func (e Explanation) writeWaits(p *page) {
 	}
 }
 
-// brief removes the Machine controller's own text from a message if the text is
-// already shown.
+// brief removes the text of a host or of the Machine controller from a message if
+// another line shows the text.
 func (e Explanation) brief(message string) string {
+	for _, o := range e.Obstacles {
+		if o.Kind == "Node" {
+			message = strings.TrimSuffix(message, ": "+o.Why)
+		}
+	}
 	if e.Leaving != nil && e.Leaving.Detail != "" {
 		message = strings.ReplaceAll(message, " ("+e.Leaving.Detail+")", "")
 		message = strings.ReplaceAll(message, ": "+e.Leaving.Detail, "")
