@@ -39,6 +39,9 @@ var faultFlags = [len(environment.Budget{})]struct{ name, usage string }{
 	environment.CopyLoss:            {"copy-losses", "Maximum number of started restores whose copy is deleted from the bucket"},
 	environment.DoubtfulData:        {"doubtful-data", "Maximum number of restores whose data belong to another cluster, or are older than a snapshot"},
 	environment.EtcdReset:           {"etcd-resets", "Maximum number of times a user resets etcd by hand"},
+	environment.TaskFailure:         {"task-failures", "Maximum number of steps of a change in place that are blocked, lost or interrupted"},
+	environment.Hold:                {"holds", "Maximum number of times a user holds a rollout in place"},
+	environment.ModeChange:          {"mode-changes", "Maximum number of times a user changes the mode of changes in place"},
 }
 
 // faults are the values of faultFlags.

@@ -42,8 +42,7 @@ func (v *view) cannotRestart(m *model.Machine) (model.Wait, bool) {
 		member, _ := v.MemberOf(m.Name)
 		verdict = quorum.AfterLoss(v.Etcd.Members.Value, member.ID)
 	case v.ControlPlane.Datastore == model.Inaccessible:
-		working, all := v.membersByNodes(m)
-		verdict = quorum.Verdict{OK: working >= quorum.Size(all), Why: fmt.Sprintf("without the server, %d of %d servers would be healthy", working, all)}
+		verdict = quorum.Verdict{Why: "Drover has no access to etcd, and another server exists"}
 	default:
 		verdict = quorum.Verdict{OK: v.anotherIsReady(m) || len(v.staying) == 1, Why: "no other server is healthy"}
 	}

@@ -31,7 +31,16 @@ var keepQuorumWithoutEtcdAccess = Rule{
 		if m == nil || v.ControlPlane.Datastore != model.Inaccessible || !v.mayServe(m) {
 			return pass()
 		}
-		working, all := v.membersByNodes(m)
+		all, working := 1, 0
+		for _, other := range v.machines {
+			if other == m || v.neverJoined(other) || other.NodeName == "" && other.HostGone() {
+				continue
+			}
+			all++
+			if other.NodeReady() && !other.Phase.PastHooks() {
+				working++
+			}
+		}
 		if working > all/2 {
 			return pass()
 		}
@@ -43,20 +52,4 @@ var keepQuorumWithoutEtcdAccess = Rule{
 			Recheck:       later,
 		})
 	},
-}
-
-// membersByNodes counts the members of an etcd that Drover can't ask, and the members that
-// work without m.
-func (v *view) membersByNodes(m *model.Machine) (working, all int) {
-	all = 1
-	for _, other := range v.machines {
-		if other == m || v.neverJoined(other) || other.NodeName == "" && other.HostGone() {
-			continue
-		}
-		all++
-		if other.NodeReady() && !other.Phase.PastHooks() {
-			working++
-		}
-	}
-	return working, all
 }

@@ -40,7 +40,7 @@ var requireChangeInPlace = Rule{
 
 func (v *view) notInPlace(m *model.Machine) model.Wait {
 	why := strings.Join(v.obstacles(m), "; ")
-	blocker := v.controlPlaneBlocker("change the named fields, or set spec.rollout.inPlace.mode to Prefer")
+	blocker := v.controlPlaneBlocker("correct what the message names, or set spec.rollout.inPlace.mode to Prefer")
 	if why == "" {
 		why, blocker = "the server is unhealthy and runs no tasks", machineBlocker(m, "repair the server, or delete its Machine")
 	}

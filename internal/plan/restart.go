@@ -7,28 +7,35 @@ import (
 	"github.com/drover-project/drover/internal/model"
 )
 
-// twoServers is the obstacle of a control plane that has no quorum while a server restarts.
-const twoServers = "spec.replicas is 2, and the restart of one of two etcd members costs the quorum"
-
 // Obstacles returns why an outdated Machine can't be changed in place. The result is empty with the mode Never.
 func Obstacles(s model.Observation, m model.Machine) []string {
 	return (&view{Observation: &s}).obstacles(&m)
 }
 
 func (v *view) obstacles(m *model.Machine) []string {
-	if v.ControlPlane.InPlace != model.InPlaceNever && !m.UpToDate() && v.hasTwoVoters() {
-		return append(slices.Clone(m.Obstacles), twoServers)
+	if all := v.obstacleOfAll(); all != "" && v.ControlPlane.InPlace != model.InPlaceNever && !m.UpToDate() {
+		return append(slices.Clone(m.Obstacles), all)
 	}
 	return m.Obstacles
 }
 
-func (v *view) hasTwoVoters() bool {
-	return v.ControlPlane.Replicas == 2 && v.ControlPlane.Datastore != model.External
+// obstacleOfAll returns why no server of the control plane can restart safely, empty for none.
+func (v *view) obstacleOfAll() string {
+	switch c := &v.ControlPlane; {
+	case c.Replicas == 1, c.Datastore == model.External:
+		return ""
+	case c.Replicas == 2:
+		return "spec.replicas is 2, and the restart of one of two etcd members costs the quorum"
+	case c.Datastore == model.Inaccessible:
+		return "Drover has no access to etcd, and can't check the quorum before a restart (docs/operate/external-datastore.md)"
+	default:
+		return ""
+	}
 }
 
 // allowsInPlace reports whether the mode and the differences allow a change in place.
 func (v *view) allowsInPlace(m *model.Machine) bool {
-	return v.ControlPlane.InPlace != model.InPlaceNever && !m.UpToDate() && len(m.Obstacles) == 0 && !v.hasTwoVoters()
+	return v.ControlPlane.InPlace != model.InPlaceNever && !m.UpToDate() && len(m.Obstacles) == 0 && v.obstacleOfAll() == ""
 }
 
 // changesInPlace reports whether a change reaches a server without a replacement.

@@ -1,6 +1,10 @@
 package environment
 
-import "github.com/drover-project/drover/internal/model"
+import (
+	"cmp"
+
+	"github.com/drover-project/drover/internal/model"
+)
 
 // outcome is the effect of a choice.
 type outcome struct {
@@ -41,6 +45,9 @@ func (r Assumptions) Act(w *World, c Choice, on, to int) (done bool, breach stri
 		out.breach = "I18: Drover acts on a paused Machine"
 	}
 	w.Normalize()
+	if out.breach == "" && before.outageBreach() == "" {
+		out.breach = w.outageBreach()
+	}
 	before.Operation = Operation{} // the end of an operation is not the cause of an earlier loss
 	if loss := lossBreach(w, r.HooksGetLost); loss != "" && out.breach == "" && !before.Lost() {
 		out.breach = loss
@@ -81,6 +88,8 @@ func (w *World) carryOut(c Choice, on, to int) outcome {
 		return outcome{done: true} // in the model, the step NodeRefSet stands for both writers
 	case TakeSnapshot:
 		return w.takeSnapshot()
+	case PrepareChange, AnnounceRestart, DrainNode, RestartServer, AllowRemediation, EndChange:
+		return w.change(c, on)
 	default:
 		return w.operate(c.Verb)
 	}
@@ -91,10 +100,7 @@ func (w *World) create() outcome {
 	if i < 0 {
 		return outcome{done: true, breach: "I9: Machines are created without limit"}
 	}
-	out := outcome{done: true, breach: w.joinBreach()}
-	if out.breach == "" {
-		out.breach = w.snapshotBreach(0)
-	}
+	out := outcome{done: true, breach: cmp.Or(w.joinBreach(), w.snapshotBreach(0), w.replacedBreach(0))}
 	if w.VersionLowered {
 		out.breach = downgrade
 	}
@@ -125,14 +131,11 @@ func (w *World) deleteMachine(on int) outcome {
 	if w.Operation.deletesServers() {
 		return w.deleteInRestore(s)
 	}
-	out := outcome{done: true, breach: w.orderBreach(on)}
-	if out.breach == "" {
-		out.breach = w.snapshotBreach(*s)
-	}
+	out := outcome{done: true, breach: cmp.Or(w.orderBreach(on), w.snapshotBreach(*s), w.replacedBreach(*s))}
 	if _, staying := w.machines(); w.VersionLowered && !w.WholeDeleted && staying <= int(w.Replicas) {
 		out.breach = downgrade
 	}
-	returns := s.Has(NodeRef) && s.Host() == Unresponsive && !w.looksHealthy(*s) && *s&(Marked|Superseded) == 0 || s.Has(Forgotten) && s.Host() == Up
+	returns := s.Has(NodeRef) && s.Host() == Unresponsive && !w.looksHealthy(*s) && *s&(Marked|Superseded) == 0 && !s.Has(Undesired|Overdue) || s.Has(Forgotten) && s.Host() == Up
 	if returns && !w.WholeDeleted {
 		out.breach = "I17: a server that may come back is deleted without a request"
 	}
@@ -156,7 +159,7 @@ func (w *World) restoreHooks(c Choice, on int) outcome {
 
 func (w *World) exclude(on int) outcome {
 	s := &w.Servers[on]
-	if !w.Quorum() || s.Machine() != Deleting || s.Node() == NoNode || s.Excluded() != Included {
+	if !w.Quorum() || s.Machine() != Deleting && !s.Record().restarting() || s.Node() == NoNode || s.Excluded() != Included {
 		return outcome{}
 	}
 	s.SetExcluded(JustExcluded)

@@ -71,6 +71,13 @@ const (
 	ComponentFailure
 	// FirewallRule: connections from Drover to port 9345 are refused for a while.
 	FirewallRule
+	// TaskFailure: a step of a change in place goes wrong. The preparation is blocked, a task
+	// is lost, Drover stops between two writes, or the restarting server gets a mark.
+	TaskFailure
+	// Hold: a user holds a rollout in place for a while.
+	Hold
+	// ModeChange: a user changes the mode of changes in place.
+	ModeChange
 	NumFaults
 )
 

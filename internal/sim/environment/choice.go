@@ -32,6 +32,12 @@ const (
 	BlockJoins
 	AllowJoins
 	RefuseRestore
+	PrepareChange
+	AnnounceRestart
+	DrainNode
+	RestartServer
+	AllowRemediation
+	EndChange
 )
 
 // Choice is a decision of the planner about a View. On and To are servers as
@@ -51,6 +57,8 @@ type Choice struct {
 	Remediate bool
 	// Precondition is for RemoveMember.
 	Precondition model.Precondition
+	// Outcome is for EndChange.
+	Outcome model.Outcome
 }
 
 // Instruction is a model.Action as a Choice with the names of its targets.
@@ -103,6 +111,25 @@ func InstructionOf(a model.Action) Instruction {
 		return Instruction{Choice: Choice{Verb: BlockJoins}}
 	case model.AllowJoins:
 		return Instruction{Choice: Choice{Verb: AllowJoins}}
+	default:
+		return changeInstruction(a)
+	}
+}
+
+func changeInstruction(a model.Action) Instruction {
+	switch a := a.(type) {
+	case model.PrepareChange:
+		return Instruction{Choice: Choice{Verb: PrepareChange}, machine: a.Machine}
+	case model.AnnounceRestart:
+		return Instruction{Choice: Choice{Verb: AnnounceRestart}, machine: a.Machine}
+	case model.DrainNode:
+		return Instruction{Choice: Choice{Verb: DrainNode}, machine: a.Machine}
+	case model.RestartServer:
+		return Instruction{Choice: Choice{Verb: RestartServer}, machine: a.Machine}
+	case model.AllowRemediation:
+		return Instruction{Choice: Choice{Verb: AllowRemediation}, machine: a.Machine}
+	case model.EndChange:
+		return Instruction{Choice: Choice{Verb: EndChange, Outcome: a.Outcome}, machine: a.Machine}
 	default:
 		panic(fmt.Sprintf("the model does not know the action %T", a))
 	}

@@ -19,6 +19,7 @@ func (c Codec) Words() int { return c.Servers + 2 }
 // Positions in the word of the control plane. Enumerations have four bits.
 const (
 	surgeAt     = 8
+	modeAt      = 60
 	snapshotAt  = 16
 	variantAt   = 20 // an enumeration that only a World or only a View has
 	switchesAt  = 24
@@ -26,12 +27,18 @@ const (
 	enumeration = 1<<4 - 1
 )
 
-func (w *World) switches() [10]*bool {
-	return [...]*bool{&w.Initialized, &w.RemovalsIgnored, &w.WholeDeleted, &w.Paused, &w.ClientPorts, &w.External, &w.Inaccessible, &w.Firewall, &w.Placeholder, &w.VersionLowered}
+func (w *World) switches() [12]*bool {
+	return [...]*bool{
+		&w.Initialized, &w.RemovalsIgnored, &w.WholeDeleted, &w.Paused, &w.ClientPorts, &w.External, &w.Inaccessible, &w.Firewall, &w.Placeholder, &w.VersionLowered,
+		&w.MinorChange, &w.Held,
+	}
 }
 
-func (v *View) switches() [10]*bool {
-	return [...]*bool{&v.Initialized, &v.WholeDeleted, &v.Paused, &v.External, &v.Inaccessible, &v.Firewall, &v.Placeholder, &v.EtcdUnknown, &v.WorkloadUnknown, &v.VersionLowered}
+func (v *View) switches() [12]*bool {
+	return [...]*bool{
+		&v.Initialized, &v.WholeDeleted, &v.Paused, &v.External, &v.Inaccessible, &v.Firewall, &v.Placeholder, &v.EtcdUnknown, &v.WorkloadUnknown, &v.VersionLowered,
+		&v.MinorChange, &v.Held,
+	}
 }
 
 func (o *Operation) switches() [9]*bool {
@@ -42,7 +49,7 @@ func (o *Operation) switches() [9]*bool {
 func (c Codec) Pack(out []uint64, w *World) []uint64 {
 	switches := w.switches()
 	out = append(out, uint64(w.Replicas)|uint64(w.Surge)<<surgeAt|uint64(w.RolloutSnapshot)<<snapshotAt|uint64(w.Defect)<<variantAt|
-		packSwitches(switches[:]...)<<switchesAt|w.Operation.pack()<<operationAt)
+		packSwitches(switches[:]...)<<switchesAt|w.Operation.pack()<<operationAt|uint64(w.InPlace)<<modeAt)
 	for _, s := range w.Servers[:c.Servers] {
 		out = append(out, uint64(s))
 	}
@@ -58,7 +65,7 @@ func (c Codec) Unpack(words []uint64) World {
 	head := words[0]
 	w := World{
 		Replicas: uint8(head), Surge: uint8(head >> surgeAt), RolloutSnapshot: SnapshotState(head >> snapshotAt & enumeration),
-		Defect: Defect(head >> variantAt & enumeration), Operation: unpackOperation(head >> operationAt),
+		Defect: Defect(head >> variantAt & enumeration), Operation: unpackOperation(head >> operationAt), InPlace: Mode(head >> modeAt),
 	}
 	switches := w.switches()
 	unpackSwitches(head>>switchesAt, switches[:]...)
@@ -75,7 +82,7 @@ func (c Codec) Unpack(words []uint64) World {
 func (c Codec) PackView(out []uint64, v *View) []uint64 {
 	switches := v.switches()
 	out = append(out, uint64(v.Replicas)|uint64(v.Surge)<<surgeAt|uint64(v.RolloutSnapshot)<<snapshotAt|uint64(v.Survivors)<<variantAt|
-		packSwitches(switches[:]...)<<switchesAt|v.Operation.pack()<<operationAt)
+		packSwitches(switches[:]...)<<switchesAt|v.Operation.pack()<<operationAt|uint64(v.InPlace)<<modeAt)
 	for _, s := range v.Servers[:c.Servers] {
 		out = append(out, uint64(s))
 	}
@@ -85,10 +92,10 @@ func (c Codec) PackView(out []uint64, v *View) []uint64 {
 // Append appends the Choice. No packed Choice is the beginning of another.
 func (c *Choice) Append(out []byte) []byte {
 	head := uint64(c.Verb) | packSwitches(&c.First, &c.Restored, &c.PreTerminateOnly, &c.Remediate)<<8
-	for _, word := range [...]uint64{head, uint64(c.On), uint64(c.To), uint64(len(c.Precondition))} {
+	for _, word := range [...]uint64{head, uint64(c.On), uint64(c.To), uint64(len(c.Precondition)), uint64(len(c.Outcome))} {
 		out = binary.LittleEndian.AppendUint64(out, word)
 	}
-	return append(out, c.Precondition...)
+	return append(append(out, c.Precondition...), c.Outcome...)
 }
 
 func (o *Operation) pack() uint64 {

@@ -7,6 +7,7 @@ import "slices"
 // failure.
 func (o *Sighting) Worlds(may Budget) []World {
 	begin := World{Replicas: o.View.Replicas, Surge: o.View.Surge, Initialized: o.View.Initialized, WholeDeleted: o.View.WholeDeleted, Paused: o.View.Paused, External: o.View.External, Operation: o.View.Operation, Placeholder: o.View.Placeholder, FaultsLeft: may}
+	begin.InPlace, begin.MinorChange = o.View.InPlace, o.View.MinorChange
 	withClientPorts := begin
 	withClientPorts.ClientPorts = true
 	worlds := []World{begin, withClientPorts}

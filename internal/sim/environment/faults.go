@@ -108,6 +108,8 @@ var faultOf = map[Kind]Fault{
 	UserCancels: RestoreCancel, UserCancelsRollback: RestoreCancel, CopyDisappears: CopyLoss, OtherClusterFound: DoubtfulData, NewerSnapshotFound: DoubtfulData,
 	UserBreaksJoin: BadChange, UserBreaksEtcd: BadChange, UserBreaksAPIServer: BadChange, UserBreaksScheduler: BadChange, UserBreaksKubelet: BadChange,
 	SpecMatchesAgain: BadChange, UserChangesSurge: SurgeChange, ComponentFails: ComponentFailure, FirewallRefuses: FirewallRule,
+	UserTriesChange: BadChange, UserHolds: Hold, UserForbidsInPlace: ModeChange, UserSwapsMode: ModeChange,
+	PrepareFails: TaskFailure, TaskLost: TaskFailure, EndInterrupted: TaskFailure, MarkedDespiteRestart: TaskFailure,
 }
 
 // FaultOf returns the fault of the Budget that a step costs. The second result
@@ -121,7 +123,7 @@ func FaultOf(k Kind) (Fault, bool) {
 }
 
 func (w *World) applyFault(st Step) {
-	if fault, limited := FaultOf(st.Kind); limited {
+	if fault, limited := FaultOf(st.Kind); limited && w.FaultsLeft[fault] > 0 {
 		w.FaultsLeft[fault]--
 	}
 	switch st.Kind {
@@ -141,12 +143,18 @@ func (w *World) applyFault(st Step) {
 		w.applyOperation(st.Kind)
 	case EtcdResets:
 		w.resetEtcd(st.Server)
-	case UserBreaksJoin, UserBreaksEtcd, UserBreaksAPIServer, UserBreaksScheduler, UserBreaksKubelet:
+	case UserBreaksJoin, UserBreaksEtcd, UserBreaksAPIServer, UserBreaksScheduler, UserBreaksKubelet, UserTriesChange:
 		w.breakSpec(NoJoin + Defect(st.Kind-UserBreaksJoin))
 	case UserChangesSurge:
 		w.Surge = 1 - w.Surge
 	case FirewallRefuses:
 		w.Firewall = true
+	case UserHolds:
+		w.Held = true
+	case UserForbidsInPlace:
+		w.InPlace = Never
+	case UserSwapsMode:
+		w.InPlace = Prefer + Require - w.InPlace
 	case PlaceholderExpires:
 		w.Placeholder = false
 	case ControllerRestarts:
@@ -208,10 +216,12 @@ func (s *Server) suffer(k Kind) {
 		s.Set(ComponentFailed)
 	case SpecMatchesAgain:
 		s.Clear(Outdated)
+		s.Set(Undesired)
 	case LeaderLost:
 		s.Clear(Leader)
 	case RestoreFails:
 		s.Set(Joined) // RKE2 does not try again
 	default:
+		s.sufferInChange(k)
 	}
 }

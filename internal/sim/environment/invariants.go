@@ -1,6 +1,10 @@
 package environment
 
-import "github.com/drover-project/drover/internal/model"
+import (
+	"slices"
+
+	"github.com/drover-project/drover/internal/model"
+)
 
 // removalBreach checks the removal of a member, or the request to RKE2, in the
 // World before the removal. The argument abrupt is true when RKE2 stops the
@@ -168,7 +172,11 @@ func (r Assumptions) StepBreach(st Step, before, after *World) string {
 // AwaitsOperator reports whether an operator has to act, although every server
 // is healthy. Without access to etcd, Drover does not replace a single server,
 // and does not scale down from two servers to one.
+// The mode Require replaces no server with an obstacle.
 func (w *World) AwaitsOperator() bool {
+	if w.awaitsReplacement() {
+		return true
+	}
 	if !w.Inaccessible || w.Replicas > 1 || w.WholeDeleted {
 		return false
 	}
@@ -177,7 +185,8 @@ func (w *World) AwaitsOperator() bool {
 			return false
 		}
 	}
-	return true
+	machines, _ := w.machines()
+	return w.InPlace == Never || machines > 1 || slices.ContainsFunc(w.Servers[:], w.hasObstacle)
 }
 
 // AtGoal reports whether the World matches the spec.
@@ -192,6 +201,9 @@ func (w *World) AtGoal() bool {
 			continue
 		}
 		if s.Machine() != Staying || s&(Outdated|ComponentFailed) != 0 || !s.Has(PreDrainHook|PreTerminateHook) || s.Node() != Ready || !w.kubeletHealthy(s) {
+			return false
+		}
+		if s.Record() != NoRecord || s.Excluded() != Included {
 			return false
 		}
 		n++
@@ -221,7 +233,8 @@ func DecisionBreach(d *model.Decision, v *View) string {
 // needsMembers reports whether an action depends on etcd's member list.
 func needsMembers(a model.Action) bool {
 	switch a.(type) {
-	case model.CreateMachine, model.DeleteMachine, model.MoveLeader, model.RequestMemberRemoval, model.RemoveMember, model.ReleasePreTerminateHook, model.BlockJoins, model.AllowJoins:
+	case model.CreateMachine, model.DeleteMachine, model.MoveLeader, model.RequestMemberRemoval, model.RemoveMember, model.ReleasePreTerminateHook, model.BlockJoins, model.AllowJoins,
+		model.AnnounceRestart, model.RestartServer:
 		return true
 	default:
 		return false
@@ -234,9 +247,14 @@ func needsMembers(a model.Action) bool {
 // whose host exists stays until an operator acts.
 func (r Assumptions) CanRecover(w *World) bool {
 	for _, s := range w.Servers {
-		if r.NoHealthCheck && s.Machine() == Staying && s.needsRepair() && s.Host() != Deleted && s.Defect() == NoDefect {
+		if r.NoHealthCheck && s.Machine() == Staying && s.needsRepair() && s.Host() != Deleted && !s.Defect().harms() {
 			return false
 		}
 	}
-	return w.operationRecovers() || w.keepsQuorum() || w.WholeDeleted || !w.Initialized
+	// A restart ends by itself.
+	back := *w
+	for i := range back.Servers {
+		back.Servers[i].SetTask(NoTask)
+	}
+	return w.operationRecovers() || back.keepsQuorum() || w.WholeDeleted || !w.Initialized
 }

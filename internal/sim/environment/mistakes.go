@@ -1,7 +1,7 @@
 package environment
 
 // Defect is what a bad change of the spec does to each server that is created with
-// the change.
+// the change, or gets the change in place.
 type Defect uint8
 
 // The defects, in the order of their steps.
@@ -18,9 +18,13 @@ const (
 	NoScheduler
 	// KubeletCrash: the kubelet fails after the Node has registered.
 	KubeletCrash
+	// Harmless: the server works, and the user sets the spec back all the same.
+	Harmless
 )
 
-// Defect returns the defect with which the server was created.
+func (d Defect) harms() bool { return d != NoDefect && d != Harmless }
+
+// Defect returns the defect of the state that the host runs.
 func (s Server) Defect() Defect { return Defect(s >> defectAt) }
 
 func (s *Server) setDefect(d Defect) { *s = *s&^(7<<defectAt) | Server(d)<<defectAt }
@@ -42,7 +46,11 @@ func (r Assumptions) mistakeSteps(out []Step, w *World) []Step {
 	if w.Defect != NoDefect {
 		out = add(out, UserReverts, -1)
 	} else if w.FaultsLeft[BadChange] > 0 {
-		for k := UserBreaksJoin; k <= UserBreaksKubelet; k++ {
+		first, last := UserBreaksJoin, UserBreaksKubelet
+		if w.InPlace != Never {
+			first, last = UserBreaksEtcd, UserTriesChange // a server that has joined runs no etcd without RKE2
+		}
+		for k := first; k <= last; k++ {
 			out = add(out, k, -1)
 		}
 	}
@@ -58,7 +66,7 @@ func (r Assumptions) mistakeSteps(out []Step, w *World) []Step {
 	for i, s := range w.Servers {
 		switch {
 		case s.Has(ComponentFailed):
-			if repairs && s.Defect() == NoDefect {
+			if repairs && !s.Defect().harms() {
 				out = add(out, ComponentRepaired, int8(i))
 			}
 		case w.FaultsLeft[ComponentFailure] > 0 && s.Machine() == Staying && s.Node() == Ready:
@@ -93,11 +101,19 @@ func (w *World) breakSpec(d Defect) {
 func (w *World) revertSpec() {
 	w.Defect = NoDefect
 	for i := range w.Servers {
-		switch s := &w.Servers[i]; {
+		s := &w.Servers[i]
+		flag(s, Undesired, s.Record() != NoRecord)
+		switch {
 		case s.Has(MatchedSpec):
 			s.Clear(MatchedSpec | Outdated)
-		case s.Defect() != NoDefect:
-			s.Set(Outdated | Superseded)
+		case s.Defect() != NoDefect && !s.hasNewState():
+			w.supersede(s)
 		}
 	}
+}
+
+// supersede marks a Machine that has a change which is reverted. No minor version is lowered in place.
+func (w *World) supersede(s *Server) {
+	s.Set(Outdated | Superseded)
+	flag(s, Obstacle, w.MinorChange)
 }

@@ -18,6 +18,7 @@ func (w *World) Normalize() {
 			s.Clear(UnreachableLong)
 		}
 		s.normalize()
+		s.normalizeChange()
 		if w.External && s.Machine() == NoMachine {
 			*s = 0 // no member remains
 		}

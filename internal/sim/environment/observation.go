@@ -3,6 +3,7 @@ package environment
 import (
 	"cmp"
 	"math"
+	"slices"
 	"time"
 
 	"github.com/drover-project/drover/internal/model"
@@ -84,7 +85,15 @@ func (v *View) controlPlane() model.ControlPlane {
 		Problems: v.problems(), Deleting: v.WholeDeleted, Initialized: v.Initialized, Datastore: v.datastore(),
 		ExcludeFromLoadBalancers: true, LoadBalancerSettle: loadBalancerSettle,
 		Remediation: model.RemediationPolicy{SingleServer: true},
+		InPlace:     modes[v.InPlace], RolloutHeld: v.held(),
 	}
+}
+
+func (v *View) held() string {
+	if v.Held {
+		return "a user checks the change"
+	}
+	return ""
 }
 
 // serverVersion is the version of all servers.
@@ -99,7 +108,8 @@ func (v *View) version() string {
 
 // problems returns the one fault of the spec that a scale down can cause.
 func (v *View) problems() []string {
-	if v.Surge == 0 && v.Replicas < 2 {
+	replaces := v.InPlace == Never || v.InPlace == Prefer && slices.ContainsFunc(v.Servers[:], func(s VisibleServer) bool { return s.Server().Has(Obstacle) })
+	if v.Surge == 0 && v.Replicas < 2 && replaces {
 		return []string{"maxSurge is 0 with one server"}
 	}
 	return nil
@@ -180,6 +190,7 @@ func (v *View) machine(i int, n *Names) model.Machine {
 		m.PhaseSince = m.DeletingSince
 	}
 	v.node(s, &m)
+	v.change(s, &m)
 	return m
 }
 

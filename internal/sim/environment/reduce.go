@@ -49,7 +49,7 @@ func (s *Server) forgetAllButMachine() {
 // true if the Machine controller drains the Node.
 func (s *Server) forgetLeaving(drains, hooksGetLost bool) {
 	s.Clear(Outdated) // the Machine is not replaced again
-	if s.Has(NodeRef) && s.Defect() == KubeletCrash || s.Host() >= Failed {
+	if s.Has(NodeRef) && s.Defect() == KubeletCrash && !s.mayStop() || s.Host() >= Failed {
 		s.setDefect(NoDefect) // the defect has had its effect
 	}
 	if s.Phase() == NotBegun && drains {

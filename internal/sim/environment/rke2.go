@@ -149,8 +149,7 @@ func (w *World) canRegister(s Server) bool {
 // register creates the Node. The Machine controller finds the Node later.
 func (w *World) register(s *Server) {
 	s.SetNode(Ready)
-	flag(s, ComponentFailed, s.Defect() == NoScheduler)
-	flag(s, KubeletFailed, s.Defect() == KubeletCrash)
+	s.showDefect()
 	if w.External {
 		s.SetMember(Voter)
 		s.Set(Joined)

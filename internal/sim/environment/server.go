@@ -64,6 +64,14 @@ const (
 	FormerRestored
 	// Ahead: the member has newer data than the copy of the current restore.
 	Ahead
+	// Obstacle: the Machine differs in a field that needs a replacement.
+	Obstacle
+	// Undesired: the Record does not lead to the current spec.
+	Undesired
+	// Overdue: the preparation or the restart takes too long.
+	Overdue
+	// RemediationAllowed: MachineHealthChecks may mark the restarting Machine again.
+	RemediationAllowed
 )
 
 // Positions of the fields that are wider than one bit.
@@ -233,7 +241,9 @@ func (s *Server) SetMember(v MemberState) { *s = *s&^(3<<memberAt) | Server(v)<<
 func (s Server) Listed() bool { return s.Member() != NoMember }
 
 // runsEtcd reports whether the etcd process runs.
-func (s Server) runsEtcd() bool { return s.Host() == Up && s&(PodsStopped|EtcdFailed) == 0 }
+func (s Server) runsEtcd() bool {
+	return s.Host() == Up && s&(PodsStopped|EtcdFailed) == 0 && !s.stoppedByChange()
+}
 
 // hostDeletionPending reports whether the host may be deleted at any moment.
 func (s Server) hostDeletionPending() bool {

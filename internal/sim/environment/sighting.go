@@ -32,7 +32,7 @@ func SightingOf(s *model.Observation, before *Sighting) (*Sighting, error) {
 		Initialized: s.ControlPlane.Initialized, WholeDeleted: s.ControlPlane.Deleting || s.Cluster.Deleting,
 		External: s.ControlPlane.Datastore == model.External, Paused: s.Cluster.Paused, EtcdUnknown: !s.Etcd.Members.Known, Placeholder: s.Etcd.Placeholder != 0,
 	}}
-	out.View.Operation = operationOf(s.Operation)
+	out.View.Operation, out.View.InPlace = operationOf(s.Operation), ModeOf(s.ControlPlane.InPlace)
 	out.rolloutSnapshot(s.RolloutSnapshot)
 	for i := range s.Machines {
 		m := &s.Machines[i]
@@ -151,6 +151,7 @@ func (o *Sighting) machine(s *model.Observation, m *model.Machine) VisibleServer
 	flag(&out, Forgotten, m.MemberForgotten)
 	flag(&out, UnreachableLong, m.UnreachableFor >= model.FailureAfter)
 	flag(&out, NodeRef, m.NodeName != "")
+	o.addChange(&out, m)
 	_, listed := s.MemberOf(m.Name)
 	flag(&out, JoinTimedOut, m.InfrastructureReady && m.NodeName == "" && !listed && m.SeenFor >= model.JoinTime)
 	switch {
@@ -254,6 +255,7 @@ func visibleMember(m *model.Member) VisibleServer {
 // first, then the failures that have the same signs.
 func (s VisibleServer) Candidates() []Server {
 	well := s.Server()
+	well.assumeTask()
 	flag(&well, Joined, well.Listed() || well.Has(NodeRef))
 	switch {
 	case s&hostDeleted != 0:

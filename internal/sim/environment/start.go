@@ -20,6 +20,11 @@ type Start struct {
 	ClientPorts bool
 	// SnapshotBefore means that a rollout requires a snapshot.
 	SnapshotBefore bool
+	// InPlace is the mode of changes in place, MinorChange as in a World.
+	InPlace     Mode
+	MinorChange bool
+	// Obstacles is how many of the outdated servers need a replacement.
+	Obstacles int
 	// Budget is which faults may happen, and how often.
 	Budget Budget
 }
@@ -27,6 +32,7 @@ type Start struct {
 // Worlds returns the Worlds at the beginning of a run.
 func (o Start) Worlds() []World {
 	w := World{Replicas: uint8(o.Servers), Surge: uint8(o.Surge), ClientPorts: o.ClientPorts, External: o.External, Inaccessible: o.Inaccessible, FaultsLeft: o.Budget}
+	w.InPlace, w.MinorChange = o.InPlace, o.MinorChange
 	if o.SnapshotBefore {
 		w.RolloutSnapshot = SnapshotMissing
 	}
@@ -50,5 +56,8 @@ func (o Start) Worlds() []World {
 	}
 	outdated := w
 	outdated.outdateAll()
+	for i := range min(o.Obstacles, o.Servers) {
+		outdated.Servers[i].Set(Obstacle)
+	}
 	return []World{outdated, w}
 }

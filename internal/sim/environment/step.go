@@ -68,6 +68,21 @@ const (
 	UserRaisesVersion
 	ComponentRepaired
 	FirewallAccepts
+	// A change in place: what the host does, and what Drover reads of that.
+	ChangePrepared
+	PodsEvicted
+	ServerStops
+	ServerStarts
+	HostConfirms
+	HostReverts
+	HostGivesUp
+	ResultRead
+	ChangeTimeout
+	// A user does what the wait of a change in place asks for.
+	UserRetries
+	UserRepairsHost
+	UserDeletesStuck
+	HoldEnds
 	// The snapshot that a rollout requires is in the bucket.
 	SnapshotTaken
 	lastProgress = SnapshotTaken
@@ -108,10 +123,22 @@ const (
 	UserBreaksAPIServer
 	UserBreaksScheduler
 	UserBreaksKubelet
+	UserTriesChange
 	SpecMatchesAgain
 	UserChangesSurge
 	ComponentFails
 	FirewallRefuses
+	// Faults of a change in place.
+	UserHolds
+	UserForbidsInPlace
+	UserSwapsMode
+	PrepareFails
+	TaskLost
+	EndInterrupted
+	MarkedDespiteRestart
+	// Only replays include these effects of a restart.
+	RestartUnreadiesNode
+	RestartSilencesNode
 	// PlaceholderExpires: RKE2 removes the placeholder after 5 minutes.
 	PlaceholderExpires
 	// LeaderLost: etcd elects a new leader because of a delay. Only replays
@@ -133,8 +160,10 @@ type Step struct {
 // count for I3, the promise that the goal remains reachable.
 func (s Step) Progress() bool { return s.Kind <= lastProgress }
 
-// EndsPause reports whether the step ends a pause.
-func (s Step) EndsPause() bool { return s.Kind == PauseEnds || s.Kind == MachineUnpaused }
+// EndsPause reports whether the step ends a pause or a hold.
+func (s Step) EndsPause() bool {
+	return s.Kind == PauseEnds || s.Kind == MachineUnpaused || s.Kind == HoldEnds
+}
 
 // Assumptions decide which steps are possible in a run, and what is checked.
 type Assumptions struct {
@@ -177,7 +206,7 @@ func (r Assumptions) Steps(out []Step, w *World) []Step {
 			continue
 		}
 		n := int8(i)
-		out = machineSteps(out, w, n)
+		out = machineSteps(r.changeSteps(out, w, n), w, n)
 		if r.NodesDisappearFirst && w.deletesNode(s) {
 			out = add(out, NodeDisappears, n)
 		}
@@ -200,7 +229,7 @@ func (r Assumptions) Steps(out []Step, w *World) []Step {
 	if r.placeholderMayExpire(w) {
 		out = add(out, PlaceholderExpires, -1)
 	}
-	return operationSteps(r.mistakeSteps(userSteps(out, w), w), w)
+	return operationSteps(r.mistakeSteps(userSteps(r.inPlaceUserSteps(out, w), w), w), w)
 }
 
 // add appends a step.
@@ -222,6 +251,8 @@ func (w *World) applyProgress(st Step, s *Server) {
 		w.applyMachine(st, s)
 	case HostProvisioned, HostReported, StartsCluster, BecomesLearner, MemberStarts, MemberPromoted, StalledLearnerEvicted, NodeRegisters, APIResponds:
 		w.applyJoin(st, s)
+	case ChangePrepared, PodsEvicted, ServerStops, ServerStarts, HostConfirms, HostReverts, HostGivesUp, ResultRead, ChangeTimeout, UserRetries, UserRepairsHost, UserDeletesStuck:
+		s.applyChange(st.Kind)
 	case StaticPodsStop:
 		s.Set(PodsStopped)
 	case RKE2RemovesMember:
@@ -266,6 +297,8 @@ func (w *World) applyToControlPlane(k Kind) {
 	switch k {
 	case PauseEnds:
 		w.Paused = false
+	case HoldEnds:
+		w.Held = false
 	case UserReverts:
 		w.revertSpec()
 	case UserRaisesVersion:

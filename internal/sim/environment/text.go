@@ -29,6 +29,9 @@ var phrases = [...]string{
 	Finish: "remove the finalizer of the control plane", StartRestore: "start the restore", RefuseRestore: "refuse the restore",
 	DeleteFormerNodes: "delete the Nodes of former servers", CompleteRestore: "complete the restore", TakeSnapshot: "take a snapshot",
 	SetNodeRef: "record the Node in the status of Machine {on}", BlockJoins: "add a placeholder to etcd", AllowJoins: "remove the placeholder from etcd",
+	PrepareChange: "prepare the change on the host of Machine {on}", AnnounceRestart: "mark Machine {on} as restarting", DrainNode: "drain the Node of Machine {on}",
+	RestartServer: "apply the change and restart RKE2 on Machine {on}", AllowRemediation: "let MachineHealthChecks mark Machine {on} again",
+	EndChange: "end the change of Machine {on} ({outcome})",
 }
 
 // Text returns the choice in words. The indices on and to are those of the
@@ -40,7 +43,7 @@ func (c *Choice) Text(names *[MaxServers]string, on, to int) string {
 		}
 		return names[i]
 	}
-	return strings.NewReplacer("{on}", name(on), "{to}", name(to), "{precondition}", string(c.Precondition)).Replace(phrases[c.Verb])
+	return strings.NewReplacer("{on}", name(on), "{to}", name(to), "{precondition}", string(c.Precondition), "{outcome}", string(c.Outcome)).Replace(phrases[c.Verb])
 }
 
 // sentences are the steps in words, with %s for the server.
@@ -140,6 +143,30 @@ var sentences = [numKinds]string{
 	FirewallRefuses:     "a firewall refuses connections from Drover to port 9345",
 	FirewallAccepts:     "the firewall accepts connections to port 9345",
 	PlaceholderExpires:  "RKE2 removes the placeholder",
+
+	ChangePrepared:       "the host of %s has prepared the change",
+	PodsEvicted:          "the pods of %s are evicted",
+	ServerStops:          "the host of %s applies the change and stops RKE2",
+	ServerStarts:         "RKE2 starts on %s",
+	HostConfirms:         "the host of %s finds RKE2 healthy",
+	HostReverts:          "the host of %s reverts the change and stops RKE2",
+	HostGivesUp:          "the host of %s finds RKE2 unhealthy and can't revert",
+	ResultRead:           "the host of %s reports the result",
+	ChangeTimeout:        "the change of %s is overdue",
+	UserRetries:          "a user makes the change again that %s has reverted",
+	UserRepairsHost:      "a user repairs RKE2 on %s",
+	UserDeletesStuck:     "a user deletes Machine %s, which can't be changed in place",
+	HoldEnds:             "the hold of rollouts ends",
+	UserTriesChange:      "a user makes a change that works",
+	UserHolds:            "a user holds rollouts",
+	UserForbidsInPlace:   "a user sets the mode to Never",
+	UserSwapsMode:        "a user changes the mode between Prefer and Require",
+	PrepareFails:         "the host of %s can't prepare the change",
+	TaskLost:             "the task of %s is lost before its start",
+	EndInterrupted:       "Drover stops after it has removed its marks from Node %s",
+	MarkedDespiteRestart: "%s is marked as unhealthy during its restart",
+	RestartUnreadiesNode: "Node %s is not Ready during its restart",
+	RestartSilencesNode:  "the kubelet of %s does not report during its restart",
 }
 
 // Text returns the step in words.
@@ -168,6 +195,11 @@ func (s Server) String() string {
 	say(s.Has(DrainSkipped|NodeRef), "drain skipped")
 	say(s.Has(ForeignHook), "with a foreign hook")
 	say(s.Has(Outdated), "outdated")
+	say(s.Has(Obstacle), "needs a replacement")
+	say(s.Record() != NoRecord, recordWords[s.Record()])
+	say(s.Task() != NoTask, taskWords[s.Task()])
+	say(s.Has(Undesired), "change not desired")
+	say(s.Has(Overdue), "overdue")
 	say(s.Has(Restored), "starts with restored data")
 	say(s.Has(FormerRestored), "starts with the data of a superseded restore")
 	say(s.Has(Ahead), "newer data than the copy")
@@ -176,7 +208,7 @@ func (s Server) String() string {
 	say(s.Has(KubeletFailed), "kubelet failed")
 	say(s.Has(EtcdFailed), "etcd failed")
 	say(s.Has(ComponentFailed), "scheduler failed")
-	say(s.Defect() != NoDefect, "created with a bad spec")
+	say(s.Defect().harms(), "runs a bad spec")
 	say(s.Has(PodsStopped), "static pods stopped")
 	say(s.Has(Forgotten), "can join again")
 	parts = append(parts, [...]string{"no Node", "Node Ready", "Node not Ready", "Node Unknown"}[s.Node()])

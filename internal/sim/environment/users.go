@@ -30,7 +30,7 @@ func (r Assumptions) otherSteps(out []Step, s Server, n int8) []Step {
 		switch {
 		case s.Has(Marked):
 			out = add(out, HealthCheckUnmarks, n)
-		case !r.NoHealthCheck:
+		case !r.NoHealthCheck && !s.skipsRemediation():
 			out = add(out, HealthCheckMarks, n)
 		}
 	}
@@ -99,6 +99,7 @@ func (w *World) outdateAll() {
 	for i := range w.Servers {
 		if w.Servers[i].Machine() != NoMachine {
 			w.Servers[i].Set(Outdated)
+			flag(&w.Servers[i], Undesired, w.Servers[i].Record() != NoRecord)
 			w.Servers[i].Clear(MatchedSpec)
 		}
 	}
@@ -108,7 +109,7 @@ func (w *World) outdateAll() {
 // would reset.
 func (w *World) measuresTime() bool {
 	for _, s := range w.Servers {
-		if s&(UnreachableLong|Unmatched) != 0 || s.Excluded() == Settled || s.Removal() > Requested {
+		if s&(UnreachableLong|Unmatched|Overdue) != 0 || s.Excluded() == Settled || s.Removal() > Requested {
 			return true
 		}
 	}
@@ -119,7 +120,7 @@ func (w *World) measuresTime() bool {
 func (w *World) forgetTimes() {
 	for i := range w.Servers {
 		s := &w.Servers[i]
-		s.Clear(UnreachableLong | Unmatched)
+		s.Clear(UnreachableLong | Unmatched | Overdue)
 		s.SetExcluded(min(s.Excluded(), JustExcluded))
 		s.SetRemoval(min(s.Removal(), Requested))
 	}

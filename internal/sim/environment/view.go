@@ -8,14 +8,14 @@ type VisibleServer uint64
 const (
 	// fromManagement: the Machine and its infrastructure machine.
 	fromManagement = 3<<machineAt | 7<<phaseAt | hostDeleted |
-		VisibleServer(PreDrainHook|PreTerminateHook|ForeignHook|Outdated|Provisioned|NodeRef|Paused|Marked|JoinTimedOut|Restored)
+		VisibleServer(PreDrainHook|PreTerminateHook|ForeignHook|Outdated|Provisioned|NodeRef|Paused|Marked|JoinTimedOut|Restored) | 15<<recordAt
 	// fromWorkload: the Node.
 	fromWorkload = 7<<nodeAt | 3<<excludedAt | 3<<askedAt
 	// fromEtcd: the member list, and the status of each member.
 	fromEtcd = 3<<memberAt | 3<<responseAt | VisibleServer(Leader|Unmatched)
 	// visibleBits are all bits. UnreachableLong and Forgotten depend on two sources. Replays
 	// do not compare the other flags.
-	visibleBits = fromManagement | fromWorkload | fromEtcd | VisibleServer(UnreachableLong|Forgotten|DrainSkipped|ComponentFailed|Superseded)
+	visibleBits = fromManagement | fromWorkload | fromEtcd | VisibleServer(UnreachableLong|Forgotten|DrainSkipped|ComponentFailed|Superseded|Obstacle|recordFlags)
 )
 
 // hostDeleted has the position of the host.
@@ -44,7 +44,7 @@ func (w *World) visible(s Server) VisibleServer {
 	if s.Phase() != WaitingForPreTerminate {
 		out &^= VisibleServer(DrainSkipped)
 	}
-	kubeletAnswers := !s.Has(KubeletFailed) && s.Node() != NotReady
+	kubeletAnswers := !s.Has(KubeletFailed) && s.Node() != NotReady && s.Defect() != NoAPIServer
 	byNode := s.Node() != NoNode && !s.nodeRefPending() && (kubeletAnswers || w.ClientPorts)
 	byAddress := w.ClientPorts && s.Has(Provisioned) && !s.Has(NodeRef) && s.Member() == Voter && s.runsEtcd()
 	switch {
@@ -88,6 +88,9 @@ type View struct {
 	Survivors Survivors
 	// Firewall, Placeholder and VersionLowered are as in a World.
 	Firewall, Placeholder, VersionLowered bool
+	// InPlace, MinorChange and Held are as in a World.
+	InPlace           Mode
+	MinorChange, Held bool
 	// EtcdUnknown and WorkloadUnknown are true when the source could not be
 	// read.
 	EtcdUnknown, WorkloadUnknown bool
@@ -99,7 +102,7 @@ func Look(w *World) View {
 	v := View{
 		Replicas: w.Replicas, Surge: w.Surge, Initialized: w.Initialized, WholeDeleted: w.WholeDeleted, Paused: w.Paused, External: w.membersHidden(),
 		Inaccessible: w.Inaccessible, Operation: w.Operation, RolloutSnapshot: w.RolloutSnapshot, Firewall: w.Firewall, Placeholder: w.Placeholder,
-		VersionLowered: w.VersionLowered,
+		VersionLowered: w.VersionLowered, InPlace: w.InPlace, MinorChange: w.MinorChange, Held: w.Held,
 	}
 	leaderless := w.Leader() < 0
 	v.EtcdUnknown = true
@@ -116,7 +119,7 @@ func Look(w *World) View {
 		}
 		v.Servers[i] = sight
 	}
-	if !w.Quorum() {
+	if !w.Quorum() || w.changeStoppedAPI() {
 		v.EtcdUnknown, v.WorkloadUnknown = true, true
 	}
 	w.lookAtOperation(&v)

@@ -40,6 +40,12 @@ type World struct {
 	Placeholder bool
 	// VersionLowered is true while spec.version is lower than the version of all servers.
 	VersionLowered bool
+	// InPlace is the mode of changes in place.
+	InPlace Mode
+	// MinorChange is true if a change in place needs a drain, and no host can revert the change.
+	MinorChange bool
+	// Held is true while a user holds rollouts.
+	Held bool
 	// FaultsLeft is which faults may still happen.
 	FaultsLeft Budget
 }
@@ -132,7 +138,7 @@ func (w *World) apiResponds() bool {
 		return false
 	}
 	for _, s := range w.Servers {
-		if s.Member() == Voter && s.Node() != NoNode && s.healthyVoter() {
+		if s.Member() == Voter && s.Node() != NoNode && s.healthyVoter() && s.Defect() != NoAPIServer {
 			return true
 		}
 	}

@@ -79,6 +79,18 @@ var rulesLeftOut = []mutation{
 	{name: "create_missing_server", run: Options{Start: environment.Start{Servers: 3, Surge: 1, AtRest: true, Budget: environment.BudgetOf(environment.HostFailure)}}, breach: "I3"},
 	{name: "delete_surplus_server", run: small(1, 1, environment.BudgetOf()), breach: "I"},
 	{name: "take_snapshot_before_rollout", run: Options{Start: environment.Start{Servers: 1, Surge: 1, SnapshotBefore: true}}, breach: "I22"},
+	{name: "cancel_change_before_restart", run: inPlace(3, environment.Prefer, environment.TaskFailure), breach: "I3"},
+	{name: "end_change_after_restart", run: inPlace(1, environment.Prefer), breach: "I3"},
+	{name: "wait_for_restart", run: inPlace(3, environment.Prefer, environment.UserDelete), breach: "I26"},
+	{name: "wait_for_overdue_restart", run: inPlace(3, environment.Require, environment.HostFailure), breach: "I3"},
+	{name: "hold_rollout", run: inPlace(1, environment.Prefer, environment.Hold), breach: "I27"},
+	{name: "never_repeat_reverted_change", run: inPlace(3, environment.Prefer, environment.BadChange), breach: "I28"},
+	{name: "prepare_change_before_restart", run: inPlace(1, environment.Prefer), breach: "I3"},
+	{name: "restart_one_server_at_a_time", run: inPlace(1, environment.Prefer), breach: "I3"},
+	{name: "remove_from_load_balancers_before_restart", run: inPlace(3, environment.Prefer), breach: "I14"},
+	{name: "drain_before_restart", run: minorChange(inPlace(3, environment.Prefer)), breach: "I27"},
+	{name: "move_leader_before_restart", run: inPlace(3, environment.Prefer), breach: "I5"},
+	{name: "restart_server", run: inPlace(1, environment.Prefer), breach: "I3"},
 	{name: "replace_outdated_server", run: small(1, 1, environment.BudgetOf()), breach: "I3"},
 }
 
@@ -88,7 +100,9 @@ var unnoticed = map[string]string{
 	"require_etcd_access":        "keep_quorum_without_etcd_access already keeps the last server",
 	"etcd_upgrade_path":          "a World has no releases",
 	"never_downgrade_servers":    "the rules that create and replace servers also check the version, and this rule names the cause",
-	"hold_rollout":               "a World has no held rollouts, and a server that is not replaced breaks no invariant",
+	"wait_for_restarted_server":  "restart_one_server_at_a_time also waits, and this rule names the result of the restart",
+	"require_change_in_place":    "the rules that replace servers also check the mode, and this rule names the fields",
+	"keep_quorum_during_restart": "a World has no unhealthy member that require_healthy_control_plane does not wait for",
 	"never_reinitialize_cluster": "no invariant holds after the data are lost",
 }
 

@@ -43,6 +43,28 @@ func Runs() []Run {
 	for _, surge := range []int{0, 1} {
 		out = append(out, Run{Name: controlPlane(3, surge), Failures: "a restore and any other fault", Explorations: RestorePairs(3, surge)})
 	}
+	for _, servers := range []int{3, 5} {
+		out = append(out, Run{Name: controlPlane(servers, 1) + ", in place", Failures: "any one fault", Explorations: InPlaceFaults(servers, 1)})
+	}
+	return out
+}
+
+// InPlaceFaults returns an exploration for any one fault during a rollout in place: with
+// both modes, and for a change of the patch and of the minor version.
+func InPlaceFaults(servers, surge int) []Options {
+	var out []Options
+	for _, mode := range []environment.Mode{environment.Prefer, environment.Require} {
+		for _, minor := range []bool{false, true} {
+			for f := range environment.NumFaults {
+				if f > environment.RestoreRequest && f < environment.BadChange {
+					continue // faults of a restore, and the reset of etcd (docs/safety.md)
+				}
+				start := environment.Start{Servers: servers, Surge: surge, InPlace: mode, MinorChange: minor, Budget: environment.BudgetOf(f)}
+				start.ClientPorts = f == environment.KubeletFailure // see Pairs
+				out = append(out, Options{Start: start, Assumptions: environment.Assumptions{Restarts: true, NoHealthCheck: f == environment.BadChange}, ReadFailures: true})
+			}
+		}
+	}
 	return out
 }
 
@@ -100,7 +122,7 @@ func RestorePairs(servers, surge int) []Options {
 // of Pairs, beginning with up-to-date servers.
 func MistakePairs(servers, surge int) []Options {
 	var out []Options
-	for mistake := environment.BadChange; mistake < environment.NumFaults; mistake++ {
+	for mistake := environment.BadChange; mistake < environment.TaskFailure; mistake++ {
 		for f := range environment.RestoreRequest {
 			if f != environment.KubeletFailure {
 				out = append(out, Options{Start: environment.Start{Servers: servers, Surge: surge, AtRest: true, ClientPorts: true, Budget: environment.BudgetOf(mistake, f)}})

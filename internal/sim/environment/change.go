@@ -1,0 +1,165 @@
+package environment
+
+// Mode is whether outdated servers are changed in place.
+type Mode uint8
+
+// The modes of model.InPlaceMode.
+const (
+	Never Mode = iota
+	Prefer
+	Require
+)
+
+// Record is the step and the state of a change in place, as its Machine shows them.
+type Record uint8
+
+// The records, in the order of their steps.
+const (
+	NoRecord Record = iota
+	Preparing
+	Prepared
+	PrepareBlocked
+	Announced
+	Evicting
+	Evicted
+	// Switching: Drover has begun the restart and knows no result. The next four are the results.
+	Switching
+	SwitchSucceeded
+	SwitchCanceled
+	SwitchReverted
+	SwitchFailed
+	// Ended remembers a reverted change.
+	Ended
+)
+
+// Task is how far the host is with a restart. Drover does not see the Task.
+type Task uint8
+
+// The stages of a restart on the host.
+const (
+	NoTask Task = iota
+	// TaskPending: the pod exists, and the host has not begun.
+	TaskPending
+	// TaskStopped: the host has the new state, and the server is down.
+	TaskStopped
+	// TaskChecking: RKE2 has started, and the host waits for its health.
+	TaskChecking
+	// TaskReverting: the host has the former state again, and the server is down.
+	TaskReverting
+	// The results, which stay on the host until Drover has read them.
+	TaskSucceeded
+	TaskReverted
+	TaskFailed
+)
+
+// Positions of the fields of a change in place.
+const (
+	recordAt      = 48
+	taskAt        = 52
+	otherDefectAt = 55
+)
+
+// recordFlags are the flags of a Server that end with the Record.
+const recordFlags = Undesired | Overdue | RemediationAllowed
+
+// Record returns the record of the server's change in place.
+func (s Server) Record() Record { return Record(s >> recordAt & 15) }
+
+// SetRecord sets the record of the server's change in place.
+func (s *Server) SetRecord(v Record) { *s = *s&^(15<<recordAt) | Server(v)<<recordAt }
+
+// Task returns how far the host is with a restart.
+func (s Server) Task() Task { return Task(s >> taskAt & 7) }
+
+// SetTask sets how far the host is with a restart.
+func (s *Server) SetTask(v Task) { *s = *s&^(7<<taskAt) | Server(v)<<taskAt }
+
+// otherDefect returns the defect of the state that the host does not run: the prepared
+// state before the switch, and the former state afterwards.
+func (s Server) otherDefect() Defect { return Defect(s >> otherDefectAt & 7) }
+
+func (s *Server) setOtherDefect(d Defect) { *s = *s&^(7<<otherDefectAt) | Server(d)<<otherDefectAt }
+
+// restarting is model.Machine.Restarting.
+func (r Record) restarting() bool { return r >= Announced && r < Ended }
+
+// switched reports whether Drover has begun the restart, and has not ended the change.
+func (r Record) switched() bool { return r >= Switching && r < Ended }
+
+// skipsRemediation reports whether MachineHealthChecks ignore the Machine.
+func (s Server) skipsRemediation() bool { return s.Record().restarting() && !s.Has(RemediationAllowed) }
+
+// mayStop reports whether the server is down for its restart, or can go down at any moment.
+func (s Server) mayStop() bool { return s.Task() >= TaskPending && s.Task() <= TaskReverting }
+
+// stoppedByChange reports whether a change in place keeps etcd from running.
+func (s Server) stoppedByChange() bool {
+	return s.Task() == TaskStopped || s.Task() == TaskReverting || s.Defect() == NoEtcd && s.Has(NodeRef)
+}
+
+// hasNewState reports whether the host runs a change that its Machine does not show yet.
+func (s Server) hasNewState() bool {
+	t := s.Task()
+	return t == TaskStopped || t == TaskChecking || t == TaskSucceeded || t == TaskFailed
+}
+
+// hasObstacle reports whether only a replacement changes the server.
+func (w *World) hasObstacle(s Server) bool {
+	return s.Has(Obstacle) || w.Replicas == 2 && !w.External || w.Replicas > 2 && w.Inaccessible
+}
+
+// stop ends what the current state of a host causes, and exchanges the two states.
+func (s *Server) stop(next Task) {
+	current := s.Defect()
+	s.cure()
+	s.setDefect(s.otherDefect())
+	s.setOtherDefect(current)
+	s.SetTask(next)
+}
+
+// cure removes the defect of a server with its effects.
+func (s *Server) cure() {
+	switch s.Defect() {
+	case NoScheduler:
+		s.Clear(ComponentFailed)
+	case KubeletCrash:
+		s.Clear(KubeletFailed)
+	default:
+	}
+	s.setDefect(NoDefect)
+}
+
+// showDefect brings about the effects of a defect on a server that starts.
+func (s *Server) showDefect() {
+	flag(s, ComponentFailed, s.Defect() == NoScheduler)
+	flag(s, KubeletFailed, s.Defect() == KubeletCrash)
+}
+
+// normalizeChange removes the parts of a change that no longer have an effect.
+func (s *Server) normalizeChange() {
+	if *s&(Obstacle|recordFlags|15<<recordAt|7<<taskAt|7<<otherDefectAt) == 0 {
+		return
+	}
+	if s.Host() >= Failed || !s.Record().switched() && !s.mayStop() {
+		s.SetTask(NoTask)
+	}
+	if s.Record() == NoRecord {
+		s.Clear(recordFlags)
+	}
+	if s.Host() >= Failed || s.Task() >= TaskSucceeded || s.Task() == NoTask && (s.Record() == NoRecord || s.Record() >= Switching) {
+		s.setOtherDefect(NoDefect)
+	}
+	if !s.Has(Outdated) || s.Machine() != Staying {
+		s.Clear(Obstacle)
+	}
+}
+
+// changeStoppedAPI reports whether a change in place has stopped the last API server.
+func (w *World) changeStoppedAPI() bool {
+	for _, s := range &w.Servers {
+		if s.Defect() == NoAPIServer && s.Has(NodeRef) {
+			return !w.apiResponds()
+		}
+	}
+	return false
+}

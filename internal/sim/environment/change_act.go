@@ -1,0 +1,193 @@
+package environment
+
+import "github.com/drover-project/drover/internal/model"
+
+// change carries out an action of a change in place.
+func (w *World) change(c Choice, on int) outcome {
+	s := &w.Servers[on]
+	out := outcome{done: true}
+	switch record := s.Record(); {
+	case s.Machine() == NoMachine:
+		return outcome{}
+	case c.Verb == PrepareChange && !record.restarting():
+		s.Clear(recordFlags)
+		s.SetRecord(Preparing)
+		s.setOtherDefect(w.Defect)
+	case c.Verb == AnnounceRestart && record != NoRecord && record < Announced:
+		out.breach = w.gateBreach(on)
+		s.SetRecord(Announced)
+		s.Clear(Overdue)
+	case c.Verb == DrainNode && record == Announced:
+		s.SetRecord(Evicting)
+	case c.Verb == RestartServer && record.restarting() && record < Switching:
+		out.breach = w.restartBreach(on)
+		s.SetRecord(Switching)
+		s.SetTask(TaskPending)
+	case c.Verb == AllowRemediation && record.restarting():
+		s.Set(RemediationAllowed)
+	case c.Verb == EndChange && record != NoRecord:
+		return w.endChange(s, c.Outcome)
+	default:
+		return outcome{}
+	}
+	return out
+}
+
+func (w *World) endChange(s *Server, how model.Outcome) outcome {
+	out := outcome{done: true}
+	if s.Machine() == Staying && s.Record().restarting() {
+		if !w.Quorum() {
+			return outcome{}
+		}
+		if s.mayStop() || s.Host() < Failed && s.hasNewState() != (how == model.Applied) {
+			out.breach = "I27: a change ends, and the Machine does not show what its host runs"
+		}
+		s.SetExcluded(Included)
+	}
+	s.SetRecord(NoRecord)
+	if s.Task() == TaskPending {
+		s.SetTask(NoTask) // the pod is deleted
+	}
+	switch how {
+	case model.Reverted:
+		s.SetRecord(Ended)
+		s.Clear(Overdue | RemediationAllowed)
+	case model.Applied:
+		s.Clear(Outdated | Obstacle | MatchedSpec | Superseded)
+		flag(s, Outdated, s.Has(Undesired))
+		if s.Has(Undesired) && s.Defect() != NoDefect && w.Defect == NoDefect {
+			w.supersede(s)
+		}
+	default:
+	}
+	return out
+}
+
+// gateBreach checks what must hold when a server is chosen for a restart, and again at the restart.
+func (w *World) gateBreach(on int) string {
+	s := w.Servers[on]
+	switch {
+	case w.InPlace == Never || w.Held || s.Has(Undesired) || s.Machine() != Staying || s.Has(Obstacle):
+		return "I27: a server restarts for a change that is held or not desired in place"
+	case w.RolloutSnapshot == SnapshotMissing || w.RolloutSnapshot == SnapshotRequested:
+		return "I22: a server restarts before the snapshot is available"
+	case s.Record() == Preparing || s.Record() == PrepareBlocked:
+		return unprepared
+	}
+	healthy := w.kubeletHealthy(s) && s.Node() == Ready && !s.Has(ComponentFailed)
+	for i, other := range w.Servers {
+		waits := other.Machine() == Staying && other.Has(Outdated) && !other.Has(Paused) && !w.hasObstacle(other)
+		switch {
+		case i == on:
+		case other.Record() == Ended && !other.Has(Undesired) && other.Machine() == Staying:
+			return repeated
+		case healthy && other.Machine() == Staying && other.Has(ComponentFailed):
+			return "I16: a healthy server restarts while an unhealthy server stays"
+		case healthy && waits && other.Record() != Prepared && !other.Record().restarting():
+			return unprepared
+		}
+	}
+	return ""
+}
+
+const (
+	unprepared = "I27: a server restarts before all hosts have prepared the change"
+	repeated   = "I28: a change is tried again after a host has reverted the change"
+)
+
+// restartBreach checks the beginning of a restart.
+func (w *World) restartBreach(on int) string {
+	s := w.Servers[on]
+	machines, staying := w.machines()
+	others := *w
+	others.Servers[on] = 0
+	all, n := others.voters(w.looksHealthy)
+	switch {
+	case w.External && staying > 1 && n == 0, !w.External && all > 0 && !majority(all+1, n):
+		return "I26: a restart costs the quorum"
+	case staying > 1 && s.Node() == Ready && s.Excluded() != Settled:
+		return "I14: a server restarts before load balancers have removed it"
+	case w.MinorChange && s.Record() != Evicted:
+		return "I27: the minor version changes before the drain"
+	case machines > 1 && s.Has(Leader) && w.visible(s).Response() == Responds:
+		return "I5: the leader restarts without a move of the leadership"
+	default:
+		return w.gateBreach(on)
+	}
+}
+
+// outageBreach checks I26 in a World: while a server may be down for its restart, Drover takes
+// no other server away, and adds none. Failures do not count: they may come at any moment.
+func (w *World) outageBreach() string {
+	restarts := func(s Server) bool { return s.mayStop() && s.Record() != NoRecord && s.Host() == Up }
+	down, joins := 0, false
+	for _, s := range w.Servers {
+		if restarts(s) {
+			down++
+		}
+	}
+	if down == 0 || w.WholeDeleted || w.Operation.deletesServers() {
+		return ""
+	}
+	for _, s := range w.Servers {
+		leaves := s.pastPreDrain() && s.Has(PreTerminateHook) && !s.Has(PreDrainHook) && !s.Has(Paused)
+		if !restarts(s) && leaves && s.healthyVoter() {
+			down++
+		}
+		joins = joins || s.Machine() == Staying && !s.Has(NodeRef)
+	}
+	all, n := w.voters(func(s Server) bool { return !restarts(s) })
+	switch {
+	case down > 1:
+		return "I26: two servers are down by Drover's doing"
+	case joins:
+		return "I26: a server joins while another server restarts"
+	case all > 1 && !w.External && !majority(all, n):
+		return "I26: the other servers have no quorum during a restart"
+	default:
+		return ""
+	}
+}
+
+// replacedBreach checks I17 and I28 for the deletion of a server, or for a creation if the
+// argument is 0.
+func (w *World) replacedBreach(deleted Server) string {
+	if w.WholeDeleted || deleted.Host() == Deleted {
+		return ""
+	}
+	if deleted.Record().switched() && !deleted.Has(Overdue) {
+		return "I17: a server is deleted while its restart explains its state"
+	}
+	_, staying := w.machines()
+	if w.InPlace == Never || deleted.Has(Marked) || staying > int(w.Replicas) || deleted == 0 && staying < int(w.Replicas) {
+		return ""
+	}
+	needed := false
+	for _, s := range w.Servers {
+		if s.Machine() != Staying {
+			continue
+		}
+		if s.Record() == Ended && !s.Has(Undesired) {
+			return repeated
+		}
+		needed = needed || s.Has(Outdated) && w.hasObstacle(s) || !w.kubeletHealthy(s) || s.Node() != Ready || s.Has(ComponentFailed) || w.Leader() < 0 && !w.External
+	}
+	if w.InPlace == Require || !needed || deleted.Node() == Ready && w.kubeletHealthy(deleted) && !w.hasObstacle(deleted) && !deleted.Has(ComponentFailed) && w.Leader() >= 0 {
+		return "I28: a server is replaced for a change that must be made in place"
+	}
+	return ""
+}
+
+// awaitsReplacement reports whether the mode Require has changed all that the mode can change.
+func (w *World) awaitsReplacement() bool {
+	if w.InPlace != Require {
+		return false
+	}
+	rest := *w
+	for i, s := range rest.Servers {
+		if w.hasObstacle(s) {
+			rest.Servers[i].Clear(Outdated)
+		}
+	}
+	return rest.Servers != w.Servers && rest.AtGoal()
+}

@@ -1,0 +1,89 @@
+package environment
+
+import (
+	"slices"
+
+	"github.com/drover-project/drover/internal/model"
+)
+
+var (
+	modes = [...]model.InPlaceMode{Never: model.InPlaceNever, Prefer: model.InPlacePrefer, Require: model.InPlaceRequire}
+	// records are the step and the state of each Record.
+	records = [...]model.Change{
+		Preparing:       {Step: model.StepPrepare, State: model.ChangeRunning},
+		Prepared:        {Step: model.StepPrepare, State: model.ChangeSucceeded},
+		PrepareBlocked:  {Step: model.StepPrepare, State: model.ChangeBlocked},
+		Announced:       {Step: model.StepAnnounce, State: model.ChangeSucceeded},
+		Evicting:        {Step: model.StepDrain, State: model.ChangeRunning},
+		Evicted:         {Step: model.StepDrain, State: model.ChangeSucceeded},
+		Switching:       {Step: model.StepSwitch, State: model.ChangeRunning},
+		SwitchSucceeded: {Step: model.StepSwitch, State: model.ChangeSucceeded},
+		SwitchCanceled:  {Step: model.StepSwitch, State: model.ChangeCanceled},
+		SwitchReverted:  {Step: model.StepSwitch, State: model.ChangeReverted},
+		SwitchFailed:    {Step: model.StepSwitch, State: model.ChangeFailed},
+		Ended:           {Step: model.StepEnded, State: model.ChangeReverted},
+	}
+	obstacle = []string{"spec.preRKE2Commands needs a replacement"}
+)
+
+// ModeOf returns the Mode of a control plane.
+func ModeOf(m model.InPlaceMode) Mode { return Mode(max(0, slices.Index(modes[:], m))) }
+
+// change adds the change in place to a Machine. Before the time of a retry, the planner only waits.
+func (v *View) change(s Server, m *model.Machine) {
+	if s.Has(Obstacle) && v.InPlace != Never {
+		m.Obstacles = obstacle
+	}
+	record := s.Record()
+	if record == NoRecord {
+		return
+	}
+	c := records[record]
+	c.Desired, c.NeedsDrain = s&(Undesired|Obstacle) == 0, v.MinorChange
+	c.Overdue, c.SkipsRemediation = s.Has(Overdue) && record.switched(), s.skipsRemediation()
+	if s.Has(Overdue) || record == PrepareBlocked || record == SwitchCanceled {
+		c.For = longAgo
+	}
+	m.Change = &c
+}
+
+// addChange adds what the Observation shows of a change in place.
+func (o *Sighting) addChange(out *Server, m *model.Machine) {
+	flag(out, Obstacle, len(m.Obstacles) > 0)
+	c := m.Change
+	if c == nil {
+		return
+	}
+	for record, known := range records {
+		// A step with one record may have any state.
+		if known.Step == c.Step && (known.State == c.State || out.Record() == NoRecord) {
+			out.SetRecord(Record(record))
+		}
+	}
+	flag(out, Undesired, !c.Desired)
+	flag(out, Overdue, c.Overdue)
+	flag(out, RemediationAllowed, m.Restarting() && !c.SkipsRemediation)
+	o.View.MinorChange = o.View.MinorChange || c.NeedsDrain
+}
+
+// assumeTask sets the earliest Task that fits the Record.
+func (s *Server) assumeTask() {
+	if s.Record() == Switching {
+		s.SetTask(TaskPending)
+	} else if task := slices.Index(results[:], s.Record()); s.Record().switched() {
+		s.SetTask(Task(task))
+	}
+}
+
+// recordWords describe a Record, taskWords a Task.
+var (
+	recordWords = [...]string{
+		Preparing: "prepares a change", Prepared: "change prepared", PrepareBlocked: "change blocked", Announced: "restarts next",
+		Evicting: "is drained for its restart", Evicted: "drained for its restart", Switching: "restart without a result", SwitchSucceeded: "restart succeeded",
+		SwitchCanceled: "restart canceled", SwitchReverted: "restart reverted", SwitchFailed: "restart failed", Ended: "change reverted",
+	}
+	taskWords = [...]string{
+		TaskPending: "task pending", TaskStopped: "down for the change", TaskChecking: "host checks the health", TaskReverting: "down for the revert",
+		TaskSucceeded: "host has succeeded", TaskReverted: "host has reverted", TaskFailed: "host has given up",
+	}
+)
