@@ -30,12 +30,12 @@ var takeSnapshotBeforeRollout = Rule{
 		if !s.Requested && s.Available.Known {
 			return do(model.TakeSnapshot{Snapshot: s.Name})
 		}
-		change := "replaced"
+		format := "no server is replaced before snapshot %s is available: %s"
 		if len(v.toChange()) > 0 {
-			change = "restarted"
+			format = "no server restarts before snapshot %s is available: %s"
 		}
 		return wait(model.Wait{
-			Message:       fmt.Sprintf("no server is %s before snapshot %s is available: %s", change, s.Name, s.Available.Reason),
+			Message:       fmt.Sprintf(format, s.Name, s.Available.Reason),
 			Blockers:      []model.Blocker{{Kind: "RKE2Snapshot", Name: s.Name, Unblock: "wait until the snapshot is in the bucket, or remove spec.rollout.snapshotBefore from the control plane"}},
 			NeedsOperator: s.Available.Known,
 			Recheck:       later,
