@@ -19,12 +19,13 @@ func eventually(t *testing.T, m *Manager, name, script, want string) {
 func TestUnitsOfUsers(t *testing.T) {
 	m := newManager(t)
 	boot(t, m, "m1", userData)
-	shell(t, m, "m1", unit("daemon", `[Service]`+"\n"+`ExecStart=/bin/sh -c "tail -f /dev/null & echo up; wait"`)+
+	shell(t, m, "m1", unit("daemon", "[Service]\nEnvironmentFile=-/missing\nEnvironmentFile=/etc/%N.env\nExecStartPost=/bin/touch /run/post\n"+
+		`ExecStart=/bin/sh -c "tail -f /dev/null & printenv WORD; wait"`)+"echo WORD=up >/etc/daemon.env\n"+
 		unit("flaky", "[Service]\nRestart=on-failure\nRestartSec=10ms\n"+`ExecStart=/bin/sh -c "echo try; test -e /run/mended"`)+
 		unit("slow", "[Unit]\nBefore=next.service\n[Service]\nType=oneshot\nExecStart=/bin/sleep infinity")+
 		unit("next", "[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/bin/true"))
 
-	expect(t, m, "m1", [][2]string{{"systemctl start daemon flaky; systemctl is-active daemon", "active"}})
+	expect(t, m, "m1", [][2]string{{"systemctl start daemon flaky; systemctl is-active daemon; ls /run/post", "active\n/run/post"}})
 	eventually(t, m, "m1", "journalctl -u daemon -n 5", "up")
 	expect(t, m, "m1", [][2]string{{"systemctl stop daemon; systemctl is-active daemon", "inactive"}})
 	eventually(t, m, "m1", "pgrep -c tail", "0")

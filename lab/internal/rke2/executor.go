@@ -44,16 +44,17 @@ func (n *node) Bootstrap(ctx context.Context, config *config.Node, agent cmds.Ag
 	n.config, n.data = config, agent.DataDir
 	n.apiReady = n.awaitAPI(ctx)
 	n.etcdReady, n.runtimeReady = make(chan struct{}), make(chan struct{})
-	return errors.Join(os.MkdirAll(config.AgentConfig.PodManifests, 0o750), n.linkTools())
+	return errors.Join(os.MkdirAll(config.AgentConfig.PodManifests, 0o750),
+		n.link(paths.KubeBinary, "bin/kubectl"), n.link(kubeletLog, "agent/logs/kubelet.log"))
 }
 
-// linkTools puts kubectl where RKE2 unpacks it: users' commands call kubectl there.
-func (n *node) linkTools() error {
-	file := filepath.Join(n.data, "bin", "kubectl")
+// link makes a file available at RKE2's path in the data folder, where users' commands look for the file.
+func (n *node) link(target, path string) error {
+	file := filepath.Join(n.data, path)
 	if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
 		return err
 	}
-	if err := os.Symlink(paths.KubeBinary, file); err != nil && !errors.Is(err, os.ErrExist) {
+	if err := os.Symlink(target, file); err != nil && !errors.Is(err, os.ErrExist) {
 		return err
 	}
 	return nil

@@ -29,6 +29,9 @@ import (
 // runtimeSocket is where RKE2's containerd listens.
 const runtimeSocket = "/run/k3s/containerd/containerd.sock"
 
+// kubeletLog is beside the other logs of a machine. A link leads from RKE2's own path to the file.
+const kubeletLog = "/var/log/kubelet.log"
+
 // CRI starts the laboratory's container runtime, unless the runtime still runs from an earlier start of the service.
 func (n *node) CRI(ctx context.Context, config *config.Node) error {
 	if connection, err := cri.Connection(ctx, runtimeSocket); err == nil {
@@ -64,10 +67,10 @@ func (n *node) Kubelet(ctx context.Context, args []string) error {
 		// The kernel kills the kubelet when this process ends, as with RKE2: the signal comes when the thread ends.
 		runtime.LockOSThread()
 		for ctx.Err() == nil {
-			cmd := exec.CommandContext(ctx, paths.KubeBinary, append([]string{"kubelet"}, args...)...)
+			cmd := exec.CommandContext(ctx, paths.KubeletProgram, args...)
 			cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
 			cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
-			err := start(cmd, "/var/log/kubelet.log")
+			err := start(cmd, kubeletLog)
 			if err == nil {
 				err = cmd.Wait()
 			}

@@ -45,13 +45,17 @@ type client struct {
 
 func serve(t *testing.T) *client { return serveImages(t, nil) }
 
-func serveImages(t *testing.T, catalog Catalog) *client {
+func serveImages(t *testing.T, catalog Catalog) *client { return serveWith(t, catalog, "") }
+
+func serveWith(t *testing.T, catalog Catalog, stateDir string) *client {
 	g := NewWithT(t)
 	c := &client{WithT: g, t: t, ctx: t.Context(), dir: t.TempDir()}
 	socket := filepath.Join(c.dir, "cri.sock")
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan error, 1)
-	go func() { done <- Run(ctx, Options{Socket: socket, NodeIP: testIP, Images: catalog, Log: t.Output()}) }()
+	go func() {
+		done <- Run(ctx, Options{Socket: socket, NodeIP: testIP, Images: catalog, StateDir: stateDir, Log: t.Output()})
+	}()
 	var once bool
 	c.end = func() error {
 		if once {

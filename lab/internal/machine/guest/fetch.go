@@ -30,6 +30,7 @@ var releaseAddresses = []string{"github.com/rancher/rke2/releases/download/", "m
 // Exit codes of curl and wget.
 const (
 	curlNoURL      = 2
+	curlReadError  = 26
 	curlWriteError = 23
 	curlHTTPError  = 22
 	wgetIOError    = 3
@@ -47,6 +48,11 @@ type download struct {
 // curlMain returns the install script and releases, and runs the computer's curl for addresses in the laboratory's
 // network. All other requests fail, because the laboratory has no access to other networks.
 func curlMain(args []string) int {
+	args, err := expandConfig(args, os.Stdin)
+	if err != nil {
+		fmt.Fprintln(os.Stderr, "curl:", err)
+		return curlReadError
+	}
 	d := parseCurl(args)
 	if d.url == "" {
 		fmt.Fprintln(os.Stderr, "curl: (2) no URL specified")
@@ -157,7 +163,7 @@ func delegate(name string, args []string) int {
 // Options of curl and wget with a value.
 var (
 	curlShortValues = "AbcCdDeEFHKmoPQrtTuUwxXyYz"
-	curlLongValues  = []string{"cacert", "cert", "connect-timeout", "data", "header", "key", "max-filesize", "max-time", "output", "proto", "proto-redir", "speed-limit", "speed-time", "proxy", "request", "retry", "retry-delay", "retry-max-time", "user", "user-agent", "write-out"}
+	curlLongValues  = []string{"cacert", "cert", "connect-timeout", "data", "header", "key", "max-filesize", "max-time", "output", "proto", "proto-redir", "speed-limit", "speed-time", "proxy", "request", "retry", "retry-delay", "retry-max-time", "url", "user", "user-agent", "write-out"}
 	wgetShortValues = "OotTwP"
 	wgetLongValues  = []string{"output-document", "output-file", "tries", "timeout", "header"}
 )
@@ -167,7 +173,7 @@ func parseCurl(args []string) download {
 	var showErrors bool
 	eachOption(args, curlShortValues, curlLongValues, func(option, value string) {
 		switch option {
-		case "":
+		case "", "url":
 			d.url = value
 		case "o", "output":
 			d.output = value

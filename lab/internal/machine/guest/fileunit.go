@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"os/exec"
+	"slices"
 	"strings"
 	"sync"
 	"syscall"
@@ -114,24 +115,47 @@ func (u *fileUnit) keep(ctx context.Context, a *activation, settings unitSetting
 	}
 }
 
-// run runs the programs one after the other, and calls active before the main program of Type=simple.
+// run runs the programs one after the other. With Type=simple, ExecStartPost runs beside the main program, and run then
+// calls active.
 func (u *fileUnit) run(ctx context.Context, settings unitSettings, active func()) error {
+	variables, err := readEnvironment(u.name, settings.environmentFiles)
+	if err != nil {
+		return err
+	}
+	settings.environment = slices.Concat(settings.environment, variables)
 	log, where, err := u.openLog()
 	if err != nil {
 		return err
 	}
 	defer func() { _ = log.Close() }()
-	for _, phase := range phases {
-		if phase == "ExecStart" && settings.kind != "oneshot" {
-			active()
-		}
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	runAll := func(phase string) error {
 		for _, p := range settings.programs[phase] {
 			if err := runProgram(ctx, p.argv, settings, log); err != nil && !p.mayFail {
 				return fmt.Errorf("%s=%s: %w (output in %s)", phase, strings.Join(p.argv, " "), err, where)
 			}
 		}
+		return nil
 	}
-	return nil
+	if err := runAll("ExecStartPre"); err != nil {
+		return err
+	}
+	if settings.kind == "oneshot" {
+		if err := runAll("ExecStart"); err != nil {
+			return err
+		}
+		return runAll("ExecStartPost")
+	}
+	main := make(chan error)
+	go func() { main <- runAll("ExecStart") }()
+	if err := runAll("ExecStartPost"); err != nil {
+		cancel()
+		<-main
+		return err
+	}
+	active()
+	return <-main
 }
 
 // openLog opens the log of the unit, and returns its path. The log of a unit of the first boot is the console.

@@ -3,9 +3,12 @@ package guest
 import (
 	"os"
 	"os/exec"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/drover-project/drover/lab/internal/ownrelease"
 )
 
 func TestParseCurl(t *testing.T) {
@@ -30,6 +33,17 @@ func TestParseCurl(t *testing.T) {
 	}
 }
 
+func TestCurlConfig(t *testing.T) {
+	config := "# a comment\nurl = \"https://u:p\\\"w@h/a\"\n\nfail\n-o file\n"
+	args, err := expandConfig([]string{"--config", "-", "--proto", "=https"}, strings.NewReader(config))
+	if want := (download{url: `https://u:p"w@h/a`, output: "file", fail: true}); err != nil || parseCurl(args) != want {
+		t.Errorf("%q, %v: want %+v", args, err, want)
+	}
+	if _, err := expandConfig([]string{"-K", "/does/not/exist"}, nil); err == nil {
+		t.Error("a missing file is accepted")
+	}
+}
+
 func TestParseWget(t *testing.T) {
 	for _, test := range []struct {
 		args []string
@@ -49,7 +63,12 @@ func TestParseWget(t *testing.T) {
 func TestContent(t *testing.T) {
 	for address, want := range map[string]bool{
 		"https://get.rke2.io": true, "https://get.rke2.io/": true, "get.rke2.io": true,
-		"https://get.rke2.io/other": false, "https://example.com": false, "https://example.com/get.rke2.io": false, "": false,
+		"https://github.com/rancher/rke2/releases/download/v1.36.3%2Brke2r7/" + ownrelease.Tarball: true,
+		"https://user:password@mirror.lab/rke2/v1.37.0+rke2r1/" + ownrelease.Checksums:             true,
+		"https://mirror.lab/rke2/v1.36.4+rke2r1/" + ownrelease.Checksums:                           false,
+		"https://mirror.lab/rke2/v1.36.3+rke2r1/other":                                             false,
+		"https://example.com/rke2/v1.36.3+rke2r1/" + ownrelease.Checksums:                          false,
+		"https://get.rke2.io/other":                                                                false, "https://example.com": false, "https://example.com/get.rke2.io": false, "": false,
 	} {
 		if _, found := content(address); found != want {
 			t.Errorf("%q: found %v, want %v", address, found, want)

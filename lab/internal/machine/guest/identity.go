@@ -42,7 +42,7 @@ func writeIdentity(instance Instance) error {
 const usualDir = "/usr/local/sbin"
 
 func linkCommands() error {
-	errs := []error{os.MkdirAll(usualDir, 0o755), os.Symlink(paths.KubeBinary, paths.RKE2Program)}
+	errs := []error{os.MkdirAll(usualDir, 0o755), os.Symlink(paths.KubeBinary, paths.RKE2Program), os.Symlink(paths.KubeBinary, paths.KubeletProgram)}
 	for _, name := range commands {
 		usual := filepath.Join(usualDir, name)
 		errs = append(errs, os.Symlink(paths.LabBinary, filepath.Join(paths.AppletDir, name)), os.RemoveAll(usual), os.Symlink(paths.LabBinary, usual))

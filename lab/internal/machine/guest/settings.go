@@ -29,6 +29,8 @@ type unitSettings struct {
 	restartDelay  time.Duration // RestartSec
 	noStartLimit  bool          // StartLimitIntervalSec=0
 	spareChildren bool          // KillMode=process
+	// environmentFiles may be missing if they begin with "-".
+	environmentFiles []string
 	// after and before are names of services without their suffix.
 	after, before []string
 	// ignored are the names of settings without effect.
@@ -37,9 +39,6 @@ type unitSettings struct {
 
 // defaultRestartDelay is systemd's DefaultRestartSec.
 const defaultRestartDelay = 100 * time.Millisecond
-
-// phases are the settings with programs, in the order in which the programs run.
-var phases = []string{"ExecStartPre", "ExecStart", "ExecStartPost"}
 
 // program is a program of a unit.
 type program struct {
@@ -111,6 +110,8 @@ func (s *unitSettings) set(name, value string) error {
 		s.kind = value
 	case "RemainAfterExit":
 		s.remain = slices.Contains([]string{"yes", "true", "on", "1"}, strings.ToLower(value))
+	case "EnvironmentFile":
+		s.environmentFiles = extend(s.environmentFiles, value, value)
 	case "Restart":
 		s.restart = value
 	case "RestartSec":

@@ -87,14 +87,16 @@ func unmaskUnit(name string) error {
 
 // unitEnvironment reads the environment files of RKE2's units. All files are optional, and later files take precedence.
 func unitEnvironment(name string) ([]string, error) {
+	return readEnvironment(name, []string{"-/etc/default/%N", "-/etc/sysconfig/%N", "-" + paths.UnitDir + "/%N.env"})
+}
+
+// readEnvironment reads the files that EnvironmentFile= of a unit names.
+func readEnvironment(name string, files []string) ([]string, error) {
 	var environment []string
-	for _, path := range []string{
-		"/etc/default/" + name,
-		"/etc/sysconfig/" + name,
-		filepath.Join(paths.UnitDir, name+".env"),
-	} {
+	for _, file := range files {
+		path, optional := strings.CutPrefix(strings.ReplaceAll(file, "%N", name), "-")
 		data, err := os.ReadFile(path)
-		if errors.Is(err, os.ErrNotExist) {
+		if optional && errors.Is(err, os.ErrNotExist) {
 			continue
 		}
 		if err != nil {

@@ -13,6 +13,8 @@ const (
 	KubeBinary = RunDir + "/sbin/kube"
 	// RKE2Program is a link to KubeBinary. The file bin/rke2 of the laboratory's releases starts this program.
 	RKE2Program = RunDir + "/sbin/rke2"
+	// KubeletProgram is a link to KubeBinary, which gives the process the name kubelet.
+	KubeletProgram = RunDir + "/sbin/kubelet"
 	// BootIDFile contains a text that differs at each boot.
 	BootIDFile = RunDir + "/boot-id"
 	// ProgramDir contains further programs of the machine, mounted read-only.
