@@ -10,14 +10,13 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/utils/ptr"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plugin/explain"
+	"github.com/drover-project/drover/internal/workload/drainrule"
 )
 
 // overdue is how long a pod may exceed its grace period before the kubelet is
@@ -34,13 +33,18 @@ func (f Finder) pods(ctx context.Context, s *scope.Scope, m model.Machine, now t
 		return nil, err
 	}
 	slices.SortFunc(pods, func(a, b corev1.Pod) int { return strings.Compare(a.Namespace+"/"+a.Name, b.Namespace+"/"+b.Name) })
-	rules := f.drainRules(ctx, s, s.Machines[m.Name])
+	// Without the permission to read rules or namespaces, the default applies.
+	var rules drainrule.Rules
+	if machine := s.Machines[m.Name]; machine != nil {
+		rules, _ = drainrule.For(ctx, f.Client, s.Cluster, machine)
+	}
 	budgets := map[string][]policyv1.PodDisruptionBudget{}
 	var out []explain.Obstacle
 	var failed error
 	for i := range pods {
 		pod := &pods[i]
-		behavior := f.behavior(ctx, pod, rules)
+		how, _ := rules.Of(ctx, pod, f.Workload.NamespaceLabels)
+		behavior := how.Behavior
 		if behavior == clusterv1.MachineDrainRuleDrainBehaviorSkip {
 			continue
 		}
@@ -65,63 +69,6 @@ func rank(o explain.Obstacle) int {
 	return 1
 }
 
-// drainRules returns the MachineDrainRules for the Machine, in the order of the
-// Machine controller. Without the permission to read them, the result is empty.
-func (f Finder) drainRules(ctx context.Context, s *scope.Scope, m *clusterv1.Machine) []clusterv1.MachineDrainRule {
-	list := &clusterv1.MachineDrainRuleList{}
-	if m == nil || f.Client.List(ctx, list, client.InNamespace(m.Namespace)) != nil {
-		return nil
-	}
-	slices.SortFunc(list.Items, func(a, b clusterv1.MachineDrainRule) int { return strings.Compare(a.Name, b.Name) })
-	return slices.DeleteFunc(list.Items, func(r clusterv1.MachineDrainRule) bool {
-		return len(r.Spec.Machines) > 0 && !slices.ContainsFunc(r.Spec.Machines, func(sel clusterv1.MachineDrainRuleMachineSelector) bool {
-			return matches(sel.Selector, m.Labels) && matches(sel.ClusterSelector, s.Cluster.Labels)
-		})
-	})
-}
-
-func matches(selector *metav1.LabelSelector, set map[string]string) bool {
-	if selector == nil {
-		return true
-	}
-	parsed, err := metav1.LabelSelectorAsSelector(selector)
-	return err == nil && parsed.Matches(labels.Set(set))
-}
-
-// behavior returns how the Machine controller drains a pod.
-func (f Finder) behavior(ctx context.Context, pod *corev1.Pod, rules []clusterv1.MachineDrainRule) clusterv1.MachineDrainRuleDrainBehavior {
-	finished := pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed
-	if owner := metav1.GetControllerOf(pod); owner != nil && owner.Kind == "DaemonSet" && !finished {
-		return clusterv1.MachineDrainRuleDrainBehaviorSkip
-	}
-	if _, static := pod.Annotations[corev1.MirrorPodAnnotationKey]; static {
-		return clusterv1.MachineDrainRuleDrainBehaviorSkip
-	}
-	switch label := strings.ReplaceAll(pod.Labels[clusterv1.PodDrainLabel], "-", ""); {
-	case strings.EqualFold(label, string(clusterv1.MachineDrainRuleDrainBehaviorSkip)):
-		return clusterv1.MachineDrainRuleDrainBehaviorSkip
-	case strings.EqualFold(label, string(clusterv1.MachineDrainRuleDrainBehaviorWaitCompleted)):
-		return clusterv1.MachineDrainRuleDrainBehaviorWaitCompleted
-	}
-	for _, r := range rules {
-		if len(r.Spec.Pods) == 0 || slices.ContainsFunc(r.Spec.Pods, func(sel clusterv1.MachineDrainRulePodSelector) bool { return f.selects(ctx, sel, pod) }) {
-			return r.Spec.Drain.Behavior
-		}
-	}
-	return clusterv1.MachineDrainRuleDrainBehaviorDrain
-}
-
-func (f Finder) selects(ctx context.Context, sel clusterv1.MachineDrainRulePodSelector, pod *corev1.Pod) bool {
-	if !matches(sel.Selector, pod.Labels) {
-		return false
-	}
-	if sel.NamespaceSelector == nil {
-		return true
-	}
-	set, err := f.Workload.NamespaceLabels(ctx, pod.Namespace)
-	return err == nil && matches(sel.NamespaceSelector, set)
-}
-
 // why returns the reason for which a pod remains on its Node.
 func why(pod *corev1.Pod, behavior clusterv1.MachineDrainRuleDrainBehavior, budgets []policyv1.PodDisruptionBudget, now time.Time) explain.Obstacle {
 	switch {
@@ -135,7 +82,7 @@ func why(pod *corev1.Pod, behavior clusterv1.MachineDrainRuleDrainBehavior, budg
 	}
 	var covering []policyv1.PodDisruptionBudget
 	for _, b := range budgets {
-		if b.Spec.Selector != nil && matches(b.Spec.Selector, pod.Labels) {
+		if b.Spec.Selector != nil && drainrule.Selects(b.Spec.Selector, pod.Labels) {
 			covering = append(covering, b)
 		}
 	}

@@ -27,7 +27,7 @@ func For(ctx context.Context, r client.Reader, cluster *clusterv1.Cluster, m *cl
 	slices.SortFunc(list.Items, func(a, b clusterv1.MachineDrainRule) int { return strings.Compare(a.Name, b.Name) })
 	return slices.DeleteFunc(list.Items, func(rule clusterv1.MachineDrainRule) bool {
 		return len(rule.Spec.Machines) > 0 && !slices.ContainsFunc(rule.Spec.Machines, func(s clusterv1.MachineDrainRuleMachineSelector) bool {
-			return selects(s.Selector, m.Labels) && selects(s.ClusterSelector, cluster.Labels)
+			return Selects(s.Selector, m.Labels) && Selects(s.ClusterSelector, cluster.Labels)
 		})
 	}), nil
 }
@@ -47,7 +47,7 @@ func (r Rules) Of(ctx context.Context, pod *corev1.Pod, namespaces Namespaces) (
 			return r[i].Spec.Drain, nil
 		}
 		for _, s := range r[i].Spec.Pods {
-			if !selects(s.Selector, pod.Labels) {
+			if !Selects(s.Selector, pod.Labels) {
 				continue
 			}
 			if s.NamespaceSelector == nil {
@@ -57,7 +57,7 @@ func (r Rules) Of(ctx context.Context, pod *corev1.Pod, namespaces Namespaces) (
 			if err != nil {
 				return how, err
 			}
-			if selects(s.NamespaceSelector, namespace) {
+			if Selects(s.NamespaceSelector, namespace) {
 				return r[i].Spec.Drain, nil
 			}
 		}
@@ -68,8 +68,9 @@ func (r Rules) Of(ctx context.Context, pod *corev1.Pod, namespaces Namespaces) (
 func ownBehavior(pod *corev1.Pod) clusterv1.MachineDrainRuleDrainBehavior {
 	_, static := pod.Annotations[corev1.MirrorPodAnnotationKey]
 	owner, label := metav1.GetControllerOf(pod), pod.Labels[clusterv1.PodDrainLabel]
+	ended := pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed
 	switch {
-	case static, owner != nil && owner.Kind == "DaemonSet", strings.EqualFold(label, string(clusterv1.MachineDrainRuleDrainBehaviorSkip)):
+	case static, owner != nil && owner.Kind == "DaemonSet" && !ended, strings.EqualFold(label, string(clusterv1.MachineDrainRuleDrainBehaviorSkip)):
 		return clusterv1.MachineDrainRuleDrainBehaviorSkip
 	case strings.EqualFold(strings.ReplaceAll(label, "-", ""), string(clusterv1.MachineDrainRuleDrainBehaviorWaitCompleted)):
 		return clusterv1.MachineDrainRuleDrainBehaviorWaitCompleted
@@ -78,9 +79,9 @@ func ownBehavior(pod *corev1.Pod) clusterv1.MachineDrainRuleDrainBehavior {
 	}
 }
 
-// selects reports whether a selector matches. A missing selector matches everything. Cluster API admits no invalid
+// Selects reports whether a selector matches. A missing selector matches everything. Cluster API admits no invalid
 // selector.
-func selects(selector *metav1.LabelSelector, set map[string]string) bool {
+func Selects(selector *metav1.LabelSelector, set map[string]string) bool {
 	parsed, err := metav1.LabelSelectorAsSelector(selector)
 	return selector == nil || err == nil && parsed.Matches(labels.Set(set))
 }
