@@ -15,6 +15,9 @@ import (
 // The snapshot before a rollout is created once.
 func TestTakeSnapshot(t *testing.T) {
 	f := setUp(t, 2, 0)
+	changed := f.machine("m1")
+	changed.Annotations[controlplanev1.ChangedAtAnnotation] = "2026-01-01T00:00:00Z"
+	f.Expect(f.Management.Update(t.Context(), changed)).To(Succeed())
 	for range 2 {
 		f.Expect(f.do(model.TakeSnapshot{Snapshot: "before"})).To(Succeed())
 	}
@@ -22,5 +25,5 @@ func TestTakeSnapshot(t *testing.T) {
 	f.Expect(f.Management.Get(t.Context(), client.ObjectKey{Namespace: clustertest.Namespace, Name: "before"}, s)).To(Succeed())
 	f.Expect(s.Spec).To(Equal(controlplanev1.RKE2SnapshotSpec{ClusterName: "c", DeletionPolicy: controlplanev1.SnapshotDelete}))
 	f.Expect(s.Labels).To(HaveKey(controlplanev1.RolloutSnapshotLabel))
-	f.Expect(s.Annotations).To(HaveKeyWithValue(controlplanev1.RolloutServersAnnotation, "m0,m1"))
+	f.Expect(s.Annotations).To(HaveKeyWithValue(controlplanev1.RolloutServersAnnotation, "m0,m1@2026-01-01T00:00:00Z"))
 }

@@ -22,9 +22,7 @@ func SetupWithManager(mgr ctrl.Manager, crossNamespace bool) error {
 	err := serve.Register(mgr, serve.Kind[*controlplanev1.RKE2ControlPlane]{
 		Empty:   func() *controlplanev1.RKE2ControlPlane { return &controlplanev1.RKE2ControlPlane{} },
 		Default: func(cp *controlplanev1.RKE2ControlPlane) { Default(&cp.Spec) },
-		Keep: func(stored, object *controlplanev1.RKE2ControlPlane) finding.List {
-			return bootstrap.FormatUserData(&stored.Spec.RKE2ConfigSpec, &object.Spec.RKE2ConfigSpec, adopted(stored))
-		},
+		Keep:    Keep,
 		Validate: func(stored, object *controlplanev1.RKE2ControlPlane) finding.List {
 			return ValidateWithRestore(mgr.GetAPIReader(), stored, object, crossNamespace)
 		},

@@ -29,6 +29,11 @@ func TestNextReconcile(t *testing.T) {
 		Node: model.Known(model.Node{Exists: true, Ready: model.ConditionUnknown}, now),
 	}}}}
 	due := run{snapshot: model.Observation{Now: now, Machines: []model.Machine{{OutdatedAt: now.Add(time.Minute)}}}}
+	changes := func(lasted time.Duration) run {
+		r := unreachable
+		r.snapshot.Machines = []model.Machine{{Change: &model.Change{Step: model.StepSwitch, State: model.ChangeRunning, For: lasted}}}
+		return r
+	}
 	for name, c := range map[string]struct {
 		run              run
 		components, etcd metav1.ConditionStatus
@@ -44,6 +49,8 @@ func TestNextReconcile(t *testing.T) {
 		"a member is to be promoted": {waits(2 * time.Second), metav1.ConditionTrue, metav1.ConditionTrue, 2 * time.Second, false},
 		"the cluster is unreachable": {unreachable, metav1.ConditionTrue, metav1.ConditionTrue, unreachableInterval, true},
 		"a Machine becomes outdated": {due, metav1.ConditionTrue, metav1.ConditionTrue, time.Minute + time.Second, true},
+		"the only server restarts":   {changes(0), metav1.ConditionTrue, metav1.ConditionTrue, time.Second, true},
+		"a restart takes long":       {changes(time.Hour), metav1.ConditionTrue, metav1.ConditionTrue, 15 * time.Second, true},
 		"more actions follow":        {run{decision: model.Decision{Action: model.FinishDeletion{}}}, metav1.ConditionTrue, metav1.ConditionTrue, afterActions, false},
 		"actions were refused":       {run{refused: true, decision: model.Decision{Action: model.FinishDeletion{}}}, metav1.ConditionTrue, metav1.ConditionTrue, time.Second, false},
 		"an outage has just begun":   {run{snapshot: unreachable.snapshot}, metav1.ConditionTrue, metav1.ConditionTrue, recheckInterval, true},
