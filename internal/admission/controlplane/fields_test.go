@@ -17,7 +17,7 @@ var withoutRule = map[string]string{
 	`agentConfig\.kubeletPath|.*\.backupConfig\.directory`:                                                        "any path, also a relative one",
 	`machineTemplate\.metadata\.annotations\{\}`:                                                                  "free text",
 	`.*\.(bucketLookupType|cisProfile|cni|provider|method|snapshotBefore)|registrationMethod|files\[\]\.encoding`: "the schema lists the values",
-	`.*\.(kubernetesComponents|pluginComponents|ingressController)\[\]`:                                           "the schema lists the values",
+	`.*\.(kubernetesComponents|pluginComponents|ingressController)\[\]|rollout\.inPlace\.mode`:                    "the schema lists the values",
 	`.*\.scriptChecksum|machineTemplate\.spec\.(infrastructureRef|readinessGates).*`:                              "the schema has a pattern",
 	`machineTemplate\.spec\.taints\[\]\.(value|effect|propagation)`:                                               "the schema has a pattern",
 }

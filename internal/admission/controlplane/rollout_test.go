@@ -40,6 +40,15 @@ func TestTwoShapesOfASetting(t *testing.T) {
 		"the same twice":                {change: rollout(strategyOf(0), strategyOf(0))},
 		"two surges": {change: rollout(strategyOf(1), strategyOf(0)), want: want{Errors: []string{
 			`spec.rollout.strategy.rollingUpdate.maxSurge: Invalid value: "0": spec.rolloutStrategy.rollingUpdate.maxSurge contains 1 for the same setting: remove one of the two fields`}}},
+		"the only server in place": {change: func(cp *controlplanev1.RKE2ControlPlane) {
+			replicas(1)(cp)
+			rollout(nil, strategyOf(0))(cp)
+			cp.Spec.Rollout.InPlace.Mode = controlplanev1.InPlacePrefer
+		}},
+		"two servers in place": {change: func(cp *controlplanev1.RKE2ControlPlane) {
+			replicas(2)(cp)
+			cp.Spec.Rollout.InPlace.Mode = controlplanev1.InPlaceRequire
+		}, want: want{Warnings: []string{"spec.replicas: 2 servers", "spec.rollout.inPlace.mode: no server is changed in place"}}},
 		"surge 2":     {change: rollout(nil, strategyOf(2)), want: want{Warnings: []string{"spec.rollout.strategy.rollingUpdate.maxSurge: 2 is treated as"}}},
 		"another way": {change: rollout(nil, &controlplanev1.RolloutStrategy{Type: "OnDelete"}), want: want{Warnings: []string{`spec.rollout.strategy.type: "OnDelete" is unknown, so`}}},
 		"surge 0 with 1 server": {change: func(cp *controlPlane) { rollout(nil, strategyOf(0))(cp); replicas(1)(cp) }, want: want{Warnings: []string{
