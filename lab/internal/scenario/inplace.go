@@ -8,7 +8,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/cluster-api/util/conditions"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -29,9 +28,7 @@ var inPlaceThree = Scenario{
 
 func playInPlaceThree(ctx context.Context, r *Run) {
 	c := r.startInPlace(ctx, Spec{Name: "three", Servers: 3, MaxSurge: 1, DrainSeconds: 300, InPlace: prefer}, stopSeconds)
-	node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: c.follower(ctx).Status.NodeRef.Name}}
-	patch(ctx, c.Workload, node, fields{"metadata": fields{"labels": fields{userCordon: "true"}}, "spec": fields{"unschedulable": true}})
-
+	checkCordon := c.cordon(ctx)
 	state := hostState{version: versionNew}
 	c.ask(ctx, state)
 	upgrade := c.reach(ctx, state)
@@ -43,9 +40,9 @@ func playInPlaceThree(ctx context.Context, r *Run) {
 	c.ask(ctx, state)
 	r.Figure(timeline.Took("setting and file in place", c.reach(ctx, state)))
 	c.checkNothingLeft(ctx)
-	c.checkUndisturbed(ctx, 2)
-	require(c.Workload.Get(ctx, client.ObjectKeyFromObject(node), node))
-	r.Check("Node "+node.Name, "keeps the user's cordon", node.Spec.Unschedulable, "cordoned %t", node.Spec.Unschedulable)
+	c.checkPods(ctx)
+	c.checkRestarts(ctx, 2)
+	checkCordon()
 
 	r.Note("setting the mode %s", never)
 	c.clients.gap, state.version = gapTarget, nextRevision(state.version)
@@ -72,10 +69,11 @@ func playInPlaceSingle(ctx context.Context, r *Run) {
 	const config, line = "/etc/rancher/rke2/config.yaml", "node-name: edge-1"
 	commands := []any{"echo '" + line + "' >>" + config}
 	c := r.startInPlace(ctx, Spec{Name: "edge", Servers: 1, Hosts: fixedHosts[:1], InPlace: requireInPlace, Commands: commands}, 0)
-	state := hostState{versionNew, 1}
+	state, server := hostState{versionNew, 1}, must(c.servers(ctx))[0]
+	// As in an air gap. The other scenarios download the release.
+	must(r.script(ctx, server.Spec.InfrastructureRef.Name, "lab-artifacts "+versionNew+" /opt/rke2-artifacts/"+versionNew))
 	c.ask(ctx, state)
 	r.Figure(timeline.Took("change of the only server", c.reach(ctx, state)))
-	server := must(c.servers(ctx))[0]
 	lines := strings.Split(must(r.script(ctx, server.Spec.InfrastructureRef.Name, "cat "+config)), "\n")
 	kept := slices.Contains(lines, line)
 	r.Check("config.yaml", "keeps what a user's command wrote", kept && server.Status.NodeRef.Name == "edge-1",
@@ -87,7 +85,8 @@ func playInPlaceSingle(ctx context.Context, r *Run) {
 	c.PatchPlane(ctx, fields{"preRKE2Commands": commands})
 	c.reach(ctx, state)
 	c.checkNothingLeft(ctx)
-	c.checkUndisturbed(ctx, 1)
+	c.checkPods(ctx)
+	c.checkRestarts(ctx, 1)
 	c.end(ctx, "The only server is changed in place")
 }
 
@@ -146,7 +145,8 @@ func playInPlaceWorkers(ctx context.Context, r *Run) {
 		r.Check(m.Name, "the kubelet has the release and the flag", version == versionNew && has, "%s, flag %t", version, has)
 	}
 	c.checkNothingLeft(ctx)
-	c.checkUndisturbed(ctx, 1)
+	c.checkPods(ctx)
+	c.checkRestarts(ctx, 1)
 	c.checkWorkerPods(ctx, pods)
 	c.end(ctx, "Workers are changed in place")
 }

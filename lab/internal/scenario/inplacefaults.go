@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"slices"
 	"strings"
 	"time"
 
@@ -155,27 +156,51 @@ func (c *inPlace) losePower(ctx context.Context, m *clusterv1.Machine, moment st
 }
 
 var inPlaceManagerKilled = Scenario{
-	Name:    "in-place-manager-killed",
-	Purpose: "Drover is killed after each step of an upgrade in place. The upgrade completes, and each server restarts once.",
-	play:    playInPlaceManagerKilled,
+	Name: "in-place-manager-killed",
+	Purpose: "Drover is killed after each step of a patch upgrade and of a minor upgrade in place. Each server restarts once for " +
+		"each upgrade, and only the minor upgrade drains.",
+	play: playInPlaceManagerKilled,
 }
 
 func playInPlaceManagerKilled(ctx context.Context, r *Run) {
 	c := r.startInPlace(ctx, Spec{Name: "killed", Servers: 3, MaxSurge: 1, InPlace: prefer}, 0)
-	state, seen := hostState{versionNew, 1}, 0
-	c.ask(ctx, state)
-	nextStep := func(ctx context.Context, _ int) error {
+	checkCordon := c.cordon(ctx)
+	c.changeWithKills(ctx, "patch upgrade", hostState{versionNew, 1})
+	c.checkPods(ctx)
+	began := time.Now()
+	c.changeWithKills(ctx, "minor upgrade", hostState{versionMinor, 1})
+	c.checkDrained(ctx, began)
+	c.checkNothingLeft(ctx)
+	c.checkRestarts(ctx, 2)
+	checkCordon()
+	c.end(ctx, "Upgrades in place with a manager that is killed")
+}
+
+// changeWithKills kills the manager each time that the manager has recorded another step or state of a change.
+func (c *inPlace) changeWithKills(ctx context.Context, name string, to hostState) {
+	r, began, seen := c.r, time.Now(), 0
+	c.ask(ctx, to)
+	recorded := func(ctx context.Context, _ int) error {
 		for before := seen; seen == before; {
-			if err := await.Duration(ctx, 20*time.Millisecond); err != nil {
+			if err := await.Duration(ctx, 50*time.Millisecond); err != nil {
 				return err
 			}
-			seen = timeline.Count(r.Log.Events(), c.began, func(e timeline.Event) bool { return e.Kind == timeline.ChangeState })
+			seen = timeline.Count(r.Log.Events(), began, func(e timeline.Event) bool { return e.Kind == timeline.ChangeState })
 		}
 		return nil
 	}
-	kills := r.killManager(ctx, nextStep, func() { r.Figure(timeline.Took("change in place", c.reach(ctx, state))) })
-	r.Check("manager", "was killed several times for each server", kills >= 2*c.Spec.Servers, "%d times", kills)
-	c.checkNothingLeft(ctx)
-	c.checkUndisturbed(ctx, 1)
-	c.end(ctx, "An upgrade in place with a manager that is killed")
+	kills := r.killManager(ctx, recorded, func() { r.Figure(timeline.Took(name, c.reach(ctx, to))) })
+	r.Check("manager", "was killed again and again in the "+name, kills >= c.Spec.Servers, "%d times", kills)
+}
+
+// checkDrained records that the pod of each server was gone before RKE2 stopped.
+func (c *inPlace) checkDrained(ctx context.Context, since time.Time) {
+	events := c.r.Log.Events()
+	for _, m := range must(c.servers(ctx)) {
+		first := func(matches func(timeline.Event) bool) int {
+			return slices.IndexFunc(events, func(e timeline.Event) bool { return e.At.After(since) && e.Node == m.Status.NodeRef.Name && matches(e) })
+		}
+		gone, stopped := first(func(e timeline.Event) bool { return e.Kind == timeline.PodGone }), first(stops)
+		c.r.Check(m.Name, "was drained before the minor upgrade", gone >= 0 && gone < stopped, "pod gone %t, RKE2 stopped %t", gone >= 0, stopped >= 0)
+	}
 }

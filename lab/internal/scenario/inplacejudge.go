@@ -18,6 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/lab/internal/ownrelease"
 	"github.com/drover-project/drover/lab/internal/scenario/judge"
 	"github.com/drover-project/drover/lab/internal/scenario/probe"
 	"github.com/drover-project/drover/lab/internal/scenario/timeline"
@@ -83,6 +84,11 @@ func (c *Cluster) arguments(ctx context.Context, m *clusterv1.Machine, program s
 
 // hostFaults asks the programs and the disk of each server, and lists what differs from a state.
 func (c *Cluster) hostFaults(ctx context.Context, want hostState) (out []string) {
+	apiVersion := want.version
+	if apiVersion == versionMinor {
+		// In the laboratory, only the kubelet reports the next minor version.
+		apiVersion = ownrelease.Kubernetes
+	}
 	for _, m := range must(c.servers(ctx)) {
 		node := &corev1.Node{}
 		require(c.Workload.Get(ctx, client.ObjectKey{Name: m.Status.NodeRef.Name}, node))
@@ -96,7 +102,7 @@ func (c *Cluster) hostFaults(ctx context.Context, want hostState) (out []string)
 		file := must(c.r.script(ctx, m.Spec.InfrastructureRef.Name, "cat "+settingFile+" 2>/dev/null || echo 0"))
 		const format = "kubelet %s, API server %s, flag %d, file %s"
 		is := fmt.Sprintf(format, node.Status.NodeInfo.KubeletVersion, must(api.ServerVersion()).GitVersion, flag, strings.TrimSpace(file))
-		if desired := fmt.Sprintf(format, want.version, want.version, want.setting, fmt.Sprint(want.setting)); is != desired {
+		if desired := fmt.Sprintf(format, want.version, apiVersion, want.setting, fmt.Sprint(want.setting)); is != desired {
 			out = append(out, fmt.Sprintf("%s has %s, not %s", m.Name, is, desired))
 		}
 	}
@@ -105,6 +111,16 @@ func (c *Cluster) hostFaults(ctx context.Context, want hostState) (out []string)
 
 // userCordon is the label of Nodes that the scenario has cordoned.
 const userCordon = "lab.cluster.x-k8s.io/cordoned"
+
+// cordon cordons a Node as a user does, and returns the check that the Node is still cordoned.
+func (c *Cluster) cordon(ctx context.Context) (check func()) {
+	node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: c.follower(ctx).Status.NodeRef.Name}}
+	patch(ctx, c.Workload, node, fields{"metadata": fields{"labels": fields{userCordon: "true"}}, "spec": fields{"unschedulable": true}})
+	return func() {
+		require(c.Workload.Get(ctx, client.ObjectKeyFromObject(node), node))
+		c.r.Check("Node "+node.Name, "keeps the user's cordon", node.Spec.Unschedulable, "cordoned %t", node.Spec.Unschedulable)
+	}
+}
 
 // marks lists what a change in place has left on Machines and Nodes, and its tasks.
 func (c *Cluster) marks(ctx context.Context) (out []string) {
@@ -220,11 +236,9 @@ func (c *inPlace) checkPods(ctx context.Context) {
 	c.r.checkNone("pods", "none was restarted", diff(c.pods, must(c.containers(ctx, slowLabels))), "%d pods", len(c.pods))
 }
 
-// checkUndisturbed records that no pod was restarted, that one Node at a time was down, and how often RKE2 has restarted
-// on each server.
-func (c *inPlace) checkUndisturbed(ctx context.Context, restarts int) {
+// checkRestarts records that one Node at a time was down, and how often RKE2 has restarted on each server.
+func (c *inPlace) checkRestarts(ctx context.Context, restarts int) {
 	r, events := c.r, c.r.Log.Events()
-	c.checkPods(ctx)
 	most := timeline.MostDown(events)
 	r.Check("cluster", "one Node at a time was down", most == 1, "at most %d at once", most)
 	for _, m := range must(c.servers(ctx)) {

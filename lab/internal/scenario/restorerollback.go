@@ -11,7 +11,7 @@ import (
 	"github.com/drover-project/drover/lab/internal/scenario/timeline"
 )
 
-// versionMinor is a release of the next minor version. Only a machine with the release in its image accepts it.
+// versionMinor is a release of the next minor version.
 const versionMinor = "v1.37.0+rke2r1"
 
 var restoreRollsBack = Scenario{
