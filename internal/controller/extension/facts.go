@@ -9,11 +9,13 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	kubeversion "k8s.io/apimachinery/pkg/util/version"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/drover-project/drover/internal/inplace"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/version"
 )
 
@@ -24,6 +26,8 @@ type surroundings struct {
 	noNode string
 	// skew is why the servers do not allow the version of the Machine.
 	skew string
+	// other is the restart of another worker that must end first.
+	other string
 }
 
 // survey does not fail for an unreachable workload cluster, because an update must also end without that cluster.
@@ -31,6 +35,9 @@ func (e *Extension) survey(ctx context.Context, d *deployment, w *worker) (surro
 	var s surroundings
 	var err error
 	if s.skew, err = e.skew(ctx, d, w.machine.Spec.Version); err != nil {
+		return s, err
+	}
+	if s.other, err = e.otherRestart(ctx, d, w.machine); err != nil {
 		return s, err
 	}
 	name := w.machine.Status.NodeRef.Name
@@ -42,6 +49,19 @@ func (e *Extension) survey(ctx context.Context, d *deployment, w *worker) (surro
 		s.noNode = err.Error()
 	}
 	return s, nil
+}
+
+// otherRestart names a restart in another MachineSet. If the MachineDeployment changes during a restart, Cluster API
+// can't move the unavailable Machine, and moves a healthy Machine beyond maxUnavailable.
+func (e *Extension) otherRestart(ctx context.Context, d *deployment, m *clusterv1.Machine) (string, error) {
+	machines, err := d.members(ctx, e.live)
+	for i := range machines {
+		other := &machines[i]
+		if change, _ := inplace.RecordOf(other); change.Step == model.StepSwitch && other.DeletionTimestamp.IsZero() && setOf(other) != setOf(m) {
+			return "the restart of Machine " + other.Name + " has not ended", nil
+		}
+	}
+	return "", err
 }
 
 // skew returns why a worker must not run a release yet: a kubelet must not have a higher minor version than any API
@@ -97,12 +117,12 @@ func (e *Extension) facts(d *deployment, w *worker, s surroundings) facts {
 		f.unproven = s.runs(change.Version)
 	}
 	if w.host == nil {
-		f.obstacle = "the state of the host is unknown, because Secret " + w.machine.Name + hostSuffix + " is missing or invalid"
+		f.obstacle = "the state of the host is unknown (Secret " + w.machine.Name + hostSuffix + ")"
 		return f
 	}
 	f.hasSpec = w.host.Digest() == spec.Digest()
 	f.obstacle = strings.Join(obstaclesBetween(*w.host, spec), "; ")
-	f.unfit = cmp.Or(s.skew, s.runs(w.host.Version))
+	f.unfit = cmp.Or(s.skew, s.other, s.runs(w.host.Version))
 	return f
 }
 

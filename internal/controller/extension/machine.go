@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -141,6 +142,11 @@ func (e *Extension) act(ctx context.Context, do action, d *deployment, w *worker
 		change, _ := inplace.RecordOf(w.machine)
 		e.event(d, corev1.EventTypeWarning, revertedReason, "The host of Machine "+w.machine.Name+" has reverted the change: "+change.Message)
 		return e.changer.End(ctx, s, model.Reverted)
+	case endUnknown:
+		if err := w.record(ctx, e.live, hostRecord{}); err != nil {
+			return err
+		}
+		return e.changer.End(ctx, s, model.Dropped)
 	default:
 		return e.changer.End(ctx, s, model.Dropped)
 	}
@@ -149,7 +155,8 @@ func (e *Extension) act(ctx context.Context, do action, d *deployment, w *worker
 // endApplied records the new state of the host first, so that an interrupted end is repeated.
 func (e *Extension) endApplied(ctx context.Context, d *deployment, w *worker, s *inplace.Subject) error {
 	state := w.spec()
-	if change, _ := inplace.RecordOf(w.machine); change.Digest != state.Digest() {
+	change, _ := inplace.RecordOf(w.machine)
+	if change.Digest != state.Digest() {
 		// The spec was edited during the restart.
 		var err error
 		if state, _, err = e.changer.Applied(ctx, s); err != nil {
@@ -162,7 +169,8 @@ func (e *Extension) endApplied(ctx context.Context, d *deployment, w *worker, s 
 	if err := e.changer.End(ctx, s, model.Applied); err != nil {
 		return err
 	}
-	e.event(d, corev1.EventTypeNormal, appliedReason, "The host of Machine "+w.machine.Name+" has applied the change, with version "+state.Version)
+	note := "The host of Machine " + w.machine.Name + " has applied the change, with version " + state.Version
+	e.event(d, corev1.EventTypeNormal, appliedReason, strings.TrimSuffix(note+": "+change.Message, ": "))
 	return nil
 }
 

@@ -213,11 +213,27 @@ func TestRemediationIsAllowedAgain(t *testing.T) {
 	w.rollOut(first, patched)
 	w.restarts()
 	w.hostReports("switch", "Failed\nno kubelet")
-	w.says("the host keeps the change: no kubelet")
+	w.says("has not reverted the change: no kubelet")
 	w.Expect(w.skipsRemediation()).To(BeFalse())
 	w.desire(first)
 	w.says("done")
-	w.Expect(w.recorded("worker")).To(ContainSubstring(patchRelease))
+	w.rollOut(patched, first)
+	w.says("the state of the host is unknown")
+}
+
+func TestRestartOfAnotherSetEndsFirst(t *testing.T) {
+	w := newWorld(t, require)
+	w.addWorker("other")
+	w.rollOut(first, patched)
+	edit(w, "other", func(m *clusterv1.Machine) {
+		m.Annotations[clusterv1.UpdateInProgressAnnotation] = ""
+		m.Annotations[controlplanev1.ChangeAnnotation] = `{"id": "a", "step": "Switch", "state": "Running"}`
+	})
+	w.says("the restart of Machine other has not ended")
+	w.hasNoMarks()
+	// Within one set, maxUnavailable decides.
+	edit(w, "other", func(m *clusterv1.Machine) { m.OwnerReferences = ownedBySet(patched.name) })
+	w.restarts()
 }
 
 func TestSpecEditedDuringTheRestart(t *testing.T) {

@@ -10,7 +10,6 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	hooksv1 "sigs.k8s.io/cluster-api/api/runtime/hooks/v1alpha1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -128,7 +127,7 @@ func (e *Extension) hostStates(ctx context.Context, d *deployment, set string, o
 	var states []desired.State
 	for i := range machines {
 		m := &machines[i]
-		if owner := metav1.GetControllerOf(m); owner == nil || owner.Name != set || !m.DeletionTimestamp.IsZero() {
+		if setOf(m) != set || !m.DeletionTimestamp.IsZero() {
 			continue
 		}
 		if paused := d.frozen(m); paused != "" {

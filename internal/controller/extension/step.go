@@ -44,6 +44,8 @@ const (
 	allowRemediation
 	endApplied
 	endReverted
+	// endUnknown ends a change after which the state of the host is not proven.
+	endUnknown
 	endDropped
 	// complete ends the update, also without the spec: Cluster API moves no Machine whose update has not ended.
 	complete
@@ -70,7 +72,7 @@ func next(f facts) (action, string) {
 	case f.obstacle != "" && f.mode == controlplanev1.InPlacePrefer:
 		return deleteMachine, f.obstacle
 	case f.obstacle != "":
-		return wait, "the mode is Require, and " + f.obstacle + ". Set the MachineDeployment back, or delete the Machine"
+		return wait, "the mode is Require, and " + f.obstacle + ". Delete the Machine, or change the MachineDeployment"
 	case f.unfit != "":
 		return hold(c, f.unfit)
 	default:
@@ -116,8 +118,10 @@ func afterRestart(f facts) (action, string) {
 		return endDropped, ""
 	case c.State == model.ChangeCanceled:
 		return wait, "the restart has not begun, and is tried again: " + c.Message
-	case c.State == model.ChangeSucceeded && f.unproven == "", c.State != model.ChangeRunning && f.superseded:
+	case c.State == model.ChangeSucceeded && (f.unproven == "" || f.superseded):
 		return endApplied, ""
+	case c.State == model.ChangeFailed && f.superseded:
+		return endUnknown, ""
 	case f.skipsRemediation && (c.State == model.ChangeFailed || f.lasted > c.OverdueAfter()):
 		return allowRemediation, ""
 	case c.State == model.ChangeRunning:
@@ -125,7 +129,7 @@ func afterRestart(f facts) (action, string) {
 	case c.State == model.ChangeSucceeded:
 		return wait, f.unproven
 	default:
-		return wait, "RKE2 is not healthy, and the host keeps the change: " + c.Message + ". Set the MachineDeployment back, or delete the Machine"
+		return wait, "the change has failed, and the host has not reverted the change: " + c.Message + ". Delete the Machine"
 	}
 }
 

@@ -84,6 +84,11 @@ func (w *worker) superseded(d *deployment) bool {
 	return want.Version != w.machine.Spec.Version || cloned && template != want.Bootstrap.ConfigRef.Name
 }
 
+// setOf returns the name of a Machine's MachineSet.
+func setOf(m *clusterv1.Machine) string {
+	return ptr.Deref(metav1.GetControllerOf(m), metav1.OwnerReference{}).Name
+}
+
 // updating reports whether Cluster API has begun an update of a Machine or config, and has not ended the update.
 func updating(obj client.Object) bool {
 	return marked(obj) || hookPending(obj)
