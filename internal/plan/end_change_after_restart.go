@@ -26,8 +26,8 @@ var endChangeAfterRestart = Rule{
 // outcomeOf returns how a restart ends, and whether the restart ends now.
 func (v *view) outcomeOf(m *model.Machine) (model.Outcome, bool) {
 	c := m.Change
-	// Until the kubelet reports again, a MachineHealthCheck would take the restart for a failure.
-	back := m.Deleting || c.Overdue || m.Node.Value.Ready != model.ConditionUnknown
+	// Until the server is back, MachineHealthChecks and other rules would take the restart for a failure.
+	back := m.Deleting || c.Overdue || servesAPI(m) || c.State == model.ChangeFailed && m.Node.Value.Ready != model.ConditionUnknown
 	switch c.State {
 	case model.ChangeSucceeded, model.ChangeFailed:
 		_, listed := v.MemberOf(m.Name)

@@ -18,7 +18,7 @@ var neverRepeatRevertedChange = Rule{
 	Next: "the rollout goes on with the changed spec",
 	Options: []string{
 		"correct the spec, or set the spec back",
-		"if the change was not the cause, set the spec back, and then make the change again",
+		"if RKE2 only needed more time, raise spec.rollout.inPlace.healthTimeoutSeconds: Drover then tries again",
 	},
 	decide: func(v *view) (model.Decision, bool) {
 		if m := v.reverted(); m != nil {

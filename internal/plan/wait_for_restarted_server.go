@@ -27,11 +27,13 @@ var waitForRestartedServer = Rule{
 			problem = ": " + w.Message
 		}
 		switch {
+		case m.Paused:
+			return wait(v.changeWait(m, fmt.Sprintf("Machine %s is paused, and its change can't end", m.Name), unpause))
 		case c.State == model.ChangeCanceled:
 			return wait(v.changeWait(m, fmt.Sprintf("the restart of Machine %s has not begun, and nothing has changed%s", m.Name, hostSays(m)),
 				fmt.Sprintf("no action is needed: Drover tries again after %s", CanceledRetry)))
 		case c.State == model.ChangeReverted:
-			return wait(v.changeWait(m, fmt.Sprintf("the host of Machine %s has reverted the change%s", m.Name, hostSays(m)), "wait until the kubelet reports again"))
+			return wait(v.changeWait(m, fmt.Sprintf("the host of Machine %s has reverted the change%s", m.Name, hostSays(m)), "wait until the server is back"))
 		case c.State == model.ChangeFailed:
 			return wait(forOperator(v.changeWait(m, fmt.Sprintf("Machine %s is not healthy after the change, and its host has not reverted the change%s", m.Name, hostSays(m)),
 				"correct the spec, or "+v.wayOut(m))))

@@ -86,6 +86,20 @@ func (r Record) restarting() bool { return r >= Announced && r < Ended }
 // switched reports whether Drover has begun the restart, and has not ended the change.
 func (r Record) switched() bool { return r >= Switching && r < Ended }
 
+// running returns the Record of the same step without a result.
+func (r Record) running() Record {
+	switch {
+	case r == Prepared, r == PrepareBlocked:
+		return Preparing
+	case r == Evicted:
+		return Evicting
+	case r.switched():
+		return Switching
+	default:
+		return r
+	}
+}
+
 // skipsRemediation reports whether MachineHealthChecks ignore the Machine.
 func (s Server) skipsRemediation() bool { return s.Record().restarting() && !s.Has(RemediationAllowed) }
 

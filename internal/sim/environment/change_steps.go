@@ -21,7 +21,9 @@ func (r Assumptions) changeSteps(out []Step, w *World, n int8) []Step {
 	case record == Evicting && w.apiResponds():
 		out = add(out, PodsEvicted, n)
 	case record == Switching && finished && works:
-		out = add(out, ResultRead, n)
+		if w.External || w.Leader() >= 0 {
+			out = add(out, ResultRead, n)
+		}
 	case s.Has(Overdue):
 	case record == Preparing, record.switched() && (!works || s.Has(ComponentFailed)) && (finished || s.Host() != Up || s.Task() == TaskPending && !works):
 		out = add(out, ChangeTimeout, n)
@@ -61,6 +63,9 @@ func (r Assumptions) changeFaults(out []Step, w *World, n int8) []Step {
 	if r.Observed && s.Record().switched() && s.Node() == Ready {
 		out = add(add(out, RestartUnreadiesNode, n), RestartSilencesNode, n)
 	}
+	if r.Observed && s.Record().running() != s.Record() {
+		out = add(out, StepRunsAgain, n)
+	}
 	if w.FaultsLeft[TaskFailure] == 0 && !r.Observed {
 		return out
 	}
@@ -79,39 +84,48 @@ func (r Assumptions) changeFaults(out []Step, w *World, n int8) []Step {
 	return out
 }
 
-// inPlaceUserSteps appends what users do to a rollout in place. The repairs are the ones
-// that the waits of the planner ask for (docs/safety.md).
+// inPlaceUserSteps appends what users do to a rollout in place.
 func (r Assumptions) inPlaceUserSteps(out []Step, w *World) []Step {
 	if w.Held {
 		out = add(out, HoldEnds, -1)
 	}
-	if w.InPlace == Never || w.WholeDeleted || r.Observed {
+	if w.WholeDeleted || r.Observed {
 		return out
 	}
-	if w.FaultsLeft[Hold] > 0 && !w.Held {
+	if w.InPlace != Never && w.FaultsLeft[Hold] > 0 && !w.Held {
 		out = add(out, UserHolds, -1)
 	}
-	if w.FaultsLeft[ModeChange] > 0 && (w.Replicas > 1 || w.Surge > 0) {
+	if w.InPlace != Never && w.FaultsLeft[ModeChange] > 0 && (w.Replicas > 1 || w.Surge > 0) {
 		out = add(add(out, UserForbidsInPlace, -1), UserSwapsMode, -1)
 	}
-	if w.Defect != NoDefect {
-		return out
-	}
-	voters, _ := w.voters(Server.runsEtcd)
-	for i, s := range w.Servers {
-		if s.Record() == Ended && !s.Has(Undesired) {
-			out = add(out, UserRetries, int8(i))
-		}
-		stuck := s.Machine() == Staying && s.Defect().harms() && (s.Record() != Switching || s.Has(Overdue)) && !s.mayStop()
-		switch {
-		case !stuck:
-		case voters == 1 && s.Member() == Voter && !w.kubeletHealthy(s):
-			out = add(out, UserRepairsHost, int8(i))
-		case (w.InPlace == Require || w.Replicas+w.Surge == 1) && (!s.Has(NodeRef) || !w.kubeletHealthy(s) || w.hasObstacle(s)):
-			out = add(out, UserDeletesStuck, int8(i))
+	for i, s := range &w.Servers {
+		if s != 0 && w.Defect == NoDefect && (w.InPlace != Never || s.Record().switched()) {
+			out = repairSteps(out, w, int8(i))
 		}
 	}
 	return out
+}
+
+// repairSteps appends what the waits of the planner ask for after the spec is corrected
+// (docs/safety.md, exceptions of I3).
+func repairSteps(out []Step, w *World, n int8) []Step {
+	s := w.Servers[n]
+	if s.Record() == Ended && !s.Has(Undesired) {
+		out = add(out, UserRetries, n)
+	}
+	if !s.Defect().harms() || s.mayStop() || s.Record() == Switching && !s.Has(Overdue) {
+		return out
+	}
+	voters, _ := w.voters(Server.runsEtcd)
+	replacesNone := w.InPlace == Require || w.Replicas+w.Surge == 1
+	switch {
+	case voters == 1 && s.Member() == Voter && !w.kubeletHealthy(s):
+		return add(out, UserRepairsHost, n)
+	case replacesNone && s.Machine() == Staying && (!s.Has(NodeRef) || !w.kubeletHealthy(s) || w.hasObstacle(s)):
+		return add(out, UserDeletesStuck, n)
+	default:
+		return out
+	}
 }
 
 // results are the records that Drover writes for what a host has done.
@@ -161,6 +175,8 @@ func (s *Server) sufferInChange(k Kind) {
 		if s.Record() == Evicted {
 			s.SetRecord(Evicting)
 		}
+	case StepRunsAgain:
+		s.SetRecord(s.Record().running())
 	case MarkedDespiteRestart:
 		s.Set(Marked)
 	case RestartUnreadiesNode:

@@ -139,6 +139,8 @@ const (
 	// Only replays include these effects of a restart.
 	RestartUnreadiesNode
 	RestartSilencesNode
+	// Only replays include a record that shows a step as running again, such as a cached one.
+	StepRunsAgain
 	// PlaceholderExpires: RKE2 removes the placeholder after 5 minutes.
 	PlaceholderExpires
 	// LeaderLost: etcd elects a new leader because of a delay. Only replays

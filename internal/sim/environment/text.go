@@ -167,6 +167,7 @@ var sentences = [numKinds]string{
 	MarkedDespiteRestart: "%s is marked as unhealthy during its restart",
 	RestartUnreadiesNode: "Node %s is not Ready during its restart",
 	RestartSilencesNode:  "the kubelet of %s does not report during its restart",
+	StepRunsAgain:        "the change of %s shows no result again",
 }
 
 // Text returns the step in words.

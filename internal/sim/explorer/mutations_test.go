@@ -102,7 +102,7 @@ var unnoticed = map[string]string{
 	"never_downgrade_servers":    "the rules that create and replace servers also check the version, and this rule names the cause",
 	"wait_for_restarted_server":  "restart_one_server_at_a_time also waits, and this rule names the result of the restart",
 	"require_change_in_place":    "the rules that replace servers also check the mode, and this rule names the fields",
-	"keep_quorum_during_restart": "a World has no unhealthy member that require_healthy_control_plane does not wait for",
+	"keep_quorum_during_restart": "with few faults, require_healthy_control_plane waits first; tests of the planner show the other cases",
 	"never_reinitialize_cluster": "no invariant holds after the data are lost",
 }
 

@@ -56,8 +56,8 @@ func InPlaceFaults(servers, surge int) []Options {
 	for _, mode := range []environment.Mode{environment.Prefer, environment.Require} {
 		for _, minor := range []bool{false, true} {
 			for f := range environment.NumFaults {
-				if f > environment.RestoreRequest && f < environment.BadChange {
-					continue // faults of a restore, and the reset of etcd (docs/safety.md)
+				if f > environment.RestoreRequest && f < environment.BadChange || f == environment.RestoreRequest && servers > 3 {
+					continue // see docs/explored.md
 				}
 				start := environment.Start{Servers: servers, Surge: surge, InPlace: mode, MinorChange: minor, Budget: environment.BudgetOf(f)}
 				start.ClientPorts = f == environment.KubeletFailure // see Pairs

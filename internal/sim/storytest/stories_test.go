@@ -24,7 +24,7 @@ const (
 // the expected output. A story in which an invariant is broken fails, unless the
 // file has the line "# Expected: BROKEN". The commands of a story:
 //
-//	start servers=N surge=N [outdated] [empty] [snapshot]
+//	start servers=N surge=N [outdated] [empty] [snapshot] [in-place=MODE] [minor]
 //	run [until=(words)]             Drover and its surroundings take turns
 //	happens                         the steps that happen, one a line
 //	drover                          Drover decides and acts once
@@ -64,6 +64,11 @@ func start(t *testing.T, d *datadriven.TestData) *Stage {
 	o := environment.Start{AtRest: !d.HasArg("outdated"), Empty: d.HasArg("empty"), SnapshotBefore: d.HasArg("snapshot")}
 	d.ScanArgs(t, "servers", &o.Servers)
 	d.ScanArgs(t, "surge", &o.Surge)
+	var mode string
+	if d.HasArg("in-place") {
+		d.ScanArgs(t, "in-place", &mode)
+	}
+	o.InPlace, o.MinorChange = environment.ModeOf(model.InPlaceMode(mode)), d.HasArg("minor")
 	for i := range o.Budget {
 		o.Budget[i] = 7
 	}
