@@ -74,6 +74,12 @@ func (h *Host) Write(path string, content []byte, mode fs.FileMode) {
 	must(h.t, os.WriteFile(h.onDisk(path), content, mode))
 }
 
+// Put writes a file on a host that is on.
+func (h *Host) Put(path string, content []byte, mode fs.FileMode) {
+	h.t.Helper()
+	must(h.t, os.WriteFile("/proc/"+h.init+"/root"+path, content, mode))
+}
+
 // Link puts a symbolic link on the disk of a host that is off.
 func (h *Host) Link(path, target string) {
 	h.t.Helper()
@@ -193,7 +199,7 @@ func (h *Host) logState() {
 	}
 	out, _ := h.Try(`set +e; tail -n 25 /run/cluster-api/* /var/log/cloud-init-output.log
 		grep -E 'WARN|already ran.*scripts.user|scripts.user already ran' /var/log/cloud-init.log
-		systemctl --failed --no-legend; journalctl --unit 'rke2-*' --lines 15`)
+		systemctl --failed --no-legend; journalctl --unit 'rke2-*' --unit drover-task --lines 30`)
 	h.t.Logf("state of the host:\n%s", out)
 }
 

@@ -13,6 +13,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
 	"sync"
 	"testing/fstest"
@@ -70,8 +71,7 @@ func (h *Host) addArtifacts(dir, version string) string {
 	program, err := standIn()
 	must(h.t, err)
 	content := fstest.MapFS{
-		"bin/rke2":           {Mode: 0o755, Data: program},
-		"share/rke2/version": {Mode: 0o644, Data: []byte(version)},
+		"bin/rke2": {Mode: 0o755, Data: slices.Concat(program, []byte("\n"+version))},
 		"share/rke2/rke2-cis-sysctl.conf": {
 			Mode: 0o644, Data: []byte("kernel.panic=10\nkernel.panic_on_oops=1\nvm.overcommit_memory=1\nvm.panic_on_oom=0\n"),
 		},

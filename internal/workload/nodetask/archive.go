@@ -151,6 +151,9 @@ func settingLines(settings []hostchange.Setting) string {
 			kind = "list "
 		}
 		out = append(out, kind+s.Key)
+		if slices.Contains(s.Old, hostchange.Unknown) {
+			out = append(out, "any")
+		}
 		for _, value := range s.Old {
 			out = append(out, "old "+strconv.Quote(value))
 		}
@@ -164,34 +167,28 @@ func settingLines(settings []hostchange.Setting) string {
 	return lines(out)
 }
 
-var (
-	assignment  = regexp.MustCompile(`^[-\s"']*[\w./-]+["']?\s*(=|:\s|:$)`)
-	credentials = regexp.MustCompile(`://[^/:@\s]*:?([^/\s]*)@`)
-)
+var credentials = regexp.MustCompile(`://[^/:@\s]*:?([^/\s]*)@`)
 
-// secrets returns the texts that no result may quote from a log: all values of the change. The name in name=value stays
-// readable, because the name of an unknown flag is the usual cause of a revert.
+// secrets returns the texts that no result may quote from a log: the values of the settings, and passwords in addresses.
+// The name of a component's flag stays readable, because an unknown flag is the usual cause of a revert.
 func secrets(c hostchange.Change) []string {
 	var texts, found []string
 	for _, s := range c.Settings {
-		texts = slices.Concat(texts, s.Old, s.New)
-	}
-	for _, f := range c.Files {
-		texts = append(texts, string(f.Content))
+		for _, value := range slices.Concat(s.Old, s.New) {
+			if strings.HasSuffix(s.Key, "-arg") || strings.HasSuffix(s.Key, "-env") {
+				_, value, _ = strings.Cut(value, "=")
+			}
+			texts = append(texts, value)
+		}
 	}
 	for line := range strings.Lines(lines(texts)) {
-		value := line
-		// The end of base64 is no assignment.
-		if rest := assignment.ReplaceAllString(line, ""); strings.Trim(rest, "=\r\n") != "" || !strings.Contains(line, "=") {
-			value = rest
-		}
-		if value = strings.Trim(value, " \t\r\n\"',"); len(value) >= 6 && !strings.ContainsRune(value, 0) {
-			found = append(found, value)
+		// A shorter text, such as a number or "true", would hide unrelated parts of the log.
+		if line = strings.TrimSpace(line); len(line) >= 6 {
+			found = append(found, line)
 		}
 	}
 	for _, match := range credentials.FindAllStringSubmatch(lines(slices.Concat(texts, c.Source.Environment))+c.Source.ArtifactURL, -1) {
 		found = append(found, match[1])
 	}
-	slices.Sort(found)
-	return slices.Compact(found)
+	return found
 }

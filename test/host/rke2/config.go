@@ -28,6 +28,10 @@ type config struct {
 	Profile     string   `json:"profile"`
 	Debug       bool     `json:"debug"`
 	SnapshotDir string   `json:"etcd-snapshot-dir"`
+
+	APIServerArgs []string `json:"kube-apiserver-arg"`
+	SchedulerArgs []string `json:"kube-scheduler-arg"`
+	KubeletArgs   []string `json:"kubelet-arg"`
 }
 
 // readConfig reads config.yaml and then config.yaml.d, where the last value of a key counts.

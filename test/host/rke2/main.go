@@ -5,6 +5,7 @@
 package main
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -32,7 +33,11 @@ func run(name string, args []string) error {
 	case name == "kubectl":
 		return kubectl(args)
 	case line == "--version":
-		return printVersion()
+		version, err := ownVersion()
+		fmt.Printf("rke2 version %s (stand-in)\ngo version go1\n", version)
+		return err
+	case strings.HasPrefix(line, "etcd-snapshot save --name="):
+		return saveSnapshot(strings.TrimPrefix(args[2], "--name="))
 	case line == "server" || line == "agent":
 		ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
 		defer stop()
@@ -42,20 +47,23 @@ func run(name string, args []string) error {
 	}
 }
 
-func printVersion() error {
-	self, err := os.Executable()
-	if err != nil {
+// ownVersion returns the last line of the program's file, where the release is.
+func ownVersion() (string, error) {
+	program, err := os.ReadFile("/proc/self/exe")
+	return string(program[bytes.LastIndexByte(program, '\n')+1:]), err
+}
+
+// saveSnapshot writes the release into a file in /snapshots, which a test may omit.
+func saveSnapshot(name string) error {
+	version, err := ownVersion()
+	if err := errors.Join(err, os.WriteFile("/snapshots/"+name+"-1", []byte(version), 0o600)); err != nil {
 		return err
 	}
-	version, err := os.ReadFile(filepath.Join(self, "../../share/rke2/version"))
-	if err != nil {
-		return err
-	}
-	fmt.Printf("rke2 version %s (stand-in)\ngo version go1\n", version)
+	fmt.Fprintf(os.Stderr, "level=info msg=\"Snapshot %s-1 saved.\"\n", name)
 	return nil
 }
 
-// kubectl knows the name of the Node, and appends its annotations to /run/annotations.
+// kubectl reads the imitated API, knows the name of the Node, and appends its annotations to /run/annotations.
 func kubectl(args []string) error {
 	var name []byte
 	var words []string
@@ -69,6 +77,8 @@ func kubectl(args []string) error {
 	switch {
 	case len(name) == 0:
 		return errors.New("no kubeconfig of the kubelet")
+	case len(words) > 1 && words[0] == "get":
+		return get(words[1], strings.TrimPrefix(args[len(args)-1], "--output=jsonpath="))
 	case slices.Equal(words, []string{"auth", "whoami"}):
 		fmt.Printf("system:node:%s", name)
 		return nil

@@ -30,6 +30,9 @@ func node(ctx context.Context, role string) error {
 	if err := writeState(c); err != nil {
 		return err
 	}
+	if err := startComponents(ctx, c, role); err != nil {
+		return err
+	}
 	containerd := exec.CommandContext(ctx, "containerd", "--log-level=error", "--address="+containerdSocket,
 		"--state="+filepath.Dir(containerdSocket), "--root="+filepath.Join(c.DataDir, "agent/containerd"))
 	containerd.Env = append(os.Environ(), "NOTIFY_SOCKET=")
@@ -48,7 +51,7 @@ func node(ctx context.Context, role string) error {
 			}
 			return nil
 		case <-poll:
-			if held() || exec.CommandContext(ctx, "ctr", "--address="+containerdSocket, "version").Run() != nil {
+			if held() || refuses(c.APIServerArgs) || exec.CommandContext(ctx, "ctr", "--address="+containerdSocket, "version").Run() != nil {
 				continue
 			}
 			if err := notifyReady(ctx); err != nil {

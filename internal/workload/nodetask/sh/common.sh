@@ -24,8 +24,11 @@ try() {
 
 # redact: copies lines of other programs without secrets and times.
 redact() {
-    set -- "$config" "$config".d/* /etc/rancher/rke2/registries.yaml "$data/server/token" "$data/server/agent-token"
-    awk -f "$work/redact.awk" "$work/secrets" "$@"
+    set --
+    for known in files/*/content "$config" "$config".d/* /etc/rancher/rke2/registries.yaml "$data"/server/*token; do
+        [ ! -f "$known" ] || set -- "$@" "$known"
+    done
+    awk -f redact.awk secrets "$@"
 }
 
 # uptime_now: sets now to the seconds since the boot. The time of day may jump.

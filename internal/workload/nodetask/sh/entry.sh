@@ -15,8 +15,9 @@ answer() {
     exit 0
 }
 
+# wake: systemd does not answer at every moment, so the callers repeat the call.
 wake() {
-    systemctl is-active --quiet drover-task.service || systemctl start --no-block drover-task.service
+    systemctl is-active --quiet drover-task.service || systemctl start --no-block drover-task.service || true
 }
 
 # report FILE: waits for a result of the unit.
@@ -61,7 +62,7 @@ prepare() {
         ls -t "$state/tasks" | tail -n +200 | while read -r old; do rm -rf "$state/tasks/${old:?}"; done
         if ! error=$(receive 2>&1); then
             rm -rf "$state/new"
-            answer Blocked "failed to store the task in $state and /etc/systemd/system: ${error##*: }"
+            answer Blocked "failed to store the task in $state and /etc/systemd/system: $(echo "$error" | sed -n '1s/.*: //p')"
         fi
     fi
     report prepare.result

@@ -37,7 +37,9 @@ remember() {
     # A Node without a CNI is never ready. If the API server does not answer, the stricter rule applies.
     status=$(get_node || get_node) || status=' True'
     echo "${status##* }" >before.ready
-    for component in $components; do uid_of "$component" || true; done >before.uids
+    for component in $components; do
+        [ ! -f "$manifests/$component.yaml" ] || echo "$component $(uid_of "$component")"
+    done >before.uids
     sync before.* .
 }
 
@@ -47,8 +49,19 @@ unhealthy() {
     return 1
 }
 
+# may_lack COMPONENT: RKE2 removes some manifests at its start, and writes them again later.
+may_lack() {
+    grep -q "^$1 " before.uids || return 0
+    case $1 in
+    # The settings of other servers can turn these off, so only time shows that the manifest stays away.
+    kube-proxy | cloud-controller-manager) lacking=20 ;;
+    *) grep -qs "^disable-${1#kube-}: *[\"']*true" "$config" "$config".d/*.y*ml ;;
+    esac
+}
+
 # check RELEASE OTHER_RELEASE: sets cause, or else sets seen to the identities of the processes that must keep running.
 check() {
+    lacking=0
     if [ -z "$renewed" ] && lease=$(get_lease); then
         [ "$lease" = "${first_lease:=$lease}" ] || renewed=yes
     fi
@@ -59,7 +72,10 @@ check() {
     [ "${status##* }" = True ] || ! grep -qx True before.ready || unhealthy 'the Node is not ready' || return
     seen=$(grep -slx kubelet /proc/[0-9]*/comm || true)
     for component in $components; do
-        [ -f "$manifests/$component.yaml" ] || continue
+        if [ ! -f "$manifests/$component.yaml" ]; then
+            may_lack "$component" || unhealthy "RKE2 has not written the new manifest of $component" || return
+            continue
+        fi
         case $(image_of "$component") in *":${2%%+*}-${2#*+}" | *":${2%%+*}-${2#*+}-"*)
             # A release may use the Kubernetes images of an earlier release with the same version of Kubernetes.
             [ "${1%%[-+]*}" = "${2%%[-+]*}" ] || unhealthy "RKE2 has not written the new manifest of $component" || return
@@ -74,18 +90,18 @@ check() {
 # await_health RELEASE OTHER_RELEASE: fails with cause unless RKE2 is healthy for some seconds with the same processes.
 # Each relapse doubles these seconds.
 await_health() {
-    first_lease='' renewed='' steady='' since=0 settle=5
+    started='' first_lease='' renewed='' steady='' since=0 settle=5 lacked=0
     uptime_now
     deadline=$((now + $(cat health-timeout)))
-    systemctl start --no-block "$unit" || true
     while :; do
+        [ -n "$started" ] || ! systemctl start --no-block "$unit" || started=yes
         if check "$1" "$2"; then cause='' seen="healthy $seen"; else seen=''; fi
         uptime_now
         if [ "$seen" != "$steady" ]; then
-            [ -z "$steady" ] || [ "$settle" -ge 20 ] || settle=$((settle * 2))
-            steady=$seen since=$now
+            [ -z "$steady" ] || [ "$settle" -ge 20 ] || [ "$lacked" != 0 ] || settle=$((settle * 2))
+            steady=$seen since=$now lacked=$lacking
         fi
-        if [ -n "$steady" ] && [ $((now - since)) -ge "$settle" ]; then
+        if [ -n "$steady" ] && [ $((now - since)) -ge $((settle + lacking)) ]; then
             [ -z "$renewed" ] || return 0
             cause='the kubelet does not renew its Lease'
         fi
@@ -108,7 +124,7 @@ errors() {
 diagnosis() {
     for component in $components; do
         uid=$(uid_of "$component") || continue
-        case $cause in *" $component "*) ;; *) ! grep -qxF -e "$uid" before.uids || continue ;; esac
+        case $cause in *" $component "*) ;; *) ! grep -qxF "$component $uid" before.uids || continue ;; esac
         tail -qn 300 /var/log/pods/"kube-system_$component-${node}_$uid"/*/*.log 2>/dev/null | errors "$component"
     done
     case $cause in *kubelet* | *Node*) tail -n 500 "$data/agent/logs/kubelet.log" 2>/dev/null | errors 'the kubelet' ;; esac

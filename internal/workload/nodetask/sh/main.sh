@@ -21,6 +21,7 @@ EnvironmentFile=-/etc/sysconfig/rke2-$service
 ExecStartPre=/bin/sh /var/lib/drover/current/work/task.sh recover
 ExecStart=/bin/sh /var/lib/drover/current/work/task.sh run
 TimeoutStartSec=900
+SuccessExitStatus=143
 Restart=on-failure
 RestartSec=5
 
@@ -130,8 +131,9 @@ repair() {
 }
 
 # stop_rke2: unlike a restart, a stop ends in time, and proves that an active service is a new process.
+# If the stop fails, systemd starts the task again.
 stop_rke2() {
-    timeout 200 systemctl stop "$unit" || true
+    timeout 200 systemctl stop "$unit" || exit 1
 }
 
 switch() {

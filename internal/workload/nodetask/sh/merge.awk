@@ -1,6 +1,7 @@
 # Applies settings to config.yaml, and copies all other lines. Usage: awk -f merge.awk SETTINGS CONFIG
 # SETTINGS has the lines "list KEY" or "scalar KEY", each followed by its lines "old VALUE" and "new VALUE". A value is a
-# YAML scalar. The variable unended is 1 if CONFIG has no line break at its end. An error names a key, never a value.
+# YAML scalar. The line "any" stands for an unknown former value.
+# The variable unended is 1 if CONFIG has no line break at its end. An error names a key, never a value.
 
 function refuse(why) {
     print "failed to change the key " key " in /etc/rancher/rke2/config.yaml: " why | "cat >&2"
@@ -136,7 +137,8 @@ function merge_scalar(k,    i, have, want) {
     for (i = 1; i <= items; i++) have = have (i > 1 ? "," : "") value[i]
     want = whole(given[k, "new", 1])
     if (have "" == want && (items || !size[k, "new"])) return 0
-    if (have "" != whole(given[k, "old", 1])) refuse("the host has neither the former nor the new value. Set one of them on the host.")
+    if (items && !size[k, "any"] && have "" != whole(given[k, "old", 1]))
+        refuse("the host has neither the former nor the new value. Set one of them on the host.")
     text = size[k, "new"] ? key ": " given[k, "new", 1] "\n" : ""
     return 1
 }

@@ -1,18 +1,22 @@
-# Copies the input without secrets and times. The first argument is a file with one secret in each line. The other
-# arguments are files of RKE2 whose tokens and passwords are secrets too.
+# Copies the input without secrets and times. The first argument is a file with one secret in each line. In the further
+# files, these are secrets too: all lines and values of a changed file ("content"), and RKE2's tokens and passwords.
 
-function know(text) {
-    gsub(/^[ \t"']+|[ \t\r"']+$/, "", text)
-    if (length(text) >= 4) known[++count] = text
+function know(text, least) {
+    gsub(/^[ \t"']+|[ \t\r"',]+$/, "", text)
+    if (length(text) >= least) known[++count] = text
 }
 
 BEGIN {
-    while ((getline line < ARGV[1]) > 0) know(line)
+    while ((getline line < ARGV[1]) > 0) know(line, 4)
     for (i = 2; i < ARGC; i++) {
         while ((getline line < ARGV[i]) > 0) {
-            if (ARGV[i] !~ /token$/ && !sub(/^[^:=]*(token|password|secret|-key|auth|endpoint)["']?[:=]/, "", line)) continue
-            know(line)
-            if (sub(/.*:/, "", line)) know(line)
+            if (ARGV[i] ~ /content$/) {
+                know(line, 6)
+                if (sub(/^[^:=]*[:=]/, "", line)) know(line, 6)
+            } else if (ARGV[i] ~ /token$/ || sub(/^[^:=]*(token|password|secret|-key|auth|endpoint)["']?[:=]/, "", line)) {
+                know(line, 4)
+                if (sub(/.*:/, "", line)) know(line, 6)
+            }
         }
     }
     ARGC = 1
