@@ -38,9 +38,6 @@ func (v *view) outcomeOf(m *model.Machine) (model.Outcome, bool) {
 			return model.Dropped, true
 		}
 		return model.Reverted, back
-	case model.ChangeRunning:
-		_, failed := v.HasFailed(m)
-		return model.Dropped, m.Deleting && (failed || c.Overdue)
 	default:
 		return "", false
 	}

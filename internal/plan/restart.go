@@ -124,14 +124,18 @@ func (v *view) announced() *model.Machine {
 	return nil
 }
 
-// switching returns the server that may go down at any moment, nil for none. A failed
-// server is down for good.
+// switching returns the server that may go down at any moment, and that all others wait for;
+// nil for none. A failed server is down already. A deleted server leaves without a result once
+// the restart is overdue, and keeps its record, so that no other server leaves before.
 func (v *view) switching() *model.Machine {
 	m := v.restarting
 	if m == nil || m.Change.Step != model.StepSwitch || m.Change.State != model.ChangeRunning {
 		return nil
 	}
-	if _, failed := v.HasFailed(m); failed {
+	_, failed := v.HasFailed(m)
+	_, listed := v.MemberOf(m.Name)
+	leaves := m.Deleting && !m.Paused && (m.Change.Overdue || v.stageOf(m) != beforeDrain || v.Etcd.Members.Known && !listed)
+	if failed || leaves {
 		return nil
 	}
 	return m

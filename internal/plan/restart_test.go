@@ -177,7 +177,12 @@ func TestRestartIsNoFailure(t *testing.T) {
 		{name: "overdue", given: inPlace(3, switching(2), record(2, func(c *model.Change) { c.Overdue = true })), action: model.AllowRemediation{Machine: "cp-2"}},
 		{name: "overdue, and no server joins", given: inPlace(3, switching(2), overdue(2), replicas(5)), rule: overdueRule},
 		{name: "overdue and marked", given: inPlace(3, mode(model.InPlaceRequire), switching(2), overdue(2), crashing(2, "kube-apiserver"), toReplace(2), deleting(3, model.PhaseWaitingForPreDrain), noRecord(3)), action: remediated},
-		{name: "deleted and unreachable", given: inPlace(3, switching(2), dead(2), deleting(2, model.PhaseWaitingForPreDrain)), action: ends("cp-2", model.Dropped)},
+		{name: "deleted and unreachable", given: inPlace(3, switching(2), dead(2), deleting(2, model.PhaseWaitingForPreDrain)), action: removeFailed(2)},
+		{
+			name: "deleted and overdue: the server may still stop, and leaves first", action: model.CreateMachine{Purpose: model.Rescue}, blames: "cp-2",
+			given: inPlace(3, switching(2), overdue(2), deleting(2, model.PhaseWaitingForPreDrain), noRecord(3), crashing(3, "kube-apiserver"), deleting(3, model.PhaseWaitingForPreDrain),
+				machine(3, func(m *model.Machine) { m.DeletingSince = ago(time.Hour) })),
+		},
 		{
 			name: "the host is gone", given: inPlace(3, switching(2), dead(2), gone),
 			action: model.RemoveMember{Member: 2, Precondition: model.HostFailed, Why: "its infrastructure machine no longer exists", Name: "node-cp-2-0000000a", Machine: "cp-2"},

@@ -125,11 +125,12 @@ func (v *view) joinsDespiteRelease(m *model.Machine) bool {
 
 // compareLeaving orders the Machines that are being deleted. The Machine with
 // the most advanced deletion comes first, because a deletion must be completed
-// before the next begins. Before the drain, a Machine without a healthy member
-// comes first.
+// before the next begins. Before the drain, a Machine that may still restart comes
+// first, then a Machine without a healthy member.
 func (v *view) compareLeaving(a, b *model.Machine) int {
 	return cmp.Or(
 		cmp.Compare(v.urgency(b), v.urgency(a)),
+		cmp.Compare(restartRank(b), restartRank(a)),
 		cmp.Compare(v.cost(a), v.cost(b)),
 		a.DeletingSince.Compare(b.DeletingSince),
 		cmp.Compare(a.Name, b.Name),

@@ -45,7 +45,8 @@ func (r Assumptions) Act(w *World, c Choice, on, to int) (done bool, breach stri
 		out.breach = "I18: Drover acts on a paused Machine"
 	}
 	w.Normalize()
-	if out.breach == "" && before.outageBreach() == "" {
+	wasDown := c.Verb == RemoveMember && !before.Servers[on].runsEtcd() // the member gave no vote
+	if out.breach == "" && !wasDown && before.outageBreach() == "" {
 		out.breach = w.outageBreach()
 	}
 	before.Operation = Operation{} // the end of an operation is not the cause of an earlier loss

@@ -122,6 +122,11 @@ func (w *World) hasObstacle(s Server) bool {
 	return s.Has(Obstacle) || w.Replicas == 2 && !w.External || w.Replicas > 2 && w.Inaccessible
 }
 
+// replacesNone reports whether the spec allows changes only in place.
+func (w *World) replacesNone() bool {
+	return w.InPlace == Require || w.InPlace == Prefer && w.Replicas+w.Surge == 1
+}
+
 // stop ends what the current state of a host causes, and exchanges the two states.
 func (s *Server) stop(next Task) {
 	current := s.Defect()

@@ -119,7 +119,10 @@ func (w *World) restartBreach(on int) string {
 // outageBreach checks I26 in a World: while a server may be down for its restart, Drover takes
 // no other server away, and adds none. Failures do not count: they may come at any moment.
 func (w *World) outageBreach() string {
-	restarts := func(s Server) bool { return s.mayStop() && s.Record() != NoRecord && s.Host() == Up }
+	restarts := func(s Server) bool {
+		leaves := s.Machine() == Deleting && (s&(Overdue|UnreachableLong) != 0 || s.pastPreDrain() || !s.Listed())
+		return s.mayStop() && s.Host() == Up && !leaves
+	}
 	down, joins := 0, false
 	for _, s := range w.Servers {
 		if restarts(s) {
@@ -131,7 +134,7 @@ func (w *World) outageBreach() string {
 	}
 	for _, s := range w.Servers {
 		leaves := s.pastPreDrain() && s.Has(PreTerminateHook) && !s.Has(PreDrainHook) && !s.Has(Paused)
-		if !restarts(s) && leaves && s.healthyVoter() {
+		if !s.mayStop() && leaves && s.healthyVoter() {
 			down++
 		}
 		joins = joins || s.Machine() == Staying && !s.Has(NodeRef)
@@ -178,9 +181,9 @@ func (w *World) replacedBreach(deleted Server) string {
 	return ""
 }
 
-// awaitsReplacement reports whether the mode Require has changed all that the mode can change.
+// awaitsReplacement reports whether only replacements are left, and the spec allows none.
 func (w *World) awaitsReplacement() bool {
-	if w.InPlace != Require {
+	if !w.replacesNone() {
 		return false
 	}
 	rest := *w

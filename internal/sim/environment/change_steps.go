@@ -117,11 +117,10 @@ func repairSteps(out []Step, w *World, n int8) []Step {
 		return out
 	}
 	voters, _ := w.voters(Server.runsEtcd)
-	replacesNone := w.InPlace == Require || w.Replicas+w.Surge == 1
 	switch {
 	case voters == 1 && s.Member() == Voter && !w.kubeletHealthy(s):
 		return add(out, UserRepairsHost, n)
-	case replacesNone && s.Machine() == Staying && (!s.Has(NodeRef) || !w.kubeletHealthy(s) || w.hasObstacle(s)):
+	case w.replacesNone() && s.Machine() == Staying && (!s.Has(NodeRef) || !w.kubeletHealthy(s) || w.hasObstacle(s)):
 		return add(out, UserDeletesStuck, n)
 	default:
 		return out

@@ -75,6 +75,18 @@ func TestOtherControlPlanesInPlace(t *testing.T) {
 	})
 }
 
+// TestOverdueRestartBesideAnotherFailure explores a host that loses power for long, and another that fails.
+func TestOverdueRestartBesideAnotherFailure(t *testing.T) {
+	mustHold(t, inPlace(3, environment.Require, environment.HostOutage, environment.HostFailure))
+}
+
+// TestDeletionDuringABadChangeInPlace explores a deleted server that stops again when its host reverts the change.
+func TestDeletionDuringABadChangeInPlace(t *testing.T) {
+	o := withClientPorts(inPlace(3, environment.Require, environment.BadChange, environment.UserDelete))
+	o.AtRest = true
+	mustHold(t, o)
+}
+
 // misreading returns the planner for Machines that are changed by f.
 func misreading(f func(*model.Machine, *model.Change)) Planner {
 	return func(s model.Observation) model.Decision {
