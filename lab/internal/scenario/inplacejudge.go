@@ -79,7 +79,7 @@ func (s hostState) spec() fields {
 // arguments returns the command line of a program on the host of a Machine, "" if the program does not run.
 func (c *Cluster) arguments(ctx context.Context, m *clusterv1.Machine, program string) string {
 	all := must(c.r.script(ctx, m.Spec.InfrastructureRef.Name, `for f in /proc/[0-9]*/cmdline; do cat "$f" 2>/dev/null; echo; done | tr '\0' ' '`))
-	return regexp.MustCompile(`(?m)^(\S*/)?` + program + ` .*`).FindString(all)
+	return regexp.MustCompile(`(?m)^(\S*/(kube )?)?` + program + ` .*`).FindString(all)
 }
 
 // hostFaults asks the programs and the disk of each server, and lists what differs from a state.
