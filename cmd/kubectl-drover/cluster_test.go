@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 	"time"
+	"unicode"
 
 	. "github.com/onsi/gomega"
 	rbacv1 "k8s.io/api/rbac/v1"
@@ -47,6 +48,8 @@ func TestCluster(t *testing.T) {
 	t.Run("with few rights", w.withFewRights)
 	t.Run("with no rights", w.withNoRights)
 	t.Run("down for a restore", w.downForRestore)
+	t.Run("plan in place", w.planInPlace)
+	t.Run("explain in place", w.explainInPlace)
 	t.Run("paused", w.paused)
 	t.Run("draining", w.draining)
 	t.Run("watch", w.watch)
@@ -279,6 +282,24 @@ func TestExitCodes(t *testing.T) {
 	if outcome(explain.Settled) != nil || code(outcome(explain.Paused)) != exitBlocked {
 		t.Error("settled is 0, paused is 4")
 	}
+}
+
+// No output of the plugin controls a terminal.
+func TestOutputStaysText(t *testing.T) {
+	const message = "red\x1b[31m\x7f\u009b\u202e\U000e0001é"
+	g, result := NewWithT(t), outlook{Warnings: []string{message + "\nnext"}}
+	result.Waits = []model.Wait{{Message: message}}
+	controls := func(text string) bool {
+		return strings.ContainsFunc(text, func(r rune) bool { return r != '\n' && !unicode.IsGraphic(r) })
+	}
+	var text, encoded bytes.Buffer
+	g.Expect((&output{}).write(&text, result)).To(Succeed())
+	g.Expect((&output{format: "json"}).write(&encoded, result)).To(Succeed())
+	g.Expect([]string{text.String(), encoded.String(), errorText(errors.New(message))}).To(HaveEach(And(ContainSubstring("é"), Not(Satisfy(controls)))))
+	g.Expect(text.String()).To(ContainSubstring("é next\n"))
+	var decoded outlook
+	g.Expect(json.Unmarshal(encoded.Bytes(), &decoded)).To(Succeed())
+	g.Expect(decoded.Warnings).To(Equal(result.Warnings))
 }
 
 func TestBadFlags(t *testing.T) {

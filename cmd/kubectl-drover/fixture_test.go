@@ -226,6 +226,16 @@ func (w *fixture) session() *session {
 	return s
 }
 
+// sessionWith is session with the permissions of a kubeconfig.
+func (w *fixture) sessionWith(kubeconfig string) *session {
+	w.Helper()
+	limited := *w
+	var err error
+	limited.config, err = clientcmd.BuildConfigFromFlags("", kubeconfig)
+	w.g.Expect(err).NotTo(HaveOccurred())
+	return limited.session()
+}
+
 // operator returns a kubeconfig with the given permissions in the namespace.
 func (w *fixture) operator(name string, rules ...rbacv1.PolicyRule) string {
 	w.Helper()

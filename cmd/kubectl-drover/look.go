@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/cluster-api/util/annotations"
 	"sigs.k8s.io/cluster-api/util/conditions"
 
+	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/inplace"
 	"github.com/drover-project/drover/internal/management/scope"
@@ -27,9 +28,8 @@ type seen struct {
 	snapshot model.Observation
 	// reported is the status that the manager reported.
 	reported explain.Reported
-	// uncompared is true if the operator may not read an RKE2Config or an infrastructure machine. Differences
-	// between these objects and the spec are then unknown.
-	uncompared bool
+	// hiddenConfigs are the Machines whose RKE2Config the operator may not read.
+	hiddenConfigs []string
 }
 
 // see observes the control plane with the manager's own Observer. The function
@@ -40,19 +40,41 @@ func (s *session) see(ctx context.Context, change func(*scope.Scope) error) (*se
 	if err != nil {
 		return nil, err
 	}
+	stored := sc.ControlPlane
 	if change != nil {
 		if err := change(sc); err != nil {
 			return nil, err
 		}
 	}
+	hidden := s.assumeConfigs(sc, stored)
 	snapshot, err := s.observe(ctx, sc)
 	if err != nil {
 		return nil, err
 	}
 	estimateDurations(sc, &snapshot)
-	out := &seen{scope: sc, snapshot: snapshot, reported: reported(sc.ControlPlane)}
+	out := &seen{scope: sc, snapshot: snapshot, reported: reported(sc.ControlPlane), hiddenConfigs: hidden}
 	s.complete(out)
 	return out, nil
+}
+
+// assumeConfigs returns the Machines whose RKE2Config the operator may not read. For changes in place, such an
+// RKE2Config gets the stored spec, because a missing RKE2Config would need a replacement.
+func (s *session) assumeConfigs(sc *scope.Scope, stored *controlplanev1.RKE2ControlPlane) (hidden []string) {
+	for name := range sc.Machines {
+		if sc.Configs[name] != nil || !refuses(s.denied.Denied(), permission.Management, "rke2configs") {
+			continue
+		}
+		hidden = append(hidden, name)
+		if sc.ControlPlane.Spec.Rollout.InPlace.Mode.Enabled() {
+			sc.Configs[name] = &bootstrapv1.RKE2Config{Spec: *stored.Spec.RKE2ConfigSpec.DeepCopy()}
+		}
+	}
+	return hidden
+}
+
+// uncompared reports whether the operator may not read an object that a Machine is compared by.
+func (v *seen) uncompared(machine string) bool {
+	return slices.Contains(v.hiddenConfigs, machine) || apierrors.IsForbidden(v.scope.Infrastructure[machine].Err)
 }
 
 // estimateDurations replaces the durations that the manager measures by the
@@ -101,9 +123,10 @@ func (s *session) complete(v *seen) {
 		if len(m.Outdated) == 0 && refuses(denied, permission.Management, "") {
 			m.Outdated = reportedOutdated(v.scope.ControlPlane, v.scope.Machines[m.Name])
 		}
-		hidesConfig := v.scope.Configs[m.Name] == nil && refuses(denied, permission.Management, "rke2configs")
-		v.uncompared = v.uncompared || hidesConfig || apierrors.IsForbidden(v.scope.Infrastructure[m.Name].Err)
-		if c := m.Change; c != nil && hidesConfig {
+		if len(m.Obstacles) == 0 && v.uncompared(m.Name) && v.snapshot.ControlPlane.InPlace != model.InPlaceNever {
+			m.Obstacles = pending(v.scope.ControlPlane, m.Name).Obstacles
+		}
+		if c := m.Change; c != nil && v.uncompared(m.Name) {
 			// The manager soon drops a change that is not desired.
 			c.Desired = len(m.Obstacles) == 0 && c.Version == v.snapshot.ControlPlane.Version
 		}
@@ -131,7 +154,7 @@ func (v *seen) limited() string {
 		return ""
 	case s.ControlPlane.HasMembers() && !s.Etcd.Members.Known:
 		return "etcd members are unreachable: " + s.Etcd.Members.Reason
-	case v.uncompared && s.ControlPlane.InPlace != model.InPlaceNever:
+	case s.ControlPlane.InPlace != model.InPlaceNever && slices.ContainsFunc(v.scope.Names(), v.uncompared):
 		return "an RKE2Config or an infrastructure machine can't be compared with the spec"
 	}
 	for _, m := range s.Machines {

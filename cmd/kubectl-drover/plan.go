@@ -5,8 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 
 	"github.com/spf13/cobra"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/scope"
@@ -30,6 +32,7 @@ func planCommand() *cobra.Command {
 		Use:   "plan CLUSTER",
 		Short: "List the steps of a change in advance",
 		Long: `List the steps of a change in advance, by Machine. Without a change, the command lists the remaining steps.
+With changes in place, the command first shows for each server whether the server is changed in place or replaced, and why.
 
 The planner is that of the manager. Cluster API, the infrastructure provider, RKE2 and etcd are a model without failures.
 The command changes nothing. New Machines are called new-1, new-2 and so on.
@@ -77,12 +80,13 @@ func (p *planning) run(ctx context.Context, s *session, out io.Writer) error {
 		return lacking(fmt.Errorf("failed to plan: %w", err), s.denied.Denied())
 	}
 	result.Paused, result.Denied = paused(v.scope), s.denied.Denied()
-	result.assume(v.snapshot)
+	result.assume(v)
 	result.assumeConsent(v.scope, v.snapshot.Restore)
 	steps, err := forecast.Make(v.snapshot)
 	if err != nil {
 		return lacking(fmt.Errorf("failed to plan: %w", err), s.denied.Denied())
 	}
+	s.skipDrains(ctx, v.scope, steps)
 	result.Forecast = *steps
 	if err := p.output.write(out, outlookWithFormerKeys(result)); err != nil {
 		return err
@@ -109,11 +113,43 @@ func (o *outlook) assumeConsent(sc *scope.Scope, r *model.Restore) {
 	}
 }
 
-// assume adds a warning for each unreachable member, which the forecast takes
-// for healthy.
-func (o *outlook) assume(s model.Observation) {
+// skipDrains removes the drains that the manager skips although the minor version changes.
+func (s *session) skipDrains(ctx context.Context, sc *scope.Scope, f *forecast.Forecast) {
+	hasOneNode := func() bool {
+		session, err := s.connector.Open(ctx, sc)
+		if err != nil {
+			return false
+		}
+		one, err := session.Workload.HasOneNode(ctx)
+		return err == nil && one
+	}
+	for _, server := range f.Servers {
+		if server.Restart == nil || !server.Restart.Drained {
+			continue
+		}
+		if _, excluded := sc.Machines[server.Machine].Annotations[clusterv1.ExcludeNodeDrainingAnnotation]; excluded {
+			f.SkipDrain(server.Machine, "the Machine is excluded from drains")
+		} else if len(sc.Machines) == 1 && !onlyServerRestarts(sc) && hasOneNode() {
+			f.SkipDrain(server.Machine, "the cluster has no other Node")
+		}
+	}
+}
+
+// assume adds a warning for each thing that the forecast can't see and takes
+// for right.
+func (o *outlook) assume(v *seen) {
+	s := v.snapshot
+	if o.showsServers && slices.ContainsFunc(v.scope.Names(), v.uncompared) {
+		o.Warnings = append(o.Warnings, "The plan may lack differences and replacements, because you may not read an RKE2Config or an infrastructure machine")
+	}
+	for _, m := range s.Machines {
+		if forecast.Recovers(m) && m.Change.State == model.ChangeRunning {
+			o.Warnings = append(o.Warnings, "The plan assumes that the current restart of Machine "+m.Name+" succeeds")
+		}
+	}
 	for _, m := range s.Etcd.Members.Value {
-		if what, sure := m.UnhealthyReason(); !sure {
+		machine, _ := s.MachineByName(m.Machine)
+		if what, sure := m.UnhealthyReason(); !sure && !forecast.Recovers(machine) {
 			o.Warnings = append(o.Warnings, fmt.Sprintf("The plan assumes that etcd member %s is healthy, but the member %s", m.Label(), what))
 		}
 	}
@@ -133,5 +169,10 @@ type outlook struct {
 	// Paused is what prevents the plan from being carried out now.
 	Paused []string         `json:"paused,omitzero"`
 	Denied []explain.Denied `json:"denied,omitzero"`
+	// HealthTimeoutSeconds is how long a host waits for a healthy RKE2, zero with the mode Never.
+	HealthTimeoutSeconds int `json:"healthTimeoutSeconds,omitzero"`
 	forecast.Forecast
+
+	// showsServers is true if the control plane or the question has to do with changes in place.
+	showsServers bool
 }

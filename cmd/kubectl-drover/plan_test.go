@@ -1,17 +1,22 @@
 package main
 
 import (
-	"os"
+	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/cockroachdb/datadriven"
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
+	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	admission "github.com/drover-project/drover/internal/admission/controlplane"
+	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/operation"
@@ -54,19 +59,41 @@ func single() (*scope.Scope, model.Observation) {
 func TestPlanTexts(t *testing.T) {
 	datadriven.RunTest(t, "testdata/plans", func(t *testing.T, d *datadriven.TestData) string {
 		sc, s := single()
-		var version string
-		if d.HasArg("version") {
-			d.ScanArgs(t, "version", &version)
+		var p proposal
+		for name, flag := range map[string]*string{"version": &p.version, "in-place": &p.inPlace} {
+			if d.HasArg(name) {
+				d.ScanArgs(t, name, flag)
+			}
 		}
+		if d.Input != "" {
+			var err error
+			if p.manifest, err = readManifest("-", strings.NewReader(d.Input)); err != nil {
+				t.Fatal(err)
+			}
+			sc.ControlPlane.Annotations = map[string]string{corev1.LastAppliedConfigAnnotation: "{}"}
+		}
+		admission.Default(&sc.ControlPlane.Spec)
+		machine := &clusterv1.Machine{Spec: clusterv1.MachineSpec{Version: sc.ControlPlane.Spec.Version}}
+		machine.Annotations = map[string]string{controlplanev1.ServerConfigurationAnnotation: "{}"}
+		config := &bootstrapv1.RKE2Config{Spec: sc.ControlPlane.Spec.RKE2ConfigSpec}
 		result := outlook{}
-		if err := result.change(t.Context(), sc, proposal{version: version}); err == nil {
-			if s.ControlPlane.Version = sc.ControlPlane.Spec.Version; version != "" {
-				s.Machines[0].Outdated = []string{"version v1.35.7+rke2r1, desired " + version}
+		if err := result.change(t.Context(), sc, p); err == nil {
+			cp, m := sc.ControlPlane, &s.Machines[0]
+			differences := desired.Differences(cp, machine, config, nil, s.Now)
+			s.ControlPlane.Version, m.Version, m.Outdated = cp.Spec.Version, machine.Spec.Version, desired.Texts(differences)
+			if mode := cp.Spec.Rollout.InPlace.Mode; mode.Enabled() {
+				s.ControlPlane.InPlace = model.InPlaceMode(mode)
+				for _, difference := range differences {
+					m.Obstacles = append(m.Obstacles, difference.Obstacles...)
+				}
 			}
 			s.Cluster.Template.Value = !d.HasArg("without-template")
 			steps, err := forecast.Make(s)
 			if err != nil {
 				t.Fatal(err)
+			}
+			if d.HasArg("one-node") {
+				steps.SkipDrain("cp-a", "the cluster has no other Node")
 			}
 			result.Forecast = *steps
 		}
@@ -76,18 +103,31 @@ func TestPlanTexts(t *testing.T) {
 	})
 }
 
-// The page for operators shows the texts that are marked with "shown".
-func TestPageShowsPlans(t *testing.T) {
-	page, err := os.ReadFile("../../docs/operate/explain.md")
+// The pages for operators show the texts that are marked with "shown", and no other plan.
+func TestPagesShowPlans(t *testing.T) {
+	files, err := filepath.Glob("../../docs/operate/*.md")
 	if err != nil {
 		t.Fatal(err)
 	}
+	var shown, pinned []string
+	for _, file := range files {
+		for _, block := range pages.Read(t, file).Left() {
+			if command, text, _ := strings.Cut(block.Text, "\n"); strings.HasPrefix(command, "$ kubectl drover plan") {
+				shown = append(shown, text)
+			}
+		}
+	}
 	datadriven.RunTest(t, "testdata/plans", func(t *testing.T, d *datadriven.TestData) string {
-		if d.HasArg("shown") && !strings.Contains(string(page), d.Expected) {
-			t.Errorf("docs/operate/explain.md does not show this:\n%s", d.Expected)
+		if pinned = append(pinned, d.Expected); d.HasArg("shown") && !slices.Contains(shown, d.Expected) {
+			t.Errorf("no page shows this:\n%s", d.Expected)
 		}
 		return d.Expected
 	})
+	for _, text := range shown {
+		if !slices.Contains(pinned, text) {
+			t.Errorf("a page shows a plan that is not in testdata/plans:\n%s", text)
+		}
+	}
 }
 
 // The plan lists the steps after a missing consent, but does not succeed.

@@ -3,8 +3,10 @@ package main
 import (
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/drover-project/drover/internal/plugin/explain"
+	"github.com/drover-project/drover/internal/plugin/forecast"
 	"github.com/drover-project/drover/internal/report"
 )
 
@@ -33,6 +35,9 @@ func (o outlook) Text() string {
 	if len(o.Refused) > 0 {
 		return b.String()
 	}
+	if o.showsServers {
+		o.writeServers(&b)
+	}
 	o.writeEvents(&b)
 	o.writeEnd(&b)
 	if o.Consent != nil {
@@ -40,6 +45,56 @@ func (o outlook) Text() string {
 		line(&b, "  %s", report.WaitText(*o.Consent))
 	}
 	explain.WriteDenied(&b, o.Denied)
+	return b.String()
+}
+
+// writeServers writes what happens to each server. Servers with the same text share the text.
+func (o outlook) writeServers(b *strings.Builder) {
+	var texts []string
+	names := map[string][]string{}
+	for _, s := range o.Servers {
+		text := o.serverText(s)
+		if names[text] = append(names[text], s.Machine); len(names[text]) == 1 {
+			texts = append(texts, text)
+		}
+	}
+	for _, text := range texts {
+		b.WriteString("\n" + strings.Join(names[text], ", ") + ": " + text)
+	}
+}
+
+var methods = map[forecast.Method]string{
+	forecast.InPlace: "in place", forecast.Replacement: "replaced", forecast.Removal: "removed", forecast.None: "not changed, the mode Require replaces no server",
+}
+
+func (o outlook) serverText(s forecast.Server) string {
+	var b strings.Builder
+	line(&b, "%s", methods[s.Method])
+	for _, text := range s.Differences {
+		line(&b, "  differs  %s", text)
+	}
+	for _, text := range s.Reasons {
+		line(&b, "  because  %s", text)
+	}
+	r := s.Restart
+	switch {
+	case r == nil:
+		return b.String()
+	case r.Drained:
+		line(&b, "  drain    yes, because the minor version changes")
+	case r.DrainSkipped != "":
+		line(&b, "  drain    no, because %s", r.DrainSkipped)
+	default:
+		line(&b, "  drain    no, the pods keep running")
+	}
+	if r.APIUnreachable {
+		line(&b, "  API      unreachable while RKE2 restarts, because there is no other server")
+	}
+	if r.Reversible {
+		line(&b, "  revert   yes, by the host, if RKE2 is not healthy within %s", explain.Age(time.Duration(o.HealthTimeoutSeconds)*time.Second))
+	} else {
+		line(&b, "  revert   no, because the former release may not read the new data (docs/operate/in-place.md)")
+	}
 	return b.String()
 }
 
@@ -78,7 +133,10 @@ func (o outlook) writeEnd(b *strings.Builder) {
 			line(b, "  %s", report.WaitText(w))
 		}
 	}
-	t := o.Totals
-	line(b, "Servers: %d replaced, %d created, %d deleted. Members: %d removed by RKE2, %d through another voter. Leader moves: %d.",
-		t.Replaced, t.Created, t.Deleted, t.RemovedByRKE2, t.RemovedByCall, t.LeaderMoves)
+	t, inPlace := o.Totals, ""
+	if o.showsServers || t.ChangedInPlace > 0 {
+		inPlace = fmt.Sprintf("%d changed in place, ", t.ChangedInPlace)
+	}
+	line(b, "Servers: %s%d replaced, %d created, %d deleted. Members: %d removed by RKE2, %d through another voter. Leader moves: %d.",
+		inPlace, t.Replaced, t.Created, t.Deleted, t.RemovedByRKE2, t.RemovedByCall, t.LeaderMoves)
 }

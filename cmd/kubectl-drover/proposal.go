@@ -77,6 +77,11 @@ func (o *outlook) change(ctx context.Context, sc *scope.Scope, p proposal) error
 	if err != nil {
 		return err
 	}
+	inPlace := changed.Spec.Rollout.InPlace
+	if inPlace.Mode.Enabled() {
+		o.HealthTimeoutSeconds = int(inPlace.HealthTimeout().Seconds())
+	}
+	o.showsServers = inPlace.Mode.Enabled() || stored.Spec.Rollout.InPlace.Mode.Enabled() || p.inPlace != "" || p.manifest != nil
 	o.Warnings = append(p.warnings(stored), admission.Keep(stored, changed).Warnings...)
 	admission.Default(&changed.Spec)
 	if o.Changes, err = changes(stored, changed); err != nil || len(o.Changes) == 0 {

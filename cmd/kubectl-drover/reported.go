@@ -48,15 +48,23 @@ func reported(cp *controlplanev1.RKE2ControlPlane) explain.Reported {
 // reportedOutdated returns how a Machine differs from the spec, as the manager
 // has reported. For a Machine that is being deleted the reasons are not known.
 func reportedOutdated(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine) []string {
-	for _, p := range ptr.Deref(cp.Status.Rollout, controlplanev1.RolloutStatus{}).Pending {
-		if p.Machine == m.Name {
-			return p.Reasons
-		}
+	if p := pending(cp, m.Name); p.Machine != "" {
+		return p.Reasons
 	}
 	if conditions.IsFalse(m, controlplanev1.MachineUpToDateCondition) {
 		return []string{"not up-to-date"}
 	}
 	return nil
+}
+
+// pending returns what the manager has reported of an outdated Machine, the zero value for none.
+func pending(cp *controlplanev1.RKE2ControlPlane, machine string) controlplanev1.PendingReplacement {
+	for _, p := range ptr.Deref(cp.Status.Rollout, controlplanev1.RolloutStatus{}).Pending {
+		if p.Machine == machine {
+			return p
+		}
+	}
+	return controlplanev1.PendingReplacement{}
 }
 
 // reportedOverdue reports whether the manager needs an operator for the restart of a Machine.

@@ -12,6 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
 	"github.com/drover-project/drover/internal/sim/environment"
@@ -23,6 +24,7 @@ type simulation struct {
 	options     explorer.Options
 	faults      faults
 	withoutRule string
+	inPlace     string
 	save        string
 	set         bool
 	write       string
@@ -57,6 +59,9 @@ failures, and exits with code 2. docs/safety.md lists the guarantees and the lim
 	f.BoolVar(&s.options.ClientPorts, "client-ports", false, "Let Drover reach the client ports of etcd members, independent of kubelets")
 	f.BoolVar(&s.options.External, "external-datastore", false, "Use an external datastore instead of etcd members")
 	f.BoolVar(&s.options.Inaccessible, "inaccessible-etcd", false, "Use etcd members that Drover has no access to (docs/operate/external-datastore.md)")
+	f.StringVar(&s.inPlace, "in-place", "Never", "Mode of changes in place: Never, Prefer or Require")
+	f.BoolVar(&s.options.MinorChange, "minor-change", false, "With --in-place, let changes have another minor version: a drain, and no revert")
+	f.IntVar(&s.options.Obstacles, "obstacles", 0, "With --in-place, the number of outdated servers that need a replacement")
 	f.BoolVar(&s.options.Empty, "empty", false, "Begin before the first server instead of with a rollout")
 	f.IntVar(&s.options.MaxStates, "limit", 0, "Maximum number of states, 0 for no limit")
 	f.IntVar(&s.options.Workers, "workers", 0, "Number of goroutines, 0 for one per core")
@@ -98,12 +103,20 @@ func (s *simulation) run(ctx context.Context, out, progress io.Writer) error {
 // check returns an error for flags that can't be simulated.
 func (s *simulation) check() error {
 	o := &s.options
+	if err := checkMode(controlplanev1.InPlaceMode(s.inPlace)); err != nil {
+		return fmt.Errorf("--in-place: %w", err)
+	}
+	o.InPlace = environment.ModeOf(model.InPlaceMode(s.inPlace))
 	switch {
 	case o.Servers < 1 || o.Servers > 7:
 		return fmt.Errorf("--servers %d: choose 1 to 7", o.Servers)
 	case o.Surge != 0 && o.Surge != 1:
 		return fmt.Errorf("--surge %d: choose 0 or 1", o.Surge)
-	case o.Surge == 0 && o.Servers < 2:
+	case o.InPlace == environment.Never && (o.MinorChange || o.Obstacles != 0):
+		return errors.New("--minor-change and --obstacles need --in-place Prefer or Require")
+	case o.Obstacles < 0 || o.Obstacles > o.Servers:
+		return fmt.Errorf("--obstacles %d: choose 0 to %d", o.Obstacles, o.Servers)
+	case o.Surge == 0 && o.Servers < 2 && (o.InPlace == environment.Never || o.Obstacles > 0):
 		return fmt.Errorf("--surge 0 with --servers %d: a rollout can't replace the only server; choose --surge 1 or at least 2 servers", o.Servers)
 	}
 	if o.External && o.Inaccessible {

@@ -33,6 +33,17 @@ func TestSimulateFindsNothingWrong(t *testing.T) {
 	}
 }
 
+// The flags reach the model: only a minor change in place needs the rule for the drain.
+func TestSimulateInPlace(t *testing.T) {
+	args := strings.Fields("--servers 1 --surge 0 --in-place Require --without-rule drain_before_restart")
+	if out, err := call(t, args...); err != nil {
+		t.Errorf("%v\n%s", err, out)
+	}
+	if out, err := call(t, append(args, "--minor-change")...); !errors.Is(err, errViolation) || !strings.Contains(out, "the minor version changes before the drain") {
+		t.Errorf("%v\n%s", err, out)
+	}
+}
+
 // Without an essential rule, the shortest violation is printed and saved.
 func TestSimulateTellsAStory(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "story.txt")
@@ -54,6 +65,9 @@ func TestSimulateNamesBadInput(t *testing.T) {
 		{"--servers 8", "choose 1 to 7"},
 		{"--surge 2", "choose 0 or 1"},
 		{"--surge 0 --servers 1", "at least 2 servers"},
+		{"--in-place require", "choose Never, Prefer or Require"},
+		{"--minor-change", "need --in-place"},
+		{"--in-place Prefer --obstacles 4", "choose 0 to 3"},
 		{"--host-failures 8", "choose at most 3"},
 		{"--without-rule nonsense", "no rule has that name; the rules are respect_pause"},
 		{"--limit 10", "more states than the limit allows: 10"},

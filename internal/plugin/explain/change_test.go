@@ -110,7 +110,9 @@ func TestDownForRestart(t *testing.T) {
 	}{
 		"the API is away":    {func(*Input) {}, true},
 		"etcd has no leader": {func(in *Input) { in.Snapshot.Etcd.Leaderless, in.Reported.QuorumLost = []string{"node-cp-a"}, true }, true},
-		"an older status":    {func(in *Input) { in.Reported.Waits = []Wait{{Wait: model.Wait{Rule: "keep_quorum", NeedsOperator: true}}} }, true},
+		"an older status": {func(in *Input) {
+			in.Reported.Waits = []Wait{{Wait: model.Wait{Rule: "keep_quorum", NeedsOperator: true}}}
+		}, true},
 		"no right to Secrets": {func(in *Input) {
 			in.Limited, in.Snapshot.Etcd.Members.Reason, in.Denied = "forbidden", "forbidden", []Denied{{Verb: "get", Resource: "secrets"}}
 		}, true},

@@ -28,7 +28,7 @@ func TestPagesShowWhatIsPrinted(t *testing.T) {
 			shown[printed[text]] = true
 		}
 	}
-	for _, name := range []string{"draining, blocked by a PodDisruptionBudget", "foreign hook", "host is not deleted", "limited view", "member far behind", "quorum missing"} {
+	for _, name := range []string{"draining, blocked by a PodDisruptionBudget", "foreign hook", "host is not deleted", "limited view", "member far behind", "quorum missing", "a host has reverted the change"} {
 		if !shown[name] {
 			t.Errorf("no page shows %q", name)
 		}

@@ -11,6 +11,7 @@ const (
 	ByMachineController Actor = "core"
 	ByInfrastructure    Actor = "infrastructure"
 	ByRKE2              Actor = "RKE2"
+	ByHost              Actor = "host"
 	ByTime              Actor = "time"
 	// ByOthers stands for users and all other controllers.
 	ByOthers Actor = "others"
@@ -25,11 +26,13 @@ func actorOf(step environment.Kind) Actor {
 		return ByInfrastructure
 	case environment.StartsCluster, environment.BecomesLearner, environment.MemberStarts, environment.MemberPromoted, environment.NodeRegisters,
 		environment.APIResponds, environment.StaticPodsStop, environment.RKE2RemovesMember, environment.NodeDisappears, environment.NodeTurnsReady,
-		environment.LeaderElected:
+		environment.LeaderElected, environment.ServerStarts:
 		return ByRKE2
+	case environment.ChangePrepared, environment.ServerStops, environment.HostConfirms, environment.HostReverts, environment.HostGivesUp, environment.ResultRead:
+		return ByHost
 	case environment.NodeTurnsUnknown, environment.UnreachableTimeout, environment.LoadBalancerTimeout, environment.RemovalTimeout, environment.UnmatchedTimeout:
 		return ByTime
-	case environment.HooksRestored, environment.DataAreVerified, environment.SnapshotTaken:
+	case environment.HooksRestored, environment.DataAreVerified, environment.SnapshotTaken, environment.PodsEvicted:
 		return ByDrover
 	default:
 		return ByOthers

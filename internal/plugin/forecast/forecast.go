@@ -15,6 +15,8 @@ import (
 // Forecast is what happens to a control plane from now on, without failures and
 // without further changes by users.
 type Forecast struct {
+	// Servers are the current servers that are changed, replaced or removed.
+	Servers []Server `json:"servers,omitzero"`
 	// Events are all steps, in order.
 	Events []Event `json:"events"`
 	// Totals are the numbers of the Forecast.
@@ -42,6 +44,9 @@ type Event struct {
 	Text string `json:"text"`
 	// Rule is the rule of the planner, empty for steps that are not Drover's.
 	Rule string `json:"rule,omitzero"`
+
+	// drains is true for the steps of a drain before a restart.
+	drains bool
 }
 
 // Totals are the numbers of a Forecast.
@@ -49,6 +54,8 @@ type Totals struct {
 	Created  int `json:"created"`
 	Deleted  int `json:"deleted"`
 	Replaced int `json:"replaced"`
+	// ChangedInPlace is the number of servers that get a change without a replacement.
+	ChangedInPlace int `json:"changedInPlace,omitzero"`
 	// RemovedByRKE2 is the number of members that RKE2 is asked to remove,
 	// RemovedByCall the number of members that are removed through another
 	// voter.
@@ -107,6 +114,7 @@ func Make(s model.Observation) (*Forecast, error) {
 		return nil, fmt.Errorf("%w after %d steps", ErrEndless, len(f.out.Events))
 	}
 	f.out.Totals.Replaced = min(f.out.Totals.Created, f.out.Totals.Deleted)
+	f.out.Servers = f.servers()
 	return &f.out, nil
 }
 
@@ -115,7 +123,10 @@ func Make(s model.Observation) (*Forecast, error) {
 var (
 	lastResort = []environment.Kind{environment.NodeTurnsUnknown, environment.UnreachableTimeout, environment.StaticPodsStop, environment.RemovalTimeout, environment.UnmatchedTimeout, environment.PauseEnds, environment.MachineUnpaused}
 	consents   = []environment.Kind{environment.UserAcceptsOtherCluster, environment.UserAcceptsLoss}
-	unexpected = []environment.Kind{environment.NodeFound, environment.JoinTimeout, environment.StalledLearnerEvicted, environment.HealthCheckMarks, environment.HealthCheckUnmarks}
+	unexpected = []environment.Kind{
+		environment.NodeFound, environment.JoinTimeout, environment.StalledLearnerEvicted, environment.HealthCheckMarks, environment.HealthCheckUnmarks,
+		environment.ChangeTimeout, environment.UserRetries, environment.UserRepairsHost, environment.UserDeletesStuck,
+	}
 )
 
 // drover carries out the action of a decision. The result is false when there
@@ -126,7 +137,7 @@ func (f *forecaster) drover(d model.Decision) bool {
 		return false
 	}
 	on, to := order.Places(&f.names)
-	e := Event{By: ByDrover, Text: d.Action.Describe(), Rule: d.Rule}
+	e := Event{By: ByDrover, Text: d.Action.Describe(), Rule: d.Rule, drains: order.Verb == environment.DrainNode}
 	if on >= 0 {
 		e.Server = f.names.Machine[on]
 	}
@@ -139,6 +150,9 @@ func (f *forecaster) drover(d model.Decision) bool {
 	if created, ok := d.Action.(model.CreateMachine); ok {
 		e.Server = f.name(created.FailureDomain)
 		e.Text += ": " + e.Server
+	}
+	if on >= 0 {
+		f.remember(d.Action, on)
 	}
 	f.sum(order.Verb)
 	f.record(e)
@@ -178,12 +192,13 @@ func (f *forecaster) surroundings(d model.Decision) bool {
 	}); i >= 0 {
 		st = steps[i]
 	}
-	e := Event{By: actorOf(st.Kind), Text: st.Text(&f.names.Machine)}
+	e := Event{By: actorOf(st.Kind), Text: st.Text(&f.names.Machine), drains: st.Kind == environment.PodsEvicted}
 	if st.Server >= 0 {
 		e.Server = f.names.Machine[st.Server]
 	}
 	f.world.Apply(st)
-	if !f.external || !slices.Contains(membership, st.Kind) {
+	reelected := st.Kind == environment.LeaderElected && len(f.first.Machines) == 1 && f.world.Servers[st.Server].Record() != environment.NoRecord
+	if !reelected && (!f.external || !slices.Contains(membership, st.Kind)) {
 		f.record(e)
 	}
 	f.forget()

@@ -26,20 +26,21 @@ type forecaster struct {
 	domains map[string]string
 	deleted []string
 	made    int
+	history map[string]history
 	out     Forecast
 }
 
 func newForecaster(s model.Observation) (*forecaster, error) {
 	f := &forecaster{
-		Assumptions: environment.Assumptions{NoHealthCheck: true, Upkeep: true}, first: s, domains: map[string]string{},
+		Assumptions: environment.Assumptions{NoHealthCheck: true, Upkeep: true}, first: s, domains: map[string]string{}, history: map[string]history{},
 		external: s.ControlPlane.Datastore != model.Embedded, out: Forecast{Events: []Event{}},
 	}
 	if s.Restore != nil && !s.Restore.Copy.Known && !s.Cluster.BootstrapData.Known {
 		f.first.Cluster.BootstrapData = model.Known(true, s.Now) // rendered only when the data are verified
 	}
-	seen := s
+	seen := withRestartingServer(s)
 	if f.external {
-		seen = withMembers(s)
+		seen = withMembers(seen)
 	}
 	if !seen.HasOperation() && seen.ControlPlane.Initialized && !seen.Etcd.Members.Known && len(seen.Machines) > 0 && !seen.ControlPlane.Deleting && !seen.Cluster.Deleting {
 		return nil, fmt.Errorf("%w: etcd's member list is unknown (%s)", ErrMembersUnknown, seen.Etcd.Members.Reason)
@@ -52,10 +53,12 @@ func newForecaster(s model.Observation) (*forecaster, error) {
 	v := sighting.View
 	f.world = environment.World{
 		Replicas: v.Replicas, Surge: v.Surge, Initialized: v.Initialized, WholeDeleted: v.WholeDeleted, Placeholder: v.Placeholder,
-		Operation: v.Operation, RolloutSnapshot: v.RolloutSnapshot,
+		Operation: v.Operation, RolloutSnapshot: v.RolloutSnapshot, InPlace: v.InPlace,
 	}
 	for i, sight := range v.Servers {
-		if sight != 0 {
+		if m, _ := s.MachineByName(f.names.Machine[i]); Recovers(m) {
+			f.world.Servers[i] = restarting(sight, !s.WorkloadObserved())
+		} else if sight != 0 {
 			f.world.Servers[i] = likely(sight)
 		}
 	}
@@ -200,6 +203,7 @@ func (f *forecaster) complete(m *model.Machine) {
 	if s.Has(environment.Outdated) {
 		m.Outdated = was.Outdated
 	}
+	f.completeChange(m, was)
 	if m.Unhealthy != nil && was.Unhealthy != nil {
 		m.Unhealthy = was.Unhealthy
 	}
@@ -213,6 +217,10 @@ func (f *forecaster) complete(m *model.Machine) {
 		m.NodeName = was.NodeName
 	}
 	m.Components, m.UnhealthyFor = nil, was.UnhealthyFor
+	// A restart may be the cause of a fault, and a change may be the repair.
+	if h := f.history[m.Name]; Recovers(was) || h.prepared && (h.version != "" || m.MayBeDownForRestart()) {
+		return
+	}
 	for name, c := range was.Components {
 		if c.Known && !c.Value && m.NodeReady() {
 			if m.Components == nil {

@@ -1,0 +1,98 @@
+package forecast
+
+import (
+	"slices"
+
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/sim/environment"
+	"github.com/drover-project/drover/internal/version"
+)
+
+// history is what a Forecast has done to a server so far.
+type history struct {
+	// prepared is true once a change has replaced the change of the Observation.
+	prepared bool
+	// version is the release after the last applied change, empty if no change was applied.
+	version string
+	// deleted is why Drover has deleted the Machine.
+	deleted string
+}
+
+// remember adds an action that was carried out on a server to the history.
+func (f *forecaster) remember(a model.Action, on int) {
+	name := f.names.Machine[on]
+	h := f.history[name]
+	was, _ := f.first.MachineByName(name)
+	switch a := a.(type) {
+	case model.PrepareChange:
+		h.prepared = true
+	case model.DeleteMachine:
+		h.deleted = a.Why
+	case model.EndChange:
+		if a.Outcome != model.Applied {
+			break
+		}
+		if h.version == "" {
+			f.out.Totals.ChangedInPlace++
+		}
+		if h.version = f.first.ControlPlane.Version; !h.prepared {
+			h.version = was.Change.Version
+		}
+		if len(was.Obstacles) > 0 { // the change had begun before the spec got the obstacle
+			f.world.Servers[on].Set(environment.Outdated | environment.Obstacle)
+		}
+	}
+	f.history[name] = h
+}
+
+// completeChange adds to a Machine what the model does not know of changes in place.
+func (f *forecaster) completeChange(m *model.Machine, was model.Machine) {
+	h := f.history[m.Name]
+	if h.version != "" {
+		m.Version = h.version
+	}
+	if h.version != "" && was.UpToDate() && f.world.Servers[slices.Index(f.names.Machine[:], m.Name)].Has(environment.Outdated) {
+		m.Outdated = []string{formerChange}
+	}
+	if len(m.Obstacles) > 0 {
+		m.Obstacles = was.Obstacles
+	}
+	switch c := m.Change; {
+	case c == nil:
+	case h.prepared:
+		c.NeedsDrain = version.ChangesMinor(m.Version, f.first.ControlPlane.Version)
+	default:
+		if c.NeedsDrain = was.Change.NeedsDrain; c.State == was.Change.State && (c.Step == was.Change.Step || c.Step == model.StepEnded) {
+			c.Message = was.Change.Message
+		}
+		if c.State == model.ChangeBlocked {
+			c.For = 0 // another attempt has the same result until an operator acts
+		}
+	}
+}
+
+// Recovers reports whether a Forecast takes the faults of a server for effects of its restart.
+func Recovers(m model.Machine) bool {
+	return m.MayBeDownForRestart() && m.Change.State != model.ChangeFailed && m.Change.State != model.ChangeCanceled
+}
+
+// withRestartingServer returns the Observation with the Node and the member that the only server hides while the
+// server restarts.
+func withRestartingServer(s model.Observation) model.Observation {
+	if len(s.Machines) != 1 || !Recovers(s.Machines[0]) || s.Etcd.Members.Known {
+		return s
+	}
+	s.Machines = slices.Clone(s.Machines)
+	s.Machines[0].Node = model.Known(model.Node{Exists: true, Ready: model.ConditionTrue}, s.Now)
+	return withMembers(s)
+}
+
+// restarting returns the Server for a server that recovers.
+func restarting(s environment.VisibleServer, apiDown bool) environment.Server {
+	out := s.Candidates()[0]
+	down := apiDown || s.Response() == environment.Fails || out.Node() != environment.Ready
+	if down && out.Task() == environment.TaskPending {
+		out.SetTask(environment.TaskStopped)
+	}
+	return out
+}
