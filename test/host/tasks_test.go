@@ -14,13 +14,15 @@ import (
 	"github.com/drover-project/drover/internal/workload/nodetask"
 )
 
+const runtimeImage = "registry.example/rancher/rke2-runtime:v1.34.3-rke2r1"
+
 func TestTaskUpgradesAServerOnce(t *testing.T) {
 	const hostile = `$(touch /owned) ; ' " \ * %s ` + "`touch /owned`"
 	n := newNode(t, render.FirstServer, "/usr/local", func(n *node) {
 		n.Write("/cni", nil, 0o644)
 		n.Write(configPath+".d/mine.yaml", []byte("debug: false\n"), 0o600)
 		n.Write("/srv/mirror/"+patch+"/rke2-images-core.linux-"+runtime.GOARCH+".txt", []byte("docker.io/rancher/hardened-kubernetes:new\n"), 0o644)
-		n.Write("/var/lib/rancher/rke2/bin/crictl", []byte("#!/bin/sh\necho \"$*\" >/pulled\n"), 0o755)
+		n.Write("/var/lib/rancher/rke2/bin/crictl", file(t, "crictl.sh"), 0o755)
 	})
 	n.Run("echo MINE=1 >>/usr/local/lib/systemd/system/rke2-server.env")
 	c := withArgument(n.change(patch), "tls-san", hostile+"\n")
@@ -40,7 +42,7 @@ func TestTaskUpgradesAServerOnce(t *testing.T) {
 	n.prepare("one", c, nodetask.Succeeded, "mine.yaml overrides the key debug")
 	n.do(nodetask.Switch, "superseded", nodetask.Canceled)
 	n.want(state, before)
-	n.want("cat /pulled", "pull registry.example/rancher/hardened-kubernetes:new")
+	n.want("cat /present", "registry.example/rancher/hardened-kubernetes:new\n"+runtimeImage)
 
 	// systemd misses the first stop and the first start.
 	n.Put("/usr/local/sbin/systemctl", []byte(`#!/bin/sh
@@ -152,6 +154,45 @@ func TestTaskUpgradesAnAirGappedWorkerInAnotherPrefix(t *testing.T) {
 	n.wantResult(n.startFailing("two", 4)(), nodetask.Reverted, "healthy again")
 }
 
+func TestTaskChecksImagesAndLeavesAWholeState(t *testing.T) {
+	const folder, mark = "/opt/rke2-artifacts/" + patch, render.BootstrappedPath
+	n := newNode(t, render.FirstServer, "/usr/local", func(n *node) {
+		n.addArtifacts(folder, patch)
+		n.Write("/var/lib/rancher/rke2/bin/crictl", file(t, "crictl.sh"), 0o755)
+		n.Write("/etc/systemd/system/rke2-install.service", nil, 0o644)
+		n.Write("/no-registry", nil, 0o644)
+	})
+	before := n.Run(state)
+	pause := n.change(release)
+	pause.Settings = []hostchange.Setting{{Key: "pause-image", New: []string{"registry.example/puase:1"}}}
+	n.prepare("mistyped", pause, nodetask.Blocked, "failed to pull the image registry.example/puase:1")
+	n.Run("mkdir /var/lib/rancher/credentialprovider; touch /var/lib/rancher/credentialprovider/config.yaml")
+	n.prepare("kubelets-credentials", pause, nodetask.Succeeded)
+	n.Run("rm -r /var/lib/rancher/credentialprovider")
+
+	c := n.change(patch)
+	c.Source, c.Reversible = hostchange.Source{AirGapped: true}, false
+	n.prepare("no-archive", c, nodetask.Blocked, "failed to pull the image "+runtimeImage)
+	n.Run("echo " + runtimeImage + " >/present")
+	n.prepare("imported", c, nodetask.Succeeded)
+	n.Run("rm /present; touch " + folder + "/rke2-images-core.linux-" + runtime.GOARCH + ".tar.zst")
+
+	// No file can take the place of a mount point. The program is new by then, but has not run.
+	n.Run("mkdir /snapshots; mount --bind /etc/changed /etc/changed")
+	n.prepare("busy", c, nodetask.Succeeded)
+	n.do(nodetask.Switch, "busy", nodetask.Reverted, "healthy again", "failed to apply the change")
+	n.Run("umount /etc/changed")
+	n.want(state, before)
+	n.wantNo(mark)
+
+	c.Settings = append(c.Settings, hostchange.Setting{Key: "kubelet-path", New: []string{"/opt/kubelet/v1.34.0"}})
+	n.prepare("own-kubelet", c, nodetask.Succeeded)
+	n.do(nodetask.Switch, "own-kubelet", nodetask.Succeeded)
+	n.wantChanged("/usr/local", patch)
+	n.want("cat "+mark, "success")
+	n.wantClean()
+}
+
 func TestTaskReverts(t *testing.T) {
 	n := newNode(t, render.FirstServer, "/usr/local", nil)
 	before := n.Run(state)
@@ -231,7 +272,10 @@ func TestTaskKeepsASnapshotAndThePackagesOfAMinorUpgrade(t *testing.T) {
 	page, err := os.ReadFile("../../docs/node-tasks.md")
 	must(t, err)
 	_, commands, _ := strings.Cut(string(page), "```sh\n")
-	commands, _, _ = strings.Cut(commands, "rke2 server --cluster-reset")
+	commands, reset, _ := strings.Cut(commands, "rke2 server --cluster-reset")
+	if !strings.HasPrefix(reset, " --server= ") {
+		t.Error("RKE2 refuses a reset while config.yaml has the key server")
+	}
 	n.Run(strings.NewReplacer("/ID", "/minor", "rke2-killall.sh", "").Replace(commands) + "rmdir /etc/added/sub /etc/added")
 	n.want(state, before)
 }

@@ -115,7 +115,7 @@ func contents(t Task) map[string]string {
 		"health-timeout": strconv.Itoa(int(t.HealthTimeout.Seconds())),
 		"url":            strings.TrimRight(cmp.Or(c.Source.ArtifactURL, releases), "/"),
 		"checksum":       c.Source.Checksum, "environment": lines(c.Source.Environment),
-		"settings": settingLines(c.Settings), "secrets": lines(secrets(c)),
+		"settings": settingLines(c.Settings), "secrets": lines(secrets(c)), "new-images": lines(newImages(c.Settings)),
 	}
 	newRegistry := slices.ContainsFunc(c.Files, func(f hostchange.File) bool { return path.Base(f.Path) == "registries.yaml" }) ||
 		slices.ContainsFunc(c.Settings, func(s hostchange.Setting) bool { return strings.HasSuffix(s.Key, "-registry") })
@@ -133,6 +133,17 @@ func contents(t Task) map[string]string {
 		}
 	}
 	return files
+}
+
+// newImages returns the images that the changed settings name.
+func newImages(settings []hostchange.Setting) []string {
+	var images []string
+	for _, s := range settings {
+		if strings.HasSuffix(s.Key, "-image") {
+			images = append(images, s.New...)
+		}
+	}
+	return images
 }
 
 func lines(texts []string) string {

@@ -49,7 +49,7 @@ func readiness(ready bool) []object {
 }
 
 // startComponents writes the manifests of the static pods, and imitates the kubelet's reports. A component with the
-// argument "no-manifest" has no manifest.
+// argument "no-manifest" has no manifest. The file name of kubelet-path is the version of that kubelet.
 func startComponents(ctx context.Context, c *config, role string) error {
 	version, err := ownVersion()
 	if err != nil {
@@ -82,6 +82,9 @@ func startComponents(ctx context.Context, c *config, role string) error {
 	}
 	if refuses(c.KubeletArgs) {
 		return write(filepath.Join(c.DataDir, "agent/logs/kubelet.log"), "Error: failed to parse kubelet flag\n")
+	}
+	if c.KubeletPath != "" {
+		version = filepath.Base(c.KubeletPath)
 	}
 	go report(ctx, c.NodeName, version, components, uids)
 	return nil

@@ -32,6 +32,7 @@ type config struct {
 	APIServerArgs []string `json:"kube-apiserver-arg"`
 	SchedulerArgs []string `json:"kube-scheduler-arg"`
 	KubeletArgs   []string `json:"kubelet-arg"`
+	KubeletPath   string   `json:"kubelet-path"`
 }
 
 // readConfig reads config.yaml and then config.yaml.d, where the last value of a key counts.

@@ -42,6 +42,9 @@ need_space() {
     [ "$free" -ge "$2" ] || fail "The disk of $1 has less than $2 MiB of free space."
 }
 
+# configured KEY
+configured() { grep -qs "^$1:" "$config" "$config".d/*.y*ml; }
+
 # release_of PROGRAM
 release_of() {
     timeout 60 "$1" --version 2>/dev/null | sed -n 's/^rke2 version \([^ ]*\).*/\1/p'
@@ -57,5 +60,5 @@ locate() {
     [ -n "$program" ] || fail "failed to find the program of $unit."
     prefix=${program%/*/rke2} installed=$(release_of "$program")
     [ "$installed" = "$from" ] || [ "$installed" = "$to" ] ||
-        fail "The host has RKE2 ${installed:-of an unknown release}, but the Machine has $from."
+        fail "The host has RKE2 ${installed:-of an unknown release}, but the Machine has $from. Set the version to the release of the host first."
 }

@@ -54,6 +54,15 @@ stage_release() {
     done <release.list
 }
 
+# end_first_boot: with Ignition, each boot installs the first release again until the bootstrap has recorded its success.
+# The record is missing if the first start of RKE2 has failed, and systemd has repeated the start.
+end_first_boot() {
+    mark=/etc/cluster-api/bootstrap-success.complete
+    [ -f /etc/systemd/system/rke2-install.service ] && [ ! -e "$mark" ] || return 0
+    echo success >success
+    stage_file success "$mark" 0:0 644
+}
+
 # stage_config: also sets remarks.
 stage_config() {
     [ -f "$config" ] || fail "The file $config is missing."
@@ -72,6 +81,7 @@ stage() {
     step='stage the files' count=0 remarks=''
     discard
     mkdir journal
+    [ "$from" = "$to" ] || end_first_boot
     [ ! -d release ] || [ "$installed" = "$to" ] || stage_release
     [ ! -f packages/repository ] || stage_file repositories/rancher-rke2.repo "$(cat packages/repository)" 0:0 644
     for file in files/*; do

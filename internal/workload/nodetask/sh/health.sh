@@ -27,7 +27,7 @@ uid_of() { sed -n 's/^  uid: "\{0,1\}\([^"]*\).*/\1/p' "$manifests/$1.yaml" 2>/d
 
 # image_of COMPONENT: prints nothing if the configuration chooses the image.
 image_of() {
-    grep -qs "^$1-image:" "$config" "$config".d/*.y*ml || sed -n 's/^[ -]*image: *//p' "$manifests/$1.yaml" 2>/dev/null | head -n 1
+    configured "$1-image" || sed -n 's/^[ -]*image: *//p' "$manifests/$1.yaml" 2>/dev/null | head -n 1
 }
 
 # remember: notes the state before the switch.
@@ -68,7 +68,8 @@ check() {
     # RKE2 reports its start when the new API server is ready. At that moment RKE2 writes the remaining manifests.
     systemctl is-active --quiet "$unit" || unhealthy "$unit has not started" || return
     status=$(get_node) && pods=$(get_pods) || unhealthy 'the API server does not answer' || return
-    [ "${status%%[-+ ]*}" = "${1%%[-+]*}" ] || unhealthy "the kubelet does not report the version ${1%%[-+]*}" || return
+    [ "${status%%[-+ ]*}" = "${1%%[-+]*}" ] || configured runtime-image || configured kubelet-path ||
+        unhealthy "the kubelet does not report the version ${1%%[-+]*}" || return
     [ "${status##* }" = True ] || ! grep -qx True before.ready || unhealthy 'the Node is not ready' || return
     seen=$(grep -slx kubelet /proc/[0-9]*/comm || true)
     for component in $components; do

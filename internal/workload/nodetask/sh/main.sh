@@ -72,6 +72,8 @@ prepare() {
     locate
     [ -x "$data/bin/kubectl" ] || fail "The program $data/bin/kubectl is missing."
     fetch_release
+    # Running pods do not need the pause image, so the check of health would miss a wrong name.
+    while IFS= read -r image; do pull "$image" </dev/null; done <new-images
     stage
     discard
     : >phase.none
@@ -103,10 +105,10 @@ begin() {
     enter apply
 }
 
-# give_up CAUSE: begins the revert, or ends a change that can't be reverted.
+# give_up CAUSE: begins the revert, or ends a change that can't be reverted. In the phase apply, the new release has not run.
 give_up() {
     rm -rf release
-    if [ ! -e reversible ]; then
+    if [ ! -e reversible ] && [ "$phase" != apply ]; then
         failed "The host keeps the new state, because the change can't be reverted." "$1"
     fi
     { printf '%s' "$1" >cause && sync cause; } || true

@@ -125,18 +125,32 @@ copy_images() {
     done
 }
 
-# pull_images: pulls the new tags of the static pods' images from the registries that the node uses now.
+# pull IMAGE: does nothing if the start of RKE2 would use other registries or credentials than crictl does now.
+pull() {
+    [ ! -e new-registry ] && [ -x "$data/bin/crictl" ] && ! configured image-credential-provider-config || return 0
+    for file in /var/lib/rancher/credentialprovider/config.yaml /var/lib/kubelet/config.json /root/.docker/config.json; do
+        [ ! -e "$file" ] || return 0
+    done
+    export CRI_CONFIG_FILE="$data/agent/etc/crictl.yaml"
+    timeout 60 "$data/bin/crictl" inspecti "$1" >/dev/null 2>&1 || try "pull the image $1" timeout 900 "$data/bin/crictl" pull "$1"
+}
+
+# pull_images: RKE2 does not start without its runtime image. Only a list from the network has the tags of the static pods.
 pull_images() {
-    list=rke2-images-core.linux-$arch.txt
-    [ ! -d "$artifacts/$to" ] && [ ! -e air-gapped ] && [ ! -e new-registry ] && [ -x "$data/bin/crictl" ] || return 0
-    download "$list" 2>/dev/null || return 0
+    for file in "$images/drover-$to-rke2-images".* "$images/drover-$to-rke2-images-core".*; do
+        [ ! -f "$file" ] || return 0
+    done
+    list=rke2-images-core.linux-$arch.txt registry=''
+    if [ -d "$artifacts/$to" ] || ! download "$list" 2>/dev/null; then : >"downloads/$list"; fi
     for component in $components; do
         image=$(image_of "$component")
         name=${image%:*}
+        case $name in */hardened-kubernetes) registry=${name%/*} ;; esac
         tag=$(awk -F : -v name="${name##*/}" '{ sub(/.*\//, "") } $1 == name { print $2; exit }' "downloads/$list")
-        [ -z "$tag" ] || try "pull the image $name:$tag" \
-            env CRI_CONFIG_FILE="$data/agent/etc/crictl.yaml" timeout 900 "$data/bin/crictl" pull "$name:$tag"
+        [ -z "$tag" ] || pull "$name:$tag"
     done
+    [ -z "$registry" ] || configured runtime-image || grep -qx 'scalar runtime-image' settings ||
+        pull "$registry/rke2-runtime:$(echo "$to" | tr + -)"
 }
 
 fetch_release() {
