@@ -37,7 +37,7 @@ func Change(from, to Input) (hostchange.Change, error) {
 		Service: to.Role.service(), DataDir: to.dataPath(), From: from.Version.String(), To: to.Version.String(),
 		Source: source(want.in), Reversible: to.Role == Worker || version.Reversible(from.Version, to.Version, to.keepsEtcd()),
 	}
-	for _, name := range changedKeys(was, want) {
+	for _, name := range keysToWrite(was, want) {
 		change.Settings = append(change.Settings, setting(name, was.settings[name], want.settings[name]))
 	}
 	for _, target := range changedFiles(was, want) {
@@ -120,6 +120,18 @@ func changedKeys(was, want *hostState) []string {
 	return slices.DeleteFunc(keysOfBoth(was.settings, want.settings), func(name string) bool {
 		return slices.Equal(was.values(name), want.values(name))
 	})
+}
+
+// keysToWrite returns the changed keys, sorted. Older servers lack etcd-s3-retention, and with another release or
+// retention their RKE2 may ignore the Secret with the bucket (see addS3). The host adds a key that is missing.
+func keysToWrite(was, want *hostState) []string {
+	const guard = "etcd-s3-retention"
+	names := changedKeys(was, want)
+	if want.in.s3FromSecret() && want.settings[guard] != nil && (was.in.Version != want.in.Version || slices.Contains(names, "etcd-snapshot-retention")) {
+		names = append(names, guard)
+		slices.Sort(names)
+	}
+	return slices.Compact(names)
 }
 
 // setting returns the change of a key. Items with an expression are omitted, so that the host keeps their values.

@@ -171,6 +171,29 @@ func TestChange(t *testing.T) {
 	}
 }
 
+func TestChangeKeepsTheSecretOfTheBucketInUse(t *testing.T) {
+	server := func(release, backup string) Input {
+		return running(t, "version: "+release+", serverConfig: {etcd: {backupConfig: {s3: {endpoint: a, s3CredentialSecret: {name: a}}, "+backup+"}}}")
+	}
+	from := server("v1.36.2+rke2r1", "retention: '9'")
+	guard := hostchange.Setting{Key: "etcd-s3-retention", Old: []string{"5"}, New: []string{"5"}}
+	for name, c := range map[string]struct {
+		to   Input
+		want []hostchange.Setting
+	}{
+		"nothing": {to: from},
+		"release": {server("v1.36.3+rke2r1", "retention: '9'"), []hostchange.Setting{guard}},
+		"retention": {
+			server("v1.36.2+rke2r1", "retention: '8'"),
+			[]hostchange.Setting{guard, {Key: "etcd-snapshot-retention", Old: []string{"9"}, New: []string{"8"}}},
+		},
+	} {
+		if diff := cmp.Diff(c.want, mustChange(t, from, c.to).Settings); diff != "" {
+			t.Errorf("%s: %s", name, diff)
+		}
+	}
+}
+
 func TestReversible(t *testing.T) {
 	const external = ", serverConfig: {externalDatastoreSecret: {name: a}}"
 	for _, c := range []struct {

@@ -61,7 +61,7 @@ const filesText = `
 A changed file also needs a replacement in these cases:
 
 - 'preRKE2Commands', 'postRKE2Commands' or 'additionalUserData' name the file, directly or in a script or unit of 'files'.
-  The commands do not run again. This also applies to Drover's files other than 'config.yaml', such as 'registries.yaml'.
+  The commands do not run again. This also applies to generated files other than 'config.yaml', such as 'registries.yaml'.
 - The file is in 'config.yaml.d' and has 'contentFrom'.
 - The file is removed from the spec, and images usually have the file: %s.
 

@@ -65,6 +65,7 @@ func TestMergeChangesOnlyItsKey(t *testing.T) {
 		"scalar":            {"---\n# top\na:   'x'  # y\nk: old # why\n\n# next\nkk: 1\n", scalar("old", "new"), "---\n# top\na:   'x'  # y\nk: \"new\"\n\n# next\nkk: 1\n"},
 		"already new":       {"k: 'new'\n", scalar("old", "new"), "k: 'new'\n"},
 		"absent":            {"a: 1\n", scalar("old", "new"), "a: 1\nk: \"new\"\n"},
+		"absent, unchanged": {"a: 1\n", scalar("old", "old"), "a: 1\nk: \"old\"\n"},
 		"null":              {"k: null\n", scalar("", "new"), "k: \"new\"\n"},
 		"empty file":        {"", scalar("", "new"), "k: \"new\"\n"},
 		"removed":           {"\"k\": old\na: 1\n", scalar("old", ""), "a: 1\n"},
