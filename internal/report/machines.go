@@ -31,11 +31,21 @@ func (r reporter) counters(status *controlplanev1.RKE2ControlPlaneStatus) {
 	status.ReadyReplicas = count(clusterv1.MachineReadyCondition)
 	status.AvailableReplicas = count(clusterv1.MachineAvailableCondition)
 	status.UpToDateReplicas = count(clusterv1.MachineUpToDateCondition)
-	status.Versions = versions(r.machines)
+	status.Versions = versions(r.machines, r.provenVersionOf)
 	status.Version = ""
-	if len(status.Versions) > 0 {
-		status.Version = status.Versions[0].Version
+	// Admission compares a lower spec.version with status.version, so a node counts as soon as its data may be newer.
+	if running := versions(r.machines, versionOf); len(running) > 0 {
+		status.Version = running[0].Version
 	}
+}
+
+// provenVersionOf returns the former version until a restart has ended, because the host may still revert the change.
+// Cluster API's topology controller continues an upgrade as soon as status.versions has no lower version.
+func (r reporter) provenVersionOf(m *clusterv1.Machine) string {
+	if seen, _ := r.Snapshot.MachineByName(m.Name); seen.Restarting() {
+		return m.Spec.Version
+	}
+	return versionOf(m)
 }
 
 // maxVersions is the maximum number of versions in the schema and in Cluster
@@ -44,10 +54,10 @@ const maxVersions = 100
 
 // versions returns the number of Machines for each release, lowest release
 // first.
-func versions(machines []*clusterv1.Machine) []clusterv1.StatusVersion {
+func versions(machines []*clusterv1.Machine, of func(*clusterv1.Machine) string) []clusterv1.StatusVersion {
 	counts := map[string]int32{}
 	for _, m := range machines {
-		if v := versionOf(m); v != "" {
+		if v := of(m); v != "" {
 			counts[v]++
 		}
 	}

@@ -34,6 +34,10 @@ type Input struct {
 	// Order contains the names of the Machines that are to be replaced or deleted,
 	// in order.
 	Order []string
+	// Restarts contains the names of the Machines that are to be changed in place, in order.
+	Restarts []string
+	// Obstacles are the reasons why a Machine can't be changed in place, by Machine name.
+	Obstacles map[string][]string
 	// Held are the waits that block all rollouts.
 	Held []model.Wait
 	// LastContact is when the workload cluster was last observed, zero for never.

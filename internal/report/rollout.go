@@ -7,6 +7,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/model"
 )
 
 // Limits of the status schema.
@@ -15,18 +16,18 @@ const (
 	maxReasons = 32
 )
 
-// rollout lists the servers that are to be replaced, and the reasons, even if
+// rollout lists the servers that are to be changed or replaced, and the reasons, even if
 // the rollout is blocked. Nil if there is nothing to report.
 func (r reporter) rollout() *controlplanev1.RolloutStatus {
 	out := &controlplanev1.RolloutStatus{}
-	for _, name := range r.Order {
+	for _, name := range r.pending() {
 		m, ok := r.Snapshot.MachineByName(name)
 		if !ok || m.UpToDate() || len(out.Pending) == maxPending {
 			continue
 		}
 		out.Pending = append(out.Pending, controlplanev1.PendingReplacement{
 			Machine: name, Reasons: slices.Clone(m.Outdated[:min(len(m.Outdated), maxReasons)]),
-			Obstacles: slices.Clone(m.Obstacles[:min(len(m.Obstacles), maxReasons)]),
+			Obstacles: slices.Clone(r.Obstacles[name][:min(len(r.Obstacles[name]), maxReasons)]),
 		})
 	}
 	if len(out.Pending) > 0 {
@@ -40,6 +41,24 @@ func (r reporter) rollout() *controlplanev1.RolloutStatus {
 	}
 	if len(out.Pending) == 0 && out.NextTime.IsZero() {
 		return nil
+	}
+	return out
+}
+
+// pending returns names of Machines in the order of the rollout. Changes in place come before replacements. With the mode
+// Require, a server may get neither.
+func (r reporter) pending() []string {
+	all := slices.Concat(r.Restarts, r.Order)
+	for _, m := range r.Snapshot.Machines {
+		if r.Snapshot.ControlPlane.InPlace == model.InPlaceRequire && !m.Deleting {
+			all = append(all, m.Name)
+		}
+	}
+	var out []string
+	for _, name := range all {
+		if !slices.Contains(out, name) {
+			out = append(out, name)
+		}
 	}
 	return out
 }

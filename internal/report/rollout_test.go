@@ -84,3 +84,16 @@ func TestUpToDate(t *testing.T) {
 		}
 	}
 }
+
+// The kubelet reports the new version before the host knows whether RKE2 becomes healthy.
+func TestUpgradeLastsUntilTheRestartHasEnded(t *testing.T) {
+	const former, next = "v1.36.3+rke2r1", "v1.37.0+rke2r1"
+	for step, want := range map[model.ChangeStep]string{model.StepSwitch: former, model.StepPrepare: next} {
+		in := healthy(1)
+		in.Machines[0].Status.NodeInfo = &corev1.NodeSystemInfo{KubeletVersion: next}
+		in.Snapshot.Machines[0].Change = &model.Change{Step: step, State: model.ChangeRunning}
+		if status := Make(in).Status; len(status.Versions) != 1 || status.Versions[0].Version != want || status.Version != next {
+			t.Errorf("step %s: version %s, versions %v", step, status.Version, status.Versions)
+		}
+	}
+}

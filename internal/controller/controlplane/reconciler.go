@@ -234,8 +234,13 @@ func (r *Reconciler) input(ctx context.Context, run run) report.Input {
 		Snapshot:     run.snapshot,
 		Decision:     run.decision,
 		Order:        plan.DepartureOrder(run.snapshot),
+		Restarts:     plan.RestartOrder(run.snapshot),
+		Obstacles:    map[string][]string{},
 		Held:         plan.RolloutHeld(run.snapshot),
 		LastContact:  r.lastContact(ctx, run),
+	}
+	for _, m := range run.snapshot.Machines {
+		in.Obstacles[m.Name] = plan.Obstacles(run.snapshot, m)
 	}
 	for _, name := range run.scope.Names() {
 		in.Machines = append(in.Machines, run.scope.Machines[name])
