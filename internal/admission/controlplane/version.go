@@ -39,7 +39,7 @@ func changeOfVersion(l *finding.List, stored, object *controlplanev1.RKE2Control
 			l.Refuse(field.Invalid(path, object.Spec.Version, downgrade(asked, to)))
 			return
 		}
-		l.Warn(path, "a server still runs %s: servers that already run %s are replaced again", to, asked)
+		l.Warn(path, "a server still runs %s: servers that already run %s %s", to, asked, wayBack(object, asked, to))
 	}
 	// The versions that the servers run are relevant, not the previous spec,
 	// because a rollout may be in progress. Without a status, only the previous
@@ -52,6 +52,18 @@ func changeOfVersion(l *finding.List, stored, object *controlplanev1.RKE2Control
 		return
 	}
 	step(l, path, stored, from, to)
+}
+
+// wayBack says how upgraded servers return to an earlier release.
+func wayBack(cp *controlplanev1.RKE2ControlPlane, from, to version.Version) string {
+	switch mode := cp.Spec.Rollout.InPlace.Mode; {
+	case mode.Enabled() && from.Minor == to.Minor:
+		return "are changed again"
+	case mode == controlplanev1.InPlaceRequire:
+		return "can't go back in place, and the mode Require replaces no server"
+	default:
+		return "are replaced again"
+	}
 }
 
 func downgrade(from, to version.Version) string {

@@ -20,6 +20,7 @@ func TestChangeOfVersion(t *testing.T) {
 	ingress := func(names ...controlplanev1.IngressController) func(*controlPlane) {
 		return func(cp *controlPlane) { cp.Spec.ServerConfig.IngressController = names }
 	}
+	require := func(cp *controlPlane) { cp.Spec.Rollout.InPlace.Mode = controlplanev1.InPlaceRequire }
 	const nginx = "spec.serverConfig.ingressController: is not set: a cluster that was created before RKE2 1.36 runs ingress-nginx"
 	type changes = []func(*controlPlane)
 	for name, c := range map[string]struct {
@@ -47,6 +48,10 @@ func TestChangeOfVersion(t *testing.T) {
 		"rollout on its way, next patch": {from: "v1.35.3+rke2r1", stored: changes{running("v1.34.3+rke2r1")}, to: "v1.35.4+rke2r1"},
 		"rollout turned round": {from: "v1.35.99+rke2r1", stored: changes{running("v1.34.3+rke2r1")}, to: "v1.34.3+rke2r1", want: want{Warnings: []string{
 			"spec.version: a server still runs v1.34.3+rke2r1: servers that already run v1.35.99+rke2r1 are replaced again"}}},
+		"turned round in place": {from: "v1.35.9+rke2r1", stored: changes{running("v1.35.3+rke2r1"), require}, to: "v1.35.3+rke2r1", want: want{Warnings: []string{
+			"spec.version: a server still runs v1.35.3+rke2r1: servers that already run v1.35.9+rke2r1 are changed again"}}},
+		"turned round from a minor version in place": {from: "v1.35.9+rke2r1", stored: changes{running("v1.34.3+rke2r1"), require}, to: "v1.34.3+rke2r1", want: want{Warnings: []string{
+			"spec.version: a server still runs v1.34.3+rke2r1: servers that already run v1.35.9+rke2r1 can't go back in place"}}},
 		"rollout turned round to something between": {from: "v1.35.99+rke2r1", stored: changes{running("v1.34.3+rke2r1")}, to: "v1.35.3+rke2r1", want: want{Warnings: []string{"spec.version: a server still runs v1.35.3+rke2r1"}}},
 		"rollout turned too far":                    {from: "v1.35.99+rke2r1", stored: changes{running("v1.34.3+rke2r1")}, to: "v1.34.2+rke2r1", want: want{Errors: []string{`spec.version: Invalid value: "v1.34.2+rke2r1": a downgrade from v1.35.99+rke2r1`}}},
 
