@@ -22,8 +22,8 @@ import (
 func (a *Actor) Follow(ctx context.Context, s *scope.Scope) error {
 	var errs []error
 	for _, name := range s.Names() {
-		before, changes := inplace.RecordOf(s.Machines[name])
-		if !changes || s.Paused() || annotations.HasPaused(s.Machines[name]) {
+		before, _ := inplace.RecordOf(s.Machines[name])
+		if s.Paused() || annotations.HasPaused(s.Machines[name]) {
 			continue
 		}
 		subject := inplace.Server(s, name)

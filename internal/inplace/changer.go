@@ -6,6 +6,7 @@
 package inplace
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -54,7 +55,10 @@ func Server(s *scope.Scope, machine string) *Subject {
 	}
 }
 
-func (s *Subject) node() string { return s.Machine.Status.NodeRef.Name }
+func (s *Subject) node() string {
+	r, _ := RecordOf(s.Machine)
+	return cmp.Or(s.Machine.Status.NodeRef.Name, r.Node)
+}
 
 func (s *Subject) task(r Record, verb nodetask.Verb) nodetask.Task {
 	return nodetask.Task{ID: r.ID, Verb: verb, Node: s.node()}
@@ -65,7 +69,7 @@ func (s *Subject) task(r Record, verb nodetask.Verb) nodetask.Task {
 func (c *Changer) Prepare(ctx context.Context, s *Subject, from, to desired.State) error {
 	r := Record{
 		ID: rand.String(12), Step: model.StepPrepare, State: model.ChangeRunning, Version: to.Version, Digest: to.Digest(),
-		HealthTimeoutSeconds: healthTimeoutSeconds(s.ControlPlane),
+		Node: s.node(), HealthTimeoutSeconds: healthTimeoutSeconds(s.ControlPlane),
 	}
 	// The task comes first: a task without a record is harmless.
 	err := c.startPrepare(ctx, s, &r, from, to)
@@ -121,11 +125,11 @@ func (c *Changer) Announce(ctx context.Context, s *Subject) error {
 	return c.patchMachine(ctx, s, func(m *clusterv1.Machine) {
 		r.at(model.StepAnnounce, model.ChangeSucceeded, "").store(m)
 		if _, skips := m.Annotations[clusterv1.MachineSkipRemediationAnnotation]; !skips {
-			m.Annotations[clusterv1.MachineSkipRemediationAnnotation] = skipValue
+			m.Annotations[clusterv1.MachineSkipRemediationAnnotation] = ownMark
 		}
 		if s.IsServer() {
 			// Without a pending hook, the Machine controller only sets the condition Updating.
-			m.Annotations[clusterv1.UpdateInProgressAnnotation] = ""
+			m.Annotations[clusterv1.UpdateInProgressAnnotation] = ownMark
 		}
 	})
 }

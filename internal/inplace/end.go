@@ -24,6 +24,15 @@ import (
 // an interrupted End is repeated.
 func (c *Changer) End(ctx context.Context, s *Subject, outcome model.Outcome) error {
 	r, _ := RecordOf(s.Machine)
+	if outcome == model.Applied && r.State == model.ChangeFailed {
+		// The server may have become healthy because an operator has just taken the server back.
+		if err := c.Follow(ctx, s); err != nil {
+			return err
+		}
+		if now, _ := RecordOf(s.Machine); now.ID != r.ID || now.State != r.State {
+			return nil // the next decision is about the new state
+		}
+	}
 	if err := c.release(ctx, s, r); err != nil {
 		return err
 	}

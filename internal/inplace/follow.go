@@ -19,9 +19,9 @@ import (
 const startTime = 45 * time.Second
 
 // Follow does the harmless work of a running step, and writes the state of the step to the record. Follow never
-// restarts a node. Without a running step, Follow sends no request.
+// restarts a node. Follow also removes the marks of a change without a record. Without such work, Follow sends no request.
 func (c *Changer) Follow(ctx context.Context, s *Subject) error {
-	if !isRunning(s.Machine) {
+	if !hasWork(s.Machine) {
 		return nil
 	}
 	// A cached record may show a drain that has ended.
@@ -29,8 +29,11 @@ func (c *Changer) Follow(ctx context.Context, s *Subject) error {
 	if err := c.Live.Get(ctx, client.ObjectKeyFromObject(s.Machine), current); err != nil {
 		return fmt.Errorf("failed to read Machine %s: %w", s.Machine.Name, err)
 	}
-	if s.Machine = current; !isRunning(current) {
+	if s.Machine = current; !hasWork(current) {
 		return nil
+	}
+	if LostRecord(current) {
+		return c.End(ctx, s, model.Dropped)
 	}
 	cluster, err := c.Clusters.Connect(ctx, s.ClusterKey())
 	if err != nil {
@@ -43,7 +46,7 @@ func (c *Changer) Follow(ctx context.Context, s *Subject) error {
 	case model.StepDrain:
 		r.State, r.Message, err = c.drain(ctx, cluster, s, r)
 	case model.StepSwitch:
-		r.State, r.Message, err = c.switched(ctx, cluster, s, r)
+		r.State, r.Message, err = c.outcome(ctx, cluster, s, r)
 	case model.StepAnnounce, model.StepEnded:
 	}
 	if err != nil {
@@ -55,14 +58,14 @@ func (c *Changer) Follow(ctx context.Context, s *Subject) error {
 	return nodetask.Remove(ctx, cluster.Client(), s.node()) // the Secret of the task is no longer needed
 }
 
-// isRunning reports whether the step has work. A complete drain is checked again, because a user or an interrupted End
-// may have uncordoned the Node. The Machine controller drains a deleted Machine.
-func isRunning(m *clusterv1.Machine) bool {
-	r, ok := RecordOf(m)
-	if r.Step == model.StepDrain {
+// hasWork reports whether Follow has work. A complete drain is checked again, because a user or an interrupted End may
+// have uncordoned the Node. The Machine controller drains a deleted Machine.
+func hasWork(m *clusterv1.Machine) bool {
+	r, _ := RecordOf(m)
+	if r.Step == model.StepDrain || r.State == model.ChangeFailed {
 		return m.DeletionTimestamp.IsZero()
 	}
-	return ok && r.State == model.ChangeRunning
+	return r.State == model.ChangeRunning || LostRecord(m)
 }
 
 func prepared(ctx context.Context, cluster *workload.Cluster, task nodetask.Task) (model.ChangeState, string, error) {

@@ -23,6 +23,8 @@ type Record struct {
 	Message string            `json:"message,omitzero"`
 	// Since is when the step or the state last changed. Since is for messages only.
 	Since metav1.Time `json:"since,omitzero"`
+	// Node is the name of the Node. A move to another management cluster loses the status of the Machine.
+	Node string `json:"node,omitzero"`
 	// Version and Digest describe the state after the change.
 	Version string `json:"version"`
 	Digest  string `json:"digest"`
@@ -45,9 +47,9 @@ func RecordOf(m *clusterv1.Machine) (Record, bool) {
 }
 
 // LeadsTo reports whether the change is the one that the spec asks for. A reverted change is tried again with another
-// timeout, because the timeout may have been the cause.
+// timeout, because the timeout may have been the cause. A restart that has begun stays desired with another timeout.
 func (r Record) LeadsTo(to desired.State, cp *controlplanev1.RKE2ControlPlane) bool {
-	return r.Digest == to.Digest() && r.HealthTimeoutSeconds == healthTimeoutSeconds(cp)
+	return r.Digest == to.Digest() && (r.Step == model.StepSwitch || r.HealthTimeoutSeconds == healthTimeoutSeconds(cp))
 }
 
 // OverdueAfter returns how long StepSwitch can last on a working host.
@@ -55,13 +57,19 @@ func (r Record) OverdueAfter() time.Duration {
 	return nodetask.Longest(time.Duration(r.HealthTimeoutSeconds) * time.Second)
 }
 
-// skipValue is the value of the annotation cluster.x-k8s.io/skip-remediation that Drover has set. Drover removes no
-// annotation with another value.
-const skipValue = "drover: the node restarts"
+// ownMark is the value of the annotations of Cluster API that Drover has set. Drover removes no annotation
+// cluster.x-k8s.io/skip-remediation with another value.
+const ownMark = "drover: the node restarts"
 
 // SkipsRemediation reports whether Drover keeps MachineHealthChecks away from the Machine.
 func SkipsRemediation(m *clusterv1.Machine) bool {
-	return m.Annotations[clusterv1.MachineSkipRemediationAnnotation] == skipValue
+	return m.Annotations[clusterv1.MachineSkipRemediationAnnotation] == ownMark
+}
+
+// LostRecord reports whether a Machine has the marks of a change whose record was removed or damaged.
+func LostRecord(m *clusterv1.Machine) bool {
+	_, recorded := RecordOf(m)
+	return !recorded && (SkipsRemediation(m) || m.Annotations[clusterv1.UpdateInProgressAnnotation] == ownMark)
 }
 
 func healthTimeoutSeconds(cp *controlplanev1.RKE2ControlPlane) int {

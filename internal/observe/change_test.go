@@ -53,6 +53,7 @@ func TestChangeIsDesired(t *testing.T) {
 		"an obstacle":         {model.StepPrepare, func(s *scope.Scope) { s.ControlPlane.Spec.MachineTemplate.Spec.InfrastructureRef.Name = "other" }, false},
 		"nothing to change":   {model.StepPrepare, func(s *scope.Scope) { s.Machines["m0"].Spec.Version = nextPatch }, false},
 		"an interrupted end":  {model.StepSwitch, func(s *scope.Scope) { s.Machines["m0"].Spec.Version = nextPatch }, true},
+		"running, more time":  {model.StepSwitch, func(s *scope.Scope) { s.ControlPlane.Spec.Rollout.InPlace.HealthTimeoutSeconds = ptr.To[int32](900) }, true},
 		"reverted, same spec": {model.StepEnded, func(*scope.Scope) {}, true},
 		"reverted, more time": {model.StepEnded, func(s *scope.Scope) { s.ControlPlane.Spec.Rollout.InPlace.HealthTimeoutSeconds = ptr.To[int32](900) }, false},
 	} {

@@ -4,11 +4,9 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
-	kubeversion "k8s.io/apimachinery/pkg/util/version"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -89,15 +87,10 @@ func (s surroundings) runs(release string) string {
 	if s.node == nil {
 		return s.noNode
 	}
-	if !slices.ContainsFunc(s.node.Status.Conditions, func(c corev1.NodeCondition) bool {
-		return c.Type == corev1.NodeReady && c.Status == corev1.ConditionTrue
-	}) {
+	if !inplace.IsReady(s.node) {
 		return "Node " + s.node.Name + " is not Ready"
 	}
-	kubelet := s.node.Status.NodeInfo.KubeletVersion
-	has, errHas := kubeversion.ParseGeneric(kubelet)
-	want, errWant := kubeversion.ParseGeneric(release)
-	if errHas != nil || errWant != nil || !has.EqualTo(want) {
+	if kubelet := s.node.Status.NodeInfo.KubeletVersion; !inplace.Runs(s.node, release) {
 		return fmt.Sprintf("Node %s reports version %s, but the host should run %s. If the version stays, delete the Machine", s.node.Name, kubelet, release)
 	}
 	return ""

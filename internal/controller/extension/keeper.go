@@ -100,7 +100,7 @@ func (e *Extension) keep(ctx context.Context, m *clusterv1.Machine) (bool, error
 // Cluster API's mark was removed during a change, which would leave the Node cordoned.
 func (w *worker) unfinished(d *deployment) bool {
 	_, changing := inplace.RecordOf(w.machine)
-	return changing || w.behind && !w.superseded(d)
+	return changing || inplace.LostRecord(w.machine) || w.behind && !w.superseded(d)
 }
 
 // resume marks a worker as updating. The MachineSet controller then requests UpdateMachine again.

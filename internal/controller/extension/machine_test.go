@@ -95,6 +95,16 @@ func TestHoldsEndTheDrain(t *testing.T) {
 	}
 }
 
+func TestRemovedRecordLeavesNoMarks(t *testing.T) {
+	w := newWorld(t, require)
+	w.rollOut(first, minor)
+	w.draining()
+	edit(w, "worker", func(m *clusterv1.Machine) { delete(m.Annotations, controlplanev1.ChangeAnnotation) })
+	w.desire(first)
+	w.says("done")
+	w.hasNoMarks()
+}
+
 func TestPausedClusterGetsNoWrite(t *testing.T) {
 	w := newWorld(t, require)
 	w.rollOut(first, patched)

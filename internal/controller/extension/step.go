@@ -59,7 +59,7 @@ func next(f facts) (action, string) {
 	switch {
 	case c.Step == model.StepSwitch:
 		return afterRestart(f)
-	case c.Step != "" && !f.wantsChange():
+	case c.Step != "" && !f.wantsChange(), c.Step == "" && f.skipsRemediation:
 		return endDropped, ""
 	case f.hasSpec || f.superseded:
 		return complete, ""

@@ -1,0 +1,65 @@
+package inplace
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	kubeversion "k8s.io/apimachinery/pkg/util/version"
+
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/workload"
+)
+
+// reportTime is how long a working kubelet may need to report its version. After an outage of the API, the Node first
+// shows its state from before the outage.
+const reportTime = time.Minute
+
+// outcome returns the state of StepSwitch. A failed change counts as reverted once an operator has taken the server back
+// to the former release. Otherwise the Machine would receive a version that its host does not run.
+func (c *Changer) outcome(ctx context.Context, cluster *workload.Cluster, s *Subject, r Record) (model.ChangeState, string, error) {
+	var err error
+	if r.State != model.ChangeFailed {
+		r.State, r.Message, err = c.switched(ctx, cluster, s, r)
+	}
+	if err != nil || r.State != model.ChangeFailed {
+		return r.State, r.Message, err
+	}
+	back, err := isTakenBack(ctx, cluster, s, r)
+	switch seen := r.ID + " taken back"; {
+	case !back:
+		c.ages.forget(seen)
+		return r.State, r.Message, err
+	case c.ages.of(seen, c.now()) < reportTime:
+		return model.ChangeRunning, "the change has failed, and the Node reports the former version", nil
+	default:
+		return model.ChangeReverted, "the change has failed, and the Node is Ready with the former version again", nil
+	}
+}
+
+// isTakenBack reports whether the Node of a server that stays is Ready with the version from before the change.
+func isTakenBack(ctx context.Context, cluster *workload.Cluster, s *Subject, r Record) (bool, error) {
+	if !s.IsServer() || !s.Machine.DeletionTimestamp.IsZero() {
+		return false, nil
+	}
+	node, err := cluster.Node(ctx, s.node())
+	if err != nil || node == nil {
+		return false, err
+	}
+	return IsReady(node) && Runs(node, s.Machine.Spec.Version) && !Runs(node, r.Version), nil
+}
+
+// IsReady reports whether the condition Ready of a Node is true.
+func IsReady(node *corev1.Node) bool {
+	return slices.ContainsFunc(node.Status.Conditions, func(c corev1.NodeCondition) bool {
+		return c.Type == corev1.NodeReady && c.Status == corev1.ConditionTrue
+	})
+}
+
+// Runs reports whether a Node reports the Kubernetes version of a release.
+func Runs(node *corev1.Node, release string) bool {
+	has, errHas := kubeversion.ParseGeneric(node.Status.NodeInfo.KubeletVersion)
+	want, errWant := kubeversion.ParseGeneric(release)
+	return errHas == nil && errWant == nil && has.EqualTo(want)
+}
