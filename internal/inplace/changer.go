@@ -99,7 +99,7 @@ func (c *Changer) startPrepare(ctx context.Context, s *Subject, r *Record, from,
 		r.State = model.ChangeSucceeded
 		return nil
 	}
-	r.NeedsDrain = changesMinor(change.From, change.To)
+	r.NeedsDrain = version.ChangesMinor(change.From, change.To)
 	cluster, err := c.Clusters.Connect(ctx, s.ClusterKey())
 	if err != nil {
 		return err
@@ -110,13 +110,6 @@ func (c *Changer) startPrepare(ctx context.Context, s *Subject, r *Record, from,
 	task := s.task(*r, nodetask.Prepare)
 	task.Change, task.HealthTimeout = change, s.ControlPlane.Spec.Rollout.InPlace.HealthTimeout()
 	return nodetask.Start(ctx, cluster.Client(), task)
-}
-
-// changesMinor reports whether two releases may have different minor versions.
-func changesMinor(from, to string) bool {
-	a, errA := version.Parse(from)
-	b, errB := version.Parse(to)
-	return from != to && (errA != nil || errB != nil || a.Major != b.Major || a.Minor != b.Minor)
 }
 
 // Announce begins StepAnnounce. Cluster API itself marks the Machine of a worker as updating.

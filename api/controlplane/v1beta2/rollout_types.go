@@ -23,7 +23,7 @@ const (
 	RegistrationControlPlaneEndpoint RegistrationMethod = "control-plane-endpoint"
 )
 
-// RolloutSpec configures how servers are replaced, and when servers are replaced although the spec has not changed. The
+// RolloutSpec configures how servers are replaced or changed, and when servers are replaced although the spec has not changed. The
 // fields have the names of KubeadmControlPlane.
 type RolloutSpec struct {
 	// before configures conditions under which servers are replaced early.

@@ -120,16 +120,16 @@ type NewestSnapshotStatus struct {
 	TakenAt metav1.Time `json:"takenAt"`
 }
 
-// RolloutStatus lists the servers that are to be replaced, and the reasons.
+// RolloutStatus lists the servers that are to be replaced or changed in place, and the reasons.
 type RolloutStatus struct {
-	// pending are the servers that are outdated and not yet being replaced, in the expected order of replacement.
+	// pending are the servers that are outdated and not yet being replaced, in the expected order of their rollout.
 	// +optional
 	// +listType=map
 	// +listMapKey=machine
 	// +kubebuilder:validation:MaxItems=100
 	Pending []PendingReplacement `json:"pending,omitempty"`
 
-	// held are the reasons why no server is replaced although the control plane is healthy, one sentence each. The
+	// held are the reasons why no server is replaced or changed although the control plane is healthy, one sentence each. The
 	// conditions contain all other reasons.
 	// +optional
 	// +listType=atomic
