@@ -1847,7 +1847,7 @@ spec:
                 properties:
                   held:
                     description: |-
-                      held are the reasons why no server is replaced although the control plane is healthy, one sentence each. The
+                      held are the reasons why no server is replaced or changed although the control plane is healthy, one sentence each. The
                       conditions contain all other reasons.
                     items:
                       type: string
@@ -1862,7 +1862,7 @@ spec:
                     type: string
                   pending:
                     description: pending are the servers that are outdated and not
-                      yet being replaced, in the expected order of replacement.
+                      yet being replaced, in the expected order of their rollout.
                     items:
                       description: PendingReplacement is a server that is outdated.
                       properties:
@@ -3947,7 +3947,7 @@ spec:
                 properties:
                   held:
                     description: |-
-                      held are the reasons why no server is replaced although the control plane is healthy, one sentence each. The
+                      held are the reasons why no server is replaced or changed although the control plane is healthy, one sentence each. The
                       conditions contain all other reasons.
                     items:
                       type: string
@@ -3962,7 +3962,7 @@ spec:
                     type: string
                   pending:
                     description: pending are the servers that are outdated and not
-                      yet being replaced, in the expected order of replacement.
+                      yet being replaced, in the expected order of their rollout.
                     items:
                       description: PendingReplacement is a server that is outdated.
                       properties:

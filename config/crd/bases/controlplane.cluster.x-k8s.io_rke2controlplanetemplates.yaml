@@ -1926,7 +1926,7 @@ spec:
                 properties:
                   held:
                     description: |-
-                      held are the reasons why no server is replaced although the control plane is healthy, one sentence each. The
+                      held are the reasons why no server is replaced or changed although the control plane is healthy, one sentence each. The
                       conditions contain all other reasons.
                     items:
                       type: string
@@ -1941,7 +1941,7 @@ spec:
                     type: string
                   pending:
                     description: pending are the servers that are outdated and not
-                      yet being replaced, in the expected order of replacement.
+                      yet being replaced, in the expected order of their rollout.
                     items:
                       description: PendingReplacement is a server that is outdated.
                       properties:

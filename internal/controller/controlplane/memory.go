@@ -26,6 +26,8 @@ type reported struct {
 	contact *time.Time
 	// failure is the message of the last action, empty unless the action failed.
 	failure string
+	// followFails is true if a change in place could not be followed, although the cluster responded.
+	followFails bool
 	// upkeep is nil until the first upkeep.
 	upkeep upkeepFailures
 	// members are etcd's members while the control plane is at rest, nil otherwise.

@@ -2,6 +2,7 @@ package controlplane
 
 import (
 	"context"
+	"errors"
 	"testing"
 
 	. "github.com/onsi/gomega"
@@ -47,4 +48,16 @@ func TestPendingServersWithChangesInPlace(t *testing.T) {
 			NewWithT(t).Expect(rollout.Pending).To(And(HaveLen(c.replicas), HaveEach(HaveField("Obstacles", c.want))))
 		})
 	}
+}
+
+func TestOnlyALastingFailureToFollowIsReported(t *testing.T) {
+	g, r, s := NewWithT(t), &Reconciler{Clusters: neverProbed{}}, clustertest.New(t, 0).Scope()
+	failures := func(responds bool) []string {
+		snap := model.Observation{Etcd: model.Etcd{Members: model.Fact[[]model.Member]{Known: responds}}}
+		return r.input(t.Context(), run{scope: s, snapshot: snap, followErr: errors.New("forbidden")}).Failures
+	}
+	g.Expect(failures(false)).To(BeEmpty())
+	g.Expect(failures(false)).To(BeEmpty())
+	g.Expect(failures(true)).To(BeEmpty())
+	g.Expect(failures(true)).To(ConsistOf("Failed to follow a change in place: forbidden"))
 }

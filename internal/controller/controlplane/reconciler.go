@@ -245,7 +245,8 @@ func (r *Reconciler) input(ctx context.Context, run run) report.Input {
 	for _, name := range run.scope.Names() {
 		in.Machines = append(in.Machines, run.scope.Machines[name])
 	}
-	_, now := r.memory.update(client.ObjectKeyFromObject(in.ControlPlane), func(m *reported) {
+	before, now := r.memory.update(client.ObjectKeyFromObject(in.ControlPlane), func(m *reported) {
+		m.followFails = run.snapshot.WorkloadObserved() && kerrors.FilterOut(run.followErr, apierrors.IsConflict) != nil
 		if run.err == nil || run.decision.Action == nil {
 			m.failure = ""
 			return
@@ -256,8 +257,8 @@ func (r *Reconciler) input(ctx context.Context, run run) report.Input {
 	if now.failure != "" {
 		in.Failures = append(in.Failures, now.failure)
 	}
-	// An unreachable API server is expected while the only server restarts, and has its own conditions.
-	if run.followErr != nil && run.snapshot.WorkloadObserved() && kerrors.FilterOut(run.followErr, apierrors.IsConflict) != nil {
+	// One failure is expected: the API server of a restarting server may return just before the observation.
+	if before.followFails && now.followFails {
 		in.Failures = append(in.Failures, "Failed to follow a change in place: "+run.followErr.Error())
 	}
 	in.UpkeepFailures = now.upkeep.fact(run.snapshot.Now)
