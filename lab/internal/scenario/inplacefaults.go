@@ -33,8 +33,9 @@ func (c *inPlace) askWithFlag(ctx context.Context, to hostState, flag string, se
 	c.r.Log.Append(timeline.Event{Kind: timeline.SpecChanged})
 }
 
-func (c *inPlace) waitDown(ctx context.Context, program string, since time.Time) {
-	c.r.waitEvent(ctx, program+" to stop", timeline.Event{At: since, Kind: timeline.ProgramDown, Object: program})
+// waitAPIDown suits only bad changes: a good API server may open the port before the former one has ended.
+func (c *inPlace) waitAPIDown(ctx context.Context, since time.Time) {
+	c.r.waitEvent(ctx, "the API server to stop", timeline.Event{At: since, Kind: timeline.ProgramDown, Object: "kube-apiserver"})
 }
 
 // waitHost waits until the only server has a state.
@@ -48,7 +49,7 @@ func playInPlaceBadFlag(ctx context.Context, r *Run) {
 	c.clients.gap += shortHealthSeconds * time.Second
 	state, began := hostState{versionNew, 1}, time.Now()
 	c.askWithFlag(ctx, state, mistakes["apiserver"].value, shortHealthSeconds)
-	c.waitDown(ctx, "kube-apiserver", began)
+	c.waitAPIDown(ctx, began)
 	down := time.Now()
 	r.Note("stopping the manager")
 	require(r.Lab.StopProvider(ctx), "stop the manager")
@@ -98,8 +99,11 @@ func playInPlacePowerLoss(ctx context.Context, r *Run) {
 	}{
 		{"during the preparation", step(timeline.StepPrepare)},
 		{"when the restart is decided", step(timeline.StepSwitch)},
-		{"when the file is written", func() { c.waitFile(ctx, &server, to.setting) }},
-		{"while the API server is down", func() { c.waitDown(ctx, "kube-apiserver", began) }},
+		{"when the file is written", func() { c.waitText(ctx, &server, fmt.Sprintf("^%d$", to.setting), settingFile) }},
+		{"when the new API server starts", func() {
+			// With the brackets, the pattern does not match itself.
+			c.waitText(ctx, &server, fmt.Sprintf("rang[e]=30000-%d", settingPort+to.setting), "/proc/[0-9]*/cmdline")
+		}},
 	} {
 		to, began = hostState{nextRevision(from.version), from.setting + 1}, time.Now()
 		c.ask(ctx, to)
@@ -110,18 +114,18 @@ func playInPlacePowerLoss(ctx context.Context, r *Run) {
 	}
 	began = time.Now()
 	c.askWithFlag(ctx, hostState{nextRevision(from.version), from.setting + 1}, mistakes["apiserver"].value, shortHealthSeconds)
-	c.waitDown(ctx, "kube-apiserver", began)
+	c.waitAPIDown(ctx, began)
 	c.losePower(ctx, &server, "during a bad change", from)
 	c.checkWaits(ctx, "revert")
 	c.checkNothingLeft(ctx)
 	c.end(ctx, "Power losses during changes in place")
 }
 
-// waitFile looks on the host, so that the power fails within milliseconds after the file has changed.
-func (c *inPlace) waitFile(ctx context.Context, m *clusterv1.Machine, s setting) {
+// waitText waits for a pattern in files. The loop runs on the host, so that the power fails immediately afterwards.
+func (c *inPlace) waitText(ctx context.Context, m *clusterv1.Machine, pattern, files string) {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
-	must(c.r.script(ctx, m.Spec.InfrastructureRef.Name, fmt.Sprintf("until grep -qsx %d %s; do sleep 0.02; done", s, settingFile)))
+	must(c.r.script(ctx, m.Spec.InfrastructureRef.Name, fmt.Sprintf("until grep -qs '%s' %s; do sleep 0.02; done", pattern, files)))
 }
 
 // losePower turns the host off and on, and records that the server comes back with one of the states. Meanwhile, a hold

@@ -138,6 +138,8 @@ func draw(random *rand.Rand, from []operation, servers, count int, inPlace bool)
 			moments = inPlaceMoments
 		}
 		switch chance := random.IntN(10); {
+		case inPlace && drawn == 1:
+			// The mode alone starts nothing.
 		case op.name == "bad" && !in.has("pause", "hold"):
 			// A bad spec does no harm before a server has the spec.
 			steps = append(steps, step{"wait", pick(random, moments.bad)})

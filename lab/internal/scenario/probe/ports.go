@@ -13,8 +13,8 @@ import (
 	"github.com/drover-project/drover/lab/internal/scenario/timeline"
 )
 
-// portPeriod is shorter than the start of each program.
-const portPeriod = 250 * time.Millisecond
+// portPeriod is shorter than the start of RKE2 and of a kubelet.
+const portPeriod = 100 * time.Millisecond
 
 // Supervisor is the program of a server that each restart of RKE2 ends.
 const Supervisor = "rke2"
@@ -65,7 +65,7 @@ func (m *Machines) programs() map[timeline.Event]string {
 }
 
 func listens(ctx context.Context, dial DialFunc, address string) (open, certain bool) {
-	ctx, cancel := context.WithTimeout(ctx, portPeriod)
+	ctx, cancel := context.WithTimeout(ctx, 2*portPeriod)
 	defer cancel()
 	conn, err := dial(ctx, "tcp", address)
 	if err != nil {
