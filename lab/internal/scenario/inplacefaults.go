@@ -180,16 +180,25 @@ func playInPlaceManagerKilled(ctx context.Context, r *Run) {
 	c.end(ctx, "Upgrades in place with a manager that is killed")
 }
 
-// changeWithKills kills the manager each time that the manager has recorded another step or state of a change.
+// changeWithKills kills the manager when a step or state of a change is first recorded, and during each restart of RKE2.
+// A kill before the task of a restart exists cancels the restart, so a kill at every attempt would prevent the change.
 func (c *inPlace) changeWithKills(ctx context.Context, name string, to hostState) {
-	r, began, seen := c.r, time.Now(), 0
+	r, began, seen := c.r, time.Now(), map[string]bool{}
 	c.ask(ctx, to)
 	recorded := func(ctx context.Context, _ int) error {
-		for before := seen; seen == before; {
+		for before := len(seen); len(seen) == before; {
 			if err := await.Duration(ctx, 50*time.Millisecond); err != nil {
 				return err
 			}
-			seen = timeline.Count(r.Log.Events(), began, func(e timeline.Event) bool { return e.Kind == timeline.ChangeState })
+			for _, e := range r.Log.Events() {
+				switch {
+				case e.At.Before(began):
+				case e.Kind == timeline.ChangeState:
+					seen[e.Object+" "+e.Detail] = true
+				case stops(e):
+					seen[e.Machine] = true
+				}
+			}
 		}
 		return nil
 	}
