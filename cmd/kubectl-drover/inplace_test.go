@@ -79,9 +79,9 @@ func (w *fixture) planInPlace(t *testing.T) {
 	g.Expect(servers).To(HaveExactElements(HaveField("Restart.Drained", true), HaveField("Restart", Equal(&forecast.Restart{DrainSkipped: "the Machine is excluded from drains"}))))
 
 	kubeconfig, file := w.operator("planner", reading...), filepath.Join(t.TempDir(), "cp.yaml")
-	g.Expect(os.WriteFile(file, []byte(manifestHead+"spec: {verison: v1}"), 0o600)).To(Succeed())
+	g.Expect(os.WriteFile(file, []byte(manifestHead+"spec: {release: v1}"), 0o600)).To(Succeed())
 	for flag, want := range map[string]string{
-		"--in-place=prefer": "choose Never, Prefer or Require", "--filename=" + file: `unknown field "spec.verison"`, "--filename=": "failed to read the manifest",
+		"--in-place=prefer": "choose Never, Prefer or Require", "--filename=" + file: `unknown field "spec.release"`, "--filename=": "failed to read the manifest",
 	} {
 		_, err := command(t, "plan", "c", "-n", clustertest.Namespace, "--kubeconfig", kubeconfig, flag)
 		g.Expect(err).To(MatchError(ContainSubstring(want)))

@@ -43,7 +43,7 @@ func Obstacles(from, to Input) []Finding {
 	}
 	was, want, err := renderBoth(from, to)
 	if err != nil {
-		return nil //nolint:nilerr // Change reports the error.
+		return nil // Change reports the error.
 	}
 	return hostObstacles(was, want)
 }

@@ -76,7 +76,7 @@ func (e *Extension) skew(ctx context.Context, d *deployment, release string) (st
 	for _, m := range servers.SortedByCreationTimestamp() {
 		server, errServer := version.Parse(m.Spec.Version)
 		if errWorker != nil || errServer != nil || cmp.Or(worker.Major-server.Major, worker.Minor-server.Minor) > 0 {
-			return fmt.Sprintf("version %s is newer than version %s of server %s: upgrade the control plane first", release, m.Spec.Version, m.Name), nil
+			return fmt.Sprintf("version %s is newer than version %s of server %s: upgrade the control plane first", release, m.Spec.Version, m.Name), nil //nolint:nilerr // an invalid version is a reason to wait
 		}
 	}
 	return "", nil

@@ -69,7 +69,7 @@ func TestBadManifests(t *testing.T) {
 		{"", "must contain RKE2ControlPlane shop/cp once, not 0 times"},
 		{strings.Replace(head, "cp}", "cp, namespace: other}", 1), "not 0 times"},
 		{head + "---\n" + head, "not 2 times"},
-		{head + "spec: {verison: v1}", `unknown field "spec.verison"`},
+		{head + "spec: {release: v1}", `unknown field "spec.release"`},
 		{head + "spec: {replicas: three}", "spec.replicas"},
 		{strings.Replace(head, "v1beta2", "v2", 1), "apiVersion controlplane.cluster.x-k8s.io/v2 is unknown"},
 		{head + "---\nstringData: {token: hunter2}", "document 2: not a Kubernetes object"},
