@@ -15,7 +15,7 @@ var holdRollout = Rule{
 	Name: "hold_rollout",
 	Why: "Two changes in a row would replace each server twice. " +
 		"You can also hold a rollout to check first what a change would do.",
-	Next: "outdated servers are replaced one after the other; status.rollout of the control plane lists them",
+	Next: "outdated servers are replaced or changed in place, one after the other; status.rollout of the control plane lists them",
 	Options: []string{
 		"remove the annotation rke2.controlplane.cluster.x-k8s.io/hold-rollout from the control plane, or correct the spec",
 		"a rollout that the Cluster's topology holds begins when the topology raises the version of the control plane",

@@ -21,6 +21,7 @@ var prepareChangeBeforeRestart = Rule{
 	Next: "the servers restart one after the other",
 	Options: []string{
 		"correct what the message names: Drover tries again every 2 minutes",
+		"correct the spec, or set the spec back: nothing has changed",
 		"to replace the servers instead, set spec.rollout.inPlace.mode to Never",
 	},
 	decide: func(v *view) (model.Decision, bool) {

@@ -19,7 +19,7 @@ var requireChangeInPlace = Rule{
 	Next: "outdated servers are changed in place",
 	Options: []string{
 		"set the named fields back",
-		"to replace the servers, set spec.rollout.inPlace.mode to Prefer, or delete one Machine after the other",
+		"to replace the servers, set spec.rollout.inPlace.mode to Prefer; a single server also needs maxSurge 1 and a second host",
 	},
 	decide: func(v *view) (model.Decision, bool) {
 		if v.ControlPlane.InPlace != model.InPlaceRequire || len(v.toChange()) > 0 {
@@ -41,8 +41,11 @@ var requireChangeInPlace = Rule{
 func (v *view) notInPlace(m *model.Machine) model.Wait {
 	why := strings.Join(v.obstacles(m), "; ")
 	blocker := v.controlPlaneBlocker("correct what the message names, or set spec.rollout.inPlace.mode to Prefer")
-	if why == "" {
-		why, blocker = "the server is unhealthy and runs no tasks", machineBlocker(m, "repair the server, or delete its Machine")
+	switch {
+	case why == "":
+		why, blocker = "the server is unhealthy and runs no tasks", machineBlocker(m, v.repairAdvice())
+	case v.hasNoSpareHost():
+		blocker.Unblock = "set the named fields back"
 	}
 	return forOperator(model.Wait{
 		Machine: m.Name, Blockers: []model.Blocker{blocker},

@@ -21,7 +21,7 @@ var requireHealthyControlPlane = Rule{
 	Why:  "Each change costs tolerance for a while; a cluster with an unhealthy server has none to spare.",
 	Next: "the change goes on once the server is healthy or replaced",
 	Options: []string{
-		"if the problem persists, repair the server, or delete its Machine: Drover replaces the server",
+		"if the problem persists, repair the server, or delete its Machine: Drover replaces the server, a single server only with a second host",
 		"create a MachineHealthCheck, or set spec.remediation.unreachableSeconds",
 	},
 	decide: func(v *view) (model.Decision, bool) {
@@ -75,15 +75,15 @@ func (v *view) unhealthyWait(m *model.Machine) (model.Wait, bool) {
 	}
 	if member, ok := v.MemberOf(m.Name); ok && !member.Healthy() {
 		trouble, _ := member.UnhealthyReason()
-		return waitForServer(m, "etcd member %s of Machine %s is not healthy: the member %s", member.Label(), m.Name, trouble), true
+		return v.waitForServer(m, "etcd member %s of Machine %s is not healthy: the member %s", member.Label(), m.Name, trouble), true
 	}
 	for _, name := range slices.Sorted(maps.Keys(m.Components)) {
 		if c := m.Components[name]; !c.Known || !c.Value {
-			return waitForServer(m, "%s of Machine %s is not healthy: %s", name, m.Name, c.Reason), true
+			return v.waitForServer(m, "%s of Machine %s is not healthy: %s", name, m.Name, c.Reason), true
 		}
 	}
 	if v.IsNotReady(m) {
-		return waitForServer(m, "Node %s of Machine %s is not Ready", m.NodeName, m.Name), true
+		return v.waitForServer(m, "Node %s of Machine %s is not Ready", m.NodeName, m.Name), true
 	}
 	return model.Wait{}, false
 }
@@ -101,12 +101,15 @@ func leftWait(m *model.Machine) model.Wait {
 
 // waitForServer waits for a server to become healthy. Without evidence of a failure,
 // the server may only be starting, so the advice is not to delete the Machine.
-func waitForServer(m *model.Machine, format string, args ...any) model.Wait {
+func (v *view) waitForServer(m *model.Machine, format string, args ...any) model.Wait {
 	failed := max(m.UnreachableFor, m.UnhealthyFor) >= model.FailureAfter
 	unblock := "wait until the server is healthy, or repair the server"
-	if failed {
-		unblock = "repair the server, or delete its Machine"
-	} else if m.Superseded {
+	switch {
+	case failed:
+		unblock = v.repairAdvice()
+	case v.allowsInPlace(m) && servesAPI(m) && v.IsUnhealthy(m) && len(v.rolloutHeld()) == 0 && v.reverted() == nil:
+		unblock = fmt.Sprintf("wait: the server gets the change in place if the problem lasts for %s", model.FailureAfter)
+	case m.Superseded:
 		unblock = fmt.Sprintf("wait: the spec was set back, and Drover replaces the server if the problem lasts for %s", model.FailureAfter)
 	}
 	if failed && m.UpToDate() {

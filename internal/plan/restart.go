@@ -44,10 +44,22 @@ func (v *view) changesInPlace(m *model.Machine) bool { return v.allowsInPlace(m)
 // isStuck reports whether an unhealthy server runs no tasks. The only server stays
 // without a surge, so a task is its only chance.
 func (v *view) isStuck(m *model.Machine) bool {
-	if v.ControlPlane.Replicas+v.ControlPlane.MaxSurge == 1 || !m.Node.Known {
+	if v.hasNoSpareHost() || !m.Node.Known {
 		return false
 	}
 	return (!servesAPI(m) || m.Superseded && preparesTooLong(m)) && v.needsNoRepair(m)
+}
+
+// hasNoSpareHost reports whether the spec allows only one server, also during a rollout.
+func (v *view) hasNoSpareHost() bool { return v.ControlPlane.Replicas+v.ControlPlane.MaxSurge == 1 }
+
+// repairAdvice says what to do about a server that stays unhealthy. The deletion of the only
+// server needs a second host, can't be taken back, and ends all changes in place.
+func (v *view) repairAdvice() string {
+	if v.ControlPlane.InPlace != model.InPlaceNever && len(v.machines) == 1 {
+		return "repair the server (docs/operate/in-place.md); do not delete the only Machine without a second host"
+	}
+	return "repair the server, or delete its Machine"
 }
 
 // isReplaced reports whether a change reaches a server by a replacement.

@@ -243,6 +243,7 @@ func TestObstacles(t *testing.T) {
 
 func TestWaitsInPlaceSayWhatToDo(t *testing.T) {
 	require := mode(model.InPlaceRequire)
+	briefly := machine(1, func(m *model.Machine) { m.UnhealthyFor = time.Second })
 	for _, c := range []struct {
 		given    model.Observation
 		operator bool
@@ -257,6 +258,11 @@ func TestWaitsInPlaceSayWhatToDo(t *testing.T) {
 		{inPlace(3, at(2, model.StepSwitch, model.ChangeFailed), crashing(2, "kube-scheduler")), true, "words of the host"},
 		{inPlace(3, announced(2), machine(2, func(m *model.Machine) { m.Paused = true })), true, "cluster.x-k8s.io/paused"},
 		{inPlace(1, require, withObstacle(1)), true, "spec.preRKE2Commands"},
+		{inPlace(1, require, surge(0), withObstacle(1)), true, "set the named fields back"},
+		{inPlace(1, at(1, model.StepSwitch, model.ChangeCanceled)), false, "correct the cause"},
+		{inPlace(1, surge(0), noRecord(1), crashing(1, "kube-scheduler"), briefly), false, "gets the change in place if the problem lasts for 2m0s"},
+		{inPlace(1, surge(0), noRecord(1), dead(1)), true, "do not delete the only Machine"},
+		{inPlace(1, require, noRecord(1), crashing(1, "kube-apiserver")), true, "do not delete the only Machine"},
 		{inPlace(2, require, noRecord(1, 2)), true, "spec.replicas is 2"},
 		{inPlace(3, require, noRecord(1, 2, 3), withDatastore(model.Inaccessible)), true, "no access to etcd"},
 	} {

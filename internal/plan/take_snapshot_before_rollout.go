@@ -14,7 +14,7 @@ import (
 var takeSnapshotBeforeRollout = Rule{
 	Name: "take_snapshot_before_rollout",
 	Why:  "If a change damages the data of the cluster, only a snapshot from before the change restores the data.",
-	Next: "outdated servers are replaced one after the other",
+	Next: "outdated servers are replaced or changed in place, one after the other",
 	Options: []string{
 		"check the condition Available of the RKE2Snapshot, and the bucket: spec.serverConfig.etcd.backupConfig.s3 of the control plane",
 		"to continue without a snapshot, remove spec.rollout.snapshotBefore from the control plane",

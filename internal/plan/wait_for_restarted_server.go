@@ -13,7 +13,7 @@ var waitForRestartedServer = Rule{
 	Why:  "Only a healthy server proves that a change works. Without that proof, a bad change would reach all servers.",
 	Next: "the change ends, and the next outdated server restarts",
 	Options: []string{
-		"if the change is the cause, correct the spec or set the spec back",
+		"if the change is the cause, correct the spec or set the spec back; for a minor version, read the way back first (docs/operate/in-place.md)",
 		"repair the server (docs/operate/in-place.md), or delete its Machine if the other servers have quorum",
 	},
 	decide: func(v *view) (model.Decision, bool) {
@@ -31,7 +31,7 @@ var waitForRestartedServer = Rule{
 			return wait(v.changeWait(m, fmt.Sprintf("Machine %s is paused, and its change can't end", m.Name), unpause))
 		case c.State == model.ChangeCanceled:
 			return wait(v.changeWait(m, fmt.Sprintf("the restart of Machine %s has not begun, and nothing has changed%s", m.Name, hostSays(m)),
-				fmt.Sprintf("no action is needed: Drover tries again after %s", CanceledRetry)))
+				fmt.Sprintf("Drover prepares the change again after %s; if the message names a cause, correct the cause or hold the rollout", CanceledRetry)))
 		case c.State == model.ChangeReverted:
 			return wait(v.changeWait(m, fmt.Sprintf("the host of Machine %s has reverted the change%s", m.Name, hostSays(m)), "wait until the server is back"))
 		case c.State == model.ChangeFailed:

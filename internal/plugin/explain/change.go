@@ -86,11 +86,23 @@ func method(s model.Observation) Method {
 		return ""
 	case has(func(m model.Machine) bool { return m.Change != nil }):
 		return InPlace
+	case s.ControlPlane.InPlace != model.InPlaceNever && len(s.ControlPlane.Problems) > 0:
+		return ""
 	case s.ControlPlane.InPlace != model.InPlaceRequire && len(plan.RestartOrder(s)) == 0:
 		return Replacement
 	default:
 		return ""
 	}
+}
+
+// repairsInPlace reports whether the manager waits for the change of an unhealthy server. Only the manager
+// knows that the problem has lasted long enough for the change to begin.
+func repairsInPlace(s model.Observation, own model.Decision, r Reported) bool {
+	if own.Rule != plan.RequireHealthyControlPlane || len(r.Waits) == 0 {
+		return false
+	}
+	m, _ := s.MachineByName(r.Waits[0].Machine)
+	return m.Change != nil && s.IsUnhealthy(&m)
 }
 
 // failedChanges returns the causes for which changes need an operator.

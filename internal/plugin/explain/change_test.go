@@ -93,6 +93,21 @@ var inPlaceSituations = map[string]func() *Input{
 		in.silent("cp-b")
 		return in
 	},
+	"an unhealthy server has reverted its repair": func() *Input {
+		in := prepared(1).at("cp-a", model.StepEnded, model.ChangeReverted, time.Minute, revertMessage)
+		m := in.machine("cp-a")
+		m.Components, m.UnhealthyFor = map[string]model.Fact[bool]{"kube-scheduler": {Known: true, Reason: "not ready"}}, time.Hour
+		in.Reported.Waits = []Wait{{Wait: plan.Decide(in.Snapshot).Waits[0]}}
+		m.UnhealthyFor = 0 // the plugin has just started
+		return in
+	},
+	"Prefer can't replace the only server": func() *Input {
+		in := prepared(1)
+		m := in.machine("cp-a")
+		m.Change, m.Obstacles = nil, []string{"spec.preRKE2Commands needs a replacement"}
+		in.Snapshot.ControlPlane.MaxSurge, in.Snapshot.ControlPlane.Problems = 0, []string{"maxSurge of the rollout strategy is 0"}
+		return in
+	},
 	"Require names the field": func() *Input { return withObstacle(model.InPlaceRequire) },
 	"Prefer names the field":  func() *Input { return withObstacle(model.InPlacePrefer) },
 }

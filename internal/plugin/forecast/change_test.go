@@ -177,3 +177,12 @@ func TestForecastWithAChange(t *testing.T) {
 		}
 	}
 }
+
+// The plugin does not know how long a server has been unhealthy. The manager needs no operator for the repair.
+func TestChangeRepairsAnUnhealthyServer(t *testing.T) {
+	s := upgrade(1, model.InPlaceRequire, patch)
+	s.Machines[0].Components = map[string]model.Fact[bool]{"kube-scheduler": {Known: true, Reason: "not ready"}}
+	if f := foresee(t, s); !f.Settled || f.Totals != (Totals{ChangedInPlace: 1}) {
+		t.Errorf("the plan ends with %+v and %+v", f.Totals, f.Waits)
+	}
+}

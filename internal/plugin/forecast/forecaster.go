@@ -229,4 +229,7 @@ func (f *forecaster) complete(m *model.Machine) {
 			m.Components[name] = c
 		}
 	}
+	if m.Components != nil && f.first.ControlPlane.InPlace != model.InPlaceNever {
+		m.UnhealthyFor = max(m.UnhealthyFor, model.FailureAfter) // the fault lasts until the change begins
+	}
 }
