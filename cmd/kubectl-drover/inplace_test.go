@@ -197,3 +197,13 @@ func TestOnlyServerRestarts(t *testing.T) {
 		}
 	}
 }
+
+// Otherwise explain hides the wait for a failed change behind an action that the manager does not take.
+func TestFailedChangeIsNotOverdue(t *testing.T) {
+	cp := &controlplanev1.RKE2ControlPlane{}
+	cp.Status.Waits = []controlplanev1.Wait{{Rule: "wait_for_restarted_server", Machine: "m0", NeedsOperator: true}}
+	for _, skips := range []bool{true, false} {
+		m := &model.Machine{Name: "m0", Change: &model.Change{Step: model.StepSwitch, State: model.ChangeFailed, SkipsRemediation: skips}}
+		NewWithT(t).Expect(reportedOverdue(cp, m)).To(Equal(!skips))
+	}
+}

@@ -90,7 +90,7 @@ func estimateDurations(sc *scope.Scope, s *model.Observation) {
 		if r, recorded := inplace.RecordOf(sc.Machines[m.Name]); recorded && m.Change != nil && !r.Since.IsZero() {
 			m.Change.For = s.Now.Sub(r.Since.Time)
 			// The record does not show when the step began, but the manager reports an overdue restart.
-			m.Change.Overdue = r.Step == model.StepSwitch && (m.Change.For > r.OverdueAfter() || reportedOverdue(sc.ControlPlane, m.Name))
+			m.Change.Overdue = r.Step == model.StepSwitch && (m.Change.For > r.OverdueAfter() || reportedOverdue(sc.ControlPlane, m))
 		}
 	}
 }

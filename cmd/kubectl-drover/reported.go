@@ -67,9 +67,10 @@ func pending(cp *controlplanev1.RKE2ControlPlane, machine string) controlplanev1
 	return controlplanev1.PendingReplacement{}
 }
 
-// reportedOverdue reports whether the manager needs an operator for the restart of a Machine.
-func reportedOverdue(cp *controlplanev1.RKE2ControlPlane, machine string) bool {
-	return slices.ContainsFunc(cp.Status.Waits, func(w controlplanev1.Wait) bool {
-		return w.Machine == machine && w.NeedsOperator && (w.Rule == "wait_for_overdue_restart" || w.Rule == "wait_for_restarted_server")
+// reportedOverdue reports whether the manager takes the restart of a Machine for overdue. A failed change also needs
+// an operator, but the manager allows remediation only after the time has passed.
+func reportedOverdue(cp *controlplanev1.RKE2ControlPlane, m *model.Machine) bool {
+	return !m.Change.SkipsRemediation && slices.ContainsFunc(cp.Status.Waits, func(w controlplanev1.Wait) bool {
+		return w.Machine == m.Name && w.NeedsOperator && (w.Rule == "wait_for_overdue_restart" || w.Rule == "wait_for_restarted_server")
 	})
 }

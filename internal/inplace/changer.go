@@ -38,7 +38,8 @@ type Changer struct {
 	// Now is the clock. Nil means the wall clock.
 	Now func() time.Time
 
-	ages ages
+	ages          ages
+	cancellations cancellations
 }
 
 // Subject is the Machine that is changed, with its objects. Each write replaces Machine or Config by the written object.
@@ -87,6 +88,9 @@ func (c *Changer) Prepare(ctx context.Context, s *Subject, from, to desired.Stat
 }
 
 func (c *Changer) startPrepare(ctx context.Context, s *Subject, r *Record, from, to desired.State) error {
+	if cause := c.cancellations.block(s.Machine.UID, r.Digest); cause != "" {
+		return nodetask.Refused{Reason: cause}
+	}
 	if s.node() == "" {
 		return nodetask.Refused{Reason: "the status of the Machine names no Node"}
 	}

@@ -168,6 +168,21 @@ func TestRefusedSwitchIsCanceled(t *testing.T) {
 	w.g.Expect(w.record().State).To(Equal(model.ChangeCanceled))
 }
 
+// Otherwise the rollout would drain and cancel for ever, and never need an operator.
+func TestRepeatedCancellationBlocks(t *testing.T) {
+	w := newWorld(t)
+	for _, want := range []model.ChangeState{model.ChangeRunning, model.ChangeBlocked, model.ChangeBlocked} {
+		w.announce(patch)
+		w.g.Expect(w.restart()).To(Succeed())
+		w.report("Canceled\nfailed to save a local snapshot")
+		w.follow()
+		w.g.Expect(w.end(model.Dropped)).To(Succeed())
+		w.g.Expect(w.prepare()).To(Succeed())
+		w.g.Expect(w.record().State).To(Equal(want))
+	}
+	w.g.Expect(w.record().Message).To(HaveSuffix("repeatedly: failed to save a local snapshot"))
+}
+
 func TestChangeWithoutEffectRestartsNothing(t *testing.T) {
 	w := newWorld(t)
 	w.desire(func(spec *controlplanev1.RKE2ControlPlaneSpec) { spec.GzipUserData = ptr.To(true) })

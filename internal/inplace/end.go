@@ -56,6 +56,7 @@ func (c *Changer) End(ctx context.Context, s *Subject, outcome model.Outcome) er
 	if err != nil || r.Step != model.StepSwitch {
 		return err
 	}
+	c.cancellations.note(s.Machine.UID, r)
 	return c.forget(ctx, s)
 }
 
