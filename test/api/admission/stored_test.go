@@ -81,8 +81,10 @@ func TestStoredObjectsCanBeChanged(t *testing.T) {
 	if err := kube.Delete(ctx, cp); err != nil {
 		t.Fatal(err)
 	}
-	patch := client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"finalizers":null}}`))
-	if err := kube.Patch(ctx, cp, patch); err != nil {
+	// The API server may first try a patch on its cached object from before the deletion, and return those warnings too.
+	NewWithT(t).Expect(kube.Get(ctx, client.ObjectKeyFromObject(cp), cp)).To(Succeed())
+	cp.SetFinalizers(nil)
+	if err := kube.Update(ctx, cp); err != nil {
 		t.Errorf("the last finalizer: %v", err)
 	}
 	warnings(t)
