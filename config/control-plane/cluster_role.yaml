@@ -76,10 +76,9 @@ rules:
   verbs: [update]
 # Certificate authorities, the kubeconfig, and Secrets that specs reference. The manager lists and watches only Secrets
 # with the label cluster.x-k8s.io/cluster-name, and reads other Secrets individually. RBAC does not support labels.
-# The manager deletes only the Secret that keeps the new state of a Machine during a change in place.
 - apiGroups: [""]
   resources: [secrets]
-  verbs: [get, list, watch, create, patch, delete]
+  verbs: [get, list, watch, create, patch]
 # ConfigMaps that specs reference, because the manager renders the bootstrap data of the next server before a healthy
 # server is deleted.
 - apiGroups: [""]

@@ -8,7 +8,6 @@ import (
 
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
@@ -56,8 +55,22 @@ func TestMachineGetsTheStateThatWasApplied(t *testing.T) {
 	s := w.subject()
 	w.g.Expect(desired.Differences(applied, s.Machine, s.Config, nil, w.now)).To(BeEmpty())
 	w.g.Expect(s.Machine.Annotations).To(And(HaveKey(controlplanev1.ChangedAtAnnotation), Not(HaveKey(controlplanev1.ChangeAnnotation))))
-	w.g.Expect(w.Management.Get(t.Context(), client.ObjectKeyFromObject(w.stateSecret()), w.stateSecret())).To(MatchError(apierrors.IsNotFound, "not found"))
+	secret := w.stateSecret()
+	w.g.Expect(w.Management.Get(t.Context(), client.ObjectKeyFromObject(secret), secret)).To(Succeed(), "the manager may not delete Secrets")
+	w.g.Expect(secret.Data).To(BeEmpty())
 	w.expectNoMarks()
+}
+
+func TestSecondChangeUsesTheSameSecret(t *testing.T) {
+	w := newWorld(t)
+	for _, version := range []string{patch, "v1.36.3+rke2r3"} {
+		w.announce(version)
+		w.g.Expect(w.restart()).To(Succeed())
+		w.report("Succeeded")
+		w.follow()
+		w.g.Expect(w.end(model.Applied)).To(Succeed())
+		w.g.Expect(w.machine().Spec.Version).To(Equal(version))
+	}
 }
 
 func TestDeletedStateIsNeverGuessed(t *testing.T) {

@@ -7,8 +7,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -119,75 +117,4 @@ func (c *Changer) apply(ctx context.Context, s *Subject) (func(*clusterv1.Machin
 			m.Annotations[controlplanev1.ServerConfigurationAnnotation] = string(server)
 		}
 	}, nil
-}
-
-// stateKey is the key of the Secret that keeps the new state during StepSwitch: the spec may change meanwhile.
-const stateKey = "state"
-
-func secretOf(m *clusterv1.Machine) *corev1.Secret {
-	return &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: m.Namespace, Name: m.Name + "-in-place"}}
-}
-
-// keep stores the new state.
-func (c *Changer) keep(ctx context.Context, s *Subject, to desired.State) error {
-	state, err := json.Marshal(to)
-	if err != nil {
-		return fmt.Errorf("failed to marshal the new state of Machine %s: %w", s.Machine.Name, err)
-	}
-	if err := c.forget(ctx, s); err != nil {
-		return err
-	}
-	secret := secretOf(s.Machine)
-	secret.Labels = map[string]string{clusterv1.ClusterNameLabel: s.Cluster.Name}
-	secret.OwnerReferences = []metav1.OwnerReference{{APIVersion: clusterv1.GroupVersion.String(), Kind: "Machine", Name: s.Machine.Name, UID: s.Machine.UID}}
-	secret.Type, secret.Data = clusterv1.ClusterSecretType, map[string][]byte{stateKey: state}
-	if err := c.Client.Create(ctx, secret); err != nil {
-		return fmt.Errorf("failed to create Secret %s: %w", secret.Name, err)
-	}
-	return nil
-}
-
-// kept returns the Secret with the new state, nil for none. A Secret of another owner does not count.
-func (c *Changer) kept(ctx context.Context, m *clusterv1.Machine) (*corev1.Secret, error) {
-	secret := secretOf(m)
-	err := c.Live.Get(ctx, client.ObjectKeyFromObject(secret), secret)
-	if err != nil && !apierrors.IsNotFound(err) {
-		return nil, fmt.Errorf("failed to read Secret %s: %w", secret.Name, err)
-	}
-	for _, owner := range secret.OwnerReferences {
-		if owner.Kind == "Machine" && owner.Name == m.Name {
-			return secret, nil
-		}
-	}
-	return nil, nil //nolint:nilnil // there is no such Secret
-}
-
-func (c *Changer) forget(ctx context.Context, s *Subject) error {
-	secret, err := c.kept(ctx, s.Machine)
-	if err != nil || secret == nil {
-		return err
-	}
-	if err := client.IgnoreNotFound(c.Client.Delete(ctx, secret)); err != nil {
-		return fmt.Errorf("failed to delete Secret %s: %w", secret.Name, err)
-	}
-	return nil
-}
-
-// Applied returns the state that Switch was called with, and the time of that call by the clock of the API server. If
-// the Secret was deleted, a server's spec stands in as long as the spec asks for the same state.
-func (c *Changer) Applied(ctx context.Context, s *Subject) (desired.State, time.Time, error) {
-	r, _ := RecordOf(s.Machine)
-	secret, err := c.kept(ctx, s.Machine)
-	if err != nil {
-		return desired.State{}, time.Time{}, err
-	}
-	var to desired.State
-	if secret != nil && json.Unmarshal(secret.Data[stateKey], &to) == nil {
-		return to, secret.CreationTimestamp.Time, nil
-	}
-	if _, to = desired.ServerStates(s.ControlPlane, s.Machine, s.Config); s.IsServer() && to.Digest() == r.Digest {
-		return to, c.now(), nil
-	}
-	return to, time.Time{}, fmt.Errorf("the new state of Machine %s is unknown, because Secret %s was deleted or edited: set the spec to what the change has applied, or delete the Machine",
-		s.Machine.Name, secretOf(s.Machine).Name)
 }
