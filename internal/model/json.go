@@ -15,6 +15,7 @@ func Actions() []Action {
 		RequestMemberRemoval{}, RemoveMember{}, ReleasePreTerminateHook{}, DropHooks{}, FinishDeletion{}, StartRestore{}, DeleteFormerNodes{}, CompleteRestore{}, TakeSnapshot{},
 		SetNodeRef{}, BlockJoins{}, AllowJoins{}, RefuseRestore{},
 		PrepareChange{}, AnnounceRestart{}, DrainNode{}, RestartServer{}, AllowRemediation{}, EndChange{},
+		TakePlace{}, ReleasePlace{},
 	}
 }
 

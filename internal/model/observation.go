@@ -62,6 +62,10 @@ type ControlPlane struct {
 	ForeignMachines []string `json:"foreignMachines,omitzero"`
 	// RolloutHeld is the reason for which the user holds rollouts, empty for none.
 	RolloutHeld string `json:"rolloutHeld,omitzero"`
+	// ClosedWindow is nil while a rollout may begin a server at this time.
+	ClosedWindow *ClosedWindow `json:"closedWindow,omitzero"`
+	// Place is the standing under the limit of concurrent rollouts.
+	Place Place `json:"place,omitzero"`
 	// NetworkOptional is true while no network plugin is expected: RKE2 installs
 	// none, and no Node was ever Ready. Without a network plugin no Node is Ready.
 	NetworkOptional bool `json:"networkOptional,omitzero"`

@@ -87,6 +87,14 @@ type RKE2ControlPlaneStatus struct {
 	// +optional
 	NewestSnapshot *controlplanev1.NewestSnapshotStatus `json:"newestSnapshot,omitempty"`
 
+	// etcd is the membership of etcd. If not set, the cluster has an external datastore, or no server has started.
+	// +optional
+	Etcd *controlplanev1.EtcdStatus `json:"etcd,omitempty"`
+
+	// certificatesExpireAt is when the first certificate of a server's API server expires. If not set, the time is unknown.
+	// +optional
+	CertificatesExpireAt metav1.Time `json:"certificatesExpireAt,omitempty,omitzero"`
+
 	// v1beta2 holds the fields of the v1beta2 status that have a different type in v1beta1.
 	// +optional
 	V1Beta2 *RKE2ControlPlaneV1Beta2Status `json:"v1beta2,omitempty"`

@@ -202,6 +202,12 @@ func (in *RKE2ControlPlaneStatus) DeepCopyInto(out *RKE2ControlPlaneStatus) {
 		*out = new(controlplanev1beta2.NewestSnapshotStatus)
 		(*in).DeepCopyInto(*out)
 	}
+	if in.Etcd != nil {
+		in, out := &in.Etcd, &out.Etcd
+		*out = new(controlplanev1beta2.EtcdStatus)
+		(*in).DeepCopyInto(*out)
+	}
+	in.CertificatesExpireAt.DeepCopyInto(&out.CertificatesExpireAt)
 	if in.V1Beta2 != nil {
 		in, out := &in.V1Beta2, &out.V1Beta2
 		*out = new(RKE2ControlPlaneV1Beta2Status)

@@ -35,6 +35,12 @@ const (
 	// unknown if the bucket can't be listed. The condition exists only with a bucket and scheduled snapshots, and has no
 	// effect on other conditions.
 	SnapshotRecentCondition = "SnapshotRecent"
+	// ReconcilingCondition is true while the control plane does not match its spec, and no operator is needed. Tools that
+	// use kstatus, such as Flux and Helm, then wait.
+	ReconcilingCondition = "Reconciling"
+	// StalledCondition is true while the control plane can't reach its spec without an operator. Tools that use kstatus
+	// then report a failure.
+	StalledCondition = "Stalled"
 	// PausedCondition is true while the control plane or its Cluster is paused.
 	PausedCondition = clusterv1.PausedCondition
 )

@@ -50,6 +50,20 @@ const (
 	// operators. status.rollout lists the outdated servers. A replacement that has begun continues.
 	HoldRolloutAnnotation = "rke2.controlplane.cluster.x-k8s.io/hold-rollout"
 
+	// RolloutOrderAnnotation contains a whole number. Under a limit of concurrent rollouts, control planes with a lower
+	// number get a place first. Defaults to 0. With the value RolloutOrderUnlimited, the limit does not apply.
+	RolloutOrderAnnotation = "rke2.controlplane.cluster.x-k8s.io/rollout-order"
+	// RolloutOrderUnlimited is the value of RolloutOrderAnnotation for a control plane that neither needs nor occupies a
+	// place.
+	RolloutOrderUnlimited = "unlimited"
+
+	// RolloutPlaceAnnotation records that the control plane has a place among the concurrent rollouts.
+	RolloutPlaceAnnotation = "rke2.controlplane.cluster.x-k8s.io/rollout-place"
+
+	// RolloutFromAnnotation contains a digest of the servers' configuration before the last rollout that took a place. A
+	// change back to that configuration is a revert, and needs no place.
+	RolloutFromAnnotation = "rke2.controlplane.cluster.x-k8s.io/rollout-from"
+
 	// RestoreAnnotation contains the name of the RKE2Restore that deletes or has deleted the servers. The same annotation
 	// of a Machine means that the server starts with the restored data.
 	RestoreAnnotation = "rke2.controlplane.cluster.x-k8s.io/restore"

@@ -49,6 +49,13 @@ type RolloutSpec struct {
 	// inPlace configures changes of running servers without a replacement.
 	// +optional
 	InPlace InPlaceSpec `json:"inPlace,omitempty,omitzero"`
+
+	// windows are the maintenance windows. While no window is open, a rollout begins no further server. A server that
+	// was begun is finished, and repairs do not wait. If not set, a rollout may run at any time.
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=16
+	Windows []MaintenanceWindow `json:"windows,omitempty"`
 }
 
 // SnapshotBefore is the kind of rollout that requires a snapshot.

@@ -75,6 +75,14 @@ type RKE2ControlPlaneStatus struct {
 	// +optional
 	NewestSnapshot *NewestSnapshotStatus `json:"newestSnapshot,omitempty"`
 
+	// etcd is the membership of etcd. If not set, the cluster has an external datastore, or no server has started.
+	// +optional
+	Etcd *EtcdStatus `json:"etcd,omitempty"`
+
+	// certificatesExpireAt is when the first certificate of a server's API server expires. If not set, the time is unknown.
+	// +optional
+	CertificatesExpireAt metav1.Time `json:"certificatesExpireAt,omitempty,omitzero"`
+
 	// observedGeneration is the generation of the spec that this status was computed from.
 	// +optional
 	ObservedGeneration int64 `json:"observedGeneration,omitempty"`

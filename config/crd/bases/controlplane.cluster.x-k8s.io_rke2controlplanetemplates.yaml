@@ -1111,6 +1111,57 @@ spec:
                                   never replaces servers because of a changed spec.
                                 type: string
                             type: object
+                          windows:
+                            description: |-
+                              windows are the maintenance windows. While no window is open, a rollout begins no further server. A server that
+                              was begun is finished, and repairs do not wait. If not set, a rollout may run at any time.
+                            items:
+                              description: MaintenanceWindow is a weekly period in
+                                which a rollout may begin to replace or restart a
+                                server.
+                              properties:
+                                days:
+                                  description: days are the days on which the window
+                                    opens. If not set, the window opens every day.
+                                  items:
+                                    description: Weekday is a day of the week.
+                                    enum:
+                                    - Monday
+                                    - Tuesday
+                                    - Wednesday
+                                    - Thursday
+                                    - Friday
+                                    - Saturday
+                                    - Sunday
+                                    type: string
+                                  maxItems: 7
+                                  minItems: 1
+                                  type: array
+                                  x-kubernetes-list-type: set
+                                length:
+                                  description: |-
+                                    length is how long the window stays open, for example "4h" or "1h30m": at least 1m and at most 168h. A window may
+                                    end on a later day.
+                                  maxLength: 16
+                                  type: string
+                                start:
+                                  description: start is the time of day at which the
+                                    window opens, for example "22:00".
+                                  maxLength: 16
+                                  type: string
+                                timeZone:
+                                  description: timeZone is the IANA time zone of days
+                                    and start, for example "Europe/Berlin". Defaults
+                                    to UTC.
+                                  maxLength: 64
+                                  type: string
+                              required:
+                              - length
+                              - start
+                              type: object
+                            maxItems: 16
+                            type: array
+                            x-kubernetes-list-type: atomic
                         type: object
                       rolloutStrategy:
                         description: |-
@@ -1791,6 +1842,11 @@ spec:
                 items:
                   type: string
                 type: array
+              certificatesExpireAt:
+                description: certificatesExpireAt is when the first certificate of
+                  a server's API server expires. If not set, the time is unknown.
+                format: date-time
+                type: string
               conditions:
                 description: |-
                   conditions describe the current state of the control plane. They correspond to the conditions of v1beta2, under
@@ -1849,6 +1905,52 @@ spec:
                 description: dataSecretName has no effect. The field exists for stored
                   objects that contain it.
                 type: string
+              etcd:
+                description: etcd is the membership of etcd. If not set, the cluster
+                  has an external datastore, or no server has started.
+                properties:
+                  failureTolerance:
+                    description: |-
+                      failureTolerance is the number of voters that can fail before quorum is lost. The number is negative once quorum
+                      is lost. If not set, quorum is unknown.
+                    format: int32
+                    type: integer
+                  members:
+                    description: members are the etcd members, sorted by name. If
+                      not set, the member list can't be read.
+                    items:
+                      description: EtcdMemberStatus is one etcd member.
+                      properties:
+                        machine:
+                          description: machine is the name of the member's Machine.
+                            If not set, no Machine is known for the member.
+                          maxLength: 253
+                          type: string
+                        name:
+                          description: name is the name of the member, or a description
+                            of a member that has not started.
+                          maxLength: 512
+                          type: string
+                        problem:
+                          description: problem is why the member is unhealthy or unreachable.
+                            If not set, the member is healthy.
+                          maxLength: 512
+                          type: string
+                        role:
+                          description: role is the role of the member.
+                          enum:
+                          - Leader
+                          - Voter
+                          - Learner
+                          type: string
+                      required:
+                      - name
+                      - role
+                      type: object
+                    maxItems: 32
+                    type: array
+                    x-kubernetes-list-type: atomic
+                type: object
               failureMessage:
                 description: failureMessage describes the failure named by failureReason.
                 type: string
@@ -3203,6 +3305,57 @@ spec:
                                   never replaces servers because of a changed spec.
                                 type: string
                             type: object
+                          windows:
+                            description: |-
+                              windows are the maintenance windows. While no window is open, a rollout begins no further server. A server that
+                              was begun is finished, and repairs do not wait. If not set, a rollout may run at any time.
+                            items:
+                              description: MaintenanceWindow is a weekly period in
+                                which a rollout may begin to replace or restart a
+                                server.
+                              properties:
+                                days:
+                                  description: days are the days on which the window
+                                    opens. If not set, the window opens every day.
+                                  items:
+                                    description: Weekday is a day of the week.
+                                    enum:
+                                    - Monday
+                                    - Tuesday
+                                    - Wednesday
+                                    - Thursday
+                                    - Friday
+                                    - Saturday
+                                    - Sunday
+                                    type: string
+                                  maxItems: 7
+                                  minItems: 1
+                                  type: array
+                                  x-kubernetes-list-type: set
+                                length:
+                                  description: |-
+                                    length is how long the window stays open, for example "4h" or "1h30m": at least 1m and at most 168h. A window may
+                                    end on a later day.
+                                  maxLength: 16
+                                  type: string
+                                start:
+                                  description: start is the time of day at which the
+                                    window opens, for example "22:00".
+                                  maxLength: 16
+                                  type: string
+                                timeZone:
+                                  description: timeZone is the IANA time zone of days
+                                    and start, for example "Europe/Berlin". Defaults
+                                    to UTC.
+                                  maxLength: 64
+                                  type: string
+                              required:
+                              - length
+                              - start
+                              type: object
+                            maxItems: 16
+                            type: array
+                            x-kubernetes-list-type: atomic
                         type: object
                       rolloutStrategy:
                         description: |-

@@ -1,0 +1,42 @@
+package model
+
+import "time"
+
+// ClosedWindow means that the control plane has maintenance windows, and that none is open.
+type ClosedWindow struct {
+	// OpensAt is when the next window opens. OpensAt is after Observation.Now.
+	OpensAt time.Time `json:"opensAt"`
+	// Opening is OpensAt in the time zone of that window, as in "Saturday 2026-03-28 22:00 Europe/Berlin".
+	Opening string `json:"opening"`
+}
+
+// Place is the standing of a control plane under the manager's limit of concurrent rollouts.
+type Place string
+
+// The standings.
+const (
+	// PlaceNotNeeded means that there is no limit, or that the limit does not apply to the pending change.
+	PlaceNotNeeded Place = ""
+	// PlaceQueued means that the rollout needs a place, and that no place is free for this control plane.
+	PlaceQueued Place = "queued"
+	// PlaceOffered means that the rollout needs a place, and that the control plane may take one.
+	PlaceOffered Place = "offered"
+	// PlaceTaken means that the control plane has a place.
+	PlaceTaken Place = "taken"
+)
+
+// TakePlace records on the control plane that its rollout has a place. The action is refused if the place is no
+// longer free.
+type TakePlace struct{}
+
+// ReleasePlace removes the record of TakePlace.
+type ReleasePlace struct{}
+
+func (TakePlace) action()    {}
+func (ReleasePlace) action() {}
+
+// Describe implements Action.
+func (TakePlace) Describe() string { return "take a place among the concurrent rollouts" }
+
+// Describe implements Action.
+func (ReleasePlace) Describe() string { return "release the place among the concurrent rollouts" }
