@@ -1,0 +1,123 @@
+// Package fleet shows many clusters at once. Everything comes from the status that the manager has
+// written: the package reads no Secret and no workload cluster.
+package fleet
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"k8s.io/utils/ptr"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+)
+
+// Cluster is the summary of one control plane. Texts may contain any character.
+type Cluster struct {
+	Namespace string `json:"namespace"`
+	// Name is the name of the Cluster, or of the control plane if no Cluster owns the control plane.
+	Name string `json:"name"`
+	// ControlPlane is the name of the RKE2ControlPlane.
+	ControlPlane string `json:"controlPlane"`
+
+	State State `json:"state"`
+	// NeedsOperator is true if the State or a warning does not end without an operator.
+	NeedsOperator bool `json:"needsOperator"`
+	// Message is what the control plane waits for, or else the reason of the State.
+	Message string `json:"message,omitzero"`
+	// Since is when the subject of Message began, zero if unknown.
+	Since time.Time `json:"since,omitzero"`
+	// Warnings need an operator in any State, one sentence each.
+	Warnings []string `json:"warnings,omitzero"`
+
+	// Version is the desired version. Versions are those of the servers, the lowest first.
+	Version  string                    `json:"version"`
+	Versions []clusterv1.StatusVersion `json:"versions,omitzero"`
+	Replicas Replicas                  `json:"replicas"`
+	// FailureTolerance is the number of etcd voters that can fail: negative without quorum, nil if unknown.
+	FailureTolerance *int32 `json:"failureTolerance,omitzero"`
+	// HasPlace is true while the rollout has a place among the concurrent rollouts.
+	HasPlace bool `json:"hasPlace"`
+
+	Waits   []controlplanev1.Wait             `json:"waits,omitzero"`
+	Members []controlplanev1.EtcdMemberStatus `json:"members,omitzero"`
+
+	// NewestSnapshotAt is when the newest snapshot in the bucket was taken, zero for none.
+	NewestSnapshotAt time.Time `json:"newestSnapshotAt,omitzero"`
+	SnapshotOverdue  bool      `json:"snapshotOverdue,omitzero"`
+	// CertificatesExpireAt is when the first certificate of a server expires, zero if unknown.
+	CertificatesExpireAt   time.Time `json:"certificatesExpireAt,omitzero"`
+	CertificatesExpireSoon bool      `json:"certificatesExpireSoon,omitzero"`
+
+	// Object is the control plane as read. Do not change the object.
+	Object *controlplanev1.RKE2ControlPlane `json:"-"`
+}
+
+// Replicas are numbers of servers.
+type Replicas struct {
+	Desired  int32 `json:"desired"`
+	Current  int32 `json:"current"`
+	Ready    int32 `json:"ready"`
+	UpToDate int32 `json:"upToDate"`
+}
+
+// Key identifies the row. Two control planes can name the same Cluster.
+func (c Cluster) Key() string { return c.Namespace + "/" + c.ControlPlane }
+
+// ClusterOf returns the summary of a control plane at this moment.
+func ClusterOf(cp *controlplanev1.RKE2ControlPlane) Cluster { return clusterAt(cp, time.Now()) }
+
+func clusterAt(cp *controlplanev1.RKE2ControlPlane, now time.Time) Cluster {
+	s := &cp.Status
+	c := Cluster{
+		Namespace: cp.Namespace, Name: clusterName(cp), ControlPlane: cp.Name,
+		Version: cp.Spec.Version, Versions: s.Versions, Waits: s.Waits, Object: cp,
+		Replicas: Replicas{
+			Desired: cp.Spec.ReplicasOrDefault(), Current: ptr.Deref(s.Replicas, 0),
+			Ready: ptr.Deref(s.ReadyReplicas, 0), UpToDate: ptr.Deref(s.UpToDateReplicas, 0),
+		},
+		CertificatesExpireAt: s.CertificatesExpireAt.UTC(),
+	}
+	if len(c.Versions) == 0 && s.Version != "" {
+		// CAPRKE2 reports only the lowest version.
+		c.Versions = []clusterv1.StatusVersion{{Version: s.Version}}
+	}
+	_, c.HasPlace = cp.Annotations[controlplanev1.RolloutPlaceAnnotation]
+	if s.NewestSnapshot != nil {
+		c.NewestSnapshotAt = s.NewestSnapshot.TakenAt.UTC()
+	}
+	v := judge{cp: cp, now: now, replicas: c.Replicas}.verdict()
+	c.State, c.NeedsOperator, c.Message, c.Since = v.state, v.needsOperator, v.message, v.since.UTC()
+	if s.Etcd != nil && !v.unobserved {
+		c.FailureTolerance, c.Members = s.Etcd.FailureTolerance, s.Etcd.Members
+	}
+	if c.State != Deleting {
+		c.warn(now)
+	}
+	return c
+}
+
+// clusterName returns the name of the Cluster that owns a control plane.
+func clusterName(cp *controlplanev1.RKE2ControlPlane) string {
+	for _, owner := range cp.OwnerReferences {
+		if owner.Kind == clusterv1.ClusterKind {
+			return owner.Name
+		}
+	}
+	return cmp.Or(cp.Labels[clusterv1.ClusterNameLabel], cp.Name)
+}
+
+// Compare orders the clusters that need an operator first, then by State, namespace and name.
+func Compare(a, b Cluster) int {
+	if a.NeedsOperator != b.NeedsOperator {
+		if a.NeedsOperator {
+			return -1
+		}
+		return 1
+	}
+	return cmp.Or(
+		cmp.Compare(slices.Index(states, a.State), slices.Index(states, b.State)),
+		cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name), cmp.Compare(a.ControlPlane, b.ControlPlane),
+	)
+}

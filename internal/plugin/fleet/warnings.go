@@ -1,0 +1,51 @@
+package fleet
+
+import (
+	"time"
+
+	"sigs.k8s.io/cluster-api/util/conditions"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+)
+
+const day = 24 * time.Hour
+
+// certificateNotice returns how long before the expiry of a certificate an operator is needed. If Drover
+// replaces the servers by itself, the rollout gets half of the time.
+func certificateNotice(cp *controlplanev1.RKE2ControlPlane) time.Duration {
+	const days = 30
+	if before := cp.Spec.Rollout.Before.CertificatesExpiryDays; before != nil {
+		return time.Duration(min(*before, 2*days)) * day / 2
+	}
+	return days * day
+}
+
+// warn adds the problems that do not stop the control plane today.
+func (c *Cluster) warn(now time.Time) {
+	if at := c.CertificatesExpireAt; !at.IsZero() && at.Sub(now) < certificateNotice(c.Object) {
+		verb := "expire"
+		if at.Before(now) {
+			verb = "expired"
+		}
+		c.CertificatesExpireSoon = true
+		c.Warnings = append(c.Warnings, "certificates "+verb+" on "+at.Format(time.DateOnly))
+	}
+	switch recent := conditions.Get(c.Object, controlplanev1.SnapshotRecentCondition); {
+	case recent == nil, conditions.IsTrue(c.Object, recent.Type):
+	case recent.Reason == controlplanev1.SnapshotOverdueReason:
+		c.SnapshotOverdue = true
+		c.Warnings = append(c.Warnings, "a snapshot is overdue: "+oneLine(recent.Message))
+	default:
+		c.Warnings = append(c.Warnings, "snapshots: "+oneLine(recent.Message))
+	}
+	if upkeep := controlplanev1.UpkeepSucceededCondition; conditions.IsFalse(c.Object, upkeep) {
+		c.Warnings = append(c.Warnings, "upkeep fails: "+oneLine(conditions.GetMessage(c.Object, upkeep)))
+	}
+	if len(c.Warnings) == 0 {
+		return
+	}
+	c.NeedsOperator = true
+	if c.State == Ready {
+		c.State = AtRisk
+	}
+}
