@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -15,6 +16,7 @@ import (
 // Metrics with the current state of each control plane.
 var (
 	waitGauge             = describe("drover_wait", "1 for each rule under which a control plane waits.", "rule")
+	operatorGauge         = describe("drover_needs_operator", "1 for each rule under which a control plane waits for an operator or another controller.", "rule")
 	settledGauge          = describe("drover_settled", "1 while a control plane matches its spec and Drover waits for nothing, 0 otherwise.")
 	membersGauge          = describe("drover_etcd_members", "etcd members by state: healthy, unhealthy, unreachable (state unknown) or joining.", "state")
 	membersKnownGauge     = describe("drover_etcd_members_known", "1 while etcd's member list can be read, 0 otherwise.")
@@ -40,7 +42,12 @@ type gauges struct {
 type state struct {
 	// decided is false before the first decision.
 	decided, settled bool
-	waits            []string
+	paused, hasPlace bool
+	// waits and needsOperator contain names of rules.
+	waits, needsOperator []string
+	servers              servers
+	// certificatesExpire is zero if the time is unknown.
+	certificatesExpire time.Time
 	// health is nil if the control plane has no etcd members, or is paused.
 	health *report.MemberHealth
 	quorum report.Quorum
@@ -69,7 +76,12 @@ func (g *gauges) forget(key client.ObjectKey) {
 
 func (s *state) decide(snapshot model.Observation, d model.Decision) {
 	s.decided, s.settled, s.waits, s.health = true, d.Settled(), nil, nil
+	s.paused, s.hasPlace, s.needsOperator = false, snapshot.ControlPlane.Place == model.PlaceTaken, nil
+	s.servers = serversOf(snapshot)
 	for _, w := range d.Waits {
+		if w.NeedsOperator && !slices.Contains(s.needsOperator, w.Rule) {
+			s.needsOperator = append(s.needsOperator, w.Rule)
+		}
 		if !slices.Contains(s.waits, w.Rule) {
 			s.waits = append(s.waits, w.Rule)
 		}
@@ -81,12 +93,15 @@ func (s *state) decide(snapshot model.Observation, d model.Decision) {
 	}
 }
 
-// pause removes the series of etcd, because a paused control plane is not observed.
-func (s *state) pause() { s.health = nil }
+// pause removes the series that ask for an operator, because a paused control plane is not observed.
+func (s *state) pause() { s.paused, s.health, s.needsOperator = true, nil, nil }
 
 // Describe implements prometheus.Collector.
 func (*gauges) Describe(to chan<- *prometheus.Desc) {
-	for _, d := range []*prometheus.Desc{waitGauge, settledGauge, membersGauge, membersKnownGauge, failureToleranceGauge, quorumGauge, alarmGauge, upkeepGauge, mayFailGauge} {
+	for _, d := range []*prometheus.Desc{
+		waitGauge, operatorGauge, settledGauge, membersGauge, membersKnownGauge, failureToleranceGauge, quorumGauge, alarmGauge, upkeepGauge, mayFailGauge,
+		pausedGauge, placeGauge, versionGauge, serversGauge, desiredGauge, outdatedGauge, certificatesGauge,
+	} {
 		to <- d
 	}
 }
@@ -107,6 +122,13 @@ func (s state) collect(set func(d *prometheus.Desc, value float64, labels ...str
 	for _, step := range s.upkeep {
 		set(upkeepGauge, 1, step)
 	}
+	if !s.certificatesExpire.IsZero() {
+		set(certificatesGauge, float64(s.certificatesExpire.Unix()))
+	}
+	if s.decided || s.paused {
+		set(pausedGauge, number(s.paused))
+		set(placeGauge, number(s.hasPlace))
+	}
 	if !s.decided {
 		return
 	}
@@ -114,6 +136,10 @@ func (s state) collect(set func(d *prometheus.Desc, value float64, labels ...str
 	for _, rule := range s.waits {
 		set(waitGauge, 1, rule)
 	}
+	for _, rule := range s.needsOperator {
+		set(operatorGauge, 1, rule)
+	}
+	s.servers.collect(set)
 	if s.health == nil {
 		return
 	}

@@ -1,0 +1,68 @@
+package controlplane
+
+import (
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/model"
+)
+
+// Metrics with the servers and the rollout of each control plane.
+var (
+	pausedGauge       = describe("drover_paused", "1 while a control plane or its Cluster is paused, 0 otherwise.")
+	placeGauge        = describe("drover_rollout_place_taken", "1 while a control plane has a place among the concurrent rollouts, 0 otherwise.")
+	versionGauge      = describe("drover_desired_version_info", "Always 1. The label is the desired version of a control plane.", "version")
+	serversGauge      = describe("drover_servers", "Current servers by version, including joining and leaving servers.", "version")
+	desiredGauge      = describe("drover_servers_desired", "Desired number of servers.")
+	outdatedGauge     = describe("drover_servers_outdated", "Number of servers that are not up-to-date.")
+	certificatesGauge = describe("drover_certificates_expiry_timestamp_seconds", "Time at which the first certificate of a server's API server expires.")
+)
+
+// servers are the servers of the last observation. The map is replaced, and never changed.
+type servers struct {
+	version           string
+	desired, outdated int
+	byVersion         map[string]int
+}
+
+func serversOf(s model.Observation) servers {
+	out := servers{version: s.ControlPlane.Version, desired: s.ControlPlane.Replicas, byVersion: map[string]int{}}
+	for _, m := range s.Machines {
+		out.byVersion[m.Version]++
+		if !m.UpToDate() {
+			out.outdated++
+		}
+	}
+	return out
+}
+
+func (s servers) collect(set func(d *prometheus.Desc, value float64, labels ...string)) {
+	set(versionGauge, 1, s.version)
+	set(desiredGauge, float64(s.desired))
+	set(outdatedGauge, float64(s.outdated))
+	for version, n := range s.byVersion {
+		set(serversGauge, float64(n), version)
+	}
+}
+
+// showObjects updates the gauges that need no observation. A paused control plane is not
+// observed, but keeps its place, and its certificates expire.
+func (i *instruments) showObjects(s *scope.Scope, paused bool) {
+	var first time.Time
+	for _, m := range s.Machines {
+		if at := m.Status.CertificatesExpiryDate.Time; !at.IsZero() && (first.IsZero() || at.Before(first)) {
+			first = at
+		}
+	}
+	i.gauges.update(client.ObjectKeyFromObject(s.ControlPlane), func(shown *state) {
+		shown.certificatesExpire = first
+		if paused {
+			shown.pause()
+			_, shown.hasPlace = s.ControlPlane.Annotations[controlplanev1.RolloutPlaceAnnotation]
+		}
+	})
+}
