@@ -29,6 +29,7 @@ type settings struct {
 	namespace     string
 	watchFilter   string
 	concurrency   int
+	rollouts      int
 	syncPeriod    time.Duration
 	healthAddress string
 	profiler      string
@@ -78,6 +79,7 @@ func (s *settings) addTo(f *pflag.FlagSet) {
 	f.StringVar(&s.watchFilter, "watch-filter", "",
 		fmt.Sprintf("Value of the label %s that the controllers watch. If empty, all objects are watched.", clusterv1.WatchLabel))
 	f.IntVar(&s.concurrency, "concurrency", 10, "Number of objects that each controller reconciles simultaneously.")
+	f.IntVar(&s.rollouts, "max-concurrent-rollouts", 0, "Maximum number of control planes that roll out a change at the same time. A stuck rollout keeps its place. 0 means no limit.")
 	f.DurationVar(&s.syncPeriod, "sync-period", 10*time.Minute, "Minimum interval at which watched objects are reconciled (e.g. 15m). Without this flag, a healthy control plane gets a short check at the default interval, and is observed completely every 2 hours.")
 	f.StringVar(&s.healthAddress, "health-addr", ":9440", "Address of the health endpoints /healthz and /readyz.")
 	f.StringVar(&s.profiler, "profiler-address", "", "Address of the pprof profiler, without authentication (e.g. localhost:6060). If empty, only the diagnostics endpoint serves profiles.")
@@ -182,7 +184,7 @@ func (s *settings) options(rest []string) (controller.Options, error) {
 		}
 		o.SkipMigrationPhases = append(o.SkipMigrationPhases, crdmigrator.Phase(phase))
 	}
-	err = errors.Join(s.setProviders(&o), s.setCloudRole(&o), s.setTimes(&o))
+	err = errors.Join(s.setProviders(&o), s.setCloudRole(&o), s.setTimes(&o), s.setRollouts(&o))
 	return o, err
 }
 
@@ -204,6 +206,17 @@ func (s *settings) setProviders(o *controller.Options) error {
 	if s.extension && !o.ControlPlane {
 		return fmt.Errorf("--runtime-extension requires --provider %s or %s", controlPlaneProvider, bothProviders)
 	}
+	return nil
+}
+
+func (s *settings) setRollouts(o *controller.Options) error {
+	if s.rollouts < 0 {
+		return fmt.Errorf("--max-concurrent-rollouts %d is invalid: use a number of control planes, or 0 for no limit", s.rollouts)
+	}
+	if s.rollouts > 0 && !o.ControlPlane {
+		return fmt.Errorf("--max-concurrent-rollouts requires --provider %s or %s", controlPlaneProvider, bothProviders)
+	}
+	o.MaxConcurrentRollouts = s.rollouts
 	return nil
 }
 

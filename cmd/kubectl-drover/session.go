@@ -20,6 +20,7 @@ import (
 	"github.com/drover-project/drover/internal/bootstrapdata"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/observe"
+	"github.com/drover-project/drover/internal/places"
 	"github.com/drover-project/drover/internal/plugin/permission"
 	"github.com/drover-project/drover/internal/plugin/readonly"
 	"github.com/drover-project/drover/internal/workload"
@@ -99,7 +100,7 @@ func newSession(config *rest.Config, key client.ObjectKey) (*session, error) {
 	s := &session{client: c, denied: denied, key: key}
 	s.connector = &connect.Connector{Secrets: c, Clusters: workload.New(clusters), Members: etcd.NewPool(time.Now)}
 	s.observer = observe.New(observe.Options{
-		Client: c, Live: c, Connector: s.connector, Dial: notFromHere, AskSurvivors: true,
+		Client: c, Live: c, Connector: s.connector, Dial: notFromHere, AskSurvivors: true, Standing: places.Reported,
 		// The flags of the manager are not known here.
 		BootstrapData: bootstrapdata.Settings{CrossNamespaceReferences: true},
 	})

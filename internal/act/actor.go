@@ -15,6 +15,7 @@ import (
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/operation"
+	"github.com/drover-project/drover/internal/places"
 	"github.com/drover-project/drover/internal/workload"
 	"github.com/drover-project/drover/internal/workload/connect"
 )
@@ -29,6 +30,8 @@ type Options struct {
 	Connector *connect.Connector
 	// Changer carries out changes in place.
 	Changer *inplace.Changer
+	// Places offers the places for rollouts. Nil means that there is no limit.
+	Places *places.Queue
 	// Recorder receives an event on the control plane for each action, refusal and
 	// failure.
 	Recorder events.EventRecorder
@@ -130,6 +133,10 @@ func (a *Actor) do(ctx context.Context, s *scope.Scope, snap model.Observation, 
 		return a.recordRestore(ctx, s, act.Restore, operation.Completed, "")
 	case model.TakeSnapshot:
 		return a.takeSnapshot(ctx, s, act)
+	case model.TakePlace:
+		return a.takePlace(ctx, s, snap)
+	case model.ReleasePlace:
+		return a.releasePlace(ctx, s)
 	default:
 		return a.change(ctx, s, action)
 	}

@@ -40,6 +40,8 @@ var mayImport = map[string][]string{
 	"internal/sim":               {"internal/model", "internal/plan"},
 	"internal/report":            {"internal/input", "internal/model", "internal/quorum", "internal/version", "api"},
 	"internal/render":            {"internal/hostchange", "internal/input", "internal/version", "api"},
+	"internal/window":            {"api"},
+	"internal/places":            {"internal/management", "internal/model", "internal/plan", "api"},
 	"internal/input":             {"api"},
 	"internal/backup/filename":   {},
 	"internal/backup/schedule":   {},
@@ -50,14 +52,14 @@ var mayImport = map[string][]string{
 	"internal/operation/restore": {"internal/backup/filename", "internal/operation", "internal/backup", "internal/model", "internal/version", "internal/management", "internal/workload", "api"},
 	"internal/bootstrapdata":     {"internal/hostchange", "internal/input", "internal/operation", "internal/version", "internal/report", "internal/render", "internal/management", "internal/workload", "api"},
 	"internal/inplace":           {"internal/hostchange", "internal/model", "internal/version", "internal/management", "internal/workload", "internal/bootstrapdata", "api"},
-	"internal/observe":           {"internal/inplace", "internal/admission", "internal/input", "internal/operation", "internal/operation/restore", "internal/backup", "internal/model", "internal/version", "internal/management", "internal/workload", "internal/bootstrapdata", "api"},
-	"internal/act":               {"internal/inplace", "internal/operation", "internal/operation/restore", "internal/model", "internal/quorum", "internal/version", "internal/management", "internal/workload", "api"},
+	"internal/observe":           {"internal/window", "internal/places", "internal/inplace", "internal/admission", "internal/input", "internal/operation", "internal/operation/restore", "internal/backup", "internal/model", "internal/version", "internal/management", "internal/workload", "internal/bootstrapdata", "api"},
+	"internal/act":               {"internal/places", "internal/inplace", "internal/operation", "internal/operation/restore", "internal/model", "internal/quorum", "internal/version", "internal/management", "internal/workload", "api"},
 	"internal/upkeep":            {"internal/input", "internal/backup", "internal/model", "internal/version", "internal/management", "internal/workload", "api"},
 	"internal/conversion":        {"internal/input", "api"},
-	"internal/admission":         {"internal/input", "internal/backup/schedule", "internal/operation", "internal/version", "internal/render", "api"},
+	"internal/admission":         {"internal/window", "internal/input", "internal/backup/schedule", "internal/operation", "internal/version", "internal/render", "api"},
 	"internal/certificates":      {},
 	"internal/controller": {
-		"internal/inplace", "internal/conversion", "internal/admission", "internal/certificates", "internal/model", "internal/quorum", "internal/version", "internal/plan",
+		"internal/places", "internal/inplace", "internal/conversion", "internal/admission", "internal/certificates", "internal/model", "internal/quorum", "internal/version", "internal/plan",
 		"internal/report", "internal/render", "internal/management", "internal/workload", "internal/bootstrapdata", "internal/observe",
 		"internal/act", "internal/upkeep", "internal/backup", "internal/backup/filename", "internal/backup/schedule", "internal/trace", "internal/operation", "internal/operation/restore", "api",
 	},
@@ -65,7 +67,7 @@ var mayImport = map[string][]string{
 	"cmd": {
 		"internal/model", "internal/version", "internal/plan", "internal/sim", "internal/plugin", "internal/admission", "internal/controller",
 		"internal/management", "internal/workload", "internal/bootstrapdata", "internal/observe", "internal/act", "internal/upkeep",
-		"internal/inplace", "internal/report", "internal/trace", "internal/buildinfo", "api",
+		"internal/places", "internal/inplace", "internal/report", "internal/trace", "internal/buildinfo", "api",
 	},
 }
 

@@ -27,6 +27,7 @@ import (
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/observe"
 	restores "github.com/drover-project/drover/internal/operation/restore"
+	"github.com/drover-project/drover/internal/places"
 	"github.com/drover-project/drover/internal/upkeep"
 	"github.com/drover-project/drover/internal/workload"
 	"github.com/drover-project/drover/internal/workload/connect"
@@ -64,14 +65,20 @@ func addControlPlane(ctx context.Context, mgr ctrl.Manager, o Options) error {
 	if err != nil {
 		return err
 	}
+	var queue *places.Queue
+	if o.MaxConcurrentRollouts > 0 {
+		queue = &places.Queue{Limit: o.MaxConcurrentRollouts, Cache: mgr.GetCache(), WatchFilter: o.WatchFilter, Now: time.Now}
+		observing.Standing = queue.Standing
+	}
 	keeper := &upkeep.Upkeep{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Nodes: clusters, Servers: connector, Authorities: connector, Now: time.Now, CrossNamespaceReferences: o.Webhooks.CrossNamespaceReferences}
 	changer := &inplace.Changer{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Clusters: connector.Clusters, Settings: o.bootstrapData()}
 	r := &controlplane.Reconciler{
 		Client:      mgr.GetClient(),
 		Live:        mgr.GetAPIReader(),
 		Observer:    observe.New(observing),
-		Actor:       act.New(act.Options{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Connector: connector, Changer: changer, Recorder: recorder}),
+		Actor:       act.New(act.Options{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Connector: connector, Changer: changer, Places: queue, Recorder: recorder}),
 		Keeper:      keeper,
+		Places:      queue,
 		Clusters:    clusters,
 		Rest:        connector.Rest,
 		SetAtRest:   watched.SetAtRest,

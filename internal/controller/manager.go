@@ -47,6 +47,8 @@ type Options struct {
 	// Concurrency is the number of objects that each controller reconciles
 	// simultaneously.
 	Concurrency int
+	// MaxConcurrentRollouts is the number of control planes that may roll out at the same time. Zero means no limit.
+	MaxConcurrentRollouts int
 	// SyncPeriod is the minimum interval at which all watched objects are
 	// reconciled.
 	SyncPeriod time.Duration

@@ -40,6 +40,9 @@ type Options struct {
 	ManagementCA []byte
 	// AskSurvivors permits direct connections to etcd members to detect a lost quorum.
 	AskSurvivors bool
+	// Standing returns the standing of a control plane whose rollout needs a place and has none. Nil means that
+	// there is no limit.
+	Standing func(*controlplanev1.RKE2ControlPlane) model.Place
 	// Now is the clock. Nil means the wall clock.
 	Now func() time.Time
 	// Dial opens TCP connections to the registration address and to joining
@@ -92,6 +95,7 @@ func (o *Observer) Observe(ctx context.Context, s *scope.Scope) (model.Observati
 	snap.Restore = o.restores().Observe(ctx, s, w.nodes)
 	snap.RolloutSnapshot = o.rolloutSnapshot(ctx, s, snap.Machines)
 	snap.Now = o.Now()
+	o.schedule(s, &snap)
 	o.durations(s, &snap)
 	o.slowJoins(ctx, s, &snap)
 	switch {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -12,6 +13,7 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/admission/finding"
+	"github.com/drover-project/drover/internal/window"
 )
 
 // certificateDays is the validity of RKE2's certificates. A replacement right
@@ -30,6 +32,10 @@ func (s *settings) rolling(l *finding.List, path *field.Path) {
 	if days := s.rollout.Before.CertificatesExpiryDays; days != nil && *days >= certificateDays {
 		l.Warn(path.Child("rollout", "before", "certificatesExpiryDays"), "RKE2's certificates are valid for %d days, "+
 			"so a replacement would have no benefit, and no server is replaced: use a smaller number", certificateDays)
+	}
+	_, errs := window.Parse(path.Child("rollout", "windows"), s.rollout.Windows)
+	for _, err := range errs {
+		l.Refuse(err)
 	}
 	if s.rollout.SnapshotBefore != "" {
 		s.snapshots(l, path)
@@ -99,8 +105,14 @@ func differs(other *field.Path, value string) string {
 	return fmt.Sprintf("%s contains %s for the same setting: remove one of the two fields", other, value)
 }
 
-// annotations warns about annotations without effect.
+// annotations validates the annotations that control rollouts.
 func annotations(l *finding.List, cp *controlplanev1.RKE2ControlPlane) {
+	if order, ok := cp.Annotations[controlplanev1.RolloutOrderAnnotation]; ok && order != controlplanev1.RolloutOrderUnlimited {
+		if _, err := strconv.ParseInt(order, 10, 32); err != nil {
+			l.Refuse(field.Invalid(field.NewPath("metadata", "annotations").Key(controlplanev1.RolloutOrderAnnotation), order,
+				"use a whole number of up to 9 digits, or "+controlplanev1.RolloutOrderUnlimited))
+		}
+	}
 	key := controlplanev1.RestartedAtAnnotation
 	text, ok := cp.Annotations[key]
 	if _, err := time.Parse(time.RFC3339, text); ok && err != nil {

@@ -30,6 +30,7 @@ import (
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/places"
 	"github.com/drover-project/drover/internal/plan"
 	"github.com/drover-project/drover/internal/report"
 	"github.com/drover-project/drover/internal/upkeep"
@@ -73,6 +74,8 @@ type Reconciler struct {
 	Actor    Actor
 	Keeper   Keeper
 	Clusters Clusters
+	// Places is the queue of rollouts. Nil means that there is no limit.
+	Places *places.Queue
 	// Rest closes the connections to the etcd members of a control plane that needs no
 	// action. Nil keeps the connections until their idle time has passed.
 	Rest func(*scope.Scope)
@@ -117,6 +120,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	}
 	s, err := scope.Load(ctx, r.Client, r.Client, cp)
 	if errors.Is(err, scope.ErrNoCluster) {
+		r.Places.Note(cp, places.Idle)
 		return ctrl.Result{}, r.withoutCluster(ctx, cp)
 	}
 	if err != nil {
@@ -124,6 +128,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	}
 	isPaused, _, err := paused.EnsurePausedCondition(ctx, r.Client, s.Cluster, cp)
 	if isPaused {
+		r.Places.Note(cp, places.Idle)
 		measured.gauges.update(req.NamespacedName, (*state).pause)
 	}
 	if err != nil || isPaused {
@@ -165,6 +170,7 @@ func (r *Reconciler) reconcile(ctx context.Context, s *scope.Scope) (ctrl.Result
 		return ctrl.Result{}, run.err
 	}
 	r.rememberForTurn(ctx, s, run.snapshot)
+	r.Places.Note(run.scope.ControlPlane, places.UseOf(run.snapshot, run.decision))
 	if r.Rest != nil && run.decision.Settled() {
 		r.Rest(run.scope)
 	}

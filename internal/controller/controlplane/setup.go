@@ -113,6 +113,12 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, connections Source, opti
 			clustercache.WatchForProbeFailure(report.ContactGrace)))
 		u = u.WatchesRawSource(connections.GetClusterSource(upkeepControllerName, r.clusterToControlPlane))
 	}
+	if r.Places != nil {
+		r.Places.Wake = func(ctx context.Context, key client.ObjectKey) { wake(ctx, r.watches.woken, key) }
+		if err := mgr.Add(r.Places); err != nil {
+			return fmt.Errorf("failed to set up the queue of rollouts: %w", err)
+		}
+	}
 	if err := b.Complete(r); err != nil {
 		return fmt.Errorf("failed to set up controller %s: %w", controllerName, err)
 	}

@@ -1,0 +1,116 @@
+package places
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+	"math"
+	"slices"
+	"strconv"
+	"time"
+
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/desired"
+	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/model"
+)
+
+// IsTaken reports whether a control plane has a place.
+func IsTaken(cp *controlplanev1.RKE2ControlPlane) bool {
+	_, taken := cp.Annotations[controlplanev1.RolloutPlaceAnnotation]
+	return taken
+}
+
+// IsUnlimited reports whether a control plane neither needs nor occupies a place.
+func IsUnlimited(cp *controlplanev1.RKE2ControlPlane) bool {
+	return cp.Annotations[controlplanev1.RolloutOrderAnnotation] == controlplanev1.RolloutOrderUnlimited
+}
+
+// orderOf returns the position that the annotation asks for. An invalid value comes last.
+func orderOf(cp *controlplanev1.RKE2ControlPlane) int64 {
+	text, ok := cp.Annotations[controlplanev1.RolloutOrderAnnotation]
+	order, err := strconv.ParseInt(text, 10, 32)
+	if ok && err != nil {
+		return math.MaxInt64
+	}
+	return order
+}
+
+// IsNeeded reports whether the pending rollout falls under the limit. Reverts and the renewal of certificates spread no
+// new change.
+func IsNeeded(s *scope.Scope, machines []model.Machine, now time.Time) bool {
+	return !IsUnlimited(s.ControlPlane) && slices.ContainsFunc(machines, func(m model.Machine) bool {
+		if m.UpToDate() || m.Superseded {
+			return false
+		}
+		_, to := digests(s, m.Name)
+		isRevert := to == s.ControlPlane.Annotations[controlplanev1.RolloutFromAnnotation]
+		differences := desired.Differences(s.ControlPlane, s.Machines[m.Name], s.Configs[m.Name], s.Infrastructure[m.Name].Object, now)
+		return slices.ContainsFunc(differences, func(d desired.Difference) bool {
+			inDigest := slices.Contains([]desired.Part{desired.PartVersion, desired.PartServerConfig, desired.PartConfig, desired.PartInfrastructure}, d.Part)
+			return d.Part != desired.PartCertificates && (!isRevert || !inDigest)
+		})
+	})
+}
+
+// From returns the value of RolloutFromAnnotation for a rollout that begins: the digest of the oldest outdated server.
+// The result is empty if the rollout does not change the configuration.
+func From(s *scope.Scope, machines []model.Machine) string {
+	for _, m := range slices.SortedFunc(slices.Values(machines), func(a, b model.Machine) int { return a.Created.Compare(b.Created) }) {
+		if from, to := digests(s, m.Name); from != to && !m.UpToDate() {
+			return from
+		}
+	}
+	return ""
+}
+
+// digests returns the digests of the current and of the desired configuration of a server.
+func digests(s *scope.Scope, name string) (from, to string) {
+	digest := func(state desired.State, template string) string {
+		sum := sha256.Sum256([]byte(state.Digest() + template))
+		return hex.EncodeToString(sum[:8])
+	}
+	was, is := desired.ServerStates(s.ControlPlane, s.Machines[name], s.Configs[name])
+	cloned := ""
+	if infra := s.Infrastructure[name].Object; infra != nil {
+		cloned = infra.GetAnnotations()[clusterv1.TemplateClonedFromNameAnnotation]
+	}
+	return digest(was, cloned), digest(is, s.ControlPlane.Spec.MachineTemplate.Spec.InfrastructureRef.Name)
+}
+
+// UseOf returns what a control plane does after a decision.
+func UseOf(o model.Observation, d model.Decision) Use {
+	switch {
+	case d.Rule == waitRule:
+		return Waiting
+	case hasBegun(o):
+		return Busy
+	default:
+		return Idle
+	}
+}
+
+// Reported returns the standing that the status of a control plane shows, for programs without the queue.
+func Reported(cp *controlplanev1.RKE2ControlPlane) model.Place {
+	if slices.ContainsFunc(cp.Status.Waits, func(w controlplanev1.Wait) bool { return w.Rule == waitRule }) {
+		return model.PlaceQueued
+	}
+	return model.PlaceNotNeeded
+}
+
+const waitRule = "wait_for_rollout_place"
+
+// hasBegun reports whether a change is under way on a server of a control plane that needs a place and has none: the
+// limit is new, the annotation was lost, or a repair has brought the change.
+func hasBegun(o model.Observation) bool {
+	if o.ControlPlane.Place != model.PlaceQueued && o.ControlPlane.Place != model.PlaceOffered {
+		return false
+	}
+	return slices.ContainsFunc(o.Machines, func(m model.Machine) bool {
+		if m.Change != nil {
+			return m.Change.Step != model.StepPrepare
+		}
+		return m.UpToDate() && (len(o.Machines) > o.ControlPlane.Replicas || m.NodeName == "" || m.UnhealthyFor > 0)
+	})
+}
