@@ -63,5 +63,11 @@ func (v *view) rolloutHeld() []model.Wait {
 }
 
 // RolloutHeld returns the waits that block all rollouts, even if no server is
-// outdated. Waits without a rule are not part of a decision.
-func RolloutHeld(s model.Observation) []model.Wait { return newView(&s).rolloutHeld() }
+// outdated, and the wait for a closed window. Waits without a rule are not part of a decision.
+func RolloutHeld(s model.Observation) []model.Wait {
+	v := newView(&s)
+	if s.ControlPlane.ClosedWindow == nil {
+		return v.rolloutHeld()
+	}
+	return append(v.rolloutHeld(), v.windowWait())
+}

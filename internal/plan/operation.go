@@ -15,6 +15,7 @@ const (
 	leave     class = "remove a server"
 	restart   class = "restart a server"
 	keepHooks class = "restore deletion hooks"
+	queue     class = "take or release a place among the concurrent rollouts"
 	// operate is the class of an operation's own steps.
 	operate class = "begin another operation"
 )
@@ -22,7 +23,7 @@ const (
 // allowed lists, for each kind of operation, the classes of actions that ordinary rules may
 // choose while the operation is active.
 var allowed = map[model.OperationKind][]class{
-	model.NoOperation:      {join, leave, restart, keepHooks},
+	model.NoOperation:      {join, leave, restart, keepHooks, queue},
 	model.RestoreOperation: nil,
 }
 
@@ -39,6 +40,8 @@ func classOf(a model.Action) class {
 		return restart
 	case model.RestoreHooks:
 		return keepHooks
+	case model.TakePlace, model.ReleasePlace:
+		return queue
 	case model.StartRestore, model.RefuseRestore, model.DeleteFormerNodes, model.CompleteRestore:
 		return operate
 	default:

@@ -31,7 +31,7 @@ var prepareChangeBeforeRestart = Rule{
 			case c == nil, c.State == model.ChangeBlocked && c.For >= BlockedRetry:
 				return do(model.PrepareChange{Machine: m.Name})
 			case c.Step != model.StepPrepare, c.State == model.ChangeSucceeded:
-			case c.State == model.ChangeBlocked, preparesTooLong(m):
+			case failsToPrepare(m):
 				waits = append([]model.Wait{v.notPrepared(m)}, waits...)
 			default:
 				waits = append(waits, v.changeWait(m, fmt.Sprintf("the host of Machine %s prepares the change%s", m.Name, hostSays(m)), "wait until the host has prepared the change"))
@@ -42,6 +42,10 @@ var prepareChangeBeforeRestart = Rule{
 		}
 		return wait(waits...)
 	},
+}
+
+func failsToPrepare(m *model.Machine) bool {
+	return m.Change != nil && m.Change.State == model.ChangeBlocked || preparesTooLong(m)
 }
 
 func preparesTooLong(m *model.Machine) bool {

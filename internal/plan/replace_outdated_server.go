@@ -11,23 +11,25 @@ var replaceOutdatedServer = Rule{
 	Why:     "A change of version or configuration that is not made in place reaches a server only by replacing the server.",
 	Next:    "the replacement joins and votes, then the outdated server leaves",
 	Options: []string{"correct the blockers: until then no replacement can be created"},
-	decide: func(v *view) (model.Decision, bool) {
-		if !v.replacesAny() {
-			return pass()
-		}
-		if w, blocked := v.cannotReplace(); blocked {
-			return wait(w)
-		}
-		m := v.nextToDelete()
-		if w, refused := v.registrationRefused(); refused && (!m.Superseded || !v.needsNoRepair(m)) {
-			return wait(w)
-		}
-		if v.ControlPlane.MaxSurge > 0 && (v.acceptsJoin() || !v.needsNoRepair(m)) {
-			return v.create(model.Surge)
-		}
-		if data := v.Cluster.BootstrapData; !data.Known {
-			return wait(v.prerequisiteWait("the bootstrap data of the replacement could not be rendered: "+data.Reason, "wait until everything that the spec refers to can be read"))
-		}
-		return do(model.DeleteMachine{Machine: m.Name, Why: outdatedReason(m)})
-	},
+	decide:  (*view).replaceOutdated,
+}
+
+func (v *view) replaceOutdated() (model.Decision, bool) {
+	if !v.replacesAny() {
+		return pass()
+	}
+	if w, blocked := v.cannotReplace(); blocked {
+		return wait(w)
+	}
+	m := v.nextToDelete()
+	if w, refused := v.registrationRefused(); refused && (!m.Superseded || !v.needsNoRepair(m)) {
+		return wait(w)
+	}
+	if v.ControlPlane.MaxSurge > 0 && (v.acceptsJoin() || !v.needsNoRepair(m)) {
+		return v.create(model.Surge)
+	}
+	if data := v.Cluster.BootstrapData; !data.Known {
+		return wait(v.prerequisiteWait("the bootstrap data of the replacement could not be rendered: "+data.Reason, "wait until everything that the spec refers to can be read"))
+	}
+	return do(model.DeleteMachine{Machine: m.Name, Why: outdatedReason(m)})
 }

@@ -98,5 +98,7 @@ func (v *view) needsNoRepair(m *model.Machine) bool {
 	isNext := v.ControlPlane.HasMembers() && !m.UpToDate() && !v.allowsInPlace(m) && len(v.staying) > 1 && !slices.ContainsFunc(v.staying, func(other *model.Machine) bool {
 		return other != m && (!other.UpToDate() || v.IsUnhealthy(other))
 	})
-	return m.UnhealthyFor >= model.FailureAfter || m.DeletionPriority || isNext
+	// A short problem is no reason to begin a server without a window or a place.
+	inTurn := !v.isOutOfTurn() || m.Superseded || v.leaver != nil || len(v.staying) != v.ControlPlane.Replicas
+	return m.UnhealthyFor >= model.FailureAfter || m.DeletionPriority || isNext && inTurn
 }

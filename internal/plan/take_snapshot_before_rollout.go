@@ -27,6 +27,9 @@ var takeSnapshotBeforeRollout = Rule{
 		if _, blocked := v.cannotReplace(); blocked && len(v.toChange()) == 0 {
 			return pass()
 		}
+		if !s.Requested && v.mustNotBegin() && !v.canBegin() {
+			return pass()
+		}
 		if !s.Requested && s.Available.Known {
 			return do(model.TakeSnapshot{Snapshot: s.Name})
 		}

@@ -1,0 +1,48 @@
+package plan
+
+import (
+	"slices"
+
+	"github.com/drover-project/drover/internal/model"
+)
+
+// releaseRolloutPlace gives up the place of a rollout that is over, or that rests between two servers. No
+// place is taken in either state, so the place is not taken again at once.
+var releaseRolloutPlace = Rule{
+	Name: "release_rollout_place",
+	Why: "Only healthy servers prove that a change works. A rollout that is stuck keeps its place, so that the change reaches no further cluster. " +
+		"A healthy rollout that is held, or whose window is closed, must not block other clusters.",
+	Next:    "the next control plane in the queue takes the place",
+	Options: []string{"no action is needed"},
+	decide: func(v *view) (model.Decision, bool) {
+		if v.ControlPlane.Place != model.PlaceTaken || !v.isSteady() || len(v.outdated()) > 0 && !v.rolloutRests() {
+			return pass()
+		}
+		return do(model.ReleasePlace{})
+	},
+}
+
+// isSteady reports whether exactly the desired servers exist and are known to be healthy, and no server
+// joins, leaves or restarts.
+func (v *view) isSteady() bool {
+	if len(v.machines) != v.ControlPlane.Replicas || v.restarting != nil || v.reverted() != nil {
+		return false
+	}
+	return !slices.ContainsFunc(v.machines, func(m *model.Machine) bool {
+		return m.Deleting || m.Unhealthy != nil || !v.joined(m) || !v.isHealthy(m)
+	})
+}
+
+// rolloutRests reports whether a rollout is held or outside of its windows, and nothing has failed: no
+// preparation, no snapshot, and no new server that was remediated. What is running or unknown may fail.
+func (v *view) rolloutRests() bool {
+	if c := &v.ControlPlane; c.RolloutHeld == "" && c.ClosedWindow == nil || c.Remediation.InProgress != nil {
+		return false
+	}
+	if s := v.RolloutSnapshot; v.awaitsSnapshot() || s != nil && !s.Available.Known {
+		return false
+	}
+	return !slices.ContainsFunc(v.outdated(), func(m *model.Machine) bool {
+		return m.Change != nil && m.Change.State != model.ChangeSucceeded
+	})
+}

@@ -1,0 +1,43 @@
+package plan
+
+import (
+	"slices"
+
+	"github.com/drover-project/drover/internal/model"
+)
+
+// isOutOfTurn reports whether the rollout lacks an open maintenance window or a place.
+func (v *view) isOutOfTurn() bool {
+	c := &v.ControlPlane
+	return c.ClosedWindow != nil || c.Place == model.PlaceQueued || c.Place == model.PlaceOffered
+}
+
+// mustNotBegin reports whether the next step of the rollout needs a turn that the rollout lacks. An
+// announced restart has begun. The change of an unhealthy server is a repair: that server is the next
+// to restart or to leave. Earlier rules finish a replacement and make all other repairs.
+func (v *view) mustNotBegin() bool {
+	return v.isOutOfTurn() && v.announced() == nil && !slices.ContainsFunc(v.outdated(), v.needsNoRepair)
+}
+
+// canBegin reports whether a server would be begun once the change is prepared and the snapshot is
+// taken. If not, the rule for the cause waits, so that an operator learns of the cause before the turn.
+func (v *view) canBegin() bool {
+	if kind, _ := v.ActiveOperation(); len(allowed[kind]) == 0 {
+		return false
+	}
+	if next := v.toChange(); len(next) > 0 {
+		_, unsafe := v.cannotRestart(slices.MinFunc(next, v.compareRestarts))
+		return !unsafe && v.restarting == nil && !slices.ContainsFunc(next, failsToPrepare)
+	}
+	d, _ := v.replaceOutdated()
+	return d.Action != nil
+}
+
+// lacksOnlyTurn reports whether nothing but a window or a place keeps the next server from being begun.
+func (v *view) lacksOnlyTurn() bool { return v.mustNotBegin() && !v.awaitsSnapshot() && v.canBegin() }
+
+// awaitsSnapshot reports whether the snapshot before the rollout was requested and is not available.
+func (v *view) awaitsSnapshot() bool {
+	s := v.RolloutSnapshot
+	return s != nil && s.Requested && (!s.Available.Known || !s.Available.Value)
+}

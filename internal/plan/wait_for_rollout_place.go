@@ -1,0 +1,35 @@
+package plan
+
+import "github.com/drover-project/drover/internal/model"
+
+// WaitForRolloutPlace is the name of the rule that waits for a place, and takes an offered place. A control
+// plane is in the queue while this rule decides.
+const WaitForRolloutPlace = "wait_for_rollout_place"
+
+// waitForRolloutPlace comes after all rules that hold a rollout, so that only a rollout that would begin now
+// takes a place.
+var waitForRolloutPlace = Rule{
+	Name: WaitForRolloutPlace,
+	Why:  "One commit can change all clusters at once. With a limit of concurrent rollouts, a bad change reaches only that many clusters.",
+	Next: "the control plane takes a place, and outdated servers are replaced or changed in place",
+	Options: []string{
+		"kubectl drover status -A shows the rollouts that have a place; a rollout that is stuck keeps its place until you repair or revert the rollout",
+		"to get a place sooner, set the annotation rke2.controlplane.cluster.x-k8s.io/rollout-order to a lower number; with the value unlimited, no place is needed",
+	},
+	decide: func(v *view) (model.Decision, bool) {
+		place := v.ControlPlane.Place
+		if place != model.PlaceQueued && place != model.PlaceOffered || !v.lacksOnlyTurn() {
+			return pass()
+		}
+		if place == model.PlaceOffered {
+			return do(model.TakePlace{})
+		}
+		return wait(model.Wait{
+			Message: "the rollout waits for a place among the concurrent rollouts",
+			Blockers: []model.Blocker{{
+				Kind: "flag", Name: "--max-concurrent-rollouts",
+				Unblock: "wait until another rollout has ended: kubectl drover status -A shows the rollouts that have a place",
+			}},
+		})
+	},
+}
