@@ -180,3 +180,32 @@ func TestReplayBeginsWithTheFirstContact(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+// Drover measures the silence of a new server from its creation, and a member that has not started gives no sign of life.
+func TestReplayFollowsAServerThatStartsSlowly(t *testing.T) {
+	s := storytest.NewStage(environment.Start{Servers: 3, Surge: 1})
+	all := []observed{observe(t, s), observe(t, s)}
+	for _, happens := range []string{"the host of cp-4 starts", "cp-4 joins etcd as a learner", "the etcd member of cp-4 starts"} {
+		if err := s.Happens(happens); err != nil {
+			t.Fatal(err)
+		}
+		slow := observe(t, s)
+		slow.seen.Machines[slices.IndexFunc(slow.seen.Machines, func(m model.Machine) bool { return m.Name == "cp-4" })].UnreachableFor = model.FailureAfter
+		all = append(all, slow)
+	}
+	if err := replay(all); err != nil {
+		t.Error(err)
+	}
+}
+
+func TestReplayFollowsWindowsAndPlaces(t *testing.T) {
+	all := record(t, environment.Start{Servers: 3, Surge: 1, Limited: true}, 1, environment.WindowCloses)
+	for _, rule := range []string{plan.WaitForMaintenanceWindow, plan.WaitForRolloutPlace, "release_rollout_place"} {
+		if !slices.ContainsFunc(all, func(o observed) bool { return o.decision.Rule == rule }) {
+			t.Errorf("rule %s never decides", rule)
+		}
+	}
+	if err := replay(all); err != nil {
+		t.Error(err)
+	}
+}

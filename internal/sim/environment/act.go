@@ -38,6 +38,7 @@ func (r Assumptions) Act(w *World, c Choice, on, to int) (done bool, breach stri
 	if !out.done {
 		return false, ""
 	}
+	out.breach = cmp.Or(out.breach, before.turnBreach(c.Verb, on))
 	if w.Paused {
 		out.breach = "I18: Drover acts on a paused control plane"
 	}
@@ -87,6 +88,9 @@ func (w *World) carryOut(c Choice, on, to int) outcome {
 		return w.allowJoins()
 	case SetNodeRef:
 		return outcome{done: true} // in the model, the step NodeRefSet stands for both writers
+	case TakePlace, ReleasePlace:
+		w.Turn.PlaceOffered, w.Turn.PlaceTaken = false, c.Verb == TakePlace && w.Turn.Limited // a replay has no limit
+		return outcome{done: true}
 	case TakeSnapshot:
 		return w.takeSnapshot()
 	case PrepareChange, AnnounceRestart, DrainNode, RestartServer, AllowRemediation, EndChange:

@@ -187,6 +187,7 @@ func (w *World) awaitsReplacement() bool {
 		return false
 	}
 	rest := *w
+	rest.Turn.PlaceTaken = false // such a rollout is stuck
 	for i, s := range rest.Servers {
 		if w.hasObstacle(s) {
 			rest.Servers[i].Clear(Outdated)

@@ -38,6 +38,8 @@ const (
 	RestartServer
 	AllowRemediation
 	EndChange
+	TakePlace
+	ReleasePlace
 )
 
 // Choice is a decision of the planner about a View. On and To are servers as
@@ -112,11 +114,11 @@ func InstructionOf(a model.Action) Instruction {
 	case model.AllowJoins:
 		return Instruction{Choice: Choice{Verb: AllowJoins}}
 	default:
-		return changeInstruction(a)
+		return rolloutInstruction(a)
 	}
 }
 
-func changeInstruction(a model.Action) Instruction {
+func rolloutInstruction(a model.Action) Instruction {
 	switch a := a.(type) {
 	case model.PrepareChange:
 		return Instruction{Choice: Choice{Verb: PrepareChange}, machine: a.Machine}
@@ -130,6 +132,10 @@ func changeInstruction(a model.Action) Instruction {
 		return Instruction{Choice: Choice{Verb: AllowRemediation}, machine: a.Machine}
 	case model.EndChange:
 		return Instruction{Choice: Choice{Verb: EndChange, Outcome: a.Outcome}, machine: a.Machine}
+	case model.TakePlace:
+		return Instruction{Choice: Choice{Verb: TakePlace}}
+	case model.ReleasePlace:
+		return Instruction{Choice: Choice{Verb: ReleasePlace}}
 	default:
 		panic(fmt.Sprintf("the model does not know the action %T", a))
 	}

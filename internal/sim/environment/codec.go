@@ -27,17 +27,17 @@ const (
 	enumeration = 1<<4 - 1
 )
 
-func (w *World) switches() [12]*bool {
+func (w *World) switches() [16]*bool {
 	return [...]*bool{
 		&w.Initialized, &w.RemovalsIgnored, &w.WholeDeleted, &w.Paused, &w.ClientPorts, &w.External, &w.Inaccessible, &w.Firewall, &w.Placeholder, &w.VersionLowered,
-		&w.MinorChange, &w.Held,
+		&w.MinorChange, &w.Held, &w.Turn.WindowClosed, &w.Turn.Limited, &w.Turn.PlaceOffered, &w.Turn.PlaceTaken,
 	}
 }
 
-func (v *View) switches() [12]*bool {
+func (v *View) switches() [16]*bool {
 	return [...]*bool{
 		&v.Initialized, &v.WholeDeleted, &v.Paused, &v.External, &v.Inaccessible, &v.Firewall, &v.Placeholder, &v.EtcdUnknown, &v.WorkloadUnknown, &v.VersionLowered,
-		&v.MinorChange, &v.Held,
+		&v.MinorChange, &v.Held, &v.Turn.WindowClosed, &v.Turn.Limited, &v.Turn.PlaceOffered, &v.Turn.PlaceTaken,
 	}
 }
 

@@ -155,6 +155,10 @@ func (w *World) applyFault(st Step) {
 		w.InPlace = Never
 	case UserSwapsMode:
 		w.InPlace = Prefer + Require - w.InPlace
+	case WindowCloses:
+		w.Turn.WindowClosed = true
+	case PlaceGoesToAnother:
+		w.Turn.PlaceOffered = false
 	case PlaceholderExpires:
 		w.Placeholder = false
 	case ControllerRestarts:

@@ -208,7 +208,7 @@ func (w *World) AtGoal() bool {
 		}
 		n++
 	}
-	return n == int(w.Replicas) && (w.External || w.Leader() >= 0) && !w.Operation.active() && !w.Placeholder && !w.VersionLowered
+	return n == int(w.Replicas) && (w.External || w.Leader() >= 0) && !w.Operation.active() && !w.Placeholder && !w.VersionLowered && !w.Turn.PlaceTaken
 }
 
 // DecisionBreach checks the invariants that concern a decision alone: I6 and

@@ -85,7 +85,7 @@ func (v *View) controlPlane() model.ControlPlane {
 		Problems: v.problems(), Deleting: v.WholeDeleted, Initialized: v.Initialized, Datastore: v.datastore(),
 		ExcludeFromLoadBalancers: true, LoadBalancerSettle: loadBalancerSettle,
 		Remediation: model.RemediationPolicy{SingleServer: true},
-		InPlace:     modes[v.InPlace], RolloutHeld: v.held(),
+		InPlace:     modes[v.InPlace], RolloutHeld: v.held(), ClosedWindow: v.Turn.closedWindow(), Place: v.Turn.Place(),
 	}
 }
 

@@ -20,6 +20,8 @@ type Start struct {
 	ClientPorts bool
 	// SnapshotBefore means that a rollout requires a snapshot.
 	SnapshotBefore bool
+	// Limited means that a rollout needs a place.
+	Limited bool
 	// InPlace is the mode of changes in place, MinorChange as in a World.
 	InPlace     Mode
 	MinorChange bool
@@ -32,7 +34,7 @@ type Start struct {
 // Worlds returns the Worlds at the beginning of a run.
 func (o Start) Worlds() []World {
 	w := World{Replicas: uint8(o.Servers), Surge: uint8(o.Surge), ClientPorts: o.ClientPorts, External: o.External, Inaccessible: o.Inaccessible, FaultsLeft: o.Budget}
-	w.InPlace, w.MinorChange = o.InPlace, o.MinorChange
+	w.InPlace, w.MinorChange, w.Turn.Limited = o.InPlace, o.MinorChange, o.Limited
 	if o.SnapshotBefore {
 		w.RolloutSnapshot = SnapshotMissing
 	}

@@ -83,6 +83,9 @@ const (
 	UserRepairsHost
 	UserDeletesStuck
 	HoldEnds
+	// The turn of a rollout comes.
+	WindowOpens
+	PlaceBecomesFree
 	// The snapshot that a rollout requires is in the bucket.
 	SnapshotTaken
 	lastProgress = SnapshotTaken
@@ -146,6 +149,9 @@ const (
 	// LeaderLost: etcd elects a new leader because of a delay. Only replays
 	// include this step: the planner waits while there is no leader.
 	LeaderLost
+	// The turn of a rollout passes, any number of times.
+	WindowCloses
+	PlaceGoesToAnother
 	// ControllerRestarts: Drover loses all measured durations.
 	ControllerRestarts
 	numKinds
@@ -181,6 +187,11 @@ type Assumptions struct {
 	NoSpareHost bool
 	// Restarts lets Drover restart at any time.
 	Restarts bool
+	// Windows lets maintenance windows close at any time.
+	Windows bool
+	// SlowStarts lets a new server be unreachable for long before the server has a member. In replays, that is
+	// always possible.
+	SlowStarts bool
 	// Elections lets etcd lose the leader without a fault.
 	Elections bool
 	// NodesDisappearFirst lets a Node disappear some time before its Machine.
@@ -215,7 +226,7 @@ func (r Assumptions) Steps(out []Step, w *World) []Step {
 		if !r.NoSpareHost || !w.awaitsFreeHost(s) {
 			out = hostSteps(out, w, n, quorum)
 		}
-		out = clockSteps(out, w, n)
+		out = r.clockSteps(out, w, n)
 		out = r.otherSteps(out, s, n)
 		out = r.faultSteps(out, w, n)
 	}
@@ -231,7 +242,7 @@ func (r Assumptions) Steps(out []Step, w *World) []Step {
 	if r.placeholderMayExpire(w) {
 		out = add(out, PlaceholderExpires, -1)
 	}
-	return operationSteps(r.mistakeSteps(userSteps(r.inPlaceUserSteps(out, w), w), w), w)
+	return r.turnSteps(operationSteps(r.mistakeSteps(userSteps(r.inPlaceUserSteps(out, w), w), w), w), w)
 }
 
 // add appends a step.
@@ -301,6 +312,10 @@ func (w *World) applyToControlPlane(k Kind) {
 		w.Paused = false
 	case HoldEnds:
 		w.Held = false
+	case WindowOpens:
+		w.Turn.WindowClosed = false
+	case PlaceBecomesFree:
+		w.Turn.PlaceOffered = true
 	case UserReverts:
 		w.revertSpec()
 	case UserRaisesVersion:

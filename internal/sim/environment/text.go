@@ -32,6 +32,7 @@ var phrases = [...]string{
 	PrepareChange: "prepare the change on the host of Machine {on}", AnnounceRestart: "mark Machine {on} as restarting", DrainNode: "drain the Node of Machine {on}",
 	RestartServer: "apply the change and restart RKE2 on Machine {on}", AllowRemediation: "let MachineHealthChecks mark Machine {on} again",
 	EndChange: "end the change of Machine {on} ({outcome})",
+	TakePlace: "take a place among the concurrent rollouts", ReleasePlace: "release the place among the concurrent rollouts",
 }
 
 // Text returns the choice in words. The indices on and to are those of the
@@ -102,6 +103,11 @@ var sentences = [numKinds]string{
 	CopyDisappears:          "the copy of the data is deleted from the bucket",
 	UserSupersedes:          "a user supersedes the restore by another one",
 	SnapshotTaken:           "the snapshot is in the bucket",
+
+	WindowOpens:        "a maintenance window opens",
+	WindowCloses:       "the maintenance window closes",
+	PlaceBecomesFree:   "a place among the concurrent rollouts becomes free",
+	PlaceGoesToAnother: "another control plane takes the free place",
 
 	HostFails:                "the host of %s fails",
 	HostStalls:               "the host of %s stops responding",

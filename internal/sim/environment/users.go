@@ -1,9 +1,9 @@
 package environment
 
 // clockSteps let the durations pass that Drover measures.
-func clockSteps(out []Step, w *World, n int8) []Step {
+func (r Assumptions) clockSteps(out []Step, w *World, n int8) []Step {
 	s := w.Servers[n]
-	quiet := s.Node() == Unknown || s.Node() == NoNode && (s.Listed() || s.Has(NodeRef))
+	quiet := s.Node() == Unknown || s.Node() == NoNode && (s.Listed() || s.Has(NodeRef) || r.SlowStarts || r.Observed)
 	if quiet && !s.Has(UnreachableLong) && s.Machine() != NoMachine && !w.reachable(s) {
 		out = add(out, UnreachableTimeout, n)
 	}

@@ -91,6 +91,8 @@ type View struct {
 	// InPlace, MinorChange and Held are as in a World.
 	InPlace           Mode
 	MinorChange, Held bool
+	// Turn is as in a World.
+	Turn Turn
 	// EtcdUnknown and WorkloadUnknown are true when the source could not be
 	// read.
 	EtcdUnknown, WorkloadUnknown bool
@@ -102,7 +104,7 @@ func Look(w *World) View {
 	v := View{
 		Replicas: w.Replicas, Surge: w.Surge, Initialized: w.Initialized, WholeDeleted: w.WholeDeleted, Paused: w.Paused, External: w.membersHidden(),
 		Inaccessible: w.Inaccessible, Operation: w.Operation, RolloutSnapshot: w.RolloutSnapshot, Firewall: w.Firewall, Placeholder: w.Placeholder,
-		VersionLowered: w.VersionLowered, InPlace: w.InPlace, MinorChange: w.MinorChange, Held: w.Held,
+		VersionLowered: w.VersionLowered, InPlace: w.InPlace, MinorChange: w.MinorChange, Held: w.Held, Turn: w.Turn,
 	}
 	leaderless := w.Leader() < 0
 	v.EtcdUnknown = true

@@ -46,6 +46,8 @@ type World struct {
 	MinorChange bool
 	// Held is true while a user holds rollouts.
 	Held bool
+	// Turn is the state of the maintenance windows and of the place.
+	Turn Turn
 	// FaultsLeft is which faults may still happen.
 	FaultsLeft Budget
 }

@@ -46,6 +46,26 @@ func Runs() []Run {
 	for _, servers := range []int{3, 5} {
 		out = append(out, Run{Name: controlPlane(servers, 1) + ", in place", Failures: "any one fault", Explorations: InPlaceFaults(servers, 1)})
 	}
+	for _, surge := range []int{0, 1} {
+		out = append(out, Run{Name: controlPlane(3, surge) + ", windows and a limit", Failures: "any one fault", Explorations: TurnFaults(3, surge)})
+	}
+	return out
+}
+
+// TurnFaults returns an exploration for any one fault during a rollout that needs a maintenance window, a place and a
+// snapshot: by replacement and in place.
+func TurnFaults(servers, surge int) []Options {
+	var out []Options
+	for _, o := range InPlaceFaults(servers, surge) {
+		if o.MinorChange {
+			continue
+		}
+		if o.InPlace == environment.Require {
+			o.InPlace = environment.Never
+		}
+		o.Windows, o.Limited, o.SnapshotBefore = true, true, true
+		out = append(out, o)
+	}
 	return out
 }
 

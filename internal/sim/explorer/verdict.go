@@ -11,7 +11,7 @@ type Verdict struct {
 	Choices []environment.Choice
 	// Settled is true when nothing is left to do or to wait for.
 	Settled bool
-	// Fault is a breach of I6, I7 or I10, empty for none.
+	// Fault is a breach of I6, I7, I10 or I30, empty for none.
 	Fault string
 	// rules are the names of the rules that decided, for stories.
 	rules []string
@@ -95,6 +95,12 @@ func (j *Verdict) ask(decide Planner, e *environment.Buffer, v *environment.View
 	d := decide(e.Observation(v, n))
 	if fault := environment.DecisionBreach(&d, v); fault != "" && j.Fault == "" {
 		j.Fault = fault
+	}
+	if v.IgnoresTurn() && j.Fault == "" {
+		free := *v
+		if free.Turn = (environment.Turn{}); !reflect.DeepEqual(decide(e.Observation(&free, n)).Action, d.Action) {
+			j.Fault = environment.RepairWaits
+		}
 	}
 	if d.Settled() {
 		j.Settled = true

@@ -1,0 +1,152 @@
+package environment
+
+import (
+	"slices"
+
+	"github.com/drover-project/drover/internal/model"
+)
+
+// Turn is what decides whether a rollout may begin a server. The zero value has no windows and no limit.
+type Turn struct {
+	// WindowClosed is true while no maintenance window is open.
+	WindowClosed bool
+	// Limited is true under a limit of concurrent rollouts. Then a place may be offered to the control plane, or
+	// taken by the control plane. The other control planes are not part of a World.
+	Limited, PlaceOffered, PlaceTaken bool
+}
+
+// TurnOf returns the Turn of a control plane.
+func TurnOf(c *model.ControlPlane) Turn {
+	return Turn{
+		WindowClosed: c.ClosedWindow != nil, Limited: c.Place != model.PlaceNotNeeded,
+		PlaceOffered: c.Place == model.PlaceOffered, PlaceTaken: c.Place == model.PlaceTaken,
+	}
+}
+
+// Place returns the standing under the limit.
+func (t Turn) Place() model.Place {
+	switch {
+	case !t.Limited:
+		return model.PlaceNotNeeded
+	case t.PlaceTaken:
+		return model.PlaceTaken
+	case t.PlaceOffered:
+		return model.PlaceOffered
+	default:
+		return model.PlaceQueued
+	}
+}
+
+var nextWindow = &model.ClosedWindow{OpensAt: Now.Add(longAgo), Opening: "Thursday 2026-01-01 13:00 UTC"}
+
+func (t Turn) closedWindow() *model.ClosedWindow {
+	if t.WindowClosed {
+		return nextWindow
+	}
+	return nil
+}
+
+func (t Turn) lacking() bool { return t.WindowClosed || t.Limited && !t.PlaceTaken }
+
+// turnSteps lets windows open and close, and lets other control planes release and take places, without a limit.
+func (r Assumptions) turnSteps(out []Step, w *World) []Step {
+	if w.Turn.WindowClosed {
+		out = add(out, WindowOpens, -1)
+	} else if r.Windows {
+		out = add(out, WindowCloses, -1)
+	}
+	switch w.Turn.Place() {
+	case model.PlaceQueued:
+		return add(out, PlaceBecomesFree, -1)
+	case model.PlaceOffered:
+		return add(out, PlaceGoesToAnother, -1)
+	default:
+		return out
+	}
+}
+
+// I29, I30 and I31 hold for what Drover can see: a server may fail at any moment.
+const (
+	outOfTurn = "I29: a server is begun outside of a maintenance window or without a place"
+	// RepairWaits is the breach of I30.
+	RepairWaits = "I30: a repair, or a server that was begun, waits for a maintenance window or a place"
+)
+
+// turnBreach checks I29 and I31 in the World before a choice is carried out.
+func (w *World) turnBreach(verb Verb, on int) string {
+	if w.Turn == (Turn{}) || w.WholeDeleted || w.Operation.replacesData() {
+		return ""
+	}
+	v := Look(w)
+	_, staying := w.machines()
+	pending := v.hasServer(func(s VisibleServer) bool { return s.Server()&(Outdated|Paused) == Outdated })
+	rests := w.Turn.WindowClosed || w.Held
+	switch verb {
+	case Create, TakeSnapshot:
+		if w.Turn.lacking() && v.steady() {
+			return outOfTurn
+		}
+	case Delete, AnnounceRestart:
+		if w.Turn.lacking() && v.works(v.Servers[on]) && staying <= int(w.Replicas) {
+			return outOfTurn
+		}
+	case TakePlace:
+		if !pending || rests || !v.steady() || w.Operation.active() {
+			return "I31: a rollout that can't begin takes a place"
+		}
+	case ReleasePlace:
+		if !v.steady() || pending && (!rests || w.RolloutSnapshot == SnapshotRequested || v.hasServer(hasOpenChange)) {
+			return "I31: a rollout that is stuck or goes on releases its place"
+		}
+	default:
+	}
+	return ""
+}
+
+// hasOpenChange reports whether a change in place has failed, or may still fail.
+func hasOpenChange(s VisibleServer) bool {
+	return !s.Server().Has(Paused) && s.Server().Record() != NoRecord && s.Server().Record() != Prepared
+}
+
+// hasServer reports whether f is true for a server with a Machine.
+func (v *View) hasServer(f func(VisibleServer) bool) bool {
+	return slices.ContainsFunc(v.Servers[:], func(s VisibleServer) bool { return s.Server().Machine() != NoMachine && f(s) })
+}
+
+// works reports whether a server shows no problem.
+func (v *View) works(sight VisibleServer) bool {
+	s := sight.Server()
+	answers := v.External || !v.EtcdUnknown && s.Member() == Voter && sight.Response() == Responds
+	return answers && !v.WorkloadUnknown && s.Node() == Ready && s&(ComponentFailed|Marked) == 0 && sight&hostDeleted == 0
+}
+
+// inTransit reports whether a server is missing, surplus, joining, leaving or restarting.
+func (v *View) inTransit() bool {
+	n := 0
+	for _, sight := range v.Servers {
+		s := sight.Server()
+		if s.Machine() == NoMachine {
+			continue
+		}
+		if s.Machine() == Deleting || !s.Has(NodeRef) || s.Record().restarting() {
+			return true
+		}
+		n++
+	}
+	return n != int(v.Replicas)
+}
+
+func (v *View) steady() bool {
+	return !v.inTransit() && !v.hasServer(func(s VisibleServer) bool { return !v.works(s) })
+}
+
+// IgnoresTurn reports whether the rollout lacks its turn, and I30 requires the same action as with the turn: a
+// server is in transit, or has a problem that lasts or follows a revert.
+func (v *View) IgnoresTurn() bool {
+	if !v.Turn.lacking() || slices.ContainsFunc(v.Servers[:], func(s VisibleServer) bool { return s.Server().Has(Paused) }) {
+		return false // the rollout goes on beside a paused Machine
+	}
+	return v.inTransit() || v.hasServer(func(s VisibleServer) bool {
+		return !v.works(s) && (s.Server()&(ComponentFailed|Marked|Superseded) != 0 || s&hostDeleted != 0)
+	})
+}
