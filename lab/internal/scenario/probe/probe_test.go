@@ -114,6 +114,7 @@ func TestNodeEvents(t *testing.T) {
 		"still lost":          {node("Unknown"), node("False"), false, nil},
 		"excluded once":       {node("True"), node("True", "exclude"), false, []timeline.Kind{timeline.NodeExcluded}},
 		"still excluded":      {node("True", "exclude"), node("True", "exclude"), false, nil},
+		"included again":      {node("True", "exclude"), node("True"), false, []timeline.Kind{timeline.NodeIncluded}},
 		"removal asked":       {node("True"), node("True", "remove"), false, []timeline.Kind{timeline.NodeRemoveAsked}},
 		"removal asked again": {node("True", "remove"), node("True", "remove"), false, nil},
 		"gone":                {node("True"), node("True"), true, []timeline.Kind{timeline.NodeGone}},

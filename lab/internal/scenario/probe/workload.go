@@ -54,6 +54,8 @@ func nodeEvents(before, now *corev1.Node, gone bool) []timeline.Event {
 	_, had := before.Labels[corev1.LabelNodeExcludeBalancers]
 	if _, has := now.Labels[corev1.LabelNodeExcludeBalancers]; has && !had {
 		add(timeline.NodeExcluded, "")
+	} else if had && !has {
+		add(timeline.NodeIncluded, "")
 	}
 	if before.Annotations[removeAnnotation] != "true" && now.Annotations[removeAnnotation] == "true" {
 		add(timeline.NodeRemoveAsked, "")

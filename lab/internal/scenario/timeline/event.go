@@ -28,6 +28,8 @@ const (
 	NodeNotReady Kind = "node-not-ready"
 	// NodeExcluded: the Node was taken out of external load balancers by label (Node).
 	NodeExcluded Kind = "node-excluded"
+	// NodeIncluded: that label was removed, as after a restart in place (Node).
+	NodeIncluded Kind = "node-included"
 	// NodeRemoveAsked: the Node got the annotation that asks RKE2 to remove its member (Node).
 	NodeRemoveAsked Kind = "node-remove-asked"
 	// NodeGone: the Node object no longer exists (Node).

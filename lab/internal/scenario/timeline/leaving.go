@@ -75,9 +75,15 @@ func Violations(findings []Finding) []Finding {
 // Otherwise clients would be sent to an API server without etcd.
 func excludedFirst(events []Event, d Departure) (ok bool, measured string) {
 	call := d.Calls[0]
-	i := slices.IndexFunc(events, func(e Event) bool { return e.Kind == NodeExcluded && e.Node == d.Node })
+	// An exclusion that has ended before the call, such as that of a restart, does not count.
+	ended := func(out Event) bool {
+		return slices.ContainsFunc(events, func(e Event) bool {
+			return e.Kind == NodeIncluded && e.Node == d.Node && compare(e, out) != before && compare(e, call) != after
+		})
+	}
+	i := slices.IndexFunc(events, func(e Event) bool { return e.Kind == NodeExcluded && e.Node == d.Node && !ended(e) })
 	if i < 0 {
-		return false, "never taken out"
+		return false, "not taken out, or put back before the call"
 	}
 	when := compare(events[i], call)
 	if when == untold {

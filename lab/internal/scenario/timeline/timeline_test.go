@@ -228,3 +228,18 @@ func TestAServerThatIsHeldAgainHasNotBegunToLeave(t *testing.T) {
 		t.Error("a wait that is followed by a wait for the pre-drain hooks counts")
 	}
 }
+
+func TestOnlyTheExclusionAtTheCallCounts(t *testing.T) {
+	restart := []Event{
+		{Kind: NodeExcluded, Node: "cp-old1", At: at(50), Revision: 1}, {Kind: NodeIncluded, Node: "cp-old1", At: at(60), Revision: 2},
+	}
+	events := append(upgrade().events, restart...)
+	d := Departures(events)[0]
+	if ok, measured := excludedFirst(Dated(events), d); !ok || measured != "1m10.3s before the call" {
+		t.Errorf("after a restart and a second exclusion: %t, %s", ok, measured)
+	}
+	events = slices.DeleteFunc(events, func(e Event) bool { return e.Kind == NodeExcluded && e.Revision > 2 })
+	if ok, measured := excludedFirst(Dated(events), d); ok {
+		t.Errorf("the exclusion of the restart counts: %s", measured)
+	}
+}
