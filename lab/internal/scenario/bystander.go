@@ -53,7 +53,7 @@ func (c *Cluster) waitBystander(ctx context.Context) {
 			}
 		}
 		if desired := c.Spec.Servers + 2*c.Spec.Workers; err != nil || ready != desired {
-			return false, fmt.Sprintf("%d of %d Machines are ready", ready, desired), err
+			return false, count("ready Machines", ready, desired), err
 		}
 		return c.available(ctx)
 	}))

@@ -144,7 +144,7 @@ func (c *Cluster) missing(ctx context.Context, servers int, version string) ([]s
 		return nil, err
 	}
 	if len(machines) != servers {
-		out = append(out, fmt.Sprintf("%d machines", len(machines)))
+		out = append(out, count("servers", len(machines), servers))
 	}
 	for _, m := range machines {
 		switch {
@@ -161,12 +161,18 @@ func (c *Cluster) missing(ctx context.Context, servers int, version string) ([]s
 		return nil, err
 	}
 	if want := servers + c.Spec.Workers; ready != want {
-		out = append(out, fmt.Sprintf("%d of %d Nodes ready", ready, want))
+		out = append(out, count("ready Nodes", ready, want))
 	}
 	if c.Members != nil {
 		out = append(out, c.memberFaults(machines)...)
 	}
 	return append(out, c.planeFaults(ctx, servers)...), nil
+}
+
+// count describes a number that differs from the desired number. A desired number is no total: while a server is
+// replaced, there is one more.
+func count(what string, current, desired int) string {
+	return fmt.Sprintf("%s: %d current, %d desired", what, current, desired)
 }
 
 // nodes returns the number of ready Nodes with a machine, and the names of the Nodes without a machine.
@@ -224,7 +230,7 @@ func (c *Cluster) planeFaults(ctx context.Context, servers int) []string {
 	for _, counter := range []string{"replicas", "readyReplicas", "upToDateReplicas"} {
 		n, _, err := unstructured.NestedInt64(plane.Object, "status", counter)
 		if err != nil || int(n) != servers {
-			out = append(out, fmt.Sprintf("status.%s %d", counter, n))
+			out = append(out, count("status."+counter, int(n), servers))
 		}
 	}
 	return out

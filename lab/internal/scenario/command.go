@@ -74,21 +74,3 @@ func chosen(all bool, names []string) ([]Scenario, error) {
 	}
 	return Find(names...)
 }
-
-// DemoCommand is `lab demo`: founding-bug with live progress, a timeline at the end, and a page to keep.
-func DemoCommand(start StartFunc) *cobra.Command {
-	html, releases := "drover-demo.html", ""
-	c := &cobra.Command{
-		Use: "demo", Short: "Show a safe rolling upgrade on real parts", Args: cobra.NoArgs, SilenceUsage: true,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			scenarios, err := useReleases(releases, []Scenario{foundingBug}, false)
-			if err != nil {
-				return err
-			}
-			return Play(cmd.Context(), scenarios, Options{Start: start, Out: cmd.OutOrStdout(), HTML: html, Tables: true})
-		},
-	}
-	c.Flags().StringVar(&releases, ReleasesFlag, "", ReleasesUsage)
-	c.Flags().StringVar(&html, "html", html, "write the timeline as one HTML page to this file")
-	return c
-}

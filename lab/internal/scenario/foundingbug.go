@@ -71,7 +71,7 @@ func (c *Cluster) safeUpgrade(ctx context.Context, title string) {
 	events := r.Log.Events()
 	// Without a counter, "no call counted" would mean nothing.
 	counted := c.Removals.Members()
-	r.Check("etcd", "the members' own counters were read", counted >= 2*c.Spec.Servers, "%d of %d members", counted, 2*c.Spec.Servers)
+	r.Check("etcd", "the members' own counters were read", counted >= 2*c.Spec.Servers, "%d members, at least %d required", counted, 2*c.Spec.Servers)
 	stamped, gone := timeline.StampedRemovals(events)
 	r.Check("etcd", "the members' own logs date every removal", stamped == gone, "%d of %d removals", stamped, gone)
 	departed := len(timeline.Departures(events))
@@ -146,5 +146,6 @@ func (c *clients) finish(ctx context.Context, r *Run) {
 	r.Figure(
 		timeline.AtMost("longest gap of the writer", write.Longest, cmp.Or(c.gap, gapTarget)),
 		timeline.AtMost("longest gap of the reader", read.Longest, cmp.Or(c.gap, gapTarget)),
+		timeline.Figure{Name: "acknowledged writes lost", Value: fmt.Sprintf("%d of %d", len(lost), acked), Target: "0", Missed: len(lost) > 0},
 	)
 }

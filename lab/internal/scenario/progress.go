@@ -30,11 +30,8 @@ func newProgress(say func(string)) *progress {
 	return &progress{say: say, machine: map[string]string{}, ready: map[string]bool{}, step: map[string]string{}}
 }
 
-// follow prints the progress of all events in the run's log, until ctx ends. A live table shows the same information.
+// follow prints the progress of all events in the run's log, until ctx ends.
 func (r *Run) follow(ctx context.Context) {
-	if r.screen != nil {
-		return
-	}
 	p := newProgress(r.say)
 	r.Log.Listen(func(e timeline.Event) {
 		if ctx.Err() == nil {

@@ -9,7 +9,6 @@ import (
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/drover-project/drover/lab/internal/scenario/live"
 	"github.com/drover-project/drover/lab/internal/scenario/probe"
 	"github.com/drover-project/drover/lab/internal/scenario/timeline"
 )
@@ -42,12 +41,13 @@ type Run struct {
 	// progress receives the progress instead of out, if set.
 	progress func(string)
 
-	start  time.Time
-	dir    string // the run folder of its laboratory
-	out    io.Writer
-	screen *live.Screen // nil when out is no terminal
+	start time.Time
+	dir   string // the run folder of its laboratory
+	// out receives every line of the progress, and stages, if set, only the beginnings of the stages.
+	out, stages io.Writer
 
 	mu       sync.Mutex
+	stage    string // the current part of the scenario
 	doing    string // what was said last
 	findings []timeline.Finding
 	figures  []timeline.Figure
@@ -58,11 +58,22 @@ func (r *Run) Step(format string, args ...any) {
 	r.say(fmt.Sprintf(format, args...))
 }
 
-// Note is a Step that is also put on the timeline.
+// Note is a Step that begins a stage, and is also put on the timeline.
 func (r *Run) Note(format string, args ...any) {
 	text := fmt.Sprintf(format, args...)
 	r.Log.Append(timeline.Event{Kind: timeline.Note, Detail: text})
-	r.say(text)
+	r.begin(text)
+}
+
+// begin reports the next stage.
+func (r *Run) begin(stage string) {
+	r.say(stage)
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.stage, r.doing = stage, ""
+	if r.stages != nil {
+		r.print(r.stages, stage)
+	}
 }
 
 func (r *Run) say(text string) {
@@ -73,25 +84,12 @@ func (r *Run) say(text string) {
 		r.progress(text)
 		return
 	}
-	if r.screen != nil {
-		return
-	}
-	elapsed := time.Since(r.start)
-	_, _ = fmt.Fprintf(r.out, "[%02d:%02d] %s\n", int(elapsed.Minutes()), int(elapsed.Seconds())%60, text)
+	r.print(r.out, text)
 }
 
-// showLive shows the progress on the terminal until the returned function is called.
-func (r *Run) showLive() (stop func()) {
-	if r.screen == nil {
-		return func() {}
-	}
-	return r.screen.Keep(func(width int) []string {
-		r.mu.Lock()
-		doing := r.doing
-		r.mu.Unlock()
-		now := time.Now()
-		return live.Table(timeline.Build(r.Log.Events(), now), oneLine(doing), now.Sub(r.start), width)
-	})
+func (r *Run) print(out io.Writer, text string) {
+	elapsed := time.Since(r.start)
+	_, _ = fmt.Fprintf(out, "[%02d:%02d] %s\n", int(elapsed.Minutes()), int(elapsed.Seconds())%60, text)
 }
 
 // Check records one promise with the value that was measured.

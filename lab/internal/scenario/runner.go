@@ -24,6 +24,8 @@ const downTimeout = 60 * time.Second
 type Options struct {
 	Start StartFunc
 	Out   io.Writer
+	// Log receives the progress and the report, if set. Out then gets only the stages or the live table, and a summary.
+	Log *os.File
 	// HTML is the path of the timeline page, empty for none.
 	HTML string
 	// Results is a file to which the outcome of each scenario is appended as a line of JSON (Result); empty means none.
@@ -53,39 +55,68 @@ func Play(ctx context.Context, scenarios []Scenario, o Options) error {
 }
 
 func playOne(ctx context.Context, s Scenario, o Options) (err error) {
-	_, _ = fmt.Fprintf(o.Out, "=== %s: %s\n", s.Name, s.Purpose)
-	dir, err := os.MkdirTemp("", "lab-"+s.Name+"-")
-	if err != nil {
-		return fmt.Errorf("scenario %s: %w", s.Name, err)
-	}
-	r := &Run{Log: &timeline.Log{}, start: time.Now(), dir: dir, out: o.Out, screen: live.On(o.Out)}
+	r := &Run{Log: &timeline.Log{}, start: time.Now()}
 	r.Page.Subtitle = s.Purpose
-	stopScreen := r.showLive()
-	err = r.inLab(ctx, dir, o.Start, s)
-	if !s.withoutModel {
-		r.followTraces(ctx)
+	report, stopScreen := r.beginOutput(s, o)
+	defer stopScreen() // a panic must be readable
+	if r.dir, err = os.MkdirTemp("", "lab-"+s.Name+"-"); err == nil {
+		err = r.inLab(ctx, r.dir, o.Start, s)
+		if !s.withoutModel {
+			r.followTraces(ctx)
+		}
 	}
 	stopScreen()
-	ok := r.report(err, s, o)
-	err = errors.Join(err, r.writeResult(s, ok, err, o.Results))
-	if ok || ctx.Err() != nil {
-		// An interrupted run has no result, and its files are deleted.
-		return errors.Join(err, os.RemoveAll(dir))
+	if err == nil && len(r.findings) == 0 {
+		err = errors.New("the scenario checked nothing")
 	}
-	logs, keepErr := r.keepLogs(dir)
+	page, pageErr := r.writePage(o.HTML)
+	err = errors.Join(err, pageErr)
+	ok := r.report(report, err, s, o.Tables, page)
+	if o.Log != nil {
+		if ctx.Err() == nil {
+			r.summarize(o.Out, r.failures(err), page)
+		}
+		_, _ = fmt.Fprintf(o.Out, "Full log: %s\n", o.Log.Name())
+	}
+	err = errors.Join(err, r.writeResult(s, ok, err, o.Results))
+	if ok || ctx.Err() != nil || r.dir == "" {
+		// An interrupted run has no result, and its files are deleted.
+		return errors.Join(err, os.RemoveAll(r.dir))
+	}
+	logs, keepErr := r.keepLogs(r.dir)
 	_, _ = fmt.Fprintf(o.Out, "logs kept in %s\n", logs)
 	return errors.Join(ErrFailed, err, keepErr)
 }
 
+// beginOutput decides where the progress goes, and returns where the report goes. On a terminal, a live table replaces
+// the lines until stop is called.
+func (r *Run) beginOutput(s Scenario, o Options) (report io.Writer, stop func()) {
+	title := fmt.Sprintf("=== %s: %s\n", s.Name, s.Purpose)
+	_, _ = io.WriteString(o.Out, title)
+	screen, view := live.On(o.Out), live.View{Purpose: s.Purpose}
+	report, r.out = o.Out, o.Out
+	switch {
+	case o.Log != nil:
+		_, _ = io.WriteString(o.Log, title)
+		report, r.out, view.Log = o.Log, o.Log, o.Log.Name()
+		if screen == nil {
+			r.stages = o.Out
+		}
+	case screen != nil:
+		r.out = io.Discard
+	}
+	return report, r.showLive(screen, view)
+}
+
 // inLab starts a laboratory, runs the scenario, and ends the laboratory in any case.
 func (r *Run) inLab(ctx context.Context, dir string, start StartFunc, s Scenario) (err error) {
-	r.Step("starting a laboratory in %s", dir)
+	r.begin("starting a laboratory in " + dir)
 	r.Lab, err = start(ctx, dir, s.setup, r.say)
 	if err != nil {
 		return fmt.Errorf("start laboratory: %w", err)
 	}
 	defer func() {
-		r.Step("ending the laboratory")
+		r.begin("ending the laboratory")
 		long := patience
 		if ctx.Err() != nil {
 			long = downTimeout
@@ -128,50 +159,43 @@ func (r *Run) connect() (err error) {
 	return nil
 }
 
-// report prints the result, writes the page, and reports whether all checks succeeded.
-func (r *Run) report(err error, s Scenario, o Options) bool {
-	if o.Tables && len(r.Page.Chart.Rows) > 0 {
-		_, _ = fmt.Fprintln(o.Out)
-		timeline.Text(o.Out, r.Page.Chart)
+// report prints the result, and reports whether all checks succeeded. err is the error that ended the run, or nil.
+func (r *Run) report(out io.Writer, err error, s Scenario, tables bool, page string) bool {
+	if tables && len(r.Page.Chart.Rows) > 0 {
+		_, _ = fmt.Fprintln(out)
+		timeline.Text(out, r.Page.Chart)
 	}
-	_, _ = fmt.Fprintln(o.Out)
-	timeline.FindingsText(o.Out, r.findings)
-	timeline.FiguresText(o.Out, r.figures)
-	ok := err == nil && len(timeline.Violations(r.findings)) == 0
-	if err == nil && len(r.findings) == 0 {
-		ok = false
-		_, _ = fmt.Fprintln(o.Out, "FAIL  the scenario checked nothing")
-	}
+	_, _ = fmt.Fprintln(out)
+	timeline.FindingsText(out, r.findings)
+	timeline.FiguresText(out, r.figures)
 	if err != nil {
-		_, _ = fmt.Fprintf(o.Out, "FAIL  %v\n", err)
+		_, _ = fmt.Fprintf(out, "FAIL  %v\n", err)
 	}
-	if pageErr := r.writePage(o.HTML); pageErr != nil {
-		_, _ = fmt.Fprintf(o.Out, "FAIL  %v\n", pageErr)
-		ok = false
+	if page != "" {
+		_, _ = fmt.Fprintf(out, "timeline written to %s\n", page)
 	}
-	verdict := "PASS"
+	ok, verdict := len(r.failures(err)) == 0, "PASS"
 	if !ok {
 		verdict = "FAIL"
 	}
-	_, _ = fmt.Fprintf(o.Out, "--- %s: %s (%s)\n", verdict, s.Name, time.Since(r.start).Round(time.Second))
+	_, _ = fmt.Fprintf(out, "--- %s: %s (%s)\n", verdict, s.Name, time.Since(r.start).Round(time.Second))
 	return ok
 }
 
-func (r *Run) writePage(path string) (err error) {
+// writePage returns the path if a page was written.
+func (r *Run) writePage(path string) (written string, err error) {
 	if path == "" || len(r.Page.Chart.Rows) == 0 {
-		return nil
+		return "", nil
 	}
 	r.Page.Figures, r.Page.Findings, r.Page.Events = r.figures, r.findings, r.Log.Events()
 	f, err := os.Create(path)
+	if err == nil {
+		err = errors.Join(timeline.HTML(f, r.Page), f.Close())
+	}
 	if err != nil {
-		return fmt.Errorf("write timeline page: %w", err)
+		return "", fmt.Errorf("write timeline page: %w", err)
 	}
-	defer func() { err = errors.Join(err, f.Close()) }()
-	if err := timeline.HTML(f, r.Page); err != nil {
-		return err
-	}
-	_, _ = fmt.Fprintf(r.out, "timeline written to %s\n", path)
-	return nil
+	return path, nil
 }
 
 // keepLogs leaves only the logs of a run folder, with the event log added, and returns their folder.

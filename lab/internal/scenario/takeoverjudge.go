@@ -60,7 +60,7 @@ func (c *Cluster) watchTakeover(ctx context.Context, bystander *Cluster) *takeov
 	}
 	w.population = probe.FollowPopulation(ctx, c.r.Management, replacedKinds, client.InNamespace(namespace))
 	require(c.r.WaitFor(ctx, "all objects to be watched", func(context.Context) (bool, string, error) {
-		return w.population.Ever() >= len(w.known), fmt.Sprintf("%d of %d", w.population.Ever(), len(w.known)), nil
+		return w.population.Ever() >= len(w.known), count("objects seen", w.population.Ever(), len(w.known)), nil
 	}))
 	return w
 }

@@ -1,7 +1,9 @@
 package timeline
 
 import (
+	"cmp"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -50,12 +52,32 @@ type building struct {
 }
 
 func (b *builder) rowOf(e Event) *building {
-	name := e.Machine
-	if name == "" {
-		name = b.machineOf[e.Node]
-	}
-	return b.rows[name]
+	// A member joins before its Machine names the Node. Most Nodes have the name of their Machine.
+	return b.rows[cmp.Or(e.Machine, b.machineOf[e.Node], e.Node)]
 }
+
+// followMember updates the states of the etcd members with an event of a row.
+func (b *builder) followMember(row *Row, e Event) {
+	const leader = "leader"
+	switch {
+	case e.Kind == LeaderChanged:
+		for _, other := range b.rows {
+			if other.row.Member == leader && clusterOf(other.row.Machine) == clusterOf(row.Machine) {
+				other.row.Member = "voter"
+			}
+		}
+		row.Member = leader
+	case e.Kind == MemberGone:
+		row.Member = "removed"
+	case e.Votes() && row.Member != leader:
+		row.Member = "voter"
+	case e.Kind == MemberAdded && row.Member != leader:
+		row.Member = e.Detail
+	}
+}
+
+// clusterOf returns the name of a server without its random end.
+func clusterOf(server string) string { return server[:max(strings.LastIndex(server, "-"), 0)] }
 
 func (b *builder) take(e Event) {
 	switch e.Kind {
@@ -74,6 +96,7 @@ func (b *builder) take(e Event) {
 		b.order = append(b.order, e.Machine)
 	default:
 		if r := b.rowOf(e); r != nil && !r.row.Gone {
+			b.followMember(&r.row, e)
 			r.mark(e)
 			r.advance(e)
 		}

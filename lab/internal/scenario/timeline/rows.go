@@ -62,8 +62,10 @@ type Row struct {
 	Machine string
 	Role    Role
 	Version string
-	Phases  []Phase
-	Marks   []Mark
+	// Member is the last known state of the etcd member: learner, voter, leader or removed. Empty for none.
+	Member string
+	Phases []Phase
+	Marks  []Mark
 	// Gone is true if the Machine was deleted before the end of the run.
 	Gone bool
 }
