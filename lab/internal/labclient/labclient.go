@@ -83,6 +83,18 @@ func (l *Lab) Exec(ctx context.Context, machine string, argv ...string) (output 
 	return string(result.Stdout) + string(result.Stderr), result.ExitCode, err
 }
 
+// WriteFile writes a file inside a machine.
+func (l *Lab) WriteFile(ctx context.Context, machine, path string, content []byte) error {
+	result, err := l.Client.Exec(ctx, machine, control.ExecRequest{Argv: []string{"/bin/sh", "-c", `cat >"$0"`, path}, Stdin: content})
+	if err == nil && result.ExitCode != 0 {
+		err = fmt.Errorf("exit code %d: %s", result.ExitCode, result.Stderr)
+	}
+	if err != nil {
+		return fmt.Errorf("failed to write %s in machine %s: %w", path, machine, err)
+	}
+	return nil
+}
+
 // MachineNames lists the clusters' machines that exist, also those that have
 // been switched off. The nodes of the management cluster are not among them.
 func (l *Lab) MachineNames(ctx context.Context) ([]string, error) {

@@ -60,6 +60,7 @@ func All() []Scenario {
 		foundingBug, takeover, moveCluster, selfHosted, selfHostedSingle, clusterClassUpgrade,
 		badChangeSurgeZero, badChangeReverted,
 		inPlaceThree, inPlacePowerLoss, inPlaceManagerKilled, inPlaceWorkers, inPlaceBadFlag, inPlaceSingle,
+		fleetHalts, maintenanceWindow,
 		steady, deleteCluster, serverReboots, managerKilled, etcdBroken, allDeleted, surgeZero, scale313, managerUpgraded,
 		foundingBugControl, clockSkew, specErrorAndFailedServer,
 		slowDisk, hostKilledDraining, nodeDeletedRunning, nodeDeletedLeaving, endpointBlackhole, hostKilledRemoved, unhealthyReplaced,
@@ -96,6 +97,8 @@ type Lab interface {
 	DialContext(ctx context.Context, network, address string) (net.Conn, error)
 	// Exec runs a command inside a machine and returns its combined output and exit code.
 	Exec(ctx context.Context, machine string, argv ...string) (output string, exitCode int, err error)
+	// WriteFile writes a file inside a machine.
+	WriteFile(ctx context.Context, machine, path string, content []byte) error
 	// MachineNames lists the machines that exist.
 	MachineNames(ctx context.Context) ([]string, error)
 	// Disturb kills, freezes or cuts off a machine, or ends that.

@@ -59,6 +59,8 @@ type Spec struct {
 	SnapshotBefore string
 	// InPlace is the mode of changes in place, empty for none. Workers then have no surge.
 	InPlace string
+	// Windows are the maintenance windows.
+	Windows []any
 	// Commands run on servers before RKE2 is installed.
 	Commands []any
 	// APICheck makes the load balancer check port 6443 of a server also for port 9345. Users of RKE2 need this setting
@@ -126,6 +128,9 @@ func (s Spec) controlPlane() client.Object {
 	}
 	if s.InPlace != "" {
 		rollout["inPlace"] = fields{"mode": s.InPlace}
+	}
+	if len(s.Windows) > 0 {
+		rollout["windows"] = s.Windows
 	}
 	if len(rollout) > 0 {
 		spec["rollout"] = rollout

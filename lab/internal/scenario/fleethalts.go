@@ -1,0 +1,158 @@
+package scenario
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"sync"
+	"time"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/lab/internal/host/control"
+	"github.com/drover-project/drover/lab/internal/scenario/timeline"
+)
+
+var fleetHalts = Scenario{
+	Name: "fleet-halts",
+	Purpose: "Four clusters get a bad change, with a limit of two concurrent rollouts. The change reaches two clusters, also after " +
+		"a restart of Drover. The revert heals both, and a good change reaches all.",
+	setup: Setup{ProviderLater: true},
+	play:  playFleetHalts,
+}
+
+const (
+	fleetLimit = 2
+	placeRule  = "wait_for_rollout_place"
+	// offerTime is how long the scenario watches for a rollout that must not begin. A free place is offered within about
+	// ten seconds.
+	offerTime = 30 * time.Second
+)
+
+// fleet contains clusters with one server. The held cluster is the first in the order, and the queued cluster is the
+// first by name and gets each change first.
+type fleet struct {
+	r *Run
+	// all are sorted by name: queued, held, and those of early.
+	all, early   []*Cluster
+	queued, held *Cluster
+}
+
+var limited = control.StartRequest{Args: []string{"--max-concurrent-rollouts=" + strconv.Itoa(fleetLimit)}}
+
+func playFleetHalts(ctx context.Context, r *Run) {
+	require(r.Lab.StartProvider(ctx, limited), "start the manager")
+	f := r.createFleet(ctx)
+	f.held.annotate(ctx, f.held.planeAt(controlPlaneKind.Version), controlplanev1.HoldRolloutAnnotation, "not today")
+	before := map[*Cluster]map[string]string{}
+	for _, c := range f.all {
+		before[c] = must(c.machineIdentities(ctx))
+	}
+	began := f.breakAll(ctx)
+	f.checkHalted(ctx, "while the rollouts are stuck", began)
+	f.checkReports(ctx)
+	r.Note("killing the manager, and starting the manager again")
+	require(r.restartManager(ctx, limited))
+	for _, c := range f.all {
+		c.touch(ctx, "restarted")
+	}
+	r.watch(ctx, offerTime, func(context.Context) ([]string, error) { return f.spread(began), nil })
+	f.checkHalted(ctx, "after a restart of the manager", began)
+
+	r.Note("reverting the change, first in the clusters that have a place")
+	reverted := time.Now()
+	for _, c := range slices.Backward(f.all) {
+		c.PatchPlane(ctx, schedulerArgs(nil))
+	}
+	f.waitComplete(ctx, versionOld)
+	r.Figure(timeline.Took("from the revert to four complete clusters", time.Since(reverted)))
+	r.checkNone("fleet", "the revert creates no Machine, and the others were never touched", f.spread(began), "%d clusters", len(f.all))
+	for _, c := range f.all {
+		r.checkNone(c.Spec.Name, "has its first server after the revert", diff(before[c], must(c.machineIdentities(ctx))), "1 server")
+	}
+	f.upgrade(ctx)
+}
+
+// createFleet creates the clusters at the same time.
+func (r *Run) createFleet(ctx context.Context) *fleet {
+	// As text, 100 would come before 20.
+	orders := []int{100, -1, 20, 3}
+	all, errs := make([]*Cluster, len(orders)), make([]error, len(orders))
+	var group sync.WaitGroup
+	for i, order := range orders {
+		s := Spec{
+			Name: fmt.Sprintf("fleet-%c", 'a'+i), Servers: 1, Version: versionOld, MaxSurge: 1, DrainSeconds: 60,
+			Annotations: map[string]string{controlplanev1.RolloutOrderAnnotation: strconv.Itoa(order)},
+		}
+		group.Go(func() { errs[i] = attempt(func() { all[i] = r.Create(ctx, s) }) })
+	}
+	group.Wait()
+	require(errors.Join(errs...))
+	return &fleet{r: r, all: all, queued: all[0], held: all[1], early: all[2:]}
+}
+
+func schedulerArgs(args any) fields {
+	if args == nil {
+		return fields{"serverConfig": fields{"kubeScheduler": nil}}
+	}
+	return fields{"serverConfig": fields{"kubeScheduler": fields{"extraArgs": args}}}
+}
+
+// breakAll gives all clusters a mistyped flag, and waits until as many rollouts are stalled as the limit allows.
+func (f *fleet) breakAll(ctx context.Context) (began time.Time) {
+	f.r.Note("giving the schedulers of all clusters a mistyped flag")
+	began = time.Now()
+	for _, c := range f.all {
+		c.PatchPlane(ctx, schedulerArgs([]any{mistakes["scheduler"].value}))
+	}
+	f.queued.waitNone(ctx, "stalled rollouts", func(ctx context.Context) []string {
+		stalled := f.names(func(c *Cluster) bool { return c.reports(ctx, controlplanev1.StalledCondition) })
+		if len(stalled) < fleetLimit && len(f.reached(began)) <= fleetLimit {
+			return []string{fmt.Sprintf("the change has reached %v, and %v are stalled", f.reached(began), stalled)}
+		}
+		return nil
+	})
+	f.r.Figure(timeline.Took("from the bad change to two stalled rollouts", time.Since(began)))
+	return began
+}
+
+// upgrade gives all clusters a good change, and records that the limit holds until all have the change.
+func (f *fleet) upgrade(ctx context.Context) {
+	r, began := f.r, time.Now()
+	r.Note("setting the version of all clusters to %s, and ending the hold", versionNew)
+	f.held.annotate(ctx, f.held.planeAt(controlPlaneKind.Version), controlplanev1.HoldRolloutAnnotation, nil)
+	for _, c := range f.all {
+		c.PatchPlane(ctx, fields{"version": versionNew})
+	}
+	most := f.mostAtOnce(ctx)
+	r.Check("fleet", "a good change uses the places, and no more", most == fleetLimit, "at most %d rollouts at once", most)
+	f.waitComplete(ctx, versionNew)
+	r.Figure(timeline.Took("good change of four clusters", time.Since(began)))
+	reached := f.reached(began)
+	inOrder := len(reached) == len(f.all) && slices.Contains(reached[:fleetLimit], f.held.Spec.Name) &&
+		slices.Contains(reached[:fleetLimit], f.early[1].Spec.Name)
+	r.Check("fleet", "a good change replaces each server once, the lowest orders first", inOrder, "%v", reached)
+	for _, c := range f.all {
+		c.CheckMembers(ctx)
+		c.checkVoters(ctx)
+	}
+	f.queued.drawPage("A bad change stops after two clusters")
+}
+
+// waitComplete waits until all clusters are complete, and have released their places.
+func (f *fleet) waitComplete(ctx context.Context, version string) {
+	for _, c := range f.all {
+		c.waitNone(ctx, "the end of the rollout of "+c.Spec.Name, func(ctx context.Context) []string {
+			plane := c.typedPlane(ctx)
+			stalled, reconciling := c.reports(ctx, controlplanev1.StalledCondition), c.reports(ctx, controlplanev1.ReconcilingCondition)
+			if plane.Status.ObservedGeneration != plane.Generation || hasPlace(plane) || stalled || reconciling {
+				return []string{fmt.Sprintf("place %t, stalled %t, reconciling %t", hasPlace(plane), stalled, reconciling)}
+			}
+			return nil
+		})
+		// No wait: the conditions have reported the end.
+		f.r.checkNone(c.Spec.Name, "has no surplus or outdated server when Reconciling ends", c.notOnly(ctx, version), "%s", version)
+		c.WaitComplete(ctx, 1, version)
+	}
+}
