@@ -83,6 +83,8 @@ func Make(in Input) Report {
 	status.Selector = selector(in.Cluster.Name)
 	status.AvailableServerIPs = r.serverAddresses()
 	status.LastRemediation = r.lastRemediation()
+	status.Etcd = r.etcdStatus()
+	status.CertificatesExpireAt = r.certificatesExpireAt()
 	status.Rollout = r.rollout()
 	status.Waits = r.waits()
 	for _, c := range r.conditions() {
