@@ -181,7 +181,7 @@ func (w *fixture) documented(t *testing.T, kubeconfig string) {
 		return string(out)
 	}
 	g.Expect(get("jsonpath={range .status.waits" + path)).To(Equal(want))
-	g.Expect(get("wide")).To(And(ContainSubstring("WAITS FOR"), ContainSubstring(w.cp.Status.Waits[0].Message)))
+	g.Expect(get("wide")).To(And(ContainSubstring("WAITS FOR"), ContainSubstring(w.cp.Status.Waits[0].Rule)))
 }
 
 func (w *fixture) withNoRights(t *testing.T) {

@@ -88,13 +88,12 @@ type RKE2ControlPlaneSpec struct {
 // +kubebuilder:printcolumn:name="Desired",type="integer",JSONPath=".spec.replicas",description="Desired number of servers"
 // +kubebuilder:printcolumn:name="Current",type="integer",JSONPath=".status.replicas",description="Number of servers"
 // +kubebuilder:printcolumn:name="Ready",type="integer",JSONPath=".status.readyReplicas",description="Number of servers with a ready Machine"
-// +kubebuilder:printcolumn:name="Available",type="integer",JSONPath=".status.availableReplicas",description="Number of servers with an available Machine"
 // +kubebuilder:printcolumn:name="Up-to-date",type="integer",JSONPath=".status.upToDateReplicas",description="Number of servers that match the spec"
-// +kubebuilder:printcolumn:name="Paused",type="string",JSONPath=`.status.conditions[?(@.type=="Paused")].status`,description="Whether reconciliation is paused",priority=10
-// +kubebuilder:printcolumn:name="Waits for",type="string",JSONPath=".status.waits[0].message",description="Why the control plane does not change further now",priority=10
-// +kubebuilder:printcolumn:name="Initialized",type="boolean",JSONPath=".status.initialization.controlPlaneInitialized",description="Whether the API server of the first server has responded"
 // +kubebuilder:printcolumn:name="Age",type="date",JSONPath=".metadata.creationTimestamp",description="Time since creation"
 // +kubebuilder:printcolumn:name="Version",type="string",JSONPath=".spec.version",description="Desired RKE2 release"
+// +kubebuilder:printcolumn:name="Initialized",type="boolean",JSONPath=".status.initialization.controlPlaneInitialized",description="Whether the API server of the first server has responded",priority=10
+// +kubebuilder:printcolumn:name="Paused",type="string",JSONPath=`.status.conditions[?(@.type=="Paused")].status`,description="Whether reconciliation is paused",priority=10
+// +kubebuilder:printcolumn:name="Waits for",type="string",JSONPath=".status.waits[0].rule",description="The rule that keeps the control plane from changing further now",priority=10
 type RKE2ControlPlane struct {
 	metav1.TypeMeta `json:",inline"`
 	// metadata is the standard object metadata.

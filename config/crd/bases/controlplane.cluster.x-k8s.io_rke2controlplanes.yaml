@@ -2198,28 +2198,10 @@ spec:
       jsonPath: .status.readyReplicas
       name: Ready
       type: integer
-    - description: Number of servers with an available Machine
-      jsonPath: .status.availableReplicas
-      name: Available
-      type: integer
     - description: Number of servers that match the spec
       jsonPath: .status.upToDateReplicas
       name: Up-to-date
       type: integer
-    - description: Whether reconciliation is paused
-      jsonPath: .status.conditions[?(@.type=="Paused")].status
-      name: Paused
-      priority: 10
-      type: string
-    - description: Why the control plane does not change further now
-      jsonPath: .status.waits[0].message
-      name: Waits for
-      priority: 10
-      type: string
-    - description: Whether the API server of the first server has responded
-      jsonPath: .status.initialization.controlPlaneInitialized
-      name: Initialized
-      type: boolean
     - description: Time since creation
       jsonPath: .metadata.creationTimestamp
       name: Age
@@ -2227,6 +2209,21 @@ spec:
     - description: Desired RKE2 release
       jsonPath: .spec.version
       name: Version
+      type: string
+    - description: Whether the API server of the first server has responded
+      jsonPath: .status.initialization.controlPlaneInitialized
+      name: Initialized
+      priority: 10
+      type: boolean
+    - description: Whether reconciliation is paused
+      jsonPath: .status.conditions[?(@.type=="Paused")].status
+      name: Paused
+      priority: 10
+      type: string
+    - description: The rule that keeps the control plane from changing further now
+      jsonPath: .status.waits[0].rule
+      name: Waits for
+      priority: 10
       type: string
     name: v1beta2
     schema:
