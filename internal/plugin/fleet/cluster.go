@@ -26,6 +26,8 @@ type Cluster struct {
 	NeedsOperator bool `json:"needsOperator"`
 	// Message is what the control plane waits for, or else the reason of the State.
 	Message string `json:"message,omitzero"`
+	// Rule is the rule that waits, empty if Message is not a wait.
+	Rule string `json:"rule,omitzero"`
 	// Since is when the subject of Message began, zero if unknown.
 	Since time.Time `json:"since,omitzero"`
 	// Warnings need an operator in any State, one sentence each.
@@ -88,7 +90,7 @@ func clusterAt(cp *controlplanev1.RKE2ControlPlane, now time.Time) Cluster {
 		c.NewestSnapshotAt = s.NewestSnapshot.TakenAt.UTC()
 	}
 	v := judge{cp: cp, now: now, replicas: c.Replicas}.verdict()
-	c.State, c.NeedsOperator, c.Message, c.Since = v.state, v.needsOperator, v.message, v.since.UTC()
+	c.State, c.NeedsOperator, c.Message, c.Rule, c.Since = v.state, v.needsOperator, v.message, v.rule, v.since.UTC()
 	if s.Etcd != nil && !v.unobserved {
 		c.FailureTolerance, c.Members = s.Etcd.FailureTolerance, s.Etcd.Members
 	}

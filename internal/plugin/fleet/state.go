@@ -69,7 +69,7 @@ const patience = 5 * time.Minute
 type verdict struct {
 	state         State
 	needsOperator bool
-	message       string
+	message, rule string
 	since         time.Time
 	// unobserved is true if no manager keeps the status up-to-date.
 	unobserved bool
@@ -263,7 +263,7 @@ func (j judge) needsOperator(w controlplanev1.Wait) bool {
 
 func (j judge) wait(state State) verdict {
 	w := j.firstWait()
-	return verdict{state: state, needsOperator: j.needsOperator(w), message: w.Message, since: w.Since.Time}
+	return verdict{state: state, needsOperator: j.needsOperator(w), message: w.Message, rule: w.Rule, since: w.Since.Time}
 }
 
 func problem(state State, c *metav1.Condition) verdict {

@@ -1,0 +1,174 @@
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/drover-project/drover/internal/plugin/fleet"
+)
+
+// statusWatch prints the Views of a watch.
+type statusWatch struct {
+	*statusPrinter
+	started bool
+	last    fleet.View
+	// lostAt is when the connection was lost.
+	lostAt time.Time
+	// screen is what the terminal shows, and gone are the names of the clusters that were deleted last.
+	screen string
+	gone   []string
+}
+
+// follow prints changes until the context ends, and returns the outcome of the last View.
+func (p *statusPrinter) follow(ctx context.Context, source *fleet.Source) error {
+	w := &statusWatch{statusPrinter: p}
+	if err := source.Watch(ctx, func(v fleet.View) error { return w.show(v, time.Now()) }); err != nil {
+		return err
+	}
+	if w.last.Disconnected != nil {
+		return w.last.Disconnected
+	}
+	return fleetOutcome(w.last.Clusters)
+}
+
+func (w *statusWatch) show(v fleet.View, now time.Time) error {
+	defer func() { w.started, w.last = true, v }()
+	if w.last.Disconnected == nil {
+		w.lostAt = now
+	}
+	switch columns, rows := w.size(); {
+	case columns > 0 && w.output.format != "json":
+		return w.redraw(v, now, columns, rows)
+	case !w.started:
+		if err := w.all(v.Clusters, now); err != nil || v.Disconnected == nil {
+			return err
+		}
+		w.last.Clusters = v.Clusters
+	}
+	return w.printChanges(v, now)
+}
+
+// changes returns the clusters whose output differs from the last View, apart from ages.
+func (w *statusWatch) changes(v fleet.View, now time.Time) (changed, deleted []fleet.Cluster) {
+	before := map[string]fleet.Cluster{}
+	for _, c := range w.last.Clusters {
+		before[c.Key()] = c
+	}
+	changed = []fleet.Cluster{}
+	for _, c := range v.Clusters {
+		if old, ok := before[c.Key()]; !ok || !w.same(old, c, now) {
+			changed = append(changed, c)
+		}
+		delete(before, c.Key())
+	}
+	for _, c := range before {
+		deleted = append(deleted, c)
+	}
+	slices.SortFunc(deleted, fleet.Compare)
+	return changed, deleted
+}
+
+func (w *statusWatch) same(a, b fleet.Cluster, now time.Time) bool {
+	// Of the same object, only the time can change the state, the need for an operator, and the warnings.
+	if a.Object == b.Object {
+		return a.State == b.State && a.NeedsOperator == b.NeedsOperator && slices.Equal(a.Warnings, b.Warnings) &&
+			a.Message == b.Message && len(a.Members) == len(b.Members)
+	}
+	if w.output.format != "json" {
+		return w.table.Same(a, b, now)
+	}
+	first, _ := json.Marshal(a)
+	second, _ := json.Marshal(b)
+	return slices.Equal(first, second)
+}
+
+// printChanges prints what has changed since the last View.
+func (w *statusWatch) printChanges(v fleet.View, now time.Time) error {
+	result := overview{Summary: fleet.Summarize(v.Clusters)}
+	result.Clusters, result.Deleted = w.changes(v, now)
+	if v.Disconnected != nil {
+		result.Disconnected = v.Disconnected.Error()
+	}
+	switch {
+	case v.Disconnected != nil && w.last.Disconnected == nil:
+		result.lines = w.disconnected(v)
+	case v.Disconnected == nil && w.last.Disconnected != nil:
+		result.lines = []string{"Connected again at " + now.Format(time.TimeOnly) + "."}
+	}
+	rows := slices.Clone(result.Clusters)
+	for _, c := range result.Deleted {
+		rows = append(rows, fleet.Cluster{Namespace: c.Namespace, Name: c.Name, ControlPlane: c.ControlPlane, State: "gone", Message: w.whyGone()})
+	}
+	if len(rows) > 0 {
+		first := w.table.IsNew()
+		lines := w.table.Lines(rows, now, 0)
+		if !first {
+			lines = lines[1:]
+		}
+		result.lines = append(result.lines, lines...)
+	}
+	if len(result.lines) == 0 {
+		return nil
+	}
+	return w.output.write(w.out, result)
+}
+
+func (w *statusWatch) whyGone() string {
+	if w.filter.Selector == "" {
+		return "deleted"
+	}
+	return "deleted, or no longer selected"
+}
+
+func (w *statusWatch) disconnected(v fleet.View) []string {
+	head := "DISCONNECTED since " + w.lostAt.Format(time.TimeOnly) + ": the lines may be outdated. Trying again."
+	return append([]string{head}, strings.Split(v.Disconnected.Error(), "\n")...)
+}
+
+// mostGone is the number of deleted clusters that a terminal names.
+const mostGone = 5
+
+// redraw replaces the content of a terminal. The content never scrolls, so the most urgent clusters stay visible.
+func (w *statusWatch) redraw(v fleet.View, now time.Time, columns, rows int) error {
+	_, deleted := w.changes(v, now)
+	for _, c := range deleted {
+		w.gone = slices.Insert(w.gone[:min(len(w.gone), mostGone-1)], 0, c.Namespace+"/"+c.Name+" at "+now.Format(time.TimeOnly))
+	}
+	var lines []string
+	if v.Disconnected != nil {
+		lines = w.disconnected(v)
+	}
+	foot := []string{"", fleet.Summarize(v.Clusters).Text()}
+	if len(w.gone) > 0 {
+		foot = append(foot, "Gone ("+w.whyGone()+"): "+strings.Join(w.gone, ", "))
+	}
+	// The heading and the cursor need a row each.
+	shown := v.Clusters
+	if room := rows - len(lines) - len(foot) - 2; len(shown) > room {
+		shown = shown[:max(0, room)]
+		foot[0] = fmt.Sprintf("… and %d more", len(v.Clusters)-len(shown))
+	}
+	if len(v.Clusters) == 0 {
+		lines = append(lines, "Found "+nothing(w.filter)+".")
+	} else {
+		table := fleet.Table{Namespaces: w.table.Namespaces, Wide: w.table.Wide}
+		lines = append(lines, table.Lines(shown, now, columns)...)
+	}
+	lines = append(lines, foot...)
+	// Up to the left corner. Each line is cleared just before it is written, so that the screen does not flicker.
+	screen := "\x1b[H"
+	for _, text := range lines[:min(len(lines), max(1, rows-1))] {
+		screen += "\x1b[2K" + fleet.Cut(text, columns) + "\n"
+	}
+	if screen += "\x1b[J"; screen == w.screen {
+		return nil
+	}
+	w.screen = screen
+	_, err := io.WriteString(w.out, screen)
+	return err
+}

@@ -1,0 +1,188 @@
+package fleet
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/drover-project/drover/internal/plugin/explain"
+)
+
+// The headings of the columns.
+const (
+	colNamespace    = "NAMESPACE"
+	colName         = "NAME"
+	colControlPlane = "CONTROL-PLANE"
+	colState        = "STATE"
+	colVersion      = "VERSION"
+	colUpdated      = "UPDATED"
+	colReady        = "READY"
+	colTolerance    = "TOL"
+	colPlace        = "PLACE"
+	colSnap         = "SNAP"
+	colCert         = "CERT"
+	colSince        = "SINCE"
+	colRule         = "RULE"
+	colMessage      = "MESSAGE"
+)
+
+func (t *Table) columns() []string {
+	out := []string{colName, colState, colVersion, colUpdated, colTolerance, colSnap, colCert, colSince, colMessage}
+	if t.Wide {
+		out = []string{colName, colControlPlane, colState, colVersion, colUpdated, colReady, colTolerance, colPlace, colSnap, colCert, colSince, colRule, colMessage}
+	}
+	if t.Namespaces {
+		return append([]string{colNamespace}, out...)
+	}
+	return out
+}
+
+// Same reports whether two clusters have the same line.
+func (t *Table) Same(a, b Cluster, now time.Time) bool {
+	return maps.Equal(t.cells(a, now), t.cells(b, now))
+}
+
+// cells returns the printable cells of a cluster by column. Only the message can be empty.
+func (t *Table) cells(c Cluster, now time.Time) map[string]string {
+	all := map[string]string{
+		colNamespace: c.Namespace, colName: c.Name, colControlPlane: c.ControlPlane,
+		colState:   string(c.State) + mark(c.NeedsOperator, "!") + mark(c.HasPlace, "*"),
+		colVersion: shortVersions(c), colPlace: mark(c.HasPlace, "yes"), colRule: c.Rule,
+		colSnap:  age(c.NewestSnapshotAt, now) + mark(c.SnapshotOverdue, "!"),
+		colCert:  "-",
+		colSince: age(c.Since, now),
+	}
+	if t.Wide {
+		all[colVersion] = fullVersions(c)
+	}
+	// Without a report on the current spec, the number of up-to-date servers refers to a former spec.
+	if c.Object != nil && c.Object.Status.UpToDateReplicas != nil && c.Object.Status.ObservedGeneration >= c.Object.Generation {
+		all[colUpdated] = fmt.Sprintf("%d/%d", c.Replicas.UpToDate, c.Replicas.Desired)
+	}
+	if c.Replicas.Current > 0 {
+		all[colReady] = fmt.Sprintf("%d/%d", c.Replicas.Ready, c.Replicas.Current)
+	}
+	switch {
+	case c.FailureTolerance == nil:
+		all[colTolerance] = mark(c.Object != nil && c.Object.Status.Etcd != nil, "?")
+	case *c.FailureTolerance < 0:
+		all[colTolerance] = "lost"
+	default:
+		all[colTolerance] = fmt.Sprint(*c.FailureTolerance)
+	}
+	if at := c.CertificatesExpireAt; !at.IsZero() {
+		all[colCert] = age(now, at) + mark(c.CertificatesExpireSoon, "!")
+	}
+	out := map[string]string{}
+	for _, column := range t.columns() {
+		out[column] = cmp.Or(explain.Printable(all[column]), "-")
+	}
+	out[colMessage] = explain.Printable(strings.Join(slices.DeleteFunc(append([]string{c.Message}, c.Warnings...), func(s string) bool { return s == "" }), "; "))
+	return out
+}
+
+func mark(applies bool, text string) string {
+	if applies {
+		return text
+	}
+	return ""
+}
+
+// age returns the time between two moments in its largest useful unit.
+func age(from, to time.Time) string {
+	switch d := max(0, to.Sub(from)); {
+	case from.IsZero():
+		return "-"
+	case d < 2*time.Minute:
+		return fmt.Sprintf("%ds", d/time.Second)
+	case d < 2*time.Hour:
+		return fmt.Sprintf("%dm", d/time.Minute)
+	case d < 2*day:
+		return fmt.Sprintf("%dh", d/time.Hour)
+	default:
+		return fmt.Sprintf("%dd", d/day)
+	}
+}
+
+// shortVersions returns the desired version, after the lowest other version of a server. The RKE2 revision is
+// left out, unless the revision is the only difference.
+func shortVersions(c Cluster) string {
+	split := func(version string) (kubernetes, revision string) {
+		kubernetes, revision, _ = strings.Cut(strings.TrimPrefix(version, "v"), "+rke2")
+		return kubernetes, revision
+	}
+	to, toRevision := split(c.Version)
+	for _, v := range c.Versions {
+		switch from, fromRevision := split(v.Version); {
+		case from != to:
+			return from + "->" + to
+		case fromRevision != toRevision:
+			return from + fromRevision + "->" + toRevision
+		}
+	}
+	return to
+}
+
+// fullVersions returns all other versions of servers, and the desired version.
+func fullVersions(c Cluster) string {
+	var others []string
+	for _, v := range c.Versions {
+		if v.Version != c.Version {
+			others = append(others, v.Version)
+		}
+	}
+	return strings.Join(others, ",") + mark(len(others) > 0, "->") + c.Version
+}
+
+// Summary counts clusters. Each cluster is in one of NeedOperator, InProgress and Ready.
+type Summary struct {
+	Total        int `json:"total"`
+	NeedOperator int `json:"needOperator"`
+	InProgress   int `json:"inProgress"`
+	Ready        int `json:"ready"`
+	// Places is the number of rollouts that have a place.
+	Places int `json:"places"`
+}
+
+// Summarize returns the Summary of clusters.
+func Summarize(clusters []Cluster) Summary {
+	s := Summary{Total: len(clusters)}
+	for _, c := range clusters {
+		switch {
+		case c.NeedsOperator:
+			s.NeedOperator++
+		case c.State == Ready:
+			s.Ready++
+		default:
+			s.InProgress++
+		}
+		if c.HasPlace {
+			s.Places++
+		}
+	}
+	return s
+}
+
+// Text returns the Summary as one line, which also explains the marks of a Table.
+func (s Summary) Text() string {
+	var parts []string
+	count := func(n int, one, many string) string {
+		if n == 1 {
+			return "1 " + one
+		}
+		return fmt.Sprintf("%d %s", n, many)
+	}
+	add := func(n int, one, many string) {
+		if n > 0 {
+			parts = append(parts, count(n, one, many))
+		}
+	}
+	add(s.NeedOperator, "needs an operator (!)", "need an operator (!)")
+	add(s.InProgress, "in progress", "in progress")
+	add(s.Ready, "ready", "ready")
+	text := count(s.Total, "cluster", "clusters") + mark(len(parts) > 0, ": ") + strings.Join(parts, ", ") + "."
+	return text + mark(s.Places > 0, " "+count(s.Places, "has", "have")+" a place for a rollout (*).")
+}

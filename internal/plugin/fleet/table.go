@@ -1,0 +1,123 @@
+package fleet
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"golang.org/x/text/width"
+
+	"github.com/drover-project/drover/internal/plugin/explain"
+)
+
+// Table formats clusters as lines. A column never becomes narrower, so that later lines match the first heading.
+type Table struct {
+	// Namespaces adds the namespace, and Wide adds details.
+	Namespaces, Wide bool
+
+	widths map[string]int
+}
+
+const (
+	gap = "  "
+	// The narrowest useful cells.
+	leastMessage, leastName = 24, 16
+)
+
+// IsNew reports whether the Table has not returned a heading yet.
+func (t *Table) IsNew() bool { return t.widths == nil }
+
+// Lines returns the heading, and a line for each cluster. With a limit above 0, no line is longer.
+func (t *Table) Lines(clusters []Cluster, now time.Time, limit int) []string {
+	rows := []map[string]string{{}}
+	columns := t.columns()
+	for _, column := range columns {
+		rows[0][column] = column
+	}
+	for _, c := range clusters {
+		rows = append(rows, t.cells(c, now))
+	}
+	if t.widths == nil {
+		t.widths = map[string]int{}
+	}
+	for _, row := range rows {
+		for _, column := range columns {
+			t.widths[column] = max(t.widths[column], textWidth(row[column]))
+		}
+	}
+	columns, widths := t.fit(columns, limit)
+	lines := make([]string, 0, len(rows))
+	for _, row := range rows {
+		var b strings.Builder
+		for _, column := range columns[:len(columns)-1] {
+			cell := cutMiddle(row[column], widths[column])
+			b.WriteString(cell + strings.Repeat(" ", widths[column]-textWidth(cell)) + gap)
+		}
+		lines = append(lines, Cut(strings.TrimRight(b.String()+row[colMessage], " "), limit))
+	}
+	return lines
+}
+
+// fit makes room for the message: first in long names, and then by leaving out columns.
+func (t *Table) fit(columns []string, limit int) ([]string, map[string]int) {
+	widths, excess := map[string]int{}, min(t.widths[colMessage], leastMessage)-limit
+	for _, column := range columns[:len(columns)-1] {
+		widths[column] = t.widths[column]
+		excess += widths[column] + len(gap)
+	}
+	if limit <= 0 {
+		return columns, widths
+	}
+	shorten := func(column string, least int) {
+		by := max(0, min(excess, widths[column]-least))
+		widths[column], excess = widths[column]-by, excess-by
+	}
+	shorten(colNamespace, leastName)
+	shorten(colName, leastName+len("-0000"))
+	for _, column := range []string{colRule, colControlPlane, colPlace, colReady, colCert, colSnap, colTolerance, colVersion, colSince} {
+		if i := slices.Index(columns, column); i >= 0 && excess > 0 {
+			columns, excess = slices.Delete(columns, i, i+1), excess-widths[column]-len(gap)
+		}
+	}
+	return columns, widths
+}
+
+// Cut returns a printable line that needs at most limit cells of a terminal. The limit 0 cuts nothing.
+func Cut(text string, limit int) string {
+	text = explain.Printable(text)
+	if limit <= 0 || textWidth(text) <= limit {
+		return text
+	}
+	used := 0
+	for i, r := range text {
+		if used += runeWidth(r); used >= limit {
+			return text[:i] + "…"
+		}
+	}
+	return text
+}
+
+// cutMiddle shortens a name. Names often differ only at the end.
+func cutMiddle(name string, limit int) string {
+	if textWidth(name) <= limit {
+		return name
+	}
+	runes := []rune(name)
+	end := string(runes[len(runes)-min(len(runes), limit/4+1):])
+	return Cut(name, limit-textWidth(end)) + end
+}
+
+func textWidth(text string) int {
+	n := 0
+	for _, r := range text {
+		n += runeWidth(r)
+	}
+	return n
+}
+
+func runeWidth(r rune) int {
+	if kind := width.LookupRune(r).Kind(); kind == width.EastAsianWide || kind == width.EastAsianFullwidth {
+		return 2
+	}
+	return 1
+}
