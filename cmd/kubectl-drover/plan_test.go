@@ -88,6 +88,10 @@ func TestPlanTexts(t *testing.T) {
 				}
 			}
 			s.Cluster.Template.Value = !d.HasArg("without-template")
+			if d.HasArg("out-of-turn") {
+				s.ControlPlane.Place = model.PlaceQueued
+				s.ControlPlane.ClosedWindow = &model.ClosedWindow{OpensAt: s.Now.Add(43 * time.Hour), Opening: "Saturday 2026-01-03 22:00 UTC"}
+			}
 			steps, err := forecast.Make(s)
 			if err != nil {
 				t.Fatal(err)

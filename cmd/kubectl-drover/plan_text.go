@@ -29,6 +29,9 @@ func (o outlook) Text() string {
 	for _, reason := range o.Paused {
 		line(&b, "Paused: %s. No step is carried out until the pause ends.", reason)
 	}
+	if w := o.ClosedWindow; w != nil {
+		line(&b, "Window: the rollout begins its next server on %s. If the window closes before the end, the rollout goes on in the following window.", w.Opening)
+	}
 	for _, reason := range o.Refused {
 		line(&b, "REFUSED: %s", reason)
 	}

@@ -62,6 +62,8 @@ failures, and exits with code 2. docs/safety.md lists the guarantees and the lim
 	f.StringVar(&s.inPlace, "in-place", "Never", "Mode of changes in place: Never, Prefer or Require")
 	f.BoolVar(&s.options.MinorChange, "minor-change", false, "With --in-place, let changes have another minor version: a drain, and no revert")
 	f.IntVar(&s.options.Obstacles, "obstacles", 0, "With --in-place, the number of outdated servers that need a replacement")
+	f.BoolVar(&s.options.Windows, "maintenance-windows", false, "Let maintenance windows open and close at any time")
+	f.BoolVar(&s.options.Limited, "rollout-places", false, "Let rollouts need a place, which other control planes release and take at any time")
 	f.BoolVar(&s.options.Empty, "empty", false, "Begin before the first server instead of with a rollout")
 	f.IntVar(&s.options.MaxStates, "limit", 0, "Maximum number of states, 0 for no limit")
 	f.IntVar(&s.options.Workers, "workers", 0, "Number of goroutines, 0 for one per core")

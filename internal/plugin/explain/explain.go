@@ -71,6 +71,10 @@ type Explanation struct {
 	Doing string `json:"doing"`
 	// Servers counts them.
 	Servers Servers `json:"servers"`
+	// HasPlace is true while the rollout has a place among the concurrent rollouts.
+	HasPlace bool `json:"hasPlace,omitzero"`
+	// ClosedWindow is the next opening if servers are outdated and no maintenance window is open, otherwise nil.
+	ClosedWindow *model.ClosedWindow `json:"closedWindow,omitzero"`
 	// Leaving is the server that leaves, nil for none.
 	Leaving *Leaving `json:"leaving,omitzero"`
 	// Changes are the changes in place, the server that restarts first.
@@ -147,6 +151,9 @@ func Explain(in Input) Explanation {
 		Now: s.Now, Servers: count(s), Leaving: leaving(s, d), Obstacles: in.Obstacles, Quorum: quorumLine(s), UnhealthyMembers: unhealthyMembers(s), UnhealthyComponents: unhealthyComponents(s),
 		Paused: in.Paused, Failures: in.Reported.Failures, Limited: in.Limited, Denied: in.Denied, Changes: changes(s), NotInPlace: notInPlace(s),
 	}
+	if e.HasPlace = s.ControlPlane.Place == model.PlaceTaken; e.Servers.Rollout > 0 {
+		e.ClosedWindow = s.ControlPlane.ClosedWindow
+	}
 	if in.Limited != "" {
 		e.Health = in.Reported.Health
 	}
@@ -157,6 +164,9 @@ func Explain(in Input) Explanation {
 	}
 	if d.Action != nil {
 		e.Action, e.Rule = d.Action.Describe(), d.Rule
+	}
+	if awaitsTurn(d.Rule) {
+		e.Servers.Method = "" // no server is begun
 	}
 	e.State = state(in, d, e)
 	e.Doing = doing(s, d, e)
@@ -243,6 +253,8 @@ func doing(s model.Observation, d model.Decision, e Explanation) string {
 		return "the first server starts the cluster"
 	case slices.ContainsFunc(s.Machines, lostNode):
 		return "the Node of a server was deleted"
+	case awaitsTurn(d.Rule):
+		return "a rollout is waiting"
 	case e.Servers.Rollout > 0, slices.ContainsFunc(s.Machines, model.Machine.Restarting):
 		return "rolling out"
 	case e.Servers.Current-e.Servers.Leaving < e.Servers.Desired:

@@ -41,10 +41,18 @@ func stuck(s model.Observation, w model.Wait) bool {
 	if w.NeedsOperator {
 		return true
 	}
+	if awaitsTurn(w.Rule) {
+		return false
+	}
 	if w.Rule == plan.RequireHealthyControlPlane {
 		return !slices.ContainsFunc(w.Blockers, func(b model.Blocker) bool { return starts(s, b) })
 	}
 	return slices.ContainsFunc(w.Blockers, func(b model.Blocker) bool { return blocked(s, b) })
+}
+
+// awaitsTurn reports whether a rule keeps the next server from being begun until the turn of the rollout comes.
+func awaitsTurn(rule string) bool {
+	return rule == plan.WaitForMaintenanceWindow || rule == plan.WaitForRolloutPlace
 }
 
 // stuckBlockers returns the names of the blockers that need an operator. A Machine is left

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/plan"
 )
 
 // The maximum number of lines of each kind, to fit on a screen.
@@ -41,6 +42,7 @@ func (e Explanation) Text() string {
 		p.line("Note", "limited view: %s. The waits are those that the controller reported", e.Limited)
 	}
 	p.line("Servers", "%s", e.Servers.text())
+	e.writeTurn(p)
 	if e.Quorum != "" {
 		p.line("etcd", "%s", e.Quorum)
 	}
@@ -88,6 +90,16 @@ func (e Explanation) Text() string {
 	}
 	WriteDenied(&p.Builder, e.Denied)
 	return p.String()
+}
+
+// writeTurn writes what the waits do not show of the place and of the maintenance windows.
+func (e Explanation) writeTurn(p *page) {
+	if e.HasPlace {
+		p.line("Place", "the rollout has a place among the concurrent rollouts, and keeps the place while the rollout is stuck")
+	}
+	if e.ClosedWindow != nil && (len(e.Waits) == 0 || e.Waits[0].Rule != plan.WaitForMaintenanceWindow) {
+		p.line("Window", "closed: no further healthy server is begun before %s", e.ClosedWindow.Opening)
+	}
 }
 
 func (s Servers) text() string {

@@ -30,7 +30,8 @@ func actorOf(step environment.Kind) Actor {
 		return ByRKE2
 	case environment.ChangePrepared, environment.ServerStops, environment.HostConfirms, environment.HostReverts, environment.HostGivesUp, environment.ResultRead:
 		return ByHost
-	case environment.NodeTurnsUnknown, environment.UnreachableTimeout, environment.LoadBalancerTimeout, environment.RemovalTimeout, environment.UnmatchedTimeout:
+	case environment.NodeTurnsUnknown, environment.UnreachableTimeout, environment.LoadBalancerTimeout, environment.RemovalTimeout, environment.UnmatchedTimeout,
+		environment.WindowOpens:
 		return ByTime
 	case environment.HooksRestored, environment.DataAreVerified, environment.SnapshotTaken, environment.PodsEvicted:
 		return ByDrover

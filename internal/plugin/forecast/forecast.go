@@ -31,6 +31,9 @@ type Forecast struct {
 	// Consent is the wait for the consent to a restore, nil if no consent is missing. The
 	// Events assume that the user confirms the restore.
 	Consent *model.Wait `json:"consent,omitzero"`
+	// ClosedWindow is the maintenance window that the rollout waits for, nil for none. The Events assume that this window
+	// stays open.
+	ClosedWindow *model.ClosedWindow `json:"closedWindow,omitzero"`
 }
 
 // Event is one step of a Forecast.
@@ -129,6 +132,9 @@ var (
 	}
 )
 
+// turns are the steps that happen only when their rule waits.
+var turns = map[environment.Kind]string{environment.WindowOpens: plan.WaitForMaintenanceWindow, environment.PlaceBecomesFree: plan.WaitForRolloutPlace}
+
 // drover carries out the action of a decision. The result is false when there
 // is no action, or when the action changes nothing.
 func (f *forecaster) drover(d model.Decision) bool {
@@ -181,6 +187,9 @@ func (f *forecaster) sum(v environment.Verb) {
 // false when there is none.
 func (f *forecaster) surroundings(d model.Decision) bool {
 	steps := slices.DeleteFunc(f.Steps(nil, &f.world), func(st environment.Step) bool {
+		if rule, isTurn := turns[st.Kind]; isTurn {
+			return d.Rule != rule
+		}
 		return !st.Progress() || slices.Contains(unexpected, st.Kind) || slices.Contains(consents, st.Kind) && d.Rule != plan.AcceptLossBeforeRestore
 	})
 	if len(steps) == 0 {
@@ -195,6 +204,10 @@ func (f *forecaster) surroundings(d model.Decision) bool {
 	e := Event{By: actorOf(st.Kind), Text: st.Text(&f.names.Machine), drains: st.Kind == environment.PodsEvicted}
 	if st.Server >= 0 {
 		e.Server = f.names.Machine[st.Server]
+	}
+	if st.Kind == environment.WindowOpens {
+		f.out.ClosedWindow = f.first.ControlPlane.ClosedWindow
+		e.Text += " on " + f.out.ClosedWindow.Opening
 	}
 	f.world.Apply(st)
 	reelected := st.Kind == environment.LeaderElected && len(f.first.Machines) == 1 && f.world.Servers[st.Server].Record() != environment.NoRecord

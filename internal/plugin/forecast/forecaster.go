@@ -53,7 +53,7 @@ func newForecaster(s model.Observation) (*forecaster, error) {
 	v := sighting.View
 	f.world = environment.World{
 		Replicas: v.Replicas, Surge: v.Surge, Initialized: v.Initialized, WholeDeleted: v.WholeDeleted, Placeholder: v.Placeholder,
-		Operation: v.Operation, RolloutSnapshot: v.RolloutSnapshot, InPlace: v.InPlace,
+		Operation: v.Operation, RolloutSnapshot: v.RolloutSnapshot, InPlace: v.InPlace, Turn: environment.TurnOf(&s.ControlPlane),
 	}
 	for i, sight := range v.Servers {
 		if m, _ := s.MachineByName(f.names.Machine[i]); Recovers(m) {
@@ -145,6 +145,9 @@ func (f *forecaster) look() model.Observation {
 	s := f.first
 	s.Now, s.ControlPlane.Initialized, s.Machines, s.Etcd.Members = seen.Now, v.Initialized, seen.Machines, seen.Etcd.Members
 	s.Restore, s.Etcd.Placeholder = f.restore(seen.Restore), seen.Etcd.Placeholder
+	if s.ControlPlane.Place = v.Turn.Place(); !v.Turn.WindowClosed {
+		s.ControlPlane.ClosedWindow = nil
+	}
 	if s.RolloutSnapshot != nil {
 		seen.RolloutSnapshot.Name = s.RolloutSnapshot.Name
 		s.RolloutSnapshot = seen.RolloutSnapshot

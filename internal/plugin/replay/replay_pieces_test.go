@@ -193,7 +193,8 @@ func TestReplayFollowsAServerThatStartsSlowly(t *testing.T) {
 		slow.seen.Machines[slices.IndexFunc(slow.seen.Machines, func(m model.Machine) bool { return m.Name == "cp-4" })].UnreachableFor = model.FailureAfter
 		all = append(all, slow)
 	}
-	if err := replay(all); err != nil {
+	// An outage also explains the silence, but with a learner that RKE2 has removed, and that never joins again.
+	if err := replayWith(environment.BudgetOf(environment.HostOutage), all); err != nil {
 		t.Error(err)
 	}
 }

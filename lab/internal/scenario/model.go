@@ -44,7 +44,7 @@ func (r *Run) observations() int {
 	return lines
 }
 
-// followTrace records the output of the program: one line if the check succeeds, and otherwise the whole output.
+// followTrace returns the output of the program: one line if the check succeeds, and otherwise the whole output.
 func (r *Run) followTrace(ctx context.Context, program, trace string) (ok bool, said string) {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
@@ -54,8 +54,7 @@ func (r *Run) followTrace(ctx context.Context, program, trace string) (ok bool, 
 	case err == nil:
 		return true, oneLine(string(out))
 	case errors.As(err, &exit) && ctx.Err() == nil:
-		r.say(string(out))
-		return false, "no, see above"
+		return false, strings.TrimSpace(string(out))
 	default:
 		return false, fmt.Sprintf("follow %s: %v", filepath.Base(trace), errors.Join(err, ctx.Err()))
 	}
