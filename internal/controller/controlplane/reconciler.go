@@ -127,9 +127,9 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 		return ctrl.Result{}, err
 	}
 	isPaused, _, err := paused.EnsurePausedCondition(ctx, r.Client, s.Cluster, cp)
+	measured.showObjects(s, isPaused)
 	if isPaused {
 		r.Places.Note(cp, places.Idle)
-		measured.gauges.update(req.NamespacedName, (*state).pause)
 	}
 	if err != nil || isPaused {
 		return ctrl.Result{}, ignoreNotFound(err)
@@ -152,6 +152,7 @@ func (r *Reconciler) read(ctx context.Context, key client.ObjectKey) (*controlpl
 	case err != nil:
 		return nil, fmt.Errorf("failed to read the control plane: %w", err)
 	case r.WatchFilter != "" && cp.Labels[clusterv1.WatchLabel] != r.WatchFilter:
+		measured.gauges.forget(key)
 		return nil, nil //nolint:nilnil // there is nothing to reconcile
 	}
 	return cp, nil
