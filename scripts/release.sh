@@ -75,6 +75,7 @@ components() {
 manifests() {
 	mkdir "$work/release"
 	components "$work/release"
+	"$root/bin/kustomize" build config/monitoring >"$work/release/drover-monitoring.yaml"
 	install -m 644 metadata.yaml templates/*.yaml "$work/release/"
 }
 

@@ -5,7 +5,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -82,13 +81,17 @@ func TestEtcdSeriesAndAlerts(t *testing.T) {
 	}
 }
 
-// expectAlerts has promtool evaluate the documented rules after 20 minutes of constant series.
+// expectAlerts has promtool evaluate the shipped rules after 20 minutes of constant series.
 func expectAlerts(t *testing.T, series map[string]string, want []string) {
 	promtool := need.Program(t, "promtool", "prometheus")
 	g, dir := NewWithT(t), t.TempDir()
-	page, err := os.ReadFile("../../../docs/operate/metrics.md")
+	manifest, err := os.ReadFile("../../../config/monitoring/rules.yaml")
 	g.Expect(err).NotTo(HaveOccurred())
 	type object = map[string]any
+	var shipped struct{ Spec object }
+	g.Expect(yaml.Unmarshal(manifest, &shipped)).To(Succeed())
+	rules, err := yaml.Marshal(shipped.Spec)
+	g.Expect(err).NotTo(HaveOccurred())
 	var input, firing []object
 	for name, value := range series {
 		input = append(input, object{"series": name, "values": value + "+0x20"})
@@ -98,11 +101,11 @@ func expectAlerts(t *testing.T, series map[string]string, want []string) {
 	}
 	test, err := yaml.Marshal(object{"rule_files": []string{"rules"}, "tests": []object{{
 		"interval": "1m", "input_series": input,
-		"promql_expr_test": []object{{"expr": `count by (alertname) (ALERTS{alertstate="firing"})`, "eval_time": "20m", "exp_samples": firing}},
+		"promql_expr_test": []object{{"expr": `count by (alertname) (ALERTS{alertstate="firing",alertname=~"DroverEtcd.*"})`, "eval_time": "20m", "exp_samples": firing}},
 	}}})
 	g.Expect(err).NotTo(HaveOccurred())
 	g.Expect(os.WriteFile(filepath.Join(dir, "test"), test, 0o600)).To(Succeed())
-	g.Expect(os.WriteFile(filepath.Join(dir, "rules"), regexp.MustCompile("groups:[^`]*").Find(page), 0o600)).To(Succeed())
+	g.Expect(os.WriteFile(filepath.Join(dir, "rules"), rules, 0o600)).To(Succeed())
 	out, err := exec.CommandContext(t.Context(), promtool, "test", "rules", filepath.Join(dir, "test")).CombinedOutput()
 	g.Expect(err).NotTo(HaveOccurred(), "%s", out)
 }

@@ -1,0 +1,437 @@
+# Cases for `promtool test rules`, with one sample per minute. alerts_test.go writes the spec of the PrometheusRule to
+# rules.yaml, and compares each series with those that Prometheus gets from the managers. "stale" ends a series, as a
+# failed scrape does. After a change of leader, the series come from pod b.
+rule_files: [rules.yaml]
+evaluation_interval: 1m
+tests:
+- name: no manager is scraped
+  interval: 1m
+  input_series: []
+  alert_rule_test:
+  - {eval_time: 3m, alertname: DroverManagerMissing, exp_alerts: []}
+  - eval_time: 6m
+    alertname: DroverManagerMissing
+    exp_alerts:
+    - exp_labels: {severity: critical, job: drover-control-plane}
+      exp_annotations:
+        summary: Prometheus finds no pod of the manager drover-control-plane.
+        runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/monitoring.md#a-manager-is-missing
+    - exp_labels: {severity: critical, job: drover-bootstrap}
+      exp_annotations:
+        summary: Prometheus finds no pod of the manager drover-bootstrap.
+        runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/monitoring.md#a-manager-is-missing
+
+- name: the pod of one manager is deleted
+  interval: 1m
+  input_series:
+  - series: up{namespace="rke2-control-plane-system", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: 1x20
+  - series: up{namespace="rke2-bootstrap-system", job="drover-bootstrap", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: 1x5 stale
+  alert_rule_test:
+  - {eval_time: 9m, alertname: DroverManagerMissing, exp_alerts: []}
+  - eval_time: 12m
+    alertname: DroverManagerMissing
+    exp_alerts:
+    - exp_labels: {severity: critical, job: drover-bootstrap}
+      exp_annotations:
+        summary: Prometheus finds no pod of the manager drover-bootstrap.
+        runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/monitoring.md#a-manager-is-missing
+  - {eval_time: 20m, alertname: DroverManagerDown, exp_alerts: []}
+
+- name: one manager is down, and the other has one working replica
+  interval: 1m
+  input_series:
+  - series: up{namespace="rke2-control-plane-system", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: 1x5 0x20
+  - series: up{namespace="rke2-bootstrap-system", job="drover-bootstrap", pod="b", instance="10.0.0.2:8443", container="manager", endpoint="metrics"}
+    values: 0x25
+  - series: up{namespace="rke2-bootstrap-system", job="drover-bootstrap", pod="c", instance="10.0.0.3:8443", container="manager", endpoint="metrics"}
+    values: 1x25
+  alert_rule_test:
+  - {eval_time: 8m, alertname: DroverManagerDown, exp_alerts: []}
+  - eval_time: 12m
+    alertname: DroverManagerDown
+    exp_alerts:
+    - exp_labels: {severity: critical, job: drover-control-plane, namespace: rke2-control-plane-system}
+      exp_annotations:
+        summary: Prometheus fails to read the metrics of the manager drover-control-plane in namespace rke2-control-plane-system.
+        runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/monitoring.md#a-manager-is-down
+  - {eval_time: 12m, alertname: DroverManagerMissing, exp_alerts: []}
+
+- name: a manager responds only between crashes
+  interval: 1m
+  input_series:
+  - series: up{namespace="rke2-bootstrap-system", job="drover-bootstrap", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: 0x3 1 0x3 1 0x3 1
+  alert_rule_test:
+  - eval_time: 10m
+    alertname: DroverManagerDown
+    exp_alerts:
+    - exp_labels: {severity: critical, job: drover-bootstrap, namespace: rke2-bootstrap-system}
+      exp_annotations:
+        summary: Prometheus fails to read the metrics of the manager drover-bootstrap in namespace rke2-bootstrap-system.
+        runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/monitoring.md#a-manager-is-down
+
+- name: a manager restarts, and the other gets a new pod
+  interval: 1m
+  input_series:
+  - series: up{namespace="rke2-control-plane-system", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: 1x5 0 0 1x10
+  - series: leader_election_master_status{namespace="rke2-control-plane-system", name="rke2-controlplane-manager-leader-election-capi", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: 1x5 stale _ 0 1x9
+  - series: up{namespace="rke2-bootstrap-system", job="drover-bootstrap", pod="b", instance="10.0.0.2:8443", container="manager", endpoint="metrics"}
+    values: 1x5 stale
+  - series: up{namespace="rke2-bootstrap-system", job="drover-bootstrap", pod="c", instance="10.0.0.3:8443", container="manager", endpoint="metrics"}
+    values: _x8 1x10
+  - series: leader_election_master_status{namespace="rke2-bootstrap-system", name="rke2-bootstrap-manager-leader-election-capi", job="drover-bootstrap", pod="b", instance="10.0.0.2:8443", container="manager", endpoint="metrics"}
+    values: 1x5 stale
+  - series: leader_election_master_status{namespace="rke2-bootstrap-system", name="rke2-bootstrap-manager-leader-election-capi", job="drover-bootstrap", pod="c", instance="10.0.0.3:8443", container="manager", endpoint="metrics"}
+    values: _x8 0 1x9
+  alert_rule_test:
+  - {eval_time: 7m, alertname: DroverManagerMissing, exp_alerts: []}
+  - {eval_time: 9m, alertname: DroverManagerMissing, exp_alerts: []}
+  - {eval_time: 11m, alertname: DroverManagerMissing, exp_alerts: []}
+  - {eval_time: 7m, alertname: DroverManagerDown, exp_alerts: []}
+  - {eval_time: 9m, alertname: DroverManagerDown, exp_alerts: []}
+  - {eval_time: 11m, alertname: DroverManagerDown, exp_alerts: []}
+  - {eval_time: 7m, alertname: DroverManagerWithoutLeader, exp_alerts: []}
+  - {eval_time: 9m, alertname: DroverManagerWithoutLeader, exp_alerts: []}
+  - {eval_time: 11m, alertname: DroverManagerWithoutLeader, exp_alerts: []}
+
+- name: one manager changes its leader, and the other has none
+  interval: 1m
+  input_series:
+  - series: leader_election_master_status{namespace="rke2-control-plane-system", name="rke2-controlplane-manager-leader-election-capi", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: 1x5 stale
+  - series: leader_election_master_status{namespace="rke2-control-plane-system", name="rke2-controlplane-manager-leader-election-capi", job="drover-control-plane", pod="b", instance="10.0.0.2:8443", container="manager", endpoint="metrics"}
+    values: 0x7 1x10
+  - series: leader_election_master_status{namespace="rke2-bootstrap-system", name="rke2-bootstrap-manager-leader-election-capi", job="drover-bootstrap", pod="c", instance="10.0.0.3:8443", container="manager", endpoint="metrics"}
+    values: 1x5 0x10
+  alert_rule_test:
+  - {eval_time: 9m, alertname: DroverManagerWithoutLeader, exp_alerts: []}
+  - eval_time: 12m
+    alertname: DroverManagerWithoutLeader
+    exp_alerts:
+    - exp_labels: {severity: critical, job: drover-bootstrap, namespace: rke2-bootstrap-system}
+      exp_annotations:
+        summary: No pod of the manager drover-bootstrap in namespace rke2-bootstrap-system is the leader.
+        runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/monitoring.md#a-manager-has-no-leader
+
+- name: actions fail, and a restart resets the counter
+  interval: 1m
+  input_series:
+  - series: drover_actions_total{namespace="rke2-control-plane-system", kind="CreateMachine", outcome="failed", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: 1x10 2+1x4 1+1x5 6x15
+  - series: drover_actions_total{namespace="rke2-control-plane-system", kind="CreateMachine", outcome="done", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: 0+10x40
+  alert_rule_test:
+  - {eval_time: 12m, alertname: DroverActionsFail, exp_alerts: []}
+  - eval_time: 20m
+    alertname: DroverActionsFail
+    exp_alerts:
+    - exp_labels: {severity: warning, kind: CreateMachine}
+      exp_annotations:
+        summary: Drover fails to carry out CreateMachine.
+        runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/monitoring.md#actions-fail
+  - {eval_time: 35m, alertname: DroverActionsFail, exp_alerts: []}
+
+- name: a rollout is stuck across a change of leader
+  interval: 1m
+  input_series:
+  - series: drover_needs_operator{namespace="shop", name="prod", rule="join_one_server_at_a_time", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: 1x8 stale
+  - series: drover_needs_operator{namespace="shop", name="prod", rule="join_one_server_at_a_time", job="drover-control-plane", pod="b", instance="10.0.0.2:8443", container="manager", endpoint="metrics"}
+    values: _x11 1x200
+  - series: drover_wait{namespace="shop", name="prod", rule="join_one_server_at_a_time", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: 1x8 stale
+  - series: drover_wait{namespace="shop", name="prod", rule="join_one_server_at_a_time", job="drover-control-plane", pod="b", instance="10.0.0.2:8443", container="manager", endpoint="metrics"}
+    values: _x11 1x200
+  - series: drover_settled{namespace="shop", name="prod", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: 0x8 stale
+  - series: drover_settled{namespace="shop", name="prod", job="drover-control-plane", pod="b", instance="10.0.0.2:8443", container="manager", endpoint="metrics"}
+    values: _x11 0x200
+  - series: drover_rollout_place_taken{namespace="shop", name="prod", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: 1x8 stale
+  - series: drover_rollout_place_taken{namespace="shop", name="prod", job="drover-control-plane", pod="b", instance="10.0.0.2:8443", container="manager", endpoint="metrics"}
+    values: _x11 1x200
+  alert_rule_test:
+  - {eval_time: 14m, alertname: DroverControlPlaneNeedsOperator, exp_alerts: []}
+  - eval_time: 15m
+    alertname: DroverControlPlaneNeedsOperator
+    exp_alerts:
+    - exp_labels: {severity: warning, namespace: shop, name: prod, rule: join_one_server_at_a_time}
+      exp_annotations:
+        summary: Control plane shop/prod needs an operator under rule join_one_server_at_a_time. Run kubectl drover explain.
+        runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/README.md#operate-control-planes
+  - {eval_time: 59m, alertname: DroverControlPlaneWaits, exp_alerts: []}
+  - eval_time: 1h
+    alertname: DroverControlPlaneWaits
+    exp_alerts:
+    - exp_labels: {severity: warning, namespace: shop, name: prod, rule: join_one_server_at_a_time}
+      exp_annotations:
+        summary: Control plane shop/prod waits under rule join_one_server_at_a_time. Run kubectl drover explain.
+        runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/README.md#operate-control-planes
+  - {eval_time: 119m, alertname: DroverControlPlaneNotSettled, exp_alerts: []}
+  - eval_time: 2h
+    alertname: DroverControlPlaneNotSettled
+    exp_alerts:
+    - exp_labels: {severity: warning, namespace: shop, name: prod}
+      exp_annotations:
+        summary: Control plane shop/prod has not matched its spec for 2 hours. Run kubectl drover explain.
+        runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/rollouts.md#what-a-rollout-waits-for
+  - {eval_time: 179m, alertname: DroverRolloutKeepsPlace, exp_alerts: []}
+  - eval_time: 3h
+    alertname: DroverRolloutKeepsPlace
+    exp_alerts: &RolloutKeepsPlace
+    - exp_labels: {severity: warning, namespace: shop, name: prod}
+      exp_annotations:
+        summary: Control plane shop/prod has kept its place among the concurrent rollouts for 3 hours.
+        runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/monitoring.md#a-rollout-keeps-its-place
+
+- name: a rollout needs an operator for a moment, and ends
+  interval: 1m
+  input_series:
+  - series: drover_needs_operator{namespace="shop", name="prod", rule="join_one_server_at_a_time", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: 1x5 stale
+  - series: drover_wait{namespace="shop", name="prod", rule="join_one_server_at_a_time", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: 1x30 stale
+  - series: drover_settled{namespace="shop", name="prod", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: 0x60 1x130
+  - series: drover_rollout_place_taken{namespace="shop", name="prod", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: 1x60 0x130
+  alert_rule_test:
+  - {eval_time: 15m, alertname: DroverControlPlaneNeedsOperator, exp_alerts: []}
+  - {eval_time: 1h, alertname: DroverControlPlaneWaits, exp_alerts: []}
+  - {eval_time: 2h, alertname: DroverControlPlaneNotSettled, exp_alerts: []}
+  - {eval_time: 3h, alertname: DroverRolloutKeepsPlace, exp_alerts: []}
+
+- name: rollouts wait for a window and for a place, across a restart, and then begin
+  interval: 1m
+  input_series:
+  - series: drover_wait{namespace="shop", name="nightly", rule="wait_for_maintenance_window", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: 1x200 stale _ 1x97 stale
+  - series: drover_settled{namespace="shop", name="nightly", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: 0x200 stale _ 0x150
+  - series: drover_rollout_place_taken{namespace="shop", name="nightly", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: 1x200 stale _ 1x150
+  - series: drover_paused{namespace="shop", name="nightly", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: 0x200 stale _ 0x150
+  - series: drover_wait{namespace="shop", name="queued", rule="wait_for_rollout_place", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: 1x200 stale _ 1x97 stale
+  - series: drover_settled{namespace="shop", name="queued", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: 0x200 stale _ 0x150
+  - series: drover_rollout_place_taken{namespace="shop", name="queued", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: 0x200 stale _ 0x97 1x50
+  alert_rule_test:
+  - {eval_time: 202m, alertname: DroverControlPlaneWaits, exp_alerts: []}
+  - {eval_time: 340m, alertname: DroverControlPlaneWaits, exp_alerts: []}
+  - {eval_time: 202m, alertname: DroverControlPlaneNotSettled, exp_alerts: []}
+  - {eval_time: 340m, alertname: DroverControlPlaneNotSettled, exp_alerts: []}
+  - {eval_time: 202m, alertname: DroverRolloutKeepsPlace, exp_alerts: []}
+  - {eval_time: 340m, alertname: DroverRolloutKeepsPlace, exp_alerts: []}
+
+- name: a paused control plane keeps its place
+  interval: 1m
+  input_series:
+  - series: drover_wait{namespace="shop", name="prod", rule="wait_for_maintenance_window", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: 1x190
+  - series: drover_rollout_place_taken{namespace="shop", name="prod", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: 1x190
+  - series: drover_paused{namespace="shop", name="prod", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: 1x190
+  alert_rule_test:
+  - {eval_time: 3h, alertname: DroverRolloutKeepsPlace, exp_alerts: *RolloutKeepsPlace}
+
+- name: upkeep fails across a restart
+  interval: 1m
+  input_series:
+  - series: drover_upkeep_failing{namespace="shop", name="prod", step="update the kubeconfig", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: 1x30 stale _x3 1x40
+  - series: drover_upkeep_failing{namespace="shop", name="mended", step="update the kubeconfig", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: 1x30 stale
+  alert_rule_test:
+  - {eval_time: 59m, alertname: DroverUpkeepFails, exp_alerts: []}
+  - eval_time: 1h
+    alertname: DroverUpkeepFails
+    exp_alerts:
+    - exp_labels: {severity: warning, namespace: shop, name: prod, step: update the kubeconfig}
+      exp_annotations:
+        summary: Drover fails to update the kubeconfig for control plane shop/prod.
+        runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/metrics.md#upkeep
+
+- name: certificates expire in 6 and in 8 days
+  interval: 1m
+  input_series:
+  - series: drover_certificates_expiry_timestamp_seconds{namespace="shop", name="prod", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: 518400x60 stale
+  - series: drover_certificates_expiry_timestamp_seconds{namespace="shop", name="prod", job="drover-control-plane", pod="b", instance="10.0.0.2:8443", container="manager", endpoint="metrics"}
+    values: _x63 518400x130
+  - series: drover_certificates_expiry_timestamp_seconds{namespace="shop", name="later", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: 691200x190
+  - series: drover_certificates_expiry_timestamp_seconds{namespace="shop", name="renewed", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: 518400x60 31536000x130
+  alert_rule_test:
+  - {eval_time: 179m, alertname: DroverCertificatesExpire, exp_alerts: []}
+  - eval_time: 3h
+    alertname: DroverCertificatesExpire
+    exp_alerts:
+    - exp_labels: {severity: warning, namespace: shop, name: prod}
+      exp_annotations:
+        summary: A certificate of a server of control plane shop/prod expires in less than 7 days, or has expired.
+        runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/certificates.md#certificates-on-servers-expire-soon
+
+- name: quorum is lost, and returns under another leader
+  interval: 1m
+  input_series:
+  - series: drover_etcd_failure_tolerance{namespace="shop", name="prod", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: 1x4 -1x5 stale
+  - series: drover_etcd_failure_tolerance{namespace="shop", name="prod", job="drover-control-plane", pod="b", instance="10.0.0.2:8443", container="manager", endpoint="metrics"}
+    values: _x13 -1 1x5
+  - series: drover_etcd_quorum_confirmed{namespace="shop", name="prod", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: 1x4 0x6 stale
+  - series: drover_etcd_quorum_confirmed{namespace="shop", name="prod", job="drover-control-plane", pod="b", instance="10.0.0.2:8443", container="manager", endpoint="metrics"}
+    values: _x13 0 1x5
+  alert_rule_test:
+  - {eval_time: 5m, alertname: DroverEtcdQuorumLost, exp_alerts: []}
+  - eval_time: 6m
+    alertname: DroverEtcdQuorumLost
+    exp_alerts: &EtcdQuorumLost
+    - exp_labels: {severity: critical, namespace: shop, name: prod}
+      exp_annotations:
+        summary: etcd of control plane shop/prod has lost quorum.
+        runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/quorum-lost.md#etcd-has-lost-quorum
+  - {eval_time: 12m, alertname: DroverEtcdQuorumLost, exp_alerts: *EtcdQuorumLost}
+  - {eval_time: 13m, alertname: DroverEtcdQuorumLost, exp_alerts: *EtcdQuorumLost}
+  - {eval_time: 14m, alertname: DroverEtcdQuorumLost, exp_alerts: []}
+  - {eval_time: 8m, alertname: DroverEtcdQuorumUnconfirmed, exp_alerts: []}
+  - eval_time: 12m
+    alertname: DroverEtcdQuorumUnconfirmed
+    exp_alerts: &EtcdQuorumUnconfirmed
+    - exp_labels: {severity: critical, namespace: shop, name: prod}
+      exp_annotations:
+        summary: etcd of control plane shop/prod is unreachable or has lost quorum.
+        runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/quorum-lost.md#how-drover-reports-quorum
+  - {eval_time: 13m, alertname: DroverEtcdQuorumUnconfirmed, exp_alerts: *EtcdQuorumUnconfirmed}
+  - {eval_time: 14m, alertname: DroverEtcdQuorumUnconfirmed, exp_alerts: []}
+
+- name: quorum is lost while the leader changes
+  interval: 1m
+  input_series:
+  - series: drover_etcd_failure_tolerance{namespace="shop", name="prod", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: 1x4 stale
+  - series: drover_etcd_failure_tolerance{namespace="shop", name="prod", job="drover-control-plane", pod="b", instance="10.0.0.2:8443", container="manager", endpoint="metrics"}
+    values: _x6 -1x5
+  alert_rule_test:
+  - {eval_time: 7m, alertname: DroverEtcdQuorumLost, exp_alerts: *EtcdQuorumLost}
+
+- name: etcd holds an election
+  interval: 1m
+  input_series:
+  - series: drover_etcd_failure_tolerance{namespace="shop", name="prod", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: 1x4 -1 1x5
+  - series: drover_etcd_quorum_confirmed{namespace="shop", name="prod", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: 1x4 0 1x5
+  alert_rule_test:
+  - {eval_time: 5m, alertname: DroverEtcdQuorumLost, exp_alerts: []}
+  - {eval_time: 6m, alertname: DroverEtcdQuorumLost, exp_alerts: []}
+  - {eval_time: 9m, alertname: DroverEtcdQuorumUnconfirmed, exp_alerts: []}
+
+- name: etcd has an alarm across a change of leader
+  interval: 1m
+  input_series:
+  - series: drover_etcd_alarm{namespace="shop", name="prod", alarm="NOSPACE", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: _x2 1x5 stale
+  - series: drover_etcd_alarm{namespace="shop", name="prod", alarm="NOSPACE", job="drover-control-plane", pod="b", instance="10.0.0.2:8443", container="manager", endpoint="metrics"}
+    values: _x10 1x5 stale
+  alert_rule_test:
+  - {eval_time: 1m, alertname: DroverEtcdAlarm, exp_alerts: []}
+  - eval_time: 2m
+    alertname: DroverEtcdAlarm
+    exp_alerts: &EtcdAlarm
+    - exp_labels: {severity: critical, namespace: shop, name: prod, alarm: NOSPACE}
+      exp_annotations:
+        summary: etcd of control plane shop/prod rejects writes because of the alarm NOSPACE.
+        runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/quorum-lost.md#etcd-has-an-alarm
+  - {eval_time: 9m, alertname: DroverEtcdAlarm, exp_alerts: *EtcdAlarm}
+  - {eval_time: 11m, alertname: DroverEtcdAlarm, exp_alerts: *EtcdAlarm}
+  - {eval_time: 21m, alertname: DroverEtcdAlarm, exp_alerts: []}
+
+- name: one of three members is unreachable, and two members never have tolerance
+  interval: 1m
+  input_series:
+  - series: drover_etcd_failure_tolerance{namespace="shop", name="prod", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: 0x5 stale
+  - series: drover_etcd_failure_tolerance{namespace="shop", name="prod", job="drover-control-plane", pod="b", instance="10.0.0.2:8443", container="manager", endpoint="metrics"}
+    values: _x8 0x20
+  - series: drover_etcd_members{namespace="shop", name="prod", state="healthy", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: 2x5 stale
+  - series: drover_etcd_members{namespace="shop", name="prod", state="healthy", job="drover-control-plane", pod="b", instance="10.0.0.2:8443", container="manager", endpoint="metrics"}
+    values: _x8 2x20
+  - series: drover_etcd_members{namespace="shop", name="prod", state="unreachable", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: 1x5 stale
+  - series: drover_etcd_members{namespace="shop", name="prod", state="unreachable", job="drover-control-plane", pod="b", instance="10.0.0.2:8443", container="manager", endpoint="metrics"}
+    values: _x8 1x20
+  - series: drover_etcd_failure_tolerance{namespace="shop", name="pair", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: 0x5 stale
+  - series: drover_etcd_failure_tolerance{namespace="shop", name="pair", job="drover-control-plane", pod="b", instance="10.0.0.2:8443", container="manager", endpoint="metrics"}
+    values: _x6 0x20
+  - series: drover_etcd_members{namespace="shop", name="pair", state="healthy", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: 2x5 stale
+  - series: drover_etcd_members{namespace="shop", name="pair", state="healthy", job="drover-control-plane", pod="b", instance="10.0.0.2:8443", container="manager", endpoint="metrics"}
+    values: _x6 2x20
+  - series: drover_etcd_members{namespace="shop", name="pair", state="joining", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: 1x30
+  alert_rule_test:
+  - {eval_time: 14m, alertname: DroverEtcdWithoutTolerance, exp_alerts: []}
+  - eval_time: 15m
+    alertname: DroverEtcdWithoutTolerance
+    exp_alerts:
+    - exp_labels: {severity: warning, namespace: shop, name: prod}
+      exp_annotations:
+        summary: etcd of control plane shop/prod loses quorum with the next failure.
+        runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/unhealthy-servers.md#a-server-is-unhealthy
+
+- name: snapshots are overdue across a change of leader
+  interval: 1m
+  input_series:
+  - series: drover_snapshot_recent{namespace="shop", name="prod", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: 0x10 stale
+  - series: drover_snapshot_recent{namespace="shop", name="prod", job="drover-control-plane", pod="b", instance="10.0.0.2:8443", container="manager", endpoint="metrics"}
+    values: _x13 0x30
+  - series: drover_snapshot_recent{namespace="shop", name="late", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: 0x10 1x30
+  alert_rule_test:
+  - {eval_time: 29m, alertname: DroverSnapshotsMissing, exp_alerts: []}
+  - eval_time: 30m
+    alertname: DroverSnapshotsMissing
+    exp_alerts:
+    - exp_labels: {severity: warning, namespace: shop, name: prod}
+      exp_annotations:
+        summary: No recent snapshot of control plane shop/prod is known. Read the condition SnapshotRecent.
+        runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/snapshots.md#check-that-snapshots-arrive
+
+- name: the newest snapshot becomes 2 days old after 10 minutes
+  interval: 1m
+  input_series:
+  - series: drover_snapshot_newest_timestamp_seconds{namespace="shop", name="prod", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: -172200x20 stale
+  - series: drover_snapshot_newest_timestamp_seconds{namespace="shop", name="prod", job="drover-control-plane", pod="b", instance="10.0.0.2:8443", container="manager", endpoint="metrics"}
+    values: _x23 -172200x30
+  - series: drover_paused{namespace="shop", name="prod", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: 0x50
+  - series: drover_snapshot_newest_timestamp_seconds{namespace="shop", name="late", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: -172200x20 1200x30
+  - series: drover_snapshot_newest_timestamp_seconds{namespace="shop", name="paused", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: -172200x50
+  - series: drover_paused{namespace="shop", name="paused", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: 1x50
+  alert_rule_test:
+  - {eval_time: 39m, alertname: DroverSnapshotOld, exp_alerts: []}
+  - eval_time: 41m
+    alertname: DroverSnapshotOld
+    exp_alerts:
+    - exp_labels: {severity: warning, namespace: shop, name: prod}
+      exp_annotations:
+        summary: The newest snapshot of control plane shop/prod is older than 2 days.
+        runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/snapshots.md#check-that-snapshots-arrive
