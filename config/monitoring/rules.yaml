@@ -73,14 +73,9 @@ spec:
       annotations:
         summary: Control plane {{ $labels.namespace }}/{{ $labels.name }} has not matched its spec for 2 hours. Run kubectl drover explain.
         runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/rollouts.md#what-a-rollout-waits-for
-    # A paused control plane keeps its last wait, but does not continue when the window opens.
+    # A healthy rollout releases its place when its window closes, so a closed window is no excuse.
     - alert: DroverRolloutKeepsPlace
-      expr: |-
-        max by (namespace, name) (max_over_time(drover_rollout_place_taken[10m])) == 1
-        unless on (namespace, name) (
-          max_over_time(drover_wait{rule="wait_for_maintenance_window"}[10m])
-          unless on (namespace, name) max_over_time(drover_paused[10m]) == 1
-        )
+      expr: max by (namespace, name) (max_over_time(drover_rollout_place_taken[10m])) == 1
       for: 3h
       labels:
         severity: warning

@@ -214,9 +214,7 @@ tests:
   - series: drover_settled{namespace="shop", name="nightly", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
     values: 0x200 stale _ 0x150
   - series: drover_rollout_place_taken{namespace="shop", name="nightly", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
-    values: 1x200 stale _ 1x150
-  - series: drover_paused{namespace="shop", name="nightly", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
-    values: 0x200 stale _ 0x150
+    values: 1x30 0x169 stale _ 0x97 1x50
   - series: drover_wait{namespace="shop", name="queued", rule="wait_for_rollout_place", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
     values: 1x200 stale _ 1x97 stale
   - series: drover_settled{namespace="shop", name="queued", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
@@ -231,14 +229,12 @@ tests:
   - {eval_time: 202m, alertname: DroverRolloutKeepsPlace, exp_alerts: []}
   - {eval_time: 340m, alertname: DroverRolloutKeepsPlace, exp_alerts: []}
 
-- name: a paused control plane keeps its place
+- name: a rollout whose new server has failed keeps its place while the window is closed
   interval: 1m
   input_series:
   - series: drover_wait{namespace="shop", name="prod", rule="wait_for_maintenance_window", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
     values: 1x190
   - series: drover_rollout_place_taken{namespace="shop", name="prod", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
-    values: 1x190
-  - series: drover_paused{namespace="shop", name="prod", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
     values: 1x190
   alert_rule_test:
   - {eval_time: 3h, alertname: DroverRolloutKeepsPlace, exp_alerts: *RolloutKeepsPlace}
