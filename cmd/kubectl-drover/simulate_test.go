@@ -101,3 +101,14 @@ func TestTableGoesBetweenItsMarks(t *testing.T) {
 		t.Errorf("error %v", err)
 	}
 }
+
+func TestSimulateWindowsAndPlaces(t *testing.T) {
+	for flag, rule := range map[string]string{"--maintenance-windows": "wait_for_maintenance_window", "--rollout-places": "wait_for_rollout_place"} {
+		if out, err := call(t, "--servers", "1", flag); err != nil {
+			t.Errorf("%s: %v\n%s", flag, err, out)
+		}
+		if out, _ := call(t, "--servers", "1", flag, "--without-rule", rule); !strings.Contains(out, "BROKEN I29") {
+			t.Errorf("%s without %s:\n%s", flag, rule, out)
+		}
+	}
+}
