@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"reflect"
 	"slices"
 	"strings"
 	"time"
@@ -74,10 +75,8 @@ func (w *statusWatch) changes(v fleet.View, now time.Time) (changed, deleted []f
 }
 
 func (w *statusWatch) same(a, b fleet.Cluster, now time.Time) bool {
-	// Of the same object, only the time can change the state, the need for an operator, and the warnings.
-	if a.Object == b.Object {
-		return a.State == b.State && a.NeedsOperator == b.NeedsOperator && slices.Equal(a.Warnings, b.Warnings) &&
-			a.Message == b.Message && len(a.Members) == len(b.Members)
+	if reflect.DeepEqual(a, b) {
+		return true
 	}
 	if w.output.format != "json" {
 		return w.table.Same(a, b, now)

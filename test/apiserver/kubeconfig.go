@@ -11,7 +11,7 @@ import (
 
 // Kubeconfig writes a kubeconfig for another process that uses the identity of as, and returns the path. The file is
 // deleted after the test.
-func Kubeconfig(t *testing.T, server *rest.Config, as *clientcmdapi.AuthInfo) string {
+func Kubeconfig(t testing.TB, server *rest.Config, as *clientcmdapi.AuthInfo) string {
 	t.Helper()
 	config := clientcmdapi.NewConfig()
 	config.Clusters["it"] = &clientcmdapi.Cluster{Server: server.Host, CertificateAuthorityData: server.CAData}

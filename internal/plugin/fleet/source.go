@@ -217,7 +217,7 @@ func (s *Source) explain(verb string, k kind, err error) error {
 		advice = "\nlog in again, or check the credentials in the kubeconfig"
 	case apierrors.IsNotFound(err):
 		advice = fmt.Sprintf("\n%s does not serve %s: check that the context is the management cluster, and that Drover is installed", s.host, r.GroupVersion())
-	case !errors.As(err, &status):
+	case !errors.As(err, &status) && !errors.Is(err, context.Canceled):
 		advice = fmt.Sprintf("\ncheck that the API server %s is reachable", s.host)
 	}
 	return fmt.Errorf("failed to %s %s: %w%s", verb, k.resource.GroupResource(), err, advice)

@@ -196,6 +196,7 @@ func (j judge) blocked() verdict {
 		return strings.Contains(b.Unblock, controlplanev1.HoldRolloutAnnotation)
 	}):
 		v.state = Held
+		return cmp.Or(j.unhealthy(), v)
 	}
 	return v
 }
@@ -209,10 +210,7 @@ func (j judge) changing() verdict {
 	case !j.initialized():
 		return j.wait(Provisioning)
 	case ruleStates[rule] != "":
-		if v := j.unhealthy(); v.state != "" {
-			return v
-		}
-		return j.wait(ruleStates[rule])
+		return cmp.Or(j.unhealthy(), j.wait(ruleStates[rule]))
 	case is(controlplanev1.RemediatingCondition):
 		return j.wait(Repairing)
 	case is(controlplanev1.RollingOutCondition):

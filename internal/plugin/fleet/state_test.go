@@ -1,0 +1,184 @@
+package fleet
+
+import (
+	"os"
+	"slices"
+	"testing"
+	"time"
+
+	. "github.com/onsi/gomega"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/plan"
+)
+
+var now = time.Date(2026, 3, 2, 9, 0, 0, 0, time.UTC)
+
+type (
+	plane  = controlplanev1.RKE2ControlPlane
+	change = func(*plane)
+)
+
+func ago(d time.Duration) metav1.Time { return metav1.NewTime(now.Add(-d)) }
+
+// summary returns the summary of a healthy control plane after changes.
+func summary(changes ...change) Cluster {
+	cp := &plane{ObjectMeta: metav1.ObjectMeta{
+		Namespace: "shop", Name: "prod-cp", Generation: 2, CreationTimestamp: ago(day),
+		OwnerReferences: []metav1.OwnerReference{{Kind: "Cluster", Name: "prod"}},
+	}}
+	cp.Spec.Version, cp.Spec.Replicas = "v1.36.3+rke2r1", new(int32(3))
+	s := &cp.Status
+	s.ObservedGeneration, s.Initialization.ControlPlaneInitialized = 2, new(true)
+	s.Replicas, s.ReadyReplicas, s.UpToDateReplicas = new(int32(3)), new(int32(3)), new(int32(3))
+	s.Etcd = &controlplanev1.EtcdStatus{FailureTolerance: new(int32(1))}
+	for _, c := range append([]change{condition("Available", "True", "", "")}, changes...) {
+		c(cp)
+	}
+	return clusterAt(cp, now)
+}
+
+func condition(kind string, status metav1.ConditionStatus, reason, message string) change {
+	return func(cp *plane) {
+		meta.SetStatusCondition(&cp.Status.Conditions, metav1.Condition{Type: kind, Status: status, Reason: reason, Message: message, LastTransitionTime: ago(time.Hour)})
+	}
+}
+
+func waits(rule string, needsOperator bool) change {
+	return func(cp *plane) {
+		cp.Status.Waits = append(cp.Status.Waits, controlplanev1.Wait{
+			Rule: rule, Message: "wait of " + rule, Since: ago(time.Hour), NeedsOperator: needsOperator, Blockers: []controlplanev1.Blocker{{Kind: "Machine"}},
+		})
+	}
+}
+
+func fails(d time.Duration) change {
+	return func(cp *plane) {
+		cp.Status.Waits = []controlplanev1.Wait{{Rule: "replace_outdated_server", Message: "Failed to create", Since: ago(d)}}
+	}
+}
+
+func edited(d time.Duration) change {
+	return func(cp *plane) {
+		cp.Generation++
+		cp.ManagedFields = []metav1.ManagedFieldsEntry{{Time: new(ago(day))}, {Time: new(ago(d))}, {Time: new(ago(0)), Subresource: "status"}}
+	}
+}
+
+func expires(in time.Duration, replacedBefore *int32) change {
+	return func(cp *plane) {
+		cp.Status.CertificatesExpireAt, cp.Spec.Rollout.Before.CertificatesExpiryDays = ago(-in), replacedBefore
+	}
+}
+
+// held adds the planner's own waits, because their advice identifies a hold.
+func held(problems ...string) change {
+	return func(cp *plane) {
+		for _, w := range plan.RolloutHeld(model.Observation{ControlPlane: model.ControlPlane{RolloutHeld: "freeze", Problems: problems}}) {
+			cp.Status.Waits = append(cp.Status.Waits, controlplanev1.Wait{
+				Rule: "hold_rollout", Message: w.Message, NeedsOperator: w.NeedsOperator, Blockers: []controlplanev1.Blocker{{Unblock: w.Blockers[0].Unblock}},
+			})
+		}
+	}
+}
+
+func TestStates(t *testing.T) {
+	var (
+		rolling   = condition("RollingOut", "True", "", "")
+		down      = condition("Available", "False", "NotAvailable", "* etcd has no quorum\n* no server")
+		sick      = condition("EtcdClusterHealthy", "False", "NotHealthy", "* Member a has the alarm NOSPACE")
+		overdue   = condition("SnapshotRecent", "False", "Overdue", "none for 2 days")
+		paused    = condition("Paused", "True", "Paused", "Cluster spec.paused is set to true")
+		deleted   = func(cp *plane) { cp.DeletionTimestamp = new(ago(time.Hour)) }
+		noStatus  = func(cp *plane) { cp.Status = controlplanev1.RKE2ControlPlaneStatus{} }
+		noDetails = func(cp *plane) { cp.Status.Etcd = nil }
+	)
+	seen := map[State]bool{}
+	// want is STATE, TOL and MESSAGE.
+	for want, changes := range map[[3]string][]change{
+		{"ready", "1", ""}: {},
+		{"ready", "-", ""}: {noDetails, expires(31*day, nil)},
+		{"unavailable!", "1", "etcd has no quorum; no server"}:                           {down, waits("keep_quorum", true), edited(0)},
+		{"unreachable!", "1", "no answer"}:                                               {condition("Available", "Unknown", "ConnectionDown", "no answer"), rolling},
+		{"unknown!", "1", "no list"}:                                                     {condition("Available", "Unknown", "InspectionFailed", "no list")},
+		{"unhealthy!", "1", "Member a has the alarm NOSPACE"}:                            {sick, rolling, waits(plan.WaitForMaintenanceWindow, false)},
+		{"unhealthy!", "-", "Member a has the alarm NOSPACE"}:                            {sick, rolling, held(), noDetails},
+		{"unhealthy!", "-", "2 of 3 servers are ready"}:                                  {noDetails, func(cp *plane) { *cp.Status.ReadyReplicas = 2 }},
+		{"rolling-out", "1", "wait of join"}:                                             {sick, rolling, waits("join", false)},
+		{"rolling-out", "-", ""}:                                                         {noDetails, func(cp *plane) { *cp.Status.UpToDateReplicas = 2 }},
+		{"rolling-out", "1", "Failed to create"}:                                         {rolling, fails(time.Minute)},
+		{"blocked!", "1", "Failed to create"}:                                            {rolling, fails(patience)},
+		{"blocked!", "1", "wait of second"}:                                              {rolling, waits("first", false), waits("second", true)},
+		{"blocked!", "1", "too long"}:                                                    {rolling, condition("Stalled", "True", "", "too long")},
+		{"blocked!", "1", "no server is replaced for a change: typo"}:                    {rolling, held("typo")},
+		{"held!", "1", "rollouts are held: freeze"}:                                      {rolling, held()},
+		{"window-closed", "1", "wait of wait_for_maintenance_window"}:                    {rolling, waits(plan.WaitForMaintenanceWindow, false)},
+		{"queued", "1", "wait of wait_for_rollout_place"}:                                {rolling, waits(plan.WaitForRolloutPlace, false)},
+		{"repairing", "1", ""}:                                                           {sick, condition("Remediating", "True", "", "")},
+		{"scaling", "1", ""}:                                                             {func(cp *plane) { *cp.Spec.Replicas = 5 }},
+		{"waiting", "1", "wait of remove_unmatched_member"}:                              {waits("remove_unmatched_member", false)},
+		{"provisioning", "1", ""}:                                                        {down, func(cp *plane) { cp.Status.Initialization.ControlPlaneInitialized = nil }},
+		{"restoring", "1", "wait of start_restored_server"}:                              {down, waits("start_restored_server", false)},
+		{"restoring!", "1", "wait of accept_loss_before_restore"}:                        {down, waits(plan.AcceptLossBeforeRestore, true)},
+		{"deleting", "1", "Waiting for: a; b"}:                                           {down, deleted, overdue, condition("Deleting", "True", "", "Waiting for:\n* a\n* b")},
+		{"deleting!", "-", "the manager has not reported on the deletion"}:               {deleted, noStatus},
+		{"paused!", "?", "Cluster spec.paused is set to true"}:                           {paused, edited(0)},
+		{"paused!", "?", "the deletion waits: Cluster spec.paused is set to true"}:       {paused, deleted},
+		{"paused!", "?", "the control plane has the annotation cluster.x-k8s.io/paused"}: {func(cp *plane) { cp.Annotations = map[string]string{clusterv1.PausedAnnotation: ""} }},
+		{"stale", "1", "the manager has not reported on the current spec"}:               {waits("corrected", true), edited(time.Second)},
+		{"stale!", "?", "the manager has not reported on the current spec"}:              {edited(patience)},
+		{"stale!", "-", "the manager has not reported on the current spec"}:              {noDetails, func(cp *plane) { cp.Status.ObservedGeneration = -1 }},
+		{"unknown", "-", "no status: check that the manager runs"}:                       {noStatus, func(cp *plane) { cp.CreationTimestamp = ago(0) }},
+		{"unknown!", "-", "no status: check that the manager runs"}:                      {noStatus, condition("Reconciling", "True", "", "")},
+		{"unknown!", "-", "no status: no Cluster owns the control plane"}:                {noStatus, func(cp *plane) { cp.OwnerReferences = nil }},
+		{"at-risk!", "1", "a snapshot is overdue: none for 2 days"}:                      {overdue},
+		{"at-risk!", "1", "snapshots: access denied"}:                                    {condition("SnapshotRecent", "Unknown", "ListingFailed", "access denied")},
+		{"at-risk!", "1", "upkeep fails: kubeconfig"}:                                    {condition("UpkeepSucceeded", "False", "", "* kubeconfig")},
+		{"at-risk!", "1", "certificates expire on 2026-03-31"}:                           {expires(29*day, nil)},
+		{"at-risk!", "1", "certificates expired on 2026-03-01"}:                          {expires(-day, nil)},
+		{"at-risk!", "1", "certificates expire on 2026-03-11"}:                           {expires(9*day, new(int32(20)))},
+		{"rolling-out", "1", ""}:                                                         {rolling, expires(11*day, new(int32(20)))},
+		{"rolling-out!", "1", "wait of join; a snapshot is overdue: none for 2 days"}:    {rolling, waits("join", false), overdue},
+		{"rolling-out*", "lost", ""}: {rolling, func(cp *plane) {
+			cp.Annotations, *cp.Status.Etcd.FailureTolerance = map[string]string{controlplanev1.RolloutPlaceAnnotation: ""}, -1
+		}},
+	} {
+		c := summary(changes...)
+		seen[c.State] = true
+		cells := (&Table{}).cells(c, now)
+		if got := [3]string{cells[colState], cells[colTolerance], cells[colMessage]}; got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+	g := NewWithT(t)
+	page, err := os.ReadFile("../../../docs/operate/status.md")
+	g.Expect(err).NotTo(HaveOccurred())
+	g.Expect(seen).To(HaveLen(len(States())))
+	for _, s := range States() {
+		g.Expect(seen).To(HaveKey(s))
+		g.Expect(string(page)).To(ContainSubstring("\n| `%s` |", s))
+	}
+}
+
+func TestRulesOfStatesExist(t *testing.T) {
+	for name := range ruleStates {
+		if !slices.ContainsFunc(plan.Rules(), func(r plan.Rule) bool { return r.Name == name }) {
+			t.Errorf("there is no rule %s", name)
+		}
+	}
+}
+
+func TestThoseThatNeedAnOperatorComeFirst(t *testing.T) {
+	want := []Cluster{
+		{State: Unavailable, NeedsOperator: true}, {State: Paused, NeedsOperator: true}, {State: Stale},
+		{State: Ready, Namespace: "a", Name: "y"}, {State: Ready, Namespace: "a", Name: "z"}, {State: Ready, Namespace: "b", Name: "a"},
+	}
+	got := slices.Clone(want)
+	slices.Reverse(got)
+	slices.SortFunc(got, Compare)
+	NewWithT(t).Expect(got).To(Equal(want))
+}

@@ -1,0 +1,60 @@
+package fleet
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	. "github.com/onsi/gomega"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+)
+
+func TestTableFitsTheTerminal(t *testing.T) {
+	g := NewWithT(t)
+	c := summary(waits("join", true))
+	c.Name, c.Message = strings.Repeat("long-", 10)+"0042", strings.Repeat("表", 20)+strings.Repeat("x", 300)
+	lines := func(limit int) []string { return (&Table{Namespaces: true}).Lines([]Cluster{c}, now, limit) }
+	for limit := 1; limit < 200; limit++ {
+		for _, line := range lines(limit) {
+			g.Expect(len([]rune(line))+strings.Count(line, "表")).To(BeNumerically("<=", limit), line)
+		}
+	}
+	g.Expect(lines(0)[1]).To(And(ContainSubstring(c.Name), HaveSuffix(c.Message)))
+	g.Expect(strings.Fields(lines(120)[0])).To(HaveLen(10))
+	g.Expect(strings.Fields(lines(80)[0])).To(Equal([]string{"NAMESPACE", "NAME", "STATE", "UPDATED", "MESSAGE"}))
+	g.Expect(lines(80)[1]).To(MatchRegexp(`^shop +long-\S+…\S*0042 +blocked! +3/3 +表+`))
+}
+
+func TestMessagesDoNotControlTheTerminal(t *testing.T) {
+	c := summary()
+	c.Message, c.Version = "a\x1b[2J\r\nb\u202e\u009b", "\x1b]0;x\a"
+	NewWithT(t).Expect((&Table{Wide: true}).Lines([]Cluster{c}, now, 0)[1]).To(And(HaveSuffix("a\ufffd[2J  b\ufffd\ufffd"), ContainSubstring(" \ufffd]0;x\ufffd ")))
+}
+
+func TestCells(t *testing.T) {
+	runs := func(versions ...string) change {
+		return func(cp *plane) {
+			for _, v := range versions {
+				cp.Status.Versions = append(cp.Status.Versions, clusterv1.StatusVersion{Version: v})
+			}
+		}
+	}
+	for _, c := range []struct {
+		change              change
+		column, short, wide string
+	}{
+		{runs("v1.36.3+rke2r1"), colVersion, "1.36.3", "v1.36.3+rke2r1"},
+		{runs("v1.35.9+rke2r1", "v1.36.2+rke2r1", "v1.36.3+rke2r1"), colVersion, "1.35.9->1.36.3", "v1.35.9+rke2r1,v1.36.2+rke2r1->v1.36.3+rke2r1"},
+		{runs("v1.36.3+rke2r1", "v1.36.3+rke2r2"), colVersion, "1.36.3r2->r1", "v1.36.3+rke2r2->v1.36.3+rke2r1"},
+		{func(cp *plane) { cp.Status.Version = "v1.36.2+rke2r1" }, colVersion, "1.36.2->1.36.3", "v1.36.2+rke2r1->v1.36.3+rke2r1"},
+		{edited(0), colUpdated, "-", "-"},
+		{edited(-time.Minute), colSince, "0s", "0s"},
+		{expires(3*day, nil), colCert, "3d!", "3d!"},
+	} {
+		for wide, want := range map[bool]string{false: c.short, true: c.wide} {
+			if got := (&Table{Wide: wide}).cells(summary(c.change), now)[c.column]; got != want {
+				t.Errorf("%s is %q, want %q", c.column, got, want)
+			}
+		}
+	}
+}
