@@ -3,6 +3,7 @@ package controller
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -12,6 +13,8 @@ import (
 	"k8s.io/client-go/rest"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/drover-project/drover/internal/management/scope"
 )
 
 // ofCluster is the name of the index that contains the Machines of each cluster.
@@ -50,7 +53,7 @@ func newClient(config *rest.Config, options client.Options) (client.Client, erro
 // Get implements client.Reader.
 func (c confirmingClient) Get(ctx context.Context, key client.ObjectKey, obj client.Object, opts ...client.GetOption) error {
 	err := c.Client.Get(ctx, key, obj, opts...)
-	confirm := apierrors.IsNotFound(err)
+	confirm := apierrors.IsNotFound(err) && !slices.Contains(opts, scope.Unconfirmed)
 	switch o := obj.(type) {
 	case *corev1.Secret:
 		confirm = confirm || err == nil && lacksBootstrapData(o)

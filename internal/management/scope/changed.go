@@ -40,10 +40,11 @@ func (s *Scope) reload(ctx context.Context, r client.Reader) (*Scope, client.Obj
 	return now, key, nil
 }
 
-// Changed reads the control plane, its Cluster, its Machines and its operation again. The
-// result describes the first difference from the Scope that decisions depend on, and
-// is empty if there is no difference. The reader must not be cached. Newer then contains
-// the objects, so that a cache can catch up.
+// Changed reads the control plane, its Cluster, its Machines, its operation and the missing
+// infrastructure machines of leaving servers again. The result describes the first difference
+// from the Scope that decisions depend on, and is empty if there is no difference. Only a
+// reader without a cache proves that there is none. Newer then contains the objects, so that
+// a cache can catch up.
 func (s *Scope) Changed(ctx context.Context, live client.Reader) (string, error) {
 	now, key, err := s.reload(ctx, live)
 	if apierrors.IsNotFound(err) {
@@ -61,8 +62,11 @@ func (s *Scope) Changed(ctx context.Context, live client.Reader) (string, error)
 	if changed := s.ownerChanged(now); changed != "" {
 		return changed, nil
 	}
-	if changed := s.machinesChanged(now); changed != "" || s.Operation == nil {
+	if changed := s.machinesChanged(now); changed != "" {
 		return changed, nil
+	}
+	if changed, err := s.absenceChanged(ctx, live); changed != "" || err != nil || s.Operation == nil {
+		return changed, err
 	}
 	changed, newer, err := s.Operation.Changed(ctx, live, s.ControlPlane.Namespace)
 	s.Newer = append(s.Newer, newer...)

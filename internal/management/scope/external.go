@@ -33,6 +33,15 @@ func (e External) String() string { return e.Ref.Kind + " " + e.Ref.Name }
 // cachedTimeout is the timeout of a cached read that can be repeated without a cache.
 const cachedTimeout = 2 * time.Second
 
+// Unconfirmed is an option of Get: a cached client that otherwise asks the API server for
+// a missing object only reads its cache. Other clients ignore the option.
+var Unconfirmed client.GetOption = unconfirmed{}
+
+type unconfirmed struct{}
+
+// ApplyToGet implements client.GetOption.
+func (unconfirmed) ApplyToGet(*client.GetOptions) {}
+
 // confirmingReader is a cached reader that reads an object without a cache if the
 // cached read fails.
 type confirmingReader struct {
@@ -44,10 +53,42 @@ type confirmingReader struct {
 func (r confirmingReader) Get(ctx context.Context, key client.ObjectKey, obj client.Object, opts ...client.GetOption) error {
 	cachedCtx, cancel := context.WithTimeout(ctx, cachedTimeout)
 	defer cancel()
-	if err := r.Reader.Get(cachedCtx, key, obj, opts...); err == nil {
+	if err := r.Reader.Get(cachedCtx, key, obj, append(opts, Unconfirmed)...); err == nil {
 		return nil
 	}
 	return r.live.Get(ctx, key, obj, opts...)
+}
+
+// postponingReader notes a missing object in the Scope instead of confirming the absence.
+type postponingReader struct {
+	client.Reader
+	scope *Scope
+}
+
+// Get implements client.Reader.
+func (r postponingReader) Get(ctx context.Context, key client.ObjectKey, obj client.Object, opts ...client.GetOption) error {
+	absent := &unstructured.Unstructured{}
+	absent.SetGroupVersionKind(obj.GetObjectKind().GroupVersionKind())
+	absent.SetNamespace(key.Namespace)
+	absent.SetName(key.Name)
+	err := r.Reader.Get(ctx, key, obj, append(opts, Unconfirmed)...)
+	if apierrors.IsNotFound(err) {
+		r.scope.unconfirmed = append(r.scope.unconfirmed, absent)
+	}
+	return err
+}
+
+// absenceChanged confirms the absences that Load has postponed.
+func (s *Scope) absenceChanged(ctx context.Context, r client.Reader) (string, error) {
+	for _, absent := range s.unconfirmed {
+		found, what := absent.DeepCopy(), absent.GetKind()+" "+absent.GetName()
+		if err := r.Get(ctx, client.ObjectKeyFromObject(absent), found, Unconfirmed); err == nil {
+			return what + " has appeared", nil
+		} else if !apierrors.IsNotFound(err) {
+			return "", fmt.Errorf("failed to read %s: %w", what, err)
+		}
+	}
+	return "", nil
 }
 
 // referenceReader resolves contract-versioned references. The

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/cluster-api/util/collections"
@@ -62,13 +63,18 @@ type Scope struct {
 	// Newer are objects that an action has read or written after the Scope was loaded. A new
 	// Machine has no creation timestamp, a deleted one has a deletion timestamp.
 	Newer []client.Object
+
+	// unconfirmed are the infrastructure machines that only a cache has reported as missing.
+	unconfirmed []*unstructured.Unstructured
 }
 
 // Load reads the Scope of a control plane. The reader cached may be cached even if c
 // is not. It provides the requests of operations and what does not change after the creation: the
 // CRDs of infrastructure kinds, the infrastructure template, and the RKE2Configs and
 // infrastructure machines of existing Machines. The reader c confirms that such an
-// object does not exist. If an object of a single Machine can't be read, the error is
+// object does not exist. The infrastructure machine of a Machine that is being deleted is
+// expected to disappear, so a cached c leaves that confirmation to Changed.
+// If an object of a single Machine can't be read, the error is
 // part of the Scope. Any other failed read is an error.
 func Load(ctx context.Context, c, cached client.Reader, cp *controlplanev1.RKE2ControlPlane) (*Scope, error) {
 	cluster, err := ownerCluster(ctx, c, cp)
@@ -90,8 +96,12 @@ func Load(ctx context.Context, c, cached client.Reader, cp *controlplanev1.RKE2C
 		if err := s.loadConfig(ctx, existing, m); err != nil {
 			return nil, err
 		}
+		hosts := existing
+		if deleted(m) {
+			hosts.live = postponingReader{Reader: c, scope: s}
+		}
 		if m.Spec.InfrastructureRef.IsDefined() {
-			s.Infrastructure[name] = LookUp(ctx, existing, cached, m.Spec.InfrastructureRef, m.Namespace)
+			s.Infrastructure[name] = LookUp(ctx, hosts, cached, m.Spec.InfrastructureRef, m.Namespace)
 		}
 	}
 	s.Template = LookUp(ctx, existing, cached, cp.Spec.MachineTemplate.Spec.InfrastructureRef, cp.Namespace)
