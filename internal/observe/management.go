@@ -25,7 +25,8 @@ import (
 // countWorkers counts the worker Machines and MachinePools, which must be
 // deleted before the control plane. The count is only needed during a deletion.
 // Each deleted worker triggers an observation, so the Machines come from the cache
-// until the cache contains no worker.
+// until the cache contains no worker. Once all servers are released, no action depends
+// on the count until the last Machine is gone, and the cache is sufficient.
 func (o *Observer) countWorkers(ctx context.Context, s *scope.Scope, snap *model.Observation) error {
 	if !snap.ControlPlane.Deleting && !snap.Cluster.Deleting {
 		return nil
@@ -41,6 +42,9 @@ func (o *Observer) countWorkers(ctx context.Context, s *scope.Scope, snap *model
 				snap.Cluster.Workers++
 			}
 		}
+		if allReleased(s) {
+			return nil
+		}
 		if snap.Cluster.Workers > 0 {
 			break
 		}
@@ -51,6 +55,17 @@ func (o *Observer) countWorkers(ctx context.Context, s *scope.Scope, snap *model
 	}
 	snap.Cluster.Workers += len(pools.Items)
 	return nil
+}
+
+// allReleased reports whether Machines exist, and all are being deleted without a hook of Drover.
+func allReleased(s *scope.Scope) bool {
+	for _, m := range s.Machines {
+		var facts model.Machine
+		if hooks(m, &facts); m.DeletionTimestamp.IsZero() || facts.PreDrainHook || facts.PreTerminateHook {
+			return false
+		}
+	}
+	return len(s.Machines) > 0
 }
 
 // certificates reports whether the Secrets that every server needs are valid. A

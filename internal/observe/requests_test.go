@@ -118,3 +118,30 @@ func TestWorkersAreCountedInTheCacheFirst(t *testing.T) {
 		}
 	}
 }
+
+// Each step of a Machine's deletion triggers an observation. Before each action, the API server
+// still confirms that no worker remains.
+func TestWorkersAreOnlyConfirmedBeforeAnAction(t *testing.T) {
+	w := clustertest.New(t, 0)
+	m := w.AddServer(0)
+	live, seen := counted(w.Management)
+	o := observer(w, &network{})
+	o.Live = live
+	after := func(step string, err error, confirmed bool) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+		look(t, w, o)
+		if got := seen.taken(); (got != "") != confirmed || confirmed && strings.Count(got, "list Machine") != 2 {
+			t.Errorf("%s: %q", step, got)
+		}
+	}
+	after("the control plane is deleted", w.Management.Delete(t.Context(), w.ControlPlane), true)
+	after("the Machine is deleted", w.Management.Delete(t.Context(), m), true)
+	m = w.Scope().Machines["m0"]
+	m.Annotations = nil
+	after("the hooks are removed", w.Management.Update(t.Context(), m), false)
+	m.Finalizers = nil
+	after("the Machine is gone", w.Management.Update(t.Context(), m), true)
+}
