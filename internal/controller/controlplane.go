@@ -88,6 +88,7 @@ func addControlPlane(ctx context.Context, mgr ctrl.Manager, o Options) error {
 		Trace:       o.Trace,
 
 		DetailInterval: 10 * time.Second,
+		EventDelay:     time.Second,
 		SyncPeriod:     o.ControlPlaneSyncPeriod,
 	}
 	watched.Connections, watched.Changed, keeper.NodesChanged = clusters, r.WorkloadChanged, r.WorkloadChanged

@@ -35,6 +35,8 @@ type reported struct {
 	// observed is the time of the last observation, published the time of the last write
 	// of the status.
 	observed, published time.Time
+	// deletion is the time of the first report about the deletion of the control plane, zero before.
+	deletion time.Time
 	// turn is the time of the next observation while an unreachable cluster waits, zero otherwise.
 	turn time.Time
 	// outage is true if the cluster responded neither to the last observation nor to the probe before.

@@ -1,6 +1,7 @@
 package controlplane
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -26,17 +27,31 @@ import (
 // Machines. If changed details are not written yet, the result is the time until then.
 func (r *Reconciler) publish(ctx context.Context, s *scope.Scope, rep report.Report) (time.Duration, error) {
 	var errs []error
+	key, now := client.ObjectKeyFromObject(s.ControlPlane), time.Now()
+	last, _ := r.memory.update(key, func(m *reported) {
+		if !isDeleted(s) {
+			m.deletion = time.Time{}
+		} else if m.deletion.IsZero() {
+			m.deletion = now
+		}
+	})
+	// Most Machines of a deleted control plane are gone in moments, and each write is work for Cluster API.
+	goneSoon := isDeleted(s) && now.Sub(cmp.Or(last.deletion, now)) < deletionDetails*r.DetailInterval
 	for _, name := range s.Names() {
+		if goneSoon && !s.Machines[name].DeletionTimestamp.IsZero() {
+			continue
+		}
 		if err := r.publishMachine(ctx, s.Machines[name], rep.MachineConditions[name]); err != nil {
 			errs = append(errs, fmt.Errorf("failed to update the conditions of Machine %s: %w", name, err))
 		}
 	}
-	updated, key, now := s.ControlPlane.DeepCopy(), client.ObjectKeyFromObject(s.ControlPlane), time.Now()
-	later := r.DetailInterval - now.Sub(r.memory.of(key).published)
+	updated := s.ControlPlane.DeepCopy()
+	later := r.DetailInterval - now.Sub(last.published)
 	switch {
 	case equality.Semantic.DeepEqual(updated.Status, rep.Status):
 		later = 0
 	case later > 0 && equality.Semantic.DeepEqual(withoutDetails(updated.Status), withoutDetails(rep.Status)):
+	case later > 0 && goneSoon && !last.deletion.IsZero() && updated.Status.ObservedGeneration == rep.Status.ObservedGeneration:
 	default:
 		later, updated.Status = 0, rep.Status
 		// The cache contained the last status. Only the listing of snapshots also writes a
@@ -47,6 +62,14 @@ func (r *Reconciler) publish(ctx context.Context, s *scope.Scope, rep report.Rep
 		r.memory.update(key, func(m *reported) { m.published = now })
 	}
 	return later, kerrors.NewAggregate(append(errs, written.Await(ctx, r.Client, updated)))
+}
+
+// deletionDetails is the number of DetailIntervals for which the progress of the deletion of a whole
+// control plane is a detail.
+const deletionDetails = 6
+
+func isDeleted(s *scope.Scope) bool {
+	return !s.ControlPlane.DeletionTimestamp.IsZero() || !s.Cluster.DeletionTimestamp.IsZero()
 }
 
 // lastContact returns when the workload cluster was last observed. Between observations,

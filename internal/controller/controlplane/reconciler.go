@@ -86,6 +86,9 @@ type Reconciler struct {
 	// details change. Cluster API reports each step of a Machine's creation and deletion.
 	// With zero, each step causes a write.
 	DetailInterval time.Duration
+	// EventDelay is the time for which changes of Machines and workload clusters are collected
+	// before an observation, unless a change is urgent.
+	EventDelay time.Duration
 	// SyncPeriod is the longest interval between two observations of a reachable cluster,
 	// and between two runs of upkeep. Zero means restInterval and upkeepInterval.
 	SyncPeriod time.Duration

@@ -43,7 +43,7 @@ const (
 	// maxActions is the maximum number of actions in one reconcile, so that the
 	// status is updated in between.
 	maxActions = 10
-	// maxRefusals is the maximum number of refusals in one reconcile.
+	// maxRefusals is the maximum number of consecutive refusals in one reconcile.
 	maxRefusals = 2
 	// maxRun is the time after which a reconcile begins no further action, so that the
 	// status is also updated on a slow network.
@@ -56,7 +56,7 @@ const (
 // objects in the scope are outdated.
 func (r *Reconciler) run(ctx context.Context, s *scope.Scope) run {
 	out := run{scope: s}
-	refusals, began := 0, time.Now()
+	refusals, began, live := 0, time.Now(), false
 	for {
 		out.followErr = r.Actor.Follow(ctx, s)
 		snapshot, err := r.Observer.Observe(ctx, s)
@@ -74,20 +74,23 @@ func (r *Reconciler) run(ctx context.Context, s *scope.Scope) run {
 			return out
 		default:
 			r.traceBegin(ctx, out)
-			err = r.do(ctx, s, out)
+			err = r.do(ctx, s, out, live)
 			r.traceDecision(ctx, out, err)
 			out.actions++
 		}
-		if act.IsRefused(err) {
-			if refusals++; refusals > maxRefusals {
-				out.refused = true
-				return out
-			}
-		} else if err != nil {
+		switch {
+		case err == nil:
+			refusals = 0
+		case !act.IsRefused(err):
 			out.err = fmt.Errorf("%s: %w", out.decision.Action.Describe(), err)
 			return out
+		case refusals == maxRefusals:
+			out.refused = true
+			return out
+		default:
+			refusals++
 		}
-		if s, err = r.reload(ctx, s); err != nil {
+		if s, live, err = r.reload(ctx, s); err != nil {
 			out.gone = apierrors.IsNotFound(err) || errors.Is(err, scope.ErrNoCluster)
 			if !out.gone {
 				out.err = err
@@ -97,10 +100,22 @@ func (r *Reconciler) run(ctx context.Context, s *scope.Scope) run {
 	}
 }
 
-func (r *Reconciler) do(ctx context.Context, s *scope.Scope, out run) error {
+// do carries out the action of a run. live is true if the scope is newer than the cache.
+func (r *Reconciler) do(ctx context.Context, s *scope.Scope, out run, live bool) error {
 	action := out.decision.Action
 	log := ctrl.LoggerFrom(ctx).WithValues("rule", out.decision.Rule, "action", action.Describe())
-	err := r.Actor.Do(ctx, s, out.snapshot, action)
+	var changed string
+	if !live {
+		// If the cache already has a change, the Actor would read everything only to refuse.
+		// Otherwise, and after an error, the Actor decides.
+		cached := *s
+		cached.Newer = nil
+		changed, _ = cached.Changed(ctx, r.Client)
+	}
+	var err error = act.Refused{Reason: changed + " since the decision"}
+	if changed == "" {
+		err = r.Actor.Do(ctx, s, out.snapshot, action)
+	}
 	measured.count(action, out.snapshot, err)
 	switch {
 	case act.IsRefused(err):
@@ -113,18 +128,19 @@ func (r *Reconciler) do(ctx context.Context, s *scope.Scope, out run) error {
 
 // reload reads the scope again, without a cache if the cache does
 // not contain everything in time that the last action has read and written.
-func (r *Reconciler) reload(ctx context.Context, s *scope.Scope) (*scope.Scope, error) {
-	live := slices.ContainsFunc(s.Newer, func(o client.Object) bool { return written.Await(ctx, r.Client, o) != nil })
+func (r *Reconciler) reload(ctx context.Context, s *scope.Scope) (_ *scope.Scope, live bool, err error) {
+	live = slices.ContainsFunc(s.Newer, func(o client.Object) bool { return written.Await(ctx, r.Client, o) != nil })
 	reader := client.Reader(r.Client)
 	if live {
 		reader = r.Live
 	}
 	cp := &controlplanev1.RKE2ControlPlane{}
 	if err := reader.Get(ctx, client.ObjectKeyFromObject(s.ControlPlane), cp); err != nil {
-		return nil, err
+		return nil, live, err
 	}
 	if cp.UID != s.ControlPlane.UID {
-		return nil, apierrors.NewNotFound(controlplanev1.GroupVersion.WithResource("rke2controlplanes").GroupResource(), cp.Name)
+		return nil, live, apierrors.NewNotFound(controlplanev1.GroupVersion.WithResource("rke2controlplanes").GroupResource(), cp.Name)
 	}
-	return scope.Load(ctx, reader, r.Client, cp)
+	s, err = scope.Load(ctx, reader, r.Client, cp)
+	return s, live, err
 }

@@ -97,8 +97,9 @@ type Source interface {
 // their watches. connections may be nil in tests.
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, connections Source, options controller.Options) error {
 	r.watches.woken, r.watches.upkeepWoken = make(chan event.GenericEvent), make(chan event.GenericEvent)
-	b := r.watching(mgr, controllerName, machineChanged(), options).
-		WatchesRawSource(source.Channel(r.watches.woken, &handler.EnqueueRequestForObject{}))
+	b := r.watching(mgr, controllerName, machineIsUrgent(), options).
+		Watches(&clusterv1.Machine{}, handler.Funcs{UpdateFunc: r.enqueueOwner}, builder.WithPredicates(machineChanged())).
+		WatchesRawSource(source.Channel(r.watches.woken, enqueueAfter(r.EventDelay)))
 	if r.Operations {
 		for _, kind := range operation.Kinds() {
 			b = b.Watches(kind, handler.EnqueueRequestsFromMapFunc(r.ofRequest), builder.WithPredicates(requestChanged()))
@@ -106,7 +107,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, connections Source, opti
 		b = b.Watches(&controlplanev1.RKE2Snapshot{}, handler.EnqueueRequestsFromMapFunc(r.ofLabel), builder.WithPredicates(rolloutSnapshotChanged()))
 	}
 	u := r.watching(mgr, upkeepControllerName, machineChangedForUpkeep(), options).
-		WatchesRawSource(source.Channel(r.watches.upkeepWoken, handler.Funcs{GenericFunc: enqueueUpkeep}))
+		WatchesRawSource(source.Channel(r.watches.upkeepWoken, enqueueAfter(upkeepDelay)))
 	if connections != nil {
 		r.watches.started = sync.OnceValue(time.Now)
 		b = b.WatchesRawSource(connections.GetClusterSource(controllerName, r.clusterToControlPlane,
@@ -126,10 +127,6 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, connections Source, opti
 		return fmt.Errorf("failed to set up controller %s: %w", upkeepControllerName, err)
 	}
 	return nil
-}
-
-func enqueueUpkeep(_ context.Context, e event.GenericEvent, queue workqueue.TypedRateLimitingInterface[reconcile.Request]) {
-	queue.AddAfter(reconcile.Request{NamespacedName: client.ObjectKeyFromObject(e.Object)}, upkeepDelay)
 }
 
 // watching returns a builder with the watches that both controllers need.
