@@ -8,7 +8,6 @@ import (
 	"flag"
 	"fmt"
 	"os"
-	"runtime/debug"
 	"slices"
 
 	"github.com/spf13/pflag"
@@ -25,14 +24,9 @@ import (
 	"github.com/drover-project/drover/internal/controller"
 )
 
-// garbageCollection is the default of GOGC. A manager of many clusters needs little CPU
-// time but much memory, so garbage is collected earlier than by Go's default. This saves
-// a fifth of the memory, also after clusters were deleted.
-const garbageCollection = 50
-
 func main() {
 	if os.Getenv("GOGC") == "" {
-		debug.SetGCPercent(garbageCollection)
+		paceCollections()
 	}
 	if err := run(ctrl.SetupSignalHandler(), os.Args[1:]); err != nil {
 		if errors.Is(err, pflag.ErrHelp) {

@@ -1,0 +1,36 @@
+package main
+
+import (
+	"runtime"
+	"sync/atomic"
+	"testing"
+)
+
+func TestGarbagePercent(t *testing.T) {
+	for name, c := range map[string]struct {
+		live, rate float64
+		want       int
+	}{
+		"at rest":                {20e6, 0.1e6, 50},
+		"a few rollouts":         {20e6, 1e6, 150},
+		"many rollouts":          {20e6, 50e6, 200},
+		"the heap is large":      {300e6, 50e6, 50},
+		"nothing is in the heap": {0, 0, 50},
+	} {
+		if got := garbagePercent(c.live, c.rate); got != c.want {
+			t.Errorf("%s: %d, want %d", name, got, c.want)
+		}
+	}
+}
+
+// Without further calls, the value for a busy manager would stay for ever.
+func TestEachCollectionIsFollowed(t *testing.T) {
+	var calls atomic.Int32
+	afterEachCollection(func() { calls.Add(1) })
+	for collections := 0; calls.Load() < 3; collections++ {
+		if collections == 1000 {
+			t.Fatalf("%d calls after %d collections", calls.Load(), collections)
+		}
+		runtime.GC()
+	}
+}
