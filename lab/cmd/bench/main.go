@@ -64,7 +64,7 @@ func command() *cobra.Command {
 			for i := range results {
 				results[i].Load, results[i].Commit = load, commit
 			}
-			return errors.Join(err, report.Add(docs, computer, results...))
+			return errors.Join(err, report.Add(docs, computer, results...), report.Print(c.OutOrStdout(), results))
 		},
 	}
 	f := c.PersistentFlags()
@@ -73,8 +73,9 @@ func command() *cobra.Command {
 	f.IntVar(&o.Workers, "workers", 0, "Number of workers of each cluster.")
 	f.IntVar(&o.Upgrades, "upgrades", 10, "Number of clusters that are upgraded simultaneously.")
 	f.DurationVar(&o.Boot, "boot", 2*time.Minute, "Time that each new machine needs during an upgrade.")
-	f.DurationVar(&o.Rest, "rest", 11*time.Minute, "Duration of the phase without changes. Providers check each cluster every 10 minutes.")
+	f.DurationVar(&o.Rest, "rest", bench.FullRest, "Duration of the phase without changes. Providers check each cluster every 10 minutes.")
 	f.DurationVar(&o.Latency, "latency", 0, "Time that is added to each round trip to a workload cluster.")
+	f.BoolVar(&o.Brief, "brief", false, "Measure only the phases that the page compares: creation, restart, rest, upgrade and deletion.")
 	f.StringVar((*string)(&o.Until), "until", string(bench.After), fmt.Sprintf("Last phase of the measurement, one of %v.", bench.Phases))
 	c.AddCommand(&cobra.Command{
 		Use: "measure", Hidden: true, Args: cobra.NoArgs,

@@ -38,10 +38,19 @@ func Here() Computer {
 	return c
 }
 
-// Load returns the load average of this computer.
+// Load returns the mean number of other threads that need a processor during the next two
+// seconds. The load average of Linux would include the build and the measurement itself.
 func Load() float64 {
-	load, _ := strconv.ParseFloat(strings.Fields(first("/proc/loadavg", "") + " 0")[0], 64)
-	return load
+	const samples = 40
+	tick := time.NewTicker(2 * time.Second / samples)
+	defer tick.Stop()
+	others := 0
+	for range samples {
+		<-tick.C
+		running, _ := strconv.Atoi(first("/proc/stat", "procs_running"))
+		others += max(0, running-1)
+	}
+	return float64(others) / samples
 }
 
 // Commit returns the commit of the current folder, with "-dirty" if files are changed, or "unknown" without git.

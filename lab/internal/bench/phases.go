@@ -10,6 +10,8 @@ import (
 )
 
 const (
+	// FullRest is a duration of the phase Rest in which the providers check each cluster.
+	FullRest = 11 * time.Minute
 	// quiet is the duration of phases without changes, except for Rest.
 	quiet = time.Minute
 	// settle is the time until most of the previous work has ended.
@@ -61,7 +63,7 @@ type Result struct {
 	Commit string `json:"commit,omitempty"`
 	// Note describes unusual circumstances of a run, for readers of the stored result. Add the text by hand.
 	Note string `json:"note,omitempty"`
-	// Load is the load average around the measurement, which is more than 1 if other
+	// Load is the load directly before or after the measurement, which is more than 1 if other
 	// programs use the computer.
 	Load float64 `json:"load"`
 	// Peak is the maximum memory of the program, in bytes.
@@ -75,10 +77,14 @@ var Phases = []Phase{Idle, Create, Restart, Rest, Upgrade, Unreachable, UpgradeR
 func (r *run) work() map[Phase]func(context.Context) error {
 	o, unreachable := r.options, r.options.unreachable()
 	work := map[Phase]func(context.Context) error{
-		Idle: r.rest, Create: r.create, Restart: r.restart, Delete: r.delete, After: r.rest,
+		Create: r.create, Restart: r.restart, Delete: r.delete,
 		Rest:    func(ctx context.Context) error { return await.Duration(ctx, o.Rest) },
 		Upgrade: func(ctx context.Context) error { return r.upgrade(ctx, unreachable, o.Upgrades) },
 	}
+	if o.Brief {
+		return work
+	}
+	work[Idle], work[After] = r.rest, r.rest
 	if unreachable > 0 {
 		work[Unreachable] = func(ctx context.Context) error { r.reach(unreachable, false); return r.rest(ctx) }
 		work[UpgradeRest] = func(ctx context.Context) error { return r.upgrade(ctx, unreachable+o.Upgrades, o.Upgrades) }
@@ -128,6 +134,11 @@ func (r *run) measure(ctx context.Context, phase Phase, do func(context.Context)
 	if err := await.Duration(ctx, pauses[phase]); err != nil {
 		return Usage{}, err
 	}
+	leave, err := enter(ctx, Dir, phase)
+	if err != nil {
+		return Usage{}, err
+	}
+	defer leave()
 	before, _, _, err := r.scrape(ctx)
 	if err != nil {
 		return Usage{}, err

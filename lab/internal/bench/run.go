@@ -47,11 +47,13 @@ type Options struct {
 	Boot time.Duration `json:"boot,omitempty"`
 	// Latency is added to each round trip to a workload cluster.
 	Latency time.Duration `json:"latency,omitempty"`
+	// Brief leaves out the phases that the page does not compare.
+	Brief bool `json:"brief,omitempty"`
 	// Until is the last phase.
 	Until Phase `json:"-"`
 	// Rest is the duration of the phase Rest. The providers check each control plane at
 	// least every 10 minutes, so shorter phases show a part of the work at rest.
-	Rest time.Duration `json:"-"`
+	Rest time.Duration `json:"rest,omitempty"`
 }
 
 const (

@@ -8,12 +8,14 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"math"
 	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
+	"text/tabwriter"
 	"text/template"
 
 	"github.com/drover-project/drover/lab/internal/bench"
@@ -71,6 +73,25 @@ func Add(folder string, computer bench.Computer, results ...bench.Result) error 
 		}
 	}
 	return nil
+}
+
+// Print writes the comparison of one run, including the durations of a busy run. Without
+// results of both programs, Print writes nothing.
+func Print(w io.Writer, results []bench.Result) error {
+	run := Data{Results: results}.Comparison()
+	if run == nil {
+		return nil
+	}
+	text := "PHASE\tFIGURE\tDROVER\tKCP\tRATIO\n"
+	for _, row := range run.rows() {
+		text += fmt.Sprintf("%s\t%s\t%s\t%s\t%s\n", row.Phase, row.Name, number(row.Drover), number(row.KCP), row.Ratio())
+	}
+	if run.Busy() {
+		text += "Other work shared the processors, so the durations are only approximate.\n"
+	}
+	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
+	_, err := io.WriteString(table, text)
+	return errors.Join(err, table.Flush())
 }
 
 func read(folder string) (Data, error) {

@@ -3,6 +3,7 @@ package report
 import (
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -29,7 +30,7 @@ func TestNewResultsReplaceOldOnes(t *testing.T) {
 	g.Expect(data.Results).To(HaveLen(3))
 	page, err := os.ReadFile(filepath.Join(folder, "performance.md"))
 	g.Expect(err).NotTo(HaveOccurred())
-	g.Expect(string(page)).To(ContainSubstring("| At rest | memory (MB) | 100 | 400 |"))
+	g.Expect(string(page)).To(ContainSubstring("| At rest | memory (MB) | 100 | 400 | 0.25 |"))
 	g.Expect(Add(folder, bench.Computer{Hardware: "4 cores"}, result("drover", 50, 1))).To(Succeed())
 	data, err = read(folder)
 	g.Expect(err).NotTo(HaveOccurred())
@@ -91,4 +92,19 @@ func TestFlagsRepeatTheMeasurement(t *testing.T) {
 	g.Expect(Run{Drover: r}.Flags()).To(Equal("--clusters=2 --workers=100 --latency=50ms --until=rest --compare=drover"))
 	r.Phases[bench.Upgrade], r.Phases[bench.After] = bench.Usage{}, bench.Usage{}
 	g.Expect(Run{Drover: r, KCP: r}.Flags()).To(Equal("--clusters=2 --workers=100 --latency=50ms --upgrades=1 --boot=30s"))
+	delete(r.Phases, bench.After)
+	r.Phases[bench.Delete], r.Brief, r.Rest = bench.Usage{}, true, time.Minute
+	g.Expect(Run{Drover: r, KCP: r}.Flags()).To(HaveSuffix("--boot=30s --rest=1m0s --brief=true"))
+	g.Expect(Data{Results: []bench.Result{r}}.page()).To(ContainSubstring("only a part of these checks"))
+}
+
+func TestPrintShowsTheRatios(t *testing.T) {
+	g := NewWithT(t)
+	drover, kcp := result("drover", 50, 100e6), result("kcp", 50, 200e6)
+	drover.Phases[bench.Delete], kcp.Phases[bench.Delete] = bench.Usage{Seconds: 90, Reads: 40}, bench.Usage{Seconds: 100}
+	var out strings.Builder
+	g.Expect(Print(&out, []bench.Result{drover})).To(Succeed())
+	g.Expect(out.String()).To(BeEmpty())
+	g.Expect(Print(&out, []bench.Result{drover, kcp})).To(Succeed())
+	g.Expect(out.String()).To(And(MatchRegexp(`Deletion +duration \(s\) +90 +100 +0.90\n`), MatchRegexp(`reads of the management cluster +40 +0 +\n`)))
 }

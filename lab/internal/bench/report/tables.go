@@ -63,6 +63,11 @@ func (d Data) Published() []Run {
 	})
 }
 
+// ShortRest reports whether a published run has rested too briefly for the periodic checks.
+func (d Data) ShortRest() bool {
+	return slices.ContainsFunc(d.Published(), func(run Run) bool { return run.Drover.Rest != 0 && run.Drover.Rest < bench.FullRest })
+}
+
 // plain reports whether the clusters have no workers and no latency.
 func (r Run) plain() bool { return r.Drover.Workers == 0 && r.Drover.Latency == 0 }
 
@@ -87,6 +92,14 @@ type Row struct {
 	Phase, Name string
 	Drover, KCP float64
 	timed       bool
+}
+
+// Ratio returns the figure of Drover divided by the figure of KubeadmControlPlane, empty if there is no ratio.
+func (r Row) Ratio() string {
+	if r.KCP == 0 {
+		return ""
+	}
+	return number(r.Drover / r.KCP)
 }
 
 func (r Run) rows() []Row {
@@ -151,7 +164,9 @@ func (r Run) Flags() string {
 	add(o.Latency > 0, "latency", o.Latency)
 	add(r.Complete(bench.Upgrade), "upgrades", o.Upgrades)
 	add(r.Complete(bench.Upgrade), "boot", o.Boot)
-	add(last != bench.After, "until", last)
+	add(o.Rest != 0 && o.Rest != bench.FullRest, "rest", o.Rest)
+	add(o.Brief, "brief", true)
+	add(last != bench.After && (!o.Brief || last != bench.Delete), "until", last)
 	add(r.KCP.Program == "", "compare", o.Program)
 	return flags
 }
