@@ -1,6 +1,7 @@
 package conversion
 
 import (
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -48,19 +49,33 @@ func configConditions(src []metav1.Condition) clusterv1beta1.Conditions {
 	return configNames.convert(src)
 }
 
-// controlPlaneConditions returns the conditions of a v1beta1 RKE2ControlPlane: the renamed conditions, Resized, and the
-// summary Ready, which comes first.
+// controlPlaneConditions returns the conditions of a v1beta1 RKE2ControlPlane: the renamed conditions, Resized, the
+// summary Ready, which comes first, and the conditions for kstatus.
 func controlPlaneConditions(src []metav1.Condition) clusterv1beta1.Conditions {
 	known := controlPlaneNames.convert(src)
 	if c, ok := resizedCondition(src); ok {
 		known = append(known, c)
 	}
 	if len(known) == 0 {
-		return nil
+		return verdictConditions(src)
 	}
 	ready := worst(known)
 	ready.Type = clusterv1beta1.ReadyCondition
-	return append(clusterv1beta1.Conditions{ready}, known...)
+	return slices.Concat(clusterv1beta1.Conditions{ready}, known, verdictConditions(src))
+}
+
+// verdictConditions returns Reconciling and Stalled if they are true, with the reason and message that kstatus shows. A
+// false condition would be a problem in v1beta1.
+func verdictConditions(src []metav1.Condition) clusterv1beta1.Conditions {
+	var out clusterv1beta1.Conditions
+	for _, name := range []string{controlplanev1.ReconcilingCondition, controlplanev1.StalledCondition} {
+		if c := meta.FindStatusCondition(src, name); c != nil && c.Status == metav1.ConditionTrue {
+			dst := convertCondition(*c, clusterv1beta1.ConditionType(name))
+			dst.Reason, dst.Message = cut(c.Reason, longestReason), cut(c.Message, longestMessage)
+			out = append(out, dst)
+		}
+	}
+	return out
 }
 
 func (names renamed) convert(src []metav1.Condition) clusterv1beta1.Conditions {

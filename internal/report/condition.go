@@ -42,13 +42,17 @@ func is(conditions []metav1.Condition, kind string, status metav1.ConditionStatu
 const maxMessage = 32768
 
 // set adds or replaces a condition. LastTransitionTime changes only with the
-// status.
+// status, unless the condition has its own time.
 func set(conditions *[]metav1.Condition, c metav1.Condition, generation int64, now time.Time) {
 	c.Message = cut(stable(c.Message), maxMessage)
 	c.ObservedGeneration = generation
+	own := c.LastTransitionTime
 	// The API stores whole seconds.
 	c.LastTransitionTime = metav1.NewTime(now.Truncate(time.Second))
 	meta.SetStatusCondition(conditions, c)
+	if !own.IsZero() {
+		meta.FindStatusCondition(*conditions, c.Type).LastTransitionTime = metav1.NewTime(own.Truncate(time.Second))
+	}
 }
 
 func remove(conditions []metav1.Condition, kind string) []metav1.Condition {

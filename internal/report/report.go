@@ -118,7 +118,7 @@ func (r reporter) conditions() []metav1.Condition {
 		out = append(out, c)
 	}
 	out = append(out, r.progress()...)
-	return append(out, r.available(out))
+	return r.withVerdict(append(out, r.available(out)))
 }
 
 // initialized reports whether the first server has started: the workload API

@@ -39,7 +39,7 @@ const (
 	// use kstatus, such as Flux and Helm, then wait.
 	ReconcilingCondition = "Reconciling"
 	// StalledCondition is true while the control plane can't reach its spec without an operator. Tools that use kstatus
-	// then report a failure.
+	// then report a failure. The condition is unknown while such a problem is new and may still pass.
 	StalledCondition = "Stalled"
 	// PausedCondition is true while the control plane or its Cluster is paused.
 	PausedCondition = clusterv1.PausedCondition
@@ -121,6 +121,27 @@ const (
 	InvalidScheduleReason = "InvalidSchedule"
 	// ListingFailedReason is the reason of SnapshotRecent when unknown. The message contains the cause.
 	ListingFailedReason = "ListingFailed"
+	// WaitingForControllerReason is the reason of Reconciling in the default status of a new object. kstatus would
+	// take an object without a status as finished.
+	WaitingForControllerReason = "WaitingForController"
+	// ProgressingReason is the reason of Reconciling while Drover changes servers, or waits to do so.
+	ProgressingReason = "Progressing"
+	// HeldReason is the reason of Reconciling while a change waits for a held rollout or a paused Machine.
+	HeldReason = "Held"
+	// UnhealthyReason is the reason of Reconciling and Stalled while a server is unhealthy and is not being repaired.
+	UnhealthyReason = "Unhealthy"
+	// ReconciledReason is the reason of Reconciling when all servers are up-to-date and healthy.
+	ReconciledReason = "Reconciled"
+	// StalledReason is the reason of Reconciling while Stalled is true.
+	StalledReason = "Stalled"
+	// NotStalledReason is the reason of Stalled when false.
+	NotStalledReason = "NotStalled"
+	// OperatorNeededReason is the reason of Stalled for a wait that only an operator can end.
+	OperatorNeededReason = "OperatorNeeded"
+	// QuorumLostReason is the reason of Stalled while etcd has no quorum.
+	QuorumLostReason = "QuorumLost"
+	// RetriesFailingReason is the reason of Stalled while each attempt of an action or of a required snapshot fails.
+	RetriesFailingReason = "RetriesFailing"
 	// InternalErrorReason means that an operation failed. The message contains the error.
 	InternalErrorReason = clusterv1.InternalErrorReason
 )

@@ -64,7 +64,8 @@ type NewestMember struct{}
 
 // RKE2RestoreStatus is the observed state of a restore.
 type RKE2RestoreStatus struct {
-	// conditions are SnapshotVerified and Completed.
+	// conditions are SnapshotVerified and Completed. While Completed is not true, conditions also contains Reconciling or
+	// Stalled.
 	// +optional
 	// +listType=map
 	// +listMapKey=type
@@ -176,6 +177,7 @@ type RKE2Restore struct {
 
 	// status is the observed state of the restore.
 	// +optional
+	// +kubebuilder:default={conditions:{{type:"Reconciling",status:"True",reason:"WaitingForController",message:"Drover has not observed the restore yet",lastTransitionTime:"1970-01-01T00:00:00Z"}}}
 	Status RKE2RestoreStatus `json:"status,omitempty,omitzero"`
 }
 

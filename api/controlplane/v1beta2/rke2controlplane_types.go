@@ -106,6 +106,7 @@ type RKE2ControlPlane struct {
 
 	// status is the observed state of the control plane.
 	// +optional
+	// +kubebuilder:default={conditions:{{type:"Reconciling",status:"True",reason:"WaitingForController",message:"Drover has not observed the control plane yet",lastTransitionTime:"1970-01-01T00:00:00Z"}}}
 	Status RKE2ControlPlaneStatus `json:"status,omitempty,omitzero"`
 }
 

@@ -36,7 +36,7 @@ type RKE2SnapshotSpec struct {
 
 // RKE2SnapshotStatus is the observed state of a snapshot.
 type RKE2SnapshotStatus struct {
-	// conditions contains Available.
+	// conditions contains Available. While Available is not true, conditions also contains Reconciling or Stalled.
 	// +optional
 	// +listType=map
 	// +listMapKey=type
@@ -127,6 +127,7 @@ type RKE2Snapshot struct {
 
 	// status is the observed state of the snapshot.
 	// +optional
+	// +kubebuilder:default={conditions:{{type:"Reconciling",status:"True",reason:"WaitingForController",message:"Drover has not observed the snapshot yet",lastTransitionTime:"1970-01-01T00:00:00Z"}}}
 	Status RKE2SnapshotStatus `json:"status,omitempty,omitzero"`
 }
 

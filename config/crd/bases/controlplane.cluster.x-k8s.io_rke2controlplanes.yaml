@@ -3946,6 +3946,13 @@ spec:
                 || !self.serverConfig.cniMultusEnable || (has(self.serverConfig.cni)
                 && size(self.serverConfig.cni) > 0)'
           status:
+            default:
+              conditions:
+              - lastTransitionTime: "1970-01-01T00:00:00Z"
+                message: Drover has not observed the control plane yet
+                reason: WaitingForController
+                status: "True"
+                type: Reconciling
             description: status is the observed state of the control plane.
             properties:
               availableReplicas:

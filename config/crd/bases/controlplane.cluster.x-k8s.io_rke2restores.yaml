@@ -134,10 +134,19 @@ spec:
               rule: (has(self.verifyOnly) && self.verifyOnly) == (has(oldSelf.verifyOnly)
                 && oldSelf.verifyOnly)
           status:
+            default:
+              conditions:
+              - lastTransitionTime: "1970-01-01T00:00:00Z"
+                message: Drover has not observed the restore yet
+                reason: WaitingForController
+                status: "True"
+                type: Reconciling
             description: status is the observed state of the restore.
             properties:
               conditions:
-                description: conditions are SnapshotVerified and Completed.
+                description: |-
+                  conditions are SnapshotVerified and Completed. While Completed is not true, conditions also contains Reconciling or
+                  Stalled.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.

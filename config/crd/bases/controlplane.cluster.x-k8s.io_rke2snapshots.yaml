@@ -95,10 +95,18 @@ spec:
             - clusterName
             type: object
           status:
+            default:
+              conditions:
+              - lastTransitionTime: "1970-01-01T00:00:00Z"
+                message: Drover has not observed the snapshot yet
+                reason: WaitingForController
+                status: "True"
+                type: Reconciling
             description: status is the observed state of the snapshot.
             properties:
               conditions:
-                description: conditions contains Available.
+                description: conditions contains Available. While Available is not
+                  true, conditions also contains Reconciling or Stalled.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.

@@ -235,7 +235,7 @@ func (w *world) expectUntouched() {
 		})
 		w.Eventually(reads.Load).Should(BeNumerically(">", count))
 	}
-	w.Expect(w.object.GetConditions()).To(BeEmpty())
+	w.Expect(w.object.GetConditions()).To(ConsistOf(HaveField("Reason", controlplanev1.WaitingForControllerReason)))
 	w.Expect(w.object.GetFinalizers()).To(Equal(before.GetFinalizers()))
 	w.Expect(w.object.GetOwnerReferences()).To(Equal(before.GetOwnerReferences()))
 }

@@ -7,6 +7,7 @@ import (
 
 	. "github.com/onsi/gomega"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/cluster-api/util/conditions"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
@@ -25,8 +26,9 @@ func TestReport(t *testing.T) {
 	long := strings.Repeat("é", 40000)
 	w.Expect(report(s, long)).To(Succeed())
 	w.Expect(s.Status.SizeBytes).To(Equal(int64(4)))
-	w.Expect(s.Status.Conditions).To(ConsistOf(And(HaveField("ObservedGeneration", int64(1)), HaveField("Message", And(HaveLen(4095), Satisfy(utf8.ValidString))))))
-	w.Expect(operation.Report(t.Context(), nil, s, nil, s.Status.Conditions...)).To(Succeed(), "no change needs no client")
+	initial := HaveField("Reason", controlplanev1.WaitingForControllerReason)
+	w.Expect(s.Status.Conditions).To(ConsistOf(initial, And(HaveField("ObservedGeneration", int64(1)), HaveField("Message", And(HaveLen(4095), Satisfy(utf8.ValidString))))))
+	w.Expect(operation.Report(t.Context(), nil, s, nil, *conditions.Get(s, "Available"))).To(Succeed(), "no change needs no client")
 
 	t.Log("work for an earlier spec is reported as such")
 	edited := s.DeepCopy()
@@ -34,7 +36,7 @@ func TestReport(t *testing.T) {
 	w.Expect(report(s, "first")).To(Succeed())
 	w.Expect(report(s, "second")).To(Succeed())
 	w.Expect(api.Get(t.Context(), client.ObjectKeyFromObject(s), edited)).To(Succeed())
-	w.Expect(edited.Status.Conditions).To(ConsistOf(And(HaveField("ObservedGeneration", int64(1)), HaveField("Message", "second"))))
+	w.Expect(edited.Status.Conditions).To(ConsistOf(initial, And(HaveField("ObservedGeneration", int64(1)), HaveField("Message", "second"))))
 
 	t.Log("a new object of the same name gets nothing")
 	w.Expect(api.Delete(t.Context(), edited)).To(Succeed())
@@ -43,7 +45,8 @@ func TestReport(t *testing.T) {
 	w.create(again)
 	w.Expect(report(s, "former")).NotTo(Succeed())
 	w.Expect(api.Get(t.Context(), client.ObjectKeyFromObject(s), again)).To(Succeed())
-	w.Expect(again.Status).To(BeZero())
+	w.Expect(again.Status.SizeBytes).To(BeZero())
+	w.Expect(again.Status.Conditions).To(ConsistOf(initial))
 	w.Expect(operation.Lifecycle{Live: api}.Paused(t.Context(), s, operation.Target{})).To(BeTrue())
 	w.Expect(operation.Lifecycle{Live: api}.Paused(t.Context(), again, operation.Target{})).To(BeFalse())
 }

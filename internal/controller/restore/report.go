@@ -26,11 +26,18 @@ type state struct {
 	record              *operation.Record
 }
 
+// needsOperator reports whether another attempt would have the same result.
+func (s state) needsOperator() bool {
+	return s.completed.Reason == controlplanev1.RestoreRefusedReason || s.completed.Reason == controlplanev1.RestoreSupersededReason ||
+		s.verified.Reason == controlplanev1.SnapshotDamagedReason
+}
+
 // report updates the status if it has changed.
 func (r *Reconciler) report(ctx context.Context, object *controlplanev1.RKE2Restore, s state) error {
 	s.verified.Type, s.completed.Type = controlplanev1.SnapshotVerifiedCondition, controlplanev1.RestoreCompletedCondition
 	set := slices.DeleteFunc([]metav1.Condition{s.verified, s.completed}, func(c metav1.Condition) bool { return c.Status == "" })
 	return lifecycle.Report(ctx, r.Client, object, func(o *controlplanev1.RKE2Restore) {
+		lifecycle.SetVerdict(o, s.completed, s.needsOperator())
 		if d := s.record; d != nil && !d.TakenAt.IsZero() {
 			o.Status.Snapshot = controlplanev1.RestoredSnapshot{
 				TakenAt: metav1.NewTime(d.TakenAt), SizeBytes: d.SizeBytes, Revision: d.Revision, Version: d.Version, OtherCluster: d.OtherCluster, NewerSnapshot: d.NewerSnapshot,

@@ -24,6 +24,7 @@ import (
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/workload/clustertest"
+	"github.com/drover-project/drover/test/kstatus"
 )
 
 const (
@@ -192,6 +193,16 @@ func (w *world) await(name, reason string, parts ...string) *controlplanev1.RKE2
 			g.Expect(message).To(ContainSubstring(part))
 		}
 	}).Should(Succeed())
+	verdict := "InProgress"
+	switch {
+	case conditions.IsTrue(object, controlplanev1.RestoreCompletedCondition):
+		verdict = "Current"
+	case reason == "Refused", reason == "Superseded", conditions.GetReason(object, controlplanev1.SnapshotVerifiedCondition) == "Damaged":
+		verdict = "Failed"
+	}
+	if object.DeletionTimestamp.IsZero() {
+		w.Expect(kstatus.Of(w.t, object)).To(Equal(verdict))
+	}
 	return object
 }
 

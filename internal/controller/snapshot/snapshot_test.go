@@ -22,6 +22,7 @@ import (
 	"github.com/drover-project/drover/internal/backup/file"
 	"github.com/drover-project/drover/internal/workload/clustertest"
 	"github.com/drover-project/drover/internal/workload/connect"
+	"github.com/drover-project/drover/test/kstatus"
 )
 
 // identity returns RKE2's bootstrap data of a cluster (package file).
@@ -89,11 +90,13 @@ func TestSnapshotOnDemand(t *testing.T) {
 	s := f.snapshot("before", "")
 	f.create(s)
 	f.await(s, controlplanev1.SnapshotFileDamagedReason)
+	expectVerdict(t, s, "InProgress")
 	f.Expect(f.s3.Keys()).To(BeEmpty())
 
 	f.damage.Store(false)
 	f.list()
 	f.await(s, controlplanev1.SnapshotAvailableReason)
+	expectVerdict(t, s, "Current")
 	f.Expect(s.Status).To(And(HaveField("File", HavePrefix("before-n0-")), HaveField("NodeName", "n0"), HaveField("TokenHash", file.TokenHash(token))))
 	f.Expect(s.Status.TakenAt.Time).To(BeTemporally("~", time.Now(), time.Hour))
 	f.listed()
@@ -104,6 +107,7 @@ func TestSnapshotOnDemand(t *testing.T) {
 	f.Expect(f.bucket.Delete(t.Context(), s.Status.File)).To(Succeed())
 	f.list()
 	f.await(s, controlplanev1.SnapshotFileMissingReason)
+	expectVerdict(t, s, "Failed")
 	f.putAs(s.Status.File, token)
 	f.list()
 	f.await(s, controlplanev1.SnapshotAvailableReason)
@@ -134,4 +138,11 @@ func TestDeletionWhileTheSnapshotIsTaken(t *testing.T) {
 	f.create(f.snapshot("before", ""))
 	f.Eventually(f.snapshots).Should(BeEmpty())
 	f.Expect(f.s3.Keys()).To(BeEmpty(), "no file without an object stays")
+}
+
+func expectVerdict(t *testing.T, s *controlplanev1.RKE2Snapshot, want string) {
+	t.Helper()
+	if got := kstatus.Of(t, s); got != want {
+		t.Errorf("kstatus says %s, want %s: %+v", got, want, s.Status.Conditions)
+	}
 }

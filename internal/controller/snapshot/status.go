@@ -3,6 +3,7 @@ package snapshot
 import (
 	"context"
 	"errors"
+	"slices"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/cluster-api/util/conditions"
@@ -15,6 +16,9 @@ import (
 	"github.com/drover-project/drover/internal/model"
 )
 
+// needOperator are the reasons of Available that another attempt does not change.
+var needOperator = []string{controlplanev1.SnapshotFileMissingReason, controlplanev1.SnapshotInvalidNameReason, controlplanev1.SnapshotOfOtherClusterReason}
+
 // report updates the status if it has changed. The file is empty if it was not found.
 func (r *Reconciler) report(ctx context.Context, s *controlplanev1.RKE2Snapshot, o bucket.Object, failure error) error {
 	c := metav1.Condition{Type: controlplanev1.SnapshotAvailableCondition, Status: metav1.ConditionTrue, Reason: controlplanev1.SnapshotAvailableReason}
@@ -22,6 +26,7 @@ func (r *Reconciler) report(ctx context.Context, s *controlplanev1.RKE2Snapshot,
 		c.Status, c.Reason, c.Message = metav1.ConditionFalse, reasonOf(failure), cause(s, c.Type, failure)
 	}
 	return operation.Report(ctx, r.Client, s, func(s *controlplanev1.RKE2Snapshot) {
+		operation.SetVerdict(s, c, slices.Contains(needOperator, c.Reason))
 		if o.Name == "" {
 			return
 		}

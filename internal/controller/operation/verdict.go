@@ -1,0 +1,26 @@
+package operation
+
+import (
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/cluster-api/util/conditions"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+)
+
+// SetVerdict sets the condition that kstatus reads. Until the condition goal is true, the
+// object has either Reconciling or Stalled, with the reason and message of goal. Afterwards
+// the object has neither: a manager keeps thousands of finished snapshots in memory.
+func SetVerdict(object Object, goal metav1.Condition, needsOperator bool) {
+	kind, other := controlplanev1.ReconcilingCondition, controlplanev1.StalledCondition
+	if needsOperator {
+		kind, other = other, kind
+	}
+	conditions.Delete(object, other)
+	// The default status has no real time.
+	if goal.Status == metav1.ConditionTrue || conditions.GetReason(object, kind) == controlplanev1.WaitingForControllerReason {
+		conditions.Delete(object, kind)
+	}
+	if goal.Status != metav1.ConditionTrue {
+		conditions.Set(object, metav1.Condition{Type: kind, Status: metav1.ConditionTrue, Reason: goal.Reason, Message: Shorten(goal.Message)})
+	}
+}

@@ -1,0 +1,106 @@
+package report
+
+import (
+	"fmt"
+	"slices"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/model"
+)
+
+// withVerdict appends Reconciling and Stalled, from which kstatus computes its verdict for
+// Helm and Flux. At most one of the two is true. docs/operate/gitops.md lists the cases.
+func (r reporter) withVerdict(others []metav1.Condition) []metav1.Condition {
+	const kind = controlplanev1.ReconcilingCondition
+	unhealthy := r.unhealthy(others)
+	if unhealthy == "" && r.matchesSpec() && r.idle() {
+		return append(others, no(kind, controlplanev1.ReconciledReason, ""), notStalled())
+	}
+	stalled := r.stalled(others)
+	if stalled.Status == metav1.ConditionTrue {
+		return append(others, no(kind, controlplanev1.StalledReason, ""), stalled)
+	}
+	reconciling := r.reconciling(unhealthy)
+	if last, _ := r.lastCondition(kind); last.Reason == controlplanev1.WaitingForControllerReason {
+		// The default status has no real time.
+		reconciling.LastTransitionTime = metav1.NewTime(r.Snapshot.Now)
+	}
+	return append(others, reconciling, stalled)
+}
+
+func (r reporter) reconciling(unhealthy string) metav1.Condition {
+	reason, message := controlplanev1.ProgressingReason, fmt.Sprintf("Servers: %d desired, %d current, %d up-to-date",
+		r.Snapshot.ControlPlane.Replicas, len(r.Snapshot.Machines), r.upToDate())
+	switch waits := r.Decision.Waits; {
+	case len(r.Failures) > 0:
+		message += "; " + r.Failures[0]
+	case len(waits) > 0:
+		message += "; " + waits[0].Message
+		if isHold(waits[0]) {
+			reason = controlplanev1.HeldReason
+		}
+	case r.Decision.Settled() && unhealthy != "":
+		reason, message = controlplanev1.UnhealthyReason, unhealthy
+	}
+	return yes(controlplanev1.ReconcilingCondition, reason, cut(message, maxWaitText))
+}
+
+// upToDate returns the number of up-to-date servers that stay.
+func (r reporter) upToDate() int {
+	n := 0
+	for _, m := range r.Snapshot.Machines {
+		if m.UpToDate() && !m.Deleting {
+			n++
+		}
+	}
+	return n
+}
+
+// matchesSpec reports whether the desired servers exist, and no others.
+func (r reporter) matchesSpec() bool {
+	cp := r.Snapshot.ControlPlane
+	return !cp.Deleting && len(r.Snapshot.Machines) == cp.Replicas && r.upToDate() == cp.Replicas
+}
+
+// idle reports whether the planner has nothing to do for the servers. A restore that has
+// not started has its own verdict. A short outage does not change the verdict of a spec.
+func (r reporter) idle() bool {
+	if !r.Snapshot.WorkloadObserved() {
+		last, ok := r.lastOfSpec(controlplanev1.ReconcilingCondition)
+		return ok && r.keepsLastConditions() && last.Reason == controlplanev1.ReconciledReason
+	}
+	restore := r.Snapshot.Restore
+	return r.Decision.Settled() || r.Decision.Action == nil && restore != nil && !restore.Started
+}
+
+// unhealthy returns why the servers are not known to be healthy, empty if they are. The
+// conditions are those that v1beta1 summarizes in Ready, which kstatus also reads.
+func (r reporter) unhealthy(others []metav1.Condition) string {
+	kinds := []string{
+		controlplanev1.AvailableCondition, controlplanev1.CertificatesAvailableCondition, controlplanev1.EtcdClusterHealthyCondition,
+		controlplanev1.ControlPlaneComponentsHealthyCondition, controlplanev1.MachinesUpToDateCondition,
+	}
+	// Users install the network plugin after the control plane, and no Machine is ready before.
+	if !r.Snapshot.ControlPlane.NetworkOptional {
+		kinds = append(kinds, controlplanev1.MachinesReadyCondition)
+	}
+	for _, kind := range kinds {
+		if c, ok := find(others, kind); ok && c.Status != metav1.ConditionTrue {
+			return fmt.Sprintf("%s is %s: %s", kind, c.Status, c.Message)
+		}
+	}
+	// The conditions of a Machine follow its Node later.
+	notReady := func(m model.Machine) bool { return m.Node.Known && r.Snapshot.IsNotReady(&m) }
+	if i := slices.IndexFunc(r.Snapshot.Machines, notReady); i >= 0 {
+		return fmt.Sprintf("The Node of Machine %s is not Ready", r.Snapshot.Machines[i].Name)
+	}
+	return ""
+}
+
+// lastOfSpec returns a condition of the current status, unless the spec has changed since.
+func (r reporter) lastOfSpec(kind string) (metav1.Condition, bool) {
+	c, ok := r.lastCondition(kind)
+	return c, ok && c.ObservedGeneration == r.ControlPlane.Generation
+}

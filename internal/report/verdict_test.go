@@ -1,0 +1,187 @@
+package report
+
+import (
+	"reflect"
+	"testing"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/plan"
+)
+
+// verdictAfter decides and reports after a while, stores the status, and returns the true condition and its reason.
+func verdictAfter(t *testing.T, in *Input, after time.Duration) string {
+	t.Helper()
+	in.Snapshot.Now = in.Snapshot.Now.Add(after)
+	in.Decision = plan.Decide(in.Snapshot)
+	r := Make(*in)
+	in.ControlPlane.Status = r.Status
+	if again := Make(*in); !reflect.DeepEqual(again.Status, r.Status) {
+		t.Errorf("the status changed from\n%+v\nto\n%+v", r.Status, again.Status)
+	}
+	verdict := ""
+	for _, kind := range []string{"Reconciling", "Stalled"} {
+		if c := condition(t, r, kind); c.Status == isTrue {
+			verdict += kind + "/" + c.Reason
+		}
+	}
+	return verdict
+}
+
+func outdate(in *Input) {
+	for i := range in.Snapshot.Machines {
+		in.Snapshot.Machines[i].Outdated = []string{"spec.version"}
+	}
+}
+
+func withoutTemplate(in *Input) {
+	outdate(in)
+	in.Snapshot.Cluster.Template = model.Known(false, now)
+}
+
+func crash(in *Input) {
+	in.Snapshot.Machines[0].Components["kube-scheduler"] = model.Fact[bool]{Known: true, Reason: "CrashLoopBackOff"}
+	in.Snapshot.Machines[0].UnhealthyFor = model.FailureAfter
+}
+
+// leaving deletes a surplus server.
+func leaving(in *Input, phase model.Phase) *model.Machine {
+	in.Snapshot.ControlPlane.Replicas = 2
+	m := &in.Snapshot.Machines[2]
+	m.Deleting, m.Phase, m.PreDrainHook = true, phase, false
+	return m
+}
+
+func TestVerdicts(t *testing.T) {
+	const current, progressing, held = "", "Reconciling/Progressing", "Reconciling/Held"
+	const unhealthy = "Reconciling/Unhealthy"
+	for name, c := range map[string]struct {
+		change func(*Input)
+		// rule is a rule that must wait.
+		rule string
+		// first holds until the time after has passed, and last from then on.
+		first string
+		after time.Duration
+		last  string
+	}{
+		"at rest":      {change: func(*Input) {}, first: current, last: current},
+		"upkeep fails": {change: func(in *Input) { in.UpkeepFailures = model.Known([]string{"no"}, now) }, first: current, last: current},
+		"a restore is not verified": {change: func(in *Input) { in.Snapshot.Restore = &model.Restore{Name: "r", Problem: "no bucket"} },
+			first: current, last: current},
+		"no network plugin yet": {change: func(in *Input) {
+			in.Snapshot.ControlPlane.NetworkOptional = true
+			in.Snapshot.Machines[0].Node.Value.Ready, in.Machines[0].Status.Conditions[0].Status = model.ConditionFalse, isFalse
+		}, first: current, last: current},
+		"an action is next": {change: outdate, first: progressing, last: progressing},
+		"held": {change: func(in *Input) { outdate(in); in.Snapshot.ControlPlane.RolloutHeld = "review" },
+			rule: "hold_rollout", first: held, last: held},
+		"a closed window": {change: func(in *Input) {
+			outdate(in)
+			in.Snapshot.ControlPlane.ClosedWindow = &model.ClosedWindow{OpensAt: now.Add(72 * time.Hour), Opening: "Monday"}
+		}, first: progressing, last: progressing},
+		"no place": {change: func(in *Input) { outdate(in); in.Snapshot.ControlPlane.Place = model.PlaceQueued }, first: progressing, last: progressing},
+		"paused Machines": {change: func(in *Input) {
+			in.Snapshot.Machines[0].Outdated, in.Snapshot.Machines[0].Paused = []string{"spec.version"}, true
+		},
+			rule: "respect_pause", first: held, last: held},
+		"a foreign pre-drain hook": {change: func(in *Input) {
+			leaving(in, model.PhaseWaitingForPreDrain).ForeignPreDrain = []model.Hook{{Name: "backup"}}
+		},
+			rule: "drain_before_member_removal", first: progressing, last: progressing},
+		"a foreign pre-terminate hook": {change: func(in *Input) {
+			leaving(in, model.PhaseWaitingForPreTerm).ForeignPreTerminate = []model.Hook{{Name: "backup"}}
+		},
+			rule: "wait_for_foreign_hooks", first: progressing, last: progressing},
+		"unreachable": {change: func(in *Input) { silence(in); in.LastContact = now.Add(-time.Hour) }, first: progressing, last: progressing},
+		"no template": {change: withoutTemplate, first: progressing, after: StallAfter, last: "Stalled/OperatorNeeded"},
+		"an error in the spec of a held rollout": {change: func(in *Input) {
+			outdate(in)
+			in.Snapshot.ControlPlane.RolloutHeld, in.Snapshot.ControlPlane.Problems = "review", []string{"maxSurge is 0"}
+		}, first: progressing, after: StallAfter, last: "Stalled/OperatorNeeded"},
+		"no quorum": {change: func(in *Input) { silence(in); in.Snapshot.Etcd.Leaderless = []string{"node-cp-a"} },
+			first: progressing, after: StallAfter, last: "Stalled/QuorumLost"},
+		"a server fails at rest": {change: crash, first: unhealthy, after: StallAfterRetries, last: "Stalled/Unhealthy"},
+		"a Node is not Ready before its Machine": {change: func(in *Input) { in.Snapshot.Machines[0].Node.Value.Ready = model.ConditionFalse },
+			first: unhealthy, after: StallAfterRetries, last: "Stalled/Unhealthy"},
+		"a server fails in a rollout": {change: func(in *Input) { crash(in); in.Snapshot.Machines[1].Outdated = []string{"spec.version"} },
+			rule: "require_healthy_control_plane", first: progressing, after: StallAfterRetries, last: "Stalled/Unhealthy"},
+		"an action fails": {change: func(in *Input) { outdate(in); in.Failures = []string{"Failed to create a Machine: denied"} },
+			first: progressing, after: StallAfterRetries, last: "Stalled/RetriesFailing"},
+		"the snapshot fails": {change: func(in *Input) {
+			outdate(in)
+			in.Snapshot.RolloutSnapshot = &model.RolloutSnapshot{Name: "before", Requested: true, Available: model.Known(false, now)}
+		}, rule: "take_snapshot_before_rollout", first: progressing, after: StallAfterRetries, last: "Stalled/RetriesFailing"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			in := healthy(3)
+			c.change(&in)
+			if c.after == 0 {
+				c.after = 24 * time.Hour
+			}
+			got := []string{verdictAfter(t, &in, 0), verdictAfter(t, &in, c.after-time.Second), verdictAfter(t, &in, time.Second), verdictAfter(t, &in, time.Hour)}
+			if want := []string{c.first, c.first, c.last, c.last}; !reflect.DeepEqual(got, want) {
+				t.Errorf("the verdicts are %q, want %q: %+v", got, want, in.Decision)
+			}
+			if waits := in.Decision.Waits; c.rule != "" && (len(waits) == 0 || waits[0].Rule != c.rule || !waits[0].NeedsOperator) {
+				t.Errorf("rule %s does not wait for an operator: %+v", c.rule, in.Decision)
+			}
+		})
+	}
+}
+
+func TestTheTimeOfAProblemBeginsAgain(t *testing.T) {
+	for name, change := range map[string]func(*Input){
+		"with a new spec": func(in *Input) { in.ControlPlane.Generation++ },
+		"after a pause": func(in *Input) {
+			set(&in.ControlPlane.Status.Conditions, no("Paused", "NotPaused", ""), in.ControlPlane.Generation, in.Snapshot.Now.Add(time.Second))
+		},
+	} {
+		for _, lasted := range []time.Duration{StallAfter - time.Second, StallAfter} {
+			in := healthy(3)
+			withoutTemplate(&in)
+			verdictAfter(t, &in, 0)
+			verdictAfter(t, &in, lasted)
+			change(&in)
+			got := []string{verdictAfter(t, &in, time.Second), verdictAfter(t, &in, StallAfter-time.Second), verdictAfter(t, &in, time.Second)}
+			if want := []string{"Reconciling/Progressing", "Reconciling/Progressing", "Stalled/OperatorNeeded"}; !reflect.DeepEqual(got, want) {
+				t.Errorf("%s, after %s: the verdicts are %q, want %q", name, lasted, got, want)
+			}
+		}
+	}
+}
+
+func TestAShortOutageKeepsTheVerdictOfTheSameSpec(t *testing.T) {
+	for _, c := range []struct {
+		stalled, newSpec bool
+		want             string
+	}{{false, false, ""}, {false, true, "Reconciling/Progressing"}, {true, false, "Stalled/OperatorNeeded"}, {true, true, "Reconciling/Progressing"}} {
+		in := healthy(3)
+		if c.stalled {
+			withoutTemplate(&in)
+		}
+		verdictAfter(t, &in, 0)
+		verdictAfter(t, &in, StallAfter)
+		silence(&in)
+		in.LastContact = in.Snapshot.Now
+		if c.newSpec {
+			in.ControlPlane.Generation++
+		}
+		if got := verdictAfter(t, &in, time.Second); got != c.want {
+			t.Errorf("%+v: the verdict is %q", c, got)
+		}
+		if got := verdictAfter(t, &in, ContactGrace); got != "Reconciling/Progressing" {
+			t.Errorf("%+v: the verdict after the grace is %q", c, got)
+		}
+	}
+}
+
+func TestTheTimeOfTheDefaultStatusIsReplaced(t *testing.T) {
+	in := healthy(3)
+	outdate(&in)
+	in.ControlPlane.Status.Conditions = []metav1.Condition{{Type: "Reconciling", Status: isTrue, Reason: "WaitingForController", LastTransitionTime: metav1.Unix(0, 0)}}
+	if c := condition(t, Make(in), "Reconciling"); !c.LastTransitionTime.Time.Equal(now) {
+		t.Errorf("Reconciling is true since %s", c.LastTransitionTime)
+	}
+}
