@@ -1,7 +1,7 @@
 # Linters for all three modules. Run by `make lint`.
 version: "2"
 run:
-  build-tags: [history, host]
+  build-tags: [history, host, ui]
 linters:
   default: none
   enable:

@@ -172,6 +172,16 @@ unit: prerequisites envtest $(BIN)/clusterctl $(BIN)/kustomize ## Run the tests 
 	go -C lab test $$(go -C lab list ./... | grep -v -e /scenarios -e /conformance)
 	@$(LIST_SKIPPED)
 
+.PHONY: ui-test
+ui-test: envtest kubectl-drover test/ui/node_modules ## Check the page of `kubectl drover ui`, and test it in Chromium (needs Node.js and chromium)
+	test/ui/node_modules/.bin/tsc --project test/ui
+	test/ui/node_modules/.bin/biome ci --error-on-warnings
+	DROVER_TEST_NEEDS_PROGRAMS=1 UI_SCREENSHOTS=$(BIN)/screenshots go test -tags ui -count=1 -timeout 60m -v ./test/ui
+
+.PHONY: ui-screenshot
+ui-screenshot: ui-test ## Renew docs/images/ui.png; other views are in bin/screenshots
+	cp $(BIN)/screenshots/overview-light.png docs/images/ui.png
+
 # Nothing chosen: all of them. A pattern for `go test -run`.
 HOST_TESTS ?=
 
@@ -275,8 +285,8 @@ docs: docs/node_modules ## Check the links of all pages and build the documentat
 	@npm --prefix docs run links
 	@npm --prefix docs run build
 
-docs/node_modules: docs/package.json docs/package-lock.json
-	npm --prefix docs ci --ignore-scripts --no-audit --no-fund
+docs/node_modules test/ui/node_modules: %/node_modules: %/package.json %/package-lock.json
+	npm --prefix $* ci --ignore-scripts --no-audit --no-fund
 	@touch $@
 
 include scripts/release.mk scripts/deprecated.mk
@@ -285,7 +295,7 @@ include scripts/release.mk scripts/deprecated.mk
 
 .PHONY: clean
 clean: ## Remove everything that was built
-	rm -rf $(BIN) dist docs/node_modules
+	rm -rf $(BIN) dist docs/node_modules test/ui/node_modules
 
 .PHONY: help
 help: ## Show this list

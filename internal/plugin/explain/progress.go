@@ -1,0 +1,14 @@
+package explain
+
+import (
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/plan"
+)
+
+// ReportedStep returns the step of a deleted Machine by the waits that the manager has reported for the Machine.
+func ReportedStep(m model.Machine, waits []model.Wait) plan.Step {
+	return stepOf(m, model.Decision{Waits: waits})
+}
+
+// Meaning returns what the state means in the step, for example "pods are being evicted".
+func (c Change) Meaning() string { return c.text() }

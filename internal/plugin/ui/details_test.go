@@ -1,0 +1,62 @@
+package ui
+
+import (
+	"testing"
+	"time"
+
+	. "github.com/onsi/gomega"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/plan"
+)
+
+func TestTheStepOfALeavingServer(t *testing.T) {
+	now := metav1.Now()
+	for _, c := range []struct {
+		name, rule, machine, phase string
+		allDeleted                 bool
+		step                       plan.Step
+	}{
+		{name: "by the wait", rule: "move_leader_first", machine: "m", phase: "WaitingForPreTerminateHook", step: plan.Leadership},
+		{name: "by the phase", rule: "move_leader_first", machine: "other", phase: "DrainingNode", step: plan.Drain},
+		{name: "queued", rule: plan.OneServerLeavesAtATime, machine: "m", phase: "WaitingForPreDrainHook", step: plan.ItsTurn},
+		{name: "a restore has no steps", rule: "remove_former_servers_before_restore", phase: "DrainingNode"},
+		{name: "a deletion has no steps", rule: "delete_whole_control_plane", phase: "DrainingNode", allDeleted: true},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			g := NewWithT(t)
+			g.Expect(plan.Of(c.rule).Name).To(Equal(c.rule))
+			cp := &controlplanev1.RKE2ControlPlane{}
+			cp.Status.Waits = []controlplanev1.Wait{{Rule: c.rule, Machine: c.machine}}
+			if c.allDeleted {
+				cp.DeletionTimestamp = &now
+			}
+			m := &clusterv1.Machine{ObjectMeta: metav1.ObjectMeta{Name: "m", DeletionTimestamp: &now}}
+			m.Status.Conditions = []metav1.Condition{{Type: clusterv1.MachineDeletingCondition, Reason: c.phase}}
+			g.Expect(serverOf(cp, m).Progress).To(And(HaveField("Step", int(c.step)), HaveField("Title", Not(BeEmpty()))))
+		})
+	}
+}
+
+func TestAnEventShowsItsLastOccurrence(t *testing.T) {
+	g, first, last := NewWithT(t), time.Unix(100, 0), time.Unix(200, 0)
+	for _, e := range []*corev1.Event{
+		{FirstTimestamp: metav1.NewTime(first), LastTimestamp: metav1.NewTime(last), Count: 7},
+		{EventTime: metav1.NewMicroTime(first), Series: &corev1.EventSeries{Count: 7, LastObservedTime: metav1.NewMicroTime(last)}},
+	} {
+		g.Expect(eventOf(e)).To(Equal(event{Time: last, Count: 7}))
+	}
+}
+
+func TestALongListKeepsTheNewestItems(t *testing.T) {
+	var all []backup
+	for i := range int64(53) {
+		all = append(all, backup{Time: time.Unix(i, 0)})
+	}
+	g, p := NewWithT(t), newestFirst(all)
+	g.Expect(p).To(And(HaveField("Items", HaveLen(50)), HaveField("More", 3)))
+	g.Expect(p.Items[0].Time.Unix()).To(BeEquivalentTo(52))
+}

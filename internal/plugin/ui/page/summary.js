@@ -1,0 +1,81 @@
+// The facts of a cluster that both views show.
+import { el } from "./dom.js";
+import { age, expiry, mark, steps } from "./format.js";
+
+/** @import { Cluster } from "./types.js" */
+
+/** The groups of states that the overview counts and filters by. */
+export const groups = {
+  operator: { label: "Need an operator", tone: "bad" },
+  progress: { label: "In progress", tone: "busy" },
+  waiting: { label: "Waiting", tone: "muted" },
+  ready: { label: "Ready", tone: "good" },
+};
+
+const changing = ["restoring", "repairing", "rolling-out", "scaling", "provisioning", "deleting"];
+const notUrgent = ["at-risk", "paused", "held"];
+
+/**
+ * @param {Cluster} c
+ * @returns {keyof typeof groups}
+ */
+export function groupOf(c) {
+  if (c.needsOperator) return "operator";
+  if (c.state === "ready") return "ready";
+  return changing.includes(c.state) ? "progress" : "waiting";
+}
+
+/** @param {Cluster} c */
+export function state(c) {
+  const tone = notUrgent.includes(c.state) ? "warn" : groups[groupOf(c)].tone;
+  const element = mark(tone, c.state);
+  if (c.needsOperator) element.append(el("span", "for-readers", ", needs an operator"));
+  return element;
+}
+
+/**
+ * Returns what the cluster waits for, and its warnings.
+ * @param {Cluster} c
+ */
+export function messages(c) {
+  return [c.message ?? "", ...(c.warnings ?? [])].filter(Boolean);
+}
+
+/**
+ * Returns the lowest version of the servers that differs from the desired version, and the desired version.
+ * @param {Cluster} c
+ */
+export function version(c) {
+  const from = c.versions?.find((v) => v.version !== c.version)?.version;
+  if (!from) return el("span", {}, c.version);
+  const [release, build] = from.split("+");
+  const title = `${from} → ${c.version}`;
+  return el("span", { title }, el("span", "muted", `${c.version.endsWith(`+${build}`) ? release : from} → `), c.version);
+}
+
+/** @param {Cluster} c */
+export function upToDate({ replicas: { upToDate, desired } }) {
+  return el("span", {}, steps(upToDate < desired ? "busy" : "muted", upToDate, desired), `${upToDate}/${desired}`);
+}
+
+/** @param {Cluster} c */
+export function tolerance({ failureTolerance: n }) {
+  if (n === undefined) return none();
+  return n < 0 ? el("span", "bad", "no quorum") : el("span", {}, String(n));
+}
+
+/** @param {Cluster} c */
+export function snapshot(c) {
+  const taken = age(c.newestSnapshotAt, " ago");
+  return c.snapshotOverdue ? el("span", "mark warn", taken ?? "none") : (taken ?? none());
+}
+
+/** @param {Cluster} c */
+export function certificates(c) {
+  if (!c.certificatesExpireAt) return none();
+  return el("span", c.certificatesExpireSoon ? "mark warn" : "", expiry(c.certificatesExpireAt));
+}
+
+function none() {
+  return el("span", "muted", "–");
+}
