@@ -14,7 +14,14 @@ const patience = Number(process.env.UI_PATIENCE_SECONDS ?? 180) * 1000;
 export const browser = await chromium.launch({
   executablePath: settings.chromium,
   chromiumSandbox: process.getuid?.() !== 0,
-  args: ["--disable-gpu", "--disable-quic", "--disable-background-networking", "--disable-component-update", "--disable-sync"],
+  args: [
+    "--disable-gpu",
+    "--disable-lcd-text",
+    "--disable-quic",
+    "--disable-background-networking",
+    "--disable-component-update",
+    "--disable-sync",
+  ],
   timeout: patience,
 });
 

@@ -16,6 +16,8 @@ const blocked = controlPlane("shop/checkout-eu", {
     members: servers.map((name, i) => ({ name: `${name}-5f1c0a9e`, machine: name, role: i === 2 ? "Leader" : "Voter" })),
   },
 });
+const place = { "rke2.controlplane.cluster.x-k8s.io/rollout-place": "" };
+blocked.metadata.annotations = place;
 const owner = await create(blocked);
 const draining = condition("Deleting", "True", "DrainingNode", "Drain not completed yet:\n* Pod shop/cart-6d9f7-x2x8l: cannot evict pod");
 for (const [i, name] of servers.entries()) {
@@ -97,6 +99,7 @@ const planes = [
     "shop/catalog-eu",
   ].map((key) => controlPlane(key)),
 ];
+for (const plane of planes.slice(4, 7)) plane.metadata.annotations = place;
 const towns = ["athens", "bergen", "cork", "dresden", "espoo", "ghent", "krakow", "lyon", "porto", "turin"];
 for (let i = 0; planes.length < 999; i++) {
   planes.push(controlPlane(`stores/${towns[i % towns.length]}-${String(1 + Math.floor(i / towns.length)).padStart(2, "0")}`));

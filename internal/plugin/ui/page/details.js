@@ -1,6 +1,6 @@
 // The view of one cluster: its summary, and what the cluster waits for.
 import { byId, el, update } from "./dom.js";
-import { age } from "./format.js";
+import { age, sentence } from "./format.js";
 import * as summary from "./summary.js";
 import { tables } from "./tables.js";
 
@@ -23,8 +23,7 @@ export function showCluster(c, details, problem) {
     el("div", "title", title(c.name), summary.state(c), el("span", "muted", `RKE2ControlPlane ${c.namespace}/${c.controlPlane}`)),
     facts(c),
     problem && el("p", "card bad", problem),
-    notes.length > 0 &&
-      el("section", `card wait${c.needsOperator ? " needs-operator" : ""}`, ...notes.map((text) => el("h2", {}, sentence(text)))),
+    notes.length > 0 && card(c.needsOperator, ...notes.map((text) => el("h2", {}, sentence(text))), el("dl", {}, ...more(c))),
     ...waits.map((w) => wait(w, c)),
     ...(details ? tables(c, details) : [!problem && el("p", "card muted", "Loading")]),
   );
@@ -45,14 +44,6 @@ export function showMissing(key, former) {
 /** @param {string} text */
 function title(text) {
   return el("h1", { id: "details-title" }, text);
-}
-
-/**
- * Begins a text with a capital letter, unless the first word may be a name.
- * @param {string} text
- */
-function sentence(text) {
-  return text.replace(/^(?!etcd|kubectl)[a-z](?=[a-z]*:? )/, (letter) => letter.toUpperCase());
 }
 
 /**
@@ -89,11 +80,12 @@ function list(items) {
  */
 function wait(w, c) {
   const blockers = (w.blockers ?? []).map((b) => [el("b", {}, `${b.kind} ${b.name}`), b.unblock && `: ${b.unblock}`]);
+  const needsOperator = w.needsOperator || (c.state === "blocked" && w.message === c.message);
   const kind = blockers.length > 0 ? "Waiting" : "Failing";
   const status = el(
     "p",
     "muted",
-    w.needsOperator && el("b", "bad", "Needs an operator. "),
+    needsOperator && el("b", "bad", "Needs an operator. "),
     `${kind} for `,
     age(w.since),
     " under the rule ",
@@ -101,15 +93,23 @@ function wait(w, c) {
   );
   const advice = [
     entry("Blocked by", list(blockers)),
-    entry("You can", list((w.options ?? []).map((option) => [sentence(option)]))),
+    entry("Advice", list((w.options ?? []).map((option) => [sentence(option)]))),
     entry("Why", w.why),
     entry("Next", w.next && sentence(w.next)),
-    entry("More", el("code", {}, `kubectl drover explain ${c.name} -n ${c.namespace}`)),
+    more(c),
   ];
-  return el(
-    "section",
-    `card wait${w.needsOperator ? " needs-operator" : ""}`,
-    el("div", {}, el("h2", {}, sentence(w.message)), status),
-    el("dl", {}, ...advice.flat()),
-  );
+  return card(needsOperator, el("div", {}, el("h2", {}, sentence(w.message)), status), el("dl", {}, ...advice.flat()));
+}
+
+/** @param {Cluster} c */
+function more(c) {
+  return entry("More", el("code", {}, `kubectl drover explain ${c.name} -n ${c.namespace}`));
+}
+
+/**
+ * @param {boolean} needsOperator
+ * @param {Child[]} children
+ */
+function card(needsOperator, ...children) {
+  return el("section", needsOperator ? "card wait needs-operator" : "card wait", ...children);
 }

@@ -24,6 +24,14 @@ export function expiry(time) {
   return el("time", { datetime: time, title: time }, left < 0 ? "expired" : `${duration(left)} left`);
 }
 
+/**
+ * Begins a text with a capital letter, unless the first word may be a name.
+ * @param {string} text
+ */
+export function sentence(text) {
+  return text.replace(/^(?!etcd|kubectl)[a-z](?=[a-z]*[:,]? )/, (letter) => letter.toUpperCase());
+}
+
 /** @param {number | undefined} bytes */
 export function size(bytes) {
   return bytes ? `${(bytes / 2 ** 20).toFixed(1)} MiB` : "";

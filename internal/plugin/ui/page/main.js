@@ -29,9 +29,9 @@ let filter = { search: "", state: "", namespace: "" };
  */
 let opened = { key: "" };
 
-const refreshClusters = repeat(readClusters, 1000, 10_000);
+const refreshClusters = repeat(readClusters, 1000);
 // Machines and events are listed, not watched. A change of the control plane renews the details at once.
-const refreshDetails = repeat(readDetails, 5000, 3_600_000);
+const refreshDetails = repeat(readDetails, 5000);
 
 async function readClusters() {
   /** @type {Changes} */
@@ -57,7 +57,7 @@ async function readClusters() {
 
 async function readDetails() {
   const asked = opened;
-  if (!clusters.has(asked.key)) return;
+  if (document.hidden || !clusters.has(asked.key)) return;
   try {
     const details = /** @type {Details | null} */ (await read(`api/clusters/${asked.key}`));
     if (details) asked.details = details;

@@ -30,8 +30,9 @@ export function onFilter(change) {
  * @param {string[]} words
  */
 function matches(c, words) {
+  const place = c.hasPlace ? "has a place" : "";
   const versions = (c.versions ?? []).map((v) => v.version);
-  const text = [`${c.namespace}/${c.name}`, c.controlPlane, c.state, c.version, ...versions, ...messages(c)].join(" ").toLowerCase();
+  const text = [`${c.namespace}/${c.name}`, c.controlPlane, c.state, place, c.version, ...versions, ...messages(c)].join(" ").toLowerCase();
   return words.every((word) => text.includes(word));
 }
 

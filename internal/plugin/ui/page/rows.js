@@ -42,13 +42,14 @@ function makeCurrent(link) {
 function cells(key, c) {
   const message = summary.messages(c).join("; ");
   const name = el("a", { href: `#/${key}`, tabindex: "-1" }, c.name);
+  const place = c.hasPlace && el("span", { class: "tag", title: "The rollout has a place among the concurrent rollouts" }, "has a place");
   return [
     el("td", { title: `${c.namespace}/${c.name}` }, name, " ", el("span", "muted", c.namespace)),
     el("td", {}, summary.state(c)),
     el("td", {}, summary.version(c)),
     el("td", {}, summary.upToDate(c)),
     el("td", {}, summary.tolerance(c)),
-    el("td", { title: message }, message),
+    el("td", { title: message }, place, message),
     el("td", {}, age(c.since)),
     el("td", {}, summary.snapshot(c)),
     el("td", {}, summary.certificates(c)),

@@ -55,7 +55,7 @@ export function version(c) {
 
 /** @param {Cluster} c */
 export function upToDate({ replicas: { upToDate, desired } }) {
-  return el("span", {}, steps(upToDate < desired ? "busy" : "muted", upToDate, desired), `${upToDate}/${desired}`);
+  return el("span", {}, steps(upToDate < desired ? "busy" : "quiet", upToDate, desired), `${upToDate}/${desired}`);
 }
 
 /** @param {Cluster} c */

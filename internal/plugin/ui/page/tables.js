@@ -1,6 +1,6 @@
 // The tables in the view of one cluster.
 import { el } from "./dom.js";
-import { age, mark, size, steps } from "./format.js";
+import { age, mark, sentence, size, steps } from "./format.js";
 
 /** @import { Child } from "./dom.js" */
 /** @import { Backup, Cluster, Details, Part, Progress, Server } from "./types.js" */
@@ -49,9 +49,9 @@ function progress(p) {
       counted && steps("busy", p.step, p.steps),
       el("b", {}, counted ? `${p.activity}, step ${p.step} of ${p.steps}` : p.activity),
       " ",
-      el("span", "muted", age(p.since)),
+      p.since && el("span", "muted", "began ", age(p.since, " ago")),
     ),
-    el("div", {}, p.title),
+    el("div", {}, sentence(p.title)),
     aside(p.detail),
   ];
 }
