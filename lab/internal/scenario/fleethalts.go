@@ -63,7 +63,7 @@ func playFleetHalts(ctx context.Context, r *Run) {
 	r.Note("reverting the change, first in the clusters that have a place")
 	reverted := time.Now()
 	for _, c := range slices.Backward(f.all) {
-		c.PatchPlane(ctx, schedulerArgs(nil))
+		c.PatchPlane(ctx, fields{"serverConfig": fields{"kubeScheduler": nil}})
 	}
 	f.waitComplete(ctx, versionOld)
 	r.Figure(timeline.Took("from the revert to four complete clusters", time.Since(reverted)))
@@ -92,19 +92,12 @@ func (r *Run) createFleet(ctx context.Context) *fleet {
 	return &fleet{r: r, all: all, queued: all[0], held: all[1], early: all[2:]}
 }
 
-func schedulerArgs(args any) fields {
-	if args == nil {
-		return fields{"serverConfig": fields{"kubeScheduler": nil}}
-	}
-	return fields{"serverConfig": fields{"kubeScheduler": fields{"extraArgs": args}}}
-}
-
 // breakAll gives all clusters a mistyped flag, and waits until as many rollouts are stalled as the limit allows.
 func (f *fleet) breakAll(ctx context.Context) (began time.Time) {
 	f.r.Note("giving the schedulers of all clusters a mistyped flag")
 	began = time.Now()
 	for _, c := range f.all {
-		c.PatchPlane(ctx, schedulerArgs([]any{mistakes["scheduler"].value}))
+		c.PatchPlane(ctx, fields{"serverConfig": fields{"kubeScheduler": fields{"extraArgs": []any{mistakes["scheduler"].value}}}})
 	}
 	f.queued.waitNone(ctx, "stalled rollouts", func(ctx context.Context) []string {
 		stalled := f.names(func(c *Cluster) bool { return c.reports(ctx, controlplanev1.StalledCondition) })

@@ -94,7 +94,7 @@ func (f *fleet) checkReports(ctx context.Context) {
 			"Stalled %t, Reconciling %t", stalled, reconciling)
 	}
 	status := r.plugin(ctx, must(f.queued.servers(ctx))[0].Spec.InfrastructureRef.Name)
-	table := status("status -A")
+	table, code := status("status -A")
 	r.Step("kubectl drover status -A\n%s", table)
 	var rows []string
 	for line := range strings.Lines(table) {
@@ -107,18 +107,20 @@ func (f *fleet) checkReports(ctx context.Context) {
 			NeedsOperator bool
 		}
 	}
-	require(json.Unmarshal([]byte(status("status -A -o json")), &list), "read the output of status")
+	output, _ := status("status -A -o json")
+	require(json.NewDecoder(strings.NewReader(output)).Decode(&list), "read the output of status:", shorten(output))
 	var needy []string
 	for _, c := range list.Clusters {
 		if c.NeedsOperator {
 			needy = append(needy, c.Name)
 		}
 	}
-	r.Check("kubectl drover status", "only the Stalled clusters need an operator", slices.Equal(needy, early), "%v", needy)
+	r.Check("kubectl drover status", "only the Stalled clusters need an operator", slices.Equal(needy, early) && code == 4,
+		"%v, exit code %d", needy, code)
 }
 
 // plugin installs the kubectl plugin on a machine, and returns a function that runs the plugin there.
-func (r *Run) plugin(ctx context.Context, machine string) func(arguments string) string {
+func (r *Run) plugin(ctx context.Context, machine string) func(arguments string) (output string, exitCode int) {
 	const program, kubeconfig = "/usr/local/bin/kubectl-drover", "/etc/management.conf"
 	for path, source := range map[string]string{
 		program: must(beside.Program("kubectl-drover")), kubeconfig: runfolder.Folder(r.dir).Plane("").Kubeconfig(),
@@ -126,8 +128,10 @@ func (r *Run) plugin(ctx context.Context, machine string) func(arguments string)
 		require(r.Lab.WriteFile(ctx, machine, path, must(os.ReadFile(source))))
 	}
 	must(r.script(ctx, machine, "chmod +x "+program))
-	return func(arguments string) string {
-		return must(r.script(ctx, machine, "/var/lib/rancher/rke2/bin/kubectl drover "+arguments+" --kubeconfig "+kubeconfig))
+	return func(arguments string) (string, int) {
+		output, code, err := r.Lab.Exec(ctx, machine, "/bin/sh", "-c", "/var/lib/rancher/rke2/bin/kubectl drover "+arguments+" --kubeconfig "+kubeconfig)
+		require(err)
+		return output, code
 	}
 }
 
