@@ -11,6 +11,7 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/lab/internal/host/control"
+	"github.com/drover-project/drover/lab/internal/scenario/probe"
 	"github.com/drover-project/drover/lab/internal/scenario/timeline"
 )
 
@@ -25,9 +26,6 @@ var fleetHalts = Scenario{
 const (
 	fleetLimit = 2
 	placeRule  = "wait_for_rollout_place"
-	// offerTime is how long the scenario watches for a rollout that must not begin. A free place is offered within about
-	// ten seconds.
-	offerTime = 30 * time.Second
 )
 
 // fleet contains clusters with one server. The held cluster is the first in the order, and the queued cluster is the
@@ -51,19 +49,18 @@ func playFleetHalts(ctx context.Context, r *Run) {
 	}
 	began := f.breakAll(ctx)
 	f.checkHalted(ctx, "while the rollouts are stuck", began)
-	f.checkReports(ctx)
 	r.Note("killing the manager, and starting the manager again")
 	require(r.restartManager(ctx, limited))
-	for _, c := range f.all {
-		c.touch(ctx, "restarted")
-	}
-	r.watch(ctx, offerTime, func(context.Context) ([]string, error) { return f.spread(began), nil })
+	// The conditions need minutes, in which a free place would have been taken.
+	f.await(ctx, "with the condition Stalled", began, func(ctx context.Context, c *Cluster) bool { return c.reports(ctx, controlplanev1.StalledCondition) })
+	r.Figure(timeline.Took("from the bad change to two stalled rollouts", time.Since(began)))
 	f.checkHalted(ctx, "after a restart of the manager", began)
+	f.checkReports(ctx)
 
 	r.Note("reverting the change, first in the clusters that have a place")
 	reverted := time.Now()
 	for _, c := range slices.Backward(f.all) {
-		c.PatchPlane(ctx, fields{"serverConfig": fields{"kubeScheduler": nil}})
+		c.PatchPlane(ctx, fields{"serverConfig": fields{"kubeAPIServer": nil}})
 	}
 	f.waitComplete(ctx, versionOld)
 	r.Figure(timeline.Took("from the revert to four complete clusters", time.Since(reverted)))
@@ -92,22 +89,29 @@ func (r *Run) createFleet(ctx context.Context) *fleet {
 	return &fleet{r: r, all: all, queued: all[0], held: all[1], early: all[2:]}
 }
 
-// breakAll gives all clusters a mistyped flag, and waits until as many rollouts are stalled as the limit allows.
+// breakAll gives all clusters a mistyped flag, and waits until the new servers have come as far as they can.
 func (f *fleet) breakAll(ctx context.Context) (began time.Time) {
-	f.r.Note("giving the schedulers of all clusters a mistyped flag")
+	f.r.Note("giving the API servers of all clusters a mistyped flag")
 	began = time.Now()
 	for _, c := range f.all {
-		c.PatchPlane(ctx, fields{"serverConfig": fields{"kubeScheduler": fields{"extraArgs": []any{mistakes["scheduler"].value}}}})
+		c.PatchPlane(ctx, fields{"serverConfig": fields{"kubeAPIServer": fields{"extraArgs": []any{mistakes["apiserver"].value}}}})
 	}
-	f.queued.waitNone(ctx, "stalled rollouts", func(ctx context.Context) []string {
-		stalled := f.names(func(c *Cluster) bool { return c.reports(ctx, controlplanev1.StalledCondition) })
-		if len(stalled) < fleetLimit && len(f.reached(began)) <= fleetLimit {
-			return []string{fmt.Sprintf("the change has reached %v, and %v are stalled", f.reached(began), stalled)}
+	f.await(ctx, "with a second voter", began, func(_ context.Context, c *Cluster) bool {
+		members, _ := c.Members.Current()
+		return len(members) > 1 && !slices.ContainsFunc(members, func(m probe.Member) bool { return m.Learner })
+	})
+	return began
+}
+
+// await waits until as many clusters match as the limit allows, or until the change has reached too many.
+func (f *fleet) await(ctx context.Context, what string, since time.Time, matches func(context.Context, *Cluster) bool) {
+	f.queued.waitNone(ctx, "clusters "+what, func(ctx context.Context) []string {
+		found := f.names(func(c *Cluster) bool { return matches(ctx, c) })
+		if reached := f.reached(since); len(found) < fleetLimit && len(reached) <= fleetLimit {
+			return []string{fmt.Sprintf("the change has reached %v; %s: %v", reached, what, found)}
 		}
 		return nil
 	})
-	f.r.Figure(timeline.Took("from the bad change to two stalled rollouts", time.Since(began)))
-	return began
 }
 
 // upgrade gives all clusters a good change, and records that the limit holds until all have the change.
