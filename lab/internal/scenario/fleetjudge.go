@@ -115,8 +115,9 @@ func (f *fleet) checkReports(ctx context.Context) {
 			needy = append(needy, c.Name)
 		}
 	}
-	r.Check("kubectl drover status", "only the Stalled clusters need an operator", slices.Equal(needy, early) && code == 4,
-		"%v, exit code %d", needy, code)
+	// Only an operator ends a hold, but a hold is no failure for GitOps.
+	r.Check("kubectl drover status", "the Stalled clusters need an operator, and then the held cluster",
+		slices.Equal(needy, append(early, f.held.Spec.Name)) && code == 4, "%v, exit code %d", needy, code)
 }
 
 // plugin installs the kubectl plugin on a machine, and returns a function that runs the plugin there.
