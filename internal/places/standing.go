@@ -14,6 +14,7 @@ import (
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/plan"
 )
 
 // IsTaken reports whether a control plane has a place.
@@ -82,7 +83,7 @@ func digests(s *scope.Scope, name string) (from, to string) {
 // UseOf returns what a control plane does after a decision.
 func UseOf(o model.Observation, d model.Decision) Use {
 	switch {
-	case d.Rule == waitRule:
+	case d.Rule == plan.WaitForRolloutPlace:
 		return Waiting
 	case hasBegun(o):
 		return Busy
@@ -93,13 +94,11 @@ func UseOf(o model.Observation, d model.Decision) Use {
 
 // Reported returns the standing that the status of a control plane shows, for programs without the queue.
 func Reported(cp *controlplanev1.RKE2ControlPlane) model.Place {
-	if slices.ContainsFunc(cp.Status.Waits, func(w controlplanev1.Wait) bool { return w.Rule == waitRule }) {
+	if slices.ContainsFunc(cp.Status.Waits, func(w controlplanev1.Wait) bool { return w.Rule == plan.WaitForRolloutPlace }) {
 		return model.PlaceQueued
 	}
 	return model.PlaceNotNeeded
 }
-
-const waitRule = "wait_for_rollout_place"
 
 // hasBegun reports whether a change is under way on a server of a control plane that needs a place and has none: the
 // limit is new, the annotation was lost, or a repair has brought the change.

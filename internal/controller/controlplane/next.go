@@ -2,6 +2,7 @@ package controlplane
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -10,6 +11,7 @@ import (
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/observe"
+	"github.com/drover-project/drover/internal/plan"
 )
 
 const (
@@ -137,10 +139,18 @@ func shortened(d time.Duration, random float64) time.Duration {
 	return d - time.Duration(random*float64(d/10))
 }
 
-// atRest reports whether the control plane is healthy and in its desired state. The
+// atRest reports whether the control plane is healthy and has nothing to do. The
 // conditions alone are no proof, because they keep their values at the start of an outage.
 func atRest(run run, conditions []metav1.Condition) bool {
-	return run.decision.Settled() && healthy(conditions) && !isUnreachable(run.snapshot) && observe.Recheck(run.snapshot) == 0
+	return isIdle(run.decision) && healthy(conditions) && !isUnreachable(run.snapshot) && observe.Recheck(run.snapshot) == 0
+}
+
+// isIdle reports whether a control plane is in its desired state, or only waits for a window or a place. Hundreds of
+// clusters may wait for days. The wait has the time of the opening, and the queue reports an offer.
+func isIdle(d model.Decision) bool {
+	return d.Action == nil && !slices.ContainsFunc(d.Waits, func(w model.Wait) bool {
+		return w.Rule != plan.WaitForMaintenanceWindow && w.Rule != plan.WaitForRolloutPlace
+	})
 }
 
 func isUnreachable(s model.Observation) bool {

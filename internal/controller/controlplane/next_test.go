@@ -13,6 +13,7 @@ import (
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/plan"
 )
 
 // A healthy control plane in its desired state is reconciled rarely. All others are
@@ -21,6 +22,9 @@ func TestNextReconcile(t *testing.T) {
 	now := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 	waits := func(recheck time.Duration) run {
 		return run{decision: model.Decision{Waits: []model.Wait{{Recheck: recheck}}}}
+	}
+	under := func(rule string, recheck time.Duration) run {
+		return run{decision: model.Decision{Waits: []model.Wait{{Rule: rule, Recheck: recheck}}}}
 	}
 	unreachable := waits(2 * time.Second)
 	unreachable.snapshot.ControlPlane.Initialized = true
@@ -45,6 +49,8 @@ func TestNextReconcile(t *testing.T) {
 		"a member has an alarm":      {run{}, metav1.ConditionTrue, metav1.ConditionFalse, recheckInterval, false},
 		"a kubelet is down":          {run{}, metav1.ConditionUnknown, metav1.ConditionTrue, recheckInterval, false},
 		"a watch reports the end":    {waits(0), metav1.ConditionTrue, metav1.ConditionTrue, recheckInterval, false},
+		"a window opens in an hour":  {under(plan.WaitForMaintenanceWindow, time.Hour), metav1.ConditionTrue, metav1.ConditionTrue, time.Hour, true},
+		"the rollout is queued":      {under(plan.WaitForRolloutPlace, 0), metav1.ConditionTrue, metav1.ConditionTrue, restInterval, true},
 		"a server is drained":        {waits(unreachableInterval), metav1.ConditionTrue, metav1.ConditionTrue, unreachableInterval, false},
 		"a member is to be promoted": {waits(2 * time.Second), metav1.ConditionTrue, metav1.ConditionTrue, 2 * time.Second, false},
 		"the cluster is unreachable": {unreachable, metav1.ConditionTrue, metav1.ConditionTrue, unreachableInterval, true},

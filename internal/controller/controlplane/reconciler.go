@@ -175,7 +175,7 @@ func (r *Reconciler) reconcile(ctx context.Context, s *scope.Scope) (ctrl.Result
 	}
 	r.rememberForTurn(ctx, s, run.snapshot)
 	r.Places.Note(run.scope.ControlPlane, places.UseOf(run.snapshot, run.decision))
-	if r.Rest != nil && run.decision.Settled() {
+	if r.Rest != nil && isIdle(run.decision) {
 		r.Rest(run.scope)
 	}
 	rep := report.Make(r.input(ctx, run))

@@ -65,8 +65,9 @@ func prepare(_ context.Context, s *apiserver.Server) error {
 	}
 	connector := &connect.Connector{Secrets: mgr.GetClient(), Clusters: workload.New(unreachable{}), Members: etcd.NewPool(time.Now)}
 	recorder := eventseries.Recorder(mgr.GetEventRecorder("test"), scheme)
-	seen.observer = observe.New(observe.Options{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Connector: connector})
-	seen.actor = act.New(act.Options{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Connector: connector, Recorder: recorder})
+	queue, standing := oneAtATime(mgr.GetCache())
+	seen.observer = observe.New(observe.Options{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Standing: standing, Connector: connector})
+	seen.actor = act.New(act.Options{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Connector: connector, Places: queue, Recorder: recorder})
 	underTest = &Reconciler{
 		Client:   mgr.GetClient(),
 		Live:     mgr.GetAPIReader(),
@@ -74,6 +75,7 @@ func prepare(_ context.Context, s *apiserver.Server) error {
 		Actor:    seen,
 		Keeper:   &upkeep.Upkeep{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Nodes: unreachable{}, Now: time.Now},
 		Clusters: unreachable{},
+		Places:   queue,
 		Recorder: recorder,
 		Trace:    trace.NewWriter(decisions),
 	}
