@@ -76,6 +76,11 @@ type entry struct {
 	claim string
 }
 
+// hasOffer reports whether a control plane may take a place. A write that has failed may be repeated.
+func (e *entry) hasOffer(cp *controlplanev1.RKE2ControlPlane) bool {
+	return !e.offered.IsZero() || e.claim != "" && e.claim == cp.ResourceVersion
+}
+
 // Note records what a control plane does after a reconcile.
 func (q *Queue) Note(cp *controlplanev1.RKE2ControlPlane, use Use) {
 	if q == nil {
@@ -106,7 +111,7 @@ func (q *Queue) entry(cp *controlplanev1.RKE2ControlPlane) *entry {
 func (q *Queue) Standing(cp *controlplanev1.RKE2ControlPlane) model.Place {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if q.entry(cp).offered.IsZero() {
+	if !q.entry(cp).hasOffer(cp) {
 		return model.PlaceQueued
 	}
 	return model.PlaceOffered
@@ -121,7 +126,7 @@ func (q *Queue) Claim(cp *controlplanev1.RKE2ControlPlane) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	e := q.entry(cp)
-	if e.offered.IsZero() {
+	if !e.hasOffer(cp) {
 		return false
 	}
 	e.claim = cp.ResourceVersion
