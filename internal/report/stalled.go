@@ -73,7 +73,7 @@ func (r reporter) problem(others []metav1.Condition) (problem, bool) {
 		all = append(all, problem{controlplanev1.QuorumLostReason, quorum.LostMessage + ": " + q.Why, StallAfter})
 	}
 	for _, w := range r.Decision.Waits {
-		if p, ok := problemOf(w); ok {
+		if p, ok := r.problemOf(w); ok {
 			all = append(all, p)
 		}
 	}
@@ -93,9 +93,12 @@ func (r reporter) problem(others []metav1.Condition) (problem, bool) {
 
 // problemOf returns the problem behind a wait. The second result is false if the wait ends
 // by itself or is intended.
-func problemOf(w model.Wait) (problem, bool) {
+func (r reporter) problemOf(w model.Wait) (problem, bool) {
 	if !w.NeedsOperator || isHold(w) {
 		return problem{}, false
+	}
+	if slices.ContainsFunc(w.Blockers, r.mayBeStarting) {
+		return problem{controlplanev1.UnhealthyReason, WaitText(w), StallAfterRetries}, true
 	}
 	switch w.Rule {
 	case "wait_for_foreign_hooks", "drain_before_member_removal":
@@ -108,6 +111,14 @@ func problemOf(w model.Wait) (problem, bool) {
 	default:
 		return problem{controlplanev1.OperatorNeededReason, WaitText(w), StallAfter}, true
 	}
+}
+
+// mayBeStarting reports whether a blocker is a new server without a Node and an etcd member.
+// Its host may only boot slowly, and a MachineHealthCheck waits 10 minutes by default.
+func (r reporter) mayBeStarting(b model.Blocker) bool {
+	m, found := r.Snapshot.MachineByName(b.Name)
+	_, listed := r.Snapshot.MemberOf(b.Name)
+	return b.Kind == "Machine" && found && !listed && m.NodeName == "" && !m.Deleting && !m.HostGone()
 }
 
 // isHold reports whether an operator has asked for a wait, with an annotation. Several

@@ -54,6 +54,15 @@ func leaving(in *Input, phase model.Phase) *model.Machine {
 	return m
 }
 
+// starting adds a server that has neither a Node nor an etcd member, and is slow.
+func starting(in *Input) {
+	in.Snapshot.ControlPlane.Replicas++
+	in.Snapshot.Machines = append(in.Snapshot.Machines, model.Machine{
+		Name: "cp-new", UID: "cp-new", Created: now, Version: in.Snapshot.ControlPlane.Version, PreDrainHook: true, PreTerminateHook: true,
+		InfrastructureReady: true, NodeAbsent: true, UnhealthyFor: model.SlowJoin,
+	})
+}
+
 func TestVerdicts(t *testing.T) {
 	const current, progressing, held = "", "Reconciling/Progressing", "Reconciling/Held"
 	const unhealthy = "Reconciling/Unhealthy"
@@ -107,6 +116,13 @@ func TestVerdicts(t *testing.T) {
 			first: unhealthy, after: StallAfterRetries, last: "Stalled/Unhealthy"},
 		"a server fails in a rollout": {change: func(in *Input) { crash(in); in.Snapshot.Machines[1].Outdated = []string{"spec.version"} },
 			rule: "require_healthy_control_plane", first: progressing, after: StallAfterRetries, last: "Stalled/Unhealthy"},
+		"a new server starts slowly": {change: starting,
+			rule: "join_one_server_at_a_time", first: progressing, after: StallAfterRetries, last: "Stalled/Unhealthy"},
+		"a new server votes, and has no Node": {change: func(in *Input) {
+			starting(in)
+			members := &in.Snapshot.Etcd.Members.Value
+			*members = append(*members, model.Member{ID: 4, Name: "new-0123abcd", Machine: "cp-new", Answers: model.Known(true, now)})
+		}, rule: "join_one_server_at_a_time", first: progressing, after: StallAfter, last: "Stalled/OperatorNeeded"},
 		"an action fails": {change: func(in *Input) { outdate(in); in.Failures = []string{"Failed to create a Machine: denied"} },
 			first: progressing, after: StallAfterRetries, last: "Stalled/RetriesFailing"},
 		"the snapshot fails": {change: func(in *Input) {
