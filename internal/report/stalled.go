@@ -94,7 +94,7 @@ func (r reporter) problem(others []metav1.Condition) (problem, bool) {
 // problemOf returns the problem behind a wait. The second result is false if the wait ends
 // by itself or is intended.
 func (r reporter) problemOf(w model.Wait) (problem, bool) {
-	if !w.NeedsOperator || isHold(w) {
+	if !w.NeedsOperator && !r.firstServerIsLate(w) || isHold(w) {
 		return problem{}, false
 	}
 	if slices.ContainsFunc(w.Blockers, r.mayBeStarting) {
@@ -111,6 +111,13 @@ func (r reporter) problemOf(w model.Wait) (problem, bool) {
 	default:
 		return problem{controlplanev1.OperatorNeededReason, WaitText(w), StallAfter}, true
 	}
+}
+
+// firstServerIsLate reports whether a new cluster has not responded in time. The planner has no
+// evidence against a server without an API server, so its wait never needs an operator.
+func (r reporter) firstServerIsLate(w model.Wait) bool {
+	late := func(m model.Machine) bool { return m.SeenFor >= model.JoinTime }
+	return w.Rule == "start_first_server_alone" && slices.ContainsFunc(w.Blockers, r.mayBeStarting) && slices.ContainsFunc(r.Snapshot.Machines, late)
 }
 
 // mayBeStarting reports whether a blocker is a new server without a Node and an etcd member.

@@ -63,6 +63,15 @@ func starting(in *Input) {
 	})
 }
 
+// firstServer leaves a new cluster whose only host runs, and whose API server has never responded.
+func firstServer(seenFor time.Duration) func(*Input) {
+	return func(in *Input) {
+		in.ControlPlane.Status.Initialization.ControlPlaneInitialized, in.Machines, in.LastContact = nil, nil, time.Time{}
+		in.Snapshot.ControlPlane.Initialized, in.Snapshot.Etcd = false, model.Etcd{}
+		in.Snapshot.Machines = []model.Machine{{Name: "cp-a", PreDrainHook: true, PreTerminateHook: true, InfrastructureReady: true, SeenFor: seenFor}}
+	}
+}
+
 func TestVerdicts(t *testing.T) {
 	const current, progressing, held = "", "Reconciling/Progressing", "Reconciling/Held"
 	const unhealthy = "Reconciling/Unhealthy"
@@ -123,6 +132,8 @@ func TestVerdicts(t *testing.T) {
 			members := &in.Snapshot.Etcd.Members.Value
 			*members = append(*members, model.Member{ID: 4, Name: "new-0123abcd", Machine: "cp-new", Answers: model.Known(true, now)})
 		}, rule: "join_one_server_at_a_time", first: progressing, after: StallAfter, last: "Stalled/OperatorNeeded"},
+		"the first server starts":       {change: firstServer(model.JoinTime - time.Second), first: progressing, last: progressing},
+		"the first server never starts": {change: firstServer(model.JoinTime), first: progressing, after: StallAfterRetries, last: "Stalled/Unhealthy"},
 		"an action fails": {change: func(in *Input) { outdate(in); in.Failures = []string{"Failed to create a Machine: denied"} },
 			first: progressing, after: StallAfterRetries, last: "Stalled/RetriesFailing"},
 		"the snapshot fails": {change: func(in *Input) {
