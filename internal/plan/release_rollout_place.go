@@ -33,10 +33,12 @@ func (v *view) isSteady() bool {
 	})
 }
 
-// rolloutRests reports whether a rollout is held or outside of its windows, and nothing has failed: no
-// preparation, no snapshot, and no new server that was remediated. What is running or unknown may fail.
+// rolloutRests reports whether a rollout is held, by an operator or by the topology, or is outside of its
+// windows, and nothing has failed: no preparation, no snapshot, and no new server that was remediated.
+// What is running or unknown may fail.
 func (v *view) rolloutRests() bool {
-	if c := &v.ControlPlane; c.RolloutHeld == "" && c.ClosedWindow == nil || c.Remediation.InProgress != nil {
+	c := &v.ControlPlane
+	if c.RolloutHeld == "" && v.Cluster.PendingVersion == "" && c.ClosedWindow == nil || c.Remediation.InProgress != nil {
 		return false
 	}
 	if s := v.RolloutSnapshot; v.awaitsSnapshot() || s != nil && !s.Available.Known {

@@ -14,6 +14,8 @@ func windowClosed(s *model.Observation) {
 	s.ControlPlane.ClosedWindow = &model.ClosedWindow{OpensAt: now.Add(58 * time.Hour), Opening: "Saturday 2026-01-03 22:00 UTC"}
 }
 
+func versionPending(s *model.Observation) { s.Cluster.PendingVersion = "v1.37.0+rke2r1" }
+
 func place(p model.Place) change { return func(s *model.Observation) { s.ControlPlane.Place = p } }
 
 func snapshotIs(requested bool, available model.Fact[bool]) change {
@@ -81,7 +83,7 @@ func TestNoServerIsBegunOutOfTurn(t *testing.T) {
 			if d := decideWith(s, place(model.PlaceOffered), onHold); d.Rule != "hold_rollout" {
 				t.Errorf("offered and held: %+v", d)
 			}
-			for _, rest := range []change{windowClosed, onHold} {
+			for _, rest := range []change{windowClosed, onHold, versionPending} {
 				if d := decideWith(s, place(model.PlaceTaken), rest); d.Action != (model.ReleasePlace{}) {
 					t.Errorf("a resting rollout keeps its place: %+v", d)
 				}
@@ -202,7 +204,7 @@ func TestStuckRolloutKeepsItsPlace(t *testing.T) {
 		"snapshot unknown":          healthy(3, outdated(1), snapshotIs(false, model.Unknown[bool]("no answer", now))),
 		"new server was remediated": healthy(3, outdated(1, 2, 3), remediated),
 	} {
-		for _, c := range []change{func(*model.Observation) {}, windowClosed, onHold} {
+		for _, c := range []change{func(*model.Observation) {}, windowClosed, onHold, versionPending} {
 			if d := decideWith(s, place(model.PlaceTaken), c); d.Action == (model.ReleasePlace{}) {
 				t.Errorf("%s: the place is released", name)
 			}
