@@ -1,8 +1,10 @@
 package places
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
+	"fmt"
 	"math"
 	"slices"
 	"strconv"
@@ -49,8 +51,7 @@ func IsNeeded(s *scope.Scope, machines []model.Machine, now time.Time) bool {
 		isRevert := to == s.ControlPlane.Annotations[controlplanev1.RolloutFromAnnotation]
 		differences := desired.Differences(s.ControlPlane, s.Machines[m.Name], s.Configs[m.Name], s.Infrastructure[m.Name].Object, now)
 		return slices.ContainsFunc(differences, func(d desired.Difference) bool {
-			inDigest := slices.Contains([]desired.Part{desired.PartVersion, desired.PartServerConfig, desired.PartConfig, desired.PartInfrastructure}, d.Part)
-			return d.Part != desired.PartCertificates && (!isRevert || !inDigest)
+			return d.Part == desired.PartRestart || d.Part != desired.PartCertificates && !isRevert
 		})
 	})
 }
@@ -66,18 +67,28 @@ func From(s *scope.Scope, machines []model.Machine) string {
 	return ""
 }
 
-// digests returns the digests of the current and of the desired configuration of a server.
+// digests returns the digests of the current and of the desired configuration of a server. As in desired.Differences,
+// what is not recorded counts as equal to the spec.
 func digests(s *scope.Scope, name string) (from, to string) {
-	digest := func(state desired.State, template string) string {
-		sum := sha256.Sum256([]byte(state.Digest() + template))
+	digest := func(state desired.State, registration desired.Registration, kind, template string) string {
+		// A server gets new annotations of its Node without a rollout.
+		state.Config.AgentConfig.NodeAnnotations = nil
+		sum := sha256.Sum256(fmt.Append(nil, []string{state.Digest(), registration.String(), kind, template}))
 		return hex.EncodeToString(sum[:8])
 	}
-	was, is := desired.ServerStates(s.ControlPlane, s.Machines[name], s.Configs[name])
-	cloned := ""
-	if infra := s.Infrastructure[name].Object; infra != nil {
-		cloned = infra.GetAnnotations()[clusterv1.TemplateClonedFromNameAnnotation]
+	cp, m := s.ControlPlane, s.Machines[name]
+	was, is := desired.ServerStates(cp, m, s.Configs[name])
+	registration, ref := desired.RegistrationOf(cp), cp.Spec.MachineTemplate.Spec.InfrastructureRef
+	kind, template := ref.GroupKind().String(), ref.Name
+	to = digest(is, registration, kind, template)
+	if recorded, known := desired.RecordedRegistration(m); known {
+		registration = recorded
 	}
-	return digest(was, cloned), digest(is, s.ControlPlane.Spec.MachineTemplate.Spec.InfrastructureRef.Name)
+	if infra := s.Infrastructure[name].Object; infra != nil {
+		kind = cmp.Or(infra.GetAnnotations()[clusterv1.TemplateClonedFromGroupKindAnnotation], kind)
+		template = cmp.Or(infra.GetAnnotations()[clusterv1.TemplateClonedFromNameAnnotation], template)
+	}
+	return digest(was, registration, kind, template), to
 }
 
 // UseOf returns what a control plane does after a decision.
