@@ -74,6 +74,7 @@ func TestStatus(t *testing.T) {
 	t.Run("json", w.json)
 	t.Run("errors", w.errors)
 	t.Run("columns of kubectl get", w.columns)
+	t.Run("interrupted watch", w.interrupted)
 	t.Run("watch", w.watchStatus)
 }
 
@@ -140,6 +141,29 @@ func (w statusWorld) errors(t *testing.T) {
 		if code(err) != exitFailure || !strings.Contains(err.Error(), c.want) || out != "" {
 			t.Errorf("status %s: want %q, got %v and %q", c.args, c.want, err, out)
 		}
+	}
+}
+
+// interrupter ends a command as soon as the command prints.
+type interrupter func()
+
+func (i interrupter) Write(p []byte) (int, error) { i(); return len(p), nil }
+
+// interrupted checks that a watch that has seen no cluster does not report success.
+func (w statusWorld) interrupted(t *testing.T) {
+	for want, responds := range map[string]bool{"interrupted before": false, `found no cluster "typo"`: true} {
+		ctx, interrupt := context.WithCancel(t.Context())
+		gate := newGate(t, w.reader)
+		if !responds {
+			gate.fail(func(_ http.ResponseWriter, r *http.Request) bool { interrupt(); <-r.Context().Done(); return true })
+		}
+		c := root()
+		c.SetOut(interrupter(interrupt))
+		c.SetArgs([]string{"status", "typo", "-w", "-n", "demo", "--kubeconfig", gate.kubeconfig})
+		if err := c.ExecuteContext(ctx); code(err) != exitFailure || !strings.Contains(err.Error(), want) {
+			t.Errorf("want %q, got %v", want, err)
+		}
+		interrupt()
 	}
 }
 

@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"reflect"
@@ -31,10 +32,16 @@ func (p *statusPrinter) follow(ctx context.Context, source *fleet.Source) error 
 	if err := source.Watch(ctx, func(v fleet.View) error { return w.show(v, time.Now()) }); err != nil {
 		return err
 	}
-	if w.last.Disconnected != nil {
+	switch {
+	case !w.started:
+		return errors.New("interrupted before the management cluster has responded")
+	case w.last.Disconnected != nil:
 		return w.last.Disconnected
+	case p.filter.Name != "" && len(w.last.Clusters) == 0:
+		return fmt.Errorf("found %s", nothing(p.filter))
+	default:
+		return fleetOutcome(w.last.Clusters)
 	}
-	return fleetOutcome(w.last.Clusters)
 }
 
 func (w *statusWatch) show(v fleet.View, now time.Time) error {
