@@ -125,8 +125,9 @@ test("details are live, markup stays text, and a deleted cluster says so", () =>
     await remove(plane);
     await shows(page, "#cluster", /was deleted/);
 
-    const again = controlPlane("scratch/odd");
+    const again = controlPlane("scratch/odd", { observedGeneration: null });
     const owner = await create(again);
+    await shows(page, ".facts", /Up-to-date\s*–/);
     await shows(page, "[aria-label=Servers]", /no Machines/);
     const change = JSON.stringify({ id: "1", step: "Switch", state: "Running", message: markup });
     const server = machine(owner, "odd-1", oldVersion, { annotations: { "rke2.controlplane.cluster.x-k8s.io/change": change } });

@@ -58,9 +58,8 @@ func (t *Table) cells(c Cluster, now time.Time) map[string]string {
 	if t.Wide {
 		all[colVersion] = fullVersions(c)
 	}
-	// Without a report on the current spec, the number of up-to-date servers refers to a former spec.
-	if c.Object != nil && c.Object.Status.UpToDateReplicas != nil && c.Object.Status.ObservedGeneration >= c.Object.Generation {
-		all[colUpdated] = fmt.Sprintf("%d/%d", c.Replicas.UpToDate, c.Replicas.Desired)
+	if c.Replicas.UpToDate != nil {
+		all[colUpdated] = fmt.Sprintf("%d/%d", *c.Replicas.UpToDate, c.Replicas.Desired)
 	}
 	if c.Replicas.Current > 0 {
 		all[colReady] = fmt.Sprintf("%d/%d", c.Replicas.Ready, c.Replicas.Current)

@@ -58,10 +58,11 @@ type Cluster struct {
 
 // Replicas are numbers of servers.
 type Replicas struct {
-	Desired  int32 `json:"desired"`
-	Current  int32 `json:"current"`
-	Ready    int32 `json:"ready"`
-	UpToDate int32 `json:"upToDate"`
+	Desired int32 `json:"desired"`
+	Current int32 `json:"current"`
+	Ready   int32 `json:"ready"`
+	// UpToDate is nil until the manager has reported on the current spec.
+	UpToDate *int32 `json:"upToDate,omitzero"`
 }
 
 // Key identifies the row. Two control planes can name the same Cluster.
@@ -76,10 +77,12 @@ func clusterAt(cp *controlplanev1.RKE2ControlPlane, now time.Time) Cluster {
 		Namespace: cp.Namespace, Name: clusterName(cp), ControlPlane: cp.Name,
 		Version: cp.Spec.Version, Versions: s.Versions, Waits: s.Waits, Object: cp,
 		Replicas: Replicas{
-			Desired: cp.Spec.ReplicasOrDefault(), Current: ptr.Deref(s.Replicas, 0),
-			Ready: ptr.Deref(s.ReadyReplicas, 0), UpToDate: ptr.Deref(s.UpToDateReplicas, 0),
+			Desired: cp.Spec.ReplicasOrDefault(), Current: ptr.Deref(s.Replicas, 0), Ready: ptr.Deref(s.ReadyReplicas, 0),
 		},
 		CertificatesExpireAt: s.CertificatesExpireAt.UTC(),
+	}
+	if s.ObservedGeneration >= cp.Generation {
+		c.Replicas.UpToDate = s.UpToDateReplicas
 	}
 	if len(c.Versions) == 0 && s.Version != "" {
 		// CAPRKE2 reports only the lowest version.

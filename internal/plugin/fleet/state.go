@@ -54,12 +54,16 @@ func States() []State { return slices.Clone(states) }
 var ruleStates = map[string]State{
 	"wait_for_maintenance_window":          WindowClosed,
 	"wait_for_rollout_place":               Queued,
+	"hold_rollout":                         Waiting,
 	"verify_data_before_restore":           Restoring,
 	"accept_loss_before_restore":           Restoring,
 	"remove_former_servers_before_restore": Restoring,
 	"start_restored_server":                Restoring,
 	"delete_former_nodes":                  Restoring,
 }
+
+// deletionRule is the rule that waits while a Cluster or its control plane is being deleted.
+const deletionRule = "delete_whole_control_plane"
 
 // patience is how long a status may be missing or behind the spec, and how long an action may fail, before an
 // operator is needed.
@@ -84,7 +88,7 @@ type judge struct {
 
 // verdict returns the first State that applies.
 func (j judge) verdict() verdict {
-	for _, check := range []func() verdict{j.paused, j.unreported, j.deleting, j.restoring, j.outage, j.stale, j.blocked, j.changing, j.unhealthy} {
+	for _, check := range []func() verdict{j.paused, j.unreported, j.deleting, j.restoring, j.outage, j.stale, j.blocked, j.changing, j.unhealthy, j.reconciling} {
 		if v := check(); v.state != "" {
 			return v
 		}
@@ -110,14 +114,17 @@ func (j judge) paused() verdict {
 }
 
 func (j judge) unreported() verdict {
-	if conditions.Has(j.cp, controlplanev1.AvailableCondition) || !j.cp.DeletionTimestamp.IsZero() {
+	owned := slices.ContainsFunc(j.cp.OwnerReferences, func(o metav1.OwnerReference) bool { return o.Kind == clusterv1.ClusterKind })
+	switch reported := conditions.Has(j.cp, controlplanev1.AvailableCondition); {
+	case reported && owned, !j.cp.DeletionTimestamp.IsZero():
 		return verdict{}
+	case reported:
+		return verdict{state: Unknown, needsOperator: true, unobserved: true, message: "the status is outdated: no Cluster owns the control plane"}
+	case owned:
+		return j.behind(Unknown, "no status: check that the manager runs", j.cp.CreationTimestamp.Time)
+	default:
+		return j.behind(Unknown, "no status: no Cluster owns the control plane", j.cp.CreationTimestamp.Time)
 	}
-	v := j.behind(Unknown, "no status: check that the manager runs", j.cp.CreationTimestamp.Time)
-	if !slices.ContainsFunc(j.cp.OwnerReferences, func(o metav1.OwnerReference) bool { return o.Kind == clusterv1.ClusterKind }) {
-		v.message = "no status: no Cluster owns the control plane"
-	}
-	return v
 }
 
 func (j judge) stale() verdict {
@@ -146,6 +153,10 @@ func lastEdit(cp *controlplanev1.RKE2ControlPlane) time.Time {
 
 func (j judge) deleting() verdict {
 	if j.cp.DeletionTimestamp.IsZero() {
+		// Cluster API deletes the control plane of a deleted Cluster only after the workers.
+		if j.firstWait().Rule == deletionRule {
+			return j.wait(Deleting)
+		}
 		return verdict{}
 	}
 	since := j.cp.DeletionTimestamp.Time
@@ -185,20 +196,25 @@ func (j judge) outage() verdict {
 
 func (j judge) blocked() verdict {
 	v := j.wait(Blocked)
-	switch w := j.firstWait(); {
-	case !v.needsOperator && conditions.IsTrue(j.cp, controlplanev1.StalledCondition):
+	switch {
+	case v.needsOperator && !isHold(j.firstWait()):
+	case conditions.IsTrue(j.cp, controlplanev1.StalledCondition):
 		if v = j.unhealthy(); len(j.cp.Status.Waits) > 0 || v.state == "" {
 			v = problem(Blocked, conditions.Get(j.cp, controlplanev1.StalledCondition))
 		}
-	case !v.needsOperator:
+	case v.needsOperator:
+		return cmp.Or(j.unhealthy(), j.wait(Held))
+	default:
 		return verdict{}
-	case slices.ContainsFunc(w.Blockers, func(b controlplanev1.Blocker) bool {
-		return strings.Contains(b.Unblock, controlplanev1.HoldRolloutAnnotation)
-	}):
-		v.state = Held
-		return cmp.Or(j.unhealthy(), v)
 	}
 	return v
+}
+
+// isHold reports whether an operator has asked for a wait, with an annotation.
+func isHold(w controlplanev1.Wait) bool {
+	return slices.ContainsFunc(w.Blockers, func(b controlplanev1.Blocker) bool {
+		return strings.Contains(b.Unblock, controlplanev1.HoldRolloutAnnotation) || strings.Contains(b.Unblock, clusterv1.PausedAnnotation)
+	})
 }
 
 // changing ignores the health, because a server that joins or leaves is not healthy. If the problem lasts, the wait
@@ -217,7 +233,7 @@ func (j judge) changing() verdict {
 		return j.wait(RollingOut)
 	case is(controlplanev1.ScalingUpCondition), is(controlplanev1.ScalingDownCondition), r.Current != r.Desired:
 		return j.wait(Scaling)
-	case r.UpToDate < r.Current:
+	case ptr.Deref(r.UpToDate, 0) < r.Current:
 		return j.wait(RollingOut)
 	case rule != "":
 		return j.wait(Waiting)
@@ -245,11 +261,28 @@ func (j judge) unhealthy() verdict {
 	return unknown
 }
 
-// firstWait returns the first wait that needs an operator, or else the first wait.
+// reconciling keeps a control plane from being ready while Helm and Flux still wait. The counters and the other
+// conditions follow a Node later, and show no action. The default status belongs to no generation.
+func (j judge) reconciling() verdict {
+	c := conditions.Get(j.cp, controlplanev1.ReconcilingCondition)
+	switch {
+	case c == nil, c.Status != metav1.ConditionTrue, c.ObservedGeneration != j.cp.Generation:
+		return verdict{}
+	case c.Reason == controlplanev1.UnhealthyReason:
+		return problem(Unhealthy, c)
+	default:
+		return verdict{state: Waiting, message: oneLine(c.Message), since: c.LastTransitionTime.Time}
+	}
+}
+
+// firstWait returns the first wait that needs an operator, or else the first wait. A hold hides no other such wait.
 func (j judge) firstWait() controlplanev1.Wait {
 	waits := j.cp.Status.Waits
 	if len(waits) == 0 {
 		return controlplanev1.Wait{}
+	}
+	if i := slices.IndexFunc(waits, func(w controlplanev1.Wait) bool { return j.needsOperator(w) && !isHold(w) }); i >= 0 {
+		return waits[i]
 	}
 	return waits[max(0, slices.IndexFunc(waits, j.needsOperator))]
 }

@@ -1,6 +1,7 @@
 package fleet
 
 import (
+	"maps"
 	"os"
 	"slices"
 	"testing"
@@ -45,6 +46,13 @@ func summary(changes ...change) Cluster {
 func condition(kind string, status metav1.ConditionStatus, reason, message string) change {
 	return func(cp *plane) {
 		meta.SetStatusCondition(&cp.Status.Conditions, metav1.Condition{Type: kind, Status: status, Reason: reason, Message: message, LastTransitionTime: ago(time.Hour)})
+	}
+}
+
+func reconciling(generation int64, reason, message string) change {
+	return func(cp *plane) {
+		condition("Reconciling", "True", reason, message)(cp)
+		meta.FindStatusCondition(cp.Status.Conditions, "Reconciling").ObservedGeneration = generation
 	}
 }
 
@@ -135,14 +143,25 @@ func TestStates(t *testing.T) {
 		{"unknown", "-", "no status: check that the manager runs"}:                       {noStatus, func(cp *plane) { cp.CreationTimestamp = ago(0) }},
 		{"unknown!", "-", "no status: check that the manager runs"}:                      {noStatus, condition("Reconciling", "True", "", "")},
 		{"unknown!", "-", "no status: no Cluster owns the control plane"}:                {noStatus, func(cp *plane) { cp.OwnerReferences = nil }},
-		{"at-risk!", "1", "a snapshot is overdue: none for 2 days"}:                      {overdue},
-		{"at-risk!", "1", "snapshots: access denied"}:                                    {condition("SnapshotRecent", "Unknown", "ListingFailed", "access denied")},
-		{"at-risk!", "1", "upkeep fails: kubeconfig"}:                                    {condition("UpkeepSucceeded", "False", "", "* kubeconfig")},
-		{"at-risk!", "1", "certificates expire on 2026-03-31"}:                           {expires(29*day, nil)},
-		{"at-risk!", "1", "certificates expired on 2026-03-01"}:                          {expires(-day, nil)},
-		{"at-risk!", "1", "certificates expire on 2026-03-11"}:                           {expires(9*day, new(int32(20)))},
-		{"rolling-out", "1", ""}:                                                         {rolling, expires(11*day, new(int32(20)))},
-		{"rolling-out!", "1", "wait of join; a snapshot is overdue: none for 2 days"}:    {rolling, waits("join", false), overdue},
+		{"unhealthy!", "1", "The Node of Machine a is not Ready"}:                        {reconciling(2, "Unhealthy", "The Node of Machine a is not Ready")},
+		{"waiting", "1", "Servers: 3 desired"}:                                           {reconciling(2, "Progressing", "Servers: 3 desired")},
+		{"at-risk!", "-", "a snapshot is overdue: none for 2 days"}:                      {noDetails, overdue, reconciling(0, "WaitingForController", "")},
+		{"unknown!", "?", "the status is outdated: no Cluster owns the control plane"}:   {func(cp *plane) { cp.OwnerReferences = nil }},
+		{"deleting", "1", "wait of delete_whole_control_plane"}:                          {down, waits(deletionRule, false)},
+		{"waiting", "1", "wait of hold_rollout"}:                                         {rolling, waits("hold_rollout", false)},
+		{"blocked!", "1", "wait of after_hold"}:                                          {rolling, held(), waits("after_hold", true)},
+		{"blocked!", "1", "despite the hold"}:                                            {rolling, held(), condition("Stalled", "True", "", "despite the hold")},
+		{"held!", "1", "wait of respect_pause"}: {rolling, waits("respect_pause", true), func(cp *plane) {
+			cp.Status.Waits[0].Blockers[0].Unblock = "remove the annotation cluster.x-k8s.io/paused from the Machine"
+		}},
+		{"at-risk!", "1", "a snapshot is overdue: none for 2 days"}:                   {overdue},
+		{"at-risk!", "1", "snapshots: access denied"}:                                 {condition("SnapshotRecent", "Unknown", "ListingFailed", "access denied")},
+		{"at-risk!", "1", "upkeep fails: kubeconfig"}:                                 {condition("UpkeepSucceeded", "False", "", "* kubeconfig")},
+		{"at-risk!", "1", "certificates expire on 2026-03-31"}:                        {expires(29*day, nil)},
+		{"at-risk!", "1", "certificates expired on 2026-03-01"}:                       {expires(-day, nil)},
+		{"at-risk!", "1", "certificates expire on 2026-03-11"}:                        {expires(9*day, new(int32(20)))},
+		{"rolling-out", "1", ""}:                                                      {rolling, expires(11*day, new(int32(20)))},
+		{"rolling-out!", "1", "wait of join; a snapshot is overdue: none for 2 days"}: {rolling, waits("join", false), overdue},
 		{"rolling-out*", "lost", ""}: {rolling, func(cp *plane) {
 			cp.Annotations, *cp.Status.Etcd.FailureTolerance = map[string]string{controlplanev1.RolloutPlaceAnnotation: ""}, -1
 		}},
@@ -164,8 +183,14 @@ func TestStates(t *testing.T) {
 	}
 }
 
+func TestNoServerIsUpToDateWithASpecThatIsNotReported(t *testing.T) {
+	g := NewWithT(t)
+	g.Expect(summary().Replicas.UpToDate).To(HaveValue(BeEquivalentTo(3)))
+	g.Expect(summary(edited(0)).Replicas.UpToDate).To(BeNil())
+}
+
 func TestRulesOfStatesExist(t *testing.T) {
-	for name := range ruleStates {
+	for _, name := range append(slices.Collect(maps.Keys(ruleStates)), deletionRule) {
 		if !slices.ContainsFunc(plan.Rules(), func(r plan.Rule) bool { return r.Name == name }) {
 			t.Errorf("there is no rule %s", name)
 		}

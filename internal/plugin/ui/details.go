@@ -3,6 +3,7 @@ package ui
 import (
 	"context"
 	"fmt"
+	"slices"
 	"sync"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -55,7 +56,7 @@ type wait struct {
 func readDetails(ctx context.Context, r client.Reader, c fleet.Cluster) details {
 	cp, cluster := c.Object, c.Name
 	d := details{
-		Waits: waitsOf(c.Waits), Conditions: cp.Status.Conditions,
+		Waits: waitsOf(c.Waits), Conditions: conditionsOf(cp),
 		Held: ptr.Deref(cp.Status.Rollout, controlplanev1.RolloutStatus{}).Held,
 	}
 	var reads sync.WaitGroup
@@ -65,6 +66,17 @@ func readDetails(ctx context.Context, r client.Reader, c fleet.Cluster) details 
 	d.Events = readEvents(ctx, r, cp, d.Servers.Items)
 	reads.Wait()
 	return d
+}
+
+// conditionsOf leaves out the time of the default status, which is in 1970.
+func conditionsOf(cp *controlplanev1.RKE2ControlPlane) []metav1.Condition {
+	out := slices.Clone(cp.Status.Conditions)
+	for i, c := range out {
+		if c.LastTransitionTime.Unix() == 0 {
+			out[i].LastTransitionTime = metav1.Time{}
+		}
+	}
+	return out
 }
 
 func waitsOf(reported []controlplanev1.Wait) []wait {

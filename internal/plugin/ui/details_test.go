@@ -60,3 +60,10 @@ func TestALongListKeepsTheNewestItems(t *testing.T) {
 	g.Expect(p).To(And(HaveField("Items", HaveLen(50)), HaveField("More", 3)))
 	g.Expect(p.Items[0].Time.Unix()).To(BeEquivalentTo(52))
 }
+
+func TestTheDefaultStatusHasNoAge(t *testing.T) {
+	g, cp := NewWithT(t), &controlplanev1.RKE2ControlPlane{}
+	cp.Status.Conditions = []metav1.Condition{{LastTransitionTime: metav1.Unix(0, 0)}, {LastTransitionTime: metav1.Unix(1, 0)}}
+	g.Expect(conditionsOf(cp)).To(Equal([]metav1.Condition{{}, {LastTransitionTime: metav1.Unix(1, 0)}}))
+	g.Expect(cp.Status.Conditions[0].LastTransitionTime).To(Equal(metav1.Unix(0, 0)))
+}

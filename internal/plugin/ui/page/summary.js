@@ -55,6 +55,7 @@ export function version(c) {
 
 /** @param {Cluster} c */
 export function upToDate({ replicas: { upToDate, desired } }) {
+  if (upToDate === undefined) return none();
   return el("span", {}, steps(upToDate < desired ? "busy" : "quiet", upToDate, desired), `${upToDate}/${desired}`);
 }
 

@@ -104,7 +104,7 @@ export function tables(c, d) {
     table("Conditions", { items: d.conditions ?? [] }, "The manager has reported no conditions.", {
       Type: (k) => k.type,
       Status: (k) => k.status,
-      Since: (k) => age(k.lastTransitionTime),
+      Since: (k) => age(k.lastTransitionTime ?? undefined),
       Reason: (k) => [k.reason, aside(k.message)],
     }),
   ];

@@ -12,7 +12,7 @@
  * @property {string[]} [warnings]
  * @property {string} version
  * @property {{ version: string, replicas?: number }[]} [versions]
- * @property {{ desired: number, current: number, ready: number, upToDate: number }} replicas
+ * @property {{ desired: number, current: number, ready: number, upToDate?: number }} replicas
  * @property {number} [failureTolerance]
  * @property {boolean} hasPlace
  * @property {Member[]} [members]
@@ -69,6 +69,6 @@
 /** @typedef {{ activity: string, step: number, steps: number, title: string, detail?: string, since?: string }} Progress */
 /** @typedef {{ name: string, time: string, file?: string, bytes?: number, done: boolean, reason: string, message?: string }} Backup */
 /** @typedef {{ time: string, warning?: boolean, reason: string, object: string, message: string, count: number }} ClusterEvent */
-/** @typedef {{ type: string, status: string, reason: string, message: string, lastTransitionTime: string }} Condition */
+/** @typedef {{ type: string, status: string, reason: string, message: string, lastTransitionTime: string | null }} Condition */
 
 export {};
