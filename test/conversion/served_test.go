@@ -87,6 +87,10 @@ func TestV1Beta1Served(t *testing.T) {
 			first := apply(t.Context(), t, kube, manifest)
 			g.Expect(first.Object["spec"]).To(Equal(manifest.Object["spec"]))
 			g.Expect(first.GetAnnotations()).NotTo(HaveKey(conversionutil.DataAnnotation), "v1beta2 has nothing that v1beta1 lacks")
+			if first.GetKind() == "RKE2ControlPlane" {
+				// The API server stores the default status with the first update, which is the manager's.
+				g.Expect(kube.Status().Patch(t.Context(), first, client.MergeFrom(first))).To(Succeed())
+			}
 			again := apply(t.Context(), t, kube, manifest)
 			g.Expect(again.GetResourceVersion()).To(Equal(first.GetResourceVersion()), "nothing was changed, yet it was written")
 		})

@@ -35,6 +35,12 @@ func TestTopologyComesToRest(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
+			if made.GetKind() == "RKE2ControlPlane" {
+				// The API server stores the default status with the first update, which is the manager's.
+				if err := kube.Status().Patch(t.Context(), made, client.MergeFrom(made)); err != nil {
+					t.Fatal(err)
+				}
+			}
 			tried, err := apply(t, object, true)
 			if err != nil {
 				t.Fatal(err)
