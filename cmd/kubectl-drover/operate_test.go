@@ -83,7 +83,7 @@ func (w *fixture) commandWithController(args ...string) (string, error) {
 	go func() { ended <- c.ExecuteContext(w.Context()) }()
 	w.g.Eventually(func() int {
 		for _, r := range w.restores() {
-			if len(r.Status.Conditions) > 0 {
+			if conditions.Has(&r, controlplanev1.RestoreCompletedCondition) {
 				continue
 			}
 			done := metav1.Condition{Type: controlplanev1.RestoreCompletedCondition, Status: metav1.ConditionTrue, Reason: controlplanev1.RestoreCompletedReason}
