@@ -72,7 +72,7 @@ func hasPlace(plane *controlplanev1.RKE2ControlPlane) bool {
 	return metav1.HasAnnotation(plane.ObjectMeta, controlplanev1.RolloutPlaceAnnotation)
 }
 
-// reports reports whether a condition of the control plane is true.
+// reports returns whether a condition of the control plane is true.
 func (c *Cluster) reports(ctx context.Context, condition string) bool {
 	return meta.IsStatusConditionTrue(c.typedPlane(ctx).Status.Conditions, condition)
 }

@@ -233,7 +233,7 @@ func TestOnlyTheExclusionAtTheCallCounts(t *testing.T) {
 	restart := []Event{
 		{Kind: NodeExcluded, Node: "cp-old1", At: at(50), Revision: 1}, {Kind: NodeIncluded, Node: "cp-old1", At: at(60), Revision: 2},
 	}
-	events := append(upgrade().events, restart...)
+	events := slices.Concat(upgrade().events, restart)
 	d := Departures(events)[0]
 	if ok, measured := excludedFirst(Dated(events), d); !ok || measured != "1m10.3s before the call" {
 		t.Errorf("after a restart and a second exclusion: %t, %s", ok, measured)
