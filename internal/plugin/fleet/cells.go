@@ -58,8 +58,9 @@ func (t *Table) cells(c Cluster, now time.Time) map[string]string {
 	if t.Wide {
 		all[colVersion] = fullVersions(c)
 	}
-	if c.Replicas.UpToDate != nil {
-		all[colUpdated] = fmt.Sprintf("%d/%d", *c.Replicas.UpToDate, c.Replicas.Desired)
+	if r := c.Replicas; r.UpToDate != nil {
+		// A replacement counts once the outdated server is gone.
+		all[colUpdated] = fmt.Sprintf("%d/%d", max(0, *r.UpToDate-max(0, r.Current-r.Desired)), r.Desired)
 	}
 	if c.Replicas.Current > 0 {
 		all[colReady] = fmt.Sprintf("%d/%d", c.Replicas.Ready, c.Replicas.Current)

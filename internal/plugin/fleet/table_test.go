@@ -25,6 +25,18 @@ func TestTableFitsTheTerminal(t *testing.T) {
 	g.Expect(lines(80)[1]).To(MatchRegexp(`^shop +long-\S+…\S*0042 +blocked! +3/3 +表+`))
 }
 
+func TestReplacementCountsOnceTheOutdatedServerIsGone(t *testing.T) {
+	for want, replicas := range map[string]Replicas{
+		"0/1": {Desired: 1, Current: 2, UpToDate: new(int32(1))},
+		"2/3": {Desired: 3, Current: 4, UpToDate: new(int32(3))},
+		"1/3": {Desired: 3, Current: 2, UpToDate: new(int32(1))},
+		"3/3": {Desired: 3, Current: 5, UpToDate: new(int32(5))},
+		"0/3": {Desired: 3, Current: 5, UpToDate: new(int32(0))},
+	} {
+		NewWithT(t).Expect((&Table{}).cells(Cluster{Replicas: replicas}, now)).To(HaveKeyWithValue(colUpdated, want))
+	}
+}
+
 func TestMessagesDoNotControlTheTerminal(t *testing.T) {
 	c := summary()
 	c.Message, c.Version = "a\x1b[2J\r\nb\u202e\u009b", "\x1b]0;x\a"

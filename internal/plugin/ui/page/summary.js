@@ -54,9 +54,11 @@ export function version(c) {
 }
 
 /** @param {Cluster} c */
-export function upToDate({ replicas: { upToDate, desired } }) {
+export function upToDate({ replicas: { upToDate, current, desired } }) {
   if (upToDate === undefined) return none();
-  return el("span", {}, steps(upToDate < desired ? "busy" : "quiet", upToDate, desired), `${upToDate}/${desired}`);
+  // A replacement counts once the outdated server is gone.
+  const done = Math.max(0, upToDate - Math.max(0, current - desired));
+  return el("span", {}, steps(done < desired ? "busy" : "quiet", done, desired), `${done}/${desired}`);
 }
 
 /** @param {Cluster} c */
