@@ -208,7 +208,7 @@ func (w *world) next(drill bool) (found *controlplanev1.RKE2Restore) {
 	w.t.Helper()
 	w.Eventually(func() bool {
 		for _, r := range w.restores() {
-			if r.Spec.VerifyOnly == drill && len(r.Status.Conditions) == 0 {
+			if r.Spec.VerifyOnly == drill && !conditions.Has(&r, controlplanev1.RestoreCompletedCondition) {
 				found = &r
 			}
 		}
