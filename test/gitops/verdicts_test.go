@@ -52,7 +52,7 @@ func TestEveryVersionOfAControlPlaneHasATrueVerdict(t *testing.T) {
 			w.applySpec(apiVersion, bad, "small")
 			stuck := w.start(late)
 			w.inProgress("rke2-server has not started")
-			w.pass(report.StallAfter)
+			w.pass(report.StallAfterRetries)
 			w.until(status.FailedStatus, "Degraded", "set the spec back")
 
 			t.Log("the revert")
