@@ -58,6 +58,8 @@ func TestWatchFilter(t *testing.T) {
 	for _, c := range []cluster{others, none} {
 		controlPlane := c.controlPlane(t)
 		g.Expect(controlPlane.Finalizers).To(BeEmpty(), c.name)
+		g.Expect(controlPlane.Status.Conditions).To(ConsistOf(HaveField("Reason", controlplanev1.WaitingForControllerReason)), "the default status")
+		controlPlane.Status.Conditions = nil
 		g.Expect(controlPlane.Status).To(Equal(controlplanev1.RKE2ControlPlaneStatus{}), c.name)
 		g.Expect(*controlPlane.Spec.MachineTemplate.Spec.Deletion.NodeDrainTimeoutSeconds).To(Equal(int32(120)), "defaults are for all objects")
 	}
