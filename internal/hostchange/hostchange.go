@@ -19,7 +19,33 @@ type Change struct {
 	Settings []Setting
 	// Files are the other files that change, sorted by path.
 	Files []File
+	// Rotation is what the restart rotates. The host does not revert a change with a Token.
+	Rotation Rotation
 }
+
+// Rotation is the part of a rotation that a host does. The zero value rotates nothing.
+type Rotation struct {
+	// Certificates removes the certificates of the node and their keys while RKE2 is stopped, so that RKE2 creates new ones.
+	Certificates bool
+	// Keys is how the API server gets the encryption keys that RKE2 fetches at its start.
+	Keys Keys
+	// Token is the password of the join token that the node gets, empty for none. Hash and user of the node's token stay.
+	// From Prepare on, a server starts with whichever token opens the datastore: its present one or Token.
+	Token string
+}
+
+// Keys is how the API server gets new encryption keys. With each value but KeysStay, a Switch succeeds only when the API
+// server is known to use the key file of the host.
+type Keys string
+
+// The values of Keys.
+const (
+	KeysStay Keys = ""
+	// KeysReload waits until the API server has read the file again.
+	KeysReload Keys = "reload"
+	// KeysRestart restarts the API server, which can't read Secrets until then.
+	KeysRestart Keys = "restart"
+)
 
 // Source is the origin of a release. A folder on the host takes precedence over the network.
 type Source struct {

@@ -12,7 +12,8 @@ import (
 func Actions() []Action {
 	return []Action{
 		CreateMachine{}, DeleteMachine{}, RestoreHooks{}, ExcludeFromLoadBalancers{}, ReleasePreDrainHook{}, MoveLeader{},
-		RequestMemberRemoval{}, RemoveMember{}, ReleasePreTerminateHook{}, DropHooks{}, FinishDeletion{}, StartRestore{}, DeleteFormerNodes{}, CompleteRestore{}, TakeSnapshot{},
+		RequestMemberRemoval{}, RemoveMember{}, ReleasePreTerminateHook{}, DropHooks{}, FinishDeletion{}, StartRestore{}, DeleteFormerNodes{}, CompleteRestore{},
+		AdvanceRotation{}, CallSupervisor{}, RestartWorker{}, RefuseRotation{}, CompleteRotation{}, TakeSnapshot{},
 		SetNodeRef{}, BlockJoins{}, AllowJoins{}, RefuseRestore{},
 		PrepareChange{}, AnnounceRestart{}, DrainNode{}, RestartServer{}, AllowRemediation{}, EndChange{},
 		TakePlace{}, ReleasePlace{},

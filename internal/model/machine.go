@@ -56,6 +56,9 @@ type Machine struct {
 	Obstacles []string `json:"obstacles,omitzero"`
 	// Change is the Machine's change in place, nil for none.
 	Change *Change `json:"change,omitzero"`
+	// RestartDue is true while the server has to restart for the current round of a rotation. The
+	// Change of such a Machine is Desired if it is that restart.
+	RestartDue bool `json:"restartDue,omitzero"`
 	// Superseded is true for an outdated Machine that was created for a change which
 	// the spec no longer asks for, while servers from before that change exist.
 	Superseded bool `json:"superseded,omitzero"`

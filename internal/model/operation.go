@@ -3,7 +3,8 @@ package model
 // Operation is the one slot for what a user has requested with an object of its own. At
 // most one field is set.
 type Operation struct {
-	Restore *Restore `json:"restore,omitzero"`
+	Restore  *Restore  `json:"restore,omitzero"`
+	Rotation *Rotation `json:"rotation,omitzero"`
 }
 
 // OperationKind is the kind of the object that requests an operation.
@@ -11,17 +12,22 @@ type OperationKind string
 
 // The kinds of operations.
 const (
-	NoOperation      OperationKind = ""
-	RestoreOperation OperationKind = "RKE2Restore"
+	NoOperation       OperationKind = ""
+	RestoreOperation  OperationKind = "RKE2Restore"
+	RotationOperation OperationKind = "RKE2Rotation"
 )
 
-// ActiveOperation returns the kind and the name of the operation in the slot.
+// ActiveOperation returns the kind and the name of the operation in the slot. A pending
+// rotation does not count, because it restricts nothing.
 func (o Operation) ActiveOperation() (kind OperationKind, name string) {
 	if o.Restore != nil {
 		return RestoreOperation, o.Restore.Name
 	}
+	if o.Rotation.Active() {
+		return RotationOperation, o.Rotation.Name
+	}
 	return NoOperation, ""
 }
 
-// HasOperation reports whether the slot contains an operation.
-func (o Operation) HasOperation() bool { return o != Operation{} }
+// HasOperation reports whether the slot contains an active operation.
+func (o Operation) HasOperation() bool { return o.Restore != nil || o.Rotation.Active() }

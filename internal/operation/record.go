@@ -65,6 +65,8 @@ type Record struct {
 	Supersedes string `json:"supersedes,omitzero"`
 	// Completed repeats the phase for readers of the first format.
 	Completed bool `json:"completed,omitzero"`
+	// Rotation is the progress of a rotation, nil for other kinds.
+	Rotation *Rotation `json:"rotation,omitzero"`
 	Data
 	// Identity is empty in a final phase. Identity is secret.
 	Identity Identity `json:"-"`

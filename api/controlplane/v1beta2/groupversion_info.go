@@ -20,7 +20,7 @@ func addKnownTypes(scheme *runtime.Scheme) error {
 	scheme.AddKnownTypes(GroupVersion,
 		&RKE2ControlPlane{}, &RKE2ControlPlaneList{},
 		&RKE2ControlPlaneTemplate{}, &RKE2ControlPlaneTemplateList{},
-		&RKE2Restore{}, &RKE2RestoreList{},
+		&RKE2Restore{}, &RKE2RestoreList{}, &RKE2Rotation{}, &RKE2RotationList{},
 		&RKE2Snapshot{}, &RKE2SnapshotList{},
 	)
 	metav1.AddToGroupVersion(scheme, GroupVersion)
