@@ -8,6 +8,7 @@ import (
 	"github.com/drover-project/drover/internal/inplace"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/operation"
 	"github.com/drover-project/drover/internal/workload"
 )
 
@@ -34,7 +35,7 @@ func (s *session) observe(ctx context.Context, sc *scope.Scope) (model.Observati
 
 // awaitsRestoredServer reports whether a restore has started whose server has no Node yet.
 func awaitsRestoredServer(sc *scope.Scope) bool {
-	if sc.Operation == nil || sc.ControlPlane.Annotations[controlplanev1.RestoreAnnotation] != sc.Operation.Name {
+	if !sc.Operation.Is(operation.Restores) || sc.ControlPlane.Annotations[controlplanev1.RestoreAnnotation] != sc.Operation.Name {
 		return false
 	}
 	for _, m := range sc.Machines {

@@ -25,12 +25,12 @@ rules:
 - apiGroups: [controlplane.cluster.x-k8s.io]
   resources: [rke2controlplanes/status]
   verbs: [patch]
-# Restores belong to their Cluster.
+# Restores and rotations belong to their Cluster.
 - apiGroups: [controlplane.cluster.x-k8s.io]
-  resources: [rke2restores]
+  resources: [rke2restores, rke2rotations]
   verbs: [get, list, watch, patch]
 - apiGroups: [controlplane.cluster.x-k8s.io]
-  resources: [rke2restores/status]
+  resources: [rke2restores/status, rke2rotations/status]
   verbs: [patch]
 # Drover creates and deletes the objects of scheduled snapshots.
 - apiGroups: [controlplane.cluster.x-k8s.io]

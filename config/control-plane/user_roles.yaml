@@ -7,7 +7,7 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-view: "true"
 rules:
 - apiGroups: [controlplane.cluster.x-k8s.io]
-  resources: [rke2controlplanes, rke2controlplanes/scale, rke2controlplanetemplates, rke2restores, rke2snapshots]
+  resources: [rke2controlplanes, rke2controlplanes/scale, rke2controlplanetemplates, rke2restores, rke2rotations, rke2snapshots]
   verbs: [get, list, watch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -19,5 +19,5 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
 rules:
 - apiGroups: [controlplane.cluster.x-k8s.io]
-  resources: [rke2controlplanes, rke2controlplanes/scale, rke2controlplanetemplates, rke2restores, rke2snapshots]
+  resources: [rke2controlplanes, rke2controlplanes/scale, rke2controlplanetemplates, rke2restores, rke2rotations, rke2snapshots]
   verbs: [create, patch, update, delete, deletecollection]

@@ -7,6 +7,7 @@ resources:
 - bases/controlplane.cluster.x-k8s.io_rke2controlplanes.yaml
 - bases/controlplane.cluster.x-k8s.io_rke2controlplanetemplates.yaml
 - bases/controlplane.cluster.x-k8s.io_rke2restores.yaml
+- bases/controlplane.cluster.x-k8s.io_rke2rotations.yaml
 - bases/controlplane.cluster.x-k8s.io_rke2snapshots.yaml
 # Deleting a definition deletes its objects, and with them the servers of all clusters. Flux and Argo CD must never do that.
 commonAnnotations:

@@ -17,6 +17,7 @@ import (
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/operation"
 )
 
 // createMachine creates a server: the RKE2Config, the infrastructure machine,
@@ -39,7 +40,7 @@ func (a *Actor) createMachine(ctx context.Context, s *scope.Scope, act model.Cre
 		return fmt.Errorf("failed to create server: %w", err)
 	}
 	if act.Purpose == model.Restored {
-		if s.Operation == nil || s.Operation.Record == nil {
+		if !s.Operation.Is(operation.Restores) || s.Operation.Record == nil {
 			return refuse("the data of the restore are not verified")
 		}
 		if err := a.restores().AdoptIdentity(ctx, s); err != nil {

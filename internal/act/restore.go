@@ -9,6 +9,7 @@ import (
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/operation"
+	"github.com/drover-project/drover/internal/operation/progress"
 	"github.com/drover-project/drover/internal/operation/restore"
 )
 
@@ -17,14 +18,14 @@ func (a *Actor) restores() restore.Writer { return restore.Writer{Client: a.Clie
 // recordRestore writes the next phase of the restore with a name.
 func (a *Actor) recordRestore(ctx context.Context, s *scope.Scope, name string, phase operation.Phase, why string) error {
 	op := s.Operation
-	if op == nil || op.Name != name || op.Record == nil && phase != operation.Refused {
+	if !op.Is(operation.Restores) || op.Name != name || op.Record == nil && phase != operation.Refused {
 		return refuse("restore %s is not ready", name)
 	}
 	var err error
 	if phase == operation.Started {
 		err = a.restores().Start(ctx, s)
 	} else {
-		err = a.restores().End(ctx, s, op, phase, why)
+		err = progress.Writer{Client: a.Client}.End(ctx, s, op, phase, why)
 	}
 	if apierrors.IsConflict(err) || apierrors.IsAlreadyExists(err) || errors.Is(err, restore.ErrChanged) {
 		return refuse("the control plane or restore %s has changed since the decision", name)

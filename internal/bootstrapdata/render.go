@@ -16,6 +16,7 @@ import (
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/operation"
 )
 
 // Renderer renders bootstrap data.
@@ -49,7 +50,7 @@ func (r *Renderer) NextServer(ctx context.Context, s *scope.Scope) error {
 	cluster.Status.Initialization.ControlPlaneInitialized = ptr.To(true)
 
 	t := &Target{Config: desired.Config(s.ControlPlane, cluster, name), Machine: machine, Cluster: cluster}
-	if s.Operation != nil {
+	if s.Operation.Is(operation.Restores) {
 		machine.Annotations[controlplanev1.RestoreAnnotation], t.record = s.Operation.Name, s.Operation.Record
 	}
 	var servers []clusterv1.Machine

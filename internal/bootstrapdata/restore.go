@@ -21,7 +21,7 @@ func (r *Renderer) restore(ctx context.Context, t *Target, in *render.Input) err
 	record := t.record
 	if record == nil {
 		var err error
-		if record, err = operation.Lookup(ctx, r.Reader, client.ObjectKey{Namespace: t.Machine.Namespace, Name: name}); err != nil {
+		if record, err = operation.Restores.Lookup(ctx, r.Reader, client.ObjectKey{Namespace: t.Machine.Namespace, Name: name}); err != nil {
 			return err
 		}
 	}

@@ -26,6 +26,7 @@ import (
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/observe"
+	operations "github.com/drover-project/drover/internal/operation"
 	restores "github.com/drover-project/drover/internal/operation/restore"
 	"github.com/drover-project/drover/internal/places"
 	"github.com/drover-project/drover/internal/upkeep"
@@ -61,7 +62,7 @@ func addControlPlane(ctx context.Context, mgr ctrl.Manager, o Options) error {
 	if observing.ManagementCA, err = authorities(mgr.GetConfig()); err != nil {
 		return err
 	}
-	operations, err := addOperations(mgr, o, observing)
+	kinds, err := addOperations(mgr, o, observing)
 	if err != nil {
 		return err
 	}
@@ -84,7 +85,7 @@ func addControlPlane(ctx context.Context, mgr ctrl.Manager, o Options) error {
 		SetAtRest:   watched.SetAtRest,
 		Recorder:    recorder,
 		WatchFilter: o.WatchFilter,
-		Operations:  operations,
+		Operations:  kinds,
 		Trace:       o.Trace,
 
 		DetailInterval: 10 * time.Second,
@@ -104,22 +105,37 @@ func authorities(config *rest.Config) ([]byte, error) {
 	return only.CAData, nil
 }
 
-// addOperations adds the controllers of snapshots and restores. The result is false if
-// their kinds are not installed: a Deployment of the former provider may run Drover's
-// image with the former CustomResourceDefinitions.
-func addOperations(mgr ctrl.Manager, o Options, observing observe.Options) (bool, error) {
-	for _, kind := range []string{"RKE2Restore", "RKE2Snapshot"} {
-		_, err := mgr.GetRESTMapper().RESTMapping(controlplanev1.GroupVersion.WithKind(kind).GroupKind(), controlplanev1.GroupVersion.Version)
-		if meta.IsNoMatchError(err) {
-			mgr.GetLogger().Info("Snapshots and restores are not available, because a kind is not installed", "kind", kind)
-			return false, nil
+// installed returns the kinds of operations whose CustomResourceDefinitions exist: a Deployment of the former provider,
+// or of a former release, may run this image. Each kind needs snapshots and the kinds before it.
+func installed(mgr ctrl.Manager) ([]operations.Kind, error) {
+	var out []operations.Kind
+	for _, k := range operations.Kinds() {
+		for _, kind := range []string{k.String(), "RKE2Snapshot"} {
+			_, err := mgr.GetRESTMapper().RESTMapping(controlplanev1.GroupVersion.WithKind(kind).GroupKind(), controlplanev1.GroupVersion.Version)
+			switch {
+			case meta.IsNoMatchError(err) && len(out) == 0:
+				mgr.GetLogger().Info("Snapshots, restores and rotations are not available, because a kind is not installed", "kind", kind)
+				return nil, nil
+			case meta.IsNoMatchError(err):
+				mgr.GetLogger().Info("An operation is not available, because its kind is not installed", "kind", kind)
+				return out, nil
+			case err != nil:
+				return nil, fmt.Errorf("failed to look for kind %s: %w", kind, err)
+			}
 		}
-		if err != nil {
-			return false, fmt.Errorf("failed to look for kind %s: %w", kind, err)
-		}
+		out = append(out, k)
+	}
+	return out, nil
+}
+
+// addOperations adds the controllers of snapshots and operations, and returns the installed kinds of operations.
+func addOperations(mgr ctrl.Manager, o Options, observing observe.Options) ([]operations.Kind, error) {
+	kinds, err := installed(mgr)
+	if len(kinds) == 0 {
+		return nil, err
 	}
 	if err := removeCopies(o.ScratchDir); err != nil {
-		return false, err
+		return nil, err
 	}
 	buckets, members := *observing.Storage, observing.Connector
 	verifier := &restore.Reconciler{
@@ -130,7 +146,7 @@ func addOperations(mgr ctrl.Manager, o Options, observing observe.Options) (bool
 		},
 	}
 	taker := &snapshot.Reconciler{Lifecycle: verifier.Lifecycle, Storage: buckets, Members: members, ScratchDir: o.ScratchDir}
-	return true, errors.Join(verifier.SetupWithManager(mgr), taker.SetupWithManager(mgr))
+	return kinds, errors.Join(verifier.SetupWithManager(mgr), taker.SetupWithManager(mgr))
 }
 
 // connections returns the options for the connections to workload clusters.

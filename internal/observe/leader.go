@@ -7,6 +7,7 @@ import (
 
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/operation"
 	"github.com/drover-project/drover/internal/workload/connect"
 )
 
@@ -18,7 +19,7 @@ const leaderTimeout = 5 * time.Second
 func (o *Observer) findLeaderless(ctx context.Context, s *scope.Scope, snap *model.Observation) {
 	hasQuorum := snap.Etcd.Members.Known && snap.Etcd.Path != model.Supervisor
 	if !o.AskSurvivors || hasQuorum || !snap.ControlPlane.Initialized || !snap.ControlPlane.HasMembers() ||
-		deletesAllServers(*snap) || s.Operation != nil {
+		deletesAllServers(*snap) || s.Operation.Is(operation.Restores) {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, leaderTimeout)

@@ -99,7 +99,7 @@ func (o *Observer) Observe(ctx context.Context, s *scope.Scope) (model.Observati
 	o.durations(s, &snap)
 	o.slowJoins(ctx, s, &snap)
 	switch {
-	case s.Operation != nil:
+	case s.Operation.Is(operation.Restores):
 		if s.Operation.Phase() == operation.Verified {
 			snap.Cluster.BootstrapData = o.restoredBootstrapData(ctx, s)
 		}

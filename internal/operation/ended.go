@@ -30,9 +30,9 @@ func endings(cp *controlplanev1.RKE2ControlPlane) []ending {
 	return out
 }
 
-func endingOf(cp *controlplanev1.RKE2ControlPlane, name string) (ending, bool) {
+func (k Kind) endingOf(cp *controlplanev1.RKE2ControlPlane, name string) (ending, bool) {
 	all := endings(cp)
-	i := slices.IndexFunc(all, func(e ending) bool { return e.Kind == restores.name && e.Name == name && e.Phase.Ended() })
+	i := slices.IndexFunc(all, func(e ending) bool { return e.Kind == k.String() && e.Name == name && e.Phase.Ended() })
 	if i < 0 {
 		return ending{}, false
 	}
@@ -41,11 +41,11 @@ func endingOf(cp *controlplanev1.RKE2ControlPlane, name string) (ending, bool) {
 
 // ListEnd adds the end of an operation to the control plane in memory, and reports whether
 // the control plane has changed. The first end of a name stays.
-func ListEnd(cp *controlplanev1.RKE2ControlPlane, name, source string, phase Phase) bool {
-	if _, listed := endingOf(cp, name); listed {
+func (k Kind) ListEnd(cp *controlplanev1.RKE2ControlPlane, name, source string, phase Phase) bool {
+	if _, listed := k.endingOf(cp, name); listed {
 		return false
 	}
-	all := append(endings(cp), ending{Kind: restores.name, Name: name, Source: source, Phase: phase})
+	all := append(endings(cp), ending{Kind: k.String(), Name: name, Source: source, Phase: phase})
 	text, err := json.Marshal(all[max(0, len(all)-mostEndings):])
 	if err != nil {
 		return false

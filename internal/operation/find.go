@@ -18,6 +18,7 @@ import (
 
 // Operation is the state of one operation.
 type Operation struct {
+	Kind Kind
 	Name string
 	// Request has no Object if the object was deleted after the start.
 	Request Request
@@ -32,6 +33,9 @@ type Operation struct {
 	// Resumes is true if the control plane has lost the annotation of the start, and all servers
 	// are already being deleted. The consent in the record still counts.
 	Resumes bool
+	// Lost is true for a rotation that has started, and whose record no longer exists. The phase is Requested, but the
+	// rotation never starts again.
+	Lost bool
 	// Supersedes is the started operation that this one replaces at its start, nil for none.
 	Supersedes *Operation
 }
@@ -44,6 +48,17 @@ func (o *Operation) Phase() Phase {
 	return o.Record.Phase
 }
 
+// Is reports whether there is an operation of a kind. o may be nil.
+func (o *Operation) Is(k Kind) bool { return o != nil && o.Kind == k }
+
+// Source returns the Source of the request, or of the record if the object was deleted.
+func (o *Operation) Source() string {
+	if o.Request.Source == "" && o.Record != nil {
+		return o.Record.Source
+	}
+	return o.Request.Source
+}
+
 // Subject contains the objects of a cluster that show which operations have started.
 type Subject struct {
 	// Cluster is the name of the Cluster.
@@ -52,16 +67,36 @@ type Subject struct {
 	Machines     collections.Machines
 }
 
-// Find returns the operation in the slot of a cluster, nil for none. That is the oldest
-// request, unless an operation has started. A started operation gives way only to a verified
-// restore. The reader cached lists the requests, and the reader r reads the records.
+// Find returns the operation in the slot of a cluster, nil for none. That is the oldest restore, or else the oldest
+// rotation, unless an operation has started. A started operation gives way only to a verified restore. The reader
+// cached lists the requests, and the reader r reads the records.
 func (s Subject) Find(ctx context.Context, r, cached client.Reader) (*Operation, error) {
-	all, err := requests(ctx, cached, client.ObjectKey{Namespace: s.ControlPlane.Namespace, Name: s.Cluster})
-	if err != nil {
-		return nil, err
-	}
 	var started *Operation
 	var waiting []*Operation
+	for _, k := range Kinds() {
+		begun, others, err := s.unfinished(ctx, r, cached, k)
+		if err != nil {
+			return nil, err
+		}
+		started, waiting = cmp.Or(started, begun), append(waiting, others...)
+	}
+	if started == nil {
+		return cmp.Or(waiting...), nil
+	}
+	// A rotation without a record does not hold the slot against a restore, because nothing continues.
+	if i := slices.IndexFunc(waiting, func(o *Operation) bool { return o.Is(Restores) && (o.Phase() == Verified || started.Lost) }); i >= 0 {
+		waiting[i].Supersedes = started
+		return waiting[i], nil
+	}
+	return started, nil
+}
+
+// unfinished returns the operation of a kind that has started, nil for none, and the operations that wait, in order.
+func (s Subject) unfinished(ctx context.Context, r, cached client.Reader, k Kind) (started *Operation, waiting []*Operation, err error) {
+	all, err := k.requests(ctx, cached, client.ObjectKey{Namespace: s.ControlPlane.Namespace, Name: s.Cluster})
+	if err != nil {
+		return nil, nil, err
+	}
 	for _, q := range all {
 		if q.ShowsEnd() {
 			continue
@@ -69,76 +104,69 @@ func (s Subject) Find(ctx context.Context, r, cached client.Reader) (*Operation,
 		o, err := s.State(ctx, r, q.Object.GetName(), q)
 		switch {
 		case err != nil:
-			return nil, err
+			return nil, nil, err
 		case o.Phase() == Started:
 			started = o
+		case o.Lost:
+			started = cmp.Or(started, o)
+		case o.Rotating() != nil: // its hosts are prepared, so an older object that arrives later waits
+			waiting = slices.Insert(waiting, 0, o)
 		case !o.Phase().Ended():
 			waiting = append(waiting, o)
 		}
 	}
-	if name := s.ControlPlane.Annotations[restores.annotation]; started == nil && name != "" {
-		o, err := s.withoutRequest(ctx, r, name, all)
-		if err != nil {
-			return nil, err
-		}
-		started = o
+	if name := s.ControlPlane.Annotations[kinds[k].annotation]; started == nil && name != "" {
+		started, err = s.withoutRequest(ctx, r, k, name, all)
 	}
-	if started == nil {
-		return cmp.Or(waiting...), nil
-	}
-	if i := slices.IndexFunc(waiting, func(o *Operation) bool { return o.Phase() == Verified }); i >= 0 {
-		waiting[i].Supersedes = started
-		return waiting[i], nil
-	}
-	return started, nil
+	return started, waiting, err
 }
 
 // withoutRequest returns an operation that has started and whose object was deleted, nil if
 // the operation of that name is in another phase.
-func (s Subject) withoutRequest(ctx context.Context, r client.Reader, name string, all []Request) (*Operation, error) {
-	_, ended := endingOf(s.ControlPlane, name)
+func (s Subject) withoutRequest(ctx context.Context, r client.Reader, k Kind, name string, all []Request) (*Operation, error) {
+	_, ended := k.endingOf(s.ControlPlane, name)
 	if ended || slices.ContainsFunc(all, func(q Request) bool { return q.Object.GetName() == name && q.ShowsEnd() && q.shown.Phase == Completed }) {
 		return nil, nil //nolint:nilnil // there is no such operation
 	}
-	o, err := s.State(ctx, r, name, Request{})
-	if err != nil || o.Phase() != Started {
+	o, err := s.State(ctx, r, name, Request{Kind: k})
+	if err != nil || o.Phase() != Started && !o.Lost {
 		return nil, err
 	}
 	return o, nil
 }
 
-// State returns the state of the operation with a name. q is empty if there is no object.
+// State returns the state of the operation with a name. q has only a Kind if there is no object.
 func (s Subject) State(ctx context.Context, r client.Reader, name string, q Request) (*Operation, error) {
-	o := &Operation{Name: name, Request: q}
-	stored, err := Lookup(ctx, r, client.ObjectKey{Namespace: s.ControlPlane.Namespace, Name: name})
+	o := &Operation{Kind: q.Kind, Name: name, Request: q}
+	stored, err := o.Kind.Lookup(ctx, r, client.ObjectKey{Namespace: s.ControlPlane.Namespace, Name: name})
 	switch {
 	case apierrors.IsForbidden(err):
 		stored = q.shown // kubectl drover may not read Secrets
+	case errors.Is(err, ErrNoRecord) && s.hasLostRotation(o): // as if the Secret were deleted
 	case errors.Is(err, ErrNoRecord):
-		return o.taken(fmt.Sprintf("Secret %s exists, and is not a valid record of a restore", SecretName(name))), nil
+		return o.taken(fmt.Sprintf("Secret %s exists, and is not a valid record of a %s", o.Kind.SecretName(name), kinds[o.Kind].noun)), nil
 	case err != nil:
 		return nil, err
 	}
 	o.Stored = stored
-	return s.resolve(o), nil
+	s.resolve(o)
+	o.Lost = o.Phase() == Requested && stored == nil && !apierrors.IsForbidden(err) && s.hasLostRotation(o)
+	return o, nil
 }
 
 // resolve combines all witnesses of an operation. If one witness knows of an end, the
 // operation has ended.
 func (s Subject) resolve(o *Operation) *Operation {
-	q, stored, begun := o.Request, o.Stored, s.hasBegun(o.Name)
-	listed, isListed := endingOf(s.ControlPlane, o.Name)
-	// A record of the first format has no phase before its end.
-	started := stored != nil && (stored.Phase == Started || stored.Phase == Requested) && begun
+	q, stored, k := o.Request, o.Stored, kinds[o.Kind]
+	listed, isListed := o.Kind.endingOf(s.ControlPlane, o.Name)
+	// A record of the first format has no phase before its end. A rotation starts with the write of its record.
+	started := stored != nil && (stored.Phase == Started || stored.Phase == Requested) && (o.Is(Rotations) || s.hasBegun(o))
 	binding := started || stored != nil && stored.Phase.Ended()
-	differs := func(source string) bool { return q.Object != nil && source != "" && source != q.Source }
-	// A start that nothing else shows is repeated, with all checks.
-	interrupted := stored != nil && stored.Phase == Started && q.Object != nil && !differs(stored.Source)
 	switch {
 	case stored != nil && stored.Cluster != s.Cluster && stored.Phase != Verified && stored.Phase != Canceled:
-		return o.taken("a restore of Cluster " + stored.Cluster + " has used this name")
-	case isListed && differs(listed.Source), binding && (differs(stored.Source) || stored.Source == "" && isOfAnotherTime(q, stored)):
-		return o.taken("a restore of other data has used this name")
+		return o.taken("a " + k.noun + " of Cluster " + stored.Cluster + " has used this name")
+	case isListed && q.differs(listed.Source), binding && (q.differs(stored.Source) || stored.Source == "" && isOfAnotherTime(q, stored)):
+		return o.taken(k.otherSource + " has used this name")
 	case stored != nil && stored.Phase.Ended():
 		return o.in(stored.Phase, stored)
 	case q.ShowsEnd() && !started:
@@ -152,18 +180,41 @@ func (s Subject) resolve(o *Operation) *Operation {
 		return o.in(listed.Phase, &Record{Source: listed.Source})
 	case started:
 		return o.in(Started, stored)
-	case stored == nil && begun && len(s.Machines) > 0:
+	case o.Is(Rotations):
+		return s.unstartedRotation(o)
+	default:
+		return s.unstartedRestore(o)
+	}
+}
+
+// unstartedRestore is resolve for a restore whose witnesses show neither an end nor a complete start.
+func (s Subject) unstartedRestore(o *Operation) *Operation {
+	q, stored := o.Request, o.Stored
+	// A start that nothing else shows is repeated, with all checks.
+	interrupted := stored != nil && stored.Phase == Started && q.Object != nil && !q.differs(stored.Source)
+	switch {
+	case stored == nil && s.hasBegun(o) && len(s.Machines) > 0:
 		return o.in(Refused, &Record{Source: q.Source, Why: fmt.Sprintf(
 			"A restore of this name has started before, and its record (Secret %s) no longer exists. To restore again, create an RKE2Restore with another name. "+
-				"The bucket may still have the data as the file restore-%s-…", SecretName(o.Name), o.Name)})
+				"The bucket may still have the data as the file restore-%s-…", Restores.SecretName(o.Name), o.Name)})
 	case interrupted && len(s.Machines.Filter(collections.ActiveMachines)) == 0:
 		o.Resumes = true // the copy may be all that is left
 		return o.in(Verified, stored)
-	case stored != nil && (stored.Phase == Verified || interrupted) && q.Object != nil && stored.Request == q.Object.GetUID() && !differs(stored.Source):
+	case q.owns(stored) && (stored.Phase == Verified || interrupted):
 		return o.in(Verified, stored)
 	default:
 		return o
 	}
+}
+
+// differs reports whether the object has another source than a known one.
+func (r Request) differs(source string) bool {
+	return r.Object != nil && source != "" && source != r.Source
+}
+
+// owns reports whether a record, which may be nil, was written for this very object.
+func (r Request) owns(record *Record) bool {
+	return record != nil && r.Object != nil && record.Request == r.Object.GetUID() && !r.differs(record.Source)
 }
 
 // isOfAnotherTime reports whether a request names a file of another time than the record's. A
@@ -175,25 +226,27 @@ func isOfAnotherTime(q Request, record *Record) bool {
 }
 
 // hasBegun reports whether the control plane or a Machine names the operation.
-func (s Subject) hasBegun(name string) bool {
+func (s Subject) hasBegun(o *Operation) bool {
+	annotation := kinds[o.Kind].annotation
 	for _, m := range s.Machines {
-		if m.Annotations[restores.annotation] == name {
+		if m.Annotations[annotation] == o.Name {
 			return true
 		}
 	}
-	return s.ControlPlane.Annotations[restores.annotation] == name
+	return s.ControlPlane.Annotations[annotation] == o.Name
 }
 
 // in sets the Record to a copy of a record in a phase.
 func (o *Operation) in(phase Phase, record *Record) *Operation {
 	copied := *record
-	copied.Phase = phase
+	copied.Kind, copied.Phase = o.Kind, phase
 	o.Record = copied.Replacing(o.Stored)
 	return o
 }
 
 func (o *Operation) taken(why string) *Operation {
-	o.NameTaken, o.Record = true, &Record{Phase: Refused, Why: "Nothing is restored: " + why + ". Create an RKE2Restore with another name"}
+	why = fmt.Sprintf("Nothing is %s: %s. Create an %s with another name", kinds[o.Kind].participle, why, o.Kind)
+	o.NameTaken, o.Record = true, &Record{Kind: o.Kind, Phase: Refused, Why: why}
 	return o
 }
 
@@ -218,7 +271,7 @@ func (o *Operation) Changed(ctx context.Context, live client.Reader, namespace s
 		// A Secret has no generation.
 		if now.GetUID() != was.GetUID() || now.GetGeneration() != was.GetGeneration() || !now.GetDeletionTimestamp().Equal(was.GetDeletionTimestamp()) ||
 			was != o.Request.Object && now.GetResourceVersion() != was.GetResourceVersion() {
-			return fmt.Sprintf("%s %s or its record has changed", restores.name, o.Name), []client.Object{now}, nil
+			return fmt.Sprintf("%s %s or its record has changed", o.Kind, o.Name), []client.Object{now}, nil
 		}
 	}
 	return "", nil, nil

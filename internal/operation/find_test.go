@@ -89,7 +89,7 @@ func TestState(t *testing.T) {
 				s.Machines["m0"].Annotations[controlplanev1.RestoreAnnotation] = "back"
 			}
 			if c.listed != "" {
-				operation.ListEnd(s.ControlPlane, "back", c.listedSource, c.listed)
+				operation.Restores.ListEnd(s.ControlPlane, "back", c.listedSource, c.listed)
 			}
 			if c.showsCompleted {
 				object.Status.Conditions = []metav1.Condition{{Type: controlplanev1.RestoreCompletedCondition, Status: metav1.ConditionTrue}}

@@ -11,7 +11,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -50,6 +49,8 @@ func (p Phase) Ended() bool { return p == Refused || p == Superseded || p == Com
 // Record is what Drover knows about one operation. Records of the first format have only
 // Data, Completed and Identity.
 type Record struct {
+	// Kind follows from the name of the Secret.
+	Kind Kind `json:"-"`
 	// Cluster is the name of the Cluster.
 	Cluster string `json:"cluster,omitzero"`
 	// Source is the Source of the Request, empty if unknown.
@@ -61,7 +62,7 @@ type Record struct {
 	Why string `json:"why,omitzero"`
 	// Consent is what the user had confirmed at the start.
 	Consent Consent `json:"consent,omitzero"`
-	// Supersedes is the operation that has ended with the start of this one, empty for none.
+	// Supersedes is the restore that has ended with the start of this one, empty for none.
 	Supersedes string `json:"supersedes,omitzero"`
 	// Completed repeats the phase for readers of the first format.
 	Completed bool `json:"completed,omitzero"`
@@ -121,17 +122,9 @@ const (
 // ErrNoRecord means that a Secret has the name of a record, but other content.
 var ErrNoRecord = errors.New("the Secret does not contain a valid record")
 
-// SecretName returns the name of the Secret with the record of an operation.
-func SecretName(operation string) string { return operation + restores.secretSuffix }
-
-// IsRecord reports whether a Secret may contain a record.
-func IsRecord(secret client.Object) bool {
-	return strings.HasSuffix(secret.GetName(), restores.secretSuffix)
-}
-
 // Lookup returns the Record for the name of an operation, nil if there is none.
-func Lookup(ctx context.Context, r client.Reader, operation client.ObjectKey) (*Record, error) {
-	secret, key := &corev1.Secret{}, client.ObjectKey{Namespace: operation.Namespace, Name: SecretName(operation.Name)}
+func (k Kind) Lookup(ctx context.Context, r client.Reader, operation client.ObjectKey) (*Record, error) {
+	secret, key := &corev1.Secret{}, client.ObjectKey{Namespace: operation.Namespace, Name: k.SecretName(operation.Name)}
 	err := r.Get(ctx, key, secret)
 	if apierrors.IsNotFound(err) {
 		return nil, nil //nolint:nilnil // there is no record
@@ -139,12 +132,12 @@ func Lookup(ctx context.Context, r client.Reader, operation client.ObjectKey) (*
 	if err != nil {
 		return nil, fmt.Errorf("failed to read Secret %s: %w", key, err)
 	}
-	record := &Record{Cluster: secret.Labels[clusterv1.ClusterNameLabel], secret: secret}
+	record := &Record{Kind: k, Cluster: secret.Labels[clusterv1.ClusterNameLabel], secret: secret}
 	err = json.Unmarshal(secret.Data[recordKey], record)
 	if identity := secret.Data[identityKey]; len(identity) > 0 && err == nil {
 		err = json.Unmarshal(identity, &record.Identity)
 	}
-	if err != nil || record.Phase == Requested && record.Copy == "" { // the cause could quote a key
+	if err != nil || !record.valid() { // the cause could quote a key
 		return nil, fmt.Errorf("failed to read Secret %s: %w", key, ErrNoRecord)
 	}
 	if record.Completed {
@@ -152,6 +145,17 @@ func Lookup(ctx context.Context, r client.Reader, operation client.ObjectKey) (*
 	}
 	return record, nil
 }
+
+// valid reports whether the record has what its kind needs in its phase.
+func (r *Record) valid() bool {
+	if r.Kind == Rotations && r.InProgress() {
+		return r.Rotation != nil && r.Rotation.Round >= 0 && r.Rotation.Round < len(r.Rotation.Calls)
+	}
+	return r.Phase != Requested || r.Copy != ""
+}
+
+// InProgress reports whether the phase is Verified or Started.
+func (r *Record) InProgress() bool { return r.Phase == Verified || r.Phase == Started }
 
 // Replacing makes the record the successor of a stored one, which may be nil.
 func (r *Record) Replacing(stored *Record) *Record {
@@ -170,13 +174,13 @@ func (r *Record) Save(ctx context.Context, c client.Writer, cluster *clusterv1.C
 	if err := errors.Join(err, identityErr); err != nil {
 		return nil, fmt.Errorf("failed to marshal the record of %s: %w", name, err)
 	}
-	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: cluster.Namespace, Name: SecretName(name)}, Type: clusterv1.ClusterSecretType}
+	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: cluster.Namespace, Name: r.Kind.SecretName(name)}, Type: clusterv1.ClusterSecretType}
 	if r.secret != nil {
 		secret = r.secret.DeepCopy()
 	}
 	metav1.SetMetaDataLabel(&secret.ObjectMeta, clusterv1.ClusterNameLabel, cluster.Name)
 	secret.OwnerReferences = []metav1.OwnerReference{*metav1.NewControllerRef(cluster, clusterv1.GroupVersion.WithKind("Cluster"))}
-	if secret.Data = map[string][]byte{recordKey: content}; r.Phase == Verified || r.Phase == Started {
+	if secret.Data = map[string][]byte{recordKey: content}; r.Kind == Restores && r.InProgress() {
 		secret.Data[identityKey] = identity
 	}
 	switch {

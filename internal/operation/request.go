@@ -10,21 +10,12 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/cluster-api/util/conditions"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 )
-
-// kind contains the names that a kind of operation uses.
-type kind struct {
-	name, secretSuffix string
-	// annotation names the operation on the control plane from its start on, and on the
-	// Machines that the operation creates.
-	annotation string
-}
-
-var restores = kind{name: "RKE2Restore", secretSuffix: "-restore", annotation: controlplanev1.RestoreAnnotation}
 
 // Sources of a restore.
 const (
@@ -39,6 +30,7 @@ func FileOf(source string) (string, bool) { return strings.CutPrefix(source, fil
 
 // Request is what the object of a user says, independent of its kind.
 type Request struct {
+	Kind   Kind
 	Object client.Object
 	// Cluster is the name of the Cluster.
 	Cluster string
@@ -52,15 +44,19 @@ type Request struct {
 	shown *Record
 }
 
-// Kinds returns an empty object of each kind that requests an operation.
-func Kinds() []client.Object { return []client.Object{&controlplanev1.RKE2Restore{}} }
-
 // RequestOf returns the Request of an object of one of the Kinds.
 func RequestOf(object client.Object) Request {
-	r, ok := object.(*controlplanev1.RKE2Restore)
-	if !ok {
+	switch r := object.(type) {
+	case *controlplanev1.RKE2Restore:
+		return restoreRequest(r)
+	case *controlplanev1.RKE2Rotation:
+		return rotationRequest(r)
+	default:
 		return Request{Object: object}
 	}
+}
+
+func restoreRequest(r *controlplanev1.RKE2Restore) Request {
 	out := Request{Object: r, Cluster: r.Spec.ClusterName, Source: filePrefix + r.Spec.Source.File, Drill: r.Spec.VerifyOnly}
 	if r.Spec.Source.NewestMember != nil {
 		out.Source = NewestMember
@@ -93,23 +89,27 @@ func RequestOf(object client.Object) Request {
 func (r Request) ShowsEnd() bool { return r.shown != nil && r.shown.Phase.Ended() }
 
 // requests lists the requests for a Cluster that may still change it, the oldest first.
-func requests(ctx context.Context, r client.Reader, cluster client.ObjectKey) ([]Request, error) {
-	list := &controlplanev1.RKE2RestoreList{}
+func (k Kind) requests(ctx context.Context, r client.Reader, cluster client.ObjectKey) ([]Request, error) {
+	list, _ := kinds[k].list.DeepCopyObject().(client.ObjectList)
 	err := r.List(ctx, list, client.InNamespace(cluster.Namespace))
 	if apierrors.IsForbidden(err) || meta.IsNoMatchError(err) {
 		return nil, nil // kubectl drover runs with the operator's permissions
 	}
-	if err != nil {
-		return nil, fmt.Errorf("failed to list RKE2Restores: %w", err)
-	}
-	slices.SortFunc(list.Items, func(a, b controlplanev1.RKE2Restore) int {
-		return cmp.Or(a.CreationTimestamp.Compare(b.CreationTimestamp.Time), cmp.Compare(a.Name, b.Name))
-	})
 	var out []Request
-	for i := range list.Items {
-		if q := RequestOf(&list.Items[i]); q.Cluster == cluster.Name && !q.Drill && q.Object.GetDeletionTimestamp().IsZero() {
-			out = append(out, q)
-		}
+	if err == nil {
+		err = meta.EachListItem(list, func(item runtime.Object) error {
+			object, _ := item.(client.Object)
+			if q := RequestOf(object); q.Cluster == cluster.Name && !q.Drill && object.GetDeletionTimestamp().IsZero() {
+				out = append(out, q)
+			}
+			return nil
+		})
 	}
+	if err != nil {
+		return nil, fmt.Errorf("failed to list %ss: %w", k, err)
+	}
+	slices.SortFunc(out, func(a, b Request) int {
+		return cmp.Or(a.Object.GetCreationTimestamp().Compare(b.Object.GetCreationTimestamp().Time), cmp.Compare(a.Object.GetName(), b.Object.GetName()))
+	})
 	return out, nil
 }

@@ -23,6 +23,12 @@ type Rotation struct {
 	ToToken   string `json:"toToken,omitzero"`
 	// Keys is RKE2's stage and hash of the encryption keys before the first call.
 	Keys string `json:"keys,omitzero"`
+	// AfterRestore is the restore that had started last when the record was created, empty for none.
+	AfterRestore string `json:"afterRestore,omitzero"`
+	// Snapshot is the name of the RKE2Snapshot from before the start, empty for none.
+	Snapshot string `json:"snapshot,omitzero"`
+	// OutageAccepted keeps the user's consent from the start on, because the object may be deleted.
+	OutageAccepted bool `json:"outageAccepted,omitzero"`
 	// Attempt is the last attempt of the current round's call.
 	Attempt Attempt `json:"attempt,omitzero"`
 	// Worker is the restart of a worker that has begun.
@@ -51,7 +57,7 @@ type WorkerRestart struct {
 
 // Rotating returns the progress of a rotation that has left the step Pending and has not ended, nil for none. o may be nil.
 func (o *Operation) Rotating() *Rotation {
-	if o == nil || o.Phase() != Verified && o.Phase() != Started {
+	if o == nil || o.Record == nil || !o.Record.InProgress() {
 		return nil
 	}
 	return o.Record.Rotation

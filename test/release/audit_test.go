@@ -107,6 +107,8 @@ var unusedHere = map[string]string{
 	"apiextensions.k8s.io/customresourcedefinitions/status patch":   "the same",
 	"controlplane.cluster.x-k8s.io/rke2restores patch":              "restores belong to their Cluster",
 	"controlplane.cluster.x-k8s.io/rke2restores/status patch":       "the progress of a restore is reported",
+	"controlplane.cluster.x-k8s.io/rke2rotations patch":             "rotations belong to their Cluster",
+	"controlplane.cluster.x-k8s.io/rke2rotations/status patch":      "the progress of a rotation is reported",
 	"controlplane.cluster.x-k8s.io/rke2snapshots create":            "scheduled snapshots are listed",
 	"controlplane.cluster.x-k8s.io/rke2snapshots patch":             "the file of a snapshot is deleted with the object",
 	"controlplane.cluster.x-k8s.io/rke2snapshots delete":            "scheduled snapshots are deleted with their files",

@@ -35,7 +35,7 @@ func ValidateWithRestore(live client.Reader, stored, object *controlplanev1.RKE2
 	if err != nil {
 		found.Warn(specPath.Child("version"), "is validated without regard to restores: %v", err)
 	}
-	if op == nil || op.Record == nil || op.Record.Version != object.Spec.Version {
+	if !op.Is(operation.Restores) || op.Record == nil || op.Record.Version != object.Spec.Version {
 		return found
 	}
 	stored = stored.DeepCopy()

@@ -30,6 +30,7 @@ import (
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/operation"
 	"github.com/drover-project/drover/internal/places"
 	"github.com/drover-project/drover/internal/plan"
 	"github.com/drover-project/drover/internal/report"
@@ -97,8 +98,8 @@ type Reconciler struct {
 	// WatchFilter is the required value of the label cluster.x-k8s.io/watch-filter.
 	// If empty, all control planes are reconciled.
 	WatchFilter string
-	// Operations is true if the kinds of operations and snapshots are installed and watched.
-	Operations bool
+	// Operations are the kinds of operations that are installed and watched. With any of them, snapshots are too.
+	Operations []operation.Kind
 	// Trace receives every decision and its result. Nil disables the trace.
 	Trace Trace
 

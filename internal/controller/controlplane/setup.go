@@ -100,9 +100,9 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, connections Source, opti
 	b := r.watching(mgr, controllerName, machineIsUrgent(), options).
 		Watches(&clusterv1.Machine{}, handler.Funcs{UpdateFunc: r.enqueueOwner}, builder.WithPredicates(machineChanged())).
 		WatchesRawSource(source.Channel(r.watches.woken, enqueueAfter(r.EventDelay)))
-	if r.Operations {
-		for _, kind := range operation.Kinds() {
-			b = b.Watches(kind, handler.EnqueueRequestsFromMapFunc(r.ofRequest), builder.WithPredicates(requestChanged()))
+	if len(r.Operations) > 0 {
+		for _, kind := range r.Operations {
+			b = b.Watches(kind.New(), handler.EnqueueRequestsFromMapFunc(r.ofRequest), builder.WithPredicates(requestChanged()))
 		}
 		b = b.Watches(&controlplanev1.RKE2Snapshot{}, handler.EnqueueRequestsFromMapFunc(r.ofLabel), builder.WithPredicates(rolloutSnapshotChanged()))
 	}

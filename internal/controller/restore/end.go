@@ -11,7 +11,7 @@ import (
 	"github.com/drover-project/drover/internal/backup/filename"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/operation"
-	"github.com/drover-project/drover/internal/operation/restore"
+	witnesses "github.com/drover-project/drover/internal/operation/progress"
 )
 
 // finish reports the end of a restore, after every witness of the end is written. A witness
@@ -34,7 +34,7 @@ func (r *Reconciler) settle(ctx context.Context, s *scope.Scope, op *operation.O
 	if r.deleteCopy(ctx, s, op.Record) {
 		op.Record.Copy = ""
 	}
-	return restore.Writer{Client: r.Client, Live: r.Live}.End(ctx, s, op, op.Phase(), op.Record.Why)
+	return witnesses.Writer{Client: r.Client}.End(ctx, s, op, op.Phase(), op.Record.Why)
 }
 
 // settleDeleted is settle for a restore that may no longer have an object.
@@ -52,7 +52,7 @@ func (r *Reconciler) settleDeleted(ctx context.Context, s *scope.Scope, name str
 // gone cancels the restore of a deleted RKE2Restore, unless the restore has started.
 func (r *Reconciler) gone(ctx context.Context, key client.ObjectKey) error {
 	r.failures.Delete(key)
-	record, err := operation.Lookup(ctx, r.Live, key)
+	record, err := operation.Restores.Lookup(ctx, r.Live, key)
 	if errors.Is(err, operation.ErrNoRecord) || err == nil && (record == nil || record.Phase != operation.Verified) {
 		return nil
 	} else if err != nil {

@@ -96,7 +96,7 @@ func (r *Reconciler) reconcile(ctx context.Context, object *controlplanev1.RKE2R
 	if op.Phase().Ended() {
 		return 0, r.finish(ctx, object, s, op)
 	}
-	if slot := s.Operation; slot != nil && slot.Name != op.Name && op.Phase() != operation.Started && slot.Phase() != operation.Started {
+	if slot := s.Operation; slot.Is(operation.Restores) && slot.Name != op.Name && op.Phase() != operation.Started && slot.Phase() != operation.Started {
 		return recheckAfter, r.report(ctx, object, queued(slot.Name))
 	}
 	// The copy of a restore that has started is never replaced: its source may be gone.

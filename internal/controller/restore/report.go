@@ -93,9 +93,9 @@ func progress(s *scope.Scope, name string, record *operation.Record) state {
 		out.completed.Reason, out.completed.Message = controlplanev1.RestoreInProgressReason, "Servers are being replaced"
 	}
 	switch slot, waits := s.Operation, s.ControlPlane.Status.Waits; {
-	case slot != nil && slot.Supersedes != nil && slot.Supersedes.Name == name:
+	case slot != nil && slot.Supersedes.Is(operation.Restores) && slot.Supersedes.Name == name:
 		out.completed.Message = fmt.Sprintf("Waiting for RKE2Restore %s, which supersedes this restore. To continue this restore, delete RKE2Restore %[1]s", slot.Name)
-	case slot != nil && slot.Name == name && slot.Phase() == record.Phase && len(waits) > 0 && !isOver(waits[0], record):
+	case slot.Is(operation.Restores) && slot.Name == name && slot.Phase() == record.Phase && len(waits) > 0 && !isOver(waits[0], record):
 		out.completed.Message += ": " + waits[0].Message
 		if w := waits[0]; w.NeedsOperator && len(w.Blockers) > 0 && w.Blockers[0].Unblock != "" {
 			out.completed.Message += "; " + w.Blockers[0].Unblock

@@ -25,6 +25,7 @@ import (
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/observe"
+	"github.com/drover-project/drover/internal/operation"
 	"github.com/drover-project/drover/internal/operation/restore"
 	"github.com/drover-project/drover/internal/upkeep"
 	"github.com/drover-project/drover/internal/workload"
@@ -83,7 +84,7 @@ func prepare(_ context.Context, s *apiserver.Server) error {
 		Dial: func(context.Context, string, string) (net.Conn, error) { return nil, errors.New("no network") },
 	}}
 	servers := &controlplane.Reconciler{
-		Client: cached, Live: live, Observer: seen, Clusters: clustertest.Unreachable{}, Recorder: recorder, Operations: true,
+		Client: cached, Live: live, Observer: seen, Clusters: clustertest.Unreachable{}, Recorder: recorder, Operations: []operation.Kind{operation.Restores},
 		Actor:  act.New(act.Options{Client: cached, Live: live, Connector: connector, Recorder: recorder}),
 		Keeper: &upkeep.Upkeep{Client: cached, Live: live, Nodes: clustertest.Unreachable{}, Now: time.Now},
 	}

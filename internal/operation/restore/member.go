@@ -31,7 +31,7 @@ func (v *Verifier) newestMember(ctx context.Context, s *scope.Scope) (data, erro
 	if err != nil {
 		return data{}, err
 	}
-	if former := s.Operation; len(found.Members) == 0 && former != nil && former.Phase() == operation.Started {
+	if former := s.Operation; len(found.Members) == 0 && former.Is(operation.Restores) && former.Phase() == operation.Started {
 		return data{}, fmt.Errorf("no etcd member responds, because restore %s deletes the servers: its data are in the bucket, so restore the file %s", former.Name, former.Record.Copy)
 	}
 	if len(found.Members) == 0 {

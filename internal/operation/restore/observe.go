@@ -44,14 +44,11 @@ type Observer struct {
 // Observe returns the Restore of the scope, nil for none. nodes are the Nodes of servers.
 func (o Observer) Observe(ctx context.Context, s *scope.Scope, nodes map[string]*corev1.Node) *model.Restore {
 	op := s.Operation
-	if op == nil {
+	if !op.Is(operation.Restores) {
 		return nil
 	}
 	out := &model.Restore{Name: op.Name, Source: "an etcd snapshot", Started: op.Phase() == operation.Started, Problem: o.problem(ctx, s)}
-	source := op.Request.Source
-	if op.Record != nil && source == "" {
-		source = op.Record.Source
-	}
+	source := op.Source()
 	if name, isFile := operation.FileOf(source); isFile {
 		out.Source = "snapshot " + name
 	} else if out.NewestMember = source == operation.NewestMember; out.NewestMember {
@@ -153,13 +150,13 @@ func LookForCopy(ctx context.Context, buckets storage.Storage, cp *controlplanev
 
 // RemovesFormerServers reports whether a restore is deleting the former servers.
 func RemovesFormerServers(s *scope.Scope) bool {
-	return s.Operation != nil && s.Operation.Phase() == operation.Started && len(s.Machines) > 0 &&
+	return s.Operation.Is(operation.Restores) && s.Operation.Phase() == operation.Started && len(s.Machines) > 0 &&
 		len(s.Machines.Filter(func(m *clusterv1.Machine) bool { return IsRestored(s, m) })) == 0
 }
 
 // IsRestored reports whether a Machine starts with the data of the current restore.
 func IsRestored(s *scope.Scope, m *clusterv1.Machine) bool {
-	return s.Operation != nil && s.Operation.Phase() == operation.Started && m.Annotations[controlplanev1.RestoreAnnotation] == s.Operation.Name
+	return s.Operation.Is(operation.Restores) && s.Operation.Phase() == operation.Started && m.Annotations[controlplanev1.RestoreAnnotation] == s.Operation.Name
 }
 
 // restoredNode returns the name of the restored server's Node, empty until the Node

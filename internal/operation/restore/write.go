@@ -3,7 +3,6 @@ package restore
 import (
 	"context"
 	"errors"
-	"fmt"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -14,6 +13,7 @@ import (
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/operation"
+	"github.com/drover-project/drover/internal/operation/progress"
 )
 
 // ErrChanged means that the RKE2Restore was changed or deleted before the start was complete.
@@ -37,10 +37,12 @@ func (w Writer) Start(ctx context.Context, s *scope.Scope) error {
 	record.Phase = operation.Started
 	record.Consent = consent(op)
 	if former := op.Supersedes; former != nil {
-		record.Supersedes = former.Name
-		operation.ListEnd(cp, former.Name, former.Record.Source, operation.Superseded)
+		if former.Is(operation.Restores) {
+			record.Supersedes = former.Name
+		}
+		former.Kind.ListEnd(cp, former.Name, former.Source(), operation.Superseded)
 	}
-	if err := w.save(ctx, s, op.Name, &record); err != nil {
+	if err := w.records().Save(ctx, s, op.Name, &record); err != nil {
 		return err
 	}
 	// The user may have canceled the restore during the first write.
@@ -49,40 +51,10 @@ func (w Writer) Start(ctx context.Context, s *scope.Scope) error {
 	} else if changed != "" {
 		return ErrChanged
 	}
-	return w.patch(ctx, s, cp)
+	return w.records().Patch(ctx, s, cp)
 }
 
-// End records the final phase of a restore, first in the control plane and then in the record.
-func (w Writer) End(ctx context.Context, s *scope.Scope, op *operation.Operation, phase operation.Phase, why string) error {
-	record := (&operation.Record{Source: op.Request.Source}).Replacing(op.Stored)
-	if op.Record != nil {
-		record = op.Record
-	}
-	// An old end that the list has dropped must not displace a newer one.
-	if cp := s.ControlPlane.DeepCopy(); (!op.Phase().Ended() || operation.CanList(cp)) && operation.ListEnd(cp, op.Name, record.Source, phase) {
-		if err := w.patch(ctx, s, cp); err != nil {
-			return err
-		}
-	}
-	record.Phase, record.Why = phase, why
-	return w.save(ctx, s, op.Name, record)
-}
-
-func (w Writer) save(ctx context.Context, s *scope.Scope, name string, record *operation.Record) error {
-	secret, err := record.Save(ctx, w.Client, s.Cluster, name)
-	if err == nil {
-		s.Newer = append(s.Newer, secret)
-	}
-	return err
-}
-
-func (w Writer) patch(ctx context.Context, s *scope.Scope, cp *controlplanev1.RKE2ControlPlane) error {
-	if err := w.Client.Patch(ctx, cp, client.MergeFromWithOptions(s.ControlPlane, client.MergeFromWithOptimisticLock{})); err != nil {
-		return fmt.Errorf("failed to patch control plane %s: %w", cp.Name, err)
-	}
-	s.ControlPlane, s.Newer = cp, append(s.Newer, cp)
-	return nil
-}
+func (w Writer) records() progress.Writer { return progress.Writer{Client: w.Client} }
 
 // AdoptIdentity writes the certificate authorities and the tokens of the restored data into the
 // Secrets of the cluster. RKE2 uses those from the data in any case. There is no server at this

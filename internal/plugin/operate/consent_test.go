@@ -86,7 +86,7 @@ func TestRestoreIsRefusedEarly(t *testing.T) {
 	w.restore(RestoreOptions{Options: Options{Name: "My/Restore"}, File: "f", Yes: true})
 	w.fails(`invalid name "My/Restore"`)
 	w.start("first")
-	operation.ListEnd(w.cp, "former", "", operation.Completed)
+	operation.Restores.ListEnd(w.cp, "former", "", operation.Completed)
 	w.update(w.cp)
 	for _, name := range []string{"first", "former"} {
 		w.restore(RestoreOptions{Options: Options{Name: name}, File: "f", Yes: true})

@@ -1,0 +1,51 @@
+// Package progress contains the writes that all kinds of operations share.
+package progress
+
+import (
+	"context"
+	"fmt"
+
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/operation"
+)
+
+// Writer writes the witnesses of operations. A write fails with a conflict if its object has
+// changed since the scope was loaded. The scope then contains what was written.
+type Writer struct{ Client client.Client }
+
+// End records the final phase of an operation, first in the control plane and then in the record.
+func (w Writer) End(ctx context.Context, s *scope.Scope, op *operation.Operation, phase operation.Phase, why string) error {
+	record := (&operation.Record{Kind: op.Kind, Source: op.Request.Source}).Replacing(op.Stored)
+	if op.Record != nil {
+		record = op.Record
+	}
+	// An old end that the list has dropped must not displace a newer one.
+	if cp := s.ControlPlane.DeepCopy(); (!op.Phase().Ended() || operation.CanList(cp)) && op.Kind.ListEnd(cp, op.Name, record.Source, phase) {
+		if err := w.Patch(ctx, s, cp); err != nil {
+			return err
+		}
+	}
+	record.Phase, record.Why = phase, why
+	return w.Save(ctx, s, op.Name, record)
+}
+
+// Save writes the record of the operation with a name.
+func (w Writer) Save(ctx context.Context, s *scope.Scope, name string, record *operation.Record) error {
+	secret, err := record.Save(ctx, w.Client, s.Cluster, name)
+	if err == nil {
+		s.Newer = append(s.Newer, secret)
+	}
+	return err
+}
+
+// Patch writes a changed copy of the scope's control plane.
+func (w Writer) Patch(ctx context.Context, s *scope.Scope, cp *controlplanev1.RKE2ControlPlane) error {
+	if err := w.Client.Patch(ctx, cp, client.MergeFromWithOptions(s.ControlPlane, client.MergeFromWithOptimisticLock{})); err != nil {
+		return fmt.Errorf("failed to patch control plane %s: %w", cp.Name, err)
+	}
+	s.ControlPlane, s.Newer = cp, append(s.Newer, cp)
+	return nil
+}
