@@ -35,12 +35,12 @@ func (v *view) isCanceled(m *model.Machine) bool {
 	switch {
 	case c.Step == model.StepSwitch && c.State != model.ChangeCanceled:
 		return false
-	case m.Deleting, !c.Desired, v.ControlPlane.InPlace == model.InPlaceNever:
+	case m.Deleting && !v.isDue(m), !c.Desired, v.ControlPlane.InPlace == model.InPlaceNever && !m.RestartDue:
 		return true
 	case c.Step == model.StepEnded:
 		return false
 	case c.Step == model.StepPrepare:
-		return !v.allowsInPlace(m)
+		return !m.RestartDue && !v.allowsInPlace(m)
 	case c.State == model.ChangeCanceled && c.For >= CanceledRetry:
 		return true
 	default:
@@ -51,7 +51,10 @@ func (v *view) isCanceled(m *model.Machine) bool {
 // restartGivesWay reports whether something else comes before a restart. A short problem,
 // such as an election, only delays the restart.
 func (v *view) restartGivesWay() bool {
-	if v.leaver != nil || len(v.staying) != v.ControlPlane.Replicas || len(v.rolloutHeld()) > 0 || v.reverted() != nil {
+	if v.rotationComesFirst() {
+		return false
+	}
+	if v.leaver != nil || len(v.staying) != v.ControlPlane.Replicas || !v.rotating() && len(v.rolloutHeld()) > 0 || v.reverted() != nil {
 		return true
 	}
 	return slices.ContainsFunc(v.staying, func(m *model.Machine) bool {

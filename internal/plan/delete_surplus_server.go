@@ -47,7 +47,7 @@ func (v *view) nextToDelete() *model.Machine {
 		return nil
 	}
 	age := 1
-	if v.ControlPlane.InPlace == model.InPlaceRequire && len(v.outdated()) > 0 {
+	if v.ControlPlane.InPlace == model.InPlaceRequire && len(v.differing()) > 0 {
 		age = -1
 	}
 	return slices.MinFunc(candidates, func(a, b *model.Machine) int {

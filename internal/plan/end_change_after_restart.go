@@ -32,6 +32,10 @@ func (v *view) outcomeOf(m *model.Machine) (model.Outcome, bool) {
 	case model.ChangeSucceeded, model.ChangeFailed:
 		_, listed := v.MemberOf(m.Name)
 		healthy := v.isHealthy(m) && (listed || !v.ControlPlane.HasMembers())
+		if c.State == model.ChangeFailed && c.Desired && m.RestartDue && !m.Deleting {
+			// Health does not prove that the server has the new key, so the restart is repeated.
+			return model.Reverted, healthy
+		}
 		return model.Applied, healthy || m.Deleting || !c.Desired && back
 	case model.ChangeReverted:
 		if m.Deleting {

@@ -10,7 +10,7 @@ import (
 // keepQuorumDuringRestart checks after the drain what was true when the server was chosen.
 var keepQuorumDuringRestart = Rule{
 	Name:    "keep_quorum_during_restart",
-	Why:     "A server may stop only if the others keep quorum. Only a control plane with one server accepts an outage.",
+	Why:     "A server may stop only if the others keep quorum. Only a control plane with one server, or a rotation with acceptOutage, accepts an outage.",
 	Next:    "another voter leads and RKE2 restarts",
 	Options: []string{"repair the servers with unhealthy members, or delete their Machines"},
 	decide: func(v *view) (model.Decision, bool) {
@@ -48,6 +48,10 @@ func (v *view) cannotRestart(m *model.Machine) (model.Wait, bool) {
 	}
 	if verdict.OK {
 		return model.Wait{}, false
+	}
+	if v.rotating() && v.onlyOutageHelps(m) {
+		message := fmt.Sprintf("%s for rotation %s without a short outage: %s", what, v.Rotation.Name, verdict.Why)
+		return forOperator(v.rotationWait(message, "repair the other servers, or "+acceptOutage)), !v.Rotation.OutageAccepted
 	}
 	for _, member := range v.Etcd.Members.Value {
 		if member.Machine != m.Name && member.Voter() && !member.Healthy() {

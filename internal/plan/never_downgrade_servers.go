@@ -51,7 +51,7 @@ func (v *view) downgrade() (model.Wait, bool) {
 	switch {
 	case !known:
 		return model.Wait{}, false
-	case version.SkipsMinor(lowest, desired) && len(v.outdated()) > 0:
+	case version.SkipsMinor(lowest, desired) && len(v.differing()) > 0:
 		relation = "is more than one minor version ahead of"
 	case lowest.Major != desired.Major || lowest.Minor <= desired.Minor:
 		return model.Wait{}, false

@@ -20,7 +20,7 @@ var oneServerLeavesAtATime = Rule{
 // are not the one leaving, the unhealthy ones that are not replaced, and the
 // paused ones.
 func (v *view) heldBack() []model.Wait {
-	if v.wholeIsDeleted() || v.Cluster.Paused || v.HasOperation() {
+	if v.wholeIsDeleted() || v.Cluster.Paused || v.Restore != nil {
 		return nil
 	}
 	var out []model.Wait

@@ -21,10 +21,11 @@ const (
 )
 
 // allowed lists, for each kind of operation, the classes of actions that ordinary rules may
-// choose while the operation is active.
+// choose while the operation is active. No server joins in the critical steps of a rotation.
 var allowed = map[model.OperationKind][]class{
-	model.NoOperation:      {join, leave, restart, keepHooks, queue},
-	model.RestoreOperation: nil,
+	model.NoOperation:       {join, leave, restart, keepHooks, queue},
+	model.RestoreOperation:  nil,
+	model.RotationOperation: {join, leave, restart, keepHooks},
 }
 
 // classOf returns the class of an action. No operation allows the empty class of an unknown
@@ -42,7 +43,8 @@ func classOf(a model.Action) class {
 		return keepHooks
 	case model.TakePlace, model.ReleasePlace:
 		return queue
-	case model.StartRestore, model.RefuseRestore, model.DeleteFormerNodes, model.CompleteRestore:
+	case model.StartRestore, model.RefuseRestore, model.DeleteFormerNodes, model.CompleteRestore,
+		model.AdvanceRotation, model.CallSupervisor, model.RestartWorker, model.RefuseRotation, model.CompleteRotation:
 		return operate
 	default:
 		return ""
@@ -53,7 +55,7 @@ func classOf(a model.Action) class {
 // operation does not allow the action.
 func (v *view) withinOperation(d model.Decision) model.Decision {
 	kind, name := v.ActiveOperation()
-	if d.Action == nil || slices.Contains(allowed[kind], classOf(d.Action)) {
+	if d.Action == nil || slices.Contains(allowed[kind], classOf(d.Action)) && (classOf(d.Action) != join || !v.isCritical()) {
 		return d
 	}
 	return model.Decision{Waits: []model.Wait{{

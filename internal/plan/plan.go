@@ -9,7 +9,11 @@
 // people are told about the rule. docs/rules.md is made from that.
 package plan
 
-import "github.com/drover-project/drover/internal/model"
+import (
+	"slices"
+
+	"github.com/drover-project/drover/internal/model"
+)
 
 // Rule is one named piece of the order.
 type Rule struct {
@@ -41,11 +45,13 @@ func rules() []Rule {
 		removeFormerServersBeforeRestore,
 		startRestoredServer,
 		deleteFormerNodes,
+		refuseImpossibleRotation,
 		keepDeletionHooks,
 		removePlaceholder,
 		cancelChangeBeforeRestart,
 		endChangeAfterRestart,
 		waitForRestart,
+		changeSharedSecretAlone,
 		removeFailedMemberFirst,
 		removeUnmatchedMember,
 		replaceFailedServerFirst,
@@ -72,12 +78,15 @@ func rules() []Rule {
 		createMissingServer,
 		requireEtcdAccess,
 		deleteSurplusServer,
+		startRotationWhenSettled,
 		releaseRolloutPlace,
 		holdRollout,
 		neverRepeatRevertedChange,
 		waitForMaintenanceWindow,
 		waitForRolloutPlace,
 		prepareChangeBeforeRestart,
+		takeSnapshotBeforeRotation,
+		prepareRotationOnAllServers,
 		requireChangeInPlace,
 		takeSnapshotBeforeRollout,
 		restartOneServerAtATime,
@@ -86,6 +95,8 @@ func rules() []Rule {
 		keepQuorumDuringRestart,
 		moveLeaderBeforeRestart,
 		restartServer,
+		restartAllServersForRotation,
+		restartWorkersOneAtATime,
 		replaceOutdatedServer,
 	}
 }
@@ -117,7 +128,11 @@ func Decide(s model.Observation) model.Decision { return DecideWith(ordered, s) 
 // and see what goes wrong.
 func DecideWith(rules []Rule, s model.Observation) model.Decision {
 	v := newView(&s)
+	urgent := v.rotationComesFirst()
 	for _, r := range rules {
+		if urgent && !r.exempt && !slices.Contains(duringUrgentRotation, r.Name) {
+			continue
+		}
 		d, ok := r.decide(v)
 		if !ok {
 			continue
@@ -132,7 +147,11 @@ func DecideWith(rules []Rule, s model.Observation) model.Decision {
 			}
 		}
 		d.Waits = append(d.Waits, v.heldBack()...)
+		d.Waits = append(d.Waits, v.rotationHeld()...)
 		return d
+	}
+	if held := v.rotationHeld(); len(held) > 0 {
+		return model.Decision{Rule: StartRotationWhenSettled, Waits: append(held, v.heldBack()...)}
 	}
 	return model.Decision{Rule: Settled, Waits: v.heldBack()}
 }

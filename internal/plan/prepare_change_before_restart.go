@@ -28,10 +28,12 @@ var prepareChangeBeforeRestart = Rule{
 		var waits []model.Wait
 		for _, m := range v.toChange() {
 			switch c := m.Change; {
-			case c == nil, c.State == model.ChangeBlocked && c.For >= BlockedRetry:
+			case c == nil, isBlocked(m) && c.For >= BlockedRetry:
 				return do(model.PrepareChange{Machine: m.Name})
+			case isBlocked(m):
+				waits = append([]model.Wait{v.notPrepared(m)}, waits...)
 			case c.Step != model.StepPrepare, c.State == model.ChangeSucceeded:
-			case failsToPrepare(m):
+			case preparesTooLong(m):
 				waits = append([]model.Wait{v.notPrepared(m)}, waits...)
 			default:
 				waits = append(waits, v.changeWait(m, fmt.Sprintf("the host of Machine %s prepares the change%s", m.Name, hostSays(m)), "wait until the host has prepared the change"))
@@ -44,8 +46,13 @@ var prepareChangeBeforeRestart = Rule{
 	},
 }
 
-func failsToPrepare(m *model.Machine) bool {
-	return m.Change != nil && m.Change.State == model.ChangeBlocked || preparesTooLong(m)
+func failsToPrepare(m *model.Machine) bool { return isBlocked(m) || preparesTooLong(m) }
+
+// isBlocked reports whether a change is prepared again after a while. No change of the spec ends a reverted
+// restart for a rotation.
+func isBlocked(m *model.Machine) bool {
+	c := m.Change
+	return c != nil && (c.State == model.ChangeBlocked || c.Step == model.StepEnded && m.RestartDue)
 }
 
 func preparesTooLong(m *model.Machine) bool {
@@ -54,7 +61,7 @@ func preparesTooLong(m *model.Machine) bool {
 }
 
 func (v *view) notPrepared(m *model.Machine) model.Wait {
-	if m.Change.State == model.ChangeBlocked {
+	if isBlocked(m) {
 		return forOperator(v.changeWait(m, fmt.Sprintf("the change can't be prepared on Machine %s, and no server restarts%s", m.Name, hostSays(m)),
 			fmt.Sprintf("correct the cause: Drover tries again every %s", BlockedRetry)))
 	}

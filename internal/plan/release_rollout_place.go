@@ -15,7 +15,7 @@ var releaseRolloutPlace = Rule{
 	Next:    "the next control plane in the queue takes the place",
 	Options: []string{"no action is needed"},
 	decide: func(v *view) (model.Decision, bool) {
-		if v.ControlPlane.Place != model.PlaceTaken || !v.isSteady() || len(v.outdated()) > 0 && !v.rolloutRests() {
+		if v.ControlPlane.Place != model.PlaceTaken || v.rotating() || !v.isSteady() || len(v.outdated()) > 0 && !v.rolloutRests() {
 			return pass()
 		}
 		return do(model.ReleasePlace{})

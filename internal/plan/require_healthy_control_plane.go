@@ -28,7 +28,7 @@ var requireHealthyControlPlane = Rule{
 		if v.createsMissing() {
 			return pass()
 		}
-		changes := !v.nothingToChange()
+		changes := !v.nothingToChange() || v.rotating()
 		for _, m := range v.staying {
 			if !changes && !v.hasLeft(m) {
 				continue

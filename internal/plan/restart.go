@@ -73,6 +73,9 @@ func (v *view) replacesAny() bool { return slices.ContainsFunc(v.outdated(), v.i
 // toChange returns the servers that are changed in place now. No healthy server
 // restarts beside an unhealthy server that needs the change or a replacement.
 func (v *view) toChange() []*model.Machine {
+	if v.rotating() {
+		return v.due()
+	}
 	if v.ControlPlane.InPlace == model.InPlaceNever {
 		return nil
 	}
@@ -130,7 +133,7 @@ func restartRank(m *model.Machine) int {
 
 // announced returns the server that restarts next, nil for none.
 func (v *view) announced() *model.Machine {
-	if m := v.restarting; m != nil && m.Change.Step != model.StepSwitch && !m.Paused && !m.Deleting {
+	if m := v.restarting; m != nil && m.Change.Step != model.StepSwitch && !m.Paused && (!m.Deleting || v.isDue(m)) {
 		return m
 	}
 	return nil

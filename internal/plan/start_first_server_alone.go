@@ -29,7 +29,7 @@ var startFirstServerAlone = Rule{
 			}
 			return do(model.CreateMachine{Purpose: model.First, FailureDomain: v.nextFailureDomain()})
 		}
-		for _, m := range v.outdated() {
+		for _, m := range v.differing() {
 			if m.NodeName == "" && v.ControlPlane.InPlace != model.InPlaceRequire {
 				return do(model.DeleteMachine{Machine: m.Name, Why: "the server never joined and differs from the spec: " + strings.Join(m.Outdated, ", ")})
 			}

@@ -9,7 +9,7 @@ import (
 // isOutOfTurn reports whether the rollout lacks an open maintenance window or a place.
 func (v *view) isOutOfTurn() bool {
 	c := &v.ControlPlane
-	return c.ClosedWindow != nil || c.Place == model.PlaceQueued || c.Place == model.PlaceOffered
+	return !v.rotating() && (c.ClosedWindow != nil || c.Place == model.PlaceQueued || c.Place == model.PlaceOffered)
 }
 
 // mustNotBegin reports whether the next step of the rollout needs a turn that the rollout lacks. An

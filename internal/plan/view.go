@@ -218,9 +218,17 @@ func (v *view) votes(m *model.Machine) bool {
 	return listed && member.HealthyVoter() && m.NodeName != ""
 }
 
-// outdated are the staying Machines that differ from the spec and may be
-// replaced: not those that are paused.
+// outdated are the Machines that a rollout works on now: none during a rotation.
 func (v *view) outdated() []*model.Machine {
+	if v.rotating() {
+		return nil
+	}
+	return v.differing()
+}
+
+// differing are the staying Machines that differ from the spec and may be
+// replaced: not those that are paused.
+func (v *view) differing() []*model.Machine {
 	var out []*model.Machine
 	for _, m := range v.staying {
 		if !m.UpToDate() && !m.Paused {

@@ -18,7 +18,7 @@ var waitForRestartedServer = Rule{
 	},
 	decide: func(v *view) (model.Decision, bool) {
 		m := v.restarting
-		if m == nil || m.Change.Step != model.StepSwitch || v.createsMissing() {
+		if m == nil || m.Change.Step != model.StepSwitch || v.createsMissing() && !v.isCritical() {
 			return pass()
 		}
 		c := m.Change

@@ -1,0 +1,75 @@
+package plan
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/drover-project/drover/internal/model"
+)
+
+// CallRetry is how long Drover waits before a failed call is made again.
+const CallRetry = 15 * time.Second
+
+// changeSharedSecretAlone makes the call of a round. The rule always decides in that step, so no server joins or leaves.
+var changeSharedSecretAlone = Rule{
+	Name: "change_shared_secret_alone",
+	Why:  "A server that joins while the key or the token changes gets the former one. A server that leaves may have the only copy of the new key.",
+	Next: "all servers restart, one after the other",
+	Options: []string{
+		"if a call fails, read the cause in the log of the server: journalctl -u rke2-server (docs/operate/rotation.md)",
+		"if the server is lost for good, restore the snapshot from before the rotation (docs/operate/restore.md)",
+	},
+	exempt: true,
+	decide: func(v *view) (model.Decision, bool) {
+		if !v.inStep(model.RotationCall) {
+			return pass()
+		}
+		r, a := v.Rotation, v.Rotation.Attempt
+		called := slices.IndexFunc(v.machines, func(m *model.Machine) bool { return m.Name == a.Machine })
+		mayHoldKey := r.Call() == model.ReplaceKey && a.Machine != ""
+		const check = "check RKE2 on the host (docs/operate/rotation.md), or restore a snapshot"
+		switch {
+		case a.State == model.CallDone:
+			return v.advance(model.RotationRestart, r.Round)
+		case mayHoldKey && (called < 0 || v.isLost(v.machines[called])):
+			return wait(forOperator(v.rotationWait(fmt.Sprintf("Machine %s is lost, and may have the only copy of the new encryption key", a.Machine),
+				"repair the server (docs/operate/rotation.md), or restore the snapshot from before the rotation")))
+		case r.Call() != model.ReplaceToken && !mayHoldKey && slices.ContainsFunc(v.machines, v.isLost):
+			// RKE2 refuses the call while the Node of a lost server shows another stage, so the repair comes first.
+			return v.advance(model.RotationPrepare, r.Round)
+		case a.State == model.CallRunning:
+			return wait(v.rotationWait(fmt.Sprintf("RKE2 on Machine %s was asked to %s, and has not finished", a.Machine, r.Call().Task()), "wait until RKE2 has finished"))
+		case a.State == model.CallUnknown:
+			w := v.rotationWait(fmt.Sprintf("rotation %s can't continue: %s", r.Name, a.Message), check)
+			w.NeedsOperator = a.For >= model.FailureAfter
+			return wait(w)
+		case a.State == model.CallFailed && a.For < CallRetry:
+			return wait(forOperator(v.rotationWait(fmt.Sprintf("RKE2 on Machine %s has failed to %s: %s", a.Machine, r.Call().Task(), a.Message),
+				fmt.Sprintf("Drover tries again after %s; if the failure lasts, %s", CallRetry, check))))
+		}
+		if m := v.nextToCall(called, mayHoldKey); m != nil {
+			return do(model.CallSupervisor{Machine: m.Name, Call: r.Call()})
+		}
+		w := v.rotationWait("no server is healthy that could "+r.Call().Task(), "wait until the servers are healthy, or "+check)
+		w.NeedsOperator = a.For >= model.FailureAfter
+		return wait(w)
+	},
+}
+
+// nextToCall returns the healthy server for the next attempt, nil for none. Only the token is tried on the
+// servers in turn: a server that was called for a key may already differ from the others.
+func (v *view) nextToCall(last int, only bool) *model.Machine {
+	if v.Rotation.Call() == model.ReplaceToken || last < 0 {
+		last++
+	}
+	for i := range v.machines {
+		if m := v.machines[(last+i)%len(v.machines)]; !m.Paused && v.isHealthy(m) {
+			return m
+		}
+		if only {
+			break
+		}
+	}
+	return nil
+}

@@ -1,0 +1,41 @@
+package plan
+
+import (
+	"fmt"
+
+	"github.com/drover-project/drover/internal/model"
+)
+
+// restartWorkersOneAtATime restarts the workers after the servers, and completes the rotation.
+var restartWorkersOneAtATime = Rule{
+	Name: "restart_workers_one_at_a_time",
+	Why:  "Only a healthy worker proves that the new certificates or the new token work. Without that proof, a fault would reach all workers.",
+	Next: "the rotation is completed after the last worker",
+	Options: []string{
+		"repair the worker, or delete its Machine",
+		"to leave out a worker, add the annotation rke2.controlplane.cluster.x-k8s.io/skip-rotation to its Node",
+	},
+	exempt: true,
+	decide: func(v *view) (model.Decision, bool) {
+		if !v.inStep(model.RotationWorkers) {
+			return pass()
+		}
+		r, workers := v.Rotation, v.Rotation.Workers.Value
+		w := model.Wait{Recheck: shortly, Blockers: []model.Blocker{{Kind: "Node", Name: workers.Node, Unblock: "wait until the worker is healthy"}}}
+		switch {
+		case !r.Workers.Known:
+			return wait(v.rotationWait(fmt.Sprintf("rotation %s can't read the workers: %s", r.Name, r.Workers.Reason), "wait until the workload API responds"))
+		case workers.Problem != "":
+			w.Message = fmt.Sprintf("rotation %s waits for the worker %s: %s", r.Name, workers.Node, workers.Problem)
+			w.Blockers[0].Unblock = "repair the worker, delete its Machine, or leave out the worker (docs/operate/rotation.md)"
+			return wait(forOperator(w))
+		case workers.Busy:
+			w.Message = fmt.Sprintf("RKE2 restarts on the worker %s for rotation %s (workers left: %d)", workers.Node, r.Name, workers.Left)
+			return wait(w)
+		case workers.Left > 0:
+			return do(model.RestartWorker{Node: workers.Node})
+		default:
+			return do(model.CompleteRotation{Rotation: r.Name})
+		}
+	},
+}

@@ -1,0 +1,144 @@
+package plan
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/drover-project/drover/internal/model"
+)
+
+// rotating reports whether a rotation is active. Rollouts rest meanwhile.
+func (v *view) rotating() bool { return v.Rotation.Active() }
+
+// inStep reports whether a rotation is in a step.
+func (v *view) inStep(step model.RotationStep) bool {
+	return v.Rotation != nil && v.Rotation.Step == step
+}
+
+// isLost reports whether a rotation does not wait for a server to come back.
+func (v *view) isLost(m *model.Machine) bool {
+	_, failed := v.HasFailed(m)
+	return failed || v.hasLeft(m) || m.UnreachableFor >= model.FailureAfter && !m.MayBeDownForRestart()
+}
+
+// isCritical reports whether no server may join. Until a server has restarted after ReplaceToken, a new
+// server is refused, or becomes a voter and stops. After ReplaceKey, servers can't read Secrets.
+func (v *view) isCritical() bool {
+	return v.inStep(model.RotationCall) || v.restartsAreUrgent() && slices.ContainsFunc(v.machines, v.isDue)
+}
+
+func (v *view) restartsAreUrgent() bool {
+	return v.inStep(model.RotationRestart) && (v.Rotation.Call() == model.ReplaceToken || v.Rotation.Call() == model.ReplaceKey)
+}
+
+// isDue reports whether a rotation restarts a server. A deleted server restarts only if no replacement
+// could join otherwise.
+func (v *view) isDue(m *model.Machine) bool {
+	if !m.RestartDue || !v.rotating() || v.isLost(m) {
+		return false
+	}
+	if !m.Deleting {
+		return true
+	}
+	works := func(other *model.Machine) bool { return !v.isLost(other) }
+	return (v.inStep(model.RotationCall) || v.restartsAreUrgent()) && v.stageOf(m) == beforeDrain && !slices.ContainsFunc(v.staying, works)
+}
+
+// due returns the servers that a rotation restarts in this round and that are not paused.
+func (v *view) due() []*model.Machine {
+	return slices.DeleteFunc(slices.Clone(v.machines), func(m *model.Machine) bool { return m.Paused || !v.isDue(m) })
+}
+
+// rotationComesFirst reports whether the rules for joining and leaving servers are not asked, because they
+// would wait for a join. A deleted server that is lost needs no replacement to leave.
+func (v *view) rotationComesFirst() bool {
+	if !v.isCritical() {
+		return false
+	}
+	m := v.leaver
+	return v.inStep(model.RotationCall) || m == nil || v.isDue(m) || !v.isLost(m) && restartRank(m) < 2
+}
+
+// duringUrgentRotation are the ordinary rules that are asked while a rotation comes first.
+var duringUrgentRotation = []string{
+	keepDeletionHooks.Name, cancelChangeBeforeRestart.Name, endChangeAfterRestart.Name, waitForRestart.Name, waitForOverdueRestart.Name,
+	waitForRestartedServer.Name, prepareChangeBeforeRestart.Name, restartOneServerAtATime.Name, removeFromLoadBalancersBeforeRestart.Name,
+	keepQuorumDuringRestart.Name, moveLeaderBeforeRestart.Name, restartServer.Name,
+}
+
+// unsettled returns a wait unless exactly the desired servers exist, and all of them can restart.
+func (v *view) unsettled() (model.Wait, bool) {
+	waitFor := func(m *model.Machine, state, unblock string) (model.Wait, bool) {
+		return model.Wait{Message: fmt.Sprintf("Machine %s %s", m.Name, state), Blockers: []model.Blocker{machineBlocker(m, unblock)}, Recheck: later}, true
+	}
+	for _, m := range v.machines {
+		switch {
+		case m.Paused:
+			w, _ := waitFor(m, "is paused", unpause)
+			return forOperator(w), true
+		case m.Deleting, m.Unhealthy != nil:
+			return waitFor(m, "is being deleted, or is marked as unhealthy", "wait until the server is replaced or healthy")
+		case m.Restarting():
+			return waitFor(m, "restarts for a change", "wait until the change has ended")
+		case !v.joined(m) && !v.hasLeft(m):
+			return waitFor(m, "is not known to be a full server", "wait until the server has joined, and responds")
+		}
+		if w, unhealthy := v.unhealthyWait(m); unhealthy {
+			return w, true
+		}
+	}
+	if m := v.reverted(); m != nil {
+		return v.revertedWait(m), true
+	}
+	if len(v.machines) != v.ControlPlane.Replicas {
+		return model.Wait{
+			Message:  fmt.Sprintf("the control plane has %d of %d servers", len(v.machines), v.ControlPlane.Replicas),
+			Blockers: []model.Blocker{v.controlPlaneBlocker("wait until the desired servers exist")},
+		}, true
+	}
+	return v.foreignServers()
+}
+
+// foreignServers returns a wait if a server may run that Drover can't restart.
+func (v *view) foreignServers() (model.Wait, bool) {
+	const unblock = "remove the server, or make it a Machine of the control plane"
+	var blockers []model.Blocker
+	for _, name := range v.ControlPlane.ForeignMachines {
+		blockers = append(blockers, model.Blocker{Kind: "Machine", Name: name, Unblock: unblock})
+	}
+	matched := func(m model.Member) bool { return m.Machine != "" }
+	blockers = append(blockers, memberBlockers(slices.DeleteFunc(slices.Clone(v.Etcd.Members.Value), matched), unblock)...)
+	if len(blockers) == 0 {
+		return model.Wait{}, false
+	}
+	message := fmt.Sprintf("%s %s does not belong to the control plane, so Drover can't restart that server", blockers[0].Kind, blockers[0].Name)
+	return forOperator(model.Wait{Message: message, Blockers: blockers}), true
+}
+
+// rotationWait is a wait whose blocker is the RKE2Rotation.
+func (v *view) rotationWait(message, unblock string) model.Wait {
+	return model.Wait{
+		Message: message, Recheck: shortly,
+		Blockers: []model.Blocker{{Kind: string(model.RotationOperation), Name: v.Rotation.Name, Unblock: unblock}},
+	}
+}
+
+const acceptOutage = "set spec.acceptOutage of the RKE2Rotation to true"
+
+// onlyOutageHelps reports whether a restart that the other servers can't cover is the only way on. As long as
+// an unhealthy server may come back, Drover waits.
+func (v *view) onlyOutageHelps(restarts *model.Machine) bool {
+	for _, member := range v.Etcd.Members.Value {
+		if member.Machine == "" && member.Voter() && !member.Healthy() {
+			return false
+		}
+	}
+	return !slices.ContainsFunc(v.machines, func(m *model.Machine) bool {
+		return m != restarts && !v.isHealthy(m) && (!v.isCritical() || !v.isLost(m))
+	})
+}
+
+// advance is the decision to begin another step of the rotation.
+func (v *view) advance(step model.RotationStep, round int) (model.Decision, bool) {
+	return do(model.AdvanceRotation{Rotation: v.Rotation.Name, Step: step, Round: round})
+}

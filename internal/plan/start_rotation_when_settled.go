@@ -1,0 +1,72 @@
+package plan
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/drover-project/drover/internal/model"
+)
+
+// StartRotationWhenSettled is the name of the rule that a pending rotation waits for.
+const StartRotationWhenSettled = "start_rotation_when_settled"
+
+// startRotationWhenSettled begins a rotation, also between two servers of a rollout. A rotation that can't
+// begin restricts nothing, so its wait is added to the decision of another rule.
+var startRotationWhenSettled = Rule{
+	Name: StartRotationWhenSettled,
+	Why:  "A rotation restarts every server, and can't be canceled after its start. A cluster with a problem has no tolerance for that.",
+	Next: "all hosts prepare the restart",
+	Options: []string{
+		"correct what the message names: the rotation then starts by itself",
+		"to cancel the rotation, delete the RKE2Rotation: nothing has changed",
+	},
+	exempt: true,
+	decide: func(v *view) (model.Decision, bool) {
+		if !v.inStep(model.RotationPending) || len(v.rotationHeld()) > 0 {
+			return pass()
+		}
+		return v.advance(model.RotationPrepare, 0)
+	},
+}
+
+// rotationHeld returns why a pending rotation does not begin.
+func (v *view) rotationHeld() []model.Wait {
+	if !v.inStep(model.RotationPending) || v.wholeIsDeleted() {
+		return nil
+	}
+	w, held := v.unsettled()
+	switch r := v.Rotation; {
+	case held:
+	case !r.Possible.Known:
+		w = v.rotationWait(r.Possible.Reason, "wait until the cluster responds")
+		w.Recheck = later
+	case !r.Possible.Value:
+		w = forOperator(v.rotationWait(r.Possible.Reason, "correct the cause, or delete the RKE2Rotation"))
+	default:
+		if w, held = v.lacksConsent(); !held {
+			return nil
+		}
+	}
+	return []model.Wait{v.notStarted(w)}
+}
+
+// notStarted returns a wait as the reason for which a rotation has not started.
+func (v *view) notStarted(w model.Wait) model.Wait {
+	w.Rule, w.Machine, w.Message = StartRotationWhenSettled, "", fmt.Sprintf("rotation %s has not started: %s", v.Rotation.Name, w.Message)
+	return w
+}
+
+// lacksConsent returns a wait if a settled control plane would have an outage that nobody has accepted.
+func (v *view) lacksConsent() (model.Wait, bool) {
+	var outage string
+	switch {
+	case v.Rotation.OutageAccepted, len(v.machines) == 1:
+	case slices.Contains(v.Rotation.Calls, model.ReplaceKey):
+		outage = "with the provider secretbox, all servers but one can't read Secrets until they have restarted, which takes about a minute for each server"
+	case v.ControlPlane.Datastore == model.Inaccessible:
+		outage = "Drover has no access to etcd, and can't check the quorum before a restart"
+	case len(v.machines) == 2 && v.ControlPlane.HasMembers():
+		outage = "the restart of one of two etcd members can interrupt the quorum"
+	}
+	return forOperator(v.rotationWait(outage, acceptOutage+", or delete the RKE2Rotation")), outage != ""
+}

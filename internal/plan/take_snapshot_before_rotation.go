@@ -1,0 +1,38 @@
+package plan
+
+import (
+	"fmt"
+
+	"github.com/drover-project/drover/internal/model"
+)
+
+// takeSnapshotBeforeRotation comes after the preparation, so that the data are recent.
+var takeSnapshotBeforeRotation = Rule{
+	Name: "take_snapshot_before_rotation",
+	Why:  "If a rotation loses a key, only a snapshot from before the rotation restores the Secrets.",
+	Next: "the rotation starts",
+	Options: []string{
+		"check the condition Available of the RKE2Snapshot, and the bucket: spec.serverConfig.etcd.backupConfig.s3 of the control plane",
+		"to continue without a snapshot, set spec.skipSnapshot of the RKE2Rotation to true",
+	},
+	exempt: true,
+	decide: func(v *view) (model.Decision, bool) {
+		if !v.inStep(model.RotationPrepare) || v.Rotation.Started {
+			return pass()
+		}
+		switch s := v.Rotation.Snapshot; {
+		case s == nil, s.Available.Known && s.Available.Value:
+			return pass()
+		case !s.Requested && s.Available.Known:
+			return do(model.TakeSnapshot{Snapshot: s.Name})
+		default:
+			return wait(model.Wait{
+				Message: fmt.Sprintf("rotation %s does not start before snapshot %s is available: %s", v.Rotation.Name, s.Name, s.Available.Reason),
+				Blockers: []model.Blocker{{
+					Kind: "RKE2Snapshot", Name: s.Name, Unblock: "wait until the snapshot is in the bucket, or set spec.skipSnapshot of the RKE2Rotation to true",
+				}},
+				NeedsOperator: s.Available.Known, Recheck: later,
+			})
+		}
+	},
+}
