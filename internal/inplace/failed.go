@@ -21,7 +21,7 @@ const reportTime = time.Minute
 func (c *Changer) outcome(ctx context.Context, cluster *workload.Cluster, s *Subject, r Record) (model.ChangeState, string, error) {
 	var err error
 	if r.State != model.ChangeFailed {
-		r.State, r.Message, err = c.switched(ctx, cluster, s, r)
+		r.State, r.Message, err = c.Switched(ctx, cluster, r.ID, s.node())
 	}
 	if err != nil || r.State != model.ChangeFailed {
 		return r.State, r.Message, err

@@ -42,7 +42,7 @@ func (c *Changer) Follow(ctx context.Context, s *Subject) error {
 	r, _ := RecordOf(current)
 	switch r.Step {
 	case model.StepPrepare:
-		r.State, r.Message, err = prepared(ctx, cluster, s.task(r, nodetask.Prepare))
+		r.State, r.Message, err = Prepared(ctx, cluster, r.ID, s.node())
 	case model.StepDrain:
 		r.State, r.Message, err = c.drain(ctx, cluster, s, r)
 	case model.StepSwitch:
@@ -68,8 +68,9 @@ func hasWork(m *clusterv1.Machine) bool {
 	return r.State == model.ChangeRunning || LostRecord(m)
 }
 
-func prepared(ctx context.Context, cluster *workload.Cluster, task nodetask.Task) (model.ChangeState, string, error) {
-	result, err := nodetask.Look(ctx, cluster.Client(), task)
+// Prepared returns the result of the Prepare with an ID.
+func Prepared(ctx context.Context, cluster *workload.Cluster, id, node string) (model.ChangeState, string, error) {
+	result, err := nodetask.Look(ctx, cluster.Client(), nodetask.Task{ID: id, Verb: nodetask.Prepare, Node: node})
 	switch result.State {
 	case nodetask.Pending, nodetask.Running:
 		return model.ChangeRunning, result.Message, err
@@ -90,25 +91,26 @@ var results = map[nodetask.State]model.ChangeState{
 	nodetask.Reverted: model.ChangeReverted, nodetask.Failed: model.ChangeFailed,
 }
 
-// switched returns the result of the Switch. If no pod reports the result, the task Read asks the host.
-func (c *Changer) switched(ctx context.Context, cluster *workload.Cluster, s *Subject, r Record) (model.ChangeState, string, error) {
-	result, err := nodetask.Look(ctx, cluster.Client(), s.task(r, nodetask.Switch))
+// Switched returns the result of the Switch with an ID. If no pod reports the result, the task Read asks the host.
+func (c *Changer) Switched(ctx context.Context, cluster *workload.Cluster, id, node string) (model.ChangeState, string, error) {
+	read := nodetask.Task{ID: id, Verb: nodetask.Read, Node: node}
+	result, err := nodetask.Look(ctx, cluster.Client(), nodetask.Task{ID: id, Verb: nodetask.Switch, Node: node})
 	if err == nil && result.State == nodetask.Absent {
-		result, err = nodetask.Look(ctx, cluster.Client(), s.task(r, nodetask.Read))
+		result, err = nodetask.Look(ctx, cluster.Client(), read)
 	}
 	if state, final := results[result.State]; err != nil || final {
 		return state, result.Message, err
 	}
-	pending := r.ID + " pending"
+	pending := id + " pending"
 	switch {
 	case result.State == nodetask.Absent:
 		c.ages.forget(pending)
-		err = nodetask.Start(ctx, cluster.Client(), s.task(r, nodetask.Read))
+		err = nodetask.Start(ctx, cluster.Client(), read)
 		if refused := (nodetask.Refused{}); errors.As(err, &refused) {
 			return model.ChangeRunning, "the result can't be read from the host: " + refused.Reason, nil
 		}
 	case result.State == nodetask.Pending && c.ages.of(pending, c.now()) > startTime:
-		err = nodetask.Remove(ctx, cluster.Client(), s.node())
+		err = nodetask.Remove(ctx, cluster.Client(), node)
 	}
 	return model.ChangeRunning, result.Message, err
 }
