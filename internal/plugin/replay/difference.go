@@ -40,6 +40,9 @@ func withoutTexts(action model.Action) model.Action {
 	case model.MoveLeader:
 		a.FromName, a.ToName = "", ""
 		return a
+	case model.RefuseRotation:
+		a.Why = ""
+		return a
 	case model.RefuseRestore:
 		a.Why = ""
 		return a

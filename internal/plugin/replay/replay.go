@@ -164,6 +164,7 @@ func (r *Replay) after(w environment.World, done bool) (environment.World, bool)
 	if order.Verb == environment.Finish {
 		return w, true
 	}
+	r.seen.Request(&w)
 	on, to := order.Places(&r.seen.Names)
 	ok, _ := r.Act(&w, order.Choice, on, to)
 	return w, ok

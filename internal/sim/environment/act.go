@@ -38,7 +38,7 @@ func (r Assumptions) Act(w *World, c Choice, on, to int) (done bool, breach stri
 	if !out.done {
 		return false, ""
 	}
-	out.breach = cmp.Or(out.breach, before.turnBreach(c.Verb, on))
+	out.breach = cmp.Or(out.breach, before.turnBreach(c.Verb, on), before.rotationBreach(c, on))
 	if w.Paused {
 		out.breach = "I18: Drover acts on a paused control plane"
 	}
@@ -91,7 +91,12 @@ func (w *World) carryOut(c Choice, on, to int) outcome {
 	case TakePlace, ReleasePlace:
 		w.Turn.PlaceOffered, w.Turn.PlaceTaken = false, c.Verb == TakePlace && w.Turn.Limited // a replay has no limit
 		return outcome{done: true}
+	case AdvanceRotation, CallSupervisor, RestartWorker, RefuseRotation, CompleteRotation:
+		return w.rotate(c, on)
 	case TakeSnapshot:
+		if w.Rotation.active() {
+			return w.rotate(c, on)
+		}
 		return w.takeSnapshot()
 	case PrepareChange, AnnounceRestart, DrainNode, RestartServer, AllowRemediation, EndChange:
 		return w.change(c, on)
@@ -112,6 +117,7 @@ func (w *World) create() outcome {
 	s := PreDrainHook | PreTerminateHook
 	s.SetMachine(Staying)
 	s.setDefect(w.Defect)
+	w.joinRotation(&s)
 	w.Servers[i] = s
 	all, staying := w.machines()
 	for _, s := range w.Servers {

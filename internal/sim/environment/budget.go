@@ -52,7 +52,7 @@ const (
 	// RestoreFailure: RKE2 fails to start with the restored data.
 	RestoreFailure
 	// RestoreCancel: a user deletes the RKE2Restore before the start, and may have lowered
-	// spec.version for the restore.
+	// spec.version for the restore. Or a user deletes the RKE2Rotation, at any time.
 	RestoreCancel
 	// CopyLoss: the copy of a started restore is deleted from the bucket.
 	CopyLoss
@@ -72,7 +72,8 @@ const (
 	// FirewallRule: connections from Drover to port 9345 are refused for a while.
 	FirewallRule
 	// TaskFailure: a step of a change in place goes wrong. The preparation is blocked, a task
-	// is lost, Drover stops between two writes, or the restarting server gets a mark.
+	// is lost, Drover stops between two writes, or the restarting server gets a mark. Or a call of
+	// a rotation fails or loses its answer, or a worker does not come back from its restart.
 	TaskFailure
 	// Hold: a user holds a rollout in place for a while.
 	Hold

@@ -13,6 +13,9 @@ func (w *World) change(c Choice, on int) outcome {
 		s.Clear(recordFlags)
 		s.SetRecord(Preparing)
 		s.setOtherDefect(w.Defect)
+		if s.Has(RestartDue) {
+			s.setOtherDefect(s.Defect())
+		}
 	case c.Verb == AnnounceRestart && record != NoRecord && record < Announced:
 		out.breach = w.gateBreach(on)
 		s.SetRecord(Announced)
@@ -48,17 +51,18 @@ func (w *World) endChange(s *Server, how model.Outcome) outcome {
 	if s.Task() == TaskPending {
 		s.SetTask(NoTask) // the pod is deleted
 	}
-	switch how {
-	case model.Reverted:
+	switch {
+	case how == model.Reverted:
 		s.SetRecord(Ended)
 		s.Clear(Overdue | RemediationAllowed)
-	case model.Applied:
+	case how == model.Applied && s.restartsForRotation():
+		s.Clear(RestartDue)
+	case how == model.Applied:
 		s.Clear(Outdated | Obstacle | MatchedSpec | Superseded)
 		flag(s, Outdated, s.Has(Undesired))
 		if s.Has(Undesired) && s.Defect() != NoDefect && w.Defect == NoDefect {
 			w.supersede(s)
 		}
-	default:
 	}
 	return out
 }
@@ -67,6 +71,8 @@ func (w *World) endChange(s *Server, how model.Outcome) outcome {
 func (w *World) gateBreach(on int) string {
 	s := w.Servers[on]
 	switch {
+	case s.Has(RestartDue):
+		return w.rotationGateBreach(s)
 	case w.InPlace == Never || w.Held || s.Has(Undesired) || s.Machine() != Staying || s.Has(Obstacle):
 		return "I27: a server restarts for a change that is held or not desired in place"
 	case w.RolloutSnapshot == SnapshotMissing || w.RolloutSnapshot == SnapshotRequested:
@@ -103,11 +109,11 @@ func (w *World) restartBreach(on int) string {
 	others.Servers[on] = 0
 	all, n := others.voters(w.looksHealthy)
 	switch {
-	case w.External && staying > 1 && n == 0, !w.External && all > 0 && !majority(all+1, n):
+	case !w.acceptsOutage() && (w.External && staying > 1 && n == 0 || !w.External && all > 0 && !majority(all+1, n)):
 		return "I26: a restart costs the quorum"
 	case staying > 1 && s.Node() == Ready && s.Excluded() != Settled:
 		return "I14: a server restarts before load balancers have removed it"
-	case w.MinorChange && s.Record() != Evicted:
+	case w.MinorChange && s.Record() != Evicted && !s.Has(RestartDue):
 		return "I27: the minor version changes before the drain"
 	case machines > 1 && s.Has(Leader) && w.visible(s).Response() == Responds:
 		return "I5: the leader restarts without a move of the leadership"
@@ -145,7 +151,7 @@ func (w *World) outageBreach() string {
 		return "I26: two servers are down by Drover's doing"
 	case joins:
 		return "I26: a server joins while another server restarts"
-	case all > 1 && !w.External && !majority(all, n):
+	case all > 1 && !w.External && !majority(all, n) && !w.acceptsOutage():
 		return "I26: the other servers have no quorum during a restart"
 	default:
 		return ""

@@ -16,7 +16,7 @@ func (r Assumptions) changeSteps(out []Step, w *World, n int8) []Step {
 	}
 	finished := !s.mayStop()
 	switch record := s.Record(); {
-	case record == Preparing && works:
+	case record == Preparing && works && (r.Observed || w.readsSecrets(s)): // a task travels in a Secret
 		out = add(out, ChangePrepared, n)
 	case record == Evicting && w.apiResponds():
 		out = add(out, PodsEvicted, n)
@@ -110,7 +110,7 @@ func (r Assumptions) inPlaceUserSteps(out []Step, w *World) []Step {
 // (docs/safety.md, exceptions of I3).
 func repairSteps(out []Step, w *World, n int8) []Step {
 	s := w.Servers[n]
-	if s.Record() == Ended && !s.Has(Undesired) {
+	if s.Record() == Ended && s&(Undesired|RestartDue) == 0 {
 		out = add(out, UserRetries, n)
 	}
 	if !s.Defect().harms() || s.mayStop() || s.Record() == Switching && !s.Has(Overdue) {

@@ -40,8 +40,11 @@ func (v *View) change(s Server, m *model.Machine) {
 	}
 	c := records[record]
 	c.Desired, c.NeedsDrain = s&(Undesired|Obstacle) == 0, v.MinorChange
+	if s.restartsForRotation() {
+		c.Desired, c.NeedsDrain = true, false
+	}
 	c.Overdue, c.SkipsRemediation = s.Has(Overdue) && record.switched(), s.skipsRemediation()
-	if s.Has(Overdue) || record == PrepareBlocked || record == SwitchCanceled {
+	if s.Has(Overdue) || record == PrepareBlocked || record == SwitchCanceled || record == Ended && s.Has(RestartDue) {
 		c.For = longAgo
 	}
 	m.Change = &c

@@ -40,6 +40,11 @@ const (
 	EndChange
 	TakePlace
 	ReleasePlace
+	AdvanceRotation
+	CallSupervisor
+	RestartWorker
+	RefuseRotation
+	CompleteRotation
 )
 
 // Choice is a decision of the planner about a View. On and To are servers as
@@ -61,6 +66,9 @@ type Choice struct {
 	Precondition model.Precondition
 	// Outcome is for EndChange.
 	Outcome model.Outcome
+	// Step and Round are for AdvanceRotation.
+	Step  RotationStep
+	Round uint8
 }
 
 // Instruction is a model.Action as a Choice with the names of its targets.
@@ -137,6 +145,9 @@ func rolloutInstruction(a model.Action) Instruction {
 	case model.ReleasePlace:
 		return Instruction{Choice: Choice{Verb: ReleasePlace}}
 	default:
+		if o, ok := rotationInstruction(a); ok {
+			return o
+		}
 		panic(fmt.Sprintf("the model does not know the action %T", a))
 	}
 }

@@ -3,18 +3,25 @@ package environment
 import "encoding/binary"
 
 // Codec packs Worlds and Views into words: one word for the control plane, one for
-// each server, and one for the Budget. A field that is not packed would merge
+// each server, one for a rotation, and one for the Budget. A field that is not packed would merge
 // different states of an exploration, so a test checks every field.
 type Codec struct {
 	// Servers is the number of servers that are packed. Worlds and Views must be sorted.
 	Servers int
+	// Rotation is true if the Rotation is packed.
+	Rotation bool
 }
 
 // MaxWords is the maximum of Codec.Words.
-const MaxWords = MaxServers + 2
+const MaxWords = MaxServers + 3
 
 // Words returns the length of a packed World or View. The last word is the PackedBudget.
-func (c Codec) Words() int { return c.Servers + 2 }
+func (c Codec) Words() int {
+	if c.Rotation {
+		return c.Servers + 3
+	}
+	return c.Servers + 2
+}
 
 // Positions in the word of the control plane. Enumerations have four bits.
 const (
@@ -53,6 +60,9 @@ func (c Codec) Pack(out []uint64, w *World) []uint64 {
 	for _, s := range w.Servers[:c.Servers] {
 		out = append(out, uint64(s))
 	}
+	if c.Rotation {
+		out = append(out, w.Rotation.pack())
+	}
 	var budget uint64
 	for i, left := range &w.FaultsLeft {
 		budget |= uint64(left) << (2 * i)
@@ -72,8 +82,11 @@ func (c Codec) Unpack(words []uint64) World {
 	for i, s := range words[1 : 1+c.Servers] {
 		w.Servers[i] = Server(s)
 	}
+	if c.Rotation {
+		w.Rotation = unpackRotation(words[1+c.Servers])
+	}
 	for i := range w.FaultsLeft {
-		w.FaultsLeft[i] = uint8(words[1+c.Servers] >> (2 * i) & MaxFaults)
+		w.FaultsLeft[i] = uint8(words[c.Words()-1] >> (2 * i) & MaxFaults)
 	}
 	return w
 }
@@ -86,12 +99,15 @@ func (c Codec) PackView(out []uint64, v *View) []uint64 {
 	for _, s := range v.Servers[:c.Servers] {
 		out = append(out, uint64(s))
 	}
+	if c.Rotation {
+		out = append(out, v.Rotation.pack())
+	}
 	return append(out, 0)
 }
 
 // Append appends the Choice. No packed Choice is the beginning of another.
 func (c *Choice) Append(out []byte) []byte {
-	head := uint64(c.Verb) | packSwitches(&c.First, &c.Restored, &c.PreTerminateOnly, &c.Remediate)<<8
+	head := uint64(c.Verb) | packSwitches(&c.First, &c.Restored, &c.PreTerminateOnly, &c.Remediate)<<8 | uint64(c.Step)<<16 | uint64(c.Round)<<24
 	for _, word := range [...]uint64{head, uint64(c.On), uint64(c.To), uint64(len(c.Precondition)), uint64(len(c.Outcome))} {
 		out = binary.LittleEndian.AppendUint64(out, word)
 	}
@@ -108,6 +124,21 @@ func unpackOperation(word uint64) Operation {
 	switches := o.switches()
 	unpackSwitches(word>>8, switches[:]...)
 	return o
+}
+
+func (r *Rotation) pack() uint64 {
+	return uint64(r.Subject) | uint64(r.Step)<<4 | uint64(r.Snapshot)<<8 | uint64(r.Call)<<12 | uint64(r.Worker)<<16 | uint64(r.Stored)<<20 |
+		uint64(r.Round)<<24 | uint64(r.Workers)<<32 | packSwitches(&r.Started, &r.OutageAccepted, &r.Impossible, &r.NewKeyInUse)<<40
+}
+
+func unpackRotation(word uint64) Rotation {
+	r := Rotation{
+		Subject: Subject(word & enumeration), Step: RotationStep(word >> 4 & enumeration), Snapshot: SnapshotState(word >> 8 & enumeration),
+		Call: CallProgress(word >> 12 & enumeration), Worker: WorkerState(word >> 16 & enumeration), Stored: Generation(word >> 20 & enumeration),
+		Round: uint8(word >> 24), Workers: uint8(word >> 32),
+	}
+	unpackSwitches(word>>40, &r.Started, &r.OutageAccepted, &r.Impossible, &r.NewKeyInUse)
+	return r
 }
 
 func packSwitches(switches ...*bool) uint64 {

@@ -53,7 +53,7 @@ func bitsOf(t reflect.Type) int {
 }
 
 func TestWorldSurvivesPacking(t *testing.T) {
-	c := Codec{Servers: MaxServers}
+	c := Codec{Servers: MaxServers, Rotation: true}
 	var w World
 	eachBit(t, "World", reflect.ValueOf(&w).Elem(), 0, func(name string) {
 		words := c.Pack(nil, &w)
@@ -78,7 +78,7 @@ func mustDiffer[T any](t *testing.T, pack func(*T) any) {
 }
 
 func TestViewsDiffer(t *testing.T) {
-	mustDiffer(t, func(v *View) any { return Codec{Servers: MaxServers}.PackView(nil, v) })
+	mustDiffer(t, func(v *View) any { return Codec{Servers: MaxServers, Rotation: true}.PackView(nil, v) })
 }
 
 func TestChoicesDiffer(t *testing.T) {

@@ -28,6 +28,7 @@ func (o *Sighting) Worlds(may Budget) []World {
 		worlds = next
 	}
 	for i := range worlds {
+		worlds[i].AssumeRotation(o.View.Rotation)
 		worlds[i].Normalize()
 	}
 	return worlds
@@ -39,6 +40,9 @@ func (o *Sighting) Distance(w *World) int {
 	v := Look(w)
 	n := 0
 	if o.of&Management != 0 && (v.Replicas != o.View.Replicas || v.Surge != o.View.Surge || v.Initialized != o.View.Initialized || v.WholeDeleted != o.View.WholeDeleted || v.Paused != o.View.Paused || v.Operation.recorded() != o.View.Operation.recorded()) {
+		n++
+	}
+	if o.of&Management != 0 && !v.WholeDeleted && v.Rotation.recorded() != o.View.Rotation.recorded() {
 		n++
 	}
 	if o.of&EtcdItself != 0 && !o.View.EtcdUnknown && v.Placeholder != o.View.Placeholder {

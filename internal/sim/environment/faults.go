@@ -110,6 +110,7 @@ var faultOf = map[Kind]Fault{
 	SpecMatchesAgain: BadChange, UserChangesSurge: SurgeChange, ComponentFails: ComponentFailure, FirewallRefuses: FirewallRule,
 	UserTriesChange: BadChange, UserHolds: Hold, UserForbidsInPlace: ModeChange, UserSwapsMode: ModeChange,
 	PrepareFails: TaskFailure, TaskLost: TaskFailure, EndInterrupted: TaskFailure, MarkedDespiteRestart: TaskFailure,
+	CallFails: TaskFailure, AnswerLost: TaskFailure, WorkerFails: TaskFailure, UserDeletesRotation: RestoreCancel,
 }
 
 // FaultOf returns the fault of the Budget that a step costs. The second result
@@ -141,6 +142,8 @@ func (w *World) applyFault(st Step) {
 		w.Paused = true
 	case UserRestores, UserRestoresMember, UserCancels, UserCancelsRollback, OtherClusterFound, NewerSnapshotFound, CopyDisappears, StorageFails:
 		w.applyOperation(st.Kind)
+	case CallFails, AnswerLost, WorkerFails, UserDeletesRotation, HostReboots:
+		w.applyRotation(st)
 	case EtcdResets:
 		w.resetEtcd(st.Server)
 	case UserBreaksJoin, UserBreaksEtcd, UserBreaksAPIServer, UserBreaksScheduler, UserBreaksKubelet, UserTriesChange:

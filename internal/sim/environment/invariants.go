@@ -1,6 +1,7 @@
 package environment
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/drover-project/drover/internal/model"
@@ -166,7 +167,7 @@ func (r Assumptions) StepBreach(st Step, before, after *World) string {
 			return "I2: the removal that Drover requested from RKE2 costs the quorum"
 		}
 	}
-	return lossBreach(after, !st.Progress() || r.HooksGetLost)
+	return cmp.Or(lossBreach(after, !st.Progress() || r.HooksGetLost), before.rotationStepBreach(st, after))
 }
 
 // AwaitsOperator reports whether an operator has to act, although every server
@@ -208,7 +209,8 @@ func (w *World) AtGoal() bool {
 		}
 		n++
 	}
-	return n == int(w.Replicas) && (w.External || w.Leader() >= 0) && !w.Operation.active() && !w.Placeholder && !w.VersionLowered && !w.Turn.PlaceTaken
+	return n == int(w.Replicas) && (w.External || w.Leader() >= 0) && !w.Operation.active() && !w.Placeholder && !w.VersionLowered && !w.Turn.PlaceTaken &&
+		w.Rotation.Subject == NoSubject
 }
 
 // DecisionBreach checks the invariants that concern a decision alone: I6 and

@@ -102,11 +102,11 @@ func (w *World) revertSpec() {
 	w.Defect = NoDefect
 	for i := range w.Servers {
 		s := &w.Servers[i]
-		flag(s, Undesired, s.Record() != NoRecord)
+		flag(s, Undesired, s.Record() != NoRecord && !s.Has(RestartDue))
 		switch {
 		case s.Has(MatchedSpec):
 			s.Clear(MatchedSpec | Outdated)
-		case s.Defect() != NoDefect && !s.hasNewState():
+		case s.Defect() != NoDefect && (!s.hasNewState() || s.Has(RestartDue)):
 			w.supersede(s)
 		}
 	}

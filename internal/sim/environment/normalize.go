@@ -4,6 +4,7 @@ package environment
 // meaning are equal.
 func (w *World) Normalize() {
 	w.normalizeOperation()
+	w.normalizeRotation()
 	w.normalizeSnapshot()
 	quorum := w.Quorum()
 	for i := range w.Servers {
@@ -31,7 +32,7 @@ func (s *Server) normalize() {
 		s.Clear(PodsStopped | KubeletFailed | EtcdFailed | Joined)
 	}
 	if s.Machine() == NoMachine {
-		*s &= 7<<hostAt | Joined | PodsStopped | KubeletFailed | EtcdFailed | NodeRef | 7<<nodeAt | 3<<memberAt | Leader | Unmatched | Ahead
+		*s &= 7<<hostAt | Joined | PodsStopped | KubeletFailed | EtcdFailed | NodeRef | 7<<nodeAt | 3<<memberAt | Leader | Unmatched | Ahead | HasNewToken | 3<<generationAt
 		if !s.Listed() {
 			*s = 0 // the remains of a Node have no effect
 			return

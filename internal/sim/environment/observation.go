@@ -50,7 +50,8 @@ func (e *Buffer) Observation(v *View, n *Names) model.Observation {
 			e.machines = append(e.machines, v.machine(i, n))
 		}
 	}
-	s.Machines, s.Operation, s.RolloutSnapshot = e.machines, v.operation(), v.rolloutSnapshot()
+	s.Machines, s.Operation, s.RolloutSnapshot = e.machines, v.operation(), v.RolloutSnapshot.observation()
+	s.Rotation = v.rotation(n)
 	if v.EtcdUnknown {
 		s.Etcd.Members = model.Unknown[[]model.Member]("no etcd voter gave the member list", Now)
 		return s
@@ -168,7 +169,7 @@ func (v *View) machine(i int, n *Names) model.Machine {
 	if s.Has(Outdated) || v.VersionLowered {
 		m.Outdated = outdatedVersion
 	}
-	m.Superseded, m.DrainSkipped = s.Has(Superseded), s.Has(DrainSkipped)
+	m.Superseded, m.DrainSkipped, m.RestartDue = s.Has(Superseded), s.Has(DrainSkipped), s.Has(RestartDue)
 	if s.Has(ComponentFailed|NodeRef) && !v.WorkloadUnknown {
 		m.Components = failedScheduler
 	}

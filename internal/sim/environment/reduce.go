@@ -22,7 +22,7 @@ func (r Assumptions) Reduce(w *World) {
 		if w.WholeDeleted {
 			s.forgetAllButMachine()
 		}
-		if s.Machine() == Staying && *s&(Marked|Superseded) == 0 {
+		if s.Machine() == Staying && *s&(Marked|Superseded) == 0 && !w.Rotation.Started {
 			s.Clear(UnreachableLong) // without a request to replace the server, its silence has no effect
 		}
 		if s.Machine() != Deleting {

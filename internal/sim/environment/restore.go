@@ -11,7 +11,7 @@ func restoreSteps(out []Step, w World) []Step {
 	}
 	if w.FaultsLeft[RestoreRequest] > 0 && (!o.active() || o.Stage == Started && !o.StorageAway) {
 		out = add(out, UserRestores, -1)
-		if w.Initialized && (!o.active() || w.survives()) {
+		if w.Initialized && (!o.active() && !w.Rotation.Started || w.survives()) {
 			out = add(out, UserRestoresMember, -1)
 		}
 	}
@@ -73,12 +73,12 @@ func (w *World) survives() bool {
 func applyRestore(w World, k Kind) World {
 	switch o := &w.Operation; k {
 	case UserRestores, UserRestoresMember, UserSupersedes:
-		if o.active() {
-			o.Stage, o.Supersedes = Verified, true // until then, the slot shows the started restore
+		if o.active() || w.Rotation.Started {
+			o.Stage, o.Supersedes = Verified, true // until then, the slot shows the started operation
 		}
 		o.Kind, o.FromMember = Restore, k == UserRestoresMember
 	case UserCancels, UserCancelsRollback:
-		o.withdraw()
+		w.withdrawRestore()
 		w.VersionLowered = w.VersionLowered || k == UserCancelsRollback
 	case DataAreVerified:
 		o.Stage = Verified
@@ -99,14 +99,16 @@ func applyRestore(w World, k Kind) World {
 	return w
 }
 
-// withdraw ends a restore before its start. A restore that was to be superseded goes on.
-func (o *Operation) withdraw() {
-	if o.Supersedes {
-		o.Stage = Started
+// withdrawRestore ends a restore before its start. An operation that was to be superseded goes on.
+func (w *World) withdrawRestore() {
+	if w.supersedesRestore() {
+		w.Operation.Stage = Started
 		return
 	}
-	*o = Operation{}
+	w.Operation = Operation{}
 }
+
+func (w *World) supersedesRestore() bool { return w.Operation.Supersedes && !w.Rotation.Started }
 
 // restoredServer returns the server that starts with the restored data, 0 for none.
 func (w *World) restoredServer() Server {
@@ -143,7 +145,7 @@ func restoreRecovers(w World) bool {
 	if o.Stage != Started && (!o.FromMember || o.Stage == Verified && w.survivors() == SurvivorsAgree) {
 		return true
 	}
-	return (o.Stage == Started || o.Supersedes) && !w.restoredServer().Has(NodeRef)
+	return (o.Stage == Started || w.supersedesRestore()) && !w.restoredServer().Has(NodeRef)
 }
 
 // normalizeRestore marks the members that get newer data than the copy. It removes what has
@@ -158,7 +160,7 @@ func normalizeRestore(w World) World {
 	outruns := o.FromMember && o.Stage == Verified && w.acceptsWrites()
 	for i := range w.Servers {
 		switch s := &w.Servers[i]; {
-		case s.Machine() == NoMachine && (o.Stage == Started || o.Supersedes):
+		case s.Machine() == NoMachine && (o.Stage == Started || w.supersedesRestore()):
 			*s = 0
 		case !o.FromMember:
 			s.Clear(Ahead)

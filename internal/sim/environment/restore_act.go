@@ -33,6 +33,7 @@ func (w *World) startRestore() outcome {
 		}
 	}
 	w.Operation, w.VersionLowered = Operation{Kind: Restore, Stage: Started, FormerNodes: true}, false
+	w.yieldToRestore()
 	return out
 }
 
@@ -68,7 +69,7 @@ func (w *World) refuseRestore() outcome {
 	if w.survivors() == SurvivorsAgree {
 		out.breach = "I24: a restore is refused without a cause"
 	}
-	w.Operation.withdraw()
+	w.withdrawRestore()
 	return out
 }
 

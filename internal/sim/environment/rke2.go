@@ -69,7 +69,7 @@ func joinSteps(out []Step, w *World, n int8, quorum bool) []Step {
 		if all, _ := w.voters(Server.runsEtcd); all == 0 && !w.Initialized {
 			return add(out, StartsCluster, n)
 		}
-		if w.canJoin() && w.Leader() >= 0 {
+		if w.canJoin() && w.Leader() >= 0 && w.acceptsToken(s) {
 			return add(out, BecomesLearner, n)
 		}
 	case Unstarted:
@@ -141,7 +141,7 @@ func (w *World) canRegister(s Server) bool {
 		return false
 	}
 	if w.External {
-		return s.Host() == Up && s&(Joined|PodsStopped|JoinTimedOut|KubeletFailed) == 0
+		return s.Host() == Up && s&(Joined|PodsStopped|JoinTimedOut|KubeletFailed) == 0 && (!w.Quorum() || w.acceptsToken(s))
 	}
 	return s.Member() == Voter && w.kubeletHealthy(s)
 }

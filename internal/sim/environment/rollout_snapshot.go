@@ -54,9 +54,9 @@ func (w *World) snapshotBreach(deleted Server) string {
 	return "I22: a server is replaced before the snapshot is available"
 }
 
-// rolloutSnapshot returns the RolloutSnapshot, nil for none.
-func (v *View) rolloutSnapshot() *model.RolloutSnapshot {
-	switch v.RolloutSnapshot {
+// observation returns the snapshot for the planner, nil for none.
+func (s SnapshotState) observation() *model.RolloutSnapshot {
+	switch s {
 	case SnapshotMissing:
 		return &model.RolloutSnapshot{Name: "before", Available: model.Known(false, Now)}
 	case SnapshotRequested:
@@ -68,15 +68,16 @@ func (v *View) rolloutSnapshot() *model.RolloutSnapshot {
 	}
 }
 
-// rolloutSnapshot adds what the Observation shows of a RolloutSnapshot.
-func (o *Sighting) rolloutSnapshot(s *model.RolloutSnapshot) {
+// snapshotStateOf is the reverse of observation.
+func snapshotStateOf(s *model.RolloutSnapshot) SnapshotState {
 	switch {
 	case s == nil:
+		return NotRequired
 	case s.Available.Known && s.Available.Value:
-		o.View.RolloutSnapshot = SnapshotAvailable
+		return SnapshotAvailable
 	case s.Requested:
-		o.View.RolloutSnapshot = SnapshotRequested
+		return SnapshotRequested
 	default:
-		o.View.RolloutSnapshot = SnapshotMissing
+		return SnapshotMissing
 	}
 }

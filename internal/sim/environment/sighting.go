@@ -33,7 +33,7 @@ func SightingOf(s *model.Observation, before *Sighting) (*Sighting, error) {
 		External: s.ControlPlane.Datastore == model.External, Paused: s.Cluster.Paused, EtcdUnknown: !s.Etcd.Members.Known, Placeholder: s.Etcd.Placeholder != 0,
 	}}
 	out.View.Operation, out.View.InPlace = operationOf(s.Operation), ModeOf(s.ControlPlane.InPlace)
-	out.rolloutSnapshot(s.RolloutSnapshot)
+	out.View.RolloutSnapshot, out.View.Rotation = snapshotStateOf(s.RolloutSnapshot), rotationOf(s.Rotation)
 	for i := range s.Machines {
 		m := &s.Machines[i]
 		at, err := out.place(m.Name, before)
@@ -151,6 +151,8 @@ func (o *Sighting) machine(s *model.Observation, m *model.Machine) VisibleServer
 	flag(&out, Forgotten, m.MemberForgotten)
 	flag(&out, UnreachableLong, m.UnreachableFor >= model.FailureAfter)
 	flag(&out, NodeRef, m.NodeName != "")
+	flag(&out, RestartDue, m.RestartDue)
+	flag(&out, Called, s.Rotation != nil && s.Rotation.Attempt.Machine == m.Name)
 	o.addChange(&out, m)
 	_, listed := s.MemberOf(m.Name)
 	flag(&out, JoinTimedOut, m.InfrastructureReady && m.NodeName == "" && !listed && m.SeenFor >= model.JoinTime)

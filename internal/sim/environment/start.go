@@ -27,6 +27,9 @@ type Start struct {
 	MinorChange bool
 	// Obstacles is how many of the outdated servers need a replacement.
 	Obstacles int
+	// Rotation is the rotation that a user requests: at once if all servers are up-to-date, and
+	// at any time during a rollout.
+	Rotation Rotation
 	// Budget is which faults may happen, and how often.
 	Budget Budget
 }
@@ -35,6 +38,7 @@ type Start struct {
 func (o Start) Worlds() []World {
 	w := World{Replicas: uint8(o.Servers), Surge: uint8(o.Surge), ClientPorts: o.ClientPorts, External: o.External, Inaccessible: o.Inaccessible, FaultsLeft: o.Budget}
 	w.InPlace, w.MinorChange, w.Turn.Limited = o.InPlace, o.MinorChange, o.Limited
+	w.Rotation = o.Rotation
 	if o.SnapshotBefore {
 		w.RolloutSnapshot = SnapshotMissing
 	}
@@ -58,6 +62,9 @@ func (o Start) Worlds() []World {
 	}
 	outdated := w
 	outdated.outdateAll()
+	if o.Rotation.Subject != NoSubject {
+		outdated.Rotation.Step = StepUnrequested
+	}
 	for i := range min(o.Obstacles, o.Servers) {
 		outdated.Servers[i].Set(Obstacle)
 	}

@@ -86,6 +86,19 @@ const (
 	// The turn of a rollout comes.
 	WindowOpens
 	PlaceBecomesFree
+	// A rotation: the request, the snapshot, the work of the called server, and a worker.
+	UserRotates
+	RotationSnapshotTaken
+	CallBegins
+	CallEnds
+	CallBreaksOff
+	CallEndsUnseen
+	WorkerReturns
+	// A user does what the wait of a rotation asks for.
+	UserAcceptsOutage
+	UserRestartsServer
+	UserRepairsWorker
+	UserRestoresKeys
 	// The snapshot that a rollout requires is in the bucket.
 	SnapshotTaken
 	lastProgress = SnapshotTaken
@@ -139,6 +152,12 @@ const (
 	TaskLost
 	EndInterrupted
 	MarkedDespiteRestart
+	// Faults of a rotation. HostReboots is HostRecovers for a host whose RKE2 starts again.
+	CallFails
+	AnswerLost
+	WorkerFails
+	UserDeletesRotation
+	HostReboots
 	// Only replays include these effects of a restart.
 	RestartUnreadiesNode
 	RestartSilencesNode
@@ -242,7 +261,8 @@ func (r Assumptions) Steps(out []Step, w *World) []Step {
 	if r.placeholderMayExpire(w) {
 		out = add(out, PlaceholderExpires, -1)
 	}
-	return r.turnSteps(operationSteps(r.mistakeSteps(userSteps(r.inPlaceUserSteps(out, w), w), w), w), w)
+	out = r.turnSteps(operationSteps(r.mistakeSteps(userSteps(r.inPlaceUserSteps(out, w), w), w), w), w)
+	return r.rotationSteps(out, w)
 }
 
 // add appends a step.
@@ -259,6 +279,7 @@ func (w *World) Apply(st Step) {
 }
 
 func (w *World) applyProgress(st Step, s *Server) {
+	w.followRotation(st.Kind, s)
 	switch st.Kind {
 	case DeletionBegins, DrainBegins, DrainEnds, DrainGivenUp, DeletionRestarts, HostDeletionBegins, HostDeleted, MachineDeleted, NodeFound, NodeRefSet:
 		w.applyMachine(st, s)
@@ -301,13 +322,13 @@ func (w *World) applyProgress(st Step, s *Server) {
 	case ComponentRepaired:
 		s.Clear(ComponentFailed)
 	default:
-		w.applyToControlPlane(st.Kind)
+		w.applyToControlPlane(st)
 	}
 }
 
 // applyToControlPlane carries out progress that concerns no single server.
-func (w *World) applyToControlPlane(k Kind) {
-	switch k {
+func (w *World) applyToControlPlane(st Step) {
+	switch st.Kind {
 	case PauseEnds:
 		w.Paused = false
 	case HoldEnds:
@@ -324,7 +345,9 @@ func (w *World) applyToControlPlane(k Kind) {
 		w.Firewall = false
 	case SnapshotTaken:
 		w.RolloutSnapshot = SnapshotAvailable
+	case UserRotates, RotationSnapshotTaken, CallBegins, CallEnds, CallBreaksOff, CallEndsUnseen, WorkerReturns, UserAcceptsOutage, UserRestartsServer, UserRepairsWorker, UserRestoresKeys:
+		w.applyRotation(st)
 	default:
-		w.applyOperation(k)
+		w.applyOperation(st.Kind)
 	}
 }

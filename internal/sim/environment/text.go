@@ -33,6 +33,8 @@ var phrases = [...]string{
 	RestartServer: "apply the change and restart RKE2 on Machine {on}", AllowRemediation: "let MachineHealthChecks mark Machine {on} again",
 	EndChange: "end the change of Machine {on} ({outcome})",
 	TakePlace: "take a place among the concurrent rollouts", ReleasePlace: "release the place among the concurrent rollouts",
+	AdvanceRotation: "begin the step {step} of the rotation", CallSupervisor: "call the supervisor of Machine {on}", RestartWorker: "restart RKE2 on a worker",
+	RefuseRotation: "refuse the rotation", CompleteRotation: "complete the rotation",
 }
 
 // Text returns the choice in words. The indices on and to are those of the
@@ -44,7 +46,8 @@ func (c *Choice) Text(names *[MaxServers]string, on, to int) string {
 		}
 		return names[i]
 	}
-	return strings.NewReplacer("{on}", name(on), "{to}", name(to), "{precondition}", string(c.Precondition), "{outcome}", string(c.Outcome)).Replace(phrases[c.Verb])
+	return strings.NewReplacer("{on}", name(on), "{to}", name(to), "{precondition}", string(c.Precondition), "{outcome}", string(c.Outcome),
+		"{step}", string(rotationSteps[c.Step])).Replace(phrases[c.Verb])
 }
 
 // sentences are the steps in words, with %s for the server.
@@ -174,6 +177,23 @@ var sentences = [numKinds]string{
 	RestartUnreadiesNode: "Node %s is not Ready during its restart",
 	RestartSilencesNode:  "the kubelet of %s does not report during its restart",
 	StepRunsAgain:        "the change of %s shows no result again",
+
+	UserRotates:           "a user requests a rotation",
+	RotationSnapshotTaken: "the snapshot before the rotation is in the bucket",
+	CallBegins:            "the called server encrypts with a new key",
+	CallEnds:              "the called server has changed the datastore",
+	CallBreaksOff:         "the call breaks off",
+	CallEndsUnseen:        "the called server has changed the datastore, and does not answer",
+	WorkerReturns:         "the worker is healthy again",
+	UserAcceptsOutage:     "a user accepts a short outage",
+	UserRestartsServer:    "a user restarts RKE2 on %s",
+	UserRepairsWorker:     "a user repairs the worker",
+	UserRestoresKeys:      "a user requests a restore of the snapshot from before the rotation",
+	CallFails:             "the call fails",
+	AnswerLost:            "the answer to the call is lost",
+	WorkerFails:           "the worker does not come back",
+	UserDeletesRotation:   "a user deletes the RKE2Rotation",
+	HostReboots:           "the host of %s has rebooted",
 }
 
 // Text returns the step in words.
@@ -207,6 +227,9 @@ func (s Server) String() string {
 	say(s.Task() != NoTask, taskWords[s.Task()])
 	say(s.Has(Undesired), "change not desired")
 	say(s.Has(Overdue), "overdue")
+	say(s.Has(RestartDue), "restart due")
+	say(s.Has(Called), "called")
+	say(s.Generation() != Former, generationWords[s.Generation()])
 	say(s.Has(Restored), "starts with restored data")
 	say(s.Has(FormerRestored), "starts with the data of a superseded restore")
 	say(s.Has(Ahead), "newer data than the copy")

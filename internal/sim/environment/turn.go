@@ -77,6 +77,9 @@ func (w *World) turnBreach(verb Verb, on int) string {
 	if w.Turn == (Turn{}) || w.WholeDeleted || w.Operation.replacesData() {
 		return ""
 	}
+	if w.Rotation.active() && (verb == AnnounceRestart || verb == TakeSnapshot) {
+		return "" // a rotation needs no turn
+	}
 	v := Look(w)
 	_, staying := w.machines()
 	pending := v.hasServer(func(s VisibleServer) bool { return s.Server()&(Outdated|Paused) == Outdated })

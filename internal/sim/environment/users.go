@@ -99,7 +99,7 @@ func (w *World) outdateAll() {
 	for i := range w.Servers {
 		if w.Servers[i].Machine() != NoMachine {
 			w.Servers[i].Set(Outdated)
-			flag(&w.Servers[i], Undesired, w.Servers[i].Record() != NoRecord)
+			flag(&w.Servers[i], Undesired, w.Servers[i].Record() != NoRecord && !w.Servers[i].Has(RestartDue))
 			w.Servers[i].Clear(MatchedSpec)
 		}
 	}

@@ -15,7 +15,7 @@ const (
 	fromEtcd = 3<<memberAt | 3<<responseAt | VisibleServer(Leader|Unmatched)
 	// visibleBits are all bits. UnreachableLong and Forgotten depend on two sources. Replays
 	// do not compare the other flags.
-	visibleBits = fromManagement | fromWorkload | fromEtcd | VisibleServer(UnreachableLong|Forgotten|DrainSkipped|ComponentFailed|Superseded|Obstacle|recordFlags)
+	visibleBits = fromManagement | fromWorkload | fromEtcd | VisibleServer(UnreachableLong|Forgotten|DrainSkipped|ComponentFailed|Superseded|Obstacle|recordFlags|RestartDue|Called)
 )
 
 // hostDeleted has the position of the host.
@@ -84,6 +84,8 @@ type View struct {
 	// Operation and RolloutSnapshot are as in a World.
 	Operation       Operation
 	RolloutSnapshot SnapshotState
+	// Rotation is the visible part of the rotation.
+	Rotation Rotation
 	// Survivors is for the restore of a member.
 	Survivors Survivors
 	// Firewall, Placeholder and VersionLowered are as in a World.
@@ -125,6 +127,7 @@ func Look(w *World) View {
 		v.EtcdUnknown, v.WorkloadUnknown = true, true
 	}
 	w.lookAtOperation(&v)
+	w.lookAtRotation(&v)
 	return v
 }
 

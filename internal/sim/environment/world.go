@@ -30,6 +30,8 @@ type World struct {
 	Inaccessible bool
 	// Operation is what a user has requested.
 	Operation Operation
+	// Rotation is the rotation that a user has requested.
+	Rotation Rotation
 	// RolloutSnapshot is the progress of the snapshot that a rollout requires.
 	RolloutSnapshot SnapshotState
 	// Defect is what the spec does to new servers.

@@ -80,7 +80,7 @@ func (s *cacheShard) add(h uint64, key []uint64, j *Verdict) *Verdict {
 
 // append appends the whole content of the Verdict.
 func (j *Verdict) append(out []byte) []byte {
-	out = strconv.AppendQuote(strconv.AppendBool(out, j.Settled), j.Fault)
+	out = strconv.AppendQuote(strconv.AppendBool(append(out, byte(j.Advice)), j.Settled), j.Fault)
 	for i := range j.Choices {
 		out = append(append(j.Choices[i].Append(out), j.rules[i]...), 0)
 	}

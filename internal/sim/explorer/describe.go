@@ -17,6 +17,9 @@ func (t *narrator) describe(w *environment.World) []string {
 	if !w.Quorum() {
 		out = append(out, "etcd has no quorum")
 	}
+	if w.Rotation.Subject != environment.NoSubject {
+		out = append(out, w.Rotation.String())
+	}
 	v := environment.Look(w)
 	names := naming(0, 0)
 	for i := range names.Machine {

@@ -81,6 +81,9 @@ func (x *expander) expand(w *environment.World) result {
 	}
 	x.steps = x.Steps(x.steps[:0], w)
 	for _, st := range x.steps {
+		if !j.Advice.Allows(st) {
+			continue
+		}
 		after := *w
 		after.Apply(st)
 		breach := ""

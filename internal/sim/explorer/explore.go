@@ -73,7 +73,7 @@ func newExploration(o Options) *exploration {
 	if o.Workers == 0 {
 		o.Workers = runtime.GOMAXPROCS(0)
 	}
-	p := packing{environment.Codec{Servers: o.room()}}
+	p := packing{environment.Codec{Servers: o.room(), Rotation: o.Rotation.Subject != environment.NoSubject}}
 	e := &exploration{Options: o, cache: newCache(o.Decide, p), packing: p, shardBits: bits.Len(uint(2*o.Workers - 1))}
 	for range 1 << e.shardBits {
 		e.shards = append(e.shards, newShard(e.packing))

@@ -13,6 +13,8 @@ type Verdict struct {
 	Settled bool
 	// Fault is a breach of I6, I7, I10 or I30, empty for none.
 	Fault string
+	// Advice is what the waits ask an operator to do.
+	Advice environment.Advice
 	// rules are the names of the rules that decided, for stories.
 	rules []string
 }
@@ -102,6 +104,7 @@ func (j *Verdict) ask(decide Planner, e *environment.Buffer, v *environment.View
 			j.Fault = environment.RepairWaits
 		}
 	}
+	j.Advice |= environment.AdviceOf(&d, v)
 	if d.Settled() {
 		j.Settled = true
 	}

@@ -59,6 +59,9 @@ func (s *Stage) Servers() []string {
 	if !s.World.Quorum() {
 		out = append(out, "etcd has no quorum")
 	}
+	if r := s.World.Rotation; r.Subject != environment.NoSubject {
+		out = append(out, r.String())
+	}
 	return out
 }
 
@@ -137,7 +140,9 @@ func (s *Stage) Run(until string, limit int, tell func(string)) error {
 			line = "Drover: " + d.Action.Describe() + " (" + d.Rule + ")"
 		} else {
 			steps, texts := s.Steps()
-			at := slices.IndexFunc(steps, func(st environment.Step) bool { return st.Progress() && !st.EndsPause() })
+			v := environment.Look(&s.World)
+			advice := environment.AdviceOf(&d, &v)
+			at := slices.IndexFunc(steps, func(st environment.Step) bool { return st.Progress() && !st.EndsPause() && advice.Allows(st) })
 			if at < 0 {
 				at = slices.IndexFunc(steps, environment.Step.EndsPause) // a pause ends last
 			}

@@ -1,0 +1,254 @@
+package environment
+
+import "github.com/drover-project/drover/internal/model"
+
+// Subject is what a rotation replaces.
+type Subject uint8
+
+// The subjects. The keys are those of the providers aescbc and secretbox.
+const (
+	NoSubject Subject = iota
+	Certificates
+	AESKeys
+	SecretboxKeys
+	Token
+	NumSubjects
+)
+
+// subjects describe each Subject: its name, and the call of each round.
+var subjects = [NumSubjects]struct {
+	name  string
+	what  model.RotationSubject
+	calls []model.Call
+}{
+	Certificates:  {"certificates", model.Certificates, []model.Call{model.NoCall}},
+	AESKeys:       {"aescbc", model.EncryptionKeys, []model.Call{model.AddKey, model.UseKey, model.Reencrypt}},
+	SecretboxKeys: {"secretbox", model.EncryptionKeys, []model.Call{model.ReplaceKey}},
+	Token:         {"token", model.Token, []model.Call{model.ReplaceToken}},
+}
+
+// String returns the name of the Subject, empty for NoSubject.
+func (s Subject) String() string { return subjects[s].name }
+
+// SubjectNamed returns the Subject with a name, NoSubject for none.
+func SubjectNamed(name string) Subject {
+	for s := range NumSubjects {
+		if s.String() == name {
+			return s
+		}
+	}
+	return NoSubject
+}
+
+// RotationStep is the step of a rotation.
+type RotationStep uint8
+
+// The steps of model.RotationStep, and the time before the request.
+const (
+	StepPending RotationStep = iota
+	StepPrepare
+	StepCall
+	StepRestart
+	StepWorkers
+	StepUnrequested
+)
+
+// Generation is a version of the certificates, the keys or the token.
+type Generation uint8
+
+// The generations. Only keys have the two in the middle, which read with both keys.
+const (
+	Former Generation = iota
+	// KeyAdded writes with the former key, KeyUsed with the new one.
+	KeyAdded
+	KeyUsed
+	Rotated
+)
+
+// CallProgress is how far the call of a round is.
+type CallProgress uint8
+
+// The stages of a call.
+const (
+	NotCalled CallProgress = iota
+	CallRuns
+	// CallWrites: only the called server has the new secretbox key, and encrypts Secrets with that key.
+	CallWrites
+	// CallHasFailed: Drover knows of no success, and RKE2 accepts the call again.
+	CallHasFailed
+	// CallIsBroken: the call has ended in CallWrites.
+	CallIsBroken
+	CallIsDone
+)
+
+// WorkerState is the state of the worker whose turn it is.
+type WorkerState uint8
+
+// The states of a worker.
+const (
+	WorkerWaits WorkerState = iota
+	WorkerRestarts
+	WorkerIsBroken
+)
+
+// Rotation is a rotation with its effect on the datastore. The zero value is no rotation. A Rotation is not in the
+// slot of an Operation, because a rotation outlasts a restore that is canceled.
+type Rotation struct {
+	Subject Subject
+	Step    RotationStep
+	Round   uint8
+	// Started is true when a deletion no longer cancels the rotation.
+	Started bool
+	// OutageAccepted is the consent of the user.
+	OutageAccepted bool
+	// Impossible is true if the cluster can never have the rotation.
+	Impossible bool
+	Snapshot   SnapshotState
+	Call       CallProgress
+	// Workers is the number of workers that have not restarted.
+	Workers uint8
+	Worker  WorkerState
+
+	// Drover does not see the other fields.
+
+	// Stored is the Generation in the datastore.
+	Stored Generation
+	// NewKeyInUse is true once a Secret may be encrypted with the new key.
+	NewKeyInUse bool
+}
+
+// Flags of a Server during a rotation.
+const (
+	// RestartDue: the server has to restart in this round. A Record of such a server is
+	// that restart, unless the Record is Undesired.
+	RestartDue Server = 1 << (58 + iota)
+	// Called: the server got the last call of this round.
+	Called
+	// HasNewToken: RKE2 finds the new token on the host when RKE2 starts.
+	HasNewToken
+
+	// generationAt is the position of the Generation, which a VisibleServer does not have.
+	generationAt  = responseAt
+	rotationFlags = RestartDue | Called | HasNewToken | 3<<generationAt
+)
+
+// Generation returns what RKE2 has in memory. RKE2 reads the datastore only at its start.
+func (s Server) Generation() Generation { return Generation(s >> generationAt & 3) }
+
+func (s *Server) setGeneration(g Generation) { *s = *s&^(3<<generationAt) | Server(g)<<generationAt }
+
+// restartsForRotation reports whether a Record of the server leaves the spec of the Machine as it is.
+func (s Server) restartsForRotation() bool { return s&(RestartDue|Undesired) == RestartDue }
+
+func (r Rotation) active() bool { return r.Step != StepPending && r.Step != StepUnrequested }
+
+func (r Rotation) ofKeys() bool { return r.Subject == AESKeys || r.Subject == SecretboxKeys }
+
+// before and after return the Generation in the datastore at the begin and at the end of the round.
+func (r Rotation) before() Generation { return Generation(r.Round) }
+
+func (r Rotation) after() Generation {
+	if r.Subject == AESKeys {
+		return Generation(r.Round + 1)
+	}
+	return Rotated
+}
+
+// readsSecrets reports whether the API server of a host has every key that is in use.
+func (w *World) readsSecrets(s Server) bool {
+	r, g := w.Rotation, s.Generation()
+	return !r.ofKeys() || (g > Former || !r.NewKeyInUse) && (g < Rotated || r.Stored == Rotated)
+}
+
+// opensDatastore reports whether RKE2 can start with the tokens on its host.
+func (w *World) opensDatastore(s Server) bool {
+	return w.Rotation.Subject != Token || w.Rotation.Stored == Former || s.Has(HasNewToken)
+}
+
+// acceptsToken reports whether a running server accepts the token of a server that joins.
+func (w *World) acceptsToken(joiner Server) bool {
+	if w.Rotation.Subject != Token {
+		return true
+	}
+	_, n := w.voters(func(s Server) bool { return s.runsEtcd() && s.Generation() == Rotated == joiner.Has(HasNewToken) })
+	return n > 0
+}
+
+// load lets RKE2 on a host read the datastore. Certificates change only by a task.
+func (w *World) load(s *Server) {
+	if w.Rotation.Subject != Certificates {
+		s.setGeneration(w.Rotation.Stored)
+	}
+}
+
+// followRotation adds what a step means for the rotation. The step is not applied yet.
+func (w *World) followRotation(k Kind, s *Server) {
+	r := &w.Rotation
+	switch {
+	case !r.active():
+	case k == BecomesLearner, k == NodeRegisters && w.External, k == NodeFound && w.External:
+		s.setGeneration(r.Stored)
+	case k == ChangePrepared:
+		flag(s, HasNewToken, r.Subject == Token && s.restartsForRotation())
+	case k == ServerStarts && r.Subject == Certificates && s.Task() == TaskReverting:
+		s.setGeneration(Former)
+	case k == ServerStarts:
+		s.setGeneration(r.Stored)
+	}
+}
+
+// endRotation removes the rotation. What the hosts have prepared for the rotation is no longer desired.
+func (w *World) endRotation() {
+	w.Rotation = Rotation{}
+	for i := range w.Servers {
+		s := &w.Servers[i]
+		flag(s, Undesired, s.Has(RestartDue) && s.Record() != NoRecord)
+		s.Clear(rotationFlags)
+	}
+}
+
+// yieldToRestore ends a started rotation. Any other rotation begins anew after the restore.
+func (w *World) yieldToRestore() {
+	r := w.Rotation
+	if w.endRotation(); !r.Started {
+		r.Snapshot = min(r.Snapshot, SnapshotMissing)
+		if r.active() {
+			r.Step = StepPending
+		}
+		w.Rotation = r
+	}
+}
+
+// called returns the server that got the last call, 0 for none.
+func (w *World) called() Server {
+	for _, s := range &w.Servers {
+		if s.Has(Called) {
+			return s
+		}
+	}
+	return 0
+}
+
+func (w *World) normalizeRotation() {
+	r := &w.Rotation
+	if r.Subject == NoSubject {
+		return
+	}
+	if w.WholeDeleted {
+		w.endRotation()
+		return
+	}
+	if r.Started {
+		r.Snapshot = NotRequired
+	}
+	for i := range w.Servers {
+		s := &w.Servers[i]
+		r.NewKeyInUse = r.NewKeyInUse || r.ofKeys() && s.Generation() >= KeyUsed
+		if s.Host() >= Failed {
+			s.Clear(HasNewToken)
+		}
+		if r.Call == NotCalled || r.Call == CallIsDone {
+			s.Clear(Called)
+		}
+	}
+}

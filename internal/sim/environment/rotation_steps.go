@@ -1,0 +1,156 @@
+package environment
+
+// rotationSteps appends the steps of the supervisor, of workers and of users. A replay compares only the record of a
+// rotation, which no other step than the deletion changes.
+func (r Assumptions) rotationSteps(out []Step, w *World) []Step {
+	o := w.Rotation
+	switch {
+	case o.Subject == NoSubject:
+		return out
+	case o.Step == StepUnrequested:
+		return add(out, UserRotates, -1)
+	case (r.Observed || w.FaultsLeft[RestoreCancel] > 0) && (!o.Started || o.OutageAccepted):
+		out = add(out, UserDeletesRotation, -1)
+	}
+	if r.Observed {
+		return out
+	}
+	if o.Snapshot == SnapshotRequested && w.Quorum() {
+		out = add(out, RotationSnapshotTaken, -1)
+	}
+	out = workerSteps(callSteps(out, w), w)
+	for i, s := range &w.Servers {
+		if s.Host() == Unresponsive && o.Started && o.Subject != Certificates && s.Has(Joined) {
+			out = add(out, HostReboots, int8(i))
+		}
+		if s.Record() == Preparing && w.kubeletHealthy(s) && !w.readsSecrets(s) && o.Stored == Rotated {
+			out = add(out, UserRestartsServer, int8(i))
+		}
+	}
+	if !o.OutageAccepted {
+		out = add(out, UserAcceptsOutage, -1)
+	}
+	holder := w.called()
+	if o.Subject == SecretboxKeys && o.Step == StepCall && !w.Operation.active() && !w.External &&
+		o.Call != NotCalled && o.Call != CallIsDone && (o.Call == CallIsBroken || !w.kubeletHealthy(holder)) {
+		out = add(out, UserRestoresKeys, -1)
+	}
+	return out
+}
+
+// callSteps are the steps of the supervisor that works on a call (pkg/server/handlers of k3s). The encryption of
+// all Secrets outlasts the request and a partition. Every other call ends with its request.
+func callSteps(out []Step, w *World) []Step {
+	o, s := w.Rotation, w.called()
+	if o.Call != CallRuns && o.Call != CallWrites {
+		return out
+	}
+	encrypts := o.Call == CallWrites || o.Subject == AESKeys && o.after() == Rotated
+	works := s.healthyVoter() && w.Quorum()
+	switch {
+	case works && o.Subject == SecretboxKeys && o.Call == CallRuns:
+		out = add(out, CallBegins, -1)
+	case works:
+		out = add(out, CallEnds, -1)
+	case encrypts && s.Host() > Up && s.Listed(), encrypts && s.healthyVoter():
+		return out // the Node shows the call as running
+	case encrypts, o.Subject == SecretboxKeys:
+		return add(out, CallBreaksOff, -1)
+	default:
+		return add(add(out, CallBreaksOff, -1), CallEndsUnseen, -1)
+	}
+	if w.FaultsLeft[TaskFailure] > 0 {
+		out = add(out, CallFails, -1)
+		if o.Subject == Token {
+			out = add(out, AnswerLost, -1) // the Node shows the result of every other call
+		}
+	}
+	return out
+}
+
+func workerSteps(out []Step, w *World) []Step {
+	switch w.Rotation.Worker {
+	case WorkerRestarts:
+		if w.apiResponds() {
+			out = add(out, WorkerReturns, -1)
+		}
+		if w.FaultsLeft[TaskFailure] > 0 {
+			out = add(out, WorkerFails, -1)
+		}
+	case WorkerIsBroken:
+		out = add(out, UserRepairsWorker, -1)
+	default:
+	}
+	return out
+}
+
+// applyRotation carries out a step of rotationSteps.
+func (w *World) applyRotation(st Step) {
+	switch r := &w.Rotation; st.Kind {
+	case UserRotates:
+		r.Step = StepPending
+	case UserAcceptsOutage:
+		r.OutageAccepted = true
+	case UserDeletesRotation:
+		if r.OutageAccepted = false; !r.Started {
+			w.endRotation()
+		}
+	case RotationSnapshotTaken:
+		r.Snapshot = SnapshotAvailable
+	case CallBegins:
+		r.Call = CallWrites
+		w.setCalled(KeyUsed)
+	case CallEnds, CallEndsUnseen, AnswerLost:
+		r.Stored, r.Call = r.after(), CallIsDone
+		if r.ofKeys() {
+			w.setCalled(r.Stored)
+		} else if st.Kind != CallEnds {
+			r.Call = CallHasFailed
+		}
+	case CallBreaksOff, CallFails:
+		r.breakOff()
+	case HostReboots:
+		w.reboot(&w.Servers[st.Server])
+	case UserRestartsServer:
+		w.load(&w.Servers[st.Server])
+	case WorkerReturns, UserRepairsWorker:
+		r.Workers, r.Worker = r.Workers-1, WorkerWaits
+	case WorkerFails:
+		r.Worker = WorkerIsBroken
+	case UserRestoresKeys:
+		w.applyOperation(UserRestores)
+	default:
+	}
+}
+
+// setCalled changes the key file of the called server, which its API server reads again. The token in memory stays.
+func (w *World) setCalled(g Generation) {
+	for i := range w.Servers {
+		if s := &w.Servers[i]; s.Has(Called) {
+			s.setGeneration(g)
+		}
+	}
+}
+
+func (r *Rotation) breakOff() {
+	switch r.Call {
+	case CallRuns:
+		r.Call = CallHasFailed
+	case CallWrites:
+		r.Call = CallIsBroken
+	default:
+	}
+}
+
+// reboot starts a host again. RKE2 does not start with a key file that is newer than the datastore.
+func (w *World) reboot(s *Server) {
+	s.SetHost(Up)
+	if s.Has(Called) {
+		w.Rotation.breakOff()
+	}
+	if w.Rotation.ofKeys() && s.Generation() > w.Rotation.Stored {
+		s.Set(PodsStopped)
+		return
+	}
+	w.load(s)
+}

@@ -1,0 +1,221 @@
+package environment
+
+import (
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/drover-project/drover/internal/model"
+)
+
+var rotationSteps = [...]model.RotationStep{
+	StepPending: model.RotationPending, StepPrepare: model.RotationPrepare, StepCall: model.RotationCall,
+	StepRestart: model.RotationRestart, StepWorkers: model.RotationWorkers,
+}
+
+func stepOf(s model.RotationStep) RotationStep {
+	return RotationStep(max(0, slices.Index(rotationSteps[:], s)))
+}
+
+// callStates are what Drover makes of each CallProgress.
+var callStates = [...]model.CallState{
+	NotCalled: model.CallDue, CallRuns: model.CallRunning, CallWrites: model.CallRunning,
+	CallHasFailed: model.CallFailed, CallIsBroken: model.CallUnknown, CallIsDone: model.CallDone,
+}
+
+// lookAtRotation adds what Drover sees of the rotation. A restore in the slot hides the rotation.
+func (w *World) lookAtRotation(v *View) {
+	r := w.Rotation
+	if r.Subject == NoSubject {
+		return
+	}
+	r.Stored, r.NewKeyInUse = Former, false
+	var hidden Server
+	if r.Step != StepCall {
+		r.Call, hidden = NotCalled, Called
+	}
+	if w.Operation.active() || r.Step == StepUnrequested {
+		r, hidden = Rotation{}, RestartDue|Called
+	}
+	for i := range v.Servers {
+		v.Servers[i] &^= VisibleServer(hidden)
+	}
+	v.Rotation = r
+}
+
+// rotation returns the rotation for the planner, nil for none. Before the time of a retry, the planner only waits.
+func (v *View) rotation(n *Names) *model.Rotation {
+	r := v.Rotation
+	if r.Subject == NoSubject {
+		return nil
+	}
+	out := &model.Rotation{
+		Name: "rotation", What: subjects[r.Subject].what, Step: rotationSteps[r.Step], Calls: subjects[r.Subject].calls, Round: int(r.Round),
+		Started: r.Started, OutageAccepted: r.OutageAccepted, Snapshot: r.Snapshot.observation(), Possible: model.Known(true, Now),
+	}
+	const unread = "the workload cluster could not be read"
+	switch {
+	case r.Impossible:
+		out.Calls, out.Possible, out.Refusal = nil, model.Known(false, Now), "Secrets are not encrypted"
+	case r.Step == StepPending && v.WorkloadUnknown:
+		out.Calls, out.Possible = nil, model.Unknown[bool](unread, Now)
+	case r.Step == StepCall:
+		out.Attempt = v.attempt(n)
+	case r.Step == StepWorkers && v.WorkloadUnknown:
+		out.Workers = model.Unknown[model.RotatingWorkers](unread, Now)
+	case r.Step == StepWorkers:
+		out.Workers = model.Known(r.workers(), Now)
+	}
+	return out
+}
+
+// attempt returns the state of the call. Only Nodes show how far a call for keys is.
+func (v *View) attempt(n *Names) model.CallAttempt {
+	r := v.Rotation
+	a := model.CallAttempt{State: callStates[r.Call], For: longAgo, Message: "the call has not succeeded"}
+	if r.ofKeys() && v.WorkloadUnknown {
+		a.State = model.CallUnknown
+	}
+	if a.State == model.CallRunning {
+		a.For = momentAgo
+	}
+	if i := slices.IndexFunc(v.Servers[:], func(s VisibleServer) bool { return s.Server().Has(Called) }); i >= 0 {
+		a.Machine = n.Machine[i]
+	} else if r.Call != NotCalled {
+		a.Machine = "gone"
+	}
+	return a
+}
+
+func (r Rotation) workers() model.RotatingWorkers {
+	out := model.RotatingWorkers{Left: int(r.Workers), Busy: r.Worker != WorkerWaits}
+	if r.Workers > 0 {
+		out.Node = "worker-" + strconv.Itoa(out.Left)
+	}
+	if r.Worker == WorkerIsBroken {
+		out.Problem = "the Node is not Ready"
+	}
+	return out
+}
+
+// rotationOf returns what an Observation shows of a rotation. Without calls, keys count as those of aescbc.
+func rotationOf(r *model.Rotation) Rotation {
+	if r == nil {
+		return Rotation{}
+	}
+	out := Rotation{
+		Step: stepOf(r.Step), Round: uint8(r.Round), Started: r.Started, OutageAccepted: r.OutageAccepted, Impossible: r.Refusal != "",
+		Snapshot: snapshotStateOf(r.Snapshot), Call: CallProgress(max(0, slices.Index(callStates[:], r.Attempt.State))),
+		Workers: uint8(min(r.Workers.Value.Left, math.MaxUint8)),
+	}
+	for s := NoSubject + 1; s < NumSubjects; s++ {
+		if subjects[s].what == r.What && (out.Subject == NoSubject || slices.Equal(subjects[s].calls, r.Calls)) {
+			out.Subject = s
+		}
+	}
+	switch workers := r.Workers.Value; {
+	case workers.Problem != "":
+		out.Worker = WorkerIsBroken
+	case workers.Busy:
+		out.Worker = WorkerRestarts
+	}
+	if out.Worker != WorkerWaits {
+		out.Workers = max(out.Workers, 1)
+	}
+	return out
+}
+
+// AssumeRotation sets the rotation of a Sighting, with the keys and tokens that fit its step. The World must have
+// the servers of the Sighting.
+func (w *World) AssumeRotation(r Rotation) {
+	if w.Rotation = r; !r.active() {
+		return
+	}
+	w.Rotation.Stored = r.before()
+	if r.Step >= StepRestart || r.Call == CallIsDone {
+		w.Rotation.Stored = r.after()
+	}
+	for i := range w.Servers {
+		s := &w.Servers[i]
+		if *s == 0 {
+			continue
+		}
+		// A server that is prepared needs no Secrets any more.
+		if s.setGeneration(w.Rotation.Stored); s.Has(RestartDue) && s.Task() < TaskChecking && (r.Subject != SecretboxKeys || s.Record() > Preparing) {
+			s.setGeneration(r.before())
+		}
+		flag(s, HasNewToken, r.Subject == Token && (r.Started || s.Record() == Prepared))
+	}
+}
+
+// Request gives a World the pending rotation of the Sighting. A replay does not compare pending rotations, because
+// they restrict nothing.
+func (o *Sighting) Request(w *World) {
+	if r := o.View.Rotation; !w.Rotation.active() && !r.active() {
+		w.Rotation = r
+	}
+}
+
+// recorded returns the part of a rotation that a replay compares.
+func (r Rotation) recorded() Rotation {
+	if !r.active() {
+		return Rotation{}
+	}
+	return Rotation{Subject: r.Subject, Step: r.Step, Round: r.Round, Started: r.Started}
+}
+
+// Advice is a set of things that Drover asks an operator to do.
+type Advice uint8
+
+// waysOut are the steps that a user takes only on Drover's advice, with the words of that advice.
+var waysOut = [...]struct {
+	step  Kind
+	words string
+}{
+	{UserAcceptsOutage, "acceptOutage"}, {UserRestoresKeys, "restore"}, {UserRestartsServer, "systemctl restart rke2-server"}, {UserRepairsWorker, "repair the worker"},
+}
+
+// AdviceOf returns what the waits of a decision ask an operator to do about a rotation.
+func AdviceOf(d *model.Decision, v *View) Advice {
+	var out Advice
+	if v.Rotation.Subject == NoSubject {
+		return out
+	}
+	for _, w := range d.Waits {
+		for i, way := range waysOut {
+			if w.NeedsOperator && slices.ContainsFunc(w.Blockers, func(b model.Blocker) bool { return strings.Contains(b.Unblock, way.words) }) {
+				out |= 1 << i
+			}
+		}
+	}
+	return out
+}
+
+// Allows reports whether a step needs no advice, or is advised.
+func (a Advice) Allows(st Step) bool {
+	for i, way := range waysOut {
+		if way.step == st.Kind {
+			return a>>i&1 == 1
+		}
+	}
+	return true
+}
+
+// String describes a rotation in one line.
+func (r Rotation) String() string {
+	if r.Step == StepUnrequested {
+		return "rotation (" + r.Subject.String() + "): not requested yet"
+	}
+	out := "rotation (" + r.Subject.String() + "): round " + strconv.Itoa(int(r.Round)+1) + ", step " + string(rotationSteps[r.Step])
+	if r.Call != NotCalled {
+		out += ", call " + strings.ToLower(string(callStates[r.Call]))
+	}
+	if r.OutageAccepted {
+		out += ", outage accepted"
+	}
+	return out
+}
+
+// generationWords describe the Generation of a server.
+var generationWords = [...]string{KeyAdded: "reads with the new key", KeyUsed: "writes with the new key", Rotated: "rotated"}

@@ -1,0 +1,24 @@
+package explorer
+
+import "github.com/drover-project/drover/internal/sim/environment"
+
+// Rotation returns an exploration of a rotation that comes with a snapshot and two workers, and without consent
+// to an outage. All servers are up-to-date.
+func Rotation(subject environment.Subject, servers int, faults ...environment.Fault) Options {
+	start := environment.Start{Servers: servers, Surge: 1, AtRest: true, Budget: environment.BudgetOf(faults...)}
+	start.Rotation = environment.Rotation{Subject: subject, Snapshot: environment.SnapshotMissing, Workers: 2}
+	start.ClientPorts = start.Budget[environment.KubeletFailure] > 0 // see Pairs
+	noHealthCheck := start.Budget[environment.BadChange] > 0
+	return Options{Start: start, Assumptions: environment.Assumptions{Restarts: true, NoHealthCheck: noHealthCheck}, ReadFailures: true}
+}
+
+// RotationFaults returns an exploration for any one fault during a rotation.
+func RotationFaults(subject environment.Subject, servers int) []Options {
+	var out []Options
+	for f := range environment.Hold { // a rotation is no rollout in place
+		if f <= environment.RestoreRequest || f == environment.RestoreCancel || f >= environment.BadChange {
+			out = append(out, Rotation(subject, servers, f))
+		}
+	}
+	return out
+}
