@@ -12,3 +12,16 @@ func (v Version) DeletesNodePasswords() bool {
 	first := map[int]int{31: 14, 32: 10, 33: 6, 34: 2}
 	return v.Major > 1 || v.Minor > 34 || first[v.Minor] > 0 && v.Patch >= first[v.Minor]
 }
+
+// RotatesToken reports whether the release can rotate the token of servers (rancher/rke2#4869, in the releases of October 2023).
+func (v Version) RotatesToken() bool {
+	first := map[int]int{27: 7, 28: 3}
+	return v.Major > 1 || v.Minor > 28 || first[v.Minor] > 0 && v.Patch >= first[v.Minor]
+}
+
+// ServesStoredKeys reports whether a supervisor passes on the encryption keys of the datastore, and not those on its own
+// disk (k3s-io/k3s#11844, in the releases of March 2025).
+func (v Version) ServesStoredKeys() bool {
+	first := map[int]int{30: 11, 31: 7, 32: 3}
+	return v.Major > 1 || v.Minor > 32 || first[v.Minor] > 0 && v.Patch >= first[v.Minor]
+}

@@ -7,7 +7,6 @@ import (
 	"crypto/rand"
 	"crypto/x509"
 	"crypto/x509/pkix"
-	"encoding/hex"
 	"encoding/pem"
 	"fmt"
 	"time"
@@ -78,16 +77,11 @@ func EnsureAgentToken(ctx context.Context, c client.Writer, r client.Reader, clu
 
 func ensureValue(ctx context.Context, c client.Writer, r client.Reader, cluster client.ObjectKey, name string,
 	owner metav1.OwnerReference) (string, error) {
-	key := client.ObjectKey{Namespace: cluster.Namespace, Name: name}
 	token, err := lookupValue(ctx, r, cluster, name)
 	if !IsNotFound(err) {
 		return token, err
 	}
-	random := make([]byte, 16)
-	if _, err := rand.Read(random); err != nil {
-		return "", fmt.Errorf("failed to generate the token of Secret %s: %w", key, err)
-	}
-	token = hex.EncodeToString(random)
+	token = NewToken()
 	if created, err := create(ctx, c, cluster, name, owner, map[string][]byte{ValueKey: []byte(token)}); created || err != nil {
 		return token, err
 	}

@@ -1,8 +1,9 @@
 // Package secrets reads and creates the Secrets of a cluster: the certificate authorities and the join tokens. Names,
 // types, labels and keys are those of the existing RKE2 provider, so that Drover can adopt running clusters.
 //
-// Certificate authorities and tokens are created once, before the cluster is initialized, and are never replaced,
-// because the machines have them on disk. An invalid Secret is reported as a *ContentError, which contains the name of
+// Certificate authorities and tokens are created once, before the cluster is initialized, and are replaced only by a
+// restore or a rotation, because the machines have them on disk.
+// An invalid Secret is reported as a *ContentError, which contains the name of
 // the Secret, the problem and its solution. Any other error is failed I/O.
 package secrets
 

@@ -16,6 +16,7 @@ import (
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/workload"
 	"github.com/drover-project/drover/internal/workload/etcd"
+	"github.com/drover-project/drover/internal/workload/supervisor"
 )
 
 // Connector opens Sessions. A Connector is safe for concurrent use.
@@ -28,6 +29,8 @@ type Connector struct {
 	Members *etcd.Pool
 	// Routes replace the default routes to etcd in tests.
 	Routes []etcd.Route
+	// SupervisorRoutes replaces the default routes to the supervisor of a Machine in tests.
+	SupervisorRoutes func(machine string) []supervisor.Route
 }
 
 // Session provides access to one workload cluster during one reconcile.

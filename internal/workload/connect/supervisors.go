@@ -42,7 +42,7 @@ func firstResponse[T any](ctx context.Context, r client.Reader, s *scope.Scope, 
 	if err != nil {
 		return none, err
 	}
-	token, err := secrets.LookupToken(ctx, r, s.ClusterKey())
+	tokens, err := tokensOf(ctx, r, s)
 	if err != nil {
 		return none, err
 	}
@@ -61,7 +61,7 @@ func firstResponse[T any](ctx context.Context, r client.Reader, s *scope.Scope, 
 	answers := make(chan answer, len(urls))
 	for _, url := range urls {
 		go func() {
-			value, err := ask(ctx, url, authority.Cert, token)
+			value, err := supervisor.WithTokens(tokens, func(token string) (T, error) { return ask(ctx, url, authority.Cert, token) })
 			answers <- answer{value, err}
 		}()
 	}

@@ -130,7 +130,7 @@ func get(ctx context.Context, url string, authority []byte, password string) ([]
 	}
 	defer func() { _ = response.Body.Close() }()
 	if response.StatusCode != http.StatusOK {
-		return nil, fmt.Errorf("the supervisor returned status %s", response.Status)
+		return nil, &StatusError{Code: response.StatusCode}
 	}
 	body, err := io.ReadAll(io.LimitReader(response.Body, maxBytes))
 	if err != nil {

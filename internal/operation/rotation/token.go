@@ -1,0 +1,127 @@
+package rotation
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+
+	"github.com/drover-project/drover/internal/management/desired"
+	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/management/secrets"
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/operation"
+	"github.com/drover-project/drover/internal/version"
+	"github.com/drover-project/drover/internal/workload/supervisor"
+)
+
+// checkToken asks one supervisor whether the token of the Secret is that of the cluster.
+func (c Caller) checkToken(ctx context.Context, s *scope.Scope) Plan {
+	name := secrets.Names(s.Cluster.Name).Token
+	if v, err := version.Parse(s.ControlPlane.Spec.Version); err == nil && !v.RotatesToken() {
+		return c.refusedPlan(fmt.Sprintf("RKE2 %s can't rotate the token: upgrade the cluster first", v))
+	}
+	immutable, err := secrets.TokenIsImmutable(ctx, c.Live, s.ClusterKey())
+	if err != nil {
+		return c.unknownPlan(err)
+	}
+	if immutable {
+		return c.refusedPlan(fmt.Sprintf("Secret %s is immutable, so Drover can't store a new token: create the Secret again with the same token and without the field immutable", name))
+	}
+	_, err = askFirst(ctx, c, s, s.Names(), supervisor.Client.KeyNames)
+	switch {
+	case supervisor.RefusesToken(err):
+		return c.blockedPlan(fmt.Sprintf("RKE2 refuses the token in Secret %s: write the content of server/token in RKE2's data directory to the key %s", name, secrets.ValueKey))
+	case err != nil:
+		return c.unknownPlan(err)
+	}
+	return c.planOf(model.ReplaceToken)
+}
+
+// askFirst asks the supervisors of the Machines in order, and returns the first answer or the first error.
+func askFirst[T any](ctx context.Context, c Caller, s *scope.Scope, machines []string, ask func(supervisor.Client, context.Context) (T, error)) (T, error) {
+	var none T
+	problem := errors.New("the control plane has no server")
+	for i, machine := range machines {
+		server, err := c.Connector.Supervisor(ctx, s, machine)
+		if err != nil {
+			return none, err
+		}
+		value, err := ask(server, ctx)
+		if err == nil {
+			return value, nil
+		}
+		if i == 0 {
+			problem = fmt.Errorf("failed to ask RKE2 on Machine %s: %w", machine, err)
+		}
+	}
+	return none, problem
+}
+
+// keepTokens stores the current token and a new one, so that the record needs only their hashes.
+func (c Caller) keepTokens(ctx context.Context, s *scope.Scope, r *operation.Rotation) error {
+	if r.ToToken != "" {
+		return nil
+	}
+	from, err := secrets.LookupToken(ctx, c.Live, s.ClusterKey())
+	if err != nil {
+		return err
+	}
+	if _, err := secrets.Password(from); err != nil {
+		return err
+	}
+	to := secrets.NewToken()
+	for _, token := range []string{from, to} {
+		if err := secrets.KeepToken(ctx, c.Client, c.Live, s.ClusterKey(), secrets.TokenHash(token), token); err != nil {
+			return err
+		}
+	}
+	r.FromToken, r.ToToken = secrets.TokenHash(from), secrets.TokenHash(to)
+	return nil
+}
+
+// keptToken returns the token with a hash, and no other token that the Secret may contain by now.
+func (c Caller) keptToken(ctx context.Context, s *scope.Scope, hash string) (string, error) {
+	token, _, err := secrets.LookupKeptToken(ctx, c.Live, s.Cluster.Namespace, hash)
+	if err == nil && secrets.TokenHash(token) != hash {
+		return "", fmt.Errorf("the token in Secret %s has changed: write the former value to the Secret again", secrets.FormerToken(hash))
+	}
+	return token, err
+}
+
+// replaceToken can be repeated on any server. Status 200 proves that the datastore has exactly one entry, which the new
+// token opens.
+func (c Caller) replaceToken(ctx context.Context, s *scope.Scope, r *operation.Rotation, machine string) error {
+	from, err := c.keptToken(ctx, s, r.FromToken)
+	if err != nil {
+		return err
+	}
+	to, err := c.keptToken(ctx, s, r.ToToken)
+	if err != nil {
+		return err
+	}
+	server, err := c.Connector.Supervisor(ctx, s, machine)
+	if err != nil {
+		return err
+	}
+	server.Tokens = []string{from, to}
+	err = server.SetToken(ctx, to)
+	if !supervisor.HasStatus(err, http.StatusInternalServerError) || r.Attempt.Number < len(s.Machines) {
+		return err
+	}
+	// A server that has failed after writing its disk no longer knows the token of the datastore, and fails for ever.
+	// The way back teaches the server that token again. It comes last, because another server needs no way back.
+	if err := server.SetToken(ctx, from); err != nil {
+		return err
+	}
+	return server.SetToken(ctx, to)
+}
+
+// publishToken gives the new token to future nodes.
+func (c Caller) publishToken(ctx context.Context, s *scope.Scope, r *operation.Rotation) error {
+	to, err := c.keptToken(ctx, s, r.ToToken)
+	if err != nil {
+		return err
+	}
+	return secrets.SetToken(ctx, c.Client, c.Live, s.ClusterKey(), to, desired.Controller(s.ControlPlane))
+}

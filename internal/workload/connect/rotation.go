@@ -1,0 +1,77 @@
+package connect
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"slices"
+
+	"sigs.k8s.io/cluster-api/util/collections"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/drover-project/drover/internal/input/address"
+	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/management/secrets"
+	"github.com/drover-project/drover/internal/workload"
+	"github.com/drover-project/drover/internal/workload/supervisor"
+)
+
+// Supervisor returns a client for the supervisor of a Machine.
+func (c *Connector) Supervisor(ctx context.Context, s *scope.Scope, machine string) (supervisor.Client, error) {
+	m := s.Machines[machine]
+	if m == nil {
+		return supervisor.Client{}, fmt.Errorf("the control plane has no Machine %s", machine)
+	}
+	authority, err := secrets.LookupCA(ctx, c.Secrets, s.ClusterKey(), secrets.ServerCA)
+	if err != nil {
+		return supervisor.Client{}, err
+	}
+	tokens, err := tokensOf(ctx, c.Secrets, s)
+	out := supervisor.Client{Authority: authority.Cert, Tokens: tokens}
+	if c.SupervisorRoutes != nil {
+		out.Routes = c.SupervisorRoutes(machine)
+		return out, err
+	}
+	node := m.Status.NodeRef.Name
+	if node != "" {
+		// The pod uses the network of the host.
+		out.Routes = append(out.Routes, func(ctx context.Context) (net.Conn, error) {
+			w, err := c.Clusters.Connect(ctx, s.ClusterKey())
+			if err != nil {
+				return nil, err
+			}
+			return w.DialPod(ctx, workload.SystemNamespace, "kube-apiserver-"+node, scope.RegistrationPort)
+		})
+	}
+	for _, host := range (&scope.Scope{Machines: collections.FromMachines(m)}).AddressesOf(node) {
+		out.Routes = append(out.Routes, func(ctx context.Context) (net.Conn, error) {
+			return (&net.Dialer{Timeout: workload.TimeoutsOf(ctx).TCP()}).DialContext(ctx, "tcp", address.WithPort(host, scope.RegistrationPort))
+		})
+	}
+	return out, err
+}
+
+// tokensOf returns the tokens that a supervisor may accept. During a rotation of the token, each supervisor accepts
+// only the token with which RKE2 has started.
+func tokensOf(ctx context.Context, r client.Reader, s *scope.Scope) ([]string, error) {
+	var tokens []string
+	token, err := secrets.LookupToken(ctx, r, s.ClusterKey())
+	if err == nil {
+		tokens = append(tokens, token)
+	}
+	if rotation := s.Operation.Rotating(); rotation != nil {
+		for _, hash := range []string{rotation.FromToken, rotation.ToToken} {
+			if hash == "" || slices.ContainsFunc(tokens, func(t string) bool { return secrets.TokenHash(t) == hash }) {
+				continue
+			}
+			// The other tokens may be enough.
+			if kept, _, err := secrets.LookupKeptToken(ctx, r, s.Cluster.Namespace, hash); err == nil {
+				tokens = append(tokens, kept)
+			}
+		}
+	}
+	if len(tokens) == 0 {
+		return nil, err
+	}
+	return tokens, nil
+}
