@@ -62,14 +62,14 @@ func code(err error) int {
 func root() *cobra.Command {
 	c := &cobra.Command{
 		Use:           "kubectl-drover",
-		Short:         "Inspect, back up and restore RKE2 control planes that Drover manages",
+		Short:         "Inspect, back up and restore RKE2 control planes that Drover manages, and rotate their secrets",
 		Version:       buildinfo.Get().Text(),
 		SilenceUsage:  true,
 		SilenceErrors: true,
 		Annotations:   map[string]string{cobra.CommandDisplayNameAnnotation: "kubectl drover"},
 	}
 	c.AddCommand(explainCommand(), planCommand(), membersCommand(), snapshotCommand(), restoreCommand(), simulateCommand(), replayCommand(), versionCommand())
-	c.AddCommand(statusCommand(), uiCommand())
+	c.AddCommand(rotateCommand(), statusCommand(), uiCommand())
 	c.SetVersionTemplate("{{.Version}}")
 	return c
 }

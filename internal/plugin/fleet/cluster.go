@@ -68,6 +68,11 @@ type Replicas struct {
 // Key identifies the row. Two control planes can name the same Cluster.
 func (c Cluster) Key() string { return c.Namespace + "/" + c.ControlPlane }
 
+// Steady reports whether the control plane is healthy, and no change is in progress. A rollout may wait for its start.
+func (c Cluster) Steady() bool {
+	return slices.Contains([]State{Ready, Held, WindowClosed, Queued}, c.State) || c.State == Waiting && ruleStates[c.Rule] == Waiting
+}
+
 // ClusterOf returns the summary of a control plane at this moment.
 func ClusterOf(cp *controlplanev1.RKE2ControlPlane) Cluster { return clusterAt(cp, time.Now()) }
 

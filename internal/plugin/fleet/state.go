@@ -30,6 +30,7 @@ const (
 	AtRisk       State = "at-risk"
 	Restoring    State = "restoring"
 	Repairing    State = "repairing"
+	Rotating     State = "rotating"
 	RollingOut   State = "rolling-out"
 	Scaling      State = "scaling"
 	Provisioning State = "provisioning"
@@ -43,7 +44,7 @@ const (
 )
 
 var states = []State{
-	Unavailable, Unreachable, Blocked, Unhealthy, Unknown, Stale, AtRisk, Restoring, Repairing, RollingOut, Scaling,
+	Unavailable, Unreachable, Blocked, Unhealthy, Unknown, Stale, AtRisk, Restoring, Repairing, Rotating, RollingOut, Scaling,
 	Provisioning, Deleting, Waiting, Queued, WindowClosed, Paused, Held, Ready,
 }
 

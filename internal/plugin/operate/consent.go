@@ -30,16 +30,12 @@ func (o *Operator) consent(ctx context.Context, r, drill *controlplanev1.RKE2Res
 		return err
 	}
 	if !options.Yes {
-		answer, err := o.console.ask(ctx, "To delete all servers and restore the data, type the name of the Cluster (%s):", o.cluster.Name)
-		if err != nil {
+		if err := o.confirm(ctx, "delete all servers and restore the data"); err != nil {
 			return err
-		}
-		if answer != o.cluster.Name {
-			return fmt.Errorf("the answer is not %q", o.cluster.Name)
 		}
 	}
 	// A question can stay open for hours.
-	now, err := o.controlPlane(ctx)
+	now, err := o.withBucket(ctx)
 	if err != nil {
 		return err
 	}
@@ -52,6 +48,15 @@ func (o *Operator) consent(ctx context.Context, r, drill *controlplanev1.RKE2Res
 		r.Spec.AcceptLossSince = data.TakenAt
 	}
 	return nil
+}
+
+// confirm asks for the name of the Cluster.
+func (o *Operator) confirm(ctx context.Context, purpose string) error {
+	answer, err := o.console.ask(ctx, "To %s, type the name of the Cluster (%s):", purpose, o.cluster.Name)
+	if err == nil && answer != o.cluster.Name {
+		return fmt.Errorf("the answer is not %q", o.cluster.Name)
+	}
+	return err
 }
 
 // losesKnownData reports whether a restore needs spec.acceptLossSince.

@@ -81,6 +81,17 @@ func (o *Operator) cleanUp(ctx context.Context, step func(context.Context) error
 	return last
 }
 
+// remove deletes an object that the command has created, also after an interrupt.
+func (o *Operator) remove(ctx context.Context, obj client.Object) error {
+	return o.cleanUp(ctx, func(ctx context.Context) error {
+		err := o.client.Delete(ctx, obj, client.Preconditions{UID: new(obj.GetUID())})
+		if apierrors.IsConflict(err) {
+			return nil // the name belongs to another object now
+		}
+		return client.IgnoreNotFound(err)
+	})
+}
+
 // join returns both errors in one line. Each may be nil.
 func join(first, second error) error {
 	if first == nil || second == nil {

@@ -1,5 +1,5 @@
-// Package operate requests snapshots and restores for an operator, and follows their
-// progress. The package writes only RKE2Snapshots and RKE2Restores, and reads no Secret.
+// Package operate requests snapshots, restores and rotations for an operator, and follows their
+// progress. The package writes only the objects that request them, and reads no Secret.
 package operate
 
 import (
@@ -37,9 +37,11 @@ type Operator struct {
 	pause time.Duration
 	// patience is how long reads may fail in a row while an object is followed.
 	patience time.Duration
+	// lag is how long the status of a control plane may be behind the end of an operation.
+	lag time.Duration
 }
 
-// Options are common to snapshots and restores.
+// Options are common to all requests.
 type Options struct {
 	// Name is the name of the new object. If empty, a name is generated.
 	Name string
@@ -63,7 +65,7 @@ func New(config *rest.Config, cluster client.ObjectKey, console *Console) (*Oper
 	if err != nil {
 		return nil, fmt.Errorf("failed to create a client of the management cluster: %w", err)
 	}
-	return &Operator{client: c, cluster: cluster, console: console, pause: time.Second, patience: 2 * time.Minute}, nil
+	return &Operator{client: c, cluster: cluster, console: console, pause: time.Second, patience: 2 * time.Minute, lag: 15 * time.Second}, nil
 }
 
 // controlPlane returns the control plane of the Cluster, or why Drover would not act on
@@ -90,6 +92,18 @@ func (o *Operator) controlPlane(ctx context.Context) (*controlplanev1.RKE2Contro
 		return nil, fmt.Errorf("the Cluster %s is paused: remove spec.paused", o.cluster)
 	case annotations.HasPaused(cp):
 		return nil, fmt.Errorf("RKE2ControlPlane %s is paused: remove the annotation %s", key, clusterv1.PausedAnnotation)
+	}
+	return cp, nil
+}
+
+// withBucket returns the control plane of the Cluster, or why Drover would not take or
+// restore a snapshot.
+func (o *Operator) withBucket(ctx context.Context) (*controlplanev1.RKE2ControlPlane, error) {
+	cp, err := o.controlPlane(ctx)
+	if err != nil {
+		return nil, err
+	}
+	switch key := client.ObjectKeyFromObject(cp); {
 	case cp.Spec.ServerConfig.ExternalDatastoreSecret != nil:
 		return nil, fmt.Errorf("RKE2ControlPlane %s has an external datastore: use the backups of the database", key)
 	case cp.Spec.ServerConfig.Etcd.BackupConfig.S3 == nil:
@@ -150,6 +164,10 @@ func title(obj client.Object) string { return kind(obj) + " " + obj.GetName() }
 // kubectl returns a command for an object.
 func kubectl(verb string, obj client.Object) string {
 	return fmt.Sprintf("kubectl %s %s %s -n %s", verb, strings.ToLower(kind(obj)), obj.GetName(), obj.GetNamespace())
+}
+
+func (o *Operator) explainCommand() string {
+	return fmt.Sprintf("kubectl drover explain %s -n %s", o.cluster.Name, o.cluster.Namespace)
 }
 
 // timestamp returns the current time for a name.

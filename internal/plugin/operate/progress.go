@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"time"
 
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/cluster-api/util/conditions"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -70,13 +69,7 @@ func (o *Operator) drill(ctx context.Context, r *controlplanev1.RKE2Restore, cp 
 			err = fmt.Errorf("%w; to restore the version %s of the data as well, use --restore-version", err, data.Version)
 		}
 	}
-	if failure := o.cleanUp(ctx, func(ctx context.Context) error {
-		err := o.client.Delete(ctx, r, client.Preconditions{UID: &r.UID})
-		if apierrors.IsConflict(err) {
-			return nil // the name belongs to another object now
-		}
-		return client.IgnoreNotFound(err)
-	}); failure != nil {
+	if failure := o.remove(ctx, r); failure != nil {
 		return r, join(err, fmt.Errorf("failed to delete the drill: %w; delete the drill: %s", failure, kubectl("delete", r)))
 	}
 	return r, err
@@ -131,7 +124,7 @@ func (o *Operator) cancel(ctx context.Context, r *controlplanev1.RKE2Restore, cp
 		}
 		return nil
 	})
-	explain := fmt.Sprintf("kubectl drover explain %s -n %s --watch", o.cluster.Name, o.cluster.Namespace)
+	explain := o.explainCommand() + " --watch"
 	switch {
 	case started:
 		return r, errors.New("the restore has started and goes on; watch the restore: " + explain)

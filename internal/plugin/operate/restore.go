@@ -44,7 +44,7 @@ func (o *Operator) Restore(ctx context.Context, options RestoreOptions) error {
 }
 
 func (o *Operator) restore(ctx context.Context, options RestoreOptions) error {
-	cp, err := o.controlPlane(ctx)
+	cp, err := o.withBucket(ctx)
 	if errors.Is(err, errNoCluster) {
 		return fmt.Errorf(`%w: to restore into a new Cluster, see "A new management cluster" in docs/operate/restore.md`, err)
 	}
@@ -124,21 +124,25 @@ func (o *Operator) requested(ctx context.Context, options RestoreOptions) (r *co
 // usedNames returns the name of the latest start, and then those of all ends. An RKE2Restore with
 // such a name shows the former end, which would look like a success.
 func usedNames(cp *controlplanev1.RKE2ControlPlane) []string {
+	return append([]string{cp.Annotations[controlplanev1.RestoreAnnotation]}, endedNames(cp)...)
+}
+
+// endedNames returns the names of the operations whose end the control plane lists.
+func endedNames(cp *controlplanev1.RKE2ControlPlane) (names []string) {
 	var ended []struct {
 		Name string `json:"name"`
 	}
 	_ = json.Unmarshal([]byte(cp.Annotations[controlplanev1.EndedOperationsAnnotation]), &ended) // an invalid list is empty
-	names := []string{cp.Annotations[controlplanev1.RestoreAnnotation]}
 	for _, e := range ended {
 		names = append(names, e.Name)
 	}
 	return names
 }
 
-// uniqueName returns a name that was never used, because a restore happens once for each
+// uniqueName returns a name that was never used, because an operation happens once for each
 // name. The name has at most 63 characters.
 func (o *Operator) uniqueName(purpose string) string {
-	cluster := strings.TrimRight(o.cluster.Name[:min(len(o.cluster.Name), 30)], "-.")
+	cluster := strings.TrimRight(o.cluster.Name[:min(len(o.cluster.Name), 30, 40-len(purpose))], "-.")
 	return strings.Join([]string{cluster, purpose, timestamp(), rand.String(5)}, "-")
 }
 

@@ -23,7 +23,7 @@ func (o *Operator) Snapshot(ctx context.Context, options Options, policy control
 }
 
 func (o *Operator) snapshot(ctx context.Context, options Options, policy controlplanev1.SnapshotDeletionPolicy) error {
-	if _, err := o.controlPlane(ctx); err != nil {
+	if _, err := o.withBucket(ctx); err != nil {
 		return err
 	}
 	s := &controlplanev1.RKE2Snapshot{

@@ -1,0 +1,88 @@
+package operate
+
+import (
+	"fmt"
+
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+)
+
+// effects contains all that decides what a rotation does to a cluster.
+type effects struct {
+	spec         controlplanev1.RKE2RotationSpec
+	controlPlane string
+	servers      int32
+	// secretbox is true for a rotation of keys that has a single round.
+	secretbox        bool
+	external, bucket bool
+}
+
+func effectsOf(r *controlplanev1.RKE2Rotation, cp *controlplanev1.RKE2ControlPlane) effects {
+	server := &cp.Spec.ServerConfig
+	return effects{
+		spec: r.Spec, controlPlane: cp.Name, servers: cp.Spec.ReplicasOrDefault(),
+		secretbox: r.Spec.What == controlplanev1.RotateEncryptionKeys && server.SecretsEncryption != nil && server.SecretsEncryption.Provider == "secretbox",
+		external:  server.ExternalDatastoreSecret != nil, bucket: server.Etcd.BackupConfig.S3 != nil,
+	}
+}
+
+func (e effects) losesQuorum() bool { return e.servers == 2 && !e.external }
+
+func (e effects) hidesSecrets() bool { return e.secretbox && e.servers > 1 }
+
+// needsConsent reports whether Drover would wait for spec.acceptOutage.
+func (e effects) needsConsent() bool { return e.losesQuorum() || e.hidesSecrets() }
+
+// describe prints what the rotation will do.
+func (e effects) describe(c *Console, cluster client.ObjectKey) {
+	var rotates, keeps, workers string
+	times := "once"
+	switch e.spec.What {
+	case controlplanev1.RotateCertificates:
+		rotates, keeps = "the certificates of servers and workers, with their keys", "the certificate authorities, so existing kubeconfigs stay valid"
+		workers = "RKE2 restarts once on each worker, one at a time, after the servers"
+	case controlplanev1.RotateEncryptionKeys:
+		rotates, keeps = "the key that encrypts Secrets in the datastore; all Secrets are written again", "the certificates and the tokens"
+		workers = "no restart"
+		if !e.secretbox {
+			times = "3 times"
+		}
+	case controlplanev1.RotateToken:
+		rotates, keeps = "the token of the servers, in Secret "+cluster.Name+"-token", "the certificate authorities, the agent token, and the former token for older snapshots"
+		workers = "no restart, unless the cluster is adopted: there RKE2 restarts once on each worker, which shares the token"
+	}
+	c.field("Cluster", "%s, control plane %s", cluster, e.controlPlane)
+	c.field("Rotates", "%s", rotates)
+	c.field("Keeps", "%s", keeps)
+	c.field("Snapshot", "%s", e.snapshot())
+	servers := fmt.Sprintf("each of the %d servers, one at a time", e.servers)
+	if e.servers == 1 {
+		servers = "the only server"
+	}
+	c.field("Servers", "RKE2 restarts %s on %s", times, servers)
+	c.field("Workers", "%s", workers)
+	if e.servers == 1 {
+		c.field("Outage", "The Kubernetes API can be unavailable during each restart. Workloads keep running.")
+	}
+	if e.losesQuorum() {
+		c.field("Outage", "With two etcd members, each restart costs the quorum, and the Kubernetes API with it. Workloads keep running.")
+	}
+	if e.hidesSecrets() {
+		c.field("Outage", "With secretbox, one server replaces the key. Each other server can't read Secrets until its restart.")
+	}
+	c.line("")
+}
+
+func (e effects) snapshot() string {
+	switch {
+	case e.external:
+		return "none: back up the external datastore first"
+	case !e.bucket:
+		return "none, because the control plane has no bucket"
+	case e.spec.SkipSnapshot:
+		return "none, because of --skip-snapshot"
+	default:
+		return "is taken first, and stored in the bucket"
+	}
+}

@@ -1,0 +1,104 @@
+package operate
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"sigs.k8s.io/cluster-api/util/conditions"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+)
+
+func rotationReason(r *controlplanev1.RKE2Rotation) string {
+	return conditions.GetReason(r, controlplanev1.RotationCompletedCondition)
+}
+
+func rotationCompleted(r *controlplanev1.RKE2Rotation) bool {
+	return conditions.IsTrue(r, controlplanev1.RotationCompletedCondition)
+}
+
+func rotationEnded(r *controlplanev1.RKE2Rotation) bool {
+	return rotationCompleted(r) || rotationReason(r) == controlplanev1.RotationRefusedReason || rotationReason(r) == controlplanev1.RotationSupersededReason
+}
+
+// cannotStart reports whether a rotation is refused, or needs an operator before its start.
+func cannotStart(r *controlplanev1.RKE2Rotation) bool {
+	return rotationReason(r) == controlplanev1.RotationRefusedReason ||
+		rotationReason(r) == controlplanev1.RotationPendingReason && conditions.IsTrue(r, controlplanev1.StalledCondition)
+}
+
+// rotationProgress returns what a rotation does or waits for, with the flags for the fields that the message names.
+func rotationProgress(r *controlplanev1.RKE2Rotation) string {
+	message := conditions.GetMessage(r, controlplanev1.RotationCompletedCondition)
+	if !r.Spec.AcceptOutage && strings.Contains(message, "acceptOutage") {
+		message += " (or run the command again with --accept-outage)"
+	}
+	if !r.Spec.SkipSnapshot && strings.Contains(message, "skipSnapshot") {
+		message += " (or run the command again with --skip-snapshot)"
+	}
+	return message
+}
+
+// followRotation follows a rotation to its end. If the command has created the object, and the rotation can't start,
+// followRotation deletes the object. Otherwise the rotation would start at a time that the user does not expect.
+func (o *Operator) followRotation(ctx context.Context, r *controlplanev1.RKE2Rotation, options RotateOptions, created bool) error {
+	if !options.Wait {
+		o.console.line("Watch the rotation: %s -w", kubectl("get", r))
+		return nil
+	}
+	began := time.Now()
+	done := func(r *controlplanev1.RKE2Rotation) bool {
+		return rotationEnded(r) || created && (cannotStart(r) || rotationReason(r) == "" && time.Since(began) > o.patience)
+	}
+	r, err := follow(ctx, o, r, options.Timeout, func(r *controlplanev1.RKE2Rotation) string {
+		if done(r) && !rotationCompleted(r) {
+			return "" // the error has the message
+		}
+		return rotationProgress(r)
+	}, done)
+	const again = "to follow the rotation, run the command again"
+	switch {
+	case errors.Is(err, errDeleted):
+		return join(err, o.afterDeletion(ctx, r))
+	case err != nil && rotationReason(r) == controlplanev1.RotationInProgressReason:
+		return fmt.Errorf("%w; the rotation has started and goes on; %s", err, again)
+	case err != nil:
+		return fmt.Errorf("%w; the rotation goes on; %s; to cancel the rotation before its start: %s", err, again, kubectl("delete", r))
+	case rotationCompleted(r):
+		o.console.line("%s is completed.", title(r))
+		return nil
+	case rotationReason(r) == "":
+		return join(fmt.Errorf("no manager has observed %s for %s: check that the manager runs, and is not older than this plugin", title(r), o.patience), o.withdraw(ctx, r))
+	case created && cannotStart(r):
+		return join(fmt.Errorf("%s can't start: %s", title(r), strings.TrimSuffix(rotationProgress(r), ".")), o.withdraw(ctx, r))
+	default:
+		return fmt.Errorf("%s has ended (%s): %s", title(r), rotationReason(r), rotationProgress(r))
+	}
+}
+
+// withdraw deletes an RKE2Rotation, and returns what the user has to know.
+func (o *Operator) withdraw(ctx context.Context, r *controlplanev1.RKE2Rotation) error {
+	if err := o.remove(ctx, r); err != nil {
+		return fmt.Errorf("failed to delete %s: %w; delete the object: %s", title(r), err, kubectl("delete", r))
+	}
+	if rotationEnded(r) {
+		return errors.New("the object is deleted, and has changed nothing")
+	}
+	return o.afterDeletion(ctx, r)
+}
+
+// afterDeletion returns what the deletion of the object means for a rotation. The control plane shows the start
+// earlier than the status.
+func (o *Operator) afterDeletion(ctx context.Context, r *controlplanev1.RKE2Rotation) error {
+	switch cp, err := o.controlPlane(context.WithoutCancel(ctx)); {
+	case err != nil:
+		return fmt.Errorf("the rotation may have started: %w", err)
+	case cp.Annotations[controlplanev1.RotationAnnotation] == r.Name:
+		return errors.New("the rotation has started and goes on; watch the rotation: " + o.explainCommand() + " --watch")
+	default:
+		return errors.New("the rotation is canceled before its start")
+	}
+}
