@@ -66,7 +66,7 @@ var mayImport = map[string][]string{
 		"internal/act", "internal/upkeep", "internal/backup", "internal/backup/filename", "internal/backup/schedule", "internal/trace",
 		"internal/operation", "internal/operation/progress", "internal/operation/restore", "internal/operation/rotation", "api",
 	},
-	"internal/plugin": {"internal/conversion", "internal/inplace", "internal/input", "internal/version", "internal/model", "internal/trace", "internal/quorum", "internal/plan", "internal/sim", "internal/management", "internal/workload", "api"},
+	"internal/plugin": {"internal/conversion", "internal/operation", "internal/inplace", "internal/input", "internal/version", "internal/model", "internal/trace", "internal/quorum", "internal/plan", "internal/sim", "internal/management", "internal/workload", "api"},
 	"cmd": {
 		"internal/model", "internal/version", "internal/plan", "internal/sim", "internal/plugin", "internal/admission", "internal/controller",
 		"internal/management", "internal/workload", "internal/bootstrapdata", "internal/observe", "internal/act", "internal/upkeep",

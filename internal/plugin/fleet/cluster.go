@@ -68,9 +68,11 @@ type Replicas struct {
 // Key identifies the row. Two control planes can name the same Cluster.
 func (c Cluster) Key() string { return c.Namespace + "/" + c.ControlPlane }
 
-// Steady reports whether the control plane is healthy, and no change is in progress. A rollout may wait for its start.
-func (c Cluster) Steady() bool {
-	return slices.Contains([]State{Ready, Held, WindowClosed, Queued}, c.State) || c.State == Waiting && ruleStates[c.Rule] == Waiting
+// CanRotate reports whether the status shows the desired number of healthy servers. A rotation also begins between two
+// servers of a rollout, and a warning is no obstacle.
+func (c Cluster) CanRotate() bool {
+	return slices.Contains([]State{Ready, AtRisk, Held, WindowClosed, Queued, Waiting, RollingOut, Blocked}, c.State) &&
+		c.Replicas.Current == c.Replicas.Desired && judge{cp: c.Object, replicas: c.Replicas}.unhealthy().state == ""
 }
 
 // ClusterOf returns the summary of a control plane at this moment.

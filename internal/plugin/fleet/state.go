@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/cluster-api/util/conditions"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/operation"
 )
 
 // State is the state of a control plane in one word.
@@ -61,6 +62,12 @@ var ruleStates = map[string]State{
 	"remove_former_servers_before_restore": Restoring,
 	"start_restored_server":                Restoring,
 	"delete_former_nodes":                  Restoring,
+	"start_rotation_when_settled":          Rotating,
+	"take_snapshot_before_rotation":        Rotating,
+	"prepare_rotation_on_all_servers":      Rotating,
+	"change_shared_secret_alone":           Rotating,
+	"restart_all_servers_for_rotation":     Rotating,
+	"restart_workers_one_at_a_time":        Rotating,
 }
 
 // deletionRule is the rule that waits while a Cluster or its control plane is being deleted.
@@ -226,10 +233,14 @@ func (j judge) changing() verdict {
 	switch {
 	case !j.initialized():
 		return j.wait(Provisioning)
-	case ruleStates[rule] != "":
+	case ruleStates[rule] != "" && ruleStates[rule] != Rotating:
 		return cmp.Or(j.unhealthy(), j.wait(ruleStates[rule]))
 	case is(controlplanev1.RemediatingCondition):
 		return j.wait(Repairing)
+	case operation.Rotations.Running(j.cp) != "":
+		return j.wait(Rotating)
+	case ruleStates[rule] == Rotating: // no server has restarted yet
+		return cmp.Or(j.unhealthy(), j.wait(Rotating))
 	case is(controlplanev1.RollingOutCondition):
 		return j.wait(RollingOut)
 	case is(controlplanev1.ScalingUpCondition), is(controlplanev1.ScalingDownCondition), r.Current != r.Desired:

@@ -14,6 +14,7 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/operation"
 	"github.com/drover-project/drover/internal/plan"
 )
 
@@ -94,6 +95,17 @@ func held(problems ...string) change {
 	}
 }
 
+// rotation starts a rotation, and ends the rotation in a phase unless the phase is empty.
+func rotation(end operation.Phase) change {
+	return func(cp *plane) {
+		cp.Annotations = map[string]string{controlplanev1.RotationAnnotation: "audit"}
+		operation.Restores.ListEnd(cp, "audit", "", operation.Completed)
+		if end != "" {
+			operation.Rotations.ListEnd(cp, "audit", "Token", end)
+		}
+	}
+}
+
 func TestStates(t *testing.T) {
 	var (
 		rolling   = condition("RollingOut", "True", "", "")
@@ -126,6 +138,12 @@ func TestStates(t *testing.T) {
 		{"held!", "1", "rollouts are held: freeze"}:                                      {rolling, held()},
 		{"window-closed", "1", "wait of wait_for_maintenance_window"}:                    {rolling, waits(plan.WaitForMaintenanceWindow, false)},
 		{"queued", "1", "wait of wait_for_rollout_place"}:                                {rolling, waits(plan.WaitForRolloutPlace, false)},
+		{"rotating", "1", "wait of wait_for_restart"}:                                    {sick, rolling, rotation(""), waits(plan.WaitForRestart, false)},
+		{"rotating", "1", ""}:                                                            {rotation("")},
+		{"rotating", "1", "wait of take_snapshot_before_rotation"}:                       {rolling, waits("take_snapshot_before_rotation", false)},
+		{"unhealthy!", "1", "a is down"}:                                                 {condition("EtcdClusterHealthy", "False", "", "a is down"), waits(plan.StartRotationWhenSettled, false)},
+		{"blocked!", "1", "wait of change_shared_secret_alone"}:                          {rotation(""), waits("change_shared_secret_alone", true)},
+		{"waiting", "1", "wait of after_rotation"}:                                       {rotation(operation.Completed), waits("after_rotation", false)},
 		{"repairing", "1", ""}:                                                           {sick, condition("Remediating", "True", "", "")},
 		{"scaling", "1", ""}:                                                             {func(cp *plane) { *cp.Spec.Replicas = 5 }},
 		{"waiting", "1", "wait of remove_unmatched_member"}:                              {waits("remove_unmatched_member", false)},

@@ -37,7 +37,7 @@ type Operator struct {
 	pause time.Duration
 	// patience is how long reads may fail in a row while an object is followed.
 	patience time.Duration
-	// lag is how long the status of a control plane may be behind the end of an operation.
+	// lag is how long a status may be behind the cluster.
 	lag time.Duration
 }
 

@@ -124,15 +124,11 @@ func (o *Operator) requested(ctx context.Context, options RestoreOptions) (r *co
 // usedNames returns the name of the latest start, and then those of all ends. An RKE2Restore with
 // such a name shows the former end, which would look like a success.
 func usedNames(cp *controlplanev1.RKE2ControlPlane) []string {
-	return append([]string{cp.Annotations[controlplanev1.RestoreAnnotation]}, endedNames(cp)...)
-}
-
-// endedNames returns the names of the operations whose end the control plane lists.
-func endedNames(cp *controlplanev1.RKE2ControlPlane) (names []string) {
 	var ended []struct {
 		Name string `json:"name"`
 	}
 	_ = json.Unmarshal([]byte(cp.Annotations[controlplanev1.EndedOperationsAnnotation]), &ended) // an invalid list is empty
+	names := []string{cp.Annotations[controlplanev1.RestoreAnnotation]}
 	for _, e := range ended {
 		names = append(names, e.Name)
 	}

@@ -101,8 +101,7 @@ func (o *Operator) unfinished(ctx context.Context) (*controlplanev1.RKE2ControlP
 	} else if err != nil {
 		return nil, nil, fmt.Errorf("failed to list RKE2Rotations: %w", err)
 	}
-	// A full list may have dropped the end of the rotation.
-	if name := cp.Annotations[controlplanev1.RotationAnnotation]; name != "" && !slices.Contains(endedNames(cp), name) && (operation.CanList(cp) || len(cp.Status.Waits) > 0) {
+	if name := operation.Rotations.Running(cp); name != "" {
 		i := slices.IndexFunc(list.Items, func(r controlplanev1.RKE2Rotation) bool { return r.Name == name })
 		switch {
 		case i < 0:
@@ -201,11 +200,11 @@ func (o *Operator) settled(ctx context.Context) (cp *controlplanev1.RKE2ControlP
 			return false, err
 		}
 		first := c.State == ""
-		if c = fleet.ClusterOf(cp); c.Steady() {
+		if c = fleet.ClusterOf(cp); c.CanRotate() {
 			return true, nil
 		}
 		if time.Since(began) >= o.lag {
-			return false, fmt.Errorf("a rotation needs a healthy control plane without a change in progress, but the state of Cluster %s is %s; details: %s",
+			return false, fmt.Errorf("a rotation needs a healthy control plane with the desired number of servers, but the state of Cluster %s is %s; details: %s",
 				o.cluster, strings.TrimSuffix(string(c.State)+": "+c.Message, ": "), o.explainCommand())
 		}
 		if first {

@@ -70,6 +70,7 @@ func (e effects) describe(c *Console, cluster client.ObjectKey) {
 	}
 	if e.hidesSecrets() {
 		c.field("Outage", "With secretbox, one server replaces the key. Each other server can't read Secrets until its restart.")
+		c.field("Warning", "Stop all writers of Secrets first. A Secret that is written through such a server can become unreadable for good.")
 	}
 	c.line("")
 }

@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/cluster-api/util/conditions"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/model"
 )
 
 func rotationReason(r *controlplanev1.RKE2Rotation) string {
@@ -24,10 +25,10 @@ func rotationEnded(r *controlplanev1.RKE2Rotation) bool {
 	return rotationCompleted(r) || rotationReason(r) == controlplanev1.RotationRefusedReason || rotationReason(r) == controlplanev1.RotationSupersededReason
 }
 
-// cannotStart reports whether a rotation is refused, or needs an operator before its start.
+// cannotStart reports whether a rotation is refused, or needs an operator before its first step.
 func cannotStart(r *controlplanev1.RKE2Rotation) bool {
 	return rotationReason(r) == controlplanev1.RotationRefusedReason ||
-		rotationReason(r) == controlplanev1.RotationPendingReason && conditions.IsTrue(r, controlplanev1.StalledCondition)
+		r.Status.Step == string(model.RotationPending) && conditions.IsTrue(r, controlplanev1.StalledCondition)
 }
 
 // rotationProgress returns what a rotation does or waits for, with the flags for the fields that the message names.
@@ -49,16 +50,19 @@ func (o *Operator) followRotation(ctx context.Context, r *controlplanev1.RKE2Rot
 		o.console.line("Watch the rotation: %s -w", kubectl("get", r))
 		return nil
 	}
-	began := time.Now()
-	done := func(r *controlplanev1.RKE2Rotation) bool {
-		return rotationEnded(r) || created && (cannotStart(r) || rotationReason(r) == "" && time.Since(began) > o.patience)
-	}
+	began, hopeful := time.Now(), time.Now()
 	r, err := follow(ctx, o, r, options.Timeout, func(r *controlplanev1.RKE2Rotation) string {
-		if done(r) && !rotationCompleted(r) {
-			return "" // the error has the message
+		if rotationEnded(r) {
+			return "" // the last line shows the end
 		}
 		return rotationProgress(r)
-	}, done)
+	}, func(r *controlplanev1.RKE2Rotation) bool {
+		if !cannotStart(r) {
+			hopeful = time.Now()
+		}
+		unobserved := rotationReason(r) == "" && time.Since(began) > o.patience
+		return rotationEnded(r) || created && (unobserved || cannotStart(r) && time.Since(hopeful) >= o.lag)
+	})
 	const again = "to follow the rotation, run the command again"
 	switch {
 	case errors.Is(err, errDeleted):
@@ -68,6 +72,9 @@ func (o *Operator) followRotation(ctx context.Context, r *controlplanev1.RKE2Rot
 	case err != nil:
 		return fmt.Errorf("%w; the rotation goes on; %s; to cancel the rotation before its start: %s", err, again, kubectl("delete", r))
 	case rotationCompleted(r):
+		if message := rotationProgress(r); message != "" {
+			o.console.line("%s", message)
+		}
 		o.console.line("%s is completed.", title(r))
 		return nil
 	case rotationReason(r) == "":

@@ -82,6 +82,7 @@ func newWorld(t *testing.T) *world {
 	w.create(w.cluster)
 	host := clusterv1.ContractVersionedObjectReference{APIGroup: "infrastructure.cluster.x-k8s.io", Kind: "Host", Name: "h"}
 	w.cp = &controlplanev1.RKE2ControlPlane{ObjectMeta: w.named("prod-cp"), Spec: controlplanev1.RKE2ControlPlaneSpec{Version: current, Replicas: ptr.To[int32](3)}}
+	w.cp.OwnerReferences = []metav1.OwnerReference{{APIVersion: clusterv1.GroupVersion.String(), Kind: "Cluster", Name: "prod", UID: w.cluster.UID}}
 	w.cp.Spec.MachineTemplate.Spec.InfrastructureRef = host
 	w.cp.Spec.ServerConfig.Etcd.BackupConfig.S3 = &controlplanev1.EtcdS3{Endpoint: "s3.example.com"}
 	w.create(w.cp)

@@ -12,7 +12,7 @@ export const groups = {
   ready: { label: "Ready", tone: "good" },
 };
 
-const changing = ["restoring", "repairing", "rolling-out", "scaling", "provisioning", "deleting"];
+const changing = ["restoring", "repairing", "rotating", "rolling-out", "scaling", "provisioning", "deleting"];
 const notUrgent = ["at-risk", "paused", "held"];
 
 /**
