@@ -21,13 +21,14 @@ const formerPodsTimeout = 5 * time.Minute
 
 // endFormerPods ends static pods of an earlier start that would be in the way, as RKE2 does (pkg/rke2/rke2_linux.go and
 // pkg/executor/staticpod/cleanup.go of rancher/rke2): etcd and the API server before a cluster reset and on a server that
-// has lost the name of its member, and all components at the first start after a restore. The pods outlive the service.
+// has lost the name of its member, and all components at the first start after a restore or a rotation of certificates.
+// The pods outlive the service.
 func endFormerPods(config *cmds.Server) error {
 	data, err := datadir.LocalHome(config.DataDir, false)
 	if err != nil {
 		return err
 	}
-	marker := filepath.Join(data, "force-restart")
+	marker := filepath.Join(data, forceRestart)
 	var ended []string
 	_, nameErr := os.Stat(filepath.Join(data, "server", "db", "etcd", "name"))
 	if config.ClusterReset || errors.Is(nameErr, fs.ErrNotExist) && config.DatastoreEndpoint == "" {

@@ -83,7 +83,7 @@ func newApp(node *node) *cli.App {
 		cmds.NewTokenCommands(token.Create, token.Delete, token.Generate, token.List, token.Rotate),
 		cmds.NewSecretsEncryptCommands(secretsencrypt.Status, secretsencrypt.Enable, secretsencrypt.Disable,
 			secretsencrypt.Prepare, secretsencrypt.Rotate, secretsencrypt.Reencrypt, secretsencrypt.RotateKeys),
-		cmds.NewCertCommands(cert.Check, cert.Rotate, cert.RotateCA),
+		cmds.NewCertCommands(cert.Check, rotateCertificates, cert.RotateCA),
 	}
 	return app
 }
