@@ -59,6 +59,22 @@ func TestEnabledUnitsStartInOrderAfterAPowerLoss(t *testing.T) {
 	g.Expect(shell(t, m, "m1", "cat /run/lab/boot-id")).NotTo(BeElementOf("", bootID))
 }
 
+func TestDropinsOfRKE2RunAroundEachStart(t *testing.T) {
+	m := newManager(t)
+	boot(t, m, "m1", userData)
+	const notes = "echo $(cat /run/hooks)"
+	shell(t, m, "m1", `systemctl stop rke2-server; mkdir -p /etc/systemd/system/rke2-server.service.d
+cat >/etc/systemd/system/rke2-server.service.d/hooks.conf <<'END'
+[Service]
+ExecStartPre=-/bin/sh -c "echo pre $(pgrep -cx rke2) >>/run/hooks; exit 1"
+ExecStartPost=/bin/sh -c "echo post $(systemctl is-active rke2-server) >>/run/hooks"
+END
+echo LAB_RESTART_DELAY=10ms >/etc/default/rke2-server`)
+	expect(t, m, "m1", [][2]string{{"systemctl start rke2-server; " + notes, "pre 0 post activating"}})
+	shell(t, m, "m1", "kill -KILL $(pgrep -x rke2)")
+	eventually(t, m, "m1", notes, "pre 0 post activating pre 0 post activating")
+}
+
 func TestAReleaseIsDownloadedAndSwappedIn(t *testing.T) {
 	m := newManager(t)
 	boot(t, m, "m1", `#cloud-config

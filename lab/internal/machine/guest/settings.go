@@ -53,11 +53,11 @@ var withoutEffect = []string{
 }
 
 // readUnit reads a unit file with its drop-ins.
-func readUnit(name string) (unitSettings, error) { return readSettings(name, "") }
+func readUnit(name string) (unitSettings, error) { return readSettings(name, unitFiles(name), "") }
 
-// mainProgram returns ExecStart of one of the machine's own services, whose other programs do not run.
+// mainProgram returns ExecStart of one of the machine's own services.
 func mainProgram(name string) ([]string, error) {
-	settings, err := readSettings(name, "ExecStart")
+	settings, err := readSettings(name, unitFiles(name), "ExecStart")
 	if err != nil {
 		return nil, err
 	}
@@ -67,10 +67,10 @@ func mainProgram(name string) ([]string, error) {
 	return nil, fmt.Errorf("unit %s.service needs exactly one ExecStart=", name)
 }
 
-// readSettings reads the settings of a unit. If only is not empty, all other settings are left out.
-func readSettings(name, only string) (unitSettings, error) {
+// readSettings reads files of a unit. If only is not empty, all other settings are left out.
+func readSettings(name string, files []string, only string) (unitSettings, error) {
 	settings := unitSettings{kind: "simple", restartDelay: defaultRestartDelay}
-	for _, path := range append([]string{findUnitFile(name).path}, dropins(name)...) {
+	for _, path := range files {
 		data, err := os.ReadFile(path)
 		if err != nil {
 			return unitSettings{}, fmt.Errorf("unit %s.service: %w", name, err)
@@ -80,6 +80,11 @@ func readSettings(name, only string) (unitSettings, error) {
 		}
 	}
 	return settings, nil
+}
+
+// unitFiles returns the unit file and its drop-ins.
+func unitFiles(name string) []string {
+	return append([]string{findUnitFile(name).path}, dropins(name)...)
 }
 
 func dropins(name string) []string {

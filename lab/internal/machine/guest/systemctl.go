@@ -141,7 +141,7 @@ func (s *systemctl) isEnabled(name string) int {
 
 // cat prints a unit file with its drop-ins.
 func (s *systemctl) cat(name string) int {
-	for _, path := range append([]string{findUnitFile(name).path}, dropins(name)...) {
+	for _, path := range unitFiles(name) {
 		data, err := os.ReadFile(path)
 		if err != nil {
 			return s.failf("No files found for %s.service.", name)

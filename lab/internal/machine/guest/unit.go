@@ -39,7 +39,7 @@ const (
 type unit struct {
 	name string
 
-	jobs  sync.Mutex // held while a stop is under way: a start waits for its end
+	jobs  sync.Mutex // held during a stop and during a launch: each waits for the end of the other
 	mu    sync.Mutex
 	state UnitState
 	main  *process // the latest main process, nil before the first and after a stop
@@ -48,7 +48,7 @@ type unit struct {
 // process is one run of a unit's main process.
 type process struct {
 	cmd   *exec.Cmd
-	ready chan struct{} // closed on READY=1
+	ready chan struct{} // closed after READY=1 and ExecStartPost
 	done  chan struct{} // closed when it has ended; cmd.ProcessState is set then
 }
 
@@ -73,8 +73,6 @@ func (u *unit) Start(ctx context.Context) error {
 func (u *unit) ensureRunning() (*process, error) {
 	u.jobs.Lock()
 	defer u.jobs.Unlock()
-	u.mu.Lock()
-	defer u.mu.Unlock()
 	if u.main == nil || closed(u.main.done) {
 		if err := u.launch(); err != nil {
 			return nil, err
@@ -121,9 +119,12 @@ func (u *unit) setState(main *process, state UnitState) {
 // replace starts another main process, unless the unit was stopped or started meanwhile. The result is false if the start
 // must be tried again.
 func (u *unit) replace(main *process) bool {
+	u.jobs.Lock()
+	defer u.jobs.Unlock()
 	u.mu.Lock()
-	defer u.mu.Unlock()
-	if u.main != main || u.state == UnitDeactivating {
+	superseded := u.main != main || u.state == UnitDeactivating
+	u.mu.Unlock()
+	if superseded {
 		return true
 	}
 	err := u.launch()
@@ -187,8 +188,13 @@ func (u *unit) Status() UnitStatus {
 	return status
 }
 
-// launch starts a main process. The caller holds u.mu.
+// launch starts a main process. The caller holds u.jobs, without which u.main does not change.
 func (u *unit) launch() error {
+	if err := u.runHooks("ExecStartPre"); err != nil {
+		return err
+	}
+	u.mu.Lock()
+	defer u.mu.Unlock()
 	log, err := openLog(logFile(u.name))
 	if err != nil {
 		return fmt.Errorf("open log of %s: %w", u.name, err)
@@ -216,7 +222,9 @@ func (u *unit) launch() error {
 		return errors.Join(fmt.Errorf("start %s: %w", u.name, err), notify.Close())
 	}
 	u.main, u.state = &process{cmd: cmd, ready: make(chan struct{}), done: make(chan struct{})}, UnitActivating
-	go awaitReady(notify, u.main.ready)
+	notified := make(chan struct{})
+	go awaitReady(notify, notified)
+	go u.finishStart(u.main, notified)
 	go u.wait(u.main, notify)
 	go u.follow(u.main)
 	return nil
