@@ -51,10 +51,11 @@ func (o *operator) differences(ctx context.Context) (out []string) {
 		for _, w := range plane.Status.Waits {
 			out = append(out, fmt.Sprintf("%s [%s]", w.Message, w.Rule))
 		}
+		out = append(out, o.openRotations(ctx)...)
 		if out = append(out, must(o.missing(ctx, o.Spec.Servers, o.Spec.Version))...); len(out) == 0 {
 			out = o.serverFaults(ctx)
 		}
-		if len(out) == 0 && o.inPlace {
+		if len(out) == 0 && (o.inPlace || len(o.rotations) > 0) {
 			out = slices.Concat(o.marks(ctx), o.hostFaults(ctx, hostState{o.Spec.Version, o.setting}))
 		}
 	})

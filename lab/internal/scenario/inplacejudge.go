@@ -176,7 +176,12 @@ func (r *Run) startInPlace(ctx context.Context, s Spec, podSeconds int) *inPlace
 		c.clients.gap = gapOfOne
 	}
 	create(ctx, r.Management, c.healthCheck())
-	c.Machines.FollowPorts(ctx, r.Lab.DialContext)
+	return c.watchInPlace(ctx)
+}
+
+// watchInPlace remembers what must survive the restarts of RKE2, and follows the restarts.
+func (c *Cluster) watchInPlace(ctx context.Context) *inPlace {
+	c.Machines.FollowPorts(ctx, c.r.Lab.DialContext)
 	return &inPlace{
 		Cluster: c, machineIDs: must(c.machineIdentities(ctx)), nodeIDs: c.nodeIdentities(ctx), memberIDs: c.memberIdentities(ctx),
 		pods: must(c.containers(ctx, slowLabels)),

@@ -41,6 +41,7 @@ var (
 	controlPlaneKind       = controlplanev1.GroupVersion.WithKind("RKE2ControlPlane")
 	restoreKind            = controlplanev1.GroupVersion.WithKind("RKE2Restore")
 	snapshotKind           = controlplanev1.GroupVersion.WithKind("RKE2Snapshot")
+	rotationKind           = controlplanev1.GroupVersion.WithKind("RKE2Rotation")
 	configKind             = bootstrapv1.GroupVersion.WithKind("RKE2Config")
 	configTemplateKind     = bootstrapv1.GroupVersion.WithKind("RKE2ConfigTemplate")
 	labClusterKind         = infrav1.GroupVersion.WithKind("LabCluster")

@@ -47,8 +47,9 @@ type operator struct {
 	// budget is the number of pods that the operator has last required, 0 before.
 	budget int
 	// inPlace is true if the steps set a mode of changes in place, and setting is the number of the last setting.
-	inPlace bool
-	setting setting
+	inPlace   bool
+	setting   setting
+	rotations []*askedRotation
 	backups
 }
 
@@ -56,8 +57,13 @@ type operator struct {
 func (o *operator) play(ctx context.Context, steps []step) {
 	o.acted, o.remedies = time.Now(), map[*clusterv1.Machine]control.Fault{}
 	o.clients.unexpected = func(w probe.Write) bool { return judge.MayBeLost(o.r.Log.Events(), w.At) }
-	if o.inPlace = contains(steps, "in-place"); o.inPlace {
+	if o.inPlace = contains(steps, "in-place"); o.inPlace || contains(steps, "rotate") {
 		o.Machines.FollowPorts(ctx, o.r.Lab.DialContext)
+	}
+	if contains(steps, "rotate") {
+		probe.FollowRotations(ctx, o.r.Management, o.Spec.key(), o.r.Log)
+		endSecrets := o.followSecrets(ctx)
+		defer func() { o.checkReadable(endSecrets(), 1) }()
 	}
 	in := intent{}
 	for _, s := range steps {
@@ -82,6 +88,7 @@ func (o *operator) play(ctx context.Context, steps []step) {
 	}
 	o.converge(ctx)
 	o.r.Figure(timeline.Took("from the first change to a complete cluster", time.Since(o.began)))
+	o.checkRotations(ctx)
 	o.finish(ctx)
 	o.r.Add(judge.Final(o.r.Log.Events())...)
 	o.drawPage(o.Spec.Name)
@@ -166,6 +173,9 @@ var moments = map[string]func(timeline.Event) bool{
 	"switching": func(e timeline.Event) bool { return e.Begins(timeline.StepSwitch) },
 	"down":      func(e timeline.Event) bool { return e.Kind == timeline.ProgramDown },
 	"reverted":  func(e timeline.Event) bool { return e.Begins(timeline.StepEnded) },
+
+	"rotating": func(e timeline.Event) bool { return e.Rotates(timeline.RotationPrepare) },
+	"called":   func(e timeline.Event) bool { return e.Rotates(timeline.RotationRestart) },
 }
 
 // settled is the moment at which the cluster has its desired state.

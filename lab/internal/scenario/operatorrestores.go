@@ -93,6 +93,9 @@ func (o *operator) restoreNewest(ctx context.Context, _ string) {
 	order := o.ask(ctx, o.nextName("restore"), o.newestFile, "")
 	order.waitFor(ctx, "SnapshotVerified", metav1.ConditionTrue)
 	o.r.Log.Append(timeline.Event{Kind: timeline.RestoreConfirmed, Object: o.newestSnapshot})
+	for _, asked := range o.rotations {
+		asked.restored = true
+	}
 	order.acceptLoss(ctx)
 	order.expectEnd(ctx, "Completed")
 	o.latest = request{name: order.object.GetName(), file: o.newestFile, takenAt: order.takenAt(), completed: true}

@@ -85,6 +85,8 @@ func (p *progress) line(e timeline.Event) string {
 		return fmt.Sprintf("%s: change in place: %s %s", name, e.Object, e.Detail)
 	case timeline.ProgramDown, timeline.ProgramUp:
 		return fmt.Sprintf("%s: %s is %s", name, e.Object, strings.TrimPrefix(string(e.Kind), "program-"))
+	case timeline.RotationStep:
+		return rotationLine(e)
 	case timeline.ControlPlaneState:
 		return p.planeLine(e)
 	case timeline.MachineStep:

@@ -57,9 +57,11 @@ type Setup struct {
 // same time.
 func All() []Scenario {
 	return []Scenario{
+		rotateKeys, rotateToken, rotateCertificates,
 		foundingBug, takeover, moveCluster, selfHosted, selfHostedSingle, clusterClassUpgrade,
 		badChangeSurgeZero, badChangeReverted,
 		inPlaceThree, inPlacePowerLoss, inPlaceManagerKilled, inPlaceWorkers, inPlaceBadFlag, inPlaceSingle,
+		rotateKeysSingle, rotateSecretbox, rotateCertificatesSingle, rotateTokenSingle, rotateTokenAdopted,
 		fleetHalts, maintenanceWindow,
 		steady, deleteCluster, serverReboots, managerKilled, etcdBroken, allDeleted, surgeZero, scale313, managerUpgraded,
 		foundingBugControl, clockSkew, specErrorAndFailedServer,

@@ -73,7 +73,7 @@ func (in intent) take(op operation, argument string) {
 }
 
 // kinds are the optional kinds of steps in a random list.
-type kinds struct{ restores, inPlace bool }
+type kinds struct{ restores, inPlace, rotations bool }
 
 // fewestSteps is the length of the shortest list with these kinds.
 func (k kinds) fewestSteps() (n int) {
@@ -83,12 +83,15 @@ func (k kinds) fewestSteps() (n int) {
 	if k.inPlace {
 		n += 2
 	}
+	if k.rotations {
+		n++
+	}
 	return max(n, 1)
 }
 
 // randomSteps returns count operations with waits between them. The list depends only on the arguments, and count must
 // be at least fewestSteps. With restores, the list contains a snapshot, a restore and a mistake. With changes in place,
-// the list begins with a mode and a change.
+// the list begins with a mode and a change. With rotations, the list contains a rotation.
 func randomSteps(seed uint64, servers, count int, with kinds) []step {
 	random := rand.New(rand.NewPCG(seed, uint64(servers)))
 	from := clusterOperations
@@ -98,9 +101,13 @@ func randomSteps(seed uint64, servers, count int, with kinds) []step {
 	if with.inPlace {
 		from = slices.Concat(from, inPlaceOperations)
 	}
+	if with.rotations {
+		from = slices.Concat(from, rotationOperations)
+	}
 	for {
 		steps := draw(random, from, servers, count, with.inPlace)
-		if !with.restores || contains(steps, "restore") && contains(steps, restoreMistakes...) {
+		restores := contains(steps, "restore") && contains(steps, restoreMistakes...)
+		if restores == with.restores && contains(steps, "rotate") == with.rotations {
 			return steps
 		}
 	}
@@ -146,6 +153,8 @@ func draw(random *rand.Rand, from []operation, servers, count int, inPlace bool)
 		case inPlace && drawn == 2:
 			// The next step meets a change that has begun.
 			steps = append(steps, step{"wait", pick(random, moments.any)})
+		case op.name == "rotate" && !in.has("pause"):
+			steps = append(steps, step{"wait", pick(random, rotationMoments)})
 		case chance < 4:
 		case chance < 7 || in.has("pause"):
 			steps = append(steps, step{"sleep", pick(random, []string{"1s", "3s", "10s"})})

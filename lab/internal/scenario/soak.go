@@ -52,6 +52,7 @@ func SoakCommand(start StartFunc) *cobra.Command {
 	f.IntVar(&s.count, "steps", 8, "number of steps, without the waits between them")
 	f.BoolVar(&s.restores, "restores", false, "also take snapshots, restore them, and make mistakes with restores")
 	f.BoolVar(&s.inPlace, "in-place", false, "also change servers in place, and switch the mode")
+	f.BoolVar(&s.rotations, "rotations", false, "also rotate certificates, encryption keys and the token")
 	f.StringVar(&s.list, "play", "", `play these steps instead of random ones, such as "bad=etcd wait=created revert"`)
 	f.BoolVar(&s.dryRun, "dry-run", false, "print the steps and start nothing")
 	f.StringVar(&s.manager, "manager", "", "program that runs instead of the provider's manager, such as an older build")
@@ -62,6 +63,7 @@ func SoakCommand(start StartFunc) *cobra.Command {
 	c.MarkFlagsMutuallyExclusive("play", "steps")
 	c.MarkFlagsMutuallyExclusive("play", "restores")
 	c.MarkFlagsMutuallyExclusive("play", "in-place")
+	c.MarkFlagsMutuallyExclusive("play", "rotations")
 	return c
 }
 
@@ -112,7 +114,7 @@ func (s *soak) run(ctx context.Context, fixed bool, o Options) (err error) {
 	log := &timeline.Log{}
 	err = Play(ctx, []Scenario{{
 		Name: "soak", Purpose: purpose, withoutModel: true,
-		setup: Setup{Provider: s.provider, ProviderLater: s.manager != "", S3: contains(steps, "snapshot")},
+		setup: Setup{Provider: s.provider, ProviderLater: s.manager != "", S3: contains(steps, "snapshot", "rotate")},
 		play: func(ctx context.Context, r *Run) {
 			log = r.Log
 			s.play(ctx, r, steps)
@@ -131,7 +133,7 @@ func (s *soak) play(ctx context.Context, r *Run, steps []step) {
 	}
 	// No drain timeout: a timeout would excuse a missing drain.
 	spec := Spec{Name: "soak", Servers: s.servers, Version: versionOld, MaxSurge: 1, NodeGraceSeconds: 30}
-	if contains(steps, "snapshot") {
+	if contains(steps, "snapshot", "rotate") {
 		spec.Backups = r.keepBackups(ctx)
 	}
 	c := r.incident(ctx, spec, 0)

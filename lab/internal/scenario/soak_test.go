@@ -14,7 +14,7 @@ func TestRandomStepsRepeatAndCoverEveryOperation(t *testing.T) {
 	drawn := map[step]bool{}
 	for seed := range uint64(1000) {
 		servers, restores := 1+2*int(seed%2), seed%3 == 0
-		with := kinds{restores: restores, inPlace: seed%5 < 2}
+		with := kinds{restores: restores, inPlace: seed%5 < 2, rotations: seed%7 < 3}
 		steps := randomSteps(seed, servers, 8, with)
 		again, err := parseSteps(stepsText(randomSteps(seed, servers, 8, with)))
 		if err != nil || !slices.Equal(steps, again) {
@@ -22,6 +22,9 @@ func TestRandomStepsRepeatAndCoverEveryOperation(t *testing.T) {
 		}
 		steps = slices.DeleteFunc(steps, func(s step) bool { return s.name == "wait" || s.name == "sleep" })
 		if len(steps) != 8 || restores != contains(steps, "snapshot") || restores != contains(steps, "restore") || restores != contains(steps, restoreMistakes...) {
+			t.Fatalf("seed %d: %v", seed, steps)
+		}
+		if with.rotations != contains(steps, "rotate") {
 			t.Fatalf("seed %d: %v", seed, steps)
 		}
 		if begins := changesInPlace(steps[0].argument) && steps[1].isChange(); begins != with.inPlace || !begins && contains(steps, "in-place", "setting") {
@@ -72,6 +75,7 @@ func TestSoakExplainsItsFailures(t *testing.T) {
 		"--play=restore":        "earlier step: snapshot",
 		"--restores --steps=2":  "at least 3",
 		"--in-place --steps=1":  "at least 2",
+		"--play=rotate=keys":    "one of: certificates",
 		"--play=sleep=5":        "positive duration",
 		"--play=pause --seed=1": "[play seed]",
 		"--seed=7 --servers=1":  `seed 7: --servers 1 --play "` + stepsText(randomSteps(7, 1, 8, kinds{})),

@@ -59,6 +59,8 @@ type Spec struct {
 	SnapshotBefore string
 	// InPlace is the mode of changes in place, empty for none. Workers then have no surge.
 	InPlace string
+	// Encryption is the provider that encrypts Secrets, empty for the default.
+	Encryption string
 	// Windows are the maintenance windows.
 	Windows []any
 	// Commands run on servers before RKE2 is installed.
@@ -158,6 +160,9 @@ func (s Spec) serverConfig() fields {
 	config := fields{"cni": "none", "disableComponents": disabled}
 	if s.NodeGraceSeconds > 0 {
 		config["kubeControllerManager"] = fields{"extraArgs": []any{fmt.Sprintf("node-monitor-grace-period=%ds", s.NodeGraceSeconds)}}
+	}
+	if s.Encryption != "" {
+		config["secretsEncryption"] = fields{"provider": s.Encryption}
 	}
 	if s.Datastore != "" {
 		config["externalDatastoreSecret"] = fields{"name": s.Datastore, "namespace": namespace}

@@ -70,7 +70,7 @@ func (h history) notAgain() timeline.Finding {
 	var faults []string
 	// The spec of a change is identified by the number of changes of the spec before.
 	spec, prepared, refused := 0, map[string]int{}, map[int]bool{}
-	for _, e := range h.seen {
+	for _, e := range withoutRotations(h.seen) {
 		switch {
 		case e.Kind == timeline.SpecChanged:
 			spec++

@@ -24,7 +24,7 @@ const (
 	RuleWrites    = "no acknowledged write is lost"
 	RuleConverges = "the cluster converges"
 	RuleRevert    = "a revert alone is enough"
-	RuleHarmless  = "snapshots and unconfirmed restores change no server"
+	RuleHarmless  = "snapshots, rotations and unconfirmed restores replace no server"
 	RuleOneDown   = "a server restarted only while the other voters ran"
 	RuleNotAgain  = "a reverted change is not tried again"
 	RuleInPlace   = "changes in place cost no Machine and no pod"

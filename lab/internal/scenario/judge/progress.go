@@ -9,10 +9,10 @@ import (
 	"github.com/drover-project/drover/lab/internal/scenario/timeline"
 )
 
-// isProgress matches events that happen a limited number of times for each Machine, and restarts, which Converges
+// isProgress matches events that happen a limited number of times for each Machine or rotation, and restarts, which Converges
 // limits. Conditions can change forever.
 func isProgress(e timeline.Event) bool {
-	return isStepOfMachine(e) || e.Begins(timeline.StepSwitch)
+	return isStepOfMachine(e) || e.Begins(timeline.StepSwitch) || e.Kind == timeline.RotationStep
 }
 
 var isStepOfMachine = is(
@@ -53,7 +53,7 @@ func (g Goal) Converges(events []timeline.Event, missing []string, now time.Time
 	if created > 2*g.Servers+1 {
 		faults = append(faults, fmt.Sprintf("%d Machines were created for %d servers after the last step", created, g.Servers))
 	}
-	restarts := timeline.Count(events, g.Since, func(e timeline.Event) bool { return e.Begins(timeline.StepSwitch) })
+	restarts := timeline.Count(withoutRotations(events), g.Since, func(e timeline.Event) bool { return e.Begins(timeline.StepSwitch) })
 	if restarts > 2*g.Servers+1 {
 		faults = append(faults, fmt.Sprintf("%d restarts began for %d servers after the last step", restarts, g.Servers))
 	}

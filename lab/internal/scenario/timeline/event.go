@@ -88,6 +88,9 @@ const (
 	// ProgramDown and ProgramUp: a program refuses connections, or accepts connections again (Machine, Node, Object).
 	ProgramDown Kind = "program-down"
 	ProgramUp   Kind = "program-up"
+	// RotationStep: the record of a rotation has a new state (Rotation, Round from 1, Object = step, Machine = called
+	// server, Detail = CallAnswered or the state of a worker). After the end, Round is 0, and Object is the phase.
+	RotationStep Kind = "rotation-step"
 	// Note: something the run itself did (Detail).
 	Note Kind = "note"
 )
@@ -116,6 +119,9 @@ type Event struct {
 	Version string `json:"version,omitempty"`
 	Object  string `json:"object,omitempty"`
 	Detail  string `json:"detail,omitempty"`
+
+	Rotation string `json:"rotation,omitempty"`
+	Round    int    `json:"round,omitempty"`
 }
 
 // Votes reports whether the event shows a new voter.

@@ -1,0 +1,104 @@
+package scenario
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/drover-project/drover/lab/internal/scenario/timeline"
+)
+
+var rotationSubjects = map[string]rotationSubject{
+	certificates.argument: certificates, encryptionKeys.argument: encryptionKeys, joinToken.argument: joinToken,
+}
+
+// rotationOperations do not wait for the provider, so the next steps meet a rotation that has not ended.
+var rotationOperations = []operation{
+	{name: "rotate", arguments: slices.Sorted(maps.Keys(rotationSubjects)), weight: 14, harmless: true, do: (*operator).rotate},
+	{name: "delete-rotation", arguments: []string{"alone", "recreated"}, weight: 10, harmless: true, needs: []string{"rotate"},
+		useful: without("pause"), do: (*operator).deleteRotation},
+}
+
+// rotationMoments follow a request for a rotation in random lists.
+var rotationMoments = []string{"rotating", "called", "called", "switching", "down", settled}
+
+// askedRotation is what the operator remembers of an RKE2Rotation.
+type askedRotation struct {
+	name    string
+	subject rotationSubject
+	// before is what the cluster used before the request.
+	before map[string]string
+	// deleted is true if the object is gone, crowded if another rotation had not ended at the request, and restored if
+	// a restore has followed the request.
+	deleted, crowded, restored bool
+}
+
+// rotate requests a rotation. The request accepts an outage, which two servers need.
+func (o *operator) rotate(ctx context.Context, argument string) {
+	asked := &askedRotation{name: o.nextName("rotate"), subject: rotationSubjects[argument]}
+	o.retry(ctx, func(ctx context.Context) error {
+		return attempt(func() {
+			asked.before, asked.crowded = asked.subject.look(o.Cluster, ctx), len(o.openRotations(ctx)) > 0
+		})
+	})
+	o.rotations = append(o.rotations, asked)
+	o.requestRotation(ctx, asked)
+}
+
+func (o *operator) requestRotation(ctx context.Context, asked *askedRotation) {
+	o.retry(ctx, func(ctx context.Context) error {
+		rotation := o.rotation(asked.name, asked.subject)
+		rotation.Object["spec"].(fields)["acceptOutage"] = true
+		return client.IgnoreAlreadyExists(o.r.Management.Create(ctx, rotation))
+	})
+	asked.deleted = false
+}
+
+func (o *operator) deleteRotation(ctx context.Context, how string) {
+	asked := o.rotations[len(o.rotations)-1]
+	o.discard(ctx, o.rotation(asked.name, asked.subject))
+	if asked.deleted = true; how == "recreated" {
+		o.requestRotation(ctx, asked)
+	}
+}
+
+// openRotations lists the rotations that have not ended. Only the record shows a rotation whose object is gone.
+func (o *operator) openRotations(ctx context.Context) (out []string) {
+	records := timeline.Rotations(o.r.Log.Events())
+	for _, asked := range o.rotations {
+		completed, err := o.r.condition(ctx, o.rotation(asked.name, asked.subject), "Completed")
+		switch {
+		case records[asked.name].Round > 0:
+			out = append(out, rotationLine(records[asked.name])+": "+completed.Message)
+		case asked.deleted && apierrors.IsNotFound(err):
+		case err != nil:
+			require(err)
+		case !rotationEnded(completed):
+			out = append(out, fmt.Sprintf("rotation %s: %s", asked.name, completed.Message))
+		}
+	}
+	return out
+}
+
+// checkRotations records how each rotation has ended, and proves the results that no restore has undone.
+func (o *operator) checkRotations(ctx context.Context) {
+	records := timeline.Rotations(o.r.Log.Events())
+	for _, asked := range o.rotations {
+		end := metav1.Condition{Reason: records[asked.name].Object, Message: "its object was deleted"}
+		if !asked.deleted {
+			end = must(o.r.condition(ctx, o.rotation(asked.name, asked.subject), "Completed"))
+		}
+		allowed := map[string]bool{
+			timeline.RotationCompleted: true, "Refused": asked.crowded, "Superseded": asked.restored, "Canceled": asked.deleted, "": asked.deleted,
+		}
+		o.r.Check("rotation "+asked.name, "has a proper end", allowed[end.Reason], "%s: %s", end.Reason, end.Message)
+		if end.Reason == timeline.RotationCompleted && !asked.restored {
+			o.checkRotated(ctx, asked.name, asked.subject, asked.before)
+		}
+	}
+}

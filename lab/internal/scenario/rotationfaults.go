@@ -1,0 +1,218 @@
+package scenario
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+
+	"github.com/drover-project/drover/lab/internal/await"
+	"github.com/drover-project/drover/lab/internal/host/control"
+	"github.com/drover-project/drover/lab/internal/scenario/timeline"
+)
+
+// momentPeriod is the time between two looks for a write of the manager, or for the moment of a fault.
+const momentPeriod = 50 * time.Millisecond
+
+// worstMoment waits for a moment of the rotation with a name, and returns the server that is to fail.
+type worstMoment struct {
+	name string
+	wait func(c *rotating, ctx context.Context, rotation string) *clusterv1.Machine
+}
+
+// whileStopped is the moment at which a host replaces its certificates.
+var whileStopped = worstMoment{"while RKE2 is stopped", func(c *rotating, ctx context.Context, rotation string) *clusterv1.Machine {
+	round := c.firstEvent(ctx, func(e timeline.Event) bool { return e.Rotation == rotation })
+	stop := c.firstEvent(ctx, func(e timeline.Event) bool { return e.At.After(round.At) && stops(e) })
+	return c.server(ctx, func(name string) bool { return name == stop.Machine })
+}}
+
+// afterCall is the moment at which the datastore has new data, and no server has read them. The server is one that
+// Drover has not called, if there is one.
+func afterCall(round int) worstMoment {
+	return worstMoment{fmt.Sprintf("after the call of round %d", round), func(c *rotating, ctx context.Context, rotation string) *clusterv1.Machine {
+		is := func(e timeline.Event) bool { return e.Rotation == rotation && e.Round == round }
+		called := c.firstEvent(ctx, func(e timeline.Event) bool { return is(e) && e.Machine != "" }).Machine
+		c.firstEvent(ctx, func(e timeline.Event) bool {
+			return is(e) && (e.Detail == timeline.CallAnswered || e.Rotates(timeline.RotationRestart))
+		})
+		return c.server(ctx, func(name string) bool { return name != called || c.Spec.Servers == 1 })
+	}}
+}
+
+// whileReencrypting is the moment at which the called server writes all Secrets again. If that work is too short to be
+// seen, the moment is its end.
+var whileReencrypting = worstMoment{"while Secrets are encrypted again", func(c *rotating, ctx context.Context, rotation string) *clusterv1.Machine {
+	call := c.firstEvent(ctx, func(e timeline.Event) bool { return e.Rotation == rotation && e.Round == 3 && e.Machine != "" })
+	c.soon(ctx, func(ctx context.Context) bool {
+		nodes := &corev1.NodeList{}
+		return c.Workload.List(ctx, nodes) == nil && slices.ContainsFunc(nodes.Items, func(n corev1.Node) bool {
+			return strings.HasPrefix(n.Annotations["rke2.io/encryption-config-hash"], "reencrypt_")
+		})
+	})
+	return c.server(ctx, func(name string) bool { return name == call.Machine })
+}}
+
+// soon returns as soon as a look succeeds. The run ends if the cluster makes no progress before.
+func (c *rotating) soon(ctx context.Context, look func(context.Context) bool) {
+	require(c.r.WaitFor(ctx, "a moment of the rotation", func(ctx context.Context) (bool, string, error) {
+		for !look(ctx) {
+			if await.Duration(ctx, momentPeriod) != nil {
+				return false, c.state(), nil //nolint:nilerr // only this look has ended
+			}
+		}
+		return true, "", nil
+	}))
+}
+
+// state describes the last progress of a rotation.
+func (c *rotating) state() string {
+	for _, e := range slices.Backward(c.r.Log.Events()) {
+		if e.Kind == timeline.RotationStep {
+			return rotationLine(e)
+		}
+	}
+	return "no rotation has begun"
+}
+
+func rotationLine(e timeline.Event) string {
+	if e.Round == 0 {
+		return fmt.Sprintf("rotation %s: %s", e.Rotation, e.Object)
+	}
+	return oneLine(fmt.Sprintf("rotation %s: round %d, %s %s %s", e.Rotation, e.Round, e.Object, e.Machine, e.Detail))
+}
+
+// firstEvent waits for an event, and returns the first that matches.
+func (c *rotating) firstEvent(ctx context.Context, matches func(timeline.Event) bool) (found timeline.Event) {
+	c.soon(ctx, func(context.Context) bool {
+		events := c.r.Log.Events()
+		i := slices.IndexFunc(events, matches)
+		if i >= 0 {
+			found = events[i]
+		}
+		return i >= 0
+	})
+	return found
+}
+
+func (c *rotating) server(ctx context.Context, named func(string) bool) *clusterv1.Machine {
+	for _, m := range must(c.servers(ctx)) {
+		if named(m.Name) {
+			return &m
+		}
+	}
+	panic(failedStep{fmt.Errorf("no server of %s suits the moment", c.Spec.Name)})
+}
+
+// nextWrite returns a function that waits for a write of the manager: a new state in the record of the rotation, or in
+// the record of a restart. A kill cancels some attempts, so a state that comes again in the same round does not count.
+func (c *rotating) nextWrite(since time.Time) func(context.Context, int) error {
+	seen := map[string]bool{}
+	return func(ctx context.Context, _ int) error {
+		for before := len(seen); len(seen) == before; {
+			if err := await.Duration(ctx, momentPeriod); err != nil {
+				return err
+			}
+			round := 0
+			for _, e := range c.r.Log.Events() {
+				if e.At.After(since) && slices.Contains([]timeline.Kind{timeline.RotationStep, timeline.ChangeStep, timeline.ChangeState}, e.Kind) {
+					round = max(round, e.Round)
+					seen[fmt.Sprint(round, e.Kind, e.Machine, e.Object, e.Detail)] = true
+				}
+			}
+		}
+		return nil
+	}
+}
+
+// rotateRoughly kills the manager after each write of a rotation. At the worst moment a host loses power, and must come
+// back without the manager. Then the RKE2Rotation is deleted, and later created again.
+func (c *rotating) rotateRoughly(ctx context.Context, moment worstMoment) {
+	r, before, began := c.r, c.look(ctx), time.Now()
+	r.Note("creating RKE2Rotation %s; the manager is killed after each write", roughRotation)
+	create(ctx, r.Management, c.rotation(roughRotation, c.subject))
+	next := c.nextWrite(began)
+	var victim *clusterv1.Machine
+	kills := r.killManager(ctx, next, func() {
+		victim = moment.wait(c, ctx, roughRotation)
+		c.disturb(ctx, victim, control.Kill)
+		r.Log.Append(timeline.Event{Kind: timeline.FaultBegan, Machine: victim.Name, Node: victim.Status.NodeRef.Name})
+		r.Note("the host of %s has lost power %s (%s)", victim.Name, moment.name, c.state())
+	})
+	require(r.Lab.StopProvider(ctx), "stop the manager")
+	c.bootAgain(ctx, victim, "rke2-server", moment.name)
+	require(r.Lab.StartProvider(ctx, control.StartRequest{}), "start the manager")
+	require(r.discard(ctx, c.rotation(roughRotation, c.subject), r.WaitFor))
+	deleted := time.Now()
+	kills += r.killManager(ctx, next, func() {
+		c.firstEvent(ctx, func(e timeline.Event) bool {
+			return e.Rotation == roughRotation && e.Round == 0 || e.At.After(deleted) && (e.Kind == timeline.RotationStep || e.Kind == timeline.ChangeStep)
+		})
+		r.Note("the rotation goes on without its object; creating RKE2Rotation %s again", roughRotation)
+		c.waitNone(ctx, "the creation", func(ctx context.Context) []string {
+			create(ctx, r.Management, c.rotation(roughRotation, c.subject))
+			return nil
+		})
+		c.waitRotated(ctx, roughRotation)
+	})
+	r.Check("manager", "was killed again and again", kills >= c.subject.rounds*c.Spec.Servers, "%d times", kills)
+	r.Figure(timeline.Took("rotation with kills and a power loss", time.Since(began)))
+	c.checkRotated(ctx, roughRotation, c.subject, before)
+	c.WaitComplete(ctx, c.Spec.Servers, c.Spec.Version)
+	c.checkNothingLeft(ctx)
+	c.checkNotRepeated(ctx, roughRotation)
+}
+
+// bootAgain boots a host that has lost power, and records that RKE2 starts and that the kubelet reports.
+func (c *rotating) bootAgain(ctx context.Context, m *clusterv1.Machine, unit, moment string) {
+	booted := time.Now()
+	c.disturb(ctx, m, control.Boot)
+	c.r.Log.Append(timeline.Event{Kind: timeline.FaultEnded, Machine: m.Name, Node: m.Status.NodeRef.Name})
+	err := attempt(func() {
+		c.waitNone(ctx, unit+" on "+m.Name, func(ctx context.Context) []string {
+			must(c.r.script(ctx, m.Spec.InfrastructureRef.Name, "systemctl is-active "+unit))
+			return nil
+		})
+		c.r.waitEvent(ctx, "the kubelet of "+m.Name, timeline.Event{At: booted, Kind: timeline.LeaseRenewed, Node: m.Status.NodeRef.Name})
+	})
+	c.r.Check(m.Name, "comes back after a power loss "+moment, err == nil, "after %s, error: %v", time.Since(booted).Round(time.Second), err)
+	require(err)
+}
+
+// checkNotRepeated creates a completed RKE2Rotation again, and records that nothing restarts.
+func (c *rotating) checkNotRepeated(ctx context.Context, name string) {
+	began := time.Now()
+	require(c.r.discard(ctx, c.rotation(name, c.subject), c.r.WaitFor))
+	create(ctx, c.r.Management, c.rotation(name, c.subject))
+	c.waitRotated(ctx, name)
+	c.checkNoRestart(ctx, "the same RKE2Rotation again", began)
+}
+
+// checkNoRestart records that no restart is prepared for some time.
+func (c *rotating) checkNoRestart(ctx context.Context, cause string, since time.Time) {
+	looks, faults := c.r.watch(ctx, reactionTime, func(context.Context) ([]string, error) {
+		if timeline.Count(c.r.Log.Events(), since, func(e timeline.Event) bool { return e.Begins(timeline.StepPrepare) || stops(e) }) > 0 {
+			return []string{"a restart began"}, nil
+		}
+		return nil, nil
+	})
+	c.r.checkNone(cause, "restarts nothing", faults, "%d looks", looks)
+}
+
+// rotateWithFailedServer destroys a host half-way. A MachineHealthCheck marks the Machine, and no operator helps.
+func (c *rotating) rotateWithFailedServer(ctx context.Context, moment worstMoment) {
+	before := c.look(ctx)
+	c.r.Note("creating RKE2Rotation %s", failedRotation)
+	create(ctx, c.r.Management, c.rotation(failedRotation, c.subject))
+	victim := moment.wait(c, ctx, failedRotation)
+	c.r.Log.Append(timeline.Event{Kind: timeline.FaultBegan, Machine: victim.Name, Node: victim.Status.NodeRef.Name})
+	c.remediate(ctx, victim)
+	c.waitRotated(ctx, failedRotation)
+	c.WaitComplete(ctx, c.Spec.Servers, c.Spec.Version)
+	c.checkRotated(ctx, failedRotation, c.subject, before)
+	require(c.r.Management.Delete(ctx, c.healthCheck()))
+}

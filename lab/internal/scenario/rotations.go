@@ -1,0 +1,149 @@
+package scenario
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/drover-project/drover/lab/internal/host/control"
+	"github.com/drover-project/drover/lab/internal/scenario/timeline"
+)
+
+var (
+	threeServers = Spec{Servers: 3, Workers: 1, MaxSurge: 1}
+	// A rotation needs neither a second host nor a mode of changes in place.
+	oneServer = Spec{Servers: 1}
+)
+
+var (
+	rotateCertificates = rotationScenario("rotate-certificates", "Three servers and a worker get new certificates.",
+		threeServers, certificates, whileStopped, nil)
+	rotateCertificatesSingle = rotationScenario("rotate-certificates-single", "The only server gets new certificates, also by certificatesExpiryDays.",
+		oneServer, certificates, whileStopped, (*rotating).renewByExpiry)
+	rotateKeys = rotationScenario("rotate-encryption-keys", "Three servers get a new key for Secrets, which stay readable through every server.",
+		threeServers, encryptionKeys, afterCall(2), nil)
+	rotateKeysSingle = rotationScenario("rotate-encryption-keys-single", "The only server gets a new key for Secrets.",
+		oneServer, encryptionKeys, whileReencrypting, nil)
+	rotateToken = rotationScenario("rotate-token", "Three servers get a new token, once while a server fails for good.",
+		threeServers, joinToken, afterCall(1), func(c *rotating, ctx context.Context) { c.rotateWithFailedServer(ctx, afterCall(1)) })
+	rotateTokenSingle = rotationScenario("rotate-token-single", "The only server gets a new token.",
+		oneServer, joinToken, afterCall(1), nil)
+)
+
+// rotationScenario returns the scenario that all subjects share. more follows the rotations, and may be nil.
+func rotationScenario(name, purpose string, s Spec, subject rotationSubject, moment worstMoment, more func(*rotating, context.Context)) Scenario {
+	return Scenario{
+		Name: name,
+		Purpose: purpose + " In a second rotation, Drover is killed after each write and a host loses power. Then a server is " +
+			"replaced, and the snapshot from before is restored.",
+		setup: Setup{S3: true},
+		play: func(ctx context.Context, r *Run) {
+			c := r.startRotating(ctx, s, subject)
+			c.rotatePlainly(ctx)
+			before := c.look(ctx)
+			c.rotateRoughly(ctx, moment)
+			if more != nil {
+				more(c, ctx)
+			}
+			c.replaceServer(ctx)
+			c.checkRotated(ctx, roughRotation+", with a new server,", subject, before)
+			c.endRotations(ctx)
+			c.restoreFirstSnapshot(ctx)
+		},
+	}
+}
+
+// certificateDays is the life of RKE2's certificates.
+const certificateDays = 365
+
+// renewByExpiry makes the certificates of a server due, and records that one restart renews them. The new certificates
+// expire within the same number of days, which must not cause another renewal.
+func (c *rotating) renewByExpiry(ctx context.Context) {
+	before, began := c.look(ctx), time.Now()
+	days := func(n any) fields { return fields{"rollout": fields{"before": fields{"certificatesExpiryDays": n}}} }
+	c.r.Note("setting certificatesExpiryDays to %d", certificateDays)
+	c.PatchPlane(ctx, inPlaceMode(prefer))
+	c.PatchPlane(ctx, days(certificateDays))
+	c.r.waitEvent(ctx, "a restart", timeline.Event{At: began, Kind: timeline.ChangeStep, Object: timeline.StepSwitch})
+	c.r.waitEvent(ctx, "the end of the restart", timeline.Event{At: began, Kind: timeline.ChangeStep, Object: timeline.NoChange})
+	c.WaitComplete(ctx, c.Spec.Servers, c.Spec.Version)
+	c.r.Figure(timeline.Took("renewal by certificatesExpiryDays", time.Since(began)))
+	c.checkRotated(ctx, "by certificatesExpiryDays", c.subject, before)
+	c.checkNoRestart(ctx, "certificatesExpiryDays after the renewal", time.Now())
+	c.checkNothingLeft(ctx)
+	c.PatchPlane(ctx, days(nil))
+}
+
+var rotateSecretbox = Scenario{
+	Name: "rotate-encryption-keys-secretbox",
+	Purpose: "Three servers get a new key of the provider secretbox. The rotation states the outage, and waits for consent. " +
+		"Then a server is replaced.",
+	setup: Setup{S3: true},
+	play:  playRotateSecretbox,
+}
+
+func playRotateSecretbox(ctx context.Context, r *Run) {
+	c := r.startRotating(ctx, Spec{Servers: 3, MaxSurge: 1, Encryption: "secretbox"}, encryptionKeys)
+	before, began, rotation := c.look(ctx), time.Now(), c.rotation(plainRotation, c.subject)
+	create(ctx, r.Management, rotation)
+	var waits metav1.Condition
+	require(r.WaitFor(ctx, "the request for consent", func(ctx context.Context) (_ bool, _ string, err error) {
+		waits, err = r.condition(ctx, rotation, "Completed")
+		return strings.Contains(waits.Message, "acceptOutage") || rotationEnded(waits), waits.Message, err
+	}))
+	r.Check("rotation", "states the outage before the start", waits.Reason == "Pending" && strings.Contains(waits.Message, "Secrets"), "%s", waits.Message)
+	c.checkNoRestart(ctx, "a rotation without consent", began)
+	c.checkReadable(c.endSecrets(), c.Spec.Servers)
+
+	r.Note("accepting the outage")
+	endSecrets := c.followSecrets(ctx)
+	patch(ctx, r.Management, rotation, fields{"spec": fields{"acceptOutage": true}})
+	c.waitRotated(ctx, plainRotation)
+	r.Figure(timeline.Took("rotation", time.Since(began)), timeline.Took("Secrets unreadable through some server", endSecrets().Longest))
+	c.endSecrets = c.followSecrets(ctx)
+	c.checkRotated(ctx, plainRotation, c.subject, before)
+	c.WaitComplete(ctx, c.Spec.Servers, c.Spec.Version)
+	c.checkNothingLeft(ctx)
+	c.checkRestarts(ctx, 1)
+	c.replaceServer(ctx)
+	c.endRotations(ctx)
+}
+
+var rotateTokenAdopted = Scenario{
+	Name: "rotate-token-adopted",
+	Purpose: "A cluster of CAPRKE2, whose worker has the token of the servers, gets a new token. The worker survives a reboot, " +
+		"and a new worker and a new server join.",
+	setup: Setup{ProviderLater: true},
+	play:  playRotateTokenAdopted,
+}
+
+func playRotateTokenAdopted(ctx context.Context, r *Run) {
+	adopted := r.seed(ctx, Spec{Name: "adopted", Servers: 1, Workers: 1, Version: versionOld, MaxSurge: 1, DrainSeconds: 60})
+	require(r.Lab.StartProvider(ctx, control.StartRequest{}), "start the provider under test")
+	adopted.waitNone(ctx, "the adoption", func(ctx context.Context) []string { return must(adopted.adoptionFaults(ctx)) })
+	adopted.waitNodesSettled(ctx)
+	adopted.coverServers(ctx)
+	pods := adopted.runWorkerPods(ctx)
+	adopted.startClients(ctx)
+	c := adopted.watchRotations(ctx, joinToken)
+	before, worker := c.look(ctx), c.workers(ctx)[0]
+	shared := strings.Contains(must(r.script(ctx, worker.Spec.InfrastructureRef.Name, "cat /etc/rancher/rke2/config.yaml")), before["password"])
+	r.Check(worker.Name, "has the token of the servers at first", shared, "%t", shared)
+	c.rotatePlainly(ctx)
+	c.checkWorkerPods(ctx, pods)
+	restarted := slices.ContainsFunc(r.Log.Events(), func(e timeline.Event) bool { return e.Kind == timeline.ProgramDown && e.Machine == worker.Name })
+	r.Check(worker.Name, "has restarted", restarted, "%t", restarted)
+
+	r.Note("rebooting the worker, and adding a worker")
+	c.disturb(ctx, &worker, control.Kill)
+	c.Spec.Workers++
+	patch(ctx, r.Management, object(machineDeploymentKind, c.Spec.Name+"-workers", nil), fields{"spec": fields{"replicas": c.Spec.Workers}})
+	c.bootAgain(ctx, &worker, "rke2-agent", "after the rotation")
+	c.WaitComplete(ctx, c.Spec.Servers, c.Spec.Version)
+	c.replaceServer(ctx)
+	c.checkRotated(ctx, plainRotation+", with a new server,", c.subject, before)
+	c.endRotations(ctx)
+}

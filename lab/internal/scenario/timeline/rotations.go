@@ -1,0 +1,26 @@
+package timeline
+
+// Steps in the record of a rotation, and the phase of a rotation that has reached its goal.
+const (
+	RotationPrepare   = "Prepare"
+	RotationCall      = "Call"
+	RotationRestart   = "Restart"
+	RotationCompleted = "Completed"
+)
+
+// CallAnswered is the Detail of a RotationStep after a supervisor has accepted the call of the round.
+const CallAnswered = "answered"
+
+// Rotates reports whether the event shows a rotation in a step.
+func (e Event) Rotates(step string) bool { return e.Kind == RotationStep && e.Object == step }
+
+// Rotations returns the last event of each rotation, by name. The round of a rotation that has ended is 0.
+func Rotations(events []Event) map[string]Event {
+	out := map[string]Event{}
+	for _, e := range events {
+		if e.Kind == RotationStep {
+			out[e.Rotation] = e
+		}
+	}
+	return out
+}
