@@ -103,15 +103,15 @@ func validate(t Task) error {
 			return Refused{fmt.Sprintf("the path %q is not absolute, or the path, owner or mode has a control character", f.Path)}
 		}
 	}
-	return nil
+	return validateRotation(c)
 }
 
 func contents(t Task) map[string]string {
 	c := t.Change
 	files := map[string]string{
-		"task.sh":   script("common.sh", "release.sh", "files.sh", "health.sh", "main.sh"),
+		"task.sh":   script("common.sh", "release.sh", "files.sh", "health.sh", "token.sh", "rotation.sh", "main.sh"),
 		"merge.awk": script("merge.awk"), "redact.awk": script("redact.awk"),
-		"node": t.Node, "service": c.Service, "data-dir": c.DataDir, "from": c.From, "to": c.To,
+		"node": t.Node, "service": c.Service, "data-dir": path.Clean(c.DataDir), "from": c.From, "to": c.To,
 		"health-timeout": strconv.Itoa(int(t.HealthTimeout.Seconds())),
 		"url":            strings.TrimRight(cmp.Or(c.Source.ArtifactURL, releases), "/"),
 		"checksum":       c.Source.Checksum, "environment": lines(c.Source.Environment),
@@ -124,6 +124,7 @@ func contents(t Task) map[string]string {
 			files[name] = ""
 		}
 	}
+	maps.Copy(files, rotationFiles(c))
 	for i, f := range c.Files {
 		folder := fmt.Sprintf("files/%04d/", i)
 		files[folder+"path"] = f.Path

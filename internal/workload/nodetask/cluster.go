@@ -79,16 +79,21 @@ func Look(ctx context.Context, c client.Client, t Task) (Result, error) {
 }
 
 // Remove deletes the pods and Secrets of all tasks of a node, without waiting for the kubelet. Work that the host has
-// begun continues.
+// begun continues. Only the removal of a Prepare needs readable Secrets, which a rotation of keys may prevent.
 func Remove(ctx context.Context, c client.Client, node string) error {
 	ctx, cancel := workload.ForCalls(ctx, 4)
 	defer cancel()
+	prepares := false
 	for _, kind := range []string{"Pod", "Secret"} {
 		list := &metav1.PartialObjectMetadataList{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: kind + "List"}}
 		if err := c.List(ctx, list, client.InNamespace(metav1.NamespaceSystem), client.MatchingLabels(labels(node))); err != nil {
+			if kind == "Secret" && !prepares {
+				return nil // the garbage collector deletes a Secret whose pod is gone
+			}
 			return fmt.Errorf("failed to list the tasks of Node %s: %w", node, err)
 		}
 		for _, item := range list.Items {
+			prepares = prepares || strings.HasPrefix(item.Name, "drover-"+string(Prepare)+"-")
 			item.TypeMeta = metav1.TypeMeta{APIVersion: "v1", Kind: kind}
 			if err := remove(ctx, c, &item); err != nil {
 				return err

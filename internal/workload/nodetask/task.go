@@ -13,7 +13,8 @@ type Verb string
 
 // The verbs.
 const (
-	// Prepare downloads, checks and stages a change. Nothing that RKE2 uses changes.
+	// Prepare downloads, checks and stages a change. Nothing that RKE2 uses changes, except that a server gets a guard
+	// for the Token of a rotation.
 	Prepare Verb = "prepare"
 	// Switch applies the prepared change, restarts RKE2, and reverts a reversible change if RKE2 is not healthy in time.
 	Switch Verb = "switch"

@@ -25,7 +25,7 @@ try() {
 # redact: copies lines of other programs without secrets and times.
 redact() {
     set --
-    for known in files/*/content "$config" "$config".d/* /etc/rancher/rke2/registries.yaml "$data"/server/*token; do
+    for known in token files/*/content "$config" "$config".d/* /etc/rancher/rke2/registries.yaml "$data"/server/*token; do
         [ ! -f "$known" ] || set -- "$@" "$known"
     done
     awk -f redact.awk secrets "$@"

@@ -66,7 +66,9 @@ end_first_boot() {
 # stage_config: also sets remarks.
 stage_config() {
     [ -f "$config" ] || fail "The file $config is missing."
-    error=$(awk -v unended="$(tail -c 1 "$config" | tr -d '\n' | wc -c)" -f merge.awk settings "$config" 2>&1 >config.yaml) || fail "$error"
+    cp settings merged
+    [ -z "$new_token" ] || printf 'scalar token\nany\nnew %s\n' "$new_token" >>merged
+    error=$(awk -v unended="$(tail -c 1 "$config" | tr -d '\n' | wc -c)" -f merge.awk merged "$config" 2>&1 >config.yaml) || fail "$error"
     cmp -s config.yaml "$config" || stage_file config.yaml "$config" "$(stat -Lc %u:%g "$config")" "$(stat -Lc %a "$config")"
     while read -r kind key; do
         case $kind in list | scalar) ;; *) continue ;; esac
@@ -93,7 +95,8 @@ stage() {
             record "$path" remove
         fi
     done
-    [ ! -s settings ] || stage_config
+    stage_token
+    if [ -s settings ] || [ -n "$new_token" ]; then stage_config; fi
     sync .
 }
 

@@ -33,6 +33,7 @@ image_of() {
 # remember: notes the state before the switch.
 remember() {
     echo "$installed" >before.release
+    echo "$program" >before.program
     date +%s >before.time
     # A Node without a CNI is never ready. If the API server does not answer, the stricter rule applies.
     status=$(get_node || get_node) || status=' True'
@@ -40,6 +41,7 @@ remember() {
     for component in $components; do
         [ ! -f "$manifests/$component.yaml" ] || echo "$component $(uid_of "$component")"
     done >before.uids
+    remember_rotation
     sync before.* .
 }
 
@@ -67,6 +69,7 @@ check() {
     fi
     # RKE2 reports its start when the new API server is ready. At that moment RKE2 writes the remaining manifests.
     systemctl is-active --quiet "$unit" || unhealthy "$unit has not started" || return
+    [ "$phase" != check ] || { check_certificates && check_keys; } || return
     status=$(get_node) && pods=$(get_pods) || unhealthy 'the API server does not answer' || return
     [ "${status%%[-+ ]*}" = "${1%%[-+]*}" ] || configured runtime-image || configured kubelet-path ||
         unhealthy "the kubelet does not report the version ${1%%[-+]*}" || return
@@ -94,6 +97,7 @@ await_health() {
     started='' first_lease='' renewed='' steady='' since=0 settle=5 lacked=0
     uptime_now
     deadline=$((now + $(cat health-timeout)))
+    [ ! -e keys ] || deadline=$((deadline + reload_seconds + 30))
     while :; do
         [ -n "$started" ] || ! systemctl start --no-block "$unit" || started=yes
         if check "$1" "$2"; then cause='' seen="healthy $seen"; else seen=''; fi

@@ -76,13 +76,14 @@ prepare() {
     while IFS= read -r image; do pull "$image" </dev/null; done <new-images
     stage
     discard
+    prepare_rotation
     : >phase.none
     find . -exec sync {} +
     finish prepare Succeeded "$remarks"
 }
 
 save_snapshot() {
-    [ ! -e reversible ] && [ "$service" = server ] || return 0
+    [ ! -e reversible ] && [ ! -e alone ] && [ "$service" = server ] || return 0
     [ -d "$data/server/db/etcd/member" ] || [ -f "$manifests/etcd.yaml" ] || return 0
     try 'save a local snapshot of etcd' timeout 300 "$program" etcd-snapshot save --name="before-${dir##*/}" --etcd-s3=false
     name=$(printf '%s\n' "$output" | sed -n 's/.*Snapshot \([^ ]*\) saved.*/\1/p' | head -n 1)
@@ -108,8 +109,9 @@ begin() {
 # give_up CAUSE: begins the revert, or ends a change that can't be reverted. In the phase apply, the new release has not run.
 give_up() {
     rm -rf release
-    if [ ! -e reversible ] && [ "$phase" != apply ]; then
-        failed "The host keeps the new state, because the change can't be reverted." "$1"
+    if [ "$phase" != apply ]; then
+        [ ! -e alone ] || finish switch Failed "The host has restarted RKE2 for the rotation, and has nothing to revert.$(cat remarks)$(rotation_remarks) $1"
+        if [ ! -e reversible ] || [ -e token ]; then failed "The host keeps the new state, because the change can't be reverted." "$1"; fi
     fi
     { printf '%s' "$1" >cause && sync cause; } || true
     enter restore
@@ -118,7 +120,7 @@ give_up() {
 # failed SUMMARY CAUSE
 failed() {
     keep_former || true
-    finish switch Failed "$1$(cat remarks) The former files are in $dir/former. $2"
+    finish switch Failed "$1$(cat remarks)$(rotation_remarks) The former files are in $dir/former. $2"
 }
 
 # repair: makes the files whole, with the new or the former state.
@@ -142,17 +144,24 @@ switch() {
     [ "$phase" != none ] || begin
     before=$(cat before.release)
     repair
-    if [ "$phase" = restart ]; then stop_rke2 && enter check; fi
+    if [ "$phase" = restart ]; then stop_rke2 && rotate && enter check; fi
     if [ "$phase" = check ]; then
-        if await_health "$to" "$before"; then
+        failure=''
+        [ ! -e rotate.failed ] || failure="failed to rotate the certificates: $(cat rotate.failed). "
+        if ! await_health "$to" "$before"; then
+            give_up "${failure}RKE2 was not healthy within $(cat health-timeout) seconds: $cause.$(diagnosis || true)"
+        elif [ -n "$failure" ]; then
+            give_up "${failure}RKE2 is healthy."
+        else
+            end_rotation
             rm -rf "$dir"/../*/former "$dir"/../*/packages "$dir"/../*/added
             finish switch Succeeded "$(cat remarks)"
         fi
-        give_up "RKE2 was not healthy within $(cat health-timeout) seconds: $cause.$(diagnosis || true)"
         repair
     fi
     if [ "$phase" = reset ]; then stop_rke2 && enter recheck; fi
     if await_health "$before" "$to"; then
+        remove_backups
         finish switch Reverted "The host has restored the former state, and RKE2 is healthy again. $(cat cause)"
     fi
     finish switch Reverted "The host has restored the former state, but RKE2 is still not healthy: $cause. $(cat cause)"

@@ -1,6 +1,7 @@
 # Applies settings to config.yaml, and copies all other lines. Usage: awk -f merge.awk SETTINGS CONFIG
 # SETTINGS has the lines "list KEY" or "scalar KEY", each followed by its lines "old VALUE" and "new VALUE". A value is a
 # YAML scalar. The line "any" stands for an unknown former value.
+# With the variable show, the program prints the value of each key instead.
 # The variable unended is 1 if CONFIG has no line break at its end. An error names a key, never a value.
 
 function refuse(why) {
@@ -193,12 +194,14 @@ END {
         if (foreign) refuse("the file is not one YAML document with a key at the start of each line.")
         if (found[key] > 1) refuse("the file has the key more than once.")
         parse(begins[key], ends[key])
+        if (show) { if (items) print value[1]; continue }
         if (!(kinds[k] == "list" ? merge_list(k) : merge_scalar(k))) continue
         # A key with a plus adds to the value before it.
         at = found[key] ? begins[key] : found[key "+"] ? begins[key "+"] : total + 1
         inserted[at] = inserted[at] text
         if (found[key]) for (i = begins[key]; i <= ends[key]; i++) dropped[i] = 1
     }
+    if (show) exit
     for (i = 1; i <= total; i++) {
         printf "%s", inserted[i]
         if (!dropped[i]) printf "%s%s", lines[i], (i == total && unended + 0 && inserted[i + 1] == "" ? "" : "\n")
