@@ -1,4 +1,4 @@
-# A patch of Argo CD's ConfigMap, with a health check for RKE2ControlPlanes. See docs/operate/gitops.md.
+# A patch of Argo CD's ConfigMap, with health checks for RKE2ControlPlanes and RKE2Rotations. See docs/operate/gitops.md.
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -39,3 +39,15 @@ data:
       return health("Progressing", "Reconciling")
     end
     return { status = "Healthy", message = "All servers are up-to-date and healthy" }
+  resource.customizations.health.controlplane.cluster.x-k8s.io_RKE2Rotation: |
+    local health = { status = "Progressing", message = "Drover has not observed the rotation yet" }
+    for _, c in ipairs((obj.status or {}).conditions or {}) do
+      if c.type == "Completed" and c.status == "True" then
+        return { status = "Healthy", message = "The rotation is completed" }
+      elseif c.type == "Stalled" and c.status == "True" then
+        return { status = "Degraded", message = c.message or "" }
+      elseif c.type == "Reconciling" then
+        health.message = c.message or ""
+      end
+    end
+    return health

@@ -15,6 +15,7 @@ import (
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/operation"
+	"github.com/drover-project/drover/internal/operation/rotation"
 	"github.com/drover-project/drover/internal/places"
 	"github.com/drover-project/drover/internal/workload"
 	"github.com/drover-project/drover/internal/workload/connect"
@@ -30,6 +31,8 @@ type Options struct {
 	Connector *connect.Connector
 	// Changer carries out changes in place.
 	Changer *inplace.Changer
+	// Workers restarts workers for rotations. The observer needs the same one. Nil means a new one.
+	Workers *rotation.Workers
 	// Places offers the places for rollouts. Nil means that there is no limit.
 	Places *places.Queue
 	// Recorder receives an event on the control plane for each action, refusal and
@@ -52,6 +55,9 @@ func New(o Options) *Actor {
 	}
 	if o.Now == nil {
 		o.Now = time.Now
+	}
+	if o.Workers == nil {
+		o.Workers = &rotation.Workers{Changer: o.Changer, Recorder: o.Recorder}
 	}
 	return &Actor{Options: o}
 }
@@ -131,6 +137,8 @@ func (a *Actor) do(ctx context.Context, s *scope.Scope, snap model.Observation, 
 		return a.deleteFormerNodes(ctx, s, snap)
 	case model.CompleteRestore:
 		return a.recordRestore(ctx, s, act.Restore, operation.Completed, "")
+	case model.AdvanceRotation, model.CallSupervisor, model.RestartWorker, model.RefuseRotation, model.CompleteRotation:
+		return a.rotate(ctx, s, snap.Rotation, action)
 	case model.TakeSnapshot:
 		return a.takeSnapshot(ctx, s, act)
 	case model.TakePlace:

@@ -20,7 +20,7 @@ import (
 // Follow updates the records of the changes in place, in the API and in the scope. Follow
 // does nothing that needs a decision.
 func (a *Actor) Follow(ctx context.Context, s *scope.Scope) error {
-	var errs []error
+	errs := []error{a.rotations().Follow(ctx, s)}
 	for _, name := range s.Names() {
 		before, _ := inplace.RecordOf(s.Machines[name])
 		if s.Paused() || annotations.HasPaused(s.Machines[name]) {

@@ -14,8 +14,8 @@ import (
 	"github.com/drover-project/drover/internal/model"
 )
 
-// takeSnapshot creates the RKE2Snapshot that a rollout requires. The snapshot controller
-// takes the snapshot, and deletes the snapshots of former rollouts.
+// takeSnapshot creates the RKE2Snapshot that a rollout or a rotation requires. The snapshot
+// controller takes the snapshot, and deletes the snapshots of former rollouts.
 func (a *Actor) takeSnapshot(ctx context.Context, s *scope.Scope, act model.TakeSnapshot) error {
 	snapshot := &controlplanev1.RKE2Snapshot{
 		ObjectMeta: metav1.ObjectMeta{
@@ -24,6 +24,10 @@ func (a *Actor) takeSnapshot(ctx context.Context, s *scope.Scope, act model.Take
 			Annotations: map[string]string{controlplanev1.RolloutServersAnnotation: strings.Join(configured(s), ",")},
 		},
 		Spec: controlplanev1.RKE2SnapshotSpec{ClusterName: s.Cluster.Name, DeletionPolicy: controlplanev1.SnapshotDelete},
+	}
+	if r := s.Operation.Rotating(); r != nil && r.Snapshot == act.Snapshot {
+		delete(snapshot.Labels, controlplanev1.RolloutSnapshotLabel)
+		snapshot.Annotations = map[string]string{controlplanev1.RotationAnnotation: s.Operation.Name}
 	}
 	if err := a.Client.Create(ctx, snapshot); client.IgnoreAlreadyExists(err) != nil {
 		return fmt.Errorf("failed to create RKE2Snapshot %s: %w", act.Snapshot, err)

@@ -4,8 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
+	"github.com/go-logr/logr"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/client-go/rest"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
@@ -21,6 +23,7 @@ import (
 	"github.com/drover-project/drover/internal/controller/eventseries"
 	"github.com/drover-project/drover/internal/controller/operation"
 	"github.com/drover-project/drover/internal/controller/restore"
+	"github.com/drover-project/drover/internal/controller/rotation"
 	"github.com/drover-project/drover/internal/controller/snapshot"
 	"github.com/drover-project/drover/internal/inplace"
 	"github.com/drover-project/drover/internal/management/scope"
@@ -28,6 +31,7 @@ import (
 	"github.com/drover-project/drover/internal/observe"
 	operations "github.com/drover-project/drover/internal/operation"
 	restores "github.com/drover-project/drover/internal/operation/restore"
+	rotations "github.com/drover-project/drover/internal/operation/rotation"
 	"github.com/drover-project/drover/internal/places"
 	"github.com/drover-project/drover/internal/upkeep"
 	"github.com/drover-project/drover/internal/workload"
@@ -73,11 +77,12 @@ func addControlPlane(ctx context.Context, mgr ctrl.Manager, o Options) error {
 	}
 	keeper := &upkeep.Upkeep{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Nodes: clusters, Servers: connector, Authorities: connector, Now: time.Now, CrossNamespaceReferences: o.Webhooks.CrossNamespaceReferences}
 	changer := &inplace.Changer{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Clusters: connector.Clusters, Settings: o.bootstrapData()}
+	observing.Workers = &rotations.Workers{Changer: changer, Recorder: recorder}
 	r := &controlplane.Reconciler{
 		Client:      mgr.GetClient(),
 		Live:        mgr.GetAPIReader(),
 		Observer:    observe.New(observing),
-		Actor:       act.New(act.Options{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Connector: connector, Changer: changer, Places: queue, Recorder: recorder}),
+		Actor:       act.New(act.Options{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Connector: connector, Changer: changer, Workers: observing.Workers, Places: queue, Recorder: recorder}),
 		Keeper:      keeper,
 		Places:      queue,
 		Clusters:    clusters,
@@ -107,17 +112,17 @@ func authorities(config *rest.Config) ([]byte, error) {
 
 // installed returns the kinds of operations whose CustomResourceDefinitions exist: a Deployment of the former provider,
 // or of a former release, may run this image. Each kind needs snapshots and the kinds before it.
-func installed(mgr ctrl.Manager) ([]operations.Kind, error) {
+func installed(mapper meta.RESTMapper, log logr.Logger) ([]operations.Kind, error) {
 	var out []operations.Kind
 	for _, k := range operations.Kinds() {
 		for _, kind := range []string{k.String(), "RKE2Snapshot"} {
-			_, err := mgr.GetRESTMapper().RESTMapping(controlplanev1.GroupVersion.WithKind(kind).GroupKind(), controlplanev1.GroupVersion.Version)
+			_, err := mapper.RESTMapping(controlplanev1.GroupVersion.WithKind(kind).GroupKind(), controlplanev1.GroupVersion.Version)
 			switch {
 			case meta.IsNoMatchError(err) && len(out) == 0:
-				mgr.GetLogger().Info("Snapshots, restores and rotations are not available, because a kind is not installed", "kind", kind)
+				log.Info("Snapshots, restores and rotations are not available, because a kind is not installed", "kind", kind)
 				return nil, nil
 			case meta.IsNoMatchError(err):
-				mgr.GetLogger().Info("An operation is not available, because its kind is not installed", "kind", kind)
+				log.Info("An operation is not available, because its kind is not installed", "kind", kind)
 				return out, nil
 			case err != nil:
 				return nil, fmt.Errorf("failed to look for kind %s: %w", kind, err)
@@ -130,7 +135,7 @@ func installed(mgr ctrl.Manager) ([]operations.Kind, error) {
 
 // addOperations adds the controllers of snapshots and operations, and returns the installed kinds of operations.
 func addOperations(mgr ctrl.Manager, o Options, observing observe.Options) ([]operations.Kind, error) {
-	kinds, err := installed(mgr)
+	kinds, err := installed(mgr.GetRESTMapper(), mgr.GetLogger())
 	if len(kinds) == 0 {
 		return nil, err
 	}
@@ -146,7 +151,10 @@ func addOperations(mgr ctrl.Manager, o Options, observing observe.Options) ([]op
 		},
 	}
 	taker := &snapshot.Reconciler{Lifecycle: verifier.Lifecycle, Storage: buckets, Members: members, ScratchDir: o.ScratchDir}
-	return kinds, errors.Join(verifier.SetupWithManager(mgr), taker.SetupWithManager(mgr))
+	if slices.Contains(kinds, operations.Rotations) {
+		err = (&rotation.Reconciler{Lifecycle: verifier.Lifecycle}).SetupWithManager(mgr)
+	}
+	return kinds, errors.Join(err, verifier.SetupWithManager(mgr), taker.SetupWithManager(mgr))
 }
 
 // connections returns the options for the connections to workload clusters.

@@ -64,6 +64,7 @@ func (o *Observer) durations(s *scope.Scope, snap *model.Observation) {
 			facts["removal requested "+m.UID] = &m.Node.Value.RemovalRequestedFor
 		}
 	}
+	attemptAge(s, snap, ages)
 	complete := changeAges(s, snap, ages)
 	o.memory.measure(string(s.Cluster.UID), snap.Now, ages, facts)
 	complete()

@@ -17,6 +17,7 @@ import (
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/operation"
 	"github.com/drover-project/drover/internal/operation/restore"
+	"github.com/drover-project/drover/internal/operation/rotation"
 	"github.com/drover-project/drover/internal/workload"
 	"github.com/drover-project/drover/internal/workload/connect"
 	"github.com/drover-project/drover/internal/workload/membership"
@@ -35,6 +36,8 @@ type Options struct {
 	// Storage opens the bucket with the data of a restore. Nil means that the bucket is
 	// not checked.
 	Storage *storage.Storage
+	// Workers is the one that restarts workers for rotations. Nil means that nothing is remembered about workers.
+	Workers *rotation.Workers
 	// ManagementCA contains the certificate authorities of the management cluster's API
 	// server, by which a cluster is recognized that manages itself. Empty if unknown.
 	ManagementCA []byte
@@ -93,6 +96,7 @@ func (o *Observer) Observe(ctx context.Context, s *scope.Scope) (model.Observati
 	findForgotten(&snap, w)
 	o.findLeaderless(ctx, s, &snap)
 	snap.Restore = o.restores().Observe(ctx, s, w.nodes)
+	snap.Rotation = o.rotation(ctx, s)
 	snap.RolloutSnapshot = o.rolloutSnapshot(ctx, s, snap.Machines)
 	snap.Now = o.Now()
 	o.schedule(s, &snap)

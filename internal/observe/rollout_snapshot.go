@@ -17,14 +17,18 @@ import (
 )
 
 // rolloutSnapshot returns the snapshot that the current rollout requires, nil for none.
-// The RKE2Snapshot is read without a cache.
 func (o *Observer) rolloutSnapshot(ctx context.Context, s *scope.Scope, machines []model.Machine) *model.RolloutSnapshot {
 	outdated, upgrade := outdatedMachines(s, machines)
 	switch before := s.ControlPlane.Spec.Rollout.SnapshotBefore; {
 	case before == "", len(outdated) == 0, before == controlplanev1.SnapshotBeforeMinorVersion && !upgrade, datastore(s) == model.External:
 		return nil
 	}
-	out := &model.RolloutSnapshot{Name: desired.RolloutSnapshotName(s.ControlPlane, s.Cluster.Name, outdated, s.Configs, o.Now())}
+	return o.requiredSnapshot(ctx, s, desired.RolloutSnapshotName(s.ControlPlane, s.Cluster.Name, outdated, s.Configs, o.Now()))
+}
+
+// requiredSnapshot returns the state of an RKE2Snapshot, which is read without a cache.
+func (o *Observer) requiredSnapshot(ctx context.Context, s *scope.Scope, name string) *model.RolloutSnapshot {
+	out := &model.RolloutSnapshot{Name: name}
 	found := &controlplanev1.RKE2Snapshot{}
 	err := o.Live.Get(ctx, client.ObjectKey{Namespace: s.ControlPlane.Namespace, Name: out.Name}, found)
 	if err != nil {

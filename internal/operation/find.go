@@ -253,6 +253,14 @@ func (o *Operation) taken(why string) *Operation {
 // Changed reads the object and the record again, and describes the first difference, empty for
 // none. The reader must not be cached. newer are the objects that a cache has to catch up with.
 func (o *Operation) Changed(ctx context.Context, live client.Reader, namespace string) (changed string, newer []client.Object, err error) {
+	if o.Is(Rotations) && o.Stored == nil && !o.Lost {
+		// A rotation without a record restricts nothing, so the absence needs a confirmation.
+		if record, err := o.Kind.Lookup(ctx, live, client.ObjectKey{Namespace: namespace, Name: o.Name}); err != nil {
+			return "", nil, err
+		} else if record != nil {
+			return fmt.Sprintf("the record of %s %s has changed", o.Kind, o.Name), []client.Object{record.secret}, nil
+		}
+	}
 	var before []client.Object
 	if o.Request.Object != nil {
 		before = append(before, o.Request.Object)

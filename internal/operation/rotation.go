@@ -33,6 +33,8 @@ type Rotation struct {
 	Attempt Attempt `json:"attempt,omitzero"`
 	// Worker is the restart of a worker that has begun.
 	Worker WorkerRestart `json:"worker,omitzero"`
+	// LeftOut describes the Nodes that have not restarted at the end, empty for none.
+	LeftOut string `json:"leftOut,omitzero"`
 }
 
 // Attempt is an attempt of a call.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/cluster-api/util/annotations"
 	"sigs.k8s.io/cluster-api/util/conditions"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
@@ -43,16 +44,17 @@ func shownRotation(r *controlplanev1.RKE2Rotation) *Rotation {
 	case r.Status.Rounds == 1:
 		out.Calls = []model.Call{model.ReplaceKey}
 	default:
-		out.Calls = []model.Call{model.AddKey, model.UseKey, model.Reencrypt}
+		// Up to three rounds come first if they end a former rotation. The status does not show their calls.
+		out.Calls = append(make([]model.Call, min(max(r.Status.Rounds-3, 0), 3)), model.AddKey, model.UseKey, model.Reencrypt)
 	}
 	return out
 }
 
 // unstartedRotation is resolve for a rotation that has neither started nor ended. A restore outdates the record, because
-// the restored data bring their own token and keys.
+// the restored data bring their own token and keys. A paused object is pending again.
 func (s Subject) unstartedRotation(o *Operation) *Operation {
 	stored := o.Stored
-	if !o.Request.owns(stored) || stored.Phase != Verified ||
+	if !o.Request.owns(stored) || stored.Phase != Verified || annotations.HasPaused(o.Request.Object) ||
 		stored.secret != nil && stored.Rotation.AfterRestore != s.ControlPlane.Annotations[controlplanev1.RestoreAnnotation] {
 		return o
 	}

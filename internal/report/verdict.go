@@ -64,12 +64,15 @@ func (r reporter) matchesSpec() bool {
 	return !cp.Deleting && len(r.Snapshot.Machines) == cp.Replicas && r.upToDate() == cp.Replicas
 }
 
-// idle reports whether the planner has nothing to do for the servers. A restore that has
-// not started has its own verdict. A short outage does not change the verdict of a spec.
+// idle reports whether the planner has nothing to do for the servers. A restore that has not
+// started, and a pending rotation, have their own verdicts. A short outage does not change the verdict of a spec.
 func (r reporter) idle() bool {
 	if !r.Snapshot.WorkloadObserved() {
 		last, ok := r.lastOfSpec(controlplanev1.ReconcilingCondition)
 		return ok && r.keepsLastConditions() && last.Reason == controlplanev1.ReconciledReason
+	}
+	if rotation := r.Snapshot.Rotation; rotation != nil {
+		return !rotation.Active() && !rotation.Started && r.Decision.Action == nil && len(r.Decision.Waits) == 1
 	}
 	restore := r.Snapshot.Restore
 	return r.Decision.Settled() || r.Decision.Action == nil && restore != nil && !restore.Started

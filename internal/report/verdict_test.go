@@ -88,6 +88,12 @@ func TestVerdicts(t *testing.T) {
 		"upkeep fails": {change: func(in *Input) { in.UpkeepFailures = model.Known([]string{"no"}, now) }, first: current, last: current},
 		"a restore is not verified": {change: func(in *Input) { in.Snapshot.Restore = &model.Restore{Name: "r", Problem: "no bucket"} },
 			first: current, last: current},
+		"a rotation is pending": {change: func(in *Input) {
+			in.Snapshot.Rotation = &model.Rotation{Name: "r", Step: model.RotationPending, Possible: model.Known(false, now)}
+		}, rule: plan.StartRotationWhenSettled, first: current, last: current},
+		"the record of a rotation is lost": {change: func(in *Input) {
+			in.Snapshot.Rotation = &model.Rotation{Name: "r", Step: model.RotationPending, Started: true, Possible: model.Known(false, now)}
+		}, rule: plan.StartRotationWhenSettled, first: progressing, after: 2 * time.Minute, last: "Stalled/OperatorNeeded"},
 		"no network plugin yet": {change: func(in *Input) {
 			in.Snapshot.ControlPlane.NetworkOptional = true
 			in.Snapshot.Machines[0].Node.Value.Ready, in.Machines[0].Status.Conditions[0].Status = model.ConditionFalse, isFalse

@@ -65,3 +65,18 @@ func TestArgoCDWaitsForAnObjectWithoutVerdict(t *testing.T) {
 		NewWithT(t).Expect(argoHealth(t, u)).To(Equal("Progressing"), manifest)
 	}
 }
+
+func TestArgoCDJudgesRotations(t *testing.T) {
+	const incomplete = `{type: Completed, status: "False", message: m}, `
+	for conditions, want := range map[string]string{
+		"": "Progressing",
+		incomplete + `{type: Reconciling, status: "True", message: m}`: "Progressing",
+		incomplete + `{type: Stalled, status: "True", message: m}`:     "Degraded",
+		`{type: Completed, status: "True"}`:                            "Healthy",
+	} {
+		u := &unstructured.Unstructured{}
+		manifest := "{apiVersion: controlplane.cluster.x-k8s.io/v1beta2, kind: RKE2Rotation, status: {conditions: [" + conditions + "]}}"
+		NewWithT(t).Expect(yaml.Unmarshal([]byte(manifest), u)).To(Succeed())
+		NewWithT(t).Expect(argoHealth(t, u)).To(Equal(want), manifest)
+	}
+}

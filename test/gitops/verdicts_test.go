@@ -68,9 +68,11 @@ func TestEveryVersionOfAControlPlaneHasATrueVerdict(t *testing.T) {
 	}
 }
 
-func TestNewSnapshotsAndRestoresAreInProgress(t *testing.T) {
+func TestNewSnapshotsAndOperationsAreInProgress(t *testing.T) {
 	w := newWorld(t)
-	for kind, spec := range map[string]string{"RKE2Snapshot": "{clusterName: demo}", "RKE2Restore": "{clusterName: demo, source: {newestMember: {}}}"} {
+	for kind, spec := range map[string]string{
+		"RKE2Snapshot": "{clusterName: demo}", "RKE2Restore": "{clusterName: demo, source: {newestMember: {}}}", "RKE2Rotation": "{clusterName: demo, what: Token}",
+	} {
 		result, err := status.Compute(w.apply("{apiVersion: controlplane.cluster.x-k8s.io/v1beta2, kind: %s, metadata: {name: demo}, spec: %s}", kind, spec))
 		w.Expect(err).NotTo(HaveOccurred())
 		w.Expect(result.Status).To(Equal(status.InProgressStatus), kind)

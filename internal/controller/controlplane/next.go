@@ -129,6 +129,9 @@ func interval(s situation) time.Duration {
 			sooner(min(followInterval+c.For/30, unreachableInterval))
 		}
 	}
+	if r := run.snapshot.Rotation; r != nil && r.Workers.Value.Busy {
+		sooner(2 * followInterval)
+	}
 	sooner(s.unpublished)
 	return after
 }

@@ -7,6 +7,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+	"sigs.k8s.io/cluster-api/util/annotations"
 	"sigs.k8s.io/cluster-api/util/conditions"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/event"
@@ -99,21 +100,21 @@ func clusterChanged() predicate.Predicate {
 	})
 }
 
-// requestChanged accepts changes of the spec, and a new cause of a failed verification. The
+// requestChanged accepts changes of the spec and the pause, and a new cause of a failed verification. The
 // record reports all other progress.
 func requestChanged() predicate.Predicate {
 	return onUpdate(func(before, after client.Object) bool {
-		return before.GetGeneration() != after.GetGeneration() || before.GetUID() != after.GetUID() ||
+		return before.GetGeneration() != after.GetGeneration() || before.GetUID() != after.GetUID() || annotations.HasPaused(before) != annotations.HasPaused(after) ||
 			before.GetDeletionTimestamp().IsZero() != after.GetDeletionTimestamp().IsZero() ||
 			operation.RequestOf(before).Failure != operation.RequestOf(after).Failure
 	})
 }
 
-// rolloutSnapshotChanged accepts the end of a snapshot that a rollout waits for.
+// rolloutSnapshotChanged accepts the end of a snapshot that a rollout or a rotation waits for.
 func rolloutSnapshotChanged() predicate.Predicate {
 	return predicate.And(predicate.NewPredicateFuncs(func(obj client.Object) bool {
 		_, ok := obj.GetLabels()[controlplanev1.RolloutSnapshotLabel]
-		return ok
+		return ok || obj.GetAnnotations()[controlplanev1.RotationAnnotation] != ""
 	}), onUpdate(func(before, after *controlplanev1.RKE2Snapshot) bool {
 		const available = controlplanev1.SnapshotAvailableCondition
 		return conditions.GetReason(before, available) != conditions.GetReason(after, available)

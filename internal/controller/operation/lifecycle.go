@@ -64,9 +64,15 @@ type Kind[T Object] struct {
 	// It is not called during a pause, or if the Cluster does not match the watch filter.
 	// The result is the time until the next call, or zero to wait for a change.
 	Reconcile func(ctx context.Context, object T, t Target) (after time.Duration, err error)
+	// WhilePaused is called instead of Reconcile during a pause, with the kind and name of the
+	// paused object, or ThisObject. It is optional, and may only write the status.
+	WhilePaused func(ctx context.Context, object T, paused string) error
 	// Gone is called if the object no longer exists. It is optional.
 	Gone func(ctx context.Context, key client.ObjectKey) error
 }
+
+// ThisObject means that the reconciled object itself is paused.
+const ThisObject = "this object"
 
 // Watch causes a reconcile of a Cluster's objects if an object of another kind appears, goes or changes.
 type Watch struct {
@@ -148,7 +154,13 @@ func (r reconciler[T]) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Re
 		return ctrl.Result{}, client.IgnoreNotFound(err)
 	}
 	t, err := r.target(ctx, client.ObjectKey{Namespace: req.Namespace, Name: r.kind.ClusterName(object)})
-	if err != nil || !r.admits(object, t) {
+	if err != nil || r.filtersOut(t) {
+		return ctrl.Result{}, err
+	}
+	if paused := pausedOf(object, t); paused != "" {
+		if r.kind.WhilePaused != nil {
+			err = r.kind.WhilePaused(ctx, object, paused)
+		}
 		return ctrl.Result{}, err
 	}
 	if err := r.own(ctx, object, t.Cluster); err != nil {
@@ -183,14 +195,25 @@ func (l Lifecycle) target(ctx context.Context, key client.ObjectKey) (Target, er
 // the pause and the watch filter allow work on the Cluster.
 func (l Lifecycle) Admitted(ctx context.Context, cluster client.ObjectKey) (Target, bool, error) {
 	t, err := l.target(ctx, cluster)
-	return t, err == nil && t.Cluster != nil && l.admits(t.Cluster, t), err
+	return t, err == nil && t.Cluster != nil && !l.filtersOut(t) && pausedOf(t.Cluster, t) == "", err
 }
 
-func (l Lifecycle) admits(object client.Object, t Target) bool {
-	if t.Cluster != nil && (paused(t.Cluster) || l.WatchFilter != "" && t.Cluster.Labels[clusterv1.WatchLabel] != l.WatchFilter) {
-		return false
+func (l Lifecycle) filtersOut(t Target) bool {
+	return t.Cluster != nil && l.WatchFilter != "" && t.Cluster.Labels[clusterv1.WatchLabel] != l.WatchFilter
+}
+
+// pausedOf returns the kind and name of a paused object, empty for none.
+func pausedOf(object client.Object, t Target) string {
+	switch {
+	case t.Cluster != nil && paused(t.Cluster):
+		return "Cluster " + t.Cluster.Name
+	case t.ControlPlane != nil && paused(t.ControlPlane):
+		return "RKE2ControlPlane " + t.ControlPlane.Name
+	case paused(object):
+		return ThisObject
+	default:
+		return ""
 	}
-	return !paused(object) && (t.ControlPlane == nil || !paused(t.ControlPlane))
 }
 
 // own makes the Cluster an owner, in place of a former Cluster of the same name.

@@ -22,6 +22,8 @@ import (
 	"github.com/drover-project/drover/internal/controller/controlplane"
 	"github.com/drover-project/drover/internal/controller/eventseries"
 	lifecycle "github.com/drover-project/drover/internal/controller/operation"
+	"github.com/drover-project/drover/internal/controller/rotation"
+	"github.com/drover-project/drover/internal/inplace"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/observe"
@@ -55,7 +57,7 @@ func TestMain(m *testing.M) {
 	}, prepare))
 }
 
-// prepare runs the controllers of restores and control planes. No API server of a workload
+// prepare runs the controllers of restores, rotations and control planes. No API server of a workload
 // cluster responds.
 func prepare(_ context.Context, s *apiserver.Server) error {
 	scheme, err := apiserver.Scheme()
@@ -84,15 +86,16 @@ func prepare(_ context.Context, s *apiserver.Server) error {
 		Dial: func(context.Context, string, string) (net.Conn, error) { return nil, errors.New("no network") },
 	}}
 	servers := &controlplane.Reconciler{
-		Client: cached, Live: live, Observer: seen, Clusters: clustertest.Unreachable{}, Recorder: recorder, Operations: []operation.Kind{operation.Restores},
-		Actor:  act.New(act.Options{Client: cached, Live: live, Connector: connector, Recorder: recorder}),
+		Client: cached, Live: live, Observer: seen, Clusters: clustertest.Unreachable{}, Recorder: recorder, Operations: operation.Kinds(),
+		Actor:  act.New(act.Options{Client: cached, Live: live, Connector: connector, Recorder: recorder, Changer: &inplace.Changer{Client: cached, Live: live, Clusters: connector.Clusters}}),
 		Keeper: &upkeep.Upkeep{Client: cached, Live: live, Nodes: clustertest.Unreachable{}, Now: time.Now},
 	}
 	restores := &Reconciler{
 		Lifecycle: lifecycle.Lifecycle{Client: cached, Live: live},
 		Verifier:  &restore.Verifier{Live: live, Storage: buckets, Members: connector}, Observe: seen.Observe,
 	}
-	if err := errors.Join(servers.SetupWithManager(mgr, nil, controller.Options{MaxConcurrentReconciles: 4}), restores.SetupWithManager(mgr)); err != nil {
+	rotations := &rotation.Reconciler{Lifecycle: restores.Lifecycle}
+	if err := errors.Join(servers.SetupWithManager(mgr, nil, controller.Options{MaxConcurrentReconciles: 4}), restores.SetupWithManager(mgr), rotations.SetupWithManager(mgr)); err != nil {
 		return err
 	}
 	s.Go(mgr.Start)
@@ -126,6 +129,7 @@ func (o observer) Observe(ctx context.Context, s *scope.Scope) (model.Observatio
 			}}, seen.Now)
 		}
 	}
+	makeUpRotation(s, &seen)
 	return seen, err
 }
 

@@ -1,0 +1,109 @@
+package act_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	. "github.com/onsi/gomega"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/validation"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/secrets"
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/observe"
+	"github.com/drover-project/drover/internal/operation"
+	"github.com/drover-project/drover/internal/workload/clustertest"
+)
+
+// rotation requests a rotation with a long name.
+func (f *fixture) rotation(what controlplanev1.RotationSubject) *controlplanev1.RKE2Rotation {
+	object := &controlplanev1.RKE2Rotation{
+		ObjectMeta: metav1.ObjectMeta{Namespace: clustertest.Namespace, Name: strings.Repeat("a.", 60) + "a", UID: "r"},
+		Spec:       controlplanev1.RKE2RotationSpec{ClusterName: "c", What: what, AcceptOutage: true},
+	}
+	f.Create(f.Management, object)
+	return object
+}
+
+// once carries out an action of a rotation. The same action is then refused, with the former scope and with a new one.
+func (f *fixture) once(action model.Action, calls ...model.Call) *operation.Rotation {
+	f.t.Helper()
+	s, stale := f.Scope(), f.Scope()
+	seen := model.Observation{Now: time.Now(), Operation: model.Operation{Rotation: &model.Rotation{Name: s.Operation.Name, Calls: calls}}}
+	f.Expect(f.actor.Do(f.t.Context(), s, seen, action)).To(Succeed())
+	f.Expect(f.lastEvent()).To(ContainSubstring(model.KindOf(action)))
+	f.record(nil)
+	f.Expect(f.actor.Do(f.t.Context(), stale, seen, action)).To(beRefused("changed"))
+	f.Expect(f.actor.Do(f.t.Context(), f.Scope(), seen, action)).To(beRefused("rotation"))
+	f.Expect(f.writes).To(BeEmpty())
+	return f.Scope().Operation.Rotating()
+}
+
+func to(step model.RotationStep, round int) model.Action {
+	return model.AdvanceRotation{Step: step, Round: round}
+}
+
+func TestStepsOfARotation(t *testing.T) {
+	f := setUp(t, 2, 0)
+	object := f.rotation(controlplanev1.RotateToken)
+	token := func() string {
+		value, err := secrets.LookupToken(t.Context(), f.Management, f.Scope().ClusterKey())
+		f.Expect(err).NotTo(HaveOccurred())
+		return value
+	}
+	former := token()
+	// Two rounds show what the end of a round resets.
+	r := f.once(to(model.RotationPrepare, 0), model.ReplaceToken, model.NoCall)
+	f.Expect(validation.IsDNS1123Subdomain(r.Snapshot)).To(BeEmpty())
+	f.Expect(len(r.Snapshot)).To(BeNumerically("<=", 63))
+	f.Expect(f.Scope().ControlPlane.Annotations).NotTo(HaveKey(controlplanev1.RotationAnnotation))
+	for _, early := range []model.Action{to(model.RotationRestart, 0), model.CallSupervisor{Machine: "m0", Call: model.ReplaceToken}, model.RestartWorker{Node: "w"}, model.CompleteRotation{}} {
+		f.Expect(f.do(early)).To(beRefused("has changed"), early.Describe())
+	}
+	f.Expect(f.once(to(model.RotationCall, 0)).Snapshot).To(BeEmpty(), "there is no bucket")
+
+	f.Expect(f.Management.Delete(t.Context(), object)).To(Succeed())
+	f.Expect(f.observe().Rotation).To(And(HaveField("Started", true), HaveField("OutageAccepted", true), HaveField("What", model.Token)))
+	f.Expect(f.do(model.RefuseRotation{})).To(beRefused("has changed"))
+
+	now := time.Now()
+	observer := observe.New(observe.Options{Client: f.Management, Live: f.Management, Connector: f.Connector(), Now: func() time.Time { return now }})
+	ageAfter := func(d time.Duration) time.Duration {
+		now = now.Add(d)
+		seen, err := observer.Observe(t.Context(), f.Scope())
+		f.Expect(err).NotTo(HaveOccurred())
+		return seen.Rotation.Attempt.For
+	}
+	for range 2 { // no supervisor responds
+		f.Expect(f.do(model.CallSupervisor{Machine: "m1", Call: model.ReplaceToken})).To(Succeed())
+		f.Expect([]time.Duration{ageAfter(time.Hour), ageAfter(time.Hour)}).To(Equal([]time.Duration{0, time.Hour}))
+	}
+	attempt := And(HaveField("Machine", "m1"), HaveField("Number", 2), HaveField("Failure", Not(BeEmpty())))
+	f.Expect(f.once(to(model.RotationPrepare, 0)).Attempt).To(attempt)
+	f.Expect(f.once(to(model.RotationCall, 0)).Attempt).To(attempt)
+	f.Expect(token()).To(Equal(former))
+	f.Expect(f.once(to(model.RotationRestart, 0)).Servers).To(ConsistOf("m0", "m1"))
+	f.Expect(token()).NotTo(Equal(former))
+	f.Expect(f.do(to(model.RotationWorkers, 0))).To(beRefused("has changed"))
+	f.Expect(f.once(to(model.RotationPrepare, 1))).To(And(HaveField("Attempt", BeZero()), HaveField("Round", 1)))
+	f.once(to(model.RotationRestart, 1))
+	f.once(to(model.RotationWorkers, 1))
+	f.Expect(f.once(model.CompleteRotation{})).To(BeNil())
+}
+
+// After a crash within the start, the rotation can still be canceled.
+func TestCrashWithinTheStartOfARotation(t *testing.T) {
+	for writes := range 2 {
+		f := setUp(t, 1, 0)
+		object := f.rotation(controlplanev1.RotateCertificates)
+		f.once(to(model.RotationPrepare, 0), model.NoCall)
+		f.record(func(n int) error { return map[bool]error{true: errCrash}[n >= writes] })
+		f.Expect(f.do(to(model.RotationRestart, 0))).To(MatchError(errCrash))
+		f.record(nil)
+		f.Expect(f.Scope().Operation.Phase()).To(Equal(operation.Verified))
+		f.Expect(f.Management.Delete(t.Context(), object)).To(Succeed())
+		f.Expect(f.Scope().Operation).To(BeNil())
+	}
+}

@@ -1,0 +1,134 @@
+// Package rotation contains the controller of RKE2Rotations. The controller reports the progress, cancels rotations that
+// have not started, and completes the witnesses of an end. The planner of the control plane decides all steps.
+package rotation
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	lifecycle "github.com/drover-project/drover/internal/controller/operation"
+	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/operation"
+	"github.com/drover-project/drover/internal/operation/progress"
+)
+
+// Reconciler reports the progress of RKE2Rotations. All inputs are watched and come from the cache. Each write of a
+// record or a control plane has a lock.
+type Reconciler struct{ lifecycle.Lifecycle }
+
+// SetupWithManager registers the controller and its watches.
+func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
+	watches := []lifecycle.Watch{{Kind: &corev1.Secret{}, ClusterName: clusterOfRecord}}
+	for _, kind := range operation.Kinds() {
+		watches = append(watches, lifecycle.Watch{Kind: kind.New(), ClusterName: func(o client.Object) string { return operation.RequestOf(o).Cluster }})
+	}
+	return lifecycle.Register(mgr, r.Lifecycle, lifecycle.Kind[*controlplanev1.RKE2Rotation]{
+		Name: "rke2rotation", Owned: true, Concurrency: 2, Watches: watches,
+		New:         func() *controlplanev1.RKE2Rotation { return &controlplanev1.RKE2Rotation{} },
+		NewList:     func() client.ObjectList { return &controlplanev1.RKE2RotationList{} },
+		ClusterName: func(object *controlplanev1.RKE2Rotation) string { return object.Spec.ClusterName },
+		Reconcile: func(ctx context.Context, object *controlplanev1.RKE2Rotation, t lifecycle.Target) (time.Duration, error) {
+			return 0, r.reconcile(ctx, object, t)
+		},
+		WhilePaused: r.reportPause, Gone: r.gone,
+		ControlPlaneChanged: func(before, after *controlplanev1.RKE2ControlPlane) bool {
+			return !equality.Semantic.DeepEqual(before.Status.Waits, after.Status.Waits) || !equality.Semantic.DeepEqual(before.Annotations, after.Annotations)
+		},
+	})
+}
+
+func clusterOfRecord(secret client.Object) string {
+	if !operation.IsRecord(secret) {
+		return ""
+	}
+	return secret.GetLabels()[clusterv1.ClusterNameLabel]
+}
+
+func (r *Reconciler) reconcile(ctx context.Context, object *controlplanev1.RKE2Rotation, t lifecycle.Target) error {
+	if !object.DeletionTimestamp.IsZero() {
+		return r.gone(ctx, client.ObjectKeyFromObject(object))
+	}
+	q := operation.RequestOf(object)
+	s, err := r.load(ctx, t)
+	switch {
+	case err != nil || s == nil && q.ShowsEnd():
+		return err
+	case s == nil:
+		return r.reportHalt(ctx, object, "Waiting for Cluster "+q.Cluster+" and its RKE2ControlPlane")
+	}
+	op, err := s.Subject().State(ctx, r.Client, object.Name, q)
+	switch {
+	case err != nil:
+		return err
+	case op.Phase().Ended():
+		return r.finish(ctx, object, s, op)
+	case op.Phase() == operation.Verified && s.Operation.Is(operation.Restores):
+		// After the restore, the rotation begins again with its checks and another snapshot.
+		return r.cancel(ctx, s, op.Name, op.Stored)
+	default:
+		return r.report(ctx, object, current(s, op))
+	}
+}
+
+// load returns nil until the Cluster owns its control plane.
+func (r *Reconciler) load(ctx context.Context, t lifecycle.Target) (*scope.Scope, error) {
+	if t.ControlPlane == nil {
+		return nil, nil //nolint:nilnil // there is no control plane yet
+	}
+	s, err := scope.Load(ctx, r.Client, r.Client, t.ControlPlane)
+	if errors.Is(err, scope.ErrNoCluster) || err == nil && s.Cluster.Name != t.Cluster.Name {
+		return nil, nil //nolint:nilnil // the Cluster does not own the control plane yet
+	}
+	return s, err
+}
+
+// finish reports the end of a rotation, after every witness of the end is written. A witness that was lost is written
+// again.
+func (r *Reconciler) finish(ctx context.Context, object *controlplanev1.RKE2Rotation, s *scope.Scope, op *operation.Operation) error {
+	if !op.NameTaken && s.Cluster.DeletionTimestamp.IsZero() {
+		if err := (progress.Writer{Client: r.Client}).End(ctx, s, op, op.Phase(), op.Record.Why); err != nil {
+			return err
+		}
+	}
+	return r.report(ctx, object, ended(op.Record))
+}
+
+// gone cancels the rotation of a deleted RKE2Rotation, unless the rotation has started.
+func (r *Reconciler) gone(ctx context.Context, key client.ObjectKey) error {
+	record, err := operation.Rotations.Lookup(ctx, r.Live, key)
+	if errors.Is(err, operation.ErrNoRecord) || err == nil && (record == nil || record.Phase != operation.Verified && record.Phase != operation.Canceled) {
+		return nil
+	} else if err != nil {
+		return err
+	}
+	t, admitted, err := r.Admitted(ctx, client.ObjectKey{Namespace: key.Namespace, Name: record.Cluster})
+	if !admitted {
+		return err
+	}
+	s, err := r.load(ctx, t)
+	if s == nil {
+		return err
+	}
+	return r.cancel(ctx, s, key.Name, record)
+}
+
+// cancel frees the name of a rotation that has not started. The record comes first, because its write fails if the
+// rotation has just started. The annotation exists if a start was interrupted.
+func (r *Reconciler) cancel(ctx context.Context, s *scope.Scope, name string, stored *operation.Record) error {
+	w := progress.Writer{Client: r.Client}
+	canceled := &operation.Record{Kind: operation.Rotations, Phase: operation.Canceled}
+	if err := w.Save(ctx, s, name, canceled.Replacing(stored)); err != nil || s.ControlPlane.Annotations[controlplanev1.RotationAnnotation] != name {
+		return err
+	}
+	cp := s.ControlPlane.DeepCopy()
+	delete(cp.Annotations, controlplanev1.RotationAnnotation)
+	return w.Patch(ctx, s, cp)
+}

@@ -1,0 +1,116 @@
+// Package rotation contains the reads and writes of rotations: the observation, the steps of the record, the calls to
+// RKE2's supervisor, and the restarts of workers. The planner decides each step.
+package rotation
+
+import (
+	"context"
+	"fmt"
+
+	"sigs.k8s.io/cluster-api/util/annotations"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/desired"
+	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/operation"
+)
+
+// Observer observes rotations.
+type Observer struct {
+	Caller  Caller
+	Workers *Workers
+}
+
+// Observe returns the Rotation of the scope, nil for none. The Snapshot has only its name, and Attempt.For is zero.
+func (o Observer) Observe(ctx context.Context, s *scope.Scope) *model.Rotation {
+	op := s.Operation
+	if !op.Is(operation.Rotations) {
+		return nil
+	}
+	out := &model.Rotation{Name: op.Name, What: model.RotationSubject(op.Source()), Step: model.RotationPending, OutageAccepted: outageAccepted(op)}
+	r := op.Rotating()
+	if r == nil {
+		o.check(ctx, s, out)
+		return out
+	}
+	out.Step, out.Calls, out.Round, out.Started = r.Step, r.Calls, r.Round, op.Phase() == operation.Started
+	if out.Possible = o.possibleUnless(""); !out.Started {
+		// A worker may begin to join while the hosts are prepared.
+		out.Possible = o.possibleUnless(o.Workers.Obstacle(ctx, s, r.What))
+		if name := Snapshot(s, op); name != "" {
+			out.Snapshot = &model.RolloutSnapshot{Name: name}
+		}
+	}
+	switch r.Step {
+	case model.RotationCall:
+		out.Attempt.Machine = r.Attempt.Machine
+		out.Attempt.State, out.Attempt.Message = o.Caller.State(ctx, s, r)
+	case model.RotationWorkers:
+		out.Workers = o.Workers.Observe(ctx, s, r)
+	default:
+	}
+	return out
+}
+
+// check finds out whether a pending rotation can start.
+func (o Observer) check(ctx context.Context, s *scope.Scope, out *model.Rotation) {
+	var obstacle string
+	switch op := s.Operation; {
+	case op.Lost:
+		obstacle, out.Started = Lost(op), true
+	case annotations.HasPaused(op.Request.Object):
+		obstacle = fmt.Sprintf("RKE2Rotation %s is paused", op.Name)
+	default:
+		plan := o.Caller.Check(ctx, s, out.What)
+		if out.Possible, out.Refusal = plan.Possible, plan.Refusal; plan.Refusal != "" || !plan.Possible.Known || !plan.Possible.Value {
+			return
+		}
+		if obstacle = o.Workers.Obstacle(ctx, s, out.What); obstacle == "" {
+			out.Calls = plan.Calls
+			return
+		}
+	}
+	out.Possible = o.possibleUnless(obstacle)
+}
+
+func (o Observer) possibleUnless(obstacle string) model.Fact[bool] {
+	return model.Fact[bool]{Known: true, Value: obstacle == "", Reason: obstacle, At: o.Caller.Now()}
+}
+
+// Lost describes a rotation whose record is lost, with the ways out. Drover does not guess the step: only the record
+// tells which servers have the new token or key.
+func Lost(op *operation.Operation) string {
+	giveUp := fmt.Sprintf("delete the RKE2Rotation, remove the annotation %s from the RKE2ControlPlane, and rotate again with another name", controlplanev1.RotationAnnotation)
+	way := "Otherwise the servers may disagree about the token or the keys: restore a snapshot from before the rotation. If you have confirmed that the servers agree, " + giveUp
+	if op.Source() == string(model.Certificates) {
+		way = "Otherwise " + giveUp
+	}
+	return fmt.Sprintf("rotation %s has started, and its record (Secret %s) is missing or invalid. To continue, create the Secret again from a backup. %s",
+		op.Name, operation.Rotations.SecretName(op.Name), way)
+}
+
+// Snapshot returns the name of the RKE2Snapshot that a rotation requires or has taken, empty for none.
+func Snapshot(s *scope.Scope, op *operation.Operation) string {
+	r := op.Rotating()
+	if r == nil {
+		return ""
+	}
+	config := desired.ServerConfig(s.ControlPlane, s.ControlPlane.Spec.ServerConfig)
+	if op.Phase() != operation.Started && (spec(op).SkipSnapshot || config.Etcd.BackupConfig.S3 == nil || config.ExternalDatastoreSecret != nil) {
+		return ""
+	}
+	return r.Snapshot
+}
+
+// spec returns the spec of the RKE2Rotation, empty if the object was deleted.
+func spec(op *operation.Operation) controlplanev1.RKE2RotationSpec {
+	if r, ok := op.Request.Object.(*controlplanev1.RKE2Rotation); ok {
+		return r.Spec
+	}
+	return controlplanev1.RKE2RotationSpec{}
+}
+
+// outageAccepted reports the user's consent. After the start, the consent can't be withdrawn.
+func outageAccepted(op *operation.Operation) bool {
+	return spec(op).AcceptOutage || op.Rotating() != nil && op.Rotating().OutageAccepted
+}
