@@ -42,7 +42,7 @@ func (a *Actor) Follow(ctx context.Context, s *scope.Scope) error {
 func (a *Actor) change(ctx context.Context, s *scope.Scope, action model.Action) error {
 	var subject *inplace.Subject
 	states := func() (from, to desired.State) {
-		return desired.ServerStates(s.ControlPlane, subject.Machine, subject.Config)
+		return inplace.States(s, subject.Machine, a.Now())
 	}
 	var err error
 	switch act := action.(type) {

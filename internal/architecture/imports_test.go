@@ -46,7 +46,7 @@ var mayImport = map[string][]string{
 	"internal/backup/filename":    {},
 	"internal/backup/schedule":    {},
 	"internal/operation":          {"internal/backup/filename", "internal/model", "api"},
-	"internal/management":         {"internal/render", "internal/input", "internal/operation", "internal/version", "api"},
+	"internal/management":         {"internal/hostchange", "internal/render", "internal/input", "internal/operation", "internal/version", "api"},
 	"internal/workload":           {"internal/hostchange", "internal/input", "internal/model", "internal/version", "internal/management", "api"},
 	"internal/backup":             {"internal/input", "internal/management", "api"},
 	"internal/operation/progress": {"internal/operation", "internal/management", "api"},

@@ -40,7 +40,8 @@ func (r *Renderer) Change(ctx context.Context, t *Target, controlPlane *controlp
 	if err != nil {
 		return hostchange.Change{}, WaitFor(bootstrapv1.DataSecretNotAvailableReason, "%v", err).LookAgain()
 	}
-	return change, nil
+	change.Rotation, err = r.rotation(ctx, t, to.Restart)
+	return change, err
 }
 
 // runningInput returns the input of a running node. Tokens and the address to join at never change, and are omitted.

@@ -19,6 +19,7 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/bootstrapdata"
+	"github.com/drover-project/drover/internal/hostchange"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
@@ -71,6 +72,7 @@ func (c *Changer) Prepare(ctx context.Context, s *Subject, from, to desired.Stat
 	r := Record{
 		ID: rand.String(12), Step: model.StepPrepare, State: model.ChangeRunning, Version: to.Version, Digest: to.Digest(),
 		Node: s.node(), HealthTimeoutSeconds: healthTimeoutSeconds(s.ControlPlane),
+		Restart: to.Restart, OnlyRestart: desired.OnlyRestarts(from, to),
 	}
 	// The task comes first: a task without a record is harmless.
 	err := c.startPrepare(ctx, s, &r, from, to)
@@ -94,12 +96,11 @@ func (c *Changer) startPrepare(ctx context.Context, s *Subject, r *Record, from,
 	if s.node() == "" {
 		return nodetask.Refused{Reason: "the status of the Machine names no Node"}
 	}
-	renderer := bootstrapdata.Renderer{Reader: c.Live, Settings: c.Settings}
-	change, err := renderer.Change(ctx, &s.Target, s.ControlPlane, from, to)
+	change, err := c.render(ctx, s, from, to)
 	if err != nil {
 		return err
 	}
-	if r.Empty = change.From == change.To && len(change.Settings)+len(change.Files) == 0; r.Empty {
+	if r.Empty = change.From == change.To && len(change.Settings)+len(change.Files) == 0 && r.Restart == (desired.Restart{}); r.Empty {
 		r.State = model.ChangeSucceeded
 		return nil
 	}
@@ -114,6 +115,23 @@ func (c *Changer) startPrepare(ctx context.Context, s *Subject, r *Record, from,
 	task := s.task(*r, nodetask.Prepare)
 	task.Change, task.HealthTimeout = change, s.ControlPlane.Spec.Rollout.InPlace.HealthTimeout()
 	return nodetask.Start(ctx, cluster.Client(), task)
+}
+
+// render returns what the host changes.
+func (c *Changer) render(ctx context.Context, s *Subject, from, to desired.State) (hostchange.Change, error) {
+	renderer := bootstrapdata.Renderer{Reader: c.Live, Settings: c.Settings}
+	if !desired.OnlyRestarts(from, to) {
+		return renderer.Change(ctx, &s.Target, s.ControlPlane, from, to)
+	}
+	cluster, err := c.Clusters.Connect(ctx, s.ClusterKey())
+	if err != nil {
+		return hostchange.Change{}, err
+	}
+	node, err := cluster.Node(ctx, s.node())
+	if err != nil {
+		return hostchange.Change{}, err
+	}
+	return renderer.Restart(ctx, &s.Target, node, to.Restart)
 }
 
 // Announce begins StepAnnounce. Cluster API itself marks the Machine of a worker as updating.

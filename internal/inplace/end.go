@@ -37,7 +37,7 @@ func (c *Changer) End(ctx context.Context, s *Subject, outcome model.Outcome) er
 	adopt := func(*clusterv1.Machine) {}
 	if outcome == model.Applied && s.IsServer() {
 		var err error
-		if adopt, err = c.apply(ctx, s); err != nil {
+		if adopt, err = c.apply(ctx, s, r); err != nil {
 			return err
 		}
 	}
@@ -92,10 +92,16 @@ func (c *Changer) release(ctx context.Context, s *Subject, r Record) error {
 }
 
 // apply writes the new spec of a server's RKE2Config, and returns the function that updates the Machine.
-func (c *Changer) apply(ctx context.Context, s *Subject) (func(*clusterv1.Machine), error) {
+func (c *Changer) apply(ctx context.Context, s *Subject, r Record) (func(*clusterv1.Machine), error) {
 	to, at, err := c.Applied(ctx, s)
+	if err == nil && r.Restart.Certificates {
+		err = c.forgetExpiry(ctx, s)
+	}
 	if err != nil {
 		return nil, err
+	}
+	if r.OnlyRestart {
+		return func(m *clusterv1.Machine) { r.mark(m, at) }, nil
 	}
 	server, err := json.Marshal(to.Server)
 	if err != nil {
@@ -110,6 +116,7 @@ func (c *Changer) apply(ctx context.Context, s *Subject) (func(*clusterv1.Machin
 		s.Config = updated
 	}
 	return func(m *clusterv1.Machine) {
+		r.mark(m, at)
 		m.Spec.Version = to.Version
 		m.Annotations[controlplanev1.ChangedAtAnnotation] = at.UTC().Format(time.RFC3339)
 		// Without a record, the server configuration was not compared and has not changed.

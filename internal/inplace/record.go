@@ -34,6 +34,9 @@ type Record struct {
 	Empty bool `json:"empty,omitzero"`
 	// HealthTimeoutSeconds is how long the host waits for a healthy RKE2.
 	HealthTimeoutSeconds int `json:"healthTimeoutSeconds"`
+	// Restart is what the restart rotates. OnlyRestart is true if the release and the configuration stay.
+	Restart     desired.Restart `json:"restart,omitzero"`
+	OnlyRestart bool            `json:"onlyRestart,omitzero"`
 }
 
 // RecordOf returns the change of a Machine. The second result is false without a valid record.
@@ -48,8 +51,9 @@ func RecordOf(m *clusterv1.Machine) (Record, bool) {
 
 // LeadsTo reports whether the change is the one that the spec asks for. A reverted change is tried again with another
 // timeout, because the timeout may have been the cause. A restart that has begun stays desired with another timeout.
+// So does a restart for a rotation, because Secrets, and with them a new task, may be unreadable by now.
 func (r Record) LeadsTo(to desired.State, cp *controlplanev1.RKE2ControlPlane) bool {
-	return r.Digest == to.Digest() && (r.Step == model.StepSwitch || r.HealthTimeoutSeconds == healthTimeoutSeconds(cp))
+	return r.Digest == to.Digest() && (r.Step == model.StepSwitch || r.IsRotation() || r.HealthTimeoutSeconds == healthTimeoutSeconds(cp))
 }
 
 // OverdueAfter returns how long StepSwitch can last on a working host.

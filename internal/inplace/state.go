@@ -89,7 +89,8 @@ func (c *Changer) Applied(ctx context.Context, s *Subject) (desired.State, time.
 	if secret != nil && json.Unmarshal(secret.Data[stateKey], &to) == nil {
 		return to, writtenAt(secret), nil
 	}
-	if _, to = desired.ServerStates(s.ControlPlane, s.Machine, s.Config); s.IsServer() && to.Digest() == r.Digest {
+	// The record says all about a change that only restarts.
+	if _, to = desired.ServerStates(s.ControlPlane, s.Machine, s.Config); r.OnlyRestart || s.IsServer() && to.Digest() == r.Digest {
 		return to, c.now(), nil
 	}
 	return to, time.Time{}, fmt.Errorf("the new state of Machine %s is unknown, because Secret %s was deleted or edited: set the spec to what the change has applied, or delete the Machine",

@@ -30,18 +30,18 @@ func obstacles(cp *controlplanev1.RKE2ControlPlane, differences []desired.Differ
 	return out
 }
 
-// change returns the change in place of a Machine whose differences are already observed.
+// change returns the change in place of a Machine whose differences and RestartDue are already observed.
 func change(s *scope.Scope, m *clusterv1.Machine, seen *model.Machine) *model.Change {
 	r, recorded := inplace.RecordOf(m)
 	if !recorded {
 		return nil
 	}
-	_, to := desired.ServerStates(s.ControlPlane, m, s.Configs[m.Name])
+	_, to := inplace.States(s, m, time.Time{}) // the digest does not depend on the time
 	// The end of a change writes the RKE2Config before the Machine.
-	needed := !seen.UpToDate() || r.Step == model.StepSwitch
+	needed := seen.RestartDue || len(seen.Obstacles) == 0 && (!seen.UpToDate() || r.Step == model.StepSwitch)
 	return &model.Change{
 		Step: r.Step, State: r.State, Message: r.Message, Version: r.Version, NeedsDrain: r.NeedsDrain,
-		Desired:          needed && len(seen.Obstacles) == 0 && r.LeadsTo(to, s.ControlPlane),
+		Desired:          needed && r.LeadsTo(to, s.ControlPlane),
 		SkipsRemediation: inplace.SkipsRemediation(m),
 	}
 }

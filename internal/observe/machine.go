@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/cluster-api/util/conditions"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/inplace"
 	"github.com/drover-project/drover/internal/input/address"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
@@ -51,6 +52,7 @@ func (o *Observer) machine(s *scope.Scope, m *clusterv1.Machine, w workloadView)
 	out.DrainSkipped = out.Phase == model.PhaseWaitingForPreTerm && !drainEnded(m, infra)
 	out.Superseded = !out.UpToDate() && !out.Deleting && superseded(s, m)
 	out.Obstacles = obstacles(s.ControlPlane, differences)
+	out.RestartDue = inplace.IsDue(s, m)
 	out.Change = change(s, m, &out)
 	nodeFacts(s, w, &out)
 	return out

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"k8s.io/apimachinery/pkg/types"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/cluster-api/util/annotations"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -55,11 +56,8 @@ func (u *Upkeep) certificates(ctx context.Context, s *scope.Scope) error {
 		if !m.DeletionTimestamp.IsZero() || !m.Status.NodeRef.IsDefined() || config != nil && annotations.HasPaused(config) {
 			continue
 		}
-		if expiry, recorded := desired.CertificatesExpiry(m, config); recorded && !u.expiries.known(m.UID) {
-			// After a restart, the servers of all clusters are not asked at the same time.
-			u.expiries.set(m.UID, now, now.Add(rand.N(expiryIntervalOf(s, expiry, now))))
-		}
-		if !u.expiries.due(m.UID, now) {
+		key, due := u.expiryDue(s, m, now)
+		if !due {
 			continue
 		}
 		wg.Go(func() {
@@ -70,7 +68,7 @@ func (u *Upkeep) certificates(ctx context.Context, s *scope.Scope) error {
 			if err != nil {
 				ctrl.LoggerFrom(ctx).V(1).Info("Failed to read the certificate expiry of a server", "Machine", m.Name, "cause", err.Error())
 				if _, known := desired.CertificatesExpiry(m, config); known {
-					u.expiries.set(m.UID, now, now.Add(expiryRetry))
+					u.expiries.set(key, now, now.Add(expiryRetry))
 				}
 				return
 			}
@@ -80,11 +78,27 @@ func (u *Upkeep) certificates(ctx context.Context, s *scope.Scope) error {
 				errs = append(errs, fmt.Errorf("certificates of Machine %s: %w", m.Name, err))
 				return
 			}
-			u.expiries.set(m.UID, now, now.Add(expiryIntervalOf(s, expiry, now)))
+			u.expiries.set(key, now, now.Add(expiryIntervalOf(s, expiry, now)))
 		})
 	}
 	wg.Wait()
 	return errors.Join(errs...)
+}
+
+// expiryDue reports whether the certificate of a server is read now, and returns the key in the schedule. Each renewal
+// has another key, so that the new certificate is read at once.
+func (u *Upkeep) expiryDue(s *scope.Scope, m *clusterv1.Machine, now time.Time) (types.UID, bool) {
+	key := m.UID
+	renewedAt, renewed := desired.CertificatesRenewedAt(m)
+	if renewed {
+		key += types.UID(renewedAt.Format(time.RFC3339))
+	}
+	expiry, recorded := desired.CertificatesExpiry(m, s.Configs[m.Name])
+	if recorded && !u.expiries.known(key) && (!renewed || now.Sub(renewedAt) > expiryInterval) {
+		// After a restart, the servers of all clusters are not asked at the same time.
+		u.expiries.set(key, now, now.Add(rand.N(expiryIntervalOf(s, expiry, now))))
+	}
+	return key, u.expiries.due(key, now)
 }
 
 // expiryIntervalOf returns the time until the next read of a server's

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"k8s.io/utils/ptr"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
@@ -18,6 +19,8 @@ type due struct {
 	part   Part
 	// field is the setting that causes the reason.
 	field string
+	// inPlace is true if a restart removes the reason.
+	inPlace bool
 }
 
 // dues returns all such times of a Machine, in the past and in the future.
@@ -30,22 +33,68 @@ func dues(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine, config *boo
 	}{{cp.Spec.Rollout.After.Time, "rollout.after", "spec."}, {restartedAt(cp), "annotation " + controlplanev1.RestartedAtAnnotation, ""}} {
 		if !restart.after.IsZero() && created.Before(restart.after) {
 			reason := fmt.Sprintf("created before %s (%s)", restart.after.UTC().Format(time.RFC3339), restart.by)
-			out = append(out, due{restart.after, reason, PartRestart, restart.prefix + restart.by})
+			out = append(out, due{restart.after, reason, PartRestart, restart.prefix + restart.by, false})
 		}
 	}
-	expiry, known := CertificatesExpiry(m, config)
+	if d, ok := certificatesDue(cp, m, config); ok {
+		out = append(out, d)
+	}
+	return out
+}
+
+// lastRenewalDays is how long before the expiry certificates are renewed in place at the latest. A server with expired
+// certificates runs no task.
+const lastRenewalDays = 7
+
+// certificatesDue returns when the certificates of a server are due. The second result is false for never.
+func certificatesDue(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine, config *bootstrapv1.RKE2Config) (due, bool) {
 	days := cp.Spec.Rollout.Before.CertificatesExpiryDays
-	if !known || days == nil {
-		return out
+	if days == nil {
+		return due{}, false
 	}
-	at := expiry.AddDate(0, 0, -int(*days))
-	if !created.Before(at) {
-		// The Machine was created within this period, and so would be its replacement.
-		// Without this exception, servers would be replaced endlessly.
-		at = expiry
+	renewedAt, renewed := CertificatesRenewedAt(m)
+	answered := func(at time.Time) bool { return renewed && !renewedAt.Before(at) }
+	expiry, byUser := expiryIn(m.Annotations)
+	// A user's date describes the former certificates once a renewal has answered the date.
+	if byUser = byUser && !answered(expiry.AddDate(0, 0, -int(*days))); !byUser {
+		var known bool
+		if expiry, known = recordedExpiry(config); !known {
+			return due{}, false
+		}
 	}
-	reason := fmt.Sprintf("certificates expire at %s, replacement due %d days before", expiry.UTC().Format(time.RFC3339), *days)
-	return append(out, due{at, reason, PartCertificates, "spec.rollout.before.certificatesExpiryDays"})
+	d := due{at: expiry.AddDate(0, 0, -int(*days)), part: PartCertificates, field: "spec.rollout.before.certificatesExpiryDays", inPlace: renewsInPlace(cp)}
+	if !m.CreationTimestamp.Time.Before(d.at) || answered(d.at) {
+		// The certificates were issued within this period, and so would be the next ones.
+		// Without this exception, servers would be replaced or restarted endlessly.
+		d.at = expiry
+		if last := expiry.AddDate(0, 0, -lastRenewalDays); d.inPlace && !byUser && (renewed || m.CreationTimestamp.Time.Before(last)) {
+			d.at = last
+		}
+	}
+	remedy := "replacement"
+	if d.inPlace {
+		remedy = "renewal"
+	}
+	d.reason = fmt.Sprintf("certificates expire at %s, %s due %d days before", expiry.UTC().Format(time.RFC3339), remedy, *days)
+	return d, !answered(d.at)
+}
+
+// renewsInPlace reports whether the spec asks for a restart instead of a replacement when certificates are due. One of
+// two etcd members never restarts for a rollout.
+func renewsInPlace(cp *controlplanev1.RKE2ControlPlane) bool {
+	return cp.Spec.Rollout.InPlace.Mode.Enabled() && (ptr.Deref(cp.Spec.Replicas, 1) != 2 || cp.Spec.ServerConfig.ExternalDatastoreSecret != nil)
+}
+
+// IsRenewalDue reports whether a change in place has to renew the certificates of a server.
+func IsRenewalDue(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine, config *bootstrapv1.RKE2Config, now time.Time) bool {
+	d, ok := certificatesDue(cp, m, config)
+	return ok && d.inPlace && !d.at.After(now)
+}
+
+// CertificatesRenewedAt returns when Drover last renewed the certificates of a server. The second result is false for never.
+func CertificatesRenewedAt(m *clusterv1.Machine) (time.Time, bool) {
+	at, err := time.Parse(time.RFC3339, m.Annotations[controlplanev1.CertificatesRenewedAtAnnotation])
+	return at, err == nil
 }
 
 // restartedAt returns the time in the annotation, zero if the annotation is
@@ -63,16 +112,22 @@ func restartedAt(cp *controlplanev1.RKE2ControlPlane) time.Time {
 // else of its RKE2Config, which may be nil. The second result is false without a
 // valid annotation.
 func CertificatesExpiry(m *clusterv1.Machine, config *bootstrapv1.RKE2Config) (time.Time, bool) {
-	records := []string{m.Annotations[clusterv1.MachineCertificatesExpiryDateAnnotation]}
-	if config != nil {
-		records = append(records, config.Annotations[clusterv1.MachineCertificatesExpiryDateAnnotation])
+	if at, byUser := expiryIn(m.Annotations); byUser {
+		return at, true
 	}
-	for _, text := range records {
-		if at, err := time.Parse(time.RFC3339, text); err == nil {
-			return at, true
-		}
+	return recordedExpiry(config)
+}
+
+func recordedExpiry(config *bootstrapv1.RKE2Config) (time.Time, bool) {
+	if config == nil {
+		return time.Time{}, false
 	}
-	return time.Time{}, false
+	return expiryIn(config.Annotations)
+}
+
+func expiryIn(annotations map[string]string) (time.Time, bool) {
+	at, err := time.Parse(time.RFC3339, annotations[clusterv1.MachineCertificatesExpiryDateAnnotation])
+	return at, err == nil
 }
 
 // OutdatedAt returns the next time after now at which a Machine becomes outdated

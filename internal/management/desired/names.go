@@ -44,5 +44,8 @@ func Annotations(cp *controlplanev1.RKE2ControlPlane) map[string]string {
 	for k, v := range cp.Spec.MachineTemplate.ObjectMeta.Annotations {
 		out[k] = v
 	}
+	// A value from the spec would overwrite the record of each restart, and the server would restart again.
+	delete(out, controlplanev1.RotatedAnnotation)
+	delete(out, controlplanev1.CertificatesRenewedAtAnnotation)
 	return out
 }

@@ -64,7 +64,11 @@ func Differences(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine, conf
 		add(PartInfrastructure, templateDiffers(cp, infra), "spec.machineTemplate.spec.infrastructureRef"+needsReplacement)
 	}
 	for _, d := range dues(cp, m, config) {
-		if !d.at.After(now) {
+		switch {
+		case d.at.After(now):
+		case d.inPlace:
+			add(d.part, d.reason)
+		default:
 			add(d.part, d.reason, d.field+needsReplacement)
 		}
 	}

@@ -18,11 +18,18 @@ type State struct {
 	Config  bootstrapv1.RKE2ConfigSpec `json:"config"`
 	// Server is empty for a worker.
 	Server controlplanev1.RKE2ServerConfig `json:"server,omitzero"`
+	// Restart is what the restart into this state rotates.
+	Restart Restart `json:"restart,omitzero"`
 }
 
 // Digest returns 16 hex digits. Defaults, empty values and the notation of addresses do not change the digest.
+// Neither does a renewal of certificates in a rollout, which can become due while a change is in progress.
 func (s State) Digest() string {
-	sum := sha256.Sum256(mustJSON([]any{s.Version, s.tree()}))
+	parts := []any{s.Version, s.tree()}
+	if s.Restart.Mark != "" {
+		parts = append(parts, s.Restart)
+	}
+	sum := sha256.Sum256(mustJSON(parts))
 	return hex.EncodeToString(sum[:8])
 }
 
