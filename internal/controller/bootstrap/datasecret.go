@@ -25,6 +25,9 @@ func (r *Reconciler) generate(ctx context.Context, t *target) error {
 	if err != nil {
 		return err
 	}
+	if err := r.awaitToken(ctx, t); err != nil {
+		return err
+	}
 	if in.Role == render.FirstServer && !t.DataOutlived {
 		// The lock comes last, so that a machine whose data can't be rendered does not block other first servers.
 		if err := r.lock(ctx, t); err != nil {
@@ -33,7 +36,7 @@ func (r *Reconciler) generate(ctx context.Context, t *target) error {
 	} else if err := r.unlock(ctx, t.ClusterKey()); err != nil {
 		return err
 	}
-	created, err := r.saveData(ctx, t, &out, nil)
+	created, err := r.saveData(ctx, t, &out, t.joinAnnotation(in.Token))
 	if err != nil {
 		return err
 	}
@@ -46,8 +49,7 @@ func (r *Reconciler) generate(ctx context.Context, t *target) error {
 
 // render renders the data without writing them. The error is a Wait if the data can't be rendered yet.
 func (r *Reconciler) render(ctx context.Context, t *target) (in render.Input, out render.Output, err error) {
-	controlPlane, err := r.controlPlane(ctx, t)
-	if err != nil {
+	if t.controlPlane, err = r.controlPlane(ctx, t); err != nil {
 		return in, out, err
 	}
 	servers, err := r.otherServers(ctx, t)
@@ -55,7 +57,7 @@ func (r *Reconciler) render(ctx context.Context, t *target) (in render.Input, ou
 		return in, out, err
 	}
 	renderer := bootstrapdata.Renderer{Reader: r.APIReader, Settings: r.Settings}
-	return renderer.Render(ctx, &t.Target, controlPlane, servers)
+	return renderer.Render(ctx, &t.Target, t.controlPlane, servers)
 }
 
 // reportCreated reports the first bootstrap data of a config.

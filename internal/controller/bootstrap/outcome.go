@@ -43,6 +43,8 @@ type boot struct {
 	// since is when the data were created. late is true if the Node is overdue.
 	since time.Time
 	late  bool
+	// formerToken is true if the token in the data has been replaced.
+	formerToken bool
 	// supervisor is the result of a request to RKE2's supervisor on the machine, empty if there was no request.
 	supervisor string
 	// service is the name of RKE2's systemd service on the machine.
@@ -55,6 +57,9 @@ func (b boot) outcome() metav1.Condition {
 	switch {
 	case b.node != "":
 		c.Status, c.Reason = metav1.ConditionTrue, bootstrapv1.BootstrapSucceededReason
+	case b.formerToken:
+		c.Status, c.Reason = metav1.ConditionFalse, bootstrapv1.BootstrapFailedReason
+		c.Message = "The machine has no Node, and the token in its bootstrap data has been replaced. Delete the Machine"
 	case b.reported != nil && b.reported.Status == metav1.ConditionFalse:
 		c.Status, c.Reason = metav1.ConditionFalse, bootstrapv1.BootstrapFailedReason
 		c.Message = fmt.Sprintf("%s reports a failed bootstrap: %s", b.infrastructure, b.reported.Message)
@@ -115,7 +120,7 @@ func (r *Reconciler) checkBoot(ctx context.Context, t *target) boot {
 	if made := conditions.Get(t.Config, bootstrapv1.DataSecretAvailableCondition); made != nil && made.Status == metav1.ConditionTrue {
 		b.since = made.LastTransitionTime.Time
 	}
-	b.late = time.Since(b.since) > bootTimeout
+	b.late, b.formerToken = time.Since(b.since) > bootTimeout, r.hasFormerToken(ctx, t)
 	// A bootstrap takes longer, and the Machine changes often at first.
 	if time.Since(b.since) >= bootRetry {
 		if found := scope.LookUp(ctx, r.APIReader, r.Client, t.Machine.Spec.InfrastructureRef, t.Machine.Namespace); found.Object != nil {

@@ -33,6 +33,9 @@ func (r *Reconciler) reconcilePool(ctx context.Context, t *target) error {
 	now := newRecord(&in)
 	switch {
 	case current == nil, !recorded && !hasData(t.Config):
+		if err := r.awaitToken(ctx, t); err != nil {
+			return err
+		}
 		if err := r.renew(ctx, t, now, &out); err != nil {
 			return err
 		}
@@ -42,7 +45,12 @@ func (r *Reconciler) reconcilePool(ctx context.Context, t *target) error {
 		if err := r.renew(ctx, t, now, &out); err != nil {
 			return err
 		}
-		r.reportRenewed(ctx, t, before.changes(now), &out)
+		changes := before.changes(now)
+		// Another token changes all digests.
+		if name, _ := r.tokenRotation(ctx, t); name != "" && before.Config != now.Config && before.Others != now.Others {
+			changes = "token (RKE2Rotation " + name + ")"
+		}
+		r.reportRenewed(ctx, t, changes, &out)
 		return nil
 	case before != now:
 		if err := r.recordInputs(ctx, current, now); err != nil {

@@ -112,10 +112,10 @@ func (r *Reconciler) controlPlaneToConfigs(ctx context.Context, obj client.Objec
 	return append(requests, r.poolConfigsOf(ctx, obj.GetNamespace(), cluster)...)
 }
 
-// secretToConfigs maps a Secret to the configs without data, and to the configs of pools.
+// secretToConfigs maps a Secret to the configs without a Node, and to the configs of pools.
 func (r *Reconciler) secretToConfigs(ctx context.Context, obj client.Object) []reconcile.Request {
 	cluster := clusterOfSecret(obj)
-	requests := r.configsOf(ctx, obj.GetNamespace(), cluster, hasNoData)
+	requests := r.configsOf(ctx, obj.GetNamespace(), cluster, func(m *clusterv1.Machine) bool { return hasNoData(m) || !m.Status.NodeRef.IsDefined() })
 	return append(requests, r.poolConfigsOf(ctx, obj.GetNamespace(), cluster)...)
 }
 
@@ -163,10 +163,13 @@ func (r *Reconciler) poolConfigsOf(ctx context.Context, namespace, cluster strin
 	return requests
 }
 
-// clusterOfSecret returns the cluster of a certificate authority or token Secret, empty for any other Secret. Without
-// the cluster label, the name of the Secret decides, because users can provide their own Secrets.
+// clusterOfSecret returns the cluster of a certificate authority, a token or a rotation, empty for any other Secret.
+// Without the cluster label, the name of the Secret decides, because users can provide their own Secrets.
 func clusterOfSecret(obj client.Object) string {
 	labelled := obj.GetLabels()[clusterv1.ClusterNameLabel]
+	if rotationOf(obj) != "" {
+		return labelled
+	}
 	suffixes := secrets.Names("")
 	for _, suffix := range []string{
 		suffixes.ServerCA, suffixes.ClientCA, suffixes.EtcdPeerCA, suffixes.EtcdCA, suffixes.Token, suffixes.AgentToken,

@@ -29,6 +29,8 @@ type target struct {
 	bootstrapdata.Target
 	// boot is the state of the machine after the data were created.
 	boot *boot
+	// controlPlane is what the data were rendered with.
+	controlPlane *controlplanev1.RKE2ControlPlane
 }
 
 // target returns the owner and the Cluster of a config, nil if one of them does not exist yet. No condition is

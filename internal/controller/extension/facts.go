@@ -14,6 +14,7 @@ import (
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/operation/rotation"
 	"github.com/drover-project/drover/internal/version"
 )
 
@@ -116,6 +117,9 @@ func (e *Extension) facts(d *deployment, w *worker, s surroundings) facts {
 	f.hasSpec = w.host.Digest() == spec.Digest()
 	f.obstacle = strings.Join(obstaclesBetween(*w.host, spec), "; ")
 	f.unfit = cmp.Or(s.skew, s.other, s.runs(w.host.Version))
+	if name := rotation.Claimant(w.machine); name != "" {
+		f.unfit = "RKE2Rotation " + name + " restarts the worker"
+	}
 	return f
 }
 

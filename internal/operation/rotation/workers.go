@@ -151,9 +151,9 @@ func (w *Workers) frozenData(ctx context.Context, pool *clusterv1.MachinePool) s
 	switch {
 	case err != nil:
 		return err.Error()
-	case annotations.HasPaused(pool) || annotations.HasPaused(config):
-		return fmt.Sprintf("MachinePool %s or its RKE2Config is paused, so new machines would get the former token. Remove the annotation %s",
-			pool.Name, clusterv1.PausedAnnotation)
+	case annotations.HasPaused(config):
+		return fmt.Sprintf("RKE2Config %s is paused, so new machines of MachinePool %s would get the former token. Remove the annotation %s",
+			config.Name, pool.Name, clusterv1.PausedAnnotation)
 	default:
 		return ""
 	}
