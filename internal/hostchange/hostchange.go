@@ -19,7 +19,8 @@ type Change struct {
 	Settings []Setting
 	// Files are the other files that change, sorted by path.
 	Files []File
-	// Rotation is what the restart rotates. The host does not revert a change with a Token.
+	// Rotation is what the restart rotates. The host does not revert a change with a Token. A change without another
+	// release, Settings and Files is a rotation alone: the host saves no snapshot and reverts nothing.
 	Rotation Rotation
 }
 

@@ -83,24 +83,32 @@ func Look(ctx context.Context, c client.Client, t Task) (Result, error) {
 func Remove(ctx context.Context, c client.Client, node string) error {
 	ctx, cancel := workload.ForCalls(ctx, 4)
 	defer cancel()
-	prepares := false
-	for _, kind := range []string{"Pod", "Secret"} {
-		list := &metav1.PartialObjectMetadataList{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: kind + "List"}}
-		if err := c.List(ctx, list, client.InNamespace(metav1.NamespaceSystem), client.MatchingLabels(labels(node))); err != nil {
-			if kind == "Secret" && !prepares {
-				return nil // the garbage collector deletes a Secret whose pod is gone
-			}
-			return fmt.Errorf("failed to list the tasks of Node %s: %w", node, err)
-		}
-		for _, item := range list.Items {
-			prepares = prepares || strings.HasPrefix(item.Name, "drover-"+string(Prepare)+"-")
-			item.TypeMeta = metav1.TypeMeta{APIVersion: "v1", Kind: kind}
-			if err := remove(ctx, c, &item); err != nil {
-				return err
-			}
-		}
+	pods, err := removeAll(ctx, c, "Pod", node)
+	if err != nil {
+		return err
 	}
-	return nil
+	_, err = removeAll(ctx, c, "Secret", node)
+	if !slices.ContainsFunc(pods, func(name string) bool { return strings.HasPrefix(name, "drover-"+string(Prepare)+"-") }) {
+		return nil // the garbage collector deletes a Secret whose pod is gone
+	}
+	return err
+}
+
+// removeAll deletes the objects of a kind that belong to the tasks of a node, and returns their names.
+func removeAll(ctx context.Context, c client.Client, kind, node string) ([]string, error) {
+	list := &metav1.PartialObjectMetadataList{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: kind + "List"}}
+	if err := c.List(ctx, list, client.InNamespace(metav1.NamespaceSystem), client.MatchingLabels(labels(node))); err != nil {
+		return nil, fmt.Errorf("failed to list the tasks of Node %s: %w", node, err)
+	}
+	var names []string
+	for _, item := range list.Items {
+		item.TypeMeta = metav1.TypeMeta{APIVersion: "v1", Kind: kind}
+		if err := remove(ctx, c, &item); err != nil {
+			return nil, err
+		}
+		names = append(names, item.Name)
+	}
+	return names, nil
 }
 
 func get(ctx context.Context, c client.Client, t Task, into client.Object) (exists bool, err error) {

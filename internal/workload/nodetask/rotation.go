@@ -36,7 +36,7 @@ func rotationFiles(c hostchange.Change) map[string]string {
 	if r.Token != "" {
 		files["token"], files["guard.sh"] = r.Token, script("guard.sh")
 	}
-	if len(files) > 0 && c.From == c.To && len(c.Settings) == 0 && len(c.Files) == 0 {
+	if c.From == c.To && len(c.Settings) == 0 && len(c.Files) == 0 {
 		files["alone"] = ""
 	}
 	return files

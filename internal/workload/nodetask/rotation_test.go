@@ -25,7 +25,11 @@ func TestCertificatesAreRotatedWhileRKE2IsStopped(t *testing.T) {
 		"server": {"", "data/server/tls-1"}, "agent": {" --service kubelet --service kube-proxy --service rke2-controller", ""},
 	} {
 		h := newFakeHost(t, service)
-		h.prepare("a", h.change(certificates), Succeeded)
+		change := h.change(certificates)
+		change.From, change.To = "v1.34.3+rke2r1", "v1.34.3+rke2r1"
+		h.prepare("other-version", change, Blocked, "The host has RKE2 "+release)
+		change.From, change.To = "v1.34.2+rke2r2", "v1.34.2+rke2r2"
+		h.prepare("a", change, Succeeded)
 		h.run("touch power-loss.start power-loss.check")
 		h.doSwitch(Succeeded)
 		// There is no snapshot, and no request for a Secret.

@@ -58,6 +58,14 @@ func TestTheSwitchWritesTheTokenAndRemovesTheGuard(t *testing.T) {
 	h.want("stat -c %i ."+configFile+" data/server/cred/passwd", before)
 }
 
+func TestTheSwitchNeedsNoGuard(t *testing.T) {
+	t.Parallel()
+	h := newFakeHost(t, "server")
+	h.prepare("a", h.change(token), Succeeded)
+	h.run(replaceToken + "catch_up; rm -r etc/systemd var/lib/drover/token-guard ." + configFile + ".d")
+	h.doSwitch(Succeeded)
+}
+
 func TestAChangeWithATokenIsNotReverted(t *testing.T) {
 	t.Parallel()
 	h := newFakeHost(t, "server")
@@ -89,7 +97,7 @@ func TestTheTokenKeepsHashAndUser(t *testing.T) {
 	t.Parallel()
 	const password = `it's "a": #b\n & $(c) *ü`
 	for present, prefix := range map[string]string{
-		`"K10ab::server:a:b" # mine`: "K10ab::server:", "K10ab::abcdef.0123456789abcdef": "K10ab::node:", "'a::b:c'": "",
+		`"K10ab::server:a:b" # mine`: "K10ab::server:", "K10ab::node:a": "K10ab::node:", "'a::b:c'": "",
 	} {
 		h := newFakeHost(t, "agent")
 		h.write(configFile, "token: "+present+"\n")
@@ -118,10 +126,20 @@ func TestAnOverriddenToken(t *testing.T) {
 		h.prepare("a", h.change(token), Blocked, c.cause)
 		h.want(guardFiles, "0")
 	}
+}
 
-	h := newFakeHost(t, "agent")
-	h.write(configFile+".d/a.yaml", "token: mine-s3cret\n")
-	h.prepare("a", h.change(token), Succeeded, "The agent keeps its token")
-	h.doSwitch(Succeeded, "The agent keeps its token")
-	h.want("head -n 1 ."+configFile, "token: "+oldToken)
+func TestAnAgentKeepsATokenOfItsOwn(t *testing.T) {
+	t.Parallel()
+	const bootstrap = "token: K10ab::s3cret.0123456789abcdef\n"
+	for path, cause := range map[string]string{configFile + ".d/a.yaml": "a.yaml overrides", configFile: "is a bootstrap token"} {
+		h := newFakeHost(t, "agent")
+		h.write(path, bootstrap)
+		before := h.run("cat ." + configFile)
+		h.prepare("a", h.change(token), Succeeded, "The agent keeps its token", cause)
+		h.doSwitch(Succeeded, "The agent keeps its token")
+		h.want("cat ."+configFile, before)
+		if path == configFile {
+			h.prepare("b", h.change(hostchange.Rotation{Token: newToken, Certificates: true}), Blocked, "may have expired")
+		}
+	}
 }

@@ -73,6 +73,10 @@ func join(ctx context.Context, c *config, role string) error {
 	if c.Token == "" {
 		return errors.New("the token is missing")
 	}
+	// The file stands for a datastore that only one token opens.
+	if token, err := os.ReadFile("/datastore"); err == nil && string(token) != c.Token {
+		return errors.New("bootstrap data already found and encrypted with different token")
+	}
 	if c.Server == "" && role == "server" {
 		return nil
 	}

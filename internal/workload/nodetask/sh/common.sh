@@ -59,6 +59,8 @@ locate() {
     done
     [ -n "$program" ] || fail "failed to find the program of $unit."
     prefix=${program%/*/rke2} installed=$(release_of "$program")
+    # A rotation alone installs nothing, and the version of a Node may lack the right number of RKE2's release.
+    if [ -e alone ] && [ "${installed%%+*}" = "${to%%+*}" ]; then from=$installed to=$installed; fi
     [ "$installed" = "$from" ] || [ "$installed" = "$to" ] ||
         fail "The host has RKE2 ${installed:-of an unknown release}, but the Machine has $from. Set the version to the release of the host first."
 }

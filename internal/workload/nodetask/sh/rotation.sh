@@ -46,7 +46,8 @@ remember_rotation() {
 
 # rotate: runs while RKE2 is stopped. The Switch reports a failure only after the start of RKE2.
 rotate() {
-    [ ! -e token ] || [ ! -e "$guard" ] || rm -f "$data/server/cred/passwd" || true
+    # The guard does the same, unless an operator has removed the guard.
+    [ ! -e token.differs ] || rm -f "$data/server/cred/passwd" || true
     [ -e certificates ] || return 0
     # The command reads no config.yaml, and takes an agent with a folder "server" for a server.
     set -- --data-dir "$data"

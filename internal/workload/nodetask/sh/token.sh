@@ -37,6 +37,11 @@ stage_token() {
     obstacle=$(token_source | head -n 1)
     obstacle=${obstacle:+$obstacle overrides the token of $config}
     [ -n "$obstacle$present" ] || obstacle="$config has no key token"
+    # A host with such a token must not get the token of the cluster.
+    if [ "$service" = agent ] && [ -z "$obstacle" ] && printf '%s\n' "$present" | grep -Eqx '(K10[0-9a-f]*::)?[a-z0-9]{6}\.[a-z0-9]{16}'; then
+        [ ! -e certificates ] || fail "The agent has a bootstrap token, which may have expired, and needs a valid token for new certificates."
+        obstacle='that token is a bootstrap token'
+    fi
     if [ -n "$obstacle" ]; then
         [ "$service" = agent ] || fail "failed to rotate the token: $obstacle. Keep the token only in the key token of $config."
         remarks="$remarks The agent keeps its token, because $obstacle."
@@ -44,12 +49,12 @@ stage_token() {
     fi
     case $present in
     K10*::*:*) desired=${present%"${present#K10*::*:}"} ;;
-    # A bootstrap token, which only an agent can have, names no user.
-    K10*::*) desired=${present%%::*}::node: ;;
     *) desired='' ;;
     esac
     desired=$desired$(cat token)
-    [ "$desired" = "$present" ] || new_token="'$(printf '%s\n' "$desired" | sed "s/'/''/g")'"
+    [ "$desired" != "$present" ] || return 0
+    new_token="'$(printf '%s\n' "$desired" | sed "s/'/''/g")'"
+    : >token.differs
 }
 
 # place FILE MODE: writes the input to a file, which is whole or absent after a power loss.
