@@ -42,8 +42,8 @@ type encryptionKey struct {
 }
 
 // encryptionFiles returns the API server's encryption configuration with the user's key, none without a key of the
-// user. RKE2 generates this file only if it does not exist. All servers receive the file, because their keys must be
-// equal.
+// user. RKE2 generates this file only if it does not exist. Only the first server receives the file. Other servers
+// get the current keys from the datastore, and would not start with a former key after a rotation or a restore.
 func encryptionFiles(in *Input) ([]file, error) {
 	encryption := in.Server.SecretsEncryption
 	if in.Role == Worker || encryption == nil || encryption.EncryptionKeySecret == nil {
@@ -57,6 +57,9 @@ func encryptionFiles(in *Input) ([]file, error) {
 	if !ok {
 		in.refuse(encryptionField, "the key encryptionKey of Secret %s is not a valid key for %s: "+
 			"use 32 random bytes encoded as base64", encryption.EncryptionKeySecret.Name, provider)
+	}
+	if in.Role != FirstServer {
+		return nil, nil
 	}
 	content, err := json.Marshal(encryptionConfig{
 		Kind: "EncryptionConfiguration", APIVersion: "apiserver.config.k8s.io/v1",

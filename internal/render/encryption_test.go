@@ -30,9 +30,12 @@ func TestEncryptionKey(t *testing.T) {
 			}
 			in.Contents.EncryptionKey = []byte(c.value)
 			got, ok := filesOf(t, in)[path]
-			if in.Role == Worker {
+			if provider, ok := nodeConfig(t, in)["secrets-encryption-provider"]; ok != (c.provider != "" && in.Role != Worker) {
+				t.Errorf("%s: secrets-encryption-provider: %v", name, provider)
+			}
+			if in.Role != FirstServer {
 				if ok {
-					t.Errorf("%s: a worker gets the key", name)
+					t.Errorf("%s: a %s gets the key, which a rotation may have replaced", name, in.Role)
 				}
 				continue
 			}
@@ -43,9 +46,6 @@ func TestEncryptionKey(t *testing.T) {
 			}
 			if diff := cmp.Diff(want, got); diff != "" {
 				t.Errorf("%s, %s:\n%s", name, in.Role, diff)
-			}
-			if provider, ok := nodeConfig(t, in)["secrets-encryption-provider"]; ok != (c.provider != "") {
-				t.Errorf("%s: secrets-encryption-provider: %v", name, provider)
 			}
 		}
 	}

@@ -103,8 +103,8 @@ func encryptionFieldRows() []Field {
 	return []Field{
 		serverField("secretsEncryption.provider", "secrets-encryption-provider").with(Frozen, equalOnServers),
 		{
-			Path: encryptionField, Roles: allServers, Files: []string{"<data-dir>/server/cred/encryption-config.json"},
-			Note: "32 random bytes encoded as base64; if not set, RKE2 generates a key", Update: Frozen, Why: equalOnServers,
+			Path: encryptionField, Roles: onlyFirst, Files: []string{"<data-dir>/server/cred/encryption-config.json"},
+			Note: "32 random bytes encoded as base64; if not set, RKE2 generates a key; other servers get the current key from RKE2", Update: Frozen, Why: equalOnServers,
 			Tests: []string{"TestEncryptionKey", "TestEncryptionKeyOfTheUser (internal/controller/bootstrap)"},
 		},
 	}
