@@ -44,11 +44,14 @@ func (r *Reconciler) file(ctx context.Context, s *controlplanev1.RKE2Snapshot, c
 		if filename.TakenAt(o.Name).Before(s.CreationTimestamp.Time) {
 			continue
 		}
-		if o, err = b.Stat(ctx, o.Name); err != nil || isOf(o, base, own.current) {
+		if o, err = b.Stat(ctx, o.Name); err != nil {
+			return o, err
+		}
+		if token, err := own.opening(ctx, o.Metadata[bucket.TokenHash]); err != nil || isOf(o, base, token) {
 			return o, err
 		}
 	}
-	name, err := r.take(ctx, cp, b, base, own.current)
+	name, err := r.take(ctx, cp, b, base, own)
 	if err != nil {
 		return bucket.Object{}, err
 	}
@@ -109,8 +112,8 @@ func (r *Reconciler) member(ctx context.Context, cp *controlplanev1.RKE2ControlP
 }
 
 // take copies the data of a member into the bucket, with the name and the metadata that
-// RKE2 would use. The data are complete if the token of the cluster opens them.
-func (r *Reconciler) take(ctx context.Context, cp *controlplanev1.RKE2ControlPlane, b *bucket.Bucket, base, token string) (string, error) {
+// RKE2 would use. The data are complete if a token of the cluster opens them.
+func (r *Reconciler) take(ctx context.Context, cp *controlplanev1.RKE2ControlPlane, b *bucket.Bucket, base string, own *tokens) (string, error) {
 	from, err := r.source(ctx, cp)
 	if err != nil {
 		return "", err
@@ -125,6 +128,10 @@ func (r *Reconciler) take(ctx context.Context, cp *controlplanev1.RKE2ControlPla
 		return "", err
 	}
 	facts, err := file.Inspect(ctx, path)
+	if err != nil {
+		return "", err
+	}
+	token, err := own.opening(ctx, facts.TokenHash)
 	if err != nil {
 		return "", err
 	}

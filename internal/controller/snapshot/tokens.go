@@ -48,6 +48,22 @@ func (t *tokens) keep(ctx context.Context) error {
 	return secrets.KeepToken(ctx, t.Client, t.Live, t.cluster, file.TokenHash(t.current), t.current)
 }
 
+// opening returns the token of the cluster that has a hash, and otherwise the current token. During a rotation, the data
+// need the new token before the Secret of the cluster has that token.
+func (t *tokens) opening(ctx context.Context, hash string) (string, error) {
+	if hash == file.TokenHash(t.current) {
+		return t.current, nil
+	}
+	token, cluster, err := secrets.LookupKeptToken(ctx, t.Live, t.cluster.Namespace, hash)
+	if err == nil && cluster == t.cluster.Name {
+		return token, nil
+	}
+	if invalid := (*secrets.ContentError)(nil); errors.As(err, &invalid) {
+		err = nil
+	}
+	return t.current, err
+}
+
 // check returns errOtherCluster if the hash of a file is that of a token which the cluster
 // has never had. A file without a hash passes. A kept token without a cluster counts for
 // every cluster of the namespace, as in a restore.
