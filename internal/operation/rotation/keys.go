@@ -1,7 +1,6 @@
 package rotation
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -50,8 +49,8 @@ type keyView struct {
 }
 
 // viewKeys reads the Nodes before the datastore, in the order of RKE2's writes, so that it sees the result of a call that ends
-// meanwhile. A server in the stage suspect is asked last, because its disk may be ahead of the datastore.
-func (c Caller) viewKeys(ctx context.Context, s *scope.Scope, suspect supervisor.Stage) (keyView, error) {
+// meanwhile. suspect reports whether a server may have keys that the datastore lacks.
+func (c Caller) viewKeys(ctx context.Context, s *scope.Scope, suspect func(supervisor.KeyState) bool) (keyView, error) {
 	session, err := c.Connector.Open(ctx, s)
 	if err != nil {
 		return keyView{}, err
@@ -74,28 +73,32 @@ func (c Caller) viewKeys(ctx context.Context, s *scope.Scope, suspect supervisor
 			v.strangers = append(v.strangers, keyServer{node: nodes[name], state: supervisor.KeyState(state)})
 		}
 	}
-	var order []string
-	for _, server := range slices.SortedStableFunc(slices.Values(v.servers), func(a, b keyServer) int {
-		return cmp.Compare(a.distrust(suspect), b.distrust(suspect))
-	}) {
-		order = append(order, server.machine)
-	}
-	v.stored, err = askFirst(ctx, c, s, order, supervisor.Client.StoredKeys)
+	v.stored, err = askFirst(ctx, c, s, v.witnesses(suspect), supervisor.Client.StoredKeys)
 	return v, err
 }
 
-// distrust orders the servers for a question. An unreachable server uses up the time.
-func (k keyServer) distrust(suspect supervisor.Stage) int {
-	switch {
-	case k.node == nil || !slices.ContainsFunc(k.node.Status.Conditions, func(c corev1.NodeCondition) bool {
-		return c.Type == corev1.NodeReady && c.Status == corev1.ConditionTrue
-	}):
-		return 2
-	case k.state.Stage() == suspect || k.state.Stage() == supervisor.StageReencrypting:
-		return 1
-	default:
-		return 0
+// witnesses returns the Machines to ask for the datastore's keys. A supervisor that fails to read the datastore answers
+// from its disk, so a server whose disk may be ahead counts only if no other server is ready. Servers that are not ready
+// come last, because they use up the time.
+func (v keyView) witnesses(suspect func(supervisor.KeyState) bool) []string {
+	var ready, notReady, suspects []string
+	for _, k := range v.servers {
+		switch {
+		case k.node == nil: // the server has not joined
+		case suspect(k.state) || k.state.Stage() == supervisor.StageReencrypting:
+			suspects = append(suspects, k.machine)
+		case slices.ContainsFunc(k.node.Status.Conditions, func(c corev1.NodeCondition) bool {
+			return c.Type == corev1.NodeReady && c.Status == corev1.ConditionTrue
+		}):
+			ready = append(ready, k.machine)
+		default:
+			notReady = append(notReady, k.machine)
+		}
 	}
+	if len(ready) == 0 {
+		return slices.Concat(suspects, notReady)
+	}
+	return slices.Concat(ready, notReady)
 }
 
 // differing returns the servers whose key file is not that of the datastore.
@@ -113,8 +116,11 @@ func (v keyView) disagreement(k keyServer) string {
 		return fmt.Sprintf("Machine %s has no Node with the annotation %s yet", k.machine, supervisor.KeysAnnotation)
 	case k.state.Stage() == supervisor.StageReencrypting:
 		return fmt.Sprintf("RKE2 on Machine %s encrypts all Secrets again, or has failed to: see the log of rke2-server", k.machine)
-	default:
-		return fmt.Sprintf("Machine %s has other encryption keys (stage %.32q) than the datastore (stage %.32q): "+
-			"restart RKE2 on that server, and keep a copy of %s", k.machine, k.state.Stage(), v.stored.State.Stage(), keyFile)
 	}
+	solution := "copy " + keyFile + " on that server to a safe place, and restart RKE2 there"
+	if slices.Contains(v.stored.Providers, secretbox) {
+		solution = "complete rke2 secrets-encrypt rotate-keys, and do not restart a server before that command has succeeded"
+	}
+	return fmt.Sprintf("Machine %s has other encryption keys (stage %.32q) than the datastore (stage %.32q): %s",
+		k.machine, k.state.Stage(), v.stored.State.Stage(), solution)
 }

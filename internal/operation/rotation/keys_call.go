@@ -43,13 +43,13 @@ func (c Caller) judgeKeys(ctx context.Context, s *scope.Scope, r *operation.Rota
 	if !known {
 		return unknownKeys("this release of Drover does not know the call %.32q", r.Call())
 	}
-	v, err := c.viewKeys(ctx, s, call.after)
-	if err != nil {
-		return unknownKeys("%v", err)
-	}
 	// Only ReplaceKey can begin and end in the same stage.
 	isResult := func(k supervisor.KeyState) bool {
 		return k.Stage() == call.after && (r.Call() != model.ReplaceKey || string(k) != r.Keys)
+	}
+	v, err := c.viewKeys(ctx, s, isResult)
+	if err != nil {
+		return unknownKeys("%v", err)
 	}
 	if isResult(v.stored.State) {
 		return keyVerdict{state: model.CallDone}
@@ -69,9 +69,7 @@ func (c Caller) judgeKeys(ctx context.Context, s *scope.Scope, r *operation.Rota
 			return unknownKeys("%s", v.disagreement(slices.Delete(differing, at, at+1)[0]))
 		}
 	case len(differing) == 1 && differing[0].machine != "" && isResult(differing[0].state):
-		machine := differing[0].machine
-		verdict = keyVerdict{state: model.CallFailed, unsaved: machine, message: fmt.Sprintf(
-			"RKE2 on Machine %s has not written its new keys to the datastore. If RKE2 does not run there: %s", machine, wayOut(r))}
+		verdict = c.judgeUnsaved(ctx, s, r, v, differing[0])
 	default:
 		return unknownKeys("%s", v.disagreement(differing[0]))
 	}
@@ -109,6 +107,37 @@ func (c Caller) judgeUnchanged(ctx context.Context, s *scope.Scope, r *operation
 	return keyVerdict{state: state, message: message}
 }
 
+// judgeUnsaved handles a server that shows the result of the call, which the datastore lacks. The stages repeat, so the
+// keys have to prove that the server is ahead of the datastore, and not behind.
+func (c Caller) judgeUnsaved(ctx context.Context, s *scope.Scope, r *operation.Rotation, v keyView, k keyServer) keyVerdict {
+	names, err := askFirst(ctx, c, s, []string{k.machine}, supervisor.Client.KeyNames)
+	if err != nil {
+		return unknownKeys("%v. If RKE2 does not start again: %s", err, wayOut(r))
+	}
+	if !isAhead(r.Call(), names, v.stored.Names) {
+		return unknownKeys("%s", v.disagreement(k))
+	}
+	return keyVerdict{state: model.CallFailed, unsaved: k.machine, message: "the server has not written its new keys to the datastore"}
+}
+
+// isAhead reports whether the call turns the stored keys into those of a server.
+func isAhead(call model.Call, own, stored []string) bool {
+	if len(own) == 0 || len(stored) == 0 {
+		return false
+	}
+	kept, last := stored[:len(stored)-1], stored[len(stored)-1]
+	switch call {
+	case model.AddKey:
+		return slices.Equal(own[:len(own)-1], stored)
+	case model.UseKey:
+		return own[0] == last && slices.Equal(own[1:], kept)
+	case model.Reencrypt:
+		return own[0] == stored[0]
+	default:
+		return !slices.Contains(stored, own[0])
+	}
+}
+
 // judgePass handles a server that shows a pass over all Secrets.
 func (c Caller) judgePass(ctx context.Context, s *scope.Scope, r *operation.Rotation, v keyView, k keyServer) keyVerdict {
 	if _, err := askFirst(ctx, c, s, []string{k.machine}, supervisor.Client.KeyNames); err != nil {
@@ -120,8 +149,9 @@ func (c Caller) judgePass(ctx context.Context, s *scope.Scope, r *operation.Rota
 	}
 	again := "restart RKE2 on that server"
 	if r.Call() == model.ReplaceKey {
-		again = fmt.Sprintf("do not restart RKE2 on that server, which has the only copy of the new key. Set the annotation %s on the Nodes of all servers to "+
-			"start-HASH, where HASH is the SHA-256 of %s on that server. Then run rke2 secrets-encrypt rotate-keys there", supervisor.KeysAnnotation, keyFile)
+		again = fmt.Sprintf("do not restart RKE2 on that server, which has the only copy of the new key. Delete the Events %s. "+
+			"Set the annotation %s on the Nodes of all servers to start-HASH, where HASH is the SHA-256 of %s on that server. "+
+			"Then run rke2 secrets-encrypt rotate-keys there", passFailed, supervisor.KeysAnnotation, keyFile)
 	}
 	if len(failures) == 0 {
 		return keyVerdict{state: model.CallRunning, message: fmt.Sprintf(
@@ -132,7 +162,7 @@ func (c Caller) judgePass(ctx context.Context, s *scope.Scope, r *operation.Rota
 	if strings.HasSuffix(failures[0].Message, " not found") {
 		cause = "a Secret was deleted meanwhile"
 	}
-	message := fmt.Sprintf("RKE2 on Machine %s has failed to write a Secret (%s)", k.machine, cause)
+	message := fmt.Sprintf("the server %s could not write a Secret (%s)", k.machine, cause)
 	if r.Call() != model.Reencrypt {
 		return unknownKeys("%s. Remove the cause, and %s", message, again)
 	}

@@ -30,7 +30,7 @@ func (c Caller) checkKeys(ctx context.Context, s *scope.Scope) Plan {
 	if why := keysRefusedBySpec(s); why != "" {
 		return c.refusedPlan(why)
 	}
-	v, err := c.viewKeys(ctx, s, supervisor.StageReencrypting)
+	v, err := c.viewKeys(ctx, s, func(supervisor.KeyState) bool { return false })
 	if err != nil {
 		return c.unknownPlan(err)
 	}

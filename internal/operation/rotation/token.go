@@ -41,7 +41,7 @@ func (c Caller) checkToken(ctx context.Context, s *scope.Scope) Plan {
 // askFirst asks the supervisors of the Machines in order, and returns the first answer or the first error.
 func askFirst[T any](ctx context.Context, c Caller, s *scope.Scope, machines []string, ask func(supervisor.Client, context.Context) (T, error)) (T, error) {
 	var none T
-	problem := errors.New("the control plane has no server")
+	problem := errors.New("the control plane has no server with a Node")
 	for i, machine := range machines {
 		server, err := c.Connector.Supervisor(ctx, s, machine)
 		if err != nil {
