@@ -35,7 +35,7 @@ func (v *view) isCanceled(m *model.Machine) bool {
 	switch {
 	case c.Step == model.StepSwitch && c.State != model.ChangeCanceled:
 		return false
-	case m.Deleting && !v.isDue(m), !c.Desired, v.ControlPlane.InPlace == model.InPlaceNever && !m.RestartDue:
+	case m.Deleting && !v.staysDue(m), !c.Desired, v.ControlPlane.InPlace == model.InPlaceNever && !m.RestartDue:
 		return true
 	case c.Step == model.StepEnded:
 		return false

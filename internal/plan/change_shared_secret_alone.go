@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -8,8 +9,12 @@ import (
 	"github.com/drover-project/drover/internal/model"
 )
 
-// CallRetry is how long Drover waits before a failed call is made again.
-const CallRetry = 15 * time.Second
+const (
+	// CallRetry is how long Drover waits before a failed call is made again.
+	CallRetry = 15 * time.Second
+	// SlowCall is how long a server may work on a call before the wait needs an operator.
+	SlowCall = 10 * time.Minute
+)
 
 // changeSharedSecretAlone makes the call of a round. The rule always decides in that step, so no server joins or leaves.
 var changeSharedSecretAlone = Rule{
@@ -28,6 +33,9 @@ var changeSharedSecretAlone = Rule{
 		r, a := v.Rotation, v.Rotation.Attempt
 		called := slices.IndexFunc(v.machines, func(m *model.Machine) bool { return m.Name == a.Machine })
 		mayHoldKey := r.Call() == model.ReplaceKey && a.Machine != ""
+		// A failed call for the token may have had its effect, and then no server can join.
+		repairsFirst := r.Call() != model.ReplaceToken && !mayHoldKey
+		_, unsettled := v.unsettled()
 		const check = "check RKE2 on the host (docs/operate/rotation.md), or restore a snapshot"
 		switch {
 		case a.State == model.CallDone:
@@ -35,11 +43,13 @@ var changeSharedSecretAlone = Rule{
 		case mayHoldKey && (called < 0 || v.isLost(v.machines[called])):
 			return wait(forOperator(v.rotationWait(fmt.Sprintf("Machine %s is lost, and may have the only copy of the new encryption key", a.Machine),
 				"repair the server (docs/operate/rotation.md), or restore the snapshot from before the rotation")))
-		case r.Call() != model.ReplaceToken && !mayHoldKey && slices.ContainsFunc(v.machines, v.isLost):
+		case repairsFirst && slices.ContainsFunc(v.machines, v.isLost):
 			// RKE2 refuses the call while the Node of a lost server shows another stage, so the repair comes first.
 			return v.advance(model.RotationPrepare, r.Round)
+		case unsettled && (a.State == model.CallDue || a.State == model.CallFailed && repairsFirst):
+			return v.advance(model.RotationPrepare, r.Round)
 		case a.State == model.CallRunning:
-			return wait(v.rotationWait(fmt.Sprintf("RKE2 on Machine %s was asked to %s, and has not finished", a.Machine, r.Call().Task()), "wait until RKE2 has finished"))
+			return wait(v.runningCall())
 		case a.State == model.CallUnknown:
 			w := v.rotationWait(fmt.Sprintf("rotation %s can't continue: %s", r.Name, a.Message), check)
 			w.NeedsOperator = a.For >= model.FailureAfter
@@ -55,6 +65,18 @@ var changeSharedSecretAlone = Rule{
 		w.NeedsOperator = a.For >= model.FailureAfter
 		return wait(w)
 	},
+}
+
+// runningCall is the wait for a server that works on a call. RKE2 does not report every failure of that work.
+func (v *view) runningCall() model.Wait {
+	a := v.Rotation.Attempt
+	w := v.rotationWait(fmt.Sprintf("RKE2 on Machine %s was asked to %s, and has not finished", a.Machine, v.Rotation.Call().Task()), "wait until RKE2 has finished")
+	if a.For < SlowCall {
+		return w
+	}
+	w.Message += fmt.Sprintf(" within %s", SlowCall)
+	w.Blockers[0].Unblock = cmp.Or(a.Message, "check the log of the server: journalctl -u rke2-server")
+	return forOperator(w)
 }
 
 // nextToCall returns the healthy server for the next attempt, nil for none. Only the token is tried on the

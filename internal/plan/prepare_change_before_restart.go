@@ -61,6 +61,9 @@ func preparesTooLong(m *model.Machine) bool {
 }
 
 func (v *view) notPrepared(m *model.Machine) model.Wait {
+	if v.restartsAreUrgent() && v.Rotation.Call() == model.ReplaceKey {
+		return forOperator(v.changeWait(m, fmt.Sprintf("the host of Machine %s can't prepare its restart, and may be unable to read Secrets until RKE2 restarts%s", m.Name, hostSays(m)), restartByHand))
+	}
 	if isBlocked(m) {
 		return forOperator(v.changeWait(m, fmt.Sprintf("the change can't be prepared on Machine %s, and no server restarts%s", m.Name, hostSays(m)),
 			fmt.Sprintf("correct the cause: Drover tries again every %s", BlockedRetry)))

@@ -22,8 +22,8 @@ var prepareRotationOnAllServers = Rule{
 		}
 		r := v.Rotation
 		w, held := v.unsettled()
-		if !held && !r.Started {
-			w, held = v.lacksConsent() // the number of servers may have changed
+		if !held {
+			w, held = v.cannotBeginRound() // the workers or the number of servers may have changed
 		}
 		if !held && !r.Started && r.Possible.Known && !r.Possible.Value {
 			w, held = forOperator(v.rotationWait(r.Possible.Reason, "correct the cause, or delete the RKE2Rotation")), true

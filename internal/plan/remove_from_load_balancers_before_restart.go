@@ -11,7 +11,7 @@ var removeFromLoadBalancersBeforeRestart = Rule{
 	Options: removeFromLoadBalancersBeforeDrain.Options,
 	decide: func(v *view) (model.Decision, bool) {
 		m := v.announced()
-		if m == nil || len(v.staying) == 1 || m.Deleting {
+		if m == nil || len(v.staying) == 0 || len(v.staying) == 1 && !m.Deleting {
 			return pass()
 		}
 		return v.removeFromLoadBalancers(m, "restarted")

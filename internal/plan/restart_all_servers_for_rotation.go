@@ -1,10 +1,6 @@
 package plan
 
-import (
-	"fmt"
-
-	"github.com/drover-project/drover/internal/model"
-)
+import "github.com/drover-project/drover/internal/model"
 
 // restartAllServersForRotation ends a round. Earlier rules restart the servers, and replace those that have failed.
 var restartAllServersForRotation = Rule{
@@ -19,20 +15,37 @@ var restartAllServersForRotation = Rule{
 		}
 		r := v.Rotation
 		for _, m := range v.machines {
-			if !m.RestartDue {
-				continue
+			if m.RestartDue {
+				return wait(v.notRestarted(m))
 			}
-			unblock := v.repairAdvice()
-			if m.Paused {
-				unblock = unpause
-			}
-			return wait(forOperator(model.Wait{
-				Machine: m.Name, Message: fmt.Sprintf("Machine %s can't restart for rotation %s", m.Name, r.Name), Blockers: []model.Blocker{machineBlocker(m, unblock)},
-			}))
 		}
 		if r.Round+1 < len(r.Calls) {
 			return v.advance(model.RotationPrepare, r.Round+1)
 		}
 		return v.advance(model.RotationWorkers, r.Round)
 	},
+}
+
+// notRestarted is the wait for a server that is due, and that no rule restarts.
+func (v *view) notRestarted(m *model.Machine) model.Wait {
+	w := v.waitForServer(m, "Machine %s can't restart for rotation %s", m.Name, v.Rotation.Name)
+	w.Machine = m.Name
+	switch {
+	case m.Paused:
+		w.Blockers[0].Unblock = unpause
+	case w.NeedsOperator:
+		w.Blockers[0].Unblock = v.wayOutOfRotation(m)
+	default:
+		return w
+	}
+	return forOperator(w)
+}
+
+// wayOutOfRotation says what ends the wait for a server that does not restart or come back. In a critical step, only a
+// server that is unreachable can leave without a replacement.
+func (v *view) wayOutOfRotation(m *model.Machine) string {
+	if v.isSpare(m) && (!v.isCritical() || v.Unreachable(m)) {
+		return restartByHand + ", or delete the Machine: Drover replaces the server"
+	}
+	return restartByHand + ", or restore a snapshot; do not delete the Machine, because no replacement could join"
 }

@@ -18,53 +18,75 @@ func (v *view) inStep(step model.RotationStep) bool {
 // isLost reports whether a rotation does not wait for a server to come back.
 func (v *view) isLost(m *model.Machine) bool {
 	_, failed := v.HasFailed(m)
-	return failed || v.hasLeft(m) || m.UnreachableFor >= model.FailureAfter && !m.MayBeDownForRestart()
+	_, listed := v.MemberOf(m.Name)
+	removed := m.Deleting && !listed && v.ControlPlane.HasMembers() && v.Etcd.Members.Known
+	return failed || removed || v.hasLeft(m) || m.UnreachableFor >= model.FailureAfter && !m.MayBeDownForRestart()
 }
 
 // isCritical reports whether no server may join. Until a server has restarted after ReplaceToken, a new
 // server is refused, or becomes a voter and stops. After ReplaceKey, servers can't read Secrets.
 func (v *view) isCritical() bool {
-	return v.inStep(model.RotationCall) || v.restartsAreUrgent() && slices.ContainsFunc(v.machines, v.isDue)
+	if !v.restartsAreUrgent() {
+		return v.inStep(model.RotationCall)
+	}
+	hasRestarted := func(m *model.Machine) bool { return !m.RestartDue }
+	return slices.ContainsFunc(v.machines, v.isDue) || !slices.ContainsFunc(v.machines, hasRestarted)
 }
 
 func (v *view) restartsAreUrgent() bool {
 	return v.inStep(model.RotationRestart) && (v.Rotation.Call() == model.ReplaceToken || v.Rotation.Call() == model.ReplaceKey)
 }
 
-// isDue reports whether a rotation restarts a server. A deleted server restarts only if no replacement
-// could join otherwise.
-func (v *view) isDue(m *model.Machine) bool {
-	if !m.RestartDue || !v.rotating() || v.isLost(m) {
+// staysDue reports whether a server restarts for a rotation if its host runs tasks. A deleted server restarts only
+// while its replacement may not join.
+func (v *view) staysDue(m *model.Machine) bool {
+	if !m.RestartDue || !v.rotating() {
 		return false
 	}
-	if !m.Deleting {
-		return true
-	}
-	works := func(other *model.Machine) bool { return !v.isLost(other) }
-	return (v.inStep(model.RotationCall) || v.restartsAreUrgent()) && v.stageOf(m) == beforeDrain && !slices.ContainsFunc(v.staying, works)
+	return !m.Deleting || (v.inStep(model.RotationCall) || v.restartsAreUrgent()) && v.stageOf(m) == beforeDrain
 }
 
-// due returns the servers that a rotation restarts in this round and that are not paused.
+// isDue reports whether a rotation restarts a server. A host runs no tasks while its kubelet does not report, and
+// such a server must not hold the others.
+func (v *view) isDue(m *model.Machine) bool {
+	return v.staysDue(m) && !v.isLost(m) && (!m.Node.Known || servesAPI(m) || m.MayBeDownForRestart())
+}
+
+// due returns the servers that a rotation restarts in this round and that are not paused. In urgent restarts, prepared
+// servers do not wait for the others: a task needs a Secret, which a host may be unable to read by now.
 func (v *view) due() []*model.Machine {
-	return slices.DeleteFunc(slices.Clone(v.machines), func(m *model.Machine) bool { return m.Paused || !v.isDue(m) })
+	due := slices.DeleteFunc(slices.Clone(v.machines), func(m *model.Machine) bool { return m.Paused || !v.isDue(m) })
+	if v.restartsAreUrgent() && slices.ContainsFunc(due, isPrepared) {
+		return slices.DeleteFunc(due, func(m *model.Machine) bool { return !isPrepared(m) })
+	}
+	return due
+}
+
+func isPrepared(m *model.Machine) bool {
+	return m.Restarting() || m.Change != nil && m.Change.Step == model.StepPrepare && m.Change.State == model.ChangeSucceeded
 }
 
 // rotationComesFirst reports whether the rules for joining and leaving servers are not asked, because they
-// would wait for a join. A deleted server that is lost needs no replacement to leave.
+// would wait for a join. A deleted server that is lost needs no replacement to leave, and a join or
+// a drain that has begun is finished.
 func (v *view) rotationComesFirst() bool {
 	if !v.isCritical() {
 		return false
 	}
-	m := v.leaver
-	return v.inStep(model.RotationCall) || m == nil || v.isDue(m) || !v.isLost(m) && restartRank(m) < 2
+	_, joins := v.joining()
+	return v.inStep(model.RotationCall) || !joins && (v.leaver == nil || v.stage == beforeDrain && !v.isLost(v.leaver))
 }
 
 // duringUrgentRotation are the ordinary rules that are asked while a rotation comes first.
 var duringUrgentRotation = []string{
-	keepDeletionHooks.Name, cancelChangeBeforeRestart.Name, endChangeAfterRestart.Name, waitForRestart.Name, waitForOverdueRestart.Name,
+	respectPause.Name, keepDeletionHooks.Name, cancelChangeBeforeRestart.Name, endChangeAfterRestart.Name, waitForRestart.Name,
+	removeUnmatchedMember.Name, replaceFailedServerFirst.Name, replaceUnhealthyServer.Name, waitForOverdueRestart.Name,
 	waitForRestartedServer.Name, prepareChangeBeforeRestart.Name, restartOneServerAtATime.Name, removeFromLoadBalancersBeforeRestart.Name,
 	keepQuorumDuringRestart.Name, moveLeaderBeforeRestart.Name, restartServer.Name,
 }
+
+// restartByHand is the way out for a host that runs no task.
+const restartByHand = "run systemctl restart rke2-server on the host (docs/operate/rotation.md)"
 
 // unsettled returns a wait unless exactly the desired servers exist, and all of them can restart.
 func (v *view) unsettled() (model.Wait, bool) {
@@ -134,7 +156,7 @@ func (v *view) onlyOutageHelps(restarts *model.Machine) bool {
 		}
 	}
 	return !slices.ContainsFunc(v.machines, func(m *model.Machine) bool {
-		return m != restarts && !v.isHealthy(m) && (!v.isCritical() || !v.isLost(m))
+		return m != restarts && !v.isHealthy(m) && (!v.isCritical() || !v.isLost(m) && !v.votes(m))
 	})
 }
 

@@ -35,19 +35,29 @@ func (v *view) rotationHeld() []model.Wait {
 		return nil
 	}
 	w, held := v.unsettled()
-	switch r := v.Rotation; {
-	case held:
-	case !r.Possible.Known:
-		w = v.rotationWait(r.Possible.Reason, "wait until the cluster responds")
-		w.Recheck = later
-	case !r.Possible.Value:
-		w = forOperator(v.rotationWait(r.Possible.Reason, "correct the cause, or delete the RKE2Rotation"))
-	default:
-		if w, held = v.lacksConsent(); !held {
-			return nil
-		}
+	if !held {
+		w, held = v.cannotBeginRound()
+	}
+	if !held {
+		return nil
 	}
 	return []model.Wait{v.notStarted(w)}
+}
+
+// cannotBeginRound returns what else a round needs in a settled control plane.
+func (v *view) cannotBeginRound() (model.Wait, bool) {
+	switch possible := v.Rotation.Possible; {
+	case v.rotating() && v.Rotation.Started:
+		return v.lacksConsent()
+	case !possible.Known:
+		w := v.rotationWait(possible.Reason, "wait until the cluster responds")
+		w.Recheck = later
+		return w, true
+	case !possible.Value:
+		return forOperator(v.rotationWait(possible.Reason, "correct the cause, or delete the RKE2Rotation")), true
+	default:
+		return v.lacksConsent()
+	}
 }
 
 // notStarted returns a wait as the reason for which a rotation has not started.
@@ -68,5 +78,9 @@ func (v *view) lacksConsent() (model.Wait, bool) {
 	case len(v.machines) == 2 && v.ControlPlane.HasMembers():
 		outage = "the restart of one of two etcd members can interrupt the quorum"
 	}
-	return forOperator(v.rotationWait(outage, acceptOutage+", or delete the RKE2Rotation")), outage != ""
+	unblock := acceptOutage
+	if !v.Rotation.Started {
+		unblock += ", or delete the RKE2Rotation"
+	}
+	return forOperator(v.rotationWait(outage, unblock)), outage != ""
 }

@@ -41,6 +41,8 @@ var waitForOverdueRestart = Rule{
 func (v *view) wayOut(m *model.Machine) string {
 	const repair = "repair RKE2 on the host (docs/operate/in-place.md)"
 	switch {
+	case m.RestartDue && v.rotating():
+		return v.wayOutOfRotation(m)
 	case !v.isSpare(m) && v.ControlPlane.Datastore != model.External:
 		return repair + ", or restore a snapshot (docs/operate/restore.md); do not delete the Machine, because etcd needs its member"
 	case m.Change.Desired:

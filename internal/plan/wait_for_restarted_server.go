@@ -26,6 +26,10 @@ var waitForRestartedServer = Rule{
 		if w, unhealthy := v.unhealthyWait(m); unhealthy {
 			problem = ": " + w.Message
 		}
+		wayOut := v.wayOut(m)
+		if !m.RestartDue {
+			wayOut = "correct the spec, or " + wayOut
+		}
 		switch {
 		case m.Paused:
 			return wait(v.changeWait(m, fmt.Sprintf("Machine %s is paused, and its change can't end", m.Name), unpause))
@@ -35,10 +39,9 @@ var waitForRestartedServer = Rule{
 		case c.State == model.ChangeReverted:
 			return wait(v.changeWait(m, fmt.Sprintf("the host of Machine %s has reverted the change%s", m.Name, hostSays(m)), "wait until the server is back"))
 		case c.State == model.ChangeFailed:
-			return wait(forOperator(v.changeWait(m, fmt.Sprintf("Machine %s is not healthy after the change, and its host has not reverted the change%s", m.Name, hostSays(m)),
-				"correct the spec, or "+v.wayOut(m))))
+			return wait(forOperator(v.changeWait(m, fmt.Sprintf("Machine %s is not healthy after the change, and its host has not reverted the change%s", m.Name, hostSays(m)), wayOut)))
 		case c.Overdue:
-			return wait(forOperator(v.changeWait(m, fmt.Sprintf("Machine %s is not healthy after its restart%s", m.Name, problem), "correct the spec, or "+v.wayOut(m))))
+			return wait(forOperator(v.changeWait(m, fmt.Sprintf("Machine %s is not healthy after its restart%s", m.Name, problem), wayOut)))
 		default:
 			return wait(v.changeWait(m, fmt.Sprintf("Machine %s has restarted and is not healthy yet%s", m.Name, problem), "wait until the server is healthy"))
 		}

@@ -52,7 +52,7 @@ const (
 	// RestoreFailure: RKE2 fails to start with the restored data.
 	RestoreFailure
 	// RestoreCancel: a user deletes the RKE2Restore before the start, and may have lowered
-	// spec.version for the restore. Or a user deletes the RKE2Rotation, at any time.
+	// spec.version for the restore. Or a user deletes the RKE2Rotation.
 	RestoreCancel
 	// CopyLoss: the copy of a started restore is deleted from the bucket.
 	CopyLoss

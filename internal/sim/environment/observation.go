@@ -173,7 +173,7 @@ func (v *View) machine(i int, n *Names) model.Machine {
 	if s.Has(ComponentFailed|NodeRef) && !v.WorkloadUnknown {
 		m.Components = failedScheduler
 	}
-	if s&(ComponentFailed|Superseded) != 0 {
+	if s&(ComponentFailed|Superseded) != 0 || v.Rotation.Started && s.Node() == Unknown && sight.Response() == Responds {
 		m.UnhealthyFor = longAgo
 	}
 	if s.Has(Marked) {

@@ -9,8 +9,8 @@ func (r Assumptions) rotationSteps(out []Step, w *World) []Step {
 		return out
 	case o.Step == StepUnrequested:
 		return add(out, UserRotates, -1)
-	case (r.Observed || w.FaultsLeft[RestoreCancel] > 0) && (!o.Started || o.OutageAccepted):
-		out = add(out, UserDeletesRotation, -1)
+	case (r.Observed || w.FaultsLeft[RestoreCancel] > 0) && !o.Started:
+		out = add(out, UserDeletesRotation, -1) // later, the record has all that the planner reads
 	}
 	if r.Observed {
 		return out
@@ -23,7 +23,7 @@ func (r Assumptions) rotationSteps(out []Step, w *World) []Step {
 		if s.Host() == Unresponsive && o.Started && o.Subject != Certificates && s.Has(Joined) {
 			out = add(out, HostReboots, int8(i))
 		}
-		if s.Record() == Preparing && w.kubeletHealthy(s) && !w.readsSecrets(s) && o.Stored == Rotated {
+		if o.Step == StepRestart && s.Has(RestartDue) && s.healthyVoter() && (s.Has(KubeletFailed) || !w.readsSecrets(s)) {
 			out = add(out, UserRestartsServer, int8(i))
 		}
 	}
@@ -92,9 +92,7 @@ func (w *World) applyRotation(st Step) {
 	case UserAcceptsOutage:
 		r.OutageAccepted = true
 	case UserDeletesRotation:
-		if r.OutageAccepted = false; !r.Started {
-			w.endRotation()
-		}
+		w.endRotation()
 	case RotationSnapshotTaken:
 		r.Snapshot = SnapshotAvailable
 	case CallBegins:
@@ -112,6 +110,7 @@ func (w *World) applyRotation(st Step) {
 	case HostReboots:
 		w.reboot(&w.Servers[st.Server])
 	case UserRestartsServer:
+		w.Servers[st.Server].Clear(KubeletFailed) // RKE2 starts the kubelet
 		w.load(&w.Servers[st.Server])
 	case WorkerReturns, UserRepairsWorker:
 		r.Workers, r.Worker = r.Workers-1, WorkerWaits
