@@ -16,7 +16,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
-	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/inplace"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
@@ -128,7 +127,8 @@ func (w *Workers) Obstacle(ctx context.Context, s *scope.Scope, what model.Rotat
 	}
 	for i := range all.pools {
 		pool := &all.pools[i]
-		if !pool.DeletionTimestamp.IsZero() || !usesRKE2(&pool.Spec.Template.Spec) {
+		// A pool without data waits for the rotation.
+		if spec := &pool.Spec.Template.Spec; !pool.DeletionTimestamp.IsZero() || !usesRKE2(spec) || spec.Bootstrap.DataSecretName == nil {
 			continue
 		}
 		if obstacle := w.frozenData(ctx, pool); obstacle != "" {
@@ -170,10 +170,6 @@ func (w *Workers) config(ctx context.Context, namespace string, spec *clusterv1.
 	}
 	return config, nil
 }
-
-// waysOut ends the problem of a worker.
-const waysOut = "Repair the worker, delete its Machine or Node, or leave out the worker with the annotation " +
-	controlplanev1.SkipRotationAnnotation + " on the Node"
 
 // some returns the first of the sorted texts, and the number of the others.
 func some(texts []string) string {

@@ -3,7 +3,6 @@ package rotation
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -21,16 +20,9 @@ import (
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/render"
 	"github.com/drover-project/drover/internal/version"
 )
-
-// RKE2 reports its flags, with the keys of config.yaml, and its variables in annotations of the Node.
-const (
-	nodeArgsAnnotation = "rke2.io/node-args"
-	nodeEnvAnnotation  = "rke2.io/node-env"
-)
-
-const defaultDataDir = "/var/lib/rancher/rke2"
 
 // worker is a Node with the objects that manage the Node. A Node that has joined by hand has neither.
 type worker struct {
@@ -143,7 +135,7 @@ func (n worker) spec() *clusterv1.MachineSpec {
 // exemption returns why rotations leave out the Node, empty if they do not.
 func (n worker) exemption() string {
 	_, skipped := n.node.Annotations[controlplanev1.SkipRotationAnnotation]
-	_, reportsFlags := n.node.Annotations[nodeArgsAnnotation]
+	_, reportsFlags := n.node.Annotations["rke2.io/node-args"]
 	switch info := n.node.Status.NodeInfo; {
 	case skipped:
 		return "annotation skip-rotation"
@@ -186,13 +178,15 @@ func (n worker) unfit() string {
 	}
 }
 
+// problem adds the ways out to a cause.
 func (n worker) problem(cause string) string {
-	return fmt.Sprintf("Node %s: %s. %s", n.node.Name, strings.TrimSuffix(cause, "."), waysOut)
+	return fmt.Sprintf("%s. Repair the worker, delete its Machine or Node, or leave out the worker: kubectl annotate node %s %s=",
+		strings.TrimSuffix(cause, "."), n.node.Name, controlplanev1.SkipRotationAnnotation)
 }
 
 // change returns the restart of the worker. The release stays.
 func (v *visit) change(ctx context.Context, n worker) (hostchange.Change, error) {
-	release, dir, spec := n.node.Status.NodeInfo.KubeletVersion, reportedDataDir(n.node), n.spec()
+	in, release, spec := render.Input{Role: render.Worker}, n.node.Status.NodeInfo.KubeletVersion, n.spec()
 	if spec != nil {
 		// A release can contain the kubelet of an earlier release with the same version of Kubernetes.
 		if _, err := version.Parse(spec.Version); err == nil && inplace.Runs(n.node, spec.Version) {
@@ -202,12 +196,14 @@ func (v *visit) change(ctx context.Context, n worker) (hostchange.Change, error)
 		if err != nil {
 			return hostchange.Change{}, err
 		}
-		// The config of a pool may have changed since the bootstrap.
-		if _, reportsFlags := n.node.Annotations[nodeArgsAnnotation]; !reportsFlags {
-			dir = config.Spec.AgentConfig.DataDir
-		}
+		in.Config = config.Spec
 	}
-	change := hostchange.Change{Service: "agent", DataDir: cmp.Or(dir, defaultDataDir), From: release, To: release, Reversible: true}
+	// The config of a pool may have changed since the bootstrap.
+	if dir, reported := render.DataDirOf(n.node.Annotations); reported {
+		in.Config.AgentConfig.DataDir = dir
+	}
+	change := render.Restart(in)
+	change.From, change.To = release, release
 	// The token of a Node that has joined by hand may be an expired bootstrap token, so the Node needs its client
 	// certificate. An agent requests new certificates at each start.
 	if spec == nil && v.r.What == model.Certificates {
@@ -224,20 +220,4 @@ func (v *visit) change(ctx context.Context, n worker) (hostchange.Change, error)
 	change.Rotation.Certificates = v.r.What == model.Certificates
 	change.Rotation.Token, err = secrets.Password(token)
 	return change, err
-}
-
-// reportedDataDir returns the data directory that RKE2 reports, empty for the default. The last flag counts.
-func reportedDataDir(node *corev1.Node) string {
-	var args []string
-	var env map[string]string
-	// Without valid reports, the host refuses a wrong directory.
-	_ = json.Unmarshal([]byte(node.Annotations[nodeArgsAnnotation]), &args)
-	_ = json.Unmarshal([]byte(node.Annotations[nodeEnvAnnotation]), &env)
-	dir := env["RKE2_DATA_DIR"]
-	for i := 1; i < len(args); i++ {
-		if args[i-1] == "--data-dir" || args[i-1] == "-d" {
-			dir = args[i]
-		}
-	}
-	return dir
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -23,8 +24,13 @@ import (
 	"github.com/drover-project/drover/internal/workload/nodetask"
 )
 
-// LeftOutEvent is the reason of the event that names the Nodes that a rotation leaves out.
-const LeftOutEvent = "WorkersLeftOut"
+// Reasons of events on the control plane.
+const (
+	// LeftOutEvent names the Nodes that a rotation leaves out.
+	LeftOutEvent = "WorkersLeftOut"
+	// WorkerNoteEvent contains the remarks of a host that has restarted, such as a token that has stayed.
+	WorkerNoteEvent = "WorkerRestartNote"
+)
 
 const (
 	// prepareTime is how long a Prepare may take. Nothing is downloaded.
@@ -88,12 +94,17 @@ func (w *Workers) Follow(ctx context.Context, s *scope.Scope, r *operation.Rotat
 	}
 	if note := v.roster.leftOut(s, r.What); note != "" && note != v.roster.reported {
 		v.roster.reported = note
-		w.Recorder.Eventf(s.ControlPlane, nil, corev1.EventTypeWarning, LeftOutEvent, "Rotate", "%.1000s", note)
+		v.warn(LeftOutEvent, "Rotate", note)
 	}
 	if !isBusy(r.Worker) {
 		return nil
 	}
 	return (&restart{visit: v, save: save}).follow(ctx)
+}
+
+func (v *visit) warn(reason, action, note string) {
+	const maxNote = 1024
+	v.Recorder.Eventf(v.s.ControlPlane, nil, corev1.EventTypeWarning, reason, action, "%s", strings.ToValidUTF8(note[:min(len(note), maxNote)], ""))
 }
 
 // follow carries out steps until the restart waits or has ended.
@@ -140,16 +151,25 @@ func (t *restart) step(ctx context.Context) error {
 		return t.finish(ctx)
 	case hasFailed(now):
 		return t.recover(ctx)
-	}
-	state, message, err := t.Changer.Switched(ctx, t.cluster, now.Task, now.Node)
-	switch {
-	case err != nil:
-		return err
-	case state == model.ChangeCanceled:
-		return t.end(ctx, t.at(model.StepSwitch, state, message))
 	default:
-		return t.record(t.at(model.StepSwitch, state, message))
+		return t.await(ctx)
 	}
+}
+
+// await records the result of the Switch.
+func (t *restart) await(ctx context.Context) error {
+	state, message, err := t.Changer.Switched(ctx, t.cluster, t.r.Worker.Task, t.node.Name)
+	if err != nil {
+		return err
+	}
+	next := t.at(model.StepSwitch, state, message)
+	if state == model.ChangeCanceled {
+		return t.end(ctx, next)
+	}
+	if err := t.record(next); err != nil || !hasFailed(next) {
+		return err
+	}
+	return nodetask.Remove(ctx, t.cluster.Client(), t.node.Name) // the Secret of the task contains a token
 }
 
 func (t *restart) prepare(ctx context.Context) error {
@@ -216,6 +236,9 @@ func (t *restart) finish(ctx context.Context) error {
 	})
 	if err != nil {
 		return err
+	}
+	if note := t.r.Worker.Message; note != "" {
+		t.warn(WorkerNoteEvent, "Restart "+t.r.Worker.Task, "Node "+t.node.Name+" has restarted: "+note)
 	}
 	delete(t.roster.entries, t.node.Name)
 	return t.end(ctx, operation.WorkerRestart{})
