@@ -270,7 +270,11 @@ func (r *Reconciler) input(ctx context.Context, run run) report.Input {
 	}
 	// One failure is expected: the API server of a restarting server may return just before the observation.
 	if before.followFails && now.followFails {
-		in.Failures = append(in.Failures, "Failed to follow a change in place: "+run.followErr.Error())
+		what := "a change in place"
+		if run.snapshot.Rotation.Active() {
+			what = "the restarts of rotation " + run.snapshot.Rotation.Name
+		}
+		in.Failures = append(in.Failures, "Failed to follow "+what+": "+run.followErr.Error())
 	}
 	in.UpkeepFailures = now.upkeep.fact(run.snapshot.Now)
 	return in

@@ -87,7 +87,9 @@ func prepare(_ context.Context, s *apiserver.Server) error {
 	}}
 	servers := &controlplane.Reconciler{
 		Client: cached, Live: live, Observer: seen, Clusters: clustertest.Unreachable{}, Recorder: recorder, Operations: operation.Kinds(),
-		Actor:  act.New(act.Options{Client: cached, Live: live, Connector: connector, Recorder: recorder, Changer: &inplace.Changer{Client: cached, Live: live, Clusters: connector.Clusters}}),
+		Actor: actor{act.New(act.Options{
+			Client: cached, Live: live, Connector: connector, Recorder: recorder, Changer: &inplace.Changer{Client: cached, Live: live, Clusters: connector.Clusters},
+		})},
 		Keeper: &upkeep.Upkeep{Client: cached, Live: live, Nodes: clustertest.Unreachable{}, Now: time.Now},
 	}
 	restores := &Reconciler{
@@ -99,6 +101,16 @@ func prepare(_ context.Context, s *apiserver.Server) error {
 		return err
 	}
 	s.Go(mgr.Start)
+	return nil
+}
+
+// actor is the real one, and accepts that the made-up workers can't be reached.
+type actor struct{ *act.Actor }
+
+func (a actor) Follow(ctx context.Context, s *scope.Scope) error {
+	if err := a.Actor.Follow(ctx, s); !errors.Is(err, workload.ErrNotConnected) {
+		return err
+	}
 	return nil
 }
 
