@@ -21,6 +21,7 @@ import (
 	"github.com/drover-project/drover/internal/inplace"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/operation"
 	"github.com/drover-project/drover/internal/workload"
 	"github.com/drover-project/drover/internal/workload/clustertest"
 	"github.com/drover-project/drover/test/apiserver"
@@ -56,6 +57,9 @@ type world struct {
 	now     time.Time
 	// created counts the task pods by verb.
 	created map[string]int
+	// rotation is the rotation in progress, nil for none.
+	rotation          *operation.Rotation
+	secretsUnreadable bool
 }
 
 func newWorld(t *testing.T) *world {
@@ -79,6 +83,12 @@ func (w *world) GetUncachedClient(context.Context, client.ObjectKey) (client.Cli
 		return w.After("write", obj)
 	}
 	return interceptor.NewClient(api, interceptor.Funcs{
+		List: func(ctx context.Context, c client.WithWatch, list client.ObjectList, opts ...client.ListOption) error {
+			if w.secretsUnreadable && list.GetObjectKind().GroupVersionKind().Kind == "SecretList" {
+				return errors.New("no matching key was found")
+			}
+			return c.List(ctx, list, opts...)
+		},
 		Create: func(ctx context.Context, c client.WithWatch, obj client.Object, opts ...client.CreateOption) error {
 			err := c.Create(ctx, obj, opts...)
 			if _, pod := obj.(*corev1.Pod); pod && err == nil {
@@ -131,8 +141,11 @@ func (w *world) record() inplace.Record {
 }
 
 func (w *world) states() (from, to desired.State) {
-	s := w.subject()
-	return desired.ServerStates(s.ControlPlane, s.Machine, s.Config)
+	s := w.Scope()
+	if w.rotation != nil {
+		s.Operation = &operation.Operation{Kind: operation.Rotations, Record: &operation.Record{Kind: operation.Rotations, Phase: operation.Started, Rotation: w.rotation}}
+	}
+	return inplace.States(s, s.Machines["m0"], w.now)
 }
 
 func (w *world) desire(change func(*controlplanev1.RKE2ControlPlaneSpec)) {

@@ -120,4 +120,10 @@ func TestCertificatesAreLookedAtOnceADay(t *testing.T) {
 	if got := look(); got != "[a near silent unconnected]" {
 		t.Errorf("a day after a restart %s were asked", got)
 	}
+
+	t.Log("the certificate is read at once after a renewal, and only once")
+	s.Machines["m-a"].Annotations = map[string]string{controlplanev1.CertificatesRenewedAtAnnotation: now.Format(time.RFC3339)}
+	if got := look() + look(); got != "[a silent unconnected][silent unconnected]" {
+		t.Errorf("after a renewal %s were asked", got)
+	}
 }
