@@ -32,6 +32,8 @@ const (
 type task struct {
 	// In is the path of a snapshot. If Out is set, the child writes a database there.
 	In, Out string
+	// Sealed replaces the bootstrap data in Out, unless empty.
+	Sealed []byte
 	// Memory in bytes and processor time are far more than an intact database needs.
 	// A slow disk or a busy host uses no processor time.
 	Memory int64
@@ -175,7 +177,7 @@ func (t task) carryOut(allow func(bytes int64)) (answer, error) {
 	if err != nil || t.Out == "" {
 		return a, err
 	}
-	return answer{}, explainFull(d.writeCopy(t.Out, a.Facts, time.Now()))
+	return answer{}, explainFull(d.writeCopy(t.Out, a.Facts, t.Sealed, time.Now()))
 }
 
 // watch ends the child process at its limits.

@@ -38,6 +38,9 @@ func (d *database) describe() (answer, error) {
 				facts.LastWrite = lease.Spec.RenewTime.UTC()
 			}
 		case strings.HasPrefix(key, bootstrapPrefix):
+			if isCopy(change, facts.Sealed) {
+				break
+			}
 			a.Bootstraps++
 			facts.TokenHash, facts.Sealed = key[len(bootstrapPrefix):], bytes.Clone(change.Value)
 		case key == systemNamespace:

@@ -20,26 +20,43 @@ import (
 // invalid token.
 func TokenHash(token string) string { return secrets.TokenHash(token) }
 
-// open decrypts the bootstrap data of a cluster. The data are JSON, encrypted
+// sharedFiles are the bootstrap data of a cluster by name.
+type sharedFiles map[string]struct {
+	Timestamp json.RawMessage `json:",omitempty"`
+	Content   []byte
+}
+
+// usersFile has the columns password, name, ID and role (k3s-io/k3s: pkg/passwd).
+const usersFile = "PasswdFile"
+
+// unseal decrypts the bootstrap data of a cluster. The data are JSON, encrypted
 // with a key that is derived from the token's password
 // (k3s-io/k3s: pkg/cluster/encrypt.go).
-func open(sealed []byte, token, hash string) (Identity, error) {
-	if TokenHash(token) != hash {
-		return Identity{}, ErrWrongToken
-	}
-	password, err := secrets.Password(token)
-	if err != nil {
-		return Identity{}, ErrWrongToken
+func unseal(sealed []byte, token, hash string) (files sharedFiles, password string, err error) {
+	if password, err = secrets.Password(token); err != nil || TokenHash(token) != hash {
+		return nil, "", ErrWrongToken
 	}
 	plain, err := decrypt(sealed, password)
 	if err != nil {
+		return nil, "", err
+	}
+	if json.Unmarshal(plain, &files) != nil {
+		return nil, "", ErrNoIdentity
+	}
+	return files, password, nil
+}
+
+// open returns the identity that a restore of the bootstrap data has.
+func open(sealed []byte, token, hash string) (Identity, error) {
+	files, password, err := unseal(sealed, token, hash)
+	if err != nil {
 		return Identity{}, err
 	}
-	var files map[string]struct{ Content []byte }
-	if json.Unmarshal(plain, &files) != nil {
-		return Identity{}, ErrNoIdentity
+	files.setPassword(password)
+	identity := Identity{
+		Authorities: map[secrets.Purpose]secrets.CAPair{}, ServiceAccountKey: files["ServiceKey"].Content,
+		AgentToken: passwordOf(users(files[usersFile].Content), secrets.AgentUser),
 	}
-	identity := Identity{Authorities: map[secrets.Purpose]secrets.CAPair{}, ServiceAccountKey: files["ServiceKey"].Content, AgentToken: agentToken(files["PasswdFile"].Content)}
 	for purpose, name := range map[secrets.Purpose]string{
 		secrets.ServerCA: "ServerCA", secrets.ClientCA: "ClientCA", secrets.EtcdCA: "ETCDServerCA", secrets.EtcdPeerCA: "ETCDPeerCA",
 	} {
@@ -52,20 +69,33 @@ func open(sealed []byte, token, hash string) (Identity, error) {
 	return identity, nil
 }
 
-// agentToken returns the password of workers from RKE2's file of users, which has the
-// columns password, name, ID and role (k3s-io/k3s: pkg/passwd).
-func agentToken(users []byte) string {
-	rows := csv.NewReader(bytes.NewReader(users))
-	rows.FieldsPerRecord = -1
-	for {
-		row, err := rows.Read()
-		if err != nil {
-			return ""
-		}
-		if len(row) > 1 && row[1] == secrets.AgentUser {
+// users returns the rows of usersFile, none for an invalid file.
+func users(content []byte) [][]string {
+	reader := csv.NewReader(bytes.NewReader(content))
+	reader.FieldsPerRecord = -1
+	rows, _ := reader.ReadAll()
+	return rows
+}
+
+func passwordOf(rows [][]string, user string) string {
+	for _, row := range rows {
+		if len(row) > 1 && row[1] == user {
 			return row[0]
 		}
 	}
+	return ""
+}
+
+func cipherOf(password, salt string) (cipher.AEAD, error) {
+	key, err := pbkdf2.Key(sha1.New, password, []byte(salt), 4096, 32)
+	if err != nil {
+		return nil, err
+	}
+	block, err := aes.NewCipher(key)
+	if err != nil {
+		return nil, err
+	}
+	return cipher.NewGCM(block)
 }
 
 // decrypt opens <salt>:<base64 of nonce and AES-GCM's ciphertext>.
@@ -75,15 +105,7 @@ func decrypt(sealed []byte, password string) ([]byte, error) {
 	if err != nil {
 		return nil, ErrNoIdentity
 	}
-	key, err := pbkdf2.Key(sha1.New, password, []byte(salt), 4096, 32)
-	if err != nil {
-		return nil, err
-	}
-	block, err := aes.NewCipher(key)
-	if err != nil {
-		return nil, err
-	}
-	gcm, err := cipher.NewGCM(block)
+	gcm, err := cipherOf(password, salt)
 	if err != nil {
 		return nil, err
 	}

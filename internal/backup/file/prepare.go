@@ -1,6 +1,7 @@
 package file
 
 import (
+	"bytes"
 	"context"
 	"encoding/binary"
 	"errors"
@@ -34,7 +35,9 @@ const (
 // The copy has no history, no free pages and no alarms, so a database that was at its
 // quota accepts writes again. The copy also lacks the Nodes of servers; see
 // formerServers. If Prepare fails, out is not written.
-func Prepare(ctx context.Context, in, out string) error {
+func Prepare(ctx context.Context, in, out string) error { return prepare(ctx, in, out, nil) }
+
+func prepare(ctx context.Context, in, out string, sealed []byte) error {
 	size, err := verify(ctx, in)
 	if err != nil {
 		return err
@@ -48,7 +51,9 @@ func Prepare(ctx context.Context, in, out string) error {
 		return err
 	}
 	defer func() { _ = os.Remove(partial) }()
-	if _, err := newTask(in, partial, size).run(ctx); err != nil {
+	copying := newTask(in, partial, size)
+	copying.Sealed = sealed
+	if _, err := copying.run(ctx); err != nil {
 		return fmt.Errorf("failed to copy the snapshot: %w", err)
 	}
 	if err := appendChecksum(ctx, partial); err != nil {
@@ -74,7 +79,7 @@ func formerServers(nodes []Node) map[string]bool {
 }
 
 // writeCopy writes a new database without a checksum.
-func (d *database) writeCopy(path string, facts Facts, now time.Time) error {
+func (d *database) writeCopy(path string, facts Facts, sealed []byte, now time.Time) error {
 	// The list of free pages is not part of etcd's files. appendChecksum syncs the file.
 	db, err := bbolt.Open(path, 0o600, &bbolt.Options{
 		Timeout: openTimeout, PageSize: d.tx.DB().Info().PageSize, NoFreelistSync: true, NoSync: true, NoGrowSync: true,
@@ -92,8 +97,11 @@ func (d *database) writeCopy(path string, facts Facts, now time.Time) error {
 			return nil
 		case keyBucket:
 			return d.forEachKey(func(change *mvccpb.KeyValue, revision, value []byte) error {
-				if omitted[string(change.Key)] {
+				switch hash, bootstrap := bytes.CutPrefix(change.Key, []byte(bootstrapPrefix)); {
+				case omitted[string(change.Key)], bootstrap && string(hash) != facts.TokenHash:
 					return nil
+				case bootstrap && len(sealed) > 0:
+					return w.putChange(revision, change, sealed)
 				}
 				return w.put(revision, value)
 			})
@@ -144,6 +152,17 @@ func (w *writer) put(key, value []byte) error {
 	}
 	w.pending += len(key) + len(value) + entrySize
 	return w.bucket.Put(key, value)
+}
+
+// putChange puts a change of a key with another value.
+func (w *writer) putChange(revision []byte, change *mvccpb.KeyValue, value []byte) error {
+	entry, err := (&mvccpb.KeyValue{
+		Key: change.Key, CreateRevision: change.CreateRevision, ModRevision: change.ModRevision, Version: change.Version, Value: value,
+	}).Marshal()
+	if err != nil {
+		return err
+	}
+	return w.put(revision, entry)
 }
 
 // markCompacted records a finished compaction. etcd continues from that revision
