@@ -19,7 +19,9 @@ import (
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
+	clienttesting "k8s.io/client-go/testing"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/cluster-api/util/collections"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -45,6 +47,7 @@ type callWorld struct {
 	scope                *scope.Scope
 	r                    *operation.Rotation
 	management, workload client.Client
+	apiServer            string
 
 	// mu orders the handlers, which run only during a call of the test.
 	mu      sync.Mutex
@@ -63,8 +66,13 @@ func (w *callWorld) GetUncachedClient(context.Context, client.ObjectKey) (client
 	return w.workload, nil
 }
 
-func (*callWorld) GetRESTConfig(context.Context, client.ObjectKey) (*rest.Config, error) {
-	return &rest.Config{}, nil
+func (w *callWorld) GetRESTConfig(context.Context, client.ObjectKey) (*rest.Config, error) {
+	return &rest.Config{Host: w.apiServer}, nil
+}
+
+// coreClient tracks no managed fields, which would take most of the time of these tests.
+func coreClient() *fake.ClientBuilder {
+	return fake.NewClientBuilder().WithObjectTracker(clienttesting.NewObjectTracker(scheme.Scheme, scheme.Codecs.UniversalDecoder()))
 }
 
 // newCallWorld returns a cluster with the servers a, b, … and the key "first".
@@ -75,10 +83,10 @@ func newCallWorld(t *testing.T, servers int, provider string) *callWorld {
 	w := &callWorld{
 		Gomega: NewWithT(t), t: t, servers: map[string]*rke2Server{}, datastore: map[string]sharedFiles{firstToken: files},
 		inUse: map[string]bool{"first": true}, faults: map[string]int{}, secretError: `secrets "gone" not found`,
-		management: fake.NewFakeClient(&corev1.Secret{
+		management: coreClient().WithObjects(&corev1.Secret{
 			ObjectMeta: metav1.ObjectMeta{Namespace: "demo", Name: "c-token"}, Data: map[string][]byte{secrets.ValueKey: []byte(firstToken)},
-		}),
-		workload: fake.NewClientBuilder().WithIndex(&corev1.Event{}, "reason", func(o client.Object) []string { return []string{o.(*corev1.Event).Reason} }).Build(),
+		}).Build(),
+		workload: coreClient().WithIndex(&corev1.Event{}, "reason", func(o client.Object) []string { return []string{o.(*corev1.Event).Reason} }).Build(),
 		scope: &scope.Scope{
 			Cluster: &clusterv1.Cluster{ObjectMeta: metav1.ObjectMeta{Namespace: "demo", Name: "c"}}, Machines: collections.Machines{},
 			ControlPlane: &controlplanev1.RKE2ControlPlane{Spec: controlplanev1.RKE2ControlPlaneSpec{Version: "v1.36.3+rke2r1"}},
