@@ -72,8 +72,8 @@ const (
 // RolloutBefore configures conditions under which servers are replaced early.
 type RolloutBefore struct {
 	// certificatesExpiryDays is a number of days. If the certificate of a server's API server expires within this
-	// number of days, Drover replaces the server. If not set, Drover does not replace servers because of certificates.
-	// RKE2 renews certificates only when RKE2 starts.
+	// number of days, Drover replaces the server. If inPlace.mode is Prefer or Require, Drover renews the certificates in
+	// place instead. If not set, Drover does neither. RKE2 renews certificates only when RKE2 starts.
 	// +optional
 	// +kubebuilder:validation:Minimum=7
 	CertificatesExpiryDays *int32 `json:"certificatesExpiryDays,omitempty"`

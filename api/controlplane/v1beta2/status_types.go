@@ -144,7 +144,7 @@ type RolloutStatus struct {
 	// +kubebuilder:validation:MaxItems=8
 	Held []string `json:"held,omitempty"`
 
-	// nextTime is when the next server that is up-to-date now has to be replaced, because of rollout.after or because a
+	// nextTime is when the next server that is up-to-date now becomes outdated, because of rollout.after or because a
 	// certificate expires.
 	// +optional
 	NextTime metav1.Time `json:"nextTime,omitempty,omitzero"`

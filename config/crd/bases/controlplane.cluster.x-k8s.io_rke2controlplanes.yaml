@@ -993,8 +993,8 @@ spec:
                       certificatesExpiryDays:
                         description: |-
                           certificatesExpiryDays is a number of days. If the certificate of a server's API server expires within this
-                          number of days, Drover replaces the server. If not set, Drover does not replace servers because of certificates.
-                          RKE2 renews certificates only when RKE2 starts.
+                          number of days, Drover replaces the server. If inPlace.mode is Prefer or Require, Drover renews the certificates in
+                          place instead. If not set, Drover does neither. RKE2 renews certificates only when RKE2 starts.
                         format: int32
                         minimum: 7
                         type: integer
@@ -1956,7 +1956,7 @@ spec:
                     x-kubernetes-list-type: atomic
                   nextTime:
                     description: |-
-                      nextTime is when the next server that is up-to-date now has to be replaced, because of rollout.after or because a
+                      nextTime is when the next server that is up-to-date now becomes outdated, because of rollout.after or because a
                       certificate expires.
                     format: date-time
                     type: string
@@ -3159,8 +3159,8 @@ spec:
                       certificatesExpiryDays:
                         description: |-
                           certificatesExpiryDays is a number of days. If the certificate of a server's API server expires within this
-                          number of days, Drover replaces the server. If not set, Drover does not replace servers because of certificates.
-                          RKE2 renews certificates only when RKE2 starts.
+                          number of days, Drover replaces the server. If inPlace.mode is Prefer or Require, Drover renews the certificates in
+                          place instead. If not set, Drover does neither. RKE2 renews certificates only when RKE2 starts.
                         format: int32
                         minimum: 7
                         type: integer
@@ -4160,7 +4160,7 @@ spec:
                     x-kubernetes-list-type: atomic
                   nextTime:
                     description: |-
-                      nextTime is when the next server that is up-to-date now has to be replaced, because of rollout.after or because a
+                      nextTime is when the next server that is up-to-date now becomes outdated, because of rollout.after or because a
                       certificate expires.
                     format: date-time
                     type: string

@@ -31,7 +31,7 @@ func (s *settings) rolling(l *finding.List, path *field.Path) {
 	}
 	if days := s.rollout.Before.CertificatesExpiryDays; days != nil && *days >= certificateDays {
 		l.Warn(path.Child("rollout", "before", "certificatesExpiryDays"), "RKE2's certificates are valid for %d days, "+
-			"so a replacement would have no benefit, and no server is replaced: use a smaller number", certificateDays)
+			"so Drover can act only at or shortly before the expiry: use a smaller number", certificateDays)
 	}
 	_, errs := window.Parse(path.Child("rollout", "windows"), s.rollout.Windows)
 	for _, err := range errs {

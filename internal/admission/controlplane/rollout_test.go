@@ -70,7 +70,7 @@ func TestTwoShapesOfASetting(t *testing.T) {
 
 		"certificates, a month": {change: func(cp *controlPlane) { cp.Spec.Rollout.Before.CertificatesExpiryDays = ptr.To[int32](30) }},
 		"certificates, a year": {change: func(cp *controlPlane) { cp.Spec.Rollout.Before.CertificatesExpiryDays = ptr.To[int32](365) },
-			want: want{Warnings: []string{"spec.rollout.before.certificatesExpiryDays: RKE2's certificates are valid for 365 days, so a replacement"}}},
+			want: want{Warnings: []string{"spec.rollout.before.certificatesExpiryDays: RKE2's certificates are valid for 365 days, so Drover can act only"}}},
 		"snapshot without a bucket": {change: func(cp *controlPlane) { cp.Spec.Rollout.SnapshotBefore = controlplanev1.SnapshotBeforeRollout },
 			want: want{Errors: []string{"spec.serverConfig.etcd.backupConfig.s3: Required value: a snapshot before a rollout needs a bucket: set the bucket, or remove spec.rollout.snapshotBefore"}}},
 		"snapshot with a bucket": {change: func(cp *controlPlane) {
