@@ -77,7 +77,7 @@ func (v *Verifier) Verify(ctx context.Context, s *scope.Scope, q operation.Reque
 		if err := v.open(ctx, s, facts, record); err != nil {
 			return err
 		}
-		record.CopyBytes, err = upload(ctx, b, path, record.Copy, facts, q.Drill)
+		record.CopyBytes, err = upload(ctx, b, path, record, facts, q.Drill)
 		return err
 	})
 	if err == nil && q.Source == operation.NewestMember {
@@ -119,9 +119,9 @@ func (v *Verifier) inspect(ctx context.Context, d data, use func(path string, fa
 }
 
 // upload prepares the copy, and returns its size.
-func upload(ctx context.Context, b *bucket.Bucket, path, name string, facts file.Facts, drill bool) (int64, error) {
+func upload(ctx context.Context, b *bucket.Bucket, path string, record *operation.Record, facts file.Facts, drill bool) (int64, error) {
 	prepared := filepath.Join(filepath.Dir(path), "prepared")
-	if err := file.Prepare(ctx, path, prepared); err != nil {
+	if err := facts.Prepare(ctx, record.Identity.Token, path, prepared); err != nil {
 		return 0, err
 	}
 	info, err := os.Stat(prepared)
@@ -131,7 +131,7 @@ func upload(ctx context.Context, b *bucket.Bucket, path, name string, facts file
 	if err != nil {
 		return 0, err
 	}
-	return info.Size(), b.PutFile(ctx, name, prepared, map[string]string{bucket.TokenHash: facts.TokenHash, bucket.ClusterID: facts.ClusterID})
+	return info.Size(), b.PutFile(ctx, record.Copy, prepared, map[string]string{bucket.TokenHash: facts.TokenHash, bucket.ClusterID: facts.ClusterID})
 }
 
 // open adds the identity of the data to the record. The data belong to another cluster if
