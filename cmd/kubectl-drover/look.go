@@ -30,6 +30,8 @@ type seen struct {
 	reported explain.Reported
 	// hiddenConfigs are the Machines whose RKE2Config the operator may not read.
 	hiddenConfigs []string
+	// hiddenRotation is what the operator may not read of a rotation, empty for nothing.
+	hiddenRotation string
 }
 
 // see observes the control plane with the manager's own Observer. The function
@@ -40,7 +42,7 @@ func (s *session) see(ctx context.Context, change func(*scope.Scope) error) (*se
 	if err != nil {
 		return nil, err
 	}
-	stored := sc.ControlPlane
+	stored, hiddenRotation := sc.ControlPlane, s.hiddenRotation(sc)
 	if change != nil {
 		if err := change(sc); err != nil {
 			return nil, err
@@ -52,7 +54,7 @@ func (s *session) see(ctx context.Context, change func(*scope.Scope) error) (*se
 		return nil, err
 	}
 	estimateDurations(sc, &snapshot)
-	out := &seen{scope: sc, snapshot: snapshot, reported: reported(sc.ControlPlane), hiddenConfigs: hidden}
+	out := &seen{scope: sc, snapshot: snapshot, reported: reported(sc.ControlPlane), hiddenConfigs: hidden, hiddenRotation: hiddenRotation}
 	s.complete(out)
 	return out, nil
 }
@@ -81,6 +83,7 @@ func (v *seen) uncompared(machine string) bool {
 // timestamps of the API servers, because this process has just started. The
 // result is for messages only.
 func estimateDurations(sc *scope.Scope, s *model.Observation) {
+	estimateAttempt(sc.ControlPlane, s)
 	for i := range s.Machines {
 		m := &s.Machines[i]
 		m.SeenFor = s.Now.Sub(m.Created)
@@ -154,6 +157,8 @@ func (v *seen) limited() string {
 		return ""
 	case s.ControlPlane.HasMembers() && !s.Etcd.Members.Known:
 		return "etcd members are unreachable: " + s.Etcd.Members.Reason
+	case v.hiddenRotation != "":
+		return v.hiddenRotation
 	case s.ControlPlane.InPlace != model.InPlaceNever && slices.ContainsFunc(v.scope.Names(), v.uncompared):
 		return "an RKE2Config or an infrastructure machine can't be compared with the spec"
 	}

@@ -31,6 +31,10 @@ func operating(c *cobra.Command, options *operate.Options, run func(context.Cont
 			return err
 		}
 		denied := &permission.Recorder{}
+		inspector, err := newSession(config, key)
+		if err != nil {
+			return err
+		}
 		config.UserAgent = userAgent
 		denied.Watch(permission.Management, config)
 		var terminal io.Reader
@@ -41,6 +45,7 @@ func operating(c *cobra.Command, options *operate.Options, run func(context.Cont
 		if err != nil {
 			return err
 		}
+		o.Inspect = inspector.inspect
 		err = run(cmd.Context(), o)
 		return lacking(err, denied.Denied())
 	}

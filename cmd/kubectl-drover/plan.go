@@ -76,9 +76,14 @@ func (p *planning) run(ctx context.Context, s *session, out io.Writer) error {
 		}
 		return errBlocked
 	}
+	if err == nil && v.hiddenRotation != "" {
+		err = errors.New(v.hiddenRotation)
+	}
 	if err != nil {
 		return lacking(fmt.Errorf("failed to plan: %w", err), s.denied.Denied())
 	}
+	assumeSnapshot(v.scope, &v.snapshot)
+	result.rotation = v.snapshot.Rotation
 	result.Paused, result.Denied = paused(v.scope), s.denied.Denied()
 	result.assume(v)
 	result.assumeConsent(v.scope, v.snapshot.Restore)
@@ -175,4 +180,6 @@ type outlook struct {
 
 	// showsServers is true if the control plane or the question has to do with changes in place.
 	showsServers bool
+	// rotation is the rotation that is requested or in progress, nil for none.
+	rotation *model.Rotation
 }

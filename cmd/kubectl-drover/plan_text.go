@@ -32,6 +32,9 @@ func (o outlook) Text() string {
 	if w := o.ClosedWindow; w != nil {
 		line(&b, "Window: the rollout begins its next server on %s. If the window closes before the end, the rollout goes on in the following window.", w.Opening)
 	}
+	if r := o.rotation; r != nil {
+		line(&b, "Rotation: RKE2Rotation %s rotates %s. While the rotation is in progress, a rollout waits.", r.Name, explain.Subject(r.What))
+	}
 	for _, reason := range o.Refused {
 		line(&b, "REFUSED: %s", reason)
 	}
@@ -44,7 +47,11 @@ func (o outlook) Text() string {
 	o.writeEvents(&b)
 	o.writeEnd(&b)
 	if o.Consent != nil {
-		line(&b, "The restore does not start without your consent:")
+		if o.rotation != nil {
+			line(&b, "The rotation does not continue without your consent:")
+		} else {
+			line(&b, "The restore does not start without your consent:")
+		}
 		line(&b, "  %s", report.WaitText(*o.Consent))
 	}
 	explain.WriteDenied(&b, o.Denied)
@@ -139,6 +146,9 @@ func (o outlook) writeEnd(b *strings.Builder) {
 	t, inPlace := o.Totals, ""
 	if o.showsServers || t.ChangedInPlace > 0 {
 		inPlace = fmt.Sprintf("%d changed in place, ", t.ChangedInPlace)
+	}
+	if t.RotationRestarts > 0 {
+		line(b, "Restarts of servers for the rotation: %d.", t.RotationRestarts)
 	}
 	line(b, "Servers: %s%d replaced, %d created, %d deleted. Members: %d removed by RKE2, %d through another voter. Leader moves: %d.",
 		inPlace, t.Replaced, t.Created, t.Deleted, t.RemovedByRKE2, t.RemovedByCall, t.LeaderMoves)

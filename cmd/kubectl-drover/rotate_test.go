@@ -1,19 +1,30 @@
 package main
 
 import (
+	"bytes"
+	"io"
 	"os"
 	"strings"
 	"testing"
 	"time"
 
 	. "github.com/onsi/gomega"
+	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/cluster-api/util/conditions"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/operation"
+	"github.com/drover-project/drover/internal/operation/progress"
 	"github.com/drover-project/drover/internal/workload/clustertest"
+	"github.com/drover-project/drover/test/apiserver"
 )
 
 func TestSubjectsOfRotate(t *testing.T) {
@@ -25,16 +36,29 @@ func TestSubjectsOfRotate(t *testing.T) {
 	g.Expect(command(t, "__complete", "rotate", "c", "")).To(HavePrefix("certificates\nencryption-keys\ntoken\n:4\n"))
 }
 
-// TestRotate runs the command with the permissions that the documentation lists.
-func TestRotate(t *testing.T) {
-	w := newFixture(t)
-	g := w.g
-	page, err := os.ReadFile("../../docs/operate/rotation.md")
-	g.Expect(err).NotTo(HaveOccurred())
-	_, block, _ := strings.Cut(string(page), "needs these permissions:\n\n```yaml\n")
+// documented reads the YAML block that follows a text in a page.
+func (w *fixture) documented(page, text string, into any) {
+	content, err := os.ReadFile("../../docs/operate/" + page)
+	w.g.Expect(err).NotTo(HaveOccurred())
+	_, block, found := strings.Cut(string(content), text+"\n\n```yaml\n")
+	w.g.Expect(found).To(BeTrue())
 	block, _, _ = strings.Cut(block, "```")
+	w.g.Expect(yaml.UnmarshalStrict([]byte(block), into)).To(Succeed())
+}
+
+func TestRotation(t *testing.T) {
+	w := newFixture(t)
+	w.cp.Spec.ServerConfig.Etcd.BackupConfig.S3 = &controlplanev1.EtcdS3{Endpoint: "s3.example.com"}
+	w.g.Expect(w.api.Update(t.Context(), w.cp)).To(Succeed())
+	t.Run("rotate", w.rotate)
+	t.Run("explain and plan", w.explainRotation)
+}
+
+// rotate runs the command with the permissions that the documentation lists.
+func (w *fixture) rotate(t *testing.T) {
+	g := NewWithT(t)
 	var rules []rbacv1.PolicyRule
-	g.Expect(yaml.UnmarshalStrict([]byte(block), &rules)).To(Succeed())
+	w.documented("rotation.md", "needs these permissions:", &rules)
 	kubeconfig := w.operator("rotates", rules...)
 	s, n := &w.cp.Status, w.cp.Spec.Replicas
 	s.ObservedGeneration, s.Replicas, s.ReadyReplicas, s.UpToDateReplicas = w.cp.Generation, n, n, n
@@ -43,6 +67,13 @@ func TestRotate(t *testing.T) {
 	run := func(args ...string) (string, error) {
 		return command(t, append([]string{"rotate", "c", "--wait=false", "-n", clustertest.Namespace, "--kubeconfig", kubeconfig}, args...)...)
 	}
+	// Only a user who may read the Secret learns before the request that the token can't change.
+	token := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: clustertest.Namespace, Name: "c-token"}}
+	g.Expect(w.api.Patch(t.Context(), token, client.RawPatch(types.MergePatchType, []byte(`{"immutable":true}`)))).To(Succeed())
+	admin := apiserver.Kubeconfig(t, w.config, &clientcmdapi.AuthInfo{ClientCertificateData: w.config.CertData, ClientKeyData: w.config.KeyData})
+	_, err := run("token", "-y", "--kubeconfig", admin)
+	g.Expect(err).To(MatchError(MatchRegexp("^the token can't be rotated: .*immutable.*; nothing was rotated$")))
+
 	// The API server needs a moment to know new roles.
 	g.Eventually(run).WithArguments("EncryptionKeys", "-y", "--skip-snapshot").WithTimeout(time.Minute).Should(ContainSubstring("Created RKE2Rotation c-encryption-keys-"))
 	g.Expect(run("encryption-keys", "--accept-outage")).To(ContainSubstring("No further rotation is requested"))
@@ -51,4 +82,52 @@ func TestRotate(t *testing.T) {
 	g.Expect(list.Items).To(ConsistOf(HaveField("Spec", controlplanev1.RKE2RotationSpec{
 		ClusterName: "c", What: controlplanev1.RotateEncryptionKeys, AcceptOutage: true, SkipSnapshot: true,
 	})))
+	g.Expect(w.api.Delete(t.Context(), &list.Items[0])).To(Succeed())
+}
+
+func (w *fixture) explainRotation(t *testing.T) {
+	g := NewWithT(t)
+	explained := func(s *session) string {
+		var out bytes.Buffer
+		_ = (&explaining{}).once(t.Context(), s, &out)
+		return out.String()
+	}
+	var rules []rbacv1.PolicyRule
+	w.documented("explain.md", "`explain` needs at least these permissions:", &rules)
+	few, former := w.sessionWith(w.operator("explains", rules...)), w.sessionWith(w.operator("former", reading...))
+	g.Eventually(explained).WithArguments(former).WithTimeout(time.Minute).Should(And(ContainSubstring("rolling out"), Not(ContainSubstring("rke2rotations"))))
+
+	r := &controlplanev1.RKE2Rotation{}
+	w.documented("rotation.md", "create the object yourself:", r)
+	r.Namespace, r.Spec.ClusterName = clustertest.Namespace, "c"
+	w.create(r)
+	g.Expect(explained(w.session())).To(ContainSubstring("a rotation is requested, in progress"))
+	got, err := w.planned(t, proposal{}, "")
+	g.Expect(err).NotTo(HaveOccurred())
+	g.Expect(got.Totals).To(And(HaveField("RotationRestarts", 3), HaveField("Replaced", 3)))
+	g.Expect(got.Events).To(ContainElement(HaveField("Rule", "take_snapshot_before_rotation")))
+
+	// The rotation has started, and m0 has restarted.
+	sc, err := w.session().load(t.Context())
+	g.Expect(err).NotTo(HaveOccurred())
+	state := &operation.Rotation{ID: "abc", What: model.Certificates, Calls: []model.Call{model.NoCall}, Step: model.RotationRestart, Servers: sc.Names()}
+	record := &operation.Record{Kind: operation.Rotations, Cluster: "c", Source: "Certificates", Phase: operation.Started, Rotation: state}
+	g.Expect(progress.Writer{Client: w.api}.Save(t.Context(), sc, r.Name, record)).To(Succeed())
+	edit(t, w, w.cp, func(cp *controlplanev1.RKE2ControlPlane) {
+		metav1.SetMetaDataAnnotation(&cp.ObjectMeta, controlplanev1.RotationAnnotation, r.Name)
+	})
+	edit(t, w, w.servers[0], func(m *clusterv1.Machine) {
+		metav1.SetMetaDataAnnotation(&m.ObjectMeta, controlplanev1.RotatedAnnotation, state.Mark())
+	})
+	r.Status.Step, r.Status.Round, r.Status.Rounds = "Restart", 1, 1
+	conditions.Set(r, metav1.Condition{Type: controlplanev1.RotationCompletedCondition, Status: metav1.ConditionFalse, Reason: controlplanev1.RotationInProgressReason})
+	w.status(r)
+	g.Expect(explained(w.session())).To(And(ContainSubstring("rotating the certificates, in progress"), ContainSubstring("step Restart; servers left: m1, m2\n")))
+	g.Expect(explained(few)).To(And(ContainSubstring("rotating the certificates"), ContainSubstring("step Restart\n")))
+	g.Expect(explained(former)).To(ContainSubstring("list rke2rotations"))
+	g.Expect((&planning{}).run(t.Context(), few, io.Discard)).To(MatchError(ContainSubstring("Secret " + r.Name + "-rotation, can't be read")))
+	var out bytes.Buffer
+	g.Expect((&planning{}).run(t.Context(), w.session(), &out)).To(Succeed())
+	g.Expect(out.String()).To(And(ContainSubstring("rotates the certificates"), ContainSubstring("Restarts of servers for the rotation: 2.")))
+	t.Log(out.String(), explained(few), explained(former))
 }

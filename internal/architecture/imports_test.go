@@ -70,7 +70,7 @@ var mayImport = map[string][]string{
 	"cmd": {
 		"internal/model", "internal/version", "internal/plan", "internal/sim", "internal/plugin", "internal/admission", "internal/controller",
 		"internal/management", "internal/workload", "internal/bootstrapdata", "internal/observe", "internal/act", "internal/upkeep",
-		"internal/places", "internal/inplace", "internal/operation", "internal/report", "internal/trace", "internal/buildinfo", "api",
+		"internal/places", "internal/inplace", "internal/operation", "internal/operation/rotation", "internal/report", "internal/trace", "internal/buildinfo", "api",
 	},
 }
 

@@ -120,6 +120,9 @@ func failedChanges(s model.Observation, d model.Decision) []Obstacle {
 // writeChanges writes a line for each change, and its message unless another line has the message.
 func (e Explanation) writeChanges(p *page) {
 	heading := "In place"
+	if e.Rotation != nil && e.Rotation.Step != model.RotationPending {
+		heading = "Restarts"
+	}
 	line := func(format string, args ...any) {
 		p.line(heading, format, args...)
 		heading = ""

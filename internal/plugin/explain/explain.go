@@ -75,6 +75,8 @@ type Explanation struct {
 	HasPlace bool `json:"hasPlace,omitzero"`
 	// ClosedWindow is the next opening if servers are outdated and no maintenance window is open, otherwise nil.
 	ClosedWindow *model.ClosedWindow `json:"closedWindow,omitzero"`
+	// Rotation is the rotation that is requested or in progress, nil for none.
+	Rotation *Rotation `json:"rotation,omitzero"`
 	// Leaving is the server that leaves, nil for none.
 	Leaving *Leaving `json:"leaving,omitzero"`
 	// Changes are the changes in place, the server that restarts first.
@@ -140,7 +142,7 @@ type Wait struct {
 // Explain returns the Explanation.
 func Explain(in Input) Explanation {
 	s, d := in.Snapshot, in.Decision
-	in.Reported.Settled = in.Reported.Settled && s.Restore == nil && len(changes(s)) == 0 // such a status is older than the restore or change
+	in.Reported.Settled = in.Reported.Settled && s.Restore == nil && s.Rotation == nil && len(changes(s)) == 0 // such a status is older than the operation or change
 	// The wait for a restart needs only the Machine, which is newer than the status.
 	if in.Limited != "" && d.Rule != plan.WaitForRestart || repairsInPlace(s, d, in.Reported) {
 		d = reportedDecision(in.Reported, d)
@@ -150,6 +152,7 @@ func Explain(in Input) Explanation {
 		Namespace: s.ControlPlane.Namespace, Cluster: s.Cluster.Name, ControlPlane: s.ControlPlane.Name, Version: s.ControlPlane.Version,
 		Now: s.Now, Servers: count(s), Leaving: leaving(s, d), Obstacles: in.Obstacles, Quorum: quorumLine(s), UnhealthyMembers: unhealthyMembers(s), UnhealthyComponents: unhealthyComponents(s),
 		Paused: in.Paused, Failures: in.Reported.Failures, Limited: in.Limited, Denied: in.Denied, Changes: changes(s), NotInPlace: notInPlace(s),
+		Rotation: rotation(in),
 	}
 	if e.HasPlace = s.ControlPlane.Place == model.PlaceTaken; e.Servers.Rollout > 0 {
 		e.ClosedWindow = s.ControlPlane.ClosedWindow
@@ -165,7 +168,7 @@ func Explain(in Input) Explanation {
 	if d.Action != nil {
 		e.Action, e.Rule = d.Action.Describe(), d.Rule
 	}
-	if awaitsTurn(d.Rule) {
+	if awaitsTurn(d.Rule) || s.Rotation.Active() || d.Rule == plan.StartRotationWhenSettled {
 		e.Servers.Method = "" // no server is begun
 	}
 	e.State = state(in, d, e)
@@ -253,6 +256,10 @@ func doing(s model.Observation, d model.Decision, e Explanation) string {
 		return "the first server starts the cluster"
 	case slices.ContainsFunc(s.Machines, lostNode):
 		return "the Node of a server was deleted"
+	case s.Rotation.Active():
+		return "rotating " + Subject(s.Rotation.What)
+	case d.Rule == plan.StartRotationWhenSettled:
+		return "a rotation is requested"
 	case awaitsTurn(d.Rule):
 		return "a rollout is waiting"
 	case e.Servers.Rollout > 0, slices.ContainsFunc(s.Machines, model.Machine.Restarting):

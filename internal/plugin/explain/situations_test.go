@@ -126,7 +126,7 @@ func (in *Input) silent(name string) {
 }
 
 // situations are the inputs of the expected texts.
-var situations = together(usualSituations, oddSituations, inPlaceSituations, turnSituations)
+var situations = together(usualSituations, oddSituations, inPlaceSituations, turnSituations, rotationSituations)
 
 func together(parts ...map[string]func() *Input) map[string]func() *Input {
 	out := map[string]func() *Input{}

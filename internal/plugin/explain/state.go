@@ -44,7 +44,7 @@ func stuck(s model.Observation, w model.Wait) bool {
 	if awaitsTurn(w.Rule) {
 		return false
 	}
-	if w.Rule == plan.RequireHealthyControlPlane {
+	if w.Rule == plan.RequireHealthyControlPlane || awaitsHealth(s, w) {
 		return !slices.ContainsFunc(w.Blockers, func(b model.Blocker) bool { return starts(s, b) })
 	}
 	return slices.ContainsFunc(w.Blockers, func(b model.Blocker) bool { return blocked(s, b) })
@@ -72,7 +72,7 @@ func stuckBlockers(in Input, w model.Wait) []string {
 			proven = append(proven, b.Name)
 		}
 	}
-	if w.Rule == plan.RequireHealthyControlPlane || w.NeedsOperator && len(proven) == 0 {
+	if w.Rule == plan.RequireHealthyControlPlane || awaitsHealth(s, w) || w.NeedsOperator && len(proven) == 0 {
 		return all
 	}
 	return proven
@@ -87,7 +87,7 @@ func blocked(s model.Observation, b model.Blocker) bool {
 		return !slices.ContainsFunc(s.Etcd.Members.Value, func(m model.Member) bool { return m.Label() == b.Name && m.Learner })
 	case "Cluster":
 		return s.ControlPlane.Deleting && s.Cluster.Workers > 0 && !s.Cluster.Deleting
-	case "Node", "RKE2Restore", "RKE2Snapshot":
+	case "Node", "RKE2Restore", "RKE2Rotation", "RKE2Snapshot":
 		return false
 	default:
 		return true // a spec, a Secret, a template, an address, a way to etcd

@@ -42,6 +42,7 @@ func (e Explanation) Text() string {
 		p.line("Note", "limited view: %s. The waits are those that the controller reported", e.Limited)
 	}
 	p.line("Servers", "%s", e.Servers.text())
+	e.Rotation.write(p)
 	e.writeTurn(p)
 	if e.Quorum != "" {
 		p.line("etcd", "%s", e.Quorum)

@@ -26,14 +26,15 @@ func actorOf(step environment.Kind) Actor {
 		return ByInfrastructure
 	case environment.StartsCluster, environment.BecomesLearner, environment.MemberStarts, environment.MemberPromoted, environment.NodeRegisters,
 		environment.APIResponds, environment.StaticPodsStop, environment.RKE2RemovesMember, environment.NodeDisappears, environment.NodeTurnsReady,
-		environment.LeaderElected, environment.ServerStarts:
+		environment.LeaderElected, environment.ServerStarts, environment.CallBegins, environment.CallEnds:
 		return ByRKE2
-	case environment.ChangePrepared, environment.ServerStops, environment.HostConfirms, environment.HostReverts, environment.HostGivesUp, environment.ResultRead:
+	case environment.ChangePrepared, environment.ServerStops, environment.HostConfirms, environment.HostReverts, environment.HostGivesUp, environment.ResultRead,
+		environment.WorkerReturns:
 		return ByHost
 	case environment.NodeTurnsUnknown, environment.UnreachableTimeout, environment.LoadBalancerTimeout, environment.RemovalTimeout, environment.UnmatchedTimeout,
 		environment.WindowOpens:
 		return ByTime
-	case environment.HooksRestored, environment.DataAreVerified, environment.SnapshotTaken, environment.PodsEvicted:
+	case environment.HooksRestored, environment.DataAreVerified, environment.SnapshotTaken, environment.PodsEvicted, environment.RotationSnapshotTaken:
 		return ByDrover
 	default:
 		return ByOthers

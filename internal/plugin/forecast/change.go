@@ -12,24 +12,31 @@ import (
 type history struct {
 	// prepared is true once a change has replaced the change of the Observation.
 	prepared bool
+	// rotates is true if the last prepared change is the restart for a rotation.
+	rotates bool
 	// version is the release after the last applied change, empty if no change was applied.
 	version string
 	// deleted is why Drover has deleted the Machine.
 	deleted string
 }
 
-// remember adds an action that was carried out on a server to the history.
-func (f *forecaster) remember(a model.Action, on int) {
+// remember adds an action that was carried out on a server to the history. rotates is true if the server
+// had to restart for a rotation, which changes neither the version nor the settings.
+func (f *forecaster) remember(a model.Action, on int, rotates bool) {
 	name := f.names.Machine[on]
 	h := f.history[name]
 	was, _ := f.first.MachineByName(name)
 	switch a := a.(type) {
 	case model.PrepareChange:
-		h.prepared = true
+		h.prepared, h.rotates = !rotates, rotates
 	case model.DeleteMachine:
 		h.deleted = a.Why
 	case model.EndChange:
 		if a.Outcome != model.Applied {
+			break
+		}
+		if rotates {
+			f.out.Totals.RotationRestarts++
 			break
 		}
 		if h.version == "" {
@@ -58,7 +65,7 @@ func (f *forecaster) completeChange(m *model.Machine, was model.Machine) {
 		m.Obstacles = was.Obstacles
 	}
 	switch c := m.Change; {
-	case c == nil:
+	case c == nil, h.rotates:
 	case h.prepared:
 		c.NeedsDrain = version.ChangesMinor(m.Version, f.first.ControlPlane.Version)
 	default:

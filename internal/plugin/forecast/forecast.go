@@ -28,8 +28,8 @@ type Forecast struct {
 	// Waits are the waits at the end that need an operator or another
 	// controller.
 	Waits []model.Wait `json:"waits,omitzero"`
-	// Consent is the wait for the consent to a restore, nil if no consent is missing. The
-	// Events assume that the user confirms the restore.
+	// Consent is the wait for the consent to a restore or to the outage of a rotation, nil if no
+	// consent is missing. The Events assume that the user gives the consent.
 	Consent *model.Wait `json:"consent,omitzero"`
 	// ClosedWindow is the maintenance window that the rollout waits for, nil for none. The Events assume that this window
 	// stays open.
@@ -59,6 +59,8 @@ type Totals struct {
 	Replaced int `json:"replaced"`
 	// ChangedInPlace is the number of servers that get a change without a replacement.
 	ChangedInPlace int `json:"changedInPlace,omitzero"`
+	// RotationRestarts is the number of restarts of servers for a rotation.
+	RotationRestarts int `json:"rotationRestarts,omitzero"`
 	// RemovedByRKE2 is the number of members that RKE2 is asked to remove,
 	// RemovedByCall the number of members that are removed through another
 	// voter.
@@ -129,6 +131,7 @@ var (
 	unexpected = []environment.Kind{
 		environment.NodeFound, environment.JoinTimeout, environment.StalledLearnerEvicted, environment.HealthCheckMarks, environment.HealthCheckUnmarks,
 		environment.ChangeTimeout, environment.UserRetries, environment.UserRepairsHost, environment.UserDeletesStuck,
+		environment.CallBreaksOff, environment.CallEndsUnseen, environment.UserRestartsServer, environment.UserRepairsWorker, environment.UserRestoresKeys,
 	}
 )
 
@@ -150,6 +153,10 @@ func (f *forecaster) drover(d model.Decision) bool {
 	if f.external && order.Verb == environment.ReleasePreTerminate {
 		f.world.Servers[on].SetMember(environment.NoMember)
 	}
+	if order.Verb == environment.RestartWorker {
+		e.Text = f.describeWorkers()
+	}
+	rotates := on >= 0 && f.world.Servers[on].Has(environment.RestartDue)
 	if done, _ := f.Act(&f.world, order.Choice, on, to); !done {
 		return false
 	}
@@ -158,7 +165,7 @@ func (f *forecaster) drover(d model.Decision) bool {
 		e.Text += ": " + e.Server
 	}
 	if on >= 0 {
-		f.remember(d.Action, on)
+		f.remember(d.Action, on, rotates)
 	}
 	f.sum(order.Verb)
 	f.record(e)
@@ -187,6 +194,10 @@ func (f *forecaster) sum(v environment.Verb) {
 // false when there is none.
 func (f *forecaster) surroundings(d model.Decision) bool {
 	steps := slices.DeleteFunc(f.Steps(nil, &f.world), func(st environment.Step) bool {
+		if st.Kind == environment.UserAcceptsOutage {
+			_, asked := outageWait(d)
+			return !asked
+		}
 		if rule, isTurn := turns[st.Kind]; isTurn {
 			return d.Rule != rule
 		}

@@ -38,11 +38,14 @@ func newForecaster(s model.Observation) (*forecaster, error) {
 	if s.Restore != nil && !s.Restore.Copy.Known && !s.Cluster.BootstrapData.Known {
 		f.first.Cluster.BootstrapData = model.Known(true, s.Now) // rendered only when the data are verified
 	}
+	if r := s.Rotation; r != nil && len(r.Calls) > mostRounds {
+		return nil, ErrUnusualRotation
+	}
 	seen := withRestartingServer(s)
 	if f.external {
 		seen = withMembers(seen)
 	}
-	if !seen.HasOperation() && seen.ControlPlane.Initialized && !seen.Etcd.Members.Known && len(seen.Machines) > 0 && !seen.ControlPlane.Deleting && !seen.Cluster.Deleting {
+	if seen.Restore == nil && seen.ControlPlane.Initialized && !seen.Etcd.Members.Known && len(seen.Machines) > 0 && !seen.ControlPlane.Deleting && !seen.Cluster.Deleting {
 		return nil, fmt.Errorf("%w: etcd's member list is unknown (%s)", ErrMembersUnknown, seen.Etcd.Members.Reason)
 	}
 	sighting, err := environment.SightingOf(&seen, nil)
@@ -62,6 +65,7 @@ func newForecaster(s model.Observation) (*forecaster, error) {
 			f.world.Servers[i] = likely(sight)
 		}
 	}
+	f.assumeRotation(v.Rotation)
 	f.world.Normalize()
 	f.forget()
 	return f, nil
@@ -144,7 +148,7 @@ func (f *forecaster) look() model.Observation {
 	seen := v.Observation(&f.names)
 	s := f.first
 	s.Now, s.ControlPlane.Initialized, s.Machines, s.Etcd.Members = seen.Now, v.Initialized, seen.Machines, seen.Etcd.Members
-	s.Restore, s.Etcd.Placeholder = f.restore(seen.Restore), seen.Etcd.Placeholder
+	s.Restore, s.Rotation, s.Etcd.Placeholder = f.restore(seen.Restore), f.rotation(seen.Rotation), seen.Etcd.Placeholder
 	if s.ControlPlane.Place = v.Turn.Place(); !v.Turn.WindowClosed {
 		s.ControlPlane.ClosedWindow = nil
 	}

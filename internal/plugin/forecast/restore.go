@@ -38,6 +38,9 @@ func (f *forecaster) resumesFormerRestore(d model.Decision) (model.Wait, bool) {
 
 // noteConsent records the first wait for a consent.
 func (f *forecaster) noteConsent(d model.Decision) {
+	if w, asked := outageWait(d); asked && f.out.Consent == nil {
+		f.out.Consent = &w
+	}
 	if d.Rule != plan.AcceptLossBeforeRestore || f.out.Consent != nil {
 		return
 	}

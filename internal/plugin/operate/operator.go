@@ -23,6 +23,7 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plugin/readonly"
 )
 
@@ -30,6 +31,9 @@ var errNoCluster = errors.New("does not exist")
 
 // Operator acts on one Cluster with the permissions of a user.
 type Operator struct {
+	// Inspect, if not nil, looks into the workload cluster before a rotation.
+	Inspect func(context.Context, model.RotationSubject) Finding
+
 	client  client.Client
 	cluster client.ObjectKey
 	console *Console

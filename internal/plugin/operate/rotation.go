@@ -14,7 +14,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/operation"
+	"github.com/drover-project/drover/internal/plugin/explain"
 	"github.com/drover-project/drover/internal/plugin/fleet"
 )
 
@@ -44,7 +46,15 @@ func ParseSubject(text string) (controlplanev1.RotationSubject, error) {
 
 // noun returns a subject for a sentence.
 func noun(what controlplanev1.RotationSubject) string {
-	return "the " + strings.ReplaceAll(subjects[what], "-", " ")
+	return explain.Subject(model.RotationSubject(what))
+}
+
+// Finding is what the workload cluster shows about a new rotation. The zero value means that nothing could be read.
+type Finding struct {
+	// Calls contains the call of each round.
+	Calls []model.Call
+	// Obstacle is why the rotation can't start, empty for none.
+	Obstacle string
 }
 
 // RotateOptions describe a rotation.
@@ -163,7 +173,14 @@ func (o *Operator) agree(ctx context.Context, r *controlplanev1.RKE2Rotation, cp
 	if err != nil {
 		return err
 	}
-	e := effectsOf(r, cp)
+	var found Finding
+	if o.Inspect != nil {
+		found = o.Inspect(ctx, model.RotationSubject(r.Spec.What))
+	}
+	if found.Obstacle != "" {
+		return fmt.Errorf("%s can't be rotated: %s", noun(r.Spec.What), strings.TrimSuffix(found.Obstacle, "."))
+	}
+	e := effectsOf(r, cp, found)
 	e.describe(o.console, o.cluster)
 	switch {
 	case e.needsConsent() && !r.Spec.AcceptOutage:
@@ -178,7 +195,7 @@ func (o *Operator) agree(ctx context.Context, r *controlplanev1.RKE2Rotation, cp
 	}
 	// A question can stay open for hours.
 	now, err := o.settled(ctx)
-	if err == nil && (now.UID != cp.UID || effectsOf(r, now) != e || now.Annotations[controlplanev1.RotationAnnotation] != cp.Annotations[controlplanev1.RotationAnnotation]) {
+	if err == nil && (now.UID != cp.UID || effectsOf(r, now, found) != e || now.Annotations[controlplanev1.RotationAnnotation] != cp.Annotations[controlplanev1.RotationAnnotation]) {
 		return fmt.Errorf("%s has changed meanwhile: run the command again", title(cp))
 	}
 	return err

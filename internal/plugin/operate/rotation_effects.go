@@ -2,10 +2,12 @@ package operate
 
 import (
 	"fmt"
+	"slices"
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/model"
 )
 
 // effects contains all that decides what a rotation does to a cluster.
@@ -13,18 +15,26 @@ type effects struct {
 	spec         controlplanev1.RKE2RotationSpec
 	controlPlane string
 	servers      int32
-	// secretbox is true for a rotation of keys that has a single round.
+	rounds       int
+	// secretbox is true for a rotation of keys with that provider.
 	secretbox        bool
 	external, bucket bool
 }
 
-func effectsOf(r *controlplanev1.RKE2Rotation, cp *controlplanev1.RKE2ControlPlane) effects {
+func effectsOf(r *controlplanev1.RKE2Rotation, cp *controlplanev1.RKE2ControlPlane, found Finding) effects {
 	server := &cp.Spec.ServerConfig
-	return effects{
-		spec: r.Spec, controlPlane: cp.Name, servers: cp.Spec.ReplicasOrDefault(),
+	e := effects{
+		spec: r.Spec, rounds: 1, controlPlane: cp.Name, servers: cp.Spec.ReplicasOrDefault(),
 		secretbox: r.Spec.What == controlplanev1.RotateEncryptionKeys && server.SecretsEncryption != nil && server.SecretsEncryption.Provider == "secretbox",
 		external:  server.ExternalDatastoreSecret != nil, bucket: server.Etcd.BackupConfig.S3 != nil,
 	}
+	switch {
+	case len(found.Calls) > 0:
+		e.rounds, e.secretbox = len(found.Calls), slices.Contains(found.Calls, model.ReplaceKey)
+	case r.Spec.What == controlplanev1.RotateEncryptionKeys && !e.secretbox:
+		e.rounds = 3
+	}
+	return e
 }
 
 func (e effects) losesQuorum() bool { return e.servers == 2 && !e.external }
@@ -38,6 +48,9 @@ func (e effects) needsConsent() bool { return e.losesQuorum() || e.hidesSecrets(
 func (e effects) describe(c *Console, cluster client.ObjectKey) {
 	var rotates, keeps, workers string
 	times := "once"
+	if e.rounds > 1 {
+		times = fmt.Sprintf("%d times", e.rounds)
+	}
 	switch e.spec.What {
 	case controlplanev1.RotateCertificates:
 		rotates, keeps = "the certificates of servers and workers, with their keys", "the certificate authorities, so existing kubeconfigs stay valid"
@@ -45,9 +58,6 @@ func (e effects) describe(c *Console, cluster client.ObjectKey) {
 	case controlplanev1.RotateEncryptionKeys:
 		rotates, keeps = "the key that encrypts Secrets in the datastore; all Secrets are written again", "the certificates and the tokens"
 		workers = "no restart"
-		if !e.secretbox {
-			times = "3 times"
-		}
 	case controlplanev1.RotateToken:
 		rotates, keeps = "the token of the servers, in Secret "+cluster.Name+"-token", "the certificate authorities, the agent token, and the former token for older snapshots"
 		workers = "no restart, unless the cluster is adopted: there RKE2 restarts once on each worker, which shares the token"

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -11,6 +12,7 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/plan"
 )
 
 func rotationReason(r *controlplanev1.RKE2Rotation) string {
@@ -25,10 +27,15 @@ func rotationEnded(r *controlplanev1.RKE2Rotation) bool {
 	return rotationCompleted(r) || rotationReason(r) == controlplanev1.RotationRefusedReason || rotationReason(r) == controlplanev1.RotationSupersededReason
 }
 
-// cannotStart reports whether a rotation is refused, or needs an operator before its first step.
-func cannotStart(r *controlplanev1.RKE2Rotation) bool {
-	return rotationReason(r) == controlplanev1.RotationRefusedReason ||
-		r.Status.Step == string(model.RotationPending) && conditions.IsTrue(r, controlplanev1.StalledCondition)
+// cannotStart reports whether a rotation needs an operator before its first step.
+func (o *Operator) cannotStart(ctx context.Context, r *controlplanev1.RKE2Rotation) bool {
+	if r.Status.Step != string(model.RotationPending) || rotationReason(r) != controlplanev1.RotationPendingReason {
+		return false
+	}
+	cp, err := o.controlPlane(ctx)
+	return err == nil && slices.ContainsFunc(cp.Status.Waits, func(w controlplanev1.Wait) bool {
+		return w.Rule == plan.StartRotationWhenSettled && w.NeedsOperator
+	})
 }
 
 // rotationProgress returns what a rotation does or waits for, with the flags for the fields that the message names.
@@ -57,11 +64,12 @@ func (o *Operator) followRotation(ctx context.Context, r *controlplanev1.RKE2Rot
 		}
 		return rotationProgress(r)
 	}, func(r *controlplanev1.RKE2Rotation) bool {
-		if !cannotStart(r) {
+		blocked := created && o.cannotStart(ctx, r)
+		if !blocked {
 			hopeful = time.Now()
 		}
 		unobserved := rotationReason(r) == "" && time.Since(began) > o.patience
-		return rotationEnded(r) || created && (unobserved || cannotStart(r) && time.Since(hopeful) >= o.lag)
+		return rotationEnded(r) || created && unobserved || blocked && time.Since(hopeful) >= o.lag
 	})
 	const again = "to follow the rotation, run the command again"
 	switch {
@@ -79,7 +87,7 @@ func (o *Operator) followRotation(ctx context.Context, r *controlplanev1.RKE2Rot
 		return nil
 	case rotationReason(r) == "":
 		return join(fmt.Errorf("no manager has observed %s for %s: check that the manager runs, and is not older than this plugin", title(r), o.patience), o.withdraw(ctx, r))
-	case created && cannotStart(r):
+	case created && rotationReason(r) != controlplanev1.RotationSupersededReason:
 		return join(fmt.Errorf("%s can't start: %s", title(r), strings.TrimSuffix(rotationProgress(r), ".")), o.withdraw(ctx, r))
 	default:
 		return fmt.Errorf("%s has ended (%s): %s", title(r), rotationReason(r), rotationProgress(r))

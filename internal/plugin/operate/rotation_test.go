@@ -18,7 +18,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/operation"
+	"github.com/drover-project/drover/internal/plan"
 )
 
 var rewrite = flag.Bool("rewrite", false, "write the output into the documentation")
@@ -88,7 +90,8 @@ func (w *world) rotating(r *controlplanev1.RKE2Rotation, reason, message string)
 
 func (w *world) stalls(r *controlplanev1.RKE2Rotation, step, reason, message string) {
 	r.Status.Step = step
-	conditions.Set(r, metav1.Condition{Type: controlplanev1.StalledCondition, Status: metav1.ConditionTrue, Reason: "Test"})
+	w.cp.Status.Waits = []controlplanev1.Wait{{Rule: plan.StartRotationWhenSettled, Message: message, Since: taken, NeedsOperator: true}}
+	w.Expect(api.Status().Update(w.t.Context(), w.cp)).To(Succeed())
 	w.rotating(r, reason, message)
 }
 
@@ -168,6 +171,17 @@ func TestEffectsOfRotations(t *testing.T) {
 	}
 }
 
+func (w *world) finds(found Finding) {
+	w.operator.Inspect = func(context.Context, model.RotationSubject) Finding { return found }
+}
+
+func TestSummaryCountsTheRoundsThatWereFound(t *testing.T) {
+	w := rotatable(t)
+	w.finds(Finding{Calls: []model.Call{model.NoCall, model.Reencrypt, model.AddKey, model.UseKey, model.Reencrypt}})
+	w.Expect(w.operator.Rotate(t.Context(), RotateOptions{What: keys, Yes: true})).To(Succeed())
+	w.shows("RKE2 restarts 5 times")
+}
+
 // withoutRotations is a management cluster with the CRDs of an earlier release.
 type withoutRotations struct{ client.Client }
 
@@ -190,6 +204,7 @@ func TestImpossibleRotationCreatesNothing(t *testing.T) {
 		"rotate prod encryption-keys":      other("audit", keys),
 		"RKE2Rotation another rotates the": other("another", token),
 		"upgrade Drover":                   func(w *world) { w.operator.client = withoutRotations{w.operator.client} },
+		"can't be rotated: it is off":      func(w *world) { w.finds(Finding{Obstacle: "it is off"}) },
 		"no terminal":                      func(w *world) { w.operator.console = NewConsole(nil, w) },
 		"audit has already started or ended": func(w *world) {
 			operation.Rotations.ListEnd(w.cp, "audit", "Token", operation.Completed)

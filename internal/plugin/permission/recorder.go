@@ -5,6 +5,7 @@ package permission
 import (
 	"cmp"
 	"errors"
+	"maps"
 	"net/http"
 	"net/url"
 	"slices"
@@ -75,6 +76,13 @@ func (r *Recorder) Clear() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.denied = nil
+}
+
+// Forget removes the records of a resource.
+func (r *Recorder) Forget(resource string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	maps.DeleteFunc(r.denied, func(k key, _ map[string]bool) bool { return k.resource == resource })
 }
 
 type transport struct {

@@ -1,0 +1,77 @@
+package main
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/operation"
+	"github.com/drover-project/drover/internal/operation/rotation"
+	"github.com/drover-project/drover/internal/plan"
+	"github.com/drover-project/drover/internal/plugin/operate"
+	"github.com/drover-project/drover/internal/plugin/permission"
+)
+
+// rotationsResource is the resource of RKE2Rotations.
+const rotationsResource = "rke2rotations"
+
+// inspectTimeout limits the checks before a rotation, which the manager repeats anyway.
+const inspectTimeout = 20 * time.Second
+
+// inspect runs the manager's checks of a new rotation, as far as the operator's permissions and network allow.
+func (s *session) inspect(ctx context.Context, what model.RotationSubject) (found operate.Finding) {
+	ctx, cancel := context.WithTimeout(ctx, inspectTimeout)
+	defer cancel()
+	if sc, err := s.load(ctx); err == nil {
+		p := rotation.Caller{Live: s.client, Connector: s.connector, Now: time.Now}.Check(ctx, sc, what)
+		if found.Calls = p.Calls; p.Possible.Known && !p.Possible.Value {
+			found.Obstacle = p.Possible.Reason
+		}
+	}
+	return found
+}
+
+// reportsRotation reports whether the control plane shows a rotation that has not ended.
+func reportsRotation(cp *controlplanev1.RKE2ControlPlane) bool {
+	return operation.Rotations.Running(cp) != "" || slices.ContainsFunc(cp.Status.Waits, func(w controlplanev1.Wait) bool {
+		return w.Rule == plan.StartRotationWhenSettled ||
+			slices.ContainsFunc(w.Blockers, func(b controlplanev1.Blocker) bool { return b.Kind == string(model.RotationOperation) })
+	})
+}
+
+// hiddenRotation returns what the operator may not read of a rotation, empty for nothing.
+func (s *session) hiddenRotation(sc *scope.Scope) string {
+	if !reportsRotation(sc.ControlPlane) {
+		s.denied.Forget(rotationsResource) // roles from before rotations remain sufficient
+	}
+	switch r := sc.Operation.Rotating(); {
+	case refuses(s.denied.Denied(), permission.Management, rotationsResource):
+		return "the RKE2Rotation can't be read"
+	case r != nil && r.ID == "":
+		return "the record of the rotation, Secret " + operation.Rotations.SecretName(sc.Operation.Name) + ", can't be read"
+	default:
+		return ""
+	}
+}
+
+// estimateAttempt takes the age of a rotation's call from the wait that the manager has reported.
+func estimateAttempt(cp *controlplanev1.RKE2ControlPlane, s *model.Observation) {
+	if r := s.Rotation; r != nil && r.Step == model.RotationCall && r.Attempt.State != model.CallFailed && len(cp.Status.Waits) > 0 && cp.Status.Waits[0].NeedsOperator {
+		r.Attempt.For = max(model.FailureAfter, s.Now.Sub(cp.Status.Waits[0].Since.Time))
+	}
+}
+
+// assumeSnapshot adds the snapshot to a pending rotation, which gets its name only in the next step.
+func assumeSnapshot(sc *scope.Scope, s *model.Observation) {
+	if s.Rotation == nil || s.Rotation.Active() {
+		return
+	}
+	pending := *sc.Operation
+	pending.Record = &operation.Record{Phase: operation.Verified, Rotation: &operation.Rotation{Snapshot: pending.Name + "-…"}}
+	if name := rotation.Snapshot(sc, &pending); name != "" {
+		s.Rotation.Snapshot = &model.RolloutSnapshot{Name: name, Available: model.Known(false, s.Now)}
+	}
+}

@@ -1,0 +1,78 @@
+package forecast
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/sim/environment"
+)
+
+// ErrUnusualRotation is returned for the rounds that the model lacks.
+var ErrUnusualRotation = errors.New("the rotation first finishes an interrupted rotation of the encryption keys, and a plan can't list these rounds")
+
+// mostRounds is the number of rounds of a rotation that finds no interrupted rotation.
+const mostRounds = 3
+
+// assumeRotation adds the rotation to the World. One worker of the model stands for all workers that have not begun.
+func (f *forecaster) assumeRotation(r environment.Rotation) {
+	switch first := f.first.Rotation; {
+	case first == nil:
+		return
+	case first.Step != model.RotationWorkers && first.What != model.EncryptionKeys:
+		r.Workers = 1
+	case r.Worker == environment.WorkerWaits:
+		r.Workers = min(r.Workers, 1)
+	default:
+		r.Workers = min(r.Workers, 2)
+	}
+	f.world.AssumeRotation(r)
+}
+
+// rotation returns the Rotation of the first Observation with the progress of the model.
+func (f *forecaster) rotation(now *model.Rotation) *model.Rotation {
+	first := f.first.Rotation
+	if now == nil || first == nil {
+		return nil
+	}
+	r := *first
+	r.Step, r.Round, r.Started, r.OutageAccepted, r.Attempt = now.Step, now.Round, now.Started || first.Started, now.OutageAccepted, now.Attempt
+	if r.Snapshot = now.Snapshot; r.Snapshot != nil {
+		r.Snapshot.Name = first.Snapshot.Name
+	}
+	if r.Attempt.State == first.Attempt.State {
+		r.Attempt.Message = first.Attempt.Message
+	}
+	if first.Step != model.RotationWorkers || first.Workers.Known && first.Workers.Value.Problem == "" {
+		r.Workers = now.Workers
+	}
+	return &r
+}
+
+// describeWorkers returns the step that stands for the restarts of all workers that have not begun.
+func (f *forecaster) describeWorkers() string {
+	r := f.first.Rotation
+	switch workers := r.Workers.Value; {
+	case r.Step == model.RotationWorkers && workers.Busy:
+		return fmt.Sprintf("restart RKE2 on each remaining worker (%d), one at a time", workers.Left-1)
+	case r.Step == model.RotationWorkers:
+		return fmt.Sprintf("restart RKE2 on each remaining worker (%d), one at a time", workers.Left)
+	case r.What == model.Token:
+		return "if the cluster is adopted, restart RKE2 on each worker, one at a time"
+	default:
+		return "restart RKE2 on each worker, one at a time"
+	}
+}
+
+// outageWait returns the wait that asks for the consent to an outage.
+func outageWait(d model.Decision) (model.Wait, bool) {
+	i := slices.IndexFunc(d.Waits, func(w model.Wait) bool {
+		return slices.ContainsFunc(w.Blockers, func(b model.Blocker) bool { return strings.Contains(b.Unblock, "acceptOutage") })
+	})
+	if i < 0 {
+		return model.Wait{}, false
+	}
+	return d.Waits[i], true
+}
