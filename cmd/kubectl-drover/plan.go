@@ -92,6 +92,7 @@ func (p *planning) run(ctx context.Context, s *session, out io.Writer) error {
 		return lacking(fmt.Errorf("failed to plan: %w", err), s.denied.Denied())
 	}
 	s.skipDrains(ctx, v.scope, steps)
+	markRenewals(v, steps)
 	result.Forecast = *steps
 	if err := p.output.write(out, outlookWithFormerKeys(result)); err != nil {
 		return err

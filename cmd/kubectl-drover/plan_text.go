@@ -100,9 +100,12 @@ func (o outlook) serverText(s forecast.Server) string {
 	if r.APIUnreachable {
 		line(&b, "  API      unreachable while RKE2 restarts, because there is no other server")
 	}
-	if r.Reversible {
+	switch {
+	case r.RenewsOnly:
+		line(&b, "  revert   no, because the restart only renews the certificates")
+	case r.Reversible:
 		line(&b, "  revert   yes, by the host, if RKE2 is not healthy within %s", explain.Age(time.Duration(o.HealthTimeoutSeconds)*time.Second))
-	} else {
+	default:
 		line(&b, "  revert   no, because the former release may not read the new data (docs/operate/in-place.md)")
 	}
 	return b.String()

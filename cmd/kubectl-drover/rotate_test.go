@@ -36,8 +36,8 @@ func TestSubjectsOfRotate(t *testing.T) {
 	g.Expect(command(t, "__complete", "rotate", "c", "")).To(HavePrefix("certificates\nencryption-keys\ntoken\n:4\n"))
 }
 
-// documented reads the YAML block that follows a text in a page.
-func (w *fixture) documented(page, text string, into any) {
+// yamlAfter reads the YAML block that follows a text in a page.
+func (w *fixture) yamlAfter(page, text string, into any) {
 	content, err := os.ReadFile("../../docs/operate/" + page)
 	w.g.Expect(err).NotTo(HaveOccurred())
 	_, block, found := strings.Cut(string(content), text+"\n\n```yaml\n")
@@ -48,17 +48,34 @@ func (w *fixture) documented(page, text string, into any) {
 
 func TestRotation(t *testing.T) {
 	w := newFixture(t)
-	w.cp.Spec.ServerConfig.Etcd.BackupConfig.S3 = &controlplanev1.EtcdS3{Endpoint: "s3.example.com"}
-	w.g.Expect(w.api.Update(t.Context(), w.cp)).To(Succeed())
+	t.Run("renewal", w.planRenewal)
+	edit(t, w, w.cp, func(cp *controlplanev1.RKE2ControlPlane) {
+		cp.Spec.ServerConfig.Etcd.BackupConfig.S3 = &controlplanev1.EtcdS3{Endpoint: "s3.example.com"}
+	})
 	t.Run("rotate", w.rotate)
 	t.Run("explain and plan", w.explainRotation)
+}
+
+func (w *fixture) planRenewal(t *testing.T) {
+	g := NewWithT(t)
+	edit(t, w, w.cp, func(cp *controlplanev1.RKE2ControlPlane) {
+		cp.Spec.Version, cp.Spec.Rollout.Before.CertificatesExpiryDays = oldVersion, new(int32(30))
+	})
+	edit(t, w, w.servers[1], func(m *clusterv1.Machine) {
+		metav1.SetMetaDataAnnotation(&m.ObjectMeta, clusterv1.MachineCertificatesExpiryDateAnnotation, time.Now().Add(-time.Hour).Format(time.RFC3339))
+	})
+	var out bytes.Buffer
+	g.Expect((&planning{proposal: proposal{inPlace: "Prefer"}}).run(t.Context(), w.session(), &out)).To(Succeed())
+	g.Expect(out.String()).To(And(
+		MatchRegexp(`\nm1: in place\n  differs  certificates expire .* renewal due`), ContainSubstring("only renews the certificates"), ContainSubstring("1 changed in place, 0 replaced"),
+	))
 }
 
 // rotate runs the command with the permissions that the documentation lists.
 func (w *fixture) rotate(t *testing.T) {
 	g := NewWithT(t)
 	var rules []rbacv1.PolicyRule
-	w.documented("rotation.md", "needs these permissions:", &rules)
+	w.yamlAfter("rotation.md", "needs these permissions:", &rules)
 	kubeconfig := w.operator("rotates", rules...)
 	s, n := &w.cp.Status, w.cp.Spec.Replicas
 	s.ObservedGeneration, s.Replicas, s.ReadyReplicas, s.UpToDateReplicas = w.cp.Generation, n, n, n
@@ -93,12 +110,12 @@ func (w *fixture) explainRotation(t *testing.T) {
 		return out.String()
 	}
 	var rules []rbacv1.PolicyRule
-	w.documented("explain.md", "`explain` needs at least these permissions:", &rules)
+	w.yamlAfter("explain.md", "`explain` needs at least these permissions:", &rules)
 	few, former := w.sessionWith(w.operator("explains", rules...)), w.sessionWith(w.operator("former", reading...))
 	g.Eventually(explained).WithArguments(former).WithTimeout(time.Minute).Should(And(ContainSubstring("rolling out"), Not(ContainSubstring("rke2rotations"))))
 
 	r := &controlplanev1.RKE2Rotation{}
-	w.documented("rotation.md", "create the object yourself:", r)
+	w.yamlAfter("rotation.md", "create the object yourself:", r)
 	r.Namespace, r.Spec.ClusterName = clustertest.Namespace, "c"
 	w.create(r)
 	g.Expect(explained(w.session())).To(ContainSubstring("a rotation is requested, in progress"))

@@ -6,11 +6,13 @@ import (
 	"time"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/operation"
 	"github.com/drover-project/drover/internal/operation/rotation"
 	"github.com/drover-project/drover/internal/plan"
+	"github.com/drover-project/drover/internal/plugin/forecast"
 	"github.com/drover-project/drover/internal/plugin/operate"
 	"github.com/drover-project/drover/internal/plugin/permission"
 )
@@ -64,13 +66,23 @@ func estimateAttempt(cp *controlplanev1.RKE2ControlPlane, s *model.Observation) 
 	}
 }
 
+// markRenewals marks the restarts that only renew certificates, which a host does not revert.
+func markRenewals(v *seen, f *forecast.Forecast) {
+	sc := v.scope
+	for _, s := range f.Servers {
+		if s.Restart != nil && len(s.Differences) == 1 && desired.IsRenewalDue(sc.ControlPlane, sc.Machines[s.Machine], sc.Configs[s.Machine], v.snapshot.Now) {
+			s.Restart.RenewsOnly, s.Restart.Reversible = true, false
+		}
+	}
+}
+
 // assumeSnapshot adds the snapshot to a pending rotation, which gets its name only in the next step.
 func assumeSnapshot(sc *scope.Scope, s *model.Observation) {
 	if s.Rotation == nil || s.Rotation.Active() {
 		return
 	}
 	pending := *sc.Operation
-	pending.Record = &operation.Record{Phase: operation.Verified, Rotation: &operation.Rotation{Snapshot: pending.Name + "-…"}}
+	pending.Record = &operation.Record{Phase: operation.Verified, Rotation: &operation.Rotation{Snapshot: "before-" + pending.Name + "-ID"}}
 	if name := rotation.Snapshot(sc, &pending); name != "" {
 		s.Rotation.Snapshot = &model.RolloutSnapshot{Name: name, Available: model.Known(false, s.Now)}
 	}

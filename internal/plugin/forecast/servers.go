@@ -43,6 +43,8 @@ type Restart struct {
 	APIUnreachable bool `json:"apiUnreachable"`
 	// Reversible is true if the host reverts the change when RKE2 is not healthy in time.
 	Reversible bool `json:"reversible"`
+	// RenewsOnly is true if the restart renews the certificates and changes nothing else.
+	RenewsOnly bool `json:"renewsOnly,omitzero"`
 }
 
 // SkipDrain removes the drain before the restart of a server, for a reason that an Observation does not contain.

@@ -10,6 +10,7 @@ import (
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/inplace"
 	"github.com/drover-project/drover/internal/plan"
 )
 
@@ -39,6 +40,13 @@ func TestTheStepOfALeavingServer(t *testing.T) {
 			g.Expect(serverOf(cp, m).Progress).To(And(HaveField("Step", int(c.step)), HaveField("Title", Not(BeEmpty()))))
 		})
 	}
+}
+
+func TestARestartForARotationIsNoChange(t *testing.T) {
+	g, r := NewWithT(t), inplace.Record{}
+	g.Expect(changing(r).Activity).To(Equal("Changing in place"))
+	r.Restart.Mark = "abc-1"
+	g.Expect(changing(r).Activity).To(Equal("Restarting for a rotation"))
 }
 
 func TestAnEventShowsItsLastOccurrence(t *testing.T) {
