@@ -146,5 +146,4 @@ func (w *fixture) explainRotation(t *testing.T) {
 	var out bytes.Buffer
 	g.Expect((&planning{}).run(t.Context(), w.session(), &out)).To(Succeed())
 	g.Expect(out.String()).To(And(ContainSubstring("rotates the certificates"), ContainSubstring("Restarts of servers for the rotation: 2.")))
-	t.Log(out.String(), explained(few), explained(former))
 }
