@@ -73,7 +73,7 @@ const (
 	FirewallRule
 	// TaskFailure: a step of a change in place goes wrong. The preparation is blocked, a task
 	// is lost, Drover stops between two writes, or the restarting server gets a mark. Or a call of
-	// a rotation fails or loses its answer, or a worker does not come back from its restart.
+	// a rotation fails or loses its answer, a restart has no effect, or a worker does not come back.
 	TaskFailure
 	// Hold: a user holds a rollout in place for a while.
 	Hold

@@ -38,11 +38,12 @@ func (w *World) change(c Choice, on int) outcome {
 
 func (w *World) endChange(s *Server, how model.Outcome) outcome {
 	out := outcome{done: true}
+	repeats := s.restartsForRotation() && s.Record() == SwitchFailed // the Machine shows no result
 	if s.Machine() == Staying && s.Record().restarting() {
 		if !w.Quorum() {
 			return outcome{}
 		}
-		if s.mayStop() || s.Host() < Failed && s.hasNewState() != (how == model.Applied) {
+		if s.mayStop() || s.Host() < Failed && !repeats && s.hasNewState() != (how == model.Applied) {
 			out.breach = "I27: a change ends, and the Machine does not show what its host runs"
 		}
 		s.SetExcluded(Included)
@@ -57,6 +58,7 @@ func (w *World) endChange(s *Server, how model.Outcome) outcome {
 		s.Clear(Overdue | RemediationAllowed)
 	case how == model.Applied && s.restartsForRotation():
 		s.Clear(RestartDue)
+		flag(s, RestartDue, repeats)
 	case how == model.Applied:
 		s.Clear(Outdated | Obstacle | MatchedSpec | Superseded)
 		flag(s, Outdated, s.Has(Undesired))

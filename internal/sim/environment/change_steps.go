@@ -46,10 +46,11 @@ func (r Assumptions) taskSteps(out []Step, w *World, n int8, works bool) []Step 
 			out = add(out, HostConfirms, n)
 		}
 		unhealthy := !works || s.Has(ComponentFailed)
-		if r.Observed || unhealthy && !w.MinorChange {
+		final := w.MinorChange || s.Has(RestartDue) // no host reverts a rotation
+		if r.Observed || unhealthy && !final {
 			out = add(out, HostReverts, n)
 		}
-		if r.Observed || unhealthy && w.MinorChange {
+		if r.Observed || unhealthy && final {
 			out = add(out, HostGivesUp, n)
 		}
 	default:
@@ -71,6 +72,9 @@ func (r Assumptions) changeFaults(out []Step, w *World, n int8) []Step {
 	}
 	if s.Record() == Preparing {
 		out = add(out, PrepareFails, n)
+	}
+	if s.Task() == TaskStopped && s.Has(RestartDue) && s.Host() == Up && !r.Observed {
+		out = add(out, ReloadFails, n)
 	}
 	if s.Task() == TaskPending {
 		out = add(out, TaskLost, n)
@@ -169,6 +173,8 @@ func (s *Server) sufferInChange(k Kind) {
 		s.Clear(Overdue)
 	case TaskLost:
 		s.SetTask(NoTask)
+	case ReloadFails:
+		s.SetTask(TaskFailed)
 	case EndInterrupted:
 		s.SetExcluded(Included)
 		if s.Record() == Evicted {

@@ -144,12 +144,13 @@ func (r Rotation) active() bool { return r.Step != StepPending && r.Step != Step
 
 func (r Rotation) ofKeys() bool { return r.Subject == AESKeys || r.Subject == SecretboxKeys }
 
-// before and after return the Generation in the datastore at the begin and at the end of the round.
-func (r Rotation) before() Generation { return Generation(r.Round) }
+// before and after return the Generation in the datastore at the begin and at the end of the round. An
+// observation has more rounds if RKE2 was in the middle of a rotation; the model does not follow their keys.
+func (r Rotation) before() Generation { return Generation(min(r.Round, uint8(Rotated))) }
 
 func (r Rotation) after() Generation {
 	if r.Subject == AESKeys {
-		return Generation(r.Round + 1)
+		return min(r.before()+1, Rotated)
 	}
 	return Rotated
 }
@@ -190,8 +191,6 @@ func (w *World) followRotation(k Kind, s *Server) {
 		s.setGeneration(r.Stored)
 	case k == ChangePrepared:
 		flag(s, HasNewToken, r.Subject == Token && s.restartsForRotation())
-	case k == ServerStarts && r.Subject == Certificates && s.Task() == TaskReverting:
-		s.setGeneration(Former)
 	case k == ServerStarts:
 		s.setGeneration(r.Stored)
 	}

@@ -153,6 +153,7 @@ const (
 	EndInterrupted
 	MarkedDespiteRestart
 	// Faults of a rotation. HostReboots is HostRecovers for a host whose RKE2 starts again.
+	ReloadFails
 	CallFails
 	AnswerLost
 	WorkerFails

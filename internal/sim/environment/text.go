@@ -189,6 +189,7 @@ var sentences = [numKinds]string{
 	UserRestartsServer:    "a user restarts RKE2 on %s",
 	UserRepairsWorker:     "a user repairs the worker",
 	UserRestoresKeys:      "a user requests a restore of the snapshot from before the rotation",
+	ReloadFails:           "RKE2 starts on %s, and the host reports that the former state is still in use",
 	CallFails:             "the call fails",
 	AnswerLost:            "the answer to the call is lost",
 	WorkerFails:           "the worker does not come back",

@@ -92,8 +92,16 @@ var rulesLeftOut = []mutation{
 	{name: "restart_one_server_at_a_time", run: inPlace(1, environment.Prefer), breach: "I3"},
 	{name: "remove_from_load_balancers_before_restart", run: inPlace(3, environment.Prefer), breach: "I14"},
 	{name: "drain_before_restart", run: minorChange(inPlace(3, environment.Prefer)), breach: "I27"},
+	{name: "keep_quorum_during_restart", run: Rotation(environment.Token, 3, environment.HostFailure), breach: "I26"},
 	{name: "move_leader_before_restart", run: inPlace(3, environment.Prefer), breach: "I5"},
 	{name: "restart_server", run: inPlace(1, environment.Prefer), breach: "I3"},
+	{name: "refuse_impossible_rotation", run: impossible(Rotation(environment.AESKeys, 1)), breach: "I3:"},
+	{name: "start_rotation_when_settled", run: Rotation(environment.Token, 1), breach: "I3:"},
+	{name: "prepare_rotation_on_all_servers", run: Rotation(environment.Token, 1), breach: "I35"},
+	{name: "take_snapshot_before_rotation", run: Rotation(environment.Token, 1), breach: "I35"},
+	{name: "change_shared_secret_alone", run: Rotation(environment.Token, 1), breach: "I35"},
+	{name: "restart_all_servers_for_rotation", run: Rotation(environment.Token, 1), breach: "I3:"},
+	{name: "restart_workers_one_at_a_time", run: Rotation(environment.Token, 1), breach: "I3:"},
 	{name: "replace_outdated_server", run: small(1, 1, environment.BudgetOf()), breach: "I3"},
 }
 
@@ -105,7 +113,6 @@ var unnoticed = map[string]string{
 	"never_downgrade_servers":    "the rules that create and replace servers also check the version, and this rule names the cause",
 	"wait_for_restarted_server":  "restart_one_server_at_a_time also waits, and this rule names the result of the restart",
 	"require_change_in_place":    "the rules that replace servers also check the mode, and this rule names the fields",
-	"keep_quorum_during_restart": "with few faults, require_healthy_control_plane waits first; tests of the planner show the other cases",
 	"never_reinitialize_cluster": "no invariant holds after the data are lost",
 }
 

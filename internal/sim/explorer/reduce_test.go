@@ -34,6 +34,7 @@ func TestReductionLosesNothing(t *testing.T) {
 		"RKE2 ignores removals":            with(2, 1, environment.RemovalOutage, environment.UserDelete),
 		"one replica less":                 with(3, 1, environment.ScaleDown),
 		"the control plane is deleted":     with(2, 1, environment.WholeDelete),
+		"a rotation":                       Rotation(environment.Token, 1, environment.UserDelete),
 		"first server":                     {Start: environment.Start{Servers: 2, Surge: 1, Empty: true, Budget: environment.BudgetOf(environment.UserDelete)}, Assumptions: environment.Assumptions{Restarts: true}},
 		"sources can't be read, one fails": {Start: environment.Start{Servers: 1, Surge: 1, Budget: environment.BudgetOf(environment.HostFailure)}, ReadFailures: true},
 	} {

@@ -15,10 +15,18 @@ func Rotation(subject environment.Subject, servers int, faults ...environment.Fa
 // RotationFaults returns an exploration for any one fault during a rotation.
 func RotationFaults(subject environment.Subject, servers int) []Options {
 	var out []Options
-	for f := range environment.Hold { // a rotation is no rollout in place
-		if f <= environment.RestoreRequest || f == environment.RestoreCancel || f >= environment.BadChange {
+	for f := range environment.Hold { // see docs/explored.md
+		if f < environment.RestoreRequest || f == environment.RestoreRequest && servers <= 3 || f == environment.RestoreCancel || f >= environment.BadChange {
 			out = append(out, Rotation(subject, servers, f))
 		}
 	}
 	return out
+}
+
+// rotationRuns are the rotations of `make explore`. Tests explore smaller control planes.
+func rotationRuns() []Run {
+	run := func(subject environment.Subject, servers int) Run {
+		return Run{Name: controlPlane(servers, 1) + ", rotation (" + subject.String() + ")", Failures: "any one fault", Explorations: RotationFaults(subject, servers)}
+	}
+	return []Run{run(environment.Certificates, 3), run(environment.AESKeys, 3), run(environment.SecretboxKeys, 3), run(environment.Token, 3), run(environment.Token, 5)}
 }

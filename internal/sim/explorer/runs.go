@@ -49,7 +49,7 @@ func Runs() []Run {
 	for _, surge := range []int{0, 1} {
 		out = append(out, Run{Name: controlPlane(3, surge) + ", windows and a limit", Failures: "any one fault", Explorations: TurnFaults(3, surge)})
 	}
-	return out
+	return append(out, rotationRuns()...)
 }
 
 // TurnFaults returns an exploration for any one fault during a rollout that needs a maintenance window, a place and a

@@ -24,7 +24,7 @@ const (
 // the expected output. A story in which an invariant is broken fails, unless the
 // file has the line "# Expected: BROKEN". The commands of a story:
 //
-//	start servers=N surge=N [outdated] [empty] [snapshot] [in-place=MODE] [minor]
+//	start servers=N surge=N [outdated] [empty] [snapshot] [in-place=MODE] [minor] [rotate=SUBJECT]
 //	run [until=(words)]             Drover and its surroundings take turns
 //	happens                         the steps that happen, one a line
 //	drover                          Drover decides and acts once
@@ -69,6 +69,11 @@ func start(t *testing.T, d *datadriven.TestData) *Stage {
 		d.ScanArgs(t, "in-place", &mode)
 	}
 	o.InPlace, o.MinorChange = environment.ModeOf(model.InPlaceMode(mode)), d.HasArg("minor")
+	if d.HasArg("rotate") {
+		var subject string
+		d.ScanArgs(t, "rotate", &subject)
+		o.Rotation = environment.Rotation{Subject: environment.SubjectNamed(subject), Snapshot: environment.SnapshotMissing, Workers: 1}
+	}
 	for i := range o.Budget {
 		o.Budget[i] = 7
 	}
