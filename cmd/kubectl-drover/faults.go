@@ -35,11 +35,11 @@ var faultFlags = [len(environment.Budget{})]struct{ name, usage string }{
 	environment.RestoreRequest:      {"restores", "Maximum number of restores that a user requests"},
 	environment.StorageOutage:       {"storage-outages", "Maximum number of times the bucket of a restore is unreachable"},
 	environment.RestoreFailure:      {"restore-failures", "Maximum number of servers on which RKE2 fails to restore the data"},
-	environment.RestoreCancel:       {"restore-cancels", "Maximum number of restores that a user cancels before the start"},
+	environment.RestoreCancel:       {"restore-cancels", "Maximum number of restores and rotations that a user cancels before the start"},
 	environment.CopyLoss:            {"copy-losses", "Maximum number of started restores whose copy is deleted from the bucket"},
 	environment.DoubtfulData:        {"doubtful-data", "Maximum number of restores whose data belong to another cluster, or are older than a snapshot"},
 	environment.EtcdReset:           {"etcd-resets", "Maximum number of times a user resets etcd by hand"},
-	environment.TaskFailure:         {"task-failures", "Maximum number of steps of a change in place that are blocked, lost or interrupted"},
+	environment.TaskFailure:         {"task-failures", "Maximum number of steps of a change in place or a rotation that are blocked, lost or interrupted"},
 	environment.Hold:                {"holds", "Maximum number of times a user holds a rollout in place"},
 	environment.ModeChange:          {"mode-changes", "Maximum number of times a user changes the mode of changes in place"},
 }

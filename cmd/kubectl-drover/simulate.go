@@ -25,6 +25,7 @@ type simulation struct {
 	faults      faults
 	withoutRule string
 	inPlace     string
+	rotate      string
 	save        string
 	set         bool
 	write       string
@@ -64,6 +65,7 @@ failures, and exits with code 2. docs/safety.md lists the guarantees and the lim
 	f.IntVar(&s.options.Obstacles, "obstacles", 0, "With --in-place, the number of outdated servers that need a replacement")
 	f.BoolVar(&s.options.Windows, "maintenance-windows", false, "Let maintenance windows open and close at any time")
 	f.BoolVar(&s.options.Limited, "rollout-places", false, "Let rollouts need a place, which other control planes release and take at any time")
+	f.StringVar(&s.rotate, "rotate", "", "Begin with a rotation instead of a rollout: certificates, aescbc, secretbox or token")
 	f.BoolVar(&s.options.Empty, "empty", false, "Begin before the first server instead of with a rollout")
 	f.IntVar(&s.options.MaxStates, "limit", 0, "Maximum number of states, 0 for no limit")
 	f.IntVar(&s.options.Workers, "workers", 0, "Number of goroutines, 0 for one per core")
@@ -124,7 +126,10 @@ func (s *simulation) check() error {
 	if o.External && o.Inaccessible {
 		return errors.New("--external-datastore and --inaccessible-etcd: choose one")
 	}
-	var err error
+	err := s.addRotation()
+	if err != nil {
+		return err
+	}
 	if o.Budget, err = s.faults.budget(environment.MaxFaults); err != nil {
 		return err
 	}
@@ -142,6 +147,23 @@ func (s *simulation) check() error {
 	}
 	rest := slices.Delete(rules, at, at+1)
 	o.Decide = func(snapshot model.Observation) model.Decision { return plan.DecideWith(rest, snapshot) }
+	return nil
+}
+
+// addRotation adds the rotation of --rotate to the options.
+func (s *simulation) addRotation() error {
+	o := &s.options
+	switch subject := environment.SubjectNamed(s.rotate); {
+	case s.rotate == "":
+	case subject == environment.NoSubject:
+		return fmt.Errorf("--rotate %s: choose certificates, aescbc, secretbox or token", s.rotate)
+	case o.Empty:
+		return errors.New("--rotate and --empty: choose one")
+	case o.External && (subject == environment.AESKeys || subject == environment.SecretboxKeys):
+		return errors.New("--external-datastore: Drover rotates no keys of such a cluster; choose --rotate certificates or token")
+	default:
+		o.Rotation, o.AtRest = explorer.Rotation(subject, o.Servers).Rotation, true
+	}
 	return nil
 }
 

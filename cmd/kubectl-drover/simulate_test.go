@@ -44,6 +44,16 @@ func TestSimulateInPlace(t *testing.T) {
 	}
 }
 
+func TestSimulateRotation(t *testing.T) {
+	args := strings.Fields("--servers 1 --rotate token --task-failures 1")
+	if out, err := call(t, args...); err != nil {
+		t.Errorf("%v\n%s", err, out)
+	}
+	if out, err := call(t, append(args, "--without-rule", "take_snapshot_before_rotation")...); !errors.Is(err, errViolation) || !strings.Contains(out, "I35") {
+		t.Errorf("%v\n%s", err, out)
+	}
+}
+
 // Without an essential rule, the shortest violation is printed and saved.
 func TestSimulateTellsAStory(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "story.txt")
@@ -68,6 +78,9 @@ func TestSimulateNamesBadInput(t *testing.T) {
 		{"--in-place require", "choose Never, Prefer or Require"},
 		{"--minor-change", "need --in-place"},
 		{"--in-place Prefer --obstacles 4", "choose 0 to 3"},
+		{"--rotate keys", "choose certificates, aescbc, secretbox or token"},
+		{"--rotate token --empty", "choose one"},
+		{"--rotate aescbc --external-datastore", "rotates no keys"},
 		{"--host-failures 8", "choose at most 3"},
 		{"--without-rule nonsense", "no rule has that name; the rules are respect_pause"},
 		{"--limit 10", "more states than the limit allows: 10"},

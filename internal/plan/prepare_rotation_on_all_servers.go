@@ -25,9 +25,6 @@ var prepareRotationOnAllServers = Rule{
 		if !held {
 			w, held = v.cannotBeginRound() // the workers or the number of servers may have changed
 		}
-		if !held && !r.Started && r.Possible.Known && !r.Possible.Value {
-			w, held = forOperator(v.rotationWait(r.Possible.Reason, "correct the cause, or delete the RKE2Rotation")), true
-		}
 		switch {
 		case held:
 			w.Message = fmt.Sprintf("round %d of rotation %s does not begin: %s", r.Round+1, r.Name, w.Message)

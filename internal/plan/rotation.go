@@ -49,7 +49,8 @@ func (v *view) staysDue(m *model.Machine) bool {
 // isDue reports whether a rotation restarts a server. A host runs no tasks while its kubelet does not report, and
 // such a server must not hold the others.
 func (v *view) isDue(m *model.Machine) bool {
-	return v.staysDue(m) && !v.isLost(m) && (!m.Node.Known || servesAPI(m) || m.MayBeDownForRestart())
+	reports := m.Node.Value.Exists && m.Node.Value.Ready != model.ConditionUnknown
+	return v.staysDue(m) && !v.isLost(m) && (!m.Node.Known || reports || m.MayBeDownForRestart())
 }
 
 // due returns the servers that a rotation restarts in this round and that are not paused. In urgent restarts, prepared

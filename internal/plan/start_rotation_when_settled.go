@@ -34,6 +34,11 @@ func (v *view) rotationHeld() []model.Wait {
 	if !v.inStep(model.RotationPending) || v.wholeIsDeleted() {
 		return nil
 	}
+	if r := v.Rotation; r.Started { // the record is lost
+		w := forOperator(v.rotationWait(r.Possible.Reason, "create the record again, or end the rotation (docs/operate/rotation.md)"))
+		w.Rule, w.Recheck = StartRotationWhenSettled, later
+		return []model.Wait{w}
+	}
 	w, held := v.unsettled()
 	if !held {
 		w, held = v.cannotBeginRound()
@@ -66,13 +71,14 @@ func (v *view) notStarted(w model.Wait) model.Wait {
 	return w
 }
 
-// lacksConsent returns a wait if a settled control plane would have an outage that nobody has accepted.
+// lacksConsent returns a wait if a settled control plane would have an outage that the user has not accepted.
 func (v *view) lacksConsent() (model.Wait, bool) {
 	var outage string
 	switch {
 	case v.Rotation.OutageAccepted, len(v.machines) == 1:
 	case slices.Contains(v.Rotation.Calls, model.ReplaceKey):
-		outage = "with the provider secretbox, all servers but one can't read Secrets until they have restarted, which takes about a minute for each server"
+		outage = "with the provider secretbox, all servers but one can't read Secrets until they have restarted, which takes about a minute for each server; " +
+			"a Secret that is written meanwhile can become unreadable"
 	case v.ControlPlane.Datastore == model.Inaccessible:
 		outage = "Drover has no access to etcd, and can't check the quorum before a restart"
 	case len(v.machines) == 2 && v.ControlPlane.HasMembers():

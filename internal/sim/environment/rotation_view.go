@@ -51,7 +51,7 @@ func (v *View) rotation(n *Names) *model.Rotation {
 		return nil
 	}
 	out := &model.Rotation{
-		Name: "rotation", What: subjects[r.Subject].what, Step: rotationSteps[r.Step], Calls: subjects[r.Subject].calls, Round: int(r.Round),
+		Name: "yearly", What: subjects[r.Subject].what, Step: rotationSteps[r.Step], Calls: subjects[r.Subject].calls, Round: int(r.Round),
 		Started: r.Started, OutageAccepted: r.OutageAccepted, Snapshot: r.Snapshot.observation(), Possible: model.Known(true, Now),
 	}
 	const unread = "the workload cluster could not be read"
@@ -105,7 +105,7 @@ func rotationOf(r *model.Rotation) Rotation {
 		return Rotation{}
 	}
 	out := Rotation{
-		Step: stepOf(r.Step), Round: uint8(r.Round), Started: r.Started, OutageAccepted: r.OutageAccepted, Impossible: r.Refusal != "",
+		Step: stepOf(r.Step), Round: uint8(r.Round), Started: r.Started && r.Active(), OutageAccepted: r.OutageAccepted, Impossible: r.Refusal != "",
 		Snapshot: snapshotStateOf(r.Snapshot), Call: CallProgress(max(0, slices.Index(callStates[:], r.Attempt.State))),
 		Workers: uint8(min(r.Workers.Value.Left, math.MaxUint8)),
 	}
