@@ -136,7 +136,7 @@ func (a *Actor) do(ctx context.Context, s *scope.Scope, snap model.Observation, 
 	case model.DeleteFormerNodes:
 		return a.deleteFormerNodes(ctx, s, snap)
 	case model.CompleteRestore:
-		return a.recordRestore(ctx, s, act.Restore, operation.Completed, "")
+		return a.completeRestore(ctx, s, act.Restore)
 	case model.AdvanceRotation, model.CallSupervisor, model.RestartWorker, model.RefuseRotation, model.CompleteRotation:
 		return a.rotate(ctx, s, snap.Rotation, action)
 	case model.TakeSnapshot:

@@ -55,3 +55,15 @@ func (a *Actor) rotate(ctx context.Context, s *scope.Scope, seen *model.Rotation
 		return err
 	}
 }
+
+// completeRestore first allows writes of Secrets: the restored data may come from a rotation of keys, also of another cluster.
+func (a *Actor) completeRestore(ctx context.Context, s *scope.Scope, name string) error {
+	if op := s.Operation; op.Is(operation.Restores) && op.Name == name && op.Phase() == operation.Started {
+		if err := a.rotations().Caller.OpenGate(ctx, s); errors.Is(err, workload.ErrNotConnected) {
+			return refuse("%v", err)
+		} else if err != nil {
+			return err
+		}
+	}
+	return a.recordRestore(ctx, s, name, operation.Completed, "")
+}

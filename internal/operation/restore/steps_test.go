@@ -7,6 +7,7 @@ import (
 	"time"
 
 	. "github.com/onsi/gomega"
+	admissionv1 "k8s.io/api/admissionregistration/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/tools/events"
@@ -126,7 +127,13 @@ func TestSteps(t *testing.T) {
 	f.Expect(f.Management.Status().Update(t.Context(), started)).To(Succeed())
 	f.Create(f.Workload, clustertest.Node("n7"))
 	f.AddServer(1)
+	// The data come from a rotation, during which Secrets are read-only.
+	f.Create(f.Workload, &admissionv1.ValidatingAdmissionPolicyBinding{ObjectMeta: metav1.ObjectMeta{Name: "gate", Labels: map[string]string{"app.kubernetes.io/name": "drover-rotation"}}})
+	f.Create(f.Workload, &admissionv1.ValidatingAdmissionPolicyBinding{ObjectMeta: metav1.ObjectMeta{Name: "other"}})
 	f.does("DeleteFormerNodes", "CompleteRestore")
+	bindings := &admissionv1.ValidatingAdmissionPolicyBindingList{}
+	f.Expect(f.Workload.List(t.Context(), bindings)).To(Succeed())
+	f.Expect(bindings.Items).To(ConsistOf(HaveField("Name", "other")))
 	nodes := &corev1.NodeList{}
 	f.Expect(f.Workload.List(t.Context(), nodes)).To(Succeed())
 	f.Expect(nodes.Items).To(ConsistOf(HaveField("Name", "n0"), HaveField("Name", "n1")))

@@ -43,8 +43,12 @@ func (c Caller) checkKeys(ctx context.Context, s *scope.Scope) Plan {
 	}
 	for i := range pods {
 		for _, container := range pods[i].Spec.Containers {
-			if why := keysRefusedByArguments(slices.Concat(container.Command, container.Args)); why != "" {
+			arguments := slices.Concat(container.Command, container.Args)
+			if why := keysRefusedByArguments(arguments); why != "" {
 				return c.refusedPlan(why)
+			}
+			if v.stored.Providers[0] == secretbox && len(v.servers) > 1 && slices.ContainsFunc(arguments, disablesGate) {
+				return c.refusedPlan("Drover can't protect Secrets during the rotation: remove ValidatingAdmissionPolicy from the API server's disable-admission-plugins first")
 			}
 		}
 	}

@@ -82,8 +82,12 @@ func (o Observer) possibleUnless(obstacle string) model.Fact[bool] {
 func Lost(op *operation.Operation) string {
 	giveUp := fmt.Sprintf("delete the RKE2Rotation, remove the annotation %s from the RKE2ControlPlane, and rotate again with another name", controlplanev1.RotationAnnotation)
 	way := "Otherwise the servers may disagree about the token or the keys: restore a snapshot from before the rotation. If you have confirmed that the servers agree, " + giveUp
-	if op.Source() == string(model.Certificates) {
+	switch model.RotationSubject(op.Source()) {
+	case model.Certificates:
 		way = "Otherwise " + giveUp
+	case model.EncryptionKeys:
+		way += ". If Secrets are then still read-only, run in the workload cluster: " + openGateByHand
+	default:
 	}
 	return fmt.Sprintf("rotation %s has started, and its record (Secret %s) is missing or invalid. To continue, create the Secret again from a backup. %s",
 		op.Name, operation.Rotations.SecretName(op.Name), way)

@@ -59,6 +59,11 @@ func (w Writer) Advance(ctx context.Context, s *scope.Scope, to model.AdvanceRot
 			return err
 		}
 	}
+	if r.Step == model.RotationRestart && r.Call() == model.ReplaceKey {
+		if err := w.Caller.OpenGate(ctx, s); err != nil {
+			return err
+		}
+	}
 	if r.Step == model.RotationRestart {
 		r.Attempt = operation.Attempt{}
 	}
@@ -142,6 +147,10 @@ func (w Writer) Call(ctx context.Context, s *scope.Scope, call model.CallSupervi
 		return "", ErrOtherStep
 	}
 	r := *s.Operation.Rotating()
+	// Without an attempt in the record, the planner may still step back and repair a server.
+	if err := w.Caller.guardCall(ctx, s, &r); err != nil {
+		return "", err
+	}
 	r.Attempt = operation.Attempt{Machine: call.Machine, Number: r.Attempt.Number + 1}
 	if err := w.save(ctx, s, r); err != nil {
 		return "", err
@@ -180,6 +189,9 @@ func (w Writer) Follow(ctx context.Context, s *scope.Scope) error {
 	err := w.announce(ctx, s)
 	if err == nil && r.OutageAccepted != outageAccepted(op) {
 		err = w.save(ctx, s, r)
+	}
+	if err == nil && r.Step == model.RotationPrepare && r.Call() == model.ReplaceKey {
+		err = w.Caller.openUnusedGate(ctx, s) // the planner has stepped back
 	}
 	if err != nil {
 		return err

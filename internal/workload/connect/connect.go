@@ -31,6 +31,8 @@ type Connector struct {
 	Routes []etcd.Route
 	// SupervisorRoutes replaces the default routes to the supervisor of a Machine in tests.
 	SupervisorRoutes func(machine string) []supervisor.Route
+	// APIServerRoutes replaces the default routes to the API server of a Machine in tests.
+	APIServerRoutes func(machine string) []supervisor.Route
 }
 
 // Session provides access to one workload cluster during one reconcile.

@@ -2,10 +2,13 @@ package connect
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"slices"
 
+	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/cluster-api/util/collections"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -32,23 +35,54 @@ func (c *Connector) Supervisor(ctx context.Context, s *scope.Scope, machine stri
 		out.Routes = c.SupervisorRoutes(machine)
 		return out, err
 	}
+	out.Routes = c.hostRoutes(s, m, scope.RegistrationPort)
+	return out, err
+}
+
+// APIServer returns a client whose requests go to the API server of one Machine of the scope.
+func (c *Connector) APIServer(ctx context.Context, s *scope.Scope, machine string) (corev1client.CoreV1Interface, error) {
+	w, err := c.Clusters.Connect(ctx, s.ClusterKey())
+	if err != nil {
+		return nil, err
+	}
+	routes, timeout := c.hostRoutes(s, s.Machines[machine], apiServerPort), workload.TimeoutsOf(ctx).Dial
+	if c.APIServerRoutes != nil {
+		routes = c.APIServerRoutes(machine)
+	}
+	return w.Through(func(ctx context.Context) (net.Conn, error) {
+		problems := []error{errors.New("no route works")}
+		for _, route := range routes {
+			ctx, cancel := context.WithTimeout(ctx, timeout)
+			conn, err := route(ctx)
+			cancel()
+			if err == nil {
+				return conn, nil
+			}
+			problems = append(problems, err)
+		}
+		return nil, errors.Join(problems...)
+	})
+}
+
+// hostRoutes returns the routes to a port on the host of a Machine.
+func (c *Connector) hostRoutes(s *scope.Scope, m *clusterv1.Machine, port int) (routes []supervisor.Route) {
 	node := m.Status.NodeRef.Name
 	if node != "" {
 		// The pod uses the network of the host.
-		out.Routes = append(out.Routes, func(ctx context.Context) (net.Conn, error) {
+		routes = append(routes, func(ctx context.Context) (net.Conn, error) {
 			w, err := c.Clusters.Connect(ctx, s.ClusterKey())
 			if err != nil {
 				return nil, err
 			}
-			return w.DialPod(ctx, workload.SystemNamespace, "kube-apiserver-"+node, scope.RegistrationPort)
+			return w.DialPod(ctx, workload.SystemNamespace, "kube-apiserver-"+node, port)
 		})
 	}
 	for _, host := range (&scope.Scope{Machines: collections.FromMachines(m)}).AddressesOf(node) {
-		out.Routes = append(out.Routes, func(ctx context.Context) (net.Conn, error) {
-			return (&net.Dialer{Timeout: workload.TimeoutsOf(ctx).TCP()}).DialContext(ctx, "tcp", address.WithPort(host, scope.RegistrationPort))
+		routes = append(routes, func(ctx context.Context) (net.Conn, error) {
+			return (&net.Dialer{Timeout: workload.TimeoutsOf(ctx).TCP()}).DialContext(ctx, "tcp", address.WithPort(host, port))
 		})
 	}
-	return out, err
+	return routes
 }
 
 // tokensOf returns the tokens that a supervisor may accept. During a rotation of the token, each supervisor accepts
