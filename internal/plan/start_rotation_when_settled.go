@@ -78,7 +78,7 @@ func (v *view) lacksConsent() (model.Wait, bool) {
 	case v.Rotation.OutageAccepted, len(v.machines) == 1:
 	case slices.Contains(v.Rotation.Calls, model.ReplaceKey):
 		outage = "with the provider secretbox, all servers but one can't read Secrets until they have restarted, which takes about a minute for each server; " +
-			"a Secret that is written meanwhile can become unreadable"
+			"all writes of Secrets are refused meanwhile, so that none is lost"
 	case v.ControlPlane.Datastore == model.Inaccessible:
 		outage = "Drover has no access to etcd, and can't check the quorum before a restart"
 	case len(v.machines) == 2 && v.ControlPlane.HasMembers():

@@ -80,7 +80,7 @@ func (e effects) describe(c *Console, cluster client.ObjectKey) {
 	}
 	if e.hidesSecrets() {
 		c.field("Outage", "With secretbox, one server replaces the key. Each other server can't read Secrets until its restart.")
-		c.field("Warning", "Stop all writers of Secrets first. A Secret that is written through such a server can become unreadable for good.")
+		c.field("Warning", "All writes of Secrets are refused until the last server has restarted, so that no Secret is lost.")
 	}
 	c.line("")
 }

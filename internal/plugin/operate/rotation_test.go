@@ -143,7 +143,7 @@ func TestEffectsOfRotations(t *testing.T) {
 		outage, consent bool
 	}{
 		"aescbc":              {options: RotateOptions{What: keys}, want: []string{"3 times on each of the 3 servers", "Workers     no restart\n", "is taken first"}},
-		"secretbox":           {RotateOptions{What: keys}, changes{secretbox}, []string{"once on each", "can't read Secrets", "Stop all writers"}, true, true},
+		"secretbox":           {RotateOptions{What: keys}, changes{secretbox}, []string{"once on each", "can't read Secrets", "writes of Secrets are refused"}, true, true},
 		"secretbox, alone":    {RotateOptions{What: keys}, changes{secretbox, servers(1)}, []string{"once on the only server"}, true, false},
 		"secretbox and token": {RotateOptions{What: token, SkipSnapshot: true}, changes{secretbox}, []string{"the agent token", "prod-token", "none, because of --skip-snapshot"}, false, false},
 		"two members":         {RotateOptions{What: token}, changes{servers(2), noBucket}, []string{"quorum", "has no bucket"}, true, true},
