@@ -169,7 +169,7 @@ func TestRotationNamesTheWayOut(t *testing.T) {
 	}{
 		"a worker joins":         {rotating(3, ofToken, model.RotationPrepare, impossibleNow), "a worker joins"},
 		"the record is lost":     {rotating(3, nil, model.RotationPending, dead(2), impossibleNow, rotation(func(r *model.Rotation) { r.Started = true })), "create the record again"},
-		"secretbox":              {rotating(3, ofSecretbox, model.RotationPending), "can become unreadable"},
+		"secretbox":              {rotating(3, ofSecretbox, model.RotationPending), "writes of Secrets are refused"},
 		"a slow call":            {rotating(3, ofAESKeys, call, attempt(model.CallRunning, "cp-1", plan.SlowCall)), "words of RKE2"},
 		"the only key is lost":   {rotating(3, ofSecretbox, call, attempt(model.CallRunning, "cp-1", 0), dead(1)), "restore the snapshot"},
 		"Secrets are unreadable": {rotating(3, ofSecretbox, restart, restarted(2, 3), blocked), "systemctl restart rke2-server"},
