@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -88,16 +87,23 @@ func (c *rotating) command(ctx context.Context) func(arguments string) (output s
 	return c.r.plugin(ctx, slices.Concat(c.workers(ctx), must(c.servers(ctx)))[0].Spec.InfrastructureRef.Name)
 }
 
+// commandTimeout is longer than the time for which `kubectl drover rotate` follows a rotation.
+const commandTimeout = time.Hour + patience
+
 // rotatePlainly is the first rotation of a cluster: by `kubectl drover rotate`, without faults, and with figures.
 func (c *rotating) rotatePlainly(ctx context.Context) {
-	r, run, before := c.r, c.command(ctx), c.look(ctx)
+	command, cancel := context.WithTimeout(ctx, commandTimeout)
+	defer cancel()
+	r, run, before := c.r, c.command(command), c.look(ctx)
 	arguments := fmt.Sprintf("rotate %s %s --yes --name %s", c.Spec.Name, c.subject.argument, plainRotation)
 	r.Note("kubectl drover %s", arguments)
 	began := time.Now()
-	if output, code := run(arguments + " --wait=false"); code != 0 {
+	output, code := run(arguments)
+	if code != 0 {
 		require(fmt.Errorf("kubectl drover rotate: exit code %d: %s", code, output))
 	}
-	c.waitRotated(ctx, plainRotation)
+	completed := must(r.condition(ctx, c.rotation(plainRotation, c.subject), "Completed"))
+	r.Check("kubectl drover rotate", "returns after the end", completed.Status == metav1.ConditionTrue, "%s %s", completed.Reason, completed.Message)
 	target := gapOfThree
 	if c.Spec.Servers == 1 {
 		target = gapOfOne
@@ -107,8 +113,6 @@ func (c *rotating) rotatePlainly(ctx context.Context) {
 		timeline.AtMost("longest gap of the writer in this rotation", c.clients.writer.Figures(time.Now()).Longest, target),
 	)
 	c.checkRotated(ctx, plainRotation, c.subject, before)
-	output, code := run(arguments)
-	r.Check("kubectl drover rotate", "reports the end", code == 0 && strings.Contains(output, "completed"), "exit code %d: %s", code, shorten(oneLine(output)))
 	c.WaitComplete(ctx, c.Spec.Servers, c.Spec.Version)
 	c.checkNothingLeft(ctx)
 	c.checkPods(ctx)

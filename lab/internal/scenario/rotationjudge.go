@@ -158,9 +158,10 @@ func (c *Cluster) token(ctx context.Context) map[string]string {
 	return map[string]string{"password": value[strings.LastIndex(value, ":")+1:]}
 }
 
-// askSupervisor returns the status of a request that both users of a supervisor may make.
+// askSupervisor returns the status of a request that the user, server or node, may make.
 func (c *Cluster) askSupervisor(ctx context.Context, m *clusterv1.Machine, user, password string) int {
-	request := must(http.NewRequestWithContext(ctx, http.MethodGet, "https://"+net.JoinHostPort(internalIP(m), "9345")+"/v1-rke2/readyz", nil))
+	path := map[string]string{"server": "/v1-rke2/encrypt/status", "node": "/v1-rke2/readyz"}[user]
+	request := must(http.NewRequestWithContext(ctx, http.MethodGet, "https://"+net.JoinHostPort(internalIP(m), "9345")+path, nil))
 	request.SetBasicAuth(user, password)
 	transport := &http.Transport{DialContext: c.r.Lab.DialContext, TLSClientConfig: anyServer(), DisableKeepAlives: true}
 	response, err := transport.RoundTrip(request)

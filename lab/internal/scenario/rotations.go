@@ -6,7 +6,9 @@ import (
 	"strings"
 	"time"
 
+	admissionv1 "k8s.io/api/admissionregistration/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/drover-project/drover/lab/internal/host/control"
 	"github.com/drover-project/drover/lab/internal/scenario/timeline"
@@ -68,11 +70,17 @@ func (c *rotating) renewByExpiry(ctx context.Context) {
 	c.PatchPlane(ctx, inPlaceMode(prefer))
 	c.PatchPlane(ctx, days(certificateDays))
 	c.r.waitEvent(ctx, "a restart", timeline.Event{At: began, Kind: timeline.ChangeStep, Object: timeline.StepSwitch})
-	c.r.waitEvent(ctx, "the end of the restart", timeline.Event{At: began, Kind: timeline.ChangeStep, Object: timeline.NoChange})
+	end := c.firstEvent(ctx, func(e timeline.Event) bool { return e.At.After(began) && e.Begins(timeline.NoChange) })
+	c.waitNone(ctx, "the expiry of the new certificates", func(ctx context.Context) []string {
+		if must(c.servers(ctx))[0].Status.CertificatesExpiryDate.AddDate(0, 0, -certificateDays).Before(began) {
+			return []string{"the Machine shows no later expiry"}
+		}
+		return nil
+	})
 	c.WaitComplete(ctx, c.Spec.Servers, c.Spec.Version)
 	c.r.Figure(timeline.Took("renewal by certificatesExpiryDays", time.Since(began)))
 	c.checkRotated(ctx, "by certificatesExpiryDays", c.subject, before)
-	c.checkNoRestart(ctx, "certificatesExpiryDays after the renewal", time.Now())
+	c.checkNoRestart(ctx, "certificatesExpiryDays after the renewal", end.At)
 	c.checkNothingLeft(ctx)
 	c.PatchPlane(ctx, days(nil))
 }
@@ -104,12 +112,26 @@ func playRotateSecretbox(ctx context.Context, r *Run) {
 	c.waitRotated(ctx, plainRotation)
 	r.Figure(timeline.Took("rotation", time.Since(began)), timeline.Took("Secrets unreadable through some server", endSecrets().Longest))
 	c.endSecrets = c.followSecrets(ctx)
+	c.checkWritable(ctx)
 	c.checkRotated(ctx, plainRotation, c.subject, before)
 	c.WaitComplete(ctx, c.Spec.Servers, c.Spec.Version)
 	c.checkNothingLeft(ctx)
 	c.checkRestarts(ctx, 1)
 	c.replaceServer(ctx)
 	c.endRotations(ctx)
+}
+
+// checkWritable records that nothing refuses writes of Secrets any more, and that no policy is left.
+func (c *rotating) checkWritable(ctx context.Context) {
+	later := keptSecret()
+	later.Name = "later"
+	c.waitNone(ctx, "a write of a Secret", func(ctx context.Context) []string {
+		require(client.IgnoreAlreadyExists(c.Workload.Create(ctx, later)))
+		return nil
+	})
+	policies := &admissionv1.ValidatingAdmissionPolicyList{}
+	require(c.Workload.List(ctx, policies))
+	c.r.Check("cluster", "no admission policy is left", len(policies.Items) == 0, "%d policies", len(policies.Items))
 }
 
 var rotateTokenAdopted = Scenario{

@@ -73,7 +73,8 @@ func (s *Secrets) visit(ctx context.Context, address string, servers []string, k
 	if _, err = secrets.Update(ctx, own, metav1.UpdateOptions{}); apierrors.IsNotFound(err) {
 		_, err = secrets.Create(ctx, own, metav1.CreateOptions{})
 	}
-	if err != nil {
+	// A policy may refuse writes, while reads go on.
+	if err != nil && !apierrors.IsForbidden(err) {
 		return err
 	}
 	for _, server := range servers {
