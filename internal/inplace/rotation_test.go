@@ -224,6 +224,22 @@ func TestRenewalAloneAndWithAnUpgrade(t *testing.T) {
 	}
 }
 
+func TestRenewalIsNotRepeatedIfThePeriodIsTheLifeOfTheCertificates(t *testing.T) {
+	w := newWorld(t)
+	w.expireIn(20)
+	w.staged()
+	w.switchTo("Succeeded")
+	w.g.Expect(w.end(model.Applied)).To(Succeed())
+	renewed, _ := desired.CertificatesRenewedAt(w.machine())
+	// The host has issued certificates for 30 days, some minutes after the preparation.
+	w.now = renewed.Add(5 * time.Minute)
+	w.expireIn(30)
+	w.now = w.now.Add(time.Minute)
+	w.g.Expect(w.differences()).To(BeEmpty())
+	w.now = w.now.AddDate(0, 0, 23)
+	w.g.Expect(w.differences()).To(ConsistOf(HaveField("Part", desired.PartCertificates)))
+}
+
 func TestRenewalThatBecomesDueDuringAChangeComesAfterwards(t *testing.T) {
 	w := newWorld(t)
 	w.expireIn(31)

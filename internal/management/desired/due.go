@@ -46,6 +46,10 @@ func dues(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine, config *boo
 // certificates runs no task.
 const lastRenewalDays = 7
 
+// issueDelay is how long after the recorded time of a renewal the host may date the new certificates. The time is that
+// of the preparation, and the host has its own clock.
+const issueDelay = 23 * time.Hour
+
 // certificatesDue returns when the certificates of a server are due. The second result is false for never.
 func certificatesDue(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine, config *bootstrapv1.RKE2Config) (due, bool) {
 	days := cp.Spec.Rollout.Before.CertificatesExpiryDays
@@ -63,7 +67,7 @@ func certificatesDue(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine, 
 		}
 	}
 	d := due{at: expiry.AddDate(0, 0, -int(*days)), part: PartCertificates, field: "spec.rollout.before.certificatesExpiryDays", inPlace: renewsInPlace(cp)}
-	if !m.CreationTimestamp.Time.Before(d.at) || answered(d.at) {
+	if !m.CreationTimestamp.Time.Before(d.at) || answered(d.at) || !byUser && answered(d.at.Add(-issueDelay)) {
 		// The certificates were issued within this period, and so would be the next ones.
 		// Without this exception, servers would be replaced or restarted endlessly.
 		d.at = expiry
