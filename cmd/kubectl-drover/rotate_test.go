@@ -49,9 +49,9 @@ func (w *fixture) yamlAfter(page, text string, into any) {
 func TestRotation(t *testing.T) {
 	w := newFixture(t)
 	t.Run("renewal", w.planRenewal)
-	edit(t, w, w.cp, func(cp *controlplanev1.RKE2ControlPlane) {
-		cp.Spec.ServerConfig.Etcd.BackupConfig.S3 = &controlplanev1.EtcdS3{Endpoint: "s3.example.com"}
-	})
+	w.g.Expect(w.api.Get(t.Context(), client.ObjectKeyFromObject(w.cp), w.cp)).To(Succeed())
+	w.cp.Spec.ServerConfig.Etcd.BackupConfig.S3 = &controlplanev1.EtcdS3{Endpoint: "s3.example.com"}
+	w.g.Expect(w.api.Update(t.Context(), w.cp)).To(Succeed())
 	t.Run("rotate", w.rotate)
 	t.Run("explain and plan", w.explainRotation)
 }
