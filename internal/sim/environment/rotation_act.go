@@ -59,14 +59,15 @@ func (w *World) advance(step RotationStep, round uint8) {
 	}
 }
 
-// call sends the request. RKE2 refuses to change keys while the Nodes of servers show different keys.
+// call sends the request. RKE2 refuses to change keys while the Node of a server that is down shows other keys.
+// The Node of a running server shows its key file, which is no proof of what its API server has loaded.
 func (w *World) call(on int) {
 	r := &w.Rotation
 	r.Call = CallRuns
 	for i := range w.Servers {
 		s := &w.Servers[i]
 		s.Clear(Called)
-		if r.ofKeys() && s.Node() != NoNode && s.Machine() != NoMachine && s.Generation() != w.Servers[on].Generation() {
+		if r.ofKeys() && s.Node() != NoNode && s.Machine() != NoMachine && !s.runsEtcd() && s.Generation() != w.Servers[on].Generation() {
 			r.Call = CallHasFailed
 		}
 	}

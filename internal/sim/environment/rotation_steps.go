@@ -23,7 +23,7 @@ func (r Assumptions) rotationSteps(out []Step, w *World) []Step {
 		if s.Host() == Unresponsive && o.Started && o.Subject != Certificates && s.Has(Joined) {
 			out = add(out, HostReboots, int8(i))
 		}
-		if o.Step == StepRestart && s.Has(RestartDue) && s.healthyVoter() && (s.Has(KubeletFailed) || !w.readsSecrets(s)) {
+		if o.Step == StepRestart && s.Has(RestartDue) && s.healthyVoter() && (s.Has(KubeletFailed) || !w.takesTasks(s) && s.Record() != Prepared && !s.Record().restarting()) {
 			out = add(out, UserRestartsServer, int8(i))
 		}
 	}
@@ -110,8 +110,7 @@ func (w *World) applyRotation(st Step) {
 	case HostReboots:
 		w.reboot(&w.Servers[st.Server])
 	case UserRestartsServer:
-		w.Servers[st.Server].Clear(KubeletFailed) // RKE2 starts the kubelet
-		w.load(&w.Servers[st.Server])
+		w.restartByHand(&w.Servers[st.Server])
 	case WorkerReturns, UserRepairsWorker:
 		r.Workers, r.Worker = r.Workers-1, WorkerWaits
 	case WorkerFails:
@@ -139,6 +138,16 @@ func (r *Rotation) breakOff() {
 		r.Call = CallIsBroken
 	default:
 	}
+}
+
+// restartByHand also starts the kubelet. If no task can repeat the restart, the user marks the Machine as restarted.
+func (w *World) restartByHand(s *Server) {
+	w.load(s)
+	if !s.Has(KubeletFailed) && !w.takesTasks(*s) {
+		flag(s, Undesired, s.Record() != NoRecord)
+		s.Clear(RestartDue)
+	}
+	s.Clear(KubeletFailed)
 }
 
 // reboot starts a host again. RKE2 does not start with a key file that is newer than the datastore.
