@@ -138,8 +138,10 @@ func TestAnAgentKeepsATokenOfItsOwn(t *testing.T) {
 		h.prepare("a", h.change(token), Succeeded, "The agent keeps its token", cause)
 		h.doSwitch(Succeeded, "The agent keeps its token")
 		h.want("cat ."+configFile, before)
-		if path == configFile {
-			h.prepare("b", h.change(hostchange.Rotation{Token: newToken, Certificates: true}), Blocked, "may have expired")
-		}
+
+		// Without its client certificate, the agent would depend on that token.
+		h.prepare("b", h.change(hostchange.Rotation{Token: newToken, Certificates: true}), Succeeded)
+		h.doSwitch(Succeeded, "The agent keeps its token and its private keys", cause)
+		h.want("cat commands 2>/dev/null || true", "")
 	}
 }

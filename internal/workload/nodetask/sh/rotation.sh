@@ -48,7 +48,7 @@ remember_rotation() {
 rotate() {
     # The guard does the same, unless an operator has removed the guard.
     [ ! -e token.differs ] || rm -f "$data/server/cred/passwd" || true
-    [ -e certificates ] || return 0
+    [ -e certificates ] && [ ! -e keys.stay ] || return 0
     # The command reads no config.yaml, and takes an agent with a folder "server" for a server.
     set -- --data-dir "$data"
     [ "$service" = server ] || set -- "$@" --service kubelet --service kube-proxy --service rke2-controller

@@ -39,12 +39,14 @@ stage_token() {
     [ -n "$obstacle$present" ] || obstacle="$config has no key token"
     # A host with such a token must not get the token of the cluster.
     if [ "$service" = agent ] && [ -z "$obstacle" ] && printf '%s\n' "$present" | grep -Eqx '(K10[0-9a-f]*::)?[a-z0-9]{6}\.[a-z0-9]{16}'; then
-        [ ! -e certificates ] || fail "The agent has a bootstrap token, which may have expired, and needs a valid token for new certificates."
         obstacle='that token is a bootstrap token'
     fi
     if [ -n "$obstacle" ]; then
         [ "$service" = agent ] || fail "failed to rotate the token: $obstacle. Keep the token only in the key token of $config."
-        remarks="$remarks The agent keeps its token, because $obstacle."
+        # That token may be a former or an expired one. The agent then gets new certificates only with its client certificate.
+        kept='its token'
+        [ ! -e certificates ] || { : >keys.stay && kept='its token and its private keys'; }
+        remarks="$remarks The agent keeps $kept, because $obstacle."
         return
     fi
     case $present in

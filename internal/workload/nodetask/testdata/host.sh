@@ -96,7 +96,8 @@ start() {
     [ ! -e "$ROOT/keys" ] || cp "$ROOT/keys" "$D/server/cred/encryption-config.json"
     certificate=$D/server/tls/serving-kube-apiserver.crt component=kube-apiserver
     [ "$SERVICE" = server ] || certificate=$D/agent/client-kube-proxy.crt component=kube-proxy
-    [ -e "$certificate" ] || date +%s%N >"$certificate"
+    # An agent requests new certificates at each start.
+    [ -e "$certificate" ] && [ "$SERVICE" = server ] || date +%s%N >"$certificate"
     [ -e "$ROOT/old-pods" ] || printf '  uid: u%s\n  - --encryption-provider-config=%s\n' "$(cat "$certificate")" \
         "$D/server/cred/encryption-config.json" >"$D/agent/pod-manifests/$component.yaml"
     : >"$ROOT/active"
