@@ -42,7 +42,7 @@ type Plan struct {
 func (c Caller) Check(ctx context.Context, s *scope.Scope, what model.RotationSubject) Plan {
 	switch what {
 	case model.Certificates:
-		return c.planOf(model.NoCall)
+		return c.checkWorkerToken(ctx, s)
 	case model.EncryptionKeys:
 		return c.checkKeys(ctx, s)
 	case model.Token:

@@ -89,7 +89,10 @@ func (s *rke2Server) ServeHTTP(out http.ResponseWriter, req *http.Request) {
 	defer s.w.mu.Unlock()
 	s.w.requests++
 	user, password, _ := req.BasicAuth()
-	if user != "server" || password != s.accepts {
+	if user == "node" && password == s.accepts && req.URL.Path == "/v1-rke2/readyz" {
+		return
+	}
+	if user != "server" || password != s.accepts || req.URL.Path == "/v1-rke2/readyz" {
 		http.Error(out, "not authorized "+password, http.StatusUnauthorized)
 		return
 	}

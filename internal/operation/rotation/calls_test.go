@@ -218,6 +218,7 @@ func (w *callWorld) finishRounds(until int) {
 
 func TestCertificatesNeedNoSupervisor(t *testing.T) {
 	w := newCallWorld(t, 1, aescbc)
+	w.servers["a"].down = true
 	w.begin(model.Certificates)
 	w.Expect(w.r.Calls).To(Equal([]model.Call{model.NoCall}))
 	w.finishRounds(1)

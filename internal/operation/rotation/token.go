@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"net/http"
 
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/management/secrets"
@@ -36,6 +38,31 @@ func (c Caller) checkToken(ctx context.Context, s *scope.Scope) Plan {
 		return c.unknownPlan(err)
 	}
 	return c.planOf(model.ReplaceToken)
+}
+
+// checkWorkerToken keeps a wrong token from workers, which lose their client certificates and then need the token. Only
+// a refusal counts, so that certificates can be rotated without access to the supervisors.
+func (c Caller) checkWorkerToken(ctx context.Context, s *scope.Scope) Plan {
+	token, secret, err := workerToken(ctx, c.Live, s)
+	if servers := s.Names(); err == nil && len(servers) > 0 {
+		server, err := c.Connector.Supervisor(ctx, s, servers[0])
+		if err == nil && supervisor.RefusesToken(server.TryAsWorker(ctx, token)) {
+			return c.blockedPlan(fmt.Sprintf("RKE2 refuses the token in Secret %s, which workers need for new certificates: "+
+				"write the content of server/agent-token in RKE2's data directory to the key %s", secret, secrets.ValueKey))
+		}
+	}
+	return c.planOf(model.NoCall)
+}
+
+// workerToken returns the token with which new workers join, and the name of its Secret.
+func workerToken(ctx context.Context, r client.Reader, s *scope.Scope) (token, secret string, err error) {
+	names := secrets.Names(s.Cluster.Name)
+	if desired.Adopted(s.ControlPlane) {
+		token, err = secrets.LookupToken(ctx, r, s.ClusterKey())
+		return token, names.Token, err
+	}
+	token, err = secrets.LookupAgentToken(ctx, r, s.ClusterKey())
+	return token, names.AgentToken, err
 }
 
 // askFirst asks the supervisors of the Machines in order, and returns the first answer or the first error.
@@ -81,10 +108,11 @@ func (c Caller) keepTokens(ctx context.Context, s *scope.Scope, r *operation.Rot
 }
 
 // keptToken returns the token with a hash, and no other token that the Secret may contain by now.
-func (c Caller) keptToken(ctx context.Context, s *scope.Scope, hash string) (string, error) {
-	token, _, err := secrets.LookupKeptToken(ctx, c.Live, s.Cluster.Namespace, hash)
+func keptToken(ctx context.Context, r client.Reader, s *scope.Scope, hash string) (string, error) {
+	token, _, err := secrets.LookupKeptToken(ctx, r, s.Cluster.Namespace, hash)
 	if err == nil && secrets.TokenHash(token) != hash {
-		return "", fmt.Errorf("the token in Secret %s has changed: write the former value to the Secret again", secrets.FormerToken(hash))
+		key := client.ObjectKey{Namespace: s.Cluster.Namespace, Name: secrets.FormerToken(hash)}
+		return "", &secrets.ContentError{Secret: key, Problem: "the token has changed; write the former value to the Secret again"}
 	}
 	return token, err
 }
@@ -92,11 +120,11 @@ func (c Caller) keptToken(ctx context.Context, s *scope.Scope, hash string) (str
 // replaceToken can be repeated on any server. Status 200 proves that the datastore has exactly one entry, which the new
 // token opens.
 func (c Caller) replaceToken(ctx context.Context, s *scope.Scope, r *operation.Rotation, machine string) error {
-	from, err := c.keptToken(ctx, s, r.FromToken)
+	from, err := keptToken(ctx, c.Live, s, r.FromToken)
 	if err != nil {
 		return err
 	}
-	to, err := c.keptToken(ctx, s, r.ToToken)
+	to, err := keptToken(ctx, c.Live, s, r.ToToken)
 	if err != nil {
 		return err
 	}
@@ -119,7 +147,7 @@ func (c Caller) replaceToken(ctx context.Context, s *scope.Scope, r *operation.R
 
 // publishToken gives the new token to future nodes.
 func (c Caller) publishToken(ctx context.Context, s *scope.Scope, r *operation.Rotation) error {
-	to, err := c.keptToken(ctx, s, r.ToToken)
+	to, err := keptToken(ctx, c.Live, s, r.ToToken)
 	if err != nil {
 		return err
 	}

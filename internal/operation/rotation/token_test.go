@@ -140,3 +140,11 @@ func TestTokenThatCannotRotate(t *testing.T) {
 	w.scope.ControlPlane.Spec.Version = "v1.28.2+rke2r1"
 	w.Expect(w.check(model.Token).Refusal).To(ContainSubstring("can't rotate the token"))
 }
+
+func TestCertificatesWaitForATokenThatWorkersCanUse(t *testing.T) {
+	w := newCallWorld(t, 1, aescbc)
+	w.Expect(w.check(model.Certificates).Possible.Value).To(BeTrue())
+	w.editSecret("c-token", func(s *corev1.Secret) { s.Data[secrets.ValueKey] = []byte("former-" + hidden) })
+	w.Expect(w.check(model.Certificates)).To(And(HaveField("Refusal", ""), HaveField("Possible.Value", false),
+		HaveField("Possible.Reason", HavePrefix("RKE2 refuses the token in Secret c-token, which workers need"))))
+}

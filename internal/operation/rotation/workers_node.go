@@ -209,15 +209,20 @@ func (v *visit) change(ctx context.Context, n worker) (hostchange.Change, error)
 	if spec == nil && v.r.What == model.Certificates {
 		return change, nil
 	}
-	lookup := secrets.LookupAgentToken
-	if sharesToken(v.s, model.Token) {
-		lookup = secrets.LookupToken
-	}
-	token, err := lookup(ctx, v.Changer.Live, v.s.ClusterKey())
+	token, err := v.token(ctx)
 	if err != nil {
 		return change, err
 	}
 	change.Rotation.Certificates = v.r.What == model.Certificates
 	change.Rotation.Token, err = secrets.Password(token)
 	return change, err
+}
+
+// token returns the token that workers get. Git or Vault may have written the former token to the cluster's Secret again.
+func (v *visit) token(ctx context.Context) (string, error) {
+	if v.r.What == model.Token {
+		return keptToken(ctx, v.Changer.Live, v.s, v.r.ToToken)
+	}
+	token, _, err := workerToken(ctx, v.Changer.Live, v.s)
+	return token, err
 }

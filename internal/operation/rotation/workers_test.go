@@ -26,7 +26,7 @@ func TestWorkersGetTheirOwnToken(t *testing.T) {
 		managed, byHand string
 	}{
 		{model.Certificates, false, "agent token", ""}, {model.Certificates, true, "token", ""},
-		{model.Token, true, "token", "token"}, {model.Token, false, "", ""}, {model.EncryptionKeys, true, "", ""},
+		{model.Token, true, rotatedToken, rotatedToken}, {model.Token, false, "", ""}, {model.EncryptionKeys, true, "", ""},
 	} {
 		t.Run(fmt.Sprint(c.what, c.adopted), func(t *testing.T) {
 			w := newWorkerWorld(t, c.what)

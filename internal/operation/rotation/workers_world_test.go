@@ -24,6 +24,7 @@ import (
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/inplace"
 	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/operation"
 	"github.com/drover-project/drover/internal/workload"
@@ -50,6 +51,9 @@ type workerWorld struct {
 	restarted []string
 	begun     map[string]bool
 }
+
+// rotatedToken is the new token of a rotation. The Secret of the cluster has another one, as after a sync from Git.
+const rotatedToken = "rotated"
 
 func newWorkerWorld(t *testing.T, what model.RotationSubject) *workerWorld {
 	w := &workerWorld{
@@ -88,6 +92,8 @@ func newWorkerWorld(t *testing.T, what model.RotationSubject) *workerWorld {
 		}).Build()
 	w.s = &scope.Scope{Cluster: w.Cluster, ControlPlane: w.ControlPlane, Operation: &operation.Operation{Kind: operation.Rotations, Name: "audit"}}
 	w.ControlPlane.Annotations = map[string]string{controlplanev1.RotationAnnotation: "audit"}
+	w.stored.ToToken = secrets.TokenHash(rotatedToken)
+	w.AddSecret(secrets.FormerToken(w.stored.ToToken), map[string][]byte{secrets.ValueKey: []byte(rotatedToken)})
 	w.startManager()
 	return w
 }

@@ -2,6 +2,7 @@ package supervisor
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -33,6 +34,8 @@ type Client struct {
 	Authority []byte
 	// Tokens are tried in order until the supervisor accepts one. They are secret.
 	Tokens []string
+	// user is empty for the user of servers.
+	user string
 }
 
 // ErrNoAnswer means that a request may have arrived. The supervisor continues its work after the connection has ended.
@@ -112,7 +115,7 @@ func (c Client) send(ctx context.Context, method, path string, body []byte) ([]b
 		if err != nil {
 			return nil, fmt.Errorf("request to the supervisor: %w", err)
 		}
-		request.SetBasicAuth(secrets.ServerUser, password)
+		request.SetBasicAuth(cmp.Or(c.user, secrets.ServerUser), password)
 		conn, err := c.connect(ctx, roots)
 		if err != nil {
 			return nil, err

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"net/http"
 	"slices"
 	"strings"
 
@@ -118,4 +119,11 @@ func (c Client) SetToken(ctx context.Context, token string) error {
 		return errors.New("the token is empty") // RKE2 would choose a token that only this server knows
 	}
 	return c.put(ctx, "/v1-rke2/token", map[string]string{"newToken": password})
+}
+
+// TryAsWorker makes a request as a worker that has only this token. The request has no effect.
+func (c Client) TryAsWorker(ctx context.Context, token string) error {
+	c.user, c.Tokens = secrets.AgentUser, []string{token}
+	_, err := c.send(ctx, http.MethodGet, "/v1-rke2/readyz", nil)
+	return err
 }
