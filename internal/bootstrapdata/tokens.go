@@ -11,7 +11,7 @@ import (
 )
 
 // tokens sets the join tokens of the machine. The token of a worker does not allow servers to join. Adopted clusters
-// have only one token, which never changes, because all servers must agree.
+// never get a second token, because all servers must agree.
 func (r *Renderer) tokens(ctx context.Context, t *Target, controlPlane *controlplanev1.RKE2ControlPlane, in *render.Input) error {
 	server, err := secrets.LookupToken(ctx, r.Reader, t.ClusterKey())
 	if err != nil {

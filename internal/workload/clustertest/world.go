@@ -32,6 +32,7 @@ import (
 	"github.com/drover-project/drover/internal/workload/connect"
 	"github.com/drover-project/drover/internal/workload/etcd"
 	"github.com/drover-project/drover/internal/workload/etcd/etcdtest"
+	"github.com/drover-project/drover/internal/workload/supervisor"
 )
 
 // World is one control plane with its surroundings.
@@ -232,6 +233,8 @@ func (w *World) AddServer(i int) *clusterv1.Machine {
 // Connector reaches the World's workload cluster.
 func (w *World) Connector() *connect.Connector {
 	c := &connect.Connector{Secrets: w.Management, Clusters: workload.New(connections{w}), Members: w.pool}
+	// The addresses of the Machines are made up, so no test may dial them.
+	c.SupervisorRoutes = func(string) []supervisor.Route { return nil }
 	if w.Etcd != nil {
 		c.Routes = []etcd.Route{w.Etcd.Route()}
 	}
