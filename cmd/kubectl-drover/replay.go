@@ -128,7 +128,8 @@ func readRecords(records *trace.Reader, out io.Writer, use func(trace.Record)) e
 func (f *followed) next(r trace.Record, from *trace.Reader) error {
 	state, begun := r.Result.State, f.begun
 	f.begun = state == trace.Begun
-	mayDone, mayNot := state == trace.Done || state == trace.Failed || state == trace.Begun, state != trace.Done
+	// A refused action is tried again without a record, and the manager may be killed before the next outcome.
+	mayDone, mayNot := state != trace.None, state != trace.Done
 	if r.Outcome {
 		if begun {
 			f.replay.Outcome(mayDone, mayNot)

@@ -95,6 +95,26 @@ func TestReplayPassesOverHalfALine(t *testing.T) {
 	}
 }
 
+// The second attempt of a refused action has no record before its outcome, which a killed manager does not write.
+func TestReplayFollowsAnAttemptWithoutARecord(t *testing.T) {
+	before := atRest(time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC))
+	before.Rotation = &model.Rotation{Name: "r", What: model.Token, Step: model.RotationPending, Calls: []model.Call{model.ReplaceToken}, Possible: model.Known(true, before.Now)}
+	after, begun := before, *before.Rotation
+	after.Rotation, begun.Step = &begun, model.RotationPrepare
+	var text bytes.Buffer
+	w := trace.NewWriter(&text)
+	record := func(s model.Observation) trace.Record {
+		return trace.Record{Time: s.Now, ControlPlane: "demo/cp", UID: "u", Snapshot: s, Decision: plan.Decide(s), Result: trace.Result{State: trace.Refused}}
+	}
+	path := filepath.Join(t.TempDir(), "trace.ndjson")
+	if err := errors.Join(w.Begin(record(before)), w.Write(record(before)), w.Begin(record(before)), w.Begin(record(after)), os.WriteFile(path, text.Bytes(), 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	if out, err := callReplay(t, path); err != nil || out != "demo/cp: 2 records match the model\n" {
+		t.Errorf("%v\n%s", err, out)
+	}
+}
+
 // A trace without any member list is an error.
 func TestReplaySaysWhenNothingWasSeen(t *testing.T) {
 	blind := atRest(time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC))
