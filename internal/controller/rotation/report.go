@@ -40,7 +40,7 @@ func (r *Reconciler) report(ctx context.Context, object *controlplanev1.RKE2Rota
 	}, completed)
 }
 
-// reportHalt reports why the record is not read. The reason stays, because it tells whether the rotation has started.
+// reportHalt reports why the record is not read. The reason stays, because it shows whether the rotation has started.
 func (r *Reconciler) reportHalt(ctx context.Context, object *controlplanev1.RKE2Rotation, message string) error {
 	reason := conditions.GetReason(object, controlplanev1.RotationCompletedCondition)
 	return r.report(ctx, object, state{reason: cmp.Or(reason, controlplanev1.WaitingForClusterReason), message: message})

@@ -46,8 +46,8 @@ func dues(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine, config *boo
 // certificates runs no task.
 const lastRenewalDays = 7
 
-// issueDelay is how long after the recorded time of a renewal the host may date the new certificates. The time is that
-// of the preparation, and the host has its own clock.
+// issueDelay is how long after the creation of a Machine, or the recorded time of a renewal, the host may date the new
+// certificates. Both times come before the start of RKE2, and the host has its own clock.
 const issueDelay = 23 * time.Hour
 
 // certificatesDue returns when the certificates of a server are due. The second result is false for never.
@@ -67,7 +67,8 @@ func certificatesDue(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine, 
 		}
 	}
 	d := due{at: expiry.AddDate(0, 0, -int(*days)), part: PartCertificates, field: "spec.rollout.before.certificatesExpiryDays", inPlace: renewsInPlace(cp)}
-	if !m.CreationTimestamp.Time.Before(d.at) || answered(d.at) || !byUser && answered(d.at.Add(-issueDelay)) {
+	issuedSince := func(at time.Time) bool { return !m.CreationTimestamp.Time.Before(at) || answered(at) }
+	if issuedSince(d.at) || !byUser && issuedSince(d.at.Add(-issueDelay)) {
 		// The certificates were issued within this period, and so would be the next ones.
 		// Without this exception, servers would be replaced or restarted endlessly.
 		d.at = expiry

@@ -42,21 +42,22 @@ func TestOutdatedByTime(t *testing.T) {
 		want  []string
 		at    time.Time
 	}{
-		"nothing is due":              {given: func(*controlplanev1.RKE2ControlPlane, *desired.Server) {}},
-		"made before":                 {after(now.Add(-day)), []string{"created before 2026-03-08T09:00:00Z (rollout.after)"}, time.Time{}},
-		"at this moment":              {after(now), []string{"created before 2026-03-09T09:00:00Z (rollout.after)"}, time.Time{}},
-		"made later":                  {given: after(now.Add(-20 * day))},
-		"not yet":                     {after(now.Add(day)), nil, now.Add(day)},
-		"restarted":                   {restarted("2026-03-09T08:00:00Z"), []string{"created before 2026-03-09T08:00:00Z (annotation cluster.x-k8s.io/restartedAt)"}, time.Time{}},
-		"restarted in a time zone":    {restarted("2026-03-09T10:00:00+02:00"), []string{"created before 2026-03-09T08:00:00Z (annotation cluster.x-k8s.io/restartedAt)"}, time.Time{}},
-		"restarted at no time":        {given: restarted("now")},
-		"certificates, in time":       {expires(30, "2026-05-01T00:00:00Z", ""), nil, time.Date(2026, 4, 1, 0, 0, 0, 0, time.UTC)},
-		"certificates, due":           {expires(30, "2026-04-01T00:00:00Z", ""), []string{"certificates expire at 2026-04-01T00:00:00Z, replacement due 30 days before"}, time.Time{}},
-		"certificates, expired":       {expires(30, "2026-03-06T00:00:00Z", ""), []string{"certificates expire at 2026-03-06T00:00:00Z, replacement due 30 days before"}, time.Time{}},
-		"the Machine's record":        {expires(30, "2027-04-01T00:00:00Z", "2026-04-01T00:00:00Z"), []string{"certificates expire at 2026-04-01T00:00:00Z, replacement due 30 days before"}, time.Time{}},
-		"nobody asks":                 {given: expires(0, "2026-03-06T00:00:00Z", "")},
-		"not readable":                {given: expires(30, "soon", "later")},
-		"no younger by a replacement": {expires(60, "2026-04-01T00:00:00Z", ""), nil, time.Date(2026, 4, 1, 0, 0, 0, 0, time.UTC)},
+		"nothing is due":                {given: func(*controlplanev1.RKE2ControlPlane, *desired.Server) {}},
+		"made before":                   {after(now.Add(-day)), []string{"created before 2026-03-08T09:00:00Z (rollout.after)"}, time.Time{}},
+		"at this moment":                {after(now), []string{"created before 2026-03-09T09:00:00Z (rollout.after)"}, time.Time{}},
+		"made later":                    {given: after(now.Add(-20 * day))},
+		"not yet":                       {after(now.Add(day)), nil, now.Add(day)},
+		"restarted":                     {restarted("2026-03-09T08:00:00Z"), []string{"created before 2026-03-09T08:00:00Z (annotation cluster.x-k8s.io/restartedAt)"}, time.Time{}},
+		"restarted in a time zone":      {restarted("2026-03-09T10:00:00+02:00"), []string{"created before 2026-03-09T08:00:00Z (annotation cluster.x-k8s.io/restartedAt)"}, time.Time{}},
+		"restarted at no time":          {given: restarted("now")},
+		"certificates, in time":         {expires(30, "2026-05-01T00:00:00Z", ""), nil, time.Date(2026, 4, 1, 0, 0, 0, 0, time.UTC)},
+		"certificates, due":             {expires(30, "2026-04-01T00:00:00Z", ""), []string{"certificates expire at 2026-04-01T00:00:00Z, replacement due 30 days before"}, time.Time{}},
+		"certificates, expired":         {expires(30, "2026-03-06T00:00:00Z", ""), []string{"certificates expire at 2026-03-06T00:00:00Z, replacement due 30 days before"}, time.Time{}},
+		"the Machine's record":          {expires(30, "2027-04-01T00:00:00Z", "2026-04-01T00:00:00Z"), []string{"certificates expire at 2026-04-01T00:00:00Z, replacement due 30 days before"}, time.Time{}},
+		"nobody asks":                   {given: expires(0, "2026-03-06T00:00:00Z", "")},
+		"not readable":                  {given: expires(30, "soon", "later")},
+		"no younger by a replacement":   {expires(60, "2026-04-01T00:00:00Z", ""), nil, time.Date(2026, 4, 1, 0, 0, 0, 0, time.UTC)},
+		"issued minutes after creation": {expires(365, "2027-02-27T09:05:00Z", ""), nil, time.Date(2027, 2, 27, 9, 5, 0, 0, time.UTC)},
 	} {
 		t.Run(name, func(t *testing.T) {
 			g := NewWithT(t)

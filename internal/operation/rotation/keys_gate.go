@@ -18,7 +18,6 @@ import (
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/operation"
@@ -36,7 +35,6 @@ const (
 	// gatePoll is the time between two requests to an API server that has not loaded the gate.
 	gatePoll = 200 * time.Millisecond
 
-	isTask = `request.namespace == 'kube-system' && (object == null ? oldObject : object).metadata.name.startsWith('drover-prepare-')`
 	// isPass matches the writes of the pass, which change nothing unless a webhook adds a label or an annotation. The user
 	// alone is no proof: all supervisors have that user, and write certificates, node passwords and values of charts.
 	isPass = `request.operation == 'UPDATE' && (object == oldObject || request.userInfo.username == 'system:rke2-supervisor' &&
@@ -45,10 +43,7 @@ const (
 )
 
 // gatePolicy also refuses deletions: the deletion of a Secret with a finalizer is a write, and any other can end the pass.
-func gatePolicy(object metav1.ObjectMeta, rotation, mark string) *admissionv1.ValidatingAdmissionPolicy {
-	refuseUnless := func(expression, message string) admissionv1.Validation {
-		return admissionv1.Validation{Expression: expression, Message: message, Reason: ptr.To(metav1.StatusReasonForbidden)}
-	}
+func gatePolicy(object metav1.ObjectMeta, rotation string) *admissionv1.ValidatingAdmissionPolicy {
 	return &admissionv1.ValidatingAdmissionPolicy{ObjectMeta: object, Spec: admissionv1.ValidatingAdmissionPolicySpec{
 		FailurePolicy: ptr.To(admissionv1.Fail),
 		MatchConstraints: &admissionv1.MatchResources{ResourceRules: []admissionv1.NamedRuleWithOperations{{RuleWithOperations: admissionv1.RuleWithOperations{
@@ -56,11 +51,10 @@ func gatePolicy(object metav1.ObjectMeta, rotation, mark string) *admissionv1.Va
 			Rule:       admissionv1.Rule{APIGroups: []string{""}, APIVersions: []string{"v1"}, Resources: []string{"secrets"}},
 		}}}},
 		Validations: []admissionv1.Validation{
-			refuseUnless("!(request.operation == 'CREATE' && "+isTask+")", fmt.Sprintf(
-				"run systemctl restart rke2-server on the host, wait until its API server lists Secrets, and annotate the Machine with %s=%s",
-				controlplanev1.RotatedAnnotation, mark)),
-			refuseUnless(isPass+" || request.operation == 'DELETE' && "+isTask, fmt.Sprintf(
-				"Secrets are read-only until all servers have restarted for rotation %s of the encryption key: try again later", rotation)),
+			{
+				Expression: isPass, Reason: ptr.To(metav1.StatusReasonForbidden),
+				Message: fmt.Sprintf("Secrets are read-only until all servers have restarted for rotation %s of the encryption key: try again later", rotation),
+			},
 		},
 	}}
 }
@@ -111,7 +105,7 @@ func (c Caller) createGate(ctx context.Context, s *scope.Scope, r *operation.Rot
 	object := metav1.ObjectMeta{Name: prefix + rand.String(5), Labels: map[string]string{gateLabel: gateName}}
 	if at := slices.IndexFunc(existing, func(p metav1.PartialObjectMetadata) bool { return strings.HasPrefix(p.Name, prefix) }); at >= 0 {
 		object.Name = existing[at].Name
-	} else if err := cluster.Client().Create(ctx, gatePolicy(object, s.Operation.Name, r.Mark())); err != nil {
+	} else if err := cluster.Client().Create(ctx, gatePolicy(object, s.Operation.Name)); err != nil {
 		return "", err
 	}
 	return object.Name, client.IgnoreAlreadyExists(cluster.Client().Create(ctx, &admissionv1.ValidatingAdmissionPolicyBinding{

@@ -125,8 +125,6 @@ func (w *gateWorld) expectReadOnly(ctx context.Context) {
 	}
 	w.Expect(update(rke2, "full", label)).To(Succeed())
 	w.Expect(update(rke2, "empty", label)).To(Succeed())
-	w.Expect(w.workload.Create(ctx, systemSecret("drover-prepare-2"))).To(MatchError(HaveSuffix(controlplanev1.RotatedAnnotation + "=id-1")))
-	w.Expect(w.workload.Delete(ctx, systemSecret("drover-prepare-1"))).To(Succeed())
 }
 
 func TestSecretsAreReadOnlyWhileAServerHasTheFormerKey(t *testing.T) {
@@ -138,7 +136,7 @@ func TestSecretsAreReadOnlyWhileAServerHasTheFormerKey(t *testing.T) {
 	}
 	empty := systemSecret("empty")
 	empty.Data = nil
-	for _, secret := range []*corev1.Secret{systemSecret("full"), empty, systemSecret("drover-prepare-1")} {
+	for _, secret := range []*corev1.Secret{systemSecret("full"), empty} {
 		w.Expect(w.workload.Create(ctx, secret)).To(Succeed())
 	}
 

@@ -17,7 +17,7 @@ import (
 
 var idPattern = regexp.MustCompile(`^[a-z0-9][-a-z0-9]{0,39}$`)
 
-// Start creates the pod of a task, and for Prepare the pod's Secret. Start replaces a pod that has ended without a
+// Start creates the pod of a task, and for most Prepares the pod's Secret. Start replaces a pod that has ended without a
 // result, and otherwise changes nothing that exists. The error is a Refused if a repetition alone does not help.
 func Start(ctx context.Context, c client.Client, t Task) error {
 	if !idPattern.MatchString(t.ID) || !slices.Contains([]Verb{Prepare, Switch, Read}, t.Verb) || t.Node == "" {
@@ -44,7 +44,7 @@ func Start(ctx context.Context, c client.Client, t Task) error {
 		exists = false
 	}
 	if !exists {
-		if pod, err = createPod(ctx, c, t); err != nil {
+		if pod, err = createPod(ctx, c, t, data); err != nil {
 			return err
 		}
 	}
@@ -79,7 +79,7 @@ func Look(ctx context.Context, c client.Client, t Task) (Result, error) {
 }
 
 // Remove deletes the pods and Secrets of all tasks of a node, without waiting for the kubelet. Work that the host has
-// begun continues. Only the removal of a Prepare needs readable Secrets, which a rotation of keys may prevent.
+// begun continues. Only the removal of a pod with a Secret needs readable Secrets, which a rotation of keys may prevent.
 func Remove(ctx context.Context, c client.Client, node string) error {
 	ctx, cancel := workload.ForCalls(ctx, 4)
 	defer cancel()
@@ -88,27 +88,27 @@ func Remove(ctx context.Context, c client.Client, node string) error {
 		return err
 	}
 	_, err = removeAll(ctx, c, "Secret", node)
-	if !slices.ContainsFunc(pods, func(name string) bool { return strings.HasPrefix(name, "drover-"+string(Prepare)+"-") }) {
+	if !slices.ContainsFunc(pods, hasSecret) {
 		return nil // the garbage collector deletes a Secret whose pod is gone
 	}
 	return err
 }
 
-// removeAll deletes the objects of a kind that belong to the tasks of a node, and returns their names.
-func removeAll(ctx context.Context, c client.Client, kind, node string) ([]string, error) {
+// removeAll deletes the objects of a kind that belong to the tasks of a node, and returns them.
+func removeAll(ctx context.Context, c client.Client, kind, node string) ([]metav1.Object, error) {
 	list := &metav1.PartialObjectMetadataList{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: kind + "List"}}
 	if err := c.List(ctx, list, client.InNamespace(metav1.NamespaceSystem), client.MatchingLabels(labels(node))); err != nil {
 		return nil, fmt.Errorf("failed to list the tasks of Node %s: %w", node, err)
 	}
-	var names []string
+	var removed []metav1.Object
 	for _, item := range list.Items {
 		item.TypeMeta = metav1.TypeMeta{APIVersion: "v1", Kind: kind}
 		if err := remove(ctx, c, &item); err != nil {
 			return nil, err
 		}
-		names = append(names, item.Name)
+		removed = append(removed, &item)
 	}
-	return names, nil
+	return removed, nil
 }
 
 func get(ctx context.Context, c client.Client, t Task, into client.Object) (exists bool, err error) {
@@ -129,7 +129,7 @@ func remove(ctx context.Context, c client.Client, object client.Object) error {
 
 // lacksSecret reports whether a pod waits for a Secret that does not exist or belongs to a former pod.
 func lacksSecret(ctx context.Context, c client.Client, t Task, pod *corev1.Pod) (bool, error) {
-	if t.Verb != Prepare || resultOf(t.Verb, pod).State != Pending {
+	if !hasSecret(pod) || resultOf(t.Verb, pod).State != Pending {
 		return false, nil
 	}
 	secret := &corev1.Secret{}
@@ -137,7 +137,7 @@ func lacksSecret(ctx context.Context, c client.Client, t Task, pod *corev1.Pod) 
 	return !slices.ContainsFunc(secret.OwnerReferences, func(o metav1.OwnerReference) bool { return o.UID == pod.UID }), err
 }
 
-func createPod(ctx context.Context, c client.Client, t Task) (*corev1.Pod, error) {
+func createPod(ctx context.Context, c client.Client, t Task, data []byte) (*corev1.Pod, error) {
 	node, pods := &corev1.Node{}, &corev1.PodList{}
 	if err := c.Get(ctx, client.ObjectKey{Name: t.Node}, node); err != nil {
 		return nil, fmt.Errorf("failed to read Node %s: %w", t.Node, err)
@@ -152,7 +152,7 @@ func createPod(ctx context.Context, c client.Client, t Task) (*corev1.Pod, error
 	if image == "" {
 		return nil, Refused{"Node " + t.Node + " has no image for the task's pod"}
 	}
-	pod := newPod(t, node, image)
+	pod := newPod(t, node, image, data)
 	return pod, creationError("pod", t, c.Create(ctx, pod))
 }
 

@@ -231,7 +231,7 @@ func TestOnlyFoldersOfTheHostAreMounted(t *testing.T) {
 
 // The kubelet replaces $$ and $(NAME) in a container's command.
 func TestTheKubeletLeavesTheScriptAsItIs(t *testing.T) {
-	container := newPod(preparation("a"), &corev1.Node{}, "x").Spec.Containers[0]
+	container := newPod(preparation("a"), &corev1.Node{}, "x", nil).Spec.Containers[0]
 	if found := regexp.MustCompile(`\$\$|\$\(\w+\)`).FindString(fmt.Sprint(container.Command, container.Args)); found != "" {
 		t.Errorf("the command contains %s", found)
 	}

@@ -2,6 +2,7 @@ package nodetask
 
 import (
 	"crypto/sha256"
+	"encoding/base64"
 	"fmt"
 	"slices"
 	"strings"
@@ -9,11 +10,16 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
+
+	"github.com/drover-project/drover/internal/hostchange"
 )
 
 const (
 	archiveFolder = "/task"
 	archiveKey    = "task.tar.gz"
+	// componentLabel has the value inline on a pod that contains its archive.
+	componentLabel = "app.kubernetes.io/component"
+	inline         = "inline"
 )
 
 func nodeHash(node string) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(node)))[:10] }
@@ -32,11 +38,28 @@ func (t Task) meta() metav1.ObjectMeta {
 	}
 }
 
+// isInline reports whether the archive of a task travels in the pod. A restart for encryption keys contains nothing
+// secret, and must work while Secrets can't be written or read.
+func (t Task) isInline() bool {
+	c := t.Change
+	return t.Verb == Prepare && c.Rotation.Keys != hostchange.KeysStay && c.Rotation.Token == "" &&
+		len(c.Settings)+len(c.Files)+len(c.Source.Environment) == 0 && c.Source.ArtifactURL == ""
+}
+
+// hasSecret reports whether the pod of a task reads its archive from a Secret.
+func hasSecret(pod metav1.Object) bool {
+	return strings.HasPrefix(pod.GetName(), "drover-"+string(Prepare)+"-") && pod.GetLabels()[componentLabel] != inline
+}
+
 // newPod returns the pod of a task. The pod runs only programs of the host, so any image serves.
-func newPod(t Task, node *corev1.Node, image string) *corev1.Pod {
-	input := "/dev/null"
-	if t.Verb == Prepare {
-		input = archiveFolder + "/" + archiveKey
+func newPod(t Task, node *corev1.Node, image string, archive []byte) *corev1.Pod {
+	const enter = `/usr/bin/nsenter -t 1 -m -- /bin/sh -c "$@"`
+	command := "exec " + enter + " </dev/null"
+	switch {
+	case t.isInline():
+		command = `echo "$ARCHIVE" | /usr/bin/base64 -d | ` + enter
+	case t.Verb == Prepare:
+		command = "exec " + enter + " <" + archiveFolder + "/" + archiveKey
 	}
 	pod := &corev1.Pod{ObjectMeta: t.meta(), Spec: corev1.PodSpec{
 		NodeName: t.Node, HostPID: true, HostNetwork: true, DNSPolicy: corev1.DNSDefault,
@@ -45,7 +68,7 @@ func newPod(t Task, node *corev1.Node, image string) *corev1.Pod {
 		AutomountServiceAccountToken: ptr.To(false), EnableServiceLinks: ptr.To(false), TerminationGracePeriodSeconds: ptr.To[int64](1),
 		Containers: []corev1.Container{{
 			Name: "task", Image: image, ImagePullPolicy: corev1.PullNever, WorkingDir: "/",
-			Command: []string{"/usr/bin/sh", "-c", `exec /usr/bin/nsenter -t 1 -m -- /bin/sh -c "$@" <` + input + " >/dev/termination-log", "task"},
+			Command: []string{"/usr/bin/sh", "-c", command + " >/dev/termination-log", "task"},
 			Args:    []string{script("entry.sh"), "task", string(t.Verb), t.ID},
 			SecurityContext: &corev1.SecurityContext{
 				Privileged: ptr.To(true), RunAsUser: ptr.To[int64](0), RunAsGroup: ptr.To[int64](0),
@@ -61,7 +84,10 @@ func newPod(t Task, node *corev1.Node, image string) *corev1.Pod {
 	for _, path := range programFolders(node.Status.NodeInfo) {
 		mount(path, corev1.VolumeSource{HostPath: &corev1.HostPathVolumeSource{Path: path}})
 	}
-	if t.Verb == Prepare {
+	if t.isInline() {
+		pod.Labels[componentLabel] = inline
+		pod.Spec.Containers[0].Env = []corev1.EnvVar{{Name: "ARCHIVE", Value: base64.StdEncoding.EncodeToString(archive)}}
+	} else if t.Verb == Prepare {
 		mount(archiveFolder, corev1.VolumeSource{Secret: &corev1.SecretVolumeSource{SecretName: pod.Name, DefaultMode: ptr.To[int32](0o400)}})
 	}
 	return pod

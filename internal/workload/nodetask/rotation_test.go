@@ -148,8 +148,11 @@ func TestOnlyAPrepareNeedsReadableSecrets(t *testing.T) {
 			return refuse(list.GetObjectKind().GroupVersionKind().Kind == "SecretList", func() error { return inner.List(ctx, list, options...) })
 		},
 	})
-	for _, verb := range []Verb{Switch, Read} {
-		task := Task{ID: "a", Verb: verb, Node: "a"}
+	for _, verb := range []Verb{Prepare, Switch, Read} {
+		task := preparation("a")
+		task.Verb, task.Change = verb, hostchange.Change{
+			Service: "server", DataDir: "/data", From: task.Change.From, To: task.Change.From, Rotation: hostchange.Rotation{Keys: hostchange.KeysRestart},
+		}
 		c.must(Start(t.Context(), stale, task))
 		_, err := Look(t.Context(), stale, task)
 		c.must(err)
