@@ -61,10 +61,6 @@ func preparesTooLong(m *model.Machine) bool {
 }
 
 func (v *view) notPrepared(m *model.Machine) model.Wait {
-	if v.restartsAreUrgent() && v.Rotation.Call() == model.ReplaceKey {
-		return forOperator(v.changeWait(m, fmt.Sprintf("the host of Machine %s can't prepare its restart, and may be unable to read Secrets until RKE2 restarts%s", m.Name, hostSays(m)),
-			restartByHand+"; if Drover still can't prepare the restart, annotate the Machine as the message says"))
-	}
 	if isBlocked(m) {
 		return forOperator(v.changeWait(m, fmt.Sprintf("the change can't be prepared on Machine %s, and no server restarts%s", m.Name, hostSays(m)),
 			fmt.Sprintf("correct the cause: Drover tries again every %s", BlockedRetry)))

@@ -54,7 +54,7 @@ func (v *view) isDue(m *model.Machine) bool {
 }
 
 // due returns the servers that a rotation restarts in this round and that are not paused. In urgent restarts, prepared
-// servers do not wait for the others: a task needs a Secret, which a host may be unable to read by now.
+// servers do not wait for the others.
 func (v *view) due() []*model.Machine {
 	due := slices.DeleteFunc(slices.Clone(v.machines), func(m *model.Machine) bool { return m.Paused || !v.isDue(m) })
 	if v.restartsAreUrgent() && slices.ContainsFunc(due, isPrepared) {

@@ -167,14 +167,14 @@ func TestRotationNamesTheWayOut(t *testing.T) {
 		given model.Observation
 		want  string
 	}{
-		"a worker joins":         {rotating(3, ofToken, model.RotationPrepare, impossibleNow), "a worker joins"},
-		"the record is lost":     {rotating(3, nil, model.RotationPending, dead(2), impossibleNow, rotation(func(r *model.Rotation) { r.Started = true })), "create the record again"},
-		"secretbox":              {rotating(3, ofSecretbox, model.RotationPending), "writes of Secrets are refused"},
-		"a slow call":            {rotating(3, ofAESKeys, call, attempt(model.CallRunning, "cp-1", plan.SlowCall)), "words of RKE2"},
-		"the only key is lost":   {rotating(3, ofSecretbox, call, attempt(model.CallRunning, "cp-1", 0), dead(1)), "restore the snapshot"},
-		"Secrets are unreadable": {rotating(3, ofSecretbox, restart, restarted(2, 3), blocked), "systemctl restart rke2-server"},
-		"no kubelet":             {rotating(1, ofToken, restart, withoutKubelet(1)), "do not delete the Machine"},
-		"an overdue restart":     {rotating(3, ofToken, restart, switching(2), overdue(2), dead(2)), "or delete the Machine"},
+		"a worker joins":           {rotating(3, ofToken, model.RotationPrepare, impossibleNow), "a worker joins"},
+		"the record is lost":       {rotating(3, nil, model.RotationPending, dead(2), impossibleNow, rotation(func(r *model.Rotation) { r.Started = true })), "create the record again"},
+		"secretbox":                {rotating(3, ofSecretbox, model.RotationPending), "writes of Secrets are refused"},
+		"a slow call":              {rotating(3, ofAESKeys, call, attempt(model.CallRunning, "cp-1", plan.SlowCall)), "words of RKE2"},
+		"the only key is lost":     {rotating(3, ofSecretbox, call, attempt(model.CallRunning, "cp-1", 0), dead(1)), "restore the snapshot"},
+		"a preparation is blocked": {rotating(3, ofSecretbox, restart, restarted(2, 3), blocked), "Drover tries again"},
+		"no kubelet":               {rotating(1, ofToken, restart, withoutKubelet(1)), "do not delete the Machine"},
+		"an overdue restart":       {rotating(3, ofToken, restart, switching(2), overdue(2), dead(2)), "or delete the Machine"},
 	} {
 		d := plan.Decide(tc.given)
 		if len(d.Waits) == 0 || !d.Waits[0].NeedsOperator || !strings.Contains(d.Waits[0].Message+d.Waits[0].Blockers[0].Unblock, tc.want) {

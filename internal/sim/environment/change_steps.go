@@ -16,7 +16,7 @@ func (r Assumptions) changeSteps(out []Step, w *World, n int8) []Step {
 	}
 	finished := !s.mayStop()
 	switch record := s.Record(); {
-	case record == Preparing && works && (r.Observed || w.takesTasks(s)):
+	case record == Preparing && works:
 		out = add(out, ChangePrepared, n)
 	case record == Evicting && w.apiResponds():
 		out = add(out, PodsEvicted, n)

@@ -161,13 +161,6 @@ func (w *World) readsSecrets(s Server) bool {
 	return !r.ofKeys() || (g > Former || !r.NewKeyInUse) && (g < Rotated || r.Stored == Rotated)
 }
 
-// takesTasks reports whether a new task reaches a host. A task travels in a Secret, and Secrets are read-only during
-// the outage for secretbox keys.
-func (w *World) takesTasks(s Server) bool {
-	r := w.Rotation
-	return w.readsSecrets(s) && (r.Subject != SecretboxKeys || r.Step != StepRestart || !r.OutageAccepted)
-}
-
 // opensDatastore reports whether RKE2 can start with the tokens on its host.
 func (w *World) opensDatastore(s Server) bool {
 	return w.Rotation.Subject != Token || w.Rotation.Stored == Former || s.Has(HasNewToken)

@@ -23,7 +23,7 @@ func (r Assumptions) rotationSteps(out []Step, w *World) []Step {
 		if s.Host() == Unresponsive && o.Started && o.Subject != Certificates && s.Has(Joined) {
 			out = add(out, HostReboots, int8(i))
 		}
-		if o.Step == StepRestart && s.Has(RestartDue) && s.healthyVoter() && (s.Has(KubeletFailed) || !w.takesTasks(s) && s.Record() != Prepared && !s.Record().restarting()) {
+		if o.Step == StepRestart && s.Has(RestartDue) && s.healthyVoter() && s.Has(KubeletFailed) {
 			out = add(out, UserRestartsServer, int8(i))
 		}
 	}
@@ -140,13 +140,9 @@ func (r *Rotation) breakOff() {
 	}
 }
 
-// restartByHand also starts the kubelet. If no task can repeat the restart, the user marks the Machine as restarted.
+// restartByHand also starts the kubelet.
 func (w *World) restartByHand(s *Server) {
 	w.load(s)
-	if !s.Has(KubeletFailed) && !w.takesTasks(*s) {
-		flag(s, Undesired, s.Record() != NoRecord)
-		s.Clear(RestartDue)
-	}
 	s.Clear(KubeletFailed)
 }
 

@@ -141,8 +141,7 @@ func (w *World) AssumeRotation(r Rotation) {
 		if *s == 0 {
 			continue
 		}
-		// A server that is prepared needs no Secrets any more.
-		if s.setGeneration(w.Rotation.Stored); s.Has(RestartDue) && s.Task() < TaskChecking && (r.Subject != SecretboxKeys || s.Record() > Preparing) {
+		if s.setGeneration(w.Rotation.Stored); s.Has(RestartDue) && s.Task() < TaskChecking {
 			s.setGeneration(r.before())
 		}
 		flag(s, HasNewToken, r.Subject == Token && (r.Started || s.Record() == Prepared))
