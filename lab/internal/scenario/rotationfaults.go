@@ -203,16 +203,30 @@ func (c *rotating) checkNoRestart(ctx context.Context, cause string, since time.
 	c.r.checkNone(cause, "restarts nothing", faults, "%d looks", looks)
 }
 
-// rotateWithFailedServer destroys a host half-way. A MachineHealthCheck marks the Machine, and no operator helps.
+// rotateWithFailedServer destroys a host half-way. A MachineHealthCheck marks the Machine. The two other servers
+// must restart before a replacement can join, which needs consent.
 func (c *rotating) rotateWithFailedServer(ctx context.Context, moment worstMoment) {
 	before := c.look(ctx)
 	c.r.Note("creating RKE2Rotation %s", failedRotation)
 	create(ctx, c.r.Management, c.rotation(failedRotation, c.subject))
 	victim := moment.wait(c, ctx, failedRotation)
 	c.r.Log.Append(timeline.Event{Kind: timeline.FaultBegan, Machine: victim.Name, Node: victim.Status.NodeRef.Name})
-	c.remediate(ctx, victim)
+	c.failForGood(ctx, victim)
+	c.acceptOutage(ctx, failedRotation)
+	c.waitRemediated(ctx, victim)
 	c.waitRotated(ctx, failedRotation)
 	c.WaitComplete(ctx, c.Spec.Servers, c.Spec.Version)
 	c.checkRotated(ctx, failedRotation, c.subject, before)
 	require(c.r.Management.Delete(ctx, c.healthCheck()))
+}
+
+// acceptOutage waits until a rotation asks for consent, and gives the consent.
+func (c *rotating) acceptOutage(ctx context.Context, name string) {
+	rotation := c.rotation(name, c.subject)
+	require(c.r.WaitFor(ctx, "the request for consent", func(ctx context.Context) (bool, string, error) {
+		waits, err := c.r.condition(ctx, rotation, "Completed")
+		return strings.Contains(waits.Message, "acceptOutage"), waits.Message, err
+	}))
+	c.r.Note("accepting the outage")
+	patch(ctx, c.r.Management, rotation, fields{"spec": fields{"acceptOutage": true}})
 }

@@ -8,6 +8,7 @@ import (
 
 	admissionv1 "k8s.io/api/admissionregistration/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/drover-project/drover/lab/internal/host/control"
@@ -61,26 +62,29 @@ func rotationScenario(name, purpose string, s Spec, subject rotationSubject, mom
 // certificateDays is the life of RKE2's certificates.
 const certificateDays = 365
 
-// renewByExpiry makes the certificates of a server due, and records that one restart renews them. The new certificates
-// expire within the same number of days, which must not cause another renewal.
+// renewByExpiry makes the certificates of a server due by a user's date, and records that one restart renews them. The date
+// stays, and the new certificates expire within the same number of days. Neither must cause another renewal.
 func (c *rotating) renewByExpiry(ctx context.Context) {
 	before, began := c.look(ctx), time.Now()
 	days := func(n any) fields { return fields{"rollout": fields{"before": fields{"certificatesExpiryDays": n}}} }
 	c.r.Note("setting certificatesExpiryDays to %d", certificateDays)
 	c.PatchPlane(ctx, inPlaceMode(prefer))
 	c.PatchPlane(ctx, days(certificateDays))
+	server := &must(c.servers(ctx))[0]
+	c.annotate(ctx, server, clusterv1.MachineCertificatesExpiryDateAnnotation, began.AddDate(0, 0, certificateDays).UTC().Format(time.RFC3339))
 	c.r.waitEvent(ctx, "a restart", timeline.Event{At: began, Kind: timeline.ChangeStep, Object: timeline.StepSwitch})
 	end := c.firstEvent(ctx, func(e timeline.Event) bool { return e.At.After(began) && e.Begins(timeline.NoChange) })
-	c.waitNone(ctx, "the expiry of the new certificates", func(ctx context.Context) []string {
-		if must(c.servers(ctx))[0].Status.CertificatesExpiryDate.AddDate(0, 0, -certificateDays).Before(began) {
-			return []string{"the Machine shows no later expiry"}
-		}
-		return nil
-	})
 	c.WaitComplete(ctx, c.Spec.Servers, c.Spec.Version)
 	c.r.Figure(timeline.Took("renewal by certificatesExpiryDays", time.Since(began)))
 	c.checkRotated(ctx, "by certificatesExpiryDays", c.subject, before)
 	c.checkNoRestart(ctx, "certificatesExpiryDays after the renewal", end.At)
+	c.annotate(ctx, server, clusterv1.MachineCertificatesExpiryDateAnnotation, nil)
+	c.waitNone(ctx, "the expiry of the new certificates", func(ctx context.Context) []string {
+		if !must(c.servers(ctx))[0].Status.CertificatesExpiryDate.AddDate(0, 0, -certificateDays).After(began) {
+			return []string{"the Machine shows no later expiry"}
+		}
+		return nil
+	})
 	c.checkNothingLeft(ctx)
 	c.PatchPlane(ctx, days(nil))
 }

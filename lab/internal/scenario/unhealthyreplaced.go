@@ -35,9 +35,17 @@ func playUnhealthyReplaced(ctx context.Context, r *Run) {
 // remediate stops the host of a server permanently, and waits until a MachineHealthCheck has marked its Machine and the
 // control plane has replaced the Machine.
 func (c *Cluster) remediate(ctx context.Context, victim *clusterv1.Machine) {
+	c.failForGood(ctx, victim)
+	c.waitRemediated(ctx, victim)
+}
+
+func (c *Cluster) failForGood(ctx context.Context, victim *clusterv1.Machine) {
 	create(ctx, c.r.Management, c.healthCheck())
 	c.killHost(ctx, victim)
 	c.hurt[victim.Name] = append(c.hurt[victim.Name], timeline.RuleStep) // the dead member goes before anything can be drained
+}
+
+func (c *Cluster) waitRemediated(ctx context.Context, victim *clusterv1.Machine) {
 	require(c.r.WaitFor(ctx, "Machine "+victim.Name+" to be replaced", func(ctx context.Context) (bool, string, error) {
 		machines, err := c.servers(ctx)
 		there, made := false, false
