@@ -55,6 +55,18 @@ func TestCertificatesNeedProof(t *testing.T) {
 	}
 }
 
+func TestSupervisorThatTakesItsFormerKeyBackStartsAgain(t *testing.T) {
+	t.Parallel()
+	for lost, want := range map[int]State{3: Succeeded, 4: Failed} {
+		h := newFakeHost(t, "server")
+		h.prepare("a", h.change(certificates), Succeeded)
+		h.run(fmt.Sprintf("seq %d >lost-races", lost))
+		h.doSwitch(want)
+		h.want("wc -l <starts", "4")
+		h.run("test -e active")
+	}
+}
+
 func TestCertificatesWithAnotherChangeRevertThatChange(t *testing.T) {
 	t.Parallel()
 	h := newFakeHost(t, "server")

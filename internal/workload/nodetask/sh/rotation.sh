@@ -16,6 +16,13 @@ certificates() {
     done
 }
 
+# supervisor_key: prints the sum of the supervisor's key, nothing if there is none or a user has provided the key.
+supervisor_key() {
+    listener=$data/server/tls/dynamic-cert.json
+    [ "$service" = server ] && [ -s "$listener" ] && ! grep -q 'listener\.cattle\.io/static' "$listener" || return 0
+    grep -o '"tls\.key":"[^"]*"' "$listener" | sha256sum
+}
+
 # backups: prints the folders in which RKE2 keeps former certificates with their private keys.
 backups() { find "$data/server" "$data/agent" -maxdepth 1 -type d -name 'tls-[0-9]*' 2>/dev/null || true; }
 
@@ -40,7 +47,7 @@ prepare_rotation() {
 }
 
 remember_rotation() {
-    [ ! -e certificates ] || { certificates >before.certificates && backups >before.backups; }
+    [ ! -e certificates ] || { certificates >before.certificates && backups >before.backups && supervisor_key >before.supervisor; }
     [ ! -e keys ] || key_state >before.keys || true
 }
 
@@ -69,6 +76,20 @@ check_certificates() {
         [ ! -f "$manifests/$component.yaml" ] || ! grep -qxF "$component $(uid_of "$component")" before.uids ||
             unhealthy "the static pod $component still has the former certificates" || return
     done
+    check_supervisor
+}
+
+# check_supervisor: at its start, RKE2 may replace the supervisor's new certificate by the former one from the Secret
+# rke2-serving (dynamiclistener: storage/kubernetes). Only another start helps.
+check_supervisor() {
+    [ -s before.supervisor ] && [ "$(supervisor_key)" = "$(cat before.supervisor)" ] || return 0
+    if [ "${regenerated:=0}" -lt 3 ]; then
+        regenerated=$((regenerated + 1)) deadline=$((deadline + 60))
+        stop_rke2
+        : >"$data/server/tls/dynamic-cert-regenerate"
+        systemctl start --no-block "$unit" || started=''
+    fi
+    unhealthy 'the supervisor still has the former key'
 }
 
 # uses_keys SUM TIME: reports whether the local API server proves that it has loaded the key file. In newer Kubernetes,

@@ -86,6 +86,14 @@ opens() {
     [ "$1" = "$(cat "$ROOT/datastore")" ]
 }
 
+# listen: the supervisor gets a new key on request. Each line of the file lost-races takes one new key back.
+listen() {
+    [ -e "$D/server/tls/dynamic-cert-regenerate" ] || [ ! -e "$D/server/tls/dynamic-cert.json" ] || return 0
+    rm -f "$D/server/tls/dynamic-cert-regenerate"
+    [ ! -s "$ROOT/lost-races" ] || { sed -i 1d "$ROOT/lost-races" && return; }
+    printf '{"data":{"tls.key":"%s"}}' "$(date +%s%N)" >"$D/server/tls/dynamic-cert.json"
+}
+
 start() {
     hook ExecStartPre
     token=$(cat "$ROOT"/etc/rancher/rke2/config.yaml "$ROOT"/etc/rancher/rke2/config.yaml.d/*.yaml 2>/dev/null |
@@ -97,9 +105,10 @@ start() {
     certificate=$D/server/tls/serving-kube-apiserver.crt component=kube-apiserver
     [ "$SERVICE" = server ] || certificate=$D/agent/client-kube-proxy.crt component=kube-proxy
     # An agent requests new certificates at each start.
-    [ -e "$certificate" ] && [ "$SERVICE" = server ] || date +%s%N >"$certificate"
+    if [ ! -e "$certificate" ] || [ "$SERVICE" = agent ]; then date +%s%N >"$certificate"; fi
     [ -e "$ROOT/old-pods" ] || printf '  uid: u%s\n  - --encryption-provider-config=%s\n' "$(cat "$certificate")" \
         "$D/server/cred/encryption-config.json" >"$D/agent/pod-manifests/$component.yaml"
+    [ "$SERVICE" = agent ] || listen
     : >"$ROOT/active"
     hook ExecStartPost
 }
@@ -113,6 +122,7 @@ rke2() {
     [ "$1" = certificate ] || return 0
     [ ! -e "$ROOT/command-fails" ] || { echo 'level=fatal msg="no space for old-s3cret"' && return 1; }
     mkdir -p "$D/$SERVICE/tls-$(date +%s%N)"
+    [ "$SERVICE" = agent ] || : >"$D/server/tls/dynamic-cert-regenerate"
     [ -e "$ROOT/command-lies" ] || rm -f "$D"/agent/*.crt "$D"/server/tls/*.crt
 }
 
