@@ -8,8 +8,11 @@ import (
 	. "github.com/onsi/gomega"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/validation"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/inplace"
 	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/observe"
@@ -105,5 +108,44 @@ func TestCrashWithinTheStartOfARotation(t *testing.T) {
 		f.Expect(f.Scope().Operation.Phase()).To(Equal(operation.Verified))
 		f.Expect(f.Management.Delete(t.Context(), object)).To(Succeed())
 		f.Expect(f.Scope().Operation).To(BeNil())
+		f.Expect(f.actor.Follow(t.Context(), f.Scope())).To(Succeed())
+		f.Expect(f.Scope().ControlPlane.Annotations).NotTo(HaveKey(controlplanev1.RotationAnnotation))
+	}
+}
+
+// An open record of the token keeps the workers of an adopted cluster from joining. No event is needed to close the record.
+func TestRecordOfARotationThatDoesNotGoOnIsClosed(t *testing.T) {
+	for _, cause := range []string{"none", "deleted", "created again", "created again for another Cluster", "paused", "superseded"} {
+		t.Run(cause, func(t *testing.T) {
+			f := setUp(t, 1, 0)
+			f.actor.Workers.Changer = &inplace.Changer{Client: f.Management, Live: f.Management, Clusters: f.Connector().Clusters, Now: time.Now}
+			object, want := f.rotation(controlplanev1.RotateToken), operation.Canceled
+			f.once(to(model.RotationPrepare, 0), model.ReplaceToken)
+			switch cause {
+			case "none":
+				want = operation.Verified
+			case "paused":
+				object.Annotations = map[string]string{clusterv1.PausedAnnotation: ""}
+				f.Expect(f.Management.Update(t.Context(), object)).To(Succeed())
+			case "superseded":
+				want = operation.Superseded
+				f.once(to(model.RotationCall, 0))
+				cp := f.Scope().ControlPlane
+				operation.Rotations.ListEnd(cp, object.Name, string(model.Token), want)
+				f.Expect(f.Management.Update(t.Context(), cp)).To(Succeed())
+				fallthrough
+			default:
+				f.Expect(f.Management.Delete(t.Context(), object)).To(Succeed())
+			}
+			if cluster := map[string]string{"created again": "c", "created again for another Cluster": "d"}[cause]; cluster != "" {
+				object.UID, object.ResourceVersion, object.Spec.ClusterName = "another", "", cluster
+				f.Create(f.Management, object)
+			}
+			f.Expect(f.actor.Follow(t.Context(), f.Scope())).To(Succeed())
+			f.Expect(operation.Rotations.Lookup(t.Context(), f.Management, client.ObjectKeyFromObject(object))).To(HaveField("Phase", want))
+			f.record(nil)
+			f.Expect(f.actor.Follow(t.Context(), f.Scope())).To(Succeed())
+			f.Expect(f.writes).To(BeEmpty())
+		})
 	}
 }

@@ -18,6 +18,8 @@ type Rotation struct {
 	Step  model.RotationStep `json:"step"`
 	// Servers are the Machines that have to restart in the step Restart.
 	Servers []string `json:"servers,omitzero"`
+	// Repeated are the Servers that restart a second time in this round, because they came back with former encryption keys.
+	Repeated []string `json:"repeated,omitzero"`
 	// FromToken and ToToken are the hashes of the kept tokens before and after a rotation of the token.
 	FromToken string `json:"fromToken,omitzero"`
 	ToToken   string `json:"toToken,omitzero"`

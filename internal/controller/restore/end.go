@@ -22,10 +22,7 @@ func (r *Reconciler) finish(ctx context.Context, object *controlplanev1.RKE2Rest
 		if name := object.Spec.Source.File; op.Record.Source == "" && name != "" && filename.TakenAt(name).Equal(op.Record.TakenAt) {
 			op.Record.Source = op.Request.Source
 		}
-		rotation := s.ControlPlane.Annotations[controlplanev1.RotationAnnotation]
-		if err := errors.Join(
-			r.settle(ctx, s, op), r.settleDeleted(ctx, s, operation.Restores, op.Record.Supersedes), r.settleDeleted(ctx, s, operation.Rotations, rotation),
-		); err != nil {
+		if err := errors.Join(r.settle(ctx, s, op), r.settleDeleted(ctx, s, op.Record.Supersedes)); err != nil {
 			return err
 		}
 	}
@@ -40,12 +37,12 @@ func (r *Reconciler) settle(ctx context.Context, s *scope.Scope, op *operation.O
 	return witnesses.Writer{Client: r.Client}.End(ctx, s, op, op.Phase(), op.Record.Why)
 }
 
-// settleDeleted is settle for an operation that may no longer have an object.
-func (r *Reconciler) settleDeleted(ctx context.Context, s *scope.Scope, kind operation.Kind, name string) error {
+// settleDeleted is settle for a restore that may no longer have an object.
+func (r *Reconciler) settleDeleted(ctx context.Context, s *scope.Scope, name string) error {
 	if name == "" {
 		return nil
 	}
-	op, err := s.Subject().State(ctx, r.Live, name, operation.Request{Kind: kind})
+	op, err := s.Subject().State(ctx, r.Live, name, operation.Request{Kind: operation.Restores})
 	if err != nil || op.NameTaken || op.Stored == nil || !op.Phase().Ended() {
 		return err
 	}

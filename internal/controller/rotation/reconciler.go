@@ -1,5 +1,5 @@
-// Package rotation contains the controller of RKE2Rotations. The controller reports the progress, cancels rotations that
-// have not started, and completes the witnesses of an end. The planner of the control plane decides all steps.
+// Package rotation contains the controller of RKE2Rotations. The controller reports the progress, and completes the
+// witnesses of an end. The planner of the control plane decides all steps.
 package rotation
 
 import (
@@ -38,7 +38,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 		Reconcile: func(ctx context.Context, object *controlplanev1.RKE2Rotation, t lifecycle.Target) (time.Duration, error) {
 			return 0, r.reconcile(ctx, object, t)
 		},
-		WhilePaused: r.reportPause, Gone: r.gone,
+		WhilePaused: r.reportPause,
 		ControlPlaneChanged: func(before, after *controlplanev1.RKE2ControlPlane) bool {
 			return !equality.Semantic.DeepEqual(before.Status.Waits, after.Status.Waits) || !equality.Semantic.DeepEqual(before.Annotations, after.Annotations)
 		},
@@ -54,7 +54,7 @@ func clusterOfRecord(secret client.Object) string {
 
 func (r *Reconciler) reconcile(ctx context.Context, object *controlplanev1.RKE2Rotation, t lifecycle.Target) error {
 	if !object.DeletionTimestamp.IsZero() {
-		return r.gone(ctx, client.ObjectKeyFromObject(object))
+		return nil
 	}
 	q := operation.RequestOf(object)
 	s, err := r.load(ctx, t)
@@ -70,9 +70,6 @@ func (r *Reconciler) reconcile(ctx context.Context, object *controlplanev1.RKE2R
 		return err
 	case op.Phase().Ended():
 		return r.finish(ctx, object, s, op)
-	case op.Phase() == operation.Verified && s.Operation.Is(operation.Restores):
-		// After the restore, the rotation begins again with its checks and another snapshot.
-		return r.cancel(ctx, s, op.Name, op.Stored)
 	default:
 		return r.report(ctx, object, current(s, op))
 	}
@@ -99,36 +96,4 @@ func (r *Reconciler) finish(ctx context.Context, object *controlplanev1.RKE2Rota
 		}
 	}
 	return r.report(ctx, object, ended(op.Record))
-}
-
-// gone cancels the rotation of a deleted RKE2Rotation, unless the rotation has started.
-func (r *Reconciler) gone(ctx context.Context, key client.ObjectKey) error {
-	record, err := operation.Rotations.Lookup(ctx, r.Live, key)
-	if errors.Is(err, operation.ErrNoRecord) || err == nil && (record == nil || record.Phase != operation.Verified && record.Phase != operation.Canceled) {
-		return nil
-	} else if err != nil {
-		return err
-	}
-	t, admitted, err := r.Admitted(ctx, client.ObjectKey{Namespace: key.Namespace, Name: record.Cluster})
-	if !admitted {
-		return err
-	}
-	s, err := r.load(ctx, t)
-	if s == nil {
-		return err
-	}
-	return r.cancel(ctx, s, key.Name, record)
-}
-
-// cancel frees the name of a rotation that has not started. The record comes first, because its write fails if the
-// rotation has just started. The annotation exists if a start was interrupted.
-func (r *Reconciler) cancel(ctx context.Context, s *scope.Scope, name string, stored *operation.Record) error {
-	w := progress.Writer{Client: r.Client}
-	canceled := &operation.Record{Kind: operation.Rotations, Phase: operation.Canceled}
-	if err := w.Save(ctx, s, name, canceled.Replacing(stored)); err != nil || s.ControlPlane.Annotations[controlplanev1.RotationAnnotation] != name {
-		return err
-	}
-	cp := s.ControlPlane.DeepCopy()
-	delete(cp.Annotations, controlplanev1.RotationAnnotation)
-	return w.Patch(ctx, s, cp)
 }

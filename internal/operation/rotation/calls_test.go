@@ -19,7 +19,9 @@ import (
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/client-go/kubernetes/scheme"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/serializer"
+	utilruntime "k8s.io/apimachinery/pkg/util/runtime"
 	"k8s.io/client-go/rest"
 	clienttesting "k8s.io/client-go/testing"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
@@ -72,7 +74,9 @@ func (w *callWorld) GetRESTConfig(context.Context, client.ObjectKey) (*rest.Conf
 
 // coreClient tracks no managed fields, which would take most of the time of these tests.
 func coreClient() *fake.ClientBuilder {
-	return fake.NewClientBuilder().WithObjectTracker(clienttesting.NewObjectTracker(scheme.Scheme, scheme.Codecs.UniversalDecoder()))
+	kinds := runtime.NewScheme()
+	utilruntime.Must(errors.Join(corev1.AddToScheme(kinds), clusterv1.AddToScheme(kinds)))
+	return fake.NewClientBuilder().WithScheme(kinds).WithObjectTracker(clienttesting.NewObjectTracker(kinds, serializer.NewCodecFactory(kinds).UniversalDecoder()))
 }
 
 // newCallWorld returns a cluster with the servers a, b, … and the key "first".

@@ -32,6 +32,10 @@ var (
 	}
 )
 
+// restartAndReload is the only safe way to give a server the datastore's keys by hand. The Node shows the new file at
+// once, but the API server reads the file once a minute. A pass over all Secrets in between would use the former key.
+const restartAndReload = "pause the Cluster, restart RKE2 on that server, and unpause the Cluster two minutes after the start"
+
 // keyServer is a server and its key file according to the Node.
 type keyServer struct {
 	// machine is empty for a Node without a Machine, and node is nil for a Machine without a Node.
@@ -117,7 +121,7 @@ func (v keyView) disagreement(k keyServer) string {
 	case k.state.Stage() == supervisor.StageReencrypting:
 		return fmt.Sprintf("RKE2 on Machine %s encrypts all Secrets again, or has failed to: see the log of rke2-server", k.machine)
 	}
-	solution := "copy " + keyFile + " on that server to a safe place, and restart RKE2 there"
+	solution := "copy " + keyFile + " on that server to a safe place, and " + restartAndReload
 	if slices.Contains(v.stored.Providers, secretbox) {
 		solution = "complete rke2 secrets-encrypt rotate-keys, and do not restart a server before that command has succeeded"
 	}

@@ -43,10 +43,7 @@ func (c Caller) judgeKeys(ctx context.Context, s *scope.Scope, r *operation.Rota
 	if !known {
 		return unknownKeys("this release of Drover does not know the call %.32q", r.Call())
 	}
-	// Only ReplaceKey can begin and end in the same stage.
-	isResult := func(k supervisor.KeyState) bool {
-		return k.Stage() == call.after && (r.Call() != model.ReplaceKey || string(k) != r.Keys)
-	}
+	isResult := func(k supervisor.KeyState) bool { return isResultOf(r, k) }
 	v, err := c.viewKeys(ctx, s, isResult)
 	if err != nil {
 		return unknownKeys("%v", err)
@@ -75,6 +72,11 @@ func (c Caller) judgeKeys(ctx context.Context, s *scope.Scope, r *operation.Rota
 	}
 	verdict.view = v
 	return verdict
+}
+
+// isResultOf reports whether a state follows from the call of the round. Only ReplaceKey can begin and end in the same stage.
+func isResultOf(r *operation.Rotation, k supervisor.KeyState) bool {
+	return k.Stage() == keyCalls[r.Call()].after && (r.Call() != model.ReplaceKey || string(k) != r.Keys)
 }
 
 // wayOut returns what to do with a server whose key file is ahead of the datastore.

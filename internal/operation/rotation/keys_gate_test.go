@@ -173,6 +173,14 @@ func TestSecretsAreReadOnlyWhileAServerHasTheFormerKey(t *testing.T) {
 	advance(model.RotationRestart)
 	w.expectReadOnly(ctx)
 
+	t.Log("the gate stays for a server that came back with the former key")
+	w.servers["b"].restart()
+	w.Expect(w.management.Create(ctx, w.scope.Machines["c"])).To(Succeed())
+	advance(model.RotationWorkers)
+	w.Expect(w.scope.Operation.Rotating()).To(And(HaveField("Step", model.RotationRestart), HaveField("Repeated", ConsistOf("c"))))
+	w.Expect(w.parts()).To(Equal(2))
+
+	w.servers["c"].restart()
 	advance(model.RotationWorkers)
 	w.Expect(w.parts()).To(BeZero())
 	w.Eventually(func() error { return w.workload.Create(ctx, systemSecret("new")) }, 5*time.Minute, gatePoll).Should(Succeed())

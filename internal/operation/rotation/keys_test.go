@@ -8,6 +8,8 @@ import (
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
@@ -198,6 +200,42 @@ func TestNoCallWhileAServerLacksTheKeys(t *testing.T) {
 		w.Expect(w.state()).To(And(HavePrefix("Unknown: Node former"), HaveSuffix("delete the Node")))
 		w.Expect(w.stored()).To(Equal(stored))
 	}
+}
+
+// A server gets its keys from another supervisor, which may answer from its disk. The host then proves the wrong file.
+func TestServerThatComesBackWithFormerKeys(t *testing.T) {
+	w := newCallWorld(t, 3, aescbc)
+	w.begin(model.EncryptionKeys)
+	w.finishRounds(1)
+	w.Expect(w.settle()).To(Equal("Done: "))
+	writer, lagging := Writer{Caller: w.caller}, w.shown("b")
+	w.servers["b"].restart()
+	w.show("b", lagging) // only the Node is behind
+	w.r.Step, w.r.Servers = model.RotationRestart, []string{"a", "b"}
+	for _, m := range w.scope.Machines {
+		m.Annotations = map[string]string{controlplanev1.RotatedAnnotation: w.r.Mark()}
+		w.Expect(w.management.Create(t.Context(), m)).To(Succeed())
+	}
+	w.scope.Operation.Name = "audit"
+	advance := func() error {
+		return writer.Advance(t.Context(), w.scope, model.AdvanceRotation{Step: model.RotationPrepare, Round: 2}, nil)
+	}
+	due := func() []string {
+		return slices.DeleteFunc(w.scope.Names(), func(name string) bool {
+			m := &clusterv1.Machine{}
+			w.Expect(w.management.Get(t.Context(), client.ObjectKey{Name: name}, m)).To(Succeed())
+			return !w.scope.Operation.Rotating().IsDue(name, m.Annotations[controlplanev1.RotatedAnnotation])
+		})
+	}
+	w.Expect(advance()).To(Succeed())
+	w.Expect(w.scope.Operation.Rotating().Round).To(Equal(1))
+	w.Expect(due()).To(ConsistOf("c"))
+
+	t.Log("there is no third restart")
+	w.Expect(advance()).To(MatchError(And(ContainSubstring("Machine c"), ContainSubstring("pause the Cluster"))))
+	w.servers["c"].restart()
+	w.Expect(advance()).To(Succeed())
+	w.Expect(w.scope.Operation.Rotating()).To(And(HaveField("Round", 2), HaveField("Repeated", BeEmpty())))
 }
 
 func TestRotationThatHasBegunEarlier(t *testing.T) {

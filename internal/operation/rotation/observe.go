@@ -78,7 +78,7 @@ func (o Observer) possibleUnless(obstacle string) model.Fact[bool] {
 }
 
 // Lost describes a rotation whose record is lost, with the ways out. Drover does not guess the step: only the record
-// tells which servers have the new token or key.
+// shows which servers have the new token or key.
 func Lost(op *operation.Operation) string {
 	giveUp := fmt.Sprintf("delete the RKE2Rotation, remove the annotation %s from the RKE2ControlPlane, and rotate again with another name", controlplanev1.RotationAnnotation)
 	way := "Otherwise the servers may disagree about the token or the keys: restore a snapshot from before the rotation. If you have confirmed that the servers agree, " + giveUp

@@ -59,13 +59,18 @@ func (w Writer) Advance(ctx context.Context, s *scope.Scope, to model.AdvanceRot
 			return err
 		}
 	}
+	if r.Step == model.RotationRestart && r.What == model.EncryptionKeys {
+		if repeats, err := w.repeatRestarts(ctx, s, r); repeats || err != nil {
+			return err
+		}
+	}
 	if r.Step == model.RotationRestart && r.Call() == model.ReplaceKey {
 		if err := w.Caller.OpenGate(ctx, s); err != nil {
 			return err
 		}
 	}
 	if r.Step == model.RotationRestart {
-		r.Attempt = operation.Attempt{}
+		r.Attempt, r.Repeated = operation.Attempt{}, nil
 	}
 	if r.Step, r.Servers = to.Step, nil; to.Step == model.RotationRestart {
 		r.Servers = s.Names()
@@ -176,11 +181,18 @@ func inWorkers(op *operation.Operation) bool {
 }
 
 // Follow does what a started rotation needs without a decision: it writes a lost annotation again, keeps a consent, and
-// continues the restart of a worker. The slot may contain anything.
+// continues the restart of a worker. Follow also closes the records of other rotations. The slot may contain anything.
 func (w Writer) Follow(ctx context.Context, s *scope.Scope) error {
+	if s.Paused() {
+		return nil
+	}
+	return errors.Join(w.closeRecords(ctx, s), w.followStarted(ctx, s))
+}
+
+func (w Writer) followStarted(ctx context.Context, s *scope.Scope) error {
 	op := s.Operation
 	switch {
-	case s.Paused(), op != nil && op.Supersedes != nil: // the rotation continues if the restore is canceled
+	case op != nil && op.Supersedes != nil: // the rotation continues if the restore is canceled
 		return nil
 	case op.Rotating() == nil || op.Phase() != operation.Started:
 		return w.Workers.Follow(ctx, s, nil, nil)

@@ -1,0 +1,74 @@
+package rotation
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/operation"
+)
+
+// closeRecords closes the records of rotations that do not go on. The bootstrap provider sees only the records, and an
+// open record of the token keeps workers from joining. The deletion of an RKE2Rotation is no reliable trigger: the manager
+// may be down, the Cluster may be paused, or another object may already have the name.
+func (w Writer) closeRecords(ctx context.Context, s *scope.Scope) error {
+	list := &corev1.SecretList{}
+	err := w.Caller.Client.List(ctx, list, client.InNamespace(s.Cluster.Namespace), client.MatchingLabels{clusterv1.ClusterNameLabel: s.Cluster.Name}, client.UnsafeDisableDeepCopy)
+	if err != nil {
+		return fmt.Errorf("failed to list the Secrets of Cluster %s: %w", s.Cluster.Name, err)
+	}
+	for i := range list.Items {
+		if name, ok := strings.CutSuffix(list.Items[i].Name, operation.Rotations.SecretName("")); ok {
+			// After a conflict, the change causes another reconcile.
+			if err := w.closeRecord(ctx, s, name); err != nil && !apierrors.IsConflict(err) {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func (w Writer) closeRecord(ctx context.Context, s *scope.Scope, name string) (err error) {
+	op := s.Operation
+	if !op.Is(operation.Rotations) || op.Name != name {
+		if op, err = s.Subject().State(ctx, w.Caller.Client, name, operation.Request{Kind: operation.Rotations}); err != nil {
+			return err
+		}
+	}
+	switch {
+	case op.Stored == nil, op.Stored.Cluster != s.Cluster.Name, op.Stored.Phase.Ended(), op.NameTaken:
+		return nil
+	case op.Phase().Ended():
+		return w.records().End(ctx, s, op, op.Phase(), op.Record.Why)
+	case op.Phase() == operation.Requested:
+		return w.cancel(ctx, s, op)
+	default:
+		return nil
+	}
+}
+
+// cancel frees the name of a rotation that has not started. If the object still exists, the rotation later begins again
+// with its checks and another snapshot. The record comes first, because its write fails if the rotation has just
+// started. The annotation exists if a start was interrupted.
+func (w Writer) cancel(ctx context.Context, s *scope.Scope, op *operation.Operation) error {
+	canceled := (&operation.Record{Kind: operation.Rotations, Phase: operation.Canceled}).Replacing(op.Stored)
+	if op.Stored.Phase != operation.Canceled {
+		if err := w.records().Save(ctx, s, op.Name, canceled); err != nil {
+			return err
+		}
+		op.Stored = canceled
+	}
+	if s.ControlPlane.Annotations[controlplanev1.RotationAnnotation] != op.Name {
+		return nil
+	}
+	cp := s.ControlPlane.DeepCopy()
+	delete(cp.Annotations, controlplanev1.RotationAnnotation)
+	return w.records().Patch(ctx, s, cp)
+}
