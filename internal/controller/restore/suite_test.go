@@ -13,6 +13,7 @@ import (
 
 	"github.com/go-logr/logr"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
 	"sigs.k8s.io/controller-runtime/pkg/log"
@@ -112,6 +113,27 @@ func (a actor) Follow(ctx context.Context, s *scope.Scope) error {
 		return err
 	}
 	return nil
+}
+
+// Do ends a restore with a connection, as the made-up server promises. The end removes the admission policy of a rotation.
+func (a actor) Do(ctx context.Context, s *scope.Scope, seen model.Observation, action model.Action) error {
+	if _, ends := action.(model.CompleteRestore); !ends {
+		return a.Actor.Do(ctx, s, seen, action)
+	}
+	options := a.Options
+	options.Connector = &connect.Connector{Clusters: workload.New(restoredCluster{})}
+	return act.New(options).Do(ctx, s, seen, action)
+}
+
+// restoredCluster is a workload cluster with the API server of the tests.
+type restoredCluster struct{}
+
+func (restoredCluster) GetUncachedClient(context.Context, client.ObjectKey) (client.Client, error) {
+	return api, nil
+}
+
+func (restoredCluster) GetRESTConfig(context.Context, client.ObjectKey) (*rest.Config, error) {
+	return &rest.Config{}, nil
 }
 
 // runsAnnotation makes a Machine appear as a healthy server.
