@@ -2,6 +2,7 @@ package controller
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -17,14 +18,13 @@ import (
 	"github.com/drover-project/drover/internal/management/scope"
 )
 
-// ofCluster is the name of the index that contains the Machines of each cluster.
+// ofCluster is the name of the indexes that contain the Machines and the Secrets of each cluster.
 const ofCluster = "cluster"
 
-// indexMachines creates the index.
-func indexMachines(ctx context.Context, indexer client.FieldIndexer) error {
-	return indexer.IndexField(ctx, &clusterv1.Machine{}, ofCluster, func(machine client.Object) []string {
-		return []string{machine.GetLabels()[clusterv1.ClusterNameLabel]}
-	})
+// indexByCluster creates the indexes.
+func indexByCluster(ctx context.Context, indexer client.FieldIndexer) error {
+	cluster := func(o client.Object) []string { return []string{o.GetLabels()[clusterv1.ClusterNameLabel]} }
+	return errors.Join(indexer.IndexField(ctx, &clusterv1.Machine{}, ofCluster, cluster), indexer.IndexField(ctx, &corev1.Secret{}, ofCluster, cluster))
 }
 
 // confirmingClient is a cached client that reads some objects from the API server
@@ -67,10 +67,11 @@ func (c confirmingClient) Get(ctx context.Context, key client.ObjectKey, obj cli
 	return err
 }
 
-// List implements client.Reader. The Machines of a cluster are read from an index,
-// because the cache would otherwise compare the labels of all Machines in the namespace.
+// List implements client.Reader. The Machines and Secrets of a cluster are read from an index,
+// because the cache would otherwise compare the labels of all such objects in the namespace.
 func (c confirmingClient) List(ctx context.Context, list client.ObjectList, opts ...client.ListOption) error {
-	if _, machines := list.(*clusterv1.MachineList); machines {
+	switch list.(type) {
+	case *clusterv1.MachineList, *corev1.SecretList:
 		o := (&client.ListOptions{}).ApplyOptions(opts)
 		if o.LabelSelector != nil && o.FieldSelector == nil {
 			if cluster, exact := o.LabelSelector.RequiresExactMatch(clusterv1.ClusterNameLabel); exact {

@@ -76,7 +76,7 @@ func TestMachinesOfAClusterAreIndexed(t *testing.T) {
 	scheme, err := Scheme()
 	g.Expect(err).NotTo(HaveOccurred())
 	cached := fake.NewClientBuilder().WithScheme(scheme)
-	g.Expect(indexMachines(t.Context(), indexer{cached})).To(Succeed())
+	g.Expect(indexByCluster(t.Context(), indexer{cached})).To(Succeed())
 	for _, name := range []string{"a", "b"} {
 		cached.WithObjects(&clusterv1.Machine{ObjectMeta: metav1.ObjectMeta{Namespace: "demo", Name: name, Labels: map[string]string{clusterv1.ClusterNameLabel: name}}})
 	}
@@ -93,6 +93,8 @@ func TestMachinesOfAClusterAreIndexed(t *testing.T) {
 	g.Expect(seen.FieldSelector.String()).To(Equal("cluster=a"))
 	g.Expect(c.List(t.Context(), list)).To(Succeed())
 	g.Expect(list.Items).To(HaveLen(2))
+	g.Expect(c.List(t.Context(), &corev1.SecretList{}, client.MatchingLabels{clusterv1.ClusterNameLabel: "b"})).To(Succeed())
+	g.Expect(seen.FieldSelector.String()).To(Equal("cluster=b"))
 }
 
 // indexer creates the indexes of a fake client.

@@ -148,8 +148,8 @@ func New(ctx context.Context, config *rest.Config, o Options) (ctrl.Manager, err
 	if err != nil {
 		return nil, fmt.Errorf("failed to create the manager: %w", err)
 	}
-	if err := indexMachines(ctx, mgr.GetFieldIndexer()); err != nil {
-		return nil, fmt.Errorf("failed to index Machines: %w", err)
+	if err := indexByCluster(ctx, mgr.GetFieldIndexer()); err != nil {
+		return nil, fmt.Errorf("failed to index Machines and Secrets: %w", err)
 	}
 	for _, add := range []func(string, healthz.Checker) error{mgr.AddHealthzCheck, mgr.AddReadyzCheck} {
 		if err := add("ping", healthz.Ping); err != nil {

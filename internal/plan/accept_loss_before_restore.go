@@ -62,7 +62,7 @@ func (v *view) missingConsents() (reasons, consents []string) {
 			reason = fmt.Sprintf("snapshot %s has newer data than the member, and %s", r.NewerSnapshot, reason)
 		}
 		if r.Supersedes != "" {
-			reason = fmt.Sprintf("restore %s would be superseded, and %s", r.Supersedes, reason)
+			reason = fmt.Sprintf("operation %s would be superseded, and %s", r.Supersedes, reason)
 		}
 		reasons = append(reasons, reason)
 		consents = append(consents, fmt.Sprintf("set spec.acceptLossSince to %q to confirm the loss", since))
