@@ -96,6 +96,31 @@ func TestStepsOfARotation(t *testing.T) {
 	f.Expect(f.once(model.CompleteRotation{})).To(BeNil())
 }
 
+func TestSkippedOrCanceledSnapshotIsNotTakenLater(t *testing.T) {
+	for _, c := range []struct {
+		canceled bool
+		file     string
+	}{{false, ""}, {true, ""}, {false, "taken"}, {true, "taken"}} {
+		f := setUp(t, 1, 0)
+		f.actor.Workers.Changer = &inplace.Changer{Client: f.Management, Live: f.Management, Clusters: f.Connector().Clusters, Now: time.Now}
+		object := f.rotation(controlplanev1.RotateToken)
+		snapshot := &controlplanev1.RKE2Snapshot{
+			ObjectMeta: metav1.ObjectMeta{Namespace: clustertest.Namespace, Name: f.once(to(model.RotationPrepare, 0), model.ReplaceToken).Snapshot},
+			Spec:       controlplanev1.RKE2SnapshotSpec{ClusterName: "c", File: c.file},
+		}
+		f.Create(f.Management, snapshot)
+		if c.canceled {
+			f.Expect(f.Management.Delete(t.Context(), object)).To(Succeed())
+			f.Expect(f.actor.Follow(t.Context(), f.Scope())).To(Succeed())
+		} else {
+			f.once(to(model.RotationCall, 0))
+		}
+		left := &controlplanev1.RKE2SnapshotList{}
+		f.Expect(f.Management.List(t.Context(), left)).To(Succeed())
+		f.Expect(len(left.Items) == 1).To(Equal(c.file != ""), "%+v", c)
+	}
+}
+
 // After a crash within the start, the rotation can still be canceled.
 func TestCrashWithinTheStartOfARotation(t *testing.T) {
 	for writes := range 2 {

@@ -113,7 +113,7 @@ func (v *resolver) server(ctx context.Context, in *render.Input, out *render.Con
 	if err != nil {
 		return err
 	}
-	if encryption := in.Server.SecretsEncryption; encryption != nil {
+	if encryption := in.Server.SecretsEncryption; encryption != nil && in.Role == render.FirstServer {
 		key, err := v.exact(ctx, v.secret, "serverConfig.secretsEncryption.encryptionKeySecret",
 			encryption.EncryptionKeySecret, "encryptionKey")
 		if err != nil {

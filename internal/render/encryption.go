@@ -46,7 +46,7 @@ type encryptionKey struct {
 // get the current keys from the datastore, and would not start with a former key after a rotation or a restore.
 func encryptionFiles(in *Input) ([]file, error) {
 	encryption := in.Server.SecretsEncryption
-	if in.Role == Worker || encryption == nil || encryption.EncryptionKeySecret == nil {
+	if in.Role != FirstServer || encryption == nil || encryption.EncryptionKeySecret == nil {
 		return nil, nil
 	}
 	provider := encryption.Provider
@@ -57,9 +57,6 @@ func encryptionFiles(in *Input) ([]file, error) {
 	if !ok {
 		in.refuse(encryptionField, "the key encryptionKey of Secret %s is not a valid key for %s: "+
 			"use 32 random bytes encoded as base64", encryption.EncryptionKeySecret.Name, provider)
-	}
-	if in.Role != FirstServer {
-		return nil, nil
 	}
 	content, err := json.Marshal(encryptionConfig{
 		Kind: "EncryptionConfiguration", APIVersion: "apiserver.config.k8s.io/v1",

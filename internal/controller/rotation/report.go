@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -113,12 +114,26 @@ func describe(r *operation.Rotation) string {
 	}
 }
 
+// stepsOfRule lists the rules that wait only in some steps. The status of the control plane shows a wait some seconds
+// longer than the record shows its step.
+var stepsOfRule = map[string][]model.RotationStep{
+	"prepare_change_before_restart":             {model.RotationPrepare, model.RotationRestart},
+	"take_snapshot_before_rotation":             {model.RotationPrepare},
+	"prepare_rotation_on_all_servers":           {model.RotationPrepare},
+	"change_shared_secret_alone":                {model.RotationCall},
+	"remove_from_load_balancers_before_restart": {model.RotationRestart},
+	"wait_for_restart":                          {model.RotationRestart},
+	"wait_for_restarted_server":                 {model.RotationRestart},
+	"restart_all_servers_for_rotation":          {model.RotationRestart},
+}
+
 // waitOf returns what the rotation waits for, as the end of a message. A pending rotation has a wait of its own, behind
 // the waits of other work.
 func waitOf(cp *controlplanev1.RKE2ControlPlane, op *operation.Operation) string {
 	for _, w := range cp.Status.Waits {
 		text, pending := strings.CutPrefix(w.Message, "rotation "+op.Name+" has not started: ")
-		if pending != (op.Rotating() == nil) {
+		steps, bound := stepsOfRule[w.Rule]
+		if r := op.Rotating(); pending != (r == nil) || r != nil && bound && !slices.Contains(steps, r.Step) {
 			continue
 		}
 		if w.NeedsOperator && len(w.Blockers) > 0 && w.Blockers[0].Unblock != "" {

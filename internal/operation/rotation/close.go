@@ -60,6 +60,9 @@ func (w Writer) closeRecord(ctx context.Context, s *scope.Scope, name string) (e
 func (w Writer) cancel(ctx context.Context, s *scope.Scope, op *operation.Operation) error {
 	canceled := (&operation.Record{Kind: operation.Rotations, Phase: operation.Canceled}).Replacing(op.Stored)
 	if op.Stored.Phase != operation.Canceled {
+		if err := w.dropSnapshot(ctx, s, op.Stored.Rotation); err != nil {
+			return err
+		}
 		if err := w.records().Save(ctx, s, op.Name, canceled); err != nil {
 			return err
 		}
@@ -71,4 +74,20 @@ func (w Writer) cancel(ctx context.Context, s *scope.Scope, op *operation.Operat
 	cp := s.ControlPlane.DeepCopy()
 	delete(cp.Annotations, controlplanev1.RotationAnnotation)
 	return w.records().Patch(ctx, s, cp)
+}
+
+// dropSnapshot deletes the snapshot of a rotation unless the snapshot is taken. Its name says "before", and its data would be newer.
+func (w Writer) dropSnapshot(ctx context.Context, s *scope.Scope, r *operation.Rotation) error {
+	if r == nil || r.Snapshot == "" {
+		return nil
+	}
+	snapshot := &controlplanev1.RKE2Snapshot{}
+	err := w.Caller.Live.Get(ctx, client.ObjectKey{Namespace: s.Cluster.Namespace, Name: r.Snapshot}, snapshot)
+	if err == nil && snapshot.Spec.File == "" {
+		err = w.Caller.Client.Delete(ctx, snapshot, client.Preconditions{ResourceVersion: &snapshot.ResourceVersion})
+	}
+	if client.IgnoreNotFound(err) != nil {
+		return fmt.Errorf("failed to delete RKE2Snapshot %s: %w", r.Snapshot, err)
+	}
+	return nil
 }

@@ -32,7 +32,7 @@ func (c Caller) checkKeys(ctx context.Context, s *scope.Scope) Plan {
 	}
 	v, err := c.viewKeys(ctx, s, func(supervisor.KeyState) bool { return false })
 	if err != nil {
-		return c.unknownPlan(err)
+		return c.unansweredPlan(s, err)
 	}
 	if why := keysRefusedByFile(s, v.stored); why != "" {
 		return c.refusedPlan(why)

@@ -31,13 +31,19 @@ func (c Caller) checkToken(ctx context.Context, s *scope.Scope) Plan {
 		return c.refusedPlan(fmt.Sprintf("Secret %s is immutable, so Drover can't store a new token: create the Secret again with the same token and without the field immutable", name))
 	}
 	_, err = askFirst(ctx, c, s, s.Names(), supervisor.Client.KeyNames)
-	switch {
-	case supervisor.RefusesToken(err):
-		return c.blockedPlan(fmt.Sprintf("RKE2 refuses the token in Secret %s: write the content of server/token in RKE2's data directory to the key %s", name, secrets.ValueKey))
-	case err != nil:
-		return c.unknownPlan(err)
+	if err != nil {
+		return c.unansweredPlan(s, err)
 	}
 	return c.planOf(model.ReplaceToken)
+}
+
+// unansweredPlan is the Plan after a failed request that needs the token. No wait helps against a wrong token.
+func (c Caller) unansweredPlan(s *scope.Scope, err error) Plan {
+	if !supervisor.RefusesToken(err) {
+		return c.unknownPlan(err)
+	}
+	return c.blockedPlan(fmt.Sprintf("RKE2 refuses the token in Secret %s: write the content of server/token in RKE2's data directory to the key %s",
+		secrets.Names(s.Cluster.Name).Token, secrets.ValueKey))
 }
 
 // checkWorkerToken keeps a wrong token from workers, which lose their client certificates and then need the token. Only

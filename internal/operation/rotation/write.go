@@ -52,7 +52,12 @@ func (w Writer) Advance(ctx context.Context, s *scope.Scope, to model.AdvanceRot
 		if err := w.announce(ctx, s); err != nil {
 			return err
 		}
-		r.Snapshot = Snapshot(s, op)
+		if Snapshot(s, op) == "" {
+			if err := w.dropSnapshot(ctx, s, &r); err != nil {
+				return err
+			}
+			r.Snapshot = ""
+		}
 	}
 	if r.Step == model.RotationCall && to.Step == model.RotationRestart {
 		if err := w.Caller.Finish(ctx, s, &r); err != nil {

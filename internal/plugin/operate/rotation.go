@@ -143,7 +143,7 @@ func (o *Operator) attach(ctx context.Context, r *controlplanev1.RKE2Rotation, o
 		if err := o.create(ctx, r); err != nil {
 			return err
 		}
-		o.console.line("%s was deleted after its start, and goes on. Created the object again. No further rotation is requested.", title(r))
+		o.console.line("%s was deleted after its start, and goes on. No further rotation is requested.", title(r))
 		return o.followRotation(ctx, r, options, true)
 	case r.Spec.What != options.What || cmp.Or(options.Name, r.Name) != r.Name:
 		return fmt.Errorf("another operation has not ended: %s rotates %s; to follow that rotation: kubectl drover rotate %s %s -n %s",

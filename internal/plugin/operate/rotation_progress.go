@@ -12,6 +12,7 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/operation"
 	"github.com/drover-project/drover/internal/plan"
 )
 
@@ -87,11 +88,20 @@ func (o *Operator) followRotation(ctx context.Context, r *controlplanev1.RKE2Rot
 		return nil
 	case rotationReason(r) == "":
 		return join(fmt.Errorf("no manager has observed %s for %s: check that the manager runs, and is not older than this plugin", title(r), o.patience), o.withdraw(ctx, r))
+	case created && rotationReason(r) == controlplanev1.RotationRefusedReason && o.goesOn(ctx, r.Name):
+		return join(fmt.Errorf("another operation is in progress: %s has another subject, which %s shows; wait for the end of that rotation",
+			title(r), o.explainCommand()), o.withdraw(ctx, r))
 	case created && rotationReason(r) != controlplanev1.RotationSupersededReason:
 		return join(fmt.Errorf("%s can't start: %s", title(r), strings.TrimSuffix(rotationProgress(r), ".")), o.withdraw(ctx, r))
 	default:
 		return fmt.Errorf("%s has ended (%s): %s", title(r), rotationReason(r), rotationProgress(r))
 	}
+}
+
+// goesOn reports whether the rotation of a name has started and has not ended.
+func (o *Operator) goesOn(ctx context.Context, name string) bool {
+	cp, err := o.controlPlane(ctx)
+	return err == nil && operation.Rotations.Running(cp) == name
 }
 
 // withdraw deletes an RKE2Rotation, and returns what the user has to know.

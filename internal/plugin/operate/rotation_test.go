@@ -322,7 +322,7 @@ func TestRetryShowsADeletedRotationAgain(t *testing.T) {
 	w.fails("remove --name")
 	w.rotate(RotateOptions{What: keys})
 	w.rotating(w.onlyRotation(), controlplanev1.RotationRefusedReason, "a rotation with another spec.what has used this name")
-	w.fails("another spec.what", "the object is deleted")
+	w.fails("another operation is in progress", "has another subject", "the object is deleted")
 
 	w.rotate(RotateOptions{What: token, AcceptOutage: true})
 	r := w.onlyRotation()
