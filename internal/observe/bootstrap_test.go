@@ -32,7 +32,7 @@ func threeServers(t *testing.T, change func(*controlplanev1.RKE2ControlPlane)) *
 		w.AddServer(i)
 	}
 	w.Create(w.Management, &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Namespace: clustertest.Namespace, Name: "mine"}, Data: map[string][]byte{"other": []byte(secret), "encryptionKey": []byte(secret)},
+		ObjectMeta: metav1.ObjectMeta{Namespace: clustertest.Namespace, Name: "mine"}, Data: map[string][]byte{"other": []byte(secret)},
 	})
 	cp := &controlplanev1.RKE2ControlPlane{}
 	if err := w.Management.Get(t.Context(), client.ObjectKeyFromObject(w.ControlPlane), cp); err != nil {
@@ -79,11 +79,6 @@ func TestBootstrapDataThatCannotBeRendered(t *testing.T) {
 		"registry credentials": {registry("mine"), "Secret mine needs the keys username and password, or identity-token"},
 		"manifests": {func(cp *controlplanev1.RKE2ControlPlane) { cp.Spec.ManifestsConfigMapReference.Name = "gone" },
 			"manifestsConfigMapReference: ConfigMap demo/gone does not exist"},
-		"encryption key": {func(cp *controlplanev1.RKE2ControlPlane) {
-			cp.Spec.ServerConfig.SecretsEncryption = &controlplanev1.SecretsEncryption{
-				Provider: "aescbc", EncryptionKeySecret: &corev1.ObjectReference{Name: "mine"},
-			}
-		}, "the key encryptionKey of Secret mine is not a valid key for aescbc"},
 		"permissions": {func(cp *controlplanev1.RKE2ControlPlane) {
 			cp.Spec.Files = []bootstrapv1.File{{Path: "/etc/a", Content: secret, Permissions: "u=rw"}}
 		}, `"u=rw"`},
@@ -121,6 +116,10 @@ func TestBootstrapDataOfTheNextServer(t *testing.T) {
 	}{
 		"nothing to do": {func(*controlplanev1.RKE2ControlPlane) {}, model.Fact[bool]{Reason: "not rendered: no server is to be created or replaced"}},
 		"an upgrade":    {upgrade, model.Fact[bool]{Known: true, Value: true}},
+		"the first encryption key is gone": {func(cp *controlplanev1.RKE2ControlPlane) {
+			upgrade(cp)
+			cp.Spec.ServerConfig.SecretsEncryption = &controlplanev1.SecretsEncryption{EncryptionKeySecret: &corev1.ObjectReference{Name: "gone"}}
+		}, model.Fact[bool]{Known: true, Value: true}},
 		"an upgrade that is held": {func(cp *controlplanev1.RKE2ControlPlane) {
 			upgrade(cp)
 			cp.Annotations = map[string]string{controlplanev1.HoldRolloutAnnotation: "freeze"}

@@ -55,7 +55,7 @@ func TestUnfitEncryptionKey(t *testing.T) {
 	for provider, value := range map[controlplanev1.SecretsEncryptionProvider]string{
 		"": "hunter2", "aescbc": "hunter2", "secretbox": "hunter2hunter2xx",
 	} {
-		in := joiningServer()
+		in := firstServer()
 		in.Server.SecretsEncryption = &controlplanev1.SecretsEncryption{
 			Provider: provider, EncryptionKeySecret: &corev1.ObjectReference{Name: "own"},
 		}
