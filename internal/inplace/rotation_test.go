@@ -4,6 +4,7 @@ import (
 	"archive/tar"
 	"bytes"
 	"compress/gzip"
+	"encoding/base64"
 	"io"
 	"testing"
 	"time"
@@ -48,7 +49,13 @@ func (w *world) staged() map[string]string {
 	w.g.Expect(w.prepare()).To(Succeed())
 	w.g.Expect(w.tasks()).To(HaveLen(1), w.record().Message)
 	secret, files := &corev1.Secret{}, map[string]string{}
-	w.g.Expect(api.Get(w.t.Context(), client.ObjectKeyFromObject(&w.tasks()[0]), secret)).To(Succeed())
+	if pod := &w.tasks()[0]; w.rotation != nil && w.rotation.What == model.EncryptionKeys {
+		packed, err := base64.StdEncoding.DecodeString(pod.Spec.Containers[0].Env[0].Value)
+		w.g.Expect(err).NotTo(HaveOccurred())
+		secret.Data = map[string][]byte{"": packed}
+	} else {
+		w.g.Expect(api.Get(w.t.Context(), client.ObjectKeyFromObject(pod), secret)).To(Succeed())
+	}
 	for _, packed := range secret.Data {
 		unpacked, err := gzip.NewReader(bytes.NewReader(packed))
 		w.g.Expect(err).NotTo(HaveOccurred())
