@@ -243,11 +243,18 @@ func (c *inPlace) checkPods(ctx context.Context) {
 
 // checkRestarts records that one Node at a time was down, and how often RKE2 has restarted on each server.
 func (c *inPlace) checkRestarts(ctx context.Context, restarts int) {
+	c.checkRestartsOf(ctx, probe.Supervisor, restarts)
+}
+
+// checkRestartsOf is checkRestarts by the restarts of one program.
+func (c *inPlace) checkRestartsOf(ctx context.Context, program string, restarts int) {
 	r, events := c.r, c.r.Log.Events()
 	most := timeline.MostDown(events)
 	r.Check("cluster", "one Node at a time was down", most == 1, "at most %d at once", most)
 	for _, m := range must(c.servers(ctx)) {
-		n := timeline.Count(events, c.began, func(e timeline.Event) bool { return stops(e) && e.Machine == m.Name })
+		n := timeline.Count(events, c.began, func(e timeline.Event) bool {
+			return e.Kind == timeline.ProgramDown && e.Object == program && e.Machine == m.Name
+		})
 		r.Check(m.Name, "RKE2 restarted once for each change", n == restarts, "%d restarts, %d changes", n, restarts)
 	}
 }

@@ -116,7 +116,11 @@ func (c *rotating) rotatePlainly(ctx context.Context) {
 	c.WaitComplete(ctx, c.Spec.Servers, c.Spec.Version)
 	c.checkNothingLeft(ctx)
 	c.checkPods(ctx)
-	c.checkRestarts(ctx, c.subject.rounds)
+	program := probe.Supervisor
+	if c.subject.argument == certificates.argument {
+		program = "etcd" // the supervisor alone starts again if it takes its former key back
+	}
+	c.checkRestartsOf(ctx, program, c.subject.rounds)
 	require(c.write(ctx, "after"))
 }
 
