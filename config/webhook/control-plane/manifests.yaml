@@ -115,6 +115,27 @@ webhooks:
     service:
       name: webhook-service
       namespace: system
+      path: /mutate-controlplane-cluster-x-k8s-io-v1beta2-rke2rotation
+  failurePolicy: Fail
+  matchPolicy: Equivalent
+  name: default.rke2rotation.controlplane.cluster.x-k8s.io
+  rules:
+  - apiGroups:
+    - controlplane.cluster.x-k8s.io
+    apiVersions:
+    - v1beta2
+    operations:
+    - CREATE
+    - UPDATE
+    resources:
+    - rke2rotations
+  sideEffects: None
+- admissionReviewVersions:
+  - v1
+  clientConfig:
+    service:
+      name: webhook-service
+      namespace: system
       path: /mutate-controlplane-cluster-x-k8s-io-v1beta2-rke2snapshot
   failurePolicy: Fail
   matchPolicy: Equivalent

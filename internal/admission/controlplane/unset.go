@@ -14,6 +14,7 @@ import (
 
 // +kubebuilder:webhook:verbs=create;update,path=/mutate-controlplane-cluster-x-k8s-io-v1beta2-rke2snapshot,mutating=true,failurePolicy=fail,matchPolicy=Equivalent,groups=controlplane.cluster.x-k8s.io,resources=rke2snapshots,versions=v1beta2,name=default.rke2snapshot.controlplane.cluster.x-k8s.io,sideEffects=None,admissionReviewVersions=v1
 // +kubebuilder:webhook:verbs=create;update,path=/mutate-controlplane-cluster-x-k8s-io-v1beta2-rke2restore,mutating=true,failurePolicy=fail,matchPolicy=Equivalent,groups=controlplane.cluster.x-k8s.io,resources=rke2restores,versions=v1beta2,name=default.rke2restore.controlplane.cluster.x-k8s.io,sideEffects=None,admissionReviewVersions=v1
+// +kubebuilder:webhook:verbs=create;update,path=/mutate-controlplane-cluster-x-k8s-io-v1beta2-rke2rotation,mutating=true,failurePolicy=fail,matchPolicy=Equivalent,groups=controlplane.cluster.x-k8s.io,resources=rke2rotations,versions=v1beta2,name=default.rke2rotation.controlplane.cluster.x-k8s.io,sideEffects=None,admissionReviewVersions=v1
 
 // The webhooks of v1beta1 come before those of v1beta2 by their names, and so see the object of the request.
 
@@ -48,5 +49,8 @@ func SetupUnsetWithManager(mgr ctrl.Manager) error {
 		}),
 		serve.Register(mgr, serve.Kind[*controlplanev1.RKE2Restore]{
 			Empty: func() *controlplanev1.RKE2Restore { return &controlplanev1.RKE2Restore{} },
+		}),
+		serve.Register(mgr, serve.Kind[*controlplanev1.RKE2Rotation]{
+			Empty: func() *controlplanev1.RKE2Rotation { return &controlplanev1.RKE2Rotation{} },
 		}))
 }

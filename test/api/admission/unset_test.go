@@ -25,6 +25,7 @@ var smallest = map[string]string{
 		machineTemplate: {infrastructureRef: {apiVersion: infrastructure.cluster.x-k8s.io/v1beta1, kind: LabMachineTemplate, name: a}, ` + machineLists + `}}`,
 	"RKE2Snapshot": `{clusterName: a}`,
 	"RKE2Restore":  `{clusterName: a, source: {newestMember: {}}}`,
+	"RKE2Rotation": `{clusterName: a, what: Token}`,
 }
 
 const machineLists = `readinessGates: [{conditionType: A}], taints: [{key: a, effect: NoSchedule, propagation: Always}]`
@@ -130,6 +131,9 @@ func TestEmptyAndNullMeanNotSet(t *testing.T) {
 		}
 		for _, version := range crd.Spec.Versions {
 			for name, blank := range map[string]any{"empty": "", "null": nil} {
+				if crd.Spec.Names.Kind == "RKE2Rotation" && blank != nil {
+					continue // all optional fields are booleans
+				}
 				t.Run(crd.Spec.Names.Kind+"/"+version.Name+"/"+name, func(t *testing.T) {
 					object := blankObject(t, crd, version, blank)
 					object.SetNamespace(namespace)
