@@ -174,10 +174,11 @@ func (t *restart) await(ctx context.Context) error {
 
 func (t *restart) prepare(ctx context.Context) error {
 	now := t.r.Worker
-	state, message := model.ChangeBlocked, t.unfit()
+	var state model.ChangeState
+	var message string
 	var err error
 	switch {
-	case message != "":
+	case t.unfit() != "":
 		// The roster shows this cause for as long as the cause lasts.
 		return t.end(ctx, operation.WorkerRestart{})
 	case now.State == "":

@@ -17,6 +17,7 @@ const (
 
 var token = hostchange.Rotation{Token: newToken}
 
+//nolint:dupword // the tokens of successive starts
 func TestAServerWithTheGuardComesBack(t *testing.T) {
 	t.Parallel()
 	const external = "rm -r data/server/db; "

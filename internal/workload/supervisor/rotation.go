@@ -11,7 +11,7 @@ import (
 	"github.com/drover-project/drover/internal/management/secrets"
 )
 
-// KeysAnnotation, on the Node of a server, is the KeyState of the server's key file (k3s: pkg/secretsencrypt).
+// KeysAnnotation contains, on the Node of a server, the KeyState of the server's key file (k3s: pkg/secretsencrypt).
 const KeysAnnotation = "rke2.io/encryption-config-hash"
 
 // Stage is a stage of RKE2's rotation of encryption keys.
