@@ -2,6 +2,7 @@ package management
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -35,6 +36,7 @@ type program struct {
 	logFile string
 	ends    chan error // one value for each end, dropped without a receiver
 	start   func(*exec.Cmd) error
+	killer  *killer // may be nil
 }
 
 func newProgram(name, logFile string, env []string, argv ...string) *program {
@@ -49,6 +51,9 @@ func (p *program) keep(ctx context.Context) {
 		err := p.runOnce(ctx)
 		if ctx.Err() != nil {
 			return
+		}
+		if errors.Is(err, errKilled) {
+			continue
 		}
 		if time.Since(started) > steady {
 			backOff = firstBackOff
@@ -75,15 +80,21 @@ func (p *program) runOnce(ctx context.Context) error {
 	cmd := exec.CommandContext(ctx, p.argv[0], p.argv[1:]...)
 	cmd.Env = append(os.Environ(), p.env...)
 	cmd.Stdout, cmd.Stderr = log, log
+	var watched *life
+	if p.killer != nil {
+		watched = p.killer.watch(log, func() { _ = cmd.Process.Kill() })
+		cmd.Stdout, cmd.Stderr = watched, watched
+	}
 	// The process has its own group, so that Ctrl-C in a terminal does not reach the process.
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	if err := p.start(cmd); err != nil {
 		return fmt.Errorf("start it: %w", err)
 	}
-	if err := cmd.Wait(); err != nil {
-		return err
+	err = cmd.Wait()
+	if watched != nil && watched.killed {
+		return errKilled
 	}
-	return errors.New("exit status 0")
+	return cmp.Or(err, errors.New("exit status 0"))
 }
 
 // note writes the end of the program to the program's log.

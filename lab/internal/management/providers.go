@@ -24,6 +24,9 @@ type StartRequest struct {
 	// ClockAhead is the difference between the clock of the processes and the clock of the computer. Negative if the
 	// clock is behind.
 	ClockAhead time.Duration `json:"clockAhead,omitempty"`
+	// KillAfterWrites kills a process, and starts the process again, after each write to an API server that no process
+	// of this start has made before.
+	KillAfterWrites bool `json:"killAfterWrites,omitempty"`
 }
 
 // Running is a provider with running processes.
@@ -94,6 +97,9 @@ func (p *Plane) program(process provider.Process, request StartRequest) (*progra
 	made := p.newProgram(process.Name, nil, append(process.Argv, request.Args...)...)
 	if request.ClockAhead != 0 {
 		made.start = func(cmd *exec.Cmd) error { return clock.Start(cmd, request.ClockAhead, p.config.Site.Start) }
+	}
+	if request.KillAfterWrites {
+		made.argv, made.killer = append(made.argv, logRequests), &killer{met: map[string]bool{}}
 	}
 	return made, nil
 }

@@ -1,17 +1,23 @@
 package scenario
 
 import (
+	"bytes"
 	"context"
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/drover-project/drover/lab/internal/await"
 	"github.com/drover-project/drover/lab/internal/host/control"
+	"github.com/drover-project/drover/lab/internal/host/runfolder"
+	"github.com/drover-project/drover/lab/internal/management"
 	"github.com/drover-project/drover/lab/internal/scenario/timeline"
 )
 
@@ -108,9 +114,9 @@ func (c *rotating) server(ctx context.Context, named func(string) bool) *cluster
 	panic(failedStep{fmt.Errorf("no server of %s suits the moment", c.Spec.Name)})
 }
 
-// nextWrite returns a function that waits for a write of the manager: a new state in the record of the rotation, or in
-// the record of a restart. A kill cancels some attempts, so a state that comes again in the same round does not count.
-func (c *rotating) nextWrite(since time.Time) func(context.Context, int) error {
+// nextState returns a function that waits for a new state in the record of the rotation, or in the record of a restart.
+// A kill cancels some attempts, so a state that comes again in the same round does not count.
+func (c *rotating) nextState(since time.Time) func(context.Context, int) error {
 	seen := map[string]bool{}
 	return func(ctx context.Context, _ int) error {
 		for before := len(seen); len(seen) == before; {
@@ -129,15 +135,38 @@ func (c *rotating) nextWrite(since time.Time) func(context.Context, int) error {
 	}
 }
 
+// afterEachWrite has the manager killed once after each write. The same request can be another write in another state, so
+// each new state needs a new start.
+var afterEachWrite = control.StartRequest{KillAfterWrites: true}
+
+// checkKilled ends the kills after writes, and records their number.
+func (c *rotating) checkKilled(ctx context.Context) {
+	require(c.r.restartManager(ctx, control.StartRequest{}))
+	kills := bytes.Count(must(os.ReadFile(runfolder.Folder(c.r.dir).Log("drover"))), []byte(management.KilledAfter))
+	c.r.Check("manager", "was killed after each write", kills >= writesOfRestart*c.subject.rounds*c.Spec.Servers, "%d times", kills)
+}
+
+// writesOfRestart is the least number of writes for one restart: two tasks, and the three steps in the record.
+const writesOfRestart = 5
+
+// createRotation creates an RKE2Rotation, also if the manager with the webhook is killed meanwhile.
+func (c *rotating) createRotation(ctx context.Context, name string) {
+	c.waitNone(ctx, "the creation", func(ctx context.Context) []string {
+		require(client.IgnoreAlreadyExists(c.r.Management.Create(ctx, c.rotation(name, c.subject))))
+		return nil
+	})
+}
+
 // rotateRoughly kills the manager after each write of a rotation. At the worst moment a host loses power, and must come
 // back without the manager. Then the RKE2Rotation is deleted, and later created again.
 func (c *rotating) rotateRoughly(ctx context.Context, moment worstMoment) {
 	r, before, began := c.r, c.look(ctx), time.Now()
 	r.Note("creating RKE2Rotation %s; the manager is killed after each write", roughRotation)
-	create(ctx, r.Management, c.rotation(roughRotation, c.subject))
-	next := c.nextWrite(began)
+	require(r.restartManager(ctx, afterEachWrite))
+	c.createRotation(ctx, roughRotation)
+	next := c.nextState(began)
 	var victim *clusterv1.Machine
-	kills := r.killManager(ctx, next, func() {
+	r.killManager(ctx, afterEachWrite, next, func() {
 		victim = moment.wait(c, ctx, roughRotation)
 		c.disturb(ctx, victim, control.Kill)
 		r.Log.Append(timeline.Event{Kind: timeline.FaultBegan, Machine: victim.Name, Node: victim.Status.NodeRef.Name})
@@ -145,21 +174,18 @@ func (c *rotating) rotateRoughly(ctx context.Context, moment worstMoment) {
 	})
 	require(r.Lab.StopProvider(ctx), "stop the manager")
 	c.bootAgain(ctx, victim, "rke2-server", moment.name)
-	require(r.Lab.StartProvider(ctx, control.StartRequest{}), "start the manager")
+	require(r.Lab.StartProvider(ctx, afterEachWrite), "start the manager")
 	require(r.discard(ctx, c.rotation(roughRotation, c.subject), r.WaitFor))
 	deleted := time.Now()
-	kills += r.killManager(ctx, next, func() {
+	r.killManager(ctx, afterEachWrite, next, func() {
 		c.firstEvent(ctx, func(e timeline.Event) bool {
 			return e.Rotation == roughRotation && e.Round == 0 || e.At.After(deleted) && (e.Kind == timeline.RotationStep || e.Kind == timeline.ChangeStep)
 		})
 		r.Note("the rotation goes on without its object; creating RKE2Rotation %s again", roughRotation)
-		c.waitNone(ctx, "the creation", func(ctx context.Context) []string {
-			create(ctx, r.Management, c.rotation(roughRotation, c.subject))
-			return nil
-		})
+		c.createRotation(ctx, roughRotation)
 		c.waitRotated(ctx, roughRotation)
 	})
-	r.Check("manager", "was killed again and again", kills >= c.subject.rounds*c.Spec.Servers, "%d times", kills)
+	c.checkKilled(ctx)
 	r.Figure(timeline.Took("rotation with kills and a power loss", time.Since(began)))
 	c.checkRotated(ctx, roughRotation, c.subject, before)
 	c.WaitComplete(ctx, c.Spec.Servers, c.Spec.Version)
@@ -187,7 +213,7 @@ func (c *rotating) bootAgain(ctx context.Context, m *clusterv1.Machine, unit, mo
 func (c *rotating) checkNotRepeated(ctx context.Context, name string) {
 	began := time.Now()
 	require(c.r.discard(ctx, c.rotation(name, c.subject), c.r.WaitFor))
-	create(ctx, c.r.Management, c.rotation(name, c.subject))
+	c.createRotation(ctx, name)
 	c.waitRotated(ctx, name)
 	c.checkNoRestart(ctx, "the same RKE2Rotation again", began)
 }
@@ -208,10 +234,11 @@ func (c *rotating) checkNoRestart(ctx context.Context, cause string, since time.
 func (c *rotating) rotateWithFailedServer(ctx context.Context, moment worstMoment) {
 	before := c.look(ctx)
 	c.r.Note("creating RKE2Rotation %s", failedRotation)
-	create(ctx, c.r.Management, c.rotation(failedRotation, c.subject))
+	c.createRotation(ctx, failedRotation)
 	victim := moment.wait(c, ctx, failedRotation)
 	c.r.Log.Append(timeline.Event{Kind: timeline.FaultBegan, Machine: victim.Name, Node: victim.Status.NodeRef.Name})
 	c.failForGood(ctx, victim)
+	c.waitAsksConsent(ctx, failedRotation)
 	c.acceptOutage(ctx, failedRotation)
 	c.waitRemediated(ctx, victim)
 	c.waitRotated(ctx, failedRotation)
@@ -220,13 +247,17 @@ func (c *rotating) rotateWithFailedServer(ctx context.Context, moment worstMomen
 	require(c.r.Management.Delete(ctx, c.healthCheck()))
 }
 
-// acceptOutage waits until a rotation asks for consent, and gives the consent.
-func (c *rotating) acceptOutage(ctx context.Context, name string) {
-	rotation := c.rotation(name, c.subject)
-	require(c.r.WaitFor(ctx, "the request for consent", func(ctx context.Context) (bool, string, error) {
-		waits, err := c.r.condition(ctx, rotation, "Completed")
-		return strings.Contains(waits.Message, "acceptOutage"), waits.Message, err
+// waitAsksConsent waits until a rotation asks for consent or has ended, and returns the condition Completed.
+func (c *rotating) waitAsksConsent(ctx context.Context, name string) (waits metav1.Condition) {
+	require(c.r.WaitFor(ctx, "the request for consent", func(ctx context.Context) (_ bool, _ string, err error) {
+		waits, err = c.r.condition(ctx, c.rotation(name, c.subject), "Completed")
+		return strings.Contains(waits.Message, "acceptOutage") || rotationEnded(waits), waits.Message, err
 	}))
+	c.r.Check("rotation "+name, "asks for consent", !rotationEnded(waits), "%s: %s", waits.Reason, waits.Message)
+	return waits
+}
+
+func (c *rotating) acceptOutage(ctx context.Context, name string) {
 	c.r.Note("accepting the outage")
-	patch(ctx, c.r.Management, rotation, fields{"spec": fields{"acceptOutage": true}})
+	patch(ctx, c.r.Management, c.rotation(name, c.subject), fields{"spec": fields{"acceptOutage": true}})
 }

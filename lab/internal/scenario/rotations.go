@@ -7,7 +7,6 @@ import (
 	"time"
 
 	admissionv1 "k8s.io/api/admissionregistration/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -99,20 +98,15 @@ var rotateSecretbox = Scenario{
 
 func playRotateSecretbox(ctx context.Context, r *Run) {
 	c := r.startRotating(ctx, Spec{Servers: 3, MaxSurge: 1, Encryption: "secretbox"}, encryptionKeys)
-	before, began, rotation := c.look(ctx), time.Now(), c.rotation(plainRotation, c.subject)
-	create(ctx, r.Management, rotation)
-	var waits metav1.Condition
-	require(r.WaitFor(ctx, "the request for consent", func(ctx context.Context) (_ bool, _ string, err error) {
-		waits, err = r.condition(ctx, rotation, "Completed")
-		return strings.Contains(waits.Message, "acceptOutage") || rotationEnded(waits), waits.Message, err
-	}))
+	before, began := c.look(ctx), time.Now()
+	c.createRotation(ctx, plainRotation)
+	waits := c.waitAsksConsent(ctx, plainRotation)
 	r.Check("rotation", "states the outage before the start", waits.Reason == "Pending" && strings.Contains(waits.Message, "Secrets"), "%s", waits.Message)
 	c.checkNoRestart(ctx, "a rotation without consent", began)
 	c.checkReadable(c.endSecrets(), c.Spec.Servers)
 
-	r.Note("accepting the outage")
 	endSecrets := c.followSecrets(ctx)
-	patch(ctx, r.Management, rotation, fields{"spec": fields{"acceptOutage": true}})
+	c.acceptOutage(ctx, plainRotation)
 	c.waitRotated(ctx, plainRotation)
 	r.Figure(timeline.Took("rotation", time.Since(began)), timeline.Took("Secrets unreadable through some server", endSecrets().Longest))
 	c.endSecrets = c.followSecrets(ctx)
