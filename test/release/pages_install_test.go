@@ -1,6 +1,7 @@
 package release
 
 import (
+	"context"
 	"os"
 	"path/filepath"
 	"strings"
@@ -36,8 +37,7 @@ func (m manual) installs(t *testing.T, r *reader) {
 	withKubectl := m.install.Take(t, "With kubectl", "kubectl apply")
 	r.run(t, withKubectl)
 	r.serves(t, "v1.0.0")
-	// The managers and Kubernetes have written their fields by now. A conflict or a difference ends the command.
-	r.run(t, typed("kubectl diff --server-side -f dist/release/drover.yaml"))
+	r.hasNoDifference(t)
 	m.removes(t, r)
 
 	r.run(t, typed("kubectl create namespace team-a"))
@@ -60,6 +60,19 @@ func (m manual) installs(t *testing.T, r *reader) {
 	m.removes(t, r)
 	g.Expect(r.uids(t, cluster)).To(Equal(before))
 	r.run(t, typed("kubectl get serviceaccount mine"))
+}
+
+// hasNoDifference checks that the fields of the managers and of Kubernetes cause no conflict and no difference.
+func (r *reader) hasNoDifference(t *testing.T) {
+	t.Helper()
+	poll(t, func(context.Context) error {
+		out, err := r.paste("kubectl diff --server-side -f dist/release/drover.yaml")
+		// kubectl reads each object twice. Only a write in between changes the resourceVersion: a dry run does not.
+		if err != nil && !strings.Contains(out, "\n+  resourceVersion:") {
+			t.Fatalf("kubectl diff: %v\n%s", err, out)
+		}
+		return err
+	})
 }
 
 func (m manual) removes(t *testing.T, r *reader) {
