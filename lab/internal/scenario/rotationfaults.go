@@ -140,10 +140,10 @@ func (c *rotating) nextState(since time.Time) func(context.Context, int) error {
 var afterEachWrite = control.StartRequest{KillAfterWrites: true}
 
 // checkKilled ends the kills after writes, and records their number.
-func (c *rotating) checkKilled(ctx context.Context) {
+func (c *rotating) checkKilled(ctx context.Context, rounds int) {
 	require(c.r.restartManager(ctx, control.StartRequest{}))
 	kills := bytes.Count(must(os.ReadFile(runfolder.Folder(c.r.dir).Log("drover"))), []byte(management.KilledAfter))
-	c.r.Check("manager", "was killed after each write", kills >= writesOfRestart*c.subject.rounds*c.Spec.Servers, "%d times", kills)
+	c.r.Check("manager", "was killed after each write", kills >= writesOfRestart*rounds*c.Spec.Servers, "%d times", kills)
 }
 
 // writesOfRestart is the least number of writes for one restart: two tasks, and the three steps in the record.
@@ -185,7 +185,7 @@ func (c *rotating) rotateRoughly(ctx context.Context, moment worstMoment) {
 		c.createRotation(ctx, roughRotation)
 		c.waitRotated(ctx, roughRotation)
 	})
-	c.checkKilled(ctx)
+	c.checkKilled(ctx, c.subject.rounds)
 	r.Figure(timeline.Took("rotation with kills and a power loss", time.Since(began)))
 	c.checkRotated(ctx, roughRotation, c.subject, before)
 	c.WaitComplete(ctx, c.Spec.Servers, c.Spec.Version)
@@ -259,5 +259,8 @@ func (c *rotating) waitAsksConsent(ctx context.Context, name string) (waits meta
 
 func (c *rotating) acceptOutage(ctx context.Context, name string) {
 	c.r.Note("accepting the outage")
-	patch(ctx, c.r.Management, c.rotation(name, c.subject), fields{"spec": fields{"acceptOutage": true}})
+	c.waitNone(ctx, "the consent", func(ctx context.Context) []string {
+		patch(ctx, c.r.Management, c.rotation(name, c.subject), fields{"spec": fields{"acceptOutage": true}})
+		return nil
+	})
 }

@@ -91,7 +91,7 @@ func (c *rotating) renewByExpiry(ctx context.Context) {
 var rotateSecretbox = Scenario{
 	Name: "rotate-encryption-keys-secretbox",
 	Purpose: "Three servers get a new key of the provider secretbox. The rotation states the outage, and waits for consent. " +
-		"Then a server is replaced.",
+		"In a second rotation, Drover is killed after each write. Then a server is replaced.",
 	setup: Setup{S3: true},
 	play:  playRotateSecretbox,
 }
@@ -109,20 +109,35 @@ func playRotateSecretbox(ctx context.Context, r *Run) {
 	c.acceptOutage(ctx, plainRotation)
 	c.waitRotated(ctx, plainRotation)
 	r.Figure(timeline.Took("rotation", time.Since(began)), timeline.Took("Secrets unreadable through some server", endSecrets().Longest))
-	c.endSecrets = c.followSecrets(ctx)
-	c.checkWritable(ctx)
-	c.checkRotated(ctx, plainRotation, c.subject, before)
-	c.WaitComplete(ctx, c.Spec.Servers, c.Spec.Version)
-	c.checkNothingLeft(ctx)
+	c.checkSecretbox(ctx, plainRotation, before)
 	c.checkRestarts(ctx, 1)
+
+	before, began, endSecrets = c.look(ctx), time.Now(), c.followSecrets(ctx)
+	c.createRotation(ctx, roughRotation)
+	c.waitAsksConsent(ctx, roughRotation)
+	require(r.restartManager(ctx, afterEachWrite))
+	c.acceptOutage(ctx, roughRotation)
+	r.killManager(ctx, afterEachWrite, c.nextState(began), func() { c.waitRotated(ctx, roughRotation) })
+	c.checkKilled(ctx, 1)
+	r.Figure(timeline.Took("Secrets unreadable with kills", endSecrets().Longest))
+	c.checkSecretbox(ctx, roughRotation, before)
+
+	c.endSecrets = c.followSecrets(ctx)
 	c.replaceServer(ctx)
 	c.endRotations(ctx)
 }
 
+func (c *rotating) checkSecretbox(ctx context.Context, rotation string, before map[string]string) {
+	c.checkWritable(ctx, "after-"+rotation)
+	c.checkRotated(ctx, rotation, c.subject, before)
+	c.WaitComplete(ctx, c.Spec.Servers, c.Spec.Version)
+	c.checkNothingLeft(ctx)
+}
+
 // checkWritable records that nothing refuses writes of Secrets any more, and that no policy is left.
-func (c *rotating) checkWritable(ctx context.Context) {
+func (c *rotating) checkWritable(ctx context.Context, secret string) {
 	later := keptSecret()
-	later.Name = "later"
+	later.Name = secret
 	c.waitNone(ctx, "a write of a Secret", func(ctx context.Context) []string {
 		require(client.IgnoreAlreadyExists(c.Workload.Create(ctx, later)))
 		return nil
