@@ -51,7 +51,7 @@ func RecordOf(m *clusterv1.Machine) (Record, bool) {
 
 // LeadsTo reports whether the change is the one that the spec asks for. A reverted change is tried again with another
 // timeout, because the timeout may have been the cause. A restart that has begun stays desired with another timeout.
-// So does a restart for a rotation, because Secrets, and with them a new task, may be unreadable by now.
+// So does a restart for a rotation, which may be urgent by now.
 func (r Record) LeadsTo(to desired.State, cp *controlplanev1.RKE2ControlPlane) bool {
 	return r.Digest == to.Digest() && (r.Step == model.StepSwitch || r.IsRotation() || r.HealthTimeoutSeconds == healthTimeoutSeconds(cp))
 }

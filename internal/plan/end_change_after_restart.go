@@ -8,7 +8,7 @@ import "github.com/drover-project/drover/internal/model"
 var endChangeAfterRestart = Rule{
 	Name:    "end_change_after_restart",
 	Why:     "The Machine must show what its host runs, and the server must get clients and pods again before the next server restarts.",
-	Next:    "the next outdated server restarts, unless the host has reverted the change",
+	Next:    "the next server restarts, unless the host has reverted the change",
 	Options: []string{"no action is needed"},
 	decide: func(v *view) (model.Decision, bool) {
 		for _, m := range v.machines {

@@ -11,7 +11,7 @@ import (
 var waitForRestartedServer = Rule{
 	Name: "wait_for_restarted_server",
 	Why:  "Only a healthy server proves that a change works. Without that proof, a bad change would reach all servers.",
-	Next: "the change ends, and the next outdated server restarts",
+	Next: "the change ends, and the next server restarts",
 	Options: []string{
 		"if the change is the cause, correct the spec or set the spec back; for a minor version, read the way back first (docs/operate/in-place.md)",
 		"repair the server (docs/operate/in-place.md), or delete its Machine if the other servers have quorum",

@@ -8,6 +8,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/drover-project/drover/internal/inplace"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/workload"
@@ -91,9 +92,7 @@ func (v keyView) witnesses(suspect func(supervisor.KeyState) bool) []string {
 		case k.node == nil: // the server has not joined
 		case suspect(k.state) || k.state.Stage() == supervisor.StageReencrypting:
 			suspects = append(suspects, k.machine)
-		case slices.ContainsFunc(k.node.Status.Conditions, func(c corev1.NodeCondition) bool {
-			return c.Type == corev1.NodeReady && c.Status == corev1.ConditionTrue
-		}):
+		case inplace.IsReady(k.node):
 			ready = append(ready, k.machine)
 		default:
 			notReady = append(notReady, k.machine)
