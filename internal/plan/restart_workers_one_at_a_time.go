@@ -6,9 +6,12 @@ import (
 	"github.com/drover-project/drover/internal/model"
 )
 
+// RestartWorkersOneAtATime is the name of the rule that waits for workers.
+const RestartWorkersOneAtATime = "restart_workers_one_at_a_time"
+
 // restartWorkersOneAtATime restarts the workers after the servers, and completes the rotation.
 var restartWorkersOneAtATime = Rule{
-	Name: "restart_workers_one_at_a_time",
+	Name: RestartWorkersOneAtATime,
 	Why:  "Only a healthy worker proves that the new certificates or the new token work. Without that proof, a fault would reach all workers.",
 	Next: "the rotation is completed after the last worker",
 	Options: []string{

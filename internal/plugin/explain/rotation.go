@@ -82,3 +82,9 @@ func (r *Rotation) write(p *page) {
 		p.line("Rollout", "waits until the rotation has ended")
 	}
 }
+
+// waitsForWorker reports whether the manager needs an operator for a worker. Only the manager knows how long a restart
+// has lasted, and which workers were tried before.
+func waitsForWorker(own model.Decision, r Reported) bool {
+	return own.Rule == plan.RestartWorkersOneAtATime && len(r.Waits) > 0 && r.Waits[0].Rule == own.Rule && r.Waits[0].NeedsOperator
+}

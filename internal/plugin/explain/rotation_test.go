@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/plan"
 )
 
 // rotates returns servers that have prepared the current round of a rotation.
@@ -81,5 +82,17 @@ func TestServerLeavesDuringARotation(t *testing.T) {
 	in.deleted("cp-b", model.PhaseDraining, ago(time.Minute), "")
 	if e := explained(in); e.Leaving == nil || e.Leaving.Machine != "cp-b" {
 		t.Errorf("%+v", e)
+	}
+}
+
+// The plugin sees a restart for the first time, and the manager has seen the restart for hours.
+func TestOnlyTheManagerKnowsThatAWorkerIsStuck(t *testing.T) {
+	for _, stuck := range []bool{false, true} {
+		in := rotates(3, model.Certificates, model.RotationWorkers, model.NoCall)
+		in.Snapshot.Rotation.Workers = model.Known(model.RotatingWorkers{Left: 1, Node: "w-1", Busy: true}, now)
+		in.Reported.Waits = []Wait{{Wait: model.Wait{Rule: plan.RestartWorkersOneAtATime, NeedsOperator: stuck, Message: "the restart does not end"}}}
+		if e := explained(in); (e.State == Blocked) != stuck || (e.Waits[0].Message == "the restart does not end") != stuck {
+			t.Errorf("stuck %t: %+v", stuck, e)
+		}
 	}
 }

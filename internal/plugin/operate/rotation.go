@@ -89,7 +89,7 @@ func (o *Operator) rotate(ctx context.Context, options RotateOptions) error {
 		return err
 	}
 	o.console.line("Created %s.", title(r))
-	return o.followRotation(ctx, r, options, true)
+	return o.followRotation(ctx, r, options, requested)
 }
 
 func (o *Operator) rotation(name string, options RotateOptions) *controlplanev1.RKE2Rotation {
@@ -118,6 +118,8 @@ func (o *Operator) unfinished(ctx context.Context) (*controlplanev1.RKE2ControlP
 			return cp, &controlplanev1.RKE2Rotation{ObjectMeta: o.named(name)}, nil
 		case !rotationEnded(&list.Items[i]):
 			return cp, &list.Items[i], nil
+		case rotationReason(&list.Items[i]) == controlplanev1.RotationRefusedReason:
+			return nil, nil, fmt.Errorf("%w; to follow that rotation, first run: %s", o.otherSubject(&list.Items[i]), kubectl("delete", &list.Items[i]))
 		}
 	}
 	waiting := slices.DeleteFunc(list.Items, func(r controlplanev1.RKE2Rotation) bool {
@@ -144,7 +146,7 @@ func (o *Operator) attach(ctx context.Context, r *controlplanev1.RKE2Rotation, o
 			return err
 		}
 		o.console.line("%s was deleted after its start, and goes on. No further rotation is requested.", title(r))
-		return o.followRotation(ctx, r, options, true)
+		return o.followRotation(ctx, r, options, recreated)
 	case r.Spec.What != options.What || cmp.Or(options.Name, r.Name) != r.Name:
 		return fmt.Errorf("another operation has not ended: %s rotates %s; to follow that rotation: kubectl drover rotate %s %s -n %s",
 			title(r), noun(r.Spec.What), o.cluster.Name, subjects[r.Spec.What], o.cluster.Namespace)
@@ -158,7 +160,7 @@ func (o *Operator) attach(ctx context.Context, r *controlplanev1.RKE2Rotation, o
 		}
 		o.console.line("Changed the spec: acceptOutage is %t, skipSnapshot is %t.", r.Spec.AcceptOutage, r.Spec.SkipSnapshot)
 	}
-	return o.followRotation(ctx, r, options, false)
+	return o.followRotation(ctx, r, options, existing)
 }
 
 // agree checks a new rotation, describes the rotation, and asks for consent.

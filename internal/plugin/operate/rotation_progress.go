@@ -51,14 +51,31 @@ func rotationProgress(r *controlplanev1.RKE2Rotation) string {
 	return message
 }
 
+// origin is how the command got its RKE2Rotation.
+type origin int
+
+const (
+	existing origin = iota
+	requested
+	// recreated is the object of a started rotation. Only the manager's first status shows whether the subject is right.
+	recreated
+)
+
+func (o *Operator) otherSubject(r *controlplanev1.RKE2Rotation) error {
+	return fmt.Errorf("another operation is in progress: %s has another subject, which %s shows", title(r), o.explainCommand())
+}
+
 // followRotation follows a rotation to its end. If the command has created the object, and the rotation can't start,
 // followRotation deletes the object. Otherwise the rotation would start at a time that the user does not expect.
-func (o *Operator) followRotation(ctx context.Context, r *controlplanev1.RKE2Rotation, options RotateOptions, created bool) error {
-	if !options.Wait {
+func (o *Operator) followRotation(ctx context.Context, r *controlplanev1.RKE2Rotation, options RotateOptions, from origin) error {
+	leave := func() error {
 		o.console.line("Watch the rotation: %s -w", kubectl("get", r))
 		return nil
 	}
-	began, hopeful := time.Now(), time.Now()
+	if !options.Wait && from != recreated {
+		return leave()
+	}
+	began, hopeful, created := time.Now(), time.Now(), from != existing
 	r, err := follow(ctx, o, r, options.Timeout, func(r *controlplanev1.RKE2Rotation) string {
 		if rotationEnded(r) {
 			return "" // the last line shows the end
@@ -70,7 +87,7 @@ func (o *Operator) followRotation(ctx context.Context, r *controlplanev1.RKE2Rot
 			hopeful = time.Now()
 		}
 		unobserved := rotationReason(r) == "" && time.Since(began) > o.patience
-		return rotationEnded(r) || created && unobserved || blocked && time.Since(hopeful) >= o.lag
+		return rotationEnded(r) || !options.Wait && rotationReason(r) != "" || created && unobserved || blocked && time.Since(hopeful) >= o.lag
 	})
 	const again = "to follow the rotation, run the command again"
 	switch {
@@ -89,8 +106,9 @@ func (o *Operator) followRotation(ctx context.Context, r *controlplanev1.RKE2Rot
 	case rotationReason(r) == "":
 		return join(fmt.Errorf("no manager has observed %s for %s: check that the manager runs, and is not older than this plugin", title(r), o.patience), o.withdraw(ctx, r))
 	case created && rotationReason(r) == controlplanev1.RotationRefusedReason && o.goesOn(ctx, r.Name):
-		return join(fmt.Errorf("another operation is in progress: %s has another subject, which %s shows; wait for the end of that rotation",
-			title(r), o.explainCommand()), o.withdraw(ctx, r))
+		return join(fmt.Errorf("%w; wait for the end of that rotation", o.otherSubject(r)), o.withdraw(ctx, r))
+	case !options.Wait && !rotationEnded(r):
+		return leave()
 	case created && rotationReason(r) != controlplanev1.RotationSupersededReason:
 		return join(fmt.Errorf("%s can't start: %s", title(r), strings.TrimSuffix(rotationProgress(r), ".")), o.withdraw(ctx, r))
 	default:

@@ -337,6 +337,32 @@ func TestRetryShowsADeletedRotationAgain(t *testing.T) {
 	w.Expect(w.rotations()).To(HaveLen(2))
 }
 
+func TestWrongSubjectOfADeletedRotationFailsWithoutWait(t *testing.T) {
+	w := rotatable(t)
+	r := w.started()
+	w.delete(r)
+	w.fails("was deleted")
+	withoutWait := func(what controlplanev1.RotationSubject) {
+		w.run(func(ctx context.Context) error { return w.operator.Rotate(ctx, RotateOptions{What: what, Yes: true}) })
+	}
+	withoutWait(keys)
+	w.rotating(w.onlyRotation(), controlplanev1.RotationRefusedReason, "a rotation with another spec.what has used this name")
+	w.fails("has another subject", "the object is deleted")
+
+	// A refused object that the user has created does not hide the rotation.
+	wrong := w.operator.rotation(r.Name, RotateOptions{What: keys})
+	w.Expect(api.Create(t.Context(), wrong)).To(Succeed())
+	w.rotating(wrong, controlplanev1.RotationRefusedReason, "")
+	withoutWait(token)
+	w.fails("has another subject", "first run: kubectl delete")
+	w.delete(w.onlyRotation())
+
+	withoutWait(token)
+	w.rotating(w.onlyRotation(), controlplanev1.RotationInProgressReason, "")
+	w.Expect(w.end()).To(Succeed())
+	w.Expect(w.onlyRotation().Name).To(Equal(r.Name))
+}
+
 func TestGeneratedNamesFitIntoALabel(t *testing.T) {
 	o := &Operator{cluster: client.ObjectKey{Name: strings.Repeat("c", 63)}}
 	for _, word := range Subjects() {
