@@ -57,7 +57,7 @@ func New(o Options) *Actor {
 		o.Now = time.Now
 	}
 	if o.Workers == nil {
-		o.Workers = &rotation.Workers{Changer: o.Changer, Recorder: o.Recorder}
+		o.Workers = &rotation.Workers{Changer: o.Changer, Connector: o.Connector, Recorder: o.Recorder}
 	}
 	return &Actor{Options: o}
 }

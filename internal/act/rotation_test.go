@@ -89,6 +89,7 @@ func TestStepsOfARotation(t *testing.T) {
 	f.Expect(token()).To(Equal(former))
 	f.Expect(f.once(to(model.RotationRestart, 0)).Servers).To(ConsistOf("m0", "m1"))
 	f.Expect(token()).NotTo(Equal(former))
+	f.Expect(f.Scope().ControlPlane.Annotations).To(HaveKeyWithValue(controlplanev1.FormerTokensAnnotation, secrets.TokenHash(former)))
 	f.Expect(f.do(to(model.RotationWorkers, 0))).To(beRefused("has changed"))
 	f.Expect(f.once(to(model.RotationPrepare, 1))).To(And(HaveField("Attempt", BeZero()), HaveField("Round", 1)))
 	f.once(to(model.RotationRestart, 1))

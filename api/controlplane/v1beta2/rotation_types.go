@@ -89,6 +89,9 @@ const (
 	// RotationAnnotation, on an RKE2ControlPlane, contains the name of the RKE2Rotation that has started last.
 	RotationAnnotation = "rke2.controlplane.cluster.x-k8s.io/rotation"
 
+	// FormerTokensAnnotation, on an RKE2ControlPlane, lists the hashes of the tokens that rotations have replaced.
+	FormerTokensAnnotation = "rke2.controlplane.cluster.x-k8s.io/former-tokens"
+
 	// RotatedAnnotation, on the Machine of a server or the Node of a worker, identifies the last round of a rotation
 	// for which RKE2 has restarted.
 	RotatedAnnotation = "rke2.controlplane.cluster.x-k8s.io/rotated"

@@ -57,7 +57,10 @@ func (r *Reconciler) render(ctx context.Context, t *target) (in render.Input, ou
 		return in, out, err
 	}
 	renderer := bootstrapdata.Renderer{Reader: r.APIReader, Settings: r.Settings}
-	return renderer.Render(ctx, &t.Target, t.controlPlane, servers)
+	if in, out, err = renderer.Render(ctx, &t.Target, t.controlPlane, servers); err != nil {
+		return in, out, err
+	}
+	return in, out, t.checkToken(in.Token)
 }
 
 // reportCreated reports the first bootstrap data of a config.

@@ -81,6 +81,17 @@ func (r *Reconciler) awaitToken(ctx context.Context, t *target) error {
 			"If the wait lasts, run kubectl drover explain %s", name, t.Cluster.Name).LookAgain()
 }
 
+// checkToken returns a Wait if Git or Vault has written a replaced token to the Secret again.
+func (t *target) checkToken(token string) error {
+	if !t.IsServer() && !t.sharesToken() || !operation.IsFormerToken(t.controlPlane, secrets.TokenHash(token)) {
+		return nil
+	}
+	return bootstrapdata.WaitFor(bootstrapv1.DataSecretNotAvailableReason,
+		"Secret %s has a token that a rotation has replaced: write the content of server/token in RKE2's data directory to the key %s. "+
+			"If the servers have the former token again, remove the annotation %s from RKE2ControlPlane %s",
+		secrets.Names(t.Cluster.Name).Token, secrets.ValueKey, controlplanev1.FormerTokensAnnotation, t.controlPlane.Name).LookAgain()
+}
+
 // joinRecord is the value of MadeFromAnnotation on the data of a Machine that shares the token of servers.
 type joinRecord struct {
 	// Token is the hash by which RKE2 names the token.
@@ -103,6 +114,10 @@ func (r *Reconciler) hasFormerToken(ctx context.Context, t *target) bool {
 		json.Unmarshal([]byte(data.Annotations[bootstrapv1.MadeFromAnnotation]), &made) != nil || made.Token == "" {
 		return false
 	}
+	cp, errControlPlane := r.controlPlane(ctx, t)
 	token, err := secrets.LookupToken(ctx, r.APIReader, t.ClusterKey())
-	return err == nil && secrets.TokenHash(token) != made.Token
+	if hash := secrets.TokenHash(token); errControlPlane == nil && err == nil {
+		return operation.IsFormerToken(cp, made.Token) || hash != made.Token && !operation.IsFormerToken(cp, hash)
+	}
+	return false
 }

@@ -10,6 +10,7 @@ import (
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/operation"
 )
@@ -88,4 +89,34 @@ func TestOtherRotationsDelayNoWorker(t *testing.T) {
 	w.rotates(model.Token, operation.Started, model.RotationRestart)
 	w.worker("md-1", nil)
 	w.Expect(w.hasData("md-1").Annotations).To(BeEmpty())
+}
+
+// Git writes the former token to the Secret again.
+func TestNoMachineGetsAReplacedToken(t *testing.T) {
+	w := running(t)
+	w.setToken("the-new-token")
+	w.updateControlPlane(func(cp *controlplanev1.RKE2ControlPlane) {
+		operation.SetFormerToken(cp, secrets.TokenHash("hunter2"), true)
+	})
+	w.pool(nil, nil)
+	w.worker("early", nil)
+	pool := w.hasData("pool")
+	w.hasData("early")
+
+	w.setToken("hunter2")
+	const cause = "Secret demo-token has a token that a rotation has replaced"
+	w.worker("late", nil)
+	w.server("cp-2", nil)
+	w.waits("late", bootstrapv1.DataSecretNotAvailableReason, cause)
+	w.waits("cp-2", bootstrapv1.DataSecretNotAvailableReason, cause)
+	w.eventually(func(g Gomega) {
+		g.Expect(conditions.Get(w.config("pool"), bootstrapv1.ReadyCondition)).To(And(HaveField("Status", metav1.ConditionFalse), HaveField("Message", ContainSubstring(cause))))
+	})
+	kept := &corev1.Secret{}
+	w.get("pool", kept)
+	w.Expect(kept.Data).To(Equal(pool.Data))
+	w.Expect(conditions.GetReason(w.config("early"), bootstrapv1.BootstrapSucceededCondition)).To(Equal(bootstrapv1.WaitingForNodeReason))
+
+	w.setToken("the-new-token")
+	w.Expect(nodeConfig(w, w.hasData("late"))).To(HaveKeyWithValue("token", w.pinned("node", "the-new-token")))
 }

@@ -63,8 +63,7 @@ func (e *Extension) otherRestart(ctx context.Context, d *deployment, m *clusterv
 	return "", err
 }
 
-// skew returns why a worker must not run a release yet: a kubelet must not have a higher minor version than any API
-// server. The Machine of a server receives a version only after the host runs that version.
+// skew returns why a worker must not run a release yet.
 func (e *Extension) skew(ctx context.Context, d *deployment, release string) (string, error) {
 	servers, _, err := scope.Machines(ctx, e.live, d.controlPlane, d.cluster.Name)
 	if err != nil {
@@ -73,14 +72,7 @@ func (e *Extension) skew(ctx context.Context, d *deployment, release string) (st
 	if len(servers) == 0 {
 		return "RKE2ControlPlane " + d.controlPlane.Name + " has no server", nil
 	}
-	worker, errWorker := version.Parse(release)
-	for _, m := range servers.SortedByCreationTimestamp() {
-		server, errServer := version.Parse(m.Spec.Version)
-		if errWorker != nil || errServer != nil || cmp.Or(worker.Major-server.Major, worker.Minor-server.Minor) > 0 {
-			return fmt.Sprintf("version %s is newer than version %s of server %s: upgrade the control plane first", release, m.Spec.Version, m.Name), nil //nolint:nilerr // an invalid version is a reason to wait
-		}
-	}
-	return "", nil
+	return inplace.Skew(release, servers), nil
 }
 
 // runs returns why the Node is not Ready with a release, empty if the Node is.

@@ -41,6 +41,14 @@ func (w Writer) Save(ctx context.Context, s *scope.Scope, name string, record *o
 	return err
 }
 
+// SetFormerToken records whether the servers refuse the token with a hash.
+func (w Writer) SetFormerToken(ctx context.Context, s *scope.Scope, hash string, former bool) error {
+	if cp := s.ControlPlane.DeepCopy(); operation.SetFormerToken(cp, hash, former) {
+		return w.Patch(ctx, s, cp)
+	}
+	return nil
+}
+
 // Patch writes a changed copy of the scope's control plane.
 func (w Writer) Patch(ctx context.Context, s *scope.Scope, cp *controlplanev1.RKE2ControlPlane) error {
 	if err := w.Client.Patch(ctx, cp, client.MergeFromWithOptions(s.ControlPlane, client.MergeFromWithOptimisticLock{})); err != nil {

@@ -20,9 +20,11 @@ import (
 	"github.com/drover-project/drover/internal/backup/bucket"
 	"github.com/drover-project/drover/internal/backup/buckettest"
 	"github.com/drover-project/drover/internal/backup/storage"
+	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/observe"
 	"github.com/drover-project/drover/internal/operation"
+	"github.com/drover-project/drover/internal/operation/restore"
 	"github.com/drover-project/drover/internal/plan"
 	"github.com/drover-project/drover/internal/workload/clustertest"
 )
@@ -137,6 +139,18 @@ func TestSteps(t *testing.T) {
 	nodes := &corev1.NodeList{}
 	f.Expect(f.Workload.List(t.Context(), nodes)).To(Succeed())
 	f.Expect(nodes.Items).To(ConsistOf(HaveField("Name", "n0"), HaveField("Name", "n1")))
+}
+
+func TestRestoredTokenIsNoFormerToken(t *testing.T) {
+	f := setUp(t)
+	cp := f.Scope().ControlPlane
+	operation.SetFormerToken(cp, secrets.TokenHash("oldest"), true)
+	operation.SetFormerToken(cp, secrets.TokenHash("restored"), true)
+	f.Expect(f.Management.Update(t.Context(), cp)).To(Succeed())
+	s := f.Scope()
+	s.Operation.Record.Identity.Token = "restored"
+	f.Expect(restore.Writer{Client: f.Management, Live: f.Management}.AdoptIdentity(t.Context(), s)).To(Succeed())
+	f.Expect(f.Scope().ControlPlane.Annotations).To(HaveKeyWithValue(controlplanev1.FormerTokensAnnotation, secrets.TokenHash("oldest")))
 }
 
 // A cancel between the two writes of the start prevents the start.

@@ -68,6 +68,9 @@ func (w Writer) AdoptIdentity(ctx context.Context, s *scope.Scope) error {
 	if err != nil && !secrets.IsNotFound(err) {
 		return err
 	}
+	if err := w.records().SetFormerToken(ctx, s, secrets.TokenHash(identity.Token), false); err != nil {
+		return err
+	}
 	contents := map[string]map[string][]byte{}
 	for purpose, pair := range identity.Authorities {
 		contents[secrets.CAName(s.Cluster.Name, secrets.Purpose(purpose))] = map[string][]byte{secrets.CertKey: pair.Cert, secrets.PrivateKeyKey: pair.Key}

@@ -14,6 +14,8 @@ import (
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/operation"
 	"github.com/drover-project/drover/internal/version"
+	"github.com/drover-project/drover/internal/workload/connect"
+	"github.com/drover-project/drover/internal/workload/nodetask"
 	"github.com/drover-project/drover/internal/workload/supervisor"
 )
 
@@ -46,18 +48,26 @@ func (c Caller) unansweredPlan(s *scope.Scope, err error) Plan {
 		secrets.Names(s.Cluster.Name).Token, secrets.ValueKey))
 }
 
-// checkWorkerToken keeps a wrong token from workers, which lose their client certificates and then need the token. Only
-// a refusal counts, so that certificates can be rotated without access to the supervisors.
 func (c Caller) checkWorkerToken(ctx context.Context, s *scope.Scope) Plan {
-	token, secret, err := workerToken(ctx, c.Live, s)
-	if servers := s.Names(); err == nil && len(servers) > 0 {
-		server, err := c.Connector.Supervisor(ctx, s, servers[0])
-		if err == nil && supervisor.RefusesToken(server.TryAsWorker(ctx, token)) {
-			return c.blockedPlan(fmt.Sprintf("RKE2 refuses the token in Secret %s, which workers need for new certificates: "+
-				"write the content of server/agent-token in RKE2's data directory to the key %s", secret, secrets.ValueKey))
-		}
+	var refused nodetask.Refused
+	if _, err := checkedWorkerToken(ctx, c.Live, c.Connector, s); errors.As(err, &refused) {
+		return c.blockedPlan(refused.Reason)
 	}
 	return c.planOf(model.NoCall)
+}
+
+// checkedWorkerToken keeps a wrong token from workers, which lose their client certificates and then need the token. Only
+// a refusal counts, so that certificates can be rotated without access to the supervisors.
+func checkedWorkerToken(ctx context.Context, r client.Reader, connector *connect.Connector, s *scope.Scope) (string, error) {
+	token, secret, err := workerToken(ctx, r, s)
+	if servers := s.Names(); err == nil && len(servers) > 0 {
+		server, err := connector.Supervisor(ctx, s, servers[0])
+		if err == nil && supervisor.RefusesToken(server.TryAsWorker(ctx, token)) {
+			return "", nodetask.Refused{Reason: fmt.Sprintf("RKE2 refuses the token in Secret %s, which workers need for new certificates: "+
+				"write the content of server/agent-token in RKE2's data directory to the key %s", secret, secrets.ValueKey)}
+		}
+	}
+	return token, err
 }
 
 // workerToken returns the token with which new workers join, and the name of its Secret.

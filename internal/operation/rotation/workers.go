@@ -13,6 +13,7 @@ import (
 	"k8s.io/utils/ptr"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/cluster-api/util/annotations"
+	"sigs.k8s.io/cluster-api/util/conditions"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
@@ -21,6 +22,7 @@ import (
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/operation"
+	"github.com/drover-project/drover/internal/workload/connect"
 )
 
 // Workers restarts RKE2 on the workers of clusters. A manager needs one Workers for its lifetime. Calls for different
@@ -28,6 +30,8 @@ import (
 type Workers struct {
 	// Changer provides the clients, the clock and the results of tasks.
 	Changer *inplace.Changer
+	// Connector reaches the supervisors. Only a restart needs Connector.
+	Connector *connect.Connector
 	// Recorder reports the Nodes that are left out.
 	Recorder events.EventRecorder
 
@@ -154,6 +158,9 @@ func (w *Workers) frozenData(ctx context.Context, pool *clusterv1.MachinePool) s
 	case annotations.HasPaused(config):
 		return fmt.Sprintf("RKE2Config %s is paused, so new machines of MachinePool %s would get the former token. Remove the annotation %s",
 			config.Name, pool.Name, clusterv1.PausedAnnotation)
+	case conditions.IsFalse(config, clusterv1.ReadyCondition):
+		return fmt.Sprintf("RKE2Config %s can't renew its data, so new machines of MachinePool %s would get the former token: %s",
+			config.Name, pool.Name, conditions.GetMessage(config, clusterv1.ReadyCondition))
 	default:
 		return ""
 	}

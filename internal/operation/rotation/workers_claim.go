@@ -18,8 +18,8 @@ import (
 const restartsMark = "drover: the worker restarts for a rotation"
 
 // Claimant returns the name of the rotation that works on the host of a worker, empty for none. A change in place must
-// not use the host meanwhile. A rotation claims only a Machine without an update, and with an optimistic lock, so a
-// reader that sees an update also sees the claim.
+// not use the host meanwhile. A rotation claims only a Machine without an update that can begin, and with an
+// optimistic lock, so a reader that sees such an update also sees the claim.
 func Claimant(m *clusterv1.Machine) string { return m.Annotations[controlplanev1.RotationAnnotation] }
 
 // claim keeps changes in place and MachineHealthChecks away from a Machine, which may be nil.

@@ -11,6 +11,7 @@ import (
 	"k8s.io/utils/ptr"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/cluster-api/util/annotations"
+	"sigs.k8s.io/cluster-api/util/collections"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
@@ -26,6 +27,8 @@ import (
 
 // worker is a Node with the objects that manage the Node. A Node that has joined by hand has neither.
 type worker struct {
+	what    model.RotationSubject
+	servers collections.Machines
 	// node is nil if the Node does not exist.
 	node    *corev1.Node
 	machine *clusterv1.Machine
@@ -78,8 +81,9 @@ func (o *owners) loadPools(ctx context.Context) error {
 }
 
 // of returns the worker of a Node, which may be nil.
-func (o *owners) of(ctx context.Context, name string, node *corev1.Node) (worker, error) {
-	n := worker{node: node, machine: o.byNode[name]}
+func (v *visit) of(ctx context.Context, name string, node *corev1.Node) (worker, error) {
+	o := v.owners
+	n := worker{what: v.r.What, servers: v.s.Machines, node: node, machine: o.byNode[name]}
 	if node == nil {
 		return n, nil
 	}
@@ -145,6 +149,8 @@ func (n worker) exemption() string {
 		return "virtual"
 	case n.spec() == nil && !reportsFlags && !strings.Contains(info.KubeletVersion, "+rke2"):
 		return "no RKE2"
+	case n.what == model.Token && n.machine == nil && n.pool == nil:
+		return "no Machine" // a stranger may have joined the Node with the former token
 	default:
 		return ""
 	}
@@ -155,6 +161,8 @@ func (n worker) unfit() string {
 	if m := n.machine; m != nil {
 		_, recorded := inplace.RecordOf(m)
 		_, updating := m.Annotations[clusterv1.UpdateInProgressAnnotation]
+		// Such an update can't begin before the servers are upgraded, and that upgrade waits for the rotation.
+		updating = updating && inplace.Skew(m.Spec.Version, n.servers) == ""
 		switch {
 		case !m.DeletionTimestamp.IsZero():
 			return "Machine " + m.Name + " is being deleted"
@@ -223,6 +231,5 @@ func (v *visit) token(ctx context.Context) (string, error) {
 	if v.r.What == model.Token {
 		return keptToken(ctx, v.Changer.Live, v.s, v.r.ToToken)
 	}
-	token, _, err := workerToken(ctx, v.Changer.Live, v.s)
-	return token, err
+	return checkedWorkerToken(ctx, v.Changer.Live, v.Connector, v.s)
 }

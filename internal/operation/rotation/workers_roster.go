@@ -109,7 +109,7 @@ func (v *visit) list(ctx context.Context) error {
 			return
 		}
 		var n worker
-		if n, failed = v.owners.of(ctx, node.Name, node); e.update(n, v.roster.mark) {
+		if n, failed = v.of(ctx, node.Name, node); e.update(n, v.roster.mark) {
 			entries[node.Name] = e
 		}
 	})
@@ -134,7 +134,7 @@ func (v *visit) read(ctx context.Context, name string) (worker, error) {
 	if err != nil {
 		return worker{}, err
 	}
-	n, err := v.owners.of(ctx, name, node)
+	n, err := v.of(ctx, name, node)
 	if e := v.roster.entries[name]; err == nil && e != nil && !e.update(n, v.roster.mark) {
 		delete(v.roster.entries, name)
 	}
@@ -224,7 +224,7 @@ func (ro *roster) leftOut(s *scope.Scope, what model.RotationSubject) string {
 	consequence := "These Nodes keep their certificates. Where RKE2 runs, restart RKE2 yourself"
 	if what == model.Token {
 		consequence = fmt.Sprintf("These Nodes keep working, but can't join again with the former token. "+
-			"Where RKE2 runs, put the token of Secret %s-token into its configuration", s.Cluster.Name)
+			"Delete the Nodes that you don't know. On the others, put the token of Secret %s-token into RKE2's configuration", s.Cluster.Name)
 	}
 	return fmt.Sprintf("The rotation leaves out the Nodes %s. %s", some(nodes), consequence)
 }

@@ -3,18 +3,24 @@ package rotation
 import (
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"testing"
 	"time"
 
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+	"sigs.k8s.io/cluster-api/util/collections"
+	"sigs.k8s.io/cluster-api/util/conditions"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/model"
 )
 
@@ -22,11 +28,11 @@ func TestWorkersGetTheirOwnToken(t *testing.T) {
 	for _, c := range []struct {
 		what    model.RotationSubject
 		adopted bool
-		// managed and byHand are the tokens that the hosts get. No worker restarts without managed.
-		managed, byHand string
+		// managed is the token of the hosts with a Machine or a pool. No worker restarts without managed.
+		managed string
 	}{
-		{model.Certificates, false, "agent token", ""}, {model.Certificates, true, "token", ""},
-		{model.Token, true, rotatedToken, rotatedToken}, {model.Token, false, "", ""}, {model.EncryptionKeys, true, "", ""},
+		{model.Certificates, false, "agent token"}, {model.Certificates, true, "token"},
+		{model.Token, true, rotatedToken}, {model.Token, false, ""}, {model.EncryptionKeys, true, ""},
 	} {
 		t.Run(fmt.Sprint(c.what, c.adopted), func(t *testing.T) {
 			w := newWorkerWorld(t, c.what)
@@ -41,12 +47,18 @@ func TestWorkersGetTheirOwnToken(t *testing.T) {
 				w.Expect(w.lists).To(BeZero())
 				return
 			}
-			w.completes("a", "b", "c")
 			certificates := fmt.Sprint(c.what == model.Certificates)
-			for node, want := range map[string][]string{
+			hosts := map[string][]string{
 				"a": {"/data/a", "v1.36.3+rke2r2", c.managed, certificates}, "b": {"/data/pool", "v1.36.3+rke2r2", c.managed, certificates},
-				"c": {"/mine", "v1.36.3+rke2r1", c.byHand, "false"},
-			} {
+				"c": {"/mine", "v1.36.3+rke2r1", "", "false"},
+			}
+			if c.what == model.Token { // a stranger may have joined c with the leaked token
+				delete(hosts, "c")
+				w.Expect(w.run().Reason).To(And(ContainSubstring("c (no Machine)"), ContainSubstring("Delete the Nodes that you don't know")))
+				w.Expect(w.prepared).NotTo(HaveKey("c"))
+			}
+			w.completes(slices.Sorted(maps.Keys(hosts))...)
+			for node, want := range hosts {
 				files := w.prepared[node]
 				_, removes := files["certificates"]
 				w.Expect([]string{files["data-dir"], files["to"], files["token"], fmt.Sprint(removes)}).To(Equal(want))
@@ -270,10 +282,54 @@ func TestJoiningWorkersDelayASharedToken(t *testing.T) {
 
 	config := &bootstrapv1.RKE2Config{}
 	w.Expect(w.Management.Get(w.ctx, client.ObjectKey{Namespace: m.Namespace, Name: "full"}, config)).To(Succeed())
+	conditions.Set(config, metav1.Condition{Type: bootstrapv1.ReadyCondition, Status: metav1.ConditionFalse, Reason: "NotReady", Message: "Secret file is missing"})
+	w.Expect(w.Management.Update(w.ctx, config)).To(Succeed())
+	w.Expect(w.workers.Obstacle(w.ctx, w.s, model.Token)).To(And(HavePrefix("RKE2Config full can't renew its data"), HaveSuffix("Secret file is missing")))
 	config.Annotations = map[string]string{clusterv1.PausedAnnotation: ""}
 	w.Expect(w.Management.Update(w.ctx, config)).To(Succeed())
 	w.Expect(w.workers.Obstacle(w.ctx, w.s, model.Token)).To(HavePrefix("RKE2Config full is paused"))
 
 	w.ControlPlane.Annotations[controlplanev1.FirstServerByAnnotation] = controlplanev1.FirstServerByDrover
 	w.Expect(w.workers.Obstacle(w.ctx, w.s, model.Token)).To(BeEmpty())
+}
+
+// withServer gives the cluster a server whose supervisor accepts firstToken.
+func (w *workerWorld) withServer(t *testing.T, version string) {
+	servers := newCallWorld(t, 1, aescbc)
+	server := servers.scope.Machines["a"]
+	server.Spec.Version, server.Status.NodeRef.Name = version, "n0"
+	w.s.Machines, w.workers.Connector = collections.FromMachines(server), servers.caller.Connector
+	w.setToken(firstToken)
+}
+
+func (w *workerWorld) setToken(token string) {
+	secret := &corev1.Secret{}
+	w.Expect(w.Management.Get(w.ctx, client.ObjectKey{Namespace: w.Cluster.Namespace, Name: "c-token"}, secret)).To(Succeed())
+	secret.Data[secrets.ValueKey] = []byte(token)
+	w.Expect(w.Management.Update(w.ctx, secret)).To(Succeed())
+}
+
+func TestWorkerKeepsItsCertificatesIfTheTokenWasReverted(t *testing.T) {
+	w := newWorkerWorld(t, model.Certificates)
+	w.withServer(t, "v1.36.3+rke2r1")
+	w.addWorkers("w")
+	w.setToken("former")
+	w.Expect(w.run().Value.Problem).To(ContainSubstring("RKE2 refuses the token in Secret c-token"))
+	w.Expect(w.prepared).To(BeEmpty())
+
+	w.setToken(firstToken)
+	w.now = w.now.Add(retryTime)
+	w.completes("w")
+}
+
+// The update waits for the upgrade of the servers, and that upgrade waits for the rotation.
+func TestUpdateThatWaitsForTheServersDelaysNoRestart(t *testing.T) {
+	for server, restarted := range map[string][]string{"v1.35.3+rke2r1": {"w"}, "v1.36.0+rke2r1": nil} {
+		w := newWorkerWorld(t, model.Certificates)
+		w.withServer(t, server)
+		w.addWorkers("w")
+		w.annotate("w", clusterv1.UpdateInProgressAnnotation, "")
+		w.run()
+		w.Expect(w.restarted).To(Equal(restarted), server)
+	}
 }

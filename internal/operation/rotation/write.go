@@ -63,6 +63,9 @@ func (w Writer) Advance(ctx context.Context, s *scope.Scope, to model.AdvanceRot
 		if err := w.Caller.Finish(ctx, s, &r); err != nil {
 			return err
 		}
+		if err := w.records().SetFormerToken(ctx, s, r.FromToken, true); err != nil {
+			return err
+		}
 	}
 	if r.Step == model.RotationRestart && r.What == model.EncryptionKeys {
 		if repeats, err := w.repeatRestarts(ctx, s, r); repeats || err != nil {
