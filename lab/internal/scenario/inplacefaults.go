@@ -202,7 +202,7 @@ func (c *inPlace) changeWithKills(ctx context.Context, name string, to hostState
 		}
 		return nil
 	}
-	kills := r.killManager(ctx, control.StartRequest{}, recorded, func() { r.Figure(timeline.Took(name, c.reach(ctx, to))) })
+	kills := r.killManager(ctx, &control.StartRequest{}, recorded, func() { r.Figure(timeline.Took(name, c.reach(ctx, to))) })
 	r.Check("manager", "was killed again and again in the "+name, kills >= c.Spec.Servers, "%d times", kills)
 }
 

@@ -26,7 +26,7 @@ func playManagerKilled(ctx context.Context, r *Run) {
 	c := r.incident(ctx, Spec{Name: "killed", Servers: 3, Version: versionOld, MaxSurge: 1, DrainSeconds: 60}, 0)
 	c.askForUpgrade(ctx)
 	lives := func(ctx context.Context, kills int) error { return await.Duration(ctx, managerLife(kills)) }
-	kills := r.killManager(ctx, control.StartRequest{}, lives, func() {
+	kills := r.killManager(ctx, &control.StartRequest{}, lives, func() {
 		c.WaitComplete(ctx, c.Spec.Servers, versionNew)
 	})
 	r.Check("manager", "was killed many times", kills >= 10, "%d times", kills)
@@ -43,14 +43,14 @@ func (c *Cluster) checkReplaced(servers int) {
 }
 
 // killManager kills and starts the manager each time that next returns, until the steps are done, and returns the number of
-// kills.
-func (r *Run) killManager(ctx context.Context, request control.StartRequest, next func(ctx context.Context, kills int) error, steps func()) (kills int) {
+// kills. next may change the request.
+func (r *Run) killManager(ctx context.Context, request *control.StartRequest, next func(ctx context.Context, kills int) error, steps func()) (kills int) {
 	killing, stop := context.WithCancel(ctx)
 	done := make(chan error, 1)
 	go func() {
 		for ; next(killing, kills) == nil; kills++ {
 			// What has begun is brought to its end, so that a manager runs in the end.
-			if err := r.restartManager(context.WithoutCancel(ctx), request); err != nil {
+			if err := r.restartManager(context.WithoutCancel(ctx), *request); err != nil {
 				done <- err
 				return
 			}

@@ -106,7 +106,7 @@ func (c *Cluster) endRestore(ctx context.Context, since time.Time, former []stri
 func (r *Run) killAtEachChange(ctx context.Context, steps func()) {
 	changes := func() int { return len(r.interventions(time.Time{}, func(timeline.Event) bool { return true })) }
 	known := changes()
-	kills := r.killManager(ctx, control.StartRequest{}, func(ctx context.Context, _ int) error {
+	kills := r.killManager(ctx, &control.StartRequest{}, func(ctx context.Context, _ int) error {
 		for changes() == known {
 			if err := await.Duration(ctx, pollPeriod/5); err != nil {
 				return err

@@ -78,8 +78,12 @@ func (c *rotating) soon(ctx context.Context, look func(context.Context) bool) {
 // state describes the last progress of a rotation.
 func (c *rotating) state() string {
 	for _, e := range slices.Backward(c.r.Log.Events()) {
-		if e.Kind == timeline.RotationStep {
+		switch e.Kind {
+		case timeline.RotationStep:
 			return rotationLine(e)
+		case timeline.ChangeStep:
+			return fmt.Sprintf("%s has reached the step %s", e.Machine, e.Object)
+		default:
 		}
 	}
 	return "no rotation has begun"
@@ -116,9 +120,11 @@ func (c *rotating) server(ctx context.Context, named func(string) bool) *cluster
 
 // nextState returns a function that waits for a new state in the record of the rotation, or in the record of a restart.
 // A kill cancels some attempts, so a state that comes again in the same round does not count.
-func (c *rotating) nextState(since time.Time) func(context.Context, int) error {
-	seen := map[string]bool{}
-	return func(ctx context.Context, _ int) error {
+// Kills after each write make a restart of RKE2 last minutes. Later rounds repeat these writes, so their restarts get only
+// the kill at each state.
+func (c *rotating) nextState(since time.Time) (*control.StartRequest, func(context.Context, int) error) {
+	seen, request := map[string]bool{}, new(afterEachWrite)
+	return request, func(ctx context.Context, _ int) error {
 		for before := len(seen); len(seen) == before; {
 			if err := await.Duration(ctx, momentPeriod); err != nil {
 				return err
@@ -127,6 +133,7 @@ func (c *rotating) nextState(since time.Time) func(context.Context, int) error {
 			for _, e := range c.r.Log.Events() {
 				if e.At.After(since) && slices.Contains([]timeline.Kind{timeline.RotationStep, timeline.ChangeStep, timeline.ChangeState}, e.Kind) {
 					round = max(round, e.Round)
+					request.KillAfterWrites = round <= 1 || e.Kind == timeline.RotationStep
 					seen[fmt.Sprint(round, e.Kind, e.Machine, e.Object, e.Detail)] = true
 				}
 			}
@@ -164,9 +171,9 @@ func (c *rotating) rotateRoughly(ctx context.Context, moment worstMoment) {
 	r.Note("creating RKE2Rotation %s; the manager is killed after each write", roughRotation)
 	require(r.restartManager(ctx, afterEachWrite))
 	c.createRotation(ctx, roughRotation)
-	next := c.nextState(began)
+	request, next := c.nextState(began)
 	var victim *clusterv1.Machine
-	r.killManager(ctx, afterEachWrite, next, func() {
+	r.killManager(ctx, request, next, func() {
 		victim = moment.wait(c, ctx, roughRotation)
 		c.disturb(ctx, victim, control.Kill)
 		r.Log.Append(timeline.Event{Kind: timeline.FaultBegan, Machine: victim.Name, Node: victim.Status.NodeRef.Name})
@@ -177,7 +184,7 @@ func (c *rotating) rotateRoughly(ctx context.Context, moment worstMoment) {
 	require(r.Lab.StartProvider(ctx, afterEachWrite), "start the manager")
 	require(r.discard(ctx, c.rotation(roughRotation, c.subject), r.WaitFor))
 	deleted := time.Now()
-	r.killManager(ctx, afterEachWrite, next, func() {
+	r.killManager(ctx, request, next, func() {
 		c.firstEvent(ctx, func(e timeline.Event) bool {
 			return e.Rotation == roughRotation && e.Round == 0 || e.At.After(deleted) && (e.Kind == timeline.RotationStep || e.Kind == timeline.ChangeStep)
 		})
