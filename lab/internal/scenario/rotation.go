@@ -98,6 +98,7 @@ func (c *rotating) rotatePlainly(ctx context.Context) {
 	arguments := fmt.Sprintf("rotate %s %s --yes --name %s", c.Spec.Name, c.subject.argument, plainRotation)
 	r.Note("kubectl drover %s", arguments)
 	began := time.Now()
+	c.clients.writer.Lap(began)
 	output, code := run(arguments)
 	if code != 0 {
 		require(fmt.Errorf("kubectl drover rotate: exit code %d: %s", code, output))
@@ -110,7 +111,7 @@ func (c *rotating) rotatePlainly(ctx context.Context) {
 	}
 	r.Figure(
 		timeline.Took("rotation", time.Since(began)),
-		timeline.AtMost("longest gap of the writer in this rotation", c.clients.writer.Figures(time.Now()).Longest, target),
+		timeline.AtMost("longest gap of the writer in this rotation", c.clients.writer.Lap(time.Now()), target),
 	)
 	c.checkRotated(ctx, plainRotation, c.subject, before)
 	c.WaitComplete(ctx, c.Spec.Servers, c.Spec.Version)

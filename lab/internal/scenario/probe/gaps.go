@@ -24,6 +24,7 @@ type Answers struct {
 	// last is the time of the last answer, or of the start.
 	last    time.Time
 	figures Figures
+	lap     time.Duration
 }
 
 // Got records an answer and returns the start of the gap before, and whether the gap is long enough to be shown.
@@ -32,9 +33,17 @@ func (a *Answers) Got(at time.Time) (since time.Time, show bool) {
 	defer a.mu.Unlock()
 	since, a.last = a.last, at
 	gap := at.Sub(since)
-	a.figures.Longest = max(a.figures.Longest, gap)
+	a.figures.Longest, a.lap = max(a.figures.Longest, gap), max(a.lap, gap)
 	a.figures.Answered++
 	return since, gap >= worthShowing
+}
+
+// Lap returns the longest gap since the last call.
+func (a *Answers) Lap(now time.Time) (longest time.Duration) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	longest, a.lap = max(a.lap, now.Sub(a.last)), 0
+	return longest
 }
 
 // Failed records a request without a usable answer.
