@@ -14,3 +14,6 @@
 - op: add
   path: /spec/template/spec/containers/0/args/-
   value: --runtime-extension
+- op: add
+  path: /spec/template/spec/containers/0/args/-
+  value: --max-concurrent-rollouts=${DROVER_MAX_CONCURRENT_ROLLOUTS:=0}
