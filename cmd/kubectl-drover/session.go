@@ -98,7 +98,7 @@ func newSession(config *rest.Config, key client.ObjectKey) (*session, error) {
 	}
 	clusters := workload.Kubeconfigs{Secrets: c, UserAgent: userAgent, Adjust: func(w *rest.Config) { denied.Watch(permission.Workload, w) }}
 	s := &session{client: c, denied: denied, key: key}
-	s.connector = &connect.Connector{Secrets: c, Clusters: workload.New(clusters), Members: etcd.NewPool(time.Now)}
+	s.connector = &connect.Connector{Secrets: c, Clusters: workload.New(clusters), Kubeconfigs: &clusters, Members: etcd.NewPool(time.Now)}
 	s.observer = observe.New(observe.Options{
 		Client: c, Live: c, Connector: s.connector, Dial: notFromHere, AskSurvivors: true, Standing: places.Reported,
 		// The flags of the manager are not known here.

@@ -109,6 +109,8 @@ func (a *Actor) do(ctx context.Context, s *scope.Scope, snap model.Observation, 
 		return a.restoreHooks(ctx, s, act)
 	case model.ExcludeFromLoadBalancers:
 		return a.excludeFromLoadBalancers(ctx, s, snap, act)
+	case model.MoveVirtualIP:
+		return a.moveVirtualIP(ctx, s, snap, act)
 	case model.ReleasePreDrainHook:
 		return a.releasePreDrainHook(ctx, s, act)
 	case model.SetNodeRef:

@@ -48,7 +48,12 @@ func (a *Actor) createMachine(ctx context.Context, s *scope.Scope, act model.Cre
 		}
 		server.Machine.Annotations[controlplanev1.RestoreAnnotation] = s.Operation.Name
 	}
-	if replaces := replacementFor(s); replaces != "" {
+	if act.Replaces != "" {
+		if err := a.recordRemediation(ctx, s, act.Replaces, act.Retry); err != nil {
+			return err
+		}
+	}
+	if replaces := replacementFor(s, act); replaces != "" {
 		server.Machine.Annotations[controlplanev1.RemediationForAnnotation] = replaces
 	}
 	if err := a.createServer(ctx, server); err != nil {

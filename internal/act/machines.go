@@ -19,7 +19,7 @@ import (
 // deleteMachine asks Cluster API to delete a Machine.
 func (a *Actor) deleteMachine(ctx context.Context, s *scope.Scope, act model.DeleteMachine) error {
 	if act.Remediate {
-		if err := a.recordRemediation(ctx, s, act); err != nil {
+		if err := a.recordRemediation(ctx, s, act.Machine, act.Retry); err != nil {
 			return err
 		}
 	}

@@ -12,13 +12,15 @@ import (
 )
 
 // recordRemediation records the replacement of a server on the control plane
-// before its Machine is deleted. After a crash between the two, the record
+// before its Machine is deleted or its replacement is created. After a crash between the two, the record
 // exists but the Machine is not deleted. The next attempt finds the record. If
 // the Machine becomes healthy instead, upkeep removes the record.
-func (a *Actor) recordRemediation(ctx context.Context, s *scope.Scope, act model.DeleteMachine) error {
-	retry := act.Retry
+func (a *Actor) recordRemediation(ctx context.Context, s *scope.Scope, machine string, retry int) error {
+	if isReplaced(s, machine) {
+		return nil
+	}
 	if before, ok := desired.RemediationInProgress(s.ControlPlane); ok {
-		if before.Machine == act.Machine {
+		if before.Machine == machine {
 			return nil
 		}
 		// The replacement of another Machine is still pending. One record represents
@@ -26,20 +28,30 @@ func (a *Actor) recordRemediation(ctx context.Context, s *scope.Scope, act model
 		retry = max(retry, before.RetryCount)
 	}
 	return a.annotateControlPlane(ctx, s, controlplanev1.RemediationInProgressAnnotation, desired.RemediationRecord(controlplanev1.LastRemediationStatus{
-		Machine: act.Machine, Timestamp: metav1.NewTime(a.Now()), RetryCount: retry,
+		Machine: machine, Timestamp: metav1.NewTime(a.Now()), RetryCount: retry,
 	}))
+}
+
+// isReplaced reports whether the replacement of a Machine exists and stays.
+func isReplaced(s *scope.Scope, machine string) bool {
+	for _, m := range s.Machines {
+		if record, ok := desired.RemediationFor(m); ok && record.Machine == machine && m.DeletionTimestamp.IsZero() {
+			return true
+		}
+	}
+	return false
 }
 
 // replacementFor returns the remediation record for the next server. The result
 // is empty if the server does not replace an unhealthy server, or if another
 // Machine already has the record. Upkeep removes the record from the control
 // plane after the Machine has the record.
-func replacementFor(s *scope.Scope) string {
+func replacementFor(s *scope.Scope, act model.CreateMachine) string {
 	record, ok := desired.RemediationInProgress(s.ControlPlane)
 	if !ok || desired.HasReplacement(record, s.Machines) {
 		return ""
 	}
-	if replaced, exists := s.Machines[record.Machine]; exists && replaced.DeletionTimestamp.IsZero() {
+	if replaced, exists := s.Machines[record.Machine]; exists && replaced.DeletionTimestamp.IsZero() && act.Replaces != record.Machine {
 		return "" // the Machine was not deleted
 	}
 	return desired.RemediationRecord(record)

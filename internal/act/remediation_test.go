@@ -8,6 +8,7 @@ import (
 
 	. "github.com/onsi/gomega"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/cluster-api/controllers/clustercache"
 	"sigs.k8s.io/cluster-api/util/collections"
@@ -156,4 +157,29 @@ func TestRemediationRecordEnds(t *testing.T) {
 		record, _ := f.inProgress()
 		f.Expect(record).To(And(HaveField("Machine", "m1"), HaveField("RetryCount", 3)))
 	})
+}
+
+// The replacement of the only server is created first. The limits of retries must still see each attempt.
+func TestRemedyIsOnRecord(t *testing.T) {
+	f := setUp(t, 1, 0)
+	cp := f.Scope().ControlPlane
+	cp.Spec.Replicas = ptr.To[int32](1)
+	f.Expect(f.Management.Update(t.Context(), cp)).To(Succeed())
+	f.healthCheck("m0", true)
+	attempt := func(retry int) *clusterv1.Machine {
+		f.Expect(f.do(model.CreateMachine{Purpose: model.Remedy, Replaces: "m0"})).To(Succeed())
+		f.keep()
+		f.Expect(f.made()).To(HaveLen(1))
+		record, _ := desired.RemediationFor(f.made()[0])
+		f.Expect(record).To(And(HaveField("Machine", "m0"), HaveField("RetryCount", retry)))
+		return f.made()[0]
+	}
+	first := attempt(0)
+	f.Expect(f.do(model.DeleteMachine{Machine: first.Name, Remediate: true, Retry: 1})).To(Succeed())
+	f.keep()
+	attempt(1)
+
+	f.Expect(f.do(model.DeleteMachine{Machine: "m0", Remediate: true})).To(Succeed())
+	_, pending := f.inProgress()
+	f.Expect(pending).To(BeFalse(), "no further replacement is due")
 }

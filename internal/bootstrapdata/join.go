@@ -50,11 +50,11 @@ func (r registration) current() desired.Registration {
 func (r registration) host() (string, error) { return r.through(r.current()) }
 
 // directAddresses returns the addresses of servers that a joining server tries before the host. The host may be a load
-// balancer, or a server that is gone when the machine boots. With the method "address" the user has chosen the host, and
-// workers need no answer from etcd.
+// balancer, or a server that is gone when the machine boots. With the method "address" the user has chosen the host, which
+// counts as long as a server stays: load balancers drop deleted Machines. Workers need no answer from etcd.
 func (r registration) directAddresses() []string {
 	method := r.current().Method
-	if !r.IsServer() || method == controlplanev1.RegistrationAddress {
+	if !r.IsServer() || method == controlplanev1.RegistrationAddress && r.hasServer() {
 		return nil
 	}
 	// The machine checks which servers respond. A server that joined a moment ago may not count as joined here.

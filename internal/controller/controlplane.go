@@ -58,6 +58,7 @@ func addControlPlane(ctx context.Context, mgr ctrl.Manager, o Options) error {
 		return fmt.Errorf("failed to set up the connections to etcd: %w", err)
 	}
 	connector := &connect.Connector{Secrets: mgr.GetClient(), Clusters: workload.New(clusters), Members: members}
+	connector.Kubeconfigs = &workload.Kubeconfigs{Secrets: mgr.GetClient(), UserAgent: userAgent}
 	recorder := eventseries.Recorder(mgr.GetEventRecorder("rke2-control-plane-controller"), mgr.GetScheme())
 	buckets := storage.Storage{Reader: mgr.GetAPIReader(), CloudRole: o.CloudRole, CrossNamespaceReferences: o.Webhooks.CrossNamespaceReferences}
 	observing := observe.Options{

@@ -27,6 +27,8 @@ const (
 	// Rescue replaces a server that is already being deleted, so that the server
 	// can leave without a loss of quorum.
 	Rescue Purpose = "replacement of a server that is being deleted"
+	// Remedy replaces the only server, which is unhealthy, before that server is deleted.
+	Remedy Purpose = "replacement of an unhealthy server"
 	// Restored is the server that starts the cluster with restored data.
 	Restored Purpose = "first server with the restored data"
 )
@@ -36,6 +38,9 @@ type CreateMachine struct {
 	Purpose Purpose `json:"purpose"`
 	// FailureDomain is empty when the cluster has none.
 	FailureDomain string `json:"failureDomain,omitzero"`
+	// Replaces is the unhealthy Machine of a Remedy. The replacement is recorded as the Retry-th in a row.
+	Replaces string `json:"replaces,omitzero"`
+	Retry    int    `json:"retry,omitzero"`
 }
 
 // DeleteMachine asks the Machine controller to delete a Machine.

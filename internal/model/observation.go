@@ -95,6 +95,10 @@ type Cluster struct {
 	InfrastructureReady bool `json:"infrastructureReady,omitzero"`
 	// Endpoint is host:port of the control-plane endpoint, empty until set.
 	Endpoint string `json:"endpoint,omitzero"`
+	// EndpointOutage is nil while the endpoint responds, and while no server leaves or restarts.
+	EndpointOutage *EndpointOutage `json:"endpointOutage,omitzero"`
+	// VirtualIP is nil unless kube-vip runs on a server that leaves or restarts.
+	VirtualIP *VirtualIP `json:"virtualIP,omitzero"`
 	// FailureDomains are those usable by control planes, sorted.
 	FailureDomains []string `json:"failureDomains,omitzero"`
 	// PendingVersion is the next version that the Cluster's topology will set on

@@ -64,6 +64,12 @@ func (o *Observer) durations(s *scope.Scope, snap *model.Observation) {
 			facts["removal requested "+m.UID] = &m.Node.Value.RemovalRequestedFor
 		}
 	}
+	if outage := snap.Cluster.EndpointOutage; outage != nil {
+		facts["endpoint down"] = &outage.For
+	}
+	if vip := snap.Cluster.VirtualIP; vip != nil {
+		ages["virtual IP "+vip.Term] = &vip.HeldFor
+	}
 	attemptAge(s, snap, ages)
 	complete := changeAges(s, snap, ages)
 	o.memory.measure(string(s.Cluster.UID), snap.Now, ages, facts)

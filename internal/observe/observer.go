@@ -93,6 +93,7 @@ func (o *Observer) Observe(ctx context.Context, s *scope.Scope) (model.Observati
 	snap.ControlPlane.Initialized = snap.ControlPlane.Initialized || w.hasServer()
 	snap.ControlPlane.NetworkOptional = networkOptional(s, w)
 	snap.Etcd = o.etcd(ctx, s, w)
+	snap.Cluster.EndpointOutage, snap.Cluster.VirtualIP = w.outage, virtualIP(ctx, w, &snap)
 	findForgotten(&snap, w)
 	o.findLeaderless(ctx, s, &snap)
 	snap.Restore = o.restores().Observe(ctx, s, w.nodes)
@@ -128,6 +129,8 @@ type workloadView struct {
 	at time.Time
 	// session is nil if nothing could be read.
 	session *connect.Session
+	// outage is nil unless a detour was necessary.
+	outage *model.EndpointOutage
 	// problem is the reason why the Nodes are unknown.
 	problem string
 	// nodes are the Nodes of servers and of Machines. A Node that is not in the map
@@ -151,7 +154,12 @@ func (o *Observer) workload(ctx context.Context, s *scope.Scope, deletesAll bool
 	if deletesAll || restore.RemovesFormerServers(s) {
 		return workloadView{at: o.Now(), problem: "the workload cluster is not read while all servers are deleted"}
 	}
-	session, err := o.Connector.Open(ctx, s)
+	return o.reach(ctx, s)
+}
+
+// read reads the Nodes and the static pods on one route.
+func (o *Observer) read(ctx context.Context, s *scope.Scope, open func(context.Context, *scope.Scope) (*connect.Session, error)) workloadView {
+	session, err := open(ctx, s)
 	if err != nil {
 		return workloadView{at: o.Now(), problem: err.Error()}
 	}

@@ -70,12 +70,20 @@ func (v *view) nextLeader(from model.Member) (model.Member, bool) {
 
 func (v *view) leaderRank(m model.Member) int {
 	machine, ok := v.MachineByName(m.Machine)
-	switch {
-	case !ok, !machine.Deleting && v.IsUnhealthy(&machine):
+	if !ok {
 		return 2
-	case machine.Deleting:
+	}
+	return v.heirRank(&machine)
+}
+
+// heirRank is lowest for the server that can keep a role the longest.
+func (v *view) heirRank(m *model.Machine) int {
+	switch {
+	case m.Deleting:
 		return 3
-	case !machine.UpToDate():
+	case v.IsUnhealthy(m):
+		return 2
+	case !m.UpToDate():
 		return 1
 	default:
 		return 0

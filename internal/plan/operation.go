@@ -35,7 +35,7 @@ func classOf(a model.Action) class {
 	case model.CreateMachine, model.AllowJoins, model.TakeSnapshot:
 		return join
 	case model.DeleteMachine, model.ExcludeFromLoadBalancers, model.SetNodeRef, model.BlockJoins, model.ReleasePreDrainHook, model.MoveLeader,
-		model.RequestMemberRemoval, model.RemoveMember, model.ReleasePreTerminateHook, model.DropHooks, model.FinishDeletion:
+		model.MoveVirtualIP, model.RequestMemberRemoval, model.RemoveMember, model.ReleasePreTerminateHook, model.DropHooks, model.FinishDeletion:
 		return leave
 	case model.PrepareChange, model.AnnounceRestart, model.DrainNode, model.RestartServer, model.AllowRemediation, model.EndChange:
 		return restart

@@ -80,7 +80,7 @@ func TestRemediation(t *testing.T) {
 		}), marked(1)), action: model.CreateMachine{Purpose: model.ScaleUp}},
 		{name: "two whose Nodes are not Ready do not wait for each other", given: healthy(3, notReady(1), notReady(2), marked(1), marked(2)), action: remediate("1", 0)},
 		{name: "the only server stays", given: healthy(1, notReady(1), marked(1)), rule: plan.Settled, blames: "cp"},
-		{name: "the only server, allowed, while its member works", given: healthy(1, notReady(1), marked(1), singleServer), action: remediate("1", 0)},
+		{name: "the only server, allowed, while its member works", given: healthy(1, notReady(1), marked(1), singleServer), action: remedy},
 		{name: "the only server, allowed, with a dead member: the data would go", given: healthy(1, dead(1), marked(1), singleServer), rule: plan.Settled, blames: "node-cp-1-0000000a"},
 		{name: "before there are data the first server is replaced", given: healthy(0, replicas(3), joining(1), marked(1), membersUnknown, func(s *model.Observation) {
 			s.ControlPlane.Initialized = false
@@ -99,7 +99,7 @@ func TestRemediation(t *testing.T) {
 		{name: "external datastore, it may still join", given: healthy(1, external, deleting(1, model.PhaseWaitingForPreDrain), joining(2), machine(2, func(m *model.Machine) {
 			m.InfrastructureReady = true
 		}), marked(2)), rule: "replacement_before_drain", blames: "cp-2"},
-		{name: "external datastore, nobody else works, allowed", given: healthy(1, external, notReady(1), marked(1), singleServer), action: remediate("1", 0)},
+		{name: "external datastore, nobody else works, allowed", given: healthy(1, external, notReady(1), marked(1), singleServer), action: remedy},
 		{name: "everything is being deleted", given: healthy(3, dead(2), marked(2), func(s *model.Observation) { s.Cluster.Deleting = true }), action: model.DropHooks{Machine: "cp-1"}},
 	})
 }

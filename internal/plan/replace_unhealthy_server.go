@@ -33,6 +33,9 @@ var replaceUnhealthyServer = Rule{
 				continue
 			}
 			retry, _ := v.retry(m)
+			if v.isReplacedFirst(m) {
+				return do(model.CreateMachine{Purpose: model.Remedy, FailureDomain: v.nextFailureDomain(), Replaces: m.Name, Retry: retry})
+			}
 			why := "its health check failed"
 			if m.Unhealthy.Why != "" {
 				why += ": " + m.Unhealthy.Why
@@ -41,6 +44,18 @@ var replaceUnhealthyServer = Rule{
 		}
 		return pass()
 	},
+}
+
+// isReplacedFirst reports whether a marked server stays until its replacement has joined. Many load balancers drop a
+// deleted Machine, and the control-plane endpoint would end with the only API server.
+func (v *view) isReplacedFirst(m *model.Machine) bool {
+	return v.isAlone() && m.Node.Known && !m.Restarting()
+}
+
+// replacesMarked reports whether a server is the only one beside a marked server.
+func (v *view) replacesMarked(m *model.Machine) bool {
+	isMarked := func(other *model.Machine) bool { return other != m && other.Unhealthy != nil }
+	return len(v.staying) == 2 && m.Unhealthy == nil && slices.ContainsFunc(v.staying, isMarked)
 }
 
 // unhealthy are the staying Machines that are marked, in the order in which they
@@ -125,6 +140,9 @@ func (v *view) withoutReplacement(m *model.Machine) (model.Wait, bool) {
 	}
 	if held := v.rolloutHeld(); m.Unhealthy.ByDrover && len(held) > 0 {
 		return held[0], true
+	}
+	if v.isReplacedFirst(m) {
+		return v.cannotCreate()
 	}
 	return v.cannotReplace()
 }

@@ -16,7 +16,8 @@ func (v *view) isUndesired(m *model.Machine) bool {
 	if !m.DeletionPriority && slices.ContainsFunc(v.staying, v.mayNeedSurge) {
 		most += v.ControlPlane.MaxSurge
 	}
-	return !m.Paused && (!m.UpToDate() || len(v.staying) > most)
+	isSurplus := len(v.staying) > most && (m.DeletionPriority || !v.replacesMarked(m))
+	return !m.Paused && (!m.UpToDate() || isSurplus)
 }
 
 // mayNeedSurge reports whether one more server than desired may be the replacement of m.

@@ -53,7 +53,7 @@ func (v *view) unknownMembers(machine, what string) model.Wait {
 	if reason == "" {
 		reason = "the list was not read yet"
 	}
-	return model.Wait{
+	return v.withoutRoute(model.Wait{
 		Machine: machine,
 		Message: fmt.Sprintf("%s: etcd's member list is unknown (%s)", what, reason),
 		Blockers: []model.Blocker{{
@@ -61,7 +61,7 @@ func (v *view) unknownMembers(machine, what string) model.Wait {
 			Unblock: "wait until a voter responds through the workload API",
 		}},
 		Recheck: 5 * time.Second,
-	}
+	})
 }
 
 // quorumBlocked is the wait for a verdict that says no.

@@ -51,6 +51,7 @@ func keepsPlace(s *scope.Scope, record controlplanev1.LastRemediationStatus) boo
 		(!exists || !replaced.DeletionTimestamp.IsZero())
 }
 
+// staying counts the servers that need no replacement. A marked server may outlive its first replacement.
 func staying(s *scope.Scope) int {
-	return len(s.Machines.Filter(collections.Not(collections.HasDeletionTimestamp)))
+	return len(s.Machines.Filter(collections.Not(collections.HasDeletionTimestamp), collections.Not(desired.Marked)))
 }

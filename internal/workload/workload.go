@@ -59,10 +59,15 @@ type Connections interface {
 }
 
 // Clusters provides access to workload clusters.
-type Clusters struct{ connections Connections }
+type Clusters struct {
+	connections Connections
+	detours     detours
+}
 
 // New returns Clusters that use Cluster API's connection cache.
-func New(connections Connections) *Clusters { return &Clusters{connections: connections} }
+func New(connections Connections) *Clusters {
+	return &Clusters{connections: connections, detours: detours{all: map[client.ObjectKey]detour{}}}
+}
 
 // Cluster is a workload cluster. Use a Cluster for one reconcile only, because
 // the connection may be replaced.
@@ -70,11 +75,20 @@ type Cluster struct {
 	key    client.ObjectKey
 	client client.Client
 	config *rest.Config
+	via    string
 }
 
-// Connect returns the workload cluster of a Cluster. The error wraps
+// Connect returns the workload cluster of a Cluster, through its Detour if there is one. The error wraps
 // ErrNotConnected if there is no connection.
 func (c *Clusters) Connect(ctx context.Context, key client.ObjectKey) (*Cluster, error) {
+	if cluster, found := c.detours.of(key); found {
+		return cluster, nil
+	}
+	return c.Endpoint(ctx, key)
+}
+
+// Endpoint is Connect through the control-plane endpoint.
+func (c *Clusters) Endpoint(ctx context.Context, key client.ObjectKey) (*Cluster, error) {
 	wc, err := c.connections.GetUncachedClient(ctx, key)
 	if err != nil {
 		return nil, fmt.Errorf("cluster %s: %w (%w)", key, ErrNotConnected, err)

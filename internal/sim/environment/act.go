@@ -2,6 +2,7 @@ package environment
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/drover-project/drover/internal/model"
 )
@@ -38,7 +39,7 @@ func (r Assumptions) Act(w *World, c Choice, on, to int) (done bool, breach stri
 	if !out.done {
 		return false, ""
 	}
-	out.breach = cmp.Or(out.breach, before.turnBreach(c.Verb, on), before.rotationBreach(c, on))
+	out.breach = cmp.Or(out.breach, before.turnBreach(c.Verb, on), before.rotationBreach(c, on), before.endpointBreach(c.Verb, on))
 	if w.Paused {
 		out.breach = "I18: Drover acts on a paused control plane"
 	}
@@ -74,6 +75,8 @@ func (w *World) carryOut(c Choice, on, to int) outcome {
 		return w.releasePreDrain(on)
 	case MoveLeader:
 		return w.moveLeader(on, to)
+	case MoveVirtualIP:
+		return w.moveVirtualIP(on, to)
 	case RequestRemoval:
 		return w.requestRemoval(on)
 	case RemoveMember:
@@ -128,7 +131,8 @@ func (w *World) create() outcome {
 	if most := int(w.Replicas+w.Surge) + 1; all > most && staying > 1 {
 		out.breach = "I9: more Machines than replicas, surge and one rescue"
 	}
-	if out.breach == "" && staying > int(w.Replicas+w.Surge) {
+	replacesOnlyServer := staying == 2 && slices.ContainsFunc(w.Servers[:], func(s Server) bool { return s.Has(Marked) })
+	if out.breach == "" && staying > int(w.Replicas+w.Surge) && !replacesOnlyServer {
 		out.breach = "I9: more Machines remain than replicas and surge"
 	}
 	return out

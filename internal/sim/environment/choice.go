@@ -45,6 +45,7 @@ const (
 	RestartWorker
 	RefuseRotation
 	CompleteRotation
+	MoveVirtualIP
 )
 
 // Choice is a decision of the planner about a View. On and To are servers as
@@ -74,8 +75,8 @@ type Choice struct {
 // Instruction is a model.Action as a Choice with the names of its targets.
 type Instruction struct {
 	Choice
-	machine    string
-	member, to uint64
+	machine, toMachine string
+	member, to         uint64
 }
 
 // InstructionOf returns the Instruction for an action. A nil action is Nothing.
@@ -140,6 +141,8 @@ func rolloutInstruction(a model.Action) Instruction {
 		return Instruction{Choice: Choice{Verb: AllowRemediation}, machine: a.Machine}
 	case model.EndChange:
 		return Instruction{Choice: Choice{Verb: EndChange, Outcome: a.Outcome}, machine: a.Machine}
+	case model.MoveVirtualIP:
+		return Instruction{Choice: Choice{Verb: MoveVirtualIP}, machine: a.From, toMachine: a.To}
 	case model.TakePlace:
 		return Instruction{Choice: Choice{Verb: TakePlace}}
 	case model.ReleasePlace:
@@ -161,7 +164,10 @@ func (o Instruction) Places(n *Names) (on, to int) {
 	case o.member != 0:
 		on = mustFind(slices.Index(n.Member[:], o.member), o.member)
 	}
-	if o.to != 0 {
+	switch {
+	case o.toMachine != "":
+		to = mustFind(slices.Index(n.Machine[:], o.toMachine), o.toMachine)
+	case o.to != 0:
 		to = mustFind(slices.Index(n.Member[:], o.to), o.to)
 	}
 	return on, to

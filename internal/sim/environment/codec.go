@@ -31,6 +31,7 @@ const (
 	variantAt   = 20 // an enumeration that only a World or only a View has
 	switchesAt  = 24
 	operationAt = 40
+	endpointAt  = 57
 	enumeration = 1<<4 - 1
 )
 
@@ -54,9 +55,9 @@ func (o *Operation) switches() [9]*bool {
 
 // Pack appends a World.
 func (c Codec) Pack(out []uint64, w *World) []uint64 {
-	switches := w.switches()
+	switches, endpoint := w.switches(), w.Endpoint.switches()
 	out = append(out, uint64(w.Replicas)|uint64(w.Surge)<<surgeAt|uint64(w.RolloutSnapshot)<<snapshotAt|uint64(w.Defect)<<variantAt|
-		packSwitches(switches[:]...)<<switchesAt|w.Operation.pack()<<operationAt|uint64(w.InPlace)<<modeAt)
+		packSwitches(switches[:]...)<<switchesAt|w.Operation.pack()<<operationAt|packSwitches(endpoint[:]...)<<endpointAt|uint64(w.InPlace)<<modeAt)
 	for _, s := range w.Servers[:c.Servers] {
 		out = append(out, uint64(s))
 	}
@@ -77,8 +78,9 @@ func (c Codec) Unpack(words []uint64) World {
 		Replicas: uint8(head), Surge: uint8(head >> surgeAt), RolloutSnapshot: SnapshotState(head >> snapshotAt & enumeration),
 		Defect: Defect(head >> variantAt & enumeration), Operation: unpackOperation(head >> operationAt), InPlace: Mode(head >> modeAt),
 	}
-	switches := w.switches()
+	switches, endpoint := w.switches(), w.Endpoint.switches()
 	unpackSwitches(head>>switchesAt, switches[:]...)
+	unpackSwitches(head>>endpointAt, endpoint[:]...)
 	for i, s := range words[1 : 1+c.Servers] {
 		w.Servers[i] = Server(s)
 	}
@@ -93,9 +95,9 @@ func (c Codec) Unpack(words []uint64) World {
 
 // PackView appends a View, like a World with an empty Budget.
 func (c Codec) PackView(out []uint64, v *View) []uint64 {
-	switches := v.switches()
+	switches, endpoint := v.switches(), v.Endpoint.switches()
 	out = append(out, uint64(v.Replicas)|uint64(v.Surge)<<surgeAt|uint64(v.RolloutSnapshot)<<snapshotAt|uint64(v.Survivors)<<variantAt|
-		packSwitches(switches[:]...)<<switchesAt|v.Operation.pack()<<operationAt|uint64(v.InPlace)<<modeAt)
+		packSwitches(switches[:]...)<<switchesAt|v.Operation.pack()<<operationAt|packSwitches(endpoint[:]...)<<endpointAt|uint64(v.InPlace)<<modeAt)
 	for _, s := range v.Servers[:c.Servers] {
 		out = append(out, uint64(s))
 	}

@@ -253,6 +253,9 @@ func (r Assumptions) CanRecover(w *World) bool {
 			return false
 		}
 	}
+	if w.endpointDown() && !w.hasDetour() && !w.WholeDeleted {
+		return false // the wait names the missing route
+	}
 	// A restart ends by itself.
 	back := *w
 	for i := range back.Servers {

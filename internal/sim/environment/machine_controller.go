@@ -26,7 +26,8 @@ func machineSteps(out []Step, w *World, n int8) []Step {
 		if !w.drains(s) {
 			return add(out, DrainGivenUp, n)
 		}
-		if s.Has(DrainSkipped) || s.Node() != Ready || s.Host() == Deleted || w.kubeletHealthy(s) {
+		podsEnd := s.Node() != Ready || s.Host() == Deleted || w.kubeletHealthy(s)
+		if s.Has(DrainSkipped) || podsEnd && !w.endpointDown() {
 			return add(out, DrainEnds, n)
 		}
 	case WaitingForPreTerminate:

@@ -52,6 +52,7 @@ func (e *Buffer) Observation(v *View, n *Names) model.Observation {
 	}
 	s.Machines, s.Operation, s.RolloutSnapshot = e.machines, v.operation(), v.RolloutSnapshot.observation()
 	s.Rotation = v.rotation(n)
+	v.endpoint(&s.Cluster, n)
 	if v.EtcdUnknown {
 		s.Etcd.Members = model.Unknown[[]model.Member]("no etcd voter gave the member list", Now)
 		return s

@@ -187,7 +187,7 @@ func (s Server) Phase() Phase { return Phase(s >> phaseAt & 7) }
 func (s Server) Host() HostState { return HostState(s >> hostAt & 7) }
 
 // Node returns the state of the Node.
-func (s Server) Node() NodeState { return NodeState(s >> nodeAt & 7) }
+func (s Server) Node() NodeState { return NodeState(s >> nodeAt & 3) }
 
 // Excluded returns the stage of the exclusion from load balancers.
 func (s Server) Excluded() Exclusion { return Exclusion(s >> excludedAt & 3) }
@@ -226,7 +226,7 @@ func (s *Server) SetPhase(v Phase) { *s = *s&^(7<<phaseAt) | Server(v)<<phaseAt 
 func (s *Server) SetHost(v HostState) { *s = *s&^(7<<hostAt) | Server(v)<<hostAt }
 
 // SetNode sets the state of the Node.
-func (s *Server) SetNode(v NodeState) { *s = *s&^(7<<nodeAt) | Server(v)<<nodeAt }
+func (s *Server) SetNode(v NodeState) { *s = *s&^(3<<nodeAt) | Server(v)<<nodeAt }
 
 // SetExcluded sets the stage of the exclusion from load balancers.
 func (s *Server) SetExcluded(v Exclusion) { *s = *s&^(3<<excludedAt) | Server(v)<<excludedAt }

@@ -18,6 +18,8 @@ type Start struct {
 	// ClientPorts means that Drover reaches the members' client ports and does
 	// not depend on kubelets.
 	ClientPorts bool
+	// Endpoint is the kind of the control-plane endpoint.
+	Endpoint Endpoint
 	// SnapshotBefore means that a rollout requires a snapshot.
 	SnapshotBefore bool
 	// Limited means that a rollout needs a place.
@@ -38,7 +40,7 @@ type Start struct {
 func (o Start) Worlds() []World {
 	w := World{Replicas: uint8(o.Servers), Surge: uint8(o.Surge), ClientPorts: o.ClientPorts, External: o.External, Inaccessible: o.Inaccessible, FaultsLeft: o.Budget}
 	w.InPlace, w.MinorChange, w.Turn.Limited = o.InPlace, o.MinorChange, o.Limited
-	w.Rotation = o.Rotation
+	w.Rotation, w.Endpoint = o.Rotation, o.Endpoint
 	if o.SnapshotBefore {
 		w.RolloutSnapshot = SnapshotMissing
 	}

@@ -40,6 +40,9 @@ const (
 	NodeTurnsUnknown
 	NodeTurnsReady
 	LeaderElected
+	// kube-vip: a server takes the Lease that has expired, and a previous holder drops the address.
+	AddressTaken
+	AddressDropped
 	// Durations that Drover measures.
 	UnreachableTimeout
 	LoadBalancerTimeout
@@ -263,7 +266,7 @@ func (r Assumptions) Steps(out []Step, w *World) []Step {
 		out = add(out, PlaceholderExpires, -1)
 	}
 	out = r.turnSteps(operationSteps(r.mistakeSteps(userSteps(r.inPlaceUserSteps(out, w), w), w), w), w)
-	return r.rotationSteps(out, w)
+	return r.rotationSteps(endpointSteps(out, w), w)
 }
 
 // add appends a step.
@@ -300,6 +303,8 @@ func (w *World) applyProgress(st Step, s *Server) {
 		s.SetNode(Ready)
 	case LeaderElected:
 		s.Set(Leader)
+	case AddressTaken:
+		w.giveAddress(s)
 	case UnreachableTimeout:
 		s.Set(UnreachableLong)
 	case LoadBalancerTimeout:
@@ -332,6 +337,8 @@ func (w *World) applyToControlPlane(st Step) {
 	switch st.Kind {
 	case PauseEnds:
 		w.Paused = false
+	case AddressDropped:
+		w.Endpoint.Shared = false
 	case HoldEnds:
 		w.Held = false
 	case WindowOpens:

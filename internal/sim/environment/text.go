@@ -34,6 +34,7 @@ var phrases = [...]string{
 	EndChange: "end the change of Machine {on} ({outcome})",
 	TakePlace: "take a place among the concurrent rollouts", ReleasePlace: "release the place among the concurrent rollouts",
 	AdvanceRotation: "begin the step {step} of the rotation", CallSupervisor: "call the supervisor of Machine {on}", RestartWorker: "restart RKE2 on a worker",
+	MoveVirtualIP:  "move the virtual IP from Machine {on} to Machine {to}",
 	RefuseRotation: "refuse the rotation", CompleteRotation: "complete the rotation",
 }
 
@@ -80,6 +81,8 @@ var sentences = [numKinds]string{
 	NodeTurnsUnknown: "the kubelet of %s no longer reports",
 	NodeTurnsReady:   "Node %s becomes Ready",
 	LeaderElected:    "etcd elects %s as leader",
+	AddressTaken:     "kube-vip on %s takes the virtual IP",
+	AddressDropped:   "the previous holder drops the virtual IP",
 
 	UnreachableTimeout:  "%s stays unreachable",
 	LoadBalancerTimeout: "load balancers have removed %s",
@@ -251,5 +254,6 @@ func (s Server) String() string {
 	say(s.Removal() != NotRequested, [...]string{"", "removal requested", "removal timed out"}[s.Removal()])
 	parts = append(parts, [...]string{"no member", "unstarted learner", "learner", "voter"}[s.Member()])
 	say(s.Has(Leader), "leader")
+	say(s.Has(HoldsAddress), "holds the virtual IP")
 	return strings.Join(parts, ", ")
 }

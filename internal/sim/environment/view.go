@@ -95,6 +95,8 @@ type View struct {
 	MinorChange, Held bool
 	// Turn is as in a World.
 	Turn Turn
+	// Endpoint is the visible part of the Endpoint.
+	Endpoint VisibleEndpoint
 	// EtcdUnknown and WorkloadUnknown are true when the source could not be
 	// read.
 	EtcdUnknown, WorkloadUnknown bool
@@ -126,6 +128,7 @@ func Look(w *World) View {
 	if !w.Quorum() || w.changeStoppedAPI() {
 		v.EtcdUnknown, v.WorkloadUnknown = true, true
 	}
+	w.lookAtEndpoint(&v)
 	w.lookAtOperation(&v)
 	w.lookAtRotation(&v)
 	return v

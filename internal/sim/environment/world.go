@@ -19,8 +19,8 @@ type World struct {
 	WholeDeleted bool
 	// Paused is true while the control plane is paused.
 	Paused bool
-	// ClientPorts is true when Drover reaches the members' client ports and
-	// does not depend on kubelets.
+	// ClientPorts is true when Drover reaches the members' client ports and the API servers
+	// directly, and does not depend on kubelets.
 	ClientPorts bool
 	// External is true for an external datastore, which never fails. A server
 	// that has joined is a Voter here, which Drover does not see.
@@ -50,6 +50,8 @@ type World struct {
 	Held bool
 	// Turn is the state of the maintenance windows and of the place.
 	Turn Turn
+	// Endpoint is the kind and the state of the control-plane endpoint.
+	Endpoint Endpoint
 	// FaultsLeft is which faults may still happen.
 	FaultsLeft Budget
 }

@@ -5,6 +5,7 @@ package clustertest
 import (
 	"context"
 	"fmt"
+	"strconv"
 	"testing"
 	"time"
 
@@ -85,7 +86,7 @@ func New(t *testing.T, members int) *World {
 	}
 	w.ControlPlane.Spec.MachineTemplate.Spec.InfrastructureRef = clusterv1.ContractVersionedObjectReference{APIGroup: InfraGroup, Kind: "LabMachineTemplate", Name: "t"}
 	w.Management = w.fakeManagement()
-	w.Workload = fake.NewClientBuilder().WithScheme(scheme(t)).WithInterceptorFuncs(interceptor.Funcs{
+	w.Workload = withPodFields(fake.NewClientBuilder().WithScheme(scheme(t))).WithInterceptorFuncs(interceptor.Funcs{
 		Patch: func(ctx context.Context, c client.WithWatch, obj client.Object, patch client.Patch, opts ...client.PatchOption) error {
 			if err := c.Patch(ctx, obj, patch, opts...); err != nil {
 				return err
@@ -98,6 +99,12 @@ func New(t *testing.T, members int) *World {
 	}
 	w.secrets()
 	return w
+}
+
+// withPodFields adds the fields by which an API server selects pods.
+func withPodFields(b *fake.ClientBuilder) *fake.ClientBuilder {
+	return b.WithIndex(&corev1.Pod{}, "spec.nodeName", func(o client.Object) []string { return []string{o.(*corev1.Pod).Spec.NodeName} }).
+		WithIndex(&corev1.Pod{}, "spec.hostNetwork", func(o client.Object) []string { return []string{strconv.FormatBool(o.(*corev1.Pod).Spec.HostNetwork)} })
 }
 
 func allow(string, client.Object) error { return nil }

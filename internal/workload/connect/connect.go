@@ -25,6 +25,8 @@ type Connector struct {
 	Secrets client.Reader
 	// Clusters connects to workload API servers.
 	Clusters *workload.Clusters
+	// Kubeconfigs provides the credentials for detours. Nil means that there are no detours.
+	Kubeconfigs *workload.Kubeconfigs
 	// Members contains the connections to etcd members.
 	Members *etcd.Pool
 	// Routes replace the default routes to etcd in tests.
@@ -55,7 +57,8 @@ func (c *Connector) Open(ctx context.Context, s *scope.Scope) (*Session, error) 
 
 // Etcd returns access to the etcd members.
 func (s *Session) Etcd(ctx context.Context) (*etcd.Cluster, error) {
-	return s.connector.members(ctx, s.scope, "", s.routes())
+	// The tunnels through an endpoint that has failed would hang.
+	return s.connector.members(ctx, s.scope, s.Workload.Via(), s.routes())
 }
 
 // Rest closes the connections to the etcd members of a control plane that is at

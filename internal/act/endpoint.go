@@ -1,0 +1,34 @@
+package act
+
+import (
+	"context"
+
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/workload/kubevip"
+)
+
+// moveVirtualIP gives the Lease of kube-vip to another server. The next observations show whether that server takes
+// the address.
+func (a *Actor) moveVirtualIP(ctx context.Context, s *scope.Scope, snap model.Observation, act model.MoveVirtualIP) error {
+	vip := snap.Cluster.VirtualIP
+	if vip == nil {
+		return refuse("no virtual IP was observed")
+	}
+	session, err := a.open(ctx, s)
+	if err != nil {
+		return err
+	}
+	from, _ := snap.MachineByName(act.From)
+	to, _ := snap.MachineByName(act.To)
+	lease := client.ObjectKey{Namespace: vip.Namespace, Name: vip.Lease}
+	moved, err := kubevip.Move(ctx, session.Workload.Client(), kubevip.Handover{
+		Lease: lease, Term: vip.Term, From: from.NodeName, To: to.NodeName, MachineUID: from.UID, Now: a.Now(),
+	})
+	if err == nil && !moved {
+		return refuse("Lease %s has changed its holder since the decision", lease)
+	}
+	return err
+}

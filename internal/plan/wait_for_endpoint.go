@@ -1,0 +1,73 @@
+package plan
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/drover-project/drover/internal/model"
+)
+
+// waitForEndpoint begins no drain and no further change while Drover reads the cluster at the address of a server. The
+// rules before create a replacement and move a virtual IP, and the rules for a drained server follow: both bring the
+// endpoint back.
+var waitForEndpoint = Rule{
+	Name: "wait_for_endpoint",
+	Why:  "The Machine controller drains through the control-plane endpoint. Without the endpoint, the timeout of a drain passes, and no pod is evicted.",
+	Step: LoadBalancers,
+	Next: "the Machine controller drains the Node",
+	Options: []string{
+		"check that the load balancer has a healthy server whose Machine is not being deleted (docs/operate/load-balancers.md)",
+		"if a virtual IP is on a server whose API server does not work, stop the program that keeps the address there",
+	},
+	decide: func(v *view) (model.Decision, bool) {
+		outage, m := v.Cluster.EndpointOutage, v.leaver
+		if outage == nil || outage.Through == "" {
+			return pass()
+		}
+		// The server may itself be the cause, and only the timeout of its drain then ends the outage.
+		mayBeCause := v.stage == beforeDrain && !servesAPI(m)
+		lacksReplacement := m != nil && len(v.staying) == 0
+		if v.stage == drained || mayBeCause || lacksReplacement {
+			return pass()
+		}
+		w := model.Wait{Message: "nothing is changed", NeedsOperator: v.outageLasts(), Recheck: shortly}
+		if m != nil {
+			w.Machine, w.Message = m.Name, "Machine "+m.Name+" is not drained"
+		}
+		w.Message += fmt.Sprintf(": the control-plane endpoint %s does not respond, and Drover reads the cluster through a server", v.Cluster.Endpoint)
+		w.Blockers = []model.Blocker{v.endpointBlocker("wait until the endpoint leads to a healthy server, or repair the load balancer")}
+		return wait(w)
+	},
+}
+
+// outageLasts reports whether the endpoint has been down for long, and no new server is about to end the outage.
+func (v *view) outageLasts() bool {
+	outage := v.Cluster.EndpointOutage
+	isComing := func(m *model.Machine) bool { return m.NodeName == "" && v.joinTimeLeft(m) > 0 }
+	return outage != nil && outage.For >= model.FailureAfter && !slices.ContainsFunc(v.staying, isComing)
+}
+
+// withoutRoute adds to a wait for etcd's member list that neither the endpoint nor a server responds. Many load
+// balancers drop a deleted Machine, so without a Machine that stays, the endpoint does not come back.
+func (v *view) withoutRoute(w model.Wait) model.Wait {
+	outage := v.Cluster.EndpointOutage
+	allDeleted := len(v.staying) == 0 && v.leaver != nil
+	if v.WorkloadObserved() || outage == nil && !allDeleted {
+		return w
+	}
+	if outage != nil {
+		w.Message += "; no server responds at its own address either (" + outage.Problem + ")"
+	}
+	w.NeedsOperator = allDeleted || v.outageLasts()
+	w.Blockers = append(w.Blockers, v.endpointBlocker("if a server still runs, let the endpoint lead to that server, "+
+		"or allow connections from the management cluster to port 6443 of the servers (docs/operate/load-balancers.md)"))
+	return w
+}
+
+func (v *view) endpointBlocker(unblock string) model.Blocker {
+	b := model.Blocker{Kind: "control-plane endpoint", Name: v.Cluster.Endpoint, Unblock: unblock}
+	if outage := v.Cluster.EndpointOutage; outage != nil {
+		b.Since = v.Now.Add(-outage.For)
+	}
+	return b
+}

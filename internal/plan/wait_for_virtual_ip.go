@@ -1,0 +1,74 @@
+package plan
+
+import (
+	"fmt"
+
+	"github.com/drover-project/drover/internal/model"
+)
+
+// unrenewedTerms is the number of durations of the Lease for which Drover waits for a holder that does not renew the
+// Lease. Every running kube-vip has taken the Lease by then.
+const unrenewedTerms = 3
+
+// waitForVirtualIP holds a server before its API server stops, until the server has dropped the address of kube-vip.
+// A server that restarts comes back with the address, and therefore does not wait for an heir.
+var waitForVirtualIP = Rule{
+	Name: "wait_for_virtual_ip",
+	Why:  "If the address of kube-vip is on a server whose API server stops, no client reaches the cluster.",
+	Step: Quorum,
+	Next: "another voter leads, then the member is removed or RKE2 restarts",
+	Options: []string{
+		"check the pods of kube-vip on the other servers, and their logs",
+		`to go on although clients may lose the endpoint, set the annotation rke2.controlplane.cluster.x-k8s.io/load-balancer-exclusion: "false" on the control plane`,
+	},
+	decide: func(v *view) (model.Decision, bool) {
+		vip, m := v.Cluster.VirtualIP, v.announced()
+		if v.stage == drained {
+			m = v.leaver
+		}
+		if vip == nil || m == nil || !servesAPI(m) || v.removalIsUnderWay(m) {
+			return pass()
+		}
+		settle := vip.Duration
+		if !vip.Renewed {
+			settle *= unrenewedTerms
+		}
+		switch {
+		case vip.Problem != "":
+			return wait(v.virtualIPWait(m, "the holder of the virtual IP is unknown: "+vip.Problem, v.clusterBlocker("wait until the workload API responds")))
+		case v.holdsVirtualIP(m) && v.stage == drained:
+			return v.awaitHeir(m)
+		case !v.holdsVirtualIP(m) && vip.HeldFor < settle:
+			why := fmt.Sprintf("a previous holder of the virtual IP has %s to drop the address", vip.Duration)
+			return wait(v.virtualIPWait(m, why, v.leaseBlocker("no action is needed")))
+		default:
+			return pass()
+		}
+	},
+}
+
+// awaitHeir is for a drained server that holds the virtual IP.
+func (v *view) awaitHeir(m *model.Machine) (model.Decision, bool) {
+	vip := v.Cluster.VirtualIP
+	if vip.Returns >= maxReturns {
+		why := fmt.Sprintf("the virtual IP has returned to the server %d times", vip.Returns)
+		unblock := "repair kube-vip on the other servers, then remove the annotation controlplane.cluster.x-k8s.io/moved-from from the Lease"
+		return wait(forOperator(v.virtualIPWait(m, why, v.leaseBlocker(unblock))))
+	}
+	w := v.virtualIPWait(m, "the server holds the virtual IP, and kube-vip runs on no other healthy server",
+		v.leaseBlocker("wait until kube-vip runs on another server; if no pod starts there, correct the manifest of kube-vip"))
+	w.NeedsOperator = vip.HeldFor >= model.SlowJoin
+	return wait(w)
+}
+
+func (v *view) virtualIPWait(m *model.Machine, why string, blocker model.Blocker) model.Wait {
+	return model.Wait{
+		Machine: m.Name, Message: fmt.Sprintf("the API server of Machine %s does not stop yet: %s", m.Name, why),
+		Blockers: []model.Blocker{blocker}, Recheck: shortly,
+	}
+}
+
+func (v *view) leaseBlocker(unblock string) model.Blocker {
+	vip := v.Cluster.VirtualIP
+	return model.Blocker{Kind: "Lease", Name: vip.Namespace + "/" + vip.Lease, Since: v.Now.Add(-vip.HeldFor), Unblock: unblock}
+}

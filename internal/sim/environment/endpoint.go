@@ -1,0 +1,161 @@
+package environment
+
+import (
+	"slices"
+	"time"
+
+	"github.com/drover-project/drover/internal/model"
+)
+
+// HoldsAddress is a flag of a Server: its kube-vip holds the Lease for the virtual IP.
+const HoldsAddress Server = 1 << (nodeAt + 2)
+
+// Endpoint is how the control-plane endpoint leads to servers. The zero Endpoint leads to any API server that works.
+type Endpoint struct {
+	// DropsDeleted is true for a load balancer that drops a Machine when its deletion begins.
+	DropsDeleted bool
+	// VirtualIP is true if kube-vip keeps the address on one server, as long as its host is up.
+	VirtualIP bool
+	// Shared is true after a move of the virtual IP, until the previous holder has dropped the address.
+	Shared bool
+}
+
+// VisibleEndpoint is what Drover sees of an Endpoint, while a server leaves or restarts.
+type VisibleEndpoint struct{ Down, VirtualIP, Shared bool }
+
+func (e *Endpoint) switches() [3]*bool { return [...]*bool{&e.DropsDeleted, &e.VirtualIP, &e.Shared} }
+
+func (e *VisibleEndpoint) switches() [3]*bool { return [...]*bool{&e.Down, &e.VirtualIP, &e.Shared} }
+
+// endpointDown reports whether the endpoint leads to no API server that works, whatever the other servers do.
+func (w *World) endpointDown() bool {
+	if w.Endpoint == (Endpoint{}) || !w.Initialized {
+		return false
+	}
+	return !slices.ContainsFunc(w.Servers[:], func(s Server) bool {
+		leadsHere := w.Endpoint.DropsDeleted && s.Machine() == Staying || s.Has(HoldsAddress)
+		return leadsHere && s.healthyVoter() && s.Defect() != NoAPIServer
+	})
+}
+
+// hasDetour reports whether Drover reads the cluster at the address of a server if the endpoint is down.
+func (w *World) hasDetour() bool { return w.ClientPorts && w.triesDetour() }
+
+func (w *World) triesDetour() bool {
+	return slices.ContainsFunc(w.Servers[:], func(s Server) bool {
+		return s.Machine() == Deleting || records[s.Record()].Step == model.StepSwitch
+	})
+}
+
+// lookAtEndpoint completes a View.
+func (w *World) lookAtEndpoint(v *View) {
+	if w.Endpoint == (Endpoint{}) {
+		return
+	}
+	if w.endpointDown() {
+		v.Endpoint.Down = w.triesDetour()
+		if !w.hasDetour() {
+			v.EtcdUnknown, v.WorkloadUnknown = true, true
+		}
+	}
+	mayStop := func(s Server) bool { return s.Machine() == Deleting || s.Record().restarting() }
+	if w.Endpoint.VirtualIP && slices.ContainsFunc(w.Servers[:], mayStop) {
+		v.Endpoint.VirtualIP, v.Endpoint.Shared = true, w.Endpoint.Shared
+	}
+}
+
+// endpoint adds the Endpoint to an Observation.
+func (v *View) endpoint(c *model.Cluster, n *Names) {
+	if v.Endpoint.Down {
+		c.EndpointOutage = &model.EndpointOutage{For: longAgo, Through: "a server"}
+		if v.WorkloadUnknown {
+			c.EndpointOutage = &model.EndpointOutage{For: longAgo, Problem: "no response in time"}
+		}
+	}
+	if !v.Endpoint.VirtualIP || v.WorkloadUnknown {
+		return
+	}
+	c.VirtualIP = &model.VirtualIP{Namespace: "kube-system", Lease: "plndr-cp-lock", Renewed: true, Duration: 5 * time.Second, HeldFor: longAgo}
+	if v.Endpoint.Shared {
+		c.VirtualIP.HeldFor = momentAgo
+	}
+	for i, sight := range v.Servers {
+		if s := sight.Server(); s.Machine() != NoMachine && s.Has(HoldsAddress) {
+			c.VirtualIP.Holder = n.Machine[i]
+		} else if s.Machine() != NoMachine && s.Node() != NoNode {
+			c.VirtualIP.Candidates = append(c.VirtualIP.Candidates, n.Machine[i])
+		}
+	}
+}
+
+// endpointSteps appends the steps of kube-vip. Any server may win the election, also one without an API server.
+func endpointSteps(out []Step, w *World) []Step {
+	if w.Endpoint.Shared {
+		out = add(out, AddressDropped, -1)
+	}
+	isHolder := func(s Server) bool { return s.Has(HoldsAddress) && s.Host() == Up }
+	if !w.Endpoint.VirtualIP || !w.Quorum() || slices.ContainsFunc(w.Servers[:], isHolder) {
+		return out
+	}
+	for i, s := range w.Servers {
+		if s.Host() == Up && s.Node() != NoNode {
+			out = add(out, AddressTaken, int8(i))
+		}
+	}
+	return out
+}
+
+func (w *World) giveAddress(to *Server) {
+	for i := range w.Servers {
+		w.Servers[i].Clear(HoldsAddress)
+	}
+	to.Set(HoldsAddress)
+}
+
+func (w *World) moveVirtualIP(from, to int) outcome {
+	if !w.Endpoint.VirtualIP {
+		return outcome{done: true} // a replay does not follow the address
+	}
+	if !w.Quorum() || !w.Servers[from].Has(HoldsAddress) || w.Servers[to] == 0 {
+		return outcome{}
+	}
+	w.giveAddress(&w.Servers[to])
+	w.Endpoint.Shared = true
+	return outcome{done: true}
+}
+
+// The breaches of I37.
+const (
+	endpointTaken = "I37: a server stops or is deleted while the control-plane endpoint needs the server"
+	blindDrain    = "I37: a drain begins while the control-plane endpoint is down"
+)
+
+// endpointBreach checks I37 in the World before an action.
+func (w *World) endpointBreach(verb Verb, on int) string {
+	if w.Endpoint == (Endpoint{}) || on < 0 || w.WholeDeleted || w.Operation.deletesServers() {
+		return ""
+	}
+	s := w.Servers[on]
+	if !w.kubeletHealthy(s) || s.Node() != Ready || s.Removal() != NotRequested {
+		return ""
+	}
+	after := *w
+	after.Servers[on] = 0
+	hasAddress := s.Has(HoldsAddress) || w.Endpoint.Shared
+	hasHeir := slices.ContainsFunc(after.Servers[:], func(other Server) bool {
+		return other.Machine() == Staying && other.Node() == Ready && w.kubeletHealthy(other)
+	})
+	// The failed replacement of a deleted server may have the only host for the next replacement (docs/safety.md).
+	machines, staying := w.machines()
+	isLastBackend := w.Endpoint.DropsDeleted && machines == staying && !w.endpointDown() && after.endpointDown()
+	switch {
+	case verb == Delete && isLastBackend:
+		return endpointTaken
+	case hasAddress && (verb == RequestRemoval || verb == RemoveMember || verb == RestartServer && hasHeir):
+		return endpointTaken
+	case verb == ReleasePreDrain && w.endpointDown():
+		return blindDrain
+	default:
+		return ""
+	}
+}
