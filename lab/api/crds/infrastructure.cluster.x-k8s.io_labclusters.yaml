@@ -110,11 +110,21 @@ spec:
                 description: loadBalancer describes the load balancer in front of
                   the servers.
                 properties:
+                  checkOnlyPort:
+                    description: |-
+                      checkOnlyPort makes the health check a TCP connection without a request. The load balancer then also ignores the
+                      label node.kubernetes.io/exclude-from-external-load-balancers.
+                    type: boolean
+                  dropDeletedMachines:
+                    description: |-
+                      dropDeletedMachines removes a server as soon as its Machine has a deletion timestamp, also the last server. Open
+                      connections end at once.
+                    type: boolean
                   healthCheckPort:
                     description: |-
                       healthCheckPort is the port of the servers whose health check applies to all ports. By default each port has its
                       own check. RKE2 serves port 9345 before a server has joined. With a check of port 6443, the load balancer never
-                      sends a server's request to join back to the same server. A change takes effect only for a new load balancer.
+                      sends a server's request to join back to the same server.
                     format: int32
                     maximum: 65535
                     minimum: 1
@@ -132,6 +142,11 @@ spec:
                     minItems: 1
                     type: array
                     x-kubernetes-list-type: set
+                  virtualAddress:
+                    description: |-
+                      virtualAddress replaces the load balancer by a reserved address that no interface has. A program on the machines,
+                      such as kube-vip, must take the address. Of the other fields, only the first port has an effect.
+                    type: boolean
                 type: object
             type: object
           status:

@@ -8,7 +8,7 @@ import (
 // ClusterFinalizer keeps a LabCluster until its load balancer is gone.
 const ClusterFinalizer = "labcluster.infrastructure.cluster.x-k8s.io"
 
-// LoadBalancerReadyCondition is true while the load balancer listens.
+// LoadBalancerReadyCondition is true while the load balancer listens, or a virtual address is reserved.
 const LoadBalancerReadyCondition = "LoadBalancerReady"
 
 // DefaultLoadBalancerPorts are the default ports of a load balancer: the Kubernetes API and RKE2's registration port.
@@ -32,7 +32,7 @@ type LabClusterSpec struct {
 	FailureDomains []clusterv1.FailureDomain `json:"failureDomains,omitempty"`
 }
 
-// LoadBalancer describes a TCP load balancer.
+// LoadBalancer describes a TCP load balancer. A change takes effect only for a new load balancer.
 type LoadBalancer struct {
 	// ports are the ports that the load balancer forwards to the same ports of the servers. The first port is the port
 	// of the control-plane endpoint. Defaults to 6443 and 9345.
@@ -46,11 +46,26 @@ type LoadBalancer struct {
 
 	// healthCheckPort is the port of the servers whose health check applies to all ports. By default each port has its
 	// own check. RKE2 serves port 9345 before a server has joined. With a check of port 6443, the load balancer never
-	// sends a server's request to join back to the same server. A change takes effect only for a new load balancer.
+	// sends a server's request to join back to the same server.
 	// +optional
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=65535
 	HealthCheckPort int32 `json:"healthCheckPort,omitempty"`
+
+	// dropDeletedMachines removes a server as soon as its Machine has a deletion timestamp, also the last server. Open
+	// connections end at once.
+	// +optional
+	DropDeletedMachines bool `json:"dropDeletedMachines,omitempty"`
+
+	// checkOnlyPort makes the health check a TCP connection without a request. The load balancer then also ignores the
+	// label node.kubernetes.io/exclude-from-external-load-balancers.
+	// +optional
+	CheckOnlyPort bool `json:"checkOnlyPort,omitempty"`
+
+	// virtualAddress replaces the load balancer by a reserved address that no interface has. A program on the machines,
+	// such as kube-vip, must take the address. Of the other fields, only the first port has an effect.
+	// +optional
+	VirtualAddress bool `json:"virtualAddress,omitempty"`
 }
 
 // LabClusterStatus is the observed state of a LabCluster.

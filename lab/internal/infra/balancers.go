@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
 	"net/netip"
 	"slices"
 
@@ -22,9 +21,9 @@ type entry struct {
 	owner    types.UID // of the LabCluster
 	cluster  types.NamespacedName
 	address  netip.Addr
-	ports    []int32
-	balancer *balancer.Balancer
-	nodes    *nodeWatch // nil until there is a kubeconfig
+	spec     labv1.LoadBalancer // at the start
+	balancer *balancer.Balancer // without services for a virtual address
+	nodes    *nodeWatch         // nil until there is a kubeconfig
 }
 
 // Balancer is a load balancer with its backends.
@@ -34,32 +33,9 @@ type Balancer struct {
 	Backends []balancer.Status
 }
 
-// healthCheck returns the health check for a port, as users configure the check in a cloud. Without anonymous access,
-// the API server responds with 401 or 403, which also proves that the API server works.
-func healthCheck(port int32) balancer.Check {
-	switch port {
-	case 6443:
-		return balancer.HTTPS("/readyz", http.StatusOK, http.StatusUnauthorized, http.StatusForbidden)
-	case 9345:
-		return balancer.HTTPS("/ping")
-	}
-	return balancer.TCP()
-}
-
-// serverCheck returns the health check of a server for connections to the port.
-func serverCheck(spec labv1.LoadBalancer, port int32) balancer.Check {
-	if spec.HealthCheckPort == 0 {
-		return healthCheck(port)
-	}
-	check := healthCheck(spec.HealthCheckPort)
-	return func(ctx context.Context, server netip.AddrPort) error {
-		return check(ctx, netip.AddrPortFrom(server.Addr(), uint16(spec.HealthCheckPort)))
-	}
-}
-
-func portsOf(object *labv1.LabCluster) []int32 {
-	if ports := object.Spec.LoadBalancer.Ports; len(ports) > 0 {
-		return ports
+func portsOf(spec labv1.LoadBalancer) []int32 {
+	if len(spec.Ports) > 0 {
+		return spec.Ports
 	}
 	return labv1.DefaultLoadBalancerPorts
 }
@@ -73,8 +49,8 @@ func (c *Cloud) ensure(object *labv1.LabCluster, cluster types.NamespacedName) (
 		switch {
 		case !e.take(object):
 			return netip.Addr{}, fmt.Errorf("another LabCluster %s exists in this lab, with a load balancer at %s; names of LabClusters are unique in a lab", client.ObjectKeyFromObject(object), e.address)
-		case !slices.Equal(e.ports, portsOf(object)):
-			return netip.Addr{}, fmt.Errorf("the load balancer serves the ports %v; they cannot be changed to %v", e.ports, portsOf(object))
+		case !slices.Equal(portsOf(e.spec), portsOf(object.Spec.LoadBalancer)):
+			return netip.Addr{}, fmt.Errorf("the load balancer serves the ports %v; they cannot be changed to %v", portsOf(e.spec), portsOf(object.Spec.LoadBalancer))
 		}
 		return e.address, nil
 	}
@@ -96,17 +72,18 @@ func (c *Cloud) start(object *labv1.LabCluster, cluster types.NamespacedName) (n
 	if err != nil {
 		return netip.Addr{}, fmt.Errorf("address of the load balancer: %w", err)
 	}
-	var services []balancer.Service
-	for _, port := range portsOf(object) {
-		services = append(services, balancer.Service{
-			Listen: netip.AddrPortFrom(address, uint16(port)), Port: uint16(port), Check: serverCheck(object.Spec.LoadBalancer, port),
-		})
+	spec := *object.Spec.LoadBalancer.DeepCopy()
+	if spec.VirtualAddress {
+		// The address stays reserved, because no address is used twice.
+		if err := c.config.Machines.RemoveServiceAddress(address); err != nil {
+			return netip.Addr{}, fmt.Errorf("failed to leave the virtual address to the machines: %w", err)
+		}
 	}
-	started, err := balancer.New(services, c.config.Timing)
+	started, err := balancer.New(servicesOf(spec, address), c.config.Timing)
 	if err != nil {
 		return netip.Addr{}, errors.Join(err, c.config.Machines.RemoveServiceAddress(address))
 	}
-	e := &entry{owner: object.UID, cluster: cluster, address: address, ports: slices.Clone(portsOf(object)), balancer: started}
+	e := &entry{owner: object.UID, cluster: cluster, address: address, spec: spec, balancer: started}
 	c.balancers[client.ObjectKeyFromObject(object)] = e
 	c.refresh(e)
 	return address, nil
@@ -126,15 +103,20 @@ func (c *Cloud) remove(object *labv1.LabCluster) error {
 	}
 	e.balancer.Close()
 	delete(c.balancers, key)
+	if e.spec.VirtualAddress {
+		return nil
+	}
 	return c.config.Machines.RemoveServiceAddress(e.address)
 }
+
+func (e *entry) readsLabels() bool { return !e.spec.CheckOnlyPort && !e.spec.VirtualAddress }
 
 // followNodes starts a new watch on the cluster's Nodes with this kubeconfig.
 func (c *Cloud) followNodes(key types.NamespacedName, kubeconfig []byte) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	e, ok := c.balancers[key]
-	if !ok || (e.nodes != nil && e.nodes.uses(kubeconfig)) {
+	if !ok || !e.readsLabels() || (e.nodes != nil && e.nodes.uses(kubeconfig)) {
 		return nil
 	}
 	// The result of the old watch applies until the new watch has listed all Nodes.
@@ -158,11 +140,15 @@ func (c *Cloud) followNodes(key types.NamespacedName, kubeconfig []byte) error {
 // followMachines updates the backends after each change of a machine, until ctx ends.
 func (c *Cloud) followMachines(ctx context.Context) {
 	for range c.config.Machines.Watch(ctx) {
-		c.mu.Lock()
-		for _, e := range c.balancers {
-			c.refresh(e)
-		}
-		c.mu.Unlock()
+		c.refreshAll()
+	}
+}
+
+func (c *Cloud) refreshAll() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, e := range c.balancers {
+		c.refresh(e)
 	}
 }
 
@@ -178,6 +164,9 @@ func (c *Cloud) refresh(e *entry) {
 		if !ok || owner.cluster != e.cluster || info.Role != machine.ControlPlane || info.State != machine.Running {
 			continue
 		}
+		if owner.deleting && e.spec.DropDeletedMachines {
+			continue
+		}
 		backends = append(backends, balancer.Backend{Name: info.Name, IP: info.IP, Excluded: out.has(info)})
 	}
 	e.balancer.SetBackends(backends)
@@ -189,7 +178,7 @@ func (c *Cloud) Blackhole(cluster types.NamespacedName, on bool) (found bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, e := range c.balancers {
-		if e.cluster == cluster {
+		if e.cluster == cluster && !e.spec.VirtualAddress {
 			e.balancer.SetBlackhole(on)
 			found = true
 		}

@@ -94,7 +94,7 @@ func (c *Cloud) StartProvider(ctx context.Context, management *rest.Config) erro
 	if err != nil {
 		return fmt.Errorf("infrastructure provider: %w", err)
 	}
-	machines := &machineReconciler{client: manager.GetClient(), config: c.config, registry: c.registry}
+	machines := &machineReconciler{client: manager.GetClient(), config: c.config, registry: c.registry, refreshBalancers: c.refreshAll}
 	clusters := &clusterReconciler{client: manager.GetClient(), cloud: c}
 	err = errors.Join(machines.setUp(ctx, manager), clusters.setUp(ctx, manager))
 	if err == nil {

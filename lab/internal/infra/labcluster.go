@@ -66,7 +66,7 @@ func (r *clusterReconciler) reconcile(ctx context.Context, object *labv1.LabClus
 		setListening(object, metav1.ConditionFalse, "LoadBalancerFailed", err.Error())
 		return err
 	}
-	endpoint := clusterv1.APIEndpoint{Host: address.String(), Port: portsOf(object)[0]}
+	endpoint := clusterv1.APIEndpoint{Host: address.String(), Port: portsOf(object.Spec.LoadBalancer)[0]}
 	if object.Spec.ControlPlaneEndpoint.Host != "" && object.Spec.ControlPlaneEndpoint != endpoint {
 		setListening(object, metav1.ConditionFalse, "EndpointMismatch", fmt.Sprintf(
 			"spec.controlPlaneEndpoint is %s, but the load balancer is at %s; leave the field empty, the lab sets it",

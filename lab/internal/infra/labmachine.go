@@ -38,6 +38,8 @@ type machineReconciler struct {
 	client   client.Client
 	config   Config
 	registry *registry
+	// refreshBalancers applies a change of the registry.
+	refreshBalancers func()
 }
 
 func (r *machineReconciler) setUp(ctx context.Context, manager ctrl.Manager) error {
@@ -100,6 +102,9 @@ func (r *machineReconciler) reconcile(ctx context.Context, object *labv1.LabMach
 		return waitFor(object, labv1.WaitingForMachineReason, "No Machine owns this LabMachine yet", 0)
 	case object.Spec.ProviderID != "":
 		r.adopt(object)
+		if r.registry.setDeleting(object.Name, object.UID, !owner.DeletionTimestamp.IsZero()) {
+			r.refreshBalancers()
+		}
 		r.observe(object)
 		return reconcile.Result{}, nil
 	case !ptr.Deref(cluster.Status.Initialization.InfrastructureProvisioned, false):

@@ -86,6 +86,12 @@ var ports = []int32{36443, 39345}
 // newSample makes a Cluster with its LabCluster, as core would leave them.
 func newSample(t *testing.T) *sample {
 	t.Helper()
+	return newSampleBehind(t, labv1.LoadBalancer{})
+}
+
+func newSampleBehind(t *testing.T, loadBalancer labv1.LoadBalancer) *sample {
+	t.Helper()
+	loadBalancer.Ports = ports
 	namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "test-"}}
 	create(t, namespace)
 	s := &sample{t: t}
@@ -95,7 +101,7 @@ func newSample(t *testing.T) *sample {
 	}}
 	create(t, s.cluster)
 	s.labCluster = &labv1.LabCluster{ObjectMeta: meta, Spec: labv1.LabClusterSpec{
-		LoadBalancer:   labv1.LoadBalancer{Ports: ports},
+		LoadBalancer:   loadBalancer,
 		FailureDomains: []clusterv1.FailureDomain{{Name: "z1", ControlPlane: ptr.To(true)}},
 	}}
 	s.labCluster.OwnerReferences = []metav1.OwnerReference{{

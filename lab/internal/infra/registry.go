@@ -13,6 +13,8 @@ type owner struct {
 	cluster types.NamespacedName
 	// hostname is the name from a pool of hostnames, empty without a pool.
 	hostname string
+	// deleting is true if the Machine has a deletion timestamp.
+	deleting bool
 }
 
 // registry records the owner of each machine. Names of machines are unique in all namespaces.
@@ -69,6 +71,19 @@ func (r *registry) adopt(name string, key types.NamespacedName, uid types.UID) {
 		known.uid = uid
 		r.owners[name] = known
 	}
+}
+
+// setDeleting records whether the Machine of the LabMachine with this UID is being deleted, and reports a change.
+func (r *registry) setDeleting(name string, uid types.UID, deleting bool) (changed bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	known, ok := r.owners[name]
+	if !ok || known.uid != uid || known.deleting == deleting {
+		return false
+	}
+	known.deleting = deleting
+	r.owners[name] = known
+	return true
 }
 
 // release ends the reservation of a name.

@@ -23,6 +23,16 @@ func nextRevision(version string) string {
 	return fmt.Sprintf("%s+rke2r%d", kubernetes, must(strconv.Atoi(revision))+1)
 }
 
+// Balancer is a behavior of a load balancer: the name of a field in spec.loadBalancer of a LabCluster.
+type Balancer string
+
+// The behaviors other than the default.
+const (
+	DropDeletedMachines Balancer = "dropDeletedMachines"
+	CheckOnlyPort       Balancer = "checkOnlyPort"
+	VirtualAddress      Balancer = "virtualAddress"
+)
+
 // Spec is a cluster that a scenario asks for.
 type Spec struct {
 	Name             string
@@ -68,6 +78,8 @@ type Spec struct {
 	// APICheck makes the load balancer check port 6443 of a server also for port 9345. Users of RKE2 need this setting
 	// if their provider joins servers through the load balancer.
 	APICheck bool
+	// Balancer is the behavior of the load balancer, empty for the default.
+	Balancer Balancer
 	// Annotations are the annotations of the control plane.
 	Annotations map[string]string
 }
@@ -98,8 +110,15 @@ func (s Spec) infraCluster() client.Object {
 	if s.Endpoint != "" {
 		spec["controlPlaneEndpoint"] = fields{"host": s.Endpoint, "port": int64(6443)}
 	}
+	balancer := fields{}
 	if s.APICheck {
-		spec["loadBalancer"] = fields{"healthCheckPort": int64(6443)}
+		balancer["healthCheckPort"] = int64(6443)
+	}
+	if s.Balancer != "" {
+		balancer[string(s.Balancer)] = true
+	}
+	if len(balancer) > 0 {
+		spec["loadBalancer"] = balancer
 	}
 	return object(labClusterKind, s.Name, spec)
 }
