@@ -24,7 +24,8 @@ func newKubectlCommand(dir *string) *cobra.Command {
 		Short: "Run kubectl against a management cluster or a workload cluster",
 		Example: "  lab kubectl get machines -A\n" +
 			"  lab kubectl --cluster demo get nodes\n" +
-			"  lab kubectl --management second get clusters",
+			"  lab kubectl --management second get clusters\n" +
+			"  lab kubectl drover explain demo",
 		// All flags after the laboratory's own leading flags belong to kubectl.
 		DisableFlagParsing: true,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -80,37 +81,89 @@ func kubectl(cmd *cobra.Command, dir string, own kubectlFlags, args []string) er
 	if err != nil {
 		return err
 	}
-	ctx, stop := context.WithCancel(cmd.Context())
+	// kubectl finds the plugin that was built with the laboratory first.
+	if err := os.Setenv("PATH", bin+string(os.PathListSeparator)+os.Getenv("PATH")); err != nil {
+		return fmt.Errorf("failed to set PATH: %w", err)
+	}
+	data, err := chosenKubeconfig(cmd.Context(), lab, own)
+	if err != nil {
+		return err
+	}
+	// kubectl may still need the cluster after a signal.
+	ctx, stop := context.WithCancel(context.WithoutCancel(cmd.Context()))
 	defer stop()
-	kubeconfig, err := localKubeconfig(ctx, lab, own)
+	child, kubeconfig, err := kubectlProcess(ctx, lab, filepath.Join(bin, "kube"), data, args)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = os.Remove(kubeconfig) }()
-
-	// kubectl receives the signals of the terminal itself.
-	signal.Ignore(syscall.SIGINT)
-	child := exec.CommandContext(context.WithoutCancel(ctx), filepath.Join(bin, "kube"), append([]string{"kubectl"}, args...)...)
 	// kubectl writes only to the run folder, and ignores the preferences of the user.
-	child.Env = append(os.Environ(), "KUBECONFIG="+kubeconfig, "KUBECTL_KUBERC=false",
+	child.Env = append(child.Environ(), "KUBECONFIG="+kubeconfig, "KUBECTL_KUBERC=false",
 		"KUBECACHEDIR="+filepath.Join(string(lab.Folder()), "kubectl-cache"))
 	child.Stdin, child.Stdout, child.Stderr = cmd.InOrStdin(), cmd.OutOrStdout(), cmd.ErrOrStderr()
-	err = child.Run()
-	var exit *exec.ExitError
-	if errors.As(err, &exit) {
-		return exitCode(max(exit.ExitCode(), 1))
-	}
-	if err != nil {
-		return fmt.Errorf("run kubectl: %w", err)
-	}
-	return nil
+	return runInForeground(child)
 }
 
-func localKubeconfig(ctx context.Context, lab *labclient.Lab, own kubectlFlags) (string, error) {
+func chosenKubeconfig(ctx context.Context, lab *labclient.Lab, own kubectlFlags) ([]byte, error) {
 	if own.cluster == "" {
-		return lab.LocalManagementKubeconfig(ctx, own.management)
+		return lab.ManagementKubeconfig(own.management)
 	}
-	return lab.LocalWorkloadKubeconfig(ctx, own.management, clusterKey(own.cluster))
+	return lab.WorkloadKubeconfig(ctx, own.management, clusterKey(own.cluster))
+}
+
+// kubectlProcess returns kubectl and the file of its kubeconfig. kubectl's own commands connect only to the server of
+// the kubeconfig. They run outside, where port-forward and URLs work. A plugin may connect to any address that it reads.
+func kubectlProcess(ctx context.Context, lab *labclient.Lab, kube string, kubeconfig []byte, args []string) (child *exec.Cmd, file string, err error) {
+	argv := append([]string{"kubectl"}, args...)
+	if !callsPlugin(args) || servesBrowser(args) {
+		file, err = lab.Localise(ctx, kubeconfig)
+		return exec.CommandContext(ctx, kube, argv...), file, err
+	}
+	if child, err = lab.Inside(ctx, kube, argv...); err != nil {
+		return nil, "", err
+	}
+	file, err = lab.WriteKubeconfig(kubeconfig)
+	return child, file, err
+}
+
+// callsPlugin reports whether PATH contains a plugin for the first arguments, by kubectl's rule for names.
+func callsPlugin(args []string) bool {
+	name := "kubectl"
+	for _, arg := range args {
+		if strings.HasPrefix(arg, "-") {
+			break
+		}
+		name += "-" + strings.ReplaceAll(arg, "-", "_")
+		if _, err := exec.LookPath(name); err == nil {
+			return true
+		}
+	}
+	return false
+}
+
+// servesBrowser reports whether the command is `drover ui`, which reads only the cluster of the kubeconfig.
+func servesBrowser(args []string) bool {
+	return len(args) >= 2 && args[0] == "drover" && args[1] == "ui"
+}
+
+// runInForeground runs a process until the process ends, and returns its exit code as a shell does. The process gets
+// Ctrl-C from the terminal, and SIGTERM from this process.
+func runInForeground(child *exec.Cmd) error {
+	terminated, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
+	defer stop()
+	if err := child.Start(); err != nil {
+		return fmt.Errorf("failed to run kubectl: %w", err)
+	}
+	defer context.AfterFunc(terminated, func() { _ = child.Process.Signal(syscall.SIGTERM) })()
+	err := child.Wait()
+	var exit *exec.ExitError
+	if !errors.As(err, &exit) {
+		return err
+	}
+	if status := exit.Sys().(syscall.WaitStatus); status.Signaled() {
+		return exitCode(128 + int(status.Signal()))
+	}
+	return exitCode(exit.ExitCode())
 }
 
 // clusterKey reads [NAMESPACE/]NAME.

@@ -34,7 +34,7 @@ func (l *Lab) AddManagement(ctx context.Context, name string) (*rest.Config, err
 }
 
 func (l *Lab) managementConfig(name string) (*rest.Config, error) {
-	kubeconfig, err := l.managementKubeconfig(name)
+	kubeconfig, err := l.ManagementKubeconfig(name)
 	if err != nil {
 		return nil, err
 	}
@@ -49,7 +49,8 @@ func (l *Lab) managementConfig(name string) (*rest.Config, error) {
 	return config, nil
 }
 
-func (l *Lab) managementKubeconfig(name string) ([]byte, error) {
+// ManagementKubeconfig returns the kubeconfig of a management cluster for programs inside of the laboratory.
+func (l *Lab) ManagementKubeconfig(name string) ([]byte, error) {
 	data, err := os.ReadFile(l.folder.Plane(name).Kubeconfig())
 	if errors.Is(err, fs.ErrNotExist) {
 		if name == "" {
@@ -66,30 +67,39 @@ func (l *Lab) managementKubeconfig(name string) ([]byte, error) {
 // LocalManagementKubeconfig writes a kubeconfig of a management cluster for programs outside of the laboratory, valid
 // until ctx ends. The name of the first management cluster is empty. The caller deletes the file.
 func (l *Lab) LocalManagementKubeconfig(ctx context.Context, name string) (path string, err error) {
-	inside, err := l.managementKubeconfig(name)
+	inside, err := l.ManagementKubeconfig(name)
 	if err != nil {
 		return "", err
 	}
-	return l.localise(ctx, inside)
+	return l.Localise(ctx, inside)
 }
 
 // LocalWorkloadKubeconfig writes a kubeconfig of a workload cluster whose objects are in the named management cluster.
 // The conditions of LocalManagementKubeconfig apply.
 func (l *Lab) LocalWorkloadKubeconfig(ctx context.Context, management string, cluster client.ObjectKey) (path string, err error) {
-	config, err := l.managementConfig(management)
+	inside, err := l.WorkloadKubeconfig(ctx, management, cluster)
 	if err != nil {
 		return "", err
 	}
+	return l.Localise(ctx, inside)
+}
+
+// WorkloadKubeconfig returns the kubeconfig of a workload cluster for programs inside of the laboratory.
+func (l *Lab) WorkloadKubeconfig(ctx context.Context, management string, cluster client.ObjectKey) ([]byte, error) {
+	config, err := l.managementConfig(management)
+	if err != nil {
+		return nil, err
+	}
 	c, err := clientOf(config)
 	if err != nil {
-		return "", err
+		return nil, err
 	}
 	stored := &corev1.Secret{}
 	key := client.ObjectKey{Namespace: cluster.Namespace, Name: secret.Name(cluster.Name, secret.Kubeconfig)}
 	if err := c.Get(ctx, key, stored); err != nil {
-		return "", fmt.Errorf("kubeconfig of cluster %s: %w", cluster, err)
+		return nil, fmt.Errorf("kubeconfig of cluster %s: %w", cluster, err)
 	}
-	return l.localise(ctx, stored.Data[secret.KubeconfigDataName])
+	return stored.Data[secret.KubeconfigDataName], nil
 }
 
 // S3 returns the access to the S3 service of a lab that was started with one.

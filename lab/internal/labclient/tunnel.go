@@ -12,9 +12,9 @@ import (
 	"github.com/drover-project/drover/lab/internal/host/control"
 )
 
-// localise writes a copy of a kubeconfig in which ports on 127.0.0.1 replace the servers. This process forwards
+// Localise writes a copy of a kubeconfig in which ports on 127.0.0.1 replace the servers. This process forwards
 // connections from these ports until ctx ends.
-func (l *Lab) localise(ctx context.Context, inside []byte) (path string, err error) {
+func (l *Lab) Localise(ctx context.Context, inside []byte) (path string, err error) {
 	config, err := clientcmd.Load(inside)
 	if err != nil {
 		return "", fmt.Errorf("read kubeconfig: %w", err)
@@ -38,6 +38,11 @@ func (l *Lab) localise(ctx context.Context, inside []byte) (path string, err err
 	if err != nil {
 		return "", fmt.Errorf("write kubeconfig: %w", err)
 	}
+	return l.WriteKubeconfig(data)
+}
+
+// WriteKubeconfig writes a kubeconfig to a new file in the run folder. The caller deletes the file.
+func (l *Lab) WriteKubeconfig(data []byte) (path string, err error) {
 	file, err := os.CreateTemp(string(l.folder), "kubeconfig-")
 	if err != nil {
 		return "", fmt.Errorf("write kubeconfig: %w", err)
