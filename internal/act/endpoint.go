@@ -14,18 +14,17 @@ import (
 // the address.
 func (a *Actor) moveVirtualIP(ctx context.Context, s *scope.Scope, snap model.Observation, act model.MoveVirtualIP) error {
 	vip := snap.Cluster.VirtualIP
-	if vip == nil {
-		return refuse("no virtual IP was observed")
+	if vip == nil || vip.Candidates[act.To] == "" {
+		return refuse("no kube-vip was observed on Machine %s", act.To)
 	}
 	session, err := a.open(ctx, s)
 	if err != nil {
 		return err
 	}
 	from, _ := snap.MachineByName(act.From)
-	to, _ := snap.MachineByName(act.To)
 	lease := client.ObjectKey{Namespace: vip.Namespace, Name: vip.Lease}
 	moved, err := kubevip.Move(ctx, session.Workload.Client(), kubevip.Handover{
-		Lease: lease, Term: vip.Term, From: from.NodeName, To: to.NodeName, MachineUID: from.UID, Now: a.Now(),
+		Lease: lease, Term: vip.Term, FromUID: from.UID, To: vip.Candidates[act.To], Now: a.Now(),
 	})
 	if err == nil && !moved {
 		return refuse("Lease %s has changed its holder since the decision", lease)

@@ -54,7 +54,9 @@ func (r registration) host() (string, error) { return r.through(r.current()) }
 // counts as long as a server stays: load balancers drop deleted Machines. Workers need no answer from etcd.
 func (r registration) directAddresses() []string {
 	method := r.current().Method
-	if !r.IsServer() || method == controlplanev1.RegistrationAddress && r.hasServer() {
+	stays := func(m clusterv1.Machine) bool { return m.DeletionTimestamp.IsZero() }
+	usesOnlyHost := method == controlplanev1.RegistrationAddress && slices.ContainsFunc(r.servers, stays)
+	if !r.IsServer() || usesOnlyHost {
 		return nil
 	}
 	// The machine checks which servers respond. A server that joined a moment ago may not count as joined here.

@@ -112,6 +112,19 @@ func TestDirectAddresses(t *testing.T) {
 	}
 }
 
+// A load balancer at the registration address may have dropped all deleted Machines.
+func TestDeletedServersAreTriedWithEveryMethod(t *testing.T) {
+	held := madeWith("a", "address", "{}", clusterv1.MachineAddress{Type: clusterv1.MachineInternalIP, Address: "10.0.0.1"})
+	held.DeletionTimestamp, held.Annotations[controlplanev1.PreTerminateHookCleanupAnnotation] = ptr.To(metav1.Now()), ""
+	machine, cp, cluster := madeWith("x", "", "{}"), &controlplanev1.RKE2ControlPlane{}, &clusterv1.Cluster{}
+	delete(machine.Annotations, controlplanev1.RegistrationAnnotation)
+	cp.Spec.RegistrationMethod, cp.Spec.RegistrationAddress, cluster.Spec.ControlPlaneEndpoint.Host = "address", "10.0.0.9", "10.0.0.9"
+	join := registration{Target: &Target{Machine: &machine, Cluster: cluster}, controlPlane: cp, servers: []clusterv1.Machine{held}}
+	if got := strings.Join(join.directAddresses(), " "); got != "10.0.0.1" {
+		t.Errorf("the server tries %q", got)
+	}
+}
+
 // Each method leads to its address, in brackets if the address contains colons. Unhealthy and leaving servers are not
 // used.
 func TestURLToJoinThrough(t *testing.T) {

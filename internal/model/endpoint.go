@@ -35,8 +35,9 @@ type VirtualIP struct {
 	Duration time.Duration `json:"durationNanoseconds,omitzero"`
 	// Returns is how often the Lease has returned to the holder after Drover had moved the Lease away.
 	Returns int `json:"returns,omitzero"`
-	// Candidates are the Machines on which kube-vip runs, sorted.
-	Candidates []string `json:"candidates,omitzero"`
+	// Candidates are the Machines on which kube-vip runs, with their identities in the Lease. Without a Holder, the
+	// form of the identities is unknown, and there are no Candidates.
+	Candidates map[string]string `json:"candidates,omitzero"`
 }
 
 // MoveVirtualIP gives the Lease of kube-vip to another server.

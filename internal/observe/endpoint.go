@@ -3,6 +3,7 @@ package observe
 import (
 	"context"
 	"errors"
+	"maps"
 	"slices"
 	"sync"
 
@@ -46,7 +47,7 @@ func (o *Observer) mayNeedDetour(s *scope.Scope) bool {
 
 // virtualIP returns the election of kube-vip while a server leaves or restarts. The result is nil if no such server
 // takes part in an election.
-func virtualIP(ctx context.Context, w workloadView, snap *model.Observation) *model.VirtualIP {
+func virtualIP(ctx context.Context, s *scope.Scope, w workloadView, snap *model.Observation) *model.VirtualIP {
 	if w.session == nil || !snap.ControlPlane.ExcludeFromLoadBalancers || len(snap.Machines) < 2 {
 		return nil
 	}
@@ -68,15 +69,19 @@ func virtualIP(ctx context.Context, w workloadView, snap *model.Observation) *mo
 	case lease == nil:
 		return nil
 	}
-	out := &model.VirtualIP{Namespace: lease.Namespace, Lease: lease.Name, Term: lease.Term(), Renewed: lease.Renewed(), Duration: lease.Duration()}
-	for _, m := range snap.Machines {
-		if lease.IsHeldBy(m.NodeName) {
-			out.Holder, out.Returns = m.Name, lease.Moves(m.UID)
-		}
-		if pod := pods[m.Name]; pod != nil && pod.Running {
-			out.Candidates = append(out.Candidates, m.Name)
-		}
+	return election(s, w, snap.Machines, lease, pods)
+}
+
+func election(s *scope.Scope, w workloadView, machines []model.Machine, lease *kubevip.Lease, pods map[string]*kubevip.Pod) *model.VirtualIP {
+	names := map[string]kubevip.Names{}
+	for _, m := range machines {
+		names[m.Name] = kubevip.NamesOf(s.Machines[m.Name], w.nodes[m.NodeName])
 	}
+	out := &model.VirtualIP{Namespace: lease.Namespace, Lease: lease.Name, Term: lease.Term(), Renewed: lease.Renewed(), Duration: lease.Duration()}
+	if out.Holder, out.Candidates = lease.Holder(names); out.Holder != "" {
+		out.Returns = lease.Moves(string(s.Machines[out.Holder].UID))
+	}
+	maps.DeleteFunc(out.Candidates, func(machine, _ string) bool { return pods[machine] == nil || !pods[machine].Running })
 	return out
 }
 

@@ -93,7 +93,7 @@ func (o *Observer) Observe(ctx context.Context, s *scope.Scope) (model.Observati
 	snap.ControlPlane.Initialized = snap.ControlPlane.Initialized || w.hasServer()
 	snap.ControlPlane.NetworkOptional = networkOptional(s, w)
 	snap.Etcd = o.etcd(ctx, s, w)
-	snap.Cluster.EndpointOutage, snap.Cluster.VirtualIP = w.outage, virtualIP(ctx, w, &snap)
+	snap.Cluster.EndpointOutage, snap.Cluster.VirtualIP = w.outage, virtualIP(ctx, s, w, &snap)
 	findForgotten(&snap, w)
 	o.findLeaderless(ctx, s, &snap)
 	snap.Restore = o.restores().Observe(ctx, s, w.nodes)

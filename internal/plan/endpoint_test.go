@@ -1,6 +1,8 @@
 package plan_test
 
 import (
+	"maps"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -20,8 +22,9 @@ var remedy = model.CreateMachine{Purpose: model.Remedy, Replaces: "cp-1"}
 func holder(name string, changes ...func(*model.VirtualIP)) change {
 	return func(s *model.Observation) {
 		vip := &model.VirtualIP{Namespace: "kube-system", Lease: "plndr-cp-lock", Holder: name, HeldFor: time.Hour, Renewed: true, Duration: 5 * time.Second}
+		vip.Candidates = map[string]string{}
 		for _, m := range s.Machines {
-			vip.Candidates = append(vip.Candidates, m.Name)
+			vip.Candidates[m.Name] = m.NodeName
 		}
 		for _, c := range changes {
 			c(vip)
@@ -37,7 +40,9 @@ func heldFor(d time.Duration) func(*model.VirtualIP) {
 func returned(n int) func(*model.VirtualIP) { return func(v *model.VirtualIP) { v.Returns = n } }
 
 func onlyOn(names ...string) func(*model.VirtualIP) {
-	return func(v *model.VirtualIP) { v.Candidates = names }
+	return func(v *model.VirtualIP) {
+		maps.DeleteFunc(v.Candidates, func(machine, _ string) bool { return !slices.Contains(names, machine) })
+	}
 }
 
 func TestVirtualIPLeavesFirst(t *testing.T) {

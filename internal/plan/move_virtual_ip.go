@@ -45,7 +45,7 @@ func (v *view) heirsOf(holder *model.Machine) []*model.Machine {
 		member, listed := v.MemberOf(m.Name)
 		works := servesAPI(m) && !v.removalIsUnderWay(m) && (listed && member.HealthyVoter() || !v.ControlPlane.HasMembers())
 		stays := !m.Deleting || !canWait && m != v.leaver && v.stageOf(m) == beforeDrain
-		if m != holder && works && stays && !m.Restarting() && slices.Contains(v.Cluster.VirtualIP.Candidates, m.Name) {
+		if m != holder && works && stays && !m.Restarting() && v.Cluster.VirtualIP.Candidates[m.Name] != "" {
 			out = append(out, m)
 		}
 	}

@@ -229,6 +229,12 @@ var cases = map[string]struct {
 		change: func(in *Input) { in.Snapshot.ControlPlane.Deleting = true },
 		want:   []want{{"Deleting", isTrue, "WaitingForMachineDeletion", "cp-a, cp-b, cp-c"}},
 	},
+	"the endpoint is down while a server responds": {
+		change: func(in *Input) {
+			in.Snapshot.Cluster.EndpointOutage = &model.EndpointOutage{Through: "cp-a", For: ContactGrace}
+		},
+		want: []want{{"Available", isFalse, "NotAvailable", "control-plane endpoint"}},
+	},
 	"an action failed": {
 		change: func(in *Input) {
 			in.Snapshot.ControlPlane.Replicas = 4

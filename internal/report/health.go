@@ -212,6 +212,9 @@ func (r reporter) available(others []metav1.Condition) metav1.Condition {
 	} else if c.Status == metav1.ConditionUnknown {
 		unclear = append(unclear, "Certificates could not be read: "+c.Message)
 	}
+	if outage := r.Snapshot.Cluster.EndpointOutage; outage != nil && outage.For >= ContactGrace {
+		missing = append(missing, "The control-plane endpoint "+r.Snapshot.Cluster.Endpoint+" does not respond")
+	}
 	healthy, undetermined := 0, 0
 	for _, m := range r.Snapshot.Machines {
 		switch ok, known := r.healthyServer(m); {

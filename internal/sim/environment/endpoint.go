@@ -76,6 +76,7 @@ func (v *View) endpoint(c *model.Cluster, n *Names) {
 		return
 	}
 	c.VirtualIP = &model.VirtualIP{Namespace: "kube-system", Lease: "plndr-cp-lock", Renewed: true, Duration: 5 * time.Second, HeldFor: longAgo}
+	c.VirtualIP.Candidates = map[string]string{}
 	if v.Endpoint.Shared {
 		c.VirtualIP.HeldFor = momentAgo
 	}
@@ -83,7 +84,7 @@ func (v *View) endpoint(c *model.Cluster, n *Names) {
 		if s := sight.Server(); s.Machine() != NoMachine && s.Has(HoldsAddress) {
 			c.VirtualIP.Holder = n.Machine[i]
 		} else if s.Machine() != NoMachine && s.Node() != NoNode {
-			c.VirtualIP.Candidates = append(c.VirtualIP.Candidates, n.Machine[i])
+			c.VirtualIP.Candidates[n.Machine[i]] = n.Machine[i]
 		}
 	}
 }

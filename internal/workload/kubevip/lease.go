@@ -43,21 +43,6 @@ func (p *Pod) Lease(ctx context.Context, c client.Reader) (*Lease, error) {
 
 func (l *Lease) holder() string { return ptr.Deref(l.Spec.HolderIdentity, "") }
 
-// IsHeldBy reports whether the kube-vip of a Node holds the Lease. The identity is the name of the Node or else the host
-// name, which may have a domain more or less.
-func (l *Lease) IsHeldBy(node string) bool {
-	holder := l.holder()
-	return node != "" && holder != "" && (holder == node || strings.HasPrefix(holder, node+".") || strings.HasPrefix(node, holder+"."))
-}
-
-// identity returns the identity of Node to, in the form that the holder on Node from uses.
-func (l *Lease) identity(from, to string) string {
-	if domain, longer := strings.CutPrefix(l.holder(), from); longer {
-		return to + domain
-	}
-	return strings.TrimSuffix(to, strings.TrimPrefix(from, l.holder()))
-}
-
 // Term returns a text that differs for each acquisition.
 func (l *Lease) Term() string {
 	return fmt.Sprintf("%s %d", l.holder(), ptr.Deref(l.Spec.AcquireTime, metav1.MicroTime{}).UnixMicro())
@@ -85,9 +70,11 @@ type Handover struct {
 	Lease client.ObjectKey
 	// Term is the term that ends.
 	Term string
-	// From and To are Nodes. MachineUID belongs to From.
-	From, To, MachineUID string
-	Now                  time.Time
+	// FromUID is the UID of the holder's Machine.
+	FromUID string
+	// To is the identity of the next holder.
+	To  string
+	Now time.Time
 }
 
 // Move makes another kube-vip the holder, and reports whether the term was still current. The new holder adds the
@@ -105,8 +92,8 @@ func Move(ctx context.Context, c client.Client, h Handover) (moved bool, err err
 			return nil
 		}
 		now := metav1.NewMicroTime(h.Now)
-		metav1.SetMetaDataAnnotation(&l.ObjectMeta, MovedAnnotation, fmt.Sprintf("%s %d", h.MachineUID, l.Moves(h.MachineUID)+1))
-		l.Spec.HolderIdentity = ptr.To(l.identity(h.From, h.To))
+		metav1.SetMetaDataAnnotation(&l.ObjectMeta, MovedAnnotation, fmt.Sprintf("%s %d", h.FromUID, l.Moves(h.FromUID)+1))
+		l.Spec.HolderIdentity = &h.To
 		l.Spec.AcquireTime, l.Spec.RenewTime = &now, &now
 		l.Spec.LeaseTransitions = ptr.To(ptr.Deref(l.Spec.LeaseTransitions, 0) + 1)
 		return c.Update(ctx, &l.Lease)
