@@ -27,6 +27,10 @@ import (
 	"github.com/drover-project/drover/internal/plugin/readonly"
 )
 
+// fieldManager owns the fields that the plugin writes. Flux removes the fields of each manager whose name begins with
+// "kubectl", as the user agent of the plugin does.
+const fieldManager = "drover-plugin"
+
 var errNoCluster = errors.New("does not exist")
 
 // Operator acts on one Cluster with the permissions of a user.
@@ -65,7 +69,7 @@ func New(config *rest.Config, cluster client.ObjectKey, console *Console) (*Oper
 	if err := errors.Join(clusterv1.AddToScheme(scheme), controlplanev1.AddToScheme(scheme)); err != nil {
 		return nil, fmt.Errorf("failed to register kinds: %w", err)
 	}
-	c, err := client.New(config, client.Options{Scheme: scheme})
+	c, err := client.New(config, client.Options{Scheme: scheme, FieldOwner: fieldManager})
 	if err != nil {
 		return nil, fmt.Errorf("failed to create a client of the management cluster: %w", err)
 	}

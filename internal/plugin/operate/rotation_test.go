@@ -312,6 +312,15 @@ func TestRetryKeepsAWaitingRotationOfAnotherAuthor(t *testing.T) {
 	w.onlyRotation()
 }
 
+func TestConsentHasAFieldManagerThatFluxLeavesAlone(t *testing.T) {
+	w := rotatable(t)
+	w.create(w.operator.rotation("from-git", RotateOptions{What: token}))
+	w.Expect(w.operator.Rotate(t.Context(), RotateOptions{What: token, AcceptOutage: true})).To(Succeed())
+	r := w.onlyRotation()
+	w.Expect(r.Spec.AcceptOutage).To(BeTrue())
+	w.Expect(r.ManagedFields).To(HaveEach(HaveField("Manager", Not(HavePrefix("kubectl")))))
+}
+
 func TestRetryShowsADeletedRotationAgain(t *testing.T) {
 	w := rotatable(t)
 	name := w.started().Name

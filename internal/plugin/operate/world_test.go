@@ -95,7 +95,7 @@ func newWorld(t *testing.T) *world {
 		w.create(m)
 	}
 	config := rest.CopyConfig(admin)
-	config.QPS = -1
+	config.QPS, config.UserAgent = -1, "kubectl-drover"
 	config.Wrap(func(next http.RoundTripper) http.RoundTripper { return transport{w, next} })
 	terminal, keyboard := io.Pipe()
 	t.Cleanup(func() { _ = keyboard.Close() })
