@@ -3,6 +3,7 @@ package bootstrap
 import (
 	"context"
 	"fmt"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -19,9 +20,14 @@ import (
 )
 
 const (
-	// execSucceededCondition is a condition of infrastructure machines that reports the result of the bootstrap. Some
-	// infrastructure providers set the condition (DockerMachine, KubevirtMachine).
+	// execSucceededCondition is a condition of infrastructure machines that reports the result of the bootstrap. The
+	// condition is not part of Cluster API's contract. The providers for KubeVirt and, before 1.14, for Docker set it.
 	execSucceededCondition = "BootstrapExecSucceeded"
+	// execFailedReason and execNotSucceededReason are the reasons of that condition that can mean a failure.
+	execFailedReason       = "BootstrapFailed"
+	execNotSucceededReason = "NotSucceeded"
+	// kubevirtMachineKind is the infrastructure machine of the provider for KubeVirt.
+	kubevirtMachineKind = "KubevirtMachine"
 
 	// bootTimeout is the expected maximum time between the bootstrap data and the Node of a machine.
 	bootTimeout = 15 * time.Minute
@@ -36,10 +42,11 @@ const (
 type boot struct {
 	// node is the name of the machine's Node, empty if there is none.
 	node string
-	// infrastructure is the kind of the infrastructure machine, and reported is its condition about the bootstrap, nil
-	// if there is none.
+	// infrastructure is the kind and name of the infrastructure machine, and reported is its condition about the
+	// bootstrap, nil if there is none. failed is true if that condition means a failure.
 	infrastructure string
 	reported       *metav1.Condition
+	failed         bool
 	// since is when the data were created. late is true if the Node is overdue.
 	since time.Time
 	late  bool
@@ -60,7 +67,7 @@ func (b boot) outcome() metav1.Condition {
 	case b.formerToken:
 		c.Status, c.Reason = metav1.ConditionFalse, bootstrapv1.BootstrapFailedReason
 		c.Message = "The machine has no Node, and the token in its bootstrap data has been replaced. Delete the Machine"
-	case b.reported != nil && b.reported.Status == metav1.ConditionFalse:
+	case b.failed:
 		c.Status, c.Reason = metav1.ConditionFalse, bootstrapv1.BootstrapFailedReason
 		c.Message = fmt.Sprintf("%s reports a failed bootstrap: %s", b.infrastructure, b.reported.Message)
 	case !b.late:
@@ -82,6 +89,9 @@ func (b boot) lastSeen() string {
 		return b.infrastructure + " does not report the state of the bootstrap"
 	case b.reported.Status == metav1.ConditionTrue:
 		return b.infrastructure + " reports a successful bootstrap"
+	case b.reported.Status == metav1.ConditionFalse:
+		said := strings.TrimSuffix(b.reported.Reason+": "+b.reported.Message, ": ")
+		return fmt.Sprintf("%s reports that the bootstrap has not succeeded yet (%s)", b.infrastructure, said)
 	default:
 		return b.infrastructure + " reports that the bootstrap is still running"
 	}
@@ -124,7 +134,7 @@ func (r *Reconciler) checkBoot(ctx context.Context, t *target) boot {
 	// A bootstrap takes longer, and the Machine changes often at first.
 	if time.Since(b.since) >= bootRetry {
 		if found := scope.LookUp(ctx, r.APIReader, r.Client, t.Machine.Spec.InfrastructureRef, t.Machine.Namespace); found.Object != nil {
-			b.reported = reported(found.Object)
+			b.read(found.Object)
 		}
 	}
 	if t.IsServer() {
@@ -143,6 +153,30 @@ func (r *Reconciler) reportFailure(t *target) {
 	}
 	r.Recorder.Eventf(t.Config, t.Machine, corev1.EventTypeWarning, bootstrapv1.BootstrapFailedReason, "Boot",
 		"The bootstrap of Machine %s failed; see condition %s", t.Machine.Name, bootstrapv1.BootstrapSucceededCondition)
+}
+
+// read notes what an infrastructure machine reports about the bootstrap.
+func (b *boot) read(object *unstructured.Unstructured) {
+	b.reported = reported(object)
+	b.failed = b.reported != nil && isFailure(object.GetKind(), b.reported)
+}
+
+// isFailure reports whether the condition of an infrastructure machine means a failed bootstrap. Providers also set the
+// condition to False while the host boots, so an unknown reason is no failure.
+func isFailure(kind string, c *metav1.Condition) bool {
+	if c.Status != metav1.ConditionFalse {
+		return false
+	}
+	switch c.Reason {
+	case execFailedReason:
+		// KubeVirt's provider only looks for the sentinel file, and gives this reason until the file exists.
+		return kind != kubevirtMachineKind
+	case execNotSucceededReason:
+		// Docker's provider gives this reason from the start, and adds a message after a failure.
+		return c.Message != ""
+	default:
+		return false
+	}
 }
 
 // reported returns the condition of an infrastructure machine about the bootstrap, nil if there is none.

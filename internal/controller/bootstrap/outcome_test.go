@@ -26,17 +26,17 @@ func TestOutcome(t *testing.T) {
 		want   []string
 		retry  time.Duration
 	}{
-		"joined": {boot{node: "n", reported: says(metav1.ConditionFalse)}, metav1.ConditionTrue, "BootstrapSucceeded", nil, 0},
+		"joined": {boot{node: "n", reported: says(metav1.ConditionFalse), failed: true}, metav1.ConditionTrue, "BootstrapSucceeded", nil, 0},
 		"at work": {
 			boot{}, metav1.ConditionUnknown, "WaitingForNode",
 			[]string{"The machine has its bootstrap data and no Node yet"}, bootRetry,
 		},
 		"failed": {
-			boot{infrastructure: "LabMachine cp-1", reported: says(metav1.ConditionFalse)}, metav1.ConditionFalse, "BootstrapFailed",
+			boot{infrastructure: "LabMachine cp-1", reported: says(metav1.ConditionFalse), failed: true}, metav1.ConditionFalse, "BootstrapFailed",
 			[]string{"LabMachine cp-1 reports a failed bootstrap: step: preRKE2Commands[0]\nno licence"}, bootRetry,
 		},
 		"failed long ago": {
-			boot{infrastructure: "LabMachine cp-1", reported: says(metav1.ConditionFalse), late: true}, metav1.ConditionFalse,
+			boot{infrastructure: "LabMachine cp-1", reported: says(metav1.ConditionFalse), failed: true, late: true}, metav1.ConditionFalse,
 			"BootstrapFailed", []string{"no licence"}, 5 * time.Minute,
 		},
 		"late, nothing known": {
@@ -66,6 +66,43 @@ func TestOutcome(t *testing.T) {
 					t.Errorf("message:\n%s\nwant in it:\n%s", got.Message, want)
 				}
 			}
+		})
+	}
+}
+
+// Providers set their condition to False during a normal boot, too. The reasons are those of KubeVirt's provider v0.11
+// and of Docker's provider v1.13.
+func TestBootingHostIsNoFailure(t *testing.T) {
+	for name, c := range map[string]struct {
+		kind, reason, message string
+		failed                bool
+	}{
+		"KubeVirt waits for the sentinel file": {"KubevirtMachine", "BootstrapFailed", "VM not bootstrapped yet", false},
+		"Docker runs the script":               {"DevMachine", "NotSucceeded", "", false},
+		"Docker waits for systemd":             {"DockerMachine", "WaitingForMultiUserTarget", "timed out", false},
+		"Docker in v1beta1 runs the script":    {"DockerMachine", "Bootstrapping", "", false},
+		"another provider waits":               {"OtherMachine", "WaitingForAgent", "the host is starting", false},
+		"the script failed in Docker":          {"DevMachine", "NotSucceeded", "exit status 1", true},
+		"the script failed in the laboratory":  {"LabMachine", "BootstrapFailed", "no licence", true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			g := NewWithT(t)
+			var b boot
+			b.read(&unstructured.Unstructured{Object: map[string]any{
+				"kind": c.kind,
+				"status": map[string]any{"conditions": []any{map[string]any{
+					"type": "BootstrapExecSucceeded", "status": "False", "severity": "Warning", "reason": c.reason, "message": c.message,
+					"lastTransitionTime": "2026-12-02T10:00:00Z",
+				}}},
+			}})
+			if c.failed {
+				g.Expect(b.outcome()).To(And(HaveField("Status", metav1.ConditionFalse), HaveField("Message", ContainSubstring(c.message))))
+				return
+			}
+			g.Expect(b.outcome()).To(And(HaveField("Status", metav1.ConditionUnknown), HaveField("Reason", "WaitingForNode")))
+			b.late = true
+			g.Expect(b.outcome()).To(And(HaveField("Status", metav1.ConditionUnknown), HaveField("Reason", "BootstrapOverdue")))
+			g.Expect(b.outcome().Message).To(And(ContainSubstring("has not succeeded yet ("+c.reason), ContainSubstring(c.message)))
 		})
 	}
 }
