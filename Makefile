@@ -166,11 +166,22 @@ $(BIN)/golangci-lint: tools/lint/go.mod tools/lint/go.sum
 	@$(PROGRESS) "building bin/golangci-lint" go -C tools/lint build -o $@ github.com/golangci/golangci-lint/v2/cmd/golangci-lint
 
 .PHONY: unit
-unit: prerequisites envtest $(BIN)/clusterctl $(BIN)/kustomize ## Run the tests that need no laboratory
+unit: prerequisites envtest provider-crds $(BIN)/clusterctl $(BIN)/kustomize ## Run the tests that need no laboratory
 	go -C api test ./...
 	go test -timeout 60m ./... # a slow computer fails no test
 	go -C lab test $$(go -C lab list ./... | grep -v -e /scenarios -e /conformance)
 	@$(LIST_SKIPPED)
+
+.PHONY: provider-crds
+provider-crds:
+	@scripts/provider-crds.sh $(BIN)/provider-crds
+
+# A directory with CRDs of infrastructure providers, or with their released infrastructure-components.yaml.
+PROVIDER_CRDS ?=
+
+.PHONY: template-test
+template-test: envtest provider-crds ## Check all cluster templates against their providers' CRDs in PROVIDER_CRDS=DIR (see docs/templates.md)
+	DROVER_TEST_SKIPPED= PROVIDER_CRDS="$(abspath $(PROVIDER_CRDS))" go test -count=1 -v ./test/templates
 
 .PHONY: ui-test
 ui-test: envtest kubectl-drover test/ui/node_modules ## Check the page of `kubectl drover ui`, and test it in Chromium (needs Node.js and chromium)

@@ -1,4 +1,5 @@
-# A cluster of EC2 instances behind a network load balancer. The image needs cloud-init. Use an RKE2 version, for example v1.36.3+rke2r1.
+# A cluster of EC2 instances behind a network load balancer. The image needs cloud-init and the AWS CLI, with which the
+# instance reads its bootstrap data from Secrets Manager. Use an RKE2 version, for example v1.36.3+rke2r1.
 apiVersion: cluster.x-k8s.io/v1beta2
 kind: Cluster
 metadata:
@@ -26,13 +27,30 @@ metadata:
   namespace: ${NAMESPACE}
 spec:
   region: ${AWS_REGION}
-  sshKeyName: ${AWS_SSH_KEY_NAME}
+  sshKeyName: "${AWS_SSH_KEY_NAME}"
   controlPlaneLoadBalancer:
     loadBalancerType: nlb
     # Servers and workers join here.
     additionalListeners:
     - port: 9345
       protocol: TCP
+      # RKE2 opens port 9345 before the server has joined, and port 6443 afterwards.
+      healthCheck:
+        protocol: TCP
+        port: "6443"
+    # These rules replace the provider's default rule for the API.
+    ingressRules:
+    - description: Kubernetes API
+      protocol: tcp
+      fromPort: 6443
+      toPort: 6443
+      cidrBlocks: [0.0.0.0/0]
+    - description: RKE2 supervisor
+      protocol: tcp
+      fromPort: 9345
+      toPort: 9345
+      # Nodes reach the public load balancer through the NAT gateways.
+      natGatewaysIPsSource: true
   network:
     additionalControlPlaneIngressRules:
     - description: RKE2 supervisor
@@ -96,7 +114,7 @@ spec:
         id: ${AWS_AMI_ID}
       instanceType: ${AWS_CONTROL_PLANE_MACHINE_TYPE}
       iamInstanceProfile: control-plane.cluster-api-provider-aws.sigs.k8s.io
-      sshKeyName: ${AWS_SSH_KEY_NAME}
+      sshKeyName: "${AWS_SSH_KEY_NAME}"
       rootVolume:
         size: 50
 ---
@@ -112,7 +130,7 @@ spec:
         id: ${AWS_AMI_ID}
       instanceType: ${AWS_NODE_MACHINE_TYPE}
       iamInstanceProfile: nodes.cluster-api-provider-aws.sigs.k8s.io
-      sshKeyName: ${AWS_SSH_KEY_NAME}
+      sshKeyName: "${AWS_SSH_KEY_NAME}"
       rootVolume:
         size: 50
 ---

@@ -145,6 +145,23 @@ data:
               value: ${CONTROL_PLANE_ENDPOINT_IP}
             - name: port
               value: "6443"
+            # The Lease names the Node that has the address.
+            - name: vip_nodename
+              valueFrom:
+                fieldRef:
+                  fieldPath: spec.nodeName
+            # From v1.1, kube-vip's default is a Lease of 15 seconds.
+            - name: vip_leaseduration
+              value: "5"
+            - name: vip_renewdeadline
+              value: "3"
+            - name: vip_retryperiod
+              value: "1"
+            # A server whose own API server does not respond can't renew the Lease, and loses the address.
+            - name: KUBERNETES_SERVICE_HOST
+              value: 127.0.0.1
+            - name: KUBERNETES_SERVICE_PORT
+              value: "6443"
             securityContext:
               capabilities:
                 add: [NET_ADMIN, NET_RAW]
@@ -161,7 +178,7 @@ spec:
         url: ${IMAGE_URL}
         checksum: ${IMAGE_CHECKSUM}
         checksumType: ${IMAGE_CHECKSUM_TYPE:=sha256}
-        format: ${IMAGE_FORMAT:=raw}
+        diskFormat: ${IMAGE_FORMAT:=raw}
       dataTemplate:
         name: ${CLUSTER_NAME}-servers
 ---
@@ -193,7 +210,7 @@ spec:
         url: ${IMAGE_URL}
         checksum: ${IMAGE_CHECKSUM}
         checksumType: ${IMAGE_CHECKSUM_TYPE:=sha256}
-        format: ${IMAGE_FORMAT:=raw}
+        diskFormat: ${IMAGE_FORMAT:=raw}
       dataTemplate:
         name: ${CLUSTER_NAME}-workers
 ---

@@ -1,6 +1,6 @@
-# A cluster of virtual machines in OpenStack, behind a load balancer of its own. Nodes are complete only when OpenStack's
-# cloud controller manager runs in the cluster; install it once the API server answers, for example by a ClusterResourceSet
-# that selects the label ccm=external. Use an RKE2 version, for example v1.36.3+rke2r1.
+# A cluster of virtual machines in OpenStack, behind a load balancer of its own. The image needs cloud-init. Nodes become
+# ready without OpenStack's cloud controller manager. For Services of type LoadBalancer, install it, for example by a
+# ClusterResourceSet that selects the label ccm=external. Use an RKE2 version, for example v1.36.3+rke2r1.
 apiVersion: cluster.x-k8s.io/v1beta2
 kind: Cluster
 metadata:
@@ -39,8 +39,6 @@ spec:
     dnsNameservers: ["${OPENSTACK_DNS_NAMESERVERS}"]
   apiServerLoadBalancer:
     enabled: true
-    # Servers and workers join here.
-    additionalPorts: [9345]
   managedSecurityGroups:
     allowAllInClusterTraffic: true
 ---
@@ -52,12 +50,17 @@ metadata:
 spec:
   replicas: ${CONTROL_PLANE_MACHINE_COUNT}
   version: ${KUBERNETES_VERSION}
-  registrationMethod: control-plane-endpoint
+  # The provider's load balancer checks only the port that it forwards, and RKE2 opens port 9345 before the server has joined.
+  registrationMethod: internal-first
   rolloutStrategy:
     type: RollingUpdate
     rollingUpdate:
       maxSurge: 1
   machineTemplate:
+    metadata:
+      annotations:
+        # Nova accepts 65,535 bytes of user data in base64.
+        rke2.bootstrap.cluster.x-k8s.io/data-limit: "49149"
     spec:
       infrastructureRef:
         apiGroup: infrastructure.cluster.x-k8s.io
@@ -65,10 +68,10 @@ spec:
         name: ${CLUSTER_NAME}-servers
   agentConfig:
     kubelet:
-      extraArgs: [cloud-provider=external]
+      # The identity of the instance comes from cloud-init, so that no cloud controller manager is needed for joining.
+      extraArgs: ["provider-id=openstack:///{{ v1.instance_id }}"]
   serverConfig:
     cni: calico
-    cloudProviderName: external
     disableComponents:
       kubernetesComponents: [cloudController]
 ---
@@ -142,7 +145,11 @@ metadata:
   namespace: ${NAMESPACE}
 spec:
   template:
+    metadata:
+      annotations:
+        rke2.bootstrap.cluster.x-k8s.io/data-limit: "49149"
     spec:
       agentConfig:
         kubelet:
-          extraArgs: [cloud-provider=external]
+          # The identity of the instance comes from cloud-init, so that no cloud controller manager is needed for joining.
+          extraArgs: ["provider-id=openstack:///{{ v1.instance_id }}"]

@@ -27,7 +27,7 @@ metadata:
   namespace: ${NAMESPACE}
 spec:
   server: ${VSPHERE_SERVER}
-  thumbprint: "${VSPHERE_TLS_THUMBPRINT}"
+  thumbprint: ${VSPHERE_TLS_THUMBPRINT}
   identityRef:
     kind: Secret
     name: ${CLUSTER_NAME}
@@ -97,10 +97,17 @@ stringData:
         vCenter:
           host: ${VSPHERE_SERVER}
           datacenters: ${VSPHERE_DATACENTER}
-          username: "${VSPHERE_USERNAME}"
-          password: "${VSPHERE_PASSWORD}"
+          username: |-
+            ${VSPHERE_USERNAME}
+          password: |-
+            ${VSPHERE_PASSWORD}
           credentialsSecret:
             generate: true
+        # The address of the control plane moves between the servers, and must not become the address of a Node.
+        nodesEnable: true
+        nodes:
+          excludeInternalNetworkSubnetCidr: ${CONTROL_PLANE_ENDPOINT_IP}/32
+          excludeExternalNetworkSubnetCidr: ${CONTROL_PLANE_ENDPOINT_IP}/32
     ---
     apiVersion: helm.cattle.io/v1
     kind: HelmChartConfig
@@ -113,8 +120,10 @@ stringData:
           host: ${VSPHERE_SERVER}
           clusterId: ${CLUSTER_NAME}
           datacenters: ${VSPHERE_DATACENTER}
-          username: "${VSPHERE_USERNAME}"
-          password: "${VSPHERE_PASSWORD}"
+          username: |-
+            ${VSPHERE_USERNAME}
+          password: |-
+            ${VSPHERE_PASSWORD}
           configSecret:
             generate: true
 ---
@@ -124,8 +133,10 @@ metadata:
   name: ${CLUSTER_NAME}
   namespace: ${NAMESPACE}
 stringData:
-  username: "${VSPHERE_USERNAME}"
-  password: "${VSPHERE_PASSWORD}"
+  username: |-
+    ${VSPHERE_USERNAME}
+  password: |-
+    ${VSPHERE_PASSWORD}
 ---
 apiVersion: v1
 kind: ConfigMap
@@ -206,6 +217,23 @@ data:
               value: ${CONTROL_PLANE_ENDPOINT_IP}
             - name: port
               value: "6443"
+            # The Lease names the Node that has the address.
+            - name: vip_nodename
+              valueFrom:
+                fieldRef:
+                  fieldPath: spec.nodeName
+            # From v1.1, kube-vip's default is a Lease of 15 seconds.
+            - name: vip_leaseduration
+              value: "5"
+            - name: vip_renewdeadline
+              value: "3"
+            - name: vip_retryperiod
+              value: "1"
+            # A server whose own API server does not respond can't renew the Lease, and loses the address.
+            - name: KUBERNETES_SERVICE_HOST
+              value: 127.0.0.1
+            - name: KUBERNETES_SERVICE_PORT
+              value: "6443"
             securityContext:
               capabilities:
                 add: [NET_ADMIN, NET_RAW]
@@ -219,7 +247,7 @@ spec:
   template:
     spec:
       server: ${VSPHERE_SERVER}
-      thumbprint: "${VSPHERE_TLS_THUMBPRINT}"
+      thumbprint: ${VSPHERE_TLS_THUMBPRINT}
       datacenter: ${VSPHERE_DATACENTER}
       datastore: ${VSPHERE_DATASTORE}
       folder: ${VSPHERE_FOLDER}
@@ -242,7 +270,7 @@ spec:
   template:
     spec:
       server: ${VSPHERE_SERVER}
-      thumbprint: "${VSPHERE_TLS_THUMBPRINT}"
+      thumbprint: ${VSPHERE_TLS_THUMBPRINT}
       datacenter: ${VSPHERE_DATACENTER}
       datastore: ${VSPHERE_DATASTORE}
       folder: ${VSPHERE_FOLDER}

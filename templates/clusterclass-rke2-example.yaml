@@ -22,6 +22,8 @@ spec:
         name: rke2-example-servers
     healthCheck:
       checks:
+        # The default of 10 minutes would end a bootstrap that bootstrapTimeout still allows.
+        nodeStartupTimeoutSeconds: 900
         unhealthyNodeConditions:
         - type: Ready
           status: "False"
