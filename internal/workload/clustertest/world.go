@@ -226,7 +226,8 @@ func (w *World) AddServer(i int) *clusterv1.Machine {
 	w.Create(w.Management, m)
 	m.Status.NodeRef.Name = node
 	m.Status.Initialization.InfrastructureProvisioned = ptr.To(true)
-	m.Status.Addresses = clusterv1.MachineAddresses{{Type: clusterv1.MachineInternalIP, Address: fmt.Sprintf("10.0.0.%d", i+1)}}
+	// An observation without a member dials this address, which must not leave the computer.
+	m.Status.Addresses = clusterv1.MachineAddresses{{Type: clusterv1.MachineInternalIP, Address: fmt.Sprintf("127.63.0.%d", i+1)}}
 	if err := w.Management.Status().Update(w.t.Context(), m); err != nil {
 		w.t.Fatal(err)
 	}
