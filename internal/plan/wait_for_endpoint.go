@@ -5,11 +5,11 @@ import (
 	"slices"
 
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/quorum"
 )
 
-// waitForEndpoint begins no drain and no further change while Drover reads the cluster at the address of a server. The
-// rules before create a replacement and move a virtual IP, and the rules for a drained server follow: both bring the
-// endpoint back.
+// waitForEndpoint begins no drain and no further change while Drover reads the cluster at the address of a server. A
+// replacement, the move of a virtual IP and the release of a drained server go on: each may bring the endpoint back.
 var waitForEndpoint = Rule{
 	Name: "wait_for_endpoint",
 	Why:  "The Machine controller drains through the control-plane endpoint. Without the endpoint, the timeout of a drain passes, and no pod is evicted.",
@@ -26,9 +26,11 @@ var waitForEndpoint = Rule{
 		}
 		// The server may itself be the cause, and only the timeout of its drain then ends the outage.
 		mayBeCause := v.stage == beforeDrain && !servesAPI(m)
-		lacksReplacement := m != nil && len(v.staying) == 0
-		if v.stage == drained || mayBeCause || lacksReplacement {
+		if v.stage == drained || mayBeCause {
 			return pass()
+		}
+		if m != nil && !slices.ContainsFunc(v.staying, servesAPI) {
+			return v.replace(m, quorum.Verdict{Why: "the control-plane endpoint does not respond, and no working server stays"})
 		}
 		w := model.Wait{Message: "nothing is changed", NeedsOperator: v.outageLasts(), Recheck: shortly}
 		if m != nil {
