@@ -61,7 +61,7 @@ func TestVirtualIPMoves(t *testing.T) {
 			f.Expect(f.observe().Cluster.VirtualIP).To(BeNil(), "no server leaves")
 			f.leave("m0", model.PhaseWaitingForPreDrain)
 			f.Expect(f.observe().Cluster.VirtualIP).To(And(
-				HaveField("Holder", "m0"), HaveField("Renewed", true), HaveField("Duration", 15*time.Second), HaveField("Candidates", And(HaveKey("m2"), Not(HaveKey("m1"))))))
+				HaveField("Holder", "m0"), HaveField("Unmanaged", true), HaveField("Renewed", true), HaveField("Duration", 15*time.Second), HaveField("Candidates", And(HaveKey("m2"), Not(HaveKey("m1"))))))
 
 			f.Expect(f.do(model.MoveVirtualIP{From: "m0", To: "m2"})).To(Succeed())
 			f.Expect(f.Workload.Get(t.Context(), tc.lease, lease)).To(Succeed())

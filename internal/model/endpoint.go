@@ -33,6 +33,8 @@ type VirtualIP struct {
 	Renewed bool `json:"renewed,omitzero"`
 	// Duration is the duration of the Lease. A previous holder drops the address within this time.
 	Duration time.Duration `json:"durationNanoseconds,omitzero"`
+	// Unmanaged is true if no controller creates the pod of the holder again after a drain.
+	Unmanaged bool `json:"unmanaged,omitzero"`
 	// Returns is how often the Lease has returned to the holder after Drover had moved the Lease away.
 	Returns int `json:"returns,omitzero"`
 	// Candidates are the Machines on which kube-vip runs, with their identities in the Lease. Without a Holder, the

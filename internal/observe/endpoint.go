@@ -80,6 +80,7 @@ func election(s *scope.Scope, w workloadView, machines []model.Machine, lease *k
 	out := &model.VirtualIP{Namespace: lease.Namespace, Lease: lease.Name, Term: lease.Term(), Renewed: lease.Renewed(), Duration: lease.Duration()}
 	if out.Holder, out.Candidates = lease.Holder(names); out.Holder != "" {
 		out.Returns = lease.Moves(string(s.Machines[out.Holder].UID))
+		out.Unmanaged = pods[out.Holder] != nil && pods[out.Holder].Unmanaged
 	}
 	maps.DeleteFunc(out.Candidates, func(machine, _ string) bool { return pods[machine] == nil || !pods[machine].Running })
 	return out

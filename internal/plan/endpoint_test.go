@@ -55,7 +55,10 @@ func TestVirtualIPLeavesFirst(t *testing.T) {
 	}
 	move := func(from, to string) model.Action { return model.MoveVirtualIP{From: from, To: to} }
 	unrenewed := func(v *model.VirtualIP) { v.Renewed = false }
-	unread := func(s *model.Observation) { s.Cluster.VirtualIP = &model.VirtualIP{Problem: "timeout"} }
+	unmanaged := func(v *model.VirtualIP) { v.Unmanaged = true }
+	unread := func(s *model.Observation) {
+		s.Cluster.VirtualIP = &model.VirtualIP{Problem: "timeout", HeldFor: time.Hour}
+	}
 	removal, restart := model.RequestMemberRemoval{Machine: "cp-2", Member: 2}, model.RestartServer{Machine: "cp-2"}
 	const waits = "wait_for_virtual_ip"
 	run(t, []tcase{
@@ -72,13 +75,16 @@ func TestVirtualIPLeavesFirst(t *testing.T) {
 		{name: "no heir, and no API to keep", given: drained(holder("cp-2", onlyOn("cp-2")), crashing(2, "kube-apiserver")), action: removal},
 		{name: "the address always returns", given: drained(holder("cp-2", returned(3))), rule: waits, blames: lease},
 		{name: "the Lease is unknown", given: drained(unread), rule: waits},
+		{name: "a drain would delete the only kube-vip", given: leaves(model.PhaseWaitingForPreDrain, holder("cp-2", onlyOn("cp-2"), unmanaged)), blames: lease},
+		{name: "in an urgent rotation", given: rotating(3, ofToken, model.RotationRestart, announced(2), holder("cp-2")), action: move("cp-2", "cp-1")},
+		{name: "an urgent rotation waits for the drop", given: rotating(3, ofToken, model.RotationRestart, announced(2), holder("cp-1", heldFor(0))), rule: waits},
 		{name: "before a restart", given: restarts(holder("cp-2")), action: move("cp-2", "cp-1")},
 		{name: "a restart waits for the drop", given: restarts(holder("cp-1", heldFor(time.Second))), rule: waits},
 		{name: "a restart after the drop", given: restarts(holder("cp-1")), action: restart},
 		{name: "a restart needs no heir", given: restarts(holder("cp-2", onlyOn("cp-2"))), action: restart},
 		{name: "again during the restart", given: inPlace(3, switching(2), holder("cp-2")), action: move("cp-2", "cp-1")},
 	})
-	for _, s := range []model.Observation{drained(holder("cp-2", returned(3))), drained(holder("cp-2", onlyOn("cp-2")))} {
+	for _, s := range []model.Observation{drained(unread), drained(holder("cp-2", returned(3))), drained(holder("cp-2", onlyOn("cp-2")))} {
 		if w := plan.Decide(s).Waits[0]; !w.NeedsOperator {
 			t.Errorf("needs no operator: %+v", w)
 		}
@@ -103,6 +109,10 @@ func TestRepairsNeedNoEndpoint(t *testing.T) {
 	run(t, []tcase{
 		{name: "the only Machine is deleted", given: healthy(1, allDeleted, detour), action: rescue},
 		{name: "all Machines are deleted", given: healthy(3, allDeleted, detour), action: rescue},
+		{
+			name: "the deleted Machine is paused", given: healthy(1, allDeleted, detour, machine(1, func(m *model.Machine) { m.Paused = true })),
+			action: model.CreateMachine{Purpose: model.ScaleUp},
+		},
 		{
 			name: "a removal is confirmed", given: healthy(4, replicas(3), deleting(2, model.PhaseWaitingForPreTerm), removed(2), detour),
 			action: model.ReleasePreTerminateHook{Machine: "cp-2"},
@@ -143,6 +153,7 @@ func TestOnlyServerIsReplacedBeforeItsDeletion(t *testing.T) {
 	run(t, []tcase{
 		{name: "the replacement is created", given: healthy(1, ill), action: remedy},
 		{name: "also without surge", given: healthy(1, surge(0), ill), action: remedy},
+		{name: "a rotation that allows no join goes on", given: rotating(1, ofToken, model.RotationRestart, ill), action: model.AnnounceRestart{Machine: "cp-1"}},
 		{name: "the replacement is no surplus", given: healthy(1, ill, joining(2)), rule: "join_one_server_at_a_time"},
 		{name: "the replacement has joined", given: healthy(2, replicas(1), ill), action: remediate("1", 0)},
 		{

@@ -141,10 +141,14 @@ func (v *view) withoutReplacement(m *model.Machine) (model.Wait, bool) {
 	if held := v.rolloutHeld(); m.Unhealthy.ByDrover && len(held) > 0 {
 		return held[0], true
 	}
-	if v.isReplacedFirst(m) {
-		return v.cannotCreate()
+	if !v.isReplacedFirst(m) {
+		return v.cannotReplace()
 	}
-	return v.cannotReplace()
+	// As the decision, this wait would keep the operation from its next step.
+	if d := v.withinOperation(model.Decision{Action: model.CreateMachine{Purpose: model.Remedy}}); d.Action == nil {
+		return d.Waits[0], true
+	}
+	return v.cannotCreate()
 }
 
 // memberHasFailed reports whether a marked server does not contribute to the

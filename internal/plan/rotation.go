@@ -83,7 +83,7 @@ var duringUrgentRotation = []string{
 	respectPause.Name, keepDeletionHooks.Name, cancelChangeBeforeRestart.Name, endChangeAfterRestart.Name, waitForRestart.Name,
 	removeUnmatchedMember.Name, replaceFailedServerFirst.Name, replaceUnhealthyServer.Name, waitForOverdueRestart.Name,
 	waitForRestartedServer.Name, prepareChangeBeforeRestart.Name, restartOneServerAtATime.Name, removeFromLoadBalancersBeforeRestart.Name,
-	keepQuorumDuringRestart.Name, moveLeaderBeforeRestart.Name, restartServer.Name,
+	moveVirtualIP.Name, waitForVirtualIP.Name, keepQuorumDuringRestart.Name, moveLeaderBeforeRestart.Name, restartServer.Name,
 }
 
 // restartByHand is the way out for a host that runs no task.

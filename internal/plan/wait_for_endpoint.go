@@ -26,7 +26,8 @@ var waitForEndpoint = Rule{
 		}
 		// The server may itself be the cause, and only the timeout of its drain then ends the outage.
 		mayBeCause := v.stage == beforeDrain && !servesAPI(m)
-		if v.stage == drained || mayBeCause {
+		allArePaused := m == nil && len(v.staying) == 0 // the rule for missing servers creates the replacement
+		if v.stage == drained || mayBeCause || allArePaused {
 			return pass()
 		}
 		if m != nil && !slices.ContainsFunc(v.staying, servesAPI) {

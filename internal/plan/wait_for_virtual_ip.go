@@ -23,7 +23,8 @@ var waitForVirtualIP = Rule{
 	},
 	decide: func(v *view) (model.Decision, bool) {
 		vip, m := v.Cluster.VirtualIP, v.announced()
-		if v.stage == drained {
+		leaves := v.stage == drained && !v.rotationComesFirst()
+		if leaves {
 			m = v.leaver
 		}
 		if vip == nil || m == nil || !servesAPI(m) || v.removalIsUnderWay(m) {
@@ -35,11 +36,13 @@ var waitForVirtualIP = Rule{
 		}
 		switch {
 		case vip.Problem != "":
-			return wait(v.virtualIPWait(m, "the holder of the virtual IP is unknown: "+vip.Problem, v.clusterBlocker("wait until the workload API responds")))
-		case v.holdsVirtualIP(m) && v.stage == drained:
+			w := v.virtualIPWait(m, "the holder is unknown: "+vip.Problem, v.clusterBlocker("let Drover read pods and Leases in the workload cluster"))
+			w.NeedsOperator = vip.HeldFor >= model.FailureAfter
+			return wait(w)
+		case v.holdsVirtualIP(m) && leaves:
 			return v.awaitHeir(m)
 		case !v.holdsVirtualIP(m) && vip.HeldFor < settle:
-			why := fmt.Sprintf("a previous holder of the virtual IP has %s to drop the address", vip.Duration)
+			why := fmt.Sprintf("a previous holder has %s to drop the address", vip.Duration)
 			return wait(v.virtualIPWait(m, why, v.leaseBlocker("no action is needed")))
 		default:
 			return pass()
@@ -47,23 +50,23 @@ var waitForVirtualIP = Rule{
 	},
 }
 
-// awaitHeir is for a drained server that holds the virtual IP.
+// awaitHeir is for a leaving server that holds the virtual IP.
 func (v *view) awaitHeir(m *model.Machine) (model.Decision, bool) {
 	vip := v.Cluster.VirtualIP
 	if vip.Returns >= maxReturns {
-		why := fmt.Sprintf("the virtual IP has returned to the server %d times", vip.Returns)
+		why := fmt.Sprintf("the address has returned to the server %d times", vip.Returns)
 		unblock := "repair kube-vip on the other servers, then remove the annotation controlplane.cluster.x-k8s.io/moved-from from the Lease"
 		return wait(forOperator(v.virtualIPWait(m, why, v.leaseBlocker(unblock))))
 	}
-	w := v.virtualIPWait(m, "the server holds the virtual IP, and kube-vip runs on no other healthy server",
-		v.leaseBlocker("wait until kube-vip runs on another server; if no pod starts there, correct the manifest of kube-vip"))
+	w := v.virtualIPWait(m, "the server holds the address, and kube-vip runs on no other healthy server",
+		v.leaseBlocker("wait until kube-vip runs on another server; if no pod starts there, run kube-vip as a DaemonSet on all servers"))
 	w.NeedsOperator = vip.HeldFor >= model.SlowJoin
 	return wait(w)
 }
 
 func (v *view) virtualIPWait(m *model.Machine, why string, blocker model.Blocker) model.Wait {
 	return model.Wait{
-		Machine: m.Name, Message: fmt.Sprintf("the API server of Machine %s does not stop yet: %s", m.Name, why),
+		Machine: m.Name, Message: fmt.Sprintf("Machine %s waits for the virtual IP: %s", m.Name, why),
 		Blockers: []model.Blocker{blocker}, Recheck: shortly,
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/drover-project/drover/internal/workload"
@@ -26,6 +27,8 @@ const defaultLease = "plndr-cp-lock"
 type Pod struct {
 	// Running is true if the container runs.
 	Running bool
+	// Unmanaged is true if the pod has no controller. The controller of a static pod is its Node.
+	Unmanaged bool
 	// leases are the Leases that the pod may use. The namespace depends on the release of kube-vip.
 	leases []client.ObjectKey
 }
@@ -44,7 +47,7 @@ func OnNode(ctx context.Context, c client.Reader, node string) (*Pod, error) {
 		for j := range pod.Spec.Containers {
 			container := &pod.Spec.Containers[j]
 			if servesControlPlane(container) && (found == nil || !found.Running) {
-				found = &Pod{Running: runs(pod, container.Name), leases: leasesOf(pod.Namespace, container)}
+				found = &Pod{Running: runs(pod, container.Name), Unmanaged: metav1.GetControllerOf(pod) == nil, leases: leasesOf(pod.Namespace, container)}
 			}
 		}
 	}
