@@ -156,3 +156,22 @@ func TestOnlyOneFirstServerIsMade(t *testing.T) {
 	r.Expect([]bool{act.IsRefused(first), act.IsRefused(second)}).To(ConsistOf(true, false), "%v, %v", first, second)
 	r.Expect(r.scope().Machines).To(HaveLen(1))
 }
+
+// Cluster API 1.11 to 1.13 record the wait for the pre-terminate hook only in a condition.
+//
+//nolint:staticcheck // Cluster API writes the deprecated conditions
+func TestDrainBeginsAgainBeforeClusterAPI114(t *testing.T) {
+	r := newReal(t)
+	r.Expect(r.do(model.CreateMachine{Purpose: model.First})).To(Succeed())
+	m := r.scope().Machines.Oldest()
+	m.Status.Deletion = &clusterv1.MachineDeletionStatus{NodeDrainStartTime: metav1.Now()}
+	m.SetV1Beta1Conditions(clusterv1.Conditions{
+		{Type: clusterv1.DrainingSucceededV1Beta1Condition, Status: corev1.ConditionFalse, LastTransitionTime: metav1.Now()},
+		{Type: clusterv1.PreTerminateDeleteHookSucceededV1Beta1Condition, Status: corev1.ConditionFalse, LastTransitionTime: metav1.Now()},
+	})
+	r.Expect(r.c.Status().Update(t.Context(), m)).To(Succeed())
+	r.Expect(r.do(model.ReleasePreDrainHook{Machine: m.Name})).To(Succeed())
+	m = r.scope().Machines[m.Name]
+	r.Expect(m.Status.Deletion).To(BeNil(), "the timeout begins again")
+	r.Expect(m.GetV1Beta1Conditions()).To(ConsistOf(HaveField("Type", clusterv1.DrainingSucceededV1Beta1Condition)), "the next end gets a new time")
+}

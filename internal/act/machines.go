@@ -48,15 +48,10 @@ func (a *Actor) restoreHooks(ctx context.Context, s *scope.Scope, act model.Rest
 }
 
 // releasePreDrainHook allows the Machine controller to drain the Machine's Node. The
-// Machine controller drains no Node once it has recorded a wait for the pre-terminate
-// hook, so that record is removed first (ADR 22).
+// record of an earlier wait for the pre-terminate hook is removed first (ADR 22).
 func (a *Actor) releasePreDrainHook(ctx context.Context, s *scope.Scope, act model.ReleasePreDrainHook) error {
-	if d := s.Machines[act.Machine].Status.Deletion; d != nil && !d.WaitForPreTerminateHookStartTime.IsZero() {
-		err := a.patchMachineStatus(ctx, s, act.Machine, func(status *clusterv1.MachineStatus) {
-			// The wait for a replacement must not use up the timeouts.
-			status.Deletion = &clusterv1.MachineDeletionStatus{WaitForPreDrainHookStartTime: d.WaitForPreDrainHookStartTime}
-		})
-		if err != nil {
+	if !desired.PreTerminateSince(s.Machines[act.Machine]).IsZero() {
+		if err := a.patchMachineStatus(ctx, s, act.Machine, desired.RestartDeletion); err != nil {
 			return err
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
+	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
 )
 
@@ -17,7 +18,7 @@ import (
 // reaches the pre-terminate hook without both (ADR 22).
 func drainEnded(m *clusterv1.Machine, infra scope.External) bool {
 	if infra.Missing || infra.Object != nil && !infra.Object.GetDeletionTimestamp().IsZero() {
-		return true // the Machine controller drains no Node whose host is being deleted
+		return true // the pods end with the host, and Cluster API 1.14 skips the drain
 	}
 	d, limits := cmp.Or(m.Status.Deletion, &clusterv1.MachineDeletionStatus{}), m.Spec.Deletion
 	ended := func(exclusion string, condition clusterv1.ConditionType, began metav1.Time, timeout *int32) bool { //nolint:staticcheck // see below
@@ -30,17 +31,17 @@ func drainEnded(m *clusterv1.Machine, infra scope.External) bool {
 		if i < 0 {
 			return !began.IsZero()
 		}
-		return conditions[i].Status == corev1.ConditionTrue || timedOut(began, d.WaitForPreTerminateHookStartTime, timeout)
+		return conditions[i].Status == corev1.ConditionTrue || timedOut(began.Time, desired.PreTerminateSince(m), timeout)
 	}
 	return ended(clusterv1.ExcludeNodeDrainingAnnotation, clusterv1.DrainingSucceededV1Beta1Condition, d.NodeDrainStartTime, limits.NodeDrainTimeoutSeconds) &&
 		ended(clusterv1.ExcludeWaitForNodeVolumeDetachAnnotation, clusterv1.VolumeDetachSucceededV1Beta1Condition, d.WaitForNodeVolumeDetachStartTime, limits.NodeVolumeDetachTimeoutSeconds)
 }
 
 // timedOut reports whether a step has lasted for its timeout. Both times come from the
-// Machine controller. Releases that record no end resume an interrupted step themselves.
-func timedOut(began, end metav1.Time, seconds *int32) bool {
-	if began.IsZero() || seconds == nil || *seconds <= 0 {
+// Machine controller. Without an end, the step may have been given up at any time.
+func timedOut(began, end time.Time, seconds *int32) bool {
+	if began.IsZero() || end.IsZero() || seconds == nil || *seconds <= 0 {
 		return false
 	}
-	return end.IsZero() || end.Sub(began.Time) >= time.Duration(*seconds)*time.Second
+	return end.Sub(began) >= time.Duration(*seconds)*time.Second
 }

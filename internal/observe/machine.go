@@ -1,6 +1,7 @@
 package observe
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -136,10 +137,7 @@ func deletion(m *clusterv1.Machine, out *model.Machine) {
 // phaseSince returns the recorded start of a phase, zero if there is none. The
 // condition itself only shows when the deletion began.
 func phaseSince(m *clusterv1.Machine, p model.Phase) time.Time {
-	d := m.Status.Deletion
-	if d == nil {
-		return time.Time{}
-	}
+	d := cmp.Or(m.Status.Deletion, &clusterv1.MachineDeletionStatus{})
 	switch p {
 	case model.PhaseWaitingForPreDrain:
 		return d.WaitForPreDrainHookStartTime.Time
@@ -148,7 +146,7 @@ func phaseSince(m *clusterv1.Machine, p model.Phase) time.Time {
 	case model.PhaseWaitingForVolumes:
 		return d.WaitForNodeVolumeDetachStartTime.Time
 	case model.PhaseWaitingForPreTerm:
-		return d.WaitForPreTerminateHookStartTime.Time
+		return desired.PreTerminateSince(m)
 	default:
 		return time.Time{}
 	}

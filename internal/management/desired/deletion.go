@@ -1,0 +1,40 @@
+package desired
+
+import (
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+)
+
+// PreTerminateSince returns when the Machine controller began to wait for pre-terminate hooks, by the clock of the
+// Machine controller. The result is zero if the status does not show that. Before Cluster API 1.14, only a deprecated
+// condition has the time.
+func PreTerminateSince(m *clusterv1.Machine) time.Time {
+	if d := m.Status.Deletion; d != nil && !d.WaitForPreTerminateHookStartTime.IsZero() {
+		return d.WaitForPreTerminateHookStartTime.Time
+	}
+	conditions := m.GetV1Beta1Conditions()
+	if i := slices.IndexFunc(conditions, waitsForPreTerminate); i >= 0 {
+		return conditions[i].LastTransitionTime.Time
+	}
+	return time.Time{}
+}
+
+// RestartDeletion removes from the status that the Machine controller has reached the pre-terminate hook. Cluster API
+// 1.14 would skip the drain, and no release records the time twice. The start times of the drain and of the wait for
+// volumes are removed too, so that the wait for a replacement does not use up the timeouts.
+func RestartDeletion(status *clusterv1.MachineStatus) {
+	d := status.Deletion
+	if status.Deletion = nil; d != nil && !d.WaitForPreDrainHookStartTime.IsZero() {
+		status.Deletion = &clusterv1.MachineDeletionStatus{WaitForPreDrainHookStartTime: d.WaitForPreDrainHookStartTime}
+	}
+	if old := status.Deprecated; old != nil && old.V1Beta1 != nil {
+		old.V1Beta1.Conditions = slices.DeleteFunc(old.V1Beta1.Conditions, waitsForPreTerminate) //nolint:staticcheck // see PreTerminateSince
+	}
+}
+
+func waitsForPreTerminate(c clusterv1.Condition) bool { //nolint:staticcheck // see PreTerminateSince
+	return c.Type == clusterv1.PreTerminateDeleteHookSucceededV1Beta1Condition && c.Status == corev1.ConditionFalse
+}
