@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strconv"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -39,6 +40,8 @@ func (a *Actor) createMachine(ctx context.Context, s *scope.Scope, act model.Cre
 	if err != nil {
 		return fmt.Errorf("failed to create server: %w", err)
 	}
+	server.Machine.Annotations[controlplanev1.CreatedAtAnnotation] = a.Now().UTC().Format(time.RFC3339)
+	server.Machine.Annotations[controlplanev1.SequenceAnnotation] = strconv.Itoa(desired.NextSequence(s.Machines))
 	if act.Purpose == model.Restored {
 		if !s.Operation.Is(operation.Restores) || s.Operation.Record == nil {
 			return refuse("the data of the restore are not verified")

@@ -104,7 +104,7 @@ func removeHooks(annotations map[string]string) {
 
 // annotateMachine changes annotations of a Machine in one request. The request
 // fails if the Machine has changed since the decision. If nothing changes, no
-// request is sent.
+// request is sent. The request also records a deletion, so that no hook is released without that record.
 func (a *Actor) annotateMachine(ctx context.Context, s *scope.Scope, name string, change func(annotations map[string]string)) error {
 	m := s.Machines[name]
 	updated := m.DeepCopy()
@@ -115,6 +115,7 @@ func (a *Actor) annotateMachine(ctx context.Context, s *scope.Scope, name string
 	if maps.Equal(updated.Annotations, m.Annotations) {
 		return nil
 	}
+	desired.RecordDeletion(updated)
 	patch := client.MergeFromWithOptions(m, client.MergeFromWithOptimisticLock{})
 	s.Newer = append(s.Newer, updated)
 	return refuseIfChanged(a.Client.Patch(ctx, updated, patch), "Machine "+name, "patch")

@@ -51,7 +51,7 @@ func replacementFor(s *scope.Scope, act model.CreateMachine) string {
 	if !ok || desired.HasReplacement(record, s.Machines) {
 		return ""
 	}
-	if replaced, exists := s.Machines[record.Machine]; exists && replaced.DeletionTimestamp.IsZero() && act.Replaces != record.Machine {
+	if replaced, exists := s.Machines[record.Machine]; exists && desired.Stays(replaced) && act.Replaces != record.Machine {
 		return "" // the Machine was not deleted
 	}
 	return desired.RemediationRecord(record)

@@ -47,6 +47,8 @@ type Changer struct {
 type Subject struct {
 	bootstrapdata.Target
 	ControlPlane *controlplanev1.RKE2ControlPlane
+	// sequence is the number of a change that is prepared now, 0 for a worker.
+	sequence int
 }
 
 // Server returns the Subject for a Machine of a control plane.
@@ -54,6 +56,7 @@ func Server(s *scope.Scope, machine string) *Subject {
 	return &Subject{
 		Target:       bootstrapdata.Target{Machine: s.Machines[machine], Config: s.Configs[machine], Cluster: s.Cluster},
 		ControlPlane: s.ControlPlane,
+		sequence:     desired.NextSequence(s.Machines),
 	}
 }
 
@@ -72,7 +75,7 @@ func (c *Changer) Prepare(ctx context.Context, s *Subject, from, to desired.Stat
 	r := Record{
 		ID: rand.String(12), Step: model.StepPrepare, State: model.ChangeRunning, Version: to.Version, Digest: to.Digest(),
 		Node: s.node(), HealthTimeoutSeconds: healthTimeoutSeconds(s.ControlPlane),
-		Restart: to.Restart, OnlyRestart: desired.OnlyRestarts(from, to),
+		Restart: to.Restart, OnlyRestart: desired.OnlyRestarts(from, to), Sequence: s.sequence,
 	}
 	// The task comes first: a task without a record is harmless.
 	err := c.startPrepare(ctx, s, &r, from, to)

@@ -55,6 +55,7 @@ func TestMachineGetsTheStateThatWasApplied(t *testing.T) {
 	s := w.subject()
 	w.g.Expect(desired.Differences(applied, s.Machine, s.Config, nil, w.now)).To(BeEmpty())
 	w.g.Expect(s.Machine.Annotations).To(And(HaveKey(controlplanev1.ChangedAtAnnotation), Not(HaveKey(controlplanev1.ChangeAnnotation))))
+	w.g.Expect(s.Machine.Annotations).To(HaveKeyWithValue(controlplanev1.SequenceAnnotation, "1"))
 	secret := w.stateSecret()
 	w.g.Expect(w.Management.Get(t.Context(), client.ObjectKeyFromObject(secret), secret)).To(Succeed(), "the manager may not delete Secrets")
 	w.g.Expect(secret.Data).To(BeEmpty())

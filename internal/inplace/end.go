@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"strconv"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -119,6 +120,9 @@ func (c *Changer) apply(ctx context.Context, s *Subject, r Record) (func(*cluste
 		r.mark(m, at)
 		m.Spec.Version = to.Version
 		m.Annotations[controlplanev1.ChangedAtAnnotation] = at.UTC().Format(time.RFC3339)
+		if r.Sequence > 0 {
+			m.Annotations[controlplanev1.SequenceAnnotation] = strconv.Itoa(r.Sequence)
+		}
 		// Without a record, the server configuration was not compared and has not changed.
 		if _, recorded := desired.RecordedServerConfig(m); recorded {
 			m.Annotations[controlplanev1.ServerConfigurationAnnotation] = string(server)

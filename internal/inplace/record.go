@@ -28,6 +28,8 @@ type Record struct {
 	// Version and Digest describe the state after the change.
 	Version string `json:"version"`
 	Digest  string `json:"digest"`
+	// Sequence is the value of controlplanev1.SequenceAnnotation after the change, 0 for none.
+	Sequence int `json:"sequence,omitzero"`
 	// NeedsDrain is true if the minor version changes.
 	NeedsDrain bool `json:"needsDrain,omitzero"`
 	// Empty is true if the change has no effect on the host, and therefore no tasks.

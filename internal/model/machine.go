@@ -95,7 +95,10 @@ type Machine struct {
 
 	// Deleting is true from the deletion timestamp on.
 	Deleting bool `json:"deleting,omitzero"`
-	// DeletingSince is that timestamp.
+	// DeletionUndone is true for a Machine that was being deleted, and was then created
+	// anew by a move to another management cluster or from a backup.
+	DeletionUndone bool `json:"deletionUndone,omitzero"`
+	// DeletingSince is the first deletion timestamp.
 	DeletingSince time.Time `json:"deletingSince,omitzero"`
 	// Phase is how far the deletion has got.
 	Phase Phase `json:"phase,omitzero"`

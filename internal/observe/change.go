@@ -66,11 +66,3 @@ func changeAges(s *scope.Scope, snap *model.Observation, ages map[string]*time.D
 		}
 	}
 }
-
-// configuredAt returns when a Machine got its current spec, by the clock of the API server.
-func configuredAt(m *clusterv1.Machine) time.Time {
-	if at, err := time.Parse(time.RFC3339, m.Annotations[controlplanev1.ChangedAtAnnotation]); err == nil && at.After(m.CreationTimestamp.Time) {
-		return at
-	}
-	return m.CreationTimestamp.Time
-}

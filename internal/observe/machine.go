@@ -27,7 +27,7 @@ func (o *Observer) machine(s *scope.Scope, m *clusterv1.Machine, w workloadView)
 	out := model.Machine{
 		Name:                m.Name,
 		UID:                 string(m.UID),
-		Created:             m.CreationTimestamp.Time,
+		Created:             controlplanev1.CreatedAt(m),
 		Version:             m.Spec.Version,
 		FailureDomain:       m.Spec.FailureDomain,
 		Outdated:            desired.Texts(differences),
@@ -71,7 +71,7 @@ func superseded(s *scope.Scope, m *clusterv1.Machine) bool {
 	own := differences(m)
 	for _, older := range s.Machines {
 		// Without its objects, a Machine only seems to match the spec.
-		if !configuredAt(older).Before(configuredAt(m)) || s.Configs[older.Name] == nil || s.Infrastructure[older.Name].Object == nil {
+		if !desired.ConfiguredBefore(older, m) || s.Configs[older.Name] == nil || s.Infrastructure[older.Name].Object == nil {
 			continue
 		}
 		shared := differences(older)
@@ -117,11 +117,12 @@ func foreign(m *clusterv1.Machine, prefix, ours string) []model.Hook {
 }
 
 func deletion(m *clusterv1.Machine, out *model.Machine) {
+	at, deleted := desired.DeletedAt(m)
 	if m.DeletionTimestamp.IsZero() {
+		out.DeletionUndone = deleted
 		return
 	}
-	out.Deleting = true
-	out.DeletingSince = m.DeletionTimestamp.Time
+	out.Deleting, out.DeletingSince = true, at
 	condition := conditions.Get(m, clusterv1.MachineDeletingCondition)
 	if condition == nil {
 		return

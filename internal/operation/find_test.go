@@ -148,3 +148,15 @@ func TestFind(t *testing.T) {
 	save(operation.Completed)
 	g.Expect(find(w.Management)).To(BeNil())
 }
+
+// A move has created the older request last.
+func TestQueueKeepsItsOrderInAMove(t *testing.T) {
+	g, w := NewWithT(t), clustertest.New(t, 0)
+	for i, name := range []string{"a-younger", "b-older"} {
+		object := request()
+		object.Name, object.CreationTimestamp = name, metav1.Unix(int64(1000+i), 0)
+		object.Annotations = map[string]string{controlplanev1.CreatedAtAnnotation: time.Unix(int64(100-i), 0).Format(time.RFC3339)}
+		w.Create(w.Management, object)
+	}
+	g.Expect(w.Scope().Subject().Find(t.Context(), w.Management, w.Management)).To(HaveField("Name", "b-older"))
+}

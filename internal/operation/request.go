@@ -109,7 +109,7 @@ func (k Kind) requests(ctx context.Context, r client.Reader, cluster client.Obje
 		return nil, fmt.Errorf("failed to list %ss: %w", k, err)
 	}
 	slices.SortFunc(out, func(a, b Request) int {
-		return cmp.Or(a.Object.GetCreationTimestamp().Compare(b.Object.GetCreationTimestamp().Time), cmp.Compare(a.Object.GetName(), b.Object.GetName()))
+		return cmp.Or(controlplanev1.CreatedAt(a.Object).Compare(controlplanev1.CreatedAt(b.Object)), cmp.Compare(a.Object.GetName(), b.Object.GetName()))
 	})
 	return out, nil
 }

@@ -43,6 +43,7 @@ func rules() []Rule {
 		removeFormerServersBeforeRestore, startRestoredServer, deleteFormerNodes,
 		refuseImpossibleRotation,
 		keepDeletionHooks,
+		resumeUndoneDeletion,
 		removePlaceholder,
 		cancelChangeBeforeRestart,
 		endChangeAfterRestart,

@@ -84,6 +84,7 @@ var duringUrgentRotation = []string{
 	removeUnmatchedMember.Name, replaceFailedServerFirst.Name, replaceUnhealthyServer.Name, waitForOverdueRestart.Name,
 	waitForRestartedServer.Name, prepareChangeBeforeRestart.Name, restartOneServerAtATime.Name, removeFromLoadBalancersBeforeRestart.Name,
 	moveVirtualIP.Name, waitForVirtualIP.Name, keepQuorumDuringRestart.Name, moveLeaderBeforeRestart.Name, restartServer.Name,
+	resumeUndoneDeletion.Name,
 }
 
 // restartByHand is the way out for a host that runs no task.

@@ -163,7 +163,7 @@ func (r reporter) machineAddresses(method controlplanev1.RegistrationMethod) []s
 	}
 	machines := slices.Clone(r.Machines)
 	slices.SortStableFunc(machines, func(a, b *clusterv1.Machine) int {
-		return cmp.Or(cmp.Compare(r.departureRank(a.Name), r.departureRank(b.Name)), a.CreationTimestamp.Compare(b.CreationTimestamp.Time))
+		return cmp.Or(cmp.Compare(r.departureRank(a.Name), r.departureRank(b.Name)), controlplanev1.CreatedAt(a).Compare(controlplanev1.CreatedAt(b)))
 	})
 	addresses := func(fits func(model.Machine) bool) (out []string) {
 		for _, m := range machines {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"k8s.io/apimachinery/pkg/api/equality"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/utils/ptr"
@@ -109,6 +110,24 @@ func (u *Upkeep) apply(ctx context.Context, obj *unstructured.Unstructured, mana
 		return fmt.Errorf("failed to apply: %w", err)
 	}
 	return nil
+}
+
+// deletions records on each deleted Machine that the Machine is being deleted. A move to another management cluster
+// keeps the annotation, but not the deletion timestamp.
+func (u *Upkeep) deletions(ctx context.Context, s *scope.Scope) error {
+	return each(unpaused(s), "Machine", func(name string) error {
+		m := s.Machines[name]
+		if desired.Stays(m) || metav1.HasAnnotation(m.ObjectMeta, controlplanev1.DeletedAtAnnotation) {
+			return nil
+		}
+		updated := m.DeepCopy()
+		desired.RecordDeletion(updated)
+		patch := client.MergeFromWithOptions(m, client.MergeFromWithOptimisticLock{})
+		if err := u.Client.Patch(ctx, updated, patch); client.IgnoreNotFound(err) != nil {
+			return fmt.Errorf("failed to annotate: %w", err)
+		}
+		return nil
+	})
 }
 
 // timeouts applies the timeouts of the spec to the Machines that are being

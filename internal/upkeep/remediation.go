@@ -37,7 +37,7 @@ func replacementIsPending(s *scope.Scope, record controlplanev1.LastRemediationS
 		return false
 	}
 	replaced, exists := s.Machines[record.Machine]
-	if exists && replaced.DeletionTimestamp.IsZero() {
+	if exists && desired.Stays(replaced) {
 		return desired.Marked(replaced)
 	}
 	return staying(s) < int(s.ControlPlane.Spec.ReplicasOrDefault())
@@ -48,10 +48,10 @@ func replacementIsPending(s *scope.Scope, record controlplanev1.LastRemediationS
 func keepsPlace(s *scope.Scope, record controlplanev1.LastRemediationStatus) bool {
 	replaced, exists := s.Machines[record.Machine]
 	return recorded(s.ControlPlane, controlplanev1.RolloutPlaceAnnotation) && !desired.HasReplacement(record, s.Machines) &&
-		(!exists || !replaced.DeletionTimestamp.IsZero())
+		(!exists || !desired.Stays(replaced))
 }
 
 // staying counts the servers that need no replacement. A marked server may outlive its first replacement.
 func staying(s *scope.Scope) int {
-	return len(s.Machines.Filter(collections.Not(collections.HasDeletionTimestamp), collections.Not(desired.Marked)))
+	return len(s.Machines.Filter(desired.Stays, collections.Not(desired.Marked)))
 }

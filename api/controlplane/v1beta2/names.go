@@ -97,6 +97,18 @@ const (
 	// RemediationForAnnotation, on a replacement, contains the LastRemediationStatus of the replaced server as JSON.
 	RemediationForAnnotation = "controlplane.cluster.x-k8s.io/remediation-for"
 
+	// CreatedAtAnnotation contains when a Machine, an RKE2Restore or an RKE2Rotation was first created (RFC 3339). A move
+	// to another management cluster gives every object a new creation timestamp.
+	CreatedAtAnnotation = "rke2.controlplane.cluster.x-k8s.io/created-at"
+
+	// SequenceAnnotation contains a whole number. Of two Machines, the one with the higher number got its configuration
+	// later, at its creation or in place. A Machine without the annotation has the number 0.
+	SequenceAnnotation = "rke2.controlplane.cluster.x-k8s.io/sequence"
+
+	// DeletedAtAnnotation contains the first deletion timestamp of a Machine (RFC 3339). A move to another management
+	// cluster loses the timestamp, and Drover then deletes the Machine again.
+	DeletedAtAnnotation = "rke2.controlplane.cluster.x-k8s.io/deleted-at"
+
 	// ReplacementAnnotation contains the name of the Machine that Drover created while all Machines were being deleted.
 	// Drover never reads the annotation.
 	ReplacementAnnotation = "rke2.controlplane.cluster.x-k8s.io/replacement"

@@ -53,6 +53,7 @@ var kinds = map[string]kind{
 		condition: controlplanev1.SnapshotVerifiedCondition, reason: controlplanev1.SnapshotDamagedReason,
 		also: func(w *world) {
 			w.Expect(w.object.GetOwnerReferences()).To(ConsistOf(HaveField("UID", w.cluster.UID)))
+			w.Expect(w.object.GetAnnotations()).To(HaveKey(controlplanev1.CreatedAtAnnotation))
 		},
 	},
 	"listing": {

@@ -216,7 +216,8 @@ func pausedOf(object client.Object, t Target) string {
 	}
 }
 
-// own makes the Cluster an owner, in place of a former Cluster of the same name.
+// own makes the Cluster an owner, in place of a former Cluster of the same name. The same patch records the creation,
+// so that the queue keeps its order in a move to another management cluster.
 func (r reconciler[T]) own(ctx context.Context, object T, cluster *clusterv1.Cluster) error {
 	if !r.kind.Owned || cluster == nil || !cluster.DeletionTimestamp.IsZero() || !object.GetDeletionTimestamp().IsZero() {
 		return nil
@@ -225,7 +226,8 @@ func (r reconciler[T]) own(ctx context.Context, object T, cluster *clusterv1.Clu
 	if err := controllerutil.SetOwnerReference(cluster, object, r.Client.Scheme()); err != nil {
 		return fmt.Errorf("failed to set the owner: %w", err)
 	}
-	if equality.Semantic.DeepEqual(before.GetOwnerReferences(), object.GetOwnerReferences()) {
+	annotations.AddAnnotations(object, map[string]string{controlplanev1.CreatedAtAnnotation: controlplanev1.CreatedAt(object).UTC().Format(time.RFC3339)})
+	if equality.Semantic.DeepEqual(before, object) {
 		return nil
 	}
 	if err := r.Client.Patch(ctx, object, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})); err != nil {

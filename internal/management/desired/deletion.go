@@ -5,8 +5,36 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 )
+
+// DeletedAt returns when a Machine was first deleted, also if a move to another management cluster has undone the
+// deletion. The second result is false for never.
+func DeletedAt(m *clusterv1.Machine) (time.Time, bool) {
+	if at, err := time.Parse(time.RFC3339, m.Annotations[controlplanev1.DeletedAtAnnotation]); err == nil {
+		return at, true
+	}
+	if m.DeletionTimestamp.IsZero() {
+		return time.Time{}, false
+	}
+	return m.DeletionTimestamp.Time, true
+}
+
+// Stays reports whether a Machine was never deleted.
+func Stays(m *clusterv1.Machine) bool {
+	_, deleted := DeletedAt(m)
+	return !deleted
+}
+
+// RecordDeletion adds the time of the deletion, if there is one, to the annotations of a Machine.
+func RecordDeletion(m *clusterv1.Machine) {
+	if at, deleted := DeletedAt(m); deleted {
+		metav1.SetMetaDataAnnotation(&m.ObjectMeta, controlplanev1.DeletedAtAnnotation, at.UTC().Format(time.RFC3339))
+	}
+}
 
 // PreTerminateSince returns when the Machine controller began to wait for pre-terminate hooks, by the clock of the
 // Machine controller. The result is zero if the status does not show that. Before Cluster API 1.14, only a deprecated

@@ -26,7 +26,7 @@ type due struct {
 // dues returns all such times of a Machine, in the past and in the future.
 func dues(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine, config *bootstrapv1.RKE2Config) []due {
 	var out []due
-	created := m.CreationTimestamp.Time
+	created := controlplanev1.CreatedAt(m)
 	for _, restart := range []struct {
 		after      time.Time
 		by, prefix string
@@ -67,12 +67,12 @@ func certificatesDue(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine, 
 		}
 	}
 	d := due{at: expiry.AddDate(0, 0, -int(*days)), part: PartCertificates, field: "spec.rollout.before.certificatesExpiryDays", inPlace: renewsInPlace(cp)}
-	issuedSince := func(at time.Time) bool { return !m.CreationTimestamp.Time.Before(at) || answered(at) }
+	issuedSince := func(at time.Time) bool { return !controlplanev1.CreatedAt(m).Before(at) || answered(at) }
 	if issuedSince(d.at) || !byUser && issuedSince(d.at.Add(-issueDelay)) {
 		// The certificates were issued within this period, and so would be the next ones.
 		// Without this exception, servers would be replaced or restarted endlessly.
 		d.at = expiry
-		if last := expiry.AddDate(0, 0, -lastRenewalDays); d.inPlace && !byUser && (renewed || m.CreationTimestamp.Time.Before(last)) {
+		if last := expiry.AddDate(0, 0, -lastRenewalDays); d.inPlace && !byUser && (renewed || controlplanev1.CreatedAt(m).Before(last)) {
 			d.at = last
 		}
 	}

@@ -47,5 +47,9 @@ func Annotations(cp *controlplanev1.RKE2ControlPlane) map[string]string {
 	// A value from the spec would overwrite the record of each restart, and the server would restart again.
 	delete(out, controlplanev1.RotatedAnnotation)
 	delete(out, controlplanev1.CertificatesRenewedAtAnnotation)
+	// Values from the spec would replace or delete every server.
+	delete(out, controlplanev1.CreatedAtAnnotation)
+	delete(out, controlplanev1.SequenceAnnotation)
+	delete(out, controlplanev1.DeletedAtAnnotation)
 	return out
 }

@@ -3,6 +3,7 @@ package desired
 import (
 	"maps"
 	"slices"
+	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
@@ -60,10 +61,14 @@ func records(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine) map[stri
 	for _, key := range []string{
 		controlplanev1.ServerConfigurationAnnotation, controlplanev1.RegistrationAnnotation,
 		controlplanev1.MadeByAnnotation, controlplanev1.RemediationForAnnotation, controlplanev1.RestoreAnnotation,
+		controlplanev1.SequenceAnnotation,
 	} {
 		if recorded, ok := m.Annotations[key]; ok {
 			out[key] = recorded
 		}
+	}
+	if at := controlplanev1.CreatedAt(m); !at.IsZero() {
+		out[controlplanev1.CreatedAtAnnotation] = at.UTC().Format(time.RFC3339)
 	}
 	if _, known := RecordedServerConfig(m); !known {
 		out[controlplanev1.ServerConfigurationAnnotation] = string(mustJSON(cp.Spec.ServerConfig))

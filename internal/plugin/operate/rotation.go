@@ -129,7 +129,7 @@ func (o *Operator) unfinished(ctx context.Context) (*controlplanev1.RKE2ControlP
 		return cp, nil, nil
 	}
 	return cp, new(slices.MinFunc(waiting, func(a, b controlplanev1.RKE2Rotation) int {
-		return cmp.Or(a.CreationTimestamp.Compare(b.CreationTimestamp.Time), cmp.Compare(a.Name, b.Name))
+		return cmp.Or(controlplanev1.CreatedAt(&a).Compare(controlplanev1.CreatedAt(&b)), cmp.Compare(a.Name, b.Name))
 	})), nil
 }
 

@@ -112,6 +112,7 @@ var rulesLeftOut = []mutation{
 // reason to keep them.
 var unnoticed = map[string]string{
 	"require_etcd_access":        "keep_quorum_without_etcd_access already keeps the last server",
+	"resume_undone_deletion":     "a World has one management cluster",
 	"etcd_upgrade_path":          "a World has no releases",
 	"never_downgrade_servers":    "the rules that create and replace servers also check the version, and this rule names the cause",
 	"wait_for_restarted_server":  "restart_one_server_at_a_time also waits, and this rule names the result of the restart",
