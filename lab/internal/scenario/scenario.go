@@ -62,7 +62,7 @@ func All() []Scenario {
 		badChangeSurgeZero, badChangeReverted,
 		inPlaceThree, inPlacePowerLoss, inPlaceManagerKilled, inPlaceWorkers, inPlaceBadFlag, inPlaceSingle,
 		rotateKeysSingle, rotateSecretbox, rotateCertificatesSingle, rotateTokenSingle, rotateTokenAdopted,
-		fleetHalts, maintenanceWindow,
+		fleetHalts, maintenanceWindow, moveInRollout,
 		steady, deleteCluster, serverReboots, managerKilled, etcdBroken, allDeleted, surgeZero, scale313, managerUpgraded,
 		foundingBugControl, clockSkew, specErrorAndFailedServer,
 		slowDisk, hostKilledDraining, nodeDeletedRunning, nodeDeletedLeaving, endpointBlackhole, hostKilledRemoved, unhealthyReplaced,
