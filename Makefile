@@ -75,9 +75,27 @@ $(BIN)/kube: lab/go.mod lab/go.sum $(BIN)/k3s/go.mod $(wildcard lab/cmd/kube/*.g
 	@$(PROGRESS) "building bin/kube: etcd, Kubernetes $(KUBE_VERSION), k3s" \
 		go -C lab build -ldflags '$(KUBE_LDFLAGS)' -o $@ ./cmd/kube
 
-$(BIN)/capi-core: lab/go.mod lab/go.sum
-	@$(PROGRESS) "building bin/capi-core: Cluster API's core manager" \
-		go -C lab build -ldflags '-s -w' -o $@ sigs.k8s.io/cluster-api/core
+# Another release of Cluster API's core for the laboratory, as a version of its Go module. Nothing chosen: that of lab/go.mod.
+CAPI_VERSION ?=
+CAPI_MODULE := $(if $(CAPI_VERSION),$(BIN)/capi/$(CAPI_VERSION),lab)
+# Sets $capi to the source of the release, and $core to the manager, which has a directory of its own since 1.14.
+FIND_CAPI = capi=$$(go -C $(CAPI_MODULE) list -m -f '{{.Dir}}' sigs.k8s.io/cluster-api) && core=$$(ls -d $$capi/core 2>/dev/null || echo $$capi)
+
+$(BIN)/capi/%/go.mod: scripts/capi.sh go.mod
+	@$(PROGRESS) "downloading Cluster API $*" scripts/capi.sh $* $(@D)
+
+# The file changes with CAPI_VERSION, so that the manager is built again.
+$(BIN)/capi-version: check-capi-version
+	@mkdir -p $(BIN) && [ "$$(cat $@ 2>/dev/null)" = "$(CAPI_MODULE)" ] || echo "$(CAPI_MODULE)" >$@
+
+.PHONY: check-capi-version
+check-capi-version:
+
+providers repository: $(CAPI_MODULE)/go.mod
+
+$(BIN)/capi-core: $(CAPI_MODULE)/go.mod lab/go.sum $(BIN)/capi-version
+	@$(FIND_CAPI) && $(PROGRESS) "building bin/capi-core: Cluster API's core manager $(CAPI_VERSION)" \
+		go -C $(CAPI_MODULE) build -ldflags '-s -w' -o $@ sigs.k8s.io/cluster-api$${core#$$capi} && touch $@
 
 $(BIN)/clusterctl: lab/go.mod lab/go.sum
 	@$(PROGRESS) "building bin/clusterctl" go -C lab build -ldflags '-s -w' -o $@ sigs.k8s.io/cluster-api/cmd/clusterctl
@@ -88,10 +106,10 @@ $(BIN)/versitygw: tools/s3/go.mod tools/s3/go.sum
 
 .PHONY: providers
 providers: ## Lay out what runs on the laboratory's management cluster
-	@capi=$$(go -C lab list -m -f '{{.Dir}}' sigs.k8s.io/cluster-api) && \
+	@$(FIND_CAPI) && rm -rf $(BIN)/providers/cluster-api/crds && \
 	mkdir -p $(BIN)/providers/cluster-api/crds $(BIN)/providers/cluster-api/webhooks $(BIN)/providers/drover/crds $(BIN)/providers/drover/webhooks && \
-	install -m 644 $$capi/core/config/crd/bases/*.yaml $(BIN)/providers/cluster-api/crds/ && \
-	install -m 644 $$capi/core/config/webhook/manifests.yaml $(BIN)/providers/cluster-api/webhooks/ && \
+	install -m 644 $$core/config/crd/bases/*.yaml $(BIN)/providers/cluster-api/crds/ && \
+	install -m 644 $$core/config/webhook/manifests.yaml $(BIN)/providers/cluster-api/webhooks/ && \
 	install -m 644 lab/providers/cluster-api/provider.yaml $(BIN)/providers/cluster-api/ && \
 	install -m 644 config/crd/bases/*.yaml $(BIN)/providers/drover/crds/ && \
 	install -m 644 config/webhook/bootstrap/manifests.yaml $(BIN)/providers/drover/webhooks/bootstrap.yaml && \
@@ -100,10 +118,10 @@ providers: ## Lay out what runs on the laboratory's management cluster
 
 .PHONY: repository
 repository: manifests ## Lay out what clusterctl installs in the laboratory: Cluster API's core and the release
-	@capi=$$(go -C lab list -m -f '{{.Dir}}' sigs.k8s.io/cluster-api) && out=$(BIN)/repository && \
-	core=$$out/cluster-api/$$(go -C lab list -m -f '{{.Version}}' sigs.k8s.io/cluster-api) && \
+	@$(FIND_CAPI) && config=$$core/config && out=$(BIN)/repository && \
+	core=$$out/cluster-api/$$(go -C $(CAPI_MODULE) list -m -f '{{.Version}}' sigs.k8s.io/cluster-api) && \
 	rm -rf $$out && mkdir -p $$core $$out/rke2 && \
-	$(BIN)/kustomize build $$capi/core/config/default >$$core/core-components.yaml && \
+	$(BIN)/kustomize build $$config/default >$$core/core-components.yaml && \
 	install -m 644 $$capi/metadata.yaml $$core/ && \
 	install -m 644 $(DIST)/release/*.yaml $$out/rke2/
 
