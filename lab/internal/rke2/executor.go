@@ -114,12 +114,17 @@ func (n *node) APIServer(ctx context.Context, args []string) error {
 	if err := os.Remove(n.podFile(apiServer)); err != nil && !errors.Is(err, os.ErrNotExist) {
 		return err
 	}
+	if err := os.WriteFile(n.probeTokenFile(), []byte(probeToken+",lab-probe,lab-probe\n"), 0o600); err != nil {
+		return fmt.Errorf("failed to write the token of the probes: %w", err)
+	}
 	n.writePodAfter(ctx, n.etcdReady, apiServer, n.apiServerArgs(args))
 	return nil
 }
 
+func (n *node) probeTokenFile() string { return filepath.Join(n.data, "agent", "probe-token.csv") }
+
 func (n *node) apiServerArgs(args []string) []string {
-	var out []string
+	out := []string{"--token-auth-file=" + n.probeTokenFile()}
 	if file := n.options.String(auditPolicy); file != "" {
 		out = append(out, "--audit-policy-file="+file, "--audit-log-path="+filepath.Join(n.data, "server", "logs", "audit.log"))
 	}
@@ -127,12 +132,8 @@ func (n *node) apiServerArgs(args []string) []string {
 		out = append(out, "--admission-control-config-file="+file)
 	}
 	for _, arg := range args {
-		switch {
-		case strings.HasPrefix(arg, "--advertise-port="): // Only k3s' own API server has this flag.
-		case arg == "--anonymous-auth=false":
-			// The kubelet's probes have no credentials. RKE2 probes with kubectl, which takes 0.1 s of a processor each time.
-			out = append(out, "--anonymous-auth=true")
-		default:
+		// Only k3s' own API server has this flag.
+		if !strings.HasPrefix(arg, "--advertise-port=") {
 			out = append(out, arg)
 		}
 	}

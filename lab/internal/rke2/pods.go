@@ -38,16 +38,24 @@ const (
 // components are in the order in which RKE2 removes them.
 var components = []string{apiServer, scheduler, controllerManager, CloudController, etcd}
 
+// probeToken lets the kubelet probe an API server, which refuses anonymous requests. The token has no role. RKE2 runs
+// kubectl with a certificate instead (pkg/podtemplate/spec.go of rancher/rke2), which takes 0.1 s of a processor each time.
+const probeToken = "lab-probe"
+
 // health is where a component answers on the loopback address.
 type health struct {
 	scheme      corev1.URIScheme
 	port        int
 	live, ready string
+	headers     []corev1.HTTPHeader
 }
 
 var healths = map[string]health{
-	etcd:              {scheme: corev1.URISchemeHTTP, port: 2381, live: "/health?serializable=true"},
-	apiServer:         {scheme: corev1.URISchemeHTTPS, port: 6443, live: "/livez", ready: "/readyz"},
+	etcd: {scheme: corev1.URISchemeHTTP, port: 2381, live: "/health?serializable=true"},
+	apiServer: {
+		scheme: corev1.URISchemeHTTPS, port: 6443, live: "/livez", ready: "/readyz",
+		headers: []corev1.HTTPHeader{{Name: "Authorization", Value: "Bearer " + probeToken}},
+	},
 	controllerManager: {scheme: corev1.URISchemeHTTPS, port: 10257, live: "/healthz"},
 	scheduler:         {scheme: corev1.URISchemeHTTPS, port: 10259, live: "/healthz"},
 	CloudController:   {scheme: corev1.URISchemeHTTPS, port: 10258, live: "/healthz"},
@@ -60,7 +68,7 @@ func (h health) probe(path string, period, failures int32) *corev1.Probe {
 	}
 	return &corev1.Probe{
 		ProbeHandler: corev1.ProbeHandler{HTTPGet: &corev1.HTTPGetAction{
-			Host: "127.0.0.1", Scheme: h.scheme, Port: intstr.FromInt(h.port), Path: path,
+			Host: "127.0.0.1", Scheme: h.scheme, Port: intstr.FromInt(h.port), Path: path, HTTPHeaders: h.headers,
 		}},
 		PeriodSeconds: period, FailureThreshold: failures, TimeoutSeconds: 15,
 	}

@@ -38,3 +38,9 @@ func TestWhatReplacesAStaticPod(t *testing.T) {
 	g.Expect(uid(etcd, second, "", "a", "a")).To(Equal(member), "etcd of a revision")
 	g.Expect(uid(etcd, minor, "", "a", "a")).NotTo(Equal(member), "etcd of a minor version")
 }
+
+func TestAPIServerRefusesAnonymousRequests(t *testing.T) {
+	n := &node{options: cli.NewContext(nil, flag.NewFlagSet("", flag.ContinueOnError), nil)}
+	NewWithT(t).Expect(n.apiServerArgs([]string{"--anonymous-auth=false"})).
+		To(ConsistOf("--anonymous-auth=false", HavePrefix("--token-auth-file=")))
+}
