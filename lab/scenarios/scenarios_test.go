@@ -20,6 +20,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/drover-project/drover/lab/internal/scenario"
+	"github.com/drover-project/drover/test/need"
 )
 
 // binaries are what a scenario needs in bin/.
@@ -46,9 +47,9 @@ func TestScenarios(t *testing.T) {
 	results := filepath.Join(t.TempDir(), "results")
 	t.Cleanup(func() { printTable(t, results) })
 	var names []string
-	commands := map[string][]string{}
+	commands, programs := map[string][]string{}, map[string]map[string]string{}
 	for _, s := range scenarios {
-		names = append(names, s.Name)
+		names, programs[s.Name] = append(names, s.Name), s.Programs
 		commands[s.Name] = append([]string{"scenario", "run", "--results", results, s.Name}, strings.Fields(os.Getenv("SCENARIO_FLAGS"))...)
 	}
 	if selection == "" || selection == shortSelection {
@@ -68,7 +69,12 @@ func TestScenarios(t *testing.T) {
 		room <- struct{}{}
 		all.Go(func() {
 			defer func() { <-room }()
-			t.Run(name, func(t *testing.T) { run(t, filepath.Join(bin, "lab"), commands[name]...) })
+			t.Run(name, func(t *testing.T) {
+				for program, debianPackage := range programs[name] {
+					need.Program(t, program, debianPackage)
+				}
+				run(t, filepath.Join(bin, "lab"), commands[name]...)
+			})
 		})
 	}
 	all.Wait()

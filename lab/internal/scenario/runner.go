@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"time"
 
@@ -110,6 +111,11 @@ func (r *Run) beginOutput(s Scenario, o Options) (report io.Writer, stop func())
 
 // inLab starts a laboratory, runs the scenario, and ends the laboratory in any case.
 func (r *Run) inLab(ctx context.Context, dir string, start StartFunc, s Scenario) (err error) {
+	for program, debianPackage := range s.Programs {
+		if _, err := exec.LookPath(program); err != nil {
+			return fmt.Errorf("install the package %s: %w", debianPackage, err)
+		}
+	}
 	r.begin("starting a laboratory in " + dir)
 	r.Lab, err = start(ctx, dir, s.setup, r.say)
 	if err != nil {

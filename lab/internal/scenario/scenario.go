@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"os/exec"
 	"slices"
 	"strings"
 
@@ -23,6 +24,8 @@ type Scenario struct {
 	Purpose string
 	// Short is true if `make test` runs the scenario. These are the shortest scenarios for each kind of event.
 	Short bool
+	// Programs are the programs of the computer that the scenario needs, with their packages in Debian.
+	Programs map[string]string
 	// setup configures the laboratory. The zero value is the usual configuration.
 	setup Setup
 	// components is the release that clusterctl installs first, nil for none.
@@ -69,6 +72,7 @@ func All() []Scenario {
 		pausedMidRemoval, externalDatastore, hostUnreported, legacyEtcd, fixedNames, singleServerReplace, installRelease, ignitionBoot,
 		restoreRollsBack, restoreSameHost, scheduledSnapshots,
 		restoreAfterQuorumLoss, restoreKilledHalfway, restoreIntoNewManagement, restoreWrongToken, resetByHand, snapshotBeforeUpgrade,
+		behindHAProxy,
 		onlyServerDeleted, voterWithoutNode,
 	}
 }
@@ -97,6 +101,8 @@ type Lab interface {
 	Management() *rest.Config
 	// DialContext opens a connection to an address inside the laboratory.
 	DialContext(ctx context.Context, network, address string) (net.Conn, error)
+	// Inside returns a command of the computer that runs in the network of the laboratory.
+	Inside(ctx context.Context, program string, args ...string) (*exec.Cmd, error)
 	// Exec runs a command inside a machine and returns its combined output and exit code.
 	Exec(ctx context.Context, machine string, argv ...string) (output string, exitCode int, err error)
 	// WriteFile writes a file inside a machine.

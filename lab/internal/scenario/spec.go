@@ -88,9 +88,13 @@ type Spec struct {
 func (s Spec) Objects() []client.Object {
 	objects := []client.Object{s.cluster(), s.infraCluster(), s.infraTemplate("servers"), s.controlPlane()}
 	if s.Workers > 0 {
-		objects = append(objects, s.infraTemplate("workers"), s.workerConfig(), s.workers())
+		objects = append(objects, s.workerObjects()...)
 	}
 	return objects
+}
+
+func (s Spec) workerObjects() []client.Object {
+	return []client.Object{s.infraTemplate("workers"), s.workerConfig(), s.workers()}
 }
 
 func (s Spec) cluster() client.Object {
