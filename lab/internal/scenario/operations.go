@@ -67,6 +67,7 @@ var clusterOperations = []operation{
 	{name: "pause", weight: 2, useful: without("pause"), do: setPause(true)},
 	{name: "resume", weight: 16, undoes: []string{"pause"}, do: setPause(false)},
 	{name: "kill-manager", weight: 3, do: (*operator).restart},
+	{name: "drop-all", do: (*operator).dropAll},
 	{name: "upgrade-manager", do: (*operator).nextManager},
 	{name: "sleep", do: (*operator).sleep},
 	{name: "wait", arguments: allMoments, do: (*operator).wait},
@@ -171,7 +172,9 @@ func (o *operator) mark(ctx context.Context, target string) {
 func setBudget(pods int) action {
 	return func(o *operator, ctx context.Context, _ string) {
 		o.budget = pods
-		o.set(ctx, o.Workload, slowBudget(), fields{"spec": fields{"minAvailable": pods}})
+		o.inWorkload(ctx, func(ctx context.Context, workload client.Client) {
+			patch(ctx, workload, slowBudget(), fields{"spec": fields{"minAvailable": pods}})
+		})
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/cluster-api/util/conditions"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/drover-project/drover/lab/internal/host/control"
 	"github.com/drover-project/drover/lab/internal/scenario/probe"
@@ -133,6 +134,6 @@ func (o *operator) destroy(ctx context.Context, target string) {
 
 func (o *operator) dropNode(ctx context.Context, target string) {
 	o.inject(ctx, target, timeline.NodeDeleted, 3, func(m *clusterv1.Machine) {
-		o.retry(ctx, func(ctx context.Context) error { return attempt(func() { o.deleteNode(ctx, m) }) })
+		o.inWorkload(ctx, func(ctx context.Context, workload client.Client) { o.deleteNode(ctx, workload, m) })
 	})
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/drover-project/drover/lab/internal/host"
 	"github.com/drover-project/drover/lab/internal/host/control"
+	"github.com/drover-project/drover/lab/internal/infra"
 	"github.com/drover-project/drover/lab/internal/management"
 	"github.com/drover-project/drover/lab/internal/scenario/repository"
 )
@@ -111,6 +112,8 @@ type Lab interface {
 	MachineNames(ctx context.Context) ([]string, error)
 	// Disturb kills, freezes or cuts off a machine, or ends that.
 	Disturb(ctx context.Context, machine string, fault control.Fault) error
+	// Balancers lists all load balancers with their backends.
+	Balancers(ctx context.Context) ([]infra.Balancer, error)
 	// DisturbBalancer makes the load balancer of a Cluster silent, or ends that.
 	DisturbBalancer(ctx context.Context, cluster client.ObjectKey, fault control.Fault) error
 	// StopProvider ends the processes of the provider under test, with SIGKILL.

@@ -10,7 +10,9 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -22,11 +24,21 @@ import (
 // mostSteps would take days.
 const mostSteps = 10000
 
+// defaultBalancer is the value of --balancer for a load balancer without options.
+const defaultBalancer = "default"
+
+// soakBalancers are the values of --balancer.
+var soakBalancers = []string{defaultBalancer, string(DropDeletedMachines), string(CheckOnlyPort)}
+
+// randomBalancer has a generator of its own, so that the choice changes no steps of a seed.
+func randomBalancer(seed uint64) string { return pick(rand.New(rand.NewPCG(seed, 0)), soakBalancers) }
+
 // soak contains the flags of `lab soak`.
 type soak struct {
 	seed                    uint64
 	servers, count          int
 	list, manager, provider string
+	balancer                string
 	stall                   time.Duration
 	dryRun                  bool
 	kinds
@@ -54,6 +66,7 @@ func SoakCommand(start StartFunc) *cobra.Command {
 	f.BoolVar(&s.inPlace, "in-place", false, "also change servers in place, and switch the mode")
 	f.BoolVar(&s.rotations, "rotations", false, "also rotate certificates, encryption keys and the token")
 	f.StringVar(&s.list, "play", "", `play these steps instead of random ones, such as "bad=etcd wait=created revert"`)
+	f.StringVar(&s.balancer, "balancer", "", "behavior of the load balancer: "+strings.Join(soakBalancers, ", ")+" (default: chosen by the seed)")
 	f.BoolVar(&s.dryRun, "dry-run", false, "print the steps and start nothing")
 	f.StringVar(&s.manager, "manager", "", "program that runs instead of the provider's manager, such as an older build")
 	f.StringVar(&s.provider, "provider", "", "folder of another provider, as for lab up")
@@ -75,6 +88,8 @@ func (s *soak) validate(html string) (err error) {
 		return fmt.Errorf("--steps must be between 1 and %d, not %d", mostSteps, s.count)
 	case s.count < s.fewestSteps():
 		return fmt.Errorf("--steps must be at least %d for these kinds of steps, not %d", s.fewestSteps(), s.count)
+	case s.balancer != "" && !slices.Contains(soakBalancers, s.balancer):
+		return fmt.Errorf("--balancer must be one of %s, not %q", strings.Join(soakBalancers, ", "), s.balancer)
 	case s.stall < 2*lullTime:
 		return fmt.Errorf("--stall must be at least %s, not %s", 2*lullTime, s.stall)
 	}
@@ -101,12 +116,16 @@ func (s *soak) run(ctx context.Context, fixed bool, o Options) (err error) {
 	}
 	steps, origin := randomSteps(s.seed, s.servers, s.count, s.kinds), fmt.Sprintf("seed %d", s.seed)
 	if fixed {
-		origin = "fixed list"
+		origin, s.balancer = "fixed list", cmp.Or(s.balancer, defaultBalancer)
 		if steps, err = parseSteps(s.list); err != nil {
 			return err
 		}
 	}
-	purpose := fmt.Sprintf("%s: --servers %d --play %q", origin, s.servers, stepsText(steps))
+	s.balancer = cmp.Or(s.balancer, randomBalancer(s.seed))
+	if contains(steps, "drop-all") && s.balancer != string(DropDeletedMachines) {
+		return fmt.Errorf("the step drop-all needs --balancer %s", DropDeletedMachines)
+	}
+	purpose := fmt.Sprintf("%s: --servers %d --play %q --balancer %s", origin, s.servers, stepsText(steps), s.balancer)
 	if s.dryRun {
 		_, err := fmt.Fprintln(o.Out, purpose)
 		return err
@@ -133,6 +152,9 @@ func (s *soak) play(ctx context.Context, r *Run, steps []step) {
 	}
 	// No drain timeout: a timeout would excuse a missing drain.
 	spec := Spec{Name: "soak", Servers: s.servers, Version: versionOld, MaxSurge: 1, NodeGraceSeconds: 30}
+	if s.balancer != defaultBalancer {
+		spec.Balancer = Balancer(s.balancer)
+	}
 	if contains(steps, "snapshot", "rotate") {
 		spec.Backups = r.keepBackups(ctx)
 	}

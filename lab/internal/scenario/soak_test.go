@@ -50,6 +50,16 @@ func TestASeedKeepsItsSteps(t *testing.T) {
 	}
 }
 
+func TestSeedsChooseEveryBalancer(t *testing.T) {
+	chosen := map[string]bool{}
+	for seed := range uint64(100) {
+		chosen[randomBalancer(seed)] = true
+	}
+	if len(chosen) != len(soakBalancers) {
+		t.Errorf("got %v", chosen)
+	}
+}
+
 func TestEveryStepIsDocumented(t *testing.T) {
 	page := string(must(os.ReadFile("../../../docs/soak.md")))
 	for _, op := range operations {
@@ -62,8 +72,13 @@ func TestEveryStepIsDocumented(t *testing.T) {
 func TestSoakExplainsItsFailures(t *testing.T) {
 	t.Setenv("TMPDIR", t.TempDir())
 	for args, want := range map[string]string{
-		"--servers=2":           "1 or 3",
-		"--steps=0":             "between 1 and",
+		"--servers=2":     "1 or 3",
+		"--steps=0":       "between 1 and",
+		"--balancer=nlb":  "one of default, dropDeletedMachines",
+		"--play=drop-all": "needs --balancer dropDeletedMachines",
+		"--play=upgrade":  "--balancer default",
+		"--seed=7":        "--balancer " + randomBalancer(7),
+		"--play=upgrade --balancer=checkOnlyPort": "--balancer checkOnlyPort",
 		"--stall=1s":            "at least 1m",
 		"--manager=missing":     "--manager",
 		"--provider=missing":    "--provider",
