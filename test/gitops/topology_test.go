@@ -2,8 +2,6 @@ package gitops
 
 import (
 	"maps"
-	"os"
-	"regexp"
 	"testing"
 
 	"github.com/google/cel-go/cel"
@@ -15,12 +13,10 @@ import (
 // Flux parses an expression without declarations, and passes the fields of the object as variables.
 func TestExpressionOfThePageForClustersWithATopology(t *testing.T) {
 	g := NewWithT(t)
-	page, err := os.ReadFile("../../docs/operate/gitops.md")
-	g.Expect(err).NotTo(HaveOccurred())
 	var manifest struct {
 		Spec struct{ HealthCheckExprs []struct{ Current string } }
 	}
-	g.Expect(yaml.Unmarshal(regexp.MustCompile("(?s)```yaml\n(.*?)```").FindSubmatch(page)[1], &manifest)).To(Succeed())
+	g.Expect(yaml.Unmarshal([]byte(block(t, "Clusters with a ClusterClass", "healthCheckExprs")), &manifest)).To(Succeed())
 	env, err := cel.NewEnv(cel.HomogeneousAggregateLiterals())
 	g.Expect(err).NotTo(HaveOccurred())
 	parsed, issues := env.Parse(manifest.Spec.HealthCheckExprs[0].Current)
