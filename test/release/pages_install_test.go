@@ -116,8 +116,8 @@ func traces(t *testing.T, r *reader) {
 	g.Expect(pod.Containers[0].VolumeMounts).To(ConsistOf(HaveField("MountPath", "/scratch"), HaveField("MountPath", "/trace")))
 }
 
-// followsRecipes runs the commands of the recipes. The controllers of the other projects do not run here, so their
-// objects are only compared with what the commands have made.
+// followsRecipes runs the commands of the recipes. The controllers of the other projects run only in
+// `make recipes-test`, so here their objects are only compared with what the commands have made.
 func (m manual) followsRecipes(t *testing.T, r *reader) {
 	g := NewWithT(t)
 	r.run(t, m.recipes.Take(t, "Air gap", "tar -c"))
@@ -132,8 +132,8 @@ func (m manual) followsRecipes(t *testing.T, r *reader) {
 	}
 	for _, provider := range append(objects("Cluster API Operator", "BootstrapProvider"), objects("Rancher Turtles", "CAPIProvider")...) {
 		selector, _, _ := unstructured.NestedStringMap(provider.Object, "spec", "fetchConfig", "selector", "matchLabels")
-		g.Expect(selector).NotTo(BeEmpty())
-		selector["provider.cluster.x-k8s.io/version"], _, _ = unstructured.NestedString(provider.Object, "spec", "version")
+		wanted, _, _ := unstructured.NestedString(provider.Object, "spec", "version")
+		g.Expect(selector).To(HaveKeyWithValue("provider.cluster.x-k8s.io/version", wanted), "in an upgrade, two ConfigMaps would match")
 		found := &corev1.ConfigMapList{}
 		g.Expect(r.kube.List(t.Context(), found, client.InNamespace(provider.GetNamespace()), client.MatchingLabels(selector))).To(Succeed())
 		g.Expect(len(found.Items)).To(Equal(1), identity(provider))
@@ -143,6 +143,10 @@ func (m manual) followsRecipes(t *testing.T, r *reader) {
 	}
 	images, _, _ := unstructured.NestedSlice(objects("Rancher Turtles", "ClusterctlConfig")[0].Object, "spec", "images")
 	g.Expect(images).To(ConsistOf(HaveKeyWithValue("name", components[0].label), HaveKeyWithValue("name", components[1].label)))
+	// Only the real controllers can judge these blocks.
+	m.recipes.Take(t, "Cluster API Operator", "installedVersion")
+	m.recipes.Take(t, "Set a flag", "containers:")
+	m.recipes.Take(t, "Set a flag", "patches:")
 	g.Expect(objects("Flux and Argo CD", "Kustomization")).To(HaveLen(1))
 	options, _, _ := unstructured.NestedStringSlice(objects("Flux and Argo CD", "Application")[0].Object, "spec", "syncPolicy", "syncOptions")
 	g.Expect(options).To(ConsistOf("ServerSideApply=true"))
