@@ -211,6 +211,16 @@ ui-test: envtest kubectl-drover test/ui/node_modules ## Check the page of `kubec
 ui-screenshot: ui-test ## Renew docs/images/ui.png; other views are in bin/screenshots
 	cp $(BIN)/screenshots/overview-light.png docs/images/ui.png
 
+.PHONY: recipes-test
+recipes-test: envtest drover $(addprefix $(BIN)/,capi-operator kustomize-controller kustomize release) ## Run the recipes of the pages against Cluster API Operator and Flux (needs Go 1.26.6, iproute2, and root or user namespaces)
+	DROVER_TEST_SKIPPED= go test -tags recipes -exec $(CURDIR)/scripts/loopback-only.sh -p 1 -count=1 -timeout 60m -v -run '^TestRecipe' ./test/gitops ./test/release
+
+$(BIN)/capi-operator: tools/installers/go.mod tools/installers/go.sum
+	@$(PROGRESS) "building bin/capi-operator" go -C tools/installers build -ldflags '-s -w' -o $@ sigs.k8s.io/cluster-api-operator/cmd
+
+$(BIN)/kustomize-controller: tools/installers/go.mod tools/installers/go.sum
+	@$(PROGRESS) "building bin/kustomize-controller" go -C tools/installers build -ldflags '-s -w' -o $@ github.com/fluxcd/kustomize-controller
+
 # Nothing chosen: all of them. A pattern for `go test -run`.
 HOST_TESTS ?=
 

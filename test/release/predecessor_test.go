@@ -18,7 +18,7 @@ const injectAnnotation = "cert-manager.io/inject-ca-from"
 // predecessor is a release of CAPRKE2 in a local folder.
 type predecessor struct {
 	// entries is the configuration of clusterctl for the folder.
-	entries string
+	folder, entries string
 	// objects are the components, and secrets are what cert-manager creates for them.
 	objects, secrets []*unstructured.Unstructured
 }
@@ -28,7 +28,7 @@ type predecessor struct {
 func newPredecessor(t *testing.T) predecessor {
 	t.Helper()
 	g := NewWithT(t)
-	p, folder := predecessor{entries: "providers:\n"}, t.TempDir()
+	p := predecessor{folder: t.TempDir(), entries: "providers:\n"}
 	for i, c := range components {
 		var objects []unstructured.Unstructured
 		for _, object := range predecessorComponents(t, c) {
@@ -44,7 +44,7 @@ func newPredecessor(t *testing.T) predecessor {
 		}
 		data, err := utilsyaml.FromUnstructured(objects)
 		g.Expect(err).NotTo(HaveOccurred())
-		file := filepath.Join(folder, c.label, "v0.25.0", c.file)
+		file := filepath.Join(p.folder, c.label, "v0.25.0", c.file)
 		save(t, file, string(data))
 		saveMetadata(t, filepath.Dir(file), 0, 25)
 		p.entries += fmt.Sprintf("- {name: rke2, type: %s, url: %q}\n", []string{"BootstrapProvider", "ControlPlaneProvider"}[i], file)
