@@ -14,9 +14,6 @@ import (
 	"github.com/drover-project/drover/lab/internal/machine/paths"
 )
 
-// manager is the path of the manager in the images of Cluster API providers.
-const manager = "/manager"
-
 // managerImages are the images that nodes can always run: the laboratory's program files, by the name of the image.
 var managerImages = map[string]string{
 	"registry.k8s.io/cluster-api/cluster-api-controller": "capi-core",
@@ -90,7 +87,7 @@ func (h *host) imagesOfNodes() (programs map[string]string, images cri.Catalog, 
 	programs, images = map[string]string{}, cri.Catalog{}
 	add := func(image, name, path string) {
 		programs[name] = path
-		images[image] = cri.Image{Files: map[string]string{manager: filepath.Join(paths.ProgramDir, name)}, Entrypoint: []string{manager}}
+		images[image] = cri.ImageOf(filepath.Join(paths.ProgramDir, name))
 	}
 	for image, program := range managerImages {
 		path := filepath.Join(h.bin, program)
@@ -101,9 +98,9 @@ func (h *host) imagesOfNodes() (programs map[string]string, images cri.Catalog, 
 		}
 		add(image, program, path)
 	}
-	// The files of different images often have the same name.
-	for i, image := range slices.Sorted(maps.Keys(h.Images)) {
-		add(image, fmt.Sprintf("image-%d", i+1), h.Images[image])
+	// The machines of clusters have no catalog, and find these programs by their names.
+	for image, path := range h.Images {
+		add(image, cri.ProgramName(image), path)
 	}
 	return programs, images, nil
 }

@@ -22,7 +22,7 @@ func TestUsersImagesRunTheirOwnPrograms(t *testing.T) {
 		"example.com/a": "/a/manager", "example.com/b": "/b/manager", "ghcr.io/drover-project/drover": "/old/drover",
 		"registry.k8s.io/cluster-api/cluster-api-controller": filepath.Join(h.bin, "capi-core"),
 	} {
-		if got := programs[filepath.Base(images[image].Files[manager])]; got != want {
+		if got := programs[filepath.Base(images[image].Files["/manager"])]; got != want {
 			t.Errorf("image %s runs %q, want %q", image, got, want)
 		}
 	}

@@ -23,6 +23,9 @@ const (
 // cluster.
 var Gateway = netip.AddrFrom4([4]byte{10, 77, 0, 1})
 
+// FirstServiceAddress is the address of the first load balancer of a laboratory.
+var FirstServiceAddress = netip.AddrFrom4([4]byte{10, 77, 0, 10})
+
 // pool contains addresses. Each address is used only once, so that a late packet for a removed machine reaches no other
 // machine.
 type pool struct {
@@ -70,7 +73,7 @@ func newNetwork() (*network, error) {
 	return &network{
 		bridge:   bridge,
 		sites:    newPool("8 addresses for further management clusters", [4]byte{10, 77, 0, 2}, [4]byte{10, 77, 0, 9}),
-		services: newPool("service addresses of this lab", [4]byte{10, 77, 0, 10}, [4]byte{10, 77, 0, 254}),
+		services: newPool("service addresses of this lab", FirstServiceAddress.As4(), [4]byte{10, 77, 0, 254}),
 		machines: newPool("machine addresses of this lab", [4]byte{10, 77, 1, 1}, [4]byte{10, 77, 254, 254}),
 	}, nil
 }

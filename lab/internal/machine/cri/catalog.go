@@ -4,7 +4,9 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"net/url"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -20,6 +22,47 @@ type Image struct {
 	Files map[string]string `json:"files"`
 	// Entrypoint is the default command.
 	Entrypoint []string `json:"entrypoint,omitempty"`
+	// AsRoot makes root the default user.
+	AsRoot bool `json:"asRoot,omitempty"`
+}
+
+// manager is the path of the program in the images of Cluster API providers.
+const manager = "/manager"
+
+// ImageOf returns an image that contains only one program file of the machine.
+func ImageOf(program string) Image {
+	return Image{Files: map[string]string{manager: program}, Entrypoint: []string{manager}}
+}
+
+// user returns the ID of the default user and group.
+func (i *Image) user() int {
+	if i.AsRoot {
+		return 0
+	}
+	return nonRoot
+}
+
+// ProgramName returns the name that the program file of an image has in Options.ProgramDir.
+func ProgramName(image string) string { return url.PathEscape(Repository(image)) }
+
+// store finds images.
+type store struct {
+	catalog    Catalog
+	programDir string
+}
+
+// find returns the image with this name, or nil for a container that sees all files of the machine.
+func (s store) find(name string) (*Image, error) {
+	if s.catalog != nil || s.programDir == "" {
+		return s.catalog.find(name)
+	}
+	program := filepath.Join(s.programDir, ProgramName(name))
+	if info, err := os.Stat(program); err == nil && info.Mode().IsRegular() {
+		image := ImageOf(program)
+		image.AsRoot = true
+		return &image, nil
+	}
+	return nil, nil
 }
 
 // Catalog contains the images that can be pulled, by repository. Every version of an image exists. With a nil catalog,

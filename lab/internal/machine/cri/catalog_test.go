@@ -97,3 +97,23 @@ func TestContainerOfAnImage(t *testing.T) {
 	}))
 	c.Expect(filepath.Join(data, "new")).To(BeAnExistingFile())
 }
+
+func TestProgramOfAnImageWithoutACatalog(t *testing.T) {
+	need.Capability(t, os.Geteuid() == 0, "root, to mount volumes")
+	self, err := os.Executable()
+	if err != nil {
+		t.Fatal(err)
+	}
+	c := serve(t)
+	c.Expect(os.Symlink(self, filepath.Join(c.dir, ProgramName("example.org/looker")))).To(Succeed())
+	id := c.run(&runtimeapi.ContainerConfig{
+		Image: &runtimeapi.ImageSpec{Image: "example.org/looker:v1"}, Args: []string{lookAround},
+		Mounts: []*runtimeapi.Mount{{HostPath: "/usr/share", ContainerPath: "/usr/share"}},
+	})
+	c.Expect(c.wait(id).GetExitCode()).To(BeZero())
+	c.Expect(c.lines(id)).To(ContainElements("stdout F user 0 group 0", "stdout F entry manager", "stdout F entry usr"))
+	c.Expect(c.lines(id)).NotTo(ContainElement("stdout F entry var"))
+
+	other := c.start("test -d /var")
+	c.Expect(c.wait(other).GetExitCode()).To(BeZero(), "other images see the machine")
+}

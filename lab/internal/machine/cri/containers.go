@@ -48,7 +48,7 @@ func (s *service) CreateContainer(_ context.Context, q *runtimeapi.CreateContain
 		return nil, err
 	}
 	id, config := uuid.NewString(), q.GetConfig()
-	image, err := s.catalog.find(config.GetImage().GetImage())
+	image, err := s.images.find(config.GetImage().GetImage())
 	if err != nil {
 		return nil, status.Error(codes.NotFound, err.Error())
 	}
@@ -115,13 +115,13 @@ func (c *container) launch(argv []string) launch {
 	if dir == "" {
 		dir = "/"
 	}
-	l := launch{Argv: argv, Env: env, Dir: dir, Mounts: mountsOf(c.config)}
+	l := launch{Argv: argv, Env: env, Dir: dir, Mounts: mountsOf(c.config, c.image)}
 	if c.image != nil {
 		l.Mounts = append(c.image.mounts(), l.Mounts...)
 		l.Root = &root{Dir: c.rootDir, ReadOnly: c.config.GetLinux().GetSecurityContext().GetReadonlyRootfs()}
 	}
 	if c.image != nil && !sandbox.InUserNamespace() {
-		l.User = userOf(c.config)
+		l.User = userOf(c.config, c.image)
 	}
 	return l
 }

@@ -11,13 +11,13 @@ import (
 // images is the image service of the CRI. All images of the catalog are always present.
 type images struct {
 	runtimeapi.UnimplementedImageServiceServer
-	catalog Catalog
+	store
 }
 
 // PullImage does nothing. The error is NotFound if the catalog does not contain the image.
 func (s *images) PullImage(_ context.Context, q *runtimeapi.PullImageRequest) (*runtimeapi.PullImageResponse, error) {
 	name := q.GetImage().GetImage()
-	if _, err := s.catalog.find(name); err != nil {
+	if _, err := s.find(name); err != nil {
 		return nil, status.Error(codes.NotFound, err.Error())
 	}
 	return &runtimeapi.PullImageResponse{ImageRef: name}, nil
@@ -26,10 +26,10 @@ func (s *images) PullImage(_ context.Context, q *runtimeapi.PullImageRequest) (*
 // ImageStatus returns the status of an image, or an empty response if the catalog does not contain the image.
 func (s *images) ImageStatus(_ context.Context, q *runtimeapi.ImageStatusRequest) (*runtimeapi.ImageStatusResponse, error) {
 	name, response := q.GetImage().GetImage(), &runtimeapi.ImageStatusResponse{}
-	if image, err := s.catalog.find(name); err == nil {
+	if image, err := s.find(name); err == nil {
 		response.Image = &runtimeapi.Image{Id: name, RepoTags: []string{name}, Size: 1 << 20, Spec: &runtimeapi.ImageSpec{Image: name}}
 		if image != nil {
-			response.Image.Uid = &runtimeapi.Int64Value{Value: nonRoot}
+			response.Image.Uid = &runtimeapi.Int64Value{Value: int64(image.user())}
 		}
 	}
 	return response, nil

@@ -54,7 +54,7 @@ func serveWith(t *testing.T, catalog Catalog, stateDir string) *client {
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan error, 1)
 	go func() {
-		done <- Run(ctx, Options{Socket: socket, NodeIP: testIP, Images: catalog, StateDir: stateDir, Log: t.Output()})
+		done <- Run(ctx, Options{Socket: socket, NodeIP: testIP, Images: catalog, StateDir: stateDir, ProgramDir: c.dir, Log: t.Output()})
 	}()
 	var once bool
 	c.end = func() error {

@@ -20,12 +20,13 @@ type mount struct {
 	ReadOnly bool   `json:"readOnly,omitempty"`
 }
 
-// mountsOf returns the mounts of a container.
-func mountsOf(config *runtimeapi.ContainerConfig) []mount {
+// mountsOf returns the mounts of a container. A container without an image already sees the files of the machine.
+func mountsOf(config *runtimeapi.ContainerConfig, image *Image) []mount {
 	var mounts []mount
 	for _, m := range config.GetMounts() {
 		source, target := filepath.Clean(m.GetHostPath()), filepath.Clean(m.GetContainerPath())
-		if m.GetHostPath() == "" || source == target && !m.GetReadonly() {
+		seen := image == nil && source == target && !m.GetReadonly()
+		if m.GetHostPath() == "" || seen {
 			continue
 		}
 		mounts = append(mounts, mount{Source: source, Target: target, ReadOnly: m.GetReadonly()})

@@ -79,10 +79,10 @@ type user struct {
 	NoNewPrivileges bool `json:"noNewPrivileges,omitempty"`
 }
 
-// userOf returns the user of a pod's security context. By default, containers with an image do not run as root.
-func userOf(config *runtimeapi.ContainerConfig) *user {
+// userOf returns the user of a pod's security context, by default the user of the image.
+func userOf(config *runtimeapi.ContainerConfig, image *Image) *user {
 	security := config.GetLinux().GetSecurityContext()
-	u := &user{UID: nonRoot, GID: nonRoot, NoNewPrivileges: security.GetNoNewPrivs()}
+	u := &user{UID: image.user(), GID: image.user(), NoNewPrivileges: security.GetNoNewPrivs()}
 	if id := security.GetRunAsUser(); id != nil {
 		u.UID = int(id.GetValue())
 	}
@@ -95,7 +95,7 @@ func userOf(config *runtimeapi.ContainerConfig) *user {
 	return u
 }
 
-// become changes the user of this process, which also removes all capabilities.
+// become changes the user of this process, which also removes all capabilities unless the user is root.
 func (u user) become() error {
 	if u.NoNewPrivileges {
 		if err := unix.Prctl(unix.PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0); err != nil {

@@ -5,7 +5,7 @@
 // Without a Catalog, every image exists. Containers run as root and see all files of the machine, with their volumes
 // mounted. A container without a command sleeps until a request to stop. With a Catalog, only the images of the catalog
 // exist. Containers see only the files of their image and volumes, and run as the user of their pod if the laboratory
-// has other users.
+// has other users. Options.ProgramDir adds such images to a machine without a Catalog.
 //
 // The server is a separate process, so that containers continue when the kubelet or RKE2 restarts. All containers end
 // with the server, even if the server is killed.
@@ -28,6 +28,8 @@ import (
 
 	"google.golang.org/grpc"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
+
+	"github.com/drover-project/drover/lab/internal/machine/paths"
 )
 
 // Applet is the name of Main in the laboratory's program.
@@ -45,6 +47,9 @@ type Options struct {
 	// Images are the images that can be pulled. nil means that all images exist, and that containers see all files of
 	// the machine.
 	Images Catalog
+	// ProgramDir counts only without Images. An image with a file in this folder, named by ProgramName, contains only
+	// this program, and runs as root by default. Empty for none.
+	ProgramDir string
 	// StateDir is the folder in which the server records containers for its next start. Empty for none.
 	StateDir string
 	// Log receives a line for each start and end of a container.
@@ -61,7 +66,7 @@ func Main(args []string) int {
 		return shimMain()
 	}
 	flags := flag.NewFlagSet(Applet, flag.ContinueOnError)
-	options := Options{Log: os.Stderr}
+	options := Options{Log: os.Stderr, ProgramDir: paths.ProgramDir}
 	flags.StringVar(&options.Socket, "socket", "", "path of the unix socket to serve on")
 	flags.StringVar(&options.NodeIP, "node-ip", "", "address of this machine, which all its pods share")
 	flags.StringVar(&options.StateDir, "state", "", "folder in which containers are recorded")
@@ -104,7 +109,7 @@ func Run(ctx context.Context, options Options) error {
 	}
 	server := grpc.NewServer(grpc.WaitForHandlers(true))
 	runtimeapi.RegisterRuntimeServiceServer(server, service)
-	runtimeapi.RegisterImageServiceServer(server, &images{catalog: options.Images})
+	runtimeapi.RegisterImageServiceServer(server, &images{store: service.images})
 
 	failed := make(chan error, 2)
 	streamServer := &http.Server{Handler: service.streams, ReadHeaderTimeout: headerTimeout}

@@ -18,7 +18,7 @@ type service struct {
 	// All other calls return the error "unimplemented".
 	runtimeapi.UnimplementedRuntimeServiceServer
 	nodeIP   string
-	catalog  Catalog
+	images   store
 	rootDir  string // where containers with a root file system make it
 	stateDir string
 	log      *slog.Logger
@@ -32,7 +32,7 @@ type service struct {
 func newService(options Options, log *slog.Logger) *service {
 	return &service{
 		nodeIP:     options.NodeIP,
-		catalog:    options.Images,
+		images:     store{catalog: options.Images, programDir: options.ProgramDir},
 		rootDir:    filepath.Join(filepath.Dir(options.Socket), "rootfs"),
 		stateDir:   options.StateDir,
 		log:        log,

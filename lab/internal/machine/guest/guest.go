@@ -12,6 +12,8 @@ import (
 
 	"github.com/itchyny/gojq/cli"
 
+	"github.com/drover-project/drover/lab/internal/machine/address"
+	"github.com/drover-project/drover/lab/internal/machine/apiproxy"
 	"github.com/drover-project/drover/lab/internal/machine/cgroup"
 	"github.com/drover-project/drover/lab/internal/machine/cloudinit"
 	"github.com/drover-project/drover/lab/internal/machine/ignition"
@@ -48,11 +50,16 @@ var Applets = map[string]func(args []string) int{
 	"mount":          mountMain,
 	"sudo":           sudoMain,
 	artifactsCommand: artifactsMain,
+	apiproxy.Applet:  apiproxy.Main,
+	address.Applet:   func(args []string) int { return address.Main(Interface, args) },
 	"jq":             func([]string) int { return cli.Run() },
 }
 
 // commands are the applets in the PATH of a machine.
-var commands = []string{"systemctl", "journalctl", "curl", "wget", "swapoff", "modprobe", "hostnamectl", "mount", "jq", "sudo", cloudInit, artifactsCommand}
+var commands = []string{
+	"systemctl", "journalctl", "curl", "wget", "swapoff", "modprobe", "hostnamectl", "mount", "jq", "sudo", cloudInit, artifactsCommand,
+	apiproxy.Applet, address.Applet,
+}
 
 // doneMain replaces commands that would change the computer, and services that a machine does not have. doneMain does
 // nothing and succeeds.
