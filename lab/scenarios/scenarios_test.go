@@ -49,6 +49,10 @@ func TestScenarios(t *testing.T) {
 	var names []string
 	commands, programs := map[string][]string{}, map[string]map[string]string{}
 	for _, s := range scenarios {
+		if selection == "" && !strings.Contains(os.Getenv("SCENARIO_FLAGS"), s.Image) {
+			fmt.Println("left out:", s.Missing(nil))
+			continue
+		}
 		names, programs[s.Name] = append(names, s.Name), s.Programs
 		commands[s.Name] = append([]string{"scenario", "run", "--results", results, s.Name}, strings.Fields(os.Getenv("SCENARIO_FLAGS"))...)
 	}

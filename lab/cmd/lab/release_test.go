@@ -60,7 +60,6 @@ func TestMistypedReleaseIsRefusedBeforeTheStart(t *testing.T) {
 		"--image p=script":                     "is not a compiled program",
 		"--image p=dynamic":                    "CGO_ENABLED=0",
 		"--image p=static --image p:v1=other":  "image p already has the program",
-		"--image p=static":                     "add --components",
 		"--components missing":                 "must contain bootstrap-components.yaml",
 		"--components .":                       "add --image example.com:5000/p=PROGRAM",
 		good + " --image example.com/q=static": "--image example.com/q: the release in . does not use this image",
@@ -68,6 +67,8 @@ func TestMistypedReleaseIsRefusedBeforeTheStart(t *testing.T) {
 		refused("up "+flags, want)
 		refused("scenario run takeover "+flags, want)
 	}
+	refused("scenario run takeover --image p=static", "add --components")
+	refused("scenario run kube-vip", "add --image ghcr.io/kube-vip/kube-vip=PROGRAM")
 	refused("up --provider drover "+good, "can't be combined")
 	refused("scenario run manager-killed "+good, "does not run with --components, only takeover")
 }

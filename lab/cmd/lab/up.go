@@ -66,9 +66,6 @@ func (o *upOptions) complete(providerGiven bool) error {
 		return errors.New("--components can't be combined with --provider or --s3")
 	}
 	o.Nodes, o.Images = max(o.Nodes, o.release.Nodes()), o.release.Images
-	if o.Nodes == 0 && len(o.Images) > 0 {
-		return errors.New("--image needs a management cluster that runs pods; add --components or --nodes")
-	}
 	if o.Nodes > 0 && o.InPlaceUpdates {
 		return errors.New("--in-place-updates can't be combined with --components or --nodes")
 	}

@@ -43,6 +43,9 @@ func runCommand(start StartFunc) *cobra.Command {
 				scenarios, err = useReleases(releases, scenarios, all)
 			}
 			if err == nil {
+				scenarios, err = withPrograms(release.Images, scenarios, all, cmd.OutOrStdout())
+			}
+			if err == nil {
 				scenarios, err = release.use(scenarios, all)
 			}
 			if err != nil {

@@ -91,7 +91,8 @@ func (u *UserRelease) Install(ctx context.Context, lab Lab, say func(string)) (e
 
 // use returns the scenarios as they run with the release. Of all scenarios, those remain that can.
 func (u *UserRelease) use(scenarios []Scenario, all bool) ([]Scenario, error) {
-	if u.dir == "" && len(u.Images) == 0 {
+	onlyKubeVIP := len(u.Images) == 1 && u.Images.Has(kubeVIPImage)
+	if u.dir == "" && (len(u.Images) == 0 || onlyKubeVIP) {
 		return scenarios, nil
 	}
 	if err := u.Read(); err != nil {
@@ -101,7 +102,7 @@ func (u *UserRelease) use(scenarios []Scenario, all bool) ([]Scenario, error) {
 	for _, s := range scenarios {
 		s.setup.Images = u.Images
 		switch {
-		case u.components == nil && s.setup.Nodes > 0:
+		case u.components == nil && (s.setup.Nodes > 0 || s.Image != ""):
 			out = append(out, s)
 		case u.components != nil && slices.Contains(onComponents, s.Name):
 			s.setup.Nodes, s.setup.ProviderLater, s.components = u.Nodes(), false, u.components

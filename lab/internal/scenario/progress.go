@@ -57,6 +57,8 @@ var plainLines = map[timeline.Kind]string{
 	timeline.NodeRemoveAsked: "RKE2 asked to remove its etcd member",
 	timeline.LeaderChanged:   "leads etcd",
 	timeline.MachineDeleting: "deletion asked",
+	timeline.AddressTaken:    "has the virtual address",
+	timeline.AddressDropped:  "has dropped the virtual address",
 	timeline.MachineGone:     "machine is gone",
 }
 

@@ -27,6 +27,8 @@ type Scenario struct {
 	Short bool
 	// Programs are the programs of the computer that the scenario needs, with their packages in Debian.
 	Programs map[string]string
+	// Image is an image whose program the user must bring with --image, empty for none.
+	Image string
 	// setup configures the laboratory. The zero value is the usual configuration.
 	setup Setup
 	// components is the release that clusterctl installs first, nil for none.
@@ -67,6 +69,7 @@ func All() []Scenario {
 		inPlaceThree, inPlacePowerLoss, inPlaceManagerKilled, inPlaceWorkers, inPlaceBadFlag, inPlaceSingle,
 		rotateKeysSingle, rotateSecretbox, rotateCertificatesSingle, rotateTokenSingle, rotateTokenAdopted,
 		fleetHalts, maintenanceWindow, moveInRollout,
+		kubeVIP, kubeVIPInPlace, kubeVIPStatic, addressStays,
 		steady, deleteCluster, serverReboots, managerKilled, etcdBroken, allDeleted, surgeZero, scale313, managerUpgraded,
 		foundingBugControl, clockSkew, specErrorAndFailedServer,
 		slowDisk, hostKilledDraining, nodeDeletedRunning, nodeDeletedLeaving, endpointBlackhole, hostKilledRemoved, unhealthyReplaced,

@@ -17,6 +17,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/drover-project/drover/lab/internal/host"
 	"github.com/drover-project/drover/lab/internal/host/control"
 	"github.com/drover-project/drover/lab/internal/scenario/timeline"
 )
@@ -31,7 +32,17 @@ const defaultBalancer = "default"
 var soakBalancers = []string{defaultBalancer, string(DropDeletedMachines), string(CheckOnlyPort)}
 
 // randomBalancer has a generator of its own, so that the choice changes no steps of a seed.
-func randomBalancer(seed uint64) string { return pick(rand.New(rand.NewPCG(seed, 0)), soakBalancers) }
+func randomBalancer(seed uint64, balancers []string) string {
+	return pick(rand.New(rand.NewPCG(seed, 0)), balancers)
+}
+
+// balancers returns the values of --balancer whose programs are there.
+func (s *soak) balancers() []string {
+	if s.images.Has(kubeVIPImage) {
+		return slices.Concat(soakBalancers, []string{kubeVIP.Name})
+	}
+	return soakBalancers
+}
 
 // soak contains the flags of `lab soak`.
 type soak struct {
@@ -39,6 +50,7 @@ type soak struct {
 	servers, count          int
 	list, manager, provider string
 	balancer                string
+	images                  host.Images
 	stall                   time.Duration
 	dryRun                  bool
 	kinds
@@ -66,7 +78,8 @@ func SoakCommand(start StartFunc) *cobra.Command {
 	f.BoolVar(&s.inPlace, "in-place", false, "also change servers in place, and switch the mode")
 	f.BoolVar(&s.rotations, "rotations", false, "also rotate certificates, encryption keys and the token")
 	f.StringVar(&s.list, "play", "", `play these steps instead of random ones, such as "bad=etcd wait=created revert"`)
-	f.StringVar(&s.balancer, "balancer", "", "behavior of the load balancer: "+strings.Join(soakBalancers, ", ")+" (default: chosen by the seed)")
+	f.StringVar(&s.balancer, "balancer", "", "behavior of the load balancer: "+strings.Join(soakBalancers, ", ")+", kube-vip (default: chosen by the seed)")
+	f.Var(&s.images, "image", "the program of kube-vip, as "+kubeVIPImage+"=PROGRAM; adds kube-vip to the load balancers")
 	f.BoolVar(&s.dryRun, "dry-run", false, "print the steps and start nothing")
 	f.StringVar(&s.manager, "manager", "", "program that runs instead of the provider's manager, such as an older build")
 	f.StringVar(&s.provider, "provider", "", "folder of another provider, as for lab up")
@@ -88,8 +101,10 @@ func (s *soak) validate(html string) (err error) {
 		return fmt.Errorf("--steps must be between 1 and %d, not %d", mostSteps, s.count)
 	case s.count < s.fewestSteps():
 		return fmt.Errorf("--steps must be at least %d for these kinds of steps, not %d", s.fewestSteps(), s.count)
-	case s.balancer != "" && !slices.Contains(soakBalancers, s.balancer):
-		return fmt.Errorf("--balancer must be one of %s, not %q", strings.Join(soakBalancers, ", "), s.balancer)
+	case s.balancer == kubeVIP.Name && !s.images.Has(kubeVIPImage), len(s.images) > 0 && s.images.String() != kubeVIPImage:
+		return fmt.Errorf("kube-vip needs --image %s=PROGRAM, and the soak test runs no other image", kubeVIPImage)
+	case s.balancer != "" && !slices.Contains(s.balancers(), s.balancer):
+		return fmt.Errorf("--balancer must be one of %s, not %q", strings.Join(s.balancers(), ", "), s.balancer)
 	case s.stall < 2*lullTime:
 		return fmt.Errorf("--stall must be at least %s, not %s", 2*lullTime, s.stall)
 	}
@@ -121,7 +136,7 @@ func (s *soak) run(ctx context.Context, fixed bool, o Options) (err error) {
 			return err
 		}
 	}
-	s.balancer = cmp.Or(s.balancer, randomBalancer(s.seed))
+	s.balancer = cmp.Or(s.balancer, randomBalancer(s.seed, s.balancers()))
 	if contains(steps, "drop-all") && s.balancer != string(DropDeletedMachines) {
 		return fmt.Errorf("the step drop-all needs --balancer %s", DropDeletedMachines)
 	}
@@ -133,7 +148,7 @@ func (s *soak) run(ctx context.Context, fixed bool, o Options) (err error) {
 	log := &timeline.Log{}
 	err = Play(ctx, []Scenario{{
 		Name: "soak", Purpose: purpose, withoutModel: true,
-		setup: Setup{Provider: s.provider, ProviderLater: s.manager != "", S3: contains(steps, "snapshot", "rotate")},
+		setup: Setup{Images: s.images, Provider: s.provider, ProviderLater: s.manager != "", S3: contains(steps, "snapshot", "rotate")},
 		play: func(ctx context.Context, r *Run) {
 			log = r.Log
 			s.play(ctx, r, steps)
@@ -152,13 +167,18 @@ func (s *soak) play(ctx context.Context, r *Run, steps []step) {
 	}
 	// No drain timeout: a timeout would excuse a missing drain.
 	spec := Spec{Name: "soak", Servers: s.servers, Version: versionOld, MaxSurge: 1, NodeGraceSeconds: 30}
-	if s.balancer != defaultBalancer {
+	if s.balancer == kubeVIP.Name {
+		spec = spec.withKubeVIP()
+	} else if s.balancer != defaultBalancer {
 		spec.Balancer = Balancer(s.balancer)
 	}
 	if contains(steps, "snapshot", "rotate") {
 		spec.Backups = r.keepBackups(ctx)
 	}
 	c := r.incident(ctx, spec, 0)
+	if spec.Balancer == VirtualAddress {
+		c.followAddress(ctx)
+	}
 	o := &operator{Cluster: c, manager: s.manager, stall: s.stall}
 	o.play(ctx, steps)
 	r.Figure(timeline.Figure{Name: "skipped steps", Value: strconv.Itoa(o.skipped)})

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/drover-project/drover/lab/internal/host"
 )
 
 func TestRandomStepsRepeatAndCoverEveryOperation(t *testing.T) {
@@ -52,10 +54,11 @@ func TestASeedKeepsItsSteps(t *testing.T) {
 
 func TestSeedsChooseEveryBalancer(t *testing.T) {
 	chosen := map[string]bool{}
+	s := soak{images: host.Images{kubeVIPImage: "/kube-vip"}}
 	for seed := range uint64(100) {
-		chosen[randomBalancer(seed)] = true
+		chosen[randomBalancer(seed, s.balancers())] = true
 	}
-	if len(chosen) != len(soakBalancers) {
+	if len(chosen) != len(soakBalancers)+1 {
 		t.Errorf("got %v", chosen)
 	}
 }
@@ -72,12 +75,13 @@ func TestEveryStepIsDocumented(t *testing.T) {
 func TestSoakExplainsItsFailures(t *testing.T) {
 	t.Setenv("TMPDIR", t.TempDir())
 	for args, want := range map[string]string{
-		"--servers=2":     "1 or 3",
-		"--steps=0":       "between 1 and",
-		"--balancer=nlb":  "one of default, dropDeletedMachines",
-		"--play=drop-all": "needs --balancer dropDeletedMachines",
-		"--play=upgrade":  "--balancer default",
-		"--seed=7":        "--balancer " + randomBalancer(7),
+		"--servers=2":         "1 or 3",
+		"--steps=0":           "between 1 and",
+		"--balancer=nlb":      "one of default, dropDeletedMachines",
+		"--play=drop-all":     "needs --balancer dropDeletedMachines",
+		"--play=upgrade":      "--balancer default",
+		"--seed=7":            "--balancer " + randomBalancer(7, soakBalancers),
+		"--balancer=kube-vip": "needs --image ghcr.io/kube-vip/kube-vip=PROGRAM",
 		"--play=upgrade --balancer=checkOnlyPort": "--balancer checkOnlyPort",
 		"--stall=1s":            "at least 1m",
 		"--manager=missing":     "--manager",

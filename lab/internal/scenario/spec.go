@@ -6,6 +6,8 @@ import (
 	"strconv"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/drover-project/drover/lab/internal/management"
@@ -80,6 +82,8 @@ type Spec struct {
 	APICheck bool
 	// Balancer is the behavior of the load balancer, empty for the default.
 	Balancer Balancer
+	// Manifests are the files that RKE2 applies, by name.
+	Manifests map[string]string
 	// Annotations are the annotations of the control plane.
 	Annotations map[string]string
 }
@@ -87,6 +91,10 @@ type Spec struct {
 // Objects returns the manifests of the cluster, in an order in which they can be created.
 func (s Spec) Objects() []client.Object {
 	objects := []client.Object{s.cluster(), s.infraCluster(), s.infraTemplate("servers"), s.controlPlane()}
+	if len(s.Manifests) > 0 {
+		manifests := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: s.Name}, Data: s.Manifests}
+		objects = append([]client.Object{manifests}, objects...)
+	}
 	if s.Workers > 0 {
 		objects = append(objects, s.workerObjects()...)
 	}
@@ -165,6 +173,9 @@ func (s Spec) controlPlane() client.Object {
 	}
 	if len(s.Files) > 0 {
 		spec["files"] = s.Files
+	}
+	if len(s.Manifests) > 0 {
+		spec["manifestsConfigMapReference"] = fields{"name": s.Name, "namespace": namespace}
 	}
 	plane := object(controlPlaneKind, s.Name, spec)
 	plane.SetAnnotations(s.Annotations)

@@ -91,6 +91,9 @@ const (
 	// RotationStep: the record of a rotation has a new state (Rotation, Round from 1, Object = step, Machine = called
 	// server, Detail = CallAnswered or the state of a worker). After the end, Round is 0, and Object is the phase.
 	RotationStep Kind = "rotation-step"
+	// AddressTaken and AddressDropped: the virtual address was added to a host, or removed. At is exact (Machine).
+	AddressTaken   Kind = "address-taken"
+	AddressDropped Kind = "address-dropped"
 	// Note: something the run itself did (Detail).
 	Note Kind = "note"
 )
