@@ -13,6 +13,10 @@ resources:
 commonAnnotations:
   argocd.argoproj.io/sync-options: Prune=false,Delete=false
   kustomize.toolkit.fluxcd.io/prune: disabled
+# `clusterctl move` silently leaves out the kinds without this label, and only an installation by clusterctl would add the label.
+labels:
+- pairs:
+    clusterctl.cluster.x-k8s.io: ""
 patches:
 - path: conversion.yaml
   target:

@@ -108,6 +108,15 @@ func TestDeployment(t *testing.T) {
 	})
 }
 
+func TestLimitOfRolloutsIsAVariable(t *testing.T) {
+	args := func(variables map[string]string) []string {
+		return one[appsv1.Deployment](t, released(t, components[1].file, variables), "Deployment").Spec.Template.Spec.Containers[0].Args
+	}
+	g := NewWithT(t)
+	g.Expect(args(nil)).To(ContainElement("--max-concurrent-rollouts=0"))
+	g.Expect(args(map[string]string{"DROVER_MAX_CONCURRENT_ROLLOUTS": "5"})).To(ContainElement("--max-concurrent-rollouts=5"))
+}
+
 // The manager needs no privileges on its node. The pod complies with the policy "restricted" of Pod Security Admission,
 // which the Namespace enforces.
 func TestPodIsRestricted(t *testing.T) {
@@ -199,6 +208,7 @@ func TestManifestForGitOps(t *testing.T) {
 		if object.GetKind() == "CustomResourceDefinition" {
 			g.Expect(object.GetAnnotations()).To(HaveKeyWithValue("argocd.argoproj.io/sync-options", "Prune=false,Delete=false"), identity(object))
 			g.Expect(object.GetAnnotations()).To(HaveKeyWithValue("kustomize.toolkit.fluxcd.io/prune", "disabled"), identity(object))
+			g.Expect(object.GetLabels()).To(HaveKey("clusterctl.cluster.x-k8s.io"), "clusterctl move leaves out "+identity(object))
 		}
 		if object.Object["aggregationRule"] != nil {
 			g.Expect(object.Object).NotTo(HaveKey("rules"), identity(object))
