@@ -1,0 +1,75 @@
+# The checks that are too long for CI. See CONTRIBUTING.md.
+name: Nightly
+on:
+  schedule:
+  - cron: 23 1 * * *
+  workflow_dispatch:
+permissions:
+  contents: read
+concurrency:
+  group: nightly-${{ github.ref }}
+jobs:
+  check:
+    name: ${{ matrix.name }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 330
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+        - {name: scenarios, target: scenarios}
+        # The log shows the seed and the steps of each soak test.
+        - {name: soak, target: soak, soak: --steps 20}
+        - {name: soak-single, target: soak, soak: --servers 1 --steps 20}
+        - {name: soak-restores, target: soak, soak: --servers 1 --restores}
+        - {name: soak-in-place, target: soak, soak: --in-place}
+        - {name: soak-rotations, target: soak, soak: --rotations}
+        - {name: explore, target: explore}
+        - {name: conformance, target: conformance}
+        - {name: e2e, target: e2e}
+    env:
+      RKE2: /var/tmp/rke2
+    steps:
+    - uses: actions/checkout@v6
+      with:
+        persist-credentials: false
+        fetch-depth: 0 # the scenario manager-upgraded builds an earlier commit
+    - uses: actions/setup-go@v6
+      with:
+        go-version-file: go.mod
+        cache-dependency-path: '**/go.sum'
+    - name: Make room for the laboratories
+      run: |
+        sudo rm -rf /usr/local/lib/android /usr/share/dotnet
+        sudo sysctl fs.inotify.max_user_instances=512
+    - name: Download two releases of RKE2
+      if: matrix.target == 'e2e'
+      env:
+        RELEASES: v1.36.2+rke2r1 v1.36.3+rke2r1
+      run: |
+        download() { curl --fail --silent --show-error --location --retry 3 --max-time 900 --create-dirs --output "$@"; }
+        download "$RKE2/install.sh" https://get.rke2.io
+        for version in $RELEASES; do
+          for file in rke2.linux-amd64.tar.gz rke2-images.linux-amd64.tar.zst sha256sum-amd64.txt; do
+            download "$RKE2/$version/$file" "https://github.com/rancher/rke2/releases/download/${version/+/%2B}/$file"
+          done
+          (cd "$RKE2/$version" && sha256sum --check --ignore-missing sha256sum-amd64.txt)
+        done
+    # Ubuntu 24.04 does not let unprivileged users create the namespaces of the laboratory.
+    - name: make ${{ matrix.target }}
+      timeout-minutes: 300 # leaves time for the logs
+      env:
+        TARGET: ${{ matrix.target }}
+        SOAK: ${{ matrix.soak }}
+      run: sudo --preserve-env env "PATH=$PATH" make "$TARGET"
+    - name: Collect the logs
+      if: failure()
+      run: |
+        sudo find /tmp -path '/tmp/lab-*' -type f \( -name '*.log' -o -name '*.ndjson' \) -print0 |
+          sudo tar --create --gzip --null --files-from=- --file="$RUNNER_TEMP/logs.tar.gz"
+    - uses: actions/upload-artifact@v6
+      if: failure()
+      with:
+        name: logs-${{ matrix.name }}
+        path: ${{ runner.temp }}/logs.tar.gz
+        retention-days: 14
