@@ -50,14 +50,22 @@ elif [[ -n $PULL_SECRET ]]; then
 	[[ ${#steps[@]} -eq 0 ]] || refuse "Secret $PULL_SECRET is missing. Create the Secret in both namespaces, and run the command again:" "${steps[@]}"
 fi
 
+helm=$(kube get deployments --all-namespaces -l "$providers,app.kubernetes.io/managed-by=Helm" -o name)
+[[ -z $helm ]] || refuse "Helm has installed Drover in context $context. Upgrade with Helm: see docs/install.md."
+
+# Without its limit, the manager starts all queued rollouts at once. OVERWRITE does not remove the limit.
+flags=$(kube get deployments --all-namespaces -l "$providers" -o 'jsonpath={range .items[*].spec.template.spec.containers[*].args[*]}{@}{"\n"}{end}')
+limit=$(sed -n 's/^--max-concurrent-rollouts=//p' <<<"$flags" | tail -n 1)
+[[ ${limit:-0} == 0 || -n ${DROVER_MAX_CONCURRENT_ROLLOUTS-} ]] ||
+	refuse "Drover runs with --max-concurrent-rollouts=$limit. Set DROVER_MAX_CONCURRENT_ROLLOUTS=$limit to keep the limit, or 0 to remove the limit."
+
 # The apply below would remove a flag that you have added, such as --watch-filter. Other errors show in that apply.
 if [[ -n $managers && ${OVERWRITE-} != true ]]; then
 	trial=$(kube apply --server-side --dry-run=server -l control-plane=controller-manager -f "$manifest" 2>&1 >/dev/null || true)
 	[[ $trial != *"Please review"* ]] || refuse "${trial%%Please review*}" \
 		"These fields were set by hand or by another tool. To replace the fields, run the command again with OVERWRITE=true."
 	# Flags from another `kubectl apply --server-side`, such as --namespace, cause no conflict.
-	flags=$(kube get deployments --all-namespaces -l "$providers" -o 'jsonpath={range .items[*].spec.template.spec.containers[*].args[*]}{@}{"\n"}{end}')
-	lost=$(grep -vxFf <(sed -n 's/^ *- --/--/p' "$manifest") <<<"$flags" || true)
+	lost=$(grep -vxFf <(sed -n 's/^ *- --/--/p' "$manifest") <<<"$flags" | grep -ve '^--max-concurrent-rollouts=' || true)
 	[[ -z $lost ]] || refuse "The managers have flags that this installation would remove:" "$lost" \
 		"Upgrade in the way that you have installed. To remove the flags, run the command again with OVERWRITE=true."
 fi

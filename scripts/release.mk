@@ -36,7 +36,7 @@ release: $(BIN)/release $(BIN)/kustomize ## Make everything of a release: manife
 	@scripts/release.sh release
 
 .PHONY: manifests
-manifests: $(BIN)/release $(BIN)/kustomize ## Make the manifests for clusterctl and for kubectl, and the cluster templates (IMAGE, VERSION)
+manifests: $(BIN)/release $(BIN)/kustomize ## Make the manifests for clusterctl and for kubectl, the Helm chart and the cluster templates (IMAGE, VERSION)
 	@scripts/release.sh manifests
 
 .PHONY: image

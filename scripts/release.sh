@@ -20,6 +20,8 @@ check_settings() {
 	name=$("$tool" name "${IMAGE-ghcr.io/drover-project/drover}" "$VERSION")
 	[[ -n $DIST ]] || fail "DIST is empty. Name a folder for the output."
 	[[ ${PULL_SECRET-} =~ ^([a-z0-9]([a-z0-9.-]*[a-z0-9])?)?$ ]] || fail "PULL_SECRET is not the name of a Secret."
+	[[ ${DROVER_MAX_CONCURRENT_ROLLOUTS-} =~ ^(0|[1-9][0-9]{0,8}|)$ ]] ||
+		fail "DROVER_MAX_CONCURRENT_ROLLOUTS is not a number of control planes. 0 means no limit."
 	local switch
 	for switch in INSECURE_REGISTRY OVERWRITE; do
 		[[ ${!switch-} =~ ^(true|false|)$ ]] || fail "$switch must be true or false."
@@ -49,6 +51,12 @@ check_build_settings() {
 	[[ $epoch =~ ^[0-9]+$ ]] || fail "SOURCE_DATE_EPOCH is not a number of seconds."
 }
 
+# with_limit copies standard input, and makes the limit of rollouts the default of its variable.
+with_limit() {
+	local limit=${DROVER_MAX_CONCURRENT_ROLLOUTS-}
+	sed "${limit:+s/\(DROVER_MAX_CONCURRENT_ROLLOUTS:=\)[0-9]*/\1$limit/}"
+}
+
 # components FOLDER writes the components of both providers, and drover.yaml.
 components() {
 	local provider
@@ -66,7 +74,7 @@ components() {
 					--patch '[{"op": "add", "path": "/spec/template/spec/imagePullSecrets", "value": [{"name": "'"$PULL_SECRET"'"}]}]'
 			fi
 			"$root/bin/kustomize" build .
-		) >"$1/$provider-components.yaml"
+		) | with_limit >"$1/$provider-components.yaml"
 	done
 	{ cat "$1/bootstrap-components.yaml" && echo --- && cat "$1/control-plane-components.yaml"; } | "$tool" defaults >"$1/drover.yaml"
 }
@@ -76,6 +84,7 @@ manifests() {
 	mkdir "$work/release"
 	components "$work/release"
 	"$root/bin/kustomize" build config/monitoring >"$work/release/drover-monitoring.yaml"
+	"$tool" chart "$VERSION" config/chart "$work/release" "$work/release/drover.yaml" "$work/release/drover-monitoring.yaml"
 	install -m 644 metadata.yaml templates/*.yaml "$work/release/"
 }
 

@@ -86,6 +86,15 @@ func TestMakeInstall(t *testing.T) {
 	r.make(t, "install")
 	g.Expect(kubectl(deployments+".metadata.generation}")).To(Equal("2 2"), "only the second image changed the Deployments")
 
+	// The limit of rollouts changes only by name.
+	for _, limit := range []string{"5", "3", "0"} {
+		r.make(t, "install", "DROVER_MAX_CONCURRENT_ROLLOUTS="+limit)
+		g.Expect(kubectl(deployments + "..args}")).To(ContainSubstring(`"--max-concurrent-rollouts=` + limit + `"`))
+		if limit != "0" {
+			r.refuses(t, "Set DROVER_MAX_CONCURRENT_ROLLOUTS="+limit, "install", "OVERWRITE=true")
+		}
+	}
+
 	kubectl(`-n rke2-bootstrap-system patch deployment rke2-bootstrap-controller-manager --type=json ` +
 		`-p [{"op":"add","path":"/spec/template/spec/containers/0/args/-","value":"--watch-filter=mine"}]`)
 	r.refuses(t, "OVERWRITE=true", "install")

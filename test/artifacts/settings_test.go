@@ -102,6 +102,8 @@ func TestBadSettings(t *testing.T) {
 		"DIST=":                          "DIST is empty",
 		"PULL_SECRET=my secret":          "not the name of a Secret",
 		"INSECURE_REGISTRY=yes":          "true or false",
+
+		"DROVER_MAX_CONCURRENT_ROLLOUTS=-1": "not a number of control planes",
 	} {
 		for _, target := range []string{"manifests", "push", "install"} {
 			g.Expect(r.refuses(t, message, target, good, setting)).NotTo(ContainSubstring("me:secret"))

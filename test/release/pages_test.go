@@ -63,7 +63,7 @@ func TestPages(t *testing.T) {
 	}
 	for _, page := range []*pages.Page{m.install, m.recipes, m.migrate} {
 		for _, block := range page.Left() {
-			excused := false
+			excused := usesHelm(block)
 			for start := range notRun {
 				excused = excused || strings.HasPrefix(block.Text, start) && strings.Count(block.Text, "\n") == 1
 			}

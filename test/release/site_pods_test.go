@@ -16,9 +16,15 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	authenticationv1 "k8s.io/api/authentication/v1"
 	corev1 "k8s.io/api/core/v1"
+	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/client-go/discovery"
+	"k8s.io/client-go/restmapper"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 
 	"github.com/drover-project/drover/test/apiserver"
 	"github.com/drover-project/drover/test/loopback"
@@ -86,11 +92,32 @@ func (s *site) runDeployment(t *testing.T, d *appsv1.Deployment, folder string) 
 			{Type: appsv1.DeploymentProgressing, Status: corev1.ConditionTrue, Reason: "NewReplicaSetAvailable"},
 		},
 	}
+	if err := s.reportReplicaSet(t.Context(), d); err != nil {
+		return err
+	}
 	return s.kube.Status().Update(t.Context(), d)
+}
+
+// reportReplicaSet writes the ready ReplicaSet of a Deployment, for which Helm 3 waits.
+func (s *site) reportReplicaSet(ctx context.Context, d *appsv1.Deployment) error {
+	set := &appsv1.ReplicaSet{ObjectMeta: metav1.ObjectMeta{Namespace: d.Namespace, Name: string(d.UID)}}
+	_, err := controllerutil.CreateOrUpdate(ctx, s.kube, set, func() error {
+		set.Labels = d.Spec.Selector.MatchLabels
+		set.Spec = appsv1.ReplicaSetSpec{Replicas: d.Spec.Replicas, Selector: d.Spec.Selector, Template: d.Spec.Template}
+		return controllerutil.SetControllerReference(d, set, s.kube.Scheme())
+	})
+	if err != nil {
+		return err
+	}
+	set.Status = appsv1.ReplicaSetStatus{ObservedGeneration: set.Generation, Replicas: *d.Spec.Replicas, ReadyReplicas: *d.Spec.Replicas}
+	return s.kube.Status().Update(ctx, set)
 }
 
 // startPod starts a manager with the arguments, environment and ServiceAccount of its Deployment.
 func (s *site) startPod(t *testing.T, d *appsv1.Deployment, folder string) error {
+	if err := s.discoversKinds(t.Context()); err != nil {
+		return err
+	}
 	token := &authenticationv1.TokenRequest{}
 	account := &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: d.Namespace, Name: d.Spec.Template.Spec.ServiceAccountName}}
 	if err := s.kube.SubResource("token").Create(t.Context(), account, token); err != nil {
@@ -118,6 +145,26 @@ func (s *site) startPod(t *testing.T, d *appsv1.Deployment, folder string) error
 			s.breaks(fmt.Errorf("the manager of Deployment %s ended: %w\n%s", d.Name, err, &log))
 		}
 	}()
+	return nil
+}
+
+// discoversKinds returns an error while the API server does not yet list a kind of Drover's CRDs. A manager would exit,
+// and a kubelet would start the manager again. Here, every exit fails the test.
+func (s *site) discoversKinds(ctx context.Context) error {
+	crds := &apiextensionsv1.CustomResourceDefinitionList{}
+	if err := s.kube.List(ctx, crds, client.MatchingLabels{"app.kubernetes.io/part-of": "drover"}); err != nil {
+		return err
+	}
+	groups, err := restmapper.GetAPIGroupResources(discovery.NewDiscoveryClientForConfigOrDie(s.config))
+	if err != nil {
+		return err
+	}
+	mapper := restmapper.NewDiscoveryRESTMapper(groups)
+	for _, crd := range crds.Items {
+		if _, err := mapper.RESTMapping(schema.GroupKind{Group: crd.Spec.Group, Kind: crd.Spec.Names.Kind}, "v1beta2"); err != nil {
+			return err
+		}
+	}
 	return nil
 }
 

@@ -1,0 +1,50 @@
+# Empty values keep what the manifests of the release have.
+
+image:
+  # Such as registry.example.com/team/drover.
+  repository: ""
+  # If you set one of these two, the tag and the digest of the release are not used.
+  tag: ""
+  digest: ""
+  pullPolicy: ""
+
+# Such as [{name: registry}]. Each Secret must exist in rke2-bootstrap-system and in rke2-control-plane-system.
+imagePullSecrets: []
+
+# Maximum number of control planes that roll out at the same time. 0 means no limit.
+# If the installed manager has a limit, Helm refuses to continue without this value.
+maxConcurrentRollouts: null
+
+# More flags for both managers, such as [--v=2]. They take precedence over the flags of the manifests.
+flags: []
+# More environment variables for both managers, such as [{name: HTTPS_PROXY, value: "http://proxy:3128"}].
+env: []
+
+# Added to the tolerations for control-plane nodes.
+tolerations: []
+nodeSelector: {}
+affinity: {}
+priorityClassName: ""
+podLabels: {}
+podAnnotations: {}
+
+bootstrap:
+  replicas: 1
+  # Merged with the requests of the manifests, such as {limits: {memory: 1Gi}}.
+  resources: {}
+  # Flags for this manager only.
+  flags: []
+  serviceAccountAnnotations: {}
+
+controlPlane:
+  replicas: 1
+  resources: {}
+  flags: []
+  # For example, the cloud role for buckets.
+  serviceAccountAnnotations: {}
+
+monitoring:
+  # PodMonitors, alerts and the dashboard. The Prometheus Operator must be installed.
+  enabled: false
+  # Labels by which your Prometheus selects these objects, such as {release: kube-prometheus-stack}.
+  labels: {}

@@ -1,0 +1,181 @@
+package release
+
+import (
+	"io"
+	"log"
+	"net/http/httptest"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-containerregistry/pkg/name"
+	"github.com/google/go-containerregistry/pkg/registry"
+	"github.com/google/go-containerregistry/pkg/v1/empty"
+	"github.com/google/go-containerregistry/pkg/v1/remote"
+	. "github.com/onsi/gomega"
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/drover-project/drover/test/apiserver"
+	"github.com/drover-project/drover/test/pages"
+)
+
+// usesHelm reports whether a block belongs to TestChartInstalls instead of TestPages.
+func usesHelm(block pages.Block) bool {
+	return strings.HasPrefix(block.Place, "install.md") && (block.Heading == "With Helm" || strings.Contains(block.Text, "helm "))
+}
+
+// helmUser follows the parts of install.md about Helm.
+type helmUser struct {
+	*reader
+	page *pages.Page
+}
+
+// TestChartInstalls runs the Helm of the PATH against real managers. The steps build on each other.
+func TestChartInstalls(t *testing.T) {
+	needHelm(t)
+	t.Parallel()
+	g := NewWithT(t)
+	images := httptest.NewServer(registry.New(registry.Logger(log.New(io.Discard, "", 0))))
+	t.Cleanup(images.Close)
+	u := helmUser{newReader(t, startSite(t, images.Listener.Addr().String()), t.TempDir()), readPage(t, "install.md")}
+	for _, tag := range []string{"v1.0.0", "v1.0.1"} {
+		image, err := name.ParseReference(u.registry + "/team/drover:" + tag)
+		g.Expect(err).NotTo(HaveOccurred())
+		g.Expect(remote.Write(image, empty.Image, remote.WithContext(t.Context()))).To(Succeed())
+	}
+	save(t, filepath.Join(u.clone, "values.yaml"), u.page.Take(t, "With Helm", "maxConcurrentRollouts").Text)
+	// The user has created one of the two namespaces, for a pull Secret.
+	u.run(t, typed("kubectl create namespace rke2-bootstrap-system && kubectl -n rke2-bootstrap-system create secret generic pull"))
+
+	u.run(t, u.page.Take(t, "With Helm", "helm install"))
+	u.serves(t, "v1.0.0")
+	u.newCluster(t, "default", "demo", nil).started(t)
+	kept := append(released(t, "cluster-template-lab.yaml", variables("default", "demo")), secretNamed("rke2-bootstrap-system", "pull"))
+	for _, object := range droverObjects(t) {
+		if slices.Contains([]string{"CustomResourceDefinition", "Namespace", "Secret"}, object.GetKind()) {
+			kept = append(kept, object)
+		}
+	}
+	before := u.uids(t, kept)
+
+	for _, step := range []func(*testing.T){u.upgrades, u.reinstalls, u.adopts} {
+		step(t)
+		g.Expect(u.uids(t, kept)).To(Equal(before))
+		for _, object := range kept {
+			g.Expect(u.stored(t, object).GetDeletionTimestamp()).To(BeNil(), identity(object))
+		}
+	}
+	g.Expect(slices.DeleteFunc(u.page.Left(), func(b pages.Block) bool { return !usesHelm(b) })).To(BeEmpty(), "no test uses these blocks")
+}
+
+const (
+	helmTarget = " -n drover-system --wait"
+	// readConverted fails without the conversion webhook or its CA bundle.
+	readConverted = "kubectl get rke2controlplanes.v1beta1.controlplane.cluster.x-k8s.io/demo-servers rke2configtemplates.v1beta1.bootstrap.cluster.x-k8s.io/demo-workers"
+	// makeOtherChart writes a chart whose CRDs differ from those of the release.
+	makeOtherChart = "tar -xzf dist/release/drover-*.tgz && sed -i 's/jsonPath: .spec.version$/jsonPath: .spec.other/' drover/manifests/drover.yaml"
+)
+
+func (u helmUser) refuses(t *testing.T, line, message string) {
+	t.Helper()
+	if out, err := u.paste(line); err == nil || !strings.Contains(out, message) {
+		t.Fatalf("%s: %v, want an error with %q\n%s", line, err, message, out)
+	}
+}
+
+func (u helmUser) hasOtherCRDs(t *testing.T) bool {
+	t.Helper()
+	return strings.Contains(u.run(t, typed("kubectl get crd rke2controlplanes.controlplane.cluster.x-k8s.io -o jsonpath={..additionalPrinterColumns}")), ".spec.other")
+}
+
+// withoutManagers runs an upgrade while no manager can mend what the upgrade removes.
+func (u helmUser) withoutManagers(t *testing.T, chart string) {
+	t.Helper()
+	const written = "kubectl get crds,mutatingwebhookconfigurations,validatingwebhookconfigurations,clusterroles " +
+		"-l app.kubernetes.io/part-of=drover -o 'jsonpath={..caBundle} {.items[?(@.aggregationRule)].rules}'"
+	const upgrade = "helm upgrade drover -f values.yaml --set bootstrap.replicas=0,controlPlane.replicas=0" + helmTarget
+	before := u.run(t, typed(written))
+	u.run(t, typed(upgrade+" dist/release/drover-*.tgz && "+upgrade+" "+chart))
+	NewWithT(t).Expect(u.run(t, typed(written))).To(Equal(before))
+}
+
+func (u helmUser) upgrades(t *testing.T) {
+	g := NewWithT(t)
+	u.run(t, typed(makeOtherChart))
+	u.withoutManagers(t, "./drover")
+	g.Expect(u.hasOtherCRDs(t)).To(BeTrue())
+
+	u.run(t, u.page.Take(t, "Upgrade", "helm upgrade"))
+	u.serves(t, "v1.0.1")
+	g.Expect(u.hasOtherCRDs(t)).To(BeFalse())
+	g.Expect(u.deployment(t, components[1]).Spec.Template.Spec.Containers[0].Args).To(ContainElement("--max-concurrent-rollouts=5"))
+	u.run(t, typed(readConverted))
+	u.refuses(t, "make install IMAGE=registry.example.com/team/drover OVERWRITE=true", "Upgrade with Helm")
+
+	for _, kind := range []string{"PodMonitor", "PrometheusRule"} {
+		g.Expect(u.kube.Create(t.Context(), apiserver.InfrastructureKind("monitoring.coreos.com", "v1", kind))).To(Succeed())
+	}
+	u.run(t, typed("kubectl wait crd/{podmonitors,prometheusrules}.monitoring.coreos.com --for=condition=Established --timeout=3m"))
+	const monitored = "helm upgrade drover dist/release/drover-1.0.1.tgz --set monitoring.enabled=true" + helmTarget
+	u.refuses(t, monitored, "Set the value maxConcurrentRollouts to 5")
+	u.run(t, typed(monitored+" --set maxConcurrentRollouts=0 && kubectl -n rke2-control-plane-system get prometheusrule drover"))
+	manager := u.deployment(t, components[1]).Spec.Template.Spec.Containers[0]
+	g.Expect(manager.Args).To(ContainElement("--max-concurrent-rollouts=0"))
+	g.Expect(manager.Resources.Limits).To(BeEmpty())
+
+	records := &corev1.SecretList{}
+	g.Expect(u.kube.List(t.Context(), records, client.InNamespace("drover-system"))).To(Succeed())
+	g.Expect(records.Items).NotTo(BeEmpty())
+	for _, record := range records.Items {
+		t.Logf("%s has %d bytes", record.Name, len(record.Data["release"]))
+		g.Expect(len(record.Data["release"])).To(BeNumerically("<", corev1.MaxSecretSize*3/4), "Helm's record approaches the limit of a Secret")
+	}
+}
+
+func (u helmUser) uninstalls(t *testing.T) {
+	t.Helper()
+	u.run(t, u.page.Take(t, "Remove", "helm uninstall"))
+	u.replaced(t, released(t, "drover.yaml", nil), nil)
+}
+
+func (u helmUser) reinstalls(t *testing.T) {
+	u.uninstalls(t)
+	u.run(t, typed("helm install drover ./drover"+helmTarget))
+	u.serves(t, "v1.0.0")
+	NewWithT(t).Expect(u.hasOtherCRDs(t)).To(BeTrue(), "the CRDs that have stayed are not upgraded")
+	u.run(t, typed(readConverted))
+}
+
+// adopts changes from kubectl to Helm, and upgrades.
+func (u helmUser) adopts(t *testing.T) {
+	u.uninstalls(t)
+	u.run(t, typed("kubectl annotate crds,namespaces --all meta.helm.sh/release-name- meta.helm.sh/release-namespace-"))
+	u.run(t, typed("make manifests IMAGE=registry.example.com/team/drover && kubectl apply --server-side --force-conflicts -f dist/release/drover.yaml"))
+	adopt := u.page.Take(t, "Change to Helm", "--take-ownership")
+	if strings.HasPrefix(u.run(t, typed("helm version --short")), "v3.") {
+		adopt.Text = strings.Replace(adopt.Text, "--server-side=false", "", 1)
+	}
+	const other = "kubectl create deployment other --image=localhost/other --replicas=0 && kubectl label deployment other cluster.x-k8s.io/provider=bootstrap-rke2"
+	u.run(t, typed(other))
+	u.refuses(t, adopt.Text, "belongs to CAPRKE2")
+	u.run(t, typed("kubectl delete deployment other"))
+	change := func(verb, rest string) {
+		u.run(t, typed("kubectl -n rke2-bootstrap-system "+verb+" deployment rke2-bootstrap-controller-manager "+rest))
+	}
+	change("label", "clusterctl.cluster.x-k8s.io=")
+	u.refuses(t, adopt.Text, "belongs to clusterctl")
+	change("label", "clusterctl.cluster.x-k8s.io-")
+	change("patch", `--type=json -p '[{"op": "add", "path": "/spec/template/spec/containers/0/args/-", "value": "--watch-filter=mine"}]'`)
+	u.refuses(t, adopt.Text, "--watch-filter=mine, which the chart would remove")
+
+	adopt.Text = strings.TrimSpace(adopt.Text) + " --set bootstrap.flags={--watch-filter=mine}"
+	u.run(t, adopt)
+	u.serves(t, "v1.0.0")
+	u.run(t, typed("helm upgrade drover ./drover -f values.yaml --set image.tag=v1.0.1"+helmTarget))
+	u.serves(t, "v1.0.1")
+	NewWithT(t).Expect(u.hasOtherCRDs(t)).To(BeTrue())
+	u.run(t, typed(readConverted))
+	u.uninstalls(t)
+}
