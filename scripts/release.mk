@@ -43,6 +43,10 @@ manifests: $(BIN)/release $(BIN)/kustomize ## Make the manifests for clusterctl 
 image: $(BIN)/release ## Make the container image for amd64 and arm64, as an OCI layout
 	@scripts/release.sh image
 
+.PHONY: chart-test
+chart-test: envtest $(BIN)/release $(BIN)/kustomize ## Install, upgrade and uninstall the Helm chart with the helm in your PATH
+	DROVER_TEST_SKIPPED= go test -tags chart -count=1 -timeout 60m -v -run TestChart ./test/release
+
 $(BIN)/release: tools/go.mod tools/go.sum $(wildcard tools/release/*.go)
 	@$(PROGRESS) "building bin/release" go -C tools build -o $@ ./release
 

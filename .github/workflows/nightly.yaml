@@ -26,6 +26,8 @@ jobs:
         - {name: soak-rotations, target: soak, soak: --rotations}
         - {name: explore, target: explore}
         - {name: conformance, target: conformance}
+        - {name: helm-3, target: chart-test, helm: v3.19.0}
+        - {name: helm-4, target: chart-test, helm: v4.2.0}
         - {name: e2e, target: e2e}
     env:
       RKE2: /var/tmp/rke2
@@ -38,6 +40,10 @@ jobs:
       with:
         go-version-file: go.mod
         cache-dependency-path: '**/go.sum'
+    - uses: azure/setup-helm@v4
+      if: matrix.helm
+      with:
+        version: ${{ matrix.helm }}
     - name: Make room for the laboratories
       run: |
         sudo rm -rf /usr/local/lib/android /usr/share/dotnet

@@ -1,3 +1,5 @@
+//go:build chart
+
 package release
 
 import (
@@ -21,21 +23,15 @@ import (
 	"github.com/drover-project/drover/test/pages"
 )
 
-// usesHelm reports whether a block belongs to TestChartInstalls instead of TestPages.
-func usesHelm(block pages.Block) bool {
-	return strings.HasPrefix(block.Place, "install.md") && (block.Heading == "With Helm" || strings.Contains(block.Text, "helm "))
-}
-
 // helmUser follows the parts of install.md about Helm.
 type helmUser struct {
 	*reader
 	page *pages.Page
 }
 
-// TestChartInstalls runs the Helm of the PATH against real managers. The steps build on each other.
+// TestChartInstalls runs the Helm of the PATH against real managers. The objects of a cluster outlive all steps.
 func TestChartInstalls(t *testing.T) {
 	needHelm(t)
-	t.Parallel()
 	g := NewWithT(t)
 	images := httptest.NewServer(registry.New(registry.Logger(log.New(io.Discard, "", 0))))
 	t.Cleanup(images.Close)
@@ -59,13 +55,23 @@ func TestChartInstalls(t *testing.T) {
 		}
 	}
 	before := u.uids(t, kept)
+	u.run(t, typed(makeOtherChart))
 
-	for _, step := range []func(*testing.T){u.upgrades, u.reinstalls, u.adopts} {
-		step(t)
+	ran, steps := 0, []struct {
+		name string
+		run  func(*testing.T)
+	}{{"upgrade", u.upgrades}, {"reinstall", u.reinstalls}, {"adopt", u.adopts}}
+	for _, step := range steps {
+		if !t.Run(step.name, func(t *testing.T) { ran++; step.run(t) }) {
+			return
+		}
 		g.Expect(u.uids(t, kept)).To(Equal(before))
 		for _, object := range kept {
 			g.Expect(u.stored(t, object).GetDeletionTimestamp()).To(BeNil(), identity(object))
 		}
+	}
+	if ran < len(steps) {
+		return // -run has chosen a step
 	}
 	g.Expect(slices.DeleteFunc(u.page.Left(), func(b pages.Block) bool { return !usesHelm(b) })).To(BeEmpty(), "no test uses these blocks")
 }
@@ -103,7 +109,6 @@ func (u helmUser) withoutManagers(t *testing.T, chart string) {
 
 func (u helmUser) upgrades(t *testing.T) {
 	g := NewWithT(t)
-	u.run(t, typed(makeOtherChart))
 	u.withoutManagers(t, "./drover")
 	g.Expect(u.hasOtherCRDs(t)).To(BeTrue())
 

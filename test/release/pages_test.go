@@ -74,6 +74,11 @@ func TestPages(t *testing.T) {
 	}
 }
 
+// usesHelm reports whether a block belongs to TestChartInstalls instead of TestPages.
+func usesHelm(block pages.Block) bool {
+	return strings.HasPrefix(block.Place, "install.md") && (block.Heading == "With Helm" || strings.Contains(block.Text, "helm "))
+}
+
 func readPage(t *testing.T, name string) *pages.Page {
 	t.Helper()
 	return pages.Read(t, filepath.Join(root, "docs", name))
