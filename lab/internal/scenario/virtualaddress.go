@@ -19,8 +19,12 @@ import (
 // virtualAddress is the endpoint of the only cluster of a laboratory. Manifests contain the address before it is reserved.
 var virtualAddress = machine.FirstServiceAddress.String()
 
-// takeoverTime is how long keepalived waits for the holder by default.
-const takeoverTime = 3 * time.Second
+const (
+	// takeoverTime is how long keepalived waits for the holder by default.
+	takeoverTime = 3 * time.Second
+	// longestRun is longer than any soak test.
+	longestRun = 30 * 24 * time.Hour
+)
 
 var addressStays = Scenario{
 	Name: "address-stays",
@@ -90,6 +94,9 @@ func (c *Cluster) followAddress(ctx context.Context) {
 
 // followAddressOn returns when the Machine is gone. A host that does not run has no address.
 func (c *Cluster) followAddressOn(ctx context.Context, m *clusterv1.Machine) {
+	// Without a deadline, a command ends after 30 s, which would look like a host that is off.
+	ctx, cancel := context.WithTimeout(ctx, longestRun)
+	defer cancel()
 	host, log := m.Spec.InfrastructureRef.Name, c.r.Log
 	gone := func(e timeline.Event) bool { return e.Kind == timeline.MachineGone && e.Machine == m.Name }
 	for ctx.Err() == nil && !slices.ContainsFunc(log.Events(), gone) {
