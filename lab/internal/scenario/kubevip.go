@@ -16,6 +16,9 @@ import (
 	"github.com/drover-project/drover/lab/internal/scenario/timeline"
 )
 
+// gapOfVirtualAddress is the target for the longest silence of a client behind kube-vip.
+const gapOfVirtualAddress = 10 * time.Second
+
 var kubeVIP = Scenario{
 	Name: "kube-vip",
 	Purpose: "The real kube-vip of the template reaches the API through another server. The holder of the address is deleted. " +
@@ -69,7 +72,6 @@ var kubeVIPInPlace = Scenario{
 
 func playKubeVIPInPlace(ctx context.Context, r *Run) {
 	c := r.startInPlace(ctx, Spec{Name: "vip", Servers: 3, MaxSurge: 1, InPlace: requireInPlace}.withKubeVIP(), 0)
-	c.clients.gap = gapTarget
 	defer c.watchKubeVIP(ctx)()
 	// A bad change reaches only the first server, which is the oldest follower.
 	leader := c.leader(ctx)
@@ -96,6 +98,7 @@ func (c *Cluster) oldestFirst(ctx context.Context) []clusterv1.Machine {
 
 // watchKubeVIP follows the address, and returns the check of the order. Defer the check: it explains a run that is stuck.
 func (c *Cluster) watchKubeVIP(ctx context.Context) (check func()) {
+	c.clients.gap = gapOfVirtualAddress
 	c.followAddress(ctx)
 	c.waitKubeVIP(ctx)
 	return func() { c.r.Add(timeline.CheckAddress(c.r.Log.Events(), probe.Supervisor)...) }
