@@ -77,7 +77,7 @@ func All() []Scenario {
 		restoreRollsBack, restoreSameHost, scheduledSnapshots,
 		restoreAfterQuorumLoss, restoreKilledHalfway, restoreIntoNewManagement, restoreWrongToken, resetByHand, snapshotBeforeUpgrade,
 		behindHAProxy,
-		onlyServerDeleted, voterWithoutNode,
+		onlyServerDeleted, onlyServerUnhealthy, voterWithoutNode,
 	}
 }
 

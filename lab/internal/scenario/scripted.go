@@ -11,9 +11,10 @@ import (
 
 var allDeleted = Scenario{
 	Name: "all-deleted",
-	Purpose: "A user deletes all three Machines at once. The servers leave one at a time, each after its replacement votes, " +
-		"and clients are served.",
-	play: scripted(Spec{Name: "all", Servers: 3, MaxSurge: 1}, 0, "delete-all", inOrder, replaced(3), votersAtLeast(3)),
+	Purpose: "A user deletes all three Machines at once, and the load balancer drops them. The servers leave one at a time, " +
+		"each after its replacement votes.",
+	play: scripted(Spec{Name: "all", Servers: 3, MaxSurge: 1, Balancer: DropDeletedMachines}, 0,
+		"drop-all", inOrder, replaced(3), votersAtLeast(3)),
 }
 
 var surgeZero = Scenario{
@@ -38,10 +39,19 @@ var nodeDeletedLeaving = Scenario{
 }
 
 var onlyServerDeleted = Scenario{
-	Name:    "only-server-deleted",
-	Purpose: "A user deletes the only Machine while a budget allows no eviction. The server is drained, and the budget holds the drain.",
-	play: scripted(Spec{Name: "only", Servers: 1, MaxSurge: 1}, 0,
-		"protect delete=oldest expect=draining sleep=15s unprotect", inOrder, replaced(1)),
+	Name: "only-server-deleted",
+	Purpose: "A user deletes the only Machine, and the load balancer drops it. A replacement joins without the endpoint, and a " +
+		"budget holds the drain.",
+	play: scripted(Spec{Name: "only", Servers: 1, MaxSurge: 1, Balancer: DropDeletedMachines}, 0,
+		"protect drop-all expect=draining sleep=15s unprotect", inOrder, replaced(1)),
+}
+
+var onlyServerUnhealthy = Scenario{
+	Name: "only-server-unhealthy",
+	Purpose: "A MachineHealthCheck marks the only server, which still works. The load balancer drops deleted Machines, so the " +
+		"replacement comes first.",
+	play: scripted(Spec{Name: "marked", Servers: 1, MaxSurge: 1, Balancer: DropDeletedMachines}, 0,
+		"remediate=oldest", inOrder, replaced(1), createdBeforeDeleted),
 }
 
 var voterWithoutNode = Scenario{
@@ -109,4 +119,11 @@ func votersAtLeast(voters int) check {
 func noSpareServer(_ context.Context, c *Cluster) {
 	most := timeline.MostServers(c.r.Log.Events())
 	c.r.Check("control plane", "never more servers than asked for", most == c.Spec.Servers, "at most %d servers at once", most)
+}
+
+func createdBeforeDeleted(_ context.Context, c *Cluster) {
+	events := c.r.Log.Events()
+	deletion := slices.IndexFunc(events, func(e timeline.Event) bool { return e.Kind == timeline.MachineDeleting })
+	made := timeline.ServersCreated(events[:max(deletion, 0)])
+	c.r.Check("control plane", "the replacement is created before the deletion", made > c.Spec.Servers, "%d servers before the deletion", made)
 }
