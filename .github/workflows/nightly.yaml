@@ -28,6 +28,7 @@ jobs:
         - {name: conformance, target: conformance}
         - {name: helm-3, target: chart-test, helm: v3.19.0}
         - {name: helm-4, target: chart-test, helm: v4.2.0}
+        - {name: recipes, target: recipes-test}
         - {name: e2e, target: e2e}
     env:
       RKE2: /var/tmp/rke2
