@@ -75,7 +75,7 @@ func TestVirtualIPLeavesFirst(t *testing.T) {
 		{name: "no heir, and no API to keep", given: drained(holder("cp-2", onlyOn("cp-2")), crashing(2, "kube-apiserver")), action: removal},
 		{name: "the address always returns", given: drained(holder("cp-2", returned(3))), rule: waits, blames: lease},
 		{name: "the Lease is unknown", given: drained(unread), rule: waits},
-		{name: "a drain would delete the only kube-vip", given: leaves(model.PhaseWaitingForPreDrain, holder("cp-2", onlyOn("cp-2"), unmanaged)), blames: lease},
+		{name: "a drain would delete the only kube-vip", given: leaves(model.PhaseWaitingForPreDrain, holder("cp-2", onlyOn("cp-2"), unmanaged)), rule: "keep_virtual_ip_during_drain"},
 		{name: "in an urgent rotation", given: rotating(3, ofToken, model.RotationRestart, announced(2), holder("cp-2")), action: move("cp-2", "cp-1")},
 		{name: "an urgent rotation waits for the drop", given: rotating(3, ofToken, model.RotationRestart, announced(2), holder("cp-1", heldFor(0))), rule: waits},
 		{name: "before a restart", given: restarts(holder("cp-2")), action: move("cp-2", "cp-1")},
@@ -154,6 +154,7 @@ func TestOnlyServerIsReplacedBeforeItsDeletion(t *testing.T) {
 		{name: "the replacement is created", given: healthy(1, ill), action: remedy},
 		{name: "also without surge", given: healthy(1, surge(0), ill), action: remedy},
 		{name: "a rotation that allows no join goes on", given: rotating(1, ofToken, model.RotationRestart, ill), action: model.AnnounceRestart{Machine: "cp-1"}},
+		{name: "an announced restart goes on", given: rotating(1, ofToken, model.RotationRestart, ill, announced(1)), action: model.RestartServer{Machine: "cp-1"}},
 		{name: "the replacement is no surplus", given: healthy(1, ill, joining(2)), rule: "join_one_server_at_a_time"},
 		{name: "the replacement has joined", given: healthy(2, replicas(1), ill), action: remediate("1", 0)},
 		{

@@ -59,6 +59,7 @@ func rules() []Rule {
 		replacementBeforeDrain,
 		keepQuorumWithoutEtcdAccess,
 		waitForEndpoint,
+		keepVirtualIPDuringDrain,
 		removeFromLoadBalancersBeforeDrain,
 		drainBeforeMemberRemoval,
 		waitForForeignHooks,

@@ -19,9 +19,6 @@ var removeFromLoadBalancersBeforeDrain = Rule{
 		if m == nil || !m.PreDrainHook || m.Phase != model.PhaseWaitingForPreDrain {
 			return pass()
 		}
-		if v.holdsVirtualIP(m) && v.Cluster.VirtualIP.Unmanaged && servesAPI(m) {
-			return v.awaitHeir(m) // the drain would delete the only kube-vip
-		}
 		return v.removeFromLoadBalancers(m, "drained")
 	},
 }

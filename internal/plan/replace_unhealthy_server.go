@@ -96,7 +96,8 @@ func (v *view) remediationRank(m *model.Machine) int {
 
 // remediationHeld says why an unhealthy server is not replaced now.
 func (v *view) remediationHeld(m *model.Machine) (model.Wait, bool) {
-	if m.MayBeDownForRestart() && !m.HostGone() {
+	restartsAlone := v.isAlone() && m == v.announced() // no replacement may join before the restart
+	if (m.MayBeDownForRestart() || restartsAlone) && !m.HostGone() {
 		return v.changeWait(m, notReplaced(m)+": the server restarts for a change", "wait until the restart has ended or is overdue"), true
 	}
 	if _, w := v.retry(m); w != nil {

@@ -29,6 +29,8 @@ func (e *Explanation) leadWithOutage(in Input) {
 		// Only a permission is missing.
 	case !s.WorkloadObserved():
 		e.Doing = "the workload cluster is unreachable"
+	case s.Cluster.EndpointOutage != nil:
+		e.Doing = "the control-plane endpoint does not respond"
 	case s.ControlPlane.HasMembers() && !q.Confirmed:
 		e.Doing = "the quorum of etcd is unknown"
 	}

@@ -27,6 +27,7 @@ func TestHeadline(t *testing.T) {
 	}{
 		"healthy":     {func(*Input) {}, "scaling up", true},
 		"unreachable": {(*Input).disconnect, "the workload cluster is unreachable", false},
+		"no endpoint": {func(in *Input) { in.Snapshot.Cluster.EndpointOutage = &model.EndpointOutage{Through: "cp-a"} }, "the control-plane endpoint does not respond", true},
 		"no leader": {func(in *Input) {
 			in.disconnect()
 			in.Snapshot.Etcd.Leaderless = []string{"node-cp-a"}

@@ -111,13 +111,14 @@ var rulesLeftOut = []mutation{
 // unnoticed are the rules whose absence the explorer can't find, with the
 // reason to keep them.
 var unnoticed = map[string]string{
-	"require_etcd_access":        "keep_quorum_without_etcd_access already keeps the last server",
-	"resume_undone_deletion":     "a World has one management cluster",
-	"etcd_upgrade_path":          "a World has no releases",
-	"never_downgrade_servers":    "the rules that create and replace servers also check the version, and this rule names the cause",
-	"wait_for_restarted_server":  "restart_one_server_at_a_time also waits, and this rule names the result of the restart",
-	"require_change_in_place":    "the rules that replace servers also check the mode, and this rule names the fields",
-	"never_reinitialize_cluster": "no invariant holds after the data are lost",
+	"require_etcd_access":          "keep_quorum_without_etcd_access already keeps the last server",
+	"resume_undone_deletion":       "a World has one management cluster",
+	"keep_virtual_ip_during_drain": "no drain deletes kube-vip in a World",
+	"etcd_upgrade_path":            "a World has no releases",
+	"never_downgrade_servers":      "the rules that create and replace servers also check the version, and this rule names the cause",
+	"wait_for_restarted_server":    "restart_one_server_at_a_time also waits, and this rule names the result of the restart",
+	"require_change_in_place":      "the rules that replace servers also check the mode, and this rule names the fields",
+	"never_reinitialize_cluster":   "no invariant holds after the data are lost",
 }
 
 // Every rule is in one of the two lists.
