@@ -27,7 +27,7 @@ func (e *Endpoint) switches() [3]*bool { return [...]*bool{&e.DropsDeleted, &e.V
 
 func (e *VisibleEndpoint) switches() [3]*bool { return [...]*bool{&e.Down, &e.VirtualIP, &e.Shared} }
 
-// endpointDown reports whether the endpoint leads to no API server that works, whatever the other servers do.
+// endpointDown reports whether the endpoint leads to no API server that works, although others may work.
 func (w *World) endpointDown() bool {
 	if w.Endpoint == (Endpoint{}) || !w.Initialized {
 		return false
