@@ -1,11 +1,14 @@
 package main
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/drover-project/drover/internal/trace"
 )
 
 // earlierTrace returns a trace that an earlier build wrote: v2-first-server by its
@@ -75,7 +78,7 @@ func TestReplayOfMixedVersions(t *testing.T) {
 	deleted := atRest(now.Add(time.Minute))
 	deleted.Machines[0].Deleting, deleted.Machines[0].DeletingSince = true, now
 	first, rest, _ := strings.Cut(fileText(t, traced(t, atRest(now), deleted)), "\n")
-	first = strings.NewReplacer(`"v":4,"revision":1`, `"v":2`, `"True"`, `"yes"`).Replace(first)
+	first = strings.NewReplacer(fmt.Sprintf(`"v":4,"revision":%d`, trace.Revision), `"v":2`, `"True"`, `"yes"`).Replace(first)
 	out, err := replayText(t, earlierTrace(t, "v1-rollout")+first+"\n"+earlierTrace(t, "v3-removal")+rest)
 	if want := "default/cp: 15 records match the model\ndefault/cp: 15 records match the model\ndemo/cp: 2 records match the model\n"; err != nil || out != want {
 		t.Errorf("%v\n%s", err, out)
