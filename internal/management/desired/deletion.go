@@ -58,7 +58,7 @@ func RestartDeletion(status *clusterv1.MachineStatus) {
 	if status.Deletion = nil; d != nil && !d.WaitForPreDrainHookStartTime.IsZero() {
 		status.Deletion = &clusterv1.MachineDeletionStatus{WaitForPreDrainHookStartTime: d.WaitForPreDrainHookStartTime}
 	}
-	if old := status.Deprecated; old != nil && old.V1Beta1 != nil {
+	if old := status.Deprecated; old != nil && old.V1Beta1 != nil { //nolint:staticcheck // see PreTerminateSince
 		old.V1Beta1.Conditions = slices.DeleteFunc(old.V1Beta1.Conditions, waitsForPreTerminate) //nolint:staticcheck // see PreTerminateSince
 	}
 }

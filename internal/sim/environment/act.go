@@ -113,7 +113,10 @@ func (w *World) create() outcome {
 	if i < 0 {
 		return outcome{done: true, breach: "I9: Machines are created without limit"}
 	}
-	out := outcome{done: true, breach: cmp.Or(w.joinBreach(), w.snapshotBreach(0), w.replacedBreach(0))}
+	out, remedy := outcome{done: true, breach: w.joinBreach()}, w.onlyServerIsMarked()
+	if !remedy {
+		out.breach = cmp.Or(out.breach, w.snapshotBreach(0), w.replacedBreach(0))
+	}
 	if w.VersionLowered {
 		out.breach = downgrade
 	}
@@ -131,11 +134,16 @@ func (w *World) create() outcome {
 	if most := int(w.Replicas+w.Surge) + 1; all > most && staying > 1 {
 		out.breach = "I9: more Machines than replicas, surge and one rescue"
 	}
-	replacesOnlyServer := staying == 2 && slices.ContainsFunc(w.Servers[:], func(s Server) bool { return s.Has(Marked) })
-	if out.breach == "" && staying > int(w.Replicas+w.Surge) && !replacesOnlyServer {
+	if out.breach == "" && staying > int(w.Replicas+w.Surge) && !remedy {
 		out.breach = "I9: more Machines remain than replicas and surge"
 	}
 	return out
+}
+
+// onlyServerIsMarked reports whether a new server is a repair, although no server is missing.
+func (w *World) onlyServerIsMarked() bool {
+	all, _ := w.machines()
+	return all == 1 && slices.ContainsFunc(w.Servers[:], func(s Server) bool { return s.Has(Marked) })
 }
 
 func (w *World) deleteMachine(on int) outcome {

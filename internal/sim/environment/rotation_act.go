@@ -96,7 +96,7 @@ func (w *World) rotationBreach(c Choice, on int) string {
 	}
 	switch all, staying := w.machines(); c.Verb {
 	case Create:
-		if r.active() && all == staying && staying >= int(w.Replicas) {
+		if r.active() && all == staying && staying >= int(w.Replicas) && !w.onlyServerIsMarked() {
 			return "I35: a server is replaced for a change during a rotation"
 		}
 		if r.Step == StepCall || slices.ContainsFunc(w.Servers[:], w.lagsBehind) {
