@@ -72,7 +72,8 @@ func (c *Cluster) moveAfter(ctx context.Context, first *clusterv1.Machine, later
 	data := &corev1.Secret{}
 	require(c.r.Management.Get(ctx, client.ObjectKey{Namespace: namespace, Name: *first.Spec.Bootstrap.DataSecretName}, data))
 	for _, m := range later {
-		owners := append(c.reread(ctx, m).OwnerReferences, metav1.OwnerReference{APIVersion: "v1", Kind: "Secret", Name: data.Name, UID: data.UID})
+		owners := c.reread(ctx, m).OwnerReferences
+		owners = append(owners, metav1.OwnerReference{APIVersion: "v1", Kind: "Secret", Name: data.Name, UID: data.UID})
 		patch(ctx, c.r.Management, m, fields{"metadata": fields{"ownerReferences": owners}})
 	}
 }
