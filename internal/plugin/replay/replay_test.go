@@ -279,3 +279,16 @@ func TestReplayReportsAnotherDecision(t *testing.T) {
 		t.Errorf("error %v", err)
 	}
 }
+
+// An annotation, or a condition that the model does not know, lets a MachineHealthCheck mark a server that works.
+func TestReplayFollowsAMarkOnAHealthyServer(t *testing.T) {
+	for _, servers := range []int{1, 3} {
+		before := observe(t, storytest.NewStage(environment.Start{Servers: servers, Surge: 1, AtRest: true}))
+		seen := before.seen
+		seen.Machines = slices.Clone(seen.Machines)
+		seen.Machines[0].Unhealthy = &model.RemediationRequest{}
+		if err := replay([]observed{before, {seen: seen, decision: plan.Decide(seen)}, before}); err != nil {
+			t.Errorf("%d servers: %v", servers, err)
+		}
+	}
+}

@@ -248,6 +248,7 @@ func (s Server) String() string {
 	parts = append(parts, [...]string{"no Node", "Node Ready", "Node not Ready", "Node Unknown"}[s.Node()])
 	say(s.Has(UnreachableLong), "unreachable for long")
 	say(s.Has(Paused), "paused")
+	say(s.Has(Marked), "marked as unhealthy")
 	say(s.nodeTerminating(), "Node being deleted")
 	say(s.Node() == NoNode && s.Has(NodeRef), "Node deleted")
 	say(s.Excluded() != Included, [...]string{"", "excluded from load balancers", "removed from load balancers"}[s.Excluded()])

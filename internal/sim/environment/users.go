@@ -26,7 +26,9 @@ func (r Assumptions) clockSteps(out []Step, w *World, n int8) []Step {
 // otherSteps are the steps of a MachineHealthCheck, of the owners of hooks and
 // pauses, and of Drover's upkeep.
 func (r Assumptions) otherSteps(out []Step, s Server, n int8) []Step {
-	if s.Machine() == Staying && s.Has(Marked) != s.failsHealthCheck() {
+	// A real check may have any condition, and an annotation can ask for the mark. A trace shows neither.
+	markMayChange := r.Observed || s.Has(Marked) != s.failsHealthCheck()
+	if s.Machine() == Staying && markMayChange {
 		switch {
 		case s.Has(Marked):
 			out = add(out, HealthCheckUnmarks, n)
