@@ -266,6 +266,8 @@ func doing(s model.Observation, d model.Decision, e Explanation) string {
 		return "rolling out"
 	case e.Servers.Current-e.Servers.Leaving < e.Servers.Desired:
 		return "scaling up"
+	case e.Servers.Current > e.Servers.Desired && slices.ContainsFunc(s.Machines, isMarked):
+		return "replacing an unhealthy server"
 	case e.Servers.Leaving > 0, e.Servers.Current > e.Servers.Desired:
 		return "scaling down"
 	case d.Settled() && e.State != Settled:

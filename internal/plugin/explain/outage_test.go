@@ -36,6 +36,10 @@ func TestHeadline(t *testing.T) {
 			in.disconnect()
 			in.Reported.QuorumLost = true
 		}, "etcd has no quorum, blocked", false},
+		"a marked server has its replacement": {func(in *Input) {
+			in.Snapshot.ControlPlane.Replicas = 2
+			in.marked("cp-a")
+		}, "replacing an unhealthy server", true},
 		"no list": {func(in *Input) { in.Snapshot.Etcd = model.Etcd{} }, "the quorum of etcd is unknown", false},
 		"no space": {func(in *Input) {
 			in.member("cp-a").Alarms, in.member("cp-b").Alarms = []string{"NOSPACE"}, []string{"NOSPACE"}

@@ -104,6 +104,8 @@ func lostNode(m model.Machine) bool {
 	return !m.Deleting && m.NodeName != "" && m.Node.Known && !m.Node.Value.Exists
 }
 
+func isMarked(m model.Machine) bool { return m.Unhealthy != nil }
+
 // starts reports whether a new server may still be starting.
 func starts(s model.Observation, b model.Blocker) bool {
 	m, ok := s.MachineByName(b.Name)
