@@ -135,6 +135,7 @@ func TestMissingRouteNeedsAnOperator(t *testing.T) {
 		"all Machines are deleted":    {healthy(3, allDeleted, apiDown, noRoute(0)), true},
 		"a replacement boots":         {healthy(1, allDeleted, apiDown, joining(2), noRoute(time.Hour)), false},
 		"a short outage":              {healthy(3, deleting(2, model.PhaseWaitingForPreTerm), apiDown, noRoute(time.Minute)), false},
+		"an external datastore":       {healthy(4, replicas(3), external, deleting(2, model.PhaseWaitingForPreDrain), apiDown, noRoute(time.Hour)), true},
 		"a long outage":               {healthy(3, deleting(2, model.PhaseWaitingForPreTerm), apiDown, noRoute(model.FailureAfter)), true},
 	} {
 		d := plan.Decide(tc.given)

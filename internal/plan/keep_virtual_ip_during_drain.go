@@ -12,9 +12,10 @@ var keepVirtualIPDuringDrain = Rule{
 	Options: []string{"apply kube-vip as a DaemonSet in the workload cluster (docs/operate/load-balancers.md)"},
 	decide: func(v *view) (model.Decision, bool) {
 		m := v.leaver
-		if v.stage != beforeDrain || len(v.staying) == 0 || !v.holdsVirtualIP(m) || !v.Cluster.VirtualIP.Unmanaged || !servesAPI(m) {
-			return pass()
+		drainDeletesKubeVIP := v.stage == beforeDrain && v.holdsVirtualIP(m) && v.Cluster.VirtualIP.Unmanaged
+		if drainDeletesKubeVIP && servesAPI(m) && len(v.staying) > 0 {
+			return v.awaitHeir(m)
 		}
-		return v.awaitHeir(m)
+		return pass()
 	},
 }

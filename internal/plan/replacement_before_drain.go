@@ -18,7 +18,11 @@ var replacementBeforeDrain = Rule{
 	decide: func(v *view) (model.Decision, bool) {
 		m := v.leaver
 		if m != nil && !v.ControlPlane.HasMembers() {
-			return v.keepServing(m)
+			d, decided := v.keepServing(m)
+			if d.Action == nil && decided && v.Cluster.EndpointOutage != nil {
+				return wait(v.withoutRoute(d.Waits[0]))
+			}
+			return d, decided
 		}
 		if v.stage != beforeDrain || v.neverBecameAServer(m) {
 			return pass()

@@ -50,7 +50,7 @@ func (v *view) outageLasts() bool {
 	return outage != nil && outage.For >= model.FailureAfter && !slices.ContainsFunc(v.staying, isComing)
 }
 
-// withoutRoute adds to a wait for etcd's member list that neither the endpoint nor a server responds. Many load
+// withoutRoute adds to a wait for facts of the workload cluster that neither the endpoint nor a server responds. Many load
 // balancers drop a deleted Machine, so without a Machine that stays, the endpoint does not come back.
 func (v *view) withoutRoute(w model.Wait) model.Wait {
 	outage := v.Cluster.EndpointOutage
@@ -61,7 +61,7 @@ func (v *view) withoutRoute(w model.Wait) model.Wait {
 	if outage != nil {
 		w.Message += "; no server responds at its own address either (" + outage.Problem + ")"
 	}
-	w.NeedsOperator = allDeleted || v.outageLasts()
+	w.NeedsOperator = w.NeedsOperator || allDeleted || v.outageLasts()
 	w.Blockers = append(w.Blockers, v.endpointBlocker("if a server still runs, let the endpoint lead to that server, "+
 		"or allow connections from the management cluster to port 6443 of the servers (docs/operate/load-balancers.md)"))
 	return w
