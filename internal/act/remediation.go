@@ -35,7 +35,7 @@ func (a *Actor) recordRemediation(ctx context.Context, s *scope.Scope, machine s
 // isReplaced reports whether the replacement of a Machine exists and stays.
 func isReplaced(s *scope.Scope, machine string) bool {
 	for _, m := range s.Machines {
-		if record, ok := desired.RemediationFor(m); ok && record.Machine == machine && m.DeletionTimestamp.IsZero() {
+		if record, ok := desired.RemediationFor(m); ok && record.Machine == machine && desired.Stays(m) {
 			return true
 		}
 	}

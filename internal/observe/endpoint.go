@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/drover-project/drover/internal/inplace"
+	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/workload/kubevip"
@@ -38,7 +39,7 @@ func (o *Observer) mayNeedDetour(s *scope.Scope) bool {
 		return false
 	}
 	for _, m := range s.Machines {
-		if r, changes := inplace.RecordOf(m); !m.DeletionTimestamp.IsZero() || changes && r.Step == model.StepSwitch {
+		if r, changes := inplace.RecordOf(m); !desired.Stays(m) || (changes && r.Step == model.StepSwitch) {
 			return true
 		}
 	}

@@ -197,14 +197,21 @@ func NodeNames(machines collections.Machines) []string {
 	return names
 }
 
-// AddressesOf returns the IP addresses of a Node's Machine, internal addresses
-// first. Host names are not included.
+// AddressesOf returns the Addresses of the Machines that name a Node.
 func (s *Scope) AddressesOf(node string) []string {
-	var out []string
+	var machines []*clusterv1.Machine
 	for _, m := range s.Machines {
-		if m.Status.NodeRef.Name != node {
-			continue
+		if m.Status.NodeRef.Name == node {
+			machines = append(machines, m)
 		}
+	}
+	return Addresses(machines...)
+}
+
+// Addresses returns the IP addresses of Machines, the internal addresses of each first. Host names are not included.
+func Addresses(machines ...*clusterv1.Machine) []string {
+	var out []string
+	for _, m := range machines {
 		for _, kind := range []clusterv1.MachineAddressType{clusterv1.MachineInternalIP, clusterv1.MachineExternalIP} {
 			for _, a := range m.Status.Addresses {
 				if host := address.Bare(a.Address); a.Type == kind && host != "" && !slices.Contains(out, host) {

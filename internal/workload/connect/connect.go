@@ -8,7 +8,6 @@ import (
 	"net"
 	"strconv"
 
-	"sigs.k8s.io/cluster-api/util/collections"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/drover-project/drover/internal/management/scope"
@@ -115,8 +114,7 @@ func clientPort(s *scope.Scope) etcd.Route {
 		addresses[node] = s.AddressesOf(node)
 	}
 	for name, m := range s.Machines {
-		alone := scope.Scope{Machines: collections.FromMachines(m)}
-		addresses[etcd.MachineTarget(name)] = alone.AddressesOf(m.Status.NodeRef.Name)
+		addresses[etcd.MachineTarget(name)] = scope.Addresses(m)
 	}
 	return etcd.Route{Path: model.ClientPort, Dial: func(ctx context.Context, node string) (net.Conn, error) {
 		var problems []error

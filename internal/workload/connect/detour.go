@@ -3,8 +3,6 @@ package connect
 import (
 	"context"
 
-	"sigs.k8s.io/cluster-api/util/collections"
-
 	"github.com/drover-project/drover/internal/input/address"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/workload"
@@ -29,7 +27,7 @@ func (c *Connector) OpenDetour(ctx context.Context, s *scope.Scope) (*Session, e
 	}
 	var servers []workload.Server
 	for name, m := range s.Machines {
-		for _, host := range (&scope.Scope{Machines: collections.FromMachines(m)}).AddressesOf(m.Status.NodeRef.Name) {
+		for _, host := range scope.Addresses(m) {
 			servers = append(servers, workload.Server{Machine: name, Address: address.WithPort(host, apiServerPort), Leaving: !m.DeletionTimestamp.IsZero()})
 		}
 	}

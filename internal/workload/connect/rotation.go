@@ -9,7 +9,6 @@ import (
 
 	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
-	"sigs.k8s.io/cluster-api/util/collections"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/drover-project/drover/internal/input/address"
@@ -77,7 +76,7 @@ func (c *Connector) hostRoutes(s *scope.Scope, m *clusterv1.Machine, port int) (
 			return w.DialPod(ctx, workload.SystemNamespace, "kube-apiserver-"+node, port)
 		})
 	}
-	for _, host := range (&scope.Scope{Machines: collections.FromMachines(m)}).AddressesOf(node) {
+	for _, host := range scope.Addresses(m) {
 		routes = append(routes, func(ctx context.Context) (net.Conn, error) {
 			return (&net.Dialer{Timeout: workload.TimeoutsOf(ctx).TCP()}).DialContext(ctx, "tcp", address.WithPort(host, port))
 		})
