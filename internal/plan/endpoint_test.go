@@ -91,6 +91,13 @@ func TestVirtualIPLeavesFirst(t *testing.T) {
 	}
 }
 
+func TestVirtualIPIsFollowedUntilTheHostIsGone(t *testing.T) {
+	d := plan.Decide(healthy(4, replicas(3), deleting(2, model.PhaseDeletingInfra), removed(2), holder("cp-4")))
+	if d.Rule != "wait_for_host_deletion" || d.Waits[0].Recheck != 2*time.Second {
+		t.Errorf("%+v", d)
+	}
+}
+
 func outage(o model.EndpointOutage) change {
 	return func(s *model.Observation) { s.Cluster.EndpointOutage = &o }
 }

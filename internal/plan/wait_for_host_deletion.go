@@ -33,7 +33,8 @@ var waitForHostDeletion = Rule{
 			return do(model.RemoveMember{Member: member.ID, Precondition: model.Drained, Why: "the server has joined after its release", Name: member.Label(), Machine: m.Name})
 		}
 		var recheck time.Duration
-		if keptOut {
+		// No watch reports that the virtual IP has returned to the host, which may run for many minutes.
+		if keptOut || v.Cluster.VirtualIP != nil {
 			recheck = shortly
 		}
 		message := fmt.Sprintf("Machine %s is released and its host is being deleted", m.Name)
