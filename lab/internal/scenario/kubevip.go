@@ -12,6 +12,8 @@ import (
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	labv1 "github.com/drover-project/drover/lab/api/v1beta2"
+	"github.com/drover-project/drover/lab/internal/await"
 	"github.com/drover-project/drover/lab/internal/scenario/probe"
 	"github.com/drover-project/drover/lab/internal/scenario/timeline"
 )
@@ -21,8 +23,8 @@ const gapOfVirtualAddress = 10 * time.Second
 
 var kubeVIP = Scenario{
 	Name: "kube-vip",
-	Purpose: "The real kube-vip of the template reaches the API through another server. The holder of the address is deleted. " +
-		"Then three servers become one, and the holder is the last to leave.",
+	Purpose: "The real kube-vip of the template reaches the API through another server. The holder of the address is deleted, " +
+		"and its host is slow to go. Then three servers become one, and the holder is the last to leave.",
 	Image: kubeVIPImage,
 	play:  playKubeVIP,
 }
@@ -30,7 +32,7 @@ var kubeVIP = Scenario{
 func playKubeVIP(ctx context.Context, r *Run) {
 	c := r.incident(ctx, Spec{Name: "vip", Servers: 3, Version: versionOld, MaxSurge: 1}.withKubeVIP(), 0)
 	defer c.watchKubeVIP(ctx)()
-	c.deleteHolder(ctx)
+	c.deleteHolderWithSlowHost(ctx)
 	c.WaitComplete(ctx, 3, versionOld)
 	c.waitKubeVIP(ctx)
 
@@ -47,6 +49,27 @@ func playKubeVIP(ctx context.Context, r *Run) {
 	c.end(ctx, versionOld)
 	left := timeline.Departures(r.Log.Events())
 	r.Check(holder.Name, "left when two servers became one", left[len(left)-1].Machine == holder.Name, "the last was %s", left[len(left)-1].Machine)
+}
+
+// slowHost is how long a host runs after the removal of its member. Real providers need minutes.
+const slowHost = 45 * time.Second
+
+// deleteHolderWithSlowHost deletes the Machine with the address. Its kube-vip takes part in elections as long as the host runs.
+func (c *Cluster) deleteHolderWithSlowHost(ctx context.Context) {
+	leaver := c.holder(ctx)
+	host := &labv1.LabMachine{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: leaver.Spec.InfrastructureRef.Name}}
+	c.annotate(ctx, host, clusterv1.PausedAnnotation, "")
+	c.deleteMachine(ctx, leaver)
+	c.r.waitEvent(ctx, "the member to leave", timeline.Event{Kind: timeline.MemberGone, Node: leaver.Status.NodeRef.Name})
+	require(await.Duration(ctx, slowHost))
+	c.waitNone(ctx, "the address to be on a server that stays", func(context.Context) []string {
+		if holders := timeline.Holders(c.r.Log.Events(), time.Now()); len(holders) != 1 || holders[0] == leaver.Name {
+			return []string{fmt.Sprint("holders: ", holders)}
+		}
+		return nil
+	})
+	c.annotate(ctx, host, clusterv1.PausedAnnotation, nil)
+	c.waitServersGone(ctx, leaver.Name)
 }
 
 var kubeVIPStatic = Scenario{
