@@ -1,7 +1,7 @@
 # Linters for all three modules. Run by `make lint`.
 version: "2"
 run:
-  build-tags: [chart, history, host, recipes, ui]
+  build-tags: [chart, history, host, recipes, release, ui]
 linters:
   default: none
   enable:

@@ -4,7 +4,7 @@ SHELL := /bin/bash
 
 export CGO_ENABLED := 0
 # Without the state of the work tree in it, the same source gives the same binary.
-export GOFLAGS := -buildvcs=false
+export GOFLAGS := $(strip -buildvcs=false $(EXTRA_GOFLAGS))
 
 BIN := $(CURDIR)/bin
 KUBE_VERSION := v1.36.3
@@ -137,7 +137,7 @@ prerequisites:
 ##@ Checking
 
 .PHONY: verify
-verify: generate tidy lint unit go-install-test ## What must pass before a change is handed in: generated files, linters, unit tests, clean tree
+verify: generate tidy lint unit release-test go-install-test ## What must pass before a change is handed in: generated files, linters, unit tests, tests of releases, clean tree
 	@scripts/clean-tree.sh
 
 .PHONY: tidy
@@ -146,7 +146,7 @@ tidy: ## Let go.mod name the last commit of api, and tidy go.mod and go.sum
 
 .PHONY: go-install-test
 go-install-test: ## Install both programs from the last commit with `go install`
-	go test -tags history -count=1 -timeout 60m ./test/goinstall
+	go test -vet=off -tags history -count=1 -timeout 60m ./test/goinstall
 
 .PHONY: generate
 generate: $(BIN)/controller-gen $(BIN)/crd-ref-docs ## Generate deep copies, CRDs, webhook configurations and the references from the Go code
@@ -169,11 +169,23 @@ $(BIN)/controller-gen: tools/go.mod tools/go.sum
 # checkout that has gone.
 export GOLANGCI_LINT_CACHE := $(BIN)/lint-cache
 
-.PHONY: lint
-lint: shellcheck $(BIN)/golangci-lint $(BIN)/k3s/go.mod ## Run the linters over all modules and shell scripts
-	@for module in . api lab tools tools/registry; do \
-		$(PROGRESS) "linting $$module" sh -c "cd $$module && $(BIN)/golangci-lint run --config $(CURDIR)/.golangci.yaml ./..." || exit 1; \
+GOLANGCI_LINT = $(BIN)/golangci-lint run --config $(CURDIR)/.golangci.yaml
+# These packages of lab import 2,000 further packages of Kubernetes, k3s and Cluster API's specs.
+HEAVY_PACKAGES := cmd/kube conformance internal/rke2 k3s
+# The linters that analyze the source of every imported package, too.
+DEEP_LINTERS := bodyclose,exhaustive,govet,nilerr,noctx,staticcheck,unparam,wastedassign
+
+.PHONY: lint lint-quick
+lint-quick: HEAVY_FLAGS := --disable $(DEEP_LINTERS)
+lint: ## Run the linters over all modules and shell scripts
+lint-quick: ## Like lint, but without the slowest linters for the packages of lab that import all of Kubernetes
+lint lint-quick: shellcheck $(BIN)/golangci-lint $(BIN)/k3s/go.mod
+	@for module in . api tools tools/registry; do \
+		(cd $$module && $(CURDIR)/$(PROGRESS) "linting $$module" $(GOLANGCI_LINT) ./...) || exit 1; \
 	done
+	@cd lab && $(CURDIR)/$(PROGRESS) "linting lab" $(GOLANGCI_LINT) \
+		$$(go list -f '{{.Dir}}' ./... | grep -vxE $(foreach p,$(HEAVY_PACKAGES),-e '.*/lab/$(p)(/.*)?'))
+	@cd lab && $(CURDIR)/$(PROGRESS) "linting lab: $(HEAVY_PACKAGES)" $(GOLANGCI_LINT) $(HEAVY_FLAGS) $(HEAVY_PACKAGES:%=./%/...)
 
 .PHONY: shellcheck
 shellcheck:
@@ -183,11 +195,15 @@ shellcheck:
 $(BIN)/golangci-lint: tools/lint/go.mod tools/lint/go.sum
 	@$(PROGRESS) "building bin/golangci-lint" go -C tools/lint build -o $@ github.com/golangci/golangci-lint/v2/cmd/golangci-lint
 
+# The linters include vet, which would read every imported package once more. Many tests wait for an API server, so
+# more packages run at a time than a small computer has processors. A slow computer fails no test.
+TEST_FLAGS := -vet=off -p 4 -timeout 60m
+
 .PHONY: unit
-unit: prerequisites envtest provider-crds $(BIN)/clusterctl $(BIN)/kustomize ## Run the tests that need no laboratory
-	go -C api test ./...
-	go test -timeout 60m ./... # a slow computer fails no test
-	go -C lab test $$(go -C lab list ./... | grep -v -e /scenarios -e /conformance)
+unit: prerequisites envtest provider-crds $(BIN)/kustomize ## Run the tests that need no laboratory and build no release
+	go -C api test $(TEST_FLAGS) ./...
+	go test $(TEST_FLAGS) ./...
+	go -C lab test $(TEST_FLAGS) $$(go -C lab list ./... | grep -v -e /scenarios -e /conformance)
 	@$(LIST_SKIPPED)
 
 .PHONY: provider-crds
@@ -205,14 +221,14 @@ template-test: envtest provider-crds ## Check all cluster templates against thei
 ui-test: envtest kubectl-drover test/ui/node_modules ## Check the page of `kubectl drover ui`, and test it in Chromium (needs Node.js and chromium)
 	test/ui/node_modules/.bin/tsc --project test/ui
 	test/ui/node_modules/.bin/biome ci --error-on-warnings
-	DROVER_TEST_NEEDS_PROGRAMS=1 UI_SCREENSHOTS=$(BIN)/screenshots go test -tags ui -count=1 -timeout 60m -v ./test/ui
+	DROVER_TEST_NEEDS_PROGRAMS=1 UI_SCREENSHOTS=$(BIN)/screenshots go test -vet=off -tags ui -count=1 -timeout 60m -v ./test/ui
 
 .PHONY: ui-screenshot
 ui-screenshot: ui-test ## Renew docs/images/ui.png; other views are in bin/screenshots
 	cp $(BIN)/screenshots/overview-light.png docs/images/ui.png
 
 .PHONY: recipes-test
-recipes-test: envtest drover $(addprefix $(BIN)/,capi-operator kustomize-controller kustomize release) ## Run the recipes of the pages against Cluster API Operator and Flux (needs Go 1.26.6, iproute2, and root or user namespaces)
+recipes-test: envtest drover $(addprefix $(BIN)/,capi-operator clusterctl kustomize-controller kustomize release) ## Run the recipes of the pages against Cluster API Operator and Flux (needs Go 1.26.6, iproute2, and root or user namespaces)
 	DROVER_TEST_SKIPPED= go test -tags recipes -exec $(CURDIR)/scripts/loopback-only.sh -p 1 -count=1 -timeout 60m -v -run '^TestRecipe' ./test/gitops ./test/release
 
 $(BIN)/capi-operator: tools/installers/go.mod tools/installers/go.sum
@@ -227,7 +243,7 @@ HOST_TESTS ?=
 .PHONY: host-test
 host-test: ## Run bootstrap data on Debian with real systemd, cloud-init and containerd (needs root; see docs/host-test.md)
 	@$(MAKE) --no-print-directory -j2 host-image host-programs
-	go test -tags host -count=1 -timeout 60m -v -run '$(HOST_TESTS)' ./test/host
+	go test -vet=off -tags host -count=1 -timeout 60m -v -run '$(HOST_TESTS)' ./test/host
 
 .PHONY: host-image
 host-image:
@@ -256,7 +272,7 @@ SCENARIOS ?=
 SCENARIOS_AT_ONCE ?=
 # Flags of bin/lab scenario run, such as SCENARIO_FLAGS="--components DIR --image NAME=PROGRAM".
 SCENARIO_FLAGS ?=
-PLAY = SAMPLES="$(abspath $(SAMPLES))" SCENARIOS_AT_ONCE=$(SCENARIOS_AT_ONCE) go -C lab test -count=1 -v
+PLAY = SAMPLES="$(abspath $(SAMPLES))" SCENARIOS_AT_ONCE=$(SCENARIOS_AT_ONCE) go -C lab test -vet=off -count=1 -v
 
 .PHONY: scenarios
 scenarios: build ## Play all scenarios of the laboratory (real etcd, API server, kubelet) and print a table; SCENARIOS="a b" plays those

@@ -43,8 +43,14 @@ manifests: $(BIN)/release $(BIN)/kustomize ## Make the manifests for clusterctl 
 image: $(BIN)/release ## Make the container image for amd64 and arm64, as an OCI layout
 	@scripts/release.sh image
 
+.PHONY: release-test
+release-test: envtest $(addprefix $(BIN)/,clusterctl kustomize registry release) ## Build, push and install releases, and run the commands of the pages about installing
+	go test $(TEST_FLAGS) -tags release ./test/artifacts
+	go test $(TEST_FLAGS) -tags release -run '^TestPages$$' ./test/release
+	@$(LIST_SKIPPED)
+
 .PHONY: chart-test
-chart-test: envtest $(BIN)/release $(BIN)/kustomize ## Install, upgrade and uninstall the Helm chart with the helm in your PATH
+chart-test: envtest $(BIN)/clusterctl $(BIN)/release $(BIN)/kustomize ## Install, upgrade and uninstall the Helm chart with the helm in your PATH
 	DROVER_TEST_SKIPPED= go test -tags chart -count=1 -timeout 60m -v -run TestChart ./test/release
 
 $(BIN)/release: tools/go.mod tools/go.sum $(wildcard tools/release/*.go)
@@ -57,4 +63,4 @@ $(BIN)/registry: $(wildcard tools/registry/*)
 	@$(PROGRESS) "building bin/registry: a registry for tests" go -C tools/registry build -o $@ .
 
 # Several packages of tests use these programs at the same time.
-unit: $(BIN)/release $(BIN)/kustomize $(BIN)/registry
+unit: $(BIN)/release

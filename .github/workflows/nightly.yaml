@@ -17,6 +17,7 @@ jobs:
       fail-fast: false
       matrix:
         include:
+        - {name: verify, target: verify}
         - {name: scenarios, target: scenarios}
         # The log shows the seed and the steps of each soak test.
         - {name: soak, target: soak, soak: --steps 20}

@@ -20,8 +20,7 @@ var endpointBlackhole = Scenario{
 	Name: "endpoint-blackhole",
 	Purpose: "The load balancer of the API forwards nothing for 60 seconds during an upgrade. Drover waits, and the upgrade " +
 		"completes afterwards.",
-	Short: true,
-	play:  playEndpointBlackhole,
+	play: playEndpointBlackhole,
 }
 
 func playEndpointBlackhole(ctx context.Context, r *Run) {

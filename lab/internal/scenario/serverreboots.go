@@ -17,8 +17,7 @@ var serverReboots = Scenario{
 	Name: "server-reboots",
 	Purpose: "The host of an outdated server is off for three minutes during an upgrade. Drover does not replace the server " +
 		"meanwhile, and the upgrade completes.",
-	Short: true,
-	play:  playServerReboots,
+	play: playServerReboots,
 }
 
 func playServerReboots(ctx context.Context, r *Run) {
