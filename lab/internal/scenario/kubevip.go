@@ -12,7 +12,6 @@ import (
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	labv1 "github.com/drover-project/drover/lab/api/v1beta2"
 	"github.com/drover-project/drover/lab/internal/await"
 	"github.com/drover-project/drover/lab/internal/scenario/probe"
 	"github.com/drover-project/drover/lab/internal/scenario/timeline"
@@ -57,7 +56,7 @@ const slowHost = 45 * time.Second
 // deleteHolderWithSlowHost deletes the Machine with the address. Its kube-vip takes part in elections as long as the host runs.
 func (c *Cluster) deleteHolderWithSlowHost(ctx context.Context) {
 	leaver := c.holder(ctx)
-	host := &labv1.LabMachine{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: leaver.Spec.InfrastructureRef.Name}}
+	host := object(labMachineKind, leaver.Spec.InfrastructureRef.Name, nil)
 	c.annotate(ctx, host, clusterv1.PausedAnnotation, "")
 	c.deleteMachine(ctx, leaver)
 	c.r.waitEvent(ctx, "the member to leave", timeline.Event{Kind: timeline.MemberGone, Node: leaver.Status.NodeRef.Name})
