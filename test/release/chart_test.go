@@ -88,7 +88,7 @@ image: {pullPolicy: Always}
 imagePullSecrets: [{name: "123"}]
 maxConcurrentRollouts: 1000000
 flags: ["--watch-filter=a: b # {{ .Release.Name }}"]
-env: [{name: NO_PROXY, value: "*"}]
+env: [{name: NO_PROXY, value: "*"}, {name: GOMEMLIMIT, value: 1GiB}]
 tolerations: [{key: "no", value: "1e3"}]
 nodeSelector: {zone: "010"}
 affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: zone}]}}
@@ -113,7 +113,8 @@ monitoring: {enabled: true, labels: {release: "2024-01-01"}}`)
 		manager := &pod.Spec.Containers[0]
 		manager.ImagePullPolicy = corev1.PullAlways
 		manager.Args = append(manager.Args, "--watch-filter=a: b # {{ .Release.Name }}")
-		manager.Env = append(manager.Env, corev1.EnvVar{Name: "NO_PROXY", Value: "*"})
+		manager.Env = slices.DeleteFunc(manager.Env, func(e corev1.EnvVar) bool { return e.Name == "GOMEMLIMIT" })
+		manager.Env = append(manager.Env, corev1.EnvVar{Name: "NO_PROXY", Value: "*"}, corev1.EnvVar{Name: "GOMEMLIMIT", Value: "1GiB"})
 		resources := "requests: {cpu: 2}"
 		if i == 1 {
 			want.Spec.Replicas, manager.Args, resources = ptr.To[int32](2), append(manager.Args, "--v=4"), "limits: {memory: 1Gi}"

@@ -44,8 +44,20 @@
   {{- $container := first $pod.containers }}
   {{- include "drover.setImage" (list $values.image $container) }}
   {{- include "drover.setFlags" (list $values $manager $container) }}
-  {{- include "drover.append" (list $container "env" $values.env) }}
+  {{- include "drover.setEnv" (list $values.env $container) }}
   {{- include "drover.merge" (list $container "resources" $manager.resources) }}
+{{- end }}
+
+{{- /* (list VARIABLES CONTAINER). Server-side apply refuses two variables with one name. */}}
+{{- define "drover.setEnv" }}
+  {{- $container := index . 1 }}
+  {{- range $variable := index . 0 }}
+    {{- $others := list }}
+    {{- range $container.env }}
+      {{- if ne .name $variable.name }}{{ $others = append $others . }}{{ end }}
+    {{- end }}
+    {{- $_ := set $container "env" (append $others $variable) }}
+  {{- end }}
 {{- end }}
 
 {{- /* (list VALUES-OF-THE-IMAGE CONTAINER) */}}
