@@ -38,7 +38,7 @@ func (c *inPlace) waitAPIDown(ctx context.Context, since time.Time) {
 	c.r.waitEvent(ctx, "the API server to stop", timeline.Event{At: since, Kind: timeline.ProgramDown, Object: "kube-apiserver"})
 }
 
-// waitHost waits until the only server has a state.
+// waitHost waits until all hosts have a state.
 func (c *inPlace) waitHost(ctx context.Context, state hostState) {
 	c.waitNone(ctx, "the former state", func(ctx context.Context) []string { return c.hostFaults(ctx, state) })
 }

@@ -102,6 +102,7 @@ func playKubeVIPInPlace(ctx context.Context, r *Run) {
 	state, began := hostState{versionOld, 1}, time.Now()
 	c.askWithFlag(ctx, state, mistakes["apiserver"].value, shortHealthSeconds)
 	c.waitAPIDown(ctx, began)
+	c.waitHost(ctx, hostState{version: versionOld})
 	c.checkWaits(ctx, "revert")
 	restarts := timeline.Count(r.Log.Events(), began, func(e timeline.Event) bool { return stops(e) && e.Machine == first.Name })
 	r.Check(first.Name, "the holder got the bad flag", restarts > 0, "%d restarts", restarts)
