@@ -61,7 +61,7 @@ func TestVirtualIPMoves(t *testing.T) {
 			f.Expect(f.observe().Cluster.VirtualIP).To(BeNil(), "no server leaves")
 			f.leave("m0", model.PhaseWaitingForPreDrain)
 			f.Expect(f.observe().Cluster.VirtualIP).To(And(
-				HaveField("Holder", "m0"), HaveField("Unmanaged", true), HaveField("Renewed", true), HaveField("Duration", 15*time.Second), HaveField("Candidates", And(HaveKey("m2"), Not(HaveKey("m1"))))))
+				HaveField("Holder", "m0"), HaveField("Unmanaged", ContainElement("m0")), HaveField("Renewed", true), HaveField("Duration", 15*time.Second), HaveField("Candidates", And(HaveKey("m2"), Not(HaveKey("m1"))))))
 
 			f.Expect(f.do(model.MoveVirtualIP{From: "m0", To: "m2"})).To(Succeed())
 			f.Expect(f.Workload.Get(t.Context(), tc.lease, lease)).To(Succeed())
@@ -100,4 +100,30 @@ func TestKubeVIPForServicesIsNoVirtualIP(t *testing.T) {
 	f.runKubeVIP(container, usualLease, "n0", "n0", "n1")
 	f.leave("m0", model.PhaseWaitingForPreDrain)
 	f.Expect(f.observe().Cluster.VirtualIP).To(BeNil())
+}
+
+func TestLeaseOfAnEarlierKubeVIPIsIgnored(t *testing.T) {
+	f := setUp(t, 3, 0)
+	f.runKubeVIP(corev1.Container{}, usualLease, "n1")
+	f.runKubeVIP(withEnv("cp_enable", "true"), client.ObjectKey{Namespace: "vip", Name: usualLease.Name}, "n0", "n0", "n1")
+	f.leave("m0", model.PhaseWaitingForPreDrain)
+	f.Expect(f.observe().Cluster.VirtualIP).To(And(HaveField("Namespace", "vip"), HaveField("Holder", "m0")))
+}
+
+func TestIdentityOfTheNextHolder(t *testing.T) {
+	for want, container := range map[string]corev1.Container{
+		"host-2": withEnv("cp_enable", "true"),
+		"n2":     withEnv("cp_enable", "true", "vip_nodename", ""),
+	} {
+		f := setUp(t, 3, 0)
+		for name, host := range map[string]string{"n0": "n0", "n2": "host-2"} {
+			node := &corev1.Node{}
+			f.Expect(f.Workload.Get(t.Context(), client.ObjectKey{Name: name}, node)).To(Succeed())
+			metav1.SetMetaDataAnnotation(&node.ObjectMeta, "rke2.io/hostname", host)
+			f.Expect(f.Workload.Update(t.Context(), node)).To(Succeed())
+		}
+		f.runKubeVIP(container, usualLease, "n0", "n0", "n2")
+		f.leave("m0", model.PhaseWaitingForPreDrain)
+		f.Expect(f.observe().Cluster.VirtualIP.Candidates).To(HaveKeyWithValue("m2", want))
+	}
 }

@@ -23,7 +23,9 @@ type VirtualIP struct {
 	// Namespace and Lease identify the Lease.
 	Namespace string `json:"namespace,omitzero"`
 	Lease     string `json:"lease,omitzero"`
-	// Holder is the Machine that holds the Lease, empty if that is none of the servers.
+	// Identity is how the holder calls itself in the Lease, empty for no holder.
+	Identity string `json:"identity,omitzero"`
+	// Holder is the Machine that holds the Lease, empty unless the Identity fits exactly one server.
 	Holder string `json:"holder,omitzero"`
 	// HeldFor is how long Drover has seen this holder, by Drover's own clock.
 	HeldFor time.Duration `json:"heldForNanoseconds,omitzero"`
@@ -33,12 +35,12 @@ type VirtualIP struct {
 	Renewed bool `json:"renewed,omitzero"`
 	// Duration is the duration of the Lease. A previous holder drops the address within this time.
 	Duration time.Duration `json:"durationNanoseconds,omitzero"`
-	// Unmanaged is true if no controller creates the pod of the holder again after a drain.
-	Unmanaged bool `json:"unmanaged,omitzero"`
+	// Unmanaged are the Machines on which no controller creates the pod again after a drain.
+	Unmanaged []string `json:"unmanaged,omitzero"`
 	// Returns is how often the Lease has returned to the holder after Drover had moved the Lease away.
 	Returns int `json:"returns,omitzero"`
-	// Candidates are the Machines on which kube-vip runs, with their identities in the Lease. Without a Holder, the
-	// form of the identities is unknown, and there are no Candidates.
+	// Candidates are the Machines on which kube-vip runs, with their identities in the Lease. An identity is
+	// empty if unknown, as always without a Holder.
 	Candidates map[string]string `json:"candidates,omitzero"`
 }
 

@@ -70,20 +70,30 @@ func virtualIP(ctx context.Context, s *scope.Scope, w workloadView, snap *model.
 	case lease == nil:
 		return nil
 	}
-	return election(s, w, snap.Machines, lease, pods)
+	names := map[string]kubevip.Names{}
+	for _, m := range snap.Machines {
+		names[m.Name] = pods[snap.Machines[first].Name].NamesOf(s.Machines[m.Name], w.nodes[m.NodeName])
+	}
+	return election(s, lease, names, pods)
 }
 
-func election(s *scope.Scope, w workloadView, machines []model.Machine, lease *kubevip.Lease, pods map[string]*kubevip.Pod) *model.VirtualIP {
-	names := map[string]kubevip.Names{}
-	for _, m := range machines {
-		names[m.Name] = kubevip.NamesOf(s.Machines[m.Name], w.nodes[m.NodeName])
+func election(s *scope.Scope, lease *kubevip.Lease, names map[string]kubevip.Names, pods map[string]*kubevip.Pod) *model.VirtualIP {
+	holder, identities := lease.Holder(names)
+	out := &model.VirtualIP{
+		Namespace: lease.Namespace, Lease: lease.Name, Identity: lease.Identity(), Holder: holder,
+		Term: lease.Term(), Renewed: lease.Renewed(), Duration: lease.Duration(), Candidates: map[string]string{},
 	}
-	out := &model.VirtualIP{Namespace: lease.Namespace, Lease: lease.Name, Term: lease.Term(), Renewed: lease.Renewed(), Duration: lease.Duration()}
-	if out.Holder, out.Candidates = lease.Holder(names); out.Holder != "" {
-		out.Returns = lease.Moves(string(s.Machines[out.Holder].UID))
-		out.Unmanaged = pods[out.Holder] != nil && pods[out.Holder].Unmanaged
+	if holder != "" {
+		out.Returns = lease.Moves(string(s.Machines[holder].UID))
 	}
-	maps.DeleteFunc(out.Candidates, func(machine, _ string) bool { return pods[machine] == nil || !pods[machine].Running })
+	for _, machine := range slices.Sorted(maps.Keys(pods)) {
+		if pods[machine].Running {
+			out.Candidates[machine] = identities[machine]
+		}
+		if pods[machine].Unmanaged {
+			out.Unmanaged = append(out.Unmanaged, machine)
+		}
+	}
 	return out
 }
 

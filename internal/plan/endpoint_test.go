@@ -55,12 +55,14 @@ func TestVirtualIPLeavesFirst(t *testing.T) {
 	}
 	move := func(from, to string) model.Action { return model.MoveVirtualIP{From: from, To: to} }
 	unrenewed := func(v *model.VirtualIP) { v.Renewed = false }
-	unmanaged := func(v *model.VirtualIP) { v.Unmanaged = true }
+	unmanaged := func(v *model.VirtualIP) { v.Unmanaged = []string{"cp-2"} }
+	stranger := func(v *model.VirtualIP) { v.Identity = "host-7" }
+	undrained := func(changes ...change) model.Observation { return leaves(model.PhaseWaitingForPreDrain, changes...) }
 	unread := func(s *model.Observation) {
 		s.Cluster.VirtualIP = &model.VirtualIP{Problem: "timeout", HeldFor: time.Hour}
 	}
 	removal, restart := model.RequestMemberRemoval{Machine: "cp-2", Member: 2}, model.RestartServer{Machine: "cp-2"}
-	const waits = "wait_for_virtual_ip"
+	const waits, keeps = "wait_for_virtual_ip", "keep_virtual_ip_during_drain"
 	run(t, []tcase{
 		{name: "to the server that stays the longest", given: leaves(model.PhaseWaitingForPreDrain, holder("cp-2")), action: move("cp-2", "cp-4")},
 		{name: "not to a server without kube-vip", given: drained(holder("cp-2", onlyOn("cp-2", "cp-3"))), action: move("cp-2", "cp-3")},
@@ -75,7 +77,13 @@ func TestVirtualIPLeavesFirst(t *testing.T) {
 		{name: "no heir, and no API to keep", given: drained(holder("cp-2", onlyOn("cp-2")), crashing(2, "kube-apiserver")), action: removal},
 		{name: "the address always returns", given: drained(holder("cp-2", returned(3))), rule: waits, blames: lease},
 		{name: "the Lease is unknown", given: drained(unread), rule: waits},
-		{name: "a drain would delete the only kube-vip", given: leaves(model.PhaseWaitingForPreDrain, holder("cp-2", onlyOn("cp-2"), unmanaged)), rule: "keep_virtual_ip_during_drain"},
+		{name: "a drain would delete the only kube-vip", given: undrained(holder("cp-2", onlyOn("cp-2"), unmanaged)), rule: keeps},
+		{name: "also without a holder", given: undrained(holder("", onlyOn("cp-2"), unmanaged)), rule: keeps},
+		{name: "also while it restarts", given: undrained(holder("", onlyOn(), unmanaged)), rule: keeps},
+		{name: "also if the pods are unknown", given: undrained(unread), rule: keeps},
+		{name: "another kube-vip has taken over", given: undrained(holder("cp-4", unmanaged)), action: model.ExcludeFromLoadBalancers{Machine: "cp-2"}},
+		{name: "the holder may be the leaving server", given: drained(holder("", stranger)), rule: waits, blames: lease},
+		{name: "a restart needs no known holder", given: restarts(holder("", stranger)), action: restart},
 		{name: "in an urgent rotation", given: rotating(3, ofToken, model.RotationRestart, announced(2), holder("cp-2")), action: move("cp-2", "cp-1")},
 		{name: "an urgent rotation waits for the drop", given: rotating(3, ofToken, model.RotationRestart, announced(2), holder("cp-1", heldFor(0))), rule: waits},
 		{name: "before a restart", given: restarts(holder("cp-2")), action: move("cp-2", "cp-1")},
@@ -84,7 +92,7 @@ func TestVirtualIPLeavesFirst(t *testing.T) {
 		{name: "a restart needs no heir", given: restarts(holder("cp-2", onlyOn("cp-2"))), action: restart},
 		{name: "again during the restart", given: inPlace(3, switching(2), holder("cp-2")), action: move("cp-2", "cp-1")},
 	})
-	for _, s := range []model.Observation{drained(unread), drained(holder("cp-2", returned(3))), drained(holder("cp-2", onlyOn("cp-2")))} {
+	for _, s := range []model.Observation{drained(unread), drained(holder("", stranger)), drained(holder("cp-2", returned(3))), drained(holder("cp-2", onlyOn("cp-2")))} {
 		if w := plan.Decide(s).Waits[0]; !w.NeedsOperator {
 			t.Errorf("needs no operator: %+v", w)
 		}

@@ -1,9 +1,13 @@
 package plan
 
-import "github.com/drover-project/drover/internal/model"
+import (
+	"slices"
 
-// keepVirtualIPDuringDrain holds a server before its drain while its kube-vip is a pod without a controller, and
-// move_virtual_ip has found no heir.
+	"github.com/drover-project/drover/internal/model"
+)
+
+// keepVirtualIPDuringDrain holds a server before its drain while its kube-vip may be a pod without a controller,
+// and no other kube-vip has taken over.
 var keepVirtualIPDuringDrain = Rule{
 	Name:    "keep_virtual_ip_during_drain",
 	Why:     "A drain deletes a pod without a controller permanently. If that pod is the only kube-vip, no client reaches the cluster.",
@@ -11,9 +15,16 @@ var keepVirtualIPDuringDrain = Rule{
 	Next:    "another server takes the address, then the Node is drained",
 	Options: []string{"apply kube-vip as a DaemonSet in the workload cluster (docs/operate/load-balancers.md)"},
 	decide: func(v *view) (model.Decision, bool) {
-		m := v.leaver
-		drainDeletesKubeVIP := v.stage == beforeDrain && v.holdsVirtualIP(m) && v.Cluster.VirtualIP.Unmanaged
-		if drainDeletesKubeVIP && servesAPI(m) && len(v.staying) > 0 {
+		vip, m := v.Cluster.VirtualIP, v.leaver
+		if vip == nil || v.stage != beforeDrain || len(v.staying) == 0 || !servesAPI(m) {
+			return pass()
+		}
+		if vip.Problem != "" {
+			return wait(v.unreadElection(m))
+		}
+		_, runsHere := vip.Candidates[m.Name]
+		runsElsewhere := len(vip.Candidates) > 1 || (len(vip.Candidates) == 1 && !runsHere)
+		if slices.Contains(vip.Unmanaged, m.Name) && (v.holdsVirtualIP(m) || !runsElsewhere) {
 			return v.awaitHeir(m)
 		}
 		return pass()

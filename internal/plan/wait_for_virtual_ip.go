@@ -36,9 +36,9 @@ var waitForVirtualIP = Rule{
 		}
 		switch {
 		case vip.Problem != "":
-			w := v.virtualIPWait(m, "the holder is unknown: "+vip.Problem, v.clusterBlocker("let Drover read pods and Leases in the workload cluster"))
-			w.NeedsOperator = vip.HeldFor >= model.FailureAfter
-			return wait(w)
+			return wait(v.unreadElection(m))
+		case vip.Holder == "" && vip.Identity != "" && leaves:
+			return wait(v.unmatchedHolder(m))
 		case v.holdsVirtualIP(m) && leaves:
 			return v.awaitHeir(m)
 		case !v.holdsVirtualIP(m) && vip.HeldFor < settle:
@@ -48,6 +48,22 @@ var waitForVirtualIP = Rule{
 			return pass()
 		}
 	},
+}
+
+func (v *view) unreadElection(m *model.Machine) model.Wait {
+	vip := v.Cluster.VirtualIP
+	w := v.virtualIPWait(m, "the holder is unknown: "+vip.Problem, v.clusterBlocker("let Drover read pods and Leases in the workload cluster"))
+	w.NeedsOperator = vip.HeldFor >= model.FailureAfter
+	return w
+}
+
+// unmatchedHolder is for a holder that may be the leaving server. A holder that is gone loses the Lease within seconds.
+func (v *view) unmatchedHolder(m *model.Machine) model.Wait {
+	vip := v.Cluster.VirtualIP
+	w := v.virtualIPWait(m, fmt.Sprintf("the Lease names the holder %q, which is not the name of exactly one server", vip.Identity),
+		v.leaseBlocker("set vip_nodename of kube-vip 0.8 or later to the name of the Node, or delete the Lease if no kube-vip renews it"))
+	w.NeedsOperator = vip.HeldFor >= model.FailureAfter
+	return w
 }
 
 // awaitHeir is for a leaving server that holds the virtual IP.

@@ -59,7 +59,8 @@ var texts = []string{
 	"StartRestore.Restore",
 	"Survivors.Ahead", "Survivors.WithLeader",
 	"TakeSnapshot.Snapshot",
-	"VirtualIP.Candidates", "VirtualIP.Holder", "VirtualIP.Lease", "VirtualIP.Namespace", "VirtualIP.Problem", "VirtualIP.Term",
+	"VirtualIP.Candidates", "VirtualIP.Holder", "VirtualIP.Identity", "VirtualIP.Lease", "VirtualIP.Namespace", "VirtualIP.Problem", "VirtualIP.Term",
+	"VirtualIP.Unmanaged",
 	"Wait.Machine", "Wait.Message", "Wait.Rule",
 }
 

@@ -5,7 +5,6 @@ package clustertest
 import (
 	"context"
 	"fmt"
-	"strconv"
 	"testing"
 	"time"
 
@@ -101,10 +100,9 @@ func New(t *testing.T, members int) *World {
 	return w
 }
 
-// withPodFields adds the fields by which an API server selects pods.
+// withPodFields adds the field by which an API server selects pods.
 func withPodFields(b *fake.ClientBuilder) *fake.ClientBuilder {
-	return b.WithIndex(&corev1.Pod{}, "spec.nodeName", func(o client.Object) []string { return []string{o.(*corev1.Pod).Spec.NodeName} }).
-		WithIndex(&corev1.Pod{}, "spec.hostNetwork", func(o client.Object) []string { return []string{strconv.FormatBool(o.(*corev1.Pod).Spec.HostNetwork)} })
+	return b.WithIndex(&corev1.Pod{}, "spec.nodeName", func(o client.Object) []string { return []string{o.(*corev1.Pod).Spec.NodeName} })
 }
 
 func allow(string, client.Object) error { return nil }

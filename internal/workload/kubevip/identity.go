@@ -1,7 +1,6 @@
 package kubevip
 
 import (
-	"maps"
 	"slices"
 	"strings"
 
@@ -12,34 +11,41 @@ import (
 // hostnameAnnotation is the host name on a Node, if RKE2 runs its own cloud controller.
 const hostnameAnnotation = "rke2.io/hostname"
 
-// Names are the names of one server that kube-vip may use as its identity, each empty if unknown. Without the setting
-// vip_nodename, the identity is the host name, which may differ from the name of the Node.
+// Names are the names of one server that kube-vip may use as its identity, the most likely first, each empty if unknown.
 type Names [4]string
 
-// NamesOf returns the Names of a server.
-func NamesOf(m *clusterv1.Machine, node *corev1.Node) Names {
+// NamesOf returns the Names of a server whose kube-vip has the settings of the pod. The host name may differ from the
+// name of the Node.
+func (p *Pod) NamesOf(m *clusterv1.Machine, node *corev1.Node) Names {
 	address := func(kind clusterv1.MachineAddressType) string {
 		if i := slices.IndexFunc(m.Status.Addresses, func(a clusterv1.MachineAddress) bool { return a.Type == kind }); i >= 0 {
 			return m.Status.Addresses[i].Address
 		}
 		return ""
 	}
-	names := Names{2: address(clusterv1.MachineHostName), 3: address(clusterv1.MachineInternalDNS)}
-	if node != nil {
-		names[0], names[1] = node.Name, node.Annotations[hostnameAnnotation]
+	if node == nil {
+		node = &corev1.Node{}
 	}
-	return names
+	host, dns := address(clusterv1.MachineHostName), address(clusterv1.MachineInternalDNS)
+	if p.namedByHost {
+		return Names{node.Annotations[hostnameAnnotation], host, node.Name, dns}
+	}
+	return Names{node.Name, node.Annotations[hostnameAnnotation], host, dns}
 }
 
-// Holder returns the server that holds the Lease, empty for none. The identities are those that the servers would
-// write, judged by the form of the holder's identity.
+// Holder returns the server that holds the Lease, empty if the identity fits none or several. The identities are those
+// that the servers would write, judged by the form of the holder's identity.
 func (l *Lease) Holder(servers map[string]Names) (holder string, identities map[string]string) {
-	for _, formOf := range []func(name, identity string) form{sameName, withDomain, withoutDomain} {
+	for _, formOf := range []func(name, identity string) form{sameName, otherCase, withDomain, withoutDomain} {
 		for kind := range len(Names{}) {
-			for _, server := range slices.Sorted(maps.Keys(servers)) {
-				if name := servers[server][kind]; name != "" && formOf(name, l.holder()) != nil {
-					return server, identitiesOf(servers, kind, formOf(name, l.holder()))
+			var fitting []string
+			for server, names := range servers {
+				if names[kind] != "" && formOf(names[kind], l.Identity()) != nil {
+					fitting = append(fitting, server)
 				}
+			}
+			if len(fitting) == 1 {
+				return fitting[0], identitiesOf(servers, kind, formOf(servers[fitting[0]][kind], l.Identity()))
 			}
 		}
 	}
@@ -64,6 +70,14 @@ func sameName(name, identity string) form {
 		return nil
 	}
 	return func(other string) string { return other }
+}
+
+// otherCase is for host names with capitals: RKE2 and kube-vip 1.x write them in lower case.
+func otherCase(name, identity string) form {
+	if !strings.EqualFold(name, identity) {
+		return nil
+	}
+	return strings.ToLower
 }
 
 func withDomain(name, identity string) form {

@@ -11,6 +11,8 @@ func TestIdentities(t *testing.T) {
 		"a": {"node-a.cluster", "Host-A", "metal-1"},
 		"b": {"node-b.cluster", "Host-B", "metal-10"},
 		"c": {"node-c.cluster"},
+		"d": {"node-d", "twin"},
+		"e": {"node-e", "twin"},
 	}
 	for identity, want := range map[string]struct{ holder, ofA, ofC string }{
 		"node-b.cluster":       {"b", "node-a.cluster", "node-c.cluster"},
@@ -18,6 +20,9 @@ func TestIdentities(t *testing.T) {
 		"Host-B":               {"b", "Host-A", ""},
 		"metal-10":             {"b", "metal-1", ""},
 		"metal-10.example.com": {"b", "metal-1.example.com", ""},
+		"host-b":               {"b", "host-a", ""},
+		"Node-D":               {"d", "node-a.cluster", "node-c.cluster"},
+		"twin":                 {},
 		"metal":                {},
 		"":                     {},
 	} {

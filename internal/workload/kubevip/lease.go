@@ -8,7 +8,6 @@ import (
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/util/retry"
 	"k8s.io/utils/ptr"
@@ -24,28 +23,33 @@ const MovedAnnotation = "controlplane.cluster.x-k8s.io/moved-from"
 // Lease is the Lease of the election.
 type Lease struct{ coordinationv1.Lease }
 
-// Lease returns the Lease of the pod, nil if the pod uses no election.
+// Lease returns the Lease of the pod, nil if the pod uses no election. Of two Leases, one is left from another release
+// of kube-vip.
 func (p *Pod) Lease(ctx context.Context, c client.Reader) (*Lease, error) {
 	ctx, cancel := workload.ForCalls(ctx, len(p.leases))
 	defer cancel()
+	var newest *Lease
 	for _, key := range p.leases {
 		lease := &Lease{}
 		err := c.Get(ctx, key, &lease.Lease)
-		if err == nil {
-			return lease, nil
-		}
-		if !apierrors.IsNotFound(err) {
+		if client.IgnoreNotFound(err) != nil {
 			return nil, fmt.Errorf("failed to read Lease %s: %w", key, err)
 		}
+		if err == nil && (newest == nil || lease.renewedAt().After(newest.renewedAt())) {
+			newest = lease
+		}
 	}
-	return nil, nil //nolint:nilnil // no election
+	return newest, nil
 }
 
-func (l *Lease) holder() string { return ptr.Deref(l.Spec.HolderIdentity, "") }
+func (l *Lease) renewedAt() time.Time { return ptr.Deref(l.Spec.RenewTime, metav1.MicroTime{}).Time }
+
+// Identity returns how the holder calls itself, empty after a holder has given up the Lease.
+func (l *Lease) Identity() string { return ptr.Deref(l.Spec.HolderIdentity, "") }
 
 // Term returns a text that differs for each acquisition.
 func (l *Lease) Term() string {
-	return fmt.Sprintf("%s %d", l.holder(), ptr.Deref(l.Spec.AcquireTime, metav1.MicroTime{}).UnixMicro())
+	return fmt.Sprintf("%s %d", l.Identity(), ptr.Deref(l.Spec.AcquireTime, metav1.MicroTime{}).UnixMicro())
 }
 
 // Renewed reports whether the holder has written the Lease since the acquisition.

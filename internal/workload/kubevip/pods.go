@@ -29,6 +29,8 @@ type Pod struct {
 	Running bool
 	// Unmanaged is true if the pod has no controller. The controller of a static pod is its Node.
 	Unmanaged bool
+	// namedByHost is true if the identity in the Lease is the host name.
+	namedByHost bool
 	// leases are the Leases that the pod may use. The namespace depends on the release of kube-vip.
 	leases []client.ObjectKey
 }
@@ -38,16 +40,20 @@ func OnNode(ctx context.Context, c client.Reader, node string) (*Pod, error) {
 	ctx, cancel := workload.ForCalls(ctx, 1)
 	defer cancel()
 	list := &corev1.PodList{}
-	if err := c.List(ctx, list, client.MatchingFields{"spec.nodeName": node, "spec.hostNetwork": "true"}); err != nil {
-		return nil, fmt.Errorf("failed to list the pods in the host network of Node %s: %w", node, err)
+	// Before Kubernetes 1.28, an API server refuses a selector for spec.hostNetwork.
+	if err := c.List(ctx, list, client.MatchingFields{"spec.nodeName": node}); err != nil {
+		return nil, fmt.Errorf("failed to list the pods of Node %s: %w", node, err)
 	}
 	var found *Pod
 	for i := range list.Items {
 		pod := &list.Items[i]
 		for j := range pod.Spec.Containers {
 			container := &pod.Spec.Containers[j]
-			if servesControlPlane(container) && (found == nil || !found.Running) {
-				found = &Pod{Running: runs(pod, container.Name), Unmanaged: metav1.GetControllerOf(pod) == nil, leases: leasesOf(pod.Namespace, container)}
+			if pod.Spec.HostNetwork && servesControlPlane(container) && (found == nil || !found.Running) {
+				found = &Pod{
+					Running: runs(pod, container.Name), Unmanaged: metav1.GetControllerOf(pod) == nil,
+					namedByHost: !setsIdentity(container), leases: leasesOf(pod.Namespace, container),
+				}
 			}
 		}
 	}
@@ -65,6 +71,11 @@ func servesControlPlane(c *corev1.Container) bool {
 	}
 	hasOtherSettings := len(c.EnvFrom) > 0 || setting(c, "config_file", "--config-file") != ""
 	return hasOtherSettings && strings.Contains(c.Image, "kube-vip")
+}
+
+func setsIdentity(c *corev1.Container) bool {
+	isIdentity := func(env corev1.EnvVar) bool { return env.Name == "vip_nodename" } // the value usually is a reference
+	return slices.ContainsFunc(c.Env, isIdentity) || setting(c, "vip_nodename", "--nodeName") != ""
 }
 
 func leasesOf(podNamespace string, c *corev1.Container) []client.ObjectKey {
