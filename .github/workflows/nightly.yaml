@@ -18,6 +18,7 @@ jobs:
       matrix:
         include:
         - {name: verify, target: verify}
+        - {name: host, target: host-test}
         - {name: scenarios, target: scenarios}
         # The log shows the seed and the steps of each soak test.
         - {name: soak, target: soak, soak: --steps 20}
@@ -50,6 +51,12 @@ jobs:
       run: |
         sudo rm -rf /usr/local/lib/android /usr/share/dotnet
         sudo sysctl fs.inotify.max_user_instances=512
+    - name: Install what boots a host
+      if: matrix.target == 'host-test'
+      run: sudo apt-get update && sudo apt-get install --yes debian-archive-keyring debootstrap systemd-container
+    - name: Install HAProxy
+      if: matrix.target == 'scenarios'
+      run: sudo apt-get update && sudo apt-get install --yes haproxy
     - name: Download two releases of RKE2
       if: matrix.target == 'e2e'
       env:

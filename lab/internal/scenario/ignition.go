@@ -18,8 +18,7 @@ var ignitionBoot = Scenario{
 	Name: "ignition",
 	Purpose: "A server and a worker start with Ignition. The bootstrap of another worker fails, and its LabMachine shows the " +
 		"cause.",
-	Short: true,
-	play:  playIgnition,
+	play: playIgnition,
 }
 
 const (

@@ -23,8 +23,7 @@ var pausedMidRemoval = Scenario{
 	Name: "paused-mid-removal",
 	Purpose: "A Cluster is paused just before Drover removes the etcd member of a drained server. Drover changes nothing until " +
 		"the pause ends, and then completes the removal.",
-	Short: true,
-	play:  playPausedMidRemoval,
+	play: playPausedMidRemoval,
 }
 
 func playPausedMidRemoval(ctx context.Context, r *Run) {
