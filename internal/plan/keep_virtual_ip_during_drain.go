@@ -7,7 +7,7 @@ import (
 )
 
 // keepVirtualIPDuringDrain holds a server before its drain while its kube-vip may be a pod without a controller,
-// and no other kube-vip has taken over.
+// and no other server has the address.
 var keepVirtualIPDuringDrain = Rule{
 	Name:    "keep_virtual_ip_during_drain",
 	Why:     "A drain deletes a pod without a controller permanently. If that pod is the only kube-vip, no client reaches the cluster.",
