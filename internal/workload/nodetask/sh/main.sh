@@ -45,7 +45,7 @@ enter() {
 
 clean() {
     discard
-    rm -f "$data/agent/.drover-images"
+    drop_images
     systemctl disable --quiet drover-task.service || true
     mv "$work" "$dir/trash"
     rm -rf "$dir/trash"
@@ -154,6 +154,7 @@ switch() {
             give_up "${failure}RKE2 is healthy."
         else
             end_rotation
+            retire_images
             rm -rf "$dir"/../*/former "$dir"/../*/packages "$dir"/../*/added
             finish switch Succeeded "$(cat remarks)"
         fi
