@@ -132,7 +132,8 @@ type RKE2AgentConfig struct {
 	ExtraConfig map[string]apiextensionsv1.JSON `json:"extraConfig,omitempty"`
 
 	// airGapped installs RKE2 from artifacts on the machine (/opt/rke2-artifacts, /opt/install.sh) instead of from the
-	// network.
+	// internet. The directory /opt/rke2-artifacts/VERSION takes precedence over the mirror in install.artifactURL. Without
+	// both, a change in place takes the release from the node's registry.
 	// +optional
 	AirGapped bool `json:"airGapped,omitempty"`
 
@@ -140,8 +141,8 @@ type RKE2AgentConfig struct {
 	// +optional
 	AirGappedChecksum string `json:"airGappedChecksum,omitempty"`
 
-	// install configures the sources of the RKE2 installation. The field has no effect with airGapped, or if the
-	// machine image already contains the release.
+	// install configures the sources of the RKE2 installation. With airGapped, only artifactURL has an effect. The field
+	// has no effect if the machine image already contains the release.
 	// +optional
 	Install *Install `json:"install,omitempty"`
 

@@ -25,6 +25,8 @@ type Install struct {
 	ScriptChecksum string `json:"scriptChecksum,omitempty"`
 
 	// artifactURL is a mirror of https://github.com/rancher/rke2/releases/download (INSTALL_RKE2_ARTIFACT_URL).
+	// With airGapped, a host fetches the release and its image archives from the mirror, unless the host has the
+	// directory /opt/rke2-artifacts/VERSION.
 	// +optional
 	// +kubebuilder:validation:Pattern=`^https?://`
 	ArtifactURL string `json:"artifactURL,omitempty"`

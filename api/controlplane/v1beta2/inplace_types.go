@@ -18,7 +18,7 @@ const (
 // InPlaceSpec configures changes of running nodes without a replacement.
 type InPlaceSpec struct {
 	// mode is Never (the default), Prefer or Require. With Prefer and Require, Drover changes the version, the settings
-	// of RKE2, the registries and the files on the running hosts, one server at a time. If another field has changed,
+	// of RKE2, the registries and some files on the running hosts, one server at a time. If another field has changed,
 	// Prefer replaces the server, and Require waits and names the field. Failed servers are replaced in every mode.
 	// +optional
 	Mode InPlaceMode `json:"mode,omitempty"`
@@ -29,6 +29,16 @@ type InPlaceSpec struct {
 	// +kubebuilder:validation:Minimum=30
 	// +kubebuilder:validation:Maximum=7200
 	HealthTimeoutSeconds *int32 `json:"healthTimeoutSeconds,omitempty"`
+
+	// extraPaths are further paths at which files change in place, on servers and on workers. List a path only if a
+	// changed file takes effect by itself or with a restart of RKE2, because no command runs again. A path is absolute
+	// and includes all files below. A star matches any text without a slash. A change of this list restarts and
+	// replaces no Machine.
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=64
+	// +kubebuilder:validation:items:MaxLength=512
+	ExtraPaths []string `json:"extraPaths,omitempty"`
 }
 
 // Enabled reports whether the mode allows changes in place.

@@ -74,7 +74,8 @@ spec:
                   airGapped:
                     description: |-
                       airGapped installs RKE2 from artifacts on the machine (/opt/rke2-artifacts, /opt/install.sh) instead of from the
-                      network.
+                      internet. The directory /opt/rke2-artifacts/VERSION takes precedence over the mirror in install.artifactURL. Without
+                      both, a change in place takes the release from the node's registry.
                     type: boolean
                   airGappedChecksum:
                     description: airGappedChecksum is the expected SHA-256 checksum
@@ -166,12 +167,14 @@ spec:
                     x-kubernetes-map-type: atomic
                   install:
                     description: |-
-                      install configures the sources of the RKE2 installation. The field has no effect with airGapped, or if the
-                      machine image already contains the release.
+                      install configures the sources of the RKE2 installation. With airGapped, only artifactURL has an effect. The field
+                      has no effect if the machine image already contains the release.
                     properties:
                       artifactURL:
-                        description: artifactURL is a mirror of https://github.com/rancher/rke2/releases/download
-                          (INSTALL_RKE2_ARTIFACT_URL).
+                        description: |-
+                          artifactURL is a mirror of https://github.com/rancher/rke2/releases/download (INSTALL_RKE2_ARTIFACT_URL).
+                          With airGapped, a host fetches the release and its image archives from the mirror, unless the host has the
+                          directory /opt/rke2-artifacts/VERSION.
                         pattern: ^https?://
                         type: string
                       channelURL:
@@ -845,7 +848,8 @@ spec:
                   airGapped:
                     description: |-
                       airGapped installs RKE2 from artifacts on the machine (/opt/rke2-artifacts, /opt/install.sh) instead of from the
-                      network.
+                      internet. The directory /opt/rke2-artifacts/VERSION takes precedence over the mirror in install.artifactURL. Without
+                      both, a change in place takes the release from the node's registry.
                     type: boolean
                   airGappedChecksum:
                     description: airGappedChecksum is the expected SHA-256 checksum
@@ -937,12 +941,14 @@ spec:
                     x-kubernetes-map-type: atomic
                   install:
                     description: |-
-                      install configures the sources of the RKE2 installation. The field has no effect with airGapped, or if the
-                      machine image already contains the release.
+                      install configures the sources of the RKE2 installation. With airGapped, only artifactURL has an effect. The field
+                      has no effect if the machine image already contains the release.
                     properties:
                       artifactURL:
-                        description: artifactURL is a mirror of https://github.com/rancher/rke2/releases/download
-                          (INSTALL_RKE2_ARTIFACT_URL).
+                        description: |-
+                          artifactURL is a mirror of https://github.com/rancher/rke2/releases/download (INSTALL_RKE2_ARTIFACT_URL).
+                          With airGapped, a host fetches the release and its image archives from the mirror, unless the host has the
+                          directory /opt/rke2-artifacts/VERSION.
                         pattern: ^https?://
                         type: string
                       channelURL:

@@ -110,7 +110,8 @@ spec:
                           airGapped:
                             description: |-
                               airGapped installs RKE2 from artifacts on the machine (/opt/rke2-artifacts, /opt/install.sh) instead of from the
-                              network.
+                              internet. The directory /opt/rke2-artifacts/VERSION takes precedence over the mirror in install.artifactURL. Without
+                              both, a change in place takes the release from the node's registry.
                             type: boolean
                           airGappedChecksum:
                             description: airGappedChecksum is the expected SHA-256
@@ -203,12 +204,14 @@ spec:
                             x-kubernetes-map-type: atomic
                           install:
                             description: |-
-                              install configures the sources of the RKE2 installation. The field has no effect with airGapped, or if the
-                              machine image already contains the release.
+                              install configures the sources of the RKE2 installation. With airGapped, only artifactURL has an effect. The field
+                              has no effect if the machine image already contains the release.
                             properties:
                               artifactURL:
-                                description: artifactURL is a mirror of https://github.com/rancher/rke2/releases/download
-                                  (INSTALL_RKE2_ARTIFACT_URL).
+                                description: |-
+                                  artifactURL is a mirror of https://github.com/rancher/rke2/releases/download (INSTALL_RKE2_ARTIFACT_URL).
+                                  With airGapped, a host fetches the release and its image archives from the mirror, unless the host has the
+                                  directory /opt/rke2-artifacts/VERSION.
                                 pattern: ^https?://
                                 type: string
                               channelURL:
@@ -1056,6 +1059,18 @@ spec:
                             description: inPlace configures changes of running servers
                               without a replacement.
                             properties:
+                              extraPaths:
+                                description: |-
+                                  extraPaths are further paths at which files change in place, on servers and on workers. List a path only if a
+                                  changed file takes effect by itself or with a restart of RKE2, because no command runs again. A path is absolute
+                                  and includes all files below. A star matches any text without a slash. A change of this list restarts and
+                                  replaces no Machine.
+                                items:
+                                  maxLength: 512
+                                  type: string
+                                maxItems: 64
+                                type: array
+                                x-kubernetes-list-type: atomic
                               healthTimeoutSeconds:
                                 description: |-
                                   healthTimeoutSeconds is how long RKE2 may take to become healthy after its restart. After that time, the host
@@ -1067,7 +1082,7 @@ spec:
                               mode:
                                 description: |-
                                   mode is Never (the default), Prefer or Require. With Prefer and Require, Drover changes the version, the settings
-                                  of RKE2, the registries and the files on the running hosts, one server at a time. If another field has changed,
+                                  of RKE2, the registries and some files on the running hosts, one server at a time. If another field has changed,
                                   Prefer replaces the server, and Require waits and names the field. Failed servers are replaced in every mode.
                                 enum:
                                 - Never
@@ -1123,8 +1138,10 @@ spec:
                                 days:
                                   description: days are the days on which the window
                                     opens. If not set, the window opens every day.
+                                    An empty item is refused.
                                   items:
-                                    description: Weekday is a day of the week.
+                                    description: Weekday is a day of the week, as
+                                      in Monday, Mon, monday or MON.
                                     enum:
                                     - Monday
                                     - Tuesday
@@ -1133,6 +1150,50 @@ spec:
                                     - Friday
                                     - Saturday
                                     - Sunday
+                                    - Mon
+                                    - Tue
+                                    - Wed
+                                    - Thu
+                                    - Fri
+                                    - Sat
+                                    - Sun
+                                    - Tues
+                                    - Thur
+                                    - Thurs
+                                    - monday
+                                    - tuesday
+                                    - wednesday
+                                    - thursday
+                                    - friday
+                                    - saturday
+                                    - sunday
+                                    - mon
+                                    - tue
+                                    - wed
+                                    - thu
+                                    - fri
+                                    - sat
+                                    - sun
+                                    - tues
+                                    - thur
+                                    - thurs
+                                    - MONDAY
+                                    - TUESDAY
+                                    - WEDNESDAY
+                                    - THURSDAY
+                                    - FRIDAY
+                                    - SATURDAY
+                                    - SUNDAY
+                                    - MON
+                                    - TUE
+                                    - WED
+                                    - THU
+                                    - FRI
+                                    - SAT
+                                    - SUN
+                                    - TUES
+                                    - THUR
+                                    - THURS
                                     type: string
                                   maxItems: 7
                                   minItems: 1
@@ -1140,19 +1201,20 @@ spec:
                                   x-kubernetes-list-type: set
                                 length:
                                   description: |-
-                                    length is how long the window stays open, for example "4h" or "1h30m": at least 1m and at most 168h. A window may
-                                    end on a later day.
+                                    length is how long the window stays open, for example "4h", "1h30m" or "1d": at least 1m and at most 7d. A day has
+                                    24 hours. A window may end on a later day.
                                   maxLength: 16
                                   type: string
                                 start:
                                   description: start is the time of day at which the
-                                    window opens, for example "22:00".
+                                    window opens, for example "22:00", "22:00:00"
+                                    or "10pm".
                                   maxLength: 16
                                   type: string
                                 timeZone:
-                                  description: timeZone is the IANA time zone of days
-                                    and start, for example "Europe/Berlin". Defaults
-                                    to UTC.
+                                  description: |-
+                                    timeZone is the IANA time zone of days and start, for example "Europe/Berlin", in upper or lower case.
+                                    Defaults to UTC.
                                   maxLength: 64
                                   type: string
                               required:
@@ -2352,7 +2414,8 @@ spec:
                           airGapped:
                             description: |-
                               airGapped installs RKE2 from artifacts on the machine (/opt/rke2-artifacts, /opt/install.sh) instead of from the
-                              network.
+                              internet. The directory /opt/rke2-artifacts/VERSION takes precedence over the mirror in install.artifactURL. Without
+                              both, a change in place takes the release from the node's registry.
                             type: boolean
                           airGappedChecksum:
                             description: airGappedChecksum is the expected SHA-256
@@ -2445,12 +2508,14 @@ spec:
                             x-kubernetes-map-type: atomic
                           install:
                             description: |-
-                              install configures the sources of the RKE2 installation. The field has no effect with airGapped, or if the
-                              machine image already contains the release.
+                              install configures the sources of the RKE2 installation. With airGapped, only artifactURL has an effect. The field
+                              has no effect if the machine image already contains the release.
                             properties:
                               artifactURL:
-                                description: artifactURL is a mirror of https://github.com/rancher/rke2/releases/download
-                                  (INSTALL_RKE2_ARTIFACT_URL).
+                                description: |-
+                                  artifactURL is a mirror of https://github.com/rancher/rke2/releases/download (INSTALL_RKE2_ARTIFACT_URL).
+                                  With airGapped, a host fetches the release and its image archives from the mirror, unless the host has the
+                                  directory /opt/rke2-artifacts/VERSION.
                                 pattern: ^https?://
                                 type: string
                               channelURL:
@@ -3250,6 +3315,18 @@ spec:
                             description: inPlace configures changes of running servers
                               without a replacement.
                             properties:
+                              extraPaths:
+                                description: |-
+                                  extraPaths are further paths at which files change in place, on servers and on workers. List a path only if a
+                                  changed file takes effect by itself or with a restart of RKE2, because no command runs again. A path is absolute
+                                  and includes all files below. A star matches any text without a slash. A change of this list restarts and
+                                  replaces no Machine.
+                                items:
+                                  maxLength: 512
+                                  type: string
+                                maxItems: 64
+                                type: array
+                                x-kubernetes-list-type: atomic
                               healthTimeoutSeconds:
                                 description: |-
                                   healthTimeoutSeconds is how long RKE2 may take to become healthy after its restart. After that time, the host
@@ -3261,7 +3338,7 @@ spec:
                               mode:
                                 description: |-
                                   mode is Never (the default), Prefer or Require. With Prefer and Require, Drover changes the version, the settings
-                                  of RKE2, the registries and the files on the running hosts, one server at a time. If another field has changed,
+                                  of RKE2, the registries and some files on the running hosts, one server at a time. If another field has changed,
                                   Prefer replaces the server, and Require waits and names the field. Failed servers are replaced in every mode.
                                 enum:
                                 - Never
@@ -3317,8 +3394,10 @@ spec:
                                 days:
                                   description: days are the days on which the window
                                     opens. If not set, the window opens every day.
+                                    An empty item is refused.
                                   items:
-                                    description: Weekday is a day of the week.
+                                    description: Weekday is a day of the week, as
+                                      in Monday, Mon, monday or MON.
                                     enum:
                                     - Monday
                                     - Tuesday
@@ -3327,6 +3406,50 @@ spec:
                                     - Friday
                                     - Saturday
                                     - Sunday
+                                    - Mon
+                                    - Tue
+                                    - Wed
+                                    - Thu
+                                    - Fri
+                                    - Sat
+                                    - Sun
+                                    - Tues
+                                    - Thur
+                                    - Thurs
+                                    - monday
+                                    - tuesday
+                                    - wednesday
+                                    - thursday
+                                    - friday
+                                    - saturday
+                                    - sunday
+                                    - mon
+                                    - tue
+                                    - wed
+                                    - thu
+                                    - fri
+                                    - sat
+                                    - sun
+                                    - tues
+                                    - thur
+                                    - thurs
+                                    - MONDAY
+                                    - TUESDAY
+                                    - WEDNESDAY
+                                    - THURSDAY
+                                    - FRIDAY
+                                    - SATURDAY
+                                    - SUNDAY
+                                    - MON
+                                    - TUE
+                                    - WED
+                                    - THU
+                                    - FRI
+                                    - SAT
+                                    - SUN
+                                    - TUES
+                                    - THUR
+                                    - THURS
                                     type: string
                                   maxItems: 7
                                   minItems: 1
@@ -3334,19 +3457,20 @@ spec:
                                   x-kubernetes-list-type: set
                                 length:
                                   description: |-
-                                    length is how long the window stays open, for example "4h" or "1h30m": at least 1m and at most 168h. A window may
-                                    end on a later day.
+                                    length is how long the window stays open, for example "4h", "1h30m" or "1d": at least 1m and at most 7d. A day has
+                                    24 hours. A window may end on a later day.
                                   maxLength: 16
                                   type: string
                                 start:
                                   description: start is the time of day at which the
-                                    window opens, for example "22:00".
+                                    window opens, for example "22:00", "22:00:00"
+                                    or "10pm".
                                   maxLength: 16
                                   type: string
                                 timeZone:
-                                  description: timeZone is the IANA time zone of days
-                                    and start, for example "Europe/Berlin". Defaults
-                                    to UTC.
+                                  description: |-
+                                    timeZone is the IANA time zone of days and start, for example "Europe/Berlin", in upper or lower case.
+                                    Defaults to UTC.
                                   maxLength: 64
                                   type: string
                               required:
