@@ -92,6 +92,7 @@ func estimateDurations(sc *scope.Scope, s *model.Observation) {
 		}
 		if r, recorded := inplace.RecordOf(sc.Machines[m.Name]); recorded && m.Change != nil && !r.Since.IsZero() {
 			m.Change.For = s.Now.Sub(r.Since.Time)
+			m.Change.Late = r.Step == model.StepSwitch && m.Change.For > r.LateAfter()
 			// The record does not show when the step began, but the manager reports an overdue restart.
 			m.Change.Overdue = r.Step == model.StepSwitch && (m.Change.For > r.OverdueAfter() || reportedOverdue(sc.ControlPlane, m))
 		}
@@ -118,6 +119,7 @@ func (s *session) complete(v *seen) {
 		}
 	}
 	denied := s.denied.Denied()
+	completeChart(v, refuses(denied, permission.Workload, ""))
 	if !cluster.BootstrapData.Known && refuses(denied, permission.Management, "") {
 		cluster.BootstrapData = model.Known(true, v.snapshot.Now)
 	}

@@ -11,6 +11,7 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/plan"
 	"github.com/drover-project/drover/internal/plugin/explain"
 	"github.com/drover-project/drover/internal/report"
 )
@@ -73,4 +74,24 @@ func reportedOverdue(cp *controlplanev1.RKE2ControlPlane, m *model.Machine) bool
 	return !m.Change.SkipsRemediation && slices.ContainsFunc(cp.Status.Waits, func(w controlplanev1.Wait) bool {
 		return w.Machine == m.Name && w.NeedsOperator && (w.Rule == "wait_for_overdue_restart" || w.Rule == "wait_for_restarted_server")
 	})
+}
+
+// completeChart takes the age of a pending chart from the manager's wait. If the operator may not read the charts, only
+// that wait shows that a chart is pending.
+func completeChart(v *seen, refused bool) {
+	chart := v.snapshot.PendingChart
+	if chart == nil {
+		return
+	}
+	for _, w := range v.scope.ControlPlane.Status.Waits {
+		if w.Rule == plan.WaitForCharts {
+			if w.NeedsOperator {
+				chart.For = plan.SlowCharts
+			}
+			return
+		}
+	}
+	if chart.Name == "" && refused {
+		v.snapshot.PendingChart = nil
+	}
 }

@@ -22,6 +22,12 @@ func (r *Renderer) Restart(ctx context.Context, t *Target, node *corev1.Node, re
 	if err != nil {
 		return hostchange.Change{}, WaitFor(bootstrapv1.DataSecretNotAvailableReason, "spec.version of Machine %s: %v", t.Machine.Name, err)
 	}
+	if node != nil {
+		// Another tool may have upgraded the host.
+		if runs, other := version.OfKubernetes(desired.OtherVersion(t.Machine, node.Status.NodeInfo.KubeletVersion)); other {
+			release = runs
+		}
+	}
 	in := render.Input{Role: render.JoiningServer, Version: release}
 	var known bool
 	if in.Config.AgentConfig.DataDir, known = dataDir(t.Config, node); !known {

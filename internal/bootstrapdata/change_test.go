@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 	"sigs.k8s.io/yaml"
 
+	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/hostchange"
 	"github.com/drover-project/drover/internal/management/desired"
@@ -111,5 +112,17 @@ func TestChange(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+// A host refuses a restart for another release than its own, and no rollout corrects the Machine during a rotation.
+func TestRestartNamesTheReleaseThatRuns(t *testing.T) {
+	m := &clusterv1.Machine{Spec: clusterv1.MachineSpec{Version: "v1.36.3+rke2r2"}}
+	for kubelet, want := range map[string]string{"v1.36.3+rke2r1": "v1.36.3+rke2r2", "v1.37.0+rke2r1": "v1.37.0+rke2r1", "": "v1.36.3+rke2r2"} {
+		node := &corev1.Node{Status: corev1.NodeStatus{NodeInfo: corev1.NodeSystemInfo{KubeletVersion: kubelet}}}
+		change, err := (&Renderer{}).Restart(t.Context(), &Target{Machine: m, Config: &bootstrapv1.RKE2Config{}}, node, desired.Restart{Certificates: true})
+		if err != nil || change.From != want || change.To != want {
+			t.Errorf("kubelet %q: from %s to %s, %v", kubelet, change.From, change.To, err)
+		}
 	}
 }

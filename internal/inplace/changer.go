@@ -77,15 +77,20 @@ func (c *Changer) Prepare(ctx context.Context, s *Subject, from, to desired.Stat
 		Node: s.node(), HealthTimeoutSeconds: healthTimeoutSeconds(s.ControlPlane),
 		Restart: to.Restart, OnlyRestart: desired.OnlyRestarts(from, to), Sequence: s.sequence,
 	}
+	before, _ := RecordOf(s.Machine)
+	repeats := before.State == model.ChangeBlocked && before.Digest == r.Digest
+	if repeats && from.Version != to.Version {
+		r.Retries = before.Retries + 1
+	}
 	// The task comes first: a task without a record is harmless.
 	err := c.startPrepare(ctx, s, &r, from, to)
 	var fault *bootstrapdata.Wait
 	var refused nodetask.Refused
 	switch {
 	case errors.As(err, &fault):
-		r = r.at(model.StepPrepare, model.ChangeBlocked, fault.Message)
+		r = r.refused(fault.Message)
 	case errors.As(err, &refused):
-		r = r.at(model.StepPrepare, model.ChangeBlocked, refused.Reason)
+		r = r.refused(refused.Reason)
 	case err != nil:
 		return err
 	}

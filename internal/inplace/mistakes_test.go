@@ -53,6 +53,34 @@ func TestLateReportOfTheKubeletIsNoRevert(t *testing.T) {
 	w.g.Expect(w.machine().Spec.Version).To(Equal(minor))
 }
 
+func TestOnlyTheHostEndsAFailure(t *testing.T) {
+	w := newWorld(t)
+	w.fail(minor)
+	w.follow()
+	for _, answer := range []string{"Failed\nno scheduler", "Succeeded"} {
+		before := w.tasks()[0].UID
+		w.g.Expect(w.follow().State).To(Equal(model.ChangeFailed))
+		w.g.Expect(w.tasks()).To(ConsistOf(HaveField("UID", before)), "the host is not asked at once")
+		w.now = w.now.Add(time.Minute)
+		w.g.Expect(w.follow().State).To(Equal(model.ChangeFailed))
+		w.g.Expect(w.tasks()).To(ConsistOf(And(HaveField("Name", HavePrefix("drover-read")), Not(HaveField("UID", before)))))
+		w.report(answer)
+	}
+	w.g.Expect(w.follow().State).To(Equal(model.ChangeSucceeded))
+}
+
+func TestBlockedDownloadsAreCounted(t *testing.T) {
+	w := newWorld(t)
+	w.addNode()
+	attempt := func(version string) int {
+		w.desire(func(spec *controlplanev1.RKE2ControlPlaneSpec) { spec.Version = version })
+		w.g.Expect(w.prepare()).To(Succeed())
+		w.report("Blocked\nwrong checksum")
+		return w.follow().Retries
+	}
+	w.g.Expect([]int{attempt(patch), attempt(patch), attempt(patch), attempt(minor)}).To(Equal([]int{0, 1, 2, 0}))
+}
+
 func TestMarksDoNotOutliveTheRecord(t *testing.T) {
 	for name, edit := range map[string]func(map[string]string){
 		"removed": func(a map[string]string) { delete(a, controlplanev1.ChangeAnnotation) },

@@ -32,6 +32,8 @@ type Record struct {
 	Sequence int `json:"sequence,omitzero"`
 	// NeedsDrain is true if the minor version changes.
 	NeedsDrain bool `json:"needsDrain,omitzero"`
+	// Retries is how often the host has already failed to prepare this change of the release.
+	Retries int `json:"retries,omitzero"`
 	// Empty is true if the change has no effect on the host, and therefore no tasks.
 	Empty bool `json:"empty,omitzero"`
 	// HealthTimeoutSeconds is how long the host waits for a healthy RKE2.
@@ -63,6 +65,11 @@ func (r Record) OverdueAfter() time.Duration {
 	return nodetask.Longest(time.Duration(r.HealthTimeoutSeconds) * time.Second)
 }
 
+// LateAfter returns how long StepSwitch usually lasts at most, with a stop of RKE2 and a revert.
+func (r Record) LateAfter() time.Duration {
+	return time.Duration(r.HealthTimeoutSeconds)*time.Second + 5*time.Minute
+}
+
 // ownMark is the value of the annotations of Cluster API that Drover has set. Drover removes no annotation
 // cluster.x-k8s.io/skip-remediation with another value.
 const ownMark = "drover: the node restarts"
@@ -86,6 +93,12 @@ func healthTimeoutSeconds(cp *controlplanev1.RKE2ControlPlane) int {
 func (r Record) at(step model.ChangeStep, state model.ChangeState, message string) Record {
 	r.Step, r.State, r.Message = step, state, message
 	return r
+}
+
+// refused returns the record of a preparation that has not reached the host, and so has downloaded nothing.
+func (r Record) refused(message string) Record {
+	r.Retries = 0
+	return r.at(model.StepPrepare, model.ChangeBlocked, message)
 }
 
 // store sets the annotation.

@@ -47,7 +47,8 @@ const (
 	ChangeCanceled ChangeState = "Canceled"
 	// ChangeReverted means that RKE2 was not healthy in time, and that the host has restored the former state.
 	ChangeReverted ChangeState = "Reverted"
-	// ChangeFailed means that RKE2 was not healthy in time, and that the host keeps the new state.
+	// ChangeFailed means that RKE2 was not healthy in time, and that the host keeps the new state. The state becomes
+	// ChangeSucceeded when a later check of the host passes.
 	ChangeFailed ChangeState = "Failed"
 )
 
@@ -65,10 +66,27 @@ type Change struct {
 	Desired bool `json:"desired,omitzero"`
 	// NeedsDrain is true if the minor version changes.
 	NeedsDrain bool `json:"needsDrain,omitzero"`
+	// Retries is how often the host has already failed to prepare this change of the release.
+	Retries int `json:"retries,omitzero"`
+	// Late is true if StepSwitch has lasted much longer than the host waits for a healthy RKE2.
+	Late bool `json:"late,omitzero"`
 	// Overdue is true if StepSwitch has lasted so long that the host must have finished or reverted the change.
 	Overdue bool `json:"overdue,omitzero"`
 	// SkipsRemediation is true while Drover keeps MachineHealthChecks away from the Machine.
 	SkipsRemediation bool `json:"skipsRemediation,omitzero"`
+}
+
+const (
+	// BlockedRetry is how long Drover waits before a blocked change is prepared again.
+	BlockedRetry = 2 * time.Minute
+	// LongestBlockedRetry limits RetryAfter.
+	LongestBlockedRetry = 30 * time.Minute
+)
+
+// RetryAfter returns the time until the next attempt of a blocked change. The time doubles with each retry, because an
+// attempt may download the release over a slow link.
+func RetryAfter(retries int) time.Duration {
+	return min(BlockedRetry<<min(max(retries, 0), 4), LongestBlockedRetry)
 }
 
 // Restarting reports whether the Machine is the one that restarts: from StepAnnounce until the change has ended.

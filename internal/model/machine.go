@@ -48,6 +48,9 @@ type Machine struct {
 	Created       time.Time `json:"created,omitzero"`
 	Version       string    `json:"version"`
 	FailureDomain string    `json:"failureDomain,omitzero"`
+	// Runs is the version that the kubelet reports if that is another version of Kubernetes than
+	// Version, and otherwise empty. A change in place or another tool has then changed the host.
+	Runs string `json:"runs,omitzero"`
 	// Outdated holds one short reason for each way in which the Machine
 	// differs from the spec. Empty means up-to-date.
 	Outdated []string `json:"outdated,omitzero"`
@@ -147,7 +150,8 @@ type Machine struct {
 	// or removed the member, and the server can join again.
 	MemberForgotten bool `json:"memberForgotten,omitzero"`
 	// Components is the health of each static pod of the control plane
-	// (kube-apiserver, kube-controller-manager, kube-scheduler, etcd).
+	// (kube-apiserver, kube-controller-manager, kube-scheduler, etcd), and of
+	// cloud-controller-manager and kube-proxy if the server has these pods.
 	Components map[string]Fact[bool] `json:"components,omitzero"`
 }
 

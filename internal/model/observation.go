@@ -27,6 +27,19 @@ type Observation struct {
 
 	// RolloutSnapshot is the snapshot that the current rollout requires, nil for none.
 	RolloutSnapshot *RolloutSnapshot `json:"rolloutSnapshot,omitzero"`
+
+	// PendingChart is a chart of RKE2 that is not rolled out, nil for none. Charts are read only
+	// between two servers of a change in place.
+	PendingChart *PendingChart `json:"pendingChart,omitzero"`
+}
+
+// PendingChart is a HelmChart of RKE2 whose Job or DaemonSets have not finished.
+type PendingChart struct {
+	// Name is empty if the charts could not be read.
+	Name    string `json:"name,omitzero"`
+	Problem string `json:"problem"`
+	// For is how long Drover has seen any chart pending, by Drover's own clock.
+	For time.Duration `json:"forNanoseconds,omitzero"`
 }
 
 // RolloutSnapshot is an RKE2Snapshot that must be available before the first server

@@ -40,7 +40,7 @@ func change(s *scope.Scope, m *clusterv1.Machine, seen *model.Machine) *model.Ch
 	// The end of a change writes the RKE2Config before the Machine.
 	needed := seen.RestartDue || len(seen.Obstacles) == 0 && (!seen.UpToDate() || r.Step == model.StepSwitch)
 	return &model.Change{
-		Step: r.Step, State: r.State, Message: r.Message, Version: r.Version, NeedsDrain: r.NeedsDrain,
+		Step: r.Step, State: r.State, Message: r.Message, Version: r.Version, NeedsDrain: r.NeedsDrain, Retries: r.Retries,
 		Desired:          needed && r.LeadsTo(to, s.ControlPlane),
 		SkipsRemediation: inplace.SkipsRemediation(m),
 	}
@@ -58,7 +58,10 @@ func changeAges(s *scope.Scope, snap *model.Observation, ages map[string]*time.D
 		var step time.Duration
 		ages[fmt.Sprintf("change %s %s", r.ID, r.Step)] = &step
 		ages[fmt.Sprintf("change %s %s %s", r.ID, r.Step, r.State)] = &c.For
-		checks = append(checks, func() { c.Overdue = r.Step == model.StepSwitch && step > r.OverdueAfter() })
+		checks = append(checks, func() {
+			switches := r.Step == model.StepSwitch
+			c.Late, c.Overdue = switches && step > r.LateAfter(), switches && step > r.OverdueAfter()
+		})
 	}
 	return func() {
 		for _, check := range checks {

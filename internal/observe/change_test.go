@@ -7,6 +7,7 @@ import (
 
 	. "github.com/onsi/gomega"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/intstr"
 	"k8s.io/utils/ptr"
 
@@ -73,11 +74,11 @@ func TestChangeBecomesOverdue(t *testing.T) {
 	after := func(d time.Duration, state model.ChangeState) []any {
 		now = now.Add(d)
 		c := observed(t, o, changing(t, w, model.StepSwitch, state)).Machines[0].Change
-		return []any{c.For, c.Overdue}
+		return []any{c.For, c.Late, c.Overdue}
 	}
-	g.Expect(after(0, model.ChangeRunning)).To(Equal([]any{time.Duration(0), false}))
-	g.Expect(after(20*time.Minute, model.ChangeRunning)).To(Equal([]any{20 * time.Minute, false}))
-	g.Expect(after(40*time.Minute, model.ChangeFailed)).To(Equal([]any{time.Duration(0), true}))
+	g.Expect(after(0, model.ChangeRunning)).To(Equal([]any{time.Duration(0), false, false}))
+	g.Expect(after(20*time.Minute, model.ChangeRunning)).To(Equal([]any{20 * time.Minute, true, false}))
+	g.Expect(after(40*time.Minute, model.ChangeFailed)).To(Equal([]any{time.Duration(0), true, true}))
 }
 
 // A superseded server that is unreachable is deleted.
@@ -115,4 +116,28 @@ func TestOnlyServerWithoutSurge(t *testing.T) {
 		snap := observed(t, observer(w, &network{}), s)
 		NewWithT(t).Expect([]int{len(snap.Machines[0].Obstacles), len(snap.ControlPlane.Problems)}).To(Equal([]int{c.obstacles, c.problems}), "%+v", c)
 	}
+}
+
+func TestChartsAreReadBetweenTwoServers(t *testing.T) {
+	g, w := NewWithT(t), clustertest.New(t, 0)
+	w.AddServer(0)
+	w.AddServer(1)
+	chart := &unstructured.Unstructured{Object: map[string]any{"apiVersion": "helm.cattle.io/v1", "kind": "HelmChart"}}
+	chart.SetNamespace(metav1.NamespaceSystem)
+	chart.SetName("rke2-cilium")
+	chart.SetAnnotations(map[string]string{"helm.cattle.io/chart-url": "https://example.com/cilium.tgz"})
+	w.Create(w.Workload, chart)
+	now, o := time.Now(), observer(w, &network{})
+	o.Now = func() time.Time { return now }
+
+	s := changing(t, w, model.StepPrepare, model.ChangeSucceeded)
+	g.Expect(observed(t, o, s).PendingChart).To(BeNil(), "the first server does not wait")
+	s.Machines["m1"].Spec.Version = nextPatch
+	g.Expect(observed(t, o, s).PendingChart).To(HaveField("Name", "rke2-cilium"))
+	now = now.Add(time.Minute)
+	g.Expect(observed(t, o, s).PendingChart).To(HaveField("For", time.Minute))
+	s.ControlPlane.Annotations = map[string]string{controlplanev1.IgnoredChartsAnnotation: "a,rke2-cilium"}
+	g.Expect(observed(t, o, s).PendingChart).To(BeNil())
+	w.Connected = false
+	g.Expect(observed(t, o, s).PendingChart).To(HaveField("Name", ""), "silence is no proof")
 }

@@ -70,6 +70,9 @@ func (o *Observer) durations(s *scope.Scope, snap *model.Observation) {
 	if vip := snap.Cluster.VirtualIP; vip != nil {
 		ages["virtual IP "+vip.Term] = &vip.HeldFor
 	}
+	if chart := snap.PendingChart; chart != nil {
+		ages["pending chart"] = &chart.For
+	}
 	attemptAge(s, snap, ages)
 	complete := changeAges(s, snap, ages)
 	o.memory.measure(string(s.Cluster.UID), snap.Now, ages, facts)

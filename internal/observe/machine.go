@@ -55,6 +55,7 @@ func (o *Observer) machine(s *scope.Scope, m *clusterv1.Machine, w workloadView)
 	out.Obstacles = obstacles(s.ControlPlane, differences)
 	out.RestartDue = inplace.IsDue(s, m)
 	out.Change = change(s, m, &out)
+	out.Runs = desired.OtherVersion(m, w.kubeletVersion(out.NodeName))
 	nodeFacts(s, w, &out)
 	return out
 }

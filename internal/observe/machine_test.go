@@ -144,3 +144,36 @@ func TestSuperseded(t *testing.T) {
 		g.Expect([]bool{snap.Machines[0].Superseded, snap.Machines[1].Superseded}).To(Equal([]bool{false, want}), "%v", versions)
 	}
 }
+
+// Drover judges the same static pods as the host does after a restart.
+func TestOptionalComponentsCountIfTheyExist(t *testing.T) {
+	for _, name := range []string{workload.CloudControllerManager, workload.KubeProxy} {
+		g, w := NewWithT(t), clustertest.New(t, 0)
+		w.AddServer(0)
+		g.Expect(look(t, w, observer(w, &network{})).Machines[0].Components).NotTo(HaveKey(name))
+		pod := clustertest.Pod(name, "n0")
+		pod.Status.Conditions[0].Status = corev1.ConditionFalse
+		w.Create(w.Workload, pod)
+		m := look(t, w, observer(w, &network{})).Machines[0]
+		g.Expect(m.Components[name]).To(And(HaveField("Known", true), HaveField("Value", false)), name)
+	}
+}
+
+func TestVersionThatAServerRuns(t *testing.T) {
+	g, w := NewWithT(t), clustertest.New(t, 0)
+	w.AddServer(0)
+	runs := func(kubelet, lastKnown string) string {
+		node := &corev1.Node{}
+		g.Expect(w.Workload.Get(t.Context(), client.ObjectKey{Name: "n0"}, node)).To(Succeed())
+		node.Status.NodeInfo.KubeletVersion = kubelet
+		g.Expect(w.Workload.Status().Update(t.Context(), node)).To(Succeed())
+		s := w.Scope()
+		s.Machines["m0"].Status.NodeInfo = &corev1.NodeSystemInfo{KubeletVersion: lastKnown}
+		return observed(t, observer(w, &network{}), s).Machines[0].Runs
+	}
+	const later = "v1.37.0+rke2r1"
+	g.Expect(runs(later, clustertest.Version)).To(Equal(later))
+	g.Expect(runs(clustertest.Version, later)).To(BeEmpty())
+	w.Connected = false
+	g.Expect(runs(clustertest.Version, later)).To(Equal(later))
+}

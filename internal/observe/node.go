@@ -40,6 +40,20 @@ func nodeFacts(s *scope.Scope, w workloadView, out *model.Machine) {
 	for _, name := range Components(s.ControlPlane) {
 		out.Components[name] = componentFact(w, out, name)
 	}
+	// Many settings turn these two off, also those of other servers, so only a pod that exists counts.
+	for _, name := range []string{workload.CloudControllerManager, workload.KubeProxy} {
+		if w.pods[out.NodeName][name] != nil {
+			out.Components[name] = componentFact(w, out, name)
+		}
+	}
+}
+
+// kubeletVersion returns "" for a Node that is unknown.
+func (w workloadView) kubeletVersion(name string) string {
+	if node := w.nodes[name]; node != nil {
+		return node.Status.NodeInfo.KubeletVersion
+	}
+	return ""
 }
 
 func nodeFact(w workloadView, name string) model.Fact[model.Node] {

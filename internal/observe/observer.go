@@ -99,6 +99,7 @@ func (o *Observer) Observe(ctx context.Context, s *scope.Scope) (model.Observati
 	snap.Restore = o.restores().Observe(ctx, s, w.nodes)
 	snap.Rotation = o.rotation(ctx, s)
 	snap.RolloutSnapshot = o.rolloutSnapshot(ctx, s, snap.Machines)
+	snap.PendingChart = pendingChart(ctx, s, w, &snap)
 	snap.Now = o.Now()
 	o.schedule(s, &snap)
 	o.durations(s, &snap)
@@ -169,7 +170,7 @@ func (o *Observer) read(ctx context.Context, s *scope.Scope, open func(context.C
 	var nodesErr, podsErr error
 	var wg sync.WaitGroup
 	wg.Go(func() { nodes, nodesErr = session.Workload.Nodes(ctx, serverRole(s), s.NodeNames()) })
-	wg.Go(func() { pods, podsErr = session.Workload.ControlPlanePods(ctx) })
+	wg.Go(func() { pods, podsErr = session.Workload.StaticPods(ctx, s.NodeNames()) })
 	wg.Wait()
 	if nodesErr != nil {
 		return workloadView{at: o.Now(), problem: nodesErr.Error()}

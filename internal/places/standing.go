@@ -86,7 +86,9 @@ func digests(s *scope.Scope, name string) (from, to string) {
 	}
 	if infra := s.Infrastructure[name].Object; infra != nil {
 		kind = cmp.Or(infra.GetAnnotations()[clusterv1.TemplateClonedFromGroupKindAnnotation], kind)
-		template = cmp.Or(infra.GetAnnotations()[clusterv1.TemplateClonedFromNameAnnotation], template)
+		if cloned := infra.GetAnnotations()[clusterv1.TemplateClonedFromNameAnnotation]; !desired.AcceptsTemplate(cp, cloned) {
+			template = cmp.Or(cloned, template)
+		}
 	}
 	return digest(was, registration, kind, template), to
 }

@@ -57,6 +57,9 @@ func (v *view) restartGivesWay() bool {
 	if v.leaver != nil || len(v.staying) != v.ControlPlane.Replicas || !v.rotating() && len(v.rolloutHeld()) > 0 || v.reverted() != nil {
 		return true
 	}
+	if _, lower := v.downgrade(); lower {
+		return true
+	}
 	return slices.ContainsFunc(v.staying, func(m *model.Machine) bool {
 		lasts := m.Node.Known && v.IsNotReady(m) || m.UnhealthyFor >= model.FailureAfter
 		return lasts && !v.isHealthy(m) && !v.needsNoRepair(m)

@@ -2,8 +2,8 @@ package plan
 
 import "github.com/drover-project/drover/internal/model"
 
-// endChangeAfterRestart records what the host has done. A desired change ends only with a
-// healthy server. After a change of the spec, the Machine must show what its host runs, so
+// endChangeAfterRestart records what the host has done. A desired change ends only when
+// the host and Drover both find the server healthy. After a change of the spec, the Machine must show what its host runs, so
 // that the next change begins from there.
 var endChangeAfterRestart = Rule{
 	Name:    "end_change_after_restart",
@@ -36,7 +36,10 @@ func (v *view) outcomeOf(m *model.Machine) (model.Outcome, bool) {
 			// Health does not prove that the server has the new key, so the restart is repeated.
 			return model.Reverted, healthy
 		}
-		return model.Applied, healthy || m.Deleting || !c.Desired && back
+		if c.Desired && !m.Deleting {
+			return model.Applied, healthy && c.State == model.ChangeSucceeded
+		}
+		return model.Applied, healthy || back
 	case model.ChangeReverted:
 		if m.Deleting {
 			return model.Dropped, true

@@ -85,6 +85,7 @@ func rules() []Rule {
 		prepareRotationOnAllServers,
 		requireChangeInPlace,
 		takeSnapshotBeforeRollout,
+		waitForCharts,
 		restartOneServerAtATime,
 		removeFromLoadBalancersBeforeRestart,
 		drainBeforeRestart,

@@ -8,8 +8,8 @@ import (
 )
 
 const (
-	// BlockedRetry is how long Drover waits before a blocked change is prepared again.
-	BlockedRetry = 2 * time.Minute
+	// BlockedRetry is how long Drover waits before a blocked change is prepared for the second time.
+	BlockedRetry = model.BlockedRetry
 	// SlowPrepare is how long a host may prepare a change before the wait needs an operator.
 	SlowPrepare = 10 * time.Minute
 )
@@ -20,7 +20,7 @@ var prepareChangeBeforeRestart = Rule{
 	Why:  "A download that fails or a full disk costs nothing before the first restart. Later, the rollout would stop with servers that differ.",
 	Next: "the servers restart one after the other",
 	Options: []string{
-		"correct what the message names: Drover tries again every 2 minutes",
+		"correct what the message names: Drover tries again after 2 minutes, and for a new release less often each time",
 		"correct the spec, or set the spec back: nothing has changed",
 		"to replace the servers instead, set spec.rollout.inPlace.mode to Never",
 	},
@@ -28,7 +28,7 @@ var prepareChangeBeforeRestart = Rule{
 		var waits []model.Wait
 		for _, m := range v.toChange() {
 			switch c := m.Change; {
-			case c == nil, isBlocked(m) && c.For >= BlockedRetry:
+			case c == nil, isBlocked(m) && c.For >= model.RetryAfter(c.Retries):
 				return do(model.PrepareChange{Machine: m.Name})
 			case isBlocked(m):
 				waits = append([]model.Wait{v.notPrepared(m)}, waits...)
@@ -63,7 +63,7 @@ func preparesTooLong(m *model.Machine) bool {
 func (v *view) notPrepared(m *model.Machine) model.Wait {
 	if isBlocked(m) {
 		return forOperator(v.changeWait(m, fmt.Sprintf("the change can't be prepared on Machine %s, and no server restarts%s", m.Name, hostSays(m)),
-			fmt.Sprintf("correct the cause: Drover tries again every %s", BlockedRetry)))
+			fmt.Sprintf("correct the cause: Drover tries again after %s", model.RetryAfter(m.Change.Retries))))
 	}
 	return forOperator(v.changeWait(m, fmt.Sprintf("the host of Machine %s has not prepared the change within %s, and no server restarts%s", m.Name, SlowPrepare, hostSays(m)),
 		"check the task pod on Node "+m.NodeName+" in the namespace kube-system, and the network of the host (docs/operate/in-place.md)"))

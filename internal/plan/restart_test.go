@@ -56,6 +56,8 @@ func switching(i int) change  { return at(i, model.StepSwitch, model.ChangeRunni
 func undesired(i int) change  { return record(i, func(c *model.Change) { c.Desired = false }) }
 func needsDrain(i int) change { return record(i, func(c *model.Change) { c.NeedsDrain = true }) }
 
+func retries(i, n int) change { return record(i, func(c *model.Change) { c.Retries = n }) }
+
 func lasted(i int, d time.Duration) change { return record(i, func(c *model.Change) { c.For = d }) }
 
 // overdue is an overdue restart whose server MachineHealthChecks may mark again.
@@ -110,6 +112,8 @@ func TestStepsOfARestart(t *testing.T) {
 		{name: "all hosts prepare at once", given: inPlace(3, running, noRecord(3)), action: model.PrepareChange{Machine: "cp-3"}},
 		{name: "no restart before all are prepared", given: inPlace(3, running), rule: prepare, blames: "cp-2"},
 		{name: "blocked", given: inPlace(3, blocked, lasted(2, plan.BlockedRetry-1)), rule: prepare, blames: "cp-2"},
+		{name: "blocked again", given: inPlace(3, blocked, retries(2, 2), lasted(2, 8*time.Minute-1)), rule: prepare, blames: "cp-2"},
+		{name: "blocked for days", given: inPlace(3, blocked, retries(2, 500), lasted(2, 30*time.Minute)), action: model.PrepareChange{Machine: "cp-2"}},
 		{name: "blocked for a while", given: inPlace(3, blocked, lasted(2, plan.BlockedRetry)), action: model.PrepareChange{Machine: "cp-2"}},
 		{name: "nothing that a new server needs is needed", given: inPlace(3, noTemplate, surge(0)), action: model.AnnounceRestart{Machine: "cp-2"}},
 		{name: "the snapshot is needed without a template", given: inPlace(3, noTemplate, snapshotMissing), action: model.TakeSnapshot{Snapshot: "before"}},
@@ -203,7 +207,10 @@ func TestBadChangeInPlace(t *testing.T) {
 		{name: "no replacement either", given: inPlace(3, ended, withObstacle(1), withObstacle(3)), rule: plan.NeverRepeatRevertedChange},
 		{name: "another spec", given: inPlace(3, ended, undesired(2)), action: ends("cp-2", model.Dropped)},
 		{name: "failed", given: inPlace(3, failed, scheduler), rule: "wait_for_restarted_server"},
-		{name: "failed and repaired", given: inPlace(3, failed), action: ends("cp-2", model.Applied)},
+		{name: "failed, and only the host sees the fault", given: inPlace(3, failed), rule: "wait_for_restarted_server", blames: "cp-2"},
+		{name: "also after a long time", given: inPlace(3, failed, overdue(2), record(2, func(c *model.Change) { c.SkipsRemediation = false })), rule: "wait_for_restarted_server"},
+		{name: "also on the only server", given: inPlace(1, at(1, model.StepSwitch, model.ChangeFailed)), rule: "wait_for_restarted_server"},
+		{name: "succeeded, and only Drover sees the fault", given: inPlace(3, at(2, model.StepSwitch, model.ChangeSucceeded), crashing(2, "kube-proxy")), rule: "wait_for_restarted_server"},
 		{name: "failed and set back", given: inPlace(3, failed, scheduler, undesired(2)), action: ends("cp-2", model.Applied)},
 		{name: "the unhealthy server goes first", given: inPlace(3, crashing(1, "kube-scheduler"), noRecord(2, 3)), action: model.AnnounceRestart{Machine: "cp-1"}},
 		{name: "also the only server", given: inPlace(1, surge(0), crashing(1, "kube-apiserver")), action: model.AnnounceRestart{Machine: "cp-1"}},
@@ -250,6 +257,8 @@ func TestWaitsInPlaceSayWhatToDo(t *testing.T) {
 		says     string
 	}{
 		{inPlace(1, switching(1), apiDown), false, "the workload API is unreachable for a while"},
+		{inPlace(1, switching(1), record(1, func(c *model.Change) { c.Late = true }), apiDown), true, "journalctl -u drover-task"},
+		{inPlace(3, at(2, model.StepSwitch, model.ChangeFailed)), true, "has not found RKE2 healthy since: words of the host"},
 		{inPlace(1, switching(1), overdue(1), undesired(1), apiDown), true, "do not delete the Machine"},
 		{inPlace(3, at(2, model.StepPrepare, model.ChangeRunning)), false, "prepares the change"},
 		{inPlace(3, at(3, model.StepPrepare, model.ChangeRunning), lasted(3, plan.SlowPrepare)), true, "check the task pod on Node node-cp-3"},

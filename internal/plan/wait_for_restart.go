@@ -15,11 +15,15 @@ var waitForRestart = Rule{
 	Name:    WaitForRestart,
 	Why:     "Until its host reports, a restarting server can go down at any moment. A join or a removal at that time can cost the quorum.",
 	Next:    "the change ends when the host has reported and the server is healthy",
-	Options: []string{"no action is needed; a restart that has begun can't be canceled"},
+	Options: []string{"a restart that has begun can't be canceled; check the host if it does not report within spec.rollout.inPlace.healthTimeoutSeconds"},
 	decide: func(v *view) (model.Decision, bool) {
 		m := v.switching()
 		if m == nil || m.Change.Overdue {
 			return pass()
+		}
+		if m.Change.Late {
+			return wait(forOperator(v.changeWait(m, fmt.Sprintf("the host of Machine %s has not reported, although its time for a healthy RKE2 has passed%s", m.Name, hostSays(m)),
+				"check the host: journalctl -u drover-task -u rke2-server (docs/operate/in-place.md)")))
 		}
 		message := fmt.Sprintf("Machine %s applies the change and restarts RKE2", m.Name)
 		if v.isAlone() {

@@ -38,6 +38,9 @@ var waitForRestartedServer = Rule{
 				fmt.Sprintf("Drover prepares the change again after %s; if the message names a cause, correct the cause or hold the rollout", CanceledRetry)))
 		case c.State == model.ChangeReverted:
 			return wait(v.changeWait(m, fmt.Sprintf("the host of Machine %s has reverted the change%s", m.Name, hostSays(m)), "wait until the server is back"))
+		case c.State == model.ChangeFailed && v.isHealthy(m):
+			return wait(forOperator(v.changeWait(m, fmt.Sprintf("the host of Machine %s has reported the change as failed, and has not found RKE2 healthy since%s", m.Name, hostSays(m)),
+				"Drover asks the host again every minute; repair what the message names, correct the spec, or repeat the restart (docs/operate/in-place.md)")))
 		case c.State == model.ChangeFailed:
 			return wait(forOperator(v.changeWait(m, fmt.Sprintf("Machine %s is not healthy after the change, and its host has not reverted the change%s", m.Name, hostSays(m)), wayOut)))
 		case c.Overdue:

@@ -1,10 +1,12 @@
 package workload
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"maps"
+	"sync"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -30,6 +32,9 @@ const (
 	ControllerManager = "kube-controller-manager"
 	Scheduler         = "kube-scheduler"
 	Etcd              = "etcd"
+	// A server may lack these two.
+	CloudControllerManager = "cloud-controller-manager"
+	KubeProxy              = "kube-proxy"
 )
 
 // ComponentLabel is the label of a static pod with the name of its component.
@@ -39,7 +44,7 @@ const ComponentLabel = "component"
 // not sufficient: RKE2 also sets it on the kube-proxy pod of every worker.
 func ServerPods() labels.Selector {
 	tier := labels.SelectorFromValidatedSet(labels.Set{"tier": "control-plane"})
-	component, err := labels.NewRequirement(ComponentLabel, selection.In, []string{APIServer, ControllerManager, Scheduler, Etcd})
+	component, err := labels.NewRequirement(ComponentLabel, selection.In, []string{APIServer, ControllerManager, Scheduler, Etcd, CloudControllerManager})
 	if err != nil {
 		panic(err) // the names are constants
 	}
@@ -172,6 +177,33 @@ func (c *Cluster) ControlPlanePods(ctx context.Context) ([]corev1.Pod, error) {
 		return nil, fmt.Errorf("failed to list control-plane pods in %s: %w", SystemNamespace, err)
 	}
 	return list.Items, nil
+}
+
+// StaticPods returns the ControlPlanePods, and the pods of kube-proxy on the given Nodes. These pods are read for each
+// Node, because no label separates them from those of thousands of workers.
+func (c *Cluster) StaticPods(ctx context.Context, nodes []string) ([]corev1.Pod, error) {
+	ctx, cancel := ForCalls(ctx, 1)
+	defer cancel()
+	proxies, errs := make([]corev1.PodList, len(nodes)), make([]error, len(nodes))
+	var wg sync.WaitGroup
+	for i, node := range nodes {
+		wg.Go(func() {
+			errs[i] = c.client.List(ctx, &proxies[i], client.InNamespace(SystemNamespace),
+				client.MatchingLabels{"tier": "control-plane", ComponentLabel: KubeProxy}, client.MatchingFields{"spec.nodeName": node})
+		})
+	}
+	pods, err := c.ControlPlanePods(ctx)
+	wg.Wait()
+	if err != nil {
+		return nil, err
+	}
+	if err := cmp.Or(errs...); err != nil {
+		return nil, fmt.Errorf("failed to list the pods of %s: %w", KubeProxy, err)
+	}
+	for i := range proxies {
+		pods = append(pods, proxies[i].Items...)
+	}
+	return pods, nil
 }
 
 // PatchNode updates labels, annotations and the cordon of a Node in one request. If

@@ -50,6 +50,14 @@ const (
 	// operators. status.rollout lists the outdated servers. A replacement that has begun continues.
 	HoldRolloutAnnotation = "rke2.controlplane.cluster.x-k8s.io/hold-rollout"
 
+	// AcceptedTemplatesAnnotation contains names of infrastructure templates, separated by commas. A server that was
+	// created from one of these templates is not outdated because the spec names another template of the same kind.
+	AcceptedTemplatesAnnotation = "rke2.controlplane.cluster.x-k8s.io/accepted-templates"
+
+	// IgnoredChartsAnnotation contains names of RKE2's HelmCharts, separated by commas. A change in place does not wait
+	// for these charts between two servers.
+	IgnoredChartsAnnotation = "rke2.controlplane.cluster.x-k8s.io/ignored-charts"
+
 	// RolloutOrderAnnotation contains a whole number. Under a limit of concurrent rollouts, control planes with a lower
 	// number get a place first. Defaults to 0. With the value RolloutOrderUnlimited, the limit does not apply.
 	RolloutOrderAnnotation = "rke2.controlplane.cluster.x-k8s.io/rollout-order"

@@ -45,8 +45,13 @@ func changeOfVersion(l *finding.List, stored, object *controlplanev1.RKE2Control
 	// because a rollout may be in progress. Without a status, only the previous
 	// spec is known.
 	from := asked
-	if errLowest == nil && (errAsked != nil || lowest.Compare(asked) < 0) {
+	if errLowest == nil {
 		from = lowest
+	}
+	if from.HasNewerMinor(to) {
+		// Another tool has upgraded the hosts.
+		l.Warn(path, "the servers run %s: no server is created or changed until you set this version", from)
+		return
 	}
 	if from.IsZero() {
 		return
@@ -80,7 +85,7 @@ func step(l *finding.List, path *field.Path, stored *controlplanev1.RKE2ControlP
 	if version.SkipsMinor(from, to) {
 		detail := fmt.Sprintf("a direct upgrade from %s to %s is not supported, because Kubernetes supports one minor version at a time: use a release of v%d.%d first",
 			from, to, from.Major, from.Minor+1)
-		if from.String() != stored.Spec.Version {
+		if asked, err := version.Parse(stored.Spec.Version); err != nil || from.Compare(asked) < 0 {
 			detail = fmt.Sprintf("servers still run %s, and Kubernetes supports one minor version at a time: wait until all servers run %s", from, stored.Spec.Version)
 		}
 		l.Refuse(field.Invalid(path, to.String(), detail))

@@ -55,11 +55,15 @@ func TestChangeOfVersion(t *testing.T) {
 		"rollout turned round to something between": {from: "v1.35.99+rke2r1", stored: changes{running("v1.34.3+rke2r1")}, to: "v1.35.3+rke2r1", want: want{Warnings: []string{"spec.version: a server still runs v1.35.3+rke2r1"}}},
 		"rollout turned too far":                    {from: "v1.35.99+rke2r1", stored: changes{running("v1.34.3+rke2r1")}, to: "v1.34.2+rke2r1", want: want{Errors: []string{`spec.version: Invalid value: "v1.34.2+rke2r1": a downgrade from v1.35.99+rke2r1`}}},
 
-		"nothing runs yet":           {from: "v1.99.0+rke2r1", stored: changes{notYet}, to: "v1.35.3+rke2r1"},
-		"status lost by a move":      {from: "v1.35.3+rke2r1", stored: changes{moved}, to: "v1.34.3+rke2r1", want: want{Errors: []string{`spec.version: Invalid value: "v1.34.3+rke2r1": a downgrade from v1.35.3+rke2r1`}}},
-		"stored without a version":   {from: "", to: "v1.35.3+rke2r1"},
-		"stored with an odd version": {from: "latest", stored: changes{running("v1.33.1+rke2r1")}, to: "v1.35.3+rke2r1", want: want{Errors: []string{`spec.version: Invalid value: "v1.35.3+rke2r1": servers still run v1.33.1+rke2r1`}}},
-		"made odd":                   {from: "v1.35.3+rke2r1", to: "latest", want: want{Errors: []string{`spec.version: Invalid value: "latest": not an RKE2 release: use vX.Y.Z+rke2rN`}}},
+		"raised to what runs":                     {from: "v1.33.1+rke2r1", stored: changes{running("v1.35.3+rke2r1")}, to: "v1.35.3+rke2r1"},
+		"raised to what runs, across etcd 3.5.26": {from: "v1.33.6+rke2r1", stored: changes{running("v1.34.2+rke2r1")}, to: "v1.34.2+rke2r1"},
+		"raised too little":                       {from: "v1.33.7+rke2r3", stored: changes{running("v1.35.3+rke2r1")}, to: "v1.34.3+rke2r1", want: want{Warnings: []string{"spec.version: the servers run v1.35.3+rke2r1"}}},
+		"raised too far":                          {from: "v1.33.7+rke2r3", stored: changes{running("v1.34.3+rke2r1")}, to: "v1.36.0+rke2r1", want: want{Errors: []string{`spec.version: Invalid value: "v1.36.0+rke2r1": a direct upgrade from v1.34.3+rke2r1`}}},
+		"nothing runs yet":                        {from: "v1.99.0+rke2r1", stored: changes{notYet}, to: "v1.35.3+rke2r1"},
+		"status lost by a move":                   {from: "v1.35.3+rke2r1", stored: changes{moved}, to: "v1.34.3+rke2r1", want: want{Errors: []string{`spec.version: Invalid value: "v1.34.3+rke2r1": a downgrade from v1.35.3+rke2r1`}}},
+		"stored without a version":                {from: "", to: "v1.35.3+rke2r1"},
+		"stored with an odd version":              {from: "latest", stored: changes{running("v1.33.1+rke2r1")}, to: "v1.35.3+rke2r1", want: want{Errors: []string{`spec.version: Invalid value: "v1.35.3+rke2r1": servers still run v1.33.1+rke2r1`}}},
+		"made odd":                                {from: "v1.35.3+rke2r1", to: "latest", want: want{Errors: []string{`spec.version: Invalid value: "latest": not an RKE2 release: use vX.Y.Z+rke2rN`}}},
 
 		"across etcd 3.5.26": {from: "v1.33.6+rke2r1", to: "v1.34.2+rke2r1", want: want{Errors: []string{
 			`spec.version: Invalid value: "v1.34.2+rke2r1": etcd 3.6.7 of this release requires members with at least etcd 3.5.26, but v1.33.6+rke2r1 has etcd 3.5.21: upgrade to v1.33.7+rke2r2`}}},

@@ -61,6 +61,25 @@ func (r *Reconciler) reconcilePool(ctx context.Context, t *target) error {
 	return nil
 }
 
+// holdPool keeps the version in the data of a pool whose version the servers do not allow yet, and returns held. The
+// data still follow all other inputs: with a previous token or address, no machine could join.
+func (r *Reconciler) holdPool(ctx context.Context, t *target, held *bootstrapdata.Wait) error {
+	current, err := r.currentData(ctx, t)
+	if err != nil {
+		return err
+	}
+	before, recorded := recordOn(current)
+	if !recorded {
+		return held
+	}
+	t.Pool = t.Pool.DeepCopy()
+	t.Pool.Spec.Template.Spec.Version = before.Version
+	if err := r.reconcilePool(ctx, t); err != nil {
+		return err
+	}
+	return held
+}
+
 // currentData returns the current data of the pool, nil if there are none of this config. The read bypasses the cache,
 // because the data would otherwise be rendered again.
 func (r *Reconciler) currentData(ctx context.Context, t *target) (*corev1.Secret, error) {

@@ -154,7 +154,15 @@ func (r *Reconciler) reconcile(ctx context.Context, t *target) error {
 		return bootstrapdata.WaitFor(bootstrapv1.WaitingForClusterInfrastructureReason,
 			"waiting for the infrastructure of Cluster %s to be provisioned", t.Cluster.Name)
 	}
-	if t.Pool != nil {
+	held, err := r.skew(ctx, t)
+	switch {
+	case err != nil:
+		return err
+	case held != nil && t.Pool != nil:
+		return r.holdPool(ctx, t, held)
+	case held != nil:
+		return held
+	case t.Pool != nil:
 		return r.reconcilePool(ctx, t)
 	}
 	if err := r.generate(ctx, t); err != nil {

@@ -72,7 +72,7 @@ func (e *Extension) skew(ctx context.Context, d *deployment, release string) (st
 	if len(servers) == 0 {
 		return "RKE2ControlPlane " + d.controlPlane.Name + " has no server", nil
 	}
-	return inplace.Skew(release, servers), nil
+	return desired.Skew(release, servers), nil
 }
 
 // runs returns why the Node is not Ready with a release, empty if the Node is.

@@ -110,10 +110,14 @@ func (e *Extension) advance(ctx context.Context, d *deployment, w *worker, s sur
 			return answer{}, err
 		}
 		w.machine = subject.Machine
-		if change, _ := inplace.RecordOf(w.machine); do == follow && change.State == model.ChangeRunning {
+		change, _ := inplace.RecordOf(w.machine)
+		if do == checkAgain && change.State == model.ChangeFailed {
+			return answer{waitingRetry, why}, nil
+		}
+		if do == follow && change.State == model.ChangeRunning {
 			return answer{runningRetry, progress(change)}, nil
 		}
-		if do == follow && f.change.Step != model.StepPrepare {
+		if do == checkAgain || do == follow && f.change.Step != model.StepPrepare {
 			// The Node must be read after the drain, and after the result of the host.
 			return answer{1, progress(f.change)}, nil
 		}
@@ -123,7 +127,7 @@ func (e *Extension) advance(ctx context.Context, d *deployment, w *worker, s sur
 
 func (e *Extension) act(ctx context.Context, do action, d *deployment, w *worker, s *inplace.Subject) error {
 	switch do {
-	case follow:
+	case follow, checkAgain:
 		return e.changer.Follow(ctx, s)
 	case prepare:
 		return e.changer.Prepare(ctx, s, *w.host, w.spec())

@@ -231,6 +231,20 @@ func TestRemediationIsAllowedAgain(t *testing.T) {
 	w.says("the state of the host is unknown")
 }
 
+func TestRepairedWorkerEndsItsFailure(t *testing.T) {
+	w := newWorld(t, require)
+	w.rollOut(first, patched)
+	w.restarts()
+	w.hostReports("switch", "Failed\nno kube-proxy")
+	w.kubeletReports(patchRelease, corev1.ConditionTrue)
+	w.says("has not reverted the change: no kube-proxy")
+	skip(time.Minute)
+	w.says("has not reverted the change: no kube-proxy")
+	w.hostReports("read", "Succeeded")
+	w.says("done")
+	w.Expect(w.recorded("worker")).To(ContainSubstring(patchRelease))
+}
+
 func TestRestartOfAnotherSetEndsFirst(t *testing.T) {
 	w := newWorld(t, require)
 	w.addWorker("other")

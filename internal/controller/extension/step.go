@@ -8,7 +8,7 @@ import (
 	"github.com/drover-project/drover/internal/model"
 )
 
-// retryTime is the time until a change that was blocked or canceled is tried again.
+// retryTime is the time until a change that was canceled is tried again.
 const retryTime = 2 * time.Minute
 
 // facts are what the next step of a worker's update depends on.
@@ -37,6 +37,8 @@ const (
 	wait action = iota
 	// follow asks the host or the drain for the state of the running step.
 	follow
+	// checkAgain lets the host repeat its check of a failed change, and waits while the change stays failed.
+	checkAgain
 	prepare
 	announce
 	drain
@@ -94,7 +96,7 @@ func hold(c inplace.Record, why string) (action, string) {
 
 func beforeRestart(f facts) (action, string) {
 	switch c := f.change; {
-	case c.Step == "" || c.State == model.ChangeBlocked && f.lasted >= retryTime:
+	case c.Step == "" || c.State == model.ChangeBlocked && f.lasted >= model.RetryAfter(c.Retries):
 		return prepare, ""
 	case c.State == model.ChangeBlocked:
 		return wait, "the change can't be prepared, and is tried again: " + c.Message
@@ -129,7 +131,7 @@ func afterRestart(f facts) (action, string) {
 	case c.State == model.ChangeSucceeded:
 		return wait, f.unproven
 	default:
-		return wait, "the change has failed, and the host has not reverted the change: " + c.Message + ". Delete the Machine"
+		return checkAgain, "the change has failed, and the host has not reverted the change: " + c.Message + ". Repair the worker, or delete the Machine"
 	}
 }
 

@@ -54,6 +54,10 @@ func addObstacles(differences []Difference, cp *controlplanev1.RKE2ControlPlane,
 	}
 	from, to := ServerStates(cp, m, config)
 	from.Server, to.Server = ServerConfig(cp, from.Server), ServerConfig(cp, to.Server)
+	if version.SameKubernetes(OtherVersion(m, ""), to.Version) {
+		// Another tool has upgraded the host, perhaps by several minor versions. The host checks its release.
+		from.Version = to.Version
+	}
 	for _, found := range obstacles(from, to) {
 		switch top, _, _ := strings.Cut(found.Field, "."); top {
 		case "version":

@@ -3,6 +3,7 @@ package desired
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -129,11 +130,21 @@ func templateDiffers(cp *controlplanev1.RKE2ControlPlane, infra *unstructured.Un
 	switch {
 	case kind != wantKind:
 		return fmt.Sprintf("infrastructure template %s %s, desired %s %s", kind, name, wantKind, ref.Name)
-	case name != ref.Name:
+	case name != ref.Name && !AcceptsTemplate(cp, name):
 		return fmt.Sprintf("infrastructure template %s, desired %s", name, ref.Name)
 	default:
 		return ""
 	}
+}
+
+// AcceptsTemplate reports whether the servers of a previous infrastructure template may stay.
+func AcceptsTemplate(cp *controlplanev1.RKE2ControlPlane, name string) bool {
+	return slices.Contains(ListedIn(cp, controlplanev1.AcceptedTemplatesAnnotation), name)
+}
+
+// ListedIn returns the names in an annotation. Commas or spaces separate the names.
+func ListedIn(cp *controlplanev1.RKE2ControlPlane, annotation string) []string {
+	return strings.Fields(strings.ReplaceAll(cp.Annotations[annotation], ",", " "))
 }
 
 func orNone(s string) string {

@@ -18,6 +18,7 @@ import (
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/hostchange"
 	"github.com/drover-project/drover/internal/inplace"
+	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/model"
@@ -162,7 +163,7 @@ func (n worker) unfit() string {
 		_, recorded := inplace.RecordOf(m)
 		_, updating := m.Annotations[clusterv1.UpdateInProgressAnnotation]
 		// Such an update can't begin before the servers are upgraded, and that upgrade waits for the rotation.
-		updating = updating && inplace.Skew(m.Spec.Version, n.servers) == ""
+		updating = updating && desired.Skew(m.Spec.Version, n.servers) == ""
 		switch {
 		case !m.DeletionTimestamp.IsZero():
 			return "Machine " + m.Name + " is being deleted"

@@ -130,7 +130,7 @@ var (
 	consents   = []environment.Kind{environment.UserAcceptsOtherCluster, environment.UserAcceptsLoss}
 	unexpected = []environment.Kind{
 		environment.NodeFound, environment.JoinTimeout, environment.StalledLearnerEvicted, environment.HealthCheckMarks, environment.HealthCheckUnmarks,
-		environment.ChangeTimeout, environment.UserRetries, environment.UserRepairsHost, environment.UserDeletesStuck,
+		environment.ChangeTimeout, environment.HostConfirmsLater, environment.UserRetries, environment.UserRepairsHost, environment.UserDeletesStuck,
 		environment.CallBreaksOff, environment.CallEndsUnseen, environment.UserRestartsServer, environment.UserRepairsWorker, environment.UserRestoresKeys,
 	}
 )

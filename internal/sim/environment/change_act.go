@@ -46,6 +46,9 @@ func (w *World) endChange(s *Server, how model.Outcome) outcome {
 		if s.mayStop() || s.Host() < Failed && !repeats && s.hasNewState() != (how == model.Applied) {
 			out.breach = "I27: a change ends, and the Machine does not show what its host runs"
 		}
+		if how == model.Applied && s.Record() == SwitchFailed && *s&(Undesired|Obstacle|RestartDue) == 0 {
+			out.breach = "I28: a change that the host reports as failed counts as applied"
+		}
 		s.SetExcluded(Included)
 	}
 	s.SetRecord(NoRecord)

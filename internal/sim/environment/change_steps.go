@@ -24,6 +24,8 @@ func (r Assumptions) changeSteps(out []Step, w *World, n int8) []Step {
 		if w.External || w.Leader() >= 0 {
 			out = add(out, ResultRead, n)
 		}
+	case record == SwitchFailed && works && !s.Has(ComponentFailed) && !s.Has(RestartDue):
+		out = add(out, HostConfirmsLater, n)
 	case s.Has(Overdue):
 	case record == Preparing, record.switched() && (!works || s.Has(ComponentFailed)) && (finished || s.Host() != Up || s.Task() == TaskPending && !works):
 		out = add(out, ChangeTimeout, n)
@@ -75,6 +77,9 @@ func (r Assumptions) changeFaults(out []Step, w *World, n int8) []Step {
 	}
 	if s.Task() == TaskStopped && s.Has(RestartDue) && s.Host() == Up && !r.Observed {
 		out = add(out, ReloadFails, n)
+	}
+	if s.Task() == TaskChecking && w.MinorChange && !s.Has(RestartDue) && s.Host() == Up && !r.Observed {
+		out = add(out, HostSeesMore, n)
 	}
 	if s.Task() == TaskPending {
 		out = add(out, TaskLost, n)
@@ -152,6 +157,9 @@ func (s *Server) applyChange(k Kind) {
 		s.SetTask(TaskSucceeded)
 	case HostGivesUp:
 		s.SetTask(TaskFailed)
+	case HostConfirmsLater:
+		s.SetTask(TaskSucceeded)
+		s.SetRecord(SwitchSucceeded)
 	case ResultRead:
 		s.SetRecord(results[s.Task()])
 	case ChangeTimeout:
@@ -173,7 +181,7 @@ func (s *Server) sufferInChange(k Kind) {
 		s.Clear(Overdue)
 	case TaskLost:
 		s.SetTask(NoTask)
-	case ReloadFails:
+	case ReloadFails, HostSeesMore:
 		s.SetTask(TaskFailed)
 	case EndInterrupted:
 		s.SetExcluded(Included)

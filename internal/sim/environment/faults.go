@@ -110,7 +110,7 @@ var faultOf = map[Kind]Fault{
 	SpecMatchesAgain: BadChange, UserChangesSurge: SurgeChange, ComponentFails: ComponentFailure, FirewallRefuses: FirewallRule,
 	UserTriesChange: BadChange, UserHolds: Hold, UserForbidsInPlace: ModeChange, UserSwapsMode: ModeChange,
 	PrepareFails: TaskFailure, TaskLost: TaskFailure, EndInterrupted: TaskFailure, MarkedDespiteRestart: TaskFailure,
-	ReloadFails: TaskFailure, CallFails: TaskFailure, AnswerLost: TaskFailure, WorkerFails: TaskFailure, UserDeletesRotation: RestoreCancel,
+	ReloadFails: TaskFailure, HostSeesMore: TaskFailure, CallFails: TaskFailure, AnswerLost: TaskFailure, WorkerFails: TaskFailure, UserDeletesRotation: RestoreCancel,
 }
 
 // FaultOf returns the fault of the Budget that a step costs. The second result

@@ -79,6 +79,7 @@ const (
 	HostConfirms
 	HostReverts
 	HostGivesUp
+	HostConfirmsLater
 	ResultRead
 	ChangeTimeout
 	// A user does what the wait of a change in place asks for.
@@ -157,6 +158,7 @@ const (
 	MarkedDespiteRestart
 	// Faults of a rotation. HostReboots is HostRecovers for a host whose RKE2 starts again.
 	ReloadFails
+	HostSeesMore
 	CallFails
 	AnswerLost
 	WorkerFails
@@ -289,7 +291,7 @@ func (w *World) applyProgress(st Step, s *Server) {
 		w.applyMachine(st, s)
 	case HostProvisioned, HostReported, StartsCluster, BecomesLearner, MemberStarts, MemberPromoted, StalledLearnerEvicted, NodeRegisters, APIResponds:
 		w.applyJoin(st, s)
-	case ChangePrepared, PodsEvicted, ServerStops, ServerStarts, HostConfirms, HostReverts, HostGivesUp, ResultRead, ChangeTimeout, UserRetries, UserRepairsHost, UserDeletesStuck:
+	case ChangePrepared, PodsEvicted, ServerStops, ServerStarts, HostConfirms, HostReverts, HostGivesUp, HostConfirmsLater, ResultRead, ChangeTimeout, UserRetries, UserRepairsHost, UserDeletesStuck:
 		s.applyChange(st.Kind)
 	case StaticPodsStop:
 		s.Set(PodsStopped)

@@ -115,6 +115,7 @@ var unnoticed = map[string]string{
 	"resume_undone_deletion":       "a World has one management cluster",
 	"keep_virtual_ip_during_drain": "no drain deletes kube-vip in a World",
 	"etcd_upgrade_path":            "a World has no releases",
+	"wait_for_charts":              "a World has no charts",
 	"never_downgrade_servers":      "the rules that create and replace servers also check the version, and this rule names the cause",
 	"wait_for_restarted_server":    "restart_one_server_at_a_time also waits, and this rule names the result of the restart",
 	"require_change_in_place":      "the rules that replace servers also check the mode, and this rule names the fields",
@@ -147,6 +148,17 @@ func TestEveryRuleIsNeeded(t *testing.T) {
 
 // classics are mistakes of other providers and of earlier versions.
 var classics = []mutation{
+	{
+		name: "a failed change counts as applied when Drover sees no fault", run: minorChange(inPlace(3, environment.Require, environment.TaskFailure)), breach: "I28: a change that the host reports as failed",
+		decide: instead(func(s model.Observation) model.Action {
+			for _, m := range s.Machines {
+				if m.Change != nil && m.Change.State == model.ChangeFailed && m.NodeReady() && !s.IsUnhealthy(&m) {
+					return model.EndChange{Machine: m.Name, Outcome: model.Applied}
+				}
+			}
+			return nil
+		}),
+	},
 	{
 		name: "the member is removed before the drain", run: small(3, 1, environment.BudgetOf()), breach: "I1",
 		decide: instead(func(s model.Observation) model.Action {

@@ -77,6 +77,7 @@ func All() []Scenario {
 		restoreRollsBack, restoreSameHost, scheduledSnapshots,
 		restoreAfterQuorumLoss, restoreKilledHalfway, restoreIntoNewManagement, restoreWrongToken, resetByHand, snapshotBeforeUpgrade,
 		behindHAProxy,
+		inPlaceFailed, upgradedByAnotherTool,
 		onlyServerDeleted, onlyServerUnhealthy, voterWithoutNode,
 	}
 }

@@ -1,0 +1,42 @@
+package bootstrap
+
+import (
+	"testing"
+
+	. "github.com/onsi/gomega"
+	corev1 "k8s.io/api/core/v1"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+	"sigs.k8s.io/cluster-api/util/conditions"
+
+	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+)
+
+// The spec of the control plane has the next minor version, and the servers wait for a window.
+func TestNoWorkerGetsAheadOfTheServers(t *testing.T) {
+	const next, why = "v1.37.0+rke2r1", "version v1.37.0+rke2r1 is newer than version v1.36.3+rke2r1 of server server"
+	w := running(t)
+	w.server("server", nil)
+	w.pool(nil, nil)
+	w.hasData("pool")
+	w.updateControlPlane(func(cp *controlplanev1.RKE2ControlPlane) { cp.Spec.Version = next })
+	w.updatePool(func(p *clusterv1.MachinePool) { p.Spec.Template.Spec.Version = next })
+	w.worker("worker", func(m *clusterv1.Machine) { m.Spec.Version = next })
+	w.waits("worker", bootstrapv1.DataSecretNotAvailableReason, why)
+	w.eventually(func(g Gomega) {
+		g.Expect(conditions.GetMessage(w.config("pool"), bootstrapv1.ReadyCondition)).To(ContainSubstring(why))
+	})
+
+	token := &corev1.Secret{}
+	w.get("demo-token", token)
+	w.patch(token, func() { token.Data["value"] = []byte("another-token") })
+	w.renewed("another-token")
+	w.Expect(string(w.data().Data["value"])).To(ContainSubstring("_b_wanted='v1.36.3+rke2r1'"))
+	w.reconciledWithoutWrite()
+
+	server, controlPlane := w.machine("server"), w.controlPlane()
+	w.patch(server, func() { server.Spec.Version = next })
+	w.patchStatus(controlPlane, func() { controlPlane.Status.Version = next })
+	w.renewed("_b_wanted='" + next + "'")
+	w.hasData("worker")
+}

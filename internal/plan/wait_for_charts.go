@@ -1,0 +1,55 @@
+package plan
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/drover-project/drover/internal/model"
+)
+
+const (
+	// WaitForCharts is the name of the rule that waits for RKE2's charts.
+	WaitForCharts = "wait_for_charts"
+	// SlowCharts is how long RKE2's charts may take before the wait needs an operator.
+	SlowCharts = 10 * time.Minute
+	// chartsRecheck is longer than other short waits, because each observation reads the content of all charts.
+	chartsRecheck = 5 * time.Second
+)
+
+// waitForCharts holds the next healthy server of a change in place. The first server does not wait,
+// and neither does an unhealthy server, because the change may be the repair.
+var waitForCharts = Rule{
+	Name: WaitForCharts,
+	Why:  "The first server with a new release upgrades RKE2's charts for the whole cluster, also the network plugin. A restart meanwhile would add a second outage.",
+	Next: "the next server restarts",
+	Options: []string{
+		"correct what the message names, such as an image that can't be pulled",
+		"to continue without a chart, add its name to the annotation rke2.controlplane.cluster.x-k8s.io/ignored-charts of the control plane",
+	},
+	decide: func(v *view) (model.Decision, bool) {
+		chart := v.PendingChart
+		if chart == nil || v.rotating() || v.restarting != nil {
+			return pass()
+		}
+		candidates := v.toChange()
+		if len(candidates) == 0 || slices.ContainsFunc(candidates, v.needsNoRepair) {
+			return pass()
+		}
+		w := model.Wait{
+			Message: fmt.Sprintf("the next server waits for HelmChart %s: %s", chart.Name, chart.Problem), Recheck: chartsRecheck,
+			Blockers: []model.Blocker{{Kind: "HelmChart", Name: chart.Name, Since: v.Now.Add(-chart.For), Unblock: "wait until the chart is rolled out"}},
+		}
+		if chart.Name == "" {
+			w.Message = "the next server waits, because the charts of RKE2 can't be read: " + chart.Problem
+			w.Blockers[0] = v.clusterBlocker("wait until the workload cluster can be read")
+		}
+		if chart.For < SlowCharts {
+			return wait(w)
+		}
+		if chart.Name != "" {
+			w.Blockers[0].Unblock = "correct the cause, or ignore the chart (docs/operate/in-place.md)"
+		}
+		return wait(forOperator(w))
+	},
+}

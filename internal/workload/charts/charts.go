@@ -1,0 +1,153 @@
+// Package charts finds out whether the charts that come with RKE2 are rolled out. RKE2 writes a HelmChart for each
+// chart when a server starts, and its Helm controller installs the chart with a Job (k3s-io/helm-controller).
+package charts
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+
+	appsv1 "k8s.io/api/apps/v1"
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/drover-project/drover/internal/workload"
+)
+
+const (
+	// bundledAnnotation is on the HelmCharts of RKE2's own manifests (charts/build-chart.sh of RKE2).
+	bundledAnnotation = "helm.cattle.io/chart-url"
+	releaseAnnotation = "meta.helm.sh/release-name"
+	// The chart of Calico installs an operator, which creates the DaemonSets in a namespace of their own.
+	calicoChart, calicoNamespace = "rke2-calico", "calico-system"
+)
+
+var chartList = schema.GroupVersionKind{Group: "helm.cattle.io", Version: "v1", Kind: "HelmChartList"}
+
+// Reader reads the charts of one workload cluster.
+type Reader struct {
+	Client client.Reader
+	// Ignored are the names of charts that do not count.
+	Ignored []string
+	// AirGapped is true if workers may get the images of a release only with their own upgrade, which follows that of
+	// the servers.
+	AirGapped bool
+}
+
+// Pending returns the first chart that is not rolled out, and what the chart waits for. The name is empty if there is none.
+func (r Reader) Pending(ctx context.Context) (name, problem string, err error) {
+	ctx, cancel := workload.ForCalls(ctx, 2)
+	defer cancel()
+	charts, err := r.bundled(ctx)
+	if err != nil || len(charts) == 0 {
+		return "", "", err
+	}
+	sets := &appsv1.DaemonSetList{}
+	if err := r.Client.List(ctx, sets); err != nil {
+		return "", "", fmt.Errorf("failed to list DaemonSets: %w", err)
+	}
+	// A far cluster has no time for one request after the other.
+	problems, errs := make([]string, len(charts)), make([]error, len(charts))
+	var wg sync.WaitGroup
+	for i := range charts {
+		wg.Go(func() { problems[i], errs[i] = r.problemOf(ctx, &charts[i], sets.Items) })
+	}
+	wg.Wait()
+	for i := range charts {
+		if errs[i] != nil {
+			return "", "", fmt.Errorf("failed to read the state of HelmChart %s: %w", charts[i].GetName(), errs[i])
+		}
+		if problems[i] != "" {
+			return charts[i].GetName(), problems[i], nil
+		}
+	}
+	return "", "", nil
+}
+
+func (r Reader) problemOf(ctx context.Context, chart *unstructured.Unstructured, sets []appsv1.DaemonSet) (string, error) {
+	if problem, err := r.installation(ctx, chart); problem != "" || err != nil {
+		return problem, err
+	}
+	for i := range sets {
+		if chartOf(&sets[i]) != chart.GetName() {
+			continue
+		}
+		if problem, err := r.rollout(ctx, &sets[i]); problem != "" || err != nil {
+			return problem, err
+		}
+	}
+	return "", nil
+}
+
+// bundled returns the HelmCharts of RKE2 that count.
+func (r Reader) bundled(ctx context.Context) ([]unstructured.Unstructured, error) {
+	list := &unstructured.UnstructuredList{}
+	list.SetGroupVersionKind(chartList)
+	err := r.Client.List(ctx, list, client.InNamespace(workload.SystemNamespace))
+	if err != nil && !meta.IsNoMatchError(err) && !apierrors.IsNotFound(err) {
+		return nil, fmt.Errorf("failed to list HelmCharts: %w", err)
+	}
+	return slices.DeleteFunc(list.Items, func(chart unstructured.Unstructured) bool {
+		return chart.GetAnnotations()[bundledAnnotation] == "" || chart.GetDeletionTimestamp() != nil || slices.Contains(r.Ignored, chart.GetName())
+	}), nil
+}
+
+func chartOf(set *appsv1.DaemonSet) string {
+	if set.Namespace == calicoNamespace {
+		return calicoChart
+	}
+	return set.Annotations[releaseAnnotation]
+}
+
+// installation returns why the present content of a chart is not installed, "" if it is.
+func (r Reader) installation(ctx context.Context, chart *unstructured.Unstructured) (string, error) {
+	// Until the controller has copied new content into the ConfigMap, the Job is that of the previous content.
+	content, _, _ := unstructured.NestedString(chart.Object, "spec", "chartContent")
+	copied := &corev1.ConfigMap{}
+	key := client.ObjectKey{Namespace: chart.GetNamespace(), Name: "chart-content-" + chart.GetName()}
+	if err := r.Client.Get(ctx, key, copied); client.IgnoreNotFound(err) != nil {
+		return "", err
+	}
+	if copied.Data[chart.GetName()+".tgz.base64"] != content {
+		return "the Helm controller of RKE2 has not begun to install the chart", nil
+	}
+	job := &batchv1.Job{}
+	key.Name = "helm-install-" + chart.GetName()
+	if err := r.Client.Get(ctx, key, job); apierrors.IsNotFound(err) {
+		return "Job " + key.String() + " does not exist", nil
+	} else if err != nil || job.Status.Succeeded > 0 {
+		return "", err
+	}
+	pods, err := r.podsOf(ctx, job.Namespace, job.Spec.Selector)
+	if err != nil || pods.allExcused() {
+		return "", err
+	}
+	return "Job " + key.String() + " has not completed" + pods.problem, nil
+}
+
+// rollout returns why a DaemonSet is not rolled out, "" if it is.
+func (r Reader) rollout(ctx context.Context, set *appsv1.DaemonSet) (string, error) {
+	name, status := "DaemonSet "+client.ObjectKeyFromObject(set).String(), set.Status
+	if status.ObservedGeneration < set.Generation {
+		return "the rollout of " + name + " has not begun", nil
+	}
+	done := status.NumberAvailable
+	if set.Spec.UpdateStrategy.Type != appsv1.OnDeleteDaemonSetStrategyType {
+		done = min(done, status.UpdatedNumberScheduled)
+	}
+	if done >= status.DesiredNumberScheduled {
+		return "", nil
+	}
+	// An excused pod uses up maxUnavailable, so the other pods may never be updated.
+	pods, err := r.podsOf(ctx, set.Namespace, set.Spec.Selector)
+	if err != nil || pods.allExcused() {
+		return "", err
+	}
+	return fmt.Sprintf("%s has %d of %d pods up-to-date and available%s", name, done, status.DesiredNumberScheduled, pods.problem), nil
+}

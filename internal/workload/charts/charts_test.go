@@ -1,0 +1,118 @@
+package charts_test
+
+import (
+	"testing"
+
+	. "github.com/onsi/gomega"
+	appsv1 "k8s.io/api/apps/v1"
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/controller-runtime/pkg/client/fake"
+
+	"github.com/drover-project/drover/internal/workload"
+	"github.com/drover-project/drover/internal/workload/charts"
+)
+
+// site is a cluster with one chart that is rolled out. The pod belongs to the Job and to the DaemonSet.
+type site struct {
+	reader  charts.Reader
+	chart   *unstructured.Unstructured
+	content *corev1.ConfigMap
+	job     *batchv1.Job
+	set     *appsv1.DaemonSet
+	pod     *corev1.Pod
+	node    *corev1.Node
+}
+
+func newSite(name string) *site {
+	meta := func(name string) metav1.ObjectMeta {
+		return metav1.ObjectMeta{Namespace: metav1.NamespaceSystem, Name: name, Labels: map[string]string{"app": "net"}}
+	}
+	selector := &metav1.LabelSelector{MatchLabels: map[string]string{"app": "net"}}
+	s := &site{
+		chart:   &unstructured.Unstructured{Object: map[string]any{"apiVersion": "helm.cattle.io/v1", "kind": "HelmChart", "spec": map[string]any{"chartContent": "new"}}},
+		content: &corev1.ConfigMap{ObjectMeta: meta("chart-content-" + name), Data: map[string]string{name + ".tgz.base64": "new"}},
+		job:     &batchv1.Job{ObjectMeta: meta("helm-install-" + name), Spec: batchv1.JobSpec{Selector: selector}, Status: batchv1.JobStatus{Succeeded: 1}},
+		set: &appsv1.DaemonSet{ObjectMeta: meta("net"), Spec: appsv1.DaemonSetSpec{Selector: selector}, Status: appsv1.DaemonSetStatus{
+			DesiredNumberScheduled: 3, UpdatedNumberScheduled: 3, NumberAvailable: 3,
+		}},
+		pod:  &corev1.Pod{ObjectMeta: meta("net-a"), Spec: corev1.PodSpec{NodeName: "a"}},
+		node: &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "a"}},
+	}
+	s.pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}}
+	s.set.Annotations = map[string]string{"meta.helm.sh/release-name": name}
+	s.chart.SetNamespace(metav1.NamespaceSystem)
+	s.chart.SetName(name)
+	s.chart.SetAnnotations(map[string]string{"helm.cattle.io/chart-url": "https://example.com/chart.tgz"})
+	return s
+}
+
+func (s *site) pending(t *testing.T) (name, problem string) {
+	t.Helper()
+	s.reader.Client = fake.NewClientBuilder().WithObjects(s.chart, s.content, s.job, s.set, s.pod, s.node).Build()
+	name, problem, err := s.reader.Pending(t.Context())
+	NewWithT(t).Expect(err).NotTo(HaveOccurred())
+	return name, problem
+}
+
+func lacksImage(s *site) {
+	s.pod.Status = corev1.PodStatus{InitContainerStatuses: []corev1.ContainerStatus{{State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "ImagePullBackOff"}}}}}
+}
+
+func unschedulable(s *site) {
+	s.pod.Spec.NodeName = ""
+	s.pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Reason: corev1.PodReasonUnschedulable}}
+}
+
+func installs(s *site)  { s.job.Status.Succeeded = 0 }
+func rollsOut(s *site)  { s.set.Status.UpdatedNumberScheduled = 1 }
+func airGapped(s *site) { s.reader.AirGapped = true }
+func onAServer(s *site) { s.node.Labels = map[string]string{workload.ControlPlaneRoleLabel: "true"} }
+func nodeIsOff(s *site) {
+	s.pod.Status = corev1.PodStatus{}
+	s.node.Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionUnknown}}
+}
+
+func TestPendingChart(t *testing.T) {
+	type changes = []func(*site)
+	const pulling = "DaemonSet kube-system/net has 1 of 3 pods up-to-date and available: pod net-a is not ready on Node a (ImagePullBackOff)"
+	for name, c := range map[string]struct {
+		changes changes
+		want    string
+	}{
+		"rolled out":                     {},
+		"the Job is of previous content": {changes{func(s *site) { s.content.Data["rke2-cilium.tgz.base64"] = "previous" }}, "the Helm controller of RKE2 has not begun to install the chart"},
+		"the Job is being replaced":      {changes{func(s *site) { s.job.Name = "other" }}, "Job kube-system/helm-install-rke2-cilium does not exist"},
+		"the Job runs":                   {changes{installs}, "Job kube-system/helm-install-rke2-cilium has not completed"},
+		"no Node can run the Job":        {changes{installs, unschedulable}, ""},
+		"the status is old":              {changes{func(s *site) { s.set.Generation = 2 }}, "the rollout of DaemonSet kube-system/net has not begun"},
+		"between two pods":               {changes{rollsOut}, "DaemonSet kube-system/net has 1 of 3 pods up-to-date and available"},
+		"the last pod is not available":  {changes{func(s *site) { s.set.Status.NumberAvailable = 2 }}, "DaemonSet kube-system/net has 2 of 3 pods up-to-date and available"},
+		"the strategy is OnDelete":       {changes{rollsOut, func(s *site) { s.set.Spec.UpdateStrategy.Type = appsv1.OnDeleteDaemonSetStrategyType }}, ""},
+		"an image is missing":            {changes{rollsOut, lacksImage}, pulling},
+		"on an air-gapped server":        {changes{rollsOut, lacksImage, airGapped, onAServer}, pulling},
+		"on an air-gapped worker":        {changes{rollsOut, lacksImage, airGapped}, ""},
+		"a worker is off":                {changes{rollsOut, nodeIsOff}, ""},
+		"the DaemonSet is a user's":      {changes{rollsOut, func(s *site) { s.set.Annotations = nil }}, ""},
+		"the chart is a user's":          {changes{installs, func(s *site) { s.chart.SetAnnotations(nil) }}, ""},
+		"the chart is ignored":           {changes{installs, func(s *site) { s.reader.Ignored = []string{"rke2-cilium"} }}, ""},
+	} {
+		s := newSite("rke2-cilium")
+		for _, change := range c.changes {
+			change(s)
+		}
+		if chart, problem := s.pending(t); problem != c.want || (chart == "rke2-cilium") != (c.want != "") {
+			t.Errorf("%s: chart %q, problem %q", name, chart, problem)
+		}
+	}
+}
+
+func TestDaemonSetOfCalicosOperator(t *testing.T) {
+	s := newSite("rke2-calico")
+	s.set.Namespace, s.set.Annotations = "calico-system", nil
+	rollsOut(s)
+	chart, _ := s.pending(t)
+	NewWithT(t).Expect(chart).To(Equal("rke2-calico"))
+}

@@ -1,0 +1,101 @@
+package charts
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/drover-project/drover/internal/workload"
+)
+
+// pods is the state of the pods of a Job or DaemonSet that are not ready.
+type pods struct {
+	// excused counts the pods that no wait makes ready.
+	excused int
+	// problem describes one of the other pods, for the end of a sentence. Empty if there is none.
+	problem string
+}
+
+// allExcused reports whether only excused pods keep the owner from finishing.
+func (p pods) allExcused() bool { return p.excused > 0 && p.problem == "" }
+
+func (r Reader) podsOf(ctx context.Context, namespace string, labels *metav1.LabelSelector) (pods, error) {
+	var out pods
+	selector, err := metav1.LabelSelectorAsSelector(labels)
+	if err != nil {
+		return out, err
+	}
+	list := &corev1.PodList{}
+	if err := r.Client.List(ctx, list, client.InNamespace(namespace), client.MatchingLabelsSelector{Selector: selector}); err != nil {
+		return out, err
+	}
+	for i := range list.Items {
+		pod := &list.Items[i]
+		if conditionOf(pod, corev1.PodReady).Status == corev1.ConditionTrue && pod.DeletionTimestamp == nil {
+			continue
+		}
+		excused, err := r.isExcused(ctx, pod)
+		if err != nil {
+			return out, err
+		}
+		if !excused {
+			out.problem = ": " + describe(pod)
+			return out, nil
+		}
+		out.excused++
+	}
+	return out, nil
+}
+
+// isExcused reports whether a pod has no Node to run on, or needs the upgrade of its worker.
+func (r Reader) isExcused(ctx context.Context, pod *corev1.Pod) (bool, error) {
+	if pod.Spec.NodeName == "" {
+		return conditionOf(pod, corev1.PodScheduled).Reason == corev1.PodReasonUnschedulable, nil
+	}
+	node := &corev1.Node{}
+	if err := r.Client.Get(ctx, client.ObjectKey{Name: pod.Spec.NodeName}, node); err != nil {
+		return false, client.IgnoreNotFound(err)
+	}
+	if workload.IsServer(node) {
+		return false, nil
+	}
+	unreachable := slices.ContainsFunc(node.Status.Conditions, func(c corev1.NodeCondition) bool {
+		return c.Type == corev1.NodeReady && c.Status == corev1.ConditionUnknown
+	})
+	lacksImage := slices.Contains([]string{"ErrImagePull", "ImagePullBackOff", "ErrImageNeverPull"}, waitingReason(pod))
+	return unreachable || r.AirGapped && lacksImage, nil
+}
+
+func conditionOf(pod *corev1.Pod, kind corev1.PodConditionType) corev1.PodCondition {
+	for _, c := range pod.Status.Conditions {
+		if c.Type == kind {
+			return c
+		}
+	}
+	return corev1.PodCondition{}
+}
+
+// waitingReason returns why the first container waits that does not only wait for an init container.
+func waitingReason(pod *corev1.Pod) string {
+	for _, c := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
+		if waiting := c.State.Waiting; waiting != nil && waiting.Reason != "PodInitializing" {
+			return waiting.Reason
+		}
+	}
+	return ""
+}
+
+func describe(pod *corev1.Pod) string {
+	text := fmt.Sprintf("pod %s is not ready", pod.Name)
+	if pod.Spec.NodeName != "" {
+		text += " on Node " + pod.Spec.NodeName
+	}
+	if reason := waitingReason(pod); reason != "" {
+		text += " (" + reason + ")"
+	}
+	return text
+}
