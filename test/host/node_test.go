@@ -162,7 +162,7 @@ func (n *node) hold(pattern string) {
 // startFailing starts a Switch whose first wait for health has a short limit. The wait of the revert has the long limit.
 func (n *node) startFailing(id string, seconds int) func() nodetask.Result {
 	n.t.Helper()
-	const limit = "/var/lib/drover/current/work/health-timeout"
+	const limit = "/var/lib/rancher/drover/current/work/health-timeout"
 	n.Put("/usr/local/sbin/journalctl", []byte("#!/bin/sh\n[ ! -e "+limit+" ] || echo 180 >"+limit+"\nexec /usr/bin/journalctl \"$@\"\n"), 0o755)
 	n.Put(limit, fmt.Append(nil, seconds), 0o600)
 	return n.start(nodetask.Task{ID: id, Verb: nodetask.Switch})
@@ -189,6 +189,6 @@ func (n *node) wantClean() {
 	n.t.Helper()
 	n.Await("! systemctl is-active drover-task")
 	n.want("systemctl is-enabled drover-task", "disabled")
-	n.want("find /etc /usr/local /opt /var/lib/rancher /var/lib/drover -name '.drover-*' -o -name work -o -name trash", "")
-	n.want("grep -r "+secret+" /var/lib/drover; journalctl --unit drover-task | grep "+secret, "")
+	n.want("find /etc /usr/local /opt /var/lib/rancher /var/lib/rancher/drover -name '.drover-*' -o -name work -o -name trash", "")
+	n.want("grep -r "+secret+" /var/lib/rancher/drover; journalctl --unit drover-task | grep "+secret, "")
 }

@@ -50,7 +50,7 @@ case "$*" in st*rke2-*) ! mkdir "/run/missed-$1" 2>/dev/null || exit 1 ;; esac
 exec /usr/bin/systemctl "$@"
 `), 0o755)
 	first, second := n.start(nodetask.Task{ID: "one", Verb: nodetask.Switch}), n.start(nodetask.Task{ID: "one", Verb: nodetask.Switch})
-	n.Await("[ -e /var/lib/drover/tasks/one/begun ]")
+	n.Await("[ -e /var/lib/rancher/drover/tasks/one/begun ]")
 	// The host has the change already, and the next task must wait for the Switch.
 	n.prepare("next", c, nodetask.Succeeded)
 	n.wantResult(first(), nodetask.Succeeded)
@@ -70,17 +70,17 @@ exec /usr/bin/systemctl "$@"
 }
 
 func TestTaskNamesWhatBlocksIt(t *testing.T) {
-	const mount = "mount -t tmpfs -o size=1m tmpfs /var/lib/drover"
+	const mount = "mount -t tmpfs -o size=1m tmpfs /var/lib/rancher/drover"
 	n := newNode(t, render.FirstServer, "/usr/local", nil)
 	before := n.Run(state)
-	n.Run("mkdir /var/lib/drover")
+	n.Run("mkdir /var/lib/rancher/drover")
 	for _, c := range []struct {
 		id, setUp, tearDown string
 		change              func(*hostchange.Change)
 		cause               string
 	}{
-		{id: "full", setUp: mount + "; ! cp /dev/zero /var/lib/drover/full", tearDown: "umount -l /var/lib/drover", cause: "No space left"},
-		{id: "small", setUp: mount, tearDown: "umount -l /var/lib/drover", cause: "The disk of /var/lib/drover has less than"},
+		{id: "full", setUp: mount + "; ! cp /dev/zero /var/lib/rancher/drover/full", tearDown: "umount -l /var/lib/rancher/drover", cause: "No space left"},
+		{id: "small", setUp: mount, tearDown: "umount -l /var/lib/rancher/drover", cause: "The disk of /var/lib/rancher/drover has less than"},
 		{id: "read-only", setUp: "mount --bind -o ro /usr /usr", tearDown: "umount -l /usr", cause: "/usr/local/bin is read-only"},
 		{id: "other-release", change: func(c *hostchange.Change) { c.From = "v1.34.1+rke2r1" }, cause: "The host has RKE2 " + release},
 		{id: "no-release", change: func(c *hostchange.Change) { c.To, c.Source.ArtifactURL = minor, "http://me:"+secret+"@localhost:8080" }, cause: "404"},
@@ -113,13 +113,13 @@ func TestTaskNamesWhatBlocksIt(t *testing.T) {
 	n.wantClean()
 
 	// The disk becomes full before a Switch, and during a Switch.
-	const fill = "! cp /dev/zero /var/lib/drover/full"
+	const fill = "! cp /dev/zero /var/lib/rancher/drover/full"
 	n.Put(configPath, []byte(config), 0o600)
-	n.Run("mount -t tmpfs -o size=20m tmpfs /var/lib/drover")
+	n.Run("mount -t tmpfs -o size=20m tmpfs /var/lib/rancher/drover")
 	n.prepare("before", n.change(release), nodetask.Succeeded)
 	n.Run(fill)
 	n.do(nodetask.Switch, "before", nodetask.Canceled, "free space")
-	n.Run("rm /var/lib/drover/full /run/held -f; touch /hold-start")
+	n.Run("rm /var/lib/rancher/drover/full /run/held -f; touch /hold-start")
 	n.prepare("during", n.change(release), nodetask.Succeeded)
 	result := n.start(nodetask.Task{ID: "during", Verb: nodetask.Switch})
 	n.Await("[ -e /run/held ]")
@@ -218,7 +218,7 @@ func TestTaskSurvivesPowerLosses(t *testing.T) {
 	n.hold("prepare.result")
 	n.start(nodetask.Task{ID: "early", Verb: nodetask.Prepare, Change: n.change(release), HealthTimeout: time.Minute})
 	n.cutPower()
-	n.Await("[ -e /var/lib/drover/tasks/early/prepare.result ]")
+	n.Await("[ -e /var/lib/rancher/drover/tasks/early/prepare.result ]")
 	n.hold("phase.apply")
 	n.start(nodetask.Task{ID: "early", Verb: nodetask.Switch})
 	n.cutPower()
@@ -232,7 +232,7 @@ func TestTaskSurvivesPowerLosses(t *testing.T) {
 	n.hold("new.*/etc/changed")
 	n.start(nodetask.Task{ID: "late", Verb: nodetask.Switch})
 	n.cutPower()
-	n.Await("[ -e /var/lib/drover/tasks/late/switch.result ]")
+	n.Await("[ -e /var/lib/rancher/drover/tasks/late/switch.result ]")
 	n.do(nodetask.Read, "late", nodetask.Succeeded)
 	n.wantChanged("/usr/local", patch)
 	n.want("sort -u /starts | wc -l", "2")
@@ -261,11 +261,11 @@ func TestTaskKeepsASnapshotAndThePackagesOfAMinorUpgrade(t *testing.T) {
 
 	n.Run("mv /srv/away /srv/mirror; mkdir /snapshots")
 	n.prepare("minor", c, nodetask.Succeeded)
-	n.wantResult(n.startFailing("minor", 4)(), nodetask.Failed, "snapshot before-minor-1 ", "/var/lib/drover/tasks/minor/former")
+	n.wantResult(n.startFailing("minor", 4)(), nodetask.Failed, "snapshot before-minor-1 ", "/var/lib/rancher/drover/tasks/minor/former")
 	n.wantChanged("/usr/local", minor)
 	n.want("cat /snapshots/before-minor-1", release)
 	n.want("grep -c 1.35 "+repository, "2")
-	n.want("cd /var/lib/drover/tasks/minor; cat former"+configPath+" added; ls packages",
+	n.want("cd /var/lib/rancher/drover/tasks/minor; cat former"+configPath+" added; ls packages",
 		config+"/etc/added/sub/file\nrke2-common-1.34.2~rke2r1-0.el9.rpm\nrke2-server-1.34.2~rke2r1-0.el9.rpm")
 
 	// The commands of the documentation, without those that need real RKE2.

@@ -109,7 +109,7 @@ func validate(t Task) error {
 func contents(t Task) map[string]string {
 	c := t.Change
 	files := map[string]string{
-		"task.sh":   script("common.sh", "release.sh", "images.sh", "files.sh", "health.sh", "token.sh", "rotation.sh", "main.sh"),
+		"task.sh":   script("common.sh", "release.sh", "images.sh", "files.sh", "health.sh", "token.sh", "rotation.sh", "dependents.sh", "recheck.sh", "main.sh"),
 		"merge.awk": script("merge.awk"), "redact.awk": script("redact.awk"),
 		"node": t.Node, "service": c.Service, "data-dir": path.Clean(c.DataDir), "from": c.From, "to": c.To,
 		"health-timeout": strconv.Itoa(int(t.HealthTimeout.Seconds())),

@@ -84,7 +84,7 @@ func (h *fakeHost) prepare(id string, c hostchange.Change, want State, parts ...
 	for _, path := range []string{"/etc/", "/var/l", "/run/", "/proc/"} {
 		paths = append(paths, path, h.root+path)
 	}
-	h.work = "var/lib/drover/tasks/" + id + "/work"
+	h.work = "var/lib/rancher/drover/tasks/" + id + "/work"
 	for name, content := range contents(task) {
 		if strings.HasSuffix(name, ".sh") {
 			content = strings.NewReplacer(paths...).Replace(content)

@@ -69,7 +69,7 @@ func newPod(t Task, node *corev1.Node, image string, archive []byte) *corev1.Pod
 		Containers: []corev1.Container{{
 			Name: "task", Image: image, ImagePullPolicy: corev1.PullNever, WorkingDir: "/",
 			Command: []string{"/usr/bin/sh", "-c", command + " >/dev/termination-log", "task"},
-			Args:    []string{script("entry.sh"), "task", string(t.Verb), t.ID},
+			Args:    []string{script("migrate.sh", "entry.sh"), "task", string(t.Verb), t.ID},
 			SecurityContext: &corev1.SecurityContext{
 				Privileged: ptr.To(true), RunAsUser: ptr.To[int64](0), RunAsGroup: ptr.To[int64](0),
 			},

@@ -29,12 +29,12 @@ func TestAServerWithTheGuardComesBack(t *testing.T) {
 		"an uncommitted page":      {replaceToken + "catch_up; echo " + oldToken + " >local; boot", "new old new"},
 		"another cause of failure": {"touch broken; start || rm broken; start || start", "old new old"},
 		"an external datastore":    {external + "boot; " + replaceToken + "boot; boot", "old old new new"},
-		"a broken guard":           {"rm var/lib/drover/token-guard/key; boot", "old"},
+		"a broken guard":           {"rm var/lib/rancher/drover/token-guard/key; boot", "old"},
 	} {
 		h := newFakeHost(t, "server")
 		h.prepare("a", h.change(token), Succeeded)
 		// The guard needs nothing of the task.
-		if got := h.run("rm -r var/lib/drover/tasks; " + c.events + "; test -e active; xargs <starts"); got != c.starts {
+		if got := h.run("rm -r var/lib/rancher/drover/tasks; " + c.events + "; test -e active; xargs <starts"); got != c.starts {
 			t.Errorf("%s: RKE2 has started with the tokens %q, want %q", name, got, c.starts)
 		}
 	}
@@ -63,7 +63,7 @@ func TestTheSwitchNeedsNoGuard(t *testing.T) {
 	t.Parallel()
 	h := newFakeHost(t, "server")
 	h.prepare("a", h.change(token), Succeeded)
-	h.run(replaceToken + "catch_up; rm -r etc/systemd var/lib/drover/token-guard ." + configFile + ".d")
+	h.run(replaceToken + "catch_up; rm -r etc/systemd var/lib/rancher/drover/token-guard ." + configFile + ".d")
 	h.doSwitch(Succeeded)
 }
 

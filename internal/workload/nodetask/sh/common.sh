@@ -7,7 +7,7 @@ cd -P "${0%/*}"
 work=$PWD dir=${PWD%/*}
 service=$(cat service) data=$(cat data-dir) node=$(cat node) from=$(cat from) to=$(cat to)
 unit=rke2-$service.service config=/etc/rancher/rke2/config.yaml artifacts=/opt/rke2-artifacts
-step='run the task' problem=''
+step='run the task' problem='' passive=''
 
 # fail MESSAGE: ends Prepare, or a Switch that has changed nothing.
 fail() {

@@ -7,7 +7,7 @@ set -eu
 export LC_ALL=C PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 umask 077
 exec 3>&1 >&2
-verb=$1 id=$2 state=/var/lib/drover
+verb=$1 id=$2 state=/var/lib/rancher/drover
 dir=$state/tasks/$id current=$state/current
 
 answer() {
@@ -30,6 +30,13 @@ report() {
     done
     cat "$dir/$1" >&3
     exit 0
+}
+
+# check_again: checks a host whose switch has failed. After a later task, the state of the host is not that of this change.
+check_again() {
+    [ -e "$dir/check/task.sh" ] && [ "$(readlink "$current")" = "tasks/$id" ] && [ "$(head -n 1 "$dir/switch.result")" = Failed ] || return 0
+    cause=$(sh "$dir/check/task.sh" again) || [ "$(head -n 1 "$dir/switch.result")" != Failed ] ||
+        answer Failed "$(tail -n +2 "$dir/switch.result") The latest check has failed too: ${cause%.}."
 }
 
 # close FOLDER: ends a task that does not switch, and removes the staged files and the secrets.
@@ -68,6 +75,8 @@ prepare() {
     report prepare.result
 }
 
+# With another data directory, RKE2 has not created the parent.
+(umask 022 && mkdir -p "${state%/*}") || true
 if [ "$verb" = prepare ]; then
     for program in awk cmp find flock gzip sed sha256sum systemctl tar timeout; do
         command -v "$program" >/dev/null || answer Blocked "The host lacks the program $program."
@@ -77,6 +86,7 @@ fi
 mkdir -p "$state/tasks"
 exec 9<"$state"
 flock 9
+migrate
 [ "$verb" != prepare ] || prepare
 
 if [ ! -d "$dir" ]; then
@@ -90,6 +100,7 @@ fi
 if [ -e "$dir/begun" ]; then
     [ -e "$dir/work/task.sh" ] || [ -e "$dir/switch.result" ] ||
         answer Failed "The host has lost the files of the change in $state. The state of the host is unknown."
+    [ "$verb" != read ] || [ ! -e "$dir/switch.result" ] || check_again
     report switch.result
 fi
 close "$dir"

@@ -20,7 +20,7 @@ record() {
     sync "journal/$count" journal
     entry "journal/$count"
     if [ "$2" != add ]; then
-        ln -Pf "$target" "$old" 2>/dev/null || try "keep a copy of $target" cp -pP "$target" "$old"
+        ln -Pf "$target" "$old" 2>/dev/null || try "keep a copy of $target" cp -a "$target" "$old"
         [ -L "$old" ] || sync "$old"
     fi
     sync "$folder"
@@ -117,6 +117,12 @@ sync_folders() {
     done
 }
 
+# label: a replaced file keeps its SELinux label, which an operator may have set. A new file gets the label of the policy.
+label() {
+    if [ "$kind" = replace ] && chcon --reference="$old" "$target" 2>/dev/null; then return; fi
+    ! command -v restorecon >/dev/null || restorecon "$target" || true
+}
+
 apply() {
     install_packages new || return
     for item in journal/*; do
@@ -127,7 +133,7 @@ apply() {
         elif [ -e "$new" ]; then
             (umask 022 && mkdir -p "$(dirname "$target")") && mv -fT "$new" "$target" || return
         fi
-        [ "$kind" = remove ] || ! command -v restorecon >/dev/null || restorecon "$target" || true
+        [ "$kind" = remove ] || label
         sync_folders || return
     done
     systemctl daemon-reload

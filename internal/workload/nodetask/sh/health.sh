@@ -42,6 +42,7 @@ remember() {
         [ ! -f "$manifests/$component.yaml" ] || echo "$component $(uid_of "$component")"
     done >before.uids
     remember_rotation
+    remember_dependents
     sync before.* .
 }
 
@@ -91,15 +92,19 @@ check() {
     done
 }
 
-# await_health RELEASE OTHER_RELEASE: fails with cause unless RKE2 is healthy for some seconds with the same processes.
-# Each relapse doubles these seconds.
+# await_health RELEASE OTHER_RELEASE [LIMIT SECONDS]: fails with cause unless RKE2 is healthy for some seconds with the
+# same processes. Each relapse doubles these seconds. If passive is set, the function starts and stops nothing.
 await_health() {
-    started='' first_lease='' renewed='' steady='' since=0 settle=5 lacked=0
+    started=$passive first_lease='' renewed='' steady='' since=0 settle=${4:-5} lacked=0
     uptime_now
-    deadline=$((now + $(cat health-timeout)))
-    [ ! -e keys ] || deadline=$((deadline + reload_seconds + 30))
+    deadline=$((now + ${3:-$(cat health-timeout)}))
+    [ ! -e keys ] || [ -n "$passive" ] || deadline=$((deadline + reload_seconds + 30))
     while :; do
-        [ -n "$started" ] || ! systemctl start --no-block "$unit" || started=yes
+        if [ -z "$started" ] && systemctl start --no-block "$unit"; then
+            started=yes
+            # The health of the node may need these units.
+            start_dependents
+        fi
         if check "$1" "$2"; then cause='' seen="healthy $seen"; else seen=''; fi
         uptime_now
         if [ "$seen" != "$steady" ]; then

@@ -1,5 +1,5 @@
 # shellcheck shell=sh disable=SC2154 # common.sh sets the variables.
-# The last part of task.sh. Usage: task.sh install|recover|run|clean
+# The last part of task.sh. Usage: task.sh install|recover|run|clean|again
 # The name of the file phase.* is the phase of a switch: stage, apply, restart, check, and for a revert restore, reset
 # and recheck. Each phase can be repeated.
 
@@ -9,8 +9,8 @@ install_unit() {
     cat >"$file.new" <<UNIT
 [Unit]
 Description=Drover's task on this host
-ConditionPathExists=/var/lib/drover/current/work/task.sh
-RequiresMountsFor=/var/lib/drover
+ConditionPathExists=/var/lib/rancher/drover/current/work/task.sh
+RequiresMountsFor=/var/lib/rancher/drover
 Before=rke2-server.service rke2-agent.service
 StartLimitIntervalSec=0
 
@@ -18,8 +18,8 @@ StartLimitIntervalSec=0
 Type=simple
 EnvironmentFile=-/etc/default/rke2-$service
 EnvironmentFile=-/etc/sysconfig/rke2-$service
-ExecStartPre=/bin/sh /var/lib/drover/current/work/task.sh recover
-ExecStart=/bin/sh /var/lib/drover/current/work/task.sh run
+ExecStartPre=/bin/sh /var/lib/rancher/drover/current/work/task.sh recover
+ExecStart=/bin/sh /var/lib/rancher/drover/current/work/task.sh run
 TimeoutStartSec=900
 SuccessExitStatus=143
 Restart=on-failure
@@ -51,32 +51,53 @@ clean() {
     rm -rf "$dir/trash"
 }
 
-# finish VERB STATE MESSAGE
-finish() {
-    trap - EXIT
-    [ "$1 $2" = 'prepare Succeeded' ] || rm -rf reserve downloads release
+# store VERB STATE MESSAGE
+store() {
     printf '%s\n%.3500s\n' "$2" "${3# }" >"$dir/result"
     sync "$dir/result"
     mv "$dir/result" "$dir/$1.result"
     sync "$dir"
-    echo "$1: $2"
+}
+
+# finish VERB STATE MESSAGE
+finish() {
+    trap - EXIT
+    [ "$1 $2" = 'prepare Succeeded' ] || rm -rf reserve downloads release
+    # A failed start of RKE2 has canceled the start of these units.
+    [ "$2" = Canceled ] || start_dependents
+    store "$@"
+    printf '%s: %s%s\n' "$1" "$2" "${3:+: ${3# }}"
     [ "$1 $2" = 'prepare Succeeded' ] || clean
     exit 0
 }
 
+# Running pods do not need the pause image, so the check of health would miss a wrong name.
+pull_new_images() { while IFS= read -r image; do pull "$image" </dev/null; done <new-images; }
+
+# check_before_download: Drover repeats a blocked change, so all that needs no release comes first.
+check_before_download() {
+    rm -rf release packages
+    stage
+    discard
+    check_rotation
+    # On a host with image archives, the archives of the new release may have these images.
+    for file in "$data"/agent/images/*.tar* "$artifacts/$to"; do [ ! -e "$file" ] || return 0; done
+    pull_new_images
+}
+
 prepare() {
     trap 'finish prepare Blocked "${problem:-failed to $step. See journalctl --unit drover-task on the host.}"' EXIT
-    need_space /var/lib/drover 16
+    need_space /var/lib/rancher/drover 16
     # Room for the result, if the disk is full at the end of the switch.
     head -c 262144 /dev/urandom >reserve
     locate
     [ -x "$data/bin/kubectl" ] || fail "The program $data/bin/kubectl is missing."
+    check_before_download
     fetch_release
-    # Running pods do not need the pause image, so the check of health would miss a wrong name.
-    while IFS= read -r image; do pull "$image" </dev/null; done <new-images
+    pull_new_images
     stage
     discard
-    prepare_rotation
+    prepare_guard
     : >phase.none
     find . -exec sync {} +
     finish prepare Succeeded "$remarks"
@@ -87,13 +108,15 @@ save_snapshot() {
     [ -d "$data/server/db/etcd/member" ] || [ -f "$manifests/etcd.yaml" ] || return 0
     try 'save a local snapshot of etcd' timeout 300 "$program" etcd-snapshot save --name="before-${dir##*/}" --etcd-s3=false
     name=$(printf '%s\n' "$output" | sed -n 's/.*Snapshot \([^ ]*\) saved.*/\1/p' | head -n 1)
-    remarks="$remarks The local snapshot ${name:-before-${dir##*/}} has the data from before the change."
+    saved="The local snapshot ${name:-before-${dir##*/}} has the data from before the change."
+    remarks="$remarks $saved"
+    echo "$saved"
 }
 
 begin() {
     trap 'finish switch Canceled "${problem:-failed to $step. See journalctl --unit drover-task on the host.}"' EXIT
     enter stage
-    need_space /var/lib/drover 16
+    need_space /var/lib/rancher/drover 16
     locate
     [ "$installed" = "$to" ] || [ -d release ] || [ -d packages ] || fail 'The release on the host has changed since the preparation.'
     [ "$installed" != "$to" ] || rm -rf packages
@@ -110,9 +133,13 @@ begin() {
 give_up() {
     rm -rf release
     if [ "$phase" != apply ]; then
-        [ ! -e alone ] || finish switch Failed "The host has restarted RKE2 for the rotation, and has nothing to revert.$(cat remarks)$(rotation_remarks) $1"
+        if [ -e alone ]; then
+            keep_check || true
+            finish switch Failed "The host has restarted RKE2 for the rotation, and has nothing to revert.$(cat remarks)$(rotation_remarks) $1"
+        fi
         if [ ! -e reversible ] || [ -e token ]; then failed "The host keeps the new state, because the change can't be reverted." "$1"; fi
     fi
+    printf 'reverting: %s\n' "$1"
     { printf '%s' "$1" >cause && sync cause; } || true
     enter restore
 }
@@ -120,6 +147,7 @@ give_up() {
 # failed SUMMARY CAUSE
 failed() {
     keep_former || true
+    keep_check || true
     finish switch Failed "$1$(cat remarks)$(rotation_remarks) The former files are in $dir/former. $2"
 }
 
@@ -140,6 +168,13 @@ stop_rke2() {
     timeout 200 systemctl stop "$unit" || exit 1
 }
 
+end_success() {
+    end_rotation
+    retire_images
+}
+
+remove_ways_back() { rm -rf "$dir"/../*/check "$dir"/../*/former "$dir"/../*/packages "$dir"/../*/added; }
+
 switch() {
     [ "$phase" != none ] || begin
     before=$(cat before.release)
@@ -153,9 +188,8 @@ switch() {
         elif [ -n "$failure" ]; then
             give_up "${failure}RKE2 is healthy."
         else
-            end_rotation
-            retire_images
-            rm -rf "$dir"/../*/former "$dir"/../*/packages "$dir"/../*/added
+            end_success
+            remove_ways_back
             finish switch Succeeded "$(cat remarks)"
         fi
         repair
@@ -175,6 +209,7 @@ phase=${phase#phase.}
 case $1 in
 install) install_unit ;;
 clean) clean ;;
+again) check_again ;;
 recover) [ -e "$dir/switch.result" ] || repair ;;
 run)
     if [ -e "$dir/switch.result" ] || grep -qsx Blocked "$dir/prepare.result"; then

@@ -35,7 +35,7 @@ key_state() { [ -s "$key_file" ] && echo "$(sum_of "$key_file") $(stat -Lc %.3Z 
 
 lacks_api_server() { grep -qs "^disable-apiserver: *[\"']*true" "$config" "$config".d/*.y*ml; }
 
-prepare_rotation() {
+check_rotation() {
     [ ! -e certificates ] || [ -n "$(certificates)" ] || fail "The data directory $data has no certificates of RKE2."
     if [ -e keys ] && ! lacks_api_server; then
         [ -s "$key_file" ] || fail "The file $key_file is missing."
@@ -43,7 +43,7 @@ prepare_rotation() {
             fail "The API server does not use RKE2's key file $key_file."
         boot_time >before.boot
     fi
-    prepare_guard
+    check_guard
 }
 
 remember_rotation() {
@@ -83,11 +83,11 @@ check_certificates() {
 # rke2-serving (dynamiclistener: storage/kubernetes). Only another start helps.
 check_supervisor() {
     [ -s before.supervisor ] && [ "$(supervisor_key)" = "$(cat before.supervisor)" ] || return 0
-    if [ "${regenerated:=0}" -lt 3 ]; then
+    if [ -z "$passive" ] && [ "${regenerated:=0}" -lt 3 ]; then
         regenerated=$((regenerated + 1)) deadline=$((deadline + 60))
         stop_rke2
         : >"$data/server/tls/dynamic-cert-regenerate"
-        systemctl start --no-block "$unit" || started=''
+        started=''
     fi
     unhealthy 'the supervisor still has the former key'
 }
@@ -135,13 +135,15 @@ check_keys() {
     # RKE2 writes an unchanged file again if another of its files differs from the datastore.
     state=$(grep "^$sum " before.keys || echo "$state")
     : "${restarted=}"
+    # The API server has started since the boot.
+    [ -z "$passive" ] || [ "$(echo "${state#* }" | cut -d . -f 1)" -ge "$(boot_time)" ] || restarted=$sum
     if uses_keys "$sum" "${state#* }"; then
         proven=$sum
         return
     fi
     uptime_now
     : "${waiting_since:=$now}"
-    if [ "$restarted" != "$sum" ] && { grep -qx restart keys || [ $((now - waiting_since)) -ge "$reload_seconds" ]; }; then
+    if [ -z "$passive" ] && [ "$restarted" != "$sum" ] && { grep -qx restart keys || [ $((now - waiting_since)) -ge "$reload_seconds" ]; }; then
         ! end_api_server || restarted=$sum
     fi
     sleep 1

@@ -1,7 +1,7 @@
 # shellcheck shell=sh disable=SC2034,SC2154 # The parts of task.sh share variables.
 # The rotation of the token. The file "token" has the new password, and exists only for such a rotation.
 # The guard (guard.sh) outlives the task, because Drover may replace the token in the datastore as soon as Prepare has ended.
-guard=/var/lib/drover/token-guard guard_unit=/etc/systemd/system/rke2-server.service.d/drover-token.conf
+guard=/var/lib/rancher/drover/token-guard guard_unit=/etc/systemd/system/rke2-server.service.d/drover-token.conf
 choice=$config.d/99-drover-token
 
 # present_token: prints the token of config.yaml.
@@ -91,13 +91,21 @@ ExecStartPost=-/bin/sh $guard/guard.sh started
 UNIT
 }
 
+# other_guard: reports whether no guard exists for the token of this task.
+other_guard() { [ ! -e token ] || [ "$(cat "$guard/key" 2>/dev/null)" != "$(key_of "$desired")" ]; }
+
+unfinished="An earlier rotation has replaced the token in the datastore, but not in $config. The token is in $choice.*."
+
+check_guard() {
+    if [ "$service" = server ] && [ -e token ] && other_guard && guard_in_use; then fail "$unfinished Copy the token to $config."; fi
+}
+
 # prepare_guard: keeps a guard for the same token, and removes the guard of a canceled rotation.
 prepare_guard() {
     [ "$service" = server ] || return 0
-    if [ ! -e token ] || [ "$(cat "$guard/key" 2>/dev/null)" != "$(key_of "$desired")" ]; then
+    check_guard
+    if other_guard; then
         if guard_in_use; then
-            unfinished="An earlier rotation has replaced the token in the datastore, but not in $config. The token is in $choice.*."
-            [ ! -e token ] || fail "$unfinished Copy the token to $config."
             remarks="$remarks $unfinished"
             return
         fi

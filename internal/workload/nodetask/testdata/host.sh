@@ -4,7 +4,7 @@ D=$ROOT/data
 export LC_ALL=C
 
 set_up() {
-    mkdir -p bin run proc/7 proc/8 var/lib/drover etc/default "$D/bin" "$D/agent/pod-manifests"
+    mkdir -p bin run proc/7 proc/8 var/lib/rancher/drover etc/default "$D/bin" "$D/agent/pod-manifests"
     # shellcheck disable=SC2016 # The new scripts expand these.
     for program in bin/rke2 data/bin/kubectl; do
         printf '#!/bin/sh\n. "$ROOT/host.sh"\n%s "$@"\n' "${program##*/}" >"$program"

@@ -1,0 +1,30 @@
+# shellcheck shell=sh disable=SC2154 # common.sh sets the variables.
+# systemd stops the units that depend on RKE2 together with RKE2, and does not start them with RKE2.
+
+# remember_dependents: notes the running units that a stop of RKE2 reaches, also through units that do not run.
+remember_dependents() {
+    echo "$unit" >reached
+    : >before.dependents
+    line=1
+    while name=$(sed -n "${line}p" reached) && [ -n "$name" ]; do
+        try "read the units that depend on $name" systemctl show \
+            --property=ActiveState,RequiredBy,RequisiteOf,BoundBy,ConsistsOf,PropagatesStopTo -- "$name"
+        if [ "$name" != "$unit" ] && printf '%s\n' "$output" | grep -Eqx 'ActiveState=(active|activating|reloading)'; then
+            printf '%s\n' "$name" >>before.dependents
+        fi
+        # systemctl quotes a name with a backslash.
+        printf '%s\n' "$output" | sed -n '/^ActiveState=/d; s/"//g; s/\\\\/\\/g; s/^[A-Za-z]*=//p' | tr -s ' ' '\n' |
+            while IFS= read -r other; do
+                [ -z "$other" ] || grep -qxF -- "$other" reached || printf '%s\n' "$other" >>reached
+            done
+        line=$((line + 1))
+    done
+}
+
+# start_dependents: does not wait, because a unit may wait for RKE2. The start of an active unit does nothing.
+start_dependents() {
+    [ -e before.dependents ] || return 0
+    while IFS= read -r dependent; do
+        systemctl start --no-block -- "$dependent" </dev/null || printf 'failed to start %s\n' "$dependent" >&2
+    done <before.dependents
+}
