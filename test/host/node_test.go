@@ -21,6 +21,8 @@ import (
 const (
 	patch      = "v1.34.3+rke2r1"
 	minor      = "v1.35.0+rke2r1"
+	pauseImage = "docker.io/rancher/mirrored-pause:3.6"
+	stateDir   = "/var/lib/rancher/drover"
 	configPath = "/etc/rancher/rke2/config.yaml"
 	// config has the indentation of CAPRKE2, and the edits of a user.
 	config = "token: " + secret + "-token\nserver: https://" + LoadBalancer + ":9345\nnode-label:\n- a=1\n- mine=1 # by hand\nnode-name: edge-1\n"
@@ -33,6 +35,8 @@ const (
 type node struct {
 	*machine
 	pods int
+	// podImage creates the root of the next pods, and podHost is the directory below which their host paths are.
+	podImage, podHost string
 }
 
 // newNode returns a node with the release in a prefix. setUp runs before the boot.
@@ -80,48 +84,29 @@ func withArgument(c hostchange.Change, key, argument string) hostchange.Change {
 
 func shellWord(text string) string { return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'" }
 
-// start runs the command of a task's pod in an empty root with the pod's volumes, and returns a wait for the result.
+// start runs a task's pod, and returns a wait for the result.
 func (n *node) start(task nodetask.Task) func() nodetask.Result {
 	n.t.Helper()
 	task.Node = "edge-1"
 	ctx, pods, secrets := n.t.Context(), &corev1.PodList{}, &corev1.SecretList{}
 	c := fake.NewClientBuilder().WithIndex(&corev1.Pod{}, "spec.nodeName", func(client.Object) []string { return nil }).WithObjects(&corev1.Node{
-		ObjectMeta: metav1.ObjectMeta{Name: task.Node}, Status: corev1.NodeStatus{Images: []corev1.ContainerImage{{Names: []string{"empty"}}}},
+		ObjectMeta: metav1.ObjectMeta{Name: task.Node}, Status: corev1.NodeStatus{Images: []corev1.ContainerImage{{Names: []string{pauseImage}}}},
 	}).Build()
 	must(n.t, nodetask.Start(ctx, c, task))
 	must(n.t, c.List(ctx, pods))
 	must(n.t, c.List(ctx, secrets))
-	pod, container := &pods.Items[0], pods.Items[0].Spec.Containers[0]
-
+	pod := &pods.Items[0]
 	n.pods++
 	root := fmt.Sprint("/run/pod-", n.pods)
-	n.Run(fmt.Sprintf("mkdir %s; cd %[1]s; mkdir dev proc; touch dev/null", root))
-	script := "cd " + root + "; mount --bind /dev/null dev/null; mount --rbind /proc proc\n"
-	for i, volume := range pod.Spec.Volumes {
-		path := container.VolumeMounts[i].MountPath
-		if volume.HostPath != nil {
-			script += fmt.Sprintf("[ ! -e %s ] || { mkdir .%s; mount --bind -o ro %[1]s .%[2]s; }\n", volume.HostPath.Path, path)
-			continue
-		}
-		n.Run("mkdir " + root + path)
-		for key, content := range secrets.Items[0].Data {
-			n.Put(root+path+"/"+key, content, 0o400)
-		}
-	}
-	script += "exec env -i /usr/sbin/chroot ."
-	for _, word := range append(container.Command, container.Args...) {
-		script += " " + shellWord(word)
-	}
-	n.Put(root+".sh", []byte(script), 0o600)
-	n.Run(fmt.Sprintf("(unshare --mount sh -e %s.sh && echo 0 >%[1]s.code || echo 1 >%[1]s.code) >%[1]s.log 2>&1 &", root))
+	n.runPod(root, pod, secrets.Items)
 
 	return func() nodetask.Result {
 		n.t.Helper()
-		n.Run("until [ -s " + root + ".code ]; do sleep 0.1; done")
-		if code, log := n.Run("cat "+root+".code"), n.Run("cat "+root+".log"); code != "0" || strings.Contains(log, secret) {
+		n.Run("until [ -s " + root + "/code ]; do sleep 0.1; done")
+		if code, log := n.Run("cat "+root+"/code"), n.Run("cat "+root+"/log"); code != "0" || strings.Contains(log, secret) || strings.Contains(log, "of-the-image") {
 			n.t.Fatalf("the pod has ended with %s: %s", code, log)
 		}
-		ended := &corev1.ContainerStateTerminated{Message: n.Run("cat " + root + "/dev/termination-log")}
+		ended := &corev1.ContainerStateTerminated{Message: n.Run("cat " + root + "/result")}
 		pod.Status.ContainerStatuses = []corev1.ContainerStatus{{State: corev1.ContainerState{Terminated: ended}}}
 		must(n.t, c.Status().Update(ctx, pod))
 		result, err := nodetask.Look(ctx, c, task)
@@ -189,6 +174,6 @@ func (n *node) wantClean() {
 	n.t.Helper()
 	n.Await("! systemctl is-active drover-task")
 	n.want("systemctl is-enabled drover-task", "disabled")
-	n.want("find /etc /usr/local /opt /var/lib/rancher /var/lib/rancher/drover -name '.drover-*' -o -name work -o -name trash", "")
+	n.want("find /etc /usr/local /opt /var/lib/rancher -name '.drover-*' -o -name work -o -name trash", "")
 	n.want("grep -r "+secret+" /var/lib/rancher/drover; journalctl --unit drover-task | grep "+secret, "")
 }

@@ -30,7 +30,7 @@ func Start(ctx context.Context, c client.Client, t Task) error {
 			return err
 		}
 	}
-	ctx, cancel := workload.ForCalls(ctx, 4)
+	ctx, cancel := workload.ForCalls(ctx, 5)
 	defer cancel()
 	pod := &corev1.Pod{}
 	exists, err := get(ctx, c, t, pod)
@@ -138,21 +138,22 @@ func lacksSecret(ctx context.Context, c client.Client, t Task, pod *corev1.Pod) 
 }
 
 func createPod(ctx context.Context, c client.Client, t Task, data []byte) (*corev1.Pod, error) {
-	node, pods := &corev1.Node{}, &corev1.PodList{}
+	node := &corev1.Node{}
 	if err := c.Get(ctx, client.ObjectKey{Name: t.Node}, node); err != nil {
 		return nil, fmt.Errorf("failed to read Node %s: %w", t.Node, err)
 	}
 	if node.Status.NodeInfo.OperatingSystem == string(corev1.Windows) {
 		return nil, Refused{"Node " + t.Node + " runs Windows, which is not supported"}
 	}
-	if err := c.List(ctx, pods, client.MatchingFields{"spec.nodeName": t.Node}); err != nil {
-		return nil, fmt.Errorf("failed to list the pods of Node %s: %w", t.Node, err)
+	p, supported := platformOf(node.Status.NodeInfo)
+	if !supported {
+		return nil, Refused{"Node " + t.Node + " has the architecture " + node.Status.NodeInfo.Architecture + ", which is not supported"}
 	}
-	image := imageOf(node, pods.Items)
-	if image == "" {
-		return nil, Refused{"Node " + t.Node + " has no image for the task's pod"}
+	borrowed, err := findImage(ctx, c, node)
+	if err != nil {
+		return nil, err
 	}
-	pod := newPod(t, node, image, data)
+	pod := newPod(t, node.Status.NodeInfo, p, borrowed, data)
 	return pod, creationError("pod", t, c.Create(ctx, pod))
 }
 

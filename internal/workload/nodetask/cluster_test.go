@@ -30,17 +30,9 @@ type cluster struct {
 	refusal func(client.Object) error
 }
 
-func runningPod(name, node, image string) *corev1.Pod {
-	return &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: name},
-		Spec:       corev1.PodSpec{NodeName: node, Containers: []corev1.Container{{Image: image}}},
-		Status:     corev1.PodStatus{Phase: corev1.PodRunning},
-	}
-}
-
 func newCluster(t *testing.T) *cluster {
 	c := &cluster{t: t, refusal: func(client.Object) error { return nil }}
-	builder := fake.NewClientBuilder().WithObjects(runningPod("a", "a", "image-a"), runningPod("b", "b", "image-b"))
+	builder := fake.NewClientBuilder().WithObjects(staticPod("a", "image-a"), staticPod("b", "image-b"))
 	for _, name := range []string{"a", "b", "empty"} {
 		builder.WithObjects(&corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name}})
 	}
@@ -207,20 +199,6 @@ func TestAPodThatDoesNotRunHasNoResult(t *testing.T) {
 	}
 }
 
-func TestTheImageIsOneThatStaysAndNeedsNoSecret(t *testing.T) {
-	static, private, ended := runningPod("", "", "static"), runningPod("", "", "private"), runningPod("", "", "ended")
-	static.Annotations = map[string]string{corev1.MirrorPodAnnotationKey: "x"}
-	private.Spec.ImagePullSecrets = []corev1.LocalObjectReference{{Name: "x"}}
-	ended.Status.Phase = corev1.PodSucceeded
-	pods := []corev1.Pod{*ended, *private, *runningPod("", "", "public"), *static}
-	node := &corev1.Node{Status: corev1.NodeStatus{Images: []corev1.ContainerImage{{Names: []string{"listed"}}}}}
-	for i, want := range []string{"listed", "private", "public", "static"} {
-		if got := imageOf(node, pods[:i+1]); got != want {
-			t.Errorf("got %s, want %s", got, want)
-		}
-	}
-}
-
 func TestOnlyFoldersOfTheHostAreMounted(t *testing.T) {
 	for host, want := range map[[2]string]bool{{"amd64", "Ubuntu 24.04"}: true, {"arm64", "Ubuntu 24.04"}: false, {"arm64", "SUSE Linux Micro 6.1"}: true} {
 		if got := programFolders(corev1.NodeSystemInfo{Architecture: host[0], OSImage: host[1]}); slices.Contains(got, "/lib64") != want {
@@ -231,7 +209,7 @@ func TestOnlyFoldersOfTheHostAreMounted(t *testing.T) {
 
 // The kubelet replaces $$ and $(NAME) in a container's command.
 func TestTheKubeletLeavesTheScriptAsItIs(t *testing.T) {
-	container := newPod(preparation("a"), &corev1.Node{}, "x", nil).Spec.Containers[0]
+	container := newPod(preparation("a"), corev1.NodeSystemInfo{}, platform{}, image{}, nil).Spec.Containers[0]
 	if found := regexp.MustCompile(`\$\$|\$\(\w+\)`).FindString(fmt.Sprint(container.Command, container.Args)); found != "" {
 		t.Errorf("the command contains %s", found)
 	}

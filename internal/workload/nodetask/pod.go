@@ -51,24 +51,30 @@ func hasSecret(pod metav1.Object) bool {
 	return strings.HasPrefix(pod.GetName(), "drover-"+string(Prepare)+"-") && pod.GetLabels()[componentLabel] != inline
 }
 
-// newPod returns the pod of a task. The pod runs only programs of the host, so any image serves.
-func newPod(t Task, node *corev1.Node, image string, archive []byte) *corev1.Pod {
-	const enter = `/usr/bin/nsenter -t 1 -m -- /bin/sh -c "$@"`
-	command := "exec " + enter + " </dev/null"
+// command returns the command of a task's container. The arguments of the host's shell follow.
+func (t Task) command(p platform) []string {
+	enter := strings.Join(p.load(), " ") + " " + hostRoot + "/usr/bin/nsenter -t 1 -m -- /usr/bin/env -i "
+	const shell = `/bin/sh -c "$@"`
+	line := "exec " + enter + shell + " </dev/null"
 	switch {
 	case t.isInline():
-		command = `echo "$ARCHIVE" | /usr/bin/base64 -d | ` + enter
+		line = `echo "$ARCHIVE" | ` + enter + "/usr/bin/base64 -d | " + enter + shell
 	case t.Verb == Prepare:
-		command = "exec " + enter + " <" + archiveFolder + "/" + archiveKey
+		line = "exec " + enter + shell + " <" + archiveFolder + "/" + archiveKey
 	}
+	return append(p.load(), hostShell, "-c", line+" >/dev/termination-log", "task")
+}
+
+// newPod returns the pod of a task. The pod uses no file of its image.
+func newPod(t Task, host corev1.NodeSystemInfo, p platform, borrowed image, archive []byte) *corev1.Pod {
 	pod := &corev1.Pod{ObjectMeta: t.meta(), Spec: corev1.PodSpec{
 		NodeName: t.Node, HostPID: true, HostNetwork: true, DNSPolicy: corev1.DNSDefault,
 		RestartPolicy: corev1.RestartPolicyNever, PriorityClassName: "system-node-critical",
 		Tolerations:                  []corev1.Toleration{{Operator: corev1.TolerationOpExists}},
 		AutomountServiceAccountToken: ptr.To(false), EnableServiceLinks: ptr.To(false), TerminationGracePeriodSeconds: ptr.To[int64](1),
 		Containers: []corev1.Container{{
-			Name: "task", Image: image, ImagePullPolicy: corev1.PullNever, WorkingDir: "/",
-			Command: []string{"/usr/bin/sh", "-c", command + " >/dev/termination-log", "task"},
+			Name: "task", Image: borrowed.name, ImagePullPolicy: borrowed.policy, WorkingDir: "/", Env: neutralEnvironment(),
+			Command: t.command(p),
 			Args:    []string{script("migrate.sh", "entry.sh"), "task", string(t.Verb), t.ID},
 			SecurityContext: &corev1.SecurityContext{
 				Privileged: ptr.To(true), RunAsUser: ptr.To[int64](0), RunAsGroup: ptr.To[int64](0),
@@ -76,58 +82,14 @@ func newPod(t Task, node *corev1.Node, image string, archive []byte) *corev1.Pod
 			TerminationMessagePolicy: corev1.TerminationMessageFallbackToLogsOnError,
 		}},
 	}}
-	mount := func(path string, source corev1.VolumeSource) {
-		c := &pod.Spec.Containers[0]
-		c.VolumeMounts = append(c.VolumeMounts, corev1.VolumeMount{Name: path[1:], MountPath: path, ReadOnly: true})
-		pod.Spec.Volumes = append(pod.Spec.Volumes, corev1.Volume{Name: path[1:], VolumeSource: source})
-	}
-	for _, path := range programFolders(node.Status.NodeInfo) {
-		mount(path, corev1.VolumeSource{HostPath: &corev1.HostPathVolumeSource{Path: path}})
-	}
+	mountHost(pod, host, p)
 	if t.isInline() {
 		pod.Labels[componentLabel] = inline
-		pod.Spec.Containers[0].Env = []corev1.EnvVar{{Name: "ARCHIVE", Value: base64.StdEncoding.EncodeToString(archive)}}
+		pod.Spec.Containers[0].Env = append(pod.Spec.Containers[0].Env, corev1.EnvVar{Name: "ARCHIVE", Value: base64.StdEncoding.EncodeToString(archive)})
 	} else if t.Verb == Prepare {
-		mount(archiveFolder, corev1.VolumeSource{Secret: &corev1.SecretVolumeSource{SecretName: pod.Name, DefaultMode: ptr.To[int32](0o400)}})
+		mount(pod, "task", archiveFolder, corev1.VolumeSource{Secret: &corev1.SecretVolumeSource{SecretName: pod.Name, DefaultMode: ptr.To[int32](0o400)}})
 	}
 	return pod
-}
-
-// programFolders returns the folders with the host's programs and libraries. The container runtime creates a missing
-// folder on the host, and fails if the root is read-only. Debian and Ubuntu have no /lib64 on arm64.
-func programFolders(host corev1.NodeSystemInfo) []string {
-	if host.Architecture == "arm64" && (strings.Contains(host.OSImage, "Debian") || strings.Contains(host.OSImage, "Ubuntu")) {
-		return []string{"/usr", "/lib"}
-	}
-	return []string{"/usr", "/lib", "/lib64"}
-}
-
-// imageOf returns an image that the node has, or "". The kubelet removes no image that is in use, and may demand the
-// pull secret of an image, which a static pod never has.
-func imageOf(node *corev1.Node, pods []corev1.Pod) string {
-	var static, public, private []string
-	for _, pod := range pods {
-		_, mirror := pod.Annotations[corev1.MirrorPodAnnotationKey]
-		switch image := pod.Spec.Containers[0].Image; {
-		case pod.Status.Phase != corev1.PodRunning:
-		case mirror:
-			static = append(static, image)
-		case len(pod.Spec.ImagePullSecrets) == 0:
-			public = append(public, image)
-		default:
-			private = append(private, image)
-		}
-	}
-	var unused []string
-	for _, image := range node.Status.Images {
-		unused = append(unused, image.Names...)
-	}
-	for _, images := range [][]string{static, public, private, unused} {
-		if len(images) > 0 {
-			return slices.Min(images)
-		}
-	}
-	return ""
 }
 
 // resultOf reads the state of a task from its pod.

@@ -169,7 +169,7 @@ func TestOnlyAPrepareNeedsReadableSecrets(t *testing.T) {
 		_, err := Look(t.Context(), stale, task)
 		c.must(err)
 		pod, secret := c.objects(task)
-		if secret.Name != "" || slices.ContainsFunc(pod.Spec.Volumes, func(v corev1.Volume) bool { return v.HostPath == nil }) {
+		if secret.Name != "" || slices.ContainsFunc(pod.Spec.Volumes, func(v corev1.Volume) bool { return v.Secret != nil }) {
 			t.Errorf("the pod of %s needs a Secret", verb)
 		}
 		c.must(Remove(t.Context(), stale, "a"))

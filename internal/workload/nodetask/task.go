@@ -1,5 +1,5 @@
-// Package nodetask runs tasks on the hosts of a workload cluster. A short privileged pod, of an image that the node
-// already has, starts a systemd unit on the host and returns the result. The unit needs no API server.
+// Package nodetask runs tasks on the hosts of a workload cluster. A short privileged pod, with one of RKE2's
+// images, starts a systemd unit on the host and returns the result. The unit needs no API server.
 package nodetask
 
 import (
@@ -19,7 +19,8 @@ const (
 	// Switch applies the prepared change, restarts RKE2, and reverts a reversible change if RKE2 is not healthy in time.
 	Switch Verb = "switch"
 	// Read returns the result of the Switch with the same ID. If that Switch has not begun, the result is Canceled, and
-	// the Switch never begins.
+	// the Switch never begins. If the result is Failed, the host checks its health again for about a minute at most, and
+	// restarts nothing. If RKE2 is healthy with the change, the result becomes Succeeded permanently.
 	Read Verb = "read"
 )
 
@@ -63,7 +64,7 @@ type Result struct {
 }
 
 // Refused is the error of a task whose pod was not created: a policy or a quota refuses the pod, or the node has no
-// image for the pod.
+// image of RKE2 for the pod.
 type Refused struct{ Reason string }
 
 // Error implements error.

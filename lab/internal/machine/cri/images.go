@@ -35,8 +35,8 @@ func (s *images) ImageStatus(_ context.Context, q *runtimeapi.ImageStatusRequest
 	return response, nil
 }
 
-// pauseImage is on every machine without a catalog, like the image of sandboxes on a real node.
-const pauseImage = "docker.io/lab/pause:latest"
+// pauseImage is on every machine without a catalog, like the image of sandboxes on a node of RKE2.
+const pauseImage = "docker.io/rancher/mirrored-pause:3.6"
 
 // ListImages returns at most pauseImage, because other images have no versions that could be listed.
 func (s *images) ListImages(context.Context, *runtimeapi.ListImagesRequest) (*runtimeapi.ListImagesResponse, error) {

@@ -83,7 +83,7 @@ func (s *systemctl) run(verb string, names []string) int {
 		"start": job, "stop": job, "restart": job,
 		"enable": file(enableUnit, "start"), "disable": file(disableUnit, "stop"),
 		"mask": file(maskUnit, "stop"), "unmask": file(unmaskUnit, ""),
-		"is-enabled": s.isEnabled, "is-active": status, "status": status, "cat": s.cat,
+		"is-enabled": s.isEnabled, "is-active": status, "status": status, "cat": s.cat, "show": s.show,
 	}[verb]
 	switch {
 	case verb == "is-system-running":
@@ -148,6 +148,16 @@ func (s *systemctl) cat(name string) int {
 		}
 		s.print("# " + path + "\n" + string(data))
 	}
+	return 0
+}
+
+// show prints only the state. The laboratory stops no unit together with another unit, so no unit has dependents.
+func (s *systemctl) show(name string) int {
+	state := UnitInactive
+	if service, err := s.find(name); err == nil {
+		state = service.Status().State
+	}
+	s.print("ActiveState=" + string(state))
 	return 0
 }
 
