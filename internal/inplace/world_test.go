@@ -111,6 +111,7 @@ func (*world) GetRESTConfig(context.Context, client.ObjectKey) (*rest.Config, er
 
 func (w *world) addNode() string {
 	node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{GenerateName: "n-"}}
+	node.Status.Images = []corev1.ContainerImage{{Names: []string{"docker.io/rancher/mirrored-pause:3.6"}}}
 	w.Create(api, node)
 	w.t.Cleanup(func() { _ = api.Delete(context.WithoutCancel(w.t.Context()), node) })
 	return node.Name

@@ -161,7 +161,7 @@ func (w *world) kubeletReports(version string, ready corev1.ConditionStatus) {
 	node := w.node()
 	node.Status.NodeInfo.KubeletVersion = version
 	node.Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: ready}}
-	node.Status.Images = []corev1.ContainerImage{{Names: []string{"example.test/pause:1"}}}
+	node.Status.Images = []corev1.ContainerImage{{Names: []string{"docker.io/rancher/mirrored-pause:3.6"}}}
 	w.must(api.Status().Update(w.Context(), node))
 }
 

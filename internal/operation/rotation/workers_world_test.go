@@ -107,7 +107,7 @@ func (w *workerWorld) startManager() {
 func (w *workerWorld) addNode(name string, changes ...func(*corev1.Node)) {
 	node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name, Annotations: map[string]string{}}, Spec: corev1.NodeSpec{ProviderID: "lab://" + name}}
 	node.Status = corev1.NodeStatus{
-		NodeInfo: corev1.NodeSystemInfo{KubeletVersion: "v1.36.3+rke2r1"}, Images: []corev1.ContainerImage{{Names: []string{"pause"}}},
+		NodeInfo: corev1.NodeSystemInfo{KubeletVersion: "v1.36.3+rke2r1"}, Images: []corev1.ContainerImage{{Names: []string{"docker.io/rancher/mirrored-pause:3.6"}}},
 		Conditions: []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionTrue}},
 	}
 	for _, change := range changes {
