@@ -85,7 +85,7 @@ func newPod(t Task, host corev1.NodeSystemInfo, p platform, borrowed image, arch
 	mountHost(pod, host, p)
 	if t.isInline() {
 		pod.Labels[componentLabel] = inline
-		pod.Spec.Containers[0].Env = append(pod.Spec.Containers[0].Env, corev1.EnvVar{Name: "ARCHIVE", Value: base64.StdEncoding.EncodeToString(archive)})
+		pod.Spec.Containers[0].Env = append([]corev1.EnvVar{{Name: "ARCHIVE", Value: base64.StdEncoding.EncodeToString(archive)}}, neutralEnvironment()...)
 	} else if t.Verb == Prepare {
 		mount(pod, "task", archiveFolder, corev1.VolumeSource{Secret: &corev1.SecretVolumeSource{SecretName: pod.Name, DefaultMode: ptr.To[int32](0o400)}})
 	}
