@@ -44,7 +44,7 @@ func findImage(ctx context.Context, c client.Client, node *corev1.Node) (image, 
 	if err := c.List(ctx, pods, client.InNamespace(metav1.NamespaceSystem), client.MatchingFields{"spec.nodeName": node.Name}); err != nil {
 		return image{}, fmt.Errorf("failed to list the pods of Node %s: %w", node.Name, err)
 	}
-	if name := cmp.Or(staticImage(node.Name, pods.Items), settingOf(node, "pause-image")); name != "" {
+	if name := cmp.Or(staticImage(node.Name, pods.Items), settingOf(node, "pause-image"), listedImage(node, publicRegistry, primeRegistry)); name != "" {
 		return image{name, corev1.PullNever}, nil
 	}
 	registry, err := registryOf(ctx, c, node)
@@ -83,14 +83,14 @@ func staticImage(node string, pods []corev1.Pod) string {
 
 // listedImage returns the pause image or the runtime image from the status of a Node, or "". Only whole names with a tag
 // count: any registry can have a repository with such a name, and a mirror may serve any digest under any name.
-func listedImage(node *corev1.Node, registry string) string {
+func listedImage(node *corev1.Node, registries ...string) string {
 	var names []string
 	for _, listed := range node.Status.Images {
 		names = append(names, listed.Names...)
 	}
 	slices.Sort(names)
 	for _, repository := range []string{pauseRepository, runtimeRepository} {
-		for _, trusted := range []string{registry, publicRegistry, primeRegistry} {
+		for _, trusted := range registries {
 			for _, name := range names {
 				if tag, found := strings.CutPrefix(name, trusted+repository); found && tagPattern.MatchString(tag) {
 					return name

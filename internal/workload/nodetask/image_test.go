@@ -88,7 +88,7 @@ func TestAWorkerWithoutStaticPodsLendsOnlyAnImageOfRKE2(t *testing.T) {
 		"imitations":                  {listed: imitations},
 		"pause":                       {listed: append([]string{runtimeImage, pauseImage}, imitations...), want: present(pauseImage)},
 		"runtime":                     {listed: append([]string{runtimeImage}, imitations...), want: present(runtimeImage)},
-		"the registry of the servers": {server: own, listed: []string{pauseImage, private}, want: present(private)},
+		"the registry of the servers": {server: own, listed: append([]string{private}, imitations...), want: present(private)},
 		"the registry of a worker":    {worker: own, listed: []string{private}},
 		"a chosen pause image":        {args: `["agent","--pause-image","r.example/p:1"]`, want: present("r.example/p:1")},
 		"a chosen runtime image":      {args: `["agent","--runtime-image","r.example/r:1"]`, listed: []string{"r.example/r:1"}, want: present("r.example/r:1")},
