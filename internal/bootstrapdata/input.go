@@ -44,6 +44,7 @@ func (r *Renderer) input(ctx context.Context, t *Target, controlPlane *controlpl
 	if in.Version, err = release(t, controlPlane); err != nil {
 		return in, WaitFor(bootstrapv1.DataSecretNotAvailableReason, "%s: %v", versionField(t, controlPlane), err)
 	}
+	in.KubernetesVersion = kubernetesVersion(t)
 	if in.Server, err = serverConfig(t, controlPlane); err != nil {
 		return in, err
 	}
@@ -93,6 +94,14 @@ func release(t *Target, controlPlane *controlplanev1.RKE2ControlPlane) (version.
 		return version.Parse(controlPlane.Spec.Version)
 	}
 	return v, err
+}
+
+// kubernetesVersion returns the version of a machine if the version is no RKE2 release, and otherwise an empty text.
+func kubernetesVersion(t *Target) string {
+	if _, err := version.Parse(t.MachineSpec().Version); err == nil {
+		return ""
+	}
+	return t.MachineSpec().Version
 }
 
 // versionField names the object and the field that set the version.

@@ -46,6 +46,9 @@ type Input struct {
 	Role Role
 	// Version is the RKE2 release to install.
 	Version version.Version
+	// KubernetesVersion is the version of an air-gapped worker whose Machine names no release of RKE2, as in "v1.34.2".
+	// The machine image may contain any release of that version in place of Version.
+	KubernetesVersion string
 	// Token is the token with which the machine joins, or with which others join the first server. Secret.
 	Token string
 	// AgentToken is the token with which workers join. Only servers receive this token. Empty if workers join with
