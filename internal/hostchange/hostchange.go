@@ -12,8 +12,9 @@ type Change struct {
 	From, To string
 	// Source is where the release To comes from.
 	Source Source
-	// Reversible is false if the data can't be read by the release From afterwards: the minor version or the line of
-	// etcd changes on a server. The host then does not revert, and saves a local snapshot first.
+	// Reversible is false if the data can't be read by the release From afterwards: the minor version, the line of
+	// etcd, or the image of etcd or the API server changes on a server. The host then does not revert, and saves a
+	// local snapshot first.
 	Reversible bool
 	// Settings are the keys of config.yaml that change, sorted.
 	Settings []Setting
@@ -50,11 +51,11 @@ const (
 
 // Source is the origin of a release. A folder on the host takes precedence over the network.
 type Source struct {
-	// AirGapped forbids downloads.
+	// AirGapped forbids public addresses. Without an ArtifactURL, the release comes from the registry of the node.
 	AirGapped bool
 	// Checksum is the SHA-256 of the release's checksum file in lower case, empty for none.
 	Checksum string
-	// ArtifactURL is the address of the releases, empty for RKE2's own address.
+	// ArtifactURL is the address of the releases, empty for RKE2's own address or, with AirGapped, for none.
 	ArtifactURL string
 	// Environment contains the proxy variables for downloads, as NAME=value.
 	Environment []string

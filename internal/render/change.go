@@ -35,7 +35,8 @@ func Change(from, to Input) (hostchange.Change, error) {
 	}
 	change := hostchange.Change{
 		Service: to.Role.service(), DataDir: to.dataPath(), From: from.Version.String(), To: to.Version.String(),
-		Source: source(want.in), Reversible: to.Role == Worker || version.Reversible(from.Version, to.Version, to.keepsEtcd()),
+		Source:     source(want.in),
+		Reversible: to.Role == Worker || version.Reversible(from.Version, to.Version, to.keepsEtcd()) && !changesDataImage(was, want),
 	}
 	for _, name := range keysToWrite(was, want) {
 		change.Settings = append(change.Settings, setting(name, was.settings[name], want.settings[name]))
@@ -229,10 +230,13 @@ func (f *file) unpacked() ([]byte, error) {
 // source returns the origin of a release, as the bootstrap script would use it.
 func source(in *Input) hostchange.Source {
 	agent := &in.Config.AgentConfig
-	if agent.AirGapped {
-		return hostchange.Source{AirGapped: true, Checksum: strings.ToLower(agent.AirGappedChecksum)}
-	}
 	out := hostchange.Source{ArtifactURL: ptr.Deref(agent.Install, bootstrapv1.Install{}).ArtifactURL}
+	if agent.AirGapped {
+		out = hostchange.Source{AirGapped: true, Checksum: strings.ToLower(agent.AirGappedChecksum), ArtifactURL: airGapMirror(agent)}
+		if out.ArtifactURL == "" {
+			return out
+		}
+	}
 	env := proxyEnvironment(in)
 	for _, name := range sortedKeys(env) {
 		value := env[name]

@@ -12,13 +12,29 @@ import (
 // installScriptURL is the address of RKE2's install script (https://docs.rke2.io/install/quickstart).
 const installScriptURL = "https://get.rke2.io"
 
+// airGapMirror returns the address of the releases for an air-gapped machine, empty for none. RKE2's public address is
+// no mirror, although a spec may name the address because the field once had no effect with airGapped.
+func airGapMirror(agent *bootstrapv1.RKE2AgentConfig) string {
+	address := strings.TrimRight(ptr.Deref(agent.Install, bootstrapv1.Install{}).ArtifactURL, "/")
+	if strings.HasSuffix(strings.ToLower(address), "://github.com/rancher/rke2/releases/download") {
+		return ""
+	}
+	return address
+}
+
 // install installs the release, unless the machine image contains the release. These steps must be the first of
 // nodeSteps, because "$@" has to be empty without options.
 func install(b *strings.Builder, in *Input) {
 	agent, service := &in.Config.AgentConfig, in.Role.service()
-	part(b, "release", values{"wanted": in.Version.String(), "type": service, "unit": "rke2-" + service + ".service"})
+	part(b, "release", values{
+		"wanted": in.Version.String(), "also": in.KubernetesVersion, "type": service, "unit": "rke2-" + service + ".service",
+	})
 	if agent.AirGapped {
-		part(b, "install-image", values{"sum": strings.ToLower(agent.AirGappedChecksum)})
+		part(b, "find-artifacts", values{"sum": strings.ToLower(agent.AirGappedChecksum)})
+		if mirror := airGapMirror(agent); mirror != "" {
+			part(b, "download-artifacts", values{"url": mirror + "/" + strings.ReplaceAll(in.Version.String(), "+", "%2B")})
+		}
+		part(b, "install-image", nil)
 		return
 	}
 	from := ptr.Deref(agent.Install, bootstrapv1.Install{})

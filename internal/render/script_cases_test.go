@@ -225,16 +225,17 @@ case $* in *whoami*) echo system:node:worker-1 ;; *) [ -e "$CALLS.3" ] || { touc
 		failure: []string{"the machine image has RKE2 v1.30.0+rke2r1, not v1.36.3+rke2r1\n"},
 	},
 	"air-gapped, another patch release": {
-		change: func(in *Input) {
-			in.Config.AgentConfig.AirGapped = true
-			in.Config.AgentConfig.DataDir = "/opt/data"
-		},
+		change:  func(in *Input) { in.Config.AgentConfig.AirGapped = true },
+		stub:    map[string]string{"rke2": `echo "rke2 version v1.36.1+rke2r1 (0123abc)"`},
+		code:    1,
+		calls:   []string{"image server /opt/rke2-artifacts"},
+		failure: []string{"the machine image has RKE2 v1.36.1+rke2r1, not v1.36.3+rke2r1\n"},
+	},
+	"air-gapped, a release of the Machine's version of Kubernetes": {
+		change:   func(in *Input) { in.Config.AgentConfig.AirGapped, in.KubernetesVersion = true, "v1.36.1" },
 		stub:     map[string]string{"rke2": `echo "rke2 version v1.36.1+rke2r1 (0123abc)"`},
 		sentinel: true,
-		calls: append(append([]string{"image server /opt/rke2-artifacts"}, startServer...),
-			"kubectl --kubeconfig=/opt/data/agent/kubelet.kubeconfig --request-timeout=30s auth whoami --output=jsonpath={.status.userInfo.username}",
-			"kubectl --kubeconfig=/opt/data/agent/kubelet.kubeconfig --request-timeout=30s annotate --overwrite node worker-1 "+
-				"rke2.bootstrap.cluster.x-k8s.io/faults=the machine image has RKE2 v1.36.1+rke2r1, not v1.36.3+rke2r1"),
+		calls:    append([]string{"image server /opt/rke2-artifacts"}, startServer...),
 	},
 }
 

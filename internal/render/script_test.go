@@ -141,7 +141,7 @@ mkdir /usr/local/share/rke2
 : >/usr/local/share/rke2/rke2-cis-sysctl.conf
 mount -t tmpfs none /opt
 mkdir /opt/rke2-artifacts
-echo 'checksums' >/opt/rke2-artifacts/sha256sum-amd64.txt
+echo 'checksums' | tee /opt/rke2-artifacts/sha256sum-amd64.txt >/opt/rke2-artifacts/sha256sum-arm64.txt
 printf 'echo "image $INSTALL_RKE2_TYPE $INSTALL_RKE2_ARTIFACT_PATH" >>"$CALLS"; : >"$CALLS.installed"\n' >/opt/install.sh
 [ -z "$WITHOUT_INSTALLER" ] || rm /opt/install.sh
 mkdir -p /opt/data/bin

@@ -12,6 +12,9 @@ bootstrap_locate() {
     bootstrap_release=$("$bootstrap_program" --version 2>/dev/null | sed -n 's/^rke2 version \([^ ]*\).*/\1/p')
 }
 
+# bootstrap_fits RELEASE
+bootstrap_fits() { [ "$1" = "$bootstrap_wanted" ] || [ "${1%+*}" = "${bootstrap_also:-none}" ]; }
+
 # bootstrap_install COMMAND...: runs the install script. After an interrupted installation, the mark remains.
 bootstrap_install() {
     # The unit of another prefix overrides a new unit in /usr/local, so the release must replace the one in that prefix.
@@ -30,8 +33,8 @@ bootstrap_step "look for RKE2 $bootstrap_wanted on the machine image"
 bootstrap_mark=/etc/rancher/rke2/bootstrap.sh.installing
 bootstrap_locate
 bootstrap_present=
-if [ ! -e "$bootstrap_mark" ] && [ "$bootstrap_release" = "$bootstrap_wanted" ] && systemctl cat "$bootstrap_unit" >/dev/null 2>&1; then
-    # shellcheck disable=SC2034 # for install-network.sh
+if [ ! -e "$bootstrap_mark" ] && bootstrap_fits "$bootstrap_release" && systemctl cat "$bootstrap_unit" >/dev/null 2>&1; then
+    # shellcheck disable=SC2034 # for the parts that install
     bootstrap_present=yes
     echo 'it is installed'
 fi
