@@ -94,6 +94,6 @@ func TestOtherRoleIsStopped(t *testing.T) {
 func TestAirGapBelowPrefixWithOtherMinorRelease(t *testing.T) {
 	m, _ := airGapped(t, render.FirstServer, "v1.33.5+rke2r1")
 	m.bootstrap(belowPrefix)
-	m.wantFailure("install RKE2 " + release + " from /opt/rke2-artifacts")
+	m.wantFailure("look for RKE2 " + release + " on the machine image")
 	m.want("cat "+render.FaultsPath, "the machine image has RKE2 v1.33.5+rke2r1, not "+release)
 }

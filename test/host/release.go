@@ -3,9 +3,6 @@
 package host
 
 import (
-	"archive/tar"
-	"bytes"
-	"compress/gzip"
 	"context"
 	"crypto/sha256"
 	"fmt"
@@ -50,6 +47,7 @@ func (h *Host) AddSurroundings(versions ...string) {
 	program, err := standIn()
 	must(h.t, err)
 	h.Write("/usr/libexec/surroundings", program, 0o755)
+	h.Write("/usr/libexec/crictl", file(h.t, "crictl.sh"), 0o755)
 	h.addUnit("surroundings.service", "multi-user.target")
 	h.Write("/srv/mirror/install.sh", file(h.t, "install.sh"), 0o644)
 	for _, version := range versions {
@@ -62,16 +60,16 @@ func (h *Host) AddSurroundings(versions ...string) {
 func (h *Host) AddAirGapArtifacts(version string) string {
 	h.t.Helper()
 	h.Write("/opt/install.sh", file(h.t, "install.sh"), 0o644)
-	return h.addArtifacts("/opt/rke2-artifacts", version)
+	h.Write("/no-registry", nil, 0o644)
+	return h.addArtifacts("/opt/rke2-artifacts", version, "rke2-images.linux-"+runtime.GOARCH+".tar.zst")
 }
 
-// addArtifacts writes the archive and the checksum file of a release, and returns the checksum of the checksum file.
-func (h *Host) addArtifacts(dir, version string) string {
+// addArtifacts writes the archive, image archives and the checksum file of a release, and returns the checksum of the
+// checksum file. The registry gets the images of the release.
+func (h *Host) addArtifacts(dir, version string, imageArchives ...string) string {
 	h.t.Helper()
-	program, err := standIn()
-	must(h.t, err)
 	content := fstest.MapFS{
-		"bin/rke2": {Mode: 0o755, Data: slices.Concat(program, []byte("\n"+version))},
+		"bin/rke2": {Mode: 0o755, Data: h.binary(version)},
 		"share/rke2/rke2-cis-sysctl.conf": {
 			Mode: 0o644, Data: []byte("kernel.panic=10\nkernel.panic_on_oops=1\nvm.overcommit_memory=1\nvm.panic_on_oom=0\n"),
 		},
@@ -82,17 +80,38 @@ func (h *Host) addArtifacts(dir, version string) string {
 		content[unit+".service"] = &fstest.MapFile{Mode: 0o644, Data: []byte(text)}
 		content[unit+".env"] = &fstest.MapFile{Mode: 0o644, Data: []byte("HOME=/root\n")}
 	}
-	var archive bytes.Buffer
-	packed, err := gzip.NewWriterLevel(&archive, gzip.NoCompression)
-	must(h.t, err)
-	writer := tar.NewWriter(packed)
-	must(h.t, writer.AddFS(content))
-	must(h.t, writer.Close())
-	must(h.t, packed.Close())
-
 	name := "rke2.linux-" + runtime.GOARCH + ".tar.gz"
-	sums := fmt.Appendf(nil, "%x  %s\n", sha256.Sum256(archive.Bytes()), name)
-	h.Write(dir+"/"+name, archive.Bytes(), 0o644)
+	var sums []byte
+	add := func(name string, content []byte) {
+		sums = fmt.Appendf(sums, "%x  %s\n", sha256.Sum256(content), name)
+		h.Write(dir+"/"+name, content, 0o644)
+	}
+	add(name, h.pack(name, content))
+	for _, archive := range imageArchives {
+		add(archive, h.releaseArchive(archive, version))
+	}
 	h.Write(dir+"/sha256sum-"+runtime.GOARCH+".txt", sums, 0o644)
+	for _, image := range coreImages(version) {
+		h.publish(image)
+	}
 	return fmt.Sprintf("%x", sha256.Sum256(sums))
+}
+
+// binary returns the stand-in with the flags that the build of RKE2 records, and with the release as the last line.
+func (h *Host) binary(version string) []byte {
+	h.t.Helper()
+	program, err := standIn()
+	must(h.t, err)
+	const flag = `\n -X github.com/rancher/rke2/pkg/images.Default`
+	images := coreImages(version)
+	return slices.Concat(program, []byte(flag+"Registry=docker.io"+flag+"KubernetesImage="+images[1]+flag+"PauseImage="+images[2]+"\n"+version))
+}
+
+// releaseArchive returns the image archive with a name such as rke2-images-cilium.linux-amd64.tar.zst.
+func (h *Host) releaseArchive(name, version string) []byte {
+	family, _, _ := strings.Cut(name, ".")
+	if kind, found := strings.CutPrefix(family, "rke2-images-"); found && kind != "core" {
+		return h.imageArchive(name, "rancher/"+kind+":"+imageTag(version))
+	}
+	return h.imageArchive(name, coreImages(version)...)
 }

@@ -4,6 +4,7 @@ package host
 
 import (
 	"os"
+	"path"
 	"runtime"
 	"strings"
 	"testing"
@@ -14,7 +15,7 @@ import (
 	"github.com/drover-project/drover/internal/workload/nodetask"
 )
 
-const runtimeImage = "registry.example/rancher/rke2-runtime:v1.34.3-rke2r1"
+const runtimeImage = "docker.io/rancher/rke2-runtime:v1.34.3-rke2r1"
 
 func TestTaskUpgradesAServerOnce(t *testing.T) {
 	const hostile = `$(touch /owned) ; ' " \ * %s ` + "`touch /owned`"
@@ -22,7 +23,7 @@ func TestTaskUpgradesAServerOnce(t *testing.T) {
 		n.Write("/cni", nil, 0o644)
 		n.Write(configPath+".d/mine.yaml", []byte("debug: false\n"), 0o600)
 		n.Write("/srv/mirror/"+patch+"/rke2-images-core.linux-"+runtime.GOARCH+".txt", []byte("docker.io/rancher/hardened-kubernetes:new\n"), 0o644)
-		n.Write("/var/lib/rancher/rke2/bin/crictl", file(t, "crictl.sh"), 0o755)
+		n.publish("hardened-kubernetes:new")
 	})
 	n.Run("echo MINE=1 >>/usr/local/lib/systemd/system/rke2-server.env")
 	c := withArgument(n.change(patch), "tls-san", hostile+"\n")
@@ -42,7 +43,8 @@ func TestTaskUpgradesAServerOnce(t *testing.T) {
 	n.prepare("one", c, nodetask.Succeeded, "mine.yaml overrides the key debug")
 	n.do(nodetask.Switch, "superseded", nodetask.Canceled)
 	n.want(state, before)
-	n.want("cat /present", "registry.example/rancher/hardened-kubernetes:new\n"+runtimeImage)
+	n.want("head -n 2 /pulls", "docker.io/rancher/hardened-kubernetes:new\n"+runtimeImage)
+	n.Run("touch /no-registry")
 
 	// systemd misses the first stop and the first start.
 	n.Put("/usr/local/sbin/systemctl", []byte(`#!/bin/sh
@@ -92,7 +94,7 @@ func TestTaskNamesWhatBlocksIt(t *testing.T) {
 		{id: "edited", cause: "the key node-name", change: func(c *hostchange.Change) {
 			c.To, c.Settings = release, []hostchange.Setting{{Key: "node-name", Old: []string{"a"}, New: []string{"b"}}}
 		}},
-		{id: "archive-sum", setUp: "echo | tee -a /srv/mirror/" + patch + "/*.tar.gz", cause: "not the checksum in sha256sum"},
+		{id: "archive-sum", setUp: "rm -rf " + downloads + "; echo | tee -a /srv/mirror/" + patch + "/*.tar.gz", cause: "not the checksum in sha256sum"},
 	} {
 		change := n.change(patch)
 		if c.change != nil {
@@ -130,17 +132,15 @@ func TestTaskNamesWhatBlocksIt(t *testing.T) {
 
 func TestTaskUpgradesAnAirGappedWorkerInAnotherPrefix(t *testing.T) {
 	const folder = "/opt/rke2-artifacts/" + patch
-	images := "rke2-images.linux-" + runtime.GOARCH + ".tar.zst"
 	var sum string
 	n := newNode(t, render.Worker, "/opt/rke2", func(n *node) {
-		sum = n.addArtifacts(folder, patch)
-		n.Write(folder+"/"+images, []byte("images"), 0o644)
+		sum = n.addArtifacts(folder, patch, allInOne)
 	})
 	n.Run("rm -r /srv/mirror; echo '# former' >>/etc/systemd/system/rke2-agent.service")
 	c := n.change(patch)
 	c.Source = hostchange.Source{AirGapped: true, Checksum: sum}
 	n.prepare("one", c, nodetask.Succeeded)
-	n.want("cat /var/lib/rancher/rke2/agent/images/*"+images, "images")
+	n.Run("cmp " + folder + "/" + allInOne + " " + imagesDir + "/*" + allInOne)
 	// The Node has no CNI, and is not ready before and after.
 	n.do(nodetask.Switch, "one", nodetask.Succeeded)
 	n.wantChanged("/opt/rke2", patch)
@@ -158,10 +158,11 @@ func TestTaskChecksImagesAndLeavesAWholeState(t *testing.T) {
 	const folder, mark = "/opt/rke2-artifacts/" + patch, render.BootstrappedPath
 	n := newNode(t, render.FirstServer, "/usr/local", func(n *node) {
 		n.addArtifacts(folder, patch)
-		n.Write("/var/lib/rancher/rke2/bin/crictl", file(t, "crictl.sh"), 0o755)
 		n.Write("/etc/systemd/system/rke2-install.service", nil, 0o644)
-		n.Write("/no-registry", nil, 0o644)
+		n.addArchives(folder, patch, workloads)
+		n.Write(imagesDir+"/mine.tar", n.imageArchive("mine.tar", coreImages(release)...), 0o644)
 	})
+	n.Run("touch /no-registry")
 	before := n.Run(state)
 	pause := n.change(release)
 	pause.Settings = []hostchange.Setting{{Key: "pause-image", New: []string{"registry.example/puase:1"}}}
@@ -172,10 +173,15 @@ func TestTaskChecksImagesAndLeavesAWholeState(t *testing.T) {
 
 	c := n.change(patch)
 	c.Source, c.Reversible = hostchange.Source{AirGapped: true}, false
-	n.prepare("no-archive", c, nodetask.Blocked, "failed to pull the image "+runtimeImage)
-	n.Run("echo " + runtimeImage + " >/present")
+	n.prepare("no-archive", c, nodetask.Blocked, "failed to pull the image docker.io/rancher/hardened-kubernetes", "no private registry")
+	for _, image := range coreImages(patch)[1:] {
+		n.Run(containerd + "images import --no-unpack --base-name docker.io/" + strings.Split(image, ":")[0] + " /srv/registry/" + path.Base(image))
+	}
+	n.prepare("no-runtime", c, nodetask.Blocked, "failed to pull the image "+runtimeImage)
+	// RKE2 does not read the image from containerd, so the last switch works only with an export.
+	n.Run(containerd + "images import --no-unpack --base-name docker.io/rancher/rke2-runtime /srv/registry/" + path.Base(runtimeImage))
 	n.prepare("imported", c, nodetask.Succeeded)
-	n.Run("rm /present; touch " + folder + "/rke2-images-core.linux-" + runtime.GOARCH + ".tar.zst")
+	n.want("tar -xOf "+imagesDir+"/drover-"+patch+"-rke2-runtime.tar manifest.json | grep -c "+path.Base(runtimeImage), "1")
 
 	// No file can take the place of a mount point. The program is new by then, but has not run.
 	n.Run("mkdir /snapshots; mount --bind /etc/changed /etc/changed")

@@ -109,11 +109,12 @@ func validate(t Task) error {
 func contents(t Task) map[string]string {
 	c := t.Change
 	files := map[string]string{
-		"task.sh":   script("common.sh", "release.sh", "images.sh", "files.sh", "health.sh", "token.sh", "rotation.sh", "main.sh"),
+		"task.sh": script("common.sh", "source.sh", "release.sh", "archives.sh", "images.sh", "runtime.sh", "room.sh",
+			"files.sh", "health.sh", "token.sh", "rotation.sh", "main.sh"),
 		"merge.awk": script("merge.awk"), "redact.awk": script("redact.awk"),
 		"node": t.Node, "service": c.Service, "data-dir": path.Clean(c.DataDir), "from": c.From, "to": c.To,
 		"health-timeout": strconv.Itoa(int(t.HealthTimeout.Seconds())),
-		"url":            strings.TrimRight(cmp.Or(c.Source.ArtifactURL, releases), "/"),
+		"url":            releasesURL(c.Source),
 		"checksum":       c.Source.Checksum, "environment": lines(c.Source.Environment),
 		"settings": settingLines(c.Settings), "secrets": lines(secrets(c)), "new-images": lines(newImages(c.Settings)),
 	}
@@ -136,11 +137,19 @@ func contents(t Task) map[string]string {
 	return files
 }
 
-// newImages returns the images that the changed settings name.
+// releasesURL returns the address of the releases, empty for an air-gapped host without a mirror.
+func releasesURL(s hostchange.Source) string {
+	if s.AirGapped {
+		return strings.TrimRight(s.ArtifactURL, "/")
+	}
+	return strings.TrimRight(cmp.Or(s.ArtifactURL, releases), "/")
+}
+
+// newImages returns the images that the changed settings name. The scripts treat the runtime image separately.
 func newImages(settings []hostchange.Setting) []string {
 	var images []string
 	for _, s := range settings {
-		if strings.HasSuffix(s.Key, "-image") {
+		if strings.HasSuffix(s.Key, "-image") && s.Key != "runtime-image" {
 			images = append(images, s.New...)
 		}
 	}

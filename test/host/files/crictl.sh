@@ -1,7 +1,12 @@
 #!/bin/sh
-# In place of crictl. The node has the images in /present, and reaches a registry unless /no-registry exists.
+# In place of crictl, for the containerd of the host. Each registry has the images in /srv/registry, unless /no-registry
+# exists. /pulls records the attempts.
+ctr() { /usr/bin/ctr --address /run/k3s/containerd/containerd.sock --namespace k8s.io "$@"; }
 case $1 in
-inspecti) grep -qsxF "$2" /present ;;
-pull) [ ! -e /no-registry ] && echo "$2" >>/present ;;
+inspecti) ctr images list --quiet | grep -qxF "$2" ;;
+pull)
+	echo "$2" >>/pulls
+	[ ! -e /no-registry ] && ctr images import --no-unpack --base-name "${2%:*}" "/srv/registry/${2##*/}"
+	;;
 *) exit 2 ;;
 esac

@@ -19,7 +19,13 @@ for name in "$sums" "$archive"; do
 		curl -fsS -o "$work/$name" "$INSTALL_RKE2_ARTIFACT_URL/$INSTALL_RKE2_VERSION/$name"
 	fi
 done
-(cd "$work" && sha256sum -c "$sums")
+(cd "$work" && grep "$archive" "$sums" | sha256sum -c)
+
+# Without the all-in-one archive, the real script copies no image archive.
+if [ -f "${INSTALL_RKE2_ARTIFACT_PATH-}/rke2-images.linux-$arch.tar.zst" ]; then
+	mkdir -p /var/lib/rancher/rke2/agent/images
+	cp "$INSTALL_RKE2_ARTIFACT_PATH"/rke2-images*.linux-"$arch"* /var/lib/rancher/rke2/agent/images
+fi
 
 mkdir -p "$prefix"
 tar -xzf "$work/$archive" -C "$prefix"

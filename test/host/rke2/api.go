@@ -69,7 +69,7 @@ func startComponents(ctx context.Context, c *config, role string) error {
 			continue
 		}
 		uids[name] = fmt.Sprintf("%.16x", sha256.Sum256(fmt.Append(nil, name, version, args)))
-		image := "registry.example/rancher/hardened-kubernetes:" + strings.ReplaceAll(version, "+", "-") + "-build1"
+		image := c.Registry + "/rancher/hardened-kubernetes:" + strings.ReplaceAll(version, "+", "-") + "-build1"
 		manifest, err := yaml.Marshal(object{"metadata": object{"uid": uids[name]}, "spec": object{"containers": []object{{"args": args, "image": image}}}})
 		err = errors.Join(err, write(filepath.Join(c.DataDir, "agent/pod-manifests", name+".yaml"), string(manifest)))
 		if refuses(args) {

@@ -33,6 +33,9 @@ type config struct {
 	SchedulerArgs []string `json:"kube-scheduler-arg"`
 	KubeletArgs   []string `json:"kubelet-arg"`
 	KubeletPath   string   `json:"kubelet-path"`
+
+	Registry     string `json:"system-default-registry"`
+	RuntimeImage string `json:"runtime-image"`
 }
 
 // readConfig reads config.yaml and then config.yaml.d, where the last value of a key counts.
@@ -62,7 +65,7 @@ func readConfig() (*config, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &config{DataDir: "/var/lib/rancher/rke2", NodeName: hostname}
+	c := &config{DataDir: "/var/lib/rancher/rke2", NodeName: hostname, Registry: "docker.io"}
 	return c, yaml.UnmarshalStrict(text, c)
 }
 

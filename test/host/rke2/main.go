@@ -98,12 +98,26 @@ func surroundings(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		go func() { failed <- http.Serve(listener, http.FileServer(http.Dir("/srv/mirror"))) }()
+		go func() { failed <- http.Serve(listener, http.HandlerFunc(serveMirror)) }()
 	}
 	if err := notifyReady(ctx); err != nil {
 		return err
 	}
 	return <-failed
+}
+
+// serveMirror appends the path of each request to /run/requests.
+func serveMirror(w http.ResponseWriter, r *http.Request) {
+	log, err := os.OpenFile("/run/requests", os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o644)
+	if err == nil {
+		_, err = fmt.Fprintln(log, r.URL.Path)
+		err = errors.Join(err, log.Close())
+	}
+	if err != nil {
+		http.Error(w, err.Error(), http.StatusInternalServerError)
+		return
+	}
+	http.FileServer(http.Dir("/srv/mirror")).ServeHTTP(w, r)
 }
 
 // notifyReady ends the start of a unit with Type=notify (sd_notify(3)).

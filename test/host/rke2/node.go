@@ -24,7 +24,7 @@ func node(ctx context.Context, role string) error {
 	if err != nil {
 		return err
 	}
-	if err := errors.Join(checkProfile(c.Profile, role), join(ctx, c, role)); err != nil {
+	if err := errors.Join(checkProfile(c.Profile, role), join(ctx, c, role), stageRuntime(c)); err != nil {
 		return err
 	}
 	if err := writeState(c); err != nil {
@@ -54,6 +54,7 @@ func node(ctx context.Context, role string) error {
 			if held() || refuses(c.APIServerArgs) || exec.CommandContext(ctx, "ctr", "--address="+containerdSocket, "version").Run() != nil {
 				continue
 			}
+			watchArchives(ctx, c)
 			if err := notifyReady(ctx); err != nil {
 				return err
 			}
@@ -101,9 +102,12 @@ func writeState(c *config) error {
 	if err != nil {
 		return err
 	}
-	kubectl := filepath.Join(c.DataDir, "bin/kubectl")
+	link := func(name, target string) error {
+		name = filepath.Join(c.DataDir, "bin", name)
+		return errors.Join(os.MkdirAll(filepath.Dir(name), 0o755), os.RemoveAll(name), os.Symlink(target, name))
+	}
 	return errors.Join(
-		os.MkdirAll(filepath.Dir(kubectl), 0o755), os.RemoveAll(kubectl), os.Symlink(self, kubectl),
+		link("kubectl", self), link("ctr", "/usr/bin/ctr"), link("crictl", "/usr/libexec/crictl"),
 		os.MkdirAll(filepath.Join(c.DataDir, "agent"), 0o700),
 		os.WriteFile(filepath.Join(c.DataDir, "agent/kubelet.kubeconfig"), []byte(c.NodeName), 0o600),
 		os.WriteFile("/run/rke2-settings.json", settings, 0o600),

@@ -1,60 +1,116 @@
 # shellcheck shell=sh disable=SC2034,SC2154 # The parts of task.sh share variables.
-# The images of the new release.
+# The images of a change, in containerd and in the registries of the node.
 
-# copy_images: RKE2 imports the archives in agent/images. The archives of the installed release stay for a revert.
-copy_images() {
-    images=$data/agent/images
-    for file in "$images"/drover-*; do
-        case ${file##*/} in "drover-$installed-"* | "drover-$to-"*) ;; *) rm -f "$file" ;; esac
-    done
-    for file in "$artifacts/$to"/rke2-images*.tar*; do
-        name=${file##*/}
-        case $name in *.linux-"$arch".*) ;; *.linux-* | *.windows-*) continue ;; esac
-        [ -f "$file" ] || continue
-        ! cmp -s "$file" "$images/drover-$to-$name" || continue
-        # The copy, and the layers in containerd, packed and unpacked.
-        need_space "$data" $(($(wc -c <"$file") * 5 / 1048576 + 1024))
-        mkdir -p "$images"
-        try "copy $file" cp "$file" "$data/agent/.drover-images"
-        if [ -f "downloads/$sums" ] && [ -n "$(listed_sum "$name")" ]; then
-            [ "$(sum_of "$data/agent/.drover-images")" = "$(listed_sum "$name")" ] || fail "The checksum of $file is not the checksum in $sums."
-        fi
-        sync "$data/agent/.drover-images"
-        mv "$data/agent/.drover-images" "$images/drover-$to-$name"
-        sync "$images"
-    done
+has_tools() { [ -x "$data/bin/crictl" ]; }
+crictl() { CRI_CONFIG_FILE="$data/agent/etc/crictl.yaml" timeout 900 "$data/bin/crictl" "$@" </dev/null; }
+has_image() { crictl inspecti "$1" >/dev/null 2>&1; }
+
+ctr() (
+    socket=$(sed -n 's|^runtime-endpoint: *\(unix://\)\{0,1\}||p' "$data/agent/etc/crictl.yaml" 2>/dev/null || true)
+    timeout 900 "$data/bin/ctr" --address "${socket:-/run/k3s/containerd/containerd.sock}" --namespace k8s.io "$@" </dev/null
+)
+
+tag_of() { echo "$1" | tr + -; }
+
+# full_name IMAGE: prints the name that containerd uses.
+full_name() {
+    case $1 in
+    index.docker.io/*) echo "${1#index.}" ;;
+    */*) case ${1%%/*} in *[.:]* | localhost) echo "$1" ;; *) echo "docker.io/$1" ;; esac ;;
+    *) echo "docker.io/library/$1" ;;
+    esac
 }
 
-# pull IMAGE: does nothing if the start of RKE2 would use other registries or credentials than crictl does now.
+# is_private IMAGE: RKE2 writes a hosts.toml for each mirror in registries.yaml.
+is_private() (
+    registry=$(full_name "$1") hosts=$data/agent/etc/containerd/certs.d
+    registry=${registry%%/*}
+    case $registry in docker.io | registry.rancher.com) grep -qs '^\[host\.' "$hosts/$registry/hosts.toml" "$hosts/_default/hosts.toml" ;; esac
+)
+
+pull_image() {
+    if [ -e air-gapped ] && ! is_private "$1"; then
+        echo 'the host is air-gapped, and has no private registry for the image'
+        return 1
+    fi
+    crictl pull "$1"
+}
+
+# pulls_differ: reports whether the start of RKE2 would use other registries or credentials than crictl does now.
+pulls_differ() {
+    [ -e new-registry ] || configured image-credential-provider-config || [ -e /var/lib/rancher/credentialprovider/config.yaml ] ||
+        [ -e /var/lib/kubelet/config.json ] || [ -e /root/.docker/config.json ]
+}
+
+# pull IMAGE: a failure counts only if the kubelet would fail too.
 pull() {
-    [ ! -e new-registry ] && [ -x "$data/bin/crictl" ] && ! configured image-credential-provider-config || return 0
-    for file in /var/lib/rancher/credentialprovider/config.yaml /var/lib/kubelet/config.json /root/.docker/config.json; do
-        [ ! -e "$file" ] || return 0
-    done
-    export CRI_CONFIG_FILE="$data/agent/etc/crictl.yaml"
-    timeout 60 "$data/bin/crictl" inspecti "$1" >/dev/null 2>&1 || try "pull the image $1" timeout 900 "$data/bin/crictl" pull "$1"
+    has_tools && ! has_image "$1" || return 0
+    if pulls_differ; then pull_image "$1" >/dev/null 2>&1 || true; else try "pull the image $1" pull_image "$1"; fi
 }
 
-# pull_images: RKE2 does not start without its runtime image. Only a list from the network has the tags of the static pods.
-pull_images() {
-    for file in "$images/drover-$to-rke2-images".* "$images/drover-$to-rke2-images-core".*; do
-        [ ! -f "$file" ] || return 0
+# value_in KEY FILE...: prints the last value of a key of RKE2.
+value_in() (
+    key=$1
+    shift
+    awk 1 /dev/null "$@" 2>/dev/null | sed -n "s/^[\"']*${key}[\"']* *: *[\"']*\([^\"' ]*\).*/\1/p" | tail -n 1 | tr -d '\r'
+)
+
+# current_value KEY
+current_value() (
+    set -- "$1" "$config"
+    for file in "$config".d/*.y*ml; do [ ! -f "$file" ] || set -- "$@" "$file"; done
+    value_in "$@"
+)
+
+# desired_value KEY: prints the value after the change.
+desired_value() (
+    if grep -qxF "scalar $1" settings; then
+        awk -v key="$1" '$1 == "scalar" || $1 == "list" { own = $2 == key } own && $1 == "new" { print key ": " $2 }' settings >downloads/value
+        set -- "$1" downloads/value
+    else
+        set -- "$1" "$config"
+    fi
+    for file in "$config".d/*.y*ml; do [ ! -f "$file" ] || grep -qsxF "$file" files/*/path || set -- "$@" "$file"; done
+    for file in files/*/content; do
+        case $(cat "${file%/*}/path" 2>/dev/null) in "$config".d/*.y*ml) set -- "$@" "$file" ;; esac
     done
-    list=rke2-images-core.linux-$arch.txt registry=''
-    if [ -d "$artifacts/$to" ] || ! download "$list" 2>/dev/null; then : >"downloads/$list"; fi
+    value_in "$@"
+)
+
+# current_repository: prints the place of RKE2's images, as in docker.io/rancher. An agent gets its registry from a
+# server, so the images in use know more than the settings.
+current_repository() (
     for component in $components; do
-        image=$(image_of "$component")
-        name=${image%:*}
-        case $name in */hardened-kubernetes) registry=${name%/*} ;; esac
-        tag=$(awk -F : -v name="${name##*/}" '{ sub(/.*\//, "") } $1 == name { print $2; exit }' "downloads/$list")
-        [ -z "$tag" ] || pull "$name:$tag"
+        image=$(image_of "$component" || true)
+        case $image in */hardened-kubernetes:*) full_name "${image%/*}" && return ;; esac
     done
-    [ -z "$registry" ] || configured runtime-image || grep -qx 'scalar runtime-image' settings ||
-        pull "$registry/rke2-runtime:$(echo "$to" | tr + -)"
+    image=$(configured runtime-image || cat "$data/bin/../.extracted" 2>/dev/null || true)
+    case $image in */rke2-runtime:*) full_name "${image%/*}" && return ;; esac
+    registry=$(current_value system-default-registry)
+    full_name "${registry:-docker.io}/rancher"
+)
+
+desired_repository() (
+    registry=$(desired_value system-default-registry)
+    if [ "$registry" = "$(current_value system-default-registry)" ]; then current_repository; else full_name "${registry:-docker.io}/rancher"; fi
+)
+
+# built_in BINARY NAME: prints defaults of RKE2. The Go compiler records the flags that set them (scripts/build-binary).
+built_in() { grep -saoE "pkg/images\.Default($2)=[-./:_0-9A-Za-z]+" "$1" | cut -d = -f 2; }
+
+# pull_images: gets the images of the static pods and the pause image, unless an archive of the release has them.
+pull_images() {
+    has_tools && ! is_planned rke2-images && ! is_planned rke2-images-core || return 0
+    list=downloads/list desired=$(desired_repository)
+    if [ "$source" != network ] || ! download "rke2-images-core.linux-$arch.txt" "$list" 2>/dev/null; then
+        built_in release/bin/rke2 '[A-Za-z]*Image' >"$list"
+    fi
+    used=$(configured pause-image || echo mirrored-pause:; for component in $components; do image_of "$component" || true; done)
+    for image in $(printf '%s\n' "$used" | sed 's|.*/||; s/:.*//' | sort -u); do
+        tag=$(awk -F : -v name="$image" '{ sub(/.*\//, "") } $1 == name { print $2; exit }' "$list")
+        [ -n "$tag" ] || continue
+        # An image of a previous archive proves nothing about the registry that replaces the archive.
+        [ ! -s "$dir/previous-archives" ] || pulls_differ || try "pull the image $desired/$image:$tag" pull_image "$desired/$image:$tag"
+        pull "$desired/$image:$tag"
+    done
 }
-
-# retire_images: runs when RKE2 is healthy with the change.
-retire_images() { :; }
-
-# drop_images: runs when a task ends, with any result or without one.
-drop_images() { rm -f "$data/agent/.drover-images"; }

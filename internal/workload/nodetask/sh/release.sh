@@ -1,49 +1,39 @@
 # shellcheck shell=sh disable=SC2034,SC2154 # The parts of task.sh share variables.
 # Fetches the new release into the folder "release" (an archive), or both releases into "packages" (RPM).
 
-use_proxy() {
-    while IFS= read -r variable; do export "${variable?}"; done <environment
-    # curl ignores HTTP_PROXY in upper case.
-    export http_proxy="${HTTP_PROXY:-${http_proxy-}}" https_proxy="${HTTPS_PROXY:-${https_proxy-}}" no_proxy="${NO_PROXY:-${no_proxy-}}"
+# check_binary ORIGIN
+check_binary() {
+    try "run the binary of RKE2 $to" timeout 60 release/bin/rke2 --version
+    found=$(release_of release/bin/rke2)
+    [ "$found" = "$to" ] || fail "$1 contains RKE2 ${found:-of an unknown release}, not $to."
 }
 
-# download NAME: the address may contain a password, so the address is no argument.
-download() {
-    printf '%s/%s/%s\n' "$(cat url)" "$(echo "$to" | sed 's/+/%2B/g')" "$1" | sed 's/["\\]/\\&/g; s/.*/url = "&"/' |
-        curl --config - --fail --silent --show-error --location --globoff --proto =http,https --retry 2 \
-            --connect-timeout 20 --speed-limit 1024 --speed-time 60 --max-time 900 --output "downloads/$1"
-}
-
-# obtain NAME: puts a file of the release into the folder "downloads".
-obtain() {
-    if [ -d "$artifacts/$to" ]; then
-        [ -f "$artifacts/$to/$1" ] || fail "The file $artifacts/$to/$1 is missing."
-        try "copy $artifacts/$to/$1" cp "$artifacts/$to/$1" downloads/
-    else
-        try "download $1 of RKE2 $to" download "$1"
-    fi
-}
-
-sum_of() { sha256sum <"$1" | cut -d ' ' -f 1; }
-
-listed_sum() { awk -v name="$1" '$2 == name || $2 == "*" name { print $1; exit }' "downloads/$sums"; }
-
-obtain_sums() {
-    obtain "$sums"
-    [ ! -s checksum ] || [ "$(sum_of "downloads/$sums")" = "$(cat checksum)" ] ||
-        fail "The checksum of $sums of RKE2 $to is not the checksum in the spec."
+# fetch_binary: the image rke2-upgrade has the binary as /opt/rke2, and no units (github.com/rancher/rke2-upgrade).
+# An export needs no mount, so it works with each snapshotter.
+fetch_binary() {
+    carrier=$(full_name "$(current_repository)/rke2-upgrade:$(tag_of "$to")")
+    has_image "$carrier" || try "pull the image $carrier, because the host has neither $artifacts/$to nor install.artifactURL" pull_image "$carrier"
+    mkdir -p downloads/image downloads/layer release/bin
+    try "export the image $carrier" ctr images export --platform "linux/$arch" downloads/image.tar "$carrier"
+    try "unpack the image $carrier" tar -xf downloads/image.tar -C downloads/image
+    rm downloads/image.tar
+    layers=$(sed 's/.*"Layers":\[//; s/\].*//; s/[",]/ /g' downloads/image/manifest.json)
+    for layer in $layers; do
+        tar -xf "downloads/image/$layer" --no-same-owner -C downloads/layer opt/rke2 2>/dev/null || true
+    done
+    [ -f downloads/layer/opt/rke2 ] || fail "The image $carrier lacks the file /opt/rke2."
+    mv downloads/layer/opt/rke2 release/bin/rke2
+    chmod 755 release/bin/rke2
+    check_binary "The image $carrier"
 }
 
 fetch_archive() {
     archive=rke2.linux-$arch.tar.gz
-    obtain_sums
+    [ -n "$(listed_sum "$archive")" ] || fail "$sums of RKE2 $to does not list $archive."
     obtain "$archive"
-    [ "$(sum_of "downloads/$archive")" = "$(listed_sum "$archive")" ] || fail "The checksum of $archive of RKE2 $to is not the checksum in $sums."
     mkdir release
-    try "unpack $archive" tar -xzpf "downloads/$archive" --no-same-owner -C release
-    try "run the program of RKE2 $to" timeout 60 release/bin/rke2 --version
-    found=$(release_of release/bin/rke2)
-    [ "$found" = "$to" ] || fail "$archive contains RKE2 ${found:-of an unknown release}, not $to."
+    try "unpack $archive" tar -xzpf "$cache/$archive" --no-same-owner -C release
+    check_binary "$archive"
     if [ "$prefix" != /usr/local ]; then
         for file in release/lib/systemd/system/rke2-*.service release/bin/rke2-uninstall.sh; do
             [ ! -f "$file" ] || sed -i "s|/usr/local|$(printf '%s' "$prefix" | sed 's/[|&\\]/\\&/g')|" "$file"
@@ -61,10 +51,13 @@ fetch_packages() {
         for name in $names; do try "copy the package $name from $artifacts/$1" cp "$artifacts/$1/$name-$version"-*.rpm "$2"; done
         return
     fi
-    [ ! -e air-gapped ] || fail "The folder $artifacts/$1 is missing. An air-gapped RPM host needs the packages of both releases."
+    if [ -e air-gapped ] && { [ ! -f "$repository" ] || grep -qE '^[^#]*//rpm[-a-z]*\.rancher\.io' "$repository"; }; then
+        fail "The directory $artifacts/$1 is missing. An air-gapped RPM host needs the packages of both releases, or your own repository in $repository."
+    fi
     [ -f "$repository" ] || fail "The host has neither the repository $repository nor the folder $artifacts/$1."
     sed -E "s,([-/ ])1\.[0-9]+([-/ ]),\\1$(minor_of "$1")\\2,g" "$repository" >repositories/rancher-rke2.repo
     for name in $names; do
+        ! cp "$cache/$name-$version"-*.rpm "$2" 2>/dev/null || continue
         if [ "$manager" = zypper ]; then
             try "download the package $name $version" timeout 900 zypper --non-interactive --gpg-auto-import-keys \
                 --reposd-dir "$work/repositories" --cache-dir "$work/downloads/cache" --pkg-cache-dir "$work/downloads/rpm" download "$name=$version"
@@ -76,13 +69,13 @@ fetch_packages() {
         try "check the signature of the package $name $version" rpm --checksig "$file"
         case $output in *'signatures OK'*) ;; *) fail "The package $name $version has no signature." ;; esac
         mv "$file" "$2"
+        cp "$2/${file##*/}" "$cache/package.part"
+        sync "$cache/package.part"
+        mv "$cache/package.part" "$cache/${file##*/}"
     done
 }
 
 fetch_rpm() {
-    ! command -v transactional-update >/dev/null || fail 'RPM installations with transactional-update are not supported.'
-    [ -w "$prefix/bin" ] || fail "The folder $prefix/bin is read-only."
-    need_space "$prefix/bin" 256
     manager=dnf repository=/etc/yum.repos.d/rancher-rke2.repo names=rke2-common
     [ ! -d /etc/zypp/repos.d ] || manager=zypper repository=/etc/zypp/repos.d/rancher-rke2.repo
     for name in rke2-server rke2-agent; do
@@ -91,7 +84,6 @@ fetch_rpm() {
     fetch_packages "$installed" packages/old
     rm -rf repositories
     fetch_packages "$to" packages/new
-    [ ! -s checksum ] || fail 'A checksum of the artifacts is not supported for RPM installations.'
     try "test the installation of the packages of RKE2 $to" rpm --upgrade --oldpackage --test packages/new/*.rpm
     [ ! -f repositories/rancher-rke2.repo ] || echo "$repository" >packages/repository
 }
@@ -101,29 +93,37 @@ install_packages() {
     [ ! -d packages ] || { timeout 300 rpm --upgrade --force --nopostun "packages/$1"/*.rpm && sync; }
 }
 
-fetch_release() {
-    step="fetch RKE2 $to"
-    rm -rf downloads release packages repositories
-    [ "$installed" != "$to" ] || return 0
-    case $(uname -m) in
-    x86_64) arch=amd64 ;;
-    aarch64) arch=arm64 ;;
-    *) fail "The architecture $(uname -m) is not supported." ;;
-    esac
-    sums=sha256sum-$arch.txt
-    [ ! -e air-gapped ] || [ -d "$artifacts/$to" ] || fail "The host is air-gapped, and the folder $artifacts/$to is missing."
-    need_space "$work" 1024
-    need_space "$data" 1024
-    mkdir downloads
-    use_proxy
+# check_installation: sets method.
+check_installation() {
     if rpm --query --quiet --file "$program" 2>/dev/null; then
-        fetch_rpm
+        method=rpm
+        ! command -v transactional-update >/dev/null || fail 'RPM installations with transactional-update are not supported.'
+        [ ! -s checksum ] || fail 'A checksum of the artifacts is not supported for RPM installations.'
     else
+        method=tar
         [ "$program" = "$prefix/bin/rke2" ] || fail "The program $program is not in a folder bin. Such an installation is not supported."
-        [ -w "$prefix/bin" ] || fail "The folder $prefix/bin is read-only."
-        fetch_archive
     fi
-    copy_images
-    pull_images
+    [ -w "$prefix/bin" ] || fail "The folder $prefix/bin is read-only."
+    [ "$method" = tar ] || need_space "$prefix/bin" 256
+}
+
+# fetch_release: the cheap checks come first, because Drover repeats a blocked preparation.
+fetch_release() {
+    step="fetch RKE2 $to" arch=$(uname -m | sed 's/x86_64/amd64/; s/aarch64/arm64/') source='' sums=sha256sum-$arch.txt
+    rm -rf downloads release packages repositories
+    mkdir downloads
+    if [ "$installed" != "$to" ]; then
+        case $arch in amd64 | arm64) ;; *) fail "The architecture $arch is not supported." ;; esac
+        check_installation
+        choose_source
+        need_space "$work" 1024
+        need_room 1024
+        open_source
+        plan_archives
+        case $method-$source in rpm-*) fetch_rpm ;; *-registry) fetch_binary ;; *) fetch_archive ;; esac
+        add_archives
+        pull_images
+    fi
+    secure_runtime
     rm -rf downloads
 }
