@@ -88,7 +88,7 @@ func TestTaskNamesWhatBlocksIt(t *testing.T) {
 		{id: "no-release", change: func(c *hostchange.Change) { c.To, c.Source.ArtifactURL = minor, "http://me:"+secret+"@localhost:8080" }, cause: "404"},
 		{id: "wrong-release", setUp: "ln -s " + patch + " /srv/mirror/" + minor, change: func(c *hostchange.Change) { c.To = minor }, cause: "contains RKE2 " + patch},
 		{id: "spec-sum", change: func(c *hostchange.Change) { c.Source.Checksum = strings.Repeat("0", 64) }, cause: "not the checksum in the spec"},
-		{id: "air-gap", change: func(c *hostchange.Change) { c.Source.AirGapped = true }, cause: "/opt/rke2-artifacts/" + patch + " is missing"},
+		{id: "air-gap", change: func(c *hostchange.Change) { c.Source = hostchange.Source{AirGapped: true} }, cause: "/opt/rke2-artifacts/" + patch + " is missing"},
 		{id: "owner", change: func(c *hostchange.Change) { c.Files[1].Owner = "missing" }, cause: "lacks the owner missing"},
 		{id: "folder", change: func(c *hostchange.Change) { c.To, c.Files[1].Path = release, "/etc/rancher" }, cause: "not a regular file"},
 		{id: "edited", cause: "the key node-name", change: func(c *hostchange.Change) {
