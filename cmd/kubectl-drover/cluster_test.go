@@ -49,6 +49,7 @@ func TestCluster(t *testing.T) {
 	t.Run("with no rights", w.withNoRights)
 	t.Run("down for a restore", w.downForRestore)
 	t.Run("plan in place", w.planInPlace)
+	t.Run("plan refuses what apply refuses", w.planRefuses)
 	t.Run("explain in place", w.explainInPlace)
 	t.Run("paused", w.paused)
 	t.Run("draining", w.draining)

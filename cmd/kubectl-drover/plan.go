@@ -35,7 +35,8 @@ func planCommand() *cobra.Command {
 With changes in place, the command first shows for each server whether the server is changed in place or replaced, and why.
 
 The planner is that of the manager. Cluster API, the infrastructure provider, RKE2 and etcd are a model without failures.
-The command changes nothing. New Machines are called new-1, new-2 and so on.
+The command changes nothing. The API server checks a manifest in a dry run, if you may patch the control plane.
+New Machines are called new-1, new-2 and so on.
 
 Exit codes: 0 the control plane matches the spec in the end, 1 failure, 4 the change is refused, or an operator has to act.`,
 		Example: "  kubectl drover plan prod -n shop --version v1.36.3+rke2r1\n  kubectl drover plan prod --replicas 5\n" +
@@ -64,7 +65,11 @@ func (p *planning) run(ctx context.Context, s *session, out io.Writer) error {
 	defer cancel()
 	result := outlook{}
 	v, err := s.see(ctx, func(sc *scope.Scope) error {
+		stored := sc.ControlPlane
 		if err := result.change(ctx, sc, p.proposal); err != nil {
+			return err
+		}
+		if err := result.dryRun(ctx, s.dryRuns, stored, p.proposal); err != nil {
 			return err
 		}
 		p.findTemplate(ctx, s.client, sc)

@@ -2,12 +2,15 @@ package main
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"slices"
 
+	"k8s.io/apimachinery/pkg/util/validation/field"
+	"k8s.io/client-go/rest"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -74,6 +77,9 @@ func (o *outlook) change(ctx context.Context, sc *scope.Scope, p proposal) error
 	stored := sc.ControlPlane
 	o.Namespace, o.Cluster, o.ControlPlane = stored.Namespace, sc.Cluster.Name, stored.Name
 	changed, err := p.apply(ctx, stored)
+	if refused := manifest.Refused(err); len(refused) > 0 {
+		return o.refuse(texts(refused))
+	}
 	if err != nil {
 		return err
 	}
@@ -92,15 +98,55 @@ func (o *outlook) change(ctx context.Context, sc *scope.Scope, p proposal) error
 	}
 	// The manager decides whether references to other namespaces are allowed.
 	found := admission.Validate(stored, changed, true)
-	for _, e := range found.Errors {
-		o.Refused = append(o.Refused, e.Error())
-	}
 	o.Warnings = append(o.Warnings, found.Warnings...)
-	if len(o.Refused) > 0 {
-		o.Events = []forecast.Event{}
-		return errBlocked
+	if len(found.Errors) > 0 {
+		return o.refuse(texts(found.Errors))
 	}
 	sc.ControlPlane = changed
+	return nil
+}
+
+func texts(errs field.ErrorList) []string {
+	var out []string
+	for _, e := range errs {
+		out = append(out, e.Error())
+	}
+	return out
+}
+
+// refuse records why the change is refused, and returns errBlocked.
+func (o *outlook) refuse(reasons []string) error {
+	o.Refused, o.Events = reasons, []forecast.Event{}
+	return errBlocked
+}
+
+// dryRun asks the API server about the manifest, because only the API server knows the schema, the flags of the manager and
+// the policies of the cluster. The error is errBlocked if the API server refuses the manifest.
+func (o *outlook) dryRun(ctx context.Context, config *rest.Config, stored *controlplanev1.RKE2ControlPlane, p proposal) error {
+	if p.manifest == nil {
+		return nil
+	}
+	spec := map[string]any{}
+	if p.version != "" {
+		spec["version"] = p.version
+	}
+	if p.replicas != nil {
+		spec["replicas"] = *p.replicas
+	}
+	if p.inPlace != "" {
+		spec["rollout"] = map[string]any{"inPlace": map[string]any{"mode": p.inPlace}}
+	}
+	flags, err := json.Marshal(map[string]any{"spec": spec})
+	if err != nil {
+		return err
+	}
+	reasons, err := p.manifest.DryRun(ctx, config, stored, flags)
+	if err != nil {
+		o.Warnings = append(o.Warnings, "kubectl apply may refuse the manifest, because the API server has not checked the schema and its policies: "+err.Error())
+	}
+	if len(reasons) > 0 {
+		return o.refuse(reasons)
+	}
 	return nil
 }
 

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -57,6 +58,8 @@ type session struct {
 	connector *connect.Connector
 	denied    *permission.Recorder
 	key       client.ObjectKey
+	// dryRuns is the only access with which the session may send a write, and only as a dry run.
+	dryRuns *rest.Config
 }
 
 // open returns a session for a Cluster in the chosen namespace. Nothing is read
@@ -91,13 +94,15 @@ func newSession(config *rest.Config, key client.ObjectKey) (*session, error) {
 	denied := &permission.Recorder{}
 	config = rest.CopyConfig(config)
 	config.UserAgent = userAgent
+	dryRuns := rest.CopyConfig(config)
+	dryRuns.Timeout = cmp.Or(config.Timeout, readonly.CallTimeout)
 	denied.Watch(permission.Management, config)
 	c, err := readonly.New(config)
 	if err != nil {
 		return nil, err
 	}
 	clusters := workload.Kubeconfigs{Secrets: c, UserAgent: userAgent, Adjust: func(w *rest.Config) { denied.Watch(permission.Workload, w) }}
-	s := &session{client: c, denied: denied, key: key}
+	s := &session{client: c, denied: denied, key: key, dryRuns: dryRuns}
 	s.connector = &connect.Connector{Secrets: c, Clusters: workload.New(clusters), Kubeconfigs: &clusters, Members: etcd.NewPool(time.Now)}
 	s.observer = observe.New(observe.Options{
 		Client: c, Live: c, Connector: s.connector, Dial: notFromHere, AskSurvivors: true, Standing: places.Reported,

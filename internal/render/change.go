@@ -30,7 +30,7 @@ func Change(from, to Input) (hostchange.Change, error) {
 	if problems := want.in.found.problems; len(problems) > 0 {
 		return hostchange.Change{}, Problems(problems)
 	}
-	if found := hostObstacles(was, want); len(found) > 0 {
+	if found := slices.Concat(hostObstacles(was, want), newlyUnsupported(was, want)); len(found) > 0 {
 		return hostchange.Change{}, Problems(found)
 	}
 	change := hostchange.Change{

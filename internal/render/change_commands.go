@@ -6,57 +6,81 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"sigs.k8s.io/yaml"
 )
 
-// The user's commands run only at the first boot. What they use or edit can't change in place.
+// The user's commands run only at the first boot. A file or value that they edit would lose the edit in place.
 
-// firstBootTexts returns what runs at the first boot, by field: the commands with the scripts and units that they name.
+// firstBootTexts returns what runs at the first boot, by field: commands, units and scripts, but no other content.
 func firstBootTexts(s *hostState) map[string]string {
 	config, extra := &s.in.Config, &s.in.Config.AgentConfig.AdditionalUserData
+	var userData []string
+	for key, text := range extra.Data {
+		userData = append(userData, programsIn(key, parsed(text), false)...)
+	}
+	userData = append(userData, programsIn("", parsed(extra.Config), false)...)
+	slices.Sort(userData)
 	texts := map[string]string{
 		"preRKE2Commands": strings.Join(config.PreRKE2Commands, "\n"), "postRKE2Commands": strings.Join(config.PostRKE2Commands, "\n"),
-		"agentConfig.additionalUserData": extra.Config + "\n" + strings.Join(joinPairs(extra.Data, ":\n"), "\n"),
+		"agentConfig.additionalUserData": strings.Join(userData, "\n"),
+	}
+	for _, target := range sortedKeys(s.files) {
+		if f := s.files[target]; strings.HasPrefix(f.text(), "#!") || slices.Contains([]string{".sh", ".service"}, path.Ext(target)) {
+			texts["files"] += "\n" + f.text()
+		}
 	}
 	for field, text := range texts {
-		text = commentLine.ReplaceAllString(text, "")
-		rest := sortedKeys(s.files)
-		for count := 0; count != len(rest); {
-			count = len(rest)
-			rest = slices.DeleteFunc(rest, func(target string) bool {
-				if !mentions(text, target) {
-					return false
-				}
-				f := s.files[target]
-				if content := f.text(); strings.HasPrefix(content, "#!") || slices.Contains([]string{".sh", ".service"}, path.Ext(target)) {
-					text += "\n" + commentLine.ReplaceAllString(content, "")
-				}
-				return true
-			})
-		}
-		texts[field] = text
+		texts[field] = commentLine.ReplaceAllString(text, "")
 	}
 	return texts
+}
+
+// parsed returns the value of user data, nil if the data are invalid.
+func parsed(text string) (value any) {
+	if yaml.Unmarshal([]byte(text), &value) != nil {
+		return nil
+	}
+	return value
+}
+
+// programsIn returns the units, commands and scripts in a part of a cloud-config, or of a config for Butane or Ignition.
+func programsIn(key string, value any, runs bool) []string {
+	runs = runs || key == "systemd" || key == "bootcmd"
+	var out []string
+	switch v := value.(type) {
+	case string:
+		if runs || strings.HasPrefix(v, "#!") {
+			out = append(out, v)
+		}
+	case []any:
+		for _, item := range v {
+			out = append(out, programsIn("", item, runs)...)
+		}
+	case map[string]any:
+		name, _ := v["path"].(string)
+		for inner, item := range v {
+			isProgram := inner == "contents" && slices.Contains([]string{".sh", ".service"}, path.Ext(name))
+			out = append(out, programsIn(inner, item, runs || isProgram)...)
+		}
+	}
+	return out
 }
 
 // pathWord matches a word that may be a path.
 var pathWord = regexp.MustCompile(`[\w./*@+~%-]+`)
 
-// mentions reports whether a text names a file: by its path, by a pattern, relative to a directory, or as a unit.
+// mentions reports whether a text has the whole path of a file: in one word, as a pattern, or as its directory and its name.
 func mentions(text, target string) bool {
-	base := path.Base(target)
-	name := strings.TrimSuffix(base, ".service")
-	if !strings.Contains(text, name) && !strings.Contains(text, "*") {
-		return false
-	}
-	return slices.ContainsFunc(pathWord.FindAllString(text, -1), func(word string) bool {
-		if !strings.Contains(word, "/") {
-			// A name without a dot may be any word.
-			return strings.Contains(base, ".") && (word == base || word == name)
+	var hasDirectory, hasName bool
+	for _, word := range pathWord.FindAllString(text, -1) {
+		word = path.Clean(word)
+		if matched, _ := path.Match(word, target); matched {
+			return true
 		}
-		matched, _ := path.Match(path.Clean(word), target)
-		// The words of $DIR/name and ${DIR}/name are DIR/name and /name.
-		return matched || strings.HasSuffix(target, word) || !path.IsAbs(word) && path.Base(word) == base
-	})
+		hasDirectory, hasName = hasDirectory || word == path.Dir(target), hasName || path.Base(word) == path.Base(target)
+	}
+	return hasDirectory && hasName
 }
 
 // sedPlaceholder matches a substitution of sed for a word in upper case, such as BAREMETALHOST_UUID in the manifests for

@@ -48,8 +48,12 @@ func TestRowsInPlace(t *testing.T) {
 	}
 }
 
+// samplePaths are the paths of the user's files in fieldInputs.
+var samplePaths = []string{"/etc/before", samplePath}
+
 func checkInPlace(t *testing.T, row Field, role Role) {
 	from, to := fieldInputs(t, role, row.Path)
+	to.ExtraPaths = samplePaths
 	if strings.HasSuffix(row.Path, ".s3CredentialSecret") {
 		// Only the Secret in the workload cluster has the credentials, but an adopted server has them in config.yaml.
 		from.Server = *to.Server.DeepCopy()
@@ -98,6 +102,7 @@ func TestChangeLeadsToTheNewConfiguration(t *testing.T) {
 
 func randomInput(t *testing.T, random *rand.Rand, paths []string) Input {
 	in, _ := fieldInputs(t, JoiningServer, "files[].content")
+	in.ExtraPaths = samplePaths
 	in.Config.PrivateRegistriesConfig = bootstrapv1.Registry{Mirrors: map[string]bootstrapv1.Mirror{}, Configs: map[string]bootstrapv1.RegistryConfig{}}
 	for _, path := range paths {
 		if random.IntN(2) == 0 {

@@ -3,14 +3,12 @@ package render
 import (
 	"cmp"
 	"fmt"
-	"path"
 	"reflect"
 	"slices"
 	"strings"
 
-	"sigs.k8s.io/yaml"
-
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/input/removed"
 )
 
 // NeedsReplacement is the start of the text of an obstacle.
@@ -26,8 +24,8 @@ func Obstacle(field, why string) Finding {
 	return Finding{Field: field, Text: NeedsReplacement + ", because " + why}
 }
 
-// Obstacles returns the exceptions among fields that otherwise change in place. Only Version, Config and Server
-// count. Referenced contents are unknown, so Change may find more. Settings that can't be rendered are no obstacle.
+// Obstacles returns the exceptions among fields that otherwise change in place. Only Version, Config, Server and
+// ExtraPaths count. Referenced contents are unknown, so Change may find more. Settings that can't be rendered are no obstacle.
 func Obstacles(from, to Input) []Finding {
 	to.Role, to.Contents = Worker, placeholders(&to.Config)
 	if from.needsServer() || to.needsServer() {
@@ -61,7 +59,7 @@ func hostObstacles(was, want *hostState) []Finding {
 	var found []Finding
 	commands := firstBootTexts(want)
 	for _, name := range changedKeys(was, want) {
-		if why, blocked := keyObstacle(name, was.values(name), want.values(name)); blocked {
+		if why, blocked := was.keyObstacle(name, was.values(name), want.values(name)); blocked {
 			found = append(found, Obstacle(keyField(name, was, want), why))
 		} else if why := placeholderObstacle(was.values(name), want.values(name), commands); why != "" {
 			found = append(found, Obstacle(keyField(name, was, want), why))
@@ -86,7 +84,7 @@ func hostObstacles(was, want *hostState) []Finding {
 }
 
 // keyObstacle reports whether a key with these canonical values needs a replacement. The reason may be empty.
-func keyObstacle(name string, was, want []string) (why string, blocked bool) {
+func (s *hostState) keyObstacle(name string, was, want []string) (why string, blocked bool) {
 	// The release chooses the name of the profile.
 	if !keyChangesInPlace(name) && (name != "profile" || len(was) != 1 || len(want) != 1 || !strings.HasPrefix(was[0], want[0]+"-")) {
 		return "", true
@@ -94,10 +92,14 @@ func keyObstacle(name string, was, want []string) (why string, blocked bool) {
 	if differIn(was, want, isMarked) {
 		return hasExpression, true
 	}
-	for _, argument := range fixedArguments[name] {
+	fixed := fixedArguments[name]
+	if name == "kubelet-arg" {
+		fixed, _ = s.fixedInKubelet()
+	}
+	for _, argument := range fixed {
 		sets := func(item string) bool {
-			given, _, _ := strings.Cut(strings.TrimLeft(item, "- "), "=")
-			return strings.TrimRight(given, "+-") == argument
+			given, _ := removed.Split(item)
+			return given == argument
 		}
 		if differIn(was, want, sets) {
 			return "a running node keeps its " + argument, true
@@ -141,71 +143,4 @@ func fileField(target string, was, want *hostState) string {
 		}
 	}
 	return "files"
-}
-
-// fileObstacle returns why a changed file needs a replacement, empty if the file changes in place.
-func fileObstacle(was, want *hostState, target string, commands map[string]string) string {
-	before, after := was.files[target], want.files[target]
-	if isMarked(target + before.owner + after.owner + string(before.content) + string(after.content)) {
-		return hasExpression
-	}
-	name := target
-	if rest, ok := strings.CutPrefix(target, want.in.dataPath()+"/"); ok {
-		name = "<data-dir>/" + rest
-	}
-	for _, exception := range FileExceptions() {
-		if matches(name, exception.Names...) && !matches(name, serviceDropIns) {
-			return exception.Why
-		}
-	}
-	if after.path == "" && matches(target, imageFiles...) {
-		return "the file of the image can't be restored"
-	}
-	for _, field := range sortedKeys(commands) {
-		if mentions(commands[field], target) {
-			return fmt.Sprintf("spec.%s uses the file %s at the first boot", field, target)
-		}
-	}
-	if dropIn := strings.ToLower(target); matches(dropIn, configPath+".d/*.yaml", configPath+".d/*.yml") {
-		return dropInObstacle(was, want, target)
-	}
-	return ""
-}
-
-// dropInObstacle returns why a changed file in config.yaml.d needs a replacement, empty if all its keys change in place.
-func dropInObstacle(was, want *hostState, target string) string {
-	var keys [2]map[string]any
-	for i, s := range []*hostState{was, want} {
-		f := s.files[target]
-		for _, spec := range s.in.Config.Files {
-			if path.Clean("/"+spec.Path) == target && isReferenced(&spec) {
-				return "a referenced file may set any key of RKE2"
-			}
-		}
-		if yaml.Unmarshal([]byte(f.text()), &keys[i]) != nil {
-			return "the keys of the file can't be read"
-		}
-	}
-	for _, given := range keysOfBoth(keys[0], keys[1]) {
-		before, after := dropInItems(keys[0][given]), dropInItems(keys[1][given])
-		if slices.Equal(before, after) {
-			continue
-		}
-		if why, blocked := keyObstacle(strings.TrimSuffix(given, "+"), before, after); blocked {
-			return cmp.Or(why, fmt.Sprintf("the key %.64s does not change in place", given))
-		}
-	}
-	return ""
-}
-
-func dropInItems(value any) []string {
-	list, ok := value.([]any)
-	if !ok {
-		return items(value)
-	}
-	var out []string
-	for _, item := range list {
-		out = append(out, fmt.Sprint(item))
-	}
-	return out
 }

@@ -22,7 +22,7 @@ func running(t *testing.T, text string) Input {
 		t.Fatal(err)
 	}
 	in := Input{Role: JoiningServer, Version: testVersion, Config: spec.RKE2ConfigSpec, Server: spec.ServerConfig}
-	in.Contents = placeholders(&in.Config)
+	in.Contents, in.ExtraPaths = placeholders(&in.Config), spec.Rollout.InPlace.ExtraPaths
 	if spec.Version != "" {
 		var err error
 		if in.Version, err = version.Parse(spec.Version); err != nil {
@@ -41,7 +41,10 @@ func TestObstacles(t *testing.T) {
 	)
 	file := func(path, content string) string { return "files: [{path: " + path + ", content: '" + content + "'}]" }
 	command := func(text string) string { return ", preRKE2Commands: ['" + text + "']" }
-	used := "files[/opt/a.conf]:" + because + "spec.preRKE2Commands uses the file /opt/a.conf at the first boot"
+	used := func(field string) string {
+		return "files[" + registriesPath + "]:" + because + "spec." + field + " uses the file " + registriesPath + " at the first boot" + pathAdvice
+	}
+	registries := file(registriesPath, "a")
 	mirror := func(more string) string {
 		return "privateRegistriesConfig: {mirrors: {a: {endpoint: ['http://" + ip + "']}" + more + "}}"
 	}
@@ -50,10 +53,10 @@ func TestObstacles(t *testing.T) {
 		"beside an expression": {from: "serverConfig: {tlsSan: ['" + ip + "']}", to: "serverConfig: {tlsSan: [a, '" + ip + "']}"},
 		"expression in a key":  {to: "agentConfig: {extraConfig: {log: '" + ip + "'}}", want: "agentConfig.extraConfig[log]:" + jinja},
 		"file with expression": {from: file("/a", "x "+ip), to: file("/a", "y "+ip), want: "files[/a]:" + jinja},
-		"Go template":          {from: file("/a", "{{ .A }}"), to: file("/a", "{{ .B }}")},
-		"Ignition":             {to: file("/a", ip), both: ", agentConfig: {format: ignition}"},
+		"Go template":          {from: file("/etc/motd", "{{ .A }}"), to: file("/etc/motd", "{{ .B }}")},
+		"Ignition":             {to: file("/etc/motd", ip), both: ", agentConfig: {format: ignition}"},
 		"mirrors":              {from: mirror(""), to: mirror(", b: {endpoint: [b]}"), want: "privateRegistriesConfig:" + jinja},
-		"unchanged mirrors":    {from: mirror(""), to: mirror("") + "," + file("/a", "")},
+		"unchanged mirrors":    {from: mirror(""), to: mirror("") + "," + file("/etc/motd", "")},
 		"environment": {
 			from: "agentConfig: {kubelet: {extraEnv: {A: '" + ip + "'}}}", to: "agentConfig: {kubelet: {extraEnv: {A: '" + ip + "', B: b}}}",
 			want: "agentConfig.kubelet.extraEnv:" + jinja,
@@ -75,25 +78,31 @@ func TestObstacles(t *testing.T) {
 			to:   "serverConfig: {etcd: {backupConfig: {s3: {endpoint: a, s3CredentialSecret: {name: a}}}}}",
 			want: "serverConfig.etcd.backupConfig.s3.s3CredentialSecret:" + because + "the first boot decides whether RKE2 reads the settings of S3 from a Secret",
 		},
-		"kernel":          {to: file("/etc/sysctl.d/a.conf", "a"), want: "files[/etc/sysctl.d/a.conf]:" + because + "a restart of RKE2 does not apply the file"},
+		"kernel":          {to: file("/etc/sysctl.d/a.conf", "a"), want: "files[/etc/sysctl.d/a.conf]:" + because + unknownPath},
 		"drop-in of RKE2": {to: file("/etc/systemd/system/rke2-server.service.d/a.conf", "a")},
 		"authority": {
 			to: file("/data/server/tls/server-ca.key", "a"), both: ", agentConfig: {dataDir: /data}",
 			want: "files[/data/server/tls/server-ca.key]:" + because + "the file belongs to the state of the node",
 		},
-		"path in a command":     {to: file("/opt/a.conf", "a"), both: command("sed -i s/a/b/ /opt/a.conf"), want: used},
-		"pattern in a command":  {to: file("/opt/a.conf", "a"), both: command("cp /opt/*.conf /etc"), want: used},
-		"variable in a command": {to: file("/opt/a.conf", "a"), both: command("cat ${D}/a.conf"), want: used},
-		"name in a command":     {to: file("/opt/a.conf", "a"), both: command("cd /opt; cat a.conf"), want: used},
-		"another directory":     {to: file("/opt/a.conf", "a"), both: command("cat /etc/a.conf /opt/a.conf.d/b")},
-		"through a unit": {
-			from: "files: [{path: /u/a.service, content: ExecStart=/opt/run.sh}, {path: /opt/run.sh, content: . /opt/a.conf}]",
-			to:   "files: [{path: /u/a.service, content: ExecStart=/opt/run.sh}, {path: /opt/run.sh, content: . /opt/a.conf}, {path: /opt/a.conf}]",
-			both: command("systemctl start a"), want: used,
+		"path in a command":    {to: registries, both: command("sed -i s/a/b/ " + registriesPath), want: used("preRKE2Commands")},
+		"pattern in a command": {to: registries, both: command("sed -i s/a/b/ /etc/rancher/rke2/*.yaml"), want: used("preRKE2Commands")},
+		"path in two words":    {to: registries, both: command("cd /etc/rancher/rke2/; echo >>registries.yaml"), want: used("preRKE2Commands")},
+		"another directory":    {to: registries, both: command("cat /etc/registries.yaml " + registriesPath + ".d/b")},
+		"path in a script": {
+			from: "files: [{path: /opt/run.sh, content: rm " + registriesPath + "}]",
+			to:   "files: [{path: /opt/run.sh, content: rm " + registriesPath + "}, {path: " + registriesPath + "}]", want: used("files"),
+		},
+		"path in a unit": {
+			to: registries, want: used("agentConfig.additionalUserData"),
+			both: ", agentConfig: {format: ignition, additionalUserData: {config: '{systemd: {units: [{contents: ExecStart=rm " + registriesPath + "}]}}'}}",
+		},
+		"path in bootcmd": {
+			to: registries, want: used("agentConfig.additionalUserData"),
+			both: ", agentConfig: {additionalUserData: {data: {bootcmd: '[[rm, " + registriesPath + "]]'}}}",
 		},
 		"edited registries": {
 			to: "privateRegistriesConfig: {mirrors: {a: {endpoint: [a]}}}", both: command("echo >>" + registriesPath),
-			want: "privateRegistriesConfig:" + because + "spec.preRKE2Commands uses the file " + registriesPath + " at the first boot",
+			want: "privateRegistriesConfig:" + because + "spec.preRKE2Commands uses the file " + registriesPath + " at the first boot" + pathAdvice,
 		},
 		"placeholder": {
 			to: "serverConfig: {tlsSan: [NODE_IP]}", both: command(`sed -i "s/NODE_IP/$ip/" ` + configPath),
@@ -150,6 +159,7 @@ func TestChange(t *testing.T) {
 	to.Config.Files = append(to.Config.Files, bootstrapv1.File{
 		Path: "new/../packed", Owner: ":adm", Permissions: "600", Encoding: bootstrapv1.GzipBase64, Content: base64.StdEncoding.EncodeToString(packed),
 	})
+	to.ExtraPaths = []string{"/*"}
 	const direct = "localhost,127.0.0.0/8,::1,10.42.0.0/16,10.43.0.0/16,.svc,.cluster.local"
 	want := hostchange.Change{
 		Service: "server", DataDir: defaultDataDir, From: "v1.35.3+rke2r1", To: "v1.36.3+rke2r1",

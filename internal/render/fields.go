@@ -122,7 +122,7 @@ func configFields() []Field {
 		Tests: []string{"TestGzip", "TestIgnitionGzip"},
 	}
 	return slices.Concat(
-		all(InPlace, "except [some files](#files)", files...),
+		all(InPlace, "only at [some paths](#files)", files...),
 		all(Replace, firstBoot, script("preRKE2Commands"), script("postRKE2Commands")),
 		all(InPlace, noEffect, script("stopOnCommandFailure")),
 		all(InPlace, "", registries...), all(InPlace, noEffect, gzip),

@@ -97,7 +97,7 @@ func machineFields() []Field {
 			Tests: []string{"TestScript"}, Update: InPlace, Why: sourceOnly,
 		},
 		installField("scriptURL", "defaults to https://get.rke2.io"),
-		installField("scriptChecksum", ""), installField("artifactURL", "").with(InPlace, sourceOnly), installField("channelURL", ""),
+		installField("scriptChecksum", ""), installField("artifactURL", "with airGapped also the source of the image archives").with(InPlace, sourceOnly), installField("channelURL", ""),
 		installField("method", "").with(Replace, "a host keeps its kind of installation"),
 		proxyField("httpProxy", ""), proxyField("httpsProxy", ""),
 		proxyField("noProxy", "with httpProxy or httpsProxy only; Drover adds the addresses of the cluster"),

@@ -57,40 +57,25 @@ func KeyExceptions() []Exception {
 
 // fixedArguments are the arguments of components that count only at the registration, or that existing data depend on.
 var fixedArguments = map[string][]string{
-	"kubelet-arg": {
-		"cert-dir", "cgroup-driver", "cgroup-root", "cgroups-per-qos", "cloud-provider", "container-runtime-endpoint",
-		"cpu-manager-policy", "hostname-override", "memory-manager-policy", "node-ip", "node-labels", "provider-id",
-		"register-node", "register-with-taints", "root-dir",
-	},
-	"etcd-arg": {"data-dir", "initial-advertise-peer-urls", "listen-peer-urls", "name", "wal-dir"},
+	"kubelet-arg": fixedKubeletArguments,
+	"etcd-arg":    {"data-dir", "initial-advertise-peer-urls", "listen-peer-urls", "name", "wal-dir"},
 }
 
 // ArgumentExceptions returns the arguments that do not change in place, by the key of config.yaml.
 func ArgumentExceptions() map[string][]string { return fixedArguments }
 
-// FileExceptions returns the paths at which a file does not change in place.
+// FileExceptions returns the paths at which a file never changes in place, not even with extraPaths.
 func FileExceptions() []Exception {
 	return []Exception{
 		{
 			[]string{
-				"/boot", "/etc/NetworkManager", "/etc/cloud", "/etc/fstab", "/etc/hostname", "/etc/modprobe.d", "/etc/modules-load.d",
-				"/etc/netplan", "/etc/sysctl.conf", "/etc/sysctl.d", "/etc/systemd", "/etc/tmpfiles.d", "/etc/udev", "/lib/systemd",
-				"/usr/lib/systemd", "/usr/local/lib/systemd", "/var/lib/cloud",
-			},
-			Replace, "a restart of RKE2 does not apply the file",
-		},
-		{
-			[]string{
-				"/etc/rancher/node", "/var/lib/drover", configPath + ".d/~*", "<data-dir>/server/cred", "<data-dir>/server/db",
-				"<data-dir>/server/tls", "<data-dir>/server/*token",
+				"/etc/rancher/node", "/var/lib/drover", "/var/lib/rancher/drover", configPath + ".d/~*", "<data-dir>/server/cred",
+				"<data-dir>/server/db", "<data-dir>/server/tls", "<data-dir>/server/*token",
 			},
 			Replace, "the file belongs to the state of the node",
 		},
 	}
 }
-
-// serviceDropIns are the files of systemd that a restart of RKE2 applies.
-const serviceDropIns = "/etc/systemd/system/rke2-*.service.d"
 
 // imageFiles are files that an image usually has. A new Machine has the image's file if the spec has none.
 var imageFiles = []string{

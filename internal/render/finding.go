@@ -3,6 +3,8 @@ package render
 import (
 	"fmt"
 	"strings"
+
+	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 )
 
 // Finding is an error or warning about one setting. A Finding never contains secrets.
@@ -78,8 +80,8 @@ func warnWithoutEffect(in *Input) {
 	if !agent.AirGapped && agent.AirGappedChecksum != "" {
 		in.warn("agentConfig.airGappedChecksum", "has no effect without airGapped: true")
 	}
-	if agent.AirGapped && agent.Install != nil {
-		in.warn("agentConfig.install", "has no effect with airGapped: true")
+	if install := agent.Install; agent.AirGapped && install != nil && *install != (bootstrapv1.Install{ArtifactURL: install.ArtifactURL}) {
+		in.warn("agentConfig.install", "only artifactURL has an effect with airGapped: true")
 	}
 	if proxy := agent.Proxy; proxy != nil && len(proxy.NoProxy) > 0 && proxyEnvironment(in) == nil {
 		in.warn("agentConfig.proxy.noProxy", "has no effect without httpProxy or httpsProxy")

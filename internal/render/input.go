@@ -83,6 +83,8 @@ type Input struct {
 
 	// Adopted is true if another provider has created the running server. Its config.yaml contains all settings of S3.
 	Adopted bool `json:"-"`
+	// ExtraPaths are further paths at which files change in place. The bootstrap data do not depend on them.
+	ExtraPaths []string `json:"-"`
 
 	found        *findings
 	instanceData *instanceData

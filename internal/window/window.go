@@ -3,11 +3,8 @@ package window
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
-	"sync"
 	"time"
-	_ "time/tzdata" // the image has no time zones
 
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
@@ -24,7 +21,7 @@ type Calendar []window
 
 type window struct {
 	// days is empty for every day.
-	days []controlplanev1.Weekday
+	days []time.Weekday
 	// start is the time that clocks show, counted from 00:00. length is elapsed time.
 	start, length time.Duration
 	zone          *time.Location
@@ -38,44 +35,29 @@ func Parse(path *field.Path, windows []controlplanev1.MaintenanceWindow) (Calend
 		refuse := func(name, value, advice string) {
 			errs = append(errs, field.Invalid(path.Index(i).Child(name), value, advice))
 		}
-		start, err := time.Parse("15:04", w.Start)
-		if err != nil {
+		var days []time.Weekday
+		for j, text := range w.Days {
+			d, ok := weekdayOf(string(text))
+			if days = append(days, d); !ok {
+				errs = append(errs, field.Invalid(path.Index(i).Child("days").Index(j), string(text),
+					"not a day: use one item for each of Monday, Tuesday, Wednesday, Thursday, Friday, Saturday and Sunday"))
+			}
+		}
+		start, ok := startOf(w.Start)
+		if !ok {
 			refuse("start", w.Start, `not a time of day: use "00:00" to "23:59"`)
 		}
-		length, err := time.ParseDuration(w.Length)
-		if err != nil || length < time.Minute || length > week {
-			refuse("length", w.Length, "not a length from 1m to 168h: use hours and minutes, such as 4h or 1h30m")
+		length, ok := lengthOf(w.Length)
+		if !ok || length < time.Minute {
+			refuse("length", w.Length, "not a length from 1m to 168h: use days, hours and minutes, such as 1d, 4h or 1h30m")
 		}
 		zone, ok := zoneOf(w.TimeZone)
 		if !ok {
 			refuse("timeZone", w.TimeZone, "unknown time zone: use a name of the IANA database, such as Europe/Berlin or UTC")
 		}
-		sinceMidnight := time.Duration(start.Hour())*time.Hour + time.Duration(start.Minute())*time.Minute
-		out = append(out, window{days: w.Days, start: sinceMidnight, length: length, zone: zone})
+		out = append(out, window{days: days, start: start, length: length, zone: zone})
 	}
 	return out, errs
-}
-
-// zoneName excludes Local, localtime and posixrules, whose meaning depends on the computer, and other spellings of a path.
-var zoneName = regexp.MustCompile(`^([A-Z][A-Za-z0-9_+-]*(/[A-Z][A-Za-z0-9_+-]*)*)?$`)
-
-// zones caches the valid time zones, because time.LoadLocation reads a file each time.
-var zones sync.Map
-
-func zoneOf(name string) (*time.Location, bool) {
-	cached, _ := zones.Load(name)
-	if zone, ok := cached.(*time.Location); ok {
-		return zone, true
-	}
-	if name == "Local" || !zoneName.MatchString(name) {
-		return nil, false
-	}
-	zone, err := time.LoadLocation(name)
-	if err != nil {
-		return nil, false
-	}
-	zones.Store(name, zone)
-	return zone, true
 }
 
 // NextOpening returns when the next window opens, in the time zone of that window. The result is zero if a window is
@@ -87,7 +69,7 @@ func (c Calendar) NextOpening(now time.Time) time.Time {
 		// A window lasts up to a week, and opens at least once a week.
 		for offset := -8; offset <= 8; offset++ {
 			date := time.Date(year, month, today+offset, 0, 0, 0, 0, time.UTC)
-			if len(w.days) > 0 && !slices.Contains(w.days, controlplanev1.Weekday(date.Weekday().String())) {
+			if len(w.days) > 0 && !slices.Contains(w.days, date.Weekday()) {
 				continue
 			}
 			switch opens := instant(date.Add(w.start), w.zone); {

@@ -64,9 +64,9 @@ func TestNextOpening(t *testing.T) {
 
 func TestMistakesNameTheirField(t *testing.T) {
 	for name, values := range map[string][]string{
-		"start":    {"", "24:00", "22", "22:00:00", "10pm", "22.00", "22:0", " 22:00"},
-		"length":   {"", "4", "2d", "0", "-4h", "59s", "169h", "04:00", "PT4H"},
-		"timeZone": {"Local", "localtime", "CEST", "Berlin", "europe/berlin", "Europe", "Europe//Berlin", "+01:00", "UTC+1", "../UTC"},
+		"start":    {"", "24:00", "22", "22:00:60", "13pm", "22.00", "22:0", "22:00Z", "22:00-23:00"},
+		"length":   {"", "4", "8d", "1M", "P1M", "1d4", "4h x", "1w1m", "99999999999999999999d", "0", "-4h", "59s", "169h", "04:00", "PT"},
+		"timeZone": {"Local", "localtime", "CEST", "Berlin", "local", "LOCALTIME", "posixrules", "Europe", "Europe//Berlin", "+01:00", "UTC+1", "../UTC"},
 	} {
 		for _, value := range values {
 			w := map[string]string{"start": "22:00", "length": "4h"}

@@ -52,7 +52,7 @@ func TestSettings(t *testing.T) {
 		}}},
 		"install with air gap": {change: func(s *spec) {
 			s.AgentConfig.AirGapped, s.AgentConfig.Install = true, &bootstrapv1.Install{Method: bootstrapv1.InstallRPM}
-		}, want: want{Warnings: []string{"spec.agentConfig.install: has no effect with airGapped: true"}}},
+		}, want: want{Warnings: []string{"spec.agentConfig.install: only artifactURL has an effect with airGapped: true"}}},
 		"proxy": {change: func(s *spec) {
 			s.AgentConfig.Proxy = &bootstrapv1.Proxy{HTTPProxy: "http://proxy:3128", NoProxy: []string{"10.0.0.0/8", ".example.org"}}
 		}},

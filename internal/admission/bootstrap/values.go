@@ -11,6 +11,7 @@ import (
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	"github.com/drover-project/drover/internal/admission/finding"
 	"github.com/drover-project/drover/internal/input/address"
+	"github.com/drover-project/drover/internal/input/etcdarg"
 	"github.com/drover-project/drover/internal/render"
 	"github.com/drover-project/drover/internal/version"
 )
@@ -23,6 +24,7 @@ func Values(path *field.Path, machine *render.Input, template bool) finding.List
 	root := value{path: path, machine: &valueContext{
 		found: &l, version: machine.Version, template: template, scripts: scriptsOf(&machine.Config),
 		expressions: machine.Config.AgentConfig.Format != bootstrapv1.Ignition, unreadableDropIn: HasUnreadableDropIn(&machine.Config),
+		etcd: etcdOf(machine),
 	}}
 	agentValues(root.child("agentConfig"), machine)
 	server := address.InServer(machine.Server)
@@ -30,6 +32,7 @@ func Values(path *field.Path, machine *render.Input, template bool) finding.List
 	for i := range machine.Config.Files {
 		root.child("files").index(i).child("owner").check(machine.Config.Files[i].Owner, "", owner)
 	}
+	unsupportedInFiles(root, machine)
 	mirrors := machine.Config.PrivateRegistriesConfig.Mirrors
 	for _, name := range sorted(mirrors) {
 		for _, pattern := range sorted(mirrors[name].Rewrite) {
@@ -50,6 +53,7 @@ type valueContext struct {
 	scripts     scripts
 	// unreadableDropIn reports whether a file may set any key.
 	unreadableDropIn bool
+	etcd             etcdarg.Config
 }
 
 // value is one field, or one item of a field.

@@ -20,7 +20,7 @@ func agentValues(v value, machine *render.Input) {
 	agent := &machine.Config.AgentConfig
 	v.child("nodeLabels").checkEach(agent.NodeLabels, "node-label", labels)
 	v.child("nodeTaints").checkEach(agent.NodeTaints, "node-taint", taintSet{}.item)
-	extraValues(v.child("extraConfig"), agent)
+	extraValues(v.child("extraConfig"), machine)
 	for _, key := range sorted(agent.NodeAnnotations) {
 		annotationKey(v.child("nodeAnnotations").entry(key).with(key, ""))
 	}
@@ -45,10 +45,13 @@ func agentValues(v value, machine *render.Input) {
 	component(v.child("kubeProxy").unless(&machine.Server, controlplanev1.DisableKubeProxy), "kube-proxy", "kube-proxy-arg", agent.KubeProxy)
 	if agent.AirGapped {
 		v.child("airGappedChecksum").check(agent.AirGappedChecksum, "", checksum)
-	} else if install := agent.Install; install != nil {
-		v.child("install", "scriptURL").check(install.ScriptURL, "", download)
+	}
+	if install := agent.Install; install != nil {
 		v.child("install", "artifactURL").check(install.ArtifactURL, "", download)
-		v.child("install", "channelURL").check(install.ChannelURL, "", download)
+		if !agent.AirGapped {
+			v.child("install", "scriptURL").check(install.ScriptURL, "", download)
+			v.child("install", "channelURL").check(install.ChannelURL, "", download)
+		}
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/input/removed"
 )
 
 // unless marks the values of a disabled component as unused.
@@ -75,6 +76,9 @@ func argument(v value) (string, value) {
 		v.warn(text, "everything after the first = is the value of %s: use one item for each argument", flag)
 		return "", content
 	}
+	for _, why := range removed.InArgument(v.key, v.text, v.machine.version.Minor) {
+		v.unsupported(flag, why)
+	}
 	// Kubernetes accepts underscores instead of dashes.
 	flag = strings.ReplaceAll(flag, "_", "-")
 	if flag == "feature-gates" {
@@ -93,15 +97,6 @@ func kubeletArgument(v value) {
 		labels(content)
 	case flag == "register-with-taints" && content.text != "":
 		taintSet{}.add(content)
-	}
-}
-
-// etcdArgument only warns: RKE2 writes name=value to the configuration file of etcd, and etcd ignores unknown names
-// (k3s-io/k3s: pkg/daemons/executor, ToConfigFile).
-func etcdArgument(v value) {
-	v.shown = field.OmitValueType{}
-	if flag, _, ok := strings.Cut(v.text, "="); !ok || !flagName.MatchString(strings.TrimLeft(flag, "-")) {
-		v.warn(flag, "has no effect: use name=value, also for true and false")
 	}
 }
 

@@ -1,27 +1,42 @@
 package bootstrap
 
 import (
+	"regexp"
 	"strconv"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
-	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/input/address"
 	"github.com/drover-project/drover/internal/input/extra"
+	"github.com/drover-project/drover/internal/render"
 )
 
 // extraValues validates the values of extraConfig. Items that are added to the list of a field follow the rules of the
 // field. The renderer validates the keys and the types, and refuses additions to labels and taints.
-func extraValues(v value, agent *bootstrapv1.RKE2AgentConfig) {
-	config := address.InAgent(*agent).ExtraConfig
+func extraValues(v value, machine *render.Input) {
+	config := address.InAgent(machine.Config.AgentConfig).ExtraConfig
 	for _, given := range sorted(config) {
 		key := strings.TrimSuffix(given, "+")
 		if rule := extraRule(key); rule != nil {
-			v.entry(given).checkEach(extra.Items(config[given].Raw), key, rule)
+			v.entry(given).ofComponent(key, machine).checkEach(extra.Items(config[given].Raw), key, rule)
 		}
 	}
+}
+
+// ofComponent marks the arguments of a component that does not run as unused.
+func (v value) ofComponent(key string, machine *render.Input) value {
+	switch {
+	case key == "kube-proxy-arg":
+		return v.unless(&machine.Server, controlplanev1.DisableKubeProxy)
+	case key == "kube-scheduler-arg":
+		return v.unless(&machine.Server, controlplanev1.DisableScheduler)
+	case key == "etcd-arg" && machine.Server.ExternalDatastoreSecret != nil:
+		v.unused = "the datastore is external"
+	}
+	return v
 }
 
 // extraRule returns the rule for the items of a key, nil if there is none.
@@ -34,9 +49,11 @@ func extraRule(key string) func(value) {
 	case key == "bind-address":
 		return func(v value) { ipAddress(v, v.text) }
 	case key == "control-plane-resource-requests" || key == "control-plane-resource-limits":
-		return pairs("etcd-memory=1Gi", quantity)
+		return pairs("etcd-memory=1Gi", resourceName, quantity)
 	case key == "control-plane-probe-configuration":
-		return pairs("etcd-startup-period-seconds=10", probeNumber)
+		return pairs("etcd-startup-period-seconds=10", probeName, probeNumber)
+	case key == "etcd-arg":
+		return etcdArgument
 	case key == "kubelet-arg":
 		return kubeletArgument
 	case strings.HasPrefix(key, "kube-") && strings.HasSuffix(key, "-arg"):
@@ -50,15 +67,30 @@ func extraRule(key string) func(value) {
 	return nil
 }
 
+// The names in pairs. RKE2 ignores other names, and keeps the spaces around a name.
+const staticPods = `^(kube-apiserver|kube-scheduler|kube-controller-manager|kube-proxy|etcd|cloud-controller-manager)-`
+
+var (
+	resourceName = regexp.MustCompile(staticPods + `(cpu|memory)$`)
+	probeName    = regexp.MustCompile(staticPods + `(liveness|readiness|startup)-(initial-delay-seconds|timeout-seconds|failure-threshold|period-seconds)$`)
+)
+
 // pairs returns the rule for name=value with commas between the pairs (rancher/rke2: pkg/podtemplate, config.go).
-func pairs(example string, rule func(v value, text string)) func(value) {
+func pairs(example string, names *regexp.Regexp, rule func(v value, text string)) func(value) {
 	return func(v value) {
 		for pair := range strings.SplitSeq(v.text, ",") {
-			if _, text, ok := strings.Cut(pair, "="); ok {
-				rule(v, text)
-			} else {
+			name, text, ok := strings.Cut(pair, "=")
+			switch {
+			case !ok:
 				v.refuse(pair, "RKE2 does not start, because %q has no value: use a pair such as %s", pair, example)
+				continue
+			case names.MatchString(name):
+			case names.MatchString(strings.TrimSpace(name)):
+				v.warn(name, "RKE2 ignores %q, because the name has a space: remove the spaces around commas and =", pair)
+			default:
+				v.warn(name, "RKE2 ignores %q, because the name is unknown: use a pair such as %s", pair, example)
 			}
+			rule(v, text)
 		}
 	}
 }

@@ -12,14 +12,14 @@ import (
 // withoutRule contains the texts that admission does not check, with the reason. {} is the value of a map, and {key} is
 // its key.
 var withoutRule = map[string]string{
-	`(pre|post)RKE2Commands\[\]|files\[\]\.(path|content)`:                                                             "free text",
-	`.*\.(nodeAnnotations|extraEnv|rewrite)\{\}|.*\.additionalUserData\.data\{key\}`:                                   "free text",
-	`agentConfig\.kubeletPath|.*\.backupConfig\.directory`:                                                             "any path, also a relative one",
-	`machineTemplate\.metadata\.annotations\{\}`:                                                                       "free text",
-	`.*\.(bucketLookupType|cisProfile|cni|provider|method|snapshotBefore)|registrationMethod|files\[\]\.encoding`:      "the schema lists the values",
-	`.*\.(kubernetesComponents|pluginComponents|ingressController)\[\]|rollout\.(inPlace\.mode|windows\[\]\.days\[\])`: "the schema lists the values",
-	`.*\.scriptChecksum|machineTemplate\.spec\.(infrastructureRef|readinessGates).*`:                                   "the schema has a pattern",
-	`machineTemplate\.spec\.taints\[\]\.(value|effect|propagation)`:                                                    "the schema has a pattern",
+	`(pre|post)RKE2Commands\[\]|files\[\]\.(path|content)`:                                                        "free text",
+	`.*\.(nodeAnnotations|extraEnv|rewrite)\{\}|.*\.additionalUserData\.data\{key\}`:                              "free text",
+	`agentConfig\.kubeletPath|.*\.backupConfig\.directory`:                                                        "any path, also a relative one",
+	`machineTemplate\.metadata\.annotations\{\}`:                                                                  "free text",
+	`.*\.(bucketLookupType|cisProfile|cni|provider|method|snapshotBefore)|registrationMethod|files\[\]\.encoding`: "the schema lists the values",
+	`.*\.(kubernetesComponents|pluginComponents|ingressController)\[\]|rollout\.inPlace\.mode`:                    "the schema lists the values",
+	`.*\.scriptChecksum|machineTemplate\.spec\.(infrastructureRef|readinessGates).*`:                              "the schema has a pattern",
+	`machineTemplate\.spec\.taints\[\]\.(value|effect|propagation)`:                                               "the schema has a pattern",
 }
 
 // nonsense is wrong in every syntax, and is no placeholder.

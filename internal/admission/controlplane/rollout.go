@@ -3,8 +3,10 @@ package controlplane
 import (
 	"fmt"
 	"maps"
+	slashpath "path"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -37,9 +39,20 @@ func (s *settings) rolling(l *finding.List, path *field.Path) {
 	for _, err := range errs {
 		l.Refuse(err)
 	}
+	for i, pattern := range s.rollout.InPlace.ExtraPaths {
+		if !isPathPattern(pattern) {
+			l.Refuse(field.Invalid(path.Child("rollout", "inPlace", "extraPaths").Index(i), pattern,
+				"use an absolute path below /, such as /etc/site or /opt/*/settings.json, and one item for each path"))
+		}
+	}
 	if s.rollout.SnapshotBefore != "" {
 		s.snapshots(l, path)
 	}
+}
+
+func isPathPattern(pattern string) bool {
+	_, err := slashpath.Match(pattern, "")
+	return err == nil && slashpath.IsAbs(pattern) && slashpath.Clean(pattern) != "/" && pattern == strings.TrimSpace(pattern)
 }
 
 // snapshots refuses rollouts that would wait for a snapshot for ever.
@@ -113,10 +126,19 @@ func annotations(l *finding.List, cp *controlplanev1.RKE2ControlPlane) {
 				"use a whole number of up to 9 digits, or "+controlplanev1.RolloutOrderUnlimited))
 		}
 	}
+	inPlaceAnnotation(l, field.NewPath("metadata", "annotations"), cp.Annotations)
+	inPlaceAnnotation(l, specPath.Child("machineTemplate", "metadata", "annotations"), cp.Spec.MachineTemplate.ObjectMeta.Annotations)
 	key := controlplanev1.RestartedAtAnnotation
 	text, ok := cp.Annotations[key]
 	if _, err := time.Parse(time.RFC3339, text); ok && err != nil {
 		l.Warn(field.NewPath("metadata", "annotations").Key(key), "%q is not a valid time, so no server is replaced: use a time such as 2026-03-09T09:00:00Z", text)
+	}
+}
+
+// inPlaceAnnotation warns about the annotation of MachineDeployments.
+func inPlaceAnnotation(l *finding.List, path *field.Path, annotations map[string]string) {
+	if _, ok := annotations[controlplanev1.InPlaceAnnotation]; ok {
+		l.Warn(path.Key(controlplanev1.InPlaceAnnotation), "has an effect only on a MachineDeployment: for servers, set spec.rollout.inPlace.mode")
 	}
 }
 

@@ -34,6 +34,8 @@ func ValidateTemplate(stored, object *controlplanev1.RKE2ControlPlaneTemplate, c
 func checkTemplate(t *controlplanev1.RKE2ControlPlaneTemplate, crossNamespace bool) finding.List {
 	template := field.NewPath("spec", "template")
 	l := finding.List{Errors: t.Spec.Template.ObjectMeta.Validate(template.Child("metadata"))}
+	inPlaceAnnotation(&l, field.NewPath("metadata", "annotations"), t.Annotations)
+	inPlaceAnnotation(&l, template.Child("metadata", "annotations"), t.Spec.Template.ObjectMeta.Annotations)
 	spec := bootstrap.WithoutPlaceholders(t.Spec.Template.Spec)
 	common := templateSettings(&spec)
 	found := common.check(template.Child("spec"), version.Version{}, reference.Policy{Namespace: t.Namespace, CrossNamespace: crossNamespace, Template: true})

@@ -11,7 +11,10 @@ import (
 
 	jsonpatch "github.com/evanphx/json-patch/v5"
 	admissionv1 "k8s.io/api/admission/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/validation/field"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/cluster-api/util/topology"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -39,6 +42,10 @@ type defaulter[T client.Object] struct {
 // Handle returns a patch that removes unset fields and adds the defaults.
 func (d *defaulter[T]) Handle(_ context.Context, req admission.Request) admission.Response {
 	raw, object, stored, err := d.read(req)
+	if refusal := (unset.Refusal{}); errors.As(err, &refusal) {
+		status := apierrors.NewInvalid(schema.GroupKind{Group: req.Kind.Group, Kind: req.Kind.Kind}, req.Name, field.ErrorList(refusal)).Status()
+		return admission.Response{AdmissionResponse: admissionv1.AdmissionResponse{Result: &status}}
+	}
 	if err != nil {
 		return admission.Errored(http.StatusBadRequest, err)
 	}

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	utiljson "k8s.io/apimachinery/pkg/util/json"
+	"k8s.io/apimachinery/pkg/util/validation/field"
 )
 
 // neverEmpty lists, by JSON name, where the Go type does not show whether the schema rejects an empty value. Other empty
@@ -25,7 +26,7 @@ var neverEmpty = map[string]bool{
 var alternatives = map[string]string{"config": "data", "data": "config"}
 
 // Drop returns the JSON of an object without the unset fields of its spec. kind is a value of the object's Go type. The
-// result is raw itself if nothing is unset.
+// result is raw itself if nothing is unset. The error is a Refusal if an empty value can't count as not set.
 func Drop(raw []byte, kind any) ([]byte, error) {
 	var object map[string]any
 	if err := utiljson.Unmarshal(raw, &object); err != nil {
@@ -36,6 +37,9 @@ func Drop(raw []byte, kind any) ([]byte, error) {
 		return nil, err
 	}
 	if spec, known := fieldOf(reflect.TypeOf(kind).Elem(), "spec"); known {
+		if refusal := emptyLimits(field.NewPath("spec"), object["spec"], spec.Type); len(refusal) > 0 {
+			return nil, refusal
+		}
 		if object["spec"] = clean(object["spec"], spec.Type); object["spec"] == nil {
 			delete(object, "spec")
 		}
@@ -62,8 +66,8 @@ func clean(value any, t reflect.Type) any {
 		for _, name := range slices.Sorted(maps.Keys(v)) {
 			if t.Kind() == reflect.Map {
 				v[name] = clean(v[name], t.Elem())
-			} else if field, known := fieldOf(t, name); known {
-				v[name] = cleanField(v, name, field)
+			} else if member, known := fieldOf(t, name); known {
+				v[name] = cleanField(v, name, member)
 			} else {
 				continue // free-form content
 			}
@@ -76,15 +80,15 @@ func clean(value any, t reflect.Type) any {
 }
 
 // cleanField returns the value of a field, nil if the field is unset.
-func cleanField(parent map[string]any, name string, field reflect.StructField) any {
-	value := clean(parent[name], field.Type)
+func cleanField(parent map[string]any, name string, member reflect.StructField) any {
+	value := clean(parent[name], member.Type)
 	members, isObject := value.(map[string]any)
-	if value != "" && (!isObject || len(members) > 0) || !strings.Contains(field.Tag.Get("json"), ",omit") {
+	if value != "" && (!isObject || len(members) > 0) || !strings.Contains(member.Tag.Get("json"), ",omit") {
 		return value
 	}
 	drop, listed := neverEmpty[name]
 	if !listed {
-		drop = !isObject && hasSyntax(field.Type)
+		drop = !isObject && hasSyntax(member.Type)
 	}
 	if other, exists := alternatives[name]; drop || exists && parent[other] != nil {
 		return nil
@@ -117,14 +121,14 @@ func fieldOf(t reflect.Type, name string) (reflect.StructField, bool) {
 	if t.Kind() != reflect.Struct {
 		return reflect.StructField{}, false
 	}
-	for field := range t.Fields() {
-		own, _, _ := strings.Cut(field.Tag.Get("json"), ",")
-		if own == "" && field.Anonymous {
-			if inner, found := fieldOf(field.Type, name); found {
+	for member := range t.Fields() {
+		own, _, _ := strings.Cut(member.Tag.Get("json"), ",")
+		if own == "" && member.Anonymous {
+			if inner, found := fieldOf(member.Type, name); found {
 				return inner, true
 			}
 		} else if own == name {
-			return field, true
+			return member, true
 		}
 	}
 	return reflect.StructField{}, false

@@ -17,6 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	serializer "k8s.io/apimachinery/pkg/runtime/serializer/json"
 	"k8s.io/apimachinery/pkg/util/jsonmergepatch"
+	"k8s.io/apimachinery/pkg/util/validation/field"
 	"k8s.io/apimachinery/pkg/util/yaml"
 
 	controlplanev1beta1 "github.com/drover-project/drover/api/controlplane/v1beta1"
@@ -87,14 +88,11 @@ func KeepsOmittedFields(stored *controlplanev1.RKE2ControlPlane) bool {
 // Apply returns a copy of a control plane with the spec, labels and annotations that kubectl apply would send. The
 // manifest must contain the control plane once, in v1beta1 or v1beta2. An unknown field is an error.
 func (m Manifest) Apply(ctx context.Context, stored *controlplanev1.RKE2ControlPlane) (*controlplanev1.RKE2ControlPlane, error) {
-	found := m.Find(scope.ControlPlaneKind, stored.Namespace, stored.Name)
-	if len(found) != 1 {
-		return nil, fmt.Errorf("the manifest must contain RKE2ControlPlane %s/%s once, not %d times", stored.Namespace, stored.Name, len(found))
+	object, err := m.controlPlane(stored)
+	if err != nil {
+		return nil, err
 	}
-	object, last := found[0].DeepCopy(), stored.Annotations[corev1.LastAppliedConfigAnnotation]
-	delete(object.Object, "status")
-	applied := &controlplanev1.RKE2ControlPlane{}
-	var err error
+	last, applied := stored.Annotations[corev1.LastAppliedConfigAnnotation], &controlplanev1.RKE2ControlPlane{}
 	switch version := object.GroupVersionKind().GroupVersion(); version {
 	case controlplanev1.GroupVersion:
 		err = merge(last, object, stored, applied)
@@ -111,6 +109,23 @@ func (m Manifest) Apply(ctx context.Context, stored *controlplanev1.RKE2ControlP
 	out := stored.DeepCopy()
 	out.Spec, out.Labels, out.Annotations = applied.Spec, applied.Labels, applied.Annotations
 	return out, nil
+}
+
+// Refused returns the fields that admission refuses, if they are the cause of an error of Apply.
+func Refused(err error) field.ErrorList {
+	refusal, _ := errors.AsType[unset.Refusal](err)
+	return field.ErrorList(refusal)
+}
+
+// controlPlane returns a copy of the manifest's object for a control plane, without a status.
+func (m Manifest) controlPlane(stored *controlplanev1.RKE2ControlPlane) (*unstructured.Unstructured, error) {
+	found := m.Find(scope.ControlPlaneKind, stored.Namespace, stored.Name)
+	if len(found) != 1 {
+		return nil, fmt.Errorf("the manifest must contain RKE2ControlPlane %s/%s once, not %d times", stored.Namespace, stored.Name, len(found))
+	}
+	object := found[0].DeepCopy()
+	delete(object.Object, "status")
+	return object, nil
 }
 
 // merge sets the fields of an object, and removes the fields that only the last applied object has.

@@ -57,15 +57,38 @@ A key that has a field follows the field. A key that Drover does not know needs 
 
 `
 
-const filesText = `
-A changed file also needs a replacement in these cases:
+const kubeletText = `
+The same applies to these keys in a configuration file of the kubelet: %s.
+With a static CPU or memory policy, the reservations 'kube-reserved' and 'system-reserved' need a replacement too.
 
-- 'preRKE2Commands', 'postRKE2Commands' or 'additionalUserData' name the file, directly or in a script or unit of 'files'.
-  The commands do not run again. This also applies to generated files other than 'config.yaml', such as 'registries.yaml'.
-- The file is in 'config.yaml.d' and has 'contentFrom'.
+### Files
+
+A file changes in place only if a restart of RKE2 is known to apply the file. That is the case at or below these paths:
+
+| Paths | Content | Settings that need a replacement |
+|---|---|---|
+`
+
+const filesText = `
+A file also changes in place if a setting names its path, such as 'podSecurityAdmissionConfigFile' or an argument of the kubelet or the API server.
+This does not apply to arguments of etcd, and to CAs in the trust store of the host.
+
+Any other file needs a replacement, because no command runs again and Drover restarts no service other than RKE2.
+So does a file whose path occurs in your commands, scripts or units, also a generated file such as 'registries.yaml'.
+If you know that a file takes effect anyway, add its path to the RKE2ControlPlane. The list also applies to workers, and a change of the list restarts nothing.
+
+'''yaml
+spec:
+  rollout:
+    inPlace:
+      extraPaths: [/etc/site, /opt/*/settings.json]
+'''
+
+'extraPaths' does not lift the exceptions for settings, or these:
+
+- The file has 'contentFrom', and contains settings of RKE2 ('config.yaml.d') or of the kubelet.
 - The file is removed from the spec, and images usually have the file: %s.
 
-Drop-ins in '/etc/systemd/system/rke2-<service>.service.d' change in place. Drover restarts no service other than RKE2.
 `
 
 func main() {
@@ -90,9 +113,12 @@ func page() string {
 	for _, key := range slices.Sorted(maps.Keys(arguments)) {
 		fmt.Fprintf(&b, "| `%s` | %s |\n", key, quoted(arguments[key]))
 	}
-	b.WriteString("\n### Files\n\n")
-	exceptions(&b, "Files at or below", render.FileExceptions())
+	fmt.Fprintf(&b, strings.ReplaceAll(kubeletText, "'", "`"), quoted(render.KubeletKeyExceptions()))
+	for _, known := range render.KnownPaths() {
+		fmt.Fprintf(&b, "| %s | %s | %s |\n", quoted(known.Names), known.What, quoted(known.Fixed))
+	}
 	fmt.Fprintf(&b, strings.ReplaceAll(filesText, "'", "`"), quoted(render.ImageFiles()))
+	exceptions(&b, "Files at or below", render.FileExceptions())
 	return b.String()
 }
 

@@ -1,0 +1,48 @@
+package main
+
+import (
+	"bytes"
+	"strings"
+	"testing"
+
+	. "github.com/onsi/gomega"
+	rbacv1 "k8s.io/api/rbac/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+)
+
+func (w *fixture) planRefuses(t *testing.T) {
+	g := NewWithT(t)
+	before, after := &controlplanev1.RKE2ControlPlane{}, &controlplanev1.RKE2ControlPlane{}
+	g.Expect(w.api.Get(t.Context(), client.ObjectKeyFromObject(w.cp), before)).To(Succeed())
+	days := func(text string) string {
+		return `rollout: {windows: [{start: "22:00", length: 1m, days: ` + text + `}]}`
+	}
+	const short = "rollout: {inPlace: {healthTimeoutSeconds: 1}}"
+	for spec, want := range map[string]string{
+		days("[Someday]"): "Monday, Tuesday", days(`[""]`): "days[0]: Required value", days("[null]"): "days[0]: Required value",
+		"rollout: {windows: [null]}": "windows[0]: Required value", "rollout: {windows: [{}]}": "windows[0]: Required value",
+		// Only the API server has these rules.
+		days("[]"): "windows[0].days", days("[Monday, Monday]"): "Duplicate value", short: "healthTimeoutSeconds",
+		"serverConfig: {cni: weave}": "spec.serverConfig.cni",
+		"files: [{path: /a, contentFrom: {secret: {name: a, key: a}, configMap: {name: a, key: a}}}]": "Only configMap or secret",
+	} {
+		got, err := w.planned(t, proposal{}, manifestHead+"spec: {"+spec+"}")
+		g.Expect(err).To(MatchError(errBlocked), spec)
+		g.Expect(got.Refused).To(ContainElement(ContainSubstring(want)), spec)
+	}
+
+	got, _ := w.planned(t, proposal{replicas: before.Spec.Replicas}, manifestHead+"spec: {replicas: 0, "+days("[wednesday]")+"}")
+	g.Expect(got.Refused).To(BeEmpty())
+	g.Expect(got.Warnings).NotTo(ContainElement(ContainSubstring("kubectl apply may refuse")))
+	g.Expect(w.api.Get(t.Context(), client.ObjectKeyFromObject(w.cp), after)).To(Succeed())
+	g.Expect(after.ResourceVersion).To(Equal(before.ResourceVersion))
+
+	viewer := w.sessionWith(w.operator("viewer", rbacv1.PolicyRule{APIGroups: []string{"*"}, Resources: []string{"*"}, Verbs: []string{"get", "list"}}))
+	m, err := readManifest("-", strings.NewReader(manifestHead+"spec: {"+short+"}"))
+	g.Expect(err).NotTo(HaveOccurred())
+	var out bytes.Buffer
+	g.Expect((&planning{proposal: proposal{manifest: m}}).run(t.Context(), viewer, &out)).To(Succeed())
+	g.Expect(out.String()).To(ContainSubstring("a dry run needs the permission to patch"))
+}

@@ -1,0 +1,61 @@
+package unset
+
+import (
+	"maps"
+	"reflect"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/util/validation/field"
+)
+
+// limits are the lists whose absence allows more than any item does, by JSON name, with the meaning of the absence.
+// Removing an empty item from such a list would invert its meaning.
+var limits = map[string]string{
+	"windows": "set start and length, or remove windows to allow a rollout at any time",
+	"days":    "name a day such as Monday, or remove days to open the window every day",
+}
+
+// Refusal is the error for empty values that can't count as not set.
+type Refusal field.ErrorList
+
+// Error implements error.
+func (r Refusal) Error() string { return field.ErrorList(r).ToAggregate().Error() }
+
+// emptyLimits returns the empty items of the limits in a value of a type.
+func emptyLimits(path *field.Path, value any, t reflect.Type) Refusal {
+	for t.Kind() == reflect.Pointer {
+		t = t.Elem()
+	}
+	var out Refusal
+	if items, ok := value.([]any); ok && t.Kind() == reflect.Slice {
+		for i, item := range items {
+			out = append(out, emptyLimits(path.Index(i), item, t.Elem())...)
+		}
+	}
+	members, _ := value.(map[string]any)
+	for _, name := range slices.Sorted(maps.Keys(members)) {
+		member, known := fieldOf(t, name)
+		if !known {
+			continue
+		}
+		if advice, isLimit := limits[name]; isLimit && member.Type.Kind() == reflect.Slice {
+			out = append(out, emptyItems(path.Child(name), members[name], advice)...)
+		}
+		out = append(out, emptyLimits(path.Child(name), members[name], member.Type)...)
+	}
+	return out
+}
+
+func emptyItems(path *field.Path, list any, advice string) Refusal {
+	if list == "" {
+		return Refusal{field.Required(path, "the value is empty: "+advice)}
+	}
+	var out Refusal
+	items, _ := list.([]any)
+	for i, item := range items {
+		if members, isObject := item.(map[string]any); item == nil || item == "" || isObject && len(members) == 0 {
+			out = append(out, field.Required(path.Index(i), "the item is empty: "+advice))
+		}
+	}
+	return out
+}
