@@ -23,8 +23,9 @@ func (w *fixture) planRefuses(t *testing.T) {
 	for spec, want := range map[string]string{
 		days("[Someday]"): "Monday, Tuesday", days(`[""]`): "days[0]: Required value", days("[null]"): "days[0]: Required value",
 		"rollout: {windows: [null]}": "windows[0]: Required value", "rollout: {windows: [{}]}": "windows[0]: Required value",
+		days("[]"): "windows[0].days",
 		// Only the API server has these rules.
-		days("[]"): "windows[0].days", days("[Monday, Monday]"): "Duplicate value", short: "healthTimeoutSeconds",
+		days("[Monday, Monday]"): "Duplicate value", short: "healthTimeoutSeconds",
 		"serverConfig: {cni: weave}": "spec.serverConfig.cni",
 		"files: [{path: /a, contentFrom: {secret: {name: a, key: a}, configMap: {name: a, key: a}}}]": "Only configMap or secret",
 	} {

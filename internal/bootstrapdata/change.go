@@ -47,7 +47,7 @@ func (r *Renderer) Change(ctx context.Context, t *Target, controlPlane *controlp
 // runningInput returns the input of a running node. Tokens and the address to join at never change, and are omitted.
 func runningInput(t *Target, controlPlane *controlplanev1.RKE2ControlPlane, state desired.State) (render.Input, error) {
 	in := render.Input{
-		Role: render.Worker, Shared: true, Config: *state.Config.DeepCopy(),
+		Role: render.Worker, Shared: true, Config: *state.Config.DeepCopy(), ExtraPaths: controlPlane.Spec.Rollout.InPlace.ExtraPaths,
 		Server:  desired.ServerConfig(controlPlane, controlPlane.Spec.ServerConfig),
 		Cluster: clusterSettings(t, controlPlane, registration{Target: t, controlPlane: controlPlane}.wanted()),
 	}

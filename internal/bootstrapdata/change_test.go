@@ -96,6 +96,7 @@ func TestChange(t *testing.T) {
 				m.Annotations = map[string]string{controlplanev1.MadeByAnnotation: controlplanev1.MadeByDrover}
 			}
 			cp := &controlplanev1.RKE2ControlPlane{Spec: controlplanev1.RKE2ControlPlaneSpec{Version: "v1.36.3+rke2r1"}}
+			cp.Spec.Rollout.InPlace.ExtraPaths = []string{"/f"}
 			change, err := r.Change(t.Context(), &Target{Machine: m, Cluster: &clusterv1.Cluster{}}, cp, stateOf(t, c.from), stateOf(t, c.to))
 			var wait *Wait
 			switch {

@@ -107,7 +107,7 @@ func (e *Extension) facts(d *deployment, w *worker, s surroundings) facts {
 		return f
 	}
 	f.hasSpec = w.host.Digest() == spec.Digest()
-	f.obstacle = strings.Join(obstaclesBetween(*w.host, spec), "; ")
+	f.obstacle = strings.Join(d.obstaclesBetween(*w.host, spec), "; ")
 	f.unfit = cmp.Or(s.skew, s.other, s.runs(w.host.Version))
 	if name := rotation.Claimant(w.machine); name != "" {
 		f.unfit = "RKE2Rotation " + name + " restarts the worker"
@@ -117,11 +117,11 @@ func (e *Extension) facts(d *deployment, w *worker, s surroundings) facts {
 
 // obstaclesBetween returns why a worker needs a replacement. An air-gapped worker may have a version without a release:
 // only its image determines what the host runs.
-func obstaclesBetween(from, to desired.State) []string {
+func (d *deployment) obstaclesBetween(from, to desired.State) []string {
 	for _, text := range []string{from.Version, to.Version} {
 		if _, err := version.Parse(text); err != nil {
 			return []string{fmt.Sprintf("version %q is no release of RKE2 and needs a replacement", text)}
 		}
 	}
-	return desired.Obstacles(from, to)
+	return desired.Obstacles(from, to, d.controlPlane.Spec.Rollout.InPlace.ExtraPaths...)
 }

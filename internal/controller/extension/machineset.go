@@ -111,7 +111,7 @@ func (e *Extension) obstacles(ctx context.Context, d *deployment, req *hooksv1.C
 	}
 	states, err := e.hostStates(ctx, d, req.Current.MachineSet.Name, current.state)
 	for _, state := range states {
-		out = append(out, obstaclesBetween(state, wanted.state)...)
+		out = append(out, d.obstaclesBetween(state, wanted.state)...)
 	}
 	slices.Sort(out)
 	return slices.Compact(out), err

@@ -40,6 +40,10 @@ func emptyLimits(path *field.Path, value any, t reflect.Type) Refusal {
 		}
 		if advice, isLimit := limits[name]; isLimit && member.Type.Kind() == reflect.Slice {
 			out = append(out, emptyItems(path.Child(name), members[name], advice)...)
+			// The schema refuses this too, but the conversion from v1beta1 removes the list first.
+			if items, isList := members[name].([]any); isList && len(items) == 0 && name == "days" {
+				out = append(out, field.Required(path.Child(name), "the list is empty: "+advice))
+			}
 		}
 		out = append(out, emptyLimits(path.Child(name), members[name], member.Type)...)
 	}

@@ -21,10 +21,10 @@ import (
 const needsReplacement = " " + render.NeedsReplacement
 
 // Obstacles returns why a node can't change from one state to another in place, nothing if the node can. Each text
-// names a field.
-func Obstacles(from, to State) []string {
+// names a field. extraPaths are those of the control plane.
+func Obstacles(from, to State, extraPaths ...string) []string {
 	var texts []string
-	for _, found := range obstacles(from, to) {
+	for _, found := range obstacles(from, to, extraPaths) {
 		texts = append(texts, obstacleText(found))
 	}
 	return texts
@@ -54,7 +54,7 @@ func addObstacles(differences []Difference, cp *controlplanev1.RKE2ControlPlane,
 	}
 	from, to := ServerStates(cp, m, config)
 	from.Server, to.Server = ServerConfig(cp, from.Server), ServerConfig(cp, to.Server)
-	for _, found := range obstacles(from, to) {
+	for _, found := range obstacles(from, to, cp.Spec.Rollout.InPlace.ExtraPaths) {
 		switch top, _, _ := strings.Cut(found.Field, "."); top {
 		case "version":
 			add(PartVersion, obstacleText(found))
@@ -66,7 +66,7 @@ func addObstacles(differences []Difference, cp *controlplanev1.RKE2ControlPlane,
 	}
 }
 
-func obstacles(from, to State) []render.Finding {
+func obstacles(from, to State, extraPaths []string) []render.Finding {
 	var found []render.Finding
 	if why := versionObstacle(from.Version, to.Version); why != "" {
 		found = append(found, render.Obstacle("version", why))
@@ -87,7 +87,9 @@ func obstacles(from, to State) []render.Finding {
 	if len(fixed) > 0 {
 		return append(found, slices.Compact(fixed)...)
 	}
-	return append(found, render.Obstacles(from.input(), to.input())...)
+	desired := to.input()
+	desired.ExtraPaths = extraPaths
+	return append(found, render.Obstacles(from.input(), desired)...)
 }
 
 func (s State) input() render.Input {

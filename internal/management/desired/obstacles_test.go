@@ -49,22 +49,23 @@ func TestObstaclesOfDifferences(t *testing.T) {
 	for change, want := range map[string]string{
 		"version: v1.36.2+rke2r1": "version()",
 		"version: v1.37.1+rke2r1, agentConfig: {airGapped: true, airGappedChecksum: a}, gzipUserData: true": "version() config()",
-		"version: v1.35.7+rke2r1":                                                        "version(spec.version!, because v1.35.7+rke2r1 has a lower minor version than v1.36.3+rke2r1)",
-		"version: v1.38.0+rke2r1":                                                        "version(spec.version!, because the upgrade from v1.36.3+rke2r1 to v1.38.0+rke2r1 skips a minor version)",
-		"version: v1.36.4+rke2r1, preRKE2Commands: [a]":                                  "version() config(spec.preRKE2Commands!)",
-		"serverConfig: {cni: cilium, tlsSan: [a]}, files: [{path: /b}]":                  "serverConfig(spec.serverConfig.cni!) config()",
-		"serverConfig: {etcd: {backupConfig: {directory: /d, retention: '3'}}}":          "serverConfig(spec.serverConfig.etcd.backupConfig.directory!)",
-		"serverConfig: {disableComponents: {kubernetesComponents: [scheduler]}}":         "serverConfig(spec.serverConfig.disableComponents.kubernetesComponents!)",
-		"serverConfig: {tlsSan: ['{{ ds.name }}']}":                                      "serverConfig(spec.serverConfig.tlsSan!, because only cloud-init evaluates the expression in the value)",
-		"agentConfig: {nodeLabels: [a=b], nodeTaints: ['a:NoSchedule']}":                 "config(spec.agentConfig.nodeLabels!; spec.agentConfig.nodeTaints!)",
-		"agentConfig: {nodeAnnotations: {a: b}, extraConfig: {debug: true}}":             "config()",
-		"agentConfig: {extraConfig: {node-ip: 10.0.0.1}}":                                "config(spec.agentConfig.extraConfig[node-ip]!)",
-		"privateRegistriesConfig: {mirrors: {docker.io: {endpoint: [a]}, '*': {}}}":      "config()",
-		"privateRegistriesConfig: {configs: {a.b: {tls: {tlsConfigSecret: {name: a}}}}}": "config()",
-		"files: [{path: /a, contentFrom: {secret: {name: a, key: b}}}, {path: /b}]":      "config()",
-		"registrationMethod: internal-first":                                             "registration(spec.registrationMethod or spec.registrationAddress!)",
-		"machineTemplate: {spec: {infrastructureRef: {name: u}}}":                        "infrastructure(spec.machineTemplate.spec.infrastructureRef!)",
-		"rollout: {after: '2026-01-01T00:00:00Z'}":                                       "restart(spec.rollout.after!)",
+		"version: v1.35.7+rke2r1":                                                                                               "version(spec.version!, because v1.35.7+rke2r1 has a lower minor version than v1.36.3+rke2r1)",
+		"version: v1.38.0+rke2r1":                                                                                               "version(spec.version!, because the upgrade from v1.36.3+rke2r1 to v1.38.0+rke2r1 skips a minor version)",
+		"version: v1.36.4+rke2r1, preRKE2Commands: [a]":                                                                         "version() config(spec.preRKE2Commands!)",
+		"serverConfig: {cni: cilium, tlsSan: [a]}, files: [{path: /etc/motd}]":                                                  "serverConfig(spec.serverConfig.cni!) config()",
+		"serverConfig: {etcd: {backupConfig: {directory: /d, retention: '3'}}}":                                                 "serverConfig(spec.serverConfig.etcd.backupConfig.directory!)",
+		"serverConfig: {disableComponents: {kubernetesComponents: [scheduler]}}":                                                "serverConfig(spec.serverConfig.disableComponents.kubernetesComponents!)",
+		"serverConfig: {tlsSan: ['{{ ds.name }}']}":                                                                             "serverConfig(spec.serverConfig.tlsSan!, because only cloud-init evaluates the expression in the value)",
+		"agentConfig: {nodeLabels: [a=b], nodeTaints: ['a:NoSchedule']}":                                                        "config(spec.agentConfig.nodeLabels!; spec.agentConfig.nodeTaints!)",
+		"agentConfig: {nodeAnnotations: {a: b}, extraConfig: {debug: true}}":                                                    "config()",
+		"agentConfig: {extraConfig: {node-ip: 10.0.0.1}}":                                                                       "config(spec.agentConfig.extraConfig[node-ip]!)",
+		"privateRegistriesConfig: {mirrors: {docker.io: {endpoint: [a]}, '*': {}}}":                                             "config()",
+		"privateRegistriesConfig: {configs: {a.b: {tls: {tlsConfigSecret: {name: a}}}}}":                                        "config()",
+		"files: [{path: /a, contentFrom: {secret: {name: a, key: b}}}, {path: /b}], rollout: {inPlace: {extraPaths: [/a, /b]}}": "config()",
+		"rollout: {inPlace: {extraPaths: [/a]}}":                                                                                "",
+		"registrationMethod: internal-first":                                                                                    "registration(spec.registrationMethod or spec.registrationAddress!)",
+		"machineTemplate: {spec: {infrastructureRef: {name: u}}}":                                                               "infrastructure(spec.machineTemplate.spec.infrastructureRef!)",
+		"rollout: {after: '2026-01-01T00:00:00Z'}":                                                                              "restart(spec.rollout.after!)",
 	} {
 		t.Run(change, func(t *testing.T) {
 			g := NewWithT(t)
@@ -126,6 +127,7 @@ func TestAdditionsOfTurtlesStay(t *testing.T) {
 	s.Config.Annotations[bootstrapv1.TurtlesSystemAgentAnnotation] = ""
 	edit(t, &s.Config.Spec, "files: [{path: /a}, {path: /opt/system-agent-install.sh}], postRKE2Commands: [sh /opt/system-agent-install.sh]")
 	cp.Spec.Files, cp.Spec.AgentConfig.NodeName = []bootstrapv1.File{{Path: "/b"}}, "ignored"
+	cp.Spec.Rollout.InPlace.ExtraPaths = []string{"/a", "/b"}
 	g.Expect(obstaclesOf(cp, s)).To(Equal("config()"))
 	applied(t, cp, s)
 	g.Expect(obstaclesOf(cp, s)).To(BeEmpty())
