@@ -290,9 +290,12 @@ SOAK ?=
 soak: laboratory $(BIN)/versitygw ## Let a random operator work on a cluster, and check the guarantees (see docs/soak.md)
 	$(BIN)/lab soak $(SOAK)
 
+# With --all, also the longer scenarios that run on published releases.
+E2E_SCENARIOS ?= in-place-single minor-in-place minor-replace in-place-bad-flag rotate-and-restore cis patch-three
+
 .PHONY: e2e
-e2e: build ## Play the scenarios that also run on published releases of RKE2, from the folder RKE2=DIR (needs root; see docs/laboratory.md)
-	$(BIN)/lab scenario run --all --rke2 "$(RKE2)"
+e2e: build ## Play scenarios on the published releases of RKE2 in RKE2=DIR and print a table; E2E_SCENARIOS="a b" plays those (needs root; see docs/laboratory.md)
+	$(BIN)/lab scenario run --rke2 "$(or $(RKE2),$(error set RKE2 to a directory with releases; see docs/laboratory.md))" $(E2E_SCENARIOS)
 
 # Any folder with manifests of clusters, such as a checkout of a repository.
 SAMPLES ?= lab/samples

@@ -19,7 +19,7 @@ func listCommand() *cobra.Command {
 		Use: "list", Short: "List the scenarios with their purpose; short ones are those of `make test`", Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			tw := tabwriter.NewWriter(cmd.OutOrStdout(), 0, 0, 2, ' ', 0)
-			for _, s := range All() {
+			for _, s := range listed() {
 				short := ""
 				if s.Short {
 					short = "short"
@@ -54,7 +54,9 @@ func runCommand(start StartFunc) *cobra.Command {
 			if html != "" && len(scenarios) != 1 {
 				return fmt.Errorf("--html writes the page of one scenario, not of %d", len(scenarios))
 			}
-			return Play(cmd.Context(), scenarios, Options{Start: start, Out: cmd.OutOrStdout(), HTML: html, Results: results, Tables: tables})
+			return Play(cmd.Context(), scenarios, Options{
+				Start: start, Out: cmd.OutOrStdout(), HTML: html, Results: results, Tables: tables, Summary: len(scenarios) > 1 || releases != "",
+			})
 		},
 	}
 	c.Flags().StringVar(&results, "results", "", "append the outcome of each scenario to this file, as a line of JSON")
@@ -71,7 +73,7 @@ func chosen(all bool, names []string) ([]Scenario, error) {
 	case all && len(names) > 0:
 		return nil, fmt.Errorf("give either --all or names, not both")
 	case all:
-		return All(), nil
+		return listed(), nil
 	case len(names) == 0:
 		return nil, fmt.Errorf("name the scenarios to run, or give --all; `lab scenario list` shows them")
 	}

@@ -36,6 +36,9 @@ var deadHost = []string{timeline.RuleExcluded, timeline.RulePodsFirst, timeline.
 func (r *Run) incident(ctx context.Context, s Spec, podSeconds int) *Cluster {
 	c := r.Create(ctx, s)
 	c.waitNodesSettled(ctx)
+	if s.Profile != "" {
+		c.allowHostNetwork(ctx)
+	}
 	if podSeconds > 0 {
 		c.runPods(ctx, podSeconds)
 	} else {

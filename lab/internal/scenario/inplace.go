@@ -71,7 +71,7 @@ func playInPlaceSingle(ctx context.Context, r *Run) {
 	c := r.startInPlace(ctx, Spec{Name: "edge", Servers: 1, Hosts: fixedHosts[:1], InPlace: requireInPlace, Commands: commands}, 0)
 	state, server := hostState{versionNew, 1}, must(c.servers(ctx))[0]
 	// As in an air gap. The other scenarios download the release.
-	must(r.script(ctx, server.Spec.InfrastructureRef.Name, "lab-artifacts "+versionNew+" /opt/rke2-artifacts/"+versionNew))
+	c.provide(ctx, versionNew)
 	c.ask(ctx, state)
 	r.Figure(timeline.Took("change of the only server", c.reach(ctx, state)))
 	lines := strings.Split(must(r.script(ctx, server.Spec.InfrastructureRef.Name, "cat "+config)), "\n")

@@ -25,6 +25,7 @@ var inPlaceBadFlag = Scenario{
 
 // askWithFlag sets the spec to a state with a flag of the API server, and with a health timeout, nil for the default.
 func (c *inPlace) askWithFlag(ctx context.Context, to hostState, flag string, seconds any) {
+	c.providePublished(ctx, to.version)
 	c.r.Note("setting version %s, setting %d and the flag %s", to.version, to.setting, flag)
 	spec := to.spec()
 	spec["serverConfig"].(fields)["kubeAPIServer"] = fields{"extraArgs": []any{flag}}

@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net"
@@ -85,7 +86,7 @@ func (c *Cluster) arguments(ctx context.Context, m *clusterv1.Machine, program s
 // hostFaults asks the programs and the disk of each server, and lists what differs from a state.
 func (c *Cluster) hostFaults(ctx context.Context, want hostState) (out []string) {
 	apiVersion := want.version
-	if apiVersion == versionMinor {
+	if apiVersion == versionMinor && !published {
 		// In the laboratory, only the kubelet reports the next minor version.
 		apiVersion = ownrelease.Kubernetes
 	}
@@ -168,9 +169,9 @@ const (
 	gapOfOne   = 30 * time.Second
 )
 
-// startInPlace creates a cluster at versionOld, as Run.incident does, with a MachineHealthCheck.
+// startInPlace creates a cluster as Run.incident does, by default at versionOld, with a MachineHealthCheck.
 func (r *Run) startInPlace(ctx context.Context, s Spec, podSeconds int) *inPlace {
-	s.Version = versionOld
+	s.Version = cmp.Or(s.Version, versionOld)
 	c := r.incident(ctx, s, podSeconds)
 	if c.clients.gap = gapOfThree; s.Servers == 1 {
 		c.clients.gap = gapOfOne
@@ -190,6 +191,7 @@ func (c *Cluster) watchInPlace(ctx context.Context) *inPlace {
 
 // ask sets the spec to a state.
 func (c *inPlace) ask(ctx context.Context, to hostState) {
+	c.providePublished(ctx, to.version)
 	c.r.Note("setting version %s and setting %d", to.version, to.setting)
 	c.PatchPlane(ctx, to.spec())
 }

@@ -50,12 +50,9 @@ func (r *Run) failures(ended error) []string {
 	return out
 }
 
-// writeResult appends the run's outcome to a file; "" names none. ended is the error that ended the run, or nil.
+// writeResult completes the run's outcome and appends it to a file; "" names none. ended is the error that ended the run, or nil.
 func (r *Run) writeResult(s Scenario, ok bool, ended error, file string) (err error) {
-	if file == "" {
-		return nil
-	}
-	result := r.result
+	result := &r.result
 	result.Scenario, result.Story, result.OK, result.Took = s.Name, s.Name, ok, time.Since(r.start)
 	result.Failures = r.failures(ended)
 	for _, d := range timeline.Departures(r.Log.Events()) {
@@ -64,6 +61,9 @@ func (r *Run) writeResult(s Scenario, ok bool, ended error, file string) (err er
 	}
 	if r.memory != nil {
 		result.Memory = r.memory.Peak()
+	}
+	if file == "" {
+		return nil
 	}
 	f, err := os.OpenFile(file, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
 	if err != nil {

@@ -92,10 +92,16 @@ const commandTimeout = time.Hour + patience
 
 // rotatePlainly is the first rotation of a cluster: by `kubectl drover rotate`, without faults, and with figures.
 func (c *rotating) rotatePlainly(ctx context.Context) {
+	c.rotateByCommand(ctx, plainRotation)
+	require(c.write(ctx, "after"))
+}
+
+// rotateByCommand runs a rotation, and records its result and the restarts since c.began.
+func (c *rotating) rotateByCommand(ctx context.Context, name string) {
 	command, cancel := context.WithTimeout(ctx, commandTimeout)
 	defer cancel()
 	r, run, before := c.r, c.command(command), c.look(ctx)
-	arguments := fmt.Sprintf("rotate %s %s --yes --name %s", c.Spec.Name, c.subject.argument, plainRotation)
+	arguments := fmt.Sprintf("rotate %s %s --yes --name %s", c.Spec.Name, c.subject.argument, name)
 	r.Note("kubectl drover %s", arguments)
 	began := time.Now()
 	c.clients.writer.Lap(began)
@@ -103,17 +109,17 @@ func (c *rotating) rotatePlainly(ctx context.Context) {
 	if code != 0 {
 		require(fmt.Errorf("kubectl drover rotate: exit code %d: %s", code, output))
 	}
-	completed := must(r.condition(ctx, c.rotation(plainRotation, c.subject), "Completed"))
+	completed := must(r.condition(ctx, c.rotation(name, c.subject), "Completed"))
 	r.Check("kubectl drover rotate", "returns after the end", completed.Status == metav1.ConditionTrue, "%s %s", completed.Reason, completed.Message)
 	target := gapOfThree
 	if c.Spec.Servers == 1 {
 		target = gapOfOne
 	}
 	r.Figure(
-		timeline.Took("rotation", time.Since(began)),
+		timeline.Took("rotation of the "+c.subject.argument, time.Since(began)),
 		timeline.AtMost("longest gap of the writer in this rotation", c.clients.writer.Lap(time.Now()), target),
 	)
-	c.checkRotated(ctx, plainRotation, c.subject, before)
+	c.checkRotated(ctx, name, c.subject, before)
 	c.WaitComplete(ctx, c.Spec.Servers, c.Spec.Version)
 	c.checkNothingLeft(ctx)
 	c.checkPods(ctx)
@@ -122,7 +128,6 @@ func (c *rotating) rotatePlainly(ctx context.Context) {
 		program = "etcd" // the supervisor alone starts again if it takes its former key back
 	}
 	c.checkRestartsOf(ctx, program, c.subject.rounds)
-	require(c.write(ctx, "after"))
 }
 
 // replaceServer deletes a Machine, and waits for its successor.

@@ -33,6 +33,8 @@ type Options struct {
 	Results string
 	// Tables prints the timeline as a table at the end.
 	Tables bool
+	// Summary prints a table of all results after the last scenario.
+	Summary bool
 }
 
 // ErrFailed means that a scenario ran and did not keep a promise.
@@ -41,12 +43,22 @@ var ErrFailed = errors.New("scenario failed")
 // Play runs scenarios one after the other, each in a laboratory of its own. The error is ErrFailed if a scenario fails.
 func Play(ctx context.Context, scenarios []Scenario, o Options) error {
 	var failed []string
+	var results []Result
 	for _, s := range scenarios {
-		if err := playOne(ctx, s, o); err != nil {
+		r := &Run{Log: &timeline.Log{}, start: time.Now()}
+		err := r.playOne(ctx, s, o)
+		results = append(results, r.result)
+		if err != nil {
 			failed = append(failed, s.Name)
 			if ctx.Err() != nil {
 				return fmt.Errorf("scenario %s: %w", s.Name, ctx.Err())
 			}
+		}
+	}
+	if o.Summary {
+		_, _ = fmt.Fprintln(o.Out)
+		if err := Table(o.Out, results); err != nil {
+			return err
 		}
 	}
 	if len(failed) > 0 {
@@ -55,12 +67,13 @@ func Play(ctx context.Context, scenarios []Scenario, o Options) error {
 	return nil
 }
 
-func playOne(ctx context.Context, s Scenario, o Options) (err error) {
-	r := &Run{Log: &timeline.Log{}, start: time.Now()}
+func (r *Run) playOne(ctx context.Context, s Scenario, o Options) (err error) {
 	r.Page.Subtitle = s.Purpose
 	report, stopScreen := r.beginOutput(s, o)
 	defer stopScreen() // a panic must be readable
-	if r.dir, err = os.MkdirTemp("", "lab-"+s.Name+"-"); err == nil {
+	if s.lacks != nil {
+		err = s.lacks
+	} else if r.dir, err = os.MkdirTemp("", "lab-"+s.Name+"-"); err == nil {
 		err = r.inLab(ctx, r.dir, o.Start, s)
 		if !s.withoutModel {
 			r.followTraces(ctx)

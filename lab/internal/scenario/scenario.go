@@ -33,6 +33,10 @@ type Scenario struct {
 	setup Setup
 	// components is the release that clusterctl installs first, nil for none.
 	components *repository.Components
+	// minorUpgrade is true if the scenario needs published releases of two minor versions.
+	minorUpgrade bool
+	// lacks is why the scenario can't be played. The scenario then fails without a laboratory.
+	lacks error
 	// withoutModel leaves out the comparison of the decision trace with the model.
 	withoutModel bool
 	// play runs the steps. A step that fails ends the run.
@@ -81,9 +85,12 @@ func All() []Scenario {
 	}
 }
 
+// listed returns All, and the scenarios that run only on published releases.
+func listed() []Scenario { return slices.Concat(All(), onlyOnReleases) }
+
 // Find returns the scenarios with these names.
 func Find(names ...string) ([]Scenario, error) {
-	all := All()
+	all := listed()
 	var out []Scenario
 	for _, name := range names {
 		i := slices.IndexFunc(all, func(s Scenario) bool { return s.Name == name })

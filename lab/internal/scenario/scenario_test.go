@@ -17,7 +17,7 @@ import (
 
 func TestEveryScenarioHasANameAndOneSentence(t *testing.T) {
 	seen := map[string]bool{}
-	for _, s := range All() {
+	for _, s := range listed() {
 		if s.Name == "" || seen[s.Name] || s.play == nil || !strings.HasSuffix(s.Purpose, ".") {
 			t.Errorf("scenario %q: %q", s.Name, s.Purpose)
 		}

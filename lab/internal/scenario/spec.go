@@ -73,6 +73,8 @@ type Spec struct {
 	InPlace string
 	// Encryption is the provider that encrypts Secrets, empty for the default.
 	Encryption string
+	// Profile is the CIS profile, empty for none.
+	Profile string
 	// Windows are the maintenance windows.
 	Windows []any
 	// Commands run on servers before RKE2 is installed.
@@ -244,6 +246,9 @@ func (s Spec) agentConfig() fields {
 	config := fields{}
 	if s.Format != "" {
 		config["format"] = s.Format
+	}
+	if s.Profile != "" {
+		config["cisProfile"] = s.Profile
 	}
 	if s.Users != "" {
 		config["additionalUserData"] = fields{"data": fields{"users": s.Users}}
