@@ -54,7 +54,7 @@ var inPlaceSituations = map[string]func() *Input{
 		return prepared(3).at("cp-b", model.StepPrepare, model.ChangeRunning, 2*time.Minute, "")
 	},
 	"a full disk and a policy block the preparation": func() *Input {
-		return prepared(3).at("cp-b", model.StepPrepare, model.ChangeBlocked, time.Minute, "The disk of /var/lib/drover has less than 512 MiB of free space.").
+		return prepared(3).at("cp-b", model.StepPrepare, model.ChangeBlocked, time.Minute, "The disk of /var/lib/rancher/drover has less than 512 MiB of free space.").
 			at("cp-c", model.StepPrepare, model.ChangeBlocked, time.Minute, "the workload cluster refuses the task's pod for Node node-cp-c: privileged pods are not allowed")
 	},
 	"seven hosts are blocked": func() *Input {

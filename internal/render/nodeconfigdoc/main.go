@@ -173,6 +173,9 @@ func place(f *render.Field) string {
 }
 
 func quoted(words []string) string {
+	if len(words) == 0 {
+		return ""
+	}
 	return "`" + strings.Join(words, "`, `") + "`"
 }
 

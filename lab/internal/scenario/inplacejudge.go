@@ -36,7 +36,11 @@ const (
 const shortHealthSeconds = 45
 
 func inPlaceMode(mode string) fields {
-	return fields{"rollout": fields{"inPlace": fields{"mode": mode}}}
+	return fields{"rollout": fields{"inPlace": inPlaceSettings(mode)}}
+}
+
+func inPlaceSettings(mode string) fields {
+	return fields{"mode": mode, "extraPaths": []any{settingFile}}
 }
 
 // healthTimeout returns the fields of the spec with a number of seconds, nil for the default.

@@ -162,7 +162,7 @@ func (s Spec) controlPlane() client.Object {
 		rollout["snapshotBefore"] = s.SnapshotBefore
 	}
 	if s.InPlace != "" {
-		rollout["inPlace"] = fields{"mode": s.InPlace}
+		rollout["inPlace"] = inPlaceSettings(s.InPlace)
 	}
 	if len(s.Windows) > 0 {
 		rollout["windows"] = s.Windows
