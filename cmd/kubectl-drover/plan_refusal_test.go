@@ -40,7 +40,7 @@ func (w *fixture) planRefuses(t *testing.T) {
 	g.Expect(w.api.Get(t.Context(), client.ObjectKeyFromObject(w.cp), after)).To(Succeed())
 	g.Expect(after.ResourceVersion).To(Equal(before.ResourceVersion))
 
-	viewer := w.sessionWith(w.operator("viewer", rbacv1.PolicyRule{APIGroups: []string{"*"}, Resources: []string{"*"}, Verbs: []string{"get", "list"}}))
+	viewer := w.sessionWith(w.operator("reader-of-all", rbacv1.PolicyRule{APIGroups: []string{"*"}, Resources: []string{"*"}, Verbs: []string{"get", "list"}}))
 	m, err := readManifest("-", strings.NewReader(manifestHead+"spec: {"+short+"}"))
 	g.Expect(err).NotTo(HaveOccurred())
 	var out bytes.Buffer

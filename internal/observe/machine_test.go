@@ -150,12 +150,16 @@ func TestOptionalComponentsCountIfTheyExist(t *testing.T) {
 	for _, name := range []string{workload.CloudControllerManager, workload.KubeProxy} {
 		g, w := NewWithT(t), clustertest.New(t, 0)
 		w.AddServer(0)
-		g.Expect(look(t, w, observer(w, &network{})).Machines[0].Components).NotTo(HaveKey(name))
+		outdated := func() model.Machine {
+			s := w.Scope()
+			s.ControlPlane.Spec.Version = "v1.37.0+rke2r1"
+			return observed(t, observer(w, &network{}), s).Machines[0]
+		}
+		g.Expect(outdated().Components).NotTo(HaveKey(name))
 		pod := clustertest.Pod(name, "n0")
 		pod.Status.Conditions[0].Status = corev1.ConditionFalse
 		w.Create(w.Workload, pod)
-		m := look(t, w, observer(w, &network{})).Machines[0]
-		g.Expect(m.Components[name]).To(And(HaveField("Known", true), HaveField("Value", false)), name)
+		g.Expect(outdated().Components[name]).To(And(HaveField("Known", true), HaveField("Value", false)), name)
 	}
 }
 

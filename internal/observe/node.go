@@ -40,11 +40,9 @@ func nodeFacts(s *scope.Scope, w workloadView, out *model.Machine) {
 	for _, name := range Components(s.ControlPlane) {
 		out.Components[name] = componentFact(w, out, name)
 	}
-	// Many settings turn these two off, also those of other servers, so only a pod that exists counts.
-	for _, name := range []string{workload.CloudControllerManager, workload.KubeProxy} {
-		if w.pods[out.NodeName][name] != nil {
-			out.Components[name] = componentFact(w, out, name)
-		}
+	// Many settings turn the cloud controller off, also those of other servers, so only a pod that exists counts.
+	if name := workload.CloudControllerManager; w.pods[out.NodeName][name] != nil {
+		out.Components[name] = componentFact(w, out, name)
 	}
 }
 
@@ -115,16 +113,20 @@ func componentFact(w workloadView, m *model.Machine, component string) model.Fac
 	if !ok {
 		return unhealthy(fmt.Sprintf("pod %s-%s does not exist", component, m.NodeName), w.at)
 	}
+	return podFact(pod, w.at)
+}
+
+func podFact(pod *corev1.Pod, at time.Time) model.Fact[bool] {
 	for _, c := range pod.Status.Conditions {
 		if c.Type != corev1.PodReady {
 			continue
 		}
 		if c.Status == corev1.ConditionTrue {
-			return model.Known(true, w.at)
+			return model.Known(true, at)
 		}
-		return unhealthy(strings.TrimSpace(fmt.Sprintf("pod %s is not ready: %s %s", pod.Name, c.Reason, c.Message)), w.at)
+		return unhealthy(strings.TrimSpace(fmt.Sprintf("pod %s is not ready: %s %s", pod.Name, c.Reason, c.Message)), at)
 	}
-	return unhealthy(fmt.Sprintf("pod %s is starting", pod.Name), w.at)
+	return unhealthy(fmt.Sprintf("pod %s is starting", pod.Name), at)
 }
 
 // unhealthy returns a known false value with a reason.

@@ -89,6 +89,7 @@ func (o *Observer) Observe(ctx context.Context, s *scope.Scope) (model.Observati
 	for _, name := range s.Names() {
 		snap.Machines = append(snap.Machines, o.machine(s, s.Machines[name], w))
 	}
+	addKubeProxies(ctx, s, w, &snap)
 	snap.ControlPlane.Problems = problems(s.ControlPlane, snap.Machines)
 	snap.ControlPlane.Initialized = snap.ControlPlane.Initialized || w.hasServer()
 	snap.ControlPlane.NetworkOptional = networkOptional(s, w)
@@ -170,7 +171,7 @@ func (o *Observer) read(ctx context.Context, s *scope.Scope, open func(context.C
 	var nodesErr, podsErr error
 	var wg sync.WaitGroup
 	wg.Go(func() { nodes, nodesErr = session.Workload.Nodes(ctx, serverRole(s), s.NodeNames()) })
-	wg.Go(func() { pods, podsErr = session.Workload.StaticPods(ctx, s.NodeNames()) })
+	wg.Go(func() { pods, podsErr = session.Workload.ControlPlanePods(ctx) })
 	wg.Wait()
 	if nodesErr != nil {
 		return workloadView{at: o.Now(), problem: nodesErr.Error()}

@@ -72,7 +72,7 @@ func TestWorkersAreNotRead(t *testing.T) {
 	var seen *requests
 	w.Workload, seen = counted(w.Workload)
 	look(t, w, observer(w, &network{}))
-	if got := seen.taken(); got != "list NodeList 3, list PodList 0, list PodList 0, list PodList 0, list PodList 12" {
+	if got := seen.taken(); got != "list NodeList 3, list PodList 12" {
 		t.Errorf("one look took: %s", got)
 	}
 }

@@ -1,12 +1,10 @@
 package workload
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"maps"
-	"sync"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -179,31 +177,21 @@ func (c *Cluster) ControlPlanePods(ctx context.Context) ([]corev1.Pod, error) {
 	return list.Items, nil
 }
 
-// StaticPods returns the ControlPlanePods, and the pods of kube-proxy on the given Nodes. These pods are read for each
-// Node, because no label separates them from those of thousands of workers.
-func (c *Cluster) StaticPods(ctx context.Context, nodes []string) ([]corev1.Pod, error) {
+// KubeProxyPod returns the static pod of kube-proxy on a Node, nil for none. No label separates the pods of servers from
+// those of thousands of workers.
+func (c *Cluster) KubeProxyPod(ctx context.Context, node string) (*corev1.Pod, error) {
 	ctx, cancel := ForCalls(ctx, 1)
 	defer cancel()
-	proxies, errs := make([]corev1.PodList, len(nodes)), make([]error, len(nodes))
-	var wg sync.WaitGroup
-	for i, node := range nodes {
-		wg.Go(func() {
-			errs[i] = c.client.List(ctx, &proxies[i], client.InNamespace(SystemNamespace),
-				client.MatchingLabels{"tier": "control-plane", ComponentLabel: KubeProxy}, client.MatchingFields{"spec.nodeName": node})
-		})
-	}
-	pods, err := c.ControlPlanePods(ctx)
-	wg.Wait()
+	list := &corev1.PodList{}
+	err := c.client.List(ctx, list, client.InNamespace(SystemNamespace),
+		client.MatchingLabels{"tier": "control-plane", ComponentLabel: KubeProxy}, client.MatchingFields{"spec.nodeName": node})
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("failed to read the pod of %s on Node %s: %w", KubeProxy, node, err)
 	}
-	if err := cmp.Or(errs...); err != nil {
-		return nil, fmt.Errorf("failed to list the pods of %s: %w", KubeProxy, err)
+	if len(list.Items) == 0 {
+		return nil, nil
 	}
-	for i := range proxies {
-		pods = append(pods, proxies[i].Items...)
-	}
-	return pods, nil
+	return &list.Items[0], nil
 }
 
 // PatchNode updates labels, annotations and the cordon of a Node in one request. If

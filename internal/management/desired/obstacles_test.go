@@ -95,7 +95,7 @@ func TestObstaclesOfUnknownStates(t *testing.T) {
 	cp.Spec.Version = "v1.36.4+rke2r1"
 	delete(s.Machine.Annotations, controlplanev1.ServerConfigurationAnnotation)
 	g.Expect(obstaclesOf(cp, s)).To(Equal("version()"))
-	cp.Spec.Files = nil
+	cp.Spec.Files, cp.Spec.Rollout.InPlace.ExtraPaths = nil, []string{"/a"}
 	g.Expect(obstaclesOf(cp, s)).To(Equal("version() config(a Machine without the annotation " + controlplanev1.ServerConfigurationAnnotation + "!)"))
 	s.Config = nil
 	g.Expect(obstaclesOf(cp, s)).To(Equal("version(a Machine without its RKE2Config!)"))
