@@ -40,6 +40,9 @@ func (w *fixture) planRefuses(t *testing.T) {
 	g.Expect(w.api.Get(t.Context(), client.ObjectKeyFromObject(w.cp), after)).To(Succeed())
 	g.Expect(after.ResourceVersion).To(Equal(before.ResourceVersion))
 
+	got, _ = w.planned(t, proposal{}, manifestHead+"spec: {rollout: {windows: []}}")
+	g.Expect(got.Warnings).To(ContainElement(ContainSubstring("a rollout may begin at any time")))
+
 	viewer := w.sessionWith(w.operator("reader-of-all", rbacv1.PolicyRule{APIGroups: []string{"*"}, Resources: []string{"*"}, Verbs: []string{"get", "list"}}))
 	m, err := readManifest("-", strings.NewReader(manifestHead+"spec: {"+short+"}"))
 	g.Expect(err).NotTo(HaveOccurred())

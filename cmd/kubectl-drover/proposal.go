@@ -152,7 +152,7 @@ func (o *outlook) dryRun(ctx context.Context, config *rest.Config, stored *contr
 
 // warnings returns in which ways the plan may differ from what the manifest does.
 func (p proposal) warnings(stored *controlplanev1.RKE2ControlPlane) []string {
-	var out []string
+	out := p.manifest.Doubts(stored)
 	if p.manifest != nil && manifest.KeepsOmittedFields(stored) {
 		out = append(out, "The plan keeps the fields that the manifest omits, because kubectl apply has recorded no earlier manifest: set a field to null to remove the field")
 	}

@@ -12,12 +12,13 @@ import (
 // kubeletSetting is a setting of the kubelet as an argument, and as a key of a KubeletConfiguration. One may be empty.
 type kubeletSetting struct{ argument, key string }
 
-// fixedKubeletSettings count only at the registration, or the checkpoints and control groups of running pods depend on
-// them. RKE2 copies config and config-dir into its drop-in directory, and never removes the copy (k3s-io/k3s:
+// fixedKubeletSettings count only at the registration, or the checkpoints, control groups and DNS of running pods
+// depend on them. RKE2 copies config and config-dir into its drop-in directory, and never removes the copy (k3s-io/k3s:
 // pkg/daemons/agent, extractConfigArgs).
 var fixedKubeletSettings = []kubeletSetting{
 	{"cert-dir", ""}, {"cgroup-driver", "cgroupDriver"}, {"cgroup-root", "cgroupRoot"}, {"cgroups-per-qos", "cgroupsPerQOS"},
-	{"cloud-provider", ""}, {"config", ""}, {"config-dir", ""}, {"container-runtime-endpoint", "containerRuntimeEndpoint"},
+	{"cloud-provider", ""}, {"cluster-dns", "clusterDNS"}, {"cluster-domain", "clusterDomain"},
+	{"config", ""}, {"config-dir", ""}, {"container-runtime-endpoint", "containerRuntimeEndpoint"},
 	{"cpu-manager-policy", "cpuManagerPolicy"}, {"cpu-manager-policy-options", "cpuManagerPolicyOptions"},
 	{"hostname-override", ""}, {"memory-manager-policy", "memoryManagerPolicy"}, {"node-ip", ""}, {"node-labels", ""},
 	{"", "podLogsDir"}, {"protect-kernel-defaults", "protectKernelDefaults"}, {"provider-id", "providerID"},

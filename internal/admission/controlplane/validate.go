@@ -23,6 +23,7 @@ func Validate(stored, object *controlplanev1.RKE2ControlPlane, crossNamespace bo
 	}
 	found = found.Ratchet(check(stored, crossNamespace))
 	changeOfVersion(&found, stored, object)
+	changeInAirGap(&found, stored, object)
 	changeOfAgreement(&found, stored, object)
 	changeOfMirrors(&found, stored, object)
 	return found

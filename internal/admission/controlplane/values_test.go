@@ -133,7 +133,8 @@ var values = []struct {
 			`[-quota-backend-bytes=1]`, `[auto-compaction-retention=1h]`, `[auto-compaction-mode=revision, auto-compaction-retention=1000ns]`,
 			`[corrupt-check-time=3600000000000]`, `["cipher-suites=[TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256]"]`, `[enable-pprof=True]`,
 			`[heartbeat-interval=2000, election-timeout=10000]`, `["listen-metrics-urls=http://0.0.0.0:2381,http://[::1]:2382"]`,
-			`[feature-gates=CompactHashCheck=true]`, `[log-level=x, log-level=warn]`, `["name={{ ds.meta_data.name }}"]`,
+			`[feature-gates=CompactHashCheck=true]`, `[log-level=x, log-level=warn]`, `[force-new-cluster=false]`,
+			`[enable-log-rotation=true, "log-outputs=[/var/log/etcd.log]"]`, `["name={{ ds.meta_data.name }}"]`,
 		},
 		warning: []string{`[--debug]`, `[a b=c]`, `[quota_backend_bytes=1]`, `[cert-file=/a]`, `[enable-v2=true]`},
 		refused: []string{
@@ -143,7 +144,12 @@ var values = []struct {
 			`[cipher-suites=TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256]`, `["cipher-suites=[A]"]`, `[socket-options=a]`, `[log-level=verbose]`,
 			`[heartbeat-interval=2000]`, `[election-timeout=60000]`, `[tls-min-version=1.2]`, `["listen-metrics-urls=0.0.0.0:2381"]`,
 			`[feature-gates=Other=true]`, `[feature-gates=InitialCorruptCheck=true]`, `[watch-progress-notify-interval=1000000000]`,
+			`[force-new-cluster=true]`, `[enable-log-rotation=true]`, `[v2-deprecation=yes]`, `[discovery-srv=example.org]`,
 		},
+	},
+	{
+		path: "serverConfig.cloudControllerManager.extraArgs", with: "version: v1.34.3+rke2r1",
+		accepted: []string{`[v=2]`}, refused: []string{`[feature-gates=PodDisruptionConditions=true]`},
 	},
 	{path: "serverConfig.etcd.customConfig.extraArgs", with: "version: v1.32.9+rke2r1", accepted: []string{`[enable-v2=true]`}, warning: []string{`[corrupt-check-time=1h]`}},
 	{path: "serverConfig.etcd.customConfig.extraArgs", with: "version: v1.37.0+rke2r1", warning: []string{`[experimental-compaction-batch-limit=5]`}},

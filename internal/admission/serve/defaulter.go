@@ -78,9 +78,17 @@ func (d *defaulter[T]) Handle(_ context.Context, req admission.Request) admissio
 		response.PatchType, response.Patch = ptr.To(admissionv1.PatchTypeJSONPatch), []byte(patchWithoutEffect)
 	}
 	if !topology.IsDryRunRequest(req, object) {
-		response.Warnings = found.Warnings
+		response.Warnings = append(found.Warnings, doubts(req.Object.Raw)...)
 	}
 	return response
+}
+
+func doubts(raw []byte) []string {
+	var object map[string]any
+	if json.Unmarshal(raw, &object) != nil {
+		return nil
+	}
+	return unset.Doubts(object)
 }
 
 // read returns the object of a request without unset fields, and the stored object, which is empty for a new object.

@@ -43,12 +43,15 @@ func split(argument string) (name, value string, ok bool) {
 	return strings.ToLower(strings.TrimLeft(name, "-")), value, ok
 }
 
-// Fatal returns why etcd does not start with one of the arguments, empty if no reason is known.
+// Fatal returns why etcd does not start, or loses its cluster, with one of the arguments, empty if no reason is known.
 func (c Config) Fatal(argument string) string {
 	name, value, ok := split(argument)
 	s, known := settings[name]
 	if !ok || !known || !s.in(c.minor) || c.values[name] != value {
 		return "" // the last argument with a name counts
+	}
+	if name == "force-new-cluster" && strings.EqualFold(value, "true") {
+		return "with force-new-cluster, etcd drops all other members at each start, and the cluster splits: remove the argument"
 	}
 	advice := wrongKind(name, s.kind, value)
 	if advice == "" {

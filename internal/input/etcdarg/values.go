@@ -16,6 +16,7 @@ import (
 var choices = map[string][]string{
 	"auto-compaction-mode": {"periodic", "revision"}, "initial-cluster-state": {"new", "existing"},
 	"log-format": {"json", "console"}, "logger": {"zap"},
+	"v2-deprecation":  {"not-yet", "write-only", "write-only-skip-check", "write-only-drop-data", "gone"},
 	"log-level":       {"debug", "info", "warn", "warning", "error", "dpanic", "panic", "fatal"},
 	"tls-min-version": {"TLS1.2", "TLS1.3"}, "tls-max-version": {"TLS1.2", "TLS1.3"},
 }
@@ -41,6 +42,10 @@ func (c Config) wrongValue(name, value string) string {
 		return "use no higher version than tls-max-version"
 	case name == "auth-token" && !slices.Contains([]string{"simple", "jwt"}, strings.Split(value, ",")[0]):
 		return "begin the value with simple or jwt"
+	case name == "enable-log-rotation" && strings.EqualFold(value, "true") && !strings.Contains(c.values["log-outputs"], "/"):
+		return "etcd rotates only a file: set log-outputs to one file, or remove the argument"
+	case name == "discovery" || name == "discovery-srv":
+		return "RKE2 sets initial-cluster, which excludes discovery: remove the argument"
 	case name == "feature-gates":
 		return c.featureGates(value)
 	case strings.HasSuffix(name, "-urls"):

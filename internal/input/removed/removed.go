@@ -10,7 +10,7 @@ import (
 
 // flags contains the minor version that has removed a flag, by the key of config.yaml. Source: the definitions of the
 // flags in the modules k8s.io/kubernetes, apiserver, cloud-provider and controller-manager, compared between the first
-// releases of 1.30 to 1.37, and the changelogs of Kubernetes. The scheduler has lost no flag.
+// releases of 1.30 to 1.37, and the changelogs of Kubernetes. For the scheduler and the cloud controller, only gates count.
 var flags = map[string]map[string]int{
 	"kubelet-arg": byName(map[int]string{
 		31: "iptables-drop-bit iptables-masquerade-bit keep-terminated-pod-volumes",
@@ -30,8 +30,9 @@ var flags = map[string]map[string]int{
 			volume-host-cidr-denylist`,
 		37: "concurrent-service-syncs",
 	}),
-	"kube-proxy-arg":     byName(map[int]string{31: "proxy-port-range"}),
-	"kube-scheduler-arg": {},
+	"kube-proxy-arg":                    byName(map[int]string{31: "proxy-port-range"}),
+	"kube-scheduler-arg":                {},
+	"kube-cloud-controller-manager-arg": {},
 }
 
 func byName(byMinor map[int]string) map[string]int {

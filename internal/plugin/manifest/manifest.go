@@ -117,6 +117,15 @@ func Refused(err error) field.ErrorList {
 	return field.ErrorList(refusal)
 }
 
+// Doubts returns the warnings of admission about empty values of a control plane.
+func (m Manifest) Doubts(stored *controlplanev1.RKE2ControlPlane) []string {
+	object, err := m.controlPlane(stored)
+	if err != nil {
+		return nil // Apply reports the error.
+	}
+	return unset.Doubts(object.Object)
+}
+
 // controlPlane returns a copy of the manifest's object for a control plane, without a status.
 func (m Manifest) controlPlane(stored *controlplanev1.RKE2ControlPlane) (*unstructured.Unstructured, error) {
 	found := m.Find(scope.ControlPlaneKind, stored.Namespace, stored.Name)
@@ -125,6 +134,10 @@ func (m Manifest) controlPlane(stored *controlplanev1.RKE2ControlPlane) (*unstru
 	}
 	object := found[0].DeepCopy()
 	delete(object.Object, "status")
+	if len(object.GetAnnotations()) == 0 {
+		// kubectl always sends an annotation, so its patch never removes those of others.
+		object.SetAnnotations(map[string]string{})
+	}
 	return object, nil
 }
 

@@ -47,7 +47,7 @@ var inPlaceFailed = Scenario{
 
 func playInPlaceFailed(ctx context.Context, r *Run) {
 	const flag = "no-such-flag=true"
-	c := r.startInPlace(ctx, Spec{Name: "failed", Servers: 3, MaxSurge: 1, InPlace: requireInPlace}, 0)
+	c := r.startInPlace(ctx, Spec{Name: "failed", Servers: 3, MaxSurge: 1, InPlace: requireInPlace, CloudController: true}, 0)
 	state, plane := hostState{version: versionMinor}, c.planeAt(controlPlaneKind.Version)
 	ask := func(component, seconds any) {
 		spec := healthTimeout(seconds)

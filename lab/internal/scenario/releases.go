@@ -18,7 +18,7 @@ const (
 )
 
 // onlyOnReleases are the scenarios that need published releases, or that repeat steps of longer scenarios for them.
-var onlyOnReleases = []Scenario{minorInPlace, minorReplace, rotateAndRestore, cisProfile, patchThree}
+var onlyOnReleases = []Scenario{minorInPlace, minorReplace, airGap, rotateAndRestore, cisProfile, patchThree}
 
 // onReleases returns the names of the scenarios that can be started with published releases of RKE2. Some of the others
 // need the laboratory's own container runtime or RKE2.

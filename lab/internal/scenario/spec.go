@@ -73,6 +73,10 @@ type Spec struct {
 	InPlace string
 	// Encryption is the provider that encrypts Secrets, empty for the default.
 	Encryption string
+	// Mirror is the address from which air-gapped machines get releases, empty for machines with a network.
+	Mirror string
+	// CloudController runs the cloud controller of RKE2.
+	CloudController bool
 	// Profile is the CIS profile, empty for none.
 	Profile string
 	// Windows are the maintenance windows.
@@ -185,7 +189,10 @@ func (s Spec) controlPlane() client.Object {
 }
 
 func (s Spec) serverConfig() fields {
-	disabled := fields{"kubernetesComponents": []any{"cloudController"}}
+	disabled := fields{}
+	if !s.CloudController {
+		disabled["kubernetesComponents"] = []any{"cloudController"}
+	}
 	if published {
 		// Without a network plugin, the pods of these charts never run, and their disruption budgets hold up every drain.
 		disabled["pluginComponents"] = []any{
@@ -246,6 +253,9 @@ func (s Spec) agentConfig() fields {
 	config := fields{}
 	if s.Format != "" {
 		config["format"] = s.Format
+	}
+	if s.Mirror != "" {
+		config["airGapped"], config["install"] = true, fields{"artifactURL": s.Mirror}
 	}
 	if s.Profile != "" {
 		config["cisProfile"] = s.Profile

@@ -3,10 +3,10 @@
 # folder, as on a machine without a network (https://docs.rke2.io/install/airgap).
 set -e
 
-INSTALL_RKE2_ARTIFACT_PATH="/run/lab/rke2/${INSTALL_RKE2_VERSION}"
+INSTALL_RKE2_ARTIFACT_PATH="${INSTALL_RKE2_ARTIFACT_PATH:-/run/lab/rke2/${INSTALL_RKE2_VERSION}}"
 # shellcheck disable=SC2034 # for RKE2's script, which follows
 INSTALL_RKE2_TAR_PREFIX=/usr/local
-if [ -z "${INSTALL_RKE2_VERSION}" ] || [ ! -d "${INSTALL_RKE2_ARTIFACT_PATH}" ]; then
+if [ "${INSTALL_RKE2_ARTIFACT_PATH}" = /run/lab/rke2/ ] || [ ! -d "${INSTALL_RKE2_ARTIFACT_PATH}" ]; then
     # shellcheck disable=SC2046 # all on one line
     echo "[ERROR] the laboratory was started without RKE2 '${INSTALL_RKE2_VERSION}', only with:" $(ls -d /run/lab/rke2/v*) >&2
     exit 1
