@@ -26,8 +26,6 @@ const (
 
 var imageEnv = []string{"LD_PRELOAD=/of-the-image.so", "LD_AUDIT=/of-the-image.so", "LD_LIBRARY_PATH=/lib", "BASH_ENV=/of-the-image.sh", "TAR_OPTIONS=--of-the-image"}
 
-type object = map[string]any
-
 // runPod starts the container of a pod with runc, as the kubelet and containerd would. The bundle gets the files code, log
 // and result.
 func (n *node) runPod(bundle string, pod *corev1.Pod, secrets []corev1.Secret) {
