@@ -70,10 +70,9 @@ func TestRevertAfterAPowerLossWithVarInMemory(t *testing.T) {
 func TestABlockedChangeDownloadsNothing(t *testing.T) {
 	n := newNode(t, render.FirstServer, "/usr/local", func(n *node) {
 		n.Write("/usr/local/sbin/curl", []byte("#!/bin/sh\ntouch /downloaded\nexec /usr/bin/curl \"$@\"\n"), 0o755)
-		n.Write("/var/lib/rancher/rke2/bin/crictl", file(t, "crictl.sh"), 0o755)
 		n.Write(configPath+".d/mine.yaml", []byte("token: mine\n"), 0o600)
-		n.Write("/no-registry", nil, 0o644)
 	})
+	n.Run("touch /no-registry")
 	for id, c := range map[string]struct {
 		change func(*hostchange.Change)
 		cause  string
