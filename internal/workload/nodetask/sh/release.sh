@@ -8,20 +8,28 @@ check_binary() {
     [ "$found" = "$to" ] || fail "$1 contains RKE2 ${found:-of an unknown release}, not $to."
 }
 
+# unpack_binary DIGEST: follows an index or a manifest to the layers, lowest first. Some content is missing, so an export
+# can fail: containerd downloads neither other platforms nor a layer that it has unpacked for another image.
+unpack_binary() (
+    ctr content get "$1" >downloads/blob 2>/dev/null || return 0
+    if [ "$(head -c 1 downloads/blob)" = '{' ]; then
+        parts=$(grep -oE '"digest": *"sha[0-9]+:[0-9a-f]+"' downloads/blob | cut -d '"' -f 4)
+        for part in $parts; do unpack_binary "$part"; done
+    else
+        tar -xf downloads/blob --no-same-owner -C downloads/layer opt/rke2 2>/dev/null || true
+    fi
+)
+
 # fetch_binary: the image rke2-upgrade has the binary as /opt/rke2, and no units (github.com/rancher/rke2-upgrade).
-# An export needs no mount, so it works with each snapshotter.
+# The function needs no mount, so it works with each snapshotter.
 fetch_binary() {
     carrier=$(full_name "$(current_repository)/rke2-upgrade:$(tag_of "$to")")
     has_image "$carrier" || try "pull the image $carrier, because the host has neither $artifacts/$to nor install.artifactURL" pull_image "$carrier"
-    mkdir -p downloads/image downloads/layer release/bin
-    try "export the image $carrier" ctr images export --platform "linux/$arch" downloads/image.tar "$carrier"
-    try "unpack the image $carrier" tar -xf downloads/image.tar -C downloads/image
-    rm downloads/image.tar
-    layers=$(sed 's/.*"Layers":\[//; s/\].*//; s/[",]/ /g' downloads/image/manifest.json)
-    for layer in $layers; do
-        tar -xf "downloads/image/$layer" --no-same-owner -C downloads/layer opt/rke2 2>/dev/null || true
-    done
-    [ -f downloads/layer/opt/rke2 ] || fail "The image $carrier lacks the file /opt/rke2."
+    mkdir -p downloads/layer release/bin
+    try "read the image $carrier" ctr images list
+    unpack_binary "$(printf '%s\n' "$output" | awk -v name="$carrier" '$1 == name { print $3 }')"
+    rm downloads/blob
+    [ -f downloads/layer/opt/rke2 ] || fail "The layers of the image $carrier in containerd lack the file /opt/rke2."
     mv downloads/layer/opt/rke2 release/bin/rke2
     chmod 755 release/bin/rke2
     check_binary "The image $carrier"
