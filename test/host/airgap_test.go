@@ -148,6 +148,46 @@ func TestAirGapDirectoryIsCompleteAndLeavesRoom(t *testing.T) {
 	n.wantNo("/run/requests")
 }
 
+// containerd does not download a layer that it has unpacked for another image, so an export of the image fails.
+func TestAirGapRegistryWithASharedLayer(t *testing.T) {
+	const hosts, carrier = "/var/lib/rancher/rke2/agent/etc/containerd/certs.d/docker.io", "rke2-upgrade"
+	base := fstest.MapFS{"etc/alpine-release": {Data: []byte("3")}}
+	n := newNode(t, render.Worker, "/usr/local", func(n *node) {
+		n.publish(carrier+":"+imageTag(patch), base, fstest.MapFS{"opt/rke2": {Data: n.binary(patch)}})
+		n.Write(hosts+"/hosts.toml", []byte(`[host."https://registry.example/v2"]`), 0o644)
+	})
+	n.Run(containerd + "images import --no-unpack --base-name docker.io/rancher/" + carrier + " /srv/registry/" + carrier + ":" + imageTag(patch))
+	n.Run(containerd + "content delete " + digest(n.pack("layer.gz", base)))
+	n.prepare("one", n.airGappedChange(hostchange.Source{}), nodetask.Succeeded)
+}
+
+// RKE2 imports archives only into its own containerd, but reads its runtime image from an archive with any runtime.
+func TestAirGapWithAnotherContainerRuntime(t *testing.T) {
+	n := newNode(t, render.Worker, "/usr/local", func(n *node) { n.addArtifacts("/opt/rke2-artifacts/"+patch, patch, core) })
+	n.Run("touch /hold-import /no-registry; echo 'container-runtime-endpoint: /run/crio/crio.sock' >>" + configPath)
+	task := nodetask.Task{ID: "one", Verb: nodetask.Prepare, Change: n.airGappedChange(hostchange.Source{}), HealthTimeout: time.Second}
+	n.wantResult(n.start(task)(), nodetask.Succeeded)
+	n.want(listArchives, "drover-"+patch+"-"+core)
+}
+
+// With a record of imports, the restart would skip the archives and leave their images unpinned.
+func TestAirGapPowerLossDuringAnImport(t *testing.T) {
+	n := newNode(t, render.Worker, "/usr/local", func(n *node) { n.addArtifacts("/opt/rke2-artifacts/"+patch, patch, allInOne) })
+	c := n.airGappedChange(hostchange.Source{})
+	n.Run("touch /hold-import")
+	n.start(nodetask.Task{ID: "one", Verb: nodetask.Prepare, Change: c, HealthTimeout: time.Hour})
+	n.Await("ls " + imagesDir + "/drover-*")
+	// RKE2 starts before the task continues.
+	n.Run("systemctl disable drover-task")
+	n.PowerOff()
+	n.Boot()
+	n.Await("systemctl is-active rke2-agent")
+	n.Run("rm /hold-import")
+	n.Await(containerd + "images list --quiet | grep " + imageTag(patch))
+	n.prepare("one", c, nodetask.Succeeded)
+	n.wantNo(imagesDir + "/.cache.json")
+}
+
 func TestAirGapBootstrapFindsTheRelease(t *testing.T) {
 	const previous = "v1.34.1+rke2r1"
 	for name, dir := range map[string]string{"directory": "/opt/rke2-artifacts/", "mirror": "/srv/mirror/"} {

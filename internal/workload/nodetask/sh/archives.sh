@@ -106,13 +106,15 @@ add_archives() {
         need_room $(($(stat -c %s "$cache/$archive") * 4 / 1048576 + 256))
         import_archive "$cache/$archive" "drover-$to-$archive"
     done
+    # A power loss may have interrupted an import.
+    remove_import_record
 }
 
 # import_archive FILE NAME: RKE2 records each finished import in .cache.json, if that file exists (pkg/agent/containerd
 # of k3s). The file must not stay, because a start would then skip the archives and leave their images unpinned.
-# A binary that does not know the file gives no sign of an import.
+# A binary that does not know the file gives no sign of an import, and RKE2 imports nothing into another container runtime.
 import_archive() {
-    if ! has_tools || ! systemctl is-active --quiet "$unit" || ! grep -qF .cache.json "$program"; then
+    if ! has_tools || has_other_runtime || ! systemctl is-active --quiet "$unit" || ! grep -qF .cache.json "$program"; then
         add_archive "$1" "$2"
         return
     fi

@@ -3,6 +3,7 @@
 
 has_tools() { [ -x "$data/bin/crictl" ]; }
 crictl() { CRI_CONFIG_FILE="$data/agent/etc/crictl.yaml" timeout 900 "$data/bin/crictl" "$@" </dev/null; }
+has_other_runtime() { [ -n "$(current_value container-runtime-endpoint)" ]; }
 has_image() { crictl inspecti "$1" >/dev/null 2>&1; }
 
 ctr() (

@@ -83,7 +83,7 @@ secure_runtime() {
     running=$(runtime_of "$installed" "$(current_value runtime-image)" "$(current_repository)")
     [ "$runtime" != "$running" ] || return 0
     # RKE2 looks for no digest in an archive, and another container runtime has no export.
-    if [ "${runtime#*@}" != "$runtime" ] || { configured container-runtime-endpoint && ! ctr version >/dev/null 2>&1; }; then
+    if [ "${runtime#*@}" != "$runtime" ] || { has_other_runtime && ! ctr version >/dev/null 2>&1; }; then
         is_archived "$runtime" || has_core "$runtime" || pull "$runtime"
         return
     fi
