@@ -27,3 +27,19 @@ func TestAirGapBootstrapTakesOtherSuccessors(t *testing.T) {
 		})
 	}
 }
+
+func TestAirGapBootstrapKeepsTheArchivesOfTheUser(t *testing.T) {
+	const previous = "v1.34.1+rke2r1"
+	for name, dir := range map[string]string{"directory": "/opt/rke2-artifacts/", "mirror": "/srv/mirror/"} {
+		t.Run(name, func(t *testing.T) {
+			m, _ := airGapped(t, render.Worker, previous)
+			m.Run("rm -f /opt/rke2-artifacts/rke2-images*")
+			m.addArchives("/opt/rke2-artifacts", previous, core, workloads)
+			m.addArtifacts(dir+release, release, core)
+			m.bootstrap(`agentConfig: {airGapped: true, install: {artifactURL: "` + Mirror + `"}}`)
+			m.wantNode()
+			m.want(listArchives, core+" "+workloads)
+			m.want(containerd+"images list --quiet | grep "+imageTag(previous), "docker.io/rancher/shop:"+imageTag(previous))
+		})
+	}
+}

@@ -30,11 +30,6 @@ bootstrap_successor() {
     esac
 }
 
-# bootstrap_is_own FAMILY: users give their own archives such names too.
-bootstrap_is_own() {
-    case ${1#rke2-images} in '' | -core | -canal) false ;; *) ! grep -qF "$1.linux-$bootstrap_arch.tar" "$bootstrap_from/$bootstrap_sums" ;; esac
-}
-
 if [ -z "$bootstrap_present" ] && { [ -z "$bootstrap_from" ] || [ ! -f "$bootstrap_from/$bootstrap_tar" ]; }; then
     bootstrap_from=$bootstrap_temp
     mkdir -p "$bootstrap_from"
@@ -47,11 +42,7 @@ if [ -z "$bootstrap_present" ] && { [ -z "$bootstrap_from" ] || [ ! -f "$bootstr
         [ -f "$bootstrap_file" ] || continue
         bootstrap_name=${bootstrap_file##*/}
         bootstrap_name=${bootstrap_name%%.*}
-        if bootstrap_is_own "$bootstrap_name"; then
-            # The install script would have copied this archive.
-            case $bootstrap_file in "$bootstrap_flat/$bootstrap_name.linux-$bootstrap_arch.tar"*) ln -sf "$bootstrap_file" "$bootstrap_from" ;; esac
-            continue
-        fi
+        ! bootstrap_is_own "$bootstrap_name" || continue
         bootstrap_step "download a successor of ${bootstrap_file##*/} from install.artifactURL"
         bootstrap_successor "$bootstrap_name" || exit
         rm -f "$bootstrap_images/$bootstrap_name".*tar*

@@ -16,6 +16,11 @@ bootstrap_check_sums() {
     printf '%s  %s\n' "$bootstrap_sum" "$bootstrap_from/$bootstrap_sums" | sha256sum -c -
 }
 
+# bootstrap_is_own FAMILY: users give their own archives such names too.
+bootstrap_is_own() {
+    case ${1#rke2-images} in '' | -core | -canal) false ;; *) ! grep -qF "$1.linux-$bootstrap_arch.tar" "$bootstrap_from/$bootstrap_sums" ;; esac
+}
+
 # bootstrap_peek: only the binary tells the release of the artifacts. /run may forbid to run a binary.
 bootstrap_peek() {
     bootstrap_found=

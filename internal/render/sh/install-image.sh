@@ -5,9 +5,10 @@
 # all-in-one archive is among them, and does so to the default data directory.
 bootstrap_put() {
     if [ "$bootstrap_from" != "$bootstrap_flat" ]; then
-        for bootstrap_file in "$bootstrap_from"/rke2-images*.linux-"$bootstrap_arch".tar*; do
+        for bootstrap_file in "$bootstrap_flat"/rke2-images*.linux-"$bootstrap_arch".tar* "$bootstrap_from"/rke2-images*.linux-"$bootstrap_arch".tar*; do
             [ -f "$bootstrap_file" ] || continue
             bootstrap_name=${bootstrap_file##*/}
+            [ "${bootstrap_file%/*}" != "$bootstrap_flat" ] || bootstrap_is_own "${bootstrap_name%%.*}" || continue
             mkdir -p "$bootstrap_images"
             rm -f "$bootstrap_images/${bootstrap_name%%.*}".*tar*
             # The script would add the all-in-one archive a second time, in another format.
