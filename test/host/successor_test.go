@@ -9,17 +9,30 @@ import (
 	"github.com/drover-project/drover/internal/render"
 )
 
+const imageRelease = "v1.34.1+rke2r1"
+
+// imageWith returns an air-gapped worker whose image has an earlier release with these image archives.
+func imageWith(t *testing.T, archives ...string) *machine {
+	t.Helper()
+	t.Parallel()
+	m := &machine{New(t), render.Worker}
+	m.AddSurroundings()
+	m.Write("/opt/install.sh", file(t, "install.sh"), 0o644)
+	m.Write("/no-registry", nil, 0o644)
+	m.addArtifacts("/opt/rke2-artifacts", imageRelease, archives...)
+	return m
+}
+
 // A mirror that suffices for an upgrade in place must suffice for a new Machine.
 func TestAirGapBootstrapTakesOtherSuccessors(t *testing.T) {
-	const previous, canal = "v1.34.1+rke2r1", "rke2-images-canal" + platform + ".tar.gz"
+	const canal = "rke2-images-canal" + platform + ".tar.gz"
 	for name, c := range map[string]struct{ image, mirror []string }{
 		"split":  {image: []string{allInOne}, mirror: []string{canal, core}},
 		"joined": {image: []string{canal, core}, mirror: []string{allInOne}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			m, _ := airGapped(t, render.Worker, previous)
-			m.Run("rm -f /opt/rke2-artifacts/rke2-images*")
-			m.addArchives(imagesDir, previous, c.image...)
+			m := imageWith(t, c.image...)
+			m.addArchives(imagesDir, imageRelease, c.image...)
 			m.addArtifacts("/srv/mirror/"+release, release, c.mirror...)
 			m.bootstrap(`agentConfig: {airGapped: true, install: {artifactURL: "` + Mirror + `"}}`)
 			m.wantNode()
@@ -29,17 +42,14 @@ func TestAirGapBootstrapTakesOtherSuccessors(t *testing.T) {
 }
 
 func TestAirGapBootstrapKeepsTheArchivesOfTheUser(t *testing.T) {
-	const previous = "v1.34.1+rke2r1"
 	for name, dir := range map[string]string{"directory": "/opt/rke2-artifacts/", "mirror": "/srv/mirror/"} {
 		t.Run(name, func(t *testing.T) {
-			m, _ := airGapped(t, render.Worker, previous)
-			m.Run("rm -f /opt/rke2-artifacts/rke2-images*")
-			m.addArchives("/opt/rke2-artifacts", previous, core, workloads)
+			m := imageWith(t, core, workloads)
 			m.addArtifacts(dir+release, release, core)
 			m.bootstrap(`agentConfig: {airGapped: true, install: {artifactURL: "` + Mirror + `"}}`)
 			m.wantNode()
 			m.want(listArchives, core+" "+workloads)
-			m.want(containerd+"images list --quiet | grep "+imageTag(previous), "docker.io/rancher/shop:"+imageTag(previous))
+			m.want(containerd+"images list --quiet | grep "+imageTag(imageRelease), "docker.io/rancher/shop:"+imageTag(imageRelease))
 		})
 	}
 }

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	. "github.com/onsi/gomega"
+	"github.com/onsi/gomega"
 )
 
 func TestUpgradeInAnAirGap(t *testing.T) {
@@ -22,10 +22,10 @@ func TestUpgradeInAnAirGap(t *testing.T) {
 	} {
 		agent := "agentConfig: {" + c.agent + "}"
 		found := Validate(written(t, agent, before), written(t, agent, "version: v1.36.3+rke2r1", c.change), false)
-		want := BeEmpty()
+		want := gomega.BeEmpty()
 		if c.want != "" {
-			want = ConsistOf(ContainSubstring(c.want))
+			want = gomega.ConsistOf(gomega.ContainSubstring(c.want))
 		}
-		NewWithT(t).Expect(found.Warnings).To(want, "%+v", c)
+		gomega.NewWithT(t).Expect(found.Warnings).To(want, "%+v", c)
 	}
 }

@@ -25,7 +25,7 @@ bootstrap_archive() {
 bootstrap_successor() {
     case ${1#rke2-images} in
     '') bootstrap_archive rke2-images || { bootstrap_archive rke2-images-core && bootstrap_archive rke2-images-canal; } ;;
-    -core | -canal) bootstrap_has rke2-images || bootstrap_archive "$1" || bootstrap_archive rke2-images ;;
+    -core | -canal) bootstrap_archive "$1" || bootstrap_archive rke2-images ;;
     *) bootstrap_archive "$1" ;;
     esac
 }
