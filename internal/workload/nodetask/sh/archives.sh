@@ -144,9 +144,11 @@ remove_archives() {
 # go too, because RKE2 keeps its lists of images to pull up-to-date only while the directory has no archive.
 retire_images() {
     remove_archives "$dir/previous-archives"
-    [ -f "$dir/runtime-name" ] || return 0
-    rm -f "$images"/drover-*-rke2-runtime.tar || true
-    [ ! -f "$images/runtime-image.txt" ] || cat "$dir/runtime-name" >"$images/runtime-image.txt" || true
+    if [ -f "$dir/runtime-name" ]; then
+        rm -f "$images"/drover-*-rke2-runtime.tar || true
+        [ ! -f "$images/runtime-image.txt" ] || cat "$dir/runtime-name" >"$images/runtime-image.txt" || true
+    fi
+    rm -f "$dir/previous-archives" "$dir/runtime-name" || true
 }
 
 # drop_images: runs when a task ends, with any result or without one. After Failed, the host needs both releases.
