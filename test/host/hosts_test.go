@@ -14,7 +14,7 @@ const (
 	dependents     = `needs part bound second-hand 'back\x2dslash'`
 	dependentsRun  = `[ "$(systemctl is-active ` + dependents + ` | sort -u)" = active ]`
 	dependentState = "systemctl is-active " + dependents + " idle | xargs"
-	allButIdle     = "active active active active active inactive"
+	allButIdle     = "active active active active active inactive" //nolint:dupword // one state for each unit
 )
 
 // addDependents writes units that stop with RKE2. None of the units is enabled.

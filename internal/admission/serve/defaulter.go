@@ -78,7 +78,7 @@ func (d *defaulter[T]) Handle(_ context.Context, req admission.Request) admissio
 		response.PatchType, response.Patch = ptr.To(admissionv1.PatchTypeJSONPatch), []byte(patchWithoutEffect)
 	}
 	if !topology.IsDryRunRequest(req, object) {
-		response.Warnings = append(found.Warnings, doubts(req.Object.Raw)...)
+		response.Warnings = append(doubts(req.Object.Raw), found.Warnings...)
 	}
 	return response
 }

@@ -14,9 +14,9 @@ import (
 
 // The spec of the control plane has the next minor version, and the servers wait for a window.
 func TestNoWorkerGetsAheadOfTheServers(t *testing.T) {
-	const next, why = "v1.37.0+rke2r1", "version v1.37.0+rke2r1 is newer than version v1.36.3+rke2r1 of server server"
+	const next, why = "v1.37.0+rke2r1", "version v1.37.0+rke2r1 is newer than version v1.36.3+rke2r1 of server first"
 	w := running(t)
-	w.server("server", nil)
+	w.server("first", nil)
 	w.pool(nil, nil)
 	w.hasData("pool")
 	w.updateControlPlane(func(cp *controlplanev1.RKE2ControlPlane) { cp.Spec.Version = next })
@@ -34,7 +34,7 @@ func TestNoWorkerGetsAheadOfTheServers(t *testing.T) {
 	w.Expect(string(w.data().Data["value"])).To(ContainSubstring("_b_wanted='v1.36.3+rke2r1'"))
 	w.reconciledWithoutWrite()
 
-	server, controlPlane := w.machine("server"), w.controlPlane()
+	server, controlPlane := w.machine("first"), w.controlPlane()
 	w.patch(server, func() { server.Spec.Version = next })
 	w.patchStatus(controlPlane, func() { controlPlane.Status.Version = next })
 	w.renewed("_b_wanted='" + next + "'")

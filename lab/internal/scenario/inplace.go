@@ -90,10 +90,8 @@ func playInPlaceSingle(ctx context.Context, r *Run) {
 	c.end(ctx, "The only server is changed in place")
 }
 
-// checkWaits waits for a wait that needs an operator and contains a text, and records that no change begins meanwhile.
-func (c *inPlace) checkWaits(ctx context.Context, part string) {
-	began := time.Now()
-	var found controlplanev1.Wait
+// waitForOperator waits for a wait that needs an operator and contains a text.
+func (c *inPlace) waitForOperator(ctx context.Context, part string) (found controlplanev1.Wait) {
 	c.waitNone(ctx, "a wait that names "+part, func(ctx context.Context) []string {
 		others := []string{"no such wait"}
 		for _, found = range c.typedPlane(ctx).Status.Waits {
@@ -104,6 +102,13 @@ func (c *inPlace) checkWaits(ctx context.Context, part string) {
 		}
 		return others
 	})
+	return found
+}
+
+// checkWaits is waitForOperator, and records that no change begins meanwhile.
+func (c *inPlace) checkWaits(ctx context.Context, part string) {
+	began := time.Now()
+	found := c.waitForOperator(ctx, part)
 	_, faults := c.r.watch(ctx, reactionTime, func(context.Context) ([]string, error) {
 		if timeline.Count(c.r.Log.Events(), began, func(e timeline.Event) bool { return e.Begins(timeline.StepPrepare) || stops(e) }) > 0 {
 			return []string{"a change began"}, nil

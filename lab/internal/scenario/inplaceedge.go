@@ -3,6 +3,7 @@ package scenario
 import (
 	"context"
 	"fmt"
+	"strings"
 
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
@@ -46,7 +47,7 @@ var inPlaceFailed = Scenario{
 }
 
 func playInPlaceFailed(ctx context.Context, r *Run) {
-	const flag = "no-such-flag=true"
+	const flag, unreverted = "no-such-flag=true", "has not reverted the change"
 	c := r.startInPlace(ctx, Spec{Name: "failed", Servers: 3, MaxSurge: 1, InPlace: requireInPlace, CloudController: true}, 0)
 	state, plane := hostState{version: versionMinor}, c.planeAt(controlPlaneKind.Version)
 	ask := func(component, seconds any) {
@@ -56,7 +57,9 @@ func playInPlaceFailed(ctx context.Context, r *Run) {
 	}
 	r.Note("setting version %s and the flag %s", state.version, flag)
 	ask(fields{"extraArgs": []any{flag}}, 2*shortHealthSeconds)
-	c.checkWaits(ctx, "has not reverted the change")
+	message := c.waitForOperator(ctx, unreverted).Message
+	r.Check("control plane", "names the flag", strings.Contains(message, "no-such-flag"), "%s", shorten(message))
+	c.checkWaits(ctx, unreverted)
 	var failed []clusterv1.Machine
 	for _, m := range must(c.servers(ctx)) {
 		if probe.ChangeOf(&m).Step == timeline.StepSwitch || m.Spec.Version != versionOld {

@@ -130,11 +130,16 @@ errors() {
         awk '!seen[$0]++' | tail -n 2 | awk -v name="$1" 'NR == 1 { printf " Log of %s:", name } { printf " %s", $0 }'
 }
 
-# diagnosis: prints the last errors of the static pods with a new manifest, of the kubelet, and of RKE2.
+# diagnosis: prints the last errors of the static pods with a new manifest, of the kubelet, and of RKE2. The result has
+# a limit, so the pod that the cause names comes first.
 diagnosis() {
+    named='' others=''
     for component in $components; do
+        case $cause in *" $component "*) named=$component ;; *) others="$others $component" ;; esac
+    done
+    for component in $named $others; do
         uid=$(uid_of "$component") || continue
-        case $cause in *" $component "*) ;; *) ! grep -qxF "$component $uid" before.uids || continue ;; esac
+        [ "$component" = "$named" ] || ! grep -qxF "$component $uid" before.uids || continue
         tail -qn 300 /var/log/pods/"kube-system_$component-${node}_$uid"/*/*.log 2>/dev/null | errors "$component"
     done
     case $cause in *kubelet* | *Node*) tail -n 500 "$data/agent/logs/kubelet.log" 2>/dev/null | errors 'the kubelet' ;; esac
