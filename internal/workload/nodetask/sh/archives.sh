@@ -125,7 +125,7 @@ import_archive() {
     deadline=$((now + $(cat health-timeout)))
     until grep -qF "/$2\"" "$images/.cache.json"; do
         [ "$now" -lt "$deadline" ] ||
-            fail "RKE2 has not imported $images/$2 within $(cat health-timeout) seconds. See journalctl --unit $unit on the host."
+            fail "RKE2 has not imported $images/$2 within $(cat health-timeout) seconds. See journalctl --unit $unit on the host. On a slow host, raise healthTimeoutSeconds."
         sleep 1
         uptime_now
     done

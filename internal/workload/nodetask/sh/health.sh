@@ -124,9 +124,11 @@ await_health() {
     done
 }
 
-# errors NAME: prints the last errors of a log. RKE2 logs each request that it refuses while the API server is away.
+# errors NAME: prints the last errors of a log. RKE2 logs each request that it refuses while the API server is away,
+# and etcd warns about RKE2's files in its directory at each start.
 errors() {
-    grep -iE 'error|fatal|panic|unknown|invalid|(^| )[EF][0-9]{4} ' | grep -vE 'level=info|Sending .* response' | tail -n 20 | redact |
+    grep -iE 'error|fatal|panic|unknown|invalid|(^| )[EF][0-9]{4} ' |
+        grep -vE 'level=info|"level":"(info|warn)"|Sending .* response' | tail -n 20 | redact |
         awk '!seen[$0]++' | tail -n 2 | awk -v name="$1" 'NR == 1 { printf " Log of %s:", name } { printf " %s", $0 }'
 }
 
