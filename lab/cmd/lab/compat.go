@@ -1,9 +1,7 @@
 package main
 
 import (
-	"github.com/go-logr/logr"
 	"github.com/spf13/cobra"
-	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/drover-project/drover/lab/compat"
 )
@@ -17,8 +15,6 @@ func newCompatCommand() *cobra.Command {
 			"Prints for each file the accepted objects, the warnings, and whether the first server started. The exit code is\n" +
 			"0 if all manifests work.",
 		RunE: func(cmd *cobra.Command, only []string) error {
-			// The messages of the client do not help users.
-			ctrl.SetLogger(logr.Discard())
 			return compat.Run(cmd.Context(), compat.Options{Samples: samples, Only: only, Out: cmd.OutOrStdout()})
 		},
 	}

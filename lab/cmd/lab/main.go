@@ -12,6 +12,9 @@ import (
 	"path/filepath"
 	"syscall"
 
+	"github.com/go-logr/logr"
+	ctrl "sigs.k8s.io/controller-runtime"
+
 	"github.com/drover-project/drover/lab/internal/host"
 	"github.com/drover-project/drover/lab/internal/machine/cri"
 	"github.com/drover-project/drover/lab/internal/machine/guest"
@@ -25,6 +28,8 @@ func run(args []string) int {
 	if applet, rest, ok := findApplet(args); ok {
 		return applet(rest)
 	}
+	// The messages of the client do not help users. Without a logger, the first warning prints a stack trace.
+	ctrl.SetLogger(logr.Discard())
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGINT, syscall.SIGTERM)
 	defer stop()
 	if err := newRootCommand().ExecuteContext(ctx); err != nil {
