@@ -22,8 +22,8 @@ func playUpgradedByAnotherTool(ctx context.Context, r *Run) {
 	c := r.startInPlace(ctx, Spec{Name: "other", Servers: 1, MaxSurge: 1}, 0)
 	server, state := must(c.servers(ctx))[0], hostState{version: versionMinor}
 	r.Note("installing %s on the host", versionMinor)
-	must(r.script(ctx, server.Spec.InfrastructureRef.Name, fmt.Sprintf(
-		"lab-artifacts %s /root/release && tar -xzf /root/release/rke2.linux-*.tar.gz -C /usr/local && systemctl restart rke2-server", versionMinor)))
+	c.onServer(ctx, &server, fmt.Sprintf(
+		"lab-artifacts %s /root/release && tar -xzf /root/release/rke2.linux-*.tar.gz -C /usr/local && systemctl restart rke2-server", versionMinor))
 	c.waitHost(ctx, state)
 
 	r.Note("adding a label, which needs a replacement")
@@ -70,8 +70,7 @@ func playInPlaceFailed(ctx context.Context, r *Run) {
 
 	r.Note("holding the rollout, and removing the flag on the host")
 	c.annotate(ctx, plane, holdAnnotation, "scenario")
-	must(r.script(ctx, failed[0].Spec.InfrastructureRef.Name,
-		"sed -i 's/"+flag+"/v=1/' /etc/rancher/rke2/config.yaml && systemctl restart rke2-server"))
+	c.onServer(ctx, &failed[0], "sed -i 's/"+flag+"/v=1/' /etc/rancher/rke2/config.yaml && systemctl restart rke2-server")
 	c.waitNone(ctx, "the host to confirm the change", func(ctx context.Context) []string {
 		for _, m := range must(c.servers(ctx)) {
 			if m.Spec.Version == state.version {
