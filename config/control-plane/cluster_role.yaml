@@ -25,10 +25,11 @@ rules:
 - apiGroups: [controlplane.cluster.x-k8s.io]
   resources: [rke2controlplanes/status]
   verbs: [patch]
-# Restores and rotations belong to their Cluster.
+# Restores and rotations belong to their Cluster. With the admission plugin OwnerReferencesPermissionEnforcement, a
+# change of owners needs the verb delete.
 - apiGroups: [controlplane.cluster.x-k8s.io]
   resources: [rke2restores, rke2rotations]
-  verbs: [get, list, watch, patch]
+  verbs: [get, list, watch, patch, delete]
 - apiGroups: [controlplane.cluster.x-k8s.io]
   resources: [rke2restores/status, rke2rotations/status]
   verbs: [patch]

@@ -19,6 +19,7 @@ import (
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/operation"
+	"github.com/drover-project/drover/internal/operation/restore"
 )
 
 // createMachine creates a server: the RKE2Config, the infrastructure machine,
@@ -36,19 +37,24 @@ func (a *Actor) createMachine(ctx context.Context, s *scope.Scope, act model.Cre
 			return err
 		}
 	}
-	server, err := desired.NewServer(s.ControlPlane, s.Cluster, s.Template.Object, desired.Name(s.ControlPlane, a.Suffix()), act.FailureDomain)
+	cp := s.ControlPlane
+	if act.Purpose == model.Restored {
+		if !s.Operation.Is(operation.Restores) || s.Operation.Record == nil {
+			return refuse("the data of the restore are not verified")
+		}
+		// The server gets its identity from the record. The controller of the restore reports a Secret that refuses it.
+		if err := a.restores().AdoptIdentity(ctx, s); err != nil && !restore.IsDenied(err) {
+			return err
+		}
+		cp = restore.ControlPlane(s)
+	}
+	server, err := desired.NewServer(cp, s.Cluster, s.Template.Object, desired.Name(cp, a.Suffix()), act.FailureDomain)
 	if err != nil {
 		return fmt.Errorf("failed to create server: %w", err)
 	}
 	server.Machine.Annotations[controlplanev1.CreatedAtAnnotation] = a.Now().UTC().Format(time.RFC3339)
 	server.Machine.Annotations[controlplanev1.SequenceAnnotation] = strconv.Itoa(desired.NextSequence(s.Machines))
 	if act.Purpose == model.Restored {
-		if !s.Operation.Is(operation.Restores) || s.Operation.Record == nil {
-			return refuse("the data of the restore are not verified")
-		}
-		if err := a.restores().AdoptIdentity(ctx, s); err != nil {
-			return err
-		}
 		server.Machine.Annotations[controlplanev1.RestoreAnnotation] = s.Operation.Name
 	}
 	if act.Replaces != "" {

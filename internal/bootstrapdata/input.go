@@ -78,6 +78,9 @@ func (r *Renderer) input(ctx context.Context, t *Target, controlPlane *controlpl
 		return in, missing(err)
 	}
 	t.SecretsFound = true
+	if err := checkToken(t, controlPlane, &in); err != nil {
+		return in, err
+	}
 	if in.Limit, err = r.Limits.limit(t.Config, t.MachineSpec().InfrastructureRef.Kind); err != nil {
 		return in, err
 	}
@@ -188,7 +191,7 @@ func (r *Renderer) certificates(ctx context.Context, t *Target, controlPlane *co
 		secrets.EtcdCA: &cas.EtcdServer, secrets.EtcdPeerCA: &cas.EtcdPeer,
 	}
 	for _, purpose := range secrets.Purposes(controlPlane.IsLegacy()) {
-		found, err := secrets.LookupCA(ctx, r.Reader, t.ClusterKey(), purpose)
+		found, err := r.authority(ctx, t, purpose)
 		if err != nil {
 			return nil, missing(err)
 		}

@@ -7,6 +7,7 @@ import (
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/operation"
 	"github.com/drover-project/drover/internal/render"
 )
@@ -29,5 +30,24 @@ func (r *Renderer) restore(ctx context.Context, t *Target, in *render.Input) err
 		return WaitFor(bootstrapv1.DataSecretNotAvailableReason, "restore %s is already complete or not verified: delete Machine %s", name, t.Machine.Name).LookAgain()
 	}
 	in.Role, in.Restore, t.DataOutlived = render.FirstServer, record.Copy, true
+	t.identity = record.Identity
 	return nil
+}
+
+// authority returns a certificate authority. That of a restored server comes from the record, because a tool may have
+// written the Secret back.
+func (r *Renderer) authority(ctx context.Context, t *Target, purpose secrets.Purpose) (secrets.CAPair, error) {
+	if pair, restored := t.identity.Authorities[string(purpose)]; restored {
+		return secrets.CAPair(pair), nil
+	}
+	return secrets.LookupCA(ctx, r.Reader, t.ClusterKey(), purpose)
+}
+
+// token returns the token from the record of a restore, or else the token of a Secret.
+func (r *Renderer) token(ctx context.Context, t *Target, restored string,
+	lookup func(context.Context, client.Reader, client.ObjectKey) (string, error)) (string, error) {
+	if restored != "" {
+		return restored, nil
+	}
+	return lookup(ctx, r.Reader, t.ClusterKey())
 }

@@ -25,6 +25,8 @@ type Target struct {
 	Joined string
 	// record is the record of the restore that the Machine names. If nil, the record is read.
 	record *operation.Record
+	// identity is that of the restored data, empty for any other machine than a restored server.
+	identity operation.Identity
 
 	// SecretsFound is set by Render if all required Secrets of the cluster exist.
 	SecretsFound bool

@@ -7,20 +7,21 @@ import (
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/secrets"
+	"github.com/drover-project/drover/internal/operation"
 	"github.com/drover-project/drover/internal/render"
 )
 
 // tokens sets the join tokens of the machine. The token of a worker does not allow servers to join. Adopted clusters
 // never get a second token, because all servers must agree.
 func (r *Renderer) tokens(ctx context.Context, t *Target, controlPlane *controlplanev1.RKE2ControlPlane, in *render.Input) error {
-	server, err := secrets.LookupToken(ctx, r.Reader, t.ClusterKey())
+	server, err := r.token(ctx, t, t.identity.Token, secrets.LookupToken)
 	if err != nil {
 		return err
 	}
 	agent := server
 	ours := !desired.Adopted(controlPlane)
 	if ours {
-		if agent, err = secrets.LookupAgentToken(ctx, r.Reader, t.ClusterKey()); err != nil {
+		if agent, err = r.token(ctx, t, t.identity.AgentToken, secrets.LookupAgentToken); err != nil {
 			return err
 		}
 	}
@@ -57,4 +58,19 @@ func (r *Renderer) tokens(ctx context.Context, t *Target, controlPlane *controlp
 		return w
 	}
 	return nil
+}
+
+// checkToken returns a Wait if Git or Vault has written a replaced token to the Secret again. The token of a restored
+// server is that of its data.
+func checkToken(t *Target, controlPlane *controlplanev1.RKE2ControlPlane, in *render.Input) error {
+	if in.Restore != "" || !operation.IsFormerToken(controlPlane, secrets.TokenHash(in.Token)) {
+		return nil
+	}
+	if !t.IsServer() && !desired.Adopted(controlPlane) { // the worker has a token of its own
+		return nil
+	}
+	return WaitFor(bootstrapv1.DataSecretNotAvailableReason,
+		"Secret %s has a token that a rotation has replaced, or that a restore has undone: write the content of server/token in RKE2's data directory to the key %s, "+
+			"also in Git or Vault if the Secret comes from there. If the servers have the former token again, remove the annotation %s from RKE2ControlPlane %s",
+		secrets.Names(t.Cluster.Name).Token, secrets.ValueKey, controlplanev1.FormerTokensAnnotation, controlPlane.Name).LookAgain()
 }

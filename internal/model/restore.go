@@ -1,6 +1,10 @@
 package model
 
-import "time"
+import (
+	"fmt"
+	"strings"
+	"time"
+)
 
 // Restore is the replacement of a cluster's data by the data of a snapshot, in new
 // machines.
@@ -28,9 +32,15 @@ type Restore struct {
 	// cluster's own data. OtherClusterAccepted is true when the user has confirmed the ID.
 	OtherCluster         string `json:"otherCluster,omitzero"`
 	OtherClusterAccepted bool   `json:"otherClusterAccepted,omitzero"`
-	// NewerSnapshot is a snapshot in the bucket with newer data than the copy of a
-	// member, empty for none.
-	NewerSnapshot string `json:"newerSnapshot,omitzero"`
+	// NewerSnapshot is a snapshot in the bucket that is newer than the data, empty for
+	// none. NewerSnapshotSkipped is true when the user has confirmed its name.
+	NewerSnapshot        string `json:"newerSnapshot,omitzero"`
+	NewerSnapshotSkipped bool   `json:"newerSnapshotSkipped,omitzero"`
+	// ChangedSecrets are the names of the Secrets that get other values from the data.
+	ChangedSecrets []string `json:"changedSecrets,omitzero"`
+	// Writes reports whether the management cluster admits a dry run of the writes that
+	// follow the start. The Reason is the refusal. Nil if the writes were not tried.
+	Writes *Fact[bool] `json:"writes,omitzero"`
 	// Survivors is what the etcd members say when they are asked directly. They are asked
 	// only for NewestMember before the start. Otherwise Survivors is nil.
 	Survivors *Fact[Survivors] `json:"survivors,omitzero"`
@@ -46,6 +56,23 @@ type Restore struct {
 	Started bool `json:"started,omitzero"`
 	// FormerNodes are the Nodes of former servers, which the data contain.
 	FormerNodes []string `json:"formerNodes,omitzero"`
+}
+
+// DescribeNewerSnapshot returns how NewerSnapshot relates to the data.
+func (r Restore) DescribeNewerSnapshot() string {
+	if r.NewestMember {
+		return "snapshot " + r.NewerSnapshot + " has newer data than the member"
+	}
+	return "the bucket has the newer snapshot " + r.NewerSnapshot
+}
+
+// SecretsWarning returns what the user has to know about the Secrets that a restore changes, empty for no Secret.
+func SecretsWarning(changed []string) string {
+	if len(changed) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("The restore writes the tokens and certificate authorities of the data to these Secrets: %s. "+
+		"If Git, Vault or another tool writes one of them, stop the tool first, and give the tool the restored value afterwards", strings.Join(changed, ", "))
 }
 
 // Survivors describes the etcd members that respond. Members that do not respond prove

@@ -30,8 +30,7 @@ func (o *Observer) bootstrapData(ctx context.Context, s *scope.Scope) model.Fact
 // restoredBootstrapData is bootstrapData for the version that the restored server gets.
 func (o *Observer) restoredBootstrapData(ctx context.Context, s *scope.Scope) model.Fact[bool] {
 	afterwards := *s
-	afterwards.ControlPlane = s.ControlPlane.DeepCopy()
-	afterwards.ControlPlane.Spec.Version = restore.NewVersion(s)
+	afterwards.ControlPlane = restore.ControlPlane(s)
 	return o.bootstrapData(ctx, &afterwards)
 }
 

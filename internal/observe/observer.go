@@ -41,6 +41,8 @@ type Options struct {
 	// ManagementCA contains the certificate authorities of the management cluster's API
 	// server, by which a cluster is recognized that manages itself. Empty if unknown.
 	ManagementCA []byte
+	// DryRunRestore tries the writes that follow the start of a restore. Nil means that they are not tried.
+	DryRunRestore func(context.Context, *scope.Scope) error
 	// AskSurvivors permits direct connections to etcd members to detect a lost quorum.
 	AskSurvivors bool
 	// Standing returns the standing of a control plane whose rollout needs a place and has none. Nil means that
@@ -118,7 +120,7 @@ func (o *Observer) Observe(ctx context.Context, s *scope.Scope) (model.Observati
 }
 
 func (o *Observer) restores() restore.Observer {
-	out := restore.Observer{Secrets: o.Client, Storage: o.Storage, ManagementCA: o.ManagementCA, Now: o.Now}
+	out := restore.Observer{Secrets: o.Client, Storage: o.Storage, ManagementCA: o.ManagementCA, DryRun: o.DryRunRestore, Now: o.Now}
 	if o.AskSurvivors {
 		out.Members = o.Connector
 	}

@@ -14,12 +14,13 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/drover-project/drover/internal/owners"
 )
 
 // Phase is the progress of an operation.
@@ -62,6 +63,9 @@ type Record struct {
 	Why string `json:"why,omitzero"`
 	// Consent is what the user had confirmed at the start.
 	Consent Consent `json:"consent,omitzero"`
+	// RestoresVersion is true if the start has set the version of the data. The restored server gets that version, also
+	// if a tool sets the control plane back.
+	RestoresVersion bool `json:"restoresVersion,omitzero"`
 	// Supersedes is the restore that has ended with the start of this one, empty for none.
 	Supersedes string `json:"supersedes,omitzero"`
 	// Completed repeats the phase for readers of the first format.
@@ -80,6 +84,8 @@ type Record struct {
 type Consent struct {
 	LossSince    time.Time `json:"lossSince,omitzero"`
 	OtherCluster string    `json:"otherCluster,omitzero"`
+	// SkippedSnapshot is the newer snapshot that the user does not want.
+	SkippedSnapshot string `json:"skippedSnapshot,omitzero"`
 }
 
 // Data describes the verified data of a restore.
@@ -98,6 +104,8 @@ type Data struct {
 	// OtherCluster and NewerSnapshot are as in the status of an RKE2Restore.
 	OtherCluster  string `json:"otherCluster,omitzero"`
 	NewerSnapshot string `json:"newerSnapshot,omitzero"`
+	// ChangedSecrets are the Secrets of the cluster that had other values than the data at the verification.
+	ChangedSecrets []string `json:"changedSecrets,omitzero"`
 }
 
 // Identity is what the servers of the cluster shared at the time of the data.
@@ -183,11 +191,10 @@ func (r *Record) Save(ctx context.Context, c client.Writer, cluster *clusterv1.C
 	if secret.Data = map[string][]byte{recordKey: content}; r.Kind == Restores && r.InProgress() {
 		secret.Data[identityKey] = identity
 	}
-	switch {
-	case r.secret == nil:
+	if r.secret == nil {
 		err = c.Create(ctx, secret)
-	case !equality.Semantic.DeepEqual(secret, r.secret):
-		err = c.Patch(ctx, secret, client.MergeFromWithOptions(r.secret, client.MergeFromWithOptimisticLock{}))
+	} else {
+		err = owners.Patch(ctx, c, r.secret, secret)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("failed to write Secret %s/%s: %w", secret.Namespace, secret.Name, err)

@@ -37,11 +37,14 @@ var acceptLossBeforeRestore = Rule{
 			return pass()
 		}
 		unblock := strings.Join(consents, " and ") + ", or delete the RKE2Restore"
-		if r.NewerSnapshot != "" && !r.LossAccepted {
+		if v.newerSnapshotNeedsLoss() && !r.LossAccepted || v.mustSkipNewerSnapshot() {
 			unblock += " and create another one with spec.source.file: " + r.NewerSnapshot
 		}
 		if !r.LossAccepted && !r.NewestMember && r.Supersedes == "" && v.mayHaveNewerData() && !v.seenWithQuorum() {
 			unblock += "; if etcd has lost quorum and a server still runs, an RKE2Restore with spec.source.newestMember restores the data of the server"
+		}
+		if warning := model.SecretsWarning(r.ChangedSecrets); warning != "" {
+			unblock += ". " + warning
 		}
 		if r.DataVersion != "" {
 			reasons = append(reasons, fmt.Sprintf("the data have version %s, and the new servers get version %s unless you set spec.restoreVersion of the RKE2Restore",
@@ -55,11 +58,12 @@ var acceptLossBeforeRestore = Rule{
 func (v *view) missingConsents() (reasons, consents []string) {
 	r := v.Restore
 	// The data of a superseded restore may be newer, also if no server has them yet.
-	if !r.LossAccepted && (r.NewerSnapshot != "" || r.Supersedes != "" || !r.NewestMember && v.mayHaveNewerData()) {
+	replacesServers := !r.NewestMember && v.mayHaveNewerData()
+	if !r.LossAccepted && (v.newerSnapshotNeedsLoss() || r.Supersedes != "" || replacesServers) {
 		since := r.TakenAt.UTC().Format(time.RFC3339)
 		reason := fmt.Sprintf("all changes since %s would be lost", since)
-		if r.NewerSnapshot != "" {
-			reason = fmt.Sprintf("snapshot %s has newer data than the member, and %s", r.NewerSnapshot, reason)
+		if v.newerSnapshotNeedsLoss() {
+			reason = r.DescribeNewerSnapshot() + ", and " + reason
 		}
 		if r.Supersedes != "" {
 			reason = fmt.Sprintf("operation %s would be superseded, and %s", r.Supersedes, reason)
@@ -67,11 +71,29 @@ func (v *view) missingConsents() (reasons, consents []string) {
 		reasons = append(reasons, reason)
 		consents = append(consents, fmt.Sprintf("set spec.acceptLossSince to %q to confirm the loss", since))
 	}
+	if v.mustSkipNewerSnapshot() {
+		reasons = append(reasons, r.DescribeNewerSnapshot()+", and the RKE2Restore may be left from a former Cluster")
+		consents = append(consents, fmt.Sprintf("set spec.skipNewerSnapshot to %q to confirm the older file", r.NewerSnapshot))
+	}
 	if r.OtherCluster != "" && !r.OtherClusterAccepted {
 		reasons = append(reasons, fmt.Sprintf("the data belong to another cluster, and Cluster %s would get the certificate authorities and tokens of that cluster", v.Cluster.Name))
 		consents = append(consents, fmt.Sprintf("set spec.acceptOtherCluster to %q to confirm the other cluster", r.OtherCluster))
 	}
 	return reasons, consents
+}
+
+// startsNewCluster reports whether a file is the first data of the Cluster. A new Cluster does not know which restores
+// have ended, so an RKE2Restore from Git may be an old one, with an old spec.acceptLossSince.
+func (v *view) startsNewCluster() bool { return !v.Restore.NewestMember && !v.ControlPlane.Initialized }
+
+// newerSnapshotNeedsLoss reports whether spec.acceptLossSince confirms that a newer snapshot is passed over.
+func (v *view) newerSnapshotNeedsLoss() bool {
+	return v.Restore.NewerSnapshot != "" && !v.startsNewCluster()
+}
+
+// mustSkipNewerSnapshot reports whether the user has yet to name the newer snapshot that a new Cluster passes over.
+func (v *view) mustSkipNewerSnapshot() bool {
+	return v.Restore.NewerSnapshot != "" && v.startsNewCluster() && !v.Restore.NewerSnapshotSkipped
 }
 
 // mayHaveNewerData reports whether a server may have data that the snapshot does

@@ -53,6 +53,17 @@ func (v *view) restoreBlocker() (model.Wait, bool) {
 	if data := v.Cluster.BootstrapData; !data.Known {
 		return v.prerequisiteWait("the bootstrap data of the new server could not be rendered: "+data.Reason, "wait until everything that the spec refers to can be read"), true
 	}
+	switch writes := r.Writes; {
+	case writes == nil:
+	case !writes.Known:
+		w := v.restoreWait("a dry run of the writes of the restore has failed: "+writes.Reason, "wait until the management cluster and its webhooks respond")
+		w.NeedsOperator = false
+		return w, true
+	case !writes.Value:
+		w := v.restoreWait("the management cluster refuses a write that the restore needs: "+writes.Reason, "")
+		w.Blockers = []model.Blocker{v.controlPlaneBlocker("allow the write, or delete the RKE2Restore")}
+		return w, true
+	}
 	if r.Survivors != nil && !r.Survivors.Known {
 		return v.restoreWait("it is unknown whether an etcd member has newer data than the copy: "+r.Survivors.Reason,
 			"correct what the message names, or delete the RKE2Restore"), true

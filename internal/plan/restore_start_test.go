@@ -155,3 +155,28 @@ func TestAdviceFitsTheRestore(t *testing.T) {
 		t.Errorf("a drill: %s", w.Message)
 	}
 }
+
+func TestNewerSnapshotThanTheFile(t *testing.T) {
+	isNew := func(s *model.Observation) { s.ControlPlane.Initialized = false }
+	skipped := func(r *model.Restore) { r.NewerSnapshotSkipped = true }
+	const asks = "accept_loss_before_restore"
+	run(t, []tcase{
+		{name: "no server is left", given: healthy(0, restoring(newerInBucket)), rule: asks},
+		{name: "the loss is accepted", given: healthy(0, restoring(newerInBucket, accepted)), action: start},
+		{name: "a new Cluster with the consent of a former one", given: healthy(0, isNew, restoring(newerInBucket, accepted)), rule: asks},
+		{name: "a new Cluster that skips the snapshot", given: healthy(0, isNew, restoring(newerInBucket, skipped)), action: start},
+		{name: "that is no consent to the loss of a server", given: healthy(1, isNew, restoring(newerInBucket, skipped)), rule: asks},
+	})
+}
+
+func TestDryRunOfTheWrites(t *testing.T) {
+	writes := func(f model.Fact[bool]) func(*model.Restore) { return func(r *model.Restore) { r.Writes = &f } }
+	denied := healthy(3, restoring(accepted, writes(model.Fact[bool]{Known: true, Reason: "denied by the site"})))
+	unknown := healthy(3, restoring(accepted, writes(model.Unknown[bool]("the webhook does not respond", now))))
+	run(t, []tcase{{name: "admitted", given: healthy(3, restoring(accepted, writes(model.Known(true, now)))), action: start}})
+	mustSay(t, denied, "denied by the site", "allow the write")
+	mustSay(t, unknown, "the webhook does not respond")
+	if !plan.Decide(denied).Waits[0].NeedsOperator || plan.Decide(unknown).Waits[0].NeedsOperator {
+		t.Error("only a refusal needs an operator")
+	}
+}

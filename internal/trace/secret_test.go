@@ -51,7 +51,7 @@ var texts = []string{
 	"RemoveMember.Machine", "RemoveMember.Name", "RemoveMember.Precondition", "RemoveMember.Why",
 	"RequestMemberRemoval.Machine",
 	"RestartServer.Machine", "RestartWorker.Node",
-	"Restore.DataVersion", "Restore.FormerNodes", "Restore.Name", "Restore.NewVersion", "Restore.NewerSnapshot", "Restore.OtherCluster", "Restore.Problem",
+	"Restore.ChangedSecrets", "Restore.DataVersion", "Restore.FormerNodes", "Restore.Name", "Restore.NewVersion", "Restore.NewerSnapshot", "Restore.OtherCluster", "Restore.Problem",
 	"Restore.Source", "Restore.Supersedes", "RestoreHooks.Machine",
 	"Result.Reason", "Result.State",
 	"RolloutSnapshot.Name",

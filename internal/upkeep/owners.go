@@ -51,12 +51,21 @@ func (u *Upkeep) own(ctx context.Context, key client.ObjectKey, owner metav1.Own
 	if err != nil {
 		return fmt.Errorf("failed to read: %w", err)
 	}
-	updated := secret.DeepCopy()
 	if madeByProvider(secret, owner) {
-		updated.OwnerReferences = withController(secret.OwnerReferences, owner)
-	} else {
-		updated.Labels = movable(secret)
+		owned := secret.DeepCopy()
+		owned.OwnerReferences = withController(secret.OwnerReferences, owner)
+		// With OwnerReferencesPermissionEnforcement, a new owner needs the permission to delete Secrets. A Secret without
+		// owners then counts as a user's. A wrong owner is reported, because the garbage collector acts on it.
+		if err := u.patchMetadata(ctx, secret, owned); !apierrors.IsForbidden(err) || len(secret.OwnerReferences) > 0 {
+			return err
+		}
 	}
+	labeled := secret.DeepCopy()
+	labeled.Labels = movable(secret)
+	return u.patchMetadata(ctx, secret, labeled)
+}
+
+func (u *Upkeep) patchMetadata(ctx context.Context, secret, updated *corev1.Secret) error {
 	if equality.Semantic.DeepEqual(secret.ObjectMeta, updated.ObjectMeta) {
 		return nil
 	}

@@ -106,6 +106,8 @@ var unusedHere = map[string]string{
 	"controlplane.cluster.x-k8s.io/rke2controlplanetemplates patch": "the same",
 	"apiextensions.k8s.io/customresourcedefinitions/status patch":   "the same",
 	"controlplane.cluster.x-k8s.io/rke2restores patch":              "restores belong to their Cluster",
+	"controlplane.cluster.x-k8s.io/rke2restores delete":             "admission demands it for a change of owners",
+	"controlplane.cluster.x-k8s.io/rke2rotations delete":            "the same",
 	"controlplane.cluster.x-k8s.io/rke2restores/status patch":       "the progress of a restore is reported",
 	"controlplane.cluster.x-k8s.io/rke2rotations patch":             "rotations belong to their Cluster",
 	"controlplane.cluster.x-k8s.io/rke2rotations/status patch":      "the progress of a rotation is reported",

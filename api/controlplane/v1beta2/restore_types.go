@@ -21,7 +21,7 @@ type RKE2RestoreSpec struct {
 	Source RestoreSource `json:"source"`
 
 	// acceptLossSince confirms that all changes since this time may be lost. The time must be the time of the snapshot,
-	// which status.snapshot.takenAt shows. acceptLossSince is required if a server may still have newer data.
+	// which status.snapshot.takenAt shows. acceptLossSince is required if a server or a snapshot may have newer data.
 	// +optional
 	AcceptLossSince metav1.Time `json:"acceptLossSince,omitempty,omitzero"`
 
@@ -30,6 +30,13 @@ type RKE2RestoreSpec struct {
 	// +optional
 	// +kubebuilder:validation:MaxLength=64
 	AcceptOtherCluster string `json:"acceptOtherCluster,omitempty"`
+
+	// skipNewerSnapshot confirms that a new Cluster starts with source.file although the bucket has a newer snapshot of the
+	// same cluster. The value must be that of status.snapshot.newerSnapshot. acceptLossSince does not confirm this, because
+	// an RKE2Restore that was left in Git may still have that field.
+	// +optional
+	// +kubebuilder:validation:MaxLength=1024
+	SkipNewerSnapshot string `json:"skipNewerSnapshot,omitempty"`
 
 	// restoreVersion sets spec.version of the control plane to the version of the data when the restore starts. Use
 	// restoreVersion to roll back an upgrade. If not set, the new servers get the current spec.version.
@@ -104,8 +111,8 @@ type RestoredSnapshot struct {
 	// +optional
 	OtherCluster string `json:"otherCluster,omitempty"`
 
-	// newerSnapshot is set only for the source newestMember. The value is a file in the bucket that has newer data than the
-	// member.
+	// newerSnapshot is the newest snapshot of the same cluster in the bucket. The field is set only if that snapshot is newer
+	// than the source.
 	// +optional
 	NewerSnapshot string `json:"newerSnapshot,omitempty"`
 }

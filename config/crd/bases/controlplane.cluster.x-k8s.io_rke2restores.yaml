@@ -77,7 +77,7 @@ spec:
               acceptLossSince:
                 description: |-
                   acceptLossSince confirms that all changes since this time may be lost. The time must be the time of the snapshot,
-                  which status.snapshot.takenAt shows. acceptLossSince is required if a server may still have newer data.
+                  which status.snapshot.takenAt shows. acceptLossSince is required if a server or a snapshot may have newer data.
                 format: date-time
                 type: string
               acceptOtherCluster:
@@ -100,6 +100,13 @@ spec:
                   restoreVersion sets spec.version of the control plane to the version of the data when the restore starts. Use
                   restoreVersion to roll back an upgrade. If not set, the new servers get the current spec.version.
                 type: boolean
+              skipNewerSnapshot:
+                description: |-
+                  skipNewerSnapshot confirms that a new Cluster starts with source.file although the bucket has a newer snapshot of the
+                  same cluster. The value must be that of status.snapshot.newerSnapshot. acceptLossSince does not confirm this, because
+                  an RKE2Restore that was left in Git may still have that field.
+                maxLength: 1024
+                type: string
               source:
                 description: source is the data to restore.
                 maxProperties: 1
@@ -215,8 +222,8 @@ spec:
                     type: string
                   newerSnapshot:
                     description: |-
-                      newerSnapshot is set only for the source newestMember. The value is a file in the bucket that has newer data than the
-                      member.
+                      newerSnapshot is the newest snapshot of the same cluster in the bucket. The field is set only if that snapshot is newer
+                      than the source.
                     type: string
                   otherCluster:
                     description: |-

@@ -57,10 +57,7 @@ func (r *Reconciler) render(ctx context.Context, t *target) (in render.Input, ou
 		return in, out, err
 	}
 	renderer := bootstrapdata.Renderer{Reader: r.APIReader, Settings: r.Settings}
-	if in, out, err = renderer.Render(ctx, &t.Target, t.controlPlane, servers); err != nil {
-		return in, out, err
-	}
-	return in, out, t.checkToken(in.Token)
+	return renderer.Render(ctx, &t.Target, t.controlPlane, servers)
 }
 
 // reportCreated reports the first bootstrap data of a config.

@@ -81,17 +81,6 @@ func (r *Reconciler) awaitToken(ctx context.Context, t *target) error {
 			"If the wait lasts, run kubectl drover explain %s", name, t.Cluster.Name).LookAgain()
 }
 
-// checkToken returns a Wait if Git or Vault has written a replaced token to the Secret again.
-func (t *target) checkToken(token string) error {
-	if !t.IsServer() && !t.sharesToken() || !operation.IsFormerToken(t.controlPlane, secrets.TokenHash(token)) {
-		return nil
-	}
-	return bootstrapdata.WaitFor(bootstrapv1.DataSecretNotAvailableReason,
-		"Secret %s has a token that a rotation has replaced: write the content of server/token in RKE2's data directory to the key %s. "+
-			"If the servers have the former token again, remove the annotation %s from RKE2ControlPlane %s",
-		secrets.Names(t.Cluster.Name).Token, secrets.ValueKey, controlplanev1.FormerTokensAnnotation, t.controlPlane.Name).LookAgain()
-}
-
 // joinRecord is the value of MadeFromAnnotation on the data of a Machine that shares the token of servers.
 type joinRecord struct {
 	// Token is the hash by which RKE2 names the token.

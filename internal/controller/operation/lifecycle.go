@@ -163,8 +163,13 @@ func (r reconciler[T]) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Re
 		}
 		return ctrl.Result{}, err
 	}
-	if err := r.own(ctx, object, t.Cluster); err != nil {
+	// An operation works without an owner, so only an outdated object ends the reconcile.
+	if owned, err := r.own(ctx, object, t.Cluster); err == nil {
+		object = owned
+	} else if apierrors.IsConflict(err) {
 		return ctrl.Result{}, err
+	} else {
+		ctrl.LoggerFrom(ctx).Error(err, "The object is not moved or deleted with its Cluster")
 	}
 	after, err := r.kind.Reconcile(ctx, object, t)
 	if err != nil {
@@ -218,22 +223,22 @@ func pausedOf(object client.Object, t Target) string {
 
 // own makes the Cluster an owner, in place of a former Cluster of the same name. The same patch records the creation,
 // so that the queue keeps its order in a move to another management cluster.
-func (r reconciler[T]) own(ctx context.Context, object T, cluster *clusterv1.Cluster) error {
+func (r reconciler[T]) own(ctx context.Context, object T, cluster *clusterv1.Cluster) (T, error) {
 	if !r.kind.Owned || cluster == nil || !cluster.DeletionTimestamp.IsZero() || !object.GetDeletionTimestamp().IsZero() {
-		return nil
+		return object, nil
 	}
-	before := clone(object)
-	if err := controllerutil.SetOwnerReference(cluster, object, r.Client.Scheme()); err != nil {
-		return fmt.Errorf("failed to set the owner: %w", err)
+	owned := clone(object)
+	if err := controllerutil.SetOwnerReference(cluster, owned, r.Client.Scheme()); err != nil {
+		return object, fmt.Errorf("failed to set the owner: %w", err)
 	}
-	annotations.AddAnnotations(object, map[string]string{controlplanev1.CreatedAtAnnotation: controlplanev1.CreatedAt(object).UTC().Format(time.RFC3339)})
-	if equality.Semantic.DeepEqual(before, object) {
-		return nil
+	annotations.AddAnnotations(owned, map[string]string{controlplanev1.CreatedAtAnnotation: controlplanev1.CreatedAt(owned).UTC().Format(time.RFC3339)})
+	if equality.Semantic.DeepEqual(object, owned) {
+		return object, nil
 	}
-	if err := r.Client.Patch(ctx, object, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})); err != nil {
-		return fmt.Errorf("failed to set the owner: %w", err)
+	if err := r.Client.Patch(ctx, owned, client.MergeFromWithOptions(object, client.MergeFromWithOptimisticLock{})); err != nil {
+		return object, fmt.Errorf("failed to set the owner: %w", err)
 	}
-	return nil
+	return owned, nil
 }
 
 func clone[T Object](object T) T {

@@ -34,11 +34,11 @@ var (
 
 func TestMain(m *testing.M) {
 	log.SetLogger(logr.Discard())
-	os.Exit(apiserver.Main(m, apiserver.Options{Kinds: []apiserver.Kinds{apiserver.Drover, apiserver.ClusterAPI}}, prepare))
+	os.Exit(apiserver.Main(m, apiserver.Options{Kinds: []apiserver.Kinds{apiserver.Drover, apiserver.ClusterAPI}, Arguments: apiserver.StrictOwners}, prepare))
 }
 
 // prepare runs the controllers of all kinds.
-func prepare(_ context.Context, s *apiserver.Server) error {
+func prepare(ctx context.Context, s *apiserver.Server) error {
 	scheme, err := apiserver.Scheme()
 	if err != nil {
 		return err
@@ -46,7 +46,7 @@ func prepare(_ context.Context, s *apiserver.Server) error {
 	if api, err = s.Client(scheme); err != nil {
 		return err
 	}
-	mgr, err := s.Manager(scheme)
+	mgr, err := s.ControlPlaneManager(ctx, scheme)
 	if err != nil {
 		return err
 	}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	lifecycle "github.com/drover-project/drover/internal/controller/operation"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/operation"
@@ -20,6 +21,11 @@ func (r *Reconciler) drill(ctx context.Context, object *controlplanev1.RKE2Resto
 	}
 	if cause != nil {
 		record = nil
+	}
+	// A dry run with an outdated object fails, and the verification may have taken hours.
+	s, err := r.load(ctx, lifecycle.Target{Cluster: s.Cluster, ControlPlane: s.ControlPlane})
+	if s == nil {
+		return recheckAfter, err
 	}
 	s.Operation = &operation.Operation{Name: object.Name, Request: operation.RequestOf(object), Record: record}
 	seen, err := r.Observe(ctx, s)

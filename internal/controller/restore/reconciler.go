@@ -104,7 +104,23 @@ func (r *Reconciler) reconcile(ctx context.Context, object *controlplanev1.RKE2R
 		op.Phase() == operation.Verified && errors.Is(restore.LookForCopy(ctx, r.Verifier.Storage, s.ControlPlane, op.Record), bucket.ErrNotFound) {
 		return r.verify(ctx, object, s, op)
 	}
-	return recheckAfter, r.report(ctx, object, progress(s, op.Name, op.Record))
+	status := progress(s, op.Name, op.Record)
+	if err := r.keepIdentity(ctx, s, op); restore.IsDenied(err) {
+		status.completed.Message += "; " + err.Error()
+	} else if err != nil {
+		return 0, err
+	}
+	return recheckAfter, r.report(ctx, object, status)
+}
+
+// keepIdentity writes the Secrets of the cluster again if a tool has set them back or deleted them during a restore.
+// Without the restored certificate authorities, Drover can't reach the restored server.
+func (r *Reconciler) keepIdentity(ctx context.Context, s *scope.Scope, op *operation.Operation) error {
+	isCurrent := s.Operation.Is(operation.Restores) && s.Operation.Name == op.Name && s.Operation.Phase() == operation.Started
+	if !isCurrent || restore.RemovesFormerServers(s) {
+		return nil
+	}
+	return restore.Writer{Client: r.Client, Live: r.Live}.AdoptIdentity(ctx, s)
 }
 
 // load reads the scope without a cache. The result is nil until the Cluster owns its control

@@ -88,7 +88,7 @@ func failed(err error) state {
 
 // progress reports what the control plane waits for.
 func progress(s *scope.Scope, name string, record *operation.Record) state {
-	out := state{record: record, verified: verified(s.ControlPlane), completed: pending("The data are verified")}
+	out := state{record: record, verified: verified(s.ControlPlane, record), completed: pending("The data are verified")}
 	if record.Phase == operation.Started {
 		out.completed.Reason, out.completed.Message = controlplanev1.RestoreInProgressReason, "Servers are being replaced"
 	}
@@ -131,7 +131,7 @@ func ended(record *operation.Record) state {
 
 // drilled reports the result of a drill. The record is nil if the data are not verified.
 func drilled(s *scope.Scope, record *operation.Record, reason string, obstacle model.Wait) state {
-	out := state{record: record, verified: verified(s.ControlPlane), completed: condition(metav1.ConditionFalse, reason, obstacle.Message)}
+	out := state{record: record, verified: verified(s.ControlPlane, record), completed: condition(metav1.ConditionFalse, reason, obstacle.Message)}
 	if record == nil {
 		out.verified = condition(metav1.ConditionFalse, controlplanev1.VerificationFailedReason, obstacle.Message)
 	}
@@ -144,11 +144,14 @@ func drilled(s *scope.Scope, record *operation.Record, reason string, obstacle m
 	return out
 }
 
-// verified warns about workers that can't reach the new servers.
-func verified(cp *controlplanev1.RKE2ControlPlane) metav1.Condition {
-	out := condition(metav1.ConditionTrue, controlplanev1.SnapshotVerifiedReason, "")
+// verified warns about workers that can't reach the new servers, and about Secrets that change. The record may be nil.
+func verified(cp *controlplanev1.RKE2ControlPlane, record *operation.Record) metav1.Condition {
+	var warnings []string
 	if method := cp.Spec.RegistrationMethodOrDefault(); method != controlplanev1.RegistrationControlPlaneEndpoint && method != controlplanev1.RegistrationAddress {
-		out.Message = fmt.Sprintf("With registrationMethod %s, workers know only the addresses of the former servers: replace the workers after the restore", method)
+		warnings = append(warnings, fmt.Sprintf("With registrationMethod %s, workers know only the addresses of the former servers: replace the workers after the restore", method))
 	}
-	return out
+	if record != nil && len(record.ChangedSecrets) > 0 {
+		warnings = append(warnings, model.SecretsWarning(record.ChangedSecrets))
+	}
+	return condition(metav1.ConditionTrue, controlplanev1.SnapshotVerifiedReason, strings.Join(warnings, ". "))
 }

@@ -1,19 +1,16 @@
 package restore
 
 import (
-	"bytes"
 	"encoding/json"
 	"fmt"
 	"testing"
 
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/cluster-api/util/conditions"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/backup/file"
 	"github.com/drover-project/drover/internal/management/secrets"
@@ -177,63 +174,6 @@ func TestEarlyDrill(t *testing.T) {
 	w.await("drill", isPending, "infrastructure")
 	provisioned("true")
 	w.await("drill", controlplanev1.RestoreDrillPassedReason)
-}
-
-// Each obstacle stops a restore with consent before the first deletion, and fails a drill.
-func TestObstacles(t *testing.T) {
-	t.Parallel()
-	for message, obstacle := range map[string]func(*world){
-		"paused": func(w *world) {
-			w.patch(&clusterv1.Machine{}, "former", `{"metadata":{"annotations":{"cluster.x-k8s.io/paused":""}}}`)
-		},
-		"stranger": func(w *world) {
-			m := w.machines()[0]
-			w.create(&clusterv1.Machine{Spec: m.Spec, ObjectMeta: metav1.ObjectMeta{Name: "stranger", Labels: m.Labels, OwnerReferences: []metav1.OwnerReference{
-				{APIVersion: "example.com/v1", Kind: "Other", Name: "other", UID: "other", Controller: new(true)},
-			}}})
-		},
-		"its own management cluster": func(w *world) { w.selfHosted.Store(true) },
-		"etcd's quota of 100000 bytes": func(w *world) {
-			w.patch(&controlplanev1.RKE2ControlPlane{}, "cp", `{"spec":{"serverConfig":{"etcd":{"customConfig":{"extraArgs":["quota-backend-bytes=100000"]}}}}}`)
-		},
-		"can't use data of version": func(w *world) {
-			w.patch(&controlplanev1.RKE2ControlPlane{}, "cp", `{"spec":{"version":"v1.35.1+rke2r1"}}`)
-		},
-		"absent": func(w *world) {
-			files, err := json.Marshal([]bootstrapv1.File{{Path: "/etc/x", ContentFrom: &bootstrapv1.FileSource{Secret: &bootstrapv1.FileSourceRef{Name: "absent", Key: "x"}}}})
-			w.Expect(err).NotTo(HaveOccurred())
-			w.patch(&controlplanev1.RKE2ControlPlane{}, "cp", `{"spec":{"files":`+string(files)+`}}`)
-		},
-	} {
-		t.Run(message, func(t *testing.T) {
-			t.Parallel()
-			w := newWorld(t)
-			obstacle(w)
-			w.request("drill", nightly, drill)
-			w.await("drill", refused, message)
-			w.request("back", nightly, consent)
-			w.await("back", isPending, "The data are verified", message)
-			w.untouched()
-		})
-	}
-}
-
-// Bad data are a condition, and delete nothing.
-func TestUnusableData(t *testing.T) {
-	t.Parallel()
-	w := newWorld(t, func(w *world, _ *controlplanev1.RKE2ControlPlane) {
-		w.setSecret("c-token", map[string][]byte{secrets.ValueKey: []byte("another")})
-	})
-	w.Expect(w.bucket.Put(t.Context(), "junk", bytes.NewReader(make([]byte, 8224)), 8224, nil)).To(Succeed())
-	w.request("junk", "junk", drill)
-	w.Expect(conditions.GetReason(w.await("junk", isPending, "not verified"), controlplanev1.SnapshotVerifiedCondition)).To(Equal(controlplanev1.SnapshotDamagedReason))
-
-	w.request("back", nightly, consent)
-	r := w.await("back", isPending, "create Secret rke2-token-"+file.TokenHash(token))
-	w.Expect(conditions.GetMessage(r, controlplanev1.RestoreCompletedCondition)).NotTo(ContainSubstring(token))
-	w.patch(&controlplanev1.RKE2ControlPlane{}, "cp", `{"spec":{"serverConfig":{"etcd":{"backupConfig":{"s3":null}}}}}`)
-	w.await("back", isPending, "set spec.serverConfig.etcd.backupConfig.s3")
-	w.untouched()
 }
 
 // A drill with consent changes nothing, and does not hold up the control plane.

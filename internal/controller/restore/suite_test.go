@@ -51,7 +51,7 @@ var (
 func TestMain(m *testing.M) {
 	log.SetLogger(logr.Discard())
 	os.Exit(apiserver.Main(m, apiserver.Options{
-		Kinds: []apiserver.Kinds{apiserver.Drover, apiserver.ClusterAPI},
+		Kinds: []apiserver.Kinds{apiserver.Drover, apiserver.ClusterAPI}, Arguments: apiserver.StrictOwners,
 		CRDs: []*apiextensionsv1.CustomResourceDefinition{
 			apiserver.InfrastructureKind(clustertest.InfraGroup, "v1beta2", "LabMachine"), apiserver.InfrastructureKind(clustertest.InfraGroup, "v1beta2", "LabMachineTemplate"),
 		},
@@ -60,7 +60,7 @@ func TestMain(m *testing.M) {
 
 // prepare runs the controllers of restores, rotations and control planes. No API server of a workload
 // cluster responds.
-func prepare(_ context.Context, s *apiserver.Server) error {
+func prepare(ctx context.Context, s *apiserver.Server) error {
 	scheme, err := apiserver.Scheme()
 	if err != nil {
 		return err
@@ -68,7 +68,7 @@ func prepare(_ context.Context, s *apiserver.Server) error {
 	if api, err = s.Client(scheme); err != nil {
 		return err
 	}
-	mgr, err := s.Manager(scheme)
+	mgr, err := s.ControlPlaneManager(ctx, scheme)
 	if err != nil {
 		return err
 	}
@@ -83,7 +83,7 @@ func prepare(_ context.Context, s *apiserver.Server) error {
 	}}}
 	buckets, recorder := storage.Storage{Reader: live}, eventseries.Recorder(mgr.GetEventRecorder("test"), scheme)
 	seen := observer{options: observe.Options{
-		Client: cached, Live: live, Connector: connector, Storage: &buckets, AskSurvivors: true,
+		Client: cached, Live: live, Connector: connector, Storage: &buckets, AskSurvivors: true, DryRunRestore: act.NewDryRun(cached, live).Restore,
 		Dial: func(context.Context, string, string) (net.Conn, error) { return nil, errors.New("no network") },
 	}}
 	servers := &controlplane.Reconciler{

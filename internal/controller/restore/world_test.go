@@ -11,7 +11,9 @@ import (
 
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/util/retry"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/cluster-api/util/conditions"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -47,6 +49,8 @@ type world struct {
 	facts      file.Facts
 	serverCA   []byte
 	selfHosted atomic.Bool
+	// isNew is true for a Cluster that never had a server.
+	isNew bool
 }
 
 func newWorld(t *testing.T, changes ...func(*world, *controlplanev1.RKE2ControlPlane)) *world {
@@ -83,7 +87,9 @@ func newWorld(t *testing.T, changes ...func(*world, *controlplanev1.RKE2ControlP
 	server, err := desired.NewServer(cp, w.cluster, clustertest.Template("t"), "former", "")
 	w.Expect(err).NotTo(HaveOccurred())
 	for _, object := range []client.Object{server.Infrastructure, server.Config, server.Machine} {
-		w.create(object)
+		if !w.isNew {
+			w.create(object)
+		}
 	}
 	w.pause(false)
 	t.Cleanup(func() { // a restore that goes on would dial a closed bucket
@@ -153,7 +159,9 @@ func (w *world) pause(paused bool) {
 func (w *world) setSecret(name string, data map[string][]byte) {
 	w.t.Helper()
 	owner := *metav1.NewControllerRef(w.cluster, clusterv1.GroupVersion.WithKind("Cluster"))
-	w.Expect(secrets.Replace(w.t.Context(), api, api, w.key("c"), name, owner, data)).To(Succeed())
+	w.Expect(retry.OnError(retry.DefaultRetry, apierrors.IsConflict, func() error {
+		return secrets.Replace(w.t.Context(), api, api, w.key("c"), name, owner, data)
+	})).To(Succeed())
 }
 
 func (w *world) setAuthority(purpose secrets.Purpose, cert, key []byte) {

@@ -46,10 +46,10 @@ var (
 
 func TestMain(m *testing.M) {
 	log.SetLogger(logr.Discard())
-	os.Exit(apiserver.Main(m, apiserver.Options{Kinds: []apiserver.Kinds{apiserver.Drover, apiserver.ClusterAPI}}, prepare))
+	os.Exit(apiserver.Main(m, apiserver.Options{Kinds: []apiserver.Kinds{apiserver.Drover, apiserver.ClusterAPI}, Arguments: apiserver.StrictOwners}, prepare))
 }
 
-func prepare(_ context.Context, s *apiserver.Server) error {
+func prepare(ctx context.Context, s *apiserver.Server) error {
 	scheme, err := apiserver.Scheme()
 	if err != nil {
 		return err
@@ -57,7 +57,7 @@ func prepare(_ context.Context, s *apiserver.Server) error {
 	if api, err = s.Client(scheme); err != nil {
 		return err
 	}
-	mgr, err := s.Manager(scheme)
+	mgr, err := s.ControlPlaneManager(ctx, scheme)
 	if err != nil {
 		return err
 	}

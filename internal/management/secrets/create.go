@@ -1,6 +1,7 @@
 package secrets
 
 import (
+	"bytes"
 	"context"
 	"crypto/ecdsa"
 	"crypto/elliptic"
@@ -9,12 +10,13 @@ import (
 	"crypto/x509/pkix"
 	"encoding/pem"
 	"fmt"
+	"maps"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
@@ -146,20 +148,31 @@ func newCA(purpose Purpose, now time.Time) (CAPair, error) {
 	}, nil
 }
 
-// Replace creates a Secret of a cluster, or replaces the data of the Secret. Call
-// Replace only while the cluster has no server.
+// Replace creates a Secret of a cluster, or replaces the values of some keys. Other keys stay. Call Replace only for
+// values that the servers have or will get.
 func Replace(ctx context.Context, c client.Writer, r client.Reader, cluster client.ObjectKey, name string, owner metav1.OwnerReference,
 	data map[string][]byte) error {
-	if created, err := create(ctx, c, cluster, name, owner, data); created || err != nil {
-		return err
-	}
 	key := client.ObjectKey{Namespace: cluster.Namespace, Name: name}
 	found, err := get(ctx, r, key)
-	if err != nil || equality.Semantic.DeepEqual(found.Data, data) {
+	if IsNotFound(err) {
+		if created, err := create(ctx, c, cluster, name, owner, data); created || err != nil {
+			return err
+		}
+		found, err = get(ctx, r, key)
+	}
+	if err != nil {
 		return err
 	}
 	updated := found.DeepCopy()
-	updated.Data = data
+	updated.Data = map[string][]byte{}
+	maps.Copy(updated.Data, found.Data)
+	maps.Copy(updated.Data, data)
+	if maps.EqualFunc(found.Data, updated.Data, bytes.Equal) {
+		return nil
+	}
+	if ptr.Deref(found.Immutable, false) {
+		return &ContentError{Secret: key, Problem: "the Secret is immutable and needs another value; create the Secret again without the field immutable"}
+	}
 	if err := c.Patch(ctx, updated, client.MergeFromWithOptions(found, client.MergeFromWithOptimisticLock{})); err != nil {
 		return fmt.Errorf("failed to patch Secret %s: %w", key, err)
 	}

@@ -8,10 +8,11 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/drover-project/drover/internal/owners"
 )
 
 // MoveLabel makes clusterctl move an object that no Cluster owns.
@@ -47,9 +48,7 @@ func KeepToken(ctx context.Context, c client.Client, live client.Reader, cluster
 		empty := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name}, Type: Type}
 		err = c.Create(ctx, keeping(empty, cluster.Name, token))
 	case err == nil:
-		if updated := keeping(found, cluster.Name, token); !equality.Semantic.DeepEqual(found, updated) {
-			err = c.Patch(ctx, updated, client.MergeFromWithOptions(found, client.MergeFromWithOptimisticLock{}))
-		}
+		err = owners.Patch(ctx, c, found, keeping(found, cluster.Name, token))
 	}
 	if err != nil {
 		return fmt.Errorf("failed to keep the token in Secret %s: %w", key, err)
@@ -67,7 +66,10 @@ func keeping(secret *corev1.Secret, cluster, token string) *corev1.Secret {
 	// The short and the long form of a token differ only before the last colon.
 	password := func(token string) string { return token[strings.LastIndex(token, ":")+1:] }
 	if exact, plain := readings(out); password(exact) != password(token) && password(plain) != password(token) {
-		out.Data = map[string][]byte{ValueKey: []byte(token)}
+		if out.Data == nil {
+			out.Data = map[string][]byte{}
+		}
+		out.Data[ValueKey] = []byte(token)
 	}
 	return out
 }

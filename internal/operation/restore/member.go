@@ -102,7 +102,7 @@ func (v *Verifier) newerSnapshot(ctx context.Context, b *bucket.Bucket, clusterI
 	read := 0
 	for _, o := range Snapshots(files) {
 		o, err := b.Stat(ctx, o.Name)
-		if id := o.Metadata[bucket.ClusterID]; err == nil && id != "" && id != clusterID {
+		if err == nil && isOfOtherCluster(o, clusterID) {
 			continue
 		}
 		var facts file.Facts

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -15,6 +16,7 @@ import (
 	"github.com/drover-project/drover/internal/backup/bucket"
 	"github.com/drover-project/drover/internal/backup/storage"
 	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/operation"
 	"github.com/drover-project/drover/internal/workload"
@@ -38,7 +40,9 @@ type Observer struct {
 	// ManagementCA contains the certificate authorities of the management cluster's API
 	// server in PEM format. Empty if unknown.
 	ManagementCA []byte
-	Now          func() time.Time
+	// DryRun tries the writes that follow the start of a verified restore. Nil means that they are not tried.
+	DryRun func(context.Context, *scope.Scope) error
+	Now    func() time.Time
 }
 
 // Observe returns the Restore of the scope, nil for none. nodes are the Nodes of servers.
@@ -56,6 +60,8 @@ func (o Observer) Observe(ctx context.Context, s *scope.Scope, nodes map[string]
 	}
 	if r := op.Record; r != nil {
 		out.TakenAt, out.OtherCluster, out.NewerSnapshot = r.TakenAt, r.OtherCluster, r.NewerSnapshot
+		out.ChangedSecrets = r.ChangedSecrets
+		out.NewerSnapshotSkipped = r.NewerSnapshot != "" && consent(op).SkippedSnapshot == r.NewerSnapshot
 		out.LossAccepted = consent(op).LossSince.Equal(r.TakenAt)
 		out.OtherClusterAccepted = r.OtherCluster != "" && (out.Started || consent(op).OtherCluster == r.OtherCluster)
 		if next := NewVersion(s); r.Version != "" && r.Version != next {
@@ -73,7 +79,30 @@ func (o Observer) Observe(ctx context.Context, s *scope.Scope, nodes map[string]
 	if out.NewestMember && !out.Started && o.Members != nil {
 		out.Survivors = new(o.survivors(ctx, s))
 	}
+	// Without a template, no server can be tried. The planner waits for the template.
+	if op.Phase() == operation.Verified && o.DryRun != nil && s.Template.Object != nil {
+		out.Writes = new(o.writes(ctx, s))
+	}
 	return out
+}
+
+// writes reports whether the management cluster admits the writes of the restore.
+func (o Observer) writes(ctx context.Context, s *scope.Scope) model.Fact[bool] {
+	switch err := o.DryRun(ctx, s); {
+	case err == nil:
+		return model.Known(true, o.Now())
+	case IsDenied(err):
+		return model.Fact[bool]{Known: true, Reason: err.Error(), At: o.Now()}
+	default:
+		return model.Unknown[bool](err.Error(), o.Now())
+	}
+}
+
+// IsDenied reports whether a write has failed for a cause that another attempt does not end: a permission, an admission
+// policy or webhook, or an immutable Secret.
+func IsDenied(err error) bool {
+	_, immutable := errors.AsType[*secrets.ContentError](err)
+	return immutable || apierrors.IsForbidden(err) || apierrors.IsInvalid(err) || apierrors.IsBadRequest(err)
 }
 
 // spec returns the spec of the RKE2Restore, empty if the object was deleted.
@@ -86,8 +115,8 @@ func spec(op *operation.Operation) controlplanev1.RKE2RestoreSpec {
 
 // consent returns what the user has confirmed.
 func consent(op *operation.Operation) operation.Consent {
-	out := operation.Consent{LossSince: spec(op).AcceptLossSince.UTC(), OtherCluster: spec(op).AcceptOtherCluster}
-	if op.Resumes && op.Supersedes == nil && out.LossSince.IsZero() && out.OtherCluster == "" {
+	out := operation.Consent{LossSince: spec(op).AcceptLossSince.UTC(), OtherCluster: spec(op).AcceptOtherCluster, SkippedSnapshot: spec(op).SkipNewerSnapshot}
+	if op.Resumes && op.Supersedes == nil && out == (operation.Consent{}) {
 		return op.Record.Consent
 	}
 	return out
@@ -150,8 +179,12 @@ func LookForCopy(ctx context.Context, buckets storage.Storage, cp *controlplanev
 
 // RemovesFormerServers reports whether a restore is deleting the former servers.
 func RemovesFormerServers(s *scope.Scope) bool {
-	return s.Operation.Is(operation.Restores) && s.Operation.Phase() == operation.Started && len(s.Machines) > 0 &&
-		len(s.Machines.Filter(func(m *clusterv1.Machine) bool { return IsRestored(s, m) })) == 0
+	return s.Operation.Is(operation.Restores) && s.Operation.Phase() == operation.Started && len(s.Machines) > 0 && !HasRestoredServer(s)
+}
+
+// HasRestoredServer reports whether the server of the current restore exists. No former server is left then.
+func HasRestoredServer(s *scope.Scope) bool {
+	return len(s.Machines.Filter(func(m *clusterv1.Machine) bool { return IsRestored(s, m) })) > 0
 }
 
 // IsRestored reports whether a Machine starts with the data of the current restore.

@@ -42,12 +42,24 @@ func setsVersion(op *operation.Operation) bool {
 	return op.Phase() == operation.Verified && spec(op).RestoreVersion
 }
 
-// NewVersion returns the version that the new servers get.
+// restoresVersion reports whether the restored server gets the version of the data.
+func restoresVersion(op *operation.Operation) bool {
+	return setsVersion(op) || op.Phase() == operation.Started && op.Record.RestoresVersion
+}
+
+// NewVersion returns the version that the restored server gets.
 func NewVersion(s *scope.Scope) string {
-	if setsVersion(s.Operation) {
+	if restoresVersion(s.Operation) {
 		return cmp.Or(s.Operation.Record.Version, s.ControlPlane.Spec.Version)
 	}
 	return s.ControlPlane.Spec.Version
+}
+
+// ControlPlane returns a copy of the control plane with the NewVersion.
+func ControlPlane(s *scope.Scope) *controlplanev1.RKE2ControlPlane {
+	cp := s.ControlPlane.DeepCopy()
+	cp.Spec.Version = NewVersion(s)
+	return cp
 }
 
 // versionProblem checks that the new servers can read the data. A server reads the data of the

@@ -80,8 +80,12 @@ func (v *Verifier) Verify(ctx context.Context, s *scope.Scope, q operation.Reque
 		record.CopyBytes, err = upload(ctx, b, path, record, facts, q.Drill)
 		return err
 	})
-	if err == nil && q.Source == operation.NewestMember {
+	switch {
+	case err != nil:
+	case q.Source == operation.NewestMember:
 		record.NewerSnapshot, err = v.newerSnapshot(ctx, b, clusterID, record.Revision)
+	default:
+		record.NewerSnapshot, err = newerFile(ctx, b, clusterID, record.TakenAt)
 	}
 	return record, err
 }
@@ -172,7 +176,9 @@ func (v *Verifier) open(ctx context.Context, s *scope.Scope, facts file.Facts, r
 	if other {
 		record.OtherCluster = cmp.Or(facts.ClusterID, "unknown")
 	}
-	return nil
+	lacking, err := differences(ctx, v.Live, s, record.Identity)
+	record.ChangedSecrets = lacking.names()
+	return err
 }
 
 // containsAuthority reports whether a bundle has a certificate for the key of an authority.

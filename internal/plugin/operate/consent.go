@@ -43,6 +43,9 @@ func (o *Operator) consent(ctx context.Context, r, drill *controlplanev1.RKE2Res
 		return fmt.Errorf("%s was replaced or has another version now: run the command again", title(cp))
 	}
 	r.Spec.AcceptOtherCluster = data.OtherCluster
+	if r.Spec.Source.File != "" && !scope.Initialized(now) {
+		r.Spec.SkipNewerSnapshot = data.NewerSnapshot
+	}
 	// Otherwise the time would also confirm a newer snapshot that the user has not seen.
 	if losesKnownData(r, data) || mayRunRestore(now) {
 		r.Spec.AcceptLossSince = data.TakenAt
@@ -80,8 +83,10 @@ func unconfirmed(r *controlplanev1.RKE2Restore, confirmed controlplanev1.Restore
 		return nil
 	case data.OtherCluster != "" && data.OtherCluster != confirmed.OtherCluster:
 		difference = "the data belong to the cluster " + data.OtherCluster
-	case data.NewerSnapshot != "" && confirmed.NewerSnapshot == "":
+	case r.Spec.Source.NewestMember != nil && data.NewerSnapshot != "" && confirmed.NewerSnapshot == "":
 		difference = "snapshot " + data.NewerSnapshot + " has newer data than the member"
+	case r.Spec.SkipNewerSnapshot != "" && data.NewerSnapshot != "" && data.NewerSnapshot != r.Spec.SkipNewerSnapshot:
+		difference = "the bucket has the newer snapshot " + data.NewerSnapshot
 	case (losesKnownData(r, data) || !r.Spec.AcceptLossSince.IsZero()) && !data.TakenAt.Equal(&confirmed.TakenAt):
 		difference = "all changes since " + moment(data.TakenAt) + " would be lost"
 	case r.Spec.RestoreVersion && data.Version != confirmed.Version:
@@ -100,8 +105,12 @@ func (o *Operator) describe(ctx context.Context, drill *controlplanev1.RKE2Resto
 	c.field("Data", "%s, %s, revision %d", source(drill), size(data.SizeBytes), data.Revision)
 	c.field("Version", "%s in the data, %s in spec.version", cmp.Or(data.Version, "unknown"), cp.Spec.Version)
 	c.field("Loses", "all changes since %s", moment(data.TakenAt))
-	if data.NewerSnapshot != "" {
+	switch {
+	case data.NewerSnapshot == "":
+	case drill.Spec.Source.NewestMember != nil:
 		c.field("Warning", "Snapshot %s has newer data than the member. To restore the snapshot instead, use --file.", data.NewerSnapshot)
+	default:
+		c.field("Warning", "The bucket has the newer snapshot %s.", data.NewerSnapshot)
 	}
 	if data.OtherCluster != "" {
 		c.field("Warning", "The data belong to another cluster, %s. The Cluster gets the certificate authorities and tokens of that cluster.", data.OtherCluster)

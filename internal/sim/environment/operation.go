@@ -40,7 +40,7 @@ type Operation struct {
 	FormerNodes bool
 	// FromMember is true for a restore of the data of a surviving member.
 	FromMember bool
-	// NewerSnapshot is true if the bucket has newer data than that member.
+	// NewerSnapshot is true if the bucket has a newer snapshot than the data.
 	NewerSnapshot bool
 	// OtherCluster is true for the data of another cluster, OtherClusterAccepted when the
 	// user has confirmed that.

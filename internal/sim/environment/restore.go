@@ -48,9 +48,7 @@ func stepsBeforeStart(out []Step, w *World) []Step {
 		out = add(out, UserAcceptsLoss, -1)
 	}
 	if w.FaultsLeft[DoubtfulData] > 0 && !o.OtherCluster && !o.NewerSnapshot {
-		if o.FromMember {
-			out = add(out, NewerSnapshotFound, -1)
-		} else {
+		if out = add(out, NewerSnapshotFound, -1); !o.FromMember {
 			out = add(out, OtherClusterFound, -1)
 		}
 	}

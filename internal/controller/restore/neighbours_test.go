@@ -1,0 +1,284 @@
+package restore
+
+// Restores beside tools that write objects back, and beside strict admission.
+
+import (
+	"fmt"
+	"testing"
+
+	. "github.com/onsi/gomega"
+	admissionv1 "k8s.io/api/admissionregistration/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+	"sigs.k8s.io/cluster-api/util/conditions"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/backup/bucket"
+	"github.com/drover-project/drover/internal/backup/file"
+	"github.com/drover-project/drover/internal/bootstrapdata"
+	"github.com/drover-project/drover/internal/management/secrets"
+	"github.com/drover-project/drover/internal/operation"
+	"github.com/drover-project/drover/internal/render"
+	"github.com/drover-project/drover/internal/workload/clustertest"
+	"github.com/drover-project/drover/internal/workload/etcd/etcdtest"
+	"github.com/drover-project/drover/test/apiserver"
+)
+
+const (
+	rotated      = "rotated"
+	acceptNewest = `{"spec":{"acceptLossSince":"2025-12-17T05:40:00Z"}}`
+	acceptOlder  = `{"spec":{"acceptLossSince":"2025-12-16T15:46:40Z"}}`
+)
+
+func (w *world) setToken(value string) {
+	w.t.Helper()
+	w.setSecret("c-token", map[string][]byte{secrets.ValueKey: []byte(value)})
+}
+
+func (w *world) token() (string, error) { return secrets.LookupToken(w.t.Context(), api, w.key("c")) }
+
+// afterRotation is a cluster whose token was rotated after the snapshots.
+func afterRotation(w *world, cp *controlplanev1.RKE2ControlPlane) {
+	w.setToken(rotated)
+	w.Expect(secrets.KeepToken(w.t.Context(), api, api, w.key("c"), file.TokenHash(token), token)).To(Succeed())
+	operation.SetFormerToken(cp, file.TokenHash(token), true)
+}
+
+func (w *world) rendered(m *clusterv1.Machine) render.Input {
+	w.t.Helper()
+	target := &bootstrapdata.Target{Machine: m, Config: &bootstrapv1.RKE2Config{}, Cluster: w.cluster}
+	w.Expect(api.Get(w.t.Context(), w.key(m.Spec.Bootstrap.ConfigRef.Name), target.Config)).To(Succeed())
+	in, _, err := (&bootstrapdata.Renderer{Reader: api}).Render(w.t.Context(), target, w.controlPlane(), nil)
+	w.Expect(err).NotTo(HaveOccurred())
+	return in
+}
+
+// deny lets an admission policy refuse one kind of request of the manager, and returns the function that ends that.
+func (w *world) deny(group, resource string, verb admissionv1.OperationType) (allow func()) {
+	w.t.Helper()
+	name := metav1.ObjectMeta{Name: w.namespace + "-" + resource}
+	policy := &admissionv1.ValidatingAdmissionPolicy{ObjectMeta: name, Spec: admissionv1.ValidatingAdmissionPolicySpec{
+		MatchConstraints: &admissionv1.MatchResources{
+			NamespaceSelector: &metav1.LabelSelector{MatchLabels: map[string]string{corev1.LabelMetadataName: w.namespace}},
+			ResourceRules: []admissionv1.NamedRuleWithOperations{
+				{RuleWithOperations: admissionv1.RuleWithOperations{
+					Operations: []admissionv1.OperationType{verb}, Rule: admissionv1.Rule{APIGroups: []string{group}, APIVersions: []string{"*"}, Resources: []string{resource}},
+				}},
+				{RuleWithOperations: admissionv1.RuleWithOperations{
+					Operations: []admissionv1.OperationType{admissionv1.Create}, Rule: admissionv1.Rule{APIGroups: []string{""}, APIVersions: []string{"*"}, Resources: []string{"configmaps"}},
+				}},
+			},
+		},
+		Validations: []admissionv1.Validation{{
+			Expression: fmt.Sprintf("request.userInfo.username != %q && request.name != 'probe'", apiserver.ControlPlaneUser), Message: "denied by the site",
+		}},
+	}}
+	binding := &admissionv1.ValidatingAdmissionPolicyBinding{ObjectMeta: name, Spec: admissionv1.ValidatingAdmissionPolicyBindingSpec{
+		PolicyName: name.Name, ValidationActions: []admissionv1.ValidationAction{admissionv1.Deny},
+	}}
+	w.Expect(api.Create(w.t.Context(), policy)).To(Succeed())
+	w.Expect(api.Create(w.t.Context(), binding)).To(Succeed())
+	w.Eventually(func() error { // a policy takes effect later
+		return api.Create(w.t.Context(), &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: "probe"}}, client.DryRunAll)
+	}).Should(MatchError(ContainSubstring("denied by the site")))
+	return func() { w.Expect(api.Delete(w.t.Context(), binding)).To(Succeed()) }
+}
+
+// withoutServers deletes the only server while Drover is paused.
+func (w *world) withoutServers() {
+	w.t.Helper()
+	w.pause(true)
+	w.Eventually(func() bool { return conditions.IsTrue(w.controlPlane(), clusterv1.PausedCondition) }).Should(BeTrue())
+	w.patch(&clusterv1.Machine{}, "former", `{"metadata":{"finalizers":null}}`)
+	w.delete(&clusterv1.Machine{}, "former")
+}
+
+func TestGitWritesTheRotatedTokenBack(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, afterRotation, func(_ *world, cp *controlplanev1.RKE2ControlPlane) { cp.Spec.Replicas = new(int32(3)) })
+	w.request("back", nightly)
+	r := w.await("back", isPending, "would be lost", "these Secrets: c-token", "stop the tool first")
+	w.Expect(conditions.GetMessage(r, controlplanev1.SnapshotVerifiedCondition)).To(ContainSubstring("c-token"), "the plugin shows this message")
+	w.patch(&controlplanev1.RKE2Restore{}, "back", acceptNewest)
+	m := w.awaitServer("back")
+	w.Expect(w.token()).To(Equal(token))
+
+	w.pause(true)
+	w.setToken(rotated)
+	w.setSecret("c-token-agent", map[string][]byte{secrets.ValueKey: []byte("from-git")})
+	other := etcdtest.NewAuthority(t, t.TempDir())
+	w.setAuthority(secrets.ServerCA, other.Certificate, other.Key)
+	in := w.rendered(&m)
+	identity, err := w.facts.Open(in.Token)
+	w.Expect(err).NotTo(HaveOccurred(), "the token of the restored server opens the data")
+	w.Expect(in.AgentToken).To(Equal(identity.AgentToken))
+	w.Expect(in.CAs.Server.Cert).To(Equal(w.serverCA))
+
+	t.Log("Drover needs the restored certificate authority to reach the server")
+	w.pause(false)
+	w.Eventually(func() (secrets.CAPair, error) {
+		return secrets.LookupCA(t.Context(), api, w.key("c"), secrets.ServerCA)
+	}).Should(HaveField("Cert", w.serverCA))
+
+	t.Log("no further server is created for the token of Git")
+	w.patch(&controlplanev1.RKE2ControlPlane{}, "cp", `{"spec":{"replicas":1}}`)
+	w.complete("back")
+	w.setToken(rotated)
+	w.patch(&controlplanev1.RKE2ControlPlane{}, "cp", `{"spec":{"replicas":3}}`)
+	w.Eventually(func() any { return w.controlPlane().Status.Waits }).Should(ContainElement(And(
+		HaveField("Message", ContainSubstring("Secret c-token has a token that")), HaveField("NeedsOperator", true))))
+	w.Expect(w.machines()).To(HaveLen(1))
+	w.setToken(token)
+	w.Eventually(w.machines).Should(HaveLen(2))
+}
+
+func TestGitSetsTheVersionBack(t *testing.T) {
+	t.Parallel()
+	const upgraded = "v1.38.1+rke2r1"
+	w := newWorld(t, func(_ *world, cp *controlplanev1.RKE2ControlPlane) { cp.Spec.Version = upgraded })
+	w.patch(&clusterv1.Machine{}, "former", `{"metadata":{"finalizers":["example.com/host"]}}`)
+	w.request("back", nightly, consent, func(s *controlplanev1.RKE2RestoreSpec) { s.RestoreVersion = true })
+	w.await("back", inProgress, "being deleted")
+	w.patch(&controlplanev1.RKE2ControlPlane{}, "cp", `{"spec":{"version":"`+upgraded+`"}}`)
+	w.patch(&clusterv1.Machine{}, "former", `{"metadata":{"finalizers":null}}`)
+	w.Expect(w.awaitServer("back").Spec.Version).To(Equal("v1.36.3+rke2r1"))
+}
+
+// The token was stored with "echo TOKEN | base64", and the Secret of the authority has a further key.
+func TestSecretsWithTheSameMeaningStay(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, func(w *world, _ *controlplanev1.RKE2ControlPlane) {
+		w.setToken(token + "\n")
+		w.patch(&corev1.Secret{}, "c-token", `{"immutable":true}`)
+		w.patch(&corev1.Secret{}, "c-ca", `{"stringData":{"ca.crt":"root"},"immutable":true}`)
+		w.patch(&corev1.Secret{}, "c-token-agent", `{"stringData":{"note":"mine"}}`)
+	})
+	w.request("drill", nightly, drill)
+	w.await("drill", controlplanev1.RestoreDrillPassedReason)
+	w.request("back", nightly, consent)
+	w.complete("back")
+	agent := &corev1.Secret{}
+	w.Expect(api.Get(t.Context(), w.key("c-token-agent"), agent)).To(Succeed())
+	w.Expect(agent.Data).To(And(HaveKeyWithValue("note", []byte("mine")), Not(HaveKeyWithValue(secrets.ValueKey, []byte("agent")))))
+}
+
+func TestSecretBecomesImmutableAfterTheStart(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, afterRotation)
+	w.patch(&clusterv1.Machine{}, "former", `{"metadata":{"finalizers":["example.com/host"]}}`)
+	w.request("back", nightly, consent)
+	w.await("back", inProgress, "being deleted")
+	w.patch(&corev1.Secret{}, "c-token", `{"immutable":true}`)
+	w.patch(&clusterv1.Machine{}, "former", `{"metadata":{"finalizers":null}}`)
+	m := w.awaitServer("back")
+	w.Expect(w.rendered(&m).Token).To(Equal(token))
+	w.await("back", inProgress, "c-token: the Secret is immutable")
+
+	w.delete(&corev1.Secret{}, "c-token")
+	w.Eventually(w.token).Should(Equal(token))
+}
+
+// Each write that follows the start stops the restore before the start, and fails a drill.
+func TestRefusedWrites(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		group, resource string
+		verb            admissionv1.OperationType
+	}{
+		{clusterv1.GroupVersion.Group, "machines", admissionv1.Create},
+		{clusterv1.GroupVersion.Group, "machines", admissionv1.Update},
+		{clusterv1.GroupVersion.Group, "machines", admissionv1.Delete},
+		{bootstrapv1.GroupVersion.Group, "rke2configs", admissionv1.Create},
+		{clustertest.InfraGroup, "labmachines", admissionv1.Create},
+		{controlplanev1.GroupVersion.Group, "rke2controlplanes", admissionv1.Update},
+		{"", "secrets", admissionv1.Update},
+	} {
+		t.Run(fmt.Sprint(c.verb, " ", c.resource), func(t *testing.T) {
+			t.Parallel()
+			w := newWorld(t)
+			w.Eventually(func() any { return w.controlPlane().Status.Waits }).ShouldNot(BeEmpty())
+			allow := w.deny(c.group, c.resource, c.verb)
+			w.request("drill", nightly, drill)
+			w.await("drill", refused, "refuses a write", "denied by the site")
+			w.request("back", nightly, consent)
+			w.await("back", isPending, "refuses a write", "denied by the site", "allow the write")
+			w.untouched()
+			allow()
+			w.awaitServer("back")
+		})
+	}
+}
+
+func TestOperationsNeedNoOwner(t *testing.T) {
+	t.Parallel()
+	w := healthyWorld(t)
+	w.deny(controlplanev1.GroupVersion.Group, "rke2restores", admissionv1.Update)
+	w.deny(controlplanev1.GroupVersion.Group, "rke2rotations", admissionv1.Update)
+	w.startRotation("a")
+	w.request("back", nightly, consent)
+	w.complete("back")
+	w.Expect(w.await("back", completed).OwnerReferences).To(BeEmpty())
+}
+
+// The manager may not delete Secrets, and therefore not change their owners.
+func TestOwnersOfSecretsStay(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, func(w *world, _ *controlplanev1.RKE2ControlPlane) {
+		w.patch(&corev1.Secret{}, "c-token", `{"metadata":{"ownerReferences":null}}`)
+	})
+	w.Eventually(func() (map[string]string, error) {
+		found := &corev1.Secret{}
+		err := api.Get(t.Context(), w.key("c-token"), found)
+		return found.Labels, err
+	}).Should(HaveKey(secrets.MoveLabel), "clusterctl moves the token without an owner")
+
+	w.request("back", nightly)
+	w.await("back", isPending, "would be lost")
+	w.patch(&corev1.Secret{}, "back-restore", `{"metadata":{"ownerReferences":null}}`) // as from a backup
+	w.patch(&controlplanev1.RKE2Restore{}, "back", acceptNewest)
+	w.complete("back")
+}
+
+func TestNewerSnapshotNeedsConsentWithoutServers(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.withoutServers()
+	w.request("back", older)
+	w.pause(false)
+	r := w.await("back", isPending, "the bucket has the newer snapshot "+nightly, "create another one with spec.source.file: "+nightly)
+	w.Expect(r.Status.Snapshot.NewerSnapshot).To(Equal(nightly))
+	w.Expect(w.machines()).To(BeEmpty())
+	w.patch(&controlplanev1.RKE2Restore{}, "back", acceptOlder)
+	w.awaitServer("back")
+}
+
+// A Cluster is created again from Git, where an RKE2Restore was left with its consent.
+func TestOldRestoreInGit(t *testing.T) {
+	t.Parallel()
+	for name, answer := range map[string]func(*world) string{
+		"confirm the older file": func(w *world) string {
+			w.patch(&controlplanev1.RKE2Restore{}, "back", `{"spec":{"skipNewerSnapshot":"`+nightly+`"}}`)
+			return "back"
+		},
+		"restore the newer file": func(w *world) string {
+			w.request("newest", nightly)
+			w.delete(&controlplanev1.RKE2Restore{}, "back")
+			return "newest"
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			w := newWorld(t, func(w *world, cp *controlplanev1.RKE2ControlPlane) {
+				cp.Annotations, w.isNew = nil, true
+				w.Expect(w.bucket.PutFile(t.Context(), "nightly-n0-1766000000.zip", snapshot, map[string]string{bucket.ClusterID: "an empty cluster"})).To(Succeed())
+				w.request("back", older, consent, func(s *controlplanev1.RKE2RestoreSpec) { s.SkipNewerSnapshot = "nightly-n0-1765910000.zip" })
+			})
+			w.await("back", isPending, "may be left from a former Cluster", `set spec.skipNewerSnapshot to "`+nightly+`"`)
+			w.Expect(w.machines()).To(BeEmpty())
+			w.awaitServer(answer(w))
+		})
+	}
+}
