@@ -78,6 +78,7 @@ func addControlPlane(ctx context.Context, mgr ctrl.Manager, o Options) error {
 	}
 	keeper := &upkeep.Upkeep{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Nodes: clusters, Servers: connector, Authorities: connector, Now: time.Now, CrossNamespaceReferences: o.Webhooks.CrossNamespaceReferences}
 	changer := &inplace.Changer{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Clusters: connector.Clusters, Settings: o.bootstrapData()}
+	observing.DryRuns = mgr.GetClient()
 	observing.Workers = &rotations.Workers{Changer: changer, Connector: connector, Recorder: recorder}
 	r := &controlplane.Reconciler{
 		Client:      mgr.GetClient(),

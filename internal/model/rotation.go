@@ -84,7 +84,7 @@ type Rotation struct {
 	// Possible reports in RotationPending whether the cluster allows the rotation. Otherwise the Reason is the cause with
 	// its solution.
 	Possible Fact[bool] `json:"possible"`
-	// Refusal is why the rotation can never work, empty for none.
+	// Refusal is why the rotation can never work, empty for none. Refusal is empty from the first call or restart on.
 	Refusal string `json:"refusal,omitzero"`
 	// OutageAccepted is true when the user has confirmed a short outage.
 	OutageAccepted bool `json:"outageAccepted,omitzero"`
@@ -149,7 +149,7 @@ type RestartWorker struct {
 	Node string `json:"node"`
 }
 
-// RefuseRotation ends a rotation that has not started.
+// RefuseRotation ends a rotation that has neither called nor restarted a server.
 type RefuseRotation struct {
 	Rotation string `json:"rotation"`
 	Why      string `json:"why"`

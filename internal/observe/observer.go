@@ -38,6 +38,9 @@ type Options struct {
 	Storage *storage.Storage
 	// Workers is the one that restarts workers for rotations. Nil means that nothing is remembered about workers.
 	Workers *rotation.Workers
+	// DryRuns is a client of the management cluster, which gets only dry runs of the writes that an operation needs after
+	// its start. Nil means that no write is tried.
+	DryRuns client.Client
 	// ManagementCA contains the certificate authorities of the management cluster's API
 	// server, by which a cluster is recognized that manages itself. Empty if unknown.
 	ManagementCA []byte

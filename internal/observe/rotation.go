@@ -23,7 +23,10 @@ func (o *Observer) rotation(ctx context.Context, s *scope.Scope) *model.Rotation
 	if workers == nil {
 		workers = &rotation.Workers{Changer: &inplace.Changer{Client: onlyReads{Reader: o.Client}, Live: o.Live, Clusters: o.Connector.Clusters, Now: o.Now}}
 	}
-	out := rotation.Observer{Caller: rotation.Caller{Live: o.Live, Connector: o.Connector, Now: o.Now}, Workers: workers}.Observe(ctx, s)
+	out := rotation.Observer{
+		Caller: rotation.Caller{Live: o.Live, Connector: o.Connector, Now: o.Now}, Workers: workers,
+		DryRuns: o.DryRuns, ManagesItself: o.restores().ManagesItself(ctx, s),
+	}.Observe(ctx, s)
 	if out.Snapshot != nil {
 		out.Snapshot = o.requiredSnapshot(ctx, s, out.Snapshot.Name)
 	}

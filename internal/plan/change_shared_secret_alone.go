@@ -36,6 +36,7 @@ var changeSharedSecretAlone = Rule{
 		// A failed call for the token may have had its effect, and then no server can join.
 		repairsFirst := r.Call() != model.ReplaceToken && !mayHoldKey
 		_, unsettled := v.unsettled()
+		stalls := a.State == model.CallUnknown || a.State == model.CallRunning && a.For >= SlowCall
 		const check = "check RKE2 on the host (docs/operate/rotation.md), or restore a snapshot"
 		switch {
 		case a.State == model.CallDone:
@@ -45,6 +46,9 @@ var changeSharedSecretAlone = Rule{
 				"repair the server (docs/operate/rotation.md), or restore the snapshot from before the rotation")))
 		case repairsFirst && slices.ContainsFunc(v.machines, v.isLost):
 			// RKE2 refuses the call while the Node of a lost server shows another stage, so the repair comes first.
+			return v.advance(model.RotationPrepare, r.Round)
+		case repairsFirst && stalls && len(v.staying) < len(v.machines):
+			// The datastore has all keys that are in use, so the deletion of a server ends its half-done call.
 			return v.advance(model.RotationPrepare, r.Round)
 		case unsettled && (a.State == model.CallDue || a.State == model.CallFailed && repairsFirst):
 			return v.advance(model.RotationPrepare, r.Round)

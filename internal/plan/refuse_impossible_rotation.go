@@ -2,7 +2,7 @@ package plan
 
 import "github.com/drover-project/drover/internal/model"
 
-// refuseImpossibleRotation ends a request that no wait can help.
+// refuseImpossibleRotation ends a request that no wait can help. The cause can also appear later, until the first call.
 var refuseImpossibleRotation = Rule{
 	Name:    "refuse_impossible_rotation",
 	Why:     "A request that can't work must not start by surprise when the cluster changes later.",
@@ -10,7 +10,7 @@ var refuseImpossibleRotation = Rule{
 	Options: []string{"correct what the condition Completed of the RKE2Rotation names, and create an RKE2Rotation with another name"},
 	exempt:  true,
 	decide: func(v *view) (model.Decision, bool) {
-		if !v.inStep(model.RotationPending) || v.Rotation.Refusal == "" {
+		if v.Rotation == nil || v.Rotation.Refusal == "" {
 			return pass()
 		}
 		return do(model.RefuseRotation{Rotation: v.Rotation.Name, Why: v.Rotation.Refusal})

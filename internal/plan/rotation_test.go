@@ -103,6 +103,8 @@ func TestRotationCalls(t *testing.T) {
 		return model.CallSupervisor{Machine: machine, Call: c}
 	}
 	failed := attempt(model.CallFailed, "cp-1", plan.CallRetry)
+	unknown := attempt(model.CallUnknown, "cp-1", time.Hour)
+	deleted := func(i int) change { return deleting(i, model.PhaseWaitingForPreDrain) }
 	back := advance(model.RotationPrepare, 0)
 	run(t, []tcase{
 		{name: "due", given: rotating(3, ofToken, step), action: call("cp-1", model.ReplaceToken)},
@@ -114,6 +116,17 @@ func TestRotationCalls(t *testing.T) {
 		{name: "the token on the next server", given: rotating(3, ofToken, step, failed), action: call("cp-2", model.ReplaceToken)},
 		{name: "a key on the same server", given: rotating(3, ofAESKeys, step, failed), action: call("cp-1", model.AddKey)},
 		{name: "an unknown state", given: rotating(3, ofAESKeys, step, attempt(model.CallUnknown, "cp-1", time.Hour)), rule: rule},
+		{name: "the Machine of a half-done call is deleted", given: rotating(3, ofAESKeys, step, unknown, deleted(1)), action: back},
+		{name: "also without its preparation", given: rotating(3, ofAESKeys, step, unknown, noRecord(1), deleted(1)), action: back},
+		{name: "also the only server", given: rotating(1, ofAESKeys, step, unknown, deleted(1)), action: back},
+		{name: "a Machine with other keys is deleted", given: rotating(3, ofAESKeys, step, unknown, deleted(2)), action: back},
+		{name: "a deletion waits for the work", given: rotating(3, ofAESKeys, step, attempt(model.CallRunning, "cp-1", time.Minute), deleted(1)), rule: rule, blames: "r"},
+		{name: "but not for ever", given: rotating(3, ofAESKeys, step, attempt(model.CallRunning, "cp-1", plan.SlowCall), deleted(1)), action: back},
+		{name: "the only copy of a key is not deleted", given: rotating(3, ofSecretbox, step, unknown, deleted(1)), rule: rule, blames: "r"},
+		{
+			name:  "refused before the first attempt",
+			given: rotating(3, ofSecretbox, step, rotation(func(r *model.Rotation) { r.Refusal = "own" })), action: model.RefuseRotation{Rotation: "r", Why: "own"},
+		},
 		{name: "a repair before the first attempt", given: rotating(3, ofToken, step, silent(2)), action: back},
 		{name: "a repair after a failure with aescbc", given: rotating(3, ofAESKeys, step, failed, withoutKubelet(1)), action: back},
 		{name: "a repair beside a running call with aescbc", given: rotating(3, ofAESKeys, step, attempt(model.CallRunning, "cp-1", 0), dead(1)), action: back},

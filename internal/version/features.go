@@ -20,8 +20,9 @@ func (v Version) RotatesToken() bool {
 }
 
 // ServesStoredKeys reports whether a supervisor passes on the encryption keys of the datastore, and not those on its own
-// disk (k3s-io/k3s#11844, in the releases of March 2025).
+// disk (k3s-io/k3s#11844). The releases of April 2025 count as the first: they also have the handlers for keys that
+// Drover is written for (k3s-io/k3s#12021).
 func (v Version) ServesStoredKeys() bool {
-	first := map[int]int{30: 11, 31: 7, 32: 3}
+	first := map[int]int{30: 12, 31: 8, 32: 4}
 	return v.Major > 1 || v.Minor > 32 || first[v.Minor] > 0 && v.Patch >= first[v.Minor]
 }

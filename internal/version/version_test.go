@@ -246,3 +246,14 @@ func TestDeletesNodePasswords(t *testing.T) {
 		}
 	}
 }
+
+func TestServesStoredKeys(t *testing.T) {
+	for text, want := range map[string]bool{
+		"v1.29.15+rke2r1": false, "v1.30.11+rke2r1": false, "v1.30.12+rke2r1": true, "v1.31.7+rke2r1": false, "v1.31.8+rke2r1": true,
+		"v1.32.3+rke2r1": false, "v1.32.4+rke2r1": true, "v1.33.0+rke2r1": true,
+	} {
+		if got := must(t, text).ServesStoredKeys(); got != want {
+			t.Errorf("%s: %t", text, got)
+		}
+	}
+}

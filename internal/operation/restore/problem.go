@@ -25,8 +25,7 @@ func (o Observer) problem(ctx context.Context, s *scope.Scope) string {
 	if object := s.Operation.Request.Object; object != nil && annotations.HasPaused(object) {
 		return "the RKE2Restore is paused: remove its annotation " + clusterv1.PausedAnnotation
 	}
-	// A Secret that can't be read stops the restore as a missing certificate.
-	if own, err := secrets.LookupCA(ctx, o.Secrets, s.ClusterKey(), secrets.ServerCA); err == nil && containsAuthority(o.ManagementCA, own.Cert) {
+	if o.ManagesItself(ctx, s) {
 		return "the cluster is its own management cluster, so no new server could be created after the deletion of the servers: " +
 			"restore the cluster from another management cluster"
 	}
@@ -34,6 +33,13 @@ func (o Observer) problem(ctx context.Context, s *scope.Scope) string {
 		return ""
 	}
 	return cmp.Or(versionProblem(s), quotaProblem(s.ControlPlane, s.Operation.Record.CopyBytes))
+}
+
+// ManagesItself reports whether the cluster is its own management cluster. A Secret that can't be read stops each
+// operation as a missing certificate.
+func (o Observer) ManagesItself(ctx context.Context, s *scope.Scope) bool {
+	own, err := secrets.LookupCA(ctx, o.Secrets, s.ClusterKey(), secrets.ServerCA)
+	return err == nil && containsAuthority(o.ManagementCA, own.Cert)
 }
 
 // setsVersion reports whether the start of the restore will set the version of the control

@@ -63,6 +63,10 @@ type rke2Server struct {
 	// pass is the pass over all Secrets that runs in the background.
 	pass              func() error
 	down, noDatastore bool
+	// newerOnDisk is true from a write of the key file until the datastore has that file.
+	newerOnDisk bool
+	// bareNames is true for a release whose status has no cipher before the name of a key.
+	bareNames bool
 }
 
 // write fails once if the test has asked for a fault at this write.
@@ -117,7 +121,10 @@ func (s *rke2Server) ServeHTTP(out http.ResponseWriter, req *http.Request) {
 	case "GET /v1-rke2/encrypt/status":
 		var names []string
 		for _, name := range s.disk.keys {
-			names = append(names, "AES-CBC "+name)
+			if !s.bareNames {
+				name = map[string]string{aescbc: "AES-CBC ", secretbox: "XSalsa20-POLY1305 "}[s.disk.providers[0]] + name
+			}
+			names = append(names, name)
 		}
 		_ = json.NewEncoder(out).Encode(map[string]any{"activekey": names[0], "inactivekeys": names[1:]})
 	case "PUT /v1-rke2/encrypt/config":
@@ -153,7 +160,9 @@ func (s *rke2Server) gate(stages ...string) error {
 }
 
 func (s *rke2Server) setKeys(change func(keys []string) []string) func() error {
-	return func() error { return s.write("key file", func() { s.disk.keys = change(slices.Clone(s.disk.keys)) }) }
+	return func() error {
+		return s.write("key file", func() { s.disk.keys, s.newerOnDisk = change(slices.Clone(s.disk.keys)), true })
+	}
 }
 
 func (s *rke2Server) show(stage string) func() error {
@@ -222,7 +231,7 @@ func (s *rke2Server) save() error {
 	if _, ok := s.w.datastore[s.token]; !ok || len(s.w.datastore) != 1 {
 		return errors.New("different token, or multiple bootstrap keys")
 	}
-	return s.write("save", func() { s.w.datastore[s.token] = s.disk })
+	return s.write("save", func() { s.w.datastore[s.token], s.newerOnDisk = s.disk, false })
 }
 
 func (s *rke2Server) setToken(token string) error {
@@ -242,9 +251,19 @@ func (s *rke2Server) setToken(token string) error {
 	return s.save()
 }
 
-// restart takes the files of the datastore.
+// restartWithoutKeyFiles is a restart after a user has removed the key file and its stage.
+func (s *rke2Server) restartWithoutKeyFiles() {
+	s.newerOnDisk, s.down = false, false
+	s.restart()
+}
+
+// restart takes the files of the datastore. RKE2 does not start with a newer file.
 func (s *rke2Server) restart() {
-	s.pass, s.disk = nil, s.w.stored()
+	if s.pass = nil; s.newerOnDisk {
+		s.down = true
+		return
+	}
+	s.disk = s.w.stored()
 	s.accepts, s.token = s.disk.password, s.disk.password
 	s.w.show(s.name, s.disk.stage)
 }

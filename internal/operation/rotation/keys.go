@@ -120,9 +120,11 @@ func (v keyView) disagreement(k keyServer) string {
 	case k.state.Stage() == supervisor.StageReencrypting:
 		return fmt.Sprintf("RKE2 on Machine %s encrypts all Secrets again, or has failed to: see the log of rke2-server", k.machine)
 	}
-	solution := "copy " + keyFile + " on that server to a safe place, and " + restartAndReload
+	// RKE2 does not start with a file that is newer than that of the datastore.
+	solution := "move " + keyFile + " and " + stageFile + " on that server to a safe place, " + restartAndReload
 	if slices.Contains(v.stored.Providers, secretbox) {
-		solution = "complete rke2 secrets-encrypt rotate-keys, and do not restart a server before that command has succeeded"
+		solution = "complete rke2 secrets-encrypt rotate-keys, and do not restart a server before that command has succeeded. " +
+			"Then restart RKE2 on all other servers, one at a time"
 	}
 	return fmt.Sprintf("Machine %s has other encryption keys (stage %.32q) than the datastore (stage %.32q): %s",
 		k.machine, k.state.Stage(), v.stored.State.Stage(), solution)

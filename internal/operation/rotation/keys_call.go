@@ -149,7 +149,7 @@ func (c Caller) judgePass(ctx context.Context, s *scope.Scope, r *operation.Rota
 	if err != nil {
 		return unknownKeys("%v", err)
 	}
-	again := "restart RKE2 on that server"
+	again := "restart RKE2 on that server. If RKE2 does not start again: " + wayOut(r)
 	if r.Call() == model.ReplaceKey {
 		again = fmt.Sprintf("do not restart RKE2 on that server, which has the only copy of the new key. Delete the Events %s. "+
 			"Set the annotation %s on the Nodes of all servers to start-HASH, where HASH is the SHA-256 of %s on that server. "+

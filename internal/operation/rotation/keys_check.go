@@ -90,8 +90,8 @@ func remainingCalls(stage supervisor.Stage) (calls []model.Call, behind []superv
 
 func keysRefusedBySpec(s *scope.Scope) string {
 	spec := &s.ControlPlane.Spec
-	if v, err := version.Parse(spec.Version); err == nil && !v.ServesStoredKeys() {
-		return fmt.Sprintf("RKE2 %s does not report which encryption keys the datastore has: upgrade the cluster first", v)
+	if why := refusedByRelease(s, version.Version.ServesStoredKeys, "does not report which encryption keys the datastore has"); why != "" {
+		return why
 	}
 	if spec.ServerConfig.ExternalDatastoreSecret != nil {
 		return "RKE2 does not report which encryption keys an external datastore has: use rke2 secrets-encrypt on the servers"

@@ -32,6 +32,9 @@ const (
 	gateName  = "drover-rotation"
 	// openGateByHand is the command for a gate that Drover can't account for.
 	openGateByHand = "kubectl delete validatingadmissionpolicybindings,validatingadmissionpolicies -l " + gateLabel + "=" + gateName
+	// gateBlocksDrover is the refusal for a cluster whose gate would also refuse the writes of the record.
+	gateBlocksDrover = "the cluster is its own management cluster, and with secretbox and several servers, Secrets are read-only during the rotation, " +
+		"also for Drover. The key has not changed: move the Cluster to another management cluster, and rotate there"
 	// gatePoll is the time between two requests to an API server that has not loaded the gate.
 	gatePoll = 200 * time.Millisecond
 
@@ -59,9 +62,40 @@ func gatePolicy(object metav1.ObjectMeta, rotation string) *admissionv1.Validati
 	}}
 }
 
+func gateBinding(object metav1.ObjectMeta) *admissionv1.ValidatingAdmissionPolicyBinding {
+	return &admissionv1.ValidatingAdmissionPolicyBinding{
+		ObjectMeta: object,
+		Spec:       admissionv1.ValidatingAdmissionPolicyBindingSpec{PolicyName: object.Name, ValidationActions: []admissionv1.ValidationAction{admissionv1.Deny}},
+	}
+}
+
+func gateMeta(prefix string) metav1.ObjectMeta {
+	return metav1.ObjectMeta{Name: prefix + rand.String(5), Labels: map[string]string{gateLabel: gateName}}
+}
+
+// willNeedGate reports whether one of the calls needs the gate. A call is only made when exactly the desired servers exist.
+func willNeedGate(s *scope.Scope, calls []model.Call) bool {
+	return slices.Contains(calls, model.ReplaceKey) && ptr.Deref(s.ControlPlane.Spec.Replicas, 1) > 1
+}
+
+// needsGate reports whether the call of the current round needs the gate with the current servers.
+func needsGate(s *scope.Scope, r *operation.Rotation) bool {
+	return r.Call() == model.ReplaceKey && len(s.Machines) > 1
+}
+
+// awaitsGate reports whether a rotation has changed nothing, and can't go on without the gate.
+func awaitsGate(s *scope.Scope, r *operation.Rotation) bool {
+	return isUntouched(r) && (willNeedGate(s, r.Calls) || r.Step == model.RotationCall && needsGate(s, r))
+}
+
+// isUntouched reports whether a rotation has neither called nor restarted a server. r may be nil.
+func isUntouched(r *operation.Rotation) bool {
+	return r != nil && r.Round == 0 && r.Attempt.Number == 0 && (r.Step == model.RotationPrepare || r.Step == model.RotationCall)
+}
+
 // guardCall closes the gate if the call needs the gate, and returns nil only if each API server enforces the gate.
 func (c Caller) guardCall(ctx context.Context, s *scope.Scope, r *operation.Rotation) error {
-	if r.Call() != model.ReplaceKey || len(s.Machines) < 2 {
+	if !needsGate(s, r) {
 		return nil
 	}
 	if r.Attempt.Number > 0 && c.judgeKeys(ctx, s, r, operation.Attempt{}).unsaved != "" {
@@ -102,16 +136,13 @@ func (c Caller) createGate(ctx context.Context, s *scope.Scope, r *operation.Rot
 		return "", err
 	}
 	prefix := gateName + "-" + r.ID + "-"
-	object := metav1.ObjectMeta{Name: prefix + rand.String(5), Labels: map[string]string{gateLabel: gateName}}
+	object := gateMeta(prefix)
 	if at := slices.IndexFunc(existing, func(p metav1.PartialObjectMetadata) bool { return strings.HasPrefix(p.Name, prefix) }); at >= 0 {
 		object.Name = existing[at].Name
 	} else if err := cluster.Client().Create(ctx, gatePolicy(object, s.Operation.Name)); err != nil {
 		return "", err
 	}
-	return object.Name, client.IgnoreAlreadyExists(cluster.Client().Create(ctx, &admissionv1.ValidatingAdmissionPolicyBinding{
-		ObjectMeta: object,
-		Spec:       admissionv1.ValidatingAdmissionPolicyBindingSpec{PolicyName: object.Name, ValidationActions: []admissionv1.ValidationAction{admissionv1.Deny}},
-	}))
+	return object.Name, client.IgnoreAlreadyExists(cluster.Client().Create(ctx, gateBinding(object)))
 }
 
 // probe returns nil if all API servers give the expected answer to the dry run of a new Secret.

@@ -48,8 +48,8 @@ func TestKeysWithAFaultAtEachWrite(t *testing.T) {
 				}
 				added := 1
 				if c.stop != "" {
-					w.Expect(w.settle()).To(And(ContainSubstring(c.stop), ContainSubstring("Machine a")))
-					w.servers["a"].restart()
+					w.Expect(w.settle()).To(And(ContainSubstring(c.stop), ContainSubstring("Machine a"), ContainSubstring(removeKeyFiles)))
+					w.servers["a"].restartWithoutKeyFiles()
 					if c.round == 0 {
 						added = 2 // the first key has never left the server
 					}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 
 	"sigs.k8s.io/cluster-api/util/annotations"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/desired"
@@ -19,6 +20,10 @@ import (
 type Observer struct {
 	Caller  Caller
 	Workers *Workers
+	// ManagesItself is true if the cluster is its own management cluster.
+	ManagesItself bool
+	// DryRuns is a client of the management cluster, which gets only dry runs. Nil means that no write is tried.
+	DryRuns client.Client
 }
 
 // Observe returns the Rotation of the scope, nil for none. The Snapshot has only its name, and Attempt.For is zero.
@@ -34,9 +39,12 @@ func (o Observer) Observe(ctx context.Context, s *scope.Scope) *model.Rotation {
 		return out
 	}
 	out.Step, out.Calls, out.Round, out.Started = r.Step, r.Calls, r.Round, op.Phase() == operation.Started
+	if o.ManagesItself && awaitsGate(s, r) {
+		out.Possible, out.Refusal = o.possibleUnless(gateBlocksDrover), gateBlocksDrover
+		return out
+	}
 	if out.Possible = o.possibleUnless(""); !out.Started {
-		// A worker may begin to join while the hosts are prepared.
-		out.Possible = o.possibleUnless(o.Workers.Obstacle(ctx, s, r.What))
+		out.Possible = o.canStart(ctx, s, r.What, r.Calls)
 		if name := Snapshot(s, op); name != "" {
 			out.Snapshot = &model.RolloutSnapshot{Name: name}
 		}
@@ -54,23 +62,31 @@ func (o Observer) Observe(ctx context.Context, s *scope.Scope) *model.Rotation {
 
 // check finds out whether a pending rotation can start.
 func (o Observer) check(ctx context.Context, s *scope.Scope, out *model.Rotation) {
-	var obstacle string
 	switch op := s.Operation; {
 	case op.Lost:
-		obstacle, out.Started = Lost(op), true
+		out.Possible, out.Started = o.possibleUnless(Lost(op)), true
 	case annotations.HasPaused(op.Request.Object):
-		obstacle = fmt.Sprintf("RKE2Rotation %s is paused", op.Name)
+		out.Possible = o.possibleUnless(fmt.Sprintf("RKE2Rotation %s is paused", op.Name))
 	default:
 		plan := o.Caller.Check(ctx, s, out.What)
-		if out.Possible, out.Refusal = plan.Possible, plan.Refusal; plan.Refusal != "" || !plan.Possible.Known || !plan.Possible.Value {
+		if o.ManagesItself && willNeedGate(s, plan.Calls) {
+			plan = o.Caller.refusedPlan(gateBlocksDrover)
+		}
+		if out.Possible, out.Refusal = plan.Possible, plan.Refusal; !plan.Possible.Known || !plan.Possible.Value {
 			return
 		}
-		if obstacle = o.Workers.Obstacle(ctx, s, out.What); obstacle == "" {
+		if out.Possible = o.canStart(ctx, s, out.What, plan.Calls); out.Possible.Value {
 			out.Calls = plan.Calls
-			return
 		}
 	}
-	out.Possible = o.possibleUnless(obstacle)
+}
+
+// canStart checks what may change until the start, also while the hosts are prepared.
+func (o Observer) canStart(ctx context.Context, s *scope.Scope, what model.RotationSubject, calls []model.Call) model.Fact[bool] {
+	if obstacle := o.Workers.Obstacle(ctx, s, what); obstacle != "" {
+		return o.possibleUnless(obstacle)
+	}
+	return o.tryLaterWrites(ctx, s, calls)
 }
 
 func (o Observer) possibleUnless(obstacle string) model.Fact[bool] {

@@ -22,15 +22,15 @@ import (
 // checkToken asks one supervisor whether the token of the Secret is that of the cluster.
 func (c Caller) checkToken(ctx context.Context, s *scope.Scope) Plan {
 	name := secrets.Names(s.Cluster.Name).Token
-	if v, err := version.Parse(s.ControlPlane.Spec.Version); err == nil && !v.RotatesToken() {
-		return c.refusedPlan(fmt.Sprintf("RKE2 %s can't rotate the token: upgrade the cluster first", v))
+	if why := refusedByRelease(s, version.Version.RotatesToken, "can't rotate the token"); why != "" {
+		return c.refusedPlan(why)
 	}
 	immutable, err := secrets.TokenIsImmutable(ctx, c.Live, s.ClusterKey())
 	if err != nil {
 		return c.unknownPlan(err)
 	}
 	if immutable {
-		return c.refusedPlan(fmt.Sprintf("Secret %s is immutable, so Drover can't store a new token: create the Secret again with the same token and without the field immutable", name))
+		return c.blockedPlan(fmt.Sprintf("Secret %s is immutable, so Drover can't store a new token: %s", name, makeMutable))
 	}
 	_, err = askFirst(ctx, c, s, s.Names(), supervisor.Client.KeyNames)
 	if err != nil {

@@ -137,7 +137,7 @@ func TestTokenThatCannotRotate(t *testing.T) {
 	w.Expect(w.check(model.Token)).To(And(HaveField("Refusal", ""), HaveField("Possible.Reason", HavePrefix("RKE2 refuses the token in Secret c-token"))))
 	w.Expect(w.check(model.EncryptionKeys).Possible).To(And(HaveField("Known", true), HaveField("Reason", HavePrefix("RKE2 refuses the token"))))
 	w.editSecret("c-token", func(s *corev1.Secret) { s.Immutable = ptr.To(true) })
-	w.Expect(w.check(model.Token).Refusal).To(HavePrefix("Secret c-token is immutable"))
+	w.Expect(w.check(model.Token)).To(And(HaveField("Refusal", ""), HaveField("Possible.Reason", HavePrefix("Secret c-token is immutable"))))
 	w.scope.ControlPlane.Spec.Version = "v1.28.2+rke2r1"
 	w.Expect(w.check(model.Token).Refusal).To(ContainSubstring("can't rotate the token"))
 }

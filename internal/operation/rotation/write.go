@@ -166,6 +166,9 @@ func (w Writer) Call(ctx context.Context, s *scope.Scope, call model.CallSupervi
 	}
 	r.Attempt = operation.Attempt{Machine: call.Machine, Number: r.Attempt.Number + 1}
 	if err := w.save(ctx, s, r); err != nil {
+		if needsGate(s, &r) {
+			err = errors.Join(err, w.Caller.openUnusedGate(context.WithoutCancel(ctx), s))
+		}
 		return "", err
 	}
 	// The attempt was recorded in time. An interruption would only leave its result unknown.
@@ -219,13 +222,27 @@ func (w Writer) followStarted(ctx context.Context, s *scope.Scope) error {
 	return w.Workers.Follow(ctx, s, &r, func() error { return w.save(ctx, s, r) })
 }
 
-// Refuse ends a rotation that has not started. Only the record contains the cause, so the record is the first witness.
-// The controller of rotations writes the others.
+// Refuse ends a rotation that has changed nothing. Only the record contains the cause, so the record is the first witness.
+// The controller of rotations writes the others, unless the rotation has started and may have no object.
 func (w Writer) Refuse(ctx context.Context, s *scope.Scope, why string) error {
-	if op := s.Operation; op.Lost || op.Phase() != operation.Requested && op.Phase() != operation.Verified {
+	op := s.Operation
+	r, started := op.Rotating(), op.Phase() == operation.Started
+	if op.Lost || op.Phase().Ended() || started && !awaitsGate(s, r) {
 		return ErrOtherStep
 	}
-	return w.store(ctx, s, &operation.Record{Phase: operation.Refused, Why: why})
+	if started {
+		// The gate refuses the write of the record, also for a moment after its deletion.
+		if err := w.Caller.openUnusedGate(ctx, s); err != nil {
+			return err
+		}
+	}
+	if err := w.dropSnapshot(ctx, s, r); err != nil {
+		return err
+	}
+	if err := w.store(ctx, s, &operation.Record{Phase: operation.Refused, Why: why}); err != nil || !started {
+		return err
+	}
+	return w.records().End(ctx, s, s.Operation, operation.Refused, why)
 }
 
 // Complete ends a rotation after its last step. leftOut describes the Nodes that have not restarted.

@@ -111,6 +111,7 @@ var faultOf = map[Kind]Fault{
 	UserTriesChange: BadChange, UserHolds: Hold, UserForbidsInPlace: ModeChange, UserSwapsMode: ModeChange,
 	PrepareFails: TaskFailure, TaskLost: TaskFailure, EndInterrupted: TaskFailure, MarkedDespiteRestart: TaskFailure,
 	ReloadFails: TaskFailure, HostSeesMore: TaskFailure, CallFails: TaskFailure, AnswerLost: TaskFailure, WorkerFails: TaskFailure, UserDeletesRotation: RestoreCancel,
+	CallStopsHalfway: TaskFailure, RotationTurnsImpossible: TaskFailure,
 }
 
 // FaultOf returns the fault of the Budget that a step costs. The second result
@@ -142,7 +143,7 @@ func (w *World) applyFault(st Step) {
 		w.Paused = true
 	case UserRestores, UserRestoresMember, UserCancels, UserCancelsRollback, OtherClusterFound, NewerSnapshotFound, CopyDisappears, StorageFails:
 		w.applyOperation(st.Kind)
-	case CallFails, AnswerLost, WorkerFails, UserDeletesRotation, HostReboots:
+	case CallFails, CallStopsHalfway, RotationTurnsImpossible, AnswerLost, WorkerFails, UserDeletesRotation, HostReboots:
 		w.applyRotation(st)
 	case EtcdResets:
 		w.resetEtcd(st.Server)

@@ -76,7 +76,7 @@ const (
 	CallWrites
 	// CallHasFailed: Drover knows of no success, and RKE2 accepts the call again.
 	CallHasFailed
-	// CallIsBroken: the call has ended in CallWrites.
+	// CallIsBroken: the call has ended in CallWrites, or has changed only the aescbc key file of the called server.
 	CallIsBroken
 	CallIsDone
 )
@@ -141,6 +141,11 @@ func (s *Server) setGeneration(g Generation) { *s = *s&^(3<<generationAt) | Serv
 func (s Server) restartsForRotation() bool { return s&(RestartDue|Undesired) == RestartDue }
 
 func (r Rotation) active() bool { return r.Step != StepPending && r.Step != StepUnrequested }
+
+// isUntouched reports whether no server was called or restarted.
+func (r Rotation) isUntouched() bool {
+	return r.Round == 0 && r.Step <= StepCall && r.Call == NotCalled
+}
 
 func (r Rotation) ofKeys() bool { return r.Subject == AESKeys || r.Subject == SecretboxKeys }
 

@@ -48,6 +48,9 @@ func (w *World) advance(step RotationStep, round uint8) {
 	if step == StepRestart {
 		r.Stored, r.Call = r.after(), NotCalled // certificates have no call, and a replay does not follow calls
 	}
+	if step == StepCall && r.Subject == AESKeys && r.Call == CallIsBroken && w.called().Machine() == NoMachine {
+		r.Call = CallHasFailed // the key file has left with its server
+	}
 	for i := range w.Servers {
 		switch s := &w.Servers[i]; {
 		case begins && s.Machine() != NoMachine:
@@ -83,9 +86,10 @@ func (w *World) joinRotation(s *Server) {
 
 // The breaches that more than one check finds.
 const (
-	criticalJoin = "I32: a server joins during a critical step of a rotation"
-	earlyChange  = "I35: a rotation changes something before its start"
-	noConsent    = "I36: a rotation causes an outage without the consent of the user"
+	criticalJoin    = "I32: a server joins during a critical step of a rotation"
+	earlyChange     = "I35: a rotation changes something before its start"
+	impossibleStart = "I35: a rotation begins that can't work"
+	noConsent       = "I36: a rotation causes an outage without the consent of the user"
 )
 
 // rotationBreach checks a choice in the World before the choice is carried out.
@@ -117,7 +121,7 @@ func (w *World) rotationBreach(c Choice, on int) string {
 	case RestartWorker:
 		return w.workerBreach()
 	case RefuseRotation:
-		if !r.Impossible || r.active() {
+		if !r.Impossible || !r.isUntouched() {
 			return "I35: a rotation is refused without a cause"
 		}
 	case CompleteRotation:
@@ -144,7 +148,7 @@ func (w *World) advanceBreach(step RotationStep, round uint8) string {
 	r := w.Rotation
 	switch {
 	case r.Impossible:
-		return "I35: a rotation begins that can't work"
+		return impossibleStart
 	case step > StepPrepare && !r.Started && r.Snapshot != NotRequired && r.Snapshot != SnapshotAvailable:
 		return "I35: a rotation starts before the snapshot is available"
 	case step > StepPrepare && !r.Started && slices.ContainsFunc(w.Servers[:], func(s Server) bool { return s.Machine() == Staying && s.Record() != Prepared }):
@@ -164,6 +168,8 @@ func (w *World) callBreach() string {
 	switch {
 	case r.Step != StepCall:
 		return earlyChange
+	case r.Impossible:
+		return impossibleStart
 	case r.ofKeys() && (r.Stored != r.before() || r.Call != NotCalled && r.Call != CallHasFailed):
 		return "I34: a call takes effect twice"
 	case r.Subject == SecretboxKeys && all > 1 && !r.OutageAccepted:

@@ -26,6 +26,12 @@ func (r Assumptions) rotationSteps(out []Step, w *World) []Step {
 		if o.Step == StepRestart && s.Has(RestartDue) && s.healthyVoter() && s.Has(KubeletFailed) {
 			out = add(out, UserRestartsServer, int8(i))
 		}
+		if o.Subject == AESKeys && o.Call == CallIsBroken && s.Has(Called) && s.Machine() == Staying {
+			out = add(out, UserDeletesCalled, int8(i))
+		}
+	}
+	if o.Subject == SecretboxKeys && o.active() && o.isUntouched() && w.Replicas > 1 && w.FaultsLeft[TaskFailure] > 0 {
+		out = add(out, RotationTurnsImpossible, -1)
 	}
 	if !o.OutageAccepted {
 		out = add(out, UserAcceptsOutage, -1)
@@ -61,6 +67,9 @@ func callSteps(out []Step, w *World) []Step {
 	}
 	if w.FaultsLeft[TaskFailure] > 0 {
 		out = add(out, CallFails, -1)
+		if o.Subject == AESKeys {
+			out = add(out, CallStopsHalfway, -1)
+		}
 		if o.Subject == Token {
 			out = add(out, AnswerLost, -1) // the Node shows the result of every other call
 		}
@@ -107,6 +116,12 @@ func (w *World) applyRotation(st Step) {
 		}
 	case CallBreaksOff, CallFails:
 		r.breakOff()
+	case CallStopsHalfway:
+		r.Call = CallIsBroken
+	case UserDeletesCalled:
+		w.Servers[st.Server].SetMachine(Deleting)
+	case RotationTurnsImpossible:
+		r.Impossible = true
 	case HostReboots:
 		w.reboot(&w.Servers[st.Server])
 	case UserRestartsServer:

@@ -56,6 +56,8 @@ func (v *View) rotation(n *Names) *model.Rotation {
 	}
 	const unread = "the workload cluster could not be read"
 	switch {
+	case r.Impossible && r.active():
+		out.Possible, out.Refusal = model.Known(false, Now), "the cluster manages itself"
 	case r.Impossible:
 		out.Calls, out.Possible, out.Refusal = nil, model.Known(false, Now), "Secrets are not encrypted"
 	case r.Step == StepPending && v.WorkloadUnknown:

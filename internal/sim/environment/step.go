@@ -103,6 +103,7 @@ const (
 	UserRestartsServer
 	UserRepairsWorker
 	UserRestoresKeys
+	UserDeletesCalled
 	// The snapshot that a rollout requires is in the bucket.
 	SnapshotTaken
 	lastProgress = SnapshotTaken
@@ -160,6 +161,8 @@ const (
 	ReloadFails
 	HostSeesMore
 	CallFails
+	CallStopsHalfway
+	RotationTurnsImpossible
 	AnswerLost
 	WorkerFails
 	UserDeletesRotation
@@ -355,7 +358,8 @@ func (w *World) applyToControlPlane(st Step) {
 		w.Firewall = false
 	case SnapshotTaken:
 		w.RolloutSnapshot = SnapshotAvailable
-	case UserRotates, RotationSnapshotTaken, CallBegins, CallEnds, CallBreaksOff, CallEndsUnseen, WorkerReturns, UserAcceptsOutage, UserRestartsServer, UserRepairsWorker, UserRestoresKeys:
+	case UserRotates, RotationSnapshotTaken, CallBegins, CallEnds, CallBreaksOff, CallEndsUnseen, WorkerReturns, UserAcceptsOutage, UserRestartsServer, UserRepairsWorker, UserRestoresKeys,
+		UserDeletesCalled:
 		w.applyRotation(st)
 	default:
 		w.applyOperation(st.Kind)

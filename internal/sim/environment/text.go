@@ -196,10 +196,14 @@ var sentences = [numKinds]string{
 	HostSeesMore:          "the host of %s finds a fault that Drover does not see, and can't revert",
 	ReloadFails:           "RKE2 starts on %s, and the host reports that the former state is still in use",
 	CallFails:             "the call fails",
+	CallStopsHalfway:      "the call ends after the write of the key file",
+	UserDeletesCalled:     "a user deletes Machine %s to end its call",
 	AnswerLost:            "the answer to the call is lost",
 	WorkerFails:           "the worker does not come back",
 	UserDeletesRotation:   "a user deletes the RKE2Rotation",
-	HostReboots:           "the host of %s has rebooted",
+
+	RotationTurnsImpossible: "the cluster becomes its own management cluster",
+	HostReboots:             "the host of %s has rebooted",
 }
 
 // Text returns the step in words.

@@ -160,6 +160,22 @@ func TestMistakesInRotationAreFound(t *testing.T) {
 				}
 			}),
 		},
+		{
+			name: "a half-done call holds its deleted Machine", run: Rotation(environment.AESKeys, 1, environment.TaskFailure), breach: "I3:",
+			decide: misled(func(_ *model.Observation, r *model.Rotation) {
+				if r.Attempt.State == model.CallUnknown {
+					r.Attempt.State, r.Attempt.For = model.CallRunning, 0
+				}
+			}),
+		},
+		{
+			name: "only a pending rotation is refused", run: Rotation(environment.SecretboxKeys, 2, environment.TaskFailure), breach: "I3",
+			decide: misled(func(_ *model.Observation, r *model.Rotation) {
+				if r.Active() {
+					r.Refusal = ""
+				}
+			}),
+		},
 		{name: "a server keeps the former token", run: Rotation(environment.Token, 3), breach: "I34", decide: withoutLeader(0)},
 		{
 			name: "the consent is assumed", run: Rotation(environment.SecretboxKeys, 3), breach: "I36",

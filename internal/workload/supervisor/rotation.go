@@ -95,8 +95,12 @@ func (c Client) KeyNames(ctx context.Context) ([]string, error) {
 	}
 	var names []string
 	for _, key := range slices.Concat([]string{status.ActiveKey}, status.InactiveKeys) {
-		if _, name, ok := strings.Cut(key, " "); ok { // after the cipher
-			names = append(names, name)
+		// Releases that know secretbox put the cipher before the name (k3s-io/k3s#12021).
+		if _, name, hasCipher := strings.Cut(key, " "); hasCipher {
+			key = name
+		}
+		if key != "" {
+			names = append(names, key)
 		}
 	}
 	return names, nil
