@@ -15,7 +15,7 @@ import (
 	"github.com/drover-project/drover/internal/model"
 )
 
-// removeKeyFiles ends both "remove" and "move".
+// removeKeyFiles matches the advice to move the files, and the advice to remove them.
 const removeKeyFiles = "move " + keyFile + " and " + stageFile + " on that server"
 
 // deleteMachine removes a server with its Node, as the Machine controller does after the planner has stepped back.

@@ -76,6 +76,9 @@ func (v *View) rotation(n *Names) *model.Rotation {
 func (v *View) attempt(n *Names) model.CallAttempt {
 	r := v.Rotation
 	a := model.CallAttempt{State: callStates[r.Call], For: longAgo, Message: "the call has not succeeded"}
+	if r.Subject == AESKeys && r.Call == CallIsBroken {
+		a.Message = halfDoneCall
+	}
 	if r.ofKeys() && v.WorkloadUnknown {
 		a.State = model.CallUnknown
 	}
@@ -175,7 +178,11 @@ var waysOut = [...]struct {
 	words string
 }{
 	{UserAcceptsOutage, "acceptOutage"}, {UserRestoresKeys, "restore"}, {UserRestartsServer, "systemctl restart rke2-server"}, {UserRepairsWorker, "repair the worker"},
+	{UserDeletesCalled, halfDoneCall},
 }
+
+// halfDoneCall is the message of a call for aescbc keys that has ended halfway. Only the observation knows that way out.
+const halfDoneCall = "the call has ended halfway, so delete the Machine"
 
 // AdviceOf returns what the waits of a decision ask an operator to do about a rotation.
 func AdviceOf(d *model.Decision, v *View) Advice {
@@ -185,7 +192,8 @@ func AdviceOf(d *model.Decision, v *View) Advice {
 	}
 	for _, w := range d.Waits {
 		for i, way := range waysOut {
-			if w.NeedsOperator && slices.ContainsFunc(w.Blockers, func(b model.Blocker) bool { return strings.Contains(b.Unblock, way.words) }) {
+			unblocks := slices.ContainsFunc(w.Blockers, func(b model.Blocker) bool { return strings.Contains(b.Unblock, way.words) })
+			if w.NeedsOperator && (unblocks || way.step == UserDeletesCalled && strings.Contains(w.Message, way.words)) {
 				out |= 1 << i
 			}
 		}

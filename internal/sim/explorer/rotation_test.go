@@ -162,8 +162,8 @@ func TestMistakesInRotationAreFound(t *testing.T) {
 		},
 		{
 			name: "a half-done call holds its deleted Machine", run: Rotation(environment.AESKeys, 1, environment.TaskFailure), breach: "I3:",
-			decide: misled(func(_ *model.Observation, r *model.Rotation) {
-				if r.Attempt.State == model.CallUnknown {
+			decide: misled(func(s *model.Observation, r *model.Rotation) {
+				if r.Attempt.State == model.CallUnknown && s.Machines[0].Deleting {
 					r.Attempt.State, r.Attempt.For = model.CallRunning, 0
 				}
 			}),
