@@ -117,7 +117,7 @@ func (c Caller) workloadWrites(s *scope.Scope, calls []model.Call) (out []laterW
 		}})
 	}
 	if willNeedGate(s, calls) {
-		object := gateMeta(gateName + "-")
+		object := gateMeta(gateName) // with a fixed name, the same refusal has the same message
 		add("a ValidatingAdmissionPolicy", func(ctx context.Context, c client.Client) error {
 			return c.Create(ctx, gatePolicy(object, s.Operation.Name))
 		})

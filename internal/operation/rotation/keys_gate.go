@@ -69,8 +69,8 @@ func gateBinding(object metav1.ObjectMeta) *admissionv1.ValidatingAdmissionPolic
 	}
 }
 
-func gateMeta(prefix string) metav1.ObjectMeta {
-	return metav1.ObjectMeta{Name: prefix + rand.String(5), Labels: map[string]string{gateLabel: gateName}}
+func gateMeta(name string) metav1.ObjectMeta {
+	return metav1.ObjectMeta{Name: name, Labels: map[string]string{gateLabel: gateName}}
 }
 
 // willNeedGate reports whether one of the calls needs the gate. A call is only made when exactly the desired servers exist.
@@ -136,7 +136,7 @@ func (c Caller) createGate(ctx context.Context, s *scope.Scope, r *operation.Rot
 		return "", err
 	}
 	prefix := gateName + "-" + r.ID + "-"
-	object := gateMeta(prefix)
+	object := gateMeta(prefix + rand.String(5))
 	if at := slices.IndexFunc(existing, func(p metav1.PartialObjectMetadata) bool { return strings.HasPrefix(p.Name, prefix) }); at >= 0 {
 		object.Name = existing[at].Name
 	} else if err := cluster.Client().Create(ctx, gatePolicy(object, s.Operation.Name)); err != nil {
