@@ -42,7 +42,9 @@ func (c *Changer) Follow(ctx context.Context, s *Subject) error {
 	r, _ := RecordOf(current)
 	switch r.Step {
 	case model.StepPrepare:
-		r.State, r.Message, err = Prepared(ctx, cluster, r.ID, s.node())
+		r.State, r.Message, err = Prepared(ctx, cluster, s.task(r, nodetask.Prepare), func(ctx context.Context) (nodetask.Task, error) {
+			return c.restartTask(ctx, s, r)
+		})
 	case model.StepDrain:
 		r.State, r.Message, err = c.drain(ctx, cluster, s, r)
 	case model.StepSwitch:
@@ -68,10 +70,18 @@ func hasWork(m *clusterv1.Machine) bool {
 	return r.State == model.ChangeRunning || LostRecord(m)
 }
 
-// Prepared returns the result of the Prepare with an ID.
-func Prepared(ctx context.Context, cluster *workload.Cluster, id, node string) (model.ChangeState, string, error) {
-	result, err := nodetask.Look(ctx, cluster.Client(), nodetask.Task{ID: id, Verb: nodetask.Prepare, Node: node})
+// Prepared returns the result of a Prepare. If the pod waits for its input, Prepared sends the task that render returns.
+func Prepared(ctx context.Context, cluster *workload.Cluster, task nodetask.Task, render func(context.Context) (nodetask.Task, error)) (model.ChangeState, string, error) {
+	result, err := nodetask.Look(ctx, cluster.Client(), task)
 	switch result.State {
+	case nodetask.AwaitsInput:
+		if task, err = render(ctx); err == nil {
+			err = nodetask.Send(ctx, cluster, task)
+		}
+		if refused := (nodetask.Refused{}); errors.As(err, &refused) {
+			return model.ChangeBlocked, refused.Reason, nil
+		}
+		return model.ChangeRunning, "", err
 	case nodetask.Pending, nodetask.Running:
 		return model.ChangeRunning, result.Message, err
 	case nodetask.Succeeded:

@@ -2,6 +2,7 @@ package inplace
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -9,10 +10,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/bootstrapdata"
 	"github.com/drover-project/drover/internal/hostchange"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/workload/nodetask"
 )
 
 // IsDue reports whether a server has to restart for the current round of a rotation.
@@ -39,6 +42,17 @@ func States(s *scope.Scope, m *clusterv1.Machine, now time.Time) (from, to desir
 		restart.TokenHash = r.ToToken
 	}
 	return desired.State{Version: m.Spec.Version}, desired.State{Version: m.Spec.Version, Restart: restart}
+}
+
+// restartTask renders the Prepare of a rotation again. The error is a Refused if the user has to correct a Secret.
+func (c *Changer) restartTask(ctx context.Context, s *Subject, r Record) (task nodetask.Task, err error) {
+	task = s.task(r, nodetask.Prepare)
+	task.HealthTimeout = time.Duration(r.HealthTimeoutSeconds) * time.Second
+	task.Change, err = c.render(ctx, s, desired.State{Version: r.Version}, desired.State{Version: r.Version, Restart: r.Restart})
+	if fault := (*bootstrapdata.Wait)(nil); errors.As(err, &fault) {
+		err = nodetask.Refused{Reason: fault.Message}
+	}
+	return task, err
 }
 
 // IsRotation reports whether the change is a restart for a rotation.

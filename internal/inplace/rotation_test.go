@@ -11,6 +11,7 @@ import (
 
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
@@ -43,6 +44,13 @@ func (w *world) editConfig(change func(*bootstrapv1.RKE2Config)) {
 	w.g.Expect(w.Management.Update(w.t.Context(), config)).To(Succeed())
 }
 
+func (w *world) podRuns() {
+	pod := &w.tasks()[0]
+	running := corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}
+	pod.Status = corev1.PodStatus{Phase: corev1.PodRunning, ContainerStatuses: []corev1.ContainerStatus{{Name: "task", State: running}}}
+	w.g.Expect(api.Status().Update(w.t.Context(), pod)).To(Succeed())
+}
+
 // staged prepares the change, and returns the files that the host gets.
 func (w *world) staged() map[string]string {
 	w.t.Helper()
@@ -51,6 +59,14 @@ func (w *world) staged() map[string]string {
 	secret, files := &corev1.Secret{}, map[string]string{}
 	if pod := &w.tasks()[0]; w.rotation != nil && w.rotation.What == model.EncryptionKeys {
 		packed, err := base64.StdEncoding.DecodeString(pod.Spec.Containers[0].Env[0].Value)
+		w.g.Expect(err).NotTo(HaveOccurred())
+		secret.Data = map[string][]byte{"": packed}
+	} else if w.rotation != nil && w.rotation.What == model.Token {
+		w.g.Expect(api.Get(w.t.Context(), client.ObjectKeyFromObject(pod), secret)).To(MatchError(apierrors.IsNotFound, "no Secret"))
+		w.podRuns()
+		w.g.Expect([]model.ChangeState{w.follow().State, w.follow().State}).To(HaveEach(model.ChangeRunning))
+		w.g.Expect(w.execs.Inputs(pod.Name)).To(HaveLen(1))
+		packed, err := base64.StdEncoding.DecodeString(w.execs.Inputs(pod.Name)[0])
 		w.g.Expect(err).NotTo(HaveOccurred())
 		secret.Data = map[string][]byte{"": packed}
 	} else {
@@ -144,6 +160,25 @@ func TestRestartNeedsTheKeptToken(t *testing.T) {
 	expectBlocked()
 	w.AddSecret(secrets.FormerToken(w.rotation.ToToken), map[string][]byte{"value": []byte("edited")})
 	expectBlocked()
+}
+
+func TestTokenThatCannotBeSentBlocksThePreparation(t *testing.T) {
+	for cause, spoil := range map[string]func(*world){
+		"a policy": func(w *world) { w.execs.Refuse("a policy") },
+		secrets.FormerToken(secrets.TokenHash(newToken)): func(w *world) {
+			kept := metav1.ObjectMeta{Namespace: clustertest.Namespace, Name: secrets.FormerToken(w.rotation.ToToken)}
+			w.g.Expect(w.Management.Delete(t.Context(), &corev1.Secret{ObjectMeta: kept})).To(Succeed())
+		},
+	} {
+		w := newWorld(t)
+		w.keepToken(newToken)
+		w.rotate(model.Token, model.ReplaceToken)
+		w.g.Expect(w.prepare()).To(Succeed())
+		w.podRuns()
+		spoil(w)
+		w.g.Expect(w.follow()).To(And(HaveField("State", model.ChangeBlocked), HaveField("Message", ContainSubstring(cause))))
+		w.g.Expect(w.tasks()).To(BeEmpty())
+	}
 }
 
 func TestRestartWithoutAnRKE2Config(t *testing.T) {

@@ -60,11 +60,12 @@ type world struct {
 	// rotation is the rotation in progress, nil for none.
 	rotation          *operation.Rotation
 	secretsUnreadable bool
+	execs             *clustertest.Execs
 }
 
 func newWorld(t *testing.T) *world {
 	t.Helper()
-	w := &world{World: clustertest.New(t, 0), t: t, g: NewWithT(t), now: time.Unix(1800000000, 0), created: map[string]int{}}
+	w := &world{World: clustertest.New(t, 0), t: t, g: NewWithT(t), now: time.Unix(1800000000, 0), created: map[string]int{}, execs: clustertest.ServeExecs(t)}
 	m := w.AddServer(0)
 	w.node = w.addNode()
 	m.Status.NodeRef.Name = w.node
@@ -105,8 +106,8 @@ func (w *world) GetUncachedClient(context.Context, client.ObjectKey) (client.Cli
 	}), nil
 }
 
-func (*world) GetRESTConfig(context.Context, client.ObjectKey) (*rest.Config, error) {
-	return &rest.Config{}, nil
+func (w *world) GetRESTConfig(context.Context, client.ObjectKey) (*rest.Config, error) {
+	return w.execs.Config, nil
 }
 
 func (w *world) addNode() string {

@@ -37,7 +37,7 @@ func (c *Cluster) DialPod(ctx context.Context, namespace, pod string, port int) 
 }
 
 func (c *Cluster) forward(ctx context.Context, namespace, pod string, port int) (net.Conn, error) {
-	target, err := podURL(c.config, namespace, pod)
+	target, err := podURL(c.config, namespace, pod, "portforward")
 	if err != nil {
 		return nil, err
 	}
@@ -57,12 +57,12 @@ func (c *Cluster) forward(ctx context.Context, namespace, pod string, port int) 
 	return &conn{Conn: socket, frame: holder.DataBufferSize()}, nil
 }
 
-func podURL(config *rest.Config, namespace, pod string) (*url.URL, error) {
+func podURL(config *rest.Config, namespace, pod, subresource string) (*url.URL, error) {
 	core := *config
 	core.APIPath, core.GroupVersion = "/api", &corev1.SchemeGroupVersion
 	base, path, err := rest.DefaultServerUrlFor(&core)
 	if err != nil {
 		return nil, err
 	}
-	return base.JoinPath(path, "namespaces", namespace, "pods", pod, "portforward"), nil
+	return base.JoinPath(path, "namespaces", namespace, "pods", pod, subresource), nil
 }

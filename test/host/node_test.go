@@ -99,6 +99,9 @@ func (n *node) start(task nodetask.Task) func() nodetask.Result {
 	n.pods++
 	root := fmt.Sprint("/run/pod-", n.pods)
 	n.runPod(root, pod, secrets.Items)
+	if task.Change.Rotation.Token != "" {
+		must(n.t, nodetask.Send(ctx, runningPod{n, c, root}, task))
+	}
 
 	return func() nodetask.Result {
 		n.t.Helper()

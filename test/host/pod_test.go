@@ -21,12 +21,15 @@ func TestPodStartsWithEachLayoutOfImageAndHost(t *testing.T) {
 	n.Run(splitHost)
 	inline := n.change(release)
 	inline.Settings, inline.Files, inline.Source, inline.Rotation.Keys = nil, nil, hostchange.Source{}, hostchange.KeysReload
+	withToken := inline
+	withToken.Rotation = hostchange.Rotation{Token: secret + "-new"}
 	for host, root := range map[string]string{"debian": "", "sles": "/split"} {
 		for name, image := range map[string]string{"empty": emptyImage, "split": splitImage, "merged": mergedImage, "busybox": busyboxImage} {
 			n.podHost, n.podImage = root, image
 			n.prepare(host+"-"+name, n.change(release), nodetask.Succeeded)
 			n.do(nodetask.Read, host+"-"+name, nodetask.Canceled)
 		}
+		n.prepare(host+"-token", withToken, nodetask.Succeeded)
 		n.prepare(host+"-inline", inline, nodetask.Blocked, "encryption-config.json is missing")
 	}
 }

@@ -4,11 +4,14 @@ package host
 
 import (
 	"cmp"
+	"context"
 	"encoding/json"
 	"fmt"
+	"io"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
 // Commands that create the root file system of an image, with the layouts of /lib and /lib64 that are in use.
@@ -71,4 +74,29 @@ func (n *node) runPod(bundle string, pod *corev1.Pod, secrets []corev1.Secret) {
 	n.Put(bundle+"/config.json", spec, 0o600)
 	// A host has no keyring, and not all controllers of control groups.
 	n.Run("cd " + bundle + "; (runc --rootless=true run --no-new-keyring ${PWD##*/} && echo 0 >code || echo 1 >code) </dev/null >log 2>&1 &")
+}
+
+// runningPod is a cluster with the pod of a bundle.
+type runningPod struct {
+	n      *node
+	api    client.Client
+	bundle string
+}
+
+func (p runningPod) Client() client.Client { return p.api }
+
+// Exec waits for the container, and runs the command there with runc.
+func (p runningPod) Exec(_ context.Context, _, _, _ string, command []string, input io.Reader) (string, error) {
+	data, err := io.ReadAll(input)
+	if err != nil {
+		return "", err
+	}
+	p.n.Put(p.bundle+"/input", data, 0o600)
+	enter := "cd " + p.bundle + "; "
+	p.n.Run(enter + "until [ -s code ] || runc --rootless=true state ${PWD##*/} 2>/dev/null | grep -q '\"running\"'; do sleep 0.1; done")
+	line := "cat input | runc --rootless=true exec ${PWD##*/}"
+	for _, word := range command {
+		line += " " + shellWord(word)
+	}
+	return p.n.Try(enter + line + " 2>>log")
 }

@@ -36,6 +36,8 @@ type worker struct {
 	pool    *clusterv1.MachinePool
 	// group is the paused MachineDeployment or MachinePool, empty for none.
 	group string
+	// copied is true if the provider ID may be that of another Node. The worker then has no Machine and no pool.
+	copied bool
 }
 
 // owners finds the Machine and the MachinePool of Nodes. The Machines belong to the cache, and must not be changed.
@@ -83,6 +85,15 @@ func (o *owners) loadPools(ctx context.Context) error {
 
 // of returns the worker of a Node, which may be nil.
 func (v *visit) of(ctx context.Context, name string, node *corev1.Node) (worker, error) {
+	n, err := v.claimedBy(ctx, name, node)
+	if node != nil && n.mayBeCopy(v.roster.hosts[node.Spec.ProviderID]) {
+		n = worker{what: n.what, servers: n.servers, node: node, copied: true}
+	}
+	return n, err
+}
+
+// claimedBy returns the worker that a Node claims to be, by its name or its provider ID.
+func (v *visit) claimedBy(ctx context.Context, name string, node *corev1.Node) (worker, error) {
 	o := v.owners
 	n := worker{what: v.r.What, servers: v.s.Machines, node: node, machine: o.byNode[name]}
 	if node == nil {
@@ -96,8 +107,7 @@ func (v *visit) of(ctx context.Context, name string, node *corev1.Node) (worker,
 	}
 	for i := range o.pools {
 		pool := &o.pools[i]
-		if node.Spec.ProviderID != "" && slices.Contains(pool.Spec.ProviderIDList, node.Spec.ProviderID) ||
-			slices.ContainsFunc(pool.Status.NodeRefs, func(ref corev1.ObjectReference) bool { return ref.Name == name }) {
+		if node.Spec.ProviderID != "" && slices.Contains(pool.Spec.ProviderIDList, node.Spec.ProviderID) || poolNames(pool, name) {
 			if n.pool = pool; annotations.HasPaused(pool) {
 				n.group = "MachinePool " + pool.Name
 			}
@@ -150,6 +160,8 @@ func (n worker) exemption() string {
 		return "virtual"
 	case n.spec() == nil && !reportsFlags && !strings.Contains(info.KubeletVersion, "+rke2"):
 		return "no RKE2"
+	case n.copied:
+		return copiedID
 	case n.what == model.Token && n.machine == nil && n.pool == nil:
 		return "no Machine" // a stranger may have joined the Node with the former token
 	default:
@@ -176,6 +188,8 @@ func (n worker) unfit() string {
 	switch {
 	case n.group != "":
 		return n.group + " is paused"
+	case n.unconfirmed() != "":
+		return "the status of " + n.unconfirmed() + " does not name the Node"
 	case !n.node.DeletionTimestamp.IsZero():
 		return "the Node is being deleted"
 	case !inplace.IsReady(n.node):

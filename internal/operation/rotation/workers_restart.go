@@ -169,7 +169,7 @@ func (t *restart) await(ctx context.Context) error {
 	if err := t.record(next); err != nil || !hasFailed(next) {
 		return err
 	}
-	return nodetask.Remove(ctx, t.cluster.Client(), t.node.Name) // the Secret of the task contains a token
+	return nodetask.Remove(ctx, t.cluster.Client(), t.node.Name)
 }
 
 func (t *restart) prepare(ctx context.Context) error {
@@ -184,7 +184,7 @@ func (t *restart) prepare(ctx context.Context) error {
 	case now.State == "":
 		state, message, err = t.startPrepare(ctx)
 	default:
-		state, message, err = inplace.Prepared(ctx, t.cluster, now.Task, now.Node)
+		state, message, err = inplace.Prepared(ctx, t.cluster, t.task(nodetask.Prepare), t.preparation)
 	}
 	switch {
 	case err != nil:
@@ -200,17 +200,25 @@ func (t *restart) prepare(ctx context.Context) error {
 	return t.end(ctx, t.at(model.StepPrepare, model.ChangeBlocked, cmp.Or(message, "the host has not ended the preparation in time")))
 }
 
-func (t *restart) startPrepare(ctx context.Context) (model.ChangeState, string, error) {
-	task := t.task(nodetask.Prepare)
+// preparation returns the task Prepare with its change. The error is a Refused if the user has to correct a Secret.
+func (t *restart) preparation(ctx context.Context) (task nodetask.Task, err error) {
+	task = t.task(nodetask.Prepare)
 	task.HealthTimeout = t.s.ControlPlane.Spec.Rollout.InPlace.HealthTimeout()
-	var err error
-	if task.Change, err = t.change(ctx, t.worker); err == nil {
+	if task.Change, err = t.change(ctx, t.worker); errors.As(err, new(*secrets.ContentError)) {
+		err = nodetask.Refused{Reason: err.Error()}
+	}
+	return task, err
+}
+
+func (t *restart) startPrepare(ctx context.Context) (model.ChangeState, string, error) {
+	task, err := t.preparation(ctx)
+	if err == nil {
 		err = t.claim(ctx, t.machine)
 	}
 	if err == nil {
 		err = nodetask.Start(ctx, t.cluster.Client(), task)
 	}
-	if errors.As(err, &nodetask.Refused{}) || errors.As(err, new(*secrets.ContentError)) {
+	if errors.As(err, &nodetask.Refused{}) {
 		return model.ChangeBlocked, err.Error(), nil
 	}
 	return model.ChangeRunning, "", err

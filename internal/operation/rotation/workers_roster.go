@@ -35,7 +35,9 @@ type roster struct {
 	mark string
 	// entries are the Nodes without the mark, by name.
 	entries map[string]*entry
-	listed  time.Time
+	// hosts are the names of all workers' Nodes, by provider ID.
+	hosts  map[string][]string
+	listed time.Time
 	// reported is the last event about the Nodes that are left out.
 	reported string
 	// notReady is when the Node of a failed restart was last seen not Ready.
@@ -98,25 +100,38 @@ func (w *Workers) rosterOf(s *scope.Scope, r *operation.Rotation) *roster {
 
 // list renews all entries. Only the first list adds entries.
 func (v *visit) list(ctx context.Context) error {
-	entries := map[string]*entry{}
-	var failed error
+	var nodes []corev1.Node
+	hosts := map[string][]string{}
 	err := v.cluster.EachWorker(ctx, func(node *corev1.Node) {
+		hosts[node.Spec.ProviderID] = append(hosts[node.Spec.ProviderID], node.Name)
+		node.ManagedFields, node.Status.Images = nil, nil // the largest parts
+		nodes = append(nodes, *node)
+	})
+	if err != nil {
+		return err
+	}
+	delete(hosts, "")
+	v.roster.hosts = hosts
+	entries := map[string]*entry{}
+	for i := range nodes {
+		node := &nodes[i]
 		e := v.roster.entries[node.Name]
 		if v.roster.entries == nil && !slices.Contains(v.s.NodeNames(), node.Name) {
 			e = &entry{name: node.Name, uid: node.UID}
 		}
-		if e == nil || failed != nil {
-			return
+		if e == nil {
+			continue
 		}
-		var n worker
-		if n, failed = v.of(ctx, node.Name, node); e.update(n, v.roster.mark) {
+		n, err := v.of(ctx, node.Name, node)
+		if err != nil {
+			return err
+		}
+		if e.update(n, v.roster.mark) {
 			entries[node.Name] = e
 		}
-	})
-	if err = cmp.Or(err, failed); err == nil {
-		v.roster.entries, v.roster.listed = entries, v.now()
 	}
-	return err
+	v.roster.entries, v.roster.listed = entries, v.now()
+	return nil
 }
 
 // update notes the state of the worker. The result is false if the Node has restarted or is gone.
@@ -212,8 +227,11 @@ func (ro *roster) left() (n int) {
 
 // leftOut names the Nodes that do not restart, with the consequence. The text is empty if there is none.
 func (ro *roster) leftOut(s *scope.Scope, what model.RotationSubject) string {
-	var nodes []string
+	var nodes, copies []string
 	for _, e := range ro.entries {
+		if e.exemption == copiedID {
+			copies = append(copies, e.name)
+		}
 		if e.exemption != "" {
 			nodes = append(nodes, e.name+" ("+e.exemption+")")
 		}
@@ -225,6 +243,9 @@ func (ro *roster) leftOut(s *scope.Scope, what model.RotationSubject) string {
 	if what == model.Token {
 		consequence = fmt.Sprintf("These Nodes keep working, but can't join again with the former token. "+
 			"Delete the Nodes that you don't know. On the others, put the token of Secret %s-token into RKE2's configuration", s.Cluster.Name)
+	}
+	if len(copies) > 0 {
+		consequence += ". Check first the Nodes that have the provider ID of another Node, because a stranger may have joined them: " + some(copies)
 	}
 	return fmt.Sprintf("The rotation leaves out the Nodes %s. %s", some(nodes), consequence)
 }

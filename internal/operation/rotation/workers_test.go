@@ -89,6 +89,8 @@ func TestNoWorkerRestartsWithoutARecord(t *testing.T) {
 	w.addWorkers("a")
 	_, err := w.reconcile()
 	w.Expect(err).NotTo(HaveOccurred())
+	_, err = w.reconcile() // sends the token
+	w.Expect(err).NotTo(HaveOccurred())
 	w.hostsWork()
 	r, conflict := w.stored, errors.New("conflict")
 	w.Expect(w.workers.Follow(w.ctx, w.s, &r, func() error { return conflict })).To(MatchError(conflict))
@@ -274,6 +276,7 @@ func TestJoiningWorkersDelayASharedToken(t *testing.T) {
 	w.Expect(w.workers.Obstacle(w.ctx, w.s, model.Token)).To(BeEmpty())
 
 	w.addPool("growing")
+	w.nameNode("a", "")
 	m := w.machine("a")
 	m.Spec.Bootstrap.DataSecretName = new("a")
 	w.Expect(w.Management.Update(w.ctx, m)).To(Succeed())

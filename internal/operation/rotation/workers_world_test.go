@@ -5,7 +5,9 @@ import (
 	"bytes"
 	"compress/gzip"
 	"context"
+	"encoding/base64"
 	"io"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -14,6 +16,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/uuid"
+	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/events"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -50,6 +53,7 @@ type workerWorld struct {
 	prepared  map[string]map[string]string
 	restarted []string
 	begun     map[string]bool
+	execs     *clustertest.Execs
 }
 
 // rotatedToken is the new token of a rotation. The Secret of the cluster has another one, as after a sync from Git.
@@ -59,7 +63,7 @@ func newWorkerWorld(t *testing.T, what model.RotationSubject) *workerWorld {
 	w := &workerWorld{
 		World: clustertest.New(t, 0), WithT: NewWithT(t), ctx: t.Context(), now: time.Unix(1800000000, 0), events: events.NewFakeRecorder(100),
 		stored:  operation.Rotation{ID: "id", What: what, Step: model.RotationWorkers},
-		answers: map[string]string{}, prepared: map[string]map[string]string{}, begun: map[string]bool{},
+		answers: map[string]string{}, prepared: map[string]map[string]string{}, begun: map[string]bool{}, execs: clustertest.ServeExecs(t),
 	}
 	after := func(err error, obj client.Object) error {
 		if err != nil {
@@ -100,8 +104,17 @@ func newWorkerWorld(t *testing.T, what model.RotationSubject) *workerWorld {
 
 func (w *workerWorld) startManager() {
 	w.workers = &Workers{Recorder: w.events, Changer: &inplace.Changer{
-		Client: w.Management, Live: w.Management, Clusters: workload.New(w.Connections()), Now: func() time.Time { return w.now },
+		Client: w.Management, Live: w.Management, Clusters: workload.New(withExecs{w.Connections(), w.execs}), Now: func() time.Time { return w.now },
 	}}
+}
+
+type withExecs struct {
+	workload.Connections
+	execs *clustertest.Execs
+}
+
+func (c withExecs) GetRESTConfig(context.Context, client.ObjectKey) (*rest.Config, error) {
+	return c.execs.Config, nil
 }
 
 func (w *workerWorld) addNode(name string, changes ...func(*corev1.Node)) {
@@ -130,12 +143,13 @@ func (w *workerWorld) addConfig(name string) clusterv1.MachineSpec {
 	}}
 }
 
-// addWorkers creates Machines and their Nodes. As after a move, only the provider ID connects the two.
+// addWorkers creates Machines and their Nodes.
 func (w *workerWorld) addWorkers(names ...string) {
 	for _, name := range names {
 		m := &clusterv1.Machine{ObjectMeta: w.meta(name), Spec: w.addConfig(name)}
 		m.Spec.ProviderID, m.Labels[clusterv1.MachineDeploymentNameLabel] = "lab://"+name, "md-"+name
 		w.Create(w.Management, m)
+		w.nameNode(name, name)
 		w.addNode(name)
 	}
 }
@@ -215,13 +229,23 @@ func (w *workerWorld) hostsWork() {
 	}
 }
 
-// receive unpacks the Secret of a Prepare. The result is false without the Secret.
+// receive unpacks the Secret or the input of a Prepare. Without both, the pod waits, and the result is false.
 func (w *workerWorld) receive(pod *corev1.Pod) bool {
 	secret := &corev1.Secret{}
-	if w.Workload.Get(w.ctx, client.ObjectKeyFromObject(pod), secret) != nil {
+	var packed io.Reader
+	switch inputs := w.execs.Inputs(pod.Name); {
+	case w.Workload.Get(w.ctx, client.ObjectKeyFromObject(pod), secret) == nil:
+		packed = bytes.NewReader(secret.Data["task.tar.gz"])
+	case len(inputs) > 0:
+		packed = base64.NewDecoder(base64.StdEncoding, strings.NewReader(inputs[0]))
+	case slices.ContainsFunc(pod.Spec.Volumes, func(v corev1.Volume) bool { return v.Secret != nil }):
+		return false
+	default:
+		pod.Status.ContainerStatuses = []corev1.ContainerStatus{{State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}}}
+		w.Expect(w.Workload.Status().Update(w.ctx, pod)).To(Succeed())
 		return false
 	}
-	unzipped, err := gzip.NewReader(bytes.NewReader(secret.Data["task.tar.gz"]))
+	unzipped, err := gzip.NewReader(packed)
 	w.Expect(err).NotTo(HaveOccurred())
 	files, archive := map[string]string{}, tar.NewReader(unzipped)
 	for header, err := archive.Next(); err == nil; header, err = archive.Next() {
@@ -229,6 +253,7 @@ func (w *workerWorld) receive(pod *corev1.Pod) bool {
 			files[header.Name] = strings.TrimSpace(string(content))
 		}
 	}
+	w.Expect(secret.Name != "" && files["token"] != "").To(BeFalse(), "a token has passed through etcd")
 	w.prepared[pod.Spec.NodeName] = files
 	return true
 }

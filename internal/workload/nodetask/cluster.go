@@ -37,7 +37,8 @@ func Start(ctx context.Context, c client.Client, t Task) error {
 	if err != nil {
 		return err
 	}
-	if exists && resultOf(t.Verb, pod).State == Absent {
+	// An earlier Drover has created pods that read a token from a Secret.
+	if exists && (resultOf(t.Verb, pod).State == Absent || t.needsInput() && hasSecret(pod)) {
 		if err := remove(ctx, c, pod); err != nil {
 			return err
 		}
@@ -157,14 +158,17 @@ func createPod(ctx context.Context, c client.Client, t Task, data []byte) (*core
 	return pod, creationError("pod", t, c.Create(ctx, pod))
 }
 
+// cause returns the text of an error without the task's ID, which differs for each attempt.
+func (t Task) cause(err error) string {
+	return strings.ReplaceAll(err.Error(), t.meta().Name, "drover-"+string(t.Verb))
+}
+
 func creationError(kind string, t Task, err error) error {
 	switch {
 	case err == nil:
 		return nil
 	case apierrors.IsForbidden(err) || apierrors.IsInvalid(err) || apierrors.IsBadRequest(err):
-		// The name contains the ID, which differs for each attempt.
-		cause := strings.ReplaceAll(err.Error(), t.meta().Name, "drover-"+string(t.Verb))
-		return Refused{oneLine(fmt.Sprintf("the workload cluster refuses the task's %s for Node %s: %s", kind, t.Node, cause))}
+		return Refused{oneLine(fmt.Sprintf("the workload cluster refuses the task's %s for Node %s: %s", kind, t.Node, t.cause(err)))}
 	default:
 		return fmt.Errorf("failed to create the task's %s for Node %s: %w", kind, t.Node, err)
 	}

@@ -15,11 +15,14 @@ import (
 )
 
 const (
+	containerName = "task"
 	archiveFolder = "/task"
 	archiveKey    = "task.tar.gz"
-	// componentLabel has the value inline on a pod that contains its archive.
+	// componentLabel is on the pod of a Prepare without a Secret: the pod contains its archive, or gets it from Send.
 	componentLabel = "app.kubernetes.io/component"
 	inline         = "inline"
+	lacksInput     = "lacks-input"
+	hasInput       = "has-input"
 )
 
 func nodeHash(node string) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(node)))[:10] }
@@ -48,7 +51,8 @@ func (t Task) isInline() bool {
 
 // hasSecret reports whether the pod of a task reads its archive from a Secret.
 func hasSecret(pod metav1.Object) bool {
-	return strings.HasPrefix(pod.GetName(), "drover-"+string(Prepare)+"-") && pod.GetLabels()[componentLabel] != inline
+	without := slices.Contains([]string{inline, lacksInput, hasInput}, pod.GetLabels()[componentLabel])
+	return strings.HasPrefix(pod.GetName(), "drover-"+string(Prepare)+"-") && !without
 }
 
 // command returns the command of a task's container. The arguments of the host's shell follow.
@@ -59,6 +63,8 @@ func (t Task) command(p platform) []string {
 	switch {
 	case t.isInline():
 		line = `echo "$ARCHIVE" | ` + enter + "/usr/bin/base64 -d | " + enter + shell
+	case t.needsInput():
+		line = awaitInput(enter) + enter + "/usr/bin/base64 -d <" + inputFile + " | " + enter + shell
 	case t.Verb == Prepare:
 		line = "exec " + enter + shell + " <" + archiveFolder + "/" + archiveKey
 	}
@@ -73,7 +79,7 @@ func newPod(t Task, host corev1.NodeSystemInfo, p platform, borrowed image, arch
 		Tolerations:                  []corev1.Toleration{{Operator: corev1.TolerationOpExists}},
 		AutomountServiceAccountToken: ptr.To(false), EnableServiceLinks: ptr.To(false), TerminationGracePeriodSeconds: ptr.To[int64](1),
 		Containers: []corev1.Container{{
-			Name: "task", Image: borrowed.name, ImagePullPolicy: borrowed.policy, WorkingDir: "/", Env: neutralEnvironment(),
+			Name: containerName, Image: borrowed.name, ImagePullPolicy: borrowed.policy, WorkingDir: "/", Env: neutralEnvironment(),
 			Command: t.command(p),
 			Args:    []string{script("migrate.sh", "entry.sh"), "task", string(t.Verb), t.ID},
 			SecurityContext: &corev1.SecurityContext{
@@ -83,10 +89,13 @@ func newPod(t Task, host corev1.NodeSystemInfo, p platform, borrowed image, arch
 		}},
 	}}
 	mountHost(pod, host, p)
-	if t.isInline() {
+	switch {
+	case t.needsInput():
+		pod.Labels[componentLabel] = lacksInput
+	case t.isInline():
 		pod.Labels[componentLabel] = inline
 		pod.Spec.Containers[0].Env = append([]corev1.EnvVar{{Name: "ARCHIVE", Value: base64.StdEncoding.EncodeToString(archive)}}, neutralEnvironment()...)
-	} else if t.Verb == Prepare {
+	case t.Verb == Prepare:
 		mount(pod, "task", archiveFolder, corev1.VolumeSource{Secret: &corev1.SecretVolumeSource{SecretName: pod.Name, DefaultMode: ptr.To[int32](0o400)}})
 	}
 	return pod
@@ -113,6 +122,8 @@ func resultOf(verb Verb, pod *corev1.Pod) Result {
 		return Result{Absent, oneLine(fmt.Sprintf("%s has ended without a result: %s %s", subject, ended.Reason, ended.Message))}
 	case pod.Status.Phase == corev1.PodFailed || pod.Status.Phase == corev1.PodSucceeded:
 		return Result{Absent, oneLine(fmt.Sprintf("%s has ended without a result: %s %s", subject, pod.Status.Reason, pod.Status.Message))}
+	case container.Running != nil && pod.Labels[componentLabel] == lacksInput:
+		return Result{State: AwaitsInput}
 	case container.Running != nil || pod.Status.Phase == corev1.PodRunning:
 		return Result{State: Running}
 	case container.Waiting != nil && container.Waiting.Reason != "ContainerCreating":

@@ -45,6 +45,8 @@ const (
 	// Pending means that the pod has not started, and Running that the pod waits for the result.
 	Pending State = "Pending"
 	Running State = "Running"
+	// AwaitsInput means that the pod of a Prepare with a token runs, and waits for Send.
+	AwaitsInput State = "AwaitsInput"
 	// Succeeded means that the change is staged, or that RKE2 is healthy with the change.
 	Succeeded State = "Succeeded"
 	// Blocked means that Prepare has failed. Nothing has changed.
@@ -63,8 +65,8 @@ type Result struct {
 	Message string
 }
 
-// Refused is the error of a task whose pod was not created: a policy or a quota refuses the pod, or the node has no
-// image of RKE2 for the pod.
+// Refused is the error of a task that has not reached its host: a policy or a quota refuses the pod, the node has no
+// image of RKE2 for the pod, or the pod has not received its input.
 type Refused struct{ Reason string }
 
 // Error implements error.
