@@ -27,7 +27,9 @@ func TestAServerWithTheGuardComesBack(t *testing.T) {
 		"off during the call":      {replaceToken + "boot; boot", "old new new"},
 		"a reboot after each try":  {replaceToken + "start || boot", "old new"},
 		"an uncommitted page":      {replaceToken + "catch_up; echo " + oldToken + " >local; boot", "new old new"},
-		"another cause of failure": {"touch broken; start || rm broken; start || start", "old new old"},
+		"a canceled rotation":      {"touch broken; start || start || rm broken; start", "old old old"},
+		"another cause of failure": {replaceToken + "catch_up; touch broken; start || rm broken; start || start", "new old new"},
+		"a key only in the log":    {replaceToken + "catch_up; (cd data/server/db/etcd/member; mkdir wal; mv snap/db wal/0.wal; : >snap/db); boot", "old new"},
 		"an external datastore":    {external + "boot; " + replaceToken + "boot; boot", "old old new new"},
 		"a broken guard":           {"rm var/lib/rancher/drover/token-guard/key; boot", "old"},
 	} {
