@@ -18,6 +18,7 @@ import (
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/operation"
 	"github.com/drover-project/drover/internal/operation/progress"
+	"github.com/drover-project/drover/internal/operation/rotation"
 )
 
 // Reconciler reports the progress of RKE2Rotations. All inputs are watched and come from the cache. Each write of a
@@ -95,5 +96,9 @@ func (r *Reconciler) finish(ctx context.Context, object *controlplanev1.RKE2Rota
 			return err
 		}
 	}
-	return r.report(ctx, object, ended(op.Record))
+	end := ended(op.Record)
+	if op.Phase() == operation.Completed {
+		end.message = rotation.Conclusion(object, end.message)
+	}
+	return r.report(ctx, object, end)
 }

@@ -72,6 +72,10 @@ func (e effects) describe(c *Console, cluster client.ObjectKey) {
 	}
 	c.field("Servers", "RKE2 restarts %s on %s", times, servers)
 	c.field("Workers", "%s", workers)
+	if e.spec.What == controlplanev1.RotateToken {
+		c.field("Afterwards", "Only the new token opens new snapshots. Renew your copy outside the management cluster: kubectl drover export %s -n %s --output-file FILE",
+			cluster.Name, cluster.Namespace)
+	}
 	if e.servers == 1 {
 		c.field("Outage", "The Kubernetes API can be unavailable during each restart. Workloads keep running.")
 	}

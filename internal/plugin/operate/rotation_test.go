@@ -163,6 +163,7 @@ func TestEffectsOfRotations(t *testing.T) {
 			for _, text := range c.want {
 				w.Expect(w.output()).To(ContainSubstring(text))
 			}
+			w.Expect(strings.Contains(w.output(), "kubectl drover export prod -n "+w.cluster.Namespace+" --output-file")).To(Equal(c.options.What == token))
 			w.Expect(strings.Contains(w.output(), "\nOutage")).To(Equal(c.outage))
 			w.Expect(w.onlyRotation().Spec).To(Equal(controlplanev1.RKE2RotationSpec{
 				ClusterName: "prod", What: c.options.What, AcceptOutage: c.consent, SkipSnapshot: c.options.SkipSnapshot,
