@@ -28,10 +28,14 @@ import (
 )
 
 // api is the workload cluster. Evictions and admission need a real API server.
-var api client.WithWatch
+var (
+	api       client.WithWatch
+	apiConfig *rest.Config
+)
 
 func TestMain(m *testing.M) {
 	os.Exit(apiserver.Main(m, apiserver.Options{}, func(_ context.Context, s *apiserver.Server) error {
+		apiConfig = s.Config
 		scheme, err := apiserver.Scheme()
 		if err == nil {
 			api, err = client.NewWithWatch(s.Config, client.Options{Scheme: scheme})
@@ -106,13 +110,15 @@ func (w *world) GetUncachedClient(context.Context, client.ObjectKey) (client.Cli
 	}), nil
 }
 
-func (w *world) GetRESTConfig(context.Context, client.ObjectKey) (*rest.Config, error) {
-	return w.execs.Config, nil
+func (*world) GetRESTConfig(context.Context, client.ObjectKey) (*rest.Config, error) {
+	return apiConfig, nil
 }
 
 func (w *world) addNode() string {
 	node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{GenerateName: "n-"}}
 	node.Status.Images = []corev1.ContainerImage{{Names: []string{"docker.io/rancher/mirrored-pause:3.6"}}}
+	node.Status.Addresses = []corev1.NodeAddress{{Type: corev1.NodeInternalIP, Address: "127.0.0.1"}}
+	node.Status.DaemonEndpoints.KubeletEndpoint.Port = w.execs.Port
 	w.Create(api, node)
 	w.t.Cleanup(func() { _ = api.Delete(context.WithoutCancel(w.t.Context()), node) })
 	return node.Name

@@ -3,7 +3,9 @@ package clustertest
 import (
 	"bufio"
 	"context"
+	"encoding/pem"
 	"io"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"sync"
@@ -16,8 +18,9 @@ import (
 
 // Execs serves exec with the code of container runtimes. Each pod reads one line, as the pod of a task does.
 type Execs struct {
-	// Config reaches the server.
+	// Config reaches the server as an API server. On Port of 127.0.0.1, the server is the kubelet for a real API server.
 	Config *rest.Config
+	Port   int32
 
 	mu      sync.Mutex
 	inputs  map[string][]string
@@ -28,9 +31,12 @@ type Execs struct {
 func ServeExecs(t *testing.T) *Execs {
 	e, mux := &Execs{inputs: map[string][]string{}}, http.NewServeMux()
 	mux.HandleFunc("/api/v1/namespaces/kube-system/pods/{pod}/exec", e.serve)
-	server := httptest.NewServer(mux)
+	mux.HandleFunc("/exec/kube-system/{pod}/task", e.serve)
+	server := httptest.NewTLSServer(mux)
 	t.Cleanup(server.Close)
 	e.Config = &rest.Config{Host: server.URL}
+	e.Config.CAData = pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw})
+	e.Port = int32(server.Listener.Addr().(*net.TCPAddr).Port)
 	return e
 }
 
@@ -57,7 +63,7 @@ func (e *Execs) serve(w http.ResponseWriter, req *http.Request) {
 		return
 	}
 	query := req.URL.Query()
-	streams := &remotecommand.Options{Stdin: query.Get("stdin") == "true", Stdout: query.Get("stdout") == "true"}
+	streams := &remotecommand.Options{Stdin: query.Has("stdin") || query.Has("input"), Stdout: query.Has("stdout") || query.Has("output")}
 	remotecommand.ServeExec(w, req, e, req.PathValue("pod"), "", query.Get("container"), query["command"], streams,
 		time.Minute, time.Minute, remotecommand.SupportedStreamingProtocols)
 }
