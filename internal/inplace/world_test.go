@@ -28,10 +28,14 @@ import (
 )
 
 // api is the workload cluster. Evictions and admission need a real API server.
-var api client.WithWatch
+var (
+	api       client.WithWatch
+	apiConfig *rest.Config
+)
 
 func TestMain(m *testing.M) {
 	os.Exit(apiserver.Main(m, apiserver.Options{}, func(_ context.Context, s *apiserver.Server) error {
+		apiConfig = s.Config
 		scheme, err := apiserver.Scheme()
 		if err == nil {
 			api, err = client.NewWithWatch(s.Config, client.Options{Scheme: scheme})
@@ -60,11 +64,12 @@ type world struct {
 	// rotation is the rotation in progress, nil for none.
 	rotation          *operation.Rotation
 	secretsUnreadable bool
+	execs             *clustertest.Execs
 }
 
 func newWorld(t *testing.T) *world {
 	t.Helper()
-	w := &world{World: clustertest.New(t, 0), t: t, g: NewWithT(t), now: time.Unix(1800000000, 0), created: map[string]int{}}
+	w := &world{World: clustertest.New(t, 0), t: t, g: NewWithT(t), now: time.Unix(1800000000, 0), created: map[string]int{}, execs: clustertest.ServeExecs(t)}
 	m := w.AddServer(0)
 	w.node = w.addNode()
 	m.Status.NodeRef.Name = w.node
@@ -106,12 +111,14 @@ func (w *world) GetUncachedClient(context.Context, client.ObjectKey) (client.Cli
 }
 
 func (*world) GetRESTConfig(context.Context, client.ObjectKey) (*rest.Config, error) {
-	return &rest.Config{}, nil
+	return apiConfig, nil
 }
 
 func (w *world) addNode() string {
 	node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{GenerateName: "n-"}}
 	node.Status.Images = []corev1.ContainerImage{{Names: []string{"docker.io/rancher/mirrored-pause:3.6"}}}
+	node.Status.Addresses = []corev1.NodeAddress{{Type: corev1.NodeInternalIP, Address: "127.0.0.1"}}
+	node.Status.DaemonEndpoints.KubeletEndpoint.Port = w.execs.Port
 	w.Create(api, node)
 	w.t.Cleanup(func() { _ = api.Delete(context.WithoutCancel(w.t.Context()), node) })
 	return node.Name

@@ -1,0 +1,35 @@
+package workload
+
+import (
+	"context"
+	"io"
+	"net/http"
+	"net/url"
+	"strings"
+
+	"k8s.io/client-go/tools/remotecommand"
+	"k8s.io/streaming/pkg/httpstream/wsstream"
+)
+
+// Exec runs a command in a container of a pod, as `kubectl exec --stdin` does, and returns the standard output.
+// The API server neither stores the input nor writes the input to its audit log. A connection that ends early may give
+// no error, so only the output proves that the command has run. The command must not wait for the end of the input.
+func (c *Cluster) Exec(ctx context.Context, namespace, pod, container string, command []string, input io.Reader) (string, error) {
+	ctx, cancel := context.WithTimeout(ctx, TimeoutsOf(ctx).Total())
+	defer cancel()
+	target, err := podURL(c.config, namespace, pod, "exec")
+	if err != nil {
+		return "", err
+	}
+	target.RawQuery = url.Values{"container": {container}, "command": command, "stdin": {"true"}, "stdout": {"true"}}.Encode()
+	// Kubernetes before 1.30 has only v4, which can't end the input. The handshake of SPDY would ignore the deadline.
+	executor, err := remotecommand.NewWebSocketExecutorForProtocols(c.config, http.MethodGet, target.String(), "v5."+wsstream.ChannelWebSocketProtocol, "v4."+wsstream.ChannelWebSocketProtocol)
+	if err != nil {
+		return "", err
+	}
+	var output strings.Builder
+	if err := executor.StreamWithContext(ctx, remotecommand.StreamOptions{Stdin: input, Stdout: &output}); err != nil {
+		return "", err
+	}
+	return output.String(), nil
+}
