@@ -291,7 +291,8 @@ func (b *Bucket) PutFile(ctx context.Context, name, path string, metadata map[st
 }
 
 // Delete deletes an object and the extra metadata that RKE2 stored with the
-// object. An object that does not exist is not an error.
+// object. An object that does not exist is not an error: Google Cloud Storage
+// responds with 404 for such a key, where other services respond with 204.
 func (b *Bucket) Delete(ctx context.Context, name string) error {
 	if !isFileName(name) {
 		return invalidName("delete", name)
@@ -299,7 +300,8 @@ func (b *Bucket) Delete(ctx context.Context, name string) error {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	for _, key := range []string{b.key(path.Join(notesFolder, name)), b.key(name)} {
-		if err := b.client.RemoveObject(ctx, b.name, key, minio.RemoveObjectOptions{}); err != nil {
+		err := b.client.RemoveObject(ctx, b.name, key, minio.RemoveObjectOptions{})
+		if err != nil && !errors.Is(classify(err), ErrNotFound) {
 			return b.failed("delete", name, err)
 		}
 	}

@@ -48,6 +48,33 @@ func TestObjects(t *testing.T) {
 	g.Expect(s.Keys()).To(HaveLen(1))
 }
 
+func TestDeletionContinuesAfterAMissingKey(t *testing.T) {
+	for name, keys := range map[string][]string{
+		"only the file": {"prod/a"}, "only RKE2's metadata": {"prod/.metadata/a"}, "neither": nil,
+	} {
+		t.Run(name, func(t *testing.T) {
+			g := NewWithT(t)
+			s, settings := buckettest.Start(t)
+			for _, key := range keys {
+				s.Store(key, []byte("data"), time.Now())
+			}
+			b, err := bucket.New(settings)
+			g.Expect(err).NotTo(HaveOccurred())
+			g.Expect(b.Delete(t.Context(), "a")).To(Succeed())
+			g.Expect(s.Keys()).To(BeEmpty())
+		})
+	}
+}
+
+func TestDeletionInAMissingBucketFails(t *testing.T) {
+	g := NewWithT(t)
+	_, settings := buckettest.Start(t)
+	settings.Bucket = "other"
+	b, err := bucket.New(settings)
+	g.Expect(err).NotTo(HaveOccurred())
+	g.Expect(b.Delete(t.Context(), "a")).To(MatchError(bucket.ErrNoBucket))
+}
+
 func TestErrors(t *testing.T) {
 	s, settings := buckettest.Start(t)
 	for name, test := range map[string]struct {

@@ -20,13 +20,15 @@ import (
 // Secret is the secret key of the service.
 const Secret = "hunter2"
 
-// Service is as much of S3 as the client uses. The laboratory has a real one.
+// Service is as much of S3 as the client uses. The laboratory has a real one. Like
+// Google Cloud Storage, Service responds with 404 to the deletion of a missing key.
 type Service struct {
 	mu      sync.Mutex
 	objects map[string]stored
 	uploads map[string]*upload
 	started int
 	down    bool
+	keeping bool
 	// failing and damaging are numbers of requests to come.
 	failing, damaging int
 }
@@ -36,6 +38,14 @@ func (s *Service) SetDown(down bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.down = down
+}
+
+// KeepObjects makes the service respond to each deletion with 404 and delete nothing,
+// as a gateway does that has no route for deletions.
+func (s *Service) KeepObjects() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.keeping = true
 }
 
 // Fail makes the service respond to the next n requests that it is not available.
@@ -102,7 +112,7 @@ func (s *Service) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	key, ok := strings.CutPrefix(r.URL.Path, "/snapshots/")
 	if !ok {
-		w.WriteHeader(http.StatusNotFound)
+		notFound(w, "NoSuchBucket")
 		return
 	}
 	w.Header().Set("Etag", `"0"`)
@@ -117,11 +127,11 @@ func (s *Service) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		if content, ok := s.receive(w, r); ok {
 			s.objects[key] = stored{content: content, metadata: r.Header, modified: time.Now()}
 		}
+	case !exists, r.Method == http.MethodDelete && s.keeping:
+		notFound(w, "NoSuchKey")
 	case r.Method == http.MethodDelete:
 		delete(s.objects, key)
 		w.WriteHeader(http.StatusNoContent)
-	case !exists:
-		w.WriteHeader(http.StatusNotFound)
 	default:
 		for name, values := range object.metadata {
 			if strings.HasPrefix(name, "X-Amz-Meta-") {
@@ -132,6 +142,14 @@ func (s *Service) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Length", strconv.Itoa(len(object.content)))
 		_, _ = w.Write(object.content)
 	}
+}
+
+func notFound(w http.ResponseWriter, code string) {
+	w.WriteHeader(http.StatusNotFound)
+	_ = xml.NewEncoder(w).Encode(struct {
+		XMLName xml.Name `xml:"Error"`
+		Code    string
+	}{Code: code})
 }
 
 func (s *Service) list(begin string) listing {

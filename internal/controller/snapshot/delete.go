@@ -88,7 +88,23 @@ func (r *Reconciler) deleteFile(ctx context.Context, s *controlplanev1.RKE2Snaps
 	if err := r.confirmDeletion(ctx, s, t); err != nil {
 		return err
 	}
-	return b.Delete(ctx, o.Name)
+	return deleteAndCheck(ctx, b, o.Name)
+}
+
+// deleteAndCheck looks for the file after its deletion, because a 404 from a proxy also
+// counts as a deletion.
+func deleteAndCheck(ctx context.Context, b *bucket.Bucket, name string) error {
+	if err := b.Delete(ctx, name); err != nil {
+		return err
+	}
+	switch _, err := b.Stat(ctx, name); {
+	case err == nil:
+		return kept{errors.New("the bucket still contains the file after the request to delete the file")}
+	case errors.Is(err, bucket.ErrNotFound):
+		return nil
+	default:
+		return err
+	}
 }
 
 // confirmDeletion reads without a cache, after the bucket has responded. Snapshots of other

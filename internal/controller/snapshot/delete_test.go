@@ -90,6 +90,15 @@ func TestFileOfAFormerTokenIsDeleted(t *testing.T) {
 	f.Expect(f.s3.Keys()).To(BeEmpty())
 }
 
+func TestFileThatSurvivesItsDeletionIsReported(t *testing.T) {
+	f := running(t)
+	s := f.available("mine", token)
+	f.s3.KeepObjects()
+	f.delete(s)
+	f.awaitGone(s)
+	f.awaitKeptEvent("still contains the file")
+}
+
 func TestFileStaysForASecondSnapshot(t *testing.T) {
 	f := running(t)
 	first := f.available("first", token)
