@@ -28,13 +28,8 @@ func (a *Actor) createMachine(ctx context.Context, s *scope.Scope, act model.Cre
 	if err := a.deleteUnused(ctx, s); err != nil {
 		return fmt.Errorf("failed to create server: %w", err)
 	}
-	// If two controllers act at the same time, the optimistic lock of this patch
-	// stops one of them.
-	_, recorded := s.ControlPlane.Annotations[controlplanev1.FirstServerByAnnotation]
-	if first := act.Purpose == model.First || act.Purpose == model.Restored && !s.InitializedOnRecord(); first && !recorded {
-		if err := a.annotateControlPlane(ctx, s, controlplanev1.FirstServerByAnnotation, controlplanev1.FirstServerByDrover); err != nil {
-			return err
-		}
+	if err := a.recordOrigin(ctx, s, act.Purpose); err != nil {
+		return err
 	}
 	server, err := desired.NewServer(s.ControlPlane, s.Cluster, s.Template.Object, desired.Name(s.ControlPlane, a.Suffix()), act.FailureDomain)
 	if err != nil {
@@ -42,6 +37,9 @@ func (a *Actor) createMachine(ctx context.Context, s *scope.Scope, act model.Cre
 	}
 	server.Machine.Annotations[controlplanev1.CreatedAtAnnotation] = a.Now().UTC().Format(time.RFC3339)
 	server.Machine.Annotations[controlplanev1.SequenceAnnotation] = strconv.Itoa(desired.NextSequence(s.Machines))
+	if prefix := desired.RecordedSnapshotPrefix(s.ControlPlane, s.Machines); prefix != "" {
+		server.Machine.Annotations[desired.SnapshotPrefixAnnotation] = prefix
+	}
 	if act.Purpose == model.Restored {
 		if !s.Operation.Is(operation.Restores) || s.Operation.Record == nil {
 			return refuse("the data of the restore are not verified")

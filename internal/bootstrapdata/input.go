@@ -1,6 +1,7 @@
 package bootstrapdata
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -144,6 +145,9 @@ func clusterSettings(t *Target, controlPlane *controlplanev1.RKE2ControlPlane, w
 	// All servers must have the same domain. Servers of adopted clusters do not use the domain of the Cluster.
 	if !desired.Adopted(controlPlane) {
 		settings.Domain = network.ServiceDomain
+	}
+	if t.IsServer() {
+		settings.SnapshotPrefix = cmp.Or(desired.SnapshotPrefix(controlPlane), desired.SnapshotPrefix(t.Machine))
 	}
 	return settings
 }

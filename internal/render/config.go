@@ -1,6 +1,7 @@
 package render
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -10,6 +11,9 @@ import (
 
 // supervisorPort is the port at which nodes join. RKE2 does not allow another port.
 const supervisorPort = "9345"
+
+// DefaultSnapshotName is the default of RKE2's setting etcd-snapshot-name.
+const DefaultSnapshotName = "etcd-snapshot"
 
 // settings contains the keys of RKE2's config.yaml. RKE2 defines names and meaning:
 // https://docs.rke2.io/reference/server_config and https://docs.rke2.io/reference/linux_agent_config.
@@ -60,7 +64,7 @@ func nodeSettings(in *Input) settings {
 		s.setString("agent-token", in.AgentToken)
 		s.addCluster(in)
 		s.addServer(&in.Server)
-		s.addEtcd(&in.Server.Etcd)
+		s.addEtcd(&in.Server.Etcd, in.Cluster.SnapshotPrefix)
 		s.addS3(in)
 		s.addDatastore(in)
 	}
@@ -164,7 +168,7 @@ func (s settings) addServer(server *controlplanev1.RKE2ServerConfig) {
 }
 
 // addEtcd adds the settings of embedded etcd and of snapshots.
-func (s settings) addEtcd(etcd *controlplanev1.EtcdConfig) {
+func (s settings) addEtcd(etcd *controlplanev1.EtcdConfig, prefix string) {
 	s.setBool("etcd-expose-metrics", etcd.ExposeMetrics)
 	s.addComponent("etcd", "etcd-arg", etcd.CustomConfig)
 	backup := &etcd.BackupConfig
@@ -172,6 +176,10 @@ func (s settings) addEtcd(etcd *controlplanev1.EtcdConfig) {
 		s["etcd-disable-snapshots"] = *backup.DisableAutomaticSnapshots
 	}
 	s.setString("etcd-snapshot-name", backup.SnapshotName)
+	if backup.S3 != nil && prefix != "" {
+		// In the bucket, RKE2 deletes the old files that begin with this name, also those of other clusters.
+		s["etcd-snapshot-name"] = prefix + cmp.Or(backup.SnapshotName, DefaultSnapshotName)
+	}
 	s.setString("etcd-snapshot-schedule-cron", backup.ScheduleCron)
 	s.setString("etcd-snapshot-retention", backup.Retention)
 	s.setString("etcd-snapshot-dir", backup.Directory)

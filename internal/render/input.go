@@ -105,6 +105,8 @@ type Cluster struct {
 	// Domain is the DNS domain of the cluster, used if the settings of the servers contain no domain. Empty means
 	// RKE2's default.
 	Domain string
+	// SnapshotPrefix precedes the name of scheduled snapshots if there is a bucket. May be empty.
+	SnapshotPrefix string
 }
 
 // CAs are the certificate authorities of a cluster.

@@ -32,6 +32,9 @@ func (u *Upkeep) records(ctx context.Context, s *scope.Scope) error {
 	if s.InitializedOnRecord() && !recorded(updated, controlplanev1.InitializedAnnotation) {
 		metav1.SetMetaDataAnnotation(&updated.ObjectMeta, controlplanev1.InitializedAnnotation, "true")
 	}
+	if prefix := desired.RecordedSnapshotPrefix(updated, s.Machines); prefix != "" {
+		metav1.SetMetaDataAnnotation(&updated.ObjectMeta, desired.SnapshotPrefixAnnotation, prefix)
+	}
 	if last := updated.Status.LastRemediation; last != nil && !recorded(updated, controlplanev1.RemediationInProgressAnnotation) && recordIsMissing(s, *last) {
 		metav1.SetMetaDataAnnotation(&updated.ObjectMeta, controlplanev1.RemediationInProgressAnnotation, desired.RemediationRecord(*last))
 	}

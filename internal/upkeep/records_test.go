@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/workload/clustertest"
 )
@@ -57,6 +58,13 @@ func TestRecordsSurviveAReplacementOfTheObject(t *testing.T) {
 			}
 		}
 	}
+	prefixed := func(w *clustertest.World) {
+		m := w.AddServer(8)
+		metav1.SetMetaDataAnnotation(&m.ObjectMeta, desired.SnapshotPrefixAnnotation, "id-012345678-")
+		if err := w.Management.Update(t.Context(), m); err != nil {
+			t.Fatal(err)
+		}
+	}
 	agentToken, etcdCA := secrets.Names("c").AgentToken, secrets.Names("c").EtcdCA
 	for name, test := range map[string]struct {
 		world []func(*clustertest.World)
@@ -65,6 +73,7 @@ func TestRecordsSurviveAReplacementOfTheObject(t *testing.T) {
 		"no server yet":            {nil, nil},
 		"the first server starts":  {[]func(*clustertest.World){servers(1)}, map[string]string{firstServer: "drover"}},
 		"a running cluster":        {[]func(*clustertest.World){servers(3), up}, map[string]string{firstServer: "drover", initialized: "true"}},
+		"a prefix of snapshots":    {[]func(*clustertest.World){servers(2), up, prefixed}, map[string]string{firstServer: "drover", initialized: "true", desired.SnapshotPrefixAnnotation: "id-012345678-"}},
 		"all servers gone":         {[]func(*clustertest.World){up}, map[string]string{firstServer: "drover", initialized: "true"}},
 		"an adopted cluster":       {[]func(*clustertest.World){servers(3), up, without(agentToken)}, map[string]string{initialized: "true"}},
 		"an adopted legacy one":    {[]func(*clustertest.World){servers(3), up, without(agentToken, etcdCA)}, map[string]string{initialized: "true", legacy: ""}},

@@ -17,6 +17,7 @@ import (
 	"github.com/drover-project/drover/internal/backup/filename"
 	"github.com/drover-project/drover/internal/backup/storage"
 	"github.com/drover-project/drover/internal/controller/operation"
+	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/secrets"
 )
 
@@ -74,6 +75,9 @@ func (r *Reconciler) deleteFile(ctx context.Context, s *controlplanev1.RKE2Snaps
 	}
 	if o.Metadata[bucket.TokenHash] == "" || filename.TakenAt(o.Name).IsZero() {
 		return kept{errors.New("the file lacks the name or the metadata of a snapshot")}
+	}
+	if desired.IsForeignFile(t.ControlPlane, o.Name) {
+		return kept{errors.New("the name shows that the file belongs to another cluster, or to an earlier Cluster with this name")}
 	}
 	own, err := r.tokensOf(ctx, t.Cluster)
 	if err != nil {

@@ -1,6 +1,7 @@
 package snapshot
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -18,6 +19,7 @@ import (
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/backup/bucket"
 	"github.com/drover-project/drover/internal/controller/operation"
+	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/operation/restore"
@@ -41,6 +43,8 @@ type listing struct {
 	all []bucket.Object
 	// own are the newest snapshots of the cluster, the newest first.
 	own []bucket.Object
+	// foreign is the name of one snapshot of another cluster, empty if none was found.
+	foreign string
 }
 
 // clusterOf returns the name of a control plane's Cluster. Cluster API sets the owner and
@@ -84,7 +88,8 @@ func (r *Reconciler) list(ctx context.Context, cp *controlplanev1.RKE2ControlPla
 	if failure != nil {
 		return r.RetryAfter, r.publish(ctx, cp, unlisted(cp, failure))
 	}
-	return listInterval, errors.Join(r.mirror(ctx, cp, t.Cluster.Name, found), r.publish(ctx, cp, judge(cp, found.own, time.Now())))
+	status := r.reportShared(cp, found.foreign, judge(cp, found.own, time.Now()))
+	return listInterval, errors.Join(r.mirror(ctx, cp, t.Cluster.Name, found), r.publish(ctx, cp, status))
 }
 
 // read lists the bucket. The time limit leaves time to report a slow bucket.
@@ -99,7 +104,14 @@ func (r *Reconciler) read(ctx context.Context, cp *controlplanev1.RKE2ControlPla
 	if out.all, err = b.List(ctx, ""); err != nil {
 		return listing{}, err
 	}
-	snapshots := restore.Snapshots(out.all)
+	var snapshots []bucket.Object
+	for _, o := range restore.Snapshots(out.all) {
+		if desired.IsForeignFile(cp, o.Name) {
+			out.foreign = cmp.Or(out.foreign, o.Name)
+		} else {
+			snapshots = append(snapshots, o)
+		}
+	}
 	for _, o := range snapshots[:min(len(snapshots), mostExamined)] {
 		hash, err := r.hashOf(ctx, cp, b, o)
 		if err == nil {
@@ -110,7 +122,9 @@ func (r *Reconciler) read(ctx context.Context, cp *controlplanev1.RKE2ControlPla
 			if out.own = append(out.own, o); len(out.own) == mostListed {
 				return out, nil
 			}
-		case !errors.Is(err, errOtherCluster) && !errors.Is(err, bucket.ErrNotFound) && !errors.Is(err, bucket.ErrInvalidName):
+		case errors.Is(err, errOtherCluster):
+			out.foreign = cmp.Or(out.foreign, o.Name)
+		case !errors.Is(err, bucket.ErrNotFound) && !errors.Is(err, bucket.ErrInvalidName):
 			return listing{}, err
 		}
 	}
@@ -141,13 +155,15 @@ func (r *Reconciler) mirror(ctx context.Context, cp *controlplanev1.RKE2ControlP
 		return fmt.Errorf("failed to list RKE2Snapshots: %w", err)
 	}
 	var errs []error
-	surplus := formerRollouts(known.Items)
+	surplus := formerRollouts(cp, known.Items)
 	for i := range known.Items {
 		s := &known.Items[i]
 		_, scheduled := s.Labels[controlplanev1.ScheduledSnapshotLabel]
+		// The RKE2Snapshots of an earlier Cluster with this name stay for a restore.
+		inherited := desired.IsForeignFile(cp, s.Spec.File) && contains(found.all, s.Spec.File)
 		switch {
 		case !s.DeletionTimestamp.IsZero() || annotations.HasPaused(s):
-		case scheduled && !contains(found.own, s.Spec.File), slices.Contains(surplus, s.Name):
+		case scheduled && !inherited && !contains(found.own, s.Spec.File), slices.Contains(surplus, s.Name):
 			// The label may have been removed since, to keep the snapshot.
 			errs = append(errs, client.IgnoreNotFound(r.Client.Delete(ctx, s, client.Preconditions{UID: &s.UID, ResourceVersion: &s.ResourceVersion})))
 		case conditions.IsTrue(s, controlplanev1.SnapshotAvailableCondition) && !contains(found.all, s.Status.File):

@@ -8,6 +8,7 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/backup/filename"
+	"github.com/drover-project/drover/internal/management/desired"
 )
 
 const (
@@ -36,10 +37,13 @@ func (s beforeRollout) follows(previous beforeRollout) bool {
 }
 
 // formerRollouts returns the names of the snapshots from before rollouts that are no longer
-// kept. The file is deleted with the RKE2Snapshot.
-func formerRollouts(all []controlplanev1.RKE2Snapshot) []string {
+// kept. The file is deleted with the RKE2Snapshot. Snapshots of an earlier Cluster with the
+// same name do not count, and stay.
+func formerRollouts(cp *controlplanev1.RKE2ControlPlane, all []controlplanev1.RKE2Snapshot) []string {
 	var out []string
-	rollouts := byRollout(all)
+	rollouts := byRollout(slices.DeleteFunc(slices.Clone(all), func(s controlplanev1.RKE2Snapshot) bool {
+		return !desired.HasOwnPrefix(cp, s.Spec.File)
+	}))
 	for i, rollout := range rollouts {
 		first, previous := rollout[0], rollout[0]
 		for j, s := range rollout {

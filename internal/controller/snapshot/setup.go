@@ -25,6 +25,7 @@ import (
 	"github.com/drover-project/drover/internal/backup/storage"
 	"github.com/drover-project/drover/internal/controller/eventseries"
 	"github.com/drover-project/drover/internal/controller/operation"
+	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/workload/connect"
@@ -53,12 +54,14 @@ type Reconciler struct {
 	source   func(context.Context, *controlplanev1.RKE2ControlPlane) (source, error)
 	// hashes contains the token hashes of files, because S3 needs a request for each.
 	hashes *lru.Cache
+	// shared contains the UIDs of the control planes whose shared folder was reported.
+	shared *lru.Cache
 }
 
 // SetupWithManager registers the controller that takes snapshots and the controller that
 // lists them.
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
-	r.RetryAfter, r.hashes = cmp.Or(r.RetryAfter, time.Minute), lru.New(20_000)
+	r.RetryAfter, r.hashes, r.shared = cmp.Or(r.RetryAfter, time.Minute), lru.New(20_000), lru.New(20_000)
 	r.recorder = eventseries.Recorder(mgr.GetEventRecorder("rke2-snapshot-controller"), mgr.GetScheme())
 	if r.source == nil {
 		r.source = r.member
@@ -78,10 +81,15 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 			ClusterName: clusterOf,
 			// A listing mostly waits, and an unreachable bucket must not delay the tokens of others.
 			Concurrency: 10, Timeout: 5 * time.Minute, Reconcile: r.list,
-			ControlPlaneChanged: recencyChanged, Gone: forget,
+			ControlPlaneChanged: listingOutdated, Gone: forget,
 			Watches: []operation.Watch{{Kind: &corev1.Secret{}, ClusterName: clusterOfToken}, {Kind: &controlplanev1.RKE2Snapshot{}, ClusterName: clusterOfRequested}},
 		}),
 	)
+}
+
+// listingOutdated reports whether a change of a control plane needs another listing.
+func listingOutdated(before, after *controlplanev1.RKE2ControlPlane) bool {
+	return recencyChanged(before, after) || desired.SnapshotPrefix(before) != desired.SnapshotPrefix(after)
 }
 
 // clusterOfToken returns the Cluster whose token a Secret contains.

@@ -14,6 +14,7 @@ import (
 	"github.com/drover-project/drover/internal/backup/bucket"
 	"github.com/drover-project/drover/internal/backup/file"
 	"github.com/drover-project/drover/internal/backup/filename"
+	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/workload/connect"
 )
@@ -58,25 +59,22 @@ func (r *Reconciler) file(ctx context.Context, s *controlplanev1.RKE2Snapshot, c
 	return b.Stat(ctx, name)
 }
 
-// defaultName is the default of RKE2's setting etcd-snapshot-name.
-const defaultName = "etcd-snapshot"
-
-// isScheduled reports whether a name begins like those of scheduled snapshots.
+// isScheduled reports whether a name begins like those of the cluster's scheduled snapshots.
 func isScheduled(cp *controlplanev1.RKE2ControlPlane, name string) bool {
-	return strings.HasPrefix(name, cmp.Or(cp.Spec.ServerConfig.Etcd.BackupConfig.SnapshotName, defaultName))
+	return strings.HasPrefix(name, desired.SnapshotPrefix(cp)+desired.ScheduledSnapshotName(cp))
 }
 
 // baseName returns the beginning of the name of a snapshot's file. RKE2 deletes old files
 // whose names begin with the name of scheduled snapshots (k3s-io/k3s: pkg/etcd/s3,
 // SnapshotRetention), so the name must not begin with that name, for any node.
 func baseName(snapshot string, cp *controlplanev1.RKE2ControlPlane) string {
-	scheduled := cmp.Or(cp.Spec.ServerConfig.Etcd.BackupConfig.SnapshotName, defaultName)
+	prefix, scheduled := desired.SnapshotPrefix(cp), desired.ScheduledSnapshotName(cp)
 	for _, base := range []string{snapshot, "keep-" + snapshot} {
-		if !isScheduled(cp, base) && !strings.HasPrefix(scheduled, base+"-") {
-			return base
+		if !strings.HasPrefix(base, scheduled) && !strings.HasPrefix(scheduled, base+"-") {
+			return prefix + base
 		}
 	}
-	return "saved-" + snapshot // the scheduled name begins with k
+	return prefix + "saved-" + snapshot // the scheduled name begins with k
 }
 
 // isOf reports whether a file has the name <base>-<node>-<seconds> and belongs to the

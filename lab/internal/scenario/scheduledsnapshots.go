@@ -31,7 +31,7 @@ func playScheduledSnapshots(ctx context.Context, r *Run) {
 	var files []string
 	folder := filepath.Join(r.dir, "management", "s3-data", c.Spec.Backups.Bucket, c.Spec.Name)
 	require(r.WaitFor(ctx, "a snapshot in the bucket", func(context.Context) (_ bool, _ string, err error) {
-		files, err = fs.Glob(os.DirFS(folder), "etcd-snapshot-*")
+		files, err = fs.Glob(os.DirFS(folder), "id-*-etcd-snapshot-*")
 		return len(files) > 0, "none", err
 	}))
 	// Drover reads the bucket at its start, and then only after minutes.
