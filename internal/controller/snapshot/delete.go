@@ -17,6 +17,7 @@ import (
 	"github.com/drover-project/drover/internal/backup/filename"
 	"github.com/drover-project/drover/internal/backup/storage"
 	"github.com/drover-project/drover/internal/controller/operation"
+	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/secrets"
 )
 
@@ -75,6 +76,9 @@ func (r *Reconciler) deleteFile(ctx context.Context, s *controlplanev1.RKE2Snaps
 	if o.Metadata[bucket.TokenHash] == "" || filename.TakenAt(o.Name).IsZero() {
 		return kept{errors.New("the file lacks the name or the metadata of a snapshot")}
 	}
+	if desired.IsForeignFile(t.ControlPlane, o.Name) {
+		return kept{errors.New("the name shows that the file belongs to another cluster, or to an earlier Cluster with this name")}
+	}
 	own, err := r.tokensOf(ctx, t.Cluster)
 	if err != nil {
 		return err
@@ -88,7 +92,23 @@ func (r *Reconciler) deleteFile(ctx context.Context, s *controlplanev1.RKE2Snaps
 	if err := r.confirmDeletion(ctx, s, t); err != nil {
 		return err
 	}
-	return b.Delete(ctx, o.Name)
+	return deleteAndCheck(ctx, b, o.Name)
+}
+
+// deleteAndCheck looks for the file after its deletion, because a 404 from a proxy also
+// counts as a deletion.
+func deleteAndCheck(ctx context.Context, b *bucket.Bucket, name string) error {
+	if err := b.Delete(ctx, name); err != nil {
+		return err
+	}
+	switch _, err := b.Stat(ctx, name); {
+	case err == nil:
+		return kept{errors.New("the bucket still contains the file after the request to delete the file")}
+	case errors.Is(err, bucket.ErrNotFound):
+		return nil
+	default:
+		return err
+	}
 }
 
 // confirmDeletion reads without a cache, after the bucket has responded. Snapshots of other
