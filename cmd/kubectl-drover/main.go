@@ -69,7 +69,7 @@ func root() *cobra.Command {
 		Annotations:   map[string]string{cobra.CommandDisplayNameAnnotation: "kubectl drover"},
 	}
 	c.AddCommand(explainCommand(), planCommand(), membersCommand(), snapshotCommand(), restoreCommand(), simulateCommand(), replayCommand(), versionCommand())
-	c.AddCommand(rotateCommand(), statusCommand(), uiCommand())
+	c.AddCommand(exportCommand(), rotateCommand(), statusCommand(), uiCommand())
 	c.SetVersionTemplate("{{.Version}}")
 	return c
 }

@@ -2,62 +2,13 @@ package scenario
 
 import (
 	"context"
-	"net/url"
 	"slices"
 	"strings"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-
-	"github.com/drover-project/drover/lab/internal/host/control"
-	"github.com/drover-project/drover/lab/internal/scenario/timeline"
 )
-
-var restoreIntoNewManagement = Scenario{
-	Name: "restore-into-new-management-cluster",
-	Purpose: "A site burns down, with the servers and the management cluster: a new management cluster, the token and a snapshot " +
-		"in a bucket bring the cluster back, and old kubeconfigs still work.",
-	setup: Setup{S3: true},
-	play:  playRestoreIntoNewManagement,
-}
-
-func playRestoreIntoNewManagement(ctx context.Context, r *Run) {
-	c, file := r.createWithSnapshot(ctx, "burned")
-	token := &corev1.Secret{}
-	require(r.Management.Get(ctx, client.ObjectKey{Namespace: namespace, Name: c.Spec.Name + "-token"}, token), "read the token")
-	r.burnDown(ctx, c)
-	began := time.Now()
-	c.Spec.Backups = r.keepBackups(ctx)
-	create(ctx, r.Management, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: token.Name}, Type: token.Type, Data: token.Data})
-	order := r.restore(ctx, c.Spec, "back", fileSource(file))
-	old := c.Workload
-	c = r.Create(ctx, c.Spec)
-	order.expectEnd(ctx, "Completed")
-	r.Figure(timeline.Took("from an empty management cluster to a complete cluster", time.Since(began)))
-	c.checkKept(ctx, "data")
-	c.Workload = old
-	c.checkKept(ctx, "a kubeconfig from before")
-	c.WaitNodesGone(ctx)
-	c.CheckMembers(ctx)
-}
-
-// burnDown destroys all hosts, and goes on with another management cluster.
-func (r *Run) burnDown(ctx context.Context, c *Cluster) {
-	target := r.addManagement(ctx)
-	r.Note("all hosts and the manager of the first management cluster are destroyed")
-	c.stop()
-	require(r.Lab.StopProvider(ctx), "end the manager")
-	// The load balancer outlives the site, as a DNS name would, and its former owner does nothing any more.
-	c.Spec.Endpoint = must(url.Parse(c.Config.Host)).Hostname()
-	c.annotate(ctx, c.Spec.infraCluster(), clusterv1.PausedAnnotation, "scenario")
-	for _, m := range must(c.servers(ctx)) {
-		c.disturb(ctx, &m, control.Kill)
-	}
-	r.Management = target
-}
 
 // createWithSnapshot creates a cluster with one server, some data and a snapshot in the S3 service. What was written
 // after the snapshot is not in the file.

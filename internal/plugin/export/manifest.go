@@ -1,0 +1,60 @@
+package export
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/secrets"
+)
+
+// recordPrefixes begin the annotations in which controllers record the state of objects and machines that are gone in a
+// new management cluster. An annotation that Drover adds later is therefore left out until it is listed in lasting.
+var recordPrefixes = []string{
+	"rke2.controlplane.cluster.x-k8s.io/", "controlplane.cluster.x-k8s.io/", "machinedeployment.clusters.x-k8s.io/", "runtime.cluster.x-k8s.io/",
+}
+
+// lasting are the annotations with one of these prefixes that stay.
+var lasting = []string{
+	// Settings of users.
+	controlplanev1.AcceptedTemplatesAnnotation, controlplanev1.HoldRolloutAnnotation, controlplanev1.IgnoredChartsAnnotation,
+	controlplanev1.InPlaceAnnotation, controlplanev1.LoadBalancerExclusionAnnotation, controlplanev1.RemediateSingleServerAnnotation,
+	controlplanev1.RolloutOrderAnnotation,
+	// The cluster has data, so no empty cluster starts in its place.
+	controlplanev1.InitializedAnnotation,
+	// Which tokens, authorities and service domain the data have.
+	controlplanev1.FirstServerByAnnotation, controlplanev1.LegacyAnnotation, secrets.TokenFormatAnnotation,
+	// An old RKE2Restore or RKE2Rotation in Git does not run again.
+	controlplanev1.EndedOperationsAnnotation,
+}
+
+// manifest returns what a user would write to create an object.
+func manifest(o *unstructured.Unstructured) *unstructured.Unstructured {
+	out := o.DeepCopy()
+	delete(out.Object, "status")
+	delete(out.Object, "metadata")
+	out.SetNamespace(o.GetNamespace())
+	out.SetName(o.GetName())
+	out.SetLabels(o.GetLabels())
+	annotations := o.GetAnnotations()
+	if maps.DeleteFunc(annotations, func(key, _ string) bool { return isRecord(key) }); len(annotations) > 0 {
+		out.SetAnnotations(annotations)
+	}
+	// Controllers write the hosts and the bootstrap data of a pool into the specs (Cluster API contract).
+	unstructured.RemoveNestedField(out.Object, "spec", "providerIDList")
+	if targetOf(o).kind == poolKind && text(o.Object, "spec", "template", "spec", "bootstrap", "configRef", "name") != "" {
+		unstructured.RemoveNestedField(out.Object, "spec", "template", "spec", "bootstrap", "dataSecretName")
+	}
+	return out
+}
+
+func isRecord(annotation string) bool {
+	prefixed := slices.ContainsFunc(recordPrefixes, func(prefix string) bool { return strings.HasPrefix(annotation, prefix) })
+	// Both contain an earlier copy of the object.
+	copied := annotation == corev1.LastAppliedConfigAnnotation || annotation == "cluster.x-k8s.io/conversion-data"
+	return copied || prefixed && !slices.Contains(lasting, annotation)
+}
