@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/go-logr/logr"
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -16,6 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	files "github.com/drover-project/drover/internal/plugin/manifest"
@@ -36,6 +38,7 @@ type management struct {
 }
 
 func newManagement(t *testing.T) *management {
+	log.SetLogger(logr.Discard())
 	options := apiserver.Options{Kinds: []apiserver.Kinds{apiserver.Drover, apiserver.ClusterAPI}}
 	for _, kind := range []string{"Cluster", "ClusterTemplate", "MachineTemplate", "MachinePool", "RemediationTemplate"} {
 		options.CRDs = append(options.CRDs, apiserver.InfrastructureKind("infrastructure.cluster.x-k8s.io", "v1beta2", "Metal"+kind))
@@ -115,7 +118,7 @@ func TestExport(t *testing.T) {
 	t.Log("records of the lost objects are left out")
 	m.Expect(byName["RKE2ControlPlane shop/prod-cp"].GetAnnotations()).To(Equal(map[string]string{
 		"example.com/team": "shop", controlplanev1.HoldRolloutAnnotation: "freeze", controlplanev1.InitializedAnnotation: "true",
-		controlplanev1.FirstServerByAnnotation: "drover", controlplanev1.EndedOperationsAnnotation: "[]",
+		controlplanev1.FirstServerByAnnotation: "drover", controlplanev1.EndedOperationsAnnotation: "[]", controlplanev1.FormerTokensAnnotation: "cccccccccccc",
 	}))
 	m.Expect(byName["RKE2ControlPlane shop/prod-cp"].GetLabels()).To(HaveKey("topology.cluster.x-k8s.io/owned"))
 	m.Expect(byName["Secret shop/prod-token-agent"].GetAnnotations()).To(HaveLen(1))
@@ -137,7 +140,7 @@ func TestExport(t *testing.T) {
 	kubectl.Stdin = bytes.NewReader(content)
 	output, err := kubectl.CombinedOutput()
 	m.Expect(err).NotTo(HaveOccurred(), string(output))
-	m.Expect(second.collect()).To(Equal(e))
+	m.Expect(second.collect()).To(BeComparableTo(e))
 
 	t.Log("an export that no restore could use is an error")
 	m.Expect(m.without("s3")).To(MatchError(HavePrefix("RKE2ControlPlane shop/prod-cp, spec.serverConfig.etcd.backupConfig.s3.endpointCAsecret: failed to read Secret shop/s3")))

@@ -28,8 +28,8 @@ var lasting = []string{
 	controlplanev1.InitializedAnnotation,
 	// Which tokens, authorities and service domain the data have.
 	controlplanev1.FirstServerByAnnotation, controlplanev1.LegacyAnnotation, secrets.TokenFormatAnnotation,
-	// An old RKE2Restore or RKE2Rotation in Git does not run again.
-	controlplanev1.EndedOperationsAnnotation,
+	// An old RKE2Restore or RKE2Rotation in Git does not run again, and no new machine gets an old token from there.
+	controlplanev1.EndedOperationsAnnotation, controlplanev1.FormerTokensAnnotation,
 }
 
 // manifest returns what a user would write to create an object.
