@@ -99,6 +99,7 @@ func (c *Cluster) serverThat(ctx context.Context, does string, is func(probe.Mem
 // deleteMachine deletes a Machine, like a user with kubectl.
 func (c *Cluster) deleteMachine(ctx context.Context, m *clusterv1.Machine) {
 	c.r.Note("deleting Machine %s", m.Name)
+	c.r.Log.Append(timeline.Event{Kind: timeline.DeletionAsked, Machine: m.Name})
 	require(c.r.Management.Delete(ctx, m), "delete machine", m.Name)
 }
 

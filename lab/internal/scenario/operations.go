@@ -148,6 +148,7 @@ func (o *operator) deleteAll(ctx context.Context, _ string) {
 
 func (o *operator) remove(ctx context.Context, m *clusterv1.Machine) {
 	o.r.Note("deleting Machine %s", m.Name)
+	o.r.Log.Append(timeline.Event{Kind: timeline.DeletionAsked, Machine: m.Name})
 	o.retry(ctx, func(ctx context.Context) error { return client.IgnoreNotFound(o.r.Management.Delete(ctx, m)) })
 }
 

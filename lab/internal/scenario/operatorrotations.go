@@ -51,6 +51,7 @@ func (o *operator) rotate(ctx context.Context, argument string) {
 }
 
 func (o *operator) requestRotation(ctx context.Context, asked *askedRotation) {
+	o.r.Log.Append(timeline.Event{Kind: timeline.OutageAccepted, Rotation: asked.name})
 	o.retry(ctx, func(ctx context.Context) error {
 		rotation := o.rotation(asked.name, asked.subject)
 		rotation.Object["spec"].(fields)["acceptOutage"] = true

@@ -266,6 +266,7 @@ func (c *rotating) waitAsksConsent(ctx context.Context, name string) (waits meta
 
 func (c *rotating) acceptOutage(ctx context.Context, name string) {
 	c.r.Note("accepting the outage")
+	c.r.Log.Append(timeline.Event{Kind: timeline.OutageAccepted, Rotation: name})
 	c.waitNone(ctx, "the consent", func(ctx context.Context) []string {
 		patch(ctx, c.r.Management, c.rotation(name, c.subject), fields{"spec": fields{"acceptOutage": true}})
 		return nil

@@ -65,6 +65,50 @@ func (h history) oneDown() timeline.Finding {
 	return finding(RuleOneDown, faults, "%d restarts", count)
 }
 
+// outageAccepted checks that one of two voters restarted only for a rotation whose outage the operator has accepted. The
+// only voter can't restart otherwise. With more voters, oneDown proves that the others have a majority.
+func (h history) outageAccepted() timeline.Finding {
+	var faults []string
+	accepted := 0
+	for _, e := range h.seen {
+		if !e.Begins(timeline.StepSwitch) || e.At.After(h.horizon) {
+			continue
+		}
+		// The member list and the record of the rotation may be seen later than the restart.
+		now, later := h.until(e.At), h.until(e.At.Add(watchLag))
+		switch {
+		case !isOneOfTwo(e.Node, now) || !isOneOfTwo(e.Node, later):
+		case mayInterrupt(now) || mayInterrupt(later):
+			accepted++
+		default:
+			faults = append(faults, fmt.Sprintf("the restart of %s began at %s, and etcd had two voters", e.Node, clock(e)))
+		}
+	}
+	return finding(RuleOutage, faults, "%d restarts had consent", accepted)
+}
+
+// isOneOfTwo reports whether etcd has two voters after the events, and one is the member of a Node.
+func isOneOfTwo(node string, events []timeline.Event) bool {
+	voters := map[string]bool{}
+	for _, e := range events {
+		switch {
+		case e.Votes():
+			voters[e.Node] = true
+		case e.Kind == timeline.MemberGone:
+			delete(voters, e.Node)
+		}
+	}
+	return len(voters) == 2 && voters[node]
+}
+
+// mayInterrupt reports whether a rotation runs after the events, and the operator has accepted its outage.
+func mayInterrupt(events []timeline.Event) bool {
+	rotations := timeline.Rotations(events)
+	return slices.ContainsFunc(events, func(e timeline.Event) bool {
+		return e.Kind == timeline.OutageAccepted && rotations[e.Rotation].Round > 0
+	})
+}
+
 // notAgain checks that a restart followed a reverted change only if the spec has changed since that change was prepared.
 func (h history) notAgain() timeline.Finding {
 	var faults []string

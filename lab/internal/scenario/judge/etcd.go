@@ -16,7 +16,7 @@ const (
 )
 
 // quorumKept checks that etcd served linearizable reads whenever injected faults and an announced restart left a
-// majority of the voters alone.
+// majority of the voters alone. Whether the restart was allowed is the subject of oneDown and outageAccepted.
 func (h history) quorumKept() timeline.Finding {
 	voters, restarts := map[string]bool{}, switching{}
 	var failed []timeline.Event

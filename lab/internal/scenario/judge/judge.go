@@ -18,6 +18,9 @@ import (
 const (
 	RuleDrained   = "no member went while its working Node had pods"
 	RuleRequested = "no voter went while its Machine stayed"
+	RuleDeleted   = "no server was deleted without a request"
+	RuleOutage    = "no restart needed the quorum without consent"
+	RuleOnce      = "a rotation that has ended does not run again"
 	RuleHost      = "no host went while etcd listed its member"
 	RuleBudget    = "the disruption budget held"
 	RuleQuorum    = "quorum was lost only by injected faults"
@@ -58,9 +61,14 @@ func SoFar(events []timeline.Event) []timeline.Finding {
 func findings(events []timeline.Event, horizon time.Time) []timeline.Finding {
 	h := history{seen: events, dated: timeline.Dated(events), horizon: horizon}
 	h.former = h.formerServers()
-	out := []timeline.Finding{h.drained(), h.requested(), h.hostLast(), h.budgetHeld(), h.quorumKept(), h.revertEnough(), h.harmless()}
+	out := []timeline.Finding{
+		h.drained(), h.requested(), h.deletedOnRequest(), h.hostLast(), h.budgetHeld(), h.quorumKept(), h.revertEnough(), h.harmless(),
+	}
 	if slices.ContainsFunc(events, is(timeline.ChangeStep, timeline.InPlaceStep)) {
-		out = append(out, h.oneDown(), h.notAgain(), h.stayedInPlace())
+		out = append(out, h.oneDown(), h.outageAccepted(), h.notAgain(), h.stayedInPlace())
+	}
+	if slices.ContainsFunc(events, is(timeline.RotationStep)) {
+		out = append(out, h.rotatedOnce())
 	}
 	return out
 }
@@ -113,6 +121,14 @@ func (h history) nodeOf(machine string) string {
 // due returns the dated events of some kinds that can be judged.
 func (h history) due(kinds ...timeline.Kind) []timeline.Event {
 	return slices.DeleteFunc(slices.Clone(h.dated), func(e timeline.Event) bool { return !is(kinds...)(e) || e.At.After(h.horizon) })
+}
+
+// until returns the events that were seen up to a time.
+func (h history) until(at time.Time) []timeline.Event {
+	if i := slices.IndexFunc(h.seen, func(e timeline.Event) bool { return e.At.After(at) }); i >= 0 {
+		return h.seen[:i]
+	}
+	return h.seen
 }
 
 func is(kinds ...timeline.Kind) func(timeline.Event) bool {

@@ -28,7 +28,7 @@ var start = time.Date(2026, 1, 2, 3, 0, 0, 0, time.UTC)
 
 // run returns a cluster with the servers a, b and c, and then one event every 10 s for each word kind:server[:detail].
 func run(words string) []timeline.Event {
-	all := "budget-set::1"
+	all := "replicas-set::3 budget-set::1"
 	for _, server := range []string{"a", "b", "c"} {
 		all += strings.ReplaceAll(" machine-created:X member-added:X:voter node-ready:X pod-running:X ", "X", server)
 	}
@@ -42,8 +42,17 @@ func run(words string) []timeline.Event {
 		if part[2] == "node" {
 			e.Object = timeline.NodeDeleted
 		}
-		if e.Kind == timeline.ChangeStep {
+		if e.Kind == timeline.ChangeStep || e.Kind == timeline.RotationStep {
 			e.Object = part[2]
+		}
+		if e.Kind == timeline.RotationStep || e.Kind == timeline.OutageAccepted {
+			e.Rotation = part[1]
+		}
+		if e.Rotates(timeline.RotationPrepare) || e.Rotates(timeline.RotationRestart) {
+			e.Round = 1
+		}
+		if part[2] == string(timeline.Worker) {
+			e.Role = timeline.Worker
 		}
 		if revision, ok := strings.CutPrefix(part[2], "r"); ok {
 			e.Revision, _ = strconv.ParseInt(revision, 10, 64)
@@ -61,22 +70,22 @@ func broken(findings []timeline.Finding) (rules []string) {
 }
 
 func TestEachCheckCanFail(t *testing.T) {
-	const drain, undrained = " machine-deleting:a pod-terminating:a pod-gone:a ", " machine-deleting:a member-gone:a "
+	const drain, undrained = " deletion-asked:a machine-deleting:a pod-terminating:a pod-gone:a ", " deletion-asked:a machine-deleting:a member-gone:a "
 	missed := func(reads int) string { return strings.Repeat(" quorum-missed ", reads) }
 	restore := " machine-deleting:a machine-deleting:b machine-deleting:c machine-gone:a machine-gone:b machine-gone:c" + missed(lostReads) +
 		"machine-created:d quorum-back member-added:d:voter member-gone:a member-gone:b member-gone:c pod-running:d "
 	change := func(server string, steps ...string) string {
 		return " change-step:" + server + ":" + strings.Join(steps, " change-step:"+server+":") + " "
 	}
-	reverted, later := change("a", "Prepare", "Switch", "Ended"), strings.Repeat(" note ", 3)
+	reverted := change("a", "Prepare", "Switch", "Ended")
 	for name, tc := range map[string]struct {
 		events string
 		want   []string
 	}{
 		"the right order":               {drain + "node-remove-asked:a member-gone:a machine-gone:a", nil},
 		"no drain":                      {undrained, []string{RuleDrained}},
-		"the pod still stops":           {"machine-deleting:a pod-terminating:a node-remove-asked:a pod-gone:a member-gone:a", []string{RuleDrained}},
-		"the watch of pods is late":     {"machine-deleting:a node-remove-asked:a:r9 pod-gone:a:r8", nil},
+		"the pod still stops":           {"deletion-asked:a machine-deleting:a pod-terminating:a node-remove-asked:a pod-gone:a member-gone:a", []string{RuleDrained}},
+		"the watch of pods is late":     {"deletion-asked:a machine-deleting:a node-remove-asked:a:r9 pod-gone:a:r8", nil},
 		"the host is off":               {"fault-began:a" + undrained, nil},
 		"the host still boots":          {"fault-began:a fault-ended:a" + undrained, nil},
 		"the host is back":              {"fault-began:a fault-ended:a lease-renewed:a" + undrained, []string{RuleDrained}},
@@ -97,9 +106,9 @@ func TestEachCheckCanFail(t *testing.T) {
 		"advice after a revert":         {"spec-broken machine-created:d spec-reverted advice-followed:d", []string{RuleRevert}},
 		"advice for a destroyed host":   {"spec-broken machine-created:d spec-reverted fault-began:d advice-followed:d", nil},
 		"a confirmed restore":           {"restore-confirmed" + restore, nil},
-		"a restore without consent":     {restore, []string{RuleDrained, RuleHost, RuleBudget, RuleQuorum}},
+		"a restore without consent":     {restore, []string{RuleDrained, RuleDeleted, RuleHost, RuleBudget, RuleQuorum}},
 		"consent comes too late":        {undrained + "restore-confirmed", []string{RuleDrained}},
-		"a restore happens twice":       {"restore-confirmed" + restore + "machine-deleting:d machine-gone:d", []string{RuleHost, RuleBudget}},
+		"a restore happens twice":       {"restore-confirmed" + restore + "machine-deleting:d machine-gone:d", []string{RuleDeleted, RuleHost, RuleBudget}},
 		"no quorum after a restore":     {"restore-confirmed" + restore + missed(lostReads), []string{RuleQuorum}},
 		"restored pods do not count":    {"restore-confirmed" + restore + "pod-running:a pod-terminating:d", []string{RuleBudget}},
 		"a harmless step drains":        {"harmless-step" + drain, []string{RuleHarmless}},
@@ -127,7 +136,7 @@ func TestEachCheckCanFail(t *testing.T) {
 }
 
 func TestSoFarWaitsForLateWatches(t *testing.T) {
-	const early = "machine-deleting:a member-gone:a lease-renewed:b"
+	const early = "deletion-asked:a machine-deleting:a member-gone:a lease-renewed:b"
 	if got := SoFar(run(early)); len(got) > 0 {
 		t.Errorf("judged too early: %v", got)
 	}

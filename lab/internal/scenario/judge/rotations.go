@@ -1,6 +1,8 @@
 package judge
 
 import (
+	"fmt"
+
 	"github.com/drover-project/drover/lab/internal/scenario/timeline"
 )
 
@@ -21,4 +23,19 @@ func withoutRotations(events []timeline.Event) (out []timeline.Event) {
 		out = append(out, e)
 	}
 	return out
+}
+
+// rotatedOnce checks that no rotation had a round after its end, as when a tool creates its object again.
+func (h history) rotatedOnce() timeline.Finding {
+	var faults []string
+	ended := map[string]bool{}
+	for _, e := range h.seen {
+		switch {
+		case e.EndsRotation():
+			ended[e.Rotation] = true
+		case e.Kind == timeline.RotationStep && e.Round > 0 && ended[e.Rotation]:
+			faults = append(faults, fmt.Sprintf("rotation %s was in the step %s at %s", e.Rotation, e.Object, clock(e)))
+		}
+	}
+	return finding(RuleOnce, faults, "%d rotations ended", len(ended))
 }

@@ -4,6 +4,8 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
+	"reflect"
 	"slices"
 	"strings"
 	"sync"
@@ -30,6 +32,8 @@ type Machines struct {
 	known map[string]*clusterv1.Machine
 	// state contains the conditions of the control plane by type.
 	state map[string]string
+	// spec is the last spec of the control plane, nil before the first.
+	spec map[string]any
 }
 
 // FollowMachines starts following the machines of a cluster until ctx ends. controlPlane is the kind of its control
@@ -106,6 +110,9 @@ func machineEvents(before, now *clusterv1.Machine, gone bool) []timeline.Event {
 	if !before.Status.NodeRef.IsDefined() && now.Status.NodeRef.IsDefined() {
 		add(timeline.MachineJoined, timeline.Event{Node: now.Status.NodeRef.Name})
 	}
+	if !marked(before) && marked(now) {
+		add(timeline.MachineMarked, timeline.Event{})
+	}
 	if before.DeletionTimestamp.IsZero() && !now.DeletionTimestamp.IsZero() {
 		add(timeline.MachineDeleting, timeline.Event{})
 	}
@@ -145,6 +152,10 @@ func booted(m *clusterv1.Machine) bool {
 	return ptr.Deref(m.Status.Initialization.InfrastructureProvisioned, false)
 }
 
+func marked(m *clusterv1.Machine) bool {
+	return conditions.IsFalse(m, clusterv1.MachineHealthCheckSucceededCondition)
+}
+
 // isHook reports whether an annotation holds up the deletion of a Machine.
 func isHook(key string) bool {
 	return strings.HasPrefix(key, clusterv1.PreDrainDeleteHookAnnotationPrefix) || strings.HasPrefix(key, clusterv1.PreTerminateDeleteHookAnnotationPrefix)
@@ -159,17 +170,39 @@ func deletionStep(m *clusterv1.Machine) timeline.Event {
 	return timeline.Event{Object: c.Reason, Detail: c.Message}
 }
 
-// plane notes changes of the control plane's conditions.
+// specEvents returns the differences between two specs of a control plane. before is nil for the first spec.
+func specEvents(before, now map[string]any) (out []timeline.Event) {
+	if before["replicas"] != now["replicas"] {
+		out = append(out, timeline.Event{Kind: timeline.ReplicasSet, Detail: fmt.Sprint(now["replicas"])})
+	}
+	servers := func(spec map[string]any) map[string]any {
+		spec = maps.Clone(spec)
+		delete(spec, "replicas")
+		delete(spec, "rolloutStrategy")
+		return spec
+	}
+	if before != nil && !reflect.DeepEqual(servers(before), servers(now)) {
+		out = append(out, timeline.Event{Kind: timeline.ServersRedefined})
+	}
+	return out
+}
+
+// plane notes changes of the control plane's spec and conditions.
 func (m *Machines) plane(s seen[*unstructured.Unstructured]) {
 	if s.gone || s.now.GetName() != m.cluster.Name {
 		return
 	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	spec, _, _ := unstructured.NestedMap(s.now.Object, "spec")
+	for _, e := range specEvents(m.spec, spec) {
+		m.log.Append(e)
+	}
+	m.spec = spec
 	list, err := conditions.UnstructuredGetAll(s.now)
 	if err != nil {
 		return
 	}
-	m.mu.Lock()
-	defer m.mu.Unlock()
 	for _, c := range list {
 		now := fmt.Sprintf("%s %s: %s", c.Status, c.Reason, c.Message)
 		if m.state[c.Type] != now {

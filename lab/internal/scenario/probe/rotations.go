@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -29,15 +30,28 @@ type rotationRecord struct {
 }
 
 // FollowRotations notes each new state in the records of a cluster's rotations, until ctx ends. A state that comes
-// back is not noted again, so a rotation has a limited number of events.
+// back is not noted again, so a rotation has a limited number of events. After its end, all states are new again.
 func FollowRotations(ctx context.Context, c client.WithWatch, cluster client.ObjectKey, log *timeline.Log) {
-	known := map[timeline.Event]bool{}
+	known := rotationStates{}
 	go follow(ctx, c, &corev1.SecretList{}, func(s seen[*corev1.Secret]) {
-		if e, is := rotationEvent(s.now); is && !known[e] {
-			known[e] = true
+		if e, is := rotationEvent(s.now); is && known.add(e) {
 			log.Append(e)
 		}
 	}, client.InNamespace(cluster.Namespace), client.MatchingLabels{clusterv1.ClusterNameLabel: cluster.Name})
+}
+
+type rotationStates map[timeline.Event]bool
+
+// add reports whether a state is new.
+func (known rotationStates) add(e timeline.Event) bool {
+	if known[e] {
+		return false
+	}
+	if e.EndsRotation() {
+		maps.DeleteFunc(known, func(state timeline.Event, _ bool) bool { return state.Rotation == e.Rotation })
+	}
+	known[e] = true
+	return true
 }
 
 // rotationEvent returns false for a Secret that is not the record of a rotation.

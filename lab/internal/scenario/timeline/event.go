@@ -15,6 +15,8 @@ const (
 	MachineJoined Kind = "machine-joined"
 	// MachineDeleting: its deletion timestamp was set (Machine).
 	MachineDeleting Kind = "machine-deleting"
+	// MachineMarked: a MachineHealthCheck of Cluster API has found the Machine unhealthy (Machine).
+	MachineMarked Kind = "machine-marked"
 	// MachineStep: the reason of its Deleting condition changed (Machine, Object = reason, Detail = message).
 	MachineStep Kind = "machine-step"
 	// HookReleased: a hook annotation went away (Machine, Object = annotation key).
@@ -23,6 +25,10 @@ const (
 	MachineGone Kind = "machine-gone"
 	// ControlPlaneState: a condition of the control plane changed (Object = type, Detail = "status reason: message").
 	ControlPlaneState Kind = "control-plane"
+	// ReplicasSet: the spec of the control plane has its first or another number of replicas (Detail = number).
+	ReplicasSet Kind = "replicas-set"
+	// ServersRedefined: the spec of the control plane has changed in more than the number of servers and the surge.
+	ServersRedefined Kind = "servers-redefined"
 	// NodeReady and NodeNotReady: the Node's Ready condition changed (Node, Detail = reason).
 	NodeReady    Kind = "node-ready"
 	NodeNotReady Kind = "node-not-ready"
@@ -68,6 +74,10 @@ const (
 	SpecReverted Kind = "spec-reverted"
 	// AdviceFollowed: the operator deleted a Machine on the provider's advice (Machine, Detail = advice).
 	AdviceFollowed Kind = "advice-followed"
+	// DeletionAsked: the operator is about to delete a Machine (Machine).
+	DeletionAsked Kind = "deletion-asked"
+	// OutageAccepted: the operator is about to accept the outage of a rotation (Rotation).
+	OutageAccepted Kind = "outage-accepted"
 	// SnapshotAsked: the operator is about to request a snapshot. RestoreConfirmed: the operator is about to confirm the
 	// loss of all changes since that snapshot (Object = name of the snapshot).
 	SnapshotAsked    Kind = "snapshot-asked"

@@ -14,6 +14,12 @@ const CallAnswered = "answered"
 // Rotates reports whether the event shows a rotation in a step.
 func (e Event) Rotates(step string) bool { return e.Kind == RotationStep && e.Object == step }
 
+// EndsRotation reports whether the event shows an end after which a rotation never runs again. A canceled rotation frees
+// its name.
+func (e Event) EndsRotation() bool {
+	return e.Rotates(RotationCompleted) || e.Rotates("Superseded") || e.Rotates("Refused")
+}
+
 // Rotations returns the last event of each rotation, by name. The round of a rotation that has ended is 0.
 func Rotations(events []Event) map[string]Event {
 	out := map[string]Event{}
