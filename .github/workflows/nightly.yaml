@@ -26,6 +26,8 @@ jobs:
         - {name: soak-restores, target: soak, soak: --servers 1 --restores}
         - {name: soak-in-place, target: soak, soak: --in-place}
         - {name: soak-rotations, target: soak, soak: --rotations}
+        - {name: soak-git, target: soak, soak: --git}
+        - {name: soak-git-single, target: soak, soak: --servers 1 --git}
         - {name: explore, target: explore}
         - {name: conformance, target: conformance}
         - {name: helm-3, target: chart-test, helm: v3.19.0}

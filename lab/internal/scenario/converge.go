@@ -52,6 +52,9 @@ func (o *operator) differences(ctx context.Context) (out []string) {
 			out = append(out, fmt.Sprintf("%s [%s]", w.Message, w.Rule))
 		}
 		out = append(out, o.openRotations(ctx)...)
+		for _, asked := range o.uncommitted() {
+			out = append(out, "Git lacks the token of rotation "+asked.name)
+		}
 		if out = append(out, must(o.missing(ctx, o.Spec.Servers, o.Spec.Version))...); len(out) == 0 {
 			out = o.serverFaults(ctx)
 		}

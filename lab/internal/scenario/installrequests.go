@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	authorizationv1 "k8s.io/api/authorization/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 )
@@ -17,7 +18,19 @@ const noServerSentence = "replicas must be at least 1"
 func (i *installation) judgeRequests(ctx context.Context, c *Cluster) {
 	i.judgeOldVersion(ctx, c)
 	i.judgeRefusals(ctx, c)
+	i.judgeDrill(ctx, c)
 	i.judgeRights(ctx)
+}
+
+// judgeDrill records that the manager may work on an RKE2Restore. The cluster has no bucket, so the drill can't pass.
+func (i *installation) judgeDrill(ctx context.Context, c *Cluster) {
+	spec := fileSource("none")
+	spec["verifyOnly"] = true
+	drill := i.r.restore(ctx, c.Spec, "drill", spec)
+	answer := drill.waitFor(ctx, "SnapshotVerified", metav1.ConditionFalse)
+	owners := len(drill.object.GetOwnerReferences())
+	i.r.Check("RKE2Restore drill", "is observed, and has an owner", owners == 1, "%d owners, %s", owners, shorten(answer.Message))
+	require(i.r.discard(ctx, drill.object, i.r.WaitFor))
 }
 
 // judgeOldVersion reads the control plane as clients of the older API version do.

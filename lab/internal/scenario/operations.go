@@ -40,7 +40,7 @@ type operation struct {
 
 type action func(o *operator, ctx context.Context, argument string)
 
-var operations = slices.Concat(clusterOperations, restoreOperations, inPlaceOperations, rotationOperations)
+var operations = slices.Concat(clusterOperations, restoreOperations, inPlaceOperations, rotationOperations, gitOperations)
 
 var clusterOperations = []operation{
 	{name: "upgrade", weight: 3, do: (*operator).nextVersion},

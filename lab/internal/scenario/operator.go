@@ -50,6 +50,8 @@ type operator struct {
 	inPlace   bool
 	setting   setting
 	rotations []*askedRotation
+	// git is the second writer, nil for none.
+	git *git
 	backups
 }
 
@@ -116,6 +118,7 @@ func (o *operator) begin(ctx context.Context, op operation, argument string) {
 func (o *operator) poll(ctx context.Context, done func(context.Context) bool) {
 	for {
 		o.demand(judge.SoFar(o.r.Log.Events())...)
+		o.tendGit(ctx)
 		lookCtx, cancel := context.WithTimeout(ctx, lookTimeout)
 		ok := done(lookCtx)
 		cancel()

@@ -56,6 +56,7 @@ func (o *operator) snapshot(ctx context.Context, _ string) {
 	o.sleep(ctx, "1s") // the first step has no earlier writes otherwise
 	o.r.Log.Append(timeline.Event{Kind: timeline.SnapshotAsked, Object: name})
 	o.newestSnapshot, o.newestFile = name, o.takeSnapshot(ctx, name, o.waitFor)
+	o.git.commit(object(snapshotKind, name, fields{"clusterName": o.Spec.Name}))
 	o.retry(ctx, func(ctx context.Context) error { return client.IgnoreAlreadyExists(o.write(ctx, name)) })
 }
 
@@ -82,10 +83,13 @@ func (o *operator) ask(ctx context.Context, name, file, consent string) (order *
 		return attempt(func() { order = o.r.restore(ctx, o.Spec, name, spec) })
 	})
 	order.wait = o.waitFor
+	o.git.commit(order.object)
 	return order
 }
 
+// discard deletes an object, also in Git.
 func (o *operator) discard(ctx context.Context, object client.Object) {
+	o.git.remove(object)
 	require(o.r.discard(ctx, object, o.waitFor))
 }
 
@@ -97,9 +101,16 @@ func (o *operator) restoreNewest(ctx context.Context, _ string) {
 		asked.restored = true
 	}
 	order.acceptLoss(ctx)
-	order.expectEnd(ctx, "Completed")
 	o.latest = request{name: order.object.GetName(), file: o.newestFile, takenAt: order.takenAt(), completed: true}
 	o.restored = o.latest
+	if o.git != nil {
+		o.disturbRestore(ctx, order)
+	}
+	order.expectEnd(ctx, "Completed")
+	if o.git != nil {
+		// Git has the last word about the token, however long its pause is.
+		o.retry(ctx, o.git.sync)
+	}
 	var err error
 	o.retry(ctx, func(ctx context.Context) error {
 		later := marker(o.newestSnapshot)

@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -36,6 +37,8 @@ type askedRotation struct {
 	// deleted is true if the object is gone, crowded if another rotation had not ended at the request, and restored if
 	// a restore has followed the request.
 	deleted, crowded, restored bool
+	// committed is true if Git has got the token of the servers after the end.
+	committed bool
 }
 
 // rotate requests a rotation. The request accepts an outage, which two servers need.
@@ -44,6 +47,10 @@ func (o *operator) rotate(ctx context.Context, argument string) {
 	o.retry(ctx, func(ctx context.Context) error {
 		return attempt(func() {
 			asked.before, asked.crowded = asked.subject.look(o.Cluster, ctx), len(o.openRotations(ctx)) > 0
+			if o.git != nil && argument == joinToken.argument {
+				// Git may have written another token into the Secret.
+				asked.before["password"] = cmp.Or(passwordOf(o.serverToken(ctx)), asked.before["password"])
+			}
 		})
 	})
 	o.rotations = append(o.rotations, asked)
@@ -52,11 +59,12 @@ func (o *operator) rotate(ctx context.Context, argument string) {
 
 func (o *operator) requestRotation(ctx context.Context, asked *askedRotation) {
 	o.r.Log.Append(timeline.Event{Kind: timeline.OutageAccepted, Rotation: asked.name})
+	rotation := o.rotation(asked.name, asked.subject)
+	rotation.Object["spec"].(fields)["acceptOutage"] = true
 	o.retry(ctx, func(ctx context.Context) error {
-		rotation := o.rotation(asked.name, asked.subject)
-		rotation.Object["spec"].(fields)["acceptOutage"] = true
-		return client.IgnoreAlreadyExists(o.r.Management.Create(ctx, rotation))
+		return client.IgnoreAlreadyExists(o.r.Management.Create(ctx, rotation.DeepCopy()))
 	})
+	o.git.commit(rotation)
 	asked.deleted = false
 }
 

@@ -10,7 +10,6 @@ import (
 	"net/http"
 	"regexp"
 	"slices"
-	"strings"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 	corev1 "k8s.io/api/core/v1"
@@ -154,8 +153,7 @@ func (c *Cluster) keyFaults(ctx context.Context, before map[string]string) (faul
 func (c *Cluster) token(ctx context.Context) map[string]string {
 	secret := &corev1.Secret{}
 	require(c.r.Management.Get(ctx, client.ObjectKey{Namespace: namespace, Name: c.Spec.Name + "-token"}, secret), "read the token")
-	value := string(secret.Data["value"])
-	return map[string]string{"password": value[strings.LastIndex(value, ":")+1:]}
+	return map[string]string{"password": passwordOf(string(secret.Data["value"]))}
 }
 
 // askSupervisor returns the status of a request that the user, server or node, may make.

@@ -78,7 +78,7 @@ func All() []Scenario {
 		foundingBugControl, clockSkew, specErrorAndFailedServer,
 		slowDisk, hostKilledDraining, nodeDeletedRunning, nodeDeletedLeaving, endpointBlackhole, hostKilledRemoved, unhealthyReplaced,
 		pausedMidRemoval, externalDatastore, hostUnreported, legacyEtcd, fixedNames, singleServerReplace, installRelease, ignitionBoot,
-		restoreRollsBack, restoreSameHost, scheduledSnapshots,
+		restoreBesideGit, restoreRollsBack, restoreSameHost, scheduledSnapshots,
 		restoreAfterQuorumLoss, restoreKilledHalfway, restoreIntoNewManagement, restoreWrongToken, resetByHand, snapshotBeforeUpgrade,
 		behindHAProxy,
 		inPlaceFailed, upgradedByAnotherTool,

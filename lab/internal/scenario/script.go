@@ -73,17 +73,22 @@ func (in intent) take(op operation, argument string) {
 }
 
 // kinds are the optional kinds of steps in a random list.
-type kinds struct{ restores, inPlace, rotations bool }
+type kinds struct{ restores, inPlace, rotations, git bool }
 
 // fewestSteps is the length of the shortest list with these kinds.
 func (k kinds) fewestSteps() (n int) {
-	if k.restores {
+	switch {
+	case k.git && k.restores:
+		n += 5
+	case k.git:
+		n += 4
+	case k.restores:
 		n += 3
 	}
 	if k.inPlace {
 		n += 2
 	}
-	if k.rotations {
+	if k.rotations && !k.git {
 		n++
 	}
 	return max(n, 1)
@@ -91,43 +96,54 @@ func (k kinds) fewestSteps() (n int) {
 
 // randomSteps returns count operations with waits between them. The list depends only on the arguments, and count must
 // be at least fewestSteps. With restores, the list contains a snapshot, a restore and a mistake. With changes in place,
-// the list begins with a mode and a change. With rotations, the list contains a rotation.
+// the list begins with a mode and a change. With rotations, the list contains a rotation. With the second writer, a
+// restore undoes a rotation of the token, and an object is deleted that stays in Git.
 func randomSteps(seed uint64, servers, count int, with kinds) []step {
 	random := rand.New(rand.NewPCG(seed, uint64(servers)))
 	from := clusterOperations
-	if with.restores {
+	if with.restores || with.git {
 		from = slices.Concat(from, restoreOperations)
 	}
 	if with.inPlace {
 		from = slices.Concat(from, inPlaceOperations)
 	}
-	if with.rotations {
+	if with.rotations || with.git {
 		from = slices.Concat(from, rotationOperations)
 	}
+	if with.git {
+		from = slices.Concat(from, gitOperations, gitFavorites)
+	}
+	var urn []operation
+	for _, op := range from {
+		urn = append(urn, slices.Repeat([]operation{op}, op.weight)...)
+	}
 	for {
-		steps := draw(random, from, servers, count, with.inPlace)
-		restores := contains(steps, "restore") && contains(steps, restoreMistakes...)
-		if restores == with.restores && contains(steps, "rotate") == with.rotations {
+		if steps := draw(random, urn, servers, count, with); with.areIn(steps) {
 			return steps
 		}
 	}
+}
+
+// areIn reports whether a list has the steps that the kinds promise.
+func (k kinds) areIn(steps []step) bool {
+	restores := contains(steps, "restore") && contains(steps, restoreMistakes...)
+	if k.git {
+		return undoesToken(steps) && contains(steps, "delete-synced") && (restores || !k.restores)
+	}
+	return restores == k.restores && contains(steps, "rotate") == k.rotations
 }
 
 func contains(steps []step, names ...string) bool {
 	return slices.ContainsFunc(steps, func(s step) bool { return slices.Contains(names, s.name) })
 }
 
-func draw(random *rand.Rand, from []operation, servers, count int, inPlace bool) []step {
-	var urn []operation
-	for _, op := range from {
-		urn = append(urn, slices.Repeat([]operation{op}, op.weight)...)
-	}
+func draw(random *rand.Rand, urn []operation, servers, count int, with kinds) []step {
 	in := intent{"scale": fmt.Sprint(servers), "surge": "1"}
 	var steps []step
 	for drawn := 0; drawn < count; {
 		op := pick(random, urn)
 		argument := pick(random, op.arguments)
-		if inPlace && !opensInPlace(drawn, step{op.name, argument}) {
+		if with.inPlace && !opensInPlace(drawn, step{op.name, argument}) {
 			continue
 		}
 		if earlier := slices.Concat(op.undoes, op.needs); len(earlier) > 0 && !in.has(earlier...) || op.useful != nil && !op.useful(in, argument) {
@@ -145,14 +161,16 @@ func draw(random *rand.Rand, from []operation, servers, count int, inPlace bool)
 			moments = inPlaceMoments
 		}
 		switch chance := random.IntN(10); {
-		case inPlace && drawn == 1:
+		case with.inPlace && drawn == 1:
 			// The mode alone starts nothing.
 		case op.name == "bad" && !in.has("pause", "hold"):
 			// A bad spec does no harm before a server has the spec.
 			steps = append(steps, step{"wait", pick(random, moments.bad)})
-		case inPlace && drawn == 2:
+		case with.inPlace && drawn == 2:
 			// The next step meets a change that has begun.
 			steps = append(steps, step{"wait", pick(random, moments.any)})
+		case with.git && op.name == "rotate" && argument == joinToken.argument && !in.has("pause"):
+			steps = append(steps, step{"wait", pick(random, tokenMoments)})
 		case op.name == "rotate" && !in.has("pause"):
 			steps = append(steps, step{"wait", pick(random, rotationMoments)})
 		case chance < 4:

@@ -77,6 +77,7 @@ func SoakCommand(start StartFunc) *cobra.Command {
 	f.BoolVar(&s.restores, "restores", false, "also take snapshots, restore them, and make mistakes with restores")
 	f.BoolVar(&s.inPlace, "in-place", false, "also change servers in place, and switch the mode")
 	f.BoolVar(&s.rotations, "rotations", false, "also rotate certificates, encryption keys and the token")
+	f.BoolVar(&s.git, "git", false, "add a second writer that sets Secrets and operations back to their state in Git; draws restores and rotations")
 	f.StringVar(&s.list, "play", "", `play these steps instead of random ones, such as "bad=etcd wait=created revert"`)
 	f.StringVar(&s.balancer, "balancer", "", "behavior of the load balancer: "+strings.Join(soakBalancers, ", ")+", kube-vip (default: chosen by the seed)")
 	f.Var(&s.images, "image", "the program of kube-vip, as "+kubeVIPImage+"=PROGRAM; adds kube-vip to the load balancers")
@@ -140,7 +141,13 @@ func (s *soak) run(ctx context.Context, fixed bool, o Options) (err error) {
 	if contains(steps, "drop-all") && s.balancer != string(DropDeletedMachines) {
 		return fmt.Errorf("the step drop-all needs --balancer %s", DropDeletedMachines)
 	}
+	if contains(steps, "delete-synced") && !s.git {
+		return errors.New("the step delete-synced needs --git")
+	}
 	purpose := fmt.Sprintf("%s: --servers %d --play %q --balancer %s", origin, s.servers, stepsText(steps), s.balancer)
+	if s.git {
+		purpose += " --git"
+	}
 	if s.dryRun {
 		_, err := fmt.Fprintln(o.Out, purpose)
 		return err
@@ -180,7 +187,13 @@ func (s *soak) play(ctx context.Context, r *Run, steps []step) {
 		c.followAddress(ctx)
 	}
 	o := &operator{Cluster: c, manager: s.manager, stall: s.stall}
+	if s.git {
+		defer o.useGit(ctx, steps)()
+	}
 	o.play(ctx, steps)
+	if s.git {
+		o.checkGit(ctx)
+	}
 	r.Figure(timeline.Figure{Name: "skipped steps", Value: strconv.Itoa(o.skipped)})
 }
 

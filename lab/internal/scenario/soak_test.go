@@ -36,6 +36,11 @@ func TestRandomStepsRepeatAndCoverEveryOperation(t *testing.T) {
 			drawn[s], drawn[step{name: s.name}] = true, true
 		}
 	}
+	for seed := range uint64(50) {
+		for _, s := range randomSteps(seed, 3, 8, kinds{git: true}) {
+			drawn[s], drawn[step{name: s.name}] = true, true
+		}
+	}
 	for _, op := range operations {
 		for _, argument := range append([]string{""}, op.arguments...) {
 			if s := (step{op.name, argument}); op.weight > 0 && !drawn[s] {
@@ -83,21 +88,23 @@ func TestSoakExplainsItsFailures(t *testing.T) {
 		"--seed=7":            "--balancer " + randomBalancer(7, soakBalancers),
 		"--balancer=kube-vip": "needs --image ghcr.io/kube-vip/kube-vip=PROGRAM",
 		"--play=upgrade --balancer=checkOnlyPort": "--balancer checkOnlyPort",
-		"--stall=1s":            "at least 1m",
-		"--manager=missing":     "--manager",
-		"--provider=missing":    "--provider",
-		"--html=missing/x.html": "--html",
-		"--play=":               "empty",
-		"--play=upgrde":         "there are: upgrade",
-		"--play=bad=proxy":      "one of: apiserver",
-		"--play=revert=now":     "no argument",
-		"--play=restore":        "earlier step: snapshot",
-		"--restores --steps=2":  "at least 3",
-		"--in-place --steps=1":  "at least 2",
-		"--play=rotate=keys":    "one of: certificates",
-		"--play=sleep=5":        "positive duration",
-		"--play=pause --seed=1": "[play seed]",
-		"--seed=7 --servers=1":  `seed 7: --servers 1 --play "` + stepsText(randomSteps(7, 1, 8, kinds{})),
+		"--git --steps=3":                         "at least 4",
+		"--git --play=upgrade":                    "--balancer default --git",
+		"--stall=1s":                              "at least 1m",
+		"--manager=missing":                       "--manager",
+		"--provider=missing":                      "--provider",
+		"--html=missing/x.html":                   "--html",
+		"--play=":                                 "empty",
+		"--play=upgrde":                           "there are: upgrade",
+		"--play=bad=proxy":                        "one of: apiserver",
+		"--play=revert=now":                       "no argument",
+		"--play=restore":                          "earlier step: snapshot",
+		"--restores --steps=2":                    "at least 3",
+		"--in-place --steps=1":                    "at least 2",
+		"--play=rotate=keys":                      "one of: certificates",
+		"--play=sleep=5":                          "positive duration",
+		"--play=pause --seed=1":                   "[play seed]",
+		"--seed=7 --servers=1":                    `seed 7: --servers 1 --play "` + stepsText(randomSteps(7, 1, 8, kinds{})),
 	} {
 		c := SoakCommand(func(context.Context, string, Setup, func(string)) (Lab, error) {
 			return nil, errors.New("no laboratory")
