@@ -40,7 +40,7 @@ type operation struct {
 
 type action func(o *operator, ctx context.Context, argument string)
 
-var operations = slices.Concat(clusterOperations, restoreOperations, inPlaceOperations, rotationOperations)
+var operations = slices.Concat(clusterOperations, restoreOperations, inPlaceOperations, rotationOperations, gitOperations)
 
 var clusterOperations = []operation{
 	{name: "upgrade", weight: 3, do: (*operator).nextVersion},
@@ -148,6 +148,7 @@ func (o *operator) deleteAll(ctx context.Context, _ string) {
 
 func (o *operator) remove(ctx context.Context, m *clusterv1.Machine) {
 	o.r.Note("deleting Machine %s", m.Name)
+	o.r.Log.Append(timeline.Event{Kind: timeline.DeletionAsked, Machine: m.Name})
 	o.retry(ctx, func(ctx context.Context) error { return client.IgnoreNotFound(o.r.Management.Delete(ctx, m)) })
 }
 
