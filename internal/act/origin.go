@@ -22,7 +22,7 @@ func (a *Actor) recordOrigin(ctx context.Context, s *scope.Scope, purpose model.
 		metav1.SetMetaDataAnnotation(&updated.ObjectMeta, controlplanev1.FirstServerByAnnotation, controlplanev1.FirstServerByDrover)
 	}
 	// The annotations may be copies from a cluster that still runs. The object that has made the prefix keeps it.
-	mayBeCopied := purpose == model.Restored && desired.SnapshotPrefix(updated) != ""
+	mayBeCopied := purpose == model.Restored && metav1.HasAnnotation(updated.ObjectMeta, desired.SnapshotPrefixAnnotation)
 	if first || mayBeCopied {
 		metav1.SetMetaDataAnnotation(&updated.ObjectMeta, desired.SnapshotPrefixAnnotation, desired.NewSnapshotPrefix(updated))
 	}

@@ -63,7 +63,7 @@ func addControlPlane(ctx context.Context, mgr ctrl.Manager, o Options) error {
 	buckets := storage.Storage{Reader: mgr.GetAPIReader(), CloudRole: o.CloudRole, CrossNamespaceReferences: o.Webhooks.CrossNamespaceReferences}
 	observing := observe.Options{
 		Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Connector: connector, AskSurvivors: true, BootstrapData: o.bootstrapData(), Storage: &buckets,
-		DryRunRestore: act.NewDryRun(mgr.GetClient(), mgr.GetAPIReader()).Restore,
+		DryRuns: mgr.GetClient(), DryRunRestore: act.NewDryRun(mgr.GetClient(), mgr.GetAPIReader()).Restore,
 	}
 	if observing.ManagementCA, err = authorities(mgr.GetConfig()); err != nil {
 		return err
@@ -79,7 +79,6 @@ func addControlPlane(ctx context.Context, mgr ctrl.Manager, o Options) error {
 	}
 	keeper := &upkeep.Upkeep{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Nodes: clusters, Servers: connector, Authorities: connector, Now: time.Now, CrossNamespaceReferences: o.Webhooks.CrossNamespaceReferences}
 	changer := &inplace.Changer{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Clusters: connector.Clusters, Settings: o.bootstrapData()}
-	observing.DryRuns = mgr.GetClient()
 	observing.Workers = &rotations.Workers{Changer: changer, Connector: connector, Recorder: recorder}
 	r := &controlplane.Reconciler{
 		Client:      mgr.GetClient(),

@@ -9,6 +9,7 @@ import (
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/plugin/export"
 )
@@ -53,6 +54,7 @@ func TestExportedObjectsWaitForARestore(t *testing.T) {
 	w.request("back", nightly, consent)
 	w.complete("back")
 	w.Expect(secrets.LookupToken(t.Context(), api, w.key("c"))).To(Equal(token))
+	w.Expect(desired.SnapshotPrefix(w.controlPlane())).To(Equal(desired.NewSnapshotPrefix(w.controlPlane())), "the copy prunes no file of the original")
 	w.Eventually(w.s3.Keys).Should(onlySnapshots)
 	w.pause(true)
 }

@@ -83,7 +83,7 @@ func prepare(ctx context.Context, s *apiserver.Server) error {
 	}}}
 	buckets, recorder := storage.Storage{Reader: live}, eventseries.Recorder(mgr.GetEventRecorder("test"), scheme)
 	seen := observer{options: observe.Options{
-		Client: cached, Live: live, Connector: connector, Storage: &buckets, AskSurvivors: true, DryRunRestore: act.NewDryRun(cached, live).Restore,
+		Client: cached, Live: live, Connector: connector, Storage: &buckets, AskSurvivors: true, DryRuns: cached, DryRunRestore: act.NewDryRun(cached, live).Restore,
 		Dial: func(context.Context, string, string) (net.Conn, error) { return nil, errors.New("no network") },
 	}}
 	servers := &controlplane.Reconciler{

@@ -21,6 +21,10 @@ import (
 // clusters that an earlier release created, have no prefix.
 const SnapshotPrefixAnnotation = "rke2.controlplane.cluster.x-k8s.io/snapshot-prefix"
 
+// NoSnapshotPrefix is the value of SnapshotPrefixAnnotation in the export of a cluster without a prefix. With the
+// annotation, the restored cluster gets a prefix like any other copy.
+const NoSnapshotPrefix = "none"
+
 // prefixDigits is a length that no date and no time in a name of a user has.
 const prefixDigits = 9
 

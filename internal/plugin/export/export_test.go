@@ -119,6 +119,7 @@ func TestExport(t *testing.T) {
 	m.Expect(byName["RKE2ControlPlane shop/prod-cp"].GetAnnotations()).To(Equal(map[string]string{
 		"example.com/team": "shop", controlplanev1.HoldRolloutAnnotation: "freeze", controlplanev1.InitializedAnnotation: "true",
 		controlplanev1.FirstServerByAnnotation: "drover", controlplanev1.EndedOperationsAnnotation: "[]", controlplanev1.FormerTokensAnnotation: "cccccccccccc",
+		"rke2.controlplane.cluster.x-k8s.io/snapshot-prefix": "none",
 	}))
 	m.Expect(byName["RKE2ControlPlane shop/prod-cp"].GetLabels()).To(HaveKey("topology.cluster.x-k8s.io/owned"))
 	m.Expect(byName["Secret shop/prod-token-agent"].GetAnnotations()).To(HaveLen(1))

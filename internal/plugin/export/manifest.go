@@ -7,8 +7,11 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	capiannotations "sigs.k8s.io/cluster-api/util/annotations"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/desired"
+	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/management/secrets"
 )
 
@@ -28,6 +31,8 @@ var lasting = []string{
 	controlplanev1.InitializedAnnotation,
 	// Which tokens, authorities and service domain the data have.
 	controlplanev1.FirstServerByAnnotation, controlplanev1.LegacyAnnotation, secrets.TokenFormatAnnotation,
+	// The files of the cluster are listed. The restore then replaces the prefix.
+	desired.SnapshotPrefixAnnotation,
 	// An old RKE2Restore or RKE2Rotation in Git does not run again, and no new machine gets an old token from there.
 	controlplanev1.EndedOperationsAnnotation, controlplanev1.FormerTokensAnnotation,
 }
@@ -43,6 +48,9 @@ func manifest(o *unstructured.Unstructured) *unstructured.Unstructured {
 	annotations := o.GetAnnotations()
 	if maps.DeleteFunc(annotations, func(key, _ string) bool { return isRecord(key) }); len(annotations) > 0 {
 		out.SetAnnotations(annotations)
+	}
+	if o.GroupVersionKind().GroupKind() == scope.ControlPlaneKind && desired.SnapshotPrefix(o) == "" {
+		capiannotations.AddAnnotations(out, map[string]string{desired.SnapshotPrefixAnnotation: desired.NoSnapshotPrefix})
 	}
 	// Controllers write the hosts and the bootstrap data of a pool into the specs (Cluster API contract).
 	unstructured.RemoveNestedField(out.Object, "spec", "providerIDList")
