@@ -17,6 +17,7 @@ import (
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/operation"
 	"github.com/drover-project/drover/internal/operation/restore"
@@ -38,7 +39,7 @@ func (a *Actor) createMachine(ctx context.Context, s *scope.Scope, act model.Cre
 			return refuse("the data of the restore are not verified")
 		}
 		// The server gets its identity from the record. The controller of the restore reports a Secret that refuses it.
-		if err := a.restores().AdoptIdentity(ctx, s); err != nil && !restore.IsDenied(err) {
+		if err := a.restores().AdoptIdentity(ctx, s); err != nil && !secrets.IsDenied(err) {
 			return err
 		}
 		cp = restore.ControlPlane(s)

@@ -202,9 +202,13 @@ func TestRefusedWrites(t *testing.T) {
 			w.Eventually(func() any { return w.controlPlane().Status.Waits }).ShouldNot(BeEmpty())
 			allow := w.deny(c.group, c.resource, c.verb)
 			w.request("drill", nightly, drill)
-			w.await("drill", refused, "refuses a write", "denied by the site")
+			cause := "denied by the site"
+			if c.resource == "secrets" { // a refusal can quote the data
+				cause = "c-token-agent: status 422; kubectl shows"
+			}
+			w.await("drill", refused, "refuses a write", cause)
 			w.request("back", nightly, consent)
-			w.await("back", isPending, "refuses a write", "denied by the site", "allow the write")
+			w.await("back", isPending, "refuses a write", cause, "allow the write")
 			w.untouched()
 			allow()
 			w.awaitServer("back")

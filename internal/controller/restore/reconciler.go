@@ -19,6 +19,7 @@ import (
 	"github.com/drover-project/drover/internal/backup/bucket"
 	lifecycle "github.com/drover-project/drover/internal/controller/operation"
 	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/operation"
 	"github.com/drover-project/drover/internal/operation/restore"
@@ -105,7 +106,7 @@ func (r *Reconciler) reconcile(ctx context.Context, object *controlplanev1.RKE2R
 		return r.verify(ctx, object, s, op)
 	}
 	status := progress(s, op.Name, op.Record)
-	if err := r.keepIdentity(ctx, s, op); restore.IsDenied(err) {
+	if err := r.keepIdentity(ctx, s, op); secrets.IsDenied(err) {
 		status.completed.Message += "; " + err.Error()
 	} else if err != nil {
 		return 0, err

@@ -108,7 +108,7 @@ func create(ctx context.Context, c client.Writer, cluster client.ObjectKey, name
 	}
 	err = c.Create(ctx, secret)
 	if err != nil && !apierrors.IsAlreadyExists(err) {
-		return false, fmt.Errorf("failed to create Secret %s/%s: %w", cluster.Namespace, name, err)
+		return false, fmt.Errorf("failed to create Secret %s/%s: %w", cluster.Namespace, name, withoutQuotes(err))
 	}
 	return err == nil, nil
 }
@@ -174,7 +174,7 @@ func Replace(ctx context.Context, c client.Writer, r client.Reader, cluster clie
 		return &ContentError{Secret: key, Problem: "the Secret is immutable and needs another value; create the Secret again without the field immutable"}
 	}
 	if err := c.Patch(ctx, updated, client.MergeFromWithOptions(found, client.MergeFromWithOptimisticLock{})); err != nil {
-		return fmt.Errorf("failed to patch Secret %s: %w", key, err)
+		return fmt.Errorf("failed to patch Secret %s: %w", key, withoutQuotes(err))
 	}
 	return nil
 }

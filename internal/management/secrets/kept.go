@@ -51,7 +51,7 @@ func KeepToken(ctx context.Context, c client.Client, live client.Reader, cluster
 		err = owners.Patch(ctx, c, found, keeping(found, cluster.Name, token))
 	}
 	if err != nil {
-		return fmt.Errorf("failed to keep the token in Secret %s: %w", key, err)
+		return fmt.Errorf("failed to keep the token in Secret %s: %w", key, withoutQuotes(err))
 	}
 	return nil
 }

@@ -71,7 +71,7 @@ func setValue(ctx context.Context, c client.Writer, found *corev1.Secret, value 
 	}
 	updated.Data[ValueKey] = []byte(value)
 	if err := c.Patch(ctx, updated, client.MergeFromWithOptions(found, client.MergeFromWithOptimisticLock{})); err != nil {
-		return fmt.Errorf("failed to patch Secret %s: %w", key, err)
+		return fmt.Errorf("failed to patch Secret %s: %w", key, withoutQuotes(err))
 	}
 	return nil
 }

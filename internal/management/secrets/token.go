@@ -95,7 +95,7 @@ func recordTokenFormat(ctx context.Context, c client.Writer, agent *corev1.Secre
 	updated := agent.DeepCopy()
 	metav1.SetMetaDataAnnotation(&updated.ObjectMeta, TokenFormatAnnotation, format)
 	if err := c.Patch(ctx, updated, client.MergeFromWithOptions(agent, client.MergeFromWithOptimisticLock{})); err != nil {
-		return fmt.Errorf("failed to patch Secret %s: %w", client.ObjectKeyFromObject(agent), err)
+		return fmt.Errorf("failed to patch Secret %s: %w", client.ObjectKeyFromObject(agent), withoutQuotes(err))
 	}
 	return nil
 }

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -91,18 +90,11 @@ func (o Observer) writes(ctx context.Context, s *scope.Scope) model.Fact[bool] {
 	switch err := o.DryRun(ctx, s); {
 	case err == nil:
 		return model.Known(true, o.Now())
-	case IsDenied(err):
+	case secrets.IsDenied(err):
 		return model.Fact[bool]{Known: true, Reason: err.Error(), At: o.Now()}
 	default:
 		return model.Unknown[bool](err.Error(), o.Now())
 	}
-}
-
-// IsDenied reports whether a write has failed for a cause that another attempt does not end: a permission, an admission
-// policy or webhook, or an immutable Secret.
-func IsDenied(err error) bool {
-	_, immutable := errors.AsType[*secrets.ContentError](err)
-	return immutable || apierrors.IsForbidden(err) || apierrors.IsInvalid(err) || apierrors.IsBadRequest(err)
 }
 
 // spec returns the spec of the RKE2Restore, empty if the object was deleted.

@@ -141,16 +141,30 @@ func TestSteps(t *testing.T) {
 	f.Expect(nodes.Items).To(ConsistOf(HaveField("Name", "n0"), HaveField("Name", "n1")))
 }
 
-func TestRestoredTokenIsNoFormerToken(t *testing.T) {
+func TestReplacedTokenTakesThePlaceOfTheRestoredOne(t *testing.T) {
 	f := setUp(t)
 	cp := f.Scope().ControlPlane
 	operation.SetFormerToken(cp, secrets.TokenHash("oldest"), true)
 	operation.SetFormerToken(cp, secrets.TokenHash("restored"), true)
 	f.Expect(f.Management.Update(t.Context(), cp)).To(Succeed())
 	s := f.Scope()
+	replaced, err := secrets.LookupToken(t.Context(), f.Management, s.ClusterKey())
+	f.Expect(err).NotTo(HaveOccurred())
 	s.Operation.Record.Identity.Token = "restored"
 	f.Expect(restore.Writer{Client: f.Management, Live: f.Management}.AdoptIdentity(t.Context(), s)).To(Succeed())
-	f.Expect(f.Scope().ControlPlane.Annotations).To(HaveKeyWithValue(controlplanev1.FormerTokensAnnotation, secrets.TokenHash("oldest")))
+	f.Expect(f.Scope().ControlPlane.Annotations).To(HaveKeyWithValue(controlplanev1.FormerTokensAnnotation, secrets.TokenHash("oldest")+" "+secrets.TokenHash(replaced)))
+}
+
+// A server without a Machine still runs, and the operator stops the server as the message says.
+func TestServerStillResponds(t *testing.T) {
+	f := setUp(t)
+	f.does("StartRestore", "DeleteMachine", "ReleasePreTerminateHook")
+	gone := f.Scope().Machines["m0"]
+	gone.Finalizers = nil
+	f.Expect(f.Management.Update(t.Context(), gone)).To(Succeed())
+	f.Expect(f.does().Waits[0].Blockers[0].Unblock).To(HavePrefix("stop the server"))
+	f.Connected = false
+	f.does("CreateMachine")
 }
 
 // A cancel between the two writes of the start prevents the start.

@@ -160,8 +160,9 @@ func TestWriteAKeptTokenAgain(t *testing.T) {
 func TestDeleteAJoiningWorker(t *testing.T) {
 	w := newWorkerWorld(t, model.Token)
 	w.addWorkers("a")
+	w.nameNode("a", "")
 	m := w.machine("a")
-	m.Spec.Bootstrap.DataSecretName, m.Status.NodeRef.Name = new("a"), ""
+	m.Spec.Bootstrap.DataSecretName = new("a")
 	w.Expect(w.Management.Update(w.ctx, m.DeepCopy())).To(Succeed())
 	w.Expect(w.workers.Obstacle(w.ctx, w.s, model.Token)).To(ContainSubstring("Machine a"))
 	w.Expect(w.Management.Delete(w.ctx, m)).To(Succeed())

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -31,8 +30,6 @@ const (
 // of writes before the start.
 type laterWrite struct {
 	object string
-	// secret is true if a refusal can quote a token.
-	secret bool
 	try    func(context.Context) error
 }
 
@@ -56,13 +53,10 @@ func (o Observer) tryLaterWrites(ctx context.Context, s *scope.Scope, calls []mo
 
 func (o Observer) afterFailed(write laterWrite, err error) model.Fact[bool] {
 	cause, advice := err.Error(), allowWrite
-	if status := new(apierrors.StatusError); write.secret && errors.As(err, &status) {
-		cause = fmt.Sprintf("status %d", status.ErrStatus.Code)
-	}
 	switch {
 	case errors.As(err, new(*secrets.ContentError)): // its advice is for the time after the call
 		cause, advice = "the Secret is immutable or invalid", makeMutable
-	case !apierrors.IsForbidden(err) && !apierrors.IsInvalid(err) && !apierrors.IsBadRequest(err):
+	case !secrets.IsDenied(err):
 		return model.Unknown[bool](fmt.Sprintf("failed to try the write of %s: %s", write.object, cause), o.Caller.Now())
 	}
 	return o.possibleUnless(fmt.Sprintf("the rotation has to write %s, and a dry run was refused (%s): %s", write.object, cause, advice))
@@ -73,7 +67,7 @@ func (c Caller) tokenWrites(s *scope.Scope, calls []model.Call) []laterWrite {
 	if !slices.Contains(calls, model.ReplaceToken) {
 		return nil
 	}
-	return []laterWrite{{object: "Secret " + secrets.Names(s.Cluster.Name).Token, secret: true, try: func(ctx context.Context) error {
+	return []laterWrite{{object: "Secret " + secrets.Names(s.Cluster.Name).Token, try: func(ctx context.Context) error {
 		return secrets.SetToken(ctx, c.Client, c.Live, s.ClusterKey(), secrets.NewToken(), desired.Controller(s.ControlPlane))
 	}}}
 }
