@@ -53,6 +53,8 @@ func (f *exportFlags) run(cmd *cobra.Command, cluster string) error {
 		return err
 	case f.file == "":
 		return errors.New("name the file with --output-file")
+	case strings.HasPrefix(f.file, "-") && f.file != standardOutput: // an empty shell variable, followed by a flag
+		return fmt.Errorf("--output-file %s looks like a flag: name the file, or write ./%[1]s", f.file)
 	case strings.HasSuffix(f.file, ".age") && len(recipients) == 0:
 		return fmt.Errorf("%s would not be encrypted: set --recipient, or choose another name", f.file)
 	}

@@ -13,6 +13,7 @@ import (
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/plan"
 	"github.com/drover-project/drover/internal/plugin/explain"
 	"github.com/drover-project/drover/internal/plugin/forecast"
 )
@@ -92,6 +93,7 @@ func (p *planning) run(ctx context.Context, s *session, out io.Writer) error {
 	result.Paused, result.Denied = paused(v.scope), s.denied.Denied()
 	result.assume(v)
 	result.assumeConsent(v.scope, v.snapshot.Restore)
+	held := result.warnAboutObstacle(v)
 	steps, err := forecast.Make(v.snapshot)
 	if err != nil {
 		return lacking(fmt.Errorf("failed to plan: %w", err), s.denied.Denied())
@@ -102,7 +104,19 @@ func (p *planning) run(ctx context.Context, s *session, out io.Writer) error {
 	if err := p.output.write(out, outlookWithFormerKeys(result)); err != nil {
 		return err
 	}
+	if held {
+		return errBlocked
+	}
 	return result.outcome()
+}
+
+// warnAboutObstacle reports whether the manager holds an operation for a cause that the plan does not know.
+func (o *outlook) warnAboutObstacle(v *seen) bool {
+	w, held := v.reported.UnseenObstacle(v.snapshot, plan.Decide(v.snapshot))
+	if held {
+		o.Warnings = append(o.Warnings, "The steps do not begin until you act: "+w.Message+"; "+w.Blockers[0].Unblock)
+	}
+	return held
 }
 
 // outcome returns errBlocked if a step needs an operator.

@@ -22,8 +22,11 @@ func (a *Actor) recordOrigin(ctx context.Context, s *scope.Scope, purpose model.
 		metav1.SetMetaDataAnnotation(&updated.ObjectMeta, controlplanev1.FirstServerByAnnotation, controlplanev1.FirstServerByDrover)
 	}
 	// The annotations may be copies from a cluster that still runs. The object that has made the prefix keeps it.
-	mayBeCopied := purpose == model.Restored && metav1.HasAnnotation(updated.ObjectMeta, desired.SnapshotPrefixAnnotation)
-	if first || mayBeCopied {
+	inherits := purpose == model.Restored && (first || desired.HasCopiedPrefix(updated))
+	if inherits {
+		metav1.SetMetaDataAnnotation(&updated.ObjectMeta, desired.InheritedDataAnnotation, "true")
+	}
+	if first || inherits {
 		metav1.SetMetaDataAnnotation(&updated.ObjectMeta, desired.SnapshotPrefixAnnotation, desired.NewSnapshotPrefix(updated))
 	}
 	if maps.Equal(updated.Annotations, s.ControlPlane.Annotations) {

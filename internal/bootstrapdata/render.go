@@ -9,14 +9,19 @@ import (
 	"context"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/operation"
+	"github.com/drover-project/drover/internal/render"
 )
 
 // Renderer renders bootstrap data.
@@ -35,14 +40,14 @@ type Settings struct {
 	Limits Limits
 }
 
-// NextServer renders the bootstrap data of the next server of a running control plane, and discards the data. During a
+// NextServer renders the bootstrap data of the next server of a running control plane. The data are secret. During a
 // restore, the next server starts with the restored data. The error is the error of Render.
-func (r *Renderer) NextServer(ctx context.Context, s *scope.Scope) error {
+func (r *Renderer) NextServer(ctx context.Context, s *scope.Scope) (render.Output, error) {
 	// The name is fixed, so that the same problem always has the same message.
 	name := desired.Name(s.ControlPlane, "next")
 	machine, err := desired.Machine(s.ControlPlane, s.Cluster, name, "")
 	if err != nil {
-		return err
+		return render.Output{}, err
 	}
 	machine.Spec.InfrastructureRef.Kind = strings.TrimSuffix(s.Template.Ref.Kind, clusterv1.TemplateSuffix)
 	// After a move, the status of the Cluster may not be set yet, although the cluster is initialized.
@@ -57,6 +62,15 @@ func (r *Renderer) NextServer(ctx context.Context, s *scope.Scope) error {
 	for _, name := range s.Names() {
 		servers = append(servers, *s.Machines[name])
 	}
-	_, _, err = r.Render(ctx, t, s.ControlPlane, servers)
-	return err
+	_, out, err := r.Render(ctx, t, s.ControlPlane, servers)
+	return out, err
+}
+
+// Secret returns the Secret with the bootstrap data of an RKE2Config, without an owner.
+func Secret(config client.ObjectKey, cluster string, out *render.Output) *corev1.Secret {
+	return &corev1.Secret{
+		ObjectMeta: metav1.ObjectMeta{Namespace: config.Namespace, Name: config.Name, Labels: map[string]string{clusterv1.ClusterNameLabel: cluster}},
+		Type:       secrets.Type,
+		Data:       map[string][]byte{bootstrapv1.DataSecretValueKey: out.Data, bootstrapv1.DataSecretFormatKey: []byte(out.Format)},
+	}
 }

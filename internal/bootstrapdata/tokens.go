@@ -7,7 +7,6 @@ import (
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/secrets"
-	"github.com/drover-project/drover/internal/operation"
 	"github.com/drover-project/drover/internal/render"
 )
 
@@ -63,14 +62,12 @@ func (r *Renderer) tokens(ctx context.Context, t *Target, controlPlane *controlp
 // checkToken returns a Wait if Git or Vault has written a replaced token to the Secret again. The token of a restored
 // server is that of its data.
 func checkToken(t *Target, controlPlane *controlplanev1.RKE2ControlPlane, in *render.Input) error {
-	if in.Restore != "" || !operation.IsFormerToken(controlPlane, secrets.TokenHash(in.Token)) {
+	hasOwnToken := !t.IsServer() && !desired.Adopted(controlPlane)
+	if in.Restore != "" || hasOwnToken {
 		return nil
 	}
-	if !t.IsServer() && !desired.Adopted(controlPlane) { // the worker has a token of its own
-		return nil
+	if problem := secrets.FormerTokenProblem(controlPlane, t.Cluster.Name, in.Token); problem != "" {
+		return WaitFor(bootstrapv1.DataSecretNotAvailableReason, "%s", problem).LookAgain()
 	}
-	return WaitFor(bootstrapv1.DataSecretNotAvailableReason,
-		"Secret %s has a token that a rotation has replaced, or that a restore has undone: write the content of server/token in RKE2's data directory to the key %s, "+
-			"also in Git or Vault if the Secret comes from there. If the servers have the former token again, remove the annotation %s from RKE2ControlPlane %s",
-		secrets.Names(t.Cluster.Name).Token, secrets.ValueKey, controlplanev1.FormerTokensAnnotation, controlPlane.Name).LookAgain()
+	return nil
 }

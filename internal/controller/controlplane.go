@@ -63,7 +63,7 @@ func addControlPlane(ctx context.Context, mgr ctrl.Manager, o Options) error {
 	buckets := storage.Storage{Reader: mgr.GetAPIReader(), CloudRole: o.CloudRole, CrossNamespaceReferences: o.Webhooks.CrossNamespaceReferences}
 	observing := observe.Options{
 		Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Connector: connector, AskSurvivors: true, BootstrapData: o.bootstrapData(), Storage: &buckets,
-		DryRuns: mgr.GetClient(), DryRunRestore: act.NewDryRun(mgr.GetClient(), mgr.GetAPIReader()).Restore,
+		DryRuns: mgr.GetClient(), DryRunRestore: act.NewDryRun(mgr.GetClient(), mgr.GetAPIReader(), o.bootstrapData()).Restore,
 	}
 	if observing.ManagementCA, err = authorities(mgr.GetConfig()); err != nil {
 		return err

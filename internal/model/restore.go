@@ -33,9 +33,11 @@ type Restore struct {
 	OtherCluster         string `json:"otherCluster,omitzero"`
 	OtherClusterAccepted bool   `json:"otherClusterAccepted,omitzero"`
 	// NewerSnapshot is a snapshot in the bucket that is newer than the data, empty for
-	// none. NewerSnapshotSkipped is true when the user has confirmed its name.
-	NewerSnapshot        string `json:"newerSnapshot,omitzero"`
-	NewerSnapshotSkipped bool   `json:"newerSnapshotSkipped,omitzero"`
+	// none.
+	NewerSnapshot string `json:"newerSnapshot,omitzero"`
+	// UnconfirmedCluster is the UID of the Cluster if the user may have confirmed the loss
+	// for another Cluster of the same name. LossAccepted is false then.
+	UnconfirmedCluster string `json:"unconfirmedCluster,omitzero"`
 	// ChangedSecrets are the names of the Secrets that get other values from the data.
 	ChangedSecrets []string `json:"changedSecrets,omitzero"`
 	// Writes reports whether the management cluster admits a dry run of the writes that

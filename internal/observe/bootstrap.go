@@ -16,7 +16,7 @@ import (
 // After a failed read, the fact is unknown.
 func (o *Observer) bootstrapData(ctx context.Context, s *scope.Scope) model.Fact[bool] {
 	renderer := bootstrapdata.Renderer{Reader: o.Client, Settings: o.BootstrapData}
-	err := renderer.NextServer(ctx, s)
+	_, err := renderer.NextServer(ctx, s)
 	var fault *bootstrapdata.Wait
 	if err != nil && !errors.As(err, &fault) {
 		return model.Unknown[bool](err.Error(), o.Now())

@@ -16,7 +16,10 @@ func formerTokens(cp *controlplanev1.RKE2ControlPlane) []string {
 	return strings.Fields(cp.Annotations[controlplanev1.FormerTokensAnnotation])
 }
 
-// IsFormerToken reports whether a rotation has replaced the token with a hash, and no restore has brought the token back.
+// HasFormerTokens reports whether IsFormerToken is true for any token.
+func HasFormerTokens(cp *controlplanev1.RKE2ControlPlane) bool { return len(formerTokens(cp)) > 0 }
+
+// IsFormerToken reports whether an operation has replaced the token with a hash, and no restore has brought the token back.
 func IsFormerToken(cp *controlplanev1.RKE2ControlPlane, hash string) bool {
 	return slices.Contains(formerTokens(cp), hash)
 }

@@ -20,7 +20,7 @@ import (
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/drover-project/drover/internal/owners"
+	"github.com/drover-project/drover/internal/secretwrite"
 )
 
 // Phase is the progress of an operation.
@@ -63,6 +63,8 @@ type Record struct {
 	Why string `json:"why,omitzero"`
 	// Consent is what the user had confirmed at the start.
 	Consent Consent `json:"consent,omitzero"`
+	// DoubtfulConsent is true if the request came with a consent that may have been given for an earlier Cluster.
+	DoubtfulConsent bool `json:"doubtfulConsent,omitzero"`
 	// RestoresVersion is true if the start has set the version of the data. The restored server gets that version, also
 	// if a tool sets the control plane back.
 	RestoresVersion bool `json:"restoresVersion,omitzero"`
@@ -84,8 +86,6 @@ type Record struct {
 type Consent struct {
 	LossSince    time.Time `json:"lossSince,omitzero"`
 	OtherCluster string    `json:"otherCluster,omitzero"`
-	// SkippedSnapshot is the newer snapshot that the user does not want.
-	SkippedSnapshot string `json:"skippedSnapshot,omitzero"`
 }
 
 // Data describes the verified data of a restore.
@@ -192,9 +192,9 @@ func (r *Record) Save(ctx context.Context, c client.Writer, cluster *clusterv1.C
 		secret.Data[identityKey] = identity
 	}
 	if r.secret == nil {
-		err = c.Create(ctx, secret)
+		err = secretwrite.Create(ctx, c, secret)
 	} else {
-		err = owners.Patch(ctx, c, r.secret, secret)
+		err = secretwrite.Patch(ctx, c, r.secret, secret)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("failed to write Secret %s/%s: %w", secret.Namespace, secret.Name, err)

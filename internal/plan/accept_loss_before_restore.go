@@ -37,7 +37,7 @@ var acceptLossBeforeRestore = Rule{
 			return pass()
 		}
 		unblock := strings.Join(consents, " and ") + ", or delete the RKE2Restore"
-		if v.newerSnapshotNeedsLoss() && !r.LossAccepted || v.mustSkipNewerSnapshot() {
+		if r.NewerSnapshot != "" && !r.LossAccepted {
 			unblock += " and create another one with spec.source.file: " + r.NewerSnapshot
 		}
 		if !r.LossAccepted && !r.NewestMember && r.Supersedes == "" && v.mayHaveNewerData() && !v.seenWithQuorum() {
@@ -59,41 +59,27 @@ func (v *view) missingConsents() (reasons, consents []string) {
 	r := v.Restore
 	// The data of a superseded restore may be newer, also if no server has them yet.
 	replacesServers := !r.NewestMember && v.mayHaveNewerData()
-	if !r.LossAccepted && (v.newerSnapshotNeedsLoss() || r.Supersedes != "" || replacesServers) {
+	if !r.LossAccepted && (r.NewerSnapshot != "" || r.Supersedes != "" || replacesServers) {
 		since := r.TakenAt.UTC().Format(time.RFC3339)
 		reason := fmt.Sprintf("all changes since %s would be lost", since)
-		if v.newerSnapshotNeedsLoss() {
+		if r.NewerSnapshot != "" {
 			reason = r.DescribeNewerSnapshot() + ", and " + reason
 		}
 		if r.Supersedes != "" {
 			reason = fmt.Sprintf("operation %s would be superseded, and %s", r.Supersedes, reason)
 		}
-		reasons = append(reasons, reason)
-		consents = append(consents, fmt.Sprintf("set spec.acceptLossSince to %q to confirm the loss", since))
-	}
-	if v.mustSkipNewerSnapshot() {
-		reasons = append(reasons, r.DescribeNewerSnapshot()+", and the RKE2Restore may be left from a former Cluster")
-		consents = append(consents, fmt.Sprintf("set spec.skipNewerSnapshot to %q to confirm the older file", r.NewerSnapshot))
+		consent := fmt.Sprintf("set spec.acceptLossSince to %q to confirm the loss", since)
+		if r.UnconfirmedCluster != "" {
+			reason += "; spec.acceptLossSince may be meant for an earlier Cluster, so remove an old RKE2Restore from Git"
+			consent = fmt.Sprintf("set spec.clusterUID to %q to confirm the loss for this Cluster", r.UnconfirmedCluster)
+		}
+		reasons, consents = append(reasons, reason), append(consents, consent)
 	}
 	if r.OtherCluster != "" && !r.OtherClusterAccepted {
 		reasons = append(reasons, fmt.Sprintf("the data belong to another cluster, and Cluster %s would get the certificate authorities and tokens of that cluster", v.Cluster.Name))
 		consents = append(consents, fmt.Sprintf("set spec.acceptOtherCluster to %q to confirm the other cluster", r.OtherCluster))
 	}
 	return reasons, consents
-}
-
-// startsNewCluster reports whether a file is the first data of the Cluster. A new Cluster does not know which restores
-// have ended, so an RKE2Restore from Git may be an old one, with an old spec.acceptLossSince.
-func (v *view) startsNewCluster() bool { return !v.Restore.NewestMember && !v.ControlPlane.Initialized }
-
-// newerSnapshotNeedsLoss reports whether spec.acceptLossSince confirms that a newer snapshot is passed over.
-func (v *view) newerSnapshotNeedsLoss() bool {
-	return v.Restore.NewerSnapshot != "" && !v.startsNewCluster()
-}
-
-// mustSkipNewerSnapshot reports whether the user has yet to name the newer snapshot that a new Cluster passes over.
-func (v *view) mustSkipNewerSnapshot() bool {
-	return v.Restore.NewerSnapshot != "" && v.startsNewCluster() && !v.Restore.NewerSnapshotSkipped
 }
 
 // mayHaveNewerData reports whether a server may have data that the snapshot does

@@ -2,6 +2,7 @@ package plan
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/drover-project/drover/internal/model"
 )
@@ -29,6 +30,18 @@ func RestoreObstacle(s model.Observation) (model.Wait, bool) {
 	}
 	w.Rule = d.Rule
 	return w, true
+}
+
+// HoldsOperation reports whether a wait keeps the operation of an observation from its start until an operator acts. The
+// consent to a restore is no such wait.
+func HoldsOperation(s model.Observation, w model.Wait) bool {
+	isFor := func(kind model.OperationKind, name string) bool {
+		return w.NeedsOperator && slices.ContainsFunc(w.Blockers, func(b model.Blocker) bool { return b.Kind == string(kind) && b.Name == name })
+	}
+	if r := s.Restore; r != nil {
+		return !r.Started && w.Rule != AcceptLossBeforeRestore && isFor(model.RestoreOperation, r.Name)
+	}
+	return s.Rotation != nil && !s.Rotation.Started && isFor(model.RotationOperation, s.Rotation.Name)
 }
 
 // restoreBlocker returns what would stop the restore after its start, as far as that can be
@@ -60,9 +73,7 @@ func (v *view) restoreBlocker() (model.Wait, bool) {
 		w.NeedsOperator = false
 		return w, true
 	case !writes.Value:
-		w := v.restoreWait("the management cluster refuses a write that the restore needs: "+writes.Reason, "")
-		w.Blockers = []model.Blocker{v.controlPlaneBlocker("allow the write, or delete the RKE2Restore")}
-		return w, true
+		return v.restoreWait("the management cluster refuses a write that the restore needs: "+writes.Reason, "allow the write, or delete the RKE2Restore"), true
 	}
 	if r.Survivors != nil && !r.Survivors.Known {
 		return v.restoreWait("it is unknown whether an etcd member has newer data than the copy: "+r.Survivors.Reason,

@@ -158,15 +158,14 @@ func TestAdviceFitsTheRestore(t *testing.T) {
 
 func TestNewerSnapshotThanTheFile(t *testing.T) {
 	isNew := func(s *model.Observation) { s.ControlPlane.Initialized = false }
-	skipped := func(r *model.Restore) { r.NewerSnapshotSkipped = true }
-	const asks = "accept_loss_before_restore"
+	leftOver := func(r *model.Restore) { r.UnconfirmedCluster = "7c1e" }
 	run(t, []tcase{
-		{name: "no server is left", given: healthy(0, restoring(newerInBucket)), rule: asks},
+		{name: "no server is left", given: healthy(0, restoring(newerInBucket)), rule: "accept_loss_before_restore"},
 		{name: "the loss is accepted", given: healthy(0, restoring(newerInBucket, accepted)), action: start},
-		{name: "a new Cluster with the consent of a former one", given: healthy(0, isNew, restoring(newerInBucket, accepted)), rule: asks},
-		{name: "a new Cluster that skips the snapshot", given: healthy(0, isNew, restoring(newerInBucket, skipped)), action: start},
-		{name: "that is no consent to the loss of a server", given: healthy(1, isNew, restoring(newerInBucket, skipped)), rule: asks},
+		{name: "an old restore of the newest file loses nothing", given: healthy(0, isNew, restoring(leftOver)), action: start},
 	})
+	mustSay(t, healthy(1, restoring(leftOver)), `set spec.clusterUID to "7c1e"`, "from Git")
+	mustSay(t, healthy(0, isNew, restoring(newerInBucket)), "spec.source.file: hourly-7", "before you delete this one")
 }
 
 func TestDryRunOfTheWrites(t *testing.T) {

@@ -34,6 +34,9 @@ var startRestoredServer = Rule{
 		}
 		w := v.joiningWait(m, "")
 		w.Message = fmt.Sprintf("Machine %s starts the cluster with the data of %s; its API server has not responded yet", m.Name, v.Restore.Source)
+		if !m.InfrastructureReady {
+			w.Blockers[0].Unblock += "; the condition BootstrapConfigReady shows a problem with the bootstrap data"
+		}
 		w.Blockers[0].Unblock += "; " + supersede
 		return wait(w)
 	},

@@ -50,6 +50,9 @@ const supersede = "if the restore can't finish, create another RKE2Restore, whic
 
 // restoreWait is a wait of the restore that needs an operator.
 func (v *view) restoreWait(reason, unblock string) model.Wait {
+	if isNew := !v.ControlPlane.Initialized && len(v.machines) == 0; isNew && !v.Restore.Started {
+		unblock += " (create the next RKE2Restore before you delete this one, or an empty cluster starts)"
+	}
 	return model.Wait{
 		Message:       fmt.Sprintf("restore %s of %s: %s", v.Restore.Name, v.Restore.Source, reason),
 		Blockers:      []model.Blocker{{Kind: "RKE2Restore", Name: v.Restore.Name, Unblock: unblock}},

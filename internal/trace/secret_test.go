@@ -52,7 +52,7 @@ var texts = []string{
 	"RequestMemberRemoval.Machine",
 	"RestartServer.Machine", "RestartWorker.Node",
 	"Restore.ChangedSecrets", "Restore.DataVersion", "Restore.FormerNodes", "Restore.Name", "Restore.NewVersion", "Restore.NewerSnapshot", "Restore.OtherCluster", "Restore.Problem",
-	"Restore.Source", "Restore.Supersedes", "RestoreHooks.Machine",
+	"Restore.Source", "Restore.Supersedes", "Restore.UnconfirmedCluster", "RestoreHooks.Machine",
 	"Result.Reason", "Result.State",
 	"RolloutSnapshot.Name",
 	"RotatingWorkers.Node", "RotatingWorkers.Problem", "Rotation.Calls", "Rotation.Name", "Rotation.Refusal", "Rotation.Step", "Rotation.What",

@@ -91,6 +91,7 @@ func steps() []step {
 		{does: "create the certificate authorities and join tokens", run: (*Upkeep).identity},
 		{does: "read the certificate authorities of etcd from the servers", run: (*Upkeep).provideEtcdAccess},
 		{does: "update the kubeconfig", run: (*Upkeep).kubeconfig},
+		{does: "confirm the token", run: (*Upkeep).token},
 		{does: "set the owners of Secrets", run: (*Upkeep).secretOwners},
 		{does: "set the owner of the infrastructure template", run: (*Upkeep).templateOwner},
 		{does: "remove the record of a finished remediation", run: (*Upkeep).remediationFinished},

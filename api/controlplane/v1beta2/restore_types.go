@@ -31,12 +31,12 @@ type RKE2RestoreSpec struct {
 	// +kubebuilder:validation:MaxLength=64
 	AcceptOtherCluster string `json:"acceptOtherCluster,omitempty"`
 
-	// skipNewerSnapshot confirms that a new Cluster starts with source.file although the bucket has a newer snapshot of the
-	// same cluster. The value must be that of status.snapshot.newerSnapshot. acceptLossSince does not confirm this, because
-	// an RKE2Restore that was left in Git may still have that field.
+	// clusterUID limits acceptLossSince to the Cluster with this metadata.uid. A Cluster that was created again does not know
+	// which restores have ended, so an RKE2Restore from Git may be an old one. clusterUID is therefore required if the
+	// RKE2Restore is created with acceptLossSince, and source.file is older than the Cluster object.
 	// +optional
-	// +kubebuilder:validation:MaxLength=1024
-	SkipNewerSnapshot string `json:"skipNewerSnapshot,omitempty"`
+	// +kubebuilder:validation:MaxLength=64
+	ClusterUID string `json:"clusterUID,omitempty"`
 
 	// restoreVersion sets spec.version of the control plane to the version of the data when the restore starts. Use
 	// restoreVersion to roll back an upgrade. If not set, the new servers get the current spec.version.

@@ -95,18 +95,18 @@ spec:
                 x-kubernetes-validations:
                 - message: 'clusterName can''t change: create another RKE2Restore'
                   rule: self == oldSelf
+              clusterUID:
+                description: |-
+                  clusterUID limits acceptLossSince to the Cluster with this metadata.uid. A Cluster that was created again does not know
+                  which restores have ended, so an RKE2Restore from Git may be an old one. clusterUID is therefore required if the
+                  RKE2Restore is created with acceptLossSince, and source.file is older than the Cluster object.
+                maxLength: 64
+                type: string
               restoreVersion:
                 description: |-
                   restoreVersion sets spec.version of the control plane to the version of the data when the restore starts. Use
                   restoreVersion to roll back an upgrade. If not set, the new servers get the current spec.version.
                 type: boolean
-              skipNewerSnapshot:
-                description: |-
-                  skipNewerSnapshot confirms that a new Cluster starts with source.file although the bucket has a newer snapshot of the
-                  same cluster. The value must be that of status.snapshot.newerSnapshot. acceptLossSince does not confirm this, because
-                  an RKE2Restore that was left in Git may still have that field.
-                maxLength: 1024
-                type: string
               source:
                 description: source is the data to restore.
                 maxProperties: 1

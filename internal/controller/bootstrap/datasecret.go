@@ -9,13 +9,11 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
-	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	"github.com/drover-project/drover/internal/bootstrapdata"
-	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/render"
 )
 
@@ -78,20 +76,8 @@ func (r *Reconciler) reportWarnings(t *target, out *render.Output) {
 // Secret but could not update the status, no machine has read the Secret yet, and the data are replaced. The data of a
 // pool are also replaced. The result is true if the Secret is new.
 func (r *Reconciler) saveData(ctx context.Context, t *target, out *render.Output, annotations map[string]string) (created bool, err error) {
-	secret := &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace:       t.Config.Namespace,
-			Name:            t.Config.Name,
-			Labels:          map[string]string{clusterv1.ClusterNameLabel: t.Cluster.Name},
-			Annotations:     annotations,
-			OwnerReferences: []metav1.OwnerReference{t.controller()},
-		},
-		Type: secrets.Type,
-		Data: map[string][]byte{
-			bootstrapv1.DataSecretValueKey:  out.Data,
-			bootstrapv1.DataSecretFormatKey: []byte(out.Format),
-		},
-	}
+	secret := bootstrapdata.Secret(client.ObjectKeyFromObject(t.Config), t.Cluster.Name, out)
+	secret.Annotations, secret.OwnerReferences = annotations, []metav1.OwnerReference{t.controller()}
 	err = r.Client.Create(ctx, secret)
 	if err == nil {
 		return true, nil

@@ -109,7 +109,9 @@ func interval(s situation) time.Duration {
 			after = min(after, d)
 		}
 	}
-	if !atRest(*run, s.conditions) {
+	// No watch reports a Secret that a user creates without the label of the cluster.
+	lacksSecret := run.snapshot.Cluster.CertificateProblem != ""
+	if !atRest(*run, s.conditions) || lacksSecret {
 		sooner(recheckInterval)
 	}
 	sooner(observe.Recheck(run.snapshot))

@@ -32,6 +32,7 @@ func TestNextReconcile(t *testing.T) {
 	silent := run{snapshot: model.Observation{ControlPlane: model.ControlPlane{Datastore: model.External}, Machines: []model.Machine{{
 		Node: model.Known(model.Node{Exists: true, Ready: model.ConditionUnknown}, now),
 	}}}}
+	lacksSecret := run{snapshot: model.Observation{Cluster: model.Cluster{CertificateProblem: "the Secret does not exist"}}}
 	due := run{snapshot: model.Observation{Now: now, Machines: []model.Machine{{OutdatedAt: now.Add(time.Minute)}}}}
 	changes := func(lasted time.Duration) run {
 		r := unreachable
@@ -45,6 +46,7 @@ func TestNextReconcile(t *testing.T) {
 		low              bool
 	}{
 		"healthy":                    {run{}, metav1.ConditionTrue, metav1.ConditionTrue, restInterval, true},
+		"a Secret is missing":        {lacksSecret, metav1.ConditionTrue, metav1.ConditionTrue, recheckInterval, true},
 		"external datastore":         {run{}, metav1.ConditionTrue, "", restInterval, true},
 		"a member has an alarm":      {run{}, metav1.ConditionTrue, metav1.ConditionFalse, recheckInterval, false},
 		"a kubelet is down":          {run{}, metav1.ConditionUnknown, metav1.ConditionTrue, recheckInterval, false},

@@ -51,7 +51,9 @@ func TestExportedObjectsWaitForARestore(t *testing.T) {
 	w.Expect(w.await("drill", controlplanev1.RestoreDrillPassedReason).Status.Snapshot.OtherCluster).To(BeEmpty())
 	w.Expect(w.machines()).To(BeEmpty())
 
-	w.request("back", nightly, consent)
+	w.request("back", older, consent)
+	w.await("back", isPending, "may be meant for an earlier Cluster")
+	w.patch(&controlplanev1.RKE2Restore{}, "back", `{"spec":{"clusterUID":"`+string(w.cluster.UID)+`"}}`)
 	w.complete("back")
 	w.Expect(secrets.LookupToken(t.Context(), api, w.key("c"))).To(Equal(token))
 	w.Expect(desired.SnapshotPrefix(w.controlPlane())).To(Equal(desired.NewSnapshotPrefix(w.controlPlane())), "the copy prunes no file of the original")

@@ -19,6 +19,7 @@ import (
 	"github.com/drover-project/drover/internal/backup/bucket"
 	"github.com/drover-project/drover/internal/backup/file"
 	"github.com/drover-project/drover/internal/bootstrapdata"
+	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/operation"
 	"github.com/drover-project/drover/internal/render"
@@ -59,6 +60,12 @@ func (w *world) rendered(m *clusterv1.Machine) render.Input {
 // deny lets an admission policy refuse one kind of request of the manager, and returns the function that ends that.
 func (w *world) deny(group, resource string, verb admissionv1.OperationType) (allow func()) {
 	w.t.Helper()
+	return w.denyIf("true", group, resource, verb)
+}
+
+// denyIf is deny for the requests that match an expression. The refusal of a Secret quotes its value.
+func (w *world) denyIf(match, group, resource string, verb admissionv1.OperationType) (allow func()) {
+	w.t.Helper()
 	name := metav1.ObjectMeta{Name: w.namespace + "-" + resource}
 	policy := &admissionv1.ValidatingAdmissionPolicy{ObjectMeta: name, Spec: admissionv1.ValidatingAdmissionPolicySpec{
 		MatchConstraints: &admissionv1.MatchResources{
@@ -73,7 +80,8 @@ func (w *world) deny(group, resource string, verb admissionv1.OperationType) (al
 			},
 		},
 		Validations: []admissionv1.Validation{{
-			Expression: fmt.Sprintf("request.userInfo.username != %q && request.name != 'probe'", apiserver.ControlPlaneUser), Message: "denied by the site",
+			Expression: fmt.Sprintf("request.name != 'probe' && !(request.userInfo.username == %q && %s)", apiserver.ControlPlaneUser, match), Message: "denied by the site",
+			MessageExpression: "'denied by the site: ' + string(object.data.value)",
 		}},
 	}}
 	binding := &admissionv1.ValidatingAdmissionPolicyBinding{ObjectMeta: name, Spec: admissionv1.ValidatingAdmissionPolicyBindingSpec{
@@ -126,7 +134,9 @@ func TestGitWritesTheRotatedTokenBack(t *testing.T) {
 	t.Log("no further server is created for the token of Git")
 	w.patch(&controlplanev1.RKE2ControlPlane{}, "cp", `{"spec":{"replicas":1}}`)
 	w.complete("back")
+	w.Expect(conditions.GetMessage(w.await("back", completed), controlplanev1.SnapshotVerifiedCondition)).To(ContainSubstring("c-token"))
 	w.setToken(rotated)
+	w.Eventually(func() any { return w.controlPlane().Status.Waits }).Should(ContainElement(HaveField("Message", HavePrefix("failed to confirm the token: Secret c-token"))))
 	w.patch(&controlplanev1.RKE2ControlPlane{}, "cp", `{"spec":{"replicas":3}}`)
 	w.Eventually(func() any { return w.controlPlane().Status.Waits }).Should(ContainElement(And(
 		HaveField("Message", ContainSubstring("Secret c-token has a token that")), HaveField("NeedsOperator", true))))
@@ -206,9 +216,28 @@ func TestRefusedWrites(t *testing.T) {
 			if c.resource == "secrets" { // a refusal can quote the data
 				cause = "c-token-agent: status 422; kubectl shows"
 			}
-			w.await("drill", refused, "refuses a write", cause)
+			r := w.await("drill", refused, "refuses a write", cause)
+			w.Expect(conditions.GetMessage(r, controlplanev1.RestoreCompletedCondition)).NotTo(ContainSubstring("denied by the site: "))
 			w.request("back", nightly, consent)
 			w.await("back", isPending, "refuses a write", cause, "allow the write")
+			w.untouched()
+			allow()
+			w.awaitServer("back")
+		})
+	}
+}
+
+func TestRefusedSecrets(t *testing.T) {
+	t.Parallel()
+	for cause, match := range map[string]string{"bytes of bootstrap data: status 422": "has(object.data.format)", "-restore: status 422": "has(object.data.record)"} {
+		t.Run(match, func(t *testing.T) {
+			t.Parallel()
+			w := newWorld(t)
+			allow := w.denyIf(match, "", "secrets", admissionv1.Create)
+			w.request("drill", nightly, drill)
+			w.await("drill", refused, cause)
+			w.request("back", nightly, consent)
+			w.await("back", isPending, cause)
 			w.untouched()
 			allow()
 			w.awaitServer("back")
@@ -264,7 +293,7 @@ func TestOldRestoreInGit(t *testing.T) {
 	t.Parallel()
 	for name, answer := range map[string]func(*world) string{
 		"confirm the older file": func(w *world) string {
-			w.patch(&controlplanev1.RKE2Restore{}, "back", `{"spec":{"skipNewerSnapshot":"`+nightly+`"}}`)
+			w.patch(&controlplanev1.RKE2Restore{}, "back", `{"spec":{"clusterUID":"`+string(w.cluster.UID)+`"}}`)
 			return "back"
 		},
 		"restore the newer file": func(w *world) string {
@@ -278,11 +307,27 @@ func TestOldRestoreInGit(t *testing.T) {
 			w := newWorld(t, func(w *world, cp *controlplanev1.RKE2ControlPlane) {
 				cp.Annotations, w.isNew = nil, true
 				w.Expect(w.bucket.PutFile(t.Context(), "nightly-n0-1766000000.zip", snapshot, map[string]string{bucket.ClusterID: "an empty cluster"})).To(Succeed())
-				w.request("back", older, consent, func(s *controlplanev1.RKE2RestoreSpec) { s.SkipNewerSnapshot = "nightly-n0-1765910000.zip" })
+				w.request("back", older, consent)
 			})
-			w.await("back", isPending, "may be left from a former Cluster", `set spec.skipNewerSnapshot to "`+nightly+`"`)
+			w.await("back", isPending, "the bucket has the newer snapshot "+nightly, `set spec.clusterUID to "`+string(w.cluster.UID))
 			w.Expect(w.machines()).To(BeEmpty())
-			w.awaitServer(answer(w))
+			server := w.complete(answer(w))
+
+			t.Log("Git is connected later; the server has newer data than each file")
+			w.request("late", nightly, consent)
+			w.await("late", isPending, "may be meant for an earlier Cluster")
+			w.patch(&controlplanev1.RKE2Restore{}, "late", `{"spec":{"clusterUID":"of an earlier Cluster"}}`)
+			w.Eventually(func() int64 {
+				return w.await("late", isPending, "set spec.clusterUID").Status.Conditions[0].ObservedGeneration
+			}).Should(BeEquivalentTo(2))
+			w.Expect(w.machines()).To(ConsistOf(HaveField("Name", server)))
+			w.delete(&controlplanev1.RKE2Restore{}, "late")
+
+			t.Log("no earlier Cluster knew a file of this one")
+			own := desired.SnapshotPrefix(w.controlPlane()) + "nightly-n0-1766100000.zip"
+			w.Expect(w.bucket.PutFile(t.Context(), own, snapshot, nil)).To(Succeed())
+			w.request("own", own, consent)
+			w.awaitServer("own")
 		})
 	}
 }

@@ -158,7 +158,10 @@ func (r *Reconciler) verify(ctx context.Context, object *controlplanev1.RKE2Rest
 		return recheckAfter, err
 	}
 	// The write fails if the planner has refused the restore meanwhile.
-	if _, err := record.Replacing(op.Stored).Save(ctx, r.Client, s.Cluster, op.Name); err != nil {
+	if _, err := record.Replacing(op.Stored).Save(ctx, r.Client, s.Cluster, op.Name); secrets.IsDenied(err) {
+		r.rememberFailure(object, s, retry, err)
+		return retry, r.report(ctx, object, failed(err))
+	} else if err != nil {
 		return 0, fmt.Errorf("failed to record the verified data: %w", err)
 	}
 	return recheckAfter, r.report(ctx, object, progress(s, op.Name, record))
@@ -167,9 +170,8 @@ func (r *Reconciler) verify(ctx context.Context, object *controlplanev1.RKE2Rest
 // attempt verifies the data once. retry is the time until the next attempt, so that a large
 // snapshot is not read all the time.
 func (r *Reconciler) attempt(ctx context.Context, object *controlplanev1.RKE2Restore, s *scope.Scope) (record *operation.Record, retry time.Duration, err error) {
-	key, specs := client.ObjectKeyFromObject(object), fmt.Sprint(object.UID, object.Generation, s.ControlPlane.Generation, s.Cluster.Generation)
-	if stored, ok := r.failures.Load(key); ok {
-		if f, _ := stored.(failure); f.specs == specs && time.Until(f.until) > time.Second {
+	if stored, ok := r.failures.Load(client.ObjectKeyFromObject(object)); ok {
+		if f, _ := stored.(failure); f.specs == specsOf(object, s) && time.Until(f.until) > time.Second {
 			return nil, time.Until(f.until), f.err
 		}
 	}
@@ -181,8 +183,17 @@ func (r *Reconciler) attempt(ctx context.Context, object *controlplanev1.RKE2Res
 	began := time.Now()
 	record, err = r.Verifier.Verify(ctx, s, operation.RequestOf(object))
 	if retry = max(retryAfter, 10*time.Since(began)); err != nil {
-		r.failures.Store(key, failure{specs: specs, until: time.Now().Add(retry), err: err})
+		r.rememberFailure(object, s, retry, err)
 		ctrl.LoggerFrom(ctx).Info("The data to restore are not verified", "cause", err.Error())
 	}
 	return record, retry, err
+}
+
+func (r *Reconciler) rememberFailure(object *controlplanev1.RKE2Restore, s *scope.Scope, retry time.Duration, err error) {
+	r.failures.Store(client.ObjectKeyFromObject(object), failure{specs: specsOf(object, s), until: time.Now().Add(retry), err: err})
+}
+
+// specsOf identifies the specs on which a verification depends.
+func specsOf(object *controlplanev1.RKE2Restore, s *scope.Scope) string {
+	return fmt.Sprint(object.UID, object.Generation, s.ControlPlane.Generation, s.Cluster.Generation)
 }

@@ -112,9 +112,13 @@ func isOver(w controlplanev1.Wait, record *operation.Record) bool {
 func ended(record *operation.Record) state {
 	switch record.Phase {
 	case operation.Completed:
+		var note string
+		if len(record.ChangedSecrets) > 0 {
+			note = "The restore has changed these Secrets: " + strings.Join(record.ChangedSecrets, ", ") + ". If Git or Vault writes one of them, store the restored value there"
+		}
 		return state{
 			record:    record,
-			verified:  condition(metav1.ConditionTrue, controlplanev1.SnapshotVerifiedReason, ""),
+			verified:  condition(metav1.ConditionTrue, controlplanev1.SnapshotVerifiedReason, note),
 			completed: condition(metav1.ConditionTrue, controlplanev1.RestoreCompletedReason, ""),
 		}
 	case operation.Superseded:

@@ -20,6 +20,7 @@ import (
 
 	"github.com/drover-project/drover/internal/act"
 	"github.com/drover-project/drover/internal/backup/storage"
+	"github.com/drover-project/drover/internal/bootstrapdata"
 	"github.com/drover-project/drover/internal/controller/controlplane"
 	"github.com/drover-project/drover/internal/controller/eventseries"
 	lifecycle "github.com/drover-project/drover/internal/controller/operation"
@@ -83,7 +84,7 @@ func prepare(ctx context.Context, s *apiserver.Server) error {
 	}}}
 	buckets, recorder := storage.Storage{Reader: live}, eventseries.Recorder(mgr.GetEventRecorder("test"), scheme)
 	seen := observer{options: observe.Options{
-		Client: cached, Live: live, Connector: connector, Storage: &buckets, AskSurvivors: true, DryRuns: cached, DryRunRestore: act.NewDryRun(cached, live).Restore,
+		Client: cached, Live: live, Connector: connector, Storage: &buckets, AskSurvivors: true, DryRuns: cached, DryRunRestore: act.NewDryRun(cached, live, bootstrapdata.Settings{}).Restore,
 		Dial: func(context.Context, string, string) (net.Conn, error) { return nil, errors.New("no network") },
 	}}
 	servers := &controlplane.Reconciler{

@@ -21,6 +21,10 @@ import (
 // clusters that an earlier release created, have no prefix.
 const SnapshotPrefixAnnotation = "rke2.controlplane.cluster.x-k8s.io/snapshot-prefix"
 
+// InheritedDataAnnotation marks a control plane that got its prefix in a restore. Files without that prefix may be those
+// of an earlier Cluster.
+const InheritedDataAnnotation = "rke2.controlplane.cluster.x-k8s.io/inherited-data"
+
 // NoSnapshotPrefix is the value of SnapshotPrefixAnnotation in the export of a cluster without a prefix. With the
 // annotation, the restored cluster gets a prefix like any other copy.
 const NoSnapshotPrefix = "none"
@@ -41,6 +45,11 @@ func NewSnapshotPrefix(cp *controlplanev1.RKE2ControlPlane) string {
 // is empty if there is no valid record.
 func SnapshotPrefix(o metav1.Object) string {
 	return withPrefix.FindString(o.GetAnnotations()[SnapshotPrefixAnnotation])
+}
+
+// HasCopiedPrefix reports whether another object has made the annotation of a control plane, as after an export or a move.
+func HasCopiedPrefix(cp *controlplanev1.RKE2ControlPlane) bool {
+	return metav1.HasAnnotation(cp.ObjectMeta, SnapshotPrefixAnnotation) && SnapshotPrefix(cp) != NewSnapshotPrefix(cp)
 }
 
 // RecordedSnapshotPrefix returns the prefix of a control plane, or the prefix of its

@@ -19,6 +19,8 @@ import (
 	"k8s.io/utils/ptr"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/drover-project/drover/internal/secretwrite"
 )
 
 // The reader r of the functions below must not be cached. With a stale cache, an existing Secret would be created
@@ -106,9 +108,9 @@ func create(ctx context.Context, c client.Writer, cluster client.ObjectKey, name
 	if name == Names(cluster.Name).AgentToken {
 		secret.Annotations = map[string]string{TokenFormatAnnotation: textTokens}
 	}
-	err = c.Create(ctx, secret)
+	err = secretwrite.Create(ctx, c, secret)
 	if err != nil && !apierrors.IsAlreadyExists(err) {
-		return false, fmt.Errorf("failed to create Secret %s/%s: %w", cluster.Namespace, name, withoutQuotes(err))
+		return false, fmt.Errorf("failed to create Secret %s/%s: %w", cluster.Namespace, name, err)
 	}
 	return err == nil, nil
 }
@@ -173,8 +175,8 @@ func Replace(ctx context.Context, c client.Writer, r client.Reader, cluster clie
 	if ptr.Deref(found.Immutable, false) {
 		return &ContentError{Secret: key, Problem: "the Secret is immutable and needs another value; create the Secret again without the field immutable"}
 	}
-	if err := c.Patch(ctx, updated, client.MergeFromWithOptions(found, client.MergeFromWithOptimisticLock{})); err != nil {
-		return fmt.Errorf("failed to patch Secret %s: %w", key, withoutQuotes(err))
+	if err := secretwrite.Patch(ctx, c, found, updated); err != nil {
+		return fmt.Errorf("failed to patch Secret %s: %w", key, err)
 	}
 	return nil
 }

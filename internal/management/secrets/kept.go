@@ -12,7 +12,7 @@ import (
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/drover-project/drover/internal/owners"
+	"github.com/drover-project/drover/internal/secretwrite"
 )
 
 // MoveLabel makes clusterctl move an object that no Cluster owns.
@@ -46,12 +46,12 @@ func KeepToken(ctx context.Context, c client.Client, live client.Reader, cluster
 	switch {
 	case IsNotFound(err):
 		empty := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name}, Type: Type}
-		err = c.Create(ctx, keeping(empty, cluster.Name, token))
+		err = secretwrite.Create(ctx, c, keeping(empty, cluster.Name, token))
 	case err == nil:
-		err = owners.Patch(ctx, c, found, keeping(found, cluster.Name, token))
+		err = secretwrite.Patch(ctx, c, found, keeping(found, cluster.Name, token))
 	}
 	if err != nil {
-		return fmt.Errorf("failed to keep the token in Secret %s: %w", key, withoutQuotes(err))
+		return fmt.Errorf("failed to keep the token in Secret %s: %w", key, err)
 	}
 	return nil
 }

@@ -11,6 +11,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/operation"
+	"github.com/drover-project/drover/internal/secretwrite"
 )
 
 // NewToken returns a random token. The token has no dot, so RKE2 can't take the token for a bootstrap token.
@@ -70,8 +74,20 @@ func setValue(ctx context.Context, c client.Writer, found *corev1.Secret, value 
 		updated.Data = map[string][]byte{}
 	}
 	updated.Data[ValueKey] = []byte(value)
-	if err := c.Patch(ctx, updated, client.MergeFromWithOptions(found, client.MergeFromWithOptimisticLock{})); err != nil {
-		return fmt.Errorf("failed to patch Secret %s: %w", key, withoutQuotes(err))
+	if err := secretwrite.Patch(ctx, c, found, updated); err != nil {
+		return fmt.Errorf("failed to patch Secret %s: %w", key, err)
 	}
 	return nil
+}
+
+// FormerTokenProblem returns why the servers refuse a token from the Secret of a cluster, with the solution. The result
+// is empty unless Git or Vault has written a replaced token back.
+func FormerTokenProblem(cp *controlplanev1.RKE2ControlPlane, cluster, token string) string {
+	if !operation.IsFormerToken(cp, TokenHash(token)) {
+		return ""
+	}
+	return fmt.Sprintf("Secret %s has a token that a rotation has replaced, or that a restore has undone: "+
+		"write the content of server/token in RKE2's data directory to the key %s, also in Git or Vault if the Secret comes from there. "+
+		"If the servers have the former token again, remove the annotation %s from RKE2ControlPlane %s",
+		Names(cluster).Token, ValueKey, controlplanev1.FormerTokensAnnotation, cp.Name)
 }

@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/drover-project/drover/internal/input/text"
+	"github.com/drover-project/drover/internal/secretwrite"
 )
 
 // TokenFormatAnnotation records whether a byte order mark is part of the tokens of a cluster. Earlier releases and other
@@ -94,8 +95,8 @@ func PreserveTokens(ctx context.Context, c client.Writer, r client.Reader, clust
 func recordTokenFormat(ctx context.Context, c client.Writer, agent *corev1.Secret, format string) error {
 	updated := agent.DeepCopy()
 	metav1.SetMetaDataAnnotation(&updated.ObjectMeta, TokenFormatAnnotation, format)
-	if err := c.Patch(ctx, updated, client.MergeFromWithOptions(agent, client.MergeFromWithOptimisticLock{})); err != nil {
-		return fmt.Errorf("failed to patch Secret %s: %w", client.ObjectKeyFromObject(agent), withoutQuotes(err))
+	if err := secretwrite.Patch(ctx, c, agent, updated); err != nil {
+		return fmt.Errorf("failed to patch Secret %s: %w", client.ObjectKeyFromObject(agent), err)
 	}
 	return nil
 }

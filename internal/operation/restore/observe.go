@@ -60,8 +60,10 @@ func (o Observer) Observe(ctx context.Context, s *scope.Scope, nodes map[string]
 	if r := op.Record; r != nil {
 		out.TakenAt, out.OtherCluster, out.NewerSnapshot = r.TakenAt, r.OtherCluster, r.NewerSnapshot
 		out.ChangedSecrets = r.ChangedSecrets
-		out.NewerSnapshotSkipped = r.NewerSnapshot != "" && consent(op).SkippedSnapshot == r.NewerSnapshot
 		out.LossAccepted = consent(op).LossSince.Equal(r.TakenAt)
+		if out.LossAccepted && !out.Started && !isForThisCluster(s) {
+			out.LossAccepted, out.UnconfirmedCluster = false, string(s.Cluster.UID)
+		}
 		out.OtherClusterAccepted = r.OtherCluster != "" && (out.Started || consent(op).OtherCluster == r.OtherCluster)
 		if next := NewVersion(s); r.Version != "" && r.Version != next {
 			out.DataVersion, out.NewVersion = r.Version, next
@@ -107,7 +109,7 @@ func spec(op *operation.Operation) controlplanev1.RKE2RestoreSpec {
 
 // consent returns what the user has confirmed.
 func consent(op *operation.Operation) operation.Consent {
-	out := operation.Consent{LossSince: spec(op).AcceptLossSince.UTC(), OtherCluster: spec(op).AcceptOtherCluster, SkippedSnapshot: spec(op).SkipNewerSnapshot}
+	out := operation.Consent{LossSince: spec(op).AcceptLossSince.UTC(), OtherCluster: spec(op).AcceptOtherCluster}
 	if op.Resumes && op.Supersedes == nil && out == (operation.Consent{}) {
 		return op.Record.Consent
 	}

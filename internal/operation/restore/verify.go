@@ -69,6 +69,7 @@ func (v *Verifier) Verify(ctx context.Context, s *scope.Scope, q operation.Reque
 	unique := sha256.Sum256([]byte(q.Object.GetUID()))
 	record := &operation.Record{Source: q.Source, Request: q.Object.GetUID(), Phase: operation.Verified}
 	record.Copy = fmt.Sprintf("%s%s-%x", CopyPrefix, q.Object.GetName(), unique[:8])
+	record.DoubtfulConsent = hasDoubtfulConsent(s, q)
 	var clusterID string
 	err = v.inspect(ctx, d, func(path string, facts file.Facts) error {
 		clusterID = facts.ClusterID

@@ -30,7 +30,7 @@ func (w Writer) Start(ctx context.Context, s *scope.Scope) error {
 	op, cp := s.Operation, ControlPlane(s)
 	metav1.SetMetaDataAnnotation(&cp.ObjectMeta, controlplanev1.RestoreAnnotation, op.Name)
 	record := *op.Record
-	record.Phase = operation.Started
+	record.Phase, record.DoubtfulConsent = operation.Started, false
 	record.Consent, record.RestoresVersion = consent(op), restoresVersion(op)
 	if former := op.Supersedes; former != nil {
 		if former.Is(operation.Restores) {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/go-logr/logr"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
@@ -38,6 +39,7 @@ func (o Observer) tryLaterWrites(ctx context.Context, s *scope.Scope, calls []mo
 	if o.DryRuns == nil {
 		return o.possibleUnless("")
 	}
+	ctx = logr.NewContext(ctx, logr.Discard()) // each attempt would log the warnings of admission
 	c := o.Caller
 	c.Client = client.NewDryRunClient(o.DryRuns)
 	for _, write := range slices.Concat(c.tokenWrites(s, calls), c.progressWrites(s, calls), c.workloadWrites(s, calls)) {

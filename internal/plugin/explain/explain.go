@@ -144,7 +144,8 @@ func Explain(in Input) Explanation {
 	s, d := in.Snapshot, in.Decision
 	in.Reported.Settled = in.Reported.Settled && s.Restore == nil && s.Rotation == nil && len(changes(s)) == 0 // such a status is older than the operation or change
 	// The wait for a restart needs only the Machine, which is newer than the status.
-	if in.Limited != "" && d.Rule != plan.WaitForRestart || repairsInPlace(s, d, in.Reported) || waitsForWorker(d, in.Reported) {
+	isLimited := in.Limited != "" && d.Rule != plan.WaitForRestart
+	if _, held := in.Reported.UnseenObstacle(s, d); held || isLimited || repairsInPlace(s, d, in.Reported) || waitsForWorker(d, in.Reported) {
 		d = reportedDecision(in.Reported, d)
 	}
 	in.Obstacles = slices.Concat(foreignHooks(s), failedChanges(s, d), in.Obstacles)

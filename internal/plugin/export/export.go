@@ -109,7 +109,10 @@ func (r *collector) identity(ctx context.Context, cp *controlplanev1.RKE2Control
 			return err
 		}
 	}
-	_, err := secrets.LookupToken(ctx, r.client, key)
+	token, err := secrets.LookupToken(ctx, r.client, key)
+	if problem := secrets.FormerTokenProblem(cp, key.Name, token); problem != "" {
+		r.warn("%s. Then export again.", problem)
+	}
 	return err
 }
 

@@ -20,6 +20,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/secrets"
 	files "github.com/drover-project/drover/internal/plugin/manifest"
 	"github.com/drover-project/drover/test/apiserver"
 	"github.com/drover-project/drover/test/need"
@@ -155,6 +156,10 @@ func TestExport(t *testing.T) {
 	m.Expect(m.collect()).To(HaveField("Warnings", ContainElement(ContainSubstring("has no bucket"))))
 	m.Expect(m.Patch(t.Context(), plane, merge(`{"spec":{"serverConfig":{"externalDatastoreSecret":{"name":"s3"}}}}`))).To(Succeed())
 	m.Expect(m.collect()).To(HaveField("Warnings", ContainElement(ContainSubstring("new servers start at once"))))
+
+	m.Expect(m.Patch(t.Context(), m.objects["Secret shop/prod-token"], merge(`{"stringData":{"value":"from-git"}}`))).To(Succeed())
+	m.Expect(m.Patch(t.Context(), plane, merge(`{"metadata":{"annotations":{"`+controlplanev1.FormerTokensAnnotation+`":"`+secrets.TokenHash("from-git")+`"}}}`))).To(Succeed())
+	m.Expect(m.collect()).To(HaveField("Warnings", ContainElement(HavePrefix("Secret prod-token has a token that a rotation has replaced"))))
 
 	m.Expect(m.Patch(t.Context(), m.objects["Secret shop/prod-token"], merge(`{"data":null}`))).To(Succeed())
 	m.Expect(m.without()).To(MatchError(ContainSubstring("key value is missing")))

@@ -43,14 +43,21 @@ func (o *Operator) consent(ctx context.Context, r, drill *controlplanev1.RKE2Res
 		return fmt.Errorf("%s was replaced or has another version now: run the command again", title(cp))
 	}
 	r.Spec.AcceptOtherCluster = data.OtherCluster
-	if r.Spec.Source.File != "" && !scope.Initialized(now) {
-		r.Spec.SkipNewerSnapshot = data.NewerSnapshot
-	}
 	// Otherwise the time would also confirm a newer snapshot that the user has not seen.
 	if losesKnownData(r, data) || mayRunRestore(now) {
-		r.Spec.AcceptLossSince = data.TakenAt
+		r.Spec.AcceptLossSince, r.Spec.ClusterUID = data.TakenAt, clusterUID(now)
 	}
 	return nil
+}
+
+// clusterUID returns the UID of the Cluster that owns a control plane, empty for none.
+func clusterUID(cp *controlplanev1.RKE2ControlPlane) string {
+	for _, owner := range cp.OwnerReferences {
+		if owner.Kind == "Cluster" {
+			return string(owner.UID)
+		}
+	}
+	return ""
 }
 
 // confirm asks for the name of the Cluster.
@@ -85,8 +92,6 @@ func unconfirmed(r *controlplanev1.RKE2Restore, confirmed controlplanev1.Restore
 		difference = "the data belong to the cluster " + data.OtherCluster
 	case r.Spec.Source.NewestMember != nil && data.NewerSnapshot != "" && confirmed.NewerSnapshot == "":
 		difference = "snapshot " + data.NewerSnapshot + " has newer data than the member"
-	case r.Spec.SkipNewerSnapshot != "" && data.NewerSnapshot != "" && data.NewerSnapshot != r.Spec.SkipNewerSnapshot:
-		difference = "the bucket has the newer snapshot " + data.NewerSnapshot
 	case (losesKnownData(r, data) || !r.Spec.AcceptLossSince.IsZero()) && !data.TakenAt.Equal(&confirmed.TakenAt):
 		difference = "all changes since " + moment(data.TakenAt) + " would be lost"
 	case r.Spec.RestoreVersion && data.Version != confirmed.Version:

@@ -37,7 +37,7 @@ func restoreObservation(v View) model.Operation {
 	r := &model.Restore{
 		Name: "prod-1", Source: "snapshot nightly", TakenAt: Now.Add(-longAgo), LossAccepted: o.LossAccepted, Started: o.Stage == Started, NewestMember: o.FromMember,
 		OtherCluster: text(o.OtherCluster, "other-cluster"), OtherClusterAccepted: o.OtherClusterAccepted, NewerSnapshot: text(o.NewerSnapshot, "hourly"),
-		NewerSnapshotSkipped: o.NewerSnapshot && o.LossAccepted, Supersedes: text(o.Supersedes, "prod-0"), Copy: model.Known(true, Now),
+		Supersedes: text(o.Supersedes, "prod-0"), Copy: model.Known(true, Now),
 	}
 	switch {
 	case o.StorageAway:
@@ -73,7 +73,6 @@ func restoreSighting(slot model.Operation) Operation {
 		Kind: Restore, LossAccepted: r.LossAccepted, FromMember: r.NewestMember, Supersedes: r.Supersedes != "", NewerSnapshot: r.NewerSnapshot != "",
 		OtherCluster: r.OtherCluster != "" && !r.NewestMember,
 	}
-	o.LossAccepted = o.LossAccepted || r.NewerSnapshotSkipped
 	o.OtherClusterAccepted = o.OtherCluster && r.OtherClusterAccepted
 	if verified || o.Supersedes {
 		o.Stage, o.StorageAway = Verified, !verified

@@ -1,0 +1,53 @@
+// Package secretwrite writes Secrets beside strict admission. No error contains the text of a refusal, because a policy
+// or a webhook can quote the data.
+package secretwrite
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+)
+
+// Create creates a Secret.
+func Create(ctx context.Context, c client.Writer, secret *corev1.Secret) error {
+	return withoutQuotes(c.Create(ctx, secret))
+}
+
+// Patch writes the difference between two states of a Secret, and fails with a conflict if the Secret has changed. If
+// the new owners are forbidden, Patch writes the rest: with the admission plugin OwnerReferencesPermissionEnforcement,
+// a change of owners needs the permission to delete Secrets, which Drover does not have.
+func Patch(ctx context.Context, c client.Writer, before, after *corev1.Secret) error {
+	patch := func() error {
+		if equality.Semantic.DeepEqual(before, after) {
+			return nil
+		}
+		return withoutQuotes(c.Patch(ctx, after, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})))
+	}
+	err := patch()
+	if apierrors.IsForbidden(err) && !equality.Semantic.DeepEqual(before.OwnerReferences, after.OwnerReferences) {
+		after.OwnerReferences = before.OwnerReferences
+		return patch()
+	}
+	return err
+}
+
+// statusOnlyError is the refusal of a write, without its text.
+type statusOnlyError struct{ status *apierrors.StatusError }
+
+func (e statusOnlyError) Error() string {
+	return fmt.Sprintf("status %d; kubectl shows the refusal with --dry-run=server", e.status.ErrStatus.Code)
+}
+
+func (e statusOnlyError) Unwrap() error { return e.status }
+
+func withoutQuotes(err error) error {
+	if status, ok := errors.AsType[*apierrors.StatusError](err); ok && !apierrors.IsConflict(err) && !apierrors.IsAlreadyExists(err) {
+		return statusOnlyError{status}
+	}
+	return err
+}
