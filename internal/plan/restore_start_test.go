@@ -160,12 +160,12 @@ func TestNewerSnapshotThanTheFile(t *testing.T) {
 	isNew := func(s *model.Observation) { s.ControlPlane.Initialized = false }
 	leftOver := func(r *model.Restore) { r.UnconfirmedCluster = "7c1e" }
 	run(t, []tcase{
-		{name: "no server is left", given: healthy(0, restoring(newerInBucket)), rule: "accept_loss_before_restore"},
-		{name: "the loss is accepted", given: healthy(0, restoring(newerInBucket, accepted)), action: start},
-		{name: "an old restore of the newest file loses nothing", given: healthy(0, isNew, restoring(leftOver)), action: start},
+		{name: "no server is left", given: healthy(0, membersUnknown, restoring(newerInBucket)), rule: "accept_loss_before_restore"},
+		{name: "the loss is accepted", given: healthy(0, membersUnknown, restoring(newerInBucket, accepted)), action: start},
+		{name: "an old restore of the newest file loses nothing", given: healthy(0, membersUnknown, isNew, restoring(leftOver)), action: start},
 	})
 	mustSay(t, healthy(1, restoring(leftOver)), `set spec.clusterUID to "7c1e"`, "from Git")
-	mustSay(t, healthy(0, isNew, restoring(newerInBucket)), "spec.source.file: hourly-7", "before you delete this one")
+	mustSay(t, healthy(0, membersUnknown, isNew, restoring(newerInBucket)), "spec.source.file: hourly-7", "before you delete this one")
 }
 
 func TestDryRunOfTheWrites(t *testing.T) {

@@ -42,7 +42,9 @@ Deletes     the Machines of all servers, without a drain: cp-a, cp-b
 To delete`)
 	w.answer(question, "prod")
 	r := w.next(false)
-	w.Expect(r.Spec).To(BeComparableTo(controlplanev1.RKE2RestoreSpec{ClusterName: "prod", Source: controlplanev1.RestoreSource{File: "nightly"}, AcceptLossSince: taken}))
+	w.Expect(r.Spec).To(BeComparableTo(controlplanev1.RKE2RestoreSpec{
+		ClusterName: "prod", Source: controlplanev1.RestoreSource{File: "nightly"}, AcceptLossSince: taken, ClusterUID: string(w.cluster.UID),
+	}))
 	for _, message := range []string{"Machine cp-a is being deleted", "Machine cp-d starts"} {
 		w.report(r, data(), controlplanev1.RestoreInProgressReason, message)
 		w.shows(message)

@@ -46,7 +46,7 @@ func (o *Operator) Restore(ctx context.Context, options RestoreOptions) error {
 func (o *Operator) restore(ctx context.Context, options RestoreOptions) error {
 	cp, err := o.withBucket(ctx)
 	if errors.Is(err, errNoCluster) {
-		return fmt.Errorf("%w: to restore into a new Cluster, see docs/operate/disaster-recovery.md", err)
+		return fmt.Errorf(`%w: to restore into a new Cluster, see "A new management cluster" in docs/operate/restore.md`, err)
 	}
 	if err != nil {
 		return err
