@@ -8,6 +8,7 @@ import (
 
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
@@ -131,6 +132,48 @@ func TestRemoveWhatTheRefusalNames(t *testing.T) {
 	spec.ServerConfig.KubeAPIServer.ExtraArgs = []string{"v=2"}
 	w.begin(model.EncryptionKeys)
 	w.finishRounds(3)
+}
+
+// The tests write the files that RKE2's commands leave: enable puts identity last, and rotate-keys removes the other provider.
+func TestPrepareTheKeysWithRKE2sCommands(t *testing.T) {
+	for name, c := range map[string]struct {
+		provider string
+		before   []string
+		advice   string
+		rounds   int
+	}{
+		"encryption is off":        {aescbc, []string{identity, aescbc}, "run rke2 secrets-encrypt enable", 3},
+		"two providers":            {secretbox, []string{secretbox, aescbc, identity}, "complete the change of the provider", 1},
+		"the spec has another one": {secretbox, []string{aescbc, identity}, "change the provider with rke2 secrets-encrypt rotate-keys", 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newCallWorld(t, 1, c.provider)
+			w.scope.ControlPlane.Spec.ServerConfig.SecretsEncryption = &controlplanev1.SecretsEncryption{Provider: controlplanev1.SecretsEncryptionProvider(c.provider)}
+			before, after := w.stored(), w.stored()
+			before.providers = c.before
+			w.datastore[firstToken] = before
+			w.Expect(w.check(model.EncryptionKeys).Refusal).To(ContainSubstring(c.advice))
+			w.datastore[firstToken] = after
+			w.begin(model.EncryptionKeys)
+			w.finishRounds(c.rounds)
+			w.expectOnlyKey("key-1")
+		})
+	}
+}
+
+func TestTurnOnAdmissionPolicies(t *testing.T) {
+	w := newCallWorld(t, 2, secretbox)
+	pod := &corev1.Pod{
+		ObjectMeta: metav1.ObjectMeta{Namespace: "kube-system", Name: "kube-apiserver-a", Labels: map[string]string{"tier": "control-plane", "component": "kube-apiserver"}},
+		Spec:       corev1.PodSpec{Containers: []corev1.Container{{Args: []string{"--disable-admission-plugins=PodSecurity,ValidatingAdmissionPolicy"}}}},
+	}
+	w.Expect(w.workload.Create(t.Context(), pod)).To(Succeed())
+	w.Expect(w.check(model.EncryptionKeys).Refusal).To(ContainSubstring("remove ValidatingAdmissionPolicy"))
+	pod.Spec.Containers[0].Args = []string{"--disable-admission-plugins=PodSecurity"}
+	w.Expect(w.workload.Update(t.Context(), pod)).To(Succeed())
+	w.begin(model.EncryptionKeys)
+	w.finishRounds(1)
+	w.expectOnlyKey("key-1")
 }
 
 // RKE2's files have the full format and end with a newline. Without a token for agents, both files are the same.

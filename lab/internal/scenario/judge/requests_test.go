@@ -7,7 +7,7 @@ import (
 )
 
 // later is longer than a watch may lag, and than the provider may overlook a fault.
-const later = " note note note note "
+const later = " note note note note " //nolint:dupword // each word is one event
 
 // expect checks that the events of each case break only the rule, or no rule.
 func expect(t *testing.T, rule string, allowed, forbidden map[string]string) {
