@@ -136,7 +136,8 @@ func TestGitWritesTheRotatedTokenBack(t *testing.T) {
 	w.complete("back")
 	w.Expect(conditions.GetMessage(w.await("back", completed), controlplanev1.SnapshotVerifiedCondition)).To(ContainSubstring("c-token"))
 	w.setToken(rotated)
-	w.Eventually(func() any { return w.controlPlane().Status.Waits }).Should(ContainElement(HaveField("Message", HavePrefix("failed to confirm the token: Secret c-token"))))
+	w.Eventually(func() string { return conditions.GetMessage(w.controlPlane(), controlplanev1.UpkeepSucceededCondition) }).Should(
+		ContainSubstring("Failed to confirm the token: Secret c-token"))
 	w.patch(&controlplanev1.RKE2ControlPlane{}, "cp", `{"spec":{"replicas":3}}`)
 	w.Eventually(func() any { return w.controlPlane().Status.Waits }).Should(ContainElement(And(
 		HaveField("Message", ContainSubstring("Secret c-token has a token that")), HaveField("NeedsOperator", true))))
@@ -312,6 +313,7 @@ func TestOldRestoreInGit(t *testing.T) {
 			w.await("back", isPending, "the bucket has the newer snapshot "+nightly, `set spec.clusterUID to "`+string(w.cluster.UID))
 			w.Expect(w.machines()).To(BeEmpty())
 			server := w.complete(answer(w))
+			w.patch(&controlplanev1.RKE2ControlPlane{}, "cp", annotation(controlplanev1.InitializedAnnotation, "true")) // no made-up server responds
 
 			t.Log("Git is connected later; the server has newer data than each file")
 			w.request("late", nightly, consent)

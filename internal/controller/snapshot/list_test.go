@@ -6,6 +6,7 @@ import (
 
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
+	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
@@ -15,6 +16,7 @@ import (
 	"github.com/drover-project/drover/internal/backup/file"
 	"github.com/drover-project/drover/internal/backup/filename"
 	"github.com/drover-project/drover/internal/management/secrets"
+	"github.com/drover-project/drover/test/apiserver"
 )
 
 // Ordinary manifests have neither a label nor an owner, and arrive in any order.
@@ -99,8 +101,28 @@ func (f *fixture) storeKept(token, cluster string) {
 	f.create(secret)
 }
 
+// allowOwnerChanges gives the namespace the behavior of an API server without OwnerReferencesPermissionEnforcement.
+func (f *fixture) allowOwnerChanges() {
+	f.create(&rbacv1.Role{ObjectMeta: f.named("owners"), Rules: []rbacv1.PolicyRule{{APIGroups: []string{""}, Resources: []string{"secrets"}, Verbs: []string{"delete"}}}},
+		&rbacv1.RoleBinding{
+			ObjectMeta: f.named("owners"), RoleRef: rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "Role", Name: "owners"},
+			Subjects: []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: rbacv1.UserKind, Name: apiserver.ControlPlaneUser}},
+		})
+}
+
+// The manager may not remove the owner that an earlier release has set.
+func TestKeptTokenWithAnOwnerStopsNoListing(t *testing.T) {
+	f := manifests(t)
+	f.storeKept(token, "prod")
+	current := f.put("etcd-snapshot", time.Hour, token)
+	f.create(f.credentials, f.token, f.cluster, f.cp)
+	f.adopt()
+	f.Eventually(f.files).Should(ConsistOf(current))
+}
+
 func TestOnlyFilesOfTheClusterAreListed(t *testing.T) {
 	f := manifests(t)
+	f.allowOwnerChanges()
 	f.storeKept(token, "origin")
 	f.storeKept("former", "prod")
 	f.storeKept("neighbor", "staging")

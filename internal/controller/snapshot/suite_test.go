@@ -97,9 +97,12 @@ func fixtureOf(namespace string) *fixture {
 func (s surroundings) Get(ctx context.Context, key client.ObjectKey, obj client.Object, opts ...client.GetOption) error {
 	if cluster, ok := obj.(*clusterv1.Cluster); ok {
 		f := fixtureOf(key.Namespace)
+		// The controller of the list may take the hook. No other controller passes before the hook has ended.
+		f.hookRuns.Lock()
 		if hook := f.beforeWrites.Swap(nil); hook != nil {
 			(*hook)()
 		}
+		f.hookRuns.Unlock()
 		defer func() { f.sawPause.CompareAndSwap(false, ptr.Deref(cluster.Spec.Paused, false)) }()
 	}
 	return s.Reader.Get(ctx, key, obj, opts...)
@@ -129,6 +132,7 @@ type fixture struct {
 	damage, sawPause atomic.Bool
 	// beforeWrites is called once, when a controller has read the bucket and checks for a pause.
 	beforeWrites atomic.Pointer[func()]
+	hookRuns     sync.Mutex
 }
 
 func manifests(t *testing.T) *fixture {

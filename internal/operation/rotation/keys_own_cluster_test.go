@@ -1,6 +1,7 @@
 package rotation
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -9,6 +10,7 @@ import (
 	. "github.com/onsi/gomega"
 	admissionv1 "k8s.io/api/admissionregistration/v1"
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -76,7 +78,9 @@ func TestGateInTheOwnManagementCluster(t *testing.T) {
 
 	t.Log("the cluster is not recognized, and the attempt can't be saved")
 	_, err := w.writer.Call(ctx, w.scope, model.CallSupervisor{Machine: "a", Call: model.ReplaceKey})
-	w.Expect(err).To(MatchError(ContainSubstring("Secrets are read-only")))
+	var refusal *apierrors.StatusError
+	w.Expect(errors.As(err, &refusal)).To(BeTrue())
+	w.Expect(refusal).To(MatchError(ContainSubstring("Secrets are read-only")))
 	expectWritable()
 
 	t.Log("a user runs the command that removes the gate")
