@@ -101,6 +101,7 @@ func (n *node) start(task nodetask.Task) func() nodetask.Result {
 	n.runPod(root, pod, secrets.Items)
 	if task.Change.Rotation.Token != "" {
 		must(n.t, nodetask.Send(ctx, runningPod{n, c, root}, task))
+		must(n.t, c.Get(ctx, client.ObjectKeyFromObject(pod), pod)) // Send has labeled the pod
 	}
 
 	return func() nodetask.Result {
