@@ -78,8 +78,10 @@ $(BIN)/kube: lab/go.mod lab/go.sum $(BIN)/k3s/go.mod $(wildcard lab/cmd/kube/*.g
 # Another release of Cluster API's core for the laboratory, as a version of its Go module. Nothing chosen: that of lab/go.mod.
 CAPI_VERSION ?=
 CAPI_MODULE := $(if $(CAPI_VERSION),$(BIN)/capi/$(CAPI_VERSION),lab)
+# Prints the directory of Cluster API's source for a Go module. Go names no directory before the download.
+capi_source = go -C $(1) mod download sigs.k8s.io/cluster-api && go -C $(1) list -m -f '{{.Dir}}' sigs.k8s.io/cluster-api
 # Sets $capi to the source of the release, and $core to the manager, which has a directory of its own since 1.14.
-FIND_CAPI = capi=$$(go -C $(CAPI_MODULE) list -m -f '{{.Dir}}' sigs.k8s.io/cluster-api) && core=$$(ls -d $$capi/core 2>/dev/null || echo $$capi)
+FIND_CAPI = capi=$$($(call capi_source,$(CAPI_MODULE))) && core=$$(ls -d $$capi/core 2>/dev/null || echo $$capi)
 
 $(BIN)/capi/%/go.mod: scripts/capi.sh go.mod
 	@$(PROGRESS) "downloading Cluster API $*" scripts/capi.sh $* $(@D)
@@ -317,7 +319,7 @@ BENCH ?=
 
 .PHONY: bench
 bench: laboratory $(BIN)/kustomize $(BIN)/kubeadm-bootstrap $(BIN)/kubeadm-control-plane ## Measure Drover and KubeadmControlPlane with many clusters, and write docs/performance.md
-	@capi=$$(go -C lab list -m -f '{{.Dir}}' sigs.k8s.io/cluster-api) && for kind in bootstrap control-plane; do \
+	@capi=$$($(call capi_source,lab)) && for kind in bootstrap control-plane; do \
 		group=$${kind/-/}; kubeadm=$(BIN)/providers/kubeadm-$$kind; rke2=$(BIN)/providers/rke2-$$kind; \
 		mkdir -p $$kubeadm/crds $$kubeadm/webhooks $$rke2/crds $$rke2/webhooks && \
 		$(BIN)/kustomize build $$capi/$$group/kubeadm/config/crd >$$kubeadm/crds/all.yaml && \
