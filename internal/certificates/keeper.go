@@ -16,6 +16,8 @@ import (
 	"k8s.io/client-go/util/retry"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/drover-project/drover/internal/secretwrite"
 )
 
 // roundTimeout is the timeout of one round.
@@ -114,9 +116,9 @@ func (k *keeper) secret(ctx context.Context) (map[string][]byte, error) {
 	if missing {
 		secret.ObjectMeta = metav1.ObjectMeta{Namespace: k.options.Namespace, Name: k.options.Secret}
 		secret.Type = corev1.SecretTypeTLS
-		err = k.client.Create(ctx, secret)
+		err = secretwrite.Create(ctx, k.client, secret)
 	} else {
-		err = k.client.Patch(ctx, secret, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}))
+		err = secretwrite.Patch(ctx, k.client, before, secret)
 	}
 	if err != nil {
 		return nil, err

@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/drover-project/drover/internal/management/desired"
+	"github.com/drover-project/drover/internal/secretwrite"
 )
 
 // stateKey is the key of the Secret that keeps the new state during StepSwitch, because the spec may change meanwhile.
@@ -42,9 +43,9 @@ func (c *Changer) keep(ctx context.Context, s *Subject, to desired.State) error 
 	secret.Type = clusterv1.ClusterSecretType
 	secret.Data = map[string][]byte{stateKey: state}
 	if before == nil {
-		err = c.Client.Create(ctx, secret)
+		err = secretwrite.Create(ctx, c.Client, secret)
 	} else {
-		err = c.Client.Patch(ctx, secret, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}))
+		err = secretwrite.PatchWhole(ctx, c.Client, before, secret)
 	}
 	if err != nil {
 		return fmt.Errorf("failed to write Secret %s: %w", secret.Name, err)
@@ -71,7 +72,7 @@ func (c *Changer) forget(ctx context.Context, s *Subject) error {
 	}
 	secret := before.DeepCopy()
 	secret.Data = nil
-	if err := c.Client.Patch(ctx, secret, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})); client.IgnoreNotFound(err) != nil {
+	if err := secretwrite.PatchWhole(ctx, c.Client, before, secret); client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("failed to empty Secret %s: %w", secret.Name, err)
 	}
 	return nil

@@ -18,29 +18,36 @@ func Create(ctx context.Context, c client.Writer, secret *corev1.Secret) error {
 	return withoutQuotes(c.Create(ctx, secret))
 }
 
+// Update replaces a Secret.
+func Update(ctx context.Context, c client.Writer, secret *corev1.Secret) error {
+	return withoutQuotes(c.Update(ctx, secret))
+}
+
 // Patch writes the difference between two states of a Secret, and fails with a conflict if the Secret has changed. If
 // the new owners are forbidden, Patch writes the rest: with the admission plugin OwnerReferencesPermissionEnforcement,
 // a change of owners needs the permission to delete Secrets, which Drover does not have.
 func Patch(ctx context.Context, c client.Writer, before, after *corev1.Secret) error {
-	patch := func() error {
-		if equality.Semantic.DeepEqual(before, after) {
-			return nil
-		}
-		return withoutQuotes(c.Patch(ctx, after, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})))
-	}
-	err := patch()
+	err := PatchWhole(ctx, c, before, after)
 	if apierrors.IsForbidden(err) && !equality.Semantic.DeepEqual(before.OwnerReferences, after.OwnerReferences) {
 		after.OwnerReferences = before.OwnerReferences
-		return patch()
+		return PatchWhole(ctx, c, before, after)
 	}
 	return err
+}
+
+// PatchWhole is like Patch, but fails if the new owners are forbidden.
+func PatchWhole(ctx context.Context, c client.Writer, before, after *corev1.Secret) error {
+	if equality.Semantic.DeepEqual(before, after) {
+		return nil
+	}
+	return withoutQuotes(c.Patch(ctx, after, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})))
 }
 
 // statusOnlyError is the refusal of a write, without its text.
 type statusOnlyError struct{ status *apierrors.StatusError }
 
 func (e statusOnlyError) Error() string {
-	return fmt.Sprintf("status %d; kubectl shows the refusal with --dry-run=server", e.status.ErrStatus.Code)
+	return fmt.Sprintf("status %d; kubectl shows the refusal with --dry-run=server (check permissions, quotas and admission policies)", e.status.ErrStatus.Code)
 }
 
 func (e statusOnlyError) Unwrap() error { return e.status }

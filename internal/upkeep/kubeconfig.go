@@ -24,6 +24,7 @@ import (
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/management/secrets"
+	"github.com/drover-project/drover/internal/secretwrite"
 )
 
 // kubeconfig creates the administrator's kubeconfig once the endpoint is known.
@@ -68,7 +69,7 @@ func (u *Upkeep) createKubeconfig(ctx context.Context, s *scope.Scope, key clien
 		Data: map[string][]byte{secrets.ValueKey: value},
 	}
 	// If the Secret already exists, the next upkeep checks the content.
-	if err := u.Client.Create(ctx, secret); err != nil && !apierrors.IsAlreadyExists(err) {
+	if err := secretwrite.Create(ctx, u.Client, secret); err != nil && !apierrors.IsAlreadyExists(err) {
 		return fmt.Errorf("failed to create Secret %s: %w", key, err)
 	}
 	return nil
@@ -95,8 +96,7 @@ func (u *Upkeep) renewKubeconfig(ctx context.Context, s *scope.Scope, secret *co
 	updated.Data[secrets.ValueKey] = value
 	// The optimistic lock prevents that two managers renew the kubeconfig one after
 	// the other.
-	patch := client.MergeFromWithOptions(secret, client.MergeFromWithOptimisticLock{})
-	if err := u.Client.Patch(ctx, updated, patch); err != nil {
+	if err := secretwrite.Patch(ctx, u.Client, secret, updated); err != nil {
 		return fmt.Errorf("renew Secret %s/%s: %w", secret.Namespace, secret.Name, err)
 	}
 	return nil

@@ -16,6 +16,7 @@ import (
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/management/secrets"
+	"github.com/drover-project/drover/internal/workload/clustertest"
 )
 
 func TestKubeconfigFromValuesOfUsers(t *testing.T) {
@@ -32,6 +33,8 @@ func TestKubeconfigFromValuesOfUsers(t *testing.T) {
 		})).To(Succeed())
 		server = pair.Cert
 	}
+	strict := &Upkeep{Client: clustertest.QuotingAdmission{Client: c}, Now: time.Now}
+	g.Expect(strict.kubeconfig(t.Context(), s)).To(MatchError(And(ContainSubstring("status 403"), Not(ContainSubstring(clustertest.Quote)))))
 	u := &Upkeep{Client: c, Now: time.Now}
 	g.Expect(u.kubeconfig(t.Context(), s)).To(Succeed())
 	g.Expect(u.kubeconfig(t.Context(), s)).To(Succeed())

@@ -18,6 +18,7 @@ import (
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/management/secrets"
+	"github.com/drover-project/drover/internal/secretwrite"
 )
 
 // secretOwners sets the owners of the cluster's Secrets. Without owner
@@ -66,11 +67,11 @@ func (u *Upkeep) own(ctx context.Context, key client.ObjectKey, owner metav1.Own
 }
 
 func (u *Upkeep) patchMetadata(ctx context.Context, secret, updated *corev1.Secret) error {
+	// A comparison of the values would triple the garbage of a cluster at rest.
 	if equality.Semantic.DeepEqual(secret.ObjectMeta, updated.ObjectMeta) {
 		return nil
 	}
-	patch := client.MergeFromWithOptions(secret, client.MergeFromWithOptimisticLock{})
-	if err := u.Client.Patch(ctx, updated, patch); err != nil {
+	if err := secretwrite.PatchWhole(ctx, u.Client, secret, updated); err != nil {
 		return fmt.Errorf("failed to set the owner: %w", err)
 	}
 	return nil

@@ -14,6 +14,7 @@ import (
 	"github.com/drover-project/drover/internal/backup/storage"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/secretwrite"
 	"github.com/drover-project/drover/internal/version"
 	"github.com/drover-project/drover/internal/workload"
 )
@@ -57,7 +58,7 @@ func saveS3Settings(ctx context.Context, c client.Client, data map[string][]byte
 	found := &corev1.Secret{}
 	err := c.Get(ctx, key, found)
 	if apierrors.IsNotFound(err) {
-		if err := c.Create(ctx, secret); err != nil {
+		if err := secretwrite.Create(ctx, c, secret); err != nil {
 			return fmt.Errorf("failed to create Secret %s of the workload cluster: %w", key, err)
 		}
 		return nil
@@ -69,7 +70,7 @@ func saveS3Settings(ctx context.Context, c client.Client, data map[string][]byte
 		return nil
 	}
 	found.Data = data
-	if err := c.Update(ctx, found); err != nil {
+	if err := secretwrite.Update(ctx, c, found); err != nil {
 		return fmt.Errorf("failed to update Secret %s of the workload cluster: %w", key, err)
 	}
 	return nil

@@ -5,7 +5,6 @@ import (
 	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
@@ -15,6 +14,7 @@ import (
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	"github.com/drover-project/drover/internal/bootstrapdata"
 	"github.com/drover-project/drover/internal/render"
+	"github.com/drover-project/drover/internal/secretwrite"
 )
 
 // generate creates the bootstrap data of a Machine. The error is a Wait if the data can't be created yet.
@@ -78,7 +78,7 @@ func (r *Reconciler) reportWarnings(t *target, out *render.Output) {
 func (r *Reconciler) saveData(ctx context.Context, t *target, out *render.Output, annotations map[string]string) (created bool, err error) {
 	secret := bootstrapdata.Secret(client.ObjectKeyFromObject(t.Config), t.Cluster.Name, out)
 	secret.Annotations, secret.OwnerReferences = annotations, []metav1.OwnerReference{t.controller()}
-	err = r.Client.Create(ctx, secret)
+	err = secretwrite.Create(ctx, r.Client, secret)
 	if err == nil {
 		return true, nil
 	}
@@ -96,7 +96,7 @@ func (r *Reconciler) saveData(ctx context.Context, t *target, out *render.Output
 	}
 	found.Labels, found.OwnerReferences, found.Data = secret.Labels, secret.OwnerReferences, secret.Data
 	annotate(found, annotations)
-	if err := r.Client.Update(ctx, found); err != nil {
+	if err := secretwrite.Update(ctx, r.Client, found); err != nil {
 		return false, fmt.Errorf("failed to update Secret %s: %w", key, err)
 	}
 	return false, nil
@@ -122,10 +122,7 @@ func (r *Reconciler) ownData(ctx context.Context, t *target) error {
 		return nil
 	}
 	*ref = t.controller()
-	if equality.Semantic.DeepEqual(found.OwnerReferences, updated.OwnerReferences) {
-		return nil
-	}
-	err = r.Client.Patch(ctx, updated, client.MergeFromWithOptions(found, client.MergeFromWithOptimisticLock{}))
+	err = secretwrite.PatchWhole(ctx, r.Client, &corev1.Secret{ObjectMeta: found.ObjectMeta}, &corev1.Secret{ObjectMeta: updated.ObjectMeta})
 	if client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("failed to set the owner of Secret %s: %w", key, err)
 	}

@@ -14,6 +14,7 @@ import (
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	"github.com/drover-project/drover/internal/bootstrapdata"
 	"github.com/drover-project/drover/internal/render"
+	"github.com/drover-project/drover/internal/secretwrite"
 )
 
 // reconcilePool creates the data of a pool, and renews the data if their inputs have changed. New data cause
@@ -121,7 +122,7 @@ func (r *Reconciler) renew(ctx context.Context, t *target, made record, out *ren
 // recordInputs updates the recorded inputs of the data, and does not change the data.
 func (r *Reconciler) recordInputs(ctx context.Context, secret *corev1.Secret, made record) error {
 	annotate(secret, made.annotation())
-	if err := r.Client.Update(ctx, secret); err != nil {
+	if err := secretwrite.Update(ctx, r.Client, secret); err != nil {
 		return fmt.Errorf("failed to annotate Secret %s: %w", client.ObjectKeyFromObject(secret), err)
 	}
 	return nil

@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
@@ -19,6 +18,7 @@ import (
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	"github.com/drover-project/drover/internal/management/desired"
+	"github.com/drover-project/drover/internal/secretwrite"
 )
 
 // The Secret with the state of a host belongs to the Machine, so the Secret is moved and deleted with the Machine. An
@@ -128,11 +128,11 @@ func (w *worker) record(ctx context.Context, c client.Client, h hostRecord) erro
 	secret.Data = map[string][]byte{hostKey: text}
 	switch {
 	case w.secret == nil:
-		err = c.Create(ctx, secret)
+		err = secretwrite.Create(ctx, c, secret)
 	case w.secret.Data[hostKey] == nil:
 		err = errors.New("the Secret exists with other content")
-	case !equality.Semantic.DeepEqual(secret, w.secret):
-		err = c.Patch(ctx, secret, client.MergeFromWithOptions(w.secret, client.MergeFromWithOptimisticLock{}))
+	default:
+		err = secretwrite.PatchWhole(ctx, c, w.secret, secret)
 	}
 	if err != nil {
 		return fmt.Errorf("failed to record the state of the host in Secret %s: %w", secret.Name, err)

@@ -12,6 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/drover-project/drover/internal/secretwrite"
 	"github.com/drover-project/drover/internal/workload"
 )
 
@@ -55,11 +56,11 @@ func Start(ctx context.Context, c client.Client, t Task) error {
 	// The Secret comes second, so that the Secret never exists without an owner.
 	secret := &corev1.Secret{ObjectMeta: t.meta(), Data: map[string][]byte{archiveKey: data}}
 	secret.OwnerReferences = []metav1.OwnerReference{{APIVersion: "v1", Kind: "Pod", Name: pod.Name, UID: pod.UID}}
-	err = c.Create(ctx, secret)
+	err = secretwrite.Create(ctx, c, secret)
 	if apierrors.IsAlreadyExists(err) {
 		// The Secret of a former pod, which the garbage collector is about to delete.
 		if err = remove(ctx, c, &corev1.Secret{ObjectMeta: t.meta()}); err == nil {
-			err = c.Create(ctx, secret)
+			err = secretwrite.Create(ctx, c, secret)
 		}
 	}
 	return creationError("Secret", t, err)

@@ -122,14 +122,19 @@ func TestStartIsIdempotentAndReplacesOnlyAPodWithoutAResult(t *testing.T) {
 
 func TestARefusalIsNamedAndStartContinuesAfterIt(t *testing.T) {
 	c, task := newCluster(t), preparation("a")
-	for _, kind := range []string{"*v1.Pod", "*v1.Secret"} {
+	for _, kind := range []string{"Pod", "Secret"} {
+		showsText := kind == "Pod" // The refusal of a Secret can quote its values.
 		c.refusal = func(o client.Object) error {
-			if fmt.Sprintf("%T", o) != kind {
+			if fmt.Sprintf("%T", o) != "*v1."+kind {
 				return nil
 			}
-			return apierrors.NewForbidden(corev1.Resource("x"), o.GetName(), errors.New("a policy"))
+			return apierrors.NewForbidden(corev1.Resource("x"), o.GetName(), errors.New("a rule of the site"))
 		}
-		if err := Start(t.Context(), c, task); !errors.As(err, &Refused{}) || !strings.Contains(err.Error(), "a policy") || strings.Contains(err.Error(), task.ID) {
+		err := Start(t.Context(), c, task)
+		if !errors.As(err, &Refused{}) || !strings.Contains(strings.ToLower(err.Error()), "refuses the task's "+strings.ToLower(kind)) {
+			t.Fatalf("%s: %v", kind, err)
+		}
+		if strings.Contains(err.Error(), "a rule of the site") != showsText || strings.Contains(err.Error(), task.ID) {
 			t.Errorf("%s: %v", kind, err)
 		}
 		c.want(task, Result{State: Absent})
