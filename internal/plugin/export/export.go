@@ -65,6 +65,7 @@ func Collect(ctx context.Context, c client.Client, key client.ObjectKey) (*Expor
 		func() error { return r.add(ctx, plane) },
 		func() error { return r.members(ctx) },
 		func() error { return r.add(ctx, root) },
+		r.warnAboutRefusals,
 	} {
 		if err := step(); err != nil {
 			return nil, err

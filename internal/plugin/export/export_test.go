@@ -152,6 +152,15 @@ func TestExport(t *testing.T) {
 	m.Expect(m.Patch(t.Context(), plane, merge(`{"metadata":{"annotations":{"`+controlplanev1.FirstServerByAnnotation+`":null}}}`))).To(Succeed())
 	m.Expect(m.without("prod-token-agent", "prod-etcd", "prod-peer-etcd")).To(Succeed(), "an adopted cluster")
 
+	t.Log("admission refuses a stored value in a new object")
+	const labels = `{"agentConfig":{"nodeLabels":["node-role.kubernetes.io/worker=true"]}}`
+	m.Expect(m.Patch(t.Context(), plane, merge(`{"spec":`+labels+`}`))).To(Succeed())
+	m.Expect(m.Patch(t.Context(), m.objects["RKE2ConfigTemplate shop/workers"], merge(`{"spec":{"template":{"spec":`+labels+`}}}`))).To(Succeed())
+	m.Expect(m.collect()).To(HaveField("Warnings", ContainElements(
+		ContainSubstring("refuses RKE2ControlPlane shop/prod-cp because of spec.agentConfig.nodeLabels[0]"),
+		ContainSubstring("refuses RKE2ConfigTemplate shop/workers because of spec.template.spec.agentConfig.nodeLabels[0]"),
+	)))
+
 	m.Expect(m.Patch(t.Context(), plane, merge(`{"spec":{"serverConfig":{"etcd":null}}}`))).To(Succeed())
 	m.Expect(m.collect()).To(HaveField("Warnings", ContainElement(ContainSubstring("has no bucket"))))
 	m.Expect(m.Patch(t.Context(), plane, merge(`{"spec":{"serverConfig":{"externalDatastoreSecret":{"name":"s3"}}}}`))).To(Succeed())
