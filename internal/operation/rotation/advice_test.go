@@ -49,7 +49,10 @@ func TestRestartAfterAStoppedPassNamesTheFiles(t *testing.T) {
 	w.begin(model.EncryptionKeys)
 	w.finishRounds(2)
 	w.faults["Node reencrypt_finished"] = 1
-	w.Expect(w.settle()).To(ContainSubstring("restart RKE2 on that server. If RKE2 does not start again: the datastore has all keys that are in use, so re" + removeKeyFiles))
+	w.Expect(w.settle()).To(And(
+		ContainSubstring("restart RKE2 on that server. If RKE2 does not start again: the datastore has all keys that are in use, so re"+removeKeyFiles),
+		ContainSubstring("do not delete the only Machine"),
+	))
 	w.servers["a"].restart()
 	w.Expect(w.state()).To(ContainSubstring("connection refused"))
 	w.servers["a"].restartWithoutKeyFiles()

@@ -80,11 +80,15 @@ func isResultOf(r *operation.Rotation, k supervisor.KeyState) bool {
 }
 
 // wayOut returns what to do with a server whose key file is ahead of the datastore.
-func wayOut(r *operation.Rotation) string {
+func wayOut(s *scope.Scope, r *operation.Rotation) string {
 	if r.Call() == model.ReplaceKey {
 		return "only " + keyFile + " on that server has the new key, so keep a copy of the file, and restore a snapshot from before the rotation"
 	}
-	return "the datastore has all keys that are in use, so remove " + keyFile + " and " + stageFile + " on that server and restart RKE2, or delete the Machine"
+	removeFiles := "the datastore has all keys that are in use, so remove " + keyFile + " and " + stageFile + " on that server and restart RKE2"
+	if len(s.Machines) == 1 {
+		return removeFiles + "; do not delete the only Machine, because no replacement could join"
+	}
+	return removeFiles + ", or delete the Machine"
 }
 
 // judgeUnchanged handles Nodes that all agree with the datastore. The Nodes miss a server that has failed between its
@@ -104,7 +108,7 @@ func (c Caller) judgeUnchanged(ctx context.Context, s *scope.Scope, r *operation
 	case err != nil:
 		return unknownKeys("%v", err)
 	case !slices.Equal(names, v.stored.Names):
-		return unknownKeys("RKE2 on Machine %s has changed its keys and has not completed the call: %s", last.Machine, wayOut(r))
+		return unknownKeys("RKE2 on Machine %s has changed its keys and has not completed the call: %s", last.Machine, wayOut(s, r))
 	}
 	return keyVerdict{state: state, message: message}
 }
@@ -114,7 +118,7 @@ func (c Caller) judgeUnchanged(ctx context.Context, s *scope.Scope, r *operation
 func (c Caller) judgeUnsaved(ctx context.Context, s *scope.Scope, r *operation.Rotation, v keyView, k keyServer) keyVerdict {
 	names, err := askFirst(ctx, c, s, []string{k.machine}, supervisor.Client.KeyNames)
 	if err != nil {
-		return unknownKeys("%v. If RKE2 does not start again: %s", err, wayOut(r))
+		return unknownKeys("%v. If RKE2 does not start again: %s", err, wayOut(s, r))
 	}
 	if !isAhead(r.Call(), names, v.stored.Names) {
 		return unknownKeys("%s", v.disagreement(k))
@@ -143,13 +147,13 @@ func isAhead(call model.Call, own, stored []string) bool {
 // judgePass handles a server that shows a pass over all Secrets.
 func (c Caller) judgePass(ctx context.Context, s *scope.Scope, r *operation.Rotation, v keyView, k keyServer) keyVerdict {
 	if _, err := askFirst(ctx, c, s, []string{k.machine}, supervisor.Client.KeyNames); err != nil {
-		return unknownKeys("%v. If RKE2 does not start again: %s", err, wayOut(r))
+		return unknownKeys("%v. If RKE2 does not start again: %s", err, wayOut(s, r))
 	}
 	failures, err := passFailures(ctx, v.cluster, k.node.Name)
 	if err != nil {
 		return unknownKeys("%v", err)
 	}
-	again := "restart RKE2 on that server. If RKE2 does not start again: " + wayOut(r)
+	again := "restart RKE2 on that server. If RKE2 does not start again: " + wayOut(s, r)
 	if r.Call() == model.ReplaceKey {
 		again = fmt.Sprintf("do not restart RKE2 on that server, which has the only copy of the new key. Delete the Events %s. "+
 			"Set the annotation %s on the Nodes of all servers to start-HASH, where HASH is the SHA-256 of %s on that server. "+
