@@ -20,6 +20,8 @@ import (
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/operation"
+	"github.com/drover-project/drover/internal/plan"
+	"github.com/drover-project/drover/internal/plugin/explain"
 	"github.com/drover-project/drover/internal/plugin/forecast"
 	"github.com/drover-project/drover/test/pages"
 )
@@ -166,5 +168,23 @@ func TestPlanOfARestore(t *testing.T) {
 		if got, text := code(result.outcome()), result.Text(); got != tc.exit || !strings.Contains(text, tc.says) || !strings.Contains(text, "start restore back") {
 			t.Errorf("%s: exit code %d, want %d and %q:\n%s", name, got, tc.exit, tc.says, text)
 		}
+	}
+}
+
+// The plugin sends no dry run, so its own steps would begin with the start.
+func TestPlanWarnsAboutARefusedDryRun(t *testing.T) {
+	_, s := single()
+	admitted := model.Known(true, s.Now)
+	s.Cluster.BootstrapData = admitted
+	s.Restore = &model.Restore{Name: "back", Copy: admitted, LossAccepted: true, Writes: &model.Fact[bool]{Known: true, Reason: "denied by the site"}}
+	manager := plan.Decide(s).Waits[0]
+	s.Restore.Writes = nil
+	v, result := &seen{snapshot: s}, outlook{}
+	if result.warnAboutObstacle(v) {
+		t.Errorf("warnings without a report: %q", result.Warnings)
+	}
+	v.reported.Waits = []explain.Wait{{Wait: manager}}
+	if held := result.warnAboutObstacle(v); !held || !strings.Contains(result.Text(), "denied by the site") {
+		t.Errorf("held %t:\n%s", held, result.Text())
 	}
 }

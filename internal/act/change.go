@@ -17,10 +17,10 @@ import (
 	"github.com/drover-project/drover/internal/workload"
 )
 
-// Follow updates the records of the changes in place, in the API and in the scope. Follow
+// Follow updates the records of changes in place and of operations, in the API and in the scope. Follow
 // does nothing that needs a decision.
 func (a *Actor) Follow(ctx context.Context, s *scope.Scope) error {
-	errs := []error{a.rotations().Follow(ctx, s)}
+	errs := []error{a.rotations().Follow(ctx, s), a.restores().KeepIdentity(ctx, s)}
 	for _, name := range s.Names() {
 		before, _ := inplace.RecordOf(s.Machines[name])
 		if s.Paused() || annotations.HasPaused(s.Machines[name]) {

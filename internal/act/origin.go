@@ -23,9 +23,6 @@ func (a *Actor) recordOrigin(ctx context.Context, s *scope.Scope, purpose model.
 	}
 	// The annotations may be copies from a cluster that still runs. The object that has made the prefix keeps it.
 	inherits := purpose == model.Restored && (first || desired.HasCopiedPrefix(updated))
-	if inherits {
-		metav1.SetMetaDataAnnotation(&updated.ObjectMeta, desired.InheritedDataAnnotation, "true")
-	}
 	if first || inherits {
 		metav1.SetMetaDataAnnotation(&updated.ObjectMeta, desired.SnapshotPrefixAnnotation, desired.NewSnapshotPrefix(updated))
 	}

@@ -35,6 +35,8 @@ type Restore struct {
 	// NewerSnapshot is a snapshot in the bucket that is newer than the data, empty for
 	// none.
 	NewerSnapshot string `json:"newerSnapshot,omitzero"`
+	// NewerMayBeTrial is true if another Cluster has written NewerSnapshot.
+	NewerMayBeTrial bool `json:"newerMayBeTrial,omitzero"`
 	// UnconfirmedCluster is the UID of the Cluster if the user may have confirmed the loss
 	// for another Cluster of the same name. LossAccepted is false then.
 	UnconfirmedCluster string `json:"unconfirmedCluster,omitzero"`
@@ -59,6 +61,9 @@ type Restore struct {
 	// FormerNodes are the Nodes of former servers, which the data contain.
 	FormerNodes []string `json:"formerNodes,omitzero"`
 }
+
+// TrialWarning is the warning about a newer snapshot that another Cluster has written.
+const TrialWarning = "The newer snapshot has the prefix of another Cluster. Restore that file only if that Cluster has replaced the original, and was no trial beside it"
 
 // DescribeNewerSnapshot returns how NewerSnapshot relates to the data.
 func (r Restore) DescribeNewerSnapshot() string {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	admission "github.com/drover-project/drover/internal/admission/controlplane"
 	"github.com/drover-project/drover/internal/bootstrapdata"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
@@ -31,6 +32,10 @@ func (o *Observer) bootstrapData(ctx context.Context, s *scope.Scope) model.Fact
 func (o *Observer) restoredBootstrapData(ctx context.Context, s *scope.Scope) model.Fact[bool] {
 	afterwards := *s
 	afterwards.ControlPlane = restore.ControlPlane(s)
+	// The former servers leave before the new one shows that it can't start.
+	if fatal := admission.FatalValues(afterwards.ControlPlane); len(fatal) > 0 {
+		return unhealthy(fatal.ToAggregate().Error(), o.Now())
+	}
 	return o.bootstrapData(ctx, &afterwards)
 }
 

@@ -43,6 +43,9 @@ var acceptLossBeforeRestore = Rule{
 		if !r.LossAccepted && !r.NewestMember && r.Supersedes == "" && v.mayHaveNewerData() && !v.seenWithQuorum() {
 			unblock += "; if etcd has lost quorum and a server still runs, an RKE2Restore with spec.source.newestMember restores the data of the server"
 		}
+		if r.NewerMayBeTrial && !r.LossAccepted {
+			unblock += ". " + model.TrialWarning
+		}
 		if warning := model.SecretsWarning(r.ChangedSecrets); warning != "" {
 			unblock += ". " + warning
 		}

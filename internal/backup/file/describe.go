@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/kubernetes/scheme"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 )
 
 // Keys of RKE2 and of the Kubernetes API server.
@@ -61,7 +62,7 @@ func node(name string, value []byte) Node {
 	}
 	_, controlPlane := object.Labels["node-role.kubernetes.io/control-plane"]
 	_, etcd := object.Labels["node-role.kubernetes.io/etcd"]
-	return Node{Name: name, Release: object.Status.NodeInfo.KubeletVersion, Server: controlPlane || etcd}
+	return Node{Name: name, Release: object.Status.NodeInfo.KubeletVersion, Server: controlPlane || etcd, Machine: object.Annotations[clusterv1.MachineAnnotation]}
 }
 
 func systemUID(value []byte) string {

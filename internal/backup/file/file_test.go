@@ -41,8 +41,8 @@ func TestSnapshotOfRKE2(t *testing.T) {
 	g.Expect(err).NotTo(HaveOccurred())
 	g.Expect(facts.LastWrite).To(BeTemporally("~", time.Unix(1_798_015_354, 0), 3*time.Second), "the time in the name of the snapshot")
 	g.Expect(facts.Nodes).To(Equal([]file.Node{
-		{Name: "demo-workers-xjdjv-7kgpt", Release: "v1.36.3+rke2r1"},
-		{Name: "demo-xxkc6", Release: "v1.36.3+rke2r1", Server: true},
+		{Name: "demo-workers-xjdjv-7kgpt", Machine: "demo-workers-xjdjv-7kgpt", Release: "v1.36.3+rke2r1"},
+		{Name: "demo-xxkc6", Machine: "demo-xxkc6", Release: "v1.36.3+rke2r1", Server: true},
 	}))
 	g.Expect(facts.TokenHash).To(Equal(file.TokenHash(token)))
 	g.Expect(facts.EtcdVersion).To(Equal("3.6.0"))

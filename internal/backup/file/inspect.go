@@ -59,6 +59,8 @@ type Node struct {
 	Release string
 	// Server is true for servers and false for workers.
 	Server bool
+	// Machine is the name of the Node's Machine, empty if Cluster API had not annotated the Node.
+	Machine string
 }
 
 // Identity is the part of RKE2's bootstrap data that Drover knows, too. All of it

@@ -178,7 +178,9 @@ func TestCopyLacksFormerServers(t *testing.T) {
 			m.put(key, []byte("k8s:enc:aescbc:v1:"))
 		}
 		if role != "" {
-			m.putObject(keys[0], &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{"node-role.kubernetes.io/" + role: "true"}}})
+			m.putObject(keys[0], &corev1.Node{ObjectMeta: metav1.ObjectMeta{
+				Name: name, Labels: map[string]string{"node-role.kubernetes.io/" + role: "true"}, Annotations: map[string]string{"cluster.x-k8s.io/machine": "of-" + name},
+			}})
 		}
 		if role == "control-plane" || role == "etcd" {
 			omitted = append(omitted, keys...)
@@ -186,7 +188,7 @@ func TestCopyLacksFormerServers(t *testing.T) {
 	}
 	kept := slices.DeleteFunc(m.all(), func(kv *mvccpb.KeyValue) bool { return slices.Contains(omitted, string(kv.Key)) })
 	m.Expect(kept).To(HaveLen(1 + 4*5 - 2*4))
-	m.Expect(m.restore(m.save()).Nodes).To(Equal([]file.Node{{Name: "cp-worker"}, {Name: "encrypted"}}))
+	m.Expect(m.restore(m.save()).Nodes).To(Equal([]file.Node{{Name: "cp-worker", Machine: "of-cp-worker"}, {Name: "encrypted"}}))
 	m.Expect(m.all()).To(Equal(kept))
 }
 

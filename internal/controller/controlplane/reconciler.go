@@ -257,7 +257,7 @@ func (r *Reconciler) input(ctx context.Context, run run) report.Input {
 		in.Machines = append(in.Machines, run.scope.Machines[name])
 	}
 	before, now := r.memory.update(client.ObjectKeyFromObject(in.ControlPlane), func(m *reported) {
-		m.followFails = run.snapshot.WorkloadObserved() && kerrors.FilterOut(run.followErr, apierrors.IsConflict) != nil
+		m.followFails = run.followFails()
 		if run.err == nil || run.decision.Action == nil {
 			m.failure = ""
 			return
@@ -270,11 +270,7 @@ func (r *Reconciler) input(ctx context.Context, run run) report.Input {
 	}
 	// One failure is expected: the API server of a restarting server may return just before the observation.
 	if before.followFails && now.followFails {
-		what := "a change in place"
-		if run.snapshot.Rotation.Active() {
-			what = "the restarts of rotation " + run.snapshot.Rotation.Name
-		}
-		in.Failures = append(in.Failures, "Failed to follow "+what+": "+run.followErr.Error())
+		in.Failures = append(in.Failures, "Failed to follow "+run.followed()+": "+run.followErr.Error())
 	}
 	in.UpkeepFailures = now.upkeep.fact(run.snapshot.Now)
 	return in

@@ -8,12 +8,14 @@ import (
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	kerrors "k8s.io/apimachinery/pkg/util/errors"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/act"
 	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/management/written"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
@@ -37,6 +39,26 @@ type run struct {
 	err error
 	// followErr is why the record of a change in place may be old. The planner waits for such a change.
 	followErr error
+}
+
+// followFails reports whether followErr has a cause other than a conflict or an unreachable workload cluster.
+func (r run) followFails() bool {
+	return kerrors.FilterOut(r.followErr, func(err error) bool {
+		mayBeOutage := !r.snapshot.WorkloadObserved() && !secrets.IsDenied(err)
+		return apierrors.IsConflict(err) || mayBeOutage
+	}) != nil
+}
+
+// followed returns what followErr is about.
+func (r run) followed() string {
+	switch restore, rotation := r.snapshot.Restore, r.snapshot.Rotation; {
+	case restore != nil && restore.Started:
+		return "restore " + restore.Name
+	case rotation.Active():
+		return "the restarts of rotation " + rotation.Name
+	default:
+		return "a change in place"
+	}
 }
 
 const (

@@ -87,12 +87,14 @@ func TestNewestMember(t *testing.T) {
 // uploadNewer uploads a snapshot with a higher revision than the member's, from a host with a
 // slow clock.
 func (w *world) uploadNewer(access *etcd.Cluster) string {
-	const name = "nightly-n1-1765940000"
+	const name, ofTrial = "nightly-n1-1765940000", "id-ba6543210-nightly-n1-1765945000"
 	path, err := file.Receive(w.t.Context(), w.t.TempDir(), 0, func(out io.Writer) error { return access.Snapshot(w.t.Context(), "n1", out) })
 	w.Expect(err).NotTo(HaveOccurred())
 	raised := filepath.Join(w.t.TempDir(), "raised")
 	w.Expect(file.Prepare(w.t.Context(), path, raised)).To(Succeed())
 	w.Expect(w.bucket.PutFile(w.t.Context(), name, raised, nil)).To(Succeed())
+	// The later file of a trial has the same cluster ID and a lower revision.
+	w.Expect(w.bucket.PutFile(w.t.Context(), ofTrial, path, nil)).To(Succeed())
 	return name
 }
 

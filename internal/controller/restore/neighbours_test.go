@@ -146,6 +146,27 @@ func TestGitWritesTheRotatedTokenBack(t *testing.T) {
 	w.Eventually(w.machines).Should(HaveLen(2))
 }
 
+// Git prunes the RKE2Restore after the start, and writes its certificate authority back.
+func TestIdentityOutlivesTheRKE2Restore(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.request("back", nightly, consent)
+	w.awaitServer("back")
+	w.delete(&controlplanev1.RKE2Restore{}, "back")
+	other := etcdtest.NewAuthority(t, t.TempDir())
+	w.pause(true)
+	w.setAuthority(secrets.ServerCA, other.Certificate, other.Key)
+	w.patch(&corev1.Secret{}, "c-ca", `{"immutable":true}`)
+	w.pause(false)
+	w.Eventually(func() any { return w.controlPlane().Status.Conditions }).Should(ContainElement(
+		HaveField("Message", MatchRegexp("Failed to follow restore back: .*c-ca: the Secret is immutable"))))
+
+	w.delete(&corev1.Secret{}, "c-ca")
+	w.Eventually(func() (secrets.CAPair, error) {
+		return secrets.LookupCA(t.Context(), api, w.key("c"), secrets.ServerCA)
+	}).Should(HaveField("Cert", w.serverCA))
+}
+
 func TestGitSetsTheVersionBack(t *testing.T) {
 	t.Parallel()
 	const upgraded = "v1.38.1+rke2r1"
@@ -332,4 +353,56 @@ func TestOldRestoreInGit(t *testing.T) {
 			w.awaitServer("own")
 		})
 	}
+}
+
+// A Cluster is created again with its certificate authorities from Git, and starts empty. The old RKE2Restore comes later.
+func TestOldRestoreInGitAfterAnEmptyStart(t *testing.T) {
+	t.Parallel()
+	const namedByUser = "before-upgrade-1765950000.zip"
+	w := newWorld(t, func(w *world, cp *controlplanev1.RKE2ControlPlane) {
+		cp.Annotations[desired.SnapshotPrefixAnnotation] = "id-0123456ab-"
+		w.Expect(w.bucket.PutFile(t.Context(), namedByUser, snapshot, nil)).To(Succeed())
+	})
+	w.request("back", namedByUser, consent)
+	w.await("back", isPending, "may be meant for an earlier Cluster")
+	w.untouched()
+}
+
+// A trial beside the original has the same cluster ID, and has written the newest file.
+func TestSnapshotsOfATrial(t *testing.T) {
+	t.Parallel()
+	const original, trial = "id-0123456ab-nightly-n0-1766000000.zip", "id-ba6543210-nightly-n0-1766100000.zip"
+	upload := func(w *world, _ *controlplanev1.RKE2ControlPlane) {
+		for _, name := range []string{original, trial} {
+			w.Expect(w.bucket.PutFile(t.Context(), name, snapshot, map[string]string{bucket.ClusterID: w.facts.ClusterID})).To(Succeed())
+		}
+	}
+	w := newWorld(t, upload, func(_ *world, cp *controlplanev1.RKE2ControlPlane) {
+		cp.Annotations[desired.SnapshotPrefixAnnotation] = "id-0123456ab-"
+	})
+	w.request("back", original)
+	w.Expect(w.await("back", isPending, "would be lost").Status.Snapshot.NewerSnapshot).To(BeEmpty())
+
+	t.Log("a new Cluster can't tell a trial from a successor")
+	w = newWorld(t, upload, func(w *world, cp *controlplanev1.RKE2ControlPlane) {
+		cp.Annotations, w.isNew = nil, true
+		w.request("back", original)
+	})
+	r := w.await("back", isPending, "the bucket has the newer snapshot "+trial, "was no trial")
+	w.Expect(conditions.GetMessage(r, controlplanev1.SnapshotVerifiedCondition)).To(ContainSubstring("was no trial"), "the plugin shows this message")
+}
+
+// An earlier provider has stored a value that the running servers ignore, and with which no new server starts.
+func TestStoredValueThatStopsANewServer(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, func(_ *world, cp *controlplanev1.RKE2ControlPlane) {
+		cp.Spec.AgentConfig.NodeLabels = []string{"node-role.kubernetes.io/worker=true"}
+	})
+	w.request("drill", nightly, drill)
+	w.await("drill", refused, "nodeLabels")
+	w.request("back", nightly, consent)
+	w.await("back", isPending, "nodeLabels")
+	w.untouched()
+	w.patch(&controlplanev1.RKE2ControlPlane{}, "cp", `{"spec":{"agentConfig":{"nodeLabels":null}}}`)
+	w.awaitServer("back")
 }

@@ -106,7 +106,7 @@ func (r *Reconciler) reconcile(ctx context.Context, object *controlplanev1.RKE2R
 		return r.verify(ctx, object, s, op)
 	}
 	status := progress(s, op.Name, op.Record)
-	if err := r.keepIdentity(ctx, s, op); secrets.IsDenied(err) {
+	if err := r.tryIdentity(ctx, s, op.Name); secrets.IsDenied(err) {
 		status.completed.Message += "; " + err.Error()
 	} else if err != nil {
 		return 0, err
@@ -114,14 +114,13 @@ func (r *Reconciler) reconcile(ctx context.Context, object *controlplanev1.RKE2R
 	return recheckAfter, r.report(ctx, object, status)
 }
 
-// keepIdentity writes the Secrets of the cluster again if a tool has set them back or deleted them during a restore.
-// Without the restored certificate authorities, Drover can't reach the restored server.
-func (r *Reconciler) keepIdentity(ctx context.Context, s *scope.Scope, op *operation.Operation) error {
-	isCurrent := s.Operation.Is(operation.Restores) && s.Operation.Name == op.Name && s.Operation.Phase() == operation.Started
-	if !isCurrent || restore.RemovesFormerServers(s) {
+// tryIdentity shows whether the Secrets of the cluster accept the values of a restore. The controller of the control
+// plane writes them, because a restore continues without its RKE2Restore.
+func (r *Reconciler) tryIdentity(ctx context.Context, s *scope.Scope, name string) error {
+	if !s.Operation.Is(operation.Restores) || s.Operation.Name != name {
 		return nil
 	}
-	return restore.Writer{Client: r.Client, Live: r.Live}.AdoptIdentity(ctx, s)
+	return restore.Writer{Client: client.NewDryRunClient(r.Client), Live: r.Live}.KeepIdentity(ctx, s)
 }
 
 // load reads the scope without a cache. The result is nil until the Cluster owns its control

@@ -154,6 +154,9 @@ func verified(cp *controlplanev1.RKE2ControlPlane, record *operation.Record) met
 	if method := cp.Spec.RegistrationMethodOrDefault(); method != controlplanev1.RegistrationControlPlaneEndpoint && method != controlplanev1.RegistrationAddress {
 		warnings = append(warnings, fmt.Sprintf("With registrationMethod %s, workers know only the addresses of the former servers: replace the workers after the restore", method))
 	}
+	if record != nil && restore.NewerMayBeTrial(cp, record) {
+		warnings = append(warnings, model.TrialWarning)
+	}
 	if record != nil && len(record.ChangedSecrets) > 0 {
 		warnings = append(warnings, model.SecretsWarning(record.ChangedSecrets))
 	}

@@ -21,10 +21,6 @@ import (
 // clusters that an earlier release created, have no prefix.
 const SnapshotPrefixAnnotation = "rke2.controlplane.cluster.x-k8s.io/snapshot-prefix"
 
-// InheritedDataAnnotation marks a control plane that got its prefix in a restore. Files without that prefix may be those
-// of an earlier Cluster.
-const InheritedDataAnnotation = "rke2.controlplane.cluster.x-k8s.io/inherited-data"
-
 // NoSnapshotPrefix is the value of SnapshotPrefixAnnotation in the export of a cluster without a prefix. With the
 // annotation, the restored cluster gets a prefix like any other copy.
 const NoSnapshotPrefix = "none"
@@ -72,6 +68,9 @@ func ScheduledSnapshotName(cp *controlplanev1.RKE2ControlPlane) string {
 func HasOwnPrefix(cp *controlplanev1.RKE2ControlPlane, file string) bool {
 	return withPrefix.FindString(file) == SnapshotPrefix(cp)
 }
+
+// HaveSamePrefix reports whether the names of two files have the same prefix, or none.
+func HaveSamePrefix(a, b string) bool { return withPrefix.FindString(a) == withPrefix.FindString(b) }
 
 // IsForeignFile reports whether the name of a file shows that another cluster wrote the
 // file, such as an earlier Cluster with the same name. A name that a user has chosen, as

@@ -49,19 +49,30 @@ func differences(ctx context.Context, r client.Reader, s *scope.Scope, identity 
 	return out, errors.Join(failures...)
 }
 
+// KeepIdentity writes the Secrets of the cluster again if a tool has set them back or deleted them during a restore.
+// Without the restored certificate authorities, Drover can't reach the restored server.
+func (w Writer) KeepIdentity(ctx context.Context, s *scope.Scope) error {
+	if !hasStarted(s) || RemovesFormerServers(s) || s.Paused() {
+		return nil
+	}
+	return w.AdoptIdentity(ctx, s)
+}
+
 // AdoptIdentity writes the certificate authorities and the tokens of the restored data into the Secrets of the cluster.
 // RKE2 uses those from the data in any case. Call AdoptIdentity only when no former server is left.
 func (w Writer) AdoptIdentity(ctx context.Context, s *scope.Scope) error {
 	identity := s.Operation.Record.Identity
-	if err := w.retireToken(ctx, s, identity.Token); err != nil {
-		return err
-	}
 	lacking, err := differences(ctx, w.Live, s, identity)
 	if err != nil {
 		return err
 	}
 	// One Secret that refuses its value does not keep the others from theirs.
 	var failures []error
+	if err := w.retireToken(ctx, s, identity.Token); err != nil {
+		// The Secret may have the only copy of the token that opens the other snapshots.
+		delete(lacking, secrets.Names(s.Cluster.Name).Token)
+		failures = append(failures, err)
+	}
 	for _, name := range lacking.names() {
 		failures = append(failures, secrets.Replace(ctx, w.Client, w.Live, s.ClusterKey(), name, desired.Controller(s.ControlPlane), lacking[name]))
 	}

@@ -4,8 +4,9 @@ package restore
 // again, with its old consent.
 
 import (
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"slices"
 
+	"github.com/drover-project/drover/internal/backup/file"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/operation"
@@ -13,21 +14,23 @@ import (
 
 // hasDoubtfulConsent reports whether a request has a consent before Drover has asked, for a file that an earlier
 // Cluster may have restored. A consent that is added later answers the question of this Cluster.
-func hasDoubtfulConsent(s *scope.Scope, q operation.Request) bool {
+func hasDoubtfulConsent(s *scope.Scope, q operation.Request, nodes []file.Node) bool {
 	name, isFile := operation.FileOf(q.Source)
-	return isFile && !consent(&operation.Operation{Request: q}).LossSince.IsZero() && mayPredateCluster(s, name)
+	return isFile && !consent(&operation.Operation{Request: q}).LossSince.IsZero() && mayPredateCluster(s, name, nodes)
 }
 
-// mayPredateCluster reports whether a file may be older than the Cluster object. Prefixes show that, without a clock.
-func mayPredateCluster(s *scope.Scope, file string) bool {
+// mayPredateCluster reports whether a file may be older than the Cluster object. Without a clock, two things prove the
+// opposite: the prefix of this Cluster in the name, and one of its Machines in the data.
+func mayPredateCluster(s *scope.Scope, name string, nodes []file.Node) bool {
 	cp := s.ControlPlane
 	switch {
 	case !s.InitializedOnRecord(), len(s.Machines) == 0 && desired.HasCopiedPrefix(cp):
 		return true
-	case metav1.HasAnnotation(cp.ObjectMeta, desired.InheritedDataAnnotation):
-		return !desired.HasOwnPrefix(cp, file)
+	case desired.SnapshotPrefix(cp) == "": // adopted, or older than prefixes, so never created again by this release
+		return desired.IsForeignFile(cp, name)
 	default:
-		return desired.IsForeignFile(cp, file)
+		hasMachine := slices.ContainsFunc(nodes, func(n file.Node) bool { return s.Machines[n.Machine] != nil })
+		return !hasMachine && !desired.HasOwnPrefix(cp, name)
 	}
 }
 

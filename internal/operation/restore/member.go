@@ -94,13 +94,9 @@ const mostCompared = 3
 // newerSnapshot returns the newest snapshot of the cluster if its revision is higher, and
 // otherwise an empty name. A member that was cut off from the others lacks their changes.
 // Revisions are compared, because the times are those of different clocks.
-func (v *Verifier) newerSnapshot(ctx context.Context, b *bucket.Bucket, clusterID string, revision int64) (string, error) {
-	files, err := b.List(ctx, "")
-	if err != nil {
-		return "", err
-	}
+func (v *Verifier) newerSnapshot(ctx context.Context, b *bucket.Bucket, files []bucket.Object, clusterID string, revision int64) (string, error) {
 	read := 0
-	for _, o := range Snapshots(files) {
+	for _, o := range files {
 		o, err := b.Stat(ctx, o.Name)
 		if err == nil && isOfOtherCluster(o, clusterID) {
 			continue

@@ -4,21 +4,49 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/backup/bucket"
+	"github.com/drover-project/drover/internal/backup/file"
 	"github.com/drover-project/drover/internal/backup/filename"
+	"github.com/drover-project/drover/internal/management/desired"
+	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/operation"
 )
+
+// findNewer returns the snapshot that has newer data than those of a record, empty for none.
+func (v *Verifier) findNewer(ctx context.Context, s *scope.Scope, b *bucket.Bucket, record *operation.Record, facts file.Facts) (string, error) {
+	listed, err := b.List(ctx, "")
+	if err != nil {
+		return "", fmt.Errorf("failed to look for newer snapshots: %w", err)
+	}
+	files := Snapshots(listed)
+	name, isFile := operation.FileOf(record.Source)
+	// A trial beside the original has the same cluster ID. Only after data of an earlier Cluster can a file of another
+	// Cluster be their continuation.
+	if !isFile || !mayPredateCluster(s, name, facts.Nodes) {
+		files = slices.DeleteFunc(files, func(o bucket.Object) bool { return desired.IsForeignFile(s.ControlPlane, o.Name) })
+	}
+	if !isFile {
+		return v.newerSnapshot(ctx, b, files, facts.ClusterID, record.Revision)
+	}
+	return newerFile(ctx, b, files, facts.ClusterID, record.TakenAt)
+}
+
+// NewerMayBeTrial reports whether neither this Cluster nor the writer of the data has written the newer snapshot of a record.
+func NewerMayBeTrial(cp *controlplanev1.RKE2ControlPlane, record *operation.Record) bool {
+	name, isFile := operation.FileOf(record.Source)
+	newer := record.NewerSnapshot
+	return isFile && desired.IsForeignFile(cp, newer) && !desired.HaveSamePrefix(name, newer)
+}
 
 // newerFile returns the newest snapshot of a cluster if it was taken after a time, and otherwise an empty name. Names
 // are compared, because revisions begin again at an earlier value after each restore. A wrong clock can therefore add a
 // question or omit one, but decides nothing else.
-func newerFile(ctx context.Context, b *bucket.Bucket, clusterID string, than time.Time) (string, error) {
-	files, err := b.List(ctx, "")
-	if err != nil {
-		return "", fmt.Errorf("failed to look for newer snapshots: %w", err)
-	}
-	for _, o := range Snapshots(files) {
+func newerFile(ctx context.Context, b *bucket.Bucket, files []bucket.Object, clusterID string, than time.Time) (string, error) {
+	for _, o := range files {
 		if !filename.TakenAt(o.Name).After(than) {
 			break
 		}

@@ -60,6 +60,7 @@ func (o Observer) Observe(ctx context.Context, s *scope.Scope, nodes map[string]
 	if r := op.Record; r != nil {
 		out.TakenAt, out.OtherCluster, out.NewerSnapshot = r.TakenAt, r.OtherCluster, r.NewerSnapshot
 		out.ChangedSecrets = r.ChangedSecrets
+		out.NewerMayBeTrial = NewerMayBeTrial(s.ControlPlane, r)
 		out.LossAccepted = consent(op).LossSince.Equal(r.TakenAt)
 		if out.LossAccepted && !out.Started && !isForThisCluster(s) {
 			out.LossAccepted, out.UnconfirmedCluster = false, string(s.Cluster.UID)
@@ -173,17 +174,21 @@ func LookForCopy(ctx context.Context, buckets storage.Storage, cp *controlplanev
 
 // RemovesFormerServers reports whether a restore is deleting the former servers.
 func RemovesFormerServers(s *scope.Scope) bool {
-	return s.Operation.Is(operation.Restores) && s.Operation.Phase() == operation.Started && len(s.Machines) > 0 && !HasRestoredServer(s)
+	return hasStarted(s) && len(s.Machines) > 0 && !hasRestoredServer(s)
 }
 
-// HasRestoredServer reports whether the server of the current restore exists. No former server is left then.
-func HasRestoredServer(s *scope.Scope) bool {
+func hasStarted(s *scope.Scope) bool {
+	return s.Operation.Is(operation.Restores) && s.Operation.Phase() == operation.Started
+}
+
+// hasRestoredServer reports whether the server of the current restore exists. No former server is left then.
+func hasRestoredServer(s *scope.Scope) bool {
 	return len(s.Machines.Filter(func(m *clusterv1.Machine) bool { return IsRestored(s, m) })) > 0
 }
 
 // IsRestored reports whether a Machine starts with the data of the current restore.
 func IsRestored(s *scope.Scope, m *clusterv1.Machine) bool {
-	return s.Operation.Is(operation.Restores) && s.Operation.Phase() == operation.Started && m.Annotations[controlplanev1.RestoreAnnotation] == s.Operation.Name
+	return hasStarted(s) && m.Annotations[controlplanev1.RestoreAnnotation] == s.Operation.Name
 }
 
 // restoredNode returns the name of the restored server's Node, empty until the Node

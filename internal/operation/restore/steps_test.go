@@ -3,12 +3,14 @@ package restore_test
 import (
 	"bytes"
 	"context"
+	"errors"
 	"testing"
 	"time"
 
 	. "github.com/onsi/gomega"
 	admissionv1 "k8s.io/api/admissionregistration/v1"
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/tools/events"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
@@ -27,6 +29,7 @@ import (
 	"github.com/drover-project/drover/internal/operation/restore"
 	"github.com/drover-project/drover/internal/plan"
 	"github.com/drover-project/drover/internal/workload/clustertest"
+	"github.com/drover-project/drover/internal/workload/etcd/etcdtest"
 )
 
 // fixture is a control plane with one server, and a verified restore with consent.
@@ -153,6 +156,27 @@ func TestReplacedTokenTakesThePlaceOfTheRestoredOne(t *testing.T) {
 	s.Operation.Record.Identity.Token = "restored"
 	f.Expect(restore.Writer{Client: f.Management, Live: f.Management}.AdoptIdentity(t.Context(), s)).To(Succeed())
 	f.Expect(f.Scope().ControlPlane.Annotations).To(HaveKeyWithValue(controlplanev1.FormerTokensAnnotation, secrets.TokenHash("oldest")+" "+secrets.TokenHash(replaced)))
+}
+
+// A quota refuses the Secret that would keep the replaced token.
+func TestTokenThatCannotBeKeptStays(t *testing.T) {
+	f := setUp(t)
+	s := f.Scope()
+	replaced, err := secrets.LookupToken(t.Context(), f.Management, s.ClusterKey())
+	f.Expect(err).NotTo(HaveOccurred())
+	f.Calls = func(_ string, object client.Object) error {
+		if object.GetName() == secrets.FormerToken(secrets.TokenHash(replaced)) {
+			return apierrors.NewForbidden(corev1.Resource("secrets"), object.GetName(), errors.New("exceeded quota"))
+		}
+		return nil
+	}
+	restored := etcdtest.NewAuthority(t, t.TempDir())
+	s.Operation.Record.Identity = operation.Identity{Token: "restored", Authorities: map[string]operation.Authority{
+		string(secrets.ServerCA): {Cert: restored.Certificate, Key: restored.Key},
+	}}
+	f.Expect(restore.Writer{Client: f.Management, Live: f.Management}.AdoptIdentity(t.Context(), s)).To(Satisfy(secrets.IsDenied))
+	f.Expect(secrets.LookupCA(t.Context(), f.Management, s.ClusterKey(), secrets.ServerCA)).To(HaveField("Cert", restored.Certificate))
+	f.Expect(secrets.LookupToken(t.Context(), f.Management, s.ClusterKey())).To(Equal(replaced))
 }
 
 // A server without a Machine still runs, and the operator stops the server as the message says.

@@ -69,10 +69,10 @@ func (v *Verifier) Verify(ctx context.Context, s *scope.Scope, q operation.Reque
 	unique := sha256.Sum256([]byte(q.Object.GetUID()))
 	record := &operation.Record{Source: q.Source, Request: q.Object.GetUID(), Phase: operation.Verified}
 	record.Copy = fmt.Sprintf("%s%s-%x", CopyPrefix, q.Object.GetName(), unique[:8])
-	record.DoubtfulConsent = hasDoubtfulConsent(s, q)
-	var clusterID string
+	var found file.Facts
 	err = v.inspect(ctx, d, func(path string, facts file.Facts) error {
-		clusterID = facts.ClusterID
+		found = facts
+		record.DoubtfulConsent = hasDoubtfulConsent(s, q, facts.Nodes)
 		record.TakenAt = cmp.Or(d.takenAt, facts.LastWrite, time.Now()).UTC().Truncate(time.Second)
 		record.SizeBytes, record.Revision, record.Version = facts.Size, facts.Revision, newestServer(facts.Nodes)
 		if err := v.open(ctx, s, facts, record); err != nil {
@@ -81,12 +81,8 @@ func (v *Verifier) Verify(ctx context.Context, s *scope.Scope, q operation.Reque
 		record.CopyBytes, err = upload(ctx, b, path, record, facts, q.Drill)
 		return err
 	})
-	switch {
-	case err != nil:
-	case q.Source == operation.NewestMember:
-		record.NewerSnapshot, err = v.newerSnapshot(ctx, b, clusterID, record.Revision)
-	default:
-		record.NewerSnapshot, err = newerFile(ctx, b, clusterID, record.TakenAt)
+	if err == nil {
+		record.NewerSnapshot, err = v.findNewer(ctx, s, b, record, found)
 	}
 	return record, err
 }
