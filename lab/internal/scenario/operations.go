@@ -82,10 +82,17 @@ func without(names ...string) func(intent, string) bool {
 
 func tolerated(in intent, _ string) bool { return in["scale"] == "3" && !in.has(hostFaults...) }
 
+// mistake is the only item of a list in the spec of a control plane.
+type mistake struct{ list, value string }
+
+func (m mistake) addTo(spec fields) {
+	require(unstructured.SetNestedField(spec, []any{m.value}, strings.Split(m.list, ".")...))
+}
+
 // mistakes are changes that admission accepts, and with which a new server does not work.
-var mistakes = map[string]struct{ list, value string }{
+var mistakes = map[string]mistake{
 	"apiserver":          {"serverConfig.kubeAPIServer.extraArgs", "audit-log-maxagee=30"},
-	"etcd":               {"serverConfig.etcd.customConfig.extraArgs", "election-timeout=50"},
+	"etcd":               {"serverConfig.etcd.customConfig.extraArgs", "log-outputs=[/var/log/etcdd/etcd.log]"},
 	"scheduler":          {"serverConfig.kubeScheduler.extraArgs", "profilingg=false"},
 	"controller-manager": {"serverConfig.kubeControllerManager.extraArgs", "profilingg=false"},
 	"kubelet":            {"agentConfig.kubelet.extraArgs", "max-podss=200"},
@@ -93,8 +100,8 @@ var mistakes = map[string]struct{ list, value string }{
 }
 
 func (o *operator) mistype(ctx context.Context, component string) {
-	mistake, spec := mistakes[component], fields{}
-	require(unstructured.SetNestedField(spec, []any{mistake.value}, strings.Split(mistake.list, ".")...))
+	spec := fields{}
+	mistakes[component].addTo(spec)
 	if o.inPlace {
 		maps.Copy(spec, healthTimeout(shortHealthSeconds))
 	}

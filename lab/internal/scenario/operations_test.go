@@ -1,0 +1,35 @@
+package scenario
+
+import (
+	"testing"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/admission/controlplane"
+)
+
+// A mistake that admission refuses ends every scenario and every soak run that makes the mistake.
+func TestAdmissionAcceptsEveryMistake(t *testing.T) {
+	for component, m := range mistakes {
+		t.Run(component, func(t *testing.T) {
+			manifest := Spec{Name: "test", Servers: 1, MaxSurge: 1, Version: versionOld}.controlPlane().(*unstructured.Unstructured).Object
+			stored := defaultedPlane(t, manifest)
+			m.addTo(manifest["spec"].(fields))
+			if refusals := controlplane.Validate(stored, defaultedPlane(t, manifest), false).Errors; len(refusals) > 0 {
+				t.Error(refusals.ToAggregate())
+			}
+		})
+	}
+}
+
+func defaultedPlane(t *testing.T, manifest fields) *controlplanev1.RKE2ControlPlane {
+	t.Helper()
+	plane := &controlplanev1.RKE2ControlPlane{}
+	if err := runtime.DefaultUnstructuredConverter.FromUnstructuredWithValidation(manifest, plane, true); err != nil {
+		t.Fatal(err)
+	}
+	controlplane.Default(&plane.Spec)
+	return plane
+}
