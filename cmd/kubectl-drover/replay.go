@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"os"
 	"slices"
 	"strings"
@@ -38,8 +39,8 @@ skipped. Unless a killed manager left that line, the exit code is then 1.`,
 	return c
 }
 
-// mostReplayed is the maximum of each fault in a trace.
-const mostReplayed = 7
+// mostReplayed is the maximum of each fault in a trace, which can cover years: the most that a Budget can count.
+const mostReplayed = math.MaxUint8
 
 // replaying holds the flags of replay.
 type replaying struct{ faults faults }

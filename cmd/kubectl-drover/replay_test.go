@@ -70,6 +70,21 @@ func TestReplayFollowsATrace(t *testing.T) {
 	}
 }
 
+// The model counts each change of the spec, and each Machine that matches the spec again, as a fault.
+func TestReplayFollowsManyChangesOfTheSpec(t *testing.T) {
+	now := time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)
+	var all []model.Observation
+	for range 20 {
+		reverted, changed := atRest(now), atRest(now.Add(time.Minute))
+		changed.Machines[0].Outdated = []string{"server configuration changed: etcd"}
+		all, now = append(all, reverted, changed), now.Add(time.Hour)
+	}
+	out, err := callReplay(t, traced(t, all...))
+	if err != nil || out != "demo/cp: 40 records match the model\n" {
+		t.Errorf("%v\n%s", err, out)
+	}
+}
+
 // A manager that is killed while writing leaves an incomplete line. The next
 // manager continues after that line.
 func TestReplayPassesOverHalfALine(t *testing.T) {
