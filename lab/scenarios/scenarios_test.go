@@ -20,6 +20,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/drover-project/drover/lab/internal/scenario"
+	"github.com/drover-project/drover/lab/internal/scenario/harness"
 	"github.com/drover-project/drover/test/need"
 )
 
@@ -93,12 +94,12 @@ func setting(name string) string {
 const shortSelection = "short"
 
 // chosen returns the scenarios that the variable asks for: all when it is empty, the short ones, or those it names.
-func chosen(names string) ([]scenario.Scenario, error) {
+func chosen(names string) ([]harness.Scenario, error) {
 	scenarios := scenario.All()
 	switch strings.TrimSpace(names) {
 	case "":
 	case shortSelection:
-		scenarios = slices.DeleteFunc(scenarios, func(s scenario.Scenario) bool { return !s.Short })
+		scenarios = slices.DeleteFunc(scenarios, func(s harness.Scenario) bool { return !s.Short })
 	default:
 		var err error
 		if scenarios, err = scenario.Find(strings.Fields(names)...); err != nil {
@@ -110,7 +111,7 @@ func chosen(names string) ([]scenario.Scenario, error) {
 
 // printTable ends the run with one row for each scenario, in the order in which they ended.
 func printTable(t *testing.T, file string) {
-	results, err := scenario.ReadResults(file)
+	results, err := harness.ReadResults(file)
 	if err != nil {
 		t.Error(err)
 	}
@@ -118,7 +119,7 @@ func printTable(t *testing.T, file string) {
 		return
 	}
 	fmt.Println()
-	if err := scenario.Table(os.Stdout, results); err != nil {
+	if err := harness.Table(os.Stdout, results); err != nil {
 		t.Error(err)
 	}
 }

@@ -9,13 +9,15 @@ import (
 	"github.com/drover-project/drover/lab/internal/host"
 	"github.com/drover-project/drover/lab/internal/labclient"
 	"github.com/drover-project/drover/lab/internal/scenario"
+	"github.com/drover-project/drover/lab/internal/scenario/harness"
+	"github.com/drover-project/drover/lab/internal/scenario/soak"
 )
 
 func scenarioCommands() []*cobra.Command {
-	return []*cobra.Command{scenario.Command(startForScenario), scenario.DemoCommand(startForScenario), scenario.SoakCommand(startForScenario)}
+	return []*cobra.Command{scenario.Command(startForScenario), scenario.DemoCommand(startForScenario), soak.Command(startForScenario)}
 }
 
-func startForScenario(ctx context.Context, dir string, setup scenario.Setup, say func(string)) (scenario.Lab, error) {
+func startForScenario(ctx context.Context, dir string, setup harness.Setup, say func(string)) (harness.Lab, error) {
 	provider := cmp.Or(setup.Provider, "drover")
 	if setup.Nodes > 0 {
 		provider = labclient.NoProvider

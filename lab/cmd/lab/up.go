@@ -13,6 +13,7 @@ import (
 	"github.com/drover-project/drover/lab/internal/labclient"
 	"github.com/drover-project/drover/lab/internal/management/manifest"
 	"github.com/drover-project/drover/lab/internal/scenario"
+	"github.com/drover-project/drover/lab/internal/scenario/harness"
 )
 
 // downTimeout limits the end of a laboratory, which takes about a second.
@@ -20,7 +21,7 @@ const downTimeout = time.Minute
 
 type upOptions struct {
 	labclient.Options
-	release   scenario.UserRelease
+	release   harness.UserRelease
 	manifests []string
 	wait      bool
 	timeout   time.Duration

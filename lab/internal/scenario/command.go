@@ -5,10 +5,12 @@ import (
 	"text/tabwriter"
 
 	"github.com/spf13/cobra"
+
+	"github.com/drover-project/drover/lab/internal/scenario/harness"
 )
 
 // Command returns `lab scenario`, which lists scenarios, or runs scenarios in laboratories that start creates.
-func Command(start StartFunc) *cobra.Command {
+func Command(start harness.StartFunc) *cobra.Command {
 	c := &cobra.Command{Use: "scenario", Short: "List or run the laboratory's scenarios"}
 	c.AddCommand(listCommand(), runCommand(start))
 	return c
@@ -31,10 +33,10 @@ func listCommand() *cobra.Command {
 	}
 }
 
-func runCommand(start StartFunc) *cobra.Command {
+func runCommand(start harness.StartFunc) *cobra.Command {
 	var all, tables bool
 	var html, results, releases string
-	var release UserRelease
+	var release harness.UserRelease
 	c := &cobra.Command{
 		Use: "run NAME...", Short: "Run scenarios, each in a laboratory of its own", SilenceUsage: true,
 		RunE: func(cmd *cobra.Command, names []string) error {
@@ -46,7 +48,7 @@ func runCommand(start StartFunc) *cobra.Command {
 				scenarios, err = withPrograms(release.Images, scenarios, all, cmd.OutOrStdout())
 			}
 			if err == nil {
-				scenarios, err = release.use(scenarios, all)
+				scenarios, err = useComponents(&release, scenarios, all)
 			}
 			if err != nil {
 				return err
@@ -54,7 +56,7 @@ func runCommand(start StartFunc) *cobra.Command {
 			if html != "" && len(scenarios) != 1 {
 				return fmt.Errorf("--html writes the page of one scenario, not of %d", len(scenarios))
 			}
-			return Play(cmd.Context(), scenarios, Options{
+			return harness.Play(cmd.Context(), scenarios, harness.Options{
 				Start: start, Out: cmd.OutOrStdout(), HTML: html, Results: results, Tables: tables, Summary: len(scenarios) > 1 || releases != "",
 			})
 		},
@@ -68,7 +70,7 @@ func runCommand(start StartFunc) *cobra.Command {
 	return c
 }
 
-func chosen(all bool, names []string) ([]Scenario, error) {
+func chosen(all bool, names []string) ([]harness.Scenario, error) {
 	switch {
 	case all && len(names) > 0:
 		return nil, fmt.Errorf("give either --all or names, not both")

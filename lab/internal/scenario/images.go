@@ -5,23 +5,16 @@ import (
 	"io"
 
 	"github.com/drover-project/drover/lab/internal/host"
+	"github.com/drover-project/drover/lab/internal/scenario/harness"
 )
 
-// Missing returns what the user must add to the images before the scenario can run, nil for nothing.
-func (s Scenario) Missing(images host.Images) error {
-	if s.Image == "" || images.Has(s.Image) {
-		return nil
-	}
-	return fmt.Errorf("scenario %s needs a program that the laboratory does not build; add --image %s=PROGRAM", s.Name, s.Image)
-}
-
 // withPrograms returns the scenarios that have their programs. Of all scenarios, the others are left out with a note.
-func withPrograms(images host.Images, scenarios []Scenario, all bool, notes io.Writer) ([]Scenario, error) {
-	var out []Scenario
+func withPrograms(images host.Images, scenarios []harness.Scenario, all bool, notes io.Writer) ([]harness.Scenario, error) {
+	var out []harness.Scenario
 	for _, s := range scenarios {
 		switch err := s.Missing(images); {
 		case err == nil:
-			s.setup.Images = images
+			s.Setup.Images = images
 			out = append(out, s)
 		case all:
 			_, _ = fmt.Fprintln(notes, "left out:", err)

@@ -8,19 +8,22 @@ import (
 	"testing"
 
 	. "github.com/onsi/gomega"
+
+	"github.com/drover-project/drover/lab/internal/scenario/cases/inplace"
+	"github.com/drover-project/drover/lab/internal/scenario/harness"
 )
 
 func TestUpgradesBetweenReleases(t *testing.T) {
 	const a1, a2, b1, b2, b3, d1 = "v1.33.7+rke2r1", "v1.33.7+rke2r2", "v1.34.0+rke2r1", "v1.34.1+rke2r1", "v1.34.3+rke2r1", "v1.36.0+rke2r1"
 	for _, test := range []struct {
 		versions     []string
-		patch, minor upgrade
+		patch, minor harness.Upgrade
 	}{
-		{[]string{a1, a2}, upgrade{a1, a2}, upgrade{}},
-		{[]string{a1, a2, b1}, upgrade{a1, a2}, upgrade{a2, b1}},
-		{[]string{a2, b1, b2, b3}, upgrade{b1, b3}, upgrade{a2, b3}},
-		{[]string{b1, b3, d1}, upgrade{b1, b3}, upgrade{}},
-		{[]string{a2, b1}, upgrade{}, upgrade{a2, b1}},
+		{[]string{a1, a2}, harness.Upgrade{From: a1, To: a2}, harness.Upgrade{}},
+		{[]string{a1, a2, b1}, harness.Upgrade{From: a1, To: a2}, harness.Upgrade{From: a2, To: b1}},
+		{[]string{a2, b1, b2, b3}, harness.Upgrade{From: b1, To: b3}, harness.Upgrade{From: a2, To: b3}},
+		{[]string{b1, b3, d1}, harness.Upgrade{From: b1, To: b3}, harness.Upgrade{}},
+		{[]string{a2, b1}, harness.Upgrade{}, harness.Upgrade{From: a2, To: b1}},
 	} {
 		if patch, minor := findUpgrades(test.versions); patch != test.patch || minor != test.minor {
 			t.Errorf("%v: patch %v, minor %v; want %v and %v", test.versions, patch, minor, test.patch, test.minor)
@@ -31,8 +34,10 @@ func TestUpgradesBetweenReleases(t *testing.T) {
 // runCommandLine runs `lab scenario run` without a way to start a laboratory.
 func runCommandLine(t *testing.T, args ...string) (output string, err error) {
 	t.Helper()
-	from, to := versionOld, versionNew
-	t.Cleanup(func() { versionOld, versionNew, minorUpgrade, published = from, to, upgrade{}, false })
+	from, to := harness.VersionOld, harness.VersionNew
+	t.Cleanup(func() {
+		harness.VersionOld, harness.VersionNew, harness.MinorUpgrade, harness.Published = from, to, harness.Upgrade{}, false
+	})
 	var out bytes.Buffer
 	command := runCommand(nil)
 	command.SetArgs(args)
@@ -50,15 +55,15 @@ func TestMinorUpgradesFailWithOneMinorVersion(t *testing.T) {
 			g.Expect(os.WriteFile(filepath.Join(dir, version, file), nil, 0o644)).To(Succeed())
 		}
 	}
-	output, err := runCommandLine(t, "--rke2", dir, minorInPlace.Name, minorReplace.Name)
-	g.Expect(err).To(MatchError(ErrFailed))
+	output, err := runCommandLine(t, "--rke2", dir, inplace.Minor.Name, inplace.MinorReplace.Name)
+	g.Expect(err).To(MatchError(harness.ErrFailed))
 	g.Expect(output).To(MatchRegexp(`(?m)^minor-in-place +FAIL +0s .*\nminor-replace +FAIL +0s `))
 	g.Expect(output).To(ContainSubstring("minor-replace: not played, because " + dir + " contains only v1.34.0+rke2r1, v1.34.3+rke2r1"))
 }
 
 func TestScenariosForReleasesNeedTheFlag(t *testing.T) {
 	g := NewWithT(t)
-	_, err := runCommandLine(t, cisProfile.Name)
+	_, err := runCommandLine(t, inplace.CISProfile.Name)
 	g.Expect(err).To(MatchError(ContainSubstring("add --rke2")))
 	g.Expect(useReleases("", listed(), true)).To(HaveLen(len(All())))
 }

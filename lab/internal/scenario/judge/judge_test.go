@@ -13,7 +13,7 @@ import (
 
 func TestTheJudgeSharesNoCodeWithTheProduct(t *testing.T) {
 	// The scenarios and their probes supply the judge's facts, so the same applies to them.
-	out, err := exec.Command("go", "list", "-deps", ".", "..").CombinedOutput()
+	out, err := exec.Command("go", "list", "-deps", "../...").CombinedOutput()
 	if err != nil || !strings.Contains(string(out), "scenario/timeline") {
 		t.Fatalf("go list: %v\n%s", err, out)
 	}

@@ -1,0 +1,2 @@
+// Package adoption has the scenario in which Drover adopts clusters of CAPRKE2.
+package adoption

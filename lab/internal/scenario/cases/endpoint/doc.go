@@ -1,0 +1,2 @@
+// Package endpoint has the scenarios about the control-plane endpoint: load balancers and virtual addresses.
+package endpoint

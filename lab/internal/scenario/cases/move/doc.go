@@ -1,0 +1,2 @@
+// Package move has the scenarios of `clusterctl move`, also into the moved cluster itself.
+package move

@@ -1,0 +1,23 @@
+package rollout
+
+import (
+	"context"
+
+	"github.com/drover-project/drover/lab/internal/scenario/harness"
+)
+
+// LegacyEtcd is the scenario legacy-etcd.
+var LegacyEtcd = harness.Scenario{
+	Name: "legacy-etcd",
+	Purpose: "No Secret holds the certificate authorities of a cluster's etcd. Drover reads the authorities from the only " +
+		"server, and then replaces the server in an upgrade.",
+	Play: playLegacy,
+}
+
+// legacyAnnotation marks clusters without Secrets for etcd's authorities. RKE2 creates these authorities.
+const legacyAnnotation = "controlplane.cluster.x-k8s.io/legacy"
+
+func playLegacy(ctx context.Context, r *harness.Run) {
+	replaceOnly(ctx, r, harness.Spec{Name: "legacy", Annotations: map[string]string{legacyAnnotation: ""}},
+		"A cluster of the legacy kind is opened, and its only server replaced")
+}

@@ -1,0 +1,118 @@
+package harness
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"os/exec"
+
+	"k8s.io/client-go/rest"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/drover-project/drover/lab/internal/host"
+	"github.com/drover-project/drover/lab/internal/host/control"
+	"github.com/drover-project/drover/lab/internal/infra"
+	"github.com/drover-project/drover/lab/internal/management"
+	"github.com/drover-project/drover/lab/internal/scenario/repository"
+)
+
+// Scenario is one scripted run.
+type Scenario struct {
+	Name string
+	// Purpose is one sentence, shown by `lab scenario list`.
+	Purpose string
+	// Short is true if `make test` runs the scenario. These are the shortest scenarios for each kind of event.
+	Short bool
+	// Programs are the programs of the computer that the scenario needs, with their packages in Debian.
+	Programs map[string]string
+	// Image is an image whose program the user must bring with --image, empty for none.
+	Image string
+	// Setup configures the laboratory. The zero value is the usual configuration.
+	Setup Setup
+	// Components is the release that clusterctl installs first, nil for none.
+	Components *repository.Components
+	// MinorUpgrade is true if the scenario needs published releases of two minor versions.
+	MinorUpgrade bool
+	// Lacks is why the scenario can't be played. The scenario then fails without a laboratory.
+	Lacks error
+	// WithoutModel leaves out the comparison of the decision trace with the model.
+	WithoutModel bool
+	// Play runs the steps. A step that fails ends the run.
+	Play func(ctx context.Context, r *Run)
+}
+
+// Setup configures the laboratory of a scenario.
+type Setup struct {
+	// Provider is the folder of the provider under test, "" for Drover.
+	Provider string
+	// ProviderLater leaves the processes of the provider under test, its admission and its conversion out, until
+	// StartProvider is called. Its kinds are there.
+	ProviderLater bool
+	// Nodes is the number of nodes of the management cluster. If positive, neither Cluster API nor the provider under
+	// test is installed. The infrastructure provider starts when its kinds and the kinds of Cluster API exist.
+	Nodes int
+	// Images are further images that the nodes can run.
+	Images host.Images
+	// Releases is a folder with published releases of RKE2, which machines run; "" for the laboratory's own RKE2.
+	Releases string
+	// S3 starts an S3 service beside the first management cluster.
+	S3 bool
+	// InPlaceHooks lets Cluster API update workers through the runtime extension of the provider under test.
+	InPlaceHooks bool
+}
+
+// Lab is a running laboratory, as far as scenarios need one.
+type Lab interface {
+	// Management is the client configuration of the management cluster.
+	Management() *rest.Config
+	// DialContext opens a connection to an address inside the laboratory.
+	DialContext(ctx context.Context, network, address string) (net.Conn, error)
+	// Inside returns a command of the computer that runs in the network of the laboratory.
+	Inside(ctx context.Context, program string, args ...string) (*exec.Cmd, error)
+	// Exec runs a command inside a machine and returns its combined output and exit code.
+	Exec(ctx context.Context, machine string, argv ...string) (output string, exitCode int, err error)
+	// WriteFile writes a file inside a machine.
+	WriteFile(ctx context.Context, machine, path string, content []byte) error
+	// MachineNames lists the machines that exist.
+	MachineNames(ctx context.Context) ([]string, error)
+	// Disturb kills, freezes or cuts off a machine, or ends that.
+	Disturb(ctx context.Context, machine string, fault control.Fault) error
+	// Balancers lists all load balancers with their backends.
+	Balancers(ctx context.Context) ([]infra.Balancer, error)
+	// DisturbBalancer makes the load balancer of a Cluster silent, or ends that.
+	DisturbBalancer(ctx context.Context, cluster client.ObjectKey, fault control.Fault) error
+	// StopProvider ends the processes of the provider under test, with SIGKILL.
+	StopProvider(ctx context.Context) error
+	// StartProvider starts the provider under test, and returns when the provider is ready and its webhooks are
+	// configured. Call StartProvider in a laboratory with ProviderLater, or after StopProvider.
+	StartProvider(ctx context.Context, request control.StartRequest) error
+	// RestartCore restarts Cluster API's manager in a management cluster without nodes.
+	RestartCore(ctx context.Context) error
+	// AddManagement starts one more management cluster, on which everything runs that runs on the first one, and returns
+	// its client configuration. The machines and load balancers of the laboratory are common to all.
+	AddManagement(ctx context.Context, name string) (*rest.Config, error)
+	// LocalManagementKubeconfig writes a kubeconfig of a management cluster, "" for the first, that programs outside of
+	// the laboratory can use until ctx ends.
+	LocalManagementKubeconfig(ctx context.Context, name string) (path string, err error)
+	// LocalWorkloadKubeconfig does the same for a cluster whose objects are in the named management cluster.
+	LocalWorkloadKubeconfig(ctx context.Context, management string, cluster client.ObjectKey) (path string, err error)
+	// PrepareManagement prepares a workload cluster for `clusterctl init`.
+	PrepareManagement(ctx context.Context, cluster client.ObjectKey) error
+	// S3 is the access to the S3 service of a laboratory whose Setup has S3.
+	S3() management.S3
+	// PID is the root of the laboratory's process tree.
+	PID() int
+	// Down ends everything.
+	Down(ctx context.Context) error
+}
+
+// StartFunc starts a laboratory in a run folder. Progress is reported to say.
+type StartFunc func(ctx context.Context, dir string, setup Setup, say func(string)) (Lab, error)
+
+// Missing returns what the user must add to the images before the scenario can run, nil for nothing.
+func (s Scenario) Missing(images host.Images) error {
+	if s.Image == "" || images.Has(s.Image) {
+		return nil
+	}
+	return fmt.Errorf("scenario %s needs a program that the laboratory does not build; add --image %s=PROGRAM", s.Name, s.Image)
+}

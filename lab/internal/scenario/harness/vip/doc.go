@@ -1,0 +1,2 @@
+// Package vip puts a cluster behind a virtual address, and follows the address from host to host.
+package vip

@@ -1,0 +1,219 @@
+package soak
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"math/rand/v2"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/drover-project/drover/lab/internal/host"
+	"github.com/drover-project/drover/lab/internal/host/control"
+	"github.com/drover-project/drover/lab/internal/scenario/harness"
+	"github.com/drover-project/drover/lab/internal/scenario/harness/restores"
+	"github.com/drover-project/drover/lab/internal/scenario/harness/vip"
+	"github.com/drover-project/drover/lab/internal/scenario/timeline"
+)
+
+// mostSteps would take days.
+const mostSteps = 10000
+
+// defaultBalancer is the value of --balancer for a load balancer without options.
+const defaultBalancer = "default"
+
+// kubeVIPBalancer is the value of --balancer for kube-vip.
+const kubeVIPBalancer = "kube-vip"
+
+// soakBalancers are the values of --balancer.
+var soakBalancers = []string{defaultBalancer, string(harness.DropDeletedMachines), string(harness.CheckOnlyPort)}
+
+// randomBalancer has a generator of its own, so that the choice changes no steps of a seed.
+func randomBalancer(seed uint64, balancers []string) string {
+	return pick(rand.New(rand.NewPCG(seed, 0)), balancers)
+}
+
+// balancers returns the values of --balancer whose programs are there.
+func (s *soak) balancers() []string {
+	if s.images.Has(vip.KubeVIPImage) {
+		return slices.Concat(soakBalancers, []string{kubeVIPBalancer})
+	}
+	return soakBalancers
+}
+
+// soak contains the flags of `lab soak`.
+type soak struct {
+	seed                    uint64
+	servers, count          int
+	list, manager, provider string
+	balancer                string
+	images                  host.Images
+	stall                   time.Duration
+	dryRun                  bool
+	kinds
+}
+
+// Command returns `lab soak`, in which a random operator works on a cluster.
+func Command(start harness.StartFunc) *cobra.Command {
+	var s soak
+	o := harness.Options{Start: start}
+	c := &cobra.Command{
+		Use: "soak", Short: "Let a random operator work on a cluster, and check the guarantees", Args: cobra.NoArgs, SilenceUsage: true,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if !cmd.Flags().Changed("seed") {
+				s.seed = rand.Uint64N(1_000_000)
+			}
+			o.Out = cmd.OutOrStdout()
+			return s.run(cmd.Context(), cmd.Flags().Changed("play"), o)
+		},
+	}
+	f := c.Flags()
+	f.Uint64Var(&s.seed, "seed", 0, "seed of the steps (default: a random seed)")
+	f.IntVar(&s.servers, "servers", 3, "number of servers at the start: 1 or 3")
+	f.IntVar(&s.count, "steps", 8, "number of steps, without the waits between them")
+	f.BoolVar(&s.restores, "restores", false, "also take snapshots, restore them, and make mistakes with restores")
+	f.BoolVar(&s.inPlace, "in-place", false, "also change servers in place, and switch the mode")
+	f.BoolVar(&s.rotations, "rotations", false, "also rotate certificates, encryption keys and the token")
+	f.BoolVar(&s.git, "git", false, "add a second writer that sets Secrets and operations back to their state in Git; draws restores and rotations")
+	f.StringVar(&s.list, "play", "", `play these steps instead of random ones, such as "bad=etcd wait=created revert"`)
+	f.StringVar(&s.balancer, "balancer", "", "behavior of the load balancer: "+strings.Join(soakBalancers, ", ")+", kube-vip (default: chosen by the seed)")
+	f.Var(&s.images, "image", "the program of kube-vip, as "+vip.KubeVIPImage+"=PROGRAM; adds kube-vip to the load balancers")
+	f.BoolVar(&s.dryRun, "dry-run", false, "print the steps and start nothing")
+	f.StringVar(&s.manager, "manager", "", "program that runs instead of the provider's manager, such as an older build")
+	f.StringVar(&s.provider, "provider", "", "folder of another provider, as for lab up")
+	f.DurationVar(&s.stall, "stall", stallTime, "time without progress after which the run fails")
+	f.StringVar(&o.HTML, "html", "", "write the timeline as one HTML page to this file")
+	c.MarkFlagsMutuallyExclusive("play", "seed")
+	c.MarkFlagsMutuallyExclusive("play", "steps")
+	c.MarkFlagsMutuallyExclusive("play", "restores")
+	c.MarkFlagsMutuallyExclusive("play", "in-place")
+	c.MarkFlagsMutuallyExclusive("play", "rotations")
+	return c
+}
+
+func (s *soak) validate(html string) (err error) {
+	switch {
+	case s.servers != 1 && s.servers != 3:
+		return fmt.Errorf("--servers must be 1 or 3, not %d", s.servers)
+	case s.count < 1 || s.count > mostSteps:
+		return fmt.Errorf("--steps must be between 1 and %d, not %d", mostSteps, s.count)
+	case s.count < s.fewestSteps():
+		return fmt.Errorf("--steps must be at least %d for these kinds of steps, not %d", s.fewestSteps(), s.count)
+	case s.balancer == kubeVIPBalancer && !s.images.Has(vip.KubeVIPImage), len(s.images) > 0 && s.images.String() != vip.KubeVIPImage:
+		return fmt.Errorf("kube-vip needs --image %s=PROGRAM, and the soak test runs no other image", vip.KubeVIPImage)
+	case s.balancer != "" && !slices.Contains(s.balancers(), s.balancer):
+		return fmt.Errorf("--balancer must be one of %s, not %q", strings.Join(s.balancers(), ", "), s.balancer)
+	case s.stall < 2*lullTime:
+		return fmt.Errorf("--stall must be at least %s, not %s", 2*lullTime, s.stall)
+	}
+	for flag, folder := range map[string]string{"--provider": s.provider, "--html": filepath.Dir(html)} {
+		if _, err := os.ReadDir(cmp.Or(folder, ".")); err != nil {
+			return fmt.Errorf("failed to read the folder of %s: %w", flag, err)
+		}
+	}
+	if s.manager == "" {
+		return nil
+	}
+	if s.manager, err = filepath.Abs(s.manager); err == nil {
+		_, err = exec.LookPath(s.manager)
+	}
+	if err != nil {
+		return fmt.Errorf("failed to find the program of --manager: %w", err)
+	}
+	return nil
+}
+
+func (s *soak) run(ctx context.Context, fixed bool, o harness.Options) (err error) {
+	if err := s.validate(o.HTML); err != nil {
+		return err
+	}
+	steps, origin := randomSteps(s.seed, s.servers, s.count, s.kinds), fmt.Sprintf("seed %d", s.seed)
+	if fixed {
+		origin, s.balancer = "fixed list", cmp.Or(s.balancer, defaultBalancer)
+		if steps, err = parseSteps(s.list); err != nil {
+			return err
+		}
+	}
+	s.balancer = cmp.Or(s.balancer, randomBalancer(s.seed, s.balancers()))
+	if contains(steps, "drop-all") && s.balancer != string(harness.DropDeletedMachines) {
+		return fmt.Errorf("the step drop-all needs --balancer %s", harness.DropDeletedMachines)
+	}
+	if contains(steps, "delete-synced") && !s.git {
+		return errors.New("the step delete-synced needs --git")
+	}
+	purpose := fmt.Sprintf("%s: --servers %d --play %q --balancer %s", origin, s.servers, stepsText(steps), s.balancer)
+	if s.git {
+		purpose += " --git"
+	}
+	if s.dryRun {
+		_, err := fmt.Fprintln(o.Out, purpose)
+		return err
+	}
+	log := &timeline.Log{}
+	err = harness.Play(ctx, []harness.Scenario{{
+		Name: "soak", Purpose: purpose, WithoutModel: true,
+		Setup: harness.Setup{Images: s.images, Provider: s.provider, ProviderLater: s.manager != "", S3: contains(steps, "snapshot", "rotate")},
+		Play: func(ctx context.Context, r *harness.Run) {
+			log = r.Log
+			s.play(ctx, r, steps)
+		},
+	}}, o)
+	if errors.Is(err, harness.ErrFailed) {
+		printTimeline(o.Out, log.Events())
+		return fmt.Errorf("%w: %s", harness.ErrFailed, purpose)
+	}
+	return err
+}
+
+func (s *soak) play(ctx context.Context, r *harness.Run, steps []step) {
+	if s.manager != "" {
+		harness.Require(r.Lab.StartProvider(ctx, control.StartRequest{Program: s.manager}), "start", s.manager)
+	}
+	// No drain timeout: a timeout would excuse a missing drain.
+	spec := harness.Spec{Name: "soak", Servers: s.servers, Version: harness.VersionOld, MaxSurge: 1, NodeGraceSeconds: 30}
+	if s.balancer == kubeVIPBalancer {
+		spec = vip.WithKubeVIP(spec)
+	} else if s.balancer != defaultBalancer {
+		spec.Balancer = harness.Balancer(s.balancer)
+	}
+	if contains(steps, "snapshot", "rotate") {
+		spec.Backups = restores.KeepBackups(ctx, r)
+	}
+	c := r.Incident(ctx, spec, 0)
+	if spec.Balancer == harness.VirtualAddress {
+		vip.FollowAddress(ctx, c)
+	}
+	o := &operator{Cluster: c, manager: s.manager, stall: s.stall}
+	if s.git {
+		defer o.useGit(ctx, steps)()
+	}
+	o.play(ctx, steps)
+	if s.git {
+		o.checkGit(ctx)
+	}
+	r.Figure(timeline.Figure{Name: "skipped steps", Value: strconv.Itoa(o.skipped)})
+}
+
+// printTimeline prints steps and changes with the time of day, which findings and logs also use.
+func printTimeline(out io.Writer, events []timeline.Event) {
+	_, _ = fmt.Fprintln(out, "\ntimeline:")
+	p := harness.NewProgress(nil)
+	for _, e := range events {
+		line := p.Line(e)
+		if e.Kind == timeline.Note {
+			line = "> " + e.Detail
+		}
+		if line != "" {
+			_, _ = fmt.Fprintln(out, e.At.Format(time.TimeOnly), line)
+		}
+	}
+}
