@@ -26,10 +26,14 @@ type Wait struct {
 	Machine string `json:"machine,omitzero"`
 	// Message is one sentence for people.
 	Message string `json:"message"`
+	// Cause is what the wait depends on. Only a wait that an earlier release has stored has none.
+	Cause WaitCause `json:"cause,omitzero"`
+	// Remedies are what an operator can do if the wait lasts. Each of them may be enough.
+	Remedies []WaitRemedy `json:"remedies,omitzero"`
 	// Blockers are the objects that the wait depends on. Never empty.
 	Blockers []Blocker `json:"blockers,omitzero"`
 	// NeedsOperator is true when the wait does not end without an operator or another
-	// controller.
+	// controller. The planner sets the field from one observation; the verdict adds the waits that last too long.
 	NeedsOperator bool `json:"needsOperator,omitzero"`
 	// Recheck is the time until the next observation if no watch reports a
 	// change. Zero means that a watch always reports the change.

@@ -113,6 +113,9 @@ type Machine struct {
 	// Detail is the Machine controller's own text about the deletion. Detail is
 	// for messages only.
 	Detail string `json:"detail,omitzero"`
+	// Remaining is the number of pods on a Node that is being drained, or of its volumes in
+	// PhaseWaitingForVolumes. Nil if unknown. Remaining is for the verdict only.
+	Remaining *int `json:"remaining,omitzero"`
 
 	// PreDrainHook and PreTerminateHook are true while Drover's hooks are set.
 	PreDrainHook     bool `json:"preDrainHook,omitzero"`
@@ -153,7 +156,18 @@ type Machine struct {
 	// (kube-apiserver, kube-controller-manager, kube-scheduler, etcd), and of
 	// cloud-controller-manager and kube-proxy if the server has these pods.
 	Components map[string]Fact[bool] `json:"components,omitzero"`
+	// PendingPods are the unhealthy Components that have not failed. PendingPods is for conditions only.
+	PendingPods map[string]PodState `json:"pendingPods,omitzero"`
 }
+
+// PodState is why a static pod does not report its health.
+type PodState string
+
+// The states.
+const (
+	PodMissing  PodState = "Missing"
+	PodStarting PodState = "Starting"
+)
 
 // HostGone reports whether the infrastructure machine is known to be deleted, and
 // the host with the infrastructure machine.

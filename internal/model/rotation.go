@@ -103,6 +103,8 @@ type CallAttempt struct {
 	Machine string `json:"machine,omitzero"`
 	// Message is the cause of CallFailed and CallUnknown. Message is for messages only.
 	Message string `json:"message,omitzero"`
+	// HalfDone is true if the call has ended halfway, and the deletion of the Machine lets the rotation go on.
+	HalfDone bool `json:"halfDone,omitzero"`
 	// For is how long Drover has seen this attempt in this state, by Drover's own clock.
 	For time.Duration `json:"forNanoseconds,omitzero"`
 }

@@ -16,9 +16,10 @@ const AcceptLossBeforeRestore = "accept_loss_before_restore"
 // another cluster, without the consent of the user. The rule asks only when nothing else
 // prevents the start, so that a consent takes effect at once.
 var acceptLossBeforeRestore = Rule{
-	Name: AcceptLossBeforeRestore,
-	Why:  "A restore replaces the data of the cluster and can't be undone. All changes after the time of the snapshot are lost.",
-	Next: "all servers are deleted, and a new server starts with the restored data",
+	Name:     AcceptLossBeforeRestore,
+	Activity: Restoring,
+	Why:      "A restore replaces the data of the cluster and can't be undone. All changes after the time of the snapshot are lost.",
+	Next:     "all servers are deleted, and a new server starts with the restored data",
 	Options: []string{
 		"confirm the restore: set the fields of the RKE2Restore that the message names",
 		"delete the RKE2Restore to cancel the restore",
@@ -53,7 +54,7 @@ var acceptLossBeforeRestore = Rule{
 			reasons = append(reasons, fmt.Sprintf("the data have version %s, and the new servers get version %s unless you set spec.restoreVersion of the RKE2Restore",
 				r.DataVersion, r.NewVersion))
 		}
-		return wait(v.restoreWait(strings.Join(reasons, "; "), unblock))
+		return wait(v.restoreWait(strings.Join(reasons, "; "), unblock).Because(model.CauseConfirmation, model.RemedyConfirmRestore))
 	},
 }
 

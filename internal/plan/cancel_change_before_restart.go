@@ -11,15 +11,19 @@ import (
 // prepared again.
 const CanceledRetry = 20 * time.Second
 
+// CancelChangeBeforeRestart is the name of the rule below.
+const CancelChangeBeforeRestart = "cancel_change_before_restart"
+
 // cancelChangeBeforeRestart drops a change that has had no effect on its host, if the
 // change is no longer desired or something else comes first. The rules that begin a
 // change come after the rule for each of these causes, so the change does not begin
 // again while the cause lasts.
 var cancelChangeBeforeRestart = Rule{
-	Name:    "cancel_change_before_restart",
-	Why:     "A server that waits for its restart gets no clients and no remediation. Holds, leaving servers and repairs can take long.",
-	Next:    "the server gets clients and pods again; a change that is still desired is prepared again later",
-	Options: []string{"no action is needed"},
+	Name:     CancelChangeBeforeRestart,
+	Activity: Restarting,
+	Why:      "A server that waits for its restart gets no clients and no remediation. Holds, leaving servers and repairs can take long.",
+	Next:     "the server gets clients and pods again; a change that is still desired is prepared again later",
+	Options:  []string{"no action is needed"},
 	decide: func(v *view) (model.Decision, bool) {
 		for _, m := range v.machines {
 			if canEnd(m) && v.isCanceled(m) {

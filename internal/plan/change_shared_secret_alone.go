@@ -16,11 +16,15 @@ const (
 	SlowCall = 10 * time.Minute
 )
 
+// ChangeSharedSecretAlone is the name of the rule below.
+const ChangeSharedSecretAlone = "change_shared_secret_alone"
+
 // changeSharedSecretAlone makes the call of a round. The rule always decides in that step, so no server joins or leaves.
 var changeSharedSecretAlone = Rule{
-	Name: "change_shared_secret_alone",
-	Why:  "A server that joins while the key or the token changes gets the former one. A server that leaves may have the only copy of the new key.",
-	Next: "all servers restart, one after the other",
+	Name:     ChangeSharedSecretAlone,
+	Activity: Rotating,
+	Why:      "A server that joins while the key or the token changes gets the former one. A server that leaves may have the only copy of the new key.",
+	Next:     "all servers restart, one after the other",
 	Options: []string{
 		"if a call fails, read the cause in the log of the server: journalctl -u rke2-server (docs/operate/rotation.md)",
 		"if the server is lost for good, restore the snapshot from before the rotation (docs/operate/restore.md)",
@@ -43,7 +47,8 @@ var changeSharedSecretAlone = Rule{
 			return v.advance(model.RotationRestart, r.Round)
 		case mayHoldKey && (called < 0 || v.isLost(v.machines[called])):
 			return wait(forOperator(v.rotationWait(fmt.Sprintf("Machine %s is lost, and may have the only copy of the new encryption key", a.Machine),
-				"repair the server (docs/operate/rotation.md), or restore the snapshot from before the rotation")))
+				"repair the server (docs/operate/rotation.md), or restore the snapshot from before the rotation"),
+				model.CauseFailed, model.RemedyRepairServer, model.RemedyRestore))
 		case repairsFirst && slices.ContainsFunc(v.machines, v.isLost):
 			// RKE2 refuses the call while the Node of a lost server shows another stage, so the repair comes first.
 			return v.advance(model.RotationPrepare, r.Round)
@@ -57,17 +62,17 @@ var changeSharedSecretAlone = Rule{
 		case a.State == model.CallUnknown:
 			w := v.rotationWait(fmt.Sprintf("rotation %s can't continue: %s", r.Name, a.Message), check)
 			w.NeedsOperator = a.For >= model.FailureAfter
-			return wait(w)
+			return wait(w.Because(model.CauseFailed, v.callRemedies(model.RemedyRepairServer, model.RemedyRestore)...))
 		case a.State == model.CallFailed && a.For < CallRetry:
 			return wait(forOperator(v.rotationWait(fmt.Sprintf("RKE2 on Machine %s has failed to %s: %s", a.Machine, r.Call().Task(), a.Message),
-				fmt.Sprintf("Drover tries again after %s; if the failure lasts, %s", CallRetry, check))))
+				fmt.Sprintf("Drover tries again after %s; if the failure lasts, %s", CallRetry, check)), model.CauseFailing, model.RemedyRepairServer, model.RemedyRestore))
 		}
 		if m := v.nextToCall(called, mayHoldKey); m != nil {
 			return do(model.CallSupervisor{Machine: m.Name, Call: r.Call()})
 		}
 		w := v.rotationWait("no server is healthy that could "+r.Call().Task(), "wait until the servers are healthy, or "+check)
 		w.NeedsOperator = a.For >= model.FailureAfter
-		return wait(w)
+		return wait(w.Because(model.CauseFailing, model.RemedyRepairServer, model.RemedyRestore))
 	},
 }
 
@@ -80,7 +85,15 @@ func (v *view) runningCall() model.Wait {
 	}
 	w.Message += fmt.Sprintf(" within %s", SlowCall)
 	w.Blockers[0].Unblock = cmp.Or(a.Message, "check the log of the server: journalctl -u rke2-server")
-	return forOperator(w)
+	return forOperator(w, model.CauseOverdue, v.callRemedies(model.RemedyRepairServer)...)
+}
+
+// callRemedies adds the way out that only the observation of a call knows.
+func (v *view) callRemedies(remedies ...model.WaitRemedy) []model.WaitRemedy {
+	if v.Rotation.Attempt.HalfDone {
+		return append(remedies, model.RemedyDeleteMachine)
+	}
+	return remedies
 }
 
 // nextToCall returns the healthy server for the next attempt, nil for none. Only the token is tried on the

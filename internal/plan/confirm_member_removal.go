@@ -2,14 +2,18 @@ package plan
 
 import "github.com/drover-project/drover/internal/model"
 
+// ConfirmMemberRemoval is the name of the rule below.
+const ConfirmMemberRemoval = "confirm_member_removal"
+
 // confirmMemberRemoval releases the Machine when etcd's own list no longer holds
 // the member. No annotation and no Node counts as proof.
 var confirmMemberRemoval = Rule{
-	Name:    "confirm_member_removal",
-	Why:     "If a host is deleted while etcd still lists its member, a failed voter remains.",
-	Step:    Release,
-	Next:    "the Machine controller deletes the infrastructure machine",
-	Options: []string{"restore the way to etcd: a voter must respond through the workload API"},
+	Name:     ConfirmMemberRemoval,
+	Activity: Removing,
+	Why:      "If a host is deleted while etcd still lists its member, a failed voter remains.",
+	Step:     Release,
+	Next:     "the Machine controller deletes the infrastructure machine",
+	Options:  []string{"restore the way to etcd: a voter must respond through the workload API"},
 	decide: func(v *view) (model.Decision, bool) {
 		m := v.leaver
 		if v.stage != drained {

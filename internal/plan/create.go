@@ -50,11 +50,13 @@ func (v *view) missingPrerequisite() (model.Wait, bool) {
 	switch {
 	case !c.InfrastructureReady:
 		return model.Wait{
+			Cause:    model.CauseWork,
 			Message:  "the infrastructure of the Cluster is not provisioned yet",
 			Blockers: []model.Blocker{v.clusterBlocker("wait until the infrastructure provider reports the Cluster's infrastructure as provisioned")},
 		}, true
 	case c.Endpoint == "":
 		return model.Wait{
+			Cause:    model.CauseWork,
 			Message:  "the Cluster has no control-plane endpoint yet",
 			Blockers: []model.Blocker{v.clusterBlocker("set spec.controlPlaneEndpoint, or wait for the infrastructure provider to set the endpoint")},
 		}, true
@@ -73,11 +75,15 @@ func (v *view) missingPrerequisite() (model.Wait, bool) {
 }
 
 func (v *view) prerequisiteWait(message, unblock string) model.Wait {
-	return model.Wait{Message: message, Blockers: []model.Blocker{v.controlPlaneBlocker(unblock)}, NeedsOperator: true, Recheck: later}
+	return model.Wait{
+		Cause: model.CausePrerequisite, Remedies: []model.WaitRemedy{model.RemedyCorrectBlocker},
+		Message: message, Blockers: []model.Blocker{v.controlPlaneBlocker(unblock)}, NeedsOperator: true, Recheck: later,
+	}
 }
 
 func (v *view) templateWait(message string) model.Wait {
 	return model.Wait{
+		Cause: model.CausePrerequisite, Remedies: []model.WaitRemedy{model.RemedyCorrectBlocker, model.RemedyChangeSpec},
 		Message: message,
 		Blockers: []model.Blocker{{
 			Kind: "infrastructure template", Name: v.Cluster.TemplateName, Since: v.Cluster.Template.At,
@@ -97,9 +103,10 @@ func (v *view) registrationRefused() (model.Wait, bool) {
 		return model.Wait{}, false
 	}
 	return model.Wait{
+		Cause: model.CausePrerequisite, Remedies: []model.WaitRemedy{model.RemedyReconnect, model.RemedyChangeSpec},
 		Message: fmt.Sprintf("no server can join: %s refuses connections, and new servers register there", v.Cluster.RegistrationAddress),
 		Blockers: []model.Blocker{{
-			Kind: "registration address", Name: v.Cluster.RegistrationAddress, Since: v.Cluster.Registration.At,
+			Kind: model.BlockerRegistration, Name: v.Cluster.RegistrationAddress, Since: v.Cluster.Registration.At,
 			Unblock: "forward port 9345 of the load balancer to the servers, let no firewall reject Drover, or change spec.registrationMethod",
 		}},
 		NeedsOperator: true,
@@ -131,6 +138,7 @@ func (v *view) nextFailureDomain() string {
 // control plane does not control.
 func (v *view) foreignMachines() model.Wait {
 	w := model.Wait{
+		Cause: model.CausePrerequisite, Remedies: []model.WaitRemedy{model.RemedyCorrectBlocker},
 		Message: fmt.Sprintf("control-plane Machines %s of Cluster %s are not controlled by this control plane, and a new first server would start a second cluster",
 			strings.Join(v.ControlPlane.ForeignMachines, ", "), v.Cluster.Name),
 		NeedsOperator: true,

@@ -2,14 +2,18 @@ package plan
 
 import "github.com/drover-project/drover/internal/model"
 
+// DeleteFormerNodes is the name of the rule below.
+const DeleteFormerNodes = "delete_former_nodes"
+
 // deleteFormerNodes deletes the Nodes of former servers, and then completes the
 // restore.
 var deleteFormerNodes = Rule{
-	Name:    "delete_former_nodes",
-	Why:     "The restored data contain the Nodes of former servers. RKE2 rejects a new server with the name of such a Node, and pods seem to run there.",
-	Next:    "the other servers join one after the other",
-	Options: []string{"check the API server of the restored server", supersede},
-	exempt:  true,
+	Name:     DeleteFormerNodes,
+	Activity: Restoring,
+	Why:      "The restored data contain the Nodes of former servers. RKE2 rejects a new server with the name of such a Node, and pods seem to run there.",
+	Next:     "the other servers join one after the other",
+	Options:  []string{"check the API server of the restored server", supersede},
+	exempt:   true,
 	decide: func(v *view) (model.Decision, bool) {
 		r, m := v.Restore, v.restoredServer()
 		if r == nil || m == nil {
@@ -18,6 +22,7 @@ var deleteFormerNodes = Rule{
 		if !m.Node.Known || v.ControlPlane.HasMembers() && !v.Etcd.Members.Known {
 			w := v.unknownMembers(m.Name, "the restore is not complete")
 			w.Blockers[0].Unblock += "; " + supersede
+			w.Remedies = append(w.Remedies, model.RemedyRestore)
 			return wait(w)
 		}
 		if len(r.FormerNodes) > 0 {

@@ -6,13 +6,18 @@ import (
 	"github.com/drover-project/drover/internal/model"
 )
 
+// DeleteWholeControlPlane is the name of the rule below.
+const DeleteWholeControlPlane = "delete_whole_control_plane"
+
 // deleteWholeControlPlane deletes all Machines at once if the control plane or
 // the Cluster is being deleted. There is no quorum to keep, and hosts that no
 // longer exist must not block the deletion.
 var deleteWholeControlPlane = Rule{
-	Name: "delete_whole_control_plane",
-	Why:  "When the whole control plane is deleted, hooks that wait for members, Nodes or leaders would wait forever for deleted hosts.",
-	Next: "all Machines are deleted at once, without a drain and without regard to etcd members; then the control plane is deleted",
+	Name:     DeleteWholeControlPlane,
+	Activity: Deleting,
+	Patience: stepPatience,
+	Why:      "When the whole control plane is deleted, hooks that wait for members, Nodes or leaders would wait forever for deleted hosts.",
+	Next:     "all Machines are deleted at once, without a drain and without regard to etcd members; then the control plane is deleted",
 	Options: []string{
 		"delete the remaining workers, or the whole Cluster, which deletes everything in order",
 		"check the finalizers of the remaining Machines and infrastructure machines",
@@ -40,6 +45,7 @@ var deleteWholeControlPlane = Rule{
 		}
 		if !v.ControlPlane.Deleting {
 			return wait(model.Wait{
+				Cause:    model.CauseWork,
 				Message:  "the Cluster is being deleted, and no server remains",
 				Blockers: []model.Blocker{v.clusterBlocker("wait until Cluster API deletes the control plane")},
 			})
@@ -49,15 +55,23 @@ var deleteWholeControlPlane = Rule{
 }
 
 func (v *view) workersLeft() model.Wait {
-	return model.Wait{
+	w := model.Wait{
+		Cause: model.CauseHostDeletion, Remedies: []model.WaitRemedy{model.RemedyCheckInfrastructure},
 		Message:  fmt.Sprintf("%d worker Machines or MachinePools remain: workers are deleted first, so that their Nodes can be drained", v.Cluster.Workers),
 		Blockers: []model.Blocker{v.clusterBlocker("delete the MachineDeployments, MachinePools and Machines of the cluster, or the Cluster itself")},
 		Recheck:  later,
 	}
+	if !v.Cluster.Deleting { // nothing deletes the workers
+		return w.Because(model.CausePrerequisite, model.RemedyCorrectBlocker)
+	}
+	return w
 }
 
 func (v *view) lastMachines() model.Wait {
-	w := model.Wait{Message: fmt.Sprintf("%d control-plane Machines are being deleted", len(v.machines))}
+	w := model.Wait{
+		Cause: model.CauseHostDeletion, Remedies: []model.WaitRemedy{model.RemedyCheckInfrastructure},
+		Message: fmt.Sprintf("%d control-plane Machines are being deleted", len(v.machines)),
+	}
 	if len(v.machines) == 1 {
 		w.Message = "1 control-plane Machine is being deleted"
 	}
@@ -65,6 +79,7 @@ func (v *view) lastMachines() model.Wait {
 		unblock := "wait until the infrastructure provider has deleted the host and the hooks of others are gone"
 		if m.Paused {
 			unblock, w.NeedsOperator = "the Machine is paused: remove the annotation cluster.x-k8s.io/paused", true
+			w = w.Because(model.CauseHold, model.RemedyResume)
 		}
 		w.Blockers = append(w.Blockers, machineBlocker(m, unblock))
 	}

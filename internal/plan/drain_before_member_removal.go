@@ -7,14 +7,19 @@ import (
 	"github.com/drover-project/drover/internal/quorum"
 )
 
+// DrainBeforeMemberRemoval is the name of the rule below.
+const DrainBeforeMemberRemoval = "drain_before_member_removal"
+
 // drainBeforeMemberRemoval releases the drain when everything before the drain is
 // done, and then waits until the Machine controller reports that the Node is
 // drained and its volumes are detached. This is the rule Drover exists for.
 var drainBeforeMemberRemoval = Rule{
-	Name: "drain_before_member_removal",
-	Why:  "The kubelet of a server reaches the API only through the server's own etcd member. If that member is removed before the drain, pods stay Terminating forever.",
-	Step: Drain,
-	Next: "the Machine controller waits for volumes and foreign hooks; then another voter leads and the member is removed",
+	Name:     DrainBeforeMemberRemoval,
+	Activity: Removing,
+	Patience: stepPatience,
+	Why:      "The kubelet of a server reaches the API only through the server's own etcd member. If that member is removed before the drain, pods stay Terminating forever.",
+	Step:     Drain,
+	Next:     "the Machine controller waits for volumes and foreign hooks; then another voter leads and the member is removed",
 	Options: []string{
 		"free the remaining pods: raise the PodDisruptionBudget or the number of replicas, remove a stuck finalizer, or delete the pod",
 		"bound the drain with spec.machineTemplate.spec.deletion.nodeDrainTimeoutSeconds (nodeVolumeDetachTimeoutSeconds for volumes)",
@@ -34,11 +39,16 @@ var drainBeforeMemberRemoval = Rule{
 			return do(model.ReleasePreDrainHook{Machine: m.Name})
 		}
 		message, unblock := drainState(m)
-		return wait(model.Wait{
+		w := model.Wait{
+			Cause: model.CauseDrain, Remedies: []model.WaitRemedy{model.RemedyUnblockDrain},
 			Machine: m.Name, Message: message, Blockers: []model.Blocker{machineBlocker(m, unblock)},
 			NeedsOperator: len(m.ForeignPreDrain) > 0 && m.Phase == model.PhaseWaitingForPreDrain,
 			Recheck:       later, // a Node that fails meanwhile counts as failed only after a while, which no watch reports
-		})
+		}
+		if w.NeedsOperator {
+			w = w.Because(model.CauseForeignHook, model.RemedyCorrectBlocker)
+		}
+		return wait(w)
 	},
 }
 

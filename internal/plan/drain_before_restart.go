@@ -6,12 +6,17 @@ import (
 	"github.com/drover-project/drover/internal/model"
 )
 
+// DrainBeforeRestart is the name of the rule below.
+const DrainBeforeRestart = "drain_before_restart"
+
 // drainBeforeRestart drains the Node before its minor version changes. Pods keep running
 // during every other restart.
 var drainBeforeRestart = Rule{
-	Name: "drain_before_restart",
-	Why:  "Kubernetes does not support a new minor version of the kubelet under running pods.",
-	Next: "another voter leads and RKE2 restarts",
+	Name:     DrainBeforeRestart,
+	Activity: Restarting,
+	Patience: stepPatience,
+	Why:      "Kubernetes does not support a new minor version of the kubelet under running pods.",
+	Next:     "another voter leads and RKE2 restarts",
 	Options: []string{
 		"free the remaining pods: raise the PodDisruptionBudget or the number of replicas, remove a stuck finalizer, or delete the pod",
 		"to cancel the drain, hold the rollout or set the spec back",
@@ -23,7 +28,8 @@ var drainBeforeRestart = Rule{
 		case m.Change.Step != model.StepDrain:
 			return do(model.DrainNode{Machine: m.Name})
 		case m.Change.State != model.ChangeSucceeded:
-			return wait(v.changeWait(m, fmt.Sprintf("Machine %s is being drained before its restart%s", m.Name, hostSays(m)), "wait until the pods of the Node are evicted"))
+			w := v.changeWait(m, fmt.Sprintf("Machine %s is being drained before its restart%s", m.Name, hostSays(m)), "wait until the pods of the Node are evicted")
+			return wait(w.Because(model.CauseDrain, model.RemedyUnblockDrain))
 		default:
 			return pass()
 		}

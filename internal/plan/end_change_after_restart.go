@@ -2,14 +2,18 @@ package plan
 
 import "github.com/drover-project/drover/internal/model"
 
+// EndChangeAfterRestart is the name of the rule below.
+const EndChangeAfterRestart = "end_change_after_restart"
+
 // endChangeAfterRestart records what the host has done. A desired change ends only when
 // the host and Drover both find the server healthy. After a change of the spec, the Machine must show what its host runs, so
 // that the next change begins from there.
 var endChangeAfterRestart = Rule{
-	Name:    "end_change_after_restart",
-	Why:     "The Machine must show what its host runs, and the server must get clients and pods again before the next server restarts.",
-	Next:    "the next server restarts, unless the host has reverted the change",
-	Options: []string{"no action is needed"},
+	Name:     EndChangeAfterRestart,
+	Activity: Restarting,
+	Why:      "The Machine must show what its host runs, and the server must get clients and pods again before the next server restarts.",
+	Next:     "the next server restarts, unless the host has reverted the change",
+	Options:  []string{"no action is needed"},
 	decide: func(v *view) (model.Decision, bool) {
 		for _, m := range v.machines {
 			if !canEnd(m) || m.Change.Step != model.StepSwitch {

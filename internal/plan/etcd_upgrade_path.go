@@ -7,14 +7,18 @@ import (
 	"github.com/drover-project/drover/internal/version"
 )
 
+// EtcdUpgradePath is the name of the rule below.
+const EtcdUpgradePath = "etcd_upgrade_path"
+
 // etcdUpgradePath prevents that a server joins whose etcd version is
 // incompatible with the existing members. A rollout combines members of two
 // versions.
 var etcdUpgradePath = Rule{
-	Name:    "etcd_upgrade_path",
-	Why:     "If etcd 3.6 meets members before 3.5.26, or etcd 3.7 meets members before 3.6.11, removed members can come back as voters and cost the quorum.",
-	Next:    "the rollout begins when all members run a late enough etcd",
-	Options: []string{"set spec.version to the release named above, wait until the rollout is complete, and then set the desired version again"},
+	Name:     EtcdUpgradePath,
+	Activity: RollingOut,
+	Why:      "If etcd 3.6 meets members before 3.5.26, or etcd 3.7 meets members before 3.6.11, removed members can come back as voters and cost the quorum.",
+	Next:     "the rollout begins when all members run a late enough etcd",
+	Options:  []string{"set spec.version to the release named above, wait until the rollout is complete, and then set the desired version again"},
 	decide: func(v *view) (model.Decision, bool) {
 		if w, risky := v.riskyUpgrade(); risky && !v.nothingToChange() {
 			return wait(w)
@@ -42,6 +46,7 @@ func (v *view) riskyUpgrade() (model.Wait, bool) {
 			bridge = "an RKE2 release with etcd " + joining.Requires().String()
 		}
 		return model.Wait{
+			Cause: model.CausePrerequisite, Remedies: []model.WaitRemedy{model.RemedyChangeSpec},
 			NeedsOperator: true,
 			Message: fmt.Sprintf("%s has etcd %s, which must not join members before %s, and member %s runs etcd %s",
 				target, joining, joining.Requires(), member.Label(), runs),

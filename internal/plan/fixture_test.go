@@ -179,6 +179,7 @@ func checkWaits(t *testing.T, d model.Decision) {
 		if w.Rule == "" || w.Message == "" || len(w.Blockers) == 0 {
 			t.Errorf("incomplete wait: %+v", w)
 		}
+		checkRemedies(t, w)
 		for _, b := range w.Blockers {
 			if b.Kind == "" || b.Name == "" || b.Unblock == "" {
 				t.Errorf("incomplete blocker %+v of %q", b, w.Message)

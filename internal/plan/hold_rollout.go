@@ -7,12 +7,16 @@ import (
 	"github.com/drover-project/drover/internal/model"
 )
 
+// HoldRollout is the name of the rule below.
+const HoldRollout = "hold_rollout"
+
 // holdRollout blocks the replacement of healthy outdated servers while an
 // operator holds rollouts, or while the spec has an error. The rule comes right
 // before the rule that begins a replacement: a replacement that has begun
 // continues, and missing, surplus and failed servers are still handled.
 var holdRollout = Rule{
-	Name: "hold_rollout",
+	Name:     HoldRollout,
+	Activity: RollingOut,
 	Why: "Two changes in a row would replace each server twice. " +
 		"You can also hold a rollout to check first what a change would do.",
 	Next: "outdated servers are replaced or changed in place, one after the other; status.rollout of the control plane lists them",
@@ -40,6 +44,7 @@ func (v *view) rolloutHeld() []model.Wait {
 	var out []model.Wait
 	if problems := v.ControlPlane.Problems; len(problems) > 0 {
 		out = append(out, model.Wait{
+			Cause: model.CausePrerequisite, Remedies: []model.WaitRemedy{model.RemedyChangeSpec},
 			NeedsOperator: true,
 			Message:       "no server is replaced for a change: " + strings.Join(problems, "; "),
 			Blockers:      []model.Blocker{v.controlPlaneBlocker("correct the spec")},
@@ -47,6 +52,7 @@ func (v *view) rolloutHeld() []model.Wait {
 	}
 	if reason := v.ControlPlane.RolloutHeld; reason != "" {
 		out = append(out, model.Wait{
+			Cause: model.CauseHold, Remedies: []model.WaitRemedy{model.RemedyResume},
 			NeedsOperator: true,
 			Message:       "rollouts are held: " + reason,
 			Blockers:      []model.Blocker{v.controlPlaneBlocker("remove the annotation rke2.controlplane.cluster.x-k8s.io/hold-rollout")},
@@ -54,6 +60,7 @@ func (v *view) rolloutHeld() []model.Wait {
 	}
 	if pending := v.Cluster.PendingVersion; pending != "" {
 		out = append(out, model.Wait{
+			Cause:   model.CauseTopology,
 			Message: fmt.Sprintf("the Cluster's topology is about to ask for version %s, and servers are replaced once for both changes", pending),
 			Blockers: []model.Blocker{v.clusterBlocker("wait until the topology has raised the control plane's version; " +
 				"condition TopologyReconciled of the Cluster says what the topology waits for")},

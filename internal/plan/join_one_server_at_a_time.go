@@ -7,13 +7,17 @@ import (
 	"github.com/drover-project/drover/internal/model"
 )
 
+// JoinOneServerAtATime is the name of the rule below.
+const JoinOneServerAtATime = "join_one_server_at_a_time"
+
 // joinOneServerAtATime waits for a server that is joining. An outdated or
 // surplus Machine that has not joined is deleted, because the change of the spec may correct the
 // cause.
 var joinOneServerAtATime = Rule{
-	Name: "join_one_server_at_a_time",
-	Why:  "etcd accepts one learner at a time, and each join is proof that the next one can work.",
-	Next: "once the member of the server votes, the next server is created, or the server that it replaces leaves",
+	Name:     JoinOneServerAtATime,
+	Activity: Adding,
+	Why:      "etcd accepts one learner at a time, and each join is proof that the next one can work.",
+	Next:     "once the member of the server votes, the next server is created, or the server that it replaces leaves",
 	Options: []string{
 		"check the joining Machine: the bootstrap log (journalctl -u rke2-server, /var/log/cloud-init-output.log) and port 9345 of the registration address",
 		"if a change of the spec is the cause, set the spec back",
@@ -66,13 +70,17 @@ func (v *view) hasLeft(m *model.Machine) bool {
 func (v *view) joiningWait(m *model.Machine, held string) model.Wait {
 	member, listed := v.MemberOf(m.Name)
 	late := m.UnhealthyFor >= model.SlowJoin || listed && m.UnhealthyFor >= model.FailureAfter
-	w := model.Wait{Machine: held, NeedsOperator: late, Recheck: 5 * time.Second}
+	w := model.Wait{
+		Cause: model.CauseJoin, Remedies: []model.WaitRemedy{model.RemedyRepairServer, model.RemedyChangeSpec},
+		Machine: held, NeedsOperator: late, Recheck: 5 * time.Second,
+	}
 	what, unblock := "its Node to register", v.joinAdvice(m, late)
 	switch {
 	case m.HostGone():
 		what, w.Recheck = "nothing any more: its infrastructure machine no longer exists", 0
 	case !m.InfrastructureReady:
 		what, w.Recheck, w.NeedsOperator = "its infrastructure to be provisioned", 0, v.joinTimeLeft(m) <= 0
+		w.Remedies = []model.WaitRemedy{model.RemedyCheckInfrastructure, model.RemedyChangeSpec}
 		unblock = "wait for the infrastructure provider, or check the Machine's condition InfrastructureReady: " +
 			"is a host free? If a change of the spec is the cause, set the spec back"
 	case listed && !member.Started():

@@ -2,13 +2,17 @@ package plan
 
 import "github.com/drover-project/drover/internal/model"
 
+// KeepDeletionHooks is the name of the rule below.
+const KeepDeletionHooks = "keep_deletion_hooks"
+
 // keepDeletionHooks restores deletion hooks that were removed by mistake, and the
 // pre-drain hook of a Machine that has to leave from the first step again.
 var keepDeletionHooks = Rule{
-	Name:    "keep_deletion_hooks",
-	Why:     "The host of a Machine without Drover's hooks can be deleted while etcd still lists the member, which permanently costs a vote.",
-	Next:    "the rollout or removal goes on once the hooks are restored",
-	Options: []string{"find out who removes the hook annotations from Machines: kubectl get machine NAME -o yaml --show-managed-fields"},
+	Name:     KeepDeletionHooks,
+	Activity: Repairing,
+	Why:      "The host of a Machine without Drover's hooks can be deleted while etcd still lists the member, which permanently costs a vote.",
+	Next:     "the rollout or removal goes on once the hooks are restored",
+	Options:  []string{"find out who removes the hook annotations from Machines: kubectl get machine NAME -o yaml --show-managed-fields"},
 	decide: func(v *view) (model.Decision, bool) {
 		for _, m := range v.staying {
 			if !m.Paused && (!m.PreDrainHook || !m.PreTerminateHook) {

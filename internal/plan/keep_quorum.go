@@ -5,14 +5,18 @@ import (
 	"github.com/drover-project/drover/internal/quorum"
 )
 
+// KeepQuorum is the name of the rule below.
+const KeepQuorum = "keep_quorum"
+
 // keepQuorum checks after the drain what was true before the drain. A drain takes
 // minutes, and another server may have failed meanwhile. The last voter stays as
 // long as the control plane does.
 var keepQuorum = Rule{
-	Name: "keep_quorum",
-	Why:  "A member may leave only if the others keep quorum. With the last voter all data of the cluster would be lost.",
-	Step: Quorum,
-	Next: "another voter leads and the member is removed",
+	Name:     KeepQuorum,
+	Activity: Removing,
+	Why:      "A member may leave only if the others keep quorum. With the last voter all data of the cluster would be lost.",
+	Step:     Quorum,
+	Next:     "another voter leads and the member is removed",
 	Options: []string{
 		"repair the servers with unhealthy members, or delete their Machines",
 		"without a quorum no member can be removed: create an RKE2Restore (docs/operate/restore.md)",

@@ -7,12 +7,17 @@ import (
 	"github.com/drover-project/drover/internal/quorum"
 )
 
+// KeepQuorumDuringRestart is the name of the rule below.
+const KeepQuorumDuringRestart = "keep_quorum_during_restart"
+
 // keepQuorumDuringRestart checks after the drain what was true when the server was chosen.
 var keepQuorumDuringRestart = Rule{
-	Name:    "keep_quorum_during_restart",
-	Why:     "A server may stop only if the others keep quorum. Only a control plane with one server, or a rotation with acceptOutage, accepts an outage.",
-	Next:    "another voter leads and RKE2 restarts",
-	Options: []string{"repair the servers with unhealthy members, or delete their Machines"},
+	Name:     KeepQuorumDuringRestart,
+	Activity: Restarting,
+	Patience: stepPatience,
+	Why:      "A server may stop only if the others keep quorum. Only a control plane with one server, or a rotation with acceptOutage, accepts an outage.",
+	Next:     "another voter leads and RKE2 restarts",
+	Options:  []string{"repair the servers with unhealthy members, or delete their Machines"},
 	decide: func(v *view) (model.Decision, bool) {
 		if m := v.announced(); m != nil {
 			if w, unsafe := v.cannotRestart(m); unsafe {
@@ -31,6 +36,7 @@ func (v *view) cannotRestart(m *model.Machine) (model.Wait, bool) {
 	}
 	if other := v.removalOfAnother(nil); other != nil {
 		return model.Wait{
+			Cause:   model.CauseWork,
 			Machine: m.Name, Message: fmt.Sprintf("%s while RKE2 removes the etcd member of Machine %s", what, other.Name),
 			Blockers: []model.Blocker{v.removalBlocker(other)}, Recheck: soon,
 		}, true
@@ -51,7 +57,7 @@ func (v *view) cannotRestart(m *model.Machine) (model.Wait, bool) {
 	}
 	if v.rotating() && v.onlyOutageHelps(m) {
 		message := fmt.Sprintf("%s for rotation %s without a short outage: %s", what, v.Rotation.Name, verdict.Why)
-		return forOperator(v.rotationWait(message, "repair the other servers, or "+acceptOutage)), !v.Rotation.OutageAccepted
+		return forOperator(v.rotationWait(message, "repair the other servers, or "+acceptOutage), model.CauseConfirmation, model.RemedyRepairServer, model.RemedyAcceptOutage), !v.Rotation.OutageAccepted
 	}
 	for _, member := range v.Etcd.Members.Value {
 		if member.Machine != m.Name && member.Voter() && !member.Healthy() {

@@ -16,16 +16,20 @@ var accessOptions = []string{
 	"or create the Secrets <cluster>-etcd and <cluster>-peer-etcd with the certificate authorities (docs/operate/external-datastore.md)",
 }
 
+// KeepQuorumWithoutEtcdAccess is the name of the rule below.
+const KeepQuorumWithoutEtcdAccess = "keep_quorum_without_etcd_access"
+
 // keepQuorumWithoutEtcdAccess holds a server whose etcd members Drover can't ask,
 // if the remaining members could not agree while the member of the server is still
 // listed. RKE2 removes that member only when the Node is deleted, which comes
 // after the host.
 var keepQuorumWithoutEtcdAccess = Rule{
-	Name:    "keep_quorum_without_etcd_access",
-	Why:     "Without access to etcd, a member can't be removed before the server stops. With two members, the stop permanently costs the quorum.",
-	Step:    Quorum,
-	Next:    "with access to etcd, the server leaves like a server of any other cluster",
-	Options: accessOptions,
+	Name:     KeepQuorumWithoutEtcdAccess,
+	Activity: Removing,
+	Why:      "Without access to etcd, a member can't be removed before the server stops. With two members, the stop permanently costs the quorum.",
+	Step:     Quorum,
+	Next:     "with access to etcd, the server leaves like a server of any other cluster",
+	Options:  accessOptions,
 	decide: func(v *view) (model.Decision, bool) {
 		m := v.leaver
 		if m == nil || v.ControlPlane.Datastore != model.Inaccessible || !v.mayServe(m) {
@@ -45,6 +49,7 @@ var keepQuorumWithoutEtcdAccess = Rule{
 			return pass()
 		}
 		return wait(model.Wait{
+			Cause: model.CausePrerequisite, Remedies: []model.WaitRemedy{model.RemedyCorrectBlocker},
 			Machine:       m.Name,
 			Message:       fmt.Sprintf("Machine %s can't leave: Drover has no access to etcd, and only %d of %d members would remain to agree on the removal", m.Name, working, all),
 			Blockers:      []model.Blocker{v.controlPlaneBlocker(provideAccess)},

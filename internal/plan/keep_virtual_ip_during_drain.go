@@ -6,14 +6,18 @@ import (
 	"github.com/drover-project/drover/internal/model"
 )
 
+// KeepVirtualIPDuringDrain is the name of the rule below.
+const KeepVirtualIPDuringDrain = "keep_virtual_ip_during_drain"
+
 // keepVirtualIPDuringDrain holds a server before its drain while its kube-vip may be a pod without a controller,
 // and no other server has the address.
 var keepVirtualIPDuringDrain = Rule{
-	Name:    "keep_virtual_ip_during_drain",
-	Why:     "A drain deletes a pod without a controller permanently. If that pod is the only kube-vip, no client reaches the cluster.",
-	Step:    LoadBalancers,
-	Next:    "another server takes the address, then the Node is drained",
-	Options: []string{"apply kube-vip as a DaemonSet in the workload cluster (docs/operate/load-balancers.md)"},
+	Name:     KeepVirtualIPDuringDrain,
+	Activity: Removing,
+	Why:      "A drain deletes a pod without a controller permanently. If that pod is the only kube-vip, no client reaches the cluster.",
+	Step:     LoadBalancers,
+	Next:     "another server takes the address, then the Node is drained",
+	Options:  []string{"apply kube-vip as a DaemonSet in the workload cluster (docs/operate/load-balancers.md)"},
 	decide: func(v *view) (model.Decision, bool) {
 		vip, m := v.Cluster.VirtualIP, v.leaver
 		if vip == nil || v.stage != beforeDrain || len(v.staying) == 0 || !servesAPI(m) {

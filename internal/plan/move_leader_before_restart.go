@@ -2,12 +2,17 @@ package plan
 
 import "github.com/drover-project/drover/internal/model"
 
+// MoveLeaderBeforeRestart is the name of the rule below.
+const MoveLeaderBeforeRestart = "move_leader_before_restart"
+
 // moveLeaderBeforeRestart is moveLeaderFirst for a server that stays.
 var moveLeaderBeforeRestart = Rule{
-	Name:    "move_leader_before_restart",
-	Why:     "If the leader stops, every write waits for an election; a transfer takes a fraction of a second.",
-	Next:    "RKE2 restarts",
-	Options: moveLeaderFirst.Options,
+	Name:     MoveLeaderBeforeRestart,
+	Activity: Restarting,
+	Patience: stepPatience,
+	Why:      "If the leader stops, every write waits for an election; a transfer takes a fraction of a second.",
+	Next:     "RKE2 restarts",
+	Options:  moveLeaderFirst.Options,
 	decide: func(v *view) (model.Decision, bool) {
 		m := v.announced()
 		if m == nil || v.isAlone() {

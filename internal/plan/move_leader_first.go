@@ -9,14 +9,19 @@ import (
 	"github.com/drover-project/drover/internal/quorum"
 )
 
+// MoveLeaderFirst is the name of the rule below.
+const MoveLeaderFirst = "move_leader_first"
+
 // moveLeaderFirst moves the leadership to another voter before the leader's
 // member is removed.
 var moveLeaderFirst = Rule{
-	Name:    "move_leader_first",
-	Why:     "To remove the leader stops every write for about five seconds; a transfer takes a fraction of a second.",
-	Step:    Leadership,
-	Next:    "the member is removed",
-	Options: []string{"if no leader is elected within a minute, check the etcd logs of the other servers: kubectl -n kube-system logs etcd-NODE"},
+	Name:     MoveLeaderFirst,
+	Activity: Removing,
+	Patience: stepPatience,
+	Why:      "To remove the leader stops every write for about five seconds; a transfer takes a fraction of a second.",
+	Step:     Leadership,
+	Next:     "the member is removed",
+	Options:  []string{"if no leader is elected within a minute, check the etcd logs of the other servers: kubectl -n kube-system logs etcd-NODE"},
 	decide: func(v *view) (model.Decision, bool) {
 		m, member, ok := v.leavingMember()
 		if !ok || !member.Voter() {
@@ -31,6 +36,7 @@ var moveLeaderFirst = Rule{
 func (v *view) moveLeader(m *model.Machine, member model.Member, next string) (model.Decision, bool) {
 	if !slices.ContainsFunc(v.Etcd.Members.Value, func(m model.Member) bool { return m.Leader }) {
 		return wait(model.Wait{
+			Cause: model.CauseWork, Remedies: []model.WaitRemedy{model.RemedyRepairServer},
 			Machine:  m.Name,
 			Message:  fmt.Sprintf("Machine %s can't %s yet: etcd reports no leader", m.Name, next),
 			Blockers: memberBlockers(v.Etcd.Members.Value, "wait until the voters have elected a leader"),

@@ -8,13 +8,17 @@ import (
 	"github.com/drover-project/drover/internal/version"
 )
 
+// NeverDowngradeServers is the name of the rule below.
+const NeverDowngradeServers = "never_downgrade_servers"
+
 // neverDowngradeServers changes nothing while spec.version has a lower minor version than the servers
 // run, or skips a minor version. Another tool may have upgraded the hosts. The webhook also admits
 // such a version for a restore, and the user may cancel the restore afterwards.
 var neverDowngradeServers = Rule{
-	Name: "never_downgrade_servers",
-	Why:  "An earlier release of etcd or of the API server may not be able to read the data, and Kubernetes supports one minor version at a time. Only a restore brings back an earlier version.",
-	Next: "missing and failed servers are replaced again",
+	Name:     NeverDowngradeServers,
+	Activity: RollingOut,
+	Why:      "An earlier release of etcd or of the API server may not be able to read the data, and Kubernetes supports one minor version at a time. Only a restore brings back an earlier version.",
+	Next:     "missing and failed servers are replaced again",
 	Options: []string{
 		"set spec.version to the version that the servers run",
 		"to bring back the earlier version, restore a snapshot of that version (docs/operate/restore.md)",
@@ -97,6 +101,7 @@ func runningVersion(m *model.Machine) string { return cmp.Or(m.Runs, m.Version) 
 
 func (v *view) versionWait(relation, unblock string) model.Wait {
 	return model.Wait{
+		Cause: model.CausePrerequisite, Remedies: []model.WaitRemedy{model.RemedyChangeSpec},
 		NeedsOperator: true,
 		Message:       fmt.Sprintf("spec.version %s %s, and no server is created or replaced", v.ControlPlane.Version, relation),
 		Blockers:      []model.Blocker{v.controlPlaneBlocker(unblock)},

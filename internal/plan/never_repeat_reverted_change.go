@@ -13,9 +13,10 @@ const NeverRepeatRevertedChange = "never_repeat_reverted_change"
 // neverRepeatRevertedChange stops the rollout until the spec changes. Missing and failed
 // servers are still handled.
 var neverRepeatRevertedChange = Rule{
-	Name: NeverRepeatRevertedChange,
-	Why:  "A change with which RKE2 did not become healthy on one host would also stop the next server, or a replacement.",
-	Next: "the rollout goes on with the changed spec",
+	Name:     NeverRepeatRevertedChange,
+	Activity: RollingOut,
+	Why:      "A change with which RKE2 did not become healthy on one host would also stop the next server, or a replacement.",
+	Next:     "the rollout goes on with the changed spec",
 	Options: []string{
 		"correct the spec, or set the spec back",
 		"if RKE2 only needed more time, raise spec.rollout.inPlace.healthTimeoutSeconds: Drover then tries again",
@@ -40,6 +41,7 @@ func (v *view) reverted() *model.Machine {
 
 func (v *view) revertedWait(m *model.Machine) model.Wait {
 	return model.Wait{
+		Cause: model.CauseFailed, Remedies: []model.WaitRemedy{model.RemedyChangeSpec},
 		Machine:       m.Name,
 		Message:       fmt.Sprintf("the host of Machine %s has reverted the change, and no server gets this change%s", m.Name, hostSays(m)),
 		Blockers:      []model.Blocker{v.controlPlaneBlocker("correct the spec, or set the spec back")},

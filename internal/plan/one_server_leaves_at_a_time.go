@@ -8,11 +8,12 @@ import "github.com/drover-project/drover/internal/model"
 const OneServerLeavesAtATime = "one_server_leaves_at_a_time"
 
 var oneServerLeavesAtATime = Rule{
-	Name:    OneServerLeavesAtATime,
-	Why:     "Each server that leaves costs tolerance for failures; two at once can cost the quorum.",
-	Step:    ItsTurn,
-	Next:    "the next server leaves when the previous Machine is deleted",
-	Options: []string{"check what the leaving Machine waits for"},
+	Name:     OneServerLeavesAtATime,
+	Activity: Removing,
+	Why:      "Each server that leaves costs tolerance for failures; two at once can cost the quorum.",
+	Step:     ItsTurn,
+	Next:     "the next server leaves when the previous Machine is deleted",
+	Options:  []string{"check what the leaving Machine waits for"},
 }
 
 // heldBack returns a wait for each Machine that no rule looks at now, so that
@@ -27,6 +28,7 @@ func (v *view) heldBack() []model.Wait {
 	for i := 1; i < len(v.leaving); i++ {
 		m := v.leaving[i]
 		out = append(out, model.Wait{
+			Cause:    model.CauseWork,
 			Rule:     OneServerLeavesAtATime,
 			Machine:  m.Name,
 			Message:  "Machine " + m.Name + " waits until Machine " + v.leaver.Name + " is gone: one server leaves at a time",

@@ -59,6 +59,7 @@ func (v *view) withinOperation(d model.Decision) model.Decision {
 		return d
 	}
 	return model.Decision{Waits: []model.Wait{{
+		Cause:    model.CauseWork,
 		Message:  fmt.Sprintf("Drover does not %s while %s %s is active; the next step is to %s", classOf(d.Action), kind, name, d.Action.Describe()),
 		Blockers: []model.Blocker{{Kind: string(kind), Name: name, Unblock: fmt.Sprintf("wait until the %s has ended", kind)}},
 	}}}

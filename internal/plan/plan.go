@@ -11,6 +11,7 @@ package plan
 
 import (
 	"slices"
+	"time"
 
 	"github.com/drover-project/drover/internal/model"
 )
@@ -19,6 +20,11 @@ import (
 type Rule struct {
 	// Name is an instruction in snake case, as shown in messages.
 	Name string
+	// Activity is what the control plane does while the rule decides.
+	Activity Activity
+	// Patience is how long the rule may wait for work, a drain or the deletion of a host without progress,
+	// before the verdict asks for an operator. Zero means no limit. No decision depends on Patience.
+	Patience time.Duration
 	// Why says in one or two sentences what would go wrong without the rule.
 	Why string
 	// Step is the step of a leaving server that the rule belongs to, 0 for none.
@@ -102,6 +108,9 @@ func rules() []Rule {
 // millions of times.
 var ordered = rules()
 
+// named are all rules that a decision or a wait can name.
+var named = append(rules(), oneServerLeavesAtATime, settled)
+
 // Rules lists the rules in the order in which they are asked.
 func Rules() []Rule { return rules() }
 
@@ -109,7 +118,7 @@ func Rules() []Rule { return rules() }
 // rule. OneServerLeavesAtATime and Settled are among them. The result is empty
 // for a name that no rule has.
 func Of(name string) Rule {
-	for _, r := range append(rules(), oneServerLeavesAtATime, settled) {
+	for _, r := range named {
 		if r.Name == name {
 			return r
 		}

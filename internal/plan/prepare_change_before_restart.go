@@ -14,11 +14,15 @@ const (
 	SlowPrepare = 10 * time.Minute
 )
 
+// PrepareChangeBeforeRestart is the name of the rule below.
+const PrepareChangeBeforeRestart = "prepare_change_before_restart"
+
 // prepareChangeBeforeRestart stages the change on all hosts at once.
 var prepareChangeBeforeRestart = Rule{
-	Name: "prepare_change_before_restart",
-	Why:  "A download that fails or a full disk costs nothing before the first restart. Later, the rollout would stop with servers that differ.",
-	Next: "the servers restart one after the other",
+	Name:     PrepareChangeBeforeRestart,
+	Activity: Restarting,
+	Why:      "A download that fails or a full disk costs nothing before the first restart. Later, the rollout would stop with servers that differ.",
+	Next:     "the servers restart one after the other",
 	Options: []string{
 		"correct what the message names: Drover tries again after 2 minutes, and for a new release less often each time",
 		"correct the spec, or set the spec back: nothing has changed",
@@ -63,8 +67,10 @@ func preparesTooLong(m *model.Machine) bool {
 func (v *view) notPrepared(m *model.Machine) model.Wait {
 	if isBlocked(m) {
 		return forOperator(v.changeWait(m, fmt.Sprintf("the change can't be prepared on Machine %s, and no server restarts%s", m.Name, hostSays(m)),
-			fmt.Sprintf("correct the cause: Drover tries again after %s", model.RetryAfter(m.Change.Retries))))
+			fmt.Sprintf("correct the cause: Drover tries again after %s", model.RetryAfter(m.Change.Retries))),
+			model.CauseFailing, model.RemedyCorrectBlocker, model.RemedyChangeSpec)
 	}
 	return forOperator(v.changeWait(m, fmt.Sprintf("the host of Machine %s has not prepared the change within %s, and no server restarts%s", m.Name, SlowPrepare, hostSays(m)),
-		"check the task pod on Node "+m.NodeName+" in the namespace kube-system, and the network of the host (docs/operate/in-place.md)"))
+		"check the task pod on Node "+m.NodeName+" in the namespace kube-system, and the network of the host (docs/operate/in-place.md)"),
+		model.CauseOverdue, model.RemedyRepairServer)
 }

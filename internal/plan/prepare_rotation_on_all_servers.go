@@ -6,11 +6,15 @@ import (
 	"github.com/drover-project/drover/internal/model"
 )
 
+// PrepareRotationOnAllServers is the name of the rule below.
+const PrepareRotationOnAllServers = "prepare_rotation_on_all_servers"
+
 // prepareRotationOnAllServers ends the preparation of a round. Earlier rules have prepared the hosts.
 var prepareRotationOnAllServers = Rule{
-	Name: "prepare_rotation_on_all_servers",
-	Why:  "A server that joins, leaves or is down during a round may miss the new key or token.",
-	Next: "one server changes the key or the token, then all servers restart",
+	Name:     PrepareRotationOnAllServers,
+	Activity: Rotating,
+	Why:      "A server that joins, leaves or is down during a round may miss the new key or token.",
+	Next:     "one server changes the key or the token, then all servers restart",
 	Options: []string{
 		"repair the server that the message names, or delete its Machine",
 		"before the start, delete the RKE2Rotation to cancel the rotation",

@@ -2,13 +2,17 @@ package plan
 
 import "github.com/drover-project/drover/internal/model"
 
+// RefuseImpossibleRotation is the name of the rule below.
+const RefuseImpossibleRotation = "refuse_impossible_rotation"
+
 // refuseImpossibleRotation ends a request that no wait can help. The cause can also appear later, until the first call.
 var refuseImpossibleRotation = Rule{
-	Name:    "refuse_impossible_rotation",
-	Why:     "A request that can't work must not start by surprise when the cluster changes later.",
-	Next:    "nothing is rotated",
-	Options: []string{"correct what the condition Completed of the RKE2Rotation names, and create an RKE2Rotation with another name"},
-	exempt:  true,
+	Name:     RefuseImpossibleRotation,
+	Activity: Rotating,
+	Why:      "A request that can't work must not start by surprise when the cluster changes later.",
+	Next:     "nothing is rotated",
+	Options:  []string{"correct what the condition Completed of the RKE2Rotation names, and create an RKE2Rotation with another name"},
+	exempt:   true,
 	decide: func(v *view) (model.Decision, bool) {
 		if v.Rotation == nil || v.Rotation.Refusal == "" {
 			return pass()

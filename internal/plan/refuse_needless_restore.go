@@ -5,13 +5,17 @@ import (
 	"github.com/drover-project/drover/internal/quorum"
 )
 
+// RefuseNeedlessRestore is the name of the rule below.
+const RefuseNeedlessRestore = "refuse_needless_restore"
+
 // refuseNeedlessRestore ends the restore of a member for good as soon as the cluster is
 // seen to have newer data than the copy. A restore that only waited would start at the
 // next outage.
 var refuseNeedlessRestore = Rule{
-	Name: "refuse_needless_restore",
-	Why:  "The copy of an etcd member is restored without consent. If etcd has quorum or a member has newer data, that restore would lose data.",
-	Next: "the RKE2Restore is refused for good, and rollouts and repairs go on",
+	Name:     RefuseNeedlessRestore,
+	Activity: Restoring,
+	Why:      "The copy of an etcd member is restored without consent. If etcd has quorum or a member has newer data, that restore would lose data.",
+	Next:     "the RKE2Restore is refused for good, and rollouts and repairs go on",
 	Options: []string{
 		"for a later outage, create an RKE2Restore with another name",
 	},

@@ -6,10 +6,14 @@ import (
 	"github.com/drover-project/drover/internal/model"
 )
 
+// ReleaseRolloutPlace is the name of the rule below.
+const ReleaseRolloutPlace = "release_rollout_place"
+
 // releaseRolloutPlace gives up the place of a rollout that is over, or that rests between two servers. No
 // place is taken in either state, so the place is not taken again at once.
 var releaseRolloutPlace = Rule{
-	Name: "release_rollout_place",
+	Name:     ReleaseRolloutPlace,
+	Activity: RollingOut,
 	Why: "Only healthy servers prove that a change works. A rollout that is stuck keeps its place, so that the change reaches no further cluster. " +
 		"A healthy rollout that is held, or whose window is closed, must not block other clusters.",
 	Next:    "the next control plane in the queue takes the place",

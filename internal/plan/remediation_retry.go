@@ -18,12 +18,12 @@ func (v *view) retry(m *model.Machine) (int, *model.Wait) {
 	if v.Now.Sub(last.At) > max(policy.MinHealthyPeriod, policy.RetryPeriod) {
 		return 0, nil // the replacement has lived long enough: this is another failure
 	}
-	w := &model.Wait{Machine: m.Name, Blockers: []model.Blocker{machineBlocker(m, "")}}
+	w := &model.Wait{Cause: model.CauseWork, Machine: m.Name, Blockers: []model.Blocker{machineBlocker(m, "")}}
 	if policy.MaxRetry != nil && last.Retry >= *policy.MaxRetry {
 		w.Message = fmt.Sprintf("%s: the Machine replaces %s, and %d replacements in a row are the limit", notReplaced(m), last.Machine, *policy.MaxRetry)
 		w.Blockers[0].Unblock = "repair the server or delete its Machine; raise spec.remediation.maxRetry for more attempts"
 		w.Recheck, w.NeedsOperator = later, true
-		return 0, w
+		return 0, new(w.Because(model.CauseFailed, model.RemedyRepairServer, model.RemedyDeleteMachine, model.RemedyChangeSpec))
 	}
 	if left := policy.RetryPeriod - v.Now.Sub(last.At); left > 0 {
 		w.Message = fmt.Sprintf("%s yet: the Machine replaces %s since %s, and the retry period is %s", notReplaced(m), last.Machine, last.At.UTC().Format(time.TimeOnly+" UTC"), policy.RetryPeriod)

@@ -5,14 +5,18 @@ import (
 	"github.com/drover-project/drover/internal/quorum"
 )
 
+// RemoveFailedMemberFirst is the name of the rule below.
+const RemoveFailedMemberFirst = "remove_failed_member_first"
+
 // removeFailedMemberFirst removes the member of a failed server, even if another rule would wait. An unreachable server
 // counts as failed only if its Machine is being deleted, because a server that stays may come back.
 var removeFailedMemberFirst = Rule{
-	Name:    "remove_failed_member_first",
-	Why:     "etcd accepts no new member while a voter is down: the member of a failed server blocks every replacement.",
-	Step:    MemberRemoval,
-	Next:    "a replacement can join as soon as etcd no longer lists the failed member",
-	Options: []string{"no action is needed"},
+	Name:     RemoveFailedMemberFirst,
+	Activity: Repairing,
+	Why:      "etcd accepts no new member while a voter is down: the member of a failed server blocks every replacement.",
+	Step:     MemberRemoval,
+	Next:     "a replacement can join as soon as etcd no longer lists the failed member",
+	Options:  []string{"no action is needed"},
 	decide: func(v *view) (model.Decision, bool) {
 		for _, m := range v.machines {
 			member, listed := v.MemberOf(m.Name)

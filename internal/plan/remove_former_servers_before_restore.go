@@ -4,11 +4,16 @@ import (
 	"github.com/drover-project/drover/internal/model"
 )
 
+// RemoveFormerServersBeforeRestore is the name of the rule below.
+const RemoveFormerServersBeforeRestore = "remove_former_servers_before_restore"
+
 // removeFormerServersBeforeRestore deletes all servers before a new server starts
 // with the restored data. The servers are not drained, because their API may not
 // respond. No server is deleted while a new server can't be created.
 var removeFormerServersBeforeRestore = Rule{
-	Name: "remove_former_servers_before_restore",
+	Name:     RemoveFormerServersBeforeRestore,
+	Activity: Restoring,
+	Patience: stepPatience,
 	Why: "A former server that comes back would be a second cluster with the same name, address and certificates. " +
 		"A deletion can't be undone, so everything that the new server needs is checked first.",
 	Next: "a new server starts with the restored data",

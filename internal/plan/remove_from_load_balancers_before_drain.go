@@ -6,14 +6,18 @@ import (
 	"github.com/drover-project/drover/internal/model"
 )
 
+// RemoveFromLoadBalancersBeforeDrain is the name of the rule below.
+const RemoveFromLoadBalancersBeforeDrain = "remove_from_load_balancers_before_drain"
+
 // removeFromLoadBalancersBeforeDrain labels the Node so that external load
 // balancers and VIPs stop sending clients to the server, and waits for them.
 var removeFromLoadBalancersBeforeDrain = Rule{
-	Name:    "remove_from_load_balancers_before_drain",
-	Why:     "Clients must not be sent to an API server that is about to lose its etcd member.",
-	Step:    LoadBalancers,
-	Next:    "the pre-drain hook is released and the Machine controller drains the Node",
-	Options: []string{`no action is needed; the annotation rke2.controlplane.cluster.x-k8s.io/load-balancer-exclusion: "false" on the control plane skips this step`},
+	Name:     RemoveFromLoadBalancersBeforeDrain,
+	Activity: Removing,
+	Why:      "Clients must not be sent to an API server that is about to lose its etcd member.",
+	Step:     LoadBalancers,
+	Next:     "the pre-drain hook is released and the Machine controller drains the Node",
+	Options:  []string{`no action is needed; the annotation rke2.controlplane.cluster.x-k8s.io/load-balancer-exclusion: "false" on the control plane skips this step`},
 	decide: func(v *view) (model.Decision, bool) {
 		m := v.leaver
 		if m == nil || !m.PreDrainHook || m.Phase != model.PhaseWaitingForPreDrain {
@@ -44,6 +48,7 @@ func (v *view) removeFromLoadBalancers(m *model.Machine, next string) (model.Dec
 	}
 	if left := v.ControlPlane.LoadBalancerSettle - node.ExcludedFor; left > 0 && node.Ready == model.ConditionTrue {
 		return wait(model.Wait{
+			Cause:    model.CauseWork,
 			Machine:  m.Name,
 			Message:  fmt.Sprintf("Machine %s is not %s yet: load balancers have %s to stop sending clients to the server", m.Name, next, v.ControlPlane.LoadBalancerSettle),
 			Blockers: []model.Blocker{{Kind: "Node", Name: m.NodeName, Since: v.Now.Add(-node.ExcludedFor), Unblock: "no action is needed"}},
@@ -58,7 +63,10 @@ func (v *view) removeFromLoadBalancers(m *model.Machine, next string) (model.Dec
 // stops at a pre-drain hook only when there is a Node to drain, and writes
 // conditions before the rest of the status (patch helper of Cluster API 1.14).
 func nodeUnknown(m *model.Machine, next string) (model.Wait, bool) {
-	w := model.Wait{Machine: m.Name, Recheck: later}
+	w := model.Wait{
+		Cause: model.CauseUnreachable, Remedies: []model.WaitRemedy{model.RemedyReconnect},
+		Machine: m.Name, Recheck: later,
+	}
 	switch {
 	case m.NodeName == "":
 		w.Message = fmt.Sprintf("Machine %s is not %s: its status does not name the Node yet", m.Name, next)

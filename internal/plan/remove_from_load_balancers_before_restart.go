@@ -2,13 +2,17 @@ package plan
 
 import "github.com/drover-project/drover/internal/model"
 
+// RemoveFromLoadBalancersBeforeRestart is the name of the rule below.
+const RemoveFromLoadBalancersBeforeRestart = "remove_from_load_balancers_before_restart"
+
 // removeFromLoadBalancersBeforeRestart is removeFromLoadBalancersBeforeDrain for a server
 // that stays. The clients of the only server have no other server to go to.
 var removeFromLoadBalancersBeforeRestart = Rule{
-	Name:    "remove_from_load_balancers_before_restart",
-	Why:     "Clients must not be sent to an API server that is about to stop.",
-	Next:    "the Node is drained if the minor version changes, then RKE2 restarts",
-	Options: removeFromLoadBalancersBeforeDrain.Options,
+	Name:     RemoveFromLoadBalancersBeforeRestart,
+	Activity: Restarting,
+	Why:      "Clients must not be sent to an API server that is about to stop.",
+	Next:     "the Node is drained if the minor version changes, then RKE2 restarts",
+	Options:  removeFromLoadBalancersBeforeDrain.Options,
 	decide: func(v *view) (model.Decision, bool) {
 		m := v.announced()
 		if m == nil || len(v.staying) == 0 || len(v.staying) == 1 && !m.Deleting {

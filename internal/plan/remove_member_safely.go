@@ -14,6 +14,9 @@ import (
 // or if the server that ran the controller has just left.
 const RemovalTimeout = 2 * time.Second
 
+// RemoveMemberSafely is the name of the rule below.
+const RemoveMemberSafely = "remove_member_safely"
+
 // removeMemberSafely asks RKE2 to remove the member if the others keep quorum
 // without it. RKE2 then also stops the API server, within 30 seconds. An API
 // server without etcd accepts requests and does not answer them, and clients stay
@@ -21,11 +24,13 @@ const RemovalTimeout = 2 * time.Second
 // order: with two voters that race loses the quorum for good. There the member is
 // removed through another voter first, and stops because it was removed.
 var removeMemberSafely = Rule{
-	Name:    "remove_member_safely",
-	Why:     "RKE2 stops a member during the removal. If the stop alone would cost the quorum, etcd must remove the member first.",
-	Step:    MemberRemoval,
-	Next:    "etcd's member list confirms the removal and the Machine is released; if RKE2 does not respond, the member is removed through another voter",
-	Options: []string{"no action is needed"},
+	Name:     RemoveMemberSafely,
+	Activity: Removing,
+	Patience: stepPatience,
+	Why:      "RKE2 stops a member during the removal. If the stop alone would cost the quorum, etcd must remove the member first.",
+	Step:     MemberRemoval,
+	Next:     "etcd's member list confirms the removal and the Machine is released; if RKE2 does not respond, the member is removed through another voter",
+	Options:  []string{"no action is needed"},
 	decide: func(v *view) (model.Decision, bool) {
 		m, member, ok := v.leavingMember()
 		if !ok {
@@ -33,6 +38,7 @@ var removeMemberSafely = Rule{
 		}
 		if other := v.removalOfAnother(m); other != nil {
 			return wait(model.Wait{
+				Cause:    model.CauseWork,
 				Machine:  m.Name,
 				Message:  fmt.Sprintf("Machine %s waits until RKE2 has removed the etcd member of Machine %s: one member is removed at a time", m.Name, other.Name),
 				Blockers: []model.Blocker{v.removalBlocker(other)},
@@ -45,6 +51,7 @@ var removeMemberSafely = Rule{
 		}
 		if v.mayStop(m, member) && node.RemovalRequestedFor < RemovalTimeout {
 			return wait(model.Wait{
+				Cause:    model.CauseWork,
 				Machine:  m.Name,
 				Message:  fmt.Sprintf("Machine %s waits for RKE2 to remove etcd member %s; after %s the member is removed through another voter", m.Name, member.Label(), RemovalTimeout),
 				Blockers: []model.Blocker{v.removalBlocker(m)},

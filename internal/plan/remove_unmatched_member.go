@@ -14,16 +14,20 @@ import (
 // that Node.
 const UnmatchedGrace = 5 * time.Minute
 
+// RemoveUnmatchedMember is the name of the rule below.
+const RemoveUnmatchedMember = "remove_unmatched_member"
+
 // removeUnmatchedMember removes members without a Machine that give no sign of
 // life, because their hosts were deleted without a removal from etcd. If a
 // member responds, if it is the leader (otherwise the others would have elected
 // a new leader) or if its Node is Ready, a user runs the server manually. RKE2
 // itself removes learners that never start.
 var removeUnmatchedMember = Rule{
-	Name:    "remove_unmatched_member",
-	Why:     "A voter without a server permanently counts against the quorum and blocks every later join.",
-	Next:    "servers can join and leave again as soon as etcd no longer lists the unmatched member",
-	Options: []string{"no action is needed; a member that responds, leads or has a Ready Node is never removed"},
+	Name:     RemoveUnmatchedMember,
+	Activity: Repairing,
+	Why:      "A voter without a server permanently counts against the quorum and blocks every later join.",
+	Next:     "servers can join and leave again as soon as etcd no longer lists the unmatched member",
+	Options:  []string{"no action is needed; a member that responds, leads or has a Ready Node is never removed"},
 	decide: func(v *view) (model.Decision, bool) {
 		if v.removalOfAnother(nil) != nil {
 			return pass()

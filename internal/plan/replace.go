@@ -156,9 +156,13 @@ func (v *view) awaitStaying(m *model.Machine, held string, why quorum.Verdict) (
 		}
 	}
 	if idle := v.idleStaying(); len(idle) > 0 {
-		return wait(model.Wait{Machine: m.Name, Message: held, Blockers: idle, Recheck: later})
+		return wait(model.Wait{
+			Cause: model.CauseUnhealthy, Remedies: []model.WaitRemedy{model.RemedyRepairServer, model.RemedyDeleteMachine},
+			Machine: m.Name, Message: held, Blockers: idle, Recheck: later,
+		})
 	}
 	return wait(model.Wait{
+		Cause:    model.CauseWork,
 		Machine:  m.Name,
 		Message:  fmt.Sprintf("%s, and there are already %d Machines", held, len(v.machines)),
 		Blockers: []model.Blocker{machineBlocker(v.leaving[len(v.leaving)-1], "wait until a deleted Machine is gone")},

@@ -2,16 +2,20 @@ package plan
 
 import "github.com/drover-project/drover/internal/model"
 
+// ReplaceOutdatedServer is the name of the rule below.
+const ReplaceOutdatedServer = "replace_outdated_server"
+
 // replaceOutdatedServer changes one server after the other: with surge the new
 // server is created first. Without surge the old server is deleted first, and only
 // when everything that the new one needs is proven to be there. So is a server whose
 // unhealthy member keeps the new server from joining.
 var replaceOutdatedServer = Rule{
-	Name:    "replace_outdated_server",
-	Why:     "A change of version or configuration that is not made in place reaches a server only by replacing the server.",
-	Next:    "the replacement joins and votes, then the outdated server leaves",
-	Options: []string{"correct the blockers: until then no replacement can be created"},
-	decide:  (*view).replaceOutdated,
+	Name:     ReplaceOutdatedServer,
+	Activity: RollingOut,
+	Why:      "A change of version or configuration that is not made in place reaches a server only by replacing the server.",
+	Next:     "the replacement joins and votes, then the outdated server leaves",
+	Options:  []string{"correct the blockers: until then no replacement can be created"},
+	decide:   (*view).replaceOutdated,
 }
 
 func (v *view) replaceOutdated() (model.Decision, bool) {

@@ -19,9 +19,10 @@ const ReplaceUnhealthyServer = "replace_unhealthy_server"
 // healthy member leaves like any other server: its replacement joins first, and
 // one server leaves at a time.
 var replaceUnhealthyServer = Rule{
-	Name: ReplaceUnhealthyServer,
-	Why:  "An unhealthy server reduces the failure tolerance until the server is replaced, and its failed voter blocks every join.",
-	Next: "the Machine is deleted; if the etcd member is healthy, a replacement joins before the server leaves, otherwise after the member is removed",
+	Name:     ReplaceUnhealthyServer,
+	Activity: Repairing,
+	Why:      "An unhealthy server reduces the failure tolerance until the server is replaced, and its failed voter blocks every join.",
+	Next:     "the Machine is deleted; if the etcd member is healthy, a replacement joins before the server leaves, otherwise after the member is removed",
 	Options: []string{
 		"repair the server: the MachineHealthCheck removes the mark when the server is healthy again",
 		"delete the Machine: the limits of spec.remediation do not apply, but the Machine still leaves only if etcd keeps quorum",
@@ -191,6 +192,7 @@ func (v *view) turnHeld(m *model.Machine) (model.Wait, bool) {
 	// The last healthy server waits for this replacement, and every leaving server waits for an overdue restart.
 	if v.leaver != nil && m != v.switching() && (!v.IsUnhealthy(m) || !v.isLastHealthy(v.leaver) || v.anotherLeavesUnhealthy(v.leaver)) {
 		return model.Wait{
+			Cause:    model.CauseWork,
 			Machine:  m.Name,
 			Message:  fmt.Sprintf("%s until Machine %s is gone: one server leaves at a time", notReplaced(m), v.leaver.Name),
 			Blockers: []model.Blocker{machineBlocker(v.leaver, "wait until the Machine is deleted")},
@@ -229,6 +231,7 @@ func (v *view) worseServer(m *model.Machine) (model.Wait, bool) {
 // servers join again, which takes longer than a health check allows.
 func forgottenWait(m *model.Machine) model.Wait {
 	return model.Wait{
+		Cause: model.CauseFailed, Remedies: []model.WaitRemedy{model.RemedyRepairServer, model.RemedyDeleteMachine},
 		Machine:       m.Name,
 		Message:       notReplaced(m) + ": etcd was reset, or the etcd member of the server was removed by hand",
 		Blockers:      []model.Blocker{machineBlocker(m, "let the server join again (docs/operate/quorum-lost.md), or delete the Machine")},
@@ -243,6 +246,7 @@ func notReplaced(m *model.Machine) string {
 
 func (v *view) singleServerWait(m *model.Machine, why string) model.Wait {
 	return model.Wait{
+		Cause: model.CauseConfirmation, Remedies: []model.WaitRemedy{model.RemedyRepairServer, model.RemedyCorrectBlocker},
 		Machine: m.Name,
 		Message: notReplaced(m) + ": " + why,
 		Blockers: []model.Blocker{v.controlPlaneBlocker("repair the server, delete its Machine, or allow the replacement with the annotation " +

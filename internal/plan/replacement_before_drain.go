@@ -2,15 +2,19 @@ package plan
 
 import "github.com/drover-project/drover/internal/model"
 
+// ReplacementBeforeDrain is the name of the rule below.
+const ReplacementBeforeDrain = "replacement_before_drain"
+
 // replacementBeforeDrain holds a Machine before its drain until the others can do
 // without the server: with maxSurge 1 the full number of healthy voters stays,
 // with maxSurge 0 one fewer. That holds for every deletion, also by a user, and
 // for healthy servers where there are no members to count.
 var replacementBeforeDrain = Rule{
-	Name: "replacement_before_drain",
-	Why:  "If a server is drained before its replacement votes, the next failure stops the cluster.",
-	Step: ReplacementVotes,
-	Next: "load balancers stop sending clients to the server, then its Node is drained",
+	Name:     ReplacementBeforeDrain,
+	Activity: Removing,
+	Why:      "If a server is drained before its replacement votes, the next failure stops the cluster.",
+	Step:     ReplacementVotes,
+	Next:     "load balancers stop sending clients to the server, then its Node is drained",
 	Options: []string{
 		"check the joining Machine: the bootstrap log (journalctl -u rke2-server, /var/log/cloud-init-output.log) and port 9345 of the registration address",
 		"repair an unhealthy member, or delete its Machine: an unhealthy server may leave first",

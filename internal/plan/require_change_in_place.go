@@ -14,9 +14,10 @@ const RequireChangeInPlace = "require_change_in_place"
 // requireChangeInPlace names each outdated server that only a replacement would change,
 // when no other server is left to be changed in place.
 var requireChangeInPlace = Rule{
-	Name: RequireChangeInPlace,
-	Why:  "With the mode Require, no server is replaced for a change: there may be no spare host, or the hosts may have local data.",
-	Next: "outdated servers are changed in place",
+	Name:     RequireChangeInPlace,
+	Activity: RollingOut,
+	Why:      "With the mode Require, no server is replaced for a change: there may be no spare host, or the hosts may have local data.",
+	Next:     "outdated servers are changed in place",
 	Options: []string{
 		"set the named fields back",
 		"to replace the servers, set spec.rollout.inPlace.mode to Prefer; a single server also needs maxSurge 1 and a second host",
@@ -50,7 +51,7 @@ func (v *view) notInPlace(m *model.Machine) model.Wait {
 	return forOperator(model.Wait{
 		Machine: m.Name, Blockers: []model.Blocker{blocker},
 		Message: fmt.Sprintf("Machine %s can't be changed in place, and the mode Require replaces no server: %s", m.Name, why),
-	})
+	}, model.CausePrerequisite, model.RemedyChangeSpec)
 }
 
 // replacesNone returns a wait if the mode, or a change that a host has reverted, forbids
@@ -65,5 +66,5 @@ func (v *view) replacesNone() (model.Wait, bool) {
 	return forOperator(model.Wait{
 		Message:  "no server is replaced for a change: spec.rollout.inPlace.mode is Require",
 		Blockers: []model.Blocker{v.controlPlaneBlocker("delete the Machine of the server that does not work, or set spec.rollout.inPlace.mode to Prefer")},
-	}), true
+	}, model.CausePrerequisite, model.RemedyChangeSpec, model.RemedyDeleteMachine), true
 }

@@ -17,9 +17,10 @@ const RequireHealthyControlPlane = "require_healthy_control_plane"
 // unhealthy: its member, its static pods or its Node. A missing server is created
 // whenever etcd accepts a join.
 var requireHealthyControlPlane = Rule{
-	Name: RequireHealthyControlPlane,
-	Why:  "Each change costs tolerance for a while; a cluster with an unhealthy server has none to spare.",
-	Next: "the change goes on once the server is healthy or replaced",
+	Name:     RequireHealthyControlPlane,
+	Activity: Repairing,
+	Why:      "Each change costs tolerance for a while; a cluster with an unhealthy server has none to spare.",
+	Next:     "the change goes on once the server is healthy or replaced",
 	Options: []string{
 		"if the problem persists, repair the server, or delete its Machine: Drover replaces the server, a single server only with a second host",
 		"create a MachineHealthCheck, or set spec.remediation.unreachableSeconds",
@@ -94,6 +95,7 @@ func leftWait(m *model.Machine) model.Wait {
 		cause = "its Node " + m.NodeName + " was deleted, and RKE2 has removed the etcd member"
 	}
 	return model.Wait{
+		Cause: model.CauseUnhealthy, Remedies: []model.WaitRemedy{model.RemedyDeleteMachine},
 		Message: fmt.Sprintf("Machine %s has left the cluster: %s", m.Name, cause), Recheck: later, NeedsOperator: true,
 		Blockers: []model.Blocker{machineBlocker(m, "delete the Machine: Drover replaces the server")},
 	}
@@ -115,7 +117,12 @@ func (v *view) waitForServer(m *model.Machine, format string, args ...any) model
 	if failed && m.UpToDate() {
 		unblock += "; if a change of the spec is the cause, set the spec back instead"
 	}
+	remedies := []model.WaitRemedy{model.RemedyRepairServer}
+	if failed && !v.keepsOnlyMachine() {
+		remedies = append(remedies, model.RemedyDeleteMachine)
+	}
 	return model.Wait{
+		Cause: model.CauseUnhealthy, Remedies: remedies,
 		Message: fmt.Sprintf(format, args...), Recheck: shortly, NeedsOperator: failed,
 		Blockers: []model.Blocker{machineBlocker(m, unblock)},
 	}

@@ -56,10 +56,14 @@ func (v *view) hasNoSpareHost() bool { return v.ControlPlane.Replicas+v.ControlP
 // repairAdvice says what to do about a server that stays unhealthy. The deletion of the only
 // server needs a second host, can't be taken back, and ends all changes in place.
 func (v *view) repairAdvice() string {
-	if v.ControlPlane.InPlace != model.InPlaceNever && len(v.machines) == 1 {
+	if v.keepsOnlyMachine() {
 		return "repair the server (docs/operate/in-place.md); do not delete the only Machine without a second host"
 	}
 	return "repair the server, or delete its Machine"
+}
+
+func (v *view) keepsOnlyMachine() bool {
+	return v.ControlPlane.InPlace != model.InPlaceNever && len(v.machines) == 1
 }
 
 // isReplaced reports whether a change reaches a server by a replacement.
@@ -175,18 +179,23 @@ func hostSays(m *model.Machine) string {
 // changeWait is a wait for the current step of a change.
 func (v *view) changeWait(m *model.Machine, message, unblock string) model.Wait {
 	w := model.Wait{
+		Cause:   model.CauseWork,
 		Machine: m.Name, Message: message, Recheck: shortly,
 		Blockers: []model.Blocker{{Kind: "Machine", Name: m.Name, Since: v.Now.Add(-m.Change.For), Unblock: unblock}},
 	}
 	if m.Paused {
 		w.Blockers[0].Unblock = unpause
-		return forOperator(w)
+		return forOperator(w, model.CauseHold, model.RemedyResume)
 	}
 	return w
 }
 
-// forOperator returns the wait as one that only an operator ends.
-func forOperator(w model.Wait) model.Wait {
-	w.NeedsOperator, w.Recheck = true, later
-	return w
+// forOperator returns the wait as one that only an operator ends. A hold stays a hold: no other remedy works before its end.
+func forOperator(w model.Wait, cause model.WaitCause, remedies ...model.WaitRemedy) model.Wait {
+	w.NeedsOperator = true
+	w.Recheck = later
+	if w.Cause == model.CauseHold {
+		return w
+	}
+	return w.Because(cause, remedies...)
 }

@@ -2,13 +2,17 @@ package plan
 
 import "github.com/drover-project/drover/internal/model"
 
+// RestartAllServersForRotation is the name of the rule below.
+const RestartAllServersForRotation = "restart_all_servers_for_rotation"
+
 // restartAllServersForRotation ends a round. Earlier rules restart the servers, and replace those that have failed.
 var restartAllServersForRotation = Rule{
-	Name:    "restart_all_servers_for_rotation",
-	Why:     "A server keeps its certificates, keys and token until RKE2 restarts.",
-	Next:    "the next round begins, or the workers restart",
-	Options: []string{"repair the server that the message names, or delete its Machine"},
-	exempt:  true,
+	Name:     RestartAllServersForRotation,
+	Activity: Rotating,
+	Why:      "A server keeps its certificates, keys and token until RKE2 restarts.",
+	Next:     "the next round begins, or the workers restart",
+	Options:  []string{"repair the server that the message names, or delete its Machine"},
+	exempt:   true,
 	decide: func(v *view) (model.Decision, bool) {
 		if !v.inStep(model.RotationRestart) {
 			return pass()
@@ -33,19 +37,22 @@ func (v *view) notRestarted(m *model.Machine) model.Wait {
 	switch {
 	case m.Paused:
 		w.Blockers[0].Unblock = unpause
+		return forOperator(w, model.CauseHold, model.RemedyResume)
 	case w.NeedsOperator:
-		w.Blockers[0].Unblock = v.wayOutOfRotation(m)
+		advice, remedies := v.wayOutOfRotation(m)
+		w.Blockers[0].Unblock = advice
+		return forOperator(w, model.CauseUnhealthy, remedies...)
 	default:
 		return w
 	}
-	return forOperator(w)
 }
 
 // wayOutOfRotation says what ends the wait for a server that does not restart or come back. In a critical step, only a
 // server that is unreachable can leave without a replacement.
-func (v *view) wayOutOfRotation(m *model.Machine) string {
+func (v *view) wayOutOfRotation(m *model.Machine) (string, []model.WaitRemedy) {
 	if v.isSpare(m) && (!v.isCritical() || v.Unreachable(m)) {
-		return restartByHand + ", or delete the Machine: Drover replaces the server"
+		return restartByHand + ", or delete the Machine: Drover replaces the server", []model.WaitRemedy{model.RemedyRestartServer, model.RemedyDeleteMachine}
 	}
-	return restartByHand + ", or restore a snapshot; do not delete the Machine, because no replacement could join"
+	return restartByHand + ", or restore a snapshot; do not delete the Machine, because no replacement could join",
+		[]model.WaitRemedy{model.RemedyRestartServer, model.RemedyRestore}
 }

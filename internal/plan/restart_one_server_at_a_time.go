@@ -7,13 +7,17 @@ import (
 	"github.com/drover-project/drover/internal/model"
 )
 
+// RestartOneServerAtATime is the name of the rule below.
+const RestartOneServerAtATime = "restart_one_server_at_a_time"
+
 // restartOneServerAtATime chooses the server that restarts next. The following rules look
 // only at that server.
 var restartOneServerAtATime = Rule{
-	Name:    "restart_one_server_at_a_time",
-	Why:     "Each server that restarts costs tolerance for failures; two at once can cost the quorum.",
-	Next:    "load balancers stop sending clients to the server",
-	Options: []string{"repair the servers with unhealthy members, or delete their Machines", "end the pause of a Machine that is marked as restarting"},
+	Name:     RestartOneServerAtATime,
+	Activity: Restarting,
+	Why:      "Each server that restarts costs tolerance for failures; two at once can cost the quorum.",
+	Next:     "load balancers stop sending clients to the server",
+	Options:  []string{"repair the servers with unhealthy members, or delete their Machines", "end the pause of a Machine that is marked as restarting"},
 	decide: func(v *view) (model.Decision, bool) {
 		candidates := v.toChange()
 		if len(candidates) == 0 || v.announced() != nil {

@@ -2,12 +2,16 @@ package plan
 
 import "github.com/drover-project/drover/internal/model"
 
+// RestartServer is the name of the rule below.
+const RestartServer = "restart_server"
+
 // restartServer is the last step that Drover takes. The host does the rest alone.
 var restartServer = Rule{
-	Name:    "restart_server",
-	Why:     "RKE2 reads its version and its configuration only when the service starts.",
-	Next:    "the host applies the change, restarts RKE2 and reports the result",
-	Options: []string{"no action is needed"},
+	Name:     RestartServer,
+	Activity: Restarting,
+	Why:      "RKE2 reads its version and its configuration only when the service starts.",
+	Next:     "the host applies the change, restarts RKE2 and reports the result",
+	Options:  []string{"no action is needed"},
 	decide: func(v *view) (model.Decision, bool) {
 		if m := v.announced(); m != nil {
 			return do(model.RestartServer{Machine: m.Name})

@@ -11,9 +11,10 @@ const RestartWorkersOneAtATime = "restart_workers_one_at_a_time"
 
 // restartWorkersOneAtATime restarts the workers after the servers, and completes the rotation.
 var restartWorkersOneAtATime = Rule{
-	Name: RestartWorkersOneAtATime,
-	Why:  "Only a healthy worker proves that the new certificates or the new token work. Without that proof, a fault would reach all workers.",
-	Next: "the rotation is completed after the last worker",
+	Name:     RestartWorkersOneAtATime,
+	Activity: Rotating,
+	Why:      "Only a healthy worker proves that the new certificates or the new token work. Without that proof, a fault would reach all workers.",
+	Next:     "the rotation is completed after the last worker",
 	Options: []string{
 		"repair the worker, or delete its Machine",
 		"to leave out a worker, add the annotation rke2.controlplane.cluster.x-k8s.io/skip-rotation to its Node",
@@ -24,14 +25,15 @@ var restartWorkersOneAtATime = Rule{
 			return pass()
 		}
 		r, workers := v.Rotation, v.Rotation.Workers.Value
-		w := model.Wait{Recheck: shortly, Blockers: []model.Blocker{{Kind: "Node", Name: workers.Node, Unblock: "wait until the worker is healthy"}}}
+		w := model.Wait{Cause: model.CauseWork, Recheck: shortly, Blockers: []model.Blocker{{Kind: "Node", Name: workers.Node, Unblock: "wait until the worker is healthy"}}}
 		switch {
 		case !r.Workers.Known:
-			return wait(v.rotationWait(fmt.Sprintf("rotation %s can't read the workers: %s", r.Name, r.Workers.Reason), "wait until the workload API responds"))
+			w = v.rotationWait(fmt.Sprintf("rotation %s can't read the workers: %s", r.Name, r.Workers.Reason), "wait until the workload API responds")
+			return wait(w.Because(model.CauseUnreachable, model.RemedyReconnect))
 		case workers.Problem != "":
 			w.Message = fmt.Sprintf("rotation %s waits for the worker %s: %s", r.Name, workers.Node, workers.Problem)
 			w.Blockers[0].Unblock = "repair the worker, delete its Machine, or leave out the worker (docs/operate/rotation.md)"
-			return wait(forOperator(w))
+			return wait(forOperator(w, model.CauseFailed, model.RemedyRepairWorker))
 		case workers.Busy:
 			w.Message = fmt.Sprintf("RKE2 restarts on the worker %s for rotation %s (workers left: %d)", workers.Node, r.Name, workers.Left)
 			return wait(w)

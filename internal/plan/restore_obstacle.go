@@ -56,12 +56,12 @@ func (v *view) restoreBlocker() (model.Wait, bool) {
 		if m.Paused {
 			w := v.restoreWait(fmt.Sprintf("Machine %s is paused and can't be deleted", m.Name), unpause)
 			w.Blockers[0].Kind, w.Blockers[0].Name = "Machine", m.Name
-			return w, true
+			return w.Because(model.CauseHold, model.RemedyResume), true
 		}
 	}
 	if w, blocked := v.cannotCreateRestored(); blocked {
 		w.NeedsOperator = true
-		return w, true
+		return w.Because(model.CausePrerequisite, model.RemedyCorrectBlocker), true
 	}
 	if data := v.Cluster.BootstrapData; !data.Known {
 		return v.prerequisiteWait("the bootstrap data of the new server could not be rendered: "+data.Reason, "wait until everything that the spec refers to can be read"), true
@@ -71,7 +71,7 @@ func (v *view) restoreBlocker() (model.Wait, bool) {
 	case !writes.Known:
 		w := v.restoreWait("a dry run of the writes of the restore has failed: "+writes.Reason, "wait until the management cluster and its webhooks respond")
 		w.NeedsOperator = false
-		return w, true
+		return w.Because(model.CauseUnreachable, model.RemedyReconnect), true
 	case !writes.Value:
 		return v.restoreWait("the management cluster refuses a write that the restore needs: "+writes.Reason, "allow the write, or delete the RKE2Restore"), true
 	}

@@ -6,10 +6,14 @@ import (
 	"github.com/drover-project/drover/internal/model"
 )
 
+// ResumeUndoneDeletion is the name of the rule below.
+const ResumeUndoneDeletion = "resume_undone_deletion"
+
 // resumeUndoneDeletion deletes the Machines again that were being deleted in another management cluster. The hooks are
 // restored before, so the server leaves from the first step.
 var resumeUndoneDeletion = Rule{
-	Name: "resume_undone_deletion",
+	Name:     ResumeUndoneDeletion,
+	Activity: Removing,
 	Why: "A move to another management cluster undoes deletions. A server that is drained, or has lost its etcd member, " +
 		"would otherwise stay while another server leaves.",
 	Next:    "the Machine is deleted again, and the server leaves from the first step",
@@ -22,6 +26,7 @@ var resumeUndoneDeletion = Rule{
 			// A move also loses the name of the Node, and a Machine without a Node is not drained.
 			if m.NodeName == "" && !m.NodeAbsent && !m.HostGone() {
 				return wait(model.Wait{
+					Cause: model.CauseUnreachable, Remedies: []model.WaitRemedy{model.RemedyReconnect},
 					Message:  fmt.Sprintf("Machine %s was being deleted before a move, and is not deleted again until its Node is known", m.Name),
 					Blockers: []model.Blocker{machineBlocker(m, "wait until the workload API responds")},
 					Recheck:  shortly,

@@ -93,13 +93,13 @@ const restartByHand = "run systemctl restart rke2-server on the host (docs/opera
 // unsettled returns a wait unless exactly the desired servers exist, and all of them can restart.
 func (v *view) unsettled() (model.Wait, bool) {
 	waitFor := func(m *model.Machine, state, unblock string) (model.Wait, bool) {
-		return model.Wait{Message: fmt.Sprintf("Machine %s %s", m.Name, state), Blockers: []model.Blocker{machineBlocker(m, unblock)}, Recheck: later}, true
+		return model.Wait{Cause: model.CauseWork, Message: fmt.Sprintf("Machine %s %s", m.Name, state), Blockers: []model.Blocker{machineBlocker(m, unblock)}, Recheck: later}, true
 	}
 	for _, m := range v.machines {
 		switch {
 		case m.Paused:
 			w, _ := waitFor(m, "is paused", unpause)
-			return forOperator(w), true
+			return forOperator(w, model.CauseHold, model.RemedyResume), true
 		case m.Deleting, m.Unhealthy != nil:
 			return waitFor(m, "is being deleted, or is marked as unhealthy", "wait until the server is replaced or healthy")
 		case m.Restarting():
@@ -116,6 +116,7 @@ func (v *view) unsettled() (model.Wait, bool) {
 	}
 	if len(v.machines) != v.ControlPlane.Replicas {
 		return model.Wait{
+			Cause:    model.CauseWork,
 			Message:  fmt.Sprintf("the control plane has %d of %d servers", len(v.machines), v.ControlPlane.Replicas),
 			Blockers: []model.Blocker{v.controlPlaneBlocker("wait until the desired servers exist")},
 		}, true
@@ -136,12 +137,13 @@ func (v *view) foreignServers() (model.Wait, bool) {
 		return model.Wait{}, false
 	}
 	message := fmt.Sprintf("%s %s does not belong to the control plane, so Drover can't restart that server", blockers[0].Kind, blockers[0].Name)
-	return forOperator(model.Wait{Message: message, Blockers: blockers}), true
+	return forOperator(model.Wait{Message: message, Blockers: blockers}, model.CausePrerequisite, model.RemedyCorrectBlocker), true
 }
 
 // rotationWait is a wait whose blocker is the RKE2Rotation.
 func (v *view) rotationWait(message, unblock string) model.Wait {
 	return model.Wait{
+		Cause:   model.CauseWork,
 		Message: message, Recheck: shortly,
 		Blockers: []model.Blocker{{Kind: string(model.RotationOperation), Name: v.Rotation.Name, Unblock: unblock}},
 	}

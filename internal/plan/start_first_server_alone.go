@@ -7,11 +7,15 @@ import (
 	"github.com/drover-project/drover/internal/model"
 )
 
+// StartFirstServerAlone is the name of the rule below.
+const StartFirstServerAlone = "start_first_server_alone"
+
 // startFirstServerAlone creates the server that starts the cluster, once.
 var startFirstServerAlone = Rule{
-	Name: "start_first_server_alone",
-	Why:  "Two first servers would be two clusters with one name.",
-	Next: "the other servers join one after the other",
+	Name:     StartFirstServerAlone,
+	Activity: Adding,
+	Why:      "Two first servers would be two clusters with one name.",
+	Next:     "the other servers join one after the other",
 	Options: []string{
 		"check the first Machine: the bootstrap log (journalctl -u rke2-server, /var/log/cloud-init-output.log)",
 		"delete a Machine that never comes up; another first server is created",

@@ -6,12 +6,17 @@ import (
 	"github.com/drover-project/drover/internal/model"
 )
 
+// StartRestoredServer is the name of the rule below.
+const StartRestoredServer = "start_restored_server"
+
 // startRestoredServer creates the one server that starts with the restored data,
 // and replaces the server if the server never starts.
 var startRestoredServer = Rule{
-	Name: "start_restored_server",
-	Why:  "Two servers that start with the restored data would be two clusters with one name.",
-	Next: "the Nodes of former servers are deleted; then the other servers join one after the other",
+	Name:     StartRestoredServer,
+	Activity: Restoring,
+	Patience: stepPatience,
+	Why:      "Two servers that start with the restored data would be two clusters with one name.",
+	Next:     "the Nodes of former servers are deleted; then the other servers join one after the other",
 	Options: []string{
 		"check the Machine: the bootstrap log (/run/cluster-api/bootstrap.log, journalctl -u rke2-server)",
 		"delete a Machine that never starts; Drover creates another one",
@@ -38,6 +43,7 @@ var startRestoredServer = Rule{
 			w.Blockers[0].Unblock += "; the condition BootstrapConfigReady shows a problem with the bootstrap data"
 		}
 		w.Blockers[0].Unblock += "; " + supersede
+		w.Remedies = append(w.Remedies, model.RemedyRestore)
 		return wait(w)
 	},
 }

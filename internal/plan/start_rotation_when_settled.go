@@ -13,9 +13,10 @@ const StartRotationWhenSettled = "start_rotation_when_settled"
 // startRotationWhenSettled begins a rotation, also between two servers of a rollout. A rotation that can't
 // begin restricts nothing, so its wait is added to the decision of another rule.
 var startRotationWhenSettled = Rule{
-	Name: StartRotationWhenSettled,
-	Why:  "A rotation restarts every server, and can't be canceled after its start. A cluster with a problem has no tolerance for that.",
-	Next: "all hosts prepare the restart",
+	Name:     StartRotationWhenSettled,
+	Activity: Rotating,
+	Why:      "A rotation restarts every server, and can't be canceled after its start. A cluster with a problem has no tolerance for that.",
+	Next:     "all hosts prepare the restart",
 	Options: []string{
 		"correct what the message names: the rotation then starts by itself",
 		"to cancel the rotation, delete the RKE2Rotation: nothing has changed",
@@ -35,7 +36,8 @@ func (v *view) rotationHeld() []model.Wait {
 		return nil
 	}
 	if r := v.Rotation; r.Started { // the record is lost
-		w := forOperator(v.rotationWait(r.Possible.Reason, "create the record again, or end the rotation (docs/operate/rotation.md)"))
+		w := forOperator(v.rotationWait(r.Possible.Reason, "create the record again, or end the rotation (docs/operate/rotation.md)"),
+			model.CauseFailed, model.RemedyCorrectBlocker)
 		w.Rule, w.Recheck = StartRotationWhenSettled, later
 		return []model.Wait{w}
 	}
@@ -57,9 +59,10 @@ func (v *view) cannotBeginRound() (model.Wait, bool) {
 	case !possible.Known:
 		w := v.rotationWait(possible.Reason, "wait until the cluster responds")
 		w.Recheck = later
-		return w, true
+		return w.Because(model.CauseUnreachable, model.RemedyReconnect), true
 	case !possible.Value:
-		return forOperator(v.rotationWait(possible.Reason, "correct the cause, or delete the RKE2Rotation")), true
+		return forOperator(v.rotationWait(possible.Reason, "correct the cause, or delete the RKE2Rotation"),
+			model.CausePrerequisite, model.RemedyCorrectBlocker), true
 	default:
 		return v.lacksConsent()
 	}
@@ -88,5 +91,5 @@ func (v *view) lacksConsent() (model.Wait, bool) {
 	if !v.Rotation.Started {
 		unblock += ", or delete the RKE2Rotation"
 	}
-	return forOperator(v.rotationWait(outage, unblock)), outage != ""
+	return forOperator(v.rotationWait(outage, unblock), model.CauseConfirmation, model.RemedyAcceptOutage), outage != ""
 }

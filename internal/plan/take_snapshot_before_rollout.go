@@ -6,15 +6,20 @@ import (
 	"github.com/drover-project/drover/internal/model"
 )
 
+// TakeSnapshotBeforeRollout is the name of the rule below.
+const TakeSnapshotBeforeRollout = "take_snapshot_before_rollout"
+
 // takeSnapshotBeforeRollout replaces and restarts no server for a change before the snapshot is
 // available that the control plane requires. The rule comes right before the rules
 // that begin a restart or a replacement: missing, surplus and failed servers need no snapshot.
 // No snapshot is taken as long as the rollout can't begin, because the data would
 // be old when the rollout begins.
 var takeSnapshotBeforeRollout = Rule{
-	Name: "take_snapshot_before_rollout",
-	Why:  "If a change damages the data of the cluster, only a snapshot from before the change restores the data.",
-	Next: "outdated servers are replaced or changed in place, one after the other",
+	Name:     TakeSnapshotBeforeRollout,
+	Activity: RollingOut,
+	Patience: transferPatience,
+	Why:      "If a change damages the data of the cluster, only a snapshot from before the change restores the data.",
+	Next:     "outdated servers are replaced or changed in place, one after the other",
 	Options: []string{
 		"check the condition Available of the RKE2Snapshot, and the bucket: spec.serverConfig.etcd.backupConfig.s3 of the control plane",
 		"to continue without a snapshot, remove spec.rollout.snapshotBefore from the control plane",
@@ -38,10 +43,19 @@ var takeSnapshotBeforeRollout = Rule{
 			format = "no server restarts before snapshot %s is available: %s"
 		}
 		return wait(model.Wait{
+			Cause: snapshotCause(s), Remedies: []model.WaitRemedy{model.RemedyCorrectBlocker, model.RemedySkipSnapshot},
 			Message:       fmt.Sprintf(format, s.Name, s.Available.Reason),
 			Blockers:      []model.Blocker{{Kind: "RKE2Snapshot", Name: s.Name, Unblock: "wait until the snapshot is in the bucket, or remove spec.rollout.snapshotBefore from the control plane"}},
 			NeedsOperator: s.Available.Known,
 			Recheck:       later,
 		})
 	},
+}
+
+// snapshotCause is for a snapshot that was requested and is not available.
+func snapshotCause(s *model.RolloutSnapshot) model.WaitCause {
+	if s.Available.Known {
+		return model.CauseFailing
+	}
+	return model.CauseWork
 }

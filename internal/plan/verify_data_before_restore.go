@@ -6,12 +6,17 @@ import (
 	"github.com/drover-project/drover/internal/model"
 )
 
+// VerifyDataBeforeRestore is the name of the rule below.
+const VerifyDataBeforeRestore = "verify_data_before_restore"
+
 // verifyDataBeforeRestore deletes no server before a copy of the data is known to
 // be complete and usable.
 var verifyDataBeforeRestore = Rule{
-	Name: "verify_data_before_restore",
-	Why:  "A snapshot can be damaged, or belong to another token or release. The servers may hold the only other copy of the data.",
-	Next: "all servers are deleted, and a new server starts with the restored data",
+	Name:     VerifyDataBeforeRestore,
+	Activity: Restoring,
+	Patience: transferPatience,
+	Why:      "A snapshot can be damaged, or belong to another token or release. The servers may hold the only other copy of the data.",
+	Next:     "all servers are deleted, and a new server starts with the restored data",
 	Options: []string{
 		"before the start, delete the RKE2Restore to cancel the restore or to choose other data: spec.source is immutable",
 		"after the start, " + supersede,
@@ -24,12 +29,14 @@ var verifyDataBeforeRestore = Rule{
 			return pass()
 		}
 		correct, await := "correct what the message names, or delete the RKE2Restore", "wait until Drover has verified the data"
+		remedies := []model.WaitRemedy{model.RemedyCorrectBlocker}
 		if r.Started {
+			remedies = append(remedies, model.RemedyRestore)
 			correct, await = "correct what the message names; "+supersede, await+"; "+supersede
 		}
 		switch {
 		case r.Problem != "":
-			return wait(v.restoreWait(r.Problem, correct))
+			return wait(v.restoreWait(r.Problem, correct).Because(model.CausePrerequisite, remedies...))
 		case r.Copy.Known && r.Copy.Value:
 			return pass()
 		case r.Copy.Known:
@@ -37,11 +44,14 @@ var verifyDataBeforeRestore = Rule{
 				correct = "if the file is wrong, delete the RKE2Restore and create it with the right spec.source (kubectl get rke2snapshots -n " +
 					v.ControlPlane.Namespace + " lists the files); if the cause is the bucket, its credentials or another object, correct that object"
 			}
-			return wait(v.restoreWait("the data are not verified: "+r.Copy.Reason, correct))
+			return wait(v.restoreWait("the data are not verified: "+r.Copy.Reason, correct).Because(model.CausePrerequisite, remedies...))
 		}
 		w := v.restoreWait(r.Copy.Reason, await)
 		w.NeedsOperator = false
-		return wait(w)
+		if wasVerified := !r.TakenAt.IsZero(); wasVerified {
+			return wait(w.Because(model.CauseUnreachable, remedies...))
+		}
+		return wait(w.Because(model.CauseWork, remedies...))
 	},
 }
 
@@ -54,6 +64,7 @@ func (v *view) restoreWait(reason, unblock string) model.Wait {
 		unblock += " (create the next RKE2Restore before you delete this one, or an empty cluster starts)"
 	}
 	return model.Wait{
+		Cause: model.CausePrerequisite, Remedies: []model.WaitRemedy{model.RemedyCorrectBlocker},
 		Message:       fmt.Sprintf("restore %s of %s: %s", v.Restore.Name, v.Restore.Source, reason),
 		Blockers:      []model.Blocker{{Kind: "RKE2Restore", Name: v.Restore.Name, Unblock: unblock}},
 		NeedsOperator: true,

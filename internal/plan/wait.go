@@ -28,7 +28,7 @@ func machineBlocker(m *model.Machine, unblock string) model.Blocker {
 func memberBlockers(members []model.Member, unblock string) []model.Blocker {
 	out := make([]model.Blocker, 0, len(members))
 	for _, m := range members {
-		out = append(out, model.Blocker{Kind: "etcd member", Name: m.Label(), Since: m.Answers.At, Unblock: unblock})
+		out = append(out, model.Blocker{Kind: model.BlockerMember, Name: m.Label(), Since: m.Answers.At, Unblock: unblock})
 	}
 	return out
 }
@@ -54,6 +54,7 @@ func (v *view) unknownMembers(machine, what string) model.Wait {
 		reason = "the list was not read yet"
 	}
 	return v.withoutRoute(model.Wait{
+		Cause: model.CauseUnreachable, Remedies: []model.WaitRemedy{model.RemedyReconnect},
 		Machine: machine,
 		Message: fmt.Sprintf("%s: etcd's member list is unknown (%s)", what, reason),
 		Blockers: []model.Blocker{{
@@ -70,7 +71,10 @@ func (v *view) quorumBlocked(machine, what string, verdict quorum.Verdict) model
 	if len(blockers) == 0 {
 		blockers = []model.Blocker{v.controlPlaneBlocker("add a server")}
 	}
-	return model.Wait{Machine: machine, Message: what + ": " + verdict.Why, Blockers: blockers, Recheck: shortly}
+	return model.Wait{
+		Cause: model.CauseUnhealthy, Remedies: []model.WaitRemedy{model.RemedyRepairServer, model.RemedyDeleteMachine},
+		Machine: machine, Message: what + ": " + verdict.Why, Blockers: blockers, Recheck: shortly,
+	}
 }
 
 // detail is the Machine controller's own text about a deletion, for messages.

@@ -20,9 +20,10 @@ const (
 // waitForCharts holds the next healthy server of a change in place. The first server does not wait,
 // and neither does an unhealthy server, because the change may be the repair.
 var waitForCharts = Rule{
-	Name: WaitForCharts,
-	Why:  "The first server with a new release upgrades RKE2's charts for the whole cluster, also the network plugin. A restart meanwhile would add a second outage.",
-	Next: "the next server restarts",
+	Name:     WaitForCharts,
+	Activity: RollingOut,
+	Why:      "The first server with a new release upgrades RKE2's charts for the whole cluster, also the network plugin. A restart meanwhile would add a second outage.",
+	Next:     "the next server restarts",
 	Options: []string{
 		"correct what the message names, such as an image that can't be pulled",
 		"to continue without a chart, add its name to the annotation rke2.controlplane.cluster.x-k8s.io/ignored-charts of the control plane",
@@ -37,6 +38,7 @@ var waitForCharts = Rule{
 			return pass()
 		}
 		w := model.Wait{
+			Cause:   model.CauseWork,
 			Message: fmt.Sprintf("the next server waits for HelmChart %s: %s", chart.Name, chart.Problem), Recheck: chartsRecheck,
 			Blockers: []model.Blocker{{Kind: "HelmChart", Name: chart.Name, Since: v.Now.Add(-chart.For), Unblock: "wait until the chart is rolled out"}},
 		}
@@ -50,6 +52,6 @@ var waitForCharts = Rule{
 		if chart.Name != "" {
 			w.Blockers[0].Unblock = "correct the cause, or ignore the chart (docs/operate/in-place.md)"
 		}
-		return wait(forOperator(w))
+		return wait(forOperator(w, model.CauseOverdue, model.RemedyCorrectBlocker))
 	},
 }

@@ -8,13 +8,17 @@ import (
 	"github.com/drover-project/drover/internal/quorum"
 )
 
+// WaitForEndpoint is the name of the rule below.
+const WaitForEndpoint = "wait_for_endpoint"
+
 // waitForEndpoint begins no drain and no further change while Drover reads the cluster at the address of a server. A
 // replacement, the move of a virtual IP and the release of a drained server go on: each may bring the endpoint back.
 var waitForEndpoint = Rule{
-	Name: "wait_for_endpoint",
-	Why:  "The Machine controller drains through the control-plane endpoint. Without the endpoint, the timeout of a drain passes, and no pod is evicted.",
-	Step: LoadBalancers,
-	Next: "the Machine controller drains the Node",
+	Name:     WaitForEndpoint,
+	Activity: Removing,
+	Why:      "The Machine controller drains through the control-plane endpoint. Without the endpoint, the timeout of a drain passes, and no pod is evicted.",
+	Step:     LoadBalancers,
+	Next:     "the Machine controller drains the Node",
 	Options: []string{
 		"check that the load balancer has a healthy server whose Machine is not being deleted (docs/operate/load-balancers.md)",
 		"if a virtual IP is on a server whose API server does not work, stop the program that keeps the address there",
@@ -33,7 +37,10 @@ var waitForEndpoint = Rule{
 		if m != nil && !slices.ContainsFunc(v.staying, servesAPI) {
 			return v.replace(m, quorum.Verdict{Why: "the control-plane endpoint does not respond, and no working server stays"})
 		}
-		w := model.Wait{Message: "nothing is changed", NeedsOperator: v.outageLasts(), Recheck: shortly}
+		w := model.Wait{
+			Cause: model.CauseEndpoint, Remedies: []model.WaitRemedy{model.RemedyReconnect},
+			Message: "nothing is changed", NeedsOperator: v.outageLasts(), Recheck: shortly,
+		}
 		if m != nil {
 			w.Machine, w.Message = m.Name, "Machine "+m.Name+" is not drained"
 		}
@@ -64,7 +71,7 @@ func (v *view) withoutRoute(w model.Wait) model.Wait {
 	w.NeedsOperator = w.NeedsOperator || allDeleted || v.outageLasts()
 	w.Blockers = append(w.Blockers, v.endpointBlocker("if a server still runs, let the endpoint lead to that server, "+
 		"or allow connections from the management cluster to port 6443 of the servers (docs/operate/load-balancers.md)"))
-	return w
+	return w.Because(model.CauseEndpoint, model.RemedyReconnect)
 }
 
 func (v *view) endpointBlocker(unblock string) model.Blocker {

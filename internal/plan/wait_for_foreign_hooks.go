@@ -6,13 +6,17 @@ import (
 	"github.com/drover-project/drover/internal/model"
 )
 
+// WaitForForeignHooks is the name of the rule below.
+const WaitForForeignHooks = "wait_for_foreign_hooks"
+
 // waitForForeignHooks lets the owners of all other hooks finish before the
 // kubelet loses the API: a backup hook needs a working node.
 var waitForForeignHooks = Rule{
-	Name: "wait_for_foreign_hooks",
-	Why:  "The owner of another hook may still need the node. Without the etcd member, the node can't reach the API.",
-	Step: Drain,
-	Next: "another voter leads and the member is removed",
+	Name:     WaitForForeignHooks,
+	Activity: Removing,
+	Why:      "The owner of another hook may still need the node. Without the etcd member, the node can't reach the API.",
+	Step:     Drain,
+	Next:     "another voter leads and the member is removed",
 	Options: []string{
 		"ask the owner of the hook; the value of the annotation names the owner",
 		"if the owner is gone for good: kubectl annotate machine NAME pre-terminate.delete.hook.machine.cluster.x-k8s.io/HOOK-",
@@ -23,6 +27,7 @@ var waitForForeignHooks = Rule{
 			return pass()
 		}
 		return wait(model.Wait{
+			Cause: model.CauseForeignHook, Remedies: []model.WaitRemedy{model.RemedyCorrectBlocker},
 			Machine:       m.Name,
 			Message:       fmt.Sprintf("Machine %s waits for foreign pre-terminate hooks: %s", m.Name, hookNames(m.ForeignPreTerminate)),
 			Blockers:      []model.Blocker{machineBlocker(m, "wait until the owners of the hooks remove the annotations")},

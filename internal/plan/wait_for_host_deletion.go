@@ -8,13 +8,18 @@ import (
 	"github.com/drover-project/drover/internal/quorum"
 )
 
+// WaitForHostDeletion is the name of the rule below.
+const WaitForHostDeletion = "wait_for_host_deletion"
+
 // waitForHostDeletion waits for a Machine that has passed our hooks. The next one
 // may not begin before that host is gone.
 var waitForHostDeletion = Rule{
-	Name: "wait_for_host_deletion",
-	Why:  "Until the host is deleted, the server may still serve clients or join again. Two servers must never leave at the same time.",
-	Step: Destruction,
-	Next: "the Machine and its Node are gone, and the next server may leave",
+	Name:     WaitForHostDeletion,
+	Activity: Removing,
+	Patience: stepPatience,
+	Why:      "Until the host is deleted, the server may still serve clients or join again. Two servers must never leave at the same time.",
+	Step:     Destruction,
+	Next:     "the Machine and its Node are gone, and the next server may leave",
 	Options: []string{
 		"check the conditions of the infrastructure machine: they show what the provider waits for",
 		"check the log of the infrastructure provider, which must remove its finalizer",
@@ -42,6 +47,7 @@ var waitForHostDeletion = Rule{
 			message += detail(m)
 		}
 		return wait(model.Wait{
+			Cause: model.CauseHostDeletion, Remedies: []model.WaitRemedy{model.RemedyCheckInfrastructure},
 			Machine:  m.Name,
 			Message:  message,
 			Recheck:  recheck,

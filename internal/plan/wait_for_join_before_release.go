@@ -9,16 +9,20 @@ import (
 	"github.com/drover-project/drover/internal/quorum"
 )
 
+// WaitForJoinBeforeRelease is the name of the rule below.
+const WaitForJoinBeforeRelease = "wait_for_join_before_release"
+
 // waitForJoinBeforeRelease holds a server that was deleted while joining, if the
 // cluster could not lose the server again: between the release of the Machine and
 // the end of its host, the server can become a voter. Once etcd lists the member,
 // the server leaves like every other. A server that does not join soon is kept out by a
 // placeholder (ADR 23).
 var waitForJoinBeforeRelease = Rule{
-	Name: "wait_for_join_before_release",
-	Why:  "A server that is released while joining can become a voter before the host is deleted, which costs the quorum.",
-	Step: MemberRemoval,
-	Next: "the Machine is released while a placeholder in etcd prevents a join; a server that joins before is removed like every other",
+	Name:     WaitForJoinBeforeRelease,
+	Activity: Removing,
+	Why:      "A server that is released while joining can become a voter before the host is deleted, which costs the quorum.",
+	Step:     MemberRemoval,
+	Next:     "the Machine is released while a placeholder in etcd prevents a join; a server that joins before is removed like every other",
 	Options: []string{
 		"no action is needed while all etcd members are healthy",
 		"do not stop the host, and do not delete the infrastructure machine of a host that runs: the server may become a voter at any moment",
@@ -28,7 +32,7 @@ var waitForJoinBeforeRelease = Rule{
 		if v.stage != drained || !v.ControlPlane.HasMembers() || !v.Etcd.Members.Known || !v.mayJoin(m) || v.Etcd.Placeholder != 0 {
 			return pass()
 		}
-		w := model.Wait{Machine: m.Name, Recheck: min(v.joinTimeLeft(m), shortly)}
+		w := model.Wait{Cause: model.CauseWork, Machine: m.Name, Recheck: min(v.joinTimeLeft(m), shortly)}
 		if other := v.removalOfAnother(m); other != nil {
 			w.Message = fmt.Sprintf("Machine %s was deleted while joining, and waits until RKE2 has removed the etcd member of Machine %s: the cluster must not lose both", m.Name, other.Name)
 			w.Blockers = []model.Blocker{v.removalBlocker(other)}

@@ -6,13 +6,17 @@ import (
 	"github.com/drover-project/drover/internal/model"
 )
 
+// WaitForOverdueRestart is the name of the rule below.
+const WaitForOverdueRestart = "wait_for_overdue_restart"
+
 // waitForOverdueRestart ends the protection of a server whose restart takes too long. A
 // task reports through the API server of its own host, so a bad change can prevent every
 // result. The rules for failed and marked servers come before this rule.
 var waitForOverdueRestart = Rule{
-	Name: "wait_for_overdue_restart",
-	Why:  "A host whose API server does not start can't report. The server needs a repair or a replacement, and no other server may restart.",
-	Next: "the change ends when the host reports, or when the Machine is deleted",
+	Name:     WaitForOverdueRestart,
+	Activity: Restarting,
+	Why:      "A host whose API server does not start can't report. The server needs a repair or a replacement, and no other server may restart.",
+	Next:     "the change ends when the host reports, or when the Machine is deleted",
 	Options: []string{
 		"check RKE2 on the host: journalctl -u rke2-server (docs/operate/in-place.md)",
 		"if the other servers have quorum, delete the Machine; never delete the Machine of the only server",
@@ -26,7 +30,9 @@ var waitForOverdueRestart = Rule{
 		if m == nil || !m.Change.Overdue {
 			return pass()
 		}
-		w := forOperator(v.changeWait(m, fmt.Sprintf("the host of Machine %s has not reported the result of its restart in time%s", m.Name, hostSays(m)), v.wayOut(m)))
+		advice, remedies := v.wayOut(m)
+		w := forOperator(v.changeWait(m, fmt.Sprintf("the host of Machine %s has not reported the result of its restart in time%s", m.Name, hostSays(m)), advice),
+			model.CauseOverdue, remedies...)
 		if m.Change.Desired || m.Paused || m.Deleting || v.isHealthy(m) || !v.isSpare(m) {
 			return wait(w)
 		}
@@ -38,16 +44,18 @@ var waitForOverdueRestart = Rule{
 }
 
 // wayOut says what ends the wait for a server that has not come back from its restart.
-func (v *view) wayOut(m *model.Machine) string {
+func (v *view) wayOut(m *model.Machine) (string, []model.WaitRemedy) {
 	const repair = "repair RKE2 on the host (docs/operate/in-place.md)"
 	switch {
 	case m.RestartDue && v.rotating():
 		return v.wayOutOfRotation(m)
 	case !v.isSpare(m) && v.ControlPlane.Datastore != model.External:
-		return repair + ", or restore a snapshot (docs/operate/restore.md); do not delete the Machine, because etcd needs its member"
+		return repair + ", or restore a snapshot (docs/operate/restore.md); do not delete the Machine, because etcd needs its member",
+			[]model.WaitRemedy{model.RemedyRepairServer, model.RemedyRestore}
 	case m.Change.Desired:
-		return repair + ", or delete the Machine; if the change is the cause, set the spec back first"
+		return repair + ", or delete the Machine; if the change is the cause, set the spec back first",
+			[]model.WaitRemedy{model.RemedyRepairServer, model.RemedyChangeSpec, model.RemedyDeleteMachine}
 	default:
-		return repair + ", or delete the Machine: Drover replaces the server"
+		return repair + ", or delete the Machine: Drover replaces the server", []model.WaitRemedy{model.RemedyRepairServer, model.RemedyDeleteMachine}
 	}
 }

@@ -12,10 +12,11 @@ const WaitForRestart = "wait_for_restart"
 // waitForRestart lets no server join or leave until the host has reported. The rule comes
 // before all rules that need etcd or the workload API, which the only server takes along.
 var waitForRestart = Rule{
-	Name:    WaitForRestart,
-	Why:     "Until its host reports, a restarting server can go down at any moment. A join or a removal at that time can cost the quorum.",
-	Next:    "the change ends when the host has reported and the server is healthy",
-	Options: []string{"a restart that has begun can't be canceled; check the host if it does not report within spec.rollout.inPlace.healthTimeoutSeconds"},
+	Name:     WaitForRestart,
+	Activity: Restarting,
+	Why:      "Until its host reports, a restarting server can go down at any moment. A join or a removal at that time can cost the quorum.",
+	Next:     "the change ends when the host has reported and the server is healthy",
+	Options:  []string{"a restart that has begun can't be canceled; check the host if it does not report within spec.rollout.inPlace.healthTimeoutSeconds"},
 	decide: func(v *view) (model.Decision, bool) {
 		m := v.switching()
 		if m == nil || m.Change.Overdue {
@@ -23,7 +24,7 @@ var waitForRestart = Rule{
 		}
 		if m.Change.Late {
 			return wait(forOperator(v.changeWait(m, fmt.Sprintf("the host of Machine %s has not reported, although its time for a healthy RKE2 has passed%s", m.Name, hostSays(m)),
-				"check the host: journalctl -u drover-task -u rke2-server (docs/operate/in-place.md)")))
+				"check the host: journalctl -u drover-task -u rke2-server (docs/operate/in-place.md)"), model.CauseOverdue, model.RemedyRepairServer))
 		}
 		message := fmt.Sprintf("Machine %s applies the change and restarts RKE2", m.Name)
 		if v.isAlone() {

@@ -9,9 +9,10 @@ const WaitForRolloutPlace = "wait_for_rollout_place"
 // waitForRolloutPlace comes after all rules that hold a rollout, so that only a rollout that would begin now
 // takes a place.
 var waitForRolloutPlace = Rule{
-	Name: WaitForRolloutPlace,
-	Why:  "One commit can change all clusters at once. With a limit of concurrent rollouts, a bad change reaches only that many clusters.",
-	Next: "the control plane takes a place, and outdated servers are replaced or changed in place",
+	Name:     WaitForRolloutPlace,
+	Activity: RollingOut,
+	Why:      "One commit can change all clusters at once. With a limit of concurrent rollouts, a bad change reaches only that many clusters.",
+	Next:     "the control plane takes a place, and outdated servers are replaced or changed in place",
 	Options: []string{
 		"kubectl drover status -A shows the rollouts that have a place; a rollout that is stuck keeps its place until you repair or revert the rollout",
 		"to get a place sooner, set the annotation rke2.controlplane.cluster.x-k8s.io/rollout-order to a lower number; with the value unlimited, no place is needed",
@@ -25,6 +26,7 @@ var waitForRolloutPlace = Rule{
 			return do(model.TakePlace{})
 		}
 		return wait(model.Wait{
+			Cause:   model.CauseQueue,
 			Message: "the rollout waits for a place among the concurrent rollouts",
 			Blockers: []model.Blocker{{
 				Kind: "flag", Name: "--max-concurrent-rollouts",

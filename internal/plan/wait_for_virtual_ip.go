@@ -10,13 +10,17 @@ import (
 // Lease. Every running kube-vip has taken the Lease by then.
 const unrenewedTerms = 3
 
+// WaitForVirtualIP is the name of the rule below.
+const WaitForVirtualIP = "wait_for_virtual_ip"
+
 // waitForVirtualIP holds a server before its API server stops, until the server has dropped the address of kube-vip.
 // A server that restarts comes back with the address, and therefore does not wait for an heir.
 var waitForVirtualIP = Rule{
-	Name: "wait_for_virtual_ip",
-	Why:  "If the address of kube-vip is on a server whose API server stops, no client reaches the cluster.",
-	Step: Quorum,
-	Next: "another voter leads, then the member is removed or RKE2 restarts",
+	Name:     WaitForVirtualIP,
+	Activity: Removing,
+	Why:      "If the address of kube-vip is on a server whose API server stops, no client reaches the cluster.",
+	Step:     Quorum,
+	Next:     "another voter leads, then the member is removed or RKE2 restarts",
 	Options: []string{
 		"check the pods of kube-vip on the other servers, and their logs",
 		`to go on although clients may lose the endpoint, set the annotation rke2.controlplane.cluster.x-k8s.io/load-balancer-exclusion: "false" on the control plane`,
@@ -43,7 +47,7 @@ var waitForVirtualIP = Rule{
 			return v.awaitHeir(m)
 		case !v.holdsVirtualIP(m) && vip.HeldFor < settle:
 			why := fmt.Sprintf("a previous holder has %s to drop the address", vip.Duration)
-			return wait(v.virtualIPWait(m, why, v.leaseBlocker("no action is needed")))
+			return wait(v.virtualIPWait(m, why, v.leaseBlocker("no action is needed")).Because(model.CauseWork))
 		default:
 			return pass()
 		}
@@ -72,7 +76,7 @@ func (v *view) awaitHeir(m *model.Machine) (model.Decision, bool) {
 	if vip.Returns >= maxReturns {
 		why := fmt.Sprintf("the address has returned to the server %d times", vip.Returns)
 		unblock := "repair kube-vip on the other servers, then remove the annotation controlplane.cluster.x-k8s.io/moved-from from the Lease"
-		return wait(forOperator(v.virtualIPWait(m, why, v.leaseBlocker(unblock))))
+		return wait(forOperator(v.virtualIPWait(m, why, v.leaseBlocker(unblock)), model.CauseEndpoint, model.RemedyReconnect))
 	}
 	w := v.virtualIPWait(m, "the server holds the address, and kube-vip runs on no other healthy server",
 		v.leaseBlocker("wait until kube-vip runs on another server; if no pod starts there, run kube-vip as a DaemonSet on all servers"))
@@ -82,6 +86,7 @@ func (v *view) awaitHeir(m *model.Machine) (model.Decision, bool) {
 
 func (v *view) virtualIPWait(m *model.Machine, why string, blocker model.Blocker) model.Wait {
 	return model.Wait{
+		Cause: model.CauseEndpoint, Remedies: []model.WaitRemedy{model.RemedyReconnect},
 		Machine: m.Name, Message: fmt.Sprintf("Machine %s waits for the virtual IP: %s", m.Name, why),
 		Blockers: []model.Blocker{blocker}, Recheck: shortly,
 	}

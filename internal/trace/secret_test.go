@@ -37,7 +37,7 @@ var texts = []string{
 	"Fact.Reason",
 	"Hook.Name", "Hook.Owner",
 	"Machine.Addresses", "Machine.Components", "Machine.Detail", "Machine.FailureDomain", "Machine.Name", "Machine.NodeName", "Machine.Obstacles", "Machine.Outdated",
-	"Machine.Phase", "Machine.Runs", "Machine.UID", "Machine.Version",
+	"Machine.PendingPods", "Machine.Phase", "Machine.Runs", "Machine.UID", "Machine.Version",
 	"Member.Alarms", "Member.Machine", "Member.Name", "Member.Node", "Member.NodeReady", "Member.Path", "Member.PeerURLs", "Member.Version",
 	"MoveLeader.FromName", "MoveLeader.ToName",
 	"MoveVirtualIP.From", "MoveVirtualIP.To",
@@ -62,7 +62,7 @@ var texts = []string{
 	"TakeSnapshot.Snapshot",
 	"VirtualIP.Candidates", "VirtualIP.Holder", "VirtualIP.Identity", "VirtualIP.Lease", "VirtualIP.Namespace", "VirtualIP.Problem", "VirtualIP.Term",
 	"VirtualIP.Unmanaged",
-	"Wait.Machine", "Wait.Message", "Wait.Rule",
+	"Wait.Cause", "Wait.Machine", "Wait.Message", "Wait.Remedies", "Wait.Rule",
 }
 
 func TestEveryTextIsKnown(t *testing.T) {

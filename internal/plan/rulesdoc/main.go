@@ -34,6 +34,10 @@ func main() {
 
 func write(b *strings.Builder, r plan.Rule) {
 	fmt.Fprintf(b, "## %s\n\n%s\n\n", r.Name, r.Why)
+	fmt.Fprintf(b, "- Activity: %s.\n", r.Activity)
+	if r.Patience != 0 {
+		fmt.Fprintf(b, "- Needs an operator after %.0f minutes without progress.\n", r.Patience.Minutes())
+	}
 	if r.Step != 0 {
 		fmt.Fprintf(b, "- Step %d of %d of a leaving server: %s.\n", r.Step, plan.Steps, r.Step)
 	}
