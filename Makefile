@@ -154,8 +154,8 @@ go-install-test: ## Install both programs from the last commit with `go install`
 generate: $(BIN)/controller-gen $(BIN)/crd-ref-docs ## Generate deep copies, CRDs, webhook configurations and the references from the Go code
 	cd api && $(BIN)/controller-gen object crd:crdVersions=v1 paths=./bootstrap/... paths=./controlplane/... output:crd:artifacts:config=../config/crd/bases
 	cd lab/api && $(BIN)/controller-gen object crd:crdVersions=v1 paths=./v1beta2/... output:crd:artifacts:config=crds
-	$(BIN)/controller-gen webhook paths=./internal/admission/bootstrap/... output:webhook:artifacts:config=config/webhook/bootstrap
-	$(BIN)/controller-gen webhook paths=./internal/admission/controlplane/... output:webhook:artifacts:config=config/webhook/control-plane
+	$(BIN)/controller-gen webhook paths=./internal/webhook/admission/bootstrap/... output:webhook:artifacts:config=config/webhook/bootstrap
+	$(BIN)/controller-gen webhook paths=./internal/webhook/admission/controlplane/... output:webhook:artifacts:config=config/webhook/control-plane
 	$(BIN)/crd-ref-docs --log-level=ERROR --source-path=api --config=docs/reference/generator.yaml --templates-dir=docs/reference/templates \
 		--renderer=markdown --output-path=docs/reference/api.md
 	go run ./internal/plan/rulesdoc >$(BIN)/rules.md && mv $(BIN)/rules.md docs/rules.md
@@ -263,7 +263,7 @@ FUZZTIME ?= 60s
 fuzz: ## Convert arbitrary objects between the API versions and render arbitrary content, for FUZZTIME each
 	go test ./internal/render -run '^$$' -fuzz '^FuzzCloudConfig$$' -fuzztime $(FUZZTIME)
 	go test ./internal/render -run '^$$' -fuzz '^FuzzIgnition$$' -fuzztime $(FUZZTIME)
-	go test ./internal/conversion -run TestRoundTrip -count=1 -timeout 0 -v -args -fuzz-time $(FUZZTIME)
+	go test ./internal/webhook/conversion -run TestRoundTrip -count=1 -timeout 0 -v -args -fuzz-time $(FUZZTIME)
 
 .PHONY: explore
 explore: ## Walk all states of larger control planes than the tests do, and write the table in docs/explored.md

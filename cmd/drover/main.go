@@ -21,7 +21,7 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/drover-project/drover/internal/buildinfo"
-	"github.com/drover-project/drover/internal/controller"
+	"github.com/drover-project/drover/internal/manager"
 )
 
 func main() {
@@ -78,7 +78,7 @@ func run(ctx context.Context, args []string) error {
 }
 
 // manage runs the manager until ctx ends and all controllers have stopped.
-func manage(ctx context.Context, s settings, options controller.Options) error {
+func manage(ctx context.Context, s settings, options manager.Options) error {
 	config, err := ctrl.GetConfig()
 	if err != nil {
 		return fmt.Errorf("failed to find the management cluster: %w; set --kubeconfig or run Drover in the management cluster", err)
@@ -88,7 +88,7 @@ func manage(ctx context.Context, s settings, options controller.Options) error {
 	if err := mergeWorkloadHosts(config); err != nil {
 		return err
 	}
-	mgr, err := controller.New(ctx, config, options)
+	mgr, err := manager.New(ctx, config, options)
 	if err != nil {
 		return err
 	}

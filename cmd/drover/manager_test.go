@@ -16,7 +16,7 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/internal/controller"
+	"github.com/drover-project/drover/internal/manager"
 	"github.com/drover-project/drover/internal/trace"
 	"github.com/drover-project/drover/test/apiserver"
 )
@@ -37,7 +37,7 @@ func TestMain(m *testing.M) {
 func TestDecisionsOfAManagerAreKept(t *testing.T) {
 	g := NewWithT(t)
 	server := apiserver.Start(t, apiserver.Options{Kinds: []apiserver.Kinds{apiserver.Drover, apiserver.ClusterAPI}})
-	scheme, err := controller.Scheme()
+	scheme, err := manager.Scheme()
 	g.Expect(err).NotTo(HaveOccurred())
 	api, err := server.Client(scheme)
 	g.Expect(err).NotTo(HaveOccurred())

@@ -15,8 +15,8 @@ import (
 	capiflags "sigs.k8s.io/cluster-api/util/flags"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
-	"github.com/drover-project/drover/internal/bootstrapdata"
-	"github.com/drover-project/drover/internal/controller"
+	"github.com/drover-project/drover/internal/bootstrap/bootstrapdata"
+	"github.com/drover-project/drover/internal/manager"
 	"github.com/drover-project/drover/internal/workload"
 )
 
@@ -42,7 +42,7 @@ type settings struct {
 	leaseDuration time.Duration
 	renewDeadline time.Duration
 	retryPeriod   time.Duration
-	webhooks      controller.Webhooks
+	webhooks      manager.Webhooks
 	extension     bool
 	skipMigration []string
 	decisionTrace string
@@ -137,18 +137,18 @@ func (s *settings) startLogging() error {
 }
 
 // options validates the flags and converts them into the options of the manager.
-func (s *settings) options(rest []string) (controller.Options, error) {
+func (s *settings) options(rest []string) (manager.Options, error) {
 	if len(rest) > 0 {
-		return controller.Options{}, fmt.Errorf("unexpected argument %q: drover takes flags only", rest[0])
+		return manager.Options{}, fmt.Errorf("unexpected argument %q: drover takes flags only", rest[0])
 	}
 	if s.concurrency < 1 || s.clusters < 1 {
-		return controller.Options{}, fmt.Errorf("--concurrency and --clustercache-concurrency must be at least 1")
+		return manager.Options{}, fmt.Errorf("--concurrency and --clustercache-concurrency must be at least 1")
 	}
 	tlsOptions, metrics, err := capiflags.GetManagerOptions(s.diagnostics)
 	if err != nil {
-		return controller.Options{}, fmt.Errorf("diagnostics flags: %w", err)
+		return manager.Options{}, fmt.Errorf("diagnostics flags: %w", err)
 	}
-	o := controller.Options{
+	o := manager.Options{
 		Namespace:          s.namespace,
 		WatchFilter:        s.watchFilter,
 		Concurrency:        s.concurrency,
@@ -161,7 +161,7 @@ func (s *settings) options(rest []string) (controller.Options, error) {
 		Webhooks:           s.webhooks,
 		RuntimeExtension:   s.extension,
 		Metrics:            *metrics,
-		LeaderElection: controller.LeaderElection{
+		LeaderElection: manager.LeaderElection{
 			Enabled:       s.leaderElect,
 			Namespace:     os.Getenv("POD_NAMESPACE"),
 			LeaseDuration: s.leaseDuration,
@@ -172,7 +172,7 @@ func (s *settings) options(rest []string) (controller.Options, error) {
 	o.DataLimits = bootstrapdata.DefaultLimits()
 	for kind, bytes := range s.dataLimits {
 		if bytes < 0 {
-			return controller.Options{}, fmt.Errorf("--bootstrap-data-limit: %s=%d is invalid: use a number of bytes, or 0 for no limit", kind, bytes)
+			return manager.Options{}, fmt.Errorf("--bootstrap-data-limit: %s=%d is invalid: use a number of bytes, or 0 for no limit", kind, bytes)
 		}
 		o.DataLimits[kind] = bytes
 	}
@@ -189,7 +189,7 @@ func (s *settings) options(rest []string) (controller.Options, error) {
 }
 
 // setProviders enables the providers, and validates the flags that need one of them.
-func (s *settings) setProviders(o *controller.Options) error {
+func (s *settings) setProviders(o *manager.Options) error {
 	switch s.provider {
 	case bootstrapProvider:
 		o.Bootstrap = true
@@ -209,7 +209,7 @@ func (s *settings) setProviders(o *controller.Options) error {
 	return nil
 }
 
-func (s *settings) setRollouts(o *controller.Options) error {
+func (s *settings) setRollouts(o *manager.Options) error {
 	if s.rollouts < 0 {
 		return fmt.Errorf("--max-concurrent-rollouts %d is invalid: use a number of control planes, or 0 for no limit", s.rollouts)
 	}
@@ -220,7 +220,7 @@ func (s *settings) setRollouts(o *controller.Options) error {
 	return nil
 }
 
-func (s *settings) setCloudRole(o *controller.Options) error {
+func (s *settings) setCloudRole(o *manager.Options) error {
 	if err := o.CloudRole.Restrict(s.cloudRole); err != nil {
 		return fmt.Errorf("--allow-cloud-role: %w", err)
 	}
@@ -228,7 +228,7 @@ func (s *settings) setCloudRole(o *controller.Options) error {
 }
 
 // setTimes validates and sets the intervals and timeouts.
-func (s *settings) setTimes(o *controller.Options) error {
+func (s *settings) setTimes(o *manager.Options) error {
 	if s.syncPeriod < 0 {
 		return fmt.Errorf("--sync-period %s is invalid: the interval must not be negative", s.syncPeriod)
 	}

@@ -19,11 +19,11 @@ import (
 	"sigs.k8s.io/cluster-api/controllers/crdmigrator"
 	"sigs.k8s.io/yaml"
 
-	"github.com/drover-project/drover/internal/bootstrapdata"
-	"github.com/drover-project/drover/internal/controller"
+	"github.com/drover-project/drover/internal/bootstrap/bootstrapdata"
+	"github.com/drover-project/drover/internal/manager"
 )
 
-func parse(args ...string) (controller.Options, error) {
+func parse(args ...string) (manager.Options, error) {
 	f := pflag.NewFlagSet("drover", pflag.ContinueOnError)
 	f.SetOutput(io.Discard)
 	f.SetNormalizeFunc(cliflag.WordSepNormalizeFunc)
@@ -31,7 +31,7 @@ func parse(args ...string) (controller.Options, error) {
 	var s settings
 	s.addTo(f)
 	if err := f.Parse(args); err != nil {
-		return controller.Options{}, err
+		return manager.Options{}, err
 	}
 	return s.options(f.Args())
 }
@@ -79,7 +79,7 @@ func TestCloudRole(t *testing.T) {
 	for arg, patterns := range map[string][]string{
 		"--v=0": {"*"}, "--allow-cloud-role=": nil, "--allow-cloud-role=none": nil, "--allow-cloud-role=a,b/s3.example/*": {"a", "b/s3.example/*"},
 	} {
-		var want controller.Options
+		var want manager.Options
 		if err := want.CloudRole.Restrict(patterns); err != nil {
 			t.Fatal(err)
 		}

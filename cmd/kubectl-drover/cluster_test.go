@@ -22,6 +22,7 @@ import (
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
 	"github.com/drover-project/drover/internal/plugin/explain"
+	"github.com/drover-project/drover/internal/plugin/inspect"
 	"github.com/drover-project/drover/internal/workload/clustertest"
 	"github.com/drover-project/drover/test/apiserver"
 )
@@ -99,8 +100,8 @@ func (w *fixture) plan(t *testing.T) {
 	))
 
 	out.Reset()
-	g.Expect((&planning{proposal: proposal{version: "v1.36.4+rke2r1", replicas: ptr.To[int32](5)}, clusterFlags: clusterFlags{output: output{format: "json"}}}).run(t.Context(), w.session(), &out)).To(Succeed())
-	var got outlook
+	g.Expect((&planning{proposal: inspect.Proposal{Version: "v1.36.4+rke2r1", Replicas: ptr.To[int32](5)}, clusterFlags: clusterFlags{output: output{format: "json"}}}).run(t.Context(), w.session(), &out)).To(Succeed())
+	var got inspect.Outlook
 	g.Expect(json.Unmarshal(out.Bytes(), &got)).To(Succeed())
 	g.Expect(got.Changes).To(ConsistOf("spec.version: v1.36.3+rke2r1 -> v1.36.4+rke2r1", "spec.replicas: 3 -> 5"))
 	g.Expect(got.Totals.Created).To(Equal(5))
@@ -110,12 +111,12 @@ func (w *fixture) plan(t *testing.T) {
 		"v1.38.0+rke2r1": "", "v1.35.1+rke2r1": "a downgrade from", "v1.36": "not an RKE2 release",
 	} {
 		out.Reset()
-		err := (&planning{proposal: proposal{version: version}}).run(t.Context(), w.session(), &out)
+		err := (&planning{proposal: inspect.Proposal{Version: version}}).run(t.Context(), w.session(), &out)
 		g.Expect(err).To(MatchError(errBlocked), version)
 		g.Expect(out.String()).To(And(ContainSubstring("REFUSED: spec.version"), ContainSubstring(why), Not(ContainSubstring("new-1"))), version)
 	}
 	out.Reset()
-	g.Expect((&planning{proposal: proposal{replicas: ptr.To[int32](0)}}).run(t.Context(), w.session(), &out)).To(MatchError(errBlocked))
+	g.Expect((&planning{proposal: inspect.Proposal{Replicas: ptr.To[int32](0)}}).run(t.Context(), w.session(), &out)).To(MatchError(errBlocked))
 
 	// The change must not be stored.
 	stored := &controlplanev1.RKE2ControlPlane{}
@@ -196,7 +197,7 @@ func (w *fixture) withNoRights(t *testing.T) {
 func (w *fixture) paused(t *testing.T) {
 	g := NewWithT(t)
 	w.set(t, func() { w.cluster.Spec.Paused = ptr.To(true) })
-	result, err := w.session().explain(t.Context())
+	result, err := w.session().Explain(t.Context())
 	g.Expect(err).NotTo(HaveOccurred())
 	g.Expect(result.State).To(Equal(explain.Paused))
 	g.Expect(result.Paused).To(ConsistOf("Cluster demo/c has spec.paused: true"))
@@ -249,7 +250,7 @@ func (w *fixture) watch(t *testing.T) {
 func (w *fixture) hostRemains(t *testing.T) {
 	g := NewWithT(t)
 	w.release(w.servers[0])
-	result, err := w.session().explain(t.Context())
+	result, err := w.session().Explain(t.Context())
 	g.Expect(err).NotTo(HaveOccurred())
 	g.Expect(result.Leaving.Step).To(Equal(plan.Destruction))
 	g.Expect(result.Obstacles).To(ContainElement(And(HaveField("Kind", "LabMachine"), HaveField("Why", "finalizer lab.example.com/host"))))
@@ -288,7 +289,7 @@ func TestExitCodes(t *testing.T) {
 // No output of the plugin controls a terminal.
 func TestOutputStaysText(t *testing.T) {
 	const message = "red\x1b[31m\x7f\u009b\u202e\U000e0001é"
-	g, result := NewWithT(t), outlook{Warnings: []string{message + "\nnext"}}
+	g, result := NewWithT(t), inspect.Outlook{Warnings: []string{message + "\nnext"}}
 	result.Waits = []model.Wait{{Message: message}}
 	controls := func(text string) bool {
 		return strings.ContainsFunc(text, func(r rune) bool { return r != '\n' && !unicode.IsGraphic(r) })
@@ -298,7 +299,7 @@ func TestOutputStaysText(t *testing.T) {
 	g.Expect((&output{format: "json"}).write(&encoded, result)).To(Succeed())
 	g.Expect([]string{text.String(), encoded.String(), errorText(errors.New(message))}).To(HaveEach(And(ContainSubstring("é"), Not(Satisfy(controls)))))
 	g.Expect(text.String()).To(ContainSubstring("é next\n"))
-	var decoded outlook
+	var decoded inspect.Outlook
 	g.Expect(json.Unmarshal(encoded.Bytes(), &decoded)).To(Succeed())
 	g.Expect(decoded.Warnings).To(Equal(result.Warnings))
 }

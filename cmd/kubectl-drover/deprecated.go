@@ -12,6 +12,7 @@ import (
 	"github.com/drover-project/drover/internal/plan"
 	"github.com/drover-project/drover/internal/plugin/explain"
 	"github.com/drover-project/drover/internal/plugin/forecast"
+	"github.com/drover-project/drover/internal/plugin/inspect"
 )
 
 // Former names of flags, with today's names.
@@ -111,7 +112,7 @@ type (
 	}
 
 	outlookJSON struct {
-		outlook
+		inspect.Outlook
 		Totals totalsJSON     `json:"totals"`
 		Waits  []planWaitJSON `json:"waits,omitzero"`
 	}
@@ -140,8 +141,8 @@ func explanationWithFormerKeys(e explain.Explanation) explanationJSON {
 	return out
 }
 
-func outlookWithFormerKeys(o outlook) outlookJSON {
-	out := outlookJSON{outlook: o, Totals: totalsJSON{o.Totals, o.Totals.RemovedByRKE2, o.Totals.RemovedByCall}}
+func outlookWithFormerKeys(o inspect.Outlook) outlookJSON {
+	out := outlookJSON{Outlook: o, Totals: totalsJSON{o.Totals, o.Totals.RemovedByRKE2, o.Totals.RemovedByCall}}
 	for _, w := range o.Waits {
 		out.Waits = append(out.Waits, planWaitJSON{w, w.NeedsOperator})
 	}

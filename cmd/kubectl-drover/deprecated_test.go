@@ -13,6 +13,7 @@ import (
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plugin/explain"
 	"github.com/drover-project/drover/internal/plugin/forecast"
+	"github.com/drover-project/drover/internal/plugin/inspect"
 )
 
 func TestFormerFlagsSetTodaysFlags(t *testing.T) {
@@ -98,7 +99,7 @@ func TestFormerKeysStandBesideTodays(t *testing.T) {
 		g.Expect(empty).NotTo(HaveKey(key))
 	}
 
-	got = asJSON(g, outlookWithFormerKeys(outlook{Forecast: forecast.Forecast{Totals: forecast.Totals{RemovedByRKE2: 2, RemovedByCall: 1}, Waits: []model.Wait{wait}}}))
+	got = asJSON(g, outlookWithFormerKeys(inspect.Outlook{Forecast: forecast.Forecast{Totals: forecast.Totals{RemovedByRKE2: 2, RemovedByCall: 1}, Waits: []model.Wait{wait}}}))
 	g.Expect(string(got["waits"])).To(MatchJSON(waits))
 	g.Expect(string(got["totals"])).To(MatchJSON(
 		`{"created": 0, "deleted": 0, "replaced": 0, "leaderMoves": 0, "removedByRKE2": 2, "askedRKE2": 2, "removedByCall": 1, "memberCalls": 1}`))

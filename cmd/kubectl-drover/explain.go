@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/drover-project/drover/internal/plugin/explain"
+	"github.com/drover-project/drover/internal/plugin/inspect"
 )
 
 // explaining holds the flags of explain.
@@ -33,7 +34,7 @@ never writes. If you may not read an object, the missing permission is listed, a
 
 ` + exitCodes,
 		Example: "  kubectl drover explain prod -n shop\n  kubectl drover explain prod --watch\n  kubectl drover explain prod -o json | jq -r .state",
-	}, func(ctx context.Context, s *session, out io.Writer) error {
+	}, func(ctx context.Context, s *inspect.Session, out io.Writer) error {
 		if e.watch {
 			return e.follow(ctx, s, out)
 		}
@@ -43,12 +44,10 @@ never writes. If you may not read an object, the missing permission is listed, a
 	return c
 }
 
-func (e *explaining) once(ctx context.Context, s *session, out io.Writer) error {
-	ctx, cancel := context.WithTimeout(ctx, lookTimeout(ctx))
-	defer cancel()
-	result, err := s.explain(ctx)
+func (e *explaining) once(ctx context.Context, s *inspect.Session, out io.Writer) error {
+	result, err := s.Explain(ctx)
 	if err != nil {
-		return lacking(fmt.Errorf("failed to explain the control plane: %w", err), s.denied.Denied())
+		return lacking(fmt.Errorf("failed to explain the control plane: %w", err), s.Denied.Denied())
 	}
 	if err := e.output.write(out, explanationWithFormerKeys(result)); err != nil {
 		return err
@@ -75,17 +74,17 @@ const pause = 2 * time.Second
 // last observation. On a terminal, the screen is redrawn. Elsewhere, an
 // Explanation is printed when more than durations have changed. An error is
 // printed once, and the observation is repeated.
-func (e *explaining) follow(ctx context.Context, s *session, out io.Writer) error {
+func (e *explaining) follow(ctx context.Context, s *inspect.Session, out io.Writer) error {
 	terminal := e.output.format == "" && isTerminal(out)
 	var last error
 	before := ""
 	for {
-		result, err := s.look(ctx)
+		result, err := s.Explain(ctx)
 		switch {
 		case ctx.Err() != nil:
 			return last
 		case err != nil:
-			last = lacking(fmt.Errorf("failed to explain the control plane: %w", err), s.denied.Denied())
+			last = lacking(fmt.Errorf("failed to explain the control plane: %w", err), s.Denied.Denied())
 			if text := errorText(last); text != before {
 				before = text
 				_, _ = io.WriteString(out, text)
@@ -105,13 +104,6 @@ func (e *explaining) follow(ctx context.Context, s *session, out io.Writer) erro
 		case <-time.After(pause):
 		}
 	}
-}
-
-// look returns one Explanation within lookTimeout.
-func (s *session) look(ctx context.Context) (explain.Explanation, error) {
-	ctx, cancel := context.WithTimeout(ctx, lookTimeout(ctx))
-	defer cancel()
-	return s.explain(ctx)
 }
 
 func (e *explaining) draw(out io.Writer, result explain.Explanation, terminal bool) error {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/drover-project/drover/internal/plugin/explain"
 	"github.com/drover-project/drover/internal/plugin/export"
 )
 
@@ -62,9 +63,9 @@ func (f *exportFlags) run(cmd *cobra.Command, cluster string) error {
 	if err != nil {
 		return err
 	}
-	collected, err := export.Collect(cmd.Context(), s.client, s.key)
+	collected, err := export.Collect(cmd.Context(), s.Client, s.Key)
 	if err != nil {
-		return lacking(err, s.denied.Denied())
+		return lacking(err, s.Denied.Denied())
 	}
 	content, err := collected.Encode(recipients)
 	if err != nil {
@@ -72,14 +73,14 @@ func (f *exportFlags) run(cmd *cobra.Command, cluster string) error {
 	}
 	var report strings.Builder
 	for _, warning := range collected.Warnings {
-		line(&report, "Warning: %s", warning)
+		explain.WriteLine(&report, "Warning: %s", warning)
 	}
 	if f.file == standardOutput {
 		_, err = cmd.OutOrStdout().Write(content)
 	} else {
 		err = export.WriteFile(f.file, content)
-		line(&report, "Wrote %d objects of Cluster %s to %s, %s.", len(collected.Objects), s.key, f.file, protection(recipients))
-		line(&report, "Keep the file outside of the management cluster. Export again after a rotation of the token.")
+		explain.WriteLine(&report, "Wrote %d objects of Cluster %s to %s, %s.", len(collected.Objects), s.Key, f.file, protection(recipients))
+		explain.WriteLine(&report, "Keep the file outside of the management cluster. Export again after a rotation of the token.")
 	}
 	if err != nil {
 		return err

@@ -23,6 +23,7 @@ import (
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/secrets"
+	"github.com/drover-project/drover/internal/plugin/inspect"
 	"github.com/drover-project/drover/internal/workload/clustertest"
 	"github.com/drover-project/drover/internal/workload/etcd"
 	"github.com/drover-project/drover/internal/workload/etcd/etcdtest"
@@ -218,16 +219,16 @@ func (w *fixture) release(m *clusterv1.Machine) {
 
 // session returns a session with all permissions, which reaches etcd without a
 // kubelet.
-func (w *fixture) session() *session {
+func (w *fixture) session() *inspect.Session {
 	w.Helper()
-	s, err := newSession(w.config, client.ObjectKey{Namespace: clustertest.Namespace, Name: "c"})
+	s, err := inspect.NewSession(w.config, client.ObjectKey{Namespace: clustertest.Namespace, Name: "c"})
 	w.g.Expect(err).NotTo(HaveOccurred())
-	s.connector.Routes = []etcd.Route{w.etcd.Route()}
+	s.Connector.Routes = []etcd.Route{w.etcd.Route()}
 	return s
 }
 
 // sessionWith is session with the permissions of a kubeconfig.
-func (w *fixture) sessionWith(kubeconfig string) *session {
+func (w *fixture) sessionWith(kubeconfig string) *inspect.Session {
 	w.Helper()
 	limited := *w
 	var err error

@@ -13,31 +13,31 @@ import (
 	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
-	"sigs.k8s.io/cluster-api/util/collections"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/internal/inplace"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plugin/explain"
 	"github.com/drover-project/drover/internal/plugin/forecast"
+	"github.com/drover-project/drover/internal/plugin/inspect"
+	"github.com/drover-project/drover/internal/restart"
 	"github.com/drover-project/drover/internal/workload/clustertest"
 )
 
 const manifestHead = "apiVersion: controlplane.cluster.x-k8s.io/v1beta2\nkind: RKE2ControlPlane\nmetadata: {name: cp}\n"
 
 // planned returns the JSON of a plan.
-func (w *fixture) planned(t *testing.T, p proposal, manifest string) (outlook, error) {
+func (w *fixture) planned(t *testing.T, p inspect.Proposal, manifest string) (inspect.Outlook, error) {
 	g := NewWithT(t)
 	var err error
 	if manifest != "" {
-		p.manifest, err = readManifest("-", strings.NewReader(manifest))
+		p.Manifest, err = readManifest("-", strings.NewReader(manifest))
 		g.Expect(err).NotTo(HaveOccurred())
 	}
 	var out bytes.Buffer
-	var got outlook
+	var got inspect.Outlook
 	err = (&planning{proposal: p, clusterFlags: clusterFlags{output: output{format: "json"}}}).run(t.Context(), w.session(), &out)
 	g.Expect(json.Unmarshal(out.Bytes(), &got)).To(Succeed(), "%v", err)
 	return got, err
@@ -56,26 +56,26 @@ func edit[T client.Object](t *testing.T, w *fixture, object T, change func(T)) {
 
 func (w *fixture) planInPlace(t *testing.T) {
 	g := NewWithT(t)
-	got, err := w.planned(t, proposal{inPlace: "Prefer"}, "")
+	got, err := w.planned(t, inspect.Proposal{InPlace: "Prefer"}, "")
 	g.Expect(err).NotTo(HaveOccurred())
 	g.Expect(got.Changes).To(ConsistOf("spec.rollout.inPlace.mode: Never -> Prefer"))
 	g.Expect(got.Totals).To(And(HaveField("ChangedInPlace", 3), HaveField("Deleted", 0)))
 	g.Expect(got.Servers).To(And(HaveLen(3), HaveEach(HaveField("Restart", Equal(&forecast.Restart{Reversible: true})))))
 
 	const newTemplate = "spec: {machineTemplate: {spec: {infrastructureRef: {name: t2}}}}\n"
-	got, err = w.planned(t, proposal{inPlace: "Prefer"}, manifestHead+newTemplate)
+	got, err = w.planned(t, inspect.Proposal{InPlace: "Prefer"}, manifestHead+newTemplate)
 	g.Expect(err).To(MatchError(errBlocked))
 	g.Expect(got.Waits[0].Message).To(ContainSubstring("LabMachineTemplate/t2 does not exist"))
-	got, err = w.planned(t, proposal{inPlace: "Prefer"}, manifestHead+newTemplate+"---\napiVersion: "+clustertest.InfraAPIVersion+"\nkind: LabMachineTemplate\nmetadata: {name: t2}\n")
+	got, err = w.planned(t, inspect.Proposal{InPlace: "Prefer"}, manifestHead+newTemplate+"---\napiVersion: "+clustertest.InfraAPIVersion+"\nkind: LabMachineTemplate\nmetadata: {name: t2}\n")
 	g.Expect(err).NotTo(HaveOccurred())
 	g.Expect(got.Totals).To(And(HaveField("ChangedInPlace", 0), HaveField("Replaced", 3)))
 	g.Expect(got.Servers).To(HaveEach(And(HaveField("Method", forecast.Replacement), HaveField("Reasons", ConsistOf(ContainSubstring("infrastructureRef"))))))
 
-	sc, err := w.session().load(t.Context())
+	sc, err := w.session().Load(t.Context())
 	g.Expect(err).NotTo(HaveOccurred())
 	sc.Machines["m1"].Annotations[clusterv1.ExcludeNodeDrainingAnnotation] = ""
 	servers := []forecast.Server{{Machine: "m0", Restart: &forecast.Restart{Drained: true}}, {Machine: "m1", Restart: &forecast.Restart{Drained: true}}}
-	w.session().skipDrains(t.Context(), sc, &forecast.Forecast{Servers: servers})
+	w.session().SkipDrains(t.Context(), sc, &forecast.Forecast{Servers: servers})
 	g.Expect(servers).To(HaveExactElements(HaveField("Restart.Drained", true), HaveField("Restart", Equal(&forecast.Restart{DrainSkipped: "the Machine is excluded from drains"}))))
 
 	kubeconfig, file := w.operator("planner", reading...), filepath.Join(t.TempDir(), "cp.yaml")
@@ -90,17 +90,17 @@ func (w *fixture) planInPlace(t *testing.T) {
 
 // record gives a Machine a desired change that has lasted for a while.
 func (w *fixture) record(t *testing.T, machine int, step model.ChangeStep, state model.ChangeState, age time.Duration, message string) {
-	sc, err := w.session().load(t.Context())
+	sc, err := w.session().Load(t.Context())
 	NewWithT(t).Expect(err).NotTo(HaveOccurred())
 	edit(t, w, w.servers[machine], func(m *clusterv1.Machine) {
 		_, to := desired.ServerStates(sc.ControlPlane, m, sc.Configs[m.Name])
-		m.Annotations[controlplanev1.ChangeAnnotation] = encoded(t, inplace.Record{
+		m.Annotations[controlplanev1.ChangeAnnotation] = encoded(t, restart.Record{
 			ID: "a", Step: step, State: state, Message: message, Since: metav1.NewTime(time.Now().Add(-age)), Version: newVersion, Digest: to.Digest(), HealthTimeoutSeconds: 600,
 		})
 	})
 }
 
-func encoded(t *testing.T, r inplace.Record) string {
+func encoded(t *testing.T, r restart.Record) string {
 	text, err := json.Marshal(r)
 	NewWithT(t).Expect(err).NotTo(HaveOccurred())
 	return string(text)
@@ -116,7 +116,7 @@ func (w *fixture) explainInPlace(t *testing.T) {
 		g := NewWithT(t)
 		w.cp.Status.Rollout = &controlplanev1.RolloutStatus{Pending: []controlplanev1.PendingReplacement{{Machine: "m2", Obstacles: []string{"spec.x needs a replacement"}}}}
 		w.status(w.cp)
-		e, err := w.sessionWith(kubeconfigs[0]).explain(t.Context())
+		e, err := w.sessionWith(kubeconfigs[0]).Explain(t.Context())
 		w.cp.Status.Rollout = nil
 		w.status(w.cp)
 		g.Expect(err).NotTo(HaveOccurred())
@@ -125,21 +125,21 @@ func (w *fixture) explainInPlace(t *testing.T) {
 	t.Run("a restart", func(t *testing.T) {
 		g := NewWithT(t)
 		w.record(t, 1, model.StepSwitch, model.ChangeRunning, 5*time.Minute, "")
-		e, err := w.session().explain(t.Context())
+		e, err := w.session().Explain(t.Context())
 		g.Expect(err).NotTo(HaveOccurred())
 		g.Expect(e.State).To(Equal(explain.InProgress))
 		g.Expect(e.Now.Sub(e.Changes[0].Since)).To(BeNumerically(">=", 5*time.Minute))
 		out, err := command(t, "explain", "c", "-n", clustertest.Namespace, "--kubeconfig", kubeconfigs[0])
 		g.Expect(err).To(MatchError(errInProgress), out)
 		g.Expect(out).To(And(ContainSubstring("In place    Machine m1, step Switch: RKE2 restarts (for "), ContainSubstring("[rule wait_for_restart]")))
-		got, err := w.planned(t, proposal{inPlace: "Never"}, "")
+		got, err := w.planned(t, inspect.Proposal{InPlace: "Never"}, "")
 		g.Expect(err).NotTo(HaveOccurred())
 		g.Expect(got.Totals).To(And(HaveField("ChangedInPlace", 1), HaveField("Replaced", 2)))
 	})
 	t.Run("an overdue restart", func(t *testing.T) {
 		g := NewWithT(t)
 		w.record(t, 1, model.StepSwitch, model.ChangeRunning, time.Hour, "")
-		e, err := w.session().explain(t.Context())
+		e, err := w.session().Explain(t.Context())
 		g.Expect(err).NotTo(HaveOccurred())
 		g.Expect(e).To(And(HaveField("State", explain.Blocked), HaveField("Changes", ConsistOf(HaveField("Overdue", true)))))
 	})
@@ -161,49 +161,17 @@ func (w *fixture) explainInPlace(t *testing.T) {
 		g.Expect((&planning{}).run(t.Context(), w.sessionWith(kubeconfigs[1]), &out)).To(MatchError(errBlocked))
 		g.Expect(out.String()).To(ContainSubstring("Warning: The plan may lack differences"))
 		// Without the RKE2Config, the digest of the desired state can't be computed.
-		v, err := w.sessionWith(kubeconfigs[1]).see(t.Context(), func(sc *scope.Scope) error {
+		v, err := w.sessionWith(kubeconfigs[1]).See(t.Context(), func(sc *scope.Scope) error {
 			sc.ControlPlane.Spec.AgentConfig.NodeLabels = []string{"a=b"}
 			return nil
 		})
 		g.Expect(err).NotTo(HaveOccurred())
-		g.Expect(v.snapshot.Machines[0].Change.Desired).To(BeTrue())
-		got, err := w.planned(t, proposal{}, "")
+		g.Expect(v.Observation.Machines[0].Change.Desired).To(BeTrue())
+		got, err := w.planned(t, inspect.Proposal{}, "")
 		g.Expect(err).To(MatchError(errBlocked))
 		g.Expect(got.Waits[0].Message).To(ContainSubstring("bad flag"))
-		got, err = w.planned(t, proposal{version: "v1.36.4+rke2r1"}, "")
+		got, err = w.planned(t, inspect.Proposal{Version: "v1.36.4+rke2r1"}, "")
 		g.Expect(err).NotTo(HaveOccurred())
 		g.Expect(got.Totals.ChangedInPlace).To(Equal(3))
 	})
-}
-
-// The plugin does not wait long for the API of the only server, unless the restart is overdue.
-func TestOnlyServerRestarts(t *testing.T) {
-	for name, tc := range map[string]struct {
-		step    model.ChangeStep
-		age     time.Duration
-		servers int
-		want    bool
-	}{
-		"restart": {model.StepSwitch, 0, 1, true}, "overdue": {model.StepSwitch, 9 * time.Hour, 1, false},
-		"prepare": {model.StepPrepare, 0, 1, false}, "two servers": {model.StepSwitch, 0, 2, false},
-	} {
-		r := inplace.Record{ID: "a", Step: tc.step, State: model.ChangeRunning, Since: metav1.NewTime(time.Now().Add(-tc.age)), HealthTimeoutSeconds: 7200}
-		sc := &scope.Scope{Machines: collections.New()}
-		for _, machine := range []string{"a", "b"}[:tc.servers] {
-			sc.Machines.Insert(&clusterv1.Machine{ObjectMeta: metav1.ObjectMeta{Name: machine, Annotations: map[string]string{controlplanev1.ChangeAnnotation: encoded(t, r)}}})
-		}
-		if got := onlyServerRestarts(sc); got != tc.want {
-			t.Errorf("%s: %v", name, got)
-		}
-	}
-}
-
-// Otherwise explain hides the wait for a failed change behind an action that the manager does not take.
-func TestFailedChangeIsNotOverdue(t *testing.T) {
-	cp := &controlplanev1.RKE2ControlPlane{}
-	cp.Status.Waits = []controlplanev1.Wait{{Rule: "wait_for_restarted_server", Machine: "m0", NeedsOperator: true}}
-	for _, skips := range []bool{true, false} {
-		m := &model.Machine{Name: "m0", Change: &model.Change{Step: model.StepSwitch, State: model.ChangeFailed, SkipsRemediation: skips}}
-		NewWithT(t).Expect(reportedOverdue(cp, m)).To(Equal(!skips))
-	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plugin/explain"
+	"github.com/drover-project/drover/internal/plugin/inspect"
 )
 
 // listing holds the flags of members.
@@ -29,19 +30,19 @@ Exit codes: 0 all members are healthy voters, 1 failure, 3 a member is joining, 
 	}, l.run)
 }
 
-func (l *listing) run(ctx context.Context, s *session, out io.Writer) error {
-	ctx, cancel := context.WithTimeout(ctx, lookTimeout(ctx))
+func (l *listing) run(ctx context.Context, s *inspect.Session, out io.Writer) error {
+	ctx, cancel := context.WithTimeout(ctx, inspect.LookTimeout(ctx))
 	defer cancel()
-	v, err := s.see(ctx, nil)
+	v, err := s.See(ctx, nil)
 	if err != nil {
-		return lacking(fmt.Errorf("failed to list members: %w", err), s.denied.Denied())
+		return lacking(fmt.Errorf("failed to list members: %w", err), s.Denied.Denied())
 	}
-	members := explain.MembersOf(v.snapshot, s.denied.Denied())
+	members := explain.MembersOf(v.Observation, s.Denied.Denied())
 	if err := l.output.write(out, members); err != nil {
 		return err
 	}
 	switch joining, unhealthy := members.Unsettled(); {
-	case v.snapshot.ControlPlane.Datastore == model.External:
+	case v.Observation.ControlPlane.Datastore == model.External:
 		return nil
 	case !members.Has, unhealthy:
 		return errBlocked

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/plugin/inspect"
 	"github.com/drover-project/drover/internal/plugin/operate"
 	"github.com/drover-project/drover/internal/plugin/permission"
 )
@@ -31,11 +32,11 @@ func operating(c *cobra.Command, options *operate.Options, run func(context.Cont
 			return err
 		}
 		denied := &permission.Recorder{}
-		inspector, err := newSession(config, key)
+		inspector, err := inspect.NewSession(config, key)
 		if err != nil {
 			return err
 		}
-		config.UserAgent = userAgent
+		config.UserAgent = inspect.UserAgent
 		denied.Watch(permission.Management, config)
 		var terminal io.Reader
 		if isTerminal(cmd.InOrStdin()) {
@@ -45,7 +46,7 @@ func operating(c *cobra.Command, options *operate.Options, run func(context.Cont
 		if err != nil {
 			return err
 		}
-		o.Inspect = inspector.inspect
+		o.Inspect = inspector.CheckRotation
 		err = run(cmd.Context(), o)
 		return lacking(err, denied.Denied())
 	}

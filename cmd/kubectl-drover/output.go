@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/drover-project/drover/internal/plugin/explain"
+	"github.com/drover-project/drover/internal/plugin/inspect"
 	"github.com/drover-project/drover/internal/workload"
 )
 
@@ -27,11 +28,11 @@ type clusterFlags struct {
 
 // command adds the flags, and runs the command with a session for the Cluster that
 // the argument names.
-func (f *clusterFlags) command(c *cobra.Command, run func(context.Context, *session, io.Writer) error) *cobra.Command {
+func (f *clusterFlags) command(c *cobra.Command, run func(context.Context, *inspect.Session, io.Writer) error) *cobra.Command {
 	f.access.add(c.Flags())
 	f.output.add(c.Flags())
 	// The first request to an API server includes the connection and the discovery.
-	f.timeouts.AddFlags(c.Flags(), defaultCall)
+	f.timeouts.AddFlags(c.Flags(), inspect.DefaultCall)
 	c.Args = cobra.ExactArgs(1)
 	c.RunE = func(cmd *cobra.Command, args []string) error {
 		if err := f.output.check(); err != nil {
@@ -96,7 +97,7 @@ func escaped(encoded string) string {
 func errorText(err error) string {
 	var b strings.Builder
 	for text := range strings.SplitSeq("Error: "+err.Error(), "\n") {
-		line(&b, "%s", text)
+		explain.WriteLine(&b, "%s", text)
 	}
 	return b.String()
 }

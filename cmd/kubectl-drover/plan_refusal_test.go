@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/plugin/inspect"
 )
 
 func (w *fixture) planRefuses(t *testing.T) {
@@ -29,24 +30,24 @@ func (w *fixture) planRefuses(t *testing.T) {
 		"serverConfig: {cni: weave}": "spec.serverConfig.cni",
 		"files: [{path: /a, contentFrom: {secret: {name: a, key: a}, configMap: {name: a, key: a}}}]": "Only configMap or secret",
 	} {
-		got, err := w.planned(t, proposal{}, manifestHead+"spec: {"+spec+"}")
+		got, err := w.planned(t, inspect.Proposal{}, manifestHead+"spec: {"+spec+"}")
 		g.Expect(err).To(MatchError(errBlocked), spec)
 		g.Expect(got.Refused).To(ContainElement(ContainSubstring(want)), spec)
 	}
 
-	got, _ := w.planned(t, proposal{replicas: before.Spec.Replicas}, manifestHead+"spec: {replicas: 0, "+days("[wednesday]")+"}")
+	got, _ := w.planned(t, inspect.Proposal{Replicas: before.Spec.Replicas}, manifestHead+"spec: {replicas: 0, "+days("[wednesday]")+"}")
 	g.Expect(got.Refused).To(BeEmpty())
 	g.Expect(got.Warnings).NotTo(ContainElement(ContainSubstring("kubectl apply may refuse")))
 	g.Expect(w.api.Get(t.Context(), client.ObjectKeyFromObject(w.cp), after)).To(Succeed())
 	g.Expect(after.ResourceVersion).To(Equal(before.ResourceVersion))
 
-	got, _ = w.planned(t, proposal{}, manifestHead+"spec: {rollout: {windows: []}}")
+	got, _ = w.planned(t, inspect.Proposal{}, manifestHead+"spec: {rollout: {windows: []}}")
 	g.Expect(got.Warnings).To(ContainElement(ContainSubstring("a rollout may begin at any time")))
 
 	viewer := w.sessionWith(w.operator("reader-of-all", rbacv1.PolicyRule{APIGroups: []string{"*"}, Resources: []string{"*"}, Verbs: []string{"get", "list"}}))
 	m, err := readManifest("-", strings.NewReader(manifestHead+"spec: {"+short+"}"))
 	g.Expect(err).NotTo(HaveOccurred())
 	var out bytes.Buffer
-	g.Expect((&planning{proposal: proposal{manifest: m}}).run(t.Context(), viewer, &out)).To(Succeed())
+	g.Expect((&planning{proposal: inspect.Proposal{Manifest: m}}).run(t.Context(), viewer, &out)).To(Succeed())
 	g.Expect(out.String()).To(ContainSubstring("a dry run needs the permission to patch"))
 }

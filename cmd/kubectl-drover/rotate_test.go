@@ -20,9 +20,10 @@ import (
 	"sigs.k8s.io/yaml"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/record"
 	"github.com/drover-project/drover/internal/model"
-	"github.com/drover-project/drover/internal/operation"
 	"github.com/drover-project/drover/internal/operation/progress"
+	"github.com/drover-project/drover/internal/plugin/inspect"
 	"github.com/drover-project/drover/internal/workload/clustertest"
 	"github.com/drover-project/drover/test/apiserver"
 )
@@ -65,7 +66,7 @@ func (w *fixture) planRenewal(t *testing.T) {
 		metav1.SetMetaDataAnnotation(&m.ObjectMeta, clusterv1.MachineCertificatesExpiryDateAnnotation, time.Now().Add(-time.Hour).Format(time.RFC3339))
 	})
 	var out bytes.Buffer
-	g.Expect((&planning{proposal: proposal{inPlace: "Prefer"}}).run(t.Context(), w.session(), &out)).To(Succeed())
+	g.Expect((&planning{proposal: inspect.Proposal{InPlace: "Prefer"}}).run(t.Context(), w.session(), &out)).To(Succeed())
 	g.Expect(out.String()).To(And(
 		MatchRegexp(`\nm1: in place\n  differs  certificates expire .* renewal due`), ContainSubstring("only renews the certificates"), ContainSubstring("1 changed in place, 0 replaced"),
 	))
@@ -104,7 +105,7 @@ func (w *fixture) rotate(t *testing.T) {
 
 func (w *fixture) explainRotation(t *testing.T) {
 	g := NewWithT(t)
-	explained := func(s *session) string {
+	explained := func(s *inspect.Session) string {
 		var out bytes.Buffer
 		_ = (&explaining{}).once(t.Context(), s, &out)
 		return out.String()
@@ -119,17 +120,17 @@ func (w *fixture) explainRotation(t *testing.T) {
 	r.Namespace, r.Spec.ClusterName = clustertest.Namespace, "c"
 	w.create(r)
 	g.Expect(explained(w.session())).To(ContainSubstring("a rotation is requested, in progress"))
-	got, err := w.planned(t, proposal{}, "")
+	got, err := w.planned(t, inspect.Proposal{}, "")
 	g.Expect(err).NotTo(HaveOccurred())
 	g.Expect(got.Totals).To(And(HaveField("RotationRestarts", 3), HaveField("Replaced", 3)))
 	g.Expect(got.Events).To(ContainElement(HaveField("Rule", "take_snapshot_before_rotation")))
 
 	// The rotation has started, and m0 has restarted.
-	sc, err := w.session().load(t.Context())
+	sc, err := w.session().Load(t.Context())
 	g.Expect(err).NotTo(HaveOccurred())
-	state := &operation.Rotation{ID: "abc", What: model.Certificates, Calls: []model.Call{model.NoCall}, Step: model.RotationRestart, Servers: sc.Names()}
-	record := &operation.Record{Kind: operation.Rotations, Cluster: "c", Source: "Certificates", Phase: operation.Started, Rotation: state}
-	g.Expect(progress.Writer{Client: w.api}.Save(t.Context(), sc, r.Name, record)).To(Succeed())
+	state := &record.Rotation{ID: "abc", What: model.Certificates, Calls: []model.Call{model.NoCall}, Step: model.RotationRestart, Servers: sc.Names()}
+	rec := &record.Record{Kind: record.Rotations, Cluster: "c", Source: "Certificates", Phase: record.Started, Rotation: state}
+	g.Expect(progress.Writer{Client: w.api}.Save(t.Context(), sc, r.Name, rec)).To(Succeed())
 	edit(t, w, w.cp, func(cp *controlplanev1.RKE2ControlPlane) {
 		metav1.SetMetaDataAnnotation(&cp.ObjectMeta, controlplanev1.RotationAnnotation, r.Name)
 	})

@@ -15,6 +15,7 @@ import (
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
+	"github.com/drover-project/drover/internal/plugin/inspect"
 	"github.com/drover-project/drover/internal/sim/environment"
 	"github.com/drover-project/drover/internal/sim/explorer"
 )
@@ -110,7 +111,7 @@ func (s *simulation) run(ctx context.Context, out, progress io.Writer) error {
 // check returns an error for flags that can't be simulated.
 func (s *simulation) check() error {
 	o := &s.options
-	if err := checkMode(controlplanev1.InPlaceMode(s.inPlace)); err != nil {
+	if err := inspect.CheckMode(controlplanev1.InPlaceMode(s.inPlace)); err != nil {
 		return fmt.Errorf("--in-place: %w", err)
 	}
 	o.InPlace = environment.ModeOf(model.InPlaceMode(s.inPlace))

@@ -13,7 +13,9 @@ import (
 	"golang.org/x/term"
 	"k8s.io/client-go/rest"
 
+	"github.com/drover-project/drover/internal/plugin/explain"
 	"github.com/drover-project/drover/internal/plugin/fleet"
+	"github.com/drover-project/drover/internal/plugin/inspect"
 )
 
 // fleetFlags are the flags of every command about many clusters.
@@ -35,7 +37,7 @@ func (f *fleetFlags) load(name string) (*rest.Config, fleet.Filter, error) {
 	if err != nil {
 		return nil, fleet.Filter{}, err
 	}
-	config.UserAgent = userAgent
+	config.UserAgent = inspect.UserAgent
 	if f.allNamespaces {
 		key.Namespace = ""
 	}
@@ -140,7 +142,7 @@ type overview struct {
 func (o overview) Text() string {
 	var b strings.Builder
 	for _, text := range o.lines {
-		line(&b, "%s", text)
+		explain.WriteLine(&b, "%s", text)
 	}
 	return b.String()
 }

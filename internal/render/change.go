@@ -14,7 +14,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
-	"github.com/drover-project/drover/internal/hostchange"
+	"github.com/drover-project/drover/internal/render/hostchange"
 	"github.com/drover-project/drover/internal/version"
 )
 

@@ -4,7 +4,7 @@ import (
 	"encoding/json"
 	"strings"
 
-	"github.com/drover-project/drover/internal/hostchange"
+	"github.com/drover-project/drover/internal/render/hostchange"
 )
 
 // Restart returns the change that restarts a node as it is. Of in, only Role, Version and the data directory count.

@@ -10,7 +10,7 @@ import (
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/internal/hostchange"
+	"github.com/drover-project/drover/internal/render/hostchange"
 	"github.com/drover-project/drover/internal/version"
 )
 

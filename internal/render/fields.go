@@ -86,7 +86,7 @@ func configFields() []Field {
 	content := []string{"TestUserContentIsKept", "TestIgnitionContentIsKept"}
 	encodings := []string{"TestUserEncodings", "TestIgnitionOwnersModesEncodings"}
 	attributes := []string{"TestGolden", "TestIgnitionOwnersModesEncodings"}
-	secretContent := []string{"TestUserContentIsKept", "TestEveryReferenceIsRead (internal/bootstrapdata)"}
+	secretContent := []string{"TestUserContentIsKept", "TestEveryReferenceIsRead (internal/bootstrap/bootstrapdata)"}
 	registryTLS := registriesTLSDir + "/"
 	files := []Field{
 		{Path: "files[].path", Roles: everyNode, Elsewhere: "path of " + file, Tests: content},
@@ -140,7 +140,7 @@ func OtherSources() []Field {
 		{
 			Path: "Secret <cluster>-token-agent", Roles: everyNode, Keys: []string{"agent-token", "token"},
 			Note:  "agent-token of servers, token of workers",
-			Tests: []string{"TestRoles", "TestTokens (internal/controller/bootstrap)"},
+			Tests: []string{"TestRoles", "TestTokens (internal/bootstrap)"},
 		},
 		{
 			Path: "Secrets <cluster>-ca, -cca, -etcd, -peer-etcd", Roles: onlyFirst, Tests: []string{"TestCAFiles"},
@@ -176,7 +176,7 @@ func OtherSources() []Field {
 		{
 			Path: "Cluster spec.clusterNetwork.serviceDomain", Roles: allServers, Keys: []string{"cluster-domain"},
 			Note:  "serverConfig.clusterDomain takes precedence; adopted clusters keep their domain",
-			Tests: []string{"TestDomainOfServersWins", "TestDomainOfTheClusterCountsForOurClusters (internal/controller/bootstrap)"},
+			Tests: []string{"TestDomainOfServersWins", "TestDomainOfTheClusterCountsForOurClusters (internal/bootstrap)"},
 		},
 	}
 }

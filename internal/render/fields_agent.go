@@ -64,11 +64,11 @@ func kubeletFields() []Field {
 		{
 			Path: "agentConfig.nodeAnnotations", Roles: onlyWorker, Files: []string{ScriptPath}, Update: Replace, Why: firstBoot,
 			Note:  "set on the Node at first boot, with the kubelet's credentials",
-			Tests: []string{"TestScript", "TestWorkerAnnotatesItsNode (internal/controller/bootstrap)"},
+			Tests: []string{"TestScript", "TestWorkerAnnotatesItsNode (internal/bootstrap)"},
 		},
 		{
 			Path: "agentConfig.nodeAnnotations", Roles: allServers, Elsewhere: "the Node, kept in sync by the control-plane controller",
-			Tests: []string{"TestNodeAnnotations (internal/upkeep)"}, Update: InPlace, Why: "in every mode, without a restart",
+			Tests: []string{"TestNodeAnnotations (internal/controlplane/upkeep)"}, Update: InPlace, Why: "in every mode, without a restart",
 		},
 	}
 }

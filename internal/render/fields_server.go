@@ -86,7 +86,7 @@ func s3Fields() []Field {
 		"and config.yaml only the default of etcd-s3-retention; RKE2 before 1.31, or if files or commands set a key etcd-s3-*: " +
 		"etcd-s3-access-key, etcd-s3-secret-key and etcd-s3-session-token"
 	credentials.Files = []string{ScriptPath}
-	credentials.Tests = []string{"TestS3FromASecret", "TestSnapshotSettings (internal/upkeep)"}
+	credentials.Tests = []string{"TestS3FromASecret", "TestSnapshotSettings (internal/controlplane/upkeep)"}
 	return []Field{
 		serverField("etcd.backupConfig.s3.endpoint", "etcd-s3", "etcd-s3-endpoint"), authority, verify,
 		credentials.with(InPlace, "to add or remove the field: replace, because the first boot resets the S3 settings of the host"),
@@ -105,7 +105,7 @@ func encryptionFieldRows() []Field {
 		{
 			Path: encryptionField, Roles: onlyFirst, Files: []string{"<data-dir>/server/cred/encryption-config.json"},
 			Note: "32 random bytes encoded as base64; if not set, RKE2 generates a key; other servers get the current key from RKE2", Update: Frozen, Why: equalOnServers,
-			Tests: []string{"TestEncryptionKey", "TestEncryptionKeyOfTheUser (internal/controller/bootstrap)"},
+			Tests: []string{"TestEncryptionKey", "TestEncryptionKeyOfTheUser (internal/bootstrap)"},
 		},
 	}
 }

@@ -23,7 +23,7 @@ import (
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1beta1 "github.com/drover-project/drover/api/controlplane/v1beta1"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/internal/conversion/conversiontest"
+	"github.com/drover-project/drover/internal/webhook/conversion/conversiontest"
 	"github.com/drover-project/drover/test/apiserver"
 )
 

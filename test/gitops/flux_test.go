@@ -24,8 +24,8 @@ import (
 	"sigs.k8s.io/yaml"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/controlplane/report"
 	"github.com/drover-project/drover/internal/plugin/operate"
-	"github.com/drover-project/drover/internal/report"
 	"github.com/drover-project/drover/test/apiserver"
 	"github.com/drover-project/drover/test/installers"
 )

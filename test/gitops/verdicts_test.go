@@ -8,7 +8,7 @@ import (
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/internal/report"
+	"github.com/drover-project/drover/internal/controlplane/report"
 )
 
 const former, next, bad = "v1.36.2+rke2r1", "v1.36.3+rke2r1", "v1.36.4+rke2r1"

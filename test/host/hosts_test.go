@@ -5,8 +5,8 @@ package host
 import (
 	"testing"
 
-	"github.com/drover-project/drover/internal/hostchange"
 	"github.com/drover-project/drover/internal/render"
+	"github.com/drover-project/drover/internal/render/hostchange"
 	"github.com/drover-project/drover/internal/workload/nodetask"
 )
 

@@ -13,8 +13,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
-	"github.com/drover-project/drover/internal/hostchange"
 	"github.com/drover-project/drover/internal/render"
+	"github.com/drover-project/drover/internal/render/hostchange"
 	"github.com/drover-project/drover/internal/workload/nodetask"
 )
 

@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/drover-project/drover/internal/hostchange"
 	"github.com/drover-project/drover/internal/render"
+	"github.com/drover-project/drover/internal/render/hostchange"
 	"github.com/drover-project/drover/internal/workload/nodetask"
 )
 

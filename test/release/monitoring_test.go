@@ -95,7 +95,7 @@ func statusOf(t *testing.T, url, token string) int {
 }
 
 // serveFleet serves what the manager's collectors expose for clusters in trouble. TestSeriesOfAFleet in
-// internal/controller/controlplane writes and checks the file.
+// internal/controlplane writes and checks the file.
 func serveFleet(t *testing.T) string {
 	t.Helper()
 	listener, err := net.Listen("tcp", loopback.Address().String())

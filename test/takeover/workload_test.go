@@ -4,9 +4,9 @@ import (
 	"context"
 	"sync"
 
+	"github.com/drover-project/drover/internal/controlplane/observe"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
-	"github.com/drover-project/drover/internal/observe"
 )
 
 // workloads makes up what is seen of workload clusters, by namespace. All else

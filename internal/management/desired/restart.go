@@ -1,7 +1,7 @@
 package desired
 
 import (
-	"github.com/drover-project/drover/internal/hostchange"
+	"github.com/drover-project/drover/internal/render/hostchange"
 )
 
 // Restart is what a restart of RKE2 rotates. A Restart contains no secrets.

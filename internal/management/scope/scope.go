@@ -17,7 +17,7 @@ import (
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/input/address"
-	"github.com/drover-project/drover/internal/operation"
+	"github.com/drover-project/drover/internal/management/record"
 )
 
 // ErrNoCluster means that the control plane has no owner Cluster, or that the
@@ -59,7 +59,7 @@ type Scope struct {
 	// etcd.
 	EtcdInaccessible bool
 	// Operation is the operation that is requested or in progress, nil for none.
-	Operation *operation.Operation
+	Operation *record.Operation
 	// Newer are objects that an action has read or written after the Scope was loaded. A new
 	// Machine has no creation timestamp, a deleted one has a deletion timestamp.
 	Newer []client.Object
@@ -115,8 +115,8 @@ func Load(ctx context.Context, c, cached client.Reader, cp *controlplanev1.RKE2C
 }
 
 // Subject returns the objects that show which operations have started.
-func (s *Scope) Subject() operation.Subject {
-	return operation.Subject{Cluster: s.Cluster.Name, ControlPlane: s.ControlPlane, Machines: s.Machines}
+func (s *Scope) Subject() record.Subject {
+	return record.Subject{Cluster: s.Cluster.Name, ControlPlane: s.ControlPlane, Machines: s.Machines}
 }
 
 // Machines lists the control-plane Machines of a cluster, split into the

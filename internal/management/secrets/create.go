@@ -20,7 +20,7 @@ import (
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/drover-project/drover/internal/secretwrite"
+	"github.com/drover-project/drover/internal/management/secretwrite"
 )
 
 // The reader r of the functions below must not be cached. With a stale cache, an existing Secret would be created

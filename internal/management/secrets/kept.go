@@ -12,7 +12,7 @@ import (
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/drover-project/drover/internal/secretwrite"
+	"github.com/drover-project/drover/internal/management/secretwrite"
 )
 
 // MoveLabel makes clusterctl move an object that no Cluster owns.

@@ -13,8 +13,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/internal/operation"
-	"github.com/drover-project/drover/internal/secretwrite"
+	"github.com/drover-project/drover/internal/management/record"
+	"github.com/drover-project/drover/internal/management/secretwrite"
 )
 
 // NewToken returns a random token. The token has no dot, so RKE2 can't take the token for a bootstrap token.
@@ -83,7 +83,7 @@ func setValue(ctx context.Context, c client.Writer, found *corev1.Secret, value 
 // FormerTokenProblem returns why the servers refuse a token from the Secret of a cluster, with the solution. The result
 // is empty unless Git or Vault has written a replaced token back.
 func FormerTokenProblem(cp *controlplanev1.RKE2ControlPlane, cluster, token string) string {
-	if !operation.IsFormerToken(cp, TokenHash(token)) {
+	if !record.IsFormerToken(cp, TokenHash(token)) {
 		return ""
 	}
 	return fmt.Sprintf("Secret %s has a token that a rotation has replaced, or that a restore has undone: "+

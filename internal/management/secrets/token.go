@@ -12,7 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/drover-project/drover/internal/input/text"
-	"github.com/drover-project/drover/internal/secretwrite"
+	"github.com/drover-project/drover/internal/management/secretwrite"
 )
 
 // TokenFormatAnnotation records whether a byte order mark is part of the tokens of a cluster. Earlier releases and other

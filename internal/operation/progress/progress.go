@@ -8,8 +8,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/record"
 	"github.com/drover-project/drover/internal/management/scope"
-	"github.com/drover-project/drover/internal/operation"
 )
 
 // Writer writes the witnesses of operations. A write fails with a conflict if its object has
@@ -17,24 +17,24 @@ import (
 type Writer struct{ Client client.Client }
 
 // End records the final phase of an operation, first in the control plane and then in the record.
-func (w Writer) End(ctx context.Context, s *scope.Scope, op *operation.Operation, phase operation.Phase, why string) error {
-	record := (&operation.Record{Kind: op.Kind, Source: op.Request.Source}).Replacing(op.Stored)
+func (w Writer) End(ctx context.Context, s *scope.Scope, op *record.Operation, phase record.Phase, why string) error {
+	rec := (&record.Record{Kind: op.Kind, Source: op.Request.Source}).Replacing(op.Stored)
 	if op.Record != nil {
-		record = op.Record
+		rec = op.Record
 	}
 	// An old end that the list has dropped must not displace a newer one.
-	if cp := s.ControlPlane.DeepCopy(); (!op.Phase().Ended() || operation.CanList(cp)) && op.Kind.ListEnd(cp, op.Name, record.Source, phase) {
+	if cp := s.ControlPlane.DeepCopy(); (!op.Phase().Ended() || record.CanList(cp)) && op.Kind.ListEnd(cp, op.Name, rec.Source, phase) {
 		if err := w.Patch(ctx, s, cp); err != nil {
 			return err
 		}
 	}
-	record.Phase, record.Why = phase, why
-	return w.Save(ctx, s, op.Name, record)
+	rec.Phase, rec.Why = phase, why
+	return w.Save(ctx, s, op.Name, rec)
 }
 
 // Save writes the record of the operation with a name.
-func (w Writer) Save(ctx context.Context, s *scope.Scope, name string, record *operation.Record) error {
-	secret, err := record.Save(ctx, w.Client, s.Cluster, name)
+func (w Writer) Save(ctx context.Context, s *scope.Scope, name string, rec *record.Record) error {
+	secret, err := rec.Save(ctx, w.Client, s.Cluster, name)
 	if err == nil {
 		s.Newer = append(s.Newer, secret)
 	}
@@ -43,7 +43,7 @@ func (w Writer) Save(ctx context.Context, s *scope.Scope, name string, record *o
 
 // SetFormerToken records whether the servers refuse the token with a hash.
 func (w Writer) SetFormerToken(ctx context.Context, s *scope.Scope, hash string, former bool) error {
-	if cp := s.ControlPlane.DeepCopy(); operation.SetFormerToken(cp, hash, former) {
+	if cp := s.ControlPlane.DeepCopy(); record.SetFormerToken(cp, hash, former) {
 		return w.Patch(ctx, s, cp)
 	}
 	return nil

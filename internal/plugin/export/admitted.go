@@ -9,9 +9,9 @@ import (
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/internal/admission/bootstrap"
-	"github.com/drover-project/drover/internal/admission/controlplane"
-	"github.com/drover-project/drover/internal/admission/finding"
+	"github.com/drover-project/drover/internal/webhook/admission/bootstrap"
+	"github.com/drover-project/drover/internal/webhook/admission/controlplane"
+	"github.com/drover-project/drover/internal/webhook/admission/finding"
 )
 
 // warnAboutRefusals names the stored values that Drover's webhooks refuse in a new object. The values are left out,

@@ -20,9 +20,9 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/desired"
+	"github.com/drover-project/drover/internal/management/record"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/management/secrets"
-	"github.com/drover-project/drover/internal/operation"
 )
 
 // Export contains the objects of one Cluster. The objects are secret, the warnings are not.
@@ -133,7 +133,7 @@ func (r *collector) keptTokens(ctx context.Context, cp *controlplanev1.RKE2Contr
 		}
 		// A Secret that a user has created has no label.
 		owner := secret.Labels[clusterv1.ClusterNameLabel]
-		if owner != "" && owner != key.Name && !operation.IsFormerToken(cp, hash) {
+		if owner != "" && owner != key.Name && !record.IsFormerToken(cp, hash) {
 			continue
 		}
 		if err := r.include(ctx, target{secretKind, client.ObjectKeyFromObject(secret)}, required); err != nil {

@@ -14,7 +14,7 @@ import (
 	"sigs.k8s.io/cluster-api/util/conditions"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/internal/operation"
+	"github.com/drover-project/drover/internal/management/record"
 )
 
 // State is the state of a control plane in one word.
@@ -237,7 +237,7 @@ func (j judge) changing() verdict {
 		return cmp.Or(j.unhealthy(), j.wait(ruleStates[rule]))
 	case is(controlplanev1.RemediatingCondition):
 		return j.wait(Repairing)
-	case operation.Rotations.Running(j.cp) != "":
+	case record.Rotations.Running(j.cp) != "":
 		return j.wait(Rotating)
 	case ruleStates[rule] == Rotating: // no server has restarted yet
 		return cmp.Or(j.unhealthy(), j.wait(Rotating))

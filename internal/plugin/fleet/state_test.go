@@ -13,8 +13,8 @@ import (
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/record"
 	"github.com/drover-project/drover/internal/model"
-	"github.com/drover-project/drover/internal/operation"
 	"github.com/drover-project/drover/internal/plan"
 )
 
@@ -96,12 +96,12 @@ func held(problems ...string) change {
 }
 
 // rotation starts a rotation, and ends the rotation in a phase unless the phase is empty.
-func rotation(end operation.Phase) change {
+func rotation(end record.Phase) change {
 	return func(cp *plane) {
 		cp.Annotations = map[string]string{controlplanev1.RotationAnnotation: "audit"}
-		operation.Restores.ListEnd(cp, "audit", "", operation.Completed)
+		record.Restores.ListEnd(cp, "audit", "", record.Completed)
 		if end != "" {
-			operation.Rotations.ListEnd(cp, "audit", "Token", end)
+			record.Rotations.ListEnd(cp, "audit", "Token", end)
 		}
 	}
 }
@@ -143,7 +143,7 @@ func TestStates(t *testing.T) {
 		{"rotating", "1", "wait of take_snapshot_before_rotation"}:                       {rolling, waits("take_snapshot_before_rotation", false)},
 		{"unhealthy!", "1", "a is down"}:                                                 {condition("EtcdClusterHealthy", "False", "", "a is down"), waits(plan.StartRotationWhenSettled, false)},
 		{"blocked!", "1", "wait of change_shared_secret_alone"}:                          {rotation(""), waits("change_shared_secret_alone", true)},
-		{"waiting", "1", "wait of after_rotation"}:                                       {rotation(operation.Completed), waits("after_rotation", false)},
+		{"waiting", "1", "wait of after_rotation"}:                                       {rotation(record.Completed), waits("after_rotation", false)},
 		{"repairing", "1", ""}:                                                           {sick, condition("Remediating", "True", "", "")},
 		{"scaling", "1", ""}:                                                             {func(cp *plane) { *cp.Spec.Replicas = 5 }},
 		{"waiting", "1", "wait of remove_unmatched_member"}:                              {waits("remove_unmatched_member", false)},

@@ -22,9 +22,9 @@ import (
 
 	controlplanev1beta1 "github.com/drover-project/drover/api/controlplane/v1beta1"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/internal/conversion"
 	"github.com/drover-project/drover/internal/input/unset"
 	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/webhook/conversion"
 )
 
 // MaxSize is the maximum size of a manifest in bytes.

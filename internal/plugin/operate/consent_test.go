@@ -12,7 +12,7 @@ import (
 	"sigs.k8s.io/cluster-api/util/conditions"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/internal/operation"
+	"github.com/drover-project/drover/internal/management/record"
 )
 
 const question = "type the name of the Cluster (prod):"
@@ -88,7 +88,7 @@ func TestRestoreIsRefusedEarly(t *testing.T) {
 	w.restore(RestoreOptions{Options: Options{Name: "My/Restore"}, File: "f", Yes: true})
 	w.fails(`invalid name "My/Restore"`)
 	w.start("first")
-	operation.Restores.ListEnd(w.cp, "former", "", operation.Completed)
+	record.Restores.ListEnd(w.cp, "former", "", record.Completed)
 	w.update(w.cp)
 	for _, name := range []string{"first", "former"} {
 		w.restore(RestoreOptions{Options: Options{Name: name}, File: "f", Yes: true})

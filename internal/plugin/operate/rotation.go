@@ -14,8 +14,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/record"
 	"github.com/drover-project/drover/internal/model"
-	"github.com/drover-project/drover/internal/operation"
 	"github.com/drover-project/drover/internal/plugin/explain"
 	"github.com/drover-project/drover/internal/plugin/fleet"
 )
@@ -111,7 +111,7 @@ func (o *Operator) unfinished(ctx context.Context) (*controlplanev1.RKE2ControlP
 	} else if err != nil {
 		return nil, nil, fmt.Errorf("failed to list RKE2Rotations: %w", err)
 	}
-	if name := operation.Rotations.Running(cp); name != "" {
+	if name := record.Rotations.Running(cp); name != "" {
 		i := slices.IndexFunc(list.Items, func(r controlplanev1.RKE2Rotation) bool { return r.Name == name })
 		switch {
 		case i < 0:

@@ -11,8 +11,8 @@ import (
 	"sigs.k8s.io/cluster-api/util/conditions"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/record"
 	"github.com/drover-project/drover/internal/model"
-	"github.com/drover-project/drover/internal/operation"
 	"github.com/drover-project/drover/internal/plan"
 )
 
@@ -119,7 +119,7 @@ func (o *Operator) followRotation(ctx context.Context, r *controlplanev1.RKE2Rot
 // goesOn reports whether the rotation of a name has started and has not ended.
 func (o *Operator) goesOn(ctx context.Context, name string) bool {
 	cp, err := o.controlPlane(ctx)
-	return err == nil && operation.Rotations.Running(cp) == name
+	return err == nil && record.Rotations.Running(cp) == name
 }
 
 // withdraw deletes an RKE2Rotation, and returns what the user has to know.

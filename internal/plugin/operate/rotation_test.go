@@ -18,8 +18,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/record"
 	"github.com/drover-project/drover/internal/model"
-	"github.com/drover-project/drover/internal/operation"
 	"github.com/drover-project/drover/internal/plan"
 )
 
@@ -208,7 +208,7 @@ func TestImpossibleRotationCreatesNothing(t *testing.T) {
 		"can't be rotated: it is off":      func(w *world) { w.finds(Finding{Obstacle: "it is off"}) },
 		"no terminal":                      func(w *world) { w.operator.console = NewConsole(nil, w) },
 		"audit has already started or ended": func(w *world) {
-			operation.Rotations.ListEnd(w.cp, "audit", "Token", operation.Completed)
+			record.Rotations.ListEnd(w.cp, "audit", "Token", record.Completed)
 			w.update(w.cp)
 		},
 	} {
@@ -228,7 +228,7 @@ func TestNoRotationWithoutConsent(t *testing.T) {
 		"interrupted":              func(w *world) { w.interrupt() },
 		"has changed meanwhile": func(w *world) {
 			w.cp.Annotations = map[string]string{controlplanev1.RotationAnnotation: "faster"}
-			operation.Rotations.ListEnd(w.cp, "faster", "Token", operation.Completed)
+			record.Rotations.ListEnd(w.cp, "faster", "Token", record.Completed)
 			w.update(w.cp)
 			w.answer(question, "prod")
 		},
@@ -341,7 +341,7 @@ func TestRetryShowsADeletedRotationAgain(t *testing.T) {
 	w.Expect(w.end()).To(Succeed())
 
 	// After the end, the same command is a new rotation.
-	operation.Rotations.ListEnd(w.cp, name, "Token", operation.Completed)
+	record.Rotations.ListEnd(w.cp, name, "Token", record.Completed)
 	w.update(w.cp)
 	w.Expect(w.operator.Rotate(t.Context(), RotateOptions{What: token, Yes: true})).To(Succeed())
 	w.Expect(w.rotations()).To(HaveLen(2))

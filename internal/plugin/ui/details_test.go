@@ -10,8 +10,8 @@ import (
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/internal/inplace"
 	"github.com/drover-project/drover/internal/plan"
+	"github.com/drover-project/drover/internal/restart"
 )
 
 func TestTheStepOfALeavingServer(t *testing.T) {
@@ -43,7 +43,7 @@ func TestTheStepOfALeavingServer(t *testing.T) {
 }
 
 func TestARestartForARotationIsNoChange(t *testing.T) {
-	g, r := NewWithT(t), inplace.Record{}
+	g, r := NewWithT(t), restart.Record{}
 	g.Expect(changing(r).Activity).To(Equal("Changing in place"))
 	r.Restart.Mark = "abc-1"
 	g.Expect(changing(r).Activity).To(Equal("Restarting for a rotation"))

@@ -12,11 +12,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/internal/inplace"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
 	"github.com/drover-project/drover/internal/plugin/explain"
+	"github.com/drover-project/drover/internal/restart"
 )
 
 // server is a Machine of the control plane.
@@ -76,7 +76,7 @@ func serverOf(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine) server 
 	}
 	if !m.DeletionTimestamp.IsZero() {
 		s.Progress = leaving(cp, m)
-	} else if record, ok := inplace.RecordOf(m); ok {
+	} else if record, ok := restart.RecordOf(m); ok {
 		s.Progress = changing(record)
 	}
 	return s
@@ -108,7 +108,7 @@ func leaving(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine) *progres
 	return p
 }
 
-func changing(r inplace.Record) *progress {
+func changing(r restart.Record) *progress {
 	steps := []model.ChangeStep{model.StepPrepare, model.StepAnnounce, model.StepDrain, model.StepSwitch}
 	activity := "Changing in place"
 	if r.Restart.Mark != "" {

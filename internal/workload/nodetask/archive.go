@@ -17,7 +17,7 @@ import (
 	"time"
 	"unicode"
 
-	"github.com/drover-project/drover/internal/hostchange"
+	"github.com/drover-project/drover/internal/render/hostchange"
 )
 
 // MaxSize is the most bytes of a compressed change. A Secret holds 1 MiB.

@@ -12,7 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/drover-project/drover/internal/secretwrite"
+	"github.com/drover-project/drover/internal/management/secretwrite"
 	"github.com/drover-project/drover/internal/workload"
 )
 

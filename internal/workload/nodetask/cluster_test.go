@@ -19,7 +19,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
-	"github.com/drover-project/drover/internal/hostchange"
+	"github.com/drover-project/drover/internal/render/hostchange"
 )
 
 type cluster struct {

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/drover-project/drover/internal/hostchange"
+	"github.com/drover-project/drover/internal/render/hostchange"
 )
 
 // checkAgain wants the cause of a check after Failed, or Succeeded. The check must not touch RKE2.

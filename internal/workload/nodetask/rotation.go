@@ -6,7 +6,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"github.com/drover-project/drover/internal/hostchange"
+	"github.com/drover-project/drover/internal/render/hostchange"
 )
 
 // validateRotation refuses a rotation that the scripts can't do. No error quotes the token.

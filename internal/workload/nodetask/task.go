@@ -5,7 +5,7 @@ package nodetask
 import (
 	"time"
 
-	"github.com/drover-project/drover/internal/hostchange"
+	"github.com/drover-project/drover/internal/render/hostchange"
 )
 
 // Verb is what a task does. There are no other verbs.

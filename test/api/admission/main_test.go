@@ -25,9 +25,9 @@ import (
 	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
 	"sigs.k8s.io/yaml"
 
-	"github.com/drover-project/drover/internal/admission"
-	"github.com/drover-project/drover/internal/controller"
-	"github.com/drover-project/drover/internal/conversion"
+	"github.com/drover-project/drover/internal/manager"
+	"github.com/drover-project/drover/internal/webhook/admission"
+	"github.com/drover-project/drover/internal/webhook/conversion"
 	"github.com/drover-project/drover/test/apiserver"
 )
 
@@ -54,7 +54,7 @@ func TestMain(m *testing.M) {
 
 // prepare runs a manager that serves the webhooks of the API server.
 func prepare(ctx context.Context, s *apiserver.Server) error {
-	mgr, err := manager(s)
+	mgr, err := newManager(s)
 	if err != nil {
 		return err
 	}
@@ -67,9 +67,9 @@ func prepare(ctx context.Context, s *apiserver.Server) error {
 	return convert(ctx, s)
 }
 
-// manager serves the webhooks of both providers.
-func manager(s *apiserver.Server) (ctrl.Manager, error) {
-	scheme, err := controller.Scheme()
+// newManager serves the webhooks of both providers.
+func newManager(s *apiserver.Server) (ctrl.Manager, error) {
+	scheme, err := manager.Scheme()
 	if err != nil {
 		return nil, err
 	}

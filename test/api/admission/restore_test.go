@@ -9,7 +9,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/internal/operation"
+	"github.com/drover-project/drover/internal/management/record"
 )
 
 // The served webhook admits a lower version once a restore has verified data of that version.
@@ -28,7 +28,7 @@ func TestVersionOfARestoreIsAdmitted(t *testing.T) {
 	set(t, cp, data, "spec", "version")
 	refused(t, kube.Update(t.Context(), cp, client.DryRunAll), "a downgrade from v1.35.3+rke2r1 is not supported")
 
-	record := &operation.Record{Source: "file:a", Request: restore.UID, Phase: operation.Verified, Data: operation.Data{Version: data}}
-	g.Expect(record.Save(t.Context(), kube, cluster, restore.Name)).Error().NotTo(HaveOccurred())
+	rec := &record.Record{Source: "file:a", Request: restore.UID, Phase: record.Verified, Data: record.Data{Version: data}}
+	g.Expect(rec.Save(t.Context(), kube, cluster, restore.Name)).Error().NotTo(HaveOccurred())
 	g.Expect(kube.Update(t.Context(), cp)).To(Succeed())
 }

@@ -7,7 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/internal/admission/controlplane"
+	"github.com/drover-project/drover/internal/webhook/admission/controlplane"
 	"github.com/drover-project/drover/lab/internal/scenario/harness"
 )
 

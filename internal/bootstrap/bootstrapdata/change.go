@@ -1,0 +1,89 @@
+package bootstrapdata
+
+import (
+	"context"
+	"errors"
+	"path"
+	"reflect"
+	"slices"
+	"strings"
+
+	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/desired"
+	"github.com/drover-project/drover/internal/render"
+	"github.com/drover-project/drover/internal/render/hostchange"
+	"github.com/drover-project/drover/internal/version"
+)
+
+// Change returns what the host of a running Machine changes to get from one state to another. Only the objects that to
+// references are read. The error is a *Wait for a fault of the spec or of a referenced object; any other error is a
+// failed read.
+func (r *Renderer) Change(ctx context.Context, t *Target, controlPlane *controlplanev1.RKE2ControlPlane,
+	from, to desired.State) (hostchange.Change, error) {
+	was, err := runningInput(t, controlPlane, from)
+	if err != nil {
+		return hostchange.Change{}, err
+	}
+	want, err := runningInput(t, controlPlane, to)
+	if err != nil {
+		return hostchange.Change{}, err
+	}
+	resolver := resolver{reader: r.Reader, namespace: t.Machine.Namespace, crossNamespace: r.CrossNamespaceReferences}
+	if err := resolver.forgetLostFiles(ctx, &was, &want); err != nil {
+		return hostchange.Change{}, err
+	}
+	if want.Contents, err = resolver.contents(ctx, &want, controlPlane); err != nil {
+		return hostchange.Change{}, err
+	}
+	change, err := render.Change(was, want)
+	if err != nil {
+		return hostchange.Change{}, WaitFor(bootstrapv1.DataSecretNotAvailableReason, "%v", err).LookAgain()
+	}
+	change.Rotation, err = r.rotation(ctx, t, to.Restart)
+	return change, err
+}
+
+// runningInput returns the input of a running node. Tokens and the address to join at never change, and are omitted.
+func runningInput(t *Target, controlPlane *controlplanev1.RKE2ControlPlane, state desired.State) (render.Input, error) {
+	in := render.Input{
+		Role: render.Worker, Shared: true, Config: *state.Config.DeepCopy(), ExtraPaths: controlPlane.Spec.Rollout.InPlace.ExtraPaths,
+		Server:  desired.ServerConfig(controlPlane, controlPlane.Spec.ServerConfig),
+		Cluster: clusterSettings(t, controlPlane, registration{Target: t, controlPlane: controlPlane}.wanted()),
+	}
+	if t.IsServer() {
+		in.Role, in.Server, in.Adopted = render.JoiningServer, desired.ServerConfig(controlPlane, state.Server), desired.IsAdopted(t.Machine)
+	}
+	var err error
+	in.Version, err = version.Parse(state.Version)
+	if err != nil && !t.IsServer() && state.Config.AgentConfig.AirGapped {
+		// As in release: the image contains the release, which stays.
+		in.Version, err = version.Parse(controlPlane.Spec.Version)
+	}
+	if err != nil {
+		return in, WaitFor(bootstrapv1.DataSecretNotAvailableReason, "%s: %v", versionField(t, controlPlane), err)
+	}
+	return in, nil
+}
+
+// forgetLostFiles empties the unchanged files whose source can't be read, in both inputs. The host has these files, and
+// the Secrets that Rancher Turtles adds belong to the first boot.
+func (v *resolver) forgetLostFiles(ctx context.Context, was, want *render.Input) error {
+	for i := range want.Config.Files {
+		f := &want.Config.Files[i]
+		former := slices.IndexFunc(was.Config.Files, func(other bootstrapv1.File) bool { return reflect.DeepEqual(&other, f) })
+		// The files in RKE2's own directory can affect the other settings.
+		if former < 0 || strings.HasPrefix(path.Clean("/"+f.Path), path.Dir(render.ScriptPath)+"/") {
+			continue
+		}
+		alone := render.Input{Config: bootstrapv1.RKE2ConfigSpec{Files: []bootstrapv1.File{*f}}}
+		var wait *Wait
+		if err := v.files(ctx, &alone, &render.Contents{}); errors.As(err, &wait) {
+			*f = bootstrapv1.File{Path: f.Path}
+			was.Config.Files[former] = *f
+		} else if err != nil {
+			return err
+		}
+	}
+	return nil
+}

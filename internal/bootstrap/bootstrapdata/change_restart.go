@@ -1,0 +1,73 @@
+package bootstrapdata
+
+import (
+	"context"
+	"errors"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+
+	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
+	"github.com/drover-project/drover/internal/management/desired"
+	"github.com/drover-project/drover/internal/management/secrets"
+	"github.com/drover-project/drover/internal/render"
+	"github.com/drover-project/drover/internal/render/hostchange"
+	"github.com/drover-project/drover/internal/version"
+)
+
+// Restart returns the change that restarts a server as it is. The spec and its references are not read. node may be nil.
+// The errors are those of Change.
+func (r *Renderer) Restart(ctx context.Context, t *Target, node *corev1.Node, restart desired.Restart) (hostchange.Change, error) {
+	release, err := version.Parse(t.Machine.Spec.Version)
+	if err != nil {
+		return hostchange.Change{}, WaitFor(bootstrapv1.DataSecretNotAvailableReason, "spec.version of Machine %s: %v", t.Machine.Name, err)
+	}
+	if node != nil {
+		// Another tool may have upgraded the host.
+		if runs, other := version.OfKubernetes(desired.OtherVersion(t.Machine, node.Status.NodeInfo.KubeletVersion)); other {
+			release = runs
+		}
+	}
+	in := render.Input{Role: render.JoiningServer, Version: release}
+	var known bool
+	if in.Config.AgentConfig.DataDir, known = dataDir(t.Config, node); !known {
+		return hostchange.Change{}, WaitFor(bootstrapv1.DataSecretNotAvailableReason,
+			"the data directory of RKE2 is unknown, because no RKE2Config names the directory and the Node has no annotation rke2.io/node-args: restart RKE2 on the host, or delete the Machine")
+	}
+	change := render.Restart(in)
+	change.Rotation, err = r.rotation(ctx, t, restart)
+	return change, err
+}
+
+// dataDir returns the data directory of a running node, empty for the default. Only the host knows the value of an expression.
+func dataDir(config *bootstrapv1.RKE2Config, node *corev1.Node) (dir string, known bool) {
+	if config != nil {
+		if dir = config.Spec.AgentConfig.DataDir; !strings.Contains(dir, "{{") && !strings.Contains(dir, "{%") {
+			return dir, true
+		}
+	}
+	if node == nil {
+		return "", false
+	}
+	return render.DataDirOf(node.Annotations)
+}
+
+func (r *Renderer) rotation(ctx context.Context, t *Target, restart desired.Restart) (hostchange.Rotation, error) {
+	rotation := hostchange.Rotation{Certificates: restart.Certificates, Keys: restart.Keys}
+	if restart.TokenHash == "" {
+		return rotation, nil
+	}
+	token, _, err := secrets.LookupKeptToken(ctx, r.Reader, t.Machine.Namespace, restart.TokenHash)
+	if content := (*secrets.ContentError)(nil); errors.As(err, &content) {
+		return rotation, WaitFor(bootstrapv1.DataSecretNotAvailableReason, "the new token is not available: %v", err)
+	}
+	if err != nil {
+		return rotation, err
+	}
+	// With another token than the datastore's, the server would never start again.
+	if secrets.TokenHash(token) != restart.TokenHash {
+		return rotation, WaitFor(bootstrapv1.DataSecretNotAvailableReason, "Secret %s no longer contains the new token: restore the Secret", secrets.FormerToken(restart.TokenHash))
+	}
+	rotation.Token, err = secrets.Password(token)
+	return rotation, err
+}

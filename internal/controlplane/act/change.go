@@ -1,0 +1,79 @@
+package act
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	kerrors "k8s.io/apimachinery/pkg/util/errors"
+	"sigs.k8s.io/cluster-api/util/annotations"
+
+	"github.com/drover-project/drover/internal/management/desired"
+	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/restart"
+	"github.com/drover-project/drover/internal/workload"
+)
+
+// Follow updates the records of changes in place and of operations, in the API and in the scope. Follow
+// does nothing that needs a decision.
+func (a *Actor) Follow(ctx context.Context, s *scope.Scope) error {
+	errs := []error{a.rotations().Follow(ctx, s), a.restores().KeepIdentity(ctx, s)}
+	for _, name := range s.Names() {
+		before, _ := restart.RecordOf(s.Machines[name])
+		if s.Paused() || annotations.HasPaused(s.Machines[name]) {
+			continue
+		}
+		subject := restart.Server(s, name)
+		errs = append(errs, a.Changer.Follow(ctx, subject))
+		s.Machines[name] = subject.Machine
+		// A wait reports all other states, but nothing waits for a success.
+		if r, _ := restart.RecordOf(subject.Machine); r.State == model.ChangeSucceeded && r.Message != "" && r.Message != before.Message {
+			note := fmt.Sprintf("Machine %s, step %s: %s", name, r.Step, r.Message)
+			a.Recorder.Eventf(s.ControlPlane, nil, corev1.EventTypeNormal, ChangeNoteEvent, name+" "+string(r.Step), "%s", shortened(note))
+		}
+	}
+	return kerrors.NewAggregate(errs)
+}
+
+// change carries out an action of a change in place.
+func (a *Actor) change(ctx context.Context, s *scope.Scope, action model.Action) error {
+	var subject *restart.Subject
+	states := func() (from, to desired.State) {
+		return restart.States(s, subject.Machine, a.Now())
+	}
+	var err error
+	switch act := action.(type) {
+	case model.PrepareChange:
+		subject = restart.Server(s, act.Machine)
+		from, to := states()
+		err = a.Changer.Prepare(ctx, subject, from, to)
+	case model.AnnounceRestart:
+		subject = restart.Server(s, act.Machine)
+		err = a.Changer.Announce(ctx, subject)
+	case model.DrainNode:
+		subject = restart.Server(s, act.Machine)
+		err = a.Changer.Drain(ctx, subject)
+	case model.RestartServer:
+		subject = restart.Server(s, act.Machine)
+		_, to := states()
+		err = a.Changer.Switch(ctx, subject, to)
+	case model.AllowRemediation:
+		subject = restart.Server(s, act.Machine)
+		err = a.Changer.AllowRemediation(ctx, subject)
+	case model.EndChange:
+		subject = restart.Server(s, act.Machine)
+		err = a.Changer.End(ctx, subject, act.Outcome)
+	default:
+		return fmt.Errorf("unknown action type %T", action)
+	}
+	if s.Newer = append(s.Newer, subject.Machine); subject.Config != nil {
+		s.Newer = append(s.Newer, subject.Config)
+	}
+	if apierrors.IsConflict(err) || errors.Is(err, workload.ErrNotConnected) {
+		return refuse("%v", err)
+	}
+	return err
+}

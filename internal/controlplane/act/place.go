@@ -1,0 +1,30 @@
+package act
+
+import (
+	"context"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/controlplane/rolloutlimit"
+	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/model"
+)
+
+func (a *Actor) takePlace(ctx context.Context, s *scope.Scope, snap model.Observation) error {
+	if !a.Places.Claim(s.ControlPlane) {
+		return refuse("the place is no longer offered")
+	}
+	cp := s.ControlPlane.DeepCopy()
+	metav1.SetMetaDataAnnotation(&cp.ObjectMeta, controlplanev1.RolloutPlaceAnnotation, "true")
+	if from := rolloutlimit.From(s, snap.Machines); from != "" {
+		cp.Annotations[controlplanev1.RolloutFromAnnotation] = from
+	}
+	return a.patchControlPlane(ctx, s, cp)
+}
+
+func (a *Actor) releasePlace(ctx context.Context, s *scope.Scope) error {
+	cp := s.ControlPlane.DeepCopy()
+	delete(cp.Annotations, controlplanev1.RolloutPlaceAnnotation)
+	return a.patchControlPlane(ctx, s, cp)
+}

@@ -1,0 +1,138 @@
+package controlplane
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	. "github.com/onsi/gomega"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/utils/ptr"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
+	"sigs.k8s.io/controller-runtime/pkg/event"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/controlplane/act"
+	"github.com/drover-project/drover/internal/controlplane/report"
+	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/workload/clustertest"
+)
+
+// The Actor needs three reads without a cache to find a change.
+func TestAChangeInTheCacheIsRefusedWithoutTheActor(t *testing.T) {
+	g := NewWithT(t)
+	w := clustertest.New(t, 0)
+	w.AddServer(0)
+	s := w.Scope()
+	w.AddServer(1)
+	world := &sequence{}
+	r := &Reconciler{Client: w.Management, Actor: world}
+	decided := run{decision: model.Decision{Action: model.DeleteMachine{Machine: "m0"}}}
+	g.Expect(r.do(t.Context(), s, decided, false)).To(Equal(act.Refused{Reason: "Machine m1 has changed since the decision"}))
+	g.Expect(world.done).To(BeEmpty())
+
+	g.Expect(r.do(t.Context(), s, decided, true)).To(Succeed())
+	g.Expect(world.done).To(HaveLen(1), "a cache that is behind must not stop all actions")
+}
+
+// refusing carries out only the last of some attempts.
+type refusing struct {
+	sequence
+	of, attempts int
+}
+
+func (r *refusing) Do(context.Context, *scope.Scope, model.Observation, model.Action) error {
+	if r.attempts++; r.attempts%r.of != 0 {
+		return act.Refused{Reason: "test"}
+	}
+	return nil
+}
+
+// The deletion of each server changes a Machine, and the next deletion is refused once.
+func TestOnlyConsecutiveRefusalsEndARun(t *testing.T) {
+	for of, want := range map[int]int{2: maxActions, 100: maxRefusals + 1} {
+		w := clustertest.New(t, 0)
+		world := &refusing{sequence: sequence{snapshots: []model.Observation{{ControlPlane: model.ControlPlane{Deleting: true}}}}, of: of}
+		(&Reconciler{Client: w.Management, Observer: world, Actor: world}).run(t.Context(), w.Scope())
+		NewWithT(t).Expect(world.attempts).To(Equal(want))
+	}
+}
+
+// delays is a work queue that notes its delayed requests.
+type delays struct {
+	queue
+	of map[string]time.Duration
+}
+
+func (d delays) AddAfter(r reconcile.Request, delay time.Duration) { d.of[r.Name] = delay }
+
+func TestOnlyUrgentChangesOfMachinesAreObservedAtOnce(t *testing.T) {
+	condition := func(kind, reason string) func(*clusterv1.Machine) {
+		return func(m *clusterv1.Machine) {
+			m.Status.Conditions = append(m.Status.Conditions, metav1.Condition{Type: kind, Status: metav1.ConditionFalse, Reason: reason})
+		}
+	}
+	const deleting = clusterv1.MachineDeletingCondition
+	w := clustertest.New(t, 0)
+	before := w.AddServer(0)
+	for name, c := range map[string]struct {
+		change func(*clusterv1.Machine)
+		urgent bool
+	}{
+		"the health of the Node": {change: condition(clusterv1.MachineNodeReadyCondition, "Test")},
+		"the drain":              {change: condition(deleting, clusterv1.MachineDeletingDrainingNodeReason)},
+		"the first hook":         {change: condition(deleting, clusterv1.MachineDeletingWaitingForPreDrainHookReason), urgent: true},
+		"the second hook":        {change: condition(deleting, clusterv1.MachineDeletingWaitingForPreTerminateHookReason), urgent: true},
+		"the hooks are lost":     {change: func(m *clusterv1.Machine) { m.Annotations = nil }, urgent: true},
+		"a replacement": {urgent: true, change: func(m *clusterv1.Machine) {
+			condition(clusterv1.MachineHealthCheckSucceededCondition, "Test")(m)
+			condition(clusterv1.MachineOwnerRemediatedCondition, "Test")(m)
+		}},
+	} {
+		g, after := NewWithT(t), before.DeepCopy()
+		c.change(after)
+		update, q := event.UpdateEvent{ObjectOld: before, ObjectNew: after}, delays{of: map[string]time.Duration{}}
+		g.Expect(machineIsUrgent().Update(update)).To(Equal(c.urgent), name)
+		g.Expect(machineChanged().Update(update)).To(BeTrue(), name)
+		(&Reconciler{EventDelay: time.Hour}).enqueueOwner(t.Context(), update, q)
+		g.Expect(q.of).To(Equal(map[string]time.Duration{w.ControlPlane.Name: time.Hour}), name)
+	}
+}
+
+func TestAShortDeletionIsReportedOnce(t *testing.T) {
+	g := NewWithT(t)
+	w := clustertest.New(t, 0)
+	m := w.AddServer(0)
+	applied := 0
+	r := &Reconciler{DetailInterval: time.Hour, Client: interceptor.NewClient(w.Management, interceptor.Funcs{
+		SubResourceApply: func(context.Context, client.Client, string, runtime.ApplyConfiguration, ...client.SubResourceApplyOption) error {
+			applied++
+			return apierrors.NewNotFound(schema.GroupResource{}, m.Name) // the fake client returns no version to wait for
+		},
+	})}
+	publish := func(replicas int32, machines map[string][]metav1.Condition) time.Duration {
+		later, err := r.publish(t.Context(), w.Scope(), report.Report{Status: controlplanev1.RKE2ControlPlaneStatus{Replicas: &replicas}, MachineConditions: machines})
+		g.Expect(err).NotTo(HaveOccurred())
+		return later
+	}
+	publish(4, nil)
+	g.Expect(w.Management.Delete(t.Context(), w.ControlPlane)).To(Succeed())
+	g.Expect(w.Management.Delete(t.Context(), m)).To(Succeed())
+	left := map[string][]metav1.Condition{"m0": {{Type: controlplanev1.MachineEtcdMemberHealthyCondition, Status: metav1.ConditionUnknown, Reason: "Test"}}}
+	g.Expect(publish(3, left)).To(BeZero())
+	g.Expect(publish(2, left)).To(BeNumerically(">", 0))
+	g.Expect(w.Scope().ControlPlane.Status.Replicas).To(Equal(ptr.To[int32](3)))
+	g.Expect(applied).To(BeZero())
+
+	r.memory.update(client.ObjectKeyFromObject(w.ControlPlane), func(m *reported) { m.deletion = m.deletion.Add(-deletionDetails * time.Hour) })
+	g.Expect(publish(2, left)).To(BeZero())
+	g.Expect(w.Scope().ControlPlane.Status.Replicas).To(Equal(ptr.To[int32](2)))
+	g.Expect(applied).To(Equal(1), "a deletion that lasts is reported completely")
+}

@@ -1,0 +1,173 @@
+package controlplane
+
+import (
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/drover-project/drover/internal/controlplane/report"
+	"github.com/drover-project/drover/internal/model"
+)
+
+// Metrics with the current state of each control plane.
+var (
+	waitGauge             = describe("drover_wait", "1 for each rule under which a control plane waits.", "rule")
+	operatorGauge         = describe("drover_needs_operator", "1 for each rule under which a control plane waits for an operator or another controller.", "rule")
+	settledGauge          = describe("drover_settled", "1 while a control plane matches its spec and Drover waits for nothing, 0 otherwise.")
+	membersGauge          = describe("drover_etcd_members", "etcd members by state: healthy, unhealthy, unreachable (state unknown) or joining.", "state")
+	membersKnownGauge     = describe("drover_etcd_members_known", "1 while etcd's member list can be read, 0 otherwise.")
+	failureToleranceGauge = describe("drover_etcd_failure_tolerance", "Number of healthy voters that can fail before quorum is lost. Negative once quorum is lost.")
+	quorumGauge           = describe("drover_etcd_quorum_confirmed", "1 while etcd is known to have quorum, 0 if quorum is lost or unknown.")
+	alarmGauge            = describe("drover_etcd_alarm", "1 for each alarm of etcd, such as NOSPACE or CORRUPT.", "alarm")
+	upkeepGauge           = describe("drover_upkeep_failing", "1 for each step of a control plane's upkeep that fails repeatedly.", "step")
+)
+
+func describe(name, help string, labels ...string) *prometheus.Desc {
+	return prometheus.NewDesc(name, help, append([]string{"namespace", "name"}, labels...), nil)
+}
+
+// gauges implements prometheus.Collector. Series are created when metrics are read:
+// to replace the series of one control plane in a prometheus.GaugeVec, all series of all
+// control planes have to be searched.
+type gauges struct {
+	mu sync.Mutex
+	of map[client.ObjectKey]state
+}
+
+// state is the current state of a control plane.
+type state struct {
+	// decided is false before the first decision.
+	decided, settled bool
+	paused, hasPlace bool
+	// waits and needsOperator contain names of rules.
+	waits, needsOperator []string
+	servers              servers
+	// certificatesExpire is zero if the time is unknown.
+	certificatesExpire time.Time
+	// health is nil if the control plane has no etcd members, or is paused.
+	health *report.MemberHealth
+	quorum report.Quorum
+	// mayFail is the value of mayFailGauge.
+	mayFail *float64
+	// needsQuorum is false before the first server has started, and during the deletion.
+	needsQuorum bool
+	// upkeep contains the steps that fail repeatedly.
+	upkeep []string
+}
+
+// update changes the state of a control plane.
+func (g *gauges) update(key client.ObjectKey, change func(*state)) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	s := g.of[key]
+	change(&s)
+	g.of[key] = s
+}
+
+func (g *gauges) forget(key client.ObjectKey) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	delete(g.of, key)
+}
+
+func (s *state) decide(snapshot model.Observation, d model.Decision) {
+	s.decided, s.settled, s.waits, s.health = true, d.Settled(), nil, nil
+	s.paused, s.hasPlace, s.needsOperator = false, snapshot.ControlPlane.Place == model.PlaceTaken, nil
+	s.servers = serversOf(snapshot)
+	for _, w := range d.Waits {
+		if w.NeedsOperator && !slices.Contains(s.needsOperator, w.Rule) {
+			s.needsOperator = append(s.needsOperator, w.Rule)
+		}
+		if !slices.Contains(s.waits, w.Rule) {
+			s.waits = append(s.waits, w.Rule)
+		}
+	}
+	if snapshot.ControlPlane.HasMembers() {
+		health := report.HealthOf(snapshot)
+		s.health, s.quorum, s.mayFail = &health, report.QuorumOf(snapshot), mayFail(snapshot)
+		s.needsQuorum = snapshot.ControlPlane.Initialized && !snapshot.ControlPlane.Deleting && !snapshot.Cluster.Deleting
+	}
+}
+
+// pause removes the series that ask for an operator, because a paused control plane is not observed.
+func (s *state) pause() { s.paused, s.health, s.needsOperator = true, nil, nil }
+
+// Describe implements prometheus.Collector.
+func (*gauges) Describe(to chan<- *prometheus.Desc) {
+	for _, d := range []*prometheus.Desc{
+		waitGauge, operatorGauge, settledGauge, membersGauge, membersKnownGauge, failureToleranceGauge, quorumGauge, alarmGauge, upkeepGauge, mayFailGauge,
+		pausedGauge, placeGauge, versionGauge, serversGauge, desiredGauge, outdatedGauge, certificatesGauge,
+	} {
+		to <- d
+	}
+}
+
+// Collect implements prometheus.Collector.
+func (g *gauges) Collect(to chan<- prometheus.Metric) {
+	g.mu.Lock()
+	all := maps.Clone(g.of)
+	g.mu.Unlock()
+	for key, s := range all {
+		s.collect(func(d *prometheus.Desc, value float64, labels ...string) {
+			to <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, value, append([]string{key.Namespace, key.Name}, labels...)...)
+		})
+	}
+}
+
+func (s state) collect(set func(d *prometheus.Desc, value float64, labels ...string)) {
+	for _, step := range s.upkeep {
+		set(upkeepGauge, 1, step)
+	}
+	if !s.certificatesExpire.IsZero() {
+		set(certificatesGauge, float64(s.certificatesExpire.Unix()))
+	}
+	if s.decided || s.paused {
+		set(pausedGauge, number(s.paused))
+		set(placeGauge, number(s.hasPlace))
+	}
+	if !s.decided {
+		return
+	}
+	set(settledGauge, number(s.settled))
+	for _, rule := range s.waits {
+		set(waitGauge, 1, rule)
+	}
+	for _, rule := range s.needsOperator {
+		set(operatorGauge, 1, rule)
+	}
+	s.servers.collect(set)
+	if s.health == nil {
+		return
+	}
+	set(membersKnownGauge, number(s.health.Known))
+	if s.needsQuorum {
+		set(quorumGauge, number(s.quorum.Confirmed))
+	}
+	if s.quorum.Confirmed || s.quorum.Lost {
+		set(failureToleranceGauge, float64(s.quorum.Tolerance))
+	}
+	if s.mayFail != nil {
+		set(mayFailGauge, *s.mayFail)
+	}
+	for _, alarm := range s.quorum.Alarms {
+		set(alarmGauge, 1, alarm)
+	}
+	if !s.health.Known {
+		return
+	}
+	set(membersGauge, float64(s.health.Healthy), "healthy")
+	set(membersGauge, float64(s.health.Unhealthy), "unhealthy")
+	set(membersGauge, float64(s.health.Unreachable), "unreachable")
+	set(membersGauge, float64(s.health.Joining), "joining")
+}
+
+func number(b bool) float64 {
+	if b {
+		return 1
+	}
+	return 0
+}

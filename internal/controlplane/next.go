@@ -1,0 +1,171 @@
+package controlplane
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/controlplane/observe"
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/plan"
+)
+
+const (
+	// restInterval is the interval for healthy control planes in their desired state.
+	// Watches report most changes, and upkeep checks etcd in between (checkEtcd).
+	restInterval = 2 * time.Hour
+	// recheckInterval is the interval for all other control planes, unless a wait
+	// has a shorter one.
+	recheckInterval = time.Minute
+	// unreachableInterval is the shortest interval while the workload cluster is
+	// unreachable. The ClusterCache reports when the connection is restored.
+	unreachableInterval = 15 * time.Second
+	// turnInterval is the minimum interval between two observations of any unreachable
+	// clusters. A network failure makes hundreds of clusters unreachable at once. Their new
+	// conditions would otherwise occupy all workers and the management cluster for a minute.
+	turnInterval = 500 * time.Millisecond
+	// followInterval is the shortest interval while a step of a change in place is running.
+	followInterval = time.Second
+	// afterActions and afterRefusal are the intervals if a run has left an action pending.
+	afterActions = 10 * time.Millisecond
+	afterRefusal = time.Second
+)
+
+// situation contains everything that the time of the next observation depends on.
+type situation struct {
+	now time.Time
+	// starting is true while the first upkeep or the first connection is missing.
+	starting bool
+	// outage is true if the cluster does not respond, or did not at the last observation:
+	// at the end of an outage, all clusters respond at once.
+	outage bool
+	// urgent is true if a user or another controller waits for Drover.
+	urgent bool
+	// turn is the turn of this control plane, zero for none. freeTurn is the first turn
+	// that no control plane has.
+	turn, freeTurn time.Time
+
+	// run is nil until this reconcile has observed. The fields above apply before the
+	// observation, the fields below afterwards.
+	run        *run
+	conditions []metav1.Condition
+	// unpublished is the time until postponed details of the status are due, zero for none.
+	unpublished time.Duration
+	// syncPeriod is the longest interval, zero for the default.
+	syncPeriod time.Duration
+	// random is a number in [0, 1).
+	random float64
+}
+
+// schedule is the time of the next observation.
+type schedule struct {
+	// after is the time until the next reconcile. Zero means: observe now.
+	after time.Duration
+	// background is true if the observation must not delay rollouts of other clusters.
+	background bool
+	// turn and freeTurn are the values for the next situation.
+	turn, freeTurn time.Time
+}
+
+// next returns when a control plane is observed next, unless a watch reports a change
+// earlier. next is pure. No answer is unsafe: a late observation only resets evidence.
+func next(s situation) schedule {
+	out := schedule{freeTurn: s.freeTurn}
+	switch {
+	case s.run != nil:
+		out.after = interval(s)
+		out.background = atRest(*s.run, s.conditions) || isUnreachable(s.run.snapshot)
+	case s.starting:
+		out.after = unreachableInterval
+	case s.outage && !s.urgent:
+		turn := s.turn
+		if turn.IsZero() {
+			turn = s.now.Add(max(0, s.freeTurn.Sub(s.now)))
+			out.freeTurn = turn.Add(turnInterval)
+		}
+		if turn.After(s.now) {
+			// The ClusterCache does not report that a probe succeeds again.
+			out.turn, out.after = turn, min(turn.Sub(s.now), unreachableInterval)
+		}
+	}
+	return out
+}
+
+func interval(s situation) time.Duration {
+	run := s.run
+	switch {
+	case run.refused:
+		return afterRefusal
+	case run.decision.Action != nil:
+		return afterActions
+	}
+	after := shortened(cmp.Or(s.syncPeriod, restInterval), s.random)
+	sooner := func(d time.Duration) {
+		if d > 0 {
+			after = min(after, d)
+		}
+	}
+	// No watch reports a Secret that a user creates without the label of the cluster.
+	lacksSecret := run.snapshot.Cluster.CertificateProblem != ""
+	if !atRest(*run, s.conditions) || lacksSecret {
+		sooner(recheckInterval)
+	}
+	sooner(observe.Recheck(run.snapshot))
+	for _, w := range run.decision.Waits {
+		sooner(w.Recheck)
+	}
+	if isUnreachable(run.snapshot) {
+		after = max(after, unreachableInterval)
+	}
+	for _, m := range run.snapshot.Machines {
+		if !m.OutdatedAt.IsZero() {
+			// One second later, the time has certainly passed.
+			sooner(m.OutdatedAt.Sub(run.snapshot.Now) + time.Second)
+		}
+		if c := m.Change; c != nil && c.State == model.ChangeRunning {
+			// No watch reports the result of a task. A step that lasts is asked less often.
+			sooner(min(followInterval+c.For/30, unreachableInterval))
+		}
+	}
+	if r := run.snapshot.Rotation; r != nil && r.Workers.Value.Busy {
+		sooner(2 * followInterval)
+	}
+	sooner(s.unpublished)
+	return after
+}
+
+// shortened returns an interval that is up to a tenth shorter, because all control planes
+// are reconciled at the same time after a restart.
+func shortened(d time.Duration, random float64) time.Duration {
+	return d - time.Duration(random*float64(d/10))
+}
+
+// atRest reports whether the control plane is healthy and has nothing to do. The
+// conditions alone are no proof, because they keep their values at the start of an outage.
+func atRest(run run, conditions []metav1.Condition) bool {
+	return isIdle(run.decision) && healthy(conditions) && !isUnreachable(run.snapshot) && observe.Recheck(run.snapshot) == 0
+}
+
+// isIdle reports whether a control plane is in its desired state, or only waits for a window or a place. Hundreds of
+// clusters may wait for days. The wait has the time of the opening, and the queue reports an offer.
+func isIdle(d model.Decision) bool {
+	return d.Action == nil && !slices.ContainsFunc(d.Waits, func(w model.Wait) bool {
+		return w.Rule != plan.WaitForMaintenanceWindow && w.Rule != plan.WaitForRolloutPlace
+	})
+}
+
+func isUnreachable(s model.Observation) bool {
+	return s.ControlPlane.Initialized && !s.WorkloadObserved()
+}
+
+// healthy reports whether the conditions of the servers' components and of etcd are
+// true. With an external datastore there is no condition of etcd.
+func healthy(conditions []metav1.Condition) bool {
+	etcd := meta.FindStatusCondition(conditions, controlplanev1.EtcdClusterHealthyCondition)
+	return meta.IsStatusConditionTrue(conditions, controlplanev1.ControlPlaneComponentsHealthyCondition) &&
+		(etcd == nil || etcd.Status == metav1.ConditionTrue)
+}

@@ -1,0 +1,71 @@
+package observe
+
+import (
+	"fmt"
+	"time"
+
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/desired"
+	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/restart"
+)
+
+func inPlaceMode(cp *controlplanev1.RKE2ControlPlane) model.InPlaceMode {
+	if mode := cp.Spec.Rollout.InPlace.Mode; mode.Enabled() {
+		return model.InPlaceMode(mode)
+	}
+	return model.InPlaceNever
+}
+
+// obstacles returns what prevents a change in place, nil if the mode allows no such change.
+func obstacles(cp *controlplanev1.RKE2ControlPlane, differences []desired.Difference) (out []string) {
+	if cp.Spec.Rollout.InPlace.Mode.Enabled() {
+		for _, d := range differences {
+			out = append(out, d.Obstacles...)
+		}
+	}
+	return out
+}
+
+// change returns the change in place of a Machine whose differences and RestartDue are already observed.
+func change(s *scope.Scope, m *clusterv1.Machine, seen *model.Machine) *model.Change {
+	r, recorded := restart.RecordOf(m)
+	if !recorded {
+		return nil
+	}
+	_, to := restart.States(s, m, time.Time{}) // the digest does not depend on the time
+	// The end of a change writes the RKE2Config before the Machine.
+	needed := seen.RestartDue || len(seen.Obstacles) == 0 && (!seen.UpToDate() || r.Step == model.StepSwitch)
+	return &model.Change{
+		Step: r.Step, State: r.State, Message: r.Message, Version: r.Version, NeedsDrain: r.NeedsDrain, Retries: r.Retries,
+		Desired:          needed && r.LeadsTo(to, s.ControlPlane),
+		SkipsRemediation: restart.SkipsRemediation(m),
+	}
+}
+
+// changeAges adds the ages of the changes. The result completes the changes once the ages are measured.
+func changeAges(s *scope.Scope, snap *model.Observation, ages map[string]*time.Duration) (complete func()) {
+	var checks []func()
+	for i := range snap.Machines {
+		c := snap.Machines[i].Change
+		if c == nil {
+			continue
+		}
+		r, _ := restart.RecordOf(s.Machines[snap.Machines[i].Name])
+		var step time.Duration
+		ages[fmt.Sprintf("change %s %s", r.ID, r.Step)] = &step
+		ages[fmt.Sprintf("change %s %s %s", r.ID, r.Step, r.State)] = &c.For
+		checks = append(checks, func() {
+			switches := r.Step == model.StepSwitch
+			c.Late, c.Overdue = switches && step > r.LateAfter(), switches && step > r.OverdueAfter()
+		})
+	}
+	return func() {
+		for _, check := range checks {
+			check()
+		}
+	}
+}

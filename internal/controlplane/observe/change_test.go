@@ -1,0 +1,143 @@
+package observe_test
+
+import (
+	"encoding/json"
+	"testing"
+	"time"
+
+	. "github.com/onsi/gomega"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/util/intstr"
+	"k8s.io/utils/ptr"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/controlplane/observe"
+	"github.com/drover-project/drover/internal/management/desired"
+	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/restart"
+	"github.com/drover-project/drover/internal/workload/clustertest"
+)
+
+const nextPatch = "v1.36.3+rke2r2"
+
+func observed(t *testing.T, o *observe.Observer, s *scope.Scope) model.Observation {
+	t.Helper()
+	snap, err := o.Observe(t.Context(), s)
+	NewWithT(t).Expect(err).NotTo(HaveOccurred())
+	return snap
+}
+
+// changing returns a scope whose server m0 has a change to the next patch release.
+func changing(t *testing.T, w *clustertest.World, step model.ChangeStep, state model.ChangeState) *scope.Scope {
+	t.Helper()
+	s := w.Scope()
+	s.ControlPlane.Spec.Version, s.ControlPlane.Spec.Rollout.InPlace.Mode = nextPatch, controlplanev1.InPlacePrefer
+	_, to := desired.ServerStates(s.ControlPlane, s.Machines["m0"], s.Configs["m0"])
+	text, err := json.Marshal(restart.Record{ID: "a", Step: step, State: state, Digest: to.Digest(), HealthTimeoutSeconds: 600})
+	NewWithT(t).Expect(err).NotTo(HaveOccurred())
+	s.Machines["m0"].Annotations[controlplanev1.ChangeAnnotation] = string(text)
+	return s
+}
+
+func TestChangeIsDesired(t *testing.T) {
+	w := clustertest.New(t, 0)
+	w.AddServer(0)
+	for name, c := range map[string]struct {
+		step model.ChangeStep
+		edit func(*scope.Scope)
+		want bool
+	}{
+		"the same spec":       {model.StepPrepare, func(*scope.Scope) {}, true},
+		"another version":     {model.StepPrepare, func(s *scope.Scope) { s.ControlPlane.Spec.Version = "v1.36.3+rke2r3" }, false},
+		"an obstacle":         {model.StepPrepare, func(s *scope.Scope) { s.ControlPlane.Spec.MachineTemplate.Spec.InfrastructureRef.Name = "other" }, false},
+		"nothing to change":   {model.StepPrepare, func(s *scope.Scope) { s.Machines["m0"].Spec.Version = nextPatch }, false},
+		"an interrupted end":  {model.StepSwitch, func(s *scope.Scope) { s.Machines["m0"].Spec.Version = nextPatch }, true},
+		"running, more time":  {model.StepSwitch, func(s *scope.Scope) { s.ControlPlane.Spec.Rollout.InPlace.HealthTimeoutSeconds = ptr.To[int32](900) }, true},
+		"reverted, same spec": {model.StepEnded, func(*scope.Scope) {}, true},
+		"reverted, more time": {model.StepEnded, func(s *scope.Scope) { s.ControlPlane.Spec.Rollout.InPlace.HealthTimeoutSeconds = ptr.To[int32](900) }, false},
+	} {
+		s := changing(t, w, c.step, model.ChangeSucceeded)
+		c.edit(s)
+		NewWithT(t).Expect(observed(t, observer(w, &network{}), s).Machines[0].Change.Desired).To(Equal(c.want), name)
+	}
+}
+
+// The only server's API is away, and the state changes: the step still becomes overdue.
+func TestChangeBecomesOverdue(t *testing.T) {
+	g, w := NewWithT(t), clustertest.New(t, 0)
+	w.AddServer(0)
+	w.Connected = false
+	now, o := time.Now(), observer(w, &network{})
+	o.Now = func() time.Time { return now }
+	after := func(d time.Duration, state model.ChangeState) []any {
+		now = now.Add(d)
+		c := observed(t, o, changing(t, w, model.StepSwitch, state)).Machines[0].Change
+		return []any{c.For, c.Late, c.Overdue}
+	}
+	g.Expect(after(0, model.ChangeRunning)).To(Equal([]any{time.Duration(0), false, false}))
+	g.Expect(after(20*time.Minute, model.ChangeRunning)).To(Equal([]any{20 * time.Minute, true, false}))
+	g.Expect(after(40*time.Minute, model.ChangeFailed)).To(Equal([]any{time.Duration(0), true, true}))
+}
+
+// A superseded server that is unreachable is deleted.
+func TestSupersededCountsFromTheChangeInPlace(t *testing.T) {
+	g, w := NewWithT(t), clustertest.New(t, 0)
+	w.AddServer(0)
+	w.AddServer(1)
+	for version, want := range map[string][]bool{nextPatch: {false, false}, clustertest.Version: {true, false}} {
+		s := w.Scope()
+		s.ControlPlane.Spec.Version = version
+		older, younger := s.Machines["m0"], s.Machines["m1"]
+		older.CreationTimestamp, younger.CreationTimestamp = metav1.Unix(1, 0), metav1.Unix(2, 0)
+		older.Spec.Version, older.Annotations[controlplanev1.ChangedAtAnnotation] = nextPatch, "2026-01-01T00:00:00Z"
+		snap := observed(t, observer(w, &network{}), s)
+		g.Expect([]bool{snap.Machines[0].Superseded, snap.Machines[1].Superseded}).To(Equal(want), version)
+	}
+}
+
+func TestOnlyServerWithoutSurge(t *testing.T) {
+	w := clustertest.New(t, 0)
+	w.AddServer(0)
+	for _, c := range []struct {
+		mode                controlplanev1.InPlaceMode
+		commands            []string
+		obstacles, problems int
+	}{
+		{controlplanev1.InPlaceNever, nil, 0, 1}, {"", []string{"true"}, 0, 1},
+		{controlplanev1.InPlacePrefer, nil, 0, 0}, {controlplanev1.InPlacePrefer, []string{"true"}, 1, 1},
+		{controlplanev1.InPlaceRequire, []string{"true"}, 1, 0},
+	} {
+		s := w.Scope()
+		spec := &s.ControlPlane.Spec
+		spec.Version, spec.Replicas, spec.PreRKE2Commands, spec.Rollout.InPlace.Mode = nextPatch, ptr.To[int32](1), c.commands, c.mode
+		spec.Rollout.Strategy = &controlplanev1.RolloutStrategy{RollingUpdate: &controlplanev1.RollingUpdate{MaxSurge: ptr.To(intstr.FromInt32(0))}}
+		snap := observed(t, observer(w, &network{}), s)
+		NewWithT(t).Expect([]int{len(snap.Machines[0].Obstacles), len(snap.ControlPlane.Problems)}).To(Equal([]int{c.obstacles, c.problems}), "%+v", c)
+	}
+}
+
+func TestChartsAreReadBetweenTwoServers(t *testing.T) {
+	g, w := NewWithT(t), clustertest.New(t, 0)
+	w.AddServer(0)
+	w.AddServer(1)
+	chart := &unstructured.Unstructured{Object: map[string]any{"apiVersion": "helm.cattle.io/v1", "kind": "HelmChart"}}
+	chart.SetNamespace(metav1.NamespaceSystem)
+	chart.SetName("rke2-cilium")
+	chart.SetAnnotations(map[string]string{"helm.cattle.io/chart-url": "https://example.com/cilium.tgz"})
+	w.Create(w.Workload, chart)
+	now, o := time.Now(), observer(w, &network{})
+	o.Now = func() time.Time { return now }
+
+	s := changing(t, w, model.StepPrepare, model.ChangeSucceeded)
+	g.Expect(observed(t, o, s).PendingChart).To(BeNil(), "the first server does not wait")
+	s.Machines["m1"].Spec.Version = nextPatch
+	g.Expect(observed(t, o, s).PendingChart).To(HaveField("Name", "rke2-cilium"))
+	now = now.Add(time.Minute)
+	g.Expect(observed(t, o, s).PendingChart).To(HaveField("For", time.Minute))
+	s.ControlPlane.Annotations = map[string]string{controlplanev1.IgnoredChartsAnnotation: "a,rke2-cilium"}
+	g.Expect(observed(t, o, s).PendingChart).To(BeNil())
+	w.Connected = false
+	g.Expect(observed(t, o, s).PendingChart).To(HaveField("Name", ""), "silence is no proof")
+}

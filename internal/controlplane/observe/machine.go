@@ -1,0 +1,155 @@
+package observe
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"k8s.io/utils/ptr"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+	"sigs.k8s.io/cluster-api/util/annotations"
+	"sigs.k8s.io/cluster-api/util/conditions"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/input/address"
+	"github.com/drover-project/drover/internal/management/desired"
+	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/restart"
+	"github.com/drover-project/drover/internal/restore"
+	"github.com/drover-project/drover/internal/workload/membership"
+)
+
+func (o *Observer) machine(s *scope.Scope, m *clusterv1.Machine, w workloadView) model.Machine {
+	infra, hasInfra := s.Infrastructure[m.Name]
+	differences := desired.Differences(s.ControlPlane, m, s.Configs[m.Name], infra.Object, o.Now())
+	out := model.Machine{
+		Name:                m.Name,
+		UID:                 string(m.UID),
+		Created:             controlplanev1.CreatedAt(m),
+		Version:             m.Spec.Version,
+		FailureDomain:       m.Spec.FailureDomain,
+		Outdated:            desired.Texts(differences),
+		OutdatedAt:          desired.OutdatedAt(s.ControlPlane, m, s.Configs[m.Name], o.Now()),
+		InfrastructureReady: ptr.Deref(m.Status.Initialization.InfrastructureProvisioned, false),
+		InfrastructureGone:  goneFact(infra, hasInfra, o.Now()),
+	}
+	if node := membership.NodeOf(m, w.nodes); node != nil {
+		out.NodeName = node.Name
+		out.NodeRefMissing = !m.Status.NodeRef.IsDefined() && (m.Spec.ProviderID == "" || m.Spec.ProviderID != node.Spec.ProviderID)
+	} else {
+		out.NodeName = m.Status.NodeRef.Name
+	}
+	out.NodeAbsent = w.problem == "" && out.NodeName == ""
+	out.Paused, out.Restored = annotations.HasPaused(m), restore.IsRestored(s, m)
+	_, out.DeletionPriority = m.Annotations[clusterv1.DeleteMachineAnnotation]
+	for _, a := range m.Status.Addresses {
+		out.Addresses = append(out.Addresses, address.Bare(a.Address))
+	}
+	out.Unhealthy, out.RemediationFor = remediationRequest(m), remediation(desired.RemediationFor(m))
+	hooks(m, &out)
+	deletion(m, &out)
+	out.DrainSkipped = out.Phase == model.PhaseWaitingForPreTerm && !drainEnded(m, infra)
+	out.Superseded = !out.UpToDate() && !out.Deleting && superseded(s, m)
+	out.Obstacles = obstacles(s.ControlPlane, differences)
+	out.RestartDue = restart.IsDue(s, m)
+	out.Change = change(s, m, &out)
+	out.Runs = desired.OtherVersion(m, w.kubeletVersion(out.NodeName))
+	nodeFacts(s, w, &out)
+	return out
+}
+
+// superseded reports whether a Machine differs from the spec in a part in which a Machine
+// that was configured earlier matches the spec. Reasons that depend on the time do not count.
+func superseded(s *scope.Scope, m *clusterv1.Machine) bool {
+	differences := func(m *clusterv1.Machine) (parts []desired.Part) {
+		for _, d := range desired.Differences(s.ControlPlane, m, s.Configs[m.Name], s.Infrastructure[m.Name].Object, time.Time{}) {
+			parts = append(parts, d.Part)
+		}
+		return parts
+	}
+	own := differences(m)
+	for _, older := range s.Machines {
+		// Without its objects, a Machine only seems to match the spec.
+		if !desired.ConfiguredBefore(older, m) || s.Configs[older.Name] == nil || s.Infrastructure[older.Name].Object == nil {
+			continue
+		}
+		shared := differences(older)
+		if slices.ContainsFunc(own, func(part desired.Part) bool { return !slices.Contains(shared, part) }) {
+			return true
+		}
+	}
+	return false
+}
+
+// goneFact reports whether the host is deleted, which is known only if the
+// infrastructure machine does not exist. While the infrastructure machine
+// exists, the host may be running.
+func goneFact(e scope.External, looked bool, at time.Time) model.Fact[bool] {
+	switch {
+	case !looked:
+		return model.Unknown[bool]("the Machine has no infrastructureRef", at)
+	case e.Err != nil:
+		return model.Unknown[bool](e.Err.Error(), at)
+	default:
+		return model.Known(e.Missing, at)
+	}
+}
+
+func hooks(m *clusterv1.Machine, out *model.Machine) {
+	_, out.PreDrainHook = m.Annotations[controlplanev1.PreDrainHookLoadBalancerExclusionAnnotation]
+	_, out.PreTerminateHook = m.Annotations[controlplanev1.PreTerminateHookCleanupAnnotation]
+	out.ForeignPreDrain = foreign(m, clusterv1.PreDrainDeleteHookAnnotationPrefix, controlplanev1.PreDrainHookLoadBalancerExclusionAnnotation)
+	out.ForeignPreTerminate = foreign(m, clusterv1.PreTerminateDeleteHookAnnotationPrefix, controlplanev1.PreTerminateHookCleanupAnnotation)
+}
+
+// foreign returns the deletion hooks of other controllers, sorted by name.
+// Cluster API treats every annotation with the prefix as a hook.
+func foreign(m *clusterv1.Machine, prefix, ours string) []model.Hook {
+	var out []model.Hook
+	for key, value := range m.Annotations {
+		if key != ours && strings.HasPrefix(key, prefix) {
+			out = append(out, model.Hook{Name: strings.TrimPrefix(strings.TrimPrefix(key, prefix), "/"), Owner: value})
+		}
+	}
+	slices.SortFunc(out, func(a, b model.Hook) int { return strings.Compare(a.Name, b.Name) })
+	return out
+}
+
+func deletion(m *clusterv1.Machine, out *model.Machine) {
+	at, deleted := desired.DeletedAt(m)
+	if m.DeletionTimestamp.IsZero() {
+		out.DeletionUndone = deleted
+		return
+	}
+	out.Deleting, out.DeletingSince = true, at
+	condition := conditions.Get(m, clusterv1.MachineDeletingCondition)
+	if condition == nil {
+		return
+	}
+	out.Phase = model.Phase(condition.Reason)
+	out.Detail = condition.Message
+	out.PhaseSince = phaseSince(m, out.Phase)
+	if out.PhaseSince.IsZero() {
+		out.PhaseSince = condition.LastTransitionTime.Time
+	}
+}
+
+// phaseSince returns the recorded start of a phase, zero if there is none. The
+// condition itself only shows when the deletion began.
+func phaseSince(m *clusterv1.Machine, p model.Phase) time.Time {
+	d := cmp.Or(m.Status.Deletion, &clusterv1.MachineDeletionStatus{})
+	switch p {
+	case model.PhaseWaitingForPreDrain:
+		return d.WaitForPreDrainHookStartTime.Time
+	case model.PhaseDraining:
+		return d.NodeDrainStartTime.Time
+	case model.PhaseWaitingForVolumes:
+		return d.WaitForNodeVolumeDetachStartTime.Time
+	case model.PhaseWaitingForPreTerm:
+		return desired.PreTerminateSince(m)
+	default:
+		return time.Time{}
+	}
+}

@@ -1,0 +1,50 @@
+package observe
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/drover-project/drover/internal/management/record"
+	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/restart"
+	"github.com/drover-project/drover/internal/rotation"
+)
+
+// rotation returns the rotation in the slot, nil for none.
+func (o *Observer) rotation(ctx context.Context, s *scope.Scope) *model.Rotation {
+	if !s.Operation.Is(record.Rotations) {
+		return nil
+	}
+	workers := o.Workers
+	if workers == nil {
+		workers = &rotation.Workers{Changer: &restart.Changer{Client: onlyReads{Reader: o.Client}, Live: o.Live, Clusters: o.Connector.Clusters, Now: o.Now}}
+	}
+	out := rotation.Observer{
+		Caller: rotation.Caller{Live: o.Live, Connector: o.Connector, Now: o.Now}, Workers: workers,
+		DryRuns: o.DryRuns, ManagesItself: o.restores().ManagesItself(ctx, s),
+	}.Observe(ctx, s)
+	if out.Snapshot != nil {
+		out.Snapshot = o.requiredSnapshot(ctx, s, out.Snapshot.Name)
+	}
+	return out
+}
+
+// onlyReads is a client for code that does not write. The Reader hides the reading methods of the nil client.
+type onlyReads struct {
+	client.Reader
+	noClient
+}
+
+type noClient struct{ client.Client }
+
+// attemptAge adds the attempt of a rotation's call to the states whose age is measured.
+func attemptAge(s *scope.Scope, snap *model.Observation, ages map[string]*time.Duration) {
+	if r := s.Operation.Rotating(); r != nil && r.Step == model.RotationCall {
+		attempt := &snap.Rotation.Attempt
+		ages[fmt.Sprintf("attempt %s %d %s", r.Mark(), r.Attempt.Number, attempt.State)] = &attempt.For
+	}
+}

@@ -1,0 +1,212 @@
+// Package rolloutlimit limits the number of control planes that roll out at the same time.
+//
+// A place is an annotation on the control plane, so the places survive a restart. The queue is only in memory, and
+// each reconcile renews its entry. The planner decides when a control plane asks for a place and releases it.
+package rolloutlimit
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/resourceversion"
+	"k8s.io/apimachinery/pkg/util/wait"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/model"
+)
+
+const (
+	// interval is how often free places are offered.
+	interval = time.Second
+	// quiet is how long no control plane must have entered the queue before a place is offered. One commit reaches
+	// the control planes one after the other, and the first in the order may be the last to arrive.
+	quiet = 10 * time.Second
+	// patience is the longest time that a control plane waits for others to enter the queue, or to take their offer.
+	patience = 2 * time.Minute
+)
+
+// Use is what a control plane without a place does.
+type Use int
+
+// The uses.
+const (
+	// Idle control planes need no place now.
+	Idle Use = iota
+	// Waiting control planes would begin a server if they had a place.
+	Waiting
+	// Busy control planes have begun a server, and count as if they had a place.
+	Busy
+)
+
+// Queue offers the free places. A Queue is safe for concurrent use. Note and Claim accept a nil Queue.
+type Queue struct {
+	// Limit is the number of places, at least 1.
+	Limit int
+	// Cache lists the control planes.
+	Cache client.Reader
+	// WatchFilter is the required value of the label cluster.x-k8s.io/watch-filter, empty for none.
+	WatchFilter string
+	// Wake triggers a reconcile of a control plane that has an offer.
+	Wake func(context.Context, client.ObjectKey)
+	// Now is the clock.
+	Now func() time.Time
+
+	mu      sync.Mutex
+	entries map[types.UID]*entry
+	// arrived is when a control plane last entered the queue.
+	arrived time.Time
+}
+
+type entry struct {
+	// generation is the spec for which use holds.
+	generation int64
+	use        Use
+	// since is when the control plane entered the queue, and offered when it got its offer, zero for none.
+	since, offered time.Time
+	// claim is the resource version on which a place is being written, empty for none.
+	claim string
+}
+
+// hasOffer reports whether a control plane may take a place. A write that has failed may be repeated.
+func (e *entry) hasOffer(cp *controlplanev1.RKE2ControlPlane) bool {
+	return !e.offered.IsZero() || e.claim != "" && e.claim == cp.ResourceVersion
+}
+
+// Note records what a control plane does after a reconcile.
+func (q *Queue) Note(cp *controlplanev1.RKE2ControlPlane, use Use) {
+	if q == nil {
+		return
+	}
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	e := q.entry(cp)
+	if use != Waiting {
+		e.offered = time.Time{}
+	} else if e.use != Waiting {
+		e.since, q.arrived = q.Now(), q.Now()
+	}
+	e.generation, e.use = cp.Generation, use
+}
+
+func (q *Queue) entry(cp *controlplanev1.RKE2ControlPlane) *entry {
+	if q.entries == nil {
+		q.entries = map[types.UID]*entry{}
+	}
+	if q.entries[cp.UID] == nil {
+		q.entries[cp.UID] = &entry{}
+	}
+	return q.entries[cp.UID]
+}
+
+// Standing returns the standing of a control plane that needs a place.
+func (q *Queue) Standing(cp *controlplanev1.RKE2ControlPlane) model.Place {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if !q.entry(cp).hasOffer(cp) {
+		return model.PlaceQueued
+	}
+	return model.PlaceOffered
+}
+
+// Claim reports whether a control plane may write its place. The write must have the resource version of cp as its
+// precondition: a write without an answer may still succeed, so the place counts until the cache has a later version.
+func (q *Queue) Claim(cp *controlplanev1.RKE2ControlPlane) bool {
+	if q == nil {
+		return false
+	}
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	e := q.entry(cp)
+	if !e.hasOffer(cp) {
+		return false
+	}
+	e.claim = cp.ResourceVersion
+	return true
+}
+
+// Start offers places until the context ends. Only the leader of several managers runs Start.
+func (q *Queue) Start(ctx context.Context) error {
+	wait.UntilWithContext(ctx, func(ctx context.Context) {
+		if err := q.Offer(ctx); err != nil {
+			ctrl.LoggerFrom(ctx).Error(err, "Failed to offer places for rollouts")
+		}
+	}, interval)
+	return nil
+}
+
+// Offer gives each free place to the next control plane in the queue.
+func (q *Queue) Offer(ctx context.Context) error {
+	offers, err := q.offer(ctx)
+	for _, key := range offers {
+		q.Wake(ctx, key)
+	}
+	return err
+}
+
+func (q *Queue) offer(ctx context.Context) ([]client.ObjectKey, error) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if !slices.ContainsFunc(slices.Collect(maps.Values(q.entries)), func(e *entry) bool { return e.use == Waiting }) {
+		return nil, nil
+	}
+	list, options := &controlplanev1.RKE2ControlPlaneList{}, []client.ListOption{client.UnsafeDisableDeepCopy}
+	if q.WatchFilter != "" {
+		options = append(options, client.MatchingLabels{clusterv1.WatchLabel: q.WatchFilter})
+	}
+	if err := q.Cache.List(ctx, list, options...); err != nil {
+		return nil, fmt.Errorf("failed to list the control planes: %w", err)
+	}
+	now := q.Now()
+	waiting, used, complete := q.count(list.Items, now)
+	slices.SortFunc(waiting, func(a, b *controlplanev1.RKE2ControlPlane) int {
+		return cmp.Or(cmp.Compare(orderOf(a), orderOf(b)), q.entry(a).since.Compare(q.entry(b).since),
+			cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name))
+	})
+	var offers []client.ObjectKey
+	for _, cp := range waiting[:min(len(waiting), max(0, q.Limit-used))] {
+		if e := q.entry(cp); complete && now.Sub(q.arrived) >= quiet || now.Sub(e.since) >= patience {
+			e.offered = now
+			offers = append(offers, client.ObjectKeyFromObject(cp))
+		}
+	}
+	return offers, nil
+}
+
+// count returns the control planes that wait without an offer, the number of places that are not free, and whether
+// the current spec of every control plane has been reconciled. count forgets deleted control planes and expired offers.
+func (q *Queue) count(all []controlplanev1.RKE2ControlPlane, now time.Time) (waiting []*controlplanev1.RKE2ControlPlane, used int, complete bool) {
+	complete = true
+	current := make(map[types.UID]*entry, len(all))
+	for i := range all {
+		cp := &all[i]
+		if !cp.DeletionTimestamp.IsZero() || IsUnlimited(cp) {
+			continue
+		}
+		e := q.entry(cp)
+		current[cp.UID] = e
+		complete = complete && e.generation >= cp.Generation
+		if order, err := resourceversion.CompareResourceVersion(cp.ResourceVersion, e.claim); err == nil && order > 0 {
+			e.claim = ""
+		}
+		if !e.offered.IsZero() && now.Sub(e.offered) >= patience {
+			e.use, e.offered = Idle, time.Time{}
+		}
+		switch {
+		case IsTaken(cp) || e.claim != "" || e.use == Busy || !e.offered.IsZero():
+			used++
+		case e.use == Waiting:
+			waiting = append(waiting, cp)
+		}
+	}
+	q.entries = current
+	return waiting, used, complete
+}

@@ -1,0 +1,128 @@
+package rolloutlimit
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"encoding/hex"
+	"fmt"
+	"math"
+	"slices"
+	"strconv"
+	"time"
+
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/desired"
+	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/plan"
+)
+
+// IsTaken reports whether a control plane has a place.
+func IsTaken(cp *controlplanev1.RKE2ControlPlane) bool {
+	_, taken := cp.Annotations[controlplanev1.RolloutPlaceAnnotation]
+	return taken
+}
+
+// IsUnlimited reports whether a control plane neither needs nor occupies a place.
+func IsUnlimited(cp *controlplanev1.RKE2ControlPlane) bool {
+	return cp.Annotations[controlplanev1.RolloutOrderAnnotation] == controlplanev1.RolloutOrderUnlimited
+}
+
+// orderOf returns the position that the annotation asks for. An invalid value comes last.
+func orderOf(cp *controlplanev1.RKE2ControlPlane) int64 {
+	text, ok := cp.Annotations[controlplanev1.RolloutOrderAnnotation]
+	order, err := strconv.ParseInt(text, 10, 32)
+	if ok && err != nil {
+		return math.MaxInt64
+	}
+	return order
+}
+
+// IsNeeded reports whether the pending rollout falls under the limit. Reverts and the renewal of certificates spread no
+// new change.
+func IsNeeded(s *scope.Scope, machines []model.Machine, now time.Time) bool {
+	return !IsUnlimited(s.ControlPlane) && slices.ContainsFunc(machines, func(m model.Machine) bool {
+		if m.UpToDate() || m.Superseded {
+			return false
+		}
+		_, to := digests(s, m.Name)
+		isRevert := to == s.ControlPlane.Annotations[controlplanev1.RolloutFromAnnotation]
+		differences := desired.Differences(s.ControlPlane, s.Machines[m.Name], s.Configs[m.Name], s.Infrastructure[m.Name].Object, now)
+		return slices.ContainsFunc(differences, func(d desired.Difference) bool {
+			return d.Part == desired.PartRestart || d.Part != desired.PartCertificates && !isRevert
+		})
+	})
+}
+
+// From returns the value of RolloutFromAnnotation for a rollout that begins: the digest of the oldest outdated server.
+// The result is empty if the rollout does not change the configuration.
+func From(s *scope.Scope, machines []model.Machine) string {
+	for _, m := range slices.SortedFunc(slices.Values(machines), func(a, b model.Machine) int { return a.Created.Compare(b.Created) }) {
+		if from, to := digests(s, m.Name); from != to && !m.UpToDate() {
+			return from
+		}
+	}
+	return ""
+}
+
+// digests returns the digests of the current and of the desired configuration of a server. As in desired.Differences,
+// what is not recorded counts as equal to the spec.
+func digests(s *scope.Scope, name string) (from, to string) {
+	digest := func(state desired.State, registration desired.Registration, kind, template string) string {
+		// A server gets new annotations of its Node without a rollout.
+		state.Config.AgentConfig.NodeAnnotations = nil
+		sum := sha256.Sum256(fmt.Append(nil, []string{state.Digest(), registration.String(), kind, template}))
+		return hex.EncodeToString(sum[:8])
+	}
+	cp, m := s.ControlPlane, s.Machines[name]
+	was, is := desired.ServerStates(cp, m, s.Configs[name])
+	registration, ref := desired.RegistrationOf(cp), cp.Spec.MachineTemplate.Spec.InfrastructureRef
+	kind, template := ref.GroupKind().String(), ref.Name
+	to = digest(is, registration, kind, template)
+	if recorded, known := desired.RecordedRegistration(m); known {
+		registration = recorded
+	}
+	if infra := s.Infrastructure[name].Object; infra != nil {
+		kind = cmp.Or(infra.GetAnnotations()[clusterv1.TemplateClonedFromGroupKindAnnotation], kind)
+		if cloned := infra.GetAnnotations()[clusterv1.TemplateClonedFromNameAnnotation]; !desired.AcceptsTemplate(cp, cloned) {
+			template = cmp.Or(cloned, template)
+		}
+	}
+	return digest(was, registration, kind, template), to
+}
+
+// UseOf returns what a control plane does after a decision.
+func UseOf(o model.Observation, d model.Decision) Use {
+	switch {
+	case d.Rule == plan.WaitForRolloutPlace:
+		return Waiting
+	case hasBegun(o):
+		return Busy
+	default:
+		return Idle
+	}
+}
+
+// Reported returns the standing that the status of a control plane shows, for programs without the queue.
+func Reported(cp *controlplanev1.RKE2ControlPlane) model.Place {
+	if slices.ContainsFunc(cp.Status.Waits, func(w controlplanev1.Wait) bool { return w.Rule == plan.WaitForRolloutPlace }) {
+		return model.PlaceQueued
+	}
+	return model.PlaceNotNeeded
+}
+
+// hasBegun reports whether a change is under way on a server of a control plane that needs a place and has none: the
+// limit is new, the annotation was lost, or a repair has brought the change.
+func hasBegun(o model.Observation) bool {
+	if o.ControlPlane.Place != model.PlaceQueued && o.ControlPlane.Place != model.PlaceOffered {
+		return false
+	}
+	return slices.ContainsFunc(o.Machines, func(m model.Machine) bool {
+		if m.Change != nil {
+			return m.Change.Step != model.StepPrepare
+		}
+		return m.UpToDate() && (len(o.Machines) > o.ControlPlane.Replicas || m.NodeName == "" || m.UnhealthyFor > 0)
+	})
+}

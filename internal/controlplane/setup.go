@@ -1,0 +1,181 @@
+package controlplane
+
+import (
+	"context"
+	"fmt"
+	"sync"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/client-go/util/workqueue"
+	"k8s.io/utils/ptr"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+	"sigs.k8s.io/cluster-api/controllers/clustercache"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/builder"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/controller"
+	"sigs.k8s.io/controller-runtime/pkg/event"
+	"sigs.k8s.io/controller-runtime/pkg/handler"
+	"sigs.k8s.io/controller-runtime/pkg/predicate"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+	"sigs.k8s.io/controller-runtime/pkg/source"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/controlplane/report"
+	"github.com/drover-project/drover/internal/management/record"
+	"github.com/drover-project/drover/internal/management/scope"
+)
+
+// Names of the two controllers.
+const (
+	controllerName       = "rke2controlplane"
+	upkeepControllerName = "rke2controlplane-upkeep"
+)
+
+// watches connects the two controllers. The fields are empty in tests without a
+// manager.
+type watches struct {
+	// woken and upkeepWoken receive control planes for the main and the upkeep controller.
+	woken, upkeepWoken chan event.GenericEvent
+	// started returns when the first reconcile began.
+	started func() time.Time
+}
+
+const (
+	// connectionGrace is the time after the start in which existing clusters are
+	// connected.
+	connectionGrace = time.Minute
+	// upkeepDelay is the time between a change in a workload cluster and the upkeep.
+	// The static pods of a server usually change together.
+	upkeepDelay = 2 * time.Second
+)
+
+// awaitsConnection reports whether Drover has just started and the ClusterCache has not
+// tried to connect to an existing cluster yet. The ClusterCache reports a connection,
+// but not a failure. An observation without a connection takes seconds.
+func (r *Reconciler) awaitsConnection(ctx context.Context, s *scope.Scope) bool {
+	return r.watches.started != nil && time.Since(r.watches.started()) < connectionGrace && s.InitializedOnRecord() &&
+		r.Clusters.GetHealthCheckingState(ctx, s.ClusterKey()).LastProbeTime.IsZero()
+}
+
+// WorkloadChanged triggers a reconcile and the upkeep of a Cluster's control plane.
+func (r *Reconciler) WorkloadChanged(ctx context.Context, cluster client.ObjectKey) {
+	for _, request := range r.ofCluster(ctx, cluster) {
+		wake(ctx, r.watches.woken, request.NamespacedName)
+		wake(ctx, r.watches.upkeepWoken, request.NamespacedName)
+	}
+}
+
+// wake sends a control plane to a controller. Without a manager, the channel is nil.
+func wake(ctx context.Context, controller chan<- event.GenericEvent, key client.ObjectKey) {
+	if controller == nil {
+		return
+	}
+	cp := &controlplanev1.RKE2ControlPlane{}
+	cp.Namespace, cp.Name = key.Namespace, key.Name
+	select {
+	case controller <- event.GenericEvent{Object: cp}:
+	case <-ctx.Done():
+	}
+}
+
+// The backoff after an error. Every attempt is cheap and safe, and most errors
+// come from servers that will soon respond again.
+const (
+	firstRetry = 200 * time.Millisecond
+	lastRetry  = 30 * time.Second
+)
+
+// Source provides the events of connections to workload clusters. Cluster API's
+// ClusterCache is an implementation.
+type Source interface {
+	GetClusterSource(controllerName string, mapFunc func(ctx context.Context, cluster client.Object) []ctrl.Request, opts ...clustercache.GetClusterSourceOption) source.Source
+}
+
+// SetupWithManager registers the main controller, the upkeep controller and
+// their watches. connections may be nil in tests.
+func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, connections Source, options controller.Options) error {
+	r.watches.woken, r.watches.upkeepWoken = make(chan event.GenericEvent), make(chan event.GenericEvent)
+	b := r.watching(mgr, controllerName, machineIsUrgent(), options).
+		Watches(&clusterv1.Machine{}, handler.Funcs{UpdateFunc: r.enqueueOwner}, builder.WithPredicates(machineChanged())).
+		WatchesRawSource(source.Channel(r.watches.woken, enqueueAfter(r.EventDelay)))
+	if len(r.Operations) > 0 {
+		for _, kind := range r.Operations {
+			b = b.Watches(kind.New(), handler.EnqueueRequestsFromMapFunc(r.ofRequest), builder.WithPredicates(requestChanged()))
+		}
+		b = b.Watches(&controlplanev1.RKE2Snapshot{}, handler.EnqueueRequestsFromMapFunc(r.ofLabel), builder.WithPredicates(rolloutSnapshotChanged()))
+	}
+	u := r.watching(mgr, upkeepControllerName, machineChangedForUpkeep(), options).
+		WatchesRawSource(source.Channel(r.watches.upkeepWoken, enqueueAfter(upkeepDelay)))
+	if connections != nil {
+		r.watches.started = sync.OnceValue(time.Now)
+		b = b.WatchesRawSource(connections.GetClusterSource(controllerName, r.clusterToControlPlane,
+			clustercache.WatchForProbeFailure(report.ContactGrace)))
+		u = u.WatchesRawSource(connections.GetClusterSource(upkeepControllerName, r.clusterToControlPlane))
+	}
+	if r.Places != nil {
+		r.Places.Wake = func(ctx context.Context, key client.ObjectKey) { wake(ctx, r.watches.woken, key) }
+		if err := mgr.Add(r.Places); err != nil {
+			return fmt.Errorf("failed to set up the queue of rollouts: %w", err)
+		}
+	}
+	if err := b.Complete(r); err != nil {
+		return fmt.Errorf("failed to set up controller %s: %w", controllerName, err)
+	}
+	if err := u.Complete(reconcile.Func(r.ReconcileUpkeep)); err != nil {
+		return fmt.Errorf("failed to set up controller %s: %w", upkeepControllerName, err)
+	}
+	return nil
+}
+
+// watching returns a builder with the watches that both controllers need.
+func (r *Reconciler) watching(mgr ctrl.Manager, name string, machine predicate.Predicate, options controller.Options) *builder.Builder {
+	if options.RateLimiter == nil {
+		options.RateLimiter = workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](firstRetry, lastRetry)
+	}
+	return ctrl.NewControllerManagedBy(mgr).
+		Named(name).
+		WithOptions(options).
+		For(&controlplanev1.RKE2ControlPlane{}, builder.WithPredicates(controlPlaneChanged())).
+		Owns(&clusterv1.Machine{}, builder.WithPredicates(machine)).
+		Watches(&clusterv1.Machine{}, handler.EnqueueRequestsFromMapFunc(r.ofLabel), builder.WithPredicates(onlyDeletions())).
+		Watches(&clusterv1.Cluster{}, handler.EnqueueRequestsFromMapFunc(r.clusterToControlPlane), builder.WithPredicates(clusterChanged())).
+		Watches(&corev1.Secret{}, handler.EnqueueRequestsFromMapFunc(r.ofLabel), builder.WithPredicates(secretOfCluster()))
+}
+
+// clusterToControlPlane maps a Cluster to its control plane.
+func (r *Reconciler) clusterToControlPlane(_ context.Context, obj client.Object) []reconcile.Request {
+	cluster, ok := obj.(*clusterv1.Cluster)
+	if !ok {
+		return nil
+	}
+	key, ok := scope.ControlPlaneOf(cluster)
+	if !ok {
+		return nil
+	}
+	return []reconcile.Request{{NamespacedName: key}}
+}
+
+// ofCluster maps the name of a Cluster to its control plane.
+func (r *Reconciler) ofCluster(ctx context.Context, key client.ObjectKey) []reconcile.Request {
+	if key.Name == "" {
+		return nil
+	}
+	cluster := &clusterv1.Cluster{}
+	// The Cluster is only read, and this happens for each event.
+	if err := r.Client.Get(ctx, key, cluster, &client.GetOptions{UnsafeDisableDeepCopy: ptr.To(true)}); err != nil {
+		return nil
+	}
+	return r.clusterToControlPlane(ctx, cluster)
+}
+
+// ofRequest maps the request of an operation to the control plane.
+func (r *Reconciler) ofRequest(ctx context.Context, obj client.Object) []reconcile.Request {
+	return r.ofCluster(ctx, client.ObjectKey{Namespace: obj.GetNamespace(), Name: record.RequestOf(obj).Cluster})
+}
+
+// ofLabel maps an object with the cluster name label to the control plane.
+func (r *Reconciler) ofLabel(ctx context.Context, obj client.Object) []reconcile.Request {
+	return r.ofCluster(ctx, client.ObjectKey{Namespace: obj.GetNamespace(), Name: obj.GetLabels()[clusterv1.ClusterNameLabel]})
+}

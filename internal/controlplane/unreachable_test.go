@@ -1,0 +1,91 @@
+package controlplane
+
+import (
+	"context"
+	"strconv"
+	"testing"
+	"time"
+
+	. "github.com/onsi/gomega"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+	"sigs.k8s.io/cluster-api/controllers/clustercache"
+	"sigs.k8s.io/cluster-api/util/collections"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/record"
+	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/model"
+)
+
+// failedProbes is the number of failed health probes of every cluster.
+type failedProbes int
+
+func (n failedProbes) GetHealthCheckingState(context.Context, client.ObjectKey) clustercache.HealthCheckingState {
+	return clustercache.HealthCheckingState{ConsecutiveFailures: int(n)}
+}
+
+func runningControlPlane(name string) *scope.Scope {
+	meta := metav1.ObjectMeta{Name: name, Annotations: map[string]string{controlplanev1.InitializedAnnotation: "true"}}
+	return &scope.Scope{ControlPlane: &controlplanev1.RKE2ControlPlane{ObjectMeta: meta}, Cluster: &clusterv1.Cluster{}, Machines: collections.Machines{"m": {}}}
+}
+
+func TestUnreachableClustersTakeTurns(t *testing.T) {
+	g, r, now := NewWithT(t), &Reconciler{Clusters: failedProbes(1)}, time.Now()
+	for i := range 300 {
+		g.Expect(untilTurn(t, r, runningControlPlane(strconv.Itoa(i)), now)).To(Equal(time.Duration(i) * time.Second / 2))
+	}
+	s := runningControlPlane("20")
+	g.Expect(untilTurn(t, r, s, now.Add(time.Second))).To(Equal(9*time.Second), "an event does not change the turn")
+	g.Expect(untilTurn(t, r, s, now.Add(10*time.Second))).To(BeZero())
+	g.Expect(untilTurn(t, r, s, now.Add(10*time.Second))).To(Equal(140*time.Second), "the next turn comes after all others")
+	g.Expect(r.reconcile(t.Context(), s)).To(HaveField("RequeueAfter", unreachableInterval), "nothing is observed")
+	r.Clusters = failedProbes(0)
+	g.Expect(untilTurn(t, r, s, now)).To(BeZero(), "the cluster responds again, and no outage was observed")
+}
+
+func TestFirstObservationAfterAnOutageNeedsATurn(t *testing.T) {
+	g, now, s := NewWithT(t), time.Now(), runningControlPlane("a")
+	r := &Reconciler{Clusters: failedProbes(5), turns: turns{free: now.Add(time.Minute)}}
+	unobserved := model.Observation{ControlPlane: model.ControlPlane{Initialized: true}}
+	r.rememberForTurn(t.Context(), s, unobserved)
+	r.Clusters = failedProbes(0)
+	g.Expect(untilTurn(t, r, s, now)).To(Equal(time.Minute))
+	now = now.Add(time.Minute)
+	g.Expect(untilTurn(t, r, s, now)).To(BeZero())
+	r.rememberForTurn(t.Context(), s, unobserved)
+	g.Expect(untilTurn(t, r, s, now)).To(BeZero(), "a failed observation is no outage while probes succeed")
+}
+
+func TestUrgentWorkNeedsNoTurn(t *testing.T) {
+	deleted := ptr.To(metav1.Now())
+	for name, change := range map[string]func(*scope.Scope){
+		"the first server starts":      func(s *scope.Scope) { s.ControlPlane.Annotations, s.Machines = nil, nil },
+		"the spec has changed":         func(s *scope.Scope) { s.ControlPlane.Generation++ },
+		"a restore is requested":       func(s *scope.Scope) { s.Operation = &record.Operation{} },
+		"the control plane is deleted": func(s *scope.Scope) { s.ControlPlane.DeletionTimestamp = deleted },
+		"the Cluster is deleted":       func(s *scope.Scope) { s.Cluster.DeletionTimestamp = deleted },
+		"a Machine is deleted":         func(s *scope.Scope) { s.Machines["m"].DeletionTimestamp = deleted },
+		"a Machine needs remediation": func(s *scope.Scope) {
+			s.Machines["m"].Status.Conditions = []metav1.Condition{
+				{Type: clusterv1.MachineHealthCheckSucceededCondition, Status: metav1.ConditionFalse},
+				{Type: clusterv1.MachineOwnerRemediatedCondition, Status: metav1.ConditionFalse},
+			}
+		},
+	} {
+		r, s := &Reconciler{Clusters: failedProbes(1), turns: turns{free: deleted.Add(time.Hour)}}, runningControlPlane("a")
+		change(s)
+		NewWithT(t).Expect(untilTurn(t, r, s, deleted.Time)).To(BeZero(), name)
+	}
+}
+
+// untilTurn triggers a reconcile and returns the time until the turn of the control plane.
+func untilTurn(t *testing.T, r *Reconciler, s *scope.Scope, now time.Time) time.Duration {
+	t.Helper()
+	after := r.untilObservation(t.Context(), s, now)
+	turn := max(0, r.memory.of(client.ObjectKeyFromObject(s.ControlPlane)).turn.Sub(now))
+	NewWithT(t).Expect(after).To(Equal(min(turn, unreachableInterval)))
+	return turn
+}

@@ -1,0 +1,14 @@
+package record
+
+import controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+
+// Running returns the name of the operation that has started and has not ended according to the control plane alone,
+// empty for none. The result is for readers that may not read the record.
+func (k Kind) Running(cp *controlplanev1.RKE2ControlPlane) string {
+	name := cp.Annotations[kinds[k].annotation]
+	// A full list may have dropped the end.
+	if _, ended := k.endingOf(cp, name); ended || !CanList(cp) && len(cp.Status.Waits) == 0 {
+		return ""
+	}
+	return name
+}

@@ -1,0 +1,77 @@
+package operation_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"sync"
+	"sync/atomic"
+	"testing"
+
+	"github.com/go-logr/logr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/log"
+
+	"github.com/drover-project/drover/internal/operation"
+	"github.com/drover-project/drover/internal/restore"
+	"github.com/drover-project/drover/internal/snapshot"
+	"github.com/drover-project/drover/internal/snapshot/storage"
+	"github.com/drover-project/drover/test/apiserver"
+)
+
+const filter = "ours"
+
+var (
+	// api talks to the API server without a cache.
+	api client.Client
+	// cached reads the manager's cache.
+	cached client.Reader
+	// live is the reader of the controllers.
+	live = &counting{}
+)
+
+func TestMain(m *testing.M) {
+	log.SetLogger(logr.Discard())
+	os.Exit(apiserver.Main(m, apiserver.Options{Kinds: []apiserver.Kinds{apiserver.Drover, apiserver.ClusterAPI}, Arguments: apiserver.StrictOwners}, prepare))
+}
+
+// prepare runs the controllers of all kinds.
+func prepare(ctx context.Context, s *apiserver.Server) error {
+	scheme, err := apiserver.Scheme()
+	if err != nil {
+		return err
+	}
+	if api, err = s.Client(scheme); err != nil {
+		return err
+	}
+	mgr, err := s.ControlPlaneManager(ctx, scheme)
+	if err != nil {
+		return err
+	}
+	cached, live.Reader = mgr.GetClient(), mgr.GetAPIReader()
+	lifecycle, buckets := operation.Lifecycle{Client: mgr.GetClient(), Live: live, WatchFilter: filter}, storage.Storage{Reader: api}
+	snapshots := &snapshot.Reconciler{Lifecycle: lifecycle, Storage: buckets}
+	restores := &restore.Reconciler{Lifecycle: lifecycle, Verifier: &restore.Verifier{Live: api, Storage: buckets}}
+	if err := errors.Join(snapshots.SetupWithManager(mgr), restores.SetupWithManager(mgr)); err != nil {
+		return err
+	}
+	s.Go(mgr.Start)
+	return nil
+}
+
+// counting counts the reads of each object. Each reconcile begins with one.
+type counting struct {
+	client.Reader
+	counts sync.Map
+}
+
+func (c *counting) of(key client.ObjectKey, obj client.Object) *atomic.Int64 {
+	count, _ := c.counts.LoadOrStore(fmt.Sprintf("%T %s", obj, key), &atomic.Int64{})
+	return count.(*atomic.Int64)
+}
+
+func (c *counting) Get(ctx context.Context, key client.ObjectKey, obj client.Object, opts ...client.GetOption) error {
+	c.of(key, obj).Add(1)
+	return c.Reader.Get(ctx, key, obj, opts...)
+}

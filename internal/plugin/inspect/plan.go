@@ -1,0 +1,152 @@
+package inspect
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/plan"
+	"github.com/drover-project/drover/internal/plugin/explain"
+	"github.com/drover-project/drover/internal/plugin/forecast"
+)
+
+// Plan returns the steps that would follow a proposal. A refused proposal is a result, not an error.
+func (s *Session) Plan(ctx context.Context, p Proposal) (Outlook, error) {
+	ctx, cancel := context.WithTimeout(ctx, LookTimeout(ctx))
+	defer cancel()
+	result := Outlook{}
+	v, err := s.See(ctx, func(sc *scope.Scope) error {
+		stored := sc.ControlPlane
+		if err := result.change(ctx, sc, p); err != nil {
+			return err
+		}
+		if err := result.dryRun(ctx, s.dryRuns, stored, p); err != nil {
+			return err
+		}
+		p.findTemplate(ctx, s.Client, sc)
+		return nil
+	})
+	if errors.Is(err, errRefused) {
+		return result, nil
+	}
+	if err == nil && v.hiddenRotation != "" {
+		err = errors.New(v.hiddenRotation)
+	}
+	if err != nil {
+		return result, err
+	}
+	assumeSnapshot(v.scope, &v.Observation)
+	result.rotation = v.Observation.Rotation
+	result.Paused, result.Denied = paused(v.scope), s.Denied.Denied()
+	result.assume(v)
+	result.assumeConsent(v.scope, v.Observation.Restore)
+	result.held = result.warnAboutObstacle(v)
+	steps, err := forecast.Make(v.Observation)
+	if err != nil {
+		return result, err
+	}
+	s.SkipDrains(ctx, v.scope, steps)
+	markRenewals(v, steps)
+	result.Forecast = *steps
+	return result, nil
+}
+
+// Blocked reports whether the change is refused, or a step needs an operator.
+func (o Outlook) Blocked() bool {
+	completes := o.Settled || o.Gone
+	return o.held || o.Consent != nil || !completes
+}
+
+// warnAboutObstacle reports whether the manager holds an operation for a cause that the plan does not know.
+func (o *Outlook) warnAboutObstacle(v *Seen) bool {
+	w, held := v.reported.UnseenObstacle(v.Observation, plan.Decide(v.Observation))
+	if held {
+		o.Warnings = append(o.Warnings, "The steps do not begin until you act: "+w.Message+"; "+w.Blockers[0].Unblock)
+	}
+	return held
+}
+
+// assumeConsent takes spec.acceptLossSince for right while the time of the data is unknown.
+func (o *Outlook) assumeConsent(sc *scope.Scope, r *model.Restore) {
+	if r == nil || !r.TakenAt.IsZero() || r.Copy.Known {
+		return
+	}
+	if object, ok := sc.Operation.Request.Object.(*controlplanev1.RKE2Restore); ok && !object.Spec.AcceptLossSince.IsZero() {
+		r.LossAccepted = true
+		o.Warnings = append(o.Warnings, "The plan assumes that spec.acceptLossSince of RKE2Restore "+r.Name+" is the time of the data, but the data are not verified yet")
+	}
+}
+
+// SkipDrains removes the drains that the manager skips although the minor version changes.
+func (s *Session) SkipDrains(ctx context.Context, sc *scope.Scope, f *forecast.Forecast) {
+	hasOneNode := func() bool {
+		session, err := s.Connector.Open(ctx, sc)
+		if err != nil {
+			return false
+		}
+		one, err := session.Workload.HasOneNode(ctx)
+		return err == nil && one
+	}
+	for _, server := range f.Servers {
+		if server.Restart == nil || !server.Restart.Drained {
+			continue
+		}
+		if _, excluded := sc.Machines[server.Machine].Annotations[clusterv1.ExcludeNodeDrainingAnnotation]; excluded {
+			f.SkipDrain(server.Machine, "the Machine is excluded from drains")
+		} else if len(sc.Machines) == 1 && !onlyServerRestarts(sc) && hasOneNode() {
+			f.SkipDrain(server.Machine, "the cluster has no other Node")
+		}
+	}
+}
+
+// assume adds a warning for each thing that the forecast can't see and takes
+// for right.
+func (o *Outlook) assume(v *Seen) {
+	s := v.Observation
+	if o.showsServers && slices.ContainsFunc(v.scope.Names(), v.uncompared) {
+		o.Warnings = append(o.Warnings, "The plan may lack differences and replacements, because you may not read an RKE2Config or an infrastructure machine")
+	}
+	for _, m := range s.Machines {
+		if forecast.Recovers(m) && m.Change.State == model.ChangeRunning {
+			o.Warnings = append(o.Warnings, "The plan assumes that the current restart of Machine "+m.Name+" succeeds")
+		}
+	}
+	for _, m := range s.Etcd.Members.Value {
+		machine, _ := s.MachineByName(m.Machine)
+		if what, sure := m.UnhealthyReason(); !sure && !forecast.Recovers(machine) {
+			o.Warnings = append(o.Warnings, fmt.Sprintf("The plan assumes that etcd member %s is healthy, but the member %s", m.Label(), what))
+		}
+	}
+}
+
+// Outlook is the result of plan.
+type Outlook struct {
+	Namespace    string `json:"namespace"`
+	Cluster      string `json:"cluster"`
+	ControlPlane string `json:"controlPlane"`
+	// Changes are the requested changes, each as "field: before -> after" or "field: changed".
+	Changes []string `json:"changes,omitzero"`
+	// Refused are the errors of admission for the change, Warnings its
+	// warnings.
+	Refused  []string `json:"refused,omitzero"`
+	Warnings []string `json:"warnings,omitzero"`
+	// Paused is what prevents the plan from being carried out now.
+	Paused []string         `json:"paused,omitzero"`
+	Denied []explain.Denied `json:"denied,omitzero"`
+	// HealthTimeoutSeconds is how long a host waits for a healthy RKE2, zero with the mode Never.
+	HealthTimeoutSeconds int `json:"healthTimeoutSeconds,omitzero"`
+	forecast.Forecast
+
+	// held is true if the manager holds an operation for a cause that the plan does not know.
+	held bool
+	// showsServers is true if the control plane or the question has to do with changes in place.
+	showsServers bool
+	// rotation is the rotation that is requested or in progress, nil for none.
+	rotation *model.Rotation
+}

@@ -1,0 +1,153 @@
+package inspect
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/drover-project/drover/internal/controlplane/report"
+	"github.com/drover-project/drover/internal/plugin/explain"
+	"github.com/drover-project/drover/internal/plugin/forecast"
+)
+
+// Text returns the plan with a heading for each server.
+func (o Outlook) Text() string {
+	var b strings.Builder
+	with := ""
+	if len(o.Changes) > 0 {
+		with = ", with " + strings.Join(o.Changes, ", ")
+	}
+	explain.WriteLine(&b, "Plan for cluster %s/%s, control plane %s%s", o.Namespace, o.Cluster, o.ControlPlane, with)
+	for _, w := range o.Warnings {
+		explain.WriteLine(&b, "Warning: %s", w)
+	}
+	for _, reason := range o.Paused {
+		explain.WriteLine(&b, "Paused: %s. No step is carried out until the pause ends.", reason)
+	}
+	if w := o.ClosedWindow; w != nil {
+		explain.WriteLine(&b, "Window: the rollout begins its next server on %s. If the window closes before the end, the rollout goes on in the following window.", w.Opening)
+	}
+	if r := o.rotation; r != nil {
+		explain.WriteLine(&b, "Rotation: RKE2Rotation %s rotates %s. While the rotation is in progress, a rollout waits.", r.Name, explain.Subject(r.What))
+	}
+	for _, reason := range o.Refused {
+		explain.WriteLine(&b, "REFUSED: %s", reason)
+	}
+	if len(o.Refused) > 0 {
+		return b.String()
+	}
+	if o.showsServers {
+		o.writeServers(&b)
+	}
+	o.writeEvents(&b)
+	o.writeEnd(&b)
+	if o.Consent != nil {
+		if o.rotation != nil {
+			explain.WriteLine(&b, "The rotation does not continue without your consent:")
+		} else {
+			explain.WriteLine(&b, "The restore does not start without your consent:")
+		}
+		explain.WriteLine(&b, "  %s", report.WaitText(*o.Consent))
+	}
+	explain.WriteDenied(&b, o.Denied)
+	return b.String()
+}
+
+// writeServers writes what happens to each server. Servers with the same text share the text.
+func (o Outlook) writeServers(b *strings.Builder) {
+	var texts []string
+	names := map[string][]string{}
+	for _, s := range o.Servers {
+		text := o.serverText(s)
+		if names[text] = append(names[text], s.Machine); len(names[text]) == 1 {
+			texts = append(texts, text)
+		}
+	}
+	for _, text := range texts {
+		b.WriteString("\n" + strings.Join(names[text], ", ") + ": " + text)
+	}
+}
+
+var methods = map[forecast.Method]string{
+	forecast.InPlace: "in place", forecast.Replacement: "replaced", forecast.Removal: "removed", forecast.None: "not changed, the mode Require replaces no server",
+}
+
+func (o Outlook) serverText(s forecast.Server) string {
+	var b strings.Builder
+	explain.WriteLine(&b, "%s", methods[s.Method])
+	for _, text := range s.Differences {
+		explain.WriteLine(&b, "  differs  %s", text)
+	}
+	for _, text := range s.Reasons {
+		explain.WriteLine(&b, "  because  %s", text)
+	}
+	r := s.Restart
+	switch {
+	case r == nil:
+		return b.String()
+	case r.Drained:
+		explain.WriteLine(&b, "  drain    yes, because the minor version changes")
+	case r.DrainSkipped != "":
+		explain.WriteLine(&b, "  drain    no, because %s", r.DrainSkipped)
+	default:
+		explain.WriteLine(&b, "  drain    no, the pods keep running")
+	}
+	if r.APIUnreachable {
+		explain.WriteLine(&b, "  API      unreachable while RKE2 restarts, because there is no other server")
+	}
+	switch {
+	case r.RenewsOnly:
+		explain.WriteLine(&b, "  revert   no, because the restart only renews the certificates")
+	case r.Reversible:
+		explain.WriteLine(&b, "  revert   yes, by the host, if RKE2 is not healthy within %s", explain.Age(time.Duration(o.HealthTimeoutSeconds)*time.Second))
+	default:
+		explain.WriteLine(&b, "  revert   no, because the former release may not read the new data (docs/operate/in-place.md)")
+	}
+	return b.String()
+}
+
+func (o Outlook) writeEvents(b *strings.Builder) {
+	server := "\x00" // no server's name
+	for i, e := range o.Events {
+		if e.Server != server {
+			server = e.Server
+			heading := "Machine " + server
+			if server == "" {
+				heading = "The control plane"
+			}
+			b.WriteString("\n" + heading + "\n")
+		}
+		text := e.Text
+		if e.Rule != "" {
+			text = "Drover: " + e.Text + " [" + e.Rule + "]"
+		}
+		explain.WriteLine(b, "%4d. %s", i+1, text)
+	}
+	b.WriteString("\n")
+}
+
+func (o Outlook) writeEnd(b *strings.Builder) {
+	switch {
+	case len(o.Events) == 0 && o.Settled:
+		b.WriteString("No steps are necessary.\n")
+		return
+	case o.Settled:
+		b.WriteString("In the end, the control plane matches the spec.\n")
+	case o.Gone:
+		b.WriteString("In the end, the control plane is deleted.\n")
+	default:
+		b.WriteString("The change does not complete without an operator. The last wait:\n")
+		for _, w := range o.Waits {
+			explain.WriteLine(b, "  %s", report.WaitText(w))
+		}
+	}
+	t, inPlace := o.Totals, ""
+	if o.showsServers || t.ChangedInPlace > 0 {
+		inPlace = fmt.Sprintf("%d changed in place, ", t.ChangedInPlace)
+	}
+	if t.RotationRestarts > 0 {
+		explain.WriteLine(b, "Restarts of servers for the rotation: %d.", t.RotationRestarts)
+	}
+	explain.WriteLine(b, "Servers: %s%d replaced, %d created, %d deleted. Members: %d removed by RKE2, %d through another voter. Leader moves: %d.",
+		inPlace, t.Replaced, t.Created, t.Deleted, t.RemovedByRKE2, t.RemovedByCall, t.LeaderMoves)
+}

@@ -1,0 +1,93 @@
+// Package inspect observes one cluster with the operator's permissions and the manager's own code, to explain the
+// cluster or to plan a change.
+package inspect
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"time"
+
+	"k8s.io/client-go/rest"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/bootstrap/bootstrapdata"
+	"github.com/drover-project/drover/internal/controlplane/observe"
+	"github.com/drover-project/drover/internal/controlplane/rolloutlimit"
+	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/plugin/permission"
+	"github.com/drover-project/drover/internal/plugin/readonly"
+	"github.com/drover-project/drover/internal/workload"
+	"github.com/drover-project/drover/internal/workload/connect"
+	"github.com/drover-project/drover/internal/workload/etcd"
+)
+
+// UserAgent is the user agent for all API servers.
+const UserAgent = "kubectl-drover"
+
+// LookTimeout returns the deadline of one observation. Each call has a shorter
+// deadline.
+func LookTimeout(ctx context.Context) time.Duration {
+	return 3 * workload.TimeoutsOf(ctx).Observation()
+}
+
+// Session reads one Cluster with the operator's permissions.
+type Session struct {
+	Client    client.Client
+	observer  *observe.Observer
+	Connector *connect.Connector
+	Denied    *permission.Recorder
+	Key       client.ObjectKey
+	// dryRuns is the only access with which the session may send a write, and only as a dry run.
+	dryRuns *rest.Config
+}
+
+// NewSession returns a Session for a Cluster. Nothing is read yet.
+func NewSession(config *rest.Config, key client.ObjectKey) (*Session, error) {
+	denied := &permission.Recorder{}
+	config = rest.CopyConfig(config)
+	config.UserAgent = UserAgent
+	dryRuns := rest.CopyConfig(config)
+	dryRuns.Timeout = cmp.Or(config.Timeout, readonly.CallTimeout)
+	denied.Watch(permission.Management, config)
+	c, err := readonly.New(config)
+	if err != nil {
+		return nil, err
+	}
+	clusters := workload.Kubeconfigs{Secrets: c, UserAgent: UserAgent, Adjust: func(w *rest.Config) { denied.Watch(permission.Workload, w) }}
+	s := &Session{Client: c, Denied: denied, Key: key, dryRuns: dryRuns}
+	s.Connector = &connect.Connector{Secrets: c, Clusters: workload.New(clusters), Kubeconfigs: &clusters, Members: etcd.NewPool(time.Now)}
+	s.observer = observe.New(observe.Options{
+		Client: c, Live: c, Connector: s.Connector, Dial: notFromHere, AskSurvivors: true, Standing: rolloutlimit.Reported,
+		// The flags of the manager are not known here.
+		BootstrapData: bootstrapdata.Settings{CrossNamespaceReferences: true},
+	})
+	return s, nil
+}
+
+// notFromHere replaces the network: the operator's machine can't show whether
+// servers reach the registration address.
+func notFromHere(context.Context, string, string) (net.Conn, error) {
+	return nil, errors.New("not checked from an operator's machine")
+}
+
+// Load reads the Cluster, its control plane and their objects.
+func (s *Session) Load(ctx context.Context) (*scope.Scope, error) {
+	cluster := &clusterv1.Cluster{}
+	if err := s.Client.Get(ctx, s.Key, cluster); err != nil {
+		return nil, fmt.Errorf("failed to read Cluster %s: %w", s.Key, err)
+	}
+	key, ok := scope.ControlPlaneOf(cluster)
+	if !ok {
+		return nil, fmt.Errorf("the control plane of Cluster %s is %s %q, not an %s", s.Key, cluster.Spec.ControlPlaneRef.Kind, key.Name, scope.ControlPlaneKind.Kind)
+	}
+	cp := &controlplanev1.RKE2ControlPlane{}
+	if err := s.Client.Get(ctx, key, cp); err != nil {
+		return nil, fmt.Errorf("failed to read RKE2ControlPlane %s: %w", key, err)
+	}
+	return scope.Load(ctx, s.Client, s.Client, cp)
+}

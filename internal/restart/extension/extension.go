@@ -1,0 +1,81 @@
+// Package extension changes the workers of MachineDeployments in place, as a runtime extension of Cluster API.
+//
+// Cluster API asks CanUpdateMachineSet once for a pair of MachineSets. Cluster API then moves one Machine after the
+// other to the new set, overwrites the specs of the Machine and its RKE2Config, and calls UpdateMachine until the
+// update is complete. Cluster API does not move a Machine again before that, also if the user sets the
+// MachineDeployment back.
+//
+// Every replica of the manager answers, not only the leader. So the hooks read without a cache, connect to workload
+// clusters themselves, and write with optimistic locks. The hooks do not authenticate their caller. So UpdateMachine
+// takes only the name of the Machine from a request, and acts only if Cluster API has marked that Machine.
+package extension
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"k8s.io/client-go/tools/events"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/drover-project/drover/internal/bootstrap/bootstrapdata"
+	"github.com/drover-project/drover/internal/management/eventseries"
+	"github.com/drover-project/drover/internal/restart"
+	"github.com/drover-project/drover/internal/workload"
+)
+
+// Extension answers Cluster API's in-place hooks.
+type Extension struct {
+	// Namespace and WatchFilter restrict the clusters, as for the controllers. Empty means all.
+	Namespace, WatchFilter string
+	// Settings configure the rendering of changes.
+	Settings bootstrapdata.Settings
+	// Timeouts limit the requests to workload clusters, and UserAgent identifies these requests.
+	Timeouts  workload.Timeouts
+	UserAgent string
+	// Now is the clock. Nil means the wall clock.
+	Now func() time.Time
+
+	// live has no cache.
+	live     client.Client
+	cached   client.Reader
+	changer  *restart.Changer
+	recorder events.EventRecorder
+}
+
+// SetupWithManager adds the hooks to the manager's webhook server, and the controller that records the states of hosts.
+func (e *Extension) SetupWithManager(mgr ctrl.Manager) error {
+	var err error
+	e.live, err = client.New(mgr.GetConfig(), client.Options{HTTPClient: mgr.GetHTTPClient(), Scheme: mgr.GetScheme(), Mapper: mgr.GetRESTMapper()})
+	if err != nil {
+		return fmt.Errorf("failed to create the client of the runtime extension: %w", err)
+	}
+	e.cached = mgr.GetCache()
+	e.recorder = eventseries.Recorder(mgr.GetEventRecorder("rke2-runtime-extension"), mgr.GetScheme())
+	e.changer = &restart.Changer{
+		Client: e.live, Live: e.live, Settings: e.Settings, Now: e.Now,
+		Clusters: workload.New(workload.Kubeconfigs{Secrets: e.live, UserAgent: e.UserAgent}),
+	}
+	e.register(mgr.GetWebhookServer())
+	return e.addKeeper(mgr)
+}
+
+// The reasons of the events on a MachineDeployment.
+const (
+	blockedReason  = "InPlaceBlocked"
+	replacedReason = "InPlaceNotPossible"
+	revertedReason = "InPlaceReverted"
+	appliedReason  = "InPlaceApplied"
+)
+
+// maxNote is the maximum length of a note in the events API.
+const maxNote = 1024
+
+// event records an event on a MachineDeployment. The note is also the action, so that only equal events form a series.
+func (e *Extension) event(d *deployment, kind, reason, note string) {
+	if len(note) > maxNote {
+		note = strings.ToValidUTF8(note[:maxNote-3], "") + "..."
+	}
+	e.recorder.Eventf(d.MachineDeployment, d.cluster, kind, reason, note, "%s", note)
+}

@@ -1,0 +1,126 @@
+package extension
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/drover-project/drover/internal/management/desired"
+	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/restart"
+	"github.com/drover-project/drover/internal/version"
+)
+
+// surroundings are the facts that are read once for a call.
+type surroundings struct {
+	// node is nil if the Node is missing or can't be read, and noNode is the cause.
+	node   *corev1.Node
+	noNode string
+	// skew is why the servers do not allow the version of the Machine.
+	skew string
+	// other is the restart of another worker that must end first.
+	other string
+}
+
+// survey does not fail for an unreachable workload cluster, because an update must also end without that cluster.
+func (e *Extension) survey(ctx context.Context, d *deployment, w *worker) (surroundings, error) {
+	var s surroundings
+	var err error
+	if s.skew, err = e.skew(ctx, d, w.machine.Spec.Version); err != nil {
+		return s, err
+	}
+	if s.other, err = e.otherRestart(ctx, d, w.machine); err != nil {
+		return s, err
+	}
+	name := w.machine.Status.NodeRef.Name
+	cluster, err := e.changer.Clusters.Connect(ctx, client.ObjectKeyFromObject(d.cluster))
+	if err == nil {
+		s.node, err = cluster.Node(ctx, name)
+	}
+	if s.noNode = "Node " + name + " does not exist"; err != nil {
+		s.noNode = err.Error()
+	}
+	return s, nil
+}
+
+// otherRestart names a restart in another MachineSet. If the MachineDeployment changes during a restart, Cluster API
+// can't move the unavailable Machine, and moves a healthy Machine beyond maxUnavailable.
+func (e *Extension) otherRestart(ctx context.Context, d *deployment, m *clusterv1.Machine) (string, error) {
+	machines, err := d.members(ctx, e.live)
+	for i := range machines {
+		other := &machines[i]
+		if change, _ := restart.RecordOf(other); change.Step == model.StepSwitch && other.DeletionTimestamp.IsZero() && setOf(other) != setOf(m) {
+			return "the restart of Machine " + other.Name + " has not ended", nil
+		}
+	}
+	return "", err
+}
+
+// skew returns why a worker must not run a release yet.
+func (e *Extension) skew(ctx context.Context, d *deployment, release string) (string, error) {
+	servers, _, err := scope.Machines(ctx, e.live, d.controlPlane, d.cluster.Name)
+	if err != nil {
+		return "", err
+	}
+	if len(servers) == 0 {
+		return "RKE2ControlPlane " + d.controlPlane.Name + " has no server", nil
+	}
+	return desired.Skew(release, servers), nil
+}
+
+// runs returns why the Node is not Ready with a release, empty if the Node is.
+func (s surroundings) runs(release string) string {
+	if s.node == nil {
+		return s.noNode
+	}
+	if !restart.IsReady(s.node) {
+		return "Node " + s.node.Name + " is not Ready"
+	}
+	if kubelet := s.node.Status.NodeInfo.KubeletVersion; !restart.Runs(s.node, release) {
+		return fmt.Sprintf("Node %s reports version %s, but the host should run %s. If the version stays, delete the Machine", s.node.Name, kubelet, release)
+	}
+	return ""
+}
+
+func (e *Extension) facts(d *deployment, w *worker, s surroundings) facts {
+	f := facts{superseded: w.superseded(d), skipsRemediation: restart.SkipsRemediation(w.machine)}
+	var invalid error
+	if f.mode, invalid = d.mode(); invalid != nil {
+		f.paused = invalid.Error()
+	} else if paused := d.paused(); paused != "" {
+		f.paused = paused + " is paused"
+	}
+	spec := w.spec()
+	if change, ok := restart.RecordOf(w.machine); ok {
+		f.change, f.lasted, f.leadsToSpec = change, e.changer.Lasted(change), change.LeadsTo(spec, d.controlPlane)
+		f.unproven = s.runs(change.Version)
+	}
+	if w.host == nil {
+		f.obstacle = "the state of the host is unknown (Secret " + w.machine.Name + hostSuffix + ")"
+		return f
+	}
+	f.hasSpec = w.host.Digest() == spec.Digest()
+	f.obstacle = strings.Join(d.obstaclesBetween(*w.host, spec), "; ")
+	f.unfit = cmp.Or(s.skew, s.other, s.runs(w.host.Version))
+	if name := restart.Claimant(w.machine); name != "" {
+		f.unfit = "RKE2Rotation " + name + " restarts the worker"
+	}
+	return f
+}
+
+// obstaclesBetween returns why a worker needs a replacement. An air-gapped worker may have a version without a release:
+// only its image determines what the host runs.
+func (d *deployment) obstaclesBetween(from, to desired.State) []string {
+	for _, text := range []string{from.Version, to.Version} {
+		if _, err := version.Parse(text); err != nil {
+			return []string{fmt.Sprintf("version %q is no release of RKE2 and needs a replacement", text)}
+		}
+	}
+	return desired.Obstacles(from, to, d.controlPlane.Spec.Rollout.InPlace.ExtraPaths...)
+}

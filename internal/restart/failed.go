@@ -1,0 +1,96 @@
+package restart
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/version"
+	"github.com/drover-project/drover/internal/workload"
+	"github.com/drover-project/drover/internal/workload/nodetask"
+)
+
+// reportTime is how long a working kubelet may need to report its version. After an outage of the API, the Node first
+// shows its state from before the outage.
+const reportTime = time.Minute
+
+// checkInterval is the time between two checks of a failed change.
+const checkInterval = time.Minute
+
+// outcome returns the state of StepSwitch. A failed change counts as reverted once an operator has taken the server back
+// to the former release. Otherwise the Machine would receive a version that its host does not run.
+func (c *Changer) outcome(ctx context.Context, cluster *workload.Cluster, s *Subject, r Record) (model.ChangeState, string, error) {
+	var err error
+	if r.State != model.ChangeFailed {
+		r.State, r.Message, err = c.Switched(ctx, cluster, r.ID, s.node())
+	}
+	if err != nil || r.State != model.ChangeFailed {
+		return r.State, r.Message, err
+	}
+	back, err := isTakenBack(ctx, cluster, s, r)
+	switch seen := r.ID + " taken back"; {
+	case err != nil:
+		return r.State, r.Message, err
+	case !back:
+		c.ages.forget(seen)
+		return c.checkAgain(ctx, cluster, s, r)
+	case c.ages.of(seen, c.now()) < reportTime:
+		return model.ChangeRunning, "the change has failed, and the Node reports the former version", nil
+	default:
+		return model.ChangeReverted, "the change has failed, and the Node is Ready with the former version again", nil
+	}
+}
+
+// checkAgain lets the host repeat its check of a failed change, because only the host can end that failure. A failed
+// restart for a rotation is repeated instead.
+func (c *Changer) checkAgain(ctx context.Context, cluster *workload.Cluster, s *Subject, r Record) (model.ChangeState, string, error) {
+	if r.IsRotation() {
+		return r.State, r.Message, nil
+	}
+	read, idle := s.task(r, nodetask.Read), r.ID+" not checked"
+	result, err := nodetask.Look(ctx, cluster.Client(), read)
+	switch {
+	case err != nil:
+		return r.State, r.Message, err
+	case result.State == nodetask.Succeeded:
+		return model.ChangeSucceeded, result.Message, nil
+	case result.State == nodetask.Running, c.ages.of(idle, c.now()) < checkInterval:
+		return r.State, r.Message, nil
+	}
+	c.ages.forget(idle)
+	if err = nodetask.Remove(ctx, cluster.Client(), s.node()); err == nil {
+		err = nodetask.Start(ctx, cluster.Client(), read)
+	}
+	if errors.As(err, &nodetask.Refused{}) {
+		err = nil // the change stays failed, and the next check may be possible
+	}
+	return r.State, r.Message, err
+}
+
+// isTakenBack reports whether the Node of a server that stays is Ready with the version from before the change.
+func isTakenBack(ctx context.Context, cluster *workload.Cluster, s *Subject, r Record) (bool, error) {
+	if !s.IsServer() || !s.Machine.DeletionTimestamp.IsZero() {
+		return false, nil
+	}
+	node, err := cluster.Node(ctx, s.node())
+	if err != nil || node == nil {
+		return false, err
+	}
+	return IsReady(node) && Runs(node, s.Machine.Spec.Version) && !Runs(node, r.Version), nil
+}
+
+// IsReady reports whether the condition Ready of a Node is true.
+func IsReady(node *corev1.Node) bool {
+	return slices.ContainsFunc(node.Status.Conditions, func(c corev1.NodeCondition) bool {
+		return c.Type == corev1.NodeReady && c.Status == corev1.ConditionTrue
+	})
+}
+
+// Runs reports whether a Node reports the Kubernetes version of a release.
+func Runs(node *corev1.Node, release string) bool {
+	return version.SameKubernetes(node.Status.NodeInfo.KubeletVersion, release)
+}

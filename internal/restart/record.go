@@ -1,0 +1,111 @@
+package restart
+
+import (
+	"encoding/json"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/desired"
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/workload/nodetask"
+)
+
+// Record is the change of one Machine, as stored in the annotation controlplanev1.ChangeAnnotation. A Record contains
+// no secrets.
+type Record struct {
+	// ID is the ID of the tasks. Each attempt has another ID.
+	ID      string            `json:"id"`
+	Step    model.ChangeStep  `json:"step"`
+	State   model.ChangeState `json:"state"`
+	Message string            `json:"message,omitzero"`
+	// Since is when the step or the state last changed. Since is for messages only.
+	Since metav1.Time `json:"since,omitzero"`
+	// Node is the name of the Node. A move to another management cluster loses the status of the Machine.
+	Node string `json:"node,omitzero"`
+	// Version and Digest describe the state after the change.
+	Version string `json:"version"`
+	Digest  string `json:"digest"`
+	// Sequence is the value of controlplanev1.SequenceAnnotation after the change, 0 for none.
+	Sequence int `json:"sequence,omitzero"`
+	// NeedsDrain is true if the minor version changes.
+	NeedsDrain bool `json:"needsDrain,omitzero"`
+	// Retries is how often the host has already failed to prepare this change of the release.
+	Retries int `json:"retries,omitzero"`
+	// Empty is true if the change has no effect on the host, and therefore no tasks.
+	Empty bool `json:"empty,omitzero"`
+	// HealthTimeoutSeconds is how long the host waits for a healthy RKE2.
+	HealthTimeoutSeconds int `json:"healthTimeoutSeconds"`
+	// Restart is what the restart rotates. OnlyRestart is true if the release and the configuration stay.
+	Restart     desired.Restart `json:"restart,omitzero"`
+	OnlyRestart bool            `json:"onlyRestart,omitzero"`
+}
+
+// RecordOf returns the change of a Machine. The second result is false without a valid record.
+func RecordOf(m *clusterv1.Machine) (Record, bool) {
+	var r Record
+	text, ok := m.Annotations[controlplanev1.ChangeAnnotation]
+	if !ok || json.Unmarshal([]byte(text), &r) != nil || r.ID == "" {
+		return Record{}, false
+	}
+	return r, true
+}
+
+// LeadsTo reports whether the change is the one that the spec asks for. A reverted change is tried again with another
+// timeout, because the timeout may have been the cause. A restart that has begun stays desired with another timeout.
+// So does a restart for a rotation, which may be urgent by now.
+func (r Record) LeadsTo(to desired.State, cp *controlplanev1.RKE2ControlPlane) bool {
+	return r.Digest == to.Digest() && (r.Step == model.StepSwitch || r.IsRotation() || r.HealthTimeoutSeconds == healthTimeoutSeconds(cp))
+}
+
+// OverdueAfter returns how long StepSwitch can last on a working host.
+func (r Record) OverdueAfter() time.Duration {
+	return nodetask.Longest(time.Duration(r.HealthTimeoutSeconds) * time.Second)
+}
+
+// LateAfter returns how long StepSwitch usually lasts at most, with a stop of RKE2 and a revert.
+func (r Record) LateAfter() time.Duration {
+	return time.Duration(r.HealthTimeoutSeconds)*time.Second + 5*time.Minute
+}
+
+// ownMark is the value of the annotations of Cluster API that Drover has set. Drover removes no annotation
+// cluster.x-k8s.io/skip-remediation with another value.
+const ownMark = "drover: the node restarts"
+
+// SkipsRemediation reports whether Drover keeps MachineHealthChecks away from the Machine.
+func SkipsRemediation(m *clusterv1.Machine) bool {
+	return m.Annotations[clusterv1.MachineSkipRemediationAnnotation] == ownMark
+}
+
+// LostRecord reports whether a Machine has the marks of a change whose record was removed or damaged.
+func LostRecord(m *clusterv1.Machine) bool {
+	_, recorded := RecordOf(m)
+	return !recorded && (SkipsRemediation(m) || m.Annotations[clusterv1.UpdateInProgressAnnotation] == ownMark)
+}
+
+func healthTimeoutSeconds(cp *controlplanev1.RKE2ControlPlane) int {
+	return int(cp.Spec.Rollout.InPlace.HealthTimeout() / time.Second)
+}
+
+// at returns the record in another step or state.
+func (r Record) at(step model.ChangeStep, state model.ChangeState, message string) Record {
+	r.Step, r.State, r.Message = step, state, message
+	return r
+}
+
+// refused returns the record of a preparation that has not reached the host, and so has downloaded nothing.
+func (r Record) refused(message string) Record {
+	r.Retries = 0
+	return r.at(model.StepPrepare, model.ChangeBlocked, message)
+}
+
+// store sets the annotation.
+func (r Record) store(m *clusterv1.Machine) {
+	if before, _ := RecordOf(m); before.ID != r.ID || before.Step != r.Step || before.State != r.State {
+		r.Since = metav1.Now()
+	}
+	text, _ := json.Marshal(r) // a Record has no value that fails
+	m.Annotations[controlplanev1.ChangeAnnotation] = string(text)
+}

@@ -1,0 +1,84 @@
+package restart
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/bootstrap/bootstrapdata"
+	"github.com/drover-project/drover/internal/management/desired"
+	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/render/hostchange"
+	"github.com/drover-project/drover/internal/workload/nodetask"
+)
+
+// IsDue reports whether a server has to restart for the current round of a rotation.
+func IsDue(s *scope.Scope, m *clusterv1.Machine) bool {
+	return s.Operation.Rotating().IsDue(m.Name, m.Annotations[controlplanev1.RotatedAnnotation])
+}
+
+// States returns the states of a server before and after its next change. If a rotation is due, the change is only the
+// restart, and the states do not depend on the spec.
+func States(s *scope.Scope, m *clusterv1.Machine, now time.Time) (from, to desired.State) {
+	if !IsDue(s, m) {
+		from, to = desired.ServerStates(s.ControlPlane, m, s.Configs[m.Name])
+		to.Restart.Certificates = desired.IsRenewalDue(s.ControlPlane, m, s.Configs[m.Name], now)
+		return from, to
+	}
+	r := s.Operation.Rotating()
+	restart := desired.Restart{Mark: r.Mark(), Certificates: r.What == model.Certificates}
+	switch {
+	case r.Call() == model.ReplaceKey:
+		restart.Keys = hostchange.KeysRestart
+	case r.What == model.EncryptionKeys:
+		restart.Keys = hostchange.KeysReload
+	case r.What == model.Token:
+		restart.TokenHash = r.ToToken
+	}
+	return desired.State{Version: m.Spec.Version}, desired.State{Version: m.Spec.Version, Restart: restart}
+}
+
+// restartTask renders the Prepare of a rotation again. The error is a Refused if the user has to correct a Secret.
+func (c *Changer) restartTask(ctx context.Context, s *Subject, r Record) (task nodetask.Task, err error) {
+	task = s.task(r, nodetask.Prepare)
+	task.HealthTimeout = time.Duration(r.HealthTimeoutSeconds) * time.Second
+	task.Change, err = c.render(ctx, s, desired.State{Version: r.Version}, desired.State{Version: r.Version, Restart: r.Restart})
+	if fault := (*bootstrapdata.Wait)(nil); errors.As(err, &fault) {
+		err = nodetask.Refused{Reason: fault.Message}
+	}
+	return task, err
+}
+
+// IsRotation reports whether the change is a restart for a rotation.
+func (r Record) IsRotation() bool { return r.Restart.Mark != "" }
+
+// mark notes on the Machine what the restart has rotated. at is the time of the restart.
+func (r Record) mark(m *clusterv1.Machine, at time.Time) {
+	// After a failure, a healthy API server may still use the former keys, and the next round would make Secrets unreadable.
+	if r.IsRotation() && r.State == model.ChangeSucceeded {
+		m.Annotations[controlplanev1.RotatedAnnotation] = r.Restart.Mark
+	}
+	if r.Restart.Certificates {
+		m.Annotations[controlplanev1.CertificatesRenewedAtAnnotation] = at.UTC().Format(time.RFC3339)
+	}
+}
+
+// forgetExpiry removes the expiry of the former certificates from the RKE2Config. Upkeep records the new expiry.
+func (c *Changer) forgetExpiry(ctx context.Context, s *Subject) error {
+	if s.Config == nil || s.Config.Annotations[clusterv1.MachineCertificatesExpiryDateAnnotation] == "" {
+		return nil
+	}
+	updated := s.Config.DeepCopy()
+	delete(updated.Annotations, clusterv1.MachineCertificatesExpiryDateAnnotation)
+	if err := c.Client.Patch(ctx, updated, client.MergeFrom(s.Config)); err != nil {
+		return fmt.Errorf("failed to patch RKE2Config %s: %w", updated.Name, err)
+	}
+	s.Config = updated
+	return nil
+}

@@ -1,0 +1,109 @@
+package restore
+
+import (
+	"context"
+	"errors"
+
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/input/filename"
+	"github.com/drover-project/drover/internal/management/record"
+	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/operation/progress"
+)
+
+// finish reports the end of a restore, after every witness of the end is written. A witness
+// that was lost is written again.
+func (r *Reconciler) finish(ctx context.Context, object *controlplanev1.RKE2Restore, s *scope.Scope, op *record.Operation) error {
+	if !op.NameTaken {
+		// A record of the first format has no source. The time identifies a file.
+		if name := object.Spec.Source.File; op.Record.Source == "" && name != "" && filename.TakenAt(name).Equal(op.Record.TakenAt) {
+			op.Record.Source = op.Request.Source
+		}
+		if err := errors.Join(r.settle(ctx, s, op), r.settleDeleted(ctx, s, op.Record.Supersedes)); err != nil {
+			return err
+		}
+	}
+	return r.report(ctx, object, ended(op.Record))
+}
+
+// settle deletes the copy of a restore that has ended, and writes the end.
+func (r *Reconciler) settle(ctx context.Context, s *scope.Scope, op *record.Operation) error {
+	if r.deleteCopy(ctx, s, op.Record) {
+		op.Record.Copy = ""
+	}
+	return progress.Writer{Client: r.Client}.End(ctx, s, op, op.Phase(), op.Record.Why)
+}
+
+// settleDeleted is settle for a restore that may no longer have an object.
+func (r *Reconciler) settleDeleted(ctx context.Context, s *scope.Scope, name string) error {
+	if name == "" {
+		return nil
+	}
+	op, err := s.Subject().State(ctx, r.Live, name, record.Request{Kind: record.Restores})
+	if err != nil || op.NameTaken || op.Stored == nil || !op.Phase().Ended() {
+		return err
+	}
+	return r.settle(ctx, s, op)
+}
+
+// gone cancels the restore of a deleted RKE2Restore, unless the restore has started.
+func (r *Reconciler) gone(ctx context.Context, key client.ObjectKey) error {
+	r.failures.Delete(key)
+	rec, err := record.Restores.Lookup(ctx, r.Live, key)
+	if errors.Is(err, record.ErrNoRecord) || err == nil && (rec == nil || rec.Phase != record.Verified) {
+		return nil
+	} else if err != nil {
+		return err
+	}
+	t, admitted, err := r.Admitted(ctx, client.ObjectKey{Namespace: key.Namespace, Name: rec.Cluster})
+	if !admitted {
+		return err
+	}
+	s, err := r.load(ctx, t)
+	if s == nil || s.Paused() {
+		return err
+	}
+	return r.discard(ctx, s, key.Name, rec)
+}
+
+// discard cancels the record of a restore that has not started, and deletes its copy. The
+// record comes first, because its write fails if the restore has just started.
+func (r *Reconciler) discard(ctx context.Context, s *scope.Scope, name string, rec *record.Record) error {
+	if rec == nil || rec.Phase == record.Canceled {
+		return nil
+	}
+	// Servers may have been deleted for the copy of a record that was started.
+	own := rec.Cluster == s.Cluster.Name && rec.Phase != record.Started
+	rec.Phase = record.Canceled
+	if _, err := rec.Save(ctx, r.Client, s.Cluster, name); err != nil {
+		return err
+	}
+	if own {
+		r.deleteCopy(ctx, s, rec)
+	}
+	return nil
+}
+
+// deleteCopy deletes the prepared copy of a file, and reports whether the copy was deleted. Any
+// other copy stays, because there may be no other backup of its data.
+func (r *Reconciler) deleteCopy(ctx context.Context, s *scope.Scope, rec *record.Record) bool {
+	_, ofFile := record.FileOf(rec.Source)
+	return ofFile && r.deleteFromBucket(ctx, s, rec.Copy)
+}
+
+func (r *Reconciler) deleteFromBucket(ctx context.Context, s *scope.Scope, name string) bool {
+	if name == "" {
+		return false
+	}
+	b, err := r.Verifier.Storage.Open(ctx, s.ControlPlane)
+	if err == nil {
+		err = b.Delete(ctx, name)
+	}
+	if err != nil {
+		ctrl.LoggerFrom(ctx).Error(err, "The prepared copy remains in the bucket", "copy", name)
+	}
+	return err == nil
+}

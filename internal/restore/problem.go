@@ -1,0 +1,117 @@
+package restore
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"strconv"
+	"strings"
+
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+	"sigs.k8s.io/cluster-api/util/annotations"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/record"
+	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/management/secrets"
+	"github.com/drover-project/drover/internal/version"
+)
+
+// problem returns why the restore could not finish, with the solution. Empty for no problem.
+func (o Observer) problem(ctx context.Context, s *scope.Scope) string {
+	if s.ControlPlane.Spec.ServerConfig.ExternalDatastoreSecret != nil {
+		return "the control plane has an external datastore, which contains the data: restore the datastore"
+	}
+	if object := s.Operation.Request.Object; object != nil && annotations.HasPaused(object) {
+		return "the RKE2Restore is paused: remove its annotation " + clusterv1.PausedAnnotation
+	}
+	if o.ManagesItself(ctx, s) {
+		return "the cluster is its own management cluster, so no new server could be created after the deletion of the servers: " +
+			"restore the cluster from another management cluster"
+	}
+	if s.Operation.Record == nil {
+		return ""
+	}
+	return cmp.Or(versionProblem(s), quotaProblem(s.ControlPlane, s.Operation.Record.CopyBytes))
+}
+
+// ManagesItself reports whether the cluster is its own management cluster. A Secret that can't be read stops each
+// operation as a missing certificate.
+func (o Observer) ManagesItself(ctx context.Context, s *scope.Scope) bool {
+	own, err := secrets.LookupCA(ctx, o.Secrets, s.ClusterKey(), secrets.ServerCA)
+	return err == nil && containsAuthority(o.ManagementCA, own.Cert)
+}
+
+// setsVersion reports whether the start of the restore will set the version of the control
+// plane.
+func setsVersion(op *record.Operation) bool {
+	return op.Phase() == record.Verified && spec(op).RestoreVersion
+}
+
+// restoresVersion reports whether the restored server gets the version of the data.
+func restoresVersion(op *record.Operation) bool {
+	return setsVersion(op) || op.Phase() == record.Started && op.Record.RestoresVersion
+}
+
+// NewVersion returns the version that the restored server gets.
+func NewVersion(s *scope.Scope) string {
+	if restoresVersion(s.Operation) {
+		return cmp.Or(s.Operation.Record.Version, s.ControlPlane.Spec.Version)
+	}
+	return s.ControlPlane.Spec.Version
+}
+
+// ControlPlane returns a copy of the control plane with the NewVersion.
+func ControlPlane(s *scope.Scope) *controlplanev1.RKE2ControlPlane {
+	cp := s.ControlPlane.DeepCopy()
+	cp.Spec.Version = NewVersion(s)
+	return cp
+}
+
+// versionProblem checks that the new servers can read the data. A server reads the data of the
+// same or the previous minor version.
+func versionProblem(s *scope.Scope) string {
+	has := s.Operation.Record.Version
+	switch topology := s.Cluster.Spec.Topology.Version; {
+	case setsVersion(s.Operation) && has == "":
+		return "the data do not contain the version of a server: remove spec.restoreVersion of the RKE2Restore"
+	case setsVersion(s.Operation) && topology != "" && topology != has:
+		return fmt.Sprintf("the topology of the Cluster would undo version %s: set spec.topology.version of the Cluster to %s", has, has)
+	}
+	data, err := version.Parse(has)
+	desired, desiredErr := version.Parse(NewVersion(s))
+	if err != nil || desiredErr != nil || !version.IsDowngrade(data, desired) && !version.SkipsMinor(data, desired) {
+		return ""
+	}
+	advice := "set spec.restoreVersion of the RKE2Restore"
+	if s.Operation.Phase() == record.Started {
+		advice = "set spec.version of the control plane to " + has
+	}
+	return fmt.Sprintf("servers with version %s can't use data of version %s: %s", desired, data, advice)
+}
+
+const (
+	// defaultQuota is etcd's default of quota-backend-bytes, which RKE2 does not change.
+	defaultQuota = 2 << 30
+	// headroom is the part of the quota that must stay free for the writes of the first start.
+	headroom = 20
+)
+
+// quotaProblem checks that etcd accepts writes to a database of a size. Above its quota, etcd
+// raises the alarm NOSPACE, and RKE2 never finishes the reset.
+func quotaProblem(cp *controlplanev1.RKE2ControlPlane, size int64) string {
+	quota := int64(defaultQuota)
+	if c := cp.Spec.ServerConfig.Etcd.CustomConfig; c != nil {
+		for _, arg := range c.ExtraArgs {
+			value, ok := strings.CutPrefix(strings.TrimLeft(arg, "-"), "quota-backend-bytes=")
+			if n, err := strconv.ParseInt(value, 10, 64); ok && err == nil {
+				quota = cmp.Or(n, defaultQuota)
+			}
+		}
+	}
+	if quota < 0 || size <= quota-quota/headroom {
+		return ""
+	}
+	return fmt.Sprintf("the data have %d bytes, and etcd's quota of %d bytes leaves no room: "+
+		"add quota-backend-bytes=%d to spec.serverConfig.etcd.customConfig.extraArgs of the control plane", size, quota, 2*size)
+}

@@ -1,0 +1,163 @@
+package restore
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/record"
+	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/operation"
+	"github.com/drover-project/drover/internal/plan"
+	"github.com/drover-project/drover/internal/snapshot/file"
+)
+
+// state is what the status reports. An empty condition stays as it is.
+type state struct {
+	verified, completed metav1.Condition
+	record              *record.Record
+}
+
+// needsOperator reports whether another attempt would have the same result.
+func (s state) needsOperator() bool {
+	return s.completed.Reason == controlplanev1.RestoreRefusedReason || s.completed.Reason == controlplanev1.RestoreSupersededReason ||
+		s.verified.Reason == controlplanev1.SnapshotDamagedReason
+}
+
+// report updates the status if it has changed.
+func (r *Reconciler) report(ctx context.Context, object *controlplanev1.RKE2Restore, s state) error {
+	s.verified.Type, s.completed.Type = controlplanev1.SnapshotVerifiedCondition, controlplanev1.RestoreCompletedCondition
+	set := slices.DeleteFunc([]metav1.Condition{s.verified, s.completed}, func(c metav1.Condition) bool { return c.Status == "" })
+	return operation.Report(ctx, r.Client, object, func(o *controlplanev1.RKE2Restore) {
+		operation.SetVerdict(o, s.completed, s.needsOperator())
+		if d := s.record; d != nil && !d.TakenAt.IsZero() {
+			o.Status.Snapshot = controlplanev1.RestoredSnapshot{
+				TakenAt: metav1.NewTime(d.TakenAt), SizeBytes: d.SizeBytes, Revision: d.Revision, Version: d.Version, OtherCluster: d.OtherCluster, NewerSnapshot: d.NewerSnapshot,
+			}
+			if o.Spec.Source.NewestMember != nil && !o.Spec.VerifyOnly {
+				o.Status.Snapshot.Copy = d.Copy
+			}
+		} else if s.verified.Status != "" && s.verified.Status != metav1.ConditionTrue {
+			o.Status.Snapshot = controlplanev1.RestoredSnapshot{}
+		}
+	}, set...)
+}
+
+func condition(status metav1.ConditionStatus, reason, message string) metav1.Condition {
+	return metav1.Condition{Status: status, Reason: reason, Message: message}
+}
+
+func pending(message string) metav1.Condition {
+	return condition(metav1.ConditionFalse, controlplanev1.RestorePendingReason, message)
+}
+
+func waitingForCluster(object *controlplanev1.RKE2Restore) state {
+	message := fmt.Sprintf("Waiting for Cluster %s and its RKE2ControlPlane", object.Spec.ClusterName)
+	return state{verified: condition(metav1.ConditionUnknown, controlplanev1.WaitingForClusterReason, message), completed: pending(message)}
+}
+
+func queued(other string) state {
+	return state{completed: pending(fmt.Sprintf("Waiting for RKE2Restore %s of the same Cluster", other))}
+}
+
+func verifying() state {
+	return state{
+		verified:  condition(metav1.ConditionUnknown, controlplanev1.VerifyingReason, "Reading the data"),
+		completed: pending("Verifying the data; no server is deleted yet"),
+	}
+}
+
+func failed(err error) state {
+	reason := controlplanev1.VerificationFailedReason
+	if errors.Is(err, file.ErrDamaged) {
+		reason = controlplanev1.SnapshotDamagedReason
+	}
+	return state{
+		verified:  condition(metav1.ConditionFalse, reason, err.Error()),
+		completed: pending("The data are not verified, and no server is deleted: " + err.Error()),
+	}
+}
+
+// progressOf reports what the control plane waits for.
+func progressOf(s *scope.Scope, name string, rec *record.Record) state {
+	out := state{record: rec, verified: verified(s.ControlPlane, rec), completed: pending("The data are verified")}
+	if rec.Phase == record.Started {
+		out.completed.Reason, out.completed.Message = controlplanev1.RestoreInProgressReason, "Servers are being replaced"
+	}
+	switch slot, waits := s.Operation, s.ControlPlane.Status.Waits; {
+	case slot != nil && slot.Supersedes.Is(record.Restores) && slot.Supersedes.Name == name:
+		out.completed.Message = fmt.Sprintf("Waiting for RKE2Restore %s, which supersedes this restore. To continue this restore, delete RKE2Restore %[1]s", slot.Name)
+	case slot.Is(record.Restores) && slot.Name == name && slot.Phase() == rec.Phase && len(waits) > 0 && !isOver(waits[0], rec):
+		out.completed.Message += ": " + waits[0].Message
+		if w := waits[0]; w.NeedsOperator && len(w.Blockers) > 0 && w.Blockers[0].Unblock != "" {
+			out.completed.Message += "; " + w.Blockers[0].Unblock
+		}
+	}
+	return out
+}
+
+// isOver reports whether the record has overtaken a wait. The status of the control plane follows later.
+func isOver(w controlplanev1.Wait, rec *record.Record) bool {
+	return strings.HasSuffix(w.Message, BeingVerified) || rec.Phase == record.Started && w.Rule == plan.AcceptLossBeforeRestore
+}
+
+func ended(rec *record.Record) state {
+	switch rec.Phase {
+	case record.Completed:
+		var note string
+		if len(rec.ChangedSecrets) > 0 {
+			note = "The restore has changed these Secrets: " + strings.Join(rec.ChangedSecrets, ", ") + ". If Git or Vault writes one of them, store the restored value there"
+		}
+		return state{
+			record:    rec,
+			verified:  condition(metav1.ConditionTrue, controlplanev1.SnapshotVerifiedReason, note),
+			completed: condition(metav1.ConditionTrue, controlplanev1.RestoreCompletedReason, ""),
+		}
+	case record.Superseded:
+		return state{completed: condition(metav1.ConditionFalse, controlplanev1.RestoreSupersededReason, "Another restore has replaced this restore")}
+	default:
+		out := state{completed: condition(metav1.ConditionFalse, controlplanev1.RestoreRefusedReason,
+			cmp.Or(rec.Why, "A restore of this name was refused before. To restore, create an RKE2Restore with another name"))}
+		if rec.TakenAt.IsZero() {
+			out.verified = out.completed
+		}
+		return out
+	}
+}
+
+// drilled reports the result of a drill. The record is nil if the data are not verified.
+func drilled(s *scope.Scope, rec *record.Record, reason string, obstacle model.Wait) state {
+	out := state{record: rec, verified: verified(s.ControlPlane, rec), completed: condition(metav1.ConditionFalse, reason, obstacle.Message)}
+	if rec == nil {
+		out.verified = condition(metav1.ConditionFalse, controlplanev1.VerificationFailedReason, obstacle.Message)
+	}
+	if len(obstacle.Blockers) > 0 && obstacle.Blockers[0].Kind != string(model.RestoreOperation) {
+		out.completed.Message += "; " + obstacle.Blockers[0].Unblock
+	}
+	if reason == controlplanev1.RestoreDrillPassedReason {
+		out.completed = condition(metav1.ConditionTrue, reason, "All checks have passed, and nothing was changed")
+	}
+	return out
+}
+
+// verified warns about workers that can't reach the new servers, and about Secrets that change. The record may be nil.
+func verified(cp *controlplanev1.RKE2ControlPlane, rec *record.Record) metav1.Condition {
+	var warnings []string
+	if method := cp.Spec.RegistrationMethodOrDefault(); method != controlplanev1.RegistrationControlPlaneEndpoint && method != controlplanev1.RegistrationAddress {
+		warnings = append(warnings, fmt.Sprintf("With registrationMethod %s, workers know only the addresses of the former servers: replace the workers after the restore", method))
+	}
+	if rec != nil && NewerMayBeTrial(cp, rec) {
+		warnings = append(warnings, model.TrialWarning)
+	}
+	if rec != nil && len(rec.ChangedSecrets) > 0 {
+		warnings = append(warnings, model.SecretsWarning(rec.ChangedSecrets))
+	}
+	return condition(metav1.ConditionTrue, controlplanev1.SnapshotVerifiedReason, strings.Join(warnings, ". "))
+}

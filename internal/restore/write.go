@@ -1,0 +1,53 @@
+package restore
+
+import (
+	"context"
+	"errors"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/record"
+	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/operation/progress"
+)
+
+// ErrChanged means that the RKE2Restore was changed or deleted before the start was complete.
+var ErrChanged = errors.New("the RKE2Restore has changed")
+
+// Writer writes the progress of restores. A write fails with a conflict if its object has
+// changed since the scope was loaded. The scope then contains what was written.
+type Writer struct {
+	Client client.Client
+	// Live reads without a cache.
+	Live client.Reader
+}
+
+// Start records that servers may be deleted. The restore has started only after the second
+// write, which also ends a superseded restore and sets the version.
+func (w Writer) Start(ctx context.Context, s *scope.Scope) error {
+	op, cp := s.Operation, ControlPlane(s)
+	metav1.SetMetaDataAnnotation(&cp.ObjectMeta, controlplanev1.RestoreAnnotation, op.Name)
+	rec := *op.Record
+	rec.Phase, rec.DoubtfulConsent = record.Started, false
+	rec.Consent, rec.RestoresVersion = consent(op), restoresVersion(op)
+	if former := op.Supersedes; former != nil {
+		if former.Is(record.Restores) {
+			rec.Supersedes = former.Name
+		}
+		former.Kind.ListEnd(cp, former.Name, former.Source(), record.Superseded)
+	}
+	if err := w.records().Save(ctx, s, op.Name, &rec); err != nil {
+		return err
+	}
+	// The user may have canceled the restore during the first write.
+	if changed, _, err := (&record.Operation{Request: op.Request}).Changed(ctx, w.Live, cp.Namespace); err != nil {
+		return err
+	} else if changed != "" {
+		return ErrChanged
+	}
+	return w.records().Patch(ctx, s, cp)
+}
+
+func (w Writer) records() progress.Writer { return progress.Writer{Client: w.Client} }

@@ -1,0 +1,134 @@
+package rotation
+
+import (
+	"context"
+	"fmt"
+
+	"sigs.k8s.io/cluster-api/util/annotations"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/desired"
+	"github.com/drover-project/drover/internal/management/record"
+	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/model"
+)
+
+// Observer observes rotations.
+type Observer struct {
+	Caller  Caller
+	Workers *Workers
+	// ManagesItself is true if the cluster is its own management cluster.
+	ManagesItself bool
+	// DryRuns is a client of the management cluster, which gets only dry runs. Nil means that no write is tried.
+	DryRuns client.Client
+}
+
+// Observe returns the Rotation of the scope, nil for none. The Snapshot has only its name, and Attempt.For is zero.
+func (o Observer) Observe(ctx context.Context, s *scope.Scope) *model.Rotation {
+	op := s.Operation
+	if !op.Is(record.Rotations) {
+		return nil
+	}
+	out := &model.Rotation{Name: op.Name, What: model.RotationSubject(op.Source()), Step: model.RotationPending, OutageAccepted: outageAccepted(op)}
+	r := op.Rotating()
+	if r == nil {
+		o.check(ctx, s, out)
+		return out
+	}
+	out.Step, out.Calls, out.Round, out.Started = r.Step, r.Calls, r.Round, op.Phase() == record.Started
+	if o.ManagesItself && awaitsGate(s, r) {
+		out.Possible, out.Refusal = o.possibleUnless(gateBlocksDrover), gateBlocksDrover
+		return out
+	}
+	if out.Possible = o.possibleUnless(""); !out.Started {
+		out.Possible = o.canStart(ctx, s, r.What, r.Calls)
+		if name := Snapshot(s, op); name != "" {
+			out.Snapshot = &model.RolloutSnapshot{Name: name}
+		}
+	}
+	switch r.Step {
+	case model.RotationCall:
+		out.Attempt.Machine = r.Attempt.Machine
+		out.Attempt.State, out.Attempt.Message = o.Caller.State(ctx, s, r)
+	case model.RotationWorkers:
+		out.Workers = o.Workers.Observe(ctx, s, r)
+	default:
+	}
+	return out
+}
+
+// check finds out whether a pending rotation can start.
+func (o Observer) check(ctx context.Context, s *scope.Scope, out *model.Rotation) {
+	switch op := s.Operation; {
+	case op.Lost:
+		out.Possible, out.Started = o.possibleUnless(Lost(op)), true
+	case annotations.HasPaused(op.Request.Object):
+		out.Possible = o.possibleUnless(fmt.Sprintf("RKE2Rotation %s is paused", op.Name))
+	default:
+		plan := o.Caller.Check(ctx, s, out.What)
+		if o.ManagesItself && willNeedGate(s, plan.Calls) {
+			plan = o.Caller.refusedPlan(gateBlocksDrover)
+		}
+		if out.Possible, out.Refusal = plan.Possible, plan.Refusal; !plan.Possible.Known || !plan.Possible.Value {
+			return
+		}
+		if out.Possible = o.canStart(ctx, s, out.What, plan.Calls); out.Possible.Value {
+			out.Calls = plan.Calls
+		}
+	}
+}
+
+// canStart checks what may change until the start, also while the hosts are prepared.
+func (o Observer) canStart(ctx context.Context, s *scope.Scope, what model.RotationSubject, calls []model.Call) model.Fact[bool] {
+	if obstacle := o.Workers.Obstacle(ctx, s, what); obstacle != "" {
+		return o.possibleUnless(obstacle)
+	}
+	return o.tryLaterWrites(ctx, s, calls)
+}
+
+func (o Observer) possibleUnless(obstacle string) model.Fact[bool] {
+	return model.Fact[bool]{Known: true, Value: obstacle == "", Reason: obstacle, At: o.Caller.Now()}
+}
+
+// Lost describes a rotation whose record is lost, with the ways out. Drover does not guess the step: only the record
+// shows which servers have the new token or key.
+func Lost(op *record.Operation) string {
+	giveUp := fmt.Sprintf("delete the RKE2Rotation, remove the annotation %s from the RKE2ControlPlane, and rotate again with another name", controlplanev1.RotationAnnotation)
+	way := "Otherwise the servers may disagree about the token or the keys: restore a snapshot from before the rotation. If you have confirmed that the servers agree, " + giveUp
+	switch model.RotationSubject(op.Source()) {
+	case model.Certificates:
+		way = "Otherwise " + giveUp
+	case model.EncryptionKeys:
+		way += ". If Secrets are then still read-only, run in the workload cluster: " + openGateByHand
+	default:
+	}
+	return fmt.Sprintf("rotation %s has started, and its record (Secret %s) is missing or invalid. To continue, create the Secret again from a backup. %s",
+		op.Name, record.Rotations.SecretName(op.Name), way)
+}
+
+// Snapshot returns the name of the RKE2Snapshot that a rotation requires or has taken, empty for none.
+func Snapshot(s *scope.Scope, op *record.Operation) string {
+	r := op.Rotating()
+	if r == nil {
+		return ""
+	}
+	config := desired.ServerConfig(s.ControlPlane, s.ControlPlane.Spec.ServerConfig)
+	if op.Phase() != record.Started && (spec(op).SkipSnapshot || config.Etcd.BackupConfig.S3 == nil || config.ExternalDatastoreSecret != nil) {
+		return ""
+	}
+	return r.Snapshot
+}
+
+// spec returns the spec of the RKE2Rotation, empty if the object was deleted.
+func spec(op *record.Operation) controlplanev1.RKE2RotationSpec {
+	if r, ok := op.Request.Object.(*controlplanev1.RKE2Rotation); ok {
+		return r.Spec
+	}
+	return controlplanev1.RKE2RotationSpec{}
+}
+
+// outageAccepted reports the user's consent. After the start, the consent can't be withdrawn.
+func outageAccepted(op *record.Operation) bool {
+	return spec(op).AcceptOutage || op.Rotating() != nil && op.Rotating().OutageAccepted
+}

@@ -1,0 +1,250 @@
+package rotation
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/utils/ptr"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+	"sigs.k8s.io/cluster-api/util/annotations"
+	"sigs.k8s.io/cluster-api/util/collections"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/desired"
+	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/management/secrets"
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/render"
+	"github.com/drover-project/drover/internal/render/hostchange"
+	"github.com/drover-project/drover/internal/restart"
+	"github.com/drover-project/drover/internal/version"
+)
+
+// worker is a Node with the objects that manage the Node. A Node that has joined by hand has neither.
+type worker struct {
+	what    model.RotationSubject
+	servers collections.Machines
+	// node is nil if the Node does not exist.
+	node    *corev1.Node
+	machine *clusterv1.Machine
+	pool    *clusterv1.MachinePool
+	// group is the paused MachineDeployment or MachinePool, empty for none.
+	group string
+	// copied is true if the provider ID may be that of another Node. The worker then has no Machine and no pool.
+	copied bool
+}
+
+// owners finds the Machine and the MachinePool of Nodes. The Machines belong to the cache, and must not be changed.
+type owners struct {
+	changer  *restart.Changer
+	cluster  *clusterv1.Cluster
+	machines []*clusterv1.Machine
+	// byNode and byHost are the Machines by Node name and by provider ID. A move loses the name for a while.
+	byNode, byHost map[string]*clusterv1.Machine
+	pools          []clusterv1.MachinePool
+	hasPools       bool
+}
+
+func (w *Workers) owners(ctx context.Context, s *scope.Scope) (*owners, error) {
+	list := &clusterv1.MachineList{}
+	err := w.Changer.Client.List(ctx, list, client.InNamespace(s.Cluster.Namespace),
+		client.MatchingLabels{clusterv1.ClusterNameLabel: s.Cluster.Name}, client.UnsafeDisableDeepCopy)
+	if err != nil {
+		return nil, fmt.Errorf("failed to list the Machines of Cluster %s: %w", s.Cluster.Name, err)
+	}
+	o := &owners{changer: w.Changer, cluster: s.Cluster, byNode: map[string]*clusterv1.Machine{}, byHost: map[string]*clusterv1.Machine{}}
+	for i := range list.Items {
+		m := &list.Items[i]
+		if _, server := m.Labels[clusterv1.MachineControlPlaneLabel]; !server {
+			o.machines = append(o.machines, m)
+			o.byNode[m.Status.NodeRef.Name], o.byHost[m.Spec.ProviderID] = m, m
+		}
+	}
+	delete(o.byHost, "")
+	return o, nil
+}
+
+// loadPools reads the pools once. The manager does not cache MachinePools.
+func (o *owners) loadPools(ctx context.Context) error {
+	if o.hasPools {
+		return nil
+	}
+	list := &clusterv1.MachinePoolList{}
+	if err := o.changer.Live.List(ctx, list, client.InNamespace(o.cluster.Namespace)); err != nil {
+		return fmt.Errorf("failed to list the MachinePools of Cluster %s: %w", o.cluster.Name, err)
+	}
+	o.pools, o.hasPools = slices.DeleteFunc(list.Items, func(p clusterv1.MachinePool) bool { return p.Spec.ClusterName != o.cluster.Name }), true
+	return nil
+}
+
+// of returns the worker of a Node, which may be nil.
+func (v *visit) of(ctx context.Context, name string, node *corev1.Node) (worker, error) {
+	n, err := v.claimedBy(ctx, name, node)
+	if node != nil && n.mayBeCopy(v.roster.hosts[node.Spec.ProviderID]) {
+		n = worker{what: n.what, servers: n.servers, node: node, copied: true}
+	}
+	return n, err
+}
+
+// claimedBy returns the worker that a Node claims to be, by its name or its provider ID.
+func (v *visit) claimedBy(ctx context.Context, name string, node *corev1.Node) (worker, error) {
+	o := v.owners
+	n := worker{what: v.r.What, servers: v.s.Machines, node: node, machine: o.byNode[name]}
+	if node == nil {
+		return n, nil
+	}
+	if n.machine = cmp.Or(n.machine, o.byHost[node.Spec.ProviderID]); n.machine != nil && usesRKE2(&n.machine.Spec) {
+		return n, o.findPausedDeployment(ctx, &n)
+	}
+	if err := o.loadPools(ctx); err != nil {
+		return n, err
+	}
+	for i := range o.pools {
+		pool := &o.pools[i]
+		if node.Spec.ProviderID != "" && slices.Contains(pool.Spec.ProviderIDList, node.Spec.ProviderID) || poolNames(pool, name) {
+			if n.pool = pool; annotations.HasPaused(pool) {
+				n.group = "MachinePool " + pool.Name
+			}
+		}
+	}
+	return n, nil
+}
+
+func (o *owners) findPausedDeployment(ctx context.Context, n *worker) error {
+	key := client.ObjectKey{Namespace: n.machine.Namespace, Name: n.machine.Labels[clusterv1.MachineDeploymentNameLabel]}
+	if key.Name == "" {
+		return nil
+	}
+	md := &clusterv1.MachineDeployment{}
+	if err := o.changer.Client.Get(ctx, key, md); client.IgnoreNotFound(err) != nil {
+		return fmt.Errorf("failed to read MachineDeployment %s: %w", key, err)
+	}
+	if annotations.HasPaused(md) || ptr.Deref(md.Spec.Paused, false) {
+		n.group = "MachineDeployment " + md.Name
+	}
+	return nil
+}
+
+func usesRKE2(spec *clusterv1.MachineSpec) bool {
+	return spec.Bootstrap.ConfigRef.APIGroup == bootstrapv1.GroupVersion.Group && spec.Bootstrap.ConfigRef.Kind == "RKE2Config"
+}
+
+// spec returns the spec whose RKE2Config has bootstrapped the worker, nil for none.
+func (n worker) spec() *clusterv1.MachineSpec {
+	switch {
+	case n.machine != nil && usesRKE2(&n.machine.Spec):
+		return &n.machine.Spec
+	case n.pool != nil && usesRKE2(&n.pool.Spec.Template.Spec):
+		return &n.pool.Spec.Template.Spec
+	default:
+		return nil
+	}
+}
+
+// exemption returns why rotations leave out the Node, empty if they do not.
+func (n worker) exemption() string {
+	_, skipped := n.node.Annotations[controlplanev1.SkipRotationAnnotation]
+	_, reportsFlags := n.node.Annotations["rke2.io/node-args"]
+	switch info := n.node.Status.NodeInfo; {
+	case skipped:
+		return "annotation skip-rotation"
+	case info.OperatingSystem == string(corev1.Windows):
+		return "Windows"
+	case n.node.Labels["type"] == "virtual-kubelet":
+		return "virtual"
+	case n.spec() == nil && !reportsFlags && !strings.Contains(info.KubeletVersion, "+rke2"):
+		return "no RKE2"
+	case n.copied:
+		return copiedID
+	case n.what == model.Token && n.machine == nil && n.pool == nil:
+		return "no Machine" // a stranger may have joined the Node with the former token
+	default:
+		return ""
+	}
+}
+
+// unfit returns why the worker must not restart now, empty if the worker may.
+func (n worker) unfit() string {
+	if m := n.machine; m != nil {
+		_, recorded := restart.RecordOf(m)
+		_, updating := m.Annotations[clusterv1.UpdateInProgressAnnotation]
+		// Such an update can't begin before the servers are upgraded, and that upgrade waits for the rotation.
+		updating = updating && desired.Skew(m.Spec.Version, n.servers) == ""
+		switch {
+		case !m.DeletionTimestamp.IsZero():
+			return "Machine " + m.Name + " is being deleted"
+		case annotations.HasPaused(m):
+			return "Machine " + m.Name + " is paused"
+		case recorded || updating:
+			return "Machine " + m.Name + " has a change in place"
+		}
+	}
+	switch {
+	case n.group != "":
+		return n.group + " is paused"
+	case n.unconfirmed() != "":
+		return "the status of " + n.unconfirmed() + " does not name the Node"
+	case !n.node.DeletionTimestamp.IsZero():
+		return "the Node is being deleted"
+	case !restart.IsReady(n.node):
+		return "the Node is not Ready"
+	case n.node.Spec.Unschedulable:
+		return "the Node is cordoned, and a restart could interrupt a drain"
+	default:
+		return ""
+	}
+}
+
+// problem adds the ways out to a cause.
+func (n worker) problem(cause string) string {
+	return fmt.Sprintf("%s. Repair the worker, delete its Machine or Node, or leave out the worker: kubectl annotate node %s %s=",
+		strings.TrimSuffix(cause, "."), n.node.Name, controlplanev1.SkipRotationAnnotation)
+}
+
+// change returns the restart of the worker. The release stays.
+func (v *visit) change(ctx context.Context, n worker) (hostchange.Change, error) {
+	in, release, spec := render.Input{Role: render.Worker}, n.node.Status.NodeInfo.KubeletVersion, n.spec()
+	if spec != nil {
+		// A release can contain the kubelet of an earlier release with the same version of Kubernetes.
+		if _, err := version.Parse(spec.Version); err == nil && restart.Runs(n.node, spec.Version) {
+			release = spec.Version
+		}
+		config, err := v.config(ctx, v.s.Cluster.Namespace, spec)
+		if err != nil {
+			return hostchange.Change{}, err
+		}
+		in.Config = config.Spec
+	}
+	// The config of a pool may have changed since the bootstrap.
+	if dir, reported := render.DataDirOf(n.node.Annotations); reported {
+		in.Config.AgentConfig.DataDir = dir
+	}
+	change := render.Restart(in)
+	change.From, change.To = release, release
+	// The token of a Node that has joined by hand may be an expired bootstrap token, so the Node needs its client
+	// certificate. An agent requests new certificates at each start.
+	if spec == nil && v.r.What == model.Certificates {
+		return change, nil
+	}
+	token, err := v.token(ctx)
+	if err != nil {
+		return change, err
+	}
+	change.Rotation.Certificates = v.r.What == model.Certificates
+	change.Rotation.Token, err = secrets.Password(token)
+	return change, err
+}
+
+// token returns the token that workers get. Git or Vault may have written the former token to the cluster's Secret again.
+func (v *visit) token(ctx context.Context) (string, error) {
+	if v.r.What == model.Token {
+		return keptToken(ctx, v.Changer.Live, v.s, v.r.ToToken)
+	}
+	return checkedWorkerToken(ctx, v.Changer.Live, v.Connector, v.s)
+}

@@ -1,0 +1,202 @@
+package snapshot
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+	"sigs.k8s.io/cluster-api/util/annotations"
+	"sigs.k8s.io/cluster-api/util/conditions"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/desired"
+	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/management/secrets"
+	"github.com/drover-project/drover/internal/operation"
+	"github.com/drover-project/drover/internal/snapshot/bucket"
+)
+
+const (
+	// listInterval is the interval between two looks at the bucket of a control plane.
+	listInterval = 10 * time.Minute
+	// mostListed is the maximum number of scheduled snapshots for which there are
+	// RKE2Snapshots. RKE2 never deletes the files of former servers.
+	mostListed = 50
+	// mostExamined is the maximum number of files whose metadata one listing reads. Most
+	// files of a shared folder can belong to other clusters.
+	mostExamined = 1000
+)
+
+// listing is the content of a bucket.
+type listing struct {
+	bucket *bucket.Bucket
+	// all are the files in the folder.
+	all []bucket.Object
+	// own are the newest snapshots of the cluster, the newest first.
+	own []bucket.Object
+	// foreign is the name of one snapshot of another cluster, empty if none was found.
+	foreign string
+}
+
+// clusterOf returns the name of a control plane's Cluster. Cluster API sets the owner and
+// the label some time after the creation.
+func clusterOf(cp *controlplanev1.RKE2ControlPlane) string {
+	for _, owner := range cp.OwnerReferences {
+		if owner.Kind == clusterv1.ClusterKind && strings.HasPrefix(owner.APIVersion, clusterv1.GroupVersion.Group+"/") {
+			return owner.Name
+		}
+	}
+	return cp.Labels[clusterv1.ClusterNameLabel]
+}
+
+// list keeps the token of a control plane with a bucket, and then shows what the bucket contains.
+func (r *Reconciler) list(ctx context.Context, cp *controlplanev1.RKE2ControlPlane, t operation.Target) (time.Duration, error) {
+	if t.ControlPlane == nil || t.ControlPlane.UID != cp.UID {
+		return 0, nil
+	}
+	if cp.Spec.ServerConfig.Etcd.BackupConfig.S3 == nil {
+		return 0, r.publish(ctx, cp, recency{})
+	}
+	own, failure := r.tokensOf(ctx, t.Cluster)
+	if failure == nil {
+		if err := own.keep(ctx); err != nil {
+			return 0, err
+		}
+	}
+	switch {
+	case !cp.DeletionTimestamp.IsZero():
+		return 0, forget(ctx, client.ObjectKeyFromObject(cp))
+	case secrets.IsNotFound(failure) && !scope.Initialized(cp):
+		return r.RetryAfter, nil // a Secret without the cluster's label is not watched
+	}
+	var found listing
+	if failure == nil {
+		found, failure = r.read(ctx, cp, own)
+	}
+	if paused, err := r.Paused(ctx, cp, t); paused || err != nil {
+		return r.RetryAfter, err
+	}
+	if failure != nil {
+		return r.RetryAfter, r.publish(ctx, cp, unlisted(cp, failure))
+	}
+	status := r.reportShared(cp, found.foreign, judge(cp, found.own, time.Now()))
+	return listInterval, errors.Join(r.mirror(ctx, cp, t.Cluster.Name, found), r.publish(ctx, cp, status))
+}
+
+// read lists the bucket. The time limit leaves time to report a slow bucket.
+func (r *Reconciler) read(ctx context.Context, cp *controlplanev1.RKE2ControlPlane, own *tokens) (listing, error) {
+	ctx, cancel := context.WithTimeout(ctx, 4*time.Minute)
+	defer cancel()
+	b, err := r.Storage.Open(ctx, cp)
+	if err != nil {
+		return listing{}, err
+	}
+	out := listing{bucket: b}
+	if out.all, err = b.List(ctx, ""); err != nil {
+		return listing{}, err
+	}
+	var snapshots []bucket.Object
+	for _, o := range bucket.Snapshots(out.all) {
+		if desired.IsForeignFile(cp, o.Name) {
+			out.foreign = cmp.Or(out.foreign, o.Name)
+		} else {
+			snapshots = append(snapshots, o)
+		}
+	}
+	for _, o := range snapshots[:min(len(snapshots), mostExamined)] {
+		hash, err := r.hashOf(ctx, cp, b, o)
+		if err == nil {
+			err = own.check(ctx, hash)
+		}
+		switch {
+		case err == nil:
+			if out.own = append(out.own, o); len(out.own) == mostListed {
+				return out, nil
+			}
+		case errors.Is(err, errOtherCluster):
+			out.foreign = cmp.Or(out.foreign, o.Name)
+		case !errors.Is(err, bucket.ErrNotFound) && !errors.Is(err, bucket.ErrInvalidName):
+			return listing{}, err
+		}
+	}
+	return out, nil
+}
+
+// hashOf returns the token hash in the metadata of a file.
+func (r *Reconciler) hashOf(ctx context.Context, cp *controlplanev1.RKE2ControlPlane, b *bucket.Bucket, o bucket.Object) (string, error) {
+	key := struct {
+		controlPlane   types.UID
+		name           string
+		size, modified int64
+	}{cp.UID, o.Name, o.Size, o.Modified.UnixNano()}
+	if hash, known := r.hashes.Get(key); known {
+		return hash.(string), nil
+	}
+	o, err := b.Stat(ctx, o.Name)
+	if err == nil {
+		r.hashes.Add(key, o.Metadata[bucket.TokenHash])
+	}
+	return o.Metadata[bucket.TokenHash], err
+}
+
+// mirror creates an RKE2Snapshot for each new file, and deletes those that are no longer kept.
+func (r *Reconciler) mirror(ctx context.Context, cp *controlplanev1.RKE2ControlPlane, cluster string, found listing) error {
+	known := &controlplanev1.RKE2SnapshotList{}
+	if err := r.Live.List(ctx, known, client.InNamespace(cp.Namespace), client.MatchingFields{"spec.clusterName": cluster}); err != nil {
+		return fmt.Errorf("failed to list RKE2Snapshots: %w", err)
+	}
+	var errs []error
+	surplus := formerRollouts(cp, known.Items)
+	for i := range known.Items {
+		s := &known.Items[i]
+		_, scheduled := s.Labels[controlplanev1.ScheduledSnapshotLabel]
+		// The RKE2Snapshots of an earlier Cluster with this name stay for a restore.
+		inherited := desired.IsForeignFile(cp, s.Spec.File) && contains(found.all, s.Spec.File)
+		switch {
+		case !s.DeletionTimestamp.IsZero() || annotations.HasPaused(s):
+		case scheduled && !inherited && !contains(found.own, s.Spec.File), slices.Contains(surplus, s.Name):
+			// The label may have been removed since, to keep the snapshot.
+			errs = append(errs, client.IgnoreNotFound(r.Client.Delete(ctx, s, client.Preconditions{UID: &s.UID, ResourceVersion: &s.ResourceVersion})))
+		case conditions.IsTrue(s, controlplanev1.SnapshotAvailableCondition) && !contains(found.all, s.Status.File):
+			// The snapshot may have been taken since the listing.
+			if _, err := found.bucket.Stat(ctx, s.Status.File); errors.Is(err, bucket.ErrNotFound) || errors.Is(err, bucket.ErrInvalidName) {
+				errs = append(errs, r.report(ctx, s, bucket.Object{}, err))
+			}
+		case conditions.GetReason(s, controlplanev1.SnapshotAvailableCondition) == controlplanev1.SnapshotFileMissingReason && contains(found.own, s.Status.File):
+			errs = append(errs, r.report(ctx, s, bucket.Object{}, nil))
+		}
+	}
+	for _, o := range found.own {
+		if slices.ContainsFunc(known.Items, func(s controlplanev1.RKE2Snapshot) bool { return names(&s, cp, o.Name) }) {
+			continue
+		}
+		if _, err := found.bucket.Stat(ctx, o.Name); errors.Is(err, bucket.ErrNotFound) {
+			continue // deleted with its RKE2Snapshot since the listing
+		}
+		errs = append(errs, r.Client.Create(ctx, &controlplanev1.RKE2Snapshot{
+			ObjectMeta: metav1.ObjectMeta{
+				Namespace: cp.Namespace, GenerateName: cluster + "-",
+				Labels: map[string]string{clusterv1.ClusterNameLabel: cluster, controlplanev1.ScheduledSnapshotLabel: ""},
+			},
+			Spec: controlplanev1.RKE2SnapshotSpec{ClusterName: cluster, File: o.Name},
+		}))
+	}
+	return errors.Join(errs...)
+}
+
+// names reports whether a snapshot names a file, or may be about to.
+func names(s *controlplanev1.RKE2Snapshot, cp *controlplanev1.RKE2ControlPlane, name string) bool {
+	return fileOf(s) == name || fileOf(s) == "" && !isScheduled(cp, name) && strings.HasPrefix(name, baseName(s.Name, cp)+"-")
+}
+
+func contains(files []bucket.Object, name string) bool {
+	return slices.ContainsFunc(files, func(o bucket.Object) bool { return o.Name == name })
+}

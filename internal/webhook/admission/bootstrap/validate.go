@@ -1,0 +1,52 @@
+package bootstrap
+
+import (
+	"strings"
+
+	"k8s.io/apimachinery/pkg/util/validation/field"
+
+	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/render"
+	"github.com/drover-project/drover/internal/webhook/admission/finding"
+	"github.com/drover-project/drover/internal/webhook/admission/reference"
+)
+
+// Config validates an RKE2Config. stored is the object before an update, nil for
+// a new object. crossNamespace allows references to other namespaces.
+func Config(stored, object *bootstrapv1.RKE2Config, crossNamespace bool) finding.List {
+	check := func(c *bootstrapv1.RKE2Config) finding.List {
+		machine := render.Input{Role: render.Worker, Config: c.Spec}
+		return Settings(field.NewPath("spec"), machine, reference.Policy{Namespace: c.Namespace, CrossNamespace: crossNamespace})
+	}
+	found := check(object)
+	if stored == nil {
+		return found
+	}
+	return found.Ratchet(check(stored))
+}
+
+// Template validates an RKE2ConfigTemplate, like Config. Templates are mutable,
+// like KubeadmConfigTemplates: a change applies to new machines.
+func Template(stored, object *bootstrapv1.RKE2ConfigTemplate, crossNamespace bool) finding.List {
+	check := func(t *bootstrapv1.RKE2ConfigTemplate) finding.List {
+		template := field.NewPath("spec", "template")
+		found := finding.List{Errors: t.Spec.Template.ObjectMeta.Validate(template.Child("metadata"))}
+		machine := render.Input{Role: render.Worker, Shared: true, Config: WithoutPlaceholders(t.Spec.Template.Spec)}
+		found.Add(Settings(template.Child("spec"), machine, reference.Policy{Namespace: t.Namespace, CrossNamespace: crossNamespace, Template: true}))
+		SharedHostname(&found, template.Child("spec"), &machine.Config)
+		SharedAddresses(&found, template.Child("spec"), &machine.Config, &controlplanev1.RKE2ServerConfig{}, "")
+		return found
+	}
+	found := check(object)
+	if stored == nil {
+		return found
+	}
+	return found.Ratchet(check(stored))
+}
+
+// IsConstant reports whether a node name contains no cloud-init variable, and is
+// therefore the same on every machine.
+func IsConstant(name string) bool {
+	return name != "" && !strings.Contains(name, "{{")
+}

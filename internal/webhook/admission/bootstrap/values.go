@@ -1,0 +1,152 @@
+package bootstrap
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/util/validation/field"
+
+	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
+	"github.com/drover-project/drover/internal/input/address"
+	"github.com/drover-project/drover/internal/input/etcdarg"
+	"github.com/drover-project/drover/internal/render"
+	"github.com/drover-project/drover/internal/version"
+	"github.com/drover-project/drover/internal/webhook/admission/finding"
+)
+
+// Values validates the syntax of the values that the renderer passes to other programs. An error means that a node
+// can't start. These rules are not part of the renderer, because stored objects must keep their bootstrap data.
+// template means that patches of a ClusterClass can replace placeholders.
+func Values(path *field.Path, machine *render.Input, template bool) finding.List {
+	var l finding.List
+	root := value{path: path, machine: &valueContext{
+		found: &l, version: machine.Version, template: template, scripts: scriptsOf(&machine.Config),
+		expressions: machine.Config.AgentConfig.Format != bootstrapv1.Ignition, unreadableDropIn: HasUnreadableDropIn(&machine.Config),
+		etcd: etcdOf(machine),
+	}}
+	agentValues(root.child("agentConfig"), machine)
+	server := address.InServer(machine.Server)
+	serverValues(root.child("serverConfig"), &server)
+	for i := range machine.Config.Files {
+		root.child("files").index(i).child("owner").check(machine.Config.Files[i].Owner, "", owner)
+	}
+	unsupportedInFiles(root, machine)
+	mirrors := machine.Config.PrivateRegistriesConfig.Mirrors
+	for _, name := range sorted(mirrors) {
+		for _, pattern := range sorted(mirrors[name].Rewrite) {
+			root.child("privateRegistriesConfig", "mirrors").entry(name).child("rewrite").entry(pattern).check(pattern, "", rewrite)
+		}
+	}
+	return l
+}
+
+// valueContext is what all values of a machine have in common.
+type valueContext struct {
+	found *finding.List
+	// version is zero if the version is unknown.
+	version  version.Version
+	template bool
+	// expressions reports whether cloud-init replaces expressions.
+	expressions bool
+	scripts     scripts
+	// unreadableDropIn reports whether a file may set any key.
+	unreadableDropIn bool
+	etcd             etcdarg.Config
+}
+
+// value is one field, or one item of a field.
+type value struct {
+	machine *valueContext
+	path    *field.Path
+	// text is the value with masked expressions. Findings show shown instead, which contains nothing secret.
+	text  string
+	shown any
+	// key is the key of config.yaml, if there is one.
+	key string
+	// unused is the reason why no program reads the value, if there is one.
+	unused string
+}
+
+func (v value) child(name string, more ...string) value {
+	v.path = v.path.Child(name, more...)
+	return v
+}
+
+func (v value) index(i int) value {
+	v.path = v.path.Index(i)
+	return v
+}
+
+func (v value) entry(key string) value {
+	v.path = v.path.Key(key)
+	return v
+}
+
+// with returns the value with its text and its key of config.yaml.
+func (v value) with(text, key string) value {
+	v.text, v.shown, v.key = mask(text), text, key
+	return v
+}
+
+// check applies a rule to a text that is set.
+func (v value) check(text, key string, rule func(value)) {
+	if text != "" {
+		rule(v.with(text, key))
+	}
+}
+
+// checkEach applies a rule to the items of a list. The renderer omits empty items, and RKE2 removes the whitespace around an item.
+func (v value) checkEach(items []string, key string, rule func(value)) {
+	for i, item := range items {
+		v.index(i).check(strings.TrimSpace(item), key, rule)
+	}
+}
+
+// warn reports a fault with which the node runs. part is the wrong part of the text.
+func (v value) warn(part, format string, args ...any) {
+	if v.isReplaced(part) {
+		return
+	}
+	text := fmt.Sprintf(format, args...)
+	if shown, ok := v.shown.(string); ok {
+		text = fmt.Sprintf("%q: %s", shown, text)
+	}
+	v.machine.found.Warn(v.path, "%s", text)
+}
+
+// refuse reports a fault with which the node can't start. part is the wrong part of the text. If the program may
+// receive another value, the result is a warning.
+func (v value) refuse(part, format string, args ...any) {
+	if v.isReplaced(part) {
+		return
+	}
+	found := finding.List{Errors: field.ErrorList{field.Invalid(v.path, v.shown, fmt.Sprintf(format, args...))}}
+	switch scripts := v.machine.scripts; {
+	case v.unused != "":
+		found = found.Soften("accepted because " + v.unused)
+	case len(scripts) > 0 && (marker.MatchString(part) || capitals.FindString(part) == part && part != ""):
+		found = found.Soften("accepted because your commands may replace the placeholder")
+	case scripts.set(v.key):
+		found = found.Soften("accepted because your files or commands also set " + v.key)
+	case v.key != "" && v.machine.unreadableDropIn:
+		found = found.Soften("accepted because a file in config.yaml.d may set " + v.key)
+	case scripts.mayReplace(v.key, part):
+		found = found.Soften("accepted because your commands may change the configuration")
+	}
+	v.machine.found.Add(found)
+}
+
+// isReplaced reports whether cloud-init, a patch or a command replaces a part of the text.
+func (v value) isReplaced(part string) bool {
+	m := v.machine
+	if m.expressions && (strings.Contains(part, "{{") || strings.Contains(v.text, "{%")) {
+		return true
+	}
+	return m.template && (marker.MatchString(part) || patched.MatchString(part) || placeholder.MatchString(v.text)) || m.scripts.replace(part)
+}
+
+func sorted[V any](m map[string]V) []string {
+	return slices.Sorted(maps.Keys(m))
+}

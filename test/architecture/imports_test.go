@@ -1,0 +1,199 @@
+package architecture
+
+import (
+	"encoding/json"
+	"errors"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"io"
+	"os"
+	"os/exec"
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+const module = "github.com/drover-project/drover/"
+
+// pure packages may reach nothing that does I/O, knows Kubernetes or reads the
+// clock.
+var pure = []string{
+	"internal/model", "internal/quorum", "internal/plan", "internal/trace", "internal/version",
+	"internal/sim/environment", "internal/sim/explorer", "internal/sim/storytest",
+	"internal/plugin/explain", "internal/plugin/forecast", "internal/plugin/replay",
+}
+
+// forbidden are the import paths that a pure package must not reach, directly or indirectly, including subpackages.
+var forbidden = []string{"k8s.io", "sigs.k8s.io", "net", "os/exec", "database/sql"}
+
+// apart lists imports that point downwards, and are still forbidden.
+var apart = map[string][]string{
+	// Only the planner judges safety, and only the loop asks the planner.
+	"internal/controlplane/observe": {"internal/plan"},
+	"internal/controlplane/act":     {"internal/plan"},
+	"internal/controlplane/upkeep":  {"internal/plan"},
+	// Reports and admission read no workload cluster.
+	"internal/controlplane/report": {"internal/workload"},
+	"internal/webhook":             {"internal/workload"},
+	// The model counts votes by itself, so that a mistake of the planner's arithmetic shows.
+	"internal/sim": {"internal/quorum"},
+	// The plugin carries out no step.
+	"internal/plugin": {"internal/controlplane", "internal/controlplane/act", "internal/controlplane/upkeep", "internal/manager"},
+}
+
+// layout is the table of packages in docs/architecture.md: the number of the row for each directory.
+type layout map[string]int
+
+var directoryLink = regexp.MustCompile(`\]\(\.\./([a-z/-]+)\)`)
+
+func readLayout(t *testing.T) layout {
+	t.Helper()
+	page, err := os.ReadFile("../../docs/architecture.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, section, _ := strings.Cut(string(page), "\n## Packages\n")
+	rows := layout{}
+	for row, line := range strings.Split(section, "\n") {
+		if cells := strings.Split(line, "|"); len(cells) > 2 {
+			for _, link := range directoryLink.FindAllStringSubmatch(cells[1], -1) {
+				rows[link[1]] = row
+			}
+		}
+	}
+	return rows
+}
+
+type listed struct {
+	ImportPath string
+	Dir        string
+	Imports    []string
+	Deps       []string
+	GoFiles    []string
+}
+
+func list(t *testing.T) []listed {
+	t.Helper()
+	cmd := exec.CommandContext(t.Context(), "go", "list", "-deps=false", "-json=ImportPath,Dir,Imports,Deps,GoFiles", "../../...")
+	out, err := cmd.Output()
+	if err != nil {
+		t.Fatalf("go list: %v", err)
+	}
+	var packages []listed
+	for d := json.NewDecoder(strings.NewReader(string(out))); ; {
+		var p listed
+		if err := d.Decode(&p); errors.Is(err, io.EOF) {
+			return packages
+		} else if err != nil {
+			t.Fatal(err)
+		}
+		packages = append(packages, p)
+	}
+}
+
+// directoryOf returns the nearest directory of the table that contains a package, empty for none.
+func (l layout) directoryOf(importPath string) string {
+	for dir := strings.TrimPrefix(importPath, module); dir != "."; dir = path.Dir(dir) {
+		if _, listed := l[dir]; listed {
+			return dir
+		}
+	}
+	return ""
+}
+
+func inTestDirectory(importPath string) bool { return strings.HasPrefix(importPath, module+"test/") }
+
+func TestImportsGoDownwards(t *testing.T) {
+	rows := readLayout(t)
+	for _, p := range list(t) {
+		if inTestDirectory(p.ImportPath) {
+			continue
+		}
+		from := rows.directoryOf(p.ImportPath)
+		if from == "" {
+			t.Errorf("%s has no row in docs/architecture.md", p.ImportPath)
+			continue
+		}
+		for _, imported := range p.Imports {
+			to := rows.directoryOf(imported)
+			switch {
+			case !strings.HasPrefix(imported, module), inTestDirectory(imported), to == from:
+			case rows[to] <= rows[from]:
+				t.Errorf("%s imports %s, which is not in a lower row of docs/architecture.md", p.ImportPath, imported)
+			case slices.Contains(apart[from], to):
+				t.Errorf("%s imports %s: %s must not know %s", p.ImportPath, imported, from, to)
+			}
+		}
+	}
+}
+
+func TestTheManagerDoesNotContainTheModel(t *testing.T) {
+	packages := list(t)
+	manager := slices.IndexFunc(packages, func(p listed) bool { return p.ImportPath == module+"cmd/drover" })
+	for _, dep := range packages[manager].Deps {
+		if strings.HasPrefix(dep, module+"internal/sim/") {
+			t.Errorf("the manager reaches %s", dep)
+		}
+	}
+}
+
+// forTests reports whether a package is used only by tests.
+func forTests(importPath string) bool {
+	return inTestDirectory(importPath) || strings.HasSuffix(importPath, "test")
+}
+
+// Only tests and packages for tests may import packages for tests.
+func TestTheProductImportsNothingMadeForTests(t *testing.T) {
+	for _, p := range list(t) {
+		for _, imported := range p.Imports {
+			if strings.HasPrefix(imported, module) && forTests(imported) && !forTests(p.ImportPath) {
+				t.Errorf("%s imports %s", p.ImportPath, imported)
+			}
+		}
+	}
+}
+
+func TestPurePackagesReachNoIO(t *testing.T) {
+	for _, p := range list(t) {
+		if !slices.Contains(pure, strings.TrimPrefix(p.ImportPath, module)) {
+			continue
+		}
+		for _, dep := range p.Deps {
+			for _, f := range forbidden {
+				if dep == f || strings.HasPrefix(dep, f+"/") {
+					t.Errorf("%s reaches %s", p.ImportPath, dep)
+				}
+			}
+		}
+	}
+}
+
+// The clock enters pure packages only as Observation.Now.
+func TestPurePackagesHaveNoClock(t *testing.T) {
+	clock := []string{"Now", "Since", "Until", "Sleep", "After", "Tick", "NewTimer", "NewTicker", "AfterFunc"}
+	for _, p := range list(t) {
+		if !slices.Contains(pure, strings.TrimPrefix(p.ImportPath, module)) {
+			continue
+		}
+		for _, name := range p.GoFiles {
+			file, err := parser.ParseFile(token.NewFileSet(), filepath.Join(p.Dir, name), nil, 0)
+			if err != nil {
+				t.Fatal(err)
+			}
+			ast.Inspect(file, func(n ast.Node) bool {
+				call, ok := n.(*ast.SelectorExpr)
+				if !ok {
+					return true
+				}
+				if pkg, ok := call.X.(*ast.Ident); ok && pkg.Name == "time" && slices.Contains(clock, call.Sel.Name) {
+					t.Errorf("%s/%s uses time.%s", p.ImportPath, name, call.Sel.Name)
+				}
+				return true
+			})
+		}
+	}
+}
