@@ -90,7 +90,7 @@ func setting(name string) string {
 	return cmp.Or(os.Getenv(name), os.Getenv(strings.Replace(name, "SCENARIOS", "STORIES", 1)))
 }
 
-// shortSelection is the value of SCENARIOS that selects the scenarios of `make test`.
+// shortSelection is the value of SCENARIOS that selects the scenarios of `make test-all`.
 const shortSelection = "short"
 
 // chosen returns the scenarios that the variable asks for: all when it is empty, the short ones, or those it names.

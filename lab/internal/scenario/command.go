@@ -18,7 +18,7 @@ func Command(start harness.StartFunc) *cobra.Command {
 
 func listCommand() *cobra.Command {
 	return &cobra.Command{
-		Use: "list", Short: "List the scenarios with their purpose; short ones are those of `make test`", Args: cobra.NoArgs,
+		Use: "list", Short: "List the scenarios with their purpose; short ones are those of `make test-all`", Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			tw := tabwriter.NewWriter(cmd.OutOrStdout(), 0, 0, 2, ' ', 0)
 			for _, s := range listed() {

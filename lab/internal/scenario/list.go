@@ -27,8 +27,9 @@ func All() []harness.Scenario {
 		rotation.Keys, rotation.Token, rotation.Certificates,
 		rollout.FoundingBug, adoption.Takeover, move.Cluster, move.SelfHosted, move.SelfHostedSingle, rollout.ClusterClassUpgrade,
 		scripted.BadChangeSurgeZero, scripted.BadChangeReverted,
-		inplace.Three, inplace.PowerLoss, inplace.ManagerKilled, inplace.Workers, inplace.BadFlag, inplace.Single,
+		inplace.Three, inplace.PowerLoss, inplace.ManagerKilled, inplace.Workers, inplace.BadFlag,
 		rotation.KeysSingle, rotation.Secretbox, rotation.CertificatesSingle, rotation.TokenSingle, rotation.TokenAdopted,
+		rotation.Three, inplace.PatchThree,
 		rollout.FleetHalts, rollout.MaintenanceWindow, move.InRollout,
 		endpoint.KubeVIP, endpoint.KubeVIPInPlace, endpoint.KubeVIPStatic, endpoint.AddressStays,
 		lifecycle.Steady, lifecycle.DeleteCluster, failure.ServerReboots, failure.ManagerKilled, failure.EtcdBroken,
@@ -41,7 +42,7 @@ func All() []harness.Scenario {
 		rotation.RestoreBesideGit, restore.RollsBack, restore.SameHost, snapshot.Scheduled,
 		restore.AfterQuorumLoss, restore.KilledHalfway, restore.IntoNewManagement, restore.WrongToken, restore.ResetByHand, snapshot.BeforeUpgrade,
 		endpoint.BehindHAProxy,
-		inplace.Failed, inplace.UpgradedByAnotherTool,
+		inplace.Failed, inplace.UpgradedByAnotherTool, inplace.Single,
 		scripted.OnlyServerDeleted, scripted.OnlyServerUnhealthy, scripted.VoterWithoutNode,
 	}
 }
@@ -69,4 +70,4 @@ func Find(names ...string) ([]harness.Scenario, error) {
 
 // onlyOnReleases are the scenarios that need published releases, or that repeat steps of longer scenarios for them.
 var onlyOnReleases = []harness.Scenario{inplace.Minor, inplace.MinorReplace, inplace.AirGap,
-	rotation.RotateAndRestore, inplace.CISProfile, inplace.PatchThree}
+	rotation.RotateAndRestore, inplace.CISProfile}

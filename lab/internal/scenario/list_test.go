@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"os"
 	"strings"
 	"testing"
 )
@@ -15,5 +16,21 @@ func TestEveryScenarioHasANameAndOneSentence(t *testing.T) {
 	}
 	if _, err := Find("founding-bug", "nonsense"); err == nil || !strings.Contains(err.Error(), "scale-3-1-3") {
 		t.Errorf("an unknown name must be answered with the known ones: %v", err)
+	}
+}
+
+func TestTheManualNamesTheShortScenariosInOrder(t *testing.T) {
+	var names []string
+	for _, s := range All() {
+		if s.Short {
+			names = append(names, "`"+s.Name+"`")
+		}
+	}
+	page, err := os.ReadFile("../../../docs/laboratory.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if want := ": " + strings.Join(names, ", ") + "."; !strings.Contains(string(page), want) {
+		t.Errorf("docs/laboratory.md lacks the list%s", want)
 	}
 }

@@ -24,7 +24,11 @@ const (
 // need the laboratory's own container runtime or RKE2.
 func onReleases() []string {
 	var names []string
-	for _, s := range append([]harness.Scenario{rollout.FoundingBug, rollout.Scale313, rollout.SingleServerReplace, scripted.HostKilledDraining, inplace.Single, inplace.BadFlag}, onlyOnReleases...) {
+	onBoth := []harness.Scenario{
+		rollout.FoundingBug, rollout.Scale313, rollout.SingleServerReplace, scripted.HostKilledDraining,
+		inplace.Single, inplace.BadFlag, inplace.PatchThree,
+	}
+	for _, s := range slices.Concat(onBoth, onlyOnReleases) {
 		names = append(names, s.Name)
 	}
 	return names

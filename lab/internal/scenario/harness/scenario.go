@@ -21,7 +21,7 @@ type Scenario struct {
 	Name string
 	// Purpose is one sentence, shown by `lab scenario list`.
 	Purpose string
-	// Short is true if `make test` runs the scenario. These are the shortest scenarios for each kind of event.
+	// Short is true if `make test-all` runs the scenario. These are the shortest scenarios for each kind of event.
 	Short bool
 	// Programs are the programs of the computer that the scenario needs, with their packages in Debian.
 	Programs map[string]string

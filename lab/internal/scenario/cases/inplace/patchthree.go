@@ -8,12 +8,11 @@ import (
 	"github.com/drover-project/drover/lab/internal/scenario/timeline"
 )
 
-// A published release starts slowly. This scenario plays the steps of a longer one once, and without faults.
-
-// PatchThree is the scenario patch-three.
+// PatchThree is the scenario patch-three: the changes of in-place-three in one restart, and without the replacement.
 var PatchThree = harness.Scenario{
 	Name:    "patch-three",
 	Purpose: "Three servers get a release, a setting and a file in place, one server after the other.",
+	Short:   true,
 	Play: func(ctx context.Context, r *harness.Run) {
 		c := changes.StartInPlace(ctx, r, harness.Spec{Name: "three", Servers: 3, MaxSurge: 1, InPlace: changes.RequireInPlace}, 0)
 		checkCordon, state := cordon(ctx, c.Cluster), changes.HostState{Version: harness.VersionNew, Setting: 1}
