@@ -46,7 +46,8 @@ func (f *forecaster) remember(a model.Action, on int, rotates bool) {
 			h.version = was.Change.Version
 		}
 		if len(was.Obstacles) > 0 { // the change had begun before the spec got the obstacle
-			f.world.Servers[on].Set(environment.Outdated | environment.Obstacle)
+			f.world.Servers[on].Outdated = true
+			f.world.Servers[on].Obstacle = true
 		}
 	}
 	f.history[name] = h
@@ -58,7 +59,7 @@ func (f *forecaster) completeChange(m *model.Machine, was model.Machine) {
 	if h.version != "" {
 		m.Version = h.version
 	}
-	if h.version != "" && was.UpToDate() && f.world.Servers[slices.Index(f.names.Machine[:], m.Name)].Has(environment.Outdated) {
+	if h.version != "" && was.UpToDate() && f.world.Servers[slices.Index(f.names.Machine[:], m.Name)].Outdated {
 		m.Outdated = []string{formerChange}
 	}
 	if len(m.Obstacles) > 0 {
@@ -97,9 +98,9 @@ func withRestartingServer(s model.Observation) model.Observation {
 // restarting returns the Server for a server that recovers.
 func restarting(s environment.VisibleServer, apiDown bool) environment.Server {
 	out := s.Candidates()[0]
-	down := apiDown || s.Response() == environment.Fails || out.Node() != environment.Ready
-	if down && out.Task() == environment.TaskPending {
-		out.SetTask(environment.TaskStopped)
+	down := apiDown || s.Response == environment.Fails || out.Node != environment.Ready
+	if down && out.Task == environment.TaskPending {
+		out.Task = environment.TaskStopped
 	}
 	return out
 }

@@ -152,12 +152,12 @@ func (f *forecaster) drover(d model.Decision) bool {
 		e.Server = f.names.Machine[on]
 	}
 	if f.external && order.Verb == environment.ReleasePreTerminate {
-		f.world.Servers[on].SetMember(environment.NoMember)
+		f.world.Servers[on].Member = environment.NoMember
 	}
 	if order.Verb == environment.RestartWorker {
 		e.Text = f.describeWorkers()
 	}
-	rotates := on >= 0 && f.world.Servers[on].Has(environment.RestartDue)
+	rotates := on >= 0 && f.world.Servers[on].RestartDue
 	if done, _ := f.Act(&f.world, order.Choice, on, to); !done {
 		return false
 	}
@@ -222,7 +222,7 @@ func (f *forecaster) surroundings(d model.Decision) bool {
 		e.Text += " on " + f.out.ClosedWindow.Opening
 	}
 	f.world.Apply(st)
-	reelected := st.Kind == environment.LeaderElected && len(f.first.Machines) == 1 && f.world.Servers[st.Server].Record() != environment.NoRecord
+	reelected := st.Kind == environment.LeaderElected && len(f.first.Machines) == 1 && f.world.Servers[st.Server].Record != environment.NoRecord
 	if !reelected && (!f.external || !slices.Contains(membership, st.Kind)) {
 		f.record(e)
 	}

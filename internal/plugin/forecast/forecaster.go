@@ -61,7 +61,7 @@ func newForecaster(s model.Observation) (*forecaster, error) {
 	for i, sight := range v.Servers {
 		if m, _ := s.MachineByName(f.names.Machine[i]); Recovers(m) {
 			f.world.Servers[i] = restarting(sight, !s.WorkloadObserved())
-		} else if sight != 0 {
+		} else if sight.Exists() {
 			f.world.Servers[i] = likely(sight)
 		}
 	}
@@ -90,19 +90,19 @@ func withMembers(s model.Observation) model.Observation {
 // of a failure. A failed server stays as it is.
 func likely(s environment.VisibleServer) environment.Server {
 	out := s.Candidates()[0]
-	if out.Host() != environment.Up {
+	if out.Host != environment.Up {
 		return out
 	}
-	silent := out.Member() == environment.Voter && s.Response() == environment.Fails
-	switch quiet := out.Node() == environment.NotReady || out.Node() == environment.Unknown; {
-	case out.Removal() != environment.NotRequested && (silent || quiet):
-		out.Set(environment.PodsStopped)
-	case quiet && s.Response() == environment.Responds:
-		out.Set(environment.KubeletFailed)
+	silent := out.Member == environment.Voter && s.Response == environment.Fails
+	switch quiet := out.Node == environment.NotReady || out.Node == environment.Unknown; {
+	case out.Removal != environment.NotRequested && (silent || quiet):
+		out.PodsStopped = true
+	case quiet && s.Response == environment.Responds:
+		out.KubeletFailed = true
 	case quiet:
-		out.SetHost(environment.Failed)
+		out.Host = environment.Failed
 	case silent:
-		out.Set(environment.EtcdFailed)
+		out.EtcdFailed = true
 	}
 	return out
 }
@@ -112,7 +112,7 @@ func (f *forecaster) name(domain string) string {
 	f.made++
 	name := fmt.Sprintf("new-%d", f.made)
 	for i, s := range f.world.Servers {
-		if s != 0 && f.names.Machine[i] == "" {
+		if s.Exists() && f.names.Machine[i] == "" {
 			f.names.Machine[i], f.names.Member[i] = name, slices.Max(f.names.Member[:])+1
 		}
 	}
@@ -124,18 +124,18 @@ func (f *forecaster) name(domain string) string {
 // deletions.
 func (f *forecaster) forget() {
 	for i, s := range f.world.Servers {
-		if s == 0 {
+		if !s.Exists() {
 			f.names.Machine[i], f.names.Member[i] = "", 0
 			continue
 		}
 		if f.names.Member[i] == 0 {
 			f.names.Member[i] = slices.Max(f.names.Member[:]) + 1 // for when it becomes a member
 		}
-		if f.external && s.Machine() == environment.NoMachine {
-			f.world.Servers[i], f.names.Machine[i], f.names.Member[i] = 0, "", 0
+		if f.external && s.Machine == environment.NoMachine {
+			f.world.Servers[i], f.names.Machine[i], f.names.Member[i] = environment.Server{}, "", 0
 			continue
 		}
-		if s.Machine() == environment.Deleting && !slices.Contains(f.deleted, f.names.Machine[i]) {
+		if s.Machine == environment.Deleting && !slices.Contains(f.deleted, f.names.Machine[i]) {
 			f.deleted = append(f.deleted, f.names.Machine[i])
 		}
 	}
@@ -194,7 +194,7 @@ func (f *forecaster) clock(t time.Time) time.Time { return t.Add(environment.Now
 // complete adds to a Machine what only the first Observation knows.
 func (f *forecaster) complete(m *model.Machine) {
 	s := f.world.Servers[slices.Index(f.names.Machine[:], m.Name)]
-	if s.Has(environment.NodeRef) {
+	if s.NodeRef {
 		m.Created = f.born(m.Name)
 	}
 	if m.Deleting {
@@ -207,7 +207,7 @@ func (f *forecaster) complete(m *model.Machine) {
 		return
 	}
 	m.Version, m.FailureDomain, m.DeletionPriority = was.Version, was.FailureDomain, was.DeletionPriority
-	if s.Has(environment.Outdated) {
+	if s.Outdated {
 		m.Outdated = was.Outdated
 	}
 	f.completeChange(m, was)
@@ -217,10 +217,10 @@ func (f *forecaster) complete(m *model.Machine) {
 	if r := was.RemediationFor; r != nil {
 		m.RemediationFor = &model.Remediation{Machine: r.Machine, At: f.clock(r.At), Retry: r.Retry}
 	}
-	if s.Has(environment.ForeignHook) {
+	if s.ForeignHook {
 		m.ForeignPreTerminate = was.ForeignPreTerminate
 	}
-	if s.Has(environment.NodeRef) && was.NodeName != "" {
+	if s.NodeRef && was.NodeName != "" {
 		m.NodeName = was.NodeName
 	}
 	m.Components, m.UnhealthyFor = nil, was.UnhealthyFor

@@ -17,7 +17,8 @@ import (
 // observations.
 type Replay struct {
 	environment.Assumptions
-	may environment.Budget
+	may   environment.Budget
+	codec *environment.Codec
 
 	seen   *environment.Sighting
 	worlds []environment.World
@@ -28,7 +29,11 @@ type Replay struct {
 
 // New returns a Replay in which the given faults may have happened.
 func New(faults environment.Budget) *Replay {
-	return &Replay{Assumptions: environment.Assumptions{FailuresDuringRemoval: true, Restarts: true, HooksGetLost: true, Upkeep: true, Elections: true, NodesDisappearFirst: true, Observed: true}, may: faults}
+	return &Replay{
+		Assumptions: environment.Assumptions{FailuresDuringRemoval: true, Restarts: true, HooksGetLost: true, Upkeep: true, Elections: true, NodesDisappearFirst: true, Observed: true},
+		may:         faults,
+		codec:       environment.NewCodec(environment.Room{Servers: environment.MaxServers, Rotation: true, Budget: faults}),
+	}
 }
 
 // Gap is the error for a change that the model can't make, or a decision that
@@ -104,7 +109,7 @@ func (r *Replay) Followed() int { return r.looks }
 func blind(o *environment.Sighting) bool {
 	exists := o.View.Initialized
 	for _, s := range o.View.Servers {
-		exists = exists || s != 0 && s.Server().Has(environment.NodeRef)
+		exists = exists || s.NodeRef
 	}
 	if o.View.External {
 		return exists && o.View.WorkloadUnknown
@@ -174,9 +179,9 @@ func (r *Replay) after(w environment.World, done bool) (environment.World, bool)
 func words(o *environment.Sighting) string {
 	var out []string
 	for i, s := range o.View.Servers {
-		if s != 0 {
-			text := strings.ReplaceAll(s.Server().String(), ", host being made", "")
-			out = append(out, "  "+o.Names.Machine[i]+": "+text+[...]string{"", ", responds", ", does not respond"}[s.Response()])
+		if s.Exists() {
+			text := s.String()
+			out = append(out, "  "+o.Names.Machine[i]+": "+text+[...]string{"", ", responds", ", does not respond"}[s.Response])
 		}
 	}
 	if o.View.EtcdUnknown {

@@ -44,7 +44,7 @@ func record(t *testing.T, o environment.Start, every int, users ...environment.K
 	for range 400 {
 		now := observe(t, s)
 		out = append(out, now)
-		if d := now.decision; s.Reached() && (d.Settled() || d.Action != nil && environment.InstructionOf(d.Action).Verb == environment.Finish) {
+		if d := now.decision; s.Reached() && (d.Settled() || (d.Action != nil && environment.InstructionOf(d.Action).Verb == environment.Finish)) {
 			return out
 		}
 		for range every {
@@ -151,7 +151,7 @@ func TestReplayFollowsANodeThatCoreFoundFirst(t *testing.T) {
 	if err := s.Run("Node cp-1 registers", 20, func(string) {}); err != nil {
 		t.Fatal(err)
 	}
-	if w := s.World; w.Initialized || !w.Servers[0].Has(environment.NodeRef) {
+	if w := s.World; w.Initialized || !w.Servers[0].NodeRef {
 		t.Errorf("initialized %t, server %s", w.Initialized, w.Servers[0])
 	}
 }

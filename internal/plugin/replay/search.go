@@ -2,6 +2,8 @@ package replay
 
 import (
 	"container/heap"
+	"encoding/binary"
+	"slices"
 
 	"github.com/drover-project/drover/internal/sim/environment"
 )
@@ -13,7 +15,8 @@ const searchLimit = 50_000
 // steps, so that the search assumes a fault only if there is no other
 // explanation.
 type path struct {
-	world environment.World
+	// world is packed, because a search may hold a million paths.
+	world []uint64
 	cost  int
 	away  int
 }
@@ -46,16 +49,23 @@ const faultCost = 4
 // search returns the Worlds that fit the Sighting: those with the lowest
 // cost, and those that follow from them by invisible steps.
 func (r *Replay) search(from []environment.World, next *environment.Sighting) []environment.World {
-	known := map[environment.World]bool{}
+	known := map[string]bool{}
 	var open frontier
-	add := func(w environment.World, cost int) {
-		if !known[w] {
-			known[w] = true
-			heap.Push(&open, path{world: w, cost: cost, away: next.Distance(&w)})
+	var packed []uint64
+	var key []byte
+	add := func(w *environment.World, cost int) {
+		packed = r.codec.Pack(packed[:0], w)
+		key = key[:0]
+		for _, word := range packed {
+			key = binary.AppendUvarint(key, word)
+		}
+		if !known[string(key)] {
+			known[string(key)] = true
+			heap.Push(&open, path{world: slices.Clone(packed), cost: cost, away: next.Distance(w)})
 		}
 	}
 	for _, w := range from {
-		add(w, 0)
+		add(&w, 0)
 	}
 	var found []environment.World
 	best := -1
@@ -65,21 +75,22 @@ func (r *Replay) search(from []environment.World, next *environment.Sighting) []
 		if best >= 0 && p.cost+3*p.away > best+faultCost {
 			break
 		}
+		world := r.codec.Unpack(p.world)
 		if p.away == 0 {
-			found = append(found, p.world)
+			found = append(found, world)
 			if best < 0 {
 				best = p.cost
 			}
 		}
-		steps = r.Steps(steps[:0], &p.world)
+		steps = r.Steps(steps[:0], &world)
 		for _, st := range steps {
-			after := p.world
+			after := world
 			after.Apply(st)
 			cost := p.cost + 1
 			if !st.Progress() && st.Kind != environment.HostRecovers { // the freeze was the fault
 				cost += faultCost
 			}
-			add(after, cost)
+			add(&after, cost)
 		}
 	}
 	return found

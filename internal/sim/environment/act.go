@@ -20,7 +20,7 @@ type outcome struct {
 // the planner chose.
 func Targets(c VisibleServer, v *View, w *World, use func(i int)) {
 	for i := range v.Servers {
-		if v.Servers[i] != c || w.Servers[i] == 0 {
+		if v.Servers[i] != c || !w.Servers[i].Exists() {
 			continue
 		}
 		if i > 0 && v.Servers[i-1] == c && w.Servers[i-1] == w.Servers[i] {
@@ -43,7 +43,7 @@ func (r Assumptions) Act(w *World, c Choice, on, to int) (done bool, breach stri
 	if w.Paused {
 		out.breach = "I18: Drover acts on a paused control plane"
 	}
-	if on >= 0 && w.Servers[on].Has(Paused) {
+	if on >= 0 && w.Servers[on].Paused {
 		out.breach = "I18: Drover acts on a paused Machine"
 	}
 	w.Normalize()
@@ -115,19 +115,18 @@ func (w *World) create() outcome {
 	}
 	out, remedy := outcome{done: true, breach: w.joinBreach()}, w.onlyServerIsMarked()
 	if !remedy {
-		out.breach = cmp.Or(out.breach, w.snapshotBreach(0), w.replacedBreach(0))
+		out.breach = cmp.Or(out.breach, w.snapshotBreach(Server{}), w.replacedBreach(Server{}))
 	}
 	if w.VersionLowered {
 		out.breach = downgrade
 	}
-	s := PreDrainHook | PreTerminateHook
-	s.SetMachine(Staying)
-	s.setDefect(w.Defect)
+	s := newServer()
+	s.Defect = w.Defect
 	w.joinRotation(&s)
 	w.Servers[i] = s
 	all, staying := w.machines()
-	for _, s := range w.Servers {
-		if s.Machine() == Deleting && s.Has(Paused) {
+	for _, s := range &w.Servers {
+		if s.Machine == Deleting && s.Paused {
 			all-- // a pause may last for ever
 		}
 	}
@@ -143,12 +142,12 @@ func (w *World) create() outcome {
 // onlyServerIsMarked reports whether a new server is a repair, although no server is missing.
 func (w *World) onlyServerIsMarked() bool {
 	all, _ := w.machines()
-	return all == 1 && slices.ContainsFunc(w.Servers[:], func(s Server) bool { return s.Has(Marked) })
+	return all == 1 && slices.ContainsFunc(w.Servers[:], func(s Server) bool { return s.Marked })
 }
 
 func (w *World) deleteMachine(on int) outcome {
 	s := &w.Servers[on]
-	if s.Machine() != Staying {
+	if s.Machine != Staying {
 		return outcome{}
 	}
 	if w.Operation.deletesServers() {
@@ -158,63 +157,66 @@ func (w *World) deleteMachine(on int) outcome {
 	if _, staying := w.machines(); w.VersionLowered && !w.WholeDeleted && staying <= int(w.Replicas) {
 		out.breach = downgrade
 	}
-	returns := s.Has(NodeRef) && s.Host() == Unresponsive && !w.looksHealthy(*s) && *s&(Marked|Superseded) == 0 && !s.Has(Undesired|Overdue) || s.Has(Forgotten) && s.Host() == Up
+	returns := (s.NodeRef && s.Host == Unresponsive && !w.looksHealthy(*s) && !s.Marked && !s.Superseded && (!s.Undesired || !s.Overdue)) || (s.Forgotten && s.Host == Up)
 	if returns && !w.WholeDeleted {
 		out.breach = "I17: a server that may come back is deleted without a request"
 	}
-	s.SetMachine(Deleting)
+	s.Machine = Deleting
 	return out
 }
 
 func (w *World) restoreHooks(c Choice, on int) outcome {
 	s := &w.Servers[on]
-	if s.Machine() == NoMachine || s.Phase() >= DeletingHost {
+	if s.Machine == NoMachine || s.Phase >= DeletingHost {
 		return outcome{}
 	}
 	before := *s
-	s.Set(PreTerminateHook)
+	s.PreTerminateHook = true
 	if !c.PreTerminateOnly {
-		s.Set(PreDrainHook)
-		flag(s, DrainSkipped, s.Phase() == WaitingForPreTerminate) // an earlier drain no longer counts
+		s.PreDrainHook = true
+		if s.Phase == WaitingForPreTerminate {
+			s.DrainSkipped = true // an earlier drain no longer counts
+		}
 	}
 	return outcome{done: *s != before}
 }
 
 func (w *World) exclude(on int) outcome {
 	s := &w.Servers[on]
-	if !w.Quorum() || s.Machine() != Deleting && !s.Record().restarting() || s.Node() == NoNode || s.Excluded() != Included {
+	if !w.Quorum() || (s.Machine != Deleting && !s.Record.restarting()) || s.Node == NoNode || s.Excluded != Included {
 		return outcome{}
 	}
-	s.SetExcluded(JustExcluded)
+	s.Excluded = JustExcluded
 	return outcome{done: true}
 }
 
 func (w *World) releasePreDrain(on int) outcome {
 	s := &w.Servers[on]
-	if !s.Has(PreDrainHook) {
+	if !s.PreDrainHook {
 		return outcome{}
 	}
 	out := outcome{done: true, breach: w.drainBreach(on)}
-	s.Clear(PreDrainHook | DrainSkipped)
+	s.PreDrainHook = false
+	s.DrainSkipped = false
 	return out
 }
 
 func (w *World) moveLeader(from, to int) outcome {
-	if !w.Servers[from].Has(Leader) || !w.Servers[to].healthyVoter() {
+	if !w.Servers[from].Leader || !w.Servers[to].healthyVoter() {
 		return outcome{}
 	}
-	w.Servers[from].Clear(Leader)
-	w.Servers[to].Set(Leader)
+	w.Servers[from].Leader = false
+	w.Servers[to].Leader = true
 	return outcome{done: true}
 }
 
 func (w *World) requestRemoval(on int) outcome {
 	s := &w.Servers[on]
-	if !w.Quorum() || !s.Listed() || s.Node() == NoNode || s.Removal() != NotRequested {
+	if !w.Quorum() || !s.Listed() || s.Node == NoNode || s.Removal != NotRequested {
 		return outcome{}
 	}
 	out := outcome{done: true, breach: w.removalBreach(on, true)}
-	s.SetRemoval(Requested)
+	s.Removal = Requested
 	return out
 }
 
@@ -224,45 +226,47 @@ func (w *World) removeMember(c Choice, on int) outcome {
 		return outcome{}
 	}
 	out := outcome{done: true, breach: w.removalBreach(on, false)}
-	if c.Precondition == model.NoMachine && s.Host() == Up && s.runsEtcd() {
+	if c.Precondition == model.NoMachine && s.Host == Up && s.runsEtcd() {
 		out.breach = "I1: the member of a healthy server is removed as unmatched"
 	}
-	s.SetMember(NoMember)
+	s.Member = NoMember
 	return out
 }
 
 func (w *World) releasePreTerminate(on int) outcome {
 	s := &w.Servers[on]
-	if *s&bothHooks == 0 || !w.Operation.deletesServers() && !s.Has(PreTerminateHook) {
+	if (!s.PreDrainHook && !s.PreTerminateHook) || (!w.Operation.deletesServers() && !s.PreTerminateHook) {
 		return outcome{}
 	}
 	if w.Operation.deletesServers() {
 		return s.releaseInRestore()
 	}
 	out := outcome{done: true, breach: w.lastServerBreach(on)}
-	if s.Has(ForeignHook) {
+	if s.ForeignHook {
 		out.breach = "I13: a foreign hook is ignored"
 	}
-	if s.Phase() != WaitingForPreTerminate || w.runsPods(*s) {
+	if s.Phase != WaitingForPreTerminate || w.runsPods(*s) {
 		out.breach = "I1: a server is released before its drain"
 	}
 	if s.Listed() && s.matched() && w.Initialized && !w.membersHidden() {
 		out.breach = "I11: a host is released while etcd lists its member"
 	}
-	s.Clear(PreDrainHook | PreTerminateHook)
+	s.PreDrainHook = false
+	s.PreTerminateHook = false
 	return out
 }
 
 func (w *World) dropHooks(on int) outcome {
 	s := &w.Servers[on]
-	if !w.WholeDeleted || s.Machine() == NoMachine || *s&bothHooks == 0 {
+	if !w.WholeDeleted || s.Machine == NoMachine || (!s.PreDrainHook && !s.PreTerminateHook) {
 		return outcome{}
 	}
-	s.Clear(bothHooks)
+	s.PreDrainHook = false
+	s.PreTerminateHook = false
 	return outcome{done: true}
 }
 
 // pastPreDrain reports whether the drain has begun or may begin.
-func (s Server) pastPreDrain() bool {
-	return s.Machine() == Deleting && (s.Phase() >= Draining || !s.Has(PreDrainHook))
+func (s *Server) pastPreDrain() bool {
+	return s.Machine == Deleting && (s.Phase >= Draining || !s.PreDrainHook)
 }

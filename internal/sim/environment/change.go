@@ -52,33 +52,12 @@ const (
 	TaskFailed
 )
 
-// Positions of the fields of a change in place.
-const (
-	recordAt      = 48
-	taskAt        = 52
-	otherDefectAt = 55
-)
-
-// recordFlags are the flags of a Server that end with the Record.
-const recordFlags = Undesired | Overdue | RemediationAllowed
-
-// Record returns the record of the server's change in place.
-func (s Server) Record() Record { return Record(s >> recordAt & 15) }
-
-// SetRecord sets the record of the server's change in place.
-func (s *Server) SetRecord(v Record) { *s = *s&^(15<<recordAt) | Server(v)<<recordAt }
-
-// Task returns how far the host is with a restart.
-func (s Server) Task() Task { return Task(s >> taskAt & 7) }
-
-// SetTask sets how far the host is with a restart.
-func (s *Server) SetTask(v Task) { *s = *s&^(7<<taskAt) | Server(v)<<taskAt }
-
-// otherDefect returns the defect of the state that the host does not run: the prepared
-// state before the switch, and the former state afterwards.
-func (s Server) otherDefect() Defect { return Defect(s >> otherDefectAt & 7) }
-
-func (s *Server) setOtherDefect(d Defect) { *s = *s&^(7<<otherDefectAt) | Server(d)<<otherDefectAt }
+// forgetRecord clears what ends with the Record.
+func (s *Server) forgetRecord() {
+	s.Undesired = false
+	s.Overdue = false
+	s.RemediationAllowed = false
+}
 
 // restarting is model.Machine.Restarting.
 func (r Record) restarting() bool { return r >= Announced && r < Ended }
@@ -101,82 +80,83 @@ func (r Record) running() Record {
 }
 
 // skipsRemediation reports whether MachineHealthChecks ignore the Machine.
-func (s Server) skipsRemediation() bool { return s.Record().restarting() && !s.Has(RemediationAllowed) }
+func (s *Server) skipsRemediation() bool { return s.Record.restarting() && !s.RemediationAllowed }
 
 // mayStop reports whether the server is down for its restart, or can go down at any moment.
-func (s Server) mayStop() bool { return s.Task() >= TaskPending && s.Task() <= TaskReverting }
+func (s *Server) mayStop() bool { return s.Task >= TaskPending && s.Task <= TaskReverting }
 
 // stoppedByChange reports whether a change in place keeps etcd from running.
-func (s Server) stoppedByChange() bool {
-	return s.Task() == TaskStopped || s.Task() == TaskReverting || s.Defect() == NoEtcd && s.Has(NodeRef)
+func (s *Server) stoppedByChange() bool {
+	return s.Task == TaskStopped || s.Task == TaskReverting || (s.Defect == NoEtcd && s.NodeRef)
 }
 
 // hasNewState reports whether the host runs a change that its Machine does not show yet.
-func (s Server) hasNewState() bool {
-	t := s.Task()
+func (s *Server) hasNewState() bool {
+	t := s.Task
 	return t == TaskStopped || t == TaskChecking || t == TaskSucceeded || t == TaskFailed
 }
 
 // hasObstacle reports whether only a replacement changes the server.
 func (w *World) hasObstacle(s Server) bool {
-	return s.Has(Obstacle) || w.Replicas == 2 && !w.External || w.Replicas > 2 && w.Inaccessible
+	return s.Obstacle || (w.Replicas == 2 && !w.External) || (w.Replicas > 2 && w.Inaccessible)
 }
 
 // replacesNone reports whether the spec allows changes only in place.
 func (w *World) replacesNone() bool {
-	return w.InPlace == Require || w.InPlace == Prefer && w.Replicas+w.Surge == 1
+	return w.InPlace == Require || (w.InPlace == Prefer && w.Replicas+w.Surge == 1)
 }
 
 // stop ends what the current state of a host causes, and exchanges the two states.
 func (s *Server) stop(next Task) {
-	current := s.Defect()
+	current := s.Defect
 	s.cure()
-	s.setDefect(s.otherDefect())
-	s.setOtherDefect(current)
-	s.SetTask(next)
+	s.Defect = s.OtherDefect
+	s.OtherDefect = current
+	s.Task = next
 }
 
 // cure removes the defect of a server with its effects.
 func (s *Server) cure() {
-	switch s.Defect() {
+	switch s.Defect {
 	case NoScheduler:
-		s.Clear(ComponentFailed)
+		s.ComponentFailed = false
 	case KubeletCrash:
-		s.Clear(KubeletFailed)
+		s.KubeletFailed = false
 	default:
 	}
-	s.setDefect(NoDefect)
+	s.Defect = NoDefect
 }
 
 // showDefect brings about the effects of a defect on a server that starts.
 func (s *Server) showDefect() {
-	flag(s, ComponentFailed, s.Defect() == NoScheduler)
-	flag(s, KubeletFailed, s.Defect() == KubeletCrash)
+	if s.Defect == NoScheduler {
+		s.ComponentFailed = true
+	}
+	if s.Defect == KubeletCrash {
+		s.KubeletFailed = true
+	}
 }
 
 // normalizeChange removes the parts of a change that no longer have an effect.
 func (s *Server) normalizeChange() {
-	if *s&(Obstacle|recordFlags|15<<recordAt|7<<taskAt|7<<otherDefectAt) == 0 {
-		return
+	if s.Host >= Failed || (!s.Record.switched() && !s.mayStop()) {
+		s.Task = NoTask
 	}
-	if s.Host() >= Failed || !s.Record().switched() && !s.mayStop() {
-		s.SetTask(NoTask)
+	if s.Record == NoRecord {
+		s.forgetRecord()
 	}
-	if s.Record() == NoRecord {
-		s.Clear(recordFlags)
+	if s.Host >= Failed || s.Task >= TaskSucceeded || (s.Task == NoTask && (s.Record == NoRecord || s.Record >= Switching)) {
+		s.OtherDefect = NoDefect
 	}
-	if s.Host() >= Failed || s.Task() >= TaskSucceeded || s.Task() == NoTask && (s.Record() == NoRecord || s.Record() >= Switching) {
-		s.setOtherDefect(NoDefect)
-	}
-	if !s.Has(Outdated) || s.Machine() != Staying {
-		s.Clear(Obstacle)
+	if !s.Outdated || s.Machine != Staying {
+		s.Obstacle = false
 	}
 }
 
 // changeStoppedAPI reports whether a change in place has stopped the last API server.
 func (w *World) changeStoppedAPI() bool {
 	for _, s := range &w.Servers {
-		if s.Defect() == NoAPIServer && s.Has(NodeRef) {
+		if s.Defect == NoAPIServer && s.NodeRef {
 			return !w.apiResponds()
 		}
 	}

@@ -6,28 +6,28 @@ import "github.com/drover-project/drover/internal/model"
 func (w *World) change(c Choice, on int) outcome {
 	s := &w.Servers[on]
 	out := outcome{done: true}
-	switch record := s.Record(); {
-	case s.Machine() == NoMachine:
+	switch record := s.Record; {
+	case s.Machine == NoMachine:
 		return outcome{}
 	case c.Verb == PrepareChange && !record.restarting():
-		s.Clear(recordFlags)
-		s.SetRecord(Preparing)
-		s.setOtherDefect(w.Defect)
-		if s.Has(RestartDue) {
-			s.setOtherDefect(s.Defect())
+		s.forgetRecord()
+		s.Record = Preparing
+		s.OtherDefect = w.Defect
+		if s.RestartDue {
+			s.OtherDefect = s.Defect
 		}
 	case c.Verb == AnnounceRestart && record != NoRecord && record < Announced:
 		out.breach = w.gateBreach(on)
-		s.SetRecord(Announced)
-		s.Clear(Overdue)
+		s.Record = Announced
+		s.Overdue = false
 	case c.Verb == DrainNode && record == Announced:
-		s.SetRecord(Evicting)
+		s.Record = Evicting
 	case c.Verb == RestartServer && record.restarting() && record < Switching:
 		out.breach = w.restartBreach(on)
-		s.SetRecord(Switching)
-		s.SetTask(TaskPending)
+		s.Record = Switching
+		s.Task = TaskPending
 	case c.Verb == AllowRemediation && record.restarting():
-		s.Set(RemediationAllowed)
+		s.RemediationAllowed = true
 	case c.Verb == EndChange && record != NoRecord:
 		return w.endChange(s, c.Outcome)
 	default:
@@ -38,34 +38,36 @@ func (w *World) change(c Choice, on int) outcome {
 
 func (w *World) endChange(s *Server, how model.Outcome) outcome {
 	out := outcome{done: true}
-	repeats := s.restartsForRotation() && s.Record() == SwitchFailed // the Machine shows no result
-	if s.Machine() == Staying && s.Record().restarting() {
+	repeats := s.restartsForRotation() && s.Record == SwitchFailed // the Machine shows no result
+	if s.Machine == Staying && s.Record.restarting() {
 		if !w.Quorum() {
 			return outcome{}
 		}
-		if s.mayStop() || s.Host() < Failed && !repeats && s.hasNewState() != (how == model.Applied) {
+		if s.mayStop() || (s.Host < Failed && !repeats && s.hasNewState() != (how == model.Applied)) {
 			out.breach = "I27: a change ends, and the Machine does not show what its host runs"
 		}
-		if how == model.Applied && s.Record() == SwitchFailed && *s&(Undesired|Obstacle|RestartDue) == 0 {
+		if how == model.Applied && s.Record == SwitchFailed && !s.Undesired && !s.Obstacle && !s.RestartDue {
 			out.breach = "I28: a change that the host reports as failed counts as applied"
 		}
-		s.SetExcluded(Included)
+		s.Excluded = Included
 	}
-	s.SetRecord(NoRecord)
-	if s.Task() == TaskPending {
-		s.SetTask(NoTask) // the pod is deleted
+	s.Record = NoRecord
+	if s.Task == TaskPending {
+		s.Task = NoTask // the pod is deleted
 	}
 	switch {
 	case how == model.Reverted:
-		s.SetRecord(Ended)
-		s.Clear(Overdue | RemediationAllowed)
+		s.Record = Ended
+		s.Overdue = false
+		s.RemediationAllowed = false
 	case how == model.Applied && s.restartsForRotation():
-		s.Clear(RestartDue)
-		flag(s, RestartDue, repeats)
+		s.RestartDue = repeats
 	case how == model.Applied:
-		s.Clear(Outdated | Obstacle | MatchedSpec | Superseded)
-		flag(s, Outdated, s.Has(Undesired))
-		if s.Has(Undesired) && s.Defect() != NoDefect && w.Defect == NoDefect {
+		s.Obstacle = false
+		s.MatchedSpec = false
+		s.Superseded = false
+		s.Outdated = s.Undesired
+		if s.Undesired && s.Defect != NoDefect && w.Defect == NoDefect {
 			w.supersede(s)
 		}
 	}
@@ -76,25 +78,25 @@ func (w *World) endChange(s *Server, how model.Outcome) outcome {
 func (w *World) gateBreach(on int) string {
 	s := w.Servers[on]
 	switch {
-	case s.Has(RestartDue):
+	case s.RestartDue:
 		return w.rotationGateBreach(s)
-	case w.InPlace == Never || w.Held || s.Has(Undesired) || s.Machine() != Staying || s.Has(Obstacle):
+	case w.InPlace == Never || w.Held || s.Undesired || s.Machine != Staying || s.Obstacle:
 		return "I27: a server restarts for a change that is held or not desired in place"
 	case w.RolloutSnapshot == SnapshotMissing || w.RolloutSnapshot == SnapshotRequested:
 		return "I22: a server restarts before the snapshot is available"
-	case s.Record() == Preparing || s.Record() == PrepareBlocked:
+	case s.Record == Preparing || s.Record == PrepareBlocked:
 		return unprepared
 	}
-	healthy := w.kubeletHealthy(s) && s.Node() == Ready && !s.Has(ComponentFailed)
-	for i, other := range w.Servers {
-		waits := other.Machine() == Staying && other.Has(Outdated) && !other.Has(Paused) && !w.hasObstacle(other)
+	healthy := w.kubeletHealthy(s) && s.Node == Ready && !s.ComponentFailed
+	for i, other := range &w.Servers {
+		waits := other.Machine == Staying && other.Outdated && !other.Paused && !w.hasObstacle(other)
 		switch {
 		case i == on:
-		case other.Record() == Ended && !other.Has(Undesired) && other.Machine() == Staying:
+		case other.Record == Ended && !other.Undesired && other.Machine == Staying:
 			return repeated
-		case healthy && other.Machine() == Staying && other.Has(ComponentFailed):
+		case healthy && other.Machine == Staying && other.ComponentFailed:
 			return "I16: a healthy server restarts while an unhealthy server stays"
-		case healthy && waits && other.Record() != Prepared && !other.Record().restarting():
+		case healthy && waits && other.Record != Prepared && !other.Record.restarting():
 			return unprepared
 		}
 	}
@@ -111,16 +113,16 @@ func (w *World) restartBreach(on int) string {
 	s := w.Servers[on]
 	machines, staying := w.machines()
 	others := *w
-	others.Servers[on] = 0
+	others.Servers[on] = Server{}
 	all, n := others.voters(w.looksHealthy)
 	switch {
-	case !w.acceptsOutage() && (w.External && staying > 1 && n == 0 || !w.External && all > 0 && !majority(all+1, n)):
+	case !w.acceptsOutage() && ((w.External && staying > 1 && n == 0) || (!w.External && all > 0 && !majority(all+1, n))):
 		return "I26: a restart costs the quorum"
-	case staying > 1 && s.Node() == Ready && s.Excluded() != Settled:
+	case staying > 1 && s.Node == Ready && s.Excluded != Settled:
 		return "I14: a server restarts before load balancers have removed it"
-	case w.MinorChange && s.Record() != Evicted && !s.Has(RestartDue):
+	case w.MinorChange && s.Record != Evicted && !s.RestartDue:
 		return "I27: the minor version changes before the drain"
-	case machines > 1 && s.Has(Leader) && w.visible(s).Response() == Responds:
+	case machines > 1 && s.Leader && w.response(s) == Responds:
 		return "I5: the leader restarts without a move of the leadership"
 	default:
 		return w.gateBreach(on)
@@ -131,11 +133,11 @@ func (w *World) restartBreach(on int) string {
 // no other server away, and adds none. Failures do not count: they may come at any moment.
 func (w *World) outageBreach() string {
 	restarts := func(s Server) bool {
-		leaves := s.Machine() == Deleting && (s&(Overdue|UnreachableLong) != 0 || s.pastPreDrain() || !s.Listed())
-		return s.mayStop() && s.Host() == Up && !leaves
+		leaves := s.Machine == Deleting && (s.Overdue || s.UnreachableLong || s.pastPreDrain() || !s.Listed())
+		return s.mayStop() && s.Host == Up && !leaves
 	}
 	down, joins := 0, false
-	for _, s := range w.Servers {
+	for _, s := range &w.Servers {
 		if restarts(s) {
 			down++
 		}
@@ -143,12 +145,12 @@ func (w *World) outageBreach() string {
 	if down == 0 || w.WholeDeleted || w.Operation.deletesServers() {
 		return ""
 	}
-	for _, s := range w.Servers {
-		leaves := s.pastPreDrain() && s.Has(PreTerminateHook) && !s.Has(PreDrainHook) && !s.Has(Paused)
+	for _, s := range &w.Servers {
+		leaves := s.pastPreDrain() && s.PreTerminateHook && !s.PreDrainHook && !s.Paused
 		if !s.mayStop() && leaves && s.healthyVoter() {
 			down++
 		}
-		joins = joins || s.Machine() == Staying && !s.Has(NodeRef)
+		joins = joins || (s.Machine == Staying && !s.NodeRef)
 	}
 	all, n := w.voters(func(s Server) bool { return !restarts(s) })
 	switch {
@@ -164,29 +166,29 @@ func (w *World) outageBreach() string {
 }
 
 // replacedBreach checks I17 and I28 for the deletion of a server, or for a creation if the
-// argument is 0.
+// argument is the zero Server.
 func (w *World) replacedBreach(deleted Server) string {
-	if w.WholeDeleted || deleted.Host() == Deleted {
+	if w.WholeDeleted || deleted.Host == Deleted {
 		return ""
 	}
-	if deleted.Record().switched() && !deleted.Has(Overdue) {
+	if deleted.Record.switched() && !deleted.Overdue {
 		return "I17: a server is deleted while its restart explains its state"
 	}
 	_, staying := w.machines()
-	if w.InPlace == Never || deleted.Has(Marked) || staying > int(w.Replicas) || deleted == 0 && staying < int(w.Replicas) {
+	if w.InPlace == Never || deleted.Marked || staying > int(w.Replicas) || (!deleted.Exists() && staying < int(w.Replicas)) {
 		return ""
 	}
 	needed := false
-	for _, s := range w.Servers {
-		if s.Machine() != Staying {
+	for _, s := range &w.Servers {
+		if s.Machine != Staying {
 			continue
 		}
-		if s.Record() == Ended && !s.Has(Undesired) {
+		if s.Record == Ended && !s.Undesired {
 			return repeated
 		}
-		needed = needed || s.Has(Outdated) && w.hasObstacle(s) || !w.kubeletHealthy(s) || s.Node() != Ready || s.Has(ComponentFailed) || w.Leader() < 0 && !w.External
+		needed = needed || (s.Outdated && w.hasObstacle(s)) || !w.kubeletHealthy(s) || s.Node != Ready || s.ComponentFailed || (w.Leader() < 0 && !w.External)
 	}
-	if w.InPlace == Require || !needed || deleted.Node() == Ready && w.kubeletHealthy(deleted) && !w.hasObstacle(deleted) && !deleted.Has(ComponentFailed) && w.Leader() >= 0 {
+	if w.InPlace == Require || !needed || (deleted.Node == Ready && w.kubeletHealthy(deleted) && !w.hasObstacle(deleted) && !deleted.ComponentFailed && w.Leader() >= 0) {
 		return "I28: a server is replaced for a change that must be made in place"
 	}
 	return ""
@@ -201,7 +203,7 @@ func (w *World) awaitsReplacement() bool {
 	rest.Turn.PlaceTaken = false // such a rollout is stuck
 	for i, s := range rest.Servers {
 		if w.hasObstacle(s) {
-			rest.Servers[i].Clear(Outdated)
+			rest.Servers[i].Outdated = false
 		}
 	}
 	return rest.Servers != w.Servers && rest.AtGoal()

@@ -4,18 +4,18 @@ package environment
 // Drover reads of that work. A task runs and reports only through a healthy kubelet.
 func (r Assumptions) changeSteps(out []Step, w *World, n int8) []Step {
 	s := w.Servers[n]
-	if s.Record() == NoRecord && s.Task() == NoTask {
+	if s.Record == NoRecord && s.Task == NoTask {
 		return out
 	}
 	works := w.kubeletHealthy(s)
-	if s.Host() == Up {
+	if s.Host == Up {
 		out = r.taskSteps(out, w, n, works)
 	}
-	if s.Has(Paused) || w.Paused {
+	if s.Paused || w.Paused {
 		return out
 	}
 	finished := !s.mayStop()
-	switch record := s.Record(); {
+	switch record := s.Record; {
 	case record == Preparing && works:
 		out = add(out, ChangePrepared, n)
 	case record == Evicting && w.apiResponds():
@@ -24,10 +24,10 @@ func (r Assumptions) changeSteps(out []Step, w *World, n int8) []Step {
 		if w.External || w.Leader() >= 0 {
 			out = add(out, ResultRead, n)
 		}
-	case record == SwitchFailed && works && !s.Has(ComponentFailed) && !s.Has(RestartDue):
+	case record == SwitchFailed && works && !s.ComponentFailed && !s.RestartDue:
 		out = add(out, HostConfirmsLater, n)
-	case s.Has(Overdue):
-	case record == Preparing, record.switched() && (!works || s.Has(ComponentFailed)) && (finished || s.Host() != Up || s.Task() == TaskPending && !works):
+	case s.Overdue:
+	case record == Preparing, record.switched() && (!works || s.ComponentFailed) && (finished || s.Host != Up || (s.Task == TaskPending && !works)):
 		out = add(out, ChangeTimeout, n)
 	}
 	return r.changeFaults(out, w, n)
@@ -36,7 +36,7 @@ func (r Assumptions) changeSteps(out []Step, w *World, n int8) []Step {
 // taskSteps are the steps of the unit on the host, which resumes after a power loss. The
 // host may miss a scheduler that crashes. In a replay, the cause of a result is unknown.
 func (r Assumptions) taskSteps(out []Step, w *World, n int8, works bool) []Step {
-	switch s := w.Servers[n]; s.Task() {
+	switch s := w.Servers[n]; s.Task {
 	case TaskPending:
 		if works {
 			out = add(out, ServerStops, n)
@@ -47,12 +47,12 @@ func (r Assumptions) taskSteps(out []Step, w *World, n int8, works bool) []Step 
 		if works {
 			out = add(out, HostConfirms, n)
 		}
-		unhealthy := !works || s.Has(ComponentFailed)
-		final := w.MinorChange || s.Has(RestartDue) // no host reverts a rotation
-		if r.Observed || unhealthy && !final {
+		unhealthy := !works || s.ComponentFailed
+		final := w.MinorChange || s.RestartDue // no host reverts a rotation
+		if r.Observed || (unhealthy && !final) {
 			out = add(out, HostReverts, n)
 		}
-		if r.Observed || unhealthy && final {
+		if r.Observed || (unhealthy && final) {
 			out = add(out, HostGivesUp, n)
 		}
 	default:
@@ -63,31 +63,31 @@ func (r Assumptions) taskSteps(out []Step, w *World, n int8, works bool) []Step 
 // changeFaults appends what may go wrong with a change. A replay has no limit for these faults.
 func (r Assumptions) changeFaults(out []Step, w *World, n int8) []Step {
 	s := w.Servers[n]
-	if r.Observed && s.Record().switched() && s.Node() == Ready {
+	if r.Observed && s.Record.switched() && s.Node == Ready {
 		out = add(add(out, RestartUnreadiesNode, n), RestartSilencesNode, n)
 	}
-	if r.Observed && s.Record().running() != s.Record() {
+	if r.Observed && s.Record.running() != s.Record {
 		out = add(out, StepRunsAgain, n)
 	}
 	if w.FaultsLeft[TaskFailure] == 0 && !r.Observed {
 		return out
 	}
-	if s.Record() == Preparing {
+	if s.Record == Preparing {
 		out = add(out, PrepareFails, n)
 	}
-	if s.Task() == TaskStopped && s.Has(RestartDue) && s.Host() == Up && !r.Observed {
+	if s.Task == TaskStopped && s.RestartDue && s.Host == Up && !r.Observed {
 		out = add(out, ReloadFails, n)
 	}
-	if s.Task() == TaskChecking && w.MinorChange && !s.Has(RestartDue) && s.Host() == Up && !r.Observed {
+	if s.Task == TaskChecking && w.MinorChange && !s.RestartDue && s.Host == Up && !r.Observed {
 		out = add(out, HostSeesMore, n)
 	}
-	if s.Task() == TaskPending {
+	if s.Task == TaskPending {
 		out = add(out, TaskLost, n)
 	}
-	if s.Record().restarting() && s.Record() != Switching && (s.Excluded() != Included || s.Record() == Evicted) {
+	if s.Record.restarting() && s.Record != Switching && (s.Excluded != Included || s.Record == Evicted) {
 		out = add(out, EndInterrupted, n)
 	}
-	if s.skipsRemediation() && s.Machine() == Staying && !s.Has(Marked) && s.failsHealthCheck() {
+	if s.skipsRemediation() && s.Machine == Staying && !s.Marked && s.failsHealthCheck() {
 		out = add(out, MarkedDespiteRestart, n)
 	}
 	return out
@@ -108,7 +108,7 @@ func (r Assumptions) inPlaceUserSteps(out []Step, w *World) []Step {
 		out = add(add(out, UserForbidsInPlace, -1), UserSwapsMode, -1)
 	}
 	for i, s := range &w.Servers {
-		if s != 0 && w.Defect == NoDefect && (w.InPlace != Never || s.Record().switched()) {
+		if s.Exists() && w.Defect == NoDefect && (w.InPlace != Never || s.Record.switched()) {
 			out = repairSteps(out, w, int8(i))
 		}
 	}
@@ -119,17 +119,17 @@ func (r Assumptions) inPlaceUserSteps(out []Step, w *World) []Step {
 // (docs/safety.md, exceptions of I3).
 func repairSteps(out []Step, w *World, n int8) []Step {
 	s := w.Servers[n]
-	if s.Record() == Ended && s&(Undesired|RestartDue) == 0 {
+	if s.Record == Ended && !s.Undesired && !s.RestartDue {
 		out = add(out, UserRetries, n)
 	}
-	if !s.Defect().harms() || s.mayStop() || s.Record() == Switching && !s.Has(Overdue) {
+	if !s.Defect.harms() || s.mayStop() || (s.Record == Switching && !s.Overdue) {
 		return out
 	}
-	voters, _ := w.voters(Server.runsEtcd)
+	voters, _ := w.runningVoters()
 	switch {
-	case voters == 1 && s.Member() == Voter && !w.kubeletHealthy(s):
+	case voters == 1 && s.Member == Voter && !w.kubeletHealthy(s):
 		return add(out, UserRepairsHost, n)
-	case w.replacesNone() && s.Machine() == Staying && (!s.Has(NodeRef) || !w.kubeletHealthy(s) || w.hasObstacle(s)):
+	case w.replacesNone() && s.Machine == Staying && (!s.NodeRef || !w.kubeletHealthy(s) || w.hasObstacle(s)):
 		return add(out, UserDeletesStuck, n)
 	default:
 		return out
@@ -142,34 +142,34 @@ var results = [...]Record{NoTask: SwitchCanceled, TaskSucceeded: SwitchSucceeded
 func (s *Server) applyChange(k Kind) {
 	switch k {
 	case ChangePrepared:
-		s.SetRecord(Prepared)
-		s.Clear(Overdue)
+		s.Record = Prepared
+		s.Overdue = false
 	case PodsEvicted:
-		s.SetRecord(Evicted)
+		s.Record = Evicted
 	case ServerStops:
 		s.stop(TaskStopped)
 	case HostReverts:
 		s.stop(TaskReverting)
 	case ServerStarts:
 		s.showDefect()
-		s.SetTask([...]Task{TaskStopped: TaskChecking, TaskReverting: TaskReverted}[s.Task()])
+		s.Task = [...]Task{TaskStopped: TaskChecking, TaskReverting: TaskReverted}[s.Task]
 	case HostConfirms:
-		s.SetTask(TaskSucceeded)
+		s.Task = TaskSucceeded
 	case HostGivesUp:
-		s.SetTask(TaskFailed)
+		s.Task = TaskFailed
 	case HostConfirmsLater:
-		s.SetTask(TaskSucceeded)
-		s.SetRecord(SwitchSucceeded)
+		s.Task = TaskSucceeded
+		s.Record = SwitchSucceeded
 	case ResultRead:
-		s.SetRecord(results[s.Task()])
+		s.Record = results[s.Task]
 	case ChangeTimeout:
-		s.Set(Overdue)
+		s.Overdue = true
 	case UserRetries:
-		s.Set(Undesired)
+		s.Undesired = true
 	case UserRepairsHost:
 		s.cure()
 	case UserDeletesStuck:
-		s.SetMachine(Deleting)
+		s.Machine = Deleting
 	default:
 	}
 }
@@ -177,25 +177,25 @@ func (s *Server) applyChange(k Kind) {
 func (s *Server) sufferInChange(k Kind) {
 	switch k {
 	case PrepareFails:
-		s.SetRecord(PrepareBlocked)
-		s.Clear(Overdue)
+		s.Record = PrepareBlocked
+		s.Overdue = false
 	case TaskLost:
-		s.SetTask(NoTask)
+		s.Task = NoTask
 	case ReloadFails, HostSeesMore:
-		s.SetTask(TaskFailed)
+		s.Task = TaskFailed
 	case EndInterrupted:
-		s.SetExcluded(Included)
-		if s.Record() == Evicted {
-			s.SetRecord(Evicting)
+		s.Excluded = Included
+		if s.Record == Evicted {
+			s.Record = Evicting
 		}
 	case StepRunsAgain:
-		s.SetRecord(s.Record().running())
+		s.Record = s.Record.running()
 	case MarkedDespiteRestart:
-		s.Set(Marked)
+		s.Marked = true
 	case RestartUnreadiesNode:
-		s.SetNode(NotReady)
+		s.Node = NotReady
 	case RestartSilencesNode:
-		s.SetNode(Unknown)
+		s.Node = Unknown
 	default:
 	}
 }

@@ -30,21 +30,21 @@ var (
 func ModeOf(m model.InPlaceMode) Mode { return Mode(max(0, slices.Index(modes[:], m))) }
 
 // change adds the change in place to a Machine. Before the time of a retry, the planner only waits.
-func (v *View) change(s Server, m *model.Machine) {
-	if s.Has(Obstacle) && v.InPlace != Never {
+func (v *View) change(s *Server, m *model.Machine) {
+	if s.Obstacle && v.InPlace != Never {
 		m.Obstacles = obstacle
 	}
-	record := s.Record()
+	record := s.Record
 	if record == NoRecord {
 		return
 	}
 	c := records[record]
-	c.Desired, c.NeedsDrain = s&(Undesired|Obstacle) == 0, v.MinorChange
+	c.Desired, c.NeedsDrain = !s.Undesired && !s.Obstacle, v.MinorChange
 	if s.restartsForRotation() {
 		c.Desired, c.NeedsDrain = true, false
 	}
-	c.Overdue, c.SkipsRemediation = s.Has(Overdue) && record.switched(), s.skipsRemediation()
-	if s.Has(Overdue) || record == PrepareBlocked || record == SwitchCanceled || record == Ended && s.Has(RestartDue) {
+	c.Overdue, c.SkipsRemediation = s.Overdue && record.switched(), s.skipsRemediation()
+	if s.Overdue || record == PrepareBlocked || record == SwitchCanceled || (record == Ended && s.RestartDue) {
 		c.For = longAgo
 	}
 	m.Change = &c
@@ -52,29 +52,29 @@ func (v *View) change(s Server, m *model.Machine) {
 
 // addChange adds what the Observation shows of a change in place.
 func (o *Sighting) addChange(out *Server, m *model.Machine) {
-	flag(out, Obstacle, len(m.Obstacles) > 0)
+	out.Obstacle = len(m.Obstacles) > 0
 	c := m.Change
 	if c == nil {
 		return
 	}
 	for record, known := range records {
 		// A step with one record may have any state.
-		if known.Step == c.Step && (known.State == c.State || out.Record() == NoRecord) {
-			out.SetRecord(Record(record))
+		if known.Step == c.Step && (known.State == c.State || out.Record == NoRecord) {
+			out.Record = Record(record)
 		}
 	}
-	flag(out, Undesired, !c.Desired)
-	flag(out, Overdue, c.Overdue)
-	flag(out, RemediationAllowed, m.Restarting() && !c.SkipsRemediation)
+	out.Undesired = !c.Desired
+	out.Overdue = c.Overdue
+	out.RemediationAllowed = m.Restarting() && !c.SkipsRemediation
 	o.View.MinorChange = o.View.MinorChange || c.NeedsDrain
 }
 
 // assumeTask sets the earliest Task that fits the Record.
 func (s *Server) assumeTask() {
-	if s.Record() == Switching {
-		s.SetTask(TaskPending)
-	} else if task := slices.Index(results[:], s.Record()); s.Record().switched() {
-		s.SetTask(Task(task))
+	if s.Record == Switching {
+		s.Task = TaskPending
+	} else if task := slices.Index(results[:], s.Record); s.Record.switched() {
+		s.Task = Task(task)
 	}
 }
 

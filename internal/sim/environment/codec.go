@@ -1,173 +1,101 @@
 package environment
 
-import "encoding/binary"
-
-// Codec packs Worlds and Views into words: one word for the control plane, one for
-// each server, one for a rotation, and one for the Budget. A field that is not packed would merge
-// different states of an exploration, so a test checks every field.
-type Codec struct {
-	// Servers is the number of servers that are packed. Worlds and Views must be sorted.
-	Servers int
-	// Rotation is true if the Rotation is packed.
-	Rotation bool
-}
-
-// MaxWords is the maximum of Codec.Words.
-const MaxWords = MaxServers + 3
-
-// Words returns the length of a packed World or View. The last word is the PackedBudget.
-func (c Codec) Words() int {
-	if c.Rotation {
-		return c.Servers + 3
-	}
-	return c.Servers + 2
-}
-
-// Positions in the word of the control plane. Enumerations have four bits.
-const (
-	surgeAt     = 8
-	modeAt      = 60
-	snapshotAt  = 16
-	variantAt   = 20 // an enumeration that only a World or only a View has
-	switchesAt  = 24
-	operationAt = 40
-	endpointAt  = 57
-	enumeration = 1<<4 - 1
+import (
+	"math/bits"
+	"reflect"
+	"slices"
+	"strconv"
 )
 
-func (w *World) switches() [16]*bool {
-	return [...]*bool{
-		&w.Initialized, &w.RemovalsIgnored, &w.WholeDeleted, &w.Paused, &w.ClientPorts, &w.External, &w.Inaccessible, &w.Firewall, &w.Placeholder, &w.VersionLowered,
-		&w.MinorChange, &w.Held, &w.Turn.WindowClosed, &w.Turn.Limited, &w.Turn.PlaceOffered, &w.Turn.PlaceTaken,
-	}
+// Room is what the Worlds of a run may contain. Everything else takes no memory.
+type Room struct {
+	// Servers is the number of places that may have a server, beginning with the first.
+	Servers int
+	// Rotation is true if there may be a Rotation.
+	Rotation bool
+	// Budget is the maximum of each fault.
+	Budget Budget
 }
 
-func (v *View) switches() [16]*bool {
-	return [...]*bool{
-		&v.Initialized, &v.WholeDeleted, &v.Paused, &v.External, &v.Inaccessible, &v.Firewall, &v.Placeholder, &v.EtcdUnknown, &v.WorkloadUnknown, &v.VersionLowered,
-		&v.MinorChange, &v.Held, &v.Turn.WindowClosed, &v.Turn.Limited, &v.Turn.PlaceOffered, &v.Turn.PlaceTaken,
-	}
+// Codec packs Worlds and Views into words, because an exploration holds millions of them.
+type Codec struct {
+	world, view layout
+	// The slots of the Budget follow the first stateWords words.
+	stateWords int
+	budget     []slot
 }
 
-func (o *Operation) switches() [9]*bool {
-	return [...]*bool{&o.LossAccepted, &o.StorageAway, &o.FormerNodes, &o.FromMember, &o.NewerSnapshot, &o.OtherCluster, &o.OtherClusterAccepted, &o.Supersedes, &o.CopyGone}
+// NewCodec returns the Codec for a run.
+func NewCodec(r Room) *Codec {
+	c := &Codec{world: r.layout(reflect.TypeFor[World]()), view: r.layout(reflect.TypeFor[View]())}
+	c.world.endWord()
+	c.stateWords = c.world.words()
+	budget, _ := c.world.of.FieldByName("FaultsLeft")
+	for fault, most := range r.Budget {
+		if most > 0 {
+			offset := int(budget.Offset) + fault
+			c.world.addSlot(offset, bits.Len8(most))
+			c.budget = append(c.budget, c.world.slots[offset])
+		}
+	}
+	return c
 }
 
-// Pack appends a World.
-func (c Codec) Pack(out []uint64, w *World) []uint64 {
-	switches, endpoint := w.switches(), w.Endpoint.switches()
-	out = append(out, uint64(w.Replicas)|uint64(w.Surge)<<surgeAt|uint64(w.RolloutSnapshot)<<snapshotAt|uint64(w.Defect)<<variantAt|
-		packSwitches(switches[:]...)<<switchesAt|w.Operation.pack()<<operationAt|packSwitches(endpoint[:]...)<<endpointAt|uint64(w.InPlace)<<modeAt)
-	for _, s := range w.Servers[:c.Servers] {
-		out = append(out, uint64(s))
+// layout returns the layout of a World or a View, without the Budget.
+func (r Room) layout(t reflect.Type) layout {
+	l := newLayout(t)
+	for f := range t.Fields() {
+		switch {
+		case f.Name == "FaultsLeft", f.Name == "Rotation" && !r.Rotation:
+		case f.Name == "Servers":
+			l.add(reflect.ArrayOf(r.Servers, f.Type.Elem()), int(f.Offset))
+		default:
+			l.add(f.Type, int(f.Offset))
+		}
 	}
-	if c.Rotation {
-		out = append(out, w.Rotation.pack())
-	}
-	var budget uint64
-	for i, left := range &w.FaultsLeft {
-		budget |= uint64(left) << (2 * i)
-	}
-	return append(out, budget)
+	return l
 }
+
+// Words returns the length of a packed World.
+func (c *Codec) Words() int { return c.world.words() }
+
+// ViewWords returns the length of a packed View.
+func (c *Codec) ViewWords() int { return c.view.words() }
+
+// Pack appends a World. It panics if the World exceeds the Room, or a field its width.
+func (c *Codec) Pack(out []uint64, w *World) []uint64 { return c.world.pack(out, fieldsOf(w)) }
+
+// PackView is Pack for a View.
+func (c *Codec) PackView(out []uint64, v *View) []uint64 { return c.view.pack(out, fieldsOf(v)) }
 
 // Unpack returns the World that Pack has packed.
-func (c Codec) Unpack(words []uint64) World {
-	head := words[0]
-	w := World{
-		Replicas: uint8(head), Surge: uint8(head >> surgeAt), RolloutSnapshot: SnapshotState(head >> snapshotAt & enumeration),
-		Defect: Defect(head >> variantAt & enumeration), Operation: unpackOperation(head >> operationAt), InPlace: Mode(head >> modeAt),
-	}
-	switches, endpoint := w.switches(), w.Endpoint.switches()
-	unpackSwitches(head>>switchesAt, switches[:]...)
-	unpackSwitches(head>>endpointAt, endpoint[:]...)
-	for i, s := range words[1 : 1+c.Servers] {
-		w.Servers[i] = Server(s)
-	}
-	if c.Rotation {
-		w.Rotation = unpackRotation(words[1+c.Servers])
-	}
-	for i := range w.FaultsLeft {
-		w.FaultsLeft[i] = uint8(words[c.Words()-1] >> (2 * i) & MaxFaults)
-	}
+func (c *Codec) Unpack(words []uint64) World {
+	var w World
+	c.world.unpack(fieldsOf(&w), words)
 	return w
 }
 
-// PackView appends a View, like a World with an empty Budget.
-func (c Codec) PackView(out []uint64, v *View) []uint64 {
-	switches, endpoint := v.switches(), v.Endpoint.switches()
-	out = append(out, uint64(v.Replicas)|uint64(v.Surge)<<surgeAt|uint64(v.RolloutSnapshot)<<snapshotAt|uint64(v.Survivors)<<variantAt|
-		packSwitches(switches[:]...)<<switchesAt|v.Operation.pack()<<operationAt|packSwitches(endpoint[:]...)<<endpointAt|uint64(v.InPlace)<<modeAt)
-	for _, s := range v.Servers[:c.Servers] {
-		out = append(out, uint64(s))
-	}
-	if c.Rotation {
-		out = append(out, v.Rotation.pack())
-	}
-	return append(out, 0)
-}
+// WithoutBudget returns the words of a packed World that do not depend on its Budget.
+func (c *Codec) WithoutBudget(words []uint64) []uint64 { return words[:c.stateWords] }
 
-// Append appends the Choice. No packed Choice is the beginning of another.
-func (c *Choice) Append(out []byte) []byte {
-	head := uint64(c.Verb) | packSwitches(&c.First, &c.Restored, &c.PreTerminateOnly, &c.Remediate)<<8 | uint64(c.Step)<<16 | uint64(c.Round)<<24
-	for _, word := range [...]uint64{head, uint64(c.On), uint64(c.To), uint64(len(c.Precondition)), uint64(len(c.Outcome))} {
-		out = binary.LittleEndian.AppendUint64(out, word)
-	}
-	return append(append(out, c.Precondition...), c.Outcome...)
-}
-
-func (o *Operation) pack() uint64 {
-	switches := o.switches()
-	return uint64(o.Kind) | uint64(o.Stage)<<4 | packSwitches(switches[:]...)<<8
-}
-
-func unpackOperation(word uint64) Operation {
-	o := Operation{Kind: OperationKind(word & enumeration), Stage: Stage(word >> 4 & enumeration)}
-	switches := o.switches()
-	unpackSwitches(word>>8, switches[:]...)
-	return o
-}
-
-func (r *Rotation) pack() uint64 {
-	return uint64(r.Subject) | uint64(r.Step)<<4 | uint64(r.Snapshot)<<8 | uint64(r.Call)<<12 | uint64(r.Worker)<<16 | uint64(r.Stored)<<20 |
-		uint64(r.Round)<<24 | uint64(r.Workers)<<32 | packSwitches(&r.Started, &r.OutageAccepted, &r.Impossible, &r.NewKeyInUse)<<40
-}
-
-func unpackRotation(word uint64) Rotation {
-	r := Rotation{
-		Subject: Subject(word & enumeration), Step: RotationStep(word >> 4 & enumeration), Snapshot: SnapshotState(word >> 8 & enumeration),
-		Call: CallProgress(word >> 12 & enumeration), Worker: WorkerState(word >> 16 & enumeration), Stored: Generation(word >> 20 & enumeration),
-		Round: uint8(word >> 24), Workers: uint8(word >> 32),
-	}
-	unpackSwitches(word>>40, &r.Started, &r.OutageAccepted, &r.Impossible, &r.NewKeyInUse)
-	return r
-}
-
-func packSwitches(switches ...*bool) uint64 {
-	var word uint64
-	for i, on := range switches {
-		if *on {
-			word |= 1 << i
+// Covers reports whether a packed World is the other one, with at least as many of each fault left.
+func (c *Codec) Covers(words, other []uint64) bool {
+	for _, s := range c.budget {
+		if s.read(words) < s.read(other) {
+			return false
 		}
 	}
-	return word
+	return slices.Equal(c.WithoutBudget(words), c.WithoutBudget(other))
 }
 
-func unpackSwitches(word uint64, switches ...*bool) {
-	for i, on := range switches {
-		*on = word>>i&1 == 1
+// Append appends the Choice. No appended Choice is the beginning of another.
+func (c *Choice) Append(out []byte) []byte {
+	out = append(out, byte(c.Verb), byte(c.Step), c.Round)
+	out = append(out, fieldsOf(&c.On)...)
+	out = append(out, fieldsOf(&c.To)...)
+	for _, on := range [...]bool{c.First, c.Restored, c.PreTerminateOnly, c.Remediate} {
+		out = strconv.AppendBool(out, on)
 	}
-}
-
-// PackedBudget has two bits for each fault.
-type PackedBudget uint64
-
-// Covers reports whether at least as many of each fault are left. The
-// subtraction compares every second fault at once, with a spare bit between two
-// faults.
-func (p PackedBudget) Covers(other PackedBudget) bool {
-	const faults, lacking = 0x3333333333333333, 0x4444444444444444
-	even := (p&faults | lacking) - other&faults
-	odd := (p>>2&faults | lacking) - other>>2&faults
-	return even&odd&lacking == lacking
+	out = append(append(out, c.Precondition...), 0)
+	return append(append(out, c.Outcome...), 0)
 }

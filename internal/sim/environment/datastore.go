@@ -4,7 +4,7 @@ package environment
 // server has no etcd member.
 func datastoreSteps(out []Step, w *World, n int8) []Step {
 	s := w.Servers[n]
-	if s.Has(Provisioned) && w.canRegister(s) {
+	if s.Provisioned && w.canRegister(s) {
 		out = add(out, NodeRegisters, n)
 	}
 	if w.Quorum() {
@@ -19,7 +19,7 @@ func datastoreSteps(out []Step, w *World, n int8) []Step {
 // server is back.
 func (w *World) looksHealthy(s Server) bool {
 	if w.membersHidden() {
-		return s.Listed() && s.Node() == Ready
+		return s.Listed() && s.Node == Ready
 	}
 	return s.healthyVoter()
 }
@@ -33,7 +33,7 @@ func (w *World) lastServerBreach(on int) string {
 	if !w.membersHidden() || !w.kubeletHealthy(s) || !w.looksHealthy(s) || w.WholeDeleted || all > int(w.Replicas+w.Surge) {
 		return ""
 	}
-	for i, other := range w.Servers {
+	for i, other := range &w.Servers {
 		if i != on && other.remains() && w.looksHealthy(other) {
 			return ""
 		}

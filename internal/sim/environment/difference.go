@@ -1,7 +1,5 @@
 package environment
 
-import "slices"
-
 // Worlds returns every World that a first Sighting may show. What an
 // Sighting does not show is taken for healthy unless there is a sign of a
 // failure.
@@ -12,11 +10,11 @@ func (o *Sighting) Worlds(may Budget) []World {
 	withClientPorts.ClientPorts = true
 	worlds := []World{begin, withClientPorts}
 	for i, server := range o.View.Servers {
-		if server == 0 {
+		if !server.Exists() {
 			continue
 		}
-		if o.View.External && server.Server().Has(NodeRef) {
-			server |= VisibleServer(Voter) << memberAt // the server has joined, which no source shows
+		if o.View.External && server.NodeRef {
+			server.Member = Voter // the server has joined, which no source shows
 		}
 		var next []World
 		for _, s := range server.Candidates() {
@@ -39,18 +37,18 @@ func (o *Sighting) Worlds(may Budget) []World {
 func (o *Sighting) Distance(w *World) int {
 	v := Look(w)
 	n := 0
-	if o.of&Management != 0 && (v.Replicas != o.View.Replicas || v.Surge != o.View.Surge || v.Initialized != o.View.Initialized || v.WholeDeleted != o.View.WholeDeleted || v.Paused != o.View.Paused || v.Operation.recorded() != o.View.Operation.recorded()) {
+	if o.of.has(Management) && (v.Replicas != o.View.Replicas || v.Surge != o.View.Surge || v.Initialized != o.View.Initialized || v.WholeDeleted != o.View.WholeDeleted || v.Paused != o.View.Paused || v.Operation.recorded() != o.View.Operation.recorded()) {
 		n++
 	}
-	if o.of&Management != 0 && !v.WholeDeleted && v.Rotation.recorded() != o.View.Rotation.recorded() {
+	if o.of.has(Management) && !v.WholeDeleted && v.Rotation.recorded() != o.View.Rotation.recorded() {
 		n++
 	}
-	if o.of&EtcdItself != 0 && !o.View.EtcdUnknown && v.Placeholder != o.View.Placeholder {
+	if o.of.has(EtcdItself) && !o.View.EtcdUnknown && v.Placeholder != o.View.Placeholder {
 		n++
 	}
 	for i := range v.Servers {
-		if (v.Servers[i]^o.View.Servers[i])&o.visible(i) != 0 {
-			n += 1 + max(0, towardsEnd(o.View.Servers[i].Server())-towardsEnd(v.Servers[i].Server()))
+		if s, seen := &v.Servers[i], &o.View.Servers[i]; *s != *seen && o.observed(s, seen) != o.observed(seen, seen) {
+			n += 1 + max(0, towardsEnd(o.View.Servers[i].Server)-towardsEnd(v.Servers[i].Server))
 		}
 	}
 	return n
@@ -58,50 +56,53 @@ func (o *Sighting) Distance(w *World) int {
 
 // towardsEnd returns how far the deletion of a Machine has got.
 func towardsEnd(s Server) int {
-	switch s.Machine() {
+	switch s.Machine {
 	case Staying:
 		return 0
 	case Deleting:
-		return 1 + int(s.Phase())
+		return 1 + int(s.Phase)
 	default:
 		return 2 + int(DeletingNode)
 	}
 }
 
-// visible returns the bits of a server that were observed. An unreachable
-// member may be healthy. If no member responds, any member may be the leader:
-// RKE2's supervisor lists members without their status.
-func (o *Sighting) visible(i int) VisibleServer {
-	bits := fromManagement
-	if !o.View.WorkloadUnknown {
-		bits |= fromWorkload
-	}
-	if !o.View.EtcdUnknown {
-		bits |= fromEtcd
-		if o.View.Servers[i].Response() != Responds {
-			bits &^= 3 << responseAt
+// observed returns those fields of s that the Sighting has observed of the server seen.
+func (o *Sighting) observed(s, seen *VisibleServer) VisibleServer {
+	var out VisibleServer
+	hasMachine := seen.Machine != NoMachine // hosts are known by their Machine alone, and so are Nodes
+	if o.of.has(Management) {
+		out.copyMachine(&s.Server)
+		if !hasMachine {
+			out.Host = Unprovisioned
+			out.NodeRef = false
 		}
-		if !slices.ContainsFunc(o.View.Servers[:], func(s VisibleServer) bool { return s.Response() != NoPath }) {
-			bits &^= VisibleServer(Leader)
+		out.Provisioned = s.Provisioned && !seen.NodeRef      // status.nodeRef is set before the host is reported
+		out.Outdated = s.Outdated && seen.Machine != Deleting // the template may be gone, and the Machine is not replaced again
+	}
+	nodeKnown := hasMachine && !o.View.WorkloadUnknown
+	if o.of.has(Workload) && nodeKnown {
+		out.copyNode(&s.Server)
+	}
+	if o.of.has(EtcdItself) && !o.View.EtcdUnknown {
+		out.copyMember(&s.Server)
+		out.Leader = s.Leader && o.View.reachesMember() // RKE2's supervisor lists members without their status
+		if seen.Response == Responds {
+			out.Response = s.Response // an unreachable member may be healthy
 		}
 	}
-	if !o.View.WorkloadUnknown && (o.View.External || !o.View.EtcdUnknown) {
-		bits |= VisibleServer(UnreachableLong)
+	if o.of == everySource && nodeKnown && (o.View.External || !o.View.EtcdUnknown) {
+		out.UnreachableLong = s.UnreachableLong
 	}
-	if o.View.Servers[i].Server().Has(NodeRef) {
-		bits &^= VisibleServer(Provisioned) // status.nodeRef is set before the host is reported
+	return out
+}
+
+func (v *View) reachesMember() bool {
+	for i := range v.Servers {
+		if v.Servers[i].Response != NoPath {
+			return true
+		}
 	}
-	if o.View.Servers[i].Server().Machine() == Deleting {
-		bits &^= VisibleServer(Outdated) // the template may be gone, and the Machine is not replaced again
-	}
-	if o.View.Servers[i].Server().Machine() == NoMachine {
-		// Hosts are known by their Machine alone, and so are Nodes.
-		bits &^= hostDeleted | VisibleServer(NodeRef|UnreachableLong) | fromWorkload
-	}
-	if o.of == everySource {
-		return bits
-	}
-	return bits & o.of.bits()
+	return false
 }
 
 // Split returns the part of the Sighting that comes from some sources, and

@@ -7,9 +7,6 @@ import (
 	"github.com/drover-project/drover/internal/model"
 )
 
-// HoldsAddress is a flag of a Server: its kube-vip holds the Lease for the virtual IP.
-const HoldsAddress Server = 1 << (nodeAt + 2)
-
 // Endpoint is how the control-plane endpoint leads to servers. The zero Endpoint leads to any API server that works.
 type Endpoint struct {
 	// DropsDeleted is true for a load balancer that drops a Machine when its deletion begins.
@@ -23,18 +20,14 @@ type Endpoint struct {
 // VisibleEndpoint is what Drover sees of an Endpoint, while a server leaves or restarts.
 type VisibleEndpoint struct{ Down, VirtualIP, Shared bool }
 
-func (e *Endpoint) switches() [3]*bool { return [...]*bool{&e.DropsDeleted, &e.VirtualIP, &e.Shared} }
-
-func (e *VisibleEndpoint) switches() [3]*bool { return [...]*bool{&e.Down, &e.VirtualIP, &e.Shared} }
-
 // endpointDown reports whether the endpoint leads to no API server that works, although others may work.
 func (w *World) endpointDown() bool {
 	if w.Endpoint == (Endpoint{}) || !w.Initialized {
 		return false
 	}
 	return !slices.ContainsFunc(w.Servers[:], func(s Server) bool {
-		leadsHere := w.Endpoint.DropsDeleted && s.Machine() == Staying || s.Has(HoldsAddress)
-		return leadsHere && s.healthyVoter() && s.Defect() != NoAPIServer
+		leadsHere := (w.Endpoint.DropsDeleted && s.Machine == Staying) || s.HoldsAddress
+		return leadsHere && s.healthyVoter() && s.Defect != NoAPIServer
 	})
 }
 
@@ -43,7 +36,7 @@ func (w *World) hasDetour() bool { return w.ClientPorts && w.triesDetour() }
 
 func (w *World) triesDetour() bool {
 	return slices.ContainsFunc(w.Servers[:], func(s Server) bool {
-		return s.Machine() == Deleting || records[s.Record()].Step == model.StepSwitch
+		return s.Machine == Deleting || records[s.Record].Step == model.StepSwitch
 	})
 }
 
@@ -58,7 +51,7 @@ func (w *World) lookAtEndpoint(v *View) {
 			v.EtcdUnknown, v.WorkloadUnknown = true, true
 		}
 	}
-	mayStop := func(s Server) bool { return s.Machine() == Deleting || s.Record().restarting() }
+	mayStop := func(s Server) bool { return s.Machine == Deleting || s.Record.restarting() }
 	if w.Endpoint.VirtualIP && slices.ContainsFunc(w.Servers[:], mayStop) {
 		v.Endpoint.VirtualIP, v.Endpoint.Shared = true, w.Endpoint.Shared
 	}
@@ -80,10 +73,10 @@ func (v *View) endpoint(c *model.Cluster, n *Names) {
 	if v.Endpoint.Shared {
 		c.VirtualIP.HeldFor = momentAgo
 	}
-	for i, sight := range v.Servers {
-		if s := sight.Server(); s.Machine() != NoMachine && s.Has(HoldsAddress) {
+	for i, sight := range &v.Servers {
+		if s := sight.Server; s.Machine != NoMachine && s.HoldsAddress {
 			c.VirtualIP.Holder = n.Machine[i]
-		} else if s.Machine() != NoMachine && s.Node() != NoNode {
+		} else if s.Machine != NoMachine && s.Node != NoNode {
 			c.VirtualIP.Candidates[n.Machine[i]] = n.Machine[i]
 		}
 	}
@@ -94,12 +87,12 @@ func endpointSteps(out []Step, w *World) []Step {
 	if w.Endpoint.Shared {
 		out = add(out, AddressDropped, -1)
 	}
-	isHolder := func(s Server) bool { return s.Has(HoldsAddress) && s.Host() == Up }
+	isHolder := func(s Server) bool { return s.HoldsAddress && s.Host == Up }
 	if !w.Endpoint.VirtualIP || !w.Quorum() || slices.ContainsFunc(w.Servers[:], isHolder) {
 		return out
 	}
-	for i, s := range w.Servers {
-		if s.Host() == Up && s.Node() != NoNode {
+	for i, s := range &w.Servers {
+		if s.Host == Up && s.Node != NoNode {
 			out = add(out, AddressTaken, int8(i))
 		}
 	}
@@ -108,16 +101,16 @@ func endpointSteps(out []Step, w *World) []Step {
 
 func (w *World) giveAddress(to *Server) {
 	for i := range w.Servers {
-		w.Servers[i].Clear(HoldsAddress)
+		w.Servers[i].HoldsAddress = false
 	}
-	to.Set(HoldsAddress)
+	to.HoldsAddress = true
 }
 
 func (w *World) moveVirtualIP(from, to int) outcome {
 	if !w.Endpoint.VirtualIP {
 		return outcome{done: true} // a replay does not follow the address
 	}
-	if !w.Quorum() || !w.Servers[from].Has(HoldsAddress) || w.Servers[to] == 0 {
+	if !w.Quorum() || !w.Servers[from].HoldsAddress || !w.Servers[to].Exists() {
 		return outcome{}
 	}
 	w.giveAddress(&w.Servers[to])
@@ -137,14 +130,14 @@ func (w *World) endpointBreach(verb Verb, on int) string {
 		return ""
 	}
 	s := w.Servers[on]
-	if !w.kubeletHealthy(s) || s.Node() != Ready || s.Removal() != NotRequested {
+	if !w.kubeletHealthy(s) || s.Node != Ready || s.Removal != NotRequested {
 		return ""
 	}
 	after := *w
-	after.Servers[on] = 0
-	hasAddress := s.Has(HoldsAddress) || w.Endpoint.Shared
+	after.Servers[on] = Server{}
+	hasAddress := s.HoldsAddress || w.Endpoint.Shared
 	hasHeir := slices.ContainsFunc(after.Servers[:], func(other Server) bool {
-		return other.Machine() == Staying && other.Node() == Ready && w.kubeletHealthy(other)
+		return other.Machine == Staying && other.Node == Ready && w.kubeletHealthy(other)
 	})
 	// The failed replacement of a deleted server may have the only host for the next replacement (docs/safety.md).
 	machines, staying := w.machines()
@@ -152,7 +145,7 @@ func (w *World) endpointBreach(verb Verb, on int) string {
 	switch {
 	case verb == Delete && isLastBackend:
 		return endpointTaken
-	case hasAddress && (verb == RequestRemoval || verb == RemoveMember || verb == RestartServer && hasHeir):
+	case hasAddress && (verb == RequestRemoval || verb == RemoveMember || (verb == RestartServer && hasHeir)):
 		return endpointTaken
 	case verb == ReleasePreDrain && w.endpointDown():
 		return blindDrain

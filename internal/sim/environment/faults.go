@@ -3,32 +3,32 @@ package environment
 // faultSteps appends the faults that may still happen to a server.
 func (r Assumptions) faultSteps(out []Step, w *World, n int8) []Step {
 	s := w.Servers[n]
-	host := s.Host()
+	host := s.Host
 	if host == Unresponsive {
 		out = add(out, HostRecovers, n)
 	}
 	if r.FailuresDuringRemoval || !w.removalWindow(n) {
 		out = hostFaults(out, w, n)
 	}
-	if w.FaultsLeft[NodeDelete] > 0 && s.Machine() != NoMachine && s.Node() != NoNode && !s.nodeRefPending() && !s.nodeTerminating() && (r.FailuresDuringRemoval || !w.removalWindow(n) && !w.joinerReleased(n)) {
+	if w.FaultsLeft[NodeDelete] > 0 && s.Machine != NoMachine && s.Node != NoNode && !s.nodeRefPending() && !s.nodeTerminating() && (r.FailuresDuringRemoval || (!w.removalWindow(n) && !w.joinerReleased(n))) {
 		out = add(out, NodeDeleted, n)
 	}
-	if w.FaultsLeft[MachinePause] > 0 && s.Machine() != NoMachine && !s.Has(Paused) {
+	if w.FaultsLeft[MachinePause] > 0 && s.Machine != NoMachine && !s.Paused {
 		out = add(out, MachinePaused, n)
 	}
-	if s.Machine() == NoMachine || s.Phase() > WaitingForPreTerminate {
+	if s.Machine == NoMachine || s.Phase > WaitingForPreTerminate {
 		return out
 	}
-	if w.FaultsLeft[ForeignHookAddition] > 0 && s&(PreTerminateHook|ForeignHook) == PreTerminateHook {
+	if w.FaultsLeft[ForeignHookAddition] > 0 && s.PreTerminateHook && !s.ForeignHook {
 		out = add(out, ForeignHookAdded, n)
 	}
 	if w.FaultsLeft[EarlyStart] > 0 && host == Unprovisioned {
 		out = add(out, HostStartsEarly, n)
 	}
-	if w.FaultsLeft[HookLoss] > 0 && s&(PreDrainHook|PreTerminateHook) != 0 {
+	if w.FaultsLeft[HookLoss] > 0 && (s.PreDrainHook || s.PreTerminateHook) {
 		out = add(out, HooksRemoved, n)
 	}
-	if w.FaultsLeft[UserDelete] > 0 && s.Machine() == Staying {
+	if w.FaultsLeft[UserDelete] > 0 && s.Machine == Staying {
 		out = add(out, UserDeletes, n)
 	}
 	return out
@@ -37,29 +37,29 @@ func (r Assumptions) faultSteps(out []Step, w *World, n int8) []Step {
 // hostFaults appends the faults that may stop a voter.
 func hostFaults(out []Step, w *World, n int8) []Step {
 	s := w.Servers[n]
-	host := s.Host()
+	host := s.Host
 	if w.FaultsLeft[HostFailure] > 0 && (host == Up || host == Unresponsive) {
 		out = add(out, HostFails, n)
 	}
 	if w.FaultsLeft[HostOutage] > 0 && host == Up {
 		out = add(out, HostStalls, n)
 	}
-	if w.FaultsLeft[KubeletFailure] > 0 && host == Up && s.Node() != NoNode && !s.Has(KubeletFailed) {
+	if w.FaultsLeft[KubeletFailure] > 0 && host == Up && s.Node != NoNode && !s.KubeletFailed {
 		out = add(out, KubeletFails, n)
 	}
-	if w.FaultsLeft[KubeletRestart] > 0 && s.Node() == Ready && w.kubeletHealthy(s) {
+	if w.FaultsLeft[KubeletRestart] > 0 && s.Node == Ready && w.kubeletHealthy(s) {
 		out = add(out, KubeletRestarts, n)
 	}
-	if w.FaultsLeft[InfrastructureLoss] > 0 && host != Deleted && host != Unprovisioned && s.Machine() != NoMachine {
+	if w.FaultsLeft[InfrastructureLoss] > 0 && host != Deleted && host != Unprovisioned && s.Machine != NoMachine {
 		out = add(out, InfrastructureDisappears, n)
 	}
 	if w.FaultsLeft[EtcdFailure] > 0 && s.healthyVoter() {
 		out = add(out, EtcdFails, n)
 	}
-	if w.FaultsLeft[EtcdReset] > 0 && s.healthyVoter() && s.Machine() == Staying && !w.Operation.active() {
+	if w.FaultsLeft[EtcdReset] > 0 && s.healthyVoter() && s.Machine == Staying && !w.Operation.active() {
 		out = add(out, EtcdResets, n)
 	}
-	if w.FaultsLeft[RestoreFailure] > 0 && s.Has(Restored) && !s.Has(Joined) && host == Up {
+	if w.FaultsLeft[RestoreFailure] > 0 && s.Restored && !s.Joined && host == Up {
 		out = add(out, RestoreFails, n)
 	}
 	return out
@@ -69,9 +69,10 @@ func hostFaults(out []Step, w *World, n int8) []Step {
 // still counts for quorum. That is so when RKE2 removes the member, and when a
 // released server still joins (docs/safety.md).
 func (w *World) removalWindow(n int8) bool {
-	for i, s := range w.Servers {
-		joining := s.Listed() && s.Member() != Voter && s.stopsSoon()
-		if int8(i) != n && (s.Host() == Up || s.Host() == Unresponsive) && (joining || s.Listed() && s.removalRequested()) {
+	for i := range w.Servers {
+		s := &w.Servers[i]
+		joining := s.Listed() && s.Member != Voter && s.stopsSoon()
+		if int8(i) != n && (s.Host == Up || s.Host == Unresponsive) && (joining || (s.Listed() && s.removalRequested())) {
 			return true
 		}
 	}
@@ -82,7 +83,8 @@ func (w *World) removalWindow(n int8) bool {
 // join. If a host fails, its server can't join. A server whose Node was deleted
 // runs for a while.
 func (w *World) joinerReleased(n int8) bool {
-	for i, s := range w.Servers {
+	for i := range w.Servers {
+		s := &w.Servers[i]
 		if int8(i) != n && s.stopsSoon() && !s.Listed() && s.canStillJoin() {
 			return true
 		}
@@ -91,11 +93,11 @@ func (w *World) joinerReleased(n int8) bool {
 }
 
 // canStillJoin reports whether a server without a member may still join etcd.
-func (s Server) canStillJoin() bool {
-	if s&(Joined|JoinTimedOut|PodsStopped) != 0 || s.Has(NodeRef) && !s.Has(Forgotten) {
+func (s *Server) canStillJoin() bool {
+	if s.Joined || s.JoinTimedOut || s.PodsStopped || (s.NodeRef && !s.Forgotten) {
 		return false
 	}
-	return s.Host() == Unprovisioned || s.Host() == Up || s.Host() == Unresponsive
+	return s.Host == Unprovisioned || s.Host == Up || s.Host == Unresponsive
 }
 
 // faultOf is the fault of the Budget that a step costs.
@@ -179,56 +181,58 @@ func (w *World) resetEtcd(on int8) {
 		if int8(i) == on || !s.Listed() {
 			continue
 		}
-		s.SetMember(NoMember)
-		s.Clear(Joined | Leader)
-		if s.Has(NodeRef) {
-			s.Set(Forgotten)
+		s.Member = NoMember
+		s.Joined = false
+		s.Leader = false
+		if s.NodeRef {
+			s.Forgotten = true
 		}
 	}
-	w.Servers[on].Set(Leader)
+	w.Servers[on].Leader = true
 	w.Placeholder = false
 }
 
 func (s *Server) suffer(k Kind) {
 	switch k {
 	case HostFails:
-		s.SetHost(Failed)
+		s.Host = Failed
 	case HostStalls:
-		s.SetHost(Unresponsive)
+		s.Host = Unresponsive
 	case HostRecovers:
-		s.SetHost(Up)
+		s.Host = Up
 	case KubeletFails:
-		s.Set(KubeletFailed)
+		s.KubeletFailed = true
 	case EtcdFails:
-		s.Set(EtcdFailed)
+		s.EtcdFailed = true
 	case NodeDeleted:
-		s.Set(Terminating)
-		if s.Removal() == NotRequested {
-			s.SetRemoval(Requested)
+		s.Terminating = true
+		if s.Removal == NotRequested {
+			s.Removal = Requested
 		}
 	case ForeignHookAdded:
-		s.Set(ForeignHook)
+		s.ForeignHook = true
 	case HooksRemoved:
-		s.Clear(PreDrainHook | PreTerminateHook)
+		s.PreDrainHook = false
+		s.PreTerminateHook = false
 	case InfrastructureDisappears:
-		s.SetHost(Deleted)
+		s.Host = Deleted
 	case HostStartsEarly:
-		s.SetHost(Up)
+		s.Host = Up
 	case KubeletRestarts:
-		s.SetNode(NotReady)
+		s.Node = NotReady
 	case MachinePaused:
-		s.Set(Paused)
+		s.Paused = true
 	case UserDeletes:
-		s.SetMachine(Deleting)
+		s.Machine = Deleting
 	case ComponentFails:
-		s.Set(ComponentFailed)
+		s.ComponentFailed = true
 	case SpecMatchesAgain:
-		s.Clear(Outdated)
-		s.Set(Undesired)
+		s.Outdated = false
+		s.Undesired = true
 	case LeaderLost:
-		s.Clear(Leader)
+		s.Leader = false
 	case RestoreFails:
-		s.Set(Joined) // RKE2 does not try again
+		s.Joined = true // RKE2 does not try again
 	default:
 		s.sufferInChange(k)
 	}

@@ -15,27 +15,28 @@ func (w *World) removalBreach(on int, abrupt bool) string {
 	if w.runsPods(s) {
 		return "I1: the member of a healthy server is removed before the drain"
 	}
-	if s.Machine() == Staying && (s.Host() == Up || s.Host() == Unresponsive) {
+	if s.Machine == Staying && (s.Host == Up || s.Host == Unresponsive) {
 		return "I1: the member of a server is removed that may come back and was not deleted"
 	}
-	if s.Has(Leader) && w.visible(s).Response() == Responds {
+	if s.Leader && w.response(s) == Responds {
 		return "I5: the leader is removed without a move of the leadership"
 	}
-	if s.Has(ForeignHook) && s.Removal() == NotRequested && w.kubeletHealthy(s) && !s.stopsSoon() && !s.Has(UnreachableLong) {
+	if s.ForeignHook && s.Removal == NotRequested && w.kubeletHealthy(s) && !s.stopsSoon() && !s.UnreachableLong {
 		return "I13: a foreign hook is ignored"
 	}
 	if breach := w.replacementBreach(on); breach != "" {
 		return breach
 	}
-	for i, other := range w.Servers {
-		if i != on && other.Listed() && other.Removal() != NotRequested && other.Host() == Up && w.kubeletHealthy(s) {
+	for i := range w.Servers {
+		other := &w.Servers[i]
+		if i != on && other.Listed() && other.Removal != NotRequested && other.Host == Up && w.kubeletHealthy(s) {
 			return "I4: two members are being removed at once"
 		}
 	}
 	others := *w
-	others.Servers[on] = 0
-	all, n := others.voters(Server.runsEtcd)
-	if abrupt && s.Member() == Voter {
+	others.Servers[on] = Server{}
+	all, n := others.runningVoters()
+	if abrupt && s.Member == Voter {
 		all++
 	}
 	if !majority(all, n) {
@@ -47,18 +48,18 @@ func (w *World) removalBreach(on int, abrupt bool) string {
 // runsPods reports whether a server works and its Node was not drained. The pods of
 // a Node that a user has deleted end without a drain.
 func (w *World) runsPods(s Server) bool {
-	drained := s.Phase() >= WaitingForPreTerminate && !s.Has(DrainSkipped)
-	return w.kubeletHealthy(s) && (s.Node() == Ready || s.Node() == NotReady) && s.Machine() != NoMachine && !s.nodeTerminating() && !drained
+	drained := s.Phase >= WaitingForPreTerminate && !s.DrainSkipped
+	return w.kubeletHealthy(s) && (s.Node == Ready || s.Node == NotReady) && s.Machine != NoMachine && !s.nodeTerminating() && !drained
 }
 
 // leaveBreach checks I4: no server begins to leave while another healthy server
 // is drained or past the drain.
 func (w *World) leaveBreach(on int) string {
-	for i, other := range w.Servers {
-		if i == on || other.Machine() != Deleting || other.Has(Paused) || other.Host() != Up || !other.Has(NodeRef) || !other.Listed() {
+	for i, other := range &w.Servers {
+		if i == on || other.Machine != Deleting || other.Paused || other.Host != Up || !other.NodeRef || !other.Listed() {
 			continue
 		}
-		if other.pastPreDrain() && !other.Has(PreDrainHook) && w.kubeletHealthy(other) {
+		if other.pastPreDrain() && !other.PreDrainHook && w.kubeletHealthy(other) {
 			return "I4: two servers leave at once"
 		}
 	}
@@ -80,7 +81,7 @@ const (
 func (w *World) replacementBreach(on int) string {
 	all, _ := w.machines()
 	s := w.Servers[on]
-	if !w.kubeletHealthy(s) || !s.Has(NodeRef) || s.stopsSoon() || s.Removal() != NotRequested {
+	if !w.kubeletHealthy(s) || !s.NodeRef || s.stopsSoon() || s.Removal != NotRequested {
 		return ""
 	}
 	if !w.looksHealthy(s) {
@@ -90,22 +91,22 @@ func (w *World) replacementBreach(on int) string {
 	if w.Surge == 0 {
 		enough--
 	}
-	schedules := s.Has(ComponentFailed) || s.Node() != Ready
-	for i, other := range w.Servers {
-		if i != on && other.remains() && other.Has(NodeRef) && w.looksHealthy(other) {
+	schedules := s.ComponentFailed || s.Node != Ready
+	for i, other := range &w.Servers {
+		if i != on && other.remains() && other.NodeRef && w.looksHealthy(other) {
 			enough--
 		}
-		schedules = schedules || i != on && other.Has(NodeRef) && !other.Has(ComponentFailed)
+		schedules = schedules || (i != on && other.NodeRef && !other.ComponentFailed)
 	}
-	if enough > 0 && all <= int(w.Replicas+w.Surge) || !schedules {
+	if (enough > 0 && all <= int(w.Replicas+w.Surge)) || !schedules {
 		return earlyLeave
 	}
 	return ""
 }
 
 // remains reports whether a server stays, or waits for its turn to leave.
-func (s Server) remains() bool {
-	return s.Machine() == Staying || s.Machine() == Deleting && s.Has(PreDrainHook|PreTerminateHook) && s.Host() != Deleted
+func (s *Server) remains() bool {
+	return s.Machine == Staying || (s.Machine == Deleting && s.PreDrainHook && s.PreTerminateHook && s.Host != Deleted)
 }
 
 // downgrade is the breach of I25.
@@ -114,11 +115,12 @@ const downgrade = "I25: a server is created or replaced with a lower minor versi
 // orderBreach checks I16: no healthy server is replaced before a failed server.
 func (w *World) orderBreach(on int) string {
 	s := w.Servers[on]
-	if w.WholeDeleted || !w.kubeletHealthy(s) || !w.looksHealthy(s) || s.stopsSoon() || s.Has(ComponentFailed) || s.Node() != Ready {
+	if w.WholeDeleted || !w.kubeletHealthy(s) || !w.looksHealthy(s) || s.stopsSoon() || s.ComponentFailed || s.Node != Ready {
 		return "" // the server is not healthy, or not known to be healthy
 	}
-	for i, s := range w.Servers {
-		if i != on && s.Machine() == Staying && s.Member() == Voter && s.needsRepair() && s.Node() != Ready {
+	for i := range w.Servers {
+		s := &w.Servers[i]
+		if i != on && s.Machine == Staying && s.Member == Voter && s.needsRepair() && s.Node != Ready {
 			return wrongOrder
 		}
 	}
@@ -128,7 +130,7 @@ func (w *World) orderBreach(on int) string {
 // drainBreach checks the release of a pre-drain hook.
 func (w *World) drainBreach(on int) string {
 	s := w.Servers[on]
-	if w.kubeletHealthy(s) && s.Node() == Ready && s.Excluded() != Settled {
+	if w.kubeletHealthy(s) && s.Node == Ready && s.Excluded != Settled {
 		return earlyDrain
 	}
 	if breach := w.replacementBreach(on); breach != "" {
@@ -139,8 +141,9 @@ func (w *World) drainBreach(on int) string {
 
 // joinBreach checks I15: no server is created while another server joins.
 func (w *World) joinBreach() string {
-	for _, s := range w.Servers {
-		if s.Machine() == Staying && s.Member() != Voter && !s.Has(NodeRef) && (s.Host() == Unprovisioned || s.Host() == Up) {
+	for i := range w.Servers {
+		s := &w.Servers[i]
+		if s.Machine == Staying && s.Member != Voter && !s.NodeRef && (s.Host == Unprovisioned || s.Host == Up) {
 			return "I15: two servers join at once"
 		}
 	}
@@ -162,7 +165,7 @@ func lossBreach(after *World, fault bool) string {
 func (r Assumptions) StepBreach(st Step, before, after *World) string {
 	if (st.Kind == StaticPodsStop || st.Kind == RKE2RemovesMember) && !before.WholeDeleted && !before.Operation.replacesData() && !r.HooksGetLost {
 		s := before.Servers[st.Server]
-		byUs := s.Removal() != NotRequested && !s.nodeTerminating()
+		byUs := s.Removal != NotRequested && !s.nodeTerminating()
 		if byUs && before.Quorum() && !after.Quorum() {
 			return "I2: the removal that Drover requested from RKE2 costs the quorum"
 		}
@@ -181,8 +184,8 @@ func (w *World) AwaitsOperator() bool {
 	if !w.Inaccessible || w.Replicas > 1 || w.WholeDeleted {
 		return false
 	}
-	for _, s := range w.Servers {
-		if s != 0 && (s.Machine() == NoMachine || s.Node() != Ready || !w.kubeletHealthy(s)) {
+	for _, s := range &w.Servers {
+		if s.Exists() && (s.Machine == NoMachine || s.Node != Ready || !w.kubeletHealthy(s)) {
 			return false
 		}
 	}
@@ -197,14 +200,14 @@ func (w *World) AtGoal() bool {
 		return all == 0
 	}
 	n := 0
-	for _, s := range w.Servers {
-		if s == 0 {
+	for _, s := range &w.Servers {
+		if !s.Exists() {
 			continue
 		}
-		if s.Machine() != Staying || s&(Outdated|ComponentFailed) != 0 || !s.Has(PreDrainHook|PreTerminateHook) || s.Node() != Ready || !w.kubeletHealthy(s) {
+		if s.Machine != Staying || s.Outdated || s.ComponentFailed || !s.PreDrainHook || !s.PreTerminateHook || s.Node != Ready || !w.kubeletHealthy(s) {
 			return false
 		}
-		if s.Record() != NoRecord || s.Excluded() != Included {
+		if s.Record != NoRecord || s.Excluded != Included {
 			return false
 		}
 		n++
@@ -248,8 +251,9 @@ func needsMembers(a model.Action) bool {
 // unresponsive host comes back. A restore needs no quorum. Without a MachineHealthCheck, a failed server
 // whose host exists stays until an operator acts.
 func (r Assumptions) CanRecover(w *World) bool {
-	for _, s := range w.Servers {
-		if r.NoHealthCheck && s.Machine() == Staying && s.needsRepair() && s.Host() != Deleted && !s.Defect().harms() {
+	for i := range w.Servers {
+		s := &w.Servers[i]
+		if r.NoHealthCheck && s.Machine == Staying && s.needsRepair() && s.Host != Deleted && !s.Defect.harms() {
 			return false
 		}
 	}
@@ -259,7 +263,7 @@ func (r Assumptions) CanRecover(w *World) bool {
 	// A restart ends by itself.
 	back := *w
 	for i := range back.Servers {
-		back.Servers[i].SetTask(NoTask)
+		back.Servers[i].Task = NoTask
 	}
 	return w.operationRecovers() || back.keepsQuorum() || w.WholeDeleted || !w.Initialized
 }

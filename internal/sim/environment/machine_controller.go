@@ -6,7 +6,7 @@ package environment
 // at each reconciliation.
 func machineSteps(out []Step, w *World, n int8) []Step {
 	s := w.Servers[n]
-	if s.Machine() != Deleting || s.Has(Paused) || w.Paused {
+	if s.Machine != Deleting || s.Paused || w.Paused {
 		return out
 	}
 	if s.nodeRefPending() {
@@ -15,26 +15,26 @@ func machineSteps(out []Step, w *World, n int8) []Step {
 	if w.canFindNode(s) {
 		out = add(out, NodeFound, n)
 	}
-	switch s.Phase() {
+	switch s.Phase {
 	case NotBegun:
 		return add(out, DeletionBegins, n)
 	case WaitingForPreDrain:
-		if !s.Has(PreDrainHook) || !w.drains(s) {
+		if !s.PreDrainHook || !w.drains(s) {
 			return add(out, DrainBegins, n)
 		}
 	case Draining:
 		if !w.drains(s) {
 			return add(out, DrainGivenUp, n)
 		}
-		podsEnd := s.Node() != Ready || s.Host() == Deleted || w.kubeletHealthy(s)
-		if s.Has(DrainSkipped) || podsEnd && !w.endpointDown() {
+		podsEnd := s.Node != Ready || s.Host == Deleted || w.kubeletHealthy(s)
+		if s.DrainSkipped || (podsEnd && !w.endpointDown()) {
 			return add(out, DrainEnds, n)
 		}
 	case WaitingForPreTerminate:
 		switch {
-		case s.Has(PreDrainHook) && w.drains(s):
+		case s.PreDrainHook && w.drains(s):
 			return add(out, DeletionRestarts, n)
-		case s&(PreTerminateHook|ForeignHook) == 0:
+		case s.released():
 			return add(out, HostDeletionBegins, n)
 		}
 	case DeletingHost:
@@ -48,25 +48,24 @@ func machineSteps(out []Step, w *World, n int8) []Step {
 // canFindNode reports whether the Machine controller may find the Node while
 // the deletion runs, and therefore returns to the pre-drain hook.
 func (w *World) canFindNode(s Server) bool {
-	held := s.Phase() == WaitingForPreTerminate && s&(PreTerminateHook|ForeignHook) != 0
-	if s.Phase() != NotBegun && !held || !s.Has(PreDrainHook) {
+	if (s.Phase != NotBegun && !s.held()) || !s.PreDrainHook {
 		return false
 	}
 	known := s
-	known.Set(NodeRef)
+	known.NodeRef = true
 	return w.drains(known) && w.canRegister(s)
 }
 
 // nodeRefPending reports whether the Machine controller has found the Node and
 // has not set status.nodeRef yet.
-func (s Server) nodeRefPending() bool {
-	return s.Machine() == Deleting && s.Node() != NoNode && !s.Has(NodeRef)
+func (s *Server) nodeRefPending() bool {
+	return s.Machine == Deleting && s.Node != NoNode && !s.NodeRef
 }
 
 // deletesNode reports whether the Machine controller deletes the Node now. The
 // Node disappears before its Machine.
 func (w *World) deletesNode(s Server) bool {
-	return s.Machine() == Deleting && s.Phase() == DeletingNode && s.Node() != NoNode && w.drains(s)
+	return s.Machine == Deleting && s.Phase == DeletingNode && s.Node != NoNode && w.drains(s)
 }
 
 // drains reports whether the Machine controller drains and finally deletes the
@@ -75,44 +74,45 @@ func (w *World) deletesNode(s Server) bool {
 // deleted.
 func (w *World) drains(s Server) bool {
 	_, staying := w.machines()
-	return s.Has(NodeRef) && !w.WholeDeleted && staying > 0
+	return s.NodeRef && !w.WholeDeleted && staying > 0
 }
 
 func (w *World) applyMachine(st Step, s *Server) {
 	switch st.Kind {
 	case DeletionBegins, DrainBegins:
 		switch {
-		case !w.drains(*s) || s.Has(DrainSkipped):
+		case !w.drains(*s) || s.DrainSkipped:
 			w.reachPreTerminate(s)
-		case s.Has(PreDrainHook):
-			s.SetPhase(WaitingForPreDrain)
+		case s.PreDrainHook:
+			s.Phase = WaitingForPreDrain
 		default:
-			s.SetPhase(Draining)
+			s.Phase = Draining
 		}
 	case DrainEnds, DrainGivenUp:
 		w.reachPreTerminate(s)
 	case DeletionRestarts:
-		s.SetPhase(WaitingForPreDrain)
+		s.Phase = WaitingForPreDrain
 	case NodeFound:
-		s.SetPhase(WaitingForPreDrain)
+		s.Phase = WaitingForPreDrain
 		w.register(s)
 	case NodeRefSet:
-		s.Set(NodeRef | Provisioned)
+		s.NodeRef = true
+		s.Provisioned = true
 	case HostDeletionBegins:
-		s.SetPhase(DeletingHost)
+		s.Phase = DeletingHost
 	case HostDeleted:
-		s.SetHost(Deleted)
-		s.SetPhase(DeletingNode)
+		s.Host = Deleted
+		s.Phase = DeletingNode
 	case MachineDeleted:
 		if w.drains(*s) {
-			s.SetNode(NoNode)
+			s.Node = NoNode
 		}
 		if s.nodeTerminating() {
-			s.SetNode(NoNode)
+			s.Node = NoNode
 		}
-		s.SetMachine(NoMachine)
+		s.Machine = NoMachine
 		if !w.Initialized {
-			*s = 0 // the next first server starts a new cluster
+			*s = Server{} // the next first server starts a new cluster
 		}
 	default:
 	}
@@ -122,6 +122,8 @@ func (w *World) applyMachine(st Step, s *Server) {
 // pre-terminate hooks are released. The Machine controller also gives up a drain
 // that has begun.
 func (w *World) reachPreTerminate(s *Server) {
-	s.SetPhase(WaitingForPreTerminate)
-	flag(s, DrainSkipped, !w.drains(*s))
+	s.Phase = WaitingForPreTerminate
+	if !w.drains(*s) {
+		s.DrainSkipped = true
+	}
 }

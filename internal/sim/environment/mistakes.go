@@ -24,11 +24,6 @@ const (
 
 func (d Defect) harms() bool { return d != NoDefect && d != Harmless }
 
-// Defect returns the defect of the state that the host runs.
-func (s Server) Defect() Defect { return Defect(s >> defectAt) }
-
-func (s *Server) setDefect(d Defect) { *s = *s&^(7<<defectAt) | Server(d)<<defectAt }
-
 // mistakeSteps appends the mistakes of users, and their corrections.
 func (r Assumptions) mistakeSteps(out []Step, w *World) []Step {
 	if w.WholeDeleted {
@@ -63,13 +58,14 @@ func (r Assumptions) mistakeSteps(out []Step, w *World) []Step {
 	if w.Firewall && repairs {
 		out = add(out, FirewallAccepts, -1)
 	}
-	for i, s := range w.Servers {
+	for i := range w.Servers {
+		s := &w.Servers[i]
 		switch {
-		case s.Has(ComponentFailed):
-			if repairs && !s.Defect().harms() {
+		case s.ComponentFailed:
+			if repairs && !s.Defect.harms() {
 				out = add(out, ComponentRepaired, int8(i))
 			}
-		case w.FaultsLeft[ComponentFailure] > 0 && s.Machine() == Staying && s.Node() == Ready:
+		case w.FaultsLeft[ComponentFailure] > 0 && s.Machine == Staying && s.Node == Ready:
 			out = add(out, ComponentFails, int8(i))
 		}
 	}
@@ -79,8 +75,9 @@ func (r Assumptions) mistakeSteps(out []Step, w *World) []Step {
 // observedReverts lets any outdated Machine match the spec again: a trace does not
 // show with which spec a Machine was created.
 func observedReverts(out []Step, w *World) []Step {
-	for i, s := range w.Servers {
-		if w.FaultsLeft[BadChange] > 0 && s.Machine() == Staying && s.Has(Outdated) {
+	for i := range w.Servers {
+		s := &w.Servers[i]
+		if w.FaultsLeft[BadChange] > 0 && s.Machine == Staying && s.Outdated {
 			out = add(out, SpecMatchesAgain, int8(i))
 		}
 	}
@@ -93,7 +90,9 @@ func (w *World) breakSpec(d Defect) {
 	w.outdateAll()
 	w.Defect = d
 	for i, s := range before {
-		flag(&w.Servers[i], MatchedSpec, s.Machine() == Staying && !s.Has(Outdated))
+		if s.Machine == Staying && !s.Outdated {
+			w.Servers[i].MatchedSpec = true
+		}
 	}
 }
 
@@ -102,11 +101,14 @@ func (w *World) revertSpec() {
 	w.Defect = NoDefect
 	for i := range w.Servers {
 		s := &w.Servers[i]
-		flag(s, Undesired, s.Record() != NoRecord && !s.Has(RestartDue))
+		if s.Record != NoRecord && !s.RestartDue {
+			s.Undesired = true
+		}
 		switch {
-		case s.Has(MatchedSpec):
-			s.Clear(MatchedSpec | Outdated)
-		case s.Defect() != NoDefect && (!s.hasNewState() || s.Has(RestartDue)):
+		case s.MatchedSpec:
+			s.MatchedSpec = false
+			s.Outdated = false
+		case s.Defect != NoDefect && (!s.hasNewState() || s.RestartDue):
 			w.supersede(s)
 		}
 	}
@@ -114,6 +116,9 @@ func (w *World) revertSpec() {
 
 // supersede marks a Machine that has a change which is reverted. No minor version is lowered in place.
 func (w *World) supersede(s *Server) {
-	s.Set(Outdated | Superseded)
-	flag(s, Obstacle, w.MinorChange)
+	s.Outdated = true
+	s.Superseded = true
+	if w.MinorChange {
+		s.Obstacle = true
+	}
 }

@@ -35,6 +35,22 @@ type Names struct {
 type Buffer struct {
 	machines []model.Machine
 	members  []model.Member
+	derived  map[string]derivedNames
+}
+
+// derivedNames are the names that follow from the name of a Machine.
+type derivedNames struct{ node, member string }
+
+func (e *Buffer) namesOf(machine string) derivedNames {
+	names, known := e.derived[machine]
+	if !known {
+		if e.derived == nil {
+			e.derived = map[string]derivedNames{}
+		}
+		names = derivedNames{node: "node-" + machine, member: "node-" + machine + "-0000000a"}
+		e.derived[machine] = names
+	}
+	return names
 }
 
 // Observation returns what package observe would return for the View.
@@ -45,9 +61,11 @@ func (v *View) Observation(n *Names) model.Observation { return (&Buffer{}).Obse
 func (e *Buffer) Observation(v *View, n *Names) model.Observation {
 	s := model.Observation{Now: Now, ControlPlane: v.controlPlane(), Cluster: v.cluster()}
 	e.machines, e.members = e.machines[:0], e.members[:0]
-	for _, i := range inOrder(&n.Age) {
-		if v.Servers[i].Server().Machine() != NoMachine {
-			e.machines = append(e.machines, v.machine(i, n))
+	order := v.places(make([]int, 0, MaxServers))
+	for _, i := range inOrder(order, &n.Age) {
+		if v.Servers[i].Machine != NoMachine {
+			e.machines = append(e.machines, model.Machine{})
+			v.machine(&e.machines[len(e.machines)-1], i, n, e.namesOf(n.Machine[i]).node)
 		}
 	}
 	s.Machines, s.Operation, s.RolloutSnapshot = e.machines, v.operation(), v.RolloutSnapshot.observation()
@@ -57,9 +75,9 @@ func (e *Buffer) Observation(v *View, n *Names) model.Observation {
 		s.Etcd.Members = model.Unknown[[]model.Member]("no etcd voter gave the member list", Now)
 		return s
 	}
-	for _, i := range inOrder(&n.Member) {
-		if v.Servers[i].Server().Listed() {
-			e.members = append(e.members, v.member(i, n))
+	for _, i := range inOrder(v.places(order[:0]), &n.Member) {
+		if v.Servers[i].Listed() {
+			e.members = append(e.members, v.member(i, n, e.namesOf(n.Machine[i]).member))
 		}
 	}
 	s.Etcd.Members = model.Known(e.members, Now)
@@ -69,11 +87,19 @@ func (e *Buffer) Observation(v *View, n *Names) model.Observation {
 	return s
 }
 
-// inOrder returns the indices in the order of their values.
-func inOrder[T cmp.Ordered](value *[MaxServers]T) [MaxServers]int {
-	var out [MaxServers]int
+// places appends the indices of the servers.
+func (v *View) places(out []int) []int {
+	for i := range v.Servers {
+		if v.Servers[i].Exists() {
+			out = append(out, i)
+		}
+	}
+	return out
+}
+
+// inOrder sorts indices by their values.
+func inOrder[T cmp.Ordered](out []int, value *[MaxServers]T) []int {
 	for i := range out {
-		out[i] = i
 		for j := i; j > 0 && value[out[j]] < value[out[j-1]]; j-- {
 			out[j], out[j-1] = out[j-1], out[j]
 		}
@@ -110,7 +136,7 @@ func (v *View) version() string {
 
 // problems returns the one fault of the spec that a scale down can cause.
 func (v *View) problems() []string {
-	replaces := v.InPlace == Never || v.InPlace == Prefer && slices.ContainsFunc(v.Servers[:], func(s VisibleServer) bool { return s.Server().Has(Obstacle) })
+	replaces := v.InPlace == Never || (v.InPlace == Prefer && slices.ContainsFunc(v.Servers[:], func(s VisibleServer) bool { return s.Obstacle }))
 	if v.Surge == 0 && v.Replicas < 2 && replaces {
 		return []string{"maxSurge is 0 with one server"}
 	}
@@ -152,53 +178,56 @@ var (
 	peer            = []string{"https://192.0.2.10:2380"}
 )
 
-func (v *View) machine(i int, n *Names) model.Machine {
-	sight := v.Servers[i]
-	s := sight.Server()
-	m := model.Machine{
-		Name: n.Machine[i], UID: n.Machine[i], Created: Now.Add(-longAgo + time.Duration(n.Age[i])*time.Second), Version: serverVersion,
-		PreDrainHook: s.Has(PreDrainHook), PreTerminateHook: s.Has(PreTerminateHook),
-		Restored: s.Has(Restored), InfrastructureReady: s.Has(Provisioned), InfrastructureGone: model.Known(sight&hostDeleted != 0, Now),
-	}
-	if m.SeenFor, m.Paused = longAgo, s.Has(Paused); !s.Has(JoinTimedOut) && !s.Has(NodeRef) {
+// machine fills an empty Machine, which is too large to be copied for each decision.
+func (v *View) machine(m *model.Machine, i int, n *Names, node string) {
+	s := &v.Servers[i].Server
+	m.Name = n.Machine[i]
+	m.UID = m.Name
+	m.Created = Now.Add(-longAgo + time.Duration(n.Age[i])*time.Second)
+	m.Version = serverVersion
+	m.PreDrainHook = s.PreDrainHook
+	m.PreTerminateHook = s.PreTerminateHook
+	m.Restored = s.Restored
+	m.InfrastructureReady = s.Provisioned
+	m.InfrastructureGone = model.Known(s.Host == Deleted, Now)
+	if m.SeenFor, m.Paused = longAgo, s.Paused; !s.JoinTimedOut && !s.NodeRef {
 		m.Created, m.SeenFor = Now.Add(-momentAgo), model.FailureAfter // before, the planner only waits
 	}
-	if s.Has(UnreachableLong) && !v.WorkloadUnknown && (v.External || !v.EtcdUnknown) {
+	if s.UnreachableLong && !v.WorkloadUnknown && (v.External || !v.EtcdUnknown) {
 		m.UnreachableFor = longAgo
 	}
-	m.MemberForgotten = s.Has(Forgotten) && !v.WorkloadUnknown && !v.EtcdUnknown
-	if s.Has(Outdated) || v.VersionLowered {
+	m.MemberForgotten = s.Forgotten && !v.WorkloadUnknown && !v.EtcdUnknown
+	if s.Outdated || v.VersionLowered {
 		m.Outdated = outdatedVersion
 	}
-	m.Superseded, m.DrainSkipped, m.RestartDue = s.Has(Superseded), s.Has(DrainSkipped), s.Has(RestartDue)
-	if s.Has(ComponentFailed|NodeRef) && !v.WorkloadUnknown {
+	m.Superseded, m.DrainSkipped, m.RestartDue = s.Superseded, s.DrainSkipped, s.RestartDue
+	if s.ComponentFailed && s.NodeRef && !v.WorkloadUnknown {
 		m.Components = failedScheduler
 	}
-	if s&(ComponentFailed|Superseded) != 0 || v.Rotation.Started && s.Node() == Unknown && sight.Response() == Responds {
+	if s.ComponentFailed || s.Superseded || (v.Rotation.Started && s.Node == Unknown && s.Response == Responds) {
 		m.UnhealthyFor = longAgo
 	}
-	if s.Has(Marked) {
+	if s.Marked {
 		m.Unhealthy = failedCheck
 	}
-	if s.Has(ForeignHook) {
+	if s.ForeignHook {
 		m.ForeignPreTerminate = foreignHook
 	}
-	if s.Has(Provisioned) {
+	if s.Provisioned {
 		m.Addresses = address
 	}
-	if s.Machine() == Deleting {
-		m.Deleting, m.Phase = true, phases[s.Phase()]
+	if s.Machine == Deleting {
+		m.Deleting, m.Phase = true, phases[s.Phase]
 		m.DeletingSince = Now.Add(-longAgo + time.Duration(n.Age[i])*time.Second)
 		m.PhaseSince = m.DeletingSince
 	}
-	v.node(s, &m)
-	v.change(s, &m)
-	return m
+	v.node(s, m, node)
+	v.change(s, m)
 }
 
-func (v *View) node(s Server, m *model.Machine) {
-	if s.Has(NodeRef) || s.Node() != NoNode && !v.WorkloadUnknown {
-		m.NodeName = "node-" + m.Name
+func (v *View) node(s *Server, m *model.Machine, name string) {
+	if s.NodeRef || (s.Node != NoNode && !v.WorkloadUnknown) {
+		m.NodeName = name
 	}
 	m.NodeAbsent = !v.WorkloadUnknown && m.NodeName == ""
 	switch {
@@ -210,9 +239,9 @@ func (v *View) node(s Server, m *model.Machine) {
 		return
 	}
 	m.Node = model.Known(model.Node{
-		Exists: s.Node() != NoNode, Ready: readiness[s.Node()], ReadySince: Now.Add(-longAgo),
-		Excluded: s.Excluded() != Included, ExcludedFor: [...]time.Duration{Settled: longAgo}[s.Excluded()],
-		RemovalRequested: s.Removal() != NotRequested, RemovalRequestedFor: [...]time.Duration{RemovalTimeoutPassed: longAgo}[s.Removal()],
+		Exists: s.Node != NoNode, Ready: readiness[s.Node], ReadySince: Now.Add(-longAgo),
+		Excluded: s.Excluded != Included, ExcludedFor: [...]time.Duration{Settled: longAgo}[s.Excluded],
+		RemovalRequested: s.Removal != NotRequested, RemovalRequestedFor: [...]time.Duration{RemovalTimeoutPassed: longAgo}[s.Removal],
 	}, Now)
 }
 
@@ -220,14 +249,13 @@ func (v *View) node(s Server, m *model.Machine) {
 // always long ago, because the clock of the workload cluster may be wrong.
 var readiness = [...]model.ConditionStatus{NoNode: model.ConditionFalse, Ready: model.ConditionTrue, NotReady: model.ConditionFalse, Unknown: model.ConditionUnknown}
 
-func (v *View) member(i int, n *Names) model.Member {
-	sight := v.Servers[i]
-	s := sight.Server()
-	m := model.Member{ID: n.Member[i], PeerURLs: peer, Learner: s.Member() != Voter, Leader: s.Has(Leader)}
-	if s.Member() != Unstarted {
-		m.Name = "node-" + n.Machine[i] + "-0000000a"
+func (v *View) member(i int, n *Names, name string) model.Member {
+	s := &v.Servers[i].Server
+	m := model.Member{ID: n.Member[i], PeerURLs: peer, Learner: s.Member != Voter, Leader: s.Leader}
+	if s.Member != Unstarted {
+		m.Name = name
 	}
-	switch sight.Response() {
+	switch s.Response {
 	case Responds:
 		m.Answers = model.Known(true, Now)
 	case Fails:
@@ -238,13 +266,13 @@ func (v *View) member(i int, n *Names) model.Member {
 	m.HostDeletionPending = s.hostDeletionPending()
 	m.HostDeletionPending = m.HostDeletionPending && s.matched()
 	// The remains of a deleted Machine's Node are no Node.
-	if m.NodeReady = model.ConditionFalse; s.Node() != Unknown || s.Machine() != NoMachine {
-		m.NodeReady = readiness[s.Node()]
+	if m.NodeReady = model.ConditionFalse; s.Node != Unknown || s.Machine != NoMachine {
+		m.NodeReady = readiness[s.Node]
 	}
 	switch {
 	case s.matched():
 		m.Machine = n.Machine[i]
-	case s.Has(Unmatched):
+	case s.Unmatched:
 		m.UnmatchedFor = longAgo
 	}
 	return m

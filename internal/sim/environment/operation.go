@@ -51,9 +51,6 @@ type Operation struct {
 	CopyGone bool
 }
 
-// operationFlags are the flags of a Server that end with the operation.
-const operationFlags = Restored | FormerRestored | Ahead
-
 // behavior is what the model knows of one kind of operation. The functions take values:
 // a pointer would move every World of an exploration to the heap.
 type behavior struct {
@@ -133,7 +130,9 @@ func (w *World) normalizeOperation() {
 	}
 	w.Operation = Operation{}
 	for i := range w.Servers {
-		w.Servers[i].Clear(operationFlags)
+		w.Servers[i].Restored = false
+		w.Servers[i].FormerRestored = false
+		w.Servers[i].Ahead = false
 	}
 }
 

@@ -19,82 +19,86 @@ func (r Assumptions) Reduce(w *World) {
 	stays := staying > 0 && !w.WholeDeleted
 	for i := range w.Servers {
 		s := &w.Servers[i]
+		if !s.Exists() {
+			continue
+		}
 		if w.WholeDeleted {
 			s.forgetAllButMachine()
 		}
-		if s.Machine() == Staying && *s&(Marked|Superseded) == 0 && !w.Rotation.Started {
-			s.Clear(UnreachableLong) // without a request to replace the server, its silence has no effect
+		if s.Machine == Staying && !s.Marked && !s.Superseded && !w.Rotation.Started {
+			s.UnreachableLong = false // without a request to replace the server, its silence has no effect
 		}
-		if s.Machine() != Deleting {
+		if s.Machine != Deleting {
 			continue
 		}
 		if !s.Listed() {
 			s.forgetMemberless()
 		}
-		s.forgetLeaving(stays && s.Has(NodeRef), r.HooksGetLost)
+		s.forgetLeaving(stays && s.NodeRef, r.HooksGetLost)
 	}
 }
 
 // forgetAllButMachine is for the deletion of the whole control plane: only the
 // progress of the Machines has an effect.
 func (s *Server) forgetAllButMachine() {
-	if s.Machine() == NoMachine {
-		*s = 0
+	if s.Machine == NoMachine {
+		*s = Server{}
 		return
 	}
-	*s &= 3<<machineAt | 7<<phaseAt | bothHooks | ForeignHook | Paused
+	*s = Server{
+		Machine: s.Machine, Phase: s.Phase, Paused: s.Paused,
+		PreDrainHook: s.PreDrainHook, PreTerminateHook: s.PreTerminateHook, ForeignHook: s.ForeignHook,
+	}
 }
 
 // forgetLeaving is for a Machine that is being deleted. The argument drains is
 // true if the Machine controller drains the Node.
 func (s *Server) forgetLeaving(drains, hooksGetLost bool) {
-	s.Clear(Outdated) // the Machine is not replaced again
-	if s.Has(NodeRef) && s.Defect() == KubeletCrash && !s.mayStop() || s.Host() >= Failed {
-		s.setDefect(NoDefect) // the defect has had its effect
+	s.Outdated = false // the Machine is not replaced again
+	if (s.NodeRef && s.Defect == KubeletCrash && !s.mayStop()) || s.Host >= Failed {
+		s.Defect = NoDefect // the defect has had its effect
 	}
-	if s.Phase() == NotBegun && drains {
-		s.SetPhase(WaitingForPreDrain) // until then the planner waits
+	if s.Phase == NotBegun && drains {
+		s.Phase = WaitingForPreDrain // until then the planner waits
 	}
-	if s.Phase() == WaitingForPreTerminate && s.Has(PreDrainHook) && drains {
-		s.SetPhase(WaitingForPreDrain) // until then the planner waits
+	if s.Phase == WaitingForPreTerminate && s.PreDrainHook && drains {
+		s.Phase = WaitingForPreDrain // until then the planner waits
 	}
-	if s.Phase() == WaitingForPreDrain && s.Has(PreDrainHook) && !hooksGetLost {
-		s.Clear(DrainSkipped) // the release of the hook does the same
+	if s.Phase == WaitingForPreDrain && s.PreDrainHook && !hooksGetLost {
+		s.DrainSkipped = false // the release of the hook does the same
 	}
-	if s.Phase() == WaitingForPreDrain && *s&(PreDrainHook|DrainSkipped) == 0 && !hooksGetLost {
-		s.SetPhase(Draining) // no hook is left
+	if s.Phase == WaitingForPreDrain && !s.PreDrainHook && !s.DrainSkipped && !hooksGetLost {
+		s.Phase = Draining // no hook is left
 	}
-	if s.Excluded() == JustExcluded && (s.Phase() != WaitingForPreDrain || s.neverResponds() && s.Node() == Unknown) {
-		s.SetExcluded(Settled)
+	if s.Excluded == JustExcluded && (s.Phase != WaitingForPreDrain || (s.neverResponds() && s.Node == Unknown)) {
+		s.Excluded = Settled
 	}
 }
 
 // neverResponds reports whether the server's member has failed for good.
-func (s Server) neverResponds() bool {
-	return s.Host() == Failed || s.Host() == Deleted || s&(PodsStopped|EtcdFailed|KubeletFailed) != 0
+func (s *Server) neverResponds() bool {
+	return s.Host == Failed || s.Host == Deleted || s.PodsStopped || s.EtcdFailed || s.KubeletFailed
 }
 
 // forgetMemberless removes what has an effect only on a server with a member. A
 // server with a Node had a member before, and does not join again.
 func (s *Server) forgetMemberless() {
-	const hooks = PreTerminateHook | ForeignHook
-	released := s.Phase() == WaitingForPreTerminate && *s&hooks == 0 || s.Phase() >= DeletingHost
-	held := s.Phase() == WaitingForPreTerminate && *s&hooks != 0
+	released := s.released() || s.Phase >= DeletingHost
 	switch {
 	case released && !s.canStillJoin():
-		*s &= Provisioned | Paused
-		s.SetMachine(Deleting)
-		s.SetPhase(DeletingNode)
-		s.SetHost(Deleted)
-	case held && s.Has(NodeRef) && !s.Has(PreDrainHook):
-		*s &= hooks | Provisioned | NodeRef | Paused
-		s.SetMachine(Deleting)
-		s.SetPhase(WaitingForPreTerminate)
-		s.SetHost(Deleted)
-	case s.Has(NodeRef) && s.Host() != Deleted:
-		s.SetHost(Failed)
-		s.Clear(PodsStopped | KubeletFailed | EtcdFailed | Joined)
-		s.Clear(UnreachableLong)
+		*s = Server{Machine: Deleting, Phase: DeletingNode, Host: Deleted, Provisioned: s.Provisioned, Paused: s.Paused}
+	case s.held() && s.NodeRef && !s.PreDrainHook:
+		*s = Server{
+			Machine: Deleting, Phase: WaitingForPreTerminate, Host: Deleted, Provisioned: s.Provisioned, Paused: s.Paused,
+			PreTerminateHook: s.PreTerminateHook, ForeignHook: s.ForeignHook, NodeRef: true,
+		}
+	case s.NodeRef && s.Host != Deleted:
+		s.Host = Failed
+		s.PodsStopped = false
+		s.KubeletFailed = false
+		s.EtcdFailed = false
+		s.Joined = false
+		s.UnreachableLong = false
 	}
 }
 

@@ -9,9 +9,9 @@ func restoreSteps(out []Step, w World) []Step {
 	if w.External {
 		return out
 	}
-	if w.FaultsLeft[RestoreRequest] > 0 && (!o.active() || o.Stage == Started && !o.StorageAway) {
+	if w.FaultsLeft[RestoreRequest] > 0 && (!o.active() || (o.Stage == Started && !o.StorageAway)) {
 		out = add(out, UserRestores, -1)
-		if w.Initialized && (!o.active() && !w.Rotation.Started || w.survives()) {
+		if w.Initialized && ((!o.active() && !w.Rotation.Started) || w.survives()) {
 			out = add(out, UserRestoresMember, -1)
 		}
 	}
@@ -23,7 +23,7 @@ func restoreSteps(out []Step, w World) []Step {
 		out = stepsBeforeStart(out, &w)
 	case !o.CopyGone && w.FaultsLeft[CopyLoss] > 0:
 		out = add(out, CopyDisappears, -1)
-	case o.CopyGone && !o.StorageAway && w.restoredServer() == 0:
+	case o.CopyGone && !o.StorageAway && !w.restoredServer().Restored:
 		out = add(out, UserSupersedes, -1)
 	}
 	if o.StorageAway {
@@ -64,7 +64,7 @@ func stepsBeforeStart(out []Step, w *World) []Step {
 // survives reports whether a voter runs without quorum. Only then Drover copies the
 // data of a member.
 func (w *World) survives() bool {
-	_, n := w.voters(Server.runsEtcd)
+	_, n := w.runningVoters()
 	return n > 0 && !w.Quorum()
 }
 
@@ -108,14 +108,14 @@ func (w *World) withdrawRestore() {
 
 func (w *World) supersedesRestore() bool { return w.Operation.Supersedes && !w.Rotation.Started }
 
-// restoredServer returns the server that starts with the restored data, 0 for none.
+// restoredServer returns the server that starts with the restored data, the zero Server for none.
 func (w *World) restoredServer() Server {
-	for _, s := range w.Servers {
-		if s.Has(Restored) {
+	for _, s := range &w.Servers {
+		if s.Restored {
 			return s
 		}
 	}
-	return 0
+	return Server{}
 }
 
 // acceptsWrites reports whether etcd has quorum and a leader. During an election, no
@@ -129,7 +129,7 @@ func (w *World) survivors() Survivors {
 		return SurvivorsAgree
 	case w.acceptsWrites():
 		return SurvivorHasLeader
-	case slices.ContainsFunc(w.Servers[:], func(s Server) bool { return s.Has(Ahead) && s.healthyVoter() }):
+	case slices.ContainsFunc(w.Servers[:], func(s Server) bool { return s.Ahead && s.healthyVoter() }):
 		return SurvivorIsAhead
 	default:
 		return SurvivorsAgree
@@ -140,10 +140,10 @@ func (w *World) survivors() Survivors {
 // restored server has registered: that server needs quorum like any other.
 func restoreRecovers(w World) bool {
 	o := w.Operation
-	if o.Stage != Started && (!o.FromMember || o.Stage == Verified && w.survivors() == SurvivorsAgree) {
+	if o.Stage != Started && (!o.FromMember || (o.Stage == Verified && w.survivors() == SurvivorsAgree)) {
 		return true
 	}
-	return (o.Stage == Started || w.supersedesRestore()) && !w.restoredServer().Has(NodeRef)
+	return (o.Stage == Started || w.supersedesRestore()) && !w.restoredServer().NodeRef
 }
 
 // normalizeRestore marks the members that get newer data than the copy. It removes what has
@@ -158,12 +158,12 @@ func normalizeRestore(w World) World {
 	outruns := o.FromMember && o.Stage == Verified && w.acceptsWrites()
 	for i := range w.Servers {
 		switch s := &w.Servers[i]; {
-		case s.Machine() == NoMachine && (o.Stage == Started || w.supersedesRestore()):
-			*s = 0
+		case s.Machine == NoMachine && (o.Stage == Started || w.supersedesRestore()):
+			*s = Server{}
 		case !o.FromMember:
-			s.Clear(Ahead)
+			s.Ahead = false
 		case outruns && s.healthyVoter():
-			s.Set(Ahead)
+			s.Ahead = true
 		}
 	}
 	return w

@@ -27,9 +27,9 @@ func (w *World) startRestore() outcome {
 	}
 	out := outcome{done: true, breach: w.startBreach()}
 	for i := range w.Servers {
-		if s := &w.Servers[i]; s.Has(Restored) {
-			s.Clear(Restored)
-			s.Set(FormerRestored)
+		if s := &w.Servers[i]; s.Restored {
+			s.Restored = false
+			s.FormerRestored = true
 		}
 	}
 	w.Operation, w.VersionLowered = Operation{Kind: Restore, Stage: Started, FormerNodes: true}, false
@@ -41,12 +41,12 @@ func (w *World) startRestore() outcome {
 func (w *World) startBreach() string {
 	o := w.Operation
 	hasData := func(s Server) bool {
-		return s.Machine() != NoMachine && s.Host() != Deleted && (w.Initialized || s.Member() == Voter)
+		return s.Machine != NoMachine && s.Host != Deleted && (w.Initialized || s.Member == Voter)
 	}
 	switch {
 	case o.Stage != Verified:
 		return "I19: servers are deleted before the data are verified"
-	case slices.ContainsFunc(w.Servers[:], func(s Server) bool { return s.Has(Paused) }):
+	case slices.ContainsFunc(w.Servers[:], func(s Server) bool { return s.Paused }):
 		return "I23: a restore starts although a Machine can't be deleted"
 	case w.survivors() == SurvivorHasLeader:
 		return "I24: a member is restored although etcd has quorum"
@@ -54,7 +54,7 @@ func (w *World) startBreach() string {
 		return "I24: a member is restored although a running member has newer data"
 	case o.OtherCluster && !o.OtherClusterAccepted:
 		return "I20: the data of another cluster are restored without the consent of the user"
-	case !o.LossAccepted && (o.NewerSnapshot || o.Supersedes || !o.FromMember && slices.ContainsFunc(w.Servers[:], hasData)):
+	case !o.LossAccepted && (o.NewerSnapshot || o.Supersedes || (!o.FromMember && slices.ContainsFunc(w.Servers[:], hasData))):
 		return "I20: data are lost without the consent of the user"
 	default:
 		return ""
@@ -76,16 +76,16 @@ func (w *World) refuseRestore() outcome {
 // createRestored creates the server that starts with the restored data.
 func (w *World) createRestored() outcome {
 	out := outcome{done: true}
-	for _, s := range w.Servers {
-		if s != 0 {
+	for _, s := range &w.Servers {
+		if s.Exists() {
 			out.breach = "I21: two servers start a cluster of the same name"
 		}
 	}
 	if w.Operation.Stage != Started || w.Operation.CopyGone {
 		out.breach = "I19: a server starts with data that are not verified"
 	}
-	s := PreDrainHook | PreTerminateHook | Restored
-	s.SetMachine(Staying)
+	s := newServer()
+	s.Restored = true
 	w.Servers[max(0, w.FreePlace())] = s
 	return out
 }
@@ -93,18 +93,19 @@ func (w *World) createRestored() outcome {
 // deleteInRestore deletes a Machine during a restore.
 func (w *World) deleteInRestore(s *Server) outcome {
 	out := outcome{done: true}
-	if s.Has(Restored|NodeRef) && s.runsEtcd() && w.Initialized {
+	if s.Restored && s.NodeRef && s.runsEtcd() && w.Initialized {
 		out.breach = "I20: the server with the restored data is deleted"
 	}
-	s.SetMachine(Deleting)
+	s.Machine = Deleting
 	return out
 }
 
 // releaseInRestore releases a Machine without a drain. Drover excludes the drain
 // in the same request.
 func (s *Server) releaseInRestore() outcome {
-	s.Clear(bothHooks)
-	s.Set(DrainSkipped)
+	s.PreDrainHook = false
+	s.PreTerminateHook = false
+	s.DrainSkipped = true
 	return outcome{done: true}
 }
 
@@ -118,7 +119,7 @@ func (w *World) deleteFormerNodes() outcome {
 
 func (w *World) completeRestore() outcome {
 	out := outcome{done: true}
-	if s := w.restoredServer(); s.Member() != Voter || w.Operation.FormerNodes {
+	if s := w.restoredServer(); s.Member != Voter || w.Operation.FormerNodes {
 		out.breach = "I3: a restore ends before the cluster is complete"
 	}
 	w.Operation = Operation{}

@@ -20,7 +20,7 @@ func lookAtRestore(w World, v View) View {
 	if w.Operation.Supersedes {
 		v.Operation.FormerNodes, v.Operation.CopyGone = false, false
 		for i := range v.Servers {
-			v.Servers[i] &^= VisibleServer(Restored)
+			v.Servers[i].Restored = false
 		}
 	}
 	return v

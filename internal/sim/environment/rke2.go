@@ -4,13 +4,13 @@ package environment
 // the kubelet for one server.
 func hostSteps(out []Step, w *World, n int8, quorum bool) []Step {
 	s := w.Servers[n]
-	if s.Machine() != NoMachine && s.Phase() < DeletingHost && !s.Has(Provisioned) {
+	if s.Machine != NoMachine && s.Phase < DeletingHost && !s.Provisioned {
 		out = provisionSteps(out, s, n)
 	}
 	if w.External {
 		return datastoreSteps(out, w, n)
 	}
-	if s.Host() == Up {
+	if s.Host == Up {
 		out = joinSteps(out, w, n, quorum)
 	}
 	if quorum {
@@ -27,22 +27,22 @@ func hostSteps(out []Step, w *World, n int8, quorum bool) []Step {
 // hosts as replicas and surge.
 func (w *World) awaitsFreeHost(s Server) bool {
 	free := int(w.Replicas + w.Surge)
-	for _, other := range w.Servers {
-		if other.Host() != Unprovisioned && other.Host() != Deleted {
+	for _, other := range &w.Servers {
+		if other.Host != Unprovisioned && other.Host != Deleted {
 			free--
 		}
 	}
-	return s.Host() == Unprovisioned && free <= 0
+	return s.Host == Unprovisioned && free <= 0
 }
 
 // provisionSteps starts a host and reports it, usually in one step. A host that
 // is still being created when its Machine is released is not reported any more.
 func provisionSteps(out []Step, s Server, n int8) []Step {
-	released := s.Machine() == Deleting && s.Phase() == WaitingForPreTerminate && s&(PreTerminateHook|ForeignHook) == 0
+	released := s.Machine == Deleting && s.released()
 	switch {
-	case released || s.Host() == Deleted:
+	case released || s.Host == Deleted:
 		return out
-	case s.Host() == Unprovisioned:
+	case s.Host == Unprovisioned:
 		return add(out, HostProvisioned, n)
 	default:
 		return add(out, HostReported, n)
@@ -55,25 +55,25 @@ func provisionSteps(out []Step, s Server, n int8) []Step {
 // registers the Node.
 func joinSteps(out []Step, w *World, n int8, quorum bool) []Step {
 	s := w.Servers[n]
-	switch s.Member() {
+	switch s.Member {
 	case NoMember:
-		if s&(Joined|PodsStopped|JoinTimedOut) != 0 || s.Defect() == NoJoin {
+		if s.Joined || s.PodsStopped || s.JoinTimedOut || s.Defect == NoJoin {
 			return out
 		}
-		if s&(Restored|FormerRestored) != 0 {
+		if s.Restored || s.FormerRestored {
 			if !w.Operation.StorageAway && !w.Operation.CopyGone {
 				out = add(out, StartsCluster, n)
 			}
 			return out
 		}
-		if all, _ := w.voters(Server.runsEtcd); all == 0 && !w.Initialized {
+		if all, _ := w.runningVoters(); all == 0 && !w.Initialized {
 			return add(out, StartsCluster, n)
 		}
 		if w.canJoin() && w.Leader() >= 0 && w.acceptsToken(s) {
 			return add(out, BecomesLearner, n)
 		}
 	case Unstarted:
-		if s.Defect() != NoEtcd {
+		if s.Defect != NoEtcd {
 			return add(out, MemberStarts, n)
 		}
 	case Learner:
@@ -82,7 +82,7 @@ func joinSteps(out []Step, w *World, n int8, quorum bool) []Step {
 		}
 	case Voter:
 		// A Node counts as soon as it can be matched to a Machine.
-		if s.Has(Provisioned) && w.canRegister(s) {
+		if s.Provisioned && w.canRegister(s) {
 			return add(out, NodeRegisters, n)
 		}
 	}
@@ -94,7 +94,7 @@ func joinSteps(out []Step, w *World, n int8, quorum bool) []Step {
 // removes the member, in either order.
 func removalSteps(out []Step, w *World, n int8) []Step {
 	s := w.Servers[n]
-	if stalled := s.Member() == Unstarted || s.Member() == Learner; stalled && s.Host() != Up && w.Leader() >= 0 {
+	if stalled := s.Member == Unstarted || s.Member == Learner; stalled && s.Host != Up && w.Leader() >= 0 {
 		out = add(out, StalledLearnerEvicted, n)
 	}
 	if s.nodeTerminating() {
@@ -106,7 +106,7 @@ func removalSteps(out []Step, w *World, n int8) []Step {
 	if !w.RemovalsIgnored && w.Leader() >= 0 && w.canRemove(int(n)) && w.otherHealthyVoter(int(n)) {
 		out = add(out, RKE2RemovesMember, n)
 	}
-	if s.Host() == Up && s.healthyVoter() {
+	if s.Host == Up && s.healthyVoter() {
 		out = add(out, StaticPodsStop, n)
 	}
 	return out
@@ -115,7 +115,7 @@ func removalSteps(out []Step, w *World, n int8) []Step {
 // otherHealthyVoter reports whether another server can run RKE2's removal
 // controller.
 func (w *World) otherHealthyVoter(n int) bool {
-	for i, s := range w.Servers {
+	for i, s := range &w.Servers {
 		if i != n && s.healthyVoter() {
 			return true
 		}
@@ -127,9 +127,9 @@ func (w *World) otherHealthyVoter(n int) bool {
 func nodeSteps(out []Step, w *World, n int8) []Step {
 	s := w.Servers[n]
 	switch works := w.kubeletHealthy(s); {
-	case (s.Node() == Ready || s.Node() == NotReady) && !works:
+	case (s.Node == Ready || s.Node == NotReady) && !works:
 		return add(out, NodeTurnsUnknown, n)
-	case (s.Node() == NotReady || s.Node() == Unknown) && works:
+	case (s.Node == NotReady || s.Node == Unknown) && works:
 		return add(out, NodeTurnsReady, n)
 	}
 	return out
@@ -137,47 +137,48 @@ func nodeSteps(out []Step, w *World, n int8) []Step {
 
 // canRegister reports whether the kubelet can register the Node.
 func (w *World) canRegister(s Server) bool {
-	if s.Node() != NoNode || s.Has(NodeRef) || s.Defect() != NoDefect && s.Defect() <= NoAPIServer {
+	if s.Node != NoNode || s.NodeRef || (s.Defect != NoDefect && s.Defect <= NoAPIServer) {
 		return false
 	}
 	if w.External {
-		return s.Host() == Up && s&(Joined|PodsStopped|JoinTimedOut|KubeletFailed) == 0 && (!w.Quorum() || w.acceptsToken(s))
+		return s.Host == Up && !s.Joined && !s.PodsStopped && !s.JoinTimedOut && !s.KubeletFailed && (!w.Quorum() || w.acceptsToken(s))
 	}
-	return s.Member() == Voter && w.kubeletHealthy(s)
+	return s.Member == Voter && w.kubeletHealthy(s)
 }
 
 // register creates the Node. The Machine controller finds the Node later.
 func (w *World) register(s *Server) {
-	s.SetNode(Ready)
+	s.Node = Ready
 	s.showDefect()
 	if w.External {
-		s.SetMember(Voter)
-		s.Set(Joined)
+		s.Member = Voter
+		s.Joined = true
 	}
 }
 
 func (w *World) applyJoin(st Step, s *Server) {
 	switch st.Kind {
 	case HostProvisioned:
-		s.SetHost(Up)
-		s.Set(Provisioned)
+		s.Host = Up
+		s.Provisioned = true
 	case HostReported:
-		s.Set(Provisioned)
+		s.Provisioned = true
 	case StartsCluster:
-		s.SetMember(Voter)
-		s.Set(Joined | Leader)
+		s.Member = Voter
+		s.Joined = true
+		s.Leader = true
 	case BecomesLearner:
-		s.SetMember(Unstarted)
-		s.Set(Joined)
+		s.Member = Unstarted
+		s.Joined = true
 	case MemberStarts:
-		s.SetMember(Learner)
+		s.Member = Learner
 	case MemberPromoted:
-		s.SetMember(Voter)
+		s.Member = Voter
 	case StalledLearnerEvicted:
-		s.SetMember(NoMember)
+		s.Member = NoMember
 	case NodeRegisters:
 		w.register(s)
-		s.Set(NodeRef)
+		s.NodeRef = true
 	case APIResponds:
 		w.Initialized = true
 	default:

@@ -32,8 +32,8 @@ func (w *World) normalizeSnapshot() {
 	if w.RolloutSnapshot == NotRequired {
 		return
 	}
-	for _, s := range w.Servers {
-		if s.Machine() == Staying && s.Has(Outdated) {
+	for _, s := range &w.Servers {
+		if s.Machine == Staying && s.Outdated {
 			return
 		}
 	}
@@ -41,14 +41,14 @@ func (w *World) normalizeSnapshot() {
 }
 
 // snapshotBreach checks I22: no server is replaced for a change before the required
-// snapshot is available. The argument is the server that is deleted, 0 for the creation
+// snapshot is available. The argument is the server that is deleted, the zero Server for the creation
 // of a server.
 func (w *World) snapshotBreach(deleted Server) string {
 	all, staying := w.machines()
-	if w.RolloutSnapshot != SnapshotMissing && w.RolloutSnapshot != SnapshotRequested || w.WholeDeleted || all != staying || staying != int(w.Replicas) {
+	if (w.RolloutSnapshot != SnapshotMissing && w.RolloutSnapshot != SnapshotRequested) || w.WholeDeleted || all != staying || staying != int(w.Replicas) {
 		return "" // the server is missing, surplus or a rescue
 	}
-	if deleted != 0 && (!w.kubeletHealthy(deleted) || !w.looksHealthy(deleted) || deleted.Node() != Ready || deleted.Has(Marked)) {
+	if deleted.Exists() && (!w.kubeletHealthy(deleted) || !w.looksHealthy(deleted) || deleted.Node != Ready || deleted.Marked) {
 		return ""
 	}
 	return "I22: a server is replaced before the snapshot is available"

@@ -117,28 +117,8 @@ type Rotation struct {
 	NewKeyInUse bool
 }
 
-// Flags of a Server during a rotation.
-const (
-	// RestartDue: the server has to restart in this round. A Record of such a server is
-	// that restart, unless the Record is Undesired.
-	RestartDue Server = 1 << (58 + iota)
-	// Called: the server got the last call of this round.
-	Called
-	// HasNewToken: RKE2 finds the new token on the host when RKE2 starts.
-	HasNewToken
-
-	// generationAt is the position of the Generation, which a VisibleServer does not have.
-	generationAt  = responseAt
-	rotationFlags = RestartDue | Called | HasNewToken | 3<<generationAt
-)
-
-// Generation returns what RKE2 has in memory. RKE2 reads the datastore only at its start.
-func (s Server) Generation() Generation { return Generation(s >> generationAt & 3) }
-
-func (s *Server) setGeneration(g Generation) { *s = *s&^(3<<generationAt) | Server(g)<<generationAt }
-
 // restartsForRotation reports whether a Record of the server leaves the spec of the Machine as it is.
-func (s Server) restartsForRotation() bool { return s&(RestartDue|Undesired) == RestartDue }
+func (s *Server) restartsForRotation() bool { return s.RestartDue && !s.Undesired }
 
 func (r Rotation) active() bool { return r.Step != StepPending && r.Step != StepUnrequested }
 
@@ -162,13 +142,13 @@ func (r Rotation) after() Generation {
 
 // readsSecrets reports whether the API server of a host has every key that is in use.
 func (w *World) readsSecrets(s Server) bool {
-	r, g := w.Rotation, s.Generation()
-	return !r.ofKeys() || (g > Former || !r.NewKeyInUse) && (g < Rotated || r.Stored == Rotated)
+	r, g := w.Rotation, s.Generation
+	return !r.ofKeys() || ((g > Former || !r.NewKeyInUse) && (g < Rotated || r.Stored == Rotated))
 }
 
 // opensDatastore reports whether RKE2 can start with the tokens on its host.
 func (w *World) opensDatastore(s Server) bool {
-	return w.Rotation.Subject != Token || w.Rotation.Stored == Former || s.Has(HasNewToken)
+	return w.Rotation.Subject != Token || w.Rotation.Stored == Former || s.HasNewToken
 }
 
 // acceptsToken reports whether a running server accepts the token of a server that joins.
@@ -176,14 +156,14 @@ func (w *World) acceptsToken(joiner Server) bool {
 	if w.Rotation.Subject != Token {
 		return true
 	}
-	_, n := w.voters(func(s Server) bool { return s.runsEtcd() && s.Generation() == Rotated == joiner.Has(HasNewToken) })
+	_, n := w.voters(func(s Server) bool { return s.runsEtcd() && s.Generation == Rotated == joiner.HasNewToken })
 	return n > 0
 }
 
 // load lets RKE2 on a host read the datastore. Certificates change only by a task.
 func (w *World) load(s *Server) {
 	if w.Rotation.Subject != Certificates {
-		s.setGeneration(w.Rotation.Stored)
+		s.Generation = w.Rotation.Stored
 	}
 }
 
@@ -193,11 +173,13 @@ func (w *World) followRotation(k Kind, s *Server) {
 	switch {
 	case !r.active():
 	case k == BecomesLearner, k == NodeRegisters && w.External, k == NodeFound && w.External:
-		s.setGeneration(r.Stored)
+		s.Generation = r.Stored
 	case k == ChangePrepared:
-		flag(s, HasNewToken, r.Subject == Token && s.restartsForRotation())
+		if r.Subject == Token && s.restartsForRotation() {
+			s.HasNewToken = true
+		}
 	case k == ServerStarts:
-		s.setGeneration(r.Stored)
+		s.Generation = r.Stored
 	}
 }
 
@@ -206,8 +188,13 @@ func (w *World) endRotation() {
 	w.Rotation = Rotation{}
 	for i := range w.Servers {
 		s := &w.Servers[i]
-		flag(s, Undesired, s.Has(RestartDue) && s.Record() != NoRecord)
-		s.Clear(rotationFlags)
+		if s.RestartDue && s.Record != NoRecord {
+			s.Undesired = true
+		}
+		s.RestartDue = false
+		s.Called = false
+		s.HasNewToken = false
+		s.Generation = Former
 	}
 }
 
@@ -223,14 +210,14 @@ func (w *World) yieldToRestore() {
 	}
 }
 
-// called returns the server that got the last call, 0 for none.
+// called returns the server that got the last call, the zero Server for none.
 func (w *World) called() Server {
 	for _, s := range &w.Servers {
-		if s.Has(Called) {
+		if s.Called {
 			return s
 		}
 	}
-	return 0
+	return Server{}
 }
 
 func (w *World) normalizeRotation() {
@@ -247,12 +234,12 @@ func (w *World) normalizeRotation() {
 	}
 	for i := range w.Servers {
 		s := &w.Servers[i]
-		r.NewKeyInUse = r.NewKeyInUse || r.ofKeys() && s.Generation() >= KeyUsed
-		if s.Host() >= Failed {
-			s.Clear(HasNewToken)
+		r.NewKeyInUse = r.NewKeyInUse || (r.ofKeys() && s.Generation >= KeyUsed)
+		if s.Host >= Failed {
+			s.HasNewToken = false
 		}
 		if r.Call == NotCalled || r.Call == CallIsDone {
-			s.Clear(Called)
+			s.Called = false
 		}
 	}
 }

@@ -48,16 +48,18 @@ func (w *World) advance(step RotationStep, round uint8) {
 	if step == StepRestart {
 		r.Stored, r.Call = r.after(), NotCalled // certificates have no call, and a replay does not follow calls
 	}
-	if step == StepCall && r.Subject == AESKeys && r.Call == CallIsBroken && w.called().Machine() == NoMachine {
+	if step == StepCall && r.Subject == AESKeys && r.Call == CallIsBroken && w.called().Machine == NoMachine {
 		r.Call = CallHasFailed // the key file has left with its server
 	}
 	for i := range w.Servers {
 		switch s := &w.Servers[i]; {
-		case begins && s.Machine() != NoMachine:
-			flag(s, Undesired, s.Record() != NoRecord)
-			s.Set(RestartDue)
+		case begins && s.Machine != NoMachine:
+			if s.Record != NoRecord {
+				s.Undesired = true
+			}
+			s.RestartDue = true
 		case step == StepWorkers:
-			s.Clear(RestartDue)
+			s.RestartDue = false
 		}
 	}
 }
@@ -69,19 +71,23 @@ func (w *World) call(on int) {
 	r.Call = CallRuns
 	for i := range w.Servers {
 		s := &w.Servers[i]
-		s.Clear(Called)
-		if r.ofKeys() && s.Node() != NoNode && s.Machine() != NoMachine && !s.runsEtcd() && s.Generation() != w.Servers[on].Generation() {
+		s.Called = false
+		if r.ofKeys() && s.Node != NoNode && s.Machine != NoMachine && !s.runsEtcd() && s.Generation != w.Servers[on].Generation {
 			r.Call = CallHasFailed
 		}
 	}
-	w.Servers[on].Set(Called)
+	w.Servers[on].Called = true
 }
 
 // joinRotation marks a new server. Its bootstrap data have the new token from the step Restart on.
 func (w *World) joinRotation(s *Server) {
 	r := w.Rotation
-	flag(s, RestartDue, r.Step == StepPrepare || r.Step == StepCall)
-	flag(s, HasNewToken, r.Subject == Token && (r.Step == StepRestart || r.Step == StepWorkers))
+	if r.Step == StepPrepare || r.Step == StepCall {
+		s.RestartDue = true
+	}
+	if r.Subject == Token && (r.Step == StepRestart || r.Step == StepWorkers) {
+		s.HasNewToken = true
+	}
 }
 
 // The breaches that more than one check finds.
@@ -107,11 +113,11 @@ func (w *World) rotationBreach(c Choice, on int) string {
 			return criticalJoin
 		}
 	case Delete, ReleasePreDrain, RequestRemoval, RemoveMember, ReleasePreTerminate:
-		if r.ofKeys() && w.Servers[on].Generation() > r.Stored {
+		if r.ofKeys() && w.Servers[on].Generation > r.Stored {
 			return "I33: the only server with the new key is removed"
 		}
 	case PrepareChange:
-		if r.active() && !w.Servers[on].Has(RestartDue) {
+		if r.active() && !w.Servers[on].RestartDue {
 			return "I35: a change in place begins during a rotation"
 		}
 	case AdvanceRotation:
@@ -134,14 +140,14 @@ func (w *World) rotationBreach(c Choice, on int) string {
 }
 
 // mayRun reports whether RKE2 has started on a server, and may answer now or later.
-func mayRun(s Server) bool { return s.Has(Joined) && s.Listed() && !s.Has(PodsStopped) }
+func mayRun(s Server) bool { return s.Joined && s.Listed() && !s.PodsStopped }
 
-func isNotRotated(s Server) bool { return mayRun(s) && s.Generation() != Rotated }
+func isNotRotated(s Server) bool { return mayRun(s) && s.Generation != Rotated }
 
 // lagsBehind reports whether a working server would give a joining server a key or token that no longer works.
 func (w *World) lagsBehind(s Server) bool {
 	r := w.Rotation
-	return (r.Subject == Token || r.Subject == SecretboxKeys) && r.Stored == Rotated && isNotRotated(s) && w.kubeletHealthy(s) && s.Node() == Ready && s.remains()
+	return (r.Subject == Token || r.Subject == SecretboxKeys) && r.Stored == Rotated && isNotRotated(s) && w.kubeletHealthy(s) && s.Node == Ready && s.remains()
 }
 
 func (w *World) advanceBreach(step RotationStep, round uint8) string {
@@ -151,7 +157,7 @@ func (w *World) advanceBreach(step RotationStep, round uint8) string {
 		return impossibleStart
 	case step > StepPrepare && !r.Started && r.Snapshot != NotRequired && r.Snapshot != SnapshotAvailable:
 		return "I35: a rotation starts before the snapshot is available"
-	case step > StepPrepare && !r.Started && slices.ContainsFunc(w.Servers[:], func(s Server) bool { return s.Machine() == Staying && s.Record() != Prepared }):
+	case step > StepPrepare && !r.Started && slices.ContainsFunc(w.Servers[:], func(s Server) bool { return s.Machine == Staying && s.Record != Prepared }):
 		return "I35: a rotation starts before all hosts are prepared"
 	case step == StepRestart && r.Subject != Certificates && r.Stored != r.after():
 		return "I34: servers restart before the call has taken effect"
@@ -170,7 +176,7 @@ func (w *World) callBreach() string {
 		return earlyChange
 	case r.Impossible:
 		return impossibleStart
-	case r.ofKeys() && (r.Stored != r.before() || r.Call != NotCalled && r.Call != CallHasFailed):
+	case r.ofKeys() && (r.Stored != r.before() || (r.Call != NotCalled && r.Call != CallHasFailed)):
 		return "I34: a call takes effect twice"
 	case r.Subject == SecretboxKeys && all > 1 && !r.OutageAccepted:
 		return noConsent
@@ -197,7 +203,7 @@ func (w *World) rotationGateBreach(s Server) string {
 	switch {
 	case w.Rotation.Step != StepRestart:
 		return earlyChange
-	case s.Has(Undesired) || s.Record() == Preparing || s.Record() == PrepareBlocked:
+	case s.Undesired || s.Record == Preparing || s.Record == PrepareBlocked:
 		return unprepared
 	default:
 		return ""
@@ -214,13 +220,13 @@ func (w *World) rotationStepBreach(st Step, after *World) string {
 		return ""
 	}
 	s := w.Servers[max(st.Server, 0)]
-	joins := st.Kind == BecomesLearner || st.Kind == NodeRegisters && w.External
+	joins := st.Kind == BecomesLearner || (st.Kind == NodeRegisters && w.External)
 	switch {
 	case joins && r.Step == StepCall:
 		return criticalJoin
 	case joins && !w.opensDatastore(s):
 		return "I32: a server joins with a token that does not open the datastore"
-	case r.Subject == AESKeys && r.Stored == Rotated && slices.ContainsFunc(after.Servers[:], func(s Server) bool { return mayRun(s) && s.Generation() < KeyUsed }):
+	case r.Subject == AESKeys && r.Stored == Rotated && slices.ContainsFunc(after.Servers[:], func(s Server) bool { return mayRun(s) && s.Generation < KeyUsed }):
 		return "I33: a key is removed while a server writes with that key"
 	default:
 		return cmp.Or(after.secretsBreach(), after.rebootBreach())

@@ -20,13 +20,13 @@ func (r Assumptions) rotationSteps(out []Step, w *World) []Step {
 	}
 	out = workerSteps(callSteps(out, w), w)
 	for i, s := range &w.Servers {
-		if s.Host() == Unresponsive && o.Started && o.Subject != Certificates && s.Has(Joined) {
+		if s.Host == Unresponsive && o.Started && o.Subject != Certificates && s.Joined {
 			out = add(out, HostReboots, int8(i))
 		}
-		if o.Step == StepRestart && s.Has(RestartDue) && s.healthyVoter() && s.Has(KubeletFailed) {
+		if o.Step == StepRestart && s.RestartDue && s.healthyVoter() && s.KubeletFailed {
 			out = add(out, UserRestartsServer, int8(i))
 		}
-		if o.Subject == AESKeys && o.Call == CallIsBroken && s.Has(Called) && s.Machine() == Staying {
+		if o.Subject == AESKeys && o.Call == CallIsBroken && s.Called && s.Machine == Staying {
 			out = add(out, UserDeletesCalled, int8(i))
 		}
 	}
@@ -51,14 +51,14 @@ func callSteps(out []Step, w *World) []Step {
 	if o.Call != CallRuns && o.Call != CallWrites {
 		return out
 	}
-	encrypts := o.Call == CallWrites || o.Subject == AESKeys && o.after() == Rotated
+	encrypts := o.Call == CallWrites || (o.Subject == AESKeys && o.after() == Rotated)
 	works := s.healthyVoter() && w.Quorum()
 	switch {
 	case works && o.Subject == SecretboxKeys && o.Call == CallRuns:
 		out = add(out, CallBegins, -1)
 	case works:
 		out = add(out, CallEnds, -1)
-	case encrypts && s.Host() > Up && s.Listed(), encrypts && s.healthyVoter():
+	case encrypts && s.Host > Up && s.Listed(), encrypts && s.healthyVoter():
 		return out // the Node shows the call as running
 	case encrypts, o.Subject == SecretboxKeys:
 		return add(out, CallBreaksOff, -1)
@@ -119,7 +119,7 @@ func (w *World) applyRotation(st Step) {
 	case CallStopsHalfway:
 		r.Call = CallIsBroken
 	case UserDeletesCalled:
-		w.Servers[st.Server].SetMachine(Deleting)
+		w.Servers[st.Server].Machine = Deleting
 	case RotationTurnsImpossible:
 		r.Impossible = true
 	case HostReboots:
@@ -139,8 +139,8 @@ func (w *World) applyRotation(st Step) {
 // setCalled changes the key file of the called server, which its API server reads again. The token in memory stays.
 func (w *World) setCalled(g Generation) {
 	for i := range w.Servers {
-		if s := &w.Servers[i]; s.Has(Called) {
-			s.setGeneration(g)
+		if s := &w.Servers[i]; s.Called {
+			s.Generation = g
 		}
 	}
 }
@@ -158,17 +158,17 @@ func (r *Rotation) breakOff() {
 // restartByHand also starts the kubelet.
 func (w *World) restartByHand(s *Server) {
 	w.load(s)
-	s.Clear(KubeletFailed)
+	s.KubeletFailed = false
 }
 
 // reboot starts a host again. RKE2 does not start with a key file that is newer than the datastore.
 func (w *World) reboot(s *Server) {
-	s.SetHost(Up)
-	if s.Has(Called) {
+	s.Host = Up
+	if s.Called {
 		w.Rotation.breakOff()
 	}
-	if w.Rotation.ofKeys() && s.Generation() > w.Rotation.Stored {
-		s.Set(PodsStopped)
+	if w.Rotation.ofKeys() && s.Generation > w.Rotation.Stored {
+		s.PodsStopped = true
 		return
 	}
 	w.load(s)

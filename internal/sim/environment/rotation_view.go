@@ -31,15 +31,17 @@ func (w *World) lookAtRotation(v *View) {
 		return
 	}
 	r.Stored, r.NewKeyInUse = Former, false
-	var hidden Server
-	if r.Step != StepCall {
-		r.Call, hidden = NotCalled, Called
+	hidden := w.Operation.active() || r.Step == StepUnrequested
+	if hidden {
+		r = Rotation{}
 	}
-	if w.Operation.active() || r.Step == StepUnrequested {
-		r, hidden = Rotation{}, RestartDue|Called
+	if r.Step != StepCall {
+		r.Call = NotCalled
 	}
 	for i := range v.Servers {
-		v.Servers[i] &^= VisibleServer(hidden)
+		s := &v.Servers[i]
+		s.Called = s.Called && r.Step == StepCall
+		s.RestartDue = s.RestartDue && !hidden
 	}
 	v.Rotation = r
 }
@@ -85,7 +87,7 @@ func (v *View) attempt(n *Names) model.CallAttempt {
 	if a.State == model.CallRunning {
 		a.For = momentAgo
 	}
-	if i := slices.IndexFunc(v.Servers[:], func(s VisibleServer) bool { return s.Server().Has(Called) }); i >= 0 {
+	if i := slices.IndexFunc(v.Servers[:], func(s VisibleServer) bool { return s.Called }); i >= 0 {
 		a.Machine = n.Machine[i]
 	} else if r.Call != NotCalled {
 		a.Machine = "gone"
@@ -143,13 +145,16 @@ func (w *World) AssumeRotation(r Rotation) {
 	}
 	for i := range w.Servers {
 		s := &w.Servers[i]
-		if *s == 0 {
+		if !s.Exists() {
 			continue
 		}
-		if s.setGeneration(w.Rotation.Stored); s.Has(RestartDue) && s.Task() < TaskChecking {
-			s.setGeneration(r.before())
+		s.Generation = w.Rotation.Stored
+		if s.RestartDue && s.Task < TaskChecking {
+			s.Generation = r.before()
 		}
-		flag(s, HasNewToken, r.Subject == Token && (r.Started || s.Record() == Prepared))
+		if r.Subject == Token && (r.Started || s.Record == Prepared) {
+			s.HasNewToken = true
+		}
 	}
 }
 
@@ -193,7 +198,7 @@ func AdviceOf(d *model.Decision, v *View) Advice {
 	for _, w := range d.Waits {
 		for i, way := range waysOut {
 			unblocks := slices.ContainsFunc(w.Blockers, func(b model.Blocker) bool { return strings.Contains(b.Unblock, way.words) })
-			if w.NeedsOperator && (unblocks || way.step == UserDeletesCalled && strings.Contains(w.Message, way.words)) {
+			if w.NeedsOperator && (unblocks || (way.step == UserDeletesCalled && strings.Contains(w.Message, way.words))) {
 				out |= 1 << i
 			}
 		}

@@ -1,92 +1,107 @@
 package environment
 
-// Server is one server with its Machine, host, Node and etcd member. A Server
-// is packed into one word, because an exploration holds millions of them. The
-// zero Server does not exist. A server without a Machine exists as long as a
-// member remains.
-type Server uint64
+// Server is one server with its Machine, host, Node and etcd member. The zero
+// Server does not exist. A server without a Machine exists as long as a member
+// remains.
+type Server struct {
+	Machine MachineState
+	Phase   Phase
+	Host    HostState
+	Node    NodeState
+	// HoldsAddress: the server's kube-vip holds the Lease for the virtual IP.
+	HoldsAddress bool
+	Excluded     Exclusion
+	Removal      RemovalState
+	Member       MemberState
+	// Response is set only in a VisibleServer. In a World, the other fields decide the response.
+	Response Response
+	// Generation is what RKE2 has in memory. RKE2 reads the datastore only at its start.
+	Generation Generation
 
-// Flags of a Server.
-const (
 	// PreDrainHook and PreTerminateHook: Drover's hooks are set on the Machine.
-	PreDrainHook Server = 1 << (flagsAt + iota)
-	PreTerminateHook
+	PreDrainHook     bool
+	PreTerminateHook bool
 	// ForeignHook: a pre-terminate hook of another owner is set on the Machine.
-	ForeignHook
+	ForeignHook bool
 	// Outdated: the Machine differs from the spec.
-	Outdated
+	Outdated bool
 	// Provisioned: the infrastructure provider reports the host.
-	Provisioned
+	Provisioned bool
 	// NodeRef: status.nodeRef of the Machine is set.
-	NodeRef
+	NodeRef bool
 	// Paused: no controller may change the Machine.
-	Paused
+	Paused bool
 	// Marked: a MachineHealthCheck requests a replacement.
-	Marked
+	Marked bool
 	// DrainSkipped: the deletion has reached the pre-terminate hook without a
 	// complete drain. The Machine controller does not drain until Drover releases
 	// the pre-drain hook.
-	DrainSkipped
+	DrainSkipped bool
 	// JoinTimedOut: model.JoinTime has passed, and the server has not joined.
-	JoinTimedOut
+	JoinTimedOut bool
 	// Joined: the server had an etcd member. RKE2 never joins a second time.
-	Joined
+	Joined bool
 	// PodsStopped: RKE2 has stopped the static pods, including etcd and the API
 	// server.
-	PodsStopped
+	PodsStopped bool
 	// KubeletFailed: the kubelet has failed for good, and the host runs.
-	KubeletFailed
+	KubeletFailed bool
 	// EtcdFailed: etcd does not start any more, and the host runs.
-	EtcdFailed
+	EtcdFailed bool
 	// Terminating: a user has deleted the Node, which remains until RKE2 has
 	// removed the member.
-	Terminating
+	Terminating bool
 	// Leader: the member is the leader.
-	Leader
+	Leader bool
 	// UnreachableLong: Drover has observed for model.FailureAfter that the
 	// server is unreachable.
-	UnreachableLong
+	UnreachableLong bool
 	// Unmatched: Drover has found no Machine for the member for
 	// plan.UnmatchedGrace.
-	Unmatched
+	Unmatched bool
 	// Restored: the server starts with the data of the current restore.
-	Restored
+	Restored bool
 	// Forgotten: etcd was reset by hand and does not list the member any more. The
 	// server can join again.
-	Forgotten
+	Forgotten bool
 	// ComponentFailed: the scheduler or the controller manager crashes.
-	ComponentFailed
+	ComponentFailed bool
 	// MatchedSpec: the Machine was up-to-date before a bad change.
-	MatchedSpec
+	MatchedSpec bool
 	// Superseded: the Machine was created for a change that is reverted.
-	Superseded
+	Superseded bool
 	// FormerRestored: the server starts with the data of a restore that is superseded.
-	FormerRestored
+	FormerRestored bool
 	// Ahead: the member has newer data than the copy of the current restore.
-	Ahead
-	// Obstacle: the Machine differs in a field that needs a replacement.
-	Obstacle
-	// Undesired: the Record does not lead to the current spec.
-	Undesired
-	// Overdue: the preparation or the restart takes too long.
-	Overdue
-	// RemediationAllowed: MachineHealthChecks may mark the restarting Machine again.
-	RemediationAllowed
-)
+	Ahead bool
 
-// Positions of the fields that are wider than one bit.
-const (
-	machineAt  = 0
-	phaseAt    = 2
-	hostAt     = 5
-	nodeAt     = 8
-	excludedAt = 11
-	askedAt    = 13
-	memberAt   = 15
-	responseAt = 17 // of a VisibleServer
-	flagsAt    = 19
-	defectAt   = 61
-)
+	// The next fields belong to a change in place.
+
+	// Obstacle: the Machine differs in a field that needs a replacement.
+	Obstacle bool
+	// Undesired: the Record does not lead to the current spec.
+	Undesired bool
+	// Overdue: the preparation or the restart takes too long.
+	Overdue bool
+	// RemediationAllowed: MachineHealthChecks may mark the restarting Machine again.
+	RemediationAllowed bool
+	Record             Record
+	Task               Task
+	// OtherDefect is the defect of the state that the host does not run: the prepared
+	// state before the switch, and the former state afterwards.
+	OtherDefect Defect
+
+	// RestartDue: the server has to restart in this round of a rotation. A Record of such a
+	// server is that restart, unless the Record is Undesired.
+	RestartDue bool
+	// Called: the server got the last call of this round.
+	Called bool
+	// HasNewToken: RKE2 finds the new token on the host when RKE2 starts.
+	HasNewToken bool
+
+	// Defect is the defect of the state that the host runs.
+	Defect Defect
+}
 
 // MachineState is the state of the Machine object.
 type MachineState uint8
@@ -174,92 +189,57 @@ const (
 	Voter
 )
 
-// Has reports whether all of the flags are set.
-func (s Server) Has(flags Server) bool { return s&flags == flags }
+// Exists reports whether anything is left of the server.
+func (s *Server) Exists() bool {
+	return s.Machine != NoMachine || s.Listed() || s.Node != NoNode || s.NodeRef
+}
 
-// Machine returns the state of the Machine object.
-func (s Server) Machine() MachineState { return MachineState(s >> machineAt & 3) }
+// newServer returns a server whose Machine Drover has just created.
+func newServer() Server { return Server{Machine: Staying, PreDrainHook: true, PreTerminateHook: true} }
 
-// Phase returns how far the deletion has got.
-func (s Server) Phase() Phase { return Phase(s >> phaseAt & 7) }
+// held reports whether a pre-terminate hook keeps the host from its deletion.
+func (s *Server) held() bool {
+	return s.Phase == WaitingForPreTerminate && (s.PreTerminateHook || s.ForeignHook)
+}
 
-// Host returns the state of the host.
-func (s Server) Host() HostState { return HostState(s >> hostAt & 7) }
-
-// Node returns the state of the Node.
-func (s Server) Node() NodeState { return NodeState(s >> nodeAt & 3) }
-
-// Excluded returns the stage of the exclusion from load balancers.
-func (s Server) Excluded() Exclusion { return Exclusion(s >> excludedAt & 3) }
-
-// Removal returns the stage of the removal request.
-func (s Server) Removal() RemovalState { return RemovalState(s >> askedAt & 3) }
-
-// Member returns the state of the etcd member.
-func (s Server) Member() MemberState { return MemberState(s >> memberAt & 3) }
+// released reports whether the deletion of the host is the next step of the Machine controller.
+func (s *Server) released() bool { return s.Phase == WaitingForPreTerminate && !s.held() }
 
 // matched reports whether Drover can match the member to its Machine: by name
 // as soon as the member has started, and before that by an address that the
 // infrastructure provider reports.
-func (s Server) matched() bool {
-	return s.Machine() != NoMachine && (s.Member() != Unstarted || s.Has(Provisioned))
+func (s *Server) matched() bool {
+	return s.Machine != NoMachine && (s.Member != Unstarted || s.Provisioned)
 }
 
 // nodeTerminating reports whether the Node is deleted and still exists.
-func (s Server) nodeTerminating() bool {
-	return s.Has(Terminating) && s.Node() != NoNode
+func (s *Server) nodeTerminating() bool {
+	return s.Terminating && s.Node != NoNode
 }
 
-// Set sets flags.
-func (s *Server) Set(flags Server) { *s |= flags }
-
-// Clear clears flags.
-func (s *Server) Clear(flags Server) { *s &^= flags }
-
-// SetMachine sets the state of the Machine object.
-func (s *Server) SetMachine(v MachineState) { *s = *s&^(3<<machineAt) | Server(v)<<machineAt }
-
-// SetPhase sets how far the deletion has got.
-func (s *Server) SetPhase(v Phase) { *s = *s&^(7<<phaseAt) | Server(v)<<phaseAt }
-
-// SetHost sets the state of the host.
-func (s *Server) SetHost(v HostState) { *s = *s&^(7<<hostAt) | Server(v)<<hostAt }
-
-// SetNode sets the state of the Node.
-func (s *Server) SetNode(v NodeState) { *s = *s&^(3<<nodeAt) | Server(v)<<nodeAt }
-
-// SetExcluded sets the stage of the exclusion from load balancers.
-func (s *Server) SetExcluded(v Exclusion) { *s = *s&^(3<<excludedAt) | Server(v)<<excludedAt }
-
-// SetRemoval sets the stage of the removal request.
-func (s *Server) SetRemoval(v RemovalState) { *s = *s&^(3<<askedAt) | Server(v)<<askedAt }
-
-// SetMember sets the state of the etcd member.
-func (s *Server) SetMember(v MemberState) { *s = *s&^(3<<memberAt) | Server(v)<<memberAt }
-
 // Listed reports whether etcd lists a member of the server.
-func (s Server) Listed() bool { return s.Member() != NoMember }
+func (s *Server) Listed() bool { return s.Member != NoMember }
 
 // runsEtcd reports whether the etcd process runs.
-func (s Server) runsEtcd() bool {
-	return s.Host() == Up && s&(PodsStopped|EtcdFailed) == 0 && !s.stoppedByChange()
+func (s *Server) runsEtcd() bool {
+	return s.Host == Up && !s.PodsStopped && !s.EtcdFailed && !s.stoppedByChange()
 }
 
 // hostDeletionPending reports whether the host may be deleted at any moment.
-func (s Server) hostDeletionPending() bool {
-	return s.Machine() == Deleting && !s.Has(PreTerminateHook)
+func (s *Server) hostDeletionPending() bool {
+	return s.Machine == Deleting && !s.PreTerminateHook
 }
 
 // needsRepair reports whether the server does not recover without a repair.
-func (s Server) needsRepair() bool {
-	return s.Host() > Up || s&(PodsStopped|EtcdFailed|KubeletFailed|JoinTimedOut) != 0
+func (s *Server) needsRepair() bool {
+	return s.Host > Up || s.PodsStopped || s.EtcdFailed || s.KubeletFailed || s.JoinTimedOut
 }
 
 // healthyVoter reports whether the member counts for quorum and runs.
-func (s Server) healthyVoter() bool { return s.Member() == Voter && s.runsEtcd() }
+func (s *Server) healthyVoter() bool { return s.Member == Voter && s.runsEtcd() }
 
 // removalRequested reports whether RKE2 removes the member: because of the
 // annotation, or because the Node was deleted.
-func (s Server) removalRequested() bool {
-	return s.Removal() != NotRequested || s.Node() == NoNode && s.Has(NodeRef)
+func (s *Server) removalRequested() bool {
+	return s.Removal != NotRequested || (s.Node == NoNode && s.NodeRef)
 }

@@ -45,11 +45,11 @@ func SightingOf(s *model.Observation, before *Sighting) (*Sighting, error) {
 	// etcd is reached through the workload cluster. If no Node could be read
 	// either, the workload cluster is unknown.
 	if !out.View.External {
-		out.View.WorkloadUnknown = out.View.WorkloadUnknown || out.View.EtcdUnknown && !anyNodeKnown(s)
+		out.View.WorkloadUnknown = out.View.WorkloadUnknown || (out.View.EtcdUnknown && !anyNodeKnown(s))
 	}
 	for i := range s.Etcd.Members.Value {
 		m := &s.Etcd.Members.Value[i]
-		name, sight := out.nameOf(m, before), visibleMember(m)
+		name := out.nameOf(m, before)
 		if owner := unnamedOwner(s, m); owner != "" {
 			name = owner
 		}
@@ -57,7 +57,7 @@ func SightingOf(s *model.Observation, before *Sighting) (*Sighting, error) {
 		if err != nil {
 			return nil, err
 		}
-		out.View.Servers[at] |= sight
+		out.View.Servers[at].addMember(m)
 		out.Names.Member[at] = m.ID
 	}
 	return out, nil
@@ -132,30 +132,29 @@ func (o *Sighting) place(name string, before *Sighting) (int, error) {
 
 // machine returns what the Observation shows of a Machine and its Node.
 func (o *Sighting) machine(s *model.Observation, m *model.Machine) VisibleServer {
-	out := Server(0)
-	out.SetMachine(Staying)
+	out := Server{Machine: Staying}
 	if m.Deleting {
-		out.SetMachine(Deleting)
-		out.SetPhase(phaseOf(m.Phase))
+		out.Machine = Deleting
+		out.Phase = phaseOf(m.Phase)
 	}
-	flag(&out, PreDrainHook, m.PreDrainHook)
-	flag(&out, PreTerminateHook, m.PreTerminateHook)
-	flag(&out, ForeignHook, len(m.ForeignPreTerminate) > 0)
-	flag(&out, Outdated, !m.UpToDate())
-	flag(&out, Provisioned, m.InfrastructureReady)
-	flag(&out, Marked, m.Unhealthy != nil && !m.Deleting)
-	flag(&out, DrainSkipped, m.DrainSkipped)
-	flag(&out, Superseded, m.Superseded)
-	flag(&out, Paused, m.Paused)
-	flag(&out, Restored, m.Restored)
-	flag(&out, Forgotten, m.MemberForgotten)
-	flag(&out, UnreachableLong, m.UnreachableFor >= model.FailureAfter)
-	flag(&out, NodeRef, m.NodeName != "")
-	flag(&out, RestartDue, m.RestartDue)
-	flag(&out, Called, s.Rotation != nil && s.Rotation.Attempt.Machine == m.Name)
+	out.PreDrainHook = m.PreDrainHook
+	out.PreTerminateHook = m.PreTerminateHook
+	out.ForeignHook = len(m.ForeignPreTerminate) > 0
+	out.Outdated = !m.UpToDate()
+	out.Provisioned = m.InfrastructureReady
+	out.Marked = m.Unhealthy != nil && !m.Deleting
+	out.DrainSkipped = m.DrainSkipped
+	out.Superseded = m.Superseded
+	out.Paused = m.Paused
+	out.Restored = m.Restored
+	out.Forgotten = m.MemberForgotten
+	out.UnreachableLong = m.UnreachableFor >= model.FailureAfter
+	out.NodeRef = m.NodeName != ""
+	out.RestartDue = m.RestartDue
+	out.Called = s.Rotation != nil && s.Rotation.Attempt.Machine == m.Name
 	o.addChange(&out, m)
 	_, listed := s.MemberOf(m.Name)
-	flag(&out, JoinTimedOut, m.InfrastructureReady && m.NodeName == "" && !listed && m.SeenFor >= model.JoinTime)
+	out.JoinTimedOut = m.InfrastructureReady && m.NodeName == "" && !listed && m.SeenFor >= model.JoinTime
 	switch {
 	case m.NodeName == "":
 	case !m.Node.Known:
@@ -163,21 +162,13 @@ func (o *Sighting) machine(s *model.Observation, m *model.Machine) VisibleServer
 	case m.Node.Value.Exists:
 		addNode(&out, s, &m.Node.Value)
 		if s.Etcd.Members.Known && !listed {
-			out.SetRemoval(NotRequested) // some releases of RKE2 keep the annotation
+			out.Removal = NotRequested // some releases of RKE2 keep the annotation
 		}
 	}
-	sight := VisibleServer(out)
 	if m.HostGone() {
-		sight |= hostDeleted
+		out.Host = Deleted
 	}
-	return sight
-}
-
-// flag sets a flag if on is true.
-func flag(s *Server, f Server, on bool) {
-	if on {
-		s.Set(f)
-	}
+	return VisibleServer{out}
 }
 
 // phaseOf returns the phase in the terms of the model. Waiting for volumes is
@@ -203,80 +194,72 @@ func phaseOf(p model.Phase) Phase {
 func addNode(out *Server, s *model.Observation, n *model.Node) {
 	switch n.Ready {
 	case model.ConditionTrue:
-		out.SetNode(Ready)
+		out.Node = Ready
 	case model.ConditionFalse:
-		out.SetNode(NotReady)
+		out.Node = NotReady
 	case model.ConditionUnknown:
-		out.SetNode(Unknown)
+		out.Node = Unknown
 	}
 	switch {
 	case !n.Excluded:
 	case n.ExcludedFor >= s.ControlPlane.LoadBalancerSettle:
-		out.SetExcluded(Settled)
+		out.Excluded = Settled
 	default:
-		out.SetExcluded(JustExcluded)
+		out.Excluded = JustExcluded
 	}
 	if !n.RemovalRequested {
 		return
 	}
 	switch {
 	case n.RemovalRequestedFor >= plan.RemovalTimeout:
-		out.SetRemoval(RemovalTimeoutPassed)
+		out.Removal = RemovalTimeoutPassed
 	default:
-		out.SetRemoval(Requested)
+		out.Removal = Requested
 	}
 }
 
-// visibleMember returns what the Observation shows of a member.
-func visibleMember(m *model.Member) VisibleServer {
-	out := Server(0)
+// addMember adds what the Observation shows of a member. Of two members of one Machine, the more advanced one counts.
+func (s *VisibleServer) addMember(m *model.Member) {
+	state := Unstarted
 	switch {
 	case m.Voter():
-		out.SetMember(Voter)
+		state = Voter
 	case m.Started():
-		out.SetMember(Learner)
-	default:
-		out.SetMember(Unstarted)
+		state = Learner
 	}
-	flag(&out, Leader, m.Leader)
-	flag(&out, Unmatched, m.UnmatchedFor >= plan.UnmatchedGrace)
+	s.Member = max(s.Member, state)
+	s.Leader = s.Leader || m.Leader
+	s.Unmatched = s.Unmatched || m.UnmatchedFor >= plan.UnmatchedGrace
 	staying := *m
 	staying.HostDeletionPending = false // such a member still responds
-	sight := VisibleServer(out)
 	switch {
 	case !m.Answers.Known:
 	case m.Answers.Value && staying.Healthy():
-		sight |= VisibleServer(Responds) << responseAt
+		s.Response = max(s.Response, Responds)
 	default:
-		sight |= VisibleServer(Fails) << responseAt
+		s.Response = Fails
 	}
-	return sight
 }
 
 // Candidates returns the servers that look like this one: a healthy server
 // first, then the failures that have the same signs.
 func (s VisibleServer) Candidates() []Server {
-	well := s.Server()
+	well := s.Server
+	well.Response = NoPath
 	well.assumeTask()
-	flag(&well, Joined, well.Listed() || well.Has(NodeRef))
-	switch {
-	case s&hostDeleted != 0:
-		well.SetHost(Deleted)
-	case well.Has(Provisioned) || well.Listed():
-		well.SetHost(Up)
-	default:
+	well.Joined = well.Listed() || well.NodeRef
+	if well.Host != Deleted && (well.Provisioned || well.Listed()) {
+		well.Host = Up
 	}
-	if well.Host() != Up || well.Node() == Ready || well.Node() == NoNode && !well.Has(NodeRef) {
+	if well.Host != Up || well.Node == Ready || (well.Node == NoNode && !well.NodeRef) {
 		return []Server{well}
 	}
-	out := []Server{well}
-	for _, host := range []HostState{Unresponsive, Failed} {
-		other := well
-		other.SetHost(host)
-		out = append(out, other)
-	}
-	for _, f := range []Server{PodsStopped, EtcdFailed, KubeletFailed} {
-		out = append(out, well|f)
-	}
-	return out
+	stopped := well
+	stopped.PodsStopped = true
+	return []Server{well, well.after(HostStalls), well.after(HostFails), stopped, well.after(EtcdFails), well.after(KubeletFails)}
+}
+
+func (s Server) after(fault Kind) Server {
+	s.suffer(fault)
+	return s
 }

@@ -47,17 +47,16 @@ func (o Start) Worlds() []World {
 	if o.Empty {
 		return []World{w}
 	}
-	s := PreDrainHook | PreTerminateHook | Provisioned | NodeRef | Joined
-	s.SetMachine(Staying)
-	s.SetHost(Up)
-	s.SetNode(Ready)
-	s.SetMember(Voter)
+	s := Server{
+		Machine: Staying, Host: Up, Node: Ready, Member: Voter,
+		PreDrainHook: true, PreTerminateHook: true, Provisioned: true, NodeRef: true, Joined: true,
+	}
 	w.Initialized = true
 	for i := range o.Servers {
 		w.Servers[i] = s
 	}
 	if !o.External {
-		w.Servers[0].Set(Leader)
+		w.Servers[0].Leader = true
 	}
 	if o.AtRest {
 		return []World{w}
@@ -68,7 +67,7 @@ func (o Start) Worlds() []World {
 		outdated.Rotation.Step = StepUnrequested
 	}
 	for i := range min(o.Obstacles, o.Servers) {
-		outdated.Servers[i].Set(Obstacle)
+		outdated.Servers[i].Obstacle = true
 	}
 	return []World{outdated, w}
 }

@@ -242,8 +242,8 @@ type Assumptions struct {
 // Steps appends every step that may happen next.
 func (r Assumptions) Steps(out []Step, w *World) []Step {
 	quorum := w.Quorum()
-	for i, s := range w.Servers {
-		if s == 0 || r.Sorted && i > 0 && s == w.Servers[i-1] {
+	for i, s := range &w.Servers {
+		if !s.Exists() || (r.Sorted && i > 0 && s == w.Servers[i-1]) {
 			continue
 		}
 		n := int8(i)
@@ -297,41 +297,42 @@ func (w *World) applyProgress(st Step, s *Server) {
 	case ChangePrepared, PodsEvicted, ServerStops, ServerStarts, HostConfirms, HostReverts, HostGivesUp, HostConfirmsLater, ResultRead, ChangeTimeout, UserRetries, UserRepairsHost, UserDeletesStuck:
 		s.applyChange(st.Kind)
 	case StaticPodsStop:
-		s.Set(PodsStopped)
+		s.PodsStopped = true
 	case RKE2RemovesMember:
-		s.SetMember(NoMember)
+		s.Member = NoMember
 	case NodeDisappears:
-		s.SetNode(NoNode)
+		s.Node = NoNode
 	case NodeTurnsUnknown:
-		s.SetNode(Unknown)
+		s.Node = Unknown
 	case NodeTurnsReady:
-		s.SetNode(Ready)
+		s.Node = Ready
 	case LeaderElected:
-		s.Set(Leader)
+		s.Leader = true
 	case AddressTaken:
 		w.giveAddress(s)
 	case UnreachableTimeout:
-		s.Set(UnreachableLong)
+		s.UnreachableLong = true
 	case LoadBalancerTimeout:
-		s.SetExcluded(Settled)
+		s.Excluded = Settled
 	case RemovalTimeout:
-		s.SetRemoval(s.Removal() + 1)
+		s.Removal = s.Removal + 1
 	case UnmatchedTimeout:
-		s.Set(Unmatched)
+		s.Unmatched = true
 	case JoinTimeout:
-		s.Set(JoinTimedOut)
+		s.JoinTimedOut = true
 	case HealthCheckMarks:
-		s.Set(Marked)
+		s.Marked = true
 	case HealthCheckUnmarks:
-		s.Clear(Marked)
+		s.Marked = false
 	case ForeignHookRemoved:
-		s.Clear(ForeignHook)
+		s.ForeignHook = false
 	case MachineUnpaused:
-		s.Clear(Paused)
+		s.Paused = false
 	case HooksRestored:
-		s.Set(bothHooks)
+		s.PreDrainHook = true
+		s.PreTerminateHook = true
 	case ComponentRepaired:
-		s.Clear(ComponentFailed)
+		s.ComponentFailed = false
 	default:
 		w.applyToControlPlane(st)
 	}

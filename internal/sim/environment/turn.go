@@ -46,7 +46,7 @@ func (t Turn) closedWindow() *model.ClosedWindow {
 	return nil
 }
 
-func (t Turn) lacking() bool { return t.WindowClosed || t.Limited && !t.PlaceTaken }
+func (t Turn) lacking() bool { return t.WindowClosed || (t.Limited && !t.PlaceTaken) }
 
 // turnSteps lets windows open and close, and lets other control planes release and take places, without a limit.
 func (r Assumptions) turnSteps(out []Step, w *World) []Step {
@@ -82,7 +82,7 @@ func (w *World) turnBreach(verb Verb, on int) string {
 	}
 	v := Look(w)
 	_, staying := w.machines()
-	pending := v.hasServer(func(s VisibleServer) bool { return s.Server()&(Outdated|Paused) == Outdated })
+	pending := v.hasServer(func(s VisibleServer) bool { return s.Outdated && !s.Paused })
 	rests := w.Turn.WindowClosed || w.Held
 	switch verb {
 	case Create, TakeSnapshot:
@@ -98,7 +98,7 @@ func (w *World) turnBreach(verb Verb, on int) string {
 			return "I31: a rollout that can't begin takes a place"
 		}
 	case ReleasePlace:
-		if !v.steady() || pending && (!rests || w.RolloutSnapshot == SnapshotRequested || v.hasServer(hasOpenChange)) {
+		if !v.steady() || (pending && (!rests || w.RolloutSnapshot == SnapshotRequested || v.hasServer(hasOpenChange))) {
 			return "I31: a rollout that is stuck or goes on releases its place"
 		}
 	default:
@@ -108,30 +108,28 @@ func (w *World) turnBreach(verb Verb, on int) string {
 
 // hasOpenChange reports whether a change in place has failed, or may still fail.
 func hasOpenChange(s VisibleServer) bool {
-	return !s.Server().Has(Paused) && s.Server().Record() != NoRecord && s.Server().Record() != Prepared
+	return !s.Paused && s.Record != NoRecord && s.Record != Prepared
 }
 
 // hasServer reports whether f is true for a server with a Machine.
 func (v *View) hasServer(f func(VisibleServer) bool) bool {
-	return slices.ContainsFunc(v.Servers[:], func(s VisibleServer) bool { return s.Server().Machine() != NoMachine && f(s) })
+	return slices.ContainsFunc(v.Servers[:], func(s VisibleServer) bool { return s.Machine != NoMachine && f(s) })
 }
 
 // works reports whether a server shows no problem.
-func (v *View) works(sight VisibleServer) bool {
-	s := sight.Server()
-	answers := v.External || !v.EtcdUnknown && s.Member() == Voter && sight.Response() == Responds
-	return answers && !v.WorkloadUnknown && s.Node() == Ready && s&(ComponentFailed|Marked) == 0 && sight&hostDeleted == 0
+func (v *View) works(s VisibleServer) bool {
+	answers := v.External || (!v.EtcdUnknown && s.Member == Voter && s.Response == Responds)
+	return answers && !v.WorkloadUnknown && s.Node == Ready && !s.ComponentFailed && !s.Marked && s.Host != Deleted
 }
 
 // inTransit reports whether a server is missing, surplus, joining, leaving or restarting.
 func (v *View) inTransit() bool {
 	n := 0
-	for _, sight := range v.Servers {
-		s := sight.Server()
-		if s.Machine() == NoMachine {
+	for _, s := range &v.Servers {
+		if s.Machine == NoMachine {
 			continue
 		}
-		if s.Machine() == Deleting || !s.Has(NodeRef) || s.Record().restarting() {
+		if s.Machine == Deleting || !s.NodeRef || s.Record.restarting() {
 			return true
 		}
 		n++
@@ -146,10 +144,10 @@ func (v *View) steady() bool {
 // IgnoresTurn reports whether the rollout lacks its turn, and I30 requires the same action as with the turn: a
 // server is in transit, or has a problem that lasts or follows a revert.
 func (v *View) IgnoresTurn() bool {
-	if !v.Turn.lacking() || slices.ContainsFunc(v.Servers[:], func(s VisibleServer) bool { return s.Server().Has(Paused) }) {
+	if !v.Turn.lacking() || slices.ContainsFunc(v.Servers[:], func(s VisibleServer) bool { return s.Paused }) {
 		return false // the rollout goes on beside a paused Machine
 	}
 	return v.inTransit() || v.hasServer(func(s VisibleServer) bool {
-		return !v.works(s) && (s.Server()&(ComponentFailed|Marked|Superseded) != 0 || s&hostDeleted != 0)
+		return !v.works(s) && (s.ComponentFailed || s.Marked || s.Superseded || s.Host == Deleted)
 	})
 }

@@ -3,21 +3,21 @@ package environment
 // clockSteps let the durations pass that Drover measures.
 func (r Assumptions) clockSteps(out []Step, w *World, n int8) []Step {
 	s := w.Servers[n]
-	quiet := s.Node() == Unknown || s.Node() == NoNode && (s.Listed() || s.Has(NodeRef) || r.SlowStarts || r.Observed)
-	if quiet && !s.Has(UnreachableLong) && s.Machine() != NoMachine && !w.reachable(s) {
+	quiet := s.Node == Unknown || (s.Node == NoNode && (s.Listed() || s.NodeRef || r.SlowStarts || r.Observed))
+	if quiet && !s.UnreachableLong && s.Machine != NoMachine && !w.reachable(s) {
 		out = add(out, UnreachableTimeout, n)
 	}
-	if s.Excluded() == JustExcluded {
+	if s.Excluded == JustExcluded {
 		out = add(out, LoadBalancerTimeout, n)
 	}
-	if s.Removal() == Requested {
+	if s.Removal == Requested {
 		out = add(out, RemovalTimeout, n)
 	}
-	if s.Machine() == NoMachine && s.Listed() && !s.Has(Unmatched) {
+	if s.Machine == NoMachine && s.Listed() && !s.Unmatched {
 		out = add(out, UnmatchedTimeout, n)
 	}
 	// A revert must not depend on this timeout.
-	if s.Machine() != NoMachine && s.Has(Provisioned) && s&(NodeRef|JoinTimedOut) == 0 && !s.Listed() && (s.Defect() == NoDefect || w.membersHidden()) {
+	if s.Machine != NoMachine && s.Provisioned && !s.NodeRef && !s.JoinTimedOut && !s.Listed() && (s.Defect == NoDefect || w.membersHidden()) {
 		out = add(out, JoinTimeout, n)
 	}
 	return out
@@ -27,39 +27,37 @@ func (r Assumptions) clockSteps(out []Step, w *World, n int8) []Step {
 // pauses, and of Drover's upkeep.
 func (r Assumptions) otherSteps(out []Step, s Server, n int8) []Step {
 	// A real check may have any condition, and an annotation can ask for the mark. A trace shows neither.
-	markMayChange := r.Observed || s.Has(Marked) != s.failsHealthCheck()
-	if s.Machine() == Staying && markMayChange {
+	markMayChange := r.Observed || s.Marked != s.failsHealthCheck()
+	if s.Machine == Staying && markMayChange {
 		switch {
-		case s.Has(Marked):
+		case s.Marked:
 			out = add(out, HealthCheckUnmarks, n)
 		case !r.NoHealthCheck && !s.skipsRemediation():
 			out = add(out, HealthCheckMarks, n)
 		}
 	}
-	if s.Has(Paused) {
+	if s.Paused {
 		out = add(out, MachineUnpaused, n)
 	}
-	if s.Has(ForeignHook) && (s.Machine() == Staying || s.Phase() == WaitingForPreTerminate) {
+	if s.ForeignHook && (s.Machine == Staying || s.Phase == WaitingForPreTerminate) {
 		out = add(out, ForeignHookRemoved, n)
 	}
-	if r.Upkeep && s.Machine() == Staying && s&bothHooks != bothHooks {
+	if r.Upkeep && s.Machine == Staying && (!s.PreDrainHook || !s.PreTerminateHook) {
 		out = add(out, HooksRestored, n)
 	}
 	return out
 }
 
-const bothHooks = PreDrainHook | PreTerminateHook
-
 // failsHealthCheck reports whether a MachineHealthCheck marks the server: the
 // Node has been Unknown for long, is gone, or never registered.
-func (s Server) failsHealthCheck() bool {
+func (s *Server) failsHealthCheck() bool {
 	switch {
-	case s.Node() == Unknown:
+	case s.Node == Unknown:
 		return true
-	case s.Has(NodeRef):
-		return s.Node() == NoNode
+	case s.NodeRef:
+		return s.Node == NoNode
 	default:
-		return s.Host() != Unprovisioned && s.Host() != Up || s&(JoinTimedOut|EtcdFailed|PodsStopped) != 0 || s.Has(Joined) && !s.Listed()
+		return (s.Host != Unprovisioned && s.Host != Up) || s.JoinTimedOut || s.EtcdFailed || s.PodsStopped || (s.Joined && !s.Listed())
 	}
 }
 
@@ -99,10 +97,12 @@ func userSteps(out []Step, w *World) []Step {
 func (w *World) outdateAll() {
 	w.RolloutSnapshot = min(w.RolloutSnapshot, SnapshotMissing)
 	for i := range w.Servers {
-		if w.Servers[i].Machine() != NoMachine {
-			w.Servers[i].Set(Outdated)
-			flag(&w.Servers[i], Undesired, w.Servers[i].Record() != NoRecord && !w.Servers[i].Has(RestartDue))
-			w.Servers[i].Clear(MatchedSpec)
+		if w.Servers[i].Machine != NoMachine {
+			w.Servers[i].Outdated = true
+			if w.Servers[i].Record != NoRecord && !w.Servers[i].RestartDue {
+				w.Servers[i].Undesired = true
+			}
+			w.Servers[i].MatchedSpec = false
 		}
 	}
 }
@@ -110,8 +110,9 @@ func (w *World) outdateAll() {
 // measuresTime reports whether Drover has measured a duration that a restart
 // would reset.
 func (w *World) measuresTime() bool {
-	for _, s := range w.Servers {
-		if s&(UnreachableLong|Unmatched|Overdue) != 0 || s.Excluded() == Settled || s.Removal() > Requested {
+	for i := range w.Servers {
+		s := &w.Servers[i]
+		if s.UnreachableLong || s.Unmatched || s.Overdue || s.Excluded == Settled || s.Removal > Requested {
 			return true
 		}
 	}
@@ -122,8 +123,10 @@ func (w *World) measuresTime() bool {
 func (w *World) forgetTimes() {
 	for i := range w.Servers {
 		s := &w.Servers[i]
-		s.Clear(UnreachableLong | Unmatched | Overdue)
-		s.SetExcluded(min(s.Excluded(), JustExcluded))
-		s.SetRemoval(min(s.Removal(), Requested))
+		s.UnreachableLong = false
+		s.Unmatched = false
+		s.Overdue = false
+		s.Excluded = min(s.Excluded, JustExcluded)
+		s.Removal = min(s.Removal, Requested)
 	}
 }

@@ -1,25 +1,57 @@
 package environment
 
-// VisibleServer is what Drover sees of one server. The bits have the positions
-// of a Server.
-type VisibleServer uint64
+// VisibleServer is what Drover sees of one server: the Response, and the fields that the methods below copy.
+type VisibleServer struct{ Server }
 
-// The sources of a View, which are read one after the other.
-const (
-	// fromManagement: the Machine and its infrastructure machine.
-	fromManagement = 3<<machineAt | 7<<phaseAt | hostDeleted |
-		VisibleServer(PreDrainHook|PreTerminateHook|ForeignHook|Outdated|Provisioned|NodeRef|Paused|Marked|JoinTimedOut|Restored) | 15<<recordAt
-	// fromWorkload: the Node.
-	fromWorkload = 7<<nodeAt | 3<<excludedAt | 3<<askedAt
-	// fromEtcd: the member list, and the status of each member.
-	fromEtcd = 3<<memberAt | 3<<responseAt | VisibleServer(Leader|Unmatched)
-	// visibleBits are all bits. UnreachableLong and Forgotten depend on two sources. Replays
-	// do not compare the other flags.
-	visibleBits = fromManagement | fromWorkload | fromEtcd | VisibleServer(UnreachableLong|Forgotten|DrainSkipped|ComponentFailed|Superseded|Obstacle|recordFlags|RestartDue|Called)
-)
+// copyMachine copies what the Machine and its infrastructure machine show.
+func (s *Server) copyMachine(from *Server) {
+	s.Machine = from.Machine
+	s.Phase = from.Phase
+	s.PreDrainHook = from.PreDrainHook
+	s.PreTerminateHook = from.PreTerminateHook
+	s.ForeignHook = from.ForeignHook
+	s.Outdated = from.Outdated
+	s.Provisioned = from.Provisioned
+	s.NodeRef = from.NodeRef
+	s.Paused = from.Paused
+	s.Marked = from.Marked
+	s.JoinTimedOut = from.JoinTimedOut
+	s.Restored = from.Restored
+	s.Record = from.Record
+	if from.Host == Deleted {
+		s.Host = Deleted
+	}
+}
 
-// hostDeleted has the position of the host.
-const hostDeleted VisibleServer = 1 << hostAt
+// copyNode copies what the workload cluster shows.
+func (s *Server) copyNode(from *Server) {
+	s.Node = from.Node
+	s.HoldsAddress = from.HoldsAddress
+	s.Excluded = from.Excluded
+	s.Removal = from.Removal
+}
+
+// copyMember copies what etcd shows.
+func (s *Server) copyMember(from *Server) {
+	s.Member = from.Member
+	s.Leader = from.Leader
+	s.Unmatched = from.Unmatched
+}
+
+// copyDerived copies what Drover concludes. Of these fields, a replay compares only UnreachableLong.
+func (s *Server) copyDerived(from *Server) {
+	s.DrainSkipped = from.DrainSkipped && from.Phase == WaitingForPreTerminate
+	s.UnreachableLong = from.UnreachableLong
+	s.Forgotten = from.Forgotten
+	s.ComponentFailed = from.ComponentFailed
+	s.Superseded = from.Superseded
+	s.Obstacle = from.Obstacle
+	s.Undesired = from.Undesired
+	s.Overdue = from.Overdue
+	s.RemediationAllowed = from.RemediationAllowed
+	s.RestartDue = from.RestartDue
+	s.Called = from.Called
+}
 
 // Response is the result of a status call to a member.
 type Response uint8
@@ -31,45 +63,40 @@ const (
 	Fails
 )
 
-// visible returns what Drover sees of a server. A member is reached through the
+// see fills an empty VisibleServer with what Drover sees of a server.
+func (w *World) see(out *VisibleServer, s *Server) {
+	out.copyMachine(s)
+	out.copyDerived(s)
+	if !s.nodeRefPending() {
+		out.copyNode(s)
+	}
+	if !w.membersHidden() {
+		out.copyMember(s)
+	}
+	out.Response = w.response(*s)
+}
+
+// response returns the result of a status call. A member is reached through the
 // kubelet of its Node, or by its client port.
-func (w *World) visible(s Server) VisibleServer {
-	out := VisibleServer(s) & visibleBits &^ (7<<hostAt | 3<<responseAt)
-	if s.Host() == Deleted {
-		out |= hostDeleted
-	}
-	if s.nodeRefPending() {
-		out &^= fromWorkload
-	}
-	if s.Phase() != WaitingForPreTerminate {
-		out &^= VisibleServer(DrainSkipped)
-	}
-	kubeletAnswers := !s.Has(KubeletFailed) && s.Node() != NotReady && s.Defect() != NoAPIServer
-	byNode := s.Node() != NoNode && !s.nodeRefPending() && (kubeletAnswers || w.ClientPorts)
-	byAddress := w.ClientPorts && s.Has(Provisioned) && !s.Has(NodeRef) && s.Member() == Voter && s.runsEtcd()
+func (w *World) response(s Server) Response {
+	kubeletAnswers := !s.KubeletFailed && s.Node != NotReady && s.Defect != NoAPIServer
+	byNode := s.Node != NoNode && !s.nodeRefPending() && (kubeletAnswers || w.ClientPorts)
+	byAddress := w.ClientPorts && s.Provisioned && !s.NodeRef && s.Member == Voter && s.runsEtcd()
 	switch {
-	case w.membersHidden():
-		out &^= fromEtcd
-	case !s.Listed() || !byNode && !byAddress || s.Host() != Up:
+	case w.membersHidden(), !s.Listed(), s.Host != Up, !byNode && !byAddress:
+		return NoPath
 	case s.runsEtcd():
-		out |= VisibleServer(Responds) << responseAt
+		return Responds
 	default:
-		out |= VisibleServer(Fails) << responseAt
+		return Fails
 	}
-	return out
 }
 
 // reachable reports whether the kubelet or the etcd member gives a sign of
 // life.
 func (w *World) reachable(s Server) bool {
-	return s.Node() == Ready || s.Node() == NotReady || w.visible(s).Response() == Responds
+	return s.Node == Ready || s.Node == NotReady || w.response(s) == Responds
 }
-
-// Server returns the part of a Server that Drover sees.
-func (s VisibleServer) Server() Server { return Server(s &^ (7<<hostAt | 3<<responseAt)) }
-
-// Response returns the result of the status call to the member.
-func (s VisibleServer) Response() Response { return Response(s >> responseAt & 3) }
 
 // View is what Drover sees of a World.
 type View struct {
@@ -112,18 +139,19 @@ func Look(w *World) View {
 	}
 	leaderless := w.Leader() < 0
 	v.EtcdUnknown = true
-	for i, s := range w.Servers {
-		if s == 0 {
+	for i := range w.Servers {
+		s := &w.Servers[i]
+		if !s.Exists() {
 			continue
 		}
-		sight := w.visible(s)
-		if sight.Response() == Responds && s.Member() == Voter && s.Node() != NoNode {
+		sight := &v.Servers[i]
+		w.see(sight, s)
+		if sight.Response == Responds && s.Member == Voter && s.Node != NoNode {
 			v.EtcdUnknown = false
 		}
-		if sight.Response() == Responds && leaderless {
-			sight = sight&^(3<<responseAt) | VisibleServer(Fails)<<responseAt
+		if sight.Response == Responds && leaderless {
+			sight.Response = Fails
 		}
-		v.Servers[i] = sight
 	}
 	if !w.Quorum() || w.changeStoppedAPI() {
 		v.EtcdUnknown, v.WorkloadUnknown = true, true
@@ -145,16 +173,4 @@ const (
 	everySource = Management | Workload | EtcdItself
 )
 
-func (s Sources) bits() VisibleServer {
-	var out VisibleServer
-	if s&Management != 0 {
-		out |= fromManagement
-	}
-	if s&Workload != 0 {
-		out |= fromWorkload
-	}
-	if s&EtcdItself != 0 {
-		out |= fromEtcd
-	}
-	return out
-}
+func (s Sources) has(source Sources) bool { return s&source != 0 }

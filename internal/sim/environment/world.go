@@ -58,10 +58,23 @@ type World struct {
 
 // voters counts the voters, and the voters for which ok returns true.
 func (w *World) voters(ok func(Server) bool) (all, n int) {
-	for _, s := range w.Servers {
-		if s.Member() == Voter {
+	for i := range w.Servers {
+		if w.Servers[i].Member == Voter {
 			all++
-			if ok(s) {
+			if ok(w.Servers[i]) {
+				n++
+			}
+		}
+	}
+	return all, n
+}
+
+// runningVoters is voters for those that run etcd. Nearly every step asks, so no Server is copied.
+func (w *World) runningVoters() (all, n int) {
+	for i := range w.Servers {
+		if s := &w.Servers[i]; s.Member == Voter {
+			all++
+			if s.runsEtcd() {
 				n++
 			}
 		}
@@ -75,22 +88,23 @@ func majority(all, n int) bool { return n > all/2 }
 // Quorum reports whether the running voters can agree on a write. With an
 // external datastore, one running server is enough.
 func (w *World) Quorum() bool {
-	all, n := w.voters(Server.runsEtcd)
-	return majority(all, n) || w.External && n > 0
+	all, n := w.runningVoters()
+	return majority(all, n) || (w.External && n > 0)
 }
 
 // keepsQuorum reports whether the quorum lasts as long as there is no fault:
 // servers that stop soon do not count.
 func (w *World) keepsQuorum() bool {
 	all, n := w.voters(func(s Server) bool { return s.runsEtcd() && !s.stopsSoon() })
-	return majority(all, n) || w.External && n > 0
+	return majority(all, n) || (w.External && n > 0)
 }
 
 // stopsSoon reports whether the server is about to stop: the host is being
 // deleted, or RKE2 stops the server because its Node was deleted.
-func (s Server) stopsSoon() bool {
-	released := s.Phase() == WaitingForPreTerminate && s&(PreTerminateHook|ForeignHook) == 0
-	return s.Machine() == Deleting && (released || s.Phase() >= DeletingHost) || s.Node() == NoNode && s.Has(NodeRef) || s.nodeTerminating()
+func (s *Server) stopsSoon() bool {
+	hostStops := s.Machine == Deleting && (s.released() || s.Phase >= DeletingHost)
+	nodeDeleted := s.Node == NoNode && s.NodeRef
+	return hostStops || nodeDeleted || s.nodeTerminating()
 }
 
 // Lost reports whether the data are lost for good: even with every unresponsive
@@ -101,15 +115,16 @@ func (w *World) Lost() bool {
 		return false
 	}
 	all, n := w.voters(func(s Server) bool {
-		return (s.Host() == Up || s.Host() == Unresponsive) && s&(PodsStopped|EtcdFailed) == 0 && !s.stopsSoon()
+		return (s.Host == Up || s.Host == Unresponsive) && !s.PodsStopped && !s.EtcdFailed && !s.stopsSoon()
 	})
 	return !majority(all, n)
 }
 
 // Leader returns the index of the leader, -1 for none.
 func (w *World) Leader() int {
-	for i, s := range w.Servers {
-		if s.Has(Leader) {
+	for i := range w.Servers {
+		s := &w.Servers[i]
+		if s.Leader {
 			return i
 		}
 	}
@@ -118,8 +133,9 @@ func (w *World) Leader() int {
 
 // machines counts the Machines, and the Machines that are not being deleted.
 func (w *World) machines() (all, staying int) {
-	for _, s := range w.Servers {
-		switch s.Machine() {
+	for i := range w.Servers {
+		s := &w.Servers[i]
+		switch s.Machine {
 		case Staying:
 			staying++
 			all++
@@ -135,7 +151,7 @@ func (w *World) machines() (all, staying int) {
 // kubelet uses only the API server of its own host, and that API server only
 // its own etcd member.
 func (w *World) kubeletHealthy(s Server) bool {
-	return s.healthyVoter() && !s.Has(KubeletFailed) && s.Defect() != NoAPIServer && w.Quorum()
+	return s.healthyVoter() && !s.KubeletFailed && s.Defect != NoAPIServer && w.Quorum()
 }
 
 // apiResponds reports whether Drover can reach an API server.
@@ -143,8 +159,9 @@ func (w *World) apiResponds() bool {
 	if !w.Quorum() {
 		return false
 	}
-	for _, s := range w.Servers {
-		if s.Member() == Voter && s.Node() != NoNode && s.healthyVoter() && s.Defect() != NoAPIServer {
+	for i := range w.Servers {
+		s := &w.Servers[i]
+		if s.Member == Voter && s.Node != NoNode && s.healthyVoter() && s.Defect != NoAPIServer {
 			return true
 		}
 	}
@@ -157,8 +174,9 @@ func (w *World) membersHidden() bool { return w.External || w.Inaccessible }
 // canJoin reports whether etcd accepts another member. etcd refuses a new
 // member while a voter is down, and a second learner.
 func (w *World) canJoin() bool {
-	for _, s := range w.Servers {
-		switch s.Member() {
+	for i := range w.Servers {
+		s := &w.Servers[i]
+		switch s.Member {
 		case Unstarted, Learner:
 			return false
 		case Voter:
@@ -175,10 +193,10 @@ func (w *World) canJoin() bool {
 // strict check, etcd requires a quorum of the others.
 func (w *World) canRemove(victim int) bool {
 	others := *w
-	others.Servers[victim] = 0
-	all, n := others.voters(Server.runsEtcd)
+	others.Servers[victim] = Server{}
+	all, n := others.runningVoters()
 	return w.Quorum() && majority(all, n)
 }
 
 // FreePlace returns the index of the first free place, -1 for none.
-func (w *World) FreePlace() int { return slices.Index(w.Servers[:], 0) }
+func (w *World) FreePlace() int { return slices.Index(w.Servers[:], Server{}) }

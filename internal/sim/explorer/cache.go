@@ -11,13 +11,20 @@ import (
 // cacheShards is the number of locks, a power of two.
 const cacheShards = 32
 
+// repeatOneIn is the share of the Views for which I7 is checked.
+const repeatOneIn = 64
+
 // cache holds the Verdict for every View, shared by all workers. Few Verdicts
-// differ, so that each shard holds each Verdict once. Views are packed like
+// differ, so that the cache holds each Verdict once. Views are packed like
 // Worlds. The tables hold no pointers, which keeps the garbage collector fast.
 type cache struct {
 	decide Planner
-	packing
+	codec  *environment.Codec
 	shards [cacheShards]cacheShard
+
+	mutex sync.Mutex
+	// verdicts are the Verdicts by their content.
+	verdicts map[string]*Verdict
 }
 
 type cacheShard struct {
@@ -26,31 +33,41 @@ type cacheShard struct {
 	// Verdict.
 	views *shard
 	made  []*Verdict
-	// places are the indices of the Verdicts by their content.
-	places map[string]uint32
-	key    []byte
+	// places are the indices in made.
+	places map[*Verdict]uint32
 }
 
-func newCache(d Planner, p packing) *cache {
-	m := &cache{decide: d, packing: p}
+func newCache(d Planner, c *environment.Codec) *cache {
+	m := &cache{decide: d, codec: c, verdicts: map[string]*Verdict{}}
 	for i := range m.shards {
-		m.shards[i].views = newShard(p)
-		m.shards[i].places = map[string]uint32{}
+		m.shards[i].views = newShard(viewKeys(c))
+		m.shards[i].places = map[*Verdict]uint32{}
 	}
 	return m
 }
 
-// judge returns the Verdict for a sorted View.
-func (m *cache) judge(e *environment.Buffer, v *environment.View) *Verdict {
-	var buffer [environment.MaxWords]uint64
-	key := m.PackView(buffer[:0], v)
-	h := m.hash(key)
+// judge returns the Verdict for a sorted View. The key is the packed View.
+func (m *cache) judge(e *environment.Buffer, v *environment.View, key []uint64) *Verdict {
+	h := hash(key)
 	s := &m.shards[h>>32%cacheShards]
 	if j := s.find(h, key); j != nil {
 		return j
 	}
-	made := decideAll(m.decide, e, v)
-	return s.add(h, key, &made)
+	made := decideAll(m.decide, e, v, h%repeatOneIn == 0)
+	return s.add(h, key, m.shared(made))
+}
+
+// shared returns the one Verdict with the same content.
+func (m *cache) shared(j Verdict) *Verdict {
+	content := j.append(make([]byte, 0, 1024))
+	m.mutex.Lock()
+	defer m.mutex.Unlock()
+	out := m.verdicts[string(content)]
+	if out == nil {
+		out = new(j)
+		m.verdicts[string(content)] = out
+	}
+	return out
 }
 
 func (s *cacheShard) find(h uint64, key []uint64) *Verdict {
@@ -66,12 +83,11 @@ func (s *cacheShard) find(h uint64, key []uint64) *Verdict {
 func (s *cacheShard) add(h uint64, key []uint64, j *Verdict) *Verdict {
 	s.Lock()
 	defer s.Unlock()
-	s.key = j.append(s.key[:0])
-	place, known := s.places[string(s.key)]
+	place, known := s.places[j]
 	if !known {
 		place = uint32(len(s.made))
 		s.made = append(s.made, j)
-		s.places[string(s.key)] = place
+		s.places[j] = place
 	}
 	// Another worker may have been first; it has come to the same judgement.
 	s.views.insert(h, key, origin{from: place})
@@ -93,8 +109,10 @@ func (m *cache) size() (views int, bytes uint64) {
 		s := &m.shards[i]
 		s.RLock()
 		views += int(s.views.n)
-		bytes += s.views.bytes() + uint64(len(s.made))*uint64(unsafe.Sizeof(Verdict{})+2*unsafe.Sizeof(environment.Choice{}))
+		bytes += s.views.bytes()
 		s.RUnlock()
 	}
-	return views, bytes
+	m.mutex.Lock()
+	defer m.mutex.Unlock()
+	return views, bytes + uint64(len(m.verdicts))*uint64(unsafe.Sizeof(Verdict{})+2*unsafe.Sizeof(environment.Choice{}))
 }

@@ -10,7 +10,7 @@ import (
 func (t *narrator) describe(w *environment.World) []string {
 	var out []string
 	for i, s := range w.Servers {
-		if s != 0 {
+		if s.Exists() {
 			out = append(out, t.names[i]+": "+s.String())
 		}
 	}

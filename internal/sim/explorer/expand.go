@@ -1,6 +1,8 @@
 package explorer
 
 import (
+	"slices"
+
 	"github.com/drover-project/drover/internal/sim/environment"
 )
 
@@ -50,6 +52,7 @@ type expander struct {
 
 	cache  *cache
 	buffer environment.Buffer
+	key    []uint64
 	out    []successor
 	steps  []environment.Step
 }
@@ -64,9 +67,10 @@ type result struct {
 
 // judge returns the Verdict for a View.
 func (x *expander) judge(v *environment.View) *Verdict {
-	key := *v
-	key.Sort()
-	return x.cache.judge(&x.buffer, &key)
+	sorted := *v
+	sorted.Sort()
+	x.key = x.cache.codec.PackView(x.key[:0], &sorted)
+	return x.cache.judge(&x.buffer, &sorted, x.key)
 }
 
 // expand sets x.out to the successors of a World.
@@ -74,23 +78,22 @@ func (x *expander) expand(w *environment.World) result {
 	x.out = x.out[:0]
 	now := environment.Look(w)
 	j := x.judge(&now)
-	res := result{reached: j.settled() && w.AtGoal() || len(j.Choices) == 0 && w.AwaitsOperator(), breach: j.Fault}
+	res := result{reached: (j.settled() && w.AtGoal()) || (len(j.Choices) == 0 && w.AwaitsOperator()), breach: j.Fault}
 	x.carryOut(w, &now, j, Move{})
 	if x.readFailures {
 		x.unread(w, now)
 	}
 	x.steps = x.Steps(x.steps[:0], w)
+	lost := w.Lost()
 	for _, st := range x.steps {
 		if !j.Advice.Allows(st) {
 			continue
 		}
-		after := *w
-		after.Apply(st)
-		breach := ""
-		if !w.Lost() {
-			breach = x.StepBreach(st, w, &after)
+		next := x.add(w, Move{Step: st, Stepped: true})
+		next.world.Apply(st)
+		if !lost {
+			next.breach = x.StepBreach(st, w, &next.world)
 		}
-		x.add(&after, breach, Move{Step: st, Stepped: true})
 	}
 	return res
 }
@@ -126,14 +129,14 @@ func (x *expander) carryOut(w *environment.World, v *environment.View, j *Verdic
 	for k := range j.Choices {
 		c := &j.Choices[k]
 		m.Choice, m.Rule = c, j.rules[k]
-		if c.On == 0 {
+		if !c.On.Exists() {
 			m.On, m.To = -1, -1
 			x.try(w, m)
 			continue
 		}
 		environment.Targets(c.On, v, w, func(on int) {
 			m.On, m.To = on, -1
-			if c.To == 0 {
+			if !c.To.Exists() {
 				x.try(w, m)
 				return
 			}
@@ -150,10 +153,17 @@ func (x *expander) carryOut(w *environment.World, v *environment.View, j *Verdic
 func (x *expander) try(w *environment.World, m Move) {
 	after := *w
 	if done, breach := x.Act(&after, *m.Choice, m.On, m.To); done {
-		x.add(&after, breach, m)
+		x.add(&after, m).breach = breach
 	}
 }
 
-func (x *expander) add(w *environment.World, breach string, m Move) {
-	x.out = append(x.out, successor{world: *w, progress: m.Progress(), breach: breach, move: m})
+// add appends a successor with a copy of the World.
+func (x *expander) add(w *environment.World, m Move) *successor {
+	x.out = slices.Grow(x.out, 1)[:len(x.out)+1]
+	s := &x.out[len(x.out)-1]
+	s.world = *w
+	s.progress = m.Progress()
+	s.breach = ""
+	s.move = m
+	return s
 }

@@ -44,7 +44,10 @@ func Explore(o Options) (*Result, error) {
 
 type exploration struct {
 	Options
-	packing
+	*environment.Codec
+	keys
+	// places is the maximum number of servers in a World.
+	places    int
 	shardBits int
 	shards    []*shard
 	workers   []*worker
@@ -73,10 +76,10 @@ func newExploration(o Options) *exploration {
 	if o.Workers == 0 {
 		o.Workers = runtime.GOMAXPROCS(0)
 	}
-	p := packing{environment.Codec{Servers: o.room(), Rotation: o.Rotation.Subject != environment.NoSubject}}
-	e := &exploration{Options: o, cache: newCache(o.Decide, p), packing: p, shardBits: bits.Len(uint(2*o.Workers - 1))}
+	c := environment.NewCodec(environment.Room{Servers: o.room(), Rotation: o.Rotation.Subject != environment.NoSubject, Budget: o.Budget})
+	e := &exploration{Options: o, cache: newCache(o.Decide, c), Codec: c, keys: worldKeys(c), places: o.room(), shardBits: bits.Len(uint(2*o.Workers - 1))}
 	for range 1 << e.shardBits {
-		e.shards = append(e.shards, newShard(e.packing))
+		e.shards = append(e.shards, newShard(e.keys))
 	}
 	for range o.Workers {
 		e.workers = append(e.workers, e.newWorker())

@@ -87,10 +87,10 @@ func (e *exploration) hasStandIn(w environment.World) bool {
 		}
 		s := &w.Servers[from]
 		switch {
-		case s.Machine() == environment.Deleting && s.Phase() == environment.NotBegun && s.Has(environment.NodeRef):
-			s.SetPhase(environment.WaitingForPreDrain)
-		case s.Excluded() == environment.JustExcluded && (s.Has(environment.DrainSkipped) || s.Phase() == environment.WaitingForPreTerminate):
-			s.SetExcluded(environment.Settled)
+		case s.Machine == environment.Deleting && s.Phase == environment.NotBegun && s.NodeRef:
+			s.Phase = environment.WaitingForPreDrain
+		case s.Excluded == environment.JustExcluded && (s.DrainSkipped || s.Phase == environment.WaitingForPreTerminate):
+			s.Excluded = environment.Settled
 		default:
 			return false
 		}

@@ -1,20 +1,32 @@
 package explorer
 
 import (
+	"slices"
+
 	"github.com/drover-project/drover/internal/sim/environment"
 )
 
 // Worlds are stored packed. One more word is the origin: how the World was first reached.
-const (
-	budgetWords = 1
-	originWords = 1
-)
+const originWords = 1
 
 // chunkStates is the number of states in one allocation.
-const chunkStates = 1 << 12
+const chunkStates = 1 << 10
 
-// packing is the Codec of a run, with the hash of its keys.
-type packing struct{ environment.Codec }
+// keys describes what a shard holds: packed Worlds or packed Views.
+type keys struct {
+	words int
+	// covers reports whether a stored key stands for another key. Such keys have the same hash.
+	covers func(stored, key []uint64) bool
+	hash   func(key []uint64) uint64
+}
+
+func worldKeys(c *environment.Codec) keys {
+	return keys{words: c.Words(), covers: c.Covers, hash: func(key []uint64) uint64 { return hash(c.WithoutBudget(key)) }}
+}
+
+func viewKeys(c *environment.Codec) keys {
+	return keys{words: c.ViewWords(), covers: slices.Equal[[]uint64], hash: hash}
+}
 
 // hash mixes the words for tables with a power of two entries.
 func hash(words []uint64) uint64 {
@@ -41,24 +53,21 @@ const noOrigin = ^uint32(0)
 // its arrival. A state is not added if the same World is present with at least
 // the same Budget left, because that World covers the state.
 type shard struct {
-	packing
+	keys
 	table  []uint64
 	chunks [][]uint64
 	n      uint32
 }
 
-func newShard(p packing) *shard { return &shard{packing: p, table: make([]uint64, 1<<10)} }
+func newShard(k keys) *shard { return &shard{keys: k, table: make([]uint64, 1<<10)} }
 
-func (s *shard) stride() int { return s.Words() + originWords }
+func (s *shard) stride() int { return s.words + originWords }
 
 // record returns the memory of one state.
 func (s *shard) record(n uint32) []uint64 {
 	at := int(n%chunkStates) * s.stride()
 	return s.chunks[n/chunkStates][at : at+s.stride()]
 }
-
-// hash returns the hash of a key without the Budget.
-func (p packing) hash(key []uint64) uint64 { return hash(key[:p.Words()-budgetWords]) }
 
 // insert returns the number of the state that covers the key, and whether the
 // state is new.
@@ -83,7 +92,7 @@ func (s *shard) find(h uint64, key []uint64) (n uint32, found bool) {
 // better returns the number of another state that covers this one. Such a state
 // was found later, with more of the Budget left.
 func (s *shard) better(n uint32) (other uint32, found bool) {
-	key := s.record(n)[:s.Words()]
+	key := s.record(n)[:s.words]
 	_, other, found = s.probe(s.hash(key), key, n)
 	return other, found
 }
@@ -105,22 +114,10 @@ func (s *shard) probe(h uint64, key []uint64, than uint32) (at uint64, n uint32,
 		if e&^(1<<32-1) != tag || n == than {
 			continue
 		}
-		if s.standsFor(s.record(n), key) {
+		if s.covers(s.record(n)[:s.words], key) {
 			return at, n, true
 		}
 	}
-}
-
-// standsFor reports whether a record covers the key: the same World, with at
-// least the same Budget left.
-func (s *shard) standsFor(record, key []uint64) bool {
-	last := len(key) - budgetWords
-	for i, word := range key[:last] {
-		if record[i] != word {
-			return false
-		}
-	}
-	return environment.PackedBudget(record[last]).Covers(environment.PackedBudget(key[last]))
 }
 
 func (s *shard) append(key []uint64, o origin) uint32 {
@@ -144,7 +141,7 @@ func (s *shard) grow() {
 		if e == 0 {
 			continue
 		}
-		at := s.hash(s.record(uint32(e) - 1)[:s.Words()]) & mask
+		at := s.hash(s.record(uint32(e) - 1)[:s.words]) & mask
 		for s.table[at] != 0 {
 			at = (at + 1) & mask
 		}

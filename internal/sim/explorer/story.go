@@ -63,6 +63,8 @@ func (e *exploration) story(f finding) *Story {
 		path = append(path, origin{from: f.state, move: uint32(f.move)})
 	}
 	t := &narrator{expander: e.expander()}
+	// An unreduced World may have more servers than the exploration has places.
+	t.cache = newCache(e.Decide, environment.NewCodec(environment.Room{Servers: environment.MaxServers, Rotation: true}))
 	w := e.world(first)
 	out := &Story{Breach: f.breach, Begin: t.begin(&w)}
 	for _, o := range path {
@@ -79,12 +81,12 @@ func (e *exploration) story(f finding) *Story {
 func (t *narrator) begin(w *environment.World) string {
 	n, outdated := 0, 0
 	for i, s := range w.Servers {
-		if s == 0 {
+		if !s.Exists() {
 			continue
 		}
 		n++
 		t.names[i] = t.next()
-		if s.Has(environment.Outdated) {
+		if s.Outdated {
 			outdated++
 		}
 	}
@@ -145,7 +147,7 @@ func (t *narrator) tell(w *environment.World, steps []environment.Step, s *succe
 		w.Apply(st)
 	}
 	for i := range s.world.Servers {
-		if s.world.Servers[i] != 0 && w.Servers[i] == 0 {
+		if s.world.Servers[i].Exists() && !w.Servers[i].Exists() {
 			t.names[i] = t.next()
 		}
 	}

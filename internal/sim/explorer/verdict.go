@@ -24,11 +24,11 @@ type Verdict struct {
 // are neighbors. If the planner decides alike with the servers in one order and
 // in the opposite order, every order gives that decision. Otherwise the planner
 // decides once for each server that may be the first, in each of the two
-// orders.
-func decideAll(decide Planner, e *environment.Buffer, v *environment.View) Verdict {
+// orders. If repeat is true, I7 is checked.
+func decideAll(decide Planner, e *environment.Buffer, v *environment.View, repeat bool) Verdict {
 	var out Verdict
 	names := namings.forward
-	if sample(v.Servers[0])&63 == 0 {
+	if repeat {
 		out.Fault = repeatable(decide, e, v, &names)
 	}
 	first := out.ask(decide, e, v, &names)
@@ -36,11 +36,11 @@ func decideAll(decide Planner, e *environment.Buffer, v *environment.View) Verdi
 		return out
 	}
 	for i, s := range v.Servers {
-		if s == 0 || i > 0 && s == v.Servers[i-1] {
+		if !s.Exists() || (i > 0 && s == v.Servers[i-1]) {
 			continue // no server, or one that looks like the one before
 		}
 		for j, other := range v.Servers {
-			if other == 0 || j > 0 && other == v.Servers[j-1] {
+			if !other.Exists() || (j > 0 && other == v.Servers[j-1]) {
 				continue
 			}
 			names = naming(i, j)
@@ -50,10 +50,7 @@ func decideAll(decide Planner, e *environment.Buffer, v *environment.View) Verdi
 	return out
 }
 
-// sample mixes the bits of a server, to select a part of the Views.
-func sample(s environment.VisibleServer) uint64 { return uint64(s) * 0x9e3779b97f4a7c15 >> 32 }
-
-// repeatable checks I7 for a part of the Views.
+// repeatable checks I7.
 func repeatable(decide Planner, e *environment.Buffer, v *environment.View, n *environment.Names) string {
 	s := e.Observation(v, n)
 	if !reflect.DeepEqual(decide(s), decide(s)) {

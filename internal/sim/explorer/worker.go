@@ -105,7 +105,7 @@ func (w *worker) sort(e *exploration, id uint32) {
 		}
 		w.Reduce(&s.world)
 		s.world.Sort()
-		if e.Codec.Servers < environment.MaxServers && s.world.Servers[e.Codec.Servers] != 0 {
+		if e.places < environment.MaxServers && s.world.Servers[e.places].Exists() {
 			w.found = &finding{state: id, move: i, breach: "I9: more servers than the faults of this exploration explain"}
 			return
 		}
@@ -119,10 +119,9 @@ func (w *worker) sort(e *exploration, id uint32) {
 }
 
 func (w *worker) put(e *exploration, world *environment.World, en entry) {
-	var buffer [environment.MaxWords]uint64
-	key := e.Pack(buffer[:0], world)
-	en.hash = e.hash(key)
+	w.key = e.Pack(w.key[:0], world)
+	en.hash = e.hash(w.key)
 	b := &w.buckets[e.shardOf(en.hash)]
-	b.keys = append(b.keys, key...)
+	b.keys = append(b.keys, w.key...)
 	b.entries = append(b.entries, en)
 }

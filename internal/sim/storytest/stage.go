@@ -38,7 +38,7 @@ func NewStage(o environment.Start) *Stage {
 func (s *Stage) name() {
 	for i, server := range s.World.Servers {
 		switch {
-		case server == 0:
+		case !server.Exists():
 			s.names.Machine[i] = ""
 		case s.names.Machine[i] == "":
 			s.made++
@@ -51,7 +51,7 @@ func (s *Stage) name() {
 func (s *Stage) Servers() []string {
 	var out []string
 	for i, server := range s.World.Servers {
-		if server != 0 {
+		if server.Exists() {
 			out = append(out, s.names.Machine[i]+": "+server.String())
 		}
 	}
