@@ -52,7 +52,7 @@ const (
 	// RestoreFailure: RKE2 fails to start with the restored data.
 	RestoreFailure
 	// RestoreCancel: a user deletes the RKE2Restore before the start, and may have lowered
-	// spec.version for the restore. Or a user deletes the RKE2Rotation.
+	// spec.version for the restore.
 	RestoreCancel
 	// CopyLoss: the copy of a started restore is deleted from the bucket.
 	CopyLoss
@@ -72,13 +72,22 @@ const (
 	// FirewallRule: connections from Drover to port 9345 are refused for a while.
 	FirewallRule
 	// TaskFailure: a step of a change in place goes wrong. The preparation is blocked, a task
-	// is lost, Drover stops between two writes, or the restarting server gets a mark. Or a call of
-	// a rotation fails or loses its answer, a restart has no effect, or a worker does not come back.
+	// is lost, Drover stops between two writes, or the restarting server gets a mark.
 	TaskFailure
 	// Hold: a user holds a rollout in place for a while.
 	Hold
 	// ModeChange: a user changes the mode of changes in place.
 	ModeChange
+	// ReloadFailure: a restart for a rotation has no effect.
+	ReloadFailure
+	// CallFailure: a call of a rotation fails, ends halfway, or loses its answer.
+	CallFailure
+	// WorkerFailure: a worker does not come back from its restart.
+	WorkerFailure
+	// RotationObstacle: a rotation becomes impossible before its call.
+	RotationObstacle
+	// RotationCancel: a user deletes the RKE2Rotation before the start.
+	RotationCancel
 	NumFaults
 )
 
@@ -96,4 +105,22 @@ func BudgetOf(faults ...Fault) Budget {
 		b[f]++
 	}
 	return b
+}
+
+// payer returns the fault whose count pays for f. The wider fault comes last, because it allows more.
+func (b *Budget) payer(f Fault) Fault {
+	if b[f] == 0 && f.IsPart() {
+		return *faults[f].partOf
+	}
+	return f
+}
+
+// allows reports whether a fault may still happen, also as a part of a wider fault.
+func (b *Budget) allows(f Fault) bool { return b[b.payer(f)] > 0 }
+
+// spend counts a fault. A replay has some faults without a Budget.
+func (b *Budget) spend(f Fault) {
+	if b.allows(f) {
+		b[b.payer(f)]--
+	}
 }

@@ -69,14 +69,14 @@ func (r Assumptions) changeFaults(out []Step, w *World, n int8) []Step {
 	if r.Observed && s.Record.running() != s.Record {
 		out = add(out, StepRunsAgain, n)
 	}
-	if w.FaultsLeft[TaskFailure] == 0 && !r.Observed {
+	if w.FaultsLeft.allows(ReloadFailure) && s.Task == TaskStopped && s.RestartDue && s.Host == Up && !r.Observed {
+		out = add(out, ReloadFails, n)
+	}
+	if !w.FaultsLeft.allows(TaskFailure) && !r.Observed {
 		return out
 	}
 	if s.Record == Preparing {
 		out = add(out, PrepareFails, n)
-	}
-	if s.Task == TaskStopped && s.RestartDue && s.Host == Up && !r.Observed {
-		out = add(out, ReloadFails, n)
 	}
 	if s.Task == TaskChecking && w.MinorChange && !s.RestartDue && s.Host == Up && !r.Observed {
 		out = add(out, HostSeesMore, n)
@@ -101,10 +101,10 @@ func (r Assumptions) inPlaceUserSteps(out []Step, w *World) []Step {
 	if w.WholeDeleted || r.Observed {
 		return out
 	}
-	if w.InPlace != Never && w.FaultsLeft[Hold] > 0 && !w.Held {
+	if w.InPlace != Never && w.FaultsLeft.allows(Hold) && !w.Held {
 		out = add(out, UserHolds, -1)
 	}
-	if w.InPlace != Never && w.FaultsLeft[ModeChange] > 0 && (w.Replicas > 1 || w.Surge > 0) {
+	if w.InPlace != Never && w.FaultsLeft.allows(ModeChange) && (w.Replicas > 1 || w.Surge > 0) {
 		out = add(add(out, UserForbidsInPlace, -1), UserSwapsMode, -1)
 	}
 	for i, s := range &w.Servers {

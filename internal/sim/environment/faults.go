@@ -10,25 +10,25 @@ func (r Assumptions) faultSteps(out []Step, w *World, n int8) []Step {
 	if r.FailuresDuringRemoval || !w.removalWindow(n) {
 		out = hostFaults(out, w, n)
 	}
-	if w.FaultsLeft[NodeDelete] > 0 && s.Machine != NoMachine && s.Node != NoNode && !s.nodeRefPending() && !s.nodeTerminating() && (r.FailuresDuringRemoval || (!w.removalWindow(n) && !w.joinerReleased(n))) {
+	if w.FaultsLeft.allows(NodeDelete) && s.Machine != NoMachine && s.Node != NoNode && !s.nodeRefPending() && !s.nodeTerminating() && (r.FailuresDuringRemoval || (!w.removalWindow(n) && !w.joinerReleased(n))) {
 		out = add(out, NodeDeleted, n)
 	}
-	if w.FaultsLeft[MachinePause] > 0 && s.Machine != NoMachine && !s.Paused {
+	if w.FaultsLeft.allows(MachinePause) && s.Machine != NoMachine && !s.Paused {
 		out = add(out, MachinePaused, n)
 	}
 	if s.Machine == NoMachine || s.Phase > WaitingForPreTerminate {
 		return out
 	}
-	if w.FaultsLeft[ForeignHookAddition] > 0 && s.PreTerminateHook && !s.ForeignHook {
+	if w.FaultsLeft.allows(ForeignHookAddition) && s.PreTerminateHook && !s.ForeignHook {
 		out = add(out, ForeignHookAdded, n)
 	}
-	if w.FaultsLeft[EarlyStart] > 0 && host == Unprovisioned {
+	if w.FaultsLeft.allows(EarlyStart) && host == Unprovisioned {
 		out = add(out, HostStartsEarly, n)
 	}
-	if w.FaultsLeft[HookLoss] > 0 && (s.PreDrainHook || s.PreTerminateHook) {
+	if w.FaultsLeft.allows(HookLoss) && (s.PreDrainHook || s.PreTerminateHook) {
 		out = add(out, HooksRemoved, n)
 	}
-	if w.FaultsLeft[UserDelete] > 0 && s.Machine == Staying {
+	if w.FaultsLeft.allows(UserDelete) && s.Machine == Staying {
 		out = add(out, UserDeletes, n)
 	}
 	return out
@@ -38,28 +38,28 @@ func (r Assumptions) faultSteps(out []Step, w *World, n int8) []Step {
 func hostFaults(out []Step, w *World, n int8) []Step {
 	s := w.Servers[n]
 	host := s.Host
-	if w.FaultsLeft[HostFailure] > 0 && (host == Up || host == Unresponsive) {
+	if w.FaultsLeft.allows(HostFailure) && (host == Up || host == Unresponsive) {
 		out = add(out, HostFails, n)
 	}
-	if w.FaultsLeft[HostOutage] > 0 && host == Up {
+	if w.FaultsLeft.allows(HostOutage) && host == Up {
 		out = add(out, HostStalls, n)
 	}
-	if w.FaultsLeft[KubeletFailure] > 0 && host == Up && s.Node != NoNode && !s.KubeletFailed {
+	if w.FaultsLeft.allows(KubeletFailure) && host == Up && s.Node != NoNode && !s.KubeletFailed {
 		out = add(out, KubeletFails, n)
 	}
-	if w.FaultsLeft[KubeletRestart] > 0 && s.Node == Ready && w.kubeletHealthy(s) {
+	if w.FaultsLeft.allows(KubeletRestart) && s.Node == Ready && w.kubeletHealthy(s) {
 		out = add(out, KubeletRestarts, n)
 	}
-	if w.FaultsLeft[InfrastructureLoss] > 0 && host != Deleted && host != Unprovisioned && s.Machine != NoMachine {
+	if w.FaultsLeft.allows(InfrastructureLoss) && host != Deleted && host != Unprovisioned && s.Machine != NoMachine {
 		out = add(out, InfrastructureDisappears, n)
 	}
-	if w.FaultsLeft[EtcdFailure] > 0 && s.healthyVoter() {
+	if w.FaultsLeft.allows(EtcdFailure) && s.healthyVoter() {
 		out = add(out, EtcdFails, n)
 	}
-	if w.FaultsLeft[EtcdReset] > 0 && s.healthyVoter() && s.Machine == Staying && !w.Operation.active() {
+	if w.FaultsLeft.allows(EtcdReset) && s.healthyVoter() && s.Machine == Staying && !w.Operation.active() {
 		out = add(out, EtcdResets, n)
 	}
-	if w.FaultsLeft[RestoreFailure] > 0 && s.Restored && !s.Joined && host == Up {
+	if w.FaultsLeft.allows(RestoreFailure) && s.Restored && !s.Joined && host == Up {
 		out = add(out, RestoreFails, n)
 	}
 	return out
@@ -100,35 +100,9 @@ func (s *Server) canStillJoin() bool {
 	return s.Host == Unprovisioned || s.Host == Up || s.Host == Unresponsive
 }
 
-// faultOf is the fault of the Budget that a step costs.
-var faultOf = map[Kind]Fault{
-	HostFails: HostFailure, HostStalls: HostOutage, KubeletFails: KubeletFailure, EtcdFails: EtcdFailure, NodeDeleted: NodeDelete,
-	RemovalsStop: RemovalOutage, ForeignHookAdded: ForeignHookAddition, HooksRemoved: HookLoss, InfrastructureDisappears: InfrastructureLoss,
-	HostStartsEarly: EarlyStart, KubeletRestarts: KubeletRestart, MachinePaused: MachinePause, UserPauses: Pause, UserDeletes: UserDelete,
-	UserScalesUp: ScaleUp, UserScalesDown: ScaleDown, UserUpgrades: Upgrade, UserDeletesAll: WholeDelete,
-	UserRestores: RestoreRequest, UserRestoresMember: RestoreRequest, StorageFails: StorageOutage, RestoreFails: RestoreFailure, EtcdResets: EtcdReset,
-	UserCancels: RestoreCancel, UserCancelsRollback: RestoreCancel, CopyDisappears: CopyLoss, OtherClusterFound: DoubtfulData, NewerSnapshotFound: DoubtfulData,
-	UserBreaksJoin: BadChange, UserBreaksEtcd: BadChange, UserBreaksAPIServer: BadChange, UserBreaksScheduler: BadChange, UserBreaksKubelet: BadChange,
-	SpecMatchesAgain: BadChange, UserChangesSurge: SurgeChange, ComponentFails: ComponentFailure, FirewallRefuses: FirewallRule,
-	UserTriesChange: BadChange, UserHolds: Hold, UserForbidsInPlace: ModeChange, UserSwapsMode: ModeChange,
-	PrepareFails: TaskFailure, TaskLost: TaskFailure, EndInterrupted: TaskFailure, MarkedDespiteRestart: TaskFailure,
-	ReloadFails: TaskFailure, HostSeesMore: TaskFailure, CallFails: TaskFailure, AnswerLost: TaskFailure, WorkerFails: TaskFailure, UserDeletesRotation: RestoreCancel,
-	CallStopsHalfway: TaskFailure, RotationTurnsImpossible: TaskFailure,
-}
-
-// FaultOf returns the fault of the Budget that a step costs. The second result
-// is false for a step without a limit.
-func FaultOf(k Kind) (Fault, bool) {
-	if k <= lastProgress {
-		return 0, false // most steps of an exploration
-	}
-	f, limited := faultOf[k]
-	return f, limited
-}
-
 func (w *World) applyFault(st Step) {
-	if fault, limited := FaultOf(st.Kind); limited && w.FaultsLeft[fault] > 0 {
-		w.FaultsLeft[fault]--
+	if fault, limited := FaultOf(st.Kind); limited {
+		w.FaultsLeft.spend(fault)
 	}
 	switch st.Kind {
 	case RemovalsStop:

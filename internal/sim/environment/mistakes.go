@@ -32,7 +32,7 @@ func (r Assumptions) mistakeSteps(out []Step, w *World) []Step {
 	if w.VersionLowered {
 		out = add(out, UserRaisesVersion, -1)
 	}
-	if w.FaultsLeft[SurgeChange] > 0 && (w.Replicas > 1 || r.Observed) {
+	if w.FaultsLeft.allows(SurgeChange) && (w.Replicas > 1 || r.Observed) {
 		out = add(out, UserChangesSurge, -1)
 	}
 	if r.Observed {
@@ -40,7 +40,7 @@ func (r Assumptions) mistakeSteps(out []Step, w *World) []Step {
 	}
 	if w.Defect != NoDefect {
 		out = add(out, UserReverts, -1)
-	} else if w.FaultsLeft[BadChange] > 0 {
+	} else if w.FaultsLeft.allows(BadChange) {
 		first, last := UserBreaksJoin, UserBreaksKubelet
 		if w.InPlace != Never {
 			first, last = UserBreaksEtcd, UserTriesChange // a server that has joined runs no etcd without RKE2
@@ -49,7 +49,7 @@ func (r Assumptions) mistakeSteps(out []Step, w *World) []Step {
 			out = add(out, k, -1)
 		}
 	}
-	if w.FaultsLeft[FirewallRule] > 0 && !w.Firewall {
+	if w.FaultsLeft.allows(FirewallRule) && !w.Firewall {
 		out = add(out, FirewallRefuses, -1)
 	}
 	// A missing server must be replaced without a repair.
@@ -65,7 +65,7 @@ func (r Assumptions) mistakeSteps(out []Step, w *World) []Step {
 			if repairs && !s.Defect.harms() {
 				out = add(out, ComponentRepaired, int8(i))
 			}
-		case w.FaultsLeft[ComponentFailure] > 0 && s.Machine == Staying && s.Node == Ready:
+		case w.FaultsLeft.allows(ComponentFailure) && s.Machine == Staying && s.Node == Ready:
 			out = add(out, ComponentFails, int8(i))
 		}
 	}
@@ -77,7 +77,7 @@ func (r Assumptions) mistakeSteps(out []Step, w *World) []Step {
 func observedReverts(out []Step, w *World) []Step {
 	for i := range w.Servers {
 		s := &w.Servers[i]
-		if w.FaultsLeft[BadChange] > 0 && s.Machine == Staying && s.Outdated {
+		if w.FaultsLeft.allows(BadChange) && s.Machine == Staying && s.Outdated {
 			out = add(out, SpecMatchesAgain, int8(i))
 		}
 	}

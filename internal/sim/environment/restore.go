@@ -9,7 +9,7 @@ func restoreSteps(out []Step, w World) []Step {
 	if w.External {
 		return out
 	}
-	if w.FaultsLeft[RestoreRequest] > 0 && (!o.active() || (o.Stage == Started && !o.StorageAway)) {
+	if w.FaultsLeft.allows(RestoreRequest) && (!o.active() || (o.Stage == Started && !o.StorageAway)) {
 		out = add(out, UserRestores, -1)
 		if w.Initialized && ((!o.active() && !w.Rotation.Started) || w.survives()) {
 			out = add(out, UserRestoresMember, -1)
@@ -21,7 +21,7 @@ func restoreSteps(out []Step, w World) []Step {
 	switch {
 	case o.Stage != Started:
 		out = stepsBeforeStart(out, &w)
-	case !o.CopyGone && w.FaultsLeft[CopyLoss] > 0:
+	case !o.CopyGone && w.FaultsLeft.allows(CopyLoss):
 		out = add(out, CopyDisappears, -1)
 	case o.CopyGone && !o.StorageAway && !w.restoredServer().Restored:
 		out = add(out, UserSupersedes, -1)
@@ -29,7 +29,7 @@ func restoreSteps(out []Step, w World) []Step {
 	if o.StorageAway {
 		return add(out, StorageReturns, -1)
 	}
-	if w.FaultsLeft[StorageOutage] > 0 {
+	if w.FaultsLeft.allows(StorageOutage) {
 		out = add(out, StorageFails, -1)
 	}
 	return out
@@ -47,12 +47,12 @@ func stepsBeforeStart(out []Step, w *World) []Step {
 	if !o.LossAccepted {
 		out = add(out, UserAcceptsLoss, -1)
 	}
-	if w.FaultsLeft[DoubtfulData] > 0 && !o.OtherCluster && !o.NewerSnapshot {
+	if w.FaultsLeft.allows(DoubtfulData) && !o.OtherCluster && !o.NewerSnapshot {
 		if out = add(out, NewerSnapshotFound, -1); !o.FromMember {
 			out = add(out, OtherClusterFound, -1)
 		}
 	}
-	if w.FaultsLeft[RestoreCancel] > 0 {
+	if w.FaultsLeft.allows(RestoreCancel) {
 		out = add(out, UserCancels, -1)
 		if w.Initialized && !o.Supersedes {
 			out = add(out, UserCancelsRollback, -1)

@@ -9,7 +9,7 @@ func (r Assumptions) rotationSteps(out []Step, w *World) []Step {
 		return out
 	case o.Step == StepUnrequested:
 		return add(out, UserRotates, -1)
-	case (r.Observed || w.FaultsLeft[RestoreCancel] > 0) && !o.Started:
+	case (r.Observed || w.FaultsLeft.allows(RotationCancel)) && !o.Started:
 		out = add(out, UserDeletesRotation, -1) // later, the record has all that the planner reads
 	}
 	if r.Observed {
@@ -30,7 +30,7 @@ func (r Assumptions) rotationSteps(out []Step, w *World) []Step {
 			out = add(out, UserDeletesCalled, int8(i))
 		}
 	}
-	if o.Subject == SecretboxKeys && o.active() && o.isUntouched() && w.Replicas > 1 && w.FaultsLeft[TaskFailure] > 0 {
+	if o.Subject == SecretboxKeys && o.active() && o.isUntouched() && w.Replicas > 1 && w.FaultsLeft.allows(RotationObstacle) {
 		out = add(out, RotationTurnsImpossible, -1)
 	}
 	if !o.OutageAccepted {
@@ -65,7 +65,7 @@ func callSteps(out []Step, w *World) []Step {
 	default:
 		return add(add(out, CallBreaksOff, -1), CallEndsUnseen, -1)
 	}
-	if w.FaultsLeft[TaskFailure] > 0 {
+	if w.FaultsLeft.allows(CallFailure) {
 		out = add(out, CallFails, -1)
 		if o.Subject == AESKeys {
 			out = add(out, CallStopsHalfway, -1)
@@ -83,7 +83,7 @@ func workerSteps(out []Step, w *World) []Step {
 		if w.apiResponds() {
 			out = add(out, WorkerReturns, -1)
 		}
-		if w.FaultsLeft[TaskFailure] > 0 {
+		if w.FaultsLeft.allows(WorkerFailure) {
 			out = add(out, WorkerFails, -1)
 		}
 	case WorkerIsBroken:

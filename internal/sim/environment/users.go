@@ -64,12 +64,12 @@ func (s *Server) failsHealthCheck() bool {
 // userSteps are the actions of users on the whole control plane, and the snapshot
 // before a rollout.
 func userSteps(out []Step, w *World) []Step {
-	if w.FaultsLeft[RemovalOutage] > 0 && !w.RemovalsIgnored {
+	if w.FaultsLeft.allows(RemovalOutage) && !w.RemovalsIgnored {
 		out = add(out, RemovalsStop, -1)
 	}
 	if w.Paused {
 		out = add(out, PauseEnds, -1)
-	} else if w.FaultsLeft[Pause] > 0 {
+	} else if w.FaultsLeft.allows(Pause) {
 		out = add(out, UserPauses, -1)
 	}
 	if w.WholeDeleted {
@@ -78,16 +78,16 @@ func userSteps(out []Step, w *World) []Step {
 	if w.RolloutSnapshot == SnapshotRequested && w.Quorum() {
 		out = add(out, SnapshotTaken, -1)
 	}
-	if w.FaultsLeft[ScaleUp] > 0 {
+	if w.FaultsLeft.allows(ScaleUp) {
 		out = add(out, UserScalesUp, -1)
 	}
-	if w.FaultsLeft[ScaleDown] > 0 && w.Replicas > 1 && (w.Surge > 0 || w.Replicas > 3) {
+	if w.FaultsLeft.allows(ScaleDown) && w.Replicas > 1 && (w.Surge > 0 || w.Replicas > 3) {
 		out = add(out, UserScalesDown, -1)
 	}
-	if w.FaultsLeft[Upgrade] > 0 {
+	if w.FaultsLeft.allows(Upgrade) {
 		out = add(out, UserUpgrades, -1)
 	}
-	if w.FaultsLeft[WholeDelete] > 0 {
+	if w.FaultsLeft.allows(WholeDelete) {
 		out = add(out, UserDeletesAll, -1)
 	}
 	return out

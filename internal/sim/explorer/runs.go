@@ -76,6 +76,9 @@ func InPlaceFaults(servers, surge int) []Options {
 	for _, mode := range []environment.Mode{environment.Prefer, environment.Require} {
 		for _, minor := range []bool{false, true} {
 			for f := range environment.NumFaults {
+				if f.IsPart() {
+					continue // the wider fault includes this one
+				}
 				if f > environment.RestoreRequest && f < environment.BadChange || f == environment.RestoreRequest && servers > 3 {
 					continue // see docs/explored.md
 				}

@@ -23,7 +23,9 @@ func TestWalks(t *testing.T) {
 			o.Surge = rapid.IntRange(0, 1).Draw(t, "surge")
 		}
 		for f := environment.HostFailure; f < environment.NumFaults; f++ {
-			o.Budget[f] = uint8(rapid.IntRange(0, 2).Draw(t, "budget"))
+			if !f.IsPart() {
+				o.Budget[f] = uint8(rapid.IntRange(0, 2).Draw(t, "budget"))
+			}
 		}
 		// Faults without a guarantee (docs/safety.md).
 		for _, f := range []environment.Fault{environment.HookLoss, environment.WholeDelete, environment.KubeletFailure, environment.EtcdReset} {
