@@ -79,7 +79,8 @@ func (v *View) attempt(n *Names) model.CallAttempt {
 	r := v.Rotation
 	a := model.CallAttempt{State: callStates[r.Call], For: longAgo, Message: "the call has not succeeded"}
 	if r.Subject == AESKeys && r.Call == CallIsBroken {
-		a.Message = halfDoneCall
+		a.HalfDone = true
+		a.Message = "the call has ended halfway, so delete the Machine"
 	}
 	if r.ofKeys() && v.WorkloadUnknown {
 		a.State = model.CallUnknown
@@ -172,48 +173,6 @@ func (r Rotation) recorded() Rotation {
 		return Rotation{}
 	}
 	return Rotation{Subject: r.Subject, Step: r.Step, Round: r.Round, Started: r.Started}
-}
-
-// Advice is a set of things that Drover asks an operator to do.
-type Advice uint8
-
-// waysOut are the steps that a user takes only on Drover's advice, with the words of that advice.
-var waysOut = [...]struct {
-	step  Kind
-	words string
-}{
-	{UserAcceptsOutage, "acceptOutage"}, {UserRestoresKeys, "restore"}, {UserRestartsServer, "systemctl restart rke2-server"}, {UserRepairsWorker, "repair the worker"},
-	{UserDeletesCalled, halfDoneCall},
-}
-
-// halfDoneCall is the message of a call for aescbc keys that has ended halfway. Only the observation knows that way out.
-const halfDoneCall = "the call has ended halfway, so delete the Machine"
-
-// AdviceOf returns what the waits of a decision ask an operator to do about a rotation.
-func AdviceOf(d *model.Decision, v *View) Advice {
-	var out Advice
-	if v.Rotation.Subject == NoSubject {
-		return out
-	}
-	for _, w := range d.Waits {
-		for i, way := range waysOut {
-			unblocks := slices.ContainsFunc(w.Blockers, func(b model.Blocker) bool { return strings.Contains(b.Unblock, way.words) })
-			if w.NeedsOperator && (unblocks || (way.step == UserDeletesCalled && strings.Contains(w.Message, way.words))) {
-				out |= 1 << i
-			}
-		}
-	}
-	return out
-}
-
-// Allows reports whether a step needs no advice, or is advised.
-func (a Advice) Allows(st Step) bool {
-	for i, way := range waysOut {
-		if way.step == st.Kind {
-			return a>>i&1 == 1
-		}
-	}
-	return true
 }
 
 // String describes a rotation in one line.

@@ -96,7 +96,10 @@ func (s *cacheShard) add(h uint64, key []uint64, j *Verdict) *Verdict {
 
 // append appends the whole content of the Verdict.
 func (j *Verdict) append(out []byte) []byte {
-	out = strconv.AppendQuote(strconv.AppendBool(append(out, byte(j.Advice)), j.Settled), j.Fault)
+	for _, advised := range j.Advice {
+		out = strconv.AppendBool(out, advised)
+	}
+	out = strconv.AppendQuote(strconv.AppendBool(out, j.Settled), j.Fault)
 	for i := range j.Choices {
 		out = append(append(j.Choices[i].Append(out), j.rules[i]...), 0)
 	}

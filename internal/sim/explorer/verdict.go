@@ -101,7 +101,7 @@ func (j *Verdict) ask(decide Planner, e *environment.Buffer, v *environment.View
 			j.Fault = environment.RepairWaits
 		}
 	}
-	j.Advice |= environment.AdviceOf(&d, v)
+	j.Advice.Add(&d, v)
 	if d.Settled() {
 		j.Settled = true
 	}

@@ -141,7 +141,8 @@ func (s *Stage) Run(until string, limit int, tell func(string)) error {
 		} else {
 			steps, texts := s.Steps()
 			v := environment.Look(&s.World)
-			advice := environment.AdviceOf(&d, &v)
+			var advice environment.Advice
+			advice.Add(&d, &v)
 			at := slices.IndexFunc(steps, func(st environment.Step) bool { return st.Progress() && !st.EndsPause() && advice.Allows(st) })
 			if at < 0 {
 				at = slices.IndexFunc(steps, environment.Step.EndsPause) // a pause ends last

@@ -1,0 +1,47 @@
+package environment
+
+import (
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/plan"
+)
+
+// waysOut are the steps that a user takes only on Drover's advice.
+var waysOut = [...]struct {
+	step   Kind
+	remedy model.WaitRemedy
+	// rule is the rule that must give the advice, empty for any.
+	rule string
+}{
+	{step: UserAcceptsOutage, remedy: model.RemedyAcceptOutage},
+	{step: UserRestoresKeys, remedy: model.RemedyRestore},
+	{step: UserRestartsServer, remedy: model.RemedyRestartServer},
+	{step: UserRepairsWorker, remedy: model.RemedyRepairWorker},
+	{step: UserDeletesCalled, remedy: model.RemedyDeleteMachine, rule: plan.ChangeSharedSecretAlone},
+}
+
+// Advice is a set of things that Drover asks an operator to do.
+type Advice [len(waysOut)]bool
+
+// Add adds what the waits of a decision ask an operator to do about a rotation.
+func (a *Advice) Add(d *model.Decision, v *View) {
+	if v.Rotation.Subject == NoSubject {
+		return
+	}
+	for _, w := range d.Waits {
+		for i, way := range waysOut {
+			if w.NeedsOperator && w.Offers(way.remedy) && (way.rule == "" || way.rule == w.Rule) {
+				a[i] = true
+			}
+		}
+	}
+}
+
+// Allows reports whether a step needs no advice, or is advised.
+func (a *Advice) Allows(st Step) bool {
+	for i := range waysOut {
+		if waysOut[i].step == st.Kind {
+			return a[i]
+		}
+	}
+	return true
+}
