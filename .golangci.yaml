@@ -38,6 +38,7 @@ linters:
               desc: use math/rand/v2, or a generator that is passed in
     exhaustive:
       default-signifies-exhaustive: true
+    # A function that is one table or one switch is exempt: mark it with "//nolint:funlen // a table".
     funlen:
       lines: 60
       statements: 50

@@ -10,7 +10,7 @@ import (
 type Action interface {
 	// Describe returns the action as a short phrase without a full stop.
 	Describe() string
-	action()
+	class() Class
 }
 
 // Purpose is the reason for which a Machine is created.
@@ -175,26 +175,6 @@ type CompleteRestore struct {
 type TakeSnapshot struct {
 	Snapshot string `json:"snapshot"`
 }
-
-func (CreateMachine) action()            {}
-func (DeleteMachine) action()            {}
-func (RestoreHooks) action()             {}
-func (ExcludeFromLoadBalancers) action() {}
-func (ReleasePreDrainHook) action()      {}
-func (SetNodeRef) action()               {}
-func (BlockJoins) action()               {}
-func (AllowJoins) action()               {}
-func (MoveLeader) action()               {}
-func (RequestMemberRemoval) action()     {}
-func (RemoveMember) action()             {}
-func (ReleasePreTerminateHook) action()  {}
-func (DropHooks) action()                {}
-func (FinishDeletion) action()           {}
-func (StartRestore) action()             {}
-func (RefuseRestore) action()            {}
-func (DeleteFormerNodes) action()        {}
-func (CompleteRestore) action()          {}
-func (TakeSnapshot) action()             {}
 
 // Describe implements Action.
 func (a CreateMachine) Describe() string {

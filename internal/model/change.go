@@ -146,13 +146,6 @@ type EndChange struct {
 	Outcome Outcome `json:"outcome"`
 }
 
-func (PrepareChange) action()    {}
-func (AnnounceRestart) action()  {}
-func (DrainNode) action()        {}
-func (RestartServer) action()    {}
-func (AllowRemediation) action() {}
-func (EndChange) action()        {}
-
 // Describe implements Action.
 func (a PrepareChange) Describe() string {
 	return "prepare the change on the host of Machine " + a.Machine

@@ -50,8 +50,6 @@ type MoveVirtualIP struct {
 	To   string `json:"to"`
 }
 
-func (MoveVirtualIP) action() {}
-
 // Describe implements Action.
 func (a MoveVirtualIP) Describe() string {
 	return fmt.Sprintf("move the virtual IP from Machine %s to Machine %s", a.From, a.To)

@@ -28,6 +28,3 @@ func (o Operation) ActiveOperation() (kind OperationKind, name string) {
 	}
 	return NoOperation, ""
 }
-
-// HasOperation reports whether the slot contains an active operation.
-func (o Operation) HasOperation() bool { return o.Restore != nil || o.Rotation.Active() }

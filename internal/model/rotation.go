@@ -162,12 +162,6 @@ type CompleteRotation struct {
 	Rotation string `json:"rotation"`
 }
 
-func (AdvanceRotation) action()  {}
-func (CallSupervisor) action()   {}
-func (RestartWorker) action()    {}
-func (RefuseRotation) action()   {}
-func (CompleteRotation) action() {}
-
 // Describe implements Action.
 func (a AdvanceRotation) Describe() string {
 	if a.Step == RotationWorkers {

@@ -32,9 +32,6 @@ type TakePlace struct{}
 // ReleasePlace removes the record of TakePlace.
 type ReleasePlace struct{}
 
-func (TakePlace) action()    {}
-func (ReleasePlace) action() {}
-
 // Describe implements Action.
 func (TakePlace) Describe() string { return "take a place among the concurrent rollouts" }
 

@@ -24,7 +24,7 @@ var acceptLossBeforeRestore = Rule{
 		"confirm the restore: set the fields of the RKE2Restore that the message names",
 		"delete the RKE2Restore to cancel the restore",
 	},
-	exempt: true,
+	standing: operating,
 	decide: func(v *view) (model.Decision, bool) {
 		r := v.Restore
 		if r == nil || r.Started {
@@ -41,7 +41,8 @@ var acceptLossBeforeRestore = Rule{
 		if r.NewerSnapshot != "" && !r.LossAccepted {
 			unblock += " and create another one with spec.source.file: " + r.NewerSnapshot
 		}
-		if !r.LossAccepted && !r.NewestMember && r.Supersedes == "" && v.mayHaveNewerData() && !v.seenWithQuorum() {
+		memberMayHelp := !r.NewestMember && v.mayHaveNewerData() && !v.seenWithQuorum()
+		if !r.LossAccepted && r.Supersedes == "" && memberMayHelp {
 			unblock += "; if etcd has lost quorum and a server still runs, an RKE2Restore with spec.source.newestMember restores the data of the server"
 		}
 		if r.NewerMayBeTrial && !r.LossAccepted {
@@ -63,7 +64,8 @@ func (v *view) missingConsents() (reasons, consents []string) {
 	r := v.Restore
 	// The data of a superseded restore may be newer, also if no server has them yet.
 	replacesServers := !r.NewestMember && v.mayHaveNewerData()
-	if !r.LossAccepted && (r.NewerSnapshot != "" || r.Supersedes != "" || replacesServers) {
+	losesData := r.NewerSnapshot != "" || r.Supersedes != "" || replacesServers
+	if losesData && !r.LossAccepted {
 		since := r.TakenAt.UTC().Format(time.RFC3339)
 		reason := fmt.Sprintf("all changes since %s would be lost", since)
 		if r.NewerSnapshot != "" {

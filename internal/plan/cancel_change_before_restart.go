@@ -24,6 +24,7 @@ var cancelChangeBeforeRestart = Rule{
 	Why:      "A server that waits for its restart gets no clients and no remediation. Holds, leaving servers and repairs can take long.",
 	Next:     "the server gets clients and pods again; a change that is still desired is prepared again later",
 	Options:  []string{"no action is needed"},
+	standing: essential,
 	decide: func(v *view) (model.Decision, bool) {
 		for _, m := range v.machines {
 			if canEnd(m) && v.isCanceled(m) {
@@ -36,36 +37,40 @@ var cancelChangeBeforeRestart = Rule{
 
 func (v *view) isCanceled(m *model.Machine) bool {
 	c := m.Change
+	followsSpec := v.restartOf(m).cause == forRollout
+	leaves := m.Deleting && !v.restartsWhileDeleted(m)
+	modeForbids := followsSpec && v.ControlPlane.InPlace == model.InPlaceNever
 	switch {
 	case c.Step == model.StepSwitch && c.State != model.ChangeCanceled:
 		return false
-	case m.Deleting && !v.staysDue(m), !c.Desired, v.ControlPlane.InPlace == model.InPlaceNever && !m.RestartDue:
+	case leaves, !c.Desired, modeForbids:
 		return true
 	case c.Step == model.StepEnded:
 		return false
 	case c.Step == model.StepPrepare:
-		return !m.RestartDue && !v.allowsInPlace(m)
+		return followsSpec && !v.allowsInPlace(m)
 	case c.State == model.ChangeCanceled && c.For >= CanceledRetry:
 		return true
 	default:
-		return m != v.restarting || !slices.Contains(v.toChange(), m) || v.restartGivesWay()
+		return m != v.restarting || !slices.Contains(v.toChange(), m) || v.restartGivesWay(v.restartOf(m))
 	}
 }
 
 // restartGivesWay reports whether something else comes before a restart. A short problem,
 // such as an election, only delays the restart.
-func (v *view) restartGivesWay() bool {
-	if v.rotationComesFirst() {
+func (v *view) restartGivesWay(r restart) bool {
+	if !v.allowed.asks(ordinary) {
 		return false
 	}
-	if v.leaver != nil || len(v.staying) != v.ControlPlane.Replicas || !v.rotating() && len(v.rolloutHeld()) > 0 || v.reverted() != nil {
+	held := r.needsTurn && len(v.rolloutHeld()) > 0
+	if v.serversComeOrGo() || held || v.reverted() != nil {
 		return true
 	}
 	if _, lower := v.downgrade(); lower {
 		return true
 	}
 	return slices.ContainsFunc(v.staying, func(m *model.Machine) bool {
-		lasts := m.Node.Known && v.IsNotReady(m) || m.UnhealthyFor >= model.FailureAfter
+		lasts := (m.Node.Known && v.IsNotReady(m)) || m.UnhealthyFor >= model.FailureAfter
 		return lasts && !v.isHealthy(m) && !v.needsNoRepair(m)
 	})
 }

@@ -29,7 +29,7 @@ var changeSharedSecretAlone = Rule{
 		"if a call fails, read the cause in the log of the server: journalctl -u rke2-server (docs/operate/rotation.md)",
 		"if the server is lost for good, restore the snapshot from before the rotation (docs/operate/restore.md)",
 	},
-	exempt: true,
+	standing: operating,
 	decide: func(v *view) (model.Decision, bool) {
 		if !v.inStep(model.RotationCall) {
 			return pass()
@@ -40,7 +40,8 @@ var changeSharedSecretAlone = Rule{
 		// A failed call for the token may have had its effect, and then no server can join.
 		repairsFirst := r.Call() != model.ReplaceToken && !mayHoldKey
 		_, unsettled := v.unsettled()
-		stalls := a.State == model.CallUnknown || a.State == model.CallRunning && a.For >= SlowCall
+		stalls := a.State == model.CallUnknown || (a.State == model.CallRunning && a.For >= SlowCall)
+		canWait := a.State == model.CallDue || (a.State == model.CallFailed && repairsFirst)
 		const check = "check RKE2 on the host (docs/operate/rotation.md), or restore a snapshot"
 		switch {
 		case a.State == model.CallDone:
@@ -55,7 +56,7 @@ var changeSharedSecretAlone = Rule{
 		case repairsFirst && stalls && len(v.staying) < len(v.machines):
 			// The datastore has all keys that are in use, so the deletion of a server ends its half-done call.
 			return v.advance(model.RotationPrepare, r.Round)
-		case unsettled && (a.State == model.CallDue || a.State == model.CallFailed && repairsFirst):
+		case unsettled && canWait:
 			return v.advance(model.RotationPrepare, r.Round)
 		case a.State == model.CallRunning:
 			return wait(v.runningCall())

@@ -13,13 +13,13 @@ var deleteFormerNodes = Rule{
 	Why:      "The restored data contain the Nodes of former servers. RKE2 rejects a new server with the name of such a Node, and pods seem to run there.",
 	Next:     "the other servers join one after the other",
 	Options:  []string{"check the API server of the restored server", supersede},
-	exempt:   true,
+	standing: operating,
 	decide: func(v *view) (model.Decision, bool) {
 		r, m := v.Restore, v.restoredServer()
 		if r == nil || m == nil {
 			return pass()
 		}
-		if !m.Node.Known || v.ControlPlane.HasMembers() && !v.Etcd.Members.Known {
+		if !m.Node.Known || v.membersAreUnknown() {
 			w := v.unknownMembers(m.Name, "the restore is not complete")
 			w.Blockers[0].Unblock += "; " + supersede
 			w.Remedies = append(w.Remedies, model.RemedyRestore)

@@ -22,7 +22,7 @@ var deleteWholeControlPlane = Rule{
 		"delete the remaining workers, or the whole Cluster, which deletes everything in order",
 		"check the finalizers of the remaining Machines and infrastructure machines",
 	},
-	exempt: true,
+	standing: operating,
 	decide: func(v *view) (model.Decision, bool) {
 		if !v.wholeIsDeleted() {
 			return pass()

@@ -23,7 +23,7 @@ var drainBeforeRestart = Rule{
 	},
 	decide: func(v *view) (model.Decision, bool) {
 		switch m := v.announced(); {
-		case m == nil, !m.Change.NeedsDrain:
+		case m == nil, !v.restartOf(m).needsDrain:
 			return pass()
 		case m.Change.Step != model.StepDrain:
 			return do(model.DrainNode{Machine: m.Name})

@@ -14,6 +14,7 @@ var endChangeAfterRestart = Rule{
 	Why:      "The Machine must show what its host runs, and the server must get clients and pods again before the next server restarts.",
 	Next:     "the next server restarts, unless the host has reverted the change",
 	Options:  []string{"no action is needed"},
+	standing: essential,
 	decide: func(v *view) (model.Decision, bool) {
 		for _, m := range v.machines {
 			if !canEnd(m) || m.Change.Step != model.StepSwitch {
@@ -30,17 +31,19 @@ var endChangeAfterRestart = Rule{
 // outcomeOf returns how a restart ends, and whether the restart ends now.
 func (v *view) outcomeOf(m *model.Machine) (model.Outcome, bool) {
 	c := m.Change
+	responds := servesAPI(m) || (c.State == model.ChangeFailed && m.Node.Value.Ready != model.ConditionUnknown)
 	// Until the server is back, MachineHealthChecks and other rules would take the restart for a failure.
-	back := m.Deleting || c.Overdue || servesAPI(m) || c.State == model.ChangeFailed && m.Node.Value.Ready != model.ConditionUnknown
+	back := m.Deleting || c.Overdue || responds
 	switch c.State {
 	case model.ChangeSucceeded, model.ChangeFailed:
 		_, listed := v.MemberOf(m.Name)
 		healthy := v.isHealthy(m) && (listed || !v.ControlPlane.HasMembers())
-		if c.State == model.ChangeFailed && c.Desired && m.RestartDue && !m.Deleting {
+		stillNeeded := c.Desired && !m.Deleting
+		if stillNeeded && c.State == model.ChangeFailed && v.restartOf(m).cause == forRotation {
 			// Health does not prove that the server has the new key, so the restart is repeated.
 			return model.Reverted, healthy
 		}
-		if c.Desired && !m.Deleting {
+		if stillNeeded {
 			return model.Applied, healthy && c.State == model.ChangeSucceeded
 		}
 		return model.Applied, healthy || back

@@ -27,7 +27,7 @@ var joinOneServerAtATime = Rule{
 		if len(v.staying) == 0 {
 			return pass()
 		}
-		if v.ControlPlane.HasMembers() && !v.Etcd.Members.Known {
+		if v.membersAreUnknown() {
 			return wait(v.unknownMembers("", "nothing is changed"))
 		}
 		m, ok := v.joining()
@@ -58,18 +58,19 @@ func (v *view) joining() (*model.Machine, bool) {
 // hasLeft reports whether RKE2 has removed the member of a staying server, usually
 // because a user deleted the Node. Such a server does not join again.
 func (v *view) hasLeft(m *model.Machine) bool {
-	if _, listed := v.MemberOf(m.Name); listed || !v.Etcd.Members.Known || !m.Node.Known || m.MemberForgotten {
+	if !v.hasNoMember(m) || !m.Node.Known || m.MemberForgotten {
 		return false
 	}
 	// A Node that does not report may remain from a former Machine with the same provider ID.
-	return !m.Node.Value.Exists || m.Node.Value.RemovalRequested && m.NodeReady() || m.UnhealthyFor >= model.JoinTime
+	askedToLeave := m.Node.Value.RemovalRequested && m.NodeReady()
+	return !m.Node.Value.Exists || askedToLeave || m.UnhealthyFor >= model.JoinTime
 }
 
 // joiningWait says what a joining Machine waits for. A step of the join that takes
 // too long needs an operator.
 func (v *view) joiningWait(m *model.Machine, held string) model.Wait {
 	member, listed := v.MemberOf(m.Name)
-	late := m.UnhealthyFor >= model.SlowJoin || listed && m.UnhealthyFor >= model.FailureAfter
+	late := m.UnhealthyFor >= model.SlowJoin || (listed && m.UnhealthyFor >= model.FailureAfter)
 	w := model.Wait{
 		Cause: model.CauseJoin, Remedies: []model.WaitRemedy{model.RemedyRepairServer, model.RemedyChangeSpec},
 		Machine: held, NeedsOperator: late, Recheck: 5 * time.Second,

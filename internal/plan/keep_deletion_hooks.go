@@ -13,6 +13,7 @@ var keepDeletionHooks = Rule{
 	Why:      "The host of a Machine without Drover's hooks can be deleted while etcd still lists the member, which permanently costs a vote.",
 	Next:     "the rollout or removal goes on once the hooks are restored",
 	Options:  []string{"find out who removes the hook annotations from Machines: kubectl get machine NAME -o yaml --show-managed-fields"},
+	standing: essential,
 	decide: func(v *view) (model.Decision, bool) {
 		for _, m := range v.staying {
 			if !m.Paused && (!m.PreDrainHook || !m.PreTerminateHook) {
@@ -35,7 +36,8 @@ var keepDeletionHooks = Rule{
 // a drained server has become the last healthy one. Unhealthy servers then leave first.
 func (v *view) leavesAgain(m *model.Machine) bool {
 	s := v.stageOf(m)
-	return s == beforeDrain || s == drained && v.anotherLeavesUnhealthy(m) && v.isLastHealthy(m)
+	becameLastHealthy := s == drained && v.anotherLeavesUnhealthy(m) && v.isLastHealthy(m)
+	return s == beforeDrain || becameLastHealthy
 }
 
 // lacksHook reports whether a leaving Machine lost its pre-terminate hook by

@@ -23,7 +23,8 @@ var keepQuorum = Rule{
 	},
 	decide: func(v *view) (model.Decision, bool) {
 		m, member, ok := v.leavingMember()
-		if !ok || member.Learner && quorum.Has(v.Etcd.Members.Value).OK {
+		costsNoVote := member.Learner && quorum.Has(v.Etcd.Members.Value).OK
+		if !ok || costsNoVote {
 			return pass()
 		}
 		return v.makeSafe(m, member)

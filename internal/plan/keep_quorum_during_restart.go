@@ -18,6 +18,7 @@ var keepQuorumDuringRestart = Rule{
 	Why:      "A server may stop only if the others keep quorum. Only a control plane with one server, or a rotation with acceptOutage, accepts an outage.",
 	Next:     "another voter leads and RKE2 restarts",
 	Options:  []string{"repair the servers with unhealthy members, or delete their Machines"},
+	standing: essential,
 	decide: func(v *view) (model.Decision, bool) {
 		if m := v.announced(); m != nil {
 			if w, unsafe := v.cannotRestart(m); unsafe {
@@ -31,7 +32,7 @@ var keepQuorumDuringRestart = Rule{
 // cannotRestart returns a wait unless the other servers can do without m for a while.
 func (v *view) cannotRestart(m *model.Machine) (model.Wait, bool) {
 	what := fmt.Sprintf("Machine %s can't restart", m.Name)
-	if v.ControlPlane.HasMembers() && !v.Etcd.Members.Known {
+	if v.membersAreUnknown() {
 		return v.unknownMembers(m.Name, what), true
 	}
 	if other := v.removalOfAnother(nil); other != nil {
@@ -55,7 +56,7 @@ func (v *view) cannotRestart(m *model.Machine) (model.Wait, bool) {
 	if verdict.OK {
 		return model.Wait{}, false
 	}
-	if v.rotating() && v.onlyOutageHelps(m) {
+	if v.allowed.worksOn == forRotation && v.onlyOutageHelps(m) {
 		message := fmt.Sprintf("%s for rotation %s without a short outage: %s", what, v.Rotation.Name, verdict.Why)
 		return forOperator(v.rotationWait(message, "repair the other servers, or "+acceptOutage), model.CauseConfirmation, model.RemedyRepairServer, model.RemedyAcceptOutage), !v.Rotation.OutageAccepted
 	}

@@ -37,7 +37,8 @@ var keepQuorumWithoutEtcdAccess = Rule{
 		}
 		all, working := 1, 0
 		for _, other := range v.machines {
-			if other == m || v.neverJoined(other) || other.NodeName == "" && other.HostGone() {
+			goneBeforeJoin := other.NodeName == "" && other.HostGone()
+			if other == m || v.neverJoined(other) || goneBeforeJoin {
 				continue
 			}
 			all++

@@ -20,7 +20,8 @@ var keepVirtualIPDuringDrain = Rule{
 	Options:  []string{"apply kube-vip as a DaemonSet in the workload cluster (docs/operate/load-balancers.md)"},
 	decide: func(v *view) (model.Decision, bool) {
 		vip, m := v.Cluster.VirtualIP, v.leaver
-		if vip == nil || v.stage != beforeDrain || len(v.staying) == 0 || !servesAPI(m) {
+		drainIsNext := v.stage == beforeDrain && len(v.staying) > 0
+		if vip == nil || !drainIsNext || !servesAPI(m) {
 			return pass()
 		}
 		if vip.Problem != "" {

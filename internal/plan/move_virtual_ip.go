@@ -23,6 +23,7 @@ var moveVirtualIP = Rule{
 	Step:     LoadBalancers,
 	Next:     "the other server adds the address, and the previous server drops the address",
 	Options:  []string{"no action is needed"},
+	standing: essential,
 	decide: func(v *view) (model.Decision, bool) {
 		for _, m := range []*model.Machine{v.restarting, v.leaver} {
 			if !v.holdsVirtualIP(m) || m.Paused || v.Cluster.VirtualIP.Returns >= maxReturns {
@@ -47,9 +48,12 @@ func (v *view) heirsOf(holder *model.Machine) []*model.Machine {
 	var out []*model.Machine
 	for _, m := range v.machines {
 		member, listed := v.MemberOf(m.Name)
-		works := servesAPI(m) && !v.removalIsUnderWay(m) && (listed && member.HealthyVoter() || !v.ControlPlane.HasMembers())
-		stays := !m.Deleting || !canWait && m != v.leaver && v.stageOf(m) == beforeDrain
-		if m != holder && works && stays && !m.Restarting() && v.Cluster.VirtualIP.Candidates[m.Name] != "" {
+		hasData := (listed && member.HealthyVoter()) || !v.ControlPlane.HasMembers()
+		works := servesAPI(m) && !v.removalIsUnderWay(m) && hasData
+		leavesLater := m != v.leaver && v.stageOf(m) == beforeDrain
+		stays := !m.Deleting || (leavesLater && !canWait)
+		isCandidate := m != holder && !m.Restarting() && v.Cluster.VirtualIP.Candidates[m.Name] != ""
+		if isCandidate && works && stays {
 			out = append(out, m)
 		}
 	}

@@ -32,7 +32,8 @@ var neverRepeatRevertedChange = Rule{
 // reverted returns a Machine whose host has reverted the change to the current spec, nil for none.
 func (v *view) reverted() *model.Machine {
 	for _, m := range v.staying {
-		if c := m.Change; c != nil && c.Step == model.StepEnded && c.Desired && !m.RestartDue && v.ControlPlane.InPlace != model.InPlaceNever {
+		revertedDesired := m.Change != nil && m.Change.Step == model.StepEnded && m.Change.Desired
+		if revertedDesired && v.restartOf(m).mayBeReverted && v.ControlPlane.InPlace != model.InPlaceNever {
 			return m
 		}
 	}

@@ -7,60 +7,80 @@ import (
 	"github.com/drover-project/drover/internal/model"
 )
 
-// class is what an action does to the control plane, in words for messages.
-type class string
+// standing is how far an operation can hold a rule back.
+type standing int
 
 const (
-	join      class = "add a server"
-	leave     class = "remove a server"
-	restart   class = "restart a server"
-	keepHooks class = "restore deletion hooks"
-	queue     class = "take or release a place among the concurrent rollouts"
-	// operate is the class of an operation's own steps.
-	operate class = "begin another operation"
+	// ordinary rules change the set of servers or begin a rollout, and may wait for a join.
+	ordinary standing = iota
+	// essential rules keep the hooks, get rid of failed servers, or restart a server.
+	essential
+	// operating rules belong to an operation, or end all operations. Nothing holds them back.
+	operating
 )
 
-// allowed lists, for each kind of operation, the classes of actions that ordinary rules may
-// choose while the operation is active. No server joins in the critical steps of a rotation.
-var allowed = map[model.OperationKind][]class{
-	model.NoOperation:       {join, leave, restart, keepHooks, queue},
-	model.RestoreOperation:  nil,
-	model.RotationOperation: {join, leave, restart, keepHooks},
+// operationStep is the step of the active operation, as far as other rules are concerned.
+type operationStep int
+
+const (
+	noOperation operationStep = iota
+	restoring
+	rotating
+	// rotatingCritically: no server can join, but a join or a removal that has begun comes first.
+	rotatingCritically
+	// rotatingUrgently: no server can join, and the rotation comes first.
+	rotatingUrgently
+)
+
+// allowance is what the rules that do not belong to an operation may do.
+type allowance struct {
+	// asked is the lowest standing of the rules that are asked.
+	asked standing
+	// worksOn is the cause for which servers are restarted or replaced. The other cause rests.
+	worksOn restartCause
+	// actions are the classes of the actions that are carried out. Any other action becomes a wait.
+	actions []model.Class
 }
 
-// classOf returns the class of an action. No operation allows the empty class of an unknown
-// action.
-func classOf(a model.Action) class {
-	switch a.(type) {
-	case model.CreateMachine, model.AllowJoins, model.TakeSnapshot:
-		return join
-	case model.DeleteMachine, model.ExcludeFromLoadBalancers, model.SetNodeRef, model.BlockJoins, model.ReleasePreDrainHook, model.MoveLeader,
-		model.MoveVirtualIP, model.RequestMemberRemoval, model.RemoveMember, model.ReleasePreTerminateHook, model.DropHooks, model.FinishDeletion:
-		return leave
-	case model.PrepareChange, model.AnnounceRestart, model.DrainNode, model.RestartServer, model.AllowRemediation, model.EndChange:
-		return restart
-	case model.RestoreHooks:
-		return keepHooks
-	case model.TakePlace, model.ReleasePlace:
-		return queue
-	case model.StartRestore, model.RefuseRestore, model.DeleteFormerNodes, model.CompleteRestore,
-		model.AdvanceRotation, model.CallSupervisor, model.RestartWorker, model.RefuseRotation, model.CompleteRotation:
-		return operate
+// allowances is the only place where an operation holds rules back.
+var allowances = [...]allowance{
+	noOperation:        {ordinary, forRollout, []model.Class{model.ClassKeepHooks, model.ClassLeave, model.ClassRestart, model.ClassJoin, model.ClassQueue}},
+	restoring:          {ordinary, forRollout, nil},
+	rotating:           {ordinary, forRotation, []model.Class{model.ClassKeepHooks, model.ClassLeave, model.ClassRestart, model.ClassJoin}},
+	rotatingCritically: {ordinary, forRotation, []model.Class{model.ClassKeepHooks, model.ClassLeave, model.ClassRestart}},
+	rotatingUrgently:   {essential, forRotation, []model.Class{model.ClassKeepHooks, model.ClassLeave, model.ClassRestart}},
+}
+
+func (a allowance) asks(s standing) bool { return s >= a.asked }
+
+func (a allowance) permits(c model.Class) bool { return slices.Contains(a.actions, c) }
+
+func (a allowance) suspendsRollout() bool { return a.worksOn != forRollout }
+
+func (v *view) operationStep() operationStep {
+	switch {
+	case v.Restore != nil:
+		return restoring
+	case !v.Rotation.Active():
+		return noOperation
+	case !v.isCritical():
+		return rotating
+	case v.inStep(model.RotationRestart) && v.finishesJoinOrRemoval():
+		return rotatingCritically
 	default:
-		return ""
+		return rotatingUrgently
 	}
 }
 
-// withinOperation returns the decision of an ordinary rule, or a wait if the active
-// operation does not allow the action.
+// withinOperation returns a decision, or a wait if the active operation does not allow the action.
 func (v *view) withinOperation(d model.Decision) model.Decision {
-	kind, name := v.ActiveOperation()
-	if d.Action == nil || slices.Contains(allowed[kind], classOf(d.Action)) && (classOf(d.Action) != join || !v.isCritical()) {
+	if d.Action == nil || v.allowed.permits(model.ClassOf(d.Action)) {
 		return d
 	}
+	kind, name := v.ActiveOperation()
 	return model.Decision{Waits: []model.Wait{{
 		Cause:    model.CauseWork,
-		Message:  fmt.Sprintf("Drover does not %s while %s %s is active; the next step is to %s", classOf(d.Action), kind, name, d.Action.Describe()),
+		Message:  fmt.Sprintf("Drover does not %s while %s %s is active; the next step is to %s", model.ClassOf(d.Action), kind, name, d.Action.Describe()),
 		Blockers: []model.Blocker{{Kind: string(kind), Name: name, Unblock: fmt.Sprintf("wait until the %s has ended", kind)}},
 	}}}
 }

@@ -10,7 +10,6 @@
 package plan
 
 import (
-	"slices"
 	"time"
 
 	"github.com/drover-project/drover/internal/model"
@@ -34,21 +33,24 @@ type Rule struct {
 	// Options are what an operator can do to end a wait sooner.
 	Options []string
 
-	// exempt is true if no operation restricts the rule: the rule belongs to an
-	// operation, or ends all operations. All other rules are ordinary.
-	exempt bool
-	decide func(*view) (model.Decision, bool)
+	standing standing
+	decide   func(*view) (model.Decision, bool)
 }
 
 // rules is the order of precedence.
-func rules() []Rule {
+func rules() []Rule { //nolint:funlen // a table
 	return []Rule{
 		respectPause,
 		deleteWholeControlPlane,
-		refuseNeedlessRestore, verifyDataBeforeRestore, acceptLossBeforeRestore,
-		removeFormerServersBeforeRestore, startRestoredServer, deleteFormerNodes,
+		refuseNeedlessRestore,
+		verifyDataBeforeRestore,
+		acceptLossBeforeRestore,
+		removeFormerServersBeforeRestore,
+		startRestoredServer,
+		deleteFormerNodes,
 		refuseImpossibleRotation,
-		keepDeletionHooks, resumeUndoneDeletion,
+		keepDeletionHooks,
+		resumeUndoneDeletion,
 		removePlaceholder,
 		cancelChangeBeforeRestart,
 		endChangeAfterRestart,
@@ -63,11 +65,14 @@ func rules() []Rule {
 		waitForHostDeletion,
 		replacementBeforeDrain,
 		keepQuorumWithoutEtcdAccess,
-		waitForEndpoint, keepVirtualIPDuringDrain, removeFromLoadBalancersBeforeDrain,
+		waitForEndpoint,
+		keepVirtualIPDuringDrain,
+		removeFromLoadBalancersBeforeDrain,
 		drainBeforeMemberRemoval,
 		waitForForeignHooks,
 		keepQuorum,
-		waitForVirtualIP, moveLeaderFirst,
+		waitForVirtualIP,
+		moveLeaderFirst,
 		removeMemberSafely,
 		waitForJoinBeforeRelease,
 		confirmMemberRemoval,
@@ -85,7 +90,8 @@ func rules() []Rule {
 		releaseRolloutPlace,
 		holdRollout,
 		neverRepeatRevertedChange,
-		waitForMaintenanceWindow, waitForRolloutPlace,
+		waitForMaintenanceWindow,
+		waitForRolloutPlace,
 		prepareChangeBeforeRestart,
 		takeSnapshotBeforeRotation,
 		prepareRotationOnAllServers,
@@ -134,16 +140,15 @@ func Decide(s model.Observation) model.Decision { return DecideWith(ordered, s) 
 // and see what goes wrong.
 func DecideWith(rules []Rule, s model.Observation) model.Decision {
 	v := newView(&s)
-	urgent := v.rotationComesFirst()
 	for _, r := range rules {
-		if urgent && !r.exempt && !slices.Contains(duringUrgentRotation, r.Name) {
+		if !v.allowed.asks(r.standing) {
 			continue
 		}
 		d, ok := r.decide(v)
 		if !ok {
 			continue
 		}
-		if v.HasOperation() && !r.exempt {
+		if r.standing != operating {
 			d = v.withinOperation(d)
 		}
 		d.Rule = r.Name

@@ -28,13 +28,14 @@ var prepareChangeBeforeRestart = Rule{
 		"correct the spec, or set the spec back: nothing has changed",
 		"to replace the servers instead, set spec.rollout.inPlace.mode to Never",
 	},
+	standing: essential,
 	decide: func(v *view) (model.Decision, bool) {
 		var waits []model.Wait
 		for _, m := range v.toChange() {
 			switch c := m.Change; {
-			case c == nil, isBlocked(m) && c.For >= model.RetryAfter(c.Retries):
+			case c == nil, v.isBlocked(m) && c.For >= model.RetryAfter(c.Retries):
 				return do(model.PrepareChange{Machine: m.Name})
-			case isBlocked(m):
+			case v.isBlocked(m):
 				waits = append([]model.Wait{v.notPrepared(m)}, waits...)
 			case c.Step != model.StepPrepare, c.State == model.ChangeSucceeded:
 			case preparesTooLong(m):
@@ -50,22 +51,25 @@ var prepareChangeBeforeRestart = Rule{
 	},
 }
 
-func failsToPrepare(m *model.Machine) bool { return isBlocked(m) || preparesTooLong(m) }
+func (v *view) failsToPrepare(m *model.Machine) bool { return v.isBlocked(m) || preparesTooLong(m) }
 
 // isBlocked reports whether a change is prepared again after a while. No change of the spec ends a reverted
 // restart for a rotation.
-func isBlocked(m *model.Machine) bool {
+func (v *view) isBlocked(m *model.Machine) bool {
 	c := m.Change
-	return c != nil && (c.State == model.ChangeBlocked || c.Step == model.StepEnded && m.RestartDue)
+	if c == nil {
+		return false
+	}
+	isRepeated := c.Step == model.StepEnded && !v.restartOf(m).mayBeReverted
+	return c.State == model.ChangeBlocked || isRepeated
 }
 
 func preparesTooLong(m *model.Machine) bool {
-	c := m.Change
-	return c != nil && c.Step == model.StepPrepare && c.State == model.ChangeRunning && c.For >= SlowPrepare
+	return changeIs(m, model.StepPrepare, model.ChangeRunning) && m.Change.For >= SlowPrepare
 }
 
 func (v *view) notPrepared(m *model.Machine) model.Wait {
-	if isBlocked(m) {
+	if v.isBlocked(m) {
 		return forOperator(v.changeWait(m, fmt.Sprintf("the change can't be prepared on Machine %s, and no server restarts%s", m.Name, hostSays(m)),
 			fmt.Sprintf("correct the cause: Drover tries again after %s", model.RetryAfter(m.Change.Retries))),
 			model.CauseFailing, model.RemedyCorrectBlocker, model.RemedyChangeSpec)

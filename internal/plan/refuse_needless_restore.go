@@ -19,11 +19,14 @@ var refuseNeedlessRestore = Rule{
 	Options: []string{
 		"for a later outage, create an RKE2Restore with another name",
 	},
-	exempt: true,
+	standing: operating,
 	decide: func(v *view) (model.Decision, bool) {
 		r := v.Restore
+		if r == nil || !r.NewestMember {
+			return pass()
+		}
 		// The record of a started restore may be read later than its Machine.
-		if r == nil || !r.NewestMember || r.Started || v.restoredServer() != nil {
+		if r.Started || v.restoredServer() != nil {
 			return pass()
 		}
 		cause, advice := v.needless()

@@ -19,7 +19,10 @@ var releaseRolloutPlace = Rule{
 	Next:    "the next control plane in the queue takes the place",
 	Options: []string{"no action is needed"},
 	decide: func(v *view) (model.Decision, bool) {
-		if v.ControlPlane.Place != model.PlaceTaken || v.rotating() || !v.isSteady() || len(v.outdated()) > 0 && !v.rolloutRests() {
+		if v.ControlPlane.Place != model.PlaceTaken || v.allowed.suspendsRollout() || !v.isSteady() {
+			return pass()
+		}
+		if len(v.outdated()) > 0 && !v.rolloutRests() {
 			return pass()
 		}
 		return do(model.ReleasePlace{})
@@ -33,7 +36,7 @@ func (v *view) isSteady() bool {
 		return false
 	}
 	return !slices.ContainsFunc(v.machines, func(m *model.Machine) bool {
-		return m.Deleting || m.Unhealthy != nil || !v.joined(m) || !v.isHealthy(m)
+		return isToLeave(m) || !v.joined(m) || !v.isHealthy(m)
 	})
 }
 
@@ -42,10 +45,12 @@ func (v *view) isSteady() bool {
 // What is running or unknown may fail.
 func (v *view) rolloutRests() bool {
 	c := &v.ControlPlane
-	if c.RolloutHeld == "" && v.Cluster.PendingVersion == "" && c.ClosedWindow == nil || c.Remediation.InProgress != nil {
+	held := c.RolloutHeld != "" || v.Cluster.PendingVersion != "" || c.ClosedWindow != nil
+	if !held || c.Remediation.InProgress != nil {
 		return false
 	}
-	if s := v.RolloutSnapshot; v.awaitsSnapshot() || s != nil && !s.Available.Known {
+	snapshotUnknown := v.RolloutSnapshot != nil && !v.RolloutSnapshot.Available.Known
+	if v.awaitsSnapshot() || snapshotUnknown {
 		return false
 	}
 	return !slices.ContainsFunc(v.outdated(), func(m *model.Machine) bool {

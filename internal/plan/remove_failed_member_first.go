@@ -20,7 +20,8 @@ var removeFailedMemberFirst = Rule{
 	decide: func(v *view) (model.Decision, bool) {
 		for _, m := range v.machines {
 			member, listed := v.MemberOf(m.Name)
-			if !listed || m.Paused || !m.Deleting && !m.HostGone() || v.removalOfAnother(m) != nil {
+			mayComeBack := !m.Deleting && !m.HostGone()
+			if !listed || mayComeBack || !v.mayRemoveMemberOf(m) {
 				continue
 			}
 			evidence, failed := v.HasFailed(m)
@@ -30,4 +31,9 @@ var removeFailedMemberFirst = Rule{
 		}
 		return pass()
 	},
+}
+
+// mayRemoveMemberOf reports whether neither a pause nor another removal comes first.
+func (v *view) mayRemoveMemberOf(m *model.Machine) bool {
+	return !m.Paused && v.removalOfAnother(m) == nil
 }

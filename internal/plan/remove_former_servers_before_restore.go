@@ -22,7 +22,7 @@ var removeFormerServersBeforeRestore = Rule{
 		"check the finalizers of the remaining Machines and infrastructure machines",
 		"if a host no longer exists, delete its infrastructure machine",
 	},
-	exempt: true,
+	standing: operating,
 	decide: func(v *view) (model.Decision, bool) {
 		r := v.Restore
 		if r == nil {

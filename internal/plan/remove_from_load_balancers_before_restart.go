@@ -1,6 +1,10 @@
 package plan
 
-import "github.com/drover-project/drover/internal/model"
+import (
+	"slices"
+
+	"github.com/drover-project/drover/internal/model"
+)
 
 // RemoveFromLoadBalancersBeforeRestart is the name of the rule below.
 const RemoveFromLoadBalancersBeforeRestart = "remove_from_load_balancers_before_restart"
@@ -13,9 +17,11 @@ var removeFromLoadBalancersBeforeRestart = Rule{
 	Why:      "Clients must not be sent to an API server that is about to stop.",
 	Next:     "the Node is drained if the minor version changes, then RKE2 restarts",
 	Options:  removeFromLoadBalancersBeforeDrain.Options,
+	standing: essential,
 	decide: func(v *view) (model.Decision, bool) {
 		m := v.announced()
-		if m == nil || len(v.staying) == 0 || len(v.staying) == 1 && !m.Deleting {
+		anotherStays := slices.ContainsFunc(v.staying, func(other *model.Machine) bool { return other != m })
+		if m == nil || !anotherStays {
 			return pass()
 		}
 		return v.removeFromLoadBalancers(m, "restarted")

@@ -66,6 +66,6 @@ var removeMemberSafely = Rule{
 // the others keep quorum, and a kubelet reports that can stop the static pods. The
 // Node need not be Ready, which it is not without a network plugin.
 func (v *view) mayStop(m *model.Machine, member model.Member) bool {
-	return member.Voter() && m.Node.Known && m.Node.Value.Exists && m.Node.Value.Ready != model.ConditionUnknown &&
-		quorum.AfterLoss(v.Etcd.Members.Value, member.ID).OK
+	canStopPods := m.Node.Known && kubeletReports(m)
+	return member.Voter() && canStopPods && quorum.AfterLoss(v.Etcd.Members.Value, member.ID).OK
 }

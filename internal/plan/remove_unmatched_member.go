@@ -28,6 +28,7 @@ var removeUnmatchedMember = Rule{
 	Why:      "A voter without a server permanently counts against the quorum and blocks every later join.",
 	Next:     "servers can join and leave again as soon as etcd no longer lists the unmatched member",
 	Options:  []string{"no action is needed; a member that responds, leads or has a Ready Node is never removed"},
+	standing: essential,
 	decide: func(v *view) (model.Decision, bool) {
 		if v.removalOfAnother(nil) != nil {
 			return pass()
@@ -45,5 +46,7 @@ var removeUnmatchedMember = Rule{
 // isLeftBehind reports whether a deleted host left the member in etcd.
 func isLeftBehind(m *model.Member) bool {
 	answers := m.Answers.Known && m.Answers.Value
-	return m.Machine == "" && m.Started() && m.UnmatchedFor >= UnmatchedGrace && !m.Leader && !answers && m.NodeReady == model.ConditionFalse
+	mayRun := m.Leader || answers || m.NodeReady != model.ConditionFalse
+	staysUnmatched := m.Machine == "" && m.UnmatchedFor >= UnmatchedGrace
+	return staysUnmatched && m.Started() && !mayRun
 }

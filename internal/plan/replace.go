@@ -16,7 +16,8 @@ func (v *view) makeSafe(m *model.Machine, member model.Member) (model.Decision, 
 		return v.replace(m, verdict)
 	}
 	have, want := v.remainingAfter(m, v.votes), v.votersToKeep()
-	if have >= want || !v.mayVote(m, member) || v.isFull() || v.removalIsUnderWay(m) {
+	voteIsLost := !v.mayVote(m, member) || v.removalIsUnderWay(m)
+	if have >= want || voteIsLost || v.isFull() {
 		return v.keepLastHealthy(m)
 	}
 	verdict.Why = fmt.Sprintf("%d healthy voters would remain, %d are required", have, want)
@@ -36,10 +37,11 @@ func (v *view) keepLastHealthy(m *model.Machine) (model.Decision, bool) {
 // few deleted servers are; or whether the server has the last working API server. A
 // removal that has begun continues.
 func (v *view) isLastHealthy(m *model.Machine) bool {
-	if !m.Node.Known || !v.joined(m) || m.HostGone() || v.removalIsUnderWay(m) || v.stageOf(m) == released {
+	isFullServer := m.Node.Known && v.joined(m)
+	if !isFullServer || v.isEnding(m) || v.stageOf(m) == released {
 		return false
 	}
-	if member, listed := v.MemberOf(m.Name); v.IsUnhealthy(m) || listed && !member.Healthy() {
+	if member, listed := v.MemberOf(m.Name); v.IsUnhealthy(m) || (listed && !member.Healthy()) {
 		return servesAPI(m) && !slices.ContainsFunc(v.machines, func(other *model.Machine) bool { return other != m && v.joined(other) && servesAPI(other) })
 	}
 	return !slices.ContainsFunc(v.staying, v.isHealthy) && v.remainingAfter(m, v.isHealthy) < max(1, v.votersToKeep())
@@ -49,7 +51,11 @@ func (v *view) isLastHealthy(m *model.Machine) bool {
 // through that API server.
 func servesAPI(m *model.Machine) bool {
 	pod := m.Components["kube-apiserver"]
-	return m.Node.Value.Exists && m.Node.Value.Ready != model.ConditionUnknown && (pod.Value || !pod.Known)
+	return kubeletReports(m) && (pod.Value || !pod.Known)
+}
+
+func runsButStaysUnhealthy(m *model.Machine) bool {
+	return m.UnhealthyFor >= model.FailureAfter && servesAPI(m)
 }
 
 // anotherLeavesUnhealthy reports whether another deleted server is unhealthy.
@@ -63,7 +69,9 @@ func (v *view) anotherLeavesUnhealthy(than *model.Machine) bool {
 // never served, and needs no replacement.
 func (v *view) mayVote(m *model.Machine, member model.Member) bool {
 	_, failed := v.HasFailed(m)
-	return m.NodeName != "" && (member.HealthyVoter() || member.Voter() && !member.Answers.Known && !m.NodeReady() && !failed)
+	unreachable := !member.Answers.Known && !m.NodeReady()
+	mayComeBack := member.Voter() && unreachable && !failed
+	return m.NodeName != "" && (member.HealthyVoter() || mayComeBack)
 }
 
 // isFull reports whether no further replacement may be created while Machines
@@ -110,11 +118,12 @@ func (v *view) replace(m *model.Machine, why quorum.Verdict) (model.Decision, bo
 		w.Message = held + ": " + w.Message
 		return wait(w)
 	}
-	if len(v.staying) >= v.ControlPlane.Replicas || !v.hasRoom() && !v.allNeedADrain() {
+	mayGrow := v.hasRoom() || v.allNeedADrain()
+	if len(v.staying) >= v.ControlPlane.Replicas || !mayGrow {
 		return v.awaitStaying(m, held, why)
 	}
 	w, blocked := v.cannotCreate()
-	if len(v.staying) == 0 && m.UnhealthyFor >= model.FailureAfter && servesAPI(m) && v.isSpare(m) {
+	if len(v.staying) == 0 && runsButStaysUnhealthy(m) && v.isSpare(m) {
 		// The member of m may prevent the join, and the drain needs only the Machine.
 		w, blocked = v.cannotReplace()
 	}
@@ -206,7 +215,8 @@ func (v *view) keepServing(m *model.Machine) (model.Decision, bool) {
 // mayServe reports whether a server is healthy, or its state is unknown because
 // no API server responds.
 func (v *view) mayServe(m *model.Machine) bool {
-	return m.NodeReady() || m.NodeName != "" && !m.Node.Known && !m.HostGone()
+	unknown := m.NodeName != "" && !m.Node.Known && !m.HostGone()
+	return m.NodeReady() || unknown
 }
 
 // idleStaying are the Machines that stay and whose Nodes are not Ready.

@@ -28,6 +28,7 @@ var replaceUnhealthyServer = Rule{
 		"delete the Machine: the limits of spec.remediation do not apply, but the Machine still leaves only if etcd keeps quorum",
 		"check spec.remediation of the control plane and the MachineHealthCheck",
 	},
+	standing: essential,
 	decide: func(v *view) (model.Decision, bool) {
 		for _, m := range v.unhealthy() {
 			if _, held := v.remediationHeld(m); held {
@@ -120,8 +121,9 @@ func (v *view) remediationHeld(m *model.Machine) (model.Wait, bool) {
 		return v.unknownMembers(m.Name, notReplaced(m)), true
 	}
 	member, listed := v.MemberOf(m.Name)
+	mayStillJoin := m.InfrastructureReady && v.mayJoin(m)
 	switch {
-	case !listed && (!m.InfrastructureReady || !v.mayJoin(m)) && !v.mayBeUnmatched(m):
+	case !listed && !mayStillJoin && !v.mayBeUnmatched(m):
 		return model.Wait{}, false // the server is no voter: nothing is lost with it
 	case listed && v.memberHasFailed(m, member):
 		if verdict := quorum.AfterRemoval(v.Etcd.Members.Value, member.ID); !verdict.OK {
@@ -161,7 +163,8 @@ func (v *view) memberHasFailed(m *model.Machine, member model.Member) bool {
 		return true
 	}
 	_, failed := v.HasFailed(m)
-	return failed || m.NodeName == "" && (!member.Healthy() || len(v.machines) > 1)
+	startsTheCluster := member.Healthy() && len(v.machines) == 1
+	return failed || (m.NodeName == "" && !startsTheCluster)
 }
 
 // mayBeUnmatched reports whether an unmatched member may belong to a server with
@@ -180,7 +183,8 @@ func (v *view) heldWithoutMembers(m *model.Machine) (model.Wait, bool) {
 	if failed && slices.ContainsFunc(v.machines, func(other *model.Machine) bool { return other != m && other.NodeReady() }) {
 		return model.Wait{}, false // a server that is being deleted may wait for its replacement
 	}
-	if v.anotherIsReady(m) || v.ControlPlane.Remediation.SingleServer && v.ControlPlane.Datastore == model.External {
+	mayBeOnlyServer := v.ControlPlane.Remediation.SingleServer && v.ControlPlane.Datastore == model.External
+	if v.anotherIsReady(m) || mayBeOnlyServer {
 		return v.turnHeld(m)
 	}
 	return v.singleServerWait(m, "no other server works"), true
@@ -189,8 +193,7 @@ func (v *view) heldWithoutMembers(m *model.Machine) (model.Wait, bool) {
 // turnHeld holds a server that leaves like any other: one at a time, and the only
 // server only if the operator allows that.
 func (v *view) turnHeld(m *model.Machine) (model.Wait, bool) {
-	// The last healthy server waits for this replacement, and every leaving server waits for an overdue restart.
-	if v.leaver != nil && m != v.switching() && (!v.IsUnhealthy(m) || !v.isLastHealthy(v.leaver) || v.anotherLeavesUnhealthy(v.leaver)) {
+	if v.leaver != nil && !v.leaverWaitsFor(m) {
 		return model.Wait{
 			Cause:    model.CauseWork,
 			Machine:  m.Name,
@@ -207,10 +210,19 @@ func (v *view) turnHeld(m *model.Machine) (model.Wait, bool) {
 		w.Machine, w.Message = m.Name, notReplaced(m)+": "+w.Message
 		return w, true
 	}
-	if v.ControlPlane.Replicas == 1 && len(v.staying) == 1 && v.leaver == nil && !v.ControlPlane.Remediation.SingleServer {
+	if v.ControlPlane.Replicas == 1 && !v.serversComeOrGo() && !v.ControlPlane.Remediation.SingleServer {
 		return v.singleServerWait(m, "the server is the only one"), true
 	}
 	return model.Wait{}, false
+}
+
+// leaverWaitsFor reports whether the leaving server can't go on before m is replaced. Every leaving server waits for an
+// overdue restart, and the last healthy server waits for an unhealthy one.
+func (v *view) leaverWaitsFor(m *model.Machine) bool {
+	if m == v.switching() {
+		return true
+	}
+	return v.IsUnhealthy(m) && v.isLastHealthy(v.leaver) && !v.anotherLeavesUnhealthy(v.leaver)
 }
 
 // worseServer returns the wait for another server that stays and is unhealthy while

@@ -14,7 +14,8 @@ var requireEtcdAccess = Rule{
 	Next:     "with access to etcd, servers are replaced as in any other cluster",
 	Options:  accessOptions,
 	decide: func(v *view) (model.Decision, bool) {
-		if v.ControlPlane.Datastore != model.Inaccessible || v.ControlPlane.Replicas > 1 || len(v.staying) > 2 || v.nothingToChange() {
+		goesFromTwoToOne := v.ControlPlane.Replicas <= 1 && len(v.staying) <= 2
+		if v.ControlPlane.Datastore != model.Inaccessible || !goesFromTwoToOne || v.nothingToChange() {
 			return pass()
 		}
 		if len(v.staying) == 1 && !v.replacesAny() {

@@ -29,7 +29,7 @@ var requireHealthyControlPlane = Rule{
 		if v.createsMissing() {
 			return pass()
 		}
-		changes := !v.nothingToChange() || v.rotating()
+		changes := !v.nothingToChange() || v.allowed.worksOn == forRotation
 		for _, m := range v.staying {
 			if !changes && !v.hasLeft(m) {
 				continue
@@ -109,7 +109,7 @@ func (v *view) waitForServer(m *model.Machine, format string, args ...any) model
 	switch {
 	case failed:
 		unblock = v.repairAdvice()
-	case v.allowsInPlace(m) && servesAPI(m) && v.IsUnhealthy(m) && len(v.rolloutHeld()) == 0 && v.reverted() == nil:
+	case v.changeMayRepair(m):
 		unblock = fmt.Sprintf("wait: the server gets the change in place if the problem lasts for %s", model.FailureAfter)
 	case m.Superseded:
 		unblock = fmt.Sprintf("wait: the spec was set back, and Drover replaces the server if the problem lasts for %s", model.FailureAfter)
@@ -126,4 +126,10 @@ func (v *view) waitForServer(m *model.Machine, format string, args ...any) model
 		Message: fmt.Sprintf(format, args...), Recheck: shortly, NeedsOperator: failed,
 		Blockers: []model.Blocker{machineBlocker(m, unblock)},
 	}
+}
+
+// changeMayRepair reports whether a server gets the pending change in place if its problem lasts.
+func (v *view) changeMayRepair(m *model.Machine) bool {
+	canTakeChange := v.allowsInPlace(m) && servesAPI(m) && v.IsUnhealthy(m)
+	return canTakeChange && len(v.rolloutHeld()) == 0 && v.reverted() == nil
 }

@@ -17,6 +17,7 @@ var respectPause = Rule{
 	Why:      "A Cluster is paused for manual work or for a move to another management cluster. Simultaneous changes of etcd or of the hooks can destroy the cluster.",
 	Next:     "everything that the pause has interrupted goes on",
 	Options:  []string{"end the pause: set spec.paused of the Cluster to false, or remove the annotation cluster.x-k8s.io/paused"},
+	standing: essential,
 	decide: func(v *view) (model.Decision, bool) {
 		if !v.Cluster.Paused {
 			return pass()
@@ -38,7 +39,8 @@ const unpause = "remove the annotation cluster.x-k8s.io/paused from the Machine"
 func (v *view) pausedWaits() []model.Wait {
 	var out []model.Wait
 	for _, m := range v.machines {
-		if !m.Paused || !m.Deleting && m.UpToDate() && m.Unhealthy == nil {
+		needsWork := isToLeave(m) || !m.UpToDate()
+		if !m.Paused || !needsWork {
 			continue
 		}
 		out = append(out, model.Wait{

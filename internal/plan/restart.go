@@ -35,7 +35,8 @@ func (v *view) obstacleOfAll() string {
 
 // allowsInPlace reports whether the mode and the differences allow a change in place.
 func (v *view) allowsInPlace(m *model.Machine) bool {
-	return v.ControlPlane.InPlace != model.InPlaceNever && !m.UpToDate() && len(m.Obstacles) == 0 && v.obstacleOfAll() == ""
+	unobstructed := len(m.Obstacles) == 0 && v.obstacleOfAll() == ""
+	return v.ControlPlane.InPlace != model.InPlaceNever && !m.UpToDate() && unobstructed
 }
 
 // changesInPlace reports whether a change reaches a server without a replacement.
@@ -47,7 +48,8 @@ func (v *view) isStuck(m *model.Machine) bool {
 	if v.hasNoSpareHost() || !m.Node.Known {
 		return false
 	}
-	return (!servesAPI(m) || m.Superseded && preparesTooLong(m)) && v.needsNoRepair(m)
+	runsNoTasks := !servesAPI(m) || (m.Superseded && preparesTooLong(m))
+	return runsNoTasks && v.needsNoRepair(m)
 }
 
 // hasNoSpareHost reports whether the spec allows only one server, also during a rollout.
@@ -77,7 +79,7 @@ func (v *view) replacesAny() bool { return slices.ContainsFunc(v.outdated(), v.i
 // toChange returns the servers that are changed in place now. No healthy server
 // restarts beside an unhealthy server that needs the change or a replacement.
 func (v *view) toChange() []*model.Machine {
-	if v.rotating() {
+	if v.allowed.worksOn == forRotation {
 		return v.due()
 	}
 	if v.ControlPlane.InPlace == model.InPlaceNever {
@@ -85,7 +87,7 @@ func (v *view) toChange() []*model.Machine {
 	}
 	unhealthyFirst := slices.ContainsFunc(v.staying, v.needsNoRepair)
 	return slices.DeleteFunc(v.outdated(), func(m *model.Machine) bool {
-		return !v.changesInPlace(m) || unhealthyFirst && !v.needsNoRepair(m)
+		return !v.changesInPlace(m) || (unhealthyFirst && !v.needsNoRepair(m))
 	})
 }
 
@@ -137,10 +139,14 @@ func restartRank(m *model.Machine) int {
 
 // announced returns the server that restarts next, nil for none.
 func (v *view) announced() *model.Machine {
-	if m := v.restarting; m != nil && m.Change.Step != model.StepSwitch && !m.Paused && (!m.Deleting || v.isDue(m)) {
-		return m
+	m := v.restarting
+	if m == nil || m.Change.Step == model.StepSwitch || m.Paused {
+		return nil
 	}
-	return nil
+	if m.Deleting && !v.isDue(m) {
+		return nil
+	}
+	return m
 }
 
 // switching returns the server that may go down at any moment, and that all others wait for;
@@ -148,12 +154,12 @@ func (v *view) announced() *model.Machine {
 // the restart is overdue, and keeps its record, so that no other server leaves before.
 func (v *view) switching() *model.Machine {
 	m := v.restarting
-	if m == nil || m.Change.Step != model.StepSwitch || m.Change.State != model.ChangeRunning {
+	if m == nil || !changeIs(m, model.StepSwitch, model.ChangeRunning) {
 		return nil
 	}
 	_, failed := v.HasFailed(m)
-	_, listed := v.MemberOf(m.Name)
-	leaves := m.Deleting && !m.Paused && (m.Change.Overdue || v.stageOf(m) != beforeDrain || v.Etcd.Members.Known && !listed)
+	needsNoResult := m.Change.Overdue || v.stageOf(m) != beforeDrain || v.hasNoMember(m)
+	leaves := m.Deleting && !m.Paused && needsNoResult
 	if failed || leaves {
 		return nil
 	}
@@ -165,7 +171,12 @@ func (v *view) isAlone() bool { return len(v.machines) == 1 && len(v.Etcd.Member
 
 // canEnd reports whether EndChange can be carried out.
 func canEnd(m *model.Machine) bool {
-	return m.Change != nil && !m.Paused && (m.Deleting || m.Node.Known || !m.Restarting())
+	awaitsNode := m.Restarting() && !m.Deleting && !m.Node.Known
+	return m.Change != nil && !m.Paused && !awaitsNode
+}
+
+func changeIs(m *model.Machine, step model.ChangeStep, state model.ChangeState) bool {
+	return m.Change != nil && m.Change.Step == step && m.Change.State == state
 }
 
 // hostSays returns the message of a change, for the end of a sentence.

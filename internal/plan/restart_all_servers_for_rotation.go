@@ -12,14 +12,14 @@ var restartAllServersForRotation = Rule{
 	Why:      "A server keeps its certificates, keys and token until RKE2 restarts.",
 	Next:     "the next round begins, or the workers restart",
 	Options:  []string{"repair the server that the message names, or delete its Machine"},
-	exempt:   true,
+	standing: operating,
 	decide: func(v *view) (model.Decision, bool) {
 		if !v.inStep(model.RotationRestart) {
 			return pass()
 		}
 		r := v.Rotation
 		for _, m := range v.machines {
-			if m.RestartDue {
+			if v.restartOf(m).cause == forRotation {
 				return wait(v.notRestarted(m))
 			}
 		}
@@ -50,7 +50,7 @@ func (v *view) notRestarted(m *model.Machine) model.Wait {
 // wayOutOfRotation says what ends the wait for a server that does not restart or come back. In a critical step, only a
 // server that is unreachable can leave without a replacement.
 func (v *view) wayOutOfRotation(m *model.Machine) (string, []model.WaitRemedy) {
-	if v.isSpare(m) && (!v.isCritical() || v.Unreachable(m)) {
+	if v.isSpare(m) && (v.allowed.permits(model.ClassJoin) || v.Unreachable(m)) {
 		return restartByHand + ", or delete the Machine: Drover replaces the server", []model.WaitRemedy{model.RemedyRestartServer, model.RemedyDeleteMachine}
 	}
 	return restartByHand + ", or restore a snapshot; do not delete the Machine, because no replacement could join",

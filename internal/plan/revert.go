@@ -22,14 +22,18 @@ func (v *view) isUndesired(m *model.Machine) bool {
 
 // mayNeedSurge reports whether one more server than desired may be the replacement of m.
 func (v *view) mayNeedSurge(m *model.Machine) bool {
-	return !m.UpToDate() && v.ControlPlane.InPlace != model.InPlaceRequire && (!v.allowsInPlace(m) || !v.isHealthy(m))
+	mayBeReplaced := !m.UpToDate() && v.ControlPlane.InPlace != model.InPlaceRequire
+	return mayBeReplaced && (!v.allowsInPlace(m) || !v.isHealthy(m))
 }
 
 // needNotJoin reports whether a joining server is deleted instead of awaited. Its
 // member, if there is one, leaves like every other. Without access to etcd that is
 // not possible, so a server that is only surplus joins first.
 func (v *view) needNotJoin(m *model.Machine) bool {
-	if !m.NodeAbsent || !v.isUndesired(m) || m.UpToDate() && v.ControlPlane.Datastore == model.Inaccessible || v.isOnlyVoter(m) {
+	if !m.NodeAbsent || !v.isUndesired(m) || v.isOnlyVoter(m) {
+		return false
+	}
+	if m.UpToDate() && v.ControlPlane.Datastore == model.Inaccessible {
 		return false
 	}
 	if _, lower := v.downgrade(); lower {
@@ -83,7 +87,7 @@ func (v *view) needsNoRepair(m *model.Machine) bool {
 	if m.MayBeDownForRestart() {
 		return false
 	}
-	if (m.Superseded || m.DeletionPriority) && m.UnhealthyFor >= model.FailureAfter && servesAPI(m) {
+	if (m.Superseded || m.DeletionPriority) && runsButStaysUnhealthy(m) {
 		// A bad change can also cut the path to the member of a running server.
 		if member, listed := v.MemberOf(m.Name); listed && !member.Answers.Known {
 			return v.isUndesired(m) && v.isSpare(m)
@@ -92,14 +96,32 @@ func (v *view) needsNoRepair(m *model.Machine) bool {
 	if !v.IsUnhealthy(m) || !v.isUndesired(m) || v.Unreachable(m) {
 		return false
 	}
-	// An election or an alarm is a problem of the whole cluster.
-	if member, _ := v.MemberOf(m.Name); v.ControlPlane.HasMembers() && !member.Healthy() && (!member.Answers.Known || len(member.Alarms) > 0 || !v.isSpare(m)) {
+	if v.hasProblemOfAll(m) {
 		return false
 	}
-	isNext := v.ControlPlane.HasMembers() && !m.UpToDate() && !v.allowsInPlace(m) && len(v.staying) > 1 && !slices.ContainsFunc(v.staying, func(other *model.Machine) bool {
+	if m.UnhealthyFor >= model.FailureAfter || m.DeletionPriority {
+		return true
+	}
+	// A short problem is no reason to begin a server without a window or a place.
+	inTurn := !v.isOutOfTurn() || m.Superseded || v.serversComeOrGo()
+	return inTurn && v.ControlPlane.HasMembers() && v.isReplacedNext(m)
+}
+
+// hasProblemOfAll reports whether an unhealthy member may show a problem of the whole cluster, such as an election or an alarm.
+func (v *view) hasProblemOfAll(m *model.Machine) bool {
+	member, _ := v.MemberOf(m.Name)
+	if !v.ControlPlane.HasMembers() || member.Healthy() {
+		return false
+	}
+	return !member.Answers.Known || len(member.Alarms) > 0 || !v.isSpare(m)
+}
+
+// isReplacedNext reports whether m needs a replacement, beside other servers that are all up-to-date and healthy.
+func (v *view) isReplacedNext(m *model.Machine) bool {
+	if m.UpToDate() || v.allowsInPlace(m) || len(v.staying) <= 1 {
+		return false
+	}
+	return !slices.ContainsFunc(v.staying, func(other *model.Machine) bool {
 		return other != m && (!other.UpToDate() || v.IsUnhealthy(other))
 	})
-	// A short problem is no reason to begin a server without a window or a place.
-	inTurn := !v.isOutOfTurn() || m.Superseded || v.leaver != nil || len(v.staying) != v.ControlPlane.Replicas
-	return m.UnhealthyFor >= model.FailureAfter || m.DeletionPriority || isNext && inTurn
 }

@@ -7,9 +7,6 @@ import (
 	"github.com/drover-project/drover/internal/model"
 )
 
-// rotating reports whether a rotation is active. Rollouts rest meanwhile.
-func (v *view) rotating() bool { return v.Rotation.Active() }
-
 // inStep reports whether a rotation is in a step.
 func (v *view) inStep(step model.RotationStep) bool {
 	return v.Rotation != nil && v.Rotation.Step == step
@@ -18,9 +15,10 @@ func (v *view) inStep(step model.RotationStep) bool {
 // isLost reports whether a rotation does not wait for a server to come back.
 func (v *view) isLost(m *model.Machine) bool {
 	_, failed := v.HasFailed(m)
-	_, listed := v.MemberOf(m.Name)
-	removed := m.Deleting && !listed && v.ControlPlane.HasMembers() && v.Etcd.Members.Known
-	return failed || removed || v.hasLeft(m) || m.UnreachableFor >= model.FailureAfter && !m.MayBeDownForRestart()
+	removed := m.Deleting && v.ControlPlane.HasMembers() && v.hasNoMember(m)
+	outOfEtcd := removed || v.hasLeft(m)
+	staysUnreachable := m.UnreachableFor >= model.FailureAfter && !m.MayBeDownForRestart()
+	return failed || outOfEtcd || staysUnreachable
 }
 
 // isCritical reports whether no server may join. Until a server has restarted after ReplaceToken, a new
@@ -29,7 +27,7 @@ func (v *view) isCritical() bool {
 	if !v.restartsAreUrgent() {
 		return v.inStep(model.RotationCall)
 	}
-	hasRestarted := func(m *model.Machine) bool { return !m.RestartDue }
+	hasRestarted := func(m *model.Machine) bool { return v.restartOf(m).cause != forRotation }
 	return slices.ContainsFunc(v.machines, v.isDue) || !slices.ContainsFunc(v.machines, hasRestarted)
 }
 
@@ -37,20 +35,15 @@ func (v *view) restartsAreUrgent() bool {
 	return v.inStep(model.RotationRestart) && (v.Rotation.Call() == model.ReplaceToken || v.Rotation.Call() == model.ReplaceKey)
 }
 
-// staysDue reports whether a server restarts for a rotation if its host runs tasks. A deleted server restarts only
-// while its replacement may not join.
-func (v *view) staysDue(m *model.Machine) bool {
-	if !m.RestartDue || !v.rotating() {
-		return false
-	}
-	return !m.Deleting || (v.inStep(model.RotationCall) || v.restartsAreUrgent()) && v.stageOf(m) == beforeDrain
-}
-
 // isDue reports whether a rotation restarts a server. A host runs no tasks while its kubelet does not report, and
 // such a server must not hold the others.
 func (v *view) isDue(m *model.Machine) bool {
-	reports := m.Node.Value.Exists && m.Node.Value.Ready != model.ConditionUnknown
-	return v.staysDue(m) && !v.isLost(m) && (!m.Node.Known || reports || m.MayBeDownForRestart())
+	if v.restartOf(m).cause != forRotation {
+		return false
+	}
+	stays := !m.Deleting || v.restartsWhileDeleted(m)
+	mayRunTasks := !m.Node.Known || kubeletReports(m) || m.MayBeDownForRestart()
+	return stays && mayRunTasks && !v.isLost(m)
 }
 
 // due returns the servers that a rotation restarts in this round and that are not paused. In urgent restarts, prepared
@@ -64,27 +57,16 @@ func (v *view) due() []*model.Machine {
 }
 
 func isPrepared(m *model.Machine) bool {
-	return m.Restarting() || m.Change != nil && m.Change.Step == model.StepPrepare && m.Change.State == model.ChangeSucceeded
+	return m.Restarting() || changeIs(m, model.StepPrepare, model.ChangeSucceeded)
 }
 
-// rotationComesFirst reports whether the rules for joining and leaving servers are not asked, because they
-// would wait for a join. A deleted server that is lost needs no replacement to leave, and a join or
-// a drain that has begun is finished.
-func (v *view) rotationComesFirst() bool {
-	if !v.isCritical() {
-		return false
+// finishesJoinOrRemoval reports whether a join or a drain has begun, or a deleted server is lost and needs no
+// replacement to leave.
+func (v *view) finishesJoinOrRemoval() bool {
+	if _, joins := v.joining(); joins {
+		return true
 	}
-	_, joins := v.joining()
-	return v.inStep(model.RotationCall) || !joins && (v.leaver == nil || v.stage == beforeDrain && !v.isLost(v.leaver))
-}
-
-// duringUrgentRotation are the ordinary rules that are asked while a rotation comes first.
-var duringUrgentRotation = []string{
-	respectPause.Name, keepDeletionHooks.Name, cancelChangeBeforeRestart.Name, endChangeAfterRestart.Name, waitForRestart.Name,
-	removeUnmatchedMember.Name, replaceFailedServerFirst.Name, replaceUnhealthyServer.Name, waitForOverdueRestart.Name,
-	waitForRestartedServer.Name, prepareChangeBeforeRestart.Name, restartOneServerAtATime.Name, removeFromLoadBalancersBeforeRestart.Name,
-	moveVirtualIP.Name, waitForVirtualIP.Name, keepQuorumDuringRestart.Name, moveLeaderBeforeRestart.Name, restartServer.Name,
-	resumeUndoneDeletion.Name,
+	return v.leaver != nil && (v.stage != beforeDrain || v.isLost(v.leaver))
 }
 
 // restartByHand is the way out for a host that runs no task.
@@ -160,7 +142,11 @@ func (v *view) onlyOutageHelps(restarts *model.Machine) bool {
 		}
 	}
 	return !slices.ContainsFunc(v.machines, func(m *model.Machine) bool {
-		return m != restarts && !v.isHealthy(m) && (!v.isCritical() || !v.isLost(m) && !v.votes(m))
+		if m == restarts || v.isHealthy(m) {
+			return false
+		}
+		mayRegainVote := !v.isLost(m) && !v.votes(m)
+		return mayRegainVote || v.allowed.permits(model.ClassJoin)
 	})
 }
 

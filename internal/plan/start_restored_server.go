@@ -22,7 +22,7 @@ var startRestoredServer = Rule{
 		"delete a Machine that never starts; Drover creates another one",
 		supersede,
 	},
-	exempt: true,
+	standing: operating,
 	decide: func(v *view) (model.Decision, bool) {
 		if v.Restore == nil {
 			return pass()

@@ -21,7 +21,7 @@ var startRotationWhenSettled = Rule{
 		"correct what the message names: the rotation then starts by itself",
 		"to cancel the rotation, delete the RKE2Rotation: nothing has changed",
 	},
-	exempt: true,
+	standing: operating,
 	decide: func(v *view) (model.Decision, bool) {
 		if !v.inStep(model.RotationPending) || len(v.rotationHeld()) > 0 {
 			return pass()
@@ -54,7 +54,7 @@ func (v *view) rotationHeld() []model.Wait {
 // cannotBeginRound returns what else a round needs in a settled control plane.
 func (v *view) cannotBeginRound() (model.Wait, bool) {
 	switch possible := v.Rotation.Possible; {
-	case v.rotating() && v.Rotation.Started:
+	case v.Rotation.Active() && v.Rotation.Started:
 		return v.lacksConsent()
 	case !possible.Known:
 		w := v.rotationWait(possible.Reason, "wait until the cluster responds")

@@ -26,7 +26,7 @@ var takeSnapshotBeforeRollout = Rule{
 	},
 	decide: func(v *view) (model.Decision, bool) {
 		s := v.RolloutSnapshot
-		if s == nil || s.Available.Known && s.Available.Value || len(v.outdated()) == 0 {
+		if s == nil || isAvailable(s) || len(v.outdated()) == 0 {
 			return pass()
 		}
 		if _, blocked := v.cannotReplace(); blocked && len(v.toChange()) == 0 {

@@ -20,13 +20,13 @@ var takeSnapshotBeforeRotation = Rule{
 		"check the condition Available of the RKE2Snapshot, and the bucket: spec.serverConfig.etcd.backupConfig.s3 of the control plane",
 		"to continue without a snapshot, set spec.skipSnapshot of the RKE2Rotation to true",
 	},
-	exempt: true,
+	standing: operating,
 	decide: func(v *view) (model.Decision, bool) {
 		if !v.inStep(model.RotationPrepare) || v.Rotation.Started {
 			return pass()
 		}
 		switch s := v.Rotation.Snapshot; {
-		case s == nil, s.Available.Known && s.Available.Value:
+		case s == nil, isAvailable(s):
 			return pass()
 		case !s.Requested && s.Available.Known:
 			return do(model.TakeSnapshot{Snapshot: s.Name})

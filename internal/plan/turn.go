@@ -8,8 +8,11 @@ import (
 
 // isOutOfTurn reports whether the rollout lacks an open maintenance window or a place.
 func (v *view) isOutOfTurn() bool {
-	c := &v.ControlPlane
-	return !v.rotating() && (c.ClosedWindow != nil || c.Place == model.PlaceQueued || c.Place == model.PlaceOffered)
+	return !v.allowed.suspendsRollout() && (v.ControlPlane.ClosedWindow != nil || v.lacksPlace())
+}
+
+func (v *view) lacksPlace() bool {
+	return v.ControlPlane.Place == model.PlaceQueued || v.ControlPlane.Place == model.PlaceOffered
 }
 
 // mustNotBegin reports whether the next step of the rollout needs a turn that the rollout lacks. An
@@ -22,12 +25,12 @@ func (v *view) mustNotBegin() bool {
 // canBegin reports whether a server would be begun once the change is prepared and the snapshot is
 // taken. If not, the rule for the cause waits, so that an operator learns of the cause before the turn.
 func (v *view) canBegin() bool {
-	if kind, _ := v.ActiveOperation(); len(allowed[kind]) == 0 {
+	if !v.allowed.permits(model.ClassRestart) {
 		return false
 	}
 	if next := v.toChange(); len(next) > 0 {
 		_, unsafe := v.cannotRestart(slices.MinFunc(next, v.compareRestarts))
-		return !unsafe && v.restarting == nil && !slices.ContainsFunc(next, failsToPrepare)
+		return !unsafe && v.restarting == nil && !slices.ContainsFunc(next, v.failsToPrepare)
 	}
 	d, _ := v.replaceOutdated()
 	return d.Action != nil
@@ -39,5 +42,7 @@ func (v *view) lacksOnlyTurn() bool { return v.mustNotBegin() && !v.awaitsSnapsh
 // awaitsSnapshot reports whether the snapshot before the rollout was requested and is not available.
 func (v *view) awaitsSnapshot() bool {
 	s := v.RolloutSnapshot
-	return s != nil && s.Requested && (!s.Available.Known || !s.Available.Value)
+	return s != nil && s.Requested && !isAvailable(s)
 }
+
+func isAvailable(s *model.RolloutSnapshot) bool { return s.Available.Known && s.Available.Value }

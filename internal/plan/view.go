@@ -43,6 +43,8 @@ type view struct {
 	stage stage
 	// restarting is the one Machine that restarts in place, nil for none.
 	restarting *model.Machine
+	// allowed is what the step of the active operation allows.
+	allowed allowance
 }
 
 // newView refers to Machines by pointer: there are millions of decisions in an
@@ -74,6 +76,7 @@ func newView(s *model.Observation) *view {
 		v.leaver = v.leaving[0]
 		v.stage = v.stageOf(v.leaver)
 	}
+	v.allowed = allowances[v.operationStep()]
 	return v
 }
 
@@ -105,15 +108,15 @@ func (v *view) stageOf(m *model.Machine) stage {
 // any more does not wait for the Machine that a drain needs.
 func (v *view) drainIsDue(m *model.Machine) bool {
 	switch {
-	case m.NodeName == "" || !m.PreDrainHook && !m.DrainSkipped:
+	case m.NodeName == "", !m.PreDrainHook && !m.DrainSkipped:
 		return false
 	case m.PreDrainHook && len(v.staying) > 0:
 		return true
 	}
 	_, failed := v.HasFailed(m)
-	_, listed := v.MemberOf(m.Name)
 	nodeDeleted := m.Node.Known && !m.Node.Value.Exists
-	return !failed && !nodeDeleted && !v.removalIsUnderWay(m) && (listed || !v.Etcd.Members.Known)
+	losesMember := v.removalIsUnderWay(m) || v.hasNoMember(m)
+	return !failed && !nodeDeleted && !losesMember
 }
 
 // joinsDespiteRelease reports whether a released host may still become a member
@@ -170,6 +173,23 @@ func (v *view) removalIsUnderWay(m *model.Machine) bool {
 	return listed && m.Node.Known && m.Node.Value.RemovalRequested
 }
 
+// isEnding reports whether the host is gone, or RKE2 removes the member.
+func (v *view) isEnding(m *model.Machine) bool { return m.HostGone() || v.removalIsUnderWay(m) }
+
+// hasNoMember reports whether etcd's list was read, and has no member of the Machine.
+func (v *view) hasNoMember(m *model.Machine) bool {
+	_, listed := v.MemberOf(m.Name)
+	return v.Etcd.Members.Known && !listed
+}
+
+// membersAreUnknown reports whether there is a list of members that could not be read.
+func (v *view) membersAreUnknown() bool { return v.ControlPlane.HasMembers() && !v.Etcd.Members.Known }
+
+// kubeletReports reports whether the Node exists and its kubelet reports, Ready or not.
+func kubeletReports(m *model.Machine) bool {
+	return m.Node.Value.Exists && m.Node.Value.Ready != model.ConditionUnknown
+}
+
 // removalOfAnother returns another Machine whose member RKE2 is removing, nil for
 // none. Two removals at once are counted as if each were the only one, and
 // together can cost the quorum.
@@ -204,8 +224,9 @@ func (v *view) remainingAfter(m *model.Machine, works func(*model.Machine) bool)
 	}
 	n := 0
 	for _, other := range v.machines {
-		held := other.PreDrainHook && v.stageOf(other) == beforeDrain && !other.HostGone() && !v.removalIsUnderWay(other)
-		if other != m && (!other.Deleting || held) && works(other) {
+		held := other.PreDrainHook && v.stageOf(other) == beforeDrain
+		remains := !other.Deleting || (held && !v.isEnding(other))
+		if other != m && remains && works(other) {
 			n++
 		}
 	}
@@ -218,9 +239,9 @@ func (v *view) votes(m *model.Machine) bool {
 	return listed && member.HealthyVoter() && m.NodeName != ""
 }
 
-// outdated are the Machines that a rollout works on now: none during a rotation.
+// outdated are the Machines that a rollout works on now.
 func (v *view) outdated() []*model.Machine {
-	if v.rotating() {
+	if v.allowed.suspendsRollout() {
 		return nil
 	}
 	return v.differing()
@@ -252,3 +273,11 @@ func (v *view) isSpare(m *model.Machine) bool {
 func (v *view) anotherIsReady(than *model.Machine) bool {
 	return slices.ContainsFunc(v.staying, func(m *model.Machine) bool { return m != than && m.NodeReady() })
 }
+
+// serversComeOrGo reports whether a server leaves, is missing, or is one too many.
+func (v *view) serversComeOrGo() bool {
+	return v.leaver != nil || len(v.staying) != v.ControlPlane.Replicas
+}
+
+// isToLeave reports whether a Machine is being deleted, or is marked for a replacement.
+func isToLeave(m *model.Machine) bool { return m.Deleting || m.Unhealthy != nil }

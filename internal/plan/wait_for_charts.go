@@ -30,11 +30,11 @@ var waitForCharts = Rule{
 	},
 	decide: func(v *view) (model.Decision, bool) {
 		chart := v.PendingChart
-		if chart == nil || v.rotating() || v.restarting != nil {
+		if chart == nil || v.restarting != nil {
 			return pass()
 		}
 		candidates := v.toChange()
-		if len(candidates) == 0 || slices.ContainsFunc(candidates, v.needsNoRepair) {
+		if len(candidates) == 0 || !v.restartOf(candidates[0]).needsTurn || slices.ContainsFunc(candidates, v.needsNoRepair) {
 			return pass()
 		}
 		w := model.Wait{

@@ -62,7 +62,8 @@ func (v *view) outageLasts() bool {
 func (v *view) withoutRoute(w model.Wait) model.Wait {
 	outage := v.Cluster.EndpointOutage
 	allDeleted := len(v.staying) == 0 && v.leaver != nil
-	if v.WorkloadObserved() || outage == nil && !allDeleted {
+	endpointIsDown := outage != nil || allDeleted
+	if v.WorkloadObserved() || !endpointIsDown {
 		return w
 	}
 	if outage != nil {

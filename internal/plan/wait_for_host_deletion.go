@@ -34,7 +34,9 @@ var waitForHostDeletion = Rule{
 		if keptOut && v.Etcd.Placeholder == 0 && v.canBlockJoin(m) {
 			return do(model.BlockJoins{Machine: m.Name})
 		}
-		if member, listed := v.MemberOf(m.Name); listed && m.NodeAbsent && !m.Paused && !member.Leader && v.removalOfAnother(m) == nil && v.isSpare(m) {
+		member, listed := v.MemberOf(m.Name)
+		isLateFollower := listed && m.NodeAbsent && !member.Leader
+		if isLateFollower && v.mayRemoveMemberOf(m) && v.isSpare(m) {
 			return do(model.RemoveMember{Member: member.ID, Precondition: model.Drained, Why: "the server has joined after its release", Name: member.Label(), Machine: m.Name})
 		}
 		var recheck time.Duration

@@ -29,7 +29,10 @@ var waitForJoinBeforeRelease = Rule{
 	},
 	decide: func(v *view) (model.Decision, bool) {
 		m := v.leaver
-		if v.stage != drained || !v.ControlPlane.HasMembers() || !v.Etcd.Members.Known || !v.mayJoin(m) || v.Etcd.Placeholder != 0 {
+		if v.stage != drained || !v.ControlPlane.HasMembers() || !v.Etcd.Members.Known {
+			return pass()
+		}
+		if !v.mayJoin(m) || v.Etcd.Placeholder != 0 {
 			return pass()
 		}
 		w := model.Wait{Cause: model.CauseWork, Machine: m.Name, Recheck: min(v.joinTimeLeft(m), shortly)}
@@ -79,7 +82,8 @@ func (v *view) unstartedMember() (model.Member, bool) {
 // run before its infrastructure provider reports the host.
 func (v *view) mayJoin(m *model.Machine) bool {
 	_, listed := v.MemberOf(m.Name)
-	return !listed && m.NodeName == "" && !m.HostGone() && v.joinTimeLeft(m) > 0
+	neverSeen := !listed && m.NodeName == ""
+	return neverSeen && !m.HostGone() && v.joinTimeLeft(m) > 0
 }
 
 // neverJoined reports whether a server has no Node and is too late to get one.

@@ -22,8 +22,9 @@ var waitForOverdueRestart = Rule{
 		"if the other servers have quorum, delete the Machine; never delete the Machine of the only server",
 		"if the change is the cause, set the spec back first: with the mode Prefer, Drover then replaces the server",
 	},
+	standing: essential,
 	decide: func(v *view) (model.Decision, bool) {
-		if m := v.restarting; m != nil && m.Change.Overdue && m.Change.SkipsRemediation && !m.Paused {
+		if m := v.restarting; m != nil && skipsRemediationTooLong(m.Change) && !m.Paused {
 			return do(model.AllowRemediation{Machine: m.Name})
 		}
 		m := v.switching()
@@ -33,7 +34,8 @@ var waitForOverdueRestart = Rule{
 		advice, remedies := v.wayOut(m)
 		w := forOperator(v.changeWait(m, fmt.Sprintf("the host of Machine %s has not reported the result of its restart in time%s", m.Name, hostSays(m)), advice),
 			model.CauseOverdue, remedies...)
-		if m.Change.Desired || m.Paused || m.Deleting || v.isHealthy(m) || !v.isSpare(m) {
+		mayBeDeleted := !m.Change.Desired && !m.Paused && !m.Deleting
+		if !mayBeDeleted || v.isHealthy(m) || !v.isSpare(m) {
 			return wait(w)
 		}
 		if held := v.replacementHeld(); len(held) > 0 {
@@ -43,11 +45,13 @@ var waitForOverdueRestart = Rule{
 	},
 }
 
+func skipsRemediationTooLong(c *model.Change) bool { return c.Overdue && c.SkipsRemediation }
+
 // wayOut says what ends the wait for a server that has not come back from its restart.
 func (v *view) wayOut(m *model.Machine) (string, []model.WaitRemedy) {
 	const repair = "repair RKE2 on the host (docs/operate/in-place.md)"
 	switch {
-	case m.RestartDue && v.rotating():
+	case v.restartOf(m).cause == forRotation:
 		return v.wayOutOfRotation(m)
 	case !v.isSpare(m) && v.ControlPlane.Datastore != model.External:
 		return repair + ", or restore a snapshot (docs/operate/restore.md); do not delete the Machine, because etcd needs its member",

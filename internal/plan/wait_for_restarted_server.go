@@ -20,9 +20,13 @@ var waitForRestartedServer = Rule{
 		"if the change is the cause, correct the spec or set the spec back; for a minor version, read the way back first (docs/operate/in-place.md)",
 		"repair the server (docs/operate/in-place.md), or delete its Machine if the other servers have quorum",
 	},
+	standing: essential,
 	decide: func(v *view) (model.Decision, bool) {
 		m := v.restarting
-		if m == nil || m.Change.Step != model.StepSwitch || v.createsMissing() && !v.isCritical() {
+		if m == nil || m.Change.Step != model.StepSwitch {
+			return pass()
+		}
+		if v.createsMissing() && v.allowed.permits(model.ClassJoin) {
 			return pass()
 		}
 		c := m.Change
@@ -31,7 +35,7 @@ var waitForRestartedServer = Rule{
 			problem = ": " + w.Message
 		}
 		wayOut, remedies := v.wayOut(m)
-		if !m.RestartDue {
+		if v.restartOf(m).cause == forRollout {
 			wayOut = "correct the spec, or " + wayOut
 		}
 		switch {

@@ -18,11 +18,10 @@ var waitForRolloutPlace = Rule{
 		"to get a place sooner, set the annotation rke2.controlplane.cluster.x-k8s.io/rollout-order to a lower number; with the value unlimited, no place is needed",
 	},
 	decide: func(v *view) (model.Decision, bool) {
-		place := v.ControlPlane.Place
-		if place != model.PlaceQueued && place != model.PlaceOffered || !v.lacksOnlyTurn() {
+		if !v.lacksPlace() || !v.lacksOnlyTurn() {
 			return pass()
 		}
-		if place == model.PlaceOffered {
+		if v.ControlPlane.Place == model.PlaceOffered {
 			return do(model.TakePlace{})
 		}
 		return wait(model.Wait{

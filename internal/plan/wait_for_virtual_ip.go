@@ -25,13 +25,17 @@ var waitForVirtualIP = Rule{
 		"check the pods of kube-vip on the other servers, and their logs",
 		`to go on although clients may lose the endpoint, set the annotation rke2.controlplane.cluster.x-k8s.io/load-balancer-exclusion: "false" on the control plane`,
 	},
+	standing: essential,
 	decide: func(v *view) (model.Decision, bool) {
 		vip, m := v.Cluster.VirtualIP, v.announced()
-		leaves := v.stage == drained && !v.rotationComesFirst()
+		leaves := v.stage == drained && v.allowed.asks(ordinary)
 		if leaves {
 			m = v.leaver
 		}
-		if vip == nil || m == nil || !servesAPI(m) || v.removalIsUnderWay(m) {
+		if vip == nil || m == nil {
+			return pass()
+		}
+		if !servesAPI(m) || v.removalIsUnderWay(m) {
 			return pass()
 		}
 		settle := vip.Duration

@@ -147,8 +147,10 @@ func (a *Actor) do(ctx context.Context, s *scope.Scope, snap model.Observation, 
 		return a.takePlace(ctx, s, snap)
 	case model.ReleasePlace:
 		return a.releasePlace(ctx, s)
-	default:
+	case model.PrepareChange, model.AnnounceRestart, model.DrainNode, model.RestartServer, model.AllowRemediation, model.EndChange:
 		return a.change(ctx, s, action)
+	default:
+		return fmt.Errorf("unknown action type %T", action)
 	}
 }
 
