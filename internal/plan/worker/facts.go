@@ -1,0 +1,79 @@
+package worker
+
+import (
+	"time"
+
+	"github.com/drover-project/drover/internal/model"
+)
+
+// Cause is why a worker restarts.
+type Cause uint8
+
+// The causes.
+const (
+	// Update is a change in place that Cluster API has requested. The record is on the Machine.
+	Update Cause = iota
+	// Rotation is a restart for an RKE2Rotation. The record is in that of the rotation, because a Node may have no Machine.
+	Rotation
+)
+
+// Facts are what the next step of one worker depends on. Each text is a reason for a message, and is empty if the fact
+// does not hold. No rule reads the words.
+type Facts struct {
+	Cause Cause
+	// Attempt is the recorded restart, with an empty Step for none. A rotation differs in two steps: StepPrepare has no
+	// State until the task is started, and in StepAnnounce the host may already restart.
+	Attempt model.Change
+	// Followed is true if the previous step of this pass was Follow, so the State of the attempt is current.
+	Followed bool
+	// Marked is true if the Machine has the marks of this cause, which keep MachineHealthChecks away.
+	Marked bool
+
+	// Frozen is why the Machine must not be written.
+	Frozen string
+	// Rival is why the host belongs to the other cause.
+	Rival string
+	// Unfit is why the host must not restart now.
+	Unfit string
+	// Unproven is what the Node lacks after the restart.
+	Unproven string
+
+	// Update and Rotation are empty for the other cause.
+	Update   UpdateFacts
+	Rotation RotationFacts
+}
+
+// UpdateFacts compare a host with its Machine and its MachineDeployment.
+type UpdateFacts struct {
+	Mode model.InPlaceMode
+	// Paused is why no step may begin.
+	Paused string
+	// HasSpec is true if the host has the spec of the Machine.
+	HasSpec bool
+	// Superseded is true if the MachineDeployment no longer asks for the spec of the Machine.
+	Superseded bool
+	// Obstacle is why the host needs a replacement.
+	Obstacle string
+}
+
+// RotationFacts describe a Node during a rotation.
+type RotationFacts struct {
+	// Needless is true if the Node is gone, is left out, or has restarted for this rotation.
+	Needless bool
+	// HasMachine is false for a Node that has joined by hand, and for the Nodes of some MachinePools.
+	HasMachine bool
+	// FitFor is the time since Drover last saw the worker unfit after a failed restart.
+	FitFor time.Duration
+}
+
+func (f *Facts) at(step model.ChangeStep, state model.ChangeState) bool {
+	return f.Attempt.Step == step && f.Attempt.State == state
+}
+
+// isUndesired reports whether an update no longer asks for the recorded change.
+func (f *Facts) isUndesired() bool {
+	u := f.Update
+	needless := !f.Attempt.Desired || u.HasSpec || u.Superseded
+	forbidden := u.Obstacle != "" || u.Mode == model.InPlaceNever
+	return f.Cause == Update && (needless || forbidden)
+}
