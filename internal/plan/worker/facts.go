@@ -58,6 +58,8 @@ type UpdateFacts struct {
 
 // RotationFacts describe a Node during a rotation.
 type RotationFacts struct {
+	// Stale is true if the record comes from a cache that is behind.
+	Stale bool
 	// Needless is true if the Node is gone, is left out, or has restarted for this rotation.
 	Needless bool
 	// HasMachine is false for a Node that has joined by hand, and for the Nodes of some MachinePools.

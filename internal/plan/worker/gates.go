@@ -5,6 +5,12 @@ import "github.com/drover-project/drover/internal/model"
 // always are the rules that apply in every step.
 var always = Rules{
 	{
+		Name:   "require_current_record",
+		Why:    "An earlier record shows no restart, and its steps would remove the tasks and marks of a host that restarts.",
+		when:   func(f *Facts) bool { return f.Rotation.Stale },
+		decide: func(*Facts) Decision { return wait(Progress, "the record of the rotation has changed meanwhile") },
+	},
+	{
 		Name:   "drop_needless_restart",
 		Why:    "A Node that is gone or left out may never report a result, and the rotation would never end.",
 		when:   func(f *Facts) bool { return f.Rotation.Needless && f.Attempt.Step != "" },
