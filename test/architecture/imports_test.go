@@ -24,6 +24,7 @@ const module = "github.com/drover-project/drover/"
 var pure = []string{
 	"internal/model", "internal/quorum", "internal/plan", "internal/trace", "internal/version",
 	"internal/sim/environment", "internal/sim/explorer", "internal/sim/storytest",
+	"internal/plan/worker", "internal/sim/workers",
 	"internal/plugin/explain", "internal/plugin/forecast", "internal/plugin/replay",
 }
 

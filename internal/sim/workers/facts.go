@@ -1,0 +1,76 @@
+package workers
+
+import (
+	"time"
+
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/plan/worker"
+)
+
+func reason(holds bool, text string) string {
+	if holds {
+		return text
+	}
+	return ""
+}
+
+// facts returns what a pass knows.
+func (w *world) facts(c worker.Cause) worker.Facts {
+	p := &w.passes[c]
+	f := p.seen.rotationFacts()
+	f.Rotation.Stale = p.stale
+	if c == worker.Update {
+		f = p.seen.updateFacts()
+		f.Attempt.NeedsDrain = w.minor
+	}
+	f.Followed = p.followed
+	if p.late {
+		f.Attempt.For = time.Hour
+		f.Attempt.Overdue = true
+		f.Rotation.FitFor = time.Hour
+	}
+	return f
+}
+
+func (o *objects) waitsForServers() bool { return o.skew && o.machine.spec == newSpec }
+
+func (o *objects) needsReplacement() bool {
+	return o.recorded == unknownSpec || (o.obstacle && o.recorded != o.machine.spec)
+}
+
+func (o *objects) updateFacts() worker.Facts {
+	m := o.machine
+	f := worker.Facts{
+		Cause: worker.Update, Attempt: records[m.record], Marked: m.skip == updateSkip,
+		Frozen:   reason(m.paused || m.deleting || !m.exists, "the Machine is paused or deleted"),
+		Rival:    reason(m.claimed, "a rotation restarts the worker"),
+		Unfit:    reason(o.waitsForServers() || !o.node.ready || o.node.spec != o.recorded, "the worker is not fit"),
+		Unproven: reason(!o.node.ready || o.node.spec != m.target, "the Node is not Ready with the new version"),
+		Update: worker.UpdateFacts{
+			Mode: modes[o.mode], HasSpec: o.recorded == m.spec, Superseded: o.desired != m.spec,
+			Paused:   reason(o.paused, "the MachineDeployment is paused"),
+			Obstacle: reason(o.needsReplacement(), "the host needs a replacement"),
+		},
+	}
+	f.Attempt.Desired = m.record != none && m.target == m.spec
+	return f
+}
+
+func (o *objects) rotationFacts() worker.Facts {
+	m := o.machine
+	updates := m.record != none || (m.updating && !o.waitsForServers())
+	f := worker.Facts{
+		Cause: worker.Rotation, Attempt: records[o.restart], Marked: m.claimed,
+		Frozen:   reason(m.paused, "the Machine is paused"),
+		Rival:    reason(updates, "the Machine has a change in place"),
+		Unfit:    reason(m.deleting || o.paused || !o.node.ready || o.node.cordoned, "the worker is not fit"),
+		Unproven: reason(!o.node.ready, "the Node is not Ready"),
+		Rotation: worker.RotationFacts{Needless: o.node.needsNoRestart(), HasMachine: m.exists},
+	}
+	if o.restart == announced {
+		f.Attempt.State = model.ChangeRunning
+	}
+	return f
+}
+
+func (n node) needsNoRestart() bool { return !n.exists || n.leftOut || n.rotated }
