@@ -1,5 +1,5 @@
 // Package drainrule decides how a pod is drained, as the Machine controller does (core/reconcilers/machine/drain of
-// Cluster API 1.14).
+// Cluster API 1.14). Unlike there, a pod is also skipped if its DaemonSet does not exist.
 package drainrule
 
 import (
@@ -72,7 +72,7 @@ func ownBehavior(pod *corev1.Pod) clusterv1.MachineDrainRuleDrainBehavior {
 	switch {
 	case static, owner != nil && owner.Kind == "DaemonSet" && !ended, strings.EqualFold(label, string(clusterv1.MachineDrainRuleDrainBehaviorSkip)):
 		return clusterv1.MachineDrainRuleDrainBehaviorSkip
-	case strings.EqualFold(strings.ReplaceAll(label, "-", ""), string(clusterv1.MachineDrainRuleDrainBehaviorWaitCompleted)):
+	case strings.EqualFold(strings.Replace(label, "-", "", 1), string(clusterv1.MachineDrainRuleDrainBehaviorWaitCompleted)):
 		return clusterv1.MachineDrainRuleDrainBehaviorWaitCompleted
 	default:
 		return clusterv1.MachineDrainRuleDrainBehaviorDrain
