@@ -17,10 +17,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/record"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
+	engine "github.com/drover-project/drover/internal/plan/worker"
 	"github.com/drover-project/drover/internal/restart"
 	"github.com/drover-project/drover/internal/workload/connect"
 )
@@ -87,26 +89,34 @@ func isBusy(restart record.WorkerRestart) bool {
 
 // busy describes the restart that has begun.
 func (v *visit) busy(ctx context.Context) (model.RotatingWorkers, error) {
-	restart := v.r.Worker
-	n, err := v.read(ctx, restart.Node)
+	attempt := v.r.Worker
+	n, err := v.read(ctx, attempt.Node)
 	if err != nil {
 		return model.RotatingWorkers{}, err
 	}
-	workers := model.RotatingWorkers{Left: max(v.roster.left(), 1), Node: restart.Node, Busy: true}
+	workers := model.RotatingWorkers{Left: max(v.roster.left(), 1), Node: attempt.Node, Busy: true}
 	late := v.lasted() > v.s.ControlPlane.Spec.Rollout.InPlace.HealthTimeout()
-	switch {
+	switch d := engine.Next(v.factsOf(n, attempt)); {
 	case n.node == nil:
-	case n.machine != nil && annotations.HasPaused(n.machine):
-		workers.Problem = n.problem("Machine " + n.machine.Name + " is paused")
-	case hasFailed(restart):
-		workers.Problem = n.problem(fmt.Sprintf("the restart has failed: %s. If the Node is Ready for %.0f minutes, Drover tries again",
-			strings.TrimSuffix(restart.Message, "."), recoveryTime.Minutes()))
-	case late && restart.State == model.ChangeSucceeded:
-		workers.Problem = n.problem("the Node is not Ready after the restart")
+	case d.Step == engine.Wait && (late || d.Blocker != engine.Node):
+		workers.Problem = n.problem(d.Message)
 	case late:
-		workers.Problem = n.problem("the restart does not end: " + cmp.Or(restart.Message, "the host reports no result"))
+		workers.Problem = n.problem("the restart does not end: " + cmp.Or(attempt.Message, "the host reports no result"))
 	}
 	return workers, nil
+}
+
+// factsOf describes a worker with its attempt.
+func (v *visit) factsOf(n worker, attempt record.WorkerRestart) engine.Facts {
+	f := n.facts()
+	f.Attempt = model.Change{Step: attempt.Step, State: attempt.State, Message: attempt.Message, For: v.lasted()}
+	f.Marked = n.machine != nil && restart.Claimant(n.machine) != ""
+	f.Rotation.Needless = n.node == nil || n.exemption() != "" || n.node.Annotations[controlplanev1.RotatedAnnotation] == v.r.Mark()
+	if f.Unfit != "" && engine.HasFailed(attempt.State) {
+		v.roster.notReady = v.now()
+	}
+	f.Rotation.FitFor = v.now().Sub(v.roster.notReady)
+	return f
 }
 
 // Obstacle returns why the workers prevent the start of a rotation, empty for none. Obstacle only reads.

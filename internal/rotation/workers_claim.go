@@ -7,11 +7,11 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
-	"sigs.k8s.io/cluster-api/util/annotations"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/scope"
+	engine "github.com/drover-project/drover/internal/plan/worker"
 	"github.com/drover-project/drover/internal/restart"
 )
 
@@ -37,6 +37,7 @@ func (w *Workers) unclaim(ctx context.Context, m *clusterv1.Machine) error {
 	})
 }
 
+// annotate also updates m, which must not belong to a cache.
 func (w *Workers) annotate(ctx context.Context, m *clusterv1.Machine, change func(*metav1.ObjectMeta)) error {
 	if m == nil {
 		return nil
@@ -47,6 +48,56 @@ func (w *Workers) annotate(ctx context.Context, m *clusterv1.Machine, change fun
 	}
 	if err := w.Changer.Client.Patch(ctx, updated, client.MergeFromWithOptions(m, client.MergeFromWithOptimisticLock{})); err != nil {
 		return fmt.Errorf("failed to patch Machine %s: %w", m.Name, err)
+	}
+	*m = *updated
+	return nil
+}
+
+// current reads a Machine again without a cache. The result is nil if the Machine is gone.
+func (w *Workers) current(ctx context.Context, cached *clusterv1.Machine) (*clusterv1.Machine, error) {
+	m := &clusterv1.Machine{}
+	if err := w.Changer.Live.Get(ctx, client.ObjectKeyFromObject(cached), m); err != nil {
+		return nil, client.IgnoreNotFound(fmt.Errorf("failed to read Machine %s: %w", cached.Name, err))
+	}
+	return m, nil
+}
+
+// isStale reports whether the rotation has changed since the scope was loaded from the cache.
+func (v *visit) isStale(ctx context.Context) (bool, error) {
+	changed, _, err := v.s.Operation.Changed(ctx, v.Changer.Live, v.s.Cluster.Namespace)
+	return changed != "", err
+}
+
+// release removes the claim of a Machine without an attempt, if the rules allow that. stays is true if they do not.
+func (w *Workers) release(ctx context.Context, cached *clusterv1.Machine, stale bool) (stays bool, err error) {
+	m, err := w.current(ctx, cached)
+	if err != nil || m == nil {
+		return false, err
+	}
+	f := worker{machine: m}.facts()
+	f.Marked = restart.Claimant(m) != ""
+	f.Rotation.Stale = stale
+	if engine.Next(f).Step != engine.Drop {
+		return f.Marked, nil
+	}
+	return false, w.unclaim(ctx, m)
+}
+
+// releaseIdle removes the claims that attempts have left on Machines that were paused.
+func (v *visit) releaseIdle(ctx context.Context) error {
+	for _, m := range v.owners.machines {
+		// A move loses the name of the Node for a while.
+		mayRestart := isBusy(v.r.Worker) && (m.Status.NodeRef.Name == v.r.Worker.Node || !m.Status.NodeRef.IsDefined())
+		if restart.Claimant(m) == "" || mayRestart {
+			continue
+		}
+		stale, err := v.isStale(ctx)
+		if err != nil {
+			return err
+		}
+		if _, err := v.release(ctx, m, stale); err != nil {
+			return err
+		}
 	}
 	return nil
 }
@@ -63,13 +114,14 @@ func (w *Workers) sweep(ctx context.Context, s *scope.Scope) error {
 	}
 	paused := false
 	for _, m := range all.machines {
-		if restart.Claimant(m) != "" && annotations.HasPaused(m) {
-			paused = true
-		} else if restart.Claimant(m) != "" {
-			if err := w.unclaim(ctx, m); err != nil {
-				return err
-			}
+		if restart.Claimant(m) == "" {
+			continue
 		}
+		stays, err := w.release(ctx, m, false)
+		if err != nil {
+			return err
+		}
+		paused = paused || stays
 	}
 	if !paused {
 		w.swept.Store(s.ClusterKey(), last)

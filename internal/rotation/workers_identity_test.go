@@ -9,6 +9,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/drover-project/drover/internal/model"
+	engine "github.com/drover-project/drover/internal/plan/worker"
 )
 
 func (w *workerWorld) addCopy(name, of string) {
@@ -93,6 +94,6 @@ func TestRefusedExecIsNamedAndTriedAgain(t *testing.T) {
 	w.Expect(w.run().Value.Problem).To(And(ContainSubstring("failed to send the token to the task's pod on Node a"), ContainSubstring("a policy")))
 	w.Expect(w.pods()).To(BeEmpty())
 	w.execs.Refuse("")
-	w.now = w.now.Add(retryTime)
+	w.now = w.now.Add(engine.RetryTime)
 	w.completes("a")
 }

@@ -20,6 +20,7 @@ import (
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/model"
+	engine "github.com/drover-project/drover/internal/plan/worker"
 	"github.com/drover-project/drover/internal/render"
 	"github.com/drover-project/drover/internal/render/hostchange"
 	"github.com/drover-project/drover/internal/restart"
@@ -169,23 +170,40 @@ func (n worker) exemption() string {
 	}
 }
 
-// unfit returns why the worker must not restart now, empty if the worker may.
-func (n worker) unfit() string {
+// facts describes the worker without an attempt and without marks.
+func (n worker) facts() engine.Facts {
+	f := engine.Facts{Cause: engine.Rotation}
 	if m := n.machine; m != nil {
-		_, recorded := restart.RecordOf(m)
-		_, updating := m.Annotations[clusterv1.UpdateInProgressAnnotation]
-		// Such an update can't begin before the servers are upgraded, and that upgrade waits for the rotation.
-		updating = updating && desired.Skew(m.Spec.Version, n.servers) == ""
-		switch {
-		case !m.DeletionTimestamp.IsZero():
-			return "Machine " + m.Name + " is being deleted"
-		case annotations.HasPaused(m):
-			return "Machine " + m.Name + " is paused"
-		case recorded || updating:
-			return "Machine " + m.Name + " has a change in place"
+		f.Rotation.HasMachine = true
+		if annotations.HasPaused(m) {
+			f.Frozen = "Machine " + m.Name + " is paused"
+		}
+		if m.DeletionTimestamp.IsZero() && n.hasUpdate() {
+			f.Rival = "Machine " + m.Name + " has a change in place"
 		}
 	}
+	if n.node != nil {
+		f.Unfit = n.unfit()
+		if !restart.IsReady(n.node) {
+			f.Unproven = "the Node is not Ready after the restart"
+		}
+	}
+	return f
+}
+
+// hasUpdate reports whether the Machine has an update that has begun or can begin. An update that waits for the upgrade
+// of the servers does not count, because that upgrade waits for the rotation.
+func (n worker) hasUpdate() bool {
+	_, recorded := restart.RecordOf(n.machine)
+	_, requested := n.machine.Annotations[clusterv1.UpdateInProgressAnnotation]
+	return recorded || (requested && desired.Skew(n.machine.Spec.Version, n.servers) == "")
+}
+
+// unfit returns why the state of the worker allows no restart, empty if the state does.
+func (n worker) unfit() string {
 	switch {
+	case n.machine != nil && !n.machine.DeletionTimestamp.IsZero():
+		return "Machine " + n.machine.Name + " is being deleted"
 	case n.group != "":
 		return n.group + " is paused"
 	case n.unconfirmed() != "":

@@ -1,25 +1,23 @@
 package rotation
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"strings"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/rand"
-	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/cluster-api/util/annotations"
-	"sigs.k8s.io/controller-runtime/pkg/client"
+	ctrl "sigs.k8s.io/controller-runtime"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/record"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/model"
+	engine "github.com/drover-project/drover/internal/plan/worker"
 	"github.com/drover-project/drover/internal/restart"
 	"github.com/drover-project/drover/internal/workload/nodetask"
 )
@@ -32,14 +30,7 @@ const (
 	WorkerNoteEvent = "WorkerRestartNote"
 )
 
-const (
-	// prepareTime is how long a Prepare may take. Nothing is downloaded.
-	prepareTime = 3 * time.Minute
-	// recoveryTime is how long the Node of a failed restart must be Ready before the next attempt.
-	recoveryTime = 5 * time.Minute
-)
-
-// The steps of a restart are recorded before their tasks, and each task can be started again:
+// workerRestart is the restart.Worker of a rotation. Steps are recorded before their tasks, and each task can be started again:
 //
 //	Prepare, no state   the Machine is claimed, and the task Prepare is started
 //	Prepare, Running    the task Prepare runs
@@ -49,6 +40,11 @@ type workerRestart struct {
 	*visit
 	worker
 	save func() error
+	// attempt is the record, or a later result that the next step consumes. The record must not show Blocked or Canceled
+	// before the claim is removed, because the next worker may then begin.
+	attempt record.WorkerRestart
+	// stale is true if the record has changed since the scope was loaded.
+	stale bool
 }
 
 // Restart begins the restart of a worker. save stores r, and must fail if the record has changed since the read.
@@ -64,7 +60,7 @@ func (w *Workers) Restart(ctx context.Context, s *scope.Scope, r *record.Rotatio
 	if err := t.record(newRestart(node)); err != nil {
 		return err
 	}
-	return t.follow(ctx)
+	return t.drive(ctx)
 }
 
 func newRestart(node string) record.WorkerRestart {
@@ -96,10 +92,11 @@ func (w *Workers) Follow(ctx context.Context, s *scope.Scope, r *record.Rotation
 		v.roster.reported = note
 		v.warn(LeftOutEvent, "Rotate", note)
 	}
+	err = v.releaseIdle(ctx)
 	if !isBusy(r.Worker) {
-		return nil
+		return err
 	}
-	return (&workerRestart{visit: v, save: save}).follow(ctx)
+	return errors.Join(err, (&workerRestart{visit: v, save: save, attempt: r.Worker}).drive(ctx))
 }
 
 func (v *visit) warn(reason, action, note string) {
@@ -107,97 +104,88 @@ func (v *visit) warn(reason, action, note string) {
 	v.Recorder.Eventf(v.s.ControlPlane, nil, corev1.EventTypeWarning, reason, action, "%s", strings.ToValidUTF8(note[:min(len(note), maxNote)], ""))
 }
 
-// follow carries out steps until the restart waits or has ended.
-func (t *workerRestart) follow(ctx context.Context) error {
-	for isBusy(t.r.Worker) {
-		before := t.r.Worker
-		if err := t.load(ctx); err != nil {
-			return err
-		}
-		if err := t.step(ctx); err != nil || t.r.Worker == before {
-			return err
-		}
-	}
-	return nil
+func (t *workerRestart) drive(ctx context.Context) error {
+	_, err := restart.Drive(ctrl.LoggerInto(ctx, ctrl.LoggerFrom(ctx).WithValues("Node", t.attempt.Node)), t)
+	return err
 }
 
-// load reads the worker without a cache, because a cached Machine may lack the claim.
-func (t *workerRestart) load(ctx context.Context) (err error) {
-	if t.worker, err = t.read(ctx, t.r.Worker.Node); err != nil || t.machine == nil {
+// Read implements restart.Worker. Read uses no cached Machine, which may lack the claim.
+func (t *workerRestart) Read(ctx context.Context) (err error) {
+	if t.stale, err = t.isStale(ctx); err != nil {
 		return err
 	}
-	key, current := client.ObjectKeyFromObject(t.machine), &clusterv1.Machine{}
-	if t.machine, err = current, t.Changer.Live.Get(ctx, key, current); err != nil {
-		t.machine = nil
+	if t.worker, err = t.read(ctx, t.attempt.Node); err != nil || t.machine == nil {
+		return err
 	}
-	if client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("failed to read Machine %s: %w", key, err)
-	}
-	return nil
+	t.machine, err = t.current(ctx, t.machine)
+	return err
 }
 
-func (t *workerRestart) step(ctx context.Context) error {
-	now := t.r.Worker
-	switch {
-	case t.node == nil || t.exemption() != "" || t.node.Annotations[controlplanev1.RotatedAnnotation] == t.r.Mark():
+// Facts implements restart.Worker.
+func (t *workerRestart) Facts() engine.Facts {
+	f := t.factsOf(t.worker, t.attempt)
+	f.Rotation.Stale = t.stale
+	return f
+}
+
+// Do implements restart.Worker.
+func (t *workerRestart) Do(ctx context.Context, d engine.Decision) error {
+	preparing := t.attempt.Step == model.StepPrepare
+	switch d.Step {
+	case engine.Prepare:
+		return t.notePreparation(t.startPrepare(ctx))
+	case engine.Follow:
+		if preparing {
+			return t.notePreparation(restart.Prepared(ctx, t.cluster, t.task(nodetask.Prepare), t.preparation))
+		}
+		return t.followSwitch(ctx)
+	case engine.Announce:
+		return t.record(t.at(model.StepAnnounce, model.ChangeRunning, ""))
+	case engine.Switch:
+		return t.startSwitch(ctx)
+	case engine.AskHost:
+		return t.record(t.at(model.StepSwitch, model.ChangeRunning, ""))
+	case engine.Repeat:
+		if err := nodetask.Remove(ctx, t.cluster.Client(), t.node.Name); err != nil {
+			return err
+		}
+		return t.record(newRestart(t.node.Name))
+	case engine.Accept:
+		return t.accept(ctx)
+	case engine.Drop:
 		return t.end(ctx, record.WorkerRestart{})
-	case now.Step == model.StepPrepare:
-		return t.prepare(ctx)
-	case t.machine != nil && annotations.HasPaused(t.machine):
-		return nil
-	case now.Step == model.StepAnnounce:
-		return t.begin(ctx)
-	case now.State == model.ChangeSucceeded:
-		return t.finish(ctx)
-	case hasFailed(now):
-		return t.recover(ctx)
+	case engine.GiveUp:
+		if preparing {
+			return t.end(ctx, t.at(model.StepPrepare, model.ChangeBlocked, d.Message))
+		}
+		return t.end(ctx, t.attempt)
 	default:
-		return t.await(ctx)
+		return fmt.Errorf("a rotation has no step %s", d.Step)
 	}
 }
 
-// await records the result of the Switch.
-func (t *workerRestart) await(ctx context.Context) error {
-	state, message, err := t.Changer.Switched(ctx, t.cluster, t.r.Worker.Task, t.node.Name)
+func (t *workerRestart) notePreparation(state model.ChangeState, message string, err error) error {
 	if err != nil {
 		return err
 	}
-	next := t.at(model.StepSwitch, state, message)
-	if state == model.ChangeCanceled {
-		return t.end(ctx, next)
+	if t.attempt = t.at(model.StepPrepare, state, message); state != model.ChangeRunning {
+		return nil
 	}
-	if err := t.record(next); err != nil || !hasFailed(next) {
+	return t.record(t.attempt)
+}
+
+func (t *workerRestart) followSwitch(ctx context.Context) error {
+	state, message, err := t.Changer.Switched(ctx, t.cluster, t.attempt.Task, t.node.Name)
+	if err != nil {
+		return err
+	}
+	if t.attempt = t.at(model.StepSwitch, state, message); state == model.ChangeCanceled {
+		return nil
+	}
+	if err := t.record(t.attempt); err != nil || !engine.HasFailed(state) {
 		return err
 	}
 	return nodetask.Remove(ctx, t.cluster.Client(), t.node.Name)
-}
-
-func (t *workerRestart) prepare(ctx context.Context) error {
-	now := t.r.Worker
-	var state model.ChangeState
-	var message string
-	var err error
-	switch {
-	case t.unfit() != "":
-		// The roster shows this cause for as long as the cause lasts.
-		return t.end(ctx, record.WorkerRestart{})
-	case now.State == "":
-		state, message, err = t.startPrepare(ctx)
-	default:
-		state, message, err = restart.Prepared(ctx, t.cluster, t.task(nodetask.Prepare), t.preparation)
-	}
-	switch {
-	case err != nil:
-		return err
-	case state == model.ChangeSucceeded:
-		return t.record(t.at(model.StepAnnounce, model.ChangeRunning, ""))
-	case state == model.ChangeRunning && (now.State == "" || t.lasted() < prepareTime):
-		return t.record(t.at(model.StepPrepare, state, message))
-	}
-	if err := t.load(ctx); err != nil { // startPrepare may have changed the Machine
-		return err
-	}
-	return t.end(ctx, t.at(model.StepPrepare, model.ChangeBlocked, cmp.Or(message, "the host has not ended the preparation in time")))
 }
 
 // preparation returns the task Prepare with its change. The error is a Refused if the user has to correct a Secret.
@@ -224,22 +212,16 @@ func (t *workerRestart) startPrepare(ctx context.Context) (model.ChangeState, st
 	return model.ChangeRunning, "", err
 }
 
-// begin starts the Switch. If the worker is no longer fit, an earlier attempt may be the cause, so the host is asked.
-func (t *workerRestart) begin(ctx context.Context) error {
+func (t *workerRestart) startSwitch(ctx context.Context) error {
 	var refused nodetask.Refused
-	if t.unfit() == "" {
-		if err := nodetask.Start(ctx, t.cluster.Client(), t.task(nodetask.Switch)); err != nil && !errors.As(err, &refused) {
-			return err
-		}
+	if err := nodetask.Start(ctx, t.cluster.Client(), t.task(nodetask.Switch)); err != nil && !errors.As(err, &refused) {
+		return err
 	}
 	return t.record(t.at(model.StepSwitch, model.ChangeRunning, refused.Reason))
 }
 
-// finish marks the Node once the Node is Ready. The mark comes first, so that an interrupted end is repeated.
-func (t *workerRestart) finish(ctx context.Context) error {
-	if !restart.IsReady(t.node) {
-		return nil
-	}
+// accept marks the Node first, so that an interrupted end is repeated.
+func (t *workerRestart) accept(ctx context.Context) error {
 	err := t.cluster.PatchNode(ctx, t.node, func(node *corev1.Node) {
 		metav1.SetMetaDataAnnotation(&node.ObjectMeta, controlplanev1.RotatedAnnotation, t.r.Mark())
 	})
@@ -251,25 +233,6 @@ func (t *workerRestart) finish(ctx context.Context) error {
 	}
 	delete(t.roster.entries, t.node.Name)
 	return t.end(ctx, record.WorkerRestart{})
-}
-
-func hasFailed(r record.WorkerRestart) bool {
-	return r.State == model.ChangeFailed || r.State == model.ChangeReverted
-}
-
-// recover tries the same worker again, because only a restart that succeeds shows that other workers are safe. The
-// claim stays: otherwise a MachineHealthCheck could replace one failed worker after the other.
-func (t *workerRestart) recover(ctx context.Context) error {
-	if t.unfit() != "" {
-		t.roster.notReady = t.now()
-	}
-	if t.lasted() < recoveryTime || t.now().Sub(t.roster.notReady) < recoveryTime {
-		return nil
-	}
-	if err := nodetask.Remove(ctx, t.cluster.Client(), t.node.Name); err != nil {
-		return err
-	}
-	return t.record(newRestart(t.node.Name))
 }
 
 // end removes the tasks and the claim, and then records the outcome. Without the claim, tasks may belong to a change in place.
@@ -284,7 +247,9 @@ func (t *workerRestart) end(ctx context.Context, outcome record.WorkerRestart) e
 			return err
 		}
 	}
-	return t.record(outcome)
+	err := t.record(outcome)
+	t.attempt = record.WorkerRestart{} // the outcome is only for the roster
+	return err
 }
 
 func (t *workerRestart) task(verb nodetask.Verb) nodetask.Task {
@@ -299,6 +264,7 @@ func (t *workerRestart) at(step model.ChangeStep, state model.ChangeState, messa
 
 // record saves the next state of the restart, if the state is another one.
 func (t *workerRestart) record(next record.WorkerRestart) error {
+	t.attempt = next
 	before := t.r.Worker
 	if next == before {
 		return nil

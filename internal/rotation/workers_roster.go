@@ -14,6 +14,7 @@ import (
 	"github.com/drover-project/drover/internal/management/record"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
+	engine "github.com/drover-project/drover/internal/plan/worker"
 	"github.com/drover-project/drover/internal/restart"
 	"github.com/drover-project/drover/internal/workload"
 )
@@ -23,9 +24,8 @@ const (
 	listInterval = time.Minute
 	// maxReads limits the Nodes that one observation reads one by one.
 	maxReads = 10
-	// retryTime is the time until a worker whose restart was given up is tried again. While maxGivenUp workers wait
-	// that long, no further worker is tried, because the cause is probably the same for all.
-	retryTime  = 2 * time.Minute
+	// While maxGivenUp workers wait for their next attempt, no further worker is tried, because the cause is probably
+	// the same for all.
 	maxGivenUp = 10
 )
 
@@ -82,7 +82,7 @@ func (w *Workers) visit(ctx context.Context, s *scope.Scope, r *record.Rotation)
 	if e := v.roster.entries[r.Worker.Node]; e != nil && !isBusy(r.Worker) && e.givenUp.Task != r.Worker.Task {
 		// One cancellation is chance, such as a reboot.
 		if e.at = w.now(); r.Worker.State == model.ChangeCanceled && e.givenUp.Task == "" {
-			e.at = e.at.Add(-retryTime)
+			e.at = e.at.Add(-engine.RetryTime)
 		}
 		e.givenUp = r.Worker
 	}
@@ -139,7 +139,8 @@ func (e *entry) update(n worker, mark string) bool {
 	if n.node == nil || n.node.UID != e.uid || n.node.Annotations[controlplanev1.RotatedAnnotation] == mark || workload.IsServer(n.node) {
 		return false
 	}
-	e.exemption, e.unfit = n.exemption(), n.unfit()
+	e.exemption = n.exemption()
+	e.unfit = engine.Next(n.facts()).Message // an Offer has no message
 	return true
 }
 
@@ -195,7 +196,7 @@ func (ro *roster) first(now time.Time) (first *entry, cause string) {
 		case e.exemption != "":
 		case e.unfit != "":
 			unfit = append(unfit, e)
-		case now.Sub(e.at) < retryTime:
+		case now.Sub(e.at) < engine.RetryTime:
 			waiting = append(waiting, e)
 		default:
 			fit = append(fit, e)

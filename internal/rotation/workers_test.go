@@ -22,6 +22,7 @@ import (
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/model"
+	engine "github.com/drover-project/drover/internal/plan/worker"
 	"github.com/drover-project/drover/internal/restart"
 )
 
@@ -171,11 +172,11 @@ func TestBlockedWorkerIsTriedAgain(t *testing.T) {
 	w.addWorkers("a", "b")
 	w.answers["a prepare"] = ""
 	w.run()
-	w.now = w.now.Add(prepareTime)
+	w.now = w.now.Add(engine.PrepareTime)
 	w.Expect(w.run().Value.Problem).To(ContainSubstring("has not ended the preparation in time"))
 	clear(w.answers)
 	w.Expect(w.run().Value.Left).To(Equal(1))
-	w.now = w.now.Add(retryTime)
+	w.now = w.now.Add(engine.RetryTime)
 	w.completes("b", "a")
 }
 
@@ -210,7 +211,7 @@ func TestFailedWorkerStopsTheRotation(t *testing.T) {
 		"repair": {func(w *workerWorld) {
 			w.setReady("a", corev1.ConditionTrue)
 			w.Expect(w.run().Value.Problem).NotTo(BeEmpty())
-			w.now = w.now.Add(recoveryTime)
+			w.now = w.now.Add(engine.RecoveryTime)
 		}, []string{"a", "a", "b"}},
 		"skip": {func(w *workerWorld) { w.skip("a") }, []string{"a", "b"}},
 		"delete": {func(w *workerWorld) {
@@ -322,7 +323,7 @@ func TestWorkerKeepsItsCertificatesIfTheTokenWasReverted(t *testing.T) {
 	w.Expect(w.prepared).To(BeEmpty())
 
 	w.setToken(firstToken)
-	w.now = w.now.Add(retryTime)
+	w.now = w.now.Add(engine.RetryTime)
 	w.completes("w")
 }
 

@@ -13,11 +13,12 @@ import (
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
+	engine "github.com/drover-project/drover/internal/plan/worker"
 	"github.com/drover-project/drover/internal/restart"
 	"github.com/drover-project/drover/internal/version"
 )
 
-// surroundings are the facts that are read once for a call.
+// surroundings are the facts that come from other objects than those of the worker.
 type surroundings struct {
 	// node is nil if the Node is missing or can't be read, and noNode is the cause.
 	node   *corev1.Node
@@ -88,28 +89,63 @@ func (s surroundings) runs(release string) string {
 	return ""
 }
 
-func (e *Extension) facts(d *deployment, w *worker, s surroundings) facts {
-	f := facts{superseded: w.superseded(d), skipsRemediation: restart.SkipsRemediation(w.machine)}
-	var invalid error
-	if f.mode, invalid = d.mode(); invalid != nil {
-		f.paused = invalid.Error()
-	} else if paused := d.paused(); paused != "" {
-		f.paused = paused + " is paused"
+// frozen returns why the Machine must not be written, empty if the Machine may be.
+func (u *update) frozen() string {
+	m := u.w.machine
+	switch paused := u.d.frozen(m); {
+	case paused != "":
+		return paused + " is paused"
+	case !m.DeletionTimestamp.IsZero():
+		return "the Machine is being deleted"
+	case !hookPending(m) || !marked(m):
+		return "Cluster API has not requested an update of the Machine"
+	default:
+		return ""
 	}
-	spec := w.spec()
-	if change, ok := restart.RecordOf(w.machine); ok {
-		f.change, f.lasted, f.leadsToSpec = change, e.changer.Lasted(change), change.LeadsTo(spec, d.controlPlane)
-		f.unproven = s.runs(change.Version)
-	}
-	if w.host == nil {
-		f.obstacle = "the state of the host is unknown (Secret " + w.machine.Name + hostSuffix + ")"
+}
+
+// Facts implements restart.Worker.
+func (u *update) Facts() engine.Facts {
+	w := u.w
+	f := engine.Facts{Cause: engine.Update, Frozen: u.frozen(), Marked: restart.SkipsRemediation(w.machine)}
+	if f.Frozen != "" {
 		return f
 	}
-	f.hasSpec = w.host.Digest() == spec.Digest()
-	f.obstacle = strings.Join(d.obstaclesBetween(*w.host, spec), "; ")
-	f.unfit = cmp.Or(s.skew, s.other, s.runs(w.host.Version))
+	f.Update = u.d.compare(w)
+	if r, ok := restart.RecordOf(w.machine); ok {
+		lasted := u.changer.Lasted(r)
+		f.Attempt = model.Change{
+			Step: r.Step, State: r.State, Message: r.Message, NeedsDrain: r.NeedsDrain, Retries: r.Retries,
+			For: lasted, Overdue: lasted > r.OverdueAfter(), Desired: r.LeadsTo(w.spec(), u.d.controlPlane),
+		}
+		f.Unproven = u.around.runs(r.Version)
+	}
+	if w.host != nil {
+		f.Unfit = cmp.Or(u.around.skew, u.around.other, u.around.runs(w.host.Version))
+	}
 	if name := restart.Claimant(w.machine); name != "" {
-		f.unfit = "RKE2Rotation " + name + " restarts the worker"
+		f.Rival = "RKE2Rotation " + name + " restarts the worker"
+	}
+	return f
+}
+
+// compare returns what the MachineDeployment asks of a worker.
+func (d *deployment) compare(w *worker) engine.UpdateFacts {
+	f := engine.UpdateFacts{HasSpec: w.hasSpec(), Superseded: w.superseded(d)}
+	if paused := d.paused(); paused != "" {
+		f.Paused = paused + " is paused"
+	}
+	switch mode, invalid := d.mode(); {
+	case invalid != nil:
+		f.Mode = model.InPlaceRequire // a typing error drops no record and deletes no Machine
+		f.Paused = invalid.Error()
+	case mode.Enabled():
+		f.Mode = model.InPlaceMode(mode)
+	}
+	if w.host == nil {
+		f.Obstacle = "the state of the host is unknown (Secret " + w.machine.Name + hostSuffix + ")"
+	} else {
+		f.Obstacle = strings.Join(d.obstaclesBetween(*w.host, w.spec()), "; ")
 	}
 	return f
 }

@@ -1,6 +1,7 @@
 package extension_test
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -313,4 +314,18 @@ func TestRecordOfAnotherMachineDoesNotCount(t *testing.T) {
 	w.rollOut(first, patched)
 	edit(w, "worker-host-state", func(s *corev1.Secret) { s.OwnerReferences[0].UID = "earlier" })
 	w.says("the state of the host is unknown")
+}
+
+// A manager has crashed after the uncordon of a hold, and a pod has come back.
+func TestRecordedDrainIsCheckedAgain(t *testing.T) {
+	w := newWorld(t, require)
+	w.rollOut(first, minor)
+	w.draining()
+	edit(w, "worker", func(m *clusterv1.Machine) {
+		m.Annotations[controlplanev1.ChangeAnnotation] = strings.Replace(m.Annotations[controlplanev1.ChangeAnnotation], `"Running"`, `"Succeeded"`, 1)
+	})
+	edit(w, w.namespace, func(n *corev1.Node) { n.Spec.Unschedulable = false })
+	w.says("the Node is drained: pod")
+	w.Expect(w.node().Spec.Unschedulable).To(BeTrue())
+	w.Expect(w.tasks()).To(BeEmpty())
 }

@@ -77,6 +77,8 @@ func (w *worker) spec() desired.State {
 	return desired.State{Version: w.machine.Spec.Version, Config: w.config.Spec}
 }
 
+func (w *worker) hasSpec() bool { return w.host != nil && w.host.Digest() == w.spec().Digest() }
+
 // superseded reports whether the MachineDeployment has another version or bootstrap template than the worker.
 func (w *worker) superseded(d *deployment) bool {
 	want := &d.Spec.Template.Spec
