@@ -20,7 +20,7 @@ const (
 func actorOf(step environment.Kind) Actor {
 	switch step {
 	case environment.DeletionBegins, environment.DrainBegins, environment.DrainEnds, environment.DrainGivenUp, environment.DeletionRestarts,
-		environment.HostDeletionBegins, environment.MachineDeleted, environment.NodeRefSet:
+		environment.VolumesRemain, environment.VolumesDetach, environment.HostDeletionBegins, environment.MachineDeleted, environment.NodeRefSet:
 		return ByMachineController
 	case environment.HostDeleted, environment.HostProvisioned, environment.HostReported:
 		return ByInfrastructure

@@ -203,6 +203,8 @@ func (s *Server) suffer(k Kind) {
 	case SpecMatchesAgain:
 		s.Outdated = false
 		s.Undesired = true
+	case DrainResumes:
+		s.Phase = Draining
 	case LeaderLost:
 		s.Leader = false
 	case RestoreFails:

@@ -12,6 +12,9 @@ import (
 // member at the same time.
 func (w *World) removalBreach(on int, abrupt bool) string {
 	s := w.Servers[on]
+	if w.runsPods(s) && s.Phase == WaitingForVolumes {
+		return "I1: the member of a healthy server is removed before its volumes are detached"
+	}
 	if w.runsPods(s) {
 		return "I1: the member of a healthy server is removed before the drain"
 	}
@@ -45,7 +48,7 @@ func (w *World) removalBreach(on int, abrupt bool) string {
 	return ""
 }
 
-// runsPods reports whether a server works and its Node was not drained. The pods of
+// runsPods reports whether a server works and its Node was not drained, or has volumes. The pods of
 // a Node that a user has deleted end without a drain.
 func (w *World) runsPods(s Server) bool {
 	drained := s.Phase >= WaitingForPreTerminate && !s.DrainSkipped

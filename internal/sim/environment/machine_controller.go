@@ -2,9 +2,9 @@ package environment
 
 // machineSteps appends the steps of the Machine controller with a Machine that
 // is being deleted (core/reconcilers/machine of Cluster API 1.14): hooks,
-// drain, hooks, host, Node. The Machine controller begins from the first phase
+// drain, volumes, hooks, host, Node. The Machine controller begins from the first phase
 // at each reconciliation.
-func machineSteps(out []Step, w *World, n int8) []Step {
+func (r Assumptions) machineSteps(out []Step, w *World, n int8) []Step {
 	s := w.Servers[n]
 	if s.Machine != Deleting || s.Paused || w.Paused {
 		return out
@@ -23,13 +23,9 @@ func machineSteps(out []Step, w *World, n int8) []Step {
 			return add(out, DrainBegins, n)
 		}
 	case Draining:
-		if !w.drains(s) {
-			return add(out, DrainGivenUp, n)
-		}
-		podsEnd := s.Node != Ready || s.Host == Deleted || w.kubeletHealthy(s)
-		if s.DrainSkipped || (podsEnd && !w.endpointDown()) {
-			return add(out, DrainEnds, n)
-		}
+		return r.drainSteps(out, w, n)
+	case WaitingForVolumes:
+		return r.volumeSteps(out, w, n)
 	case WaitingForPreTerminate:
 		switch {
 		case s.PreDrainHook && w.drains(s):
@@ -43,6 +39,45 @@ func machineSteps(out []Step, w *World, n int8) []Step {
 		return add(out, MachineDeleted, n)
 	}
 	return out
+}
+
+// drainSteps end a drain. A Machine shows the wait for volumes only if a volume is still attached then.
+func (r Assumptions) drainSteps(out []Step, w *World, n int8) []Step {
+	s := w.Servers[n]
+	podsEnd := s.Node != Ready || s.Host == Deleted || w.kubeletHealthy(s)
+	mayWait := r.Observed // the Machine controller reads the Node from a cache, and also shows an error as that wait
+	switch {
+	case !w.drains(s):
+		out = add(out, DrainGivenUp, n)
+	case s.DrainSkipped, podsEnd && !w.endpointDown():
+		out = add(out, DrainEnds, n)
+		mayWait = mayWait || !s.skipsVolumes()
+	}
+	if mayWait {
+		out = add(out, VolumesRemain, n)
+	}
+	return out
+}
+
+// volumeSteps end the wait for volumes. A volume is detached after the kubelet has reported the unmount.
+func (r Assumptions) volumeSteps(out []Step, w *World, n int8) []Step {
+	s := w.Servers[n]
+	switch {
+	case !w.drains(s):
+		out = add(out, DrainGivenUp, n)
+	case !w.endpointDown() && (s.skipsVolumes() || w.kubeletHealthy(s)):
+		out = add(out, VolumesDetach, n)
+	}
+	if r.Observed {
+		out = add(out, DrainResumes, n)
+	}
+	return out
+}
+
+// skipsVolumes reports whether the Machine controller ignores attached volumes
+// (isNodeVolumeDetachingAllowed and shouldWaitForNodeVolumes).
+func (s *Server) skipsVolumes() bool {
+	return s.DrainSkipped || s.Host == Deleted || s.Node == NoNode || s.Node == Unknown
 }
 
 // canFindNode reports whether the Machine controller may find the Node while
@@ -88,7 +123,9 @@ func (w *World) applyMachine(st Step, s *Server) {
 		default:
 			s.Phase = Draining
 		}
-	case DrainEnds, DrainGivenUp:
+	case VolumesRemain:
+		s.Phase = WaitingForVolumes
+	case DrainEnds, VolumesDetach, DrainGivenUp:
 		w.reachPreTerminate(s)
 	case DeletionRestarts:
 		s.Phase = WaitingForPreDrain

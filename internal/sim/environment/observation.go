@@ -163,7 +163,7 @@ func (v *View) cluster() model.Cluster {
 }
 
 var phases = [...]model.Phase{
-	NotBegun: model.PhaseNone, WaitingForPreDrain: model.PhaseWaitingForPreDrain, Draining: model.PhaseDraining,
+	NotBegun: model.PhaseNone, WaitingForPreDrain: model.PhaseWaitingForPreDrain, Draining: model.PhaseDraining, WaitingForVolumes: model.PhaseWaitingForVolumes,
 	WaitingForPreTerminate: model.PhaseWaitingForPreTerm, DeletingHost: model.PhaseDeletingInfra, DeletingNode: model.PhaseDeletingNode,
 }
 

@@ -106,7 +106,7 @@ func (s *Server) forgetMemberless() {
 // is possible.
 func (s Step) Immediate() bool {
 	switch s.Kind {
-	case DeletionBegins, DrainBegins, DrainEnds, DrainGivenUp, DeletionRestarts, HostDeletionBegins, HostDeleted, LoadBalancerTimeout, NodeTurnsUnknown:
+	case DeletionBegins, DrainBegins, DrainEnds, VolumesDetach, DrainGivenUp, DeletionRestarts, HostDeletionBegins, HostDeleted, LoadBalancerTimeout, NodeTurnsUnknown:
 		return true
 	default:
 		return false

@@ -116,12 +116,12 @@ const (
 // Phase is how far the deletion of a Machine has got.
 type Phase uint8
 
-// The phases, in the order of the Machine controller. Waiting for volumes is
-// part of Draining.
+// The phases, in the order of the Machine controller.
 const (
 	NotBegun Phase = iota
 	WaitingForPreDrain
 	Draining
+	WaitingForVolumes
 	WaitingForPreTerminate
 	DeletingHost
 	DeletingNode

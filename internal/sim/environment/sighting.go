@@ -171,14 +171,15 @@ func (o *Sighting) machine(s *model.Observation, m *model.Machine) VisibleServer
 	return VisibleServer{out}
 }
 
-// phaseOf returns the phase in the terms of the model. Waiting for volumes is
-// part of Draining.
+// phaseOf returns the phase in the terms of the model.
 func phaseOf(p model.Phase) Phase {
 	switch p {
 	case model.PhaseWaitingForPreDrain:
 		return WaitingForPreDrain
-	case model.PhaseDraining, model.PhaseWaitingForVolumes:
+	case model.PhaseDraining:
 		return Draining
+	case model.PhaseWaitingForVolumes:
+		return WaitingForVolumes
 	case model.PhaseWaitingForPreTerm:
 		return WaitingForPreTerminate
 	case model.PhaseDeletingInfra:

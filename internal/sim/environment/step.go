@@ -9,6 +9,8 @@ const (
 	DeletionBegins Kind = iota
 	DrainBegins
 	DrainEnds
+	VolumesRemain
+	VolumesDetach
 	DrainGivenUp
 	DeletionRestarts
 	HostDeletionBegins
@@ -172,6 +174,8 @@ const (
 	RestartSilencesNode
 	// Only replays include a record that shows a step as running again, such as a cached one.
 	StepRunsAgain
+	// Only replays include a drain that finds a new pod, or fails, during the wait for volumes.
+	DrainResumes
 	// PlaceholderExpires: RKE2 removes the placeholder after 5 minutes.
 	PlaceholderExpires
 	// LeaderLost: etcd elects a new leader because of a delay. Only replays
@@ -247,7 +251,7 @@ func (r Assumptions) Steps(out []Step, w *World) []Step {
 			continue
 		}
 		n := int8(i)
-		out = machineSteps(r.changeSteps(out, w, n), w, n)
+		out = r.machineSteps(r.changeSteps(out, w, n), w, n)
 		if r.NodesDisappearFirst && w.deletesNode(s) {
 			out = add(out, NodeDisappears, n)
 		}
@@ -290,7 +294,7 @@ func (w *World) Apply(st Step) {
 func (w *World) applyProgress(st Step, s *Server) {
 	w.followRotation(st.Kind, s)
 	switch st.Kind {
-	case DeletionBegins, DrainBegins, DrainEnds, DrainGivenUp, DeletionRestarts, HostDeletionBegins, HostDeleted, MachineDeleted, NodeFound, NodeRefSet:
+	case DeletionBegins, DrainBegins, DrainEnds, VolumesRemain, VolumesDetach, DrainGivenUp, DeletionRestarts, HostDeletionBegins, HostDeleted, MachineDeleted, NodeFound, NodeRefSet:
 		w.applyMachine(st, s)
 	case HostProvisioned, HostReported, StartsCluster, BecomesLearner, MemberStarts, MemberPromoted, StalledLearnerEvicted, NodeRegisters, APIResponds:
 		w.applyJoin(st, s)

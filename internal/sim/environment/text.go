@@ -56,6 +56,9 @@ var sentences = [numKinds]string{
 	DeletionBegins:     "the Machine controller begins the deletion of %s",
 	DrainBegins:        "the Machine controller drains %s",
 	DrainEnds:          "the Machine controller has drained %s",
+	VolumesRemain:      "the Machine controller waits for the volumes of %s",
+	VolumesDetach:      "the Machine controller ends the wait for the volumes of %s",
+	DrainResumes:       "the Machine controller drains %s again",
 	DrainGivenUp:       "the Machine controller gives up the drain of %s",
 	DeletionRestarts:   "the Machine controller returns to the pre-drain hook of %s",
 	HostDeletionBegins: "the Machine controller begins to delete the host of %s",
@@ -225,7 +228,7 @@ func (s Server) String() string {
 	}
 	parts = append(parts, [...]string{"no Machine", "Machine", "Machine being deleted"}[s.Machine])
 	if s.Machine == Deleting {
-		parts[0] += [...]string{"", " (waits for the pre-drain hook)", " (is drained)", " (waits for the pre-terminate hook)", " (host deletion)", " (Node deletion)"}[s.Phase]
+		parts[0] += [...]string{"", " (waits for the pre-drain hook)", " (is drained)", " (waits for volumes)", " (waits for the pre-terminate hook)", " (host deletion)", " (Node deletion)"}[s.Phase]
 	}
 	say(s.Machine != NoMachine && !s.PreDrainHook, "without pre-drain hook")
 	say(s.Machine != NoMachine && !s.PreTerminateHook, "without pre-terminate hook")

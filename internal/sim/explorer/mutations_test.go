@@ -32,6 +32,17 @@ func instead(f func(model.Observation) model.Action) Planner {
 	}
 }
 
+// mistaking returns the planner for Machines that are changed by f.
+func mistaking(f func(*model.Machine)) Planner {
+	return func(s model.Observation) model.Decision {
+		s.Machines = slices.Clone(s.Machines)
+		for i := range s.Machines {
+			f(&s.Machines[i])
+		}
+		return plan.Decide(s)
+	}
+}
+
 // mutation is a planner with a mistake, and the smallest run that shows the
 // mistake.
 type mutation struct {
@@ -169,6 +180,24 @@ var classics = []mutation{
 				}
 			}
 			return nil
+		}),
+	},
+	{
+		name: "the member is removed before the volumes are detached", run: small(3, 1, environment.BudgetOf()), breach: "I1: the member of a healthy server is removed before its volumes",
+		decide: mistaking(func(m *model.Machine) {
+			if m.Phase == model.PhaseWaitingForVolumes {
+				m.Phase = model.PhaseWaitingForPreTerm
+			}
+		}),
+	},
+	{
+		// The count matters beside a paused Machine: the next server does not wait until that Machine is gone.
+		name: "every deleted server counts as a voter", run: small(2, 1, environment.BudgetOf(environment.UserDelete, environment.MachinePause)), breach: "I12",
+		decide: mistaking(func(m *model.Machine) {
+			if m.Deleting && m.Paused && m.PreTerminateHook {
+				m.PreDrainHook = true
+				m.Phase = model.PhaseWaitingForPreDrain
+			}
 		}),
 	},
 	{
