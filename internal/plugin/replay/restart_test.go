@@ -7,6 +7,7 @@ import (
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
 	"github.com/drover-project/drover/internal/sim/environment"
+	"github.com/drover-project/drover/test/need"
 )
 
 // everyFault is the Budget of `kubectl drover replay`: the search must find its way among all faults.
@@ -18,6 +19,7 @@ func everyFault() (b environment.Budget) {
 }
 
 func TestReplayFollowsRestarts(t *testing.T) {
+	need.Time(t)
 	for _, servers := range []int{1, 3} {
 		for _, every := range []int{1, 5} {
 			o := environment.Start{Servers: servers, Surge: 1, InPlace: environment.Prefer, MinorChange: every == 1}

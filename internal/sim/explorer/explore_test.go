@@ -5,13 +5,18 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/drover-project/drover/internal/plan"
 	"github.com/drover-project/drover/internal/sim/environment"
+	"github.com/drover-project/drover/test/need"
 )
 
 // mustHold fails the test if an invariant is broken or the goal is never
-// reached.
+// reached. With -short, more than one fault ends the test.
 func mustHold(t *testing.T, o Options) {
 	t.Helper()
+	if sum(&o.Budget) > 1 {
+		need.Time(t)
+	}
 	r, err := Explore(o)
 	if err != nil {
 		t.Fatal(err)
@@ -97,6 +102,7 @@ func withClientPorts(o Options) Options {
 // TestTwoFailuresAndTwoDeletes explores two failures of hosts and two deletions
 // of Machines, at any time.
 func TestTwoFailuresAndTwoDeletes(t *testing.T) {
+	need.Time(t)
 	for _, r := range Runs() {
 		o := r.Explorations[0]
 		if o.Servers > 3 || len(r.Explorations) > 1 {
@@ -109,6 +115,7 @@ func TestTwoFailuresAndTwoDeletes(t *testing.T) {
 // TestAnyTwoFaults explores any two faults with one and two servers. `make
 // explore` does so with three servers.
 func TestAnyTwoFaults(t *testing.T) {
+	need.Time(t)
 	for _, o := range slices.Concat(Pairs(1, 1), Pairs(2, 1), KubeletFailurePairs(1, 1), KubeletFailurePairs(2, 1), ExternalDatastorePairs(1, 1), ExternalDatastorePairs(2, 1), RestorePairs(1, 1)) {
 		r, err := Explore(o)
 		if err != nil {
@@ -122,7 +129,7 @@ func TestAnyTwoFaults(t *testing.T) {
 
 // One worker and many workers find the same states and the same violation.
 func TestWorkersAgree(t *testing.T) {
-	o := Options{Start: environment.Start{Servers: 3, Surge: 0, Budget: environment.BudgetOf(environment.HostFailure)}, Decide: without("remove_failed_member_first")}
+	o := Options{Start: environment.Start{Servers: 3, Surge: 0, Budget: environment.BudgetOf(environment.HostFailure)}, Decide: without(plan.RemoveFailedMemberFirst)}
 	var stories []string
 	var figures []Figures
 	for _, workers := range []int{1, 4 * runtime.GOMAXPROCS(0)} {

@@ -8,6 +8,7 @@ import (
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
 	"github.com/drover-project/drover/internal/sim/environment"
+	"github.com/drover-project/drover/test/need"
 )
 
 // inPlace returns Options for a rollout in place.
@@ -33,7 +34,12 @@ func mustHoldInPlace(t *testing.T, o Options) {
 	for f, n := range o.Budget {
 		faults = append(faults, slices.Repeat([]int{f}, int(n))...)
 	}
-	t.Run(fmt.Sprintf("%s, mode %d, minor %t, faults %v", controlPlane(o.Servers, o.Surge), o.InPlace, o.MinorChange, faults), func(t *testing.T) { mustHold(t, o) })
+	t.Run(fmt.Sprintf("%s, mode %d, minor %t, faults %v", controlPlane(o.Servers, o.Surge), o.InPlace, o.MinorChange, faults), func(t *testing.T) {
+		if o.Servers > 1 && (o.MinorChange || o.InPlace == environment.Prefer) {
+			need.Time(t)
+		}
+		mustHold(t, o)
+	})
 }
 
 // TestAnyFaultInPlace leaves five servers, and restores of more than one server, to `make explore`.
@@ -47,6 +53,7 @@ func TestAnyFaultInPlace(t *testing.T) {
 
 // TestOtherControlPlanesInPlace explores the faults that concern a restart most.
 func TestOtherControlPlanesInPlace(t *testing.T) {
+	need.Time(t)
 	for name, vary := range map[string]func(*Options){
 		"five servers":                      func(o *Options) { o.Servers = 5 },
 		"no surge":                          func(o *Options) { o.Surge = 0 },

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/drover-project/drover/internal/sim/environment"
+	"github.com/drover-project/drover/test/need"
 )
 
 // TestMistakes explores mistakes of users without a MachineHealthCheck, which would
@@ -30,6 +31,7 @@ func TestMistakes(t *testing.T) {
 // TestMistakesWithoutASpareHost explores bare metal and quotas: a replacement gets a
 // host only when another server has left.
 func TestMistakesWithoutASpareHost(t *testing.T) {
+	need.Time(t)
 	const bad, deletes = environment.BadChange, environment.UserDelete
 	for _, start := range []environment.Start{
 		{Servers: 1, Surge: 1, Budget: environment.BudgetOf(bad, deletes)},
@@ -48,6 +50,7 @@ func TestMistakesWithoutASpareHost(t *testing.T) {
 
 // TestMistakeAndAnyFault explores one server.
 func TestMistakeAndAnyFault(t *testing.T) {
+	need.Time(t)
 	for _, o := range MistakePairs(1, 1) {
 		mustHold(t, o)
 	}

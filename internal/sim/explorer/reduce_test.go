@@ -4,12 +4,14 @@ import (
 	"testing"
 
 	"github.com/drover-project/drover/internal/sim/environment"
+	"github.com/drover-project/drover/test/need"
 )
 
 // TestReductionLosesNothing explores with and without the reduction. For each
 // state of the second exploration, the first must have a state that stands for
 // it, with the same Budget left.
 func TestReductionLosesNothing(t *testing.T) {
+	need.Time(t)
 	with := func(servers, surge int, faults ...environment.Fault) Options {
 		return Options{Start: environment.Start{Servers: servers, Surge: surge, Budget: environment.BudgetOf(faults...)}, Assumptions: environment.Assumptions{Restarts: true}}
 	}

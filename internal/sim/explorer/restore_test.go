@@ -7,6 +7,7 @@ import (
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
 	"github.com/drover-project/drover/internal/sim/environment"
+	"github.com/drover-project/drover/test/need"
 )
 
 // restoring returns Options in which a user requests a restore at any time.
@@ -91,6 +92,7 @@ func overlookingSurvivors(change func(*model.Fact[model.Survivors])) Planner {
 
 // Each fact of a restore is needed: the explorer finds the planner that overlooks the fact.
 func TestOverlookedFactsAreFound(t *testing.T) {
+	need.Time(t)
 	doubtful, fresh := restoring(2, environment.DoubtfulData, environment.HostFailure), restoring(1)
 	doubtful.AtRest, fresh.Empty = true, true
 	for _, m := range []mutation{

@@ -8,6 +8,7 @@ import (
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
 	"github.com/drover-project/drover/internal/sim/environment"
+	"github.com/drover-project/drover/test/need"
 )
 
 var everySubject = []environment.Subject{environment.Certificates, environment.AESKeys, environment.SecretboxKeys, environment.Token}
@@ -19,7 +20,12 @@ func impossible(o Options) Options {
 
 func mustHoldInRotation(t *testing.T, o Options) {
 	t.Helper()
-	t.Run(fmt.Sprintf("%s, %d servers, fault %d", o.Rotation.Subject, o.Servers, slices.Index(o.Budget[:], 1)), func(t *testing.T) { mustHold(t, o) })
+	t.Run(fmt.Sprintf("%s, %d servers, fault %d", o.Rotation.Subject, o.Servers, slices.Index(o.Budget[:], 1)), func(t *testing.T) {
+		if o.Servers > 1 && o.Budget[environment.TaskFailure] == 0 {
+			need.Time(t)
+		}
+		mustHold(t, o)
+	})
 }
 
 // TestAnyFaultInRotation leaves most faults of three servers, and five servers, to `make explore`.
@@ -58,6 +64,7 @@ func TestOtherControlPlanesInRotation(t *testing.T) {
 
 // TestRestoreIsCanceledDuringRotation explores a rotation that a restore has hidden for a while.
 func TestRestoreIsCanceledDuringRotation(t *testing.T) {
+	need.Time(t)
 	for _, subject := range everySubject {
 		mustHoldInRotation(t, Rotation(subject, 1, environment.RestoreRequest, environment.RestoreCancel))
 	}
