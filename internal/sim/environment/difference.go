@@ -37,7 +37,9 @@ func (o *Sighting) Worlds(may Budget) []World {
 func (o *Sighting) Distance(w *World) int {
 	v := Look(w)
 	n := 0
-	if o.of.has(Management) && (v.Replicas != o.View.Replicas || v.Surge != o.View.Surge || v.Initialized != o.View.Initialized || v.WholeDeleted != o.View.WholeDeleted || v.Paused != o.View.Paused || v.Operation.recorded() != o.View.Operation.recorded()) {
+	sameSpec := v.Replicas == o.View.Replicas && v.Surge == o.View.Surge && v.Paused == o.View.Paused
+	sameStage := v.Initialized == o.View.Initialized && v.WholeDeleted == o.View.WholeDeleted && v.Operation.recorded() == o.View.Operation.recorded()
+	if o.of.has(Management) && (!sameSpec || !sameStage) {
 		n++
 	}
 	if o.of.has(Management) && !v.WholeDeleted && v.Rotation.recorded() != o.View.Rotation.recorded() {
@@ -54,15 +56,18 @@ func (o *Sighting) Distance(w *World) int {
 	return n
 }
 
-// towardsEnd returns how far the deletion of a Machine has got.
+// towardsEnd returns how far the deletion of a Machine has got. The wait for volumes does not count,
+// because a deletion need not show that phase.
 func towardsEnd(s Server) int {
-	switch s.Machine {
-	case Staying:
+	switch {
+	case s.Machine == Staying:
 		return 0
-	case Deleting:
+	case s.Machine == NoMachine:
+		return 1 + int(DeletingNode)
+	case s.Phase < WaitingForVolumes:
 		return 1 + int(s.Phase)
 	default:
-		return 2 + int(DeletingNode)
+		return int(s.Phase)
 	}
 }
 

@@ -10,7 +10,8 @@ func (r Assumptions) faultSteps(out []Step, w *World, n int8) []Step {
 	if r.FailuresDuringRemoval || !w.removalWindow(n) {
 		out = hostFaults(out, w, n)
 	}
-	if w.FaultsLeft.allows(NodeDelete) && s.Machine != NoMachine && s.Node != NoNode && !s.nodeRefPending() && !s.nodeTerminating() && (r.FailuresDuringRemoval || (!w.removalWindow(n) && !w.joinerReleased(n))) {
+	hasNode := s.Machine != NoMachine && s.Node != NoNode && !s.nodeRefPending() && !s.nodeTerminating()
+	if w.FaultsLeft.allows(NodeDelete) && hasNode && (r.FailuresDuringRemoval || (!w.removalWindow(n) && !w.joinerReleased(n))) {
 		out = add(out, NodeDeleted, n)
 	}
 	if w.FaultsLeft.allows(MachinePause) && s.Machine != NoMachine && !s.Paused {
