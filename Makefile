@@ -28,7 +28,9 @@ demo: laboratory ## Upgrade a three-server cluster in the laboratory, with live 
 	$(BIN)/lab demo
 
 .PHONY: test
-test: unit short-scenarios ## Run unit tests, tests against a real API server, and the shortest scenarios of each kind (about 45 minutes on 2 cores)
+test: ## Run the quick tests, which need no cluster, and list what they leave out
+	@scripts/prerequisites.sh --without-laboratory
+	@scripts/quick-test.sh $(BIN)/left-out.txt $(TEST_FLAGS)
 	@$(LIST_SKIPPED)
 
 ##@ Building
@@ -137,6 +139,10 @@ prerequisites:
 	@scripts/prerequisites.sh
 
 ##@ Checking
+
+.PHONY: test-all
+test-all: unit short-scenarios ## Run unit tests, tests against a real API server, and the shortest scenarios of each kind
+	@$(LIST_SKIPPED)
 
 .PHONY: verify
 verify: generate tidy lint unit release-test go-install-test ## What must pass before a change is handed in: generated files, linters, unit tests, tests of releases, clean tree
@@ -282,7 +288,7 @@ scenarios: build ## Play all scenarios of the laboratory (real etcd, API server,
 	SCENARIOS="$(SCENARIOS)" SCENARIO_FLAGS="$(SCENARIO_FLAGS)" $(PLAY) -timeout 180m ./scenarios
 
 .PHONY: short-scenarios
-short-scenarios: build ## Play the scenarios that `make test` plays
+short-scenarios: build ## Play the scenarios that `make test-all` plays
 	SCENARIOS=short $(PLAY) -timeout 60m ./scenarios
 
 # Flags of bin/lab soak, such as SOAK="--seed 7 --servers 1".

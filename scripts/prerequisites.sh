@@ -1,4 +1,5 @@
 #!/bin/sh
+# Usage: scripts/prerequisites.sh [--without-laboratory]
 # Reports what is missing to build and run Drover and its laboratory, and how long a first build takes.
 set -u
 missing=0
@@ -23,6 +24,7 @@ if command -v go >/dev/null 2>&1; then
 		;;
 	esac
 fi
+[ "${1:-}" != --without-laboratory ] || exit $missing
 free=$(df -Pk . | awk 'NR==2 {print int($4 / 1048576)}')
 if [ "$free" -lt 12 ]; then
 	echo "missing: disk. A first build needs about 12 GiB for modules, build cache and binaries; $free GiB are free here." >&2

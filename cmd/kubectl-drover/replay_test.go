@@ -12,6 +12,7 @@ import (
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
 	"github.com/drover-project/drover/internal/trace"
+	"github.com/drover-project/drover/test/need"
 )
 
 // atRest returns a control plane with one server that matches the spec.
@@ -141,6 +142,7 @@ func TestReplaySaysWhenNothingWasSeen(t *testing.T) {
 }
 
 func TestReplayShowsAGap(t *testing.T) {
+	need.Time(t)
 	now := time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)
 	impossible := atRest(now.Add(time.Minute))
 	impossible.Machines[0].NodeName, impossible.Machines[0].NodeAbsent, impossible.Machines[0].Node = "", true, model.Fact[model.Node]{}

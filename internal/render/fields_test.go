@@ -12,11 +12,13 @@ import (
 	"sigs.k8s.io/yaml"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
+	"github.com/drover-project/drover/test/need"
 )
 
 // TestEveryFieldReachesTheNode sets each field of the API separately for each role. The changed keys and files must be
 // exactly those of the rows.
 func TestEveryFieldReachesTheNode(t *testing.T) {
+	need.Time(t)
 	for _, path := range apiFields() {
 		t.Run(path, func(t *testing.T) {
 			for _, role := range everyNode {

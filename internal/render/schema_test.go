@@ -14,6 +14,7 @@ import (
 // TestCloudInitSchema validates the documents with cloud-init. cloud-init does not validate templates, so the template
 // header is removed, and the expressions count as text.
 func TestCloudInitSchema(t *testing.T) {
+	need.Time(t)
 	program := need.Program(t, "cloud-init", "cloud-init")
 	inputs := map[string]Input{"everything": everything(), "air-gapped": airGapped()}
 	for _, c := range truthCases() {

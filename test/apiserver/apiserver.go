@@ -67,6 +67,7 @@ type Server struct {
 // Start starts an API server until the end of the test.
 func Start(t testing.TB, o Options) *Server {
 	t.Helper()
+	need.Envtest(t)
 	s, err := start(context.WithoutCancel(t.Context()), o)
 	if err != nil {
 		t.Fatal(err)

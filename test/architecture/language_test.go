@@ -11,6 +11,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/drover-project/drover/test/need"
 )
 
 // instead maps a pattern of words that readers should not have to learn to the term of
@@ -39,6 +41,7 @@ var (
 // TestVocabulary checks the CRDs, the pages, and the comments and string literals of the
 // Go code. The literals include the texts of rules, conditions, events and metrics.
 func TestVocabulary(t *testing.T) {
+	need.Time(t)
 	patterns := map[*regexp.Regexp]string{}
 	for words, term := range instead {
 		patterns[regexp.MustCompile(`(?i)(\b|_)(`+words+`)(\b|_)`)] = term

@@ -36,10 +36,13 @@ func FindEnvtest() (string, error) {
 	return folder, nil
 }
 
-// Envtest returns the folder of FindEnvtest, or fails the test. The test is never skipped, because make builds these
+// Envtest returns the folder of FindEnvtest, or fails the test. Only -short skips the test, because make builds these
 // programs.
 func Envtest(t testing.TB) string {
 	t.Helper()
+	if testing.Short() {
+		leaveOut(t, "needs etcd or an API server")
+	}
 	folder, err := FindEnvtest()
 	if err != nil {
 		t.Fatal(err)

@@ -77,15 +77,23 @@ func missing(t testing.TB, what string, required bool) {
 		t.Errorf("this test needs %s", what)
 		return
 	}
-	test, _, _ := strings.Cut(t.Name(), "/")
-	line := fmt.Sprintf("%s: %s needs %s\n", strings.TrimSuffix(filepath.Base(os.Args[0]), ".test"), test, what)
+	line := fmt.Sprintf("%s: %s needs %s\n", strings.TrimSuffix(filepath.Base(os.Args[0]), ".test"), topName(t), what)
 	t.Log(line)
-	file, err := os.OpenFile(list, os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o644)
-	if err == nil {
-		_, err = file.WriteString(line)
-		err = errors.Join(err, file.Close())
-	}
-	if err != nil {
+	if err := appendLine(list, line); err != nil {
 		t.Errorf("failed to list the skipped test: %v", err)
 	}
+}
+
+func topName(t testing.TB) string {
+	name, _, _ := strings.Cut(t.Name(), "/")
+	return name
+}
+
+func appendLine(path, line string) error {
+	file, err := os.OpenFile(path, os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o644)
+	if err != nil {
+		return err
+	}
+	_, err = file.WriteString(line)
+	return errors.Join(err, file.Close())
 }

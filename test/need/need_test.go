@@ -82,3 +82,24 @@ func TestFindEnvtest(t *testing.T) {
 		t.Errorf("without the variable: %q, %v; want %s", folder, err, want)
 	}
 }
+
+// Both tiers run this test.
+func TestOnlyShortLeavesTestsOutAndListsThem(t *testing.T) {
+	for why, ask := range map[string]func(testing.TB){"slow": Time, "needs etcd or an API server": func(t testing.TB) { Envtest(t) }} {
+		list := filepath.Join(t.TempDir(), "list")
+		t.Setenv(leftOutVariable, list)
+		t.Setenv("KUBEBUILDER_ASSETS", filepath.Dir(list))
+		for _, program := range []string{"etcd", "kube-apiserver", "kubectl"} {
+			if err := os.WriteFile(filepath.Join(filepath.Dir(list), program), nil, 0o600); err != nil {
+				t.Fatal(err)
+			}
+		}
+		r := &recorder{TB: t}
+		ask(r)
+		line, _ := os.ReadFile(list)
+		listed := strings.HasSuffix(string(line), "test/need\t"+t.Name()+"\t"+why+"\n")
+		if r.ended != testing.Short() || listed != testing.Short() {
+			t.Errorf("%s: ended %v, line %q", why, r.ended, line)
+		}
+	}
+}

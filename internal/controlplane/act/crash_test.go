@@ -16,6 +16,7 @@ import (
 	"github.com/drover-project/drover/internal/controlplane/act"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
+	"github.com/drover-project/drover/test/need"
 )
 
 // crashing is a run in which the process dies right after its k-th write. A new
@@ -30,6 +31,7 @@ type crashing struct {
 // TestCrashAfterEveryWrite scales down from three servers to two, once for each
 // write that the process may die after. Whatever it was, the end is the same.
 func TestCrashAfterEveryWrite(t *testing.T) {
+	need.Envtest(t)
 	writes := 1
 	for k := 0; k < writes; k++ {
 		t.Run(fmt.Sprintf("write %d", k), func(t *testing.T) {
