@@ -28,6 +28,7 @@ func (s *simulation) runSet(ctx context.Context, out, progress io.Writer) error 
 	var broken []string
 	for _, run := range explorer.Runs() {
 		_, _ = fmt.Fprintf(progress, "==> %s, %s\n", run.Name, run.Failures)
+		used := cpuTime()
 		r, err := s.runAll(ctx, run, progress)
 		if err != nil {
 			return fmt.Errorf("%s, %s: %w", run.Name, run.Failures, err)
@@ -35,7 +36,7 @@ func (s *simulation) runSet(ctx context.Context, out, progress io.Writer) error 
 		if r.Violation != nil {
 			broken = append(broken, fmt.Sprintf("%s, %s: BROKEN %s", run.Name, run.Failures, r.Violation))
 		}
-		rows = append(rows, row(run, r))
+		rows = append(rows, row(run, r, cpuTime()-used))
 	}
 	table := header + strings.Join(rows, "")
 	_, _ = fmt.Fprint(out, table)
@@ -67,18 +68,19 @@ func (s *simulation) runAll(ctx context.Context, run explorer.Run, progress io.W
 	return &sum, nil
 }
 
-const header = "| control plane | failures | states | transitions | time | states/s and core | bytes/state | verdict |\n" +
-	"|---|---|---:|---:|---:|---:|---:|---|\n"
+const header = "| control plane | failures | states | transitions | time | states/s and core | bytes/state | verdict | CPU time |\n" +
+	"|---|---|---:|---:|---:|---:|---:|---|---:|\n"
 
-func row(run explorer.Run, r *explorer.Result) string {
+// row returns a line of the table. Other work on the computer changes the CPU time less than the elapsed time.
+func row(run explorer.Run, r *explorer.Result, cpu time.Duration) string {
 	f := r.Figures
 	verdict := "all guarantees hold"
 	if r.Violation != nil {
 		verdict = "**broken**"
 	}
-	return fmt.Sprintf("| %s | %s | %d | %d | %s | %.0f | %d | %s |\n",
+	return fmt.Sprintf("| %s | %s | %d | %d | %s | %.0f | %d | %s | %s |\n",
 		run.Name, run.Failures, f.States, f.Transitions,
-		f.Elapsed.Round(100*time.Millisecond), perCore(f), f.Bytes/max(f.Largest, 1), verdict)
+		f.Elapsed.Round(100*time.Millisecond), perCore(f), f.Bytes/max(f.Largest, 1), verdict, cpu.Round(100*time.Millisecond))
 }
 
 // writeTable replaces the table between the marks of a file.
