@@ -44,7 +44,7 @@ The planner is the one of the product. Cluster API, hosts, kubelets, RKE2, etcd,
 failure may happen at any time. If a guarantee is broken, the command prints a shortest sequence of steps with the fewest
 failures, and exits with code 2. docs/safety.md lists the guarantees and the limits of the model.`,
 		Example: `  kubectl drover simulate --servers 3 --surge 1 --host-failures 1 --user-deletes 1
-  kubectl drover simulate --servers 3 --surge 0 --host-failures 1 --without-rule remove_failed_member_first`,
+  kubectl drover simulate --servers 3 --surge 0 --host-failures 1 --without-rule ` + plan.RemoveFailedMemberFirst,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return s.run(cmd.Context(), cmd.OutOrStdout(), cmd.ErrOrStderr())

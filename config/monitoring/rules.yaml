@@ -55,7 +55,9 @@ spec:
         summary: Control plane {{ $labels.namespace }}/{{ $labels.name }} needs an operator under rule {{ $labels.rule }}. Run kubectl drover explain.
         runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/README.md#operate-control-planes
     - alert: DroverControlPlaneWaits
-      expr: max by (namespace, name, rule) (max_over_time(drover_wait{rule!~"wait_for_maintenance_window|wait_for_rollout_place"}[10m])) == 1
+      expr: |-
+        max by (namespace, name, rule) (max_over_time(drover_wait[10m])) == 1
+        unless on (namespace, name) max_over_time(drover_verdict{cause=~"Window|Queue"}[10m])
       for: 1h
       labels:
         severity: warning
@@ -66,7 +68,7 @@ spec:
     - alert: DroverControlPlaneNotSettled
       expr: |-
         max by (namespace, name) (max_over_time(drover_settled[10m])) == 0
-        unless on (namespace, name) max_over_time(drover_wait{rule=~"wait_for_maintenance_window|wait_for_rollout_place"}[10m])
+        unless on (namespace, name) max_over_time(drover_verdict{cause=~"Window|Queue"}[10m])
       for: 2h
       labels:
         severity: warning

@@ -11,12 +11,14 @@ import (
 
 	"github.com/drover-project/drover/internal/controlplane/report"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/verdict"
 )
 
 // Metrics with the current state of each control plane.
 var (
 	waitGauge             = describe("drover_wait", "1 for each rule under which a control plane waits.", "rule")
 	operatorGauge         = describe("drover_needs_operator", "1 for each rule under which a control plane waits for an operator or another controller.", "rule")
+	verdictGauge          = describe("drover_verdict", "Always 1. The labels are the state and the cause in status.verdict.", "state", "cause")
 	settledGauge          = describe("drover_settled", "1 while a control plane matches its spec and Drover waits for nothing, 0 otherwise.")
 	membersGauge          = describe("drover_etcd_members", "etcd members by state: healthy, unhealthy, unreachable (state unknown) or joining.", "state")
 	membersKnownGauge     = describe("drover_etcd_members_known", "1 while etcd's member list can be read, 0 otherwise.")
@@ -45,6 +47,7 @@ type state struct {
 	paused, hasPlace bool
 	// waits and needsOperator contain names of rules.
 	waits, needsOperator []string
+	verdict              verdict.Verdict
 	servers              servers
 	// certificatesExpire is zero if the time is unknown.
 	certificatesExpire time.Time
@@ -74,14 +77,12 @@ func (g *gauges) forget(key client.ObjectKey) {
 	delete(g.of, key)
 }
 
-func (s *state) decide(snapshot model.Observation, d model.Decision) {
+func (s *state) decide(snapshot model.Observation, d model.Decision, v verdict.Result) {
+	s.verdict = v.Verdict
 	s.decided, s.settled, s.waits, s.health = true, d.Settled(), nil, nil
-	s.paused, s.hasPlace, s.needsOperator = false, snapshot.ControlPlane.Place == model.PlaceTaken, nil
+	s.paused, s.hasPlace, s.needsOperator = false, snapshot.ControlPlane.Place == model.PlaceTaken, v.Rules
 	s.servers = serversOf(snapshot)
 	for _, w := range d.Waits {
-		if w.NeedsOperator && !slices.Contains(s.needsOperator, w.Rule) {
-			s.needsOperator = append(s.needsOperator, w.Rule)
-		}
 		if !slices.Contains(s.waits, w.Rule) {
 			s.waits = append(s.waits, w.Rule)
 		}
@@ -99,7 +100,7 @@ func (s *state) pause() { s.paused, s.health, s.needsOperator = true, nil, nil }
 // Describe implements prometheus.Collector.
 func (*gauges) Describe(to chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{
-		waitGauge, operatorGauge, settledGauge, membersGauge, membersKnownGauge, failureToleranceGauge, quorumGauge, alarmGauge, upkeepGauge, mayFailGauge,
+		waitGauge, operatorGauge, verdictGauge, settledGauge, membersGauge, membersKnownGauge, failureToleranceGauge, quorumGauge, alarmGauge, upkeepGauge, mayFailGauge,
 		pausedGauge, placeGauge, versionGauge, serversGauge, desiredGauge, outdatedGauge, certificatesGauge,
 	} {
 		to <- d
@@ -133,6 +134,7 @@ func (s state) collect(set func(d *prometheus.Desc, value float64, labels ...str
 		return
 	}
 	set(settledGauge, number(s.settled))
+	set(verdictGauge, 1, string(s.verdict.State), string(s.verdict.Cause))
 	for _, rule := range s.waits {
 		set(waitGauge, 1, rule)
 	}

@@ -24,6 +24,7 @@ import (
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
 	"github.com/drover-project/drover/internal/snapshot"
+	"github.com/drover-project/drover/internal/verdict"
 )
 
 var updateFleet = flag.Bool("update", false, "Write the golden file with the metrics of a fleet.")
@@ -52,12 +53,13 @@ func TestSeriesOfAFleet(t *testing.T) {
 	show := func(name string, etcd model.Etcd, place model.Place, wait model.Wait, machines ...model.Machine) {
 		g.Expect(plan.Rules()).To(ContainElement(HaveField("Name", wait.Rule)))
 		cp := model.ControlPlane{Initialized: true, Replicas: 3, Version: current.Version, Place: place}
-		i.show(client.ObjectKey{Namespace: "shop", Name: name}, model.Observation{ControlPlane: cp, Etcd: etcd, Machines: machines},
-			model.Decision{Waits: []model.Wait{wait, wait}}, nil, nil)
+		in := verdict.Input{Observation: model.Observation{Now: now, ControlPlane: cp, Etcd: etcd, Machines: machines}, Decision: model.Decision{Waits: []model.Wait{wait, wait}}}
+		i.show(client.ObjectKey{Namespace: "shop", Name: name}, in.Observation, in.Decision, verdict.Judge(in), nil, nil)
 	}
-	show("stuck", list(works, works, model.Member{Name: "m"}), model.PlaceTaken, model.Wait{Rule: "join_one_server_at_a_time", NeedsOperator: true}, old, old, old, current)
-	show("queued", list(works, works, works), model.PlaceQueued, model.Wait{Rule: "wait_for_rollout_place"}, old, old, old)
-	show("nightly", list(full, full, full), model.PlaceNotNeeded, model.Wait{Rule: "wait_for_maintenance_window"}, old, current, current)
+	show("stuck", list(works, works, model.Member{Name: "m"}), model.PlaceTaken, model.Wait{Rule: "join_one_server_at_a_time", Cause: model.CauseJoin, NeedsOperator: true}, old, old, old, current)
+	show("queued", list(works, works, works), model.PlaceQueued, model.Wait{Rule: "wait_for_rollout_place", Cause: model.CauseQueue}, old, old, old)
+	show("full", list(full, full, full), model.PlaceNotNeeded, model.Wait{Rule: "require_healthy_control_plane", Cause: model.CauseUnhealthy}, old, old, old)
+	show("nightly", list(works, works, works), model.PlaceNotNeeded, model.Wait{Rule: "wait_for_maintenance_window", Cause: model.CauseWindow}, old, current, current)
 	show("lost", model.Etcd{Leaderless: []string{"n"}}, model.PlaceNotNeeded, model.Wait{Rule: "keep_quorum"}, current)
 	i.gauges.update(client.ObjectKey{Namespace: "shop", Name: "lost"}, func(s *state) { s.upkeep = []string{"update the kubeconfig"} })
 	expiring := func(at time.Time) *clusterv1.Machine {
@@ -105,6 +107,7 @@ func TestGaugesFollowTheControlPlane(t *testing.T) {
 		metav1.SetMetaDataAnnotation(&cp.ObjectMeta, controlplanev1.HoldRolloutAnnotation, "freeze")
 		cp.Spec.Version = "v1.36.4+rke2r1"
 	})
+	await(`drover_verdict{cause="Hold",` + labels[1:] + `,state="NeedsOperator"} 1`)
 	await("drover_needs_operator"+labels+`,rule="hold_rollout"} 1`, "drover_servers_outdated"+labels+"} 1",
 		"drover_desired_version_info"+labels+`,version="v1.36.4+rke2r1"} 1`, "drover_certificates_expiry_timestamp_seconds"+labels+"} 4e+09")
 

@@ -20,6 +20,7 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/verdict"
 	"github.com/drover-project/drover/test/need"
 )
 
@@ -69,7 +70,7 @@ func TestEtcdSeriesAndAlerts(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			g, registry := NewWithT(t), prometheus.NewRegistry()
 			s := model.Observation{Etcd: test.etcd, ControlPlane: model.ControlPlane{Initialized: !test.starts, Deleting: test.deleted}}
-			newInstruments(registry).show(client.ObjectKey{Namespace: "demo", Name: "cp"}, s, model.Decision{}, nil, nil)
+			newInstruments(registry).show(client.ObjectKey{Namespace: "demo", Name: "cp"}, s, model.Decision{}, verdict.Result{}, nil, nil)
 			series := etcdSeries(g, registry, "demo")
 			t.Run("alerts", func(t *testing.T) { expectAlerts(t, series, strings.Fields(test.alerts)) })
 			const labels = `name="cp",namespace="demo"}`

@@ -9,6 +9,7 @@ import (
 
 	"github.com/drover-project/drover/internal/controlplane/report"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/verdict"
 )
 
 // instruments are the metrics of Drover. docs/operate/metrics.md describes each
@@ -97,8 +98,8 @@ func (i *instruments) observeHeld(s model.Observation, machine, hook string, pha
 
 // show updates the gauges of a control plane, and counts what has changed since
 // the previous reconcile.
-func (i *instruments) show(key client.ObjectKey, s model.Observation, d model.Decision, waits []report.LongWait, ended []report.PhaseDuration) {
-	i.gauges.update(key, func(shown *state) { shown.decide(s, d) })
+func (i *instruments) show(key client.ObjectKey, s model.Observation, d model.Decision, v verdict.Result, waits []report.LongWait, ended []report.PhaseDuration) {
+	i.gauges.update(key, func(shown *state) { shown.decide(s, d, v) })
 	for _, w := range waits {
 		i.waits.WithLabelValues(w.Rule).Inc()
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/drover-project/drover/internal/controlplane/report"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/snapshot"
+	"github.com/drover-project/drover/internal/verdict"
 )
 
 // expect compares metrics with the text form of Prometheus.
@@ -77,8 +78,8 @@ func TestWhatIsTrueNow(t *testing.T) {
 	}
 	s := model.Observation{Now: now, Etcd: model.Etcd{Members: model.Known([]model.Member{member(1, true), member(2, true), member(3, false)}, now)}}
 	d := model.Decision{Rule: "a", Waits: []model.Wait{{Rule: "a"}, {Rule: "a"}}}
-	i.show(key, s, d, []report.LongWait{{Rule: "a"}}, []report.PhaseDuration{{Phase: model.PhaseDraining, Took: time.Minute}})
-	i.show(key, s, d, nil, nil)
+	i.show(key, s, d, verdict.Result{}, []report.LongWait{{Rule: "a"}}, []report.PhaseDuration{{Phase: model.PhaseDraining, Took: time.Minute}})
+	i.show(key, s, d, verdict.Result{}, nil, nil)
 	names := []string{"drover_wait", "drover_waits_total", "drover_settled", "drover_etcd_members", "drover_etcd_members_known", "drover_etcd_failure_tolerance"}
 	expect(t, registry, `
 # HELP drover_etcd_failure_tolerance Number of healthy voters that can fail before quorum is lost. Negative once quorum is lost.
@@ -109,7 +110,7 @@ drover_waits_total{rule="a"} 1
 
 	// Unknown values must not keep their last value.
 	s.Etcd.Members = model.Unknown[[]model.Member]("no voter answered", now)
-	i.show(key, s, model.Decision{Rule: "settled"}, nil, nil)
+	i.show(key, s, model.Decision{Rule: "settled"}, verdict.Result{}, nil, nil)
 	expect(t, registry, `
 # HELP drover_etcd_members_known 1 while etcd's member list can be read, 0 otherwise.
 # TYPE drover_etcd_members_known gauge

@@ -55,6 +55,8 @@ type situation struct {
 	conditions []metav1.Condition
 	// unpublished is the time until postponed details of the status are due, zero for none.
 	unpublished time.Duration
+	// verdictDue is the time until the verdict changes by itself, zero for never.
+	verdictDue time.Duration
 	// syncPeriod is the longest interval, zero for the default.
 	syncPeriod time.Duration
 	// random is a number in [0, 1).
@@ -135,6 +137,7 @@ func interval(s situation) time.Duration {
 		sooner(2 * followInterval)
 	}
 	sooner(s.unpublished)
+	sooner(s.verdictDue)
 	return after
 }
 

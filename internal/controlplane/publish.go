@@ -21,6 +21,8 @@ import (
 	"github.com/drover-project/drover/internal/controlplane/report"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/management/written"
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/verdict"
 )
 
 // publish updates the status of the control plane and the conditions of its
@@ -45,7 +47,7 @@ func (r *Reconciler) publish(ctx context.Context, s *scope.Scope, rep report.Rep
 			errs = append(errs, fmt.Errorf("failed to update the conditions of Machine %s: %w", name, err))
 		}
 	}
-	updated := s.ControlPlane.DeepCopy()
+	updated := s.ControlPlane
 	later := r.DetailInterval - now.Sub(last.published)
 	switch {
 	case equality.Semantic.DeepEqual(updated.Status, rep.Status):
@@ -53,6 +55,7 @@ func (r *Reconciler) publish(ctx context.Context, s *scope.Scope, rep report.Rep
 	case later > 0 && equality.Semantic.DeepEqual(withoutDetails(updated.Status), withoutDetails(rep.Status)):
 	case later > 0 && goneSoon && !last.deletion.IsZero() && updated.Status.ObservedGeneration == rep.Status.ObservedGeneration:
 	default:
+		updated = updated.DeepCopy()
 		later, updated.Status = 0, rep.Status
 		// The cache contained the last status. Only the listing of snapshots also writes a
 		// condition, and writes it again if this patch has replaced it.
@@ -93,7 +96,7 @@ func (r *Reconciler) lastContact(ctx context.Context, run run) time.Time {
 	return contact
 }
 
-// withoutDetails returns a status without messages, and without the difference between
+// withoutDetails returns a status without messages and timers, and without the difference between
 // conditions that are false and unknown.
 func withoutDetails(status controlplanev1.RKE2ControlPlaneStatus) controlplanev1.RKE2ControlPlaneStatus {
 	out := *status.DeepCopy()
@@ -105,6 +108,9 @@ func withoutDetails(status controlplanev1.RKE2ControlPlaneStatus) controlplanev1
 	}
 	for i := range out.Waits {
 		out.Waits[i].Message = ""
+	}
+	if v := out.Verdict; v != nil {
+		out.Verdict = &controlplanev1.Verdict{State: v.State, StallsAt: v.StallsAt, FailedNewServers: v.FailedNewServers}
 	}
 	return out
 }
@@ -143,11 +149,11 @@ func (r *Reconciler) publishMachine(ctx context.Context, m *clusterv1.Machine, w
 
 // reportWaits reports long waits in events, in the log and in metrics. The events
 // have the type Warning if an operator has to act.
-func (r *Reconciler) reportWaits(ctx context.Context, run run) {
+func (r *Reconciler) reportWaits(ctx context.Context, run run, v verdict.Result) {
 	key := client.ObjectKeyFromObject(run.scope.ControlPlane)
 	var waits []report.LongWait
 	before, now := r.memory.update(key, func(m *reported) {
-		m.waits, waits = report.LongWaits(m.waits, run.decision, run.snapshot.Now)
+		m.waits, waits = report.LongWaits(m.waits, model.Decision{Waits: v.Waits}, run.snapshot.Now)
 		m.phases = report.PhaseStarts(m.phases, run.snapshot)
 	})
 	for _, e := range waits {
@@ -161,5 +167,5 @@ func (r *Reconciler) reportWaits(ctx context.Context, run run) {
 		}
 		ctrl.LoggerFrom(ctx).Info("Waiting", "cause", e.Note)
 	}
-	measured.show(key, run.snapshot, run.decision, waits, report.PhaseDurations(before.phases, now.phases, run.snapshot.Now))
+	measured.show(key, run.snapshot, run.decision, v, waits, report.PhaseDurations(before.phases, now.phases, run.snapshot.Now))
 }

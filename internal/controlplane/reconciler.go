@@ -14,6 +14,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -185,7 +186,7 @@ func (r *Reconciler) reconcile(ctx context.Context, s *scope.Scope) (ctrl.Result
 	}
 	later, err := r.publish(ctx, run.scope, rep)
 	err = kerrors.NewAggregate([]error{run.err, err})
-	r.reportWaits(ctx, run)
+	r.reportWaits(ctx, run, rep.Verdict)
 	if err != nil {
 		return ctrl.Result{}, err
 	}
@@ -195,7 +196,9 @@ func (r *Reconciler) reconcile(ctx context.Context, s *scope.Scope) (ctrl.Result
 			m.members = run.snapshot.Etcd.Members.Value
 		}
 	})
-	return next(situation{run: &run, conditions: rep.Status.Conditions, unpublished: later, syncPeriod: r.SyncPeriod, random: rand.Float64()}).result(), nil
+	return next(situation{
+		run: &run, conditions: rep.Status.Conditions, unpublished: later, verdictDue: rep.Verdict.Recheck, syncPeriod: r.SyncPeriod, random: rand.Float64(),
+	}).result(), nil
 }
 
 // withoutCluster removes the finalizer of a control plane that is being deleted
@@ -244,6 +247,7 @@ func (r *Reconciler) input(ctx context.Context, run run) report.Input {
 		Cluster:      run.scope.Cluster,
 		Snapshot:     run.snapshot,
 		Decision:     run.decision,
+		Refused:      run.refused,
 		Order:        plan.DepartureOrder(run.snapshot),
 		Restarts:     plan.RestartOrder(run.snapshot),
 		Obstacles:    map[string][]string{},
@@ -269,7 +273,9 @@ func (r *Reconciler) input(ctx context.Context, run run) report.Input {
 		in.Failures = append(in.Failures, now.failure)
 	}
 	// One failure is expected: the API server of a restarting server may return just before the observation.
-	if before.followFails && now.followFails {
+	// After a restart of the manager, only the status shows the failure before.
+	isFailure := func(w controlplanev1.Wait) bool { return len(w.Blockers) == 0 }
+	if now.followFails && (before.followFails || slices.ContainsFunc(in.ControlPlane.Status.Waits, isFailure)) {
 		in.Failures = append(in.Failures, "Failed to follow "+run.followed()+": "+run.followErr.Error())
 	}
 	in.UpkeepFailures = now.upkeep.fact(run.snapshot.Now)

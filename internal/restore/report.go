@@ -105,7 +105,8 @@ func progressOf(s *scope.Scope, name string, rec *record.Record) state {
 
 // isOver reports whether the record has overtaken a wait. The status of the control plane follows later.
 func isOver(w controlplanev1.Wait, rec *record.Record) bool {
-	return strings.HasSuffix(w.Message, BeingVerified) || rec.Phase == record.Started && w.Rule == plan.AcceptLossBeforeRestore
+	verifies := w.Rule == plan.VerifyDataBeforeRestore && model.WaitCause(w.Cause) == model.CauseWork
+	return verifies || (rec.Phase == record.Started && w.Rule == plan.AcceptLossBeforeRestore)
 }
 
 func ended(rec *record.Record) state {

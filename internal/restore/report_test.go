@@ -11,7 +11,7 @@ import (
 
 // The status of the control plane is written after the record.
 func TestProgressRepeatsNoWaitThatIsOver(t *testing.T) {
-	verifying := controlplanev1.Wait{Rule: "verify_data_before_restore", Message: "restore back: " + BeingVerified}
+	verifying := controlplanev1.Wait{Rule: "verify_data_before_restore", Cause: "Work", Message: "restore back: " + BeingVerified}
 	asking := controlplanev1.Wait{Rule: plan.AcceptLossBeforeRestore, Message: "changes would be lost"}
 	for _, test := range []struct {
 		phase record.Phase

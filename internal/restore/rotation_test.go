@@ -107,7 +107,7 @@ func TestRotationFromRequestToEnd(t *testing.T) {
 	w.rotate("off", keys, true)
 	w.Expect(kstatus.Of(t, w.awaitRotation("off", refused, "Secrets are not encrypted"))).To(Equal("Failed"))
 	w.rotate("a", certificates, true)
-	r := w.awaitRotation("a", isPending, "Nothing is rotated yet: Machine former")
+	r := w.awaitRotation("a", isPending, "Nothing is rotated yet: rotation a has not started: Machine former")
 	w.Expect(r.Status.Step).To(Equal("Pending"))
 	w.Expect(r.OwnerReferences).To(ConsistOf(HaveField("UID", w.cluster.UID)), "a move takes the object along")
 	w.rotate("b", certificates, true)

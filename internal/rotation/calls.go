@@ -91,19 +91,20 @@ func (c Caller) Begin(ctx context.Context, s *scope.Scope, r *record.Rotation) e
 }
 
 // State returns how far the call of the current round is. The message is the cause of CallFailed and CallUnknown, and
-// the way out of a CallRunning that does not end. State only reads.
-func (c Caller) State(ctx context.Context, s *scope.Scope, r *record.Rotation) (state model.CallState, message string) {
+// the way out of a CallRunning that does not end. For halfDone, see model.CallAttempt. State only reads.
+func (c Caller) State(ctx context.Context, s *scope.Scope, r *record.Rotation) (state model.CallState, message string, halfDone bool) {
 	switch r.Call() {
 	case model.NoCall:
-		return model.CallDone, ""
+		return model.CallDone, "", false
 	case model.ReplaceToken:
 		if r.Attempt.Answered {
-			return model.CallDone, ""
+			return model.CallDone, "", false
 		}
-		return withoutEffect(r.Attempt)
+		state, message = withoutEffect(r.Attempt)
+		return state, message, false
 	default:
 		v := c.judgeKeys(ctx, s, r, r.Attempt)
-		return v.state, v.message
+		return v.state, v.message, v.halfDone
 	}
 }
 

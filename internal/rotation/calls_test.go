@@ -173,7 +173,7 @@ func (w *callWorld) begin(what model.RotationSubject) {
 // state returns "<state>: <message>".
 func (w *callWorld) state() string {
 	w.t.Helper()
-	state, message := w.caller.State(w.t.Context(), w.scope, w.r)
+	state, message, _ := w.caller.State(w.t.Context(), w.scope, w.r)
 	return fmt.Sprint(state, ": ", w.public(message))
 }
 

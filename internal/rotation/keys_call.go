@@ -27,6 +27,8 @@ type keyVerdict struct {
 	state   model.CallState
 	message string
 	view    keyView
+	// halfDone is true if the deletion of the called Machine lets the rotation go on.
+	halfDone bool
 	// unsaved is the Machine that has done the work, but has not written the result to the datastore.
 	unsaved string
 	// ended is the Node that still shows a pass over all Secrets which has ended.
@@ -108,7 +110,9 @@ func (c Caller) judgeUnchanged(ctx context.Context, s *scope.Scope, r *record.Ro
 	case err != nil:
 		return unknownKeys("%v", err)
 	case !slices.Equal(names, v.stored.Names):
-		return unknownKeys("RKE2 on Machine %s has changed its keys and has not completed the call: %s", last.Machine, wayOut(s, r))
+		out := unknownKeys("RKE2 on Machine %s has changed its keys and has not completed the call: %s", last.Machine, wayOut(s, r))
+		out.halfDone = r.Call() != model.ReplaceKey && len(s.Machines) > 1
+		return out
 	}
 	return keyVerdict{state: state, message: message}
 }

@@ -50,7 +50,7 @@ func (o Observer) Observe(ctx context.Context, s *scope.Scope) *model.Rotation {
 	switch r.Step {
 	case model.RotationCall:
 		out.Attempt.Machine = r.Attempt.Machine
-		out.Attempt.State, out.Attempt.Message = o.Caller.State(ctx, s, r)
+		out.Attempt.State, out.Attempt.Message, out.Attempt.HalfDone = o.Caller.State(ctx, s, r)
 	case model.RotationWorkers:
 		out.Workers = o.Workers.Observe(ctx, s, r)
 	default:

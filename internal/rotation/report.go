@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/cluster-api/util/conditions"
@@ -15,6 +14,7 @@ import (
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/operation"
+	"github.com/drover-project/drover/internal/plan"
 )
 
 // state is what the status reports.
@@ -116,21 +116,22 @@ func describe(r *record.Rotation) string {
 // stepsOfRule lists the rules that wait only in some steps. The status of the control plane shows a wait some seconds
 // longer than the record shows its step.
 var stepsOfRule = map[string][]model.RotationStep{
-	"prepare_change_before_restart":             {model.RotationPrepare, model.RotationRestart},
-	"take_snapshot_before_rotation":             {model.RotationPrepare},
-	"prepare_rotation_on_all_servers":           {model.RotationPrepare},
-	"change_shared_secret_alone":                {model.RotationCall},
-	"remove_from_load_balancers_before_restart": {model.RotationRestart},
-	"wait_for_restart":                          {model.RotationRestart},
-	"wait_for_restarted_server":                 {model.RotationRestart},
-	"restart_all_servers_for_rotation":          {model.RotationRestart},
+	plan.PrepareChangeBeforeRestart:           {model.RotationPrepare, model.RotationRestart},
+	plan.TakeSnapshotBeforeRotation:           {model.RotationPrepare},
+	plan.PrepareRotationOnAllServers:          {model.RotationPrepare},
+	plan.ChangeSharedSecretAlone:              {model.RotationCall},
+	plan.RemoveFromLoadBalancersBeforeRestart: {model.RotationRestart},
+	plan.WaitForRestart:                       {model.RotationRestart},
+	plan.WaitForRestartedServer:               {model.RotationRestart},
+	plan.RestartAllServersForRotation:         {model.RotationRestart},
 }
 
 // waitOf returns what the rotation waits for, as the end of a message. A pending rotation has a wait of its own, behind
 // the waits of other work.
 func waitOf(cp *controlplanev1.RKE2ControlPlane, op *record.Operation) string {
 	for _, w := range cp.Status.Waits {
-		text, pending := strings.CutPrefix(w.Message, "rotation "+op.Name+" has not started: ")
+		text := w.Message
+		pending := w.Rule == plan.StartRotationWhenSettled
 		steps, bound := stepsOfRule[w.Rule]
 		if r := op.Rotating(); pending != (r == nil) || r != nil && bound && !slices.Contains(steps, r.Step) {
 			continue

@@ -22,7 +22,7 @@ const module = "github.com/drover-project/drover/"
 // pure packages may reach nothing that does I/O, knows Kubernetes or reads the
 // clock.
 var pure = []string{
-	"internal/model", "internal/quorum", "internal/plan", "internal/trace", "internal/version",
+	"internal/model", "internal/quorum", "internal/plan", "internal/trace", "internal/verdict", "internal/version",
 	"internal/sim/environment", "internal/sim/explorer", "internal/sim/storytest",
 	"internal/plan/worker", "internal/sim/workers",
 	"internal/plugin/explain", "internal/plugin/forecast", "internal/plugin/replay",

@@ -24,8 +24,8 @@ import (
 	"sigs.k8s.io/yaml"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/internal/controlplane/report"
 	"github.com/drover-project/drover/internal/plugin/operate"
+	"github.com/drover-project/drover/internal/verdict"
 	"github.com/drover-project/drover/test/apiserver"
 	"github.com/drover-project/drover/test/installers"
 )
@@ -115,7 +115,7 @@ func TestRecipeForARevert(t *testing.T) {
 		f.Expect(f.version()).To(Equal(bad))
 		// The time until Stalled begins when Drover has seen the server.
 		f.until(status.InProgressStatus, "Progressing", "rke2-server has not started", status.CurrentStatus)
-		f.pass(report.StallAfterRetries)
+		f.pass(verdict.StallAfterRetries)
 		f.recovers(stuck)
 	})
 	t.Run("with the feature gate", func(t *testing.T) {

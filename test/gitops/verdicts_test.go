@@ -2,13 +2,14 @@ package gitops
 
 import (
 	"testing"
+	"time"
 
 	. "github.com/onsi/gomega"
 	"sigs.k8s.io/cli-utils/pkg/kstatus/status"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/internal/controlplane/report"
+	"github.com/drover-project/drover/internal/verdict"
 )
 
 const former, next, bad = "v1.36.2+rke2r1", "v1.36.3+rke2r1", "v1.36.4+rke2r1"
@@ -42,17 +43,19 @@ func TestEveryVersionOfAControlPlaneHasATrueVerdict(t *testing.T) {
 			w.until(status.InProgressStatus, "Suspended", "rollouts are held")
 			w.patch(w.controlPlane(), `{"metadata":{"annotations":{%q:null}}}`, controlplanev1.HoldRolloutAnnotation)
 
-			t.Log("the rollout lasts until the former Machine is gone")
+			t.Log("the rollout lasts until the former Machine is gone, and fails while its host remains")
 			w.ready(w.start(joined))
 			w.inProgress("1 desired, 2 current, 1 up-to-date; Machine " + first.Name + " is released")
+			w.pass(5*time.Minute + verdict.StallAfterRetries)
+			w.until(status.FailedStatus, "Degraded", "its host is being deleted")
 			w.finish(first)
-			w.current()
+			w.until(status.CurrentStatus, "Healthy", "", status.FailedStatus)
 
 			t.Log("a server that does not start")
 			w.applySpec(apiVersion, bad, "small")
 			stuck := w.start(late)
 			w.inProgress("rke2-server has not started")
-			w.pass(report.StallAfterRetries)
+			w.pass(verdict.StallAfterRetries)
 			w.until(status.FailedStatus, "Degraded", "set the spec back")
 
 			t.Log("the revert")

@@ -144,8 +144,8 @@ func (w *world) ready(m *clusterv1.Machine) {
 
 func (w *world) finish(m *clusterv1.Machine) { w.patch(m, `{"metadata":{"finalizers":null}}`) }
 
-// verdict is what kstatus and Argo CD say about one version of an object.
-type verdict struct {
+// health is what kstatus and Argo CD say about one version of an object.
+type health struct {
 	*status.Result
 	argo string
 }
@@ -156,11 +156,11 @@ var argoAgrees = map[status.Status][]string{
 	status.InProgressStatus: {"Progressing", "Suspended"}, status.TerminatingStatus: {"Progressing"},
 }
 
-func (w *world) verdict(u *unstructured.Unstructured) verdict {
+func (w *world) verdict(u *unstructured.Unstructured) health {
 	w.Helper()
 	result, err := status.Compute(u)
 	w.Expect(err).NotTo(HaveOccurred())
-	v := verdict{result, argoHealth(w.T, u)}
+	v := health{result, argoHealth(w.T, u)}
 	w.Expect(v.argo).To(BeElementOf(argoAgrees[v.Status]), "%v", u)
 	all, err := status.GetObjectWithConditions(u.Object)
 	w.Expect(err).NotTo(HaveOccurred())
@@ -168,6 +168,9 @@ func (w *world) verdict(u *unstructured.Unstructured) verdict {
 		return slices.ContainsFunc(all.Status.Conditions, func(c status.BasicCondition) bool { return c.Type == kind && c.Status == "True" })
 	}
 	w.Expect(isTrue("Reconciling") && isTrue("Stalled")).To(BeFalse(), "%v", u)
+	if state, _, _ := unstructured.NestedString(u.Object, "status", "verdict", "state"); isTrue("Stalled") {
+		w.Expect(state).To(BeEquivalentTo(controlplanev1.VerdictNeedsOperator), "%v", u)
+	}
 	return v
 }
 
@@ -177,7 +180,7 @@ func (w *world) verdict(u *unstructured.Unstructured) verdict {
 func (w *world) until(want status.Status, argo, text string, also ...status.Status) {
 	w.Helper()
 	for version, events := range w.watches {
-		var last verdict
+		var last health
 		for reached := false; !reached; {
 			select {
 			case e := <-events.ResultChan():

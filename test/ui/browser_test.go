@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"testing"
+	"time"
 
 	"github.com/go-logr/logr"
 	. "github.com/onsi/gomega"
@@ -25,8 +26,12 @@ func TestPage(t *testing.T) {
 	plugin, err := filepath.Abs(filepath.Join("..", "..", "bin", "kubectl-drover"))
 	g.Expect(err).NotTo(HaveOccurred())
 	config := apiserver.Start(t, apiserver.Options{Kinds: []apiserver.Kinds{apiserver.Drover, apiserver.ClusterAPI}}).Config
+	folder := t.TempDir()
+	planes, err := json.Marshal(samples(time.Now()))
+	g.Expect(err).NotTo(HaveOccurred())
+	g.Expect(os.WriteFile(filepath.Join(folder, "samples.json"), planes, 0o600)).To(Succeed())
 	settings, err := json.Marshal(map[string]string{
-		"plugin": plugin, "chromium": chromium, "folder": t.TempDir(),
+		"plugin": plugin, "chromium": chromium, "folder": folder,
 		"server": config.Host, "ca": string(config.CAData), "cert": string(config.CertData), "key": string(config.KeyData),
 	})
 	g.Expect(err).NotTo(HaveOccurred())

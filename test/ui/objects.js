@@ -4,7 +4,7 @@
 
 export const oldVersion = "v1.35.6+rke2r1";
 export const newVersion = "v1.36.3+rke2r1";
-export const day = 24 * 60;
+const day = 24 * 60;
 
 /** @param {number} minutes */
 export function ago(minutes) {
@@ -32,26 +32,7 @@ export function wait(rule, message, minutes, more = {}) {
 }
 
 /**
- * Returns the status of a rollout with one wait.
- * @param {number} upToDate
- * @param {object} reason
- */
-export function rollout(upToDate, reason, replicas = 3) {
-  const versions = [
-    { version: oldVersion, replicas: replicas - upToDate },
-    { version: newVersion, replicas: upToDate },
-  ];
-  return {
-    replicas,
-    upToDateReplicas: upToDate,
-    versions: versions.filter((v) => v.replicas > 0),
-    waits: [reason],
-    conditions: [available, condition("RollingOut", "True", "RollingOut", "", 50)],
-  };
-}
-
-/**
- * Returns a control plane that is ready, unless status differs.
+ * Returns a control plane that is ready, unless status differs. The status has no verdict, like that of an earlier release.
  * @param {string} key NAMESPACE/NAME of the Cluster
  * @returns {Resource}
  */

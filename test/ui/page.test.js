@@ -27,11 +27,11 @@ test("filter and search narrow 1,000 clusters, and survive a reload", () =>
   withPage(plugin.url, async (page) => {
     await shows(page, "#count", "1,000 clusters");
     assert.equal(page.url(), `${plugin.url.origin}/#/`);
-    const urgent = ["lisbon-02", "checkout-eu", "warehouse", "ledger-us", "build-farm"];
+    const urgent = ["lisbon-02", "checkout-eu", "warehouse", "build-farm", "ledger-us"];
     assert.deepEqual((await names(page)).slice(0, 5), urgent);
     assert.match(
       await page.locator("#rows tr").nth(1).innerText(),
-      /blocked.*v1\.35\.6 → v1\.36\.3\+rke2r1\s+1\/3\s+1\s+has a place\s*Machine checkout-eu-7xk2p waits/s,
+      /blocked.*v1\.35\.6 → v1\.36\.3\+rke2r1\s+1\/3\s+1\s+has a place\s*Machine checkout-eu-7xk2p is being drained/s,
     );
     await page.locator("button", { hasText: "Need an operator 5" }).click();
     assert.deepEqual(await names(page), urgent);
@@ -64,7 +64,7 @@ test("the keyboard reaches a cluster, which has an address of its own", () =>
     await page.reload();
     await shows(page, "#details-title", "checkout-eu");
     assert.equal(page.url(), `${plugin.url.origin}/#/shop/checkout-eu-cp`);
-    await shows(page, ".wait", /Needs an operator.*PodDisruptionBudget shop\/cart: allow one disruption.*nodeDrainTimeoutSeconds/s);
+    await shows(page, ".wait", /shop\/cart-0.*disruption budget.*Needs an operator.*nodeDrainTimeoutSeconds/s);
     await shows(page, "[aria-label=Servers]", /7xk2p.*Leaving, step 4 of 9.*cannot evict pod.*b9wq4.*Outdated: version/s);
     await shows(page, "[aria-label='etcd members']", /m3hzt-5f1c0a9e\s+Leader/);
     await shows(page, "[aria-label=Events]", /FailedDrainNode.*Waiting.*MachineCreated/s);

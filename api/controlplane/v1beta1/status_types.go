@@ -74,6 +74,11 @@ type RKE2ControlPlaneStatus struct {
 	// +optional
 	Rollout *controlplanev1.RolloutStatus `json:"rollout,omitempty"`
 
+	// verdict reports whether the control plane is settled, progresses, waits as planned or needs an operator. The verdict
+	// is about the spec of observedGeneration, and is not updated during a pause.
+	// +optional
+	Verdict *controlplanev1.Verdict `json:"verdict,omitempty"`
+
 	// waits are the reasons why the control plane does not change further now, the most important reason first. Either
 	// Drover waits for other objects, or an action has failed and is retried. If not set, Drover waits for nothing. The
 	// list contains at most 32 waits. The conditions contain all waits.

@@ -190,6 +190,11 @@ func (in *RKE2ControlPlaneStatus) DeepCopyInto(out *RKE2ControlPlaneStatus) {
 		*out = new(controlplanev1beta2.RolloutStatus)
 		(*in).DeepCopyInto(*out)
 	}
+	if in.Verdict != nil {
+		in, out := &in.Verdict, &out.Verdict
+		*out = new(controlplanev1beta2.Verdict)
+		(*in).DeepCopyInto(*out)
+	}
 	if in.Waits != nil {
 		in, out := &in.Waits, &out.Waits
 		*out = make([]controlplanev1beta2.Wait, len(*in))

@@ -140,7 +140,8 @@ const (
 	OperatorNeededReason = "OperatorNeeded"
 	// QuorumLostReason is the reason of Stalled while etcd has no quorum.
 	QuorumLostReason = "QuorumLost"
-	// RetriesFailingReason is the reason of Stalled while each attempt of an action or of a required snapshot fails.
+	// RetriesFailingReason is the reason of Stalled while each attempt fails: of an action, a required snapshot, a change
+	// in place or a new server.
 	RetriesFailingReason = "RetriesFailing"
 	// InternalErrorReason means that an operation failed. The message contains the error.
 	InternalErrorReason = clusterv1.InternalErrorReason

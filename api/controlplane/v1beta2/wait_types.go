@@ -26,7 +26,17 @@ type Wait struct {
 	// +required
 	Since metav1.Time `json:"since"`
 
-	// needsOperator is true if the wait does not end without an action by an operator.
+	// cause is the kind of thing that the wait depends on. If not set, an earlier release has written the status.
+	// +optional
+	Cause WaitCause `json:"cause,omitempty"`
+
+	// remedies are what an operator can do if the wait lasts. Each of them may be enough.
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=8
+	Remedies []WaitRemedy `json:"remedies,omitempty"`
+
+	// needsOperator is true if the wait does not end without an action by an operator, or has made no progress for too long.
 	// +optional
 	NeedsOperator bool `json:"needsOperator,omitempty"`
 

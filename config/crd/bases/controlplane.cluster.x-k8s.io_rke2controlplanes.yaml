@@ -2153,6 +2153,110 @@ spec:
                     format: int32
                     type: integer
                 type: object
+              verdict:
+                description: |-
+                  verdict reports whether the control plane is settled, progresses, waits as planned or needs an operator. The verdict
+                  is about the spec of observedGeneration, and is not updated during a pause.
+                properties:
+                  cause:
+                    description: cause is that of the most urgent problem, or else
+                      of the first wait.
+                    maxLength: 63
+                    type: string
+                  failedNewServers:
+                    description: failedNewServers is the number of new servers in
+                      a row that have failed with the current spec.
+                    format: int32
+                    type: integer
+                  message:
+                    description: message describes the cause. A longer text ends with
+                      "...".
+                    maxLength: 1024
+                    type: string
+                  newServer:
+                    description: newServer is the name of a new Machine that has yet
+                      to prove that it works.
+                    maxLength: 253
+                    type: string
+                  remedies:
+                    description: remedies are what an operator can do in the state
+                      NeedsOperator.
+                    items:
+                      description: |-
+                        WaitRemedy is something that an operator can do to end a wait, such as UnblockDrain or ChangeSpec.
+                        docs/operate/verdict.md lists the values. A later release may add values.
+                      maxLength: 63
+                      type: string
+                    maxItems: 8
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  rule:
+                    description: rule is the name of the Drover rule that the cause
+                      belongs to.
+                    maxLength: 63
+                    type: string
+                  since:
+                    description: since is the begin of the problem, or the last progress,
+                      in the state NeedsOperator.
+                    format: date-time
+                    type: string
+                  stallsAt:
+                    description: stallsAt is when the condition Stalled becomes true.
+                      If not set, the cause does not stall the control plane.
+                    format: date-time
+                    type: string
+                  state:
+                    description: state is the verdict in one word.
+                    enum:
+                    - Settled
+                    - Progressing
+                    - Waiting
+                    - NeedsOperator
+                    type: string
+                  timers:
+                    description: timers measure tasks and problems across retries
+                      and restarts of Drover. Only Drover should read them.
+                    items:
+                      description: VerdictTimer measures how long a task or a problem
+                        has lasted without progress.
+                      properties:
+                        cause:
+                          description: cause is the kind of the subject.
+                          maxLength: 63
+                          type: string
+                        expiredAt:
+                          description: expiredAt is since when the subject needs an
+                            operator.
+                          format: date-time
+                          type: string
+                        objectsLeft:
+                          description: objectsLeft is the lowest number of pods or
+                            volumes that Drover has seen in the current step.
+                          format: int32
+                          type: integer
+                        since:
+                          description: since is the begin, or the last progress.
+                          format: date-time
+                          type: string
+                        stepsLeft:
+                          description: stepsLeft is the lowest number of remaining
+                            steps that Drover has seen.
+                          format: int32
+                          type: integer
+                        subject:
+                          description: subject identifies the task or the problem.
+                            The format can change between releases.
+                          type: string
+                      required:
+                      - since
+                      - subject
+                      type: object
+                    maxItems: 64
+                    type: array
+                    x-kubernetes-list-type: atomic
+                required:
+                - state
+                type: object
               version:
                 description: version is the lowest RKE2 release among the servers.
                 type: string
@@ -2198,6 +2302,11 @@ spec:
                       maxItems: 8
                       type: array
                       x-kubernetes-list-type: atomic
+                    cause:
+                      description: cause is the kind of thing that the wait depends
+                        on. If not set, an earlier release has written the status.
+                      maxLength: 63
+                      type: string
                     machine:
                       description: machine is the name of the Machine that waits.
                         If not set, the wait does not concern a single Machine.
@@ -2211,8 +2320,21 @@ spec:
                       type: string
                     needsOperator:
                       description: needsOperator is true if the wait does not end
-                        without an action by an operator.
+                        without an action by an operator, or has made no progress
+                        for too long.
                       type: boolean
+                    remedies:
+                      description: remedies are what an operator can do if the wait
+                        lasts. Each of them may be enough.
+                      items:
+                        description: |-
+                          WaitRemedy is something that an operator can do to end a wait, such as UnblockDrain or ChangeSpec.
+                          docs/operate/verdict.md lists the values. A later release may add values.
+                        maxLength: 63
+                        type: string
+                      maxItems: 8
+                      type: array
+                      x-kubernetes-list-type: atomic
                     rule:
                       description: rule is the name of the Drover rule that waits,
                         or whose action failed.
@@ -4334,6 +4456,110 @@ spec:
                   condition is true.
                 format: int32
                 type: integer
+              verdict:
+                description: |-
+                  verdict reports whether the control plane is settled, progresses, waits as planned or needs an operator. The verdict
+                  is about the spec of observedGeneration, and is not updated during a pause.
+                properties:
+                  cause:
+                    description: cause is that of the most urgent problem, or else
+                      of the first wait.
+                    maxLength: 63
+                    type: string
+                  failedNewServers:
+                    description: failedNewServers is the number of new servers in
+                      a row that have failed with the current spec.
+                    format: int32
+                    type: integer
+                  message:
+                    description: message describes the cause. A longer text ends with
+                      "...".
+                    maxLength: 1024
+                    type: string
+                  newServer:
+                    description: newServer is the name of a new Machine that has yet
+                      to prove that it works.
+                    maxLength: 253
+                    type: string
+                  remedies:
+                    description: remedies are what an operator can do in the state
+                      NeedsOperator.
+                    items:
+                      description: |-
+                        WaitRemedy is something that an operator can do to end a wait, such as UnblockDrain or ChangeSpec.
+                        docs/operate/verdict.md lists the values. A later release may add values.
+                      maxLength: 63
+                      type: string
+                    maxItems: 8
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  rule:
+                    description: rule is the name of the Drover rule that the cause
+                      belongs to.
+                    maxLength: 63
+                    type: string
+                  since:
+                    description: since is the begin of the problem, or the last progress,
+                      in the state NeedsOperator.
+                    format: date-time
+                    type: string
+                  stallsAt:
+                    description: stallsAt is when the condition Stalled becomes true.
+                      If not set, the cause does not stall the control plane.
+                    format: date-time
+                    type: string
+                  state:
+                    description: state is the verdict in one word.
+                    enum:
+                    - Settled
+                    - Progressing
+                    - Waiting
+                    - NeedsOperator
+                    type: string
+                  timers:
+                    description: timers measure tasks and problems across retries
+                      and restarts of Drover. Only Drover should read them.
+                    items:
+                      description: VerdictTimer measures how long a task or a problem
+                        has lasted without progress.
+                      properties:
+                        cause:
+                          description: cause is the kind of the subject.
+                          maxLength: 63
+                          type: string
+                        expiredAt:
+                          description: expiredAt is since when the subject needs an
+                            operator.
+                          format: date-time
+                          type: string
+                        objectsLeft:
+                          description: objectsLeft is the lowest number of pods or
+                            volumes that Drover has seen in the current step.
+                          format: int32
+                          type: integer
+                        since:
+                          description: since is the begin, or the last progress.
+                          format: date-time
+                          type: string
+                        stepsLeft:
+                          description: stepsLeft is the lowest number of remaining
+                            steps that Drover has seen.
+                          format: int32
+                          type: integer
+                        subject:
+                          description: subject identifies the task or the problem.
+                            The format can change between releases.
+                          type: string
+                      required:
+                      - since
+                      - subject
+                      type: object
+                    maxItems: 64
+                    type: array
+                    x-kubernetes-list-type: atomic
+                required:
+                - state
+                type: object
               version:
                 description: version is the lowest RKE2 release of the servers. versions
                   lists all releases.
@@ -4404,6 +4630,11 @@ spec:
                       maxItems: 8
                       type: array
                       x-kubernetes-list-type: atomic
+                    cause:
+                      description: cause is the kind of thing that the wait depends
+                        on. If not set, an earlier release has written the status.
+                      maxLength: 63
+                      type: string
                     machine:
                       description: machine is the name of the Machine that waits.
                         If not set, the wait does not concern a single Machine.
@@ -4417,8 +4648,21 @@ spec:
                       type: string
                     needsOperator:
                       description: needsOperator is true if the wait does not end
-                        without an action by an operator.
+                        without an action by an operator, or has made no progress
+                        for too long.
                       type: boolean
+                    remedies:
+                      description: remedies are what an operator can do if the wait
+                        lasts. Each of them may be enough.
+                      items:
+                        description: |-
+                          WaitRemedy is something that an operator can do to end a wait, such as UnblockDrain or ChangeSpec.
+                          docs/operate/verdict.md lists the values. A later release may add values.
+                        maxLength: 63
+                        type: string
+                      maxItems: 8
+                      type: array
+                      x-kubernetes-list-type: atomic
                     rule:
                       description: rule is the name of the Drover rule that waits,
                         or whose action failed.

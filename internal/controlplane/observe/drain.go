@@ -2,6 +2,7 @@ package observe
 
 import (
 	"cmp"
+	"context"
 	"slices"
 	"time"
 
@@ -11,6 +12,7 @@ import (
 
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/model"
 )
 
 // drainEnded reports whether the status of a Machine shows that the drain and the wait
@@ -44,4 +46,28 @@ func timedOut(began, end time.Time, seconds *int32) bool {
 		return false
 	}
 	return end.Sub(began) >= time.Duration(*seconds)*time.Second
+}
+
+// countRemaining counts the pods or volumes of each Node that is being drained. Only a falling number matters, so pods
+// that a drain skips may count. After a failed read, the number is unknown.
+func countRemaining(ctx context.Context, w workloadView, snap *model.Observation) {
+	for i := range snap.Machines {
+		m := &snap.Machines[i]
+		beforeRestart := m.Change != nil && m.Change.Step == model.StepDrain && m.Change.State == model.ChangeRunning
+		switch {
+		case w.session == nil, !m.Node.Value.Exists:
+		case m.Phase == model.PhaseWaitingForVolumes:
+			if volumes, err := w.session.Workload.VolumeAttachments(ctx, m.NodeName); err == nil {
+				m.Remaining = new(len(volumes) + len(w.nodes[m.NodeName].Status.VolumesAttached))
+			}
+		case m.Phase == model.PhaseDraining, beforeRestart:
+			if pods, err := w.session.Workload.PodsOn(ctx, m.NodeName); err == nil {
+				m.Remaining = new(len(slices.DeleteFunc(pods, hasEnded)))
+			}
+		}
+	}
+}
+
+func hasEnded(pod corev1.Pod) bool {
+	return pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed
 }

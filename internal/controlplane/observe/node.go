@@ -44,6 +44,26 @@ func nodeFacts(s *scope.Scope, w workloadView, out *model.Machine) {
 	if name := workload.CloudControllerManager; w.pods[out.NodeName][name] != nil {
 		out.Components[name] = componentFact(w, out, name)
 	}
+	out.PendingPods = pendingPods(w, out)
+}
+
+// pendingPods returns the unhealthy components whose pod does not exist, or has not reported yet. Nil for none.
+func pendingPods(w workloadView, m *model.Machine) map[string]model.PodState {
+	isReadiness := func(c corev1.PodCondition) bool { return c.Type == corev1.PodReady }
+	out := map[string]model.PodState{}
+	for name, health := range m.Components {
+		switch pod := w.pods[m.NodeName][name]; {
+		case !health.Known:
+		case pod == nil, !m.Node.Value.Exists:
+			out[name] = model.PodMissing
+		case !slices.ContainsFunc(pod.Status.Conditions, isReadiness):
+			out[name] = model.PodStarting
+		}
+	}
+	if len(out) == 0 {
+		return nil
+	}
+	return out
 }
 
 // kubeletVersion returns "" for a Node that is unknown.

@@ -95,6 +95,7 @@ func (o *Observer) Observe(ctx context.Context, s *scope.Scope) (model.Observati
 		snap.Machines = append(snap.Machines, o.machine(s, s.Machines[name], w))
 	}
 	addKubeProxies(ctx, s, w, &snap)
+	countRemaining(ctx, w, &snap)
 	snap.ControlPlane.Problems = problems(s.ControlPlane, snap.Machines)
 	snap.ControlPlane.Initialized = snap.ControlPlane.Initialized || w.hasServer()
 	snap.ControlPlane.NetworkOptional = networkOptional(s, w)

@@ -66,7 +66,10 @@ var source = regexp.MustCompile(`\S+:\d+->`)
 // stable returns a text without parts that differ in each attempt, and without
 // bytes that JSON would replace.
 func stable(text string) string {
-	return strings.ToValidUTF8(source.ReplaceAllString(text, ""), "?")
+	if source.MatchString(text) { // a replacement always copies
+		text = source.ReplaceAllString(text, "")
+	}
+	return strings.ToValidUTF8(text, "?")
 }
 
 // cut shortens a text to at most size bytes, at a character boundary. Dots
@@ -87,11 +90,12 @@ func list(items []string) string {
 	return strings.Join(lines, "\n")
 }
 
-// withConditions returns copies of the Machines with the given conditions.
+// withConditions returns shallow copies of the Machines with the given conditions.
 func withConditions(machines []*clusterv1.Machine, conditions map[string][]metav1.Condition, now time.Time) []*clusterv1.Machine {
 	out := make([]*clusterv1.Machine, 0, len(machines))
 	for _, m := range machines {
-		m = m.DeepCopy()
+		m = new(*m)
+		m.Status.Conditions = slices.Clone(m.Status.Conditions)
 		for _, c := range conditions[m.Name] {
 			set(&m.Status.Conditions, c, m.Generation, now)
 		}

@@ -3,7 +3,6 @@ package report
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
@@ -86,9 +85,9 @@ func pod(m model.Machine, component, kind string) metav1.Condition {
 		return unknown(kind, controlplanev1.InspectionFailedReason, fact.Reason)
 	case fact.Value:
 		return yes(kind, controlplanev1.MachinePodRunningReason, "")
-	case strings.HasSuffix(fact.Reason, "does not exist"):
+	case m.PendingPods[component] == model.PodMissing:
 		return no(kind, controlplanev1.MachinePodDoesNotExistReason, fact.Reason)
-	case strings.HasSuffix(fact.Reason, "is starting"):
+	case m.PendingPods[component] == model.PodStarting:
 		return no(kind, controlplanev1.MachinePodProvisioningReason, fact.Reason)
 	default:
 		return no(kind, controlplanev1.MachinePodFailedReason, fact.Reason)

@@ -44,9 +44,6 @@ func HealthOf(s model.Observation) MemberHealth {
 	return out
 }
 
-// NoQuorum begins every message about a lost quorum.
-const NoQuorum = quorum.LostMessage
-
 // Quorum is the state of etcd's quorum, with the alarms of all members.
 type Quorum struct {
 	quorum.State

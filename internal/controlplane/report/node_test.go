@@ -6,6 +6,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/model"
 )
 
@@ -40,5 +41,21 @@ func TestGateOnTheMemberOpensWithAnExternalDatastore(t *testing.T) {
 	}
 	if c, found := find(conditions["cp-b"], "EtcdMemberHealthy"); found {
 		t.Errorf("without the gate: %+v", c)
+	}
+}
+
+func TestTheReasonOfAnUnhealthyPodDoesNotDependOnItsMessage(t *testing.T) {
+	for state, want := range map[model.PodState]string{
+		model.PodMissing:  controlplanev1.MachinePodDoesNotExistReason,
+		model.PodStarting: controlplanev1.MachinePodProvisioningReason,
+		"":                controlplanev1.MachinePodFailedReason,
+	} {
+		m := model.Machine{
+			Components:  map[string]model.Fact[bool]{"etcd": {Known: true, Reason: "a file does not exist"}},
+			PendingPods: map[string]model.PodState{"etcd": state},
+		}
+		if got := pod(m, "etcd", "EtcdPodHealthy").Reason; got != want {
+			t.Errorf("%q: the reason is %s, want %s", state, got, want)
+		}
 	}
 }

@@ -5,7 +5,6 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
-	"sigs.k8s.io/cluster-api/util/conditions"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/model"
@@ -65,7 +64,7 @@ func (r reporter) ownerRemediated(m *clusterv1.Machine, seen model.Machine) (met
 	wait, held := r.remediationWait(m.Name)
 	switch {
 	case !held:
-		return *conditions.Get(m, kind), true
+		return find(m.Status.Conditions, kind) // missing if Drover itself has asked for the replacement
 	case wait.NeedsOperator:
 		return no(kind, controlplanev1.MachineCannotBeRemediatedReason, WaitText(wait)), true
 	default:

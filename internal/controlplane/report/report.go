@@ -17,6 +17,7 @@ import (
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/quorum"
+	"github.com/drover-project/drover/internal/verdict"
 )
 
 // Input is the input of a Report. Make does not modify the Input.
@@ -44,6 +45,8 @@ type Input struct {
 	LastContact time.Time
 	// Failures are the errors of this reconcile, one sentence each.
 	Failures []string
+	// Refused is true if the action of the Decision was refused several times in a row.
+	Refused bool
 	// UpkeepFailures are the steps of the upkeep that fail repeatedly, one sentence
 	// each. Unknown until the first upkeep after a start.
 	UpkeepFailures model.Fact[[]string]
@@ -56,6 +59,8 @@ type Report struct {
 	// MachineConditions are the Machine conditions that Drover owns, by Machine
 	// name.
 	MachineConditions map[string][]metav1.Condition
+	// Verdict is the verdict of the Status, for events and metrics.
+	Verdict verdict.Result
 }
 
 // ContactGrace is how long the previous conditions stay if the workload API
@@ -86,20 +91,24 @@ func Make(in Input) Report {
 	status.Etcd = r.etcdStatus()
 	status.CertificatesExpireAt = r.certificatesExpireAt()
 	status.Rollout = r.rollout()
+	others := r.conditions()
+	r.verdict = r.judge(others)
+	status.Verdict = stored(r.verdict.Record)
 	status.Waits = r.waits()
-	for _, c := range r.conditions() {
+	for _, c := range r.withVerdict(others) {
 		set(&status.Conditions, c, in.ControlPlane.Generation, in.Snapshot.Now)
 	}
 	if !r.Snapshot.ControlPlane.HasMembers() {
 		status.Conditions = remove(status.Conditions, controlplanev1.EtcdClusterHealthyCondition)
 	}
-	return Report{Status: status, MachineConditions: machineConditions}
+	return Report{Status: status, MachineConditions: machineConditions, Verdict: r.verdict}
 }
 
 type reporter struct {
 	Input
 	// machines are copies of the Machines with the new conditions.
 	machines []*clusterv1.Machine
+	verdict  verdict.Result
 }
 
 func (r reporter) conditions() []metav1.Condition {
@@ -118,7 +127,7 @@ func (r reporter) conditions() []metav1.Condition {
 		out = append(out, c)
 	}
 	out = append(out, r.progress()...)
-	return r.withVerdict(append(out, r.available(out)))
+	return append(out, r.available(out))
 }
 
 // initialized reports whether the first server has started: the workload API

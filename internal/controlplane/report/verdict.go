@@ -8,17 +8,33 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/verdict"
 )
+
+// judge returns the verdict, given all conditions that do not depend on it.
+func (r reporter) judge(others []metav1.Condition) verdict.Result {
+	in := verdict.Input{Observation: r.Snapshot, Decision: r.Decision, Refused: r.Refused, Unready: r.unhealthy(others), LastContact: r.LastContact}
+	if len(r.Failures) > 0 {
+		in.Failure = r.Failures[0]
+	}
+	if _, sameSpec := r.lastOfSpec(controlplanev1.StalledCondition); sameSpec {
+		in.Last, _ = RecordOf(r.ControlPlane)
+	}
+	if paused, found := r.lastCondition(controlplanev1.PausedCondition); found {
+		in.ResumedAt = paused.LastTransitionTime.Time
+	}
+	return verdict.Judge(in)
+}
 
 // withVerdict appends Reconciling and Stalled, from which kstatus computes its verdict for
 // Helm and Flux. At most one of the two is true. docs/operate/gitops.md lists the cases.
 func (r reporter) withVerdict(others []metav1.Condition) []metav1.Condition {
 	const kind = controlplanev1.ReconcilingCondition
 	unhealthy := r.unhealthy(others)
-	if unhealthy == "" && r.matchesSpec() && r.idle() {
-		return append(others, no(kind, controlplanev1.ReconciledReason, ""), notStalled())
+	stalled := r.stalled()
+	if r.verdict.State == verdict.Settled || (unhealthy == "" && r.onlyRequestWaits()) {
+		return append(others, no(kind, controlplanev1.ReconciledReason, ""), stalled)
 	}
-	stalled := r.stalled(others)
 	if stalled.Status == metav1.ConditionTrue {
 		return append(others, no(kind, controlplanev1.StalledReason, ""), stalled)
 	}
@@ -38,7 +54,7 @@ func (r reporter) reconciling(unhealthy string) metav1.Condition {
 		message += "; " + r.Failures[0]
 	case len(waits) > 0:
 		message += "; " + waits[0].Message
-		if isHold(waits[0]) {
+		if waits[0].Cause == model.CauseHold {
 			reason = controlplanev1.HeldReason
 		}
 	case r.Decision.Settled() && unhealthy != "":
@@ -64,9 +80,12 @@ func (r reporter) matchesSpec() bool {
 	return !cp.Deleting && len(r.Snapshot.Machines) == cp.Replicas && r.upToDate() == cp.Replicas
 }
 
-// idle reports whether the planner has nothing to do for the servers. A restore that has not
-// started, and a pending rotation, have their own verdicts. A short outage does not change the verdict of a spec.
-func (r reporter) idle() bool {
+// onlyRequestWaits reports whether the servers are as desired, and a restore or a rotation has not started. Such a
+// request has conditions of its own. A short outage does not change the result.
+func (r reporter) onlyRequestWaits() bool {
+	if !r.matchesSpec() || r.verdict.Stalled {
+		return false
+	}
 	if !r.Snapshot.WorkloadObserved() {
 		last, ok := r.lastOfSpec(controlplanev1.ReconcilingCondition)
 		return ok && r.keepsLastConditions() && last.Reason == controlplanev1.ReconciledReason
@@ -75,7 +94,7 @@ func (r reporter) idle() bool {
 		return !rotation.Active() && !rotation.Started && r.Decision.Action == nil && len(r.Decision.Waits) == 1
 	}
 	restore := r.Snapshot.Restore
-	return r.Decision.Settled() || r.Decision.Action == nil && restore != nil && !restore.Started
+	return r.Decision.Action == nil && restore != nil && !restore.Started
 }
 
 // unhealthy returns why the servers are not known to be healthy, empty if they are. The
@@ -83,7 +102,10 @@ func (r reporter) idle() bool {
 func (r reporter) unhealthy(others []metav1.Condition) string {
 	kinds := []string{
 		controlplanev1.AvailableCondition, controlplanev1.CertificatesAvailableCondition, controlplanev1.EtcdClusterHealthyCondition,
-		controlplanev1.ControlPlaneComponentsHealthyCondition, controlplanev1.MachinesUpToDateCondition,
+		controlplanev1.ControlPlaneComponentsHealthyCondition,
+	}
+	if r.matchesSpec() {
+		kinds = append(kinds, controlplanev1.MachinesUpToDateCondition)
 	}
 	// Users install the network plugin after the control plane, and no Machine is ready before.
 	if !r.Snapshot.ControlPlane.NetworkOptional {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
+	"github.com/drover-project/drover/internal/verdict"
 )
 
 // verdictAfter decides and reports after a while, stores the status, and returns the true condition and its reason.
@@ -21,13 +22,13 @@ func verdictAfter(t *testing.T, in *Input, after time.Duration) string {
 	if again := Make(*in); !reflect.DeepEqual(again.Status, r.Status) {
 		t.Errorf("the status changed from\n%+v\nto\n%+v", r.Status, again.Status)
 	}
-	verdict := ""
+	shown := ""
 	for _, kind := range []string{"Reconciling", "Stalled"} {
 		if c := condition(t, r, kind); c.Status == isTrue {
-			verdict += kind + "/" + c.Reason
+			shown += kind + "/" + c.Reason
 		}
 	}
-	return verdict
+	return shown
 }
 
 func outdate(in *Input) {
@@ -119,33 +120,33 @@ func TestVerdicts(t *testing.T) {
 		},
 			rule: "wait_for_foreign_hooks", first: progressing, last: progressing},
 		"unreachable": {change: func(in *Input) { silence(in); in.LastContact = now.Add(-time.Hour) }, first: progressing, last: progressing},
-		"no template": {change: withoutTemplate, first: progressing, after: StallAfter, last: "Stalled/OperatorNeeded"},
+		"no template": {change: withoutTemplate, first: progressing, after: verdict.StallAfter, last: "Stalled/OperatorNeeded"},
 		"an error in the spec of a held rollout": {change: func(in *Input) {
 			outdate(in)
 			in.Snapshot.ControlPlane.RolloutHeld, in.Snapshot.ControlPlane.Problems = "review", []string{"maxSurge is 0"}
-		}, first: progressing, after: StallAfter, last: "Stalled/OperatorNeeded"},
+		}, first: progressing, after: verdict.StallAfter, last: "Stalled/OperatorNeeded"},
 		"no quorum": {change: func(in *Input) { silence(in); in.Snapshot.Etcd.Leaderless = []string{"node-cp-a"} },
-			first: progressing, after: StallAfter, last: "Stalled/QuorumLost"},
-		"a server fails at rest": {change: crash, first: unhealthy, after: StallAfterRetries, last: "Stalled/Unhealthy"},
+			first: progressing, after: verdict.StallAfter, last: "Stalled/QuorumLost"},
+		"a server fails at rest": {change: crash, first: unhealthy, after: verdict.StallAfterRetries, last: "Stalled/Unhealthy"},
 		"a Node is not Ready before its Machine": {change: func(in *Input) { in.Snapshot.Machines[0].Node.Value.Ready = model.ConditionFalse },
-			first: unhealthy, after: StallAfterRetries, last: "Stalled/Unhealthy"},
+			first: unhealthy, after: model.FailureAfter + verdict.StallAfterRetries, last: "Stalled/Unhealthy"},
 		"a server fails in a rollout": {change: func(in *Input) { crash(in); in.Snapshot.Machines[1].Outdated = []string{"spec.version"} },
-			rule: "require_healthy_control_plane", first: progressing, after: StallAfterRetries, last: "Stalled/Unhealthy"},
+			rule: "require_healthy_control_plane", first: progressing, after: verdict.StallAfterRetries, last: "Stalled/Unhealthy"},
 		"a new server starts slowly": {change: starting,
-			rule: "join_one_server_at_a_time", first: progressing, after: StallAfterRetries, last: "Stalled/Unhealthy"},
+			rule: "join_one_server_at_a_time", first: progressing, after: verdict.StallAfterRetries, last: "Stalled/Unhealthy"},
 		"a new server votes, and has no Node": {change: func(in *Input) {
 			starting(in)
 			members := &in.Snapshot.Etcd.Members.Value
 			*members = append(*members, model.Member{ID: 4, Name: "new-0123abcd", Machine: "cp-new", Answers: model.Known(true, now)})
-		}, rule: "join_one_server_at_a_time", first: progressing, after: StallAfter, last: "Stalled/OperatorNeeded"},
-		"the first server starts":       {change: firstServer(model.JoinTime - time.Second), first: progressing, last: progressing},
-		"the first server never starts": {change: firstServer(model.JoinTime), first: progressing, after: StallAfterRetries, last: "Stalled/Unhealthy"},
+		}, rule: "join_one_server_at_a_time", first: progressing, after: verdict.StallAfter, last: "Stalled/OperatorNeeded"},
+		"the first server starts":       {change: firstServer(0), first: progressing, after: 30 * time.Minute, last: "Stalled/Unhealthy"},
+		"the first server never starts": {change: firstServer(model.JoinTime), first: progressing, after: verdict.StallAfterRetries, last: "Stalled/Unhealthy"},
 		"an action fails": {change: func(in *Input) { outdate(in); in.Failures = []string{"Failed to create a Machine: denied"} },
-			first: progressing, after: StallAfterRetries, last: "Stalled/RetriesFailing"},
+			first: progressing, after: verdict.StallAfterRetries, last: "Stalled/RetriesFailing"},
 		"the snapshot fails": {change: func(in *Input) {
 			outdate(in)
 			in.Snapshot.RolloutSnapshot = &model.RolloutSnapshot{Name: "before", Requested: true, Available: model.Known(false, now)}
-		}, rule: "take_snapshot_before_rollout", first: progressing, after: StallAfterRetries, last: "Stalled/RetriesFailing"},
+		}, rule: "take_snapshot_before_rollout", first: progressing, after: verdict.StallAfterRetries, last: "Stalled/RetriesFailing"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			in := healthy(3)
@@ -171,13 +172,13 @@ func TestTheTimeOfAProblemBeginsAgain(t *testing.T) {
 			set(&in.ControlPlane.Status.Conditions, no("Paused", "NotPaused", ""), in.ControlPlane.Generation, in.Snapshot.Now.Add(time.Second))
 		},
 	} {
-		for _, lasted := range []time.Duration{StallAfter - time.Second, StallAfter} {
+		for _, lasted := range []time.Duration{verdict.StallAfter - time.Second, verdict.StallAfter} {
 			in := healthy(3)
 			withoutTemplate(&in)
 			verdictAfter(t, &in, 0)
 			verdictAfter(t, &in, lasted)
 			change(&in)
-			got := []string{verdictAfter(t, &in, time.Second), verdictAfter(t, &in, StallAfter-time.Second), verdictAfter(t, &in, time.Second)}
+			got := []string{verdictAfter(t, &in, time.Second), verdictAfter(t, &in, verdict.StallAfter-time.Second), verdictAfter(t, &in, time.Second)}
 			if want := []string{"Reconciling/Progressing", "Reconciling/Progressing", "Stalled/OperatorNeeded"}; !reflect.DeepEqual(got, want) {
 				t.Errorf("%s, after %s: the verdicts are %q, want %q", name, lasted, got, want)
 			}
@@ -195,7 +196,7 @@ func TestAShortOutageKeepsTheVerdictOfTheSameSpec(t *testing.T) {
 			withoutTemplate(&in)
 		}
 		verdictAfter(t, &in, 0)
-		verdictAfter(t, &in, StallAfter)
+		verdictAfter(t, &in, verdict.StallAfter)
 		silence(&in)
 		in.LastContact = in.Snapshot.Now
 		if c.newSpec {

@@ -23,9 +23,12 @@ const (
 func (r reporter) waits() []controlplanev1.Wait {
 	var all []model.Wait
 	for _, failure := range r.Failures {
-		all = append(all, model.Wait{Rule: r.Decision.Rule, Message: failure})
+		all = append(all, model.Wait{
+			Rule: r.Decision.Rule, Message: failure, NeedsOperator: r.verdict.FailureLasts,
+			Cause: model.CauseFailing, Remedies: []model.WaitRemedy{model.RemedyCorrectBlocker},
+		})
 	}
-	all = append(all, r.Decision.Waits...)
+	all = append(all, r.verdict.Waits...)
 	var out []controlplanev1.Wait
 	for _, w := range all[:min(len(all), maxWaits)] {
 		out = append(out, r.wait(w))
@@ -45,6 +48,7 @@ func (r reporter) wait(w model.Wait) controlplanev1.Wait {
 	out := controlplanev1.Wait{
 		Rule: w.Rule, Machine: w.Machine, Message: cut(stable(w.Message), maxWaitText),
 		Since: earlier(before.Since, r.Snapshot.Now), NeedsOperator: w.NeedsOperator,
+		Cause: controlplanev1.WaitCause(w.Cause), Remedies: retyped[controlplanev1.WaitRemedy](w.Remedies),
 	}
 	for _, b := range w.Blockers[:min(len(w.Blockers), maxBlockers)] {
 		blocker := controlplanev1.Blocker{Kind: b.Kind, Name: cut(b.Name, maxBlockerText), Unblock: cut(stable(b.Unblock), maxBlockerText)}

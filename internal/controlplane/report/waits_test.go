@@ -25,18 +25,18 @@ func TestWaitsInStatus(t *testing.T) {
 	in := healthy(3)
 	in.Failures = []string{"Failed to create a Machine: read tcp 10.9.9.9:41840->10.1.0.1:443: reset"}
 	in.Decision = model.Decision{Rule: "create_missing_server", Waits: []model.Wait{drainWait, {
-		Rule: "hold_rollout", Message: "rollouts are held: freeze", NeedsOperator: true,
+		Rule: "hold_rollout", Message: "rollouts are held: freeze", NeedsOperator: true, Cause: model.CauseHold,
 		Blockers: []model.Blocker{{Kind: "RKE2ControlPlane", Name: "demo", Unblock: "remove the annotation"}},
 	}}}
 	began := metav1.NewTime(now)
 	want := []controlplanev1.Wait{
-		{Rule: "create_missing_server", Message: "Failed to create a Machine: read tcp 10.1.0.1:443: reset", Since: began},
+		{Rule: "create_missing_server", Message: "Failed to create a Machine: read tcp 10.1.0.1:443: reset", Since: began, Cause: "Failing", Remedies: []controlplanev1.WaitRemedy{"CorrectBlocker"}},
 		{
 			Rule: "drain_comes_first", Machine: "cp-a", Message: "Machine cp-a waits for its drain", Since: began,
 			Blockers: []controlplanev1.Blocker{{Kind: "PodDisruptionBudget", Name: "web", Since: began, Unblock: "let it go"}},
 		},
 		{
-			Rule: "hold_rollout", Message: "rollouts are held: freeze", Since: began, NeedsOperator: true,
+			Rule: "hold_rollout", Message: "rollouts are held: freeze", Since: began, NeedsOperator: true, Cause: "Hold",
 			Blockers: []controlplanev1.Blocker{{Kind: "RKE2ControlPlane", Name: "demo", Unblock: "remove the annotation"}},
 		},
 	}

@@ -13,13 +13,13 @@ import (
 
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/plan"
 	"github.com/drover-project/drover/internal/plugin/explain"
 	"github.com/drover-project/drover/internal/workload"
 )
 
-// Patience is how long the deletion of a host may take before an operator
-// should look at the infrastructure machine.
-const Patience = 15 * time.Minute
+// patience is how long the deletion of a host may take before its remains are marked.
+var patience = plan.Of(plan.WaitForHostDeletion).Patience
 
 // Finder finds obstacles.
 type Finder struct {
@@ -103,11 +103,7 @@ func remains(s *scope.Scope, m model.Machine, now time.Time) []explain.Obstacle 
 		out = append(out, finalizers(m.Name, "RKE2Config", config, now)...)
 	}
 	if machine := s.Machines[m.Name]; machine != nil {
-		for _, o := range finalizers(m.Name, "Machine", machine, now) {
-			if o.Why != "finalizer "+clusterv1.MachineFinalizer {
-				out = append(out, o)
-			}
-		}
+		out = append(out, finalizers(m.Name, "Machine", machine, now)...)
 	}
 	return out
 }
@@ -115,13 +111,16 @@ func remains(s *scope.Scope, m model.Machine, now time.Time) []explain.Obstacle 
 func finalizers(machine, kind string, obj client.Object, now time.Time) []explain.Obstacle {
 	var out []explain.Obstacle
 	for _, f := range obj.GetFinalizers() {
+		if f == clusterv1.MachineFinalizer {
+			continue
+		}
 		o := explain.Obstacle{
 			Machine: machine, Kind: kind, Name: obj.GetNamespace() + "/" + obj.GetName(), Why: "finalizer " + f,
 			Unblock: "remove the finalizer if its owner is gone",
 		}
 		if at := obj.GetDeletionTimestamp(); at != nil {
 			o.Since = at.Time
-			o.Stuck = now.Sub(at.Time) > Patience
+			o.Stuck = now.Sub(at.Time) > patience
 		}
 		out = append(out, o)
 	}
@@ -142,7 +141,7 @@ func infrastructure(machine string, obj *unstructured.Unstructured, now time.Tim
 			}
 		}
 		out = append(out, explain.Obstacle{
-			Machine: machine, Kind: kind, Name: name, Why: text, Since: c.since, Stuck: now.Sub(obj.GetDeletionTimestamp().Time) > Patience,
+			Machine: machine, Kind: kind, Name: name, Why: text, Since: c.since, Stuck: now.Sub(obj.GetDeletionTimestamp().Time) > patience,
 			Unblock: "wait until the infrastructure provider has destroyed the host",
 		})
 	}

@@ -241,7 +241,7 @@ func TestRemains(t *testing.T) {
 	for _, ago := range []time.Duration{time.Minute, time.Hour} {
 		host.SetDeletionTimestamp(ptr.To(at(ago)))
 		got := found(t, Finder{}, s, snap)
-		if len(got) != 4 || got[0].Why != "finalizer lab/host" || got[0].Stuck != (ago > Patience) || got[0].Name != "demo/m1" {
+		if len(got) != 4 || got[0].Why != "finalizer lab/host" || got[0].Stuck != (ago > patience) || got[0].Name != "demo/m1" {
 			t.Fatalf("%+v", got)
 		}
 		if got[1].Why != "condition Ready is False: PowerOff: BMC is silent" || got[1].Since.IsZero() || got[2].Why != "condition Deleting is True: Deleting" {

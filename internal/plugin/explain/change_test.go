@@ -65,7 +65,7 @@ var inPlaceSituations = map[string]func() *Input{
 		return in
 	},
 	"a budget blocks the drain before a restart": func() *Input {
-		in := prepared(3).at("cp-b", model.StepDrain, model.ChangeRunning, 90*time.Second, "pod shop/cart-0 can't be evicted: the budget cart needs 1 healthy pod")
+		in := prepared(3).at("cp-b", model.StepDrain, model.ChangeRunning, 6*time.Minute, "pod shop/cart-0 can't be evicted: the budget cart needs 1 healthy pod")
 		m := in.machine("cp-b")
 		m.Change.NeedsDrain, m.Node.Value.Excluded, m.Node.Value.ExcludedFor = true, true, time.Minute
 		in.Obstacles = []Obstacle{{Machine: "cp-b", Kind: "Pod", Name: "shop/cart-0", Why: "PodDisruptionBudget cart allows 0 disruptions: 1 healthy pod, 1 required", Stuck: true}}

@@ -13,9 +13,8 @@ import (
 // The pages for operators show the real output.
 func TestPagesShowWhatIsPrinted(t *testing.T) {
 	printed := map[string]string{}
-	for name, situation := range situations {
-		in := situation()
-		in.Decision = plan.Decide(in.Snapshot)
+	for name := range situations {
+		in := judged(name)
 		printed["$ kubectl drover explain prod -n shop\n"+Explain(*in).Text()] = name
 		printed["$ kubectl drover members prod -n shop\n"+MembersOf(in.Snapshot, in.Denied).Text()] = name
 	}

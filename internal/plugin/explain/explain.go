@@ -6,6 +6,7 @@ import (
 
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
+	"github.com/drover-project/drover/internal/verdict"
 )
 
 // State is the state of a control plane in one word.
@@ -45,6 +46,10 @@ type Input struct {
 
 // Reported is the part of the control plane's status that Explain uses.
 type Reported struct {
+	// Verdict is nil if the status has none.
+	Verdict *verdict.Verdict
+	// Stale is true if the status is about an earlier spec.
+	Stale bool
 	// Waits are the controller's waits, the deciding wait first.
 	Waits []Wait
 	// Failures are the actions that failed, each a sentence.
@@ -67,6 +72,8 @@ type Explanation struct {
 	Version      string    `json:"version"`
 	Now          time.Time `json:"now"`
 	State        State     `json:"state"`
+	// Verdict is the reason of the State, nil during a pause and with a manager that reports no verdict.
+	Verdict *verdict.Verdict `json:"verdict,omitzero"`
 	// Doing is the current operation as a phrase.
 	Doing string `json:"doing"`
 	// Servers counts them.
@@ -163,7 +170,7 @@ func Explain(in Input) Explanation {
 	}
 	for _, w := range d.Waits {
 		if w.Rule != plan.OneServerLeavesAtATime {
-			e.Waits = append(e.Waits, Wait{Wait: w, Since: in.Reported.since(w), Why: plan.Of(w.Rule).Why})
+			e.Waits = append(e.Waits, Wait{Wait: w, Since: in.Reported.same(w).Since, Why: plan.Of(w.Rule).Why})
 		}
 	}
 	if d.Action != nil {
@@ -172,29 +179,30 @@ func Explain(in Input) Explanation {
 	if awaitsTurn(d.Rule) || s.Rotation.Active() || d.Rule == plan.StartRotationWhenSettled {
 		e.Servers.Method = "" // no server is begun
 	}
-	e.State = state(in, d, e)
+	switch {
+	case len(in.Paused) > 0:
+		e.State = Paused
+	case in.Reported.Verdict == nil:
+		e.judgeAsBefore(in, d)
+	default:
+		e.showVerdict(in, d)
+	}
 	e.Doing = doing(s, d, e)
 	e.Next, e.Options = next(d, e.State)
-	if e.State == Blocked {
-		for i, w := range e.Waits {
-			e.Waits[i].Stuck = stuckBlockers(in, w.Wait)
-		}
-	}
 	e.DownForRestore = e.State == InProgress && len(in.Denied) == 0 && downForRestore(s)
 	e.DownForRestart = e.State == InProgress && downForRestart(s)
 	e.leadWithOutage(in)
 	return e
 }
 
-// since returns when the controller began to wait by the same rule for the same
-// Machine, zero if unknown.
-func (r Reported) since(w model.Wait) time.Time {
+// same returns the controller's wait by the same rule for the same Machine, the zero value for none.
+func (r Reported) same(w model.Wait) Wait {
 	for _, o := range r.Waits {
 		if o.Rule == w.Rule && o.Machine == w.Machine {
-			return o.Since
+			return o
 		}
 	}
-	return time.Time{}
+	return Wait{}
 }
 
 // reportedDecision returns the controller's decision as far as the status shows
@@ -271,11 +279,13 @@ func doing(s model.Observation, d model.Decision, e Explanation) string {
 		return "replacing an unhealthy server"
 	case e.Servers.Leaving > 0, e.Servers.Current > e.Servers.Desired:
 		return "scaling down"
+	case d.Settled() && e.State != Settled && e.Verdict != nil && e.Verdict.Cause != model.CauseUnhealthy:
+		return "the manager has not confirmed the desired state"
 	case d.Settled() && e.State != Settled:
 		return "no change is pending, but a server is unhealthy"
 	case d.Settled():
 		return "matches the spec"
-	case d.Action == nil && len(e.Waits) > 0 && e.Waits[0].Rule == "join_one_server_at_a_time":
+	case d.Action == nil && len(e.Waits) > 0 && e.Waits[0].Rule == plan.JoinOneServerAtATime:
 		return "a server is joining"
 	default:
 		return "needs attention"
@@ -315,7 +325,7 @@ func hookObstacles(m model.Machine, prefix string, hooks []model.Hook) []Obstacl
 // next returns what follows and what an operator can do, by the deciding rule.
 func next(d model.Decision, s State) (string, []string) {
 	entry := plan.Of(d.Rule)
-	if d.Settled() && s == Blocked {
+	if d.Settled() && (s == Blocked || s == InProgress) {
 		return "the next change begins only when every server is healthy", plan.Of(plan.RequireHealthyControlPlane).Options
 	}
 	if len(d.Waits) > 0 && d.Action == nil {

@@ -21,12 +21,10 @@ func TestTexts(t *testing.T) {
 	seen := map[string]bool{}
 	datadriven.RunTest(t, "testdata/situations", func(t *testing.T, d *datadriven.TestData) string {
 		name := strings.TrimSpace(d.Input)
-		situation, ok := situations[name]
-		if !ok {
+		if situations[name] == nil {
 			d.Fatalf(t, "there is no situation %q", name)
 		}
-		in := situation()
-		in.Decision = plan.Decide(in.Snapshot)
+		in := judged(name)
 		seen[name] = true
 		var out string
 		switch d.Cmd {
@@ -61,9 +59,10 @@ func TestState(t *testing.T) {
 		"unhealthy, at the limit of retries": Blocked, "single server unhealthy": Blocked, "deleted, with a failed host": InProgress, "all Machines deleted": InProgress,
 		"etcd 3.6 is refused": Blocked, "inaccessible etcd, with an outdated server": Blocked, "load balancers remove the server": InProgress, "control plane deleted, with a host that remains": Blocked,
 	} {
-		in := situations[name]()
-		in.Decision = plan.Decide(in.Snapshot)
-		if got := Explain(*in).State; got != want {
+		if got := explained(situations[name]()).State; got != want {
+			t.Errorf("%s, with a manager that reports no verdict: %s, want %s", name, got, want)
+		}
+		if got := Explain(*judged(name)).State; got != want {
 			t.Errorf("%s: %s, want %s", name, got, want)
 		}
 	}
@@ -121,9 +120,8 @@ func TestJSON(t *testing.T) {
 
 // The mark, the state and the exit code agree.
 func TestBlockedWaitHasAMark(t *testing.T) {
-	for name, situation := range situations {
-		in := situation()
-		in.Decision = plan.Decide(in.Snapshot)
+	for name := range situations {
+		in := judged(name)
 		e := Explain(*in)
 		if text := e.Text(); len(e.Waits) > 0 && strings.Contains(text, "blocked by!") != (e.State == Blocked) {
 			t.Errorf("%s:\n%s", name, text)

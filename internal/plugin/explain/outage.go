@@ -39,7 +39,9 @@ func (e *Explanation) leadWithOutage(in Input) {
 func (e *Explanation) block(doing, next string, options ...string) {
 	e.Doing = doing
 	if e.State != Paused {
-		e.State, e.Next, e.Options = Blocked, next, options
+		e.Next = next
+		e.Options = options
+		e.blockAsBefore()
 	}
 }
 

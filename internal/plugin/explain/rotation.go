@@ -45,15 +45,6 @@ func rotation(in Input) *Rotation {
 	return out
 }
 
-// awaitsHealth reports whether a rotation waits for a server that stays, and that is unhealthy without a restart.
-func awaitsHealth(s model.Observation, w model.Wait) bool {
-	return s.Rotation != nil && (w.Rule == plan.StartRotationWhenSettled || s.Rotation.Step == model.RotationPrepare) &&
-		slices.ContainsFunc(w.Blockers, func(b model.Blocker) bool {
-			m, ok := s.MachineByName(b.Name)
-			return ok && b.Kind == "Machine" && !m.Deleting && !m.Restarting() && s.IsUnhealthy(&m)
-		})
-}
-
 // Subject returns what a rotation replaces, for a sentence.
 func Subject(what model.RotationSubject) string {
 	if what == model.EncryptionKeys {

@@ -105,11 +105,11 @@ var oddSituations = map[string]func() *Input{
 		in.Snapshot.ControlPlane.Deleting = true
 		in.Snapshot.Etcd.Members = model.Unknown[[]model.Member]("no connection to the workload cluster", now)
 		for _, name := range []string{"cp-a", "cp-b", "cp-c"} {
-			m := in.deleted(name, model.PhaseDeletingInfra, ago(3*time.Minute), "")
+			m := in.deleted(name, model.PhaseDeletingInfra, ago(6*time.Minute), "")
 			m.PreDrainHook, m.PreTerminateHook = false, false
 			m.Node = model.Unknown[model.Node]("no connection to the workload cluster", now)
 		}
-		in.Obstacles = []Obstacle{{Machine: "cp-b", Kind: "MetalMachine", Name: "shop/cp-b", Why: "finalizer metal.example.com/host", Since: ago(3 * time.Minute), Stuck: true}}
+		in.Obstacles = []Obstacle{{Machine: "cp-b", Kind: "MetalMachine", Name: "shop/cp-b", Why: "finalizer metal.example.com/host", Since: ago(6 * time.Minute), Stuck: true}}
 		return in
 	},
 }

@@ -269,7 +269,7 @@ var usualSituations = map[string]func() *Input{
 		in := healthy(3)
 		in.member("cp-b").Answers = model.Unknown[bool]("etcd on node node-cp-b: status: no answer in time", now)
 		m := in.machine("cp-b")
-		m.Node.Value.Ready, m.Node.Value.ReadySince = model.ConditionUnknown, ago(90*time.Second)
+		m.Node.Value.Ready, m.Node.Value.ReadySince = model.ConditionUnknown, ago(3*time.Minute)
 		m.Components["kube-scheduler"] = model.Unknown[bool]("the kubelet of Node node-cp-b does not report", now)
 		return in
 	},

@@ -1,102 +1,87 @@
 package explain
 
 import (
+	"cmp"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
+	"github.com/drover-project/drover/internal/verdict"
 )
 
-// state returns the State. A control plane without a pending change is Settled
-// only if every server is healthy.
-func state(in Input, d model.Decision, e Explanation) State {
-	switch {
-	case len(in.Paused) > 0:
-		return Paused
-	case d.Settled() && len(e.UnhealthyComponents)+len(e.UnhealthyMembers)+len(e.Health) > 0:
-		return Blocked
-	case d.Settled():
-		return Settled
-	case d.Action != nil:
-		return InProgress
-	}
-	first := d.Waits[0]
-	if stuck(in.Snapshot, first) || slices.ContainsFunc(in.Obstacles, func(o Obstacle) bool { return o.Stuck && concerns(o, first) }) {
-		return Blocked
-	}
-	return InProgress
+// states are the words for the verdicts. A planned wait has the exit code of a rollout in progress.
+var states = map[verdict.State]State{
+	verdict.Settled: Settled, verdict.Progressing: InProgress, verdict.Waiting: InProgress, verdict.NeedsOperator: Blocked,
 }
 
-// concerns reports whether an obstacle belongs to a wait.
-func concerns(o Obstacle, w model.Wait) bool {
-	return w.Machine == "" || o.Machine == w.Machine || slices.ContainsFunc(w.Blockers, func(b model.Blocker) bool {
-		return b.Kind == "Machine" && b.Name == o.Machine
-	})
+// showVerdict sets the State, and marks what needs the operator.
+func (e *Explanation) showVerdict(in Input, d model.Decision) {
+	v := *in.Reported.Verdict
+	needsOperator := func(w model.Wait) bool { return w.NeedsOperator || in.Reported.same(w).NeedsOperator }
+	problems := slices.Clone(e.Health)
+	for _, row := range e.UnhealthyMembers {
+		problems = append(problems, row.label()+" "+row.Health)
+	}
+	own := verdict.Judge(verdict.Input{Observation: in.Snapshot, Decision: d, Unready: strings.Join(problems, "; ")})
+	if in.overtakes(d, own) {
+		v = own.Verdict
+		needsOperator = func(w model.Wait) bool { return slices.Contains(own.Rules, w.Rule) }
+	}
+	e.Verdict = &v
+	e.State = cmp.Or(states[v.State], InProgress)
+	for i := range e.Obstacles {
+		e.Obstacles[i].Stuck = e.Obstacles[i].Stuck && e.State == Blocked
+	}
+	for i := range e.Waits {
+		w := &e.Waits[i]
+		if w.NeedsOperator = e.State == Blocked && needsOperator(w.Wait); w.NeedsOperator {
+			w.Stuck = stuckBlockers(in.Snapshot, w.Wait, e.Obstacles)
+		}
+	}
 }
 
-// stuck reports whether a wait needs an operator: because of its rule, its
-// blockers, or its duration.
-func stuck(s model.Observation, w model.Wait) bool {
-	if w.NeedsOperator {
+// overtakes reports whether the plugin has seen something that the manager has not reported yet. Otherwise the
+// manager's verdict counts, because only the manager knows how long everything has lasted.
+func (in Input) overtakes(d model.Decision, own verdict.Result) bool {
+	switch reported := in.Reported.Verdict; {
+	case in.Reported.Stale:
 		return true
-	}
-	if awaitsTurn(w.Rule) {
+	case own.Cause == model.CauseQuorumLost, own.Cause == model.CauseAlarm:
+		return own.Cause != reported.Cause
+	case reported.State == verdict.Settled:
+		return in.Limited == "" || !d.Settled()
+	case reported.Cause == model.CauseHold, reported.Cause == model.CauseConfirmation: // both end without a new spec
+		sameCause := func(w model.Wait) bool { return w.Cause == reported.Cause }
+		return !slices.ContainsFunc(d.Waits, sameCause)
+	default:
 		return false
 	}
-	if w.Rule == plan.RequireHealthyControlPlane || awaitsHealth(s, w) {
-		return !slices.ContainsFunc(w.Blockers, func(b model.Blocker) bool { return starts(s, b) })
+}
+
+// stuckBlockers returns the names of the blockers to mark in a wait that needs an operator. A Machine is left out if an
+// obstacle shows more exactly what needs the operator.
+func stuckBlockers(s model.Observation, w model.Wait, obstacles []Obstacle) []string {
+	var all, paused []string
+	for _, b := range w.Blockers {
+		if b.Kind == "Machine" && slices.ContainsFunc(obstacles, func(o Obstacle) bool { return o.Stuck && o.Machine == b.Name }) {
+			continue
+		}
+		all = append(all, b.Name)
+		if m, _ := s.MachineByName(b.Name); m.Paused {
+			paused = append(paused, b.Name)
+		}
 	}
-	return slices.ContainsFunc(w.Blockers, func(b model.Blocker) bool { return blocked(s, b) })
+	if len(paused) > 0 {
+		return paused
+	}
+	return all
 }
 
 // awaitsTurn reports whether a rule keeps the next server from being begun until the turn of the rollout comes.
 func awaitsTurn(rule string) bool {
 	return rule == plan.WaitForMaintenanceWindow || rule == plan.WaitForRolloutPlace
-}
-
-// stuckBlockers returns the names of the blockers that need an operator. A Machine is left
-// out if an obstacle shows more exactly what needs the operator.
-func stuckBlockers(in Input, w model.Wait) []string {
-	s := in.Snapshot
-	if !stuck(s, w) {
-		return nil
-	}
-	var all, proven []string
-	for _, b := range w.Blockers {
-		if b.Kind == "Machine" && slices.ContainsFunc(in.Obstacles, func(o Obstacle) bool { return o.Stuck && o.Machine == b.Name }) {
-			continue
-		}
-		all = append(all, b.Name)
-		if m, ok := s.MachineByName(b.Name); blocked(s, b) || ok && m.Paused {
-			proven = append(proven, b.Name)
-		}
-	}
-	if w.Rule == plan.RequireHealthyControlPlane || awaitsHealth(s, w) || w.NeedsOperator && len(proven) == 0 {
-		return all
-	}
-	return proven
-}
-
-func blocked(s model.Observation, b model.Blocker) bool {
-	switch b.Kind {
-	case "Machine":
-		m, ok := s.MachineByName(b.Name)
-		return ok && (foreignHolds(m) || lostNode(m) || neverJoins(s, m))
-	case "etcd member":
-		return !slices.ContainsFunc(s.Etcd.Members.Value, func(m model.Member) bool { return m.Label() == b.Name && m.Learner })
-	case "Cluster":
-		return s.ControlPlane.Deleting && s.Cluster.Workers > 0 && !s.Cluster.Deleting
-	case "Node", "RKE2Restore", "RKE2Rotation", "RKE2Snapshot":
-		return false
-	default:
-		return true // a spec, a Secret, a template, an address, a way to etcd
-	}
-}
-
-// foreignHolds reports whether a foreign hook prevents the drain.
-func foreignHolds(m model.Machine) bool {
-	return m.Phase == model.PhaseWaitingForPreDrain && len(m.ForeignPreDrain) > 0
 }
 
 // lostNode reports whether the Node of a server that stays was deleted.
@@ -105,27 +90,6 @@ func lostNode(m model.Machine) bool {
 }
 
 func isMarked(m model.Machine) bool { return m.Unhealthy != nil }
-
-// starts reports whether a new server may still be starting.
-func starts(s model.Observation, b model.Blocker) bool {
-	m, ok := s.MachineByName(b.Name)
-	return b.Kind == "Machine" && ok && !m.Deleting && !lostNode(m) && s.Now.Sub(m.Created) < model.JoinTime
-}
-
-// neverJoins reports whether a server had enough time to join, or can't join
-// any more.
-func neverJoins(s model.Observation, m model.Machine) bool {
-	switch {
-	case m.Deleting, !m.HostGone() && s.Now.Sub(m.Created) < model.JoinTime:
-		return false
-	case m.NodeName == "":
-		return true
-	case !s.Etcd.Members.Known, !s.ControlPlane.HasMembers():
-		return false
-	}
-	member, listed := s.MemberOf(m.Name)
-	return !listed || !member.Voter()
-}
 
 // unhealthyComponents returns a sentence for each Node and static pod that is
 // not known to be healthy. Members are reported elsewhere.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
+	"github.com/drover-project/drover/internal/verdict"
 )
 
 // The maximum number of lines of each kind, to fit on a screen.
@@ -77,6 +78,7 @@ func (e Explanation) Text() string {
 	for _, failure := range e.Failures {
 		p.line("Error", "%s", failure)
 	}
+	e.writeVerdict(p)
 	if e.State != Settled {
 		p.line("Next", "%s", e.Next)
 	}
@@ -91,6 +93,24 @@ func (e Explanation) Text() string {
 	}
 	WriteDenied(&p.Builder, e.Denied)
 	return p.String()
+}
+
+// writeVerdict writes why an operator is needed, unless other lines show that.
+func (e Explanation) writeVerdict(p *page) {
+	v := e.Verdict
+	if v == nil || v.State != verdict.NeedsOperator {
+		return
+	}
+	showsCause := func(w Wait) bool { return w.NeedsOperator && w.Rule == v.Rule && w.Cause != model.CauseWork }
+	switch {
+	case v.Cause == model.CauseDrain, v.Cause == model.CauseHostDeletion:
+		p.line("Needs you", "no progress%s", since(v.Since, e.Now))
+	case slices.Contains(e.Failures, v.Message):
+		p.line("Needs you", "each attempt fails%s", since(v.Since, e.Now))
+	case v.Cause == model.CauseQuorumLost, v.Cause == model.CauseAlarm: // the first line has both
+	case !slices.ContainsFunc(e.Waits, showsCause):
+		p.line("Needs you", "%s%s", cut(v.Message, 2*mostDetail), since(v.Since, e.Now))
+	}
 }
 
 // writeTurn writes what the waits do not show of the place and of the maintenance windows.

@@ -24,6 +24,8 @@ type Cluster struct {
 	State State `json:"state"`
 	// NeedsOperator is true if the State or a warning does not end without an operator.
 	NeedsOperator bool `json:"needsOperator"`
+	// Verdict is the verdict of the manager without its timers, nil if the status has none or is outdated.
+	Verdict *controlplanev1.Verdict `json:"verdict,omitzero"`
 	// Message is what the control plane waits for, or else the reason of the State.
 	Message string `json:"message,omitzero"`
 	// Rule is the rule that waits, empty if Message is not a wait.
@@ -72,7 +74,7 @@ func (c Cluster) Key() string { return c.Namespace + "/" + c.ControlPlane }
 // servers of a rollout, and a warning is no obstacle.
 func (c Cluster) CanRotate() bool {
 	return slices.Contains([]State{Ready, AtRisk, Held, WindowClosed, Queued, Waiting, RollingOut, Blocked}, c.State) &&
-		c.Replicas.Current == c.Replicas.Desired && judge{cp: c.Object, replicas: c.Replicas}.unhealthy().state == ""
+		c.Replicas.Current == c.Replicas.Desired && reader{cp: c.Object, replicas: c.Replicas}.unhealthy().state == ""
 }
 
 // ClusterOf returns the summary of a control plane at this moment.
@@ -99,8 +101,13 @@ func clusterAt(cp *controlplanev1.RKE2ControlPlane, now time.Time) Cluster {
 	if s.NewestSnapshot != nil {
 		c.NewestSnapshotAt = s.NewestSnapshot.TakenAt.UTC()
 	}
-	v := judge{cp: cp, now: now, replicas: c.Replicas}.verdict()
-	c.State, c.NeedsOperator, c.Message, c.Rule, c.Since = v.state, v.needsOperator, v.message, v.rule, v.since.UTC()
+	r := reader{cp: cp, now: now, replicas: c.Replicas}
+	v := r.read()
+	c.State, c.NeedsOperator, c.Message, c.Rule, c.Since = v.state, r.needsOperator(v), v.message, v.rule, v.since.UTC()
+	if s.Verdict != nil && !v.outdated {
+		c.Verdict = s.Verdict.DeepCopy()
+		c.Verdict.Timers = nil
+	}
 	if s.Etcd != nil && !v.unobserved {
 		c.FailureTolerance, c.Members = s.Etcd.FailureTolerance, s.Etcd.Members
 	}

@@ -1,7 +1,6 @@
 package fleet
 
 import (
-	"maps"
 	"os"
 	"slices"
 	"testing"
@@ -165,7 +164,7 @@ func TestStates(t *testing.T) {
 		{"waiting", "1", "Servers: 3 desired"}:                                           {reconciling(2, "Progressing", "Servers: 3 desired")},
 		{"at-risk!", "-", "a snapshot is overdue: none for 2 days"}:                      {noDetails, overdue, reconciling(0, "WaitingForController", "")},
 		{"unknown!", "?", "the status is outdated: no Cluster owns the control plane"}:   {func(cp *plane) { cp.OwnerReferences = nil }},
-		{"deleting", "1", "wait of delete_whole_control_plane"}:                          {down, waits(deletionRule, false)},
+		{"deleting", "1", "wait of delete_whole_control_plane"}:                          {down, waits(plan.DeleteWholeControlPlane, false)},
 		{"waiting", "1", "wait of hold_rollout"}:                                         {rolling, waits("hold_rollout", false)},
 		{"blocked!", "1", "wait of after_hold"}:                                          {rolling, held(), waits("after_hold", true)},
 		{"blocked!", "1", "despite the hold"}:                                            {rolling, held(), condition("Stalled", "True", "", "despite the hold")},
@@ -205,14 +204,6 @@ func TestNoServerIsUpToDateWithASpecThatIsNotReported(t *testing.T) {
 	g := NewWithT(t)
 	g.Expect(summary().Replicas.UpToDate).To(HaveValue(BeEquivalentTo(3)))
 	g.Expect(summary(edited(0)).Replicas.UpToDate).To(BeNil())
-}
-
-func TestRulesOfStatesExist(t *testing.T) {
-	for _, name := range append(slices.Collect(maps.Keys(ruleStates)), deletionRule) {
-		if !slices.ContainsFunc(plan.Rules(), func(r plan.Rule) bool { return r.Name == name }) {
-			t.Errorf("there is no rule %s", name)
-		}
-	}
 }
 
 func TestThoseThatNeedAnOperatorComeFirst(t *testing.T) {

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/sim/environment"
@@ -68,9 +67,7 @@ func (f *forecaster) describeWorkers() string {
 
 // outageWait returns the wait that asks for the consent to an outage.
 func outageWait(d model.Decision) (model.Wait, bool) {
-	i := slices.IndexFunc(d.Waits, func(w model.Wait) bool {
-		return slices.ContainsFunc(w.Blockers, func(b model.Blocker) bool { return strings.Contains(b.Unblock, "acceptOutage") })
-	})
+	i := slices.IndexFunc(d.Waits, func(w model.Wait) bool { return w.Offers(model.RemedyAcceptOutage) })
 	if i < 0 {
 		return model.Wait{}, false
 	}

@@ -54,7 +54,7 @@ func (s *Session) See(ctx context.Context, change func(*scope.Scope) error) (*Se
 		return nil, err
 	}
 	estimateDurations(sc, &snapshot)
-	out := &Seen{scope: sc, Observation: snapshot, reported: reported(sc.ControlPlane), hiddenConfigs: hidden, hiddenRotation: hiddenRotation}
+	out := &Seen{scope: sc, Observation: snapshot, reported: Reported(sc.ControlPlane), hiddenConfigs: hidden, hiddenRotation: hiddenRotation}
 	s.complete(out)
 	return out, nil
 }
@@ -113,7 +113,7 @@ func (s *Session) complete(v *Seen) {
 	}
 	for _, w := range v.reported.Waits {
 		for _, b := range w.Blockers {
-			if b.Kind == "registration address" {
+			if b.Kind == model.BlockerRegistration {
 				cluster.Registration, cluster.RegistrationAddress = model.Known(false, v.Observation.Now), b.Name
 			}
 		}

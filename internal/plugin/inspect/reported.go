@@ -16,27 +16,30 @@ import (
 	"github.com/drover-project/drover/internal/plugin/explain"
 )
 
-// reported returns what the manager has reported in the status of a control
+// Reported returns what the manager has reported in the status of a control
 // plane.
-func reported(cp *controlplanev1.RKE2ControlPlane) explain.Reported {
+func Reported(cp *controlplanev1.RKE2ControlPlane) explain.Reported {
 	var out explain.Reported
 	for _, w := range cp.Status.Waits {
 		if len(w.Blockers) == 0 {
 			out.Failures = append(out.Failures, w.Message)
 			continue
 		}
-		wait := explain.Wait{Since: w.Since.Time, Wait: model.Wait{Rule: w.Rule, Machine: w.Machine, Message: w.Message, NeedsOperator: w.NeedsOperator}}
-		for _, b := range w.Blockers {
-			wait.Blockers = append(wait.Blockers, model.Blocker{Kind: b.Kind, Name: b.Name, Since: b.Since.Time, Unblock: b.Unblock})
-		}
-		out.Waits = append(out.Waits, wait)
+		out.Waits = append(out.Waits, explain.Wait{Since: w.Since.Time, Wait: report.WaitOf(w)})
+	}
+	if last, found := report.RecordOf(cp); found {
+		out.Verdict = &last.Verdict
+		out.Stale = cp.Status.ObservedGeneration < cp.Generation
+		out.QuorumLost = last.Cause == model.CauseQuorumLost
+	} else {
+		out.QuorumLost = formerlyReportsNoQuorum(cp)
 	}
 	changes := func(kind string) bool { return !conditions.IsFalse(cp, kind) }
 	out.Settled = len(cp.Status.Waits) == 0 && !slices.ContainsFunc([]string{
 		controlplanev1.RollingOutCondition, controlplanev1.ScalingUpCondition, controlplanev1.ScalingDownCondition, controlplanev1.DeletingCondition,
 	}, changes)
 	if c := conditions.Get(cp, controlplanev1.AvailableCondition); c != nil {
-		out.QuorumLost, out.AvailableUnknown = strings.Contains(c.Message, report.NoQuorum), c.Status == metav1.ConditionUnknown
+		out.AvailableUnknown = c.Status == metav1.ConditionUnknown
 	}
 	for _, kind := range []string{controlplanev1.AvailableCondition, controlplanev1.EtcdClusterHealthyCondition, controlplanev1.ControlPlaneComponentsHealthyCondition} {
 		if c := conditions.Get(cp, kind); c != nil && c.Status != metav1.ConditionTrue {
@@ -72,7 +75,7 @@ func pending(cp *controlplanev1.RKE2ControlPlane, machine string) controlplanev1
 // an operator, but the manager allows remediation only after the time has passed.
 func reportedOverdue(cp *controlplanev1.RKE2ControlPlane, m *model.Machine) bool {
 	return !m.Change.SkipsRemediation && slices.ContainsFunc(cp.Status.Waits, func(w controlplanev1.Wait) bool {
-		return w.Machine == m.Name && w.NeedsOperator && (w.Rule == "wait_for_overdue_restart" || w.Rule == "wait_for_restarted_server")
+		return w.Machine == m.Name && w.NeedsOperator && (w.Rule == plan.WaitForOverdueRestart || w.Rule == plan.WaitForRestartedServer)
 	})
 }
 

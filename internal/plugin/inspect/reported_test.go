@@ -20,6 +20,7 @@ func TestReported(t *testing.T) {
 	at := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 	wait := model.Wait{
 		Rule: "quorum_survives_removal", Machine: "cp-a", Message: "Machine cp-a can't leave (no quorum: 1 of 3)", NeedsOperator: true,
+		Cause: model.CauseUnhealthy, Remedies: []model.WaitRemedy{model.RemedyRepairServer},
 		Blockers: []model.Blocker{{Kind: "etcd member", Name: "n-b", Since: at.Add(-time.Minute), Unblock: "bring it back, or delete it"}, {Kind: "Node", Name: "n-c"}},
 	}
 	for name, c := range map[string]struct {
@@ -37,11 +38,13 @@ func TestReported(t *testing.T) {
 		},
 	} {
 		cp := &controlplanev1.RKE2ControlPlane{}
-		cp.Status = report.Make(report.Input{
+		written := report.Make(report.Input{
 			ControlPlane: cp, Cluster: &clusterv1.Cluster{}, Decision: c.decision, Failures: c.failures,
 			Snapshot: model.Observation{Now: at, ControlPlane: model.ControlPlane{Replicas: c.replicas}},
-		}).Status
-		got := reported(cp)
+		})
+		cp.Status = written.Status
+		c.want.Verdict = &written.Verdict.Verdict
+		got := Reported(cp)
 		if len(got.Health) != 3 {
 			t.Errorf("%s: there is no server, and the health is %q", name, got.Health)
 		}
@@ -50,7 +53,7 @@ func TestReported(t *testing.T) {
 			t.Errorf("%s: %s", name, diff)
 		}
 	}
-	if reported(&controlplanev1.RKE2ControlPlane{}).Settled {
+	if Reported(&controlplanev1.RKE2ControlPlane{}).Settled {
 		t.Error("a control plane without a status is settled")
 	}
 }

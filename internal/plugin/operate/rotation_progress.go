@@ -39,13 +39,26 @@ func (o *Operator) cannotStart(ctx context.Context, r *controlplanev1.RKE2Rotati
 	})
 }
 
-// rotationProgress returns what a rotation does or waits for, with the flags for the fields that the message names.
-func rotationProgress(r *controlplanev1.RKE2Rotation) string {
+// rotationProgress returns what a rotation does or waits for, with the flags for its remedies.
+func (o *Operator) rotationProgress(ctx context.Context, r *controlplanev1.RKE2Rotation) string {
 	message := conditions.GetMessage(r, controlplanev1.RotationCompletedCondition)
-	if !r.Spec.AcceptOutage && strings.Contains(message, "acceptOutage") {
+	cp, err := o.controlPlane(ctx)
+	if err != nil || message == "" || rotationEnded(r) {
+		return message
+	}
+	offers := func(remedy model.WaitRemedy) bool {
+		if cp.Status.Verdict == nil {
+			return formerlyOffers(message, remedy)
+		}
+		return slices.ContainsFunc(cp.Status.Waits, func(w controlplanev1.Wait) bool {
+			ofRollout := plan.Of(w.Rule).Activity == plan.RollingOut
+			return w.NeedsOperator && !ofRollout && slices.Contains(w.Remedies, controlplanev1.WaitRemedy(remedy))
+		})
+	}
+	if !r.Spec.AcceptOutage && offers(model.RemedyAcceptOutage) {
 		message += " (or run the command again with --accept-outage)"
 	}
-	if !r.Spec.SkipSnapshot && strings.Contains(message, "skipSnapshot") {
+	if !r.Spec.SkipSnapshot && offers(model.RemedySkipSnapshot) {
 		message += " (or run the command again with --skip-snapshot)"
 	}
 	return message
@@ -80,7 +93,7 @@ func (o *Operator) followRotation(ctx context.Context, r *controlplanev1.RKE2Rot
 		if rotationEnded(r) {
 			return "" // the last line shows the end
 		}
-		return rotationProgress(r)
+		return o.rotationProgress(ctx, r)
 	}, func(r *controlplanev1.RKE2Rotation) bool {
 		blocked := created && o.cannotStart(ctx, r)
 		if !blocked {
@@ -98,7 +111,7 @@ func (o *Operator) followRotation(ctx context.Context, r *controlplanev1.RKE2Rot
 	case err != nil:
 		return fmt.Errorf("%w; the rotation goes on; %s; to cancel the rotation before its start: %s", err, again, kubectl("delete", r))
 	case rotationCompleted(r):
-		if message := rotationProgress(r); message != "" {
+		if message := o.rotationProgress(ctx, r); message != "" {
 			o.console.line("%s", message)
 		}
 		o.console.line("%s is completed.", title(r))
@@ -110,9 +123,9 @@ func (o *Operator) followRotation(ctx context.Context, r *controlplanev1.RKE2Rot
 	case !options.Wait && !rotationEnded(r):
 		return leave()
 	case created && rotationReason(r) != controlplanev1.RotationSupersededReason:
-		return join(fmt.Errorf("%s can't start: %s", title(r), strings.TrimSuffix(rotationProgress(r), ".")), o.withdraw(ctx, r))
+		return join(fmt.Errorf("%s can't start: %s", title(r), strings.TrimSuffix(o.rotationProgress(ctx, r), ".")), o.withdraw(ctx, r))
 	default:
-		return fmt.Errorf("%s has ended (%s): %s", title(r), rotationReason(r), rotationProgress(r))
+		return fmt.Errorf("%s has ended (%s): %s", title(r), rotationReason(r), o.rotationProgress(ctx, r))
 	}
 }
 

@@ -262,6 +262,15 @@ func TestRotationThatCannotStartIsDeleted(t *testing.T) {
 		"can't start: encryption is off; the object is deleted": func(w *world, r *controlplanev1.RKE2Rotation) {
 			w.rotating(r, controlplanev1.RotationRefusedReason, "encryption is off.")
 		},
+		"other words (or run the command again with --accept-outage); the": func(w *world, r *controlplanev1.RKE2Rotation) {
+			r.Status.Step = "Pending"
+			w.cp.Status.Verdict = &controlplanev1.Verdict{State: controlplanev1.VerdictNeedsOperator}
+			w.cp.Status.Waits = []controlplanev1.Wait{{
+				Rule: plan.StartRotationWhenSettled, Since: taken, NeedsOperator: true, Remedies: []controlplanev1.WaitRemedy{"AcceptOutage"},
+			}}
+			w.Expect(api.Status().Update(w.t.Context(), w.cp)).To(Succeed())
+			w.rotating(r, controlplanev1.RotationPendingReason, "other words")
+		},
 		"again with --accept-outage); the rotation is canceled": func(w *world, r *controlplanev1.RKE2Rotation) {
 			w.stalls(r, "Pending", controlplanev1.RotationPendingReason, "set spec.acceptOutage")
 		},

@@ -91,7 +91,7 @@ func leaving(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine) *progres
 	}
 	var waits []model.Wait
 	for _, w := range cp.Status.Waits {
-		if w.Rule == "remove_former_servers_before_restore" {
+		if w.Rule == plan.RemoveFormerServersBeforeRestore {
 			p.Title = "a restore deletes all servers"
 			return p
 		}

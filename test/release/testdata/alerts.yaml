@@ -211,11 +211,15 @@ tests:
   input_series:
   - series: drover_wait{namespace="shop", name="nightly", rule="wait_for_maintenance_window", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
     values: 1x200 stale _ 1x97 stale
+  - series: drover_verdict{namespace="shop", name="nightly", state="Waiting", cause="Window", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: 1x200 stale _ 1x97 stale
   - series: drover_settled{namespace="shop", name="nightly", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
     values: 0x200 stale _ 0x150
   - series: drover_rollout_place_taken{namespace="shop", name="nightly", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
     values: 1x30 0x169 stale _ 0x97 1x50
   - series: drover_wait{namespace="shop", name="queued", rule="wait_for_rollout_place", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: 1x200 stale _ 1x97 stale
+  - series: drover_verdict{namespace="shop", name="queued", state="Waiting", cause="Queue", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
     values: 1x200 stale _ 1x97 stale
   - series: drover_settled{namespace="shop", name="queued", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
     values: 0x200 stale _ 0x150
@@ -233,6 +237,8 @@ tests:
   interval: 1m
   input_series:
   - series: drover_wait{namespace="shop", name="prod", rule="wait_for_maintenance_window", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: 1x190
+  - series: drover_verdict{namespace="shop", name="prod", state="Waiting", cause="Window", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
     values: 1x190
   - series: drover_rollout_place_taken{namespace="shop", name="prod", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
     values: 1x190

@@ -80,7 +80,7 @@ function list(items) {
  */
 function wait(w, c) {
   const blockers = (w.blockers ?? []).map((b) => [el("b", {}, `${b.kind} ${b.name}`), b.unblock && `: ${b.unblock}`]);
-  const needsOperator = w.needsOperator || (c.state === "blocked" && w.message === c.message);
+  const needsOperator = w.needsOperator || (!c.verdict && c.state === "blocked" && w.message === c.message);
   const kind = blockers.length > 0 ? "Waiting" : "Failing";
   const status = el(
     "p",

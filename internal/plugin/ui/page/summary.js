@@ -12,6 +12,7 @@ export const groups = {
   ready: { label: "Ready", tone: "good" },
 };
 
+// For the status of a manager that reports no verdict.
 const changing = ["restoring", "repairing", "rotating", "rolling-out", "scaling", "provisioning", "deleting"];
 const notUrgent = ["at-risk", "paused", "held"];
 
@@ -22,6 +23,7 @@ const notUrgent = ["at-risk", "paused", "held"];
 export function groupOf(c) {
   if (c.needsOperator) return "operator";
   if (c.state === "ready") return "ready";
+  if (c.verdict) return c.verdict.state === "Waiting" ? "waiting" : "progress";
   return changing.includes(c.state) ? "progress" : "waiting";
 }
 

@@ -7,6 +7,7 @@
  * @property {string} controlPlane
  * @property {string} state
  * @property {boolean} needsOperator
+ * @property {{ state: "Settled" | "Progressing" | "Waiting" | "NeedsOperator" }} [verdict]
  * @property {string} [message]
  * @property {string} [since]
  * @property {string[]} [warnings]

@@ -1,0 +1,119 @@
+package explain
+
+import (
+	"slices"
+
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/plan"
+)
+
+// This file is for a status without a verdict, which CAPRKE2 or an earlier release of Drover has written. Such a
+// manager measures no progress, so the obstacles have to show whether a wait ends.
+
+// judgeAsBefore sets the State, and marks the blockers.
+func (e *Explanation) judgeAsBefore(in Input, d model.Decision) {
+	e.State = formerState(in, d, *e)
+	for i, w := range e.Waits {
+		if e.State == Blocked && stuck(in.Snapshot, w.Wait) {
+			e.Waits[i].Stuck = stuckBlockers(in.Snapshot, w.Wait, e.Obstacles)
+		}
+	}
+}
+
+// blockAsBefore is for a fault of etcd.
+func (e *Explanation) blockAsBefore() {
+	if e.Verdict == nil {
+		e.State = Blocked
+	}
+}
+
+// formerState returns the State. A control plane without a pending change is Settled
+// only if every server is healthy.
+func formerState(in Input, d model.Decision, e Explanation) State {
+	switch {
+	case d.Settled() && len(e.UnhealthyComponents)+len(e.UnhealthyMembers)+len(e.Health) > 0:
+		return Blocked
+	case d.Settled():
+		return Settled
+	case d.Action != nil:
+		return InProgress
+	}
+	first := d.Waits[0]
+	if stuck(in.Snapshot, first) || slices.ContainsFunc(in.Obstacles, func(o Obstacle) bool { return o.Stuck && concerns(o, first) }) {
+		return Blocked
+	}
+	return InProgress
+}
+
+// concerns reports whether an obstacle belongs to a wait.
+func concerns(o Obstacle, w model.Wait) bool {
+	return w.Machine == "" || o.Machine == w.Machine || slices.ContainsFunc(w.Blockers, func(b model.Blocker) bool {
+		return b.Kind == "Machine" && b.Name == o.Machine
+	})
+}
+
+// stuck reports whether a wait needs an operator: because of its rule, its
+// blockers, or its duration.
+func stuck(s model.Observation, w model.Wait) bool {
+	if w.NeedsOperator {
+		return true
+	}
+	if awaitsTurn(w.Rule) {
+		return false
+	}
+	if w.Rule == plan.RequireHealthyControlPlane || awaitsHealth(s, w) {
+		return !slices.ContainsFunc(w.Blockers, func(b model.Blocker) bool { return starts(s, b) })
+	}
+	return slices.ContainsFunc(w.Blockers, func(b model.Blocker) bool { return blocked(s, b) })
+}
+
+func blocked(s model.Observation, b model.Blocker) bool {
+	switch b.Kind {
+	case "Machine":
+		m, ok := s.MachineByName(b.Name)
+		return ok && (foreignHolds(m) || lostNode(m) || neverJoins(s, m))
+	case model.BlockerMember:
+		return !slices.ContainsFunc(s.Etcd.Members.Value, func(m model.Member) bool { return m.Label() == b.Name && m.Learner })
+	case "Cluster":
+		return s.ControlPlane.Deleting && s.Cluster.Workers > 0 && !s.Cluster.Deleting
+	case "Node", "RKE2Restore", "RKE2Rotation", "RKE2Snapshot":
+		return false
+	default:
+		return true // a spec, a Secret, a template, an address, a way to etcd
+	}
+}
+
+// foreignHolds reports whether a foreign hook prevents the drain.
+func foreignHolds(m model.Machine) bool {
+	return m.Phase == model.PhaseWaitingForPreDrain && len(m.ForeignPreDrain) > 0
+}
+
+// starts reports whether a new server may still be starting.
+func starts(s model.Observation, b model.Blocker) bool {
+	m, ok := s.MachineByName(b.Name)
+	return b.Kind == "Machine" && ok && !m.Deleting && !lostNode(m) && s.Now.Sub(m.Created) < model.JoinTime
+}
+
+// neverJoins reports whether a server had enough time to join, or can't join
+// any more.
+func neverJoins(s model.Observation, m model.Machine) bool {
+	switch {
+	case m.Deleting, !m.HostGone() && s.Now.Sub(m.Created) < model.JoinTime:
+		return false
+	case m.NodeName == "":
+		return true
+	case !s.Etcd.Members.Known, !s.ControlPlane.HasMembers():
+		return false
+	}
+	member, listed := s.MemberOf(m.Name)
+	return !listed || !member.Voter()
+}
+
+// awaitsHealth reports whether a rotation waits for a server that stays, and that is unhealthy without a restart.
+func awaitsHealth(s model.Observation, w model.Wait) bool {
+	return s.Rotation != nil && (w.Rule == plan.StartRotationWhenSettled || s.Rotation.Step == model.RotationPrepare) &&
+		slices.ContainsFunc(w.Blockers, func(b model.Blocker) bool {
+			m, ok := s.MachineByName(b.Name)
+			return ok && b.Kind == "Machine" && !m.Deleting && !m.Restarting() && s.IsUnhealthy(&m)
+		})
+}

@@ -1,0 +1,102 @@
+package explain_test
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	. "github.com/onsi/gomega"
+	"sigs.k8s.io/cluster-api/util/conditions"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/controlplane/report"
+	"github.com/drover-project/drover/internal/controlplane/report/reporttest"
+	"github.com/drover-project/drover/internal/plan"
+	"github.com/drover-project/drover/internal/plugin/explain"
+	"github.com/drover-project/drover/internal/plugin/fleet"
+	"github.com/drover-project/drover/internal/plugin/inspect"
+)
+
+// afterAnHour is the verdict about some samples that last, with the status of Stalled and the state in the list of all clusters.
+var afterAnHour = map[string]string{
+	"settled":                                "Settled  False ready",
+	"queued":                                 "Waiting Queue False queued",
+	"window closed":                          "Waiting Window False window-closed",
+	"unmatched member":                       "Progressing  False unknown",
+	"unmatched member, and the action fails": "NeedsOperator Failing True blocked",
+	"draining, blocked by a PodDisruptionBudget": "NeedsOperator Drain True blocked",
+	"a budget blocks the drain before a restart": "NeedsOperator Drain True blocked",
+	"volumes left":                                    "NeedsOperator Drain True blocked",
+	"host is not deleted":                             "NeedsOperator HostDeletion True blocked",
+	"restore deletes the only server":                 "NeedsOperator HostDeletion True restoring",
+	"control plane deleted, with a host that remains": "NeedsOperator HostDeletion True deleting",
+	"control plane deleted, with workers":             "NeedsOperator Prerequisite True deleting",
+	"settled, with an unhealthy server":               "NeedsOperator Unhealthy True unhealthy",
+	"quorum missing":                                  "NeedsOperator QuorumLost True unavailable",
+	"foreign hook":                                    "NeedsOperator ForeignHook False blocked",
+	"restore without consent":                         "NeedsOperator Confirmation False restoring",
+	"a rotation needs consent":                        "NeedsOperator Confirmation False blocked",
+}
+
+func TestAllViewsShowTheSameVerdict(t *testing.T) {
+	samples := map[string]*reporttest.Plane{}
+	obstacles := map[string][]explain.Obstacle{}
+	for name, situation := range explain.Situations {
+		samples[name] = reporttest.New(situation().Snapshot)
+		obstacles[name] = situation().Obstacles
+		if p := reporttest.New(situation().Snapshot); plan.Decide(p.Observation).Action != nil {
+			p.Failures = []string{"Failed to write: exceeded quota"}
+			samples[name+", and the action fails"] = p
+		}
+	}
+	for name := range afterAnHour {
+		NewWithT(t).Expect(samples).To(HaveKey(name))
+	}
+	for name, p := range samples {
+		t.Run(name, func(t *testing.T) {
+			g := NewWithT(t)
+			for _, minutes := range []time.Duration{0, 1, 2, 3, 10, 14, 30} {
+				compareViews(g, p, p.After(minutes*time.Minute), obstacles[name])
+			}
+			if want, pinned := afterAnHour[name]; pinned {
+				v := p.Object.Status.Verdict
+				stalled := conditions.Get(p.Object, controlplanev1.StalledCondition).Status
+				g.Expect(fmt.Sprintf("%s %s %s %s", v.State, v.Cause, stalled, fleet.ClusterOf(p.Object).State)).To(Equal(want))
+			}
+		})
+	}
+}
+
+func compareViews(g Gomega, p *reporttest.Plane, r report.Report, obstacles []explain.Obstacle) {
+	v := r.Status.Verdict
+	needed := v.State == controlplanev1.VerdictNeedsOperator
+	settled := v.State == controlplanev1.VerdictSettled
+	g.Expect(p.Report().Status).To(Equal(r.Status), "a second report")
+
+	for _, limited := range []string{"", "a missing permission"} {
+		e := explain.Explain(explain.Input{
+			Snapshot: p.Observation, Decision: plan.Decide(p.Observation), Obstacles: obstacles, Limited: limited, Reported: inspect.Reported(p.Object),
+		})
+		g.Expect(e.Verdict.Cause).To(BeEquivalentTo(v.Cause), e.Text())
+		g.Expect(e.State == explain.Blocked).To(Equal(needed), e.Text())
+		g.Expect(e.State == explain.Settled).To(Equal(settled), e.Text())
+	}
+
+	row := fleet.ClusterOf(p.Object) // the line of status, and the row of the page
+	g.Expect(row.NeedsOperator).To(Equal(needed), "status shows %s", row.State)
+	g.Expect(row.State == fleet.Ready).To(Equal(settled), "status shows %s", row.State)
+	g.Expect(row.Verdict.State).To(Equal(v.State))
+
+	g.Expect(len(r.Verdict.Rules) > 0).To(Equal(needed), "the series of drover_needs_operator")
+	for _, w := range r.Status.Waits {
+		g.Expect(w.Cause).NotTo(BeEmpty())
+		if w.NeedsOperator {
+			g.Expect(r.Verdict.Rules).To(ContainElement(w.Rule))
+		}
+	}
+	stalled := needed && !v.StallsAt.IsZero() && !v.StallsAt.After(p.Now)
+	g.Expect(conditions.IsTrue(p.Object, controlplanev1.StalledCondition)).To(Equal(stalled), "Stalled")
+	if !needed {
+		g.Expect(conditions.IsFalse(p.Object, controlplanev1.ReconcilingCondition)).To(Equal(settled), "Reconciling")
+	}
+}

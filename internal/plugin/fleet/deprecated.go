@@ -1,0 +1,60 @@
+package fleet
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+	"sigs.k8s.io/cluster-api/util/conditions"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+)
+
+// This file reads a status without a verdict, which CAPRKE2 or an earlier release of Drover has written.
+
+// formerNeedsOperator reports whether a State needs an operator.
+func (r reader) formerNeedsOperator(s State) bool {
+	return slices.Contains([]State{Unavailable, Unreachable, Blocked, Unhealthy, Unknown, Held}, s) || r.formerWaitNeedsOperator(r.formerFirstWait())
+}
+
+func (r reader) formerBlocked() reading {
+	v := r.wait(Blocked)
+	needed := r.formerWaitNeedsOperator(r.formerFirstWait())
+	switch {
+	case needed && !isHold(r.formerFirstWait()):
+	case conditions.IsTrue(r.cp, controlplanev1.StalledCondition):
+		if v = r.unhealthy(); len(r.cp.Status.Waits) > 0 || v.state == "" {
+			v = problem(Blocked, conditions.Get(r.cp, controlplanev1.StalledCondition))
+		}
+	case needed:
+		return cmp.Or(r.unhealthy(), r.wait(Held))
+	default:
+		return reading{}
+	}
+	return v
+}
+
+// isHold reports whether an operator has asked for a wait, with an annotation.
+func isHold(w controlplanev1.Wait) bool {
+	return slices.ContainsFunc(w.Blockers, func(b controlplanev1.Blocker) bool {
+		return strings.Contains(b.Unblock, controlplanev1.HoldRolloutAnnotation) || strings.Contains(b.Unblock, clusterv1.PausedAnnotation)
+	})
+}
+
+// formerFirstWait returns the first wait that needs an operator, or else the first wait. A hold hides no other such wait.
+func (r reader) formerFirstWait() controlplanev1.Wait {
+	waits := r.cp.Status.Waits
+	if len(waits) == 0 {
+		return controlplanev1.Wait{}
+	}
+	if i := slices.IndexFunc(waits, func(w controlplanev1.Wait) bool { return r.formerWaitNeedsOperator(w) && !isHold(w) }); i >= 0 {
+		return waits[i]
+	}
+	return waits[max(0, slices.IndexFunc(waits, r.formerWaitNeedsOperator))]
+}
+
+// formerWaitNeedsOperator reports whether a wait needs an operator. A wait without blockers is a failed action.
+func (r reader) formerWaitNeedsOperator(w controlplanev1.Wait) bool {
+	return w.NeedsOperator || (w.Rule != "" && len(w.Blockers) == 0 && r.now.Sub(w.Since.Time) >= patience)
+}

@@ -1,0 +1,129 @@
+package verdict
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/plan"
+	"github.com/drover-project/drover/internal/quorum"
+)
+
+// unmatchedPatience is the time in which Drover or RKE2 removes an etcd member without a server.
+const unmatchedPatience = plan.UnmatchedGrace + model.FailureAfter
+
+// newConcern returns a concern that no rule waits for.
+func newConcern(cause model.WaitCause, rule, message string, remedies ...model.WaitRemedy) concern {
+	return concern{subject: string(cause), cause: cause, wait: &model.Wait{Rule: rule, Message: message, Cause: cause, Remedies: remedies}}
+}
+
+// shouldServe reports whether the workload cluster is expected to work now.
+func (j *judge) shouldServe() bool {
+	switch s := j.s; {
+	case !s.ControlPlane.Initialized, s.ControlPlane.Deleting, s.Cluster.Deleting, s.Restore != nil:
+		return false
+	case len(s.Machines) == 1, s.Rotation.Active() && s.Rotation.OutageAccepted:
+		return !slices.ContainsFunc(s.Machines, func(m model.Machine) bool {
+			return m.MayBeDownForRestart() && m.Change.State == model.ChangeRunning
+		})
+	default:
+		return true
+	}
+}
+
+func (j *judge) lostContact() bool { return j.shouldServe() && !j.s.WorkloadObserved() }
+
+func (j *judge) ofContact() []concern {
+	if !j.lostContact() {
+		return nil
+	}
+	c := newConcern(model.CauseUnreachable, plan.RequireHealthyControlPlane, "the workload cluster is unreachable", model.RemedyReconnect)
+	if len(j.Decision.Waits) > 0 {
+		c.wait.Rule = j.Decision.Waits[0].Rule
+	}
+	return []concern{j.forContact(c)}
+}
+
+func (j *judge) forContact(c concern) concern {
+	c.patience = model.FailureAfter
+	c.proven = c.proven || (j.shouldServe() && quorum.StateOf(*j.s).Lost)
+	if j.lostContact() {
+		c.began = j.LastContact
+	}
+	return c
+}
+
+// ofEtcd returns why etcd accepts no writes.
+func (j *judge) ofEtcd() []concern {
+	if !j.shouldServe() || len(j.s.Machines) == 0 {
+		return nil
+	}
+	var c concern
+	switch q, alarms := quorum.StateOf(*j.s), quorum.Alarms(*j.s); {
+	case q.Lost:
+		c = newConcern(model.CauseQuorumLost, plan.KeepQuorum, quorum.LostMessage+": "+q.Why, model.RemedyRepairServer, model.RemedyRestore)
+	case len(alarms) > 0:
+		c = newConcern(model.CauseAlarm, plan.RequireHealthyControlPlane, "etcd has the alarm "+strings.Join(alarms, ", "), model.RemedyRepairServer)
+	default:
+		return nil
+	}
+	c.proven = true
+	return []concern{c}
+}
+
+// ofServers returns the unhealthy servers that nothing repairs. The planner waits for such a server only if the server
+// prevents a change.
+func (j *judge) ofServers() []concern {
+	if !j.shouldServe() || j.lostContact() {
+		return nil
+	}
+	unhealthy := func(message string) concern {
+		return newConcern(model.CauseUnhealthy, plan.RequireHealthyControlPlane, message, model.RemedyRepairServer)
+	}
+	var out []concern
+	for _, m := range j.s.Machines {
+		_, isReplaced := j.s.HasFailed(&m)
+		server := model.Blocker{Kind: "Machine", Name: m.Name}
+		switch {
+		case m.Deleting, m.NodeName == "", m.Restarting():
+		case j.isIdle() && j.s.IsUnhealthy(&m):
+			out = append(out, j.forServer(unhealthy(cmp.Or(j.Unready, "Machine "+m.Name+" is unhealthy")), server))
+		case j.s.Unreachable(&m) && !isReplaced:
+			out = append(out, j.forServer(unhealthy("Machine "+m.Name+" is unreachable"), server))
+		}
+	}
+	if len(out) > 0 || j.Unready == "" || !j.isIdle() {
+		return out
+	}
+	c := unhealthy(j.Unready)
+	c.neverStalls = true // no server is known to be unhealthy
+	c.patience = model.FailureAfter
+	if slices.ContainsFunc(j.s.Etcd.Members.Value, func(m model.Member) bool { return m.Machine == "" }) {
+		c.patience = unmatchedPatience
+	}
+	return []concern{c}
+}
+
+// forServer gives each unhealthy server one timer, whichever rule waits for its Machine or its member.
+func (j *judge) forServer(c concern, b model.Blocker) concern {
+	name := b.Name
+	c.patience = model.FailureAfter
+	for _, member := range j.s.Etcd.Members.Value {
+		switch {
+		case b.Kind != model.BlockerMember || member.Label() != b.Name:
+		case member.Machine == "":
+			c.patience = unmatchedPatience
+		default:
+			name = member.Machine
+		}
+	}
+	c.subject += "/" + name
+	m, found := j.s.MachineByName(name)
+	if found && j.s.Unreachable(&m) {
+		// After that limit, Drover replaces the server by itself.
+		c.patience += j.s.ControlPlane.Remediation.UnreachableLimit
+	}
+	c.proven = c.proven || max(m.UnhealthyFor, m.UnreachableFor) >= c.patience
+	return c
+}

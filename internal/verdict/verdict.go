@@ -1,0 +1,229 @@
+// Package verdict decides whether a control plane is settled, progresses, waits as planned or needs an operator.
+// Conditions, events, metrics and the kubectl plugin display the result. The planner never reads it.
+//
+// The package is pure. What Judge has to remember is part of its result, which the manager keeps in the status.
+package verdict
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/drover-project/drover/internal/model"
+)
+
+// State is the verdict in one word. The values are part of the API.
+type State string
+
+// The states.
+const (
+	// Settled means that the desired servers exist, and are healthy.
+	Settled State = "Settled"
+	// Progressing means that something is under way, or that a problem is new and may pass.
+	Progressing State = "Progressing"
+	// Waiting means that a rollout waits as planned, possibly for days.
+	Waiting State = "Waiting"
+	// NeedsOperator means that an operator or another controller has to act.
+	NeedsOperator State = "NeedsOperator"
+)
+
+// Verdict is what all views show.
+type Verdict struct {
+	State State `json:"state"`
+	// Cause, Rule and Message describe the most urgent problem, or else the first wait.
+	Cause   model.WaitCause `json:"cause,omitzero"`
+	Rule    string          `json:"rule,omitzero"`
+	Message string          `json:"message,omitzero"`
+	// Remedies and the following fields are set only for NeedsOperator.
+	Remedies []model.WaitRemedy `json:"remedies,omitzero"`
+	// Since is the begin of the problem, or the last progress.
+	Since time.Time `json:"since,omitzero"`
+	// StallsAt is when Helm, Flux and Argo CD get a failure, zero for never. Stalled is true from then on.
+	StallsAt time.Time `json:"stallsAt,omitzero"`
+	Stalled  bool      `json:"stalled,omitzero"`
+}
+
+// Record is a Verdict with what the next one needs.
+type Record struct {
+	Verdict
+	Timers    []Timer
+	NewServer NewServer
+}
+
+// Input is the input of Judge.
+type Input struct {
+	Observation model.Observation
+	Decision    model.Decision
+	// Failure is the error of the last action, empty for none.
+	Failure string
+	// Refused is true if the action was refused, because the objects changed after each observation.
+	Refused bool
+	// Unready is why the servers are not known to be healthy, empty if they are.
+	Unready string
+	// LastContact is when the workload cluster was last observed, zero if unknown.
+	LastContact time.Time
+	// Last is the previous Record. Last is empty after a change of the spec, which may correct the cause.
+	Last Record
+	// ResumedAt is the end of the last pause, zero for none. A Record from before does not count either.
+	ResumedAt time.Time
+}
+
+// Result is the result of Judge.
+type Result struct {
+	Record
+	// Waits are those of the Decision. NeedsOperator is also true for each wait that has lasted too long.
+	Waits []model.Wait
+	// FailureLasts is true if the Failure needs an operator.
+	FailureLasts bool
+	// Rules are all rules under which an operator is needed.
+	Rules []string
+	// Recheck is the time until the Result changes without any event, zero for never.
+	Recheck time.Duration
+}
+
+// Judge returns the verdict about an observation.
+func Judge(in Input) Result {
+	if slices.ContainsFunc(in.Last.Timers, func(t Timer) bool { return t.Since.Before(in.ResumedAt) }) {
+		in.Last = Record{}
+	}
+	// The status stores whole seconds.
+	j := &judge{Input: in, s: &in.Observation, now: in.Observation.Now.Truncate(time.Second)}
+	out := Result{Waits: slices.Clone(in.Decision.Waits)}
+	out.NewServer = j.followNewServer()
+	concerns := slices.Concat(j.ofEtcd(), j.ofNewServers(out.NewServer), j.ofAction(), j.ofWaits(out.Waits), j.ofRestarts(), j.ofServers(), j.ofContact())
+	out.Timers = j.timers(concerns)
+
+	var problems []Verdict
+	for _, c := range concerns {
+		t, timed := timerOf(out.Timers, c.subject)
+		if !timed {
+			continue
+		}
+		if t.ExpiredAt.IsZero() {
+			out.recheckAfter(t.Since.Add(c.patience).Sub(j.now))
+			continue
+		}
+		problems = append(problems, j.problem(c, t))
+		c.wait.NeedsOperator = true
+		out.FailureLasts = out.FailureLasts || c.subject == actionSubject
+		out.addRule(c.wait.Rule)
+	}
+
+	switch {
+	case len(problems) > 0:
+		out.Verdict = mostUrgent(problems)
+	case j.lastVerdictHolds():
+		out.Verdict = in.Last.Verdict
+		out.addRule(out.Rule)
+	default:
+		out.Verdict = j.withoutProblem(concerns)
+	}
+	if !out.StallsAt.IsZero() {
+		if in.Last.Stalled { // one problem after the other is no recovery
+			out.StallsAt = cmp.Or(in.Last.StallsAt, j.now)
+		}
+		out.Stalled = in.Last.Stalled || !j.now.Before(out.StallsAt)
+		out.recheckAfter(out.StallsAt.Sub(j.now))
+	}
+	return out
+}
+
+type judge struct {
+	Input
+	s   *model.Observation
+	now time.Time
+}
+
+func (r *Result) recheckAfter(d time.Duration) {
+	if d > 0 {
+		r.Recheck = min(cmp.Or(r.Recheck, d), d)
+	}
+}
+
+func (r *Result) addRule(name string) {
+	if name != "" && !slices.Contains(r.Rules, name) {
+		r.Rules = append(r.Rules, name)
+	}
+}
+
+// problem returns the verdict about a concern whose timer has expired.
+func (j *judge) problem(c concern, t Timer) Verdict {
+	v := Verdict{State: NeedsOperator, Cause: t.Cause, Rule: c.wait.Rule, Message: c.wait.Message, Remedies: c.wait.Remedies, Since: t.Since}
+	sameProblem := j.Last.Cause == v.Cause && j.Last.Rule == v.Rule
+	if c.cause == model.CauseWork && v.Cause == model.CauseFailing && sameProblem {
+		// A retry does not know why the attempt before has failed.
+		v.Message = j.Last.Message
+		v.Remedies = j.Last.Remedies
+	}
+	if len(v.Remedies) == 0 {
+		v.Remedies = []model.WaitRemedy{model.RemedyCorrectBlocker}
+	}
+	if grace, stalls := graces[t.Cause]; stalls && !c.neverStalls {
+		v.StallsAt = t.ExpiredAt.Add(cmp.Or(c.grace, grace))
+	}
+	return v
+}
+
+// mostUrgent returns a fault of etcd, or else the problem that stalls first. A hold hides no other problem.
+func mostUrgent(problems []Verdict) Verdict {
+	rank := func(v Verdict) int {
+		switch {
+		case v.Cause == model.CauseQuorumLost, v.Cause == model.CauseAlarm:
+			return 0
+		case !v.StallsAt.IsZero():
+			return 1
+		case v.Cause != model.CauseHold:
+			return 2
+		default:
+			return 3
+		}
+	}
+	return slices.MinFunc(problems, func(a, b Verdict) int {
+		return cmp.Or(cmp.Compare(rank(a), rank(b)), a.StallsAt.Compare(b.StallsAt))
+	})
+}
+
+// lastVerdictHolds reports whether the observation says nothing new: the cluster is unreachable for a moment, or a
+// retry is about to begin.
+func (j *judge) lastVerdictHolds() bool {
+	switch j.Last.State {
+	case Settled:
+		return j.lostContact() && j.matchesSpec() && j.s.Rotation == nil
+	case NeedsOperator:
+		retries := j.Decision.Action != nil && j.Decision.Rule == j.Last.Rule && j.Last.Cause == model.CauseFailing
+		return retries || j.lostContact()
+	default:
+		return false
+	}
+}
+
+func (j *judge) withoutProblem(concerns []concern) Verdict {
+	v := Verdict{State: Progressing}
+	if len(concerns) > 0 {
+		w := concerns[0].wait
+		v = Verdict{State: Progressing, Cause: w.Cause, Rule: w.Rule, Message: w.Message}
+	}
+	switch {
+	case j.Decision.Settled() && len(concerns) == 0:
+		v.State = Settled
+	case j.Decision.Action == nil && isPlanned(v.Cause):
+		v.State = Waiting
+	}
+	return v
+}
+
+func isPlanned(c model.WaitCause) bool {
+	return c == model.CauseWindow || c == model.CauseQueue || c == model.CauseTopology
+}
+
+// isIdle reports whether Drover changes no server now, and is not about to.
+func (j *judge) isIdle() bool {
+	works := func(w model.Wait) bool { return !isPlanned(w.Cause) && w.Cause != model.CauseHold }
+	return j.Decision.Action == nil && !slices.ContainsFunc(j.Decision.Waits, works)
+}
+
+// matchesSpec reports whether the desired servers exist, and no others.
+func (j *judge) matchesSpec() bool {
+	differs := func(m model.Machine) bool { return m.Deleting || !m.UpToDate() }
+	return len(j.s.Machines) == j.s.ControlPlane.Replicas && !slices.ContainsFunc(j.s.Machines, differs)
+}

@@ -1,0 +1,188 @@
+package verdict_test
+
+import (
+	"fmt"
+	"os"
+	"regexp"
+	"testing"
+	"time"
+
+	. "github.com/onsi/gomega"
+	"sigs.k8s.io/cluster-api/util/conditions"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/controlplane/report/reporttest"
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/plan"
+)
+
+// plane is a rollout of three servers. Each verdict goes through the status, as in the manager.
+type plane struct {
+	*reporttest.Plane
+	t *testing.T
+}
+
+func rollout(t *testing.T) plane {
+	p := plane{reporttest.Healthy(time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC), "shop", "prod", "cp-a", "cp-b", "cp-c"), t}
+	p.Outdate(3)
+	return p
+}
+
+const progressing = "Progressing"
+
+// expect checks the verdict after a while: the state, or the cause that needs an operator and the reason of a true Stalled.
+func (p plane) expect(after time.Duration, want string) {
+	p.t.Helper()
+	v := p.After(after).Status.Verdict
+	got := string(v.State)
+	if v.State == controlplanev1.VerdictNeedsOperator {
+		got = string(v.Cause)
+	}
+	if conditions.IsTrue(p.Object, controlplanev1.StalledCondition) {
+		got += "/" + conditions.GetReason(p.Object, controlplanev1.StalledCondition)
+	}
+	if got != want {
+		p.t.Fatalf("the verdict is %s, want %s: %+v\n%+v", got, want, v, plan.Decide(p.Observation))
+	}
+}
+
+// change prepares a change in place, and brings the first server to a step.
+func (p plane) change(step model.ChangeStep, state model.ChangeState) *model.Machine {
+	p.ControlPlane.InPlace = model.InPlaceRequire
+	for i := range p.Machines {
+		p.Machines[i].Change = &model.Change{Step: model.StepPrepare, State: model.ChangeSucceeded, Desired: true}
+	}
+	p.Machines[0].Change = &model.Change{Step: step, State: state, Desired: true, NeedsDrain: true}
+	return &p.Machines[0]
+}
+
+func (p plane) powerOff(i int) {
+	p.Machines[i].Node.Value.Ready = model.ConditionUnknown
+	p.Etcd.Members.Value[i].Answers = model.Unknown[bool]("no route", p.Now)
+}
+
+func (p plane) setSpecBack() {
+	p.Object.Generation++
+	for i := range p.Machines {
+		p.Machines[i].Outdated = nil
+		p.Machines[i].Change = nil
+	}
+}
+
+func TestOnlyADrainWithoutProgressNeedsAnOperator(t *testing.T) {
+	for name, begin := range map[string]func(plane) *model.Machine{
+		"before a removal": func(p plane) *model.Machine { return p.Replace("cp-d", model.PhaseDraining) },
+		"volumes":          func(p plane) *model.Machine { return p.Replace("cp-d", model.PhaseWaitingForVolumes) },
+		"before a restart": func(p plane) *model.Machine { return p.change(model.StepDrain, model.ChangeRunning) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := rollout(t)
+			m := begin(p)
+			p.expect(time.Minute, progressing)
+			for left := 20; left >= 5; left-- {
+				m.Remaining = &left
+				p.expect(3*time.Minute, progressing)
+			}
+			// Neither a pod that comes and goes, nor a failed read, nor another text is progress.
+			for i, left := range []*int{new(6), nil, new(5)} {
+				m.Remaining = left
+				m.Detail = fmt.Sprint("attempt ", i)
+				p.expect(30*time.Second, progressing)
+			}
+			NewWithT(t).Expect(p.Report().Verdict.Recheck).To(Equal(30 * time.Second))
+			p.expect(30*time.Second, "Drain/OperatorNeeded")
+			m.Remaining = new(4)
+			p.expect(0, progressing)
+		})
+	}
+}
+
+func TestTheNextPhaseIsProgress(t *testing.T) {
+	p := rollout(t)
+	m := p.Replace("cp-d", model.PhaseDeletingInfra)
+	p.expect(5*time.Minute-time.Second, progressing)
+	p.expect(time.Second, "HostDeletion")
+	m.Phase = "InternalError"
+	p.expect(5*time.Minute, "HostDeletion")
+	m.Phase = model.PhaseDeletingInfra
+	p.expect(5*time.Minute, "HostDeletion/OperatorNeeded")
+	m.Phase = model.PhaseDeletingNode
+	p.expect(0, progressing)
+}
+
+func TestDeletionOfACluster(t *testing.T) {
+	p := rollout(t)
+	p.Cluster.Deleting = true
+	for _, p.Cluster.Workers = range []int{3, 2, 1} {
+		p.expect(4*time.Minute, progressing)
+	}
+	p.expect(time.Minute, "HostDeletion")
+	p.Cluster.Workers = 0
+	p.ControlPlane.Deleting = true
+	for i, m := range p.Machines {
+		p.Machines[i] = model.Machine{Name: m.Name, Deleting: true, Phase: model.PhaseDraining}
+	}
+	p.Disconnect()
+	p.expect(4*time.Minute, progressing)
+	p.Machines = p.Machines[:2]
+	p.expect(4*time.Minute, progressing)
+	p.expect(time.Minute, "HostDeletion")
+}
+
+func TestAServerFailsWhileAnotherLeaves(t *testing.T) {
+	for _, phase := range []model.Phase{model.PhaseDraining, model.PhaseWaitingForPreTerm} {
+		p := rollout(t)
+		p.Replace("cp-d", phase)
+		healthy := p.Etcd.Members.Value[1]
+		p.powerOff(1)
+		p.expect(model.FailureAfter-time.Second, progressing)
+		p.expect(time.Second, "Unhealthy")
+		p.Machines[1].Node.Value.Ready = model.ConditionTrue
+		p.Etcd.Members.Value[1] = healthy
+		p.expect(0, progressing)
+	}
+}
+
+func TestAServerThatDroverWillReplaceNeedsNoOperator(t *testing.T) {
+	p := rollout(t)
+	p.setSpecBack()
+	p.ControlPlane.Remediation.UnreachableLimit = 30 * time.Minute
+	p.powerOff(1)
+	p.expect(29*time.Minute, progressing)
+	// No MachineHealthCheck has written a condition for this request.
+	p.Machines[1].Unhealthy = &model.RemediationRequest{ByDrover: true}
+	p.Failures = []string{"Failed to delete the Machine"}
+	p.expect(4*time.Minute, progressing)
+}
+
+func TestARestartOfTheManagerKeepsTheVerdict(t *testing.T) {
+	for want, fail := range map[string]func(plane){
+		"Drain/OperatorNeeded":   func(p plane) { p.Replace("cp-d", model.PhaseDraining) },
+		"Unhealthy/Unhealthy":    func(p plane) { p.Replace("cp-d", model.PhaseWaitingForPreTerm); p.powerOff(1) },
+		"Join/Unhealthy":         func(p plane) { p.Create("cp-d") },
+		"Overdue/OperatorNeeded": func(p plane) { p.change(model.StepSwitch, model.ChangeRunning).Change.Overdue = true },
+	} {
+		p := rollout(t)
+		fail(p)
+		p.After(5 * time.Minute)
+		p.expect(10*time.Minute, want)
+		p.RestartManager()
+		reconnect := p.Disconnect()
+		p.expect(10*time.Second, want)
+		reconnect()
+		p.expect(0, want)
+	}
+}
+
+func TestPageListsAllCausesAndRemedies(t *testing.T) {
+	g := NewWithT(t)
+	source, err := os.ReadFile("../model/wait.go")
+	g.Expect(err).NotTo(HaveOccurred())
+	page, err := os.ReadFile("../../docs/operate/verdict.md")
+	g.Expect(err).NotTo(HaveOccurred())
+	values := regexp.MustCompile(`Wait(?:Cause|Remedy) = "(\w+)"`).FindAllSubmatch(source, -1)
+	g.Expect(values).NotTo(BeEmpty())
+	for _, value := range values {
+		g.Expect(string(page)).To(ContainSubstring("`%s`", value[1]))
+	}
+}

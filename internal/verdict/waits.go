@@ -1,0 +1,113 @@
+package verdict
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/plan"
+)
+
+// ofWaits returns at least one concern for each wait.
+func (j *judge) ofWaits(waits []model.Wait) []concern {
+	var out []concern
+	for i := range waits {
+		w := &waits[i]
+		c := concern{subject: string(w.Cause), cause: w.Cause, wait: w, proven: w.NeedsOperator, neverStalls: j.onlyDelaysRequest(w)}
+		switch w.Cause {
+		case model.CauseUnhealthy:
+			for _, b := range w.Blockers {
+				out = append(out, j.forServer(c, b))
+			}
+			continue
+		case model.CauseJoin:
+			c = j.forJoin(c)
+		case model.CauseDrain, model.CauseHostDeletion:
+			c.subject = fmt.Sprintf("%s/%s/%s", w.Cause, w.Rule, firstBlocker(w).Name)
+			c.patience = plan.Of(w.Rule).Patience
+			c.left = j.left(w)
+		case model.CauseWork, model.CauseOverdue, model.CauseFailing, model.CauseFailed:
+			c.subject = taskOf(w)
+			c.patience = plan.Of(w.Rule).Patience
+		case model.CauseUnreachable:
+			c = j.forContact(c)
+		case model.CausePrerequisite:
+			c.proven = true
+		default: // the planner's word counts
+		}
+		out = append(out, c)
+	}
+	return out
+}
+
+func firstBlocker(w *model.Wait) model.Blocker {
+	if len(w.Blockers) == 0 {
+		return model.Blocker{}
+	}
+	return w.Blockers[0]
+}
+
+// taskOf returns a subject that is the same while a step runs, fails and runs again.
+func taskOf(w *model.Wait) string {
+	rule := w.Rule
+	if rule == plan.WaitForOverdueRestart { // a new manager does not know yet that the restart is overdue
+		rule = plan.WaitForRestart
+	}
+	return rule + "/" + firstBlocker(w).Name
+}
+
+// onlyDelaysRequest reports whether a wait is about an operation that has not started, and leaves the servers as the
+// spec wants them. Such an operation has conditions of its own.
+func (j *judge) onlyDelaysRequest(w *model.Wait) bool {
+	if r := j.s.Restore; r != nil {
+		return !r.Started && j.matchesSpec() && j.Unready == ""
+	}
+	r := j.s.Rotation
+	return r != nil && !r.Started && w.Rule == plan.StartRotationWhenSettled && w.Cause != model.CauseUnhealthy
+}
+
+// forJoin times each step of a join.
+func (j *judge) forJoin(c concern) concern {
+	m, _ := j.s.MachineByName(firstBlocker(c.wait).Name)
+	member, listed := j.s.MemberOf(m.Name)
+	c.subject += "/" + m.Name
+	c.patience = model.JoinTime
+	for _, done := range []bool{m.InfrastructureReady, listed, listed && member.Voter(), m.NodeName != ""} {
+		if !done {
+			c.left.Steps++
+		}
+	}
+	// Without an API server, the planner has no evidence against a first server.
+	if !j.s.WorkloadObserved() && m.SeenFor >= model.JoinTime {
+		c.proven = true
+	}
+	// Only a host that has given no sign yet may just boot slowly.
+	if listed || m.NodeName != "" || m.HostGone() {
+		c.cause = model.CauseOverdue
+	}
+	return c
+}
+
+// phases are the steps of a deletion, in order.
+var phases = []model.Phase{
+	model.PhaseDraining, model.PhaseWaitingForVolumes, model.PhaseWaitingForPreTerm,
+	model.PhaseDeletingInfra, model.PhaseDeletingBootstrap, model.PhaseDeletingNode, model.PhaseDeletionCompleted,
+}
+
+// left returns the work that the blockers of a drain or a deletion have left.
+func (j *judge) left(w *model.Wait) Left {
+	if firstBlocker(w).Kind == "Cluster" {
+		return Left{Steps: j.s.Cluster.Workers}
+	}
+	var out Left
+	objects := 0
+	for _, b := range w.Blockers {
+		m, _ := j.s.MachineByName(b.Name)
+		out.Steps += len(phases) - slices.Index(phases, m.Phase)
+		if m.Remaining != nil {
+			objects += *m.Remaining
+			out.Objects = &objects
+		}
+	}
+	return out
+}
