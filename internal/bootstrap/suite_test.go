@@ -7,6 +7,7 @@ import (
 
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/klog/v2"
+	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
 	"sigs.k8s.io/controller-runtime/pkg/log"
@@ -25,26 +26,12 @@ func TestMain(m *testing.M) {
 	os.Exit(apiserver.Main(m, apiserver.Options{
 		Kinds: []apiserver.Kinds{apiserver.Drover, apiserver.ClusterAPI},
 		CRDs:  []*apiextensionsv1.CustomResourceDefinition{apiserver.InfrastructureKind("infrastructure.cluster.x-k8s.io", "v1", "TestMachine")},
-	}, prepare))
+	}, apiserver.WithManager(prepare)))
 }
 
 // prepare runs the reconciler.
-func prepare(ctx context.Context, s *apiserver.Server) error {
-	scheme, err := apiserver.Scheme()
-	if err != nil {
-		return err
-	}
-	if api, err = s.Client(scheme); err != nil {
-		return err
-	}
-	manager, err := s.Manager(scheme)
-	if err != nil {
-		return err
-	}
-	underTest = &Reconciler{Client: manager.GetClient(), APIReader: manager.GetAPIReader()}
-	if err := underTest.SetupWithManager(ctx, manager, controller.Options{MaxConcurrentReconciles: 4}); err != nil {
-		return err
-	}
-	s.Go(manager.Start)
-	return nil
+func prepare(ctx context.Context, mgr ctrl.Manager, admin client.Client) error {
+	api = admin
+	underTest = &Reconciler{Client: mgr.GetClient(), APIReader: mgr.GetAPIReader()}
+	return underTest.SetupWithManager(ctx, mgr, controller.Options{MaxConcurrentReconciles: 4})
 }

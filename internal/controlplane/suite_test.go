@@ -11,6 +11,7 @@ import (
 	"github.com/go-logr/logr"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"sigs.k8s.io/cluster-api/controllers/clustercache"
+	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
 	"sigs.k8s.io/controller-runtime/pkg/log"
@@ -46,25 +47,15 @@ func TestMain(m *testing.M) {
 		CRDs: []*apiextensionsv1.CustomResourceDefinition{
 			apiserver.InfrastructureKind(infrastructure, "v1", "TestMachine"), apiserver.InfrastructureKind(infrastructure, "v1", "TestMachineTemplate"),
 		},
-	}, prepare))
+	}, apiserver.WithManager(prepare)))
 }
 
 // prepare runs the reconciler as the product does, with everything but the
 // workload clusters.
-func prepare(_ context.Context, s *apiserver.Server) error {
-	scheme, err := apiserver.Scheme()
-	if err != nil {
-		return err
-	}
-	if api, err = s.Client(scheme); err != nil {
-		return err
-	}
-	mgr, err := s.Manager(scheme)
-	if err != nil {
-		return err
-	}
+func prepare(_ context.Context, mgr ctrl.Manager, admin client.Client) error {
+	api = admin
 	connector := &connect.Connector{Secrets: mgr.GetClient(), Clusters: workload.New(unreachable{}), Members: etcd.NewPool(time.Now)}
-	recorder := eventseries.Recorder(mgr.GetEventRecorder("test"), scheme)
+	recorder := eventseries.Recorder(mgr.GetEventRecorder("test"), mgr.GetScheme())
 	queue, standing := oneAtATime(mgr.GetCache())
 	seen.observer = observe.New(observe.Options{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Standing: standing, Connector: connector})
 	seen.actor = act.New(act.Options{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Connector: connector, Places: queue, Recorder: recorder})
@@ -79,11 +70,7 @@ func prepare(_ context.Context, s *apiserver.Server) error {
 		Recorder: recorder,
 		Trace:    trace.NewWriter(decisions),
 	}
-	if err := underTest.SetupWithManager(mgr, nil, controller.Options{MaxConcurrentReconciles: 4}); err != nil {
-		return err
-	}
-	s.Go(mgr.Start)
-	return nil
+	return underTest.SetupWithManager(mgr, nil, controller.Options{MaxConcurrentReconciles: 4})
 }
 
 // unreachable has no connection, but may have had one.

@@ -21,6 +21,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/optimistic"
 	"github.com/drover-project/drover/internal/management/scope"
 )
 
@@ -235,7 +236,7 @@ func (r reconciler[T]) own(ctx context.Context, object T, cluster *clusterv1.Clu
 	if equality.Semantic.DeepEqual(object, owned) {
 		return object, nil
 	}
-	if err := r.Client.Patch(ctx, owned, client.MergeFromWithOptions(object, client.MergeFromWithOptimisticLock{})); err != nil {
+	if err := r.Client.Patch(ctx, owned, optimistic.From(object)); err != nil {
 		return object, fmt.Errorf("failed to set the owner: %w", err)
 	}
 	return owned, nil

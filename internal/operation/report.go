@@ -5,13 +5,14 @@ import (
 	"encoding/json"
 	"fmt"
 	"reflect"
-	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	capiconditions "sigs.k8s.io/cluster-api/util/conditions"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/drover-project/drover/internal/input/shorten"
 )
 
 // longestMessage is the maximum length of a condition's message in bytes. Messages quote
@@ -19,12 +20,7 @@ import (
 const longestMessage = 4096
 
 // Shorten returns a text that fits into the message of a condition.
-func Shorten(text string) string {
-	if len(text) > longestMessage {
-		text = text[:longestMessage-len("...")] + "..."
-	}
-	return strings.ToValidUTF8(text, "")
-}
+func Shorten(text string) string { return shorten.To(longestMessage, text) }
 
 // Report sets conditions and lets change, which may be nil, set the rest of the status. It
 // writes the status only if it changes, and updates object. An object that no longer exists

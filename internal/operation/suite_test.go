@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/go-logr/logr"
+	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
@@ -33,31 +34,17 @@ var (
 
 func TestMain(m *testing.M) {
 	log.SetLogger(logr.Discard())
-	os.Exit(apiserver.Main(m, apiserver.Options{Kinds: []apiserver.Kinds{apiserver.Drover, apiserver.ClusterAPI}, Arguments: apiserver.StrictOwners}, prepare))
+	os.Exit(apiserver.Main(m, apiserver.Options{Kinds: []apiserver.Kinds{apiserver.Drover, apiserver.ClusterAPI}, Arguments: apiserver.StrictOwners}, apiserver.WithControlPlaneManager(prepare)))
 }
 
 // prepare runs the controllers of all kinds.
-func prepare(ctx context.Context, s *apiserver.Server) error {
-	scheme, err := apiserver.Scheme()
-	if err != nil {
-		return err
-	}
-	if api, err = s.Client(scheme); err != nil {
-		return err
-	}
-	mgr, err := s.ControlPlaneManager(ctx, scheme)
-	if err != nil {
-		return err
-	}
+func prepare(_ context.Context, mgr ctrl.Manager, admin client.Client) error {
+	api = admin
 	cached, live.Reader = mgr.GetClient(), mgr.GetAPIReader()
 	lifecycle, buckets := operation.Lifecycle{Client: mgr.GetClient(), Live: live, WatchFilter: filter}, storage.Storage{Reader: api}
 	snapshots := &snapshot.Reconciler{Lifecycle: lifecycle, Storage: buckets}
 	restores := &restore.Reconciler{Lifecycle: lifecycle, Verifier: &restore.Verifier{Live: api, Storage: buckets}}
-	if err := errors.Join(snapshots.SetupWithManager(mgr), restores.SetupWithManager(mgr)); err != nil {
-		return err
-	}
-	s.Go(mgr.Start)
-	return nil
+	return errors.Join(snapshots.SetupWithManager(mgr), restores.SetupWithManager(mgr))
 }
 
 // counting counts the reads of each object. Each reconcile begins with one.

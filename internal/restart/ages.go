@@ -4,17 +4,15 @@ import (
 	"maps"
 	"sync"
 	"time"
+
+	"github.com/drover-project/drover/internal/model"
 )
 
-// ages measures how long states have lasted, by Drover's own clock. After a restart of Drover all ages begin with
-// zero, which only delays decisions.
+// ages are the durations of the states of all changes.
 type ages struct {
 	mu   sync.Mutex
-	seen map[string]span
+	seen model.Sightings
 }
-
-// span is the first and the last time that a state was seen.
-type span struct{ first, last time.Time }
 
 // keepAges is how long a state is remembered that is no longer seen.
 const keepAges = time.Hour
@@ -22,16 +20,13 @@ const keepAges = time.Hour
 func (a *ages) of(state string, now time.Time) time.Duration {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	s, known := a.seen[state]
-	if !known {
-		if a.seen == nil {
-			a.seen = map[string]span{}
-		}
-		maps.DeleteFunc(a.seen, func(_ string, old span) bool { return now.Sub(old.last) > keepAges })
-		s.first = now
+	if a.seen == nil {
+		a.seen = model.Sightings{}
 	}
-	a.seen[state] = span{s.first, now}
-	return now.Sub(s.first)
+	if _, known := a.seen[state]; !known {
+		maps.DeleteFunc(a.seen, func(_ string, old model.Sighting) bool { return now.Sub(old.Last) > keepAges })
+	}
+	return a.seen.See(state, now)
 }
 
 func (a *ages) forget(state string) {

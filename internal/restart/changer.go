@@ -20,6 +20,7 @@ import (
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/bootstrap/bootstrapdata"
 	"github.com/drover-project/drover/internal/management/desired"
+	"github.com/drover-project/drover/internal/management/optimistic"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/render/hostchange"
@@ -210,7 +211,7 @@ func (c *Changer) patchMachine(ctx context.Context, s *Subject, change func(*clu
 	if change(updated); equality.Semantic.DeepEqual(updated, s.Machine) {
 		return nil
 	}
-	if err := c.Client.Patch(ctx, updated, client.MergeFromWithOptions(s.Machine, client.MergeFromWithOptimisticLock{})); err != nil {
+	if err := c.Client.Patch(ctx, updated, optimistic.From(s.Machine)); err != nil {
 		return fmt.Errorf("failed to patch Machine %s: %w", updated.Name, err)
 	}
 	s.Machine = updated

@@ -10,10 +10,10 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	ctrl "sigs.k8s.io/controller-runtime"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/desired"
+	"github.com/drover-project/drover/internal/management/optimistic"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/workload/nodetask"
 )
@@ -111,7 +111,7 @@ func (c *Changer) apply(ctx context.Context, s *Subject, r Record) (func(*cluste
 	if s.Config != nil {
 		updated := s.Config.DeepCopy()
 		updated.Spec = to.Config
-		if err := c.Client.Patch(ctx, updated, client.MergeFromWithOptions(s.Config, client.MergeFromWithOptimisticLock{})); err != nil {
+		if err := c.Client.Patch(ctx, updated, optimistic.From(s.Config)); err != nil {
 			return nil, fmt.Errorf("failed to patch RKE2Config %s: %w", updated.Name, err)
 		}
 		s.Config = updated

@@ -14,6 +14,7 @@ import (
 	"github.com/go-logr/logr"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/client-go/rest"
+	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
 	"sigs.k8s.io/controller-runtime/pkg/log"
@@ -56,23 +57,13 @@ func TestMain(m *testing.M) {
 		CRDs: []*apiextensionsv1.CustomResourceDefinition{
 			apiserver.InfrastructureKind(clustertest.InfraGroup, "v1beta2", "LabMachine"), apiserver.InfrastructureKind(clustertest.InfraGroup, "v1beta2", "LabMachineTemplate"),
 		},
-	}, prepare))
+	}, apiserver.WithControlPlaneManager(prepare)))
 }
 
 // prepare runs the controllers of restores, rotations and control planes. No API server of a workload
 // cluster responds.
-func prepare(ctx context.Context, s *apiserver.Server) error {
-	scheme, err := apiserver.Scheme()
-	if err != nil {
-		return err
-	}
-	if api, err = s.Client(scheme); err != nil {
-		return err
-	}
-	mgr, err := s.ControlPlaneManager(ctx, scheme)
-	if err != nil {
-		return err
-	}
+func prepare(_ context.Context, mgr ctrl.Manager, admin client.Client) error {
+	api = admin
 	cached, live := mgr.GetClient(), mgr.GetAPIReader()
 	connector := &connect.Connector{Secrets: cached, Clusters: workload.New(clustertest.Unreachable{}), Members: etcd.NewPool(time.Now), Routes: []etcd.Route{{
 		Path: model.ClientPort, Dial: func(ctx context.Context, node string) (net.Conn, error) {
@@ -82,7 +73,7 @@ func prepare(ctx context.Context, s *apiserver.Server) error {
 			return nil, etcd.ErrNoRoute
 		},
 	}}}
-	buckets, recorder := storage.Storage{Reader: live}, eventseries.Recorder(mgr.GetEventRecorder("test"), scheme)
+	buckets, recorder := storage.Storage{Reader: live}, eventseries.Recorder(mgr.GetEventRecorder("test"), mgr.GetScheme())
 	seen := observer{options: observe.Options{
 		Client: cached, Live: live, Connector: connector, Storage: &buckets, AskSurvivors: true, DryRuns: cached, DryRunRestore: act.NewDryRun(cached, live, bootstrapdata.Settings{}).Restore,
 		Dial: func(context.Context, string, string) (net.Conn, error) { return nil, errors.New("no network") },
@@ -99,11 +90,7 @@ func prepare(ctx context.Context, s *apiserver.Server) error {
 		Verifier:  &restore.Verifier{Live: live, Storage: buckets, Members: connector}, Observe: seen.Observe,
 	}
 	rotations := &rotation.Reconciler{Lifecycle: restores.Lifecycle}
-	if err := errors.Join(servers.SetupWithManager(mgr, nil, controller.Options{MaxConcurrentReconciles: 4}), restores.SetupWithManager(mgr), rotations.SetupWithManager(mgr)); err != nil {
-		return err
-	}
-	s.Go(mgr.Start)
-	return nil
+	return errors.Join(servers.SetupWithManager(mgr, nil, controller.Options{MaxConcurrentReconciles: 4}), restores.SetupWithManager(mgr), rotations.SetupWithManager(mgr))
 }
 
 // actor is the real one, and accepts that the made-up workers can't be reached.

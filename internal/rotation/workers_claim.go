@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/optimistic"
 	"github.com/drover-project/drover/internal/management/scope"
 	engine "github.com/drover-project/drover/internal/plan/worker"
 	"github.com/drover-project/drover/internal/restart"
@@ -46,7 +47,7 @@ func (w *Workers) annotate(ctx context.Context, m *clusterv1.Machine, change fun
 	if change(&updated.ObjectMeta); maps.Equal(updated.Annotations, m.Annotations) {
 		return nil
 	}
-	if err := w.Changer.Client.Patch(ctx, updated, client.MergeFromWithOptions(m, client.MergeFromWithOptimisticLock{})); err != nil {
+	if err := w.Changer.Client.Patch(ctx, updated, optimistic.From(m)); err != nil {
 		return fmt.Errorf("failed to patch Machine %s: %w", m.Name, err)
 	}
 	*m = *updated

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -100,8 +99,7 @@ func (w *Workers) Follow(ctx context.Context, s *scope.Scope, r *record.Rotation
 }
 
 func (v *visit) warn(reason, action, note string) {
-	const maxNote = 1024
-	v.Recorder.Eventf(v.s.ControlPlane, nil, corev1.EventTypeWarning, reason, action, "%s", strings.ToValidUTF8(note[:min(len(note), maxNote)], ""))
+	v.Recorder.Eventf(v.s.ControlPlane, nil, corev1.EventTypeWarning, reason, action, "%s", note)
 }
 
 func (t *workerRestart) drive(ctx context.Context) error {

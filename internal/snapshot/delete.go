@@ -15,6 +15,7 @@ import (
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/input/filename"
 	"github.com/drover-project/drover/internal/management/desired"
+	"github.com/drover-project/drover/internal/management/optimistic"
 	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/operation"
 	"github.com/drover-project/drover/internal/snapshot/bucket"
@@ -145,7 +146,7 @@ func (r *Reconciler) setFinalizer(ctx context.Context, s *controlplanev1.RKE2Sna
 	if !change(s, controlplanev1.RKE2SnapshotFinalizer) {
 		return nil
 	}
-	err := r.Client.Patch(ctx, s, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}))
+	err := r.Client.Patch(ctx, s, optimistic.From(before))
 	if err != nil && (wanted || client.IgnoreNotFound(err) != nil) {
 		return fmt.Errorf("failed to update the finalizer: %w", err)
 	}

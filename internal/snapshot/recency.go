@@ -14,6 +14,7 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/input/filename"
+	"github.com/drover-project/drover/internal/management/optimistic"
 	"github.com/drover-project/drover/internal/operation"
 	"github.com/drover-project/drover/internal/snapshot/bucket"
 )
@@ -98,7 +99,7 @@ func (r *Reconciler) publish(ctx context.Context, cp *controlplanev1.RKE2Control
 			equality.Semantic.DeepEqual(conditions.Get(before, recent), conditions.Get(updated, recent)) {
 			return nil
 		}
-		return r.Client.Status().Patch(ctx, updated, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}))
+		return r.Client.Status().Patch(ctx, updated, optimistic.From(before))
 	})
 	if client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("failed to update the status of the control plane: %w", err)

@@ -19,6 +19,7 @@ import (
 	"k8s.io/utils/ptr"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/cluster-api/util/conditions"
+	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
@@ -46,21 +47,11 @@ var (
 
 func TestMain(m *testing.M) {
 	log.SetLogger(logr.Discard())
-	os.Exit(apiserver.Main(m, apiserver.Options{Kinds: []apiserver.Kinds{apiserver.Drover, apiserver.ClusterAPI}, Arguments: apiserver.StrictOwners}, prepare))
+	os.Exit(apiserver.Main(m, apiserver.Options{Kinds: []apiserver.Kinds{apiserver.Drover, apiserver.ClusterAPI}, Arguments: apiserver.StrictOwners}, apiserver.WithControlPlaneManager(prepare)))
 }
 
-func prepare(ctx context.Context, s *apiserver.Server) error {
-	scheme, err := apiserver.Scheme()
-	if err != nil {
-		return err
-	}
-	if api, err = s.Client(scheme); err != nil {
-		return err
-	}
-	mgr, err := s.ControlPlaneManager(ctx, scheme)
-	if err != nil {
-		return err
-	}
+func prepare(_ context.Context, mgr ctrl.Manager, admin client.Client) error {
+	api = admin
 	r := &Reconciler{
 		Lifecycle: operation.Lifecycle{Client: mgr.GetClient(), Live: surroundings{mgr.GetAPIReader()}},
 		Storage:   storage.Storage{Reader: mgr.GetAPIReader()}, Members: surroundings{}, RetryAfter: time.Second,
@@ -79,11 +70,7 @@ func prepare(ctx context.Context, s *apiserver.Server) error {
 		}
 		return from, err
 	}
-	if err := r.SetupWithManager(mgr); err != nil {
-		return err
-	}
-	s.Go(mgr.Start)
-	return nil
+	return r.SetupWithManager(mgr)
 }
 
 // surroundings connects the controllers to the fixture of each namespace.

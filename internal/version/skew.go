@@ -17,17 +17,3 @@ func SkipsMinor(from, to Version) bool {
 	}
 	return to.Minor > from.Minor+1
 }
-
-// MaxAgentSkew is the maximum number of minor versions that an agent may be older than the servers (version skew policy
-// of Kubernetes for the kubelet since 1.28).
-const MaxAgentSkew = 3
-
-// AgentAllowed reports whether an agent may join the servers: its minor version must not be newer, and at most
-// MaxAgentSkew minor versions older.
-func AgentAllowed(agent, servers Version) bool {
-	if agent.Major != servers.Major {
-		return false
-	}
-	older := servers.Minor - agent.Minor
-	return older >= 0 && older <= MaxAgentSkew
-}

@@ -146,23 +146,6 @@ func TestSteps(t *testing.T) {
 	}
 }
 
-func TestAgentAllowed(t *testing.T) {
-	for _, c := range []struct {
-		agent, servers string
-		want           bool
-	}{
-		{"v1.36.3+rke2r1", "v1.36.0+rke2r1", true},
-		{"v1.33.3+rke2r1", "v1.36.0+rke2r1", true},
-		{"v1.32.3+rke2r1", "v1.36.0+rke2r1", false},
-		{"v1.37.0+rke2r1", "v1.36.0+rke2r1", false},
-		{"v2.36.0+rke2r1", "v1.36.0+rke2r1", false},
-	} {
-		if got := AgentAllowed(must(t, c.agent), must(t, c.servers)); got != c.want {
-			t.Errorf("AgentAllowed(%s, %s) = %v", c.agent, c.servers, got)
-		}
-	}
-}
-
 func TestEtcdIn(t *testing.T) {
 	for in, want := range map[string]string{
 		"v1.30.14+rke2r1":    "unknown",

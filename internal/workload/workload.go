@@ -13,6 +13,8 @@ import (
 	"k8s.io/apimachinery/pkg/selection"
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/drover-project/drover/internal/management/optimistic"
 )
 
 // Labels that RKE2 sets on Nodes. Only the keys are relevant, because the values
@@ -205,8 +207,7 @@ func (c *Cluster) PatchNode(ctx context.Context, node *corev1.Node, change func(
 	if maps.Equal(updated.Labels, node.Labels) && maps.Equal(updated.Annotations, node.Annotations) && updated.Spec.Unschedulable == node.Spec.Unschedulable {
 		return nil
 	}
-	patch := client.MergeFromWithOptions(node, client.MergeFromWithOptimisticLock{})
-	if err := c.client.Patch(ctx, updated, patch); err != nil {
+	if err := c.client.Patch(ctx, updated, optimistic.From(node)); err != nil {
 		return fmt.Errorf("failed to patch Node %s: %w", node.Name, err)
 	}
 	return nil

@@ -18,7 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 )
 
-// ControlPlaneUser is the user of ControlPlaneManager.
+// ControlPlaneUser is the user of WithControlPlaneManager.
 const ControlPlaneUser = "control-plane-manager"
 
 // StrictOwners is a value for Options.Arguments. It turns on an admission plugin that OpenShift has by default.
@@ -26,8 +26,8 @@ func StrictOwners(a *envtest.Arguments) {
 	a.Append("enable-admission-plugins", "OwnerReferencesPermissionEnforcement")
 }
 
-// ControlPlaneManager is Manager with only the permissions of the shipped control-plane manager.
-func (s *Server) ControlPlaneManager(ctx context.Context, scheme *runtime.Scheme) (ctrl.Manager, error) {
+// controlPlaneManager is Manager with only the permissions of the shipped control-plane manager.
+func (s *Server) controlPlaneManager(ctx context.Context, scheme *runtime.Scheme) (ctrl.Manager, error) {
 	rules, err := controlPlaneRules(ctx)
 	if err != nil {
 		return nil, err
@@ -47,7 +47,7 @@ func (s *Server) ControlPlaneManager(ctx context.Context, scheme *runtime.Scheme
 	}
 	limited := rest.CopyConfig(s.Config)
 	limited.Impersonate.UserName = ControlPlaneUser
-	return newManager(limited, scheme)
+	return s.newManager(limited, scheme)
 }
 
 // controlPlaneRules returns the rules of all ClusterRoles of the control-plane manager.

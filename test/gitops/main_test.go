@@ -9,14 +9,12 @@ import (
 	"time"
 
 	"github.com/go-logr/logr"
-	corev1 "k8s.io/api/core/v1"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/cluster-api/controllers/clustercache"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
-	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
 	bootstrapv1beta1 "github.com/drover-project/drover/api/bootstrap/v1beta1"
 	controlplanev1beta1 "github.com/drover-project/drover/api/controlplane/v1beta1"
@@ -67,10 +65,7 @@ func prepare(ctx context.Context, s *apiserver.Server) error {
 	if api, err = client.NewWithWatch(s.Config, client.Options{Scheme: scheme}); err != nil {
 		return err
 	}
-	mgr, err := ctrl.NewManager(s.Config, ctrl.Options{
-		Scheme: scheme, Metrics: metricsserver.Options{BindAddress: "0"}, WebhookServer: s.WebhookServer(),
-		Client: client.Options{Cache: &client.CacheOptions{DisableFor: []client.Object{&corev1.Secret{}, &corev1.ConfigMap{}}}},
-	})
+	mgr, err := s.Manager(scheme)
 	if err != nil {
 		return err
 	}

@@ -32,7 +32,7 @@ func (a *Actor) Follow(ctx context.Context, s *scope.Scope) error {
 		// A wait reports all other states, but nothing waits for a success.
 		if r, _ := restart.RecordOf(subject.Machine); r.State == model.ChangeSucceeded && r.Message != "" && r.Message != before.Message {
 			note := fmt.Sprintf("Machine %s, step %s: %s", name, r.Step, r.Message)
-			a.Recorder.Eventf(s.ControlPlane, nil, corev1.EventTypeNormal, ChangeNoteEvent, name+" "+string(r.Step), "%s", shortened(note))
+			a.Recorder.Eventf(s.ControlPlane, nil, corev1.EventTypeNormal, ChangeNoteEvent, name+" "+string(r.Step), "%s", note)
 		}
 	}
 	return kerrors.NewAggregate(errs)

@@ -20,9 +20,6 @@ const FailedActionEvent = "ActionFailed"
 // change in place, such as the name of a local snapshot.
 const ChangeNoteEvent = "ChangeNote"
 
-// maxNote is the maximum length of an event's note in the events API.
-const maxNote = 1024
-
 // report records the event for the result of an action.
 func (a *Actor) report(s *scope.Scope, action model.Action, err error) {
 	kind, reason, note := corev1.EventTypeNormal, model.KindOf(action), action.Describe()
@@ -36,18 +33,10 @@ func (a *Actor) report(s *scope.Scope, action model.Action, err error) {
 	case err != nil:
 		kind, reason, note = corev1.EventTypeWarning, failure(action, s.ControlPlane), note+": "+err.Error()
 	}
-	note = shortened(note)
 	a.Recorder.Eventf(s.ControlPlane, nil, kind, reason, series, "%s", note)
 	if _, requested := action.(model.RequestMemberRemoval); requested && err == nil {
 		a.Recorder.Eventf(s.ControlPlane, nil, kind, formerRemovalEvent, series, "%s", note)
 	}
-}
-
-func shortened(note string) string {
-	if len(note) > maxNote {
-		return note[:maxNote-3] + "..."
-	}
-	return note
 }
 
 // failure returns the event reason for a failed action. The reasons are those of

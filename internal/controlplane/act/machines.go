@@ -12,6 +12,7 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/desired"
+	"github.com/drover-project/drover/internal/management/optimistic"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
 )
@@ -71,8 +72,7 @@ func (a *Actor) setNodeRef(ctx context.Context, s *scope.Scope, act model.SetNod
 func (a *Actor) patchMachineStatus(ctx context.Context, s *scope.Scope, name string, change func(*clusterv1.MachineStatus)) error {
 	updated := s.Machines[name].DeepCopy()
 	change(&updated.Status)
-	patch := client.MergeFromWithOptions(s.Machines[name], client.MergeFromWithOptimisticLock{})
-	if err := a.Client.Status().Patch(ctx, updated, patch); err != nil {
+	if err := a.Client.Status().Patch(ctx, updated, optimistic.From(s.Machines[name])); err != nil {
 		return refuseIfChanged(err, "Machine "+name, "patch the status of")
 	}
 	s.Machines[name], s.Newer = updated, append(s.Newer, updated)
@@ -116,9 +116,8 @@ func (a *Actor) annotateMachine(ctx context.Context, s *scope.Scope, name string
 		return nil
 	}
 	desired.RecordDeletion(updated)
-	patch := client.MergeFromWithOptions(m, client.MergeFromWithOptimisticLock{})
 	s.Newer = append(s.Newer, updated)
-	return refuseIfChanged(a.Client.Patch(ctx, updated, patch), "Machine "+name, "patch")
+	return refuseIfChanged(a.Client.Patch(ctx, updated, optimistic.From(m)), "Machine "+name, "patch")
 }
 
 // annotateControlPlane sets an annotation of the control plane in one request.
@@ -149,8 +148,7 @@ func (a *Actor) finishDeletion(ctx context.Context, s *scope.Scope) error {
 // patchControlPlane updates the control plane in the API and in the scope, for
 // later writes of the same action.
 func (a *Actor) patchControlPlane(ctx context.Context, s *scope.Scope, updated *controlplanev1.RKE2ControlPlane) error {
-	patch := client.MergeFromWithOptions(s.ControlPlane, client.MergeFromWithOptimisticLock{})
-	if err := a.Client.Patch(ctx, updated, patch); err != nil {
+	if err := a.Client.Patch(ctx, updated, optimistic.From(s.ControlPlane)); err != nil {
 		return refuseIfChanged(err, "control plane "+updated.Name, "patch")
 	}
 	s.ControlPlane, s.Newer = updated, append(s.Newer, updated)

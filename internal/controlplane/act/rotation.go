@@ -35,7 +35,7 @@ func (a *Actor) rotate(ctx context.Context, s *scope.Scope, seen *model.Rotation
 		var failure string
 		// The record has the failure, and the planner decides about another attempt.
 		if failure, err = a.rotations().Call(ctx, s, act); failure != "" {
-			a.Recorder.Eventf(s.ControlPlane, nil, corev1.EventTypeWarning, FailedActionEvent, act.Describe(), "%s", shortened(act.Describe()+": "+failure))
+			a.Recorder.Eventf(s.ControlPlane, nil, corev1.EventTypeWarning, FailedActionEvent, act.Describe(), "%s", act.Describe()+": "+failure)
 		}
 	case model.RestartWorker:
 		err = a.rotations().RestartWorker(ctx, s, act.Node)

@@ -14,17 +14,14 @@ type memory struct {
 	mu *sync.Mutex
 	// since is when a state was observed, by cluster UID and state. A state that ends is
 	// removed.
-	since map[string]map[string]span
+	since map[string]model.Sightings
 	// facts are the last results of expensive observations, by key.
 	facts map[string]model.Fact[bool]
 }
 
 func newMemory() memory {
-	return memory{mu: &sync.Mutex{}, since: map[string]map[string]span{}, facts: map[string]model.Fact[bool]{}}
+	return memory{mu: &sync.Mutex{}, since: map[string]model.Sightings{}, facts: map[string]model.Fact[bool]{}}
 }
-
-// span is the first and the last observation of a state.
-type span struct{ first, last time.Time }
 
 // measure receives all current states of a cluster and sets how long each state
 // has lasted. All other states are forgotten. After a gap, the ages continue. The
@@ -32,14 +29,17 @@ type span struct{ first, last time.Time }
 func (m memory) measure(cluster string, now time.Time, ages, observed map[string]*time.Duration) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	seen := make(map[string]span, len(ages)+len(observed))
+	seen := m.since[cluster]
+	if seen == nil {
+		seen = model.Sightings{}
+	}
+	maps.DeleteFunc(seen, func(state string, before model.Sighting) bool {
+		uninterrupted := observed[state] != nil && now.Sub(before.Last) <= maxGap
+		return ages[state] == nil && !uninterrupted
+	})
 	for _, states := range []map[string]*time.Duration{ages, observed} {
 		for state, duration := range states {
-			before, known := m.since[cluster][state]
-			if !known || ages[state] == nil && now.Sub(before.last) > maxGap {
-				before.first = now
-			}
-			seen[state], *duration = span{before.first, now}, now.Sub(before.first)
+			*duration = seen.See(state, now)
 		}
 	}
 	if m.since[cluster] = seen; len(seen) == 0 {

@@ -14,6 +14,7 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/desired"
+	"github.com/drover-project/drover/internal/management/optimistic"
 	"github.com/drover-project/drover/internal/management/scope"
 )
 
@@ -48,8 +49,7 @@ func (u *Upkeep) ownMachine(ctx context.Context, s *scope.Scope, m *clusterv1.Ma
 	}
 	updated := m.DeepCopy()
 	updated.OwnerReferences = refs
-	patch := client.MergeFromWithOptions(m, client.MergeFromWithOptimisticLock{})
-	if err := u.Client.Patch(ctx, updated, patch, client.FieldOwner(controlplanev1.FieldManager)); err != nil {
+	if err := u.Client.Patch(ctx, updated, optimistic.From(m), client.FieldOwner(controlplanev1.FieldManager)); err != nil {
 		return nil, fmt.Errorf("failed to set the owner: %w", err)
 	}
 	return updated, nil
@@ -122,8 +122,7 @@ func (u *Upkeep) deletions(ctx context.Context, s *scope.Scope) error {
 		}
 		updated := m.DeepCopy()
 		desired.RecordDeletion(updated)
-		patch := client.MergeFromWithOptions(m, client.MergeFromWithOptimisticLock{})
-		if err := u.Client.Patch(ctx, updated, patch); client.IgnoreNotFound(err) != nil {
+		if err := u.Client.Patch(ctx, updated, optimistic.From(m)); client.IgnoreNotFound(err) != nil {
 			return fmt.Errorf("failed to annotate: %w", err)
 		}
 		return nil

@@ -16,6 +16,7 @@ import (
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	"github.com/drover-project/drover/internal/management/desired"
+	"github.com/drover-project/drover/internal/management/optimistic"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/management/secretwrite"
@@ -180,8 +181,7 @@ func (u *Upkeep) templateOwner(ctx context.Context, s *scope.Scope) error {
 	}
 	updated := template.DeepCopy()
 	updated.SetOwnerReferences(refs)
-	patch := client.MergeFromWithOptions(template, client.MergeFromWithOptimisticLock{})
-	if err := u.Client.Patch(ctx, updated, patch); err != nil {
+	if err := u.Client.Patch(ctx, updated, optimistic.From(template)); err != nil {
 		return fmt.Errorf("%s: %w", s.Template, err)
 	}
 	return nil

@@ -6,10 +6,10 @@ import (
 	"maps"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/desired"
+	"github.com/drover-project/drover/internal/management/optimistic"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/management/secrets"
 )
@@ -41,8 +41,7 @@ func (u *Upkeep) records(ctx context.Context, s *scope.Scope) error {
 	if maps.Equal(updated.Annotations, s.ControlPlane.Annotations) {
 		return nil
 	}
-	patch := client.MergeFromWithOptions(s.ControlPlane, client.MergeFromWithOptimisticLock{})
-	if err := u.Client.Patch(ctx, updated, patch); err != nil {
+	if err := u.Client.Patch(ctx, updated, optimistic.From(s.ControlPlane)); err != nil {
 		return fmt.Errorf("failed to annotate: %w", err)
 	}
 	s.ControlPlane = updated

@@ -5,10 +5,10 @@ import (
 	"fmt"
 
 	"sigs.k8s.io/cluster-api/util/collections"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/desired"
+	"github.com/drover-project/drover/internal/management/optimistic"
 	"github.com/drover-project/drover/internal/management/scope"
 )
 
@@ -22,8 +22,7 @@ func (u *Upkeep) remediationFinished(ctx context.Context, s *scope.Scope) error 
 	}
 	updated := s.ControlPlane.DeepCopy()
 	delete(updated.Annotations, controlplanev1.RemediationInProgressAnnotation)
-	patch := client.MergeFromWithOptions(s.ControlPlane, client.MergeFromWithOptimisticLock{})
-	if err := u.Client.Patch(ctx, updated, patch); err != nil {
+	if err := u.Client.Patch(ctx, updated, optimistic.From(s.ControlPlane)); err != nil {
 		return fmt.Errorf("failed to remove the record %s: %w", text, err)
 	}
 	s.ControlPlane = updated

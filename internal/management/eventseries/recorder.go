@@ -9,17 +9,21 @@ package eventseries
 import (
 	"fmt"
 	"hash/fnv"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/tools/events"
 	"k8s.io/client-go/tools/reference"
+
+	"github.com/drover-project/drover/internal/input/shorten"
 )
 
-// maxAction is the maximum length of an action in the events API.
-const maxAction = 128
+// The maximum lengths in the events API, in bytes.
+const (
+	maxAction = 128
+	maxNote   = 1024
+)
 
-// Recorder returns a recorder that accepts actions of any length, and removes
+// Recorder returns a recorder that accepts actions and notes of any length, and removes
 // resource versions from object references. With resource versions, every update
 // of an object would start a new series.
 func Recorder(recorder events.EventRecorder, scheme *runtime.Scheme) events.EventRecorder {
@@ -33,7 +37,8 @@ type series struct {
 
 // Eventf implements events.EventRecorder.
 func (r series) Eventf(regarding, related runtime.Object, kind, reason, action, note string, args ...any) {
-	r.EventRecorder.Eventf(r.reference(regarding), r.reference(related), kind, reason, short(action), note, args...)
+	note = shorten.To(maxNote, fmt.Sprintf(note, args...))
+	r.EventRecorder.Eventf(r.reference(regarding), r.reference(related), kind, reason, short(action), "%s", note)
 }
 
 // short returns an action that fits the events API. A hash replaces the end of a
@@ -44,8 +49,8 @@ func short(action string) string {
 	}
 	hash := fnv.New32a()
 	hash.Write([]byte(action))
-	end := fmt.Sprintf("... %08x", hash.Sum32())
-	return strings.ToValidUTF8(action[:maxAction-len(end)], "") + end
+	end := fmt.Sprintf(" %08x", hash.Sum32())
+	return shorten.To(maxAction-len(end), action) + end
 }
 
 // reference returns a reference to the object, or the object itself if there is

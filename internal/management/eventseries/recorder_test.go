@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/kubernetes/scheme"
+	"k8s.io/client-go/tools/events"
 )
 
 // objects keeps what events are about.
@@ -38,5 +39,14 @@ func TestActionsFitAndStayApart(t *testing.T) {
 	}
 	if got := short("delete Machine cp-a"); got != "delete Machine cp-a" {
 		t.Errorf("a short action becomes %q", got)
+	}
+}
+
+// The events API refuses a longer note, and the event would be lost.
+func TestNotesFit(t *testing.T) {
+	got := events.NewFakeRecorder(1)
+	Recorder(got, scheme.Scheme).Eventf(&corev1.Pod{}, nil, "Warning", "Reason", "Action", "%s", "9%"+strings.Repeat("ä", 1000))
+	if event, want := <-got.Events, "Warning Reason 9%"+strings.Repeat("ä", 509)+"..."; event != want {
+		t.Errorf("got %q, want %q", event, want)
 	}
 }

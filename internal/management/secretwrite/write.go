@@ -11,6 +11,8 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/drover-project/drover/internal/management/optimistic"
 )
 
 // Create creates a Secret.
@@ -40,7 +42,7 @@ func PatchWhole(ctx context.Context, c client.Writer, before, after *corev1.Secr
 	if equality.Semantic.DeepEqual(before, after) {
 		return nil
 	}
-	return withoutQuotes(c.Patch(ctx, after, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})))
+	return withoutQuotes(c.Patch(ctx, after, optimistic.From(before)))
 }
 
 // statusOnlyError is the refusal of a write, without its text.

@@ -8,6 +8,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/optimistic"
 	"github.com/drover-project/drover/internal/management/record"
 	"github.com/drover-project/drover/internal/management/scope"
 )
@@ -51,7 +52,7 @@ func (w Writer) SetFormerToken(ctx context.Context, s *scope.Scope, hash string,
 
 // Patch writes a changed copy of the scope's control plane.
 func (w Writer) Patch(ctx context.Context, s *scope.Scope, cp *controlplanev1.RKE2ControlPlane) error {
-	if err := w.Client.Patch(ctx, cp, client.MergeFromWithOptions(s.ControlPlane, client.MergeFromWithOptimisticLock{})); err != nil {
+	if err := w.Client.Patch(ctx, cp, optimistic.From(s.ControlPlane)); err != nil {
 		return fmt.Errorf("failed to patch control plane %s: %w", cp.Name, err)
 	}
 	s.ControlPlane, s.Newer = cp, append(s.Newer, cp)

@@ -12,7 +12,6 @@ package extension
 
 import (
 	"fmt"
-	"strings"
 	"time"
 
 	"k8s.io/client-go/tools/events"
@@ -69,13 +68,7 @@ const (
 	appliedReason  = "InPlaceApplied"
 )
 
-// maxNote is the maximum length of a note in the events API.
-const maxNote = 1024
-
 // event records an event on a MachineDeployment. The note is also the action, so that only equal events form a series.
 func (e *Extension) event(d *deployment, kind, reason, note string) {
-	if len(note) > maxNote {
-		note = strings.ToValidUTF8(note[:maxNote-3], "") + "..."
-	}
 	e.recorder.Eventf(d.MachineDeployment, d.cluster, kind, reason, note, "%s", note)
 }

@@ -16,6 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
 
+	"github.com/drover-project/drover/internal/management/optimistic"
 	"github.com/drover-project/drover/internal/restart"
 )
 
@@ -117,7 +118,7 @@ func (e *Extension) resume(ctx context.Context, d *deployment, m *clusterv1.Mach
 	}
 	before := m.DeepCopy()
 	metav1.SetMetaDataAnnotation(&m.ObjectMeta, clusterv1.UpdateInProgressAnnotation, "")
-	if err := e.live.Patch(ctx, m, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})); err != nil {
+	if err := e.live.Patch(ctx, m, optimistic.From(before)); err != nil {
 		return false, fmt.Errorf("failed to mark Machine %s for an update: %w", m.Name, err)
 	}
 	return false, nil

@@ -9,6 +9,8 @@ import (
 	admissionv1 "k8s.io/api/admissionregistration/v1"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/drover-project/drover/internal/management/optimistic"
 )
 
 // inject updates the CA bundles of all webhook configurations and CRDs. A
@@ -38,7 +40,7 @@ func (k *keeper) injectInto(ctx context.Context, caller client.Object, name stri
 		}
 		// A merge patch replaces the list of webhooks, so the object must not have
 		// changed since the read.
-		return k.client.Patch(ctx, caller, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}))
+		return k.client.Patch(ctx, caller, optimistic.From(before))
 	})
 	if err != nil {
 		return fmt.Errorf("failed to set the CA bundle of %T %s: %w", caller, name, err)

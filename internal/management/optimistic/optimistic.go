@@ -1,0 +1,10 @@
+// Package optimistic makes patches that never overwrite a change of another writer.
+package optimistic
+
+import "sigs.k8s.io/controller-runtime/pkg/client"
+
+// From returns the merge patch from an object as it was read. The patch fails with a conflict if the object has changed
+// since that read.
+func From(read client.Object) client.Patch {
+	return client.MergeFromWithOptions(read, client.MergeFromWithOptimisticLock{})
+}
