@@ -32,6 +32,7 @@ import (
 	"github.com/drover-project/drover/internal/controlplane/report"
 	"github.com/drover-project/drover/internal/controlplane/rolloutlimit"
 	"github.com/drover-project/drover/internal/controlplane/upkeep"
+	"github.com/drover-project/drover/internal/management/optimistic"
 	"github.com/drover-project/drover/internal/management/record"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
@@ -221,7 +222,7 @@ func (r *Reconciler) withoutCluster(ctx context.Context, cp *controlplanev1.RKE2
 	}
 	before := cp.DeepCopy()
 	cp.Finalizers = withoutFinalizer(cp.Finalizers)
-	if err := r.Client.Patch(ctx, cp, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})); err != nil {
+	if err := r.Client.Patch(ctx, cp, optimistic.From(before)); err != nil {
 		return ignoreNotFound(err)
 	}
 	return nil

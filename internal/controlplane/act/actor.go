@@ -99,6 +99,7 @@ func (a *Actor) Do(ctx context.Context, s *scope.Scope, snap model.Observation, 
 	return err
 }
 
+//nolint:funlen // a table
 func (a *Actor) do(ctx context.Context, s *scope.Scope, snap model.Observation, action model.Action) error {
 	switch act := action.(type) {
 	case model.CreateMachine:

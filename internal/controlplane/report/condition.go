@@ -10,6 +10,8 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+
+	"github.com/drover-project/drover/internal/input/shorten"
 )
 
 func compare(a, b string) int { return cmp.Compare(a, b) }
@@ -44,7 +46,7 @@ const maxMessage = 32768
 // set adds or replaces a condition. LastTransitionTime changes only with the
 // status, unless the condition has its own time.
 func set(conditions *[]metav1.Condition, c metav1.Condition, generation int64, now time.Time) {
-	c.Message = cut(stable(c.Message), maxMessage)
+	c.Message = shorten.To(maxMessage, stable(c.Message))
 	c.ObservedGeneration = generation
 	own := c.LastTransitionTime
 	// The API stores whole seconds.
@@ -70,15 +72,6 @@ func stable(text string) string {
 		text = source.ReplaceAllString(text, "")
 	}
 	return strings.ToValidUTF8(text, "?")
-}
-
-// cut shortens a text to at most size bytes, at a character boundary. Dots
-// replace the rest.
-func cut(text string, size int) string {
-	if len(text) <= size {
-		return text
-	}
-	return strings.ToValidUTF8(text[:size-3], "") + "..."
 }
 
 // list formats items as a bulleted list, like Cluster API's own messages.

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/drover-project/drover/internal/input/shorten"
 	"github.com/drover-project/drover/internal/model"
 )
 
@@ -66,7 +67,7 @@ func LongWaits(before map[string]WaitStart, d model.Decision, now time.Time) (ma
 
 // Note returns a text as the note of an event, shortened to the maximum length.
 func Note(text string) string {
-	return cut(stable(text), maxNote)
+	return shorten.To(maxNote, stable(text))
 }
 
 // identity returns the key by which waits are compared. A wait that starts to

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/input/shorten"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/quorum"
 )
@@ -52,7 +53,7 @@ func memberStatus(m model.Member) controlplanev1.EtcdMemberStatus {
 	m.Alarms = slices.Sorted(slices.Values(m.Alarms))
 	problem, _ := m.UnhealthyReason()
 	return controlplanev1.EtcdMemberStatus{
-		Name: cut(stable(m.Label()), maxMemberText), Machine: m.Machine, Role: role,
-		Problem: cut(stable(strings.TrimSuffix(problem, ": ")), maxMemberText),
+		Name: shorten.To(maxMemberText, stable(m.Label())), Machine: m.Machine, Role: role,
+		Problem: shorten.To(maxMemberText, stable(strings.TrimSuffix(problem, ": "))),
 	}
 }

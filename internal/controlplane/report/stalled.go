@@ -6,6 +6,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/input/shorten"
 	"github.com/drover-project/drover/internal/model"
 )
 
@@ -40,5 +41,5 @@ func (r reporter) stalledMessage() string {
 			message = WaitText(w)
 		}
 	}
-	return cut(message, maxWaitText+maxBlockerText)
+	return shorten.To(maxWaitText+maxBlockerText, message)
 }

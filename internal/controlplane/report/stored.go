@@ -4,6 +4,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/input/shorten"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/verdict"
 )
@@ -39,7 +40,7 @@ func RecordOf(cp *controlplanev1.RKE2ControlPlane) (verdict.Record, bool) {
 // stored is the reverse of RecordOf.
 func stored(r verdict.Record) *controlplanev1.Verdict {
 	out := &controlplanev1.Verdict{
-		State: controlplanev1.VerdictState(r.State), Cause: controlplanev1.WaitCause(r.Cause), Rule: r.Rule, Message: cut(stable(r.Message), maxWaitText),
+		State: controlplanev1.VerdictState(r.State), Cause: controlplanev1.WaitCause(r.Cause), Rule: r.Rule, Message: shorten.To(maxWaitText, stable(r.Message)),
 		Remedies: retyped[controlplanev1.WaitRemedy](r.Remedies), Since: metav1.NewTime(r.Since), StallsAt: metav1.NewTime(r.StallsAt),
 		NewServer: r.NewServer.Machine, FailedNewServers: int32(r.NewServer.Failures),
 	}

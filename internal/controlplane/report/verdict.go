@@ -7,6 +7,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/input/shorten"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/verdict"
 )
@@ -60,7 +61,7 @@ func (r reporter) reconciling(unhealthy string) metav1.Condition {
 	case r.Decision.Settled() && unhealthy != "":
 		reason, message = controlplanev1.UnhealthyReason, unhealthy
 	}
-	return yes(controlplanev1.ReconcilingCondition, reason, cut(message, maxWaitText))
+	return yes(controlplanev1.ReconcilingCondition, reason, shorten.To(maxWaitText, message))
 }
 
 // upToDate returns the number of up-to-date servers that stay.

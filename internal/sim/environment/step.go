@@ -319,7 +319,7 @@ func (w *World) applyProgress(st Step, s *Server) {
 	case LoadBalancerTimeout:
 		s.Excluded = Settled
 	case RemovalTimeout:
-		s.Removal = s.Removal + 1
+		s.Removal++
 	case UnmatchedTimeout:
 		s.Unmatched = true
 	case JoinTimeout:
