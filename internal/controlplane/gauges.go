@@ -134,7 +134,9 @@ func (s state) collect(set func(d *prometheus.Desc, value float64, labels ...str
 		return
 	}
 	set(settledGauge, number(s.settled))
-	set(verdictGauge, 1, string(s.verdict.State), string(s.verdict.Cause))
+	if !s.paused || s.verdict.State != verdict.NeedsOperator { // as with operatorGauge
+		set(verdictGauge, 1, string(s.verdict.State), string(s.verdict.Cause))
+	}
 	for _, rule := range s.waits {
 		set(waitGauge, 1, rule)
 	}

@@ -117,6 +117,7 @@ func TestGaugesFollowTheControlPlane(t *testing.T) {
 	})
 	await("drover_paused"+labels+"} 1", "drover_rollout_place_taken"+labels+"} 1")
 	w.g.Expect(series()).NotTo(ContainElement(HavePrefix("drover_needs_operator")))
+	w.g.Expect(series()).NotTo(ContainElement(ContainSubstring(`state="NeedsOperator"`)))
 
 	w.update(func(cp *controlplanev1.RKE2ControlPlane) { cp.Finalizers = nil })
 	w.g.Expect(api.Delete(w.ctx, w.get())).To(Succeed())

@@ -119,6 +119,8 @@ type RotatingWorkers struct {
 	Busy bool `json:"busy,omitzero"`
 	// Problem is why the restart can't begin or does not end, with the solution. Empty for none.
 	Problem string `json:"problem,omitzero"`
+	// Cause is the kind of a Problem that is no failure of the restart: CauseWork, CauseHold or CausePrerequisite.
+	Cause WaitCause `json:"cause,omitzero"`
 }
 
 // Call returns the call of the current round.

@@ -22,7 +22,7 @@ type Rule struct {
 	// Activity is what the control plane does while the rule decides.
 	Activity Activity
 	// Patience is how long the rule may wait for work, a drain or the deletion of a host without progress,
-	// before the verdict asks for an operator. Zero means no limit. No decision depends on Patience.
+	// before the verdict asks for an operator. Zero means the verdict's own limit. No decision depends on Patience.
 	Patience time.Duration
 	// Why says in one or two sentences what would go wrong without the rule.
 	Why string

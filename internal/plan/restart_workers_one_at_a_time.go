@@ -32,8 +32,7 @@ var restartWorkersOneAtATime = Rule{
 			return wait(w.Because(model.CauseUnreachable, model.RemedyReconnect))
 		case workers.Problem != "":
 			w.Message = fmt.Sprintf("rotation %s waits for the worker %s: %s", r.Name, workers.Node, workers.Problem)
-			w.Blockers[0].Unblock = "repair the worker, delete its Machine, or leave out the worker (docs/operate/rotation.md)"
-			return wait(forOperator(w, model.CauseFailed, model.RemedyRepairWorker))
+			return wait(heldByWorker(w, workers.Cause))
 		case workers.Busy:
 			w.Message = fmt.Sprintf("RKE2 restarts on the worker %s for rotation %s (workers left: %d)", workers.Node, r.Name, workers.Left)
 			return wait(w)
@@ -43,4 +42,21 @@ var restartWorkersOneAtATime = Rule{
 			return do(model.CompleteRotation{Rotation: r.Name})
 		}
 	},
+}
+
+func heldByWorker(w model.Wait, cause model.WaitCause) model.Wait {
+	switch cause {
+	case model.CauseWork:
+		w.Blockers[0].Unblock = "wait until the change or the deletion of the worker has ended"
+		return w
+	case model.CauseHold:
+		w.Blockers[0].Unblock = "end the pause"
+		return forOperator(w, cause, model.RemedyResume)
+	case model.CausePrerequisite:
+		w.Blockers[0].Unblock = "correct what the message names (docs/operate/rotation.md)"
+		return forOperator(w, cause, model.RemedyCorrectBlocker, model.RemedyRepairWorker)
+	default:
+		w.Blockers[0].Unblock = "repair the worker, delete its Machine, or leave out the worker (docs/operate/rotation.md)"
+		return forOperator(w, model.CauseFailed, model.RemedyRepairWorker)
+	}
 }

@@ -54,7 +54,7 @@ func (v *view) unknownMembers(machine, what string) model.Wait {
 		reason = "the list was not read yet"
 	}
 	return v.withoutRoute(model.Wait{
-		Cause: model.CauseUnreachable, Remedies: []model.WaitRemedy{model.RemedyReconnect},
+		Cause: model.CauseUnreachable, Remedies: []model.WaitRemedy{model.RemedyReconnect, model.RemedyRepairServer},
 		Machine: machine,
 		Message: fmt.Sprintf("%s: etcd's member list is unknown (%s)", what, reason),
 		Blockers: []model.Blocker{{

@@ -98,6 +98,8 @@ func (v *visit) busy(ctx context.Context) (model.RotatingWorkers, error) {
 	late := v.lasted() > v.s.ControlPlane.Spec.Rollout.InPlace.HealthTimeout()
 	switch d := engine.Next(v.factsOf(n, attempt)); {
 	case n.node == nil:
+	case d.Blocker == engine.Pause:
+		workers.Cause, workers.Problem = n.obstacle(d)
 	case d.Step == engine.Wait && (late || d.Blocker != engine.Node):
 		workers.Problem = n.problem(d.Message)
 	case late:

@@ -219,12 +219,6 @@ func (n worker) unfit() string {
 	}
 }
 
-// problem adds the ways out to a cause.
-func (n worker) problem(cause string) string {
-	return fmt.Sprintf("%s. Repair the worker, delete its Machine or Node, or leave out the worker: kubectl annotate node %s %s=",
-		strings.TrimSuffix(cause, "."), n.node.Name, controlplanev1.SkipRotationAnnotation)
-}
-
 // change returns the restart of the worker. The release stays.
 func (v *visit) change(ctx context.Context, n worker) (hostchange.Change, error) {
 	in, release, spec := render.Input{Role: render.Worker}, n.node.Status.NodeInfo.KubeletVersion, n.spec()

@@ -180,7 +180,9 @@ func (v *visit) next(ctx context.Context) (model.RotatingWorkers, error) {
 		}
 		if still, cause := v.roster.first(v.now()); still == first {
 			workers := model.RotatingWorkers{Left: v.roster.left(), Node: first.name}
-			if cause != "" {
+			if d := engine.Next(n.facts()); d.Step == engine.Wait {
+				workers.Cause, workers.Problem = n.obstacle(d)
+			} else if cause != "" {
 				workers.Problem = n.problem(cause)
 			}
 			return workers, nil

@@ -126,6 +126,13 @@ func TestNextWorkerWaitsForTheResultAndAReadyNode(t *testing.T) {
 }
 
 func TestHealthyWorkersGoFirst(t *testing.T) {
+	const mistyped = "that fails: 404. Correct the MachineDeployment"
+	// A failure of the restart itself has no kind.
+	kinds := map[string]model.WaitCause{
+		"the Node is not Ready": model.CausePrerequisite, "the Node is cordoned": model.CausePrerequisite, mistyped: model.CausePrerequisite,
+		"Machine a is paused": model.CauseHold, "MachineDeployment md-a is paused": model.CauseHold,
+		"Machine a is being deleted": model.CauseWork, "Machine a has a change in place": model.CauseWork,
+	}
 	for cause, spoil := range map[string]func(*workerWorld){
 		"the Node is not Ready": func(w *workerWorld) { w.setReady("a", corev1.ConditionUnknown) },
 		"the Node is cordoned": func(w *workerWorld) {
@@ -141,6 +148,9 @@ func TestHealthyWorkersGoFirst(t *testing.T) {
 			m := w.machine("a")
 			m.Finalizers = []string{clusterv1.MachineFinalizer}
 			w.Expect(errors.Join(w.Management.Update(w.ctx, m), w.Management.Delete(w.ctx, m))).To(Succeed())
+		},
+		mistyped: func(w *workerWorld) {
+			w.annotate("a", controlplanev1.ChangeAnnotation, `{"id":"x","step":"Prepare","state":"Blocked","message":"404"}`)
 		},
 		"Machine a has a change in place":  func(w *workerWorld) { w.annotate("a", clusterv1.UpdateInProgressAnnotation, "") },
 		"is tried again: The disk is full": func(w *workerWorld) { w.answers["a prepare"] = "Blocked\nThe disk is full." },
@@ -158,7 +168,7 @@ func TestHealthyWorkersGoFirst(t *testing.T) {
 			w.addWorkers("a", "b")
 			w.workers.Observe(w.ctx, w.s, &w.stored)
 			spoil(w)
-			w.Expect(w.run().Value).To(And(HaveField("Left", 1), HaveField("Node", "a"), HaveField("Busy", false),
+			w.Expect(w.run().Value).To(And(HaveField("Left", 1), HaveField("Node", "a"), HaveField("Busy", false), HaveField("Cause", kinds[cause]),
 				HaveField("Problem", And(ContainSubstring(cause), ContainSubstring("node a "+controlplanev1.SkipRotationAnnotation)))))
 			w.Expect(restart.Claimant(w.machine("a"))).To(BeEmpty())
 			w.skip("a")

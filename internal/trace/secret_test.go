@@ -55,7 +55,7 @@ var texts = []string{
 	"Restore.Source", "Restore.Supersedes", "Restore.UnconfirmedCluster", "RestoreHooks.Machine",
 	"Result.Reason", "Result.State",
 	"RolloutSnapshot.Name",
-	"RotatingWorkers.Node", "RotatingWorkers.Problem", "Rotation.Calls", "Rotation.Name", "Rotation.Refusal", "Rotation.Step", "Rotation.What",
+	"RotatingWorkers.Cause", "RotatingWorkers.Node", "RotatingWorkers.Problem", "Rotation.Calls", "Rotation.Name", "Rotation.Refusal", "Rotation.Step", "Rotation.What",
 	"SetNodeRef.Machine", "SetNodeRef.Node",
 	"StartRestore.Restore",
 	"Survivors.Ahead", "Survivors.WithLeader",

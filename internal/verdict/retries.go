@@ -112,7 +112,7 @@ func (j *judge) ofNewServers(n NewServer) []concern {
 	if m, _ := j.s.MachineByName(n.Machine); n.Failures < tooManyFailures || j.works(m) || m.MayBeDownForRestart() {
 		return nil
 	}
-	message := fmt.Sprintf("%d new servers in a row have failed: check the logs on the next host; if a change of the spec is the cause, set the spec back", n.Failures)
+	message := fmt.Sprintf("%d new servers in a row have failed: check the conditions of the next Machine and the logs on its host; if a change of the spec is the cause, set the spec back", n.Failures)
 	c := newConcern(model.CauseFailing, plan.ReplaceUnhealthyServer, message, model.RemedyChangeSpec, model.RemedyCheckInfrastructure)
 	c.subject = "NewServers"
 	c.proven = true

@@ -62,8 +62,10 @@ type Input struct {
 	Unready string
 	// LastContact is when the workload cluster was last observed, zero if unknown.
 	LastContact time.Time
-	// Last is the previous Record. Last is empty after a change of the spec, which may correct the cause.
+	// Last is the previous Record.
 	Last Record
+	// SpecChanged is true if Last is about another spec.
+	SpecChanged bool
 	// ResumedAt is the end of the last pause, zero for none. A Record from before does not count either.
 	ResumedAt time.Time
 }
@@ -88,6 +90,9 @@ func Judge(in Input) Result {
 	}
 	// The status stores whole seconds.
 	j := &judge{Input: in, s: &in.Observation, now: in.Observation.Now.Truncate(time.Second)}
+	if in.SpecChanged {
+		j.Last = j.keptForNewSpec()
+	}
 	out := Result{Waits: slices.Clone(in.Decision.Waits)}
 	out.NewServer = j.followNewServer()
 	concerns := slices.Concat(j.ofEtcd(), j.ofNewServers(out.NewServer), j.ofAction(), j.ofWaits(out.Waits), j.ofRestarts(), j.ofServers(), j.ofContact())
@@ -113,16 +118,16 @@ func Judge(in Input) Result {
 	case len(problems) > 0:
 		out.Verdict = mostUrgent(problems)
 	case j.lastVerdictHolds():
-		out.Verdict = in.Last.Verdict
+		out.Verdict = j.Last.Verdict
 		out.addRule(out.Rule)
 	default:
 		out.Verdict = j.withoutProblem(concerns)
 	}
 	if !out.StallsAt.IsZero() {
-		if in.Last.Stalled { // one problem after the other is no recovery
-			out.StallsAt = cmp.Or(in.Last.StallsAt, j.now)
+		if j.Last.Stalled { // one problem after the other is no recovery
+			out.StallsAt = cmp.Or(j.Last.StallsAt, j.now)
 		}
-		out.Stalled = in.Last.Stalled || !j.now.Before(out.StallsAt)
+		out.Stalled = j.Last.Stalled || !j.now.Before(out.StallsAt)
 		out.recheckAfter(out.StallsAt.Sub(j.now))
 	}
 	return out
@@ -132,6 +137,19 @@ type judge struct {
 	Input
 	s   *model.Observation
 	now time.Time
+}
+
+// keptForNewSpec returns what counts of the last Record after a change of the spec, which may correct most causes. A drain
+// and a deletion go on, and only their Stalled begins again: Helm would fail before its change can have an effect.
+func (j *judge) keptForNewSpec() Record {
+	goesOn := func(c model.WaitCause) bool { return c == model.CauseDrain || c == model.CauseHostDeletion }
+	kept := Record{Timers: slices.DeleteFunc(slices.Clone(j.Last.Timers), func(t Timer) bool { return !goesOn(t.Cause) })}
+	if j.Last.State == NeedsOperator && goesOn(j.Last.Cause) {
+		kept.Verdict = j.Last.Verdict
+		kept.Stalled = false
+		kept.StallsAt = j.now.Add(StallAfter)
+	}
+	return kept
 }
 
 func (r *Result) recheckAfter(d time.Duration) {
@@ -160,6 +178,9 @@ func (j *judge) problem(c concern, t Timer) Verdict {
 	}
 	if grace, stalls := graces[t.Cause]; stalls && !c.neverStalls {
 		v.StallsAt = t.ExpiredAt.Add(cmp.Or(c.grace, grace))
+		if postponed := j.Last.StallsAt; sameProblem && j.Last.Since.Equal(t.Since) && postponed.After(v.StallsAt) {
+			v.StallsAt = postponed
+		}
 	}
 	return v
 }

@@ -186,3 +186,41 @@ func TestPageListsAllCausesAndRemedies(t *testing.T) {
 		g.Expect(string(page)).To(ContainSubstring("`%s`", value[1]))
 	}
 }
+
+func TestNoWorkLastsWithoutAnEnd(t *testing.T) {
+	p := rollout(t)
+	p.ControlPlane.Initialized = false
+	p.Machines = nil
+	p.Etcd = model.Etcd{}
+	p.Cluster.InfrastructureReady = false
+	p.expect(59*time.Minute, progressing)
+	p.expect(time.Minute, "Overdue")
+	p.Cluster.InfrastructureReady = true
+	p.expect(0, progressing)
+}
+
+// Helm must not fail before the new spec can have an effect.
+func TestAnEditOfTheSpecHidesNoStuckDeletion(t *testing.T) {
+	for cause, phase := range map[string]model.Phase{"Drain": model.PhaseDraining, "HostDeletion": model.PhaseDeletingInfra} {
+		p := rollout(t)
+		p.Replace("cp-d", phase)
+		p.expect(72*time.Hour, cause+"/OperatorNeeded")
+		p.Object.Generation++
+		p.expect(time.Minute, cause)
+		p.expect(time.Minute, cause+"/OperatorNeeded")
+	}
+}
+
+func TestARotationWaitsForAWorker(t *testing.T) {
+	for cause, want := range map[model.WaitCause]string{
+		model.CauseWork: progressing, model.CauseHold: "Hold", model.CausePrerequisite: "Prerequisite/OperatorNeeded",
+	} {
+		p := rollout(t)
+		p.setSpecBack()
+		p.Rotation = &model.Rotation{Name: "audit", Step: model.RotationWorkers, Started: true}
+		p.Rotation.Workers = model.Known(model.RotatingWorkers{Left: 1, Node: "a", Problem: "words", Cause: cause}, p.Now)
+		p.expect(20*time.Minute, want)
+		p.Rotation.Workers.Value = model.RotatingWorkers{Left: 1, Node: "a", Busy: true}
+		p.expect(0, progressing)
+	}
+}

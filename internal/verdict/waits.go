@@ -1,12 +1,17 @@
 package verdict
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
 )
+
+// longestPatience is for rules without a Patience, so that no step stays in progress forever.
+const longestPatience = time.Hour
 
 // ofWaits returns at least one concern for each wait.
 func (j *judge) ofWaits(waits []model.Wait) []concern {
@@ -29,6 +34,9 @@ func (j *judge) ofWaits(waits []model.Wait) []concern {
 		case model.CauseWork, model.CauseOverdue, model.CauseFailing, model.CauseFailed:
 			c.subject = taskOf(w)
 			c.patience = plan.Of(w.Rule).Patience
+			if decides := w.Rule == j.Decision.Rule && j.Decision.Action == nil; decides {
+				c.patience = cmp.Or(c.patience, longestPatience)
+			}
 		case model.CauseUnreachable:
 			c = j.forContact(c)
 		case model.CausePrerequisite:

@@ -18,9 +18,9 @@ func (r reporter) judge(others []metav1.Condition) verdict.Result {
 	if len(r.Failures) > 0 {
 		in.Failure = r.Failures[0]
 	}
-	if _, sameSpec := r.lastOfSpec(controlplanev1.StalledCondition); sameSpec {
-		in.Last, _ = RecordOf(r.ControlPlane)
-	}
+	_, sameSpec := r.lastOfSpec(controlplanev1.StalledCondition)
+	in.SpecChanged = !sameSpec
+	in.Last, _ = RecordOf(r.ControlPlane)
 	if paused, found := r.lastCondition(controlplanev1.PausedCondition); found {
 		in.ResumedAt = paused.LastTransitionTime.Time
 	}

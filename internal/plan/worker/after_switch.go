@@ -15,7 +15,8 @@ var afterSwitch = Rules{
 			"The marks stay, or a MachineHealthCheck could replace one failed worker after the other.",
 		when: func(f *Facts) bool { return f.Cause == Rotation && HasFailed(f.Attempt.State) },
 		decide: func(f *Facts) Decision {
-			// A Rival does not count: that update waits for the marks of this rotation.
+			// A Rival does not count: that update waits for the marks of this rotation. The new attempt gives way to the
+			// update, and other workers then restart although only the recovery of this Node speaks for that.
 			if f.Unfit == "" && min(f.Attempt.For, f.Rotation.FitFor) >= RecoveryTime {
 				return Decision{Step: Repeat}
 			}

@@ -189,6 +189,7 @@ func Explain(in Input) Explanation {
 	}
 	e.Doing = doing(s, d, e)
 	e.Next, e.Options = next(d, e.State)
+	e.adviseOnVerdict()
 	e.DownForRestore = e.State == InProgress && len(in.Denied) == 0 && downForRestore(s)
 	e.DownForRestart = e.State == InProgress && downForRestart(s)
 	e.leadWithOutage(in)

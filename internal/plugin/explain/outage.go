@@ -29,10 +29,28 @@ func (e *Explanation) leadWithOutage(in Input) {
 		// Only a permission is missing.
 	case !s.WorkloadObserved():
 		e.Doing = "the workload cluster is unreachable"
+		e.adviseOnContact()
 	case s.Cluster.EndpointOutage != nil:
 		e.Doing = "the control-plane endpoint does not respond"
 	case s.ControlPlane.HasMembers() && !q.Confirmed:
 		e.Doing = "the quorum of etcd is unknown"
+		e.adviseOnContact()
+	}
+}
+
+// adviseOnContact replaces the advice of a rule that waits only for an answer. That advice may be to delete a Machine.
+func (e *Explanation) adviseOnContact() {
+	if e.State == Paused || len(e.Waits) == 0 {
+		return
+	}
+	if cause := e.Waits[0].Cause; cause != model.CauseUnreachable && cause != model.CauseEndpoint {
+		return
+	}
+	e.Next = "Drover continues when a server responds"
+	e.Options = []string{
+		"check that the hosts and RKE2 run; do not delete Machines, because a host may have the only data",
+		"check the network and the load balancer (docs/operate/load-balancers.md)",
+		"if the servers are lost, create an RKE2Restore (docs/operate/restore.md)",
 	}
 }
 

@@ -42,6 +42,18 @@ func (e *Explanation) showVerdict(in Input, d model.Decision) {
 	}
 }
 
+// adviseOnVerdict replaces the advice for the current step, if the problem is not that step.
+func (e *Explanation) adviseOnVerdict() {
+	if e.State != Blocked || e.Verdict == nil || slices.ContainsFunc(e.Waits, func(w Wait) bool { return w.NeedsOperator }) {
+		return
+	}
+	if e.Verdict.Cause == model.CauseFailing {
+		e.Options = []string{"correct the cause of the failure: Drover keeps trying (docs/operate/verdict.md#retries)"}
+	} else if options := plan.Of(e.Verdict.Rule).Options; len(options) > 0 {
+		e.Options = options
+	}
+}
+
 // overtakes reports whether the plugin has seen something that the manager has not reported yet. Otherwise the
 // manager's verdict counts, because only the manager knows how long everything has lasted.
 func (in Input) overtakes(d model.Decision, own verdict.Result) bool {

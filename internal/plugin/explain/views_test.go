@@ -6,11 +6,13 @@ import (
 	"time"
 
 	. "github.com/onsi/gomega"
+	"k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/cluster-api/util/conditions"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/controlplane/report"
 	"github.com/drover-project/drover/internal/controlplane/report/reporttest"
+	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
 	"github.com/drover-project/drover/internal/plugin/explain"
 	"github.com/drover-project/drover/internal/plugin/fleet"
@@ -80,6 +82,9 @@ func compareViews(g Gomega, p *reporttest.Plane, r report.Report, obstacles []ex
 		g.Expect(e.Verdict.Cause).To(BeEquivalentTo(v.Cause), e.Text())
 		g.Expect(e.State == explain.Blocked).To(Equal(needed), e.Text())
 		g.Expect(e.State == explain.Settled).To(Equal(settled), e.Text())
+		if needed && model.WaitCause(v.Cause) == model.CauseFailing {
+			g.Expect(e.Options).NotTo(ContainElement(HavePrefix("no action is needed")), e.Text())
+		}
 	}
 
 	row := fleet.ClusterOf(p.Object) // the line of status, and the row of the page
@@ -99,4 +104,19 @@ func compareViews(g Gomega, p *reporttest.Plane, r report.Report, obstacles []ex
 	if !needed {
 		g.Expect(conditions.IsFalse(p.Object, controlplanev1.ReconcilingCondition)).To(Equal(settled), "Reconciling")
 	}
+}
+
+// The rule that waits for an answer is about joins, and its advice would delete the only copy of the data.
+func TestViewsOfAnUnreachableOnlyServer(t *testing.T) {
+	g := NewWithT(t)
+	lost := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
+	p := reporttest.Healthy(lost, "shop", "prod", "cp-a")
+	p.Report()
+	p.Disconnect()
+	p.After(10 * time.Minute)
+	e := explain.Explain(explain.Input{Snapshot: p.Observation, Decision: plan.Decide(p.Observation), Reported: inspect.Reported(p.Object)})
+	g.Expect(e.Text()).To(And(ContainSubstring("do not delete Machines"), Not(ContainSubstring("delete the Machine"))))
+
+	meta.FindStatusCondition(p.Object.Status.Conditions, controlplanev1.AvailableCondition).LastTransitionTime.Time = p.Now
+	g.Expect(fleet.ClusterOf(p.Object)).To(And(HaveField("State", fleet.Unreachable), HaveField("Since", lost)))
 }

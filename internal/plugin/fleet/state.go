@@ -204,7 +204,12 @@ func (r reader) outage() reading {
 	case c.Status == metav1.ConditionFalse:
 		return problem(Unavailable, c)
 	case c.Reason == controlplanev1.ConnectionDownReason:
-		return problem(Unreachable, c)
+		out := problem(Unreachable, c)
+		// The condition changes only after a grace period.
+		if v := r.cp.Status.Verdict; v != nil && model.WaitCause(v.Cause) == model.CauseUnreachable && !v.Since.IsZero() {
+			out.since = v.Since.Time
+		}
+		return out
 	}
 	return reading{}
 }
