@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
 	"github.com/drover-project/drover/internal/webhook/conversion"
 	"github.com/drover-project/drover/test/apiserver"
@@ -41,7 +42,9 @@ func Start(t *testing.T, scheme *runtime.Scheme, crds []*apiextensionsv1.CustomR
 // Serve runs a manager that serves conversion until the end of the test. If add is not nil, add extends the manager.
 func (e *Environment) Serve(t *testing.T, add func(context.Context, ctrl.Manager) error) {
 	t.Helper()
-	mgr, err := e.server.Manager(e.Client.Scheme())
+	mgr, err := ctrl.NewManager(e.server.Config, ctrl.Options{
+		Scheme: e.Client.Scheme(), Metrics: metricsserver.Options{BindAddress: "0"}, WebhookServer: e.server.WebhookServer(),
+	})
 	if err != nil {
 		t.Fatalf("create a manager: %v", err)
 	}
