@@ -19,7 +19,7 @@ const (
 // graces is how long each cause needs an operator before the control plane is stalled. The other causes never stall:
 // a hold is intended, only its owner knows how long a hook takes, and an unreachable cluster may be healthy.
 var graces = map[model.WaitCause]time.Duration{
-	model.CauseDrain:        0,
+	model.CauseDrain:        StallAfter, // the default limit for volumes ends a drain after the same 5 minutes
 	model.CauseConfirmation: StallAfter,
 	model.CausePrerequisite: StallAfter,
 	model.CauseEndpoint:     StallAfter,

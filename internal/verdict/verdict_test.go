@@ -90,7 +90,10 @@ func TestOnlyADrainWithoutProgressNeedsAnOperator(t *testing.T) {
 				p.expect(30*time.Second, progressing)
 			}
 			NewWithT(t).Expect(p.Report().Verdict.Recheck).To(Equal(30 * time.Second))
-			p.expect(30*time.Second, "Drain/OperatorNeeded")
+			p.expect(30*time.Second, "Drain")
+			// The Machine controller notices a limit of 300 seconds only at its next look.
+			p.expect(time.Minute, "Drain")
+			p.expect(time.Minute, "Drain/OperatorNeeded")
 			m.Remaining = new(4)
 			p.expect(0, progressing)
 		})
