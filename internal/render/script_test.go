@@ -155,6 +155,7 @@ exit "$code"
 
 func runScript(t *testing.T, shell, text string, programs map[string]string, withoutInstaller bool) scriptResult {
 	t.Helper()
+	need.Time(t)
 	dir := t.TempDir()
 	write := func(name, content string, mode os.FileMode) string {
 		path := filepath.Join(dir, name)

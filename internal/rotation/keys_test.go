@@ -15,6 +15,7 @@ import (
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/record"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/test/need"
 )
 
 var classicCalls = []model.Call{model.AddKey, model.UseKey, model.Reencrypt}
@@ -27,6 +28,7 @@ func (w *callWorld) expectOnlyKey(name string) {
 
 // After each fault, Drover either goes on, or names a way out that works. No call has an effect twice.
 func TestKeysWithAFaultAtEachWrite(t *testing.T) {
+	need.Time(t)
 	const restart = "restart RKE2"
 	for _, c := range []struct {
 		round       int

@@ -14,6 +14,7 @@ import (
 	"go.etcd.io/bbolt"
 
 	"github.com/drover-project/drover/internal/snapshot/file"
+	"github.com/drover-project/drover/test/need"
 )
 
 // A page of the snapshot rke2 begins with its number (8 bytes), its kind (2), the
@@ -65,6 +66,7 @@ func rootOfKeys(t *testing.T) (offset int) {
 }
 
 func TestDamagedPages(t *testing.T) {
+	need.Time(t)
 	const inconsistent = "the pages of the database are inconsistent"
 	root := rootOfKeys(t)
 	t.Run("one bit makes bbolt panic in a goroutine", func(t *testing.T) {
@@ -108,6 +110,7 @@ func TestDamagedPages(t *testing.T) {
 }
 
 func TestEntriesThatStopEtcd(t *testing.T) {
+	need.Time(t)
 	const revision, unreadable = "\x00\x00\x00\x00\x01\x00\x00\x00_\x00\x00\x00\x00\x00\x00\x00\x00", "etcd can't read an entry of the bucket "
 	for _, c := range []struct{ bucket, key, value, cause string }{
 		{"key", revision[:16], "", unreadable + "key"},
@@ -150,6 +153,7 @@ func TestCopyWithEmptyChange(t *testing.T) {
 
 // Each file is refused, or gives a copy that is intact.
 func TestFlippedBits(t *testing.T) {
+	need.Time(t)
 	g, db := NewWithT(t), database(t)
 	var pages []int
 	for offset := 0; offset < len(db); offset += pageSize {

@@ -10,10 +10,13 @@ import (
 	"github.com/onsi/gomega"
 	"go.etcd.io/bbolt"
 	"go.etcd.io/etcd/api/v3/mvccpb"
+
+	"github.com/drover-project/drover/test/need"
 )
 
 // The child process ends at its memory limit, which here is far below the size of the database.
 func TestDatabaseLargerThanTheHeap(t *testing.T) {
+	need.Time(t)
 	const size, heap, valueSize = 128 << 20, 50_000_000, 2 << 10
 	g, path := gomega.NewWithT(t), filepath.Join(t.TempDir(), "db")
 	db, err := bbolt.Open(path, 0o600, &bbolt.Options{NoSync: true, NoFreelistSync: true, NoGrowSync: true})

@@ -29,6 +29,7 @@ type fakeHost struct {
 
 func newFakeHost(t *testing.T, service string) *fakeHost {
 	t.Helper()
+	need.Time(t)
 	need.Program(t, "awk", "mawk")
 	h := &fakeHost{t: t, root: t.TempDir(), service: service}
 	fakes, err := os.ReadFile("testdata/host.sh")
