@@ -13,6 +13,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
+	"github.com/drover-project/drover/test/need"
 )
 
 // posixPieces and bashPieces are complete statements that show their effect in the output.
@@ -62,6 +63,7 @@ func usersShell(in *Input) string {
 
 // TestCommandsAreOneScript cuts scripts into entries at any line, and compares with the plain script.
 func TestCommandsAreOneScript(t *testing.T) {
+	need.Time(t)
 	for name, shell := range shells(t) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

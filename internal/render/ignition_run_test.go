@@ -158,6 +158,7 @@ func unitValue(unit, key string) string {
 // TestIgnitionBoot has every case of the script's tests come out the same from bootstrap data for Ignition. The next
 // boot runs the script again exactly where there is no sentinel.
 func TestIgnitionBoot(t *testing.T) {
+	need.Time(t)
 	for name, shell := range shells(t) {
 		for title, c := range scriptCases {
 			t.Run(name+"/"+title, func(t *testing.T) {

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/drover-project/drover/test/loopback"
+	"github.com/drover-project/drover/test/need"
 )
 
 // joiningPath is the file with the server at which RKE2 joins.
@@ -32,6 +33,7 @@ const hangsOnce = startsRKE2 + `rm -f "$CALLS.hangs"
 
 // TestServerToJoin lets the script choose among servers, of which one works and one is itself joining.
 func TestServerToJoin(t *testing.T) {
+	need.Time(t)
 	joining, works := loopbackHosts()
 	listen(t, joining, supervisorPort)
 	listen(t, works, supervisorPort)
