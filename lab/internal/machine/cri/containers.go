@@ -37,6 +37,9 @@ type container struct {
 	mu      sync.Mutex
 	started int64
 	process *process // nil until it was started
+
+	// watching ends when the end of the process is recorded.
+	watching sync.WaitGroup
 }
 
 // CreateContainer records a container. An image has no content except for its name.
@@ -96,11 +99,11 @@ func (c *container) start() error {
 		return status.Errorf(codes.Unknown, "start container %s: %v", c.config.GetMetadata().GetName(), process.startErr)
 	}
 	c.log.Info("started", "pid", process.pid)
-	go func() {
+	c.watching.Go(func() {
 		<-process.done
 		c.log.Info("ended", "exitCode", process.exitCode)
 		c.save()
-	}()
+	})
 	return nil
 }
 
@@ -146,7 +149,11 @@ func (c *container) stop(ctx context.Context, grace time.Duration) error {
 	if process == nil {
 		return nil
 	}
-	return process.stop(ctx, grace)
+	if err := process.stop(ctx, grace); err != nil {
+		return err
+	}
+	c.watching.Wait()
+	return nil
 }
 
 // StopContainer stops a container within the grace period of the request. If the container no longer exists, the result
