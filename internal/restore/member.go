@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"strings"
 
 	"github.com/drover-project/drover/internal/management/record"
 	"github.com/drover-project/drover/internal/management/scope"
@@ -55,7 +54,7 @@ func withLeader(found connect.Survivors) string {
 // can be reached.
 func noMember(failures []error) error {
 	rejects := func(err error) bool {
-		return errors.Is(err, etcd.ErrNotRunning) || strings.Contains(err.Error(), "connection refused")
+		return errors.Is(err, etcd.ErrNotRunning) || errors.Is(err, etcd.ErrRejected)
 	}
 	switch {
 	case len(failures) == 0:

@@ -145,10 +145,10 @@ func (c *Cluster) call(ctx context.Context, node, what string, do func(context.C
 		return err
 	}
 	defer c.end(conn)
-	if err = dial(ctx, conn.ClientConn); err == nil {
+	if err = conn.dial(ctx); err == nil {
 		ctx, cancel := workload.ForCalls(ctx, 1)
 		defer cancel()
-		err = classify(do(ctx, conn.ClientConn))
+		err = conn.classify(do(ctx, conn.ClientConn))
 	}
 	if err == nil {
 		return nil
@@ -161,17 +161,17 @@ func (c *Cluster) call(ctx context.Context, node, what string, do func(context.C
 
 // dial waits until an attempt to connect has ended. If the attempt has failed, the next
 // call returns the cause immediately.
-func dial(ctx context.Context, conn *grpc.ClientConn) error {
+func (l *link) dial(ctx context.Context) error {
 	timeout := workload.TimeoutsOf(ctx).Dial
 	dialing, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	for state := conn.GetState(); state == connectivity.Idle || state == connectivity.Connecting; state = conn.GetState() {
-		conn.Connect()
-		if conn.WaitForStateChange(dialing, state) {
+	for state := l.GetState(); state == connectivity.Idle || state == connectivity.Connecting; state = l.GetState() {
+		l.Connect()
+		if l.WaitForStateChange(dialing, state) {
 			continue
 		}
 		if err := ctx.Err(); err != nil {
-			return classify(err)
+			return l.classify(err)
 		}
 		return fmt.Errorf("%w within %s", ErrNoConnection, timeout)
 	}

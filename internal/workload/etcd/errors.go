@@ -4,13 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
-
-	"github.com/drover-project/drover/internal/workload"
 )
 
 // Errors that callers distinguish. An error of this package wraps at most one of
@@ -44,6 +41,9 @@ var (
 	// ErrNoConnection is ErrUnreachable if the attempt to connect has neither failed nor
 	// succeeded. After a restart, etcd listens but answers no handshake until it has quorum.
 	ErrNoConnection = fmt.Errorf("%w: no connection", ErrUnreachable)
+	// ErrRejected is ErrUnreachable if a host has refused a direct connection. Unlike ErrNotRunning, that proves
+	// nothing about etcd, because a firewall answers in the same way.
+	ErrRejected = fmt.Errorf("%w", ErrUnreachable)
 )
 
 // kinds maps etcd's errors to the errors of this package. If a request may have
@@ -63,7 +63,7 @@ var kinds = map[error]error{
 }
 
 // classify wraps the error of a gRPC call with an error of this package.
-func classify(err error) error {
+func (l *link) classify(err error) error {
 	if err == nil {
 		return nil
 	}
@@ -78,11 +78,8 @@ func classify(err error) error {
 		return fmt.Errorf("%w: %s", ErrLearner, text(err))
 	case errors.Is(err, context.DeadlineExceeded), status.Code(err) == codes.DeadlineExceeded, status.Code(err) == codes.Canceled:
 		return fmt.Errorf("%w: timeout", ErrOutcomeUnknown)
-	case strings.Contains(text(err), workload.ErrRefused.Error()):
-		// gRPC preserves only the text of a connection error.
-		return ErrNotRunning
 	case status.Code(err) == codes.Unavailable:
-		return fmt.Errorf("%w: %s", ErrUnreachable, text(err))
+		return l.unavailable(err)
 	default:
 		return errors.New(text(err))
 	}

@@ -137,7 +137,7 @@ type Cluster struct {
 }
 
 type pooled struct {
-	*grpc.ClientConn
+	*link
 	used time.Time
 	// calls is the number of current calls.
 	calls int
@@ -161,7 +161,7 @@ func (c *Cluster) begin(node string, t workload.Timeouts) (conn *pooled, err err
 		if err != nil {
 			return nil, err
 		}
-		conn = &pooled{ClientConn: opened}
+		conn = &pooled{link: opened}
 		c.conns[node] = conn
 	}
 	conn.used = c.now()
@@ -176,11 +176,14 @@ func (c *Cluster) end(conn *pooled) {
 }
 
 // connect returns a new connection to a node's member.
-func (c *Cluster) connect(node string, t workload.Timeouts) (*grpc.ClientConn, error) {
+func (c *Cluster) connect(node string, t workload.Timeouts) (*link, error) {
+	l := &link{}
 	opened, err := grpc.NewClient("passthrough:///"+node,
-		grpc.WithTransportCredentials(credentials.NewTLS(c.issuer.tlsConfig())),
+		grpc.WithTransportCredentials(notedHandshake{credentials.NewTLS(c.issuer.tlsConfig()), l}),
 		grpc.WithContextDialer(func(ctx context.Context, _ string) (net.Conn, error) {
-			return c.open(workload.WithTimeouts(ctx, t), node)
+			conn, err := c.open(workload.WithTimeouts(ctx, t), node)
+			l.note(err)
+			return conn, err
 		}),
 		grpc.WithNoProxy(),
 		// An idle tunnel occupies 1 MB, but must last while another member times out.
@@ -194,7 +197,8 @@ func (c *Cluster) connect(node string, t workload.Timeouts) (*grpc.ClientConn, e
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", Describe(node), err)
 	}
-	return opened, nil
+	l.ClientConn = opened
+	return l, nil
 }
 
 func (c *Cluster) open(ctx context.Context, node string) (net.Conn, error) {

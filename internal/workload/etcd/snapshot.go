@@ -39,9 +39,9 @@ func (c *Cluster) snapshot(ctx context.Context, node string, w io.Writer) error 
 	stall := max(snapshotStall, workload.TimeoutsOf(ctx).Total())
 	stalled := time.AfterFunc(stall, cancel)
 	defer stalled.Stop()
-	stream, err := pb.NewMaintenanceClient(conn).Snapshot(ctx, &pb.SnapshotRequest{})
+	stream, err := pb.NewMaintenanceClient(conn.ClientConn).Snapshot(ctx, &pb.SnapshotRequest{})
 	if err != nil {
-		return classify(err)
+		return conn.classify(err)
 	}
 	for {
 		part, err := stream.Recv()
@@ -49,7 +49,7 @@ func (c *Cluster) snapshot(ctx context.Context, node string, w io.Writer) error 
 			return nil
 		}
 		if err != nil {
-			return classify(err)
+			return conn.classify(err)
 		}
 		if _, err := w.Write(part.Blob); err != nil {
 			return err
