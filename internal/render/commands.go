@@ -171,5 +171,5 @@ func checkSyntax(in *Input, pre, post *commandList) bool {
 	in.warn(fmt.Sprintf("%s[%d]", list.field, entry),
 		"line %d seems to be invalid for sh and bash, and a syntax error ends the bootstrap: check the entries as one script with \"bash -n\"",
 		1+strings.Count(list.text[list.starts[entry]:offset], "\n"))
-	return !strings.Contains(err.Error(), "unclosed here-document")
+	return !syntax.IsIncomplete(err)
 }

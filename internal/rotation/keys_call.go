@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -168,11 +167,8 @@ func (c Caller) judgePass(ctx context.Context, s *scope.Scope, r *record.Rotatio
 			"If the log of rke2-server on Machine %s shows that the work has stopped, %s", k.machine, again)}
 	}
 	// The text of the Event can come from a webhook that quotes the Secret.
-	cause := "see the Event " + passFailed + " in the namespace default of the workload cluster"
-	if strings.HasSuffix(failures[0].Message, " not found") {
-		cause = "a Secret was deleted meanwhile"
-	}
-	message := fmt.Sprintf("the server %s could not write a Secret (%s)", k.machine, cause)
+	message := fmt.Sprintf("the server %s could not write a Secret (see the Event %s in the namespace default of the workload cluster; "+
+		"perhaps a Secret was deleted meanwhile)", k.machine, passFailed)
 	if r.Call() != model.Reencrypt {
 		return unknownKeys("%s. Remove the cause, and %s", message, again)
 	}

@@ -17,16 +17,12 @@ import (
 	"github.com/drover-project/drover/internal/plan"
 )
 
-// foreignTexts are the matches of texts that other software writes, and for which that software has no code.
+// foreignTexts are the searches in texts of other software, which has no field for what is sought.
 var foreignTexts = map[string]string{
-	`strings.Contains(err.Error(), "unknown field")`:          "the strict validation of the API server",
-	`strings.Contains(answer.Error(), name)`:                  "the name of a policy in a denial of the API server",
-	`strings.Contains(err.Error(), "unclosed here-document")`: "the shell parser",
-	`strings.Contains(err.Error(), "connection refused")`:     "gRPC",
-	`strings.Contains(text, "connection refused")`:            "the error stream of a port forward",
-	`strings.HasSuffix(failures[0].Message, " not found")`:    "an Event of RKE2",
+	`strings.Contains(text, "connection refused")`: "the name of ECONNREFUSED: the error stream of a port forward has only text",
+	`strings.Contains(answer.Error(), name)`:       "the name of Drover's policy in a denial of the API server",
 
-	`strings.ReplaceAll(err.Error(), t.meta().Name, "drover-" + string(t.Verb))`: "the name of a pod in an error of the API server",
+	`strings.ReplaceAll(err.Error(), t.meta().Name, "drover-" + string(t.Verb))`: "the name of Drover's pod in an error of the API server",
 }
 
 // productFiles returns the Go files of the product by their paths. What reads the output of earlier releases is left out.
@@ -103,7 +99,8 @@ func matchesSentence(n ast.Node) bool {
 		sought := n.Args[1]
 		_, isLiteral := sought.(*ast.BasicLit)
 		isFixed := hasLiteral(sought, letters) || (!isLiteral && !forPeople.MatchString(strings.TrimSuffix(types.ExprString(sought), ` + ")"`)))
-		return hasLiteral(sought, words) || (isFixed && forPeople.MatchString(types.ExprString(n.Args[0])))
+		isError := strings.HasSuffix(types.ExprString(sought), ".Error()")
+		return isError || hasLiteral(sought, words) || (isFixed && forPeople.MatchString(types.ExprString(n.Args[0])))
 	case *ast.BinaryExpr:
 		return (n.Op == token.EQL || n.Op == token.NEQ) && (hasLiteral(n.X, words) || hasLiteral(n.Y, words))
 	case *ast.CaseClause:
@@ -154,6 +151,7 @@ func TestMatchesOfSentencesAreFound(t *testing.T) {
 		`strings.Contains(message, "acceptOutage")`:      true,
 		`strings.CutPrefix(text, "rotation "+name)`:      true,
 		`o.Why != "finalizer "+name`:                     true,
+		`strings.Contains(text, ErrRefused.Error())`:     true,
 		`strings.TrimSuffix(w.Message, ": "+c.Message)`:  false,
 		`strings.HasPrefix(path, "/etc")`:                false,
 	} {

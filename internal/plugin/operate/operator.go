@@ -151,7 +151,7 @@ func (o *Operator) create(ctx context.Context, obj client.Object) error {
 	switch {
 	case err == nil:
 		return nil
-	case strings.Contains(err.Error(), "unknown field"):
+	case apierrors.ReasonForError(err) == metav1.StatusReasonBadRequest: // a denial has the code at most, not the reason
 		return fmt.Errorf("failed to create %s: %w; the installed Drover is older than this plugin", title(obj), err)
 	case errors.As(err, &status) && status.Status().Code < http.StatusInternalServerError:
 		return fmt.Errorf("failed to create %s: %w", title(obj), err)
