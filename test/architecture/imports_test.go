@@ -31,19 +31,44 @@ var pure = []string{
 // forbidden are the import paths that a pure package must not reach, directly or indirectly, including subpackages.
 var forbidden = []string{"k8s.io", "sigs.k8s.io", "net", "os/exec", "database/sql"}
 
-// apart lists imports that point downwards, and are still forbidden.
-var apart = map[string][]string{
-	// Only the planner judges safety, and only the loop asks the planner.
-	"internal/controlplane/observe": {"internal/plan"},
-	"internal/controlplane/act":     {"internal/plan"},
-	"internal/controlplane/upkeep":  {"internal/plan"},
-	// Reports and admission read no workload cluster.
-	"internal/controlplane/report": {"internal/workload"},
-	"internal/webhook":             {"internal/workload"},
-	// The model counts votes by itself, so that a mistake of the planner's arithmetic shows.
-	"internal/sim": {"internal/quorum"},
-	// The plugin carries out no step.
-	"internal/plugin": {"internal/controlplane", "internal/controlplane/act", "internal/controlplane/upkeep", "internal/manager"},
+// pureImports are the packages of the standard library that a pure package may import.
+var pureImports = []string{
+	"bufio", "bytes", "cmp", "container/heap", "encoding/binary", "encoding/json", "errors", "fmt", "io", "maps", "math", "math/bits",
+	"reflect", "regexp", "runtime", "slices", "strconv", "strings", "sync", "time", "unicode", "unsafe",
+}
+
+// mayImport lists what each directory imports from lower rows, so that a new dependency is a decision. These are
+// missing on purpose:
+//   - Only the planner judges safety, and only the loop asks the planner: observe, act and upkeep do not know plan.
+//   - Reports and admission read no workload cluster.
+//   - The model counts votes by itself, so that a mistake in quorum shows.
+//   - The plugin carries out no step.
+var mayImport = map[string]string{
+	"cmd":          "plugin manager bootstrap workload sim plan trace model buildinfo api",
+	"plugin":       "observe report rolloutlimit rotation restart bootstrap webhook workload management input sim verdict plan trace quorum version model api",
+	"manager":      "controlplane observe act upkeep rolloutlimit restore rotation restart bootstrap snapshot operation webhook workload management model api",
+	"controlplane": "observe act upkeep report rolloutlimit workload management verdict plan trace quorum model api",
+	"observe":      "rolloutlimit restore rotation restart bootstrap snapshot webhook workload management input version model api",
+	"act":          "rolloutlimit restore rotation restart bootstrap operation workload management quorum model api",
+	"upkeep":       "snapshot workload management input version api",
+	"report":       "management input verdict plan quorum version model api",
+	"rolloutlimit": "management plan model api",
+	"restore":      "snapshot operation workload management input plan version model api",
+	"rotation":     "restart operation workload management render plan version model api",
+	"restart":      "bootstrap workload management render plan version model api",
+	"bootstrap":    "workload management render input version model api",
+	"snapshot":     "operation workload management input model api",
+	"operation":    "management input api",
+	"webhook":      "management render input version api",
+	"workload":     "management render input model api",
+	"management":   "render input version model api",
+	"render":       "input version api",
+	"input":        "api",
+	"sim":          "plan model",
+	"verdict":      "plan quorum model",
+	"plan":         "quorum version model",
+	"trace":        "model",
+	"quorum":       "model",
 }
 
 // layout is the table of packages in docs/architecture.md: the number of the row for each directory.
@@ -125,8 +150,8 @@ func TestImportsGoDownwards(t *testing.T) {
 			case !strings.HasPrefix(imported, module), inTestDirectory(imported), to == from:
 			case rows[to] <= rows[from]:
 				t.Errorf("%s imports %s, which is not in a lower row of docs/architecture.md", p.ImportPath, imported)
-			case slices.Contains(apart[from], to):
-				t.Errorf("%s imports %s: %s must not know %s", p.ImportPath, imported, from, to)
+			case !slices.Contains(strings.Fields(mayImport[path.Base(from)]), path.Base(to)):
+				t.Errorf("%s imports %s, which mayImport does not list for %s", p.ImportPath, imported, from)
 			}
 		}
 	}
@@ -162,6 +187,11 @@ func TestPurePackagesReachNoIO(t *testing.T) {
 	for _, p := range list(t) {
 		if !slices.Contains(pure, strings.TrimPrefix(p.ImportPath, module)) {
 			continue
+		}
+		for _, imported := range p.Imports {
+			if !slices.Contains(pure, strings.TrimPrefix(imported, module)) && !slices.Contains(pureImports, imported) {
+				t.Errorf("%s imports %s, which is not known to be pure", p.ImportPath, imported)
+			}
 		}
 		for _, dep := range p.Deps {
 			for _, f := range forbidden {
