@@ -62,7 +62,7 @@ func (o *objects) rotationFacts() worker.Facts {
 	f := worker.Facts{
 		Cause: worker.Rotation, Attempt: records[o.restart], Marked: m.claimed,
 		Frozen:   reason(m.paused, "the Machine is paused"),
-		Rival:    reason(updates, "the Machine has a change in place"),
+		Rival:    reason(updates && !m.deleting, "the Machine has a change in place"),
 		Unfit:    reason(m.deleting || o.paused || !o.node.ready || o.node.cordoned, "the worker is not fit"),
 		Unproven: reason(!o.node.ready, "the Node is not Ready"),
 		Rotation: worker.RotationFacts{Needless: o.node.needsNoRestart(), HasMachine: m.exists},
