@@ -13,7 +13,6 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/drover-project/drover/internal/controlplane/report"
 	"github.com/drover-project/drover/internal/controlplane/upkeep"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
@@ -97,7 +96,7 @@ func (r *Reconciler) reportUpkeep(ctx context.Context, s *scope.Scope, before, a
 	for _, step := range slices.Sorted(maps.Keys(is)) {
 		if is[step] != was[step] {
 			ctrl.LoggerFrom(ctx).Error(errors.New(is[step]), "Upkeep fails repeatedly")
-			r.Recorder.Eventf(s.ControlPlane, nil, corev1.EventTypeWarning, UpkeepFailedEvent, model.Cause(is[step], s.ControlPlane.Name), "%s", report.Note(is[step]))
+			r.Recorder.Eventf(s.ControlPlane, nil, corev1.EventTypeWarning, UpkeepFailedEvent, model.Cause(is[step], s.ControlPlane.Name), "%s", model.Stable(is[step]))
 		}
 	}
 	measured.gauges.update(client.ObjectKeyFromObject(s.ControlPlane), func(shown *state) { shown.upkeep = slices.Collect(maps.Keys(is)) })

@@ -1,6 +1,7 @@
 package model
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -13,4 +14,16 @@ func Cause(failure, controlPlane string) string {
 	return strings.Join(slices.DeleteFunc(strings.Fields(failure), func(word string) bool {
 		return strings.ContainsAny(word, "0123456789") || strings.Contains(word, controlPlane+"-")
 	}), " ")
+}
+
+// localAddress is the local end of a connection in an error of Go's net package. The port differs in each attempt.
+var localAddress = regexp.MustCompile(`\S+:\d+->`)
+
+// Stable returns the text of an error without the local end of a connection, and without bytes that JSON would
+// replace. A repeated failure then causes no new write.
+func Stable(text string) string {
+	if localAddress.MatchString(text) { // a replacement always copies
+		text = localAddress.ReplaceAllString(text, "")
+	}
+	return strings.ToValidUTF8(text, "?")
 }

@@ -1,6 +1,9 @@
 package model
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // Phase is the reason of a Machine's Deleting condition, which the Machine
 // controller sets during the deletion. The reason is part of Cluster API's
@@ -245,4 +248,10 @@ func (s *Observation) MemberOf(machine string) (Member, bool) {
 		}
 	}
 	return Member{}, false
+}
+
+// MatchesSpec reports whether the desired servers exist, and no others.
+func (s *Observation) MatchesSpec() bool {
+	differs := func(m Machine) bool { return m.Deleting || !m.UpToDate() }
+	return !s.ControlPlane.Deleting && len(s.Machines) == s.ControlPlane.Replicas && !slices.ContainsFunc(s.Machines, differs)
 }

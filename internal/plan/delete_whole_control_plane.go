@@ -2,6 +2,7 @@ package plan
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/drover-project/drover/internal/model"
 )
@@ -75,6 +76,10 @@ func (v *view) lastMachines() model.Wait {
 	if len(v.machines) == 1 {
 		w.Message = "1 control-plane Machine is being deleted"
 	}
+	if !slices.ContainsFunc(v.machines, func(m *model.Machine) bool { return len(awaitedHooks(m)) == 0 }) {
+		w.Message += fmt.Sprintf("; Machine %s waits for foreign hooks: %s", v.machines[0].Name, hookNames(awaitedHooks(v.machines[0])))
+		w = forOperator(w, model.CauseForeignHook, model.RemedyCorrectBlocker)
+	}
 	for _, m := range v.machines {
 		unblock := "wait until the infrastructure provider has deleted the host and the hooks of others are gone"
 		if m.Paused {
@@ -84,4 +89,16 @@ func (v *view) lastMachines() model.Wait {
 		w.Blockers = append(w.Blockers, machineBlocker(m, unblock))
 	}
 	return w
+}
+
+// awaitedHooks returns the foreign hooks for which the Machine controller waits now.
+func awaitedHooks(m *model.Machine) []model.Hook {
+	switch m.Phase {
+	case model.PhaseWaitingForPreDrain:
+		return m.ForeignPreDrain
+	case model.PhaseWaitingForPreTerm:
+		return m.ForeignPreTerminate
+	default:
+		return nil
+	}
 }

@@ -2,7 +2,6 @@ package trace
 
 import (
 	"reflect"
-	"regexp"
 	"strings"
 	"time"
 
@@ -27,10 +26,6 @@ func (e *essence) sameDecision(other essence) bool {
 // ends with For are excluded as well.
 var looks = map[string]bool{"Now": true, "At": true, "Since": true, "Recheck": true}
 
-// source is the local end of a connection in an error of Go's net package. The
-// port changes with each attempt.
-var source = regexp.MustCompile(`\S+:\d+->`)
-
 func essenceOf(r Record) essence {
 	return copied(essence{Snapshot: r.Snapshot, Decision: r.Decision, Result: r.Result}, func(field string, v reflect.Value) {
 		switch {
@@ -39,7 +34,7 @@ func essenceOf(r Record) essence {
 		case field == "Lag":
 			v.SetUint(v.Uint() / (model.MaxLag + 1))
 		case v.Kind() == reflect.String:
-			v.SetString(source.ReplaceAllString(v.String(), ""))
+			v.SetString(model.Stable(v.String()))
 		}
 	})
 }

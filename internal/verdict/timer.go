@@ -132,10 +132,10 @@ func (j *judge) advance(t Timer, c concern) Timer {
 	if c.proven {
 		t.Cause = c.cause
 	}
-	switch deadline := t.Since.Add(c.patience); {
+	switch {
 	case !t.ExpiredAt.IsZero():
-	case c.patience > 0 && !j.now.Before(deadline):
-		t.ExpiredAt = deadline
+	case c.patience > 0 && j.now.Sub(t.Since) >= c.patience:
+		t.ExpiredAt = j.now // a patience can shrink, and an earlier time would use up the grace
 		if t.Cause == model.CauseWork {
 			t.Cause = model.CauseOverdue
 		}

@@ -124,9 +124,7 @@ func Judge(in Input) Result {
 		out.Verdict = j.withoutProblem(concerns)
 	}
 	if !out.StallsAt.IsZero() {
-		if j.Last.Stalled { // one problem after the other is no recovery
-			out.StallsAt = cmp.Or(j.Last.StallsAt, j.now)
-		}
+		out.StallsAt = j.announce(out.StallsAt)
 		out.Stalled = j.Last.Stalled || !j.now.Before(out.StallsAt)
 		out.recheckAfter(out.StallsAt.Sub(j.now))
 	}
@@ -147,9 +145,26 @@ func (j *judge) keptForNewSpec() Record {
 	if j.Last.State == NeedsOperator && goesOn(j.Last.Cause) {
 		kept.Verdict = j.Last.Verdict
 		kept.Stalled = false
-		kept.StallsAt = j.now.Add(StallAfter)
+		kept.StallsAt = time.Time{}
 	}
 	return kept
+}
+
+// announce returns when the control plane stalls. Also an old problem is announced for StallAfter first, as after a
+// change of the spec.
+func (j *judge) announce(due time.Time) time.Time {
+	announced := j.Last.StallsAt
+	if j.Last.Stalled { // one problem after the other is no recovery
+		return cmp.Or(announced, j.now)
+	}
+	earliest := j.now.Add(StallAfter)
+	if !announced.IsZero() && announced.Before(earliest) {
+		earliest = announced
+	}
+	if due.Before(earliest) {
+		return earliest
+	}
+	return due
 }
 
 func (r *Result) recheckAfter(d time.Duration) {
@@ -178,9 +193,6 @@ func (j *judge) problem(c concern, t Timer) Verdict {
 	}
 	if grace, stalls := graces[t.Cause]; stalls && !c.neverStalls {
 		v.StallsAt = t.ExpiredAt.Add(cmp.Or(c.grace, grace))
-		if postponed := j.Last.StallsAt; sameProblem && j.Last.Since.Equal(t.Since) && postponed.After(v.StallsAt) {
-			v.StallsAt = postponed
-		}
 	}
 	return v
 }
@@ -209,7 +221,7 @@ func mostUrgent(problems []Verdict) Verdict {
 func (j *judge) lastVerdictHolds() bool {
 	switch j.Last.State {
 	case Settled:
-		return j.lostContact() && j.matchesSpec() && j.s.Rotation == nil
+		return j.lostContact() && j.s.MatchesSpec() && j.s.Rotation == nil
 	case NeedsOperator:
 		retries := j.Decision.Action != nil && j.Decision.Rule == j.Last.Rule && j.Last.Cause == model.CauseFailing
 		return retries || j.lostContact()
@@ -241,10 +253,4 @@ func isPlanned(c model.WaitCause) bool {
 func (j *judge) isIdle() bool {
 	works := func(w model.Wait) bool { return !isPlanned(w.Cause) && w.Cause != model.CauseHold }
 	return j.Decision.Action == nil && !slices.ContainsFunc(j.Decision.Waits, works)
-}
-
-// matchesSpec reports whether the desired servers exist, and no others.
-func (j *judge) matchesSpec() bool {
-	differs := func(m model.Machine) bool { return m.Deleting || !m.UpToDate() }
-	return len(j.s.Machines) == j.s.ControlPlane.Replicas && !slices.ContainsFunc(j.s.Machines, differs)
 }

@@ -10,8 +10,13 @@ import (
 	"github.com/drover-project/drover/internal/plan"
 )
 
-// longestPatience is for rules without a Patience, so that no step stays in progress forever.
-const longestPatience = time.Hour
+const (
+	// usualPatience is for rules without a Patience, so that no step stays in progress forever.
+	usualPatience = time.Hour
+	// restartPatience is above the limit of a restart, which the user may set to two hours. The planner reports that
+	// limit, unless the manager restarts again and again.
+	restartPatience = 4 * time.Hour
+)
 
 // ofWaits returns at least one concern for each wait.
 func (j *judge) ofWaits(waits []model.Wait) []concern {
@@ -33,10 +38,7 @@ func (j *judge) ofWaits(waits []model.Wait) []concern {
 			c.left = j.left(w)
 		case model.CauseWork, model.CauseOverdue, model.CauseFailing, model.CauseFailed:
 			c.subject = taskOf(w)
-			c.patience = plan.Of(w.Rule).Patience
-			if decides := w.Rule == j.Decision.Rule && j.Decision.Action == nil; decides {
-				c.patience = cmp.Or(c.patience, longestPatience)
-			}
+			c.patience = cmp.Or(plan.Of(w.Rule).Patience, j.defaultPatience(w))
 		case model.CauseUnreachable:
 			c = j.forContact(c)
 		case model.CausePrerequisite:
@@ -47,6 +49,20 @@ func (j *judge) ofWaits(waits []model.Wait) []concern {
 	}
 	return out
 }
+
+// defaultPatience returns the limit of a step whose rule has none, zero if the step does not decide.
+func (j *judge) defaultPatience(w *model.Wait) time.Duration {
+	switch {
+	case w.Rule != j.Decision.Rule, j.Decision.Action != nil:
+		return 0
+	case w.Rule == plan.WaitForRestart, w.Rule == plan.RestartWorkersOneAtATime && j.workerRestarts():
+		return restartPatience
+	default:
+		return usualPatience
+	}
+}
+
+func (j *judge) workerRestarts() bool { return j.s.Rotation != nil && j.s.Rotation.Workers.Value.Busy }
 
 func firstBlocker(w *model.Wait) model.Blocker {
 	if len(w.Blockers) == 0 {
@@ -68,7 +84,7 @@ func taskOf(w *model.Wait) string {
 // spec wants them. Such an operation has conditions of its own.
 func (j *judge) onlyDelaysRequest(w *model.Wait) bool {
 	if r := j.s.Restore; r != nil {
-		return !r.Started && j.matchesSpec() && j.Unready == ""
+		return !r.Started && j.s.MatchesSpec() && j.Unready == ""
 	}
 	r := j.s.Rotation
 	return r != nil && !r.Started && w.Rule == plan.StartRotationWhenSettled && w.Cause != model.CauseUnhealthy

@@ -2,7 +2,6 @@ package report
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -12,6 +11,7 @@ import (
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
 	"github.com/drover-project/drover/internal/input/shorten"
+	"github.com/drover-project/drover/internal/model"
 )
 
 func compare(a, b string) int { return cmp.Compare(a, b) }
@@ -46,7 +46,7 @@ const maxMessage = 32768
 // set adds or replaces a condition. LastTransitionTime changes only with the
 // status, unless the condition has its own time.
 func set(conditions *[]metav1.Condition, c metav1.Condition, generation int64, now time.Time) {
-	c.Message = shorten.To(maxMessage, stable(c.Message))
+	c.Message = shorten.To(maxMessage, model.Stable(c.Message))
 	c.ObservedGeneration = generation
 	own := c.LastTransitionTime
 	// The API stores whole seconds.
@@ -59,19 +59,6 @@ func set(conditions *[]metav1.Condition, c metav1.Condition, generation int64, n
 
 func remove(conditions []metav1.Condition, kind string) []metav1.Condition {
 	return slices.DeleteFunc(conditions, func(c metav1.Condition) bool { return c.Type == kind })
-}
-
-// source is the local address of a connection in errors of Go's net package. The
-// port differs in each attempt.
-var source = regexp.MustCompile(`\S+:\d+->`)
-
-// stable returns a text without parts that differ in each attempt, and without
-// bytes that JSON would replace.
-func stable(text string) string {
-	if source.MatchString(text) { // a replacement always copies
-		text = source.ReplaceAllString(text, "")
-	}
-	return strings.ToValidUTF8(text, "?")
 }
 
 // list formats items as a bulleted list, like Cluster API's own messages.

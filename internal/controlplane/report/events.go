@@ -6,15 +6,11 @@ import (
 	"strings"
 	"time"
 
-	"github.com/drover-project/drover/internal/input/shorten"
 	"github.com/drover-project/drover/internal/model"
 )
 
 // WaitingEvent is the reason of the event for a wait.
 const WaitingEvent = "Waiting"
-
-// maxNote is the maximum length of an event's note in the events API.
-const maxNote = 1024
 
 // reportedAfter is the minimum duration of a wait before it is reported. Most waits of a
 // rollout are shorter, and an event for each of them would hide the others.
@@ -58,16 +54,11 @@ func LongWaits(before map[string]WaitStart, d model.Decision, now time.Time) (ma
 		}
 		if !start.Reported && (w.NeedsOperator || now.Sub(start.Since) >= reportedAfter) {
 			start.Reported = true
-			due = append(due, LongWait{Rule: w.Rule, Machine: w.Machine, NeedsOperator: w.NeedsOperator, Action: id, Note: Note(WaitText(w))})
+			due = append(due, LongWait{Rule: w.Rule, Machine: w.Machine, NeedsOperator: w.NeedsOperator, Action: id, Note: model.Stable(WaitText(w))})
 		}
 		waits[id] = start
 	}
 	return waits, due
-}
-
-// Note returns a text as the note of an event, shortened to the maximum length.
-func Note(text string) string {
-	return shorten.To(maxNote, stable(text))
 }
 
 // identity returns the key by which waits are compared. A wait that starts to

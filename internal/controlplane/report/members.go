@@ -53,7 +53,7 @@ func memberStatus(m model.Member) controlplanev1.EtcdMemberStatus {
 	m.Alarms = slices.Sorted(slices.Values(m.Alarms))
 	problem, _ := m.UnhealthyReason()
 	return controlplanev1.EtcdMemberStatus{
-		Name: shorten.To(maxMemberText, stable(m.Label())), Machine: m.Machine, Role: role,
-		Problem: shorten.To(maxMemberText, stable(strings.TrimSuffix(problem, ": "))),
+		Name: shorten.To(maxMemberText, model.Stable(m.Label())), Machine: m.Machine, Role: role,
+		Problem: shorten.To(maxMemberText, model.Stable(strings.TrimSuffix(problem, ": "))),
 	}
 }

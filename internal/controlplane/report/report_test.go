@@ -296,9 +296,3 @@ func TestEachWaitHasAnActionOfItsOwn(t *testing.T) {
 		t.Errorf("%d waits have %d actions", len(waits), len(seen))
 	}
 }
-
-func TestNoteFitsAnEvent(t *testing.T) {
-	if got := Note(strings.Repeat("x", 5000)); len(got) != maxNote || !strings.HasSuffix(got, "...") {
-		t.Errorf("%d characters", len(got))
-	}
-}

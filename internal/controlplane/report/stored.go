@@ -40,7 +40,7 @@ func RecordOf(cp *controlplanev1.RKE2ControlPlane) (verdict.Record, bool) {
 // stored is the reverse of RecordOf.
 func stored(r verdict.Record) *controlplanev1.Verdict {
 	out := &controlplanev1.Verdict{
-		State: controlplanev1.VerdictState(r.State), Cause: controlplanev1.WaitCause(r.Cause), Rule: r.Rule, Message: shorten.To(maxWaitText, stable(r.Message)),
+		State: controlplanev1.VerdictState(r.State), Cause: controlplanev1.WaitCause(r.Cause), Rule: r.Rule, Message: shorten.To(maxWaitText, model.Stable(r.Message)),
 		Remedies: retyped[controlplanev1.WaitRemedy](r.Remedies), Since: metav1.NewTime(r.Since), StallsAt: metav1.NewTime(r.StallsAt),
 		NewServer: r.NewServer.Machine, FailedNewServers: int32(r.NewServer.Failures),
 	}

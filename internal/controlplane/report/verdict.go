@@ -75,16 +75,10 @@ func (r reporter) upToDate() int {
 	return n
 }
 
-// matchesSpec reports whether the desired servers exist, and no others.
-func (r reporter) matchesSpec() bool {
-	cp := r.Snapshot.ControlPlane
-	return !cp.Deleting && len(r.Snapshot.Machines) == cp.Replicas && r.upToDate() == cp.Replicas
-}
-
 // onlyRequestWaits reports whether the servers are as desired, and a restore or a rotation has not started. Such a
 // request has conditions of its own. A short outage does not change the result.
 func (r reporter) onlyRequestWaits() bool {
-	if !r.matchesSpec() || r.verdict.Stalled {
+	if !r.Snapshot.MatchesSpec() || r.verdict.Stalled {
 		return false
 	}
 	if !r.Snapshot.WorkloadObserved() {
@@ -105,7 +99,7 @@ func (r reporter) unhealthy(others []metav1.Condition) string {
 		controlplanev1.AvailableCondition, controlplanev1.CertificatesAvailableCondition, controlplanev1.EtcdClusterHealthyCondition,
 		controlplanev1.ControlPlaneComponentsHealthyCondition,
 	}
-	if r.matchesSpec() {
+	if r.Snapshot.MatchesSpec() {
 		kinds = append(kinds, controlplanev1.MachinesUpToDateCondition)
 	}
 	// Users install the network plugin after the control plane, and no Machine is ready before.

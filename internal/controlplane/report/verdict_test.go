@@ -15,7 +15,16 @@ import (
 // verdictAfter decides and reports after a while, stores the status, and returns the true condition and its reason.
 func verdictAfter(t *testing.T, in *Input, after time.Duration) string {
 	t.Helper()
-	in.Snapshot.Now = in.Snapshot.Now.Add(after)
+	end := in.Snapshot.Now.Add(after)
+	in.Decision = plan.Decide(in.Snapshot)
+	// The manager also reports whenever the verdict asks for that.
+	for due := Make(*in).Verdict.Recheck; due > 0 && in.Snapshot.Now.Add(due).Before(end); {
+		in.Snapshot.Now = in.Snapshot.Now.Add(due)
+		r := Make(*in)
+		in.ControlPlane.Status = r.Status
+		due = r.Verdict.Recheck
+	}
+	in.Snapshot.Now = end
 	in.Decision = plan.Decide(in.Snapshot)
 	r := Make(*in)
 	in.ControlPlane.Status = r.Status

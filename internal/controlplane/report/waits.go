@@ -47,12 +47,12 @@ func (r reporter) wait(w model.Wait) controlplanev1.Wait {
 		before = r.ControlPlane.Status.Waits[i]
 	}
 	out := controlplanev1.Wait{
-		Rule: w.Rule, Machine: w.Machine, Message: shorten.To(maxWaitText, stable(w.Message)),
+		Rule: w.Rule, Machine: w.Machine, Message: shorten.To(maxWaitText, model.Stable(w.Message)),
 		Since: earlier(before.Since, r.Snapshot.Now), NeedsOperator: w.NeedsOperator,
 		Cause: controlplanev1.WaitCause(w.Cause), Remedies: retyped[controlplanev1.WaitRemedy](w.Remedies),
 	}
 	for _, b := range w.Blockers[:min(len(w.Blockers), maxBlockers)] {
-		blocker := controlplanev1.Blocker{Kind: b.Kind, Name: shorten.To(maxBlockerText, b.Name), Unblock: shorten.To(maxBlockerText, stable(b.Unblock))}
+		blocker := controlplanev1.Blocker{Kind: b.Kind, Name: shorten.To(maxBlockerText, b.Name), Unblock: shorten.To(maxBlockerText, model.Stable(b.Unblock))}
 		var since metav1.Time
 		if i := slices.IndexFunc(before.Blockers, func(o controlplanev1.Blocker) bool { return o.Kind == blocker.Kind && o.Name == blocker.Name }); i >= 0 {
 			since = before.Blockers[i].Since

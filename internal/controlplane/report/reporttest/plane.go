@@ -2,6 +2,7 @@
 package reporttest
 
 import (
+	"cmp"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -57,9 +58,20 @@ func (p *Plane) Report() report.Report {
 	return r
 }
 
-// After reports, lets time pass in which nothing changes, and reports again.
+// After reports, lets time pass in which nothing changes, and reports again. Like the manager, After also reports
+// whenever the verdict asks for that.
 func (p *Plane) After(d time.Duration) report.Report {
-	p.Report()
+	r := p.Report()
+	for end := p.Now.Add(d); ; {
+		left := end.Sub(p.Now)
+		p.pass(min(cmp.Or(r.Verdict.Recheck, left), left))
+		if r = p.Report(); !p.Now.Before(end) {
+			return r
+		}
+	}
+}
+
+func (p *Plane) pass(d time.Duration) {
 	p.Now = p.Now.Add(d)
 	for i := range p.Machines {
 		m := &p.Machines[i]
@@ -74,7 +86,6 @@ func (p *Plane) After(d time.Duration) report.Report {
 			m.Change.For += d
 		}
 	}
-	return p.Report()
 }
 
 // RestartManager forgets what a manager keeps only in its memory.
