@@ -16,7 +16,7 @@ var restartWorkersOneAtATime = Rule{
 	Why:      "Only a healthy worker proves that the new certificates or the new token work. Without that proof, a fault would reach all workers.",
 	Next:     "the rotation is completed after the last worker",
 	Options: []string{
-		"repair the worker, or delete its Machine",
+		"if the worker has failed, repair the worker, or delete its Machine",
 		"to leave out a worker, add the annotation rke2.controlplane.cluster.x-k8s.io/skip-rotation to its Node",
 	},
 	standing: operating,

@@ -40,10 +40,12 @@ func (e *Explanation) leadWithOutage(in Input) {
 
 // adviseOnContact replaces the advice of a rule that waits only for an answer. That advice may be to delete a Machine.
 func (e *Explanation) adviseOnContact() {
-	if e.State == Paused || len(e.Waits) == 0 {
-		return
+	cause := model.CauseUnreachable
+	if len(e.Waits) > 0 {
+		cause = e.Waits[0].Cause
 	}
-	if cause := e.Waits[0].Cause; cause != model.CauseUnreachable && cause != model.CauseEndpoint {
+	needsAnswer := cause == model.CauseUnreachable || cause == model.CauseEndpoint
+	if e.State == Paused || e.Action != "" || !needsAnswer {
 		return
 	}
 	e.Next = "Drover continues when a server responds"

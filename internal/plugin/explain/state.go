@@ -44,13 +44,22 @@ func (e *Explanation) showVerdict(in Input, d model.Decision) {
 
 // adviseOnVerdict replaces the advice for the current step, if the problem is not that step.
 func (e *Explanation) adviseOnVerdict() {
-	if e.State != Blocked || e.Verdict == nil || slices.ContainsFunc(e.Waits, func(w Wait) bool { return w.NeedsOperator }) {
+	v := e.Verdict
+	if v == nil {
 		return
 	}
-	if e.Verdict.Cause == model.CauseFailing {
+	isStep := slices.ContainsFunc(e.Waits, func(w Wait) bool { return w.NeedsOperator })
+	isHidden := e.State == Blocked && !isStep
+	switch {
+	case v.Cause == model.CauseUnreachable && !slices.ContainsFunc(e.Waits, func(w Wait) bool { return w.Cause == v.Cause }):
+		e.Next = "Drover continues when the manager reaches the cluster"
+		e.Options = []string{"check the network between the manager and the cluster (docs/operate/load-balancers.md); do not delete Machines"}
+	case v.Cause == model.CauseHold && v.Rule != plan.HoldRollout:
+		e.Options = []string{"end the pause; do not delete a paused Machine, which may be moving to another management cluster"}
+	case isHidden && v.Cause == model.CauseFailing:
 		e.Options = []string{"correct the cause of the failure: Drover keeps trying (docs/operate/verdict.md#retries)"}
-	} else if options := plan.Of(e.Verdict.Rule).Options; len(options) > 0 {
-		e.Options = options
+	case isHidden && len(plan.Of(v.Rule).Options) > 0:
+		e.Options = plan.Of(v.Rule).Options
 	}
 }
 

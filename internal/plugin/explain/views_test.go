@@ -69,6 +69,8 @@ func TestAllViewsShowTheSameVerdict(t *testing.T) {
 	}
 }
 
+var advisesDeletion = MatchRegexp(`delete (its|the|their) Machine`)
+
 func compareViews(g Gomega, p *reporttest.Plane, r report.Report, obstacles []explain.Obstacle) {
 	v := r.Status.Verdict
 	needed := v.State == controlplanev1.VerdictNeedsOperator
@@ -84,6 +86,9 @@ func compareViews(g Gomega, p *reporttest.Plane, r report.Report, obstacles []ex
 		g.Expect(e.State == explain.Settled).To(Equal(settled), e.Text())
 		if needed && model.WaitCause(v.Cause) == model.CauseFailing {
 			g.Expect(e.Options).NotTo(ContainElement(HavePrefix("no action is needed")), e.Text())
+		}
+		if e.Verdict.Cause == model.CauseUnreachable || e.Verdict.Cause == model.CauseHold {
+			g.Expect(e.Options).NotTo(ContainElement(advisesDeletion), e.Text())
 		}
 	}
 
@@ -119,4 +124,31 @@ func TestViewsOfAnUnreachableOnlyServer(t *testing.T) {
 
 	meta.FindStatusCondition(p.Object.Status.Conditions, controlplanev1.AvailableCondition).LastTransitionTime.Time = p.Now
 	g.Expect(fleet.ClusterOf(p.Object)).To(And(HaveField("State", fleet.Unreachable), HaveField("Since", lost)))
+}
+
+// The advice of a rule assumes a failed server.
+func TestNoAdviceToDeleteWhatIsOnlyUnreachableOrPaused(t *testing.T) {
+	for want, arrange := range map[string]func(*reporttest.Plane){
+		"between the manager and the cluster": func(p *reporttest.Plane) {
+			reconnect := p.Disconnect()
+			p.After(10 * time.Minute)
+			reconnect()
+		},
+		"a host may have the only data": func(p *reporttest.Plane) {
+			p.ControlPlane.Datastore = model.Inaccessible
+			p.Disconnect()
+			p.After(10 * time.Minute)
+		},
+		"end the pause": func(p *reporttest.Plane) {
+			p.Rotation = &model.Rotation{Name: "audit", What: model.Token, Step: model.RotationWorkers, Started: true}
+			p.Rotation.Workers = model.Known(model.RotatingWorkers{Left: 1, Node: "a", Problem: "words", Cause: model.CauseHold}, p.Now)
+			p.Report()
+		},
+	} {
+		p := reporttest.Healthy(time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC), "shop", "prod", "cp-a")
+		p.Report()
+		arrange(p)
+		e := explain.Explain(explain.Input{Snapshot: p.Observation, Decision: plan.Decide(p.Observation), Reported: inspect.Reported(p.Object)})
+		NewWithT(t).Expect(e.Options).To(And(ContainElement(ContainSubstring(want)), Not(ContainElement(advisesDeletion))), e.Text())
+	}
 }
