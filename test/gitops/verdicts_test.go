@@ -46,7 +46,9 @@ func TestEveryVersionOfAControlPlaneHasATrueVerdict(t *testing.T) {
 			t.Log("the rollout lasts until the former Machine is gone, and fails while its host remains")
 			w.ready(w.start(joined))
 			w.inProgress("1 desired, 2 current, 1 up-to-date; Machine " + first.Name + " is released")
-			w.pass(5*time.Minute + verdict.StallAfterRetries)
+			w.pass(5 * time.Minute)
+			w.needsOperator()
+			w.pass(verdict.StallAfterRetries)
 			w.until(status.FailedStatus, "Degraded", "its host is being deleted")
 			w.finish(first)
 			w.until(status.CurrentStatus, "Healthy", "", status.FailedStatus)
@@ -55,6 +57,7 @@ func TestEveryVersionOfAControlPlaneHasATrueVerdict(t *testing.T) {
 			w.applySpec(apiVersion, bad, "small")
 			stuck := w.start(late)
 			w.inProgress("rke2-server has not started")
+			w.needsOperator()
 			w.pass(verdict.StallAfterRetries)
 			w.until(status.FailedStatus, "Degraded", "set the spec back")
 

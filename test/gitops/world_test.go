@@ -118,6 +118,16 @@ func (w *world) pass(d time.Duration) {
 	w.patch(w.controlPlane(), `{"metadata":{"annotations":{"test/ahead":%q}}}`, d)
 }
 
+// needsOperator waits for that verdict, with which the time until Stalled begins.
+func (w *world) needsOperator() {
+	w.Helper()
+	w.Eventually(func(g Gomega) {
+		cp := &controlplanev1.RKE2ControlPlane{}
+		g.Expect(api.Get(w.Context(), client.ObjectKeyFromObject(w.controlPlane()), cp)).To(Succeed())
+		g.Expect(cp.Status.Verdict).To(HaveField("State", controlplanev1.VerdictNeedsOperator))
+	}, patience, 50*time.Millisecond).Should(Succeed())
+}
+
 // start gives the next new Machine a state. The Machine stays until finish.
 func (w *world) start(state string) *clusterv1.Machine {
 	w.Helper()
