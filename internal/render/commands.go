@@ -150,6 +150,9 @@ func readsPipeStatus(statement *syntax.Stmt, source string) bool {
 	return !defines && strings.Contains(source, "PIPESTATUS")
 }
 
+// hereDocument matches the redirection at which the parser reports a here-document without an end.
+var hereDocument = regexp.MustCompile(`^(\d+|\{\w+\})?<<`)
+
 // checkSyntax warns about commands that no shell can parse, and reports whether more lines can follow the commands.
 // The parser also refuses some valid scripts. A statement may begin in one list and end in the other. The parser's
 // message may contain a secret.
@@ -158,7 +161,8 @@ func checkSyntax(in *Input, pre, post *commandList) bool {
 		return true
 	}
 	const steps = "\n:\n"
-	_, err := parseShell(pre.text + steps + post.text)
+	script := pre.text + steps + post.text
+	_, err := parseShell(script)
 	if err == nil {
 		return true
 	}
@@ -171,5 +175,5 @@ func checkSyntax(in *Input, pre, post *commandList) bool {
 	in.warn(fmt.Sprintf("%s[%d]", list.field, entry),
 		"line %d seems to be invalid for sh and bash, and a syntax error ends the bootstrap: check the entries as one script with \"bash -n\"",
 		1+strings.Count(list.text[list.starts[entry]:offset], "\n"))
-	return !syntax.IsIncomplete(err)
+	return !hereDocument.MatchString(script[min(errorOffset(err), len(script)):])
 }
