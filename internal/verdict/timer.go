@@ -1,6 +1,7 @@
 package verdict
 
 import (
+	"path"
 	"slices"
 	"time"
 
@@ -107,8 +108,32 @@ func (j *judge) timers(concerns []concern) []Timer {
 
 // mayBeHidden reports whether the subject of a timer may last although the decision does not show it.
 func (j *judge) mayBeHidden(t Timer) bool {
-	isTask := t.Cause == model.CauseDrain || t.Cause == model.CauseHostDeletion || t.Cause == model.CauseFailing
-	return j.lostContact() || (isTask && j.Decision.Action != nil)
+	switch {
+	case j.lostContact(), j.awaitsConnection():
+		return true
+	case !isTask(t.Cause):
+		return false
+	case j.Decision.Action != nil:
+		return true
+	case t.Cause == model.CauseFailing:
+		return j.waitsFor(model.CauseUnhealthy, model.CauseQuorumLost, model.CauseAlarm, model.CausePrerequisite)
+	default: // the subject ends with the Machine
+		m, _ := j.s.MachineByName(path.Base(t.Subject))
+		return m.Deleting || (m.Change != nil && m.Change.Step == model.StepDrain)
+	}
+}
+
+func isTask(c model.WaitCause) bool {
+	return c == model.CauseDrain || c == model.CauseHostDeletion || c == model.CauseFailing
+}
+
+// awaitsConnection reports whether the planner leaves its work aside until the endpoint or another address responds.
+func (j *judge) awaitsConnection() bool {
+	return j.waitsFor(model.CauseEndpoint, model.CauseUnreachable)
+}
+
+func (j *judge) waitsFor(causes ...model.WaitCause) bool {
+	return len(j.Decision.Waits) > 0 && slices.Contains(causes, j.Decision.Waits[0].Cause)
 }
 
 func (j *judge) start(c concern) Timer {

@@ -216,15 +216,16 @@ func mostUrgent(problems []Verdict) Verdict {
 	})
 }
 
-// lastVerdictHolds reports whether the observation says nothing new: the cluster is unreachable for a moment, or a
-// retry is about to begin.
+// lastVerdictHolds reports whether the observation says nothing new: the cluster or its endpoint is unreachable
+// for a moment, or a retry is about to begin.
 func (j *judge) lastVerdictHolds() bool {
 	switch j.Last.State {
 	case Settled:
 		return j.lostContact() && j.s.MatchesSpec() && j.s.Rotation == nil
 	case NeedsOperator:
 		retries := j.Decision.Action != nil && j.Decision.Rule == j.Last.Rule && j.Last.Cause == model.CauseFailing
-		return retries || j.lostContact()
+		isInterrupted := isTask(j.Last.Cause) && j.awaitsConnection()
+		return retries || isInterrupted || j.lostContact()
 	default:
 		return false
 	}

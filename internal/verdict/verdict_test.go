@@ -14,6 +14,7 @@ import (
 	"github.com/drover-project/drover/internal/controlplane/report/reporttest"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
+	"github.com/drover-project/drover/internal/verdict"
 )
 
 // plane is a rollout of three servers. Each verdict goes through the status, as in the manager.
@@ -226,4 +227,48 @@ func TestARotationWaitsForAWorker(t *testing.T) {
 		p.Rotation.Workers.Value = model.RotatingWorkers{Left: 1, Node: "a", Busy: true}
 		p.expect(0, progressing)
 	}
+}
+
+func TestAnOutageOfTheEndpointIsNoProgress(t *testing.T) {
+	p := rollout(t)
+	p.Replace("cp-d", model.PhaseDraining)
+	for _, want := range []string{progressing, "Drain", "Drain/OperatorNeeded"} {
+		p.After(150 * time.Second)
+		p.Cluster.EndpointOutage = &model.EndpointOutage{Through: "cp-b"}
+		NewWithT(t).Expect(plan.Decide(p.Observation).Rule).To(Equal(plan.WaitForEndpoint))
+		p.expect(30*time.Second, want)
+		p.Cluster.EndpointOutage = nil
+		p.expect(0, want)
+	}
+}
+
+func TestAnotherWaitIsNoProgress(t *testing.T) {
+	judge := func(p plane, last verdict.Record, d model.Decision) verdict.Record {
+		return verdict.Judge(verdict.Input{Observation: p.Observation, Decision: d, Last: last}).Record
+	}
+	for want, begin := range map[model.WaitCause]func(plane){
+		model.CauseDrain:        func(p plane) { p.change(model.StepDrain, model.ChangeRunning) },
+		model.CauseHostDeletion: func(p plane) { p.Replace("cp-d", model.PhaseDeletingInfra) },
+		model.CauseFailing:      func(p plane) { p.change(model.StepPrepare, model.ChangeBlocked) },
+	} {
+		p := rollout(t)
+		begin(p)
+		began, own := p.Now, plan.Decide(p.Observation)
+		last := judge(p, verdict.Record{}, own)
+		p.Now = began.Add(4 * time.Minute)
+		last = judge(p, last, model.Decision{Rule: plan.KeepQuorum, Waits: []model.Wait{{Rule: plan.KeepQuorum, Cause: model.CauseUnhealthy}}})
+		p.Now = began.Add(5 * time.Minute)
+		NewWithT(t).Expect(judge(p, last, own).Verdict).To(And(
+			HaveField("State", verdict.NeedsOperator), HaveField("Cause", want), HaveField("Since", began)))
+	}
+}
+
+func TestTheNextDrainOfAServerBeginsWithZero(t *testing.T) {
+	p := rollout(t)
+	p.change(model.StepDrain, model.ChangeRunning)
+	p.expect(time.Hour, "Drain/OperatorNeeded")
+	p.change(model.StepSwitch, model.ChangeRunning)
+	p.expect(0, progressing)
+	p.change(model.StepDrain, model.ChangeRunning)
+	p.expect(4*time.Minute, progressing)
 }

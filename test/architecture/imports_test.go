@@ -34,7 +34,7 @@ var forbidden = []string{"k8s.io", "sigs.k8s.io", "net", "os/exec", "database/sq
 // pureImports are the packages of the standard library that a pure package may import.
 var pureImports = []string{
 	"bufio", "bytes", "cmp", "container/heap", "encoding/binary", "encoding/json", "errors", "fmt", "io", "maps", "math", "math/bits",
-	"reflect", "regexp", "runtime", "slices", "strconv", "strings", "sync", "time", "unicode", "unsafe",
+	"path", "reflect", "regexp", "runtime", "slices", "strconv", "strings", "sync", "time", "unicode", "unsafe",
 }
 
 // mayImport lists what each directory imports from lower rows, so that a new dependency is a decision. These are
