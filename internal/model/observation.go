@@ -242,7 +242,7 @@ func (m Member) UnhealthyReason() (reason string, known bool) {
 	case !m.Answers.Known:
 		return "is unreachable: " + m.Answers.Reason, false
 	case !m.Answers.Value:
-		return "does not respond: " + m.Answers.Reason, true
+		return strings.TrimSuffix("does not respond: "+m.Answers.Reason, ": "), true
 	case len(m.Alarms) > 0:
 		return "has the alarm " + strings.Join(m.Alarms, ", "), true
 	case m.Lag > MaxLag:

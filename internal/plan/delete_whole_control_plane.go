@@ -20,7 +20,7 @@ var deleteWholeControlPlane = Rule{
 	Why:      "When the whole control plane is deleted, hooks that wait for members, Nodes or leaders would wait forever for deleted hosts.",
 	Next:     "all Machines are deleted at once, without a drain and without regard to etcd members; then the control plane is deleted",
 	Options: []string{
-		"delete the remaining workers, or the whole Cluster, which deletes everything in order",
+		"if only the control plane is deleted, delete the remaining workers, or the whole Cluster, which deletes everything in order",
 		"check the finalizers of the remaining Machines and infrastructure machines",
 	},
 	standing: operating,
@@ -59,10 +59,11 @@ func (v *view) workersLeft() model.Wait {
 	w := model.Wait{
 		Cause: model.CauseHostDeletion, Remedies: []model.WaitRemedy{model.RemedyCheckInfrastructure},
 		Message:  fmt.Sprintf("%d worker Machines or MachinePools remain: workers are deleted first, so that their Nodes can be drained", v.Cluster.Workers),
-		Blockers: []model.Blocker{v.clusterBlocker("delete the MachineDeployments, MachinePools and Machines of the cluster, or the Cluster itself")},
+		Blockers: []model.Blocker{v.clusterBlocker("check the condition Deleting of the workers' Machines, which names the pods, hooks or hosts that remain")},
 		Recheck:  later,
 	}
 	if !v.Cluster.Deleting { // nothing deletes the workers
+		w.Blockers[0].Unblock = "delete the MachineDeployments, MachinePools and Machines of the cluster, or the Cluster itself"
 		return w.Because(model.CausePrerequisite, model.RemedyCorrectBlocker)
 	}
 	return w
@@ -82,6 +83,9 @@ func (v *view) lastMachines() model.Wait {
 	}
 	for _, m := range v.machines {
 		unblock := "wait until the infrastructure provider has deleted the host and the hooks of others are gone"
+		if len(awaitedHooks(m)) > 0 {
+			unblock = "wait until the owners of the hooks remove the annotations"
+		}
 		if m.Paused {
 			unblock, w.NeedsOperator = "the Machine is paused: remove the annotation cluster.x-k8s.io/paused", true
 			w = w.Because(model.CauseHold, model.RemedyResume)

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/cluster-api/util/annotations"
@@ -131,7 +132,7 @@ func deletion(m *clusterv1.Machine, out *model.Machine) {
 	out.Phase = model.Phase(condition.Reason)
 	out.Detail = condition.Message
 	out.PhaseSince = phaseSince(m, out.Phase)
-	if out.PhaseSince.IsZero() {
+	if out.PhaseSince.IsZero() && condition.Status == metav1.ConditionTrue { // a paused Machine keeps the condition from before
 		out.PhaseSince = condition.LastTransitionTime.Time
 	}
 }

@@ -45,13 +45,6 @@ func formerState(in Input, d model.Decision, e Explanation) State {
 	return InProgress
 }
 
-// concerns reports whether an obstacle belongs to a wait.
-func concerns(o Obstacle, w model.Wait) bool {
-	return w.Machine == "" || o.Machine == w.Machine || slices.ContainsFunc(w.Blockers, func(b model.Blocker) bool {
-		return b.Kind == "Machine" && b.Name == o.Machine
-	})
-}
-
 // stuck reports whether a wait needs an operator: because of its rule, its
 // blockers, or its duration.
 func stuck(s model.Observation, w model.Wait) bool {

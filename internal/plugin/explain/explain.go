@@ -182,6 +182,9 @@ func Explain(in Input) Explanation {
 	switch {
 	case len(in.Paused) > 0:
 		e.State = Paused
+		for i := range e.Obstacles {
+			e.Obstacles[i].Stuck = false
+		}
 	case in.Reported.Verdict == nil:
 		e.judgeAsBefore(in, d)
 	default:

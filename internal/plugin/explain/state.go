@@ -31,15 +31,30 @@ func (e *Explanation) showVerdict(in Input, d model.Decision) {
 	}
 	e.Verdict = &v
 	e.State = cmp.Or(states[v.State], InProgress)
-	for i := range e.Obstacles {
-		e.Obstacles[i].Stuck = e.Obstacles[i].Stuck && e.State == Blocked
-	}
 	for i := range e.Waits {
-		w := &e.Waits[i]
-		if w.NeedsOperator = e.State == Blocked && needsOperator(w.Wait); w.NeedsOperator {
-			w.Stuck = stuckBlockers(in.Snapshot, w.Wait, e.Obstacles)
+		e.Waits[i].NeedsOperator = e.State == Blocked && needsOperator(e.Waits[i].Wait)
+	}
+	e.markStuck(in.Snapshot)
+}
+
+// markStuck marks the obstacles and blockers of the waits that need an operator, and no others.
+func (e *Explanation) markStuck(s model.Observation) {
+	for i, o := range e.Obstacles {
+		isStuck := func(w Wait) bool { return w.NeedsOperator && w.Cause != model.CauseHold && concerns(o, w.Wait) }
+		e.Obstacles[i].Stuck = o.Stuck && slices.ContainsFunc(e.Waits, isStuck)
+	}
+	for i, w := range e.Waits {
+		if w.NeedsOperator {
+			e.Waits[i].Stuck = stuckBlockers(s, w.Wait, e.Obstacles)
 		}
 	}
+}
+
+// concerns reports whether an obstacle belongs to a wait.
+func concerns(o Obstacle, w model.Wait) bool {
+	return w.Machine == "" || o.Machine == w.Machine || slices.ContainsFunc(w.Blockers, func(b model.Blocker) bool {
+		return b.Kind == "Machine" && b.Name == o.Machine
+	})
 }
 
 // adviseOnVerdict replaces the advice for the current step, if the problem is not that step.
@@ -56,6 +71,8 @@ func (e *Explanation) adviseOnVerdict() {
 		e.Options = []string{"check the network between the manager and the cluster (docs/operate/load-balancers.md); do not delete Machines"}
 	case v.Cause == model.CauseHold && v.Rule != plan.HoldRollout:
 		e.Options = []string{"end the pause; do not delete a paused Machine, which may be moving to another management cluster"}
+	case v.Cause == model.CauseForeignHook && v.Rule != plan.WaitForForeignHooks:
+		e.Options = []string{"ask the owner of the hook", "if the owner is gone permanently: kubectl annotate machine NAME ANNOTATION-"}
 	case isHidden && v.Cause == model.CauseFailing:
 		e.Options = []string{"correct the cause of the failure: Drover keeps trying (docs/operate/verdict.md#retries)"}
 	case isHidden && len(plan.Of(v.Rule).Options) > 0:

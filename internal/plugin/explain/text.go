@@ -200,7 +200,11 @@ func (e Explanation) writeObstacles(p *page) {
 			p.line("", "and %d more", len(e.Obstacles)-i)
 			break
 		}
-		p.line(blockedBy(o.Stuck), "%s %s: %s%s", o.Kind, o.Name, o.Why, since(o.Since, e.Now))
+		name := o.Name
+		if slices.ContainsFunc(e.Obstacles, func(other Obstacle) bool { return other.Name == o.Name && other.Machine != o.Machine }) {
+			name += " of Machine " + o.Machine
+		}
+		p.line(blockedBy(o.Stuck), "%s %s: %s%s", o.Kind, name, o.Why, since(o.Since, e.Now))
 	}
 }
 

@@ -152,3 +152,32 @@ func TestNoAdviceToDeleteWhatIsOnlyUnreachableOrPaused(t *testing.T) {
 		NewWithT(t).Expect(e.Options).To(And(ContainElement(ContainSubstring(want)), Not(ContainElement(advisesDeletion))), e.Text())
 	}
 }
+
+func TestViewsNameTheFailedServerBesideAYoungDrain(t *testing.T) {
+	g := NewWithT(t)
+	p := reporttest.Healthy(time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC), "shop", "prod", "cp-a", "cp-b", "cp-c")
+	p.Replace("cp-d", model.PhaseDraining)
+	p.Machines[1].Node.Value.Ready = model.ConditionUnknown
+	p.Etcd.Members.Value[1].Answers = model.Unknown[bool]("no route", p.Now)
+	p.After(3 * time.Minute)
+	g.Expect(fleet.ClusterOf(p.Object)).To(And(HaveField("State", fleet.Unhealthy), HaveField("Message", "Machine cp-b is unreachable")))
+	for _, paused := range [][]string{nil, {"Cluster prod"}} {
+		e := explain.Explain(explain.Input{
+			Snapshot: p.Observation, Decision: plan.Decide(p.Observation), Reported: inspect.Reported(p.Object), Paused: paused,
+			Obstacles: []explain.Obstacle{{Machine: "cp-a", Kind: "Pod", Name: "shop/cart", Why: "a budget", Stuck: true}},
+		})
+		g.Expect(e.Text()).To(ContainSubstring("blocked by  Pod shop/cart"))
+	}
+}
+
+func TestAdviceForForeignHooksInTheDeletionOfACluster(t *testing.T) {
+	p := reporttest.Healthy(time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC), "shop", "prod", "cp-a", "cp-b")
+	p.ControlPlane.Deleting = true
+	for i, m := range p.Machines {
+		p.Machines[i] = model.Machine{Name: m.Name, Deleting: true, Phase: model.PhaseWaitingForPreTerm, ForeignPreTerminate: []model.Hook{{Name: "backup"}}}
+	}
+	p.Report()
+	e := explain.Explain(explain.Input{Snapshot: p.Observation, Decision: plan.Decide(p.Observation), Reported: inspect.Reported(p.Object)})
+	NewWithT(t).Expect(e.Text()).To(And(
+		MatchRegexp("blocked by! annotation .*/backup of Machine cp-b"), ContainSubstring("ask the owner"), Not(ContainSubstring("finalizers"))))
+}

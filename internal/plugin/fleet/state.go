@@ -230,10 +230,14 @@ func (r reader) blocked() reading {
 		return reading{}
 	case model.WaitCause(v.Cause) == model.CauseHold:
 		return r.wait(Held)
-	case model.WaitCause(v.Cause) == model.CauseUnhealthy && !slices.ContainsFunc(r.cp.Status.Waits, isCause):
-		return cmp.Or(r.unhealthy(), r.wait(Unhealthy))
-	default:
+	case model.WaitCause(v.Cause) != model.CauseUnhealthy, slices.ContainsFunc(r.cp.Status.Waits, isCause):
 		return r.wait(Blocked)
+	case len(r.cp.Status.Waits) > 0: // the conditions also list the servers that join or leave
+		out := r.wait(Unhealthy)
+		out.message = oneLine(out.message)
+		return out
+	default:
+		return cmp.Or(r.unhealthy(), r.wait(Unhealthy))
 	}
 }
 

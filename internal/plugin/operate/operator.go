@@ -151,8 +151,8 @@ func (o *Operator) create(ctx context.Context, obj client.Object) error {
 	switch {
 	case err == nil:
 		return nil
-	case apierrors.ReasonForError(err) == metav1.StatusReasonBadRequest: // a denial has the code at most, not the reason
-		return fmt.Errorf("failed to create %s: %w; the installed Drover is older than this plugin", title(obj), err)
+	case apierrors.ReasonForError(err) == metav1.StatusReasonBadRequest:
+		return fmt.Errorf("failed to create %s: %w; if a field is unknown, the installed Drover is older than this plugin", title(obj), err)
 	case errors.As(err, &status) && status.Status().Code < http.StatusInternalServerError:
 		return fmt.Errorf("failed to create %s: %w", title(obj), err)
 	default:
