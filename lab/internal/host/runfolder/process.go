@@ -27,11 +27,11 @@ type Process struct {
 
 // Describe returns the running process with this ID.
 func Describe(pid int) (*Process, error) {
-	state, started, err := stat(pid)
+	ended, started, err := stat(pid)
 	if err != nil {
 		return nil, err
 	}
-	if state == 'Z' {
+	if ended {
 		return nil, fmt.Errorf("process %d has ended", pid)
 	}
 	return &Process{PID: pid, Started: started}, nil
@@ -40,8 +40,8 @@ func Describe(pid int) (*Process, error) {
 // Running reports whether the process runs. The first process of a PID namespace ends after all others in the
 // namespace.
 func (p *Process) Running() bool {
-	state, started, err := stat(p.PID)
-	return err == nil && state != 'Z' && started == p.Started
+	ended, started, err := stat(p.PID)
+	return err == nil && !ended && started == p.Started
 }
 
 // WaitGone waits until the process has ended.
@@ -53,22 +53,23 @@ func (p *Process) WaitGone(ctx context.Context) error {
 	return nil
 }
 
-func stat(pid int) (state byte, started uint64, err error) {
+func stat(pid int) (ended bool, started uint64, err error) {
 	data, err := os.ReadFile(filepath.Join("/proc", strconv.Itoa(pid), "stat"))
 	if err != nil {
-		return 0, 0, fmt.Errorf("look at process %d: %w", pid, err)
+		return false, 0, fmt.Errorf("look at process %d: %w", pid, err)
 	}
 	// The second field, the program's name in parentheses, may contain any character.
 	end := bytes.LastIndexByte(data, ')')
 	fields := bytes.Fields(data[end+1:])
-	const startTime = 22 - 3
+	const state, threads, startTime = 3 - 3, 20 - 3, 22 - 3
 	if end < 0 || len(fields) <= startTime {
-		return 0, 0, fmt.Errorf("look at process %d: unreadable stat", pid)
+		return false, 0, fmt.Errorf("look at process %d: unreadable stat", pid)
 	}
 	if started, err = strconv.ParseUint(string(fields[startTime]), 10, 64); err != nil {
-		return 0, 0, fmt.Errorf("look at process %d: %w", pid, err)
+		return false, 0, fmt.Errorf("look at process %d: %w", pid, err)
 	}
-	return fields[0][0], started, nil
+	// The state is that of the first thread. The process keeps its files and locks until the last thread has ended.
+	return string(fields[state]) == "Z" && string(fields[threads]) == "1", started, nil
 }
 
 // Kill ends the process immediately. If the process is the first one of a PID namespace, all processes in the namespace

@@ -5,9 +5,13 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strconv"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
+
+	"k8s.io/apimachinery/pkg/util/wait"
 )
 
 func TestPrepareClaimsOnce(t *testing.T) {
@@ -109,4 +113,46 @@ func TestProcessEnds(t *testing.T) {
 		t.Error(err)
 	}
 	_ = cmd.Wait()
+}
+
+// endFirstThread is the environment variable that lets the test binary end its first thread and keep the others.
+const endFirstThread = "RUNFOLDER_TEST_END_FIRST_THREAD"
+
+// Only init is certain to run on the first thread.
+func init() {
+	if os.Getenv(endFirstThread) != "" {
+		_, _, _ = syscall.RawSyscall(syscall.SYS_EXIT, 0, 0, 0)
+	}
+}
+
+func TestProcessRunsUntilItsLastThreadEnds(t *testing.T) {
+	cmd := exec.Command(os.Args[0])
+	cmd.Env = append(os.Environ(), endFirstThread+"=1")
+	if err := cmd.Start(); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		_ = cmd.Process.Kill()
+		_ = cmd.Wait()
+	})
+	err := wait.PollUntilContextTimeout(t.Context(), pollInterval, 5*time.Minute, true, func(context.Context) (bool, error) {
+		status, err := os.ReadFile(filepath.Join("/proc", strconv.Itoa(cmd.Process.Pid), "status"))
+		return strings.Contains(string(status), "State:\tZ"), err
+	})
+	if err != nil {
+		t.Fatalf("the first thread did not end: %v", err)
+	}
+	process, err := Describe(cmd.Process.Pid)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if !process.Running() {
+		t.Fatal("a process whose other threads still hold its locks counts as ended")
+	}
+	if err := process.Kill(); err != nil {
+		t.Fatal(err)
+	}
+	if err := process.WaitGone(t.Context()); err != nil {
+		t.Error(err)
+	}
 }
