@@ -41,7 +41,9 @@ var wellFormed = regexp.MustCompile(`^v\d+\.\d+\.\d+(-rc\d+)?\+rke2r\d+$`)
 // Runs reports whether every machine can run a release, and reports the release as its version.
 func Runs(version string) bool {
 	kubernetes, _, _ := strings.Cut(version, "+")
-	return wellFormed.MatchString(version) && (kubernetes == Kubernetes || kubernetes == NextMinor)
+	// Kubernetes lets its programs report a release candidate of their own version.
+	own := kubernetes == Kubernetes || strings.HasPrefix(kubernetes, Kubernetes+"-")
+	return wellFormed.MatchString(version) && (own || kubernetes == NextMinor)
 }
 
 // Files returns the files of a release by name, the same bytes at each call. The error is for a malformed version.
