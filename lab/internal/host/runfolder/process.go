@@ -61,7 +61,7 @@ func stat(pid int) (ended bool, started uint64, err error) {
 	// The second field, the program's name in parentheses, may contain any character.
 	end := bytes.LastIndexByte(data, ')')
 	fields := bytes.Fields(data[end+1:])
-	const state, threads, startTime = 3 - 3, 20 - 3, 22 - 3
+	const threads, startTime = 20 - 3, 22 - 3
 	if end < 0 || len(fields) <= startTime {
 		return false, 0, fmt.Errorf("look at process %d: unreadable stat", pid)
 	}
@@ -69,7 +69,7 @@ func stat(pid int) (ended bool, started uint64, err error) {
 		return false, 0, fmt.Errorf("look at process %d: %w", pid, err)
 	}
 	// The state is that of the first thread. The process keeps its files and locks until the last thread has ended.
-	return string(fields[state]) == "Z" && string(fields[threads]) == "1", started, nil
+	return string(fields[0]) == "Z" && string(fields[threads]) == "1", started, nil
 }
 
 // Kill ends the process immediately. If the process is the first one of a PID namespace, all processes in the namespace
