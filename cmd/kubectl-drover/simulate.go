@@ -67,6 +67,7 @@ failures, and exits with code 2. docs/safety.md lists the guarantees and the lim
 	f.BoolVar(&s.options.MinorChange, "minor-change", false, "With --in-place, let changes have another minor version: a drain, and no revert")
 	f.IntVar(&s.options.Obstacles, "obstacles", 0, "With --in-place, the number of outdated servers that need a replacement")
 	f.BoolVar(&s.options.Windows, "maintenance-windows", false, "Let maintenance windows open and close at any time")
+	f.BoolVar(&s.options.Gated, "health-checks", false, "Let rollouts have health checks, which fail and hold again at any time")
 	f.BoolVar(&s.options.Limited, "rollout-places", false, "Let rollouts need a place, which other control planes release and take at any time")
 	f.StringVar(&s.rotate, "rotate", "", "Begin with a rotation instead of a rollout: certificates, aescbc, secretbox or token")
 	c.MarkFlagsMutuallyExclusive("balancer-drops-deleted", "kube-vip")

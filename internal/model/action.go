@@ -41,6 +41,8 @@ type CreateMachine struct {
 	// Replaces is the unhealthy Machine of a Remedy. The replacement is recorded as the Retry-th in a row.
 	Replaces string `json:"replaces,omitzero"`
 	Retry    int    `json:"retry,omitzero"`
+	// Like is the Machine whose version and configuration the server gets instead of the spec, empty for none.
+	Like string `json:"like,omitzero"`
 }
 
 // DeleteMachine asks the Machine controller to delete a Machine.

@@ -64,6 +64,8 @@ type Change struct {
 	Version string `json:"version,omitzero"`
 	// Desired is true while the change leads to the current spec.
 	Desired bool `json:"desired,omitzero"`
+	// OnlyRenews is true if the change renews the certificates, and leaves the configuration as it is.
+	OnlyRenews bool `json:"onlyRenews,omitzero"`
 	// NeedsDrain is true if the minor version changes.
 	NeedsDrain bool `json:"needsDrain,omitzero"`
 	// Retries is how often the host has already failed to prepare this change of the release.
@@ -103,6 +105,8 @@ func (m Machine) MayBeDownForRestart() bool {
 // forgotten.
 type PrepareChange struct {
 	Machine string `json:"machine"`
+	// OnlyRenews prepares the renewal of the certificates instead, without the change of the spec.
+	OnlyRenews bool `json:"onlyRenews,omitzero"`
 }
 
 // AnnounceRestart begins StepAnnounce: Cluster API shows the Machine as updating, and no MachineHealthCheck marks the
@@ -148,6 +152,9 @@ type EndChange struct {
 
 // Describe implements Action.
 func (a PrepareChange) Describe() string {
+	if a.OnlyRenews {
+		return "prepare the renewal of the certificates on the host of Machine " + a.Machine
+	}
 	return "prepare the change on the host of Machine " + a.Machine
 }
 

@@ -60,6 +60,10 @@ type Machine struct {
 	// Obstacles holds one short reason for each difference that can't be changed in
 	// place. Obstacles is empty with InPlaceNever.
 	Obstacles []string `json:"obstacles,omitzero"`
+	// Irreversible is true if the spec has a later release, from which the server could not return.
+	Irreversible bool `json:"irreversible,omitzero"`
+	// Renewal is the item of Outdated about expiring certificates, empty for none.
+	Renewal string `json:"renewal,omitzero"`
 	// Change is the Machine's change in place, nil for none.
 	Change *Change `json:"change,omitzero"`
 	// RestartDue is true while the server has to restart for the current round of a rotation. The

@@ -31,6 +31,9 @@ type Observation struct {
 	// PendingChart is a chart of RKE2 that is not rolled out, nil for none. Charts are read only
 	// between two servers of a change in place.
 	PendingChart *PendingChart `json:"pendingChart,omitzero"`
+
+	// Health is how long the servers and the user's workloads have been healthy.
+	Health
 }
 
 // PendingChart is a HelmChart of RKE2 whose Job or DaemonSets have not finished.
@@ -79,6 +82,8 @@ type ControlPlane struct {
 	ClosedWindow *ClosedWindow `json:"closedWindow,omitzero"`
 	// Place is the standing under the limit of concurrent rollouts.
 	Place Place `json:"place,omitzero"`
+	// HealthPolicy is the health that a rollout waits for.
+	HealthPolicy HealthPolicy `json:"healthPolicy,omitzero"`
 	// NetworkOptional is true while no network plugin is expected: RKE2 installs
 	// none, and no Node was ever Ready. Without a network plugin no Node is Ready.
 	NetworkOptional bool `json:"networkOptional,omitzero"`

@@ -88,6 +88,8 @@ type Rotation struct {
 	Refusal string `json:"refusal,omitzero"`
 	// OutageAccepted is true when the user has confirmed a short outage.
 	OutageAccepted bool `json:"outageAccepted,omitzero"`
+	// FollowsWindows is true if the rotation restarts nodes only during the maintenance windows.
+	FollowsWindows bool `json:"followsWindows,omitzero"`
 	// Snapshot must be available before the start. Nil for none.
 	Snapshot *RolloutSnapshot `json:"snapshot,omitzero"`
 	// Attempt describes the call in RotationCall.

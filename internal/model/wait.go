@@ -34,6 +34,8 @@ const (
 
 	// CauseUnhealthy is a server or an etcd member that does not work.
 	CauseUnhealthy WaitCause = "Unhealthy"
+	// CauseHealth is a health check of the rollout, or the minimum time of health.
+	CauseHealth WaitCause = "Health"
 	// CauseUnreachable is something that Drover can't read.
 	CauseUnreachable WaitCause = "Unreachable"
 	// CauseEndpoint is the control-plane endpoint or its virtual IP.

@@ -21,7 +21,7 @@ const CancelChangeBeforeRestart = "cancel_change_before_restart"
 var cancelChangeBeforeRestart = Rule{
 	Name:     CancelChangeBeforeRestart,
 	Activity: Restarting,
-	Why:      "A server that waits for its restart gets no clients and no remediation. Holds, leaving servers and repairs can take long.",
+	Why:      "A server that waits for its restart gets no clients and no remediation. Holds, closed windows, leaving servers and repairs can take long.",
 	Next:     "the server gets clients and pods again; a change that is still desired is prepared again later",
 	Options:  []string{"no action is needed"},
 	standing: essential,
@@ -49,7 +49,7 @@ func (v *view) isCanceled(m *model.Machine) bool {
 		return false
 	case c.Step == model.StepPrepare:
 		return followsSpec && !v.allowsInPlace(m)
-	case c.State == model.ChangeCanceled && c.For >= CanceledRetry:
+	case c.State == model.ChangeCanceled && c.For >= CanceledRetry, c.Step != model.StepSwitch && v.missesWindow(m):
 		return true
 	default:
 		return m != v.restarting || !slices.Contains(v.toChange(), m) || v.restartGivesWay(v.restartOf(m))

@@ -87,12 +87,14 @@ func rules() []Rule { //nolint:funlen // a table
 		requireEtcdAccess,
 		deleteSurplusServer,
 		startRotationWhenSettled,
+		waitForHealthChecks,
+		waitForLastingHealth,
 		releaseRolloutPlace,
 		holdRollout,
 		neverRepeatRevertedChange,
+		prepareChangeBeforeRestart,
 		waitForMaintenanceWindow,
 		waitForRolloutPlace,
-		prepareChangeBeforeRestart,
 		takeSnapshotBeforeRotation,
 		prepareRotationOnAllServers,
 		requireChangeInPlace,
@@ -139,7 +141,12 @@ func Decide(s model.Observation) model.Decision { return DecideWith(ordered, s) 
 // DecideWith is Decide for a chosen list of rules. A test can leave a rule out
 // and see what goes wrong.
 func DecideWith(rules []Rule, s model.Observation) model.Decision {
+	onlyRenews := renewsFirst(&s)
+	if onlyRenews {
+		s = withoutPendingChange(s)
+	}
 	v := newView(&s)
+	v.onlyRenews = onlyRenews
 	for _, r := range rules {
 		if !v.allowed.asks(r.standing) {
 			continue
@@ -151,7 +158,7 @@ func DecideWith(rules []Rule, s model.Observation) model.Decision {
 		if r.standing != operating {
 			d = v.withinOperation(d)
 		}
-		d.Rule = r.Name
+		d.Rule, d.Action = r.Name, v.deferringChange(d.Action)
 		for i := range d.Waits {
 			if d.Waits[i].Rule == "" {
 				d.Waits[i].Rule = r.Name

@@ -17,12 +17,13 @@ const (
 // PrepareChangeBeforeRestart is the name of the rule below.
 const PrepareChangeBeforeRestart = "prepare_change_before_restart"
 
-// prepareChangeBeforeRestart stages the change on all hosts at once.
+// prepareChangeBeforeRestart stages the change on all hosts at once. The rule needs no window and no place, so that
+// a slow download uses up neither, and a wrong mirror shows at once.
 var prepareChangeBeforeRestart = Rule{
 	Name:     PrepareChangeBeforeRestart,
 	Activity: Restarting,
 	Why:      "A download that fails or a full disk costs nothing before the first restart. Later, the rollout would stop with servers that differ.",
-	Next:     "the servers restart one after the other",
+	Next:     "the servers restart one after the other, in a maintenance window and with a rollout slot if the control plane needs them",
 	Options: []string{
 		"correct what the message names: Drover tries again after 2 minutes, and for a new release less often each time",
 		"correct the spec, or set the spec back: nothing has changed",
@@ -50,8 +51,6 @@ var prepareChangeBeforeRestart = Rule{
 		return wait(waits...)
 	},
 }
-
-func (v *view) failsToPrepare(m *model.Machine) bool { return v.isBlocked(m) || preparesTooLong(m) }
 
 // isBlocked reports whether a change is prepared again after a while. No change of the spec ends a reverted
 // restart for a rotation.

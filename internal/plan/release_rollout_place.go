@@ -19,14 +19,25 @@ var releaseRolloutPlace = Rule{
 	Next:    "the next control plane in the queue takes the place",
 	Options: []string{"no action is needed"},
 	decide: func(v *view) (model.Decision, bool) {
-		if v.ControlPlane.Place != model.PlaceTaken || v.allowed.suspendsRollout() || !v.isSteady() {
-			return pass()
-		}
-		if len(v.outdated()) > 0 && !v.rolloutRests() {
+		if !v.mayReleasePlace() {
 			return pass()
 		}
 		return do(model.ReleasePlace{})
 	},
+}
+
+// mayReleasePlace reports whether the place is released once the earlier rules have found the health proven.
+func (v *view) mayReleasePlace() bool {
+	if v.ControlPlane.Place != model.PlaceTaken || v.allowed.suspendsRollout() || !v.isSteady() {
+		return false
+	}
+	return len(v.outdated()) == 0 || v.rolloutRests()
+}
+
+// isResting reports whether a hold, the topology or a closed window keeps the next server from being begun.
+func (v *view) isResting() bool {
+	c := &v.ControlPlane
+	return c.RolloutHeld != "" || v.Cluster.PendingVersion != "" || c.ClosedWindow != nil
 }
 
 // isSteady reports whether exactly the desired servers exist and are known to be healthy, and no server
@@ -44,9 +55,7 @@ func (v *view) isSteady() bool {
 // windows, and nothing has failed: no preparation, no snapshot, and no new server that was remediated.
 // What is running or unknown may fail.
 func (v *view) rolloutRests() bool {
-	c := &v.ControlPlane
-	held := c.RolloutHeld != "" || v.Cluster.PendingVersion != "" || c.ClosedWindow != nil
-	if !held || c.Remediation.InProgress != nil {
+	if !v.isResting() || v.ControlPlane.Remediation.InProgress != nil {
 		return false
 	}
 	snapshotUnknown := v.RolloutSnapshot != nil && !v.RolloutSnapshot.Available.Known

@@ -117,6 +117,9 @@ func (v *view) waitForServer(m *model.Machine, format string, args ...any) model
 	if failed && m.UpToDate() {
 		unblock += "; if a change of the spec is the cause, set the spec back instead"
 	}
+	if failed && v.mustKeepVersion(m) {
+		unblock += "; a repair does not bring version " + v.ControlPlane.Version + ", because the server could not return from that version (docs/operate/health-checks.md)"
+	}
 	remedies := []model.WaitRemedy{model.RemedyRepairServer}
 	if failed && !v.keepsOnlyMachine() {
 		remedies = append(remedies, model.RemedyDeleteMachine)
@@ -130,6 +133,6 @@ func (v *view) waitForServer(m *model.Machine, format string, args ...any) model
 
 // changeMayRepair reports whether a server gets the pending change in place if its problem lasts.
 func (v *view) changeMayRepair(m *model.Machine) bool {
-	canTakeChange := v.allowsInPlace(m) && servesAPI(m) && v.IsUnhealthy(m)
+	canTakeChange := v.allowsInPlace(m) && servesAPI(m) && v.IsUnhealthy(m) && !v.mustKeepVersion(m)
 	return canTakeChange && len(v.rolloutHeld()) == 0 && v.reverted() == nil
 }

@@ -17,7 +17,8 @@ func (v *view) isUndesired(m *model.Machine) bool {
 		most += v.ControlPlane.MaxSurge
 	}
 	isSurplus := len(v.staying) > most && (m.DeletionPriority || !v.replacesMarked(m))
-	return !m.Paused && (!m.UpToDate() || isSurplus)
+	needsChange := !m.UpToDate() && !v.mustKeepVersion(m)
+	return !m.Paused && (needsChange || isSurplus)
 }
 
 // mayNeedSurge reports whether one more server than desired may be the replacement of m.
@@ -37,6 +38,10 @@ func (v *view) needNotJoin(m *model.Machine) bool {
 		return false
 	}
 	if _, lower := v.downgrade(); lower {
+		return false
+	}
+	// The next server would have the same version.
+	if !m.Superseded && len(v.staying) <= v.ControlPlane.Replicas && v.newServersKeepVersion() {
 		return false
 	}
 	if _, forbidden := v.replacesNone(); forbidden && len(v.staying) <= v.ControlPlane.Replicas {

@@ -45,6 +45,9 @@ func (v *view) rotationHeld() []model.Wait {
 	if !held {
 		w, held = v.cannotBeginRound()
 	}
+	if !held && v.Rotation.FollowsWindows && v.ControlPlane.ClosedWindow != nil {
+		w, held = v.rotationWindowWait("the rotation"), true
+	}
 	if !held {
 		return nil
 	}

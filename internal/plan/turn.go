@@ -19,10 +19,12 @@ func (v *view) lacksPlace() bool {
 // announced restart has begun. The change of an unhealthy server is a repair: that server is the next
 // to restart or to leave. Earlier rules finish a replacement and make all other repairs.
 func (v *view) mustNotBegin() bool {
-	return v.isOutOfTurn() && v.announced() == nil && !slices.ContainsFunc(v.outdated(), v.needsNoRepair)
+	return v.isOutOfTurn() && v.announced() == nil && !v.repairsByChange()
 }
 
-// canBegin reports whether a server would be begun once the change is prepared and the snapshot is
+func (v *view) repairsByChange() bool { return slices.ContainsFunc(v.outdated(), v.needsNoRepair) }
+
+// canBegin reports whether a server would be begun once the snapshot is
 // taken. If not, the rule for the cause waits, so that an operator learns of the cause before the turn.
 func (v *view) canBegin() bool {
 	if !v.allowed.permits(model.ClassRestart) {
@@ -30,7 +32,7 @@ func (v *view) canBegin() bool {
 	}
 	if next := v.toChange(); len(next) > 0 {
 		_, unsafe := v.cannotRestart(slices.MinFunc(next, v.compareRestarts))
-		return !unsafe && v.restarting == nil && !slices.ContainsFunc(next, v.failsToPrepare)
+		return !unsafe && v.restarting == nil
 	}
 	d, _ := v.replaceOutdated()
 	return d.Action != nil

@@ -45,6 +45,8 @@ type view struct {
 	restarting *model.Machine
 	// allowed is what the step of the active operation allows.
 	allowed allowance
+	// onlyRenews is true if the Observation is the result of withoutPendingChange.
+	onlyRenews bool
 }
 
 // newView refers to Machines by pointer: there are millions of decisions in an

@@ -1,6 +1,10 @@
 package plan
 
-import "github.com/drover-project/drover/internal/model"
+import (
+	"slices"
+
+	"github.com/drover-project/drover/internal/model"
+)
 
 // WaitForMaintenanceWindow is the name of the rule that waits for the next maintenance window.
 const WaitForMaintenanceWindow = "wait_for_maintenance_window"
@@ -11,25 +15,69 @@ var waitForMaintenanceWindow = Rule{
 	Name:     WaitForMaintenanceWindow,
 	Activity: RollingOut,
 	Why: "Each server that is replaced or restarted interrupts clients and costs tolerance for a while. " +
-		"A server that was begun is finished, and repairs do not wait.",
+		"A replacement that was begun is finished, and repairs do not wait.",
 	Next: "outdated servers are replaced or changed in place, one after the other, while the window is open",
 	Options: []string{
 		"no action is needed",
 		"to begin now, add a window that is open to spec.rollout.windows, or remove the field",
 	},
 	decide: func(v *view) (model.Decision, bool) {
-		if v.ControlPlane.ClosedWindow == nil || !v.lacksOnlyTurn() {
+		switch {
+		case v.ControlPlane.ClosedWindow == nil:
+			return pass()
+		case v.rotationAwaitsWindow():
+			return wait(v.rotationWindowWait("rotation " + v.Rotation.Name))
+		case v.lacksOnlyTurn():
+			return wait(v.windowWait())
+		default:
 			return pass()
 		}
-		return wait(v.windowWait())
 	},
 }
 
-func (v *view) windowWait() model.Wait {
+// missesWindow reports whether the restart of a server must not begin, because the window has closed.
+func (v *view) missesWindow(m *model.Machine) bool {
+	if v.ControlPlane.ClosedWindow == nil {
+		return false
+	}
+	if r := v.restartOf(m); r.cause == forRotation {
+		return v.Rotation.FollowsWindows && !r.urgent
+	}
+	return !v.needsNoRepair(m)
+}
+
+// rotationAwaitsWindow reports whether the next step of an active rotation needs an open window.
+func (v *view) rotationAwaitsWindow() bool {
+	if !v.Rotation.Active() || !v.Rotation.FollowsWindows || v.announced() != nil {
+		return false
+	}
+	switch workers := v.Rotation.Workers.Value; v.Rotation.Step {
+	case model.RotationPrepare:
+		return true
+	case model.RotationRestart:
+		return slices.ContainsFunc(v.due(), v.missesWindow)
+	case model.RotationWorkers:
+		return workers.Left > 0 && !workers.Busy && workers.Problem == ""
+	default:
+		return false
+	}
+}
+
+func (v *view) rotationWindowWait(subject string) model.Wait {
+	w := v.windowWaitOf(subject)
+	w.Blockers = []model.Blocker{{
+		Kind: string(model.RotationOperation), Name: v.Rotation.Name, Unblock: "wait until the window opens, or set spec.followWindows of the RKE2Rotation to false",
+	}}
+	return w
+}
+
+func (v *view) windowWait() model.Wait { return v.windowWaitOf("the rollout") }
+
+func (v *view) windowWaitOf(subject string) model.Wait {
 	closed := v.ControlPlane.ClosedWindow
 	return model.Wait{
 		Cause:    model.CauseWindow,
-		Message:  "the rollout waits for the next maintenance window, which opens on " + closed.Opening,
+		Message:  subject + " waits for the next maintenance window, which opens on " + closed.Opening,
 		Blockers: []model.Blocker{v.controlPlaneBlocker("wait until the window opens, or change spec.rollout.windows")},
 		Recheck:  max(closed.OpensAt.Sub(v.Now), soon),
 	}

@@ -58,6 +58,9 @@ func (c *Changer) restartTask(ctx context.Context, s *Subject, r Record) (task n
 // IsRotation reports whether the change is a restart for a rotation.
 func (r Record) IsRotation() bool { return r.Restart.Mark != "" }
 
+// OnlyRenews reports whether the change is the renewal of certificates in a rollout, and nothing else.
+func (r Record) OnlyRenews() bool { return r.OnlyRestart && !r.IsRotation() }
+
 // mark notes on the Machine what the restart has rotated. at is the time of the restart.
 func (r Record) mark(m *clusterv1.Machine, at time.Time) {
 	// After a failure, a healthy API server may still use the former keys, and the next round would make Secrets unreadable.

@@ -31,6 +31,7 @@ func (o Observer) Observe(ctx context.Context, s *scope.Scope) *model.Rotation {
 		return nil
 	}
 	out := &model.Rotation{Name: op.Name, What: model.RotationSubject(op.Source()), Step: model.RotationPending, OutageAccepted: outageAccepted(op)}
+	out.FollowsWindows = spec(op).FollowWindows
 	r := op.Rotating()
 	if r == nil {
 		o.check(ctx, s, out)

@@ -27,6 +27,7 @@ var graces = map[model.WaitCause]time.Duration{
 	model.CauseQuorumLost:   StallAfter,
 	model.CauseOverdue:      StallAfter,
 	model.CauseFailed:       StallAfter,
+	model.CauseHealth:       StallAfter,
 	model.CauseHostDeletion: StallAfterRetries,
 	model.CauseJoin:         StallAfterRetries,
 	model.CauseUnhealthy:    StallAfterRetries,
@@ -111,6 +112,8 @@ func (j *judge) mayBeHidden(t Timer) bool {
 	switch {
 	case j.lostContact(), j.awaitsConnection():
 		return true
+	case t.Cause == model.CauseHealth: // a server in a crash loop is unhealthy in between
+		return j.Decision.Action == nil && slices.ContainsFunc(j.s.Machines, func(m model.Machine) bool { return j.s.IsUnhealthy(&m) })
 	case !isTask(t.Cause):
 		return false
 	case j.Decision.Action != nil:

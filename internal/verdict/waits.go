@@ -39,6 +39,9 @@ func (j *judge) ofWaits(waits []model.Wait) []concern {
 		case model.CauseWork, model.CauseOverdue, model.CauseFailing, model.CauseFailed:
 			c.subject = taskOf(w)
 			c.patience = cmp.Or(plan.Of(w.Rule).Patience, j.defaultPatience(w))
+		case model.CauseHealth:
+			policy := j.s.ControlPlane.HealthPolicy
+			c.patience = policy.Timeout + max(policy.BeforeRelease, policy.BetweenServers)
 		case model.CauseUnreachable:
 			c = j.forContact(c)
 		case model.CausePrerequisite:

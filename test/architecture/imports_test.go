@@ -55,7 +55,7 @@ var mayImport = map[string]string{
 	"rolloutlimit": "management plan model api",
 	"restore":      "snapshot operation workload management input plan version model api",
 	"rotation":     "restart operation workload management render plan version model api",
-	"restart":      "bootstrap workload management render plan version model api",
+	"restart":      "bootstrap workload management render input plan version model api",
 	"bootstrap":    "workload management render input version model api",
 	"snapshot":     "operation workload management input model api",
 	"operation":    "management input api",

@@ -39,6 +39,10 @@ type InPlaceSpec struct {
 	// +kubebuilder:validation:MaxItems=64
 	// +kubebuilder:validation:items:MaxLength=512
 	ExtraPaths []string `json:"extraPaths,omitempty"`
+
+	// workersFollowWindows lets workers that are changed in place restart only during spec.rollout.windows.
+	// +optional
+	WorkersFollowWindows bool `json:"workersFollowWindows,omitempty"`
 }
 
 // Enabled reports whether the mode allows changes in place.
@@ -46,8 +50,5 @@ func (m InPlaceMode) Enabled() bool { return m == InPlacePrefer || m == InPlaceR
 
 // HealthTimeout returns healthTimeoutSeconds or its default.
 func (s InPlaceSpec) HealthTimeout() time.Duration {
-	if s.HealthTimeoutSeconds == nil {
-		return 10 * time.Minute
-	}
-	return time.Duration(*s.HealthTimeoutSeconds) * time.Second
+	return secondsOr(s.HealthTimeoutSeconds, 10*time.Minute)
 }

@@ -50,12 +50,41 @@ type RolloutSpec struct {
 	// +optional
 	InPlace InPlaceSpec `json:"inPlace,omitempty,omitzero"`
 
-	// windows are the maintenance windows. While no window is open, a rollout begins no further server. A server that
-	// was begun is finished, and repairs do not wait. If not set, a rollout may run at any time.
+	// windows are the maintenance windows. While no window is open, a rollout restarts no server and begins no
+	// replacement. Downloads and repairs do not wait. If not set, a rollout may run at any time.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=16
 	Windows []MaintenanceWindow `json:"windows,omitempty"`
+
+	// healthChecks must hold before the first server of a rollout, between two servers, and at the end. Repairs, reverts
+	// and the renewal of certificates do not wait for these checks.
+	// +optional
+	// +listType=map
+	// +listMapKey=name
+	// +kubebuilder:validation:MaxItems=16
+	HealthChecks []HealthCheck `json:"healthChecks,omitempty"`
+
+	// healthCheckTimeoutSeconds is how long a rollout waits for health, in addition to the minimum time of health, before
+	// the control plane needs an operator. The rollout continues if the health returns later. Defaults to 300.
+	// +optional
+	// +kubebuilder:validation:Minimum=10
+	// +kubebuilder:validation:Maximum=86400
+	HealthCheckTimeoutSeconds *int32 `json:"healthCheckTimeoutSeconds,omitempty"`
+
+	// minHealthySeconds is how long the servers and the healthChecks must be healthy, without a restart of a container,
+	// before a rollout releases its rollout slot. Defaults to 60.
+	// +optional
+	// +kubebuilder:validation:Minimum=0
+	// +kubebuilder:validation:Maximum=86400
+	MinHealthySeconds *int32 `json:"minHealthySeconds,omitempty"`
+
+	// minHealthySecondsBetweenServers is the same time between two servers of a rollout. Defaults to minHealthySeconds if
+	// there are healthChecks, or if a container of an up-to-date server has restarted 3 times, and otherwise to 0.
+	// +optional
+	// +kubebuilder:validation:Minimum=0
+	// +kubebuilder:validation:Maximum=86400
+	MinHealthySecondsBetweenServers *int32 `json:"minHealthySecondsBetweenServers,omitempty"`
 }
 
 // SnapshotBefore is the kind of rollout that requires a snapshot.

@@ -40,6 +40,11 @@ type RKE2RotationSpec struct {
 	// skipSnapshot starts the rotation without a snapshot. If not set, a snapshot comes first if the control plane has a bucket.
 	// +optional
 	SkipSnapshot bool `json:"skipSnapshot,omitempty"`
+
+	// followWindows lets the rotation start and restart nodes only during spec.rollout.windows of the control plane. The
+	// restarts of servers after a new token or a new key of the provider secretbox are finished after the end of a window.
+	// +optional
+	FollowWindows bool `json:"followWindows,omitempty"`
 }
 
 // RKE2RotationStatus is the observed state of a rotation.

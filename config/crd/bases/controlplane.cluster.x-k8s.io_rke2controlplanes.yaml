@@ -1002,6 +1002,118 @@ spec:
                         minimum: 7
                         type: integer
                     type: object
+                  healthCheckTimeoutSeconds:
+                    description: |-
+                      healthCheckTimeoutSeconds is how long a rollout waits for health, in addition to the minimum time of health, before
+                      the control plane needs an operator. The rollout continues if the health returns later. Defaults to 300.
+                    format: int32
+                    maximum: 86400
+                    minimum: 10
+                    type: integer
+                  healthChecks:
+                    description: |-
+                      healthChecks must hold before the first server of a rollout, between two servers, and at the end. Repairs, reverts
+                      and the renewal of certificates do not wait for these checks.
+                    items:
+                      description: |-
+                        HealthCheck selects objects of the workload cluster that must be healthy during a rollout. A check that selects no
+                        object fails, and so does a check that selects more than 50.
+                      properties:
+                        apiVersion:
+                          description: apiVersion is the group and version of the
+                            objects, for example cert-manager.io/v1. Defaults to apps/v1.
+                          maxLength: 317
+                          type: string
+                        condition:
+                          description: condition is the type of a condition in status.conditions
+                            that must be True, for example Ready.
+                          maxLength: 316
+                          type: string
+                        kind:
+                          description: kind is Deployment, StatefulSet or DaemonSet,
+                            whose pods must be available. Any other kind needs a condition.
+                          maxLength: 63
+                          minLength: 1
+                          type: string
+                        maxUnavailable:
+                          description: |-
+                            maxUnavailable is the number of pods of each Deployment, StatefulSet or DaemonSet that may be unavailable. At least
+                            one pod must be available. Defaults to 0.
+                          format: int32
+                          minimum: 0
+                          type: integer
+                        name:
+                          description: name identifies the check in messages.
+                          maxLength: 63
+                          minLength: 1
+                          pattern: ^[a-zA-Z0-9]([-_.a-zA-Z0-9]*[a-zA-Z0-9])?$
+                          type: string
+                        namespace:
+                          description: namespace is the namespace of the objects.
+                            If not set, the check selects objects in all namespaces.
+                          maxLength: 63
+                          type: string
+                        objectName:
+                          description: objectName is the name of the object. Set objectName
+                            or selector.
+                          maxLength: 253
+                          type: string
+                        selector:
+                          description: selector selects the objects by their labels.
+                            An empty selector selects all objects of the kind.
+                          properties:
+                            matchExpressions:
+                              description: matchExpressions is a list of label selector
+                                requirements. The requirements are ANDed.
+                              items:
+                                description: |-
+                                  A label selector requirement is a selector that contains values, a key, and an operator that
+                                  relates the key and values.
+                                properties:
+                                  key:
+                                    description: key is the label key that the selector
+                                      applies to.
+                                    type: string
+                                  operator:
+                                    description: |-
+                                      operator represents a key's relationship to a set of values.
+                                      Valid operators are In, NotIn, Exists and DoesNotExist.
+                                    type: string
+                                  values:
+                                    description: |-
+                                      values is an array of string values. If the operator is In or NotIn,
+                                      the values array must be non-empty. If the operator is Exists or DoesNotExist,
+                                      the values array must be empty. This array is replaced during a strategic
+                                      merge patch.
+                                    items:
+                                      type: string
+                                    type: array
+                                    x-kubernetes-list-type: atomic
+                                required:
+                                - key
+                                - operator
+                                type: object
+                              type: array
+                              x-kubernetes-list-type: atomic
+                            matchLabels:
+                              additionalProperties:
+                                type: string
+                              description: |-
+                                matchLabels is a map of {key,value} pairs. A single {key,value} in the matchLabels
+                                map is equivalent to an element of matchExpressions, whose key field is "key", the
+                                operator is "In", and the values array contains only "value". The requirements are ANDed.
+                              type: object
+                          type: object
+                          x-kubernetes-map-type: atomic
+                      required:
+                      - kind
+                      - name
+                      type: object
+                    maxItems: 16
+                    type: array
+                    x-kubernetes-list-map-keys:
+                    - name
+                    x-kubernetes-list-type: map
                   inPlace:
                     description: inPlace configures changes of running servers without
                       a replacement.
@@ -1036,7 +1148,27 @@ spec:
                         - Prefer
                         - Require
                         type: string
+                      workersFollowWindows:
+                        description: workersFollowWindows lets workers that are changed
+                          in place restart only during spec.rollout.windows.
+                        type: boolean
                     type: object
+                  minHealthySeconds:
+                    description: |-
+                      minHealthySeconds is how long the servers and the healthChecks must be healthy, without a restart of a container,
+                      before a rollout releases its rollout slot. Defaults to 60.
+                    format: int32
+                    maximum: 86400
+                    minimum: 0
+                    type: integer
+                  minHealthySecondsBetweenServers:
+                    description: |-
+                      minHealthySecondsBetweenServers is the same time between two servers of a rollout. Defaults to minHealthySeconds if
+                      there are healthChecks, or if a container of an up-to-date server has restarted 3 times, and otherwise to 0.
+                    format: int32
+                    maximum: 86400
+                    minimum: 0
+                    type: integer
                   snapshotBefore:
                     description: |-
                       snapshotBefore requests an RKE2Snapshot before servers are replaced: before each Rollout, or only before an upgrade
@@ -1074,8 +1206,8 @@ spec:
                     type: object
                   windows:
                     description: |-
-                      windows are the maintenance windows. While no window is open, a rollout begins no further server. A server that
-                      was begun is finished, and repairs do not wait. If not set, a rollout may run at any time.
+                      windows are the maintenance windows. While no window is open, a rollout restarts no server and begins no
+                      replacement. Downloads and repairs do not wait. If not set, a rollout may run at any time.
                     items:
                       description: MaintenanceWindow is a weekly period in which a
                         rollout may begin to replace or restart a server.
@@ -3352,6 +3484,118 @@ spec:
                         minimum: 7
                         type: integer
                     type: object
+                  healthCheckTimeoutSeconds:
+                    description: |-
+                      healthCheckTimeoutSeconds is how long a rollout waits for health, in addition to the minimum time of health, before
+                      the control plane needs an operator. The rollout continues if the health returns later. Defaults to 300.
+                    format: int32
+                    maximum: 86400
+                    minimum: 10
+                    type: integer
+                  healthChecks:
+                    description: |-
+                      healthChecks must hold before the first server of a rollout, between two servers, and at the end. Repairs, reverts
+                      and the renewal of certificates do not wait for these checks.
+                    items:
+                      description: |-
+                        HealthCheck selects objects of the workload cluster that must be healthy during a rollout. A check that selects no
+                        object fails, and so does a check that selects more than 50.
+                      properties:
+                        apiVersion:
+                          description: apiVersion is the group and version of the
+                            objects, for example cert-manager.io/v1. Defaults to apps/v1.
+                          maxLength: 317
+                          type: string
+                        condition:
+                          description: condition is the type of a condition in status.conditions
+                            that must be True, for example Ready.
+                          maxLength: 316
+                          type: string
+                        kind:
+                          description: kind is Deployment, StatefulSet or DaemonSet,
+                            whose pods must be available. Any other kind needs a condition.
+                          maxLength: 63
+                          minLength: 1
+                          type: string
+                        maxUnavailable:
+                          description: |-
+                            maxUnavailable is the number of pods of each Deployment, StatefulSet or DaemonSet that may be unavailable. At least
+                            one pod must be available. Defaults to 0.
+                          format: int32
+                          minimum: 0
+                          type: integer
+                        name:
+                          description: name identifies the check in messages.
+                          maxLength: 63
+                          minLength: 1
+                          pattern: ^[a-zA-Z0-9]([-_.a-zA-Z0-9]*[a-zA-Z0-9])?$
+                          type: string
+                        namespace:
+                          description: namespace is the namespace of the objects.
+                            If not set, the check selects objects in all namespaces.
+                          maxLength: 63
+                          type: string
+                        objectName:
+                          description: objectName is the name of the object. Set objectName
+                            or selector.
+                          maxLength: 253
+                          type: string
+                        selector:
+                          description: selector selects the objects by their labels.
+                            An empty selector selects all objects of the kind.
+                          properties:
+                            matchExpressions:
+                              description: matchExpressions is a list of label selector
+                                requirements. The requirements are ANDed.
+                              items:
+                                description: |-
+                                  A label selector requirement is a selector that contains values, a key, and an operator that
+                                  relates the key and values.
+                                properties:
+                                  key:
+                                    description: key is the label key that the selector
+                                      applies to.
+                                    type: string
+                                  operator:
+                                    description: |-
+                                      operator represents a key's relationship to a set of values.
+                                      Valid operators are In, NotIn, Exists and DoesNotExist.
+                                    type: string
+                                  values:
+                                    description: |-
+                                      values is an array of string values. If the operator is In or NotIn,
+                                      the values array must be non-empty. If the operator is Exists or DoesNotExist,
+                                      the values array must be empty. This array is replaced during a strategic
+                                      merge patch.
+                                    items:
+                                      type: string
+                                    type: array
+                                    x-kubernetes-list-type: atomic
+                                required:
+                                - key
+                                - operator
+                                type: object
+                              type: array
+                              x-kubernetes-list-type: atomic
+                            matchLabels:
+                              additionalProperties:
+                                type: string
+                              description: |-
+                                matchLabels is a map of {key,value} pairs. A single {key,value} in the matchLabels
+                                map is equivalent to an element of matchExpressions, whose key field is "key", the
+                                operator is "In", and the values array contains only "value". The requirements are ANDed.
+                              type: object
+                          type: object
+                          x-kubernetes-map-type: atomic
+                      required:
+                      - kind
+                      - name
+                      type: object
+                    maxItems: 16
+                    type: array
+                    x-kubernetes-list-map-keys:
+                    - name
+                    x-kubernetes-list-type: map
                   inPlace:
                     description: inPlace configures changes of running servers without
                       a replacement.
@@ -3386,7 +3630,27 @@ spec:
                         - Prefer
                         - Require
                         type: string
+                      workersFollowWindows:
+                        description: workersFollowWindows lets workers that are changed
+                          in place restart only during spec.rollout.windows.
+                        type: boolean
                     type: object
+                  minHealthySeconds:
+                    description: |-
+                      minHealthySeconds is how long the servers and the healthChecks must be healthy, without a restart of a container,
+                      before a rollout releases its rollout slot. Defaults to 60.
+                    format: int32
+                    maximum: 86400
+                    minimum: 0
+                    type: integer
+                  minHealthySecondsBetweenServers:
+                    description: |-
+                      minHealthySecondsBetweenServers is the same time between two servers of a rollout. Defaults to minHealthySeconds if
+                      there are healthChecks, or if a container of an up-to-date server has restarted 3 times, and otherwise to 0.
+                    format: int32
+                    maximum: 86400
+                    minimum: 0
+                    type: integer
                   snapshotBefore:
                     description: |-
                       snapshotBefore requests an RKE2Snapshot before servers are replaced: before each Rollout, or only before an upgrade
@@ -3424,8 +3688,8 @@ spec:
                     type: object
                   windows:
                     description: |-
-                      windows are the maintenance windows. While no window is open, a rollout begins no further server. A server that
-                      was begun is finished, and repairs do not wait. If not set, a rollout may run at any time.
+                      windows are the maintenance windows. While no window is open, a rollout restarts no server and begins no
+                      replacement. Downloads and repairs do not wait. If not set, a rollout may run at any time.
                     items:
                       description: MaintenanceWindow is a weekly period in which a
                         rollout may begin to replace or restart a server.

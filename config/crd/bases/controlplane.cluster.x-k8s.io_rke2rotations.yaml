@@ -84,6 +84,11 @@ spec:
                 x-kubernetes-validations:
                 - message: 'clusterName can''t change: create another RKE2Rotation'
                   rule: self == oldSelf
+              followWindows:
+                description: |-
+                  followWindows lets the rotation start and restart nodes only during spec.rollout.windows of the control plane. The
+                  restarts of servers after a new token or a new key of the provider secretbox are finished after the end of a window.
+                type: boolean
               skipSnapshot:
                 description: skipSnapshot starts the rotation without a snapshot.
                   If not set, a snapshot comes first if the control plane has a bucket.

@@ -41,14 +41,18 @@ func (a *Actor) Follow(ctx context.Context, s *scope.Scope) error {
 // change carries out an action of a change in place.
 func (a *Actor) change(ctx context.Context, s *scope.Scope, action model.Action) error {
 	var subject *restart.Subject
-	states := func() (from, to desired.State) {
-		return restart.States(s, subject.Machine, a.Now())
+	states := func(onlyRenews bool) (from, to desired.State) {
+		if from, to = restart.States(s, subject.Machine, a.Now()); onlyRenews {
+			to = from
+			to.Restart.Certificates = true
+		}
+		return from, to
 	}
 	var err error
 	switch act := action.(type) {
 	case model.PrepareChange:
 		subject = restart.Server(s, act.Machine)
-		from, to := states()
+		from, to := states(act.OnlyRenews)
 		err = a.Changer.Prepare(ctx, subject, from, to)
 	case model.AnnounceRestart:
 		subject = restart.Server(s, act.Machine)
@@ -58,7 +62,8 @@ func (a *Actor) change(ctx context.Context, s *scope.Scope, action model.Action)
 		err = a.Changer.Drain(ctx, subject)
 	case model.RestartServer:
 		subject = restart.Server(s, act.Machine)
-		_, to := states()
+		prepared, _ := restart.RecordOf(subject.Machine)
+		_, to := states(prepared.OnlyRenews())
 		err = a.Changer.Switch(ctx, subject, to)
 	case model.AllowRemediation:
 		subject = restart.Server(s, act.Machine)

@@ -33,7 +33,13 @@ func (a *Actor) createMachine(ctx context.Context, s *scope.Scope, act model.Cre
 	if err := a.recordOrigin(ctx, s, act.Purpose); err != nil {
 		return err
 	}
-	cp := s.ControlPlane
+	cp, template := s.ControlPlane, s.Template.Object
+	if act.Like != "" {
+		var err error
+		if cp, template, err = a.specOf(ctx, s, act.Like); err != nil {
+			return err
+		}
+	}
 	if act.Purpose == model.Restored {
 		if !s.Operation.Is(record.Restores) || s.Operation.Record == nil {
 			return refuse("the data of the restore are not verified")
@@ -44,7 +50,7 @@ func (a *Actor) createMachine(ctx context.Context, s *scope.Scope, act model.Cre
 		}
 		cp = restore.ControlPlane(s)
 	}
-	server, err := desired.NewServer(cp, s.Cluster, s.Template.Object, desired.Name(cp, a.Suffix()), act.FailureDomain)
+	server, err := desired.NewServer(cp, s.Cluster, template, desired.Name(cp, a.Suffix()), act.FailureDomain)
 	if err != nil {
 		return fmt.Errorf("failed to create server: %w", err)
 	}

@@ -12,7 +12,9 @@ import (
 )
 
 func (a *Actor) takePlace(ctx context.Context, s *scope.Scope, snap model.Observation) error {
-	if !a.Places.Claim(s.ControlPlane) {
+	// Without a limit, a place only records a rollout with health checks.
+	isLimited := a.Places != nil && !rolloutlimit.IsUnlimited(s.ControlPlane)
+	if isLimited && !a.Places.Claim(s.ControlPlane) {
 		return refuse("the place is no longer offered")
 	}
 	cp := s.ControlPlane.DeepCopy()

@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
 )
@@ -35,14 +36,10 @@ func (a *Actor) takeSnapshot(ctx context.Context, s *scope.Scope, act model.Take
 	return nil
 }
 
-// configured returns the names of the servers. A change in place gives a server another
-// name here, as a replacement would, so that the retention sees the end of a rollout.
 func configured(s *scope.Scope) []string {
 	names := s.Names()
 	for i, name := range names {
-		if at := s.Machines[name].Annotations[controlplanev1.ChangedAtAnnotation]; at != "" {
-			names[i] += "@" + at
-		}
+		names[i] = desired.ConfiguredName(s.Machines[name])
 	}
 	return names
 }

@@ -36,12 +36,13 @@ func change(s *scope.Scope, m *clusterv1.Machine, seen *model.Machine) *model.Ch
 	if !recorded {
 		return nil
 	}
-	_, to := restart.States(s, m, time.Time{}) // the digest does not depend on the time
+	from, to := restart.States(s, m, time.Time{}) // the digest does not depend on the time
 	// The end of a change writes the RKE2Config before the Machine.
 	needed := seen.RestartDue || len(seen.Obstacles) == 0 && (!seen.UpToDate() || r.Step == model.StepSwitch)
 	return &model.Change{
 		Step: r.Step, State: r.State, Message: r.Message, Version: r.Version, NeedsDrain: r.NeedsDrain, Retries: r.Retries,
 		Desired:          needed && r.LeadsTo(to, s.ControlPlane),
+		OnlyRenews:       r.OnlyRenews() && r.LeadsTo(from, s.ControlPlane),
 		SkipsRemediation: restart.SkipsRemediation(m),
 	}
 }

@@ -19,9 +19,9 @@ const (
 )
 
 // Recheck returns the time until the next observation that lets the evidence of a failure
-// accumulate, zero if there is no such evidence.
+// or of watched health accumulate, zero if there is no such evidence.
 func Recheck(snap model.Observation) time.Duration {
-	if len(evidence(&snap)) == 0 {
+	if len(evidence(&snap)) == 0 && !snap.Watched {
 		return 0
 	}
 	return evidenceInterval
@@ -52,8 +52,11 @@ func evidence(snap *model.Observation) map[string]*time.Duration {
 
 // durations sets how long states have lasted, measured with Drover's own clock.
 // Timestamps from other machines are never compared with that clock.
-func (o *Observer) durations(s *scope.Scope, snap *model.Observation) {
+func (o *Observer) durations(s *scope.Scope, snap *model.Observation, healthy string) {
 	ages, facts := map[string]*time.Duration{}, evidence(snap)
+	if healthy != "" {
+		facts[healthy] = &snap.HealthyFor
+	}
 	for i := range snap.Machines {
 		m := &snap.Machines[i]
 		ages["Machine "+m.UID] = &m.SeenFor

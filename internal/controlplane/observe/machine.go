@@ -19,6 +19,7 @@ import (
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/restart"
 	"github.com/drover-project/drover/internal/restore"
+	"github.com/drover-project/drover/internal/version"
 	"github.com/drover-project/drover/internal/workload/membership"
 )
 
@@ -57,8 +58,21 @@ func (o *Observer) machine(s *scope.Scope, m *clusterv1.Machine, w workloadView)
 	out.RestartDue = restart.IsDue(s, m)
 	out.Change = change(s, m, &out)
 	out.Runs = desired.OtherVersion(m, w.kubeletVersion(out.NodeName))
+	out.Irreversible = isIrreversible(s, cmp.Or(out.Runs, out.Version))
+	for _, d := range differences {
+		if d.Part == desired.PartCertificates {
+			out.Renewal = d.Text
+		}
+	}
 	nodeFacts(s, w, &out)
 	return out
+}
+
+// isIrreversible reports whether a server could not return to its release from the later release of the spec.
+func isIrreversible(s *scope.Scope, release string) bool {
+	from, fromErr := version.Parse(release)
+	to, toErr := version.Parse(s.ControlPlane.Spec.Version)
+	return fromErr == nil && toErr == nil && from.Compare(to) < 0 && !version.Reversible(from, to, datastore(s) != model.External)
 }
 
 // superseded reports whether a Machine differs from the spec in a part in which a Machine

@@ -51,6 +51,8 @@ type Options struct {
 	// Standing returns the standing of a control plane whose rollout needs a place and has none. Nil means that
 	// there is no limit.
 	Standing func(*controlplanev1.RKE2ControlPlane) model.Place
+	// Watched reports whether the health of a control plane is observed at rest, too. Nil means never.
+	Watched func(*controlplanev1.RKE2ControlPlane) bool
 	// Now is the clock. Nil means the wall clock.
 	Now func() time.Time
 	// Dial opens TCP connections to the registration address and to joining
@@ -107,9 +109,13 @@ func (o *Observer) Observe(ctx context.Context, s *scope.Scope) (model.Observati
 	snap.Rotation = o.rotation(ctx, s)
 	snap.RolloutSnapshot = o.rolloutSnapshot(ctx, s, snap.Machines)
 	snap.PendingChart = pendingChart(ctx, s, w, &snap)
+	healthy := o.health(ctx, s, w, &snap)
 	snap.Now = o.Now()
 	o.schedule(s, &snap)
-	o.durations(s, &snap)
+	if snap.ControlPlane.Place == model.PlaceNotNeeded && needsOwnPlace(s.ControlPlane, &snap) {
+		snap.ControlPlane.Place = model.PlaceOffered
+	}
+	o.durations(s, &snap, healthy)
 	o.slowJoins(ctx, s, &snap)
 	switch {
 	case s.Operation.Is(record.Restores):

@@ -2,6 +2,11 @@ package observe
 
 import (
 	"context"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -23,14 +28,67 @@ func (o *Observer) rolloutSnapshot(ctx context.Context, s *scope.Scope, machines
 	case before == "", len(outdated) == 0, before == controlplanev1.SnapshotBeforeMinorVersion && !upgrade, datastore(s) == model.External:
 		return nil
 	}
-	return o.requiredSnapshot(ctx, s, desired.RolloutSnapshotName(s.ControlPlane, s.Cluster.Name, outdated, s.Configs, o.Now()))
+	name := desired.RolloutSnapshotName(s.ControlPlane, s.Cluster.Name, outdated, s.Configs, o.Now())
+	list := &controlplanev1.RKE2SnapshotList{}
+	err := o.Live.List(ctx, list, client.InNamespace(s.ControlPlane.Namespace),
+		client.MatchingLabels{clusterv1.ClusterNameLabel: s.Cluster.Name}, client.HasLabels{controlplanev1.RolloutSnapshotLabel})
+	if err != nil {
+		return o.stateOf(name, nil, err)
+	}
+	last, attempt := lastAttempt(list.Items, name)
+	switch {
+	case last == nil:
+		return o.requiredSnapshot(ctx, s, name) // a user may have removed the labels
+	case o.isTooOld(last) && !hasBegun(s, machines, last):
+		return o.requiredSnapshot(ctx, s, fmt.Sprintf("%s-%d", name, attempt+1))
+	default:
+		return o.stateOf(last.Name, last, nil)
+	}
+}
+
+// maxSnapshotAge is how long a snapshot satisfies a rollout that has begun no server.
+const maxSnapshotAge = time.Hour
+
+// lastAttempt returns the last snapshot of a rollout, nil for none. Each one after the first has its number at the end.
+func lastAttempt(all []controlplanev1.RKE2Snapshot, first string) (last *controlplanev1.RKE2Snapshot, attempt int) {
+	for i := range all {
+		n := 1
+		if suffix, found := strings.CutPrefix(all[i].Name, first+"-"); found {
+			n, _ = strconv.Atoi(suffix)
+		} else if all[i].Name != first {
+			continue
+		}
+		if n > attempt {
+			last, attempt = &all[i], n
+		}
+	}
+	return last, attempt
+}
+
+// isTooOld counts from the end of the upload, which has the time of Drover's clock. A slow link would otherwise never
+// deliver a snapshot that is young enough.
+func (o *Observer) isTooOld(snapshot *controlplanev1.RKE2Snapshot) bool {
+	c := conditions.Get(snapshot, controlplanev1.SnapshotAvailableCondition)
+	return c != nil && c.Status == metav1.ConditionTrue && o.Now().Sub(c.LastTransitionTime.Time) > maxSnapshotAge
+}
+
+// hasBegun reports whether the change may have reached a server since a snapshot. A later snapshot could contain the damage.
+func hasBegun(s *scope.Scope, machines []model.Machine, snapshot *controlplanev1.RKE2Snapshot) bool {
+	before := strings.Split(snapshot.Annotations[controlplanev1.RolloutServersAnnotation], ",")
+	return len(machines) != int(s.ControlPlane.Spec.ReplicasOrDefault()) || slices.ContainsFunc(machines, func(m model.Machine) bool {
+		hasChange := m.UpToDate() && !slices.Contains(before, desired.ConfiguredName(s.Machines[m.Name]))
+		return hasChange || m.Deleting || m.Restarting()
+	})
 }
 
 // requiredSnapshot returns the state of an RKE2Snapshot, which is read without a cache.
 func (o *Observer) requiredSnapshot(ctx context.Context, s *scope.Scope, name string) *model.RolloutSnapshot {
-	out := &model.RolloutSnapshot{Name: name}
 	found := &controlplanev1.RKE2Snapshot{}
-	err := o.Live.Get(ctx, client.ObjectKey{Namespace: s.ControlPlane.Namespace, Name: out.Name}, found)
+	return o.stateOf(name, found, o.Live.Get(ctx, client.ObjectKey{Namespace: s.ControlPlane.Namespace, Name: name}, found))
+}
+
+func (o *Observer) stateOf(name string, found *controlplanev1.RKE2Snapshot, err error) *model.RolloutSnapshot {
+	out := &model.RolloutSnapshot{Name: name}
 	if err != nil {
 		if out.Available = model.Unknown[bool](err.Error(), o.Now()); apierrors.IsNotFound(err) {
 			out.Available = unhealthy("the snapshot is not requested yet", o.Now())

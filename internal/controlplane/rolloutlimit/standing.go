@@ -40,10 +40,15 @@ func orderOf(cp *controlplanev1.RKE2ControlPlane) int64 {
 	return order
 }
 
-// IsNeeded reports whether the pending rollout falls under the limit. Reverts and the renewal of certificates spread no
-// new change.
+// IsNeeded reports whether the pending rollout falls under the limit.
 func IsNeeded(s *scope.Scope, machines []model.Machine, now time.Time) bool {
-	return !IsUnlimited(s.ControlPlane) && slices.ContainsFunc(machines, func(m model.Machine) bool {
+	return !IsUnlimited(s.ControlPlane) && SpreadsChange(s, machines, now)
+}
+
+// SpreadsChange reports whether an outdated server would get a new change. Reverts and the renewal of certificates
+// spread none.
+func SpreadsChange(s *scope.Scope, machines []model.Machine, now time.Time) bool {
+	return slices.ContainsFunc(machines, func(m model.Machine) bool {
 		if m.UpToDate() || m.Superseded {
 			return false
 		}

@@ -29,3 +29,12 @@ func RolloutSnapshotName(cp *controlplanev1.RKE2ControlPlane, cluster string, ou
 	rollout := sha256.Sum256(fmt.Appendf(nil, "%s %d %s %d", cp.UID, cp.Generation, cp.Spec.Version, last.Unix()))
 	return fmt.Sprintf("%s-before-%s-%x", cluster, strings.ToLower(strings.ReplaceAll(cp.Spec.Version, "+", "-")), rollout[:4])
 }
+
+// ConfiguredName returns the name of a server in RolloutServersAnnotation. A change in place gives a server another
+// name, as a replacement would, so that the retention sees the end of a rollout.
+func ConfiguredName(m *clusterv1.Machine) string {
+	if at := m.Annotations[controlplanev1.ChangedAtAnnotation]; at != "" {
+		return m.Name + "@" + at
+	}
+	return m.Name
+}

@@ -48,6 +48,8 @@ type UpdateFacts struct {
 	Mode model.InPlaceMode
 	// Paused is why no step may begin.
 	Paused string
+	// ClosedWindow names the next maintenance window while the worker has to wait for one.
+	ClosedWindow string
 	// HasSpec is true if the host has the spec of the Machine.
 	HasSpec bool
 	// Superseded is true if the MachineDeployment no longer asks for the spec of the Machine.
@@ -78,4 +80,11 @@ func (f *Facts) isUndesired() bool {
 	needless := !f.Attempt.Desired || u.HasSpec || u.Superseded
 	forbidden := u.Obstacle != "" || u.Mode == model.InPlaceNever
 	return f.Cause == Update && (needless || forbidden)
+}
+
+// mayPrepare reports whether the next step of an update is its preparation, which does not affect the worker.
+func (f *Facts) mayPrepare() bool {
+	inPlace := f.Update.Mode != model.InPlaceNever && f.Update.Obstacle == ""
+	unprepared := f.Attempt.Step == "" || (f.Attempt.Step == model.StepPrepare && f.Attempt.State != model.ChangeSucceeded)
+	return inPlace && unprepared
 }

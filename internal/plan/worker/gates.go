@@ -64,6 +64,12 @@ var gates = Rules{
 		decide: func(f *Facts) Decision { return hold(f, Pause, f.Update.Paused) },
 	},
 	{
+		Name:   "wait_for_maintenance_window",
+		Why:    "A drain and a restart interrupt the workloads. A download does not, and would use up the window.",
+		when:   func(f *Facts) bool { return f.Update.ClosedWindow != "" && !f.mayPrepare() },
+		decide: func(f *Facts) Decision { return hold(f, Window, f.Update.ClosedWindow) },
+	},
+	{
 		Name:   "replace_in_mode_never",
 		Why:    "Cluster API remembers for 24 hours that a change in place is possible, also if the mode changes.",
 		when:   func(f *Facts) bool { return f.Cause == Update && f.Update.Mode == model.InPlaceNever },

@@ -84,6 +84,8 @@ const (
 	Node Blocker = "Node"
 	// Pause is an object that is paused, or that allows no step for another reason.
 	Pause Blocker = "Pause"
+	// Window is a closed maintenance window.
+	Window Blocker = "Window"
 	// Rival is the other cause of restarts.
 	Rival Blocker = "Rival"
 	// Spec is a spec that the host can't get. Only the user ends this wait.

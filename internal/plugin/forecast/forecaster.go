@@ -152,6 +152,8 @@ func (f *forecaster) look() model.Observation {
 	if s.ControlPlane.Place = v.Turn.Place(); !v.Turn.WindowClosed {
 		s.ControlPlane.ClosedWindow = nil
 	}
+	// A forecast assumes that the change works.
+	s.Health, s.ControlPlane.HealthPolicy = model.Health{}, model.HealthPolicy{}
 	if s.RolloutSnapshot != nil {
 		seen.RolloutSnapshot.Name = s.RolloutSnapshot.Name
 		s.RolloutSnapshot = seen.RolloutSnapshot
@@ -203,6 +205,8 @@ func (f *forecaster) complete(m *model.Machine) {
 	}
 	m.Version, m.FailureDomain = f.first.ControlPlane.Version, f.domains[m.Name]
 	was, ok := f.first.MachineByName(m.Name)
+	// A new server is outdated only if a repair has kept the release.
+	m.Irreversible = s.Outdated && (was.Irreversible || !ok)
 	if !ok {
 		return
 	}

@@ -50,6 +50,9 @@ func (e *Extension) SetupWithManager(mgr ctrl.Manager) error {
 	if err != nil {
 		return fmt.Errorf("failed to create the client of the runtime extension: %w", err)
 	}
+	if e.Now == nil {
+		e.Now = time.Now
+	}
 	e.cached = mgr.GetCache()
 	e.recorder = eventseries.Recorder(mgr.GetEventRecorder("rke2-runtime-extension"), mgr.GetScheme())
 	e.changer = &restart.Changer{

@@ -5,11 +5,14 @@ import (
 	"context"
 	"fmt"
 	"strings"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/util/validation/field"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/drover-project/drover/internal/input/window"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
@@ -112,6 +115,7 @@ func (u *update) Facts() engine.Facts {
 		return f
 	}
 	f.Update = u.d.compare(w)
+	f.Update.ClosedWindow = u.d.closedWindow(u.Now())
 	if r, ok := restart.RecordOf(w.machine); ok {
 		lasted := u.changer.Lasted(r)
 		f.Attempt = model.Change{
@@ -159,4 +163,20 @@ func (d *deployment) obstaclesBetween(from, to desired.State) []string {
 		}
 	}
 	return desired.Obstacles(from, to, d.controlPlane.Spec.Rollout.InPlace.ExtraPaths...)
+}
+
+// closedWindow returns why a worker waits for a maintenance window, empty if the worker does not.
+func (d *deployment) closedWindow(now time.Time) string {
+	rollout := d.controlPlane.Spec.Rollout
+	if !rollout.InPlace.WorkersFollowWindows {
+		return ""
+	}
+	calendar, errs := window.Parse(field.NewPath("spec", "rollout", "windows"), rollout.Windows)
+	if len(errs) > 0 {
+		return fmt.Sprintf("RKE2ControlPlane %s: %v", d.controlPlane.Name, errs[0])
+	}
+	if next := calendar.NextOpening(now); !next.IsZero() {
+		return "the worker waits for the next maintenance window, which opens on " + window.Describe(next)
+	}
+	return ""
 }

@@ -17,6 +17,7 @@ const (
 	// The seconds until Cluster API calls again. Cluster API does not call earlier, also if an object changes.
 	runningRetry = 3
 	waitingRetry = 10
+	windowRetry  = 60
 )
 
 var errNotWatched = errors.New(notWatched)
@@ -57,6 +58,8 @@ func (e *Extension) update(ctx context.Context, key client.ObjectKey) (answer, e
 		return answer{waitingRetry, "the Machine is replaced: " + d.Message}, nil
 	case d.Blocker == engine.Progress:
 		return answer{runningRetry, d.Message}, nil
+	case d.Blocker == engine.Window:
+		return answer{windowRetry, d.Message}, nil
 	default:
 		return answer{waitingRetry, d.Message}, nil
 	}

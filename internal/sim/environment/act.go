@@ -39,7 +39,7 @@ func (r Assumptions) Act(w *World, c Choice, on, to int) (done bool, breach stri
 	if !out.done {
 		return false, ""
 	}
-	out.breach = cmp.Or(out.breach, before.turnBreach(c.Verb, on), before.rotationBreach(c, on), before.endpointBreach(c.Verb, on))
+	out.breach = cmp.Or(out.breach, before.turnBreach(c.Verb, on), before.upgradeBreach(c, on), before.rotationBreach(c, on), before.endpointBreach(c.Verb, on))
 	if w.Paused {
 		out.breach = "I18: Drover acts on a paused control plane"
 	}
@@ -64,7 +64,7 @@ func (w *World) carryOut(c Choice, on, to int) outcome {
 		if c.Restored {
 			return w.operate(c.Verb)
 		}
-		return w.create()
+		return w.create(c.Previous)
 	case Delete:
 		return w.deleteMachine(on)
 	case RestoreHooks:
@@ -108,7 +108,7 @@ func (w *World) carryOut(c Choice, on, to int) outcome {
 	}
 }
 
-func (w *World) create() outcome {
+func (w *World) create(previous bool) outcome {
 	i := w.FreePlace()
 	if i < 0 {
 		return outcome{done: true, breach: "I9: Machines are created without limit"}
@@ -121,7 +121,9 @@ func (w *World) create() outcome {
 		out.breach = downgrade
 	}
 	s := newServer()
-	s.Defect = w.Defect
+	if s.Outdated = previous; !previous {
+		s.Defect = w.Defect
+	}
 	w.joinRotation(&s)
 	w.Servers[i] = s
 	all, staying := w.machines()

@@ -59,6 +59,8 @@ type Choice struct {
 	First bool
 	// Restored is for Create: the server starts with restored data.
 	Restored bool
+	// Previous is for Create: the server gets the configuration of the other servers, and not the spec.
+	Previous bool
 	// PreTerminateOnly is for RestoreHooks.
 	PreTerminateOnly bool
 	// Remediate is for Delete: a MachineHealthCheck requests the replacement.
@@ -85,7 +87,7 @@ func InstructionOf(a model.Action) Instruction {
 	case nil:
 		return Instruction{}
 	case model.CreateMachine:
-		return Instruction{Choice: Choice{Verb: Create, First: a.Purpose == model.First, Restored: a.Purpose == model.Restored}}
+		return Instruction{Choice: Choice{Verb: Create, First: a.Purpose == model.First, Restored: a.Purpose == model.Restored, Previous: a.Like != ""}}
 	case model.DeleteMachine:
 		return Instruction{Choice: Choice{Verb: Delete, Remediate: a.Remediate}, machine: a.Machine}
 	case model.RestoreHooks:

@@ -138,6 +138,12 @@ func (w *World) applyFault(st Step) {
 		w.InPlace = Prefer + Require - w.InPlace
 	case WindowCloses:
 		w.Turn.WindowClosed = true
+	case CheckFails:
+		w.Turn.Gates.Failing = true
+	case ContainerRestarts:
+		w.Turn.Gates.Proven = false
+	case SnapshotAges:
+		w.RolloutSnapshot = SnapshotMissing
 	case PlaceGoesToAnother:
 		w.Turn.PlaceOffered = false
 	case PlaceholderExpires:

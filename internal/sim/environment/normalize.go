@@ -6,6 +6,7 @@ func (w *World) Normalize() {
 	w.normalizeOperation()
 	w.normalizeRotation()
 	w.normalizeSnapshot()
+	w.normalizeGates()
 	quorum := w.Quorum()
 	for i := range w.Servers {
 		s := &w.Servers[i]

@@ -69,7 +69,10 @@ func (e *Buffer) Observation(v *View, n *Names) model.Observation {
 		}
 	}
 	s.Machines, s.Operation, s.RolloutSnapshot = e.machines, v.operation(), v.RolloutSnapshot.observation()
-	s.Rotation = v.rotation(n)
+	if s.Rotation = v.rotation(n); s.Rotation != nil {
+		s.Rotation.FollowsWindows = v.Turn.RotationFollows
+	}
+	v.addHealth(&s)
 	v.endpoint(&s.Cluster, n)
 	if v.EtcdUnknown {
 		s.Etcd.Members = model.Unknown[[]model.Member]("no etcd voter gave the member list", Now)
@@ -200,6 +203,7 @@ func (v *View) machine(m *model.Machine, i int, n *Names, node string) {
 	if s.Outdated || v.VersionLowered {
 		m.Outdated = outdatedVersion
 	}
+	m.Irreversible = v.isIrreversible(s)
 	m.Superseded, m.DrainSkipped, m.RestartDue = s.Superseded, s.DrainSkipped, s.RestartDue
 	if s.ComponentFailed && s.NodeRef && !v.WorkloadUnknown {
 		m.Components = failedScheduler

@@ -81,3 +81,12 @@ func snapshotStateOf(s *model.RolloutSnapshot) SnapshotState {
 		return SnapshotMissing
 	}
 }
+
+// snapshotMayAge reports whether the snapshot may become too old: the rollout has begun no server.
+func (w *World) snapshotMayAge() bool {
+	if w.RolloutSnapshot != SnapshotAvailable {
+		return false
+	}
+	v := Look(w)
+	return !v.inTransit() && !v.hasServer(func(s VisibleServer) bool { return !s.Outdated })
+}

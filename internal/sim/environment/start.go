@@ -24,6 +24,10 @@ type Start struct {
 	SnapshotBefore bool
 	// Limited means that a rollout needs a place.
 	Limited bool
+	// Gated means that a rollout has health checks and a minimum time of health. Such a rollout always has a place.
+	Gated bool
+	// RotationFollows means that the Rotation follows the maintenance windows.
+	RotationFollows bool
 	// InPlace is the mode of changes in place, MinorChange as in a World.
 	InPlace     Mode
 	MinorChange bool
@@ -39,7 +43,8 @@ type Start struct {
 // Worlds returns the Worlds at the beginning of a run.
 func (o Start) Worlds() []World {
 	w := World{Replicas: uint8(o.Servers), Surge: uint8(o.Surge), ClientPorts: o.ClientPorts, External: o.External, Inaccessible: o.Inaccessible, FaultsLeft: o.Budget}
-	w.InPlace, w.MinorChange, w.Turn.Limited = o.InPlace, o.MinorChange, o.Limited
+	w.InPlace, w.MinorChange, w.Turn.Limited = o.InPlace, o.MinorChange, o.Limited || o.Gated
+	w.Turn.Gates.Enabled, w.Turn.RotationFollows = o.Gated, o.RotationFollows
 	w.Rotation, w.Endpoint = o.Rotation, o.Endpoint
 	if o.SnapshotBefore {
 		w.RolloutSnapshot = SnapshotMissing

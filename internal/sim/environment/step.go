@@ -92,6 +92,9 @@ const (
 	// The turn of a rollout comes.
 	WindowOpens
 	PlaceBecomesFree
+	// A health check holds again, and the minimum time of health passes.
+	CheckHolds
+	HealthLasts
 	// A rotation: the request, the snapshot, the work of the called server, and a worker.
 	UserRotates
 	RotationSnapshotTaken
@@ -184,6 +187,9 @@ const (
 	// The turn of a rollout passes, any number of times.
 	WindowCloses
 	PlaceGoesToAnother
+	CheckFails
+	ContainerRestarts
+	SnapshotAges
 	// ControllerRestarts: Drover loses all measured durations.
 	ControllerRestarts
 	numKinds
@@ -355,6 +361,10 @@ func (w *World) applyToControlPlane(st Step) {
 		w.Turn.WindowClosed = false
 	case PlaceBecomesFree:
 		w.Turn.PlaceOffered = true
+	case CheckHolds:
+		w.Turn.Gates.Failing = false
+	case HealthLasts:
+		w.Turn.Gates.Proven = true
 	case UserReverts:
 		w.revertSpec()
 	case UserRaisesVersion:

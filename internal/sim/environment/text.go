@@ -116,6 +116,11 @@ var sentences = [numKinds]string{
 	WindowOpens:        "a maintenance window opens",
 	WindowCloses:       "the maintenance window closes",
 	PlaceBecomesFree:   "a place among the concurrent rollouts becomes free",
+	CheckFails:         "a health check fails",
+	CheckHolds:         "all health checks hold",
+	HealthLasts:        "the minimum time of health has passed",
+	ContainerRestarts:  "a container restarts",
+	SnapshotAges:       "the snapshot becomes too old",
 	PlaceGoesToAnother: "another control plane takes the free place",
 
 	HostFails:                "the host of %s fails",

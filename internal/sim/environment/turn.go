@@ -13,6 +13,9 @@ type Turn struct {
 	// Limited is true under a limit of concurrent rollouts. Then a place may be offered to the control plane, or
 	// taken by the control plane. The other control planes are not part of a World.
 	Limited, PlaceOffered, PlaceTaken bool
+	// RotationFollows is true if a rotation follows the windows.
+	RotationFollows bool
+	Gates           Gates
 }
 
 // TurnOf returns the Turn of a control plane.
@@ -55,6 +58,10 @@ func (r Assumptions) turnSteps(out []Step, w *World) []Step {
 	} else if r.Windows {
 		out = add(out, WindowCloses, -1)
 	}
+	if w.Turn.lacking() && w.snapshotMayAge() {
+		out = add(out, SnapshotAges, -1)
+	}
+	out = gateSteps(out, w)
 	switch w.Turn.Place() {
 	case model.PlaceQueued:
 		return add(out, PlaceBecomesFree, -1)
@@ -67,9 +74,10 @@ func (r Assumptions) turnSteps(out []Step, w *World) []Step {
 
 // I29, I30 and I31 hold for what Drover can see: a server may fail at any moment.
 const (
-	outOfTurn = "I29: a server is begun outside of a maintenance window or without a place"
+	outOfTurn   = "I29: a server is begun outside of a maintenance window or without a place"
+	afterWindow = "I29: a restart begins after the end of the maintenance window"
 	// RepairWaits is the breach of I30.
-	RepairWaits = "I30: a repair, or a server that was begun, waits for a maintenance window or a place"
+	RepairWaits = "I30: a repair, or a server that was begun, waits for a maintenance window, a place or a health check"
 )
 
 // turnBreach checks I29 and I31 in the World before a choice is carried out.
@@ -77,8 +85,8 @@ func (w *World) turnBreach(verb Verb, on int) string {
 	if w.Turn == (Turn{}) || w.WholeDeleted || w.Operation.replacesData() {
 		return ""
 	}
-	if w.Rotation.active() && (verb == AnnounceRestart || verb == TakeSnapshot) {
-		return "" // a rotation needs no turn
+	if w.Rotation.active() && (verb == AnnounceRestart || verb == RestartServer || verb == RestartWorker || verb == TakeSnapshot) {
+		return w.rotationWindowBreach(verb)
 	}
 	v := Look(w)
 	_, staying := w.machines()
@@ -88,6 +96,10 @@ func (w *World) turnBreach(verb Verb, on int) string {
 	case Create, TakeSnapshot:
 		if w.Turn.lacking() && v.steady() {
 			return outOfTurn
+		}
+	case RestartServer:
+		if w.Turn.WindowClosed && v.works(v.Servers[on]) {
+			return afterWindow
 		}
 	case Delete, AnnounceRestart:
 		if w.Turn.lacking() && v.works(v.Servers[on]) && staying <= int(w.Replicas) {
@@ -102,6 +114,20 @@ func (w *World) turnBreach(verb Verb, on int) string {
 			return "I31: a rollout that is stuck or goes on releases its place"
 		}
 	default:
+		return ""
+	}
+	if !v.steady() {
+		return ""
+	}
+	return v.gatesBreach(verb)
+}
+
+// rotationWindowBreach checks I29 for a rotation, which needs no place. The restarts after a new token or a new
+// secretbox key can't wait.
+func (w *World) rotationWindowBreach(verb Verb) string {
+	cannotWait := verb != RestartWorker && verb != TakeSnapshot && (w.Rotation.Subject == Token || w.Rotation.Subject == SecretboxKeys)
+	if w.Turn.RotationFollows && w.Turn.WindowClosed && !cannotWait {
+		return afterWindow
 	}
 	return ""
 }
@@ -144,7 +170,12 @@ func (v *View) steady() bool {
 // IgnoresTurn reports whether the rollout lacks its turn, and I30 requires the same action as with the turn: a
 // server is in transit, or has a problem that lasts or follows a revert.
 func (v *View) IgnoresTurn() bool {
-	if !v.Turn.lacking() || slices.ContainsFunc(v.Servers[:], func(s VisibleServer) bool { return s.Paused }) {
+	lacksProof := v.Turn.Gates.Enabled && !v.Turn.Gates.Proven
+	awaitsRestart := v.hasServer(func(s VisibleServer) bool { return s.Record.restarting() && s.Record < Switching && !s.ComponentFailed })
+	if v.Turn.WindowClosed && (awaitsRestart || v.Turn.RotationFollows) {
+		return false // I29 comes first
+	}
+	if !v.Turn.lacking() && !lacksProof || slices.ContainsFunc(v.Servers[:], func(s VisibleServer) bool { return s.Paused }) {
 		return false // the rollout goes on beside a paused Machine
 	}
 	return v.inTransit() || v.hasServer(func(s VisibleServer) bool {

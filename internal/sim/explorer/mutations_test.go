@@ -101,6 +101,8 @@ var rulesLeftOut = []mutation{
 	{name: plan.NeverRepeatRevertedChange, run: inPlace(3, environment.Prefer, environment.BadChange), breach: "I28"},
 	{name: plan.WaitForMaintenanceWindow, run: Options{Start: environment.Start{Servers: 1, Surge: 1}, Assumptions: environment.Assumptions{Windows: true}}, breach: "I29"},
 	{name: plan.WaitForRolloutPlace, run: inTurns(small(1, 1, environment.BudgetOf())), breach: "I29"},
+	{name: plan.WaitForHealthChecks, run: gated(small(1, 1, environment.BudgetOf())), breach: "I38"},
+	{name: plan.WaitForLastingHealth, run: gated(small(1, 1, environment.BudgetOf())), breach: "I38"},
 	{name: plan.ReleaseRolloutPlace, run: inTurns(small(1, 1, environment.BudgetOf())), breach: "I3:"},
 	{name: plan.PrepareChangeBeforeRestart, run: inPlace(1, environment.Prefer), breach: "I3"},
 	{name: plan.RestartOneServerAtATime, run: inPlace(1, environment.Prefer), breach: "I3"},

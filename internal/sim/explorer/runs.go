@@ -49,6 +49,7 @@ func Runs() []Run {
 	for _, surge := range []int{0, 1} {
 		out = append(out, Run{Name: controlPlane(3, surge) + ", windows and a limit", Failures: "any one fault", Explorations: TurnFaults(3, surge)})
 	}
+	out = append(out, Run{Name: controlPlane(3, 1) + ", windows and health checks", Failures: "any one fault", Explorations: GateFaults(3, 1)})
 	return append(out, rotationRuns()...)
 }
 
@@ -57,14 +58,22 @@ func Runs() []Run {
 func TurnFaults(servers, surge int) []Options {
 	var out []Options
 	for _, o := range InPlaceFaults(servers, surge) {
-		if o.MinorChange {
-			continue
-		}
 		if o.InPlace == environment.Require {
 			o.InPlace = environment.Never
 		}
 		o.Windows, o.Limited, o.SnapshotBefore = true, true, true
 		out = append(out, o)
+	}
+	return out
+}
+
+// GateFaults is TurnFaults with health checks instead of the snapshot, for changes that can be reverted.
+func GateFaults(servers, surge int) []Options {
+	var out []Options
+	for _, o := range TurnFaults(servers, surge) {
+		if o.Gated, o.SnapshotBefore = true, false; !o.MinorChange {
+			out = append(out, o)
+		}
 	}
 	return out
 }

@@ -50,8 +50,13 @@ func TestMistakesWithTurnsAreFound(t *testing.T) {
 	crash := inTurns(small(1, 1, environment.BudgetOf(environment.ComponentFailure)))
 	for _, m := range []mutation{
 		{
-			name: "a closing window cancels an announced restart", run: inTurns(inPlace(1, environment.Prefer)), breach: "I30",
-			decide: holdsIf(model.Machine.Restarting),
+			name: "an announced restart begins after the window", run: inTurns(inPlace(1, environment.Prefer)), breach: "I29: a restart begins after",
+			decide: func(s model.Observation) model.Decision {
+				if slices.ContainsFunc(s.Machines, model.Machine.Restarting) {
+					s.ControlPlane.ClosedWindow = nil
+				}
+				return plan.Decide(s)
+			},
 		},
 		{
 			name: "an unhealthy server waits for the window", run: crash, breach: "I30",

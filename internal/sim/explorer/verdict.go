@@ -3,6 +3,7 @@ package explorer
 import (
 	"reflect"
 
+	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/sim/environment"
 )
 
@@ -95,11 +96,8 @@ func (j *Verdict) ask(decide Planner, e *environment.Buffer, v *environment.View
 	if fault := environment.DecisionBreach(&d, v); fault != "" && j.Fault == "" {
 		j.Fault = fault
 	}
-	if v.IgnoresTurn() && j.Fault == "" {
-		free := *v
-		if free.Turn = (environment.Turn{}); !reflect.DeepEqual(decide(e.Observation(&free, n)).Action, d.Action) {
-			j.Fault = environment.RepairWaits
-		}
+	if j.Fault == "" {
+		j.Fault = waitsNeedlessly(decide, e, v, n, d.Action)
 	}
 	j.Advice.Add(&d, v)
 	if d.Settled() {
@@ -117,4 +115,43 @@ func (j *Verdict) ask(decide Planner, e *environment.Buffer, v *environment.View
 	j.Choices = append(j.Choices, c)
 	j.rules = append(j.rules, d.Rule)
 	return c
+}
+
+// waitsNeedlessly checks I30 and I38: repairs and reverts are the same as in a control plane that waits for nothing.
+func waitsNeedlessly(decide Planner, e *environment.Buffer, v *environment.View, n *environment.Names, action model.Action) string {
+	with := func(turn environment.Turn) model.Action {
+		other := *v
+		other.Turn = turn
+		return decide(e.Observation(&other, n)).Action
+	}
+	if v.IgnoresTurn() && !isSameRepair(with(environment.Turn{}), action, v.DefersUpgrade()) {
+		return environment.RepairWaits
+	}
+	if v.IgnoresGates() {
+		ungated := v.Turn
+		if ungated.Gates = (environment.Gates{}); !reflect.DeepEqual(with(ungated), action) {
+			return environment.RevertWaits
+		}
+	}
+	return ""
+}
+
+// isSameRepair compares the action of a rollout in its turn with another. While an upgrade is deferred, new servers
+// get the previous release, and no step is taken for the sake of the change.
+func isSameRepair(inTurn, action model.Action, defersUpgrade bool) bool {
+	if !defersUpgrade {
+		return reflect.DeepEqual(inTurn, action)
+	}
+	switch a := inTurn.(type) {
+	case nil, model.PrepareChange, model.AnnounceRestart, model.TakeSnapshot, model.EndChange, model.DrainNode, model.RestartServer,
+		model.ExcludeFromLoadBalancers, model.MoveLeader:
+		return true
+	case model.DeleteMachine:
+		return !a.Remediate || inTurn == action
+	case model.CreateMachine:
+		created, creates := action.(model.CreateMachine)
+		return a.Purpose == model.Surge || (creates && created.Purpose == a.Purpose)
+	default:
+		return reflect.DeepEqual(inTurn, action)
+	}
 }

@@ -76,6 +76,7 @@ func TestEachRuleIsNeeded(t *testing.T) {
 		"complete_update":              {"patch", 0, NoDeadEnd},
 		"never_repeat_reverted_change": {"patch", 1, NoDeadEnd},
 		"respect_paused_rollout":       {"patch", 1, PauseIsRespected},
+		"wait_for_maintenance_window":  {"patch", 1, WindowIsRespected},
 		"replace_in_mode_never":        {"patch", 1, NoDeadEnd},
 		"require_change_in_place":      {"minor", 1, NoDeletionWithoutCause},
 		"replace_for_obstacle":         {"patch", 1, NoDeadEnd},

@@ -48,8 +48,9 @@ func (o *objects) updateFacts() worker.Facts {
 		Unproven: reason(!o.node.ready || o.node.spec != m.target, "the Node is not Ready with the new version"),
 		Update: worker.UpdateFacts{
 			Mode: modes[o.mode], HasSpec: o.recorded == m.spec, Superseded: o.desired != m.spec,
-			Paused:   reason(o.paused, "the MachineDeployment is paused"),
-			Obstacle: reason(o.needsReplacement(), "the host needs a replacement"),
+			Paused:       reason(o.paused, "the MachineDeployment is paused"),
+			ClosedWindow: reason(o.windowClosed, "the window is closed"),
+			Obstacle:     reason(o.needsReplacement(), "the host needs a replacement"),
 		},
 	}
 	f.Attempt.Desired = m.record != none && m.target == m.spec

@@ -17,6 +17,7 @@ const (
 	RemediationResumes     Invariant = "remediation_resumes"
 	NoRestartWithoutCause  Invariant = "no_restart_without_cause"
 	NoDeletionWithoutCause Invariant = "no_deletion_without_cause"
+	WindowIsRespected      Invariant = "window_is_respected"
 	PauseIsRespected       Invariant = "pause_is_respected"
 	RecordsAreTrue         Invariant = "records_are_true"
 	NextWorkerWaits        Invariant = "next_worker_waits"
@@ -65,6 +66,9 @@ func (x *expansion) judge(a actor, d worker.Decision) {
 	update := a.cause == worker.Update
 	if m.paused {
 		x.expect(PauseIsRespected, d.Step == worker.Wait || (!update && d.Step == worker.Drop))
+	}
+	if update && o.windowClosed {
+		x.expect(WindowIsRespected, d.Step != worker.Announce && d.Step != worker.Drain && d.Step != worker.Switch && d.Step != worker.Replace)
 	}
 	switch d.Step {
 	case worker.Prepare:

@@ -57,6 +57,7 @@ func (x *expansion) users() {
 		w.rotating = true
 	})
 	x.event(now.paused, "the MachineDeployment is resumed", func(w *world) { w.paused = false })
+	x.event(now.windowClosed, "the maintenance window opens", func(w *world) { w.windowClosed = false })
 	x.event(now.machine.paused, "the Machine is resumed", func(w *world) { w.machine.paused = false })
 	x.event(now.guarded, "the budget allows the eviction", func(w *world) { w.guarded = false })
 	x.fault(true, "the pods of the tasks are deleted", (*world).deletePods)
@@ -70,6 +71,7 @@ func (x *expansion) users() {
 		return
 	}
 	x.fault(true, "the user or a MachineHealthCheck deletes the Machine", deleteMachine)
+	x.fault(now.updateDue || now.machine.updating, "the maintenance window closes", func(w *world) { w.windowClosed = true })
 	x.fault(true, "the Machine is paused", func(w *world) { w.machine.paused = true })
 	x.fault(true, "the MachineDeployment is paused", func(w *world) { w.paused = true })
 	x.fault(now.desired == newSpec, "the MachineDeployment is set back", func(w *world) { w.desired = oldSpec })

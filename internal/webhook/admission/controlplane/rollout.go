@@ -39,6 +39,9 @@ func (s *settings) rolling(l *finding.List, path *field.Path) {
 	for _, err := range errs {
 		l.Refuse(err)
 	}
+	for i, check := range s.rollout.HealthChecks {
+		healthCheck(l, path.Child("rollout", "healthChecks").Index(i), check)
+	}
 	for i, pattern := range s.rollout.InPlace.ExtraPaths {
 		if !isPathPattern(pattern) {
 			l.Refuse(field.Invalid(path.Child("rollout", "inPlace", "extraPaths").Index(i), pattern,
@@ -126,6 +129,7 @@ func annotations(l *finding.List, cp *controlplanev1.RKE2ControlPlane) {
 				"use a whole number of up to 9 digits, or "+controlplanev1.RolloutOrderUnlimited))
 		}
 	}
+	ignoredHealthChecks(l, cp)
 	inPlaceAnnotation(l, field.NewPath("metadata", "annotations"), cp.Annotations)
 	inPlaceAnnotation(l, specPath.Child("machineTemplate", "metadata", "annotations"), cp.Spec.MachineTemplate.ObjectMeta.Annotations)
 	key := controlplanev1.RestartedAtAnnotation

@@ -1,0 +1,44 @@
+package act
+
+import (
+	"context"
+	"fmt"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/desired"
+	"github.com/drover-project/drover/internal/management/scope"
+)
+
+// specOf returns a copy of the control plane that asks for what a server has, and the infrastructure template of that
+// server. If the template is gone, that of the spec stands in, unless the image of a host contains the release.
+func (a *Actor) specOf(ctx context.Context, s *scope.Scope, machine string) (*controlplanev1.RKE2ControlPlane, *unstructured.Unstructured, error) {
+	cp := s.ControlPlane.DeepCopy()
+	current, _ := desired.ServerStates(cp, s.Machines[machine], s.Configs[machine])
+	cp.Spec.Version, cp.Spec.RKE2ConfigSpec, cp.Spec.ServerConfig = current.Version, current.Config, current.Server
+
+	infra := s.Infrastructure[machine].Object
+	if infra == nil {
+		return cp, s.Template.Object, nil
+	}
+	kind := schema.ParseGroupKind(infra.GetAnnotations()[clusterv1.TemplateClonedFromGroupKindAnnotation])
+	ref := clusterv1.ContractVersionedObjectReference{APIGroup: kind.Group, Kind: kind.Kind, Name: infra.GetAnnotations()[clusterv1.TemplateClonedFromNameAnnotation]}
+	if ref.Name == "" || ref.Kind == "" || ref == cp.Spec.MachineTemplate.Spec.InfrastructureRef {
+		return cp, s.Template.Object, nil
+	}
+	switch previous := scope.LookUp(ctx, a.Live, a.Client, ref, cp.Namespace); {
+	case previous.Err != nil:
+		return nil, nil, fmt.Errorf("failed to read %s of Machine %s: %w", previous, machine, previous.Err)
+	case !previous.Missing:
+		cp.Spec.MachineTemplate.Spec.InfrastructureRef = ref
+		return cp, previous.Object, nil
+	case current.Config.AgentConfig.AirGapped && current.Version != s.ControlPlane.Spec.Version:
+		return nil, nil, fmt.Errorf("failed to create a server with version %s: %s no longer exists, and the image of the next template may contain "+
+			"another release; create the template again, or let the rollout begin (docs/operate/health-checks.md)", current.Version, previous)
+	default:
+		return cp, s.Template.Object, nil
+	}
+}

@@ -1,0 +1,112 @@
+package plan
+
+import (
+	"slices"
+
+	"github.com/drover-project/drover/internal/model"
+)
+
+// A repair and the renewal of certificates do not wait for the turn of a rollout. This file keeps them from bringing
+// the change that waits.
+
+// defersUpgrade reports whether the rollout may not begin a healthy server.
+func (v *view) defersUpgrade() bool {
+	return v.isResting() || v.lacksPlace() || v.allowed.suspendsRollout()
+}
+
+// mustKeepVersion reports whether a repair must not bring the pending release to a server, because there would be no
+// way back. A replacement that has begun is finished.
+func (v *view) mustKeepVersion(m *model.Machine) bool {
+	if !m.Irreversible || m.Superseded || !v.defersUpgrade() {
+		return false
+	}
+	return len(v.staying) <= v.ControlPlane.Replicas || v.noneIsUpgraded()
+}
+
+func (v *view) noneIsUpgraded() bool {
+	return !slices.ContainsFunc(v.machines, func(m *model.Machine) bool {
+		return !m.Irreversible || m.Runs != "" || (m.Change != nil && m.Change.Step == model.StepSwitch && !m.Change.OnlyRenews)
+	})
+}
+
+// newServersKeepVersion reports whether a new server gets the release of the other servers. Once one server has the new
+// release, the data may need that release.
+func (v *view) newServersKeepVersion() bool {
+	lacksSnapshot := v.RolloutSnapshot != nil && !isAvailable(v.RolloutSnapshot)
+	return (v.defersUpgrade() || lacksSnapshot) && v.Restore == nil && len(v.machines) > 0 && v.noneIsUpgraded()
+}
+
+// deferringChange returns an action that does not bring a change which has to wait.
+func (v *view) deferringChange(action model.Action) model.Action {
+	switch a := action.(type) {
+	case model.CreateMachine:
+		if a.Purpose != model.First && (v.onlyRenews || v.newServersKeepVersion()) {
+			a.Like = v.example()
+			return a
+		}
+	case model.PrepareChange:
+		if v.onlyRenews {
+			a.OnlyRenews = true
+			return a
+		}
+	}
+	return action
+}
+
+// example returns the Machine that a new server copies: the newest one with a Node, empty for none. The newest one has
+// the latest configuration that is known to work. A Machine does not show the release that another tool has installed.
+func (v *view) example() string {
+	var newest *model.Machine
+	for _, m := range v.machines {
+		if m.Runs != "" {
+			return ""
+		}
+		if m.NodeName != "" && !m.Superseded && (newest == nil || m.Created.After(newest.Created)) {
+			newest = m
+		}
+	}
+	if newest == nil {
+		return ""
+	}
+	return newest.Name
+}
+
+// renewsFirst reports whether certificates expire in a control plane that waits in the queue, possibly for weeks.
+// A revert, and a restart that has begun with the change, come first.
+func renewsFirst(s *model.Observation) bool {
+	if s.ControlPlane.Place != model.PlaceQueued || s.Restore != nil || s.Rotation.Active() {
+		return false
+	}
+	due := false
+	for i := range s.Machines {
+		m := &s.Machines[i]
+		if m.Superseded || (m.Restarting() && !m.Change.OnlyRenews) {
+			return false
+		}
+		due = due || m.Renewal != ""
+	}
+	return due
+}
+
+// withoutPendingChange returns the Observation that there would be if the spec had not changed. The rules then renew
+// the certificates as in any other control plane.
+func withoutPendingChange(s model.Observation) model.Observation {
+	s.ControlPlane.Place = model.PlaceNotNeeded
+	s.ControlPlane.HealthPolicy.Waived = true
+	s.Machines = slices.Clone(s.Machines)
+	for i := range s.Machines {
+		m := &s.Machines[i]
+		m.Outdated, m.Obstacles, m.Irreversible = nil, nil, false
+		if m.Renewal != "" {
+			m.Outdated = []string{m.Renewal}
+		}
+		if m.Change == nil || !m.Change.OnlyRenews {
+			m.Change = nil
+			continue
+		}
+		renewal := *m.Change
+		renewal.Desired = m.Renewal != "" || renewal.Step == model.StepSwitch
+		m.Change = &renewal
+	}
+	return s
+}

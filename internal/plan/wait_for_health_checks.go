@@ -1,0 +1,86 @@
+package plan
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/drover-project/drover/internal/model"
+)
+
+const (
+	// WaitForHealthChecks is the name of the rule that waits for spec.rollout.healthChecks.
+	WaitForHealthChecks = "wait_for_health_checks"
+	// checksRecheck is the interval of failing checks, which no watch reports.
+	checksRecheck = 5 * time.Second
+)
+
+// waitForHealthChecks comes before the rules that let a rollout rest, so that a rollout with a place shows why the
+// place is kept.
+var waitForHealthChecks = Rule{
+	Name:     WaitForHealthChecks,
+	Activity: RollingOut,
+	Why:      "A change can break the workloads while all servers are Ready. Such a change must reach no further server and no further cluster.",
+	Next:     "the rollout continues when all checks hold",
+	Options: []string{
+		"if the change is the cause, set the spec back: a revert does not wait",
+		"repair the workload, or correct spec.rollout.healthChecks",
+		"to continue without a check, add its name to the annotation rke2.controlplane.cluster.x-k8s.io/ignored-health-checks of the control plane",
+	},
+	decide: func(v *view) (model.Decision, bool) {
+		if len(v.FailingChecks) == 0 || !v.needsHealth() {
+			return pass()
+		}
+		w := model.Wait{
+			Cause: model.CauseHealth, Remedies: []model.WaitRemedy{model.RemedyCorrectBlocker, model.RemedyChangeSpec},
+			Message: "the rollout waits, because " + v.failingChecks(), Recheck: checksRecheck,
+		}
+		for _, c := range v.FailingChecks {
+			w.Blockers = append(w.Blockers, model.Blocker{
+				Kind: "health check", Name: c.Name, Unblock: "wait until the check holds, repair the workload, or set the spec back (docs/operate/health-checks.md)",
+			})
+		}
+		return wait(w)
+	},
+}
+
+// needsHealth reports whether the next step of the rollout rests on the health: the begin of a healthy server for
+// a new change, or the release of the place.
+func (v *view) needsHealth() bool {
+	if v.allowed.suspendsRollout() || v.announced() != nil || v.repairsByChange() {
+		return false
+	}
+	if v.mayReleasePlace() {
+		return true
+	}
+	return len(v.outdated()) > 0 && !v.ControlPlane.HealthPolicy.Waived && !v.isResting() && v.reverted() == nil
+}
+
+// failingChecks describes the first check that fails.
+func (v *view) failingChecks() string {
+	first := v.FailingChecks[0]
+	text := fmt.Sprintf("health check %s fails: %s", first.Name, first.Problem)
+	if n := len(v.FailingChecks); n > 1 {
+		text += fmt.Sprintf(" (%d checks fail)", n)
+	}
+	return text
+}
+
+// Unhealthy returns why the desired servers and the health checks are not known to be healthy, empty if they are.
+func Unhealthy(s model.Observation) string {
+	v := newView(&s)
+	for _, m := range v.staying {
+		if w, unhealthy := v.unhealthyWait(m); unhealthy {
+			return w.Message
+		}
+	}
+	switch {
+	case v.reverted() != nil:
+		return v.revertedWait(v.reverted()).Message
+	case !v.isSteady():
+		return "a server joins, leaves or restarts"
+	case len(v.FailingChecks) > 0:
+		return v.failingChecks()
+	default:
+		return ""
+	}
+}

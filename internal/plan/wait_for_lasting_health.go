@@ -1,0 +1,54 @@
+package plan
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/drover-project/drover/internal/model"
+)
+
+// WaitForLastingHealth is the name of the rule that waits for the minimum time of health.
+const WaitForLastingHealth = "wait_for_lasting_health"
+
+// waitForLastingHealth does not apply before the first server, and not to a control plane without its place:
+// a queued control plane is not observed often enough to measure the time.
+var waitForLastingHealth = Rule{
+	Name:     WaitForLastingHealth,
+	Activity: RollingOut,
+	Why:      "A container in a crash loop is Ready for moments, and a workload may fail only some time after a change.",
+	Next:     "the next server is begun, or the rollout slot is released",
+	Options: []string{
+		"no action is needed, unless containers restart again and again: then correct the spec, or set the spec back",
+		"to wait less, lower spec.rollout.minHealthySeconds or spec.rollout.minHealthySecondsBetweenServers",
+	},
+	decide: func(v *view) (model.Decision, bool) {
+		required := v.requiredHealth()
+		if v.HealthyFor >= required || !v.needsHealth() {
+			return pass()
+		}
+		message := fmt.Sprintf("the rollout waits until the cluster has been healthy for %s without a restart of a container", required)
+		if v.LastRestart != "" {
+			message += "; the last restart was that of " + v.LastRestart
+		}
+		return wait(model.Wait{
+			Cause: model.CauseHealth, Remedies: []model.WaitRemedy{model.RemedyChangeSpec, model.RemedyCorrectBlocker},
+			Message: message, Recheck: min(max(required-v.HealthyFor, soon), later),
+			Blockers: []model.Blocker{v.clusterBlocker("wait; if containers restart again and again, set the spec back (docs/operate/health-checks.md)")},
+		})
+	},
+}
+
+// requiredHealth returns the minimum of HealthyFor for the next step.
+func (v *view) requiredHealth() time.Duration {
+	policy := v.ControlPlane.HealthPolicy
+	hasChange := func(m *model.Machine) bool { return m.UpToDate() }
+	switch {
+	case v.mayReleasePlace():
+		return policy.BeforeRelease
+	case v.lacksPlace(), !slices.ContainsFunc(v.staying, hasChange):
+		return 0
+	default:
+		return policy.BetweenServers
+	}
+}

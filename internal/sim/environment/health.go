@@ -1,0 +1,131 @@
+package environment
+
+import (
+	"slices"
+	"time"
+
+	"github.com/drover-project/drover/internal/model"
+)
+
+// Gates are the health checks of a rollout, and the minimum time of health. The zero value has neither.
+type Gates struct {
+	Enabled bool
+	// Failing is true while a health check does not hold.
+	Failing bool
+	// Proven is true when servers and checks have been healthy for the minimum time.
+	Proven bool
+}
+
+const (
+	minHealthy = time.Minute
+
+	ungated = "I38: a rollout goes on, or releases its place, before the health is proven"
+	// RevertWaits is a breach of I38.
+	RevertWaits  = "I38: a revert waits for a health check"
+	irreversible = "I39: a repair brings a release that can't be reverted"
+)
+
+var failingCheck = []model.FailingCheck{{Name: "shop", Problem: "Deployment shop/web has 0 of 2 pods available"}}
+
+// addHealth adds the Gates to an Observation.
+func (v *View) addHealth(s *model.Observation) {
+	g := v.Turn.Gates
+	if !g.Enabled {
+		return
+	}
+	s.ControlPlane.HealthPolicy = model.HealthPolicy{BeforeRelease: minHealthy, BetweenServers: minHealthy, Timeout: longAgo, Waived: v.onlyReverts()}
+	if g.Failing {
+		s.FailingChecks = failingCheck
+	}
+	if g.Proven {
+		s.HealthyFor = longAgo
+	}
+}
+
+// gateSteps lets a workload fail and recover, and containers restart, without a limit.
+func gateSteps(out []Step, w *World) []Step {
+	switch g := w.Turn.Gates; {
+	case !g.Enabled:
+		return out
+	case g.Failing:
+		return add(out, CheckHolds, -1)
+	case g.Proven:
+		out = add(out, ContainerRestarts, -1)
+	case w.isUndisturbed():
+		out = add(out, HealthLasts, -1)
+	}
+	return add(out, CheckFails, -1)
+}
+
+// isUndisturbed reports whether all servers work. A paused Machine that is being deleted does not count.
+func (w *World) isUndisturbed() bool {
+	v := Look(w)
+	return !v.hasServer(func(s VisibleServer) bool {
+		s.Marked = false // the mark of a MachineHealthCheck says nothing new
+		if s.Machine == Deleting {
+			return !s.Paused
+		}
+		return !v.works(s) || (s.Record.restarting() && !s.Paused)
+	})
+}
+
+func (w *World) normalizeGates() {
+	if g := &w.Turn.Gates; g.Proven {
+		g.Proven = !g.Failing && w.isUndisturbed()
+	}
+}
+
+// onlyReverts reports whether servers are outdated only because the spec was set back.
+func (v *View) onlyReverts() bool {
+	return v.hasServer(func(s VisibleServer) bool { return s.Outdated }) &&
+		!v.hasServer(func(s VisibleServer) bool { return s.Outdated && !s.Superseded })
+}
+
+// IgnoresGates reports whether I38 requires the same action as without Gates.
+func (v *View) IgnoresGates() bool {
+	pending := v.hasServer(func(s VisibleServer) bool { return s.Machine == Staying && s.Outdated && !s.Paused })
+	return v.Turn.Gates.Enabled && pending && v.onlyReverts() && !v.Turn.WindowClosed && !v.Held
+}
+
+// gatesBreach checks I38 before a verb that begins a server, or takes or releases the place, in a steady control plane.
+func (v *View) gatesBreach(verb Verb) string {
+	g := v.Turn.Gates
+	if !g.Enabled || (verb != ReleasePlace && v.onlyReverts()) {
+		return ""
+	}
+	isFirst := !v.hasServer(func(s VisibleServer) bool { return !s.Outdated })
+	needsProof := verb == ReleasePlace || (verb != TakePlace && !isFirst)
+	if g.Failing || (needsProof && !g.Proven) {
+		return ungated
+	}
+	return ""
+}
+
+// isIrreversible reports whether a server could not return from the pending change.
+func (v *View) isIrreversible(s *Server) bool { return v.MinorChange && s.Outdated && !s.Superseded }
+
+// DefersUpgrade reports whether repairs differ from those of a rollout in its turn.
+func (v *View) DefersUpgrade() bool {
+	return v.Turn.lacking() && v.hasServer(func(s VisibleServer) bool { return v.isIrreversible(&s.Server) })
+}
+
+// upgradeBreach checks I39 in the World before a choice is carried out.
+func (w *World) upgradeBreach(c Choice, on int) string {
+	if !w.MinorChange || !w.Turn.lacking() || w.Operation.replacesData() {
+		return ""
+	}
+	v := Look(w)
+	hasUpgrade := slices.ContainsFunc(w.Servers[:], func(s Server) bool {
+		return s.Machine != NoMachine && (!v.isIrreversible(&s) || s.Record >= Switching && s.Record.restarting())
+	})
+	hasExample := v.hasServer(func(s VisibleServer) bool { return s.NodeRef })
+	_, staying := w.machines()
+	switch {
+	case c.Verb == Create && !c.Previous && hasExample && !hasUpgrade:
+		return irreversible
+	case c.Verb == AnnounceRestart && !w.Servers[on].RestartDue && v.isIrreversible(&w.Servers[on]) && staying <= int(w.Replicas):
+		return irreversible
+	default:
+		return ""
+	}
+}

@@ -1,0 +1,62 @@
+package health
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"fmt"
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+)
+
+// Restarts are containers that have restarted.
+type Restarts []Restart
+
+// Restart is a container that has restarted.
+type Restart struct {
+	// Count is the number of restarts.
+	Count int32
+	// id differs after each restart.
+	id   string
+	text string
+	// ended is by the clock of the Node, and only orders messages.
+	ended time.Time
+}
+
+// RestartsOf returns the containers of a pod that have restarted.
+func RestartsOf(pod *corev1.Pod) Restarts {
+	var out Restarts
+	for _, c := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
+		if c.RestartCount == 0 {
+			continue
+		}
+		r := Restart{Count: c.RestartCount, id: fmt.Sprint(pod.UID, "/", c.Name, "/", c.RestartCount)}
+		detail := fmt.Sprintf("restart %d", c.RestartCount)
+		if last := c.LastTerminationState.Terminated; last != nil {
+			r.ended = last.FinishedAt.Time
+			detail += fmt.Sprintf(", %s with exit code %d", last.Reason, last.ExitCode)
+		}
+		r.text = fmt.Sprintf("container %s of pod %s/%s (%s)", c.Name, pod.Namespace, pod.Name, detail)
+		out = append(out, r)
+	}
+	return out
+}
+
+// Digest returns a text that changes with each restart.
+func (r Restarts) Digest() string {
+	ids := make([]string, len(r))
+	for i := range r {
+		ids[i] = r[i].id
+	}
+	slices.Sort(ids)
+	return fmt.Sprintf("%x", sha256.Sum256(fmt.Append(nil, ids)))
+}
+
+// Last describes the latest restart, empty for none.
+func (r Restarts) Last() string {
+	if len(r) == 0 {
+		return ""
+	}
+	return slices.MaxFunc(r, func(a, b Restart) int { return cmp.Or(a.ended.Compare(b.ended), cmp.Compare(a.text, b.text)) }).text
+}
