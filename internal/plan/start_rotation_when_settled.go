@@ -46,7 +46,7 @@ func (v *view) rotationHeld() []model.Wait {
 		w, held = v.cannotBeginRound()
 	}
 	if !held && v.Rotation.FollowsWindows && v.ControlPlane.ClosedWindow != nil {
-		w, held = v.rotationWindowWait("the rotation"), true
+		w, held = v.rotationWindowWait(), true
 	}
 	if !held {
 		return nil

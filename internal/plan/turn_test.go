@@ -38,7 +38,6 @@ func atBeginning() map[string]model.Observation {
 		"no surge":             healthy(3, surge(0), outdated(1, 2, 3)),
 		"last server":          healthy(3, outdated(3)),
 		"only server":          healthy(1, outdated(1)),
-		"in place":             inPlace(3, noRecord(1, 2, 3)),
 		"prepared":             inPlace(3),
 		"prepared only server": inPlace(1, surge(0), mode(model.InPlaceRequire)),
 		"second restart":       inPlace(3, changed(2)),
@@ -110,9 +109,8 @@ func TestBegunServersAndRepairsNeedNoTurn(t *testing.T) {
 		"the surge has joined":         healthy(4, replicas(3), outdated(1, 2, 3)),
 		"the old server has left":      healthy(2, replicas(3), surge(0), outdated(1, 2)),
 		"a server leaves":              healthy(4, replicas(3), outdated(1, 2), deleting(1, model.PhaseWaitingForPreDrain)),
-		"announced":                    inPlace(3, announced(2)),
-		"announced, before the drain":  inPlace(3, announced(2), needsDrain(2), excluded(2, time.Hour)),
-		"drained":                      inPlace(3, at(2, model.StepDrain, model.ChangeSucceeded), excluded(2, time.Hour)),
+		"the download":                 inPlace(3, noRecord(1, 2, 3)),
+		"announced for a repair":       inPlace(3, announced(2), crashing(2, "kube-scheduler")),
 		"switched":                     inPlace(3, at(2, model.StepSwitch, model.ChangeSucceeded)),
 		"remediation":                  healthy(3, outdated(1, 2, 3), dead(2), marked(2)),
 		"a joiner that never joined":   healthy(2, replicas(3), surge(0), joining(3), outdated(3)),
@@ -216,5 +214,23 @@ func TestClosedWindowIsListedAsHold(t *testing.T) {
 	waits := plan.RolloutHeld(healthy(3, outdated(1), windowClosed))
 	if len(waits) != 1 || !strings.Contains(waits[0].Message, "Saturday 2026-01-03 22:00 UTC") {
 		t.Errorf("held by %+v", waits)
+	}
+}
+
+func TestNoRestartBeginsAfterTheWindow(t *testing.T) {
+	for name, s := range map[string]model.Observation{
+		"announced":                   inPlace(3, announced(2)),
+		"announced, before the drain": inPlace(3, announced(2), needsDrain(2), excluded(2, time.Hour)),
+		"a budget holds the drain":    inPlace(1, at(1, model.StepDrain, model.ChangeRunning), needsDrain(1)),
+		"drained":                     inPlace(3, at(2, model.StepDrain, model.ChangeSucceeded), excluded(2, time.Hour)),
+	} {
+		t.Run(name, func(t *testing.T) {
+			if end, ends := decideWith(s, windowClosed).Action.(model.EndChange); !ends || end.Outcome != model.Dropped {
+				t.Errorf("after the window: %+v", decideWith(s, windowClosed))
+			}
+			if free, queued := plan.Decide(s), decideWith(s, place(model.PlaceQueued)); !reflect.DeepEqual(free, queued) {
+				t.Errorf("without a place: %+v, want %+v", queued, free)
+			}
+		})
 	}
 }

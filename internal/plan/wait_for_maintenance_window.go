@@ -26,7 +26,7 @@ var waitForMaintenanceWindow = Rule{
 		case v.ControlPlane.ClosedWindow == nil:
 			return pass()
 		case v.rotationAwaitsWindow():
-			return wait(v.rotationWindowWait("rotation " + v.Rotation.Name))
+			return wait(v.rotationWindowWait())
 		case v.lacksOnlyTurn():
 			return wait(v.windowWait())
 		default:
@@ -63,21 +63,20 @@ func (v *view) rotationAwaitsWindow() bool {
 	}
 }
 
-func (v *view) rotationWindowWait(subject string) model.Wait {
-	w := v.windowWaitOf(subject)
+func (v *view) rotationWindowWait() model.Wait {
+	w := v.windowWait()
+	w.Message = "the rotation waits for the next maintenance window, which opens on " + v.ControlPlane.ClosedWindow.Opening
 	w.Blockers = []model.Blocker{{
 		Kind: string(model.RotationOperation), Name: v.Rotation.Name, Unblock: "wait until the window opens, or set spec.followWindows of the RKE2Rotation to false",
 	}}
 	return w
 }
 
-func (v *view) windowWait() model.Wait { return v.windowWaitOf("the rollout") }
-
-func (v *view) windowWaitOf(subject string) model.Wait {
+func (v *view) windowWait() model.Wait {
 	closed := v.ControlPlane.ClosedWindow
 	return model.Wait{
 		Cause:    model.CauseWindow,
-		Message:  subject + " waits for the next maintenance window, which opens on " + closed.Opening,
+		Message:  "the rollout waits for the next maintenance window, which opens on " + closed.Opening,
 		Blockers: []model.Blocker{v.controlPlaneBlocker("wait until the window opens, or change spec.rollout.windows")},
 		Recheck:  max(closed.OpensAt.Sub(v.Now), soon),
 	}

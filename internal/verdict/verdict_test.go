@@ -272,3 +272,23 @@ func TestTheNextDrainOfAServerBeginsWithZero(t *testing.T) {
 	p.change(model.StepDrain, model.ChangeRunning)
 	p.expect(4*time.Minute, progressing)
 }
+
+func TestHealthThatDoesNotLastNeedsAnOperator(t *testing.T) {
+	p := rollout(t)
+	p.setSpecBack()
+	p.ControlPlane.Place = model.PlaceTaken
+	p.ControlPlane.HealthPolicy = model.HealthPolicy{BeforeRelease: time.Minute, Timeout: 5 * time.Minute}
+	// A failing check, a crashed scheduler and a short time of health follow each other.
+	for _, want := range []string{progressing, progressing, "Health"} {
+		p.FailingChecks = []model.FailingCheck{{Name: "shop", Problem: "there is no Deployment"}}
+		p.After(time.Minute)
+		p.RestartManager()
+		p.FailingChecks, p.Machines[0].Components["kube-scheduler"] = nil, model.Known(false, p.Now)
+		p.After(30 * time.Second)
+		p.Machines[0].Components["kube-scheduler"] = model.Known(true, p.Now)
+		p.expect(50*time.Second, want)
+	}
+	p.expect(2*time.Minute, "Health/OperatorNeeded")
+	p.ControlPlane.Place = model.PlaceNotNeeded
+	p.expect(0, "Settled")
+}

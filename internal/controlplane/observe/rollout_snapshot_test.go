@@ -2,9 +2,11 @@ package observe_test
 
 import (
 	"testing"
+	"time"
 
 	. "github.com/onsi/gomega"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/cluster-api/util/conditions"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
@@ -51,4 +53,31 @@ func TestRolloutSnapshot(t *testing.T) {
 		cp.Spec.Rollout.SnapshotBefore = controlplanev1.SnapshotBeforeRollout
 	})
 	g.Expect(second.Requested).To(BeFalse(), "a change of the spec is another rollout")
+}
+
+func TestAnOldSnapshotCountsOnlyAfterTheFirstServer(t *testing.T) {
+	p := newTimedPlane(t)
+	p.edit(func(cp *controlplanev1.RKE2ControlPlane) {
+		cp.Spec.Version, cp.Spec.Rollout.SnapshotBefore = "v1.36.4+rke2r1", controlplanev1.SnapshotBeforeRollout
+	})
+	take := func(name string) {
+		s := &controlplanev1.RKE2Snapshot{ObjectMeta: metav1.ObjectMeta{
+			Namespace: clustertest.Namespace, Name: name, Labels: map[string]string{clusterv1.ClusterNameLabel: "c", controlplanev1.RolloutSnapshotLabel: ""},
+			Annotations: map[string]string{controlplanev1.RolloutServersAnnotation: "m0"},
+		}}
+		p.Create(p.Management, s)
+		p.Expect(p.after(2*time.Hour).RolloutSnapshot).To(And(HaveField("Name", name), HaveField("Requested", true)), "a slow upload")
+		s.Status.Conditions = []metav1.Condition{{Type: controlplanev1.SnapshotAvailableCondition, Status: metav1.ConditionTrue, LastTransitionTime: metav1.NewTime(p.now)}}
+		p.Expect(p.Management.Status().Update(t.Context(), s)).To(Succeed())
+		p.Expect(p.after(59 * time.Minute).RolloutSnapshot).To(And(HaveField("Name", name), HaveField("Available.Value", true)))
+	}
+	first := p.after(0).RolloutSnapshot.Name
+	take(first)
+	p.Expect(p.after(2 * time.Minute).RolloutSnapshot).To(And(HaveField("Name", first+"-2"), HaveField("Requested", false), HaveField("Available.Known", true)))
+	take(first + "-2")
+
+	p.ControlPlane.Spec.Version = "v1.36.4+rke2r1"
+	p.AddServer(1)
+	p.edit(func(cp *controlplanev1.RKE2ControlPlane) { cp.Spec.Replicas = new(int32(2)) })
+	p.Expect(p.after(7 * 24 * time.Hour).RolloutSnapshot).To(And(HaveField("Name", first+"-2"), HaveField("Available.Value", true)))
 }

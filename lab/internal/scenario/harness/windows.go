@@ -23,3 +23,6 @@ func InWindowZone(t time.Time) time.Time {
 func WeeklyWindow(opens time.Time, length string) []any {
 	return []any{Fields{"days": []any{opens.Weekday().String()}, "start": opens.Format("15:04"), "length": length, "timeZone": WindowZone}}
 }
+
+// ClosedWindow returns a value of spec.rollout.windows that opens in half a week.
+func ClosedWindow() []any { return WeeklyWindow(InWindowZone(time.Now().Add(Week/2)), "1h") }

@@ -30,6 +30,7 @@ const (
 	RuleHarmless  = "snapshots, rotations and unconfirmed restores replace no server"
 	RuleOneDown   = "a server restarted only while the other voters ran"
 	RuleNotAgain  = "a reverted change is not tried again"
+	RuleInTurn    = "no server was begun without a window and a slot"
 	RuleInPlace   = "changes in place cost no Machine and no pod"
 )
 
@@ -66,6 +67,9 @@ func findings(events []timeline.Event, horizon time.Time) []timeline.Finding {
 	}
 	if slices.ContainsFunc(events, is(timeline.ChangeStep, timeline.InPlaceStep)) {
 		out = append(out, h.oneDown(), h.outageAccepted(), h.notAgain(), h.stayedInPlace())
+	}
+	if slices.ContainsFunc(events, is(timeline.TurnLost)) {
+		out = append(out, h.inTurn())
 	}
 	if slices.ContainsFunc(events, is(timeline.RotationStep)) {
 		out = append(out, h.rotatedOnce())

@@ -53,6 +53,9 @@ func (o *operator) differences(ctx context.Context) (out []string) {
 		for _, w := range plane.Status.Waits {
 			out = append(out, fmt.Sprintf("%s [%s]", w.Message, w.Rule))
 		}
+		if _, has := plane.Annotations[controlplanev1.RolloutPlaceAnnotation]; has {
+			out = append(out, "the control plane has a rollout slot")
+		}
 		out = append(out, o.openRotations(ctx)...)
 		for _, asked := range o.uncommitted() {
 			out = append(out, "Git lacks the token of rotation "+asked.name)

@@ -39,7 +39,7 @@ type operation struct {
 
 type action func(o *operator, ctx context.Context, argument string)
 
-var operations = slices.Concat(clusterOperations, restoreOperations, inPlaceOperations, rotationOperations, gitOperations)
+var operations = slices.Concat(clusterOperations, restoreOperations, inPlaceOperations, rotationOperations, gitOperations, turnOperations)
 
 var clusterOperations = []operation{
 	{name: "upgrade", weight: 3, do: (*operator).nextVersion},
@@ -179,10 +179,10 @@ func setPause(paused bool) action {
 }
 
 func (o *operator) restart(ctx context.Context, _ string) {
-	harness.Require(o.Run.RestartManager(ctx, control.StartRequest{Program: o.manager}))
+	harness.Require(o.Run.RestartManager(ctx, control.StartRequest{Program: o.manager, Args: o.args}))
 }
 
 func (o *operator) nextManager(ctx context.Context, _ string) {
 	o.manager = ""
-	harness.Require(o.Run.RestartManager(ctx, control.StartRequest{Upgrade: harness.Must(beside.Program("providers/drover"))}))
+	harness.Require(o.Run.RestartManager(ctx, control.StartRequest{Args: o.args, Upgrade: harness.Must(beside.Program("providers/drover"))}))
 }

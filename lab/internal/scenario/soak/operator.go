@@ -38,6 +38,7 @@ type operator struct {
 	*harness.Cluster
 	// manager is the program of the provider under test, "" for the provider's own.
 	manager string
+	args    []string
 	stall   time.Duration
 
 	// acted is the beginning of the last step that was no wait.
@@ -55,6 +56,7 @@ type operator struct {
 	// git is the second writer, nil for none.
 	git *gitops.Git
 	backups
+	turns
 }
 
 // play plays the steps, undoes what holds the cluster up, and records the findings about the converged cluster.
@@ -102,6 +104,7 @@ func (o *operator) play(ctx context.Context, steps []step) {
 // servers may change because of earlier steps.
 func (o *operator) begin(ctx context.Context, op operation, argument string) {
 	o.acted = time.Now()
+	o.noteStep(op.name)
 	look, cancel := context.WithTimeout(ctx, harness.LookTimeout)
 	defer cancel()
 	kind := timeline.ChangingStep

@@ -75,7 +75,7 @@ func (in intent) take(op operation, argument string) {
 }
 
 // kinds are the optional kinds of steps in a random list.
-type kinds struct{ restores, inPlace, rotations, git bool }
+type kinds struct{ restores, inPlace, rotations, git, windows bool }
 
 // fewestSteps is the length of the shortest list with these kinds.
 func (k kinds) fewestSteps() (n int) {
@@ -92,6 +92,9 @@ func (k kinds) fewestSteps() (n int) {
 	}
 	if k.rotations && !k.git {
 		n++
+	}
+	if k.windows {
+		n += 3
 	}
 	return max(n, 1)
 }
@@ -115,6 +118,9 @@ func randomSteps(seed uint64, servers, count int, with kinds) []step {
 	if with.git {
 		from = slices.Concat(from, gitOperations, gitFavorites)
 	}
+	if with.windows {
+		from = slices.Concat(from, turnOperations)
+	}
 	var urn []operation
 	for _, op := range from {
 		urn = append(urn, slices.Repeat([]operation{op}, op.weight)...)
@@ -128,11 +134,19 @@ func randomSteps(seed uint64, servers, count int, with kinds) []step {
 
 // areIn reports whether a list has the steps that the kinds promise.
 func (k kinds) areIn(steps []step) bool {
+	if k.windows && !waitsForTurn(steps) {
+		return false
+	}
 	restores := contains(steps, "restore") && contains(steps, restoreMistakes...)
 	if k.git {
 		return undoesToken(steps) && contains(steps, "delete-synced") && (restores || !k.restores)
 	}
 	return restores == k.restores && contains(steps, "rotate") == k.rotations
+}
+
+// waitsForTurn reports whether a list has a window, a slot and an upgrade.
+func waitsForTurn(steps []step) bool {
+	return contains(steps, "close-window") && contains(steps, "occupy") && contains(steps, "upgrade")
 }
 
 func contains(steps []step, names ...string) bool {

@@ -83,6 +83,7 @@ func Command(start harness.StartFunc) *cobra.Command {
 	f.BoolVar(&s.restores, "restores", false, "also take snapshots, restore them, and make mistakes with restores")
 	f.BoolVar(&s.inPlace, "in-place", false, "also change servers in place, and switch the mode")
 	f.BoolVar(&s.rotations, "rotations", false, "also rotate certificates, encryption keys and the token")
+	f.BoolVar(&s.windows, "windows-and-slots", false, "also close and open a maintenance window, and occupy the only rollout slot")
 	f.BoolVar(&s.git, "git", false, "add a second writer that sets Secrets and operations back to their state in Git; draws restores and rotations")
 	f.StringVar(&s.list, "play", "", `play these steps instead of random ones, such as "bad=etcd wait=created revert"`)
 	f.StringVar(&s.balancer, "balancer", "", "behavior of the load balancer: "+strings.Join(soakBalancers, ", ")+", kube-vip (default: chosen by the seed)")
@@ -97,6 +98,7 @@ func Command(start harness.StartFunc) *cobra.Command {
 	c.MarkFlagsMutuallyExclusive("play", "restores")
 	c.MarkFlagsMutuallyExclusive("play", "in-place")
 	c.MarkFlagsMutuallyExclusive("play", "rotations")
+	c.MarkFlagsMutuallyExclusive("play", "windows-and-slots")
 	return c
 }
 
@@ -161,7 +163,7 @@ func (s *soak) run(ctx context.Context, fixed bool, o harness.Options) (err erro
 	log := &timeline.Log{}
 	err = harness.Play(ctx, []harness.Scenario{{
 		Name: "soak", Purpose: purpose, WithoutModel: true,
-		Setup: harness.Setup{Images: s.images, Provider: s.provider, ProviderLater: s.manager != "", S3: contains(steps, "snapshot", "rotate")},
+		Setup: harness.Setup{Images: s.images, Provider: s.provider, ProviderLater: s.manager != "" || len(managerArgs(steps)) > 0, S3: contains(steps, "snapshot", "rotate")},
 		Play: func(ctx context.Context, r *harness.Run) {
 			log = r.Log
 			s.play(ctx, r, steps)
@@ -175,8 +177,9 @@ func (s *soak) run(ctx context.Context, fixed bool, o harness.Options) (err erro
 }
 
 func (s *soak) play(ctx context.Context, r *harness.Run, steps []step) {
-	if s.manager != "" {
-		harness.Require(r.Lab.StartProvider(ctx, control.StartRequest{Program: s.manager}), "start", s.manager)
+	args := managerArgs(steps)
+	if s.manager != "" || len(args) > 0 {
+		harness.Require(r.Lab.StartProvider(ctx, control.StartRequest{Program: s.manager, Args: args}), "start", s.manager)
 	}
 	// No drain timeout: a timeout would excuse a missing drain.
 	spec := harness.Spec{Name: "soak", Servers: s.servers, Version: harness.VersionOld, MaxSurge: 1, NodeGraceSeconds: 30}
@@ -192,7 +195,7 @@ func (s *soak) play(ctx context.Context, r *harness.Run, steps []step) {
 	if spec.Balancer == harness.VirtualAddress {
 		vip.FollowAddress(ctx, c)
 	}
-	o := &operator{Cluster: c, manager: s.manager, stall: s.stall}
+	o := &operator{Cluster: c, manager: s.manager, args: args, stall: s.stall}
 	if s.git {
 		defer o.useGit(ctx, steps)()
 	}

@@ -30,7 +30,7 @@ const (
 
 func playMaintenanceWindow(ctx context.Context, r *harness.Run) {
 	// No window is open while the cluster is created.
-	later := harness.WeeklyWindow(harness.InWindowZone(time.Now().Add(harness.Week/2)), "1h")
+	later := harness.ClosedWindow()
 	c := r.Incident(ctx, harness.Spec{Name: "window", Servers: 3, Version: harness.VersionOld, MaxSurge: 1, DrainSeconds: 60, Windows: later}, 0)
 	opens := harness.InWindowZone(time.Now().Add(windowLead + time.Minute))
 	closes := opens.Add(time.Minute)

@@ -1,0 +1,99 @@
+package plan_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/plan"
+)
+
+// minorPending makes the pending change of all outdated servers irreversible.
+func minorPending(s *model.Observation) {
+	for i := range s.Machines {
+		s.Machines[i].Irreversible = !s.Machines[i].UpToDate()
+	}
+}
+
+func expiring(i int) change {
+	return machine(i, func(m *model.Machine) {
+		m.Renewal = "certificates expire"
+		m.Outdated = append(m.Outdated, m.Renewal)
+	})
+}
+
+func like(d model.Decision) string {
+	created, creates := d.Action.(model.CreateMachine)
+	if !creates {
+		return "no server is created: " + d.Rule
+	}
+	return created.Like
+}
+
+func TestARepairBringsNoIrreversibleChange(t *testing.T) {
+	for name, waits := range map[string]change{
+		"window": windowClosed, "queue": place(model.PlaceQueued), "offer": place(model.PlaceOffered), "hold": onHold,
+	} {
+		t.Run(name, func(t *testing.T) {
+			for _, s := range []model.Observation{
+				inPlace(3, crashing(2, "kube-scheduler"), minorPending),
+				inPlace(3, changed(1), crashing(2, "kube-scheduler"), minorPending),
+				inPlace(1, crashing(1, "kube-scheduler"), minorPending),
+				healthy(3, outdated(1, 2, 3), crashing(2, "kube-scheduler"), minorPending),
+			} {
+				if plan.Decide(s).Action == nil {
+					t.Error("no repair in the turn of the rollout")
+				}
+				d := decideWith(s, waits)
+				if d.Rule != plan.RequireHealthyControlPlane || !strings.Contains(d.Waits[0].Blockers[0].Unblock, "a repair does not bring version") {
+					t.Errorf("an unhealthy server: %+v", d)
+				}
+			}
+			if got := like(decideWith(healthy(2, replicas(3), outdated(1, 2), minorPending), waits)); got != "cp-2" {
+				t.Errorf("a missing server is like %q", got)
+			}
+			if got := like(decideWith(healthy(2, replicas(3), outdated(1), minorPending), waits)); got != "" {
+				t.Errorf("beside an upgraded server, a missing server is like %q", got)
+			}
+			if got := like(decideWith(healthy(2, replicas(3), outdated(1, 2)), waits)); got != "" {
+				t.Errorf("with a patch release, a missing server is like %q", got)
+			}
+			if d := decideWith(healthy(2, replicas(3), joining(3), outdated(1, 2, 3), minorPending), waits); d.Action != nil {
+				t.Errorf("the replacement may not join: %+v", d)
+			}
+		})
+	}
+	missing := healthy(2, replicas(3), outdated(1, 2), minorPending)
+	if got := like(plan.Decide(missing)); got != "" {
+		t.Errorf("in its turn, a missing server is like %q", got)
+	}
+	if got := like(decideWith(missing, snapshotIs(true, model.Known(false, now)))); got != "cp-2" {
+		t.Errorf("before the snapshot, a missing server is like %q", got)
+	}
+	if got := like(decideWith(missing, windowClosed, machine(1, func(m *model.Machine) { m.Runs = "v1.36.2+rke2r1" }))); got != "" {
+		t.Errorf("after another tool, a missing server is like %q", got)
+	}
+}
+
+func TestAQueuedControlPlaneRenewsWithoutTheChange(t *testing.T) {
+	queued := place(model.PlaceQueued)
+	onlyRenews := machine(2, func(m *model.Machine) { m.Change.OnlyRenews, m.Change.Desired = true, false })
+	upToDateButFor := func(i int) change { return machine(i, func(m *model.Machine) { m.Outdated = nil }) }
+	run(t, []tcase{
+		{name: "replacement", given: healthy(1, outdated(1), expiring(1), queued), action: model.CreateMachine{Purpose: model.Surge, Like: "cp-1"}},
+		{name: "the replacement joins", given: healthy(1, joining(2), outdated(1, 2), expiring(1), queued), rule: plan.JoinOneServerAtATime},
+		{
+			name: "the expiring server leaves", given: healthy(4, replicas(3), outdated(1, 2, 3, 4), expiring(2), queued),
+			action: model.DeleteMachine{Machine: "cp-2", Why: "the Machine is outdated: certificates expire"},
+		},
+		{name: "instead of the prepared change", given: inPlace(3, expiring(2), queued), action: model.PrepareChange{Machine: "cp-2", OnlyRenews: true}},
+		{name: "despite an obstacle", given: inPlace(1, noRecord(1), withObstacle(1), expiring(1), queued), action: model.PrepareChange{Machine: "cp-1", OnlyRenews: true}},
+		{name: "the restart", given: inPlace(3, expiring(2), onlyRenews, queued), action: model.AnnounceRestart{Machine: "cp-2"}},
+		{name: "despite a failing check", given: inPlace(3, expiring(2), onlyRenews, queued, checkFails), action: model.AnnounceRestart{Machine: "cp-2"}},
+		{name: "in the window", given: inPlace(3, expiring(2), onlyRenews, queued, windowClosed), rule: plan.WaitForMaintenanceWindow},
+		{
+			name: "with a place, the change comes too", given: healthy(3, outdated(1, 2), upToDateButFor(3), expiring(3), place(model.PlaceTaken)),
+			action: model.CreateMachine{Purpose: model.Surge},
+		},
+	})
+}

@@ -1,0 +1,101 @@
+package soak
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/drover-project/drover/lab/internal/scenario/harness"
+	"github.com/drover-project/drover/lab/internal/scenario/timeline"
+)
+
+// turnOperations are drawn only into lists with windows and slots.
+var turnOperations = []operation{
+	{name: "close-window", weight: 10, useful: without("close-window"), do: (*operator).closeWindow},
+	{name: "open-window", weight: 5, undoes: []string{"close-window"}, do: (*operator).openWindow},
+	{name: "occupy", weight: 10, useful: without("occupy"), do: (*operator).occupy},
+	{name: "vacate", weight: 5, undoes: []string{"occupy"}, do: (*operator).vacate},
+}
+
+// turnNotice is the time in which a manager acts on an observation from before a step.
+const turnNotice = "25s"
+
+// turns is what the operator knows about the window and the slot.
+type turns struct {
+	// closed and queued are true while the window or the slot keeps every healthy server from being begun.
+	closed, queued bool
+	// disturbed is true if a step may have made a repair or a revert necessary since the cluster was last at rest.
+	disturbed bool
+}
+
+// managerArgs returns the flags of the manager for a list of steps.
+func managerArgs(steps []step) []string {
+	if contains(steps, "occupy") {
+		return []string{harness.OneSlot}
+	}
+	return nil
+}
+
+// noteStep tells the judge when a step may give the provider a reason to begin a server without a turn.
+func (o *operator) noteStep(name string) {
+	calm := slices.Contains([]string{
+		"upgrade", "setting", "hold", "release", "pause", "resume", "protect", "unprotect", "kill-manager", "snapshot",
+		"close-window", "open-window", "occupy", "vacate",
+	}, name)
+	if !calm {
+		o.disturbed = true
+		o.noteTurn()
+	}
+}
+
+func (o *operator) noteTurn() {
+	// Without a surge, a new Machine finishes a replacement.
+	if (o.closed || o.queued) && !o.disturbed && o.Spec.MaxSurge > 0 {
+		o.Run.Log.Append(timeline.Event{Kind: timeline.TurnLost})
+	} else {
+		o.Run.Log.Append(timeline.Event{Kind: timeline.TurnPossible})
+	}
+}
+
+// loseTurn makes a change, and gives the provider the time to notice the change.
+func (o *operator) loseTurn(ctx context.Context, change func()) {
+	look, cancel := context.WithTimeout(ctx, harness.LookTimeout)
+	defer cancel()
+	atRest := len(o.remedies) == 0 && len(o.differences(look)) == 0
+	o.disturbed = o.disturbed && !atRest
+	if change(); !atRest {
+		o.sleep(ctx, turnNotice)
+	}
+}
+
+func (o *operator) setWindows(ctx context.Context, windows any) {
+	o.set(ctx, o.Run.Management, o.PlaneAt(harness.ControlPlaneKind.Version), harness.Fields{"spec": harness.Fields{"rollout": harness.Fields{"windows": windows}}})
+}
+
+func (o *operator) closeWindow(ctx context.Context, _ string) {
+	o.loseTurn(ctx, func() { o.setWindows(ctx, harness.ClosedWindow()) })
+	o.closed = true
+	o.noteTurn()
+}
+
+func (o *operator) openWindow(ctx context.Context, _ string) {
+	o.closed = false
+	o.noteTurn()
+	o.setWindows(ctx, harness.WeeklyWindow(harness.InWindowZone(time.Now()), "6d"))
+}
+
+func (o *operator) occupy(ctx context.Context, _ string) {
+	o.loseTurn(ctx, func() { harness.Create(ctx, o.Run.Management, harness.Occupant()) })
+	o.queued = !o.HasSlot(ctx)
+	o.noteTurn()
+}
+
+func (o *operator) vacate(ctx context.Context, _ string) {
+	o.queued = false
+	o.noteTurn()
+	o.retry(ctx, func(ctx context.Context) error {
+		return client.IgnoreNotFound(o.Run.Management.Delete(ctx, harness.Occupant()))
+	})
+}
