@@ -249,3 +249,22 @@ func TestRemains(t *testing.T) {
 		}
 	}
 }
+
+// The eviction API does not look at budgets for these pods, however many budgets there are.
+func TestBudgetsHoldOnlyRunningPods(t *testing.T) {
+	none := func(*policyv1.PodDisruptionBudget) {}
+	budgets := []policyv1.PodDisruptionBudget{*budget("b1", "cart", none), *budget("b2", "cart", none)}
+	for name, change := range map[string]func(*corev1.Pod){
+		"running":     func(*corev1.Pod) {},
+		"pending":     func(p *corev1.Pod) { p.Status.Phase = corev1.PodPending },
+		"succeeded":   func(p *corev1.Pod) { p.Status.Phase = corev1.PodSucceeded },
+		"failed":      func(p *corev1.Pod) { p.Status.Phase = corev1.PodFailed },
+		"terminating": func(p *corev1.Pod) { p.DeletionTimestamp = ptr.To(at(0)) },
+	} {
+		for n := 1; n <= len(budgets); n++ {
+			if _, held := Budget(pod("cart", change), budgets[:n]); held != (name == "running") {
+				t.Errorf("%s pod with %d budgets: held is %t", name, n, held)
+			}
+		}
+	}
+}

@@ -80,6 +80,18 @@ func why(pod *corev1.Pod, behavior clusterv1.MachineDrainRuleDrainBehavior, budg
 			Unblock: "it ends when the pod has completed",
 		}
 	}
+	if o, held := Budget(pod, budgets); held {
+		return o
+	}
+	return explain.Obstacle{Why: "is about to be evicted", Unblock: "no action is needed"}
+}
+
+// Budget reports whether the budgets of its namespace prevent the eviction of a pod, by the rules of the eviction API.
+func Budget(pod *corev1.Pod, budgets []policyv1.PodDisruptionBudget) (explain.Obstacle, bool) {
+	notRunning := []corev1.PodPhase{corev1.PodPending, corev1.PodSucceeded, corev1.PodFailed}
+	if slices.Contains(notRunning, pod.Status.Phase) || !pod.DeletionTimestamp.IsZero() {
+		return explain.Obstacle{}, false
+	}
 	var covering []policyv1.PodDisruptionBudget
 	for _, b := range budgets {
 		if b.Spec.Selector != nil && drainrule.Selects(b.Spec.Selector, pod.Labels) {
@@ -94,7 +106,7 @@ func why(pod *corev1.Pod, behavior clusterv1.MachineDrainRuleDrainBehavior, budg
 		return explain.Obstacle{
 			Stuck: true, Why: "covered by more than one PodDisruptionBudget, so that Kubernetes never evicts the pod: " + strings.Join(names, ", "),
 			Unblock: "change the budgets so that only one covers the pod",
-		}
+		}, true
 	}
 	if len(covering) == 1 && forbids(&covering[0], pod) {
 		b := covering[0]
@@ -109,21 +121,18 @@ func why(pod *corev1.Pod, behavior clusterv1.MachineDrainRuleDrainBehavior, budg
 				o.Since = c.LastTransitionTime.Time
 			}
 		}
-		return o
+		return o, true
 	}
-	return explain.Obstacle{Why: "is about to be evicted", Unblock: "no action is needed"}
+	return explain.Obstacle{}, false
 }
 
-// forbids reports whether the budget prevents the eviction, by the rules of the
-// eviction API.
+// forbids reports whether the only budget of a running pod prevents the eviction.
 func forbids(b *policyv1.PodDisruptionBudget, pod *corev1.Pod) bool {
 	if b.Status.DisruptionsAllowed > 0 {
 		return false
 	}
 	ready := slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool { return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue })
 	switch {
-	case pod.Status.Phase == corev1.PodSucceeded, pod.Status.Phase == corev1.PodFailed, pod.Status.Phase == corev1.PodPending:
-		return false
 	case ready:
 		return true
 	case ptr.Deref(b.Spec.UnhealthyPodEvictionPolicy, policyv1.IfHealthyBudget) == policyv1.AlwaysAllow:
