@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -11,6 +12,7 @@ import (
 	"sigs.k8s.io/cluster-api/util/annotations"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/input/extra"
 	"github.com/drover-project/drover/internal/management/record"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/management/secrets"
@@ -97,18 +99,26 @@ const (
 	headroom = 20
 )
 
+// Quota returns etcd's quota in bytes according to the spec, negative for none.
+func Quota(cp *controlplanev1.RKE2ControlPlane) int64 {
+	var arguments []string
+	if c := cp.Spec.ServerConfig.Etcd.CustomConfig; c != nil {
+		arguments = c.ExtraArgs
+	}
+	quota := int64(defaultQuota)
+	for _, arg := range slices.Concat(arguments, extra.Items(cp.Spec.AgentConfig.ExtraConfig["etcd-arg+"].Raw)) {
+		value, ok := strings.CutPrefix(strings.TrimLeft(arg, "-"), "quota-backend-bytes=")
+		if n, err := strconv.ParseInt(value, 10, 64); ok && err == nil {
+			quota = cmp.Or(n, defaultQuota)
+		}
+	}
+	return quota
+}
+
 // quotaProblem checks that etcd accepts writes to a database of a size. Above its quota, etcd
 // raises the alarm NOSPACE, and RKE2 never finishes the reset.
 func quotaProblem(cp *controlplanev1.RKE2ControlPlane, size int64) string {
-	quota := int64(defaultQuota)
-	if c := cp.Spec.ServerConfig.Etcd.CustomConfig; c != nil {
-		for _, arg := range c.ExtraArgs {
-			value, ok := strings.CutPrefix(strings.TrimLeft(arg, "-"), "quota-backend-bytes=")
-			if n, err := strconv.ParseInt(value, 10, 64); ok && err == nil {
-				quota = cmp.Or(n, defaultQuota)
-			}
-		}
-	}
+	quota := Quota(cp)
 	if quota < 0 || size <= quota-quota/headroom {
 		return ""
 	}

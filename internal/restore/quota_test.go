@@ -1,0 +1,27 @@
+package restore
+
+import (
+	"testing"
+
+	"sigs.k8s.io/yaml"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+)
+
+func TestQuota(t *testing.T) {
+	const field = "serverConfig: {etcd: {customConfig: {extraArgs: [--quota-backend-bytes=100]}}}\n"
+	for spec, want := range map[string]int64{
+		"{}":  2 << 30,
+		field: 100,
+		field + "agentConfig: {extraConfig: {etcd-arg+: [quota-backend-bytes=200]}}": 200,
+		field + "agentConfig: {extraConfig: {etcd-arg+: quota-backend-bytes=0}}":     2 << 30,
+	} {
+		cp := &controlplanev1.RKE2ControlPlane{}
+		if err := yaml.UnmarshalStrict([]byte(spec), &cp.Spec); err != nil {
+			t.Fatal(err)
+		}
+		if got := Quota(cp); got != want {
+			t.Errorf("%s: got %d, want %d", spec, got, want)
+		}
+	}
+}
