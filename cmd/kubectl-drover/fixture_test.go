@@ -19,6 +19,7 @@ import (
 	"k8s.io/utils/ptr"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/desired"
@@ -51,8 +52,15 @@ type fixture struct {
 // newFixture creates three healthy, outdated servers.
 func newFixture(t *testing.T) *fixture {
 	t.Helper()
+	return newFixtureWith(t, nil)
+}
+
+// newFixtureWith also changes the command line of the API server.
+func newFixtureWith(t *testing.T, arguments func(*envtest.Arguments)) *fixture {
+	t.Helper()
 	server := apiserver.Start(t, apiserver.Options{
-		Kinds: []apiserver.Kinds{apiserver.Drover, apiserver.ClusterAPI},
+		Arguments: arguments,
+		Kinds:     []apiserver.Kinds{apiserver.Drover, apiserver.ClusterAPI},
 		CRDs: []*apiextensionsv1.CustomResourceDefinition{
 			apiserver.InfrastructureKind(clustertest.InfraGroup, "v1beta2", "LabMachine"), apiserver.InfrastructureKind(clustertest.InfraGroup, "v1beta2", "LabMachineTemplate"),
 		},

@@ -20,6 +20,7 @@ var (
 	errViolation  = errors.New("a guarantee is broken")
 	errInProgress = errors.New("in progress")
 	errBlocked    = errors.New("blocked: an operator has to act")
+	errUnknown    = errors.New("a check is unknown")
 )
 
 // Exit codes.
@@ -28,6 +29,7 @@ const (
 	exitViolation  = 2
 	exitInProgress = 3
 	exitBlocked    = 4
+	exitUnknown    = 5
 )
 
 // exitCodes describes the exit codes of the commands about a cluster.
@@ -54,6 +56,8 @@ func code(err error) int {
 		return exitInProgress
 	case errors.Is(err, errBlocked):
 		return exitBlocked
+	case errors.Is(err, errUnknown):
+		return exitUnknown
 	default:
 		return exitFailure
 	}
@@ -69,7 +73,7 @@ func root() *cobra.Command {
 		Annotations:   map[string]string{cobra.CommandDisplayNameAnnotation: "kubectl drover"},
 	}
 	c.AddCommand(explainCommand(), planCommand(), membersCommand(), snapshotCommand(), restoreCommand(), simulateCommand(), replayCommand(), versionCommand())
-	c.AddCommand(exportCommand(), rotateCommand(), statusCommand(), uiCommand())
+	c.AddCommand(checkCommand(), exportCommand(), rotateCommand(), statusCommand(), uiCommand())
 	c.SetVersionTemplate("{{.Version}}")
 	return c
 }

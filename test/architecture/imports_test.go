@@ -25,7 +25,7 @@ var pure = []string{
 	"internal/model", "internal/quorum", "internal/plan", "internal/trace", "internal/verdict", "internal/version",
 	"internal/sim/environment", "internal/sim/explorer", "internal/sim/storytest",
 	"internal/plan/worker", "internal/sim/workers",
-	"internal/plugin/explain", "internal/plugin/forecast", "internal/plugin/replay",
+	"internal/plugin/check", "internal/plugin/explain", "internal/plugin/forecast", "internal/plugin/replay",
 }
 
 // forbidden are the import paths that a pure package must not reach, directly or indirectly, including subpackages.
@@ -44,8 +44,8 @@ var pureImports = []string{
 //   - The model counts votes by itself, so that a mistake in quorum shows.
 //   - The plugin carries out no step.
 var mayImport = map[string]string{
-	"cmd":          "plugin manager bootstrap workload sim plan trace model buildinfo api",
-	"plugin":       "observe report rolloutlimit rotation restart bootstrap webhook workload management input sim verdict plan trace quorum version model api",
+	"cmd":          "plugin manager bootstrap workload sim plan trace version model buildinfo api",
+	"plugin":       "observe report rolloutlimit restore rotation restart bootstrap webhook workload management render input sim verdict plan trace quorum version model api",
 	"manager":      "controlplane observe act upkeep rolloutlimit restore rotation restart bootstrap snapshot operation webhook workload management model api",
 	"controlplane": "observe act upkeep report rolloutlimit workload management verdict plan trace quorum model api",
 	"observe":      "rolloutlimit restore rotation restart bootstrap snapshot webhook workload management input version model api",

@@ -8,6 +8,9 @@ import (
 	"strings"
 )
 
+// NewestMinor is the newest minor version whose removals are known.
+const NewestMinor = 37
+
 // flags contains the minor version that has removed a flag, by the key of config.yaml. Source: the definitions of the
 // flags in the modules k8s.io/kubernetes, apiserver, cloud-provider and controller-manager, compared between the first
 // releases of 1.30 to 1.37, and the changelogs of Kubernetes. For the scheduler and the cloud controller, only gates count.

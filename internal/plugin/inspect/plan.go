@@ -35,11 +35,21 @@ func (s *Session) Plan(ctx context.Context, p Proposal) (Outlook, error) {
 	if errors.Is(err, errRefused) {
 		return result, nil
 	}
-	if err == nil && v.hiddenRotation != "" {
-		err = errors.New(v.hiddenRotation)
-	}
 	if err != nil {
 		return result, err
+	}
+	return s.foresee(ctx, v, result)
+}
+
+// Foresee returns the steps that follow an observation, without asking admission.
+func (s *Session) Foresee(ctx context.Context, v *Seen) (Outlook, error) {
+	return s.foresee(ctx, v, Outlook{})
+}
+
+// foresee adds the steps to a result.
+func (s *Session) foresee(ctx context.Context, v *Seen, result Outlook) (Outlook, error) {
+	if v.hiddenRotation != "" {
+		return result, errors.New(v.hiddenRotation)
 	}
 	assumeSnapshot(v.scope, &v.Observation)
 	result.rotation = v.Observation.Rotation

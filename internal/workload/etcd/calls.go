@@ -38,6 +38,10 @@ type Status struct {
 	Revision int64
 	// Size is the size of the member's database in bytes.
 	Size int64
+	// SizeInUse is Size without the free pages.
+	SizeInUse int64
+	// Quota is the limit of Size, negative for none. A member before etcd 3.6 may report 0.
+	Quota int64
 	// Version is etcd's own version.
 	Version string
 	// Errors are problems that the member reports, such as an alarm.
@@ -62,7 +66,7 @@ func (c *Cluster) Status(ctx context.Context, node string) (Status, error) {
 		out = Status{
 			ID: r.Header.GetMemberId(), ClusterID: r.Header.GetClusterId(), Revision: r.Header.GetRevision(), Size: r.DbSize, Leader: r.Leader, Learner: r.IsLearner,
 			Index: r.RaftIndex, Applied: r.RaftAppliedIndex, Term: r.RaftTerm,
-			Version: r.Version, Errors: r.Errors,
+			Version: r.Version, Errors: r.Errors, SizeInUse: r.DbSizeInUse, Quota: r.DbSizeQuota,
 		}
 		return nil
 	})

@@ -1,0 +1,169 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"crypto/rand"
+	"crypto/tls"
+	"crypto/x509"
+	"encoding/json"
+	"encoding/pem"
+	"net"
+	"net/url"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	. "github.com/onsi/gomega"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/envtest"
+
+	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/secrets"
+	"github.com/drover-project/drover/internal/plugin/check"
+	"github.com/drover-project/drover/internal/plugin/inspect"
+	"github.com/drover-project/drover/internal/version"
+	"github.com/drover-project/drover/internal/workload/clustertest"
+	"github.com/drover-project/drover/internal/workload/supervisor"
+)
+
+const nextMinor = "v1.37.1+rke2r1"
+
+// checked is a fixture at rest with one worker, in which nothing stops an upgrade to newVersion.
+type checked struct {
+	*fixture
+	worker     *clusterv1.Machine
+	deployment *clusterv1.MachineDeployment
+	template   *bootstrapv1.RKE2ConfigTemplate
+	// noRoute is the Machine whose API server can't be reached.
+	noRoute string
+}
+
+func newChecked(t *testing.T) *checked {
+	w := &checked{fixture: newFixtureWith(t, func(a *envtest.Arguments) { a.Set("runtime-config", "networking.k8s.io/v1beta1=true") })}
+	w.edit(w.cp, func() { w.cp.Spec.Version = oldVersion })
+	for _, m := range w.servers {
+		m.Status.CertificatesExpiryDate = metav1.NewTime(time.Now().AddDate(1, 0, 0))
+		w.status(m)
+	}
+	for _, purpose := range secrets.Purposes(false) {
+		w.authorityExpires(purpose, time.Now().AddDate(10, 0, 0))
+	}
+	labels := map[string]string{clusterv1.ClusterNameLabel: "c", clusterv1.MachineDeploymentNameLabel: "workers"}
+	named := func(name string) metav1.ObjectMeta {
+		return metav1.ObjectMeta{Namespace: clustertest.Namespace, Name: name, Labels: labels}
+	}
+	spec := clusterv1.MachineSpec{
+		ClusterName: "c", Version: oldVersion, InfrastructureRef: w.cp.Spec.MachineTemplate.Spec.InfrastructureRef,
+		Bootstrap: clusterv1.Bootstrap{ConfigRef: clusterv1.ContractVersionedObjectReference{APIGroup: bootstrapv1.GroupVersion.Group, Kind: "RKE2ConfigTemplate", Name: "agents"}},
+	}
+	w.template = &bootstrapv1.RKE2ConfigTemplate{ObjectMeta: named("agents")}
+	w.template.Spec.Template.Spec.PreRKE2Commands = []string{"true"}
+	w.deployment = &clusterv1.MachineDeployment{ObjectMeta: named("workers"), Spec: clusterv1.MachineDeploymentSpec{
+		ClusterName: "c", Selector: metav1.LabelSelector{MatchLabels: labels}, Template: clusterv1.MachineTemplateSpec{Spec: spec},
+	}}
+	w.worker = &clusterv1.Machine{ObjectMeta: named("w0"), Spec: spec}
+	for _, o := range []client.Object{w.template, w.deployment, w.worker, &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "w0"}}} {
+		w.create(o)
+	}
+	w.worker.Status.NodeRef.Name = "w0"
+	w.status(w.worker)
+	w.kubelet("w0", oldVersion)
+	return w
+}
+
+// edit changes the latest version of an object.
+func (w *checked) edit(o client.Object, change func()) {
+	w.Helper()
+	w.g.Expect(w.api.Get(w.Context(), client.ObjectKeyFromObject(o), o)).To(Succeed())
+	change()
+	w.g.Expect(w.api.Update(w.Context(), o)).To(Succeed())
+}
+
+func (w *checked) kubelet(name, runs string) {
+	node := &corev1.Node{}
+	w.g.Expect(w.api.Get(w.Context(), client.ObjectKey{Name: name}, node)).To(Succeed())
+	node.Status.NodeInfo.KubeletVersion = runs
+	w.status(node)
+}
+
+// authorityExpires signs the certificate of a CA again with the same key.
+func (w *checked) authorityExpires(purpose secrets.Purpose, at time.Time) {
+	pair, err := tls.X509KeyPair(w.etcd.Authority.Certificate, w.etcd.Authority.Key)
+	w.g.Expect(err).NotTo(HaveOccurred())
+	pair.Leaf.NotAfter = at
+	der, err := x509.CreateCertificate(rand.Reader, pair.Leaf, pair.Leaf, pair.Leaf.PublicKey, pair.PrivateKey)
+	w.g.Expect(err).NotTo(HaveOccurred())
+	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: clustertest.Namespace, Name: secrets.CAName("c", purpose)}}
+	w.edit(secret, func() { secret.Data[secrets.CertKey] = pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}) })
+}
+
+// routed lets a session reach the one API server in the name of each Machine.
+func (w *checked) routed(s *inspect.Session) *inspect.Session {
+	host, err := url.Parse(w.config.Host)
+	w.g.Expect(err).NotTo(HaveOccurred())
+	s.Connector.APIServerRoutes = func(machine string) []supervisor.Route {
+		if machine == w.noRoute {
+			return nil
+		}
+		return []supervisor.Route{func(ctx context.Context) (net.Conn, error) { return (&net.Dialer{}).DialContext(ctx, "tcp", host.Host) }}
+	}
+	return s
+}
+
+// question returns the flags for a release. The API server has just started.
+func question(release string) *checking {
+	target, _ := version.Parse(release)
+	return &checking{output: output{format: "json"}, options: check.Options{Target: target, MaxSnapshotAge: 24 * time.Hour}}
+}
+
+// answer is the JSON output and the exit code.
+type answer struct {
+	check.Report
+	code int
+}
+
+func (w *checked) ask(t *testing.T, k *checking, s *inspect.Session) answer {
+	t.Helper()
+	var out bytes.Buffer
+	err := k.one(t.Context(), w.routed(s), &out)
+	a := answer{code: code(err)}
+	NewWithT(t).Expect(json.Unmarshal(out.Bytes(), &a.Report)).To(Succeed(), "%v", err)
+	return a
+}
+
+func (w *checked) check(t *testing.T, release string) answer {
+	t.Helper()
+	return w.ask(t, question(release), w.session())
+}
+
+// of returns the findings of a check as lines "result: message".
+func (a answer) of(name check.Name) string {
+	checks := a.Clusters[0].Checks
+	var lines []string
+	for _, f := range checks[slices.IndexFunc(checks, func(c check.Check) bool { return c.Name == name })].Findings {
+		lines = append(lines, string(f.Result)+": "+f.Message)
+	}
+	return strings.Join(lines, "\n")
+}
+
+// with returns the checks that have a result.
+func with(c check.Cluster, r check.Result) (names []check.Name) {
+	for _, one := range c.Checks {
+		if one.Result == r {
+			names = append(names, one.Name)
+		}
+	}
+	return names
+}
+
+func (w *checked) bucket() {
+	w.edit(w.cp, func() {
+		w.cp.Spec.ServerConfig.Etcd.BackupConfig.S3 = &controlplanev1.EtcdS3{Endpoint: "s3.example.com", Bucket: "b"}
+	})
+}

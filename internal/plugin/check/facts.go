@@ -1,0 +1,139 @@
+package check
+
+import (
+	"time"
+
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/plugin/explain"
+)
+
+// Facts are everything that was read about one cluster. The Reason of an unknown fact is a whole message.
+type Facts struct {
+	Namespace, Name string
+	// Unreadable is why nothing else is known, empty if the objects of the control plane were read.
+	Unreadable string
+	// Observation is the control plane with the target in spec.version.
+	Observation model.Observation
+	// Unreachable is why the Nodes of the workload cluster were not read, empty if they were read.
+	Unreachable string
+	Denied      []explain.Denied
+
+	// Step is what admission finds about the change of the version itself.
+	Step Admission
+	// Settings are those of the servers, and then those of each group of workers.
+	Settings []Settings
+	// FlagsKnown is true if Drover knows the flags that the target has removed.
+	FlagsKnown bool
+	// APIServers are the API servers with a lower minor version than the target.
+	APIServers []APIServer
+	// Holds are the pods that Kubernetes does not evict, on Nodes that the upgrade drains or may drain.
+	Holds model.Fact[[]Hold]
+	// Kubelets are the names of the workers' Nodes by the version that the kubelet reports.
+	Kubelets model.Fact[map[string][]string]
+	// Databases are the databases of the etcd members by member ID.
+	Databases map[uint64]model.Fact[Database]
+	Backup    Backup
+	Expiries  []Expiry
+	Plan      model.Fact[Plan]
+}
+
+// Admission contains the messages of admission.
+type Admission struct{ Errors, Warnings []string }
+
+// Settings is one object with settings of RKE2.
+type Settings struct {
+	// Object is the kind and the name.
+	Object string
+	// Added is what admission finds with the target, and not with the current version.
+	Added model.Fact[Admission]
+}
+
+// APIServer is one source of the metrics.
+type APIServer struct {
+	// Name is "Machine NAME" or "Node NAME", or describes the endpoint.
+	Name string
+	// Endpoint is true if the request went to the control-plane endpoint, and so to any API server.
+	Endpoint bool
+	Usage    model.Fact[Usage]
+}
+
+// Usage is what one API server has recorded since its start.
+type Usage struct {
+	// Uptime is measured with the clock of the API server.
+	Uptime time.Duration
+	// Deprecated are the deprecated APIs that were called.
+	Deprecated []API
+	// DisablesMetrics is true if the API server omits some metric.
+	DisablesMetrics bool
+}
+
+// API is a deprecated API.
+type API struct {
+	// Name is as in "flowcontrol.apiserver.k8s.io/v1beta3 flowschemas".
+	Name string
+	// RemovedIn is a minor version such as 1.32, empty if no removal is planned.
+	RemovedIn string
+}
+
+// Drain is whether the upgrade drains a Node.
+type Drain int
+
+// The values of Drain.
+const (
+	NoDrain Drain = iota
+	Drained
+	// DrainedIfReplaced is for a worker that Cluster API may change in place.
+	DrainedIfReplaced
+	// DrainUnknown is for a server whose steps are unknown.
+	DrainUnknown
+)
+
+// Hold is a pod that Kubernetes does not evict.
+type Hold struct {
+	Namespace, Pod, Node string
+	// Why names the budgets, and Unblock is the advice.
+	Why, Unblock string
+	Drain        Drain
+	// Limit is the time after which the drain ends without the eviction, zero for none.
+	Limit time.Duration
+}
+
+// Database contains the sizes of an etcd member in bytes.
+type Database struct {
+	// Size is the size of the file, and InUse the part without free pages.
+	Size, InUse int64
+	// Quota is negative if there is none.
+	Quota int64
+}
+
+// Backup describes the snapshots of a cluster.
+type Backup struct {
+	HasBucket bool
+	// TakenAt contains the time of each snapshot that is known to be in the bucket.
+	TakenAt []time.Time
+	// Incomplete is why TakenAt may lack snapshots, or contain snapshots that are gone.
+	Incomplete string
+}
+
+// Expiry is the end of a certificate.
+type Expiry struct {
+	// Subject names the certificate.
+	Subject string
+	// Authority is true for a CA, which nothing renews.
+	Authority bool
+	At        model.Fact[time.Time]
+}
+
+// Plan is the end of the forecast for the upgrade.
+type Plan struct {
+	// Paused is what pauses the control plane.
+	Paused []string
+	// Waits do not end without an operator.
+	Waits []model.Wait
+	// Settled is true if the control plane matches the spec in the end.
+	Settled bool
+	// Replaced and InPlace are numbers of servers.
+	Replaced, InPlace int
+	// Doubt is why the forecast may lack a wait, empty for no doubt.
+	Doubt string
+}

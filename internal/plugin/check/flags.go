@@ -1,0 +1,19 @@
+package check
+
+import "github.com/drover-project/drover/internal/plugin/explain"
+
+func (u *upgrade) removedFlags() []Finding {
+	var found []Finding
+	for _, s := range u.Settings {
+		if !s.Added.Known {
+			found = append(found, unknown(s.Added.Reason)...)
+			continue
+		}
+		found = append(found, s.Added.Value.findings(s.Object+": ")...)
+	}
+	if !u.FlagsKnown && u.Target.HasNewerMinor(Lowest(&u.Observation)) {
+		found = append(found, finding(Unknown, "this plugin does not know the flags that Kubernetes %s has removed", minor(u.Target)).
+			advise("upgrade the plugin, or read the changelog of Kubernetes"))
+	}
+	return orPassed(found, "no removed flag or feature gate for the servers and %s", explain.Plural(len(u.Settings)-1, "worker group"))
+}

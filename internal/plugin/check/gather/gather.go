@@ -1,0 +1,144 @@
+// Package gather reads the facts that package check judges. A read that fails gives an unknown fact.
+package gather
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"sync"
+	"time"
+
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/plugin/check"
+	"github.com/drover-project/drover/internal/plugin/forecast"
+	"github.com/drover-project/drover/internal/plugin/inspect"
+	admission "github.com/drover-project/drover/internal/webhook/admission/controlplane"
+	"github.com/drover-project/drover/internal/workload/connect"
+)
+
+// reader reads one cluster.
+type reader struct {
+	*inspect.Session
+	check.Options
+	// stored is the control plane as it is. That of the scope has the target version.
+	stored      *controlplanev1.RKE2ControlPlane
+	scope       *scope.Scope
+	observation *model.Observation
+	// cluster is nil if unreachable is set.
+	cluster     *connect.Session
+	unreachable error
+	// groups lists the MachineDeployments and MachinePools once.
+	groups func() ([]group, error)
+}
+
+// Facts reads a cluster. If the objects of the control plane can't be read, there is an error, and the Facts say so too.
+func Facts(ctx context.Context, s *inspect.Session, o check.Options) (check.Facts, error) {
+	f := check.Facts{Namespace: s.Key.Namespace, Name: s.Key.Name}
+	r := &reader{Session: s, Options: o}
+	seen, err := r.observe(ctx)
+	if err != nil {
+		f.Unreadable, f.Denied = err.Error(), s.Denied.Denied()
+		return f, err
+	}
+	defer s.Connector.Members.Forget(string(r.scope.Cluster.UID))
+	ctx, cancel := context.WithTimeout(ctx, inspect.LookTimeout(ctx))
+	defer cancel()
+	if r.cluster, r.unreachable = r.open(ctx); r.unreachable != nil {
+		f.Unreachable = r.unreachable.Error()
+	}
+	r.groups = sync.OnceValues(func() ([]group, error) { return r.listGroups(ctx) })
+	var servers []forecast.Server
+	f.Plan, servers = r.plan(ctx, seen)
+	f.Observation, f.Step = seen.Observation, r.step()
+
+	var wg sync.WaitGroup
+	for name, read := range map[check.Name]func(){
+		check.RemovedAPIs:  func() { f.APIServers = r.apiServers(ctx) },
+		check.RemovedFlags: func() { f.Settings, f.FlagsKnown = r.settings(ctx) },
+		check.Budgets:      func() { f.Holds = fact(r.holds(ctx, servers, f.Plan.Known)) },
+		check.WorkerSkew:   func() { f.Kubelets = fact(r.kubelets(ctx)) },
+		check.EtcdSpace:    func() { f.Databases = r.databases(ctx) },
+		check.Snapshot:     func() { f.Backup = r.backup(ctx) },
+		check.Certificates: func() { f.Expiries = r.expiries(ctx) },
+	} {
+		if o.Runs(name) {
+			wg.Go(read)
+		}
+	}
+	wg.Wait()
+	f.Denied = s.Denied.Denied()
+	return f, nil
+}
+
+// observe observes the control plane as if spec.version were the target, also if admission would refuse the target.
+func (r *reader) observe(ctx context.Context) (*inspect.Seen, error) {
+	ctx, cancel := context.WithTimeout(ctx, inspect.LookTimeout(ctx))
+	defer cancel()
+	seen, err := r.See(ctx, func(sc *scope.Scope) error {
+		r.scope, r.stored = sc, sc.ControlPlane
+		sc.ControlPlane = r.withVersion(r.Target.String())
+		return nil
+	})
+	if err == nil {
+		r.observation = &seen.Observation
+	}
+	return seen, err
+}
+
+func (r *reader) withVersion(release string) *controlplanev1.RKE2ControlPlane {
+	cp := r.stored.DeepCopy()
+	cp.Spec.Version = release
+	admission.Default(&cp.Spec)
+	return cp
+}
+
+// open connects to the workload cluster. If the observation has failed to, no further request waits for its timeout.
+func (r *reader) open(ctx context.Context) (*connect.Session, error) {
+	i := slices.IndexFunc(r.observation.Machines, func(m model.Machine) bool { return m.NodeName != "" })
+	if i < 0 {
+		return nil, errors.New("no server has a Node yet")
+	}
+	if node := r.observation.Machines[i].Node; !node.Known {
+		return nil, errors.New("the workload cluster is unreachable: " + node.Reason)
+	}
+	return r.Connector.Open(ctx, r.scope)
+}
+
+// plan returns the end of the forecast, and what happens to each server.
+func (r *reader) plan(ctx context.Context, seen *inspect.Seen) (model.Fact[check.Plan], []forecast.Server) {
+	if r.unreachable != nil {
+		return fact(check.Plan{}, r.unreachable), nil
+	}
+	outlook, err := r.Foresee(ctx, seen)
+	p := check.Plan{
+		Paused: outlook.Paused, Waits: outlook.Waits, Settled: outlook.Settled,
+		Replaced: outlook.Totals.Replaced, InPlace: outlook.Totals.ChangedInPlace,
+	}
+	if outlook.Consent != nil {
+		p.Waits = append(p.Waits, *outlook.Consent)
+	}
+	switch {
+	case len(outlook.Denied) > 0:
+		p.Doubt = "the plan may lack a wait, because a permission is missing"
+	case outlook.Settled && outlook.Blocked() && outlook.Consent == nil:
+		p.Doubt = "the manager holds an operation for a cause that the plugin can't see: run kubectl drover explain"
+	}
+	return fact(p, err), outlook.Servers
+}
+
+// ofCluster selects the objects of the Cluster in the management cluster.
+func (r *reader) ofCluster() []client.ListOption {
+	return []client.ListOption{client.InNamespace(r.Key.Namespace), client.MatchingLabels{clusterv1.ClusterNameLabel: r.Key.Name}}
+}
+
+func fact[T any](value T, err error) model.Fact[T] {
+	if err != nil {
+		return model.Unknown[T](err.Error(), time.Now())
+	}
+	return model.Known(value, time.Now())
+}

@@ -1,0 +1,75 @@
+package gather
+
+import (
+	"context"
+	"fmt"
+
+	"k8s.io/apimachinery/pkg/util/validation/field"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
+	"github.com/drover-project/drover/internal/input/removed"
+	"github.com/drover-project/drover/internal/plugin/check"
+	"github.com/drover-project/drover/internal/render"
+	"github.com/drover-project/drover/internal/version"
+	"github.com/drover-project/drover/internal/webhook/admission/bootstrap"
+	admission "github.com/drover-project/drover/internal/webhook/admission/controlplane"
+	"github.com/drover-project/drover/internal/webhook/admission/finding"
+)
+
+// step returns what admission finds about the update, without what it finds in the new object alone. The manager
+// decides whether references to other namespaces are allowed.
+func (r *reader) step() check.Admission {
+	changed := r.scope.ControlPlane
+	return added(admission.Validate(r.withVersion(r.stored.Spec.Version), changed, true), admission.Validate(nil, changed, true))
+}
+
+// added returns the findings that are not in before.
+func added(after, before finding.List) check.Admission {
+	found := after.Ratchet(before).Since(before.Ratchet(before))
+	out := check.Admission{Warnings: found.Warnings}
+	for _, err := range found.Errors {
+		out.Errors = append(out.Errors, err.Error())
+	}
+	return out
+}
+
+// settings compares the target with the version that runs, and not with the spec, which may already have the target.
+func (r *reader) settings(ctx context.Context) (out []check.Settings, flagsKnown bool) {
+	current := check.Lowest(r.observation)
+	servers := added(admission.Validate(nil, r.scope.ControlPlane, true), admission.Validate(nil, r.withVersion(current.String()), true))
+	out = append(out, check.Settings{Object: "RKE2ControlPlane " + r.stored.Name, Added: fact(servers, nil)})
+	groups, err := r.groups()
+	if err != nil {
+		out = append(out, check.Settings{Added: fact(check.Admission{}, err)})
+	}
+	for _, g := range groups {
+		ref := g.machine.Bootstrap.ConfigRef
+		if ref.APIGroup != bootstrapv1.GroupVersion.Group {
+			continue
+		}
+		from := current
+		if own, valid := version.OfKubernetes(g.machine.Version); valid && own.Compare(from) < 0 {
+			from = own
+		}
+		found := fact(r.workerSettings(ctx, ref.Kind, ref.Name, from))
+		out = append(out, check.Settings{Object: fmt.Sprintf("%s %s of %s %s", ref.Kind, ref.Name, g.kind, g.name), Added: found})
+	}
+	return out, r.Target.Major == 1 && r.Target.Minor <= removed.NewestMinor
+}
+
+// workerSettings applies admission's rules with a version. Admission itself does not know the version of a worker.
+func (r *reader) workerSettings(ctx context.Context, kind, name string, from version.Version) (check.Admission, error) {
+	template, config := &bootstrapv1.RKE2ConfigTemplate{}, &bootstrapv1.RKE2Config{}
+	object, spec, path := client.Object(config), &config.Spec, field.NewPath("spec")
+	if kind == "RKE2ConfigTemplate" {
+		object, spec, path = template, &template.Spec.Template.Spec, path.Child("template", "spec")
+	}
+	if err := r.Client.Get(ctx, client.ObjectKey{Namespace: r.Key.Namespace, Name: name}, object); err != nil {
+		return check.Admission{}, fmt.Errorf("failed to read %s %s: %w", kind, name, err)
+	}
+	with := func(v version.Version) finding.List {
+		return bootstrap.Values(path, &render.Input{Role: render.Worker, Shared: true, Version: v, Config: *spec}, false)
+	}
+	return added(with(r.Target), with(from)), nil
+}

@@ -1,0 +1,52 @@
+package gather
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+)
+
+// group is a MachineDeployment or a MachinePool.
+type group struct {
+	kind, name string
+	machine    clusterv1.MachineSpec
+	// inPlace is true if the workers may be changed in place.
+	inPlace bool
+}
+
+func (r *reader) listGroups(ctx context.Context) ([]group, error) {
+	deployments, pools := &clusterv1.MachineDeploymentList{}, &clusterv1.MachinePoolList{}
+	if err := r.Client.List(ctx, deployments, r.ofCluster()...); err != nil {
+		return nil, fmt.Errorf("failed to list MachineDeployments: %w", err)
+	}
+	var out []group
+	for _, d := range deployments.Items {
+		mode := cmp.Or(controlplanev1.InPlaceMode(d.Annotations[controlplanev1.InPlaceAnnotation]), r.stored.Spec.Rollout.InPlace.Mode)
+		out = append(out, group{kind: "MachineDeployment", name: d.Name, machine: d.Spec.Template.Spec, inPlace: mode.Enabled()})
+	}
+	if err := r.Client.List(ctx, pools, r.ofCluster()...); err != nil && !meta.IsNoMatchError(err) {
+		return out, fmt.Errorf("failed to list MachinePools: %w", err)
+	}
+	for _, p := range pools.Items {
+		out = append(out, group{kind: "MachinePool", name: p.Name, machine: p.Spec.Template.Spec})
+	}
+	return out, nil
+}
+
+// kubelets returns the Nodes of all workers by version, also those without a Machine.
+func (r *reader) kubelets(ctx context.Context) (map[string][]string, error) {
+	if r.unreachable != nil {
+		return nil, r.unreachable
+	}
+	out := map[string][]string{}
+	return out, r.cluster.Workload.EachWorker(ctx, func(node *corev1.Node) {
+		runs := node.Status.NodeInfo.KubeletVersion
+		out[runs] = append(out[runs], node.Name)
+	})
+}

@@ -1,0 +1,76 @@
+package check
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/plan"
+	"github.com/drover-project/drover/internal/plugin/explain"
+)
+
+// reportedBy contains the rules whose waits another check reports.
+var reportedBy = map[string]Name{plan.NeverDowngradeServers: Version, plan.EtcdUpgradePath: EtcdVersion}
+
+// rollout finds everything else for which the planner would wait.
+func (u *upgrade) rollout() []Finding {
+	if u.Observation.ControlPlane.Deleting || u.Observation.Cluster.Deleting {
+		return []Finding{finding(Blocked, "the cluster is being deleted")}
+	}
+	if u.Unreachable != "" {
+		return unknown(u.Unreachable)
+	}
+	found, unhealthy := u.health()
+	if !u.Plan.Known {
+		if reason := u.membersUnknown(); reason != "" && u.Observation.ControlPlane.HasMembers() {
+			return append(found, unknown(reason)...)
+		}
+		return append(found, unknown(u.Plan.Reason)...)
+	}
+	p := u.Plan.Value
+	for _, why := range p.Paused {
+		found = append(found, finding(Blocked, "%s", why).advise("end the pause (docs/operate/pause.md)"))
+	}
+	for _, w := range p.Waits {
+		switch other := reportedBy[w.Rule]; {
+		case other != "" && u.Runs(other):
+			found = append(found, finding(Blocked, "the rollout would wait for the reason that the check %s names", other))
+		case w.Rule == plan.RequireHealthyControlPlane && unhealthy:
+		case w.Cause == model.CauseUnreachable, w.Rule == plan.RequireHealthyControlPlane && u.membersUnknown() != "":
+			found = append(found, unknown(w.Message)...)
+		default:
+			found = append(found, ofWait(w))
+		}
+	}
+	if p.Doubt != "" {
+		found = append(found, unknown(p.Doubt)...)
+	}
+	if !p.Settled && len(found) == 0 {
+		return unknown("the plan does not end with the desired servers: see kubectl drover plan")
+	}
+	return orPassed(found, "the plan completes: %s replaced, %d changed in place", explain.Plural(p.Replaced, "server"), p.InPlace)
+}
+
+// health asks the planner about the servers. The planner also waits for what it can't see, but the manager may have a
+// route or a permission that the plugin lacks. Such facts are therefore reported as unknown, and hidden from the planner.
+func (u *upgrade) health() (found []Finding, unhealthy bool) {
+	s := u.Observation
+	s.Machines, s.Etcd.Members.Value = slices.Clone(s.Machines), slices.Clone(s.Etcd.Members.Value)
+	for i := range s.Etcd.Members.Value {
+		if m := &s.Etcd.Members.Value[i]; m.Started() && !m.Answers.Known {
+			found = append(found, finding(Unknown, "etcd member %s is unreachable: %s", m.Label(), m.Answers.Reason))
+			m.Answers = model.Known(true, s.Now)
+		}
+	}
+	for i := range s.Machines {
+		m := &s.Machines[i]
+		all := m.Components
+		m.Components = maps.Clone(all)
+		maps.DeleteFunc(m.Components, func(_ string, c model.Fact[bool]) bool { return !c.Known })
+		if len(all) == 0 || len(m.Components) < len(all) {
+			found = append(found, finding(Unknown, "the health of the static pods of Machine %s is unknown", m.Name))
+		}
+	}
+	waits := ask(plan.RequireHealthyControlPlane, s)
+	return append(found, waits...), len(waits) > 0
+}
