@@ -212,6 +212,17 @@ func TestTheWorstResultCounts(t *testing.T) {
 	}
 }
 
+func TestACauseIsShownOnce(t *testing.T) {
+	g, u := NewWithT(t), ready()
+	u.Plan = known(Plan{Paused: []string{"spec.paused"}, Waits: []model.Wait{{Rule: plan.RespectPause}}})
+	g.Expect(u.judge().check(Rollout).Findings).To(HaveLen(1))
+	u.Unreachable, u.Step.Warnings = "no route", []string{"air gap"}
+	for _, text := range []string{NewReport(u.Options, []Cluster{u.judge()}).Text(), Table{}.Rows(u.judge())} {
+		g.Expect(strings.Count(text, "no route")).To(Equal(1), text)
+		g.Expect(text).To(And(ContainSubstring("air gap"), ContainSubstring("etcd-alarms")))
+	}
+}
+
 func TestTableOfManyClusters(t *testing.T) {
 	g, table, u := NewWithT(t), Table{Width: 9}, ready()
 	g.Expect(table.Rows(u.judge())).To(Equal("shop/prod  all            passed   11 passed\n"))

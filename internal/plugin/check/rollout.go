@@ -20,7 +20,8 @@ func (u *upgrade) rollout() []Finding {
 	if u.Unreachable != "" {
 		return unknown(u.Unreachable)
 	}
-	found, unhealthy := u.health()
+	doubts, unhealthy := u.health()
+	found := slices.Concat(doubts, unhealthy)
 	if !u.Plan.Known {
 		if reason := u.membersUnknown(); reason != "" && u.Observation.ControlPlane.HasMembers() {
 			return append(found, unknown(reason)...)
@@ -35,8 +36,9 @@ func (u *upgrade) rollout() []Finding {
 		switch other := reportedBy[w.Rule]; {
 		case other != "" && u.Runs(other):
 			found = append(found, finding(Blocked, "the rollout would wait for the reason that the check %s names", other))
-		case w.Rule == plan.RequireHealthyControlPlane && unhealthy:
-		case w.Cause == model.CauseUnreachable, w.Rule == plan.RequireHealthyControlPlane && u.membersUnknown() != "":
+		case w.Rule == plan.RespectPause && len(p.Paused) > 0, w.Rule == plan.RequireHealthyControlPlane && len(doubts)+len(unhealthy) > 0:
+			// found has the cause
+		case w.Cause == model.CauseUnreachable:
 			found = append(found, unknown(w.Message)...)
 		default:
 			found = append(found, ofWait(w))
@@ -53,12 +55,12 @@ func (u *upgrade) rollout() []Finding {
 
 // health asks the planner about the servers. The planner also waits for what it can't see, but the manager may have a
 // route or a permission that the plugin lacks. Such facts are therefore reported as unknown, and hidden from the planner.
-func (u *upgrade) health() (found []Finding, unhealthy bool) {
+func (u *upgrade) health() (doubts, unhealthy []Finding) {
 	s := u.Observation
 	s.Machines, s.Etcd.Members.Value = slices.Clone(s.Machines), slices.Clone(s.Etcd.Members.Value)
 	for i := range s.Etcd.Members.Value {
 		if m := &s.Etcd.Members.Value[i]; m.Started() && !m.Answers.Known {
-			found = append(found, finding(Unknown, "etcd member %s is unreachable: %s", m.Label(), m.Answers.Reason))
+			doubts = append(doubts, finding(Unknown, "etcd member %s is unreachable: %s", m.Label(), m.Answers.Reason))
 			m.Answers = model.Known(true, s.Now)
 		}
 	}
@@ -68,9 +70,8 @@ func (u *upgrade) health() (found []Finding, unhealthy bool) {
 		m.Components = maps.Clone(all)
 		maps.DeleteFunc(m.Components, func(_ string, c model.Fact[bool]) bool { return !c.Known })
 		if len(all) == 0 || len(m.Components) < len(all) {
-			found = append(found, finding(Unknown, "the health of the static pods of Machine %s is unknown", m.Name))
+			doubts = append(doubts, finding(Unknown, "the health of the static pods of Machine %s is unknown", m.Name))
 		}
 	}
-	waits := ask(plan.RequireHealthyControlPlane, s)
-	return append(found, waits...), len(waits) > 0
+	return doubts, ask(plan.RequireHealthyControlPlane, s)
 }

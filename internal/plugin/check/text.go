@@ -49,9 +49,9 @@ func (c Check) write(b *strings.Builder, prefix string) {
 	}
 }
 
-// sameCause reports whether two checks are unknown for one reason, such as an unreachable cluster.
-func (c Check) sameCause(o Check) bool {
-	return c.Result == Unknown && slices.Equal(c.Findings, o.Findings)
+// repeats reports whether a check is unknown only for a reason that an earlier check has, such as an unreachable cluster.
+func (c Check) repeats(earlier Check) bool {
+	return c.Result == Unknown && len(c.Findings) == 1 && slices.Contains(earlier.Findings, c.Findings[0])
 }
 
 // Text returns a table with all checks for each cluster.
@@ -64,7 +64,7 @@ func (r Report) Text() string {
 		var outcomes []Result
 		for i, c := range cluster.Checks {
 			outcomes = append(outcomes, c.Result)
-			if first := slices.IndexFunc(cluster.Checks[:i], c.sameCause); first >= 0 {
+			if first := slices.IndexFunc(cluster.Checks[:i], c.repeats); first >= 0 {
 				c.Findings = unknown("as for " + string(cluster.Checks[first].Name))
 			}
 			c.write(&b, "")
@@ -114,13 +114,13 @@ func (t Table) Rows(cluster Cluster) string {
 	var outcomes []Result
 	for i, c := range cluster.Checks {
 		outcomes = append(outcomes, c.Result)
-		if c.Result == Passed || c.Result == Skipped || slices.ContainsFunc(cluster.Checks[:i], c.sameCause) {
+		if c.Result == Passed || c.Result == Skipped || slices.ContainsFunc(cluster.Checks[:i], c.repeats) {
 			continue
 		}
 		c.write(&b, t.cell(cluster.Key()))
 		var also []string
 		for _, later := range cluster.Checks[i+1:] {
-			if c.sameCause(later) {
+			if later.repeats(c) {
 				also = append(also, string(later.Name))
 			}
 		}

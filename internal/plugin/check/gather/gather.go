@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -138,7 +139,7 @@ func (r *reader) ofCluster() []client.ListOption {
 
 func fact[T any](value T, err error) model.Fact[T] {
 	if err != nil {
-		return model.Unknown[T](err.Error(), time.Now())
+		return model.Unknown[T](strings.ReplaceAll(err.Error(), "\n", "; "), time.Now()) // joined errors have a line each
 	}
 	return model.Known(value, time.Now())
 }
