@@ -65,6 +65,7 @@ func TestCheck(t *testing.T) {
 	w := newChecked(t)
 	t.Run("passes", w.passes)
 	t.Run("version and skew", w.versions)
+	t.Run("health check and pause", w.rolloutWaits)
 	t.Run("removed APIs", w.removedAPIs)
 	t.Run("removed flags", w.removedFlags)
 	t.Run("budgets", w.budgets)
@@ -104,6 +105,17 @@ func (w *checked) versions(t *testing.T) {
 	g.Expect(a.of(check.Version)).To(MatchRegexp("^blocked: .*ahead of version v1.35.7"))
 	w.kubelet("w0", oldVersion)
 	w.kubelet("n1", oldVersion)
+}
+
+func (w *checked) rolloutWaits(t *testing.T) {
+	w.edit(w.cp, func() {
+		w.cp.Annotations = map[string]string{clusterv1.PausedAnnotation: ""}
+		w.cp.Spec.Rollout.HealthChecks = []controlplanev1.HealthCheck{{Name: "cart", APIVersion: "apps/v1", Kind: "Deployment", Namespace: "shop", ObjectName: "cart"}}
+	})
+	NewWithT(t).Expect(strings.Split(w.check(t, newVersion).of(check.Rollout), "\n")).To(HaveExactElements(
+		HavePrefix("blocked: health check cart fails: "), HavePrefix("blocked: RKE2ControlPlane demo/cp has the annotation "+clusterv1.PausedAnnotation),
+	))
+	w.edit(w.cp, func() { w.cp.Annotations, w.cp.Spec.Rollout.HealthChecks = nil, nil })
 }
 
 func (w *checked) removedAPIs(t *testing.T) {

@@ -176,6 +176,12 @@ func TestEachCheck(t *testing.T) {
 		{Rollout, Blocked, "too old", func(u *upgrade) {
 			u.Skip, u.Plan = []string{"etcd-version"}, known(Plan{Waits: []model.Wait{{Rule: plan.EtcdUpgradePath, Message: "too old"}}})
 		}},
+		{Rollout, Blocked, "health check cart fails: 0 of 2", func(u *upgrade) {
+			u.Observation.FailingChecks = []model.FailingCheck{{Name: "cart", Problem: "0 of 2"}}
+		}},
+		{Rollout, Unknown, "health check cart: not read", func(u *upgrade) {
+			u.Observation.FailingChecks, u.Observation.Machines[0].Deleting = []model.FailingCheck{{Name: "cart", Problem: "not read"}}, true
+		}},
 		{Rollout, Unknown, "does not end", func(u *upgrade) { u.Plan = known(Plan{}) }},
 		{Rollout, Unknown, "permission", func(u *upgrade) { u.Plan.Value.Doubt = "permission" }},
 		{Rollout, Blocked, "being deleted", func(u *upgrade) { u.Observation.Cluster.Deleting = true }},

@@ -21,7 +21,7 @@ func (u *upgrade) rollout() []Finding {
 		return unknown(u.Unreachable)
 	}
 	doubts, unhealthy := u.health()
-	found := slices.Concat(doubts, unhealthy)
+	found := slices.Concat(doubts, unhealthy, u.healthChecks())
 	if !u.Plan.Known {
 		if reason := u.membersUnknown(); reason != "" && u.Observation.ControlPlane.HasMembers() {
 			return append(found, unknown(reason)...)
@@ -51,6 +51,21 @@ func (u *upgrade) rollout() []Finding {
 		return unknown("the plan does not end with the desired servers: see kubectl drover plan")
 	}
 	return orPassed(found, "the plan completes: %s replaced, %d changed in place", explain.Plural(p.Replaced, "server"), p.InPlace)
+}
+
+// healthChecks returns the items of spec.rollout.healthChecks that do not hold, which a forecast ignores.
+func (u *upgrade) healthChecks() []Finding {
+	var found []Finding
+	// An observation does not read the checks while a server is on its way.
+	unread := slices.ContainsFunc(u.Observation.Machines, func(m model.Machine) bool { return m.Deleting || m.NodeName == "" || m.Restarting() })
+	for _, c := range u.Observation.FailingChecks {
+		if unread {
+			found = append(found, finding(Unknown, "health check %s: %s", c.Name, c.Problem))
+			continue
+		}
+		found = append(found, finding(Blocked, "health check %s fails: %s", c.Name, c.Problem).advise("repair the workload, or correct spec.rollout.healthChecks"))
+	}
+	return found
 }
 
 // health asks the planner about the servers. The planner also waits for what it can't see, but the manager may have a

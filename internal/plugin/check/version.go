@@ -1,6 +1,8 @@
 package check
 
 import (
+	"slices"
+
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
 	"github.com/drover-project/drover/internal/version"
@@ -29,10 +31,10 @@ func (u *upgrade) version() []Finding {
 	return orPassed(found, "the servers already run %s", u.Target)
 }
 
-// ask returns the waits of one rule of the planner, as if every server were outdated and no operation were in progress.
+// ask returns the waits of one rule of the planner, as if every server were outdated, without an operation and a queue.
 // In the whole planner, the first rule that waits hides the others.
 func ask(rule string, s model.Observation) []Finding {
-	s.Operation, s.Machines = model.Operation{}, append([]model.Machine(nil), s.Machines...)
+	s.Operation, s.ControlPlane.Place, s.Machines = model.Operation{}, model.PlaceNotNeeded, slices.Clone(s.Machines)
 	for i := range s.Machines {
 		s.Machines[i].Outdated = []string{"version"}
 	}

@@ -80,7 +80,7 @@ func TestPagesAreListedAndNameRules(t *testing.T) {
 			t.Errorf("the index has no link to %s", name)
 		}
 		for _, match := range ruleLike.FindAllStringSubmatch(page, -1) {
-			if rule := match[1]; !rules[rule] && !strings.HasPrefix(rule, "drover_") && !strings.HasPrefix(rule, "aws_") {
+			if rule := match[1]; !rules[rule] && !strings.HasPrefix(rule, "drover_") && !strings.HasPrefix(rule, "aws_") && !strings.HasPrefix(rule, "apiserver_") {
 				t.Errorf("%s names the rule %s, which does not exist", name, rule)
 			}
 		}
