@@ -1,0 +1,92 @@
+package check
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/plan"
+	"github.com/drover-project/drover/internal/plugin/explain"
+)
+
+// reportedBy contains the rules whose waits another check reports.
+var reportedBy = map[string]Name{plan.NeverDowngradeServers: Version, plan.EtcdUpgradePath: EtcdVersion}
+
+// rollout finds everything else for which the planner would wait.
+func (u *upgrade) rollout() []Finding {
+	if u.Observation.ControlPlane.Deleting || u.Observation.Cluster.Deleting {
+		return []Finding{finding(Blocked, "the cluster is being deleted")}
+	}
+	if u.Unreachable != "" {
+		return unknown(u.Unreachable)
+	}
+	doubts, unhealthy := u.health()
+	found := slices.Concat(doubts, unhealthy, u.healthChecks())
+	if !u.Plan.Known {
+		if reason := u.membersUnknown(); reason != "" && u.Observation.ControlPlane.HasMembers() {
+			return append(found, unknown(reason)...)
+		}
+		return append(found, unknown(u.Plan.Reason)...)
+	}
+	p := u.Plan.Value
+	for _, why := range p.Paused {
+		found = append(found, finding(Blocked, "%s", why).advise("end the pause (docs/operate/pause.md)"))
+	}
+	for _, w := range p.Waits {
+		switch other := reportedBy[w.Rule]; {
+		case other != "" && u.Runs(other):
+			found = append(found, finding(Blocked, "the rollout would wait for the reason that the check %s names", other))
+		case w.Rule == plan.RespectPause && len(p.Paused) > 0, w.Rule == plan.RequireHealthyControlPlane && len(doubts)+len(unhealthy) > 0:
+			// found has the cause
+		case w.Cause == model.CauseUnreachable:
+			found = append(found, unknown(w.Message)...)
+		default:
+			found = append(found, ofWait(w))
+		}
+	}
+	if p.Doubt != "" {
+		found = append(found, unknown(p.Doubt)...)
+	}
+	if !p.Settled && len(found) == 0 {
+		return unknown("the plan does not end with the desired servers: see kubectl drover plan")
+	}
+	return orPassed(found, "the plan completes: %s replaced, %d changed in place", explain.Plural(p.Replaced, "server"), p.InPlace)
+}
+
+// healthChecks returns the items of spec.rollout.healthChecks that do not hold, which a forecast ignores.
+func (u *upgrade) healthChecks() []Finding {
+	var found []Finding
+	// An observation does not read the checks while a server is on its way.
+	unread := slices.ContainsFunc(u.Observation.Machines, func(m model.Machine) bool { return m.Deleting || m.NodeName == "" || m.Restarting() })
+	for _, c := range u.Observation.FailingChecks {
+		if unread {
+			found = append(found, finding(Unknown, "health check %s: %s", c.Name, c.Problem))
+			continue
+		}
+		found = append(found, finding(Blocked, "health check %s fails: %s", c.Name, c.Problem).advise("repair the workload, or correct spec.rollout.healthChecks"))
+	}
+	return found
+}
+
+// health asks the planner about the servers. The planner also waits for what it can't see, but the manager may have a
+// route or a permission that the plugin lacks. Such facts are therefore reported as unknown, and hidden from the planner.
+func (u *upgrade) health() (doubts, unhealthy []Finding) {
+	s := u.Observation
+	s.Machines, s.Etcd.Members.Value = slices.Clone(s.Machines), slices.Clone(s.Etcd.Members.Value)
+	for i := range s.Etcd.Members.Value {
+		if m := &s.Etcd.Members.Value[i]; m.Started() && !m.Answers.Known {
+			doubts = append(doubts, finding(Unknown, "etcd member %s is unreachable: %s", m.Label(), m.Answers.Reason))
+			m.Answers = model.Known(true, s.Now)
+		}
+	}
+	for i := range s.Machines {
+		m := &s.Machines[i]
+		all := m.Components
+		m.Components = maps.Clone(all)
+		maps.DeleteFunc(m.Components, func(_ string, c model.Fact[bool]) bool { return !c.Known })
+		if len(all) == 0 || len(m.Components) < len(all) {
+			doubts = append(doubts, finding(Unknown, "the health of the static pods of Machine %s is unknown", m.Name))
+		}
+	}
+	return doubts, ask(plan.RequireHealthyControlPlane, s)
+}
