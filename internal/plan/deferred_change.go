@@ -25,7 +25,8 @@ func (v *view) mustKeepVersion(m *model.Machine) bool {
 
 func (v *view) noneIsUpgraded() bool {
 	return !slices.ContainsFunc(v.machines, func(m *model.Machine) bool {
-		return !m.Irreversible || m.Runs != "" || (m.Change != nil && m.Change.Step == model.StepSwitch && !m.Change.OnlyRenews)
+		switches := m.Change != nil && m.Change.Step == model.StepSwitch && !m.Change.OnlyRenews
+		return !m.Irreversible || m.Runs != "" || switches
 	})
 }
 
@@ -33,7 +34,9 @@ func (v *view) noneIsUpgraded() bool {
 // release, the data may need that release.
 func (v *view) newServersKeepVersion() bool {
 	lacksSnapshot := v.RolloutSnapshot != nil && !isAvailable(v.RolloutSnapshot)
-	return (v.defersUpgrade() || lacksSnapshot) && v.Restore == nil && len(v.machines) > 0 && v.noneIsUpgraded()
+	joinsOthers := v.Restore == nil && len(v.machines) > 0
+	mustWait := v.defersUpgrade() || lacksSnapshot
+	return joinsOthers && mustWait && v.noneIsUpgraded()
 }
 
 // deferringChange returns an action that does not bring a change which has to wait.
@@ -61,7 +64,8 @@ func (v *view) example() string {
 		if m.Runs != "" {
 			return ""
 		}
-		if m.NodeName != "" && !m.Superseded && (newest == nil || m.Created.After(newest.Created)) {
+		isNewer := newest == nil || m.Created.After(newest.Created)
+		if isNewer && m.NodeName != "" && !m.Superseded {
 			newest = m
 		}
 	}

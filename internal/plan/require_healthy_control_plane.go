@@ -133,6 +133,7 @@ func (v *view) waitForServer(m *model.Machine, format string, args ...any) model
 
 // changeMayRepair reports whether a server gets the pending change in place if its problem lasts.
 func (v *view) changeMayRepair(m *model.Machine) bool {
-	canTakeChange := v.allowsInPlace(m) && servesAPI(m) && v.IsUnhealthy(m) && !v.mustKeepVersion(m)
+	mayChange := v.allowsInPlace(m) && !v.mustKeepVersion(m)
+	canTakeChange := mayChange && servesAPI(m) && v.IsUnhealthy(m)
 	return canTakeChange && len(v.rolloutHeld()) == 0 && v.reverted() == nil
 }

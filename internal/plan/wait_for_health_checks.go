@@ -52,7 +52,8 @@ func (v *view) needsHealth() bool {
 	if v.mayReleasePlace() {
 		return true
 	}
-	return len(v.outdated()) > 0 && !v.ControlPlane.HealthPolicy.Waived && !v.isResting() && v.reverted() == nil
+	spreadsChange := len(v.outdated()) > 0 && !v.ControlPlane.HealthPolicy.Waived
+	return spreadsChange && !v.isResting() && v.reverted() == nil
 }
 
 // failingChecks describes the first check that fails.

@@ -25,6 +25,9 @@ func healthCheck(l *finding.List, path *field.Path, c controlplanev1.HealthCheck
 	if strings.ContainsAny(c.ObjectName, "/*% ") {
 		l.Refuse(field.Invalid(path.Child("objectName"), c.ObjectName, "use the name of one object, without its namespace"))
 	}
+	if strings.ContainsAny(c.Condition, "= ") {
+		l.Refuse(field.Invalid(path.Child("condition"), c.Condition, "use only the type of a condition that must be True, such as Ready"))
+	}
 	if (c.ObjectName == "") == (c.Selector == nil) {
 		l.Refuse(field.Invalid(path, c.Name, "set either objectName or selector"))
 	}
@@ -36,8 +39,6 @@ func healthCheck(l *finding.List, path *field.Path, c controlplanev1.HealthCheck
 		l.Refuse(field.Invalid(path.Child("kind"), c.Kind, "use Deployment, StatefulSet or DaemonSet of apps/v1, or set apiVersion and condition"))
 	case c.Condition != "" && c.APIVersion == "" && !c.SelectsPodOwners():
 		l.Refuse(field.Required(path.Child("apiVersion"), "set the apiVersion of "+c.Kind+", such as v1 or cert-manager.io/v1"))
-	case strings.ContainsAny(c.Condition, "= "):
-		l.Refuse(field.Invalid(path.Child("condition"), c.Condition, "use only the type of a condition that must be True, such as Ready"))
 	case c.Condition != "" && c.MaxUnavailable > 0:
 		l.Refuse(field.Forbidden(path.Child("maxUnavailable"), "has no effect beside condition: remove one of the two fields"))
 	}
