@@ -175,3 +175,12 @@ func TestRecordOfARotationThatDoesNotGoOnIsClosed(t *testing.T) {
 		})
 	}
 }
+
+func TestARotationFollowsTheWindowsOnRequest(t *testing.T) {
+	f := setUp(t, 1, 0)
+	object := f.rotation(controlplanev1.RotateCertificates)
+	f.Expect(f.observe().Rotation.FollowsWindows).To(BeFalse())
+	object.Spec.FollowWindows = true
+	f.Expect(f.Management.Update(t.Context(), object)).To(Succeed())
+	f.Expect(f.observe().Rotation.FollowsWindows).To(BeTrue())
+}

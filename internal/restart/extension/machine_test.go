@@ -96,6 +96,31 @@ func TestHoldsEndTheDrain(t *testing.T) {
 	}
 }
 
+func TestAWorkerFollowsTheWindows(t *testing.T) {
+	const waits = "the worker waits for the next maintenance window, which opens on "
+	w := newWorld(t, require)
+	// Other tests move the clock by hours, not by days.
+	closed := []controlplanev1.MaintenanceWindow{{Days: []controlplanev1.Weekday{controlplanev1.Weekday(time.Now().UTC().AddDate(0, 0, 5).Weekday().String())}, Start: "12:00", Length: "1m"}}
+	follow := func(follows bool) {
+		edit(w, "demo", func(cp *controlplanev1.RKE2ControlPlane) {
+			cp.Spec.Rollout.Windows, cp.Spec.Rollout.InPlace.WorkersFollowWindows = closed, follows
+		})
+	}
+	follow(false)
+	w.rollOut(first, minor)
+	w.draining()
+
+	follow(true)
+	w.says("the host prepares the change")
+	w.hostReports("prepare", "Succeeded")
+	w.says(waits)
+	w.Expect(w.node().Spec.Unschedulable).To(BeFalse())
+	w.Expect(w.skipsRemediation()).To(BeFalse())
+
+	follow(false)
+	w.says("the Node is drained")
+}
+
 func TestRemovedRecordLeavesNoMarks(t *testing.T) {
 	w := newWorld(t, require)
 	w.rollOut(first, minor)
