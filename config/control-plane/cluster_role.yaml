@@ -71,6 +71,14 @@ rules:
 - apiGroups: [cluster.x-k8s.io]
   resources: [machinedrainrules]
   verbs: [list]
+# While a version waits, an annotation on MachineSets skips preflight checks. The annotation repeats the checks that the
+# bootstrap template skips.
+- apiGroups: [cluster.x-k8s.io]
+  resources: [machinesets]
+  verbs: [list, watch, patch]
+- apiGroups: [bootstrap.cluster.x-k8s.io]
+  resources: [rke2configtemplates]
+  verbs: [get]
 # The token has its Cluster as owner, with blockOwnerDeletion.
 - apiGroups: [cluster.x-k8s.io]
   resources: [clusters/finalizers]

@@ -10,6 +10,7 @@ import (
 	"github.com/go-logr/logr"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/client-go/rest"
+	"k8s.io/client-go/tools/events"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/cluster-api/controllers/clustercache"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -27,6 +28,7 @@ import (
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/operation"
+	"github.com/drover-project/drover/internal/preflight"
 	"github.com/drover-project/drover/internal/restart"
 	"github.com/drover-project/drover/internal/restore"
 	"github.com/drover-project/drover/internal/rotation"
@@ -98,7 +100,16 @@ func addControlPlane(ctx context.Context, mgr ctrl.Manager, o Options) error {
 		SyncPeriod:     o.ControlPlaneSyncPeriod,
 	}
 	watched.Connections, watched.Changed, keeper.NodesChanged = clusters, r.WorkloadChanged, r.WorkloadChanged
-	return r.SetupWithManager(mgr, clusters, controller.Options{MaxConcurrentReconciles: o.Concurrency})
+	return errors.Join(r.SetupWithManager(mgr, clusters, controller.Options{MaxConcurrentReconciles: o.Concurrency}), addPreflight(mgr, o, recorder))
+}
+
+// addPreflight adds the controller that lets workers scale while a version waits.
+func addPreflight(mgr ctrl.Manager, o Options, recorder events.EventRecorder) error {
+	r := &preflight.Reconciler{
+		Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Recorder: recorder,
+		Namespace: o.Namespace, WatchFilter: o.WatchFilter, Delay: preflight.DefaultDelay, Now: time.Now,
+	}
+	return r.SetupWithManager(mgr, controller.Options{MaxConcurrentReconciles: o.Concurrency})
 }
 
 // authorities returns the certificate authorities of an API server in PEM format.

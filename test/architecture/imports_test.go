@@ -46,7 +46,7 @@ var pureImports = []string{
 var mayImport = map[string]string{
 	"cmd":          "plugin manager bootstrap workload sim plan trace version model buildinfo api",
 	"plugin":       "observe report rolloutlimit restore rotation restart bootstrap webhook workload management render input sim verdict plan trace quorum version model api",
-	"manager":      "controlplane observe act upkeep rolloutlimit restore rotation restart bootstrap snapshot operation webhook workload management model api",
+	"manager":      "controlplane observe act upkeep rolloutlimit preflight restore rotation restart bootstrap snapshot operation webhook workload management model api",
 	"controlplane": "observe act upkeep report rolloutlimit workload management verdict plan trace quorum model api",
 	"observe":      "rolloutlimit restore rotation restart bootstrap snapshot webhook workload management input version model api",
 	"act":          "rolloutlimit restore rotation restart bootstrap operation workload management quorum model api",
@@ -55,6 +55,7 @@ var mayImport = map[string]string{
 	"rolloutlimit": "management plan model api",
 	"restore":      "snapshot operation workload management input plan version model api",
 	"rotation":     "restart operation workload management render plan version model api",
+	"preflight":    "restart management version model api",
 	"restart":      "bootstrap workload management render input plan version model api",
 	"bootstrap":    "workload management render input version model api",
 	"snapshot":     "operation workload management input model api",

@@ -31,6 +31,7 @@ func All() []harness.Scenario {
 		rotation.KeysSingle, rotation.Secretbox, rotation.CertificatesSingle, rotation.TokenSingle, rotation.TokenAdopted,
 		rotation.Three, inplace.PatchThree,
 		rollout.FleetHalts, rollout.MaintenanceWindow, move.InRollout,
+		rollout.WorkersWhileWaiting, rollout.WorkersWhileWaitingClass,
 		endpoint.KubeVIP, endpoint.KubeVIPInPlace, endpoint.KubeVIPStatic, endpoint.AddressStays,
 		lifecycle.Steady, lifecycle.DeleteCluster, failure.ServerReboots, failure.ManagerKilled, failure.EtcdBroken,
 		scripted.AllDeleted, scripted.SurgeZero, rollout.Scale313, scripted.ManagerUpgraded,
