@@ -66,8 +66,9 @@ func isInService(cp *controlplanev1.RKE2ControlPlane) bool {
 }
 
 // mayJoin reports whether no server runs an older release than the workers of a MachineSet. That is stricter than the
-// skew policy of Kubernetes: a release that waits must not reach the workers first.
+// skew policy of Kubernetes: a release that waits must not reach the workers first. A worker whose version is no
+// release may install the release of the control plane's spec.
 func mayJoin(set *clusterv1.MachineSet, oldest version.Version) bool {
-	workers, known := version.OfKubernetes(set.Spec.Template.Spec.Version)
-	return known && workers.Compare(oldest) <= 0
+	workers, err := version.Parse(set.Spec.Template.Spec.Version)
+	return err == nil && workers.Compare(oldest) <= 0
 }

@@ -95,7 +95,7 @@ func TestOnlyWorkersThatAreNotNewerThanAnyServerAreCreated(t *testing.T) {
 		w.applySet(name, release, nil)
 		w.awaitSkipped(name, stable)
 	}
-	for name, release := range map[string]string{"minor": newRelease, "patch": "v1.35.8+rke2r1", "revision": "v1.35.7+rke2r2", "none": "", "text": "latest"} {
+	for name, release := range map[string]string{"minor": newRelease, "patch": "v1.35.8+rke2r1", "revision": "v1.35.7+rke2r2", "none": "", "no-release": "v1.35.7"} {
 		w.applySet(name, release, nil)
 		w.reconcile()
 		w.awaitChecked(name)
