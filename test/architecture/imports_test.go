@@ -55,6 +55,7 @@ var mayImport = map[string]string{
 	"rolloutlimit": "management plan model api",
 	"restore":      "snapshot operation workload management input plan version model api",
 	"rotation":     "restart operation workload management render plan version model api",
+	"preflight":    "restart management version model api",
 	"restart":      "bootstrap workload management render input plan version model api",
 	"preflight":    "restart management version model api",
 	"bootstrap":    "workload management render input version model api",
