@@ -54,6 +54,9 @@ type DeleteMachine struct {
 	// replacement is then recorded as the Retry-th in a row.
 	Remediate bool `json:"remediate,omitzero"`
 	Retry     int  `json:"retry,omitzero"`
+	// All is true when the whole control plane is deleted. Each Machine that is not paused then loses Drover's hooks, and
+	// is deleted. A refused action may have done a part of that.
+	All bool `json:"all,omitzero"`
 }
 
 // RestoreHooks adds Drover's deletion hooks to a Machine that lost them.
@@ -188,6 +191,9 @@ func (a CreateMachine) Describe() string {
 
 // Describe implements Action.
 func (a DeleteMachine) Describe() string {
+	if a.All {
+		return fmt.Sprintf("remove the deletion hooks, and delete all Machines (%s)", a.Why)
+	}
 	return fmt.Sprintf("delete Machine %s (%s)", a.Machine, a.Why)
 }
 

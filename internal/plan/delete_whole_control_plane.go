@@ -31,14 +31,14 @@ var deleteWholeControlPlane = Rule{
 		if v.Cluster.Workers > 0 {
 			return wait(v.workersLeft())
 		}
+		for _, m := range v.staying {
+			if !m.Paused {
+				return do(model.DeleteMachine{Machine: m.Name, All: true, Why: "the control plane is being deleted"})
+			}
+		}
 		for _, m := range v.machines {
 			if !m.Paused && (m.PreDrainHook || m.PreTerminateHook) {
 				return do(model.DropHooks{Machine: m.Name})
-			}
-		}
-		for _, m := range v.staying {
-			if !m.Paused {
-				return do(model.DeleteMachine{Machine: m.Name, Why: "the control plane is being deleted"})
 			}
 		}
 		if len(v.machines) > 0 {

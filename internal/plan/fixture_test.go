@@ -206,3 +206,5 @@ func removeFailed(i int) model.Action {
 		Name: fmt.Sprintf("node-cp-%d-0000000a", i), Machine: fmt.Sprintf("cp-%d", i),
 	}
 }
+
+var deleteAll = model.DeleteMachine{Machine: "cp-1", All: true, Why: "the control plane is being deleted"}

@@ -100,7 +100,7 @@ func TestRemediation(t *testing.T) {
 			m.InfrastructureReady = true
 		}), marked(2)), rule: "replacement_before_drain", blames: "cp-2"},
 		{name: "external datastore, nobody else works, allowed", given: healthy(1, external, notReady(1), marked(1), singleServer), action: remedy},
-		{name: "everything is being deleted", given: healthy(3, dead(2), marked(2), func(s *model.Observation) { s.Cluster.Deleting = true }), action: model.DropHooks{Machine: "cp-1"}},
+		{name: "everything is being deleted", given: healthy(3, dead(2), marked(2), func(s *model.Observation) { s.Cluster.Deleting = true }), action: deleteAll},
 	})
 }
 

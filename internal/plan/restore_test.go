@@ -51,7 +51,7 @@ func TestRestore(t *testing.T) {
 		{name: "not while the Node is unknown", given: healthy(1, replicas(3), restored(1), restoring(started), machine(1, func(m *model.Machine) { m.Node = model.Unknown[model.Node]("no connection", now) })), rule: "delete_former_nodes"},
 		{name: "the end", given: healthy(1, replicas(3), restored(1), restoring(started)), action: model.CompleteRestore{Restore: "back"}},
 		{name: "afterwards the others join", given: healthy(1, replicas(3)), action: model.CreateMachine{Purpose: model.ScaleUp}},
-		{name: "the deletion of everything comes first", given: healthy(1, restoring(started), func(s *model.Observation) { s.ControlPlane.Deleting = true }), action: model.DropHooks{Machine: "cp-1"}},
+		{name: "the deletion of everything comes first", given: healthy(1, restoring(started), func(s *model.Observation) { s.ControlPlane.Deleting = true }), action: deleteAll},
 	})
 }
 

@@ -64,7 +64,7 @@ func TestExternalDatastore(t *testing.T) {
 			action: model.ReleasePreTerminateHook{Machine: "cp-3"}},
 		{name: "one leaves at a time", given: healthy(3, external, deleting(1, model.PhaseDraining), deleting(2, model.PhaseWaitingForPreDrain)), rule: "drain_before_member_removal", blames: "cp-1"},
 		{name: "hooks that were lost are put back", given: healthy(3, external, machine(2, func(m *model.Machine) { m.PreDrainHook = false })), action: model.RestoreHooks{Machine: "cp-2"}},
-		{name: "deleted as a whole", given: healthy(3, external, func(s *model.Observation) { s.ControlPlane.Deleting = true }), action: model.DropHooks{Machine: "cp-1"}},
+		{name: "deleted as a whole", given: healthy(3, external, func(s *model.Observation) { s.ControlPlane.Deleting = true }), action: deleteAll},
 	})
 }
 
@@ -128,8 +128,8 @@ func TestDeletionFromOddStates(t *testing.T) {
 	bare := func(i int) change {
 		return machine(i, func(m *model.Machine) { m.PreDrainHook, m.PreTerminateHook = false, false })
 	}
-	drop := model.DropHooks{Machine: "cp-1"}
-	last := model.DeleteMachine{Machine: "cp-2", Why: "the control plane is being deleted"}
+	drop := deleteAll
+	last := model.DeleteMachine{Machine: "cp-2", All: true, Why: "the control plane is being deleted"}
 	run(t, []tcase{
 		{name: "hosts are gone", given: healthy(3, whole, hostsGone, noNodes, membersUnknown), action: drop},
 		{name: "hosts are gone, by the Cluster", given: healthy(3, cluster, hostsGone, noNodes, membersUnknown), action: drop},
@@ -138,10 +138,11 @@ func TestDeletionFromOddStates(t *testing.T) {
 		{name: "the first server never came up", given: healthy(0, whole, fresh, replicas(3), joining(1)), action: drop},
 		{name: "no server was ever made", given: healthy(0, whole, fresh, replicas(3), prerequisites), action: model.FinishDeletion{}},
 		{name: "no server is left", given: healthy(0, whole, membersUnknown, replicas(3)), action: model.FinishDeletion{}},
-		{name: "a server leaves, and waits for a replacement", given: healthy(3, whole, deleting(1, model.PhaseWaitingForPreDrain), prerequisites), action: drop},
+		{name: "a server leaves, and waits for a replacement", given: healthy(3, whole, deleting(1, model.PhaseWaitingForPreDrain), prerequisites), action: last},
 		{name: "a server leaves, and RKE2 was asked for its member", given: healthy(3, whole, deleting(1, model.PhaseWaitingForPreTerm), machine(1, func(m *model.Machine) {
 			m.Node.Value.RemovalRequested = true
-		})), action: drop},
+		})), action: last},
+		{name: "all were deleted before", given: healthy(1, whole, deleting(1, model.PhaseWaitingForPreDrain)), action: model.DropHooks{Machine: "cp-1"}},
 		{name: "somebody took our hooks off", given: healthy(2, whole, bare(1), bare(2), deleting(1, model.PhaseDeletingInfra)), action: last},
 		{name: "a health check wants one replaced", given: healthy(2, whole, bare(1), bare(2), dead(1), marked(1), deleting(1, model.PhaseDeletingInfra)), action: last},
 		{name: "a foreign hook holds the last", given: healthy(1, whole, bare(1), deleting(1, model.PhaseWaitingForPreTerm), bare(1), machine(1, func(m *model.Machine) {

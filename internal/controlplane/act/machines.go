@@ -19,6 +19,9 @@ import (
 
 // deleteMachine asks Cluster API to delete a Machine.
 func (a *Actor) deleteMachine(ctx context.Context, s *scope.Scope, act model.DeleteMachine) error {
+	if act.All {
+		return a.deleteAllMachines(ctx, s)
+	}
 	if act.Remediate {
 		if err := a.recordRemediation(ctx, s, act.Machine, act.Retry); err != nil {
 			return err
@@ -32,6 +35,26 @@ func (a *Actor) deleteMachine(ctx context.Context, s *scope.Scope, act model.Del
 		s.Newer = append(s.Newer, deleted)
 	}
 	return refuseIfChanged(err, "Machine "+m.Name, "delete")
+}
+
+// deleteAllMachines is one action, because the facts are the same for all Machines. Each write still fails if its
+// Machine has changed.
+func (a *Actor) deleteAllMachines(ctx context.Context, s *scope.Scope) error {
+	names := slices.DeleteFunc(s.Names(), func(name string) bool { return metav1.HasAnnotation(s.Machines[name].ObjectMeta, clusterv1.PausedAnnotation) })
+	for _, name := range names {
+		if err := a.dropHooks(ctx, s, model.DropHooks{Machine: name}); err != nil {
+			return err
+		}
+	}
+	for _, name := range names {
+		if !s.Machines[name].DeletionTimestamp.IsZero() {
+			continue
+		}
+		if err := a.deleteMachine(ctx, s, model.DeleteMachine{Machine: name}); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // restoreHooks adds the missing deletion hooks to a Machine.
@@ -117,7 +140,11 @@ func (a *Actor) annotateMachine(ctx context.Context, s *scope.Scope, name string
 	}
 	desired.RecordDeletion(updated)
 	s.Newer = append(s.Newer, updated)
-	return refuseIfChanged(a.Client.Patch(ctx, updated, optimistic.From(m)), "Machine "+name, "patch")
+	if err := a.Client.Patch(ctx, updated, optimistic.From(m)); err != nil {
+		return refuseIfChanged(err, "Machine "+name, "patch")
+	}
+	s.Machines[name] = updated
+	return nil
 }
 
 // annotateControlPlane sets an annotation of the control plane in one request.

@@ -142,6 +142,10 @@ var turns = map[environment.Kind]string{environment.WindowOpens: plan.WaitForMai
 // drover carries out the action of a decision. The result is false when there
 // is no action, or when the action changes nothing.
 func (f *forecaster) drover(d model.Decision) bool {
+	if deletion, ok := d.Action.(model.DeleteMachine); ok && deletion.All {
+		deletion.All = false // the forecast lists each server
+		d.Action = deletion
+	}
 	order := environment.InstructionOf(d.Action)
 	if order.Verb == environment.Nothing {
 		return false

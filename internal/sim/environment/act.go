@@ -66,6 +66,9 @@ func (w *World) carryOut(c Choice, on, to int) outcome {
 		}
 		return w.create(c.Previous)
 	case Delete:
+		if c.All {
+			return w.deleteAll()
+		}
 		return w.deleteMachine(on)
 	case RestoreHooks:
 		return w.restoreHooks(c, on)
@@ -165,6 +168,21 @@ func (w *World) deleteMachine(on int) outcome {
 	}
 	s.Machine = Deleting
 	return out
+}
+
+// deleteAll is not interrupted. Lost hooks and deletions by users lead to the states after an interruption.
+func (w *World) deleteAll() outcome {
+	if !w.WholeDeleted {
+		return outcome{done: true, breach: "I17: all servers are deleted without a request"}
+	}
+	before := w.Servers
+	for i := range w.Servers {
+		if s := &w.Servers[i]; s.Machine != NoMachine && !s.Paused {
+			w.dropHooks(i)
+			s.Machine = Deleting
+		}
+	}
+	return outcome{done: w.Servers != before}
 }
 
 func (w *World) restoreHooks(c Choice, on int) outcome {

@@ -65,6 +65,8 @@ type Choice struct {
 	PreTerminateOnly bool
 	// Remediate is for Delete: a MachineHealthCheck requests the replacement.
 	Remediate bool
+	// All is for Delete: the whole control plane is deleted.
+	All bool
 	// Precondition is for RemoveMember.
 	Precondition model.Precondition
 	// Outcome is for EndChange.
@@ -89,7 +91,7 @@ func InstructionOf(a model.Action) Instruction {
 	case model.CreateMachine:
 		return Instruction{Choice: Choice{Verb: Create, First: a.Purpose == model.First, Restored: a.Purpose == model.Restored, Previous: a.Like != ""}}
 	case model.DeleteMachine:
-		return Instruction{Choice: Choice{Verb: Delete, Remediate: a.Remediate}, machine: a.Machine}
+		return Instruction{Choice: Choice{Verb: Delete, Remediate: a.Remediate, All: a.All}, machine: a.Machine}
 	case model.RestoreHooks:
 		return Instruction{Choice: Choice{Verb: RestoreHooks, PreTerminateOnly: a.PreTerminateOnly}, machine: a.Machine}
 	case model.ExcludeFromLoadBalancers:
