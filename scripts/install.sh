@@ -58,6 +58,9 @@ flags=$(kube get deployments --all-namespaces -l "$providers" -o 'jsonpath={rang
 limit=$(sed -n 's/^--max-concurrent-rollouts=//p' <<<"$flags" | tail -n 1)
 [[ ${limit:-0} == 0 || -n ${DROVER_MAX_CONCURRENT_ROLLOUTS-} ]] ||
 	refuse "Drover runs with --max-concurrent-rollouts=$limit. Set DROVER_MAX_CONCURRENT_ROLLOUTS=$limit to keep the limit, or 0 to remove the limit."
+soak=$(sed -n 's/^--wave-soak-time=//p' <<<"$flags" | tail -n 1)
+[[ ${soak:-0} == 0 || -n ${DROVER_WAVE_SOAK_TIME-} ]] ||
+	refuse "Drover runs with --wave-soak-time=$soak. Set DROVER_WAVE_SOAK_TIME=$soak to keep the waves, or 0 to remove the waves."
 
 # The apply below would remove a flag that you have added, such as --watch-filter. Other errors show in that apply.
 if [[ -n $managers && ${OVERWRITE-} != true ]]; then
@@ -65,7 +68,7 @@ if [[ -n $managers && ${OVERWRITE-} != true ]]; then
 	[[ $trial != *"Please review"* ]] || refuse "${trial%%Please review*}" \
 		"These fields were set by hand or by another tool. To replace the fields, run the command again with OVERWRITE=true."
 	# Flags from another `kubectl apply --server-side`, such as --namespace, cause no conflict.
-	lost=$(grep -vxFf <(sed -n 's/^ *- --/--/p' "$manifest") <<<"$flags" | grep -ve '^--max-concurrent-rollouts=' || true)
+	lost=$(grep -vxFf <(sed -n 's/^ *- --/--/p' "$manifest") <<<"$flags" | grep -v -e '^--max-concurrent-rollouts=' -e '^--wave-soak-time=' || true)
 	[[ -z $lost ]] || refuse "The managers have flags that this installation would remove:" "$lost" \
 		"Upgrade in the way that you have installed. To remove the flags, run the command again with OVERWRITE=true."
 fi

@@ -22,6 +22,8 @@ check_settings() {
 	[[ ${PULL_SECRET-} =~ ^([a-z0-9]([a-z0-9.-]*[a-z0-9])?)?$ ]] || fail "PULL_SECRET is not the name of a Secret."
 	[[ ${DROVER_MAX_CONCURRENT_ROLLOUTS-} =~ ^(0|[1-9][0-9]{0,8}|)$ ]] ||
 		fail "DROVER_MAX_CONCURRENT_ROLLOUTS is not a number of control planes. 0 means no limit."
+	[[ ${DROVER_WAVE_SOAK_TIME-} =~ ^(0|([0-9]{1,5}[hms]){1,3}|)$ ]] ||
+		fail "DROVER_WAVE_SOAK_TIME is not a duration such as 1h or 30m. 0 means no waves."
 	local switch
 	for switch in INSECURE_REGISTRY OVERWRITE; do
 		[[ ${!switch-} =~ ^(true|false|)$ ]] || fail "$switch must be true or false."
@@ -51,10 +53,10 @@ check_build_settings() {
 	[[ $epoch =~ ^[0-9]+$ ]] || fail "SOURCE_DATE_EPOCH is not a number of seconds."
 }
 
-# with_limit copies standard input, and makes the limit of rollouts the default of its variable.
+# with_limit copies standard input, and makes the limit of rollouts and the soak time the defaults of their variables.
 with_limit() {
-	local limit=${DROVER_MAX_CONCURRENT_ROLLOUTS-}
-	sed "${limit:+s/\(DROVER_MAX_CONCURRENT_ROLLOUTS:=\)[0-9]*/\1$limit/}"
+	local limit=${DROVER_MAX_CONCURRENT_ROLLOUTS-} soak=${DROVER_WAVE_SOAK_TIME-}
+	sed -e "${limit:+s/\(DROVER_MAX_CONCURRENT_ROLLOUTS:=\)[0-9]*/\1$limit/}" -e "${soak:+s/\(DROVER_WAVE_SOAK_TIME:=\)[0-9]*/\1$soak/}"
 }
 
 # components FOLDER writes the components of both providers, and drover.yaml.

@@ -30,6 +30,7 @@ type settings struct {
 	watchFilter   string
 	concurrency   int
 	rollouts      int
+	soak          time.Duration
 	syncPeriod    time.Duration
 	healthAddress string
 	profiler      string
@@ -80,6 +81,7 @@ func (s *settings) addTo(f *pflag.FlagSet) {
 		fmt.Sprintf("Value of the label %s that the controllers watch. If empty, all objects are watched.", clusterv1.WatchLabel))
 	f.IntVar(&s.concurrency, "concurrency", 10, "Number of objects that each controller reconciles simultaneously.")
 	f.IntVar(&s.rollouts, "max-concurrent-rollouts", 0, "Maximum number of control planes that roll out a change at the same time. A stuck rollout keeps its place. 0 means no limit.")
+	f.DurationVar(&s.soak, "wave-soak-time", 0, "Time for which all control planes with a lower rollout-order must have been healthy before a control plane begins a change (e.g. 1h). 0 disables waves.")
 	f.DurationVar(&s.syncPeriod, "sync-period", 10*time.Minute, "Minimum interval at which watched objects are reconciled (e.g. 15m). Without this flag, a healthy control plane gets a short check at the default interval, and is observed completely every 2 hours.")
 	f.StringVar(&s.healthAddress, "health-addr", ":9440", "Address of the health endpoints /healthz and /readyz.")
 	f.StringVar(&s.profiler, "profiler-address", "", "Address of the pprof profiler, without authentication (e.g. localhost:6060). If empty, only the diagnostics endpoint serves profiles.")
@@ -216,7 +218,13 @@ func (s *settings) setRollouts(o *manager.Options) error {
 	if s.rollouts > 0 && !o.ControlPlane {
 		return fmt.Errorf("--max-concurrent-rollouts requires --provider %s or %s", controlPlaneProvider, bothProviders)
 	}
-	o.MaxConcurrentRollouts = s.rollouts
+	if s.soak < 0 {
+		return fmt.Errorf("--wave-soak-time %s is invalid: use a duration such as 1h, or 0 for no waves", s.soak)
+	}
+	if s.soak > 0 && !o.ControlPlane {
+		return fmt.Errorf("--wave-soak-time requires --provider %s or %s", controlPlaneProvider, bothProviders)
+	}
+	o.MaxConcurrentRollouts, o.WaveSoakTime = s.rollouts, s.soak
 	return nil
 }
 

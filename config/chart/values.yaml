@@ -14,6 +14,9 @@ imagePullSecrets: []
 # Maximum number of control planes that roll out at the same time. 0 means no limit.
 # If the installed manager has a limit, Helm refuses to continue without this value.
 maxConcurrentRollouts: null
+# How long all earlier waves must have been healthy before a wave begins, such as 1h. 0 means no waves.
+# If the installed manager has waves, Helm refuses to continue without this value.
+waveSoakTime: null
 
 # More flags for both managers, such as [--v=2]. They take precedence over the flags of the manifests.
 flags: []

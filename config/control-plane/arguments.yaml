@@ -17,3 +17,6 @@
 - op: add
   path: /spec/template/spec/containers/0/args/-
   value: --max-concurrent-rollouts=${DROVER_MAX_CONCURRENT_ROLLOUTS:=0}
+- op: add
+  path: /spec/template/spec/containers/0/args/-
+  value: --wave-soak-time=${DROVER_WAVE_SOAK_TIME:=0}

@@ -157,7 +157,7 @@ func atRest(run run, conditions []metav1.Condition) bool {
 // clusters may wait for days. The wait has the time of the opening, and the queue reports an offer.
 func isIdle(d model.Decision) bool {
 	return d.Action == nil && !slices.ContainsFunc(d.Waits, func(w model.Wait) bool {
-		return w.Rule != plan.WaitForMaintenanceWindow && w.Rule != plan.WaitForRolloutPlace
+		return w.Rule != plan.WaitForMaintenanceWindow && w.Rule != plan.WaitForRolloutPlace && w.Rule != plan.StopLaterWaves
 	})
 }
 

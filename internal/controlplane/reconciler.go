@@ -37,6 +37,7 @@ import (
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
+	"github.com/drover-project/drover/internal/verdict"
 	"github.com/drover-project/drover/internal/workload"
 )
 
@@ -77,7 +78,7 @@ type Reconciler struct {
 	Actor    Actor
 	Keeper   Keeper
 	Clusters Clusters
-	// Places is the queue of rollouts. Nil means that there is no limit.
+	// Places is the queue of rollouts. Nil means that there is no limit, and that there are no waves.
 	Places *rolloutlimit.Queue
 	// Rest closes the connections to the etcd members of a control plane that needs no
 	// action. Nil keeps the connections until their idle time has passed.
@@ -135,7 +136,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	isPaused, _, err := paused.EnsurePausedCondition(ctx, r.Client, s.Cluster, cp)
 	measured.showObjects(s, isPaused)
 	if isPaused {
-		r.Places.Note(cp, rolloutlimit.Idle)
+		r.Places.Pause(s)
 	}
 	if err != nil || isPaused {
 		return ctrl.Result{}, ignoreNotFound(err)
@@ -182,11 +183,12 @@ func (r *Reconciler) reconcile(ctx context.Context, s *scope.Scope) (ctrl.Result
 		r.Rest(run.scope)
 	}
 	rep := report.Make(r.input(ctx, run))
+	waveErr := r.recordWave(ctx, run, &rep)
 	if r.SetAtRest != nil {
 		r.SetAtRest(s.ClusterKey(), atRest(run, rep.Status.Conditions))
 	}
 	later, err := r.publish(ctx, run.scope, rep)
-	err = kerrors.NewAggregate([]error{run.err, err})
+	err = kerrors.NewAggregate([]error{run.err, waveErr, err})
 	r.reportWaits(ctx, run, rep.Verdict)
 	if err != nil {
 		return ctrl.Result{}, err
@@ -200,6 +202,17 @@ func (r *Reconciler) reconcile(ctx context.Context, s *scope.Scope) (ctrl.Result
 	return next(situation{
 		run: &run, conditions: rep.Status.Conditions, unpublished: later, verdictDue: rep.Verdict.Recheck, syncPeriod: r.SyncPeriod, random: rand.Float64(),
 	}).result(), nil
+}
+
+// recordWave passes the result of a run to later waves, and completes the report.
+func (r *Reconciler) recordWave(ctx context.Context, run run, rep *report.Report) error {
+	outcome := rolloutlimit.Outcome{Observation: run.snapshot, Decision: run.decision}
+	if v := rep.Verdict; v.State == verdict.NeedsOperator && v.Cause != model.CauseWave {
+		outcome.Problem = model.Stable(v.Message)
+	}
+	var err error
+	rep.Status.Wave, err = r.Places.Record(ctx, r.Client, run.scope, outcome)
+	return ignoreNotFound(err)
 }
 
 // withoutCluster removes the finalizer of a control plane that is being deleted

@@ -72,11 +72,7 @@ func addControlPlane(ctx context.Context, mgr ctrl.Manager, o Options) error {
 	if err != nil {
 		return err
 	}
-	var queue *rolloutlimit.Queue
-	if o.MaxConcurrentRollouts > 0 {
-		queue = &rolloutlimit.Queue{Limit: o.MaxConcurrentRollouts, Cache: mgr.GetCache(), WatchFilter: o.WatchFilter, Now: time.Now}
-		observing.Standing = queue.Standing
-	}
+	queue := o.queue(mgr.GetCache(), &observing)
 	keeper := &upkeep.Upkeep{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Nodes: clusters, Servers: connector, Authorities: connector, Now: time.Now, CrossNamespaceReferences: o.Webhooks.CrossNamespaceReferences}
 	changer := &restart.Changer{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Clusters: connector.Clusters, Settings: o.bootstrapData()}
 	observing.Workers = &rotation.Workers{Changer: changer, Connector: connector, Recorder: recorder}
@@ -110,6 +106,19 @@ func addPreflight(mgr ctrl.Manager, o Options, recorder events.EventRecorder) er
 		Namespace: o.Namespace, WatchFilter: o.WatchFilter, Delay: preflight.DefaultDelay, Now: time.Now,
 	}
 	return r.SetupWithManager(mgr, controller.Options{MaxConcurrentReconciles: o.Concurrency})
+}
+
+// queue returns the queue of rollouts, nil without a limit and without waves. The observer gets its view of the queue.
+func (o Options) queue(cache client.Reader, observing *observe.Options) *rolloutlimit.Queue {
+	if o.MaxConcurrentRollouts == 0 && o.WaveSoakTime == 0 {
+		return nil
+	}
+	q := &rolloutlimit.Queue{Limit: o.MaxConcurrentRollouts, Soak: o.WaveSoakTime, Cache: cache, WatchFilter: o.WatchFilter, Now: time.Now}
+	observing.Standing = q.Standing
+	if q.Soak > 0 {
+		observing.Waves, observing.Watched = q.Waves, q.Watched
+	}
+	return q
 }
 
 // authorities returns the certificate authorities of an API server in PEM format.

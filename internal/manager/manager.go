@@ -49,6 +49,8 @@ type Options struct {
 	Concurrency int
 	// MaxConcurrentRollouts is the number of control planes that may roll out at the same time. Zero means no limit.
 	MaxConcurrentRollouts int
+	// WaveSoakTime is how long all earlier waves must have been healthy before a wave begins. Zero means no waves.
+	WaveSoakTime time.Duration
 	// SyncPeriod is the minimum interval at which all watched objects are
 	// reconciled.
 	SyncPeriod time.Duration

@@ -17,13 +17,38 @@ type Place string
 const (
 	// PlaceNotNeeded means that there is no limit, or that the limit does not apply to the pending change.
 	PlaceNotNeeded Place = ""
-	// PlaceQueued means that the rollout needs a place, and that no place is free for this control plane.
+	// PlaceQueued means that the rollout needs a place, and that no place is free for this control plane, or that
+	// the rollout waits for an earlier wave.
 	PlaceQueued Place = "queued"
 	// PlaceOffered means that the rollout needs a place, and that the control plane may take one.
 	PlaceOffered Place = "offered"
 	// PlaceTaken means that the control plane has a place.
 	PlaceTaken Place = "taken"
 )
+
+// Waves is the state of a control plane under a manager that rolls out in waves. Waves only explains: a closed barrier
+// is PlaceQueued.
+type Waves struct {
+	// WaitsFor is the control plane of an earlier wave that the rollout waits for.
+	WaitsFor WaveHold `json:"waitsFor,omitzero"`
+	// Stops is why this control plane stops later waves until an operator acts.
+	Stops WaveHold `json:"stops,omitzero"`
+}
+
+// WaveHold describes a control plane that later waves wait for. The zero value means none.
+type WaveHold struct {
+	// ControlPlane is the namespace and the name.
+	ControlPlane string `json:"controlPlane"`
+	// Message and Unblock are the texts of the wait.
+	Message string `json:"message"`
+	Unblock string `json:"unblock"`
+}
+
+// CauseWave is a control plane that stops later waves.
+const CauseWave WaitCause = "Wave"
+
+// BlockerEarlierWave is the kind of the blocker in WaitsFor.
+const BlockerEarlierWave = "control plane of an earlier wave"
 
 // TakePlace records on the control plane that its rollout has a place. The action is refused if the place is no
 // longer free.

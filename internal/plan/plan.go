@@ -109,6 +109,7 @@ func rules() []Rule { //nolint:funlen // a table
 		restartAllServersForRotation,
 		restartWorkersOneAtATime,
 		replaceOutdatedServer,
+		stopLaterWaves,
 	}
 }
 

@@ -11,7 +11,7 @@ const WaitForRolloutPlace = "wait_for_rollout_place"
 var waitForRolloutPlace = Rule{
 	Name:     WaitForRolloutPlace,
 	Activity: RollingOut,
-	Why:      "One commit can change all clusters at once. With a limit of concurrent rollouts, a bad change reaches only that many clusters.",
+	Why:      "One commit can change all clusters at once. With a limit of concurrent rollouts, a bad change reaches only that many clusters. With waves, it reaches only the first wave.",
 	Next:     "the control plane takes a place, and outdated servers are replaced or changed in place",
 	Options: []string{
 		"kubectl drover status -A shows the rollouts that have a place; a rollout that is stuck keeps its place until you repair or revert the rollout",
@@ -23,6 +23,12 @@ var waitForRolloutPlace = Rule{
 		}
 		if v.ControlPlane.Place == model.PlaceOffered {
 			return do(model.TakePlace{})
+		}
+		if earlier := v.ControlPlane.Waves.WaitsFor; earlier.ControlPlane != "" {
+			return wait(model.Wait{
+				Cause: model.CauseQueue, Message: earlier.Message,
+				Blockers: []model.Blocker{{Kind: model.BlockerEarlierWave, Name: earlier.ControlPlane, Unblock: earlier.Unblock}},
+			})
 		}
 		return wait(model.Wait{
 			Cause:   model.CauseQueue,

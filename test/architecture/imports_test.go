@@ -24,7 +24,7 @@ const module = "github.com/drover-project/drover/"
 var pure = []string{
 	"internal/model", "internal/quorum", "internal/plan", "internal/trace", "internal/verdict", "internal/version",
 	"internal/sim/environment", "internal/sim/explorer", "internal/sim/storytest",
-	"internal/plan/worker", "internal/sim/workers",
+	"internal/plan/worker", "internal/sim/workers", "internal/wave", "internal/sim/waves",
 	"internal/plugin/check", "internal/plugin/explain", "internal/plugin/forecast", "internal/plugin/replay",
 }
 
@@ -52,7 +52,7 @@ var mayImport = map[string]string{
 	"act":          "rolloutlimit restore rotation restart bootstrap operation workload management quorum model api",
 	"upkeep":       "snapshot workload management input version api",
 	"report":       "management input verdict plan quorum version model api",
-	"rolloutlimit": "management plan model api",
+	"rolloutlimit": "management plan wave model api",
 	"restore":      "snapshot operation workload management input plan version model api",
 	"rotation":     "restart operation workload management render plan version model api",
 	"preflight":    "restart management version model api",
@@ -66,10 +66,11 @@ var mayImport = map[string]string{
 	"management":   "render input version model api",
 	"render":       "input version api",
 	"input":        "api",
-	"sim":          "plan model",
+	"sim":          "plan wave model",
 	"verdict":      "plan quorum model",
 	"plan":         "quorum version model",
 	"trace":        "model",
+	"wave":         "version model",
 	"quorum":       "model",
 }
 

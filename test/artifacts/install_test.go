@@ -97,6 +97,11 @@ func TestMakeInstall(t *testing.T) {
 		}
 	}
 
+	r.make(t, "install", "DROVER_WAVE_SOAK_TIME=1h30m")
+	g.Expect(kubectl(deployments + "..args}")).To(ContainSubstring(`"--wave-soak-time=1h30m"`))
+	r.refuses(t, "Set DROVER_WAVE_SOAK_TIME=1h30m", "install", "OVERWRITE=true")
+	r.make(t, "install", "DROVER_WAVE_SOAK_TIME=0")
+
 	kubectl(`-n rke2-bootstrap-system patch deployment rke2-bootstrap-controller-manager --type=json ` +
 		`-p [{"op":"add","path":"/spec/template/spec/containers/0/args/-","value":"--watch-filter=mine"}]`)
 	r.refuses(t, "OVERWRITE=true", "install")

@@ -125,7 +125,9 @@ func (u helmUser) upgrades(t *testing.T) {
 	u.run(t, typed("kubectl wait crd/{podmonitors,prometheusrules}.monitoring.coreos.com --for=condition=Established --timeout=3m"))
 	const monitored = "helm upgrade drover dist/release/drover-1.0.1.tgz --set monitoring.enabled=true" + helmTarget
 	u.refuses(t, monitored, "Set the value maxConcurrentRollouts to 5")
-	u.run(t, typed(monitored+" --set maxConcurrentRollouts=0 && kubectl -n rke2-control-plane-system get prometheusrule drover"))
+	u.run(t, typed(monitored+" --set maxConcurrentRollouts=0 --set waveSoakTime=1h"))
+	u.refuses(t, monitored, "Set the value waveSoakTime to 1h")
+	u.run(t, typed(monitored+" --set maxConcurrentRollouts=0 --set waveSoakTime=0 && kubectl -n rke2-control-plane-system get prometheusrule drover"))
 	manager := u.deployment(t, components[1]).Spec.Template.Spec.Containers[0]
 	g.Expect(manager.Args).To(ContainElement("--max-concurrent-rollouts=0"))
 	g.Expect(manager.Resources.Limits).To(BeEmpty())

@@ -87,6 +87,7 @@ func TestChartValues(t *testing.T) {
 image: {pullPolicy: Always}
 imagePullSecrets: [{name: "123"}]
 maxConcurrentRollouts: 1000000
+waveSoakTime: 1h30m
 flags: ["--watch-filter=a: b # {{ .Release.Name }}"]
 env: [{name: NO_PROXY, value: "*"}, {name: GOMEMLIMIT, value: 1GiB}]
 tolerations: [{key: "no", value: "1e3"}]
@@ -102,7 +103,7 @@ monitoring: {enabled: true, labels: {release: "2024-01-01"}}`)
 	deployments := all[appsv1.Deployment](t, objects, "Deployment")
 	g.Expect(deployments).To(HaveLen(2))
 	for i, d := range deployments {
-		want := one[appsv1.Deployment](t, released(t, components[i].file, map[string]string{"DROVER_MAX_CONCURRENT_ROLLOUTS": "1000000"}), "Deployment")
+		want := one[appsv1.Deployment](t, released(t, components[i].file, map[string]string{"DROVER_MAX_CONCURRENT_ROLLOUTS": "1000000", "DROVER_WAVE_SOAK_TIME": "1h30m"}), "Deployment")
 		pod := &want.Spec.Template
 		pod.Labels["empty"], pod.Labels["team"], pod.Annotations["note"] = "", "true", "a\n---\nkind: Secret\n"
 		pod.Spec.ImagePullSecrets = []corev1.LocalObjectReference{{Name: "123"}}
@@ -154,6 +155,9 @@ func TestChartRefusesBadValues(t *testing.T) {
 		"maxConcurentRollouts: 5":                            "maxConcurentRollouts",
 		"maxConcurrentRollouts: -1":                          "maxConcurrentRollouts",
 		"maxConcurrentRollouts: five":                        "maxConcurrentRollouts",
+		"waveSoakTime: 60":                                   "waveSoakTime",
+		"waveSoakTime: 1d":                                   "waveSoakTime",
+		"flags: [--wave-soak-time=1h]":                       "Set the value waveSoakTime",
 		"image: {tag: 1.10}":                                 "tag",
 		"image: {repository: localhost/drover:v1}":           "repository",
 		"flags: [v=2]":                                       "flags",

@@ -74,6 +74,10 @@ type RKE2ControlPlaneStatus struct {
 	// +optional
 	Rollout *controlplanev1.RolloutStatus `json:"rollout,omitempty"`
 
+	// wave is set while the manager rolls out in waves.
+	// +optional
+	Wave *controlplanev1.WaveStatus `json:"wave,omitempty"`
+
 	// verdict reports whether the control plane is settled, progresses, waits as planned or needs an operator. The verdict
 	// is about the spec of observedGeneration, and is not updated during a pause.
 	// +optional

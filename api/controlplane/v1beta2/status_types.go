@@ -62,6 +62,10 @@ type RKE2ControlPlaneStatus struct {
 	// +optional
 	Rollout *RolloutStatus `json:"rollout,omitempty"`
 
+	// wave is set while the manager rolls out in waves.
+	// +optional
+	Wave *WaveStatus `json:"wave,omitempty"`
+
 	// verdict reports whether the control plane is settled, progresses, waits as planned or needs an operator. The verdict
 	// is about the spec of observedGeneration, and is not updated during a pause.
 	// +optional

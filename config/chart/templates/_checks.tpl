@@ -39,6 +39,11 @@
         {{- if and (ne $limit "0") (kindIs "invalid" $root.Values.maxConcurrentRollouts) }}
           {{- fail (printf "Drover runs with %s. Set the value maxConcurrentRollouts to %s to keep the limit, or to 0 to remove the limit." $flag $limit) }}
         {{- end }}
+      {{- else if hasPrefix "--wave-soak-time=" $flag }}
+        {{- $soak := trimPrefix "--wave-soak-time=" $flag }}
+        {{- if and (ne $soak "0") (kindIs "invalid" $root.Values.waveSoakTime) }}
+          {{- fail (printf "Drover runs with %s. Set the value waveSoakTime to %s to keep the waves, or to 0 to remove the waves." $flag $soak) }}
+        {{- end }}
       {{- else if not (include "drover.owns" (list $root $current)) }}
         {{- fail (printf "Deployment %s has the flag %s, which the chart would remove. Add the flag to the values, or remove that installation first: see docs/install.md." $desired.metadata.name $flag) }}
       {{- end }}

@@ -85,12 +85,16 @@
   {{- range $flags }}
     {{- if hasPrefix "--max-concurrent-rollouts" . }}
       {{- fail (printf "flags has %s. Set the value maxConcurrentRollouts instead." .) }}
+    {{- else if hasPrefix "--wave-soak-time" . }}
+      {{- fail (printf "flags has %s. Set the value waveSoakTime instead." .) }}
     {{- end }}
   {{- end }}
   {{- $args := list }}
   {{- range $arg := $container.args }}
     {{- if and (hasPrefix "--max-concurrent-rollouts=" $arg) (not (kindIs "invalid" $values.maxConcurrentRollouts)) }}
       {{- $arg = printf "--max-concurrent-rollouts=%d" (int64 $values.maxConcurrentRollouts) }}
+    {{- else if and (hasPrefix "--wave-soak-time=" $arg) (not (kindIs "invalid" $values.waveSoakTime)) }}
+      {{- $arg = printf "--wave-soak-time=%v" $values.waveSoakTime }}
     {{- end }}
     {{- $args = append $args $arg }}
   {{- end }}

@@ -2487,6 +2487,25 @@ spec:
                 maxItems: 32
                 type: array
                 x-kubernetes-list-type: atomic
+              wave:
+                description: wave is set while the manager rolls out in waves.
+                properties:
+                  record:
+                    description: record contains digests of the current and of the
+                      rolled back settings. Only Drover should read the record.
+                    maxLength: 65536
+                    minLength: 1
+                    type: string
+                  revision:
+                    description: revision counts the changes of the settings that
+                      need a rollout.
+                    format: int64
+                    minimum: 1
+                    type: integer
+                required:
+                - record
+                - revision
+                type: object
             type: object
         type: object
     served: true
@@ -4947,6 +4966,25 @@ spec:
                 maxItems: 32
                 type: array
                 x-kubernetes-list-type: atomic
+              wave:
+                description: wave is set while the manager rolls out in waves.
+                properties:
+                  record:
+                    description: record contains digests of the current and of the
+                      rolled back settings. Only Drover should read the record.
+                    maxLength: 65536
+                    minLength: 1
+                    type: string
+                  revision:
+                    description: revision counts the changes of the settings that
+                      need a rollout.
+                    format: int64
+                    minimum: 1
+                    type: integer
+                required:
+                - record
+                - revision
+                type: object
             type: object
         type: object
     served: true

@@ -18,7 +18,7 @@ func (a *Actor) takePlace(ctx context.Context, s *scope.Scope, snap model.Observ
 		return refuse("the place is no longer offered")
 	}
 	cp := s.ControlPlane.DeepCopy()
-	metav1.SetMetaDataAnnotation(&cp.ObjectMeta, controlplanev1.RolloutPlaceAnnotation, "true")
+	metav1.SetMetaDataAnnotation(&cp.ObjectMeta, controlplanev1.RolloutPlaceAnnotation, rolloutlimit.ChangeOf(cp))
 	if from := rolloutlimit.From(s, snap.Machines); from != "" {
 		cp.Annotations[controlplanev1.RolloutFromAnnotation] = from
 	}

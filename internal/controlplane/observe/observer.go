@@ -48,11 +48,13 @@ type Options struct {
 	DryRunRestore func(context.Context, *scope.Scope) error
 	// AskSurvivors permits direct connections to etcd members to detect a lost quorum.
 	AskSurvivors bool
-	// Standing returns the standing of a control plane whose rollout needs a place and has none. Nil means that
+	// Standing returns the standing of a control plane whose rollout needs a place. Nil means that
 	// there is no limit.
 	Standing func(*controlplanev1.RKE2ControlPlane) model.Place
 	// Watched reports whether the health of a control plane is observed at rest, too. Nil means never.
 	Watched func(*controlplanev1.RKE2ControlPlane) bool
+	// Waves returns the state of a control plane between the waves. Nil means that there are no waves.
+	Waves func(*controlplanev1.RKE2ControlPlane) model.Waves
 	// Now is the clock. Nil means the wall clock.
 	Now func() time.Time
 	// Dial opens TCP connections to the registration address and to joining

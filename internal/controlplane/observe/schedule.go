@@ -18,9 +18,12 @@ func (o *Observer) schedule(s *scope.Scope, snap *model.Observation) {
 	} else if next := calendar.NextOpening(snap.Now); !next.IsZero() {
 		out.ClosedWindow = &model.ClosedWindow{OpensAt: next.UTC(), Opening: window.Describe(next)}
 	}
-	if rolloutlimit.IsTaken(cp) {
-		out.Place = model.PlaceTaken
-	} else if o.Standing != nil && rolloutlimit.IsNeeded(s, snap.Machines, snap.Now) {
+	if o.Standing != nil && rolloutlimit.IsNeeded(s, snap.Machines, snap.Now) {
 		out.Place = o.Standing(cp)
+	} else if rolloutlimit.IsTaken(cp) {
+		out.Place = model.PlaceTaken
+	}
+	if o.Waves != nil {
+		out.Waves = o.Waves(cp)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/input/shorten"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/plan"
 	"github.com/drover-project/drover/internal/verdict"
 )
 
@@ -33,7 +34,9 @@ func (r reporter) withVerdict(others []metav1.Condition) []metav1.Condition {
 	const kind = controlplanev1.ReconcilingCondition
 	unhealthy := r.unhealthy(others)
 	stalled := r.stalled()
-	if r.verdict.State == verdict.Settled || (unhealthy == "" && r.onlyRequestWaits()) {
+	// The rollback of a canary must be able to succeed, although the canary then stops later waves.
+	onlyOthersWait := r.Decision.Rule == plan.StopLaterWaves || r.onlyRequestWaits()
+	if r.verdict.State == verdict.Settled || (unhealthy == "" && onlyOthersWait) {
 		return append(others, no(kind, controlplanev1.ReconciledReason, ""), stalled)
 	}
 	if stalled.Status == metav1.ConditionTrue {

@@ -1,4 +1,5 @@
-// Package rolloutlimit limits the number of control planes that roll out at the same time.
+// Package rolloutlimit limits the number of control planes that roll out at the same time, and applies the barrier
+// between waves.
 //
 // A place is an annotation on the control plane, so the places survive a restart. The queue is only in memory, and
 // each reconcile renews its entry. The planner decides when a control plane asks for a place and releases it.
@@ -9,6 +10,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 	"sync"
 	"time"
@@ -32,6 +34,8 @@ const (
 	quiet = 10 * time.Second
 	// patience is the longest time that a control plane waits for others to enter the queue, or to take their offer.
 	patience = 2 * time.Minute
+	// waveInterval is how often the barrier between waves is asked while no control plane is reconciled.
+	waveInterval = 5 * time.Second
 )
 
 // Use is what a control plane without a place does.
@@ -47,15 +51,17 @@ const (
 	Busy
 )
 
-// Queue offers the free places. A Queue is safe for concurrent use. Note and Claim accept a nil Queue.
+// Queue offers the free places. A Queue is safe for concurrent use. Note, Pause, Record and Claim accept a nil Queue.
 type Queue struct {
-	// Limit is the number of places, at least 1.
+	// Limit is the number of places. Zero means no limit.
 	Limit int
+	// Soak is how long all earlier waves must have been healthy before a wave begins. Zero means no waves.
+	Soak time.Duration
 	// Cache lists the control planes.
 	Cache client.Reader
 	// WatchFilter is the required value of the label cluster.x-k8s.io/watch-filter, empty for none.
 	WatchFilter string
-	// Wake triggers a reconcile of a control plane that has an offer.
+	// Wake triggers a reconcile of a control plane that has an offer, or whose state between the waves has changed.
 	Wake func(context.Context, client.ObjectKey)
 	// Now is the clock.
 	Now func() time.Time
@@ -64,6 +70,9 @@ type Queue struct {
 	entries map[types.UID]*entry
 	// arrived is when a control plane last entered the queue.
 	arrived time.Time
+	// judged is when the barrier was last asked, and changed is true if a control plane was reconciled since.
+	judged  time.Time
+	changed bool
 }
 
 type entry struct {
@@ -74,11 +83,18 @@ type entry struct {
 	since, offered time.Time
 	// claim is the resource version on which a place is being written, empty for none.
 	claim string
+	member
 }
 
 // hasOffer reports whether a control plane may take a place. A write that has failed may be repeated.
-func (e *entry) hasOffer(cp *controlplanev1.RKE2ControlPlane) bool {
-	return !e.offered.IsZero() || e.claim != "" && e.claim == cp.ResourceVersion
+func (q *Queue) hasOffer(cp *controlplanev1.RKE2ControlPlane) bool {
+	e := q.entry(cp)
+	isOffered := !e.offered.IsZero() || (e.claim != "" && e.claim == cp.ResourceVersion)
+	return isOffered && (q.Soak == 0 || e.admitted == ChangeOf(cp))
+}
+
+func (q *Queue) covers(cp *controlplanev1.RKE2ControlPlane) bool {
+	return q.WatchFilter == "" || cp.Labels[clusterv1.WatchLabel] == q.WatchFilter
 }
 
 // Note records what a control plane does after a reconcile.
@@ -111,10 +127,14 @@ func (q *Queue) entry(cp *controlplanev1.RKE2ControlPlane) *entry {
 func (q *Queue) Standing(cp *controlplanev1.RKE2ControlPlane) model.Place {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if !q.entry(cp).hasOffer(cp) {
+	switch {
+	case !IsTaken(cp) && q.hasOffer(cp):
+		return model.PlaceOffered
+	case IsTaken(cp) && (q.Soak == 0 || q.entry(cp).keepsPlace(cp, ChangeOf(cp))):
+		return model.PlaceTaken
+	default:
 		return model.PlaceQueued
 	}
-	return model.PlaceOffered
 }
 
 // Claim reports whether a control plane may write its place. The write must have the resource version of cp as its
@@ -125,11 +145,10 @@ func (q *Queue) Claim(cp *controlplanev1.RKE2ControlPlane) bool {
 	}
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	e := q.entry(cp)
-	if !e.hasOffer(cp) {
+	if !q.hasOffer(cp) {
 		return false
 	}
-	e.claim = cp.ResourceVersion
+	q.entry(cp).claim = cp.ResourceVersion
 	return true
 }
 
@@ -152,10 +171,12 @@ func (q *Queue) Offer(ctx context.Context) error {
 	return err
 }
 
+// offer returns the control planes to reconcile.
 func (q *Queue) offer(ctx context.Context) ([]client.ObjectKey, error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if !slices.ContainsFunc(slices.Collect(maps.Values(q.entries)), func(e *entry) bool { return e.use == Waiting }) {
+	now := q.Now()
+	if !q.isDue(now) {
 		return nil, nil
 	}
 	list, options := &controlplanev1.RKE2ControlPlaneList{}, []client.ListOption{client.UnsafeDisableDeepCopy}
@@ -165,26 +186,78 @@ func (q *Queue) offer(ctx context.Context) ([]client.ObjectKey, error) {
 	if err := q.Cache.List(ctx, list, options...); err != nil {
 		return nil, fmt.Errorf("failed to list the control planes: %w", err)
 	}
-	now := q.Now()
-	waiting, used, complete := q.count(list.Items, now)
-	slices.SortFunc(waiting, func(a, b *controlplanev1.RKE2ControlPlane) int {
-		return cmp.Or(cmp.Compare(orderOf(a), orderOf(b)), q.entry(a).since.Compare(q.entry(b).since),
-			cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name))
-	})
-	var offers []client.ObjectKey
-	for _, cp := range waiting[:min(len(waiting), max(0, q.Limit-used))] {
-		if e := q.entry(cp); complete && now.Sub(q.arrived) >= quiet || now.Sub(e.since) >= patience {
-			e.offered = now
-			offers = append(offers, client.ObjectKeyFromObject(cp))
+	c := q.count(list.Items, now)
+	var wake []client.ObjectKey
+	if q.Soak > 0 {
+		wake = q.judge(c.all, c.free, now)
+		q.judged, q.changed = now, false
+	}
+	slices.SortFunc(c.waiting, q.compare)
+	for _, cp := range c.waiting {
+		e := q.entry(cp)
+		if c.free(Order(cp)) <= 0 || (q.Soak > 0 && !e.mayBegin(cp)) {
+			continue
+		}
+		c.used++
+		if (c.complete && now.Sub(q.arrived) >= quiet) || now.Sub(e.since) >= patience {
+			e.offered, e.admitted = now, e.change
+			wake = append(wake, client.ObjectKeyFromObject(cp))
 		}
 	}
-	return offers, nil
+	return wake, nil
 }
 
-// count returns the control planes that wait without an offer, the number of places that are not free, and whether
-// the current spec of every control plane has been reconciled. count forgets deleted control planes and expired offers.
-func (q *Queue) count(all []controlplanev1.RKE2ControlPlane, now time.Time) (waiting []*controlplanev1.RKE2ControlPlane, used int, complete bool) {
-	complete = true
+func (q *Queue) isDue(now time.Time) bool {
+	if q.Soak > 0 {
+		return q.changed || now.Sub(q.judged) >= waveInterval
+	}
+	return slices.ContainsFunc(slices.Collect(maps.Values(q.entries)), func(e *entry) bool { return e.use == Waiting })
+}
+
+// compare orders the queue. Within one order, a cluster whose servers differ from each other comes first.
+func (q *Queue) compare(a, b *controlplanev1.RKE2ControlPlane) int {
+	rank := func(cp *controlplanev1.RKE2ControlPlane) int {
+		if isHalfDone(cp) {
+			return 0
+		}
+		return 1
+	}
+	since := func(cp *controlplanev1.RKE2ControlPlane) time.Time {
+		return cmp.Or(pendingSince(cp), q.entry(cp).since)
+	}
+	return cmp.Or(cmp.Compare(Order(a), Order(b)), cmp.Compare(rank(a), rank(b)), since(a).Compare(since(b)),
+		cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name))
+}
+
+// census contains the control planes under the limit.
+type census struct {
+	// waiting are those of all that wait without an offer.
+	all, waiting []*controlplanev1.RKE2ControlPlane
+	// used is the number of places that are not free.
+	limit, used int
+	// behindBarrier are the orders of the control planes that use a place and wait for an earlier wave.
+	behindBarrier []int64
+	// complete is true if the current spec of every control plane has been reconciled.
+	complete bool
+}
+
+// free returns the number of places for an order. A stuck cluster does not keep its own repair from the earlier waves.
+func (c *census) free(order int64) int {
+	if c.limit == 0 {
+		return math.MaxInt
+	}
+	n := c.limit - c.used
+	for _, later := range c.behindBarrier {
+		if later > order {
+			n++
+		}
+	}
+	return n
+}
+
+// count forgets deleted control planes and expired offers.
+func (q *Queue) count(all []controlplanev1.RKE2ControlPlane, now time.Time) *census {
+	c := &census{limit: q.Limit, complete: true}
 	current := make(map[types.UID]*entry, len(all))
 	for i := range all {
 		cp := &all[i]
@@ -193,7 +266,8 @@ func (q *Queue) count(all []controlplanev1.RKE2ControlPlane, now time.Time) (wai
 		}
 		e := q.entry(cp)
 		current[cp.UID] = e
-		complete = complete && e.generation >= cp.Generation
+		c.all = append(c.all, cp)
+		c.complete = c.complete && e.generation >= cp.Generation
 		if order, err := resourceversion.CompareResourceVersion(cp.ResourceVersion, e.claim); err == nil && order > 0 {
 			e.claim = ""
 		}
@@ -202,11 +276,14 @@ func (q *Queue) count(all []controlplanev1.RKE2ControlPlane, now time.Time) (wai
 		}
 		switch {
 		case IsTaken(cp) || e.claim != "" || e.use == Busy || !e.offered.IsZero():
-			used++
+			c.used++
+			if e.standing.Hold.Blocks() {
+				c.behindBarrier = append(c.behindBarrier, Order(cp))
+			}
 		case e.use == Waiting:
-			waiting = append(waiting, cp)
+			c.waiting = append(c.waiting, cp)
 		}
 	}
 	q.entries = current
-	return waiting, used, complete
+	return c
 }

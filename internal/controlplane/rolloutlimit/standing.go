@@ -10,6 +10,9 @@ import (
 	"strconv"
 	"time"
 
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
@@ -30,8 +33,8 @@ func IsUnlimited(cp *controlplanev1.RKE2ControlPlane) bool {
 	return cp.Annotations[controlplanev1.RolloutOrderAnnotation] == controlplanev1.RolloutOrderUnlimited
 }
 
-// orderOf returns the position that the annotation asks for. An invalid value comes last.
-func orderOf(cp *controlplanev1.RKE2ControlPlane) int64 {
+// Order returns the position that the annotation asks for, which is also the wave. An invalid value comes last.
+func Order(cp *controlplanev1.RKE2ControlPlane) int64 {
 	text, ok := cp.Annotations[controlplanev1.RolloutOrderAnnotation]
 	order, err := strconv.ParseInt(text, 10, 32)
 	if ok && err != nil {
@@ -115,7 +118,41 @@ func Reported(cp *controlplanev1.RKE2ControlPlane) model.Place {
 	if slices.ContainsFunc(cp.Status.Waits, func(w controlplanev1.Wait) bool { return w.Rule == plan.WaitForRolloutPlace }) {
 		return model.PlaceQueued
 	}
+	if IsTaken(cp) {
+		return model.PlaceTaken
+	}
 	return model.PlaceNotNeeded
+}
+
+// ReportedWaves returns the state between the waves that the status of a control plane shows.
+func ReportedWaves(cp *controlplanev1.RKE2ControlPlane) model.Waves {
+	var out model.Waves
+	for _, w := range cp.Status.Waits {
+		for _, b := range w.Blockers {
+			hold := model.WaveHold{ControlPlane: b.Name, Message: w.Message, Unblock: b.Unblock}
+			if b.Kind == model.BlockerEarlierWave {
+				out.WaitsFor = hold
+			} else if w.Rule == plan.StopLaterWaves {
+				out.Stops = hold
+			}
+		}
+	}
+	return out
+}
+
+// isHalfDone reports whether some servers of a control plane that waits already have the change.
+func isHalfDone(cp *controlplanev1.RKE2ControlPlane) bool {
+	return ptr.Deref(cp.Status.UpToDateReplicas, 0) > 0
+}
+
+// pendingSince returns since when a control plane has outdated servers, zero if unknown. Unlike the time in the queue,
+// that time lasts through closed windows and restarts. The status decides only the order.
+func pendingSince(cp *controlplanev1.RKE2ControlPlane) time.Time {
+	c := meta.FindStatusCondition(cp.Status.Conditions, controlplanev1.RollingOutCondition)
+	if c == nil || c.Status != metav1.ConditionTrue {
+		return time.Time{}
+	}
+	return c.LastTransitionTime.Time
 }
 
 // hasBegun reports whether a change is under way on a server of a control plane that needs a place and has none: the

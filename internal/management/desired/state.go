@@ -33,6 +33,9 @@ func (s State) Digest() string {
 	return hex.EncodeToString(sum[:8])
 }
 
+// Fields returns the normalized top-level fields as JSON, without the version and without empty fields.
+func (s State) Fields() map[string][]byte { return s.tree() }
+
 // tree returns the normalized top-level fields of the spec as JSON.
 func (s State) tree() map[string][]byte {
 	// enforceSslVerify stays as it is, because the default depends on the cluster.

@@ -22,6 +22,7 @@ const (
 	colReady        = "READY"
 	colTolerance    = "TOL"
 	colPlace        = "PLACE"
+	colWave         = "WAVE"
 	colSnap         = "SNAP"
 	colCert         = "CERT"
 	colSince        = "SINCE"
@@ -33,6 +34,9 @@ func (t *Table) columns() []string {
 	out := []string{colName, colState, colVersion, colUpdated, colTolerance, colSnap, colCert, colSince, colMessage}
 	if t.Wide {
 		out = []string{colName, colControlPlane, colState, colVersion, colUpdated, colReady, colTolerance, colPlace, colSnap, colCert, colSince, colRule, colMessage}
+	}
+	if t.hasWaves {
+		out = slices.Insert(out, slices.Index(out, colState)+1, colWave)
 	}
 	if t.Namespaces {
 		return append([]string{colNamespace}, out...)
@@ -57,6 +61,9 @@ func (t *Table) cells(c Cluster, now time.Time) map[string]string {
 	}
 	if t.Wide {
 		all[colVersion] = fullVersions(c)
+	}
+	if c.Wave != nil {
+		all[colWave] = fmt.Sprint(*c.Wave)
 	}
 	if r := c.Replicas; r.UpToDate != nil {
 		// A replacement counts once the outdated server is gone.
@@ -145,6 +152,39 @@ type Summary struct {
 	Ready        int `json:"ready"`
 	// Places is the number of rollouts that have a place.
 	Places int `json:"places"`
+	// Waves are in ascending order, and empty without waves.
+	Waves []WaveSummary `json:"waves,omitzero"`
+}
+
+// WaveSummary counts the clusters of one wave.
+type WaveSummary struct {
+	Wave         int64 `json:"wave"`
+	Total        int   `json:"total"`
+	NeedOperator int   `json:"needOperator"`
+	Ready        int   `json:"ready"`
+}
+
+func (s *Summary) addToWave(c Cluster) {
+	i, found := slices.BinarySearchFunc(s.Waves, *c.Wave, func(w WaveSummary, wave int64) int { return cmp.Compare(w.Wave, wave) })
+	if !found {
+		s.Waves = slices.Insert(s.Waves, i, WaveSummary{Wave: *c.Wave})
+	}
+	w := &s.Waves[i]
+	w.Total++
+	if c.NeedsOperator {
+		w.NeedOperator++
+	} else if c.State == Ready {
+		w.Ready++
+	}
+}
+
+// wavesText returns a sentence with the progress of each wave.
+func (s Summary) wavesText() string {
+	var parts []string
+	for _, w := range s.Waves {
+		parts = append(parts, fmt.Sprintf("%d/%d in wave %d%s", w.Ready, w.Total, w.Wave, mark(w.NeedOperator > 0, " (!)")))
+	}
+	return mark(len(parts) > 0, " Ready: "+strings.Join(parts, ", ")+".")
 }
 
 // Summarize returns the Summary of clusters.
@@ -161,6 +201,9 @@ func Summarize(clusters []Cluster) Summary {
 		}
 		if c.HasPlace {
 			s.Places++
+		}
+		if c.Wave != nil {
+			s.addToWave(c)
 		}
 	}
 	return s
@@ -184,5 +227,5 @@ func (s Summary) Text() string {
 	add(s.InProgress, "in progress", "in progress")
 	add(s.Ready, "ready", "ready")
 	text := count(s.Total, "cluster", "clusters") + mark(len(parts) > 0, ": ") + strings.Join(parts, ", ") + "."
-	return text + mark(s.Places > 0, " "+count(s.Places, "has", "have")+" a place for a rollout (*).")
+	return text + mark(s.Places > 0, " "+count(s.Places, "has", "have")+" a place for a rollout (*).") + s.wavesText()
 }

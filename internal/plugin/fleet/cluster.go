@@ -11,6 +11,7 @@ import (
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/controlplane/rolloutlimit"
 )
 
 // Cluster is the summary of one control plane. Texts may contain any character.
@@ -43,6 +44,8 @@ type Cluster struct {
 	FailureTolerance *int32 `json:"failureTolerance,omitzero"`
 	// HasPlace is true while the rollout has a place among the concurrent rollouts.
 	HasPlace bool `json:"hasPlace"`
+	// Wave is nil if the manager has no waves, and for a control plane with the order unlimited.
+	Wave *int64 `json:"wave,omitzero"`
 
 	Waits   []controlplanev1.Wait             `json:"waits,omitzero"`
 	Members []controlplanev1.EtcdMemberStatus `json:"members,omitzero"`
@@ -98,6 +101,9 @@ func clusterAt(cp *controlplanev1.RKE2ControlPlane, now time.Time) Cluster {
 		c.Versions = []clusterv1.StatusVersion{{Version: s.Version}}
 	}
 	_, c.HasPlace = cp.Annotations[controlplanev1.RolloutPlaceAnnotation]
+	if s.Wave != nil && !rolloutlimit.IsUnlimited(cp) {
+		c.Wave = ptr.To(rolloutlimit.Order(cp))
+	}
 	if s.NewestSnapshot != nil {
 		c.NewestSnapshotAt = s.NewestSnapshot.TakenAt.UTC()
 	}
@@ -127,7 +133,7 @@ func clusterName(cp *controlplanev1.RKE2ControlPlane) string {
 	return cmp.Or(cp.Labels[clusterv1.ClusterNameLabel], cp.Name)
 }
 
-// Compare orders the clusters that need an operator first, then by State, namespace and name.
+// Compare orders the clusters that need an operator first, then by State, wave, namespace and name.
 func Compare(a, b Cluster) int {
 	if a.NeedsOperator != b.NeedsOperator {
 		if a.NeedsOperator {
@@ -136,7 +142,7 @@ func Compare(a, b Cluster) int {
 		return 1
 	}
 	return cmp.Or(
-		cmp.Compare(slices.Index(states, a.State), slices.Index(states, b.State)),
+		cmp.Compare(slices.Index(states, a.State), slices.Index(states, b.State)), cmp.Compare(ptr.Deref(a.Wave, 0), ptr.Deref(b.Wave, 0)),
 		cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name), cmp.Compare(a.ControlPlane, b.ControlPlane),
 	)
 }

@@ -16,6 +16,8 @@ type Table struct {
 	Namespaces, Wide bool
 
 	widths map[string]int
+	// hasWaves is decided with the first heading.
+	hasWaves bool
 }
 
 const (
@@ -29,6 +31,9 @@ func (t *Table) IsNew() bool { return t.widths == nil }
 
 // Lines returns the heading, and a line for each cluster. With a limit above 0, no line is longer.
 func (t *Table) Lines(clusters []Cluster, now time.Time, limit int) []string {
+	if t.IsNew() {
+		t.hasWaves = slices.ContainsFunc(clusters, func(c Cluster) bool { return c.Wave != nil })
+	}
 	rows := []map[string]string{{}}
 	columns := t.columns()
 	for _, column := range columns {
@@ -74,7 +79,7 @@ func (t *Table) fit(columns []string, limit int) ([]string, map[string]int) {
 	}
 	shorten(colNamespace, leastName)
 	shorten(colName, leastName+len("-0000"))
-	for _, column := range []string{colRule, colControlPlane, colPlace, colReady, colCert, colSnap, colTolerance, colVersion, colSince} {
+	for _, column := range []string{colRule, colControlPlane, colPlace, colReady, colCert, colSnap, colTolerance, colVersion, colSince, colWave} {
 		if i := slices.Index(columns, column); i >= 0 && excess > 0 {
 			columns, excess = slices.Delete(columns, i, i+1), excess-widths[column]-len(gap)
 		}

@@ -30,7 +30,7 @@ func All() []harness.Scenario {
 		inplace.Three, inplace.PowerLoss, inplace.ManagerKilled, inplace.Workers, inplace.BadFlag, inplace.HealthGate, inplace.WaitingUpgrade,
 		rotation.KeysSingle, rotation.Secretbox, rotation.CertificatesSingle, rotation.TokenSingle, rotation.TokenAdopted,
 		rotation.Three, inplace.PatchThree,
-		rollout.FleetHalts, rollout.MaintenanceWindow, move.InRollout,
+		rollout.CanaryStopsFleet, rollout.FleetHalts, rollout.MaintenanceWindow, move.InRollout,
 		rollout.WorkersWhileWaiting, rollout.WorkersWhileWaitingClass,
 		endpoint.KubeVIP, endpoint.KubeVIPInPlace, endpoint.KubeVIPStatic, endpoint.AddressStays,
 		lifecycle.Steady, lifecycle.DeleteCluster, failure.ServerReboots, failure.ManagerKilled, failure.EtcdBroken,

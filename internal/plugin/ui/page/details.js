@@ -63,6 +63,7 @@ function facts(c) {
     entry("Voters that can fail", summary.tolerance(c)),
     entry("Newest snapshot", summary.snapshot(c)),
     entry("Certificates", summary.certificates(c)),
+    entry("Wave", c.wave !== undefined && String(c.wave)),
     entry("Concurrent rollouts", c.hasPlace && "has a place"),
   ];
   return el("dl", "card facts", ...entries.filter((e) => e.length > 0).map((e) => el("div", {}, ...e)));

@@ -31,9 +31,10 @@ export function onFilter(change) {
  */
 function matches(c, words) {
   const place = c.hasPlace ? "has a place" : "";
+  const wave = c.wave === undefined ? "" : `wave:${c.wave}`;
   const versions = (c.versions ?? []).map((v) => v.version);
   const text = [`${c.namespace}/${c.name}`, c.controlPlane, c.state, place, c.version, ...versions, ...messages(c)].join(" ").toLowerCase();
-  return words.every((word) => text.includes(word));
+  return words.every((word) => word === wave || text.includes(word));
 }
 
 /**

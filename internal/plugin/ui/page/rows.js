@@ -43,13 +43,14 @@ function cells(key, c) {
   const message = summary.messages(c).join("; ");
   const name = el("a", { href: `#/${key}`, tabindex: "-1" }, c.name);
   const place = c.hasPlace && el("span", { class: "tag", title: "The rollout has a place among the concurrent rollouts" }, "has a place");
+  const wave = c.wave !== undefined && el("span", { class: "tag", title: "Later waves wait for earlier waves" }, `wave ${c.wave}`);
   return [
     el("td", { title: `${c.namespace}/${c.name}` }, name, " ", el("span", "muted", c.namespace)),
     el("td", {}, summary.state(c)),
     el("td", {}, summary.version(c)),
     el("td", {}, summary.upToDate(c)),
     el("td", {}, summary.tolerance(c)),
-    el("td", { title: message }, place, message),
+    el("td", { title: message }, wave, place, message),
     el("td", {}, age(c.since)),
     el("td", {}, summary.snapshot(c)),
     el("td", {}, summary.certificates(c)),

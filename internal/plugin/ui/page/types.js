@@ -16,6 +16,7 @@
  * @property {{ desired: number, current: number, ready: number, upToDate?: number }} replicas
  * @property {number} [failureTolerance]
  * @property {boolean} hasPlace
+ * @property {number} [wave]
  * @property {Member[]} [members]
  * @property {string} [newestSnapshotAt]
  * @property {boolean} [snapshotOverdue]

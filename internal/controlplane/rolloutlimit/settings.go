@@ -1,0 +1,105 @@
+package rolloutlimit
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"time"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/desired"
+	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/wave"
+)
+
+// The settings that are no part of a desired.State.
+const (
+	registrationField = "registrationMethod"
+	templateField     = "machineTemplate"
+	restartField      = "rollout.after"
+	// former stands for the value of such a setting on a server that differs from the spec.
+	former = "former"
+)
+
+var fieldOfPart = map[desired.Part]string{
+	desired.PartRegistration: registrationField, desired.PartInfrastructure: templateField, desired.PartRestart: restartField,
+}
+
+func digestOf(data []byte) string {
+	sum := sha256.Sum256(data)
+	return hex.EncodeToString(sum[:8])
+}
+
+// settingsOf returns a digest of each field of a state. The two large objects count field by field.
+func settingsOf(state desired.State) wave.Settings {
+	state.Config.AgentConfig.NodeAnnotations = nil // no rollout
+	out := wave.Settings{wave.Version: state.Version}
+	for name, value := range state.Fields() {
+		var inner map[string]json.RawMessage
+		if isLarge := name == "agentConfig" || name == "serverConfig"; !isLarge || json.Unmarshal(value, &inner) != nil {
+			out[name] = digestOf(value)
+		}
+		for key, value := range inner {
+			out[name+"."+key] = digestOf(value)
+		}
+	}
+	return out
+}
+
+// specSettings returns the settings of the spec, with the name of the template.
+func specSettings(cp *controlplanev1.RKE2ControlPlane) wave.Settings {
+	out := settingsOf(desired.State{Version: cp.Spec.Version, Config: cp.Spec.RKE2ConfigSpec, Server: cp.Spec.ServerConfig})
+	ref := cp.Spec.MachineTemplate.Spec.InfrastructureRef
+	out[templateField] = digestOf([]byte(ref.GroupKind().String() + "/" + ref.Name))
+	out[registrationField] = digestOf([]byte(desired.RegistrationOf(cp).String()))
+	if after, at := cp.Spec.Rollout.After, cp.Annotations[controlplanev1.RestartedAtAnnotation]; !after.IsZero() || at != "" {
+		out[restartField] = digestOf(fmt.Append(nil, after.Unix(), at))
+	}
+	return out
+}
+
+// ChangeOf identifies what the spec asks of the servers. The result is the value of RolloutPlaceAnnotation.
+func ChangeOf(cp *controlplanev1.RKE2ControlPlane) string {
+	return digestOf(fmt.Append(nil, specSettings(cp))) // fmt sorts the keys
+}
+
+// recordedSettings returns the settings of the spec, with the content of the template: a topology gives the template a
+// new name in each cluster, also for a rollback. Without the template, the last value stays.
+func recordedSettings(s *scope.Scope, last wave.Record) wave.Settings {
+	out := specSettings(s.ControlPlane)
+	if template := s.Template.Object; template != nil {
+		out[templateField] = digestOf(fmt.Append(nil, template.GetKind(), template.Object["spec"]))
+	} else if f, known := last.Fields[templateField]; known {
+		out[templateField] = f.Value
+	}
+	return out
+}
+
+// runningSettings returns the values in which servers differ from the spec.
+func runningSettings(s *scope.Scope, machines []model.Machine, now time.Time) wave.Settings {
+	out := wave.Settings{}
+	for _, observed := range machines {
+		m := s.Machines[observed.Name]
+		if observed.UpToDate() || m == nil {
+			continue
+		}
+		from, to := desired.ServerStates(s.ControlPlane, m, s.Configs[m.Name])
+		was, is := settingsOf(from), settingsOf(to)
+		all := maps.Clone(was)
+		maps.Copy(all, is)
+		for name := range all {
+			if was[name] != is[name] {
+				out[name] = was[name]
+			}
+		}
+		for _, d := range desired.Differences(s.ControlPlane, m, s.Configs[m.Name], s.Infrastructure[m.Name].Object, now) {
+			if name, listed := fieldOfPart[d.Part]; listed {
+				out[name] = former
+			}
+		}
+	}
+	return out
+}

@@ -1,0 +1,235 @@
+package rolloutlimit
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/plan"
+	"github.com/drover-project/drover/internal/wave"
+)
+
+// messageInterval is the shortest time between two reconciles of a control plane that only renew the text of a wait.
+// Hundreds of control planes may wait for the same blocker.
+const messageInterval = 30 * time.Second
+
+// lastingWaits are the rules whose message later waves repeat.
+var lastingWaits = []string{plan.WaitForMaintenanceWindow, plan.WaitForHealthChecks, plan.HoldRollout}
+
+// member is the part of an entry that only waves need.
+type member struct {
+	wave.Member
+	standing wave.Standing
+	// recorded is the generation that the Record and the Watch describe, and change identifies that spec.
+	recorded int64
+	change   string
+	// admitted is the change for which the barrier has opened, empty for none.
+	admitted string
+	// told is the last result of Waves.
+	told model.Waves
+	// woken is when the queue last asked for an observation.
+	woken time.Time
+}
+
+// Outcome is the result of a reconcile.
+type Outcome struct {
+	Observation model.Observation
+	Decision    model.Decision
+	// Problem is why the control plane needs an operator for a reason other than waves, empty if it does not.
+	Problem string
+}
+
+// Record stores what later waves need to know about a reconcile, and updates the control plane in the scope. The result
+// is the status of waves, nil without waves. After an error, later waves wait.
+func (q *Queue) Record(ctx context.Context, c client.Client, s *scope.Scope, o Outcome) (*controlplanev1.WaveStatus, error) {
+	cp := s.ControlPlane
+	if q == nil || q.Soak == 0 || !q.covers(cp) {
+		return nil, nil //nolint:nilnil // there are no waves
+	}
+	if !cp.DeletionTimestamp.IsZero() {
+		return cp.Status.Wave, nil
+	}
+	m := q.memberOf(cp)
+	seen := sighting(s, o)
+	seen.At = q.Now()
+	spec, change := recordedSettings(s, m.Record), ChangeOf(cp)
+	if m.Record.Revision == 0 {
+		m.Record = firstRecord(spec, seen.Running, cp.Generation, m.Record.HasGap)
+	}
+	m.See(spec, cp.Generation, seen, q.Soak)
+	err := store(ctx, c, s, m.Record)
+
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	e := q.entry(cp)
+	e.Member, e.recorded, e.change = m, cp.Generation, change
+	q.changed = true
+	if err != nil {
+		e.recorded = 0
+	}
+	if e.admitted != change || seen.Complete {
+		e.admitted = ""
+	}
+	return s.ControlPlane.Status.Wave, err
+}
+
+func sighting(s *scope.Scope, o Outcome) wave.Sighting {
+	snap := &o.Observation
+	running := runningSettings(s, snap.Machines, snap.Now)
+	out := wave.Sighting{
+		Running: running, Watched: snap.Watched, HealthyFor: snap.HealthyFor, NeedsOperator: o.Problem != "",
+		Waits:    snap.ControlPlane.Place == model.PlaceQueued || snap.ControlPlane.Place == model.PlaceOffered,
+		Complete: len(running) == 0 && snap.ControlPlane.Initialized && snap.Cluster.PendingVersion == "" && !IsTaken(s.ControlPlane),
+	}
+	hasProblem := func(m model.Machine) bool { return snap.IsUnhealthy(&m) || snap.Unreachable(&m) }
+	switch why := plan.Unhealthy(*snap); {
+	case snap.ControlPlane.Initialized && !snap.WorkloadObserved():
+		out.Health = wave.Unreachable
+	case !snap.Watched && !slices.ContainsFunc(snap.Machines, hasProblem):
+		out.Health = wave.NotChecked
+	case why == "":
+		out.Health, out.LastRestart = wave.Healthy, snap.LastRestart
+	default:
+		out.Health, out.Detail = wave.Unhealthy, why
+	}
+	switch {
+	case o.Problem != "":
+		out.Detail = o.Problem
+	case out.Complete:
+	case slices.Contains(lastingWaits, o.Decision.Rule) && len(o.Decision.Waits) > 0:
+		out.Detail = o.Decision.Waits[0].Message
+	default: // the steps of a rollout would change the waits of all later waves
+		out.Detail = ""
+	}
+	return out
+}
+
+// Pause records that a control plane is paused. Drover writes nothing during a pause, so changes of the spec are only
+// in memory until the pause ends.
+func (q *Queue) Pause(s *scope.Scope) {
+	cp := s.ControlPlane
+	q.Note(cp, Idle)
+	if q == nil || q.Soak == 0 {
+		return
+	}
+	m := q.memberOf(cp)
+	if m.Record.Revision > 0 {
+		m.SeePaused(recordedSettings(s, m.Record), cp.Generation)
+	}
+	m.Paused = true
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	q.entry(cp).member = member{Member: m}
+}
+
+// memberOf returns what is known about a control plane.
+func (q *Queue) memberOf(cp *controlplanev1.RKE2ControlPlane) wave.Member {
+	stored := storedRecord(cp)
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	m := q.entry(cp).Member
+	// The memory is ahead after a pause, and after a write that has failed.
+	if m.Record.Revision <= stored.Revision {
+		m.Record = stored
+	}
+	return m
+}
+
+// Watched reports whether the next observation of a control plane has to include its health checks.
+func (q *Queue) Watched(cp *controlplanev1.RKE2ControlPlane) bool {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return q.entry(cp).standing.Watched
+}
+
+// Waves returns the state of a control plane between the waves.
+func (q *Queue) Waves(cp *controlplanev1.RKE2ControlPlane) model.Waves {
+	if IsUnlimited(cp) {
+		return model.Waves{}
+	}
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	e := q.entry(cp)
+	e.told = q.wavesOf(e)
+	return e.told
+}
+
+func (q *Queue) wavesOf(e *entry) model.Waves {
+	describe := func(prefix string, h wave.Hold) model.WaveHold {
+		if !h.Blocks() {
+			return model.WaveHold{}
+		}
+		namespace, name, _ := strings.Cut(h.Blocker, "/")
+		return model.WaveHold{ControlPlane: h.Blocker, Message: prefix + h.Text(q.Soak), Unblock: fmt.Sprintf(
+			"%s; to continue without the control plane: kubectl annotate --overwrite -n %s rke2controlplane %s %s=%d",
+			h.Remedy(), namespace, name, controlplanev1.PassWaveAnnotation, h.Revision)}
+	}
+	return model.Waves{WaitsFor: describe("the rollout waits because ", e.standing.Hold), Stops: describe("later waves are stopped because ", e.standing.Stops)}
+}
+
+// judge asks the barrier about all control planes, and returns those whose last observation no longer matches.
+func (q *Queue) judge(all []*controlplanev1.RKE2ControlPlane, free func(order int64) int, now time.Time) []client.ObjectKey {
+	members := make([]wave.Member, len(all))
+	for i, cp := range all {
+		e := q.entry(cp)
+		m := e.Member
+		if m.Record.Revision == 0 {
+			m.Record = storedRecord(cp)
+		}
+		m.Name, m.Wave, m.AskedAt = cp.Namespace+"/"+cp.Name, Order(cp), e.standing.AskedAt
+		m.Current = e.recorded >= cp.Generation
+		m.Passed = cp.Annotations[controlplanev1.PassWaveAnnotation] == strconv.FormatInt(m.Record.Revision, 10)
+		m.Ready = IsTaken(cp) || (e.use == Waiting && free(m.Wave) > 0)
+		members[i] = m
+	}
+	var outdated []client.ObjectKey
+	for i, standing := range (wave.Barrier{Soak: q.Soak, Checks: wave.AllChecks()}).Judge(members, now) {
+		if q.apply(all[i], standing, now) {
+			outdated = append(outdated, client.ObjectKeyFromObject(all[i]))
+		}
+	}
+	return outdated
+}
+
+// apply stores a Standing, and reports whether the control plane has to be observed.
+func (q *Queue) apply(cp *controlplanev1.RKE2ControlPlane, standing wave.Standing, now time.Time) bool {
+	e := q.entry(cp)
+	isUrgent := standing.Watched && !e.standing.Watched
+	e.standing = standing
+	switch {
+	case standing.Hold.Blocks():
+		e.admitted, e.offered = "", time.Time{}
+	case IsTaken(cp) && e.mayBegin(cp) && e.admitted != e.change:
+		e.admitted, isUrgent = e.change, true
+	}
+	next, none := q.wavesOf(e), model.WaveHold{}
+	stopsDiffer := next.Stops != e.told.Stops
+	waitDiffers := e.use == Waiting && next.WaitsFor != e.told.WaitsFor
+	isUrgent = isUrgent || (stopsDiffer && (next.Stops == none || e.told.Stops == none)) || (waitDiffers && e.told.WaitsFor == none)
+	isDue := (stopsDiffer || waitDiffers) && now.Sub(e.woken) >= messageInterval
+	if !isUrgent && !isDue {
+		return false
+	}
+	e.woken, e.told = now, next
+	return !e.Paused
+}
+
+// keepsPlace reports whether the place of a control plane is valid for a change. The place was taken for one change, and
+// a further change passes the earlier waves first. Earlier releases of Drover have not recorded the change.
+func (m *member) keepsPlace(cp *controlplanev1.RKE2ControlPlane, change string) bool {
+	takenFor := cp.Annotations[controlplanev1.RolloutPlaceAnnotation]
+	return takenFor == change || takenFor == "true" || m.admitted == change || m.standing.IsFirst
+}
+
+// mayBegin reports whether the barrier is open for the current spec of a control plane.
+func (m *member) mayBegin(cp *controlplanev1.RKE2ControlPlane) bool {
+	return m.recorded == cp.Generation && m.Watch.Last.Waits && m.standing.Hold.Reason == wave.Open
+}

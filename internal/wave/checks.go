@@ -1,0 +1,125 @@
+package wave
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/version"
+)
+
+// freshFor is the greatest age of the last look at a control plane that has been healthy for the soak time.
+const freshFor = time.Minute
+
+// Check is one condition that a control plane of an earlier wave must meet.
+type Check struct {
+	Reason Reason
+	// One of the two functions is set. fails is about the control plane, and rejects is about one changed field.
+	fails   func(*pair) bool
+	rejects func(Field, change, *pair) bool
+}
+
+// AllChecks returns the checks in the order of their Reasons.
+func AllChecks() []Check {
+	return []Check{
+		{Reason: Withdrawn, rejects: func(f Field, c change, _ *pair) bool { return slices.Contains(f.Withdrawn, c.to) }},
+		// Clusters may have different values for one change, such as the name of the cluster in a file.
+		{Reason: RolledBack, rejects: func(f Field, _ change, _ *pair) bool { return f.IsRolledBack() }},
+		{Reason: Gap, rejects: func(f Field, c change, p *pair) bool { return p.earlier.Record.HasGap && f.Value == c.from }},
+		{Reason: Failing, fails: (*pair).isFailing},
+		{Reason: Unstable, fails: func(p *pair) bool { return p.earlier.Watch.Setbacks == maxSetbacks }},
+		{Reason: Paused, fails: func(p *pair) bool { return p.earlier.Paused }},
+		{Reason: Offline, fails: func(p *pair) bool { return p.earlier.Watch.Last.Health == Unreachable }},
+		{Reason: OlderVersion, rejects: func(f Field, c change, _ *pair) bool { return c.field == Version && isBetween(f.Value, c) }},
+		{Reason: NotObserved, fails: func(p *pair) bool { return !p.earlier.Current }},
+		{Reason: Incomplete, fails: func(p *pair) bool { return !p.earlier.Watch.Last.Complete }},
+		{Reason: Soaking, fails: func(p *pair) bool { return !p.earlier.Watch.Soaked }},
+		{Reason: MayArrive, fails: func(p *pair) bool { return !p.hasWaited() }},
+		{Reason: LastLook, fails: func(p *pair) bool { return p.askedAt.Sub(p.earlier.Watch.HealthyAt) > freshFor }},
+	}
+}
+
+// change is a field in which the servers of a control plane differ from its spec.
+type change struct{ field, from, to string }
+
+// changesOf returns the changes of a Member that no server of the Member has worked with, sorted by field.
+func changesOf(m *Member) []change {
+	var out []change
+	for name, from := range m.Watch.Last.Running {
+		if f := m.Record.Fields[name]; !f.IsRolledBack() {
+			out = append(out, change{name, from, f.Value})
+		}
+	}
+	slices.SortFunc(out, func(a, b change) int { return cmp.Compare(a.field, b.field) })
+	return out
+}
+
+// isBetween reports whether a version has yet to make a change. A version before the change belongs to another series.
+func isBetween(text string, c change) bool {
+	v, err := version.Parse(text)
+	from, fromErr := version.Parse(c.from)
+	to, toErr := version.Parse(c.to)
+	return cmp.Or(err, fromErr, toErr) == nil && v.Compare(from) >= 0 && v.Compare(to) < 0
+}
+
+// pair is a Member with a pending change, and a Member of an earlier wave.
+type pair struct {
+	earlier, later *Member
+	changes        []change
+	soak           time.Duration
+	now, askedAt   time.Time
+}
+
+// hold returns the result of the first check that fails, zero if there is none.
+func (p *pair) hold(checks []Check) Hold {
+	e := p.earlier
+	for _, check := range checks {
+		h := Hold{Reason: check.Reason, Blocker: e.Name, Wave: e.Wave, Revision: e.Record.Revision}
+		if check.fails != nil {
+			if check.fails(p) {
+				h.Detail = e.Watch.detail(check.Reason)
+				return h
+			}
+			continue
+		}
+		for _, c := range p.changes {
+			if f := e.Record.Fields[c.field]; f.Value != c.to && check.rejects(f, c, p) {
+				h.Detail = c.field
+				return h
+			}
+		}
+	}
+	return Hold{}
+}
+
+// isFailing ignores the health during a rollout, because a server that restarts or joins is not healthy.
+func (p *pair) isFailing() bool {
+	s := &p.earlier.Watch.Last
+	return s.Health != Unreachable && (s.NeedsOperator || (s.Complete && s.Health == Unhealthy))
+}
+
+// hasWaited reports whether a commit has had the soak time to reach the earlier waves.
+func (p *pair) hasWaited() bool { return p.now.Sub(p.later.Watch.WaitsSince) >= p.soak }
+
+// needsWatch reports whether the earlier Member has yet to show that it is healthy.
+func (p *pair) needsWatch() bool {
+	w := &p.earlier.Watch
+	return w.Last.Complete && (!w.Soaked || w.Last.Health == Unreachable)
+}
+
+// needsOperator reports whether a Reason does not end by itself. The earlier Member's own verdict covers its rollout,
+// its servers, a hold and a lost connection.
+func (p *pair) needsOperator(r Reason) bool {
+	w := &p.earlier.Watch
+	switch r {
+	case Withdrawn, RolledBack, Unstable:
+		return true
+	case Gap, OlderVersion:
+		return p.hasWaited()
+	case Failing:
+		return !w.UnhealthySince.IsZero() && p.now.Sub(w.UnhealthySince) >= model.FailureAfter
+	default:
+		return false
+	}
+}

@@ -1,0 +1,193 @@
+package rollout
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/lab/internal/host/control"
+	"github.com/drover-project/drover/lab/internal/scenario/harness"
+	"github.com/drover-project/drover/lab/internal/scenario/harness/changes"
+	"github.com/drover-project/drover/lab/internal/scenario/timeline"
+)
+
+// CanaryStopsFleet is the scenario canary-stops-fleet.
+var CanaryStopsFleet = harness.Scenario{
+	Name: "canary-stops-fleet",
+	Purpose: "Six clusters in three waves get a change that leaves the servers Ready and breaks a workload. Only the first wave gets the " +
+		"change, also after a killed manager and after a rollback of that wave. The revert heals the fleet, and a good change reaches all.",
+	Setup: harness.Setup{ProviderLater: true},
+	Play:  playCanaryStopsFleet,
+}
+
+const (
+	soakTime = 30 * time.Second
+	// openAfter is longer than a barrier that wrongly opens would stay closed: the soak time, two observations of a
+	// canary, and the 10 seconds for which the queue waits.
+	openAfter = soakTime + 45*time.Second
+	// The contents of the file on the hosts. The workload is not ready with badContent.
+	firstContent, badContent, goodContent = "first", "bad", "good"
+	shopName                              = "shop"
+)
+
+var inWaves = control.StartRequest{Args: []string{"--wave-soak-time=" + soakTime.String()}}
+
+// wavedFleet contains clusters with one server, by wave. Later waves come first by name, and get each change first.
+type wavedFleet struct {
+	r     *harness.Run
+	waves [][]*harness.Cluster
+	// servers contains the name of the host of each cluster.
+	servers map[*harness.Cluster]string
+}
+
+func (f *wavedFleet) all() []*harness.Cluster      { return slices.Concat(f.waves...) }
+func (f *wavedFleet) canaries() []*harness.Cluster { return f.waves[0] }
+func (f *wavedFleet) later() []*harness.Cluster    { return slices.Concat(f.waves[1:]...) }
+
+func playCanaryStopsFleet(ctx context.Context, r *harness.Run) {
+	harness.Require(r.Lab.StartProvider(ctx, inWaves), "start the manager")
+	f := createWaves(ctx, r)
+	began := time.Now()
+
+	r.Note("giving all clusters a file that breaks the workload, the canaries last")
+	f.set(ctx, f.later(), badContent)
+	f.awaitBlocker(ctx, "")
+	f.set(ctx, f.canaries(), badContent)
+	f.awaitOperator(ctx, "wait_for_health_checks")
+	r.Figure(timeline.Took("from the bad change to canaries that need an operator", time.Since(began)))
+	f.checkBroken(ctx)
+	f.checkStopped(ctx, "while the canaries fail", "health check "+shopName+" fails")
+
+	r.Note("killing the manager, and starting the manager again")
+	harness.Require(r.RestartManager(ctx, inWaves))
+	f.checkStopped(ctx, "after a killed manager", "health check "+shopName+" fails")
+
+	r.Note("rolling back only the canaries, and removing Drover's annotation as kubectl replace would")
+	f.set(ctx, f.canaries(), firstContent)
+	f.awaitOperator(ctx, "stop_later_waves")
+	for _, c := range f.canaries() {
+		reconciling, stalled := reports(ctx, c, controlplanev1.ReconcilingCondition), reports(ctx, c, controlplanev1.StalledCondition)
+		r.Check(c.Spec.Name, "is Current for Helm and Flux after its rollback", !reconciling && !stalled, "Reconciling %t, Stalled %t", reconciling, stalled)
+		c.Annotate(ctx, c.PlaneAt(harness.ControlPlaneKind.Version), controlplanev1.WaveRecordAnnotation, nil)
+	}
+	harness.Require(r.RestartManager(ctx, inWaves))
+	f.checkStopped(ctx, "after the rollback and another killed manager", "rolled back")
+	f.checkStatus(ctx)
+
+	r.Note("reverting the change in all clusters")
+	f.set(ctx, f.later(), firstContent)
+	f.awaitSettled(ctx, firstContent)
+
+	f.rollOutGoodChange(ctx)
+	r.CheckNone("fleet", "no Machine was created", f.replacedSince(began), "%d clusters", len(f.all()))
+	f.canaries()[0].DrawPage("A bad change stops at the canaries")
+}
+
+// createWaves creates the clusters at the same time, each with a workload and a health check.
+func createWaves(ctx context.Context, r *harness.Run) *wavedFleet {
+	f := &wavedFleet{r: r, servers: map[*harness.Cluster]string{}}
+	all, errs := make([]*harness.Cluster, 6), make([]error, 6)
+	var group sync.WaitGroup
+	for i := range all {
+		s := harness.Spec{
+			Name: fmt.Sprintf("site-%c", 'f'-i), Servers: 1, Version: harness.VersionOld, MaxSurge: 1, DrainSeconds: 60,
+			InPlace: changes.RequireInPlace, Files: settingFile(firstContent),
+			Annotations: map[string]string{controlplanev1.RolloutOrderAnnotation: strconv.Itoa(i / 2)},
+		}
+		group.Go(func() { errs[i] = harness.Attempt(func() { all[i] = r.Create(ctx, s) }) })
+	}
+	group.Wait()
+	harness.Require(errors.Join(errs...))
+	f.waves = slices.Collect(slices.Chunk(all, 2))
+	for _, c := range all {
+		f.servers[c] = harness.Must(c.Servers(ctx))[0].Spec.InfrastructureRef.Name
+		harness.Create(ctx, c.Workload, shop())
+		c.PatchPlane(ctx, harness.Fields{"rollout": harness.Fields{
+			"minHealthySeconds": 10, "healthCheckTimeoutSeconds": 60,
+			"healthChecks": []any{harness.Fields{"name": shopName, "kind": "Deployment", "namespace": harness.Namespace, "objectName": shopName}},
+		}})
+	}
+	f.awaitSettled(ctx, firstContent)
+	return f
+}
+
+func settingFile(content string) []any {
+	return []any{harness.Fields{"path": harness.SettingFile, "content": content}}
+}
+
+// shop returns a workload that is ready unless the file on its host has the bad content.
+func shop() *appsv1.Deployment {
+	d := harness.Deployment(shopName, 1, "while :; do sleep 3600; done", corev1.PodSpec{
+		Tolerations: []corev1.Toleration{{Operator: corev1.TolerationOpExists}},
+		Volumes:     []corev1.Volume{{Name: "etc", VolumeSource: corev1.VolumeSource{HostPath: &corev1.HostPathVolumeSource{Path: "/etc"}}}},
+	})
+	container := &d.Spec.Template.Spec.Containers[0]
+	container.VolumeMounts = []corev1.VolumeMount{{Name: "etc", MountPath: "/run/host/etc", ReadOnly: true}}
+	container.ReadinessProbe = &corev1.Probe{
+		ProbeHandler:  corev1.ProbeHandler{Exec: &corev1.ExecAction{Command: []string{"/bin/sh", "-c", "grep -qv " + badContent + " /run/host" + harness.SettingFile}}},
+		PeriodSeconds: 2, TimeoutSeconds: 20, FailureThreshold: 1,
+	}
+	return d
+}
+
+func (f *wavedFleet) set(ctx context.Context, clusters []*harness.Cluster, content string) {
+	for _, c := range slices.Backward(clusters) {
+		c.PatchPlane(ctx, harness.Fields{"files": settingFile(content)})
+	}
+}
+
+// content returns what the file on the host of a cluster contains.
+func (f *wavedFleet) content(ctx context.Context, c *harness.Cluster) string {
+	return strings.TrimSpace(harness.Must(f.r.Script(ctx, f.servers[c], "cat "+harness.SettingFile)))
+}
+
+func isShopReady(ctx context.Context, c *harness.Cluster) bool {
+	d := &appsv1.Deployment{}
+	harness.Require(c.Workload.Get(ctx, client.ObjectKey{Namespace: harness.Namespace, Name: shopName}, d))
+	return d.Status.AvailableReplicas == 1
+}
+
+// verdictOf returns the verdict about the current spec, zero if there is none yet.
+func verdictOf(ctx context.Context, c *harness.Cluster) controlplanev1.Verdict {
+	plane := c.TypedPlane(ctx)
+	if plane.Status.ObservedGeneration != plane.Generation || plane.Status.Verdict == nil {
+		return controlplanev1.Verdict{}
+	}
+	return *plane.Status.Verdict
+}
+
+// awaitOperator waits until the canaries need an operator under a rule.
+func (f *wavedFleet) awaitOperator(ctx context.Context, rule string) {
+	for _, c := range f.canaries() {
+		c.WaitNone(ctx, c.Spec.Name+" to need an operator under "+rule, func(ctx context.Context) []string {
+			if v := verdictOf(ctx, c); v.State != controlplanev1.VerdictNeedsOperator || v.Rule != rule {
+				return []string{fmt.Sprintf("%s: %s", v.State, v.Message)}
+			}
+			return nil
+		})
+	}
+}
+
+// awaitSettled waits until all clusters have a content and a ready workload, and need nothing.
+func (f *wavedFleet) awaitSettled(ctx context.Context, content string) {
+	for _, c := range f.all() {
+		c.WaitNone(ctx, c.Spec.Name+" to settle", func(ctx context.Context) []string {
+			if v := verdictOf(ctx, c); v.State != controlplanev1.VerdictSettled || !isShopReady(ctx, c) {
+				return []string{fmt.Sprintf("%s: %s", v.State, v.Message)}
+			}
+			return nil
+		})
+		has := f.content(ctx, c)
+		f.r.Check(c.Spec.Name, "is settled with a ready workload and the content "+content, has == content, "%s", has)
+	}
+}
