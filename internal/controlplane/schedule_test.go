@@ -1,6 +1,7 @@
 package controlplane
 
 import (
+	"context"
 	"slices"
 	"testing"
 	"time"
@@ -19,16 +20,25 @@ import (
 // limited is the watch filter of the control planes that share one place. The other tests have no limit.
 const limited = "limited"
 
-// oneAtATime returns a queue with one place and a fast clock, and the standing of all control planes.
+// oneAtATime returns a queue with one place, waves and a fast clock, and the standing of all control planes.
 func oneAtATime(cache client.Reader) (*rolloutlimit.Queue, func(*controlplanev1.RKE2ControlPlane) model.Place) {
 	began := time.Now()
-	queue := &rolloutlimit.Queue{Limit: 1, Cache: cache, WatchFilter: limited, Now: func() time.Time { return began.Add(5 * time.Since(began)) }}
+	queue := &rolloutlimit.Queue{Limit: 1, Soak: time.Minute, Cache: cache, WatchFilter: limited, Now: func() time.Time { return began.Add(5 * time.Since(began)) }}
 	return queue, func(cp *controlplanev1.RKE2ControlPlane) model.Place {
 		if cp.Labels[clusterv1.WatchLabel] != limited {
 			return model.PlaceNotNeeded
 		}
 		return queue.Standing(cp)
 	}
+}
+
+// joinQueue puts the control plane under the limit until the test ends.
+func (w *world) joinQueue() {
+	w.update(func(cp *controlplanev1.RKE2ControlPlane) { cp.Labels[clusterv1.WatchLabel] = limited })
+	w.Cleanup(func() {
+		w.ctx = context.WithoutCancel(w.ctx)
+		w.update(func(cp *controlplanev1.RKE2ControlPlane) { delete(cp.Labels, clusterv1.WatchLabel) })
+	})
 }
 
 func addFile(cp *controlplanev1.RKE2ControlPlane) {
@@ -79,10 +89,8 @@ func TestStuckRolloutKeepsTheOnlyPlace(t *testing.T) {
 			joined(o)
 			o.Machines = all
 		})
-		w.update(func(cp *controlplanev1.RKE2ControlPlane) {
-			cp.Labels[clusterv1.WatchLabel] = limited
-			addFile(cp)
-		})
+		w.joinQueue()
+		w.update(addFile)
 		if w == stuck {
 			w.awaitMachines(2)
 		}

@@ -33,6 +33,8 @@ type Waves struct {
 	WaitsFor WaveHold `json:"waitsFor,omitzero"`
 	// Stops is why this control plane stops later waves until an operator acts.
 	Stops WaveHold `json:"stops,omitzero"`
+	// WithoutLimit is true if there are waves, and no limit of concurrent rollouts.
+	WithoutLimit bool `json:"withoutLimit,omitzero"`
 }
 
 // WaveHold describes a control plane that later waves wait for. The zero value means none.

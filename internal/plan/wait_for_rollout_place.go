@@ -24,19 +24,24 @@ var waitForRolloutPlace = Rule{
 		if v.ControlPlane.Place == model.PlaceOffered {
 			return do(model.TakePlace{})
 		}
-		if earlier := v.ControlPlane.Waves.WaitsFor; earlier.ControlPlane != "" {
-			return wait(model.Wait{
-				Cause: model.CauseQueue, Message: earlier.Message,
-				Blockers: []model.Blocker{{Kind: model.BlockerEarlierWave, Name: earlier.ControlPlane, Unblock: earlier.Unblock}},
-			})
-		}
-		return wait(model.Wait{
-			Cause:   model.CauseQueue,
-			Message: "the rollout waits for a place among the concurrent rollouts",
-			Blockers: []model.Blocker{{
-				Kind: "flag", Name: "--max-concurrent-rollouts",
-				Unblock: "wait until another rollout has ended: kubectl drover status -A shows the rollouts that have a place",
-			}},
-		})
+		return wait(queueWait(v.ControlPlane.Waves))
 	},
+}
+
+func queueWait(waves model.Waves) model.Wait {
+	because := func(message string, b model.Blocker) model.Wait {
+		return model.Wait{Cause: model.CauseQueue, Message: message, Blockers: []model.Blocker{b}}
+	}
+	switch earlier := waves.WaitsFor; {
+	case earlier.ControlPlane != "":
+		return because(earlier.Message, model.Blocker{Kind: model.BlockerEarlierWave, Name: earlier.ControlPlane, Unblock: earlier.Unblock})
+	case waves.WithoutLimit:
+		return because("the rollout waits until Drover has checked the earlier waves",
+			model.Blocker{Kind: "flag", Name: "--wave-soak-time", Unblock: "wait some seconds"})
+	default:
+		return because("the rollout waits for a place among the concurrent rollouts", model.Blocker{
+			Kind: "flag", Name: "--max-concurrent-rollouts",
+			Unblock: "wait until another rollout has ended: kubectl drover status -A shows the rollouts that have a place",
+		})
+	}
 }

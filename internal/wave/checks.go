@@ -30,7 +30,7 @@ func AllChecks() []Check {
 		{Reason: Failing, fails: (*pair).isFailing},
 		{Reason: Unstable, fails: func(p *pair) bool { return p.earlier.Watch.Setbacks == maxSetbacks }},
 		{Reason: Paused, fails: func(p *pair) bool { return p.earlier.Paused }},
-		{Reason: Offline, fails: func(p *pair) bool { return p.earlier.Watch.Last.Health == Unreachable }},
+		{Reason: Offline, fails: (*pair).isOffline},
 		{Reason: OlderVersion, rejects: func(f Field, c change, _ *pair) bool { return c.field == Version && isBetween(f.Value, c) }},
 		{Reason: NotObserved, fails: func(p *pair) bool { return !p.earlier.Current }},
 		{Reason: Incomplete, fails: func(p *pair) bool { return !p.earlier.Watch.Last.Complete }},
@@ -97,6 +97,12 @@ func (p *pair) hold(checks []Check) Hold {
 func (p *pair) isFailing() bool {
 	s := &p.earlier.Watch.Last
 	return s.Health != Unreachable && (s.NeedsOperator || (s.Complete && s.Health == Unhealthy))
+}
+
+// isOffline ignores the planned outage of a rollout that restarts its only server.
+func (p *pair) isOffline() bool {
+	s := &p.earlier.Watch.Last
+	return s.Health == Unreachable && (s.Complete || s.NeedsOperator)
 }
 
 // hasWaited reports whether a commit has had the soak time to reach the earlier waves.

@@ -36,6 +36,9 @@ test("filter and search narrow 1,000 clusters, and survive a reload", () =>
     await page.locator("button", { hasText: "Need an operator 5" }).click();
     assert.deepEqual(await names(page), urgent);
     await page.locator("button", { hasText: "Waiting" }).click();
+    await page.locator("#search").fill("wave:2");
+    assert.deepEqual(await names(page), ["reports"]);
+    assert.match(await page.locator("#rows tr").innerText(), /wave 2\s*the rollout waits/);
     await page.locator("#search").fill("WINDOW berlin");
     assert.deepEqual(await names(page), ["ledger-eu"]);
     await page.reload();

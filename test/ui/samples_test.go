@@ -110,6 +110,10 @@ func samples(now time.Time) []*controlplanev1.RKE2ControlPlane {
 		cp.Labels = map[string]string{"team": namespace}
 		cp.Spec.MachineTemplate.Spec.InfrastructureRef = clusterv1.ContractVersionedObjectReference{APIGroup: "infrastructure.cluster.x-k8s.io", Kind: "LabMachineTemplate", Name: name}
 		cp.Status.NewestSnapshot = &controlplanev1.NewestSnapshotStatus{File: "etcd-snapshot", TakenAt: metav1.NewTime(now.Add(-(5 + spread%340) * time.Minute))}
+		if key == "data/reports" {
+			cp.Annotations = map[string]string{controlplanev1.RolloutOrderAnnotation: "2"}
+			cp.Status.Wave = &controlplanev1.WaveStatus{Revision: 1, Record: "{}"}
+		}
 		out = append(out, cp)
 	}
 	return out

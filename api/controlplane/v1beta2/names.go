@@ -59,7 +59,8 @@ const (
 	IgnoredChartsAnnotation = "rke2.controlplane.cluster.x-k8s.io/ignored-charts"
 
 	// RolloutOrderAnnotation contains a whole number. Under a limit of concurrent rollouts, control planes with a lower
-	// number get a place first. Defaults to 0. With the value RolloutOrderUnlimited, the limit does not apply.
+	// number get a place first. With waves, the number is the wave. Defaults to 0. With the value RolloutOrderUnlimited,
+	// neither applies.
 	RolloutOrderAnnotation = "rke2.controlplane.cluster.x-k8s.io/rollout-order"
 	// RolloutOrderUnlimited is the value of RolloutOrderAnnotation for a control plane that neither needs nor occupies a
 	// place.

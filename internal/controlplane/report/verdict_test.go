@@ -116,6 +116,9 @@ func TestVerdicts(t *testing.T) {
 			in.Snapshot.ControlPlane.ClosedWindow = &model.ClosedWindow{OpensAt: now.Add(72 * time.Hour), Opening: "Monday"}
 		}, first: progressing, last: progressing},
 		"no place": {change: func(in *Input) { outdate(in); in.Snapshot.ControlPlane.Place = model.PlaceQueued }, first: progressing, last: progressing},
+		"a canary stops later waves": {change: func(in *Input) {
+			in.Snapshot.ControlPlane.Waves.Stops = model.WaveHold{ControlPlane: "a/b", Message: "later waves are stopped", Unblock: "revert"}
+		}, rule: plan.StopLaterWaves, first: current, last: current},
 		"paused Machines": {change: func(in *Input) {
 			in.Snapshot.Machines[0].Outdated, in.Snapshot.Machines[0].Paused = []string{"spec.version"}, true
 		},

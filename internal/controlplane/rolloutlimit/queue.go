@@ -199,7 +199,8 @@ func (q *Queue) offer(ctx context.Context) ([]client.ObjectKey, error) {
 			continue
 		}
 		c.used++
-		if (c.complete && now.Sub(q.arrived) >= quiet) || now.Sub(e.since) >= patience {
+		isQuiet := c.complete && now.Sub(q.arrived) >= quiet
+		if q.Limit == 0 || isQuiet || now.Sub(e.since) >= patience {
 			e.offered, e.admitted = now, e.change
 			wake = append(wake, client.ObjectKeyFromObject(cp))
 		}

@@ -172,7 +172,11 @@ func (q *Queue) wavesOf(e *entry) model.Waves {
 			"%s; to continue without the control plane: kubectl annotate --overwrite -n %s rke2controlplane %s %s=%d",
 			h.Remedy(), namespace, name, controlplanev1.PassWaveAnnotation, h.Revision)}
 	}
-	return model.Waves{WaitsFor: describe("the rollout waits because ", e.standing.Hold), Stops: describe("later waves are stopped because ", e.standing.Stops)}
+	return model.Waves{
+		WaitsFor:     describe("the rollout waits because ", e.standing.Hold),
+		Stops:        describe("later waves are stopped because ", e.standing.Stops),
+		WithoutLimit: q.Limit == 0,
+	}
 }
 
 // judge asks the barrier about all control planes, and returns those whose last observation no longer matches.

@@ -1,12 +1,15 @@
 package fleet
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	. "github.com/onsi/gomega"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 )
 
 func TestTableFitsTheTerminal(t *testing.T) {
@@ -69,4 +72,25 @@ func TestCells(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestWaves(t *testing.T) {
+	g := NewWithT(t)
+	inWave := func(name, order string, state State) Cluster {
+		cp := &controlplanev1.RKE2ControlPlane{Status: controlplanev1.RKE2ControlPlaneStatus{Wave: &controlplanev1.WaveStatus{Revision: 1}}}
+		cp.Annotations = map[string]string{controlplanev1.RolloutOrderAnnotation: order}
+		return Cluster{Name: name, State: state, NeedsOperator: state == Blocked, Wave: ClusterOf(cp).Wave}
+	}
+	all := []Cluster{inWave("a", "10", Queued), inWave("b", "2", Queued), inWave("c", "-1", Blocked), inWave("d", "-1", Ready), inWave("e", "unlimited", Ready)}
+	slices.SortFunc(all, Compare)
+	var cells []string
+	for _, line := range (&Table{}).Lines(all, now, 0) {
+		cells = append(cells, strings.Join(strings.Fields(line)[:3], " "))
+	}
+	g.Expect(cells).To(Equal([]string{"NAME STATE WAVE", "c blocked! -1", "b queued 2", "a queued 10", "d ready -1", "e ready -"}))
+	g.Expect(Summarize(all).Text()).To(HaveSuffix(" Ready: 1/2 in wave -1 (!), 0/1 in wave 2, 0/1 in wave 10."))
+
+	without := &controlplanev1.RKE2ControlPlane{}
+	without.Annotations = map[string]string{controlplanev1.RolloutOrderAnnotation: "1"}
+	g.Expect((&Table{}).Lines([]Cluster{ClusterOf(without)}, now, 0)[0]).NotTo(ContainSubstring(colWave))
 }

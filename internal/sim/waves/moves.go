@@ -99,15 +99,20 @@ func (x *expansion) expand(w world) {
 	x.fault(true, "the manager restarts", fleet, x.restart)
 	for i, c := range w.clusters {
 		x.event(c.isDue, "gets the commit", i, func(_ *world, c *cluster) { c.isDue = false; c.edit(c.git) })
-		// A tool rolls back after a failure or a timeout, so also before the rollout has begun. Only with shared texts
-		// can the barrier know what is missing after a change that the manager has not seen.
-		isSeen := c.edits == 0 || x.Kind != Own
+		// A tool rolls back after a failure or a timeout, so also before the rollout has begun.
+		isSeen := c.edits == 0 || x.allowsUnseenRollback()
 		x.event(c.spec == Bad && !c.isDue && isSeen && c.standing.IsFirst, "is rolled back", i, func(_ *world, c *cluster) { c.edit(Old) })
 		x.event(c.isStale, "is reconciled", i, func(_ *world, c *cluster) { x.reconcile(i, c) })
 		x.rollOut(i)
 		x.troubles(i)
 		x.expect(NoWatchAtRest, !c.standing.Watched || w.any(func(c cluster) bool { return c.member.Watch.Last.Waits }))
 	}
+}
+
+// allowsUnseenRollback states an assumption. If the manager has seen neither a change nor its rollback, the barrier needs
+// shared texts to know what the canary lacks, and the next commit has to reach all clusters.
+func (x *expansion) allowsUnseenRollback() bool {
+	return x.Kind != Own && !slices.ContainsFunc(x.Commits, func(c Commit) bool { return !c.reaches(x.Waves[len(x.Waves)-1]) })
 }
 
 func (w world) any(matches func(cluster) bool) bool { return slices.ContainsFunc(w.clusters, matches) }

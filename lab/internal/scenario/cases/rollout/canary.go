@@ -32,8 +32,8 @@ var CanaryStopsFleet = harness.Scenario{
 
 const (
 	soakTime = 30 * time.Second
-	// openAfter is longer than a barrier that wrongly opens would stay closed: the soak time, two observations of a
-	// canary, and the 10 seconds for which the queue waits.
+	// openAfter is longer than a barrier that wrongly opens would stay closed: the soak time, and three
+	// observations of a canary.
 	openAfter = soakTime + 45*time.Second
 	// The contents of the file on the hosts. The workload is not ready with badContent.
 	firstContent, badContent, goodContent = "first", "bad", "good"

@@ -1,0 +1,37 @@
+package plan_test
+
+import (
+	"testing"
+
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/plan"
+)
+
+var canary = model.WaveHold{ControlPlane: "edge/canary", Message: "the canary has rolled back", Unblock: "revert"}
+
+func waves(w model.Waves) change { return func(s *model.Observation) { s.ControlPlane.Waves = w } }
+
+func TestWaitNamesTheEarlierWave(t *testing.T) {
+	for blocker, w := range map[string]model.Waves{"edge/canary": {WaitsFor: canary, WithoutLimit: true}, "--wave-soak-time": {WithoutLimit: true}} {
+		s := healthy(3, place(model.PlaceQueued), waves(w))
+		s.Machines[0].Outdated = []string{"spec.version"}
+		if d := plan.Decide(s); d.Rule != plan.WaitForRolloutPlace || !blames(d, blocker) || d.Waits[0].NeedsOperator {
+			t.Errorf("%s: %+v", blocker, d)
+		}
+	}
+}
+
+func TestCanaryAsksForAnOperatorOnlyWhenIdle(t *testing.T) {
+	s := healthy(3, waves(model.Waves{Stops: canary}))
+	if d := plan.Decide(s); d.Rule != plan.StopLaterWaves || !d.Waits[0].NeedsOperator || d.Waits[0].Message != canary.Message {
+		t.Errorf("at rest: %+v", d)
+	}
+	s.Machines[0].Outdated = []string{"spec.version"}
+	if d := plan.Decide(s); d.Action == nil {
+		t.Errorf("with a change: %+v", d)
+	}
+	s.Machines[0].Outdated, s.Machines[0].Node.Value.Ready = nil, model.ConditionFalse
+	if d := plan.Decide(s); d.Rule == plan.StopLaterWaves {
+		t.Errorf("the rule hides an unhealthy server: %+v", d)
+	}
+}
