@@ -93,7 +93,7 @@ func sighting(s *scope.Scope, o Outcome) wave.Sighting {
 	switch why := plan.Unhealthy(*snap); {
 	case snap.ControlPlane.Initialized && !snap.WorkloadObserved():
 		out.Health = wave.Unreachable
-	case !snap.Watched && !slices.ContainsFunc(snap.Machines, hasProblem):
+	case !snap.Watched && (why == "" || !slices.ContainsFunc(snap.Machines, hasProblem)):
 		out.Health = wave.NotChecked
 	case why == "":
 		out.Health, out.LastRestart = wave.Healthy, snap.LastRestart
