@@ -31,7 +31,7 @@ type Record struct {
 	Failed bool `json:"failed,omitzero"`
 	// Generation is that of the last spec that Drover has seen.
 	Generation int64 `json:"generation"`
-	// HasGap is true if a change may have come and gone unseen since the current revision began.
+	// HasGap is true if a change may have come and gone unobserved since the current revision began.
 	HasGap bool             `json:"hasGap,omitzero"`
 	Fields map[string]Field `json:"fields,omitzero"`
 }

@@ -22,7 +22,7 @@ import (
 const messageInterval = 30 * time.Second
 
 // lastingWaits are the rules whose message later waves repeat.
-var lastingWaits = []string{plan.WaitForMaintenanceWindow, plan.WaitForHealthChecks, plan.HoldRollout}
+var lastingWaits = []string{plan.WaitForMaintenanceWindow, plan.HoldRollout}
 
 // member is the part of an entry that only waves need.
 type member struct {
@@ -90,7 +90,8 @@ func sighting(s *scope.Scope, o Outcome) wave.Sighting {
 		Complete: len(running) == 0 && snap.ControlPlane.Initialized && snap.Cluster.PendingVersion == "" && !IsTaken(s.ControlPlane),
 	}
 	hasProblem := func(m model.Machine) bool { return snap.IsUnhealthy(&m) || snap.Unreachable(&m) }
-	switch why := plan.Unhealthy(*snap); {
+	why := plan.Unhealthy(*snap)
+	switch {
 	case snap.ControlPlane.Initialized && !snap.WorkloadObserved():
 		out.Health = wave.Unreachable
 	case !snap.Watched && (why == "" || !slices.ContainsFunc(snap.Machines, hasProblem)):
@@ -101,6 +102,8 @@ func sighting(s *scope.Scope, o Outcome) wave.Sighting {
 		out.Health, out.Detail = wave.Unhealthy, why
 	}
 	switch {
+	case o.Decision.Rule == plan.WaitForHealthChecks:
+		out.Detail = why
 	case o.Problem != "":
 		out.Detail = o.Problem
 	case out.Complete:

@@ -100,7 +100,7 @@ func (x *expansion) expand(w world) {
 	for i, c := range w.clusters {
 		x.event(c.isDue, "gets the commit", i, func(_ *world, c *cluster) { c.isDue = false; c.edit(c.git) })
 		// A tool rolls back after a failure or a timeout, so also before the rollout has begun.
-		isSeen := c.edits == 0 || x.allowsUnseenRollback()
+		isSeen := c.edits == 0 || x.allowsGap()
 		x.event(c.spec == Bad && !c.isDue && isSeen && c.standing.IsFirst, "is rolled back", i, func(_ *world, c *cluster) { c.edit(Old) })
 		x.event(c.isStale, "is reconciled", i, func(_ *world, c *cluster) { x.reconcile(i, c) })
 		x.rollOut(i)
@@ -109,9 +109,9 @@ func (x *expansion) expand(w world) {
 	}
 }
 
-// allowsUnseenRollback states an assumption. If the manager has seen neither a change nor its rollback, the barrier needs
+// allowsGap states an assumption. If the manager has seen neither a change nor its rollback, the barrier needs
 // shared texts to know what the canary lacks, and the next commit has to reach all clusters.
-func (x *expansion) allowsUnseenRollback() bool {
+func (x *expansion) allowsGap() bool {
 	return x.Kind != Own && !slices.ContainsFunc(x.Commits, func(c Commit) bool { return !c.reaches(x.Waves[len(x.Waves)-1]) })
 }
 
