@@ -11,7 +11,7 @@ const WaitForRolloutPlace = "wait_for_rollout_place"
 var waitForRolloutPlace = Rule{
 	Name:     WaitForRolloutPlace,
 	Activity: RollingOut,
-	Why:      "One commit can change all clusters at once. With a limit of concurrent rollouts, a bad change reaches only that many clusters.",
+	Why:      "One commit can change all clusters at once. With a limit of concurrent rollouts, a bad change reaches only that many clusters. With waves, it reaches only the first wave.",
 	Next:     "the control plane takes a place, and outdated servers are replaced or changed in place",
 	Options: []string{
 		"kubectl drover status -A shows the rollouts that have a place; a rollout that is stuck keeps its place until you repair or revert the rollout",
@@ -24,13 +24,24 @@ var waitForRolloutPlace = Rule{
 		if v.ControlPlane.Place == model.PlaceOffered {
 			return do(model.TakePlace{})
 		}
-		return wait(model.Wait{
-			Cause:   model.CauseQueue,
-			Message: "the rollout waits for a place among the concurrent rollouts",
-			Blockers: []model.Blocker{{
-				Kind: "flag", Name: "--max-concurrent-rollouts",
-				Unblock: "wait until another rollout has ended: kubectl drover status -A shows the rollouts that have a place",
-			}},
-		})
+		return wait(queueWait(v.ControlPlane.Waves))
 	},
+}
+
+func queueWait(waves model.Waves) model.Wait {
+	because := func(message string, b model.Blocker) model.Wait {
+		return model.Wait{Cause: model.CauseQueue, Message: message, Blockers: []model.Blocker{b}}
+	}
+	switch earlier := waves.WaitsFor; {
+	case earlier.ControlPlane != "":
+		return because(earlier.Message, model.Blocker{Kind: model.BlockerEarlierWave, Name: earlier.ControlPlane, Unblock: earlier.Unblock})
+	case waves.WithoutLimit:
+		return because("the rollout waits until Drover has checked the earlier waves",
+			model.Blocker{Kind: "flag", Name: "--wave-soak-time", Unblock: "wait some seconds"})
+	default:
+		return because("the rollout waits for a place among the concurrent rollouts", model.Blocker{
+			Kind: "flag", Name: "--max-concurrent-rollouts",
+			Unblock: "wait until another rollout has ended: kubectl drover status -A shows the rollouts that have a place",
+		})
+	}
 }
