@@ -55,7 +55,7 @@ type DeleteMachine struct {
 	Remediate bool `json:"remediate,omitzero"`
 	Retry     int  `json:"retry,omitzero"`
 	// All is true when the whole control plane is deleted. Each Machine that is not paused then loses Drover's hooks, and
-	// is deleted. A refused action may have done a part of that.
+	// is deleted. Machine is written first. A refused action may have done a part of its writes.
 	All bool `json:"all,omitzero"`
 }
 

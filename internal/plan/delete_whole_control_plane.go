@@ -31,15 +31,8 @@ var deleteWholeControlPlane = Rule{
 		if v.Cluster.Workers > 0 {
 			return wait(v.workersLeft())
 		}
-		for _, m := range v.staying {
-			if !m.Paused {
-				return do(model.DeleteMachine{Machine: m.Name, All: true, Why: "the control plane is being deleted"})
-			}
-		}
-		for _, m := range v.machines {
-			if !m.Paused && (m.PreDrainHook || m.PreTerminateHook) {
-				return do(model.DropHooks{Machine: m.Name})
-			}
+		if action := v.deleteAll(); action != nil {
+			return do(action)
 		}
 		if len(v.machines) > 0 {
 			return wait(v.lastMachines())
@@ -53,6 +46,24 @@ var deleteWholeControlPlane = Rule{
 		}
 		return do(model.FinishDeletion{})
 	},
+}
+
+// deleteAll returns nil if no Machine is left to write. The action names the Machine that is written first.
+func (v *view) deleteAll() model.Action {
+	hooked := slices.IndexFunc(v.machines, func(m *model.Machine) bool { return !m.Paused && (m.PreDrainHook || m.PreTerminateHook) })
+	stays := slices.IndexFunc(v.staying, func(m *model.Machine) bool { return !m.Paused })
+	all := model.DeleteMachine{All: true, Why: "the control plane is being deleted"}
+	switch {
+	case stays >= 0 && hooked >= 0:
+		all.Machine = v.machines[hooked].Name
+	case stays >= 0:
+		all.Machine = v.staying[stays].Name
+	case hooked >= 0:
+		return model.DropHooks{Machine: v.machines[hooked].Name}
+	default:
+		return nil
+	}
+	return all
 }
 
 func (v *view) workersLeft() model.Wait {

@@ -138,10 +138,10 @@ func TestDeletionFromOddStates(t *testing.T) {
 		{name: "the first server never came up", given: healthy(0, whole, fresh, replicas(3), joining(1)), action: drop},
 		{name: "no server was ever made", given: healthy(0, whole, fresh, replicas(3), prerequisites), action: model.FinishDeletion{}},
 		{name: "no server is left", given: healthy(0, whole, membersUnknown, replicas(3)), action: model.FinishDeletion{}},
-		{name: "a server leaves, and waits for a replacement", given: healthy(3, whole, deleting(1, model.PhaseWaitingForPreDrain), prerequisites), action: last},
+		{name: "a server leaves, and waits for a replacement", given: healthy(3, whole, deleting(1, model.PhaseWaitingForPreDrain), prerequisites), action: drop},
 		{name: "a server leaves, and RKE2 was asked for its member", given: healthy(3, whole, deleting(1, model.PhaseWaitingForPreTerm), machine(1, func(m *model.Machine) {
 			m.Node.Value.RemovalRequested = true
-		})), action: last},
+		})), action: drop},
 		{name: "all were deleted before", given: healthy(1, whole, deleting(1, model.PhaseWaitingForPreDrain)), action: model.DropHooks{Machine: "cp-1"}},
 		{name: "somebody took our hooks off", given: healthy(2, whole, bare(1), bare(2), deleting(1, model.PhaseDeletingInfra)), action: last},
 		{name: "a health check wants one replaced", given: healthy(2, whole, bare(1), bare(2), dead(1), marked(1), deleting(1, model.PhaseDeletingInfra)), action: last},

@@ -142,10 +142,7 @@ var turns = map[environment.Kind]string{environment.WindowOpens: plan.WaitForMai
 // drover carries out the action of a decision. The result is false when there
 // is no action, or when the action changes nothing.
 func (f *forecaster) drover(d model.Decision) bool {
-	if deletion, ok := d.Action.(model.DeleteMachine); ok && deletion.All {
-		deletion.All = false // the forecast lists each server
-		d.Action = deletion
-	}
+	d.Action = f.oneServer(d.Action)
 	order := environment.InstructionOf(d.Action)
 	if order.Verb == environment.Nothing {
 		return false
@@ -176,6 +173,19 @@ func (f *forecaster) drover(d model.Decision) bool {
 	f.record(e)
 	f.forget()
 	return true
+}
+
+// oneServer returns the first write of an action on all Machines, because a forecast lists each server.
+func (f *forecaster) oneServer(a model.Action) model.Action {
+	deletion, deletes := a.(model.DeleteMachine)
+	if !deletes || !deletion.All {
+		return a
+	}
+	if s := f.world.Servers[slices.Index(f.names.Machine[:], deletion.Machine)]; s.PreDrainHook || s.PreTerminateHook {
+		return model.DropHooks{Machine: deletion.Machine}
+	}
+	deletion.All = false
+	return deletion
 }
 
 func (f *forecaster) sum(v environment.Verb) {

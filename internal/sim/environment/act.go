@@ -35,6 +35,9 @@ func Targets(c VisibleServer, v *View, w *World, use func(i int)) {
 // what was decided on a live observation.
 func (r Assumptions) Act(w *World, c Choice, on, to int) (done bool, breach string) {
 	before := *w
+	if c.All && r.Restarts && !r.Observed {
+		c = w.firstWrite(on)
+	}
 	out := w.carryOut(c, on, to)
 	if !out.done {
 		return false, ""
@@ -170,7 +173,15 @@ func (w *World) deleteMachine(on int) outcome {
 	return out
 }
 
-// deleteAll is not interrupted. Lost hooks and deletions by users lead to the states after an interruption.
+// firstWrite returns the part of the deletion of all Machines after which Drover may restart. Without a restart, the
+// next decision continues with the next write.
+func (w *World) firstWrite(on int) Choice {
+	if s := &w.Servers[on]; s.PreDrainHook || s.PreTerminateHook {
+		return Choice{Verb: DropHooks}
+	}
+	return Choice{Verb: Delete}
+}
+
 func (w *World) deleteAll() outcome {
 	if !w.WholeDeleted {
 		return outcome{done: true, breach: "I17: all servers are deleted without a request"}
