@@ -6,6 +6,8 @@ import "time"
 type Health struct {
 	// FailingChecks are the health checks that are not known to hold.
 	FailingChecks []FailingCheck `json:"failingChecks,omitzero"`
+	// FailingFor is how long Drover has observed FailingChecks without interruption.
+	FailingFor time.Duration `json:"failingForNanoseconds,omitzero"`
 	// HealthyFor is how long Drover has observed without interruption that all servers are healthy, that all checks
 	// hold, and that no container restarts, by Drover's own clock.
 	HealthyFor time.Duration `json:"healthyForNanoseconds,omitzero"`
@@ -29,6 +31,8 @@ type HealthPolicy struct {
 	BetweenServers time.Duration `json:"betweenServersNanoseconds,omitzero"`
 	// Timeout is how much longer a rollout may wait for health before the verdict asks for an operator.
 	Timeout time.Duration `json:"timeoutNanoseconds,omitzero"`
+	// AfterChange is true if a change has reached a server, even if the spec has changed again since.
+	AfterChange bool `json:"afterChange,omitzero"`
 	// Waived is true if the outdated servers get no new change: the spec was set back, or certificates are renewed.
 	Waived bool `json:"waived,omitzero"`
 }

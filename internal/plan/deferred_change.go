@@ -14,10 +14,17 @@ func (v *view) defersUpgrade() bool {
 	return v.isResting() || v.lacksPlace() || v.allowed.suspendsRollout()
 }
 
+// failsCheck reports whether a health check is not known to hold for a new change.
+func failsCheck(s *model.Observation) bool {
+	return len(s.FailingChecks) > 0 && !s.ControlPlane.HealthPolicy.Waived
+}
+
 // mustKeepVersion reports whether a repair must not bring the pending release to a server, because there would be no
 // way back. A replacement that has begun is finished.
 func (v *view) mustKeepVersion(m *model.Machine) bool {
-	if !m.Irreversible || m.Superseded || !v.defersUpgrade() {
+	// The server's own drain lets checks fail.
+	mustWait := v.defersUpgrade() || (failsCheck(v.Observation) && !m.Restarting())
+	if !m.Irreversible || m.Superseded || !mustWait {
 		return false
 	}
 	return len(v.staying) <= v.ControlPlane.Replicas || v.noneIsUpgraded()
@@ -35,7 +42,9 @@ func (v *view) noneIsUpgraded() bool {
 func (v *view) newServersKeepVersion() bool {
 	lacksSnapshot := v.RolloutSnapshot != nil && !isAvailable(v.RolloutSnapshot)
 	joinsOthers := v.Restore == nil && len(v.machines) > 0
-	mustWait := v.defersUpgrade() || lacksSnapshot
+	// Without a surge, checks may fail because the rollout has deleted a server, and each copy would be deleted again.
+	lacksHealth := failsCheck(v.Observation) && v.ControlPlane.MaxSurge > 0
+	mustWait := v.defersUpgrade() || lacksSnapshot || lacksHealth
 	return joinsOthers && mustWait && v.noneIsUpgraded()
 }
 
@@ -75,10 +84,13 @@ func (v *view) example() string {
 	return newest.Name
 }
 
-// renewsFirst reports whether certificates expire in a control plane that waits in the queue, possibly for weeks.
+// renewsFirst reports whether certificates expire while a change waits in the queue or for a check, possibly for weeks.
 // A revert, and a restart that has begun with the change, come first.
 func renewsFirst(s *model.Observation) bool {
-	if s.ControlPlane.Place != model.PlaceQueued || s.Restore != nil || s.Rotation.Active() {
+	// A check also fails for a while after each server of a good rollout.
+	stuck := failsCheck(s) && s.FailingFor >= s.ControlPlane.HealthPolicy.Timeout
+	waits := stuck || s.ControlPlane.Place == model.PlaceQueued
+	if !waits || s.Restore != nil || s.Rotation.Active() {
 		return false
 	}
 	due := false

@@ -3,6 +3,7 @@ package plan_test
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
@@ -33,6 +34,7 @@ func like(d model.Decision) string {
 func TestARepairBringsNoIrreversibleChange(t *testing.T) {
 	for name, waits := range map[string]change{
 		"window": windowClosed, "queue": place(model.PlaceQueued), "offer": place(model.PlaceOffered), "hold": onHold,
+		"check": func(s *model.Observation) { place(model.PlaceTaken)(s); checkFails(s) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			for _, s := range []model.Observation{
@@ -67,6 +69,9 @@ func TestARepairBringsNoIrreversibleChange(t *testing.T) {
 	if got := like(plan.Decide(missing)); got != "" {
 		t.Errorf("in its turn, a missing server is like %q", got)
 	}
+	if got := like(decideWith(missing, surge(0), checkFails)); got != "" {
+		t.Errorf("without a surge, the replacement is like %q", got)
+	}
 	if got := like(decideWith(missing, snapshotIs(true, model.Known(false, now)))); got != "cp-2" {
 		t.Errorf("before the snapshot, a missing server is like %q", got)
 	}
@@ -76,7 +81,13 @@ func TestARepairBringsNoIrreversibleChange(t *testing.T) {
 }
 
 func TestAQueuedControlPlaneRenewsWithoutTheChange(t *testing.T) {
-	queued := place(model.PlaceQueued)
+	queued, taken := place(model.PlaceQueued), place(model.PlaceTaken)
+	failsFor := func(d time.Duration) change {
+		return func(s *model.Observation) {
+			checkFails(s)
+			s.FailingFor, s.ControlPlane.HealthPolicy.Timeout = d, 5*time.Minute
+		}
+	}
 	onlyRenews := machine(2, func(m *model.Machine) { m.Change.OnlyRenews, m.Change.Desired = true, false })
 	upToDateButFor := func(i int) change { return machine(i, func(m *model.Machine) { m.Outdated = nil }) }
 	run(t, []tcase{
@@ -90,6 +101,8 @@ func TestAQueuedControlPlaneRenewsWithoutTheChange(t *testing.T) {
 		{name: "despite an obstacle", given: inPlace(1, noRecord(1), withObstacle(1), expiring(1), queued), action: model.PrepareChange{Machine: "cp-1", OnlyRenews: true}},
 		{name: "the restart", given: inPlace(3, expiring(2), onlyRenews, queued), action: model.AnnounceRestart{Machine: "cp-2"}},
 		{name: "despite a failing check", given: inPlace(3, expiring(2), onlyRenews, queued, checkFails), action: model.AnnounceRestart{Machine: "cp-2"}},
+		{name: "a check keeps failing", given: inPlace(3, expiring(2), taken, failsFor(5*time.Minute)), action: model.PrepareChange{Machine: "cp-2", OnlyRenews: true}},
+		{name: "a check may recover", given: inPlace(3, expiring(2), taken, failsFor(4*time.Minute)), rule: plan.WaitForHealthChecks},
 		{name: "in the window", given: inPlace(3, expiring(2), onlyRenews, queued, windowClosed), rule: plan.WaitForMaintenanceWindow},
 		{
 			name: "with a place, the change comes too", given: healthy(3, outdated(1, 2), upToDateButFor(3), expiring(3), place(model.PlaceTaken)),

@@ -68,6 +68,7 @@ func TestHealthHoldsNoRepair(t *testing.T) {
 
 func TestHealthMustLast(t *testing.T) {
 	taken, surge := place(model.PlaceTaken), model.CreateMachine{Purpose: model.Surge}
+	afterChange := func(s *model.Observation) { s.ControlPlane.HealthPolicy.AfterChange = true }
 	restarted := func(s *model.Observation) { s.LastRestart = "container kube-scheduler" }
 	run(t, []tcase{
 		{name: "too short for the release", given: healthy(3, taken, healthyFor(59*time.Second)), rule: plan.WaitForLastingHealth},
@@ -75,6 +76,7 @@ func TestHealthMustLast(t *testing.T) {
 		{name: "released", given: healthy(3, taken, healthyFor(time.Minute)), action: model.ReleasePlace{}},
 		{name: "too short for the next server", given: healthy(3, outdated(1, 2), healthyFor(29*time.Second)), rule: plan.WaitForLastingHealth},
 		{name: "the next server", given: healthy(3, outdated(1, 2), healthyFor(30*time.Second)), action: surge},
+		{name: "the spec has changed again", given: healthy(3, outdated(1, 2, 3), healthyFor(0), afterChange), rule: plan.WaitForLastingHealth},
 		{name: "the first server", given: healthy(3, outdated(1, 2, 3), healthyFor(0)), action: surge},
 		{name: "the time counts with the place", given: healthy(3, outdated(1), healthyFor(0), place(model.PlaceOffered)), action: model.TakePlace{}},
 	})

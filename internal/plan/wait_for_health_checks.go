@@ -22,7 +22,7 @@ var waitForHealthChecks = Rule{
 	Why:      "A change can break the workloads while all servers are Ready. Such a change must reach no further server and no further cluster.",
 	Next:     "the rollout continues when all checks hold",
 	Options: []string{
-		"if the change is the cause, set the spec back: a revert does not wait",
+		"if the change is the cause, set the spec back to exactly what the servers had before: only such a revert does not wait",
 		"repair the workload, or correct spec.rollout.healthChecks",
 		"to continue without a check, add its name to the annotation rke2.controlplane.cluster.x-k8s.io/ignored-health-checks of the control plane",
 	},

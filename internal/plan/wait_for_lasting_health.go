@@ -42,11 +42,11 @@ var waitForLastingHealth = Rule{
 // requiredHealth returns the minimum of HealthyFor for the next step.
 func (v *view) requiredHealth() time.Duration {
 	policy := v.ControlPlane.HealthPolicy
-	hasChange := func(m *model.Machine) bool { return m.UpToDate() }
+	afterChange := policy.AfterChange || slices.ContainsFunc(v.staying, (*model.Machine).UpToDate)
 	switch {
 	case v.mayReleasePlace():
 		return policy.BeforeRelease
-	case v.lacksPlace(), !slices.ContainsFunc(v.staying, hasChange):
+	case v.lacksPlace(), !afterChange:
 		return 0
 	default:
 		return policy.BetweenServers

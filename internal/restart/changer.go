@@ -48,6 +48,8 @@ type Changer struct {
 type Subject struct {
 	bootstrapdata.Target
 	ControlPlane *controlplanev1.RKE2ControlPlane
+	// Previous is the value of PreviousConfigurationAnnotation that Announce writes, empty for none.
+	Previous string
 	// sequence is the number of a change that is prepared now, 0 for a worker.
 	sequence int
 }
@@ -150,6 +152,9 @@ func (c *Changer) Announce(ctx context.Context, s *Subject) error {
 		r.at(model.StepAnnounce, model.ChangeSucceeded, "").store(m)
 		if _, skips := m.Annotations[clusterv1.MachineSkipRemediationAnnotation]; !skips {
 			m.Annotations[clusterv1.MachineSkipRemediationAnnotation] = ownMark
+		}
+		if s.Previous != "" {
+			m.Annotations[controlplanev1.PreviousConfigurationAnnotation] = s.Previous
 		}
 		if s.IsServer() {
 			// Without a pending hook, the Machine controller only sets the condition Updating.

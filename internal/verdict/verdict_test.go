@@ -289,6 +289,9 @@ func TestHealthThatDoesNotLastNeedsAnOperator(t *testing.T) {
 		p.expect(50*time.Second, want)
 	}
 	p.expect(2*time.Minute, "Health/OperatorNeeded")
+	g := NewWithT(t)
+	g.Expect(conditions.IsTrue(p.Object, controlplanev1.RollingOutCondition)).To(BeTrue(), "a Cluster shows no other sign of the last check")
 	p.ControlPlane.Place = model.PlaceNotNeeded
 	p.expect(0, "Settled")
+	g.Expect(conditions.IsFalse(p.Object, controlplanev1.RollingOutCondition)).To(BeTrue())
 }

@@ -57,7 +57,6 @@ var mayImport = map[string]string{
 	"rotation":     "restart operation workload management render plan version model api",
 	"preflight":    "restart management version model api",
 	"restart":      "bootstrap workload management render input plan version model api",
-	"preflight":    "restart management version model api",
 	"bootstrap":    "workload management render input version model api",
 	"snapshot":     "operation workload management input model api",
 	"operation":    "management input api",

@@ -10,6 +10,10 @@ import (
 // wait for these checks.
 const IgnoredHealthChecksAnnotation = "rke2.controlplane.cluster.x-k8s.io/ignored-health-checks"
 
+// PreviousConfigurationAnnotation on a Machine contains a digest of the configuration before the last new change of the
+// server. A change back to that configuration is a revert.
+const PreviousConfigurationAnnotation = "rke2.controlplane.cluster.x-k8s.io/previous-configuration"
+
 // HealthCheck selects objects of the workload cluster that must be healthy during a rollout. A check that selects no
 // object fails, and so does a check that selects more than 50.
 type HealthCheck struct {

@@ -10,6 +10,7 @@ import (
 	kerrors "k8s.io/apimachinery/pkg/util/errors"
 	"sigs.k8s.io/cluster-api/util/annotations"
 
+	"github.com/drover-project/drover/internal/controlplane/rolloutlimit"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
@@ -56,6 +57,9 @@ func (a *Actor) change(ctx context.Context, s *scope.Scope, action model.Action)
 		err = a.Changer.Prepare(ctx, subject, from, to)
 	case model.AnnounceRestart:
 		subject = restart.Server(s, act.Machine)
+		if prepared, _ := restart.RecordOf(subject.Machine); !prepared.OnlyRestart {
+			subject.Previous = rolloutlimit.Previous(s, act.Machine)
+		}
 		err = a.Changer.Announce(ctx, subject)
 	case model.DrainNode:
 		subject = restart.Server(s, act.Machine)

@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/controlplane/rolloutlimit"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/record"
 	"github.com/drover-project/drover/internal/management/scope"
@@ -56,6 +57,9 @@ func (a *Actor) createMachine(ctx context.Context, s *scope.Scope, act model.Cre
 	}
 	server.Machine.Annotations[controlplanev1.CreatedAtAnnotation] = a.Now().UTC().Format(time.RFC3339)
 	server.Machine.Annotations[controlplanev1.SequenceAnnotation] = strconv.Itoa(desired.NextSequence(s.Machines))
+	if previous := rolloutlimit.PreviousOfNew(s, act.Like); previous != "" {
+		server.Machine.Annotations[controlplanev1.PreviousConfigurationAnnotation] = previous
+	}
 	if prefix := desired.RecordedSnapshotPrefix(s.ControlPlane, s.Machines); prefix != "" {
 		server.Machine.Annotations[desired.SnapshotPrefixAnnotation] = prefix
 	}

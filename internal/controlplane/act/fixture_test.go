@@ -16,6 +16,7 @@ import (
 	"github.com/drover-project/drover/internal/controlplane/act"
 	"github.com/drover-project/drover/internal/controlplane/observe"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/restart"
 	"github.com/drover-project/drover/internal/workload/clustertest"
 )
 
@@ -42,7 +43,7 @@ func setUp(t *testing.T, servers, members int) *fixture {
 	}
 	f.record(nil)
 	f.actor = act.New(act.Options{
-		Client: f.Management, Live: f.Management, Connector: f.Connector(), Recorder: f.events,
+		Client: f.Management, Live: f.Management, Connector: f.Connector(), Recorder: f.events, Changer: &restart.Changer{Client: f.Management, Live: f.Management},
 		Suffix: func() string { f.suffix++; return fmt.Sprintf("x%d", f.suffix) },
 	})
 	return f

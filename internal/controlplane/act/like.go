@@ -2,6 +2,7 @@ package act
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -9,16 +10,20 @@ import (
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/bootstrap/bootstrapdata"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
 )
 
 // specOf returns a copy of the control plane that asks for what a server has, and the infrastructure template of that
-// server. If the template is gone, that of the spec stands in, unless the image of a host contains the release.
+// server. If a Secret or the template is gone, that part of the spec stands in, unless the image of a host contains the release.
 func (a *Actor) specOf(ctx context.Context, s *scope.Scope, machine string) (*controlplanev1.RKE2ControlPlane, *unstructured.Unstructured, error) {
 	cp := s.ControlPlane.DeepCopy()
 	current, _ := desired.ServerStates(cp, s.Machines[machine], s.Configs[machine])
 	cp.Spec.Version, cp.Spec.RKE2ConfigSpec, cp.Spec.ServerConfig = current.Version, current.Config, current.Server
+	if a.lacksInput(ctx, s, cp) {
+		cp.Spec.RKE2ConfigSpec, cp.Spec.ServerConfig = s.ControlPlane.Spec.RKE2ConfigSpec, s.ControlPlane.Spec.ServerConfig
+	}
 
 	infra := s.Infrastructure[machine].Object
 	if infra == nil {
@@ -41,4 +46,13 @@ func (a *Actor) specOf(ctx context.Context, s *scope.Scope, machine string) (*co
 	default:
 		return cp, s.Template.Object, nil
 	}
+}
+
+// lacksInput reports whether no bootstrap data can be rendered for a spec: Git tools delete a Secret with its last reference.
+func (a *Actor) lacksInput(ctx context.Context, s *scope.Scope, cp *controlplanev1.RKE2ControlPlane) bool {
+	copied := *s
+	copied.ControlPlane = cp
+	_, err := (&bootstrapdata.Renderer{Reader: a.Client, Settings: a.Changer.Settings}).NextServer(ctx, &copied)
+	var fault *bootstrapdata.Wait
+	return errors.As(err, &fault)
 }

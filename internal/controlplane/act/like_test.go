@@ -6,6 +6,7 @@ import (
 	. "github.com/onsi/gomega"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
+	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/workload/clustertest"
@@ -56,4 +57,32 @@ func TestAPlaceWithoutALimitRecordsTheRollout(t *testing.T) {
 	f := withPendingUpgrade(t)
 	f.Expect(f.do(model.TakePlace{})).To(Succeed())
 	f.Expect(f.Scope().ControlPlane.Annotations).To(And(HaveKey(controlplanev1.RolloutPlaceAnnotation), HaveKey(controlplanev1.RolloutFromAnnotation)))
+}
+
+func TestAServerLikeAnotherWhoseSecretIsGone(t *testing.T) {
+	f := withPendingUpgrade(t)
+	config := f.Scope().Configs["m0"]
+	config.Spec.Files = []bootstrapv1.File{{Path: "/etc/site", ContentFrom: &bootstrapv1.FileSource{Secret: &bootstrapv1.FileSourceRef{Name: "pruned", Key: "site"}}}}
+	f.Expect(f.Management.Update(t.Context(), config)).To(Succeed())
+	f.Expect(f.do(likeM0)).To(Succeed())
+	f.Expect(f.Scope().Configs["cp-x1"].Spec.Files).To(BeEmpty())
+	f.Expect(f.machine("cp-x1").Spec.Version).To(Equal(clustertest.Version))
+}
+
+func TestAChangeWithoutAPlaceCanBeReverted(t *testing.T) {
+	f := setUp(t, 1, 0)
+	// replace gives the only server a command, and returns whether that was a revert.
+	replace := func(commands ...string) bool {
+		cp := f.Scope().ControlPlane
+		cp.Spec.PreRKE2Commands = commands
+		f.Expect(f.Management.Update(t.Context(), cp)).To(Succeed())
+		waived, previous := f.observe().ControlPlane.HealthPolicy.Waived, f.machine(f.Scope().Names()[0])
+		f.Expect(f.do(model.CreateMachine{Purpose: model.Rescue})).To(Succeed())
+		f.Expect(f.observe().ControlPlane.HealthPolicy.AfterChange).To(BeTrue())
+		previous.Finalizers = nil
+		f.Expect(f.Management.Update(t.Context(), previous)).To(Succeed())
+		f.Expect(f.Management.Delete(t.Context(), previous)).To(Succeed())
+		return waived
+	}
+	f.Expect([]bool{replace("good"), replace("bad"), replace("good"), replace("bad")}).To(Equal([]bool{false, false, true, false}))
 }

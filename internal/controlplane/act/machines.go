@@ -40,7 +40,9 @@ func (a *Actor) deleteMachine(ctx context.Context, s *scope.Scope, act model.Del
 // deleteAllMachines is one action, because the facts are the same for all Machines. Each write still fails if its
 // Machine has changed.
 func (a *Actor) deleteAllMachines(ctx context.Context, s *scope.Scope) error {
-	names := slices.DeleteFunc(s.Names(), func(name string) bool { return metav1.HasAnnotation(s.Machines[name].ObjectMeta, clusterv1.PausedAnnotation) })
+	names := slices.DeleteFunc(s.Names(), func(name string) bool {
+		return metav1.HasAnnotation(s.Machines[name].ObjectMeta, clusterv1.PausedAnnotation)
+	})
 	for _, name := range names {
 		if err := a.dropHooks(ctx, s, model.DropHooks{Machine: name}); err != nil {
 			return err

@@ -57,6 +57,9 @@ func (o *Observer) durations(s *scope.Scope, snap *model.Observation, healthy st
 	if healthy != "" {
 		facts[healthy] = &snap.HealthyFor
 	}
+	if len(snap.FailingChecks) > 0 {
+		facts["checks fail"] = &snap.FailingFor
+	}
 	for i := range snap.Machines {
 		m := &snap.Machines[i]
 		ages["Machine "+m.UID] = &m.SeenFor

@@ -42,6 +42,7 @@ func (o *Observer) health(ctx context.Context, s *scope.Scope, w workloadView, s
 	snap.LastRestart = restarts.Last()
 	snap.ControlPlane.HealthPolicy = healthPolicy(s.ControlPlane, crashes)
 	snap.ControlPlane.HealthPolicy.Waived = pending && !rolloutlimit.SpreadsChange(s, snap.Machines, o.Now())
+	snap.ControlPlane.HealthPolicy.AfterChange = pending && rolloutlimit.HasReachedServer(s)
 	if len(snap.FailingChecks) > 0 || slices.ContainsFunc(snap.Machines, func(m model.Machine) bool { return !isUndisturbed(snap, &m) }) {
 		return ""
 	}

@@ -106,7 +106,7 @@ func TestChecksAreReadOnlyWhenNeeded(t *testing.T) {
 	watched := p.after(0)
 	p.Expect(watched.FailingChecks).To(ConsistOf(model.FailingCheck{Name: "shop", Problem: "there is no Deployment"}))
 	p.Expect(observe.Recheck(watched)).To(Equal(15 * time.Second))
-	p.Expect(p.after(15 * time.Second).HealthyFor).To(BeZero())
+	p.Expect(p.after(15 * time.Second).Health).To(And(HaveField("HealthyFor", BeZero()), HaveField("FailingFor", 15*time.Second)))
 
 	p.Connected = false
 	p.Expect(p.after(0).FailingChecks).To(ConsistOf(HaveField("Problem", HavePrefix("the workload cluster can't be read"))))

@@ -75,9 +75,14 @@ func (o *Observer) isTooOld(snapshot *controlplanev1.RKE2Snapshot) bool {
 // hasBegun reports whether the change may have reached a server since a snapshot. A later snapshot could contain the damage.
 func hasBegun(s *scope.Scope, machines []model.Machine, snapshot *controlplanev1.RKE2Snapshot) bool {
 	before := strings.Split(snapshot.Annotations[controlplanev1.RolloutServersAnnotation], ",")
-	return len(machines) != int(s.ControlPlane.Spec.ReplicasOrDefault()) || slices.ContainsFunc(machines, func(m model.Machine) bool {
+	// With a surge, a missing or leaving server is a repair until a server has the change.
+	deletesFirst := s.ControlPlane.Spec.MaxSurgeOrDefault() == 0
+	if deletesFirst && (len(machines) < int(s.ControlPlane.Spec.ReplicasOrDefault()) || s.HasDeletingMachine()) {
+		return true
+	}
+	return slices.ContainsFunc(machines, func(m model.Machine) bool {
 		hasChange := m.UpToDate() && !slices.Contains(before, desired.ConfiguredName(s.Machines[m.Name]))
-		return hasChange || m.Deleting || m.Restarting()
+		return hasChange || m.Restarting()
 	})
 }
 

@@ -74,10 +74,11 @@ func TestAnOldSnapshotCountsOnlyAfterTheFirstServer(t *testing.T) {
 	first := p.after(0).RolloutSnapshot.Name
 	take(first)
 	p.Expect(p.after(2 * time.Minute).RolloutSnapshot).To(And(HaveField("Name", first+"-2"), HaveField("Requested", false), HaveField("Available.Known", true)))
+	p.edit(func(cp *controlplanev1.RKE2ControlPlane) { cp.Spec.Replicas = new(int32(2)) })
+	p.Expect(p.after(0).RolloutSnapshot.Requested).To(BeFalse(), "a missing server is no begun rollout")
 	take(first + "-2")
 
 	p.ControlPlane.Spec.Version = "v1.36.4+rke2r1"
 	p.AddServer(1)
-	p.edit(func(cp *controlplanev1.RKE2ControlPlane) { cp.Spec.Replicas = new(int32(2)) })
 	p.Expect(p.after(7 * 24 * time.Hour).RolloutSnapshot).To(And(HaveField("Name", first+"-2"), HaveField("Available.Value", true)))
 }

@@ -62,6 +62,10 @@ func (r reporter) rollingOut(held []string) metav1.Condition {
 			reasons[reason] = append(reasons[reason], m.Name)
 		}
 	}
+	// The Cluster shows this condition, and a tool that waits for the Cluster must see the last health check.
+	if c := r.Snapshot.ControlPlane; outdated == 0 && c.Place == model.PlaceTaken && !c.Deleting {
+		return yes(kind, controlplanev1.RollingOutReason, withHeld("All Machines are up-to-date, and the rollout ends when the health has lasted", held))
+	}
 	if outdated == 0 || r.Snapshot.ControlPlane.Deleting {
 		return no(kind, controlplanev1.NotRollingOutReason, "")
 	}

@@ -55,11 +55,10 @@ func SpreadsChange(s *scope.Scope, machines []model.Machine, now time.Time) bool
 		if m.UpToDate() || m.Superseded {
 			return false
 		}
-		_, to := digests(s, m.Name)
-		isRevert := to == s.ControlPlane.Annotations[controlplanev1.RolloutFromAnnotation]
+		reverts := isRevert(s, m.Name)
 		differences := desired.Differences(s.ControlPlane, s.Machines[m.Name], s.Configs[m.Name], s.Infrastructure[m.Name].Object, now)
 		return slices.ContainsFunc(differences, func(d desired.Difference) bool {
-			return d.Part == desired.PartRestart || d.Part != desired.PartCertificates && !isRevert
+			return d.Part == desired.PartRestart || d.Part != desired.PartCertificates && !reverts
 		})
 	})
 }

@@ -34,6 +34,8 @@ type Forecast struct {
 	// ClosedWindow is the maintenance window that the rollout waits for, nil for none. The Events assume that this window
 	// stays open.
 	ClosedWindow *model.ClosedWindow `json:"closedWindow,omitzero"`
+	// FailingChecks are the health checks that do not hold now. The Events assume that all checks hold.
+	FailingChecks []model.FailingCheck `json:"failingChecks,omitzero"`
 }
 
 // Event is one step of a Forecast.

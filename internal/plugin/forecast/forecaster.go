@@ -52,7 +52,7 @@ func newForecaster(s model.Observation) (*forecaster, error) {
 	if err != nil {
 		return nil, err
 	}
-	f.names = sighting.Names
+	f.names, f.out.FailingChecks = sighting.Names, s.FailingChecks
 	v := sighting.View
 	f.world = environment.World{
 		Replicas: v.Replicas, Surge: v.Surge, Initialized: v.Initialized, WholeDeleted: v.WholeDeleted, Placeholder: v.Placeholder,

@@ -35,7 +35,7 @@ func Targets(c VisibleServer, v *View, w *World, use func(i int)) {
 // what was decided on a live observation.
 func (r Assumptions) Act(w *World, c Choice, on, to int) (done bool, breach string) {
 	before := *w
-	if c.All && r.Restarts && !r.Observed {
+	if c.All && r.Restarts && !r.Observed && !r.WholeActions {
 		c = w.firstWrite(on)
 	}
 	out := w.carryOut(c, on, to)

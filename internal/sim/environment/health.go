@@ -106,12 +106,13 @@ func (v *View) isIrreversible(s *Server) bool { return v.MinorChange && s.Outdat
 
 // DefersUpgrade reports whether repairs differ from those of a rollout in its turn.
 func (v *View) DefersUpgrade() bool {
-	return v.Turn.lacking() && v.hasServer(func(s VisibleServer) bool { return v.isIrreversible(&s.Server) })
+	return (v.Turn.lacking() || v.Turn.Gates.Failing) && v.hasServer(func(s VisibleServer) bool { return v.isIrreversible(&s.Server) })
 }
 
 // upgradeBreach checks I39 in the World before a choice is carried out.
 func (w *World) upgradeBreach(c Choice, on int) string {
-	if !w.MinorChange || !w.Turn.lacking() || w.Operation.replacesData() {
+	failsCheck := w.Turn.Gates.Failing && (c.Verb != Create || w.Surge > 0)
+	if !w.MinorChange || (!w.Turn.lacking() && !failsCheck) || w.Operation.replacesData() {
 		return ""
 	}
 	v := Look(w)

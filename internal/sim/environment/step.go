@@ -225,6 +225,8 @@ type Assumptions struct {
 	NoSpareHost bool
 	// Restarts lets Drover restart at any time.
 	Restarts bool
+	// WholeActions lets no restart come between the writes of one action.
+	WholeActions bool
 	// Windows lets maintenance windows close at any time.
 	Windows bool
 	// SlowStarts lets a new server be unreachable for long before the server has a member. In replays, that is

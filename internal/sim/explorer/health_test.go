@@ -37,6 +37,7 @@ func TestHealthChecks(t *testing.T) {
 func TestRepairsBesideAMinorUpgrade(t *testing.T) {
 	for _, fault := range []environment.Fault{environment.HostFailure, environment.ComponentFailure} {
 		mustHold(t, inTurns(minorChange(inPlace(3, environment.Prefer, fault))))
+		mustHold(t, gated(minorChange(inPlace(3, environment.Prefer, fault))))
 		mustHold(t, inTurns(minorChange(small(3, 0, environment.BudgetOf(fault)))))
 	}
 }

@@ -29,7 +29,7 @@ type Stage struct {
 // NewStage returns a Stage with the first World of a Start. Each fault may happen as
 // often as the budget allows.
 func NewStage(o environment.Start) *Stage {
-	s := &Stage{World: o.Worlds()[0], Assumptions: environment.Assumptions{FailuresDuringRemoval: true, Restarts: true}}
+	s := &Stage{World: o.Worlds()[0], Assumptions: environment.Assumptions{FailuresDuringRemoval: true, Restarts: true, WholeActions: true}}
 	s.name()
 	return s
 }
