@@ -44,12 +44,11 @@ func textFile(t *testing.T, text string) string {
 func TestReplayOfEarlierVersions(t *testing.T) {
 	const otherwise = " records match the model\n  On 1 record of another release, today's planner would decide otherwise:\n  line 2 "
 	for name, want := range map[string]string{
-		"v1-rollout":            "15 records match the model\n",
-		"v2-first-server":       "5 records match the model\n",
-		"v2-external-datastore": "7 records match the model\n",
-		"v2-without-surge":      "6 records match the model\n",
-		"v2-unreachable-host":   "2 records match the model\n",
-		"v3-removal":            "15 records match the model\n",
+		"v1-rollout":          "15 records match the model\n",
+		"v2-first-server":     "5 records match the model\n",
+		"v2-without-surge":    "6 records match the model\n",
+		"v2-unreachable-host": "2 records match the model\n",
+		"v3-removal":          "15 records match the model\n",
 		"v2-removal-by-call": "4" + otherwise + "(version 2): ask RKE2 to remove etcd member 1 of Machine cp-2 (remove_member_safely); " +
 			"recorded: remove etcd member node-cp-2-0000000a (1) of Machine cp-2 through another voter (member_is_removed_by_the_safe_path)\n" +
 			"    the record also says: Machine cp-2 runs RKE2's removal controller\n",
@@ -63,6 +62,7 @@ func TestReplayOfEarlierVersions(t *testing.T) {
 		want string
 	}{
 		"v2-failed-host":            {0, "17 records match the model\n  On 3 records of another release"},
+		"v2-external-datastore":     {0, "7 records match the model\n  On 2 records of another release, today's planner would decide otherwise:\n  line 3 (version 2): remove the deletion hooks, and delete all"},
 		"v2-inaccessible-etcd":      {exitFailure, "5 records, none with a member list"},
 		"restore-without-survivors": {0, "19" + otherwise + "(version 4): refuse restore prod-1"},
 	} {

@@ -68,7 +68,7 @@ func findings(events []timeline.Event, horizon time.Time) []timeline.Finding {
 	if slices.ContainsFunc(events, is(timeline.ChangeStep, timeline.InPlaceStep)) {
 		out = append(out, h.oneDown(), h.outageAccepted(), h.notAgain(), h.stayedInPlace())
 	}
-	if slices.ContainsFunc(events, is(timeline.TurnLost)) {
+	if slices.ContainsFunc(events, is(timeline.TurnLost, timeline.TurnPossible)) {
 		out = append(out, h.inTurn())
 	}
 	if slices.ContainsFunc(events, is(timeline.RotationStep)) {

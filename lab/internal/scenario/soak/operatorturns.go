@@ -41,11 +41,10 @@ func managerArgs(steps []step) []string {
 // noteStep tells the judge when a step may give the provider a reason to begin a server without a turn.
 func (o *operator) noteStep(name string) {
 	calm := slices.Contains([]string{
-		"upgrade", "setting", "hold", "release", "pause", "resume", "protect", "unprotect", "kill-manager", "snapshot",
+		"upgrade", "setting", "in-place", "hold", "release", "pause", "resume", "protect", "unprotect", "kill-manager", "snapshot",
 		"close-window", "open-window", "occupy", "vacate",
 	}, name)
-	if !calm {
-		o.disturbed = true
+	if o.disturbed = o.disturbed || !calm; o.disturbed && (o.closed || o.queued) {
 		o.noteTurn()
 	}
 }
@@ -70,12 +69,13 @@ func (o *operator) loseTurn(ctx context.Context, change func()) {
 	}
 }
 
-func (o *operator) setWindows(ctx context.Context, windows any) {
-	o.set(ctx, o.Run.Management, o.PlaneAt(harness.ControlPlaneKind.Version), harness.Fields{"spec": harness.Fields{"rollout": harness.Fields{"windows": windows}}})
+// setRollout sets a field that makes no server outdated, so the judge gets no event.
+func (o *operator) setRollout(ctx context.Context, field string, value any) {
+	o.set(ctx, o.Run.Management, o.PlaneAt(harness.ControlPlaneKind.Version), harness.Fields{"spec": harness.Fields{"rollout": harness.Fields{field: value}}})
 }
 
 func (o *operator) closeWindow(ctx context.Context, _ string) {
-	o.loseTurn(ctx, func() { o.setWindows(ctx, harness.ClosedWindow()) })
+	o.loseTurn(ctx, func() { o.setRollout(ctx, "windows", harness.ClosedWindow()) })
 	o.closed = true
 	o.noteTurn()
 }
@@ -83,11 +83,12 @@ func (o *operator) closeWindow(ctx context.Context, _ string) {
 func (o *operator) openWindow(ctx context.Context, _ string) {
 	o.closed = false
 	o.noteTurn()
-	o.setWindows(ctx, harness.WeeklyWindow(harness.InWindowZone(time.Now()), "6d"))
+	o.setRollout(ctx, "windows", harness.WeeklyWindow(harness.InWindowZone(time.Now()), "6d"))
 }
 
 func (o *operator) occupy(ctx context.Context, _ string) {
 	o.loseTurn(ctx, func() { harness.Create(ctx, o.Run.Management, harness.Occupant()) })
+	o.setRollout(ctx, "minHealthySeconds", 10) // the step wait ends after lullTime without progress
 	o.queued = !o.HasSlot(ctx)
 	o.noteTurn()
 }
