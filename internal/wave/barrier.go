@@ -82,7 +82,7 @@ func (b Barrier) judge(members []Member, i int, out []Standing, now time.Time) {
 	var worst Hold
 	var stale []int
 	for k := range members {
-		if p.earlier = &members[k]; p.earlier.Wave >= later.Wave || p.earlier.Passed {
+		if p.earlier = &members[k]; p.earlier.Wave >= later.Wave {
 			continue
 		}
 		h := p.hold(b.Checks)

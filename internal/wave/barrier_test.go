@@ -219,3 +219,12 @@ func TestRecordStaysSmall(t *testing.T) {
 		t.Errorf("%d withdrawn values in revision %d", n, r.Revision)
 	}
 }
+
+func TestAnOldPassDoesNotCoverTheNextCommit(t *testing.T) {
+	f := newFleet(t, files("1"), files("1"))
+	f.members[canary].Passed = true
+	f.give(production, files("2"))
+	f.expect(MayArrive, Open)
+	f.now = f.now.Add(soak)
+	f.expect(Open, Open)
+}

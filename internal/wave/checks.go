@@ -75,6 +75,10 @@ type pair struct {
 func (p *pair) hold(checks []Check) Hold {
 	e := p.earlier
 	for _, check := range checks {
+		// A pass may be left from an earlier commit, and the next commit ends it only on its arrival.
+		if e.Passed && check.Reason != MayArrive {
+			continue
+		}
 		h := Hold{Reason: check.Reason, Blocker: e.Name, Wave: e.Wave, Revision: e.Record.Revision}
 		if check.fails != nil {
 			if check.fails(p) {
@@ -111,7 +115,7 @@ func (p *pair) hasWaited() bool { return p.now.Sub(p.later.Watch.WaitsSince) >= 
 // needsWatch reports whether the earlier Member has yet to show that it is healthy.
 func (p *pair) needsWatch() bool {
 	w := &p.earlier.Watch
-	return w.Last.Complete && (!w.Soaked || w.Last.Health == Unreachable)
+	return !p.earlier.Passed && w.Last.Complete && (!w.Soaked || w.Last.Health == Unreachable)
 }
 
 // needsOperator reports whether a Reason does not end by itself. The earlier Member's own verdict covers its rollout,
