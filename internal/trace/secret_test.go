@@ -64,6 +64,7 @@ var texts = []string{
 	"VirtualIP.Candidates", "VirtualIP.Holder", "VirtualIP.Identity", "VirtualIP.Lease", "VirtualIP.Namespace", "VirtualIP.Problem", "VirtualIP.Term",
 	"VirtualIP.Unmanaged",
 	"Wait.Cause", "Wait.Machine", "Wait.Message", "Wait.Remedies", "Wait.Rule",
+	"WaveHold.ControlPlane", "WaveHold.Message", "WaveHold.Unblock",
 }
 
 func TestEveryTextIsKnown(t *testing.T) {

@@ -44,9 +44,11 @@ func (a *Actor) deleteAllMachines(ctx context.Context, s *scope.Scope) error {
 		return metav1.HasAnnotation(s.Machines[name].ObjectMeta, clusterv1.PausedAnnotation)
 	})
 	for _, name := range names {
-		if err := a.dropHooks(ctx, s, model.DropHooks{Machine: name}); err != nil {
+		updated, err := a.annotatedMachine(ctx, s, name, removeHooks)
+		if err != nil {
 			return err
 		}
+		s.Machines[name] = updated
 	}
 	for _, name := range names {
 		if !s.Machines[name].DeletionTimestamp.IsZero() {
@@ -131,6 +133,12 @@ func removeHooks(annotations map[string]string) {
 // fails if the Machine has changed since the decision. If nothing changes, no
 // request is sent. The request also records a deletion, so that no hook is released without that record.
 func (a *Actor) annotateMachine(ctx context.Context, s *scope.Scope, name string, change func(annotations map[string]string)) error {
+	_, err := a.annotatedMachine(ctx, s, name, change)
+	return err
+}
+
+// annotatedMachine is annotateMachine with the written Machine. The scope keeps its Machine, because a dry run shares the scope.
+func (a *Actor) annotatedMachine(ctx context.Context, s *scope.Scope, name string, change func(map[string]string)) (*clusterv1.Machine, error) {
 	m := s.Machines[name]
 	updated := m.DeepCopy()
 	if updated.Annotations == nil {
@@ -138,15 +146,11 @@ func (a *Actor) annotateMachine(ctx context.Context, s *scope.Scope, name string
 	}
 	change(updated.Annotations)
 	if maps.Equal(updated.Annotations, m.Annotations) {
-		return nil
+		return m, nil
 	}
 	desired.RecordDeletion(updated)
 	s.Newer = append(s.Newer, updated)
-	if err := a.Client.Patch(ctx, updated, optimistic.From(m)); err != nil {
-		return refuseIfChanged(err, "Machine "+name, "patch")
-	}
-	s.Machines[name] = updated
-	return nil
+	return updated, refuseIfChanged(a.Client.Patch(ctx, updated, optimistic.From(m)), "Machine "+name, "patch")
 }
 
 // annotateControlPlane sets an annotation of the control plane in one request.
