@@ -99,6 +99,9 @@ func Command(start harness.StartFunc) *cobra.Command {
 	c.MarkFlagsMutuallyExclusive("play", "in-place")
 	c.MarkFlagsMutuallyExclusive("play", "rotations")
 	c.MarkFlagsMutuallyExclusive("play", "windows-and-slots")
+	// A list with all the promised steps would be too rare to draw.
+	c.MarkFlagsMutuallyExclusive("git", "windows-and-slots")
+	c.MarkFlagsMutuallyExclusive("restores", "windows-and-slots")
 	return c
 }
 

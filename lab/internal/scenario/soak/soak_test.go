@@ -39,7 +39,11 @@ func TestRandomStepsRepeatAndCoverEveryOperation(t *testing.T) {
 		}
 	}
 	for seed := range uint64(50) {
-		for _, s := range randomSteps(seed, 3, 8, kinds{git: true}) {
+		turns := randomSteps(seed, 3, 8, kinds{windows: true})
+		if !contains(turns, "close-window") || !contains(turns, "occupy") || !contains(turns, "upgrade") {
+			t.Fatalf("seed %d: %v", seed, turns)
+		}
+		for _, s := range slices.Concat(randomSteps(seed, 3, 8, kinds{git: true}), turns) {
 			drawn[s], drawn[step{name: s.name}] = true, true
 		}
 	}
