@@ -117,6 +117,7 @@ var unusedHere = map[string]string{
 	"controlplane.cluster.x-k8s.io/rke2snapshots/status patch":      "the file of a snapshot is reported",
 	"cluster.x-k8s.io/machines create":                              "server-side apply is a patch, and creates when it may",
 	"events.k8s.io/events patch":                                    "events that repeat are counted",
+	"cluster.x-k8s.io/machinesets patch":                            "workers scale while a version waits",
 }
 
 // usedItsRights fails for unused permissions, except for known ones. The permission to update finalizers of owners is
