@@ -143,6 +143,15 @@ func TestWhatAHistoryAllows(t *testing.T) {
 		"retry that works":          {[]string{"a", "!b", "a", "b"}, []string{"a", "!b"}, Open},
 		"revert, then a fix":        {[]string{"a", "!b", "a", "c"}, []string{"x", "!y", "x", "!z"}, Open},
 		"all set one field back":    {[]string{"a", "b", "a"}, []string{"x", "y", "!x"}, Open},
+		"a step back, rolled back":  {[]string{"a", "b", "!a", "b"}, []string{"a", "b", "!a"}, Withdrawn},
+		"the same with own values":  {[]string{"a", "b", "!a", "b"}, []string{"x", "y", "!x"}, RolledBack},
+		"the same in a new cluster": {[]string{"a", "b", "!a", "b"}, []string{"y", "!x"}, RolledBack},
+		"two steps back":            {[]string{"a", "b", "c", "!a", "!b", "c"}, []string{"x", "y", "z", "!x", "!y"}, RolledBack},
+		"rollback to a new value":   {[]string{"a", "!b", "!c", "b"}, []string{"x", "!y", "!z"}, RolledBack},
+		"retry with own values":     {[]string{"a", "!b", "a", "b"}, []string{"x", "!y"}, Open},
+		"revert, then a later wave": {[]string{"a", "!b", "a"}, []string{"a", "!b", "a", "!c"}, Open},
+		"rollback, then more of it": {[]string{"a", "!b", "a"}, []string{"a", "!b", "!c"}, RolledBack},
+		"revert, then a rollback":   {[]string{"a", "!b", "a", "!c", "a"}, []string{"a", "!b", "a", "!z"}, RolledBack},
 		"the value of the rollback": {[]string{"a", "b", "a"}, []string{"x", "!a"}, Open},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -175,6 +184,42 @@ func TestRollbackConcernsOnlyItsField(t *testing.T) {
 	f.give(production, Settings{"ntp": "new", "files": "bad"})
 	f.complete(canary, Settings{"ntp": "new"})
 	f.expect(Withdrawn, Withdrawn)
+}
+
+func TestLaterWavesNeedTheCorrection(t *testing.T) {
+	withFix := Settings{"files": "bad", "args": "fix"}
+	unhealthy := func(f *fleet) { f.running[canary] = files("bad"); f.look(canary, Unhealthy, 0) }
+	for name, c := range map[string]struct {
+		problem func(*fleet)
+		next    Settings
+		want    Reason
+	}{
+		"a rollback":       {func(f *fleet) { f.give(canary, files("old")) }, withFix, Corrected},
+		"a failed check":   {unhealthy, withFix, Corrected},
+		"a failed rollout": {func(f *fleet) { f.see(canary, files("bad"), Sighting{NeedsOperator: true}) }, withFix, Corrected},
+		"a restarted container": {func(f *fleet) {
+			f.running[canary] = files("bad")
+			f.look(canary, Healthy, time.Minute)
+			f.look(canary, Healthy, 0)
+		}, withFix, Corrected},
+		"no problem":               {func(*fleet) {}, withFix, Open},
+		"a problem that ended":     {func(f *fleet) { unhealthy(f); f.complete(canary, files("bad")) }, withFix, Open},
+		"a restart of all servers": {unhealthy, Settings{"files": "bad", Restart: "now"}, Open},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := newFleet(t, files("old"), files("old"))
+			f.give(production, files("bad"))
+			f.give(canary, files("bad"))
+			c.problem(f)
+			f.give(canary, c.next)
+			f.complete(canary, c.next)
+			f.expect(c.want, c.want)
+
+			f.give(production, withFix)
+			f.complete(canary, Settings{"files": "bad", "args": c.next["args"], "ntp": "only here"})
+			f.expect(Open, Open)
+		})
+	}
 }
 
 func TestVersionMustReachTheCanary(t *testing.T) {
@@ -215,8 +260,8 @@ func TestRecordStaysSmall(t *testing.T) {
 	for i := range int64(100) {
 		r = r.withSpec(files(string(rune('a'+i))), i+2)
 	}
-	if n := len(r.Fields["files"].Withdrawn); n != maxWithdrawn || r.Revision != 101 {
-		t.Errorf("%d withdrawn values in revision %d", n, r.Revision)
+	if n := len(r.Fields["files"].Known); n != maxKnown || r.Revision != 101 {
+		t.Errorf("%d values in revision %d", n, r.Revision)
 	}
 }
 

@@ -23,10 +23,10 @@ type Check struct {
 // AllChecks returns the checks in the order of their Reasons.
 func AllChecks() []Check {
 	return []Check{
-		{Reason: Withdrawn, rejects: func(f Field, c change, _ *pair) bool { return slices.Contains(f.Withdrawn, c.to) }},
-		// Clusters may have different values for one change, such as the name of the cluster in a file.
-		{Reason: RolledBack, rejects: func(f Field, _ change, _ *pair) bool { return f.IsRolledBack() }},
-		{Reason: Gap, rejects: func(f Field, c change, p *pair) bool { return p.earlier.Record.HasGap && f.Value == c.from }},
+		{Reason: Withdrawn, rejects: func(f Field, c change, _ *pair) bool { return f.hasWithdrawn(c.to) }},
+		{Reason: RolledBack, rejects: func(f Field, c change, p *pair) bool { return isRolledBack(f, p.later.Record.Fields[c.field]) }},
+		{Reason: Corrected, fails: func(p *pair) bool { return p.missingCorrection() != "" }},
+		{Reason: Gap, rejects: func(_ Field, _ change, p *pair) bool { return p.earlier.Record.HasGap }},
 		{Reason: Failing, fails: (*pair).isFailing},
 		{Reason: Unstable, fails: func(p *pair) bool { return p.earlier.Watch.Setbacks == maxSetbacks }},
 		{Reason: Paused, fails: func(p *pair) bool { return p.earlier.Paused }},
@@ -43,16 +43,22 @@ func AllChecks() []Check {
 // change is a field in which the servers of a control plane differ from its spec.
 type change struct{ field, from, to string }
 
-// changesOf returns the changes of a Member that no server of the Member has worked with, sorted by field.
+// changesOf returns the pending changes of a Member, sorted by field.
 func changesOf(m *Member) []change {
 	var out []change
 	for name, from := range m.Watch.Last.Running {
-		if f := m.Record.Fields[name]; !f.IsRolledBack() {
-			out = append(out, change{name, from, f.Value})
-		}
+		out = append(out, change{name, from, m.Record.Fields[name].Value})
 	}
 	slices.SortFunc(out, func(a, b change) int { return cmp.Compare(a.field, b.field) })
 	return out
+}
+
+// isRolledBack reports whether the earlier field has returned to a value without the later field. The check is for
+// clusters that have different values for one change, such as the name of the cluster in a file.
+func isRolledBack(earlier, later Field) bool {
+	isSameChange := earlier.hasReturnedLike(later) || (earlier.isRetry() && !later.Returned)
+	isRevertedInBoth := later.known(earlier.Previous).WasUndone
+	return earlier.Returned && !isSameChange && !isRevertedInBoth
 }
 
 // isBetween reports whether a version has yet to make a change. A version before the change belongs to another series.
@@ -82,7 +88,7 @@ func (p *pair) hold(checks []Check) Hold {
 		h := Hold{Reason: check.Reason, Blocker: e.Name, Wave: e.Wave, Revision: e.Record.Revision}
 		if check.fails != nil {
 			if check.fails(p) {
-				h.Detail = e.Watch.detail(check.Reason)
+				h.Detail = p.detail(check.Reason)
 				return h
 			}
 			continue
@@ -95,6 +101,35 @@ func (p *pair) hold(checks []Check) Hold {
 		}
 	}
 	return Hold{}
+}
+
+// detail returns the Detail of a Hold.
+func (p *pair) detail(r Reason) string {
+	switch r {
+	case Corrected:
+		return p.missingCorrection()
+	case Failing, Incomplete:
+		return p.earlier.Watch.Last.Detail
+	case Unstable:
+		return p.earlier.Watch.Last.LastRestart
+	default:
+		return ""
+	}
+}
+
+// missingCorrection returns a field that has changed in the earlier Member after a failure of the pending change, and
+// not in the later Member. The result is empty for none.
+func (p *pair) missingCorrection() string {
+	for _, c := range p.changes {
+		for _, name := range p.earlier.Record.Fields[c.field].Corrections {
+			earlier, later := p.earlier.Record.Fields[name], p.later.Record.Fields[name]
+			_, isPending := p.later.Watch.Last.Running[name]
+			if !isPending && earlier.Value != later.Value && !earlier.hasReturnedLike(later) {
+				return name
+			}
+		}
+	}
+	return ""
 }
 
 // isFailing ignores the health during a rollout, because a server that restarts or joins is not healthy.
@@ -125,7 +160,7 @@ func (p *pair) needsOperator(r Reason) bool {
 	switch r {
 	case Withdrawn, RolledBack, Unstable:
 		return true
-	case Gap, OlderVersion:
+	case Corrected, Gap, OlderVersion: // a commit may still be on its way
 		return p.hasWaited()
 	case Failing:
 		return !w.UnhealthySince.IsZero() && p.now.Sub(w.UnhealthySince) >= model.FailureAfter

@@ -15,6 +15,7 @@ const (
 	Open Reason = iota
 	Withdrawn
 	RolledBack
+	Corrected
 	Gap
 	Failing
 	Unstable
@@ -66,6 +67,8 @@ func (h Hold) Text(soak time.Duration) string {
 		text = "had the same change of " + h.Detail + ", and the change was rolled back or replaced"
 	case RolledBack:
 		text = "has rolled back its last change of " + h.Detail
+	case Corrected:
+		text = "had a problem with the change, and then got a change of " + h.Detail + " that a later wave lacks"
 	case Gap:
 		text = "lacks the change of " + h.Detail + ", and may have rolled the change back unobserved"
 	case Failing:
@@ -100,6 +103,8 @@ func (h Hold) Remedy() string {
 	switch h.Reason {
 	case Withdrawn, RolledBack, Gap:
 		return "revert the change in all clusters, or give all clusters a corrected change"
+	case Corrected:
+		return "give all clusters the correction, or revert the change in all clusters"
 	case Failing, Unstable:
 		return "repair the control plane, or revert the change in all clusters"
 	case Paused:

@@ -5,7 +5,6 @@
 package wave
 
 import (
-	"maps"
 	"slices"
 	"time"
 )
@@ -14,11 +13,12 @@ import (
 // not set has no entry.
 type Settings map[string]string
 
-// Version is the field that contains the RKE2 version.
-const Version = "version"
-
-// maxWithdrawn is the number of withdrawn values that a Field remembers.
-const maxWithdrawn = 8
+const (
+	// Version is the field that contains the RKE2 version.
+	Version = "version"
+	// Restart is the field that requests a rollout without a change.
+	Restart = "rollout.after"
+)
 
 // Record is the history of the settings of one control plane. A rollback leaves healthy servers and an old spec, so only
 // the Record shows that there was a change. The methods never modify their receiver.
@@ -29,26 +29,14 @@ type Record struct {
 	Worked int64 `json:"worked,omitzero"`
 	// Failed is true from a problem with the current revision until the control plane has been healthy for the soak time.
 	Failed bool `json:"failed,omitzero"`
+	// Stalled is true from a problem with the rollout of the current revision until that rollout is complete.
+	Stalled bool `json:"stalled,omitzero"`
 	// Generation is that of the last spec that Drover has seen.
 	Generation int64 `json:"generation"`
 	// HasGap is true if a change may have come and gone unobserved since the current revision began.
 	HasGap bool             `json:"hasGap,omitzero"`
 	Fields map[string]Field `json:"fields,omitzero"`
 }
-
-// Field is the history of one setting.
-type Field struct {
-	Value string `json:"value,omitzero"`
-	// Revision is when the field got its Value, zero if the field has never changed.
-	Revision int64 `json:"revision,omitzero"`
-	// Before is the last other value that has worked. After a rollback, Before equals Value.
-	Before string `json:"before,omitzero"`
-	// Withdrawn are values that were rolled back, or replaced before they had worked.
-	Withdrawn []string `json:"withdrawn,omitzero"`
-}
-
-// IsRolledBack reports whether the last change of the field has set the field back.
-func (f Field) IsRolledBack() bool { return f.Revision > 0 && f.Value == f.Before }
 
 // NewRecord returns the Record of a control plane whose servers run with these settings.
 func NewRecord(running Settings, generation int64) Record {
@@ -63,20 +51,29 @@ func NewRecord(running Settings, generation int64) Record {
 func (r Record) withSpec(spec Settings, generation int64) Record {
 	next := r
 	next.Generation = generation
-	changed := r.differences(spec)
+	changed, hasMissedSpecs := r.differences(spec), generation > r.Generation+1
 	if len(changed) == 0 {
-		next.HasGap = r.HasGap || generation > r.Generation+1
+		next.HasGap = r.HasGap || hasMissedSpecs
 		return next
 	}
 	next.Revision++
-	next.Failed, next.HasGap = false, false
+	next.Failed, next.Stalled, next.HasGap = false, false, false
 	next.Fields = map[string]Field{}
-	maps.Copy(next.Fields, r.Fields)
-	for _, name := range changed {
-		f := r.Fields[name]
-		f = f.changedTo(spec[name], f.Revision <= r.Worked)
-		f.Revision = next.Revision
+	for name, f := range r.Fields {
+		if isSuspect := f.Revision == r.Revision || !f.hasWorked(r.Worked); isSuspect && (r.Failed || r.Stalled) {
+			f = f.failedIn(r.Revision)
+		}
 		next.Fields[name] = f
+	}
+	for _, name := range changed {
+		next.Fields[name] = next.Fields[name].changedTo(spec[name], next.Revision, r.Worked)
+		next.HasGap = next.HasGap || (hasMissedSpecs && next.Fields[name].Returned)
+	}
+	for name, f := range next.Fields {
+		if failedIn := f.known(f.Value).FailedIn; failedIn > 0 && !f.hasWorked(r.Worked) {
+			f.Corrections = next.changedSince(failedIn, name)
+			next.Fields[name] = f
+		}
 	}
 	return next
 }
@@ -96,29 +93,30 @@ func (r Record) differences(spec Settings) []string {
 	return names
 }
 
-func (f Field) changedTo(value string, hasWorked bool) Field {
-	f.Withdrawn = slices.DeleteFunc(slices.Clone(f.Withdrawn), func(w string) bool { return w == value })
-	isRollback := f.Revision > 0 && value == f.Before
-	switch {
-	case f.IsRolledBack(): // the value has worked before
-	case hasWorked && !isRollback:
-		f.Before = f.Value
-	default:
-		f.Withdrawn = append(f.Withdrawn, f.Value)
-		f.Withdrawn = f.Withdrawn[max(0, len(f.Withdrawn)-maxWithdrawn):]
+// changedSince returns the sorted names of the fields whose change may have corrected another field.
+func (r Record) changedSince(revision int64, corrected string) []string {
+	var names []string
+	for name, f := range r.Fields {
+		if f.Revision > revision && name != corrected && name != Restart {
+			names = append(names, name)
+		}
 	}
-	f.Value = value
-	return f
+	slices.Sort(names)
+	return names
 }
 
 // withWatch returns the Record with what a Watch shows about the current revision. If no later wave waits, the health
 // checks are not read, and a revision has worked after the soak time without a known problem.
 func (r Record) withWatch(w Watch, now time.Time, soak time.Duration) Record {
 	hasLasted := now.Sub(w.CompleteSince) >= soak && w.Last.Health == NotChecked
+	if w.Revision != r.Revision {
+		return r
+	}
+	r.Stalled = !w.Last.Complete && (r.Stalled || w.Last.NeedsOperator)
 	switch {
-	case w.Revision != r.Revision, !w.Last.Complete:
-	case w.Last.Health == Unhealthy && w.Last.Watched:
-		r.Worked, r.Failed = min(r.Worked, r.Revision-1), true
+	case !w.Last.Complete:
+	case w.Last.Health == Unhealthy && w.Last.Watched, w.Setbacks > 0:
+		r.Failed = true
 	case w.Soaked, hasLasted && !r.Failed:
 		r.Worked, r.Failed = r.Revision, false
 	}

@@ -94,15 +94,3 @@ func (w Watch) see(s Sighting, revision int64, soak time.Duration) Watch {
 	}
 	return w
 }
-
-// detail returns the Detail of a Hold.
-func (w *Watch) detail(r Reason) string {
-	switch r {
-	case Failing, Incomplete:
-		return w.Last.Detail
-	case Unstable:
-		return w.Last.LastRestart
-	default:
-		return ""
-	}
-}

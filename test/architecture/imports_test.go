@@ -24,7 +24,7 @@ const module = "github.com/drover-project/drover/"
 var pure = []string{
 	"internal/model", "internal/quorum", "internal/plan", "internal/trace", "internal/verdict", "internal/version",
 	"internal/sim/environment", "internal/sim/explorer", "internal/sim/storytest",
-	"internal/plan/worker", "internal/sim/workers", "internal/wave", "internal/sim/waves",
+	"internal/plan/worker", "internal/sim/workers", "internal/wave", "internal/sim/waves", "internal/sim/reach",
 	"internal/plugin/check", "internal/plugin/explain", "internal/plugin/forecast", "internal/plugin/replay",
 }
 

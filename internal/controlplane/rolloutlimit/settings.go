@@ -19,13 +19,12 @@ import (
 const (
 	registrationField = "registrationMethod"
 	templateField     = "machineTemplate"
-	restartField      = "rollout.after"
 	// former stands for the value of such a setting on a server that differs from the spec.
 	former = "former"
 )
 
 var fieldOfPart = map[desired.Part]string{
-	desired.PartRegistration: registrationField, desired.PartInfrastructure: templateField, desired.PartRestart: restartField,
+	desired.PartRegistration: registrationField, desired.PartInfrastructure: templateField, desired.PartRestart: wave.Restart,
 }
 
 func digestOf(data []byte) string {
@@ -56,7 +55,7 @@ func specSettings(cp *controlplanev1.RKE2ControlPlane) wave.Settings {
 	out[templateField] = digestOf([]byte(ref.GroupKind().String() + "/" + ref.Name))
 	out[registrationField] = digestOf([]byte(desired.RegistrationOf(cp).String()))
 	if after, at := cp.Spec.Rollout.After, cp.Annotations[controlplanev1.RestartedAtAnnotation]; !after.IsZero() || at != "" {
-		out[restartField] = digestOf(fmt.Append(nil, after.Unix(), at))
+		out[wave.Restart] = digestOf(fmt.Append(nil, after.Unix(), at))
 	}
 	return out
 }

@@ -1,6 +1,7 @@
 package rolloutlimit
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -140,7 +141,7 @@ func (q *Queue) memberOf(cp *controlplanev1.RKE2ControlPlane) wave.Member {
 	defer q.mu.Unlock()
 	m := q.entry(cp).Member
 	// The memory is ahead after a pause, and after a write that has failed.
-	if m.Record.Revision <= stored.Revision {
+	if cmp.Or(cmp.Compare(m.Record.Revision, stored.Revision), cmp.Compare(m.Record.Generation, stored.Generation)) <= 0 {
 		m.Record = stored
 	}
 	return m
@@ -193,7 +194,8 @@ func (q *Queue) judge(all []*controlplanev1.RKE2ControlPlane, free func(order in
 		}
 		m.Name, m.Wave, m.AskedAt = cp.Namespace+"/"+cp.Name, Order(cp), e.standing.AskedAt
 		m.Current = e.recorded >= cp.Generation
-		m.Passed = cp.Annotations[controlplanev1.PassWaveAnnotation] == strconv.FormatInt(m.Record.Revision, 10)
+		passed, err := strconv.ParseInt(cp.Annotations[controlplanev1.PassWaveAnnotation], 10, 64)
+		m.Passed = err == nil && passed == m.Record.Revision
 		m.Ready = IsTaken(cp) || (e.use == Waiting && free(m.Wave) > 0)
 		members[i] = m
 	}

@@ -185,6 +185,17 @@ func TestRollbackDuringAPause(t *testing.T) {
 	w.expectWait("has rolled back its last change of preRKE2Commands")
 }
 
+func TestOtherEditsDuringAPauseAreNoGap(t *testing.T) {
+	w := newWaves(t, 0)
+	for range 2 {
+		w.planes["canary"].Generation++
+		w.Pause(w.scope("canary"))
+	}
+	w.edit("prod", "only here")
+	w.pass(soak)
+	w.expectStanding(model.PlaceOffered)
+}
+
 func TestWaysPastACanary(t *testing.T) {
 	for name, pass := range map[string]func(*waves, *plane){
 		"pass": func(w *waves, cp *plane) {

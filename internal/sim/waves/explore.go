@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/drover-project/drover/internal/sim/reach"
 )
 
 // maxStates keeps an exploration below about 1 GiB.
@@ -74,22 +76,7 @@ func (x *expansion) isGoal() bool {
 
 // firstDeadEnd returns the first state that can't reach a goal without a fault, -1 for none.
 func (g graph) firstDeadEnd() int32 {
-	reaches := make([]bool, len(g))
-	var queue []int32
-	for i := range g {
-		if reaches[i] = g[i].isGoal; reaches[i] {
-			queue = append(queue, int32(i))
-		}
-	}
-	for ; len(queue) > 0; queue = queue[1:] {
-		for _, source := range g[queue[0]].sources {
-			if !reaches[source] {
-				reaches[source] = true
-				queue = append(queue, source)
-			}
-		}
-	}
-	return int32(slices.Index(reaches, false))
+	return reach.FirstDeadEnd(len(g), func(i int32) bool { return g[i].isGoal }, func(i int32) []int32 { return g[i].sources })
 }
 
 func (g graph) path(at int32) string {

@@ -25,6 +25,17 @@ var runs = map[string]Options{
 	"promotion":           {Waves: two, Commits: []Commit{first(Good), {Good, 1, 1}}, Faults: 1},
 	"good, then bad":      {Waves: two, Commits: []Commit{all(Good), all(Bad)}, Faults: 1},
 	"good and back":       {Waves: two, Commits: []Commit{all(Good), all(Old), all(Good)}, Faults: 1},
+
+	"own texts, good, then bad":  {Waves: two, Kind: Own, Commits: []Commit{all(Good), all(Bad)}},
+	"own texts, good and back":   {Waves: two, Kind: Own, Commits: []Commit{all(Good), all(Old), all(Good)}},
+	"own texts, retries":         {Waves: two, Kind: Own, Commits: []Commit{all(Bad), all(Good)}, Retries: true},
+	"old value is bad":           {Waves: two, HadBad: 2, Commits: []Commit{all(Bad), all(Good)}, Faults: 1},
+	"own old value is bad":       {Waves: two, HadBad: 2, Kind: Own, Commits: []Commit{all(Bad), all(Good)}},
+	"only the canary had it":     {Waves: two, HadBad: 1, Kind: Own, Commits: []Commit{all(Bad), all(Good)}},
+	"correction of the canary":   {Waves: two, Commits: []Commit{all(Bad), first(Corrected)}, Faults: 1},
+	"correction, then promotion": {Waves: two, Kind: Own, Commits: []Commit{all(Bad), first(Corrected), {Corrected, 1, 1}}},
+	"good, back, then bad":       {Waves: two, Commits: []Commit{all(Good), all(Old), all(Bad)}},
+	"revert, then a later wave":  {Waves: two, Commits: []Commit{all(Bad), all(Old), {Good, 1, 1}}},
 }
 
 func violations(t *testing.T, m Manager, o Options) map[Invariant]string {
@@ -71,6 +82,7 @@ func TestMutationsAreCaught(t *testing.T) {
 	}{
 		"a rollback opens":            {run: "own texts", without: []wave.Reason{wave.RolledBack}, violates: BadChangeStops},
 		"a fix of the canary opens":   {run: "fix of the canary", without: []wave.Reason{wave.Withdrawn}, violates: BadChangeStops},
+		"a correction is left out":    {run: "correction of the canary", without: []wave.Reason{wave.Corrected}, violates: BadChangeStops},
 		"a rollback is not seen":      {run: "fix", without: []wave.Reason{wave.Gap}, violates: BadChangeStops},
 		"the record is not stored":    {run: "fix", forgets: true, violates: BadChangeStops},
 		"a late version is missed":    {run: "version", without: []wave.Reason{wave.OlderVersion}, violates: BadChangeStops},

@@ -94,14 +94,17 @@ func (x *expansion) fault(possible bool, what string, i int, change func(*world,
 
 func (x *expansion) expand(w world) {
 	x.from, x.moves, x.violated = w, x.moves[:0], x.violated[:0]
-	x.event(int(w.commits) < len(x.Commits) && !w.any(func(c cluster) bool { return c.isDue || c.isStale }), "commit", fleet, x.commit)
+	x.event(x.mayCommit(), "commit", fleet, x.commit)
 	x.event(x.mayTick(), "time passes", fleet, passTime)
 	x.fault(true, "the manager restarts", fleet, x.restart)
 	for i, c := range w.clusters {
 		x.event(c.isDue, "gets the commit", i, func(_ *world, c *cluster) { c.isDue = false; c.edit(c.git) })
 		// A tool rolls back after a failure or a timeout, so also before the rollout has begun.
 		isSeen := c.edits == 0 || x.allowsGap()
-		x.event(c.spec == Bad && !c.isDue && isSeen && c.standing.IsFirst, "is rolled back", i, func(_ *world, c *cluster) { c.edit(Old) })
+		isTools := c.git == Bad && !c.isDue && isSeen && c.standing.IsFirst
+		x.event(isTools && c.spec == Bad, "is rolled back", i, func(_ *world, c *cluster) { c.hasShownHarm = true; c.edit(c.released) })
+		x.event(isTools && c.spec == Bad && c.released != Old, "is rolled back twice", i, func(_ *world, c *cluster) { c.edit(Old) })
+		x.event(isTools && c.spec != Bad && x.Retries, "is tried again", i, func(_ *world, c *cluster) { c.edit(Bad) })
 		x.event(c.isStale, "is reconciled", i, func(_ *world, c *cluster) { x.reconcile(i, c) })
 		x.rollOut(i)
 		x.troubles(i)
@@ -109,15 +112,28 @@ func (x *expansion) expand(w world) {
 	}
 }
 
-// allowsGap states an assumption. If the manager has seen neither a change nor its rollback, the barrier needs
-// shared texts to know what the canary lacks, and the next commit has to reach all clusters.
+// mayCommit states an assumption: a correction follows a harm that has shown in a canary.
+func (x *expansion) mayCommit() bool {
+	w := x.from
+	if int(w.commits) == len(x.Commits) || w.any(func(c cluster) bool { return c.isDue || c.isStale }) {
+		return false
+	}
+	return x.Commits[w.commits].Value != Corrected || w.any(func(c cluster) bool { return c.hasShownHarm })
+}
+
+// allowsGap states an assumption. If the manager has seen neither a change nor its rollback, the next commit has
+// to reach all clusters.
 func (x *expansion) allowsGap() bool {
-	return x.Kind != Own && !slices.ContainsFunc(x.Commits, func(c Commit) bool { return !c.reaches(x.Waves[len(x.Waves)-1]) })
+	isPartial := func(c Commit) bool { return !c.reaches(x.Waves[0]) || !c.reaches(x.Waves[len(x.Waves)-1]) }
+	return !slices.ContainsFunc(x.Commits, isPartial)
 }
 
 func (w world) any(matches func(cluster) bool) bool { return slices.ContainsFunc(w.clusters, matches) }
 
 func (c *cluster) edit(v Value) {
+	if v == Bad && c.spec != Bad {
+		c.released = c.spec
+	}
 	if c.spec != v {
 		c.spec, c.edits, c.isStale = v, min(c.edits+1, 2), true
 	}
@@ -185,17 +201,14 @@ func (x *expansion) reconcile(i int, c *cluster) {
 		m.Current, c.edits, c.watchedFor = false, 0, -1
 		return
 	}
-	s := wave.Sighting{At: now, Waits: c.needsTurn(), Complete: c.spec == c.runs, Watched: c.standing.Watched}
-	if !s.Complete {
-		s.Running = x.settings(i, c.runs)
-	}
+	s := wave.Sighting{At: now, Waits: c.needsTurn(), Complete: c.spec == c.runs, Watched: c.standing.Watched, Running: x.running(i, c)}
 	switch {
 	case c.offline:
 		s.Health = wave.Unreachable
 	case !s.Watched:
 		s.Health = wave.NotChecked
 	case c.isUnhealthy():
-		s.Health = wave.Unhealthy
+		s.Health, c.hasShownHarm = wave.Unhealthy, c.hasShownHarm || c.spec == Bad && s.Complete
 	default:
 		s.Health = wave.Healthy
 	}

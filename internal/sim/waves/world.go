@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/drover-project/drover/internal/wave"
@@ -23,7 +22,7 @@ const (
 
 var now = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 
-// Value is the content of the one setting that commits change.
+// Value is the content of the settings that commits change.
 type Value uint8
 
 // The values. All clusters begin with Old.
@@ -31,6 +30,8 @@ const (
 	Old Value = iota
 	Bad
 	Good
+	// Corrected is Bad with a second setting that makes Bad harmless.
+	Corrected
 )
 
 // Kind is how the setting looks to the barrier.
@@ -59,6 +60,10 @@ type Options struct {
 	Kind  Kind
 	// Commits are made in this order, each at any moment after the one before has reached all its clusters.
 	Commits []Commit
+	// HadBad is the number of clusters, from the first, that have run Bad before Old, when Bad was harmless.
+	HadBad int
+	// Retries is true if a tool applies a change again that it has rolled back.
+	Retries bool
 	// Faults is the highest number of faults on a path. A rollback is no fault.
 	Faults uint8
 }
@@ -67,6 +72,10 @@ type Options struct {
 type truth struct {
 	// git is what the last commit asks for, and from is what a revert returns to.
 	git, spec, runs, from Value
+	// released is the spec before Bad.
+	released Value
+	// hasShownHarm is true after a rollback, and after an observation of the harm.
+	hasShownHarm bool
 	// isDue is true until the last commit has arrived.
 	isDue bool
 	// age is the number of ticks for which runs has been healthy, up to soakTicks.
@@ -108,6 +117,11 @@ func (c *truth) isUnhealthy() bool { return c.broken || (c.runs == Bad && c.age 
 func (c *truth) needsTurn() bool { return c.spec != c.runs && c.spec != c.from }
 
 func (o Options) settings(cluster int, v Value) wave.Settings {
+	if v == Corrected {
+		out := o.settings(cluster, Bad)
+		out["arguments"] = o.settings(cluster, Good)["files"]
+		return out
+	}
 	switch o.Kind {
 	case Version:
 		return wave.Settings{wave.Version: fmt.Sprintf("v1.36.%d+rke2r1", v)}
@@ -118,10 +132,34 @@ func (o Options) settings(cluster int, v Value) wave.Settings {
 	}
 }
 
+// running returns the settings in which the servers of a cluster differ from the spec.
+func (o Options) running(i int, c *cluster) wave.Settings {
+	runs, spec, out := o.settings(i, c.runs), o.settings(i, c.spec), wave.Settings{}
+	for _, settings := range []wave.Settings{runs, spec} {
+		for name := range settings {
+			if runs[name] != spec[name] {
+				out[name] = runs[name]
+			}
+		}
+	}
+	return out
+}
+
+func (o Options) firstRecord(i int) wave.Record {
+	if i >= o.HadBad {
+		return wave.NewRecord(o.settings(i, Old), 0)
+	}
+	m := wave.Member{Record: wave.NewRecord(o.settings(i, Bad), 0)}
+	for _, at := range []time.Time{now.Add(-soakTicks * tick), now} {
+		m.See(o.settings(i, Old), 0, wave.Sighting{At: at, Complete: true}, soakTicks*tick)
+	}
+	return m.Record
+}
+
 func (o Options) start() world {
 	w := world{faults: o.Faults}
 	for i, number := range o.Waves {
-		record := wave.NewRecord(o.settings(i, Old), 0)
+		record := o.firstRecord(i)
 		w.clusters = append(w.clusters, cluster{
 			truth:  truth{age: soakTicks, watchedFor: -1, isStale: true},
 			member: wave.Member{Name: strconv.Itoa(i), Wave: number, Record: record},
@@ -135,38 +173,4 @@ func (o Options) start() world {
 func (c *cluster) times() []*time.Time {
 	w := &c.member.Watch
 	return []*time.Time{&w.WaitsSince, &w.CompleteSince, &w.UnhealthySince, &w.HealthyAt, &c.member.AskedAt}
-}
-
-// key returns the same text for states that behave the same. Only the differences between revisions matter.
-func (w world) key() string {
-	b := []byte{w.commits, w.lag, w.faults}
-	flags := func(all ...bool) {
-		var bits byte
-		for i, set := range all {
-			if set {
-				bits |= 1 << i
-			}
-		}
-		b = append(b, bits)
-	}
-	for i := range w.clusters {
-		c := &w.clusters[i]
-		r, watch := c.member.Record, c.member.Watch
-		b = append(b, byte(c.git), byte(c.spec), byte(c.runs), byte(c.from), c.age, byte(c.watchedFor), c.edits, byte(watch.Last.Health))
-		b = append(b, byte(watch.Setbacks), byte(watch.Last.HealthyFor/tick))
-		flags(c.isDue, c.broken, c.offline, c.paused, c.troubleLasts, c.isStale, c.member.Current, c.member.Paused)
-		flags(watch.Soaked, watch.Last.Waits, watch.Last.Complete, watch.Revision == r.Revision, watch.Last.Watched)
-		for _, t := range c.times() {
-			b = append(b, byte(min(now.Sub(*t)/tick, soakTicks+1)))
-		}
-		b = append(b, byte(min(r.Generation-c.stored.Generation, 2)))
-		for _, r := range []wave.Record{r, c.stored} {
-			for name, f := range r.Fields { // there is one
-				flags(r.Failed, r.HasGap, r.Worked == r.Revision, f.Revision > 0, f.Revision <= r.Worked)
-				b = append(b, f.Value+"/"+f.Before+"/"+watch.Last.Running[name]+"/"+strings.Join(f.Withdrawn, "/")...)
-			}
-		}
-		b = append(b, '|')
-	}
-	return string(b)
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/drover-project/drover/internal/plan/worker"
+	"github.com/drover-project/drover/internal/sim/reach"
 )
 
 // Options describe one exploration. The worker begins healthy and up-to-date.
@@ -155,22 +156,7 @@ func Explore(rules worker.Rules, o Options) (Result, error) {
 
 // firstWithoutPath returns the first state that can't reach a goal without a fault, -1 for none.
 func (g graph) firstWithoutPath(isGoal func(*world) bool) int32 {
-	reaches := make([]bool, len(g))
-	var queue []int32
-	for i := range g {
-		if reaches[i] = isGoal(&g[i].world); reaches[i] {
-			queue = append(queue, int32(i))
-		}
-	}
-	for ; len(queue) > 0; queue = queue[1:] {
-		for _, source := range g[queue[0]].sources {
-			if !reaches[source] {
-				reaches[source] = true
-				queue = append(queue, source)
-			}
-		}
-	}
-	return int32(slices.Index(reaches, false))
+	return reach.FirstDeadEnd(len(g), func(i int32) bool { return isGoal(&g[i].world) }, func(i int32) []int32 { return g[i].sources })
 }
 
 func (g graph) path(rules worker.Rules, at int32) string {
