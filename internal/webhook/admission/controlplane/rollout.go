@@ -129,6 +129,12 @@ func annotations(l *finding.List, cp *controlplanev1.RKE2ControlPlane) {
 				"use a whole number of up to 9 digits, or "+controlplanev1.RolloutOrderUnlimited))
 		}
 	}
+	if pass, ok := cp.Annotations[controlplanev1.PassWaveAnnotation]; ok {
+		if revision, err := strconv.ParseInt(pass, 10, 64); err != nil || revision < 1 {
+			l.Warn(field.NewPath("metadata", "annotations").Key(controlplanev1.PassWaveAnnotation),
+				"%q is not a revision, so later waves still wait: use the number in status.wave.revision", pass)
+		}
+	}
 	ignoredHealthChecks(l, cp)
 	inPlaceAnnotation(l, field.NewPath("metadata", "annotations"), cp.Annotations)
 	inPlaceAnnotation(l, specPath.Child("machineTemplate", "metadata", "annotations"), cp.Spec.MachineTemplate.ObjectMeta.Annotations)

@@ -31,6 +31,11 @@ func TestTwoShapesOfASetting(t *testing.T) {
 			cp.Annotations = map[string]string{controlplanev1.RestartedAtAnnotation: at}
 		}
 	}
+	passed := func(revision string) func(*controlPlane) {
+		return func(cp *controlPlane) {
+			cp.Annotations = map[string]string{controlplanev1.PassWaveAnnotation: revision}
+		}
+	}
 	for name, c := range map[string]struct {
 		change func(*controlPlane)
 		want   want
@@ -80,6 +85,8 @@ func TestTwoShapesOfASetting(t *testing.T) {
 		"bucket with a URL": {change: func(cp *controlPlane) {
 			cp.Spec.ServerConfig.Etcd.BackupConfig.S3 = &controlplanev1.EtcdS3{Endpoint: "https://s3.example.com", EnforceSSLVerify: ptr.To(true)}
 		}, want: want{Warnings: []string{`spec.serverConfig.etcd.backupConfig.s3.endpoint: "https://s3.example.com" is not a host`}}},
+		"pass":       {change: passed("3")},
+		"no pass":    {change: passed("true"), want: want{Warnings: []string{`metadata.annotations[` + controlplanev1.PassWaveAnnotation + `]: "true" is not a revision, so later waves still wait`}}},
 		"restart":    {change: restarted("2026-03-09T09:00:00Z")},
 		"no restart": {change: restarted("now"), want: want{Warnings: []string{`metadata.annotations[cluster.x-k8s.io/restartedAt]: "now" is not a valid time, so no server is`}}},
 	} {
