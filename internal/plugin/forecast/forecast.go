@@ -36,6 +36,8 @@ type Forecast struct {
 	ClosedWindow *model.ClosedWindow `json:"closedWindow,omitzero"`
 	// FailingChecks are the health checks that do not hold now. The Events assume that all checks hold.
 	FailingChecks []model.FailingCheck `json:"failingChecks,omitzero"`
+	// EarlierWave is why the rollout waits for an earlier wave, empty if it does not. The Events assume that the wait ends.
+	EarlierWave string `json:"earlierWave,omitzero"`
 }
 
 // Event is one step of a Forecast.

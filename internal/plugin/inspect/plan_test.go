@@ -95,6 +95,11 @@ func TestPlanTexts(t *testing.T) {
 				s.ControlPlane.Place = model.PlaceQueued
 				s.ControlPlane.ClosedWindow = &model.ClosedWindow{OpensAt: s.Now.Add(43 * time.Hour), Opening: "Saturday 2026-01-03 22:00 UTC"}
 			}
+			if d.HasArg("gated") {
+				s.ControlPlane.Place = model.PlaceQueued
+				s.ControlPlane.Waves.WaitsFor.Message = "the rollout waits because control plane shop/canary of wave -1 is unreachable"
+				s.FailingChecks = []model.FailingCheck{{Name: "cart", Problem: "Deployment shop/cart has 0 of 2 available pods"}}
+			}
 			steps, err := forecast.Make(s)
 			if err != nil {
 				t.Fatal(err)

@@ -27,6 +27,9 @@ func (o Outlook) Text() string {
 	if w := o.ClosedWindow; w != nil {
 		explain.WriteLine(&b, "Window: the rollout begins its next server on %s. If the window closes before the end, the rollout goes on in the following window.", w.Opening)
 	}
+	if o.EarlierWave != "" {
+		explain.WriteLine(&b, "Wave: %s. The steps assume that the earlier waves succeed.", o.EarlierWave)
+	}
 	for _, c := range o.FailingChecks {
 		explain.WriteLine(&b, "Health check %s is not known to hold: %s. The steps assume that the check holds.", c.Name, c.Problem)
 	}
