@@ -11,7 +11,8 @@ import (
 
 // defersUpgrade reports whether the rollout may not begin a healthy server.
 func (v *view) defersUpgrade() bool {
-	return v.isResting() || v.lacksPlace() || v.allowed.suspendsRollout()
+	mustRest := v.isResting() || len(v.ControlPlane.Problems) > 0
+	return mustRest || v.lacksPlace() || v.allowed.suspendsRollout()
 }
 
 // failsCheck reports whether a health check is not known to hold for a new change.

@@ -34,6 +34,7 @@ func like(d model.Decision) string {
 func TestARepairBringsNoIrreversibleChange(t *testing.T) {
 	for name, waits := range map[string]change{
 		"window": windowClosed, "queue": place(model.PlaceQueued), "offer": place(model.PlaceOffered), "hold": onHold,
+		"spec":  func(s *model.Observation) { s.ControlPlane.Problems = []string{"a window is invalid"} },
 		"check": func(s *model.Observation) { place(model.PlaceTaken)(s); checkFails(s) },
 	} {
 		t.Run(name, func(t *testing.T) {
