@@ -22,11 +22,14 @@ func Occupant() client.Object {
 	}.PlaneObject()
 }
 
-// HasSlot reports whether the control plane has a rollout slot.
-func (c *Cluster) HasSlot(ctx context.Context) bool {
-	_, has := c.TypedPlane(ctx).Annotations[controlplanev1.RolloutPlaceAnnotation]
+// HasSlot reports whether a control plane has a rollout slot.
+func HasSlot(plane *controlplanev1.RKE2ControlPlane) bool {
+	_, has := plane.Annotations[controlplanev1.RolloutPlaceAnnotation]
 	return has
 }
+
+// HasSlot reports whether the control plane has a rollout slot now.
+func (c *Cluster) HasSlot(ctx context.Context) bool { return HasSlot(c.TypedPlane(ctx)) }
 
 // AwaitFreeSlot waits until the control plane has released its rollout slot.
 func (c *Cluster) AwaitFreeSlot(ctx context.Context) {

@@ -56,7 +56,7 @@ func (f *wavedFleet) checkStopped(ctx context.Context, when, cause string) {
 	looks, faults := f.r.Watch(ctx, openAfter, func(ctx context.Context) (faults []string, err error) {
 		err = harness.Attempt(func() {
 			for _, c := range f.later() {
-				if hasPlace(c.TypedPlane(ctx)) {
+				if c.HasSlot(ctx) {
 					faults = append(faults, c.Spec.Name+" has a rollout slot")
 				}
 			}
@@ -105,7 +105,7 @@ func (f *wavedFleet) rollOutGoodChange(ctx context.Context) {
 	f.canaries()[0].WaitNone(ctx, "the good change in all clusters", func(ctx context.Context) (open []string) {
 		for _, c := range f.all() {
 			asked := time.Now()
-			if hasPlace(c.TypedPlane(ctx)) {
+			if c.HasSlot(ctx) {
 				if seenWith[c] = asked; firstWith[c].IsZero() {
 					firstWith[c] = time.Now()
 				}

@@ -25,10 +25,7 @@ var FleetHalts = harness.Scenario{
 	Play:  playFleetHalts,
 }
 
-const (
-	fleetLimit = 2
-	placeRule  = "wait_for_rollout_place"
-)
+const fleetLimit = 2
 
 // fleet contains clusters with one server. The held cluster is the first in the order, and the queued cluster is the
 // first by name and gets each change first.
@@ -147,8 +144,8 @@ func (f *fleet) waitComplete(ctx context.Context, version string) {
 		c.WaitNone(ctx, "the end of the rollout of "+c.Spec.Name, func(ctx context.Context) []string {
 			plane := c.TypedPlane(ctx)
 			stalled, reconciling := reports(ctx, c, controlplanev1.StalledCondition), reports(ctx, c, controlplanev1.ReconcilingCondition)
-			if plane.Status.ObservedGeneration != plane.Generation || hasPlace(plane) || stalled || reconciling {
-				return []string{fmt.Sprintf("place %t, stalled %t, reconciling %t", hasPlace(plane), stalled, reconciling)}
+			if plane.Status.ObservedGeneration != plane.Generation || harness.HasSlot(plane) || stalled || reconciling {
+				return []string{fmt.Sprintf("place %t, stalled %t, reconciling %t", harness.HasSlot(plane), stalled, reconciling)}
 			}
 			return nil
 		})

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -57,17 +56,13 @@ func (f *fleet) spread(since time.Time) []string {
 // checkHalted records that only the early clusters have the change, and the places.
 func (f *fleet) checkHalted(ctx context.Context, when string, since time.Time) {
 	f.r.CheckNone("fleet", "the change has reached only the lowest orders "+when, f.spread(since), "%v", f.reached(since))
-	places := f.names(func(c *harness.Cluster) bool { return hasPlace(c.TypedPlane(ctx)) })
+	places := f.names(func(c *harness.Cluster) bool { return c.HasSlot(ctx) })
 	f.r.Check("fleet", "only these have a place "+when, slices.Equal(places, f.names(f.isEarly)), "%v", places)
 	if len(f.spread(since)) > 0 {
 		harness.Require(fmt.Errorf("the bad change has reached %v", f.reached(since)))
 	}
-	wait := f.queued.AwaitWait(ctx, placeRule)
+	wait := f.queued.AwaitWait(ctx, harness.SlotRule)
 	f.r.Check(f.queued.Spec.Name, "waits for a place "+when, !wait.NeedsOperator, "%s", wait.Message)
-}
-
-func hasPlace(plane *controlplanev1.RKE2ControlPlane) bool {
-	return metav1.HasAnnotation(plane.ObjectMeta, controlplanev1.RolloutPlaceAnnotation)
 }
 
 // reports returns whether a condition of the control plane is true.
