@@ -128,9 +128,9 @@ func (r *Reconciler) checkBoot(ctx context.Context, t *target) boot {
 		return b
 	}
 	if made := conditions.Get(t.Config, bootstrapv1.DataSecretAvailableCondition); made != nil && made.Status == metav1.ConditionTrue {
-		b.since = made.LastTransitionTime.Time
+		b.since, b.formerToken = made.LastTransitionTime.Time, r.hasFormerToken(ctx, t)
 	}
-	b.late, b.formerToken = time.Since(b.since) > bootTimeout, r.hasFormerToken(ctx, t)
+	b.late = time.Since(b.since) > bootTimeout
 	// A bootstrap takes longer, and the Machine changes often at first.
 	if time.Since(b.since) >= bootRetry {
 		if found := scope.LookUp(ctx, r.APIReader, r.Client, t.Machine.Spec.InfrastructureRef, t.Machine.Namespace); found.Object != nil {

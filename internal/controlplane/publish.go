@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -49,11 +50,14 @@ func (r *Reconciler) publish(ctx context.Context, s *scope.Scope, rep report.Rep
 	}
 	updated := s.ControlPlane
 	later := r.DetailInterval - now.Sub(last.published)
+	nextStep := r.DetailInterval/stepsPerDetail - now.Sub(last.published)
 	switch {
 	case equality.Semantic.DeepEqual(updated.Status, rep.Status):
 		later = 0
 	case later > 0 && equality.Semantic.DeepEqual(withoutDetails(updated.Status), withoutDetails(rep.Status)):
 	case later > 0 && goneSoon && !last.deletion.IsZero() && updated.Status.ObservedGeneration == rep.Status.ObservedGeneration:
+	case nextStep > 0 && s.Operation == nil && isOnlyNextStep(updated.Status, rep.Status):
+		later = nextStep
 	default:
 		updated = updated.DeepCopy()
 		later, updated.Status = 0, rep.Status
@@ -70,6 +74,23 @@ func (r *Reconciler) publish(ctx context.Context, s *scope.Scope, rep report.Rep
 // deletionDetails is the number of DetailIntervals for which the progress of the deletion of a whole
 // control plane is a detail.
 const deletionDetails = 6
+
+// stepsPerDetail is the number of steps that the status shows in one DetailInterval. The removal of a server has
+// several steps that last only moments.
+const stepsPerDetail = 5
+
+// isOnlyNextStep reports whether a control plane goes on by itself, and has the same numbers and true conditions as before.
+func isOnlyNextStep(before, after controlplanev1.RKE2ControlPlaneStatus) bool {
+	goesOn := func(s controlplanev1.RKE2ControlPlaneStatus) bool {
+		return s.Verdict != nil && s.Verdict.State == controlplanev1.VerdictProgressing && len(s.Waits) > 0
+	}
+	withoutStep := func(s controlplanev1.RKE2ControlPlaneStatus) controlplanev1.RKE2ControlPlaneStatus {
+		s = withoutDetails(s)
+		s.Waits, s.Etcd, s.Verdict = nil, nil, &controlplanev1.Verdict{FailedNewServers: s.Verdict.FailedNewServers}
+		return s
+	}
+	return goesOn(before) && goesOn(after) && equality.Semantic.DeepEqual(withoutStep(before), withoutStep(after))
+}
 
 func isDeleted(s *scope.Scope) bool {
 	return !s.ControlPlane.DeletionTimestamp.IsZero() || !s.Cluster.DeletionTimestamp.IsZero()
@@ -123,7 +144,7 @@ func (r *Reconciler) publishMachine(ctx context.Context, m *clusterv1.Machine, w
 	for _, c := range wanted {
 		conditions.Set(updated, c)
 	}
-	if equality.Semantic.DeepEqual(updated.Status.Conditions, m.Status.Conditions) {
+	if !needsConditions(m, updated.Status.Conditions) {
 		return nil
 	}
 	var applied []any
@@ -145,6 +166,18 @@ func (r *Reconciler) publishMachine(ctx context.Context, m *clusterv1.Machine, w
 	}
 	updated.SetResourceVersion(u.GetResourceVersion())
 	return written.Await(ctx, r.Client, updated)
+}
+
+// needsConditions reports whether a Machine lacks one of the conditions. The generation of a Machine changes several times
+// during its start and its deletion, and these changes alone are not worth a write.
+func needsConditions(m *clusterv1.Machine, wanted []metav1.Condition) bool {
+	isInTransit := !m.Status.NodeRef.IsDefined() || !m.DeletionTimestamp.IsZero()
+	return !slices.EqualFunc(m.Status.Conditions, wanted, func(has, want metav1.Condition) bool {
+		if isInTransit {
+			has.ObservedGeneration = want.ObservedGeneration
+		}
+		return equality.Semantic.DeepEqual(has, want)
+	})
 }
 
 // reportWaits reports long waits in events, in the log and in metrics. The events

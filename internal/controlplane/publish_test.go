@@ -7,6 +7,8 @@ import (
 	. "github.com/onsi/gomega"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/controlplane/report"
@@ -57,4 +59,40 @@ func TestDetailsAreWrittenLater(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestStepsThatLastOnlyMomentsAreWrittenLater(t *testing.T) {
+	status := func(state controlplanev1.VerdictState, rule string) controlplanev1.RKE2ControlPlaneStatus {
+		return controlplanev1.RKE2ControlPlaneStatus{Verdict: &controlplanev1.Verdict{State: state}, Waits: []controlplanev1.Wait{{Rule: rule}}}
+	}
+	g, w := NewWithT(t), clustertest.New(t, 0)
+	r := &Reconciler{Client: w.Management, DetailInterval: time.Hour}
+	publish := func(status controlplanev1.RKE2ControlPlaneStatus) (time.Duration, string) {
+		later, err := r.publish(t.Context(), w.Scope(), report.Report{Status: status})
+		g.Expect(err).NotTo(HaveOccurred())
+		return later, w.Scope().ControlPlane.Status.Waits[0].Rule
+	}
+	publish(status(controlplanev1.VerdictProgressing, "first"))
+	later, rule := publish(status(controlplanev1.VerdictProgressing, "second"))
+	g.Expect(rule).To(Equal("first"))
+	g.Expect(later).To(And(BeNumerically(">", 0), BeNumerically("<=", time.Hour/stepsPerDetail)))
+
+	r.memory.update(client.ObjectKeyFromObject(w.ControlPlane), func(m *reported) { m.published = m.published.Add(-time.Hour / stepsPerDetail) })
+	_, rule = publish(status(controlplanev1.VerdictProgressing, "second"))
+	g.Expect(rule).To(Equal("second"))
+	_, rule = publish(status(controlplanev1.VerdictNeedsOperator, "third"))
+	g.Expect(rule).To(Equal("third"))
+}
+
+func TestOnlyAWorkingMachineNeedsItsGenerationInTheConditions(t *testing.T) {
+	g := NewWithT(t)
+	m := &clusterv1.Machine{}
+	m.Status.Conditions = []metav1.Condition{{Type: "UpToDate", Status: metav1.ConditionTrue, ObservedGeneration: 1}}
+	later := []metav1.Condition{{Type: "UpToDate", Status: metav1.ConditionTrue, ObservedGeneration: 2}}
+	g.Expect(needsConditions(m, later)).To(BeFalse())
+	g.Expect(needsConditions(m, []metav1.Condition{{Type: "UpToDate", Status: metav1.ConditionFalse, ObservedGeneration: 1}})).To(BeTrue())
+	m.Status.NodeRef.Name = "node"
+	g.Expect(needsConditions(m, later)).To(BeTrue(), "kubectl wait ignores a condition of an earlier generation")
+	m.DeletionTimestamp = ptr.To(metav1.Now())
+	g.Expect(needsConditions(m, later)).To(BeFalse())
 }

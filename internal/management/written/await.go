@@ -38,7 +38,9 @@ func Await(ctx context.Context, cache client.Reader, object client.Object) error
 			return false, nil
 		}
 		order, err := resourceversion.CompareResourceVersion(cached.GetResourceVersion(), object.GetResourceVersion())
-		return order >= 0, err
+		// The removal of the last finalizer deletes an object, and returns the version before.
+		isGone := !object.GetDeletionTimestamp().IsZero() && len(object.GetFinalizers()) == 0
+		return order > 0 || (order == 0 && !isGone), err
 	})
 	if err != nil {
 		return fmt.Errorf("failed to wait for the cache to contain %s: %w", key, err)

@@ -37,6 +37,8 @@ func TestAwait(t *testing.T) {
 	}
 	deleting := at("8")
 	deleting.DeletionTimestamp = &now
+	finalized := deleting.DeepCopy()
+	deleting.Finalizers = []string{"example.com/keep"}
 	for name, c := range map[string]struct {
 		written *metav1.ObjectMeta
 		cached  []*metav1.ObjectMeta
@@ -48,6 +50,7 @@ func TestAwait(t *testing.T) {
 		"deleted by others after a change": {at("10"), []*metav1.ObjectMeta{at("9"), nil}, 2},
 		"created, unknown to the cache":    {&metav1.ObjectMeta{ResourceVersion: "10"}, []*metav1.ObjectMeta{nil, nil, at("10")}, 3},
 		"the deletion is not cached yet":   {deleting, []*metav1.ObjectMeta{at("8"), at("9"), deleting}, 3},
+		"the last finalizer is removed":    {finalized, []*metav1.ObjectMeta{deleting, deleting, nil}, 3},
 		"the deleted object is gone":       {deleting, []*metav1.ObjectMeta{at("8"), nil}, 2},
 	} {
 		t.Run(name, func(t *testing.T) {
