@@ -3,6 +3,8 @@
 // Cluster API's MachineSet controller creates and remediates no Machine while the spec of the control plane has a version
 // that a server does not run. That lasts for days if the rollout waits. This controller skips the responsible preflight
 // checks while no server changes. It reads only objects of the management cluster, and no decision of the planner (ADR 34).
+//
+// Cluster API also remediates no worker of a rollout that waits for a window. This controller deletes such a worker.
 package preflight
 
 import (
@@ -67,7 +69,7 @@ type wait struct {
 	remaining time.Duration
 }
 
-// Reconcile adds or removes the annotations on the MachineSets of one Cluster.
+// Reconcile adds or removes the annotations on the MachineSets of one Cluster, and remediates its workers.
 func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
@@ -86,13 +88,17 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	if err != nil {
 		return ctrl.Result{}, err
 	}
-	var result ctrl.Result
-	if w != nil {
+	recheck, err := r.remediate(ctx, cluster, cp)
+	result, outcomes := ctrl.Result{RequeueAfter: recheck}, []error{err}
+	if w != nil && w.remaining > 0 {
 		result.RequeueAfter = w.remaining
 	}
-	var errs []error
 	for _, set := range sets {
-		switch err := r.keep(ctx, set, w); {
+		outcomes = append(outcomes, r.keep(ctx, set, w))
+	}
+	var errs []error
+	for _, err := range outcomes {
+		switch {
 		case apierrors.IsConflict(err):
 			result.RequeueAfter = conflictRetry
 		case client.IgnoreNotFound(err) != nil:

@@ -49,8 +49,9 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, options controller.Optio
 		For(&clusterv1.Cluster{}, builder.WithPredicates(onUpdate(clusterChanged))).
 		Watches(&controlplanev1.RKE2ControlPlane{}, handler.EnqueueRequestForOwner(mgr.GetScheme(), mgr.GetRESTMapper(), &clusterv1.Cluster{}),
 			builder.WithPredicates(onUpdate(controlPlaneChanged))).
-		Watches(&clusterv1.Machine{}, handler.EnqueueRequestsFromMapFunc(requestOfServer),
-			builder.WithPredicates(predicate.NewPredicateFuncs(isServer), onUpdate(serverChanged))).
+		Watches(&clusterv1.Machine{}, handler.EnqueueRequestsFromMapFunc(requestOfMachine),
+			builder.WithPredicates(predicate.Or(
+				predicate.And(predicate.NewPredicateFuncs(isServer), onUpdate(serverChanged)), predicate.NewPredicateFuncs(isFailedWorker)))).
 		WatchesRawSource(&source.Informer{
 			Informer: sets, Handler: handler.EnqueueRequestsFromMapFunc(requestOfSet), Predicates: []predicate.Predicate{onUpdate(setChanged)},
 		}).
@@ -91,7 +92,9 @@ func isServer(m client.Object) bool {
 	return is
 }
 
-func requestOfServer(_ context.Context, m client.Object) []ctrl.Request {
+func isFailedWorker(m client.Object) bool { return isLeftToRollout(m.(*clusterv1.Machine)) }
+
+func requestOfMachine(_ context.Context, m client.Object) []ctrl.Request {
 	return []ctrl.Request{{NamespacedName: client.ObjectKey{Namespace: m.GetNamespace(), Name: m.GetLabels()[clusterv1.ClusterNameLabel]}}}
 }
 
