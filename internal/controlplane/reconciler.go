@@ -127,7 +127,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	}
 	s, err := scope.Load(ctx, r.Client, r.Client, cp)
 	if errors.Is(err, scope.ErrNoCluster) {
-		r.Places.Note(cp, rolloutlimit.Idle)
+		r.Places.NoteNoCluster(cp)
 		return ctrl.Result{}, r.withoutCluster(ctx, cp)
 	}
 	if err != nil {

@@ -34,7 +34,7 @@ func (v *view) mustKeepVersion(m *model.Machine) bool {
 func (v *view) noneIsUpgraded() bool {
 	return !slices.ContainsFunc(v.machines, func(m *model.Machine) bool {
 		switches := m.Change != nil && m.Change.Step == model.StepSwitch && !m.Change.OnlyRenews
-		return !m.Irreversible || m.Runs != "" || switches
+		return !m.Irreversible || switches
 	})
 }
 
@@ -67,15 +67,11 @@ func (v *view) deferringChange(action model.Action) model.Action {
 }
 
 // example returns the Machine that a new server copies: the newest one with a Node, empty for none. The newest one has
-// the latest configuration that is known to work. A Machine does not show the release that another tool has installed.
+// the latest configuration that is known to work. A server that another tool has upgraded comes first.
 func (v *view) example() string {
 	var newest *model.Machine
 	for _, m := range v.machines {
-		if m.Runs != "" {
-			return ""
-		}
-		isNewer := newest == nil || m.Created.After(newest.Created)
-		if isNewer && m.NodeName != "" && !m.Superseded {
+		if (newest == nil || isBetterExample(m, newest)) && m.NodeName != "" && !m.Superseded {
 			newest = m
 		}
 	}
@@ -83,6 +79,13 @@ func (v *view) example() string {
 		return ""
 	}
 	return newest.Name
+}
+
+func isBetterExample(m, than *model.Machine) bool {
+	if isUpgraded := m.Runs != ""; isUpgraded != (than.Runs != "") {
+		return isUpgraded
+	}
+	return m.Created.After(than.Created)
 }
 
 // renewsFirst reports whether certificates expire while a change waits in the queue or for a check, possibly for weeks.

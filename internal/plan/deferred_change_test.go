@@ -76,8 +76,8 @@ func TestARepairBringsNoIrreversibleChange(t *testing.T) {
 	if got := like(decideWith(missing, snapshotIs(true, model.Known(false, now)))); got != "cp-2" {
 		t.Errorf("before the snapshot, a missing server is like %q", got)
 	}
-	if got := like(decideWith(missing, windowClosed, machine(1, func(m *model.Machine) { m.Runs = "v1.36.2+rke2r1" }))); got != "" {
-		t.Errorf("after another tool, a missing server is like %q", got)
+	if got := like(decideWith(missing, windowClosed, machine(1, func(m *model.Machine) { m.Runs = "v1.36.2+rke2r1" }))); got != "cp-1" {
+		t.Errorf("after a patch release from another tool, a missing server is like %q", got)
 	}
 }
 

@@ -15,7 +15,7 @@ var waitForRolloutPlace = Rule{
 	Next:     "the control plane takes a place, and outdated servers are replaced or changed in place",
 	Options: []string{
 		"kubectl drover status -A shows the rollouts that have a place; a rollout that is stuck keeps its place until you repair or revert the rollout",
-		"to get a place sooner, set the annotation rke2.controlplane.cluster.x-k8s.io/rollout-order to a lower number; with the value unlimited, no place is needed",
+		"to get a place sooner, set the annotation rke2.controlplane.cluster.x-k8s.io/rollout-order to a lower number, which also skips the waves in between; with the value unlimited, no place is needed",
 	},
 	decide: func(v *view) (model.Decision, bool) {
 		if !v.lacksPlace() || !v.lacksOnlyTurn() {

@@ -1,6 +1,7 @@
 package wave
 
 import (
+	"fmt"
 	"testing"
 	"time"
 )
@@ -194,9 +195,10 @@ func TestLaterWavesNeedTheCorrection(t *testing.T) {
 		next    Settings
 		want    Reason
 	}{
-		"a rollback":       {func(f *fleet) { f.give(canary, files("old")) }, withFix, Corrected},
-		"a failed check":   {unhealthy, withFix, Corrected},
-		"a failed rollout": {func(f *fleet) { f.see(canary, files("bad"), Sighting{NeedsOperator: true}) }, withFix, Corrected},
+		"a rollback":               {func(f *fleet) { f.give(canary, files("old")) }, withFix, Corrected},
+		"a failed check":           {unhealthy, withFix, Corrected},
+		"a failed rollout":         {func(f *fleet) { f.see(canary, files("bad"), Sighting{NeedsOperator: true}) }, withFix, Corrected},
+		"a rollout that has begun": {func(f *fleet) { f.see(canary, files("bad"), Sighting{HasBegun: true}) }, withFix, Corrected},
 		"a restarted container": {func(f *fleet) {
 			f.running[canary] = files("bad")
 			f.look(canary, Healthy, time.Minute)
@@ -219,6 +221,65 @@ func TestLaterWavesNeedTheCorrection(t *testing.T) {
 			f.complete(canary, Settings{"files": "bad", "args": c.next["args"], "ntp": "only here"})
 			f.expect(Open, Open)
 		})
+	}
+}
+
+func TestWhichValueIsTheCorrection(t *testing.T) {
+	with := func(value, args string) Settings { return Settings{"files": value, "args": args} }
+	f := newFleet(t, files("old"), files("old"))
+	f.complete(canary, with("old", "first"))
+	f.give(production, with("bad", "first"))
+	f.running[canary] = with("bad", "first")
+	f.look(canary, Unhealthy, 0)
+	f.complete(canary, with("bad", "fix of the canary"))
+	f.expect(Corrected, Corrected)
+
+	f.give(production, with("bad", "fix of production"))
+	f.complete(canary, f.running[canary])
+	f.expect(Open, Open)
+
+	f.complete(production, with("bad", "fix of production"))
+	f.give(production, with("only here", "fix of production"))
+	f.complete(canary, f.running[canary])
+	f.expect(Open, Open)
+}
+
+func TestRollbackOfTheFirstValue(t *testing.T) {
+	f := newFleet(t, files("bad"), files("old"))
+	f.give(production, files("bad"))
+	f.look(canary, Unhealthy, 0)
+	f.complete(canary, files("old"))
+	f.expect(Withdrawn, Withdrawn)
+}
+
+func TestRollbackAfterManyAttempts(t *testing.T) {
+	f := newFleet(t, files("a"), files("x"))
+	for i := range 2 * maxKnown {
+		f.give(production, files(fmt.Sprint("y", i)))
+		f.give(canary, files(fmt.Sprint("b", i)))
+		f.complete(canary, files("a"))
+		f.expect(RolledBack, RolledBack)
+	}
+}
+
+func TestRemovedRequestIsNoRollback(t *testing.T) {
+	f := newFleet(t, Settings{}, Settings{})
+	f.complete(canary, Settings{Restart: "January"})
+	f.give(production, Settings{Restart: "June"})
+	f.complete(canary, Settings{})
+	f.expect(Open, Open)
+}
+
+func TestStepsOfATopologyAreNotWithdrawn(t *testing.T) {
+	release := func(minor string) Settings {
+		return Settings{Version: "v1." + minor + ".1+rke2r1", "machineTemplate": minor}
+	}
+	for isStep, want := range map[bool]Reason{true: Open, false: Withdrawn} {
+		f := newFleet(t, release("34"), release("34"))
+		f.give(production, release("35"))
+		f.see(canary, release("35"), Sighting{HasBegun: true, IsStep: isStep})
+		f.complete(canary, release("36"))
+		f.expect(want, want)
 	}
 }
 

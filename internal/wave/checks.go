@@ -24,7 +24,7 @@ type Check struct {
 func AllChecks() []Check {
 	return []Check{
 		{Reason: Withdrawn, rejects: func(f Field, c change, _ *pair) bool { return f.hasWithdrawn(c.to) }},
-		{Reason: RolledBack, rejects: func(f Field, c change, p *pair) bool { return isRolledBack(f, p.later.Record.Fields[c.field]) }},
+		{Reason: RolledBack, rejects: isRolledBack},
 		{Reason: Corrected, fails: func(p *pair) bool { return p.missingCorrection() != "" }},
 		{Reason: Gap, rejects: func(_ Field, _ change, p *pair) bool { return p.earlier.Record.HasGap }},
 		{Reason: Failing, fails: (*pair).isFailing},
@@ -55,7 +55,11 @@ func changesOf(m *Member) []change {
 
 // isRolledBack reports whether the earlier field has returned to a value without the later field. The check is for
 // clusters that have different values for one change, such as the name of the cluster in a file.
-func isRolledBack(earlier, later Field) bool {
+func isRolledBack(earlier Field, c change, p *pair) bool {
+	if c.field == Restart { // a request that is removed after its rollout is no rollback
+		return false
+	}
+	later := p.later.Record.Fields[c.field]
 	isSameChange := earlier.hasReturnedLike(later) || (earlier.isRetry() && !later.Returned)
 	isRevertedInBoth := later.known(earlier.Previous).WasUndone
 	return earlier.Returned && !isSameChange && !isRevertedInBoth
@@ -121,15 +125,24 @@ func (p *pair) detail(r Reason) string {
 // not in the later Member. The result is empty for none.
 func (p *pair) missingCorrection() string {
 	for _, c := range p.changes {
-		for _, name := range p.earlier.Record.Fields[c.field].Corrections {
-			earlier, later := p.earlier.Record.Fields[name], p.later.Record.Fields[name]
-			_, isPending := p.later.Watch.Last.Running[name]
-			if !isPending && earlier.Value != later.Value && !earlier.hasReturnedLike(later) {
-				return name
-			}
+		failed := p.earlier.Record.Fields[c.field]
+		if hasMovedOn := failed.Value == c.from; hasMovedOn {
+			continue
+		}
+		if i := slices.IndexFunc(failed.Corrections, p.lacks); i >= 0 {
+			return failed.Corrections[i]
 		}
 	}
 	return ""
+}
+
+// lacks reports whether the later Member lacks the last change of a field of the earlier Member. Any pending value
+// that the earlier Member has never had counts as that change, because each cluster may have its own values.
+func (p *pair) lacks(name string) bool {
+	earlier, later := p.earlier.Record.Fields[name], p.later.Record.Fields[name]
+	_, isPending := p.later.Watch.Last.Running[name]
+	mayBeOwn := isPending && earlier.indexOf(later.Value) < 0
+	return earlier.Value != later.Value && !mayBeOwn && !earlier.hasReturnedLike(later)
 }
 
 // isFailing ignores the health during a rollout, because a server that restarts or joins is not healthy.

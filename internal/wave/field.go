@@ -49,8 +49,13 @@ func (f Field) with(k Known) Field {
 		f.Known[i] = k
 		return f
 	}
-	f.Known = append(f.Known, k)
-	f.Known = f.Known[max(0, len(f.Known)-maxKnown):]
+	if f.Known = append(f.Known, k); len(f.Known) > maxKnown {
+		forgotten := 0
+		if !slices.ContainsFunc(f.Known[1:], func(k Known) bool { return k.HasLasted }) {
+			forgotten = 1 // a rollback returns to the last value that has worked
+		}
+		f.Known = slices.Delete(f.Known, forgotten, forgotten+1)
+	}
 	return f
 }
 

@@ -68,7 +68,7 @@ func (h Hold) Text(soak time.Duration) string {
 	case RolledBack:
 		text = "has rolled back its last change of " + h.Detail
 	case Corrected:
-		text = "had a problem with the change, and then got a change of " + h.Detail + " that a later wave lacks"
+		text = "has run the change successfully only with a change of " + h.Detail + ", which a later wave lacks"
 	case Gap:
 		text = "lacks the change of " + h.Detail + ", and may have rolled the change back unobserved"
 	case Failing:

@@ -29,8 +29,10 @@ type Record struct {
 	Worked int64 `json:"worked,omitzero"`
 	// Failed is true from a problem with the current revision until the control plane has been healthy for the soak time.
 	Failed bool `json:"failed,omitzero"`
-	// Stalled is true from a problem with the rollout of the current revision until that rollout is complete.
-	Stalled bool `json:"stalled,omitzero"`
+	// Unfinished is true from the begin of the rollout of the current revision, or from a problem, until the rollout is complete.
+	Unfinished bool `json:"unfinished,omitzero"`
+	// IsStep is true if the version is only a step of an upgrade over several minor versions.
+	IsStep bool `json:"isStep,omitzero"`
 	// Generation is that of the last spec that Drover has seen.
 	Generation int64 `json:"generation"`
 	// HasGap is true if a change may have come and gone unobserved since the current revision began.
@@ -57,16 +59,23 @@ func (r Record) withSpec(spec Settings, generation int64) Record {
 		return next
 	}
 	next.Revision++
-	next.Failed, next.Stalled, next.HasGap = false, false, false
+	next.Failed, next.Unfinished, next.HasGap = false, false, false
+	// A topology replaces a step as soon as the servers have it, and each later cluster has to take the same step.
+	passesStep := r.IsStep && !r.Failed && slices.Contains(changed, Version)
+	worked := r.Worked
+	if passesStep {
+		worked = r.Revision
+	}
+	next.IsStep = r.IsStep && !slices.Contains(changed, Version)
 	next.Fields = map[string]Field{}
 	for name, f := range r.Fields {
-		if isSuspect := f.Revision == r.Revision || !f.hasWorked(r.Worked); isSuspect && (r.Failed || r.Stalled) {
+		if !passesStep && r.suspects(f) {
 			f = f.failedIn(r.Revision)
 		}
 		next.Fields[name] = f
 	}
 	for _, name := range changed {
-		next.Fields[name] = next.Fields[name].changedTo(spec[name], next.Revision, r.Worked)
+		next.Fields[name] = next.Fields[name].changedTo(spec[name], next.Revision, worked)
 		next.HasGap = next.HasGap || (hasMissedSpecs && next.Fields[name].Returned)
 	}
 	for name, f := range next.Fields {
@@ -76,6 +85,12 @@ func (r Record) withSpec(spec Settings, generation int64) Record {
 		}
 	}
 	return next
+}
+
+// suspects reports whether a field may be the cause of a problem with the current revision.
+func (r Record) suspects(f Field) bool {
+	isUnproven := r.Worked == 0 || f.Revision == r.Revision || !f.hasWorked(r.Worked)
+	return isUnproven && (r.Failed || r.Unfinished)
 }
 
 func (r Record) differences(spec Settings) []string {
@@ -112,7 +127,8 @@ func (r Record) withWatch(w Watch, now time.Time, soak time.Duration) Record {
 	if w.Revision != r.Revision {
 		return r
 	}
-	r.Stalled = !w.Last.Complete && (r.Stalled || w.Last.NeedsOperator)
+	r.IsStep = r.IsStep || w.Last.IsStep
+	r.Unfinished = !w.Last.Complete && (r.Unfinished || w.Last.HasBegun || w.Last.NeedsOperator)
 	switch {
 	case !w.Last.Complete:
 	case w.Last.Health == Unhealthy && w.Last.Watched, w.Setbacks > 0:

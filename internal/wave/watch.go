@@ -25,6 +25,10 @@ type Sighting struct {
 	Running Settings
 	// Waits is true if the pending change may not begin before the barrier opens.
 	Waits bool
+	// HasBegun is true if the control plane has a rollout slot.
+	HasBegun bool
+	// IsStep is true if the topology asks for a later version than the spec.
+	IsStep bool
 	// Complete is true if no change is pending, and the control plane has released its rollout slot.
 	Complete bool
 	// Watched is true if the observation was made for a later wave.

@@ -88,3 +88,6 @@ func secondsOr(seconds *int32, unset time.Duration) time.Duration {
 	}
 	return time.Duration(*seconds) * time.Second
 }
+
+// TemplateDigestAnnotation on a Machine of a topology contains a digest of the content of its infrastructure template.
+const TemplateDigestAnnotation = "rke2.controlplane.cluster.x-k8s.io/template-digest"

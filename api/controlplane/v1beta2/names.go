@@ -69,6 +69,9 @@ const (
 	// RolloutPlaceAnnotation records that the control plane has a place among the concurrent rollouts.
 	RolloutPlaceAnnotation = "rke2.controlplane.cluster.x-k8s.io/rollout-place"
 
+	// RolloutChangeAnnotation contains a digest of the change for which the control plane has taken its rollout slot.
+	RolloutChangeAnnotation = "rke2.controlplane.cluster.x-k8s.io/rollout-change"
+
 	// RolloutFromAnnotation contains a digest of the servers' configuration before the last rollout that took a place. A
 	// change back to that configuration is a revert, and needs no place.
 	RolloutFromAnnotation = "rke2.controlplane.cluster.x-k8s.io/rollout-from"

@@ -103,7 +103,7 @@ func (a *Actor) Do(ctx context.Context, s *scope.Scope, snap model.Observation, 
 func (a *Actor) do(ctx context.Context, s *scope.Scope, snap model.Observation, action model.Action) error {
 	switch act := action.(type) {
 	case model.CreateMachine:
-		return a.createMachine(ctx, s, act)
+		return a.createMachine(ctx, s, snap, act)
 	case model.DeleteMachine:
 		return a.deleteMachine(ctx, s, act)
 	case model.RestoreHooks:

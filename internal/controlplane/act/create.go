@@ -27,7 +27,7 @@ import (
 // createMachine creates a server: the RKE2Config, the infrastructure machine,
 // and then the Machine. The Machine comes last because the other controllers
 // start to work only when the Machine exists.
-func (a *Actor) createMachine(ctx context.Context, s *scope.Scope, act model.CreateMachine) error {
+func (a *Actor) createMachine(ctx context.Context, s *scope.Scope, snap model.Observation, act model.CreateMachine) error {
 	if err := a.deleteUnused(ctx, s); err != nil {
 		return fmt.Errorf("failed to create server: %w", err)
 	}
@@ -35,9 +35,9 @@ func (a *Actor) createMachine(ctx context.Context, s *scope.Scope, act model.Cre
 		return err
 	}
 	cp, template := s.ControlPlane, s.Template.Object
-	if act.Like != "" {
+	if example, copies := snap.MachineByName(act.Like); copies {
 		var err error
-		if cp, template, err = a.specOf(ctx, s, act.Like); err != nil {
+		if cp, template, err = a.specOf(ctx, s, example); err != nil {
 			return err
 		}
 	}
@@ -57,6 +57,9 @@ func (a *Actor) createMachine(ctx context.Context, s *scope.Scope, act model.Cre
 	}
 	server.Machine.Annotations[controlplanev1.CreatedAtAnnotation] = a.Now().UTC().Format(time.RFC3339)
 	server.Machine.Annotations[controlplanev1.SequenceAnnotation] = strconv.Itoa(desired.NextSequence(s.Machines))
+	if desired.RenamesTemplates(cp) {
+		server.Machine.Annotations[controlplanev1.TemplateDigestAnnotation] = desired.TemplateDigest(template)
+	}
 	if previous := rolloutlimit.PreviousOfNew(s, act.Like); previous != "" {
 		server.Machine.Annotations[controlplanev1.PreviousConfigurationAnnotation] = previous
 	}

@@ -44,7 +44,7 @@ func (d DryRun) Restore(ctx context.Context, s *scope.Scope) error {
 		func(s *scope.Scope) error { return a.restores().AdoptIdentity(ctx, s) },
 		func(s *scope.Scope) error { return d.bootstrapData(ctx, s) },
 		func(s *scope.Scope) error {
-			return a.createMachine(ctx, s, model.CreateMachine{Purpose: model.Restored})
+			return a.createMachine(ctx, s, model.Observation{}, model.CreateMachine{Purpose: model.Restored})
 		},
 		func(s *scope.Scope) error {
 			return progress.Writer{Client: a.Client}.End(ctx, s, s.Operation, record.Completed, "")

@@ -13,13 +13,18 @@ import (
 	"github.com/drover-project/drover/internal/bootstrap/bootstrapdata"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/version"
 )
 
 // specOf returns a copy of the control plane that asks for what a server has, and the infrastructure template of that
 // server. If a Secret or the template is gone, that part of the spec stands in, unless the image of a host contains the release.
-func (a *Actor) specOf(ctx context.Context, s *scope.Scope, machine string) (*controlplanev1.RKE2ControlPlane, *unstructured.Unstructured, error) {
-	cp := s.ControlPlane.DeepCopy()
+func (a *Actor) specOf(ctx context.Context, s *scope.Scope, example model.Machine) (*controlplanev1.RKE2ControlPlane, *unstructured.Unstructured, error) {
+	cp, machine := s.ControlPlane.DeepCopy(), example.Name
 	current, _ := desired.ServerStates(cp, s.Machines[machine], s.Configs[machine])
+	if _, err := version.Parse(example.Runs); err == nil && !current.Config.AgentConfig.AirGapped {
+		current.Version = example.Runs // another tool has installed that release
+	}
 	cp.Spec.Version, cp.Spec.RKE2ConfigSpec, cp.Spec.ServerConfig = current.Version, current.Config, current.Server
 	if a.lacksInput(ctx, s, cp) {
 		cp.Spec.RKE2ConfigSpec, cp.Spec.ServerConfig = s.ControlPlane.Spec.RKE2ConfigSpec, s.ControlPlane.Spec.ServerConfig

@@ -4,10 +4,13 @@ import (
 	"testing"
 
 	. "github.com/onsi/gomega"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/controlplane/rolloutlimit"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/workload/clustertest"
 )
@@ -56,7 +59,11 @@ func TestAServerLikeAnotherWhoseTemplateIsGone(t *testing.T) {
 func TestAPlaceWithoutALimitRecordsTheRollout(t *testing.T) {
 	f := withPendingUpgrade(t)
 	f.Expect(f.do(model.TakePlace{})).To(Succeed())
-	f.Expect(f.Scope().ControlPlane.Annotations).To(And(HaveKey(controlplanev1.RolloutPlaceAnnotation), HaveKey(controlplanev1.RolloutFromAnnotation)))
+	f.Expect(f.Scope().ControlPlane.Annotations).To(And(
+		HaveKeyWithValue(controlplanev1.RolloutPlaceAnnotation, "true"), HaveKey(controlplanev1.RolloutFromAnnotation),
+		HaveKeyWithValue(controlplanev1.RolloutChangeAnnotation, rolloutlimit.ChangeOf(f.Scope().ControlPlane))))
+	f.Expect(f.do(model.ReleasePlace{})).To(Succeed())
+	f.Expect(f.Scope().ControlPlane.Annotations).NotTo(Or(HaveKey(controlplanev1.RolloutPlaceAnnotation), HaveKey(controlplanev1.RolloutChangeAnnotation)))
 }
 
 func TestAServerLikeAnotherWhoseSecretIsGone(t *testing.T) {
@@ -76,13 +83,53 @@ func TestAChangeWithoutAPlaceCanBeReverted(t *testing.T) {
 		cp := f.Scope().ControlPlane
 		cp.Spec.PreRKE2Commands = commands
 		f.Expect(f.Management.Update(t.Context(), cp)).To(Succeed())
-		waived, previous := f.observe().ControlPlane.HealthPolicy.Waived, f.machine(f.Scope().Names()[0])
-		f.Expect(f.do(model.CreateMachine{Purpose: model.Rescue})).To(Succeed())
-		f.Expect(f.observe().ControlPlane.HealthPolicy.AfterChange).To(BeTrue())
-		previous.Finalizers = nil
-		f.Expect(f.Management.Update(t.Context(), previous)).To(Succeed())
-		f.Expect(f.Management.Delete(t.Context(), previous)).To(Succeed())
-		return waived
+		return f.replaceOnlyServer()
 	}
 	f.Expect([]bool{replace("good"), replace("bad"), replace("good"), replace("bad")}).To(Equal([]bool{false, false, true, false}))
+}
+
+func TestARestartInPlaceRecordsWhatARevertReturnsTo(t *testing.T) {
+	f := withPendingUpgrade(t)
+	m := f.machine("m0")
+	m.Annotations[controlplanev1.ChangeAnnotation] = `{"id":"a","step":"` + string(model.StepPrepare) + `"}`
+	f.Expect(f.Management.Update(t.Context(), m)).To(Succeed())
+	before := rolloutlimit.From(f.Scope(), f.observe().Machines)
+	f.Expect(before).NotTo(BeEmpty())
+	f.Expect(f.do(model.AnnounceRestart{Machine: "m0"})).To(Succeed())
+	f.Expect(f.machine("m0").Annotations).To(HaveKeyWithValue(controlplanev1.PreviousConfigurationAnnotation, before))
+}
+
+func TestAServerLikeAnotherGetsTheReleaseOfAnotherTool(t *testing.T) {
+	f := withPendingUpgrade(t)
+	snap := f.observe()
+	snap.Machines[0].Runs = "v1.36.9+rke2r2"
+	f.Expect(f.actor.Do(t.Context(), f.Scope(), snap, likeM0)).To(Succeed())
+	f.Expect(f.machine("cp-x1").Spec.Version).To(Equal("v1.36.9+rke2r2"))
+}
+
+// A topology gives the template a new name with each change, also with a change back.
+func TestATopologyCanRevertItsTemplate(t *testing.T) {
+	f := setUp(t, 1, 0)
+	isRevert := func(name, size string) bool {
+		template := clustertest.Template(name)
+		f.Expect(unstructured.SetNestedField(template.Object, size, "spec", "template", "spec", "size")).To(Succeed())
+		f.Create(f.Management, template)
+		cp := f.Scope().ControlPlane
+		metav1.SetMetaDataLabel(&cp.ObjectMeta, clusterv1.ClusterTopologyOwnedLabel, "")
+		cp.Spec.MachineTemplate.Spec.InfrastructureRef.Name = name
+		f.Expect(f.Management.Update(t.Context(), cp)).To(Succeed())
+		return f.replaceOnlyServer()
+	}
+	f.Expect([]bool{isRevert("a", "good"), isRevert("b", "bad"), isRevert("c", "good"), isRevert("d", "bad")}).To(Equal([]bool{false, false, true, false}))
+}
+
+// replaceOnlyServer returns whether the change was a revert.
+func (f *fixture) replaceOnlyServer() bool {
+	waived, previous := f.observe().ControlPlane.HealthPolicy.Waived, f.machine(f.Scope().Names()[0])
+	f.Expect(f.do(model.CreateMachine{Purpose: model.Rescue})).To(Succeed())
+	f.Expect(f.observe().ControlPlane.HealthPolicy.AfterChange).To(BeTrue())
+	previous.Finalizers = nil
+	f.Expect(f.Management.Update(f.t.Context(), previous)).To(Succeed())
+	f.Expect(f.Management.Delete(f.t.Context(), previous)).To(Succeed())
+	return waived
 }

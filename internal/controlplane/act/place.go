@@ -18,7 +18,8 @@ func (a *Actor) takePlace(ctx context.Context, s *scope.Scope, snap model.Observ
 		return refuse("the place is no longer offered")
 	}
 	cp := s.ControlPlane.DeepCopy()
-	metav1.SetMetaDataAnnotation(&cp.ObjectMeta, controlplanev1.RolloutPlaceAnnotation, rolloutlimit.ChangeOf(cp))
+	metav1.SetMetaDataAnnotation(&cp.ObjectMeta, controlplanev1.RolloutPlaceAnnotation, "true")
+	cp.Annotations[controlplanev1.RolloutChangeAnnotation] = rolloutlimit.ChangeOf(cp)
 	if from := rolloutlimit.From(s, snap.Machines); from != "" {
 		cp.Annotations[controlplanev1.RolloutFromAnnotation] = from
 	}
@@ -28,5 +29,6 @@ func (a *Actor) takePlace(ctx context.Context, s *scope.Scope, snap model.Observ
 func (a *Actor) releasePlace(ctx context.Context, s *scope.Scope) error {
 	cp := s.ControlPlane.DeepCopy()
 	delete(cp.Annotations, controlplanev1.RolloutPlaceAnnotation)
+	delete(cp.Annotations, controlplanev1.RolloutChangeAnnotation)
 	return a.patchControlPlane(ctx, s, cp)
 }

@@ -123,10 +123,3 @@ func serverStates(s *scope.Scope, w workloadView, machines []model.Machine) stri
 	slices.Sort(states)
 	return strings.Join(states, " ")
 }
-
-// needsOwnPlace reports whether a rollout takes a place although no limit applies. The place records that the health
-// checks are due at the end, and what a revert would return to.
-func needsOwnPlace(cp *controlplanev1.RKE2ControlPlane, snap *model.Observation) bool {
-	pending := slices.ContainsFunc(snap.Machines, func(m model.Machine) bool { return !m.UpToDate() })
-	return len(cp.Spec.Rollout.HealthChecks) > 0 && pending && !snap.ControlPlane.HealthPolicy.Waived
-}

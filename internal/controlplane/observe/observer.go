@@ -114,9 +114,6 @@ func (o *Observer) Observe(ctx context.Context, s *scope.Scope) (model.Observati
 	healthy := o.health(ctx, s, w, &snap)
 	snap.Now = o.Now()
 	o.schedule(s, &snap)
-	if snap.ControlPlane.Place == model.PlaceNotNeeded && needsOwnPlace(s.ControlPlane, &snap) {
-		snap.ControlPlane.Place = model.PlaceOffered
-	}
 	o.durations(s, &snap, healthy)
 	o.slowJoins(ctx, s, &snap)
 	switch {

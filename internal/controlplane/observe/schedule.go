@@ -1,8 +1,11 @@
 package observe
 
 import (
+	"slices"
+
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/controlplane/rolloutlimit"
 	"github.com/drover-project/drover/internal/input/window"
 	"github.com/drover-project/drover/internal/management/scope"
@@ -23,7 +26,17 @@ func (o *Observer) schedule(s *scope.Scope, snap *model.Observation) {
 	} else if rolloutlimit.IsTaken(cp) {
 		out.Place = model.PlaceTaken
 	}
+	if out.Place == model.PlaceNotNeeded && needsOwnPlace(cp, snap) {
+		out.Place = model.PlaceOffered
+	}
 	if o.Waves != nil {
 		out.Waves = o.Waves(cp)
 	}
+}
+
+// needsOwnPlace reports whether a rollout takes a place although no limit applies. The place records that the health
+// checks are due at the end, and what a revert would return to.
+func needsOwnPlace(cp *controlplanev1.RKE2ControlPlane, snap *model.Observation) bool {
+	pending := slices.ContainsFunc(snap.Machines, func(m model.Machine) bool { return !m.UpToDate() })
+	return len(cp.Spec.Rollout.HealthChecks) > 0 && pending && !snap.ControlPlane.HealthPolicy.Waived
 }

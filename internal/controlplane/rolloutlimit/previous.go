@@ -16,7 +16,9 @@ import (
 // isRevert reports whether the spec takes a server back to a configuration from before a change.
 func isRevert(s *scope.Scope, machine string) bool {
 	_, to := digests(s, machine)
-	return to == s.ControlPlane.Annotations[controlplanev1.RolloutFromAnnotation] || to == recordedPrevious(s.Machines[machine])
+	_, byName := digestsWith(s, machine, "") // a record may be older than the digest of the template
+	before := []string{s.ControlPlane.Annotations[controlplanev1.RolloutFromAnnotation], recordedPrevious(s.Machines[machine])}
+	return slices.Contains(before, to) || slices.Contains(before, byName)
 }
 
 func recordedPrevious(m *clusterv1.Machine) string {

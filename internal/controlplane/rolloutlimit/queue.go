@@ -51,7 +51,7 @@ const (
 	Busy
 )
 
-// Queue offers the free places. A Queue is safe for concurrent use. Note, Pause, Record and Claim accept a nil Queue.
+// Queue offers the free places. A Queue is safe for concurrent use. Note, NoteNoCluster, Pause, Record and Claim accept a nil Queue.
 type Queue struct {
 	// Limit is the number of places. Zero means no limit.
 	Limit int

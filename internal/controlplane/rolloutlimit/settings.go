@@ -60,7 +60,7 @@ func specSettings(cp *controlplanev1.RKE2ControlPlane) wave.Settings {
 	return out
 }
 
-// ChangeOf identifies what the spec asks of the servers. The result is the value of RolloutPlaceAnnotation.
+// ChangeOf identifies what the spec asks of the servers. The result is the value of RolloutChangeAnnotation.
 func ChangeOf(cp *controlplanev1.RKE2ControlPlane) string {
 	return digestOf(fmt.Append(nil, specSettings(cp))) // fmt sorts the keys
 }
@@ -70,7 +70,7 @@ func ChangeOf(cp *controlplanev1.RKE2ControlPlane) string {
 func recordedSettings(s *scope.Scope, last wave.Record) wave.Settings {
 	out := specSettings(s.ControlPlane)
 	if template := s.Template.Object; template != nil {
-		out[templateField] = digestOf(fmt.Append(nil, template.GetKind(), template.Object["spec"]))
+		out[templateField] = desired.TemplateDigest(template)
 	} else if f, known := last.Fields[templateField]; known {
 		out[templateField] = f.Value
 	}

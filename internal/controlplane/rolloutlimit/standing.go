@@ -77,6 +77,11 @@ func From(s *scope.Scope, machines []model.Machine) string {
 // digests returns the digests of the current and of the desired configuration of a server. As in desired.Differences,
 // what is not recorded counts as equal to the spec.
 func digests(s *scope.Scope, name string) (from, to string) {
+	return digestsWith(s, name, s.Machines[name].Annotations[controlplanev1.TemplateDigestAnnotation])
+}
+
+// digestsWith compares templates by their content if that of the server is given, and otherwise by their names.
+func digestsWith(s *scope.Scope, name, content string) (from, to string) {
 	digest := func(state desired.State, registration desired.Registration, kind, template string) string {
 		// A server gets new annotations of its Node without a rollout.
 		state.Config.AgentConfig.NodeAnnotations = nil
@@ -86,11 +91,14 @@ func digests(s *scope.Scope, name string) (from, to string) {
 	cp, m := s.ControlPlane, s.Machines[name]
 	was, is := desired.ServerStates(cp, m, s.Configs[name])
 	registration, ref := desired.RegistrationOf(cp), cp.Spec.MachineTemplate.Spec.InfrastructureRef
-	kind, template := ref.GroupKind().String(), ref.Name
-	to = digest(is, registration, kind, template)
+	kind, template, asked := ref.GroupKind().String(), ref.Name, registration
 	if recorded, known := desired.RecordedRegistration(m); known {
 		registration = recorded
 	}
+	if content != "" && s.Template.Object != nil {
+		return digest(was, registration, kind, content), digest(is, asked, kind, desired.TemplateDigest(s.Template.Object))
+	}
+	to = digest(is, asked, kind, template)
 	if infra := s.Infrastructure[name].Object; infra != nil {
 		kind = cmp.Or(infra.GetAnnotations()[clusterv1.TemplateClonedFromGroupKindAnnotation], kind)
 		if cloned := infra.GetAnnotations()[clusterv1.TemplateClonedFromNameAnnotation]; !desired.AcceptsTemplate(cp, cloned) {

@@ -15,6 +15,7 @@ import (
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
+	"github.com/drover-project/drover/internal/version"
 	"github.com/drover-project/drover/internal/wave"
 )
 
@@ -34,6 +35,8 @@ type member struct {
 	change   string
 	// admitted is the change for which the barrier has opened, empty for none.
 	admitted string
+	// hasNoCluster is true for a control plane that has no servers, and is never observed.
+	hasNoCluster bool
 	// told is the last result of Waves.
 	told model.Waves
 	// woken is when the queue last asked for an observation.
@@ -71,7 +74,7 @@ func (q *Queue) Record(ctx context.Context, c client.Client, s *scope.Scope, o O
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	e := q.entry(cp)
-	e.Member, e.recorded, e.change = m, cp.Generation, change
+	e.Member, e.recorded, e.change, e.hasNoCluster = m, cp.Generation, change, false
 	q.changed = true
 	if err != nil {
 		e.recorded = 0
@@ -87,6 +90,7 @@ func sighting(s *scope.Scope, o Outcome) wave.Sighting {
 	running := runningSettings(s, snap.Machines, snap.Now)
 	out := wave.Sighting{
 		Running: running, Watched: snap.Watched, HealthyFor: snap.HealthyFor, NeedsOperator: o.Problem != "",
+		HasBegun: IsTaken(s.ControlPlane), IsStep: isStep(s),
 		Waits:    snap.ControlPlane.Place == model.PlaceQueued || snap.ControlPlane.Place == model.PlaceOffered,
 		Complete: len(running) == 0 && snap.ControlPlane.Initialized && snap.Cluster.PendingVersion == "" && !IsTaken(s.ControlPlane),
 	}
@@ -116,6 +120,13 @@ func sighting(s *scope.Scope, o Outcome) wave.Sighting {
 	return out
 }
 
+// isStep reports whether Cluster API takes the control plane to the version of its topology through this version.
+func isStep(s *scope.Scope) bool {
+	step, stepErr := version.Parse(s.ControlPlane.Spec.Version)
+	goal, goalErr := version.Parse(s.Cluster.Spec.Topology.Version)
+	return cmp.Or(stepErr, goalErr) == nil && step.Minor < goal.Minor
+}
+
 // Pause records that a control plane is paused. Drover writes nothing during a pause, so changes of the spec are only
 // in memory until the pause ends.
 func (q *Queue) Pause(s *scope.Scope) {
@@ -132,6 +143,17 @@ func (q *Queue) Pause(s *scope.Scope) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	q.entry(cp).member = member{Member: m}
+}
+
+// NoteNoCluster records that no Cluster owns a control plane. Later waves do not wait for such a control plane.
+func (q *Queue) NoteNoCluster(cp *controlplanev1.RKE2ControlPlane) {
+	if q == nil {
+		return
+	}
+	q.Note(cp, Idle)
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	q.entry(cp).hasNoCluster = !scope.Initialized(cp)
 }
 
 // memberOf returns what is known about a control plane.
@@ -195,7 +217,7 @@ func (q *Queue) judge(all []*controlplanev1.RKE2ControlPlane, free func(order in
 		m.Name, m.Wave, m.AskedAt = cp.Namespace+"/"+cp.Name, Order(cp), e.standing.AskedAt
 		m.Current = e.recorded >= cp.Generation
 		passed, err := strconv.ParseInt(cp.Annotations[controlplanev1.PassWaveAnnotation], 10, 64)
-		m.Passed = err == nil && passed == m.Record.Revision
+		m.Passed = e.hasNoCluster || (err == nil && passed == m.Record.Revision)
 		m.Ready = IsTaken(cp) || (e.use == Waiting && free(m.Wave) > 0)
 		members[i] = m
 	}
@@ -234,8 +256,8 @@ func (q *Queue) apply(cp *controlplanev1.RKE2ControlPlane, standing wave.Standin
 // keepsPlace reports whether the place of a control plane is valid for a change. The place was taken for one change, and
 // a further change passes the earlier waves first. Earlier releases of Drover have not recorded the change.
 func (m *member) keepsPlace(cp *controlplanev1.RKE2ControlPlane, change string) bool {
-	takenFor := cp.Annotations[controlplanev1.RolloutPlaceAnnotation]
-	return takenFor == change || takenFor == "true" || m.admitted == change || m.standing.IsFirst
+	takenFor, isRecorded := cp.Annotations[controlplanev1.RolloutChangeAnnotation]
+	return !isRecorded || takenFor == change || m.admitted == change || m.standing.IsFirst
 }
 
 // mayBegin reports whether the barrier is open for the current spec of a control plane.

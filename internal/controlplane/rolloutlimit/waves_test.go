@@ -68,7 +68,7 @@ func (w *waves) restartManager() {
 
 func (w *waves) scope(name string) *scope.Scope {
 	return &scope.Scope{
-		ControlPlane: w.planes[name], Machines: collections.FromMachines(&clusterv1.Machine{ObjectMeta: metav1.ObjectMeta{Name: "m"}}),
+		Cluster: &clusterv1.Cluster{}, ControlPlane: w.planes[name], Machines: collections.FromMachines(&clusterv1.Machine{ObjectMeta: metav1.ObjectMeta{Name: "m"}}),
 		Configs: map[string]*bootstrapv1.RKE2Config{"m": {Spec: bootstrapv1.RKE2ConfigSpec{PreRKE2Commands: w.runs[name]}}},
 	}
 }
@@ -118,7 +118,7 @@ func (w *waves) edit(name string, commands ...string) {
 
 func (w *waves) takePlace(name string) {
 	w.take(name)
-	w.planes[name].Annotations[controlplanev1.RolloutPlaceAnnotation] = ChangeOf(w.planes[name])
+	w.planes[name].Annotations[controlplanev1.RolloutChangeAnnotation] = ChangeOf(w.planes[name])
 	w.planes[name].ResourceVersion = "11"
 }
 
@@ -194,6 +194,20 @@ func TestOtherEditsDuringAPauseAreNoGap(t *testing.T) {
 	w.edit("prod", "only here")
 	w.pass(soak)
 	w.expectStanding(model.PlaceOffered)
+}
+
+func TestAControlPlaneWithoutAClusterStopsNoWave(t *testing.T) {
+	w := newWaves(t, 0)
+	w.edit("prod", "new")
+	w.pass(soak)
+	orphan := w.add("orphan", "0", Idle)
+	waitsFor := func() string {
+		w.after(waveInterval)
+		return w.Waves(w.planes["prod"]).WaitsFor.ControlPlane
+	}
+	w.g.Expect(waitsFor()).To(Equal("/orphan"))
+	w.NoteNoCluster(orphan)
+	w.g.Expect(waitsFor()).NotTo(Equal("/orphan"))
 }
 
 func TestWaysPastACanary(t *testing.T) {
@@ -296,5 +310,13 @@ func TestHalfDoneAndLongestWaitComeFirst(t *testing.T) {
 		f.g.Expect(f.after(quiet)).To(Equal([]string{want}))
 		f.take(want)
 		f.release(want)
+	}
+}
+
+func TestOnlyAVersionBelowTheMinorOfTheTopologyIsAStep(t *testing.T) {
+	for goal, want := range map[string]bool{"": false, "v1.35.1+rke2r1": false, "v1.35.2+rke2r1": false, "v1.36.1+rke2r1": true} {
+		s := &scope.Scope{Cluster: &clusterv1.Cluster{}, ControlPlane: &plane{}}
+		s.Cluster.Spec.Topology.Version, s.ControlPlane.Spec.Version = goal, "v1.35.1+rke2r1"
+		NewWithT(t).Expect(sighting(s, Outcome{}).IsStep).To(Equal(want), goal)
 	}
 }

@@ -32,7 +32,7 @@ func (w world) key() string {
 
 // appendRecord leaves out the numbers of revisions, because only their order matters.
 func appendRecord(b []byte, r wave.Record) []byte {
-	b = append(b, flags(r.Failed, r.Stalled, r.HasGap, r.Worked == r.Revision))
+	b = append(b, flags(r.Failed, r.Unfinished, r.HasGap, r.Worked == 0, r.Worked == r.Revision))
 	names := slices.Sorted(maps.Keys(r.Fields))
 	for _, name := range names {
 		f := r.Fields[name]

@@ -130,7 +130,7 @@ func annotations(l *finding.List, cp *controlplanev1.RKE2ControlPlane) {
 		}
 	}
 	if pass, ok := cp.Annotations[controlplanev1.PassWaveAnnotation]; ok {
-		if revision, err := strconv.ParseInt(pass, 10, 64); err != nil || revision < 1 {
+		if _, err := strconv.ParseUint(pass, 10, 63); err != nil {
 			l.Warn(field.NewPath("metadata", "annotations").Key(controlplanev1.PassWaveAnnotation),
 				"%q is not a revision, so later waves still wait: use the number in status.wave.revision", pass)
 		}
