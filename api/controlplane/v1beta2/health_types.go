@@ -89,5 +89,6 @@ func secondsOr(seconds *int32, unset time.Duration) time.Duration {
 	return time.Duration(*seconds) * time.Second
 }
 
-// TemplateDigestAnnotation on a Machine of a topology contains a digest of the content of its infrastructure template.
-const TemplateDigestAnnotation = "rke2.controlplane.cluster.x-k8s.io/template-digest"
+// TemplateRecordAnnotation on the infrastructure machine of a server contains a copy of its template, as JSON. Only the
+// servers of a topology have the annotation.
+const TemplateRecordAnnotation = "rke2.controlplane.cluster.x-k8s.io/template-record"

@@ -57,9 +57,6 @@ func (a *Actor) createMachine(ctx context.Context, s *scope.Scope, snap model.Ob
 	}
 	server.Machine.Annotations[controlplanev1.CreatedAtAnnotation] = a.Now().UTC().Format(time.RFC3339)
 	server.Machine.Annotations[controlplanev1.SequenceAnnotation] = strconv.Itoa(desired.NextSequence(s.Machines))
-	if desired.RenamesTemplates(cp) {
-		server.Machine.Annotations[controlplanev1.TemplateDigestAnnotation] = desired.TemplateDigest(template)
-	}
 	if previous := rolloutlimit.PreviousOfNew(s, act.Like); previous != "" {
 		server.Machine.Annotations[controlplanev1.PreviousConfigurationAnnotation] = previous
 	}

@@ -39,6 +39,10 @@ func (a *Actor) specOf(ctx context.Context, s *scope.Scope, example model.Machin
 	if ref.Name == "" || ref.Kind == "" || ref == cp.Spec.MachineTemplate.Spec.InfrastructureRef {
 		return cp, s.Template.Object, nil
 	}
+	if recorded := desired.RecordedTemplate(infra, s.Template.Object); recorded != nil {
+		cp.Spec.MachineTemplate.Spec.InfrastructureRef = ref
+		return cp, recorded, nil
+	}
 	switch previous := scope.LookUp(ctx, a.Live, a.Client, ref, cp.Namespace); {
 	case previous.Err != nil:
 		return nil, nil, fmt.Errorf("failed to read %s of Machine %s: %w", previous, machine, previous.Err)

@@ -107,20 +107,36 @@ func TestAServerLikeAnotherGetsTheReleaseOfAnotherTool(t *testing.T) {
 	f.Expect(f.machine("cp-x1").Spec.Version).To(Equal("v1.36.9+rke2r2"))
 }
 
-// A topology gives the template a new name with each change, also with a change back.
+// rotateTemplate changes the template as a topology does: each change has a new name, and the previous template is deleted.
+func (f *fixture) rotateTemplate(name, size string) {
+	template, previous := clustertest.Template(name), f.Scope().Template.Object
+	f.Expect(unstructured.SetNestedField(template.Object, size, "spec", "template", "spec", "size")).To(Succeed())
+	f.Create(f.Management, template)
+	cp := f.Scope().ControlPlane
+	metav1.SetMetaDataLabel(&cp.ObjectMeta, clusterv1.ClusterTopologyOwnedLabel, "")
+	cp.Spec.MachineTemplate.Spec.InfrastructureRef.Name = name
+	f.Expect(f.Management.Update(f.t.Context(), cp)).To(Succeed())
+	f.Expect(f.Management.Delete(f.t.Context(), previous)).To(Succeed())
+}
+
 func TestATopologyCanRevertItsTemplate(t *testing.T) {
 	f := setUp(t, 1, 0)
 	isRevert := func(name, size string) bool {
-		template := clustertest.Template(name)
-		f.Expect(unstructured.SetNestedField(template.Object, size, "spec", "template", "spec", "size")).To(Succeed())
-		f.Create(f.Management, template)
-		cp := f.Scope().ControlPlane
-		metav1.SetMetaDataLabel(&cp.ObjectMeta, clusterv1.ClusterTopologyOwnedLabel, "")
-		cp.Spec.MachineTemplate.Spec.InfrastructureRef.Name = name
-		f.Expect(f.Management.Update(t.Context(), cp)).To(Succeed())
+		f.rotateTemplate(name, size)
 		return f.replaceOnlyServer()
 	}
 	f.Expect([]bool{isRevert("a", "good"), isRevert("b", "bad"), isRevert("c", "good"), isRevert("d", "bad")}).To(Equal([]bool{false, false, true, false}))
+}
+
+func TestAServerLikeAnotherGetsTheTemplateThatATopologyHasDeleted(t *testing.T) {
+	f := setUp(t, 1, 0)
+	f.rotateTemplate("a", "previous")
+	f.replaceOnlyServer()
+	f.rotateTemplate("b", "next")
+	f.Expect(f.do(model.CreateMachine{Purpose: model.ScaleUp, Like: "cp-x1"})).To(Succeed())
+	infra := f.Scope().Infrastructure["cp-x2"].Object
+	f.Expect(infra.Object).To(HaveKeyWithValue("spec", HaveKeyWithValue("size", "previous")))
+	f.Expect(infra.GetAnnotations()).To(And(HaveKeyWithValue(clusterv1.TemplateClonedFromNameAnnotation, "a"), HaveKey(controlplanev1.TemplateRecordAnnotation)))
 }
 
 // replaceOnlyServer returns whether the change was a revert.

@@ -16,7 +16,7 @@ import (
 // isRevert reports whether the spec takes a server back to a configuration from before a change.
 func isRevert(s *scope.Scope, machine string) bool {
 	_, to := digests(s, machine)
-	_, byName := digestsWith(s, machine, "") // a record may be older than the digest of the template
+	_, byName := digestsWith(s, machine, nil) // a digest may be older than the record of the template
 	before := []string{s.ControlPlane.Annotations[controlplanev1.RolloutFromAnnotation], recordedPrevious(s.Machines[machine])}
 	return slices.Contains(before, to) || slices.Contains(before, byName)
 }

@@ -12,6 +12,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/utils/ptr"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
@@ -77,11 +78,11 @@ func From(s *scope.Scope, machines []model.Machine) string {
 // digests returns the digests of the current and of the desired configuration of a server. As in desired.Differences,
 // what is not recorded counts as equal to the spec.
 func digests(s *scope.Scope, name string) (from, to string) {
-	return digestsWith(s, name, s.Machines[name].Annotations[controlplanev1.TemplateDigestAnnotation])
+	return digestsWith(s, name, desired.RecordedTemplate(s.Infrastructure[name].Object, s.Template.Object))
 }
 
 // digestsWith compares templates by their content if that of the server is given, and otherwise by their names.
-func digestsWith(s *scope.Scope, name, content string) (from, to string) {
+func digestsWith(s *scope.Scope, name string, previous *unstructured.Unstructured) (from, to string) {
 	digest := func(state desired.State, registration desired.Registration, kind, template string) string {
 		// A server gets new annotations of its Node without a rollout.
 		state.Config.AgentConfig.NodeAnnotations = nil
@@ -95,8 +96,8 @@ func digestsWith(s *scope.Scope, name, content string) (from, to string) {
 	if recorded, known := desired.RecordedRegistration(m); known {
 		registration = recorded
 	}
-	if content != "" && s.Template.Object != nil {
-		return digest(was, registration, kind, content), digest(is, asked, kind, desired.TemplateDigest(s.Template.Object))
+	if previous != nil {
+		return digest(was, registration, kind, desired.TemplateDigest(previous)), digest(is, asked, kind, desired.TemplateDigest(s.Template.Object))
 	}
 	to = digest(is, asked, kind, template)
 	if infra := s.Infrastructure[name].Object; infra != nil {

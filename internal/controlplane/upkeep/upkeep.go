@@ -96,7 +96,7 @@ func steps() []step {
 		{does: "set the owner of the infrastructure template", run: (*Upkeep).templateOwner},
 		{does: "remove the record of a finished remediation", run: (*Upkeep).remediationFinished},
 		{does: "update Machines", run: (*Upkeep).machines},
-		{does: "record the infrastructure template of Machines", run: (*Upkeep).templateDigests},
+		{does: "record the infrastructure template of Machines", run: (*Upkeep).templateRecords},
 		{does: "record the deletion of Machines", run: (*Upkeep).deletions},
 		{does: "update the timeouts of Machines that are being deleted", always: true, run: (*Upkeep).timeouts},
 		{does: "update the metadata of infrastructure machines", run: (*Upkeep).infrastructure},

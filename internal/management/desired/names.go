@@ -51,7 +51,7 @@ func Annotations(cp *controlplanev1.RKE2ControlPlane) map[string]string {
 	delete(out, controlplanev1.CreatedAtAnnotation)
 	delete(out, controlplanev1.SequenceAnnotation)
 	delete(out, controlplanev1.PreviousConfigurationAnnotation)
-	delete(out, controlplanev1.TemplateDigestAnnotation)
+	delete(out, controlplanev1.TemplateRecordAnnotation)
 	delete(out, controlplanev1.DeletedAtAnnotation)
 	// Clusters from the same template would share the prefix.
 	delete(out, SnapshotPrefixAnnotation)

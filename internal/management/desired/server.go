@@ -28,6 +28,7 @@ func NewServer(cp *controlplanev1.RKE2ControlPlane, cluster *clusterv1.Cluster, 
 	if err != nil {
 		return Server{}, err
 	}
+	RecordTemplate(cp, infra, template)
 	config := Config(cp, cluster, name)
 	machine, err := Machine(cp, cluster, name, failureDomain)
 	if err != nil {

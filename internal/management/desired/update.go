@@ -61,8 +61,7 @@ func records(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine) map[stri
 	for _, key := range []string{
 		controlplanev1.ServerConfigurationAnnotation, controlplanev1.RegistrationAnnotation,
 		controlplanev1.MadeByAnnotation, controlplanev1.RemediationForAnnotation, controlplanev1.RestoreAnnotation,
-		controlplanev1.SequenceAnnotation, controlplanev1.PreviousConfigurationAnnotation, controlplanev1.TemplateDigestAnnotation,
-		SnapshotPrefixAnnotation,
+		controlplanev1.SequenceAnnotation, controlplanev1.PreviousConfigurationAnnotation, SnapshotPrefixAnnotation,
 	} {
 		if recorded, ok := m.Annotations[key]; ok {
 			out[key] = recorded
