@@ -20,8 +20,12 @@ import (
 // step returns what admission finds about the update, without what it finds in the new object alone. The manager
 // decides whether references to other namespaces are allowed.
 func (r *reader) step() check.Admission {
-	changed := r.scope.ControlPlane
-	return added(admission.Validate(r.withVersion(r.stored.Spec.Version), changed, true), admission.Validate(nil, changed, true))
+	changed, from := r.scope.ControlPlane, r.stored.Spec.Version
+	running := check.Lowest(r.observation)
+	if waitsInSpec := from == changed.Spec.Version && !running.IsZero() && running.Minor < r.Target.Minor; waitsInSpec {
+		from = running.String()
+	}
+	return added(admission.Validate(r.withVersion(from), changed, true), admission.Validate(nil, changed, true))
 }
 
 // added returns the findings that are not in before.
