@@ -71,7 +71,8 @@ func (v *view) deferringChange(action model.Action) model.Action {
 func (v *view) example() string {
 	var newest *model.Machine
 	for _, m := range v.machines {
-		if (newest == nil || isBetterExample(m, newest)) && m.NodeName != "" && !m.Superseded {
+		isBetter := newest == nil || isBetterExample(m, newest)
+		if isBetter && m.NodeName != "" && !m.Superseded {
 			newest = m
 		}
 	}

@@ -49,7 +49,7 @@ var mayImport = map[string]string{
 	"manager":      "controlplane observe act upkeep rolloutlimit preflight restore rotation restart bootstrap snapshot operation webhook workload management model api",
 	"controlplane": "observe act upkeep report rolloutlimit workload management verdict plan trace quorum model api",
 	"observe":      "rolloutlimit restore rotation restart bootstrap snapshot webhook workload management input version model api",
-	"act":          "rolloutlimit restore rotation restart bootstrap operation workload management quorum model api",
+	"act":          "rolloutlimit restore rotation restart bootstrap operation workload management quorum version model api",
 	"upkeep":       "snapshot workload management input version api",
 	"report":       "management input verdict plan quorum version model api",
 	"rolloutlimit": "management plan wave version model api",
