@@ -17,13 +17,13 @@ const (
 	VerdictNeedsOperator VerdictState = "NeedsOperator"
 )
 
-// WaitCause is the kind of thing that a wait depends on, such as Drain, Window or Unhealthy. docs/operate/verdict.md
+// WaitCause is the kind of thing that a wait depends on, such as Drain, Window or Unhealthy. docs/reference/causes.md
 // lists the values. A later release may add values.
 // +kubebuilder:validation:MaxLength=63
 type WaitCause string
 
 // WaitRemedy is something that an operator can do to end a wait, such as UnblockDrain or ChangeSpec.
-// docs/operate/verdict.md lists the values. A later release may add values.
+// docs/reference/causes.md lists the values. A later release may add values.
 // +kubebuilder:validation:MaxLength=63
 type WaitRemedy string
 
@@ -52,6 +52,11 @@ type Verdict struct {
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=8
 	Remedies []WaitRemedy `json:"remedies,omitempty"`
+
+	// runbook is the URL of the page of Drover's manual that helps in the state NeedsOperator.
+	// +optional
+	// +kubebuilder:validation:MaxLength=512
+	Runbook string `json:"runbook,omitempty"`
 
 	// since is the begin of the problem, or the last progress, in the state NeedsOperator.
 	// +optional

@@ -40,6 +40,11 @@ type Wait struct {
 	// +optional
 	NeedsOperator bool `json:"needsOperator,omitempty"`
 
+	// runbook is the URL of the page of Drover's manual that helps with the wait. It is set if the wait needs an operator.
+	// +optional
+	// +kubebuilder:validation:MaxLength=512
+	Runbook string `json:"runbook,omitempty"`
+
 	// blockers are the objects that the wait depends on, at most 8. If not set, an action has failed and Drover retries
 	// the action.
 	// +optional

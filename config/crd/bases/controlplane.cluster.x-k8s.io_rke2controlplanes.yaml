@@ -2316,7 +2316,7 @@ spec:
                     items:
                       description: |-
                         WaitRemedy is something that an operator can do to end a wait, such as UnblockDrain or ChangeSpec.
-                        docs/operate/verdict.md lists the values. A later release may add values.
+                        docs/reference/causes.md lists the values. A later release may add values.
                       maxLength: 63
                       type: string
                     maxItems: 8
@@ -2326,6 +2326,11 @@ spec:
                     description: rule is the name of the Drover rule that the cause
                       belongs to.
                     maxLength: 63
+                    type: string
+                  runbook:
+                    description: runbook is the URL of the page of Drover's manual
+                      that helps in the state NeedsOperator.
+                    maxLength: 512
                     type: string
                   since:
                     description: since is the begin of the problem, or the last progress,
@@ -2461,7 +2466,7 @@ spec:
                       items:
                         description: |-
                           WaitRemedy is something that an operator can do to end a wait, such as UnblockDrain or ChangeSpec.
-                          docs/operate/verdict.md lists the values. A later release may add values.
+                          docs/reference/causes.md lists the values. A later release may add values.
                         maxLength: 63
                         type: string
                       maxItems: 8
@@ -2472,6 +2477,11 @@ spec:
                         or whose action failed.
                       maxLength: 63
                       minLength: 1
+                      type: string
+                    runbook:
+                      description: runbook is the URL of the page of Drover's manual
+                        that helps with the wait. It is set if the wait needs an operator.
+                      maxLength: 512
                       type: string
                     since:
                       description: |-
@@ -4770,7 +4780,7 @@ spec:
                     items:
                       description: |-
                         WaitRemedy is something that an operator can do to end a wait, such as UnblockDrain or ChangeSpec.
-                        docs/operate/verdict.md lists the values. A later release may add values.
+                        docs/reference/causes.md lists the values. A later release may add values.
                       maxLength: 63
                       type: string
                     maxItems: 8
@@ -4780,6 +4790,11 @@ spec:
                     description: rule is the name of the Drover rule that the cause
                       belongs to.
                     maxLength: 63
+                    type: string
+                  runbook:
+                    description: runbook is the URL of the page of Drover's manual
+                      that helps in the state NeedsOperator.
+                    maxLength: 512
                     type: string
                   since:
                     description: since is the begin of the problem, or the last progress,
@@ -4940,7 +4955,7 @@ spec:
                       items:
                         description: |-
                           WaitRemedy is something that an operator can do to end a wait, such as UnblockDrain or ChangeSpec.
-                          docs/operate/verdict.md lists the values. A later release may add values.
+                          docs/reference/causes.md lists the values. A later release may add values.
                         maxLength: 63
                         type: string
                       maxItems: 8
@@ -4951,6 +4966,11 @@ spec:
                         or whose action failed.
                       maxLength: 63
                       minLength: 1
+                      type: string
+                    runbook:
+                      description: runbook is the URL of the page of Drover's manual
+                        that helps with the wait. It is set if the wait needs an operator.
+                      maxLength: 512
                       type: string
                     since:
                       description: |-

@@ -2402,7 +2402,7 @@ spec:
                     items:
                       description: |-
                         WaitRemedy is something that an operator can do to end a wait, such as UnblockDrain or ChangeSpec.
-                        docs/operate/verdict.md lists the values. A later release may add values.
+                        docs/reference/causes.md lists the values. A later release may add values.
                       maxLength: 63
                       type: string
                     maxItems: 8
@@ -2412,6 +2412,11 @@ spec:
                     description: rule is the name of the Drover rule that the cause
                       belongs to.
                     maxLength: 63
+                    type: string
+                  runbook:
+                    description: runbook is the URL of the page of Drover's manual
+                      that helps in the state NeedsOperator.
+                    maxLength: 512
                     type: string
                   since:
                     description: since is the begin of the problem, or the last progress,
@@ -2547,7 +2552,7 @@ spec:
                       items:
                         description: |-
                           WaitRemedy is something that an operator can do to end a wait, such as UnblockDrain or ChangeSpec.
-                          docs/operate/verdict.md lists the values. A later release may add values.
+                          docs/reference/causes.md lists the values. A later release may add values.
                         maxLength: 63
                         type: string
                       maxItems: 8
@@ -2558,6 +2563,11 @@ spec:
                         or whose action failed.
                       maxLength: 63
                       minLength: 1
+                      type: string
+                    runbook:
+                      description: runbook is the URL of the page of Drover's manual
+                        that helps with the wait. It is set if the wait needs an operator.
+                      maxLength: 512
                       type: string
                     since:
                       description: |-

@@ -6,7 +6,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/drover-project/drover/internal/input/shorten"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/verdict"
 )
 
 // WaitingEvent is the reason of the event for a wait.
@@ -15,6 +17,9 @@ const WaitingEvent = "Waiting"
 // reportedAfter is the minimum duration of a wait before it is reported. Most waits of a
 // rollout are shorter, and an event for each of them would hide the others.
 const reportedAfter = 10 * time.Second
+
+// maxNote is the limit of the events API.
+const maxNote = 1024
 
 // WaitStart is the begin of a wait, and whether the wait was reported.
 type WaitStart struct {
@@ -54,11 +59,20 @@ func LongWaits(before map[string]WaitStart, d model.Decision, now time.Time) (ma
 		}
 		if !start.Reported && (w.NeedsOperator || now.Sub(start.Since) >= reportedAfter) {
 			start.Reported = true
-			due = append(due, LongWait{Rule: w.Rule, Machine: w.Machine, NeedsOperator: w.NeedsOperator, Action: id, Note: model.Stable(WaitText(w))})
+			due = append(due, LongWait{Rule: w.Rule, Machine: w.Machine, NeedsOperator: w.NeedsOperator, Action: id, Note: noteOf(w)})
 		}
 		waits[id] = start
 	}
 	return waits, due
+}
+
+// noteOf returns the text of the event for a wait. A long text is shortened here, so that the link stays whole.
+func noteOf(w model.Wait) string {
+	var link string
+	if w.NeedsOperator {
+		link = model.SeeRunbook(verdict.Runbook(w))
+	}
+	return shorten.To(maxNote-len(link), model.Stable(WaitText(w))) + link
 }
 
 // identity returns the key by which waits are compared. A wait that starts to

@@ -33,7 +33,7 @@ func (r reporter) stalled() metav1.Condition {
 	}
 }
 
-// stalledMessage returns the message of the verdict with the advice of its wait.
+// stalledMessage returns the message of the verdict with the advice of its wait, and the runbook.
 func (r reporter) stalledMessage() string {
 	message := r.verdict.Message
 	for _, w := range r.verdict.Waits {
@@ -41,5 +41,5 @@ func (r reporter) stalledMessage() string {
 			message = WaitText(w)
 		}
 	}
-	return shorten.To(maxWaitText+maxBlockerText, message)
+	return shorten.To(maxWaitText+maxBlockerText, message) + model.SeeRunbook(r.verdict.Runbook())
 }

@@ -41,7 +41,7 @@ func RecordOf(cp *controlplanev1.RKE2ControlPlane) (verdict.Record, bool) {
 func stored(r verdict.Record) *controlplanev1.Verdict {
 	out := &controlplanev1.Verdict{
 		State: controlplanev1.VerdictState(r.State), Cause: controlplanev1.WaitCause(r.Cause), Rule: r.Rule, Message: shorten.To(maxWaitText, model.Stable(r.Message)),
-		Remedies: retyped[controlplanev1.WaitRemedy](r.Remedies), Since: metav1.NewTime(r.Since), StallsAt: metav1.NewTime(r.StallsAt),
+		Remedies: retyped[controlplanev1.WaitRemedy](r.Remedies), Runbook: r.Runbook(), Since: metav1.NewTime(r.Since), StallsAt: metav1.NewTime(r.StallsAt),
 		NewServer: r.NewServer.Machine, FailedNewServers: int32(r.NewServer.Failures),
 	}
 	for _, t := range r.Timers[:min(len(r.Timers), maxTimers)] {

@@ -9,6 +9,7 @@ import (
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/input/shorten"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/verdict"
 )
 
 // Limits of the status schema.
@@ -50,6 +51,9 @@ func (r reporter) wait(w model.Wait) controlplanev1.Wait {
 		Rule: w.Rule, Machine: w.Machine, Message: shorten.To(maxWaitText, model.Stable(w.Message)),
 		Since: earlier(before.Since, r.Snapshot.Now), NeedsOperator: w.NeedsOperator,
 		Cause: controlplanev1.WaitCause(w.Cause), Remedies: retyped[controlplanev1.WaitRemedy](w.Remedies),
+	}
+	if w.NeedsOperator {
+		out.Runbook = verdict.Runbook(w)
 	}
 	for _, b := range w.Blockers[:min(len(w.Blockers), maxBlockers)] {
 		blocker := controlplanev1.Blocker{Kind: b.Kind, Name: shorten.To(maxBlockerText, b.Name), Unblock: shorten.To(maxBlockerText, model.Stable(b.Unblock))}

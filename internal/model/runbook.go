@@ -1,0 +1,58 @@
+package model
+
+// Manual is the URL of Drover's manual. Released messages link to its pages, so no page or heading below is renamed.
+const Manual = "https://github.com/drover-project/drover/blob/main/docs/"
+
+// The runbooks, as full URLs.
+const (
+	RunbookIndex = Manual + "operate/README.md"
+
+	RunbookStuckDrain        = Manual + "operate/stuck-drain.md"
+	RunbookHostNotDeleted    = Manual + "operate/host-not-deleted.md"
+	RunbookForeignHook       = Manual + "operate/host-not-deleted.md#a-foreign-hook-blocks"
+	RunbookClusterNotDeleted = Manual + "operate/host-not-deleted.md#a-cluster-is-not-deleted"
+	RunbookSeveralDeleted    = Manual + "operate/several-deleted.md"
+
+	RunbookHostGone         = Manual + "operate/host-gone.md"
+	RunbookUnmatchedMembers = Manual + "operate/host-gone.md#unmatched-members"
+	RunbookUnhealthyServers = Manual + "operate/unhealthy-servers.md"
+	RunbookSingleServer     = Manual + "operate/single-server.md#the-server-is-unhealthy"
+	RunbookQuorumLost       = Manual + "operate/quorum-lost.md"
+	RunbookAlarm            = Manual + "operate/quorum-lost.md#etcd-has-an-alarm"
+	RunbookLegacyCluster    = Manual + "operate/external-datastore.md#clusters-of-the-legacy-kind"
+
+	RunbookNoJoin         = Manual + "operate/server-does-not-join.md"
+	RunbookNoHost         = Manual + "operate/server-does-not-join.md#the-machine-gets-no-host"
+	RunbookBootstrapFails = Manual + "operate/server-does-not-join.md#the-bootstrap-fails"
+	RunbookRegistration   = Manual + "operate/server-does-not-join.md#the-server-cant-register"
+
+	RunbookChangeFails     = Manual + "operate/change-fails.md"
+	RunbookNewServerFails  = Manual + "operate/change-fails.md#a-new-server-does-not-work"
+	RunbookWrongObject     = Manual + "operate/change-fails.md#an-object-is-missing-or-wrong"
+	RunbookActionFails     = Manual + "operate/change-fails.md#an-action-keeps-failing"
+	RunbookUpgradedByOther = Manual + "operate/change-fails.md#another-tool-has-upgraded-the-servers"
+	RunbookEtcdUpgrade     = Manual + "operate/etcd-upgrade.md#a-rollout-waits-for-etcd"
+
+	RunbookInPlaceFails  = Manual + "operate/in-place-fails.md"
+	RunbookChartNotReady = Manual + "operate/in-place-fails.md#a-chart-is-not-ready"
+	RunbookWorkerWaits   = Manual + "operate/in-place-fails.md#a-worker-waits"
+
+	RunbookRestoreStuck     = Manual + "operate/restore-stuck.md"
+	RunbookRotationStuck    = Manual + "operate/rotation-stuck.md"
+	RunbookSnapshotsMissing = Manual + "operate/snapshots-missing.md"
+
+	RunbookUnreachable  = Manual + "operate/unreachable.md"
+	RunbookEndpointDown = Manual + "operate/unreachable.md#the-endpoint-is-down"
+	RunbookVirtualIP    = Manual + "operate/unreachable.md#kube-vip-does-not-move"
+
+	RunbookHold         = Manual + "operate/pause.md#hold-a-rollout"
+	RunbookPause        = Manual + "operate/pause.md#pause-a-cluster"
+	RunbookRolloutWaits = Manual + "operate/rollouts.md#what-a-rollout-waits-for"
+	RunbookCheckFails   = Manual + "operate/health-checks.md#a-check-fails"
+	RunbookWindows      = Manual + "operate/maintenance-windows.md"
+	RunbookRolloutSlots = Manual + "operate/concurrent-rollouts.md"
+	RunbookWaveStopped  = Manual + "operate/waves.md#a-wave-is-stopped"
+)
+
+// SeeRunbook returns the end of a message that links to a runbook.
+func SeeRunbook(url string) string { return " (runbook: " + url + ")" }
