@@ -24,7 +24,7 @@ LIST_SKIPPED = [ ! -s $(DROVER_TEST_SKIPPED) ] || { echo; echo "NOT TESTED on th
 ##@ The two commands of the README
 
 .PHONY: demo
-demo: laboratory ## Upgrade a three-server cluster in the laboratory, with live progress, a timeline and figures
+demo: laboratory ## Upgrade a three-server cluster in the lab, with live progress, a timeline and figures
 	$(BIN)/lab demo
 
 .PHONY: test
@@ -36,7 +36,7 @@ test: ## Run the quick tests, which need no cluster, and list what they leave ou
 ##@ Building
 
 .PHONY: laboratory
-laboratory: prerequisites $(BIN)/kube $(BIN)/capi-core drover kubectl-drover lab providers ## Build what a laboratory runs
+laboratory: prerequisites $(BIN)/kube $(BIN)/capi-core drover kubectl-drover lab providers ## Build what a lab runs
 
 .PHONY: build
 build: laboratory $(BIN)/clusterctl $(BIN)/versitygw repository ## Build everything that scenarios use, except the earlier Drover
@@ -62,7 +62,7 @@ kubectl-drover: ## Build the plugin for kubectl
 	@$(PROGRESS) "building bin/kubectl-drover" go build -o $(BIN)/kubectl-drover ./cmd/kubectl-drover
 
 .PHONY: lab
-lab: ## Build the laboratory's own program
+lab: ## Build the lab's own binary
 	@$(PROGRESS) "building bin/lab" go -C lab build -o $(BIN)/lab ./cmd/lab
 
 # The laboratory builds k3s from a copy, in which a few packages are replaced.
@@ -109,7 +109,7 @@ $(BIN)/versitygw: tools/s3/go.mod tools/s3/go.sum
 	@$(PROGRESS) "building bin/versitygw: an S3 service" go -C tools/s3 build -ldflags '-s -w' -o $@ github.com/versity/versitygw/cmd/versitygw
 
 .PHONY: providers
-providers: ## Lay out what runs on the laboratory's management cluster
+providers: ## Lay out what runs on the lab's management cluster
 	@$(FIND_CAPI) && rm -rf $(BIN)/providers/cluster-api/crds && \
 	mkdir -p $(BIN)/providers/cluster-api/crds $(BIN)/providers/cluster-api/webhooks $(BIN)/providers/drover/crds $(BIN)/providers/drover/webhooks && \
 	install -m 644 $$core/config/crd/bases/*.yaml $(BIN)/providers/cluster-api/crds/ && \
@@ -121,7 +121,7 @@ providers: ## Lay out what runs on the laboratory's management cluster
 	install -m 644 lab/providers/drover/provider.yaml $(BIN)/providers/drover/
 
 .PHONY: repository
-repository: manifests ## Lay out what clusterctl installs in the laboratory: Cluster API's core and the release
+repository: manifests ## Lay out what clusterctl installs in the lab: Cluster API's core and the release
 	@$(FIND_CAPI) && config=$$core/config && out=$(BIN)/repository && \
 	core=$$out/cluster-api/$$(go -C $(CAPI_MODULE) list -m -f '{{.Version}}' sigs.k8s.io/cluster-api) && \
 	rm -rf $$out && mkdir -p $$core $$out/rke2 && \
@@ -153,7 +153,7 @@ tidy: ## Let go.mod name the last commit of api, and tidy go.mod and go.sum
 	scripts/tidy.sh
 
 .PHONY: go-install-test
-go-install-test: ## Install both programs from the last commit with `go install`
+go-install-test: ## Install both binaries from the last commit with `go install`
 	go test -vet=off -tags history -count=1 -timeout 60m ./test/goinstall
 
 .PHONY: generate
@@ -165,7 +165,10 @@ generate: $(BIN)/controller-gen $(BIN)/crd-ref-docs ## Generate deep copies, CRD
 	$(BIN)/crd-ref-docs --log-level=ERROR --source-path=api --config=docs/reference/generator.yaml --templates-dir=docs/reference/templates \
 		--renderer=markdown --output-path=docs/reference/api.md
 	go run ./internal/plan/rulesdoc >$(BIN)/rules.md && mv $(BIN)/rules.md docs/rules.md
+	go run ./internal/controlplane/report/causesdoc >$(BIN)/causes.md && mv $(BIN)/causes.md docs/reference/causes.md
 	go run ./internal/render/nodeconfigdoc >$(BIN)/node-config.md && mv $(BIN)/node-config.md docs/reference/node-config.md
+	go -C lab run ./internal/scenario/scenariosdoc >$(BIN)/scenarios.md && mv $(BIN)/scenarios.md docs/reference/scenarios.md
+	go run ./test/surface rule-names >$(BIN)/previous-rule-names.md && mv $(BIN)/previous-rule-names.md docs/reference/previous-rule-names.md
 
 $(BIN)/crd-ref-docs: tools/go.mod tools/go.sum
 	@$(PROGRESS) "building bin/crd-ref-docs" go -C tools build -o $@ github.com/elastic/crd-ref-docs
@@ -208,7 +211,7 @@ $(BIN)/golangci-lint: tools/lint/go.mod tools/lint/go.sum
 TEST_FLAGS := -vet=off -p 4 -timeout 60m
 
 .PHONY: unit
-unit: prerequisites envtest provider-crds $(BIN)/kustomize ## Run the tests that need no laboratory and build no release
+unit: prerequisites envtest provider-crds $(BIN)/kustomize ## Run the tests that need no lab and build no release
 	go -C api test $(TEST_FLAGS) ./...
 	go test $(TEST_FLAGS) ./...
 	go -C lab test $(TEST_FLAGS) $$(go -C lab list ./... | grep -v -e /scenarios -e /conformance)
@@ -222,7 +225,7 @@ provider-crds:
 PROVIDER_CRDS ?=
 
 .PHONY: template-test
-template-test: envtest provider-crds ## Check all cluster templates against their providers' CRDs in PROVIDER_CRDS=DIR (see docs/templates.md)
+template-test: envtest provider-crds ## Check all cluster templates against their providers' CRDs in PROVIDER_CRDS=DIR (see go doc ./test/templates)
 	DROVER_TEST_SKIPPED= PROVIDER_CRDS="$(abspath $(PROVIDER_CRDS))" go test -count=1 -v ./test/templates
 
 .PHONY: ui-test
@@ -279,12 +282,12 @@ explore: ## Walk all states of larger control planes than the tests do, and writ
 # Nothing chosen: all of them, as many side by side as processors and memory have room for.
 SCENARIOS ?=
 SCENARIOS_AT_ONCE ?=
-# Flags of bin/lab scenario run, such as SCENARIO_FLAGS="--components DIR --image NAME=PROGRAM".
+# Flags of bin/lab scenario run, such as SCENARIO_FLAGS="--components DIR --image NAME=BINARY".
 SCENARIO_FLAGS ?=
 PLAY = SAMPLES="$(abspath $(SAMPLES))" SCENARIOS_AT_ONCE=$(SCENARIOS_AT_ONCE) go -C lab test -vet=off -count=1 -v
 
 .PHONY: scenarios
-scenarios: build ## Play all scenarios of the laboratory (real etcd, API server, kubelet) and print a table; SCENARIOS="a b" plays those
+scenarios: build ## Play all scenarios of the lab (real etcd, API server, kubelet) and print a table; SCENARIOS="a b" plays those
 	@$(if $(filter manager-upgraded,$(or $(SCENARIOS),manager-upgraded)),$(MAKE) --no-print-directory earlier-drover)
 	SCENARIOS="$(SCENARIOS)" SCENARIO_FLAGS="$(SCENARIO_FLAGS)" $(PLAY) -timeout 180m ./scenarios
 
@@ -310,14 +313,14 @@ e2e: build ## Play scenarios on the published releases of RKE2 in RKE2=DIR and p
 SAMPLES ?= lab/samples
 
 .PHONY: compat
-compat: build ## Apply the manifests in SAMPLES=DIR, written for any RKE2 provider, in the laboratory, boot their servers, and print what becomes of each file
+compat: build ## Apply the manifests in SAMPLES=DIR, written for any RKE2 provider, in the lab, boot their servers, and print what becomes of each file
 	$(BIN)/lab compat --samples "$(SAMPLES)"
 
 # Nothing chosen: all of them. docs/conformance.md lists the names.
 SPECS ?=
 
 .PHONY: conformance
-conformance: laboratory repository ## Run Cluster API's own end-to-end specs in the laboratory; SPECS="a b" runs those
+conformance: laboratory repository ## Run Cluster API's own end-to-end specs in the lab; SPECS="a b" runs those
 	@$(PROGRESS) "building bin/conformance" go -C lab build -ldflags '-s -w' -o $(BIN)/conformance ./conformance
 	$(BIN)/conformance $(SPECS)
 

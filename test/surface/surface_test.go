@@ -7,8 +7,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-
-	"github.com/drover-project/drover/internal/plan"
 )
 
 // removedFile lists the released items that can't exist beside today's, under their reasons.
@@ -76,24 +74,20 @@ func TestTheListHasEveryKind(t *testing.T) {
 
 // A rule name that is no longer reported still works as input, and the page names its successor.
 func TestReleasedRuleNamesLeadToARule(t *testing.T) {
-	page, err := os.ReadFile("../../docs/compatibility.md")
+	want, err := ruleNamesPage(readList(t, releasedFile))
 	if err != nil {
 		t.Fatal(err)
 	}
-	for item := range readList(t, releasedFile) {
-		name, isRule := strings.CutPrefix(item, "rule ")
-		if !isRule || plan.Of(name).Name != "" {
-			continue
-		}
-		successor := "`" + plan.Of(plan.CurrentRuleName(name)).Name + "`"
-		if plan.IsRemovedRule(name) {
-			successor = "removed"
-		}
-		if !slices.ContainsFunc(strings.Split(string(page), "\n"), func(row string) bool {
-			return strings.Contains(row, "`"+name+"`") && strings.HasSuffix(row, "| "+successor+" |")
-		}) {
-			t.Errorf("rule %s leads to %s, and docs/compatibility.md has no such row", name, successor)
-		}
+	const file = "docs/reference/previous-rule-names.md"
+	page, err := os.ReadFile("../../" + file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if string(page) != want {
+		t.Errorf("%s is stale: run make generate", file)
+	}
+	if _, err := ruleNamesPage(parseList("rule never_existed")); err == nil {
+		t.Error("a name without a successor is accepted")
 	}
 }
 
