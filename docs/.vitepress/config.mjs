@@ -6,26 +6,34 @@ import { defineConfig } from 'vitepress'
 
 const repository = 'https://github.com/drover-project/drover'
 
-// Returns the site's address for a relative link in a page of the folder. Only pages are on the site: other links lead to the repository.
-function address(link, folder) {
+// Returns the site's address for a relative link in a page of the directory. Only pages are on the site: other links lead to the repository.
+function address(link, directory) {
   if (/^([a-z]+:|#)/.test(link)) return link
-  const path = join('docs', folder, link)
+  const path = join('docs', directory, link)
   return /^docs\/.*\.md/.test(path) ? link.replace('README.md', 'index.md') : `${repository}/blob/main/${path}`
 }
 
-// Returns the entry of the sidebar for a list item of README.md. A folder has an entry for each page.
-function entry(text, link) {
-  if (link.endsWith('.md')) return { text, link: address(link, '.') }
-  const pages = readdirSync(link).map(name => join(link, name))
+// Returns the entry of the sidebar for a path below docs. A directory has an entry for each page.
+function entry(text, path) {
+  if (path.endsWith('.md')) return { text, link: path.startsWith('..') ? address(path, '.') : `/${address(path, '.')}` }
+  const pages = readdirSync(path).map(name => join(path, name))
   return { text, collapsed: true, items: pages.map(page => entry(readFileSync(page, 'utf8').match(/^# (.+)/m)[1], page)) }
 }
 
-// README.md is the table of contents: each heading is a section of the sidebar.
-const sidebar = []
-for (const [, heading, text, link] of readFileSync('README.md', 'utf8').matchAll(/^## (.+)|^- \[(.+)\]\((.+)\)$/gm)) {
-  if (heading) sidebar.push({ text: heading, items: [] })
-  else sidebar.at(-1).items.push(entry(text, link))
+// Returns the sidebar for the README.md of a directory, which is a table of contents: each heading is a section.
+function menu(directory) {
+  const sections = []
+  for (const [, heading, text, link] of readFileSync(join(directory, 'README.md'), 'utf8').matchAll(/^## (.+)|^- \[(.+)\]\((.+)\)$/gm)) {
+    if (heading) sections.push({ text: heading, collapsed: sections.length > 0, items: [] })
+    else sections.at(-1).items.push(entry(text, join(directory, link)))
+  }
+  return sections
 }
+
+// Released messages link to some design pages outside of design/, so each of them names its sidebar.
+const design = menu('design')
+const links = items => items.flatMap(item => (item.items ? links(item.items) : [item.link]))
+const sidebar = { '/': menu('.'), '/design/': design, ...Object.fromEntries(links(design).map(link => [link, design])) }
 
 export default defineConfig({
   title: 'Drover',
@@ -47,14 +55,15 @@ export default defineConfig({
     },
   },
   themeConfig: {
+    nav: [
+      { text: 'Quickstart', link: '/quickstart' },
+      { text: 'Manual', link: '/' },
+      { text: 'Troubleshooting', link: '/operate/' },
+      { text: 'Design and development', link: '/design/' },
+    ],
     sidebar,
     outline: 'deep',
     search: { provider: 'local' },
     socialLinks: [{ icon: 'github', link: repository }],
-  },
-  buildEnd({ pages }) {
-    const listed = JSON.stringify(sidebar)
-    const missing = pages.filter(page => page !== 'README.md' && !listed.includes(`"${address(page, '.')}"`))
-    if (missing.length) throw new Error(`README.md does not list ${missing.join(', ')}`)
   },
 })
