@@ -25,21 +25,21 @@ func agentFields() []Field {
 	profile.Tests = []string{"TestProfile", "TestScript"}
 	extra := Field{
 		Path: extraConfigField, Roles: everyNode, Elsewhere: "keys of config.yaml that have no field",
-		Note: "see [RKE2 settings](../settings.md)", Tests: []string{"TestExtraConfig", "TestExtraConfigFindings"},
+		Note: "see [the rules](#keys-of-extraconfig)", Tests: []string{"TestExtraConfig", "TestExtraConfigFindings"},
 	}
 	return slices.Concat([]Field{
-		dataDir.with(Replace, "the data stay in the former directory"),
+		dataDir.with(Replace, "the data stay in the previous directory"),
 		key("nodeLabels", "node-label").with(Replace, "RKE2 never removes a label"),
 		key("nodeTaints", "node-taint").with(Replace, atRegistration), nodeName.with(Replace, atRegistration),
 		key("containerRuntimeEndpoint", "container-runtime-endpoint").with(Replace, ofContainers),
 		key("snapshotter", "snapshotter").with(Replace, ofContainers), profile.with(Replace, "the first boot prepares the host"),
 		key("podSecurityAdmissionConfigFile", "pod-security-admission-config-file").with(InPlace, ""),
-		resolvConf.with(InPlace, "running pods keep the former content"), credentials.with(InPlace, ""),
+		resolvConf.with(InPlace, "running pods keep the previous content"), credentials.with(InPlace, ""),
 		key("protectKernelDefaults", "protect-kernel-defaults").with(Replace, "a missing kernel setting would show only after a reboot"),
 		key("systemDefaultRegistry", "system-default-registry").with(InPlace, ""),
 		key("enableContainerdSElinux", "selinux").with(Replace, ofContainers),
 		key("kubeletPath", "kubelet-path").with(InPlace, ""), key("runtimeImage", "runtime-image").with(InPlace, ""),
-		key("loadBalancerPort", "lb-server-port").with(Replace, "running pods keep the former port"),
+		key("loadBalancerPort", "lb-server-port").with(Replace, "running pods keep the previous port"),
 		key("kubelet.extraArgs", "kubelet-arg").with(InPlace, exceptArguments),
 		extra.with(InPlace, "except [some keys](#keys)"),
 	}, kubeletFields(), componentFields("agentConfig.kubeProxy", "kube-proxy", "kube-proxy-arg", everyNode), machineFields())

@@ -8,8 +8,8 @@ import (
 
 // Reasons that several rows have.
 const (
-	ofAddresses = "other nodes know the former address"
-	ofNetwork   = "the host keeps the former network plugin"
+	ofAddresses = "other nodes know the previous address"
+	ofNetwork   = "the host keeps the previous network plugin"
 )
 
 // serverFields returns the fields of serverConfig.

@@ -120,6 +120,7 @@ var values = []struct {
 	{path: "agentConfig.kubelet.extraEnv", accepted: []string{`{A_b: "c d"}`}, warning: []string{`{a-b: c}`}},
 	{path: "agentConfig.kubeProxy.extraArgs", refused: []string{`[proxy-mode ipvs]`}},
 	{path: "agentConfig.kubeProxy.extraArgs", with: "serverConfig: {disableComponents: {kubernetesComponents: [kubeProxy]}}", warning: []string{`[proxy-mode ipvs]`}},
+	{path: "serverConfig.kubeAPIServer.overrideImage", accepted: []string{"r.example/api:v1"}, refused: []string{"https://r.example/api"}},
 	{path: "serverConfig.kubeAPIServer.extraEnv", accepted: []string{`{a.b-c: d}`}, warning: []string{`{A=b: ""}`}, refused: []string{`{"": a}`, `{ä: a}`}},
 	{
 		path:     "serverConfig.kubeAPIServer.extraMounts",
