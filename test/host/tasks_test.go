@@ -3,7 +3,6 @@
 package host
 
 import (
-	"os"
 	"path"
 	"runtime"
 	"strings"
@@ -13,6 +12,7 @@ import (
 	"github.com/drover-project/drover/internal/render"
 	"github.com/drover-project/drover/internal/render/hostchange"
 	"github.com/drover-project/drover/internal/workload/nodetask"
+	"github.com/drover-project/drover/test/pages"
 )
 
 const runtimeImage = "docker.io/rancher/rke2-runtime:v1.34.3-rke2r1"
@@ -275,10 +275,9 @@ func TestTaskKeepsASnapshotAndThePackagesOfAMinorUpgrade(t *testing.T) {
 		config+"/etc/added/sub/file\nrke2-common-1.34.2~rke2r1-0.el9.rpm\nrke2-server-1.34.2~rke2r1-0.el9.rpm")
 
 	// The commands of the documentation, without those that need real RKE2.
-	page, err := os.ReadFile("../../docs/node-tasks.md")
-	must(t, err)
-	_, commands, _ := strings.Cut(string(page), "```sh\n")
-	commands, reset, _ := strings.Cut(commands, "rke2 server --cluster-reset")
+	const resetCommand = "rke2 server --cluster-reset"
+	block := pages.Read(t, "../../docs/operate/in-place-fails.md").Take(t, "The way back from a minor version", resetCommand)
+	commands, reset, _ := strings.Cut(block.Text, resetCommand)
 	if !strings.HasPrefix(reset, " --server= ") {
 		t.Error("RKE2 refuses a reset while config.yaml has the key server")
 	}
