@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-func TestEveryScenarioHasANameAndOneSentence(t *testing.T) {
+func TestEveryScenarioHasANameAndADescription(t *testing.T) {
 	seen := map[string]bool{}
 	for _, s := range listed() {
 		if s.Name == "" || seen[s.Name] || s.Play == nil || !strings.HasSuffix(s.Purpose, ".") {
@@ -19,18 +19,23 @@ func TestEveryScenarioHasANameAndOneSentence(t *testing.T) {
 	}
 }
 
-func TestTheManualNamesTheShortScenariosInOrder(t *testing.T) {
-	var names []string
-	for _, s := range All() {
-		if s.Short {
-			names = append(names, "`"+s.Name+"`")
+func TestThePageOfScenariosIsCurrent(t *testing.T) {
+	page, err := os.ReadFile("../../../docs/reference/scenarios.md")
+	if err != nil || string(page) != Page() {
+		t.Errorf("docs/reference/scenarios.md is not up-to-date (%v); run `make generate`", err)
+	}
+}
+
+func TestThePageNamesWhatAScenarioNeeds(t *testing.T) {
+	page := Page()
+	for _, row := range []string{
+		"| `install` | yes |  |",
+		"| `haproxy` |  | the Debian packages `haproxy`, ",
+		"| `kube-vip` |  | `--image ghcr.io/kube-vip/kube-vip=BINARY` |",
+		"| `minor-replace` |  | `--rke2 DIR`; releases of two minor versions |",
+	} {
+		if !strings.Contains(page, row) {
+			t.Errorf("no row begins with %s", row)
 		}
-	}
-	page, err := os.ReadFile("../../../docs/laboratory.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	if want := ": " + strings.Join(names, ", ") + "."; !strings.Contains(string(page), want) {
-		t.Errorf("docs/laboratory.md lacks the list%s", want)
 	}
 }

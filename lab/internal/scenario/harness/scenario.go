@@ -19,7 +19,7 @@ import (
 // Scenario is one scripted run.
 type Scenario struct {
 	Name string
-	// Purpose is one sentence, shown by `lab scenario list`.
+	// Purpose says what happens, for `lab scenario list` and docs/reference/scenarios.md.
 	Purpose string
 	// Short is true if `make test-all` runs the scenario. These are the shortest scenarios for each kind of event.
 	Short bool

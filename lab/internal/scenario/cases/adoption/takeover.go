@@ -25,8 +25,9 @@ const (
 // Takeover is the scenario takeover.
 var Takeover = harness.Scenario{
 	Name: "takeover",
-	Purpose: "Drover adopts two clusters of CAPRKE2, one of a ClusterClass, while clients write. Cluster API restarts, and " +
-		"nothing is replaced or rewritten. An upgrade follows.",
+	Purpose: "Drover adopts two clusters with user data, one of a ClusterClass, while clients write. Cluster API restarts, and for ten " +
+		"minutes nothing is replaced or rewritten. An upgrade follows. Without --components, a fake CAPRKE2 0.25 creates the " +
+		"clusters.",
 	Setup: harness.Setup{ProviderLater: true},
 	Play:  playTakeover,
 }

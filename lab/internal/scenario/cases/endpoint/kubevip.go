@@ -32,8 +32,8 @@ const gapOfVirtualAddress = 10 * time.Second
 // KubeVIP is the scenario kube-vip.
 var KubeVIP = harness.Scenario{
 	Name: "kube-vip",
-	Purpose: "The real kube-vip of the template reaches the API through another server. The holder of the address is deleted, " +
-		"and its host is slow to go. Then three servers become one, and the holder is the last to leave.",
+	Purpose: "The real kube-vip of the template reaches the API through another server. The holder of the address is deleted, and its " +
+		"host runs for 45 more seconds. Then three servers become one, and the holder is the last to leave.",
 	Image: vip.KubeVIPImage,
 	Play:  playKubeVIP,
 }
@@ -84,8 +84,8 @@ func deleteHolderWithSlowHost(ctx context.Context, c *harness.Cluster) {
 // KubeVIPStatic is the scenario kube-vip-static.
 var KubeVIPStatic = harness.Scenario{
 	Name: "kube-vip-static",
-	Purpose: "The real kube-vip runs as a static pod, with slow timings, its own name of the Lease, and Nodes that are not named " +
-		"like their hosts. The holder of the address is deleted.",
+	Purpose: "The real kube-vip runs as a static pod that uses its own API server. Its Lease has another name and lasts 15 seconds, " +
+		"and Nodes are not named like their hosts. The holder of the address is deleted.",
 	Image: vip.KubeVIPImage,
 	Play: func(ctx context.Context, r *harness.Run) {
 		c := r.Incident(ctx, withStaticKubeVIP(harness.Spec{Name: "static", Servers: 3, Version: harness.VersionOld, MaxSurge: 1}), 0)

@@ -12,8 +12,8 @@ import (
 // EtcdBroken is the scenario etcd-broken.
 var EtcdBroken = harness.Scenario{
 	Name: "etcd-broken",
-	Purpose: "The write-ahead log of one etcd member is damaged, and the static pod cannot start. An upgrade waits and names " +
-		"the server, and continues when a user deletes the Machine.",
+	Purpose: "The write-ahead log of one etcd member is damaged, and the static pod cannot start. An upgrade waits and names the " +
+		"server. When a user deletes the Machine, the upgrade replaces this server first.",
 	Play: playEtcdBroken,
 }
 

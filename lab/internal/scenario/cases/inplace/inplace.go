@@ -24,8 +24,8 @@ const ratioTarget = 0.5
 // Three is the scenario in-place-three.
 var Three = harness.Scenario{
 	Name: "in-place-three",
-	Purpose: "Three servers with the pods of the demo get a new release in place, and then a setting and a file. For comparison, " +
-		"the next upgrade replaces the servers.",
+	Purpose: "Three servers with the pods of the demo get a new release in place, and then a setting and a file. A user's cordon " +
+		"stays. The next upgrade replaces the servers, and both durations are compared.",
 	Play: playInPlaceThree,
 }
 
@@ -64,8 +64,8 @@ func playInPlaceThree(ctx context.Context, r *harness.Run) {
 // Single is the scenario in-place-single.
 var Single = harness.Scenario{
 	Name: "in-place-single",
-	Purpose: "The only server, on the only host, gets a release, a setting and a file in place. What a user's command wrote into " +
-		"config.yaml stays, and a field that needs a replacement is named.",
+	Purpose: "The only server, on the only host, gets a release, a setting and a file in place, in the mode Require. What a user's " +
+		"command wrote into config.yaml stays, and a field that needs a replacement is named.",
 	Short: true,
 	Play:  playInPlaceSingle,
 }

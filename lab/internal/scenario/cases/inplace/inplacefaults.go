@@ -61,7 +61,7 @@ func playInPlaceBadFlag(ctx context.Context, r *harness.Run) {
 var PowerLoss = harness.Scenario{
 	Name: "in-place-power-loss",
 	Purpose: "The only server loses power at four moments of a change in place, and during a bad change. Each boot has the whole " +
-		"former state or the whole new state.",
+		"previous state or the whole new state.",
 	Play: playInPlacePowerLoss,
 }
 

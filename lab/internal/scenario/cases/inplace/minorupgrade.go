@@ -16,8 +16,9 @@ import (
 
 // Minor is the scenario minor-in-place.
 var Minor = harness.Scenario{
-	Name:         "minor-in-place",
-	Purpose:      "The only server gets the next minor version of Kubernetes and a newer etcd in place, and keeps its data.",
+	Name: "minor-in-place",
+	Purpose: "The only server gets the next minor version in place. The kubelet, the API server and etcd report newer versions, and " +
+		"the data stay.",
 	MinorUpgrade: true,
 	Play: func(ctx context.Context, r *harness.Run) {
 		c := changes.StartInPlace(ctx, r, harness.Spec{Name: "minor", Servers: 1, Version: harness.MinorUpgrade.From,

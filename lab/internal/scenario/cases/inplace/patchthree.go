@@ -11,7 +11,7 @@ import (
 // PatchThree is the scenario patch-three: the changes of in-place-three in one restart, and without the replacement.
 var PatchThree = harness.Scenario{
 	Name:    "patch-three",
-	Purpose: "Three servers get a release, a setting and a file in place, one server after the other.",
+	Purpose: "Three servers get a patch release, a setting and a file in place, one after the other and with one restart each.",
 	Short:   true,
 	Play: func(ctx context.Context, r *harness.Run) {
 		c := changes.StartInPlace(ctx, r, harness.Spec{Name: "three", Servers: 3, MaxSurge: 1, InPlace: changes.RequireInPlace}, 0)

@@ -19,8 +19,8 @@ const nextRelease = "v1.0.99"
 // Release is the scenario install.
 var Release = harness.Scenario{
 	Name: "install",
-	Purpose: "clusterctl installs a release from a local repository. The managers run as pods with the permissions of the " +
-		"manifests, create a cluster from the release's template, and are upgraded.",
+	Purpose: "clusterctl installs a release. The managers run as pods with only the permissions of the manifests, create a cluster " +
+		"from the release's template, and answer the dry run of a restore. Then clusterctl upgrades and deletes the providers.",
 	Short: true,
 	Setup: harness.Setup{Nodes: harness.ManagerNodes},
 	Play:  playInstall,

@@ -20,8 +20,8 @@ const restoreTarget = 2 * time.Minute
 // AfterQuorumLoss is the scenario restore-after-quorum-loss.
 var AfterQuorumLoss = harness.Scenario{
 	Name: "restore-after-quorum-loss",
-	Purpose: "Two of three hosts are destroyed while clients write: the cluster comes back in new machines with all data of the " +
-		"third, and no pod of a worker restarts.",
+	Purpose: "Two of three hosts are destroyed while clients write. The cluster comes back in new machines with all data of the third, " +
+		"and no pod of a worker restarts. A request from before the loss stays refused.",
 	Setup: harness.Setup{S3: true},
 	Play: func(ctx context.Context, r *harness.Run) {
 		restoreFromSurvivor(ctx, r, func(restored func()) { restored() })

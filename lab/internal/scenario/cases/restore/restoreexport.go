@@ -22,8 +22,8 @@ import (
 // IntoNewManagement is the scenario restore-into-new-management-cluster.
 var IntoNewManagement = harness.Scenario{
 	Name: "restore-into-new-management-cluster",
-	Purpose: "A site burns down, with the servers and the management cluster: a new management cluster, the exported file and a " +
-		"snapshot in a bucket bring the cluster back, and old kubeconfigs still work.",
+	Purpose: "All servers and the management cluster are lost. With the commands of the guide to disaster recovery, the exported file " +
+		"and a snapshot bring the cluster back in a new management cluster. Old kubeconfigs still work.",
 	Setup: harness.Setup{S3: true},
 	Play:  playRestoreIntoNewManagement,
 }

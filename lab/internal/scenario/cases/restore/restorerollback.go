@@ -16,8 +16,8 @@ import (
 // RollsBack is the scenario restore-rolls-back.
 var RollsBack = harness.Scenario{
 	Name: "restore-rolls-back",
-	Purpose: "A minor upgrade is rolled back with a snapshot that has a NOSPACE alarm. The first restore is stuck, and a second " +
-		"one supersedes it. Data and version are back, and writes succeed.",
+	Purpose: "A minor upgrade is rolled back with restoreVersion and a snapshot that has a NOSPACE alarm. The first restore is stuck, " +
+		"and a second one supersedes it. Data and version are back, and writes succeed.",
 	Setup: harness.Setup{S3: true},
 	Play:  playRestoreRollsBack,
 }

@@ -19,8 +19,8 @@ const snapshotFolder = "/var/backups/etcd"
 // SameHost is the scenario restore-same-host.
 var SameHost = harness.Scenario{
 	Name: "restore-same-host",
-	Purpose: "A drill changes nothing. A snapshot is restored on a fresh host with the old name and no folder for snapshots. " +
-		"A deleted record repeats nothing.",
+	Purpose: "A dry run changes nothing. A snapshot is restored on a fresh host with the old name, and without backupConfig.directory. " +
+		"Deleting the record, or creating the RKE2Restore again, repeats nothing.",
 	Short: true,
 	Setup: harness.Setup{S3: true},
 	Play:  playRestoreSameHost,

@@ -19,8 +19,9 @@ import (
 // FleetHalts is the scenario fleet-halts.
 var FleetHalts = harness.Scenario{
 	Name: "fleet-halts",
-	Purpose: "Four clusters get a bad change, with a limit of two concurrent rollouts. The change reaches two clusters, also after " +
-		"a restart of Drover. The revert heals both, and a good change reaches all.",
+	Purpose: "Four clusters without pods or clients get a bad change, with a limit of two concurrent rollouts. One cluster is held. " +
+		"The change reaches the two with the lowest order, also after Drover is killed, and the plugin and the conditions show " +
+		"both. The revert heals both, and a good change reaches all.",
 	Setup: harness.Setup{ProviderLater: true},
 	Play:  playFleetHalts,
 }

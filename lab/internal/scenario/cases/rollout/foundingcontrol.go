@@ -23,7 +23,7 @@ const keepHook = "pre-terminate.delete.hook.machine.cluster.x-k8s.io/lab-keep"
 // FoundingBugControl is the scenario founding-bug-control.
 var FoundingBugControl = harness.Scenario{
 	Name: "founding-bug-control",
-	Purpose: "A test program removes an etcd member before the drain. The pod hangs, the Node is lost, and the checks of " +
+	Purpose: "The scenario itself removes an etcd member before the drain. The pod hangs, the Node is lost, and the checks of " +
 		"founding-bug report the damage.",
 	Play: playFoundingControl,
 }

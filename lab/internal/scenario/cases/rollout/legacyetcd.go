@@ -9,8 +9,8 @@ import (
 // LegacyEtcd is the scenario legacy-etcd.
 var LegacyEtcd = harness.Scenario{
 	Name: "legacy-etcd",
-	Purpose: "No Secret holds the certificate authorities of a cluster's etcd. Drover reads the authorities from the only " +
-		"server, and then replaces the server in an upgrade.",
+	Purpose: "No Secret holds the CAs of a cluster's etcd. Drover reads the CAs from the only server, and then replaces the server in " +
+		"an upgrade.",
 	Play: playLegacy,
 }
 

@@ -16,8 +16,9 @@ import (
 // MaintenanceWindow is the scenario maintenance-window.
 var MaintenanceWindow = harness.Scenario{
 	Name: "maintenance-window",
-	Purpose: "An upgrade of three servers waits for a window of one minute, and begins by itself. After the window, the begun " +
-		"server is finished and another one is repaired, but the last one waits.",
+	Purpose: "An upgrade of three servers waits for a window of one minute in another time zone, and begins by itself. After the " +
+		"window, the begun server is finished and another one is repaired, but the last one waits. Drover is killed before and " +
+		"after the window.",
 	Play: playMaintenanceWindow,
 }
 

@@ -37,7 +37,7 @@ var (
 	KeysSingle = rotationScenario("rotate-encryption-keys-single", "The only server gets a new key for Secrets.",
 		oneServer, rotations.EncryptionKeys, whileReencrypting, nil)
 	// Token is the scenario rotate-token.
-	Token = rotationScenario("rotate-token", "Three servers get a new token, once while a server fails for good.",
+	Token = rotationScenario("rotate-token", "Three servers get a new token, once while a server fails permanently.",
 		threeServers, rotations.JoinToken, afterCall(1), func(c *rotating, ctx context.Context) { c.rotateWithFailedServer(ctx, afterCall(1)) })
 	// TokenSingle is the scenario rotate-token-single.
 	TokenSingle = rotationScenario("rotate-token-single", "The only server gets a new token.",
@@ -102,8 +102,8 @@ func (c *rotating) renewByExpiry(ctx context.Context) {
 // Secretbox is the scenario rotate-encryption-keys-secretbox.
 var Secretbox = harness.Scenario{
 	Name: "rotate-encryption-keys-secretbox",
-	Purpose: "Three servers get a new key of the provider secretbox. The rotation states the outage, and waits for consent. " +
-		"In a second rotation, Drover is killed after each write. Then a server is replaced.",
+	Purpose: "Three servers get a new key of the provider secretbox. The rotation states the outage, and waits for a confirmation. In " +
+		"a second rotation, Drover is killed after each write. Then a server is replaced.",
 	Setup: harness.Setup{S3: true},
 	Play:  playRotateSecretbox,
 }

@@ -13,8 +13,8 @@ const earlierProvider = "earlier"
 // ManagerUpgraded is the scenario manager-upgraded.
 var ManagerUpgraded = harness.Scenario{
 	Name: "manager-upgraded",
-	Purpose: "An earlier build of Drover is upgraded during an upgrade of a cluster. The new build continues the upgrade, " +
-		"replaces no server twice, and replaces nothing in a second cluster.",
+	Purpose: "An earlier build of Drover is upgraded during an upgrade of a cluster. The new build continues the upgrade, replaces no " +
+		"server twice, and replaces nothing in a second cluster of a ClusterClass.",
 	Setup: harness.Setup{Provider: earlierProvider},
 	Play:  playManagerUpgraded,
 }

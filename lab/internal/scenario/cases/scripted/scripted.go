@@ -12,8 +12,8 @@ import (
 // AllDeleted is the scenario all-deleted.
 var AllDeleted = harness.Scenario{
 	Name: "all-deleted",
-	Purpose: "A user deletes all three Machines at once, and the load balancer drops them. The servers leave one at a time, " +
-		"each after its replacement votes.",
+	Purpose: "A user deletes all three Machines at once, and the load balancer drops them. Drover is stopped until the endpoint is " +
+		"down. The servers leave one at a time, each after its replacement votes.",
 	Play: soak.Scripted(harness.Spec{Name: "all", Servers: 3, MaxSurge: 1, Balancer: harness.DropDeletedMachines}, 0,
 		"drop-all", inOrder, replaced(3), votersAtLeast(3)),
 }

@@ -19,8 +19,8 @@ import (
 // Scheduled is the scenario scheduled-snapshots.
 var Scheduled = harness.Scenario{
 	Name: "scheduled-snapshots",
-	Purpose: "The credentials of the bucket are in a Secret, and one S3 setting is in config.yaml.d. Scheduled snapshots arrive in " +
-		"the bucket, are listed, and pass a drill.",
+	Purpose: "The credentials of the bucket are in a Secret, and one S3 setting is in config.yaml.d. Scheduled snapshots arrive in the " +
+		"bucket, are listed, and pass the dry run of a restore.",
 	Setup: harness.Setup{S3: true},
 	Play:  playScheduledSnapshots,
 }
