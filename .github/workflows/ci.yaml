@@ -25,5 +25,5 @@ jobs:
     - uses: actions/setup-node@v6
       with:
         node-version: 20
-    # Ubuntu 24.04 does not let unprivileged users create the namespaces of the laboratory.
+    # Ubuntu 24.04 does not let unprivileged users create the namespaces of the lab.
     - run: sudo --preserve-env env "PATH=$PATH" .ci/run

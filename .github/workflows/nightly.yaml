@@ -49,7 +49,7 @@ jobs:
       if: matrix.helm
       with:
         version: ${{ matrix.helm }}
-    - name: Make room for the laboratories
+    - name: Make room for the labs
       run: |
         sudo rm -rf /usr/local/lib/android /usr/share/dotnet
         sudo sysctl fs.inotify.max_user_instances=512
@@ -72,7 +72,7 @@ jobs:
           done
           (cd "$RKE2/$version" && sha256sum --check --ignore-missing sha256sum-amd64.txt)
         done
-    # Ubuntu 24.04 does not let unprivileged users create the namespaces of the laboratory.
+    # Ubuntu 24.04 does not let unprivileged users create the namespaces of the lab.
     - name: make ${{ matrix.target }}
       timeout-minutes: 300 # leaves time for the logs
       env:

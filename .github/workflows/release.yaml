@@ -34,7 +34,7 @@ jobs:
       run: |
         docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$TOKEN"
         make push
-    # Go finds the versions of the module in the folder api by tags with this prefix.
+    # Go finds the versions of the module in the directory api by tags with this prefix.
     - name: Tag the API module
       env:
         GH_TOKEN: ${{ github.token }}

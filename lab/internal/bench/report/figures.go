@@ -22,7 +22,7 @@ func workload(u bench.Usage) float64   { return u.Workload }
 
 // phaseNames contains the words of the page for the compared phases.
 var phaseNames = map[bench.Phase]string{
-	bench.Rest: "At rest", bench.Restart: "Restart of the managers", bench.Create: "Creation", bench.Upgrade: "Upgrade", bench.Delete: "Deletion",
+	bench.Rest: "Idle", bench.Restart: "Restart of the managers", bench.Create: "Creation", bench.Upgrade: "Upgrade", bench.Delete: "Deletion",
 }
 
 // figures returns the compared figures for a number of clusters.
@@ -32,7 +32,7 @@ func figures(clusters int) []figure {
 	}
 	all := []figure{
 		{phase: bench.Rest, name: "memory (MB)", value: memory},
-		{phase: bench.Rest, name: "memory, with program files (MB)", value: bench.Usage.Megabytes},
+		{phase: bench.Rest, name: "memory, with binaries (MB)", value: bench.Usage.Megabytes},
 		{phase: bench.Rest, name: "CPU (millicores)", value: millicores},
 		{phase: bench.Rest, name: "health probes, per cluster and hour", value: hourly(probes)},
 		{phase: bench.Rest, name: "other requests to workload clusters, per cluster and hour", value: hourly(workload)},

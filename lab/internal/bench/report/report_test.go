@@ -30,7 +30,7 @@ func TestNewResultsReplaceOldOnes(t *testing.T) {
 	g.Expect(data.Results).To(HaveLen(3))
 	page, err := os.ReadFile(filepath.Join(folder, "performance.md"))
 	g.Expect(err).NotTo(HaveOccurred())
-	g.Expect(string(page)).To(ContainSubstring("| At rest | memory (MB) | 100 | 400 | 0.25 |"))
+	g.Expect(string(page)).To(ContainSubstring("| Idle | memory (MB) | 100 | 400 | 0.25 |"))
 	g.Expect(Add(folder, bench.Computer{Hardware: "4 cores"}, result("drover", 50, 1))).To(Succeed())
 	data, err = read(folder)
 	g.Expect(err).NotTo(HaveOccurred())
@@ -77,7 +77,7 @@ func TestOnlyComparableResultsShareATable(t *testing.T) {
 
 	// A measurement can end earlier for one program than for the other.
 	data.Results[0].Phases[bench.Upgrade] = bench.Usage{}
-	g.Expect(data.Comparison().Table()).To(HaveEach(HaveField("Phase", "At rest")))
+	g.Expect(data.Comparison().Table()).To(HaveEach(HaveField("Phase", "Idle")))
 }
 
 func TestMemoryLimit(t *testing.T) {
