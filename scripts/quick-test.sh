@@ -6,7 +6,7 @@ list=$1
 shift
 
 # Packages whose TestMain starts an API server are not even compiled, and neither are the tests of the whole product.
-quick_in_test='^test/(architecture|need|pages|api/compat)$'
+quick_in_test='^test/(architecture|manual|need|pages|api/compat)$'
 quick=()
 whole=()
 directories=$(find api cmd internal test -name node_modules -prune -o -name '*_test.go' -printf '%h\n' | sort -u)
@@ -29,7 +29,7 @@ sort -u "$DROVER_TEST_LEFT_OUT" | while read -r line; do echo "${line#"$PWD"/}";
 
 echo
 echo "LEFT OUT (see \"Where tests live\" in CONTRIBUTING.md; \`make test-all\` is the next tier):"
-echo "- the laboratory and its scenarios"
+echo "- the lab and its scenarios"
 echo "- ${#whole[@]} packages that need an API server or built binaries: ${whole[*]}" | fmt --tagged-paragraph --width 120
 echo "- $(wc -l <"$list") tests of the other packages that need a cluster or are slow: ${list#"$PWD"/} lists them"
 echo

@@ -34,7 +34,7 @@ var instead = map[string]string{
 // The names of earlier releases may be quoted where they are kept or listed. The sentences
 // of these files are checked like all others.
 var (
-	keepsFormerNames = regexp.MustCompile(`/deprecated\.go:|/(compatibility|decision-trace)\.md$`)
+	keepsFormerNames = regexp.MustCompile(`/deprecated\.go:|/(compatibility|decision-trace|previous-rule-names)\.md$`)
 	quotedName       = regexp.MustCompile("`[^` ]+`|\"[^\" ]+\"")
 )
 

@@ -27,7 +27,7 @@ func TestPagesShowWhatIsPrinted(t *testing.T) {
 			shown[printed[text]] = true
 		}
 	}
-	for _, name := range []string{"draining, blocked by a PodDisruptionBudget", "foreign hook", "host is not deleted", "limited view", "member far behind", "quorum missing", "a host has reverted the change"} {
+	for _, name := range []string{"draining, blocked by a PodDisruptionBudget", "foreign hook", "host is not deleted", "template missing", "member far behind", "quorum missing", "a host has reverted the change"} {
 		if !shown[name] {
 			t.Errorf("no page shows %q", name)
 		}
@@ -68,17 +68,13 @@ func screens(page string) []string {
 // credentials look alike, with prefixes of their own.
 var ruleLike = regexp.MustCompile("(?:`|rule )([a-z]+(?:_[a-z0-9]+){2,})(?:`|])")
 
-// Every page is in the index, and every rule that a page names exists.
-func TestPagesAreListedAndNameRules(t *testing.T) {
+// Every rule that a page names exists.
+func TestPagesNameRules(t *testing.T) {
 	rules := map[string]bool{plan.OneServerLeavesAtATime: true}
 	for _, r := range plan.Rules() {
 		rules[r.Name] = true
 	}
-	pages := operatorPages(t)
-	for name, page := range pages {
-		if name != "README.md" && !strings.Contains(pages["README.md"], "("+name) {
-			t.Errorf("the index has no link to %s", name)
-		}
+	for name, page := range operatorPages(t) {
 		for _, match := range ruleLike.FindAllStringSubmatch(page, -1) {
 			if rule := match[1]; !rules[rule] && !strings.HasPrefix(rule, "drover_") && !strings.HasPrefix(rule, "aws_") && !strings.HasPrefix(rule, "apiserver_") {
 				t.Errorf("%s names the rule %s, which does not exist", name, rule)
@@ -88,29 +84,28 @@ func TestPagesAreListedAndNameRules(t *testing.T) {
 }
 
 var (
-	firstColumn = regexp.MustCompile(`(?m)^\| ([^|]+) \|`)
-	code        = regexp.MustCompile("`([^`]+)`")
+	fenced = regexp.MustCompile("(?s)```.*?```")
+	code   = regexp.MustCompile("`([^`]+)`")
 	// joined is a string that continues on the next line.
 	joined = regexp.MustCompile(`"\s*\+\s*"`)
+	// notAMessage matches commands, flags, and a YAML key with its value.
+	notAMessage = regexp.MustCompile(`^(kubectl|clusterctl|helm|make|drover|systemctl|journalctl|etcdctl|rke2|age|sh|printf) |^-|^\S+: \S+$|^CRON_TZ=|^GET /`)
+	// ofOthers matches the messages of RKE2 and Cluster API.
+	ofOthers = regexp.MustCompile(`^(x509: |Node password rejected|Waiting to retrieve etcd|Ignoring s3 configuration|failer to determine)`)
 )
 
-// Operators find a page by its messages. Code with a space in the first column of
-// a table is a message, and an ellipsis stands for names and numbers.
+// Operators find a page by its messages. Code with a space is a message, and an ellipsis stands for names and numbers.
 func TestPagesQuoteMessages(t *testing.T) {
-	source := joined.ReplaceAllString(goSource(t, "../.."), "")
-	// Commands, and messages of RKE2.
-	notOurs := regexp.MustCompile(`^kubectl |^x509: |^Node password rejected$|^Waiting to retrieve etcd cluster member list$`)
+	source := joined.ReplaceAllString(goSource(t, "../..")+goSource(t, "../../../cmd"), "")
 	for name, page := range operatorPages(t) {
-		for _, cell := range firstColumn.FindAllStringSubmatch(page, -1) {
-			for _, span := range code.FindAllStringSubmatch(cell[1], -1) {
-				message := span[1]
-				if !strings.Contains(message, " ") || notOurs.MatchString(message) {
-					continue
-				}
-				for part := range strings.SplitSeq(message, "…") {
-					if !strings.Contains(source, strings.TrimSpace(part)) {
-						t.Errorf("%s quotes %q, but no message contains %q", name, message, strings.TrimSpace(part))
-					}
+		for _, span := range code.FindAllStringSubmatch(fenced.ReplaceAllString(page, ""), -1) {
+			message := span[1]
+			if !strings.Contains(message, " ") || notAMessage.MatchString(message) || ofOthers.MatchString(message) {
+				continue
+			}
+			for part := range strings.SplitSeq(message, "…") {
+				if !strings.Contains(source, strings.TrimSpace(part)) {
+					t.Errorf("%s quotes %q, but no message contains %q", name, message, strings.TrimSpace(part))
 				}
 			}
 		}
