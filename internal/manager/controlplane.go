@@ -125,7 +125,7 @@ func (o Options) queue(cache client.Reader, observing *observe.Options) *rollout
 func authorities(config *rest.Config) ([]byte, error) {
 	only := &rest.Config{TLSClientConfig: rest.TLSClientConfig{CAData: config.CAData, CAFile: config.CAFile}}
 	if err := rest.LoadTLSFiles(only); err != nil {
-		return nil, fmt.Errorf("failed to read the certificate authority of the management cluster: %w", err)
+		return nil, fmt.Errorf("failed to read the CA of the management cluster: %w", err)
 	}
 	return only.CAData, nil
 }

@@ -167,8 +167,8 @@ type RefuseRestore struct {
 	Why string `json:"why"`
 }
 
-// DeleteFormerNodes deletes the Nodes of former servers (Restore.FormerNodes). RKE2
-// then accepts new servers with the same host names.
+// DeleteFormerNodes deletes the Nodes of the previous servers after a restore. RKE2 then accepts new servers with the
+// same host names. Restore.FormerNodes lists the Nodes.
 type DeleteFormerNodes struct{}
 
 // CompleteRestore records that the restore is complete.
@@ -270,7 +270,7 @@ func (a RefuseRestore) Describe() string {
 }
 
 // Describe implements Action.
-func (DeleteFormerNodes) Describe() string { return "delete the Nodes of former servers" }
+func (DeleteFormerNodes) Describe() string { return "delete the Nodes of previous servers" }
 
 // Describe implements Action.
 func (a CompleteRestore) Describe() string { return "complete restore " + a.Restore }

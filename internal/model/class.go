@@ -10,7 +10,7 @@ const (
 	ClassLeave     Class = "remove a server"
 	ClassRestart   Class = "restart a server"
 	ClassKeepHooks Class = "restore deletion hooks"
-	ClassQueue     Class = "take or release a place among the concurrent rollouts"
+	ClassQueue     Class = "take or release a rollout slot"
 	// ClassOperate is the class of an operation's own steps.
 	ClassOperate Class = "begin another operation"
 )

@@ -78,7 +78,7 @@ func SecretsWarning(changed []string) string {
 	if len(changed) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("The restore writes the tokens and certificate authorities of the data to these Secrets: %s. "+
+	return fmt.Sprintf("The restore writes the tokens and CAs of the data to these Secrets: %s. "+
 		"If Git, Vault or another tool writes one of them, stop the tool first, and give the tool the restored value afterwards", strings.Join(changed, ", "))
 }
 

@@ -177,7 +177,7 @@ func (a AdvanceRotation) Describe() string {
 // Task returns what the call asks RKE2 to do, as an infinitive without "to".
 func (c Call) Task() string {
 	return map[Call]string{
-		AddKey: "add a new encryption key", UseKey: "encrypt with the new key", Reencrypt: "encrypt all Secrets again and remove the former key",
+		AddKey: "add a new encryption key", UseKey: "encrypt with the new key", Reencrypt: "encrypt all Secrets again and remove the previous key",
 		ReplaceKey: "replace the encryption key and encrypt all Secrets again", ReplaceToken: "replace the token",
 	}[c]
 }

@@ -52,15 +52,15 @@ const CauseWave WaitCause = "Wave"
 // BlockerEarlierWave is the kind of the blocker in WaitsFor.
 const BlockerEarlierWave = "control plane of an earlier wave"
 
-// TakePlace records on the control plane that its rollout has a place. The action is refused if the place is no
+// TakePlace records on the control plane that its rollout has a rollout slot. The action is refused if the slot is no
 // longer free.
 type TakePlace struct{}
 
-// ReleasePlace removes the record of TakePlace.
+// ReleasePlace releases the rollout slot that TakePlace has recorded.
 type ReleasePlace struct{}
 
 // Describe implements Action.
-func (TakePlace) Describe() string { return "take a place among the concurrent rollouts" }
+func (TakePlace) Describe() string { return "take a rollout slot" }
 
 // Describe implements Action.
-func (ReleasePlace) Describe() string { return "release the place among the concurrent rollouts" }
+func (ReleasePlace) Describe() string { return "release the rollout slot" }

@@ -82,7 +82,7 @@ func (v *view) missingConsents() (reasons, consents []string) {
 		reasons, consents = append(reasons, reason), append(consents, consent)
 	}
 	if r.OtherCluster != "" && !r.OtherClusterAccepted {
-		reasons = append(reasons, fmt.Sprintf("the data belong to another cluster, and Cluster %s would get the certificate authorities and tokens of that cluster", v.Cluster.Name))
+		reasons = append(reasons, fmt.Sprintf("the data belong to another cluster, and Cluster %s would get the CAs and tokens of that cluster", v.Cluster.Name))
 		consents = append(consents, fmt.Sprintf("set spec.acceptOtherCluster to %q to confirm the other cluster", r.OtherCluster))
 	}
 	return reasons, consents

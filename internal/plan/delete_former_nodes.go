@@ -10,7 +10,7 @@ const DeleteFormerNodes = "delete_former_nodes"
 var deleteFormerNodes = Rule{
 	Name:     DeleteFormerNodes,
 	Activity: Restoring,
-	Why:      "The restored data contain the Nodes of former servers. RKE2 rejects a new server with the name of such a Node, and pods seem to run there.",
+	Why:      "The restored data contain the Nodes of the previous servers. RKE2 rejects a new server with the name of such a Node, and pods seem to run there.",
 	Next:     "the other servers join one after the other",
 	Options:  []string{"check the API server of the restored server", supersede},
 	standing: operating,

@@ -16,7 +16,7 @@ const JoinOneServerAtATime = "join_one_server_at_a_time"
 var joinOneServerAtATime = Rule{
 	Name:     JoinOneServerAtATime,
 	Activity: Adding,
-	Why:      "etcd accepts one learner at a time, and each join is proof that the next one can work.",
+	Why:      "etcd accepts one learner at a time, and each join shows that the next one can work.",
 	Next:     "once the member of the server votes, the next server is created, or the server that it replaces leaves",
 	Options: []string{
 		"check the joining Machine: the bootstrap log (journalctl -u rke2-server, /var/log/cloud-init-output.log) and port 9345 of the registration address",
@@ -95,7 +95,7 @@ func (v *view) joiningWait(m *model.Machine, held string) model.Wait {
 	case listed: // every server votes before its Node registers
 	case m.JoinUnanswered:
 		what = "a server to answer its join request: RKE2 runs on the host, but etcd has no member of the Machine. " +
-			"A load balancer may send the request back to the joining server (docs/operate/registration.md)"
+			"A load balancer may send the request back to the joining server (docs/operate/server-does-not-join.md)"
 	case v.Cluster.Registration.Known && !v.Cluster.Registration.Value:
 		what += "; " + v.Cluster.RegistrationAddress + " refuses connections from Drover, and new servers register there"
 	case late:

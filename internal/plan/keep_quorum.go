@@ -14,11 +14,11 @@ const KeepQuorum = "keep_quorum"
 var keepQuorum = Rule{
 	Name:     KeepQuorum,
 	Activity: Removing,
-	Why:      "A member may leave only if the others keep quorum. With the last voter all data of the cluster would be lost.",
+	Why:      "A member may leave only if the others keep quorum. If the last voter left, all data of the cluster would be lost.",
 	Step:     Quorum,
 	Next:     "another voter leads and the member is removed",
 	Options: []string{
-		"repair the servers with unhealthy members, or delete their Machines",
+		"repair the servers with unhealthy members, or delete their Machines if they are not deleted yet",
 		"without a quorum no member can be removed: create an RKE2Restore (docs/operate/restore.md)",
 	},
 	decide: func(v *view) (model.Decision, bool) {

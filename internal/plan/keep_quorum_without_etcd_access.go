@@ -8,12 +8,12 @@ import (
 
 // provideAccess says how Drover gets access to the etcd members of a cluster of
 // the legacy kind.
-const provideAccess = "give Drover the certificate authorities of etcd (docs/operate/external-datastore.md, clusters of the legacy kind)"
+const provideAccess = "give Drover the CAs of etcd (docs/operate/external-datastore.md, clusters of the legacy kind)"
 
 // accessOptions are what an operator can do while Drover has no access to etcd.
 var accessOptions = []string{
-	"allow connections from the management cluster to port 9345 of the servers: Drover requests etcd's certificate authorities from the servers at least every 10 minutes",
-	"or create the Secrets <cluster>-etcd and <cluster>-peer-etcd with the certificate authorities (docs/operate/external-datastore.md)",
+	"allow connections from the management cluster to port 9345 of the servers: Drover requests etcd's CAs from the servers at least every 10 minutes",
+	"or create the Secrets <cluster>-etcd and <cluster>-peer-etcd with the CAs (docs/operate/external-datastore.md)",
 }
 
 // KeepQuorumWithoutEtcdAccess is the name of the rule below.
@@ -26,7 +26,7 @@ const KeepQuorumWithoutEtcdAccess = "keep_quorum_without_etcd_access"
 var keepQuorumWithoutEtcdAccess = Rule{
 	Name:     KeepQuorumWithoutEtcdAccess,
 	Activity: Removing,
-	Why:      "Without access to etcd, a member can't be removed before the server stops. With two members, the stop permanently costs the quorum.",
+	Why:      "Without access to etcd, a member can't be removed before the server stops. With two members, etcd would then lose quorum permanently.",
 	Step:     Quorum,
 	Next:     "with access to etcd, the server leaves like a server of any other cluster",
 	Options:  accessOptions,

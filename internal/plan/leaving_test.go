@@ -263,3 +263,23 @@ func TestReleasedHookIsNotReported(t *testing.T) {
 		}
 	}
 }
+
+func TestNoAdviceToDeleteAMachineThatIsAlreadyDeleted(t *testing.T) {
+	for name, c := range map[string]struct {
+		given   model.Observation
+		deletes bool
+	}{
+		"stays":   {healthy(3, surge(0), silent(2), deleting(1, model.PhaseWaitingForPreTerm)), true},
+		"deleted": {healthy(3, surge(0), silent(2), deleting(1, model.PhaseWaitingForPreTerm), deleting(2, model.PhaseWaitingForPreDrain)), false},
+	} {
+		d := plan.Decide(c.given)
+		if d.Rule != plan.KeepQuorum || len(d.Waits) == 0 {
+			t.Fatalf("%s: %+v", name, d)
+		}
+		w := d.Waits[0]
+		advised := strings.Contains(w.Blockers[0].Unblock, "delete its Machine")
+		if advised != c.deletes || w.Offers(model.RemedyDeleteMachine) != c.deletes {
+			t.Errorf("%s: %+v", name, w)
+		}
+	}
+}

@@ -18,7 +18,7 @@ var moveLeaderFirst = Rule{
 	Name:     MoveLeaderFirst,
 	Activity: Removing,
 	Patience: stepPatience,
-	Why:      "To remove the leader stops every write for about five seconds; a transfer takes a fraction of a second.",
+	Why:      "Removing the leader stops every write for about five seconds; a transfer takes a fraction of a second.",
 	Step:     Leadership,
 	Next:     "the member is removed",
 	Options:  []string{"if no leader is elected within a minute, check the etcd logs of the other servers: kubectl -n kube-system logs etcd-NODE"},

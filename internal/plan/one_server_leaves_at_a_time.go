@@ -10,7 +10,7 @@ const OneServerLeavesAtATime = "one_server_leaves_at_a_time"
 var oneServerLeavesAtATime = Rule{
 	Name:     OneServerLeavesAtATime,
 	Activity: Removing,
-	Why:      "Each server that leaves costs tolerance for failures; two at once can cost the quorum.",
+	Why:      "Each server that leaves lowers the failure tolerance. Two at once can cost the quorum.",
 	Step:     ItsTurn,
 	Next:     "the next server leaves when the previous Machine is deleted",
 	Options:  []string{"check what the leaving Machine waits for"},

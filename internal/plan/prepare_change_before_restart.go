@@ -74,6 +74,6 @@ func (v *view) notPrepared(m *model.Machine) model.Wait {
 			model.CauseFailing, model.RemedyCorrectBlocker, model.RemedyChangeSpec)
 	}
 	return forOperator(v.changeWait(m, fmt.Sprintf("the host of Machine %s has not prepared the change within %s, and no server restarts%s", m.Name, SlowPrepare, hostSays(m)),
-		"check the task pod on Node "+m.NodeName+" in the namespace kube-system, and the network of the host (docs/operate/in-place.md)"),
+		"check the task pod on Node "+m.NodeName+" in the namespace kube-system, and the network of the host (docs/operate/in-place-fails.md)"),
 		model.CauseOverdue, model.RemedyRepairServer)
 }

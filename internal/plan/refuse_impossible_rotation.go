@@ -9,7 +9,7 @@ const RefuseImpossibleRotation = "refuse_impossible_rotation"
 var refuseImpossibleRotation = Rule{
 	Name:     RefuseImpossibleRotation,
 	Activity: Rotating,
-	Why:      "A request that can't work must not start by surprise when the cluster changes later.",
+	Why:      "A request that can't work must not start unexpectedly when the cluster changes later.",
 	Next:     "nothing is rotated",
 	Options:  []string{"correct what the condition Completed of the RKE2Rotation names, and create an RKE2Rotation with another name"},
 	standing: operating,

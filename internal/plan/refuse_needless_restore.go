@@ -14,8 +14,8 @@ const RefuseNeedlessRestore = "refuse_needless_restore"
 var refuseNeedlessRestore = Rule{
 	Name:     RefuseNeedlessRestore,
 	Activity: Restoring,
-	Why:      "The copy of an etcd member is restored without consent. If etcd has quorum or a member has newer data, that restore would lose data.",
-	Next:     "the RKE2Restore is refused for good, and rollouts and repairs go on",
+	Why:      "The copy of an etcd member is restored without a confirmation. If etcd has quorum or a member has newer data, that restore would lose data.",
+	Next:     "the RKE2Restore is permanently refused, and rollouts and repairs go on",
 	Options: []string{
 		"for a later outage, create an RKE2Restore with another name",
 	},

@@ -14,9 +14,9 @@ const ReleaseRolloutPlace = "release_rollout_place"
 var releaseRolloutPlace = Rule{
 	Name:     ReleaseRolloutPlace,
 	Activity: RollingOut,
-	Why: "Only healthy servers prove that a change works. A rollout that is stuck keeps its place, so that the change reaches no further cluster. " +
+	Why: "Only healthy servers prove that a change works. A rollout that is stuck keeps its slot, so that the change reaches no further cluster. " +
 		"A healthy rollout that is held, or whose window is closed, must not block other clusters.",
-	Next:    "the next control plane in the queue takes the place",
+	Next:    "the next control plane in the queue takes the rollout slot",
 	Options: []string{"no action is needed"},
 	decide: func(v *view) (model.Decision, bool) {
 		if !v.mayReleasePlace() {

@@ -14,7 +14,7 @@ var removeFormerServersBeforeRestore = Rule{
 	Name:     RemoveFormerServersBeforeRestore,
 	Activity: Restoring,
 	Patience: stepPatience,
-	Why: "A former server that comes back would be a second cluster with the same name, address and certificates. " +
+	Why: "A previous server that comes back would be a second cluster with the same name, address and certificates. " +
 		"A deletion can't be undone, so everything that the new server needs is checked first.",
 	Next: "a new server starts with the restored data",
 	Options: []string{

@@ -12,7 +12,7 @@ const ReplaceOutdatedServer = "replace_outdated_server"
 var replaceOutdatedServer = Rule{
 	Name:     ReplaceOutdatedServer,
 	Activity: RollingOut,
-	Why:      "A change of version or configuration that is not made in place reaches a server only by replacing the server.",
+	Why:      "If a change of the version or the configuration is not made in place, only a new server gets the change.",
 	Next:     "the replacement joins and votes, then the outdated server leaves",
 	Options:  []string{"correct the blockers: until then no replacement can be created"},
 	decide:   (*view).replaceOutdated,

@@ -19,7 +19,7 @@ const RequireHealthyControlPlane = "require_healthy_control_plane"
 var requireHealthyControlPlane = Rule{
 	Name:     RequireHealthyControlPlane,
 	Activity: Repairing,
-	Why:      "Each change costs tolerance for a while; a cluster with an unhealthy server has none to spare.",
+	Why:      "Each change lowers the failure tolerance for a while. A cluster with an unhealthy server has none to spare.",
 	Next:     "the change goes on once the server is healthy or replaced",
 	Options: []string{
 		"if the problem persists, repair the server, or delete its Machine: Drover replaces the server, a single server only with a second host",

@@ -59,7 +59,7 @@ func (v *view) hasNoSpareHost() bool { return v.ControlPlane.Replicas+v.ControlP
 // server needs a second host, can't be taken back, and ends all changes in place.
 func (v *view) repairAdvice() string {
 	if v.keepsOnlyMachine() {
-		return "repair the server (docs/operate/in-place.md); do not delete the only Machine without a second host"
+		return "repair the server (docs/operate/in-place-fails.md); do not delete the only Machine without a second host"
 	}
 	return "repair the server, or delete its Machine"
 }

@@ -15,7 +15,7 @@ const RestartOneServerAtATime = "restart_one_server_at_a_time"
 var restartOneServerAtATime = Rule{
 	Name:     RestartOneServerAtATime,
 	Activity: Restarting,
-	Why:      "Each server that restarts costs tolerance for failures; two at once can cost the quorum.",
+	Why:      "Each server that restarts lowers the failure tolerance. Two at once can cost the quorum.",
 	Next:     "load balancers stop sending clients to the server",
 	Options:  []string{"repair the servers with unhealthy members, or delete their Machines", "end the pause of a Machine that is marked as restarting"},
 	standing: essential,

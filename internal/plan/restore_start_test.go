@@ -76,7 +76,7 @@ func TestConsents(t *testing.T) {
 		{name: "and so may its copy", given: healthy(0, membersUnknown, restoring(superseding)), rule: asks},
 		{name: "which is superseded with consent", given: healthy(0, membersUnknown, joining(1), restoring(superseding, accepted)), action: start},
 	})
-	mustSay(t, healthy(3, restoring(otherCluster)), "spec.acceptLossSince", `spec.acceptOtherCluster to "0f9a"`, "certificate authorities and tokens")
+	mustSay(t, healthy(3, restoring(otherCluster)), "spec.acceptLossSince", `spec.acceptOtherCluster to "0f9a"`, "CAs and tokens")
 	mustSay(t, healthy(3, restoring(func(r *model.Restore) { r.DataVersion, r.NewVersion = "v1.35.7+rke2r1", "v1.36.3+rke2r2" })),
 		"the data have version v1.35.7+rke2r1", "the new servers get version v1.36.3+rke2r2", "spec.restoreVersion")
 }

@@ -14,7 +14,7 @@ const StartFirstServerAlone = "start_first_server_alone"
 var startFirstServerAlone = Rule{
 	Name:     StartFirstServerAlone,
 	Activity: Adding,
-	Why:      "Two first servers would be two clusters with one name.",
+	Why:      "Two first servers would start two separate clusters with the same name.",
 	Next:     "the other servers join one after the other",
 	Options: []string{
 		"check the first Machine: the bootstrap log (journalctl -u rke2-server, /var/log/cloud-init-output.log)",

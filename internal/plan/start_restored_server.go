@@ -15,8 +15,8 @@ var startRestoredServer = Rule{
 	Name:     StartRestoredServer,
 	Activity: Restoring,
 	Patience: stepPatience,
-	Why:      "Two servers that start with the restored data would be two clusters with one name.",
-	Next:     "the Nodes of former servers are deleted; then the other servers join one after the other",
+	Why:      "Two servers that start with the restored data would become two separate clusters with the same name.",
+	Next:     "the Nodes of the previous servers are deleted; then the other servers join one after the other",
 	Options: []string{
 		"check the Machine: the bootstrap log (/run/cluster-api/bootstrap.log, journalctl -u rke2-server)",
 		"delete a Machine that never starts; Drover creates another one",

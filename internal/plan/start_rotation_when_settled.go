@@ -15,7 +15,7 @@ const StartRotationWhenSettled = "start_rotation_when_settled"
 var startRotationWhenSettled = Rule{
 	Name:     StartRotationWhenSettled,
 	Activity: Rotating,
-	Why:      "A rotation restarts every server, and can't be canceled after its start. A cluster with a problem has no tolerance for that.",
+	Why:      "A rotation restarts every server, and can't be canceled after its start. In a cluster that already has a problem, a restart can cause an outage.",
 	Next:     "all hosts prepare the restart",
 	Options: []string{
 		"correct what the message names: the rotation then starts by itself",
@@ -36,7 +36,7 @@ func (v *view) rotationHeld() []model.Wait {
 		return nil
 	}
 	if r := v.Rotation; r.Started { // the record is lost
-		w := forOperator(v.rotationWait(r.Possible.Reason, "create the record again, or end the rotation (docs/operate/rotation.md)"),
+		w := forOperator(v.rotationWait(r.Possible.Reason, "create the record again, or end the rotation (docs/operate/rotation-stuck.md)"),
 			model.CauseFailed, model.RemedyCorrectBlocker)
 		w.Rule, w.Recheck = StartRotationWhenSettled, later
 		return []model.Wait{w}

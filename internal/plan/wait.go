@@ -68,11 +68,22 @@ func (v *view) unknownMembers(machine, what string) model.Wait {
 // quorumBlocked is the wait for a verdict that says no.
 func (v *view) quorumBlocked(machine, what string, verdict quorum.Verdict) model.Wait {
 	blockers := memberBlockers(verdict.Members, "repair the member, or delete its Machine")
+	remedies := []model.WaitRemedy{model.RemedyRepairServer, model.RemedyDeleteMachine}
+	deleted := 0
+	for i, member := range verdict.Members {
+		if m, _ := v.MachineByName(member.Machine); m.Deleting {
+			blockers[i].Unblock = "repair the member; its Machine is already being deleted"
+			deleted++
+		}
+	}
+	if deleted > 0 && deleted == len(blockers) {
+		remedies = []model.WaitRemedy{model.RemedyRepairServer}
+	}
 	if len(blockers) == 0 {
 		blockers = []model.Blocker{v.controlPlaneBlocker("add a server")}
 	}
 	return model.Wait{
-		Cause: model.CauseUnhealthy, Remedies: []model.WaitRemedy{model.RemedyRepairServer, model.RemedyDeleteMachine},
+		Cause: model.CauseUnhealthy, Remedies: remedies,
 		Machine: machine, Message: what + ": " + verdict.Why, Blockers: blockers, Recheck: shortly,
 	}
 }

@@ -19,7 +19,7 @@ var waitForForeignHooks = Rule{
 	Next:     "another voter leads and the member is removed",
 	Options: []string{
 		"ask the owner of the hook; the value of the annotation names the owner",
-		"if the owner is gone for good: kubectl annotate machine NAME pre-terminate.delete.hook.machine.cluster.x-k8s.io/HOOK-",
+		"if the owner is permanently gone: kubectl annotate machine NAME pre-terminate.delete.hook.machine.cluster.x-k8s.io/HOOK-",
 	},
 	decide: func(v *view) (model.Decision, bool) {
 		m := v.leaver

@@ -19,8 +19,8 @@ const (
 var waitForHealthChecks = Rule{
 	Name:     WaitForHealthChecks,
 	Activity: RollingOut,
-	Why:      "A change can break the workloads while all servers are Ready. Such a change must reach no further server and no further cluster.",
-	Next:     "the rollout continues when all checks hold",
+	Why:      "A change can break the workloads while all servers are Ready. Such a change must not reach further servers or clusters.",
+	Next:     "the rollout continues when all checks pass",
 	Options: []string{
 		"if the change is the cause, set the spec back to exactly what the servers had before: only such a revert does not wait",
 		"repair the workload, or correct spec.rollout.healthChecks",
@@ -36,7 +36,7 @@ var waitForHealthChecks = Rule{
 		}
 		for _, c := range v.FailingChecks {
 			w.Blockers = append(w.Blockers, model.Blocker{
-				Kind: "health check", Name: c.Name, Unblock: "wait until the check holds, repair the workload, or set the spec back (docs/operate/health-checks.md)",
+				Kind: "health check", Name: c.Name, Unblock: "wait until the check passes, repair the workload, or set the spec back (docs/operate/health-checks.md)",
 			})
 		}
 		return wait(w)

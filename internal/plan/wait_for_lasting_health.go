@@ -17,7 +17,7 @@ var waitForLastingHealth = Rule{
 	Name:     WaitForLastingHealth,
 	Activity: RollingOut,
 	Why:      "A container in a crash loop is Ready for moments, and a workload may fail only some time after a change.",
-	Next:     "the next server is begun, or the rollout slot is released",
+	Next:     "the change of the next server begins, or the rollout slot is released",
 	Options: []string{
 		"no action is needed, unless containers restart again and again: then correct the spec, or set the spec back",
 		"to wait less, lower spec.rollout.minHealthySeconds or spec.rollout.minHealthySecondsBetweenServers",

@@ -12,10 +12,10 @@ var waitForRolloutPlace = Rule{
 	Name:     WaitForRolloutPlace,
 	Activity: RollingOut,
 	Why:      "One commit can change all clusters at once. With a limit of concurrent rollouts, a bad change reaches only that many clusters. With waves, it reaches only the first wave.",
-	Next:     "the control plane takes a place, and outdated servers are replaced or changed in place",
+	Next:     "the control plane takes a rollout slot, and its rollout begins",
 	Options: []string{
-		"kubectl drover status -A shows the rollouts that have a place; a rollout that is stuck keeps its place until you repair or revert the rollout",
-		"to get a place sooner, set the annotation rke2.controlplane.cluster.x-k8s.io/rollout-order to a lower number, which also skips the waves in between; with the value unlimited, no place is needed",
+		"kubectl drover status -A shows the rollouts that have a slot; a rollout that is stuck keeps its slot until you repair or revert the rollout",
+		"to get a slot sooner, set the annotation rke2.controlplane.cluster.x-k8s.io/rollout-order to a lower number, which also skips the waves in between; with the value unlimited, no slot is needed",
 	},
 	decide: func(v *view) (model.Decision, bool) {
 		if !v.lacksPlace() || !v.lacksOnlyTurn() {
@@ -39,9 +39,9 @@ func queueWait(waves model.Waves) model.Wait {
 		return because("the rollout waits until Drover has checked the earlier waves",
 			model.Blocker{Kind: "flag", Name: "--wave-soak-time", Unblock: "wait some seconds"})
 	default:
-		return because("the rollout waits for a place among the concurrent rollouts", model.Blocker{
+		return because("the rollout waits for a free rollout slot", model.Blocker{
 			Kind: "flag", Name: "--max-concurrent-rollouts",
-			Unblock: "wait until another rollout has ended: kubectl drover status -A shows the rollouts that have a place",
+			Unblock: "wait until another rollout has ended: kubectl drover status -A shows the rollouts that have a slot",
 		})
 	}
 }

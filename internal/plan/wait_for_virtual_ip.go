@@ -23,7 +23,7 @@ var waitForVirtualIP = Rule{
 	Next:     "another voter leads, then the member is removed or RKE2 restarts",
 	Options: []string{
 		"check the pods of kube-vip on the other servers, and their logs",
-		`to go on although clients may lose the endpoint, set the annotation rke2.controlplane.cluster.x-k8s.io/load-balancer-exclusion: "false" on the control plane`,
+		`to continue although clients may lose the endpoint, set the annotation rke2.controlplane.cluster.x-k8s.io/load-balancer-exclusion: "false" on the control plane`,
 	},
 	standing: essential,
 	decide: func(v *view) (model.Decision, bool) {

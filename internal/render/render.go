@@ -62,14 +62,14 @@ func (in *Input) check() error {
 	switch in.Role {
 	case FirstServer:
 		if in.CAs == nil {
-			return errors.New("the first server needs the certificate authorities")
+			return errors.New("the first server needs the CAs")
 		}
 		if in.JoinAddress != "" {
 			return errors.New("the first server must not have a join address")
 		}
 	case JoiningServer, Worker:
 		if in.CAs != nil {
-			return errors.New("only the first server receives certificate authorities")
+			return errors.New("only the first server receives CAs")
 		}
 		if in.JoinAddress == "" {
 			return errors.New("a joining node needs the address of a server")

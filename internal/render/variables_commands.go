@@ -173,7 +173,7 @@ func (d *instanceData) takeFromCommands(in *Input) ([]string, []string) {
 	})
 	for _, e := range entries {
 		if e.doubtful {
-			in.warn(e.field, "%s", "the braces may be for cloud-init or for another program: put text for another program between "+
+			in.warn(e.field, "%s", "the braces may be for cloud-init or for another tool: put text for another tool between "+
 				"{% raw %} and {% endraw %}, and use only data of the instance and your own variables elsewhere")
 		}
 	}

@@ -39,9 +39,9 @@ func (c *Changer) outcome(ctx context.Context, cluster *workload.Cluster, s *Sub
 		c.ages.forget(seen)
 		return c.checkAgain(ctx, cluster, s, r)
 	case c.ages.of(seen, c.now()) < reportTime:
-		return model.ChangeRunning, "the change has failed, and the Node reports the former version", nil
+		return model.ChangeRunning, "the change has failed, and the Node reports the previous version", nil
 	default:
-		return model.ChangeReverted, "the change has failed, and the Node is Ready with the former version again", nil
+		return model.ChangeReverted, "the change has failed, and the Node is Ready with the previous version again", nil
 	}
 }
 

@@ -58,10 +58,10 @@ func noMember(failures []error) error {
 	}
 	switch {
 	case len(failures) == 0:
-		return errors.New("no etcd member responds: no Machine has a voter; restore a snapshot, or the copy of a former restore (a file restore-… in the bucket)")
+		return errors.New("no etcd member responds: no Machine has a voter; restore a snapshot, or the copy of an earlier restore (a file restore-… in the bucket)")
 	case errors.Is(errors.Join(failures...), etcd.ErrNoConnection):
 		return fmt.Errorf("no etcd member responds: %w; a host accepts the connection, but etcd serves no clients after a restart without quorum: "+
-			"copy the database from that host or reset etcd by hand (docs/operate/restore.md), or restore a snapshot", errors.Join(failures...))
+			"copy the database from that host or reset etcd by hand (docs/operate/restore-stuck.md), or restore a snapshot", errors.Join(failures...))
 	case slices.ContainsFunc(failures, rejects):
 		return fmt.Errorf("no etcd member responds: %w; a host runs but refuses the connection, so etcd does not run there or a firewall rejects port 2379: "+
 			"check journalctl -u rke2-server on that host, or restore a snapshot", errors.Join(failures...))

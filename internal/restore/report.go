@@ -36,7 +36,7 @@ func (r *Reconciler) report(ctx context.Context, object *controlplanev1.RKE2Rest
 	s.verified.Type, s.completed.Type = controlplanev1.SnapshotVerifiedCondition, controlplanev1.RestoreCompletedCondition
 	set := slices.DeleteFunc([]metav1.Condition{s.verified, s.completed}, func(c metav1.Condition) bool { return c.Status == "" })
 	return operation.Report(ctx, r.Client, object, func(o *controlplanev1.RKE2Restore) {
-		operation.SetVerdict(o, s.completed, s.needsOperator())
+		operation.SetVerdict(o, s.completed, s.needsOperator(), model.SeeRunbook(model.RunbookRestoreStuck))
 		if d := s.record; d != nil && !d.TakenAt.IsZero() {
 			o.Status.Snapshot = controlplanev1.RestoredSnapshot{
 				TakenAt: metav1.NewTime(d.TakenAt), SizeBytes: d.SizeBytes, Revision: d.Revision, Version: d.Version, OtherCluster: d.OtherCluster, NewerSnapshot: d.NewerSnapshot,
@@ -99,6 +99,9 @@ func progressOf(s *scope.Scope, name string, rec *record.Record) state {
 		if w := waits[0]; w.NeedsOperator && len(w.Blockers) > 0 && w.Blockers[0].Unblock != "" {
 			out.completed.Message += "; " + w.Blockers[0].Unblock
 		}
+		if url := waits[0].Runbook; url != "" {
+			out.completed.Message += model.SeeRunbook(url)
+		}
 	}
 	return out
 }
@@ -152,7 +155,7 @@ func drilled(s *scope.Scope, rec *record.Record, reason string, obstacle model.W
 func verified(cp *controlplanev1.RKE2ControlPlane, rec *record.Record) metav1.Condition {
 	var warnings []string
 	if method := cp.Spec.RegistrationMethodOrDefault(); method != controlplanev1.RegistrationControlPlaneEndpoint && method != controlplanev1.RegistrationAddress {
-		warnings = append(warnings, fmt.Sprintf("With registrationMethod %s, workers know only the addresses of the former servers: replace the workers after the restore", method))
+		warnings = append(warnings, fmt.Sprintf("With registrationMethod %s, workers know only the addresses of the previous servers: replace the workers after the restore", method))
 	}
 	if rec != nil && NewerMayBeTrial(cp, rec) {
 		warnings = append(warnings, model.TrialWarning)

@@ -100,7 +100,7 @@ func fileData(ctx context.Context, b *bucket.Bucket, o bucket.Object) data {
 func (v *Verifier) inspect(ctx context.Context, d data, use func(path string, facts file.Facts) error) error {
 	dir, err := os.MkdirTemp(v.ScratchDir, "restore-")
 	if err != nil {
-		return fmt.Errorf("failed to create a folder for the snapshot: %w; --scratch-dir needs room for two copies of the data", err)
+		return fmt.Errorf("failed to create a directory for the snapshot: %w; --scratch-dir needs room for two copies of the data", err)
 	}
 	defer func() { _ = os.RemoveAll(dir) }()
 	path, err := file.Receive(ctx, dir, d.size, d.write)

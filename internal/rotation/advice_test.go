@@ -197,7 +197,7 @@ func TestWriteAKeptTokenAgain(t *testing.T) {
 	token, name := w.kept(w.r.ToToken), secrets.FormerToken(w.r.ToToken)
 	w.editSecret(name, func(s *corev1.Secret) { s.Data[secrets.ValueKey] = []byte("typo") })
 	w.call("a")
-	w.Expect(w.state()).To(ContainSubstring("write the former value to the Secret again"))
+	w.Expect(w.state()).To(ContainSubstring("write the previous value to the Secret again"))
 	w.editSecret(name, func(s *corev1.Secret) { s.Data[secrets.ValueKey] = []byte(token) })
 	w.finishRounds(1)
 	w.Expect(w.stored().password).To(Equal(token))

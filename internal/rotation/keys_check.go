@@ -98,7 +98,7 @@ func keysRefusedBySpec(s *scope.Scope) string {
 	}
 	for _, f := range spec.Files {
 		if strings.HasSuffix(f.Path, "/"+keyFile) {
-			return "spec.files contains " + keyFile + ", so new servers would start with the former key: remove the entry first"
+			return "spec.files contains " + keyFile + ", so new servers would start with the previous key: remove the entry first"
 		}
 	}
 	if api := spec.ServerConfig.KubeAPIServer; api != nil {

@@ -33,7 +33,7 @@ func (r *Reconciler) report(ctx context.Context, object *controlplanev1.RKE2Rota
 		completed.Status = metav1.ConditionTrue
 	}
 	return operation.Report(ctx, r.Client, object, func(o *controlplanev1.RKE2Rotation) {
-		operation.SetVerdict(o, completed, s.stalled)
+		operation.SetVerdict(o, completed, s.stalled, model.SeeRunbook(model.RunbookRotationStuck))
 		if p := s.progress; p != nil {
 			o.Status.Step, o.Status.Round, o.Status.Rounds, o.Status.Snapshot = p.Step, p.Round, p.Rounds, p.Snapshot
 		}
@@ -138,6 +138,9 @@ func waitOf(cp *controlplanev1.RKE2ControlPlane, op *record.Operation) string {
 		}
 		if w.NeedsOperator && len(w.Blockers) > 0 && w.Blockers[0].Unblock != "" {
 			text += "; " + w.Blockers[0].Unblock
+		}
+		if w.Runbook != "" {
+			text += model.SeeRunbook(w.Runbook)
 		}
 		return ": " + text
 	}

@@ -128,7 +128,7 @@ func keptToken(ctx context.Context, r client.Reader, s *scope.Scope, hash string
 	token, _, err := secrets.LookupKeptToken(ctx, r, s.Cluster.Namespace, hash)
 	if err == nil && secrets.TokenHash(token) != hash {
 		key := client.ObjectKey{Namespace: s.Cluster.Namespace, Name: secrets.FormerToken(hash)}
-		return "", &secrets.ContentError{Secret: key, Problem: "the token has changed; write the former value to the Secret again"}
+		return "", &secrets.ContentError{Secret: key, Problem: "the token has changed; write the previous value to the Secret again"}
 	}
 	return token, err
 }

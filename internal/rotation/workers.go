@@ -168,10 +168,10 @@ func (w *Workers) frozenData(ctx context.Context, pool *clusterv1.MachinePool) s
 	case err != nil:
 		return err.Error()
 	case annotations.HasPaused(config):
-		return fmt.Sprintf("RKE2Config %s is paused, so new machines of MachinePool %s would get the former token. Remove the annotation %s",
+		return fmt.Sprintf("RKE2Config %s is paused, so new machines of MachinePool %s would get the previous token. Remove the annotation %s",
 			config.Name, pool.Name, clusterv1.PausedAnnotation)
 	case conditions.IsFalse(config, clusterv1.ReadyCondition):
-		return fmt.Sprintf("RKE2Config %s can't renew its data, so new machines of MachinePool %s would get the former token: %s",
+		return fmt.Sprintf("RKE2Config %s can't renew its data, so new machines of MachinePool %s would get the previous token: %s",
 			config.Name, pool.Name, conditions.GetMessage(config, clusterv1.ReadyCondition))
 	default:
 		return ""

@@ -244,7 +244,7 @@ func (ro *roster) leftOut(s *scope.Scope, what model.RotationSubject) string {
 	}
 	consequence := "These Nodes keep their certificates. Where RKE2 runs, restart RKE2 yourself"
 	if what == model.Token {
-		consequence = fmt.Sprintf("These Nodes keep working, but can't join again with the former token. "+
+		consequence = fmt.Sprintf("These Nodes keep working, but can't join again with the previous token. "+
 			"Delete the Nodes that you don't know. On the others, put the token of Secret %s-token into RKE2's configuration", s.Cluster.Name)
 	}
 	if len(copies) > 0 {

@@ -194,10 +194,10 @@ func TestCommonCauseIsNotTriedOnAllWorkers(t *testing.T) {
 	w := newWorkerWorld(t, model.Certificates)
 	for i := range maxGivenUp + 2 {
 		w.addNode(fmt.Sprint("w", i))
-		w.answers[fmt.Sprint("w", i, " prepare")] = "Blocked\nThe host lacks the program tar."
+		w.answers[fmt.Sprint("w", i, " prepare")] = "Blocked\nThe host lacks the command tar."
 	}
 	w.run()
-	w.Expect(w.run().Value.Problem).To(ContainSubstring("lacks the program tar"))
+	w.Expect(w.run().Value.Problem).To(ContainSubstring("lacks the command tar"))
 	w.Expect(w.prepared).To(HaveLen(maxGivenUp))
 }
 

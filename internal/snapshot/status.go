@@ -26,7 +26,7 @@ func (r *Reconciler) report(ctx context.Context, s *controlplanev1.RKE2Snapshot,
 		c.Status, c.Reason, c.Message = metav1.ConditionFalse, reasonOf(failure), cause(s, c.Type, failure)
 	}
 	return operation.Report(ctx, r.Client, s, func(s *controlplanev1.RKE2Snapshot) {
-		operation.SetVerdict(s, c, slices.Contains(needOperator, c.Reason))
+		operation.SetVerdict(s, c, slices.Contains(needOperator, c.Reason), model.SeeRunbook(model.RunbookSnapshotsMissing))
 		if o.Name == "" {
 			return
 		}

@@ -118,7 +118,7 @@ func (r *Reconciler) take(ctx context.Context, cp *controlplanev1.RKE2ControlPla
 	}
 	dir, err := os.MkdirTemp(r.ScratchDir, "snapshot-")
 	if err != nil {
-		return "", fmt.Errorf("failed to create a folder for the snapshot: %w", err)
+		return "", fmt.Errorf("failed to create a directory for the snapshot: %w", err)
 	}
 	defer func() { _ = os.RemoveAll(dir) }()
 	path, err := file.Receive(ctx, dir, from.size, from.write)

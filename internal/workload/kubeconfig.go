@@ -62,7 +62,7 @@ func configOf(text []byte) (*rest.Config, error) {
 	}
 	for _, user := range raw.AuthInfos {
 		if user.Exec != nil || user.AuthProvider != nil || user.ClientCertificate != "" || user.ClientKey != "" || user.TokenFile != "" {
-			return nil, errors.New("the kubeconfig runs a program or reads local files, which is not allowed")
+			return nil, errors.New("the kubeconfig runs a command or reads local files, which is not allowed")
 		}
 	}
 	for _, server := range raw.Clusters {

@@ -40,7 +40,7 @@ func TestKubeconfigOfTheSecret(t *testing.T) {
 		"no context": {kubeconfig(t, func(c *clientcmdapi.Config) { c.CurrentContext = "other" }), "is incomplete"},
 		"runs": {kubeconfig(t, func(c *clientcmdapi.Config) {
 			c.AuthInfos["u"].Exec = &clientcmdapi.ExecConfig{Command: "rm", APIVersion: "client.authentication.k8s.io/v1", InteractiveMode: "Never"}
-		}), "runs a program"},
+		}), "runs a command"},
 		"reads a token": {kubeconfig(t, func(c *clientcmdapi.Config) { c.AuthInfos["u"].TokenFile = "/etc/shadow" }), "reads local files"},
 		"reads a CA":    {kubeconfig(t, func(c *clientcmdapi.Config) { c.Clusters["c"].CertificateAuthority = "/etc/shadow" }), "reads local files"},
 	} {

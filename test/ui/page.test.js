@@ -31,7 +31,7 @@ test("filter and search narrow 1,000 clusters, and survive a reload", () =>
     assert.deepEqual((await names(page)).slice(0, 5), urgent);
     assert.match(
       await page.locator("#rows tr").nth(1).innerText(),
-      /blocked.*v1\.35\.6 → v1\.36\.3\+rke2r1\s+1\/3\s+1\s+has a place\s*Machine checkout-eu-7xk2p is being drained/s,
+      /blocked.*v1\.35\.6 → v1\.36\.3\+rke2r1\s+1\/3\s+1\s+has a slot\s*Machine checkout-eu-7xk2p is being drained/s,
     );
     await page.locator("button", { hasText: "Need an operator 5" }).click();
     assert.deepEqual(await names(page), urgent);

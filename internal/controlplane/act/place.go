@@ -15,7 +15,7 @@ func (a *Actor) takePlace(ctx context.Context, s *scope.Scope, snap model.Observ
 	// Without a limit, a place only records a rollout with health checks.
 	isLimited := a.Places != nil && !rolloutlimit.IsUnlimited(s.ControlPlane)
 	if isLimited && !a.Places.Claim(s.ControlPlane) {
-		return refuse("the place is no longer offered")
+		return refuse("the rollout slot is no longer offered")
 	}
 	cp := s.ControlPlane.DeepCopy()
 	metav1.SetMetaDataAnnotation(&cp.ObjectMeta, controlplanev1.RolloutPlaceAnnotation, "true")

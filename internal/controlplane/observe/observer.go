@@ -220,7 +220,7 @@ func (o *Observer) etcd(ctx context.Context, s *scope.Scope, w workloadView) mod
 	}
 	switch datastore(s) {
 	case model.Inaccessible:
-		return unknown("no Secret contains etcd's certificate authorities yet")
+		return unknown("no Secret contains etcd's CAs yet")
 	case model.External:
 		return unknown("the control plane uses an external datastore")
 	case model.Embedded:

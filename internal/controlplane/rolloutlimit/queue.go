@@ -156,7 +156,7 @@ func (q *Queue) Claim(cp *controlplanev1.RKE2ControlPlane) bool {
 func (q *Queue) Start(ctx context.Context) error {
 	wait.UntilWithContext(ctx, func(ctx context.Context) {
 		if err := q.Offer(ctx); err != nil {
-			ctrl.LoggerFrom(ctx).Error(err, "Failed to offer places for rollouts")
+			ctrl.LoggerFrom(ctx).Error(err, "Failed to offer rollout slots")
 		}
 	}, interval)
 	return nil

@@ -29,7 +29,7 @@ func (u *Upkeep) provideEtcdAccess(ctx context.Context, s *scope.Scope) error {
 	}
 	clients, peers, err := u.Authorities.EtcdAuthorities(ctx, s)
 	if err != nil {
-		return fmt.Errorf("failed to read etcd's certificate authorities (RKE2 manages etcd's members until the read succeeds): %w", err)
+		return fmt.Errorf("failed to read etcd's CAs (RKE2 manages etcd's members until the read succeeds): %w", err)
 	}
 	// The Secret for clients comes last, because its existence means that etcd is
 	// accessible.
@@ -40,6 +40,6 @@ func (u *Upkeep) provideEtcdAccess(ctx context.Context, s *scope.Scope) error {
 	if _, err := secrets.KeepCA(ctx, u.Client, s.ClusterKey(), secrets.EtcdCA, clients, owner); err != nil {
 		return err
 	}
-	ctrl.LoggerFrom(ctx).Info("Stored the certificate authorities of etcd, Drover manages etcd's members from now on")
+	ctrl.LoggerFrom(ctx).Info("Stored the CAs of etcd, Drover manages etcd's members from now on")
 	return nil
 }

@@ -88,8 +88,8 @@ type step struct {
 func steps() []step {
 	return []step{
 		{does: "restore the records of the control plane", run: (*Upkeep).records},
-		{does: "create the certificate authorities and join tokens", run: (*Upkeep).identity},
-		{does: "read the certificate authorities of etcd from the servers", run: (*Upkeep).provideEtcdAccess},
+		{does: "create the CAs and join tokens", run: (*Upkeep).identity},
+		{does: "read the CAs of etcd from the servers", run: (*Upkeep).provideEtcdAccess},
 		{does: "update the kubeconfig", run: (*Upkeep).kubeconfig},
 		{does: "confirm the token", run: (*Upkeep).token},
 		{does: "set the owners of Secrets", run: (*Upkeep).secretOwners},

@@ -40,7 +40,7 @@ func EnsureCA(ctx context.Context, c client.Writer, r client.Reader, cluster cli
 	}
 	made, err := newCA(purpose, time.Now())
 	if err != nil {
-		return CAPair{}, fmt.Errorf("failed to generate the certificate authority of Secret %s/%s: %w",
+		return CAPair{}, fmt.Errorf("failed to generate the CA of Secret %s/%s: %w",
 			cluster.Namespace, CAName(cluster.Name, purpose), err)
 	}
 	if created, err := KeepCA(ctx, c, cluster, purpose, made, owner); created || err != nil {

@@ -90,7 +90,7 @@ func (p CAPair) Problem(now time.Time) string {
 	case err != nil:
 		return CertKey + " is not a certificate in PEM format"
 	case !cert.IsCA:
-		return CertKey + " is not the certificate of a certificate authority"
+		return CertKey + " is not a CA certificate"
 	case now.After(cert.NotAfter):
 		return fmt.Sprintf("the certificate in %s expired on %s", CertKey, cert.NotAfter.UTC().Format(time.RFC3339))
 	default:

@@ -88,6 +88,6 @@ func FormerTokenProblem(cp *controlplanev1.RKE2ControlPlane, cluster, token stri
 	}
 	return fmt.Sprintf("Secret %s has a token that a rotation has replaced, or that a restore has undone: "+
 		"write the content of server/token in RKE2's data directory to the key %s, also in Git or Vault if the Secret comes from there. "+
-		"If the servers have the former token again, remove the annotation %s from RKE2ControlPlane %s",
+		"If the servers have the previous token again, remove the annotation %s from RKE2ControlPlane %s",
 		Names(cluster).Token, ValueKey, controlplanev1.FormerTokensAnnotation, cp.Name)
 }

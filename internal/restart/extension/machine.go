@@ -9,6 +9,7 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/drover-project/drover/internal/model"
 	engine "github.com/drover-project/drover/internal/plan/worker"
 	"github.com/drover-project/drover/internal/restart"
 )
@@ -60,6 +61,8 @@ func (e *Extension) update(ctx context.Context, key client.ObjectKey) (answer, e
 		return answer{runningRetry, d.Message}, nil
 	case d.Blocker == engine.Window:
 		return answer{windowRetry, d.Message}, nil
+	case d.Blocker == engine.Host, d.Blocker == engine.Spec:
+		return answer{waitingRetry, d.Message + model.SeeRunbook(model.RunbookWorkerWaits)}, nil
 	default:
 		return answer{waitingRetry, d.Message}, nil
 	}

@@ -11,7 +11,7 @@ var faults = [NumFaults]struct {
 }{
 	HostFailure: {
 		name: "host-failures", steps: []Kind{HostFails},
-		usage: "Maximum number of hosts that fail for good",
+		usage: "Maximum number of hosts that fail permanently",
 	},
 	HostOutage: {
 		name: "host-outages", steps: []Kind{HostStalls},
@@ -23,11 +23,11 @@ var faults = [NumFaults]struct {
 	},
 	KubeletFailure: {
 		name: "kubelet-failures", steps: []Kind{KubeletFails},
-		usage: "Maximum number of kubelets that fail for good while the host runs",
+		usage: "Maximum number of kubelets that fail permanently while the host runs",
 	},
 	EtcdFailure: {
 		name: "etcd-failures", steps: []Kind{EtcdFails},
-		usage: "Maximum number of etcd members that fail for good while the host runs",
+		usage: "Maximum number of etcd members that fail permanently while the host runs",
 	},
 	NodeDelete: {
 		name: "node-deletes", steps: []Kind{NodeDeleted},
@@ -35,7 +35,7 @@ var faults = [NumFaults]struct {
 	},
 	RemovalOutage: {
 		name: "removal-outages", steps: []Kind{RemovalsStop},
-		usage: "RKE2 stops serving removal annotations for good (0 or 1)",
+		usage: "RKE2 permanently stops serving removal annotations (0 or 1)",
 	},
 	ForeignHookAddition: {
 		name: "foreign-hooks", steps: []Kind{ForeignHookAdded},

@@ -19,7 +19,7 @@ type Gates struct {
 const (
 	minHealthy = time.Minute
 
-	ungated = "I38: a rollout goes on, or releases its place, before the health is proven"
+	ungated = "I38: a rollout goes on, or releases its slot, before the health is proven"
 	// RevertWaits is a breach of I38.
 	RevertWaits  = "I38: a revert waits for a health check"
 	irreversible = "I39: a repair brings a release that can't be reverted"

@@ -53,9 +53,9 @@ func (w *World) startBreach() string {
 	case w.survivors() == SurvivorIsAhead:
 		return "I24: a member is restored although a running member has newer data"
 	case o.OtherCluster && !o.OtherClusterAccepted:
-		return "I20: the data of another cluster are restored without the consent of the user"
+		return "I20: the data of another cluster are restored without the confirmation of the user"
 	case !o.LossAccepted && (o.NewerSnapshot || o.Supersedes || (!o.FromMember && slices.ContainsFunc(w.Servers[:], hasData))):
-		return "I20: data are lost without the consent of the user"
+		return "I20: data are lost without the confirmation of the user"
 	default:
 		return ""
 	}

@@ -95,7 +95,7 @@ const (
 	criticalJoin    = "I32: a server joins during a critical step of a rotation"
 	earlyChange     = "I35: a rotation changes something before its start"
 	impossibleStart = "I35: a rotation begins that can't work"
-	noConsent       = "I36: a rotation causes an outage without the consent of the user"
+	noConsent       = "I36: a rotation causes an outage without the confirmation of the user"
 )
 
 // rotationBreach checks a choice in the World before the choice is carried out.
@@ -132,7 +132,7 @@ func (w *World) rotationBreach(c Choice, on int) string {
 		}
 	case CompleteRotation:
 		if r.Workers > 0 || slices.ContainsFunc(w.Servers[:], isNotRotated) {
-			return "I34: a rotation completes while a node has the former certificates, key or token"
+			return "I34: a rotation completes while a node has the previous certificates, key or token"
 		}
 	default:
 	}

@@ -19,7 +19,7 @@ type Sighting struct {
 }
 
 // ErrNotModelled is returned for an Observation that the model can't express.
-var ErrNotModelled = errors.New("the model has no place for it")
+var ErrNotModelled = errors.New("the model can't express it")
 
 // SightingOf returns the Sighting for an Observation. Servers keep the indices of
 // the Sighting before, which is nil for the first.

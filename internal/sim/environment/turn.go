@@ -74,10 +74,10 @@ func (r Assumptions) turnSteps(out []Step, w *World) []Step {
 
 // I29, I30 and I31 hold for what Drover can see: a server may fail at any moment.
 const (
-	outOfTurn   = "I29: a server is begun outside of a maintenance window or without a place"
+	outOfTurn   = "I29: the change of a server begins outside of a maintenance window or without a rollout slot"
 	afterWindow = "I29: a restart begins after the end of the maintenance window"
 	// RepairWaits is the breach of I30.
-	RepairWaits = "I30: a repair, or a server that was begun, waits for a maintenance window, a place or a health check"
+	RepairWaits = "I30: a repair, or a change that has begun, waits for a maintenance window, a rollout slot or a health check"
 )
 
 // turnBreach checks I29 and I31 in the World before a choice is carried out.
@@ -107,11 +107,11 @@ func (w *World) turnBreach(verb Verb, on int) string {
 		}
 	case TakePlace:
 		if !pending || rests || !v.steady() || w.Operation.active() {
-			return "I31: a rollout that can't begin takes a place"
+			return "I31: a rollout that can't begin takes a slot"
 		}
 	case ReleasePlace:
 		if !v.steady() || (pending && (!rests || w.RolloutSnapshot == SnapshotRequested || v.hasServer(hasOpenChange))) {
-			return "I31: a rollout that is stuck or goes on releases its place"
+			return "I31: a rollout that is stuck or goes on releases its slot"
 		}
 	default:
 		return ""

@@ -20,7 +20,7 @@ const (
 	// TroubleStops means that no cluster begins while an earlier cluster is unhealthy, offline or paused.
 	TroubleStops Invariant = "a lasting problem of an earlier wave stops later waves"
 	// NoWatchAtRest means that no cluster is watched unless a later wave waits.
-	NoWatchAtRest Invariant = "no cluster is watched at rest"
+	NoWatchAtRest Invariant = "no idle cluster is watched"
 	// NoDeadEnd means that all commits can still take effect, without an operator's pass.
 	NoDeadEnd Invariant = "the last commit reaches its clusters"
 )

@@ -47,7 +47,7 @@ func (o Options) renew(data map[string][]byte, now time.Time) (map[string][]byte
 	if authority == nil {
 		var err error
 		if authority, err = issuer.CreateCACert(now.Add(-backdated), now.Add(authorityLife)); err != nil {
-			return nil, false, fmt.Errorf("failed to create an authority for the webhooks: %w", err)
+			return nil, false, fmt.Errorf("failed to create a CA for the webhooks: %w", err)
 		}
 		data[trustKey] = append(bytes.Clone(authority.CertPEM), stillTrusted(data[trustKey], now)...)
 		data[authorityKeyKey] = authority.KeyPEM

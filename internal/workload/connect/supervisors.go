@@ -24,7 +24,7 @@ func (s *Session) ListFromSupervisors(ctx context.Context) ([]etcd.Member, error
 // peers from the supervisors. The results are secret.
 func (c *Connector) EtcdAuthorities(ctx context.Context, s *scope.Scope) (clients, peers secrets.CAPair, err error) {
 	type pairs struct{ clients, peers secrets.CAPair }
-	got, err := firstResponse(ctx, c.Secrets, s, "etcd's authorities", func(ctx context.Context, url string, authority []byte, token string) (p pairs, err error) {
+	got, err := firstResponse(ctx, c.Secrets, s, "etcd's CAs", func(ctx context.Context, url string, authority []byte, token string) (p pairs, err error) {
 		p.clients, p.peers, err = supervisor.EtcdAuthorities(ctx, url, authority, token)
 		return p, err
 	})

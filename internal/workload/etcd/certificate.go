@@ -64,20 +64,20 @@ type issuer struct {
 func newIssuer(a Authority, now func() time.Time) (*issuer, error) {
 	roots := x509.NewCertPool()
 	if !roots.AppendCertsFromPEM(a.Certificate) {
-		return nil, errors.New("etcd authority: tls.crt does not contain a certificate")
+		return nil, errors.New("etcd CA: tls.crt does not contain a certificate")
 	}
 	authority, err := parseCertificate(a.Certificate)
 	if err != nil {
-		return nil, fmt.Errorf("etcd authority: tls.crt: %w", err)
+		return nil, fmt.Errorf("etcd CA: tls.crt: %w", err)
 	}
 	// The error of the parser is omitted, because it could quote the key.
 	parsed, err := keyutil.ParsePrivateKeyPEM(a.Key)
 	if err != nil {
-		return nil, errors.New("etcd authority: tls.key does not contain a valid private key")
+		return nil, errors.New("etcd CA: tls.key does not contain a valid private key")
 	}
 	key, ok := parsed.(crypto.Signer)
 	if !ok {
-		return nil, errors.New("etcd authority: the key in tls.key can't sign certificates")
+		return nil, errors.New("etcd CA: the key in tls.key can't sign certificates")
 	}
 	return &issuer{authority: authority, key: key, roots: roots, now: now}, nil
 }

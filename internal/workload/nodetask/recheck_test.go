@@ -45,7 +45,7 @@ func TestAFailedRotationOfCertificatesNeedsItsProofLater(t *testing.T) {
 	h.prepare("a", h.change(certificates), Succeeded)
 	h.run("seq 4 >lost-races")
 	h.doSwitch(Failed)
-	h.checkAgain("the supervisor still has the former key")
+	h.checkAgain("the supervisor still has the previous key")
 	h.run("touch data/server/tls/dynamic-cert-regenerate; boot")
 	h.checkAgain("Succeeded")
 	h.want("find data -name 'tls-*'", "data/server/tls-1")

@@ -43,7 +43,7 @@ func TestCertificatesNeedProof(t *testing.T) {
 	for fault, parts := range map[string][]string{
 		"command-fails": {"nothing to revert", `failed to rotate the certificates: level=fatal msg="no space for ***". RKE2 is healthy.`},
 		"command-lies":  {"the certificate server/tls/serving-kube-apiserver.crt is not new"},
-		"old-pods":      {"kube-apiserver still has the former certificates", "The former certificates are in /data/server/tls-1"},
+		"old-pods":      {"kube-apiserver still has the previous certificates", "The previous certificates are in /data/server/tls-1"},
 	} {
 		h := newFakeHost(t, "server")
 		c := h.change(certificates)

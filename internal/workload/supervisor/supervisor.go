@@ -99,7 +99,7 @@ func EtcdAuthorities(ctx context.Context, url string, authority []byte, token st
 	peers = secrets.CAPair{Cert: files.ETCDPeerCA.Content, Key: files.ETCDPeerCAKey.Content}
 	for name, pair := range map[string]secrets.CAPair{"clients": clients, "members": peers} {
 		if problem := pair.Problem(time.Now()); problem != "" {
-			return secrets.CAPair{}, secrets.CAPair{}, fmt.Errorf("the supervisor returned an invalid authority for etcd's %s: %s", name, problem)
+			return secrets.CAPair{}, secrets.CAPair{}, fmt.Errorf("the supervisor returned an invalid CA for etcd's %s: %s", name, problem)
 		}
 	}
 	return clients, peers, nil

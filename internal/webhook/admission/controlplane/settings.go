@@ -156,6 +156,6 @@ func server(l *finding.List, path *field.Path, s *controlplanev1.RKE2ServerConfi
 		l.Warn(at.Child("insecure"), "snapshots are sent without encryption, and contain all data of the cluster: use plain HTTP only in a network that you trust")
 	} else if s3.Endpoint != "" && s3.EnforceSSLVerify == nil {
 		l.Warn(at.Child("enforceSslVerify"), "is not set, so RKE2 verifies the certificate of %s, in contrast to other providers: "+
-			"set true, with endpointCAsecret for a private certificate authority, or false to disable the verification", s3.Endpoint)
+			"set true, with endpointCAsecret for a private CA, or false to disable the verification", s3.Endpoint)
 	}
 }

@@ -57,7 +57,7 @@ locate() {
     for program in "$started" /usr/local/bin/rke2 /opt/rke2/bin/rke2 /usr/bin/rke2 ''; do
         [ ! -f "$program" ] || break
     done
-    [ -n "$program" ] || fail "failed to find the program of $unit."
+    [ -n "$program" ] || fail "failed to find the binary of $unit."
     prefix=${program%/*/rke2} installed=$(release_of "$program")
     # A rotation alone installs nothing, and the version of a Node may lack the right number of RKE2's release.
     if [ -e alone ] && [ "${installed%%+*}" = "${to%%+*}" ]; then from=$installed to=$installed; fi

@@ -79,7 +79,7 @@ prepare() {
 (umask 022 && mkdir -p "${state%/*}") || true
 if [ "$verb" = prepare ]; then
     for program in awk cmp find flock gzip sed sha256sum systemctl tar timeout; do
-        command -v "$program" >/dev/null || answer Blocked "The host lacks the program $program."
+        command -v "$program" >/dev/null || answer Blocked "The host lacks the command $program."
     done
     error=$(mkdir -p "$state/tasks" 2>&1) || answer Blocked "failed to create $state: ${error##*: }"
 fi

@@ -13,8 +13,8 @@ entry() {
 record() {
     folder=$(dirname "$1")
     until [ -e "$folder" ]; do folder=$(dirname "$folder"); done
-    [ -d "$folder" ] || fail "failed to write $1: $folder is not a folder."
-    [ -w "$folder" ] || fail "The folder $folder is read-only."
+    [ -d "$folder" ] || fail "failed to write $1: $folder is not a directory."
+    [ -w "$folder" ] || fail "The directory $folder is read-only."
     count=$((count + 1))
     printf '%s\n' "$1" "$folder" "$2" >"journal/$count"
     sync "journal/$count" journal

@@ -91,7 +91,7 @@ prepare() {
     # Room for the result, if the disk is full at the end of the switch.
     head -c 262144 /dev/urandom >reserve
     locate
-    [ -x "$data/bin/kubectl" ] || fail "The program $data/bin/kubectl is missing."
+    [ -x "$data/bin/kubectl" ] || fail "The binary $data/bin/kubectl is missing."
     check_before_download
     fetch_release
     pull_new_images
@@ -148,7 +148,7 @@ give_up() {
 failed() {
     keep_former || true
     keep_check || true
-    finish switch Failed "$1$(cat remarks)$(rotation_remarks) The former files are in $dir/former. $2"
+    finish switch Failed "$1$(cat remarks)$(rotation_remarks) The previous files are in $dir/former. $2"
 }
 
 # repair: makes the files whole, with the new or the former state.
@@ -157,7 +157,7 @@ repair() {
         if error=$(apply 2>&1); then enter restart; else give_up "failed to apply the change: $(echo "$error" | tail -n 1 | redact)"; fi
     fi
     if [ "$phase" = restore ]; then
-        error=$(restore 2>&1) || failed "The host has failed to restore the former state: $(echo "$error" | tail -n 1 | redact)." "$(cat cause)"
+        error=$(restore 2>&1) || failed "The host has failed to restore the previous state: $(echo "$error" | tail -n 1 | redact)." "$(cat cause)"
         enter reset
     fi
 }
@@ -197,9 +197,9 @@ switch() {
     if [ "$phase" = reset ]; then stop_rke2 && enter recheck; fi
     if await_health "$before" "$to"; then
         remove_backups
-        finish switch Reverted "The host has restored the former state, and RKE2 is healthy again. $(cat cause)"
+        finish switch Reverted "The host has restored the previous state, and RKE2 is healthy again. $(cat cause)"
     fi
-    finish switch Reverted "The host has restored the former state, but RKE2 is still not healthy: $cause. $(cat cause)"
+    finish switch Reverted "The host has restored the previous state, but RKE2 is still not healthy: $cause. $(cat cause)"
 }
 
 # A shutdown is no result: the task continues after the boot.

@@ -139,7 +139,7 @@ function merge_scalar(k,    i, have, want) {
     want = whole(given[k, "new", 1])
     if (have "" == want && (items || !size[k, "new"])) return 0
     if (items && !size[k, "any"] && have "" != whole(given[k, "old", 1]))
-        refuse("the host has neither the former nor the new value. Set one of them on the host.")
+        refuse("the host has neither the previous nor the new value. Set one of them on the host.")
     text = size[k, "new"] ? key ": " given[k, "new", 1] "\n" : ""
     return 1
 }

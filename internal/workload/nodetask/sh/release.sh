@@ -62,7 +62,7 @@ fetch_packages() {
     if [ -e air-gapped ] && { [ ! -f "$repository" ] || grep -qE '^[^#]*//rpm[-a-z]*\.rancher\.io' "$repository"; }; then
         fail "The directory $artifacts/$1 is missing. An air-gapped RPM host needs the packages of both releases, or your own repository in $repository."
     fi
-    [ -f "$repository" ] || fail "The host has neither the repository $repository nor the folder $artifacts/$1."
+    [ -f "$repository" ] || fail "The host has neither the repository $repository nor the directory $artifacts/$1."
     sed -E "s,([-/ ])1\.[0-9]+([-/ ]),\\1$(minor_of "$1")\\2,g" "$repository" >repositories/rancher-rke2.repo
     for name in $names; do
         ! cp "$cache/$name-$version"-*.rpm "$2" 2>/dev/null || continue
@@ -109,9 +109,9 @@ check_installation() {
         [ ! -s checksum ] || fail 'A checksum of the artifacts is not supported for RPM installations.'
     else
         method=tar
-        [ "$program" = "$prefix/bin/rke2" ] || fail "The program $program is not in a folder bin. Such an installation is not supported."
+        [ "$program" = "$prefix/bin/rke2" ] || fail "The binary $program is not in a directory named bin. Such an installation is not supported."
     fi
-    [ -w "$prefix/bin" ] || fail "The folder $prefix/bin is read-only."
+    [ -w "$prefix/bin" ] || fail "The directory $prefix/bin is read-only."
     [ "$method" = tar ] || need_space "$prefix/bin" 256
 }
 

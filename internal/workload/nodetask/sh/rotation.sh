@@ -74,7 +74,7 @@ check_certificates() {
     [ -n "$(certificates)" ] || unhealthy 'RKE2 has not created new certificates' || return
     for component in $components; do
         [ ! -f "$manifests/$component.yaml" ] || ! grep -qxF "$component $(uid_of "$component")" before.uids ||
-            unhealthy "the static pod $component still has the former certificates" || return
+            unhealthy "the static pod $component still has the previous certificates" || return
     done
     check_supervisor
 }
@@ -89,7 +89,7 @@ check_supervisor() {
         : >"$data/server/tls/dynamic-cert-regenerate"
         started=''
     fi
-    unhealthy 'the supervisor still has the former key'
+    unhealthy 'the supervisor still has the previous key'
 }
 
 # uses_keys SUM TIME: reports whether the local API server proves that it has loaded the key file. In newer Kubernetes,
@@ -160,6 +160,6 @@ end_rotation() {
 
 # rotation_remarks: prints what a failed rotation leaves on the host.
 rotation_remarks() {
-    new_backups | sort | sed -n '1s/.*/ The former certificates are in &./p' | tr -d '\n'
+    new_backups | sort | sed -n '1s/.*/ The previous certificates are in &./p' | tr -d '\n'
     [ ! -e token ] || [ ! -e "$guard" ] || printf ' %s' "The guard for the token stays in $guard."
 }

@@ -62,7 +62,7 @@ func (f *fleet) checkHalted(ctx context.Context, when string, since time.Time) {
 		harness.Require(fmt.Errorf("the bad change has reached %v", f.reached(since)))
 	}
 	wait := f.queued.AwaitWait(ctx, harness.SlotRule)
-	f.r.Check(f.queued.Spec.Name, "waits for a place "+when, !wait.NeedsOperator, "%s", wait.Message)
+	f.r.Check(f.queued.Spec.Name, "waits for a free rollout slot "+when, !wait.NeedsOperator, "%s", wait.Message)
 }
 
 // reports returns whether a condition of the control plane is true.
