@@ -98,7 +98,7 @@ func TestSpecThatCannotBeFollowed(t *testing.T) {
 	w.g.Expect(w.machines()).To(BeEmpty())
 	// Nothing ends this wait by itself.
 	w.g.Eventually(func() []eventsv1.Event { return w.events(report.WaitingEvent) }).WithTimeout(patience).Should(ContainElement(
-		And(HaveField("Type", corev1.EventTypeWarning), HaveField("Note", ContainSubstring("correct the spec")))))
+		And(HaveField("Type", corev1.EventTypeWarning), HaveField("Note", And(ContainSubstring("correct the spec"), ContainSubstring("(runbook: https://"))))))
 }
 
 func TestServersAreAddedOneAfterTheOther(t *testing.T) {

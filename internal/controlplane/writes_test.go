@@ -18,6 +18,7 @@ import (
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/controlplane/upkeep"
+	"github.com/drover-project/drover/internal/model"
 )
 
 // requests contains all requests that could write, even without a change, and all reads without the cache.
@@ -208,7 +209,9 @@ func TestHeldRolloutIsPreviewed(t *testing.T) {
 	w.awaitCondition(controlplanev1.RollingOutCondition, "True", "wait for Monday", "hold_rollout")
 	w.expectQuiet()
 	w.g.Expect(w.get().Status.Waits).To(ConsistOf(And(
-		HaveField("Message", "rollouts are held: wait for Monday"), HaveField("NeedsOperator", true), HaveField("Blockers", HaveLen(1)))))
+		HaveField("Message", "rollouts are held: wait for Monday"), HaveField("NeedsOperator", true), HaveField("Blockers", HaveLen(1)),
+		HaveField("Runbook", model.RunbookHold))))
+	w.g.Expect(w.get().Status.Verdict.Runbook).To(Equal(model.RunbookHold))
 	w.g.Expect(w.requestsAtRest()).To(BeEmpty())
 	w.g.Expect(w.machines()).To(HaveLen(1))
 

@@ -10,8 +10,8 @@ import (
 	"github.com/drover-project/drover/internal/quorum"
 )
 
-// unmatchedPatience is the time in which Drover or RKE2 removes an etcd member without a server.
-const unmatchedPatience = plan.UnmatchedGrace + model.FailureAfter
+// UnmatchedPatience is the time in which Drover or RKE2 removes an etcd member without a server.
+const UnmatchedPatience = plan.UnmatchedGrace + model.FailureAfter
 
 // newConcern returns a concern that no rule waits for.
 func newConcern(cause model.WaitCause, rule, message string, remedies ...model.WaitRemedy) concern {
@@ -100,7 +100,7 @@ func (j *judge) ofServers() []concern {
 	c.neverStalls = true // no server is known to be unhealthy
 	c.patience = model.FailureAfter
 	if slices.ContainsFunc(j.s.Etcd.Members.Value, func(m model.Member) bool { return m.Machine == "" }) {
-		c.patience = unmatchedPatience
+		c.patience = UnmatchedPatience
 	}
 	return []concern{c}
 }
@@ -113,7 +113,7 @@ func (j *judge) forServer(c concern, b model.Blocker) concern {
 		switch {
 		case b.Kind != model.BlockerMember || member.Label() != b.Name:
 		case member.Machine == "":
-			c.patience = unmatchedPatience
+			c.patience = UnmatchedPatience
 		default:
 			name = member.Machine
 		}

@@ -10,10 +10,12 @@ import (
 )
 
 const (
-	// retryPatience is how long an action or a restart may fail again and again.
-	retryPatience = 5 * time.Minute
-	// tooManyFailures is the number of new servers in a row whose failure is no accident.
-	tooManyFailures = 2
+	// RetryPatience is how long an action or a restart may fail again and again.
+	RetryPatience = 5 * time.Minute
+	// ActionGrace is how long a failing action needs an operator before the control plane is stalled.
+	ActionGrace = StallAfterRetries - RetryPatience
+	// TooManyFailures is the number of new servers in a row whose failure is no accident.
+	TooManyFailures = 2
 
 	actionSubject = "Action"
 )
@@ -29,8 +31,8 @@ func (j *judge) ofAction() []concern {
 	}
 	c := newConcern(model.CauseFailing, j.Decision.Rule, message, model.RemedyCorrectBlocker)
 	c.subject = actionSubject
-	c.patience = retryPatience
-	c.grace = StallAfterRetries - retryPatience
+	c.patience = RetryPatience
+	c.grace = ActionGrace
 	return []concern{c}
 }
 
@@ -49,7 +51,7 @@ func (j *judge) ofRestarts() []concern {
 			c.subject += fmt.Sprintf("/%s/%d", j.s.Rotation.Name, j.s.Rotation.Round)
 		}
 		if restartIsRepeated(m) {
-			c.patience = retryPatience
+			c.patience = RetryPatience
 		}
 		if _, failedBefore := timerOf(j.Last.Timers, c.subject); failedBefore || c.patience > 0 {
 			out = append(out, c)
@@ -109,7 +111,7 @@ func (j *judge) isOnProbation(m model.Machine) bool {
 }
 
 func (j *judge) ofNewServers(n NewServer) []concern {
-	if m, _ := j.s.MachineByName(n.Machine); n.Failures < tooManyFailures || j.works(m) || m.MayBeDownForRestart() {
+	if m, _ := j.s.MachineByName(n.Machine); n.Failures < TooManyFailures || j.works(m) || m.MayBeDownForRestart() {
 		return nil
 	}
 	message := fmt.Sprintf("%d new servers in a row have failed: check the conditions of the next Machine and the logs on its host; if a change of the spec is the cause, set the spec back", n.Failures)

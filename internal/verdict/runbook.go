@@ -71,7 +71,7 @@ func runbookOfObstacle(w model.Wait) string {
 		return model.RunbookNewServerFails
 	case w.Cause == model.CauseFailing:
 		return model.RunbookActionFails
-	case w.Cause == model.CauseConfirmation:
+	case w.Cause == model.CauseConfirmation && w.Offers(model.RemedyCorrectBlocker):
 		return model.RunbookSingleServer
 	default:
 		return ""

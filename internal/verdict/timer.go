@@ -35,6 +35,12 @@ var graces = map[model.WaitCause]time.Duration{
 	model.CauseFailing:      StallAfterRetries,
 }
 
+// Grace returns how long a cause needs an operator before the control plane is stalled, and false for never.
+func Grace(c model.WaitCause) (time.Duration, bool) {
+	grace, stalls := graces[c]
+	return grace, stalls
+}
+
 // concern is something that needs an operator now, or if it lasts.
 type concern struct {
 	// subject names the timer. All attempts of one task have the same subject.

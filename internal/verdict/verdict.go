@@ -191,7 +191,7 @@ func (j *judge) problem(c concern, t Timer) Verdict {
 	if len(v.Remedies) == 0 {
 		v.Remedies = []model.WaitRemedy{model.RemedyCorrectBlocker}
 	}
-	if grace, stalls := graces[t.Cause]; stalls && !c.neverStalls {
+	if grace, stalls := Grace(t.Cause); stalls && !c.neverStalls {
 		v.StallsAt = t.ExpiredAt.Add(cmp.Or(c.grace, grace))
 	}
 	return v

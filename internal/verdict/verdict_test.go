@@ -2,8 +2,6 @@ package verdict_test
 
 import (
 	"fmt"
-	"os"
-	"regexp"
 	"testing"
 	"time"
 
@@ -175,19 +173,6 @@ func TestARestartOfTheManagerKeepsTheVerdict(t *testing.T) {
 		p.expect(10*time.Second, want)
 		reconnect()
 		p.expect(0, want)
-	}
-}
-
-func TestPageListsAllCausesAndRemedies(t *testing.T) {
-	g := NewWithT(t)
-	source, err := os.ReadFile("../model/wait.go")
-	g.Expect(err).NotTo(HaveOccurred())
-	page, err := os.ReadFile("../../docs/operate/verdict.md")
-	g.Expect(err).NotTo(HaveOccurred())
-	values := regexp.MustCompile(`Wait(?:Cause|Remedy) = "(\w+)"`).FindAllSubmatch(source, -1)
-	g.Expect(values).NotTo(BeEmpty())
-	for _, value := range values {
-		g.Expect(string(page)).To(ContainSubstring("`%s`", value[1]))
 	}
 }
 

@@ -11,11 +11,11 @@ import (
 )
 
 const (
-	// usualPatience is for rules without a Patience, so that no step stays in progress forever.
-	usualPatience = time.Hour
-	// restartPatience is above the limit of a restart, which the user may set to two hours. The planner reports that
+	// UsualPatience is for rules without a Patience, so that no step stays in progress forever.
+	UsualPatience = time.Hour
+	// RestartPatience is above the limit of a restart, which the user may set to two hours. The planner reports that
 	// limit, unless the manager restarts again and again.
-	restartPatience = 4 * time.Hour
+	RestartPatience = 4 * time.Hour
 )
 
 // ofWaits returns at least one concern for each wait.
@@ -59,9 +59,9 @@ func (j *judge) defaultPatience(w *model.Wait) time.Duration {
 	case w.Rule != j.Decision.Rule, j.Decision.Action != nil:
 		return 0
 	case w.Rule == plan.WaitForRestart, w.Rule == plan.RestartWorkersOneAtATime && j.workerRestarts():
-		return restartPatience
+		return RestartPatience
 	default:
-		return usualPatience
+		return UsualPatience
 	}
 }
 

@@ -296,3 +296,15 @@ func TestEachWaitHasAnActionOfItsOwn(t *testing.T) {
 		t.Errorf("%d waits have %d actions", len(waits), len(seen))
 	}
 }
+
+func TestOnlyAWarningLinksToTheRunbookAndTheLinkIsNeverCut(t *testing.T) {
+	const link = " (runbook: " + model.RunbookStuckDrain + ")"
+	w := model.Wait{Rule: drainWait.Rule, Cause: model.CauseDrain, Message: strings.Repeat("pod ", maxNote)}
+	if note := noteOf(w); strings.Contains(note, "runbook") {
+		t.Errorf("a normal event has a link: %s", note)
+	}
+	w.NeedsOperator = true
+	if note := noteOf(w); len(note) != maxNote || !strings.HasSuffix(note, "..."+link) {
+		t.Errorf("the warning has %d bytes: %s", len(note), note)
+	}
+}

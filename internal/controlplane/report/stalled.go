@@ -19,10 +19,15 @@ var stalledReasons = map[model.WaitCause]string{
 	model.CauseJoin:       controlplanev1.UnhealthyReason,
 }
 
+// StalledReason returns the reason of the condition Stalled for a cause.
+func StalledReason(c model.WaitCause) string {
+	return cmp.Or(stalledReasons[c], controlplanev1.OperatorNeededReason)
+}
+
 // stalled shows the verdict as the condition Stalled. The condition is unknown while an operator still has time.
 func (r reporter) stalled() metav1.Condition {
 	const kind = controlplanev1.StalledCondition
-	reason := cmp.Or(stalledReasons[r.verdict.Cause], controlplanev1.OperatorNeededReason)
+	reason := StalledReason(r.verdict.Cause)
 	switch {
 	case r.verdict.Stalled:
 		return yes(kind, reason, r.stalledMessage())

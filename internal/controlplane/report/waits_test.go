@@ -36,7 +36,7 @@ func TestWaitsInStatus(t *testing.T) {
 			Blockers: []controlplanev1.Blocker{{Kind: "PodDisruptionBudget", Name: "web", Since: began, Unblock: "let it go"}},
 		},
 		{
-			Rule: "hold_rollout", Message: "rollouts are held: freeze", Since: began, NeedsOperator: true, Cause: "Hold",
+			Rule: "hold_rollout", Message: "rollouts are held: freeze", Since: began, NeedsOperator: true, Cause: "Hold", Runbook: model.RunbookHold,
 			Blockers: []controlplanev1.Blocker{{Kind: "RKE2ControlPlane", Name: "demo", Unblock: "remove the annotation"}},
 		},
 	}
