@@ -23,7 +23,7 @@ type CISProfile string
 const (
 	// CIS is the profile for Kubernetes 1.25 and later.
 	CIS CISProfile = "cis"
-	// CIS123 is the former name of the profile "cis".
+	// CIS123 is the previous name of the profile "cis".
 	CIS123 CISProfile = "cis-1.23"
 	// CIS15 is a profile for Kubernetes before 1.25.
 	CIS15 CISProfile = "cis-1.5"

@@ -43,8 +43,8 @@ type Install struct {
 
 // Proxy configures the HTTP proxy of a machine.
 type Proxy struct {
-	// httpProxy is the URL of the proxy for http (HTTP_PROXY). Everyone who can read this object can read a password in
-	// the URL.
+	// httpProxy is the URL of the proxy for http (HTTP_PROXY). A password in the URL is visible to all readers of this
+	// object.
 	// +optional
 	HTTPProxy string `json:"httpProxy,omitempty"`
 

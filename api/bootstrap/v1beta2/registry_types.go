@@ -40,7 +40,7 @@ type RegistryConfig struct {
 // TLSConfig is the TLS part of a RegistryConfig.
 type TLSConfig struct {
 	// tlsConfigSecret references a Secret with any of the keys tls.crt and tls.key (client certificate) and ca.crt
-	// (certificate authority of the registry).
+	// (CA of the registry).
 	// +optional
 	TLSConfigSecret corev1.ObjectReference `json:"tlsConfigSecret,omitempty,omitzero"`
 

@@ -103,8 +103,7 @@ func (s *RKE2ControlPlaneSpec) RegistrationMethodOrDefault() RegistrationMethod 
 	return s.RegistrationMethod
 }
 
-// IsLegacy reports whether the cluster has the legacy annotation: no Secret contains the certificate authorities of its
-// etcd.
+// IsLegacy reports whether the cluster has the legacy annotation: no Secret contains the CAs of its etcd.
 func (c *RKE2ControlPlane) IsLegacy() bool {
 	_, legacy := c.Annotations[LegacyAnnotation]
 	return legacy

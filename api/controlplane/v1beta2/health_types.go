@@ -7,15 +7,20 @@ import (
 )
 
 // IgnoredHealthChecksAnnotation contains names of spec.rollout.healthChecks, separated by commas. A rollout does not
-// wait for these checks.
+// wait for these checks. See docs/operate/health-checks.md.
+//
+// Set by you on: control plane.
 const IgnoredHealthChecksAnnotation = "rke2.controlplane.cluster.x-k8s.io/ignored-health-checks"
 
-// PreviousConfigurationAnnotation on a Machine contains a digest of the configuration before the last new change of the
-// server. A change back to that configuration is a revert.
+// PreviousConfigurationAnnotation contains a digest of the configuration before the last new change of the server. A
+// change back to that configuration is a revert.
+//
+// Set by Drover on: Machine.
 const PreviousConfigurationAnnotation = "rke2.controlplane.cluster.x-k8s.io/previous-configuration"
 
-// HealthCheck selects objects of the workload cluster that must be healthy during a rollout. A check that selects no
-// object fails, and so does a check that selects more than 50.
+// HealthCheck selects objects of the workload cluster that must be healthy during a rollout. A check fails if it
+// selects no object or more than 50, or if Drover can't read the objects. A DaemonSet that matches no Node is
+// unhealthy.
 type HealthCheck struct {
 	// name identifies the check in messages.
 	// +required
@@ -89,6 +94,8 @@ func secondsOr(seconds *int32, unset time.Duration) time.Duration {
 	return time.Duration(*seconds) * time.Second
 }
 
-// TemplateRecordAnnotation on the infrastructure machine of a server contains a copy of its template, as JSON. Only the
-// servers of a topology have the annotation.
+// TemplateRecordAnnotation contains a copy of the infrastructure template for repairs and reverts, as JSON of up to 64
+// KiB.
+//
+// Set by Drover on: infrastructure machine of a server in a topology.
 const TemplateRecordAnnotation = "rke2.controlplane.cluster.x-k8s.io/template-record"

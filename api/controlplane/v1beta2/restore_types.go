@@ -25,8 +25,8 @@ type RKE2RestoreSpec struct {
 	// +optional
 	AcceptLossSince metav1.Time `json:"acceptLossSince,omitempty,omitzero"`
 
-	// acceptOtherCluster confirms that the data of another cluster may be restored. The Cluster then gets the certificate
-	// authorities and the tokens of the other cluster. The value must be that of status.snapshot.otherCluster.
+	// acceptOtherCluster confirms that the data of another cluster may be restored. The Cluster then gets the CAs and
+	// the tokens of the other cluster. The value must be that of status.snapshot.otherCluster.
 	// +optional
 	// +kubebuilder:validation:MaxLength=64
 	AcceptOtherCluster string `json:"acceptOtherCluster,omitempty"`
@@ -43,8 +43,8 @@ type RKE2RestoreSpec struct {
 	// +optional
 	RestoreVersion bool `json:"restoreVersion,omitempty"`
 
-	// verifyOnly makes the RKE2Restore a drill: Drover runs all checks of a restore, and changes nothing. A drill needs no
-	// consent, and does not stop rollouts or repairs.
+	// verifyOnly makes the RKE2Restore a dry run: Drover runs all checks of a restore, and changes nothing. A dry run
+	// needs no confirmation, and does not stop rollouts or repairs.
 	// +optional
 	VerifyOnly bool `json:"verifyOnly,omitempty"`
 }
@@ -121,15 +121,30 @@ type RestoredSnapshot struct {
 const (
 	// SnapshotVerifiedCondition is true when the snapshot was read completely, the token of the cluster opens the
 	// snapshot, and a prepared copy is in the bucket. No server is deleted before.
+	//   - True, [SnapshotVerifiedReason]
+	//   - Unknown, [WaitingForClusterReason]
+	//   - Unknown, [VerifyingReason]
+	//   - False, [VerificationFailedReason]
+	//   - False, [SnapshotDamagedReason]
+	//   - False, [RestoreRefusedReason]: The restore was refused before the data were verified.
 	SnapshotVerifiedCondition = "SnapshotVerified"
-	// RestoreCompletedCondition is true when the API server responds with the restored data, and the Nodes of former
-	// servers are deleted. For a drill, the condition is true when all checks have passed.
+	// RestoreCompletedCondition is true when the API server responds with the restored data, and the Nodes of the
+	// previous servers are deleted. For a dry run, the condition is true when all checks have passed. While the
+	// condition is not true, the object also has Reconciling or Stalled with the same reason. Stalled is for Refused,
+	// Superseded and damaged data.
+	//   - True, [RestoreCompletedReason]
+	//   - True, [RestoreDrillPassedReason]
+	//   - False, [RestorePendingReason]
+	//   - False, [RestoreInProgressReason]
+	//   - False, [RestoreRefusedReason]
+	//   - False, [RestoreSupersededReason]
 	RestoreCompletedCondition = "Completed"
 )
 
 // Reasons of an RKE2Restore's conditions.
 const (
-	// SnapshotVerifiedReason is the reason of SnapshotVerified when true.
+	// SnapshotVerifiedReason means that the snapshot can be restored. The message contains warnings, such as the
+	// Secrets that the restore changes.
 	SnapshotVerifiedReason = "Verified"
 	// VerifyingReason means that the snapshot is being read.
 	VerifyingReason = "Verifying"
@@ -137,24 +152,30 @@ const (
 	VerificationFailedReason = "VerificationFailed"
 	// WaitingForClusterReason means that the Cluster or its control plane does not exist yet.
 	WaitingForClusterReason = "WaitingForCluster"
-	// RestoreCompletedReason is the reason of Completed when true.
+	// RestoreCompletedReason means that the data are restored. The restore never runs again, and deleting the
+	// RKE2Restore changes nothing.
 	RestoreCompletedReason = "Completed"
-	// RestoreInProgressReason means that servers are being replaced, and that the restore can't be canceled any more.
+	// RestoreInProgressReason means that the servers are being replaced, also after a restart of Drover. Deleting the
+	// RKE2Restore does not stop the restore, and leaves the copy restore-NAME-… in the bucket.
 	RestoreInProgressReason = "InProgress"
-	// RestorePendingReason means that no server was deleted yet. Delete the RKE2Restore to cancel the restore.
+	// RestorePendingReason means that no server was deleted yet. Rollouts and repairs wait, except for a dry run.
+	// Deleting the RKE2Restore cancels the restore and frees the name; the Secret NAME-restore stays until the Cluster
+	// is deleted.
 	RestorePendingReason = "Pending"
-	// RestoreRefusedReason means that the restore will never start, or that a drill has found an obstacle. The message
-	// contains the cause. The reason is final.
+	// RestoreRefusedReason means that the restore will never start, or that a dry run has found an obstacle. The
+	// message contains the cause. The reason is final.
 	RestoreRefusedReason = "Refused"
-	// RestoreSupersededReason means that another restore has replaced this one after its start. The reason is final.
+	// RestoreSupersededReason means that another restore has replaced this one after its start. The restore never runs
+	// again, and deleting the RKE2Restore changes nothing.
 	RestoreSupersededReason = "Superseded"
-	// RestoreDrillPassedReason is the reason of Completed when true, for an RKE2Restore with verifyOnly.
+	// RestoreDrillPassedReason means that a dry run (verifyOnly) has found no obstacle. Deleting the RKE2Restore frees
+	// the name.
 	RestoreDrillPassedReason = "DrillPassed"
-	// SnapshotDamagedReason means that the file is not a usable etcd snapshot.
+	// SnapshotDamagedReason means that the file is not a usable etcd snapshot. Restore another snapshot.
 	SnapshotDamagedReason = "Damaged"
 )
 
-// RKE2Restore restores the data of a cluster into new machines: Drover verifies the data, deletes all servers, and
+// RKE2Restore restores an etcd backup of a cluster into new machines: Drover verifies the data, deletes all servers, and
 // creates new servers with the data. Workers keep running. As long as a restore is not completed, Drover makes no other
 // changes to the servers.
 //

@@ -46,30 +46,33 @@ type RKE2ControlPlaneSpec struct {
 	// +optional
 	ManifestsConfigMapReference corev1.ObjectReference `json:"manifestsConfigMapReference,omitempty,omitzero"`
 
-	// registrationMethod selects the address that nodes join through (port 9345). Defaults to control-plane-endpoint,
-	// the endpoint of the Cluster. A change replaces the servers one after the other.
+	// registrationMethod selects the address that nodes join through (port 9345): control-plane-endpoint (the default),
+	// address (registrationAddress), or the address of a server with internal-first, internal-only-ips or
+	// external-only-ips. A change replaces the servers one after the other.
 	// +optional
 	RegistrationMethod RegistrationMethod `json:"registrationMethod,omitempty"`
 
-	// registrationAddress is the address that nodes join through if registrationMethod is address.
+	// registrationAddress is the host name or IP address that nodes join through if registrationMethod is address.
+	// Brackets around an IPv6 address are optional.
 	// +optional
 	RegistrationAddress string `json:"registrationAddress,omitempty"`
 
 	// rolloutStrategy configures how servers are replaced if the spec changes. Defaults to a rolling update with
-	// maxSurge 1.
+	// maxSurge 1. This is CAPRKE2's name for rollout.strategy.
 	// +optional
 	RolloutStrategy *RolloutStrategy `json:"rolloutStrategy,omitempty"`
 
-	// remediationStrategy limits the replacement of servers that a MachineHealthCheck marked as unhealthy.
+	// remediationStrategy limits the replacement of servers that a MachineHealthCheck marked as unhealthy. This is
+	// CAPRKE2's name for remediation.
 	// +optional
 	RemediationStrategy *RemediationStrategy `json:"remediationStrategy,omitempty"`
 
-	// rollout configures when servers are replaced although the spec has not changed.
+	// rollout configures when and how servers are replaced or changed in place.
 	// +optional
 	Rollout RolloutSpec `json:"rollout,omitempty,omitzero"`
 
-	// remediation is remediationStrategy with the field names of KubeadmControlPlane. Set each field in only one of the
-	// two.
+	// remediation limits the replacement of unhealthy servers, with the field names of KubeadmControlPlane. Use either
+	// remediation or remediationStrategy: different values in both are refused.
 	// +optional
 	Remediation RemediationSpec `json:"remediation,omitempty,omitzero"`
 }

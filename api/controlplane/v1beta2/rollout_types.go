@@ -23,8 +23,8 @@ const (
 	RegistrationControlPlaneEndpoint RegistrationMethod = "control-plane-endpoint"
 )
 
-// RolloutSpec configures how servers are replaced or changed, and when servers are replaced although the spec has not changed. The
-// fields have the names of KubeadmControlPlane.
+// RolloutSpec configures when and how servers are replaced or changed. Fields that KubeadmControlPlane also has use its
+// names.
 type RolloutSpec struct {
 	// before configures conditions under which servers are replaced early.
 	// +optional
@@ -42,7 +42,8 @@ type RolloutSpec struct {
 	// +optional
 	SnapshotBefore SnapshotBefore `json:"snapshotBefore,omitempty"`
 
-	// strategy is rolloutStrategy under the name of KubeadmControlPlane. Set maxSurge in only one of the two.
+	// strategy is KubeadmControlPlane's name for rolloutStrategy. Use either name: different values in both are
+	// refused.
 	// +optional
 	Strategy *RolloutStrategy `json:"strategy,omitempty"`
 
@@ -50,15 +51,17 @@ type RolloutSpec struct {
 	// +optional
 	InPlace InPlaceSpec `json:"inPlace,omitempty,omitzero"`
 
-	// windows are the maintenance windows. While no window is open, a rollout restarts no server and begins no
-	// replacement. Downloads and repairs do not wait. If not set, a rollout may run at any time.
+	// windows are up to 16 maintenance windows, which may overlap. While no window is open, a rollout restarts no
+	// server and begins no replacement. Downloads and repairs do not wait. If not set, null or [] (with a warning), a
+	// rollout may run at any time. An empty item is refused. A change of the windows replaces no server.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=16
 	Windows []MaintenanceWindow `json:"windows,omitempty"`
 
-	// healthChecks must hold before the first server of a rollout, between two servers, and at the end. Repairs, reverts
-	// and the renewal of certificates do not wait for these checks.
+	// healthChecks are up to 16 checks that must hold before the first server of a rollout, between two servers, and at
+	// the end. Repairs, reverts, scaling, restores, rotations and workers do not wait for the checks. A change of the
+	// checks replaces no server.
 	// +optional
 	// +listType=map
 	// +listMapKey=name
@@ -72,8 +75,9 @@ type RolloutSpec struct {
 	// +kubebuilder:validation:Maximum=86400
 	HealthCheckTimeoutSeconds *int32 `json:"healthCheckTimeoutSeconds,omitempty"`
 
-	// minHealthySeconds is how long the servers and the healthChecks must be healthy, without a restart of a container,
-	// before a rollout releases its rollout slot. Defaults to 60.
+	// minHealthySeconds is how long the servers and the healthChecks must be healthy before a rollout releases its
+	// rollout slot. Defaults to 60. The time begins again if the manager restarts, or a container of a server's static
+	// pod or of the first 200 pods of a checked object.
 	// +optional
 	// +kubebuilder:validation:Minimum=0
 	// +kubebuilder:validation:Maximum=86400
@@ -138,25 +142,26 @@ type RollingUpdate struct {
 
 // RemediationStrategy limits the replacement of unhealthy servers.
 type RemediationStrategy struct {
-	// maxRetry is the maximum number of consecutive replacements if each replacement becomes unhealthy. If not set,
-	// there is no maximum. With 0, a replacement is never replaced.
+	// maxRetry is how many times in a row Drover replaces a replacement that becomes unhealthy, too. If not set, there
+	// is no limit. With 0, a replacement is never replaced.
 	// +optional
 	MaxRetry *int32 `json:"maxRetry,omitempty"`
 
-	// retryPeriod is the time between two consecutive replacements, for example "20m".
+	// retryPeriod is the time between two consecutive replacements, for example "20m". Defaults to 0.
 	// +optional
 	RetryPeriod metav1.Duration `json:"retryPeriod,omitempty,omitzero"`
 
-	// minHealthyPeriod is how long a replacement must stay healthy before a new failure no longer counts as a retry.
-	// Defaults to 1h.
+	// minHealthyPeriod is the time after the deletion of an unhealthy server after which a failure of its replacement
+	// begins the count for maxRetry again. Defaults to 1h.
 	// +optional
 	MinHealthyPeriod *metav1.Duration `json:"minHealthyPeriod,omitempty"`
 }
 
-// RemediationSpec is RemediationStrategy with the field names of KubeadmControlPlane.
+// RemediationSpec limits the replacement of unhealthy servers. The limits do not apply if you delete a Machine
+// yourself. status.lastRemediation shows the latest replacement.
 type RemediationSpec struct {
-	// maxRetry is the maximum number of consecutive replacements if each replacement becomes unhealthy. If not set,
-	// there is no maximum. With 0, a replacement is never replaced.
+	// maxRetry is how many times in a row Drover replaces a replacement that becomes unhealthy, too. If not set, there
+	// is no limit. With 0, a replacement is never replaced.
 	// +optional
 	// +kubebuilder:validation:Minimum=0
 	MaxRetry *int32 `json:"maxRetry,omitempty"`
@@ -166,8 +171,8 @@ type RemediationSpec struct {
 	// +kubebuilder:validation:Minimum=0
 	RetryPeriodSeconds *int32 `json:"retryPeriodSeconds,omitempty"`
 
-	// minHealthyPeriodSeconds is how long a replacement must stay healthy before a new failure no longer counts as a
-	// retry, in seconds. Defaults to 3600.
+	// minHealthyPeriodSeconds is the time after the deletion of an unhealthy server after which a failure of its
+	// replacement begins the count for maxRetry again. Defaults to 3600.
 	// +optional
 	// +kubebuilder:validation:Minimum=0
 	MinHealthyPeriodSeconds *int32 `json:"minHealthyPeriodSeconds,omitempty"`
@@ -175,7 +180,7 @@ type RemediationSpec struct {
 	// unreachableSeconds is how long a server may be unreachable before Drover replaces the server without a request
 	// from a MachineHealthCheck, in seconds. A server is unreachable while its kubelet does not report to the workload
 	// cluster and its etcd member does not respond. If not set, Drover never replaces a server only because the server
-	// is unreachable.
+	// is unreachable. At least 600.
 	// +optional
 	// +kubebuilder:validation:Minimum=600
 	UnreachableSeconds *int32 `json:"unreachableSeconds,omitempty"`

@@ -9,7 +9,7 @@ import (
 type RotationSubject string
 
 const (
-	// RotateCertificates replaces the certificates and their keys on servers and workers. The certificate authorities stay.
+	// RotateCertificates replaces the certificates and their keys on servers and workers. The CAs stay.
 	RotateCertificates RotationSubject = "Certificates"
 	// RotateEncryptionKeys replaces the key that encrypts Secrets, and encrypts all Secrets again.
 	RotateEncryptionKeys RotationSubject = "EncryptionKeys"
@@ -31,9 +31,9 @@ type RKE2RotationSpec struct {
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="what can't change: create another RKE2Rotation"
 	What RotationSubject `json:"what"`
 
-	// acceptOutage confirms a short outage of a control plane with several servers. Drover needs the consent for keys of
-	// the provider secretbox, and for a restart that the other servers can't cover. The condition Completed describes the
-	// outage before it happens.
+	// acceptOutage confirms a short downtime of the API of a control plane with several servers. Drover needs the
+	// confirmation for keys of the provider secretbox, and for a restart that the other servers can't cover. The
+	// condition Completed describes the downtime before it happens.
 	// +optional
 	AcceptOutage bool `json:"acceptOutage,omitempty"`
 
@@ -72,12 +72,20 @@ type RKE2RotationStatus struct {
 	Snapshot string `json:"snapshot,omitempty"`
 }
 
-// RotationCompletedCondition is true when all nodes use the new certificates, key or token.
+// RotationCompletedCondition is true when all nodes use the new certificates, key or token. While the condition is not
+// true, the object also has Reconciling or Stalled with the same reason. Stalled is for Refused, Superseded and a
+// started rotation whose record is lost.
+//   - True, [RotationCompletedReason]
+//   - False, [WaitingForClusterReason]
+//   - False, [RotationPendingReason]
+//   - False, [RotationInProgressReason]
+//   - False, [RotationRefusedReason]
+//   - False, [RotationSupersededReason]
 const RotationCompletedCondition = "Completed"
 
 // Reasons of an RKE2Rotation's condition Completed. WaitingForClusterReason is a further one.
 const (
-	// RotationCompletedReason is the reason when true.
+	// RotationCompletedReason means that the rotation has ended. The message names the Nodes that were left out.
 	RotationCompletedReason = "Completed"
 	// RotationPendingReason means that nothing was rotated yet. Delete the RKE2Rotation to cancel the rotation.
 	RotationPendingReason = "Pending"
@@ -91,21 +99,32 @@ const (
 
 // Annotations of rotations.
 const (
-	// RotationAnnotation, on an RKE2ControlPlane, contains the name of the RKE2Rotation that has started last.
+	// RotationAnnotation contains the name of the RKE2Rotation that has started last, that has requested the snapshot,
+	// or that restarts the worker.
+	//
+	// Set by Drover on: control plane, RKE2Snapshot, Machine of a worker.
 	RotationAnnotation = "rke2.controlplane.cluster.x-k8s.io/rotation"
 
-	// FormerTokensAnnotation, on an RKE2ControlPlane, lists the hashes of the tokens that rotations have replaced.
+	// FormerTokensAnnotation lists the hashes of the last 32 tokens that rotations have replaced. No new machine gets
+	// such a token.
+	//
+	// Set by Drover on: control plane.
 	FormerTokensAnnotation = "rke2.controlplane.cluster.x-k8s.io/former-tokens"
 
-	// RotatedAnnotation, on the Machine of a server or the Node of a worker, identifies the last round of a rotation
-	// for which RKE2 has restarted.
+	// RotatedAnnotation identifies the last round of a rotation for which RKE2 has restarted.
+	//
+	// Set by Drover on: Machine of a server, Node of a worker.
 	RotatedAnnotation = "rke2.controlplane.cluster.x-k8s.io/rotated"
 
-	// SkipRotationAnnotation, on the Node of a worker and with any value, makes rotations leave out the worker.
+	// SkipRotationAnnotation, with any value, makes rotations leave out the worker. See docs/operate/rotation.md.
+	//
+	// Set by you on: Node of a worker.
 	SkipRotationAnnotation = "rke2.controlplane.cluster.x-k8s.io/skip-rotation"
 
-	// CertificatesRenewedAtAnnotation, on the Machine of a server, contains when Drover last renewed the certificates in
-	// place (RFC 3339), by the clock of the management cluster's API server.
+	// CertificatesRenewedAtAnnotation contains when Drover last renewed the certificates of the server in place (RFC
+	// 3339), by the clock of the management cluster's API server.
+	//
+	// Set by Drover on: Machine.
 	CertificatesRenewedAtAnnotation = "rke2.controlplane.cluster.x-k8s.io/certificates-renewed-at"
 )
 

@@ -66,40 +66,60 @@ type RKE2SnapshotStatus struct {
 
 // Condition types and reasons of an RKE2Snapshot.
 const (
-	// SnapshotAvailableCondition is true when the file is complete in the bucket.
+	// SnapshotAvailableCondition is true when the file is complete in the bucket. While the condition is not true, the
+	// object also has Reconciling or Stalled with the same reason. Stalled is for FileMissing, InvalidName and
+	// OtherCluster.
+	//   - True, [SnapshotAvailableReason]
+	//   - False, [SnapshotPendingReason]
+	//   - False, [SnapshotFileDamagedReason]
+	//   - False, [SnapshotFileMissingReason]
+	//   - False, [SnapshotInvalidNameReason]
+	//   - False, [SnapshotOfOtherClusterReason]
+	//   - False, [SnapshotDeletionFailedReason]
 	SnapshotAvailableCondition = "Available"
-	// SnapshotAvailableReason is the reason of Available when true.
+	// SnapshotAvailableReason means that the file is in the bucket. To find out whether the file can be restored, use
+	// an RKE2Restore with verifyOnly.
 	SnapshotAvailableReason = "Available"
-	// SnapshotPendingReason means that the snapshot is not complete yet. The message contains the cause.
+	// SnapshotPendingReason means that the snapshot is not complete, and the message contains the cause. Drover tries
+	// again after a minute, or later if the data are large.
 	SnapshotPendingReason = "Pending"
-	// SnapshotFileMissingReason means that the bucket no longer contains the file.
+	// SnapshotFileMissingReason means that the bucket does not contain the file.
 	SnapshotFileMissingReason = "FileMissing"
-	// SnapshotFileDamagedReason means that the copy of the data was damaged and was not stored. Drover tries again.
+	// SnapshotFileDamagedReason means that the copy of the data was damaged and was not stored. Drover tries again. If
+	// the reason stays, check the disks of the servers.
 	SnapshotFileDamagedReason = "Damaged"
-	// SnapshotInvalidNameReason means that file leads out of the folder of the control plane.
+	// SnapshotInvalidNameReason means that spec.file leads out of the S3 folder of the control plane.
 	SnapshotInvalidNameReason = "InvalidName"
-	// SnapshotOfOtherClusterReason means that the file needs a token that the cluster has never had.
+	// SnapshotOfOtherClusterReason means that the file has the token of another cluster.
 	SnapshotOfOtherClusterReason = "OtherCluster"
 	// SnapshotDeletionFailedReason means that the file could not be deleted. Drover tries again.
 	SnapshotDeletionFailedReason = "DeletionFailed"
 )
 
-// RKE2SnapshotFinalizer blocks the deletion of an RKE2Snapshot until its file is deleted.
+// RKE2SnapshotFinalizer blocks the deletion of an RKE2Snapshot with deletionPolicy Delete until its file is deleted.
+//
+// Set by Drover on: RKE2Snapshot.
 const RKE2SnapshotFinalizer = "rke2.controlplane.cluster.x-k8s.io/snapshot"
 
 // ScheduledSnapshotLabel marks an RKE2Snapshot that Drover created for a file in the bucket. Drover deletes the
 // RKE2Snapshot when the file no longer exists.
+//
+// Set by Drover on: RKE2Snapshot.
 const ScheduledSnapshotLabel = "rke2.controlplane.cluster.x-k8s.io/scheduled"
 
-// RolloutSnapshotLabel marks an RKE2Snapshot that Drover created before a rollout. Drover deletes those of all but
-// the newest three rollouts. Remove the label to keep an RKE2Snapshot.
+// RolloutSnapshotLabel marks an RKE2Snapshot that Drover created before a rollout. Drover deletes those of all but the
+// newest three rollouts. Remove the label to keep an RKE2Snapshot.
+//
+// Set by Drover on: RKE2Snapshot.
 const RolloutSnapshotLabel = "rke2.controlplane.cluster.x-k8s.io/before-rollout"
 
 // RolloutServersAnnotation contains the names of the servers' Machines when a snapshot before a rollout was requested,
 // separated by commas. Two successive snapshots with a common server belong to the same rollout.
+//
+// Set by Drover on: RKE2Snapshot.
 const RolloutServersAnnotation = "rke2.controlplane.cluster.x-k8s.io/servers"
 
-// RKE2Snapshot is a snapshot of the data of a cluster. Create an RKE2Snapshot to take a snapshot. Drover creates an
+// RKE2Snapshot is an etcd backup of a cluster. Create an RKE2Snapshot to take a snapshot. Drover creates an
 // RKE2Snapshot for each snapshot that RKE2 takes on schedule. An RKE2Snapshot outlives its Cluster.
 //
 // +kubebuilder:object:root=true

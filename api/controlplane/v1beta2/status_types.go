@@ -8,7 +8,8 @@ import (
 // RKE2ControlPlaneStatus is the observed state of a control plane. Every field can be derived again from the cluster,
 // because a move between management clusters does not preserve the status.
 type RKE2ControlPlaneStatus struct {
-	// conditions describe the current state of the control plane. The condition types are listed in this package.
+	// conditions describe the current state of the control plane. docs/reference/conditions.md lists the types and
+	// reasons.
 	// +optional
 	// +listType=map
 	// +listMapKey=type
@@ -58,7 +59,8 @@ type RKE2ControlPlaneStatus struct {
 	// +optional
 	LastRemediation *LastRemediationStatus `json:"lastRemediation,omitempty"`
 
-	// rollout lists the servers that are to be replaced, and the reasons. If not set, all servers are up-to-date.
+	// rollout lists the outdated servers with the reasons, what holds the rollout, and when time alone makes the next
+	// server outdated. If not set, all servers are up-to-date, and no such time is known.
 	// +optional
 	Rollout *RolloutStatus `json:"rollout,omitempty"`
 
@@ -139,15 +141,16 @@ type NewestSnapshotStatus struct {
 
 // RolloutStatus lists the servers that are to be replaced or changed in place, and the reasons.
 type RolloutStatus struct {
-	// pending are the servers that are outdated and not yet being replaced, in the expected order of their rollout.
+	// pending are up to 100 servers that are outdated and not yet being replaced, in the expected order of their
+	// rollout.
 	// +optional
 	// +listType=map
 	// +listMapKey=machine
 	// +kubebuilder:validation:MaxItems=100
 	Pending []PendingReplacement `json:"pending,omitempty"`
 
-	// held are the reasons why no server is replaced or changed although the control plane is healthy, one sentence each. The
-	// conditions contain all other reasons.
+	// held are the reasons why no server is replaced or changed although the control plane is healthy, one sentence
+	// each. The conditions contain all other reasons.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=8

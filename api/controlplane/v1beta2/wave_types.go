@@ -1,12 +1,16 @@
 package v1beta2
 
 const (
-	// PassWaveAnnotation contains the status.wave.revision of the control plane. Later waves do not wait for a control
-	// plane with its current revision in this annotation. The next change of the servers' settings ends the effect.
+	// PassWaveAnnotation contains the number in status.wave.revision. Later waves do not wait for this revision of the
+	// control plane. The next change of the servers' settings ends the effect. See docs/operate/waves.md.
+	//
+	// Set by you on: control plane.
 	PassWaveAnnotation = "rke2.controlplane.cluster.x-k8s.io/pass-wave"
 
-	// WaveRecordAnnotation contains a copy of status.wave.record, because a move between management clusters does not
-	// preserve the status.
+	// WaveRecordAnnotation contains a copy of status.wave.record, so that a move to another management cluster
+	// preserves which changes were rolled back.
+	//
+	// Set by Drover on: control plane.
 	WaveRecordAnnotation = "rke2.controlplane.cluster.x-k8s.io/wave-record"
 )
 

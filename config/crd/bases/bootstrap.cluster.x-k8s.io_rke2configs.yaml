@@ -316,8 +316,8 @@ spec:
                     properties:
                       httpProxy:
                         description: |-
-                          httpProxy is the URL of the proxy for http (HTTP_PROXY). Everyone who can read this object can read a password in
-                          the URL.
+                          httpProxy is the URL of the proxy for http (HTTP_PROXY). A password in the URL is visible to all readers of this
+                          object.
                         type: string
                       httpsProxy:
                         description: httpsProxy is the URL of the proxy for https
@@ -553,7 +553,7 @@ spec:
                             tlsConfigSecret:
                               description: |-
                                 tlsConfigSecret references a Secret with any of the keys tls.crt and tls.key (client certificate) and ca.crt
-                                (certificate authority of the registry).
+                                (CA of the registry).
                               properties:
                                 apiVersion:
                                   description: API version of the referent.
@@ -1090,8 +1090,8 @@ spec:
                     properties:
                       httpProxy:
                         description: |-
-                          httpProxy is the URL of the proxy for http (HTTP_PROXY). Everyone who can read this object can read a password in
-                          the URL.
+                          httpProxy is the URL of the proxy for http (HTTP_PROXY). A password in the URL is visible to all readers of this
+                          object.
                         type: string
                       httpsProxy:
                         description: httpsProxy is the URL of the proxy for https
@@ -1327,7 +1327,7 @@ spec:
                             tlsConfigSecret:
                               description: |-
                                 tlsConfigSecret references a Secret with any of the keys tls.crt and tls.key (client certificate) and ca.crt
-                                (certificate authority of the registry).
+                                (CA of the registry).
                               properties:
                                 apiVersion:
                                   description: API version of the referent.

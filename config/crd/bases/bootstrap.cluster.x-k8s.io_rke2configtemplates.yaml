@@ -355,8 +355,8 @@ spec:
                             properties:
                               httpProxy:
                                 description: |-
-                                  httpProxy is the URL of the proxy for http (HTTP_PROXY). Everyone who can read this object can read a password in
-                                  the URL.
+                                  httpProxy is the URL of the proxy for http (HTTP_PROXY). A password in the URL is visible to all readers of this
+                                  object.
                                 type: string
                               httpsProxy:
                                 description: httpsProxy is the URL of the proxy for
@@ -598,7 +598,7 @@ spec:
                                     tlsConfigSecret:
                                       description: |-
                                         tlsConfigSecret references a Secret with any of the keys tls.crt and tls.key (client certificate) and ca.crt
-                                        (certificate authority of the registry).
+                                        (CA of the registry).
                                       properties:
                                         apiVersion:
                                           description: API version of the referent.
@@ -1029,8 +1029,8 @@ spec:
                             properties:
                               httpProxy:
                                 description: |-
-                                  httpProxy is the URL of the proxy for http (HTTP_PROXY). Everyone who can read this object can read a password in
-                                  the URL.
+                                  httpProxy is the URL of the proxy for http (HTTP_PROXY). A password in the URL is visible to all readers of this
+                                  object.
                                 type: string
                               httpsProxy:
                                 description: httpsProxy is the URL of the proxy for
@@ -1272,7 +1272,7 @@ spec:
                                     tlsConfigSecret:
                                       description: |-
                                         tlsConfigSecret references a Secret with any of the keys tls.crt and tls.key (client certificate) and ca.crt
-                                        (certificate authority of the registry).
+                                        (CA of the registry).
                                       properties:
                                         apiVersion:
                                           description: API version of the referent.

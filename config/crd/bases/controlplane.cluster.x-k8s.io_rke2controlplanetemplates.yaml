@@ -358,8 +358,8 @@ spec:
                             properties:
                               httpProxy:
                                 description: |-
-                                  httpProxy is the URL of the proxy for http (HTTP_PROXY). Everyone who can read this object can read a password in
-                                  the URL.
+                                  httpProxy is the URL of the proxy for http (HTTP_PROXY). A password in the URL is visible to all readers of this
+                                  object.
                                 type: string
                               httpsProxy:
                                 description: httpsProxy is the URL of the proxy for
@@ -884,7 +884,7 @@ spec:
                                     tlsConfigSecret:
                                       description: |-
                                         tlsConfigSecret references a Secret with any of the keys tls.crt and tls.key (client certificate) and ca.crt
-                                        (certificate authority of the registry).
+                                        (CA of the registry).
                                       properties:
                                         apiVersion:
                                           description: API version of the referent.
@@ -978,15 +978,15 @@ spec:
                         properties:
                           maxRetry:
                             description: |-
-                              maxRetry is the maximum number of consecutive replacements if each replacement becomes unhealthy. If not set,
-                              there is no maximum. With 0, a replacement is never replaced.
+                              maxRetry is how many times in a row Drover replaces a replacement that becomes unhealthy, too. If not set, there
+                              is no limit. With 0, a replacement is never replaced.
                             format: int32
                             minimum: 0
                             type: integer
                           minHealthyPeriodSeconds:
                             description: |-
-                              minHealthyPeriodSeconds is how long a replacement must stay healthy before a new failure no longer counts as a
-                              retry, in seconds. Defaults to 3600.
+                              minHealthyPeriodSeconds is the time after the deletion of an unhealthy server after which a failure of its
+                              replacement begins the count for maxRetry again. Defaults to 3600.
                             format: int32
                             minimum: 0
                             type: integer
@@ -1001,7 +1001,7 @@ spec:
                               unreachableSeconds is how long a server may be unreachable before Drover replaces the server without a request
                               from a MachineHealthCheck, in seconds. A server is unreachable while its kubelet does not report to the workload
                               cluster and its etcd member does not respond. If not set, Drover never replaces a server only because the server
-                              is unreachable.
+                              is unreachable. At least 600.
                             format: int32
                             minimum: 600
                             type: integer
@@ -1012,18 +1012,18 @@ spec:
                         properties:
                           maxRetry:
                             description: |-
-                              maxRetry is the maximum number of consecutive replacements if each replacement becomes unhealthy. If not set,
-                              there is no maximum. With 0, a replacement is never replaced.
+                              maxRetry is how many times in a row Drover replaces a replacement that becomes unhealthy, too. If not set, there
+                              is no limit. With 0, a replacement is never replaced.
                             format: int32
                             type: integer
                           minHealthyPeriod:
                             description: |-
-                              minHealthyPeriod is how long a replacement must stay healthy before a new failure no longer counts as a retry.
-                              Defaults to 1h.
+                              minHealthyPeriod is the time after the deletion of an unhealthy server after which a failure of its replacement
+                              begins the count for maxRetry again. Defaults to 1h.
                             type: string
                           retryPeriod:
                             description: retryPeriod is the time between two consecutive
-                              replacements, for example "20m".
+                              replacements, for example "20m". Defaults to 0.
                             type: string
                         type: object
                       replicas:
@@ -1065,12 +1065,14 @@ spec:
                             type: integer
                           healthChecks:
                             description: |-
-                              healthChecks must hold before the first server of a rollout, between two servers, and at the end. Repairs, reverts
-                              and the renewal of certificates do not wait for these checks.
+                              healthChecks are up to 16 checks that must hold before the first server of a rollout, between two servers, and at
+                              the end. Repairs, reverts, scaling, restores, rotations and workers do not wait for the checks. A change of the
+                              checks replaces no server.
                             items:
                               description: |-
-                                HealthCheck selects objects of the workload cluster that must be healthy during a rollout. A check that selects no
-                                object fails, and so does a check that selects more than 50.
+                                HealthCheck selects objects of the workload cluster that must be healthy during a rollout. A check fails if it
+                                selects no object or more than 50, or if Drover can't read the objects. A DaemonSet that matches no Node is
+                                unhealthy.
                               properties:
                                 apiVersion:
                                   description: apiVersion is the group and version
@@ -1213,8 +1215,9 @@ spec:
                             type: object
                           minHealthySeconds:
                             description: |-
-                              minHealthySeconds is how long the servers and the healthChecks must be healthy, without a restart of a container,
-                              before a rollout releases its rollout slot. Defaults to 60.
+                              minHealthySeconds is how long the servers and the healthChecks must be healthy before a rollout releases its
+                              rollout slot. Defaults to 60. The time begins again if the manager restarts, or a container of a server's static
+                              pod or of the first 200 pods of a checked object.
                             format: int32
                             maximum: 86400
                             minimum: 0
@@ -1238,9 +1241,9 @@ spec:
                             - MinorVersion
                             type: string
                           strategy:
-                            description: strategy is rolloutStrategy under the name
-                              of KubeadmControlPlane. Set maxSurge in only one of
-                              the two.
+                            description: |-
+                              strategy is KubeadmControlPlane's name for rolloutStrategy. Use either name: different values in both are
+                              refused.
                             properties:
                               rollingUpdate:
                                 description: rollingUpdate holds the settings of the
@@ -1265,17 +1268,19 @@ spec:
                             type: object
                           windows:
                             description: |-
-                              windows are the maintenance windows. While no window is open, a rollout restarts no server and begins no
-                              replacement. Downloads and repairs do not wait. If not set, a rollout may run at any time.
+                              windows are up to 16 maintenance windows, which may overlap. While no window is open, a rollout restarts no
+                              server and begins no replacement. Downloads and repairs do not wait. If not set, null or [] (with a warning), a
+                              rollout may run at any time. An empty item is refused. A change of the windows replaces no server.
                             items:
-                              description: MaintenanceWindow is a weekly period in
-                                which a rollout may begin to replace or restart a
-                                server.
+                              description: |-
+                                MaintenanceWindow is a weekly period in which a rollout may begin to replace or restart a server. Drover uses the
+                                clock of the manager's host, and the time zone database in its binary. If a country changes its rules, upgrade
+                                Drover, or mount the current database at /usr/share/zoneinfo.
                               properties:
                                 days:
-                                  description: days are the days on which the window
-                                    opens. If not set, the window opens every day.
-                                    An empty item is refused.
+                                  description: |-
+                                    days are the days on which the window opens, such as Monday, monday or Mon. If not set or null, the window opens
+                                    every day. An empty item is refused.
                                   items:
                                     description: Weekday is a day of the week, as
                                       in Monday, Mon, monday or MON.
@@ -1338,20 +1343,21 @@ spec:
                                   x-kubernetes-list-type: set
                                 length:
                                   description: |-
-                                    length is how long the window stays open, for example "4h", "1h30m" or "1d": at least 1m and at most 7d. A day has
-                                    24 hours. A window may end on a later day.
+                                    length is how long the window stays open, from 1m to 7d, for example "90m", "4h" or "1d12h". The length is
+                                    elapsed time, also when clocks change, and a day has 24 hours. A window may end on a later day.
                                   maxLength: 16
                                   type: string
                                 start:
-                                  description: start is the time of day at which the
-                                    window opens, for example "22:00", "22:00:00"
-                                    or "10pm".
+                                  description: |-
+                                    start is the time of day at which the window opens, from "00:00" to "23:59". "22:00:00" and "10pm" work too. If
+                                    daylight saving time skips the start, the window opens later by the jump (03:30 for 02:30). If the start occurs
+                                    twice, the window opens at the first.
                                   maxLength: 16
                                   type: string
                                 timeZone:
                                   description: |-
-                                    timeZone is the IANA time zone of days and start, for example "Europe/Berlin", in upper or lower case.
-                                    Defaults to UTC.
+                                    timeZone is the IANA time zone of days and start, for example "Europe/Berlin", in upper or lower case. Defaults
+                                    to UTC, also if empty (with a warning).
                                   maxLength: 64
                                   type: string
                               required:
@@ -1594,20 +1600,24 @@ spec:
                             description: etcd configures etcd and its snapshots.
                             properties:
                               backupConfig:
-                                description: backupConfig configures etcd snapshots.
+                                description: backupConfig configures etcd snapshots,
+                                  the backups of the cluster.
                                 properties:
                                   directory:
-                                    description: directory is the directory for snapshots
-                                      on the machine (etcd-snapshot-dir).
+                                    description: |-
+                                      directory is the directory for snapshots on the servers, which Drover creates (etcd-snapshot-dir). Defaults to
+                                      server/db/snapshots in RKE2's data directory.
                                     type: string
                                   disableAutomaticSnapshots:
                                     description: disableAutomaticSnapshots disables
                                       scheduled snapshots (etcd-disable-snapshots).
+                                      Defaults to false.
                                     type: boolean
                                   retention:
                                     description: |-
-                                      retention is the number of snapshots to keep on each server, as a string (etcd-snapshot-retention). A number above 5
-                                      also applies to the bucket, and so does 0, which keeps all snapshots (etcd-s3-retention).
+                                      retention is the number of snapshots to keep on each server, as a string (etcd-snapshot-retention). Defaults to
+                                      "5". "0" keeps all. The bucket keeps the same number for all servers together, but at least 5
+                                      (etcd-s3-retention). RKE2 before 1.31.12, 1.32.8, 1.33.4 and 1.34.0 also applies 1 to 4 to the bucket.
                                     type: string
                                   s3:
                                     description: s3 configures the S3 bucket that
@@ -1619,8 +1629,9 @@ spec:
                                         type: string
                                       bucketLookupType:
                                         description: |-
-                                          bucketLookupType is how requests name the bucket: path for the path of the URL, dns for the host name, or auto,
-                                          which is the default (etcd-s3-bucket-lookup-type).
+                                          bucketLookupType is path for ENDPOINT/BUCKET, dns for BUCKET.ENDPOINT, or auto, which is the default
+                                          (etcd-s3-bucket-lookup-type). RKE2 before 1.30.13, 1.31.9, 1.32.5 and 1.33.1 always uses auto: admission warns,
+                                          and with dns Drover creates no restored server.
                                         enum:
                                         - auto
                                         - dns
@@ -1628,12 +1639,12 @@ spec:
                                         type: string
                                       endpoint:
                                         description: endpoint is the host and port
-                                          of the S3 service (etcd-s3-endpoint).
+                                          of the S3 service, without https:// (etcd-s3-endpoint).
                                         type: string
                                       endpointCAsecret:
                                         description: |-
-                                          endpointCAsecret references a Secret with the key ca.pem, the certificate authority of the S3 service
-                                          (etcd-s3-endpoint-ca).
+                                          endpointCAsecret references a Secret with the key ca.pem, the private CA of the S3 service (etcd-s3-endpoint-ca).
+                                          Defaults to the public CAs.
                                         properties:
                                           apiVersion:
                                             description: API version of the referent.
@@ -1676,34 +1687,37 @@ spec:
                                         type: object
                                         x-kubernetes-map-type: atomic
                                       enforceSslVerify:
-                                        description: enforceSslVerify verifies the
-                                          certificate of the S3 service. Defaults
-                                          to true (etcd-s3-skip-ssl-verify).
+                                        description: |-
+                                          enforceSslVerify verifies the certificate of the S3 service (etcd-s3-skip-ssl-verify). Defaults to true, and to
+                                          false in a cluster that CAPRKE2 created.
                                         type: boolean
                                       folder:
-                                        description: folder is the folder in the bucket
-                                          (etcd-s3-folder).
+                                        description: folder is the folder of this
+                                          cluster in the bucket (etcd-s3-folder).
+                                          Defaults to the root of the bucket.
                                         type: string
                                       insecure:
-                                        description: insecure uses plain HTTP instead
-                                          of HTTPS. Snapshots are then not encrypted
-                                          on the network (etcd-s3-insecure).
+                                        description: |-
+                                          insecure uses plain HTTP instead of HTTPS. Snapshots are then not encrypted on the network (etcd-s3-insecure).
+                                          Defaults to false.
                                         type: boolean
                                       proxy:
                                         description: |-
-                                          proxy is the URL of the proxy through which the servers and the manager reach the S3 service, or none to ignore
-                                          their proxy variables (etcd-s3-proxy). Everyone who can read this object can read a password in the URL.
+                                          proxy is the URL of the proxy through which the servers and the manager reach the S3 service, or none
+                                          (etcd-s3-proxy). Defaults to HTTPS_PROXY or HTTP_PROXY of the process. A password in the URL is visible to all
+                                          readers of this object.
                                         maxLength: 2048
                                         type: string
                                       region:
                                         description: region is the region of the bucket
-                                          (etcd-s3-region).
+                                          (etcd-s3-region). Defaults to us-east-1.
                                         type: string
                                       s3CredentialSecret:
                                         description: |-
-                                          s3CredentialSecret references a Secret with the keys aws_access_key_id and aws_secret_access_key, and
-                                          optionally aws_session_token (etcd-s3-access-key, etcd-s3-secret-key, etcd-s3-session-token). If not set, the
-                                          servers and the manager use their cloud roles.
+                                          s3CredentialSecret references a Secret with the keys aws_access_key_id and aws_secret_access_key, and optionally
+                                          aws_session_token (etcd-s3-access-key, etcd-s3-secret-key, etcd-s3-session-token). If not set, the servers and
+                                          the manager use their cloud roles. RKE2 before 1.30.10, 1.31.6, 1.32.2 and 1.33.0 ignores the session token, so
+                                          uploads fail: Drover warns, and creates no restored server.
                                         properties:
                                           apiVersion:
                                             description: API version of the referent.
@@ -1749,12 +1763,14 @@ spec:
                                     - endpoint
                                     type: object
                                   scheduleCron:
-                                    description: scheduleCron is the schedule of snapshots
-                                      in cron format (etcd-snapshot-schedule-cron).
+                                    description: |-
+                                      scheduleCron is when each server takes a snapshot, in cron format (etcd-snapshot-schedule-cron). Defaults to
+                                      every 12 hours. The time zone is that of the host, unless you name one: "CRON_TZ=Europe/Berlin 0 4 * * *".
                                     type: string
                                   snapshotName:
-                                    description: snapshotName is the base name of
-                                      snapshots (etcd-snapshot-name).
+                                    description: |-
+                                      snapshotName begins the file names, after the prefix of the cluster (etcd-snapshot-name). Defaults to
+                                      etcd-snapshot. retention counts and deletes all files that begin with this name, also earlier ones.
                                     type: string
                                 type: object
                               customConfig:
@@ -2227,8 +2243,8 @@ spec:
                 properties:
                   held:
                     description: |-
-                      held are the reasons why no server is replaced or changed although the control plane is healthy, one sentence each. The
-                      conditions contain all other reasons.
+                      held are the reasons why no server is replaced or changed although the control plane is healthy, one sentence
+                      each. The conditions contain all other reasons.
                     items:
                       type: string
                     maxItems: 8
@@ -2241,8 +2257,9 @@ spec:
                     format: date-time
                     type: string
                   pending:
-                    description: pending are the servers that are outdated and not
-                      yet being replaced, in the expected order of their rollout.
+                    description: |-
+                      pending are up to 100 servers that are outdated and not yet being replaced, in the expected order of their
+                      rollout.
                     items:
                       description: PendingReplacement is a server that is outdated.
                       properties:
@@ -2950,8 +2967,8 @@ spec:
                             properties:
                               httpProxy:
                                 description: |-
-                                  httpProxy is the URL of the proxy for http (HTTP_PROXY). Everyone who can read this object can read a password in
-                                  the URL.
+                                  httpProxy is the URL of the proxy for http (HTTP_PROXY). A password in the URL is visible to all readers of this
+                                  object.
                                 type: string
                               httpsProxy:
                                 description: httpsProxy is the URL of the proxy for
@@ -3434,7 +3451,7 @@ spec:
                                     tlsConfigSecret:
                                       description: |-
                                         tlsConfigSecret references a Secret with any of the keys tls.crt and tls.key (client certificate) and ca.crt
-                                        (certificate authority of the registry).
+                                        (CA of the registry).
                                       properties:
                                         apiVersion:
                                           description: API version of the referent.
@@ -3506,13 +3523,15 @@ spec:
                             type: object
                         type: object
                       registrationAddress:
-                        description: registrationAddress is the address that nodes
-                          join through if registrationMethod is address.
+                        description: |-
+                          registrationAddress is the host name or IP address that nodes join through if registrationMethod is address.
+                          Brackets around an IPv6 address are optional.
                         type: string
                       registrationMethod:
                         description: |-
-                          registrationMethod selects the address that nodes join through (port 9345). Defaults to control-plane-endpoint,
-                          the endpoint of the Cluster.
+                          registrationMethod selects the address that nodes join through (port 9345): control-plane-endpoint (the default),
+                          address (registrationAddress), or the address of a server with internal-first, internal-only-ips or
+                          external-only-ips.
                         enum:
                         - internal-first
                         - internal-only-ips
@@ -3523,20 +3542,20 @@ spec:
                         type: string
                       remediation:
                         description: |-
-                          remediation is remediationStrategy with the field names of KubeadmControlPlane. Set each field in only one of the
-                          two.
+                          remediation limits the replacement of unhealthy servers, with the field names of KubeadmControlPlane. Use either
+                          remediation or remediationStrategy: different values in both are refused.
                         properties:
                           maxRetry:
                             description: |-
-                              maxRetry is the maximum number of consecutive replacements if each replacement becomes unhealthy. If not set,
-                              there is no maximum. With 0, a replacement is never replaced.
+                              maxRetry is how many times in a row Drover replaces a replacement that becomes unhealthy, too. If not set, there
+                              is no limit. With 0, a replacement is never replaced.
                             format: int32
                             minimum: 0
                             type: integer
                           minHealthyPeriodSeconds:
                             description: |-
-                              minHealthyPeriodSeconds is how long a replacement must stay healthy before a new failure no longer counts as a
-                              retry, in seconds. Defaults to 3600.
+                              minHealthyPeriodSeconds is the time after the deletion of an unhealthy server after which a failure of its
+                              replacement begins the count for maxRetry again. Defaults to 3600.
                             format: int32
                             minimum: 0
                             type: integer
@@ -3551,34 +3570,35 @@ spec:
                               unreachableSeconds is how long a server may be unreachable before Drover replaces the server without a request
                               from a MachineHealthCheck, in seconds. A server is unreachable while its kubelet does not report to the workload
                               cluster and its etcd member does not respond. If not set, Drover never replaces a server only because the server
-                              is unreachable.
+                              is unreachable. At least 600.
                             format: int32
                             minimum: 600
                             type: integer
                         type: object
                       remediationStrategy:
-                        description: remediationStrategy limits the replacement of
-                          servers that a MachineHealthCheck marked as unhealthy.
+                        description: |-
+                          remediationStrategy limits the replacement of servers that a MachineHealthCheck marked as unhealthy. This is
+                          CAPRKE2's name for remediation.
                         properties:
                           maxRetry:
                             description: |-
-                              maxRetry is the maximum number of consecutive replacements if each replacement becomes unhealthy. If not set,
-                              there is no maximum. With 0, a replacement is never replaced.
+                              maxRetry is how many times in a row Drover replaces a replacement that becomes unhealthy, too. If not set, there
+                              is no limit. With 0, a replacement is never replaced.
                             format: int32
                             type: integer
                           minHealthyPeriod:
                             description: |-
-                              minHealthyPeriod is how long a replacement must stay healthy before a new failure no longer counts as a retry.
-                              Defaults to 1h.
+                              minHealthyPeriod is the time after the deletion of an unhealthy server after which a failure of its replacement
+                              begins the count for maxRetry again. Defaults to 1h.
                             type: string
                           retryPeriod:
                             description: retryPeriod is the time between two consecutive
-                              replacements, for example "20m".
+                              replacements, for example "20m". Defaults to 0.
                             type: string
                         type: object
                       rollout:
-                        description: rollout configures when servers are replaced
-                          although the spec has not changed.
+                        description: rollout configures when and how servers are replaced
+                          or changed in place.
                         properties:
                           after:
                             description: |-
@@ -3609,12 +3629,14 @@ spec:
                             type: integer
                           healthChecks:
                             description: |-
-                              healthChecks must hold before the first server of a rollout, between two servers, and at the end. Repairs, reverts
-                              and the renewal of certificates do not wait for these checks.
+                              healthChecks are up to 16 checks that must hold before the first server of a rollout, between two servers, and at
+                              the end. Repairs, reverts, scaling, restores, rotations and workers do not wait for the checks. A change of the
+                              checks replaces no server.
                             items:
                               description: |-
-                                HealthCheck selects objects of the workload cluster that must be healthy during a rollout. A check that selects no
-                                object fails, and so does a check that selects more than 50.
+                                HealthCheck selects objects of the workload cluster that must be healthy during a rollout. A check fails if it
+                                selects no object or more than 50, or if Drover can't read the objects. A DaemonSet that matches no Node is
+                                unhealthy.
                               properties:
                                 apiVersion:
                                   description: apiVersion is the group and version
@@ -3757,8 +3779,9 @@ spec:
                             type: object
                           minHealthySeconds:
                             description: |-
-                              minHealthySeconds is how long the servers and the healthChecks must be healthy, without a restart of a container,
-                              before a rollout releases its rollout slot. Defaults to 60.
+                              minHealthySeconds is how long the servers and the healthChecks must be healthy before a rollout releases its
+                              rollout slot. Defaults to 60. The time begins again if the manager restarts, or a container of a server's static
+                              pod or of the first 200 pods of a checked object.
                             format: int32
                             maximum: 86400
                             minimum: 0
@@ -3782,9 +3805,9 @@ spec:
                             - MinorVersion
                             type: string
                           strategy:
-                            description: strategy is rolloutStrategy under the name
-                              of KubeadmControlPlane. Set maxSurge in only one of
-                              the two.
+                            description: |-
+                              strategy is KubeadmControlPlane's name for rolloutStrategy. Use either name: different values in both are
+                              refused.
                             properties:
                               rollingUpdate:
                                 description: rollingUpdate holds the settings of the
@@ -3809,17 +3832,19 @@ spec:
                             type: object
                           windows:
                             description: |-
-                              windows are the maintenance windows. While no window is open, a rollout restarts no server and begins no
-                              replacement. Downloads and repairs do not wait. If not set, a rollout may run at any time.
+                              windows are up to 16 maintenance windows, which may overlap. While no window is open, a rollout restarts no
+                              server and begins no replacement. Downloads and repairs do not wait. If not set, null or [] (with a warning), a
+                              rollout may run at any time. An empty item is refused. A change of the windows replaces no server.
                             items:
-                              description: MaintenanceWindow is a weekly period in
-                                which a rollout may begin to replace or restart a
-                                server.
+                              description: |-
+                                MaintenanceWindow is a weekly period in which a rollout may begin to replace or restart a server. Drover uses the
+                                clock of the manager's host, and the time zone database in its binary. If a country changes its rules, upgrade
+                                Drover, or mount the current database at /usr/share/zoneinfo.
                               properties:
                                 days:
-                                  description: days are the days on which the window
-                                    opens. If not set, the window opens every day.
-                                    An empty item is refused.
+                                  description: |-
+                                    days are the days on which the window opens, such as Monday, monday or Mon. If not set or null, the window opens
+                                    every day. An empty item is refused.
                                   items:
                                     description: Weekday is a day of the week, as
                                       in Monday, Mon, monday or MON.
@@ -3882,20 +3907,21 @@ spec:
                                   x-kubernetes-list-type: set
                                 length:
                                   description: |-
-                                    length is how long the window stays open, for example "4h", "1h30m" or "1d": at least 1m and at most 7d. A day has
-                                    24 hours. A window may end on a later day.
+                                    length is how long the window stays open, from 1m to 7d, for example "90m", "4h" or "1d12h". The length is
+                                    elapsed time, also when clocks change, and a day has 24 hours. A window may end on a later day.
                                   maxLength: 16
                                   type: string
                                 start:
-                                  description: start is the time of day at which the
-                                    window opens, for example "22:00", "22:00:00"
-                                    or "10pm".
+                                  description: |-
+                                    start is the time of day at which the window opens, from "00:00" to "23:59". "22:00:00" and "10pm" work too. If
+                                    daylight saving time skips the start, the window opens later by the jump (03:30 for 02:30). If the start occurs
+                                    twice, the window opens at the first.
                                   maxLength: 16
                                   type: string
                                 timeZone:
                                   description: |-
-                                    timeZone is the IANA time zone of days and start, for example "Europe/Berlin", in upper or lower case.
-                                    Defaults to UTC.
+                                    timeZone is the IANA time zone of days and start, for example "Europe/Berlin", in upper or lower case. Defaults
+                                    to UTC, also if empty (with a warning).
                                   maxLength: 64
                                   type: string
                               required:
@@ -3909,7 +3935,7 @@ spec:
                       rolloutStrategy:
                         description: |-
                           rolloutStrategy configures how servers are replaced if the spec changes. Defaults to a rolling update with
-                          maxSurge 1.
+                          maxSurge 1. This is CAPRKE2's name for rollout.strategy.
                         properties:
                           rollingUpdate:
                             description: rollingUpdate holds the settings of the type
@@ -4138,20 +4164,24 @@ spec:
                             description: etcd configures etcd and its snapshots.
                             properties:
                               backupConfig:
-                                description: backupConfig configures etcd snapshots.
+                                description: backupConfig configures etcd snapshots,
+                                  the backups of the cluster.
                                 properties:
                                   directory:
-                                    description: directory is the directory for snapshots
-                                      on the machine (etcd-snapshot-dir).
+                                    description: |-
+                                      directory is the directory for snapshots on the servers, which Drover creates (etcd-snapshot-dir). Defaults to
+                                      server/db/snapshots in RKE2's data directory.
                                     type: string
                                   disableAutomaticSnapshots:
                                     description: disableAutomaticSnapshots disables
                                       scheduled snapshots (etcd-disable-snapshots).
+                                      Defaults to false.
                                     type: boolean
                                   retention:
                                     description: |-
-                                      retention is the number of snapshots to keep on each server, as a string (etcd-snapshot-retention). A number above 5
-                                      also applies to the bucket, and so does 0, which keeps all snapshots (etcd-s3-retention).
+                                      retention is the number of snapshots to keep on each server, as a string (etcd-snapshot-retention). Defaults to
+                                      "5". "0" keeps all. The bucket keeps the same number for all servers together, but at least 5
+                                      (etcd-s3-retention). RKE2 before 1.31.12, 1.32.8, 1.33.4 and 1.34.0 also applies 1 to 4 to the bucket.
                                     type: string
                                   s3:
                                     description: s3 configures the S3 bucket that
@@ -4163,8 +4193,9 @@ spec:
                                         type: string
                                       bucketLookupType:
                                         description: |-
-                                          bucketLookupType is how requests name the bucket: path for the path of the URL, dns for the host name, or auto,
-                                          which is the default (etcd-s3-bucket-lookup-type).
+                                          bucketLookupType is path for ENDPOINT/BUCKET, dns for BUCKET.ENDPOINT, or auto, which is the default
+                                          (etcd-s3-bucket-lookup-type). RKE2 before 1.30.13, 1.31.9, 1.32.5 and 1.33.1 always uses auto: admission warns,
+                                          and with dns Drover creates no restored server.
                                         enum:
                                         - auto
                                         - dns
@@ -4172,12 +4203,12 @@ spec:
                                         type: string
                                       endpoint:
                                         description: endpoint is the host and port
-                                          of the S3 service (etcd-s3-endpoint).
+                                          of the S3 service, without https:// (etcd-s3-endpoint).
                                         type: string
                                       endpointCAsecret:
                                         description: |-
-                                          endpointCAsecret references a Secret with the key ca.pem, the certificate authority of the S3 service
-                                          (etcd-s3-endpoint-ca).
+                                          endpointCAsecret references a Secret with the key ca.pem, the private CA of the S3 service (etcd-s3-endpoint-ca).
+                                          Defaults to the public CAs.
                                         properties:
                                           apiVersion:
                                             description: API version of the referent.
@@ -4220,34 +4251,37 @@ spec:
                                         type: object
                                         x-kubernetes-map-type: atomic
                                       enforceSslVerify:
-                                        description: enforceSslVerify verifies the
-                                          certificate of the S3 service. Defaults
-                                          to true (etcd-s3-skip-ssl-verify).
+                                        description: |-
+                                          enforceSslVerify verifies the certificate of the S3 service (etcd-s3-skip-ssl-verify). Defaults to true, and to
+                                          false in a cluster that CAPRKE2 created.
                                         type: boolean
                                       folder:
-                                        description: folder is the folder in the bucket
-                                          (etcd-s3-folder).
+                                        description: folder is the folder of this
+                                          cluster in the bucket (etcd-s3-folder).
+                                          Defaults to the root of the bucket.
                                         type: string
                                       insecure:
-                                        description: insecure uses plain HTTP instead
-                                          of HTTPS. Snapshots are then not encrypted
-                                          on the network (etcd-s3-insecure).
+                                        description: |-
+                                          insecure uses plain HTTP instead of HTTPS. Snapshots are then not encrypted on the network (etcd-s3-insecure).
+                                          Defaults to false.
                                         type: boolean
                                       proxy:
                                         description: |-
-                                          proxy is the URL of the proxy through which the servers and the manager reach the S3 service, or none to ignore
-                                          their proxy variables (etcd-s3-proxy). Everyone who can read this object can read a password in the URL.
+                                          proxy is the URL of the proxy through which the servers and the manager reach the S3 service, or none
+                                          (etcd-s3-proxy). Defaults to HTTPS_PROXY or HTTP_PROXY of the process. A password in the URL is visible to all
+                                          readers of this object.
                                         maxLength: 2048
                                         type: string
                                       region:
                                         description: region is the region of the bucket
-                                          (etcd-s3-region).
+                                          (etcd-s3-region). Defaults to us-east-1.
                                         type: string
                                       s3CredentialSecret:
                                         description: |-
-                                          s3CredentialSecret references a Secret with the keys aws_access_key_id and aws_secret_access_key, and
-                                          optionally aws_session_token (etcd-s3-access-key, etcd-s3-secret-key, etcd-s3-session-token). If not set, the
-                                          servers and the manager use their cloud roles.
+                                          s3CredentialSecret references a Secret with the keys aws_access_key_id and aws_secret_access_key, and optionally
+                                          aws_session_token (etcd-s3-access-key, etcd-s3-secret-key, etcd-s3-session-token). If not set, the servers and
+                                          the manager use their cloud roles. RKE2 before 1.30.10, 1.31.6, 1.32.2 and 1.33.0 ignores the session token, so
+                                          uploads fail: Drover warns, and creates no restored server.
                                         properties:
                                           apiVersion:
                                             description: API version of the referent.
@@ -4293,12 +4327,14 @@ spec:
                                     - endpoint
                                     type: object
                                   scheduleCron:
-                                    description: scheduleCron is the schedule of snapshots
-                                      in cron format (etcd-snapshot-schedule-cron).
+                                    description: |-
+                                      scheduleCron is when each server takes a snapshot, in cron format (etcd-snapshot-schedule-cron). Defaults to
+                                      every 12 hours. The time zone is that of the host, unless you name one: "CRON_TZ=Europe/Berlin 0 4 * * *".
                                     type: string
                                   snapshotName:
-                                    description: snapshotName is the base name of
-                                      snapshots (etcd-snapshot-name).
+                                    description: |-
+                                      snapshotName begins the file names, after the prefix of the cluster (etcd-snapshot-name). Defaults to
+                                      etcd-snapshot. retention counts and deletes all files that begin with this name, also earlier ones.
                                     type: string
                                 type: object
                               customConfig:

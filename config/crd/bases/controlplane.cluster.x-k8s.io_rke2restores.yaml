@@ -48,7 +48,7 @@ spec:
     schema:
       openAPIV3Schema:
         description: |-
-          RKE2Restore restores the data of a cluster into new machines: Drover verifies the data, deletes all servers, and
+          RKE2Restore restores an etcd backup of a cluster into new machines: Drover verifies the data, deletes all servers, and
           creates new servers with the data. Workers keep running. As long as a restore is not completed, Drover makes no other
           changes to the servers.
 
@@ -82,8 +82,8 @@ spec:
                 type: string
               acceptOtherCluster:
                 description: |-
-                  acceptOtherCluster confirms that the data of another cluster may be restored. The Cluster then gets the certificate
-                  authorities and the tokens of the other cluster. The value must be that of status.snapshot.otherCluster.
+                  acceptOtherCluster confirms that the data of another cluster may be restored. The Cluster then gets the CAs and
+                  the tokens of the other cluster. The value must be that of status.snapshot.otherCluster.
                 maxLength: 64
                 type: string
               clusterName:
@@ -129,8 +129,8 @@ spec:
                   rule: self == oldSelf
               verifyOnly:
                 description: |-
-                  verifyOnly makes the RKE2Restore a drill: Drover runs all checks of a restore, and changes nothing. A drill needs no
-                  consent, and does not stop rollouts or repairs.
+                  verifyOnly makes the RKE2Restore a dry run: Drover runs all checks of a restore, and changes nothing. A dry run
+                  needs no confirmation, and does not stop rollouts or repairs.
                 type: boolean
             required:
             - clusterName

@@ -71,9 +71,9 @@ spec:
             properties:
               acceptOutage:
                 description: |-
-                  acceptOutage confirms a short outage of a control plane with several servers. Drover needs the consent for keys of
-                  the provider secretbox, and for a restart that the other servers can't cover. The condition Completed describes the
-                  outage before it happens.
+                  acceptOutage confirms a short downtime of the API of a control plane with several servers. Drover needs the
+                  confirmation for keys of the provider secretbox, and for a restart that the other servers can't cover. The
+                  condition Completed describes the downtime before it happens.
                 type: boolean
               clusterName:
                 description: clusterName is the name of a Cluster in the namespace

@@ -45,7 +45,7 @@ spec:
     schema:
       openAPIV3Schema:
         description: |-
-          RKE2Snapshot is a snapshot of the data of a cluster. Create an RKE2Snapshot to take a snapshot. Drover creates an
+          RKE2Snapshot is an etcd backup of a cluster. Create an RKE2Snapshot to take a snapshot. Drover creates an
           RKE2Snapshot for each snapshot that RKE2 takes on schedule. An RKE2Snapshot outlives its Cluster.
         properties:
           apiVersion:
