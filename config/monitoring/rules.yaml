@@ -1,4 +1,5 @@
-# The alerts of Drover. Each alert has cases in test/release/testdata/alerts.yaml, and a row in docs/operate/monitoring.md.
+# The alerts of Drover. Each alert has cases in test/release/testdata/alerts.yaml.
+# "make generate" copies each description to docs/operate/metrics.md.
 #
 # Only the leader has the gauges of control planes. "max by" removes the labels of its pod, and "_over_time" bridges the
 # time without a leader. Otherwise each restart and each change of leader would end an alert, and begin "for" from zero.
@@ -18,6 +19,7 @@ spec:
         severity: critical
       annotations:
         summary: Prometheus finds no pod of the manager {{ $labels.job }}.
+        description: Prometheus has found no pod of a manager for 5 minutes.
         runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/monitoring.md#a-manager-is-missing
     # The average also covers a pod that responds for a moment between crashes.
     - alert: DroverManagerDown
@@ -27,6 +29,7 @@ spec:
         severity: critical
       annotations:
         summary: Prometheus fails to read the metrics of the manager {{ $labels.job }} in namespace {{ $labels.namespace }}.
+        description: Most scrapes of each pod of a manager have failed for about 5 minutes.
         runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/monitoring.md#a-manager-is-down
     - alert: DroverManagerWithoutLeader
       expr: max by (job, namespace) (max_over_time(leader_election_master_status{job=~"drover-(bootstrap|control-plane)"}[2m])) == 0
@@ -35,6 +38,7 @@ spec:
         severity: critical
       annotations:
         summary: No pod of the manager {{ $labels.job }} in namespace {{ $labels.namespace }} is the leader.
+        description: The pods of a manager respond, but have had no leader for 5 minutes.
         runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/monitoring.md#a-manager-has-no-leader
     - alert: DroverActionsFail
       expr: sum by (kind) (increase(drover_actions_total{outcome="failed"}[10m])) > 5
@@ -42,6 +46,7 @@ spec:
         severity: warning
       annotations:
         summary: Drover fails to carry out {{ $labels.kind }}.
+        description: More than 5 actions of one kind have failed in 10 minutes.
         runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/monitoring.md#actions-fail
   - name: drover-control-planes
     rules:
@@ -53,7 +58,8 @@ spec:
         severity: warning
       annotations:
         summary: Control plane {{ $labels.namespace }}/{{ $labels.name }} needs an operator under rule {{ $labels.rule }}. Run kubectl drover explain.
-        runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/README.md#operate-control-planes
+        description: The verdict has been NeedsOperator under one rule for 15 minutes. A held rollout also counts.
+        runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/README.md
     - alert: DroverControlPlaneWaits
       expr: |-
         max by (namespace, name, rule) (max_over_time(drover_wait[10m])) == 1
@@ -63,7 +69,8 @@ spec:
         severity: warning
       annotations:
         summary: Control plane {{ $labels.namespace }}/{{ $labels.name }} waits under rule {{ $labels.rule }}. Run kubectl drover explain.
-        runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/README.md#operate-control-planes
+        description: A control plane has waited under one rule for 1 hour. Waits for a maintenance window or a rollout slot do not count.
+        runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/README.md
     # The time must be longer than a rollout of yours takes.
     - alert: DroverControlPlaneNotSettled
       expr: |-
@@ -74,16 +81,18 @@ spec:
         severity: warning
       annotations:
         summary: Control plane {{ $labels.namespace }}/{{ $labels.name }} has not matched its spec for 2 hours. Run kubectl drover explain.
+        description: A control plane has not matched its spec for 2 hours. The time begins again after a wait for a maintenance window or a rollout slot.
         runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/rollouts.md#what-a-rollout-waits-for
-    # A healthy rollout releases its place when its window closes, so a closed window is no excuse.
+    # A healthy rollout releases its slot when its window closes, so a closed window is no excuse.
     - alert: DroverRolloutKeepsPlace
       expr: max by (namespace, name) (max_over_time(drover_rollout_place_taken[10m])) == 1
       for: 3h
       labels:
         severity: warning
       annotations:
-        summary: Control plane {{ $labels.namespace }}/{{ $labels.name }} has kept its place among the concurrent rollouts for 3 hours.
-        runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/monitoring.md#a-rollout-keeps-its-place
+        summary: Control plane {{ $labels.namespace }}/{{ $labels.name }} has kept its rollout slot for 3 hours.
+        description: A control plane has had a rollout slot for 3 hours. A healthy rollout has no slot while its window is closed.
+        runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/monitoring.md#a-rollout-keeps-its-slot
     - alert: DroverUpkeepFails
       expr: max by (namespace, name, step) (max_over_time(drover_upkeep_failing[10m])) == 1
       for: 1h
@@ -91,7 +100,8 @@ spec:
         severity: warning
       annotations:
         summary: Drover fails to {{ $labels.step }} for control plane {{ $labels.namespace }}/{{ $labels.name }}.
-        runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/metrics.md#upkeep
+        description: A step of the upkeep has failed for 1 hour.
+        runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/monitoring.md#upkeep-fails
     # Drover begins to replace a server 7 days before the expiry at the latest, if the spec asks for that.
     - alert: DroverCertificatesExpire
       expr: max by (namespace, name) (last_over_time(drover_certificates_expiry_timestamp_seconds[10m])) - time() < 7 * 86400
@@ -100,6 +110,7 @@ spec:
         severity: warning
       annotations:
         summary: A certificate of a server of control plane {{ $labels.namespace }}/{{ $labels.name }} expires in less than 7 days, or has expired.
+        description: The certificate of an API server has had less than 7 days left for 3 hours.
         runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/certificates.md#certificates-on-servers-expire-soon
   - name: drover-etcd
     rules:
@@ -115,7 +126,8 @@ spec:
         severity: critical
       annotations:
         summary: etcd of control plane {{ $labels.namespace }}/{{ $labels.name }} has lost quorum.
-        runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/quorum-lost.md#etcd-has-lost-quorum
+        description: etcd has been without quorum for 1 minute.
+        runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/quorum-lost.md
     - alert: DroverEtcdQuorumUnconfirmed
       expr: max by (namespace, name) (max_over_time(drover_etcd_quorum_confirmed[2m])) == 0
       for: 3m
@@ -123,6 +135,7 @@ spec:
         severity: critical
       annotations:
         summary: etcd of control plane {{ $labels.namespace }}/{{ $labels.name }} is unreachable or has lost quorum.
+        description: Quorum has been lost or unknown for 5 minutes. Drover can't always distinguish a lost quorum from a failed network.
         runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/quorum-lost.md#how-drover-reports-quorum
     - alert: DroverEtcdAlarm
       expr: max by (namespace, name, alarm) (max_over_time(drover_etcd_alarm[5m])) == 1
@@ -130,6 +143,7 @@ spec:
         severity: critical
       annotations:
         summary: etcd of control plane {{ $labels.namespace }}/{{ $labels.name }} rejects writes because of the alarm {{ $labels.alarm }}.
+        description: etcd has an alarm, such as NOSPACE.
         runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/quorum-lost.md#etcd-has-an-alarm
     - alert: DroverEtcdWithoutTolerance
       expr: |-
@@ -140,7 +154,8 @@ spec:
         severity: warning
       annotations:
         summary: etcd of control plane {{ $labels.namespace }}/{{ $labels.name }} loses quorum with the next failure.
-        runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/unhealthy-servers.md#a-server-is-unhealthy
+        description: etcd with three or more voters has had no failure tolerance for 15 minutes.
+        runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/unhealthy-servers.md
   - name: drover-snapshots
     rules:
     - alert: DroverSnapshotsMissing
@@ -150,7 +165,8 @@ spec:
         severity: warning
       annotations:
         summary: No recent snapshot of control plane {{ $labels.namespace }}/{{ $labels.name }} is known. Read the condition SnapshotRecent.
-        runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/snapshots.md#check-that-snapshots-arrive
+        description: A scheduled etcd backup has been overdue, or the bucket unreadable, for 30 minutes.
+        runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/snapshots-missing.md
     # Drover does not list the snapshots of a paused control plane.
     - alert: DroverSnapshotOld
       expr: |-
@@ -161,4 +177,5 @@ spec:
         severity: warning
       annotations:
         summary: The newest snapshot of control plane {{ $labels.namespace }}/{{ $labels.name }} is older than 2 days.
-        runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/snapshots.md#check-that-snapshots-arrive
+        description: The newest etcd backup in the bucket has been older than 2 days for 30 minutes, with any schedule. Paused control planes do not count.
+        runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/snapshots-missing.md

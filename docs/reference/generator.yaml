@@ -1,4 +1,4 @@
-# Configuration of crd-ref-docs, which makes the pages of this folder from the Go types (`make generate`).
+# Configuration of crd-ref-docs, which makes the pages of this directory from the Go types (`make generate`).
 processor:
   # v1beta1 is what v1beta2 converts to; the migration page says where they differ.
   ignoreGroupVersions:

@@ -61,14 +61,14 @@ func (r *Reconciler) render(ctx context.Context, t *target) (in render.Input, ou
 // reportCreated reports the first bootstrap data of a config.
 func (r *Reconciler) reportCreated(ctx context.Context, t *target, in *render.Input, out *render.Output) {
 	ctrl.LoggerFrom(ctx).Info("Created the bootstrap data", "role", in.Role.String(), "version", in.Version.String())
-	r.Recorder.Eventf(t.Config, t.Owner(), corev1.EventTypeNormal, "BootstrapDataCreated", "Create",
+	r.Recorder.Eventf(t.Config, t.Owner(), corev1.EventTypeNormal, dataCreatedEvent, "Create",
 		"Created the bootstrap data of %s as %s with version %s", t.ownerName(), in.Role, in.Version)
 	r.reportWarnings(t, out)
 }
 
 func (r *Reconciler) reportWarnings(t *target, out *render.Output) {
 	for _, warning := range out.Warnings {
-		r.Recorder.Eventf(t.Config, nil, corev1.EventTypeWarning, "SettingWithoutEffect", warning.Field, "%s", warning)
+		r.Recorder.Eventf(t.Config, nil, corev1.EventTypeWarning, withoutEffectEvent, warning.Field, "%s", warning)
 	}
 }
 

@@ -15,6 +15,7 @@ import (
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/management/secrets"
+	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/render"
 	"github.com/drover-project/drover/internal/workload/supervisor"
 )
@@ -151,8 +152,8 @@ func (r *Reconciler) reportFailure(t *target) {
 	if t.boot.outcome().Status != metav1.ConditionFalse || conditions.IsFalse(t.Config, bootstrapv1.BootstrapSucceededCondition) {
 		return
 	}
-	r.Recorder.Eventf(t.Config, t.Machine, corev1.EventTypeWarning, bootstrapv1.BootstrapFailedReason, "Boot",
-		"The bootstrap of Machine %s failed; see condition %s", t.Machine.Name, bootstrapv1.BootstrapSucceededCondition)
+	r.Recorder.Eventf(t.Config, t.Machine, corev1.EventTypeWarning, failedEvent, "Boot",
+		"The bootstrap of Machine %s failed; see condition %s%s", t.Machine.Name, bootstrapv1.BootstrapSucceededCondition, model.SeeRunbook(model.RunbookBootstrapFails))
 }
 
 // read notes what an infrastructure machine reports about the bootstrap.

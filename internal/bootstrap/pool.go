@@ -130,7 +130,7 @@ func (r *Reconciler) recordInputs(ctx context.Context, secret *corev1.Secret, ma
 
 func (r *Reconciler) reportRenewed(ctx context.Context, t *target, changes string, out *render.Output) {
 	ctrl.LoggerFrom(ctx).Info("Renewed the bootstrap data of a MachinePool", "MachinePool", t.Pool.Name, "changed", changes)
-	r.Recorder.Eventf(t.Config, t.Pool, corev1.EventTypeNormal, "BootstrapDataRenewed", "Update because of "+changes,
+	r.Recorder.Eventf(t.Config, t.Pool, corev1.EventTypeNormal, dataRenewedEvent, "Update because of "+changes,
 		"Renewed the bootstrap data of MachinePool %s: changed %s", t.Pool.Name, changes)
 	r.reportWarnings(t, out)
 }

@@ -7,7 +7,9 @@ import (
 	"github.com/drover-project/drover/internal/quorum"
 )
 
-var mayFailGauge = describe("drover_etcd_members_may_fail", "Deprecated: use drover_etcd_failure_tolerance. Healthy voters minus the voters that quorum needs.")
+var mayFailGauge = describe("drover_etcd_members_may_fail",
+	"Deprecated: use drover_etcd_failure_tolerance. Healthy voters minus the voters that quorum needs. Unreachable "+
+		"voters and voters with an alarm count as failed, so the value can be negative while etcd has quorum.")
 
 // mayFail returns the value of mayFailGauge, nil for no series. Unlike the failure tolerance,
 // the value counts unreachable voters as failed: alerts on the gauge have no other way to

@@ -16,16 +16,24 @@ import (
 
 // Metrics with the current state of each control plane.
 var (
-	waitGauge             = describe("drover_wait", "1 for each rule under which a control plane waits.", "rule")
-	operatorGauge         = describe("drover_needs_operator", "1 for each rule under which a control plane waits for an operator or another controller.", "rule")
-	verdictGauge          = describe("drover_verdict", "Always 1. The labels are the state and the cause in status.verdict.", "state", "cause")
-	settledGauge          = describe("drover_settled", "1 while a control plane matches its spec and Drover waits for nothing, 0 otherwise.")
-	membersGauge          = describe("drover_etcd_members", "etcd members by state: healthy, unhealthy, unreachable (state unknown) or joining.", "state")
+	waitGauge     = describe("drover_wait", "1 for each rule under which a control plane waits.", "rule")
+	operatorGauge = describe("drover_needs_operator", "1 for each rule under which a control plane needs an operator or another controller.", "rule")
+	verdictGauge  = describe("drover_verdict", "Always 1. The labels are the state and the cause in status.verdict.", "state", "cause")
+	settledGauge  = describe("drover_settled", "1 while a control plane matches its spec and Drover waits for nothing, 0 otherwise.")
+	membersGauge  = describe("drover_etcd_members",
+		"etcd members by state: healthy, unhealthy, unreachable (state unknown) or joining. Not exposed while the "+
+			"member list is unknown.", "state")
 	membersKnownGauge     = describe("drover_etcd_members_known", "1 while etcd's member list can be read, 0 otherwise.")
-	failureToleranceGauge = describe("drover_etcd_failure_tolerance", "Number of healthy voters that can fail before quorum is lost. Negative once quorum is lost.")
-	quorumGauge           = describe("drover_etcd_quorum_confirmed", "1 while etcd is known to have quorum, 0 if quorum is lost or unknown.")
-	alarmGauge            = describe("drover_etcd_alarm", "1 for each alarm of etcd, such as NOSPACE or CORRUPT.", "alarm")
-	upkeepGauge           = describe("drover_upkeep_failing", "1 for each step of a control plane's upkeep that fails repeatedly.", "step")
+	failureToleranceGauge = describe("drover_etcd_failure_tolerance",
+		"Number of voters that can fail before quorum is lost. Unreachable voters add no tolerance. Negative once "+
+			"quorum is lost, and not exposed while quorum is unknown.")
+	quorumGauge = describe("drover_etcd_quorum_confirmed",
+		"1 while etcd is known to have quorum, 0 if quorum is lost or unknown. Not exposed before the first server has "+
+			"started, and while the control plane is deleted.")
+	alarmGauge = describe("drover_etcd_alarm",
+		"1 for each alarm of etcd, such as NOSPACE or CORRUPT. Alarms are known only while quorum is confirmed.", "alarm")
+	upkeepGauge = describe("drover_upkeep_failing",
+		"1 for each step of the upkeep, such as 'update the kubeconfig', that has failed for 30 seconds or more.", "step")
 )
 
 func describe(name, help string, labels ...string) *prometheus.Desc {

@@ -14,12 +14,14 @@ import (
 // Metrics with the servers and the rollout of each control plane.
 var (
 	pausedGauge       = describe("drover_paused", "1 while a control plane or its Cluster is paused, 0 otherwise.")
-	placeGauge        = describe("drover_rollout_place_taken", "1 while a control plane has a place among the concurrent rollouts, 0 otherwise.")
-	versionGauge      = describe("drover_desired_version_info", "Always 1. The label is the desired version of a control plane.", "version")
+	placeGauge        = describe("drover_rollout_place_taken", "1 while a control plane has a rollout slot, 0 otherwise.")
+	versionGauge      = describe("drover_desired_version_info", "Always 1. The label is spec.version of the control plane.", "version")
 	serversGauge      = describe("drover_servers", "Current servers by version, including joining and leaving servers.", "version")
 	desiredGauge      = describe("drover_servers_desired", "Desired number of servers.")
 	outdatedGauge     = describe("drover_servers_outdated", "Number of servers that are not up-to-date.")
-	certificatesGauge = describe("drover_certificates_expiry_timestamp_seconds", "Time at which the first certificate of a server's API server expires.")
+	certificatesGauge = describe("drover_certificates_expiry_timestamp_seconds",
+		"Unix time at which the first certificate of a server's API server expires. Not exposed while the time is "+
+			"unknown.")
 )
 
 // servers are the servers of the last observation. The map is replaced, and never changed.

@@ -12,8 +12,7 @@ import (
 	"github.com/drover-project/drover/internal/verdict"
 )
 
-// instruments are the metrics of Drover. docs/operate/metrics.md describes each
-// metric.
+// instruments are the metrics of Drover. docs/operate/metrics.md is generated from their help texts.
 type instruments struct {
 	gauges   gauges
 	waits    *prometheus.CounterVec
@@ -26,14 +25,26 @@ type instruments struct {
 // measured are the metrics of this process.
 var measured = newInstruments(metrics.Registry)
 
+// Collectors returns the metrics of this package, which are registered already.
+func Collectors() []prometheus.Collector { return measured.collectors() }
+
 func newInstruments(to prometheus.Registerer) *instruments {
 	i := &instruments{
-		gauges:   gauges{of: map[client.ObjectKey]state{}},
-		waits:    counter("drover_waits_total", "Waits that were reported in an event, by rule.", "rule"),
-		actions:  counter("drover_actions_total", "Actions by kind and outcome: done, refused (a precondition no longer held) or failed.", "kind", "outcome"),
-		held:     histogram("drover_hook_held_seconds", "Time between the Machine controller waiting for a deletion hook of Drover and the release of the hook.", "hook"),
-		phases:   histogram("drover_leaving_phase_seconds", "Time that a leaving server spent in a phase of its Machine's deletion.", "phase"),
-		removals: counter("drover_member_removals_total", "Removed etcd members by path (rke2: requested from RKE2, call: removed through another voter) and by reason.", "path", "reason", formerReasonLabel),
+		gauges: gauges{of: map[client.ObjectKey]state{}},
+		waits:  counter("drover_waits_total", "Waits that were reported in an event, by rule.", "rule"),
+		actions: counter("drover_actions_total",
+			"Actions by kind and outcome: done, refused (a precondition no longer held, and Drover decided again) or "+
+				"failed.", "kind", "outcome"),
+		held: histogram("drover_hook_held_seconds",
+			"Time between the Machine controller waiting for a deletion hook of Drover (pre-drain or pre-terminate) and the"+
+				" release of the hook.", "hook"),
+		phases: histogram("drover_leaving_phase_seconds",
+			"Time that a leaving server spent in a phase of its Machine's deletion. The phases are the reasons of the "+
+				"Machine's condition Deleting.", "phase"),
+		removals: counter("drover_member_removals_total",
+			"Removed etcd members by path (rke2: requested from RKE2, call: removed through another voter) and by reason "+
+				"(drained, host_failed or no_machine). A removal that needed both paths counts twice. The label ground is "+
+				"deprecated.", "path", "reason", formerReasonLabel),
 	}
 	to.MustRegister(i.collectors()...)
 	return i

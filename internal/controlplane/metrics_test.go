@@ -2,8 +2,6 @@ package controlplane
 
 import (
 	"errors"
-	"os"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -16,7 +14,6 @@ import (
 	"github.com/drover-project/drover/internal/controlplane/act"
 	"github.com/drover-project/drover/internal/controlplane/report"
 	"github.com/drover-project/drover/internal/model"
-	"github.com/drover-project/drover/internal/snapshot"
 	"github.com/drover-project/drover/internal/verdict"
 )
 
@@ -40,7 +37,7 @@ func TestActionsAreCounted(t *testing.T) {
 	i.count(model.ReleasePreTerminateHook{Machine: "m"}, s, nil)
 	i.count(model.ReleasePreDrainHook{Machine: "m"}, s, nil) // core does not wait for that one
 	expect(t, registry, `
-# HELP drover_actions_total Actions by kind and outcome: done, refused (a precondition no longer held) or failed.
+# HELP drover_actions_total Actions by kind and outcome: done, refused (a precondition no longer held, and Drover decided again) or failed.
 # TYPE drover_actions_total counter
 drover_actions_total{kind="RequestMemberRemoval",outcome="done"} 1
 drover_actions_total{kind="RequestMemberRemoval",outcome="failed"} 1
@@ -48,7 +45,7 @@ drover_actions_total{kind="ReleasePreDrainHook",outcome="done"} 1
 drover_actions_total{kind="ReleasePreTerminateHook",outcome="done"} 1
 drover_actions_total{kind="RemoveMember",outcome="done"} 1
 drover_actions_total{kind="RemoveMember",outcome="refused"} 1
-# HELP drover_member_removals_total Removed etcd members by path (rke2: requested from RKE2, call: removed through another voter) and by reason.
+# HELP drover_member_removals_total Removed etcd members by path (rke2: requested from RKE2, call: removed through another voter) and by reason (drained, host_failed or no_machine). A removal that needed both paths counts twice. The label ground is deprecated.
 # TYPE drover_member_removals_total counter
 drover_member_removals_total{ground="drained",path="rke2",reason="drained"} 1
 drover_member_removals_total{ground="host_dead",path="call",reason="host_failed"} 1
@@ -82,10 +79,10 @@ func TestWhatIsTrueNow(t *testing.T) {
 	i.show(key, s, d, verdict.Result{}, nil, nil)
 	names := []string{"drover_wait", "drover_waits_total", "drover_settled", "drover_etcd_members", "drover_etcd_members_known", "drover_etcd_failure_tolerance"}
 	expect(t, registry, `
-# HELP drover_etcd_failure_tolerance Number of healthy voters that can fail before quorum is lost. Negative once quorum is lost.
+# HELP drover_etcd_failure_tolerance Number of voters that can fail before quorum is lost. Unreachable voters add no tolerance. Negative once quorum is lost, and not exposed while quorum is unknown.
 # TYPE drover_etcd_failure_tolerance gauge
 drover_etcd_failure_tolerance{name="cp",namespace="demo"} 0
-# HELP drover_etcd_members etcd members by state: healthy, unhealthy, unreachable (state unknown) or joining.
+# HELP drover_etcd_members etcd members by state: healthy, unhealthy, unreachable (state unknown) or joining. Not exposed while the member list is unknown.
 # TYPE drover_etcd_members gauge
 drover_etcd_members{name="cp",namespace="demo",state="healthy"} 2
 drover_etcd_members{name="cp",namespace="demo",state="joining"} 0
@@ -122,34 +119,5 @@ drover_settled{name="cp",namespace="demo"} 1
 	i.gauges.forget(key)
 	if testutil.CollectAndCount(&i.gauges) != 0 {
 		t.Error("a control plane that is gone is still shown")
-	}
-}
-
-// The page for operators names every metric, and no other.
-func TestEveryMetricIsDocumented(t *testing.T) {
-	page, err := os.ReadFile("../../docs/operate/metrics.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	documented := map[string]bool{}
-	for _, m := range regexp.MustCompile("(?m)^\\| `(drover_[a-z_]+)`").FindAllStringSubmatch(string(page), -1) {
-		documented[m[1]] = true
-	}
-	descriptions := make(chan *prometheus.Desc, 100)
-	for _, c := range append(measured.collectors(), snapshot.Collectors()...) {
-		c.Describe(descriptions)
-	}
-	close(descriptions)
-	name := regexp.MustCompile(`fqName: "([^"]+)"`)
-	for d := range descriptions {
-		n := name.FindStringSubmatch(d.String())[1]
-		if !documented[n] {
-			t.Errorf("%s is not in docs/operate/metrics.md", n)
-		}
-		delete(documented, n)
-	}
-	delete(documented, "drover_build_info") // registered by cmd/drover
-	for n := range documented {
-		t.Errorf("docs/operate/metrics.md names %s, which does not exist", n)
 	}
 }

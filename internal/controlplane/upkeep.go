@@ -29,7 +29,9 @@ const (
 	upkeepFailsAfter = 30 * time.Second
 )
 
-// UpkeepFailedEvent is the reason of the event for a step that fails repeatedly.
+// UpkeepFailedEvent reports that a step of the upkeep has failed for 30 seconds or more.
+//
+// Warning event on: RKE2ControlPlane.
 const UpkeepFailedEvent = "UpkeepFailed"
 
 // ReconcileUpkeep runs the upkeep of one control plane. The upkeep has its own

@@ -101,26 +101,27 @@ func (m Machine) MayBeDownForRestart() bool {
 	return m.Change != nil && m.Change.Step == StepSwitch && !m.Change.Overdue
 }
 
-// PrepareChange begins a change to the current spec with StepPrepare. An earlier change in StepPrepare or StepEnded is
-// forgotten.
+// PrepareChange makes a host download and check a change in place. The change to the current spec begins with
+// StepPrepare. An earlier change in StepPrepare or StepEnded is forgotten.
 type PrepareChange struct {
 	Machine string `json:"machine"`
 	// OnlyRenews prepares the renewal of the certificates instead, without the change of the spec.
 	OnlyRenews bool `json:"onlyRenews,omitzero"`
 }
 
-// AnnounceRestart begins StepAnnounce: Cluster API shows the Machine as updating, and no MachineHealthCheck marks the
-// Machine.
+// AnnounceRestart makes Cluster API show the Machine as updating, so that no MachineHealthCheck marks the Machine. The
+// action begins StepAnnounce.
 type AnnounceRestart struct {
 	Machine string `json:"machine"`
 }
 
-// DrainNode begins StepDrain.
+// DrainNode begins the drain of a Node before a restart. The step is StepDrain.
 type DrainNode struct {
 	Machine string `json:"machine"`
 }
 
-// RestartServer begins StepSwitch. No other action and no repetition starts the task.
+// RestartServer makes a host restart RKE2. The action begins StepSwitch. No other action and no repetition starts the
+// task.
 type RestartServer struct {
 	Machine string `json:"machine"`
 }

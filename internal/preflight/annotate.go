@@ -18,12 +18,17 @@ import (
 
 const (
 	skipAnnotation = clusterv1.MachineSetSkipPreflightChecksAnnotation
-	// recordAnnotation repeats the value that Drover gave to skipAnnotation. Unlike managed fields, an annotation survives
-	// every backup.
+	// recordAnnotation repeats the value that Drover gave to machineset.cluster.x-k8s.io/skip-preflight-checks. Unlike
+	// managed fields, an annotation survives every backup.
+	//
+	// Set by Drover on: MachineSet.
 	recordAnnotation = "rke2.controlplane.cluster.x-k8s.io/skipped-preflight-checks"
 	// fieldManager owns both annotations, and nothing else.
 	fieldManager = "rke2controlplane-preflight"
-	// notSkippedEvent is the reason of the event for a MachineSet whose own annotation keeps its workers waiting.
+	// notSkippedEvent reports that your own annotation on the MachineSet keeps its workers waiting. See
+	// docs/operate/workers-while-waiting.md.
+	//
+	// Warning event on: MachineSet.
 	notSkippedEvent = "PreflightChecksNotSkipped"
 )
 

@@ -20,7 +20,9 @@ import (
 	"github.com/drover-project/drover/internal/management/written"
 )
 
-// RemediatedEvent is the reason of the event for a failed worker that Drover has deleted.
+// RemediatedEvent reports that Drover has deleted a failed worker whose rollout waits for a maintenance window.
+//
+// Normal event on: RKE2ControlPlane.
 const RemediatedEvent = "WorkerRemediated"
 
 // remediationRecheck is the interval while a failed worker is left. No watch reports that a window has closed.

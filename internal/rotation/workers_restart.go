@@ -24,8 +24,12 @@ import (
 // Reasons of events on the control plane.
 const (
 	// LeftOutEvent names the Nodes that a rotation leaves out.
+	//
+	// Warning event on: RKE2ControlPlane.
 	LeftOutEvent = "WorkersLeftOut"
 	// WorkerNoteEvent contains the remarks of a host that has restarted, such as a token that has stayed.
+	//
+	// Warning event on: RKE2ControlPlane.
 	WorkerNoteEvent = "WorkerRestartNote"
 )
 

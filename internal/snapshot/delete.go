@@ -25,7 +25,10 @@ import (
 const (
 	// moveAnnotation is set by clusterctl before it deletes an object that it has moved.
 	moveAnnotation = "clusterctl.cluster.x-k8s.io/delete-for-move"
-	// fileKeptEvent is the reason of the event for a file that stays against deletionPolicy.
+	// fileKeptEvent reports that the file of a deleted RKE2Snapshot stays against deletionPolicy. The note contains the
+	// cause.
+	//
+	// Warning event on: RKE2Snapshot.
 	fileKeptEvent = "FileKept"
 )
 

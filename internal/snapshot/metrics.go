@@ -10,8 +10,10 @@ import (
 )
 
 var (
-	newestGauge = gauge("drover_snapshot_newest_timestamp_seconds", "Time of the newest snapshot of a cluster in its bucket.")
-	recentGauge = gauge("drover_snapshot_recent", "1 while snapshots arrive in the bucket on schedule, 0 if one is overdue or the bucket can't be listed.")
+	newestGauge = gauge("drover_snapshot_newest_timestamp_seconds", "Unix time of the newest snapshot of a cluster in its bucket. Not exposed while none is known.")
+	recentGauge = gauge("drover_snapshot_recent",
+		"1 while the condition SnapshotRecent is true, 0 if a snapshot is overdue or the bucket can't be listed. "+
+			"Exposed only with a bucket and scheduled snapshots.")
 )
 
 // Collectors returns the metrics of this package, which are registered already.

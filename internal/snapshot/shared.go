@@ -9,7 +9,9 @@ import (
 )
 
 const (
-	// sharedFolderEvent is the reason of the event for a folder with snapshots of another cluster.
+	// sharedFolderEvent reports that the S3 folder has snapshots of another cluster. See docs/operate/bucket.md.
+	//
+	// Warning event on: RKE2ControlPlane.
 	sharedFolderEvent = "SharedFolder"
 	// sharedNote names no file, because each new file would cause a write of the status.
 	sharedNote = "The folder also contains snapshots of another cluster, or of an earlier Cluster with this name (docs/operate/bucket.md)"

@@ -60,7 +60,8 @@ func TestPageListsEveryKey(t *testing.T) {
 	}
 	for key, file := range keys.found {
 		if notMetadata[key] == "" && !strings.Contains(string(text), "`"+key+"`") {
-			t.Errorf("%s uses %s: add the key to %s", file, key, page)
+			t.Errorf(`%s uses %s, which %s lacks: end the comment of the constant with "Set by … on: ….", `+
+				"or add the key of another project to test/reference/annotations.md.tmpl", file, key, page)
 		}
 	}
 }

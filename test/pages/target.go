@@ -12,7 +12,7 @@ var (
 	notInAnchor = regexp.MustCompile(`[^a-z0-9 _-]`)
 )
 
-// ExpectTarget fails the test unless a link such as ../../docs/page.md#a-heading leads to a page, and to a heading of it.
+// ExpectTarget fails the test unless a link such as ../../docs/page.md#a-heading leads to a page, and to a heading or an anchor of it.
 func ExpectTarget(t testing.TB, link string) {
 	t.Helper()
 	file, anchor, _ := strings.Cut(link, "#")
@@ -21,7 +21,7 @@ func ExpectTarget(t testing.TB, link string) {
 		t.Error(err)
 		return
 	}
-	if anchor == "" {
+	if anchor == "" || strings.Contains(string(page), `<a id="`+anchor+`">`) {
 		return
 	}
 	for _, heading := range headingLine.FindAllStringSubmatch(string(page), -1) {

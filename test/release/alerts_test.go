@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/drover-project/drover/test/need"
+	"github.com/drover-project/drover/test/pages"
 )
 
 // prometheusRule has the fields of monitoring.coreos.com/v1 that the release uses.
@@ -92,21 +93,38 @@ func TestEveryAlertHasCases(t *testing.T) {
 }
 
 func TestEveryAlertHasAPage(t *testing.T) {
-	g, manual := NewWithT(t), readText(t, root, "docs", "operate", "monitoring.md")
+	g, manual := NewWithT(t), readText(t, root, "docs", "operate", "metrics.md")
 	alerts := shippedAlerts(t)
-	g.Expect(strings.Count(manual, "\n| [`Drover")).To(Equal(len(alerts)), "rows in monitoring.md")
+	g.Expect(strings.Count(manual, "\n| [`Drover")).To(Equal(len(alerts)), "rows in metrics.md")
 	for _, a := range alerts {
 		g.Expect(a.Labels["severity"]).To(BeElementOf("critical", "warning"), a.Alert)
 		link, found := strings.CutPrefix(a.Annotations["runbook_url"], "https://github.com/drover-project/drover/blob/main/docs/operate/")
 		g.Expect(found).To(BeTrue(), a.Alert)
-		file, anchor, _ := strings.Cut(link, "#")
-		var anchors []string
-		for _, heading := range regexp.MustCompile(`(?m)^#+ (.+)`).FindAllStringSubmatch(readText(t, root, "docs", "operate", file), -1) {
-			anchors = append(anchors, strings.ReplaceAll(regexp.MustCompile(`[^\w -]`).ReplaceAllString(strings.ToLower(heading[1]), ""), " ", "-"))
-		}
-		g.Expect(anchors).To(ContainElement(anchor), a.Alert)
-		row := "| [`" + a.Alert + "`](" + strings.TrimPrefix(link, "monitoring.md") + ") | " + a.Labels["severity"] + " |"
-		g.Expect(strings.Contains(manual, row)).To(BeTrue(), "monitoring.md lacks %s", row)
+		pages.ExpectTarget(t, filepath.Join(root, "docs", "operate", link))
+		row := "| [`" + a.Alert + "`](" + link + ") | " + a.Labels["severity"] + " |"
+		g.Expect(strings.Contains(manual, row)).To(BeTrue(), "metrics.md lacks %s", row)
+	}
+}
+
+// Installed alerts keep their links until the user applies the next release.
+func TestLinksOfReleasedAlertsWork(t *testing.T) {
+	for _, link := range []string{
+		"README.md#operate-control-planes",
+		"certificates.md#certificates-on-servers-expire-soon",
+		"metrics.md#upkeep",
+		"monitoring.md#a-manager-has-no-leader",
+		"monitoring.md#a-manager-is-down",
+		"monitoring.md#a-manager-is-missing",
+		"monitoring.md#a-rollout-keeps-its-place",
+		"monitoring.md#actions-fail",
+		"quorum-lost.md#etcd-has-an-alarm",
+		"quorum-lost.md#etcd-has-lost-quorum",
+		"quorum-lost.md#how-drover-reports-quorum",
+		"rollouts.md#what-a-rollout-waits-for",
+		"snapshots.md#check-that-snapshots-arrive",
+		"unhealthy-servers.md#a-server-is-unhealthy",
+	} {
+		pages.ExpectTarget(t, filepath.Join(root, "docs", "operate", link))
 	}
 }
 

@@ -162,8 +162,8 @@ const (
 	// Deleting the RKE2Restore cancels the restore and frees the name; the Secret NAME-restore stays until the Cluster
 	// is deleted.
 	RestorePendingReason = "Pending"
-	// RestoreRefusedReason means that the restore will never start, or that a dry run has found an obstacle. The
-	// message contains the cause. The reason is final.
+	// RestoreRefusedReason means that the restore will never start, or a dry run has found an obstacle. The
+	// message contains the cause. The reason is final, and deleting the RKE2Restore changes nothing.
 	RestoreRefusedReason = "Refused"
 	// RestoreSupersededReason means that another restore has replaced this one after its start. The restore never runs
 	// again, and deleting the RKE2Restore changes nothing.

@@ -9,10 +9,16 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// formerRemovalEvent is recorded beside the event RequestMemberRemoval.
+// formerRemovalEvent reports that RKE2 was asked to remove an etcd member. The event is deprecated, and is recorded
+// beside RequestMemberRemoval.
+//
+// Normal event on: RKE2ControlPlane.
 const formerRemovalEvent = "AskForMemberRemoval"
 
-// removalRequestedAtAnnotation is an annotation of a Node that Drover writes and never reads.
+// removalRequestedAtAnnotation is deprecated, and Drover never reads it. The value is the time at which Drover
+// requested the removal of the etcd member. See docs/compatibility.md.
+//
+// Set by Drover on: Node.
 const removalRequestedAtAnnotation = "rke2.controlplane.cluster.x-k8s.io/member-removal-requested-at"
 
 // noteTime sets an annotation to the current time.

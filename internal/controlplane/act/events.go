@@ -8,16 +8,20 @@ import (
 	"github.com/drover-project/drover/internal/model"
 )
 
-// RefusedEvent is the reason of the event for an action that was refused because
-// its precondition no longer holds.
+// RefusedEvent reports that the precondition of an action no longer held. Drover decides again.
+//
+// Normal event on: RKE2ControlPlane.
 const RefusedEvent = "ActionRefused"
 
-// FailedActionEvent is the reason of the event for a failed action without a
-// specific reason.
+// FailedActionEvent reports that an action failed for which no other reason exists. The note names the action and the
+// cause.
+//
+// Warning event on: RKE2ControlPlane.
 const FailedActionEvent = "ActionFailed"
 
-// ChangeNoteEvent is the reason of the event for a remark about a successful step of a
-// change in place, such as the name of a local snapshot.
+// ChangeNoteEvent contains a remark about a successful step of a change in place, such as the name of a local snapshot.
+//
+// Normal event on: RKE2ControlPlane.
 const ChangeNoteEvent = "ChangeNote"
 
 // report records the event for the result of an action.

@@ -11,7 +11,10 @@ import (
 	"github.com/drover-project/drover/internal/verdict"
 )
 
-// WaitingEvent is the reason of the event for a wait.
+// WaitingEvent reports a wait once, after 10 seconds at the earliest. If you have to act, the event is a warning and
+// comes immediately.
+//
+// Normal or Warning event on: RKE2ControlPlane, and the Machine that waits.
 const WaitingEvent = "Waiting"
 
 // reportedAfter is the minimum duration of a wait before it is reported. Most waits of a

@@ -16,9 +16,13 @@ import (
 	"github.com/drover-project/drover/internal/render"
 )
 
-// SnapshotPrefixAnnotation records the beginning of the names of a cluster's files in
-// the bucket (ADR 31), on the control plane and on its Machines. Adopted clusters, and
-// clusters that an earlier release created, have no prefix.
+// SnapshotPrefixAnnotation records the beginning of the names of a cluster's files in the bucket. Adopted clusters, and
+// clusters that an earlier release created, have no prefix. In an export, such a cluster has the value "none". See
+// docs/operate/bucket.md.
+//
+// ADR 31 has the reasons.
+//
+// Set by Drover on: control plane, Machine.
 const SnapshotPrefixAnnotation = "rke2.controlplane.cluster.x-k8s.io/snapshot-prefix"
 
 // NoSnapshotPrefix is the value of SnapshotPrefixAnnotation in the export of a cluster without a prefix. With the

@@ -15,9 +15,13 @@ import (
 	"github.com/drover-project/drover/internal/management/secretwrite"
 )
 
-// TokenFormatAnnotation records whether a byte order mark is part of the tokens of a cluster. Earlier releases and other
-// providers passed the mark to RKE2, and a running cluster can't change its tokens. The annotation is on the Secret of
-// the agent token, because Drover creates that Secret before the first server, and users' tools do not replace it.
+// TokenFormatAnnotation records whether a byte order mark is part of the tokens of a cluster. See docs/values.md.
+//
+// Earlier releases and other providers passed the mark to RKE2, and a running cluster can't change its tokens. The
+// annotation is on the Secret of the agent token, because Drover creates that Secret before the first server, and
+// users' tools do not replace it.
+//
+// Set by Drover on: Secret CLUSTER-token-agent.
 const TokenFormatAnnotation = "rke2.controlplane.cluster.x-k8s.io/token-format"
 
 // Values of TokenFormatAnnotation. Without the annotation, tokens are exact.

@@ -65,10 +65,22 @@ func (e *Extension) SetupWithManager(mgr ctrl.Manager) error {
 
 // The reasons of the events on a MachineDeployment.
 const (
-	blockedReason  = "InPlaceBlocked"
+	// blockedReason reports that the rollout of the workers in place waits. The note contains the cause.
+	//
+	// Warning event on: MachineDeployment.
+	blockedReason = "InPlaceBlocked"
+	// replacedReason reports that workers are replaced, because the change can't be made in place.
+	//
+	// Normal event on: MachineDeployment.
 	replacedReason = "InPlaceNotPossible"
+	// revertedReason reports that the host of a worker has reverted a change in place.
+	//
+	// Warning event on: MachineDeployment.
 	revertedReason = "InPlaceReverted"
-	appliedReason  = "InPlaceApplied"
+	// appliedReason reports that a worker was changed in place.
+	//
+	// Normal event on: MachineDeployment.
+	appliedReason = "InPlaceApplied"
 )
 
 // event records an event on a MachineDeployment. The note is also the action, so that only equal events form a series.

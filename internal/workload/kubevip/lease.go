@@ -16,8 +16,10 @@ import (
 	"github.com/drover-project/drover/internal/workload"
 )
 
-// MovedAnnotation on the Lease is "<UID of a Machine> <n>": Drover has moved the Lease away from this Machine n times
-// in a row.
+// MovedAnnotation contains the UID of a Machine and a number: Drover has moved the address of kube-vip away from this
+// Machine so many times in a row.
+//
+// Set by Drover on: Lease of kube-vip.
 const MovedAnnotation = "controlplane.cluster.x-k8s.io/moved-from"
 
 // Lease is the Lease of the election.

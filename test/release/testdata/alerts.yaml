@@ -15,10 +15,12 @@ tests:
     - exp_labels: {severity: critical, job: drover-control-plane}
       exp_annotations:
         summary: Prometheus finds no pod of the manager drover-control-plane.
+        description: Prometheus has found no pod of a manager for 5 minutes.
         runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/monitoring.md#a-manager-is-missing
     - exp_labels: {severity: critical, job: drover-bootstrap}
       exp_annotations:
         summary: Prometheus finds no pod of the manager drover-bootstrap.
+        description: Prometheus has found no pod of a manager for 5 minutes.
         runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/monitoring.md#a-manager-is-missing
 
 - name: the pod of one manager is deleted
@@ -36,6 +38,7 @@ tests:
     - exp_labels: {severity: critical, job: drover-bootstrap}
       exp_annotations:
         summary: Prometheus finds no pod of the manager drover-bootstrap.
+        description: Prometheus has found no pod of a manager for 5 minutes.
         runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/monitoring.md#a-manager-is-missing
   - {eval_time: 20m, alertname: DroverManagerDown, exp_alerts: []}
 
@@ -56,6 +59,7 @@ tests:
     - exp_labels: {severity: critical, job: drover-control-plane, namespace: rke2-control-plane-system}
       exp_annotations:
         summary: Prometheus fails to read the metrics of the manager drover-control-plane in namespace rke2-control-plane-system.
+        description: Most scrapes of each pod of a manager have failed for about 5 minutes.
         runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/monitoring.md#a-manager-is-down
   - {eval_time: 12m, alertname: DroverManagerMissing, exp_alerts: []}
 
@@ -71,6 +75,7 @@ tests:
     - exp_labels: {severity: critical, job: drover-bootstrap, namespace: rke2-bootstrap-system}
       exp_annotations:
         summary: Prometheus fails to read the metrics of the manager drover-bootstrap in namespace rke2-bootstrap-system.
+        description: Most scrapes of each pod of a manager have failed for about 5 minutes.
         runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/monitoring.md#a-manager-is-down
 
 - name: a manager restarts, and the other gets a new pod
@@ -116,6 +121,7 @@ tests:
     - exp_labels: {severity: critical, job: drover-bootstrap, namespace: rke2-bootstrap-system}
       exp_annotations:
         summary: No pod of the manager drover-bootstrap in namespace rke2-bootstrap-system is the leader.
+        description: The pods of a manager respond, but have had no leader for 5 minutes.
         runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/monitoring.md#a-manager-has-no-leader
 
 - name: actions fail, and a restart resets the counter
@@ -133,6 +139,7 @@ tests:
     - exp_labels: {severity: warning, kind: CreateMachine}
       exp_annotations:
         summary: Drover fails to carry out CreateMachine.
+        description: More than 5 actions of one kind have failed in 10 minutes.
         runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/monitoring.md#actions-fail
   - {eval_time: 35m, alertname: DroverActionsFail, exp_alerts: []}
 
@@ -163,7 +170,8 @@ tests:
     - exp_labels: {severity: warning, namespace: shop, name: prod, rule: join_one_server_at_a_time}
       exp_annotations:
         summary: Control plane shop/prod needs an operator under rule join_one_server_at_a_time. Run kubectl drover explain.
-        runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/README.md#operate-control-planes
+        description: The verdict has been NeedsOperator under one rule for 15 minutes. A held rollout also counts.
+        runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/README.md
   - {eval_time: 59m, alertname: DroverControlPlaneWaits, exp_alerts: []}
   - eval_time: 1h
     alertname: DroverControlPlaneWaits
@@ -171,7 +179,8 @@ tests:
     - exp_labels: {severity: warning, namespace: shop, name: prod, rule: join_one_server_at_a_time}
       exp_annotations:
         summary: Control plane shop/prod waits under rule join_one_server_at_a_time. Run kubectl drover explain.
-        runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/README.md#operate-control-planes
+        description: A control plane has waited under one rule for 1 hour. Waits for a maintenance window or a rollout slot do not count.
+        runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/README.md
   - {eval_time: 119m, alertname: DroverControlPlaneNotSettled, exp_alerts: []}
   - eval_time: 2h
     alertname: DroverControlPlaneNotSettled
@@ -179,6 +188,7 @@ tests:
     - exp_labels: {severity: warning, namespace: shop, name: prod}
       exp_annotations:
         summary: Control plane shop/prod has not matched its spec for 2 hours. Run kubectl drover explain.
+        description: A control plane has not matched its spec for 2 hours. The time begins again after a wait for a maintenance window or a rollout slot.
         runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/rollouts.md#what-a-rollout-waits-for
   - {eval_time: 179m, alertname: DroverRolloutKeepsPlace, exp_alerts: []}
   - eval_time: 3h
@@ -186,8 +196,9 @@ tests:
     exp_alerts: &RolloutKeepsPlace
     - exp_labels: {severity: warning, namespace: shop, name: prod}
       exp_annotations:
-        summary: Control plane shop/prod has kept its place among the concurrent rollouts for 3 hours.
-        runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/monitoring.md#a-rollout-keeps-its-place
+        summary: Control plane shop/prod has kept its rollout slot for 3 hours.
+        description: A control plane has had a rollout slot for 3 hours. A healthy rollout has no slot while its window is closed.
+        runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/monitoring.md#a-rollout-keeps-its-slot
 
 - name: a rollout needs an operator for a moment, and ends
   interval: 1m
@@ -260,7 +271,8 @@ tests:
     - exp_labels: {severity: warning, namespace: shop, name: prod, step: update the kubeconfig}
       exp_annotations:
         summary: Drover fails to update the kubeconfig for control plane shop/prod.
-        runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/metrics.md#upkeep
+        description: A step of the upkeep has failed for 1 hour.
+        runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/monitoring.md#upkeep-fails
 
 - name: certificates expire in 6 and in 8 days
   interval: 1m
@@ -281,6 +293,7 @@ tests:
     - exp_labels: {severity: warning, namespace: shop, name: prod}
       exp_annotations:
         summary: A certificate of a server of control plane shop/prod expires in less than 7 days, or has expired.
+        description: The certificate of an API server has had less than 7 days left for 3 hours.
         runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/certificates.md#certificates-on-servers-expire-soon
 
 - name: quorum is lost, and returns under another leader
@@ -302,7 +315,8 @@ tests:
     - exp_labels: {severity: critical, namespace: shop, name: prod}
       exp_annotations:
         summary: etcd of control plane shop/prod has lost quorum.
-        runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/quorum-lost.md#etcd-has-lost-quorum
+        description: etcd has been without quorum for 1 minute.
+        runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/quorum-lost.md
   - {eval_time: 12m, alertname: DroverEtcdQuorumLost, exp_alerts: *EtcdQuorumLost}
   - {eval_time: 13m, alertname: DroverEtcdQuorumLost, exp_alerts: *EtcdQuorumLost}
   - {eval_time: 14m, alertname: DroverEtcdQuorumLost, exp_alerts: []}
@@ -313,6 +327,7 @@ tests:
     - exp_labels: {severity: critical, namespace: shop, name: prod}
       exp_annotations:
         summary: etcd of control plane shop/prod is unreachable or has lost quorum.
+        description: Quorum has been lost or unknown for 5 minutes. Drover can't always distinguish a lost quorum from a failed network.
         runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/quorum-lost.md#how-drover-reports-quorum
   - {eval_time: 13m, alertname: DroverEtcdQuorumUnconfirmed, exp_alerts: *EtcdQuorumUnconfirmed}
   - {eval_time: 14m, alertname: DroverEtcdQuorumUnconfirmed, exp_alerts: []}
@@ -354,6 +369,7 @@ tests:
     - exp_labels: {severity: critical, namespace: shop, name: prod, alarm: NOSPACE}
       exp_annotations:
         summary: etcd of control plane shop/prod rejects writes because of the alarm NOSPACE.
+        description: etcd has an alarm, such as NOSPACE.
         runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/quorum-lost.md#etcd-has-an-alarm
   - {eval_time: 9m, alertname: DroverEtcdAlarm, exp_alerts: *EtcdAlarm}
   - {eval_time: 11m, alertname: DroverEtcdAlarm, exp_alerts: *EtcdAlarm}
@@ -392,7 +408,8 @@ tests:
     - exp_labels: {severity: warning, namespace: shop, name: prod}
       exp_annotations:
         summary: etcd of control plane shop/prod loses quorum with the next failure.
-        runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/unhealthy-servers.md#a-server-is-unhealthy
+        description: etcd with three or more voters has had no failure tolerance for 15 minutes.
+        runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/unhealthy-servers.md
 
 - name: snapshots are overdue across a change of leader
   interval: 1m
@@ -411,7 +428,8 @@ tests:
     - exp_labels: {severity: warning, namespace: shop, name: prod}
       exp_annotations:
         summary: No recent snapshot of control plane shop/prod is known. Read the condition SnapshotRecent.
-        runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/snapshots.md#check-that-snapshots-arrive
+        description: A scheduled etcd backup has been overdue, or the bucket unreadable, for 30 minutes.
+        runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/snapshots-missing.md
 
 - name: the newest snapshot becomes 2 days old after 10 minutes
   interval: 1m
@@ -436,4 +454,5 @@ tests:
     - exp_labels: {severity: warning, namespace: shop, name: prod}
       exp_annotations:
         summary: The newest snapshot of control plane shop/prod is older than 2 days.
-        runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/snapshots.md#check-that-snapshots-arrive
+        description: The newest etcd backup in the bucket has been older than 2 days for 30 minutes, with any schedule. Paused control planes do not count.
+        runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/snapshots-missing.md
