@@ -16,7 +16,7 @@ fail() {
 # After a failure, no scenario may start from the commit of an earlier call.
 rm -f "$bin/providers/earlier"
 [ "$(git rev-parse --show-toplevel 2>/dev/null)" = "$(pwd -P)" ] ||
-	fail "this folder has no git history. Use a clone of the repository."
+	fail "this directory has no git history. Use a clone of the repository."
 if ! commit=$(git rev-parse --quiet --verify --end-of-options "$revision^{commit}"); then
 	[ "$(git rev-parse --is-shallow-repository)" = false ] ||
 		fail "this shallow clone does not contain the commit. Run: git fetch --unshallow"
@@ -29,7 +29,7 @@ if [ ! -d "$bin/earlier/$commit" ]; then
 	out=$(mktemp -d "$bin/earlier/.building-XXXXXX")
 	trap 'rm -rf "$source" "$out"' EXIT
 	git archive "$commit" | tar -x -C "$source"
-	[ -f "$source/lab/providers/drover/provider.yaml" ] || fail "the commit has no provider for the laboratory."
+	[ -f "$source/lab/providers/drover/provider.yaml" ] || fail "the commit has no provider for the lab."
 	mkdir "$out/crds" "$out/webhooks"
 	cp "$source"/config/crd/bases/*.yaml "$out/crds/"
 	for provider in bootstrap control-plane; do

@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Builds the Debian image that test/host boots. Usage: host-image.sh FOLDER
+# Builds the Debian image that test/host boots. Usage: host-image.sh DIRECTORY
 # An image that this version of the script has built is kept. A second run waits for the first.
 set -euo pipefail
 
-image=$(realpath -m "${1:?usage: host-image.sh FOLDER}")
+image=$(realpath -m "${1:?usage: host-image.sh DIRECTORY}")
 suite=bookworm
 # debootstrap does not find python3-cffi-backend, which cloud-init needs, by itself.
 packages=systemd,systemd-sysv,dbus,cloud-init,python3-cffi-backend,containerd,runc,curl,ca-certificates,procps

@@ -51,7 +51,7 @@ elif [[ -n $PULL_SECRET ]]; then
 fi
 
 helm=$(kube get deployments --all-namespaces -l "$providers,app.kubernetes.io/managed-by=Helm" -o name)
-[[ -z $helm ]] || refuse "Helm has installed Drover in context $context. Upgrade with Helm: see docs/install.md."
+[[ -z $helm ]] || refuse "Helm has installed Drover in context $context. Upgrade with Helm: see docs/upgrade-drover.md."
 
 # Without its limit, the manager starts all queued rollouts at once. OVERWRITE does not remove the limit.
 flags=$(kube get deployments --all-namespaces -l "$providers" -o 'jsonpath={range .items[*].spec.template.spec.containers[*].args[*]}{@}{"\n"}{end}')

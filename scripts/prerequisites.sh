@@ -12,7 +12,7 @@ need() {
 need go "Install Go 1.26 or later: https://go.dev/dl"
 need git "Install git."
 if [ "$(uname -s)" != Linux ]; then
-	echo "missing: Linux. The laboratory uses namespaces; run it in a Linux virtual machine." >&2
+	echo "missing: Linux. The lab uses namespaces; run it in a Linux virtual machine." >&2
 	missing=1
 fi
 if command -v go >/dev/null 2>&1; then

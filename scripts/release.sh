@@ -18,7 +18,7 @@ check_settings() {
 		fail "IMAGE is not set. Name a repository in your registry: make $command IMAGE=registry.example.com/team/drover"
 	fi
 	name=$("$tool" name "${IMAGE-ghcr.io/drover-project/drover}" "$VERSION")
-	[[ -n $DIST ]] || fail "DIST is empty. Name a folder for the output."
+	[[ -n $DIST ]] || fail "DIST is empty. Name a directory for the output."
 	[[ ${PULL_SECRET-} =~ ^([a-z0-9]([a-z0-9.-]*[a-z0-9])?)?$ ]] || fail "PULL_SECRET is not the name of a Secret."
 	[[ ${DROVER_MAX_CONCURRENT_ROLLOUTS-} =~ ^(0|[1-9][0-9]{0,8}|)$ ]] ||
 		fail "DROVER_MAX_CONCURRENT_ROLLOUTS is not a number of control planes. 0 means no limit."
@@ -196,7 +196,7 @@ install_providers() {
 		name+=@$digest
 		echo "The image is that of the last \`make push\`: $name"
 	elif [[ $name != *@* ]]; then
-		echo "$name was not pushed from this folder. A node that has an image with this tag keeps that image."
+		echo "$name was not pushed from this directory. A node that has an image with this tag keeps that image."
 	fi
 	components "$work"
 	scripts/install.sh "$work/drover.yaml"

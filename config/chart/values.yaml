@@ -1,7 +1,11 @@
-# Empty values keep what the manifests of the release have.
+# Empty values keep what the manifests of the release have. Helm refuses an unknown value or a wrong type.
+#
+# The namespace of the Helm release contains only Helm's records. The managers run in rke2-bootstrap-system and
+# rke2-control-plane-system. The chart creates these namespaces, and does not change one that you have created.
+# There are no values for watching only one namespace, or for the volume of the decision trace.
 
 image:
-  # Such as registry.example.com/team/drover.
+  # Such as registry.example.com/team/drover. The default is the IMAGE of `make manifests`.
   repository: ""
   # If you set one of these two, the tag and the digest of the release are not used.
   tag: ""
@@ -19,18 +23,21 @@ maxConcurrentRollouts: null
 waveSoakTime: null
 
 # More flags for both managers, such as [--v=2]. They take precedence over the flags of the manifests.
+# The name of a flag is checked only when the manager starts. docs/reference/flags.md lists all flags.
 flags: []
 # More environment variables for both managers, such as [{name: HTTPS_PROXY, value: "http://proxy:3128"}].
 env: []
 
 # Added to the tolerations for control-plane nodes.
 tolerations: []
+# These fields are set in the pods of both managers.
 nodeSelector: {}
 affinity: {}
 priorityClassName: ""
 podLabels: {}
 podAnnotations: {}
 
+# Settings of the bootstrap manager.
 bootstrap:
   replicas: 1
   # Merged with the requests of the manifests, such as {limits: {memory: 1Gi}}.
@@ -39,6 +46,7 @@ bootstrap:
   flags: []
   serviceAccountAnnotations: {}
 
+# The same settings for the control-plane manager.
 controlPlane:
   replicas: 1
   resources: {}

@@ -23,10 +23,10 @@ import (
 	"github.com/drover-project/drover/test/pages"
 )
 
-// helmUser follows the parts of install.md about Helm.
+// helmUser follows the parts of install.md and upgrade-drover.md about Helm.
 type helmUser struct {
 	*reader
-	page *pages.Page
+	installPage, upgradePage *pages.Page
 }
 
 // TestChartInstalls runs the Helm of the PATH against real managers. The objects of a cluster outlive all steps.
@@ -35,17 +35,18 @@ func TestChartInstalls(t *testing.T) {
 	g := NewWithT(t)
 	images := httptest.NewServer(registry.New(registry.Logger(log.New(io.Discard, "", 0))))
 	t.Cleanup(images.Close)
-	u := helmUser{newReader(t, startSite(t, images.Listener.Addr().String()), t.TempDir()), readPage(t, "install.md")}
+	r := newReader(t, startSite(t, images.Listener.Addr().String()), t.TempDir())
+	u := helmUser{r, readPage(t, "install.md"), readPage(t, "upgrade-drover.md")}
 	for _, tag := range []string{"v1.0.0", "v1.0.1"} {
 		image, err := name.ParseReference(u.registry + "/team/drover:" + tag)
 		g.Expect(err).NotTo(HaveOccurred())
 		g.Expect(remote.Write(image, empty.Image, remote.WithContext(t.Context()))).To(Succeed())
 	}
-	save(t, filepath.Join(u.clone, "values.yaml"), u.page.Take(t, "With Helm", "maxConcurrentRollouts").Text)
+	save(t, filepath.Join(u.clone, "values.yaml"), u.installPage.Take(t, "With Helm", "maxConcurrentRollouts").Text)
 	// The user has created one of the two namespaces, for a pull Secret.
 	u.run(t, typed("kubectl create namespace rke2-bootstrap-system && kubectl -n rke2-bootstrap-system create secret generic pull"))
 
-	u.run(t, u.page.Take(t, "With Helm", "helm install"))
+	u.run(t, u.installPage.Take(t, "With Helm", "helm install"))
 	u.serves(t, "v1.0.0")
 	u.newCluster(t, "default", "demo", nil).started(t)
 	kept := append(released(t, "cluster-template-lab.yaml", variables("default", "demo")), secretNamed("rke2-bootstrap-system", "pull"))
@@ -73,7 +74,8 @@ func TestChartInstalls(t *testing.T) {
 	if ran < len(steps) {
 		return // -run has chosen a step
 	}
-	g.Expect(slices.DeleteFunc(u.page.Left(), func(b pages.Block) bool { return !usesHelm(b) })).To(BeEmpty(), "no test uses these blocks")
+	left := slices.Concat(u.installPage.Left(), u.upgradePage.Left())
+	g.Expect(slices.DeleteFunc(left, func(b pages.Block) bool { return !usesHelm(b) })).To(BeEmpty(), "no test uses these blocks")
 }
 
 const (
@@ -112,7 +114,7 @@ func (u helmUser) upgrades(t *testing.T) {
 	u.withoutManagers(t, "./drover")
 	g.Expect(u.hasOtherCRDs(t)).To(BeTrue())
 
-	u.run(t, u.page.Take(t, "Upgrade", "helm upgrade"))
+	u.run(t, u.upgradePage.Take(t, "Upgrade", "helm upgrade"))
 	u.serves(t, "v1.0.1")
 	g.Expect(u.hasOtherCRDs(t)).To(BeFalse())
 	g.Expect(u.deployment(t, components[1]).Spec.Template.Spec.Containers[0].Args).To(ContainElement("--max-concurrent-rollouts=5"))
@@ -143,7 +145,7 @@ func (u helmUser) upgrades(t *testing.T) {
 
 func (u helmUser) uninstalls(t *testing.T) {
 	t.Helper()
-	u.run(t, u.page.Take(t, "Remove", "helm uninstall"))
+	u.run(t, u.upgradePage.Take(t, "Remove", "helm uninstall"))
 	u.replaced(t, released(t, "drover.yaml", nil), nil)
 }
 
@@ -160,7 +162,7 @@ func (u helmUser) adopts(t *testing.T) {
 	u.uninstalls(t)
 	u.run(t, typed("kubectl annotate crds,namespaces --all meta.helm.sh/release-name- meta.helm.sh/release-namespace-"))
 	u.run(t, typed("make manifests IMAGE=registry.example.com/team/drover && kubectl apply --server-side --force-conflicts -f dist/release/drover.yaml"))
-	adopt := u.page.Take(t, "Change to Helm", "--take-ownership")
+	adopt := u.installPage.Take(t, "Change to Helm", "--take-ownership")
 	if strings.HasPrefix(u.run(t, typed("helm version --short")), "v3.") {
 		adopt.Text = strings.Replace(adopt.Text, "--server-side=false", "", 1)
 	}

@@ -29,7 +29,7 @@ func (m manual) installs(t *testing.T, r *reader) {
 	r.run(t, typed("kubectl create serviceaccount mine && kubectl label serviceaccount mine app.kubernetes.io/part-of=drover"))
 	before := r.uids(t, cluster)
 
-	r.run(t, m.install.Take(t, "Upgrade", "make install"))
+	r.run(t, m.upgrade.Take(t, "Upgrade", "make install"))
 	r.serves(t, "v1.0.1")
 	traces(t, r)
 	m.removes(t, r)
@@ -50,13 +50,12 @@ func (m manual) installs(t *testing.T, r *reader) {
 	m.removes(t, r)
 	g.Expect(r.run(t, typed("kubectl -n team-a get rolebindings -o name"))).To(BeEmpty())
 
-	r.run(t, m.install.Take(t, "With clusterctl", "make manifests"))
 	r.configureClusterctl(t, m.install.Take(t, "With clusterctl", "providers:").Text)
 	r.run(t, m.install.Take(t, "With clusterctl", "clusterctl init"))
 	r.serves(t, "v1.0.0")
-	r.run(t, m.install.Take(t, "Upgrade", "clusterctl upgrade"))
+	r.run(t, m.upgrade.Take(t, "Upgrade", "clusterctl upgrade"))
 	r.serves(t, "v1.0.1")
-	r.run(t, m.install.Take(t, "Remove", "clusterctl delete"))
+	r.run(t, m.upgrade.Take(t, "Remove", "clusterctl delete"))
 	m.removes(t, r)
 	g.Expect(r.uids(t, cluster)).To(Equal(before))
 	r.run(t, typed("kubectl get serviceaccount mine"))
@@ -77,7 +76,7 @@ func (r *reader) hasNoDifference(t *testing.T) {
 
 func (m manual) removes(t *testing.T, r *reader) {
 	t.Helper()
-	r.run(t, m.install.Take(t, "Remove", "kubectl delete"))
+	r.run(t, m.upgrade.Take(t, "Remove", "kubectl delete"))
 	r.replaced(t, droverObjects(t), nil)
 }
 
@@ -100,7 +99,7 @@ func (m manual) createsCluster(t *testing.T, r *reader) []*unstructured.Unstruct
 		NewWithT(t).Expect(r.kube.Create(t.Context(), crd)).To(Succeed())
 	}
 	r.run(t, typed("kubectl wait crd/dev{cluster,machinetemplate}s.infrastructure.cluster.x-k8s.io --for=create --for=condition=Established --timeout=3m"))
-	out := r.run(t, m.install.Take(t, "Create a cluster", "clusterctl generate cluster"))
+	out := r.run(t, readPage(t, "templates.md").Take(t, "Cluster templates", "| kubectl apply"))
 	NewWithT(t).Expect(out).To(ContainSubstring("demo-servers"))
 	return released(t, "cluster-template.yaml", variables("default", "demo"))
 }

@@ -33,7 +33,7 @@ func (m manual) migrates(t *testing.T, r *reader) {
 	x := migration{m, r, newPredecessor(t)}
 	r.configureClusterctl(t, x.from.entries)
 	fetch := m.migrate.Take(t, "Return to CAPRKE2", "clusterctl generate provider")
-	pause := m.migrate.Take(t, "Pause", "annotate")
+	pause := m.migrate.Take(t, "Pause", "migrate.sh pause")
 	for _, c := range components {
 		r.run(t, typed("clusterctl generate provider --"+strings.TrimSuffix(c.label, "-rke2")+" rke2 | kubectl create -f -"))
 	}
@@ -51,7 +51,7 @@ func (m manual) migrates(t *testing.T, r *reader) {
 	x.finishes(t, replace)
 	r.run(t, fetch)
 	r.run(t, pause)
-	r.run(t, m.install.Take(t, "Remove", "kubectl delete"))
+	r.run(t, m.upgrade.Take(t, "Remove", "kubectl delete"))
 	x.returns(t, m.migrate.Take(t, "Return to CAPRKE2", "--force-conflicts -f"))
 
 	// clusterctl takes the installed objects into its inventory.
@@ -65,8 +65,8 @@ func (m manual) migrates(t *testing.T, r *reader) {
 	r.configureClusterctl(t, x.from.entries)
 	r.run(t, fetch)
 	r.run(t, pause)
-	r.run(t, m.install.Take(t, "Remove", "clusterctl delete"))
-	r.run(t, m.install.Take(t, "Remove", "kubectl delete"))
+	r.run(t, m.upgrade.Take(t, "Remove", "clusterctl delete"))
+	r.run(t, m.upgrade.Take(t, "Remove", "kubectl delete"))
 	x.returns(t, initialize)
 
 	g.Expect(r.uids(t, own)).To(Equal(before))
@@ -128,9 +128,9 @@ func (x migration) prepares(t *testing.T, replace pages.Block) {
 	x.run(t, x.migrate.Take(t, "Check and save", "make manifests"))
 	out, err := x.paste(replace.Text)
 	g.Expect(err).To(HaveOccurred(), "%s without the check of the image:\n%s", replace.Place, out)
-	x.run(t, x.migrate.Take(t, "Check and save", "kind: Pod"))
+	x.run(t, x.migrate.Take(t, "Check and save", "migrate.sh check-image"))
 	x.run(t, typed("rm dist/release/drover.yaml dist/repository/control-plane-rke2/v1.0.0/*-components.yaml"))
-	for _, early := range []pages.Block{replace, x.migrate.Take(t, "Clean up", "clusterrole")} {
+	for _, early := range []pages.Block{replace, x.migrate.Take(t, "Clean up", "migrate.sh clean-up")} {
 		out, err := x.paste(early.Text)
 		g.Expect(err).To(HaveOccurred(), "%s without Drover's files:\n%s", early.Place, out)
 	}
@@ -144,15 +144,15 @@ func (x migration) prepares(t *testing.T, replace pages.Block) {
 // pauseFails checks that an error in the first of several control planes is not lost.
 func (x migration) pauseFails(t *testing.T, pause pages.Block) {
 	const failing = `kubectl() { case $1 in get) printf 'a first <none>\na second <none>\n' ;; *) [ "$5" = second ] ;; esac; }`
-	out, err := x.paste(failing + "\n" + pause.Text)
-	NewWithT(t).Expect(err).To(HaveOccurred(), out)
+	out, err := x.paste(failing + "\nexport -f kubectl\n" + pause.Text)
+	NewWithT(t).Expect(err).To(MatchError("exit status 1"), out)
 }
 
 func (x migration) checksAndPauses(t *testing.T) {
-	for _, step := range []string{"current-context", "DESIRED", "mktemp", "make manifests", "kind: Pod"} {
+	for _, step := range []string{"migrate.sh show", "migrate.sh save", "make manifests", "migrate.sh check-image"} {
 		x.run(t, x.migrate.Take(t, "Check and save", step))
 	}
-	x.run(t, x.migrate.Take(t, "Pause", "annotate"))
+	x.run(t, x.migrate.Take(t, "Pause", "migrate.sh pause"))
 	NewWithT(t).Expect(x.pauses(t)).To(And(HaveLen(3), HaveKeyWithValue("running-servers", "migration")))
 }
 
@@ -163,14 +163,14 @@ func (x migration) finishes(t *testing.T, replace pages.Block) {
 	x.serves(t, "v1.0.0")
 	objects := droverObjects(t)
 	before := x.uids(t, objects)
-	x.run(t, x.migrate.Take(t, "Clean up", "clusterrole"))
+	x.run(t, x.migrate.Take(t, "Clean up", "migrate.sh clean-up"))
 	g.Expect(x.uids(t, objects)).To(Equal(before))
 	x.replaced(t, slices.Concat(x.from.objects, x.from.secrets), objects)
 	x.unmixed(t, objects)
 	x.serves(t, "v1.0.0")
-	x.run(t, x.migrate.Take(t, "End the pause", "annotate"))
+	x.run(t, x.migrate.Take(t, "End the pause", "migrate.sh resume"))
 	g.Expect(x.pauses(t)).To(Equal(pausedBefore))
-	x.run(t, x.migrate.Take(t, "Check the result", "diff"))
+	x.run(t, x.migrate.Take(t, "Check the result", "migrate.sh verify"))
 }
 
 func (x migration) returns(t *testing.T, install pages.Block) {
@@ -179,7 +179,7 @@ func (x migration) returns(t *testing.T, install pages.Block) {
 	x.unmixed(t, x.from.objects)
 	g := NewWithT(t)
 	g.Expect(x.run(t, x.migrate.Take(t, "Return to CAPRKE2", "returned-at"))).To(ContainSubstring("/server annotated"))
-	x.run(t, x.migrate.Take(t, "End the pause", "annotate"))
+	x.run(t, x.migrate.Take(t, "End the pause", "migrate.sh resume"))
 	g.Expect(x.pauses(t)).To(Equal(pausedBefore))
 }
 

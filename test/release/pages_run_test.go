@@ -23,7 +23,8 @@ var notRun = map[string]string{
 	"skopeo copy":          "skopeo comes from the internet",
 }
 
-// TestPages runs the commands of the pages about installing and migrating, and fails for a block that it does not run.
+// TestPages runs the commands of the pages about installing, upgrading and migrating, and fails for a block that it does
+// not run.
 func TestPages(t *testing.T) {
 	t.Parallel()
 	g := NewWithT(t)
@@ -31,10 +32,10 @@ func TestPages(t *testing.T) {
 	images := httptest.NewServer(registry.New(registry.Logger(log.New(io.Discard, "", 0))))
 	t.Cleanup(images.Close)
 	clone := t.TempDir()
-	for _, part := range []string{"config", "templates"} {
+	for _, part := range []string{"config", "scripts", "templates"} {
 		g.Expect(os.Symlink(filepath.Join(root, part), filepath.Join(clone, part))).To(Succeed())
 	}
-	m := manual{readPage(t, "install.md"), readPage(t, "install-recipes.md"), readPage(t, "migrate-from-caprke2.md")}
+	m := manual{readPage(t, "install.md"), readPage(t, "upgrade-drover.md"), readPage(t, "install-recipes.md"), readPage(t, "migrate-from-caprke2.md")}
 
 	ran := 0
 	follow := func(name string, steps func(*testing.T, *reader)) {
@@ -48,7 +49,7 @@ func TestPages(t *testing.T) {
 	if ran < 2 {
 		return // a part has failed, or -run has chosen one part
 	}
-	for _, page := range []*pages.Page{m.install, m.recipes, m.migrate} {
+	for _, page := range []*pages.Page{m.install, m.upgrade, m.recipes, m.migrate} {
 		for _, block := range page.Left() {
 			excused := usesHelm(block)
 			for start := range notRun {

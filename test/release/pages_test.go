@@ -22,11 +22,12 @@ import (
 )
 
 // manual contains the pages whose commands are run.
-type manual struct{ install, recipes, migrate *pages.Page }
+type manual struct{ install, upgrade, recipes, migrate *pages.Page }
 
 // usesHelm reports whether a block belongs to TestChartInstalls instead of TestPages.
 func usesHelm(block pages.Block) bool {
-	return strings.HasPrefix(block.Place, "install.md") && (block.Heading == "With Helm" || strings.Contains(block.Text, "helm "))
+	page, _, _ := strings.Cut(block.Place, ":")
+	return (page == "install.md" || page == "upgrade-drover.md") && (block.Heading == "With Helm" || strings.Contains(block.Text, "helm "))
 }
 
 func readPage(t *testing.T, name string) *pages.Page {

@@ -23,7 +23,7 @@ import (
 type reader struct {
 	*site
 	home string
-	// clone is the working directory. It has the folders config and templates of the repository, and its own folder dist.
+	// clone is the working directory. It has config, scripts and templates of the repository, and its own dist.
 	clone string
 	env   []string
 }

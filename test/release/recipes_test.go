@@ -38,6 +38,7 @@ func TestRecipes(t *testing.T) {
 	images := httptest.NewServer(registry.New(registry.Logger(log.New(io.Discard, "", 0))))
 	t.Cleanup(images.Close)
 	clone := t.TempDir()
+	NewWithT(t).Expect(os.Symlink(filepath.Join(root, "scripts"), filepath.Join(clone, "scripts"))).To(Succeed())
 	follow := func(name string, steps func(recipes, *testing.T)) {
 		t.Run(name, func(t *testing.T) {
 			steps(recipes{newReader(t, startSite(t, images.Listener.Addr().String()), clone), readPage(t, "install-recipes.md")}, t)
@@ -189,10 +190,10 @@ func (r recipes) migratesWithOperator(t *testing.T) {
 
 	migrate := readPage(t, "migrate-from-caprke2.md")
 	r.builds(t, firstVersion)
-	r.run(t, migrate.Take(t, "Pause", "annotate"))
+	r.run(t, migrate.Take(t, "Pause", "migrate.sh pause"))
 	r.followsOperatorSteps(t, firstVersion)
-	r.run(t, migrate.Take(t, "Clean up", "clusterrole"))
-	r.run(t, migrate.Take(t, "End the pause", "annotate"))
+	r.run(t, migrate.Take(t, "Clean up", "migrate.sh clean-up"))
+	r.run(t, migrate.Take(t, "End the pause", "migrate.sh resume"))
 	r.replaced(t, slices.Concat(from.objects, from.secrets), droverObjects(t))
 	r.serves(t, firstVersion)
 	NewWithT(t).Expect(r.uids(t, cluster)).To(Equal(before))

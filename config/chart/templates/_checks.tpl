@@ -19,7 +19,7 @@
         {{- if not (regexMatch "\"--provider[=\"]" (toJson (first .spec.template.spec.containers).args)) }}
           {{- fail (printf "%s belongs to CAPRKE2. To replace CAPRKE2, follow docs/migrate-from-caprke2.md." $name) }}
         {{- else if hasKey $labels "clusterctl.cluster.x-k8s.io" }}
-          {{- fail (printf "%s belongs to clusterctl or to the Cluster API Operator. Remove that installation first, and keep the CRDs: see docs/install.md." $name) }}
+          {{- fail (printf "%s belongs to clusterctl or to the Cluster API Operator. Remove that installation first, and keep the CRDs: see docs/upgrade-drover.md." $name) }}
         {{- end }}
       {{- end }}
     {{- end }}
@@ -45,7 +45,7 @@
           {{- fail (printf "Drover runs with %s. Set the value waveSoakTime to %s to keep the waves, or to 0 to remove the waves." $flag $soak) }}
         {{- end }}
       {{- else if not (include "drover.owns" (list $root $current)) }}
-        {{- fail (printf "Deployment %s has the flag %s, which the chart would remove. Add the flag to the values, or remove that installation first: see docs/install.md." $desired.metadata.name $flag) }}
+        {{- fail (printf "Deployment %s has the flag %s, which the chart would remove. Add the flag to the values, or remove that installation first: see docs/upgrade-drover.md." $desired.metadata.name $flag) }}
       {{- end }}
     {{- end }}
   {{- end }}
