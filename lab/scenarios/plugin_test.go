@@ -90,6 +90,12 @@ func TestPluginsRunInTheNetworkOfTheLab(t *testing.T) {
 	output, code = c.lab("kubectl", "drover", "status", "-A")
 	g.Expect(code).To(BeZero(), output)
 
+	// `lab shell` passes on flags, local files and the exit code, and leaves nothing behind.
+	output, code = c.lab("shell", "sh", "-c", "readlink /proc/self/ns/net; cat note; kubectl drover status -A >/dev/null && exit 5")
+	g.Expect(output).To(Equal(network + "\nlocal"))
+	g.Expect(code).To(Equal(5))
+	g.Expect(filepath.Glob(filepath.Join(c.dir, ".lab", "shell-*"))).To(BeEmpty())
+
 	ui := c.startKubectl("drover", "ui", "--no-browser")
 	page, err := http.Get(regexp.MustCompile(`http://127\.0\.0\.1:\d+`).FindString(ui.line()))
 	g.Expect(err).NotTo(HaveOccurred(), "the browser is outside")

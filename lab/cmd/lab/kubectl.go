@@ -97,11 +97,14 @@ func kubectl(cmd *cobra.Command, dir string, own kubectlFlags, args []string) er
 		return err
 	}
 	defer func() { _ = os.Remove(kubeconfig) }()
-	// kubectl writes only to the run folder, and ignores the preferences of the user.
-	child.Env = append(child.Environ(), "KUBECONFIG="+kubeconfig, "KUBECTL_KUBERC=false",
-		"KUBECACHEDIR="+filepath.Join(string(lab.Folder()), "kubectl-cache"))
+	child.Env = append(child.Environ(), kubectlVariables(lab, kubeconfig)...)
 	child.Stdin, child.Stdout, child.Stderr = cmd.InOrStdin(), cmd.OutOrStdout(), cmd.ErrOrStderr()
 	return runInForeground(child)
+}
+
+// kubectlVariables make kubectl write only to the run directory, and ignore the preferences of the user.
+func kubectlVariables(lab *labclient.Lab, kubeconfig string) []string {
+	return []string{"KUBECONFIG=" + kubeconfig, "KUBECTL_KUBERC=false", "KUBECACHEDIR=" + filepath.Join(string(lab.Folder()), "kubectl-cache")}
 }
 
 func chosenKubeconfig(ctx context.Context, lab *labclient.Lab, own kubectlFlags) ([]byte, error) {
@@ -152,7 +155,7 @@ func runInForeground(child *exec.Cmd) error {
 	terminated, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
 	defer stop()
 	if err := child.Start(); err != nil {
-		return fmt.Errorf("failed to run kubectl: %w", err)
+		return fmt.Errorf("failed to run %s: %w", child.Path, err)
 	}
 	defer context.AfterFunc(terminated, func() { _ = child.Process.Signal(syscall.SIGTERM) })()
 	err := child.Wait()

@@ -25,7 +25,7 @@ func newRootCommand() *cobra.Command {
 		newUpCommand(&dir), newDownCommand(&dir), newStatusCommand(&dir),
 		newKubectlCommand(&dir), newMachinesCommand(&dir), newMachineCommand(&dir), newBalancerCommand(&dir), newCompatCommand(),
 	)
-	root.AddCommand(newManagementCommand(&dir))
+	root.AddCommand(newManagementCommand(&dir), newShellCommand(&dir))
 	root.AddCommand(scenarioCommands()...)
 	root.AddCommand(deprecatedCommands()...)
 	root.InitDefaultCompletionCmd()

@@ -35,7 +35,7 @@ func newUpCommand(dir *string) *cobra.Command {
 		Long:  "Starts a lab and returns when its management cluster, Cluster API and the provider are ready and\nthe manifests are applied. The lab runs until `lab down`.",
 		Example: "  lab up -f lab/manifests/three-servers.yaml\n" +
 			"  lab up --provider none\n" +
-			"  lab up --nodes 4\n" +
+			"  lab up --nodes 4 --s3\n" +
 			"  lab up --components release --image registry.example.com/team/provider=bin/manager\n" +
 			"  lab kubectl get machines -A -w",
 		Args: cobra.NoArgs,
@@ -63,8 +63,8 @@ func (o *upOptions) complete(providerGiven bool) error {
 	if err := o.release.Read(); err != nil {
 		return err
 	}
-	if o.release.Nodes() > 0 && (providerGiven || o.S3) {
-		return errors.New("--components can't be combined with --provider or --s3")
+	if o.release.Nodes() > 0 && providerGiven {
+		return errors.New("--components can't be combined with --provider")
 	}
 	o.Nodes, o.Images = max(o.Nodes, o.release.Nodes()), o.release.Images
 	if o.Nodes > 0 && o.InPlaceUpdates {
@@ -105,7 +105,7 @@ func up(cmd *cobra.Command, dir string, o upOptions) error {
 	if o.wait {
 		return waitForClusters(cmd.Context(), lab, objects, o.timeout, say)
 	}
-	_, _ = fmt.Fprintln(cmd.OutOrStdout(), "Use `lab kubectl ARGS…`, `lab machines`, `lab kubectl --cluster NAME ARGS…`; end it with `lab down`.")
+	_, _ = fmt.Fprintln(cmd.OutOrStdout(), "Use `lab shell`, `lab kubectl ARGS…`, `lab machines`, `lab kubectl --cluster NAME ARGS…`; end it with `lab down`.")
 	return nil
 }
 

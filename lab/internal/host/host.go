@@ -25,6 +25,7 @@ import (
 	"github.com/drover-project/drover/lab/internal/infra"
 	"github.com/drover-project/drover/lab/internal/infra/balancer"
 	"github.com/drover-project/drover/lab/internal/machine"
+	"github.com/drover-project/drover/lab/internal/management"
 	"github.com/drover-project/drover/lab/internal/management/provider"
 )
 
@@ -164,11 +165,8 @@ func (h *host) startManagement(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if h.S3 {
-		h.step("S3 service")
-		if err := plane.StartS3(ctx); err != nil {
-			return err
-		}
+	if err := h.startS3(ctx, plane); err != nil {
+		return err
 	}
 	// Processes that are started later run as long as the laboratory, not as long as the request.
 	h.lab.core.provide(starter(ctx, plane, h.providers[0]), ends[0])
@@ -185,4 +183,13 @@ func (h *host) startManagement(ctx context.Context) error {
 	}
 	h.lab.ready.Store(true)
 	return nil
+}
+
+// startS3 starts the S3 service, if the lab has one.
+func (h *host) startS3(ctx context.Context, plane *management.Plane) error {
+	if !h.S3 {
+		return nil
+	}
+	h.step("S3 service")
+	return plane.StartS3(ctx)
 }

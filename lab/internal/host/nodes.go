@@ -49,7 +49,10 @@ func (h *host) startBare(ctx context.Context) error {
 	if err := plane.AwaitNodes(ctx, h.Nodes); err != nil {
 		return err
 	}
-	h.step("stand-in for cert-manager")
+	if err := h.startS3(ctx, plane); err != nil {
+		return err
+	}
+	h.step("fake cert-manager")
 	if err := h.serveProviders(ctx, plane, plane.REST()); err != nil {
 		return err
 	}

@@ -96,8 +96,8 @@ func Start(ctx context.Context, o Options) (*Lab, error) {
 	if err := checkBinaries(o); err != nil {
 		return nil, err
 	}
-	if o.Nodes > 0 && (o.Provider != NoProvider || o.S3) {
-		return nil, fmt.Errorf("a lab with nodes has no provider and no S3 service: name the provider %s", NoProvider)
+	if o.Nodes > 0 && o.Provider != NoProvider {
+		return nil, fmt.Errorf("a lab with nodes has no provider: name the provider %s", NoProvider)
 	}
 	dirs, err := ProviderDirs(o.Provider)
 	if err != nil {

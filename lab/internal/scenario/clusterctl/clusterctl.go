@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"sigs.k8s.io/yaml"
@@ -57,15 +58,29 @@ func (c Command) Run(ctx context.Context, out io.Writer, config Config, args ...
 	return nil
 }
 
+// WriteScript writes a script that runs clusterctl with this configuration instead of the user's. Unlike Run, the script
+// passes the environment on, because the environment contains the kubeconfig and variables for manifests.
+func (c Command) WriteScript(path string, config Config) error {
+	if _, err := c.writeConfig(config); err != nil {
+		return err
+	}
+	var words []string
+	for _, word := range append(c.isolation(), c.Binary) {
+		words = append(words, "'"+strings.ReplaceAll(word, "'", `'\''`)+"'")
+	}
+	return os.WriteFile(path, []byte("#!/bin/sh\nexec env "+strings.Join(words, " ")+` "$@"`+"\n"), 0o700)
+}
+
 func (c Command) writeConfig(config Config) (path string, err error) {
 	data, err := yaml.Marshal(config)
 	if err != nil {
 		return "", fmt.Errorf("clusterctl configuration: %w", err)
 	}
-	if err := os.MkdirAll(c.Home, 0o700); err != nil {
+	// clusterctl reads this file unless --config names another.
+	path = filepath.Join(c.Home, "config", "cluster-api", "clusterctl.yaml")
+	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return "", fmt.Errorf("make clusterctl's home: %w", err)
 	}
-	path = filepath.Join(c.Home, "clusterctl.yaml")
 	if err := os.WriteFile(path, data, 0o600); err != nil {
 		return "", fmt.Errorf("write clusterctl configuration: %w", err)
 	}
@@ -73,10 +88,12 @@ func (c Command) writeConfig(config Config) (path string, err error) {
 }
 
 // environment returns the environment of clusterctl. The environment of this process is not inherited, because it may
-// contain a kubeconfig, proxy or token of the user. The search for newer versions of clusterctl is disabled.
-func (c Command) environment() []string {
+// contain a kubeconfig, proxy or token of the user.
+func (c Command) environment() []string { return append(c.isolation(), "PATH="+os.Getenv("PATH")) }
+
+// isolation returns the variables that keep clusterctl in its home, and that disable the search for newer versions.
+func (c Command) isolation() []string {
 	return []string{
-		"PATH=" + os.Getenv("PATH"),
 		"HOME=" + c.Home,
 		"XDG_CONFIG_HOME=" + filepath.Join(c.Home, "config"),
 		"XDG_CACHE_HOME=" + filepath.Join(c.Home, "cache"),

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -24,7 +25,7 @@ func stub(t *testing.T, script string) Command {
 func TestRunKeepsToItsHome(t *testing.T) {
 	t.Setenv("KUBECONFIG", "/somebody/elses")
 	t.Setenv("HTTPS_PROXY", "http://proxy.invalid")
-	c := stub(t, `echo "args $*"; pwd; env; cat "$HOME/clusterctl.yaml"; echo words >&2`)
+	c := stub(t, `echo "args $*"; pwd; env; cat "$XDG_CONFIG_HOME/cluster-api/clusterctl.yaml"; echo words >&2`)
 	config := Config{"providers": []any{map[string]any{"name": "rke2", "type": "BootstrapProvider"}}, "REPLICAS": "3"}
 	out := &bytes.Buffer{}
 	if err := c.Run(t.Context(), out, config, "move", "--namespace=default"); err != nil {
@@ -32,7 +33,7 @@ func TestRunKeepsToItsHome(t *testing.T) {
 	}
 	printed := out.String()
 	for _, want := range []string{
-		"args move --namespace=default --config=" + c.Home + "/clusterctl.yaml\n", c.Home + "\n", "HOME=" + c.Home + "\n",
+		"args move --namespace=default --config=" + c.Home + "/config/cluster-api/clusterctl.yaml\n", c.Home + "\n", "HOME=" + c.Home + "\n",
 		"XDG_CONFIG_HOME=" + c.Home + "/config\n", "CLUSTERCTL_DISABLE_VERSIONCHECK=true\n", "words\n",
 		"REPLICAS: \"3\"\nproviders:\n- name: rke2\n  type: BootstrapProvider\n",
 	} {
@@ -44,6 +45,21 @@ func TestRunKeepsToItsHome(t *testing.T) {
 		if strings.Contains(printed, unwanted) {
 			t.Errorf("%q was passed on:\n%s", unwanted, printed)
 		}
+	}
+}
+
+func TestScriptHasItsOwnConfigurationAndTheVariablesOfTheUser(t *testing.T) {
+	t.Setenv("XDG_CONFIG_HOME", t.TempDir())
+	t.Setenv("REPLICAS", "3")
+	c := stub(t, `printf '%s\n' "$@" "$REPLICAS"; cat "$XDG_CONFIG_HOME/cluster-api/clusterctl.yaml"`)
+	c.Home += " of Jo's $lab"
+	script := filepath.Join(t.TempDir(), "clusterctl")
+	if err := c.WriteScript(script, Config{"KEY": "value"}); err != nil {
+		t.Fatal(err)
+	}
+	out, err := exec.CommandContext(t.Context(), script, "init", "two words").CombinedOutput()
+	if want := "init\ntwo words\n3\nKEY: value\n"; err != nil || string(out) != want {
+		t.Errorf("got %q (%v), want %q", out, err, want)
 	}
 }
 
