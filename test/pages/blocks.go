@@ -28,9 +28,18 @@ type Page struct{ blocks []*Block }
 // Read reads a page.
 func Read(t testing.TB, file string) *Page {
 	t.Helper()
-	data, err := os.ReadFile(file)
+	page, err := Parse(file)
 	if err != nil {
 		t.Fatal(err)
+	}
+	return page
+}
+
+// Parse is Read for code that is no test.
+func Parse(file string) (*Page, error) {
+	data, err := os.ReadFile(file)
+	if err != nil {
+		return nil, err
 	}
 	page := &Page{}
 	var open *Block
@@ -50,9 +59,9 @@ func Read(t testing.TB, file string) *Page {
 		}
 	}
 	if open != nil {
-		t.Fatalf("the block at %s does not end", open.Place)
+		return nil, fmt.Errorf("the block at %s does not end", open.Place)
 	}
-	return page
+	return page, nil
 }
 
 // Take returns the only block below a heading that contains a text.

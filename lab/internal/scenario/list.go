@@ -12,6 +12,7 @@ import (
 	"github.com/drover-project/drover/lab/internal/scenario/cases/install"
 	"github.com/drover-project/drover/lab/internal/scenario/cases/lifecycle"
 	"github.com/drover-project/drover/lab/internal/scenario/cases/move"
+	"github.com/drover-project/drover/lab/internal/scenario/cases/quickstart"
 	"github.com/drover-project/drover/lab/internal/scenario/cases/restore"
 	"github.com/drover-project/drover/lab/internal/scenario/cases/rollout"
 	"github.com/drover-project/drover/lab/internal/scenario/cases/rotation"
@@ -39,7 +40,7 @@ func All() []harness.Scenario {
 		failure.SlowDisk, scripted.HostKilledDraining, failure.NodeDeletedRunning, scripted.NodeDeletedLeaving,
 		endpoint.Blackhole, failure.HostKilledRemoved, failure.UnhealthyReplaced,
 		rollout.PausedMidRemoval, lifecycle.ExternalDatastore, failure.HostUnreported, rollout.LegacyEtcd,
-		failure.FixedNames, rollout.SingleServerReplace, install.Release, lifecycle.IgnitionBoot,
+		failure.FixedNames, quickstart.Page, rollout.SingleServerReplace, install.Release, lifecycle.IgnitionBoot,
 		rotation.RestoreBesideGit, restore.RollsBack, restore.SameHost, snapshot.Scheduled,
 		restore.AfterQuorumLoss, restore.KilledHalfway, restore.IntoNewManagement, restore.WrongToken, restore.ResetByHand, snapshot.BeforeUpgrade,
 		endpoint.BehindHAProxy,

@@ -38,16 +38,22 @@ func (r *Run) RestartCore(ctx context.Context) {
 	for _, pod := range old.Items {
 		Require(client.IgnoreNotFound(r.Management.Delete(ctx, &pod)), "delete pod", pod.Name)
 	}
-	Require(r.WaitFor(ctx, "the new pod of Cluster API", func(ctx context.Context) (bool, string, error) {
+	r.waitNewManager(ctx, coreNamespace, func(pod *corev1.Pod) bool { return pod.DeletionTimestamp == nil })
+}
+
+// waitNewManager waits until the only pod of a namespace is new and ready, and until the webhooks answer.
+func (r *Run) waitNewManager(ctx context.Context, namespace string, isNew func(*corev1.Pod) bool) (pod *corev1.Pod) {
+	Require(r.WaitFor(ctx, "the new pod in "+namespace, func(ctx context.Context) (bool, string, error) {
 		pods := &corev1.PodList{}
-		if err := r.Management.List(ctx, pods, client.InNamespace(coreNamespace)); err != nil || len(pods.Items) != 1 {
+		if err := r.Management.List(ctx, pods, client.InNamespace(namespace)); err != nil || len(pods.Items) != 1 {
 			return false, fmt.Sprintf("%d pods", len(pods.Items)), err
 		}
-		pod := pods.Items[0]
+		pod = &pods.Items[0]
 		ready := slices.ContainsFunc(pod.Status.ContainerStatuses, func(s corev1.ContainerStatus) bool { return s.Ready })
-		return ready && pod.DeletionTimestamp == nil, pod.Name + " is not ready", nil
+		return ready && isNew(pod), pod.Name + " is not ready", nil
 	}))
 	r.waitWebhooks(ctx)
+	return pod
 }
 
 // waitWebhooks waits until the webhooks of Cluster API and of both providers answer, which can be later than their

@@ -130,6 +130,9 @@ func (r *Run) inLab(ctx context.Context, dir string, start StartFunc, s Scenario
 		}
 	}
 	r.begin("starting a laboratory in " + dir)
+	if s.Start != nil {
+		start = s.Start
+	}
 	r.Lab, err = start(ctx, dir, s.Setup, r.say)
 	if err != nil {
 		return fmt.Errorf("start laboratory: %w", err)

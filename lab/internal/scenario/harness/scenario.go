@@ -29,6 +29,8 @@ type Scenario struct {
 	Image string
 	// Setup configures the laboratory. The zero value is the usual configuration.
 	Setup Setup
+	// Start starts the lab, if the start is part of what the scenario tests. Most scenarios leave it nil.
+	Start StartFunc
 	// Components is the release that clusterctl installs first, nil for none.
 	Components *repository.Components
 	// MinorUpgrade is true if the scenario needs published releases of two minor versions.

@@ -6,6 +6,10 @@ import (
 	"fmt"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
 	"github.com/drover-project/drover/lab/internal/scenario/timeline"
 )
 
@@ -41,6 +45,29 @@ func (c *Cluster) SafeUpgrade(ctx context.Context, title string) {
 	r.Check("etcd", "the members' own logs date every removal", stamped == gone, "%d of %d removals", stamped, gone)
 	departed := len(timeline.Departures(events))
 	r.Check("control plane", "every old server left", departed == c.Spec.Servers, "%d of %d", departed, c.Spec.Servers)
+}
+
+// ReplaceOnlyServer calls upgrade for a cluster with one server while pods run and clients send requests, and records
+// the result of all checks of such a replacement. upgrade returns when the cluster is complete.
+func (c *Cluster) ReplaceOnlyServer(ctx context.Context, title string, upgrade func(context.Context)) {
+	r := c.Run
+	kept := &corev1.ConfigMap{
+		ObjectMeta: metav1.ObjectMeta{Name: "kept", Namespace: Namespace},
+		Data:       map[string]string{"written": "before the upgrade"},
+	}
+	Require(c.Workload.Create(ctx, kept), "write before the upgrade")
+	c.CoverServers(ctx)
+	c.StartClients(ctx)
+	upgrade(ctx)
+	took := time.Since(c.Began)
+	back := &corev1.ConfigMap{}
+	Require(c.Workload.Get(ctx, client.ObjectKeyFromObject(kept), back), "read after the upgrade")
+	r.Check("data", "written before is readable after", back.Data["written"] == kept.Data["written"], "%q", back.Data["written"])
+	c.Conclude(ctx, title)
+	most := timeline.MostServers(r.Log.Events())
+	r.Check("control plane", "one replacement beside the old server", most == 2, "at most %d servers at once", most)
+	r.CheckLeaderMoved()
+	r.Figure(timeline.Took("replacement of the only server", took))
 }
 
 // AskForUpgrade asks for the newer version, as a user does.

@@ -1,0 +1,83 @@
+package quickstart
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/drover-project/drover/lab/internal/scenario/harness"
+)
+
+// inProgress is the exit code of `kubectl drover status` and `explain` during a rollout.
+const inProgress = 3
+
+// Page is the scenario quickstart.
+var Page = harness.Scenario{
+	Name: "quickstart",
+	Purpose: "A shell runs every command of the quickstart, from an empty management cluster to an upgraded server. The upgrade " +
+		"gets the checks of single-server-replace.",
+	Short:    true,
+	Programs: map[string]string{"bash": "bash", "nsenter": "util-linux"},
+	Start:    start,
+	Play:     play,
+}
+
+func play(ctx context.Context, r *harness.Run) {
+	reader := r.Lab.(*reader)
+	err := harness.Attempt(func() { useLab(ctx, r, reader) })
+	// The last block deletes the logs.
+	logs := os.CopyFS(filepath.Join(r.Dir, "logs", "lab"), os.DirFS(reader.Folder().Logs()))
+	harness.Require(errors.Join(err, logs, (&harness.Installation{Run: r}).KeepLogs(ctx)))
+
+	reader.paste(ctx, "bin/lab down")
+	var files []string
+	for _, entry := range harness.Must(os.ReadDir(reader.clone)) {
+		files = append(files, entry.Name())
+	}
+	r.Check("clone", "no file of the quickstart is left", slices.Equal(files, []string{"bin"}), "%v", files)
+	r.Check("page", "every block has run", len(reader.steps) == 0, "%d left", len(reader.steps))
+}
+
+func useLab(ctx context.Context, r *harness.Run, reader *reader) {
+	reader.paste(ctx, "bin/lab shell")
+	reader.paste(ctx, "clusterctl init")
+	saveTrace := r.TraceInstalledManager(ctx)
+
+	s := harness.Spec{Name: "demo", Servers: 1, Version: harness.VersionOld, DrainSeconds: 60}
+	reader.paste(ctx, "kubectl apply")
+	reader.paste(ctx, "get nodes").checkSample(r)
+	c := r.CreateFrom(ctx, s, nil)
+	// Other scenarios keep the workstation busy, so the deletion of the Node needs more time than the default.
+	c.PatchPlane(ctx, harness.Fields{"machineTemplate": harness.Fields{"spec": harness.Fields{"deletion": s.Deletion()}}})
+
+	c.ReplaceOnlyServer(ctx, "The quickstart", func(ctx context.Context) { upgrade(ctx, c, reader) })
+	c.CheckReplaced(1)
+	r.Check("etcd", "the members' own counters were read", c.Removals.Members() > 0, "%d members", c.Removals.Members())
+
+	reader.paste(ctx, "kubectl delete cluster")
+	c.CheckDeleted(ctx, "by the quickstart")
+	c.WaitNone(ctx, "the templates to be deleted", func(ctx context.Context) []string {
+		return slices.Sorted(maps.Keys(harness.Must(harness.ObjectsOf(ctx, r.Management, s.Name, harness.GraphKinds))))
+	})
+	saveTrace(ctx)
+}
+
+func upgrade(ctx context.Context, c *harness.Cluster, reader *reader) {
+	r := c.Run
+	reader.paste(ctx, "kubectl drover plan").checkSample(r)
+	reader.paste(ctx, "kubectl patch")
+	// The sample of this block shows one moment of many.
+	progress := reader.paste(ctx, "kubectl drover explain", inProgress).output
+	for _, want := range []string{"1 cluster: 1 in progress", "rolling out, in progress"} {
+		r.Check("plugin", "reports "+want, strings.Contains(progress, want), "%s", harness.FoundLine(progress, "in progress"))
+	}
+	nodes := reader.paste(ctx, "get nodes")
+	nodes.checkSample(r)
+	onlyNew := strings.Contains(nodes.output, harness.VersionNew) && !strings.Contains(nodes.output, harness.VersionOld)
+	r.Check("Node", "has the new version", onlyNew, "%s", harness.FoundLine(nodes.output, harness.VersionNew))
+	c.WaitComplete(ctx, c.Spec.Servers, harness.VersionNew)
+}

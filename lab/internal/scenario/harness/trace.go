@@ -1,0 +1,37 @@
+package harness
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+)
+
+// TraceInstalledManager restarts the pod of the control-plane manager with a decision trace. save copies the trace to
+// the logs, where it is compared with the model at the end of the run.
+func (r *Run) TraceInstalledManager(ctx context.Context) (save func(context.Context)) {
+	const file = "drover-decisions.ndjson"
+	const flag = "--decision-trace=/scratch/" + file
+	manager := &appsv1.Deployment{
+		ObjectMeta: metav1.ObjectMeta{Namespace: "rke2-control-plane-system", Name: "rke2-control-plane-controller-manager"},
+	}
+	patch := fmt.Appendf(nil, `[{"op": "add", "path": "/spec/template/spec/containers/0/args/-", "value": %q}]`, flag)
+	Require(r.Management.Patch(ctx, manager, client.RawPatch(types.JSONPatchType, patch)), "add", flag)
+	pod := r.waitNewManager(ctx, manager.Namespace, func(pod *corev1.Pod) bool { return slices.Contains(pod.Spec.Containers[0].Args, flag) })
+	return func(ctx context.Context) {
+		volume := "/var/lib/kubelet/pods/" + string(pod.UID) + "/volumes/kubernetes.io~empty-dir/scratch/"
+		trace := Must(r.Script(ctx, pod.Spec.NodeName, "cat "+volume+file))
+		if trace == "" {
+			Require(errors.New("the decision trace is empty"))
+		}
+		Require(os.WriteFile(filepath.Join(r.Dir, "logs", file), []byte(trace), 0o644))
+	}
+}
