@@ -37,13 +37,18 @@ func main() {
 	}
 }
 
-func run(ctx context.Context, args []string) error {
-	flags := pflag.NewFlagSet("drover", pflag.ContinueOnError)
+// commandLine returns all flags, also those that libraries add, and the value of --version.
+func commandLine(s *settings) (flags *pflag.FlagSet, version *bool) {
+	flags = pflag.NewFlagSet("drover", pflag.ContinueOnError)
 	flags.SetNormalizeFunc(cliflag.WordSepNormalizeFunc)
 	flags.AddGoFlagSet(flag.CommandLine)
-	var s settings
 	s.addTo(flags)
-	version := flags.Bool("version", false, "Print the version and exit, as the command \"drover version\" does.")
+	return flags, flags.Bool("version", false, "Print the version and exit, as the command \"drover version\" does.")
+}
+
+func run(ctx context.Context, args []string) error {
+	var s settings
+	flags, version := commandLine(&s)
 	if err := flags.Parse(args); err != nil {
 		return err
 	}

@@ -75,14 +75,15 @@ var withoutEffect = map[string]string{
 func (s *settings) addTo(f *pflag.FlagSet) {
 	s.flags = f
 	s.timeouts.AddFlags(f, workload.CallTimeout)
+	f.Lookup("workload-dial-timeout").Usage += " A port-forward to etcd needs five round trips. Each address of a Machine gets a quarter of the time to accept the connection (docs/install.md#slow-networks)."
 	f.StringVar(&s.provider, "provider", bothProviders, "Provider to run: bootstrap, control-plane or both.")
-	f.StringVar(&s.namespace, "namespace", "", "Namespace that the controllers watch. If empty, all namespaces are watched.")
+	f.StringVar(&s.namespace, "namespace", "", "Namespace that the controllers watch. If empty, all namespaces are watched (docs/install.md#one-namespace-only).")
 	f.StringVar(&s.watchFilter, "watch-filter", "",
-		fmt.Sprintf("Value of the label %s that the controllers watch. If empty, all objects are watched.", clusterv1.WatchLabel))
+		fmt.Sprintf("Value of the label %s that the controllers watch. Also set the label in spec.machineTemplate.metadata.labels of each control plane (docs/performance.md#distribute-clusters-over-several-managers). If empty, all objects are watched.", clusterv1.WatchLabel))
 	f.IntVar(&s.concurrency, "concurrency", 10, "Number of objects that each controller reconciles simultaneously.")
-	f.IntVar(&s.rollouts, "max-concurrent-rollouts", 0, "Maximum number of control planes that roll out a change at the same time. A stuck rollout keeps its place. 0 means no limit.")
-	f.DurationVar(&s.soak, "wave-soak-time", 0, "Time for which all control planes with a lower rollout-order must have been healthy before a control plane begins a change (e.g. 1h). 0 disables waves.")
-	f.DurationVar(&s.syncPeriod, "sync-period", 10*time.Minute, "Minimum interval at which watched objects are reconciled (e.g. 15m). Without this flag, a healthy control plane gets a short check at the default interval, and is observed completely every 2 hours.")
+	f.IntVar(&s.rollouts, "max-concurrent-rollouts", 0, "Maximum number of control planes that roll out a change at the same time. A stuck rollout keeps its rollout slot. 0 means no limit (docs/operate/concurrent-rollouts.md).")
+	f.DurationVar(&s.soak, "wave-soak-time", 0, "Time for which all control planes with a lower rollout-order must have been healthy before a control plane begins a change (e.g. 1h). 0 disables waves (docs/operate/waves.md).")
+	f.DurationVar(&s.syncPeriod, "sync-period", 10*time.Minute, "Interval at which watched objects are reconciled, and each reachable control plane is observed completely (e.g. 15m). Without this flag, a healthy control plane gets a short check at the default interval, and is observed completely every 2 hours.")
 	f.StringVar(&s.healthAddress, "health-addr", ":9440", "Address of the health endpoints /healthz and /readyz.")
 	f.StringVar(&s.profiler, "profiler-address", "", "Address of the pprof profiler, without authentication (e.g. localhost:6060). If empty, only the diagnostics endpoint serves profiles.")
 	f.Float32Var(&s.qps, "kube-api-qps", 100, "Maximum requests per second to the management cluster.")
@@ -93,21 +94,21 @@ func (s *settings) addTo(f *pflag.FlagSet) {
 
 	f.BoolVar(&s.leaderElect, "leader-elect", false, "Enable leader election. Enabling this ensures that only one manager is active.")
 	f.DurationVar(&s.leaseDuration, "leader-elect-lease-duration", time.Minute, "Interval after which a new leader is elected if the leader does not renew its lease.")
-	f.DurationVar(&s.renewDeadline, "leader-elect-renew-deadline", 40*time.Second, "Duration for which the leader retries to renew its lease before it gives up leadership.")
+	f.DurationVar(&s.renewDeadline, "leader-elect-renew-deadline", 40*time.Second, "Duration for which the leader retries to renew its lease before it gives up leadership. The leader tolerates this long without the management cluster.")
 	f.DurationVar(&s.retryPeriod, "leader-elect-retry-period", 5*time.Second, "Interval between attempts to acquire or renew the lease.")
 
 	s.addWebhooksTo(f)
 	f.StringSliceVar(&s.skipMigration, "skip-crd-migration-phases", nil,
-		fmt.Sprintf("Phases of the CRD migration to skip: %s, %s or %s.", crdmigrator.StorageVersionMigrationPhase, crdmigrator.CleanupManagedFieldsPhase, allPhases))
+		fmt.Sprintf("Phases of the CRD migration to skip: %s, %s or %s. The migration rewrites objects that are stored in an older API version.", crdmigrator.StorageVersionMigrationPhase, crdmigrator.CleanupManagedFieldsPhase, allPhases))
 
 	f.StringToIntVar(&s.dataLimits, "bootstrap-data-limit", bootstrapdata.DefaultLimits(),
-		fmt.Sprintf("Maximum size of compressed bootstrap data in bytes by kind of infrastructure, as KIND=BYTES. 0 disables the limit. Both providers need the same limits. The annotation %s of an RKE2Config takes precedence.", bootstrapv1.DataLimitAnnotation))
+		fmt.Sprintf("Maximum size of compressed bootstrap data in bytes by kind of infrastructure, as KIND=BYTES. 0 disables the limit. Both providers render bootstrap data, and need the same limits. The annotation %s of an RKE2Config takes precedence (docs/bootstrap.md).", bootstrapv1.DataLimitAnnotation))
 	f.StringVar(&s.scratchDir, "scratch-dir", "",
-		"Folder for etcd snapshots while they are verified before a restore. The folder needs room for two copies of the data. If empty, the folder for temporary files is used.")
+		"Directory for etcd snapshots while they are verified before a restore. The directory needs room for two copies of the largest database. The manifests use an emptyDir volume. If empty, the directory for temporary files is used.")
 	f.StringSliceVar(&s.cloudRole, "allow-cloud-role", []string{"*"},
-		"Control planes without s3CredentialSecret for which the manager uses its own cloud role, as patterns NAMESPACE or NAMESPACE/ENDPOINT/BUCKET, in which * matches any text. An empty value or none forbids the role.")
+		"Control planes without s3CredentialSecret for which the manager uses its own cloud role, as patterns NAMESPACE or NAMESPACE/ENDPOINT/BUCKET, in which * matches any text. An empty value or none forbids the role (docs/operate/bucket.md).")
 	f.StringVar(&s.decisionTrace, "decision-trace", "",
-		"File to which every decision about a control plane is appended as a line of JSON: observation, decision and result. If empty, no decisions are recorded.")
+		"File to which every decision about a control plane is appended as a line of JSON: observation, decision and result (docs/decision-trace.md). If empty, no decisions are recorded.")
 	s.traceMaxSize = defaultTraceSize
 	f.Var(&s.traceMaxSize, "decision-trace-max-size",
 		"Maximum size of the file of --decision-trace (e.g. 500Mi). A full file is renamed to FILE.1 and replaces that file, so the trace needs twice this size. 0 disables the limit.")
@@ -123,15 +124,15 @@ func (s *settings) addTo(f *pflag.FlagSet) {
 
 func (s *settings) addWebhooksTo(f *pflag.FlagSet) {
 	f.IntVar(&s.webhooks.Port, "webhook-port", 9443, "Port of the admission and conversion webhooks. 0 disables the webhooks.")
-	f.StringVar(&s.webhooks.CertDir, "webhook-cert-dir", "/tmp/k8s-webhook-server/serving-certs", "Directory with tls.crt and tls.key of the webhook server. Ignored if --webhook-cert-secret is set.")
+	f.StringVar(&s.webhooks.CertDir, "webhook-cert-dir", "/tmp/k8s-webhook-server/serving-certs", "Directory with tls.crt and tls.key of the webhook server, for a certificate of your own. Ignored if --webhook-cert-secret is set.")
 	f.StringVar(&s.webhooks.Secret, "webhook-cert-secret", "",
 		"Secret in which the manager maintains the certificate of the webhook server. The manager reads the Secret through the API, no mount is required.")
-	f.StringVar(&s.webhooks.SecretNamespace, "webhook-cert-namespace", os.Getenv("POD_NAMESPACE"), "Namespace of --webhook-cert-secret and --webhook-service.")
+	f.StringVar(&s.webhooks.SecretNamespace, "webhook-cert-namespace", os.Getenv("POD_NAMESPACE"), "Namespace of --webhook-cert-secret and --webhook-service. Defaults to the environment variable POD_NAMESPACE.")
 	f.StringVar(&s.webhooks.Service, "webhook-service", "", "Service of the webhooks, for which the certificate is issued.")
 	f.BoolVar(&s.extension, "runtime-extension", false,
-		"Serve Cluster API's in-place hooks for the workers of MachineDeployments on the port of the webhooks. Cluster API calls the hooks only if an ExtensionConfig registers the manager. Ignored if --webhook-port is 0.")
+		"Serve Cluster API's in-place hooks for the workers of MachineDeployments on the port of the webhooks. Cluster API calls the hooks only if an ExtensionConfig registers the manager (docs/operate/in-place-workers.md). The manifests set this flag. Ignored if --webhook-port is 0.")
 	f.BoolVar(&s.webhooks.CrossNamespaceReferences, "allow-cross-namespace-references", false,
-		"Allow specs to reference Secrets and ConfigMaps in other namespaces. Every user who can create a cluster can then read them. Both providers need the same setting.")
+		"Allow specs to reference Secrets and ConfigMaps in other namespaces. Every user who can create a cluster can then read them. Both providers render bootstrap data, and need the same setting.")
 }
 
 func (s *settings) startLogging() error {

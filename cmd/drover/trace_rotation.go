@@ -79,7 +79,7 @@ func (f rotatingFile) MakeRoom(size int) (bool, error) {
 		earlier = path + ".old"
 	}
 	if err := os.Rename(path, earlier); err != nil {
-		return false, fmt.Errorf("failed to begin a new file: %w; make the folder writable, or set --decision-trace-max-size=0", err)
+		return false, fmt.Errorf("failed to begin a new file: %w; make the directory writable, or set --decision-trace-max-size=0", err)
 	}
 	return true, nil
 }

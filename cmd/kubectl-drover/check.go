@@ -30,22 +30,46 @@ type checking struct {
 	strict   bool
 }
 
-const checkHelp = `Find what would stop an upgrade, before you change the version.
+func checkHelp() string {
+	return help(`Find what would stop an upgrade, before you change the version. The command reads with your own
+permissions, and never writes.
 
-The command checks the step of the version, removed APIs that clients call, removed flags, PodDisruptionBudgets, the skew of
-workers, etcd's version, alarms and quota, the newest snapshot, certificates, and the plan of the rollout.
+Without CLUSTER, the flags -A, -n or -l choose the clusters. The command then reads 32 clusters at a
+time, and prints only the findings, for each cluster as soon as they are complete.`, termList("Checks", check.CheckTerms()),
+		`The checks removed-flags and budgets assume that the workers get the version after the servers. Pods
+that a drain skips do not count.`, termList("Results", check.ResultTerms()),
+		`The worst result decides. With -o json, the key "result" is in the whole report, in each of its
+"clusters", in their "checks", and in their "findings".
 
-The command reads with your own permissions, and never writes. What can't be read is UNKNOWN, with the reason. Without CLUSTER,
--A, -n or -l choose the clusters, and the table shows only what was found, for each cluster as soon as it is read.
+Removed APIs:
+The source is the metric apiserver_requested_deprecated_apis. Each API server has its own metric, so
+the plugin asks each server, through a port-forward or at port 6443. A patch upgrade removes no API,
+and always passes.
 
-Exit codes: 0 passed, possibly with warnings, 1 failure, 4 blocked, 5 nothing blocks but a check is unknown.`
+An API server forgets the calls when it restarts. If one has run for less than --min-api-uptime, the
+result is unknown. A client that calls less often than that can be missed. After you have updated a
+client, the finding stays until the next restart.
+
+Limits:
+- The plugin does not see the free space of disks, the certificates of workers, and snapshots
+  outside of the bucket.
+- Flags come from the current specs. Files that were edited on a host, and patches of a ClusterClass
+  for the new version, are not seen.
+- The quota of etcd 3.5 comes from the spec.
+- The plugin does not check that the release exists.`, exitCodes(map[int]string{
+			0:           "No check is blocked or unknown. There may be warnings.",
+			exitFailure: "The command has failed, for example for a wrong flag, or because no cluster matches.",
+			exitBlocked: "A check is blocked. With --strict, a warning is enough.",
+			exitUnknown: "No check is blocked, but a check is unknown.",
+		}))
+}
 
 func checkCommand() *cobra.Command {
 	k := &checking{}
 	c := &cobra.Command{
 		Use:   "check (CLUSTER | -A) --version VERSION",
 		Short: "Find what would stop an upgrade",
-		Long:  checkHelp,
+		Long:  checkHelp(),
 		Example: "  kubectl drover check prod -n shop --version v1.36.3+rke2r1\n  kubectl drover check -A -l env=prod --version v1.36.3+rke2r1\n" +
 			"  kubectl drover check -A --version v1.36.3+rke2r1 -o json | jq -r '.clusters[] | select(.result == \"blocked\") | .name'",
 		Args:              cobra.MaximumNArgs(1),

@@ -6,8 +6,6 @@ import (
 	"encoding/json"
 	"net/http"
 	"net/http/httptest"
-	"os"
-	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -25,7 +23,6 @@ import (
 	"k8s.io/utils/ptr"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/yaml"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
@@ -206,14 +203,10 @@ func (w *checked) budgets(t *testing.T) {
 	w.edit(w.cp, func() { w.cp.Spec.Rollout.InPlace.Mode = controlplanev1.InPlaceNever })
 }
 
-// permissions uses the rules of the guide.
+// permissions uses the rules of the manual.
 func (w *checked) permissions(t *testing.T) {
 	g := NewWithT(t)
-	page, err := os.ReadFile("../../docs/operate/check.md")
-	g.Expect(err).NotTo(HaveOccurred())
-	var rules []rbacv1.PolicyRule
-	g.Expect(yaml.UnmarshalStrict(regexp.MustCompile("(?s)```yaml\n(.*?)```").FindSubmatch(page)[1], &rules)).To(Succeed())
-	enough := w.operator("enough", rules...)
+	enough := w.operator("enough", documentedRules(t, "check")...)
 	g.Eventually(func() error {
 		return question(newVersion).one(t.Context(), w.routed(w.sessionWith(enough)), &bytes.Buffer{})
 	}).Should(Succeed())
@@ -227,7 +220,7 @@ func (w *checked) permissions(t *testing.T) {
 	g.Expect(with(a.Clusters[0], check.Passed)).To(BeEmpty())
 	g.Expect(a.Text()).To(And(ContainSubstring(`secrets "c-kubeconfig" is forbidden`), ContainSubstring(`resources: ["machinedeployments"], verbs: ["list"]`)))
 
-	_, err = command(t, "check", "c", "-n", clustertest.Namespace, "--version", newVersion, "--kubeconfig", w.operator("none"))
+	_, err := command(t, "check", "c", "-n", clustertest.Namespace, "--version", newVersion, "--kubeconfig", w.operator("none"))
 	g.Expect(err).To(MatchError(ContainSubstring("missing permission: get clusters")))
 	g.Expect(code(err)).To(Equal(exitFailure))
 }

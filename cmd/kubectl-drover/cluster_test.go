@@ -165,11 +165,11 @@ func (w *fixture) withFewRights(t *testing.T) {
 	g.Expect(code(err)).To(Equal(exitBlocked))
 }
 
-// documented runs the commands with which docs/upgrade.md reads status.waits, and
+// documented runs the commands with which docs/operate/explain.md reads status.waits, and
 // compares what is printed with what the page shows.
 func (w *fixture) documented(t *testing.T, kubeconfig string) {
 	g := NewWithT(t)
-	page, err := os.ReadFile("../../docs/upgrade.md")
+	page, err := os.ReadFile("../../docs/operate/explain.md")
 	g.Expect(err).NotTo(HaveOccurred())
 	const begin = "kubectl get rke2controlplane demo -o jsonpath='{range .status.waits"
 	_, rest, found := strings.Cut(string(page), begin)

@@ -21,26 +21,57 @@ type explaining struct {
 	watch bool
 }
 
+func explainHelp() string {
+	return help(`Explain the state of a control plane on one screen: the current step, the waits and their blockers,
+what comes next, and what you can do. The command makes the same observation as the manager, uses
+the same planner, and never writes. If you may not read an object, the command lists the missing
+permission, and shows the waits that the manager has reported.
+
+The first line names the current operation, or a fault that matters more: a lost or unknown quorum,
+an alarm of etcd, an unreachable cluster or a deleted Node. The line ends with the state: "settled",
+"in progress", "blocked" or "paused". With -o json, the command prints all facts, such as "state"
+and "runbook".`, termList("Lines", explain.Headings()), `Blockers:
+The command looks for blockers in the management cluster and in the workload cluster:
+
+- For a foreign hook, the annotation with its owner.
+- For a drain, each remaining pod with its PodDisruptionBudget (PDB), finalizer, grace period or
+  label. Pods that Cluster API does not evict are left out.
+- For volumes, each VolumeAttachment with its volume, claim and storage driver.
+- For the deletion of a host, the finalizers and conditions of the infrastructure machine, and
+  foreign finalizers of the Machine.
+- For a change in place, why the change is blocked, was reverted or has failed. During its drain,
+  each remaining pod.
+
+Expected downtime:
+During a restore, the workload cluster is down until the restored server has a Node. In that time,
+explain, members and plan wait 2 seconds for each request, unless you set --workload-call-timeout.
+While the restore is in progress, explain prints "down as expected" instead of the connection
+errors, which -o json keeps. The same applies while the only server restarts for a change in place,
+until the restart is overdue.`, exitCodes(map[int]string{
+		0:           "The control plane matches its spec, and all servers are healthy.",
+		exitFailure: "The command has failed: no connection, no such cluster, or a missing permission.",
+		exitInProgress: "In progress: nothing needs you yet. A drain without progress, or an action that keeps failing, gives 4 after 5 minutes. " +
+			"The wait for a maintenance window or a rollout slot can last for days.",
+		exitBlocked: "Blocked or paused. You have to act.",
+	}))
+}
+
 func explainCommand() *cobra.Command {
 	e := &explaining{}
 	c := e.command(&cobra.Command{
 		Use:   "explain CLUSTER",
 		Short: "Explain the state of a control plane on one screen",
-		Long: `Explain the state of a control plane on one screen: the current step, the waits and their blockers, what comes next, and
-what you can do.
-
-The command reads with your own permissions, makes the same observation as the manager and uses the same planner. The command
-never writes. If you may not read an object, the missing permission is listed, and the waits are those that the manager reported.
-
-` + exitCodes,
-		Example: "  kubectl drover explain prod -n shop\n  kubectl drover explain prod --watch\n  kubectl drover explain prod -o json | jq -r .state",
+		Long:  explainHelp(),
+		Example: "  kubectl drover explain prod -n shop\n  kubectl drover explain prod --watch\n  kubectl drover explain prod -o json | jq -r .state\n" +
+			"  # Wait until the control plane is settled or blocked.\n" +
+			"  until kubectl drover explain prod -n shop >/dev/null; [ $? -ne 3 ]; do sleep 10; done",
 	}, func(ctx context.Context, s *inspect.Session, out io.Writer) error {
 		if e.watch {
 			return e.follow(ctx, s, out)
 		}
 		return e.once(ctx, s, out)
 	})
-	c.Flags().BoolVarP(&e.watch, "watch", "w", false, "Print changes until interrupted")
+	c.Flags().BoolVarP(&e.watch, "watch", "w", false, "Observe every "+pause.String()+", and print changes until interrupted")
 	return c
 }
 

@@ -22,27 +22,58 @@ type exportFlags struct {
 	recipients []string
 }
 
+func exportHelp() string {
+	return help(`Write one file with what a restore in a new management cluster needs besides a snapshot
+(docs/operate/disaster-recovery.md). The command only reads.
+
+The file gives full control over the cluster and its snapshots. It gets mode 0600, also if it
+replaces another file. To encrypt it with age (https://age-encryption.org), name one or more public
+keys. SSH keys and plugins of age are not supported.
+
+Export again after a rotation of the token, because an older file opens no newer snapshot. Also
+export again after an upgrade, and after a change of the manifests or their Secrets.
+
+A stored value that admission only warns about is refused in a new object. The command names such
+fields: correct them before you need the file.
+
+What the file contains:
+- The Cluster, its control plane, its infrastructure cluster, and its MachineDeployments,
+  MachinePools and MachineHealthChecks, with their templates.
+- For a Cluster with a topology, also the ClusterClass and its templates.
+- The tokens, the previous tokens (rke2-token-HASH), and the CAs.
+- Each Secret and ConfigMap that the control plane and the settings of the workers refer to, such as
+  the credentials of the bucket. If one is missing, the command fails.
+- Secrets and ConfigMaps of the same namespace that the objects of other providers name in a usual
+  way, such as identityRef or secretRef.
+
+The objects have no status, UIDs, owners or finalizers. Of the annotations that Drover sets
+(docs/reference/annotations.md#annotations-that-drover-sets), only "initialized", "first-server-by",
+"legacy", "token-format", "former-tokens", "snapshot-prefix" and "ended-operations" stay. Do not
+remove "initialized": this annotation keeps Drover from starting an empty cluster.
+
+What the file lacks:
+The file contains no snapshots, Machines, MachineSets, MachineDrainRules or ClusterResourceSets. It
+also lacks other objects of your infrastructure provider, such as an AWSClusterRoleIdentity, IP
+pools, BareMetalHosts or a Metal3DataTemplate. The command warns about the references to such
+objects that it recognizes. Keep these manifests yourself.`, exitCodes(map[int]string{
+		0:           "The file is written.",
+		exitFailure: "The command has failed. An existing file is unchanged.",
+	}))
+}
+
 func exportCommand() *cobra.Command {
 	var f exportFlags
 	c := &cobra.Command{
 		Use:   "export CLUSTER --output-file FILE",
 		Short: "Write one file with what a restore in a new management cluster needs",
-		Long: `Write one file with what a restore in a new management cluster needs.
-
-The file contains the manifests of the Cluster, its tokens and certificate authorities, and the Secrets and ConfigMaps
-that the manifests refer to, also those of the bucket. The file contains no snapshot. The command only reads.
-
-The file gives full control over the cluster. It gets mode 0600, and is encrypted with age if you name a recipient.
-Export again after a rotation of the token, and after a change of the manifests or the Secrets.
-
-Exit codes: 0 the file is written, 1 failure: an existing file is unchanged.`,
-		Example: "  kubectl drover export prod -n shop --output-file prod.yaml\n" +
+		Long:  exportHelp(),
+		Example: "  kubectl drover export prod -n shop --output-file prod.yaml\n  age-keygen -o key.txt  # once\n" +
 			"  kubectl drover export prod -n shop --output-file prod.yaml.age --recipient \"$(age-keygen -y key.txt)\"",
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error { return f.run(cmd, args[0]) },
 	}
 	f.access.add(c.Flags())
-	c.Flags().StringVar(&f.file, "output-file", "", "Create or replace this `FILE`. With -, print the content, including the Secrets")
+	c.Flags().StringVar(&f.file, "output-file", "", "Create or replace this `FILE`. With -, print the content with its Secrets, for a pipe to another tool")
 	c.Flags().StringArrayVar(&f.recipients, "recipient", nil, "Encrypt for this public `KEY` of age. Repeat the flag for several keys")
 	return c
 }

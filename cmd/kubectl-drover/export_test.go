@@ -13,14 +13,11 @@ import (
 	"filippo.io/age/armor"
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
-	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/yaml"
 
 	"github.com/drover-project/drover/internal/workload/clustertest"
-	"github.com/drover-project/drover/test/pages"
 )
 
 // TestExport runs export with the permissions that the documentation lists, and with fewer.
@@ -28,9 +25,7 @@ func TestExport(t *testing.T) {
 	w := newFixture(t)
 	g, folder := w.g, t.TempDir()
 	g.Expect(w.api.Patch(t.Context(), w.cluster, client.RawPatch(types.MergePatchType, []byte(`{"spec":{"infrastructureRef":null}}`)))).To(Succeed())
-	var rules []rbacv1.PolicyRule
-	block := pages.Read(t, "../../docs/operate/disaster-recovery.md").Take(t, "Permissions", "apiGroups")
-	g.Expect(yaml.UnmarshalStrict([]byte(block.Text), &rules)).To(Succeed())
+	rules := documentedRules(t, "export")
 	noSecrets, all := w.operator("no-secrets", rules[1:]...), w.operator("all", rules...)
 	var stdout, stderr bytes.Buffer
 	run := func(kubeconfig, cluster, file string, flags ...string) error {

@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/drover-project/drover/internal/buildinfo"
+	"github.com/drover-project/drover/internal/model"
 )
 
 // Errors that set an exit code. The result has already been printed.
@@ -32,8 +33,23 @@ const (
 	exitUnknown    = 5
 )
 
-// exitCodes describes the exit codes of the commands about a cluster.
-const exitCodes = `Exit codes: 0 the control plane matches the spec, 1 failure, 3 in progress, 4 blocked or paused: an operator has to act.`
+const rootHelp = `Inspect, back up and restore RKE2 control planes that Drover manages, and rotate their secrets.
+
+All commands use your kubeconfig and your permissions (docs/reference/permissions.md). Only
+snapshot, restore and rotate change a cluster.
+
+The commands that reach a workload cluster have the manager's flags for timeouts. Their default of
+--workload-call-timeout is longer, because their first request also opens the connection.
+
+The keys of -o json stay the same between releases (docs/compatibility.md). Text output shortens
+long messages, and shows � for a control character.
+
+For completion in the shell, put an executable file kubectl_complete-drover into the PATH:
+
+    #!/bin/sh
+    exec kubectl-drover __complete "$@"
+
+The manual is at ` + model.Manual
 
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
@@ -67,6 +83,7 @@ func root() *cobra.Command {
 	c := &cobra.Command{
 		Use:           "kubectl-drover",
 		Short:         "Inspect, back up and restore RKE2 control planes that Drover manages, and rotate their secrets",
+		Long:          rootHelp,
 		Version:       buildinfo.Get().Text(),
 		SilenceUsage:  true,
 		SilenceErrors: true,
@@ -75,5 +92,6 @@ func root() *cobra.Command {
 	c.AddCommand(explainCommand(), planCommand(), membersCommand(), snapshotCommand(), restoreCommand(), simulateCommand(), replayCommand(), versionCommand())
 	c.AddCommand(checkCommand(), exportCommand(), rotateCommand(), statusCommand(), uiCommand())
 	c.SetVersionTemplate("{{.Version}}")
+	setUsage(c)
 	return c
 }

@@ -15,17 +15,22 @@ import (
 // listing holds the flags of members.
 type listing struct{ clusterFlags }
 
+func membersHelp() string {
+	return help(`List the etcd members and the failure tolerance. The list comes from an etcd voter, through the API
+server of the workload cluster. The command needs the Secrets CLUSTER-kubeconfig and CLUSTER-etcd.`, exitCodes(map[int]string{
+		0:              "All members are healthy voters, or the cluster has an external datastore.",
+		exitFailure:    "The command has failed.",
+		exitInProgress: "A member is joining.",
+		exitBlocked:    "A member is unhealthy or unreachable, or the list can't be read.",
+	}))
+}
+
 func membersCommand() *cobra.Command {
 	l := &listing{}
 	return l.command(&cobra.Command{
-		Use:   "members CLUSTER",
-		Short: "List the etcd members and the failure tolerance",
-		Long: `List the etcd members and the failure tolerance.
-
-The list comes from an etcd voter, through the API server of the workload cluster. The command needs the Secrets
-CLUSTER-kubeconfig and CLUSTER-etcd.
-
-Exit codes: 0 all members are healthy voters, 1 failure, 3 a member is joining, 4 a member is unhealthy or unreachable.`,
+		Use:     "members CLUSTER",
+		Short:   "List the etcd members and the failure tolerance",
+		Long:    membersHelp(),
 		Example: "  kubectl drover members prod -n shop",
 	}, l.run)
 }

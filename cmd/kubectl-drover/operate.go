@@ -20,7 +20,7 @@ func operating(c *cobra.Command, options *operate.Options, run func(context.Cont
 	var a access
 	a.add(c.Flags())
 	c.Flags().StringVar(&options.Name, "name", "", "Name of the new object. By default, the name is generated from the Cluster and the time")
-	c.Flags().BoolVar(&options.Wait, "wait", true, "Follow the progress until the end")
+	c.Flags().BoolVar(&options.Wait, "wait", true, "Follow the progress until the end. With --wait=false, end after the creation of the object")
 	c.Flags().DurationVar(&options.Timeout, "timeout", time.Hour, "Maximum time to wait for each object, 0 for no limit")
 	c.Args = cobra.ExactArgs(1)
 	c.RunE = func(cmd *cobra.Command, args []string) error {
@@ -53,18 +53,25 @@ func operating(c *cobra.Command, options *operate.Options, run func(context.Cont
 	return c
 }
 
+func snapshotHelp() string {
+	return help(`Take a snapshot of etcd as a backup, and store it in the bucket of the control plane. The command
+creates an RKE2Snapshot, and prints the file, its size and its time. While the snapshot is pending,
+the command prints the cause.
+
+After Ctrl-C or a timeout, the RKE2Snapshot remains, and Drover keeps trying. If the API server is
+unreachable, the command keeps waiting for up to two minutes.`, exitCodes(map[int]string{
+		0:           "The file is in the bucket. With --wait=false, the RKE2Snapshot is created.",
+		exitFailure: "The command has failed, or has ended before the snapshot.",
+	}))
+}
+
 func snapshotCommand() *cobra.Command {
 	var options operate.Options
 	var policy controlplanev1.SnapshotDeletionPolicy
 	c := operating(&cobra.Command{
-		Use:   "snapshot CLUSTER",
-		Short: "Take a snapshot of etcd, and store the snapshot in the bucket",
-		Long: `Take a snapshot of etcd, and store the snapshot in the bucket of the control plane.
-
-The command creates an RKE2Snapshot, and prints the file, its size and its time. After an interrupt or a timeout, the
-RKE2Snapshot remains, and Drover keeps trying.
-
-Exit codes: 0 the file is in the bucket, 1 failure.`,
+		Use:     "snapshot CLUSTER",
+		Short:   "Take a snapshot of etcd, and store the snapshot in the bucket",
+		Long:    snapshotHelp(),
 		Example: "  kubectl drover snapshot prod -n shop\n  kubectl drover snapshot prod --name before-1.37 --deletion-policy Delete",
 		PreRunE: func(*cobra.Command, []string) error {
 			if policy != controlplanev1.SnapshotRetain && policy != controlplanev1.SnapshotDelete {
@@ -77,20 +84,37 @@ Exit codes: 0 the file is in the bucket, 1 failure.`,
 	return c
 }
 
+func restoreHelp() string {
+	return help(`Replace all servers with new ones that start with restored data. All changes since the time of the
+data are lost (docs/operate/restore.md). The command has four steps:
+
+1. A dry run verifies the data and changes nothing. The command deletes the dry run afterwards.
+2. The command shows since when changes are lost, which Machines are deleted, and the version of the
+   data.
+3. You type the name of the Cluster. Without a terminal, use --yes.
+4. The command creates the RKE2Restore, and prints the progress.
+
+Without a source, the command lists the newest ten RKE2Snapshots with their files. Drover reads the
+bucket every 10 minutes, but --file also takes a file that is not listed yet. Use each --name for
+one restore only. With --wait=false, the command still waits for the dry run.
+
+Interruptions:
+Before the start of the restore, Ctrl-C or a timeout deletes the RKE2Restore. The command also
+cancels the restore if the data differ from those of the dry run, and need another confirmation.
+After the start, the restore goes on without the command. If the API server is unreachable, the
+command keeps waiting for up to two minutes.`, exitCodes(map[int]string{
+		0:           "The restore is completed, or the dry run of --verify-only has passed. With --wait=false, the RKE2Restore is created.",
+		exitFailure: "The command has failed, or has ended before the restore.",
+	}))
+}
+
 func restoreCommand() *cobra.Command {
 	var options operate.RestoreOptions
 	var version bool
 	c := operating(&cobra.Command{
 		Use:   "restore CLUSTER (--snapshot NAME | --file NAME | --newest-member)",
 		Short: "Replace all servers with new ones that start with restored data",
-		Long: `Replace all servers with new ones that start with restored data.
-
-The command verifies the data with a drill, shows what would be lost, and asks for the name of the Cluster. Then the
-command creates an RKE2Restore, and follows the progress. Without a source, the command lists the newest RKE2Snapshots.
-
-Before the start of the restore, an interrupt or a timeout cancels the restore. After the start, the restore goes on.
-
-Exit codes: 0 the restore is completed or the drill of --verify-only has passed, 1 failure.`,
+		Long:  restoreHelp(),
 		Example: "  kubectl drover restore prod -n shop --snapshot before-1.37 --restore-version\n" +
 			"  kubectl drover restore prod --newest-member\n  kubectl drover restore prod --file etcd-snapshot-cp-a-1765950000.zip --verify-only",
 		PreRun: func(cmd *cobra.Command, _ []string) {
@@ -103,10 +127,11 @@ Exit codes: 0 the restore is completed or the drill of --verify-only has passed,
 	f.StringVar(&options.Snapshot, "snapshot", "", "Restore the file of this RKE2Snapshot")
 	f.StringVar(&options.File, "file", "", "Restore this file from the bucket and folder of the control plane")
 	f.BoolVar(&options.NewestMember, "newest-member", false, "Restore the data of the etcd member with the newest data, after a loss of quorum")
-	f.BoolVar(&options.VerifyOnly, "verify-only", false, "Run all checks of a restore, and change nothing")
+	f.BoolVar(&options.VerifyOnly, "verify-only", false, "Run only the dry run, and show what a restore would lose and delete")
 	f.BoolVarP(&options.Yes, "yes", "y", false, "Confirm the loss without a question. Does not accept the data of another cluster")
-	f.StringVar(&options.AcceptOtherCluster, "accept-other-cluster", "", "Accept the data of the other cluster with this `ID`")
-	f.BoolVar(&version, "restore-version", false, "Set spec.version of the control plane to the version of the data. By default, the command asks")
+	f.StringVar(&options.AcceptOtherCluster, "accept-other-cluster", "", "Accept the data of the other cluster with this `ID`, which the command prints. Neither --yes nor your answer accepts such data")
+	f.BoolVar(&version, "restore-version", false,
+		"Set spec.version to the version of the data. By default, the command asks, or keeps spec.version with --yes. Workers must not be newer than the servers")
 	c.MarkFlagsMutuallyExclusive("snapshot", "file", "newest-member")
 	return c
 }

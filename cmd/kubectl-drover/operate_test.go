@@ -3,16 +3,13 @@ package main
 import (
 	"os"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
 	. "github.com/onsi/gomega"
-	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/cluster-api/util/conditions"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/yaml"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/workload/clustertest"
@@ -24,12 +21,7 @@ func TestOperations(t *testing.T) {
 	g := w.g
 	w.cp.Spec.ServerConfig.Etcd.BackupConfig.S3 = &controlplanev1.EtcdS3{Endpoint: "s3.example.com"}
 	g.Expect(w.api.Update(t.Context(), w.cp)).To(Succeed())
-	page, err := os.ReadFile("../../docs/operate/explain.md")
-	g.Expect(err).NotTo(HaveOccurred())
-	_, block, _ := strings.Cut(string(page), "Both commands read no Secret, and need these permissions:\n\n```yaml\n")
-	block, _, _ = strings.Cut(block, "```")
-	var rules []rbacv1.PolicyRule
-	g.Expect(yaml.UnmarshalStrict([]byte(block), &rules)).To(Succeed())
+	rules := documentedRules(t, "snapshot and restore")
 	without := func(verb string) string {
 		fewer := slices.Clone(rules)
 		for i := range fewer {
@@ -58,7 +50,7 @@ func TestOperations(t *testing.T) {
 	g.Expect(w.restores()).To(BeEmpty())
 
 	// A user who could not cancel a restore gets none.
-	g.Expect(run(noDelete, "restore", "--file", "f", "--yes")).To(MatchError(And(ContainSubstring("failed to delete the drill"), ContainSubstring("missing permission: delete rke2restores"))))
+	g.Expect(run(noDelete, "restore", "--file", "f", "--yes")).To(MatchError(And(ContainSubstring("failed to delete the dry run"), ContainSubstring("missing permission: delete rke2restores"))))
 	g.Expect(w.restores()).To(ConsistOf(HaveField("Spec.VerifyOnly", true)))
 
 	g.Expect(run(all, "restore", "--file", "f", "--yes", "--restore-version")).To(Succeed())

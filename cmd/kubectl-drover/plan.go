@@ -19,6 +19,49 @@ type planning struct {
 	proposal inspect.Proposal
 }
 
+func planHelp() string {
+	return help(`List the steps of a change in advance, by Machine: a dry run of a rollout. Without flags, the
+command lists the remaining steps of the current change, restore or rotation. It changes nothing.
+
+The planner is that of the manager. Cluster API, the infrastructure provider, RKE2 and etcd are a
+model without failures. New Machines are called new-1, new-2 and so on. RKE2 may remove fewer etcd
+members itself than the plan says. Drover then removes these members through another voter.
+
+Waits:
+If a step needs you, the plan stops there and names the wait. If a restore waits for your
+confirmation, the plan also lists the steps after it. If admission would refuse the change, the plan
+shows the reason.
+
+If no maintenance window is open, the plan names the next opening, and lists all steps as if that
+window stayed open. The plugin does not know the manager's limit of concurrent rollouts, so the plan
+shows the wait for a rollout slot only if the rollout already waits for one.
+
+Changes in place:
+If changes in place are enabled, or with --in-place or -f, the plan begins with what happens to each
+server: "in place", "replaced", "removed" or "not changed". For the last three, the lines "because"
+give the reasons. With -o json, these facts are in the key "servers".
+
+The plan assumes that a running restart succeeds, and stops at a change that is blocked, reverted,
+failed or overdue. A renewal for certificatesExpiryDays is listed as a change in place. A change
+that has no effect on a host needs no restart, although the plan lists one.
+
+Manifests:
+-f reads YAML or JSON of at most 8 MiB. The manifest must contain the RKE2ControlPlane, in v1beta2
+or v1beta1. The other flags take precedence over the manifest.
+
+- The plan merges the manifest as "kubectl apply" does. An omitted field stays, unless the last
+  "kubectl apply" has set it. To remove any field, set it to null.
+- A new infrastructure template in the manifest counts as created. Other objects are ignored, so
+  create new Secrets and ConfigMaps first.
+- The plan refuses what "kubectl apply" refuses, because the API server checks the control plane in
+  a dry run. If you may not patch the control plane, the plan checks only unknown fields and the
+  rules of Drover's webhook, and warns.`, exitCodes(map[int]string{
+		0:           "In the end, the control plane matches the spec.",
+		exitFailure: "The command has failed.",
+		exitBlocked: "The change is refused, or a step needs you or your confirmation.",
+	}))
+}
+
 func planCommand() *cobra.Command {
 	p := &planning{}
 	var c *cobra.Command
@@ -27,14 +70,7 @@ func planCommand() *cobra.Command {
 	c = p.command(&cobra.Command{
 		Use:   "plan CLUSTER",
 		Short: "List the steps of a change in advance",
-		Long: `List the steps of a change in advance, by Machine. Without a change, the command lists the remaining steps.
-With changes in place, the command first shows for each server whether the server is changed in place or replaced, and why.
-
-The planner is that of the manager. Cluster API, the infrastructure provider, RKE2 and etcd are a model without failures.
-The command changes nothing. The API server checks a manifest in a dry run, if you may patch the control plane.
-New Machines are called new-1, new-2 and so on.
-
-Exit codes: 0 the control plane matches the spec in the end, 1 failure, 4 the change is refused, or an operator has to act.`,
+		Long:  planHelp(),
 		Example: "  kubectl drover plan prod -n shop --version v1.36.3+rke2r1\n  kubectl drover plan prod --replicas 5\n" +
 			"  kubectl drover plan prod --version v1.36.3+rke2r1 --in-place Prefer\n  kubectl drover plan prod -f prod.yaml\n  kubectl drover plan prod",
 	}, func(ctx context.Context, s *inspect.Session, out io.Writer) error {
@@ -49,9 +85,9 @@ Exit codes: 0 the control plane matches the spec in the end, 1 failure, 4 the ch
 		}
 		return p.run(ctx, s, out)
 	})
-	c.Flags().StringVar(&p.proposal.Version, "version", "", "New RKE2 version of the control plane")
-	c.Flags().Int32Var(&replicas, "replicas", 0, "New number of servers")
-	c.Flags().StringVar(&p.proposal.InPlace, "in-place", "", "New mode of changes in place: Never, Prefer or Require")
+	c.Flags().StringVar(&p.proposal.Version, "version", "", "New RKE2 version (spec.version)")
+	c.Flags().Int32Var(&replicas, "replicas", 0, "New number of servers (spec.replicas)")
+	c.Flags().StringVar(&p.proposal.InPlace, "in-place", "", "New mode of changes in place (spec.rollout.inPlace.mode): Never, Prefer or Require")
 	c.Flags().StringVarP(&file, "filename", "f", "", `Manifest with the changed RKE2ControlPlane, or "-" for the standard input`)
 	return c
 }

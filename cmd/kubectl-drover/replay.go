@@ -17,20 +17,28 @@ import (
 	"github.com/drover-project/drover/internal/trace"
 )
 
+func replayHelp() string {
+	return help(`Check a decision trace against the model of simulate. The manager writes the file with
+--decision-trace (docs/decision-trace.md). This version's planner repeats each decision, and the
+model must be able to make each change between two observations.
+
+Traces of every earlier release can be read, also mixed in one file. Where another release decided
+otherwise than this planner, both decisions are shown, and the check continues with the recorded
+one. A line that can't be read is reported and skipped.
+
+Each flag limits how often a fault may happen, as for simulate.`, exitCodes(map[int]string{
+		0:             "The trace matches the model.",
+		exitFailure:   "The command has failed, a control plane could not be checked, or a line can't be read that no killed manager has left.",
+		exitViolation: "A guarantee is broken, or the model lacks something that really happens.",
+	}))
+}
+
 func replayCommand() *cobra.Command {
 	r := &replaying{}
 	c := &cobra.Command{
-		Use:   "replay FILE",
-		Short: "Check a decision trace against the model of simulate",
-		Long: `Check a decision trace against the model of simulate.
-
-The manager writes the file with --decision-trace (docs/decision-trace.md). This version's planner repeats each decision, and
-the model of "kubectl drover simulate" must be able to make each change between two observations. Otherwise the model lacks
-something that really happens, and the exit code is 2.
-
-Traces of every earlier release can be read, also mixed in one file. Where another release decided otherwise than this
-planner, both decisions are shown, and the check continues with the recorded one. A line that can't be read is reported and
-skipped. Unless a killed manager left that line, the exit code is then 1.`,
+		Use:     "replay FILE",
+		Short:   "Check a decision trace against the model of simulate",
+		Long:    replayHelp(),
 		Example: "  kubectl drover replay drover-decisions.ndjson",
 		Args:    cobra.ExactArgs(1),
 		RunE:    func(cmd *cobra.Command, args []string) error { return r.run(args[0], cmd.OutOrStdout()) },

@@ -3,14 +3,13 @@ package main
 import (
 	"bytes"
 	"io"
-	"os"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
-	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
@@ -26,6 +25,7 @@ import (
 	"github.com/drover-project/drover/internal/plugin/inspect"
 	"github.com/drover-project/drover/internal/workload/clustertest"
 	"github.com/drover-project/drover/test/apiserver"
+	"github.com/drover-project/drover/test/pages"
 )
 
 func TestSubjectsOfRotate(t *testing.T) {
@@ -37,14 +37,15 @@ func TestSubjectsOfRotate(t *testing.T) {
 	g.Expect(command(t, "__complete", "rotate", "c", "")).To(HavePrefix("certificates\nencryption-keys\ntoken\n:4\n"))
 }
 
-// yamlAfter reads the YAML block that follows a text in a page.
-func (w *fixture) yamlAfter(page, text string, into any) {
-	content, err := os.ReadFile("../../docs/operate/" + page)
-	w.g.Expect(err).NotTo(HaveOccurred())
-	_, block, found := strings.Cut(string(content), text+"\n\n```yaml\n")
-	w.g.Expect(found).To(BeTrue())
-	block, _, _ = strings.Cut(block, "```")
-	w.g.Expect(yaml.UnmarshalStrict([]byte(block), into)).To(Succeed())
+// documentedRotation returns the RKE2Rotation that the guide shows.
+func documentedRotation(t *testing.T) *controlplanev1.RKE2Rotation {
+	g, r := NewWithT(t), &controlplanev1.RKE2Rotation{}
+	blocks := slices.DeleteFunc(pages.Read(t, "../../docs/operate/rotation.md").Left(), func(b pages.Block) bool {
+		return !strings.Contains(b.Text, "kind: RKE2Rotation\n")
+	})
+	g.Expect(blocks).To(HaveLen(1))
+	g.Expect(yaml.UnmarshalStrict([]byte(blocks[0].Text), r)).To(Succeed())
+	return r
 }
 
 func TestRotation(t *testing.T) {
@@ -75,9 +76,7 @@ func (w *fixture) planRenewal(t *testing.T) {
 // rotate runs the command with the permissions that the documentation lists.
 func (w *fixture) rotate(t *testing.T) {
 	g := NewWithT(t)
-	var rules []rbacv1.PolicyRule
-	w.yamlAfter("rotation.md", "needs these permissions:", &rules)
-	kubeconfig := w.operator("rotates", rules...)
+	kubeconfig := w.operator("rotates", documentedRules(t, "rotate")...)
 	s, n := &w.cp.Status, w.cp.Spec.Replicas
 	s.ObservedGeneration, s.Replicas, s.ReadyReplicas, s.UpToDateReplicas = w.cp.Generation, n, n, n
 	conditions.Set(w.cp, metav1.Condition{Type: controlplanev1.AvailableCondition, Status: metav1.ConditionTrue, Reason: "Available"})
@@ -110,13 +109,11 @@ func (w *fixture) explainRotation(t *testing.T) {
 		_ = (&explaining{}).once(t.Context(), s, &out)
 		return out.String()
 	}
-	var rules []rbacv1.PolicyRule
-	w.yamlAfter("explain.md", "`explain` needs at least these permissions:", &rules)
+	rules := documentedRules(t, "explain")
 	few, former := w.sessionWith(w.operator("explains", rules...)), w.sessionWith(w.operator("former", reading...))
 	g.Eventually(explained).WithArguments(former).WithTimeout(time.Minute).Should(And(ContainSubstring("rolling out"), Not(ContainSubstring("rke2rotations"))))
 
-	r := &controlplanev1.RKE2Rotation{}
-	w.yamlAfter("rotation.md", "create the object yourself:", r)
+	r := documentedRotation(t)
 	r.Namespace, r.Spec.ClusterName = clustertest.Namespace, "c"
 	w.create(r)
 	g.Expect(explained(w.session())).To(ContainSubstring("a rotation is requested, in progress"))

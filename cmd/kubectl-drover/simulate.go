@@ -33,16 +33,25 @@ type simulation struct {
 	quiet       bool
 }
 
+func simulateHelp() string {
+	return help(`Check Drover's guarantees in every reachable state of a control plane. The command needs no cluster.
+
+The planner is that of the manager. Cluster API, hosts, kubelets, RKE2, etcd, users and failures are
+a model. Each failure may happen at any time. If a guarantee is broken, the command prints a
+shortest sequence of steps with the fewest failures. docs/safety.md lists the guarantees and the
+limits of the model.`, exitCodes(map[int]string{
+		0:             "All guarantees hold.",
+		exitFailure:   "The command has failed.",
+		exitViolation: "A guarantee is broken.",
+	}))
+}
+
 func simulateCommand() *cobra.Command {
 	s := &simulation{}
 	c := &cobra.Command{
 		Use:   "simulate",
 		Short: "Check Drover's guarantees in every reachable state of a control plane",
-		Long: `Check Drover's guarantees in every reachable state of a control plane.
-
-The planner is the one of the product. Cluster API, hosts, kubelets, RKE2, etcd, users and failures are a model. Each
-failure may happen at any time. If a guarantee is broken, the command prints a shortest sequence of steps with the fewest
-failures, and exits with code 2. docs/safety.md lists the guarantees and the limits of the model.`,
+		Long:  simulateHelp(),
 		Example: `  kubectl drover simulate --servers 3 --surge 1 --host-failures 1 --user-deletes 1
   kubectl drover simulate --servers 3 --surge 0 --host-failures 1 --without-rule ` + plan.RemoveFailedMemberFirst,
 		Args: cobra.NoArgs,
@@ -68,7 +77,7 @@ failures, and exits with code 2. docs/safety.md lists the guarantees and the lim
 	f.IntVar(&s.options.Obstacles, "obstacles", 0, "With --in-place, the number of outdated servers that need a replacement")
 	f.BoolVar(&s.options.Windows, "maintenance-windows", false, "Let maintenance windows open and close at any time")
 	f.BoolVar(&s.options.Gated, "health-checks", false, "Let rollouts have health checks, which fail and hold again at any time")
-	f.BoolVar(&s.options.Limited, "rollout-places", false, "Let rollouts need a place, which other control planes release and take at any time")
+	f.BoolVar(&s.options.Limited, "rollout-places", false, "Let rollouts need a rollout slot, which other control planes release and take at any time")
 	f.StringVar(&s.rotate, "rotate", "", "Begin with a rotation instead of a rollout: certificates, aescbc, secretbox or token")
 	c.MarkFlagsMutuallyExclusive("balancer-drops-deleted", "kube-vip")
 	f.BoolVar(&s.options.Empty, "empty", false, "Begin before the first server instead of with a rollout")

@@ -28,7 +28,8 @@ type fleetFlags struct {
 func (f *fleetFlags) add(flags *pflag.FlagSet) {
 	f.access.add(flags)
 	flags.BoolVarP(&f.allNamespaces, "all-namespaces", "A", false, "Show the clusters of all namespaces")
-	flags.StringVarP(&f.selector, "selector", "l", "", "Label selector for the labels of the Cluster and its control plane, for example env=prod")
+	flags.StringVarP(&f.selector, "selector", "l", "",
+		"Label selector, for example env=prod. The labels of the Cluster and of its control plane count together. If both have a label, the value of the Cluster counts")
 }
 
 // load returns the chosen management cluster and clusters. An empty name chooses all names.
@@ -51,24 +52,55 @@ type surveying struct {
 	watch  bool
 }
 
+func statusHelp() string {
+	return help(`Show a line for each cluster, those that need an operator first. CLUSTER chooses the Cluster or the
+control plane with this name. The command reads no Secret and no workload cluster.
+
+The command shows what the manager has reported. If the manager stops, the last state stays until
+the spec changes. With a status from CAPRKE2 or an earlier Drover, the state comes from the
+conditions and counters, and missing values are "-".`, termList("Columns", fleet.ColumnTerms()),
+		`On a terminal, messages are cut to its width, and a narrow terminal also shortens long names and
+leaves out columns. In a pipe, nothing is cut. Ages are computed with the clock of your workstation.`,
+		termList("States", fleet.StateTerms()),
+		`The states are in the order of the output, but all clusters with "!" come first. "!" appears earlier
+and in more cases than Helm, Flux and Argo CD report a failure (docs/operate/gitops.md).
+
+Warnings:
+A cluster with one of these warnings needs you in every state except "deleting":
+
+- The condition SnapshotRecent is not true: a snapshot is overdue, the schedule is invalid, or the
+  bucket can't be listed.
+- A certificate expires in less than 30 days. With spec.rollout.before.certificatesExpiryDays, the
+  limit is half of these days, and at most 30.
+- The condition UpkeepSucceeded is false.
+
+JSON:
+The keys are "clusters" and "summary". Each cluster also has its "verdict", all its waits and etcd
+members, and a "runbook" if it needs you. With waves, each cluster has "wave", and the summary has
+"waves".
+
+Watch:
+On a terminal, --watch redraws one screen with the most urgent clusters, and the last line names
+deleted clusters. In a pipe, it prints the whole table, and then each line that has changed. A
+deleted cluster has the state "gone". With -o json, it prints an object with all clusters, and then
+an object for each change, with the changed "clusters" and the "deleted" ones.
+
+If the connection breaks, the command prints DISCONNECTED with the cause (in JSON: "disconnected"),
+and tries again. After Ctrl-C, the exit code is that of the last state, and 1 without a connection.
+Each request has a deadline of 30 seconds, unless you set --request-timeout.`, exitCodes(map[int]string{
+			0:              "All chosen clusters are ready, or there is none.",
+			exitFailure:    "The command has failed, or CLUSTER does not exist.",
+			exitInProgress: "A cluster is in progress, and none needs you.",
+			exitBlocked:    "A cluster needs you.",
+		}))
+}
+
 func statusCommand() *cobra.Command {
 	s := &surveying{}
 	c := &cobra.Command{
 		Use:   "status [CLUSTER]",
 		Short: "Show a line for each cluster, those that need an operator first",
-		Long: `Show a line for each cluster, those that need an operator first.
-
-The command shows what the manager has reported. The command lists RKE2ControlPlanes, and with --selector also Clusters. The
-command reads no Secret and no workload cluster.
-
-STATE     "!" needs an operator, "*" has a place among the concurrent rollouts
-UPDATED   up-to-date servers / desired servers
-TOL       etcd voters that can fail before quorum is lost, "?" if unknown
-SNAP      age of the newest snapshot in the bucket
-CERT      time until the first certificate of a server expires
-SINCE     age of the wait or the problem in MESSAGE
-
-Exit codes: 0 all clusters are ready, 1 failure, 3 a cluster is in progress, 4 a cluster needs an operator.`,
+		Long:  statusHelp(),
 		Example: "  kubectl drover status -A\n  kubectl drover status -A -l env=prod --watch\n" +
 			"  kubectl drover status -A -o json | jq -r '.clusters[] | select(.needsOperator) | .name'",
 		Args: cobra.MaximumNArgs(1),
@@ -77,7 +109,7 @@ Exit codes: 0 all clusters are ready, 1 failure, 3 a cluster is in progress, 4 a
 		},
 	}
 	s.add(c.Flags())
-	c.Flags().StringVarP(&s.output.format, "output", "o", "", `Output format: "wide", "json", or a table by default`)
+	c.Flags().StringVarP(&s.output.format, "output", "o", "", `Output format: "wide" for whole messages and versions and more columns, "json", or a table by default`)
 	c.Flags().BoolVarP(&s.watch, "watch", "w", false, "Print changes until interrupted")
 	return c
 }

@@ -22,11 +22,10 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/yaml"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/test/apiserver"
-	"github.com/drover-project/drover/test/pages"
 )
 
 const statusPage = "../../docs/operate/status.md"
@@ -34,7 +33,7 @@ const statusPage = "../../docs/operate/status.md"
 // statusWorld is a real API server with clusters in the namespaces demo and shop.
 type statusWorld struct {
 	*fixture
-	// reader has the role of the page in namespace demo.
+	// reader has the rules of the manual in namespace demo.
 	reader *rest.Config
 	admin  string
 }
@@ -56,10 +55,8 @@ func TestStatus(t *testing.T) {
 	w := statusWorld{fixture: &fixture{T: t, g: NewWithT(t)}}
 	w.config, w.api = startManagement(t, "demo", "shop")
 	w.admin = apiserver.Kubeconfig(t, w.config, &clientcmdapi.AuthInfo{ClientCertificateData: w.config.CertData, ClientKeyData: w.config.KeyData})
-	var role rbacv1.ClusterRole
-	w.g.Expect(yaml.UnmarshalStrict([]byte(pages.Read(t, statusPage).Take(t, "Permissions", "ClusterRole").Text), &role)).To(Succeed())
 	var err error
-	w.reader, err = clientcmd.BuildConfigFromFlags("", w.operator("reader", role.Rules...))
+	w.reader, err = clientcmd.BuildConfigFromFlags("", w.operator("reader", documentedRules(t, "status")...))
 	w.g.Expect(err).NotTo(HaveOccurred())
 
 	ready := settledPlane(t, "demo", "a")
@@ -72,6 +69,7 @@ func TestStatus(t *testing.T) {
 
 	t.Run("choice", w.choice)
 	t.Run("json", w.json)
+	t.Run("ui", w.ui)
 	t.Run("errors", w.errors)
 	t.Run("columns of kubectl get", w.columns)
 	t.Run("interrupted watch", w.interrupted)
@@ -114,7 +112,9 @@ func (w statusWorld) json(t *testing.T) {
 	g.Expect(got.Clusters[0]).To(And(
 		HaveKeyWithValue("name", "c"), HaveKeyWithValue("state", "blocked"), HaveKeyWithValue("needsOperator", true), HaveKeyWithValue("rule", "keep_quorum"),
 		HaveKeyWithValue("failureTolerance", 1.0), HaveKeyWithValue("members", HaveLen(3)), HaveKey("certificatesExpireAt"), HaveKey("newestSnapshotAt"),
+		HaveKeyWithValue("runbook", HavePrefix(model.Manual+"operate/")),
 	))
+	g.Expect(got.Clusters[1]).NotTo(HaveKey("runbook"))
 	g.Expect(out).To(And(ContainSubstring(`stuck\u001b[2J\u009b`), Not(ContainSubstring("preRKE2Commands"))))
 	g.Expect(command(t, "status", "-o", "json", "--kubeconfig", w.admin)).To(ContainSubstring(`"clusters": []`))
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 	"k8s.io/client-go/rest"
 
+	"github.com/drover-project/drover/internal/plugin/explain"
 	"github.com/drover-project/drover/internal/plugin/fleet"
 	"github.com/drover-project/drover/internal/plugin/readonly"
 	"github.com/drover-project/drover/internal/plugin/ui"
@@ -23,15 +24,48 @@ type serving struct {
 	noBrowser bool
 }
 
+func uiHelp() string {
+	return help(`Show all clusters on a live, read-only page in the browser, until you press Ctrl-C. The command
+reads the management cluster with your credentials, and reads no Secret and no workload cluster.
+The printed address contains a token: keep the address to yourself.
+
+Overview:
+Clusters that need an operator come first, and the title of the tab has their number. Filter by
+state and by namespace, or search. The search finds the clusters that have all of your words in
+their name, namespace, state, versions or message. If the manager has waves, each cluster shows its
+wave, and the word "wave:2" finds the clusters of wave 2. The colors follow the light or dark
+setting of your system.`, termList("Keys", []explain.Term{
+		{Name: "/", Meaning: "Search."},
+		{Name: "Up, Down", Meaning: "Select a cluster. PageUp, PageDown, Home and End work too."},
+		{Name: "Enter", Meaning: "Open the cluster. In the search field, open the first cluster."},
+		{Name: "Esc", Meaning: "Return to the overview. In the overview, clear the filter."},
+	}), `One cluster:
+The page of a cluster shows the waits with their blockers, advice and runbook, and each Machine with
+the step of a server that leaves or is changed in place. It also shows the etcd members and the
+conditions as the manager has last reported them, and the newest 50 snapshots, restores and events.
+The events are those of the control plane and its current Machines.
+
+Control planes are watched. The other objects are listed every 5 seconds and after a change of the
+control plane, while the cluster is open in a visible tab. A connection to the management cluster
+that stays silent is noticed after up to 90 seconds.
+
+Security:
+- The command listens only on 127.0.0.1, and responds only to GET with the Host 127.0.0.1 or
+  localhost.
+- Every request for data needs the random token in the address. The page removes the token from the
+  address bar, and keeps it in the browser's storage for that port.
+- The token is in no cookie and on no command line. The browser starts with a file that only you can
+  read.
+- Names and messages are shown as text. A Content Security Policy forbids other origins and inline
+  scripts.`, exitCodes(map[int]string{0: "You have pressed Ctrl-C.", exitFailure: "The command has failed."}))
+}
+
 func uiCommand() *cobra.Command {
 	s := &serving{}
 	c := &cobra.Command{
 		Use:   "ui",
 		Short: "Show all clusters on a live, read-only page in the browser",
-		Long: `Show all clusters on a live, read-only page in the browser.
-
-The command reads the management cluster with your credentials, and reads no Secrets. The page is served only on
-127.0.0.1, until you press Ctrl-C. The printed address contains a token: keep the address to yourself.`,
+		Long:  uiHelp(),
 		Example: `  kubectl drover ui -A
   kubectl drover ui -A -l env=production --port 8080 --no-browser`,
 		Args: cobra.NoArgs,

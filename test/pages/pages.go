@@ -10,11 +10,17 @@ import (
 	"testing"
 )
 
+// rewrites reports whether the test runs with the flag -rewrite.
+func rewrites() bool {
+	f := flag.Lookup("rewrite")
+	return f != nil && f.Value.String() == "true"
+}
+
 // Rewrite replaces old output by new output in all pages of a folder, if the flag
 // -rewrite of package datadriven is set.
 func Rewrite(t testing.TB, folder, old, output string) {
 	t.Helper()
-	if f := flag.Lookup("rewrite"); f == nil || f.Value.String() != "true" || old == output || old == "" {
+	if !rewrites() || old == output || old == "" {
 		return
 	}
 	files, err := filepath.Glob(filepath.Join(folder, "*.md"))

@@ -68,6 +68,7 @@ test("the keyboard reaches a cluster, which has an address of its own", () =>
     await shows(page, "#details-title", "checkout-eu");
     assert.equal(page.url(), `${plugin.url.origin}/#/shop/checkout-eu-cp`);
     await shows(page, ".wait", /shop\/cart-0.*disruption budget.*Needs an operator.*nodeDrainTimeoutSeconds/s);
+    assert.match(String(await page.locator(".wait a").getAttribute("href")), /^https:.*\/operate\/stuck-drain\.md$/);
     await shows(page, "[aria-label=Servers]", /7xk2p.*Leaving, step 4 of 9.*cannot evict pod.*b9wq4.*Outdated: version/s);
     await shows(page, "[aria-label='etcd members']", /m3hzt-5f1c0a9e\s+Leader/);
     await shows(page, "[aria-label=Events]", /FailedDrainNode.*Waiting.*MachineCreated/s);
@@ -77,6 +78,12 @@ test("the keyboard reaches a cluster, which has an address of its own", () =>
     ]);
     await page.goBack();
     await shows(page, "#count", "2 of 1,000 clusters");
+  }));
+
+test("a warning links to its runbook", () =>
+  withPage(plugin.url, async (page) => {
+    await page.locator("#rows a", { hasText: "build-farm" }).click();
+    await shows(page, ".wait a", /^https:.*\/operate\/certificates\.md#/);
   }));
 
 test("a stream of updates touches only its rows, and keeps focus and scroll position", () =>

@@ -251,6 +251,6 @@ func TestTheGuideShowsWhatIsPrinted(t *testing.T) {
 		t.Errorf("the guide does not show:\n%s", text)
 	}
 	for _, name := range Names() {
-		g.Expect(string(page)).To(ContainSubstring("| `" + name + "` |"))
+		g.Expect(os.ReadFile("../../../docs/reference/commands.md")).To(ContainSubstring("| `" + name + "` |"))
 	}
 }

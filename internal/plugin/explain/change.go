@@ -119,9 +119,9 @@ func failedChanges(s model.Observation, d model.Decision) []Obstacle {
 
 // writeChanges writes a line for each change, and its message unless another line has the message.
 func (e Explanation) writeChanges(p *page) {
-	heading := "In place"
+	heading := headInPlace
 	if e.Rotation != nil && e.Rotation.Step != model.RotationPending {
-		heading = "Restarts"
+		heading = headRestarts
 	}
 	line := func(format string, args ...any) {
 		p.line(heading, format, args...)
@@ -153,7 +153,7 @@ func (c Change) text() string {
 	what := "the state is " + string(c.State) // of a later release
 	switch done := c.State == model.ChangeSucceeded; {
 	case c.State == model.ChangeReverted:
-		what = "reverted, the host has the former state"
+		what = "reverted, the host has the previous state"
 	case c.State == model.ChangeBlocked:
 		what = "blocked, nothing has changed"
 	case c.State == model.ChangeCanceled:

@@ -60,7 +60,7 @@ var inPlaceSituations = map[string]func() *Input{
 	"seven hosts are blocked": func() *Input {
 		in := prepared(7)
 		for _, m := range in.Snapshot.Machines {
-			in.at(m.Name, model.StepPrepare, model.ChangeBlocked, time.Minute, "The folder /usr/local/bin is read-only.")
+			in.at(m.Name, model.StepPrepare, model.ChangeBlocked, time.Minute, "The directory /usr/local/bin is read-only.")
 		}
 		return in
 	},

@@ -5,6 +5,7 @@ import (
 
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
+	"github.com/drover-project/drover/internal/verdict"
 )
 
 // This file is for a status without a verdict, which CAPRKE2 or an earlier release of Drover has written. Such a
@@ -21,10 +22,18 @@ func (e *Explanation) judgeAsBefore(in Input, d model.Decision) {
 }
 
 // blockAsBefore is for a fault of etcd.
-func (e *Explanation) blockAsBefore() {
+func (e *Explanation) blockAsBefore(runbook string) {
 	if e.Verdict == nil {
-		e.State = Blocked
+		e.State, e.Runbook = Blocked, runbook
 	}
+}
+
+// runbookWithoutVerdict returns the runbook of a control plane that formerState calls Blocked.
+func runbookWithoutVerdict(d model.Decision) string {
+	if d.Settled() {
+		return model.RunbookUnhealthyServers
+	}
+	return verdict.Runbook(d.Waits[0])
 }
 
 // formerState returns the State. A control plane without a pending change is Settled

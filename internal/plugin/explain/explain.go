@@ -102,6 +102,8 @@ type Explanation struct {
 	// Next is what follows, Options what an operator can do.
 	Next    string   `json:"next"`
 	Options []string `json:"options,omitzero"`
+	// Runbook is the URL of the page that helps, empty unless the control plane is blocked or paused.
+	Runbook string `json:"runbook,omitzero"`
 	// Quorum is the state of etcd in one line.
 	Quorum string `json:"quorum,omitzero"`
 	// UnhealthyMembers are the members that are not known to be healthy.
@@ -193,6 +195,7 @@ func Explain(in Input) Explanation {
 	e.Doing = doing(s, d, e)
 	e.Next, e.Options = next(d, e.State)
 	e.adviseOnVerdict()
+	e.Runbook = e.runbook(d)
 	e.DownForRestore = e.State == InProgress && len(in.Denied) == 0 && downForRestore(s)
 	e.DownForRestart = e.State == InProgress && downForRestart(s)
 	e.leadWithOutage(in)

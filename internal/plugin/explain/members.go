@@ -112,7 +112,7 @@ func quorumLine(s model.Observation) string {
 	q := quorum.StateOf(s)
 	switch {
 	case s.ControlPlane.Datastore == model.Inaccessible:
-		return "members are unreachable: no Secret holds etcd's certificate authorities"
+		return "members are unreachable: no Secret holds etcd's CAs"
 	case !s.ControlPlane.HasMembers():
 		return "external datastore, no etcd members"
 	case len(s.Etcd.Leaderless) > 0:

@@ -19,11 +19,11 @@ func (e *Explanation) leadWithOutage(in Input) {
 	case e.DownForRestart:
 		e.Doing = "the only server restarts"
 	case q.Lost, !q.Confirmed && in.Reported.QuorumLost:
-		e.block(quorum.LostMessage, "Drover continues when more than half of the voters work",
+		e.block(quorum.LostMessage, model.RunbookQuorumLost, "Drover continues when more than half of the voters work",
 			"start the hosts of the other voters, and RKE2 on the hosts; do not delete hosts (docs/operate/quorum-lost.md)",
 			"if too many servers are lost, create an RKE2Restore (docs/operate/restore.md)")
 	case len(alarms) > 0:
-		e.block("etcd has the alarm "+strings.Join(alarms, ", "), "etcd accepts writes again when all alarms are disarmed",
+		e.block("etcd has the alarm "+strings.Join(alarms, ", "), model.RunbookAlarm, "etcd accepts writes again when all alarms are disarmed",
 			"remove the cause and disarm the alarm (docs/operate/quorum-lost.md#etcd-has-an-alarm)")
 	case len(in.Denied) > 0 && !in.Reported.AvailableUnknown:
 		// Only a permission is missing.
@@ -51,17 +51,17 @@ func (e *Explanation) adviseOnContact() {
 	e.Next = "Drover continues when a server responds"
 	e.Options = []string{
 		"check that the hosts and RKE2 run; do not delete Machines, because a host may have the only data",
-		"check the network and the load balancer (docs/operate/load-balancers.md)",
+		"check the network and the load balancer (docs/operate/unreachable.md)",
 		"if the servers are lost, create an RKE2Restore (docs/operate/restore.md)",
 	}
 }
 
-func (e *Explanation) block(doing, next string, options ...string) {
+func (e *Explanation) block(doing, runbook, next string, options ...string) {
 	e.Doing = doing
 	if e.State != Paused {
 		e.Next = next
 		e.Options = options
-		e.blockAsBefore()
+		e.blockAsBefore(runbook)
 	}
 }
 

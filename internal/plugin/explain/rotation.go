@@ -68,9 +68,9 @@ func (r *Rotation) write(p *page) {
 	case len(r.Due) > 0:
 		text += "; servers left: " + strings.Join(r.Due, ", ")
 	}
-	p.line("Rotation", "%s", text)
+	p.line(headRotation, "%s", text)
 	if r.HoldsRollout {
-		p.line("Rollout", "waits until the rotation has ended")
+		p.line(headRollout, "waits until the rotation has ended")
 	}
 }
 

@@ -90,7 +90,7 @@ var oddSituations = map[string]func() *Input{
 		in := healthy(1)
 		cp := &in.Snapshot.ControlPlane
 		cp.Datastore = model.Inaccessible
-		in.Snapshot.Etcd.Members = model.Unknown[[]model.Member]("no Secret holds etcd's certificate authorities", now)
+		in.Snapshot.Etcd.Members = model.Unknown[[]model.Member]("no Secret holds etcd's CAs", now)
 		in.outdate("cp-a")
 		return in
 	},

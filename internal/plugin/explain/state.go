@@ -68,7 +68,7 @@ func (e *Explanation) adviseOnVerdict() {
 	switch {
 	case v.Cause == model.CauseUnreachable && !slices.ContainsFunc(e.Waits, func(w Wait) bool { return w.Cause == v.Cause }):
 		e.Next = "Drover continues when the manager reaches the cluster"
-		e.Options = []string{"check the network between the manager and the cluster (docs/operate/load-balancers.md); do not delete Machines"}
+		e.Options = []string{"check the network between the manager and the cluster (docs/operate/unreachable.md); do not delete Machines"}
 	case v.Cause == model.CauseHold && v.Rule != plan.HoldRollout:
 		e.Options = []string{"end the pause; do not delete a paused Machine, which may be moving to another management cluster"}
 	case v.Cause == model.CauseForeignHook && v.Rule != plan.WaitForForeignHooks:
@@ -77,6 +77,20 @@ func (e *Explanation) adviseOnVerdict() {
 		e.Options = []string{"correct the cause of the failure: Drover keeps trying (docs/operate/verdict.md#retries)"}
 	case isHidden && len(plan.Of(v.Rule).Options) > 0:
 		e.Options = plan.Of(v.Rule).Options
+	}
+}
+
+// runbook returns the URL of the page about what needs the operator, empty if nothing does.
+func (e *Explanation) runbook(d model.Decision) string {
+	switch {
+	case e.State == Paused:
+		return model.RunbookPause
+	case e.State != Blocked:
+		return ""
+	case e.Verdict != nil:
+		return e.Verdict.Runbook()
+	default:
+		return runbookWithoutVerdict(d)
 	}
 }
 

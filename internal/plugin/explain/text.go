@@ -13,7 +13,7 @@ import (
 
 // The maximum number of lines of each kind, to fit on a screen.
 const (
-	mostObstacles = 6
+	mostObstacles = 5
 	mostBlockers  = 3
 	mostOptions   = 3
 	// mostDetail is the maximum length of the Machine controller's own text.
@@ -37,16 +37,16 @@ func (e Explanation) Text() string {
 	p := &page{}
 	fmt.Fprintf(&p.Builder, "Cluster %s/%s, control plane %s, %s, %s\n", e.Namespace, e.Cluster, e.ControlPlane, Printable(e.Version+": "+e.Doing), e.State)
 	for _, reason := range e.Paused {
-		p.line("Paused", "%s", reason)
+		p.line(headPaused, "%s", reason)
 	}
 	if e.Limited != "" {
-		p.line("Note", "limited view: %s. The waits are those that the controller reported", e.Limited)
+		p.line(headNote, "limited view: %s. The waits are those that the controller reported", e.Limited)
 	}
-	p.line("Servers", "%s", e.Servers.text())
+	p.line(headServers, "%s", e.Servers.text())
 	e.Rotation.write(p)
 	e.writeTurn(p)
 	if e.Quorum != "" {
-		p.line("etcd", "%s", e.Quorum)
+		p.line(headEtcd, "%s", e.Quorum)
 	}
 	for i, r := range e.UnhealthyMembers {
 		if i == mostBlockers {
@@ -64,10 +64,10 @@ func (e Explanation) Text() string {
 			p.line("", "and %d more", len(e.UnhealthyComponents)-i)
 			break
 		}
-		p.line("Unhealthy", "%s", cut(text, mostDetail))
+		p.line(headUnhealthy, "%s", cut(text, mostDetail))
 	}
 	for _, text := range e.Health {
-		p.line("Reported", "%s", text)
+		p.line(headReported, "%s", text)
 	}
 	if e.Leaving != nil {
 		e.Leaving.write(p, e.Now)
@@ -76,20 +76,23 @@ func (e Explanation) Text() string {
 	e.writeWaits(p)
 	e.writeObstacles(p)
 	for _, failure := range e.Failures {
-		p.line("Error", "%s", failure)
+		p.line(headError, "%s", failure)
 	}
 	e.writeVerdict(p)
 	if e.State != Settled {
-		p.line("Next", "%s", e.Next)
+		p.line(headNext, "%s", e.Next)
 	}
 	for i, option := range e.Options {
-		heading := "You can"
+		heading := headYouCan
 		if i > 0 {
 			heading = ""
 		}
 		if i < mostOptions {
 			p.line(heading, "- %s", option)
 		}
+	}
+	if e.Runbook != "" {
+		p.line(headRunbook, "%s", e.Runbook)
 	}
 	WriteDenied(&p.Builder, e.Denied)
 	return p.String()
@@ -104,22 +107,22 @@ func (e Explanation) writeVerdict(p *page) {
 	showsCause := func(w Wait) bool { return w.NeedsOperator && w.Rule == v.Rule && w.Cause != model.CauseWork }
 	switch {
 	case v.Cause == model.CauseDrain, v.Cause == model.CauseHostDeletion:
-		p.line("Needs you", "no progress%s", since(v.Since, e.Now))
+		p.line(headNeedsYou, "no progress%s", since(v.Since, e.Now))
 	case slices.Contains(e.Failures, v.Message):
-		p.line("Needs you", "each attempt fails%s", since(v.Since, e.Now))
+		p.line(headNeedsYou, "each attempt fails%s", since(v.Since, e.Now))
 	case v.Cause == model.CauseQuorumLost, v.Cause == model.CauseAlarm: // the first line has both
 	case !slices.ContainsFunc(e.Waits, showsCause):
-		p.line("Needs you", "%s%s", cut(v.Message, 2*mostDetail), since(v.Since, e.Now))
+		p.line(headNeedsYou, "%s%s", cut(v.Message, 2*mostDetail), since(v.Since, e.Now))
 	}
 }
 
-// writeTurn writes what the waits do not show of the place and of the maintenance windows.
+// writeTurn writes what the waits do not show of the rollout slot and of the maintenance windows.
 func (e Explanation) writeTurn(p *page) {
 	if e.HasPlace {
-		p.line("Place", "the rollout has a place among the concurrent rollouts, and keeps the place while the rollout is stuck")
+		p.line(headSlot, "the rollout has a rollout slot, and keeps the slot while the rollout is stuck")
 	}
 	if e.ClosedWindow != nil && (len(e.Waits) == 0 || e.Waits[0].Rule != plan.WaitForMaintenanceWindow) {
-		p.line("Window", "closed: no further healthy server is begun before %s", e.ClosedWindow.Opening)
+		p.line(headWindow, "closed: the change of the next healthy server does not begin before %s", e.ClosedWindow.Opening)
 	}
 }
 
@@ -138,7 +141,7 @@ func (s Servers) text() string {
 }
 
 func (l *Leaving) write(p *page, now time.Time) {
-	p.line("Leaving", "Machine %s, step %d of %d, done when %s", l.Machine, l.Step, l.Steps, l.Title)
+	p.line(headLeaving, "Machine %s, step %d of %d, done when %s", l.Machine, l.Step, l.Steps, l.Title)
 	where := "the Machine controller has not begun"
 	if l.Phase != model.PhaseNone {
 		where = "Machine controller: " + string(l.Phase)
@@ -148,15 +151,15 @@ func (l *Leaving) write(p *page, now time.Time) {
 		p.line("", "%s", cut(l.Detail, mostDetail))
 	}
 	if len(l.Queued) > 0 {
-		p.line("Queued", "%s: one server leaves at a time", strings.Join(l.Queued, ", "))
+		p.line(headQueued, "%s: one server leaves at a time", strings.Join(l.Queued, ", "))
 	}
 }
 
 func (e Explanation) writeWaits(p *page) {
 	if e.Action != "" {
-		heading := "Now"
+		heading := headNow
 		if e.State == Paused {
-			heading = "Pending"
+			heading = headPending
 		}
 		p.line(heading, "%s [rule %s]", e.Action, e.Rule)
 	}
@@ -165,9 +168,9 @@ func (e Explanation) writeWaits(p *page) {
 			p.line("", "and %d more", len(e.Waits)-i)
 			break
 		}
-		p.line("Waits for", "%s [rule %s]%s", e.brief(w.Message), w.Rule, since(w.Since, e.Now))
+		p.line(headWaitsFor, "%s [rule %s]%s", e.brief(w.Message), w.Rule, since(w.Since, e.Now))
 		if i == 0 && w.Why != "" {
-			p.line("because", "%s", w.Why)
+			p.line(headBecause, "%s", w.Why)
 		}
 		for n, b := range w.Blockers {
 			if n == mostBlockers {
@@ -210,15 +213,15 @@ func (e Explanation) writeObstacles(p *page) {
 
 func blockedBy(stuck bool) string {
 	if stuck {
-		return "blocked by!"
+		return headStuck
 	}
-	return "blocked by"
+	return headBlockedBy
 }
 
 // WriteDenied writes the missing permissions.
 func WriteDenied(b *strings.Builder, denied []Denied) {
 	for _, d := range denied {
-		fmt.Fprintf(b, "%-*s%s %s in %s; sufficient RBAC rule:\n%-*s%s\n", indent, "Forbidden", d.Verb, d.Resource, d.Where(), indent, "", d.Rule())
+		fmt.Fprintf(b, "%-*s%s %s in %s; sufficient RBAC rule:\n%-*s%s\n", indent, headForbidden, d.Verb, d.Resource, d.Where(), indent, "", d.Rule())
 	}
 }
 

@@ -84,6 +84,7 @@ func compareViews(g Gomega, p *reporttest.Plane, r report.Report, obstacles []ex
 		g.Expect(e.Verdict.Cause).To(BeEquivalentTo(v.Cause), e.Text())
 		g.Expect(e.State == explain.Blocked).To(Equal(needed), e.Text())
 		g.Expect(e.State == explain.Settled).To(Equal(settled), e.Text())
+		g.Expect(e.Runbook).To(Equal(v.Runbook), e.Text())
 		if needed && model.WaitCause(v.Cause) == model.CauseFailing {
 			g.Expect(e.Options).NotTo(ContainElement(HavePrefix("no action is needed")), e.Text())
 		}
@@ -96,6 +97,7 @@ func compareViews(g Gomega, p *reporttest.Plane, r report.Report, obstacles []ex
 	g.Expect(row.NeedsOperator).To(Equal(needed), "status shows %s", row.State)
 	g.Expect(row.State == fleet.Ready).To(Equal(settled), "status shows %s", row.State)
 	g.Expect(row.Verdict.State).To(Equal(v.State))
+	g.Expect(row.Runbook).To(Equal(v.Runbook))
 
 	g.Expect(len(r.Verdict.Rules) > 0).To(Equal(needed), "the series of drover_needs_operator")
 	for _, w := range r.Status.Waits {

@@ -227,5 +227,5 @@ func (s Summary) Text() string {
 	add(s.InProgress, "in progress", "in progress")
 	add(s.Ready, "ready", "ready")
 	text := count(s.Total, "cluster", "clusters") + mark(len(parts) > 0, ": ") + strings.Join(parts, ", ") + "."
-	return text + mark(s.Places > 0, " "+count(s.Places, "has", "have")+" a place for a rollout (*).") + s.wavesText()
+	return text + mark(s.Places > 0, " "+count(s.Places, "has", "have")+" a rollout slot (*).") + s.wavesText()
 }

@@ -25,6 +25,8 @@ type Cluster struct {
 	State State `json:"state"`
 	// NeedsOperator is true if the State or a warning does not end without an operator.
 	NeedsOperator bool `json:"needsOperator"`
+	// Runbook is the URL of the page about the State, or else about the first warning. Empty unless NeedsOperator is true.
+	Runbook string `json:"runbook,omitzero"`
 	// Verdict is the verdict of the manager without its timers, nil if the status has none or is outdated.
 	Verdict *controlplanev1.Verdict `json:"verdict,omitzero"`
 	// Message is what the control plane waits for, or else the reason of the State.
@@ -110,6 +112,9 @@ func clusterAt(cp *controlplanev1.RKE2ControlPlane, now time.Time) Cluster {
 	r := reader{cp: cp, now: now, replicas: c.Replicas}
 	v := r.read()
 	c.State, c.NeedsOperator, c.Message, c.Rule, c.Since = v.state, r.needsOperator(v), v.message, v.rule, v.since.UTC()
+	if c.NeedsOperator {
+		c.Runbook = r.runbook(v)
+	}
 	if s.Verdict != nil && !v.outdated {
 		c.Verdict = s.Verdict.DeepCopy()
 		c.Verdict.Timers = nil

@@ -9,6 +9,9 @@ import (
 	"sigs.k8s.io/cluster-api/util/conditions"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/controlplane/report"
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/verdict"
 )
 
 // This file reads a status without a verdict, which CAPRKE2 or an earlier release of Drover has written.
@@ -16,6 +19,24 @@ import (
 // formerNeedsOperator reports whether a State needs an operator.
 func (r reader) formerNeedsOperator(s State) bool {
 	return slices.Contains([]State{Unavailable, Unreachable, Blocked, Unhealthy, Unknown, Held}, s) || r.formerWaitNeedsOperator(r.formerFirstWait())
+}
+
+// runbookWithoutVerdict returns the runbook of a State that needs an operator.
+func (r reader) runbookWithoutVerdict(s State) string {
+	switch w := r.formerFirstWait(); {
+	case s == Unavailable:
+		return model.RunbookQuorumLost
+	case s == Unreachable:
+		return model.RunbookUnreachable
+	case s == Unhealthy, s == Unknown:
+		return model.RunbookUnhealthyServers
+	case s == Held:
+		return model.RunbookHold
+	case w.Rule != "" && len(w.Blockers) == 0:
+		return model.RunbookActionFails
+	default:
+		return verdict.Runbook(report.WaitOf(w))
+	}
 }
 
 func (r reader) formerBlocked() reading {

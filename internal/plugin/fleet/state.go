@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/cluster-api/util/conditions"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/controlplane/report"
 	"github.com/drover-project/drover/internal/management/record"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
@@ -22,7 +23,7 @@ import (
 // State is the state of a control plane in one word.
 type State string
 
-// The states. docs/operate/status.md describes each state.
+// The states. stateMeanings describes each state.
 const (
 	Unavailable  State = "unavailable"
 	Unreachable  State = "unreachable"
@@ -104,6 +105,22 @@ func (r reader) needsOperator(v reading) bool {
 		return r.formerNeedsOperator(v.state)
 	default:
 		return r.reports(controlplanev1.VerdictNeedsOperator)
+	}
+}
+
+// runbook returns the URL of the page for a reading that needs an operator. The URL is never taken from the status,
+// which may be older than the field, and which the page in the browser must not trust with a link.
+func (r reader) runbook(v reading) string {
+	last, hasVerdict := report.RecordOf(r.cp)
+	switch {
+	case v.state == Paused:
+		return model.RunbookPause
+	case v.outdated:
+		return model.RunbookIndex
+	case hasVerdict:
+		return last.Runbook()
+	default:
+		return r.runbookWithoutVerdict(v.state)
 	}
 }
 

@@ -3,6 +3,7 @@ package fleet
 import (
 	"os"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -15,6 +16,7 @@ import (
 	"github.com/drover-project/drover/internal/management/record"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
+	"github.com/drover-project/drover/test/pages"
 )
 
 var now = time.Date(2026, 3, 2, 9, 0, 0, 0, time.UTC)
@@ -185,18 +187,50 @@ func TestStates(t *testing.T) {
 	} {
 		c := summary(changes...)
 		seen[c.State] = true
+		if c.NeedsOperator != (c.Runbook != "") {
+			t.Errorf("%q has the runbook %q", want, c.Runbook)
+		}
 		cells := (&Table{}).cells(c, now)
 		if got := [3]string{cells[colState], cells[colTolerance], cells[colMessage]}; got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}
 	g := NewWithT(t)
-	page, err := os.ReadFile("../../../docs/operate/status.md")
+	page, err := os.ReadFile("../../../docs/reference/commands.md")
 	g.Expect(err).NotTo(HaveOccurred())
 	g.Expect(seen).To(HaveLen(len(States())))
 	for _, s := range States() {
 		g.Expect(seen).To(HaveKey(s))
 		g.Expect(string(page)).To(ContainSubstring("\n| `%s` |", s))
+	}
+}
+
+func TestRunbooks(t *testing.T) {
+	expiring := func(cp *plane) { cp.Status.CertificatesExpireAt = ago(-day) }
+	drainStalls := func(cp *plane) {
+		cp.Status.Verdict = &controlplanev1.Verdict{
+			State: controlplanev1.VerdictNeedsOperator, Cause: controlplanev1.WaitCause(model.CauseDrain), Rule: plan.DrainBeforeMemberRemoval, Runbook: "javascript:",
+		}
+	}
+	for want, changes := range map[string][]change{
+		"":                            nil,
+		model.RunbookStuckDrain:       {drainStalls, expiring},
+		model.RunbookPause:            {drainStalls, condition("Paused", "True", "", "")},
+		model.RunbookIndex:            {drainStalls, edited(time.Hour)},
+		model.RunbookQuorumLost:       {condition("Available", "False", "", "")},
+		model.RunbookUnreachable:      {condition("Available", "Unknown", controlplanev1.ConnectionDownReason, "")},
+		model.RunbookForeignHook:      {waits(plan.WaitForForeignHooks, true)},
+		model.RunbookSnapshotsMissing: {condition("SnapshotRecent", "False", controlplanev1.SnapshotOverdueReason, "")},
+		runbookCertificates:           {expiring},
+		runbookUpkeep:                 {condition("UpkeepSucceeded", "False", "", "")},
+	} {
+		NewWithT(t).Expect(summary(changes...).Runbook).To(Equal(want))
+	}
+}
+
+func TestTheRunbooksOfWarningsExist(t *testing.T) {
+	for _, url := range []string{runbookCertificates, runbookUpkeep} {
+		pages.ExpectTarget(t, "../../../docs/"+strings.TrimPrefix(url, model.Manual))
 	}
 }
 

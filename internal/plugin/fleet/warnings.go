@@ -1,14 +1,22 @@
 package fleet
 
 import (
+	"cmp"
 	"time"
 
 	"sigs.k8s.io/cluster-api/util/conditions"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/model"
 )
 
 const day = 24 * time.Hour
+
+// The runbooks of problems for which Drover never waits.
+const (
+	runbookCertificates = model.Manual + "operate/certificates.md#certificates-on-servers-expire-soon"
+	runbookUpkeep       = model.Manual + "operate/metrics.md#upkeep"
+)
 
 // certificateNotice returns how long before the expiry of a certificate an operator is needed. If Drover
 // replaces the servers by itself, the rollout gets half of the time.
@@ -28,23 +36,23 @@ func (c *Cluster) warn(now time.Time) {
 			verb = "expired"
 		}
 		c.CertificatesExpireSoon = true
-		c.Warnings = append(c.Warnings, "certificates "+verb+" on "+at.Format(time.DateOnly))
+		c.addWarning(runbookCertificates, "certificates "+verb+" on "+at.Format(time.DateOnly))
 	}
 	switch recent := conditions.Get(c.Object, controlplanev1.SnapshotRecentCondition); {
 	case recent == nil, conditions.IsTrue(c.Object, recent.Type):
 	case recent.Reason == controlplanev1.SnapshotOverdueReason:
 		c.SnapshotOverdue = true
-		c.Warnings = append(c.Warnings, "a snapshot is overdue: "+oneLine(recent.Message))
+		c.addWarning(model.RunbookSnapshotsMissing, "a snapshot is overdue: "+oneLine(recent.Message))
 	default:
-		c.Warnings = append(c.Warnings, "snapshots: "+oneLine(recent.Message))
+		c.addWarning(model.RunbookSnapshotsMissing, "snapshots: "+oneLine(recent.Message))
 	}
 	if upkeep := controlplanev1.UpkeepSucceededCondition; conditions.IsFalse(c.Object, upkeep) {
-		c.Warnings = append(c.Warnings, "upkeep fails: "+oneLine(conditions.GetMessage(c.Object, upkeep)))
+		c.addWarning(runbookUpkeep, "upkeep fails: "+oneLine(conditions.GetMessage(c.Object, upkeep)))
 	}
-	if len(c.Warnings) == 0 {
-		return
-	}
-	c.NeedsOperator = true
+}
+
+func (c *Cluster) addWarning(runbook, text string) {
+	c.Warnings, c.NeedsOperator, c.Runbook = append(c.Warnings, text), true, cmp.Or(c.Runbook, runbook)
 	if c.State == Ready {
 		c.State = AtRisk
 	}

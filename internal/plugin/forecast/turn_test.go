@@ -15,7 +15,7 @@ func TestForecastWaitsForTheTurnAndListsAllSteps(t *testing.T) {
 		}
 		return out
 	}
-	const opens, free = "a maintenance window opens on Saturday", "a place among the concurrent rollouts becomes free"
+	const opens, free = "a maintenance window opens on Saturday", "a rollout slot becomes free"
 	take, release := model.TakePlace{}.Describe(), model.ReleasePlace{}.Describe()
 	steps := texts(foresee(t, fleet(3, 1, true)))
 	for place, want := range map[model.Place][]string{

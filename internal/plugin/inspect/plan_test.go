@@ -68,6 +68,11 @@ func TestPlanTexts(t *testing.T) {
 				d.ScanArgs(t, name, flag)
 			}
 		}
+		if d.HasArg("replicas") {
+			var replicas int
+			d.ScanArgs(t, "replicas", &replicas)
+			p.Replicas, s.ControlPlane.Replicas = new(int32(replicas)), replicas
+		}
 		if d.Input != "" {
 			var err error
 			if p.Manifest, err = manifest.Read(strings.NewReader(d.Input)); err != nil {
@@ -153,7 +158,7 @@ func TestPlanOfARestore(t *testing.T) {
 		says     string
 	}{
 		"no consent":      {model.Restore{TakenAt: taken, Copy: verified}, time.Time{}, true, `set spec.acceptLossSince to "2026-01-01T21:04:05Z"`},
-		"wrong consent":   {model.Restore{TakenAt: taken, Copy: verified}, taken.Add(time.Hour), true, "does not start without your consent"},
+		"wrong consent":   {model.Restore{TakenAt: taken, Copy: verified}, taken.Add(time.Hour), true, "does not start without your confirmation"},
 		"another cluster": {model.Restore{TakenAt: taken, Copy: verified, LossAccepted: true, OtherCluster: "0f9a"}, taken, true, "spec.acceptOtherCluster"},
 		"consent":         {model.Restore{TakenAt: taken, Copy: verified, LossAccepted: true}, taken, false, "matches the spec"},
 		"unverified":      {model.Restore{}, time.Time{}, true, "set spec.acceptLossSince to status.snapshot.takenAt"},

@@ -49,9 +49,9 @@ func (o Outlook) Text() string {
 	o.writeEnd(&b)
 	if o.Consent != nil {
 		if o.rotation != nil {
-			explain.WriteLine(&b, "The rotation does not continue without your consent:")
+			explain.WriteLine(&b, "The rotation does not continue without your confirmation:")
 		} else {
-			explain.WriteLine(&b, "The restore does not start without your consent:")
+			explain.WriteLine(&b, "The restore does not start without your confirmation:")
 		}
 		explain.WriteLine(&b, "  %s", report.WaitText(*o.Consent))
 	}
@@ -107,7 +107,7 @@ func (o Outlook) serverText(s forecast.Server) string {
 	case r.Reversible:
 		explain.WriteLine(&b, "  revert   yes, by the host, if RKE2 is not healthy within %s", explain.Age(time.Duration(o.HealthTimeoutSeconds)*time.Second))
 	default:
-		explain.WriteLine(&b, "  revert   no, because the former release may not read the new data (docs/operate/in-place.md)")
+		explain.WriteLine(&b, "  revert   no, because the previous release may not read the new data (docs/operate/in-place.md)")
 	}
 	return b.String()
 }

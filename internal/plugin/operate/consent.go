@@ -118,7 +118,7 @@ func (o *Operator) describe(ctx context.Context, drill *controlplanev1.RKE2Resto
 		c.field("Warning", "The bucket has the newer snapshot %s.", data.NewerSnapshot)
 	}
 	if data.OtherCluster != "" {
-		c.field("Warning", "The data belong to another cluster, %s. The Cluster gets the certificate authorities and tokens of that cluster.", data.OtherCluster)
+		c.field("Warning", "The data belong to another cluster, %s. The Cluster gets the CAs and tokens of that cluster.", data.OtherCluster)
 	}
 	if message := conditions.GetMessage(drill, controlplanev1.SnapshotVerifiedCondition); message != "" {
 		c.field("Note", "%s", message)

@@ -96,7 +96,7 @@ func TestRestoreIsRefusedEarly(t *testing.T) {
 	}
 	w.delete(w.cluster)
 	w.restore(RestoreOptions{File: "f", Yes: true})
-	w.fails("docs/operate/restore.md")
+	w.fails("docs/operate/disaster-recovery.md")
 	w.Expect(w.creations()).To(BeZero())
 }
 
@@ -267,7 +267,7 @@ func TestDrill(t *testing.T) {
 		w.pass(data())
 		w.Expect(w.end()).To(Succeed())
 		w.Expect(w.output()).To(HaveSuffix("all changes since 2026-01-01T21:04:05Z\n" +
-			"Deletes     the Machines of all servers, without a drain: cp-a, cp-b\nThe drill has passed. Nothing was deleted or restored.\n"))
+			"Deletes     the Machines of all servers, without a drain: cp-a, cp-b\nThe dry run has passed. Nothing was deleted or restored.\n"))
 		w.onlyDrilled()
 	})
 	t.Run("no wait", func(t *testing.T) {

@@ -59,18 +59,18 @@ func (o *Operator) drill(ctx context.Context, r *controlplanev1.RKE2Restore, cp 
 	case err != nil, completed(r) && reason(r) == controlplanev1.RestoreDrillPassedReason:
 	case unverified(r):
 		c := conditions.Get(r, controlplanev1.SnapshotVerifiedCondition)
-		err = fmt.Errorf("the drill has failed (%s): %s", c.Reason, c.Message)
+		err = fmt.Errorf("the dry run has failed (%s): %s", c.Reason, c.Message)
 		if r.Spec.Source.File != "" {
 			err = o.withListHint(err)
 		}
 	default:
-		err = fmt.Errorf("the drill has failed (%s): %s", reason(r), progress(r))
+		err = fmt.Errorf("the dry run has failed (%s): %s", reason(r), progress(r))
 		if data := r.Status.Snapshot; options.RestoreVersion == nil && otherVersion(data, cp) {
 			err = fmt.Errorf("%w; to restore the version %s of the data as well, use --restore-version", err, data.Version)
 		}
 	}
 	if failure := o.remove(ctx, r); failure != nil {
-		return r, join(err, fmt.Errorf("failed to delete the drill: %w; delete the drill: %s", failure, kubectl("delete", r)))
+		return r, join(err, fmt.Errorf("failed to delete the dry run: %w; delete the dry run: %s", failure, kubectl("delete", r)))
 	}
 	return r, err
 }
@@ -92,7 +92,7 @@ func (o *Operator) followRestore(ctx context.Context, r *controlplanev1.RKE2Rest
 		return fmt.Errorf("%s has ended (%s): %s", title(r), reason(r), progress(r))
 	}
 	if err := unconfirmed(r, confirmed); err != nil {
-		o.console.field("Warning", "The restore has started without further consent, but %s.", err)
+		o.console.field("Warning", "The restore has started without further confirmation, but %s.", err)
 	}
 	o.console.line("%s is completed. Cluster %s has the data of %s.", title(r), o.cluster, moment(r.Status.Snapshot.TakenAt))
 	return nil

@@ -46,7 +46,7 @@ func (o *Operator) Restore(ctx context.Context, options RestoreOptions) error {
 func (o *Operator) restore(ctx context.Context, options RestoreOptions) error {
 	cp, err := o.withBucket(ctx)
 	if errors.Is(err, errNoCluster) {
-		return fmt.Errorf(`%w: to restore into a new Cluster, see "A new management cluster" in docs/operate/restore.md`, err)
+		return fmt.Errorf("%w: to restore in a new management cluster, see docs/operate/disaster-recovery.md", err)
 	}
 	if err != nil {
 		return err
@@ -66,9 +66,9 @@ func (o *Operator) restore(ctx context.Context, options RestoreOptions) error {
 	if err := o.create(ctx, drill); err != nil {
 		return err
 	}
-	o.console.line("Verifying %s with the drill %s. The drill changes nothing.", source(drill), title(drill))
+	o.console.line("Verifying %s with the dry run %s. The dry run changes nothing.", source(drill), title(drill))
 	if options.VerifyOnly && !options.Wait {
-		o.console.line("Watch the drill: %s -w", kubectl("get", drill))
+		o.console.line("Watch the dry run: %s -w", kubectl("get", drill))
 		return nil
 	}
 	if drill, err = o.drill(ctx, drill, cp, options); err != nil {
@@ -78,7 +78,7 @@ func (o *Operator) restore(ctx context.Context, options RestoreOptions) error {
 		if err := o.describe(ctx, drill, cp); err != nil {
 			return err
 		}
-		o.console.line("The drill has passed. Nothing was deleted or restored.")
+		o.console.line("The dry run has passed. Nothing was deleted or restored.")
 		return nil
 	}
 	if err := o.consent(ctx, r, drill, cp, options); err != nil {

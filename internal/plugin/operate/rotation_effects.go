@@ -53,13 +53,13 @@ func (e effects) describe(c *Console, cluster client.ObjectKey) {
 	}
 	switch e.spec.What {
 	case controlplanev1.RotateCertificates:
-		rotates, keeps = "the certificates of servers and workers, with their keys", "the certificate authorities, so existing kubeconfigs stay valid"
+		rotates, keeps = "the certificates of servers and workers, with their keys", "the CAs, so existing kubeconfigs stay valid"
 		workers = "RKE2 restarts once on each worker, one at a time, after the servers"
 	case controlplanev1.RotateEncryptionKeys:
 		rotates, keeps = "the key that encrypts Secrets in the datastore; all Secrets are written again", "the certificates and the tokens"
 		workers = "no restart"
 	case controlplanev1.RotateToken:
-		rotates, keeps = "the token of the servers, in Secret "+cluster.Name+"-token", "the certificate authorities, the agent token, and the former token for older snapshots"
+		rotates, keeps = "the token of the servers, in Secret "+cluster.Name+"-token", "the CAs, the agent token, and the previous token for older snapshots"
 		workers = "no restart, unless the cluster is adopted: there RKE2 restarts once on each worker, which shares the token"
 	}
 	c.field("Cluster", "%s, control plane %s", cluster, e.controlPlane)

@@ -12,8 +12,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/controlplane/report"
 	"github.com/drover-project/drover/internal/plan"
 	"github.com/drover-project/drover/internal/plugin/fleet"
+	"github.com/drover-project/drover/internal/verdict"
 )
 
 // mostItems is the length of the lists of snapshots, restores and events.
@@ -83,6 +85,10 @@ func waitsOf(reported []controlplanev1.Wait) []wait {
 	var out []wait
 	for _, w := range reported {
 		rule := plan.Of(w.Rule)
+		// The page makes a link of the URL, so the URL must not come from the cluster.
+		if w.Runbook = ""; w.NeedsOperator {
+			w.Runbook = verdict.Runbook(report.WaitOf(w))
+		}
 		out = append(out, wait{Wait: w, Why: rule.Why, Next: rule.Next, Options: rule.Options})
 	}
 	return out

@@ -10,6 +10,7 @@ import (
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
 	"github.com/drover-project/drover/internal/restart"
 )
@@ -40,6 +41,17 @@ func TestTheStepOfALeavingServer(t *testing.T) {
 			g.Expect(serverOf(cp, m).Progress).To(And(HaveField("Step", int(c.step)), HaveField("Title", Not(BeEmpty()))))
 		})
 	}
+}
+
+func TestOnlyThePluginChoosesTheRunbookOfAWait(t *testing.T) {
+	got := waitsOf([]controlplanev1.Wait{
+		{Rule: plan.WaitForForeignHooks, NeedsOperator: true},
+		{Rule: plan.WaitForForeignHooks, NeedsOperator: true, Runbook: "https://example.com"},
+		{Rule: plan.WaitForForeignHooks, Runbook: "https://example.com"},
+	})
+	NewWithT(t).Expect(got).To(HaveExactElements(
+		HaveField("Runbook", model.RunbookForeignHook), HaveField("Runbook", model.RunbookForeignHook), HaveField("Runbook", ""),
+	))
 }
 
 func TestARestartForARotationIsNoChange(t *testing.T) {

@@ -18,12 +18,14 @@ export function showCluster(c, details, problem) {
   const waits = details?.waits ?? [];
   const unexplained = waits.some((w) => w.message === c.message) || !details ? (c.warnings ?? []) : summary.messages(c);
   const notes = [...unexplained, ...(details?.held ?? []).filter((text) => !waits.some((w) => w.message.includes(text)))];
+  const isLinkedBelow = waits.some((w) => w.message === c.message && w.runbook);
+  const help = el("dl", {}, ...runbook(!isLinkedBelow && c.runbook), ...more(c));
   update(
     view,
     el("div", "title", title(c.name), summary.state(c), el("span", "muted", `RKE2ControlPlane ${c.namespace}/${c.controlPlane}`)),
     facts(c),
     problem && el("p", "card bad", problem),
-    notes.length > 0 && card(c.needsOperator, ...notes.map((text) => el("h2", {}, sentence(text))), el("dl", {}, ...more(c))),
+    notes.length > 0 && card(c.needsOperator, ...notes.map((text) => el("h2", {}, sentence(text))), help),
     ...waits.map((w) => wait(w, c)),
     ...(details ? tables(c, details) : [!problem && el("p", "card muted", "Loading")]),
   );
@@ -64,7 +66,7 @@ function facts(c) {
     entry("Newest snapshot", summary.snapshot(c)),
     entry("Certificates", summary.certificates(c)),
     entry("Wave", c.wave !== undefined && String(c.wave)),
-    entry("Concurrent rollouts", c.hasPlace && "has a place"),
+    entry("Concurrent rollouts", c.hasPlace && "has a slot"),
   ];
   return el("dl", "card facts", ...entries.filter((e) => e.length > 0).map((e) => el("div", {}, ...e)));
 }
@@ -82,6 +84,7 @@ function list(items) {
 function wait(w, c) {
   const blockers = (w.blockers ?? []).map((b) => [el("b", {}, `${b.kind} ${b.name}`), b.unblock && `: ${b.unblock}`]);
   const needsOperator = w.needsOperator || (!c.verdict && c.state === "blocked" && w.message === c.message);
+  const isOnlyProblem = w.message === c.message && !c.warnings;
   const kind = blockers.length > 0 ? "Waiting" : "Failing";
   const status = el(
     "p",
@@ -97,9 +100,15 @@ function wait(w, c) {
     entry("Advice", list((w.options ?? []).map((option) => [sentence(option)]))),
     entry("Why", w.why),
     entry("Next", w.next && sentence(w.next)),
+    runbook(w.runbook ?? (isOnlyProblem && c.runbook)),
     more(c),
   ];
   return card(needsOperator, el("div", {}, el("h2", {}, sentence(w.message)), status), el("dl", {}, ...advice.flat()));
+}
+
+/** @param {string | false | undefined} url */
+function runbook(url) {
+  return entry("Runbook", url && el("a", { href: url, target: "_blank", rel: "noreferrer" }, url));
 }
 
 /** @param {Cluster} c */

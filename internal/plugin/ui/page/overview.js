@@ -30,7 +30,7 @@ export function onFilter(change) {
  * @param {string[]} words
  */
 function matches(c, words) {
-  const place = c.hasPlace ? "has a place" : "";
+  const place = c.hasPlace ? "has a slot" : "";
   const wave = c.wave === undefined ? "" : `wave:${c.wave}`;
   const versions = (c.versions ?? []).map((v) => v.version);
   const text = [`${c.namespace}/${c.name}`, c.controlPlane, c.state, place, c.version, ...versions, ...messages(c)].join(" ").toLowerCase();

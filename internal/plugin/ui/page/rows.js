@@ -42,7 +42,7 @@ function makeCurrent(link) {
 function cells(key, c) {
   const message = summary.messages(c).join("; ");
   const name = el("a", { href: `#/${key}`, tabindex: "-1" }, c.name);
-  const place = c.hasPlace && el("span", { class: "tag", title: "The rollout has a place among the concurrent rollouts" }, "has a place");
+  const place = c.hasPlace && el("span", { class: "tag", title: "The rollout has one of the rollout slots" }, "has a slot");
   const wave = c.wave !== undefined && el("span", { class: "tag", title: "Later waves wait for earlier waves" }, `wave ${c.wave}`);
   return [
     el("td", { title: `${c.namespace}/${c.name}` }, name, " ", el("span", "muted", c.namespace)),

@@ -7,6 +7,7 @@
  * @property {string} controlPlane
  * @property {string} state
  * @property {boolean} needsOperator
+ * @property {string} [runbook]
  * @property {{ state: "Settled" | "Progressing" | "Waiting" | "NeedsOperator" }} [verdict]
  * @property {string} [message]
  * @property {string} [since]
@@ -49,6 +50,7 @@
  * @property {string} message
  * @property {string} since
  * @property {boolean} [needsOperator]
+ * @property {string} [runbook]
  * @property {{ kind: string, name: string, since?: string, unblock?: string }[]} [blockers]
  * @property {string} [why]
  * @property {string} [next]

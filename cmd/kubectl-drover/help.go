@@ -1,0 +1,96 @@
+package main
+
+// The help of the commands is also the source of docs/reference/commands.md. A help consists of blocks with an empty
+// line between them: a paragraph, lines of code with four spaces before each, or a list of terms. A short first line
+// that ends with a colon is the title of a section.
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/drover-project/drover/internal/plugin/explain"
+)
+
+// helpWidth is the maximum length of a line of a help.
+const helpWidth = 100
+
+// help joins the parts of a help.
+func help(parts ...string) string { return strings.Join(parts, "\n\n") }
+
+// termList returns a section with the terms on the left, and their meanings on the right.
+func termList(title string, terms []explain.Term) string {
+	width := 0
+	for _, t := range terms {
+		width = max(width, len(t.Name))
+	}
+	lines := []string{title + ":"}
+	for _, t := range terms {
+		lines = append(lines, hanging(fmt.Sprintf("  %-*s  ", width, t.Name), t.Meaning))
+	}
+	return strings.Join(lines, "\n")
+}
+
+// exitCodes returns the section about the exit codes of a command.
+func exitCodes(meanings map[int]string) string {
+	var terms []explain.Term
+	for _, code := range slices.Sorted(maps.Keys(meanings)) {
+		terms = append(terms, explain.Term{Name: strconv.Itoa(code), Meaning: meanings[code]})
+	}
+	return termList("Exit codes", terms)
+}
+
+// hanging returns a text after a prefix. Further lines begin below the first word.
+func hanging(prefix, text string) string {
+	var lines []string
+	line := prefix
+	for word := range strings.FieldsSeq(text) {
+		if len(line) > len(prefix) && len(line)+len(word) > helpWidth {
+			lines, line = append(lines, strings.TrimRight(line, " ")), strings.Repeat(" ", len(prefix))
+		}
+		line += word + " "
+	}
+	return strings.Join(append(lines, strings.TrimRight(line, " ")), "\n")
+}
+
+// kubectlFlags returns the flags that choose the management cluster, which most commands have.
+func kubectlFlags() *pflag.FlagSet {
+	flags := pflag.NewFlagSet("kubectl", pflag.ContinueOnError)
+	new(access).add(flags)
+	return flags
+}
+
+// ownFlags returns the flags of a command without those of kubectl, and reports whether the command has those too.
+func ownFlags(c *cobra.Command) (own *pflag.FlagSet, hasKubectlFlags bool) {
+	own, common := pflag.NewFlagSet(c.Name(), pflag.ContinueOnError), kubectlFlags()
+	c.LocalFlags().VisitAll(func(f *pflag.Flag) {
+		if common.Lookup(f.Name) == nil {
+			own.AddFlag(f)
+		} else {
+			hasKubectlFlags = true
+		}
+	})
+	return own, hasKubectlFlags
+}
+
+// setUsage lists the many flags of kubectl only in the help of the root, where they hide no flag of a command.
+func setUsage(root *cobra.Command) {
+	cobra.AddTemplateFunc("flagUsages", func(c *cobra.Command) string {
+		own, hasKubectlFlags := ownFlags(c)
+		text := own.FlagUsagesWrapped(helpWidth)
+		switch {
+		case !c.HasParent():
+			return text + "\nFlags of kubectl, for each command that reads a cluster:\n" + kubectlFlags().FlagUsagesWrapped(helpWidth)
+		case hasKubectlFlags:
+			return text + "\nThe flags of kubectl, such as -n, --context and --kubeconfig, apply too: \"kubectl drover --help\"."
+		default:
+			return text
+		}
+	})
+	root.SetUsageTemplate(strings.Replace(root.UsageTemplate(), ".LocalFlags.FlagUsages", "flagUsages .", 1))
+}

@@ -1,0 +1,66 @@
+package explain
+
+// Term is a word of the output with its meaning, for the help of a command.
+type Term struct{ Name, Meaning string }
+
+// The headings of the lines of an Explanation.
+const (
+	headPaused    = "Paused"
+	headNote      = "Note"
+	headServers   = "Servers"
+	headRotation  = "Rotation"
+	headRollout   = "Rollout"
+	headSlot      = "Slot"
+	headWindow    = "Window"
+	headEtcd      = "etcd"
+	headUnhealthy = "Unhealthy"
+	headReported  = "Reported"
+	headLeaving   = "Leaving"
+	headQueued    = "Queued"
+	headInPlace   = "In place"
+	headRestarts  = "Restarts"
+	headNow       = "Now"
+	headPending   = "Pending"
+	headWaitsFor  = "Waits for"
+	headBecause   = "because"
+	headBlockedBy = "blocked by"
+	headStuck     = "blocked by!"
+	headError     = "Error"
+	headNeedsYou  = "Needs you"
+	headNext      = "Next"
+	headYouCan    = "You can"
+	headRunbook   = "Runbook"
+	headForbidden = "Forbidden"
+)
+
+// Headings returns the headings of the lines of an Explanation, in the order of the output.
+func Headings() []Term {
+	return []Term{
+		{headPaused, "The field or annotation that pauses the control plane."},
+		{headNote, "Why the view is limited. The waits are then those that the manager has reported."},
+		{headServers, "The numbers of servers, and which server a rollout has reached."},
+		{headRotation, "The round and the step of a rotation."},
+		{headRollout, "A rollout that waits for the end of the rotation."},
+		{headSlot, "The rollout has a rollout slot (docs/operate/concurrent-rollouts.md)."},
+		{headWindow, "No maintenance window is open."},
+		{headEtcd, "The voters, the failure tolerance, and each unhealthy member with its lag."},
+		{headUnhealthy, "A Node or a static pod that is not healthy."},
+		{headReported, "In a limited view, a condition of the control plane that is not true."},
+		{headLeaving, "The step that the leaving server has reached (docs/architecture.md#how-a-server-leaves)."},
+		{headQueued, "Deleted Machines that wait, because one server leaves at a time."},
+		{headInPlace, "The step of each server in a change in place: Prepare, Announce, Drain, Switch, or Ended after a revert. Also the fields that need a replacement."},
+		{headRestarts, "The step of each restart during a rotation."},
+		{headNow, "The action that Drover takes, and its rule."},
+		{headPending, "The action that Drover takes after the pause."},
+		{headWaitsFor, "A wait, and its rule (docs/rules.md)."},
+		{headBecause, "The reason for the rule."},
+		{headBlockedBy, "An object that the wait depends on, and what ends the wait."},
+		{headStuck, "An object that needs you. The mark appears only while the control plane is blocked."},
+		{headError, "An action that has failed. Drover tries again."},
+		{headNeedsYou, "The reason of the verdict (docs/operate/verdict.md) if no wait shows it, such as the time without progress."},
+		{headNext, "What happens after the current step."},
+		{headYouCan, "What you can do."},
+		{headRunbook, "The page of the manual for the problem that needs you."},
+		{headForbidden, "A permission that you lack, with a sufficient RBAC rule."},
+	}
+}
