@@ -118,7 +118,7 @@ func (v *view) waitForServer(m *model.Machine, format string, args ...any) model
 		unblock += "; if a change of the spec is the cause, set the spec back instead"
 	}
 	if failed && v.mustKeepVersion(m) {
-		unblock += "; a repair does not bring version " + v.ControlPlane.Version + ", because the server could not return from that version (docs/operate/health-checks.md)"
+		unblock += "; a repair does not bring version " + v.ControlPlane.Version + ", because the server could not return from that version (docs/reference/rollout-order.md)"
 	}
 	remedies := []model.WaitRemedy{model.RemedyRepairServer}
 	if failed && !v.keepsOnlyMachine() {

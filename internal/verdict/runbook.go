@@ -165,7 +165,7 @@ var stepRunbooks = map[string]string{
 	plan.KeepQuorum:                         model.RunbookSeveralDeleted,
 	plan.MoveLeaderFirst:                    model.RunbookUnhealthyServers,
 	plan.RemoveMemberSafely:                 model.RunbookUnhealthyServers,
-	plan.WaitForJoinBeforeRelease:           model.RunbookNoJoin,
+	plan.WaitForJoinBeforeRelease:           model.RunbookSeveralDeleted,
 	plan.ConfirmMemberRemoval:               model.RunbookUnreachable,
 	plan.WaitForHostDeletion:                model.RunbookHostNotDeleted,
 

@@ -37,6 +37,7 @@ func TestRunbookOfAWait(t *testing.T) {
 		{plan.RequireHealthyControlPlane, model.CauseUnhealthy, "DeleteMachine", "host-gone.md"},
 		{plan.ReplaceUnhealthyServer, model.CauseConfirmation, "RepairServer CorrectBlocker", "single-server.md#the-server-is-unhealthy"},
 		{plan.ReplaceUnhealthyServer, model.CauseFailing, "ChangeSpec CheckInfrastructure", "change-fails.md#a-new-server-does-not-work"},
+		{plan.WaitForJoinBeforeRelease, model.CauseWork, "", "several-deleted.md"},
 		{plan.NeverReinitializeCluster, model.CauseFailed, "Rebuild", "quorum-lost.md"},
 
 		{plan.JoinOneServerAtATime, model.CauseJoin, "CheckInfrastructure ChangeSpec", "server-does-not-join.md#the-machine-gets-no-host"},

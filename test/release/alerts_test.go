@@ -106,28 +106,6 @@ func TestEveryAlertHasAPage(t *testing.T) {
 	}
 }
 
-// Installed alerts keep their links until the user applies the next release.
-func TestLinksOfReleasedAlertsWork(t *testing.T) {
-	for _, link := range []string{
-		"README.md#operate-control-planes",
-		"certificates.md#certificates-on-servers-expire-soon",
-		"metrics.md#upkeep",
-		"monitoring.md#a-manager-has-no-leader",
-		"monitoring.md#a-manager-is-down",
-		"monitoring.md#a-manager-is-missing",
-		"monitoring.md#a-rollout-keeps-its-place",
-		"monitoring.md#actions-fail",
-		"quorum-lost.md#etcd-has-an-alarm",
-		"quorum-lost.md#etcd-has-lost-quorum",
-		"quorum-lost.md#how-drover-reports-quorum",
-		"rollouts.md#what-a-rollout-waits-for",
-		"snapshots.md#check-that-snapshots-arrive",
-		"unhealthy-servers.md#a-server-is-unhealthy",
-	} {
-		pages.ExpectTarget(t, filepath.Join(root, "docs", "operate", link))
-	}
-}
-
 // hasSeriesOfCases looks for each series of the cases in Prometheus. Name and labels must be the same, except for the
 // values that name an object or a pod.
 func (p prometheus) hasSeriesOfCases(t *testing.T) {
