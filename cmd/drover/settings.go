@@ -102,7 +102,7 @@ func (s *settings) addTo(f *pflag.FlagSet) {
 		fmt.Sprintf("Phases of the CRD migration to skip: %s, %s or %s. The migration rewrites objects that are stored in an older API version.", crdmigrator.StorageVersionMigrationPhase, crdmigrator.CleanupManagedFieldsPhase, allPhases))
 
 	f.StringToIntVar(&s.dataLimits, "bootstrap-data-limit", bootstrapdata.DefaultLimits(),
-		fmt.Sprintf("Maximum size of compressed bootstrap data in bytes by kind of infrastructure, as KIND=BYTES. 0 disables the limit. Both providers render bootstrap data, and need the same limits. The annotation %s of an RKE2Config takes precedence (docs/bootstrap.md).", bootstrapv1.DataLimitAnnotation))
+		fmt.Sprintf("Maximum size of bootstrap data in bytes by kind of infrastructure, as KIND=BYTES. 0 disables the limit. Both providers render bootstrap data, and need the same limits. The annotation %s of an RKE2Config takes precedence (docs/bootstrap.md).", bootstrapv1.DataLimitAnnotation))
 	f.StringVar(&s.scratchDir, "scratch-dir", "",
 		"Directory for etcd snapshots while they are verified before a restore. The directory needs room for two copies of the largest database. The manifests use an emptyDir volume. If empty, the directory for temporary files is used.")
 	f.StringSliceVar(&s.cloudRole, "allow-cloud-role", []string{"*"},

@@ -30,15 +30,17 @@ function menu(directory) {
   return sections
 }
 
-// Released messages link to some design pages outside of design/, so each of them names its sidebar.
+// Released messages link to some design pages outside of design/, so each of them names its sidebar. The first match counts.
 const design = menu('design')
 const links = items => items.flatMap(item => (item.items ? links(item.items) : [item.link]))
-const sidebar = { '/': menu('.'), '/design/': design, ...Object.fromEntries(links(design).map(link => [link, design])) }
+const sidebar = { ...Object.fromEntries(links(design).map(link => [link, design])), '/design/': design, '/': menu('.') }
 
 export default defineConfig({
   title: 'Drover',
   description: 'Cluster API bootstrap and control-plane provider for RKE2',
   outDir: '../dist/docs',
+  // The plugin's output has long lines, and the end of a line often matters most.
+  head: [['style', {}, '.vp-doc div[class*=language-] pre code { white-space: pre-wrap !important; width: auto !important; font-size: 12.5px !important }']],
   rewrites: { 'README.md': 'index.md', ':folder/README.md': ':folder/index.md' },
   markdown: {
     anchor: { slugify: slug }, // as on GitHub

@@ -8,7 +8,7 @@ import clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 // Set by Rancher Turtles on: RKE2Config.
 const TurtlesSystemAgentAnnotation = "cluster-api.cattle.io/turtles-system-agent"
 
-// DataLimitAnnotation contains the maximum size of the compressed bootstrap data in bytes, instead of the manager's
+// DataLimitAnnotation contains the maximum size of the bootstrap data in bytes, instead of the manager's
 // limit for the kind of infrastructure. "0" means that there is no limit. See docs/bootstrap.md.
 //
 // Set by you on: RKE2Config.

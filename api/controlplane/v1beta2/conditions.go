@@ -103,7 +103,7 @@ const (
 	ReconcilingCondition = "Reconciling"
 	// StalledCondition is true while the control plane can't reach its spec without an operator. Tools that use kstatus
 	// then report a failure (Failed). While such a problem is new and may still pass, the condition is unknown and
-	// already has the reason. For all times, see docs/operate/verdict.md.
+	// already has the reason. For all times, see docs/reference/causes.md.
 	//   - True, [QuorumLostReason]
 	//   - True, [UnhealthyReason]
 	//   - True, [RetriesFailingReason]

@@ -136,7 +136,7 @@ const (
 // Annotations of a server's Machine.
 const (
 	// ServerConfigurationAnnotation contains the serverConfig that the Machine was created with, as JSON. If the
-	// annotation differs from the spec, the Machine is outdated. A Machine without the annotation is up-to-date.
+	// annotation differs from the spec, the Machine is outdated. Without it, serverConfig is not compared.
 	//
 	// Set by Drover on: Machine.
 	ServerConfigurationAnnotation = "controlplane.cluster.x-k8s.io/rke2-server-configuration"
