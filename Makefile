@@ -19,7 +19,7 @@ export GOMEGA_DEFAULT_EVENTUALLY_TIMEOUT := 3m
 # Tests that need a missing program are skipped and listed in this file (see test/need). The name is new for each run,
 # because `go test` would otherwise use cached results and list nothing.
 export DROVER_TEST_SKIPPED := $(BIN)/skipped-$(shell date +%s)
-LIST_SKIPPED = [ ! -s $(DROVER_TEST_SKIPPED) ] || { echo; echo "NOT TESTED on this computer:"; sort -u $(DROVER_TEST_SKIPPED); }
+LIST_SKIPPED = [ ! -s $(DROVER_TEST_SKIPPED) ] || { echo; echo "NOT TESTED on this host:"; sort -u $(DROVER_TEST_SKIPPED); }
 
 ##@ The two commands of the README
 

@@ -53,7 +53,7 @@ func Run(ctx context.Context, o Options) (err error) {
 	}
 	dir, err := os.MkdirTemp("", "lab-compat-")
 	if err != nil {
-		return fmt.Errorf("make run folder: %w", err)
+		return fmt.Errorf("make run directory: %w", err)
 	}
 	r := &runner{chosen: chosen, dir: dir, out: o.Out, start: time.Now(), boots: make(chan struct{}, bootsAtOnce)}
 	r.machines.namespaces = map[types.UID]string{}
@@ -113,13 +113,13 @@ func (r *runner) say(format string, args ...any) {
 func (r *runner) inLab(ctx context.Context) (rows []row, err error) {
 	step := func(name string) { r.say("%s", name) }
 	if r.lab, err = labclient.Start(ctx, labclient.Options{Dir: r.dir, Provider: "drover", Step: step, EndWithCaller: true}); err != nil {
-		return nil, fmt.Errorf("start laboratory: %w", err)
+		return nil, fmt.Errorf("start lab: %w", err)
 	}
 	defer func() {
 		endCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), downTimeout)
 		defer cancel()
 		if downErr := r.lab.Down(endCtx); downErr != nil {
-			err = errors.Join(err, fmt.Errorf("end laboratory: %w", downErr))
+			err = errors.Join(err, fmt.Errorf("end lab: %w", downErr))
 		}
 	}()
 	ctx, stop := context.WithCancel(ctx)

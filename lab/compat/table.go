@@ -114,7 +114,7 @@ func (t *table) sum(rows []row) bool {
 	t.line("")
 	t.line("ADMITTED  objects that were accepted as they stand. Where one was refused and it is clear what was meant, that was applied instead.")
 	t.line("RENDERED  control planes whose first server got its bootstrap data.")
-	t.line("BOOTED    first servers that booted from these data in a machine of the laboratory.")
+	t.line("BOOTED    first servers that booted from these data in a machine of the lab.")
 	t.line("")
 	t.line("%s, %d failed", count(len(rows), "file"), failed)
 	t.line("%d of %d objects admitted; %d of %d control planes rendered, %d booted", total.accepted, total.objects, total.rendered, total.controlPlanes, total.booted)

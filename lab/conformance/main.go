@@ -33,7 +33,7 @@ func newCommand() *cobra.Command {
 	var o options
 	c := &cobra.Command{
 		Use:               "conformance [SPEC…]",
-		Long:              "Runs end-to-end specs of Cluster API in a new laboratory. The default is all specs:\n  " + strings.Join(specNames(), "\n  "),
+		Long:              "Runs end-to-end specs of Cluster API in a new lab. The default is all specs:\n  " + strings.Join(specNames(), "\n  "),
 		Args:              cobra.ArbitraryArgs,
 		SilenceUsage:      true,
 		CompletionOptions: cobra.CompletionOptions{DisableDefaultCmd: true},

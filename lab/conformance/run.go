@@ -27,7 +27,7 @@ type options struct {
 func run(ctx context.Context, chosen []spec, o options) (err error) {
 	for _, program := range []string{"nsenter", "curl"} {
 		if _, err := exec.LookPath(program); err != nil {
-			return fmt.Errorf("failed to find a program that the specs need: %w", err)
+			return fmt.Errorf("failed to find a binary that the specs need: %w", err)
 		}
 	}
 	lab, err := startLab(ctx)
@@ -44,7 +44,7 @@ func run(ctx context.Context, chosen []spec, o options) (err error) {
 		err = lab.Folder().Remove(false)
 	}()
 	if err := prepare(ctx, lab); err != nil {
-		return fmt.Errorf("failed to prepare the laboratory: %w", err)
+		return fmt.Errorf("failed to prepare the lab: %w", err)
 	}
 	return runAll(ctx, lab, chosen, o.atOnce)
 }
@@ -57,13 +57,13 @@ func startLab(ctx context.Context) (*labclient.Lab, error) {
 	}
 	dir, err := os.MkdirTemp("", "lab-conformance-")
 	if err != nil {
-		return nil, fmt.Errorf("failed to create the run folder: %w", err)
+		return nil, fmt.Errorf("failed to create the run directory: %w", err)
 	}
-	fmt.Println("Starting a laboratory in", dir)
+	fmt.Println("Starting a lab in", dir)
 	up := exec.CommandContext(ctx, program, "up", "--dir", dir)
 	up.Cancel = func() error { return up.Process.Signal(os.Interrupt) }
 	if output, err := up.CombinedOutput(); err != nil {
-		return nil, fmt.Errorf("failed to start the laboratory: %w\n%s", err, output)
+		return nil, fmt.Errorf("failed to start the lab: %w\n%s", err, output)
 	}
 	return labclient.Attach(dir)
 }

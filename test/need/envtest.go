@@ -24,7 +24,7 @@ func FindEnvtest() (string, error) {
 	if folder == "" {
 		root, err := repository()
 		if err != nil {
-			return "", fmt.Errorf("failed to find the folder of the repository: %w", err)
+			return "", fmt.Errorf("failed to find the directory of the repository: %w", err)
 		}
 		folder = filepath.Join(root, "bin", "envtest")
 	}

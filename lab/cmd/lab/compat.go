@@ -11,14 +11,14 @@ func newCompatCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "compat --samples DIR [PART-OF-PATH…]",
 		Short: "Check whether manifests for RKE2 work with Drover",
-		Long: "Starts a laboratory and applies every manifest of a folder that contains an RKE2 control plane or worker.\n" +
+		Long: "Starts a lab and applies every manifest of a directory that contains an RKE2 control plane or worker.\n" +
 			"Prints for each file the accepted objects, the warnings, and whether the first server started. The exit code is\n" +
 			"0 if all manifests work.",
 		RunE: func(cmd *cobra.Command, only []string) error {
 			return compat.Run(cmd.Context(), compat.Options{Samples: samples, Only: only, Out: cmd.OutOrStdout()})
 		},
 	}
-	c.Flags().StringVar(&samples, "samples", "", "folder of manifests, including subfolders")
+	c.Flags().StringVar(&samples, "samples", "", "directory of manifests, including subdirectories")
 	_ = c.MarkFlagRequired("samples")
 	return c
 }

@@ -14,14 +14,14 @@ func newDownCommand(dir *string) *cobra.Command {
 	var keep bool
 	c := &cobra.Command{
 		Use:   "down",
-		Short: "End the lab and remove its run folder",
+		Short: "End the lab and remove its run directory",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			lab, err := labclient.Attach(*dir)
 			if err != nil {
 				removed, removeErr := labclient.RemoveDead(*dir, keep)
 				if removed && removeErr == nil {
-					_, _ = fmt.Fprintln(cmd.OutOrStdout(), "The lab was dead already; its run folder is removed.")
+					_, _ = fmt.Fprintln(cmd.OutOrStdout(), "The lab was dead already; its run directory is removed.")
 					return nil
 				}
 				return errors.Join(err, removeErr)

@@ -13,14 +13,14 @@ import (
 func newRootCommand() *cobra.Command {
 	root := &cobra.Command{
 		Use:           "lab",
-		Short:         "A laboratory for Cluster API providers of RKE2",
-		Long:          "Runs whole RKE2 clusters on this computer, with real etcd, Kubernetes and Cluster API.\nDocker, images and a network are not needed. All files are in one folder.",
+		Short:         "A lab for Cluster API providers of RKE2",
+		Long:          "Runs whole RKE2 clusters on this host, with real etcd, Kubernetes and Cluster API.\nDocker, images and a network are not needed. All files are in one directory.",
 		SilenceUsage:  true,
 		SilenceErrors: true,
 		Args:          cobra.NoArgs,
 	}
 	var dir string
-	root.PersistentFlags().StringVar(&dir, "dir", runfolder.Default, "run folder of the lab")
+	root.PersistentFlags().StringVar(&dir, "dir", runfolder.Default, "run directory of the lab")
 	root.AddCommand(
 		newUpCommand(&dir), newDownCommand(&dir), newStatusCommand(&dir),
 		newKubectlCommand(&dir), newMachinesCommand(&dir), newMachineCommand(&dir), newBalancerCommand(&dir), newCompatCommand(),

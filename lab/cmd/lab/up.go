@@ -46,12 +46,12 @@ func newUpCommand(dir *string) *cobra.Command {
 			return up(cmd, *dir, o)
 		},
 	}
-	c.Flags().StringVar(&o.Provider, "provider", "drover", "provider under test: a name in bin/providers, the path of a folder (with a slash), or none")
+	c.Flags().StringVar(&o.Provider, "provider", "drover", "provider under test: a name in bin/providers, the path of a directory (with a slash), or none")
 	c.Flags().StringVar(&o.Releases, scenario.ReleasesFlag, "", scenario.ReleasesUsage)
 	c.Flags().IntVar(&o.Nodes, "nodes", 0, "nodes of the management cluster, one pod each; if set, Cluster API is not installed (use clusterctl init)")
 	c.Flags().BoolVar(&o.S3, "s3", false, "start an S3 service for snapshots, and print the flags with which rke2 uses the service")
 	c.Flags().BoolVar(&o.InPlaceUpdates, "in-place-updates", false, "run Cluster API with in-place updates, and register the runtime extension of the provider")
-	c.Flags().StringArrayVarP(&o.manifests, "filename", "f", nil, "manifest to apply: a file, a folder or - (repeatable)")
+	c.Flags().StringArrayVarP(&o.manifests, "filename", "f", nil, "manifest to apply: a file, a directory or - (repeatable)")
 	c.Flags().BoolVar(&o.wait, "wait", false, "wait until every Cluster of the manifests is available with all its machines")
 	c.Flags().DurationVar(&o.timeout, "timeout", 15*time.Minute, "how long --wait waits")
 	o.release.AddFlags(c.Flags())

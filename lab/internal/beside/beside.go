@@ -11,7 +11,7 @@ import (
 func Dir() (string, error) {
 	self, err := os.Executable()
 	if err != nil {
-		return "", fmt.Errorf("find own program file: %w", err)
+		return "", fmt.Errorf("find own binary: %w", err)
 	}
 	return filepath.Dir(self), nil
 }

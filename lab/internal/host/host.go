@@ -111,7 +111,7 @@ func (h *host) run(ctx context.Context, stdin io.Reader) error {
 func (h *host) start(ctx context.Context, down func()) error {
 	self, err := os.Executable()
 	if err != nil {
-		return fmt.Errorf("find own program file: %w", err)
+		return fmt.Errorf("find own binary: %w", err)
 	}
 	h.bin = filepath.Dir(self)
 	for _, dir := range h.Providers {

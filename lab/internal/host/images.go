@@ -31,10 +31,10 @@ func (i *Images) Set(value string) error {
 	}
 	program, err := filepath.Abs(program)
 	if err != nil {
-		return fmt.Errorf("failed to find the program: %w", err)
+		return fmt.Errorf("failed to find the binary: %w", err)
 	}
 	if earlier, given := (*i)[name]; given && earlier != program {
-		return fmt.Errorf("image %s already has the program %s", name, earlier)
+		return fmt.Errorf("image %s already has the binary %s", name, earlier)
 	}
 	if err := checkProgram(program); err != nil {
 		return err
@@ -62,7 +62,7 @@ func (i *Images) Has(image string) bool {
 func checkProgram(path string) error {
 	info, err := os.Stat(path)
 	if err != nil {
-		return fmt.Errorf("failed to find the program: %w", err)
+		return fmt.Errorf("failed to find the binary: %w", err)
 	}
 	if !info.Mode().IsRegular() {
 		return fmt.Errorf("%s is not a file", path)
@@ -72,11 +72,11 @@ func checkProgram(path string) error {
 	}
 	file, err := elf.Open(path)
 	if err != nil {
-		return fmt.Errorf("%s is not a compiled program for Linux: %w", path, err)
+		return fmt.Errorf("%s is not a compiled binary for Linux: %w", path, err)
 	}
 	defer func() { _ = file.Close() }()
 	if slices.ContainsFunc(file.Progs, func(p *elf.Prog) bool { return p.Type == elf.PT_INTERP }) {
-		return fmt.Errorf("%s needs shared libraries, but the image contains only the program; build with CGO_ENABLED=0", path)
+		return fmt.Errorf("%s needs shared libraries, but the image contains only the binary; build with CGO_ENABLED=0", path)
 	}
 	return nil
 }

@@ -37,7 +37,7 @@ func Attach(dir string) (*Lab, error) {
 		return nil, err
 	}
 	if !alive {
-		return nil, fmt.Errorf("no lab is running in %s; start one with `lab up`, or name its folder with --dir", folder)
+		return nil, fmt.Errorf("no lab is running in %s; start one with `lab up`, or name its directory with --dir", folder)
 	}
 	return attach(folder, state.Process)
 }

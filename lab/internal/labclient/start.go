@@ -58,7 +58,7 @@ func ProviderDirs(provider string) ([]string, error) {
 		dir = filepath.Join(bin, "providers", provider)
 	}
 	if _, err := os.Stat(dir); err != nil {
-		return nil, fmt.Errorf("provider %s: %w; give `%s`, a name in %s (`make build` and `make earlier-drover` fill it), or the path of a folder, with a slash in it",
+		return nil, fmt.Errorf("provider %s: %w; give `%s`, a name in %s (`make build` and `make earlier-drover` fill it), or the path of a directory, with a slash in it",
 			provider, err, NoProvider, filepath.Join(bin, "providers"))
 	}
 	dir, err = filepath.Abs(dir)
@@ -138,7 +138,7 @@ func checkReleases(o *Options) error {
 	}
 	var err error
 	if o.Releases, err = filepath.Abs(o.Releases); err != nil {
-		return fmt.Errorf("folder with releases: %w", err)
+		return fmt.Errorf("directory with releases: %w", err)
 	}
 	if problems := release.Check(o.Releases); len(problems) > 0 {
 		return cannotRun(problems)
@@ -154,14 +154,14 @@ func cannotRun(problems []sandbox.Problem) error {
 	for _, p := range problems {
 		lines = append(lines, "- "+p.String())
 	}
-	return fmt.Errorf("a lab cannot run on this computer:\n%s", strings.Join(lines, "\n"))
+	return fmt.Errorf("a lab cannot run on this host:\n%s", strings.Join(lines, "\n"))
 }
 
 // launch starts the host process and waits until the host is ready. After a failure, all processes have ended.
 func launch(ctx context.Context, o Options) (*Lab, error) {
 	self, err := os.Executable()
 	if err != nil {
-		return nil, fmt.Errorf("find own program file: %w", err)
+		return nil, fmt.Errorf("find own binary: %w", err)
 	}
 	log, err := os.Create(o.Folder.Log(host.Applet))
 	if err != nil {

@@ -27,7 +27,7 @@ func Find(dir string) ([]string, error) {
 		return nil, fmt.Errorf("releases in %s: %w", dir, err)
 	}
 	if len(found) == 0 {
-		return nil, fmt.Errorf("%s contains no folder with the name of a release, such as v1.36.3+rke2r1", dir)
+		return nil, fmt.Errorf("%s contains no directory with the name of a release, such as v1.36.3+rke2r1", dir)
 	}
 	needed := []string{"../install.sh"}
 	for _, name := range []string{"rke2.linux-%s.tar.gz", "rke2-images.linux-%s.tar.*", "sha256sum-%s.txt"} {
@@ -64,7 +64,7 @@ func Check(dir string) []sandbox.Problem {
 		problems = append(problems, sandbox.Problem{What: err.Error(), Mend: docs})
 	}
 	if os.Getuid() != 0 || sandbox.InUserNamespace() {
-		return append(problems, sandbox.Problem{What: "a published release of RKE2 needs root", Mend: "Run the laboratory with sudo."})
+		return append(problems, sandbox.Problem{What: "a published release of RKE2 needs root", Mend: "Run the lab with sudo."})
 	}
 	groups, err := cgroup.Create("check")
 	if err := errors.Join(err, cgroup.Remove(groups)); err != nil {

@@ -22,8 +22,8 @@ func TestFind(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if _, err := Find(dir); err == nil || !strings.Contains(err.Error(), "no folder with the name of a release") {
-		t.Errorf("an empty folder: %v", err)
+	if _, err := Find(dir); err == nil || !strings.Contains(err.Error(), "no directory with the name of a release") {
+		t.Errorf("an empty directory: %v", err)
 	}
 	order := []string{"v1.35.9+rke2r1", "v1.35.10+rke2r2", "v1.35.10+rke2r10"}
 	for _, version := range order {

@@ -11,7 +11,7 @@ import (
 
 // Command returns `lab scenario`, which lists scenarios, or runs scenarios in laboratories that start creates.
 func Command(start harness.StartFunc) *cobra.Command {
-	c := &cobra.Command{Use: "scenario", Short: "List or run the laboratory's scenarios"}
+	c := &cobra.Command{Use: "scenario", Short: "List or run the lab's scenarios"}
 	c.AddCommand(listCommand(), runCommand(start))
 	return c
 }
@@ -38,7 +38,7 @@ func runCommand(start harness.StartFunc) *cobra.Command {
 	var html, results, releases string
 	var release harness.UserRelease
 	c := &cobra.Command{
-		Use: "run NAME...", Short: "Run scenarios, each in a laboratory of its own", SilenceUsage: true,
+		Use: "run NAME...", Short: "Run scenarios, each in a lab of its own", SilenceUsage: true,
 		RunE: func(cmd *cobra.Command, names []string) error {
 			scenarios, err := chosen(all, names)
 			if err == nil {

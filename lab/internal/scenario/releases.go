@@ -17,7 +17,7 @@ import (
 // The flag of all commands that start machines with published releases.
 const (
 	ReleasesFlag  = "rke2"
-	ReleasesUsage = "directory with published releases of RKE2, which the machines run instead of the laboratory's RKE2"
+	ReleasesUsage = "directory with published releases of RKE2, which the machines run instead of the lab's RKE2"
 )
 
 // onReleases returns the names of the scenarios that can be started with published releases of RKE2. Some of the others

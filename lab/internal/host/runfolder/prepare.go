@@ -23,14 +23,14 @@ func (c *Claim) Release() { _ = c.lock.Close() }
 // running laboratory, and folders that are no run folders.
 func (f Folder) Prepare() (*Claim, error) {
 	if err := os.MkdirAll(string(f), 0o700); err != nil {
-		return nil, fmt.Errorf("make run folder: %w", err)
+		return nil, fmt.Errorf("make run directory: %w", err)
 	}
 	held, err := lock(string(f), os.O_RDONLY)
 	if errors.Is(err, ErrLocked) {
-		return nil, fmt.Errorf("a lab is just being started in %s; wait, or choose another folder with --dir", f)
+		return nil, fmt.Errorf("a lab is just being started in %s; wait, or choose another directory with --dir", f)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("run folder %s: %w", f, err)
+		return nil, fmt.Errorf("run directory %s: %w", f, err)
 	}
 	claim := &Claim{lock: held}
 	if claim.Cleaned, err = f.empty(); err == nil {
@@ -56,18 +56,18 @@ func (f Folder) empty() (cleaned bool, err error) {
 		if state.Process != nil {
 			pid = fmt.Sprintf(" (process %d)", state.Process.PID)
 		}
-		return false, fmt.Errorf("a lab is already running in %s%s; stop it with `lab down --dir %s`, or choose another folder with --dir", f, pid, f)
+		return false, fmt.Errorf("a lab is already running in %s%s; stop it with `lab down --dir %s`, or choose another directory with --dir", f, pid, f)
 	}
 	entries, err := os.ReadDir(string(f))
 	if err != nil {
-		return false, fmt.Errorf("read run folder: %w", err)
+		return false, fmt.Errorf("read run directory: %w", err)
 	}
 	if len(entries) == 0 {
 		return false, nil
 	}
 	// A folder that holds only logs is what `lab down --keep` leaves.
 	if _, known, err := f.ReadState(); err != nil || (!known && !onlyLogs(entries)) {
-		return false, errors.Join(err, fmt.Errorf("%s is not empty and not the run folder of a lab; choose another folder with --dir", f))
+		return false, errors.Join(err, fmt.Errorf("%s is not empty and not the run directory of a lab; choose another directory with --dir", f))
 	}
 	return true, f.clear(false)
 }
@@ -76,7 +76,7 @@ func (f Folder) empty() (cleaned bool, err error) {
 func (f Folder) clear(keepLogs bool) error {
 	entries, err := os.ReadDir(string(f))
 	if err != nil {
-		return fmt.Errorf("read run folder: %w", err)
+		return fmt.Errorf("read run directory: %w", err)
 	}
 	for _, entry := range entries {
 		if keepLogs && entry.Name() == "logs" {
@@ -96,7 +96,7 @@ func onlyLogs(entries []os.DirEntry) bool {
 // Remove deletes the run folder of an ended laboratory. With keepLogs, the logs remain.
 func (f Folder) Remove(keepLogs bool) error {
 	if _, alive, err := f.Alive(); err != nil || alive {
-		return errors.Join(err, fmt.Errorf("the run folder %s is not removed: its lab is still running", f))
+		return errors.Join(err, fmt.Errorf("the run directory %s is not removed: its lab is still running", f))
 	}
 	if keepLogs {
 		return f.clear(true)

@@ -23,7 +23,7 @@ type Folder string
 func At(path string) (Folder, error) {
 	abs, err := filepath.Abs(path)
 	if err != nil {
-		return "", fmt.Errorf("run folder %s: %w", path, err)
+		return "", fmt.Errorf("run directory %s: %w", path, err)
 	}
 	return Folder(abs), nil
 }

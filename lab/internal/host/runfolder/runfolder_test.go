@@ -32,7 +32,7 @@ func TestPrepareClaimsOnce(t *testing.T) {
 		t.Errorf("a start beside a running lab gave %v", err)
 	}
 	if err := folder.Remove(false); err == nil {
-		t.Error("the folder of a running lab was removed")
+		t.Error("the directory of a running lab was removed")
 	}
 	if err := host.Close(); err != nil {
 		t.Fatal(err)
@@ -53,8 +53,8 @@ func TestPrepareKeepsForeignFolders(t *testing.T) {
 	if err := os.WriteFile(file, []byte("years of work"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := Folder(dir).Prepare(); err == nil || !strings.Contains(err.Error(), "not the run folder of a lab") {
-		t.Errorf("a foreign folder gave %v", err)
+	if _, err := Folder(dir).Prepare(); err == nil || !strings.Contains(err.Error(), "not the run directory of a lab") {
+		t.Errorf("a foreign directory gave %v", err)
 	}
 	if _, err := os.Stat(file); err != nil {
 		t.Error(err)

@@ -36,7 +36,7 @@ func Check(dir string) []Problem {
 	}
 	self, err := os.Executable()
 	if err != nil {
-		return []Problem{{What: fmt.Sprintf("the lab cannot find its own program file: %v", err), Mend: "Start it by its path."}}
+		return []Problem{{What: fmt.Sprintf("the lab cannot find its own binary: %v", err), Mend: "Start it by its path."}}
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), probeTimeout)
 	defer cancel()
@@ -58,7 +58,7 @@ func Check(dir string) []Problem {
 	if err := json.Unmarshal(stdout.Bytes(), &problems); err != nil {
 		return []Problem{{
 			What: fmt.Sprintf("the trial sandbox gave no readable answer: %v", err),
-			Mend: "The program that calls the check must run the applets of package sandbox.",
+			Mend: "The binary that calls the check must run the applets of package sandbox.",
 		}}
 	}
 	return problems
@@ -89,7 +89,7 @@ func mendNamespaces() string {
 	case Privileged():
 		return "Inside a container, give it the capabilities SYS_ADMIN and NET_ADMIN and an unmasked /proc (docker: --privileged)."
 	}
-	return "Allow unprivileged user namespaces on this computer, or run the lab as root."
+	return "Allow unprivileged user namespaces on this host, or run the lab as root."
 }
 
 // sysctl returns a kernel setting, empty if the setting does not exist.

@@ -15,7 +15,7 @@ var OverlayDirs = []string{"/etc", "/usr/local", "/opt"}
 // probeMain is the first process of a test sandbox. probeMain prints all problems as a JSON list.
 func probeMain(args []string) int {
 	if len(args) != 1 {
-		fmt.Fprintln(os.Stderr, probeApplet+" needs the run folder")
+		fmt.Fprintln(os.Stderr, probeApplet+" needs the run directory")
 		return 2
 	}
 	if err := json.NewEncoder(os.Stdout).Encode(probe(args[0])); err != nil {
@@ -34,7 +34,7 @@ func probe(dir string) []Problem {
 		if err := probeOverlay(target, dir); err != nil {
 			problems = append(problems, Problem{
 				What: err.Error(),
-				Mend: "Choose a run folder on a local file system such as ext4, xfs or tmpfs, outside of /etc, /usr/local and /opt; the kernel must be 5.12 or newer with overlay support (`sudo modprobe overlay`).",
+				Mend: "Choose a run directory on a local file system such as ext4, xfs or tmpfs, outside of /etc, /usr/local and /opt; the kernel must be 5.12 or newer with overlay support (`sudo modprobe overlay`).",
 			})
 		}
 	}
@@ -63,13 +63,13 @@ func probeNetwork() []Problem {
 func probeOverlay(target, dir string) error {
 	scratch, err := os.MkdirTemp(dir, "probe-")
 	if err != nil {
-		return fmt.Errorf("the run folder is not writable: %w", err)
+		return fmt.Errorf("the run directory is not writable: %w", err)
 	}
 	defer func() { _ = os.RemoveAll(scratch) }()
 	upper, work := filepath.Join(scratch, "upper"), filepath.Join(scratch, "work")
 	for _, path := range []string{upper, work} {
 		if err := os.Mkdir(path, 0o755); err != nil {
-			return fmt.Errorf("the run folder is not writable: %w", err)
+			return fmt.Errorf("the run directory is not writable: %w", err)
 		}
 	}
 	if err := MountOverlay(target, upper, work); err != nil {

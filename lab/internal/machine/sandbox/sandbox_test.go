@@ -50,7 +50,7 @@ func startMain() int {
 func requireSandbox(t *testing.T) Gomega {
 	t.Helper()
 	if problems := Check(t.TempDir()); len(problems) > 0 {
-		t.Fatalf("no sandbox on this computer: %v", problems)
+		t.Fatalf("no sandbox on this host: %v", problems)
 	}
 	return NewWithT(t)
 }
@@ -160,7 +160,7 @@ func TestCheckNamesWhatIsWrong(t *testing.T) {
 	comma := filepath.Join(t.TempDir(), "a,b")
 	g.Expect(os.Mkdir(comma, 0o755)).To(Succeed())
 	for dir, want := range map[string]string{
-		filepath.Join(t.TempDir(), "missing"): "the run folder is not writable",
+		filepath.Join(t.TempDir(), "missing"): "the run directory is not writable",
 		comma:                                 "overlay options cannot express",
 	} {
 		problems := Check(dir)

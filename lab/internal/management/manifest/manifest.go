@@ -98,7 +98,7 @@ func expand(path string) ([]string, error) {
 		files = append(files, found...)
 	}
 	if len(files) == 0 {
-		return nil, fmt.Errorf("the folder %s holds no *.yaml", path)
+		return nil, fmt.Errorf("the directory %s holds no *.yaml", path)
 	}
 	slices.Sort(files)
 	return files, nil

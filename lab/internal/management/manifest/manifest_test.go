@@ -57,7 +57,7 @@ func TestLoadRefuses(t *testing.T) {
 		"bad YAML":       {write(t, filepath.Join(dir, "yaml.yaml"), "a: [\n"), "document 1 is not valid YAML"},
 		"a key twice":    {write(t, filepath.Join(dir, "twice.yaml"), "a: 1\na: 2\n"), "already set"},
 		"no file":        {filepath.Join(dir, "none.yaml"), "no such file"},
-		"empty folder":   {t.TempDir(), "holds no *.yaml"},
+		"empty directory":   {t.TempDir(), "holds no *.yaml"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			if _, err := Load([]string{test.path}, nil); err == nil || !strings.Contains(err.Error(), test.want) {

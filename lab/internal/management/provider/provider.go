@@ -62,7 +62,7 @@ func Load(dir string) (*Provider, error) {
 	path := filepath.Join(dir, "provider.yaml")
 	data, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("%s does not exist: a provider is a folder with provider.yaml and crds/*.yaml", path)
+		return nil, fmt.Errorf("%s does not exist: a provider is a directory with provider.yaml and crds/*.yaml", path)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("read provider: %w", err)
@@ -72,7 +72,7 @@ func Load(dir string) (*Provider, error) {
 		return nil, fmt.Errorf("read %s: %w", path, err)
 	}
 	if p.dir, err = filepath.Abs(dir); err != nil {
-		return nil, fmt.Errorf("find provider folder: %w", err)
+		return nil, fmt.Errorf("find provider directory: %w", err)
 	}
 	if err := p.validate(); err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)

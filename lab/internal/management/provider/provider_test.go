@@ -78,7 +78,7 @@ func TestLoadRefuses(t *testing.T) {
 		})
 	}
 	if _, err := Load(t.TempDir()); err == nil || !strings.Contains(err.Error(), "does not exist") {
-		t.Errorf("an empty folder gave %v", err)
+		t.Errorf("an empty directory gave %v", err)
 	}
 }
 

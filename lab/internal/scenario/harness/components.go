@@ -27,7 +27,7 @@ type UserRelease struct {
 // AddFlags adds --components and --image.
 func (u *UserRelease) AddFlags(f *pflag.FlagSet) {
 	f.StringVar(&u.Dir, "components", "",
-		"folder with bootstrap-components.yaml, control-plane-components.yaml and metadata.yaml, which clusterctl installs instead of Drover")
+		"directory with bootstrap-components.yaml, control-plane-components.yaml and metadata.yaml, which clusterctl installs instead of Drover")
 	f.Var(&u.Images, "image", "pods with the image NAME, in any version, run PROGRAM as /manager (repeatable)")
 }
 
@@ -44,7 +44,7 @@ func (u *UserRelease) Read() (err error) {
 	for _, image := range u.Components.Images {
 		name := cri.Repository(image)
 		if !u.Images.Has(image) && !slices.Contains(used, name) {
-			faults = append(faults, fmt.Errorf("image %s of the release has no program; add --image %s=PROGRAM", image, name))
+			faults = append(faults, fmt.Errorf("image %s of the release has no binary; add --image %s=PROGRAM", image, name))
 		}
 		used = append(used, name)
 	}

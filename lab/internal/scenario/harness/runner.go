@@ -129,16 +129,16 @@ func (r *Run) inLab(ctx context.Context, dir string, start StartFunc, s Scenario
 			return fmt.Errorf("install the package %s: %w", debianPackage, err)
 		}
 	}
-	r.begin("starting a laboratory in " + dir)
+	r.begin("starting a lab in " + dir)
 	if s.Start != nil {
 		start = s.Start
 	}
 	r.Lab, err = start(ctx, dir, s.Setup, r.say)
 	if err != nil {
-		return fmt.Errorf("start laboratory: %w", err)
+		return fmt.Errorf("start lab: %w", err)
 	}
 	defer func() {
-		r.begin("ending the laboratory")
+		r.begin("ending the lab")
 		long := Patience
 		if ctx.Err() != nil {
 			long = downTimeout
@@ -146,7 +146,7 @@ func (r *Run) inLab(ctx context.Context, dir string, start StartFunc, s Scenario
 		endCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), long)
 		defer cancel()
 		if downErr := r.Lab.Down(endCtx); downErr != nil {
-			err = errors.Join(err, fmt.Errorf("end laboratory: %w", downErr))
+			err = errors.Join(err, fmt.Errorf("end lab: %w", downErr))
 		}
 	}()
 	memoryCtx, stopMemory := context.WithCancel(ctx)

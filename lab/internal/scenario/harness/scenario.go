@@ -116,5 +116,5 @@ func (s Scenario) Missing(images host.Images) error {
 	if s.Image == "" || images.Has(s.Image) {
 		return nil
 	}
-	return fmt.Errorf("scenario %s needs a program that the laboratory does not build; add --image %s=PROGRAM", s.Name, s.Image)
+	return fmt.Errorf("scenario %s needs a binary that the lab does not build; add --image %s=PROGRAM", s.Name, s.Image)
 }

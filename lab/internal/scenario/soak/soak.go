@@ -87,10 +87,10 @@ func Command(start harness.StartFunc) *cobra.Command {
 	f.BoolVar(&s.git, "git", false, "add a second writer that sets Secrets and operations back to their state in Git; draws restores and rotations")
 	f.StringVar(&s.list, "play", "", `play these steps instead of random ones, such as "bad=etcd wait=created revert"`)
 	f.StringVar(&s.balancer, "balancer", "", "behavior of the load balancer: "+strings.Join(soakBalancers, ", ")+", kube-vip (default: chosen by the seed)")
-	f.Var(&s.images, "image", "the program of kube-vip, as "+vip.KubeVIPImage+"=PROGRAM; adds kube-vip to the load balancers")
+	f.Var(&s.images, "image", "the binary of kube-vip, as "+vip.KubeVIPImage+"=PROGRAM; adds kube-vip to the load balancers")
 	f.BoolVar(&s.dryRun, "dry-run", false, "print the steps and start nothing")
-	f.StringVar(&s.manager, "manager", "", "program that runs instead of the provider's manager, such as an older build")
-	f.StringVar(&s.provider, "provider", "", "folder of another provider, as for lab up")
+	f.StringVar(&s.manager, "manager", "", "binary that runs instead of the provider's manager, such as an older build")
+	f.StringVar(&s.provider, "provider", "", "directory of another provider, as for lab up")
 	f.DurationVar(&s.stall, "stall", stallTime, "time without progress after which the run fails")
 	f.StringVar(&o.HTML, "html", "", "write the timeline as one HTML page to this file")
 	c.MarkFlagsMutuallyExclusive("play", "seed")
@@ -122,7 +122,7 @@ func (s *soak) validate(html string) (err error) {
 	}
 	for flag, folder := range map[string]string{"--provider": s.provider, "--html": filepath.Dir(html)} {
 		if _, err := os.ReadDir(cmp.Or(folder, ".")); err != nil {
-			return fmt.Errorf("failed to read the folder of %s: %w", flag, err)
+			return fmt.Errorf("failed to read the directory of %s: %w", flag, err)
 		}
 	}
 	if s.manager == "" {
@@ -132,7 +132,7 @@ func (s *soak) validate(html string) (err error) {
 		_, err = exec.LookPath(s.manager)
 	}
 	if err != nil {
-		return fmt.Errorf("failed to find the program of --manager: %w", err)
+		return fmt.Errorf("failed to find the binary of --manager: %w", err)
 	}
 	return nil
 }
