@@ -72,6 +72,24 @@ func (j *judge) ofEtcd() []concern {
 	return []concern{c}
 }
 
+// lacksSecrets reports whether a CA or a token of a running cluster is missing or invalid.
+func (j *judge) lacksSecrets() bool {
+	valid := j.s.Cluster.Certificates
+	return j.shouldServe() && valid.Known && !valid.Value
+}
+
+// ofSecrets returns the Secrets that the next repair will need. The planner waits for them only when it needs a server.
+func (j *judge) ofSecrets() []concern {
+	if !j.lacksSecrets() {
+		return nil
+	}
+	c := newConcern(model.CausePrerequisite, plan.CreateMissingServer, j.s.Cluster.CertificateProblem, model.RemedyCorrectBlocker)
+	c.subject += "/Secrets"
+	c.proven = true
+	c.neverStalls = true // running servers are not affected
+	return []concern{c}
+}
+
 // ofServers returns the unhealthy servers that nothing repairs. The planner waits for such a server only if the server
 // prevents a change.
 func (j *judge) ofServers() []concern {
@@ -93,7 +111,8 @@ func (j *judge) ofServers() []concern {
 			out = append(out, j.forServer(unhealthy("Machine "+m.Name+" is unreachable"), server))
 		}
 	}
-	if len(out) > 0 || j.Unready == "" || !j.isIdle() {
+	isExplained := len(out) > 0 || j.lacksSecrets()
+	if isExplained || j.Unready == "" || !j.isIdle() {
 		return out
 	}
 	c := unhealthy(j.Unready)

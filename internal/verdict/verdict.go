@@ -95,7 +95,7 @@ func Judge(in Input) Result {
 	}
 	out := Result{Waits: slices.Clone(in.Decision.Waits)}
 	out.NewServer = j.followNewServer()
-	concerns := slices.Concat(j.ofEtcd(), j.ofNewServers(out.NewServer), j.ofAction(), j.ofWaits(out.Waits), j.ofRestarts(), j.ofServers(), j.ofContact())
+	concerns := slices.Concat(j.ofEtcd(), j.ofSecrets(), j.ofNewServers(out.NewServer), j.ofAction(), j.ofWaits(out.Waits), j.ofRestarts(), j.ofServers(), j.ofContact())
 	out.Timers = j.timers(concerns)
 
 	var problems []Verdict

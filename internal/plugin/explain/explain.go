@@ -91,7 +91,7 @@ type Explanation struct {
 	// NotInPlace are the servers that Prefer replaces, or that Require leaves outdated.
 	NotInPlace []NotInPlace `json:"notInPlace,omitzero"`
 	// Action is the next action, Rule the rule that decided. Both are empty
-	// during a wait.
+	// during a wait. During a pause, they describe what follows the pause.
 	Action string `json:"action,omitzero"`
 	Rule   string `json:"rule,omitzero"`
 	// Waits are the waits, the deciding wait first. Machines that wait for
@@ -175,8 +175,8 @@ func Explain(in Input) Explanation {
 			e.Waits = append(e.Waits, Wait{Wait: w, Since: in.Reported.same(w).Since, Why: plan.Of(w.Rule).Why})
 		}
 	}
-	if d.Action != nil {
-		e.Action, e.Rule = d.Action.Describe(), d.Rule
+	if upcoming := afterPause(in, d); upcoming.Action != nil {
+		e.Action, e.Rule = upcoming.Action.Describe(), upcoming.Rule
 	}
 	if awaitsTurn(d.Rule) || s.Rotation.Active() || d.Rule == plan.StartRotationWhenSettled {
 		e.Servers.Method = "" // no server is begun
@@ -200,6 +200,15 @@ func Explain(in Input) Explanation {
 	e.DownForRestart = e.State == InProgress && downForRestart(s)
 	e.leadWithOutage(in)
 	return e
+}
+
+// afterPause returns the decision at the end of a pause, and d for a control plane that is not paused or not fully visible.
+func afterPause(in Input, d model.Decision) model.Decision {
+	if d.Rule != plan.RespectPause || in.Limited != "" {
+		return d
+	}
+	in.Snapshot.Cluster.Paused = false
+	return plan.Decide(in.Snapshot)
 }
 
 // same returns the controller's wait by the same rule for the same Machine, the zero value for none.
@@ -286,6 +295,8 @@ func doing(s model.Observation, d model.Decision, e Explanation) string {
 		return "replacing an unhealthy server"
 	case e.Servers.Leaving > 0, e.Servers.Current > e.Servers.Desired:
 		return "scaling down"
+	case d.Settled() && e.Verdict != nil && e.Verdict.Cause == model.CausePrerequisite:
+		return "no change is pending, but an object is missing or wrong"
 	case d.Settled() && e.State != Settled && e.Verdict != nil && e.Verdict.Cause != model.CauseUnhealthy:
 		return "the manager has not confirmed the desired state"
 	case d.Settled() && e.State != Settled:

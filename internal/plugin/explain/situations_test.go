@@ -227,6 +227,7 @@ var usualSituations = map[string]func() *Input{
 	},
 	"paused": func() *Input {
 		in := rolling()
+		in.Snapshot.Cluster.Paused = true
 		in.Paused = []string{"Cluster shop/prod has spec.paused: true (since 2026-01-02 02:04:05 UTC)"}
 		return in
 	},

@@ -73,6 +73,9 @@ func (e *Explanation) adviseOnVerdict() {
 		e.Options = []string{"end the pause; do not delete a paused Machine, which may be moving to another management cluster"}
 	case v.Cause == model.CauseForeignHook && v.Rule != plan.WaitForForeignHooks:
 		e.Options = []string{"ask the owner of the hook", "if the owner is gone permanently: kubectl annotate machine NAME ANNOTATION-"}
+	case isHidden && v.Cause == model.CausePrerequisite && len(e.Waits) == 0:
+		e.Next = "running servers are not affected, but no server can be added or replaced"
+		e.Options = []string{"correct the named object, or restore it from a backup or from a server; do not delete Machines meanwhile"}
 	case isHidden && v.Cause == model.CauseFailing:
 		e.Options = []string{"correct the cause of the failure: Drover keeps trying (docs/operate/verdict.md#retries)"}
 	case isHidden && len(plan.Of(v.Rule).Options) > 0:

@@ -141,6 +141,10 @@ func TestNoAdviceToDeleteWhatIsOnlyUnreachableOrPaused(t *testing.T) {
 			p.Disconnect()
 			p.After(10 * time.Minute)
 		},
+		"restore it from a backup": func(p *reporttest.Plane) {
+			p.Cluster.Certificates, p.Cluster.CertificateProblem = model.Known(false, p.Now), "Secret shop/prod-token does not exist"
+			p.Report()
+		},
 		"end the pause": func(p *reporttest.Plane) {
 			p.Rotation = &model.Rotation{Name: "audit", What: model.Token, Step: model.RotationWorkers, Started: true}
 			p.Rotation.Workers = model.Known(model.RotatingWorkers{Left: 1, Node: "a", Problem: "words", Cause: model.CauseHold}, p.Now)
@@ -153,6 +157,23 @@ func TestNoAdviceToDeleteWhatIsOnlyUnreachableOrPaused(t *testing.T) {
 		e := explain.Explain(explain.Input{Snapshot: p.Observation, Decision: plan.Decide(p.Observation), Reported: inspect.Reported(p.Object)})
 		NewWithT(t).Expect(e.Options).To(And(ContainElement(ContainSubstring(want)), Not(ContainElement(advisesDeletion))), e.Text())
 	}
+}
+
+func TestAMissingTokenIsNoUnhealthyServer(t *testing.T) {
+	g := NewWithT(t)
+	p := reporttest.Healthy(time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC), "shop", "prod", "cp-a")
+	p.Report()
+	p.Cluster.Certificates, p.Cluster.CertificateProblem = model.Known(false, p.Now), "Secret shop/prod-token does not exist"
+	p.Report()
+	v := p.After(time.Hour).Status.Verdict
+	g.Expect(v).To(HaveField("Cause", BeEquivalentTo(model.CausePrerequisite)))
+	g.Expect(v.StallsAt.IsZero()).To(BeTrue())
+	e := explain.Explain(explain.Input{Snapshot: p.Observation, Decision: plan.Decide(p.Observation), Reported: inspect.Reported(p.Object)})
+	g.Expect(e.Runbook).To(Equal(model.RunbookWrongObject))
+	g.Expect(e.Text()).To(And(ContainSubstring("Needs you   Secret shop/prod-token does not exist"), Not(ContainSubstring("unhealthy"))))
+
+	p.Cluster.Certificates = model.Known(true, p.Now)
+	g.Expect(p.After(time.Second).Status.Verdict.State).To(Equal(controlplanev1.VerdictSettled))
 }
 
 func TestViewsNameTheFailedServerBesideAYoungDrain(t *testing.T) {

@@ -130,7 +130,7 @@ func causes() []cause { //nolint:funlen // a table
 			note: "The state of the cluster is unknown meanwhile. `Stalled` is false, and the other times keep running.",
 		},
 		{name: model.CauseEndpoint, waitsFor: "the control-plane endpoint or its virtual IP", needsOperator: after(model.FailureAfter) + ", or " + after(model.SlowJoin) + " if kube-vip runs on no other server"},
-		{name: model.CausePrerequisite, waitsFor: "a correct spec, template, Secret or other object", needsOperator: atOnce},
+		{name: model.CausePrerequisite, waitsFor: "a correct spec, template, Secret or other object. A missing CA or token stalls the control plane only once a new server is needed", needsOperator: atOnce},
 		{name: model.CauseConfirmation, waitsFor: "your confirmation of a loss of data or a downtime", needsOperator: atOnce},
 		{name: model.CauseOverdue, waitsFor: "a step that takes too long", needsOperator: atOnce},
 		{name: model.CauseFailed, waitsFor: "your repair after a step that has failed, and that Drover does not repeat", needsOperator: atOnce},
