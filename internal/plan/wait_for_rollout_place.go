@@ -14,6 +14,7 @@ var waitForRolloutPlace = Rule{
 	Why:      "One commit can change all clusters at once. With a limit of concurrent rollouts, a bad change reaches only that many clusters. With waves, it reaches only the first wave.",
 	Next:     "the control plane takes a rollout slot, and its rollout begins",
 	Options: []string{
+		"if the wait names a cluster of an earlier wave, run kubectl drover explain for that cluster",
 		"kubectl drover status -A shows the rollouts that have a slot; a rollout that is stuck keeps its slot until you repair or revert the rollout",
 		"to get a slot sooner, set the annotation rke2.controlplane.cluster.x-k8s.io/rollout-order to a lower number, which also skips the waves in between; with the value unlimited, no slot is needed",
 	},

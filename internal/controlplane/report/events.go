@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/drover-project/drover/internal/input/shorten"
+	"github.com/drover-project/drover/internal/management/eventseries"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/verdict"
 )
@@ -20,9 +20,6 @@ const WaitingEvent = "Waiting"
 // reportedAfter is the minimum duration of a wait before it is reported. Most waits of a
 // rollout are shorter, and an event for each of them would hide the others.
 const reportedAfter = 10 * time.Second
-
-// maxNote is the limit of the events API.
-const maxNote = 1024
 
 // WaitStart is the begin of a wait, and whether the wait was reported.
 type WaitStart struct {
@@ -39,9 +36,8 @@ type LongWait struct {
 	// NeedsOperator is true if the wait does not end without an action by an
 	// operator.
 	NeedsOperator bool
-	// Action is the action of the event. Each wait has its own action, because the
-	// events API merges events with the same action. The action begins with the
-	// rule.
+	// Action is the action of the event. Each wait and each note has its own action, because the
+	// events API merges events with the same action, and keeps the first note. The action begins with the rule.
 	Action string
 	// Note is the text of the event.
 	Note string
@@ -62,20 +58,21 @@ func LongWaits(before map[string]WaitStart, d model.Decision, now time.Time) (ma
 		}
 		if !start.Reported && (w.NeedsOperator || now.Sub(start.Since) >= reportedAfter) {
 			start.Reported = true
-			due = append(due, LongWait{Rule: w.Rule, Machine: w.Machine, NeedsOperator: w.NeedsOperator, Action: id, Note: noteOf(w)})
+			note := noteOf(w)
+			due = append(due, LongWait{Rule: w.Rule, Machine: w.Machine, NeedsOperator: w.NeedsOperator, Action: id + "|" + note, Note: note})
 		}
 		waits[id] = start
 	}
 	return waits, due
 }
 
-// noteOf returns the text of the event for a wait. A long text is shortened here, so that the link stays whole.
+// noteOf returns the text of the event for a wait.
 func noteOf(w model.Wait) string {
 	var link string
 	if w.NeedsOperator {
 		link = model.SeeRunbook(verdict.Runbook(w))
 	}
-	return shorten.To(maxNote-len(link), model.Stable(WaitText(w))) + link
+	return eventseries.Note(model.Stable(WaitText(w)), link)
 }
 
 // identity returns the key by which waits are compared. A wait that starts to

@@ -248,6 +248,16 @@ func TestMachineConditions(t *testing.T) {
 	}
 }
 
+func TestAWaitThatReturnsWithAnotherCauseIsAnotherEvent(t *testing.T) {
+	event := func(message string) LongWait {
+		_, due := LongWaits(nil, model.Decision{Waits: []model.Wait{{Rule: drainWait.Rule, Message: message, NeedsOperator: true}}}, time.Time{})
+		return due[0]
+	}
+	if first, second := event("the version is older"), event("the change was rolled back"); first.Action == second.Action {
+		t.Errorf("both events have the action %q, so the series would keep the first note", first.Action)
+	}
+}
+
 func TestOnlyLongWaitsAreReportedAndOnlyOnce(t *testing.T) {
 	began := time.Date(2026, 5, 1, 12, 0, 0, 0, time.UTC)
 	var waits map[string]WaitStart
@@ -299,12 +309,12 @@ func TestEachWaitHasAnActionOfItsOwn(t *testing.T) {
 
 func TestOnlyAWarningLinksToTheRunbookAndTheLinkIsNeverCut(t *testing.T) {
 	const link = " (runbook: " + model.RunbookStuckDrain + ")"
-	w := model.Wait{Rule: drainWait.Rule, Cause: model.CauseDrain, Message: strings.Repeat("pod ", maxNote)}
+	w := model.Wait{Rule: drainWait.Rule, Cause: model.CauseDrain, Message: strings.Repeat("pod ", 1024)}
 	if note := noteOf(w); strings.Contains(note, "runbook") {
 		t.Errorf("a normal event has a link: %s", note)
 	}
 	w.NeedsOperator = true
-	if note := noteOf(w); len(note) != maxNote || !strings.HasSuffix(note, "..."+link) {
+	if note := noteOf(w); len(note) != 1024 || !strings.HasSuffix(note, "..."+link) {
 		t.Errorf("the warning has %d bytes: %s", len(note), note)
 	}
 }

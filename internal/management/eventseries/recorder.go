@@ -41,6 +41,9 @@ func (r series) Eventf(regarding, related runtime.Object, kind, reason, action, 
 	r.EventRecorder.Eventf(r.reference(regarding), r.reference(related), kind, reason, short(action), "%s", note)
 }
 
+// Note returns a note with an ending, such as a link, that stays whole if the text is too long.
+func Note(text, ending string) string { return shorten.To(maxNote-len(ending), text) + ending }
+
 // short returns an action that fits the events API. A hash replaces the end of a
 // long action.
 func short(action string) string {

@@ -15,7 +15,7 @@ const day = 24 * time.Hour
 // The runbooks of problems for which Drover never waits.
 const (
 	runbookCertificates = model.Manual + "operate/certificates.md#certificates-on-servers-expire-soon"
-	runbookUpkeep       = model.Manual + "operate/metrics.md#upkeep"
+	runbookUpkeep       = model.Manual + "operate/monitoring.md#upkeep-fails"
 )
 
 // certificateNotice returns how long before the expiry of a certificate an operator is needed. If Drover

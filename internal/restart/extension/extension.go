@@ -14,12 +14,14 @@ import (
 	"fmt"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/client-go/tools/events"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/drover-project/drover/internal/bootstrap/bootstrapdata"
 	"github.com/drover-project/drover/internal/management/eventseries"
+	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/restart"
 	"github.com/drover-project/drover/internal/workload"
 )
@@ -86,4 +88,9 @@ const (
 // event records an event on a MachineDeployment. The note is also the action, so that only equal events form a series.
 func (e *Extension) event(d *deployment, kind, reason, note string) {
 	e.recorder.Eventf(d.MachineDeployment, d.cluster, kind, reason, note, "%s", note)
+}
+
+// warn records an event that needs an operator, with its runbook.
+func (e *Extension) warn(d *deployment, reason, text string) {
+	e.event(d, corev1.EventTypeWarning, reason, eventseries.Note(text, model.SeeRunbook(model.RunbookWorkerWaits)))
 }

@@ -17,7 +17,6 @@ import (
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/desired"
-	"github.com/drover-project/drover/internal/model"
 )
 
 const (
@@ -89,7 +88,7 @@ func unwatched(mode controlplanev1.InPlaceMode, err error) (hooksv1.CanUpdateMac
 
 // refuse reports why a rollout waits, because Cluster API only logs a failure.
 func (e *Extension) refuse(d *deployment, err error) error {
-	e.event(d, corev1.EventTypeWarning, blockedReason, "The rollout waits: "+err.Error()+model.SeeRunbook(model.RunbookWorkerWaits))
+	e.warn(d, blockedReason, "The rollout waits: "+err.Error())
 	return err
 }
 

@@ -76,7 +76,7 @@ func (u *update) Do(ctx context.Context, d engine.Decision) error {
 	case engine.Drop:
 		return u.changer.End(ctx, s, model.Dropped)
 	case engine.GiveUp:
-		u.event(u.d, corev1.EventTypeWarning, revertedReason, "The host of Machine "+w.machine.Name+" has reverted the change: "+d.Message+model.SeeRunbook(model.RunbookWorkerWaits))
+		u.warn(u.d, revertedReason, "The host of Machine "+w.machine.Name+" has reverted the change: "+d.Message)
 		return u.changer.End(ctx, s, model.Reverted)
 	case engine.ForgetHost:
 		if err := w.record(ctx, u.live, hostRecord{}); err != nil {

@@ -27,7 +27,8 @@ func newShellCommand(dir *string) *cobra.Command {
 			"clusterctl installs from the built release. The shell reaches nothing outside of the lab, and your browser does\n" +
 			"not reach the shell: run `lab kubectl drover ui` in another terminal.",
 		Example: "  lab shell\n" +
-			"  lab shell clusterctl describe cluster demo",
+			"  lab shell clusterctl describe cluster demo\n" +
+			"  lab shell bash my-script.sh",
 		RunE: onLab(dir, shell),
 	}
 	// Flags after the command belong to the command.

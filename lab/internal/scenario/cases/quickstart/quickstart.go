@@ -48,7 +48,7 @@ func useLab(ctx context.Context, r *harness.Run, reader *reader) {
 	saveTrace := r.TraceInstalledManager(ctx)
 
 	s := harness.Spec{Name: "demo", Servers: 1, Version: harness.VersionOld, DrainSeconds: 60}
-	reader.paste(ctx, "kubectl apply")
+	reader.paste(ctx, "apply -f -")
 	reader.paste(ctx, "get nodes").checkSample(r)
 	c := r.CreateFrom(ctx, s, nil)
 	// Other scenarios keep the workstation busy, so the deletion of the Node needs more time than the default.
@@ -58,7 +58,7 @@ func useLab(ctx context.Context, r *harness.Run, reader *reader) {
 	c.CheckReplaced(1)
 	r.Check("etcd", "the members' own counters were read", c.Removals.Members() > 0, "%d members", c.Removals.Members())
 
-	reader.paste(ctx, "kubectl delete cluster")
+	reader.paste(ctx, "delete cluster")
 	c.CheckDeleted(ctx, "by the quickstart")
 	c.WaitNone(ctx, "the templates to be deleted", func(ctx context.Context) []string {
 		return slices.Sorted(maps.Keys(harness.Must(harness.ObjectsOf(ctx, r.Management, s.Name, harness.GraphKinds))))
@@ -69,7 +69,7 @@ func useLab(ctx context.Context, r *harness.Run, reader *reader) {
 func upgrade(ctx context.Context, c *harness.Cluster, reader *reader) {
 	r := c.Run
 	reader.paste(ctx, "kubectl drover plan").checkSample(r)
-	reader.paste(ctx, "kubectl patch")
+	reader.paste(ctx, "patch rke2controlplane")
 	// The sample of this block shows one moment of many.
 	progress := reader.paste(ctx, "kubectl drover explain", inProgress).output
 	for _, want := range []string{"1 cluster: 1 in progress", "rolling out, in progress"} {
