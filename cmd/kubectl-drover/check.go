@@ -35,7 +35,7 @@ func checkHelp() string {
 permissions, and never writes.
 
 Without CLUSTER, the flags -A, -n or -l choose the clusters. The command then reads 32 clusters at a
-time, and prints only the findings, for each cluster as soon as they are complete.`, termList("Checks", check.CheckTerms()),
+time, and prints only the findings, for each cluster as soon as they are complete.`, termList("Checks", check.Terms()),
 		`The checks removed-flags and budgets assume that the workers get the version after the servers. Pods
 that a drain skips do not count.`, termList("Results", check.ResultTerms()),
 		`The worst result decides. With -o json, the key "result" is in the whole report, in each of its

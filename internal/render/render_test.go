@@ -170,7 +170,7 @@ func TestRefuses(t *testing.T) {
 	for want, change := range map[string]func(*Input){
 		"the token is empty":                        func(in *Input) { in.Token = "" },
 		"the version is empty":                      func(in *Input) { in.Version = version.Version{} },
-		"needs the CAs":         func(in *Input) { in.CAs = nil },
+		"needs the CAs":                             func(in *Input) { in.CAs = nil },
 		"must not have a join address":              func(in *Input) { in.JoinAddress = "1.2.3.4" },
 		"needs the address of a server":             func(in *Input) { in.Role, in.CAs = JoiningServer, nil },
 		"only the first server":                     func(in *Input) { in.Role, in.JoinAddress = Worker, "1.2.3.4" },

@@ -30,7 +30,9 @@ func (p page) isGuideOrRunbook() bool {
 	return p.forUsers && p.section != "Reference" && !p.isGenerated()
 }
 
-func (p page) tableRows() []string { return regexp.MustCompile(`(?m)^ *\|.*`).FindAllString(p.text, -1) }
+func (p page) tableRows() []string {
+	return regexp.MustCompile(`(?m)^ *\|.*`).FindAllString(p.text, -1)
+}
 
 // words counts as `wc -w` does.
 func words(text string) int { return len(strings.Fields(text)) }

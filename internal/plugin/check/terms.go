@@ -19,8 +19,8 @@ var checkMeanings = map[Name]string{
 	Rollout: "Blocked if a server is unhealthy, a health check fails, or the plan stops, as for a pause.",
 }
 
-// CheckTerms returns all checks with what each finds, in the order of the output.
-func CheckTerms() []explain.Term {
+// Terms returns all checks with what each finds, in the order of the output.
+func Terms() []explain.Term {
 	var out []explain.Term
 	for _, c := range checks {
 		out = append(out, explain.Term{Name: string(c.name), Meaning: checkMeanings[c.name]})

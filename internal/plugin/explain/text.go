@@ -45,30 +45,7 @@ func (e Explanation) Text() string {
 	p.line(headServers, "%s", e.Servers.text())
 	e.Rotation.write(p)
 	e.writeTurn(p)
-	if e.Quorum != "" {
-		p.line(headEtcd, "%s", e.Quorum)
-	}
-	for i, r := range e.UnhealthyMembers {
-		if i == mostBlockers {
-			p.line("", "and %d more", len(e.UnhealthyMembers)-i)
-			break
-		}
-		lag := ""
-		if r.Lag > model.MaxLag {
-			lag = fmt.Sprintf(" (%d entries)", r.Lag)
-		}
-		p.line("", "%s %s%s", r.label(), cut(r.Health, mostDetail), lag)
-	}
-	for i, text := range e.UnhealthyComponents {
-		if i == mostBlockers {
-			p.line("", "and %d more", len(e.UnhealthyComponents)-i)
-			break
-		}
-		p.line(headUnhealthy, "%s", cut(text, mostDetail))
-	}
-	for _, text := range e.Health {
-		p.line(headReported, "%s", text)
-	}
+	e.writeHealth(p)
 	if e.Leaving != nil {
 		e.Leaving.write(p, e.Now)
 	}
@@ -96,6 +73,34 @@ func (e Explanation) Text() string {
 	}
 	WriteDenied(&p.Builder, e.Denied)
 	return p.String()
+}
+
+// writeHealth writes the state of etcd, and what is unhealthy.
+func (e Explanation) writeHealth(p *page) {
+	if e.Quorum != "" {
+		p.line(headEtcd, "%s", e.Quorum)
+	}
+	for i, r := range e.UnhealthyMembers {
+		if i == mostBlockers {
+			p.line("", "and %d more", len(e.UnhealthyMembers)-i)
+			break
+		}
+		lag := ""
+		if r.Lag > model.MaxLag {
+			lag = fmt.Sprintf(" (%d entries)", r.Lag)
+		}
+		p.line("", "%s %s%s", r.label(), cut(r.Health, mostDetail), lag)
+	}
+	for i, text := range e.UnhealthyComponents {
+		if i == mostBlockers {
+			p.line("", "and %d more", len(e.UnhealthyComponents)-i)
+			break
+		}
+		p.line(headUnhealthy, "%s", cut(text, mostDetail))
+	}
+	for _, text := range e.Health {
+		p.line(headReported, "%s", text)
+	}
 }
 
 // writeVerdict writes why an operator is needed, unless other lines show that.

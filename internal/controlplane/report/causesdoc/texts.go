@@ -79,7 +79,7 @@ func untilStalled(patience time.Duration, c model.WaitCause) string {
 	return words(patience + grace)
 }
 
-func causes() []cause { //nolint:funlen // a table
+func causes() []cause {
 	var defaults controlplanev1.RolloutSpec
 	drain, deletion := plan.Of(plan.DrainBeforeMemberRemoval).Patience, plan.Of(plan.WaitForHostDeletion).Patience
 	return []cause{

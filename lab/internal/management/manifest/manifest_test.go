@@ -53,11 +53,11 @@ func TestLoadReadsFilesFoldersAndStandardInput(t *testing.T) {
 func TestLoadRefuses(t *testing.T) {
 	dir := t.TempDir()
 	for name, test := range map[string]struct{ path, want string }{
-		"missing fields": {write(t, filepath.Join(dir, "fields.yaml"), "spec: {}\n"), "document 1 has no apiVersion, kind, metadata.name"},
-		"bad YAML":       {write(t, filepath.Join(dir, "yaml.yaml"), "a: [\n"), "document 1 is not valid YAML"},
-		"a key twice":    {write(t, filepath.Join(dir, "twice.yaml"), "a: 1\na: 2\n"), "already set"},
-		"no file":        {filepath.Join(dir, "none.yaml"), "no such file"},
-		"empty directory":   {t.TempDir(), "holds no *.yaml"},
+		"missing fields":  {write(t, filepath.Join(dir, "fields.yaml"), "spec: {}\n"), "document 1 has no apiVersion, kind, metadata.name"},
+		"bad YAML":        {write(t, filepath.Join(dir, "yaml.yaml"), "a: [\n"), "document 1 is not valid YAML"},
+		"a key twice":     {write(t, filepath.Join(dir, "twice.yaml"), "a: 1\na: 2\n"), "already set"},
+		"no file":         {filepath.Join(dir, "none.yaml"), "no such file"},
+		"empty directory": {t.TempDir(), "holds no *.yaml"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			if _, err := Load([]string{test.path}, nil); err == nil || !strings.Contains(err.Error(), test.want) {
