@@ -40,7 +40,7 @@ export default defineConfig({
   description: 'Cluster API bootstrap and control-plane provider for RKE2',
   outDir: '../dist/docs',
   // The plugin's output has long lines, and the end of a line often matters most.
-  head: [['style', {}, '.vp-doc div[class*=language-] pre code { white-space: pre-wrap !important; width: auto !important; font-size: 12.5px !important }']],
+  head: [['style', {}, '.vp-doc div[class*=language-] pre code { white-space: pre-wrap !important; text-indent: 12ch hanging each-line; width: auto !important; font-size: 12.5px !important }']],
   rewrites: { 'README.md': 'index.md', ':folder/README.md': ':folder/index.md' },
   markdown: {
     anchor: { slugify: slug }, // as on GitHub
