@@ -21,7 +21,7 @@ import (
 )
 
 func TestWithALogTheOutputIsShort(t *testing.T) {
-	const start = "=== fake: A test.\n[T] starting a laboratory in DIR\n[T] upgrading\n[T] ending the laboratory\n"
+	const start = "=== fake: A test.\n[T] starting a lab in DIR\n[T] upgrading\n[T] ending the lab\n"
 	const figures = "\nFIGURE  MEASURED  TARGET\ntime    1h0m0s    ≤ 1m0s, missed\n\n"
 	for name, tc := range map[string]struct {
 		end  func(r *Run, interrupt func())
