@@ -15,3 +15,5 @@ mkdir -p "$out"
 rm -f "$out"/infrastructure.*.yaml
 copy sigs.k8s.io/cluster-api-provider-aws/v2 config/crd/bases
 copy sigs.k8s.io/cluster-api/test infrastructure/docker/config/crd/bases
+copy sigs.k8s.io/cluster-api-provider-vsphere config/default/crd/bases
+copy github.com/metal3-io/cluster-api-provider-metal3 config/crd/bases
