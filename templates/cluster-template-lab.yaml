@@ -1,10 +1,41 @@
-# A cluster in Drover's own laboratory: servers in three failure domains.
-# Use an RKE2 version, for example v1.36.3+rke2r1.
+# # Lab
+#
+# This template creates a cluster in [Drover's lab](docs/laboratory.md), with servers in three failure domains.
+#
+# ## Host image
+#
+# There is no image. A machine is a set of Linux namespaces, and runs the lab's own binaries.
+#
+# ## Variables
+#
+# clusterctl sets these from its arguments:
+#
+# - `CLUSTER_NAME`: Name of the Cluster and of its RKE2ControlPlane.
+# - `NAMESPACE`: Namespace of all objects (`--target-namespace`).
+# - `KUBERNETES_VERSION`: Release of RKE2, such as `v1.36.3+rke2r1` (`--kubernetes-version`).
+# - `CONTROL_PLANE_MACHINE_COUNT`: Number of servers. Use 3 to survive the loss of one (`--control-plane-machine-count`).
+# - `WORKER_MACHINE_COUNT`: Number of workers (`--worker-machine-count`).
+#
+# These networks must not overlap each other or the network of the hosts, and can't change later:
+#
+# - `POD_CIDR`: Addresses of pods.
+# - `SERVICE_CIDR`: Addresses of Services.
+#
+# For [backups](docs/templates.md#backups), create the Secret `NAME-s3` first, and set these:
+#
+# - `S3_BUCKET`: Name of an existing bucket. The cluster uses the folder `NAMESPACE/NAME`.
+# - `S3_ENDPOINT`: Host and port of the S3 service, without `https://`.
+# - `S3_REGION`: Region of the bucket.
+#
+# ## Limits
+#
+# - The lab has no network between pods, and no cloud controller.
+# - The lab's S3 service has a private CA. Add `endpointCAsecret` to the bucket's settings.
 apiVersion: cluster.x-k8s.io/v1beta2
 kind: Cluster
 metadata:
-  name: ${CLUSTER_NAME}
-  namespace: ${NAMESPACE}
+  name: "${CLUSTER_NAME}"
+  namespace: "${NAMESPACE}"
 spec:
   clusterNetwork:
     pods:
@@ -14,17 +45,17 @@ spec:
   controlPlaneRef:
     apiGroup: controlplane.cluster.x-k8s.io
     kind: RKE2ControlPlane
-    name: ${CLUSTER_NAME}-servers
+    name: "${CLUSTER_NAME}"
   infrastructureRef:
     apiGroup: infrastructure.cluster.x-k8s.io
     kind: LabCluster
-    name: ${CLUSTER_NAME}
+    name: "${CLUSTER_NAME}"
 ---
 apiVersion: infrastructure.cluster.x-k8s.io/v1beta2
 kind: LabCluster
 metadata:
-  name: ${CLUSTER_NAME}
-  namespace: ${NAMESPACE}
+  name: "${CLUSTER_NAME}"
+  namespace: "${NAMESPACE}"
 spec:
   failureDomains:
   - name: zone-a
@@ -37,11 +68,11 @@ spec:
 apiVersion: controlplane.cluster.x-k8s.io/v1beta2
 kind: RKE2ControlPlane
 metadata:
-  name: ${CLUSTER_NAME}-servers
-  namespace: ${NAMESPACE}
+  name: "${CLUSTER_NAME}"
+  namespace: "${NAMESPACE}"
 spec:
   replicas: ${CONTROL_PLANE_MACHINE_COUNT}
-  version: ${KUBERNETES_VERSION}
+  version: "${KUBERNETES_VERSION}"
   registrationMethod: control-plane-endpoint
   rolloutStrategy:
     type: RollingUpdate
@@ -49,21 +80,44 @@ spec:
       maxSurge: 1
   machineTemplate:
     spec:
+      deletion:
+        # No limit: after a limit, pods would end with their host, whatever their PodDisruptionBudget says.
+        nodeDrainTimeoutSeconds: 0
+        # Counts from the deletion of the Machine. With the default of 10, the Node can stay behind.
+        nodeDeletionTimeoutSeconds: 600
       infrastructureRef:
         apiGroup: infrastructure.cluster.x-k8s.io
         kind: LabMachineTemplate
-        name: ${CLUSTER_NAME}-servers
+        name: "${CLUSTER_NAME}-servers"
   serverConfig:
     # The laboratory has no network between pods and no cloud.
     cni: none
     disableComponents:
       kubernetesComponents: [cloudController]
+    # clusterctl has no conditions. So this block only defines the anchor "bucket", and the key below overrides it.
+    <<:
+      etcd: &bucket
+        backupConfig:
+          scheduleCron: "0 */6 * * *"
+          # The bucket keeps this number for all servers together: three days with three servers.
+          retention: "36"
+          s3:
+            bucket: "${S3_BUCKET:=(no bucket)}"
+            endpoint: "${S3_ENDPOINT:=s3.amazonaws.com}"
+            region: "${S3_REGION:=us-east-1}"
+            folder: "${NAMESPACE}/${CLUSTER_NAME}"
+            enforceSslVerify: true
+            s3CredentialSecret:
+              name: "${CLUSTER_NAME}-s3"
+    etcd:
+      # The list has the anchor if S3_BUCKET is set, and is empty otherwise.
+      <<: [${S3_BUCKET/${S3_BUCKET:=-}/*bucket}]
 ---
 apiVersion: infrastructure.cluster.x-k8s.io/v1beta2
 kind: LabMachineTemplate
 metadata:
-  name: ${CLUSTER_NAME}-servers
-  namespace: ${NAMESPACE}
+  name: "${CLUSTER_NAME}-servers"
+  namespace: "${NAMESPACE}"
 spec:
   template:
     spec: {}
@@ -71,8 +125,8 @@ spec:
 apiVersion: infrastructure.cluster.x-k8s.io/v1beta2
 kind: LabMachineTemplate
 metadata:
-  name: ${CLUSTER_NAME}-workers
-  namespace: ${NAMESPACE}
+  name: "${CLUSTER_NAME}-workers"
+  namespace: "${NAMESPACE}"
 spec:
   template:
     spec: {}
@@ -80,34 +134,85 @@ spec:
 apiVersion: cluster.x-k8s.io/v1beta2
 kind: MachineDeployment
 metadata:
-  name: ${CLUSTER_NAME}-workers
-  namespace: ${NAMESPACE}
+  name: "${CLUSTER_NAME}-workers"
+  namespace: "${NAMESPACE}"
 spec:
-  clusterName: ${CLUSTER_NAME}
+  clusterName: "${CLUSTER_NAME}"
   replicas: ${WORKER_MACHINE_COUNT}
   selector:
     # Cluster API sets labels that select only the Machines of this MachineDeployment.
     matchLabels: {}
   template:
     spec:
-      clusterName: ${CLUSTER_NAME}
-      version: ${KUBERNETES_VERSION}
+      clusterName: "${CLUSTER_NAME}"
+      version: "${KUBERNETES_VERSION}"
+      deletion:
+        # No limit: after a limit, pods would end with their host, whatever their PodDisruptionBudget says.
+        nodeDrainTimeoutSeconds: 0
+        # Counts from the deletion of the Machine. With the default of 10, the Node can stay behind.
+        nodeDeletionTimeoutSeconds: 600
       bootstrap:
         configRef:
           apiGroup: bootstrap.cluster.x-k8s.io
           kind: RKE2ConfigTemplate
-          name: ${CLUSTER_NAME}-workers
+          name: "${CLUSTER_NAME}-workers"
       infrastructureRef:
         apiGroup: infrastructure.cluster.x-k8s.io
         kind: LabMachineTemplate
-        name: ${CLUSTER_NAME}-workers
+        name: "${CLUSTER_NAME}-workers"
 ---
 apiVersion: bootstrap.cluster.x-k8s.io/v1beta2
 kind: RKE2ConfigTemplate
 metadata:
-  name: ${CLUSTER_NAME}-workers
-  namespace: ${NAMESPACE}
+  name: "${CLUSTER_NAME}-workers"
+  namespace: "${NAMESPACE}"
 spec:
   template:
     spec:
       agentConfig: {}
+---
+# Drover replaces a marked server only if etcd keeps its quorum, and never the only server.
+apiVersion: cluster.x-k8s.io/v1beta2
+kind: MachineHealthCheck
+metadata:
+  name: "${CLUSTER_NAME}-servers"
+  namespace: "${NAMESPACE}"
+spec:
+  clusterName: "${CLUSTER_NAME}"
+  selector:
+    matchLabels:
+      cluster.x-k8s.io/control-plane: ""
+  checks:
+    # Longer than the 20 minutes that Drover gives a new server.
+    nodeStartupTimeoutSeconds: 1800
+    # Longer than a reboot.
+    unhealthyNodeConditions:
+    - {type: Ready, status: "False", timeoutSeconds: 600}
+    - {type: Ready, status: Unknown, timeoutSeconds: 600}
+  remediation:
+    triggerIf:
+      # Several unhealthy Machines suggest a fault of the network, which new hosts do not repair.
+      unhealthyLessThanOrEqualTo: 1
+---
+# With five or more workers, you can raise the limit at the end to "40%".
+apiVersion: cluster.x-k8s.io/v1beta2
+kind: MachineHealthCheck
+metadata:
+  name: "${CLUSTER_NAME}-workers"
+  namespace: "${NAMESPACE}"
+spec:
+  clusterName: "${CLUSTER_NAME}"
+  selector:
+    matchLabels:
+      cluster.x-k8s.io/deployment-name: "${CLUSTER_NAME}-workers"
+  checks:
+    # Longer than the 20 minutes that Drover gives a new server.
+    nodeStartupTimeoutSeconds: 1800
+    # Longer than a reboot.
+    unhealthyNodeConditions:
+    - {type: Ready, status: "False", timeoutSeconds: 600}
+    - {type: Ready, status: Unknown, timeoutSeconds: 600}
+  remediation:
+    triggerIf:
+      # Several unhealthy Machines suggest a fault of the network, which new hosts do not repair.
+      unhealthyLessThanOrEqualTo: 1

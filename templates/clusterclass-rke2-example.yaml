@@ -20,20 +20,48 @@ spec:
         apiVersion: infrastructure.cluster.x-k8s.io/v1beta2
         kind: DevMachineTemplate
         name: rke2-example-servers
+    # The manual's commands name the control plane like its Cluster. The default name has a random end.
+    naming:
+      template: "{{ .cluster.name }}"
+    deletion:
+      # No limit: after a limit, pods would end with their host, whatever their PodDisruptionBudget says.
+      nodeDrainTimeoutSeconds: 0
+      # Counts from the deletion of the Machine. With the default of 10, the Node can stay behind.
+      nodeDeletionTimeoutSeconds: 600
     healthCheck:
       checks:
-        # The default of 10 minutes would end a bootstrap that bootstrapTimeout still allows.
-        nodeStartupTimeoutSeconds: 900
+        # Longer than the 20 minutes that Drover gives a new server.
+        nodeStartupTimeoutSeconds: 1800
+        # Longer than a reboot.
         unhealthyNodeConditions:
-        - type: Ready
-          status: "False"
-          timeoutSeconds: 300
-        - type: Ready
-          status: Unknown
-          timeoutSeconds: 300
+        - {type: Ready, status: "False", timeoutSeconds: 600}
+        - {type: Ready, status: Unknown, timeoutSeconds: 600}
+      remediation:
+        triggerIf:
+          # Several unhealthy Machines suggest a fault of the network, which new hosts do not repair.
+          unhealthyLessThanOrEqualTo: 1
   workers:
     machineDeployments:
     - class: workers
+      naming:
+        template: "{{ .cluster.name }}-{{ .machineDeployment.topologyName }}"
+      deletion:
+        # No limit: after a limit, pods would end with their host, whatever their PodDisruptionBudget says.
+        nodeDrainTimeoutSeconds: 0
+        # Counts from the deletion of the Machine. With the default of 10, the Node can stay behind.
+        nodeDeletionTimeoutSeconds: 600
+      healthCheck:
+        checks:
+          # Longer than the 20 minutes that Drover gives a new server.
+          nodeStartupTimeoutSeconds: 1800
+          # Longer than a reboot.
+          unhealthyNodeConditions:
+          - {type: Ready, status: "False", timeoutSeconds: 600}
+          - {type: Ready, status: Unknown, timeoutSeconds: 600}
+        remediation:
+          triggerIf:
+            # Several unhealthy Machines suggest a fault of the network, which new hosts do not repair.
+            unhealthyLessThanOrEqualTo: 1
       bootstrap:
         templateRef:
           apiVersion: bootstrap.cluster.x-k8s.io/v1beta2
@@ -60,6 +88,14 @@ spec:
         type: string
         enum: [calico, canal, cilium]
         default: canal
+  - name: etcd
+    required: false
+    schema:
+      openAPIV3Schema:
+        description: The field serverConfig.etcd of the control plane, with the settings of backups.
+        type: object
+        x-kubernetes-preserve-unknown-fields: true
+        default: {}
   patches:
   - name: image
     description: All machines run the image.
@@ -89,6 +125,19 @@ spec:
         path: /spec/template/spec/serverConfig/cni
         valueFrom:
           variable: cni
+  - name: etcd
+    description: The servers take the backups.
+    definitions:
+    - selector:
+        apiVersion: controlplane.cluster.x-k8s.io/v1beta2
+        kind: RKE2ControlPlaneTemplate
+        matchResources:
+          controlPlane: true
+      jsonPatches:
+      - op: add
+        path: /spec/template/spec/serverConfig/etcd
+        valueFrom:
+          variable: etcd
 ---
 apiVersion: infrastructure.cluster.x-k8s.io/v1beta2
 kind: DevClusterTemplate

@@ -81,7 +81,7 @@ func TestChartInstalls(t *testing.T) {
 const (
 	helmTarget = " -n drover-system --wait"
 	// readConverted fails without the conversion webhook or its CA bundle.
-	readConverted = "kubectl get rke2controlplanes.v1beta1.controlplane.cluster.x-k8s.io/demo-servers rke2configtemplates.v1beta1.bootstrap.cluster.x-k8s.io/demo-workers"
+	readConverted = "kubectl get rke2controlplanes.v1beta1.controlplane.cluster.x-k8s.io/demo rke2configtemplates.v1beta1.bootstrap.cluster.x-k8s.io/demo-workers"
 	// makeOtherChart writes a chart whose CRDs differ from those of the release.
 	makeOtherChart = "tar -xzf dist/release/drover-*.tgz && sed -i 's/jsonPath: .spec.version$/jsonPath: .spec.other/' drover/manifests/drover.yaml"
 )

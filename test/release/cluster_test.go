@@ -100,7 +100,7 @@ func (c cluster) adopt(t *testing.T) {
 func (c cluster) controlPlane(t *testing.T) *controlplanev1.RKE2ControlPlane {
 	t.Helper()
 	found := &controlplanev1.RKE2ControlPlane{}
-	if err := c.plane.kube.Get(t.Context(), client.ObjectKey{Namespace: c.namespace, Name: c.name + "-servers"}, found); err != nil {
+	if err := c.plane.kube.Get(t.Context(), client.ObjectKey{Namespace: c.namespace, Name: c.name}, found); err != nil {
 		t.Fatal(err)
 	}
 	if found.Labels == nil {

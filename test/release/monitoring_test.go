@@ -52,7 +52,7 @@ func TestMonitoring(t *testing.T) {
 	prom.await(t, `sum(up) == 4`) // a manager remembers a refusal for 30 seconds
 	g.Expect(statusOf(t, strings.Replace(standby.diagnostics, "/metrics", "/debug/pprof/", 1), tokens[1])).To(Equal(http.StatusForbidden))
 
-	const first = `drover_paused{namespace="default",name="first-servers"`
+	const first = `drover_paused{namespace="default",name="first"`
 	g.Expect(prom.await(t, first+`}`)).To(ConsistOf(HaveKeyWithValue("pod", "pod-0")))
 	t.Run("the cases of alerts have real series", prom.hasSeriesOfCases)
 	t.Run("every query of the dashboard has a result", prom.answersDashboard)

@@ -18,7 +18,7 @@ import (
 )
 
 // pausedBefore contains the control planes that the user has paused, with the value of the annotation.
-var pausedBefore = map[string]string{"empty-servers": "", "text-servers": "until Monday"}
+var pausedBefore = map[string]string{"empty": "", "text": "until Monday"}
 
 // migration is a site with CAPRKE2 and the objects of a user.
 type migration struct {
@@ -106,7 +106,7 @@ spec:
 		objects = append(objects, released(t, "cluster-template-lab.yaml", variables("default", name))...)
 	}
 	for _, object := range objects {
-		if value, paused := pausedBefore[object.GetName()]; paused {
+		if value, paused := pausedBefore[object.GetName()]; paused && object.GetKind() == "RKE2ControlPlane" {
 			object.SetAnnotations(map[string]string{clusterv1.PausedAnnotation: value})
 		}
 		poll(t, func(ctx context.Context) error { return x.apply(ctx, object.DeepCopy()) })
@@ -153,7 +153,7 @@ func (x migration) checksAndPauses(t *testing.T) {
 		x.run(t, x.migrate.Take(t, "Check and save", step))
 	}
 	x.run(t, x.migrate.Take(t, "Pause", "migrate.sh pause"))
-	NewWithT(t).Expect(x.pauses(t)).To(And(HaveLen(3), HaveKeyWithValue("running-servers", "migration")))
+	NewWithT(t).Expect(x.pauses(t)).To(And(HaveLen(3), HaveKeyWithValue("running", "migration")))
 }
 
 // finishes does the replacement and all later steps.

@@ -46,7 +46,7 @@ func play(ctx context.Context, i *harness.Installation) {
 
 // createCluster makes a cluster from the release's own template, as a user would.
 func createCluster(ctx context.Context, i *harness.Installation) *harness.Cluster {
-	s := harness.Spec{Name: "installed", ControlPlane: "installed-servers", Servers: 1, Workers: 1, Version: harness.VersionOld}
+	s := harness.Spec{Name: "installed", ControlPlane: "installed", Servers: 1, Workers: 1, Version: harness.VersionOld}
 	file := filepath.Join(i.Run.Dir, "cluster.yaml")
 	i.Clusterctl(ctx, "generate", "cluster", s.Name,
 		"--from="+i.Repository.Asset("cluster-template-lab.yaml"), "--write-to="+file,
