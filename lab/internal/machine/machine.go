@@ -48,6 +48,8 @@ type Spec struct {
 	// BootstrapData is the user data. Without data, the machine only boots.
 	BootstrapData []byte
 	Format        Format
+	// ProviderID is what the kubelet registers with, unless its configuration has a provider ID. If both are empty, the
+	// Node has none until a controller sets one.
 	ProviderID    string
 	FailureDomain string
 	// Release is the RKE2 release in the machine's image, empty for none.

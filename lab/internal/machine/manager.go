@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"net/netip"
 	"os"
 	"path/filepath"
 	"slices"
@@ -88,7 +89,7 @@ func (m *Manager) Boot(ctx context.Context, spec Spec) (Info, error) {
 	if err != nil {
 		return Info{}, fmt.Errorf("boot machine %q: %w", spec.Name, err)
 	}
-	if err = m.start(mc, true); err == nil {
+	if err = m.start(mc, writeDisk); err == nil {
 		err = m.awaitUp(ctx, mc)
 	}
 	if err != nil {
@@ -138,7 +139,13 @@ func (m *Manager) register(spec Spec) (*machine, error) {
 	if err != nil {
 		return nil, err
 	}
-	mc := &machine{
+	mc := m.newMachine(spec, ip)
+	m.add(mc)
+	return mc, nil
+}
+
+func (m *Manager) newMachine(spec Spec, ip netip.Addr) *machine {
+	return &machine{
 		info: Info{
 			Name: spec.Name, Hostname: cmp.Or(spec.Hostname, spec.Name), Cluster: spec.Cluster, Role: spec.Role, IP: ip,
 			ProviderID: spec.ProviderID, FailureDomain: spec.FailureDomain,
@@ -148,8 +155,6 @@ func (m *Manager) register(spec Spec) (*machine, error) {
 		spec: spec,
 		disk: filepath.Join(m.runDir, "machines", spec.Name),
 	}
-	m.add(mc)
-	return mc, nil
 }
 
 // add adds a starting machine to the list. The caller holds Manager.mu.
@@ -164,7 +169,7 @@ func (m *Manager) add(mc *machine) {
 func (m *Manager) BootAgain(name string) error {
 	mc, err := m.reset(name)
 	if err == nil {
-		err = m.start(mc, false)
+		err = m.start(mc, func(string, Spec) error { return nil })
 	}
 	if err != nil {
 		return fmt.Errorf("boot machine %s again: %w", name, err)

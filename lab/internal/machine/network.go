@@ -126,6 +126,8 @@ func (n *network) connect(namespace netns.NsHandle, ip netip.Addr, addresses []*
 		LinkAttrs:     netlink.LinkAttrs{Name: cable(ip), MasterIndex: n.bridge.Index},
 		PeerName:      guest.Interface,
 		PeerNamespace: netlink.NsFd(int(namespace)),
+		// A machine that boots again keeps its network card, so its neighbors reach the machine at once.
+		PeerHardwareAddr: append(net.HardwareAddr{0x02, 0}, ip.AsSlice()...),
 	}
 	if err := netlink.LinkAdd(veth); err != nil {
 		return fmt.Errorf("lay cable %s: %w", veth.Name, err)

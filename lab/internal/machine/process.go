@@ -20,14 +20,10 @@ import (
 // consoleFile, in a machine's disk folder, contains the output of the machine's first processes.
 const consoleFile = "console.log"
 
-// start starts the machine, with an empty disk if the machine is new. After an error, no process of the machine
-// remains.
-func (m *Manager) start(mc *machine, isNew bool) error {
+// start prepares the disk and starts the machine. After an error, no process of the machine remains.
+func (m *Manager) start(mc *machine, prepare func(disk string, spec Spec) error) error {
 	defer close(mc.started)
-	var err error
-	if isNew {
-		err = writeDisk(mc.disk, mc.spec)
-	}
+	err := prepare(mc.disk, mc.spec)
 	if err == nil {
 		err = m.run(mc)
 	}
@@ -85,19 +81,27 @@ func writeDisk(disk string, spec Spec) error {
 	if err := os.MkdirAll(disk, 0o755); err != nil {
 		return fmt.Errorf("make disk: %w", err)
 	}
-	if len(spec.BootstrapData) == 0 {
+	return writeUserData(disk, spec)
+}
+
+func writeUserData(disk string, spec Spec) error {
+	switch {
+	case len(spec.BootstrapData) == 0:
 		return nil
+	case spec.Format == Ignition:
+		return writeOnDisk(disk, paths.IgnitionFile, spec.BootstrapData)
 	}
-	// The folder var of the disk is /var in the machine.
-	path := filepath.Join(disk, paths.UserDataFile)
-	if spec.Format == Ignition {
-		path = filepath.Join(disk, paths.IgnitionFile)
+	return writeOnDisk(disk, paths.UserDataFile, spec.BootstrapData)
+}
+
+// writeOnDisk writes a file below /var of a machine that does not run: the folder var of the disk is /var in the machine.
+func writeOnDisk(disk, path string, content []byte) error {
+	file := filepath.Join(disk, path)
+	if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
+		return fmt.Errorf("write %s: %w", path, err)
 	}
-	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
-		return fmt.Errorf("write user data: %w", err)
-	}
-	if err := os.WriteFile(path, spec.BootstrapData, 0o600); err != nil {
-		return fmt.Errorf("write user data: %w", err)
+	if err := os.WriteFile(file, content, 0o600); err != nil {
+		return fmt.Errorf("write %s: %w", path, err)
 	}
 	return nil
 }

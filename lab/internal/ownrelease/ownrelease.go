@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"compress/gzip"
 	"crypto/sha256"
+	_ "embed"
 	"errors"
 	"fmt"
 	"maps"
@@ -36,6 +37,14 @@ const (
 // noImages is a Zstandard frame without content (RFC 8878).
 const noImages = "\x28\xb5\x2f\xfd\x20\x00\x01\x00\x00"
 
+// The scripts that an archive of RKE2 contains beside the program.
+var (
+	//go:embed rke2-killall.sh
+	killallScript string
+	//go:embed rke2-uninstall.sh
+	uninstallScript string
+)
+
 var wellFormed = regexp.MustCompile(`^v\d+\.\d+\.\d+(-rc\d+)?\+rke2r\d+$`)
 
 // Runs reports whether every machine can run a release, and reports the release as its version.
@@ -54,6 +63,8 @@ func Files(version string) (map[string][]byte, error) {
 	tarball, err := pack(map[string]string{
 		// The version is in the program file, so a copy of the file keeps its version.
 		"bin/rke2":                               "#!/bin/sh\n" + Variable + "=" + version + " exec " + paths.RKE2Program + " \"$@\"\n",
+		"bin/rke2-killall.sh":                    killallScript,
+		"bin/rke2-uninstall.sh":                  uninstallScript,
 		"lib/systemd/system/rke2-server.service": unit("server"),
 		"lib/systemd/system/rke2-agent.service":  unit("agent"),
 		"share/rke2/rke2-cis-sysctl.conf":        "# A lab machine shares the kernel settings of the CIS profile with its computer.\n",

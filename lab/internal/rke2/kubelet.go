@@ -110,8 +110,11 @@ func kubeletArgs(args []string) ([]string, error) {
 			return nil, err
 		}
 		kubelet.Adapt(&settings)
-		if settings.ProviderID, err = providerID(); err != nil {
-			return nil, err
+		// The user's provider ID wins: that of a file here, and the argument provider-id in the kubelet.
+		if settings.ProviderID == "" {
+			if settings.ProviderID, err = providerID(); err != nil {
+				return nil, err
+			}
 		}
 		data, err := yaml.Marshal(settings)
 		if err != nil {
@@ -139,12 +142,14 @@ func mergeSettings(dir string) (kubeletconfig.KubeletConfiguration, error) {
 	return merged, err
 }
 
-// providerID returns what a cloud controller of the infrastructure provider would set.
+// providerID returns what a cloud controller of the infrastructure provider would set. If the result is empty, the
+// kubelet registers without a provider ID, and RKE2's own cloud controller sets rke2://NAME unless it is disabled.
 func providerID() (string, error) {
 	var instance struct{ ProviderID string }
 	data, err := os.ReadFile(paths.InstanceFile)
 	if err != nil {
 		return "", err
 	}
-	return instance.ProviderID, json.Unmarshal(data, &instance)
+	err = json.Unmarshal(data, &instance)
+	return instance.ProviderID, err
 }

@@ -17,6 +17,10 @@ func boot(ctx context.Context, m *manager) {
 		m.startUnits()
 		return
 	}
+	if isThere(paths.PreviousInstanceFile) {
+		// What the previous instance has enabled starts too.
+		m.startUnits()
+	}
 	result := BootResult{State: BootSucceeded}
 	if err := workOff(ctx, m); err != nil {
 		result = BootResult{State: BootFailed, Message: err.Error()}

@@ -24,7 +24,7 @@ const (
 // writeConfigDrive writes the metadata that Metal3 provides to a host.
 func writeConfigDrive(instance Instance) error {
 	metadata, err := json.Marshal(map[string]string{
-		"uuid": uuid.NewSHA1(uuid.NameSpaceURL, []byte(instance.ProviderID)).String(), "name": instance.Hostname, "hostname": instance.Hostname,
+		"uuid": uuid.NewSHA1(uuid.NameSpaceURL, []byte(instance.identity())).String(), "name": instance.Hostname, "hostname": instance.Hostname,
 		"local-hostname": instance.Hostname, "local_hostname": instance.Hostname,
 	})
 	if err != nil {

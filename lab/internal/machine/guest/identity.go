@@ -1,6 +1,7 @@
 package guest
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
@@ -14,13 +15,16 @@ import (
 	"github.com/drover-project/drover/lab/internal/machine/paths"
 )
 
+// identity returns a text that differs between machines, and that a machine keeps.
+func (i Instance) identity() string { return cmp.Or(i.ProviderID, i.Name) }
+
 // writeIdentity writes the files with the identity of a machine, and links the commands.
 func writeIdentity(instance Instance) error {
 	metadata, err := json.Marshal(instance)
 	if err != nil {
 		return fmt.Errorf("instance metadata: %w", err)
 	}
-	id := sha256.Sum256([]byte(instance.ProviderID))
+	id := sha256.Sum256([]byte(instance.identity()))
 	files := []struct{ path, content string }{
 		{"/etc/hostname", instance.Hostname + "\n"},
 		{"/etc/hosts", fmt.Sprintf("127.0.0.1 localhost\n::1 localhost\n%s %s\n", instance.IP, instance.Hostname)},

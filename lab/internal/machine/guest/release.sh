@@ -16,9 +16,12 @@ fi
 mkdir -p /etc/rancher/rke2/config.yaml.d /etc/cni/net.d
 cat > /etc/rancher/rke2/config.yaml.d/99-lab.yaml <<CONFIG
 kubelet-arg+:
-- provider-id=$(jq -r .providerID /run/lab/instance.json)
 - fail-cgroupv1=false
 CONFIG
+provider_id="$(jq -r .providerID /run/lab/instance.json)"
+if [ -n "${provider_id}" ] && ! grep -rqs provider-id= /etc/rancher/rke2/config.yaml /etc/rancher/rke2/config.yaml.d; then
+    echo "- provider-id=${provider_id}" >> /etc/rancher/rke2/config.yaml.d/99-lab.yaml
+fi
 # With this file, Nodes are ready. Only pods with hostNetwork can run, until a network plugin brings a file of its own.
 echo '{"cniVersion": "1.0.0", "name": "lab", "plugins": [{"type": "none"}]}' > /etc/cni/net.d/99-lab.conflist
 

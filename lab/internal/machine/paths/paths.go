@@ -28,6 +28,8 @@ const (
 	// BootResultFile contains the result of the user data (guest.BootResult). Like cloud-init, the machine processes
 	// user data only at the first boot.
 	BootResultFile = "/var/lib/cloud/boot-result.json"
+	// PreviousInstanceFile exists on a disk that was kept when the machine got new user data.
+	PreviousInstanceFile = "/var/lib/cloud/data/previous-instance-id"
 
 	// UserDataFile contains the bootstrap data, at the same path as with cloud-init.
 	UserDataFile = "/var/lib/cloud/instance/user-data.txt"
