@@ -17,3 +17,28 @@ rules:
 - apiGroups: [bootstrap.cluster.x-k8s.io]
   resources: [rke2configs, rke2configtemplates]
   verbs: [get, list, watch]
+---
+# When Metal3's provider deletes a server, it reads the control plane to find nodeReuse. Its own role covers only
+# KubeadmControlPlanes, and aggregates no other role.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: metal3
+rules:
+- apiGroups: [controlplane.cluster.x-k8s.io]
+  resources: [rke2controlplanes]
+  verbs: [get]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: metal3
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: metal3
+subjects:
+# A user and no ServiceAccount, because clusterctl replaces the namespace of every subject by Drover's.
+- apiGroup: rbac.authorization.k8s.io
+  kind: User
+  name: system:serviceaccount:capm3-system:capm3-manager

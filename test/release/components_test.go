@@ -48,6 +48,12 @@ func TestContractOfClusterctl(t *testing.T) {
 			g.Expect(object.GetNamespace()).To(BeElementOf("", c.namespace), name)
 			g.Expect(object.GetLabels()).To(HaveKeyWithValue("cluster.x-k8s.io/provider", c.label), name)
 		}
+		for _, kind := range []string{"ClusterRoleBinding", "RoleBinding"} {
+			for _, binding := range all[rbacv1.ClusterRoleBinding](t, objects, kind) {
+				g.Expect(binding.Subjects).To(HaveEach(HaveField("Namespace", BeElementOf("", c.namespace))),
+					"clusterctl replaces the namespace of the subjects of "+binding.Name)
+			}
+		}
 		var names []string
 		for _, crd := range all[apiextensionsv1.CustomResourceDefinition](t, objects, "CustomResourceDefinition") {
 			g.Expect(crd.Labels).To(HaveKeyWithValue("cluster.x-k8s.io/v1beta2", "v1beta2"), crd.Name)

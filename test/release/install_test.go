@@ -55,6 +55,7 @@ func TestInstall(t *testing.T) {
 
 	t.Run("objects of the older version are served and migrated", func(t *testing.T) { i.migrated(t, old) })
 	t.Run("cluster templates are accepted", i.acceptsTemplates)
+	t.Run("Metal3 may get control planes, and no more", i.servesMetal3)
 	t.Run("webhooks refuse", i.refuses)
 	t.Run("what callers know is kept", i.tellsAgain)
 	c := p.newCluster(t, "default", "first", nil)

@@ -14,7 +14,7 @@ patches:
     kind: Deployment
 - target:
     kind: ClusterRoleBinding
-    name: rke2-control-plane-(manager|migration)
+    name: rke2-control-plane-(manager|metal3|migration)
   patch: |
     $patch: delete
     apiVersion: rbac.authorization.k8s.io/v1
