@@ -1,6 +1,7 @@
 # All servers of a cluster need the same networks and the same domain, which the
-# Cluster contains. The API server validates this itself, so that changes of
-# Clusters do not depend on the manager.
+# Cluster contains, and they belong to the control plane that it names. The API
+# server validates this itself, so that changes of Clusters do not depend on the
+# manager.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -44,6 +45,14 @@ spec:
     messageExpression: >-
       'spec.clusterNetwork.serviceDomain: cluster-domain must be equal on all servers of a cluster, so the value cannot be changed after the first server has started: restore "' +
       string(variables.before.?serviceDomain.orValue('')) + '", or create a new cluster'
+  # Another control plane does not get the servers. During a pause, a user can hand the Machines over.
+  - expression: >-
+      object.?spec.?controlPlaneRef.?name.orValue('') == oldObject.spec.controlPlaneRef.name ||
+      oldObject.spec.?paused.orValue(false) == true
+    reason: Invalid
+    messageExpression: >-
+      'spec.controlPlaneRef.name: the servers belong to RKE2ControlPlane ' + string(oldObject.spec.controlPlaneRef.name) +
+      ', and deleting that object deletes the servers: keep its name in the Cluster and in the manifest of the control plane'
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

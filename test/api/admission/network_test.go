@@ -30,6 +30,9 @@ spec:
 // newNetwork changes all settings that must be equal on all servers.
 const newNetwork = `{"spec":{"clusterNetwork":{"pods":{"cidrBlocks":["10.1.0.0/16"]},"services":null,"serviceDomain":"a.example"}}}`
 
+// otherControlPlane is what a template with another name of the control plane does to a Cluster.
+const otherControlPlane = `{"spec":{"controlPlaneRef":{"name":"other"}}}`
+
 // installPolicy creates the policy for Clusters.
 func installPolicy(t *testing.T) {
 	t.Helper()
@@ -81,7 +84,8 @@ func TestNetworkOfARunningClusterStays(t *testing.T) {
 			"spec.clusterNetwork.services.cidrBlocks: service-cidr must be equal on all servers of a cluster, so the value cannot be changed after the first server has started: restore [10.43.0.0/16], or create a new cluster"},
 		"domain": {`{"spec":{"clusterNetwork":{"serviceDomain":"a.example"}}}`,
 			`spec.clusterNetwork.serviceDomain: cluster-domain must be equal on all servers of a cluster, so the value cannot be changed after the first server has started: restore "cluster.local", or create a new cluster`},
-		"all of it": {`{"spec":{"clusterNetwork":null}}`, "spec.clusterNetwork.pods.cidrBlocks: cluster-cidr must be equal on all servers"},
+		"control plane": {otherControlPlane, "spec.controlPlaneRef.name: the servers belong to RKE2ControlPlane demo, and deleting that object"},
+		"all of it":     {`{"spec":{"clusterNetwork":null}}`, "spec.clusterNetwork.pods.cidrBlocks: cluster-cidr must be equal on all servers"},
 	} {
 		t.Run(name, func(t *testing.T) { refused(t, change(running, c.patch), c.want) })
 	}
@@ -95,6 +99,13 @@ func TestNetworkOfARunningClusterStays(t *testing.T) {
 		if err := change(object, newNetwork); err != nil {
 			t.Errorf("%s: %v", name, err)
 		}
+	}
+	paused := storeCluster(t, "RKE2ControlPlane", true)
+	if err := kube.Patch(t.Context(), paused, client.RawPatch(types.MergePatchType, []byte(`{"spec":{"paused":true}}`))); err != nil {
+		t.Fatal(err)
+	}
+	if err := change(paused, otherControlPlane); err != nil {
+		t.Errorf("another control plane during a pause: %v", err)
 	}
 	leaving := storeCluster(t, "RKE2ControlPlane", true)
 	keep := client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"finalizers":["example.com/wait"]}}`))
