@@ -114,7 +114,7 @@ spec:
         rke2.bootstrap.cluster.x-k8s.io/data-limit: "49149"
     spec:
       deletion:
-        # No limit: after a limit, pods would end with their host, whatever their PodDisruptionBudget says.
+        # No limit: after a limit, pods would end with their host, even against their PodDisruptionBudget.
         nodeDrainTimeoutSeconds: 0
         # Counts from the deletion of the Machine. With the default of 10, the Node can stay behind.
         nodeDeletionTimeoutSeconds: 600
@@ -209,7 +209,7 @@ spec:
       clusterName: "${CLUSTER_NAME}"
       version: "${KUBERNETES_VERSION}"
       deletion:
-        # No limit: after a limit, pods would end with their host, whatever their PodDisruptionBudget says.
+        # No limit: after a limit, pods would end with their host, even against their PodDisruptionBudget.
         nodeDrainTimeoutSeconds: 0
         # Counts from the deletion of the Machine. With the default of 10, the Node can stay behind.
         nodeDeletionTimeoutSeconds: 600

@@ -80,7 +80,7 @@ spec:
   machineTemplate:
     spec:
       deletion:
-        # No limit: after a limit, pods would end with their host, whatever their PodDisruptionBudget says.
+        # No limit: after a limit, pods would end with their host, even against their PodDisruptionBudget.
         nodeDrainTimeoutSeconds: 0
         # Counts from the deletion of the Machine. With the default of 10, the Node can stay behind.
         nodeDeletionTimeoutSeconds: 600
@@ -156,7 +156,7 @@ spec:
       clusterName: "${CLUSTER_NAME}"
       version: "${KUBERNETES_VERSION}"
       deletion:
-        # No limit: after a limit, pods would end with their host, whatever their PodDisruptionBudget says.
+        # No limit: after a limit, pods would end with their host, even against their PodDisruptionBudget.
         nodeDrainTimeoutSeconds: 0
         # Counts from the deletion of the Machine. With the default of 10, the Node can stay behind.
         nodeDeletionTimeoutSeconds: 600

@@ -24,7 +24,7 @@ spec:
     naming:
       template: "{{ .cluster.name }}"
     deletion:
-      # No limit: after a limit, pods would end with their host, whatever their PodDisruptionBudget says.
+      # No limit: after a limit, pods would end with their host, even against their PodDisruptionBudget.
       nodeDrainTimeoutSeconds: 0
       # Counts from the deletion of the Machine. With the default of 10, the Node can stay behind.
       nodeDeletionTimeoutSeconds: 600
@@ -46,7 +46,7 @@ spec:
       naming:
         template: "{{ .cluster.name }}-{{ .machineDeployment.topologyName }}"
       deletion:
-        # No limit: after a limit, pods would end with their host, whatever their PodDisruptionBudget says.
+        # No limit: after a limit, pods would end with their host, even against their PodDisruptionBudget.
         nodeDrainTimeoutSeconds: 0
         # Counts from the deletion of the Machine. With the default of 10, the Node can stay behind.
         nodeDeletionTimeoutSeconds: 600

@@ -2,8 +2,7 @@ package templates
 
 import (
 	"fmt"
-	"os"
-	"path/filepath"
+	"maps"
 	"testing"
 
 	. "github.com/onsi/gomega"
@@ -51,11 +50,16 @@ type objects []unstructured.Unstructured
 // read returns the objects that clusterctl makes of a template.
 func read(t *testing.T, name string) objects {
 	t.Helper()
-	g := NewWithT(t)
-	data, err := os.ReadFile(filepath.Join(folder, name))
-	g.Expect(err).NotTo(HaveOccurred())
-	data, err = yamlprocessor.NewSimpleProcessor().Process(data, func(variable string) (string, error) {
-		value, ok := values[variable]
+	return readWith(t, name, nil)
+}
+
+// readWith is read with further variables, or other values.
+func readWith(t *testing.T, name string, more map[string]string) objects {
+	t.Helper()
+	g, all := NewWithT(t), maps.Clone(values)
+	maps.Copy(all, more)
+	data, err := yamlprocessor.NewSimpleProcessor().Process(source(t, name), func(variable string) (string, error) {
+		value, ok := all[variable]
 		if !ok {
 			return "", fmt.Errorf("the variable %s is not set", variable)
 		}
