@@ -22,6 +22,8 @@ func (m manual) installs(t *testing.T, r *reader) {
 	r.run(t, m.install.Take(t, "Install Drover", "clusterctl init"))
 	r.run(t, m.install.Take(t, "Two commands", "make install"))
 	r.serves(t, "v1.0.0")
+	verify := m.install.Take(t, "Verify the installation", "--dry-run=server")
+	g.Expect(strings.Count(r.run(t, verify), "/probe created (server dry run)")).To(Equal(2))
 	// The two commands are enough for a cluster.
 	cluster := m.createsCluster(t, r)
 	m.plugin(t, r)
@@ -33,6 +35,7 @@ func (m manual) installs(t *testing.T, r *reader) {
 	r.serves(t, "v1.0.1")
 	traces(t, r)
 	m.removes(t, r)
+	g.Expect(r.paste(verify.Text)).Error().To(HaveOccurred(), "the check passes without Drover")
 
 	withKubectl := m.install.Take(t, "With kubectl", "kubectl apply")
 	r.run(t, withKubectl)
