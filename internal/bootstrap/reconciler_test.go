@@ -1,6 +1,7 @@
 package bootstrap
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -18,6 +19,7 @@ import (
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/secrets"
+	"github.com/drover-project/drover/internal/render"
 	"github.com/drover-project/drover/internal/workload/membership"
 )
 
@@ -272,7 +274,7 @@ func filesOf(w *world, secret *corev1.Secret) map[string]string {
 	w.Expect(yaml.Unmarshal(secret.Data["value"], &document)).To(Succeed())
 	files := map[string]string{}
 	for _, f := range document.Files {
-		files[f.Path] = f.Content
+		files[strings.TrimPrefix(f.Path, render.StagingDir)] = f.Content
 	}
 	return files
 }

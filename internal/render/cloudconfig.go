@@ -8,7 +8,6 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/yaml"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
@@ -55,7 +54,7 @@ func cloudConfig(in *Input) ([]byte, error) {
 	}
 	writes := make([]writeFile, 0, len(files))
 	for i := range files {
-		writes = append(writes, files[i].cloudInit(expressions))
+		writes = append(writes, files[i].delivered(in).cloudInit(expressions))
 	}
 	var body strings.Builder
 	for _, part := range []map[string]any{{"write_files": writes}, document, {"runcmd": []string{scriptCommand}}} {
@@ -68,7 +67,7 @@ func cloudConfig(in *Input) ([]byte, error) {
 		}
 	}
 	data := []byte(expressions.complete(body.String()))
-	if ptr.Deref(in.Config.GzipUserData, false) {
+	if in.isCompressed() {
 		return compress(data)
 	}
 	return data, nil

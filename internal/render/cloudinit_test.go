@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"os/exec"
 	"strings"
 	"testing"
@@ -64,6 +65,11 @@ func cloudInit(t *testing.T, documents ...[]byte) []readDocument {
 	var read []readDocument
 	if err := json.Unmarshal(output, &read); err != nil {
 		t.Fatal(err)
+	}
+	for _, document := range read {
+		for path, content := range maps.Clone(document.Files) {
+			document.Files[strings.TrimPrefix(path, StagingDir)] = content
+		}
 	}
 	return read
 }

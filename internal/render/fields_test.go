@@ -3,6 +3,7 @@ package render
 import (
 	"bytes"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -75,10 +76,16 @@ var noChange = []string{
 	"agentConfig.nodeAnnotations",
 }
 
+// fileList matches the names and digests of all other files in the script.
+var fileList = regexp.MustCompile(`_b_needed='\d+'\nset -- .*\n`)
+
 // changes returns the keys of config.yaml and the other files that differ.
 func changes(t *testing.T, before, after Input) (keys, files []string) {
 	t.Helper()
 	oldFiles, newFiles := contentsOf(t, before), contentsOf(t, after)
+	for _, contents := range []map[string]string{oldFiles, newFiles} {
+		contents[ScriptPath] = fileList.ReplaceAllString(contents[ScriptPath], "")
+	}
 	var oldConfig, newConfig map[string]any
 	for config, text := range map[*map[string]any]string{&oldConfig: oldFiles[configPath], &newConfig: newFiles[configPath]} {
 		if err := yaml.UnmarshalStrict([]byte(text), config); err != nil {

@@ -60,10 +60,11 @@ func machineFiles(in *Input) ([]file, error) {
 		}
 		files = append(files, users[i])
 	}
+	files[0].content = []byte(script(in, files[1:]...))
 	return files, nil
 }
 
-// ownFiles returns the files that Drover generates.
+// ownFiles returns the files that Drover generates. The script is still empty, because the script lists all files.
 func ownFiles(in *Input) ([]file, error) {
 	settings := nodeSettings(in)
 	checkSettings(in, settings)
@@ -73,7 +74,7 @@ func ownFiles(in *Input) ([]file, error) {
 		return nil, err
 	}
 	config.fixed = true
-	files := []file{{path: ScriptPath, mode: modeScript, content: []byte(script(in)), fixed: true}, config}
+	files := []file{{path: ScriptPath, mode: modeScript, fixed: true}, config}
 	if in.CAs != nil {
 		files = append(files, caFiles(in)...)
 	}
@@ -115,7 +116,7 @@ func referencedFiles(in *Input) []file {
 		add(cloudProviderConfigPath, modeSecret, contents.CloudProviderConfig)
 	}
 	if agent.Kubelet != nil && len(agent.Kubelet.ExtraEnv) > 0 {
-		add(in.dropInPath("50-kubelet-environment"), modeSecret, environmentDropIn(agent.Kubelet.ExtraEnv))
+		add(in.dropInPath(kubeletDropIn), modeSecret, environmentDropIn(agent.Kubelet.ExtraEnv))
 	}
 	if proxy := proxyEnvironment(in); proxy != nil {
 		add(in.dropInPath(proxyDropIn), modeSecret, environmentDropIn(proxy))

@@ -42,8 +42,12 @@ func ignitionConfig(in *Input) ([]byte, error) {
 	if len(in.found.problems) > 0 {
 		return nil, nil
 	}
+	for i := range merged.Storage.Files {
+		f := &merged.Storage.Files[i]
+		f.Path = (&file{path: f.Path, fixed: slices.Contains(fixed, f.Path)}).delivered(in).path
+	}
 	data, err := marshalIgnition(in, &merged)
-	if err == nil && ptr.Deref(in.Config.GzipUserData, false) {
+	if err == nil && in.isCompressed() {
 		data, err = wrapIgnition(in, data)
 	}
 	return data, err

@@ -88,7 +88,7 @@ func ignitionFilesOf(t *testing.T, in Input) map[string]string {
 	config := parseIgnition(t, mustBootstrap(t, in))
 	files := map[string]string{}
 	for _, f := range config.Storage.Files {
-		files[f.Path] = describeIgnition(t, &f)
+		files[strings.TrimPrefix(f.Path, StagingDir)] = describeIgnition(t, &f)
 	}
 	return files
 }

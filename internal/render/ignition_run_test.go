@@ -55,7 +55,7 @@ func (m ignitedMachine) furnish(t *testing.T, programs map[string]string) {
 func (m ignitedMachine) install(t *testing.T, programs map[string]string) {
 	t.Helper()
 	for name, content := range programs {
-		m.write(t, "/stubs/"+name, []byte("#!/bin/sh\n"+content+"\n"), 0o755)
+		m.write(t, "/stubs/"+name, []byte(stubText(name, content)), 0o755)
 	}
 }
 

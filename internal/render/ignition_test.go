@@ -85,11 +85,11 @@ func TestIgnitionGolden(t *testing.T) {
 	}
 }
 
-// filesStep is the part of the script that Ignition needs not.
-var filesStep = regexp.MustCompile(`(?s)set -- [^\n]*\n_b_step 'files'\n.*?(export |:\n})`)
+// filesStep is the part of the script that Ignition needs only for staged files.
+var filesStep = regexp.MustCompile(`(?s)_b_needed='\d+'\nset -- [^\n]*\n_b_step 'files'\n.*?\n(export |:\n})`)
 
 // resumeStep is the part of the script that the unit replaces.
-var resumeStep = regexp.MustCompile(`(?s)\w+_script=.*?\nfi\n`)
+var resumeStep = regexp.MustCompile(`(?s)if \[ "\$_b_restarts" .*?\nfi\n`)
 
 // TestIgnitionFiles compares with the cloud-config: the same files with the same owners, permissions and content.
 func TestIgnitionFiles(t *testing.T) {
@@ -98,7 +98,7 @@ func TestIgnitionFiles(t *testing.T) {
 			config := parseIgnition(t, mustBootstrap(t, in))
 			got := map[string]string{}
 			for _, f := range config.Storage.Files {
-				got[f.Path] = describeIgnition(t, &f)
+				got[strings.TrimPrefix(f.Path, StagingDir)] = filesStep.ReplaceAllString(describeIgnition(t, &f), "$1")
 			}
 			in.Config.AgentConfig.Format = bootstrapv1.CloudConfig
 			in.Config.AgentConfig.AdditionalUserData = bootstrapv1.AdditionalUserData{}

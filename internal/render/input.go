@@ -84,6 +84,11 @@ type Input struct {
 	// Shared is true if other machines use the same Config, and therefore can't have a constant name.
 	Shared bool `json:"-"`
 
+	// Owner identifies the Machine or MachinePool in the data directory of its hosts, in one line.
+	Owner string `json:"-"`
+	// Infrastructure is the kind of the infrastructure machine, empty if unknown.
+	Infrastructure string `json:"-"`
+
 	// Adopted is true if another provider has created the running server. Its config.yaml contains all settings of S3.
 	Adopted bool `json:"-"`
 	// ExtraPaths are further paths at which files change in place. The bootstrap data do not depend on them.

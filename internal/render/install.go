@@ -22,13 +22,11 @@ func airGapMirror(agent *bootstrapv1.RKE2AgentConfig) string {
 	return address
 }
 
-// install installs the release, unless the machine image contains the release. These steps must be the first of
-// nodeSteps, because "$@" has to be empty without options.
+// install installs the release, unless the machine image contains the release. No earlier part of
+// nodeSteps may have arguments, because "$@" has to be empty without options.
 func install(b *strings.Builder, in *Input) {
 	agent, service := &in.Config.AgentConfig, in.Role.service()
-	part(b, "release", values{
-		"wanted": in.Version.String(), "also": in.KubernetesVersion, "type": service, "unit": "rke2-" + service + ".service",
-	})
+	part(b, "release", values{"wanted": in.Version.String(), "also": in.KubernetesVersion, "type": service})
 	if agent.AirGapped {
 		part(b, "find-artifacts", values{"sum": strings.ToLower(agent.AirGappedChecksum)})
 		if mirror := airGapMirror(agent); mirror != "" {

@@ -139,8 +139,9 @@ func TestTextFiles(t *testing.T) {
 		}
 		inIgnition := contentsOf(t, ignited(in))
 		for path, want := range map[string]string{"/text": want, "/exact": given, resolvConfPath: want, in.dataPath("server", "manifests", "m"): want} {
-			if string(written[path]) != want || inIgnition[path] != want {
-				t.Errorf("%s: %q became %q, and %q with Ignition; want %q", path, given, written[path], inIgnition[path], want)
+			delivered := (&file{path: path}).delivered(&in).path
+			if string(written[delivered]) != want || inIgnition[path] != want {
+				t.Errorf("%s: %q became %q, and %q with Ignition; want %q", path, given, written[delivered], inIgnition[path], want)
 			}
 		}
 	}

@@ -48,9 +48,9 @@ func TestMemberName(t *testing.T) {
 			change: func(in *Input) { in.Config.AgentConfig.DataDir = "/data/it's" },
 			path:   "/data/it's/server/db/etcd/name", want: hostMember(t),
 		},
-		"a name is kept":        {image: map[string]string{memberNamePath: "cp-0-ffffffff"}, want: "cp-0-ffffffff"},
-		"a database is kept":    {image: map[string]string{filepath.Dir(memberNamePath) + "/member/wal/0.wal": "x"}},
-		"an external datastore": {change: func(in *Input) { in.Server.ExternalDatastoreSecret = &corev1.ObjectReference{Name: "x"} }},
+		"the own name is kept":     {image: map[string]string{ownerPath: ownServer, memberNamePath: "cp-0-ffffffff"}, want: "cp-0-ffffffff"},
+		"the own database is kept": {image: map[string]string{ownerPath: ownServer, filepath.Dir(memberNamePath) + "/member/wal/0.wal": "x"}},
+		"an external datastore":    {change: func(in *Input) { in.Server.ExternalDatastoreSecret = &corev1.ObjectReference{Name: "x"} }},
 		"RKE2 deletes the name of a duplicate": {
 			change: func(in *Input) { *in = joiningServer() },
 			stub:   `[ "$1" != start ] || [ -e "$CALLS.2" ] || { touch "$CALLS.2"; rm ` + memberNamePath + `; exit 1; }`,
@@ -87,7 +87,7 @@ func TestMemberName(t *testing.T) {
 func (m ignitedMachine) checkMember(t *testing.T, role Role) {
 	t.Helper()
 	if role == Worker {
-		if _, err := os.Stat(filepath.Join(m.root, defaultDataDir)); err == nil {
+		if _, err := os.Stat(filepath.Join(m.root, defaultDataDir, "server")); err == nil {
 			t.Error("a worker has data of a server")
 		}
 		return
@@ -110,12 +110,12 @@ func TestNodeNameWithoutAValue(t *testing.T) {
 				in := worker()
 				in.Config.AgentConfig.NodeName = "{{ ds.meta_data.local_hostname }}"
 				m := machineOf(t, shell, &in, stubs())
-				config := m.read(t, configPath)
+				config := m.read(t, StagingDir+configPath)
 				if !strings.Contains(config, "node-name: '{{") {
 					t.Fatalf("config.yaml:\n%s", config)
 				}
 				if value != "" {
-					m.write(t, configPath, []byte(strings.Replace(config, in.Config.AgentConfig.NodeName, value, 1)), 0o600)
+					m.write(t, StagingDir+configPath, []byte(strings.Replace(config, in.Config.AgentConfig.NodeName, value, 1)), 0o600)
 				}
 				if got, _ := m.boot(t); got.code != 0 || strings.Contains(m.read(t, configPath), "node-name") {
 					t.Errorf("%+v, config.yaml:\n%s", got, m.read(t, configPath))

@@ -20,7 +20,14 @@ const (
 	LogPath = StateDir + "/bootstrap.log"
 )
 
+// StagingDir contains files of the bootstrap data at their own paths, until the script has found that the host is free.
+// Infrastructure providers write files before the script runs, and would overwrite those of another Machine.
+const StagingDir = bootstrapDir + "/files"
+
 const (
+	// bootstrapDir is outside of RKE2's directories, so that rke2-uninstall.sh leaves the files of a refused bootstrap.
+	bootstrapDir = "/etc/rancher/rke2-bootstrap"
+
 	configDir = "/etc/rancher/rke2"
 	// ScriptPath is the script that turns the machine into a node. Users can run the script again after a failure.
 	ScriptPath = configDir + "/bootstrap.sh"
@@ -50,9 +57,14 @@ func (in *Input) dataPath(elem ...string) string {
 }
 
 // proxyDropIn sorts before the drop-in with the kubelet's environment, whose variables take precedence.
-const proxyDropIn = "40-proxy"
+const (
+	proxyDropIn   = "40-proxy"
+	kubeletDropIn = "50-kubelet-environment"
+)
 
 // dropInPath returns the path of a systemd drop-in of the RKE2 service.
 func (in *Input) dropInPath(name string) string {
-	return "/etc/systemd/system/rke2-" + in.Role.service() + ".service.d/" + name + ".conf"
+	return dropInDir(in.Role) + "/" + name + ".conf"
 }
+
+func dropInDir(role Role) string { return unitDir + "/rke2-" + role.service() + ".service.d" }

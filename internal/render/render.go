@@ -25,6 +25,7 @@ func bootstrap(in *Input) (Output, error) {
 	warnWithoutEffect(in)
 	warnAboutS3Keys(in)
 	checkS3Release(in)
+	checkInfrastructure(in)
 	out := Output{Format: in.Config.AgentConfig.Format}
 	var err error
 	switch out.Format {

@@ -279,6 +279,7 @@ func parse(t *testing.T, data []byte) map[string]any {
 	return document
 }
 
+// filesOf returns the files by their paths on the host, after the script has moved the staged files.
 func filesOf(t *testing.T, in Input) map[string]writeFile {
 	t.Helper()
 	var document struct {
@@ -289,6 +290,7 @@ func filesOf(t *testing.T, in Input) map[string]writeFile {
 	}
 	files := map[string]writeFile{}
 	for _, f := range document.Files {
+		f.Path = strings.TrimPrefix(f.Path, StagingDir)
 		files[f.Path] = f
 	}
 	return files

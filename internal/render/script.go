@@ -12,19 +12,26 @@ const scriptHeader = `#!/bin/sh
 # ` + FailurePath + ` tells what failed, ` + LogPath + ` has all output.
 `
 
-// script returns the POSIX shell script that turns the machine into a node. The script starts itself several times
-// (sh/main.sh). Drover's processes run only the first half, and the user's shell runs only the second half.
-func script(in *Input) string {
+// script returns the POSIX shell script that turns the machine into a node, given the other files of the machine. The
+// script starts itself several times (sh/main.sh). Drover's processes run only the first half, and the user's shell runs
+// only the second half.
+func script(in *Input, files ...file) string {
 	var b strings.Builder
 	// The copy in StateDir is the user's shell by default, so that a command can change the shell with: exec bash "$0"
-	b.WriteString(scriptHeader + `if [ "${0##*/}" != script ] || [ "${1-}" = steps ] || [ "${1-}" = next ]; then` + "\n")
-	part(&b, "common", values{"data": in.dataPath(), "annotation": bootstrapv1.FaultsAnnotation})
+	b.WriteString(scriptHeader + `if [ "${0##*/}" != script ] || [ "${1-}" = steps ] || [ "${1-}" = next ] || [ "${1-}" = supervise ]; then` + "\n")
+	part(&b, "common", values{
+		"data": in.dataPath(), "annotation": bootstrapv1.FaultsAnnotation, "unit": "rke2-" + in.Role.service() + ".service",
+	})
+	undoEscapes(&b, in)
+	claimHost(&b, in)
 	b.WriteString(prefix + "before() {\n")
+	part(&b, "take-host", values{"proxy": proxyDropIn, "kubelet": kubeletDropIn})
 	if in.Config.AgentConfig.Format != bootstrapv1.Ignition {
-		part(&b, "resume", values{"script": ScriptPath})
+		part(&b, "resume", nil)
 	}
 	removeOwnDropIns(&b, in)
-	checkFiles(&b, in)
+	receiveFiles(&b, in, files)
+	setOwners(&b, in)
 	if isMarked(in.Config.AgentConfig.NodeName) {
 		part(&b, "node-name", nil)
 	}
@@ -33,27 +40,34 @@ func script(in *Input) string {
 	nodeSteps(&b, in)
 	b.WriteString("}\n")
 	part(&b, "main", nil)
+	part(&b, "wait", nil)
 	b.WriteString("fi\n")
 	commands(&b, in)
 	return b.String()
 }
 
-// checkFiles sets the owners of the user's files, because cloud-init may create the owners after the files, and reports
-// files that were not written. Ignition does both, or the machine does not boot.
-func checkFiles(b *strings.Builder, in *Input) {
-	files := userFiles(in)
-	if in.Config.AgentConfig.Format == bootstrapv1.Ignition || len(files) == 0 {
+// claimHost adds the check for data of another Machine. A restore moves the data of its own cluster aside instead.
+func claimHost(b *strings.Builder, in *Input) {
+	ca := "none"
+	if in.Restore != "" && in.CAs != nil {
+		ca = digest(in.CAs.Server.Cert)
+	}
+	owner := strings.Join(strings.Fields(in.Owner+" "+in.Role.service()+" "+in.MemberSuffix), " ")
+	part(b, "claim", values{"owner": owner, "ca": ca, "home": bootstrapDir})
+}
+
+// setOwners sets the owners of the user's files, because cloud-init may create the owners after the files. Ignition sets
+// the owners, or the machine does not boot.
+func setOwners(b *strings.Builder, in *Input) {
+	if in.Config.AgentConfig.Format == bootstrapv1.Ignition {
 		return
 	}
-	var paths, owners []string
-	for i := range files {
-		f := &files[i]
-		paths = append(paths, f.path)
+	var owners []string
+	for _, f := range userFiles(in) {
 		if !belongsToRoot(f.owner) {
 			owners = append(owners, f.path, f.owner, cmp.Or(f.mode, modePublic))
 		}
 	}
-	part(b, "files", nil, paths...)
 	if len(owners) > 0 {
 		part(b, "owners", nil, owners...)
 	}
@@ -62,6 +76,8 @@ func checkFiles(b *strings.Builder, in *Input) {
 // nodeSteps adds the steps between preRKE2Commands and postRKE2Commands.
 func nodeSteps(b *strings.Builder, in *Input) {
 	agent := &in.Config.AgentConfig
+	// The user's commands may have mounted a disk, or chosen another data directory.
+	b.WriteString(prefix + "claim again\n")
 	install(b, in)
 	part(b, "check-release", nil)
 	part(b, "labels", nil)
@@ -81,7 +97,6 @@ func nodeSteps(b *strings.Builder, in *Input) {
 	other := "rke2-agent.service"
 	if in.Role == Worker {
 		other = "rke2-server.service"
-		part(b, "keep-server", nil)
 	}
 	// The name comes first, because a reboot starts an enabled service. A restore names the member itself.
 	if in.keepsEtcd() && in.Restore == "" {

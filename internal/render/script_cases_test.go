@@ -102,16 +102,6 @@ printf '#!/bin/sh\n[ -e "$0.2" ] || { touch "$0.2"; exit 7; }' >"$2"`},
 		code:    3,
 		failure: []string{"step: start rke2-server.service\nexit code: 3\n"},
 	},
-	"a server with data runs on a worker": {
-		change: func(in *Input) {
-			*in = worker()
-			in.Config.PreRKE2Commands = []string{"mkdir -p /var/lib/rancher/rke2/server/db/etcd/member"}
-		},
-		stub:    map[string]string{"systemctl": `case $1 in is-active) echo activating ;; stop | disable | mask) echo "$1" >>"$CALLS" ;; esac`},
-		code:    1,
-		calls:   []string{"curl https://get.rke2.io", "install agent v1.36.3+rke2r1"},
-		failure: []string{"rke2-server.service runs with etcd data"},
-	},
 	"start fails at first": {
 		stub:     map[string]string{"systemctl": `[ "$1" != start ] || [ -e "$CALLS.2" ] || { touch "$CALLS.2"; exit 3; }`},
 		sentinel: true,

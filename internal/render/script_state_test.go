@@ -81,7 +81,8 @@ func TestProgress(t *testing.T) {
 		in := worker()
 		in.Config.PreRKE2Commands = []string{"exec 3>&-"}
 		got := runScript(t, shell, script(&in), stubs(), false)
-		if !strings.HasPrefix(got.output, "bootstrap: preRKE2Commands[0]\nbootstrap: look for RKE2") {
+		const claim = "bootstrap: look for data of another Machine\n"
+		if !strings.HasPrefix(got.output, claim+"bootstrap: preRKE2Commands[0]\n"+claim+"bootstrap: look for RKE2") {
 			t.Errorf("%s:\n%s", name, got.output)
 		}
 	}

@@ -40,6 +40,18 @@ X`,
 	}
 }
 
+// stubText returns a replaced program. Every systemctl reports that RKE2 runs before the bootstrap if the file
+// $CALLS.running exists, and does not record that question.
+func stubText(name, content string) string {
+	if name == "systemctl" {
+		content = `if [ "$*" = 'is-active rke2-server rke2-agent' ]; then
+echo inactive; [ -e "$CALLS.running" ] && echo active || { echo activating; exit 3; }; exit
+fi
+` + content
+	}
+	return "#!/bin/sh\n" + content + "\n"
+}
+
 // scriptCase is one run of a script.
 type scriptCase struct {
 	// change edits the input; stub replaces programs.
@@ -58,7 +70,7 @@ type scriptCase struct {
 
 func TestScript(t *testing.T) {
 	for name, shell := range shells(t) {
-		for _, cases := range []map[string]scriptCase{scriptCases, installCases, restoreCases, s3Cases, stateCases} {
+		for _, cases := range []map[string]scriptCase{scriptCases, installCases, restoreCases, s3Cases, stateCases, claimCases} {
 			for title, c := range cases {
 				t.Run(name+"/"+title, func(t *testing.T) {
 					t.Parallel()
@@ -168,7 +180,7 @@ func runScript(t *testing.T, shell, text string, programs map[string]string, wit
 		return path
 	}
 	for name, content := range programs {
-		write("stubs/"+name, "#!/bin/sh\n"+content+"\n", 0o755)
+		write("stubs/"+name, stubText(name, content), 0o755)
 	}
 	calls, left := write("calls", "", 0o644), filepath.Join(dir, "left")
 

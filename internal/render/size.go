@@ -7,8 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"k8s.io/utils/ptr"
-
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 )
 
@@ -45,7 +43,7 @@ func checkSize(in *Input, data []byte) error {
 	if in.Config.AgentConfig.Format == bootstrapv1.Ignition {
 		gzipped = base64.StdEncoding.EncodedLen(gzipped) // Ignition reads it in a data URL
 	}
-	if gzipped <= limit && !ptr.Deref(in.Config.GzipUserData, false) {
+	if gzipped <= limit && !in.isCompressed() && in.takesGzip() {
 		solution = "set gzipUserData: true"
 	}
 	largest, err := parts(in)

@@ -19,6 +19,7 @@ import (
 	"github.com/drover-project/drover/internal/bootstrap/bootstrapdata"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/secrets"
+	"github.com/drover-project/drover/internal/render"
 )
 
 // management returns the Secrets and ConfigMaps of a template, and the Secrets that Drover creates for its cluster.
@@ -96,7 +97,7 @@ type nodeConfig struct {
 
 func (r rendered) nodeConfig(t *testing.T) (config nodeConfig) {
 	t.Helper()
-	const configPath = "/etc/rancher/rke2/config.yaml"
+	const configPath = render.StagingDir + "/etc/rancher/rke2/config.yaml"
 	var document struct {
 		Files []struct{ Path, Content string } `json:"write_files"`
 	}

@@ -40,6 +40,7 @@ func (r *Renderer) input(ctx context.Context, t *Target, controlPlane *controlpl
 	in.Config = t.Config.Spec
 	_, fromTemplate := t.Config.Annotations[clusterv1.TemplateClonedFromNameAnnotation]
 	in.Shared = t.Pool != nil || fromTemplate
+	in.Owner, in.Infrastructure = t.ownerOnHost(), t.MachineSpec().InfrastructureRef.Kind
 	join := registration{Target: t, controlPlane: controlPlane, servers: servers}
 	in.Cluster = clusterSettings(t, controlPlane, join.wanted())
 	if in.Version, err = release(t, controlPlane); err != nil {
@@ -82,7 +83,7 @@ func (r *Renderer) input(ctx context.Context, t *Target, controlPlane *controlpl
 	if err := checkToken(t, controlPlane, &in); err != nil {
 		return in, err
 	}
-	if in.Limit, err = r.Limits.limit(t.Config, t.MachineSpec().InfrastructureRef.Kind); err != nil {
+	if in.Limit, err = r.Limits.limit(t.Config, in.Infrastructure); err != nil {
 		return in, err
 	}
 	resolver := resolver{reader: r.Reader, namespace: t.Config.Namespace, crossNamespace: r.CrossNamespaceReferences}

@@ -43,6 +43,15 @@ func (t *Target) Owner() client.Object {
 	return t.Machine
 }
 
+// ownerOnHost returns the text by which a host knows whose data it has. A later Machine may have the same name, so the
+// text has the UID. That of a pool has none, because a move changes the UID, and new data replace the pool's machines.
+func (t *Target) ownerOnHost() string {
+	if t.Pool != nil {
+		return "MachinePool " + t.Pool.Namespace + "/" + t.Pool.Name
+	}
+	return "Machine " + t.Machine.Namespace + "/" + t.Machine.Name + " " + string(t.Machine.UID)
+}
+
 // MachineSpec returns the spec of the Machine, or of all machines of the pool.
 func (t *Target) MachineSpec() *clusterv1.MachineSpec {
 	if t.Pool != nil {

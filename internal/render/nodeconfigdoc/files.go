@@ -79,7 +79,7 @@ func modes() (map[string][]string, error) {
 	if err := yaml.Unmarshal(out.Data, &document); err != nil {
 		return nil, fmt.Errorf("failed to read the bootstrap data: %w", err)
 	}
-	notation := strings.NewReplacer("/var/lib/rancher/rke2", "<data-dir>", "rke2-server.service", "rke2-<service>.service")
+	notation := strings.NewReplacer(render.StagingDir, "", "/var/lib/rancher/rke2", "<data-dir>", "rke2-server.service", "rke2-<service>.service")
 	paths := map[string][]string{}
 	for _, file := range document.Files {
 		paths[file.Permissions] = append(paths[file.Permissions], notation.Replace(file.Path))

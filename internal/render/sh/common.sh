@@ -3,15 +3,25 @@
 set -eu
 bootstrap_dir=/run/cluster-api
 bootstrap_sentinel=$bootstrap_dir/bootstrap-success.complete
+bootstrap_failure=$bootstrap_dir/bootstrap-failure
 bootstrap_faults=$bootstrap_dir/bootstrap-faults
 bootstrap_log=$bootstrap_dir/bootstrap.log
 bootstrap_current=$bootstrap_dir/bootstrap-step
 bootstrap_console=$bootstrap_dir/.console
 bootstrap_config=/etc/rancher/rke2/config.yaml
 bootstrap_hook=/var/lib/cloud/scripts/per-boot/rke2-bootstrap
+bootstrap_script=/etc/rancher/rke2/bootstrap.sh
+
+# bootstrap_awaited: succeeds while the first process waits (wait.sh). Later, the host may be cleaned at any moment.
+bootstrap_awaited() { kill -0 "$(cat "$bootstrap_dir/.waiting")"; } 2>/dev/null
+
+# jinja.sh replaces these two functions.
+bootstrap_unescape() { cat; }
+bootstrap_find_variables() { :; }
 
 # bootstrap_step NAME: notes what runs now. Opening the console also for reading never blocks.
 bootstrap_step() {
+    [ -e "$bootstrap_config" ] || bootstrap_awaited || exit
     printf '%s\n' "$1" >"$bootstrap_current"
     printf 'bootstrap: %s\n' "$1" 1<>"$bootstrap_console"
     printf '== %s\n' "$1"

@@ -10,6 +10,11 @@ sync
 systemctl daemon-reload
 systemctl enable "$bootstrap_unit"
 bootstrap_step "start $bootstrap_unit"
+# bootstrap_end_if_stopped: steps in the background must not start a service that a cleanup has stopped. After a failed
+# start, the service is "activating", because systemd restarts the service.
+bootstrap_end_if_stopped() {
+    bootstrap_awaited || systemctl is-active "$bootstrap_unit" | grep ^activ || exit
+}
 # "systemctl start" also succeeds if ExecCondition of the unit prevents the start.
 bootstrap_start() {
     systemctl start "$bootstrap_unit" && systemctl is-active "$bootstrap_unit"

@@ -38,6 +38,7 @@ bootstrap_start() {
     until bootstrap_within 60 systemctl start "$bootstrap_unit"; do
         bootstrap_code=$?
         if [ "$bootstrap_code" -ne 124 ] && [ "$bootstrap_code" -ne 143 ]; then
+            bootstrap_end_if_stopped
             bootstrap_prepare
             return "$bootstrap_code"
         fi

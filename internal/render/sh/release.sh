@@ -30,7 +30,7 @@ bootstrap_install() {
 }
 
 bootstrap_step "look for RKE2 $bootstrap_wanted on the machine image"
-bootstrap_mark=/etc/rancher/rke2/bootstrap.sh.installing
+bootstrap_mark=$bootstrap_script.installing
 bootstrap_locate
 bootstrap_present=
 if [ ! -e "$bootstrap_mark" ] && bootstrap_fits "$bootstrap_release" && systemctl cat "$bootstrap_unit" >/dev/null 2>&1; then

@@ -1,7 +1,13 @@
 # shellcheck shell=sh disable=SC2154 # Other parts and the renderer set the variables.
 # Waits until the service is ready. RKE2 exits after some temporary errors, such as a load balancer that does not know a
 # server yet, and systemd restarts RKE2. Therefore a failed start is repeated for five minutes.
-bootstrap_retry 60 5 bootstrap_start || {
+bootstrap_again=
+bootstrap_attempt() {
+    [ -z "$bootstrap_again" ] || bootstrap_end_if_stopped
+    bootstrap_again=yes
+    bootstrap_start
+}
+bootstrap_retry 60 5 bootstrap_attempt || {
     bootstrap_code=$?
     journalctl --unit "$bootstrap_unit" --lines 20 --no-pager || true
     exit "$bootstrap_code"

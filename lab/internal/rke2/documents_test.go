@@ -92,7 +92,7 @@ func documents(t *testing.T) map[string]map[string][]byte {
 		}
 		out[path] = map[string][]byte{}
 		for _, file := range document.Files {
-			out[path][file.Path] = file.Content
+			out[path][strings.TrimPrefix(file.Path, "/etc/rancher/rke2-bootstrap/files")] = file.Content
 		}
 	}
 	return out

@@ -53,7 +53,10 @@ func templateSettings(s *controlplanev1.RKE2ControlPlaneTemplateResourceSpec) se
 // check validates the settings. path is their path in the object. v is zero if
 // the version is unknown.
 func (s *settings) check(path *field.Path, v version.Version, policy reference.Policy) finding.List {
-	l := bootstrap.Settings(path, render.Input{Role: render.FirstServer, Version: v, Config: *s.config, Server: *s.server}, policy)
+	infrastructure := strings.TrimSuffix(s.machineTemplate.Spec.InfrastructureRef.Kind, clusterv1.TemplateSuffix)
+	l := bootstrap.Settings(path, render.Input{
+		Role: render.FirstServer, Version: v, Config: *s.config, Server: *s.server, Infrastructure: infrastructure,
+	}, policy)
 	if name := s.config.AgentConfig.NodeName; bootstrap.IsConstant(name) {
 		l.Warn(path.Child("agentConfig", "nodeName"), "%q: only the first server receives this name, because node names must be unique; "+
 			"all other servers use their host names", name)

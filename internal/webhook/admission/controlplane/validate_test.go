@@ -56,6 +56,9 @@ func TestValidate(t *testing.T) {
 		"a template without a kind": {change: func(cp *controlPlane) {
 			cp.Spec.MachineTemplate.Spec.InfrastructureRef.Kind = ""
 		}, want: want{Errors: []string{"spec.machineTemplate.spec.infrastructureRef.kind: Required value"}}},
+		"compressed data over SSH": {change: func(cp *controlPlane) {
+			cp.Spec.MachineTemplate.Spec.InfrastructureRef.Kind, cp.Spec.GzipUserData = "RemoteMachineTemplate", ptr.To(true)
+		}, want: want{Warnings: []string{"spec.gzipUserData: has no effect, because the provider of a RemoteMachine"}}},
 		"negative time": {change: func(cp *controlPlane) {
 			cp.Spec.MachineTemplate.Spec.Deletion.NodeDrainTimeoutSeconds = ptr.To[int32](-1)
 		}, want: want{Errors: []string{"spec.machineTemplate.spec.deletion.nodeDrainTimeoutSeconds: Invalid value: -1: a timeout can't be negative: use 0 for no timeout"}}},

@@ -1,0 +1,45 @@
+# shellcheck shell=sh disable=SC2154 # Other parts and the renderer set the variables.
+# Hosts are used again, with or without cleaning. The file "machine" in a data directory names the owner of the data, so
+# that a bootstrap can go on after a reboot, and never starts on other data.
+
+# bootstrap_digest: prints the digest of the input, as the renderer computes it.
+bootstrap_digest() { head -c 67108864 | sha256sum | cut -c -8; }
+
+# bootstrap_owns DIRECTORY: a restore also takes the data of a former server of its own cluster (restore.sh).
+bootstrap_owns() {
+    grep -qsxF "$bootstrap_owner" "$1/machine" || [ "$(bootstrap_digest <"$1/server/tls/server-ca.crt")" = "$bootstrap_ca" ]
+} 2>/dev/null
+
+# bootstrap_claim [again]: ends the script if the host has data of another Machine. Otherwise marks the data directory.
+# At the first call, the configuration is that of a former Machine, if there is one.
+bootstrap_claim() {
+    bootstrap_step 'look for data of another Machine'
+    bootstrap_chosen=$(cat "$bootstrap_config" "$bootstrap_config".d/*.y*ml 2>/dev/null |
+        sed -n "s|^data-dir:[ '\"]*\(/[^ '\"]*\)['\"]* *\$|\1|p" | tail -n 1)
+    bootstrap_others=$(
+        for bootstrap_at in "$bootstrap_data" /var/lib/rancher/rke2 ${bootstrap_chosen:+"$bootstrap_chosen"}; do
+            bootstrap_owns "$bootstrap_at" ||
+                for bootstrap_file in machine server/db/etcd/member server/db/etcd/name server/token agent/client-kubelet.crt; do
+                    [ ! -e "$bootstrap_at/$bootstrap_file" ] || echo "$bootstrap_at/$bootstrap_file"
+                done
+        done | sort -u
+        # RKE2 keeps running if only its data are deleted.
+        bootstrap_owns "$bootstrap_data" ||
+            systemctl is-active rke2-server rke2-agent | sed -n 's/^active$/a running service of RKE2/p'
+    )
+    if [ -n "$bootstrap_others" ]; then
+        # The cleanup deletes the script.
+        mkdir -p "$bootstrap_home/refused"
+        cp -p "$bootstrap_script" "$bootstrap_home/refused" || true
+        printf '%s\n' 'the host has data of another Machine, which were not changed:' "$bootstrap_others"
+        sed 's/^/owner: /' "$bootstrap_data/machine" 2>/dev/null || true
+        echo 'save what you need, and run rke2-uninstall.sh; without that script, delete /etc/rancher/rke2 and the data directory'
+        echo "then run: sh $bootstrap_home/refused/bootstrap.sh"
+        exit 1
+    fi
+    rm -rf "$bootstrap_home/refused"
+    for bootstrap_at in "$bootstrap_data" ${1:+${bootstrap_chosen:+"$bootstrap_chosen"}}; do
+        grep -qsxF "$bootstrap_owner" "$bootstrap_at/machine" ||
+            (umask 022 && mkdir -p "$bootstrap_at" && cd "$bootstrap_at" && echo "$bootstrap_owner" >.machine && sync && mv .machine machine)
+    done
+}
