@@ -18,6 +18,7 @@ const (
 	ownerPath   = defaultDataDir + "/machine"
 	ownServer   = "server 0a1b2c3d\n"
 	refusedPath = bootstrapDir + "/refused/bootstrap.sh"
+	mountDisk   = "mkdir -p " + defaultDataDir + " && mount -t tmpfs none " + defaultDataDir
 	refusal     = "step: look for data of another Machine\nexit code: 1\n"
 )
 
@@ -89,17 +90,18 @@ func TestUsedHostIsRefusedAndUnchanged(t *testing.T) {
 		files map[string]string
 		named string
 	}{
-		"a first server":               {firstServer, formerServer(defaultDataDir), member},
-		"a joining server":             {joiningServer, formerServer(defaultDataDir), member},
-		"a worker on a stopped server": {worker, formerServer(defaultDataDir), member},
-		"a restore of another cluster": {restoredServer, formerServer(defaultDataDir), member},
-		"a server on a worker":         {joiningServer, map[string]string{kubelet: "old", configPath: "token: old\n"}, kubelet},
-		"a worker on a worker":         {worker, map[string]string{kubelet: "old", ownerPath: "Machine a/b agent\n"}, "owner: Machine a/b agent"},
-		"an external datastore":        {external, map[string]string{defaultDataDir + "/server/token": "old"}, "/server/token"},
-		"a new data directory":         {withData("/data"), formerServer(defaultDataDir), member},
-		"the same data directory":      {withData("/data"), formerServer("/data"), "/data/server/token"},
-		"a previous data directory":    {firstServer, formerServer("/data"), "/data/server/token"},
-		"a Machine that never joined":  {firstServer, map[string]string{ownerPath: "server ffffffff\n"}, ownerPath},
+		"a first server":                  {firstServer, formerServer(defaultDataDir), member},
+		"a joining server":                {joiningServer, formerServer(defaultDataDir), member},
+		"a worker on a stopped server":    {worker, formerServer(defaultDataDir), member},
+		"a restore of another cluster":    {restoredServer, formerServer(defaultDataDir), member},
+		"a server on a worker":            {joiningServer, map[string]string{kubelet: "old", configPath: "token: old\n"}, kubelet},
+		"a worker on a worker":            {worker, map[string]string{kubelet: "old", ownerPath: "Machine a/b agent\n"}, "owner: Machine a/b agent"},
+		"an external datastore":           {external, map[string]string{defaultDataDir + "/server/token": "old"}, "/server/token"},
+		"a new data directory":            {withData("/data"), formerServer(defaultDataDir), member},
+		"the same data directory":         {withData("/data"), formerServer("/data"), "/data/server/token"},
+		"a previous data directory":       {firstServer, formerServer("/data"), "/data/server/token"},
+		"a Machine whose commands failed": {joiningServer, map[string]string{configPath: "old", bootstrapDir + "/used": "server ffffffff\n"}, configPath},
+		"a Machine that never joined":     {firstServer, map[string]string{ownerPath: "server ffffffff\n"}, ownerPath},
 	} {
 		for name, shell := range shells(t) {
 			t.Run(name+"/"+title, func(t *testing.T) {
@@ -110,7 +112,7 @@ func TestUsedHostIsRefusedAndUnchanged(t *testing.T) {
 				m := usedHost(t, shell, &in, c.files)
 				got, _ := m.boot(t)
 				scriptCase{code: 1, calls: []string{}, failure: []string{refusal, c.named}}.compare(t, got)
-				if diff := cmp.Diff(c.files, m.filesIn(t, configDir, "/var/lib/rancher", "/data")); diff != "" {
+				if diff := cmp.Diff(c.files, m.filesIn(t, configDir, bootstrapDir+"/used", "/var/lib/rancher", "/data")); diff != "" {
 					t.Errorf("the host has changed:\n%s", diff)
 				}
 
@@ -143,13 +145,15 @@ func TestIgnitionKeepsTheKeysOfADataDisk(t *testing.T) {
 
 var claimCases = map[string]scriptCase{
 	"a command mounts a disk with data": commandsCase(false,
-		[]string{"mount -t tmpfs none " + defaultDataDir, writing(defaultDataDir+"/server/token", "old")}, nil,
+		[]string{mountDisk, writing(defaultDataDir+"/server/token", "old")}, nil,
 		scriptCase{code: 1, calls: []string{}, failure: []string{refusal, "/server/token"}}),
 	"a command chooses a directory with data": commandsCase(false,
 		[]string{writing(configPath+".d/1.yaml", "data-dir: '/opt/disk'\n"), writing("/opt/disk/server/token", "old")}, nil,
 		scriptCase{code: 1, calls: []string{}, failure: []string{refusal, "/opt/disk/server/token"}}),
-	"a command mounts an empty disk": commandsCase(false, []string{"mount -t tmpfs none " + defaultDataDir}, []string{"grep -q server " + ownerPath + " || exit 9"},
+	"a command mounts an empty disk": commandsCase(false, []string{mountDisk}, []string{"grep -q server " + ownerPath + " || exit 9"},
 		scriptCase{sentinel: true}),
+	"a command links the data directory": commandsCase(true, []string{"mkdir /opt/disk", "ln -s /opt/disk /var/lib/rancher"},
+		[]string{"test -e /opt/disk/rke2/machine"}, scriptCase{sentinel: true}),
 	"a command starts RKE2": commandsCase(false, []string{writing(defaultDataDir+"/server/token", "own"), `: >"$CALLS.running"`}, nil,
 		scriptCase{sentinel: true}),
 }
@@ -206,7 +210,7 @@ func TestOnlyTheOwnerRunsAgain(t *testing.T) {
 		got, _ := m.boot(t)
 		scriptCase{code: 1, failure: []string{refusal, "owner: Machine a/b uid-1"}}.compare(t, got)
 
-		m.remove(t, defaultDataDir)
+		m.remove(t, defaultDataDir, configPath)
 		got, _ = m.boot(t)
 		scriptCase{code: 1, failure: []string{refusal, "a running service of RKE2"}}.compare(t, got)
 	}

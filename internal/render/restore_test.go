@@ -76,7 +76,8 @@ var restoreCases = map[string]scriptCase{
 		code: 1, calls: failedResets, failure: []string{"step: restore the etcd data\n"},
 	},
 	"the host has data of etcd": {
-		change: restoring(writing("/var/lib/rancher/rke2/server/db/etcd/name", "former\n")),
+		change: restoring(writing("/var/lib/rancher/rke2/server/db/etcd/name", "former\n"),
+			writing("/var/lib/rancher/rke2/server/tls/server-ca.crt", "server cert\n")),
 		stub: map[string]string{"rke2": resetBegins + firstTry + "exit 1\n" + endOfFirstTry + resetFlag + resetMessage +
 			`cat $db/before-restore-0a1b2c3d/name >>"$CALLS"`},
 		sentinel: true,

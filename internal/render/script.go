@@ -76,8 +76,7 @@ func setOwners(b *strings.Builder, in *Input) {
 // nodeSteps adds the steps between preRKE2Commands and postRKE2Commands.
 func nodeSteps(b *strings.Builder, in *Input) {
 	agent := &in.Config.AgentConfig
-	// The user's commands may have mounted a disk, or chosen another data directory.
-	b.WriteString(prefix + "claim again\n")
+	part(b, "mark-data", nil)
 	install(b, in)
 	part(b, "check-release", nil)
 	part(b, "labels", nil)

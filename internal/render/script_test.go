@@ -45,7 +45,7 @@ X`,
 func stubText(name, content string) string {
 	if name == "systemctl" {
 		content = `if [ "$*" = 'is-active rke2-server rke2-agent' ]; then
-echo inactive; [ -e "$CALLS.running" ] && echo active || { echo activating; exit 3; }; exit
+echo inactive; [ -e "$CALLS.running" ] && echo active || { echo inactive; exit 3; }; exit
 fi
 ` + content
 	}

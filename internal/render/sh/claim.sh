@@ -1,31 +1,38 @@
 # shellcheck shell=sh disable=SC2154 # Other parts and the renderer set the variables.
 # Hosts are used again, with or without cleaning. The file "machine" in a data directory names the owner of the data, so
-# that a bootstrap can go on after a reboot, and never starts on other data.
+# that a bootstrap can go on after a reboot, and never starts on other data. The file "used" names the Machine that has
+# taken the host last (take-host.sh).
 
 # bootstrap_digest: prints the digest of the input, as the renderer computes it.
 bootstrap_digest() { head -c 67108864 | sha256sum | cut -c -8; }
 
-# bootstrap_owns DIRECTORY: a restore also takes the data of a former server of its own cluster (restore.sh).
+bootstrap_names_us() { grep -qsxF "$bootstrap_owner" "$1"; }
+bootstrap_services() { systemctl is-active rke2-server rke2-agent; }
+
+# bootstrap_owns DIRECTORY: a restore also takes the data of a former server of its own cluster (restore.sh). The image or
+# a command may have started RKE2 with this Machine's settings, before the directory was marked.
 bootstrap_owns() {
-    grep -qsxF "$bootstrap_owner" "$1/machine" || [ "$(bootstrap_digest <"$1/server/tls/server-ca.crt")" = "$bootstrap_ca" ]
+    bootstrap_names_us "$1/machine" || [ "$(bootstrap_digest <"$1/server/tls/server-ca.crt")" = "$bootstrap_ca" ] ||
+        { [ ! -e "$1/machine" ] && bootstrap_names_us "$bootstrap_home/used" && bootstrap_services | grep -q ^activ; }
 } 2>/dev/null
 
-# bootstrap_claim [again]: ends the script if the host has data of another Machine. Otherwise marks the data directory.
-# At the first call, the configuration is that of a former Machine, if there is one.
+# bootstrap_claim: ends the script if the host has data of another Machine. Until this Machine's files are in place, the
+# configuration is that of a former Machine, if there is one.
 bootstrap_claim() {
     bootstrap_step 'look for data of another Machine'
     bootstrap_chosen=$(cat "$bootstrap_config" "$bootstrap_config".d/*.y*ml 2>/dev/null |
         sed -n "s|^data-dir:[ '\"]*\(/[^ '\"]*\)['\"]* *\$|\1|p" | tail -n 1)
     bootstrap_others=$(
         for bootstrap_at in "$bootstrap_data" /var/lib/rancher/rke2 ${bootstrap_chosen:+"$bootstrap_chosen"}; do
-            bootstrap_owns "$bootstrap_at" ||
-                for bootstrap_file in machine server/db/etcd/member server/db/etcd/name server/token agent/client-kubelet.crt; do
-                    [ ! -e "$bootstrap_at/$bootstrap_file" ] || echo "$bootstrap_at/$bootstrap_file"
-                done
+            for bootstrap_file in machine server/db/etcd/member server/db/etcd/name server/token agent/client-kubelet.crt; do
+                [ ! -e "$bootstrap_at/$bootstrap_file" ] || bootstrap_owns "$bootstrap_at" || echo "$bootstrap_at/$bootstrap_file"
+            done
         done | sort -u
-        # RKE2 keeps running if only its data are deleted.
-        bootstrap_owns "$bootstrap_data" ||
-            systemctl is-active rke2-server rke2-agent | sed -n 's/^active$/a running service of RKE2/p'
+        bootstrap_names_us "$bootstrap_home/used" || bootstrap_owns "$bootstrap_data" || {
+            [ ! -e "$bootstrap_home/used" ] || [ ! -e "$bootstrap_config" ] || echo "$bootstrap_config"
+            # RKE2 keeps running if only its data are deleted.
+            bootstrap_services | sed -n 's/^active$/a running service of RKE2/p'
+        }
     )
     if [ -n "$bootstrap_others" ]; then
         # The cleanup deletes the script.
@@ -38,8 +45,4 @@ bootstrap_claim() {
         exit 1
     fi
     rm -rf "$bootstrap_home/refused"
-    for bootstrap_at in "$bootstrap_data" ${1:+${bootstrap_chosen:+"$bootstrap_chosen"}}; do
-        grep -qsxF "$bootstrap_owner" "$bootstrap_at/machine" ||
-            (umask 022 && mkdir -p "$bootstrap_at" && cd "$bootstrap_at" && echo "$bootstrap_owner" >.machine && sync && mv .machine machine)
-    done
 }

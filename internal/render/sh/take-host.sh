@@ -2,7 +2,7 @@
 # Takes the host, and removes what Drover has set up for a former Machine and rke2-uninstall.sh leaves: drop-ins, and
 # the unit of tasks. A machine image may have drop-ins of the same names, so the file "used" proves a former Machine.
 bootstrap_claim
-if [ -e "$bootstrap_home/used" ] && ! grep -qxF "$bootstrap_owner" "$bootstrap_home/used"; then
+if [ -e "$bootstrap_home/used" ] && ! bootstrap_names_us "$bootstrap_home/used"; then
     systemctl disable --now drover-task.service || true
     rm -f /var/lib/rancher/drover/current
     for bootstrap_file in "$bootstrap_proxy" "$bootstrap_kubelet" drover-token; do
