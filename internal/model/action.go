@@ -171,6 +171,11 @@ type RefuseRestore struct {
 // same host names. Restore.FormerNodes lists the Nodes.
 type DeleteFormerNodes struct{}
 
+// DeleteNode deletes one of Observation.FormerNodes.
+type DeleteNode struct {
+	Node string `json:"node"`
+}
+
 // CompleteRestore records that the restore is complete.
 type CompleteRestore struct {
 	Restore string `json:"restore"`
@@ -271,6 +276,9 @@ func (a RefuseRestore) Describe() string {
 
 // Describe implements Action.
 func (DeleteFormerNodes) Describe() string { return "delete the Nodes of previous servers" }
+
+// Describe implements Action.
+func (a DeleteNode) Describe() string { return "delete Node " + a.Node + " of a removed server" }
 
 // Describe implements Action.
 func (a CompleteRestore) Describe() string { return "complete restore " + a.Restore }

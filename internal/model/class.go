@@ -32,6 +32,7 @@ func (MoveVirtualIP) class() Class            { return ClassLeave }
 func (RequestMemberRemoval) class() Class     { return ClassLeave }
 func (RemoveMember) class() Class             { return ClassLeave }
 func (ReleasePreTerminateHook) class() Class  { return ClassLeave }
+func (DeleteNode) class() Class               { return ClassLeave }
 func (DropHooks) class() Class                { return ClassLeave }
 func (FinishDeletion) class() Class           { return ClassLeave }
 

@@ -33,13 +33,13 @@ func (s *Observation) Unreachable(m *Machine) bool {
 }
 
 // IsUnhealthy reports whether a provisioned server is known not to work: the Node is
-// missing or not Ready, or a component or the etcd member reports a problem.
+// missing, inherited or not Ready, or a component or the etcd member reports a problem.
 func (s *Observation) IsUnhealthy(m *Machine) bool {
 	if m.NodeAbsent && m.InfrastructureReady || m.Node.Known && s.IsNotReady(m) || m.HasUnhealthyComponent() {
 		return true
 	}
 	member, _ := s.MemberOf(m.Name)
-	return member.Answers.Known && !member.Healthy()
+	return m.InheritedNode != "" || (member.Answers.Known && !member.Healthy())
 }
 
 // IsNotReady reports whether the Node is worse than it can be. Without a CNI a

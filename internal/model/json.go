@@ -16,7 +16,7 @@ func Actions() []Action {
 		AdvanceRotation{}, CallSupervisor{}, RestartWorker{}, RefuseRotation{}, CompleteRotation{}, TakeSnapshot{},
 		SetNodeRef{}, MoveVirtualIP{}, BlockJoins{}, AllowJoins{}, RefuseRestore{},
 		PrepareChange{}, AnnounceRestart{}, DrainNode{}, RestartServer{}, AllowRemediation{}, EndChange{},
-		TakePlace{}, ReleasePlace{},
+		TakePlace{}, ReleasePlace{}, DeleteNode{},
 	}
 }
 

@@ -143,6 +143,9 @@ type Machine struct {
 	// NodeName is the name of the Machine's Node, by status.nodeRef or the
 	// provider ID. Empty until the Node is known.
 	NodeName string `json:"nodeName,omitzero"`
+	// InheritedNode is the name of a removed server's Node that the Machine has got by the same name or provider ID,
+	// empty for none. NodeName is empty until the server runs on that Node.
+	InheritedNode string `json:"inheritedNode,omitzero"`
 	// NodeRefMissing is true when only the etcd member shows which Node belongs to
 	// the Machine. The Machine controller can't find such a Node.
 	NodeRefMissing bool `json:"nodeRefMissing,omitzero"`

@@ -22,6 +22,9 @@ type Observation struct {
 	// Etcd is the membership as etcd reports it.
 	Etcd Etcd `json:"etcd"`
 
+	// FormerNodes are the Nodes of removed servers, sorted by name. The list is also empty while the Nodes are unknown.
+	FormerNodes []FormerNode `json:"formerNodes,omitzero"`
+
 	// Operation is the operation that was requested or is in progress.
 	Operation
 

@@ -15,6 +15,7 @@ const (
 
 	RunbookHostGone         = Manual + "operate/host-gone.md"
 	RunbookUnmatchedMembers = Manual + "operate/host-gone.md#unmatched-members"
+	RunbookNodeRemains      = Manual + "operate/host-gone.md#a-node-outlives-its-machine"
 	RunbookUnhealthyServers = Manual + "operate/unhealthy-servers.md"
 	RunbookSingleServer     = Manual + "operate/single-server.md#the-server-is-unhealthy"
 	RunbookQuorumLost       = Manual + "operate/quorum-lost.md"

@@ -18,8 +18,8 @@ var oneServerLeavesAtATime = Rule{
 
 // heldBack returns a wait for each Machine that no rule looks at now, so that
 // every Machine can say why nothing happens: those that are being deleted and
-// are not the one leaving, the unhealthy ones that are not replaced, and the
-// paused ones.
+// are not the one leaving, the unhealthy ones that are not replaced, the
+// paused ones, and the workers with an inherited Node.
 func (v *view) heldBack() []model.Wait {
 	if v.wholeIsDeleted() || v.Cluster.Paused || v.Restore != nil {
 		return nil
@@ -35,5 +35,6 @@ func (v *view) heldBack() []model.Wait {
 			Blockers: []model.Blocker{machineBlocker(v.leaver, "wait until the Machine is deleted")},
 		})
 	}
-	return append(append(out, v.notRemediated()...), v.pausedWaits()...)
+	out = append(append(out, v.notRemediated()...), v.pausedWaits()...)
+	return append(out, v.takenByWorkers()...)
 }

@@ -80,9 +80,11 @@ func rules() []Rule { //nolint:funlen // a table
 		neverDowngradeServers,
 		startFirstServerAlone,
 		neverReinitializeCluster,
+		neverAcceptInheritedNode,
 		joinOneServerAtATime,
 		waitForRestartedServer,
 		requireHealthyControlPlane,
+		deleteNodeOfRemovedServer,
 		createMissingServer,
 		requireEtcdAccess,
 		deleteSurplusServer,
@@ -159,10 +161,11 @@ func DecideWith(rules []Rule, s model.Observation) model.Decision {
 		if r.standing != operating {
 			d = v.withinOperation(d)
 		}
-		d.Rule, d.Action = r.Name, v.deferringChange(d.Action)
+		rule, d := v.beforeCreation(r.Name, d)
+		d.Rule, d.Action = rule, v.deferringChange(d.Action)
 		for i := range d.Waits {
 			if d.Waits[i].Rule == "" {
-				d.Waits[i].Rule = r.Name
+				d.Waits[i].Rule = rule
 			}
 		}
 		d.Waits = append(d.Waits, v.heldBack()...)

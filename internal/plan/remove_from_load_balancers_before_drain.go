@@ -36,6 +36,9 @@ func (v *view) removeFromLoadBalancers(m *model.Machine, next string) (model.Dec
 	if !m.Node.Known && m.HostGone() {
 		return pass() // no client reaches a host that is gone, and perhaps no API server is left to read its Node from
 	}
+	if m.NodeName == "" && m.InheritedNode != "" {
+		return pass() // the server does not run on the Node that the Machine controller drains
+	}
 	if w, unknown := nodeUnknown(m, next); unknown {
 		return wait(w)
 	}

@@ -17,6 +17,9 @@ func (v *view) makeSafe(m *model.Machine, member model.Member) (model.Decision, 
 	}
 	have, want := v.remainingAfter(m, v.votes), v.votersToKeep()
 	voteIsLost := !v.mayVote(m, member) || v.removalIsUnderWay(m)
+	if d, held := v.holdForInheritedNode(m, v.votes, want); held && !voteIsLost {
+		return d, true
+	}
 	if have >= want || voteIsLost || v.isFull() {
 		return v.keepLastHealthy(m)
 	}
@@ -114,7 +117,7 @@ func (v *view) replace(m *model.Machine, why quorum.Verdict) (model.Decision, bo
 		if d, ok := v.makeRoom(m, held); ok && !joiner.InfrastructureReady {
 			return d, true
 		}
-		w := v.joiningWait(joiner, m.Name)
+		w := v.joinerWait(joiner, m.Name)
 		w.Message = held + ": " + w.Message
 		return wait(w)
 	}
@@ -205,6 +208,9 @@ func (v *view) keepServing(m *model.Machine) (model.Decision, bool) {
 	have, want := v.remainingAfter(m, (*model.Machine).NodeReady), 1
 	if m.PreDrainHook {
 		want = v.votersToKeep()
+	}
+	if d, held := v.holdForInheritedNode(m, (*model.Machine).NodeReady, want); held {
+		return d, true
 	}
 	if have >= want || v.isFull() {
 		return v.keepLastHealthy(m)

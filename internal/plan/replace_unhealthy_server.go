@@ -202,7 +202,7 @@ func (v *view) turnHeld(m *model.Machine) (model.Wait, bool) {
 		}, true
 	}
 	if joiner, ok := v.joining(); ok && joiner != m {
-		w := v.joiningWait(joiner, m.Name)
+		w := v.joinerWait(joiner, m.Name)
 		w.Message = notReplaced(m) + ": " + w.Message
 		return w, true
 	}

@@ -71,6 +71,9 @@ func (v *view) isHealthy(m *model.Machine) bool {
 
 // unhealthyWait says what is wrong with a server.
 func (v *view) unhealthyWait(m *model.Machine) (model.Wait, bool) {
+	if m.InheritedNode != "" {
+		return v.inheritedWait(m), true
+	}
 	if v.hasLeft(m) {
 		return leftWait(m), true
 	}

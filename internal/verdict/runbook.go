@@ -29,6 +29,8 @@ func runbookOfSituation(w model.Wait) string {
 	joins := w.Cause == model.CauseJoin || (w.Cause == model.CauseOverdue && w.Offers(model.RemedyChangeSpec) && activity != plan.Restarting)
 	pausesMatter := slices.Contains([]plan.Activity{plan.Pausing, plan.Deleting, plan.Restoring, plan.Rotating, plan.Restarting}, activity)
 	switch {
+	case w.Rule == plan.NeverAcceptInheritedNode:
+		return model.RunbookNodeRemains
 	case joins && w.Offers(model.RemedyCheckInfrastructure):
 		return model.RunbookNoHost
 	case joins && activity == plan.Restoring:
@@ -99,6 +101,9 @@ var causeRunbooks = map[model.WaitCause]string{
 // subjectRunbooks are for rules with a subject of their own, whose page also covers their prerequisites and failures.
 var subjectRunbooks = map[string]string{
 	plan.DeleteWholeControlPlane: model.RunbookClusterNotDeleted,
+
+	plan.DeleteNodeOfRemovedServer: model.RunbookNodeRemains,
+	plan.NeverAcceptInheritedNode:  model.RunbookNodeRemains,
 
 	plan.RefuseNeedlessRestore:            model.RunbookRestoreStuck,
 	plan.VerifyDataBeforeRestore:          model.RunbookRestoreStuck,

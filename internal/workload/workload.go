@@ -214,11 +214,11 @@ func (c *Cluster) PatchNode(ctx context.Context, node *corev1.Node, change func(
 }
 
 // DeleteNode deletes a Node. A Node that does not exist is not an error.
-func (c *Cluster) DeleteNode(ctx context.Context, name string) error {
+func (c *Cluster) DeleteNode(ctx context.Context, name string, options ...client.DeleteOption) error {
 	ctx, cancel := ForCalls(ctx, 1)
 	defer cancel()
 	node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name}}
-	if err := client.IgnoreNotFound(c.client.Delete(ctx, node)); err != nil {
+	if err := client.IgnoreNotFound(c.client.Delete(ctx, node, options...)); err != nil {
 		return fmt.Errorf("failed to delete Node %s: %w", name, err)
 	}
 	return nil

@@ -225,6 +225,12 @@ const (
 	// Set by Drover on: Node.
 	LoadBalancerExcludedAtAnnotation = "rke2.controlplane.cluster.x-k8s.io/load-balancer-excluded-at"
 
+	// LeavingMachineAnnotation contains the name of the deleted Machine whose server leaves from the Node. Another
+	// Machine with this Node has inherited the Node.
+	//
+	// Set by Drover on: Node.
+	LeavingMachineAnnotation = "rke2.controlplane.cluster.x-k8s.io/leaving-machine"
+
 	// CordonedAnnotation records that Drover has cordoned the Node for a change in place. Drover uncordons no other
 	// Node.
 	//

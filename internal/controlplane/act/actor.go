@@ -113,6 +113,7 @@ func (a *Actor) do(ctx context.Context, s *scope.Scope, snap model.Observation, 
 	case model.MoveVirtualIP:
 		return a.moveVirtualIP(ctx, s, snap, act)
 	case model.ReleasePreDrainHook:
+		a.markLeavingNode(ctx, s, snap, act.Machine)
 		return a.releasePreDrainHook(ctx, s, act)
 	case model.SetNodeRef:
 		return a.setNodeRef(ctx, s, act)
@@ -127,7 +128,10 @@ func (a *Actor) do(ctx context.Context, s *scope.Scope, snap model.Observation, 
 	case model.RemoveMember:
 		return a.removeMember(ctx, s, snap, act)
 	case model.ReleasePreTerminateHook:
+		a.markLeavingNode(ctx, s, snap, act.Machine)
 		return a.releasePreTerminateHook(ctx, s, act)
+	case model.DeleteNode:
+		return a.deleteNode(ctx, s, snap, act)
 	case model.DropHooks:
 		return a.dropHooks(ctx, s, act)
 	case model.FinishDeletion:

@@ -39,17 +39,21 @@ func (a *Actor) askForMemberRemoval(ctx context.Context, s *scope.Scope, snap mo
 }
 
 func (a *Actor) patchNode(ctx context.Context, s *scope.Scope, snap model.Observation, machine string, change func(*corev1.Node)) error {
+	m, _ := snap.MachineByName(machine)
+	return a.patchNamedNode(ctx, s, m.NodeName, change)
+}
+
+func (a *Actor) patchNamedNode(ctx context.Context, s *scope.Scope, name string, change func(*corev1.Node)) error {
 	session, err := a.open(ctx, s)
 	if err != nil {
 		return err
 	}
-	m, _ := snap.MachineByName(machine)
-	node, err := session.Workload.Node(ctx, m.NodeName)
+	node, err := session.Workload.Node(ctx, name)
 	if err != nil {
 		return err
 	}
 	if node == nil {
-		return refuse("Node %s does not exist", m.NodeName)
+		return refuse("Node %s does not exist", name)
 	}
 	return refuseIfChanged(session.Workload.PatchNode(ctx, node, change), "Node "+node.Name, "patch")
 }

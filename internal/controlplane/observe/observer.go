@@ -104,6 +104,8 @@ func (o *Observer) Observe(ctx context.Context, s *scope.Scope) (model.Observati
 	snap.ControlPlane.Initialized = snap.ControlPlane.Initialized || w.hasServer()
 	snap.ControlPlane.NetworkOptional = networkOptional(s, w)
 	snap.Etcd = o.etcd(ctx, s, w)
+	findInherited(s, w, &snap)
+	snap.FormerNodes = o.formerNodes(ctx, s, w)
 	snap.Cluster.EndpointOutage, snap.Cluster.VirtualIP = w.outage, virtualIP(ctx, s, w, &snap)
 	findForgotten(&snap, w)
 	o.findLeaderless(ctx, s, &snap)

@@ -142,6 +142,9 @@ func (r reporter) components() metav1.Condition {
 }
 
 func componentProblems(m model.Machine) (unhealthy, unclear []string) {
+	if m.InheritedNode != "" {
+		unhealthy = append(unhealthy, m.InheritanceProblem())
+	}
 	for _, name := range slices.Sorted(maps.Keys(m.Components)) {
 		switch fact := m.Components[name]; {
 		case !fact.Known:

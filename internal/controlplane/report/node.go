@@ -33,6 +33,8 @@ func agent(m model.Machine) metav1.Condition {
 		return unknown(kind, controlplanev1.InspectionFailedReason, m.Node.Reason)
 	case !node.Exists:
 		return no(kind, controlplanev1.MachineAgentPodFailedReason, "Node "+m.NodeName+" does not exist")
+	case m.InheritedNode != "":
+		return no(kind, controlplanev1.MachineAgentPodFailedReason, m.InheritanceProblem())
 	case node.Ready == model.ConditionTrue:
 		return yes(kind, controlplanev1.HealthyReason, "")
 	case node.Ready == model.ConditionFalse:

@@ -151,6 +151,9 @@ func isMarked(m model.Machine) bool { return m.Unhealthy != nil }
 func unhealthyComponents(s model.Observation) []string {
 	var out []string
 	for _, m := range s.Machines {
+		if m.InheritedNode != "" && !m.Deleting {
+			out = append(out, m.InheritanceProblem())
+		}
 		if m.Deleting || m.NodeName == "" || !m.Node.Known {
 			continue
 		}

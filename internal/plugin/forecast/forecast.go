@@ -136,7 +136,7 @@ var (
 		environment.NodeFound, environment.JoinTimeout, environment.StalledLearnerEvicted, environment.HealthCheckMarks, environment.HealthCheckUnmarks,
 		environment.ChangeTimeout, environment.HostConfirmsLater, environment.UserRetries, environment.UserRepairsHost, environment.UserDeletesStuck,
 		environment.CallBreaksOff, environment.CallEndsUnseen, environment.UserRestartsServer, environment.UserRepairsWorker, environment.UserRestoresKeys,
-		environment.UserDeletesCalled,
+		environment.UserDeletesCalled, environment.UserDeletesInherited,
 	}
 )
 

@@ -153,8 +153,8 @@ func (f *forecaster) look() model.Observation {
 	if s.ControlPlane.Place = v.Turn.Place(); !v.Turn.WindowClosed {
 		s.ControlPlane.ClosedWindow = nil
 	}
-	// A forecast assumes that the change works.
-	s.Health, s.ControlPlane.HealthPolicy = model.Health{}, model.HealthPolicy{}
+	// A forecast assumes that the change works, and that the Nodes of removed servers go.
+	s.Health, s.ControlPlane.HealthPolicy, s.FormerNodes = model.Health{}, model.HealthPolicy{}, nil
 	if s.RolloutSnapshot != nil {
 		seen.RolloutSnapshot.Name = s.RolloutSnapshot.Name
 		s.RolloutSnapshot = seen.RolloutSnapshot
@@ -224,6 +224,9 @@ func (f *forecaster) complete(m *model.Machine) {
 	}
 	if s.ForeignHook {
 		m.ForeignPreTerminate = was.ForeignPreTerminate
+	}
+	if s.Inherited {
+		m.InheritedNode = was.InheritedNode
 	}
 	if s.NodeRef && was.NodeName != "" {
 		m.NodeName = was.NodeName

@@ -38,11 +38,15 @@ func (r Assumptions) Act(w *World, c Choice, on, to int) (done bool, breach stri
 	if c.All && r.Restarts && !r.Observed && !r.WholeActions {
 		c = w.firstWrite(on)
 	}
+	if c.Verb == DeleteNode && r.Observed {
+		return true, "" // a replay does not follow the Nodes without a Machine
+	}
 	out := w.carryOut(c, on, to)
 	if !out.done {
 		return false, ""
 	}
-	out.breach = cmp.Or(out.breach, before.turnBreach(c.Verb, on), before.upgradeBreach(c, on), before.rotationBreach(c, on), before.endpointBreach(c.Verb, on))
+	out.breach = cmp.Or(out.breach, before.turnBreach(c.Verb, on), before.upgradeBreach(c, on), before.rotationBreach(c, on), before.endpointBreach(c.Verb, on),
+		before.inheritanceBreach(c, on))
 	if w.Paused {
 		out.breach = "I18: Drover acts on a paused control plane"
 	}
@@ -61,7 +65,7 @@ func (r Assumptions) Act(w *World, c Choice, on, to int) (done bool, breach stri
 	return true, out.breach
 }
 
-func (w *World) carryOut(c Choice, on, to int) outcome {
+func (w *World) carryOut(c Choice, on, to int) outcome { //nolint:funlen // a table
 	switch c.Verb {
 	case Create:
 		if c.Restored {
@@ -91,6 +95,8 @@ func (w *World) carryOut(c Choice, on, to int) outcome {
 		return w.releasePreTerminate(on)
 	case DropHooks:
 		return w.dropHooks(on)
+	case DeleteNode:
+		return w.deleteNode()
 	case BlockJoins:
 		return w.blockJoins()
 	case AllowJoins:

@@ -17,19 +17,18 @@ var waysOut = [...]struct {
 	{step: UserRestartsServer, remedy: model.RemedyRestartServer},
 	{step: UserRepairsWorker, remedy: model.RemedyRepairWorker},
 	{step: UserDeletesCalled, remedy: model.RemedyDeleteMachine, rule: plan.ChangeSharedSecretAlone},
+	{step: UserDeletesInherited, remedy: model.RemedyDeleteMachine},
 }
 
 // Advice is a set of things that Drover asks an operator to do.
 type Advice [len(waysOut)]bool
 
-// Add adds what the waits of a decision ask an operator to do about a rotation.
+// Add adds what the waits of a decision ask an operator to do about a rotation or an inherited Node.
 func (a *Advice) Add(d *model.Decision, v *View) {
-	if v.Rotation.Subject == NoSubject {
-		return
-	}
 	for _, w := range d.Waits {
 		for i, way := range waysOut {
-			if w.NeedsOperator && w.Offers(way.remedy) && (way.rule == "" || way.rule == w.Rule) {
+			applies := v.Rotation.Subject != NoSubject || way.step == UserDeletesInherited
+			if applies && w.NeedsOperator && w.Offers(way.remedy) && (way.rule == "" || way.rule == w.Rule) {
 				a[i] = true
 			}
 		}

@@ -88,6 +88,8 @@ const (
 	RotationObstacle
 	// RotationCancel: a user deletes the RKE2Rotation before the start.
 	RotationCancel
+	// NodeLeftBehind: a Node outlives its Machine, and the next server may get the same host.
+	NodeLeftBehind
 	NumFaults
 )
 

@@ -46,6 +46,7 @@ const (
 	RefuseRotation
 	CompleteRotation
 	MoveVirtualIP
+	DeleteNode
 )
 
 // Choice is a decision of the planner about a View. On and To are servers as
@@ -147,6 +148,8 @@ func rolloutInstruction(a model.Action) Instruction {
 		return Instruction{Choice: Choice{Verb: EndChange, Outcome: a.Outcome}, machine: a.Machine}
 	case model.MoveVirtualIP:
 		return Instruction{Choice: Choice{Verb: MoveVirtualIP}, machine: a.From, toMachine: a.To}
+	case model.DeleteNode:
+		return Instruction{Choice: Choice{Verb: DeleteNode}}
 	case model.TakePlace:
 		return Instruction{Choice: Choice{Verb: TakePlace}}
 	case model.ReleasePlace:

@@ -87,6 +87,10 @@ func (o *Sighting) observed(s, seen *VisibleServer) VisibleServer {
 	nodeKnown := hasMachine && !o.View.WorkloadUnknown
 	if o.of.has(Workload) && nodeKnown {
 		out.copyNode(&s.Server)
+		out.Inherited = s.Inherited && seen.Machine == Staying // the deletion hides the sign that earlier releases leave
+		if seen.Inherited {
+			out.Excluded = Included // the label may be that of the removed server
+		}
 	}
 	if o.of.has(EtcdItself) && !o.View.EtcdUnknown {
 		out.copyMember(&s.Server)

@@ -157,6 +157,10 @@ var faults = [NumFaults]struct {
 		name: "rotation-cancels", steps: []Kind{UserDeletesRotation}, partOf: new(RestoreCancel),
 		usage: "Maximum number of rotations that a user cancels before the start, in addition to --restore-cancels",
 	},
+	NodeLeftBehind: {
+		name: "nodes-left-behind", steps: []Kind{NodeOutlivesMachine},
+		usage: "Maximum number of Nodes that outlive their Machine, and that a new server may inherit",
+	},
 }
 
 // String returns the name of the flag that limits the Fault.

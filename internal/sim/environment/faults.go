@@ -126,6 +126,8 @@ func (w *World) applyFault(st Step) {
 		w.resetEtcd(st.Server)
 	case UserBreaksJoin, UserBreaksEtcd, UserBreaksAPIServer, UserBreaksScheduler, UserBreaksKubelet, UserTriesChange:
 		w.breakSpec(NoJoin + Defect(st.Kind-UserBreaksJoin))
+	case NodeOutlivesMachine, NodeInherited:
+		w.applyInheritance(st)
 	case UserChangesSurge:
 		w.Surge = 1 - w.Surge
 	case FirewallRefuses:

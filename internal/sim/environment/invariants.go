@@ -96,7 +96,7 @@ func (w *World) replacementBreach(on int) string {
 	}
 	schedules := s.ComponentFailed || s.Node != Ready
 	for i, other := range &w.Servers {
-		if i != on && other.remains() && other.NodeRef && w.looksHealthy(other) {
+		if i != on && other.remains() && other.NodeRef && (!other.Inherited || other.Machine == Deleting) && w.looksHealthy(other) {
 			enough--
 		}
 		schedules = schedules || (i != on && other.NodeRef && !other.ComponentFailed)
@@ -210,13 +210,13 @@ func (w *World) AtGoal() bool {
 		if s.Machine != Staying || s.Outdated || s.ComponentFailed || !s.PreDrainHook || !s.PreTerminateHook || s.Node != Ready || !w.kubeletHealthy(s) {
 			return false
 		}
-		if s.Record != NoRecord || s.Excluded != Included {
+		if s.Record != NoRecord || s.Excluded != Included || s.Inherited {
 			return false
 		}
 		n++
 	}
 	return n == int(w.Replicas) && (w.External || w.Leader() >= 0) && !w.Operation.active() && !w.Placeholder && !w.VersionLowered && !w.Turn.PlaceTaken &&
-		w.Rotation.Subject == NoSubject
+		w.Rotation.Subject == NoSubject && w.FormerNode == NoFormerNode
 }
 
 // DecisionBreach checks the invariants that concern a decision alone: I6 and
@@ -242,7 +242,7 @@ func DecisionBreach(d *model.Decision, v *View) string {
 func needsMembers(a model.Action) bool {
 	switch a.(type) {
 	case model.CreateMachine, model.DeleteMachine, model.MoveLeader, model.RequestMemberRemoval, model.RemoveMember, model.ReleasePreTerminateHook, model.BlockJoins, model.AllowJoins,
-		model.AnnounceRestart, model.RestartServer:
+		model.AnnounceRestart, model.RestartServer, model.DeleteNode:
 		return true
 	default:
 		return false

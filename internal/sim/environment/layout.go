@@ -17,6 +17,7 @@ var widths = map[reflect.Type]int{
 	reflect.TypeFor[CallProgress]():  3,
 	reflect.TypeFor[Defect]():        3,
 	reflect.TypeFor[Exclusion]():     2,
+	reflect.TypeFor[FormerNode]():    2,
 	reflect.TypeFor[Generation]():    2,
 	reflect.TypeFor[HostState]():     3,
 	reflect.TypeFor[MachineState]():  2,

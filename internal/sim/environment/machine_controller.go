@@ -81,9 +81,9 @@ func (s *Server) skipsVolumes() bool {
 }
 
 // canFindNode reports whether the Machine controller may find the Node while
-// the deletion runs, and therefore returns to the pre-drain hook.
+// the deletion runs, and therefore returns to the pre-drain hook. An inherited Node is found before.
 func (w *World) canFindNode(s Server) bool {
-	if (s.Phase != NotBegun && !s.held()) || !s.PreDrainHook {
+	if (s.Phase != NotBegun && !s.held()) || !s.PreDrainHook || s.Inherited {
 		return false
 	}
 	known := s
@@ -109,7 +109,7 @@ func (w *World) deletesNode(s Server) bool {
 // deleted.
 func (w *World) drains(s Server) bool {
 	_, staying := w.machines()
-	return s.NodeRef && !w.WholeDeleted && staying > 0
+	return (s.NodeRef || s.Inherited) && !w.WholeDeleted && staying > 0
 }
 
 func (w *World) applyMachine(st Step, s *Server) {

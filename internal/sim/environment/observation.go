@@ -72,6 +72,9 @@ func (e *Buffer) Observation(v *View, n *Names) model.Observation {
 	if s.Rotation = v.rotation(n); s.Rotation != nil {
 		s.Rotation.FollowsWindows = v.Turn.RotationFollows
 	}
+	if !v.WorkloadUnknown {
+		s.FormerNodes = formerNodes[v.FormerNode]
+	}
 	v.addHealth(&s)
 	v.endpoint(&s.Cluster, n)
 	if v.EtcdUnknown {
@@ -232,6 +235,9 @@ func (v *View) machine(m *model.Machine, i int, n *Names, node string) {
 func (v *View) node(s *Server, m *model.Machine, name string) {
 	if s.NodeRef || (s.Node != NoNode && !v.WorkloadUnknown) {
 		m.NodeName = name
+	}
+	if s.Inherited && !v.WorkloadUnknown {
+		m.InheritedNode = name
 	}
 	m.NodeAbsent = !v.WorkloadUnknown && m.NodeName == ""
 	switch {

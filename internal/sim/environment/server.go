@@ -29,6 +29,8 @@ type Server struct {
 	Provisioned bool
 	// NodeRef: status.nodeRef of the Machine is set.
 	NodeRef bool
+	// Inherited: the Machine has the Node of a removed server. NodeRef follows when the server runs on that Node.
+	Inherited bool
 	// Paused: no controller may change the Machine.
 	Paused bool
 	// Marked: a MachineHealthCheck requests a replacement.

@@ -150,6 +150,7 @@ func (o *Sighting) machine(s *model.Observation, m *model.Machine) VisibleServer
 	out.Forgotten = m.MemberForgotten
 	out.UnreachableLong = m.UnreachableFor >= model.FailureAfter
 	out.NodeRef = m.NodeName != ""
+	out.Inherited = m.InheritedNode != ""
 	out.RestartDue = m.RestartDue
 	out.Called = s.Rotation != nil && s.Rotation.Attempt.Machine == m.Name
 	o.addChange(&out, m)

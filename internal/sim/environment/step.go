@@ -109,6 +109,10 @@ const (
 	UserRepairsWorker
 	UserRestoresKeys
 	UserDeletesCalled
+	// The Node of a removed server, and the user who follows the advice about an inherited Node.
+	FormerNodeTurnsUnknown
+	FormerNodeDisappears
+	UserDeletesInherited
 	// The snapshot that a rollout requires is in the bucket.
 	SnapshotTaken
 	lastProgress = SnapshotTaken
@@ -143,6 +147,9 @@ const (
 	StorageFails
 	RestoreFails
 	EtcdResets
+	NodeOutlivesMachine
+	// NodeInherited needs no Budget: a new server gets the name or the provider ID of a removed one.
+	NodeInherited
 	// A bad change, one for each Defect.
 	UserBreaksJoin
 	UserBreaksEtcd
@@ -269,6 +276,7 @@ func (r Assumptions) Steps(out []Step, w *World) []Step {
 		out = r.clockSteps(out, w, n)
 		out = r.otherSteps(out, s, n)
 		out = r.faultSteps(out, w, n)
+		out = r.inheritanceSteps(out, w, n)
 	}
 	if _, staying := w.machines(); !w.Initialized && staying > 0 && w.apiResponds() {
 		out = add(out, APIResponds, -1)
@@ -283,7 +291,7 @@ func (r Assumptions) Steps(out []Step, w *World) []Step {
 		out = add(out, PlaceholderExpires, -1)
 	}
 	out = r.turnSteps(operationSteps(r.mistakeSteps(userSteps(r.inPlaceUserSteps(out, w), w), w), w), w)
-	return r.rotationSteps(endpointSteps(out, w), w)
+	return r.rotationSteps(endpointSteps(formerNodeSteps(out, w), w), w)
 }
 
 // add appends a step.
@@ -373,6 +381,8 @@ func (w *World) applyToControlPlane(st Step) {
 		w.VersionLowered = false
 	case FirewallAccepts:
 		w.Firewall = false
+	case FormerNodeTurnsUnknown, FormerNodeDisappears, UserDeletesInherited:
+		w.applyInheritance(st)
 	case SnapshotTaken:
 		w.RolloutSnapshot = SnapshotAvailable
 	case UserRotates, RotationSnapshotTaken, CallBegins, CallEnds, CallBreaksOff, CallEndsUnseen, WorkerReturns, UserAcceptsOutage, UserRestartsServer, UserRepairsWorker, UserRestoresKeys,

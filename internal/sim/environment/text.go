@@ -36,6 +36,7 @@ var phrases = [...]string{
 	AdvanceRotation: "begin the step {step} of the rotation", CallSupervisor: "call the supervisor of Machine {on}", RestartWorker: "restart RKE2 on a worker",
 	MoveVirtualIP:  "move the virtual IP from Machine {on} to Machine {to}",
 	RefuseRotation: "refuse the rotation", CompleteRotation: "complete the rotation",
+	DeleteNode: "delete the Node of a removed server",
 }
 
 // Text returns the choice in words. The indices on and to are those of the
@@ -80,6 +81,12 @@ var sentences = [numKinds]string{
 	StaticPodsStop:    "RKE2 stops the static pods of %s",
 	RKE2RemovesMember: "RKE2 removes the etcd member of %s",
 	NodeDisappears:    "Node %s is gone",
+
+	NodeOutlivesMachine:    "Machine %s is gone, and its Node remains",
+	NodeInherited:          "%s inherits the Node of a removed server",
+	FormerNodeTurnsUnknown: "the kubelet of the removed server no longer reports",
+	FormerNodeDisappears:   "the Node of the removed server is gone",
+	UserDeletesInherited:   "a user deletes Machine %s, which has inherited its Node",
 
 	NodeTurnsUnknown: "the kubelet of %s no longer reports",
 	NodeTurnsReady:   "Node %s becomes Ready",
@@ -260,6 +267,7 @@ func (s Server) String() string {
 	say(s.PodsStopped, "static pods stopped")
 	say(s.Forgotten, "can join again")
 	parts = append(parts, [...]string{"no Node", "Node Ready", "Node not Ready", "Node Unknown"}[s.Node])
+	say(s.Inherited, "Node inherited")
 	say(s.UnreachableLong, "unreachable for long")
 	say(s.Paused, "paused")
 	say(s.Marked, "marked as unhealthy")

@@ -38,11 +38,12 @@ func (s *Server) copyMember(from *Server) {
 	s.Unmatched = from.Unmatched
 }
 
-// copyDerived copies what Drover concludes. Of these fields, a replay compares only UnreachableLong.
+// copyDerived copies what Drover concludes. Of these fields, a replay compares only UnreachableLong and Inherited.
 func (s *Server) copyDerived(from *Server) {
 	s.DrainSkipped = from.DrainSkipped && from.Phase == WaitingForPreTerminate
 	s.UnreachableLong = from.UnreachableLong
 	s.Forgotten = from.Forgotten
+	s.Inherited = from.Inherited
 	s.ComponentFailed = from.ComponentFailed
 	s.Superseded = from.Superseded
 	s.Obstacle = from.Obstacle
@@ -120,8 +121,9 @@ type View struct {
 	// InPlace, MinorChange and Held are as in a World.
 	InPlace           Mode
 	MinorChange, Held bool
-	// Turn is as in a World.
-	Turn Turn
+	// Turn and FormerNode are as in a World.
+	Turn       Turn
+	FormerNode FormerNode
 	// Endpoint is the visible part of the Endpoint.
 	Endpoint VisibleEndpoint
 	// EtcdUnknown and WorkloadUnknown are true when the source could not be
@@ -135,7 +137,7 @@ func Look(w *World) View {
 	v := View{
 		Replicas: w.Replicas, Surge: w.Surge, Initialized: w.Initialized, WholeDeleted: w.WholeDeleted, Paused: w.Paused, External: w.membersHidden(),
 		Inaccessible: w.Inaccessible, Operation: w.Operation, RolloutSnapshot: w.RolloutSnapshot, Firewall: w.Firewall, Placeholder: w.Placeholder,
-		VersionLowered: w.VersionLowered, InPlace: w.InPlace, MinorChange: w.MinorChange, Held: w.Held, Turn: w.Turn,
+		VersionLowered: w.VersionLowered, InPlace: w.InPlace, MinorChange: w.MinorChange, Held: w.Held, Turn: w.Turn, FormerNode: w.FormerNode,
 	}
 	leaderless := w.Leader() < 0
 	v.EtcdUnknown = true

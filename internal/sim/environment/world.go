@@ -40,6 +40,8 @@ type World struct {
 	Firewall bool
 	// Placeholder is true while etcd lists Drover's learner that never starts.
 	Placeholder bool
+	// FormerNode is the Node that a removed server has left behind.
+	FormerNode FormerNode
 	// VersionLowered is true while spec.version is lower than the version of all servers.
 	VersionLowered bool
 	// InPlace is the mode of changes in place.

@@ -90,6 +90,8 @@ var rulesLeftOut = []mutation{
 	{name: plan.StartFirstServerAlone, run: Options{Start: environment.Start{Servers: 1, Surge: 1, Empty: true}}, breach: "I3"},
 	{name: plan.JoinOneServerAtATime, run: Options{Start: environment.Start{Servers: 3, Surge: 1, Empty: true}}, breach: "I15"},
 	{name: plan.RequireHealthyControlPlane, run: small(3, 0, environment.BudgetOf(environment.EtcdFailure)), breach: "I"},
+	{name: plan.NeverAcceptInheritedNode, run: earlyReplacement(), breach: "I3:"},
+	{name: plan.DeleteNodeOfRemovedServer, run: usedHosts(1, 1), breach: "I3:"},
 	{name: plan.CreateMissingServer, run: Options{Start: environment.Start{Servers: 3, Surge: 1, AtRest: true, Budget: environment.BudgetOf(environment.HostFailure)}}, breach: "I3"},
 	{name: plan.DeleteSurplusServer, run: small(1, 1, environment.BudgetOf()), breach: "I"},
 	{name: plan.TakeSnapshotBeforeRollout, run: Options{Start: environment.Start{Servers: 1, Surge: 1, SnapshotBefore: true}}, breach: "I22"},

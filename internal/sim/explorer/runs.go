@@ -88,6 +88,9 @@ func InPlaceFaults(servers, surge int) []Options {
 				if f.IsPart() {
 					continue // the wider fault includes this one
 				}
+				if f == environment.NodeLeftBehind {
+					continue // no Machine is deleted
+				}
 				if f > environment.RestoreRequest && f < environment.BadChange || f == environment.RestoreRequest && servers > 3 {
 					continue // see docs/explored.md
 				}

@@ -49,13 +49,17 @@ func NodeOf(m *clusterv1.Machine, nodes map[string]*corev1.Node) *corev1.Node {
 	if m.Status.NodeRef.IsDefined() {
 		return nodes[m.Status.NodeRef.Name]
 	}
+	var inherited *corev1.Node
 	for _, name := range slices.Sorted(maps.Keys(nodes)) {
 		node := nodes[name]
 		if m.Spec.ProviderID != "" && node.Spec.ProviderID == m.Spec.ProviderID || !m.DeletionTimestamp.IsZero() && ranMember(node, m) {
-			return node
+			if !LeftByAnother(node, m) {
+				return node
+			}
+			inherited = node // the server may have registered under another name
 		}
 	}
-	return nil
+	return inherited
 }
 
 // ranMember reports whether the Machine's etcd member runs on the Node, or ran

@@ -1,0 +1,60 @@
+package act
+
+import (
+	"context"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/workload"
+)
+
+// markLeavingNode writes the name of a leaving Machine on its Node, by which the Node is recognized if it outlives the
+// Machine. The name of an earlier Machine stays. A failure delays no removal: the release of each hook tries once.
+func (a *Actor) markLeavingNode(ctx context.Context, s *scope.Scope, snap model.Observation, machine string) {
+	m, _ := snap.MachineByName(machine)
+	member, _ := snap.MemberOf(machine)
+	// The member runs on another Node if the Machine has inherited a Node by the provider ID alone.
+	name := member.Node
+	if m.Node.Value.Exists {
+		name = m.NodeName
+	}
+	if name == "" || snap.Restore != nil {
+		return
+	}
+	ctx, cancel := workload.ForCalls(ctx, 1)
+	defer cancel()
+	err := a.patchNamedNode(ctx, s, name, func(node *corev1.Node) {
+		if node.Annotations[controlplanev1.LeavingMachineAnnotation] == "" {
+			metav1.SetMetaDataAnnotation(&node.ObjectMeta, controlplanev1.LeavingMachineAnnotation, machine)
+		}
+	})
+	if err != nil {
+		ctrl.LoggerFrom(ctx).Info("Failed to mark the Node of a leaving server", "Machine", machine, "cause", err.Error())
+	}
+}
+
+// deleteNode deletes the Node of a removed server, unless the Node has changed since the observation. A kubelet that
+// takes the Node changes the Node.
+func (a *Actor) deleteNode(ctx context.Context, s *scope.Scope, snap model.Observation, act model.DeleteNode) error {
+	i := slices.IndexFunc(snap.FormerNodes, func(n model.FormerNode) bool { return n.Name == act.Node })
+	if i < 0 || snap.FormerNodes[i].ResourceVersion == "" {
+		return refuse("Node %s was not observed without a kubelet", act.Node)
+	}
+	session, err := a.open(ctx, s)
+	if err != nil {
+		return err
+	}
+	err = session.Workload.DeleteNode(ctx, act.Node, client.Preconditions{ResourceVersion: &snap.FormerNodes[i].ResourceVersion})
+	if apierrors.IsConflict(err) {
+		return refuse("Node %s has changed since the decision", act.Node)
+	}
+	return err
+}

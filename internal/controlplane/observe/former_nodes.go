@@ -1,0 +1,93 @@
+package observe
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/workload/membership"
+)
+
+// findInherited marks the Machines that have the Node of a removed server (ADR 37).
+func findInherited(s *scope.Scope, w workloadView, snap *model.Observation) {
+	for i := range snap.Machines {
+		m := &snap.Machines[i]
+		machine := s.Machines[m.Name]
+		ofMember := membership.NodeOfMember(machine, w.nodes)
+		node := cmp.Or(w.nodes[m.NodeName], ofMember)
+		if node == nil || (!membership.LeftByAnother(node, machine) && !isExcludedForAnother(node, m)) {
+			continue
+		}
+		m.InheritedNode = node.Name
+		// Cluster API finds the Node by the provider ID, also before the server runs. For the planner, a Node proves a join.
+		_, listed := snap.MemberOf(m.Name)
+		mayRunThere := readyOf(node) != model.ConditionUnknown && (listed || !snap.ControlPlane.HasMembers())
+		if node != ofMember && !mayRunThere {
+			m.NodeName, m.NodeAbsent, m.NodeRefMissing = "", true, false
+			nodeFacts(s, w, m)
+		}
+	}
+}
+
+// isExcludedForAnother reports whether Drover has removed the Node from load balancers, although the Machine neither
+// leaves nor restarts. Earlier releases leave no other sign on a Node.
+func isExcludedForAnother(node *corev1.Node, m *model.Machine) bool {
+	_, excluded := node.Labels[corev1.LabelNodeExcludeBalancers]
+	_, byDrover := node.Annotations[controlplanev1.LoadBalancerExcludedAtAnnotation]
+	hasOwnCause := m.Deleting || m.DeletionUndone || m.Change != nil
+	return excluded && byDrover && !hasOwnCause
+}
+
+// formerNodes returns the Nodes of servers whose Machines are gone, sorted by name. A Node that never had a Machine
+// belongs to a server that a user runs.
+func (o *Observer) formerNodes(ctx context.Context, s *scope.Scope, w workloadView) []model.FormerNode {
+	unclaimed := maps.Clone(w.nodes)
+	for _, m := range slices.Concat(s.Machines.UnsortedList(), s.Foreign.UnsortedList()) {
+		for _, node := range []*corev1.Node{membership.NodeOf(m, w.nodes), membership.NodeOfMember(m, w.nodes)} {
+			if node != nil {
+				delete(unclaimed, node.Name)
+			}
+		}
+	}
+	var out []model.FormerNode
+	for _, name := range slices.Sorted(maps.Keys(unclaimed)) {
+		if former, ok := o.formerNode(ctx, s, unclaimed[name]); ok {
+			out = append(out, former)
+		}
+	}
+	return out
+}
+
+func (o *Observer) formerNode(ctx context.Context, s *scope.Scope, node *corev1.Node) (model.FormerNode, bool) {
+	left := node.Annotations[controlplanev1.LeavingMachineAnnotation]
+	last := cmp.Or(node.Annotations[clusterv1.MachineAnnotation], left)
+	if last == "" || s.Machines[last] != nil || s.Foreign[last] != nil {
+		return model.FormerNode{}, false
+	}
+	out := model.FormerNode{
+		Name: node.Name, Machine: cmp.Or(left, last), Reports: readyOf(node) != model.ConditionUnknown, Deleting: !node.DeletionTimestamp.IsZero(),
+	}
+	// A Node keeps the labels of a server when a worker takes it.
+	err := o.Client.Get(ctx, client.ObjectKey{Namespace: s.Cluster.Namespace, Name: last}, &clusterv1.Machine{})
+	if !apierrors.IsNotFound(err) {
+		out.Machine, out.Worker = left, last
+		wasServer := left != "" || node.Annotations[controlplanev1.EtcdRemovedNodeNameAnnotation] != ""
+		return out, err == nil && wasServer
+	}
+	if !out.Reports {
+		out.ResourceVersion = node.ResourceVersion
+	}
+	// No other Machine gets a name or a provider ID that is derived from the name of this Machine.
+	isUnique := strings.Contains(node.Name, out.Machine) && strings.Contains(node.Spec.ProviderID, out.Machine)
+	return out, !out.Deleting || !isUnique
+}
