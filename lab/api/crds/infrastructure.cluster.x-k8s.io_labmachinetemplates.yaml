@@ -105,9 +105,34 @@ spec:
                         - IPv6
                         - DualStack
                         type: string
+                      pool:
+                        description: |-
+                          pool makes the hosts of hostnames outlive their LabMachines. Each host keeps its disk, address and provider ID, and
+                          boots again with the bootstrap data of its next LabMachine.
+                        properties:
+                          cleanup:
+                            description: cleanup is what happens to the host when
+                              the LabMachine is deleted.
+                            enum:
+                            - None
+                            - Uninstall
+                            - Wipe
+                            type: string
+                          kubeletWithoutProviderID:
+                            description: |-
+                              kubeletWithoutProviderID lets the kubelet register without a provider ID. The lab then sets the provider ID of the
+                              Node with the host's address, unless the Node has one by then. A host keeps the choice of its first LabMachine.
+                            type: boolean
+                          reportAfterBootstrap:
+                            description: reportAfterBootstrap reports provider ID,
+                              addresses and provisioning only after a successful bootstrap.
+                            type: boolean
+                        required:
+                        - cleanup
+                        type: object
                       providerID:
                         description: 'providerID is set by the lab once the machine
-                          runs: lab://CLUSTER/NAME.'
+                          runs: lab://CLUSTER/NAME, or lab:///pool/HOSTNAME in a pool.'
                         maxLength: 512
                         minLength: 1
                         type: string
@@ -124,6 +149,9 @@ spec:
                           provisioning (for example 60s).
                         type: string
                     type: object
+                    x-kubernetes-validations:
+                    - message: pool needs hostnames
+                      rule: '!has(self.pool) || has(self.hostnames)'
                 type: object
             required:
             - template

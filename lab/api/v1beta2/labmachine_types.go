@@ -28,6 +28,7 @@ const (
 	NoHostFreeReason              = "NoHostFree"
 	BootDelayedReason             = "BootDelayed"
 	ReportDelayedReason           = "ReportDelayed"
+	WaitingForBootstrapReason     = "WaitingForBootstrap"
 	BootFailedReason              = "BootFailed"
 	StartingReason                = "Starting"
 	RunningReason                 = "Running"
@@ -49,9 +50,40 @@ const (
 	InstanceFailed     InstanceState = "Failed"
 )
 
+// HostCleanup is what happens to a host of a pool when its LabMachine is deleted.
+// +kubebuilder:validation:Enum=None;Uninstall;Wipe
+type HostCleanup string
+
+// The kinds of cleanup.
+const (
+	// CleanupNone leaves the host as it is, and RKE2 keeps running.
+	CleanupNone HostCleanup = "None"
+	// CleanupUninstall runs rke2-uninstall.sh. If that fails, or the host is down, the host is free all the same.
+	CleanupUninstall HostCleanup = "Uninstall"
+	// CleanupWipe switches the host off, and the next LabMachine gets an empty disk.
+	CleanupWipe HostCleanup = "Wipe"
+)
+
+// HostPool describes hosts that outlive their LabMachines.
+type HostPool struct {
+	// cleanup is what happens to the host when the LabMachine is deleted.
+	// +required
+	Cleanup HostCleanup `json:"cleanup,omitempty"`
+
+	// kubeletWithoutProviderID lets the kubelet register without a provider ID. The lab then sets the provider ID of the
+	// Node with the host's address, unless the Node has one by then. A host keeps the choice of its first LabMachine.
+	// +optional
+	KubeletWithoutProviderID bool `json:"kubeletWithoutProviderID,omitempty"`
+
+	// reportAfterBootstrap reports provider ID, addresses and provisioning only after a successful bootstrap.
+	// +optional
+	ReportAfterBootstrap bool `json:"reportAfterBootstrap,omitempty"`
+}
+
 // LabMachineSpec describes a machine.
+// +kubebuilder:validation:XValidation:rule="!has(self.pool) || has(self.hostnames)",message="pool needs hostnames"
 type LabMachineSpec struct {
-	// providerID is set by the lab once the machine runs: lab://CLUSTER/NAME.
+	// providerID is set by the lab once the machine runs: lab://CLUSTER/NAME, or lab:///pool/HOSTNAME in a pool.
 	// +optional
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=512
@@ -73,6 +105,11 @@ type LabMachineSpec struct {
 	// +kubebuilder:validation:items:MaxLength=63
 	// +kubebuilder:validation:items:Pattern=`^[a-z0-9]([-a-z0-9]*[a-z0-9])?$`
 	Hostnames []string `json:"hostnames,omitempty"`
+
+	// pool makes the hosts of hostnames outlive their LabMachines. Each host keeps its disk, address and provider ID, and
+	// boots again with the bootstrap data of its next LabMachine.
+	// +optional
+	Pool *HostPool `json:"pool,omitempty"`
 
 	// release is the RKE2 release in the machine's image (for example v1.34.2+rke2r1), with artifacts and an install
 	// script. The machine then accepts any release, and runs the Kubernetes version of the laboratory.

@@ -50,7 +50,7 @@ func (l *lab) RestartCore(wait context.Context) error {
 func (l *lab) Down() { l.down() }
 
 // Machines implements control.Lab.
-func (l *lab) Machines() []machine.Info { return l.machines.List() }
+func (l *lab) Machines() []machine.Info { return l.cloud.Machines() }
 
 // Balancers implements control.Lab.
 func (l *lab) Balancers() []infra.Balancer { return l.cloud.Balancers() }
@@ -64,7 +64,7 @@ func (l *lab) Disturb(name string, fault control.Fault) error {
 	if apply == nil {
 		return fmt.Errorf("unknown fault %q", fault)
 	}
-	return hint(apply(name))
+	return hint(apply(l.cloud.MachineOf(name)))
 }
 
 // Blackhole implements control.Lab.
@@ -77,7 +77,7 @@ func (l *lab) Blackhole(cluster types.NamespacedName, on bool) error {
 
 // Exec implements control.Lab.
 func (l *lab) Exec(ctx context.Context, name string, request control.ExecRequest) (control.ExecResult, error) {
-	result, err := l.machines.Exec(ctx, name, request.Argv, request.Stdin)
+	result, err := l.machines.Exec(ctx, l.cloud.MachineOf(name), request.Argv, request.Stdin)
 	return result, hint(err)
 }
 

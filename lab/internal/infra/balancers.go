@@ -160,7 +160,7 @@ func (c *Cloud) refresh(e *entry) {
 	}
 	var backends []balancer.Backend
 	for _, info := range c.config.Machines.List() {
-		owner, ok := c.registry.ownerOf(info.Name)
+		owner, ok := c.registry.ownerOfMachine(info.Name)
 		if !ok || owner.cluster != e.cluster || info.Role != machine.ControlPlane || info.State != machine.Running {
 			continue
 		}

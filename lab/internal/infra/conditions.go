@@ -1,6 +1,7 @@
 package infra
 
 import (
+	"slices"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -30,7 +31,8 @@ func waitFor(object *labv1.LabMachine, reason, message string, retry time.Durati
 
 // bootDelay returns the remaining time of spec.bootDelay.
 func bootDelay(object *labv1.LabMachine) time.Duration {
-	if c := conditions.Get(object, labv1.InstanceRunningCondition); c != nil && c.Reason == labv1.ReportDelayedReason {
+	booted := []string{labv1.ReportDelayedReason, labv1.WaitingForBootstrapReason}
+	if c := conditions.Get(object, labv1.InstanceRunningCondition); c != nil && slices.Contains(booted, c.Reason) {
 		return 0 // it has booted
 	}
 	return remainingDelay(object, object.Spec.BootDelay.Duration, labv1.BootDelayedReason)
@@ -54,11 +56,19 @@ func remainingDelay(object *labv1.LabMachine, delay time.Duration, reason string
 	return delay - time.Since(c.LastTransitionTime.Time)
 }
 
+// machineOf returns the machine that a LabMachine owns.
+func (r *machineReconciler) machineOf(object *labv1.LabMachine) (machine.Info, bool) {
+	known, owned := r.registry.ownerOf(object.Name)
+	if !owned || known.uid != object.UID {
+		return machine.Info{}, false
+	}
+	return r.config.Machines.Get(known.machine())
+}
+
 // observe copies the state of the machine into the status.
 func (r *machineReconciler) observe(object *labv1.LabMachine) {
-	info, found := r.config.Machines.Get(object.Name)
-	known, owned := r.registry.ownerOf(object.Name)
-	if !found || !owned || known.uid != object.UID {
+	info, found := r.machineOf(object)
+	if !found {
 		object.Status.InstanceState = labv1.InstanceTerminated
 		setInstance(object, metav1.ConditionFalse, labv1.TerminatedReason, "The machine does not exist any more")
 		return
@@ -69,6 +79,10 @@ func (r *machineReconciler) observe(object *labv1.LabMachine) {
 		{Type: clusterv1.MachineHostName, Address: info.Hostname},
 	}
 	observeInstance(object, info)
+	observeResults(object, info)
+}
+
+func observeResults(object *labv1.LabMachine, info machine.Info) {
 	setResult(object, labv1.UserDataSucceededCondition, "", info.Boot.State, info.Boot.Message)
 	// Failed user data counts as a failed bootstrap. If neither reports a result, the bootstrap data comes from a provider
 	// whose script reports no result.

@@ -3,9 +3,11 @@ package infra
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"maps"
 	"net/netip"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/drover-project/drover/lab/internal/machine"
@@ -22,10 +24,14 @@ type fakeMachines struct {
 	services map[netip.Addr]bool
 	next     byte
 	boots    map[string]int
+	calls    map[string][]string
 }
 
 func newFakeMachines() *fakeMachines {
-	return &fakeMachines{infos: map[string]machine.Info{}, specs: map[string]machine.Spec{}, services: map[netip.Addr]bool{}, boots: map[string]int{}}
+	return &fakeMachines{
+		infos: map[string]machine.Info{}, specs: map[string]machine.Spec{}, services: map[netip.Addr]bool{}, boots: map[string]int{},
+		calls: map[string][]string{},
+	}
 }
 
 func (f *fakeMachines) Boot(_ context.Context, spec machine.Spec) (machine.Info, error) {
@@ -44,6 +50,39 @@ func (f *fakeMachines) Boot(_ context.Context, spec machine.Spec) (machine.Info,
 	f.infos[spec.Name], f.specs[spec.Name] = info, spec
 	f.tell(info)
 	return info, nil
+}
+
+func (f *fakeMachines) Reprovision(_ context.Context, spec machine.Spec, disk machine.Disk) (machine.Info, error) {
+	f.note(spec.Name, fmt.Sprintf("boot with %s, wiped %t", spec.BootstrapData, disk))
+	f.change(spec.Name, func(i *machine.Info) {
+		i.Cluster, i.Role, i.State, i.Bootstrap = spec.Cluster, spec.Role, machine.Running, guest.BootstrapResult{}
+	})
+	info, _ := f.Get(spec.Name)
+	return info, nil
+}
+
+func (f *fakeMachines) Exec(_ context.Context, name string, argv []string, _ []byte) (guest.ExecResult, error) {
+	f.note(name, strings.Join(argv, " "))
+	return guest.ExecResult{ExitCode: 1}, nil
+}
+
+func (f *fakeMachines) Kill(name string) error {
+	f.note(name, "kill")
+	f.change(name, func(i *machine.Info) { i.State = machine.Terminated })
+	return nil
+}
+
+func (f *fakeMachines) note(name, call string) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.calls[name] = append(f.calls[name], call)
+}
+
+// callsOf returns what was done to a machine after its first boot.
+func (f *fakeMachines) callsOf(name string) []string {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return slices.Clone(f.calls[name])
 }
 
 // change alters a machine as if something had happened to it.

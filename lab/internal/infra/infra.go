@@ -26,6 +26,7 @@ import (
 	"github.com/drover-project/drover/lab/internal/await"
 	"github.com/drover-project/drover/lab/internal/infra/balancer"
 	"github.com/drover-project/drover/lab/internal/machine"
+	"github.com/drover-project/drover/lab/internal/machine/guest"
 )
 
 // syncTimeout limits the first read of all objects.
@@ -34,6 +35,9 @@ const syncTimeout = time.Minute
 // Machines is the part of the machine manager that the provider uses.
 type Machines interface {
 	Boot(ctx context.Context, spec machine.Spec) (machine.Info, error)
+	Reprovision(ctx context.Context, spec machine.Spec, disk machine.Disk) (machine.Info, error)
+	Exec(ctx context.Context, name string, argv []string, stdin []byte) (guest.ExecResult, error)
+	Kill(name string) error
 	Get(name string) (machine.Info, bool)
 	List() []machine.Info
 	Remove(name string) error

@@ -1,6 +1,7 @@
 package infra
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -22,6 +23,7 @@ import (
 
 	labv1 "github.com/drover-project/drover/lab/api/v1beta2"
 	"github.com/drover-project/drover/lab/internal/machine"
+	"github.com/drover-project/drover/lab/internal/machine/guest"
 )
 
 const (
@@ -61,7 +63,7 @@ func (r *machineReconciler) setUp(ctx context.Context, manager ctrl.Manager) err
 // forward converts changes of machines to events about their LabMachines.
 func (r *machineReconciler) forward(ctx context.Context, events chan<- event.GenericEvent) {
 	for info := range r.config.Machines.Watch(ctx) {
-		owner, ok := r.registry.ownerOf(info.Name)
+		owner, ok := r.registry.ownerOfMachine(info.Name)
 		if !ok {
 			continue
 		}
@@ -93,7 +95,7 @@ func (r *machineReconciler) Reconcile(ctx context.Context, request reconcile.Req
 	}}
 	return l.reconcile(ctx, object, cluster,
 		func() (reconcile.Result, error) { return r.reconcile(ctx, object, owner, cluster) },
-		func() error { return r.remove(object) })
+		func() error { return r.remove(ctx, object) })
 }
 
 func (r *machineReconciler) reconcile(ctx context.Context, object *labv1.LabMachine, owner *clusterv1.Machine, cluster *clusterv1.Cluster) (reconcile.Result, error) {
@@ -106,7 +108,7 @@ func (r *machineReconciler) reconcile(ctx context.Context, object *labv1.LabMach
 			r.refreshBalancers()
 		}
 		r.observe(object)
-		return reconcile.Result{}, nil
+		return r.identifyNode(ctx, object, owner), nil
 	case !ptr.Deref(cluster.Status.Initialization.InfrastructureProvisioned, false):
 		return waitFor(object, labv1.WaitingForClusterReason, "The infrastructure of Cluster "+cluster.Name+" is not provisioned yet", 0)
 	case owner.Spec.Bootstrap.DataSecretName == nil:
@@ -137,32 +139,60 @@ func (r *machineReconciler) boot(ctx context.Context, object *labv1.LabMachine, 
 			return waitFor(object, labv1.NoHostFreeReason, "Every host of spec.hostnames is another machine's", nameRetry)
 		}
 	}
-	spec := machine.Spec{
-		Name: object.Name, Hostname: hostname, Cluster: cluster.Name, Role: machine.Worker,
-		BootstrapData: data, Format: format, ProviderID: "lab://" + cluster.Name + "/" + object.Name, FailureDomain: object.Spec.FailureDomain,
-		LabBinary: r.config.LabBinary, KubeBinary: r.config.KubeBinary, Programs: r.config.Programs,
-		Release: object.Spec.Release, IPFamily: object.Spec.IPFamily,
-	}
-	if util.IsControlPlaneMachine(machineOwner) {
-		spec.Role = machine.ControlPlane
-	}
-	if machineOwner.Spec.FailureDomain != "" {
-		spec.FailureDomain = machineOwner.Spec.FailureDomain
+	spec := r.specOf(object, machineOwner, hostname)
+	spec.BootstrapData, spec.Format = data, format
+	start := r.startMachine
+	if object.Spec.Pool != nil {
+		start = r.startHost
 	}
 	bootCtx, cancel := context.WithTimeout(ctx, bootTimeout)
 	defer cancel()
+	if err := start(bootCtx, object, spec); err != nil {
+		setWaiting(object, labv1.BootFailedReason, err.Error())
+		return reconcile.Result{}, err
+	}
+	return r.report(object)
+}
+
+// specOf describes the machine of a LabMachine, without its bootstrap data.
+func (r *machineReconciler) specOf(object *labv1.LabMachine, owner *clusterv1.Machine, hostname string) machine.Spec {
+	cluster := object.Labels[clusterv1.ClusterNameLabel]
+	spec := machine.Spec{
+		Name: object.Name, Hostname: hostname, Cluster: cluster, Role: machine.Worker,
+		ProviderID: "lab://" + cluster + "/" + object.Name, FailureDomain: cmp.Or(owner.Spec.FailureDomain, object.Spec.FailureDomain),
+		LabBinary: r.config.LabBinary, KubeBinary: r.config.KubeBinary, Programs: r.config.Programs,
+		Release: object.Spec.Release, IPFamily: object.Spec.IPFamily,
+	}
+	if util.IsControlPlaneMachine(owner) {
+		spec.Role = machine.ControlPlane
+	}
+	return spec
+}
+
+// startMachine boots a machine that ends with its LabMachine.
+func (r *machineReconciler) startMachine(ctx context.Context, _ *labv1.LabMachine, spec machine.Spec) error {
 	// If the machine exists, an earlier attempt booted the machine and failed to write the result. A failed machine has
 	// the state Failed in the manager's list.
-	if _, err := r.config.Machines.Boot(bootCtx, spec); err != nil && !errors.Is(err, machine.ErrExists) {
+	if _, err := r.config.Machines.Boot(ctx, spec); err != nil && !errors.Is(err, machine.ErrExists) {
 		ctrl.LoggerFrom(ctx).Error(err, "machine does not boot")
-		if _, listed := r.config.Machines.Get(object.Name); !listed {
-			return reconcile.Result{}, err
+		if _, listed := r.config.Machines.Get(spec.Name); !listed {
+			return err
 		}
+	}
+	return nil
+}
+
+// report writes the provider ID and the status of a machine that has booted, as soon as the spec allows that.
+func (r *machineReconciler) report(object *labv1.LabMachine) (reconcile.Result, error) {
+	info, _ := r.machineOf(object)
+	if pool := object.Spec.Pool; pool != nil && pool.ReportAfterBootstrap && info.Bootstrap.State != guest.BootSucceeded {
+		observeResults(object, info)
+		return waitFor(object, labv1.WaitingForBootstrapReason, "The bootstrap has not succeeded on host "+info.Hostname, 0)
 	}
 	if wait := reportDelay(object); wait > 0 {
 		return waitFor(object, labv1.ReportDelayedReason, "The machine runs, and spec.reportDelay is "+object.Spec.ReportDelay.Duration.String(), wait)
 	}
-	object.Spec.ProviderID = spec.ProviderID
+	object.Spec.ProviderID = providerID(info)
 	r.observe(object)
 	return reconcile.Result{}, nil
 }
@@ -187,23 +217,35 @@ func (r *machineReconciler) bootstrapData(ctx context.Context, owner *clusterv1.
 // adopt records the LabMachine as owner of the machine with its provider ID, after a move from another management
 // cluster.
 func (r *machineReconciler) adopt(object *labv1.LabMachine) {
-	info, found := r.config.Machines.Get(object.Name)
-	if !found || object.Spec.ProviderID != info.ProviderID {
+	known, _ := r.registry.ownerOf(object.Name)
+	info, found := r.config.Machines.Get(known.machine())
+	if !found || object.Spec.ProviderID != providerID(info) {
 		return
 	}
 	r.registry.adopt(object.Name, client.ObjectKeyFromObject(object), object.UID)
 }
 
-func (r *machineReconciler) remove(object *labv1.LabMachine) error {
+func (r *machineReconciler) remove(ctx context.Context, object *labv1.LabMachine) error {
 	setWaiting(object, labv1.DeletingReason, "The machine is being removed")
 	if object.Spec.ProviderID != "" {
 		r.adopt(object)
 	}
-	if known, ok := r.registry.ownerOf(object.Name); ok && known.uid == object.UID {
-		if err := r.config.Machines.Remove(object.Name); err != nil {
-			return err
-		}
-		r.registry.release(object.Name)
+	known, ok := r.registry.ownerOf(object.Name)
+	if !ok || known.uid != object.UID {
+		return nil
+	}
+	var err error
+	if known.pooled {
+		err = r.cleanHost(ctx, known.hostname, object.Spec.Pool)
+	} else {
+		err = r.config.Machines.Remove(object.Name)
+	}
+	if err != nil {
+		return err
+	}
+	r.registry.release(object.Name)
+	if known.pooled {
+		r.refreshBalancers() // the host may still run
 	}
 	return nil
 }

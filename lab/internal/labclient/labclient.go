@@ -2,6 +2,7 @@
 package labclient
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -97,6 +98,7 @@ func (l *Lab) WriteFile(ctx context.Context, machine, path string, content []byt
 
 // MachineNames lists the clusters' machines that exist, also those that have
 // been switched off. The nodes of the management cluster are not among them.
+// A host of a pool has the name of its LabMachine, and a free host is left out.
 func (l *Lab) MachineNames(ctx context.Context) ([]string, error) {
 	machines, err := l.Machines(ctx)
 	if err != nil {
@@ -105,7 +107,7 @@ func (l *Lab) MachineNames(ctx context.Context) ([]string, error) {
 	names := []string{}
 	for _, m := range machines {
 		if m.Cluster != "" {
-			names = append(names, m.Name)
+			names = append(names, cmp.Or(m.Owner, m.Name))
 		}
 	}
 	return names, nil

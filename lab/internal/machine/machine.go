@@ -78,8 +78,10 @@ const (
 
 // Info describes a machine.
 type Info struct {
-	Name          string
-	Hostname      string
+	Name     string
+	Hostname string
+	// Owner is the LabMachine that has a host of a pool. Only the infrastructure provider knows and sets the owner.
+	Owner         string
 	Cluster       string
 	Role          Role
 	IP            netip.Addr
