@@ -71,8 +71,12 @@ func (p *Progress) Line(e timeline.Event) string {
 	switch e.Kind {
 	case timeline.MachineCreated:
 		return fmt.Sprintf("%s: new %s at %s", name, e.Role, e.Version)
-	case timeline.MachineJoined:
+	case timeline.MachineHosted, timeline.MachineJoined:
 		p.machine[e.Node] = e.Machine
+	case timeline.NodeGone:
+		// The next Machine on the host may register a Node of this name.
+		delete(p.machine, e.Node)
+		delete(p.ready, e.Node)
 	case timeline.MemberAdded:
 		return fmt.Sprintf("%s: etcd member %s joined as %s", name, e.Object, e.Detail)
 	case timeline.NodeReady, timeline.NodeNotReady:

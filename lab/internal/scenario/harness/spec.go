@@ -8,8 +8,10 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	infrav1 "github.com/drover-project/drover/lab/api/v1beta2"
 	"github.com/drover-project/drover/lab/internal/management"
 )
 
@@ -61,6 +63,8 @@ type Spec struct {
 	PatchedUsers string
 	// Hosts are the names of the hosts for servers, if fixed as on bare metal.
 	Hosts []any
+	// Pool makes the Hosts outlive their Machines, and workers use them too; nil for new hosts.
+	Pool *infrav1.HostPool
 	// EtcdEnv are variables of etcd's environment.
 	EtcdEnv Fields
 	// Datastore is the name of a Secret with an external datastore, where the servers run no etcd.
@@ -150,11 +154,14 @@ func (s Spec) InfraCluster() client.Object {
 	return Object(LabClusterKind, s.Name, spec)
 }
 
-// InfraTemplate returns the LabMachineTemplate of a pool. Only the pool "servers" gets the fixed Hosts.
+// InfraTemplate returns the LabMachineTemplate of a pool. Without a Pool, only "servers" gets the fixed Hosts.
 func (s Spec) InfraTemplate(pool string) client.Object {
 	spec := Fields{}
 	if pool == "servers" && len(s.Hosts) > 0 {
 		spec["hostnames"] = s.Hosts
+	}
+	if s.Pool != nil {
+		spec["hostnames"], spec["pool"] = s.Hosts, Must(runtime.DefaultUnstructuredConverter.ToUnstructured(s.Pool))
 	}
 	return Object(LabMachineTemplateKind, s.Name+"-"+pool,
 		Fields{"template": Fields{"spec": spec}})

@@ -44,6 +44,8 @@ type history struct {
 	// seen is in the order of observation, and dated has the times of the components.
 	seen, dated []timeline.Event
 	horizon     time.Time
+	// nodes contains the Node of each Machine.
+	nodes map[string]string
 	// former contains the result of formerServers.
 	former map[string]time.Time
 }
@@ -60,7 +62,8 @@ func SoFar(events []timeline.Event) []timeline.Finding {
 }
 
 func findings(events []timeline.Event, horizon time.Time) []timeline.Finding {
-	h := history{seen: events, dated: timeline.Dated(events), horizon: horizon}
+	events = timeline.Apart(events)
+	h := history{seen: events, dated: timeline.Dated(events), horizon: horizon, nodes: timeline.NodesOf(events)}
 	h.former = h.formerServers()
 	out := []timeline.Finding{
 		h.drained(), h.requested(), h.deletedOnRequest(), h.hostLast(), h.budgetHeld(), h.quorumKept(), h.revertEnough(), h.harmless(),
@@ -118,8 +121,7 @@ func (h history) working(node string, at time.Time) bool {
 
 // nodeOf returns the name of a Machine's Node. A host without a fixed name has the name of its Machine.
 func (h history) nodeOf(machine string) string {
-	joined := last(h.seen, func(e timeline.Event) bool { return e.Kind == timeline.MachineJoined && e.Machine == machine })
-	return cmp.Or(joined.Node, machine)
+	return cmp.Or(h.nodes[machine], machine)
 }
 
 // due returns the dated events of some kinds that can be judged.

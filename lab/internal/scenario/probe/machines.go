@@ -107,6 +107,9 @@ func machineEvents(before, now *clusterv1.Machine, gone bool) []timeline.Event {
 	if !booted(before) && booted(now) {
 		add(timeline.MachineBooted, timeline.Event{})
 	}
+	if host := Hostname(now); host != Hostname(before) && host != "" && host != now.Name {
+		add(timeline.MachineHosted, timeline.Event{Node: host})
+	}
 	if !before.Status.NodeRef.IsDefined() && now.Status.NodeRef.IsDefined() {
 		add(timeline.MachineJoined, timeline.Event{Node: now.Status.NodeRef.Name})
 	}
@@ -146,6 +149,16 @@ func ChangeOf(m *clusterv1.Machine) (c Change) {
 		return Change{Step: timeline.NoChange}
 	}
 	return c
+}
+
+// Hostname returns the name of a Machine's host, "" if unknown.
+func Hostname(m *clusterv1.Machine) string {
+	for _, a := range m.Status.Addresses {
+		if a.Type == clusterv1.MachineHostName {
+			return a.Address
+		}
+	}
+	return ""
 }
 
 func booted(m *clusterv1.Machine) bool {

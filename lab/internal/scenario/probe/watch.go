@@ -64,6 +64,10 @@ func follow[T client.Object](ctx context.Context, c client.WithWatch, list clien
 
 func (f *follower[T]) take(s seen[T]) {
 	id := client.ObjectKeyFromObject(s.now)
+	if known, ok := f.known[id]; ok && known.GetUID() != s.now.GetUID() {
+		// Between two lists, another object has taken the name.
+		f.take(seen[T]{now: known, gone: true})
+	}
 	s.before = f.known[id]
 	if s.gone {
 		delete(f.known, id)

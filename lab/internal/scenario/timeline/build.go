@@ -15,10 +15,8 @@ func Build(events []Event, end time.Time, clients ...string) Chart {
 	for _, name := range clients {
 		b.chart.Clients = append(b.chart.Clients, Client{Name: name})
 	}
-	for _, e := range events {
-		if e.Kind == MachineJoined {
-			b.machineOf[e.Node] = e.Machine
-		}
+	for machine, node := range NodesOf(events) {
+		b.machineOf[node] = machine
 	}
 	for _, e := range events {
 		if e.Kind != LeaseRenewed && (b.chart.Start.IsZero() || e.At.Before(b.chart.Start)) {

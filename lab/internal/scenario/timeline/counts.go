@@ -77,6 +77,7 @@ func StampedRemovals(events []Event) (stamped, gone int) {
 
 // LeaderMovedFirst reports whether no member was known to be the leader when its removal was requested.
 func LeaderMovedFirst(events []Event) bool {
+	events = Apart(events)
 	departures := Departures(events)
 	if len(departures) == 0 {
 		return false

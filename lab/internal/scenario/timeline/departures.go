@@ -18,15 +18,13 @@ type Departure struct {
 // Departures finds the servers that left or are leaving, in the order in which they were deleted.
 func Departures(events []Event) []Departure {
 	events = Dated(events)
-	nodes := map[string]string{}
+	nodes := NodesOf(events)
 	servers := map[string]bool{}
 	var out []Departure
 	for _, e := range events {
 		switch e.Kind {
 		case MachineCreated:
 			servers[e.Machine] = e.Role == Server
-		case MachineJoined:
-			nodes[e.Machine] = e.Node
 		case MachineDeleting:
 			if servers[e.Machine] {
 				out = append(out, Departure{Machine: e.Machine, Deleting: e})

@@ -11,6 +11,8 @@ const (
 	MachineCreated Kind = "machine-created"
 	// MachineBooted: its infrastructure is provisioned (Machine).
 	MachineBooted Kind = "machine-booted"
+	// MachineHosted: its host has another name than the Machine (Machine, Node = name of the host).
+	MachineHosted Kind = "machine-hosted"
 	// MachineJoined: its Node is known (Machine, Node).
 	MachineJoined Kind = "machine-joined"
 	// MachineDeleting: its deletion timestamp was set (Machine).

@@ -59,9 +59,9 @@ func (e Event) Before(other Event) bool { return compare(e, other) == before }
 // Dated returns the events sorted by time, each with the shortest range [Since, At] in which the event can have
 // happened. On a busy computer, observations are late. Therefore time stamps of the components take precedence: etcd's
 // log for the removal of a member, and the API server's time stamp for a write. A change without a time stamp, such as
-// a deletion, happened between the previous and the next write to the same cluster.
+// a deletion, happened between the previous and the next write to the same cluster. Nodes are named as in Apart.
 func Dated(events []Event) []Event {
-	events = slices.Clone(events)
+	events = Apart(events)
 	stamped := stampsOf(events)
 	for i := range events {
 		e := &events[i]
