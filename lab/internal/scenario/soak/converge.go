@@ -63,6 +63,9 @@ func (o *operator) differences(ctx context.Context) (out []string) {
 		if out = append(out, harness.Must(o.Missing(ctx, o.Spec.Servers, o.Spec.Version))...); len(out) == 0 {
 			out = o.serverFaults(ctx)
 		}
+		if len(out) == 0 && o.Spec.Pool != nil {
+			out = o.InheritedMarks(ctx)
+		}
 		if len(out) == 0 && (o.inPlace || len(o.rotations) > 0) {
 			out = slices.Concat(changes.Marks(ctx, o.Cluster),
 				changes.HostFaults(ctx, o.Cluster, changes.HostState{Version: o.Spec.Version, Setting: o.setting}))

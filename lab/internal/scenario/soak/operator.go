@@ -124,6 +124,7 @@ func (o *operator) poll(ctx context.Context, done func(context.Context) bool) {
 	for {
 		o.demand(judge.SoFar(o.Run.Log.Events())...)
 		o.tendGit(ctx)
+		o.tendHosts(ctx)
 		lookCtx, cancel := context.WithTimeout(ctx, harness.LookTimeout)
 		ok := done(lookCtx)
 		cancel()

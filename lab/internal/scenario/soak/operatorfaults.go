@@ -39,7 +39,7 @@ func (o *operator) choose(machines []clusterv1.Machine, target string) *clusterv
 func (o *operator) voterOf(m *clusterv1.Machine) (probe.Member, bool) {
 	members, _ := o.Members.Current()
 	for _, member := range members {
-		if !member.Learner && member.Node == cmp.Or(m.Status.NodeRef.Name, m.Name) {
+		if !member.Learner && member.Node == cmp.Or(m.Status.NodeRef.Name, probe.Hostname(m), m.Name) {
 			return member, true
 		}
 	}

@@ -55,7 +55,7 @@ type soak struct {
 	seed                    uint64
 	servers, count          int
 	list, manager, provider string
-	balancer                string
+	balancer, pool          string
 	images                  host.Images
 	stall                   time.Duration
 	dryRun                  bool
@@ -70,7 +70,7 @@ func Command(start harness.StartFunc) *cobra.Command {
 		Use: "soak", Short: "Let a random operator work on a cluster, and check the guarantees", Args: cobra.NoArgs, SilenceUsage: true,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if !cmd.Flags().Changed("seed") {
-				s.seed = rand.Uint64N(1_000_000)
+				s.seed = rand.Uint64N(2 * firstPoolSeed)
 			}
 			o.Out = cmd.OutOrStdout()
 			return s.run(cmd.Context(), cmd.Flags().Changed("play"), o)
@@ -87,6 +87,7 @@ func Command(start harness.StartFunc) *cobra.Command {
 	f.BoolVar(&s.git, "git", false, "add a second writer that sets Secrets and operations back to their state in Git; draws restores and rotations")
 	f.StringVar(&s.list, "play", "", `play these steps instead of random ones, such as "bad=etcd wait=created revert"`)
 	f.StringVar(&s.balancer, "balancer", "", "behavior of the load balancer: "+strings.Join(soakBalancers, ", ")+", kube-vip (default: chosen by the seed)")
+	f.StringVar(&s.pool, "pool", "", "hosts that outlive their Machines: "+strings.Join(soakPools, ", ")+" (default: chosen by the seed)")
 	f.Var(&s.images, "image", "the binary of kube-vip, as "+vip.KubeVIPImage+"=PROGRAM; adds kube-vip to the load balancers")
 	f.BoolVar(&s.dryRun, "dry-run", false, "print the steps and start nothing")
 	f.StringVar(&s.manager, "manager", "", "binary that runs instead of the provider's manager, such as an older build")
@@ -117,6 +118,8 @@ func (s *soak) validate(html string) (err error) {
 		return fmt.Errorf("kube-vip needs --image %s=PROGRAM, and the soak test runs no other image", vip.KubeVIPImage)
 	case s.balancer != "" && !slices.Contains(s.balancers(), s.balancer):
 		return fmt.Errorf("--balancer must be one of %s, not %q", strings.Join(s.balancers(), ", "), s.balancer)
+	case s.pool != "" && !slices.Contains(soakPools, s.pool):
+		return fmt.Errorf("--pool must be one of %s, not %q", strings.Join(soakPools, ", "), s.pool)
 	case s.stall < 2*lullTime:
 		return fmt.Errorf("--stall must be at least %s, not %s", 2*lullTime, s.stall)
 	}
@@ -143,12 +146,12 @@ func (s *soak) run(ctx context.Context, fixed bool, o harness.Options) (err erro
 	}
 	steps, origin := randomSteps(s.seed, s.servers, s.count, s.kinds), fmt.Sprintf("seed %d", s.seed)
 	if fixed {
-		origin, s.balancer = "fixed list", cmp.Or(s.balancer, defaultBalancer)
+		origin, s.balancer, s.pool = "fixed list", cmp.Or(s.balancer, defaultBalancer), cmp.Or(s.pool, noPool)
 		if steps, err = parseSteps(s.list); err != nil {
 			return err
 		}
 	}
-	s.balancer = cmp.Or(s.balancer, randomBalancer(s.seed, s.balancers()))
+	s.balancer, s.pool = cmp.Or(s.balancer, randomBalancer(s.seed, s.balancers())), cmp.Or(s.pool, randomPool(s.seed))
 	if contains(steps, "drop-all") && s.balancer != string(harness.DropDeletedMachines) {
 		return fmt.Errorf("the step drop-all needs --balancer %s", harness.DropDeletedMachines)
 	}
@@ -156,6 +159,9 @@ func (s *soak) run(ctx context.Context, fixed bool, o harness.Options) (err erro
 		return errors.New("the step delete-synced needs --git")
 	}
 	purpose := fmt.Sprintf("%s: --servers %d --play %q --balancer %s", origin, s.servers, stepsText(steps), s.balancer)
+	if s.pool != noPool {
+		purpose += " --pool " + s.pool
+	}
 	if s.git {
 		purpose += " --git"
 	}
@@ -194,7 +200,7 @@ func (s *soak) play(ctx context.Context, r *harness.Run, steps []step) {
 	if contains(steps, "snapshot", "rotate") {
 		spec.Backups = restores.KeepBackups(ctx, r)
 	}
-	c := r.Incident(ctx, spec, 0)
+	c := r.Incident(ctx, withPool(spec, s.pool), 0)
 	if spec.Balancer == harness.VirtualAddress {
 		vip.FollowAddress(ctx, c)
 	}

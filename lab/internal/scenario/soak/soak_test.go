@@ -74,6 +74,19 @@ func TestSeedsChooseEveryBalancer(t *testing.T) {
 	}
 }
 
+func TestOnlyHighSeedsChooseAPool(t *testing.T) {
+	chosen := map[string]bool{}
+	for i := range uint64(100) {
+		if got := randomPool(999_999 - i); got != noPool {
+			t.Fatalf("seed %d has the pool %s", 999_999-i, got)
+		}
+		chosen[randomPool(1_000_000+i)] = true
+	}
+	if len(chosen) != len(cleanups) {
+		t.Errorf("got %v", chosen)
+	}
+}
+
 func TestEveryStepIsDocumented(t *testing.T) {
 	page := string(harness.Must(os.ReadFile("../../../../docs/soak.md")))
 	for _, op := range operations {
@@ -96,6 +109,9 @@ func TestSoakExplainsItsFailures(t *testing.T) {
 		"--play=upgrade --balancer=checkOnlyPort": "--balancer checkOnlyPort",
 		"--git --steps=3":                         "at least 4",
 		"--git --play=upgrade":                    "--balancer default --git",
+		"--pool=dirty":                            "one of off, wiped",
+		"--pool=wiped --play=upgrade":             "--pool wiped",
+		"--seed=1000007":                          "--pool " + randomPool(1000007),
 		"--stall=1s":                              "at least 1m",
 		"--manager=missing":                       "--manager",
 		"--provider=missing":                      "--provider",
