@@ -12,6 +12,7 @@ import (
 	"github.com/drover-project/drover/lab/internal/scenario/cases/install"
 	"github.com/drover-project/drover/lab/internal/scenario/cases/lifecycle"
 	"github.com/drover-project/drover/lab/internal/scenario/cases/move"
+	"github.com/drover-project/drover/lab/internal/scenario/cases/pool"
 	"github.com/drover-project/drover/lab/internal/scenario/cases/quickstart"
 	"github.com/drover-project/drover/lab/internal/scenario/cases/restore"
 	"github.com/drover-project/drover/lab/internal/scenario/cases/rollout"
@@ -34,6 +35,7 @@ func All() []harness.Scenario {
 		rollout.CanaryStopsFleet, rollout.FleetHalts, rollout.MaintenanceWindow, move.InRollout,
 		rollout.WorkersWhileWaiting, rollout.WorkersWhileWaitingClass,
 		endpoint.KubeVIP, endpoint.KubeVIPInPlace, endpoint.KubeVIPStatic, endpoint.AddressStays,
+		pool.UsedHost, pool.InheritedNode,
 		lifecycle.Steady, lifecycle.DeleteCluster, failure.ServerReboots, failure.ManagerKilled, failure.EtcdBroken,
 		scripted.AllDeleted, scripted.SurgeZero, rollout.Scale313, scripted.ManagerUpgraded,
 		rollout.FoundingBugControl, failure.ClockSkew, failure.SpecErrorAndFailedServer,

@@ -1,0 +1,2 @@
+// Package pool contains the scenarios with hosts that outlive their Machines.
+package pool
