@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"strings"
 	"sync"
 	"time"
@@ -65,6 +66,10 @@ var plainLines = map[timeline.Kind]string{
 // Line describes an event, or returns "" if the event is not important enough.
 func (p *Progress) Line(e timeline.Event) string {
 	name := cmp.Or(e.Machine, p.machine[e.Node], e.Node)
+	if e.Kind == timeline.MachineGone {
+		// The next Machine on the host may have a Node of the same name.
+		maps.DeleteFunc(p.machine, func(_, machine string) bool { return machine == e.Machine })
+	}
 	if text, ok := plainLines[e.Kind]; ok {
 		return name + ": " + text
 	}
@@ -74,8 +79,6 @@ func (p *Progress) Line(e timeline.Event) string {
 	case timeline.MachineHosted, timeline.MachineJoined:
 		p.machine[e.Node] = e.Machine
 	case timeline.NodeGone:
-		// The next Machine on the host may register a Node of this name.
-		delete(p.machine, e.Node)
 		delete(p.ready, e.Node)
 	case timeline.MemberAdded:
 		return fmt.Sprintf("%s: etcd member %s joined as %s", name, e.Object, e.Detail)

@@ -125,18 +125,18 @@ type nodeWatch struct {
 	wait string
 }
 
-// check watches until a wait has named the Node for some time, or until a server with the Node counts as settled. If a
-// rule is broken, the run ends.
+// check watches until a wait has named the Node for some time, or until there is harm. If a rule is broken, the run
+// ends.
 func (w *nodeWatch) check(ctx context.Context, subject string, rules ...string) {
 	r := w.Run
 	w.faults, w.wait = map[string][]string{}, ""
 	harness.Require(r.WaitFor(ctx, "a wait that names Node "+firstHost, func(ctx context.Context) (bool, string, error) {
 		err := harness.Attempt(func() { w.look(ctx) })
-		return w.wait != "" || w.faults[ruleNotSettled] != nil, strings.Join(slices.Sorted(maps.Keys(w.faults)), ", "), err
+		return w.wait != "" || len(w.harm()) > 0, strings.Join(slices.Sorted(maps.Keys(w.faults)), ", "), err
 	}))
 	looks, _ := r.Watch(ctx, harness.QuietTime, func(ctx context.Context) ([]string, error) {
 		err := harness.Attempt(func() { w.look(ctx) })
-		return w.faults[ruleNotSettled], err
+		return w.harm(), err
 	})
 	r.Check(subject, "is named by a wait", w.wait != "", "%s", w.wait)
 	for _, rule := range rules {
@@ -145,6 +145,11 @@ func (w *nodeWatch) check(ctx context.Context, subject string, rules ...string) 
 	if slices.ContainsFunc(rules, func(rule string) bool { return w.faults[rule] != nil }) {
 		harness.Require(errors.New("the control plane went on with the Node of a removed server"))
 	}
+}
+
+// harm returns the faults after which no wait can be expected.
+func (w *nodeWatch) harm() []string {
+	return slices.Concat(w.faults[ruleNotSettled], w.faults[ruleServerStays])
 }
 
 func (w *nodeWatch) look(ctx context.Context) {
