@@ -61,7 +61,7 @@ func (r registration) directAddresses() []string {
 	// The machine checks which servers respond. A server that joined a moment ago may not count as joined here.
 	var hosts []string
 	for _, address := range addressesOf(slices.DeleteFunc(slices.Clone(r.servers), isReleased), method) {
-		if address != "" && !r.hasAddress(address) {
+		if !r.hasAddress(address) && !slices.Contains(hosts, address) {
 			hosts = append(hosts, address)
 		}
 	}
@@ -113,7 +113,7 @@ func (r registration) through(method desired.Registration) (string, error) {
 			return r.Joined, nil
 		}
 		for _, address := range r.serverAddresses(method) {
-			if address != "" && !r.hasAddress(address) && (r.IsServer() || !r.leaves(method, address)) {
+			if address != "" && !r.hasAddress(address) && (r.IsServer() || !r.leaves(address)) {
 				return address, nil
 			}
 		}
@@ -133,9 +133,9 @@ func (r registration) serverAddresses(method desired.Registration) []string {
 }
 
 // leaves reports whether an address belongs to a server that is being deleted.
-func (r registration) leaves(method desired.Registration, address string) bool {
+func (r registration) leaves(host string) bool {
 	return slices.ContainsFunc(r.servers, func(m clusterv1.Machine) bool {
-		return !m.DeletionTimestamp.IsZero() && desired.AddressFor(&m, method.Method) == address
+		return !m.DeletionTimestamp.IsZero() && address.Belongs(host, &m)
 	})
 }
 
@@ -152,6 +152,7 @@ func hasJoined(m *clusterv1.Machine) bool {
 }
 
 // addressesOf returns the addresses of servers. Working servers come first, and of these the ones that stay the longest.
+// The further addresses of a server follow the best addresses of all servers.
 func addressesOf(servers []clusterv1.Machine, method controlplanev1.RegistrationMethod) []string {
 	rank := func(m *clusterv1.Machine) (rank int) {
 		if !hasJoined(m) || conditions.IsFalse(m, controlplanev1.MachineAPIServerPodHealthyCondition) {
@@ -169,19 +170,21 @@ func addressesOf(servers []clusterv1.Machine, method controlplanev1.Registration
 		return rank
 	}
 	slices.SortStableFunc(servers, func(a, b clusterv1.Machine) int { return cmp.Compare(rank(&a), rank(&b)) })
-	var out []string
+	var best, further []string
 	for i := range servers {
-		out = append(out, desired.AddressFor(&servers[i], method))
+		if all := desired.AddressesFor(&servers[i], method); len(all) > 0 {
+			best, further = append(best, all[0]), append(further, all[1:]...)
+		}
 	}
-	return out
+	return append(best, further...)
 }
 
 // stillServes reports whether a pool can keep the address in its data. Infrastructure providers replace machines if the
 // data changes, so the address is kept while a remaining server has this address. The list of the control plane is not
 // used, because a server may be unhealthy for only a moment.
-func (r registration) stillServes(method desired.Registration, address string) bool {
-	return slices.Contains(r.serverAddresses(method), address) ||
+func (r registration) stillServes(method desired.Registration, host string) bool {
+	return slices.Contains(r.serverAddresses(method), host) ||
 		slices.ContainsFunc(r.servers, func(m clusterv1.Machine) bool {
-			return m.DeletionTimestamp.IsZero() && desired.AddressFor(&m, method.Method) == address
+			return m.DeletionTimestamp.IsZero() && slices.Contains(desired.AddressesFor(&m, method.Method), address.Shortest(host))
 		})
 }

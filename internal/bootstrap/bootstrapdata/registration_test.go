@@ -10,6 +10,7 @@ import (
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/input/address"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/workload/supervisor"
 )
@@ -238,5 +239,31 @@ func TestHeldServersAreJoinTargets(t *testing.T) {
 	join.Machine = &clusterv1.Machine{}
 	if got, err := join.host(); err == nil {
 		t.Errorf("the only address of a worker is the leaving server %q", got)
+	}
+}
+
+// withTwoCards returns a server whose first address is on a provisioning network.
+func withTwoCards(name, number string) clusterv1.Machine {
+	m := madeWith(name, "internal-first", "{}",
+		clusterv1.MachineAddress{Type: clusterv1.MachineInternalIP, Address: "172.22.0." + number},
+		clusterv1.MachineAddress{Type: clusterv1.MachineInternalIP, Address: "10.0.0." + number})
+	m.Annotations[address.NodeAddressesAnnotation] = "InternalIP=10.0.0." + number
+	return m
+}
+
+func TestServersWithSeveralAddresses(t *testing.T) {
+	machine, cp := madeWith("x", "internal-first", "{}"), &controlplanev1.RKE2ControlPlane{}
+	cp.Spec.RegistrationMethod, cp.Status.AvailableServerIPs = controlplanev1.RegistrationInternalFirst, []string{"10.0.0.1"}
+	join := registration{
+		Target: &Target{Machine: &machine, Cluster: &clusterv1.Cluster{}}, controlPlane: cp,
+		servers: []clusterv1.Machine{withTwoCards("a", "1"), withTwoCards("b", "2")},
+	}
+	if got := strings.Join(join.directAddresses(), " "); got != "10.0.0.1 10.0.0.2 172.22.0.1 172.22.0.2" {
+		t.Errorf("the server tries %q", got)
+	}
+	// Another address in the data would replace the machines of a pool.
+	join.Joined = "172.22.0.2"
+	if got, err := join.host(); err != nil || got != join.Joined {
+		t.Errorf("a pool joins through %q, %v", got, err)
 	}
 }

@@ -7,6 +7,8 @@ import (
 	"net"
 	"strconv"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"syscall"
 
 	corev1 "k8s.io/api/core/v1"
@@ -157,12 +159,21 @@ func (o *Observer) registration(ctx context.Context, s *scope.Scope, c *model.Cl
 func (o *Observer) slowJoins(ctx context.Context, s *scope.Scope, snap *model.Observation) {
 	for i := range snap.Machines {
 		m := &snap.Machines[i]
-		if _, listed := snap.MemberOf(m.Name); listed || !snap.Etcd.Members.Known || !m.NodeAbsent || m.SeenFor < model.SlowJoin || len(m.Addresses) == 0 {
+		if _, listed := snap.MemberOf(m.Name); listed || !snap.Etcd.Members.Known || !m.NodeAbsent || m.SeenFor < model.SlowJoin {
 			continue
 		}
-		address := net.JoinHostPort(m.Addresses[0], strconv.Itoa(scope.RegistrationPort))
-		accepts := o.accepts(ctx, s, address)
-		m.JoinUnanswered = accepts.Known && accepts.Value
+		// Each address may use up its time-out.
+		var wg sync.WaitGroup
+		var open atomic.Bool
+		for _, host := range scope.Addresses(s.Machines[m.Name]) {
+			wg.Go(func() {
+				if accepts := o.accepts(ctx, s, net.JoinHostPort(host, strconv.Itoa(scope.RegistrationPort))); accepts.Known && accepts.Value {
+					open.Store(true)
+				}
+			})
+		}
+		wg.Wait()
+		m.JoinUnanswered = open.Load()
 	}
 }
 

@@ -2,6 +2,7 @@ package report
 
 import (
 	"cmp"
+	"net/url"
 	"slices"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -169,7 +170,7 @@ func (r reporter) machineAddresses(method controlplanev1.RegistrationMethod) []s
 	addresses := func(fits func(model.Machine) bool) (out []string) {
 		for _, m := range machines {
 			seen, ok := r.Snapshot.MachineByName(m.Name)
-			if address := desired.AddressFor(m, method); ok && fits(seen) && address != "" && !slices.Contains(out, address) {
+			if address := desired.AddressFor(m, method, r.peers(m.Name)...); ok && fits(seen) && address != "" && !slices.Contains(out, address) {
 				out = append(out, address)
 			}
 		}
@@ -179,6 +180,18 @@ func (r reporter) machineAddresses(method controlplanev1.RegistrationMethod) []s
 		return out
 	}
 	return addresses(r.mayAccept)
+}
+
+// peers returns the hosts at which the other servers reach the etcd member of a Machine. The hosts are known before
+// upkeep has recorded the addresses of the Node, and a worker gets its address only once.
+func (r reporter) peers(machine string) (hosts []string) {
+	member, _ := r.Snapshot.MemberOf(machine)
+	for _, peer := range member.PeerURLs {
+		if u, err := url.Parse(peer); err == nil {
+			hosts = append(hosts, u.Hostname())
+		}
+	}
+	return hosts
 }
 
 // departureRank returns 0 for a server that stays. For the other servers, a

@@ -202,6 +202,9 @@ func TestServerAddresses(t *testing.T) {
 		"internal only":    {controlplanev1.RegistrationInternalOnlyIPs, func(*Input) {}, "10.1.0.1 10.1.0.2 10.1.0.3"},
 		"the endpoint":     {controlplanev1.RegistrationControlPlaneEndpoint, func(*Input) {}, "10.0.0.1"},
 		"who goes is last": {controlplanev1.RegistrationInternalFirst, func(in *Input) { in.Order = []string{"cp-a", "cp-b"} }, "10.1.0.3 10.1.0.2 10.1.0.1"},
+		"the address of the etcd member": {controlplanev1.RegistrationInternalFirst, func(in *Input) {
+			in.Snapshot.Etcd.Members.Value[0].PeerURLs = []string{"https://10.2.0.1:2380"}
+		}, "10.2.0.1 10.1.0.2 10.1.0.3"},
 		"internal only, one has none": {controlplanev1.RegistrationInternalOnlyIPs, func(in *Input) {
 			in.Machines[0].Status.Addresses = clusterv1.MachineAddresses{{Type: clusterv1.MachineExternalIP, Address: "192.0.2.1"}}
 		}, "10.1.0.2 10.1.0.3"},

@@ -57,6 +57,8 @@ type Upkeep struct {
 	// expiries schedules the reads of certificates by Machine, passwordRuns the
 	// deletion of node passwords by Cluster.
 	expiries, passwordRuns schedule
+	// addressReads schedules the reads of Nodes' addresses by Machine.
+	addressReads schedule
 }
 
 // Problem is a step that failed.
@@ -96,6 +98,7 @@ func steps() []step {
 		{does: "set the owner of the infrastructure template", run: (*Upkeep).templateOwner},
 		{does: "remove the record of a finished remediation", run: (*Upkeep).remediationFinished},
 		{does: "update Machines", run: (*Upkeep).machines},
+		{does: "record the addresses of Nodes", run: (*Upkeep).nodeAddresses},
 		{does: "record the infrastructure template of Machines", run: (*Upkeep).templateRecords},
 		{does: "record the deletion of Machines", run: (*Upkeep).deletions},
 		{does: "update the timeouts of Machines that are being deleted", always: true, run: (*Upkeep).timeouts},

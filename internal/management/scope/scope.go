@@ -208,19 +208,13 @@ func (s *Scope) AddressesOf(node string) []string {
 	return Addresses(machines...)
 }
 
-// Addresses returns the IP addresses of Machines, the internal addresses of each first. Host names are not included.
+// Addresses returns the IP addresses of Machines, the best address of each first. Host names are not included.
 func Addresses(machines ...*clusterv1.Machine) []string {
-	var out []string
+	var all []clusterv1.MachineAddress
 	for _, m := range machines {
-		for _, kind := range []clusterv1.MachineAddressType{clusterv1.MachineInternalIP, clusterv1.MachineExternalIP} {
-			for _, a := range m.Status.Addresses {
-				if host := address.Bare(a.Address); a.Type == kind && host != "" && !slices.Contains(out, host) {
-					out = append(out, host)
-				}
-			}
-		}
+		all = append(all, address.OfMachine(m)...)
 	}
-	return out
+	return address.Hosts(all, clusterv1.MachineInternalIP, clusterv1.MachineExternalIP)
 }
 
 // ClusterKey returns the namespace and name of the Cluster.
