@@ -8,8 +8,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/cluster-api/util/conditions"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
@@ -21,15 +19,6 @@ import (
 )
 
 const (
-	// execSucceededCondition is a condition of infrastructure machines that reports the result of the bootstrap. The
-	// condition is not part of Cluster API's contract. The providers for KubeVirt and, before 1.14, for Docker set it.
-	execSucceededCondition = "BootstrapExecSucceeded"
-	// execFailedReason and execNotSucceededReason are the reasons of that condition that can mean a failure.
-	execFailedReason       = "BootstrapFailed"
-	execNotSucceededReason = "NotSucceeded"
-	// kubevirtMachineKind is the infrastructure machine of the provider for KubeVirt.
-	kubevirtMachineKind = "KubevirtMachine"
-
 	// bootTimeout is the expected maximum time between the bootstrap data and the Node of a machine.
 	bootTimeout = 15 * time.Minute
 	// bootRetry is the interval for machines without a Node. Infrastructure machines are not watched, because most of
@@ -43,11 +32,11 @@ const (
 type boot struct {
 	// node is the name of the machine's Node, empty if there is none.
 	node string
-	// infrastructure is the kind and name of the infrastructure machine, and reported is its condition about the
-	// bootstrap, nil if there is none. failed is true if that condition means a failure.
+	// infrastructure is the kind and name of the infrastructure machine, and host is what that object reports.
 	infrastructure string
-	reported       *metav1.Condition
-	failed         bool
+	host           scope.Host
+	// providerID is that of the Machine, empty until the host is provisioned.
+	providerID string
 	// since is when the data were created. late is true if the Node is overdue.
 	since time.Time
 	late  bool
@@ -68,9 +57,9 @@ func (b boot) outcome() metav1.Condition {
 	case b.formerToken:
 		c.Status, c.Reason = metav1.ConditionFalse, bootstrapv1.BootstrapFailedReason
 		c.Message = "The machine has no Node, and the token in its bootstrap data has been replaced. Delete the Machine"
-	case b.failed:
+	case b.host.BootstrapFailed:
 		c.Status, c.Reason = metav1.ConditionFalse, bootstrapv1.BootstrapFailedReason
-		c.Message = fmt.Sprintf("%s reports a failed bootstrap: %s", b.infrastructure, b.reported.Message)
+		c.Message = fmt.Sprintf("%s reports a failed bootstrap: %s\nRead %s on %s", b.infrastructure, b.host.Text, render.FailurePath, b.hostName())
 	case !b.late:
 		c.Reason = bootstrapv1.WaitingForNodeReason
 		c.Message = "The machine has its bootstrap data and no Node yet"
@@ -83,15 +72,26 @@ func (b boot) outcome() metav1.Condition {
 	return c
 }
 
+func (b boot) hostName() string {
+	if b.host.Address == "" {
+		return "the host"
+	}
+	return "host " + b.host.Address
+}
+
 // lastSeen describes the report of the infrastructure provider.
 func (b boot) lastSeen() string {
 	switch {
-	case b.reported == nil:
+	case b.host.Bootstrap == nil && b.host.Text != "":
+		return b.infrastructure + " reports: " + b.host.Text
+	case b.host.Bootstrap == nil:
 		return b.infrastructure + " does not report the state of the bootstrap"
-	case b.reported.Status == metav1.ConditionTrue:
+	case b.host.Bootstrap.Status == metav1.ConditionTrue && b.providerID != "":
+		return b.infrastructure + " reports a successful bootstrap, so a Node may lack the provider ID " + b.providerID
+	case b.host.Bootstrap.Status == metav1.ConditionTrue:
 		return b.infrastructure + " reports a successful bootstrap"
-	case b.reported.Status == metav1.ConditionFalse:
-		said := strings.TrimSuffix(b.reported.Reason+": "+b.reported.Message, ": ")
+	case b.host.Bootstrap.Status == metav1.ConditionFalse:
+		said := strings.TrimSuffix(b.host.Bootstrap.Reason+": "+b.host.Bootstrap.Message, ": ")
 		return fmt.Sprintf("%s reports that the bootstrap has not succeeded yet (%s)", b.infrastructure, said)
 	default:
 		return b.infrastructure + " reports that the bootstrap is still running"
@@ -123,7 +123,7 @@ func (r *Reconciler) observeBoot(ctx context.Context, t *target) {
 func (r *Reconciler) checkBoot(ctx context.Context, t *target) boot {
 	b := boot{
 		node: t.Machine.Status.NodeRef.Name, infrastructure: t.Machine.Spec.InfrastructureRef.Kind + " " + t.Machine.Spec.InfrastructureRef.Name,
-		service: "rke2-agent.service", since: time.Now(),
+		service: "rke2-agent.service", since: time.Now(), providerID: t.Machine.Spec.ProviderID,
 	}
 	if b.node != "" {
 		return b
@@ -135,7 +135,7 @@ func (r *Reconciler) checkBoot(ctx context.Context, t *target) boot {
 	// A bootstrap takes longer, and the Machine changes often at first.
 	if time.Since(b.since) >= bootRetry {
 		if found := scope.LookUp(ctx, r.APIReader, r.Client, t.Machine.Spec.InfrastructureRef, t.Machine.Namespace); found.Object != nil {
-			b.read(found.Object)
+			b.host = scope.HostOf(t.Machine, found.Object)
 		}
 	}
 	if t.IsServer() {
@@ -156,51 +156,15 @@ func (r *Reconciler) reportFailure(t *target) {
 		"The bootstrap of Machine %s failed; see condition %s%s", t.Machine.Name, bootstrapv1.BootstrapSucceededCondition, model.SeeRunbook(model.RunbookBootstrapFails))
 }
 
-// read notes what an infrastructure machine reports about the bootstrap.
-func (b *boot) read(object *unstructured.Unstructured) {
-	b.reported = reported(object)
-	b.failed = b.reported != nil && isFailure(object.GetKind(), b.reported)
-}
-
-// isFailure reports whether the condition of an infrastructure machine means a failed bootstrap. Providers also set the
-// condition to False while the host boots, so an unknown reason is no failure.
-func isFailure(kind string, c *metav1.Condition) bool {
-	if c.Status != metav1.ConditionFalse {
-		return false
-	}
-	switch c.Reason {
-	case execFailedReason:
-		// KubeVirt's provider only looks for the sentinel file, and gives this reason until the file exists.
-		return kind != kubevirtMachineKind
-	case execNotSucceededReason:
-		// Docker's provider gives this reason from the start, and adds a message after a failure.
-		return c.Message != ""
-	default:
-		return false
-	}
-}
-
-// reported returns the condition of an infrastructure machine about the bootstrap, nil if there is none.
-func reported(object *unstructured.Unstructured) *metav1.Condition {
-	c, err := conditions.UnstructuredGet(object, execSucceededCondition)
-	if err != nil || c == nil || c.Status == metav1.ConditionUnknown && c.Message == "" && c.Reason == conditions.NotYetReportedReason {
-		return nil
-	}
-	return c
-}
-
 // pingSupervisor returns the result of a request to RKE2's supervisor on a server, as the continuation of a sentence.
 func (r *Reconciler) pingSupervisor(ctx context.Context, t *target) string {
 	authority, err := secrets.LookupCA(ctx, r.APIReader, t.ClusterKey(), secrets.ServerCA)
 	if err != nil {
 		return ""
 	}
-	for _, address := range t.Machine.Status.Addresses {
-		if address.Type != clusterv1.MachineInternalIP && address.Type != clusterv1.MachineExternalIP {
-			continue
-		}
-		if err := supervisor.Ping(ctx, supervisor.URL(address.Address), authority.Cert); err == nil {
-			return fmt.Sprintf("; RKE2 is running, because its supervisor responds on %s", address.Address)
+	for _, address := range scope.Addresses(t.Machine) {
+		if err := supervisor.Ping(ctx, supervisor.URL(address), authority.Cert); err == nil {
+			return fmt.Sprintf("; RKE2 is running, because its supervisor responds on %s", address)
 		}
 	}
 	return "; RKE2's supervisor does not respond, so RKE2 is not running or is unreachable from the management cluster"

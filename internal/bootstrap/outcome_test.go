@@ -12,13 +12,15 @@ import (
 	"sigs.k8s.io/cluster-api/util/conditions"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
+	"github.com/drover-project/drover/internal/management/scope"
 )
 
 func TestOutcome(t *testing.T) {
 	since := time.Date(2026, 12, 2, 10, 0, 0, 0, time.UTC)
-	says := func(status metav1.ConditionStatus) *metav1.Condition {
-		return &metav1.Condition{Status: status, Message: "step: preRKE2Commands[0]\nno licence"}
+	says := func(status metav1.ConditionStatus) scope.Host {
+		return scope.Host{Bootstrap: &metav1.Condition{Status: status}}
 	}
+	failed := scope.Host{BootstrapFailed: true, Text: "step: preRKE2Commands[0]\nno licence", Address: "192.0.2.7"}
 	for name, c := range map[string]struct {
 		boot   boot
 		status metav1.ConditionStatus
@@ -26,17 +28,17 @@ func TestOutcome(t *testing.T) {
 		want   []string
 		retry  time.Duration
 	}{
-		"joined": {boot{node: "n", reported: says(metav1.ConditionFalse), failed: true}, metav1.ConditionTrue, "BootstrapSucceeded", nil, 0},
+		"joined": {boot{node: "n", host: failed}, metav1.ConditionTrue, "BootstrapSucceeded", nil, 0},
 		"at work": {
 			boot{}, metav1.ConditionUnknown, "WaitingForNode",
 			[]string{"The machine has its bootstrap data and no Node yet"}, bootRetry,
 		},
 		"failed": {
-			boot{infrastructure: "LabMachine cp-1", reported: says(metav1.ConditionFalse), failed: true}, metav1.ConditionFalse, "BootstrapFailed",
-			[]string{"LabMachine cp-1 reports a failed bootstrap: step: preRKE2Commands[0]\nno licence"}, bootRetry,
+			boot{infrastructure: "LabMachine cp-1", host: failed}, metav1.ConditionFalse, "BootstrapFailed",
+			[]string{"LabMachine cp-1 reports a failed bootstrap: step: preRKE2Commands[0]\nno licence", "/run/cluster-api/bootstrap-failure on host 192.0.2.7"}, bootRetry,
 		},
 		"failed long ago": {
-			boot{infrastructure: "LabMachine cp-1", reported: says(metav1.ConditionFalse), failed: true, late: true}, metav1.ConditionFalse,
+			boot{infrastructure: "LabMachine cp-1", host: failed, late: true}, metav1.ConditionFalse,
 			"BootstrapFailed", []string{"no licence"}, 5 * time.Minute,
 		},
 		"late, nothing known": {
@@ -47,12 +49,20 @@ func TestOutcome(t *testing.T) {
 			}, 5 * time.Minute,
 		},
 		"late, RKE2 runs": {
-			boot{infrastructure: "LabMachine cp-1", late: true, reported: says(metav1.ConditionTrue), supervisor: "; RKE2 runs there"},
+			boot{infrastructure: "LabMachine cp-1", late: true, host: says(metav1.ConditionTrue), supervisor: "; RKE2 runs there"},
 			metav1.ConditionUnknown, "BootstrapOverdue",
 			[]string{"LabMachine cp-1 reports a successful bootstrap; RKE2 runs there. Check the"}, 5 * time.Minute,
 		},
+		"late, a Node may have another ID": {
+			boot{infrastructure: "LabMachine cp-1", late: true, host: says(metav1.ConditionTrue), providerID: "lab://1"},
+			metav1.ConditionUnknown, "BootstrapOverdue", []string{"a Node may lack the provider ID lab://1"}, 5 * time.Minute,
+		},
+		"late, no host": {
+			boot{infrastructure: "RemoteMachine cp-1", late: true, host: scope.Host{Text: "the pool is empty"}},
+			metav1.ConditionUnknown, "BootstrapOverdue", []string{"RemoteMachine cp-1 reports: the pool is empty"}, 5 * time.Minute,
+		},
 		"late, still at work": {
-			boot{infrastructure: "LabMachine cp-1", late: true, reported: says(metav1.ConditionUnknown)},
+			boot{infrastructure: "LabMachine cp-1", late: true, host: says(metav1.ConditionUnknown)},
 			metav1.ConditionUnknown, "BootstrapOverdue", []string{"reports that the bootstrap is still running"}, 5 * time.Minute,
 		},
 	} {
@@ -83,12 +93,13 @@ func TestBootingHostIsNoFailure(t *testing.T) {
 		"Docker in v1beta1 runs the script":    {"DockerMachine", "Bootstrapping", "", false},
 		"another provider waits":               {"OtherMachine", "WaitingForAgent", "the host is starting", false},
 		"the script failed in Docker":          {"DevMachine", "NotSucceeded", "exit status 1", true},
+		"the script failed through k0smotron":  {"RemoteMachine", "InternalError", "see the logs", true},
 		"the script failed in the laboratory":  {"LabMachine", "BootstrapFailed", "no licence", true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			g := NewWithT(t)
 			var b boot
-			b.read(&unstructured.Unstructured{Object: map[string]any{
+			b.host = scope.HostOf(&clusterv1.Machine{}, &unstructured.Unstructured{Object: map[string]any{
 				"kind": c.kind,
 				"status": map[string]any{"conditions": []any{map[string]any{
 					"type": "BootstrapExecSucceeded", "status": "False", "severity": "Warning", "reason": c.reason, "message": c.message,
@@ -133,7 +144,7 @@ func TestFailureReachesTheConfig(t *testing.T) {
 		ready := conditions.Get(config, bootstrapv1.ReadyCondition)
 		g.Expect(conditions.IsFalse(config, bootstrapv1.BootstrapSucceededCondition)).To(BeTrue())
 		g.Expect(ready).To(HaveField("Status", metav1.ConditionFalse))
-		g.Expect(ready.Message).To(Equal("TestMachine cp-1 reports a failed bootstrap: no licence"))
+		g.Expect(ready.Message).To(Equal("TestMachine cp-1 reports a failed bootstrap: no licence\nRead /run/cluster-api/bootstrap-failure on the host"))
 		g.Expect(conditions.IsTrue(config, bootstrapv1.DataSecretAvailableCondition)).To(BeTrue())
 	})
 	w.patchStatus(machine, func() { machine.Status.NodeRef.Name = "node-1" })

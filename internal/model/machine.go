@@ -139,6 +139,10 @@ type Machine struct {
 	InfrastructureGone Fact[bool] `json:"infrastructureGone"`
 	// Addresses are the addresses the infrastructure provider reported.
 	Addresses []string `json:"addresses,omitzero"`
+	// Host is nil unless the Machine has no Node yet, or its host is being deleted.
+	Host *HostReport `json:"host,omitzero"`
+	// UnlinkedNode is nil unless NodeName is empty although a Node runs on the host.
+	UnlinkedNode *UnlinkedNode `json:"unlinkedNode,omitzero"`
 
 	// NodeName is the name of the Machine's Node, by status.nodeRef or the
 	// provider ID. Empty until the Node is known.

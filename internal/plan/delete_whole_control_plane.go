@@ -92,6 +92,12 @@ func (v *view) lastMachines() model.Wait {
 		w.Message += fmt.Sprintf("; Machine %s waits for foreign hooks: %s", v.machines[0].Name, hookNames(awaitedHooks(v.machines[0])))
 		w = forOperator(w, model.CauseForeignHook, model.RemedyCorrectBlocker)
 	}
+	if i := slices.IndexFunc(v.machines, func(m *model.Machine) bool { return m.Phase.PastHooks() && hostReport(m) != "" }); i >= 0 {
+		w.Message += hostReport(v.machines[i])
+	}
+	if slices.ContainsFunc(v.machines, func(m *model.Machine) bool { return m.Host != nil }) {
+		w.Recheck = later // no watch reports the texts of an infrastructure machine
+	}
 	for _, m := range v.machines {
 		unblock := "wait until the infrastructure provider has deleted the host and the hooks of others are gone"
 		if len(awaitedHooks(m)) > 0 {

@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
@@ -19,9 +20,9 @@ var joinOneServerAtATime = Rule{
 	Why:      "etcd accepts one learner at a time, and each join shows that the next one can work.",
 	Next:     "once the member of the server votes, the next server is created, or the server that it replaces leaves",
 	Options: []string{
-		"check the joining Machine: the bootstrap log (journalctl -u rke2-server, /var/log/cloud-init-output.log) and port 9345 of the registration address",
+		"check the joining Machine: the bootstrap log (/run/cluster-api/bootstrap.log, journalctl -u rke2-server) and port 9345 of the registration address",
 		"if a change of the spec is the cause, set the spec back",
-		"delete the Machine if the server never joins; another one is created",
+		"delete the Machine if the server never joins; another one is created, and may get the same host",
 	},
 	decide: func(v *view) (model.Decision, bool) {
 		if len(v.staying) == 0 {
@@ -82,8 +83,8 @@ func (v *view) joiningWait(m *model.Machine, held string) model.Wait {
 	case !m.InfrastructureReady:
 		what, w.Recheck, w.NeedsOperator = "its infrastructure to be provisioned", 0, v.joinTimeLeft(m) <= 0
 		w.Remedies = []model.WaitRemedy{model.RemedyCheckInfrastructure, model.RemedyChangeSpec}
-		unblock = "wait for the infrastructure provider, or check the Machine's condition InfrastructureReady: " +
-			"is a host free? If a change of the spec is the cause, set the spec back"
+		unblock = "wait for the infrastructure provider, or check the Machine's condition InfrastructureReady; " +
+			"if a change of the spec is the cause, set the spec back"
 	case listed && !member.Started():
 		what, w.Recheck = "its etcd member to start", shortly
 	case listed && member.Learner:
@@ -100,6 +101,12 @@ func (v *view) joiningWait(m *model.Machine, held string) model.Wait {
 		what += "; " + v.Cluster.RegistrationAddress + " refuses connections from Drover, and new servers register there"
 	case late:
 		what += ": rke2-server has not started or has not reached the cluster"
+	}
+	what += hostReport(m)
+	if o, found := v.obstacleOf(m); found {
+		// No watch reports the texts of an infrastructure machine.
+		what, unblock, w.Recheck = o.what, o.unblock, cmp.Or(w.Recheck, later)
+		w = o.applyTo(w)
 	}
 	if listed && member.Voter() {
 		unblock += "; do not stop the host, because the quorum may need its member"

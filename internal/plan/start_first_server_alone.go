@@ -1,7 +1,6 @@
 package plan
 
 import (
-	"fmt"
 	"strings"
 
 	"github.com/drover-project/drover/internal/model"
@@ -17,8 +16,8 @@ var startFirstServerAlone = Rule{
 	Why:      "Two first servers would start two separate clusters with the same name.",
 	Next:     "the other servers join one after the other",
 	Options: []string{
-		"check the first Machine: the bootstrap log (journalctl -u rke2-server, /var/log/cloud-init-output.log)",
-		"delete a Machine that never comes up; another first server is created",
+		"check the first Machine: the bootstrap log (/run/cluster-api/bootstrap.log, journalctl -u rke2-server)",
+		"delete a Machine that never comes up; another first server is created, and may get the same host",
 	},
 	decide: func(v *view) (model.Decision, bool) {
 		if v.ControlPlane.Initialized || len(v.staying) < len(v.machines) {
@@ -39,8 +38,7 @@ var startFirstServerAlone = Rule{
 			}
 		}
 		first := v.staying[0]
-		w := v.joiningWait(first, "")
-		w.Message = fmt.Sprintf("Machine %s starts the cluster; its API server has not responded yet", first.Name)
+		w := v.startingWait(first, "starts the cluster")
 		if held, forbidden := v.replacesNone(); forbidden && !first.UpToDate() && w.NeedsOperator {
 			return wait(w, held)
 		}

@@ -1,8 +1,6 @@
 package plan
 
 import (
-	"fmt"
-
 	"github.com/drover-project/drover/internal/model"
 )
 
@@ -37,9 +35,8 @@ var startRestoredServer = Rule{
 		if m.NodeName != "" {
 			return pass()
 		}
-		w := v.joiningWait(m, "")
-		w.Message = fmt.Sprintf("Machine %s starts the cluster with the data of %s; its API server has not responded yet", m.Name, v.Restore.Source)
-		if !m.InfrastructureReady {
+		w := v.startingWait(m, "starts the cluster with the data of "+v.Restore.Source)
+		if !m.InfrastructureReady && !m.BootstrapFailed() && m.UnlinkedNode == nil {
 			w.Blockers[0].Unblock += "; the condition BootstrapConfigReady shows a problem with the bootstrap data"
 		}
 		w.Blockers[0].Unblock += "; " + supersede

@@ -40,13 +40,16 @@ var waitForHostDeletion = Rule{
 			return do(model.RemoveMember{Member: member.ID, Precondition: model.Drained, Why: "the server has joined after its release", Name: member.Label(), Machine: m.Name})
 		}
 		var recheck time.Duration
+		if m.Host != nil { // no watch reports the texts of an infrastructure machine
+			recheck = later
+		}
 		// No watch reports that the virtual IP has returned to the host, which may run for many minutes.
 		if keptOut || v.Cluster.VirtualIP != nil {
 			recheck = shortly
 		}
 		message := fmt.Sprintf("Machine %s is released and its host is being deleted", m.Name)
 		if m.Phase.PastHooks() { // before, Cluster API still reports the hooks
-			message += detail(m)
+			message += detail(m) + hostReport(m)
 		}
 		return wait(model.Wait{
 			Cause: model.CauseHostDeletion, Remedies: []model.WaitRemedy{model.RemedyCheckInfrastructure},

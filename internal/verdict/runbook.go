@@ -31,6 +31,8 @@ func runbookOfSituation(w model.Wait) string {
 	switch {
 	case w.Rule == plan.NeverAcceptInheritedNode:
 		return model.RunbookNodeRemains
+	case joins && w.Offers(model.RemedyCheckInfrastructure) && w.Offers(model.RemedyRepairServer):
+		return model.RunbookBootstrapFails
 	case joins && w.Offers(model.RemedyCheckInfrastructure):
 		return model.RunbookNoHost
 	case joins && activity == plan.Restoring:

@@ -98,6 +98,9 @@ func (j *judge) forJoin(c concern) concern {
 	m, _ := j.s.MachineByName(firstBlocker(c.wait).Name)
 	member, listed := j.s.MemberOf(m.Name)
 	c.subject += "/" + m.Name
+	if m.BootstrapFailed() { // this timer ends with the failure, also if the next attempt has passed no step yet
+		c.subject += "/BootstrapFailed"
+	}
 	c.patience = model.JoinTime
 	for _, done := range []bool{m.InfrastructureReady, listed, listed && member.Voter(), m.NodeName != ""} {
 		if !done {

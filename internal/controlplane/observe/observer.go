@@ -108,6 +108,7 @@ func (o *Observer) Observe(ctx context.Context, s *scope.Scope) (model.Observati
 	snap.FormerNodes = o.formerNodes(ctx, s, w)
 	snap.Cluster.EndpointOutage, snap.Cluster.VirtualIP = w.outage, virtualIP(ctx, s, w, &snap)
 	findForgotten(&snap, w)
+	explainHosts(s, w, &snap)
 	o.findLeaderless(ctx, s, &snap)
 	snap.Restore = o.restores().Observe(ctx, s, w.nodes)
 	snap.Rotation = o.rotation(ctx, s)

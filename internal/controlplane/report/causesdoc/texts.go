@@ -107,7 +107,7 @@ func causes() []cause {
 		},
 		{
 			name: model.CauseJoin, waitsFor: "a new server",
-			needsOperator: fmt.Sprintf("after %s if the server has an etcd member, after %s if it has none, and after %s if it has no host",
+			needsOperator: fmt.Sprintf("at once if its bootstrap has failed or its Node has another provider ID, after %s if the server has an etcd member, after %s if it has none, and after %s if it has no host",
 				words(model.FailureAfter), words(model.SlowJoin), words(model.JoinTime)),
 			note: fmt.Sprintf("So a host has %s from its provisioning until its server joins etcd, and a first server has %s from the creation of its Machine, before the control plane stalls. "+
 				"If the server already has an etcd member or a Node, the verdict is `Overdue`, which stalls sooner.",

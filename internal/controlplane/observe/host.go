@@ -1,0 +1,92 @@
+package observe
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/input/extra"
+	"github.com/drover-project/drover/internal/input/shorten"
+	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/model"
+)
+
+const (
+	// maxHostText and maxProviderID limit texts of others, so that a wait fits into the status (bytes).
+	maxHostText   = 400
+	maxProviderID = 256
+	// rke2ProviderID is the begin of the IDs of RKE2's cloud controller, before the Node's name (k3s-io/k3s:
+	// pkg/cloudprovider/instances.go). The controller keeps an ID that the kubelet has set.
+	rke2ProviderID = "rke2://"
+	// uninitializedTaint is set by a kubelet that expects a cloud controller, and removed by that controller.
+	uninitializedTaint = "node.cloudprovider.kubernetes.io/uninitialized"
+)
+
+// explainHosts adds why a Machine has no Node yet, and why its host still exists.
+func explainHosts(s *scope.Scope, w workloadView, snap *model.Observation) {
+	for i := range snap.Machines {
+		m := &snap.Machines[i]
+		machine, infra := s.Machines[m.Name], s.Infrastructure[m.Name]
+		if infra.Object != nil && (m.NodeName == "" || m.Phase.PastHooks()) {
+			host := scope.HostOf(machine, infra.Object)
+			m.Host = &model.HostReport{
+				Object: infra.String(), BootstrapFailed: host.BootstrapFailed, Address: host.Address,
+				Text: shorten.To(maxHostText, model.Stable(strings.Join(strings.Fields(host.Text), " "))),
+			}
+		}
+		if m.NodeName != "" {
+			continue
+		}
+		if node := nodeOnHost(machine, w, snap); node != nil && (node.Spec.ProviderID == "" || node.Spec.ProviderID != machine.Spec.ProviderID) {
+			m.UnlinkedNode = unlinked(s.ControlPlane, machine, node)
+		}
+	}
+}
+
+// nodeOnHost returns the Node that runs the Machine's etcd member, nil for none. Without members, an address shows the
+// Node. Addresses are used again, so that Node must report and must never have had a Machine.
+func nodeOnHost(m *clusterv1.Machine, w workloadView, snap *model.Observation) *corev1.Node {
+	if snap.ControlPlane.HasMembers() {
+		member, _ := snap.MemberOf(m.Name)
+		return w.nodes[member.Node]
+	}
+	addresses := scope.Addresses(m)
+	isOfHost := func(a corev1.NodeAddress) bool { return slices.Contains(addresses, a.Address) }
+	for _, name := range slices.Sorted(maps.Keys(w.nodes)) {
+		node := w.nodes[name]
+		isNew := node.Annotations[clusterv1.MachineAnnotation] == "" && readyOf(node) != model.ConditionUnknown
+		if isNew && slices.ContainsFunc(node.Status.Addresses, isOfHost) {
+			return node
+		}
+	}
+	return nil
+}
+
+func unlinked(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine, node *corev1.Node) *model.UnlinkedNode {
+	disabled := slices.Contains(cp.Spec.ServerConfig.DisableComponents.KubernetesComponents, controlplanev1.DisableCloudController)
+	return &model.UnlinkedNode{
+		Name:              node.Name,
+		ProviderID:        shorten.To(maxProviderID, node.Spec.ProviderID),
+		MachineProviderID: shorten.To(maxProviderID, m.Spec.ProviderID),
+		Uninitialized:     slices.ContainsFunc(node.Spec.Taints, func(t corev1.Taint) bool { return t.Key == uninitializedTaint }),
+		FromRKE2:          node.Spec.ProviderID == rke2ProviderID+node.Name && !disabled,
+		KubeletArgument:   setsProviderID(cp),
+	}
+}
+
+// setsProviderID reports whether the spec has the kubelet argument provider-id.
+func setsProviderID(cp *controlplanev1.RKE2ControlPlane) bool {
+	agent := &cp.Spec.AgentConfig
+	arguments := slices.Concat(extra.Items(agent.ExtraConfig["kubelet-arg"].Raw), extra.Items(agent.ExtraConfig["kubelet-arg+"].Raw))
+	if agent.Kubelet != nil {
+		arguments = append(arguments, agent.Kubelet.ExtraArgs...)
+	}
+	return slices.ContainsFunc(arguments, func(argument string) bool {
+		name, _, _ := strings.Cut(argument, "=")
+		return strings.TrimLeft(name, "- ") == "provider-id"
+	})
+}
