@@ -16,7 +16,7 @@ var replacementBeforeDrain = Rule{
 	Step:     ReplacementVotes,
 	Next:     "load balancers stop sending clients to the server, then its Node is drained",
 	Options: []string{
-		"check the joining Machine: the bootstrap log (journalctl -u rke2-server, /var/log/cloud-init-output.log) and port 9345 of the registration address",
+		"check the joining Machine: the bootstrap log (/run/cluster-api/bootstrap.log, journalctl -u rke2-server) and port 9345 of the registration address",
 		"repair an unhealthy member, or delete its Machine: an unhealthy server may leave first",
 	},
 	decide: func(v *view) (model.Decision, bool) {
