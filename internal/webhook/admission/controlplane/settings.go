@@ -53,9 +53,9 @@ func templateSettings(s *controlplanev1.RKE2ControlPlaneTemplateResourceSpec) se
 // check validates the settings. path is their path in the object. v is zero if
 // the version is unknown.
 func (s *settings) check(path *field.Path, v version.Version, policy reference.Policy) finding.List {
-	infrastructure := strings.TrimSuffix(s.machineTemplate.Spec.InfrastructureRef.Kind, clusterv1.TemplateSuffix)
+	kind := strings.TrimSuffix(s.machineTemplate.Spec.InfrastructureRef.Kind, clusterv1.TemplateSuffix)
 	l := bootstrap.Settings(path, render.Input{
-		Role: render.FirstServer, Version: v, Config: *s.config, Server: *s.server, Infrastructure: infrastructure,
+		Role: render.FirstServer, Version: v, Config: *s.config, Server: *s.server, Infrastructure: kind,
 	}, policy)
 	if name := s.config.AgentConfig.NodeName; bootstrap.IsConstant(name) {
 		l.Warn(path.Child("agentConfig", "nodeName"), "%q: only the first server receives this name, because node names must be unique; "+
