@@ -1,6 +1,7 @@
 package report
 
 import (
+	"strings"
 	"testing"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -8,6 +9,8 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/plan"
+	"github.com/drover-project/drover/internal/verdict"
 )
 
 func TestConditionsOfTheNode(t *testing.T) {
@@ -56,6 +59,34 @@ func TestTheReasonOfAnUnhealthyPodDoesNotDependOnItsMessage(t *testing.T) {
 		}
 		if got := pod(m, "etcd", "EtcdPodHealthy").Reason; got != want {
 			t.Errorf("%q: the reason is %s, want %s", state, got, want)
+		}
+	}
+}
+
+func TestInheritedNodeIsNeverSettled(t *testing.T) {
+	in := healthy(3)
+	in.Snapshot.Machines[0].InheritedNode = "old"
+	in.Decision = plan.Decide(in.Snapshot)
+	r := Make(in)
+	v := r.Verdict.Verdict
+	if v.State != verdict.NeedsOperator || v.Runbook() != model.RunbookNodeRemains || !strings.Contains(v.Message, "Node old") {
+		t.Errorf("the verdict is %+v", v)
+	}
+	if c := condition(t, r, "ControlPlaneComponentsHealthy"); c.Status != isFalse || !strings.Contains(c.Message, "Node old") {
+		t.Errorf("the control plane has %+v", c)
+	}
+	if !is(r.MachineConditions["cp-a"], "AgentHealthy", isFalse) {
+		t.Errorf("the Machine has %+v", r.MachineConditions["cp-a"])
+	}
+}
+
+func TestNodeThatStaysNeedsAnOperator(t *testing.T) {
+	in := healthy(3)
+	in.Snapshot.FormerNodes = []model.FormerNode{{Name: "old", Machine: "cp-0", Deleting: true}}
+	for _, want := range []verdict.State{verdict.Progressing, verdict.NeedsOperator} {
+		verdictAfter(t, &in, plan.Of(plan.DeleteNodeOfRemovedServer).Patience)
+		if v := Make(in).Verdict; v.State != want || v.Rule != plan.DeleteNodeOfRemovedServer {
+			t.Errorf("the verdict is %+v, want %s", v, want)
 		}
 	}
 }
