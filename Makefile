@@ -39,7 +39,7 @@ test: ## Run the quick tests, which need no cluster, and list what they leave ou
 laboratory: prerequisites $(BIN)/kube $(BIN)/capi-core drover kubectl-drover lab providers ## Build what a lab runs
 
 .PHONY: build
-build: laboratory $(BIN)/clusterctl $(BIN)/versitygw repository ## Build everything that scenarios use, except the earlier Drover
+build: laboratory $(BIN)/clusterctl $(BIN)/versitygw repository metal3 ## Build everything that scenarios use, except the earlier Drover
 
 .PHONY: drover
 drover: ## Build the manager
@@ -107,6 +107,13 @@ $(BIN)/clusterctl: lab/go.mod lab/go.sum
 # The S3 service of the laboratory has a module of its own: it shares nothing with the rest.
 $(BIN)/versitygw: tools/s3/go.mod tools/s3/go.sum
 	@$(PROGRESS) "building bin/versitygw: an S3 service" go -C tools/s3 build -ldflags '-s -w' -o $@ github.com/versity/versitygw/cmd/versitygw
+
+$(BIN)/capm3: tools/metal3/go.mod tools/metal3/go.sum
+	@$(PROGRESS) "building bin/capm3: Metal3's provider" go -C tools/metal3 build -ldflags '-s -w' -o $@ github.com/metal3-io/cluster-api-provider-metal3
+
+.PHONY: metal3
+metal3: $(BIN)/capm3 $(BIN)/kustomize
+	@scripts/metal3.sh $(BIN)/providers/metal3
 
 .PHONY: providers
 providers: ## Lay out what runs on the lab's management cluster
@@ -227,7 +234,7 @@ provider-crds:
 PROVIDER_CRDS ?=
 
 .PHONY: template-test
-template-test: envtest provider-crds ## Check all cluster templates against their providers' CRDs in PROVIDER_CRDS=DIR (see go doc ./test/templates)
+template-test: envtest provider-crds ## Check all cluster templates against their providers' CRDs; PROVIDER_CRDS=DIR names other releases (see go doc ./test/templates)
 	DROVER_TEST_SKIPPED= PROVIDER_CRDS="$(abspath $(PROVIDER_CRDS))" go test -count=1 -v ./test/templates
 
 .PHONY: ui-test

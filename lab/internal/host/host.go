@@ -168,6 +168,9 @@ func (h *host) startManagement(ctx context.Context) error {
 	if err := h.startS3(ctx, plane); err != nil {
 		return err
 	}
+	if err := h.startMetal3(ctx, plane); err != nil {
+		return err
+	}
 	// Processes that are started later run as long as the laboratory, not as long as the request.
 	h.lab.core.provide(starter(ctx, plane, h.providers[0]), ends[0])
 	if len(h.providers) > 1 {

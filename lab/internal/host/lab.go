@@ -8,6 +8,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/drover-project/drover/lab/internal/baremetal"
 	"github.com/drover-project/drover/lab/internal/host/control"
 	"github.com/drover-project/drover/lab/internal/infra"
 	"github.com/drover-project/drover/lab/internal/machine"
@@ -19,12 +20,13 @@ type lab struct {
 	managements
 
 	// core starts and stops Cluster API's manager.
-	core     underTest
-	machines *machine.Manager
-	cloud    *infra.Cloud
-	down     func()
-	status   control.Status // without Ready
-	ready    atomic.Bool
+	core      underTest
+	machines  *machine.Manager
+	cloud     *infra.Cloud
+	consumers baremetal.Consumers
+	down      func()
+	status    control.Status // without Ready
+	ready     atomic.Bool
 	// prepare is set before ready, and stays nil if the management cluster starts empty.
 	prepare func(wait context.Context, cluster types.NamespacedName) error
 }
@@ -64,7 +66,7 @@ func (l *lab) Disturb(name string, fault control.Fault) error {
 	if apply == nil {
 		return fmt.Errorf("unknown fault %q", fault)
 	}
-	return hint(apply(l.cloud.MachineOf(name)))
+	return hint(apply(l.machineOf(name)))
 }
 
 // Blackhole implements control.Lab.
@@ -77,9 +79,12 @@ func (l *lab) Blackhole(cluster types.NamespacedName, on bool) error {
 
 // Exec implements control.Lab.
 func (l *lab) Exec(ctx context.Context, name string, request control.ExecRequest) (control.ExecResult, error) {
-	result, err := l.machines.Exec(ctx, l.cloud.MachineOf(name), request.Argv, request.Stdin)
+	result, err := l.machines.Exec(ctx, l.machineOf(name), request.Argv, request.Stdin)
 	return result, hint(err)
 }
+
+// machineOf returns the host of an infrastructure machine. Other names are returned unchanged.
+func (l *lab) machineOf(name string) string { return l.consumers.HostOf(l.cloud.MachineOf(name)) }
 
 // hint adds the solution to errors about machines that do not exist.
 func hint(err error) error {

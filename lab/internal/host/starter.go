@@ -26,6 +26,8 @@ type Arguments struct {
 	Images Images `json:"images,omitempty"`
 	// S3 says that an S3 service runs beside the first management cluster.
 	S3 bool `json:"s3,omitempty"`
+	// Metal3 says that Metal3's provider runs on the first management cluster, with the lab as its bare-metal operator.
+	Metal3 bool `json:"metal3,omitempty"`
 	// InPlaceUpdates says that Cluster API updates Machines in place, with the runtime extension of the provider under test.
 	InPlaceUpdates bool `json:"inPlaceUpdates,omitempty"`
 }

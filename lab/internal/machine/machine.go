@@ -52,6 +52,8 @@ type Spec struct {
 	// Node has none until a controller sets one.
 	ProviderID    string
 	FailureDomain string
+	// MetaData is the content of the config drive and of ds.meta_data in cloud-init, nil for the lab's own values.
+	MetaData map[string]string
 	// Release is the RKE2 release in the machine's image, empty for none.
 	Release string
 	// IPFamily is the IP family of the default route: guest.IPv4, guest.IPv6 or guest.DualStack. Empty means IPv4.

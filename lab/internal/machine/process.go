@@ -124,7 +124,7 @@ func (m *Manager) connect(mc *machine, pid int, config io.WriteCloser) error {
 	err := json.NewEncoder(config).Encode(guest.Config{
 		Instance: guest.Instance{
 			Name: spec.Name, Hostname: mc.info.Hostname, Cluster: spec.Cluster, IP: mc.info.IP,
-			ProviderID: spec.ProviderID, FailureDomain: spec.FailureDomain,
+			ProviderID: spec.ProviderID, FailureDomain: spec.FailureDomain, MetaData: spec.MetaData,
 		},
 		Release:       spec.Release,
 		Releases:      m.Releases,

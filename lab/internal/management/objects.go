@@ -109,13 +109,27 @@ func (p *Plane) PassToProvider(ctx context.Context, which *provider.Provider) er
 // Upgrade replaces the kinds and webhook configurations of a stopped provider by those of the next one.
 // Start the next provider afterwards, and call PassToProvider.
 func (p *Plane) Upgrade(ctx context.Context, old, next *provider.Provider) error {
+	if err := p.applyKinds(ctx, next); err != nil {
+		return err
+	}
 	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
 	c, err := installClient(p.rest)
 	if err != nil {
 		return err
 	}
-	definitions, err := next.CRDs(p.address(), p.authority.pem())
+	return p.replaceWebhooks(ctx, c, old, next)
+}
+
+// applyKinds creates or changes the kinds of a provider, and returns when the API server serves them.
+func (p *Plane) applyKinds(ctx context.Context, which *provider.Provider) error {
+	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
+	defer cancel()
+	c, err := installClient(p.rest)
+	if err != nil {
+		return err
+	}
+	definitions, err := which.CRDs(p.address(), p.authority.pem())
 	if err != nil {
 		return err
 	}
@@ -126,14 +140,12 @@ func (p *Plane) Upgrade(ctx context.Context, old, next *provider.Provider) error
 			stored.Labels, stored.Spec = crd.Labels, crd.Spec
 			return nil
 		}); err != nil {
-			return fmt.Errorf("upgrade kind %s: %w", crd.Name, err)
+			return fmt.Errorf("apply kind %s: %w", crd.Name, err)
 		}
 		names = append(names, crd.Name)
 	}
-	if _, err := await.Kinds(ctx, c, names...); err != nil {
-		return err
-	}
-	return p.replaceWebhooks(ctx, c, old, next)
+	_, err = await.Kinds(ctx, c, names...)
+	return err
 }
 
 // replaceWebhooks changes configurations in place, so that no request passes without admission meanwhile.

@@ -44,6 +44,9 @@ func (r *Running) Stop() {
 // StartProvider starts the processes of a provider and returns when all are ready. The processes run until Stop is
 // called or ctx ends.
 func (p *Plane) StartProvider(ctx context.Context, which *provider.Provider, request StartRequest) (*Running, error) {
+	if err := p.installPermissions(ctx, which); err != nil {
+		return nil, err
+	}
 	ctx, cancel := context.WithCancel(ctx)
 	running := &Running{cancel: cancel}
 	if err := p.startProcesses(ctx, running, which, request); err != nil {
@@ -58,7 +61,11 @@ func (p *Plane) startProcesses(ctx context.Context, running *Running, which *pro
 	defer cancel()
 	var waits []func() error
 	for i, process := range which.Processes {
-		process, err := which.Expand(process, p.variables(process.Name))
+		variables, err := p.variablesOf(process)
+		if err != nil {
+			return err
+		}
+		process, err := which.Expand(process, variables)
 		if err != nil {
 			return err
 		}
@@ -115,4 +122,15 @@ func (p *Plane) variables(process string) provider.Variables {
 		"BIN":        p.config.Bin,
 		"ADDRESS":    p.address(),
 	}
+}
+
+// AddProvider installs and starts a provider that the management cluster has not had. The provider runs until ctx ends.
+func (p *Plane) AddProvider(ctx context.Context, which *provider.Provider) error {
+	if err := p.applyKinds(ctx, which); err != nil {
+		return err
+	}
+	if _, err := p.StartProvider(ctx, which, StartRequest{}); err != nil {
+		return err
+	}
+	return p.PassToProvider(ctx, which)
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/drover-project/drover/lab/internal/scenario/cases/inplace"
 	"github.com/drover-project/drover/lab/internal/scenario/cases/install"
 	"github.com/drover-project/drover/lab/internal/scenario/cases/lifecycle"
+	"github.com/drover-project/drover/lab/internal/scenario/cases/metal3"
 	"github.com/drover-project/drover/lab/internal/scenario/cases/move"
 	"github.com/drover-project/drover/lab/internal/scenario/cases/pool"
 	"github.com/drover-project/drover/lab/internal/scenario/cases/quickstart"
@@ -31,7 +32,7 @@ func All() []harness.Scenario {
 		scripted.BadChangeSurgeZero, scripted.BadChangeReverted,
 		inplace.Three, inplace.PowerLoss, inplace.ManagerKilled, inplace.Workers, inplace.BadFlag, inplace.HealthGate, inplace.WaitingUpgrade,
 		rotation.KeysSingle, rotation.Secretbox, rotation.CertificatesSingle, rotation.TokenSingle, rotation.TokenAdopted,
-		rotation.Three, inplace.PatchThree,
+		rotation.Three, inplace.PatchThree, metal3.Upgrade,
 		rollout.CanaryStopsFleet, rollout.FleetHalts, rollout.MaintenanceWindow, move.InRollout,
 		rollout.WorkersWhileWaiting, rollout.WorkersWhileWaitingClass,
 		endpoint.KubeVIP, endpoint.KubeVIPInPlace, endpoint.KubeVIPStatic, endpoint.AddressStays,
@@ -45,7 +46,7 @@ func All() []harness.Scenario {
 		failure.FixedNames, quickstart.Page, rollout.SingleServerReplace, install.Release, lifecycle.IgnitionBoot,
 		rotation.RestoreBesideGit, restore.RollsBack, restore.SameHost, snapshot.Scheduled,
 		restore.AfterQuorumLoss, restore.KilledHalfway, restore.IntoNewManagement, restore.WrongToken, restore.ResetByHand, snapshot.BeforeUpgrade,
-		endpoint.BehindHAProxy,
+		endpoint.BehindHAProxy, metal3.InPlace,
 		inplace.Failed, inplace.UpgradedByAnotherTool, inplace.Single,
 		scripted.OnlyServerDeleted, scripted.OnlyServerUnhealthy, scripted.VoterWithoutNode,
 	}

@@ -37,6 +37,10 @@ type Config struct {
 // Parse reads user data: a cloud-config document, optionally compressed with gzip, and optionally a Jinja2 template.
 // hostname is the value of the template's expressions for the host name.
 func Parse(data []byte, hostname string) (Config, error) {
+	return parse(data, Instance{Hostname: hostname})
+}
+
+func parse(data []byte, instance Instance) (Config, error) {
 	// gzip's magic number
 	if bytes.HasPrefix(data, []byte{0x1f, 0x8b}) {
 		var err error
@@ -44,7 +48,7 @@ func Parse(data []byte, hostname string) (Config, error) {
 			return Config{}, err
 		}
 	}
-	text, err := render(string(data), hostname)
+	text, err := render(string(data), instance)
 	if err != nil {
 		return Config{}, err
 	}

@@ -167,7 +167,7 @@ func TestRunStops(t *testing.T) {
 			if err := os.WriteFile(filepath.Join(root, "file"), nil, 0o600); err != nil {
 				t.Fatal(err)
 			}
-			err := Run(t.Context(), []byte(test.data), "m1", root, &bytes.Buffer{})
+			err := Run(t.Context(), []byte(test.data), Instance{Hostname: "m1"}, root, &bytes.Buffer{})
 			if err == nil || !strings.Contains(err.Error(), test.want) {
 				t.Errorf("got %v, want %q", err, test.want)
 			}
@@ -175,5 +175,19 @@ func TestRunStops(t *testing.T) {
 				t.Error("it went on after the fault")
 			}
 		})
+	}
+}
+
+func TestMetaDataOfAHost(t *testing.T) {
+	instance := Instance{Hostname: "m1", MetaData: map[string]string{"providerid": "default/rack-1/m1", "local-hostname": "other"}}
+	for expression, want := range map[string]string{
+		"ds.meta_data.providerid":        "default/rack-1/m1",
+		"ds.meta_data['local-hostname']": "other",
+		"ds.meta_data.local_hostname":    "CI_MISSING_JINJA_VAR/local_hostname",
+		"v1.local_hostname":              "m1",
+	} {
+		if got, err := render(jinjaHeader+"\n{{ "+expression+" }}", instance); got != want || err != nil {
+			t.Errorf("%s is %q (%v), want %q", expression, got, err, want)
+		}
 	}
 }

@@ -6,6 +6,16 @@ import (
 	"strings"
 )
 
+// missingVariable precedes the name of a variable that does not exist. cloud-init only logs a warning, and goes on.
+const missingVariable = "CI_MISSING_JINJA_VAR/"
+
+// Instance contains the values of a template's expressions.
+type Instance struct {
+	Hostname string
+	// MetaData is all of ds.meta_data. If MetaData is nil, every key has a value.
+	MetaData map[string]string
+}
+
 var (
 	// expression matches an expression of Jinja2 with its content.
 	expression = regexp.MustCompile(`\{\{-?\s*((?:"[^"]*"|'[^']*'|[^"'}])*?)\s*-?\}\}`)
@@ -18,7 +28,7 @@ var (
 // text, and data of the instance by the hostname or, for data that the laboratory does not have, by a text with the
 // name of the data. All other template syntax is refused, because the laboratory can't evaluate the syntax like Jinja2.
 // real jinja would evaluate it, or fail, in ways the lab does not copy.
-func render(text, hostname string) (string, error) {
+func render(text string, instance Instance) (string, error) {
 	first, rest, _ := strings.Cut(text, "\n")
 	if strings.TrimRight(strings.ToLower(first), " \t\r") != jinjaHeader {
 		return text, nil
@@ -26,7 +36,7 @@ func render(text, hostname string) (string, error) {
 	var out strings.Builder
 	last := 0
 	for _, at := range expression.FindAllStringSubmatchIndex(rest, -1) {
-		value, err := evaluate(rest[at[2]:at[3]], hostname)
+		value, err := evaluate(rest[at[2]:at[3]], instance)
 		if err != nil {
 			return "", err
 		}
@@ -43,7 +53,7 @@ func render(text, hostname string) (string, error) {
 	return out.String(), nil
 }
 
-func evaluate(expression, hostname string) (string, error) {
+func evaluate(expression string, instance Instance) (string, error) {
 	if quoted := strings.Trim(expression, `'"`); len(quoted) == len(expression)-2 {
 		return quoted, nil
 	}
@@ -51,8 +61,13 @@ func evaluate(expression, hostname string) (string, error) {
 	switch {
 	case data == nil:
 		return "", fmt.Errorf("user data: a lab machine can't evaluate the template expression %q", expression)
+	case instance.MetaData != nil && strings.HasPrefix(expression, "ds.meta_data"):
+		if value, found := instance.MetaData[data[1]]; found {
+			return value, nil
+		}
+		return missingVariable + data[1], nil
 	case strings.HasSuffix(data[1], "hostname") || data[1] == "name":
-		return hostname, nil
+		return instance.Hostname, nil
 	default:
 		return "lab-" + data[1], nil
 	}

@@ -2,6 +2,7 @@ package cloudinit
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"io"
 	"os"
@@ -18,10 +19,10 @@ const scriptFile = "/var/lib/cloud/instance/scripts/runcmd"
 
 // Main processes the user data file that args name, or prints data of the instance: query KEY, as in cloud-init.
 func Main(args []string) int {
-	hostname, err := os.Hostname()
+	instance, err := thisInstance()
 	if err == nil && len(args) == 2 && args[0] == "query" {
 		var value string
-		if value, err = evaluate(args[1], hostname); err == nil {
+		if value, err = evaluate(args[1], instance); err == nil {
 			fmt.Println(value)
 			return 0
 		}
@@ -31,15 +32,28 @@ func Main(args []string) int {
 		return 1
 	}
 	return userdata.Main("cloud-init", args, func(ctx context.Context, data []byte, log io.Writer) error {
-		return Run(ctx, data, hostname, "", log)
+		return Run(ctx, data, instance, "", log)
 	})
+}
+
+// thisInstance returns the data of the machine. The host name is the current one, which user data may have changed.
+func thisInstance() (instance Instance, err error) {
+	data, err := os.ReadFile(paths.InstanceFile)
+	if err == nil {
+		err = json.Unmarshal(data, &instance)
+	}
+	if err != nil {
+		return instance, fmt.Errorf("read the data of the instance: %w", err)
+	}
+	instance.Hostname, err = os.Hostname()
+	return instance, err
 }
 
 // Run processes user data below root ("" on a machine): first all files, then the commands. If the data is invalid,
 // nothing is changed. If a file can't be written, no command runs. Errors name the entry. The running command ends with
 // ctx.
-func Run(ctx context.Context, data []byte, hostname, root string, log io.Writer) error {
-	config, err := Parse(data, hostname)
+func Run(ctx context.Context, data []byte, instance Instance, root string, log io.Writer) error {
+	config, err := parse(data, instance)
 	if err != nil {
 		return err
 	}

@@ -89,6 +89,8 @@ type Instance struct {
 	IP            netip.Addr `json:"ip"`
 	ProviderID    string     `json:"providerID"`
 	FailureDomain string     `json:"failureDomain"`
+	// MetaData is the content of the config drive, nil for the lab's own values.
+	MetaData map[string]string `json:"metaData,omitempty"`
 }
 
 // IP families of a machine's default route.

@@ -109,6 +109,15 @@ func (p *Provider) Webhooks(address string, caBundle []byte) ([]*unstructured.Un
 	return out, nil
 }
 
+// Permissions returns the objects that give the provider's ServiceAccounts their permissions.
+func (p *Provider) Permissions() ([]manifest.Object, error) {
+	objects, err := manifest.Read(os.DirFS(p.dir), "rbac/*.yaml")
+	if err != nil {
+		return nil, fmt.Errorf("provider %s: %w", p.Name, err)
+	}
+	return objects, nil
+}
+
 // ReadCRDs reads the CustomResourceDefinitions of all files that match pattern.
 func ReadCRDs(files fs.FS, pattern string) ([]*apiextensionsv1.CustomResourceDefinition, error) {
 	objects, err := manifest.Read(files, pattern)

@@ -4,6 +4,7 @@
 //	DIR/provider.yaml   the processes (type Provider)
 //	DIR/crds/*.yaml     CustomResourceDefinitions
 //	DIR/webhooks/*.yaml MutatingWebhookConfigurations and ValidatingWebhookConfigurations
+//	DIR/rbac/*.yaml     Namespaces, ServiceAccounts, roles and bindings, for processes with a ServiceAccount
 package provider
 
 import (
@@ -35,6 +36,8 @@ type Process struct {
 	Name string `json:"name"`
 	// Argv is the command line. Variables are replaced: see Variables.
 	Argv []string `json:"argv"`
+	// ServiceAccount is the user in the process's ${KUBECONFIG}, nil for the administrator.
+	ServiceAccount *ServiceAccount `json:"serviceAccount,omitempty"`
 	// InPlaceArgs are further arguments in a laboratory with Cluster API's in-place updates.
 	InPlaceArgs []string `json:"inPlaceArgs,omitempty"`
 	// Webhook is set if the process serves admission or conversion webhooks.
@@ -42,6 +45,12 @@ type Process struct {
 	// ReadyURL is a URL that returns 200 over HTTP once the process is ready. Variables are replaced. Without ReadyURL,
 	// the process is ready when started.
 	ReadyURL string `json:"readyURL,omitempty"`
+}
+
+// ServiceAccount names a ServiceAccount of the management cluster.
+type ServiceAccount struct {
+	Namespace string `json:"namespace"`
+	Name      string `json:"name"`
 }
 
 // Webhook describes the webhooks of a process. The certificate is in ${CERTDIR}.
@@ -114,7 +123,7 @@ var reserved = []string{"host", "etcd", "kube-apiserver", "kube-controller-manag
 
 // Variables are the values for ${NAME} in a provider's command lines and URLs:
 //
-//	KUBECONFIG   path of the management cluster's administrator kubeconfig
+//	KUBECONFIG   path of the management cluster's kubeconfig, for the administrator or the process's ServiceAccount
 //	RUNDIR       run folder of the laboratory
 //	LOG          path of the process's log file without the suffix ".log". The process may write further files with this
 //	             prefix. These files are kept as long as the logs.

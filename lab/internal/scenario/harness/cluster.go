@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/lab/internal/baremetal"
 	"github.com/drover-project/drover/lab/internal/scenario/probe"
 )
 
@@ -118,7 +119,7 @@ func (c *Cluster) Servers(ctx context.Context) ([]clusterv1.Machine, error) {
 // InternalIP returns the address of a Machine, "" if unknown.
 func InternalIP(m *clusterv1.Machine) string {
 	for _, a := range m.Status.Addresses {
-		if a.Type == clusterv1.MachineInternalIP {
+		if a.Type == clusterv1.MachineInternalIP && !baremetal.OnProvisioningNetwork(a.Address) {
 			return a.Address
 		}
 	}

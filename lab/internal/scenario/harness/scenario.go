@@ -59,6 +59,8 @@ type Setup struct {
 	Releases string
 	// S3 starts an S3 service beside the first management cluster.
 	S3 bool
+	// Metal3 starts Metal3's provider, and the lab's bare-metal operator.
+	Metal3 bool
 	// InPlaceHooks lets Cluster API update workers through the runtime extension of the provider under test.
 	InPlaceHooks bool
 }

@@ -19,6 +19,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/lab/internal/baremetal"
 	"github.com/drover-project/drover/lab/internal/scenario/timeline"
 )
 
@@ -70,7 +71,7 @@ func (m *Machines) Addresses() []string {
 		}
 	}
 	slices.Sort(out)
-	return slices.Compact(out)
+	return slices.DeleteFunc(slices.Compact(out), baremetal.OnProvisioningNetwork)
 }
 
 func roleOf(machine *clusterv1.Machine) timeline.Role {

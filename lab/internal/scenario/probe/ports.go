@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
+	"github.com/drover-project/drover/lab/internal/baremetal"
 	"github.com/drover-project/drover/lab/internal/scenario/timeline"
 )
 
@@ -53,7 +54,7 @@ func (m *Machines) programs() map[timeline.Event]string {
 	out := map[timeline.Event]string{}
 	for _, machine := range m.known {
 		for _, a := range machine.Status.Addresses {
-			if a.Type != clusterv1.MachineInternalIP || !machine.Status.NodeRef.IsDefined() {
+			if a.Type != clusterv1.MachineInternalIP || baremetal.OnProvisioningNetwork(a.Address) || !machine.Status.NodeRef.IsDefined() {
 				continue
 			}
 			for name, port := range ports[roleOf(machine)] {

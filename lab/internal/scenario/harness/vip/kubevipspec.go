@@ -15,6 +15,7 @@ import (
 	sigsyaml "sigs.k8s.io/yaml"
 
 	"github.com/drover-project/drover/lab/internal/beside"
+	"github.com/drover-project/drover/lab/internal/host"
 	"github.com/drover-project/drover/lab/internal/machine/apiproxy"
 	"github.com/drover-project/drover/lab/internal/machine/guest"
 	"github.com/drover-project/drover/lab/internal/machine/paths"
@@ -24,7 +25,7 @@ import (
 
 const (
 	// KubeVIPImage is the image whose binary the user brings with --image.
-	KubeVIPImage = "ghcr.io/kube-vip/kube-vip"
+	KubeVIPImage = host.KubeVIPImage
 	// kubeVIPTemplate is the template of the release whose kube-vip the scenarios run.
 	kubeVIPTemplate = "cluster-template-metal3.yaml"
 	// apiServiceAddress is the first address of the Services of Spec.cluster.
