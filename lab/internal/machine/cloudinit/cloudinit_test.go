@@ -133,7 +133,7 @@ runcmd:
 - cat old; test -x deep/er/file
 `
 	var log bytes.Buffer
-	g.Expect(Run(t.Context(), []byte(data), "m1", root, &log)).To(Succeed())
+	g.Expect(Run(t.Context(), []byte(data), Instance{Hostname: "m1"}, root, &log)).To(Succeed())
 	if want := "cloud-init: the key \"packages\" has no effect on a lab machine\nto the log\nold,new"; log.String() != want {
 		t.Errorf("log %q, want %q", &log, want)
 	}
