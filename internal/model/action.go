@@ -171,7 +171,7 @@ type RefuseRestore struct {
 // same host names. Restore.FormerNodes lists the Nodes.
 type DeleteFormerNodes struct{}
 
-// DeleteNode deletes one of Observation.FormerNodes.
+// DeleteNode deletes the Node of a removed server, which has outlived its Machine.
 type DeleteNode struct {
 	Node string `json:"node"`
 }
