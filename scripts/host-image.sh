@@ -6,7 +6,7 @@ set -euo pipefail
 image=$(realpath -m "${1:?usage: host-image.sh DIRECTORY}")
 suite=bookworm
 # debootstrap does not find python3-cffi-backend, which cloud-init needs, by itself.
-packages=systemd,systemd-sysv,dbus,cloud-init,python3-cffi-backend,containerd,runc,curl,ca-certificates,procps
+packages=systemd,systemd-sysv,dbus,cloud-init,python3-cffi-backend,containerd,runc,curl,ca-certificates,procps,openssh-server,sudo
 
 mkdir -p "$(dirname "$image")"
 exec 9>"$image.lock"
