@@ -235,7 +235,8 @@ PROVIDER_CRDS ?=
 
 .PHONY: template-test
 template-test: envtest provider-crds ## Check all cluster templates against their providers' CRDs; PROVIDER_CRDS=DIR names other releases (see go doc ./test/templates)
-	DROVER_TEST_SKIPPED= PROVIDER_CRDS="$(abspath $(PROVIDER_CRDS))" go test -count=1 -v ./test/templates
+	PROVIDER_CRDS="$(abspath $(PROVIDER_CRDS))" go test -count=1 -v ./test/templates
+	@$(LIST_SKIPPED)
 
 .PHONY: ui-test
 ui-test: envtest kubectl-drover test/ui/node_modules ## Check the page of `kubectl drover ui`, and test it in Chromium (needs Node.js and chromium)
@@ -264,6 +265,7 @@ HOST_TESTS ?=
 host-test: ## Run bootstrap data on Debian with real systemd, cloud-init and containerd (needs root; see docs/host-test.md)
 	@$(MAKE) --no-print-directory -j2 host-image host-programs
 	go test -vet=off -tags host -count=1 -timeout 60m -v -run '$(HOST_TESTS)' ./test/host
+	@$(LIST_SKIPPED)
 
 .PHONY: host-image
 host-image:

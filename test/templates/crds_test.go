@@ -84,7 +84,10 @@ func TestTemplatesPassTheCRDsOfTheirProviders(t *testing.T) {
 			needed := map[schema.GroupKind]*apiextensionsv1.CustomResourceDefinition{}
 			for _, object := range all {
 				if kind := object.GroupVersionKind().GroupKind(); kind.Group == clusterv1.GroupVersionInfrastructure.Group {
-					need.Capability(t, crds[kind] != nil, "the CRD of "+kind.Kind+" (make template-test "+crdsVariable+"=DIR)")
+					if name == ssh {
+						need.Capability(t, crds[kind] != nil, "the CRDs of k0smotron (make template-test "+crdsVariable+"=DIR)")
+					}
+					NewWithT(t).Expect(crds).To(HaveKey(kind), "no module has this CRD")
 					needed[kind] = crds[kind].DeepCopy()
 				}
 			}

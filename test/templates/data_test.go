@@ -123,7 +123,7 @@ func TestNodesGetTheProviderIDOfTheirMachines(t *testing.T) {
 		// RKE2 installs the cloud controller of this name instead of its own.
 		vSphere: {cloudProvider: "rancher-vsphere"},
 		// These providers write the ID into the Node.
-		docker: {}, lab: {},
+		docker: {}, lab: {}, ssh: {},
 	} {
 		t.Run(name, func(t *testing.T) {
 			g := NewWithT(t)

@@ -3,9 +3,10 @@
 // providers' admission webhooks do not run. Package release applies the same files to Drover's webhooks.
 //
 // The CRDs come from the Go modules in tools/providers and tools/metal3, so "make unit" checks these templates too.
+// No module has those of k0smotron: without them, the template for SSH is listed as not tested.
 //
-// To check against another release of a provider, put its infrastructure-components.yaml, or single CRDs, into a
-// directory. These files replace the CRDs from the modules. Then run:
+// To check that template, or another release of a provider, put its infrastructure-components.yaml, or single CRDs,
+// into a directory. These files replace the CRDs from the modules. Then run:
 //
 //	make template-test PROVIDER_CRDS=~/provider-crds
 package templates

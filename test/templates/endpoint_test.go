@@ -43,7 +43,7 @@ func TestAPIServersAnswerTheLoadBalancerOfDocker(t *testing.T) {
 
 // The address has to leave a server without an API within seconds, with every version of kube-vip.
 func TestKubeVIP(t *testing.T) {
-	for _, name := range []string{metal3, vSphere} {
+	for _, name := range []string{metal3, ssh, vSphere} {
 		pod := only[appsv1.DaemonSet](t, read(t, name).manifests(t), "DaemonSet").Spec.Template.Spec
 		NewWithT(t).Expect(pod.Containers[0].Env).To(ContainElements([]corev1.EnvVar{
 			{Name: "vip_nodename", ValueFrom: &corev1.EnvVarSource{FieldRef: &corev1.ObjectFieldSelector{FieldPath: "spec.nodeName"}}},

@@ -132,7 +132,11 @@ func TestEachMachineHasOneHealthCheck(t *testing.T) {
 				}
 			}
 			g.Expect(checks).To(HaveLen(1), machine.String())
-			g.Expect(checks[0]).To(bePatient())
+			if name == ssh {
+				g.Expect(checks[0]).To(spareUnreachableHosts())
+			} else {
+				g.Expect(checks[0]).To(bePatient())
+			}
 		}
 	})
 	class := only[clusterv1.ClusterClass](t, read(t, exampleClass), "ClusterClass").Spec

@@ -21,6 +21,7 @@ const (
 	lab       = "cluster-template-lab.yaml"
 	metal3    = "cluster-template-metal3.yaml"
 	openStack = "cluster-template-openstack.yaml"
+	ssh       = "cluster-template-ssh.yaml"
 	vSphere   = "cluster-template-vsphere.yaml"
 )
 
@@ -38,6 +39,8 @@ var values = map[string]string{
 	"OPENSTACK_DNS_NAMESERVERS": "192.0.2.53", "OPENSTACK_CLOUD_YAML_B64": "Y2xvdWRzOiB7fQo=", "OPENSTACK_CLOUD_CACERT_B64": "Cg==",
 	"OPENSTACK_CONTROL_PLANE_MACHINE_FLAVOR": "m1.large", "OPENSTACK_NODE_MACHINE_FLAVOR": "m1.large",
 	"OPENSTACK_IMAGE_NAME": "ubuntu-24.04", "OPENSTACK_SSH_KEY_NAME": "admin",
+
+	"SSH_USER": `EXAMPLE\admin`, "SSH_HOST_1_IP": "192.0.2.11", "SSH_HOST_2_IP": "192.0.2.12", "SSH_HOST_3_IP": "192.0.2.13",
 
 	"VSPHERE_SERVER": "vcenter.example", "VSPHERE_TLS_THUMBPRINT": "01:23:45:67:89:AB:CD:EF:01:23:45:67:89:AB:CD:EF:01:23:45:67",
 	"VSPHERE_USERNAME": `EXAMPLE\capi`, "VSPHERE_PASSWORD": `*a"b'c\n #d: e`,
