@@ -19,6 +19,9 @@ import (
 // patience ends a wait for something that never happens. A busy computer needs much less.
 const patience = 4 * time.Minute
 
+// sshUnit masks the SSH server, which few tests need.
+const sshUnit = "/etc/systemd/system/ssh.service"
+
 //go:embed files
 var files embed.FS
 
@@ -64,6 +67,7 @@ func New(t *testing.T) *Host {
 	h.Write("/etc/cloud/cloud.cfg.d/99-host.cfg", file(t, "cloud.cfg"), 0o644)
 	h.Write("/etc/machine-id", nil, 0o444)
 	h.Link("/etc/systemd/system/containerd.service", "/dev/null") // RKE2 starts containerd
+	h.Link(sshUnit, "/dev/null")
 	h.addUnit("kernel-settings.service", "sysinit.target")
 	return h
 }
