@@ -50,8 +50,8 @@ func TestScenarios(t *testing.T) {
 	var names []string
 	commands, programs := map[string][]string{}, map[string]map[string]string{}
 	for _, s := range scenarios {
-		if selection == "" && !strings.Contains(os.Getenv("SCENARIO_FLAGS"), s.Image) {
-			fmt.Println("left out:", s.Missing(nil))
+		if selection == "" && slices.ContainsFunc(s.Images(), notInFlags) {
+			fmt.Println("left out:", s.Missing(&harness.UserRelease{}))
 			continue
 		}
 		names, programs[s.Name] = append(names, s.Name), s.Programs
@@ -84,6 +84,8 @@ func TestScenarios(t *testing.T) {
 	}
 	all.Wait()
 }
+
+func notInFlags(image string) bool { return !strings.Contains(os.Getenv("SCENARIO_FLAGS"), image) }
 
 // setting returns a variable of the environment, or else its deprecated form with STORIES.
 func setting(name string) string {

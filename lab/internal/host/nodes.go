@@ -49,6 +49,11 @@ func (h *host) startBare(ctx context.Context) error {
 	if err := plane.AwaitNodes(ctx, h.Nodes); err != nil {
 		return err
 	}
+	for i := range h.EmptyHosts {
+		if err := h.bootEmptyHost(ctx, EmptyHost(i+1)); err != nil {
+			return err
+		}
+	}
 	if err := h.startS3(ctx, plane); err != nil {
 		return err
 	}
@@ -99,6 +104,24 @@ func (h *host) bootNode(ctx context.Context, plane *management.Plane, name strin
 	}
 	_, err = h.lab.machines.Boot(ctx, machine.Spec{
 		Name: name, Role: machine.Worker, BootstrapData: userData, ProviderID: "lab:///management/" + name,
+		LabBinary: filepath.Join(h.bin, "lab"), KubeBinary: filepath.Join(h.bin, "kube"), Programs: programs,
+	})
+	return err
+}
+
+// EmptyHost returns the name of the nth machine of Arguments.EmptyHosts. The first has the number 1.
+func EmptyHost(n int) string { return fmt.Sprintf("host-%d", n) }
+
+// bootEmptyHost boots a machine without user data and without a provider ID, like a host that a user has installed.
+func (h *host) bootEmptyHost(ctx context.Context, name string) error {
+	ctx, cancel := context.WithTimeout(ctx, nodeTimeout)
+	defer cancel()
+	programs, _, err := h.imagesOfNodes()
+	if err != nil {
+		return err
+	}
+	_, err = h.lab.machines.Boot(ctx, machine.Spec{
+		Name: name, Role: machine.Worker,
 		LabBinary: filepath.Join(h.bin, "lab"), KubeBinary: filepath.Join(h.bin, "kube"), Programs: programs,
 	})
 	return err

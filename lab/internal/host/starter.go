@@ -22,6 +22,8 @@ type Arguments struct {
 	// Nodes is the number of nodes of the management cluster. If positive, neither Cluster API nor a provider is
 	// installed.
 	Nodes int `json:"nodes,omitempty"`
+	// EmptyHosts is the number of machines without user data beside a management cluster with nodes. See EmptyHost.
+	EmptyHosts int `json:"emptyHosts,omitempty"`
 	// Images are further images that the nodes can run.
 	Images Images `json:"images,omitempty"`
 	// S3 says that an S3 service runs beside the first management cluster.

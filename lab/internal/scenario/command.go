@@ -45,7 +45,7 @@ func runCommand(start harness.StartFunc) *cobra.Command {
 				scenarios, err = useReleases(releases, scenarios, all)
 			}
 			if err == nil {
-				scenarios, err = withPrograms(release.Images, scenarios, all, cmd.OutOrStdout())
+				scenarios, err = withPrograms(&release, scenarios, all, cmd.OutOrStdout())
 			}
 			if err == nil {
 				scenarios, err = useComponents(&release, scenarios, all)
@@ -64,6 +64,8 @@ func runCommand(start harness.StartFunc) *cobra.Command {
 	c.Flags().StringVar(&results, "results", "", "append the outcome of each scenario to this file, as a line of JSON")
 	c.Flags().StringVar(&releases, ReleasesFlag, "", ReleasesUsage)
 	release.AddFlags(c.Flags())
+	c.Flags().StringVar(&release.Infrastructure, harness.InfrastructureFlag, "",
+		"directory with infrastructure-components.yaml and metadata.yaml, for a scenario that installs that provider")
 	c.Flags().BoolVar(&all, "all", false, "run all scenarios")
 	c.Flags().BoolVar(&tables, "timeline", false, "print the timeline as a table at the end")
 	c.Flags().StringVar(&html, "html", "", "write the timeline of the scenario as one HTML page to this file")

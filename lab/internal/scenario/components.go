@@ -9,7 +9,6 @@ import (
 	"github.com/drover-project/drover/lab/internal/scenario/cases/rollout"
 	"github.com/drover-project/drover/lab/internal/scenario/cases/scripted"
 	"github.com/drover-project/drover/lab/internal/scenario/harness"
-	"github.com/drover-project/drover/lab/internal/scenario/harness/vip"
 )
 
 // onComponents are the scenarios that run with any provider's release. The others need Drover's features or processes.
@@ -18,10 +17,19 @@ var onComponents = []string{
 	scripted.SurgeZero.Name, scripted.AllDeleted.Name, scripted.HostKilledDraining.Name,
 }
 
+// onlyImagesOfScenarios reports whether each of the user's images is one that a scenario asks for.
+func onlyImagesOfScenarios(u *harness.UserRelease) bool {
+	for image := range u.Images {
+		if !slices.ContainsFunc(listed(), func(s harness.Scenario) bool { return slices.Contains(s.Images(), image) }) {
+			return false
+		}
+	}
+	return true
+}
+
 // useComponents returns the scenarios as they run with the release. Of all scenarios, those remain that can.
 func useComponents(u *harness.UserRelease, scenarios []harness.Scenario, all bool) ([]harness.Scenario, error) {
-	onlyKubeVIP := len(u.Images) == 1 && u.Images.Has(vip.KubeVIPImage)
-	if u.Dir == "" && (len(u.Images) == 0 || onlyKubeVIP) {
+	if u.Dir == "" && onlyImagesOfScenarios(u) {
 		return scenarios, nil
 	}
 	if err := u.Read(); err != nil {

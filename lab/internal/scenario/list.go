@@ -20,6 +20,7 @@ import (
 	"github.com/drover-project/drover/lab/internal/scenario/cases/rotation"
 	"github.com/drover-project/drover/lab/internal/scenario/cases/scripted"
 	"github.com/drover-project/drover/lab/internal/scenario/cases/snapshot"
+	"github.com/drover-project/drover/lab/internal/scenario/cases/sshhosts"
 	"github.com/drover-project/drover/lab/internal/scenario/harness"
 )
 
@@ -35,6 +36,7 @@ func All() []harness.Scenario {
 		rotation.Three, inplace.PatchThree, metal3.Upgrade,
 		rollout.CanaryStopsFleet, rollout.FleetHalts, rollout.MaintenanceWindow, move.InRollout,
 		rollout.WorkersWhileWaiting, rollout.WorkersWhileWaitingClass,
+		sshhosts.Guide,
 		endpoint.KubeVIP, endpoint.KubeVIPInPlace, endpoint.KubeVIPStatic, endpoint.AddressStays,
 		pool.UsedHost, pool.InheritedNode,
 		lifecycle.Steady, lifecycle.DeleteCluster, failure.ServerReboots, failure.ManagerKilled, failure.EtcdBroken,

@@ -49,8 +49,11 @@ func needs(s harness.Scenario) []string {
 	if len(s.Programs) > 0 {
 		out = append(out, "the Debian packages "+asCode(slices.Sorted(maps.Values(s.Programs))))
 	}
-	if s.Image != "" {
-		out = append(out, "`--image "+s.Image+"=BINARY`")
+	for _, image := range s.Images() {
+		out = append(out, "`--image "+image+"=BINARY`")
+	}
+	if s.InfrastructureImage != "" {
+		out = append(out, "`--"+harness.InfrastructureFlag+" DIR`")
 	}
 	if slices.ContainsFunc(onlyOnReleases, func(only harness.Scenario) bool { return only.Name == s.Name }) {
 		out = append(out, "`--"+ReleasesFlag+" DIR`")

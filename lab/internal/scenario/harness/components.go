@@ -16,10 +16,15 @@ import (
 	"github.com/drover-project/drover/lab/internal/scenario/timeline"
 )
 
+// InfrastructureFlag is the flag of scenarios that sets UserRelease.Infrastructure.
+const InfrastructureFlag = "infrastructure"
+
 // UserRelease is a provider's release that the user brings: manifests, and programs in place of images.
 type UserRelease struct {
 	Images host.Images
 	Dir    string
+	// Infrastructure is the folder with the release of an infrastructure provider, "" for none.
+	Infrastructure string
 	// Components is nil before Read, and without manifests.
 	Components *repository.Components
 }

@@ -35,6 +35,8 @@ type Run struct {
 	Lab        Lab
 	Management client.WithWatch
 	Log        *timeline.Log
+	// Setup is the configuration of the laboratory.
+	Setup Setup
 	// Page collects what the HTML page of the run shows; scenarios that draw one fill Title and Chart.
 	Page timeline.Page
 

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net"
 	"os/exec"
+	"strings"
 
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -27,6 +28,9 @@ type Scenario struct {
 	Programs map[string]string
 	// Image is an image whose program the user must bring with --image, empty for none.
 	Image string
+	// InfrastructureImage is the image of an infrastructure provider, empty for none. The user must bring its program
+	// with --image, and its release with --infrastructure.
+	InfrastructureImage string
 	// Setup configures the laboratory. The zero value is the usual configuration.
 	Setup Setup
 	// Start starts the lab, if the start is part of what the scenario tests. Most scenarios leave it nil.
@@ -55,6 +59,10 @@ type Setup struct {
 	Nodes int
 	// Images are further images that the nodes can run.
 	Images host.Images
+	// Hosts is the number of empty machines, which no provider has made. Only a laboratory with Nodes has them.
+	Hosts int
+	// Infrastructure is the folder with the user's release of an infrastructure provider, "" for none.
+	Infrastructure string
 	// Releases is a folder with published releases of RKE2, which machines run; "" for the laboratory's own RKE2.
 	Releases string
 	// S3 starts an S3 service beside the first management cluster.
@@ -113,10 +121,24 @@ type Lab interface {
 // StartFunc starts a laboratory in a run folder. Progress is reported to say.
 type StartFunc func(ctx context.Context, dir string, setup Setup, say func(string)) (Lab, error)
 
-// Missing returns what the user must add to the images before the scenario can run, nil for nothing.
-func (s Scenario) Missing(images host.Images) error {
-	if s.Image == "" || images.Has(s.Image) {
+// Images returns the images whose programs the user must bring.
+func (s Scenario) Images() []string {
+	return strings.Fields(s.Image + " " + s.InfrastructureImage)
+}
+
+// Missing returns what the user must add before the scenario can run, nil for nothing.
+func (s Scenario) Missing(brought *UserRelease) error {
+	var flags []string
+	for _, image := range s.Images() {
+		if !brought.Images.Has(image) {
+			flags = append(flags, "--image "+image+"=PROGRAM")
+		}
+	}
+	if s.InfrastructureImage != "" && brought.Infrastructure == "" {
+		flags = append(flags, "--"+InfrastructureFlag+" DIR")
+	}
+	if len(flags) == 0 {
 		return nil
 	}
-	return fmt.Errorf("scenario %s needs a binary that the lab does not build; add --image %s=PROGRAM", s.Name, s.Image)
+	return fmt.Errorf("scenario %s needs files that the lab does not build; add %s", s.Name, strings.Join(flags, " "))
 }

@@ -65,7 +65,8 @@ func (m *Machines) Addresses() []string {
 			continue
 		}
 		for _, a := range machine.Status.Addresses {
-			if a.Type == clusterv1.MachineInternalIP {
+			// A provider that reaches its hosts with SSH knows only an external address.
+			if a.Type == clusterv1.MachineInternalIP || a.Type == clusterv1.MachineExternalIP {
 				out = append(out, a.Address)
 			}
 		}

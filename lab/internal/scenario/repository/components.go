@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/version"
@@ -83,14 +84,35 @@ func (r Repository) Add(c *Components) error {
 			continue
 		}
 		target := filepath.Join(filepath.Dir(filepath.Dir(p.path)), c.Version)
-		for _, file := range []string{filepath.Base(p.path), metadataFile} {
-			data, err := os.ReadFile(filepath.Join(c.dir, file))
-			if err == nil {
-				err = errors.Join(os.MkdirAll(target, 0o755), os.WriteFile(filepath.Join(target, file), data, 0o644))
-			}
-			if err != nil {
-				return fmt.Errorf("failed to add the release in %s: %w", c.dir, err)
-			}
+		if err := c.copyTo(target, filepath.Base(p.path)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// WithInfrastructure returns the repository with the release of an infrastructure provider, under a name. dir contains
+// the components and the metadata, and the version is the first of the newest series.
+func (r Repository) WithInfrastructure(name, dir string) (Repository, error) {
+	c := &Components{dir: dir}
+	if err := errors.Join(c.readImages(infrastructureComponents), c.readVersion()); err != nil {
+		return r, fmt.Errorf("failed to read the release in %s, which must contain %s and %s: %w", dir, infrastructureComponents, metadataFile, err)
+	}
+	kind := clusterctlv1.InfrastructureProviderType
+	p := provider{name, kind, filepath.Join(r.Dir, clusterctlv1.ManifestLabel(name, kind), c.Version, infrastructureComponents)}
+	r.brought = append(slices.Clone(r.brought), p)
+	return r, c.copyTo(filepath.Dir(p.path), infrastructureComponents)
+}
+
+// copyTo copies a file with components, and the metadata.
+func (c *Components) copyTo(target, components string) error {
+	for _, file := range []string{components, metadataFile} {
+		data, err := os.ReadFile(filepath.Join(c.dir, file))
+		if err == nil {
+			err = errors.Join(os.MkdirAll(target, 0o755), os.WriteFile(filepath.Join(target, file), data, 0o644))
+		}
+		if err != nil {
+			return fmt.Errorf("failed to add the release in %s: %w", c.dir, err)
 		}
 	}
 	return nil

@@ -40,6 +40,8 @@ type Repository struct {
 	Dir string
 	// Core and Drover are the versions in the repository.
 	Core, Drover string
+	// brought are the providers of WithInfrastructure.
+	brought []provider
 }
 
 // Lay lays a repository out in dir, which need not exist. The content comes from the folder of this program.
@@ -96,12 +98,12 @@ func (r Repository) providers() []provider {
 	entry := func(name string, kind clusterctlv1.ProviderType, version, components string) provider {
 		return provider{name, kind, filepath.Join(r.Dir, clusterctlv1.ManifestLabel(name, kind), version, components)}
 	}
-	return []provider{
+	return append([]provider{
 		entry("cluster-api", clusterctlv1.CoreProviderType, r.Core, coreComponents),
 		entry(RKE2, clusterctlv1.BootstrapProviderType, r.Drover, bootstrapComponents),
 		entry(RKE2, clusterctlv1.ControlPlaneProviderType, r.Drover, controlPlaneComponents),
 		entry(Infrastructure, clusterctlv1.InfrastructureProviderType, infrastructureVersion, infrastructureComponents),
-	}
+	}, r.brought...)
 }
 
 // Asset is the path of a file of Drover's release.

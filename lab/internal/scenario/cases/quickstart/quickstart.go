@@ -10,10 +10,8 @@ import (
 	"strings"
 
 	"github.com/drover-project/drover/lab/internal/scenario/harness"
+	"github.com/drover-project/drover/lab/internal/scenario/harness/guide"
 )
-
-// inProgress is the exit code of `kubectl drover status` and `explain` during a rollout.
-const inProgress = 3
 
 // Page is the scenario quickstart.
 var Page = harness.Scenario{
@@ -33,23 +31,23 @@ func play(ctx context.Context, r *harness.Run) {
 	logs := os.CopyFS(filepath.Join(r.Dir, "logs", "lab"), os.DirFS(reader.Folder().Logs()))
 	harness.Require(errors.Join(err, logs, (&harness.Installation{Run: r}).KeepLogs(ctx)))
 
-	reader.paste(ctx, "bin/lab down")
+	reader.Paste(ctx, "bin/lab down")
 	var files []string
 	for _, entry := range harness.Must(os.ReadDir(reader.clone)) {
 		files = append(files, entry.Name())
 	}
 	r.Check("clone", "no file of the quickstart is left", slices.Equal(files, []string{"bin"}), "%v", files)
-	r.Check("page", "every block has run", len(reader.steps) == 0, "%d left", len(reader.steps))
+	reader.CheckEnd(r)
 }
 
 func useLab(ctx context.Context, r *harness.Run, reader *reader) {
-	reader.paste(ctx, "bin/lab shell")
-	reader.paste(ctx, "clusterctl init")
+	reader.Paste(ctx, "bin/lab shell")
+	reader.Paste(ctx, "clusterctl init")
 	saveTrace := r.TraceInstalledManager(ctx)
 
 	s := harness.Spec{Name: "demo", Servers: 1, Version: harness.VersionOld, DrainSeconds: 60}
-	reader.paste(ctx, "apply -f -")
-	reader.paste(ctx, "get nodes").checkSample(r)
+	reader.Paste(ctx, "apply -f -")
+	reader.Paste(ctx, "get nodes").CheckSample(r)
 	c := r.CreateFrom(ctx, s, nil)
 	// Other scenarios keep the workstation busy, so the deletion of the Node needs more time than the default.
 	c.PatchPlane(ctx, harness.Fields{"machineTemplate": harness.Fields{"spec": harness.Fields{"deletion": s.Deletion()}}})
@@ -58,7 +56,7 @@ func useLab(ctx context.Context, r *harness.Run, reader *reader) {
 	c.CheckReplaced(1)
 	r.Check("etcd", "the members' own counters were read", c.Removals.Members() > 0, "%d members", c.Removals.Members())
 
-	reader.paste(ctx, "delete cluster")
+	reader.Paste(ctx, "delete cluster")
 	c.CheckDeleted(ctx, "by the quickstart")
 	c.WaitNone(ctx, "the templates to be deleted", func(ctx context.Context) []string {
 		return slices.Sorted(maps.Keys(harness.Must(harness.ObjectsOf(ctx, r.Management, s.Name, harness.GraphKinds))))
@@ -68,16 +66,16 @@ func useLab(ctx context.Context, r *harness.Run, reader *reader) {
 
 func upgrade(ctx context.Context, c *harness.Cluster, reader *reader) {
 	r := c.Run
-	reader.paste(ctx, "kubectl drover plan").checkSample(r)
-	reader.paste(ctx, "patch rke2controlplane")
+	reader.Paste(ctx, "kubectl drover plan").CheckSample(r)
+	reader.Paste(ctx, "patch rke2controlplane")
 	// The sample of this block shows one moment of many.
-	progress := reader.paste(ctx, "kubectl drover explain", inProgress).output
+	progress := reader.Paste(ctx, "kubectl drover explain", guide.InProgress).Output
 	for _, want := range []string{"1 cluster: 1 in progress", "rolling out, in progress"} {
 		r.Check("plugin", "reports "+want, strings.Contains(progress, want), "%s", harness.FoundLine(progress, "in progress"))
 	}
-	nodes := reader.paste(ctx, "get nodes")
-	nodes.checkSample(r)
-	onlyNew := strings.Contains(nodes.output, harness.VersionNew) && !strings.Contains(nodes.output, harness.VersionOld)
-	r.Check("Node", "has the new version", onlyNew, "%s", harness.FoundLine(nodes.output, harness.VersionNew))
+	nodes := reader.Paste(ctx, "get nodes")
+	nodes.CheckSample(r)
+	onlyNew := strings.Contains(nodes.Output, harness.VersionNew) && !strings.Contains(nodes.Output, harness.VersionOld)
+	r.Check("Node", "has the new version", onlyNew, "%s", harness.FoundLine(nodes.Output, harness.VersionNew))
 	c.WaitComplete(ctx, c.Spec.Servers, harness.VersionNew)
 }

@@ -1,11 +1,10 @@
-package quickstart
+package guide
 
 import (
 	"bufio"
 	"context"
 	"fmt"
 	"io"
-	"os"
 	"os/exec"
 	"slices"
 	"strconv"
@@ -27,12 +26,10 @@ type terminal struct {
 	say   func(line string)
 }
 
-// openTerminal starts bash in dir. bash runs atEnd if its input ends. say gets each line of the output.
-func openTerminal(dir, atEnd string, say func(string)) (*terminal, error) {
-	t := &terminal{shell: exec.CommandContext(context.Background(), "bash"), say: say}
-	t.shell.Dir, t.shell.SysProcAttr = dir, &syscall.SysProcAttr{Setpgid: true}
-	// A command outside of the lab's shell must not find the user's own cluster.
-	t.shell.Env = append(os.Environ(), "KUBECONFIG="+os.DevNull)
+// openTerminal starts bash, which runs atEnd if its input ends. say gets each line of the output.
+func openTerminal(bash *exec.Cmd, atEnd string, say func(string)) (*terminal, error) {
+	t := &terminal{shell: bash, say: say}
+	t.shell.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	out, err := t.shell.StdoutPipe()
 	if err != nil {
 		return nil, err

@@ -1,8 +1,9 @@
-package quickstart
+package guide
 
 import (
 	"context"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -15,7 +16,9 @@ import (
 
 func open(t *testing.T, say func(string)) *terminal {
 	t.Helper()
-	terminal, err := openTerminal(t.TempDir(), "true", say)
+	bash := exec.Command("bash")
+	bash.Dir = t.TempDir()
+	terminal, err := openTerminal(bash, "true", say)
 	NewWithT(t).Expect(err).NotTo(HaveOccurred())
 	t.Cleanup(terminal.close)
 	return terminal
@@ -40,7 +43,7 @@ func TestAFailedCommandFailsItsBlock(t *testing.T) {
 		g := NewWithT(t)
 		terminal := open(t, func(string) {})
 		g.Expect(terminal.run(t.Context(), "bash\n")).To(BeEmpty())
-		_, err := terminal.run(t.Context(), block, inProgress)
+		_, err := terminal.run(t.Context(), block, InProgress)
 		g.Expect(err).To(MatchError(ContainSubstring(want)), block)
 	}
 }
@@ -55,7 +58,7 @@ func TestEveryBlockIsCommandsOrTheirOutput(t *testing.T) {
 	g := NewWithT(t)
 	steps, err := readSteps("../../../../../docs/quickstart.md")
 	g.Expect(err).NotTo(HaveOccurred())
-	g.Expect(steps[0].Text).To(Equal(buildBlock))
+	g.Expect(steps[0].Text).To(Equal("make build\n"))
 	for _, page := range []string{"'''bash\ntrue\n'''\n", "'''text\n'''\n", "'''sh\n'''\n'''text\na\n'''\n'''text\nb\n'''\n"} {
 		file := filepath.Join(t.TempDir(), "page.md")
 		g.Expect(os.WriteFile(file, []byte(strings.ReplaceAll(page, "'", "`")), 0o600)).To(Succeed())
@@ -66,16 +69,16 @@ func TestEveryBlockIsCommandsOrTheirOutput(t *testing.T) {
 
 func TestNoBlockCanBeLeftOut(t *testing.T) {
 	g := NewWithT(t)
-	r := &reader{steps: []step{{Block: pages.Block{Place: "page.md:3", Text: "added\n"}}}}
-	g.Expect(harness.Attempt(func() { r.next("expected") })).To(MatchError(ContainSubstring("page.md:3")))
-	g.Expect(r.next("added").Place).To(Equal("page.md:3"))
-	g.Expect(harness.Attempt(func() { r.next("expected") })).To(MatchError(ContainSubstring("the page ends")))
+	r := &Reader{steps: []Step{{Block: pages.Block{Place: "page.md:3", Text: "added\n"}}}}
+	g.Expect(harness.Attempt(func() { r.Next("expected") })).To(MatchError(ContainSubstring("page.md:3")))
+	g.Expect(r.Next("added").Place).To(Equal("page.md:3"))
+	g.Expect(harness.Attempt(func() { r.Next("expected") })).To(MatchError(ContainSubstring("the page ends")))
 }
 
 func TestASampleMayDifferOnlyInWhatChanges(t *testing.T) {
-	s := step{
+	s := Step{
 		sample: "demo-aaaaa  Ready  21s  r1\n…\n1. create …\ndemo-aaaaa  Ready  21s  r2\n",
-		output: "demo-b2c4d Ready 3m9s r1\n2. create a Machine\n",
+		Output: "demo-b2c4d Ready 3m9s r1\n2. create a Machine\n",
 	}
 	NewWithT(t).Expect(s.unprinted()).To(Equal([]string{"demo-aaaaa  Ready  21s  r2"}))
 }
