@@ -65,7 +65,7 @@ func (r Assumptions) Act(w *World, c Choice, on, to int) (done bool, breach stri
 	return true, out.breach
 }
 
-func (w *World) carryOut(c Choice, on, to int) outcome { //nolint:funlen // a table
+func (w *World) carryOut(c Choice, on, to int) outcome {
 	switch c.Verb {
 	case Create:
 		if c.Restored {

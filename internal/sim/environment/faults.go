@@ -101,7 +101,7 @@ func (s *Server) canStillJoin() bool {
 	return s.Host == Unprovisioned || s.Host == Up || s.Host == Unresponsive
 }
 
-func (w *World) applyFault(st Step) {
+func (w *World) applyFault(st Step) { //nolint:funlen // a table
 	if fault, limited := FaultOf(st.Kind); limited {
 		w.FaultsLeft.spend(fault)
 	}
