@@ -48,7 +48,7 @@ func checkFiles(ctx context.Context, c *harness.Cluster, name string) {
 	for _, want := range []struct{ rule, command, output string }{
 		{"a base64 file is decoded", "cat " + passwordFile, password},
 		{"text with braces is unchanged", "cat " + templateFile, template},
-		{"the user can enter a new directory", "sudo -u admin cat " + templateFile, template},
+		{"the user can enter a new directory", "/usr/bin/sudo -u admin cat " + templateFile, template},
 		{"a private file keeps its mode", "stat -c %a " + passwordFile, "600\n"},
 	} {
 		output, _, err := r.Lab.Exec(ctx, name, "/bin/sh", "-c", want.command)
