@@ -76,7 +76,7 @@ func (v *view) failedBootstrap(m *model.Machine) joinObstacle {
 	}
 	// A host with a member or a Node has the Machine's own data, which must not be cleaned.
 	if _, listed := v.MemberOf(m.Name); !listed && m.UnlinkedNode == nil {
-		o.unblock += ". If the file names data of another Machine, clean the host: a new Machine may get the same host. " +
+		o.unblock += ". If the failed step is \"look for data of another Machine\", clean the host: a new Machine may get the same host. " +
 			"If there is no such file, check the log of the infrastructure provider"
 	}
 	o.unblock += ". Correct the cause; unless the provider tries again, then run the script again or delete the Machine"
