@@ -95,7 +95,7 @@ func refuseReplacement(ctx context.Context, c *harness.Cluster) {
 	r.CheckNone("replacement", "the healthy server stays", faults, "%d looks", looks)
 	r.CheckNone("replacement", "etcd has the same members", harness.Diff(members, c.MemberIdentities(ctx)), "%d members", len(members))
 	r.Note("cleaning %s, and running the script that the failure names", firstHost)
-	harness.Must(r.Script(ctx, firstHost, "rke2-uninstall.sh && sh '"+harness.ScriptAfterCleanup(failure)+"'"))
+	cleanAndRun(ctx, r, "sh '"+harness.ScriptAfterCleanup(failure)+"'")
 	c.WaitComplete(ctx, 1, version)
 }
 
@@ -111,8 +111,16 @@ func refuseNewCluster(ctx context.Context, r *harness.Run) {
 		return true, "", err
 	}))
 	r.Note("cleaning %s, and repeating the whole bootstrap, like a provider", firstHost)
-	harness.Must(r.Script(ctx, firstHost, "rke2-uninstall.sh && "+harness.BootstrapAgain))
+	cleanAndRun(ctx, r, harness.BootstrapAgain)
 	r.CreateFrom(ctx, c.Spec, nil).CheckMembers(ctx)
+}
+
+// cleanAndRun cleans the first host, and returns when a command has bootstrapped the host.
+func cleanAndRun(ctx context.Context, r *harness.Run, command string) {
+	// Without a deadline, the lab ends a command before a server can have started.
+	ctx, cancel := context.WithTimeout(ctx, harness.Patience)
+	defer cancel()
+	harness.Must(r.Script(ctx, firstHost, "rke2-uninstall.sh && "+command))
 }
 
 // dataOf returns the digests of the old data by path.
@@ -153,7 +161,7 @@ func checkRefusal(ctx context.Context, r *harness.Run, subject string, m *cluste
 	}))
 	r.CheckNone(subject, "the old data are unchanged, and no command has run", changes, "%d files", len(before))
 	_, err := r.Script(ctx, firstHost, "test ! -e "+paths.BootstrapSentinel+" && test -s "+paths.BootstrapFailure)
-	r.Check(subject, "the bootstrap fails without a sentinel", err == nil, "error of the test: %v", err)
+	r.Check(subject, "the bootstrap fails without a sentinel", err == nil, "%s exists, and no sentinel: %t", paths.BootstrapFailure, err == nil)
 	named := strings.Contains(failure, dataDir+"/server/")
 	r.Check(subject, "the failure names the old data", named, "%s", harness.OneLine(failure))
 	return failure, len(changes) == 0 && err == nil && named
