@@ -35,7 +35,9 @@ func (m manual) installs(t *testing.T, r *reader) {
 	r.serves(t, "v1.0.1")
 	traces(t, r)
 	m.removes(t, r)
-	g.Expect(r.paste(verify.Text)).Error().To(HaveOccurred(), "the check passes without Drover")
+	if out, err := r.paste(verify.Text); err == nil {
+		t.Errorf("%s passes without Drover:\n%s", verify.Place, out)
+	}
 
 	withKubectl := m.install.Take(t, "With kubectl", "kubectl apply")
 	r.run(t, withKubectl)

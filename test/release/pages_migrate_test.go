@@ -73,7 +73,7 @@ func (m manual) migrates(t *testing.T, r *reader) {
 	saved, err := filepath.Glob(filepath.Join(r.home, "drover-migration", "objects-*"))
 	g.Expect(err).NotTo(HaveOccurred())
 	g.Expect(saved).To(HaveLen(3), "one file for each run")
-	g.Expect(os.ReadFile(saved[0])).To(ContainSubstring("name: running-servers"))
+	g.Expect(os.ReadFile(saved[0])).To(ContainSubstring("name: running\n"))
 }
 
 // createUserObjects returns what no step may delete.
