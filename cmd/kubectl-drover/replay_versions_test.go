@@ -119,3 +119,12 @@ func TestReplayKeepsWhatItCanRead(t *testing.T) {
 		t.Errorf("a folder: %v", err)
 	}
 }
+
+// The trace is the beginning of the scenario ssh-hosts. The first API server and its member respond for two minutes
+// before k0smotron writes the provider ID into the Node.
+func TestReplayOfANodeWithoutAProviderID(t *testing.T) {
+	const want = "default/demo: 7 records match the model"
+	if out, err := replayText(t, earlierTrace(t, "late-provider-id")); err != nil || !strings.HasPrefix(out, want) {
+		t.Errorf("%v\n%s", err, out)
+	}
+}

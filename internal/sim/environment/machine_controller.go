@@ -94,7 +94,24 @@ func (w *World) canFindNode(s Server) bool {
 // nodeRefPending reports whether the Machine controller has found the Node and
 // has not set status.nodeRef yet.
 func (s *Server) nodeRefPending() bool {
-	return s.Machine == Deleting && s.Node != NoNode && !s.NodeRef
+	return (s.Machine == Deleting && s.Node != NoNode && !s.NodeRef) || s.lacksProviderID()
+}
+
+// lacksProviderID reports whether the Node of a staying server has registered, and waits for a controller to set
+// its provider ID. The API server runs, and Drover reaches the member through that Node.
+func (s *Server) lacksProviderID() bool {
+	return s.Machine == Staying && s.Node != NoNode && !s.NodeRef && !s.Inherited
+}
+
+// providerIDSteps are for replays. In an exploration, a Node registers with its provider ID.
+func providerIDSteps(out []Step, w *World, n int8) []Step {
+	switch s := w.Servers[n]; {
+	case s.lacksProviderID():
+		return add(out, NodeRefSet, n)
+	case s.Machine == Staying && !s.Inherited && !w.External && w.canRegister(s):
+		return add(out, NodeFound, n)
+	}
+	return out
 }
 
 // deletesNode reports whether the Machine controller deletes the Node now. The
@@ -130,7 +147,9 @@ func (w *World) applyMachine(st Step, s *Server) {
 	case DeletionRestarts:
 		s.Phase = WaitingForPreDrain
 	case NodeFound:
-		s.Phase = WaitingForPreDrain
+		if s.Machine == Deleting {
+			s.Phase = WaitingForPreDrain
+		}
 		w.register(s)
 	case NodeRefSet:
 		s.NodeRef = true

@@ -18,7 +18,8 @@ const (
 	MachineDeleted
 	// The Machine controller finds the Node of a Machine that is being deleted,
 	// returns to the pre-drain hook, and sets status.nodeRef a moment later:
-	// conditions are written before the rest of the status.
+	// conditions are written before the rest of the status. In a replay, a
+	// Node without a provider ID takes the same two steps.
 	NodeFound
 	NodeRefSet
 	// The infrastructure provider and RKE2, for a server that joins.
@@ -272,6 +273,9 @@ func (r Assumptions) Steps(out []Step, w *World) []Step {
 		}
 		if !r.NoSpareHost || !w.awaitsFreeHost(s) {
 			out = hostSteps(out, w, n, quorum)
+		}
+		if r.Observed {
+			out = providerIDSteps(out, w, n)
 		}
 		out = r.clockSteps(out, w, n)
 		out = r.otherSteps(out, s, n)

@@ -81,7 +81,7 @@ func (w *World) see(out *VisibleServer, s *Server) {
 // kubelet of its Node, or by its client port.
 func (w *World) response(s Server) Response {
 	kubeletAnswers := !s.KubeletFailed && s.Node != NotReady && s.Defect != NoAPIServer
-	byNode := s.Node != NoNode && !s.nodeRefPending() && (kubeletAnswers || w.ClientPorts)
+	byNode := s.Node != NoNode && (!s.nodeRefPending() || s.lacksProviderID()) && (kubeletAnswers || w.ClientPorts)
 	byAddress := w.ClientPorts && s.Provisioned && !s.NodeRef && s.Member == Voter && s.runsEtcd()
 	switch {
 	case w.membersHidden(), !s.Listed(), s.Host != Up, !byNode && !byAddress:
