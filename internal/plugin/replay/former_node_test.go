@@ -13,7 +13,7 @@ func TestNodesOfRemovedServers(t *testing.T) {
 	names := environment.Names{Machine: [environment.MaxServers]string{"cp-a", "cp-b", "cp-c"}, Member: [environment.MaxServers]uint64{1, 2, 3}}
 	w.Replicas = 3
 	joiner := &w.Servers[2]
-	r := New(environment.Budget{})
+	r := New(environment.BudgetOf(environment.EarlyStart))
 	for i, c := range []struct {
 		change func()
 		rule   string
@@ -21,7 +21,11 @@ func TestNodesOfRemovedServers(t *testing.T) {
 		{func() { w.FormerNode = environment.FormerNodeSilent }, plan.DeleteNodeOfRemovedServer},
 		{func() { w.FormerNode = environment.NoFormerNode }, plan.CreateMissingServer},
 		{func() {
-			*joiner = environment.Server{Machine: environment.Staying, PreDrainHook: true, PreTerminateHook: true, Host: environment.Up, Provisioned: true, Inherited: true}
+			*joiner = environment.Server{Machine: environment.Staying, PreDrainHook: true, PreTerminateHook: true, Host: environment.Up, Inherited: true}
+		}, plan.NeverAcceptInheritedNode},
+		{func() { // the server runs on the Node before the provider reports the host
+			*joiner = w.Servers[1]
+			joiner.Inherited, joiner.NodeRef, joiner.Provisioned = true, false, false
 		}, plan.NeverAcceptInheritedNode},
 		{func() {
 			*joiner = w.Servers[1]

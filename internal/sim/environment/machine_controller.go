@@ -100,7 +100,7 @@ func (s *Server) nodeRefPending() bool {
 // lacksProviderID reports whether the Node of a staying server has registered, and waits for a controller to set
 // its provider ID. The API server runs, and Drover reaches the member through that Node.
 func (s *Server) lacksProviderID() bool {
-	return s.Machine == Staying && s.Node != NoNode && !s.NodeRef && !s.Inherited
+	return s.Machine == Staying && s.Node != NoNode && !s.NodeRef
 }
 
 // providerIDSteps are for replays. In an exploration, a Node registers with its provider ID.
@@ -108,7 +108,7 @@ func providerIDSteps(out []Step, w *World, n int8) []Step {
 	switch s := w.Servers[n]; {
 	case s.lacksProviderID():
 		return add(out, NodeRefSet, n)
-	case s.Machine == Staying && !s.Inherited && !w.External && w.canRegister(s):
+	case s.Machine == Staying && !w.External && w.canRegister(s):
 		return add(out, NodeFound, n)
 	}
 	return out
