@@ -43,6 +43,9 @@
 # only the root disk, so RKE2's data on another disk would otherwise reach the next Machine. Drover refuses to start on
 # the data of another Machine. Cleaning is no secure erase: the cluster's keys can still be read from the disk.
 #
+# A MachineHealthCheck deletes a Machine whose host is off for long. Before maintenance, annotate the Machine with
+# `cluster.x-k8s.io/skip-remediation`.
+#
 # To keep the disks of a storage system, set `AUTOMATED_CLEANING_MODE=disabled` and `NODE_REUSE=true`, and leave
 # `/var/lib/rancher` on the root disk.
 #

@@ -25,7 +25,7 @@ func findInherited(s *scope.Scope, w workloadView, snap *model.Observation) {
 		machine := s.Machines[m.Name]
 		ofMember := membership.NodeOfMember(machine, w.nodes)
 		node := cmp.Or(w.nodes[m.NodeName], ofMember)
-		if node == nil || (!membership.LeftByAnother(node, machine) && !isExcludedForAnother(node, m)) {
+		if node == nil || (!membership.LeftByAnother(node, machine) && !wasDrainedForAnother(node, m)) {
 			continue
 		}
 		m.InheritedNode = node.Name
@@ -39,13 +39,16 @@ func findInherited(s *scope.Scope, w workloadView, snap *model.Observation) {
 	}
 }
 
-// isExcludedForAnother reports whether Drover has removed the Node from load balancers, although the Machine neither
-// leaves nor restarts. Earlier releases leave no other sign on a Node.
-func isExcludedForAnother(node *corev1.Node, m *model.Machine) bool {
+// wasDrainedForAnother reports whether Drover has removed the Node from load balancers and Cluster API has cordoned the
+// Node, although the Machine does not leave. Earlier releases leave no other sign on a Node. The marks of a restart can
+// outlast its record, but then Drover has set the cordon, or there is none.
+func wasDrainedForAnother(node *corev1.Node, m *model.Machine) bool {
 	_, excluded := node.Labels[corev1.LabelNodeExcludeBalancers]
 	_, byDrover := node.Annotations[controlplanev1.LoadBalancerExcludedAtAnnotation]
+	_, cordonedForRestart := node.Annotations[controlplanev1.CordonedAnnotation]
+	looksLeft := excluded && byDrover && node.Spec.Unschedulable
 	hasOwnCause := m.Deleting || m.DeletionUndone || m.Change != nil
-	return excluded && byDrover && !hasOwnCause
+	return looksLeft && !cordonedForRestart && !hasOwnCause
 }
 
 // formerNodes returns the Nodes of servers whose Machines are gone, sorted by name. A Node that never had a Machine

@@ -40,16 +40,21 @@ func TestInheritedNodes(t *testing.T) {
 	for name, c := range map[string]struct {
 		annotations map[string]string
 		deleted     bool
+		cordoned    bool
 		inherited   string
 	}{
 		"another Machine has left":                 {annotations: map[string]string{leftBy: "gone", memberName: own}, inherited: "n0"},
 		"an earlier release has removed a member":  {annotations: map[string]string{removedMember: other, memberName: own}, inherited: "n0"},
-		"an earlier release has excluded the Node": {annotations: map[string]string{excludedAt: "2026-01-01T00:00:00Z", memberName: own}, inherited: "n0"},
-		"a user has excluded the Node":             {annotations: map[string]string{memberName: own}},
-		"the Machine leaves":                       {annotations: map[string]string{leftBy: "m0", excludedAt: "2026-01-01T00:00:00Z", removedMember: own}, deleted: true},
-		"a move has undone the deletion":           {annotations: map[string]string{leftBy: "m0", memberName: own}},
-		"the server has joined again":              {annotations: map[string]string{removedMember: own}},
-		"an adopted server has joined again":       {annotations: map[string]string{removedMember: "n0-0a1b2c3d"}},
+		"an earlier release has excluded the Node": {annotations: map[string]string{excludedAt: "2026-01-01T00:00:00Z", memberName: own}, cordoned: true, inherited: "n0"},
+		"the record of a restart was removed":      {annotations: map[string]string{excludedAt: "2026-01-01T00:00:00Z", memberName: own}},
+		"the record of a restart with a drain was removed": {
+			annotations: map[string]string{excludedAt: "2026-01-01T00:00:00Z", controlplanev1.CordonedAnnotation: "true", memberName: own}, cordoned: true,
+		},
+		"a user has excluded the Node":       {annotations: map[string]string{memberName: own}},
+		"the Machine leaves":                 {annotations: map[string]string{leftBy: "m0", excludedAt: "2026-01-01T00:00:00Z", removedMember: own}, deleted: true},
+		"a move has undone the deletion":     {annotations: map[string]string{leftBy: "m0", memberName: own}},
+		"the server has joined again":        {annotations: map[string]string{removedMember: own}},
+		"an adopted server has joined again": {annotations: map[string]string{removedMember: "n0-0a1b2c3d"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			g := NewWithT(t)
@@ -58,7 +63,9 @@ func TestInheritedNodes(t *testing.T) {
 			if c.deleted {
 				g.Expect(w.Management.Delete(t.Context(), m)).To(Succeed())
 			}
-			replaceNode(t, w, "n0", corev1.ConditionTrue, c.annotations)
+			node := replaceNode(t, w, "n0", corev1.ConditionTrue, c.annotations)
+			node.Spec.Unschedulable = c.cordoned
+			g.Expect(w.Workload.Update(t.Context(), node)).To(Succeed())
 			snap := look(t, w, observer(w, &network{}))
 			g.Expect(snap.Machines[0]).To(And(HaveField("InheritedNode", c.inherited), HaveField("NodeName", "n0")))
 			g.Expect(snap.IsUnhealthy(&snap.Machines[0])).To(Equal(c.inherited != ""))
