@@ -52,7 +52,10 @@
 #   that does not report at all: the provider could not clean its host, and the next Machine would get the same host.
 #   Repair that host, or [replace it](docs/ssh-hosts.md#reinstall-a-server).
 # - While a server is replaced, the other two must stay healthy, or etcd loses its quorum.
-# - The cleanup runs only on a host that this cluster has bootstrapped. It looks for `rke2-uninstall.sh` in `PATH`,
+# - The cleanup runs only on a host that a cluster with this namespace, name and virtual address has bootstrapped.
+#   **After the loss of the management cluster, do not create and delete the cluster again:** a Machine that has not
+#   reached its host would uninstall the running server. Follow [disaster recovery](docs/operate/disaster-recovery.md).
+# - The cleanup looks for `rke2-uninstall.sh` in `PATH`,
 #   `/usr/local/bin` and `/opt/rke2/bin`. With another data directory, set `RKE2_DATA_DIR` in `cleanUpCommands`.
 apiVersion: cluster.x-k8s.io/v1beta2
 kind: Cluster
@@ -84,8 +87,9 @@ spec:
     host: "${CONTROL_PLANE_ENDPOINT_IP}"
     port: 6443
 ---
-# The provider runs cleanUpCommands whenever a Machine is deleted, also if its bootstrap was refused or never ran. So the
-# first two lines leave the data of others alone. The next end an unfinished bootstrap or change in place. Without
+# The provider runs cleanUpCommands whenever a Machine is deleted, also if its bootstrap was refused or never ran. The first
+# line removes the keys that a refused bootstrap has left. The next two leave the data of others alone: the file "used"
+# names the Machine that has taken the host. Then an unfinished bootstrap or change in place ends. Without
 # rke2-uninstall.sh, RKE2 was never installed. The last line is for kube-vip, which leaves its address when it is killed.
 apiVersion: infrastructure.cluster.x-k8s.io/v1beta2
 kind: PooledRemoteMachine
@@ -104,8 +108,9 @@ spec:
       name: "${CLUSTER_NAME}-ssh"
     cleanUpCommands:
     - |
+      rm -rf /etc/rancher/rke2-bootstrap/files
       [ ! -e /etc/rancher/rke2-bootstrap/refused ] || exit 0
-      grep -qxF '${NAMESPACE}/${CLUSTER_NAME}' /etc/rancher/rke2/cluster || exit 0
+      grep -qF 'Cluster ${NAMESPACE}/${CLUSTER_NAME} at ${CONTROL_PLANE_ENDPOINT_IP},' /etc/rancher/rke2-bootstrap/used || exit 0
       PATH=$PATH:/usr/local/bin:/opt/rke2/bin
       steps=$(cat /run/cluster-api/.steps) && grep -qs supervise "/proc/$steps/cmdline" && kill -TERM "-$steps"
       systemctl disable --now drover-task.service
@@ -115,6 +120,7 @@ spec:
       elif [ ! -e /var/lib/rancher/rke2/bin ]; then
         rm -rf /var/lib/rancher/rke2 /etc/rancher/rke2
       fi
+      [ -e /var/lib/rancher/rke2 ] || echo cleaned >/etc/rancher/rke2-bootstrap/used
       ip address delete '${CONTROL_PLANE_ENDPOINT_IP}/32' dev '${VIP_NETWORK_INTERFACE:=eth0}' || true
 ---
 apiVersion: infrastructure.cluster.x-k8s.io/v1beta2
@@ -134,8 +140,9 @@ spec:
       name: "${CLUSTER_NAME}-ssh"
     cleanUpCommands:
     - |
+      rm -rf /etc/rancher/rke2-bootstrap/files
       [ ! -e /etc/rancher/rke2-bootstrap/refused ] || exit 0
-      grep -qxF '${NAMESPACE}/${CLUSTER_NAME}' /etc/rancher/rke2/cluster || exit 0
+      grep -qF 'Cluster ${NAMESPACE}/${CLUSTER_NAME} at ${CONTROL_PLANE_ENDPOINT_IP},' /etc/rancher/rke2-bootstrap/used || exit 0
       PATH=$PATH:/usr/local/bin:/opt/rke2/bin
       steps=$(cat /run/cluster-api/.steps) && grep -qs supervise "/proc/$steps/cmdline" && kill -TERM "-$steps"
       systemctl disable --now drover-task.service
@@ -145,6 +152,7 @@ spec:
       elif [ ! -e /var/lib/rancher/rke2/bin ]; then
         rm -rf /var/lib/rancher/rke2 /etc/rancher/rke2
       fi
+      [ -e /var/lib/rancher/rke2 ] || echo cleaned >/etc/rancher/rke2-bootstrap/used
       ip address delete '${CONTROL_PLANE_ENDPOINT_IP}/32' dev '${VIP_NETWORK_INTERFACE:=eth0}' || true
 ---
 apiVersion: infrastructure.cluster.x-k8s.io/v1beta2
@@ -164,8 +172,9 @@ spec:
       name: "${CLUSTER_NAME}-ssh"
     cleanUpCommands:
     - |
+      rm -rf /etc/rancher/rke2-bootstrap/files
       [ ! -e /etc/rancher/rke2-bootstrap/refused ] || exit 0
-      grep -qxF '${NAMESPACE}/${CLUSTER_NAME}' /etc/rancher/rke2/cluster || exit 0
+      grep -qF 'Cluster ${NAMESPACE}/${CLUSTER_NAME} at ${CONTROL_PLANE_ENDPOINT_IP},' /etc/rancher/rke2-bootstrap/used || exit 0
       PATH=$PATH:/usr/local/bin:/opt/rke2/bin
       steps=$(cat /run/cluster-api/.steps) && grep -qs supervise "/proc/$steps/cmdline" && kill -TERM "-$steps"
       systemctl disable --now drover-task.service
@@ -175,6 +184,7 @@ spec:
       elif [ ! -e /var/lib/rancher/rke2/bin ]; then
         rm -rf /var/lib/rancher/rke2 /etc/rancher/rke2
       fi
+      [ -e /var/lib/rancher/rke2 ] || echo cleaned >/etc/rancher/rke2-bootstrap/used
       ip address delete '${CONTROL_PLANE_ENDPOINT_IP}/32' dev '${VIP_NETWORK_INTERFACE:=eth0}' || true
 ---
 apiVersion: controlplane.cluster.x-k8s.io/v1beta2
@@ -207,9 +217,6 @@ spec:
   manifestsConfigMapReference:
     name: "${CLUSTER_NAME}-manifests"
     namespace: "${NAMESPACE}"
-  preRKE2Commands:
-  # For cleanUpCommands. The command does not run on a host with data of another Machine.
-  - "echo '${NAMESPACE}/${CLUSTER_NAME}' >/etc/rancher/rke2/cluster"
   serverConfig:
     cni: calico
     disableComponents:
@@ -397,10 +404,7 @@ metadata:
   namespace: "${NAMESPACE}"
 spec:
   template:
-    spec:
-      preRKE2Commands:
-      # For cleanUpCommands. The command does not run on a host with data of another Machine.
-      - "echo '${NAMESPACE}/${CLUSTER_NAME}' >/etc/rancher/rke2/cluster"
+    spec: {}
 ---
 # Drover replaces a marked server only if etcd keeps its quorum, and never the only server.
 apiVersion: cluster.x-k8s.io/v1beta2

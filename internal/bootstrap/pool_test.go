@@ -29,7 +29,7 @@ func TestPool(t *testing.T) {
 	w.Expect(err).NotTo(HaveOccurred())
 	w.Expect(nodeConfig(w, secret)).To(Equal(map[string]any{"token": w.pinned("node", token), "server": "https://10.0.0.1:9345"}))
 	w.Expect(filesOf(w, secret)["/etc/rancher/rke2/bootstrap.sh"]).To(
-		ContainSubstring("_b_unit='rke2-agent.service'\n_b_wanted='v1.36.3+rke2r1'"))
+		ContainSubstring("_b_type='agent'\n_b_wanted='v1.36.3+rke2r1'"))
 	w.Expect(secret.Annotations[bootstrapv1.MadeFromAnnotation]).NotTo(ContainSubstring(token))
 	w.tells("BootstrapDataCreated", "Created the bootstrap data of MachinePool pool as worker with version v1.36.3+rke2r1")
 	w.reconciledWithoutWrite()

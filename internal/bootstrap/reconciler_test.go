@@ -63,7 +63,7 @@ func TestFirstServer(t *testing.T) {
 		"disable-cloud-controller": true,
 	}
 	w.Expect(cmp.Diff(want, nodeConfig(w, secret))).To(BeEmpty())
-	w.Expect(files["/etc/rancher/rke2/bootstrap.sh"]).To(ContainSubstring("_b_unit='rke2-server.service'\n_b_wanted='v1.36.3+rke2r1'"))
+	w.Expect(files["/etc/rancher/rke2/bootstrap.sh"]).To(ContainSubstring("_b_type='server'\n_b_wanted='v1.36.3+rke2r1'"))
 	w.Expect(files["/etc/rancher/rke2/bootstrap.sh"]).To(ContainSubstring("'" + membership.Suffix("cp-1") + "'"))
 
 	lock := &corev1.ConfigMap{}

@@ -98,6 +98,25 @@ func TestFilesArriveWithoutCloudInit(t *testing.T) {
 	}
 }
 
+func TestDirectoriesOverSSH(t *testing.T) {
+	for _, shell := range shells(t) {
+		in := worker()
+		in.Infrastructure = remoteMachine
+		in.Config.Files = []bootstrapv1.File{{Path: "/etc/site/run", Permissions: "0700"}, {Path: "/private/key", Permissions: "0600"}}
+		m := overSSH(t, shell, &in)
+		if err := os.MkdirAll(filepath.Join(m.root, "/private"), 0o700); err != nil {
+			t.Fatal(err)
+		}
+		got, _ := m.boot(t)
+		scriptCase{sentinel: true}.compare(t, got)
+		for path, want := range map[string]os.FileMode{"/etc/site": 0o755, "/etc/site/run": 0o700, "/private": 0o700, configDir: 0o755} {
+			if info, err := os.Stat(filepath.Join(m.root, path)); err != nil || info.Mode().Perm() != want {
+				t.Errorf("%s: %v %v, want mode %v", path, info, err, want)
+			}
+		}
+	}
+}
+
 func TestFilesThatCannotBeMended(t *testing.T) {
 	const variable = " has variables of the instance, which the infrastructure provider does not replace\n"
 	for title, c := range map[string]struct {

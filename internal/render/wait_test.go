@@ -40,8 +40,9 @@ func TestWaitEndsWithAFailure(t *testing.T) {
 	}{
 		"the endpoint comes late": {": >/open", scriptCase{sentinel: true, calls: []string{"start", "post"}}},
 		"the provider tries again": {
-			"sed -i s/tick/false/ " + ScriptPath + "; " + scriptCommand + " &\n" + awaitSteps + ": >/open; wait",
-			scriptCase{sentinel: true, calls: []string{"start", "start", "post"}},
+			"sed -i s/tick/false/ " + ScriptPath + "; " + scriptCommand + " &\n" + awaitSteps +
+				`until [ "$(grep -c start /calls)" = 2 ]; do /bin/sleep 0.05; done; sed -n 2p ` + FailurePath + " >>/calls; : >/open; wait",
+			scriptCase{sentinel: true, calls: []string{"start", "start", "exit code: 124", "post"}},
 		},
 		"a cleanup stops the service": {": >/stopped; : >/open", scriptCase{calls: []string{"start"}, failure: []string{"step: start rke2-"}}},
 	} {

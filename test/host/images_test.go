@@ -18,7 +18,7 @@ const (
 func airGapped(t *testing.T, role render.Role, version string) (*machine, string) {
 	t.Helper()
 	t.Parallel()
-	m := &machine{New(t), role}
+	m := &machine{Host: New(t), role: role}
 	m.AddSurroundings()
 	return m, m.AddAirGapArtifacts(version)
 }

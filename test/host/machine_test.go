@@ -29,13 +29,15 @@ const (
 type machine struct {
 	*Host
 	role render.Role
+	// owner names the Machine in the bootstrap data.
+	owner string
 }
 
 // newMachine returns a machine that is off, and can reach a mirror and other servers.
 func newMachine(t *testing.T, role render.Role) *machine {
 	t.Helper()
 	t.Parallel()
-	m := &machine{New(t), role}
+	m := &machine{Host: New(t), role: role}
 	m.AddSurroundings(release)
 	return m
 }
@@ -48,7 +50,7 @@ func (m *machine) seed(manifest string) {
 	v, err := version.Parse(release)
 	must(m.t, err)
 	in := render.Input{
-		Role: m.role, Version: v, Token: secret + "-token", Config: spec.RKE2ConfigSpec, Server: spec.ServerConfig,
+		Role: m.role, Owner: m.owner, Version: v, Token: secret + "-token", Config: spec.RKE2ConfigSpec, Server: spec.ServerConfig,
 		Cluster:  render.Cluster{EndpointHost: LoadBalancer},
 		Contents: render.Contents{Files: map[int][]byte{}},
 	}

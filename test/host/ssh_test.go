@@ -29,8 +29,11 @@ type sshCluster struct {
 	name string
 	// host is the PooledRemoteMachine.
 	host *unstructured.Unstructured
-	// commands are the preRKE2Commands of the servers.
-	commands []string
+}
+
+// owner returns what the bootstrap controller calls a Machine of the cluster.
+func (c sshCluster) owner() string {
+	return "Cluster " + metav1.NamespaceDefault + "/" + c.name + " at " + virtualAddress + ", Machine " + c.name
 }
 
 func readSSHTemplate(t *testing.T, name string) sshCluster {
@@ -46,13 +49,8 @@ func readSSHTemplate(t *testing.T, name string) sshCluster {
 	must(t, err)
 	objects, err := utilyaml.ToUnstructured(data)
 	must(t, err)
-	first := func(kind string) *unstructured.Unstructured {
-		return &objects[slices.IndexFunc(objects, func(o unstructured.Unstructured) bool { return o.GetKind() == kind })]
-	}
-	c := sshCluster{name: name, host: first("PooledRemoteMachine")}
-	c.commands, _, err = unstructured.NestedStringSlice(first("RKE2ControlPlane").Object, "spec", "preRKE2Commands")
-	must(t, err)
-	return c
+	first := slices.IndexFunc(objects, func(o unstructured.Unstructured) bool { return o.GetKind() == "PooledRemoteMachine" })
+	return sshCluster{name: name, host: &objects[first]}
 }
 
 // firstServer returns the bootstrap data, with files that the provider does not write as cloud-init would.
@@ -62,13 +60,13 @@ func (c sshCluster) firstServer(t *testing.T) []byte {
 	must(t, err)
 	pair := render.KeyPair{Cert: []byte("certificate of " + c.name + "\n"), Key: []byte(secret + "-key\n")}
 	out, err := render.Bootstrap(render.Input{
-		Role: render.FirstServer, Version: v, Owner: c.name, Infrastructure: "RemoteMachine", MemberSuffix: memberEnd,
+		Role: render.FirstServer, Version: v, Owner: c.owner(), Infrastructure: "RemoteMachine", MemberSuffix: memberEnd,
 		Token: secret + "-token-" + c.name, AgentToken: secret + "-agent-token", Cluster: render.Cluster{EndpointHost: LoadBalancer},
 		CAs: &render.CAs{Server: pair, Client: pair, EtcdServer: pair, EtcdPeer: pair},
 		Config: bootstrapv1.RKE2ConfigSpec{
-			PreRKE2Commands: c.commands, GzipUserData: new(true),
-			AgentConfig: bootstrapv1.RKE2AgentConfig{Install: &bootstrapv1.Install{ScriptURL: Mirror + "/install.sh", ArtifactURL: Mirror}},
-			Files:       []bootstrapv1.File{{Path: "/etc/app/word", Owner: "admin:admin", Permissions: "0600", Encoding: bootstrapv1.Base64, Content: "d29yZA=="}},
+			GzipUserData: new(true),
+			AgentConfig:  bootstrapv1.RKE2AgentConfig{Install: &bootstrapv1.Install{ScriptURL: Mirror + "/install.sh", ArtifactURL: Mirror}},
+			Files:        []bootstrapv1.File{{Path: "/etc/app/word", Owner: "admin:admin", Permissions: "0600", Encoding: bootstrapv1.Base64, Content: "d29yZA=="}},
 		},
 	})
 	must(t, err)
@@ -138,13 +136,15 @@ func TestK0smotronBootstrapsAndCleansAHost(t *testing.T) {
 	m.want("head -n 1 "+render.FailurePath, "step: look for data of another Machine")
 	provider.remove(refused)
 	m.want(rke2State, before)
+	m.wantNo(render.StagingDir)
 }
 
 func TestCleanupOfTheSSHTemplateSparesOtherData(t *testing.T) {
 	m := newMachine(t, render.FirstServer)
 	own := readSSHTemplate(t, "own")
 	m.Write(uninstaller, file(t, "rke2-uninstall.sh"), 0o755)
-	m.bootstrap(`preRKE2Commands: ["` + own.commands[0] + `"]`)
+	m.owner = own.owner()
+	m.bootstrap(`{}`)
 	m.Run("ip address add " + virtualAddress + "/32 dev lo")
 	before := m.Run(rke2State)
 
@@ -166,7 +166,8 @@ func TestCleanupOfTheSSHTemplateEndsAnUnfinishedBootstrap(t *testing.T) {
 	m := newMachine(t, render.FirstServer)
 	own := readSSHTemplate(t, "own")
 	m.Write("/hold-install", nil, 0o644)
-	m.seed(`preRKE2Commands: ["` + own.commands[0] + `"]`)
+	m.owner = own.owner()
+	m.seed(`{}`)
 	m.Boot()
 	m.awaitHold()
 	m.cleanUp(own)

@@ -15,7 +15,7 @@ const imageRelease = "v1.34.1+rke2r1"
 func imageWith(t *testing.T, archives ...string) *machine {
 	t.Helper()
 	t.Parallel()
-	m := &machine{New(t), render.Worker}
+	m := &machine{Host: New(t), role: render.Worker}
 	m.AddSurroundings()
 	m.Write("/opt/install.sh", file(t, "install.sh"), 0o644)
 	m.Write("/no-registry", nil, 0o644)

@@ -2,11 +2,14 @@ package templates
 
 import (
 	"encoding/base64"
+	"regexp"
+	"strings"
 	"testing"
 
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/utils/ptr"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
@@ -86,6 +89,19 @@ func bootstrapData(t *testing.T, name string) map[string]rendered {
 		t.Logf("%s: %d bytes", role, len(out.Data))
 	}
 	return roles
+}
+
+// The cleanup leaves a host alone unless the bootstrap script has written this text there.
+func TestCleanupOfTheSSHTemplateKnowsItsMachines(t *testing.T) {
+	g, all := NewWithT(t), read(t, ssh)
+	for _, host := range all.ofKind("PooledRemoteMachine") {
+		commands, _, _ := unstructured.NestedStringSlice(host.Object, "spec", "machine", "cleanUpCommands")
+		owner := regexp.MustCompile(`grep -qF '(.+)' /etc/rancher/rke2-bootstrap/used`).FindStringSubmatch(strings.Join(commands, ""))
+		g.Expect(owner).To(HaveLen(2))
+		for role, r := range bootstrapData(t, ssh) {
+			g.Expect(r.data).To(ContainSubstring("_b_owner='"+owner[1]), role)
+		}
+	}
 }
 
 // nodeConfig is the part of RKE2's config.yaml that decides on the identity of a Node.

@@ -1,6 +1,7 @@
 package bootstrapdata
 
 import (
+	"fmt"
 	"slices"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -45,11 +46,12 @@ func (t *Target) Owner() client.Object {
 
 // ownerOnHost returns the text by which a host knows whose data it has. A later Machine may have the same name, so the
 // text has the UID. That of a pool has none, because a move changes the UID, and new data replace the pool's machines.
+// The cleanup of the SSH template looks for the beginning of the text.
 func (t *Target) ownerOnHost() string {
 	if t.Pool != nil {
 		return "MachinePool " + t.Pool.Namespace + "/" + t.Pool.Name
 	}
-	return "Machine " + t.Machine.Namespace + "/" + t.Machine.Name + " " + string(t.Machine.UID)
+	return fmt.Sprintf("Cluster %s at %s, Machine %s %s", t.ClusterKey(), t.Cluster.Spec.ControlPlaneEndpoint.Host, t.Machine.Name, t.Machine.UID)
 }
 
 // MachineSpec returns the spec of the Machine, or of all machines of the pool.

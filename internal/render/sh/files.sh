@@ -27,7 +27,8 @@ bootstrap_receive() {
     [ ! -e "$bootstrap_staged$1" ] || bootstrap_from=$bootstrap_staged$1
     [ -e "$bootstrap_from" ] && bootstrap_mend "$@" || return
     [ "$bootstrap_from" = "$1" ] || (umask 022 && mkdir -p "${1%/*}" && cp -p "$bootstrap_from" "$1") || return
-    # A provider may give a new directory the mode of its first file.
+    # A provider may give a new directory the mode of its first file. The script is the first file beside config.yaml.
+    [ "$bootstrap_from" = "$1" ] || [ "$1" = "$bootstrap_config" ] || return 0
     case $(ls -dlL "${bootstrap_from%/*}/") in d??-*) chmod 755 "${1%/*}/" ;; esac
 }
 

@@ -6,7 +6,9 @@ mkdir -p "$bootstrap_dir" "${bootstrap_script%/*}"
 # This run replaces the steps of an earlier run, as a reboot would.
 bootstrap_steps=$(cat "$bootstrap_dir/.steps" 2>/dev/null) && grep -qs supervise "/proc/$bootstrap_steps/cmdline" &&
     { kill -TERM "-$bootstrap_steps" || true; }
-rm -f "$bootstrap_sentinel" "$bootstrap_failure" "$bootstrap_faults" "$bootstrap_console" "$bootstrap_dir/script"
+# A provider may try again at once, and the operator still needs the cause.
+[ ! -e "$bootstrap_failure" ] || echo 'the script has been started again since' >>"$bootstrap_failure"
+rm -f "$bootstrap_sentinel" "$bootstrap_faults" "$bootstrap_console" "$bootstrap_dir/script"
 echo $$ >"$bootstrap_dir/.waiting"
 # A command of the user may delete the script, or mount another file system there.
 (umask 077 && : >"$bootstrap_log" && : >"$bootstrap_current" && bootstrap_unescape <"$0" >"$bootstrap_dir/script")
