@@ -98,8 +98,9 @@ func TestNoMachineGetsAReplacedToken(t *testing.T) {
 	w.updateControlPlane(func(cp *controlplanev1.RKE2ControlPlane) {
 		record.SetFormerToken(cp, secrets.TokenHash("hunter2"), true)
 	})
-	w.pool(nil, nil)
+	// The worker comes first, because it changes a setting that the data of the pool contain.
 	w.worker("early", nil)
+	w.pool(nil, nil)
 	pool := w.hasData("pool")
 	w.hasData("early")
 

@@ -80,16 +80,19 @@ func (c *Changer) release(ctx context.Context, s *Subject, r Record) error {
 	if err != nil || node == nil {
 		return err
 	}
-	return cluster.PatchNode(ctx, node, func(node *corev1.Node) {
-		if _, own := node.Annotations[controlplanev1.CordonedAnnotation]; own {
-			node.Spec.Unschedulable = false
-			delete(node.Annotations, controlplanev1.CordonedAnnotation)
-		}
-		if _, own := node.Annotations[controlplanev1.LoadBalancerExcludedAtAnnotation]; own {
-			delete(node.Labels, corev1.LabelNodeExcludeBalancers)
-			delete(node.Annotations, controlplanev1.LoadBalancerExcludedAtAnnotation)
-		}
-	})
+	return cluster.PatchNode(ctx, node, RemoveMarks)
+}
+
+// RemoveMarks undoes the cordon and the exclusion from load balancers of a Node, as far as Drover has set them.
+func RemoveMarks(node *corev1.Node) {
+	if _, own := node.Annotations[controlplanev1.CordonedAnnotation]; own {
+		node.Spec.Unschedulable = false
+		delete(node.Annotations, controlplanev1.CordonedAnnotation)
+	}
+	if _, own := node.Annotations[controlplanev1.LoadBalancerExcludedAtAnnotation]; own {
+		delete(node.Labels, corev1.LabelNodeExcludeBalancers)
+		delete(node.Annotations, controlplanev1.LoadBalancerExcludedAtAnnotation)
+	}
 }
 
 // apply writes the new spec of a server's RKE2Config, and returns the function that updates the Machine.

@@ -135,7 +135,18 @@ func TestSteps(t *testing.T) {
 	// The data come from a rotation, during which Secrets are read-only.
 	f.Create(f.Workload, &admissionv1.ValidatingAdmissionPolicyBinding{ObjectMeta: metav1.ObjectMeta{Name: "gate", Labels: map[string]string{"app.kubernetes.io/name": "drover-rotation"}}})
 	f.Create(f.Workload, &admissionv1.ValidatingAdmissionPolicyBinding{ObjectMeta: metav1.ObjectMeta{Name: "other"}})
+	// In the data, a server leaves from the Node that the new server has.
+	own := &corev1.Node{}
+	f.Expect(f.Workload.Get(t.Context(), client.ObjectKey{Name: "n0"}, own)).To(Succeed())
+	own.Spec.Unschedulable, own.Labels[corev1.LabelNodeExcludeBalancers] = true, "true"
+	own.Annotations[controlplanev1.LeavingMachineAnnotation] = "m0"
+	own.Annotations[controlplanev1.LoadBalancerExcludedAtAnnotation] = "2026-01-01T00:00:00Z"
+	f.Expect(f.Workload.Update(t.Context(), own)).To(Succeed())
 	f.does("DeleteFormerNodes", "CompleteRestore")
+	f.Expect(f.Workload.Get(t.Context(), client.ObjectKey{Name: "n0"}, own)).To(Succeed())
+	f.Expect(own.Spec.Unschedulable).To(BeFalse())
+	f.Expect(own.Labels).NotTo(HaveKey(corev1.LabelNodeExcludeBalancers))
+	f.Expect(own.Annotations).NotTo(HaveKey(controlplanev1.LeavingMachineAnnotation))
 	bindings := &admissionv1.ValidatingAdmissionPolicyBindingList{}
 	f.Expect(f.Workload.List(t.Context(), bindings)).To(Succeed())
 	f.Expect(bindings.Items).To(ConsistOf(HaveField("Name", "other")))

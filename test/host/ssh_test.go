@@ -157,9 +157,12 @@ func TestCleanupOfTheSSHTemplateSparesOtherData(t *testing.T) {
 	m.cleanUp(own)
 	m.want(rke2State, before)
 
-	m.Run("rmdir /etc/rancher/rke2-bootstrap/refused")
+	// The cleanup of another cluster forgets its refusal. The own cleanup keeps the data of a server.
+	m.cleanUp(readSSHTemplate(t, "other"))
 	m.cleanUp(own)
 	m.wantCleaned()
+	m.want("cat /var/lib/rke2-previous.*/server/db/etcd/name", "node-a-"+memberEnd)
+	m.want("stat -c %a /var/lib/rke2-previous.*", "700")
 }
 
 func TestCleanupOfTheSSHTemplateEndsAnUnfinishedBootstrap(t *testing.T) {

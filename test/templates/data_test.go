@@ -96,7 +96,7 @@ func TestCleanupOfTheSSHTemplateKnowsItsMachines(t *testing.T) {
 	g, all := NewWithT(t), read(t, ssh)
 	for _, host := range all.ofKind("PooledRemoteMachine") {
 		commands, _, _ := unstructured.NestedStringSlice(host.Object, "spec", "machine", "cleanUpCommands")
-		owner := regexp.MustCompile(`grep -qF '(.+)' /etc/rancher/rke2-bootstrap/used`).FindStringSubmatch(strings.Join(commands, ""))
+		owner := regexp.MustCompile(`grep -qF '(.+)' used `).FindStringSubmatch(strings.Join(commands, ""))
 		g.Expect(owner).To(HaveLen(2))
 		for role, r := range bootstrapData(t, ssh) {
 			g.Expect(r.data).To(ContainSubstring("_b_owner='"+owner[1]), role)

@@ -143,6 +143,9 @@ func (a *Actor) do(ctx context.Context, s *scope.Scope, snap model.Observation, 
 	case model.DeleteFormerNodes:
 		return a.deleteFormerNodes(ctx, s, snap)
 	case model.CompleteRestore:
+		if err := a.resetRestoredNode(ctx, s, snap); err != nil {
+			return err
+		}
 		return a.completeRestore(ctx, s, act.Restore)
 	case model.AdvanceRotation, model.CallSupervisor, model.RestartWorker, model.RefuseRotation, model.CompleteRotation:
 		return a.rotate(ctx, s, snap.Rotation, action)

@@ -13,6 +13,7 @@ import (
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/restart"
 	"github.com/drover-project/drover/internal/workload"
 )
 
@@ -39,6 +40,22 @@ func (a *Actor) markLeavingNode(ctx context.Context, s *scope.Scope, snap model.
 	if err != nil {
 		ctrl.LoggerFrom(ctx).Info("Failed to mark the Node of a leaving server", "Machine", machine, "cause", err.Error())
 	}
+}
+
+// resetRestoredNode removes Drover's marks from the Node of the restored server. On a host that is used again, that Node
+// comes from the snapshot, which may have been taken while the previous server left or restarted.
+func (a *Actor) resetRestoredNode(ctx context.Context, s *scope.Scope, snap model.Observation) error {
+	i := slices.IndexFunc(snap.Machines, func(m model.Machine) bool { return m.Restored && m.Node.Value.Exists })
+	if i < 0 {
+		return nil
+	}
+	return a.patchNamedNode(ctx, s, snap.Machines[i].NodeName, func(node *corev1.Node) {
+		restart.RemoveMarks(node)
+		if _, left := node.Annotations[controlplanev1.LeavingMachineAnnotation]; left {
+			node.Spec.Unschedulable = false
+			delete(node.Annotations, controlplanev1.LeavingMachineAnnotation)
+		}
+	})
 }
 
 // deleteNode deletes the Node of a removed server, unless the Node has changed since the observation. A kubelet that

@@ -22,6 +22,9 @@ import (
 func findInherited(s *scope.Scope, w workloadView, snap *model.Observation) {
 	for i := range snap.Machines {
 		m := &snap.Machines[i]
+		if m.Restored {
+			continue // the restore removes the marks of the snapshot when it completes
+		}
 		machine := s.Machines[m.Name]
 		ofMember := membership.NodeOfMember(machine, w.nodes)
 		node := cmp.Or(w.nodes[m.NodeName], ofMember)
