@@ -41,7 +41,7 @@ bootstrap_claim() {
         printf '%s\n' 'the host has data of another Machine, which were not changed:' "$bootstrap_others"
         sed 's/^/owner: /' "$bootstrap_data/machine" 2>/dev/null || true
         echo 'save what you need, and run rke2-uninstall.sh; without that script, delete /etc/rancher/rke2 and the data directory'
-        echo "then run: sh $bootstrap_home/refused/bootstrap.sh"
+        echo "unless the provider tries again, then run: sh $bootstrap_home/refused/bootstrap.sh"
         exit 1
     fi
     rm -rf "$bootstrap_home/refused"
