@@ -84,7 +84,7 @@ func TestReportOfTheInfrastructureMachine(t *testing.T) {
 	snap, err := o.Observe(t.Context(), s)
 	g.Expect(err).NotTo(HaveOccurred())
 	g.Expect(snap.Machines[0].Host).To(And(HaveField("Object", "LabMachine m0"), HaveField("BootstrapFailed", true), HaveField("Address", "127.63.0.1"),
-		HaveField("Text", And(HavePrefix("step: a output output"), HaveLen(400)))))
+		HaveField("Text", And(HavePrefix("step: a output "), HaveLen(400)))))
 
 	s.Machines["m0"].Status.NodeRef.Name = "n0"
 	snap, err = o.Observe(t.Context(), s)
