@@ -67,7 +67,7 @@ func refuseWorker(ctx context.Context, c *harness.Cluster) {
 	r, with := c.Run, c.Spec
 	with.Workers = 1
 	r.Note("adding a worker, which gets the host of the first server")
-	before, objects := harness.Must(dataOf(ctx, r, firstHost)), with.WorkerObjects()
+	before, objects := harness.Must(oldData(ctx, r)), with.WorkerObjects()
 	harness.Create(ctx, r.Management, objects...)
 	worker := awaitTenant(ctx, c)
 	if _, refused := checkRefusal(ctx, r, "worker", worker, before); refused {
@@ -81,7 +81,7 @@ func refuseWorker(ctx context.Context, c *harness.Cluster) {
 func refuseReplacement(ctx context.Context, c *harness.Cluster) {
 	r, version := c.Run, harness.NextRevision(harness.VersionNew)
 	healthy, members := harness.Must(c.Servers(ctx))[0], c.MemberIdentities(ctx)
-	before := harness.Must(dataOf(ctx, r, firstHost))
+	before := harness.Must(oldData(ctx, r))
 	r.Note("setting the version to %s: the replacement gets the host of the first server", version)
 	c.PatchPlane(ctx, harness.Fields{"version": version})
 	failure := requireRefusal(ctx, c, "replacement", before)
@@ -102,7 +102,7 @@ func refuseReplacement(ctx context.Context, c *harness.Cluster) {
 func refuseNewCluster(ctx context.Context, r *harness.Run) {
 	c := &harness.Cluster{Run: r, Spec: poolSpec("next", infrav1.CleanupNone)}
 	harness.Must(r.Script(ctx, firstHost, "systemctl is-active rke2-server"))
-	before := harness.Must(dataOf(ctx, r, firstHost))
+	before := harness.Must(oldData(ctx, r))
 	r.Note("creating a cluster on %s, where RKE2 of the deleted cluster still runs", firstHost)
 	harness.Create(ctx, r.Management, c.Spec.Objects()...)
 	requireRefusal(ctx, c, "new cluster", before)
@@ -123,9 +123,9 @@ func cleanAndRun(ctx context.Context, r *harness.Run, command string) {
 	harness.Must(r.Script(ctx, firstHost, "rke2-uninstall.sh && "+command))
 }
 
-// dataOf returns the digests of the old data by path.
-func dataOf(ctx context.Context, r *harness.Run, host string) (map[string]string, error) {
-	output, err := r.Script(ctx, host, readData)
+// oldData returns the digests of the old data on the first host, by path.
+func oldData(ctx context.Context, r *harness.Run) (map[string]string, error) {
+	output, err := r.Script(ctx, firstHost, readData)
 	digests := map[string]string{}
 	for line := range strings.Lines(output) {
 		if digest, path, found := strings.Cut(strings.TrimSpace(line), "  "); found {
@@ -155,7 +155,7 @@ func checkRefusal(ctx context.Context, r *harness.Run, subject string, m *cluste
 	harness.Require(r.WaitFor(ctx, "the result of the bootstrap of "+m.Name, func(ctx context.Context) (bool, string, error) {
 		result, err := r.Condition(ctx, harness.Object(harness.LabMachineKind, m.Spec.InfrastructureRef.Name, nil), harness.ExecCondition)
 		// A file that is missing shows as a change.
-		now, _ := dataOf(ctx, r, firstHost)
+		now, _ := oldData(ctx, r)
 		failure, changes = result.Message, harness.Diff(before, now)
 		return result.Status != "Unknown" || len(changes) > 0, result.Reason, errors.Join(err, ctx.Err())
 	}))
@@ -188,7 +188,7 @@ func requireRefusal(ctx context.Context, c *harness.Cluster, subject string, bef
 	})
 	r.Check(subject, "explain is blocked by the failed bootstrap", err == nil, "%s", harness.OneLine(string(output)))
 	// The old RKE2 has had time to start with whatever the bootstrap has left.
-	now, _ := dataOf(ctx, r, firstHost)
+	now, _ := oldData(ctx, r)
 	r.CheckNone(subject, "the old data are still unchanged", harness.Diff(before, now), "%d files", len(now))
 	return failure
 }

@@ -57,7 +57,7 @@ func start(ctx context.Context, dir string, _ harness.Setup, say func(string)) (
 
 // Down ends the terminal, and the lab unless the page has ended it.
 func (r *reader) Down(ctx context.Context) error {
-	r.Reader.Close()
+	r.Close()
 	if lab, err := labclient.Attach(filepath.Join(r.clone, runfolder.Default)); err == nil {
 		return lab.Down(ctx)
 	}
