@@ -19,15 +19,17 @@ const root = "../.."
 
 // notReported are names that Drover has or reads, and does not report, with their origin.
 var notReported = map[string]string{
-	"condition BootstrapExecSucceeded":  "infrastructure providers",
-	"condition ControlPlaneInitialized": "Cluster API",
-	"condition DrainingSucceeded":       "Cluster API",
-	"condition HealthCheckSucceeded":    "Cluster API",
-	"condition VolumeDetachSucceeded":   "Cluster API",
-	"reason WaitingForPreDrainHook":     "Cluster API",
-	"reason WaitingForPreTerminateHook": "Cluster API",
-	"reason WaitingForReplicasSet":      "Cluster API",
-	"event ControlPlaneUnhealthy":       "CAPRKE2",
+	"condition BootstrapExecSucceeded":          "infrastructure providers",
+	"condition ControlPlaneInitialized":         "Cluster API",
+	"condition DrainingSucceeded":               "Cluster API",
+	"condition HealthCheckSucceeded":            "Cluster API",
+	"condition VolumeDetachSucceeded":           "Cluster API",
+	"reason WaitingForPreDrainHook":             "Cluster API",
+	"reason WaitingForPreTerminateHook":         "Cluster API",
+	"reason WaitingForReplicasSet":              "Cluster API",
+	"event ControlPlaneUnhealthy":               "CAPRKE2",
+	"condition PreTerminateDeleteHookSucceeded": "Cluster API",
+	"reason NotSucceeded":                       "infrastructure providers",
 }
 
 func mustReadSource(t *testing.T) *source {

@@ -61,7 +61,7 @@ func TestWatchFilter(t *testing.T) {
 		g.Expect(controlPlane.Status.Conditions).To(ConsistOf(HaveField("Reason", controlplanev1.WaitingForControllerReason)), "the default status")
 		controlPlane.Status.Conditions = nil
 		g.Expect(controlPlane.Status).To(Equal(controlplanev1.RKE2ControlPlaneStatus{}), c.name)
-		g.Expect(*controlPlane.Spec.MachineTemplate.Spec.Deletion.NodeDrainTimeoutSeconds).To(Equal(int32(120)), "defaults are for all objects")
+		g.Expect(*controlPlane.Spec.MachineTemplate.Spec.Deletion.NodeVolumeDetachTimeoutSeconds).To(Equal(int32(300)), "defaults are for all objects")
 	}
 	i.refuses(t)
 }

@@ -31,10 +31,10 @@ func TestReleaseIsReproducible(t *testing.T) {
 	for name, data := range first {
 		g.Expect(bytes.Equal(second[name], data)).To(BeTrue(), name+" differs")
 	}
-	g.Expect(first).To(And(HaveLen(14), HaveKey("drover-1.0.3.tgz"), HaveKey("drover.yaml"), HaveKey("drover-monitoring.yaml"), HaveKey("bootstrap-components.yaml"), HaveKey("control-plane-components.yaml"), HaveKey("metadata.yaml"),
+	g.Expect(first).To(And(HaveLen(15), HaveKey("drover-1.0.3.tgz"), HaveKey("drover.yaml"), HaveKey("drover-monitoring.yaml"), HaveKey("bootstrap-components.yaml"), HaveKey("control-plane-components.yaml"), HaveKey("metadata.yaml"),
 		HaveKey("cluster-template.yaml"), HaveKey("cluster-template-lab.yaml"), HaveKey("cluster-template-vsphere.yaml"),
 		HaveKey("cluster-template-metal3.yaml"), HaveKey("cluster-template-openstack.yaml"), HaveKey("cluster-template-aws.yaml"),
-		HaveKey("cluster-template-topology.yaml"), HaveKey("clusterclass-rke2-example.yaml")))
+		HaveKey("cluster-template-topology.yaml"), HaveKey("cluster-template-ssh.yaml"), HaveKey("clusterclass-rke2-example.yaml")))
 }
 
 func contents(t *testing.T, folder string) map[string][]byte {

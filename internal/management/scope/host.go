@@ -21,8 +21,8 @@ const (
 	execSucceededCondition = "BootstrapExecSucceeded"
 	// dockerCompleted is the name of that condition in the provider for Docker since 1.14.
 	dockerCompleted = "BootstrapCompleted"
-	// dockerNotSucceeded is the reason of the earlier provider for Docker, from the start of the bootstrap.
-	dockerNotSucceeded = "NotSucceeded"
+	// dockerNotSucceededReason is the reason of the earlier provider for Docker, from the start of the bootstrap.
+	dockerNotSucceededReason = "NotSucceeded"
 	// kubevirtMachineKind is the infrastructure machine of the provider for KubeVirt.
 	kubevirtMachineKind = "KubevirtMachine"
 
@@ -77,7 +77,7 @@ func isFailure(kind string, c *metav1.Condition) bool {
 	case kind == kubevirtMachineKind:
 		// The provider only looks for the sentinel file, and reports a failure until the file exists.
 		return false
-	case c.Reason == dockerNotSucceeded:
+	case c.Reason == dockerNotSucceededReason:
 		return c.Message != ""
 	default:
 		return slices.ContainsFunc([]string{"Failed", "Failure", "Error"}, func(end string) bool { return strings.HasSuffix(c.Reason, end) })

@@ -187,7 +187,7 @@ func requireRefusal(ctx context.Context, c *harness.Cluster, subject string, bef
 		return cmd.ProcessState.ExitCode() == explainBlocked && named, "not yet", nil
 	})
 	r.Check(subject, "explain is blocked by the failed bootstrap", err == nil, "%s", harness.OneLine(string(output)))
-	// The old RKE2 has had time to start with whatever the bootstrap has left.
+	// The old RKE2 has had time to start with the files that the bootstrap has left.
 	now, _ := oldData(ctx, r)
 	r.CheckNone(subject, "the old data are still unchanged", harness.Diff(before, now), "%d files", len(now))
 	return failure
