@@ -34,7 +34,8 @@ func TestLateStartStillJoins(t *testing.T) {
 	m.awaitHold()
 	// The signal of the script's timer, without its five minutes.
 	m.Run("kill -USR1 $(cat " + render.StateDir + "/.waiting)")
-	m.awaitBoot()
+	// The boot itself ends only with the start of RKE2.
+	m.Await("test -e /run/cloud-init/result.json")
 	m.want("head -n 2 "+render.FailurePath, "step: start rke2-agent.service\nexit code: 124")
 	m.want("cloud-init status", "status: error")
 
