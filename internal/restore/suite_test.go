@@ -12,7 +12,9 @@ import (
 	"time"
 
 	"github.com/go-logr/logr"
+	corev1 "k8s.io/api/core/v1"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/rest"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -103,10 +105,19 @@ func (a actor) Follow(ctx context.Context, s *scope.Scope) error {
 	return nil
 }
 
-// Do ends a restore with a connection, as the made-up server promises. The end removes the admission policy of a rotation.
+// Do ends a restore with a connection and a Node, as the made-up server promises. The end removes the admission policy
+// of a rotation, and the marks on that Node.
 func (a actor) Do(ctx context.Context, s *scope.Scope, seen model.Observation, action model.Action) error {
 	if _, ends := action.(model.CompleteRestore); !ends {
 		return a.Actor.Do(ctx, s, seen, action)
+	}
+	for _, m := range seen.Machines {
+		if !m.Node.Value.Exists {
+			continue
+		}
+		if err := api.Create(ctx, &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: m.NodeName}}); client.IgnoreAlreadyExists(err) != nil {
+			return err
+		}
 	}
 	options := a.Options
 	options.Connector = &connect.Connector{Clusters: workload.New(restoredCluster{})}

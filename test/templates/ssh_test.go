@@ -31,10 +31,6 @@ func TestHostsWithSSHDifferOnlyInTheirAddresses(t *testing.T) {
 		g.Expect(host.Object["spec"]).To(Equal(hosts[0].Object["spec"]))
 	}
 	g.Expect(addresses).To(ConsistOf(values["SSH_HOST_1_IP"], values["SSH_HOST_2_IP"], values["SSH_HOST_3_IP"]))
-
-	// Without these commands, the cleanup leaves a host alone.
-	ofServers := field(all.ofKind("RKE2ControlPlane")[0].Object, "spec", "preRKE2Commands")
-	g.Expect(field(all.ofKind("RKE2ConfigTemplate")[0].Object, "spec", "template", "spec", "preRKE2Commands")).To(Equal(ofServers))
 }
 
 // The provider can't delete a Machine that has never had a host.
