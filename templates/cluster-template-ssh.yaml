@@ -58,8 +58,7 @@
 # - So that no cleanup loses a cluster, a server's etcd data, local snapshots, token and CAs move to
 #   `/var/lib/rke2-previous.*`. Delete these directories yourself. With their token and a snapshot, RKE2 can
 #   [restore the cluster](https://docs.rke2.io/datastore/backup_restore).
-# - The cleanup looks for `rke2-uninstall.sh` in `PATH`,
-#   `/usr/local/bin` and `/opt/rke2/bin`. With another data directory, change the paths and set `RKE2_DATA_DIR` in `cleanUpCommands`.
+# - The cleanup looks for `rke2-uninstall.sh` in `PATH`, `/usr/local/bin` and `/opt/rke2/bin`.
 apiVersion: cluster.x-k8s.io/v1beta2
 kind: Cluster
 metadata:
@@ -90,12 +89,8 @@ spec:
     host: "${CONTROL_PLANE_ENDPOINT_IP}"
     port: 6443
 ---
-# The provider runs cleanUpCommands whenever a Machine is deleted, also if its bootstrap was refused or never ran.
-# - The first lines remove the keys that a refused bootstrap has left, and leave the data of others alone. The file "used"
-#   names the Machine that has taken the host.
-# - The commands can't know which Machine is deleted, so they keep the data of a server.
-# - Without rke2-uninstall.sh, RKE2 was never installed.
-# - kube-vip leaves its address when it is killed.
+# The provider runs cleanUpCommands whenever a Machine is deleted. The script comes with the bootstrap data, and fails on
+# a host that this cluster has not taken. The second line is for kube-vip, which leaves its address when it is killed.
 apiVersion: infrastructure.cluster.x-k8s.io/v1beta2
 kind: PooledRemoteMachine
 metadata:
@@ -113,25 +108,7 @@ spec:
       name: "${CLUSTER_NAME}-ssh"
     cleanUpCommands:
     - |
-      cd /etc/rancher/rke2-bootstrap || exit 0
-      rm -rf files
-      grep -qF 'Cluster ${NAMESPACE}/${CLUSTER_NAME} at ${CONTROL_PLANE_ENDPOINT_IP},' used || { rm -rf refused; exit 0; }
-      [ ! -e refused ] || exit 0
-      PATH=$PATH:/usr/local/bin:/opt/rke2/bin
-      steps=$(cat /run/cluster-api/.steps) && grep -qs supervise "/proc/$steps/cmdline" && kill -TERM "-$steps"
-      systemctl disable --now drover-task.service
-      if [ -e /var/lib/rancher/rke2/server/db ]; then
-        systemctl disable --now rke2-server.service
-        rke2-killall.sh
-        kept=$(mktemp -d /var/lib/rke2-previous.XXXXXX) && mv /var/lib/rancher/rke2/server "$kept" || exit 1
-      fi
-      rm -rf /var/lib/rancher/drover
-      if command -v rke2-uninstall.sh; then
-        rke2-uninstall.sh
-      elif [ ! -e /var/lib/rancher/rke2/bin ]; then
-        rm -rf /var/lib/rancher/rke2 /etc/rancher/rke2
-      fi
-      [ -e /var/lib/rancher/rke2 ] || echo cleaned >used
+      sh /etc/rancher/rke2-bootstrap/cleanup.sh '${NAMESPACE}/${CLUSTER_NAME} at ${CONTROL_PLANE_ENDPOINT_IP}' || exit 0
       ip address delete '${CONTROL_PLANE_ENDPOINT_IP}/32' dev '${VIP_NETWORK_INTERFACE:=eth0}' || true
 ---
 apiVersion: infrastructure.cluster.x-k8s.io/v1beta2
@@ -151,25 +128,7 @@ spec:
       name: "${CLUSTER_NAME}-ssh"
     cleanUpCommands:
     - |
-      cd /etc/rancher/rke2-bootstrap || exit 0
-      rm -rf files
-      grep -qF 'Cluster ${NAMESPACE}/${CLUSTER_NAME} at ${CONTROL_PLANE_ENDPOINT_IP},' used || { rm -rf refused; exit 0; }
-      [ ! -e refused ] || exit 0
-      PATH=$PATH:/usr/local/bin:/opt/rke2/bin
-      steps=$(cat /run/cluster-api/.steps) && grep -qs supervise "/proc/$steps/cmdline" && kill -TERM "-$steps"
-      systemctl disable --now drover-task.service
-      if [ -e /var/lib/rancher/rke2/server/db ]; then
-        systemctl disable --now rke2-server.service
-        rke2-killall.sh
-        kept=$(mktemp -d /var/lib/rke2-previous.XXXXXX) && mv /var/lib/rancher/rke2/server "$kept" || exit 1
-      fi
-      rm -rf /var/lib/rancher/drover
-      if command -v rke2-uninstall.sh; then
-        rke2-uninstall.sh
-      elif [ ! -e /var/lib/rancher/rke2/bin ]; then
-        rm -rf /var/lib/rancher/rke2 /etc/rancher/rke2
-      fi
-      [ -e /var/lib/rancher/rke2 ] || echo cleaned >used
+      sh /etc/rancher/rke2-bootstrap/cleanup.sh '${NAMESPACE}/${CLUSTER_NAME} at ${CONTROL_PLANE_ENDPOINT_IP}' || exit 0
       ip address delete '${CONTROL_PLANE_ENDPOINT_IP}/32' dev '${VIP_NETWORK_INTERFACE:=eth0}' || true
 ---
 apiVersion: infrastructure.cluster.x-k8s.io/v1beta2
@@ -189,25 +148,7 @@ spec:
       name: "${CLUSTER_NAME}-ssh"
     cleanUpCommands:
     - |
-      cd /etc/rancher/rke2-bootstrap || exit 0
-      rm -rf files
-      grep -qF 'Cluster ${NAMESPACE}/${CLUSTER_NAME} at ${CONTROL_PLANE_ENDPOINT_IP},' used || { rm -rf refused; exit 0; }
-      [ ! -e refused ] || exit 0
-      PATH=$PATH:/usr/local/bin:/opt/rke2/bin
-      steps=$(cat /run/cluster-api/.steps) && grep -qs supervise "/proc/$steps/cmdline" && kill -TERM "-$steps"
-      systemctl disable --now drover-task.service
-      if [ -e /var/lib/rancher/rke2/server/db ]; then
-        systemctl disable --now rke2-server.service
-        rke2-killall.sh
-        kept=$(mktemp -d /var/lib/rke2-previous.XXXXXX) && mv /var/lib/rancher/rke2/server "$kept" || exit 1
-      fi
-      rm -rf /var/lib/rancher/drover
-      if command -v rke2-uninstall.sh; then
-        rke2-uninstall.sh
-      elif [ ! -e /var/lib/rancher/rke2/bin ]; then
-        rm -rf /var/lib/rancher/rke2 /etc/rancher/rke2
-      fi
-      [ -e /var/lib/rancher/rke2 ] || echo cleaned >used
+      sh /etc/rancher/rke2-bootstrap/cleanup.sh '${NAMESPACE}/${CLUSTER_NAME} at ${CONTROL_PLANE_ENDPOINT_IP}' || exit 0
       ip address delete '${CONTROL_PLANE_ENDPOINT_IP}/32' dev '${VIP_NETWORK_INTERFACE:=eth0}' || true
 ---
 apiVersion: controlplane.cluster.x-k8s.io/v1beta2

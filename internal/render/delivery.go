@@ -28,8 +28,9 @@ func (f *file) isStaged(in *Input) bool {
 		return f.fixed && isIn(in.dataPath("server"))
 	}
 	ofRKE2 := []string{configDir, in.dataPath(), defaultDataDir, dropInDir(FirstServer), dropInDir(Worker)}
+	isScript := f.path == ScriptPath || f.path == CleanupPath
 	// Without cloud-init, nothing needs a file before the script, which then creates the directories itself.
-	return f.path != ScriptPath && (in.Infrastructure == remoteMachine || slices.ContainsFunc(ofRKE2, isIn))
+	return !isScript && (in.Infrastructure == remoteMachine || slices.ContainsFunc(ofRKE2, isIn))
 }
 
 // delivered returns the file with the path that the bootstrap data name.

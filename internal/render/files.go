@@ -74,7 +74,11 @@ func ownFiles(in *Input) ([]file, error) {
 		return nil, err
 	}
 	config.fixed = true
-	files := []file{{path: ScriptPath, mode: modeScript, fixed: true}, config}
+	files := []file{{path: ScriptPath, mode: modeScript, fixed: true}}
+	if in.Infrastructure == remoteMachine {
+		files = append(files, cleanupScript()) // before the keys, which the script deletes
+	}
+	files = append(files, config)
 	if in.CAs != nil {
 		files = append(files, caFiles(in)...)
 	}

@@ -1,6 +1,8 @@
 package render
 
 import (
+	"strings"
+
 	"k8s.io/utils/ptr"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
@@ -23,6 +25,15 @@ func (in *Input) takesGzip() bool {
 
 func (in *Input) isCompressed() bool {
 	return ptr.Deref(in.Config.GzipUserData, false) && in.takesGzip()
+}
+
+// cleanupScript returns the script that makes a host of k0smotron's provider free for the next Machine.
+func cleanupScript() file {
+	var b strings.Builder
+	b.WriteString("#!/bin/sh\n")
+	part(&b, "data-dir", nil)
+	part(&b, "cleanup", values{"home": bootstrapDir})
+	return file{path: CleanupPath, mode: modeScript, content: []byte(b.String()), fixed: true}
 }
 
 // checkInfrastructure names the settings that the infrastructure provider would drop, or can't work with.

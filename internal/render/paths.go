@@ -24,6 +24,9 @@ const (
 // Infrastructure providers write files before the script runs, and would overwrite those of another Machine.
 const StagingDir = bootstrapDir + "/files"
 
+// CleanupPath is the script that the cleanup commands of a host with SSH run.
+const CleanupPath = bootstrapDir + "/cleanup.sh"
+
 const (
 	// bootstrapDir is outside of RKE2's directories, so that rke2-uninstall.sh leaves the files of a refused bootstrap.
 	bootstrapDir = "/etc/rancher/rke2-bootstrap"

@@ -31,6 +31,8 @@ type machine struct {
 	role render.Role
 	// owner names the Machine in the bootstrap data.
 	owner string
+	// infrastructure is the kind of the infrastructure machine, empty for any.
+	infrastructure string
 }
 
 // newMachine returns a machine that is off, and can reach a mirror and other servers.
@@ -50,7 +52,7 @@ func (m *machine) seed(manifest string) {
 	v, err := version.Parse(release)
 	must(m.t, err)
 	in := render.Input{
-		Role: m.role, Owner: m.owner, Version: v, Token: secret + "-token", Config: spec.RKE2ConfigSpec, Server: spec.ServerConfig,
+		Role: m.role, Owner: m.owner, Infrastructure: m.infrastructure, Version: v, Token: secret + "-token", Config: spec.RKE2ConfigSpec, Server: spec.ServerConfig,
 		Cluster:  render.Cluster{EndpointHost: LoadBalancer},
 		Contents: render.Contents{Files: map[int][]byte{}},
 	}

@@ -19,6 +19,7 @@ import (
 
 const (
 	virtualAddress = "192.0.2.10"
+	remoteMachine  = "RemoteMachine"
 	uninstaller    = "/usr/local/bin/rke2-uninstall.sh"
 	// rke2State prints what another Machine must leave alone.
 	rke2State = "systemctl show rke2-server -P MainPID; find /etc/rancher/rke2/config.yaml /var/lib/rancher/rke2/server -type f | sort | xargs sha256sum"
@@ -60,7 +61,7 @@ func (c sshCluster) firstServer(t *testing.T) []byte {
 	must(t, err)
 	pair := render.KeyPair{Cert: []byte("certificate of " + c.name + "\n"), Key: []byte(secret + "-key\n")}
 	out, err := render.Bootstrap(render.Input{
-		Role: render.FirstServer, Version: v, Owner: c.owner(), Infrastructure: "RemoteMachine", MemberSuffix: memberEnd,
+		Role: render.FirstServer, Version: v, Owner: c.owner(), Infrastructure: remoteMachine, MemberSuffix: memberEnd,
 		Token: secret + "-token-" + c.name, AgentToken: secret + "-agent-token", Cluster: render.Cluster{EndpointHost: LoadBalancer},
 		CAs: &render.CAs{Server: pair, Client: pair, EtcdServer: pair, EtcdPeer: pair},
 		Config: bootstrapv1.RKE2ConfigSpec{
@@ -143,7 +144,7 @@ func TestCleanupOfTheSSHTemplateSparesOtherData(t *testing.T) {
 	m := newMachine(t, render.FirstServer)
 	own := readSSHTemplate(t, "own")
 	m.Write(uninstaller, file(t, "rke2-uninstall.sh"), 0o755)
-	m.owner = own.owner()
+	m.owner, m.infrastructure = own.owner(), remoteMachine
 	m.bootstrap(`{}`)
 	m.Run("ip address add " + virtualAddress + "/32 dev lo")
 	before := m.Run(rke2State)
@@ -169,7 +170,7 @@ func TestCleanupOfTheSSHTemplateEndsAnUnfinishedBootstrap(t *testing.T) {
 	m := newMachine(t, render.FirstServer)
 	own := readSSHTemplate(t, "own")
 	m.Write("/hold-install", nil, 0o644)
-	m.owner = own.owner()
+	m.owner, m.infrastructure = own.owner(), remoteMachine
 	m.seed(`{}`)
 	m.Boot()
 	m.awaitHold()
