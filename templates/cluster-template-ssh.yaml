@@ -58,7 +58,8 @@
 # - So that no cleanup loses a cluster, a server's etcd data, local snapshots, token and CAs move to
 #   `/var/lib/rke2-previous.*`. Delete these directories yourself. With their token and a snapshot, RKE2 can
 #   [restore the cluster](https://docs.rke2.io/datastore/backup_restore).
-# - The cleanup looks for `rke2-uninstall.sh` in `PATH`, `/usr/local/bin` and `/opt/rke2/bin`.
+# - The cleanup looks for `rke2-uninstall.sh` in `PATH`, `/usr/local/bin` and `/opt/rke2/bin`. The provider only logs a failed
+#   cleanup, and the next Machine is then refused.
 apiVersion: cluster.x-k8s.io/v1beta2
 kind: Cluster
 metadata:
@@ -89,8 +90,8 @@ spec:
     host: "${CONTROL_PLANE_ENDPOINT_IP}"
     port: 6443
 ---
-# The provider runs cleanUpCommands whenever a Machine is deleted. The script comes with the bootstrap data, and fails on
-# a host that this cluster has not taken. The second line is for kube-vip, which leaves its address when it is killed.
+# The provider runs cleanUpCommands whenever a Machine is deleted. The script comes with the bootstrap data, and
+# leaves a host alone that this cluster has not taken.
 apiVersion: infrastructure.cluster.x-k8s.io/v1beta2
 kind: PooledRemoteMachine
 metadata:
@@ -107,9 +108,7 @@ spec:
     sshKeyRef:
       name: "${CLUSTER_NAME}-ssh"
     cleanUpCommands:
-    - |
-      sh /etc/rancher/rke2-bootstrap/cleanup.sh '${NAMESPACE}/${CLUSTER_NAME} at ${CONTROL_PLANE_ENDPOINT_IP}' || exit 0
-      ip address delete '${CONTROL_PLANE_ENDPOINT_IP}/32' dev '${VIP_NETWORK_INTERFACE:=eth0}' || true
+    - sh /etc/rancher/rke2-bootstrap/cleanup.sh '${NAMESPACE}/${CLUSTER_NAME}' '${CONTROL_PLANE_ENDPOINT_IP}' '${VIP_NETWORK_INTERFACE:=eth0}'
 ---
 apiVersion: infrastructure.cluster.x-k8s.io/v1beta2
 kind: PooledRemoteMachine
@@ -127,9 +126,7 @@ spec:
     sshKeyRef:
       name: "${CLUSTER_NAME}-ssh"
     cleanUpCommands:
-    - |
-      sh /etc/rancher/rke2-bootstrap/cleanup.sh '${NAMESPACE}/${CLUSTER_NAME} at ${CONTROL_PLANE_ENDPOINT_IP}' || exit 0
-      ip address delete '${CONTROL_PLANE_ENDPOINT_IP}/32' dev '${VIP_NETWORK_INTERFACE:=eth0}' || true
+    - sh /etc/rancher/rke2-bootstrap/cleanup.sh '${NAMESPACE}/${CLUSTER_NAME}' '${CONTROL_PLANE_ENDPOINT_IP}' '${VIP_NETWORK_INTERFACE:=eth0}'
 ---
 apiVersion: infrastructure.cluster.x-k8s.io/v1beta2
 kind: PooledRemoteMachine
@@ -147,9 +144,7 @@ spec:
     sshKeyRef:
       name: "${CLUSTER_NAME}-ssh"
     cleanUpCommands:
-    - |
-      sh /etc/rancher/rke2-bootstrap/cleanup.sh '${NAMESPACE}/${CLUSTER_NAME} at ${CONTROL_PLANE_ENDPOINT_IP}' || exit 0
-      ip address delete '${CONTROL_PLANE_ENDPOINT_IP}/32' dev '${VIP_NETWORK_INTERFACE:=eth0}' || true
+    - sh /etc/rancher/rke2-bootstrap/cleanup.sh '${NAMESPACE}/${CLUSTER_NAME}' '${CONTROL_PLANE_ENDPOINT_IP}' '${VIP_NETWORK_INTERFACE:=eth0}'
 ---
 apiVersion: controlplane.cluster.x-k8s.io/v1beta2
 kind: RKE2ControlPlane

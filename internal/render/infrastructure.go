@@ -31,7 +31,6 @@ func (in *Input) isCompressed() bool {
 func cleanupScript() file {
 	var b strings.Builder
 	b.WriteString("#!/bin/sh\n")
-	part(&b, "data-dir", nil)
 	part(&b, "cleanup", values{"home": bootstrapDir})
 	return file{path: CleanupPath, mode: modeScript, content: []byte(b.String()), fixed: true}
 }

@@ -53,7 +53,6 @@ func claimHost(b *strings.Builder, in *Input) {
 		ca = digest(in.CAs.Server.Cert)
 	}
 	owner := strings.Join(strings.Fields(in.Owner+" "+in.Role.service()+" "+in.MemberSuffix), " ")
-	part(b, "data-dir", nil)
 	part(b, "claim", values{"owner": owner, "ca": ca, "home": bootstrapDir})
 }
 

@@ -95,7 +95,7 @@ func (m *machine) cleanUp(c sshCluster) {
 	must(m.t, err)
 	for _, command := range commands {
 		m.Put("/run/cleanup", []byte(command), 0o600)
-		m.Run("bash /run/cleanup")
+		m.Run("bash /run/cleanup || true") // the provider only logs a failure
 	}
 }
 

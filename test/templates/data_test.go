@@ -96,10 +96,10 @@ func TestCleanupOfTheSSHTemplateKnowsItsMachines(t *testing.T) {
 	g, all := NewWithT(t), read(t, ssh)
 	for _, host := range all.ofKind("PooledRemoteMachine") {
 		commands, _, _ := unstructured.NestedStringSlice(host.Object, "spec", "machine", "cleanUpCommands")
-		owner := regexp.MustCompile(`sh ` + render.CleanupPath + ` '(.+)' `).FindStringSubmatch(strings.Join(commands, ""))
-		g.Expect(owner).To(HaveLen(2))
+		owner := regexp.MustCompile(`sh ` + render.CleanupPath + ` '(.+?)' '(.+?)' `).FindStringSubmatch(strings.Join(commands, ""))
+		g.Expect(owner).To(HaveLen(3))
 		for role, r := range bootstrapData(t, ssh) {
-			g.Expect(r.data).To(And(ContainSubstring("_b_owner='Cluster "+owner[1]+","), ContainSubstring("path: "+render.CleanupPath)), role)
+			g.Expect(r.data).To(And(ContainSubstring("_b_owner='Cluster "+owner[1]+" at "+owner[2]+","), ContainSubstring("path: "+render.CleanupPath)), role)
 		}
 	}
 }

@@ -20,7 +20,8 @@ bootstrap_owns() {
 # configuration is that of a former Machine, if there is one.
 bootstrap_claim() {
     bootstrap_step 'look for data of another Machine'
-    bootstrap_chosen=$(bootstrap_data_dir)
+    bootstrap_chosen=$(cat "$bootstrap_config" "$bootstrap_config".d/*.y*ml 2>/dev/null |
+        sed -n "s|^data-dir:[ '\"]*\(/[^ '\"]*\)['\"]* *\( #.*\)*\$|\1|p" | tail -n 1)
     bootstrap_others=$(
         for bootstrap_at in "$bootstrap_data" /var/lib/rancher/rke2 ${bootstrap_chosen:+"$bootstrap_chosen"}; do
             for bootstrap_file in machine server/db/etcd/member server/db/etcd/name server/token agent/client-kubelet.crt; do

@@ -10,4 +10,6 @@ if [ -e "$bootstrap_home/used" ] && ! bootstrap_names_us "$bootstrap_home/used";
     done
 fi
 mkdir -p "$bootstrap_home"
+# The file "directories" lists the data directories of this Machine, for cleanup.sh.
+bootstrap_names_us "$bootstrap_home/used" || echo "$bootstrap_data" >"$bootstrap_home/directories"
 echo "$bootstrap_owner" >"$bootstrap_home/used"
