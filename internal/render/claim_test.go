@@ -12,6 +12,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
+	"github.com/drover-project/drover/test/need"
 )
 
 const (
@@ -76,6 +77,7 @@ func (m ignitedMachine) runs(t *testing.T, command string) {
 }
 
 func TestUsedHostIsRefusedAndUnchanged(t *testing.T) {
+	need.Time(t)
 	withData := func(dir string) func() Input {
 		return func() Input { in := firstServer(); in.Config.AgentConfig.DataDir = dir; return in }
 	}

@@ -7,6 +7,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
+
+	"github.com/drover-project/drover/test/need"
 )
 
 const (
@@ -63,6 +65,7 @@ func (m ignitedMachine) keptCopies(t *testing.T) (n int) {
 }
 
 func TestCleanupFreesTheHostAndKeepsTheDataOfAServer(t *testing.T) {
+	need.Time(t)
 	const (
 		dropIn = "mkdir -p " + configPath + ".d && echo 'data-dir: /data # a large disk' >" + configPath + ".d/disk.yaml"
 		link   = "mkdir -p /data && cp -a " + defaultDataDir + "/. /data && rm -r " + defaultDataDir + " && ln -s /data " + defaultDataDir
@@ -128,6 +131,7 @@ func TestCleanupLeavesOtherDataAlone(t *testing.T) {
 }
 
 func TestFailedCleanupSaysSoAndDropsTheVirtualAddress(t *testing.T) {
+	need.Time(t)
 	for title, damage := range map[string]string{
 		"no uninstaller":         "rm /stubs/rke2-uninstall.sh",
 		"a failed uninstaller":   "echo 'exit 1' >/stubs/rke2-uninstall.sh",

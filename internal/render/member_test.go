@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/drover-project/drover/test/need"
 )
 
 const memberNamePath = "/var/lib/rancher/rke2/server/db/etcd/name"
@@ -24,6 +26,7 @@ func hostMember(t *testing.T) string {
 }
 
 func TestMemberName(t *testing.T) {
+	need.Time(t)
 	for title, c := range map[string]struct {
 		change func(*Input)
 		// image has files of the machine image, stub the program systemctl.

@@ -69,6 +69,7 @@ type scriptCase struct {
 }
 
 func TestScript(t *testing.T) {
+	need.Time(t)
 	for name, shell := range shells(t) {
 		for _, cases := range []map[string]scriptCase{scriptCases, installCases, restoreCases, s3Cases, stateCases, claimCases} {
 			for title, c := range cases {

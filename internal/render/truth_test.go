@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
+	"github.com/drover-project/drover/test/need"
 )
 
 // These tests check the guarantees of bootstrap data for every role, in both formats, with an installation from the
@@ -85,6 +86,7 @@ func TestTruthGolden(t *testing.T) {
 
 // TestTruth boots the machines.
 func TestTruth(t *testing.T) {
+	need.Time(t)
 	for name, shell := range shells(t) {
 		for _, c := range truthCases() {
 			t.Run(name+"/"+c.name, func(t *testing.T) {

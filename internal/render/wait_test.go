@@ -3,6 +3,8 @@ package render
 import (
 	"strings"
 	"testing"
+
+	"github.com/drover-project/drover/test/need"
 )
 
 // The commands of these tests run the script, and then act as the infrastructure provider or as an operator. Time passes
@@ -34,6 +36,7 @@ func slowHost(t *testing.T, shell string, in *Input, then string) (ignitedMachin
 }
 
 func TestWaitEndsWithAFailure(t *testing.T) {
+	need.Time(t)
 	for title, c := range map[string]struct {
 		then string
 		want scriptCase
@@ -66,6 +69,7 @@ func TestWaitEndsWithAFailure(t *testing.T) {
 }
 
 func TestCommandTakesTooLong(t *testing.T) {
+	need.Time(t)
 	for title, c := range map[string]struct {
 		pre, post, then, code string
 		want                  scriptCase
