@@ -21,8 +21,7 @@ var joinOneServerAtATime = Rule{
 	Next:     "once the member of the server votes, the next server is created, or the server that it replaces leaves",
 	Options: []string{
 		"check the joining Machine: the bootstrap log (/run/cluster-api/bootstrap.log, journalctl -u rke2-server) and port 9345 of the registration address",
-		"if no host is free, add one, or with three or more servers set rolloutStrategy.rollingUpdate.maxSurge to 0",
-		"if a change of the spec is the cause, set the spec back",
+		"if a change of the spec is the cause, set the spec back; if no host is free, add one, or with three or more servers set maxSurge to 0",
 		"delete the Machine if the server never joins; another one is created, and may get the same host",
 	},
 	decide: func(v *view) (model.Decision, bool) {
