@@ -23,6 +23,6 @@ func TestDataAboveTheLimit(t *testing.T) {
 		"but the maximum is 1000 because the annotation rke2.bootstrap.cluster.x-k8s.io/data-limit sets this limit: remove large "+
 			"content from files, or include the content in the machine image; the largest parts are /etc/rancher/rke2/bootstrap.sh (")
 	config := w.config("cp-1")
-	w.patch(config, func() { config.Annotations[bootstrapv1.DataLimitAnnotation] = "20000" })
+	w.patch(config, func() { config.Annotations[bootstrapv1.DataLimitAnnotation] = "65536" })
 	w.hasData("cp-1")
 }
