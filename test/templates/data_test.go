@@ -70,8 +70,10 @@ func bootstrapData(t *testing.T, name string) map[string]rendered {
 	running.Status.Initialization.ControlPlaneInitialized = ptr.To(true)
 	server, err := desired.Machine(cp, fresh, "server", "")
 	g.Expect(err).NotTo(HaveOccurred())
+	server.Spec.InfrastructureRef.Kind = strings.TrimSuffix(cp.Spec.MachineTemplate.Spec.InfrastructureRef.Kind, clusterv1.TemplateSuffix)
 	workers := only[bootstrapv1.RKE2ConfigTemplate](t, all, "RKE2ConfigTemplate").Spec.Template
 	worker := &clusterv1.Machine{Spec: only[clusterv1.MachineDeployment](t, all, "MachineDeployment").Spec.Template.Spec}
+	worker.Spec.InfrastructureRef.Kind = strings.TrimSuffix(worker.Spec.InfrastructureRef.Kind, clusterv1.TemplateSuffix)
 	workerConfig := &bootstrapv1.RKE2Config{
 		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Annotations: workers.ObjectMeta.Annotations}, Spec: workers.Spec,
 	}
