@@ -81,6 +81,8 @@ type ControlPlane struct {
 	ForeignMachines []string `json:"foreignMachines,omitzero"`
 	// RolloutHeld is the reason for which the user holds rollouts, empty for none.
 	RolloutHeld string `json:"rolloutHeld,omitzero"`
+	// HeldBy is the setting that holds rollouts. The value has a meaning only with RolloutHeld.
+	HeldBy HoldSetting `json:"heldBy,omitzero"`
 	// ClosedWindow is nil while a rollout may begin a server at this time.
 	ClosedWindow *ClosedWindow `json:"closedWindow,omitzero"`
 	// Place is the standing under the limit of concurrent rollouts.

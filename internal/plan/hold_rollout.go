@@ -21,7 +21,7 @@ var holdRollout = Rule{
 		"You can also hold a rollout to check first what a change would do.",
 	Next: "outdated servers are replaced or changed in place, one after the other; status.rollout of the control plane lists them",
 	Options: []string{
-		"remove the annotation rke2.controlplane.cluster.x-k8s.io/hold-rollout from the control plane, or correct the spec",
+		"end the hold: set spec.rollout.hold to false, and remove the annotation rke2.controlplane.cluster.x-k8s.io/hold-rollout; or correct the spec",
 		"a rollout that the Cluster's topology holds begins when the topology raises the version of the control plane",
 	},
 	decide: func(v *view) (model.Decision, bool) {
@@ -55,7 +55,7 @@ func (v *view) rolloutHeld() []model.Wait {
 			Cause: model.CauseHold, Remedies: []model.WaitRemedy{model.RemedyResume},
 			NeedsOperator: true,
 			Message:       "rollouts are held: " + reason,
-			Blockers:      []model.Blocker{v.controlPlaneBlocker("remove the annotation rke2.controlplane.cluster.x-k8s.io/hold-rollout")},
+			Blockers:      []model.Blocker{v.controlPlaneBlocker(endOfHold(v.ControlPlane.HeldBy))},
 		})
 	}
 	if pending := v.Cluster.PendingVersion; pending != "" {
@@ -67,6 +67,22 @@ func (v *view) rolloutHeld() []model.Wait {
 		})
 	}
 	return out
+}
+
+// endOfHold returns the instruction that ends a hold.
+func endOfHold(by model.HoldSetting) string {
+	const (
+		annotation = "remove the annotation rke2.controlplane.cluster.x-k8s.io/hold-rollout"
+		field      = "set spec.rollout.hold to false, in Git or in the Cluster's topology if the value comes from there"
+	)
+	switch by {
+	case model.HeldByField:
+		return field
+	case model.HeldByBoth:
+		return annotation + ", and " + field
+	default:
+		return annotation
+	}
 }
 
 // RolloutHeld returns the waits that block all rollouts, even if no server is

@@ -25,7 +25,7 @@ var texts = []string{
 	"ClosedWindow.Opening",
 	"Cluster.CertificateProblem", "Cluster.Endpoint", "Cluster.FailureDomains", "Cluster.Name", "Cluster.PendingVersion", "Cluster.RegistrationAddress", "Cluster.TemplateName",
 	"CompleteRestore.Restore", "CompleteRotation.Rotation",
-	"ControlPlane.Datastore", "ControlPlane.ForeignMachines", "ControlPlane.InPlace", "ControlPlane.Name", "ControlPlane.Namespace", "ControlPlane.Place", "ControlPlane.Problems", "ControlPlane.RolloutHeld", "ControlPlane.Version",
+	"ControlPlane.Datastore", "ControlPlane.ForeignMachines", "ControlPlane.HeldBy", "ControlPlane.InPlace", "ControlPlane.Name", "ControlPlane.Namespace", "ControlPlane.Place", "ControlPlane.Problems", "ControlPlane.RolloutHeld", "ControlPlane.Version",
 	"CreateMachine.FailureDomain", "CreateMachine.Like", "CreateMachine.Purpose", "CreateMachine.Replaces",
 	"Decision.Rule",
 	"DeleteMachine.Machine", "DeleteMachine.Why", "DeleteNode.Node",

@@ -67,8 +67,9 @@ const (
 	// Set by you on: control plane.
 	RestartedAtAnnotation = "cluster.x-k8s.io/restartedAt"
 
-	// HoldRolloutAnnotation, with any value, holds the rollout: Drover begins no replacement of an outdated server. A
-	// replacement that has begun continues. Conditions show the value as the reason. See docs/operate/pause.md.
+	// HoldRolloutAnnotation, with any value, holds the rollout, like spec.rollout.hold: Drover begins no replacement of
+	// an outdated server. A replacement that has begun continues. Conditions show the value as the reason. See
+	// docs/operate/pause.md.
 	//
 	// Set by you on: control plane.
 	HoldRolloutAnnotation = "rke2.controlplane.cluster.x-k8s.io/hold-rollout"
@@ -86,14 +87,15 @@ const (
 	// Set by you on: control plane.
 	IgnoredChartsAnnotation = "rke2.controlplane.cluster.x-k8s.io/ignored-charts"
 
-	// RolloutOrderAnnotation contains a whole number, by default 0. Under a limit of concurrent rollouts, control
-	// planes with a lower number get a rollout slot first. With waves, the number is the wave. With the value
-	// [RolloutOrderUnlimited], neither applies. See docs/operate/concurrent-rollouts.md and docs/operate/waves.md.
+	// RolloutOrderAnnotation contains a whole number, and overrides spec.rollout.order. Under a limit of concurrent
+	// rollouts, control planes with a lower number get a rollout slot first. With waves, the number is the wave. With
+	// the value [RolloutOrderUnlimited], neither applies. See docs/operate/concurrent-rollouts.md and
+	// docs/operate/waves.md.
 	//
 	// Set by you on: control plane.
 	RolloutOrderAnnotation = "rke2.controlplane.cluster.x-k8s.io/rollout-order"
-	// RolloutOrderUnlimited is the value of RolloutOrderAnnotation for a control plane that neither needs nor occupies
-	// a rollout slot.
+	// RolloutOrderUnlimited is the value of spec.rollout.order or RolloutOrderAnnotation for a control plane that
+	// neither needs nor occupies a rollout slot.
 	RolloutOrderUnlimited = "unlimited"
 
 	// RolloutPlaceAnnotation, with the value "true", records that the control plane has a rollout slot. See

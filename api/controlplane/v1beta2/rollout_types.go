@@ -1,6 +1,8 @@
 package v1beta2
 
 import (
+	"time"
+
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
 )
@@ -89,6 +91,30 @@ type RolloutSpec struct {
 	// +kubebuilder:validation:Minimum=0
 	// +kubebuilder:validation:Maximum=86400
 	MinHealthySecondsBetweenServers *int32 `json:"minHealthySecondsBetweenServers,omitempty"`
+
+	// hold, if true, holds the rollout: Drover begins no replacement and no change in place of an outdated server.
+	// Repairs and scaling continue. The annotation hold-rollout holds the rollout, too, also if hold is false.
+	// +optional
+	Hold *bool `json:"hold,omitempty"`
+
+	// order is a 32-bit integer or "unlimited". Under a limit of concurrent rollouts, control planes with a lower number
+	// get a rollout slot first. With waves, the number is the wave. With "unlimited", neither applies. The annotation
+	// rollout-order overrides the field. Defaults to 0.
+	// +optional
+	// +kubebuilder:validation:XValidation:rule="type(self) == int ? self >= -2147483648 && self <= 2147483647 : self == 'unlimited'",message="order must be a 32-bit integer without quotes, or unlimited"
+	Order *intstr.IntOrString `json:"order,omitempty"`
+
+	// revertWindowSeconds is how long after a rollout a revert needs no rollout slot, wave or health check. Defaults to
+	// 86400.
+	// +optional
+	// +kubebuilder:validation:Minimum=0
+	// +kubebuilder:validation:Maximum=31536000
+	RevertWindowSeconds *int32 `json:"revertWindowSeconds,omitempty"`
+}
+
+// RevertWindow returns revertWindowSeconds or its default.
+func (s RolloutSpec) RevertWindow() time.Duration {
+	return secondsOr(s.RevertWindowSeconds, 24*time.Hour)
 }
 
 // SnapshotBefore is the kind of rollout that requires a snapshot.

@@ -1116,6 +1116,11 @@ spec:
                     x-kubernetes-list-map-keys:
                     - name
                     x-kubernetes-list-type: map
+                  hold:
+                    description: |-
+                      hold, if true, holds the rollout: Drover begins no replacement and no change in place of an outdated server.
+                      Repairs and scaling continue. The annotation hold-rollout holds the rollout, too, also if hold is false.
+                    type: boolean
                   inPlace:
                     description: inPlace configures changes of running servers without
                       a replacement.
@@ -1170,6 +1175,27 @@ spec:
                       there are healthChecks, or if a container of an up-to-date server has restarted 3 times, and otherwise to 0.
                     format: int32
                     maximum: 86400
+                    minimum: 0
+                    type: integer
+                  order:
+                    anyOf:
+                    - type: integer
+                    - type: string
+                    description: |-
+                      order is a 32-bit integer or "unlimited". Under a limit of concurrent rollouts, control planes with a lower number
+                      get a rollout slot first. With waves, the number is the wave. With "unlimited", neither applies. The annotation
+                      rollout-order overrides the field. Defaults to 0.
+                    x-kubernetes-int-or-string: true
+                    x-kubernetes-validations:
+                    - message: order must be a 32-bit integer without quotes, or unlimited
+                      rule: 'type(self) == int ? self >= -2147483648 && self <= 2147483647
+                        : self == ''unlimited'''
+                  revertWindowSeconds:
+                    description: |-
+                      revertWindowSeconds is how long after a rollout a revert needs no rollout slot, wave or health check. Defaults to
+                      86400.
+                    format: int32
+                    maximum: 31536000
                     minimum: 0
                     type: integer
                   snapshotBefore:
@@ -3652,6 +3678,11 @@ spec:
                     x-kubernetes-list-map-keys:
                     - name
                     x-kubernetes-list-type: map
+                  hold:
+                    description: |-
+                      hold, if true, holds the rollout: Drover begins no replacement and no change in place of an outdated server.
+                      Repairs and scaling continue. The annotation hold-rollout holds the rollout, too, also if hold is false.
+                    type: boolean
                   inPlace:
                     description: inPlace configures changes of running servers without
                       a replacement.
@@ -3706,6 +3737,27 @@ spec:
                       there are healthChecks, or if a container of an up-to-date server has restarted 3 times, and otherwise to 0.
                     format: int32
                     maximum: 86400
+                    minimum: 0
+                    type: integer
+                  order:
+                    anyOf:
+                    - type: integer
+                    - type: string
+                    description: |-
+                      order is a 32-bit integer or "unlimited". Under a limit of concurrent rollouts, control planes with a lower number
+                      get a rollout slot first. With waves, the number is the wave. With "unlimited", neither applies. The annotation
+                      rollout-order overrides the field. Defaults to 0.
+                    x-kubernetes-int-or-string: true
+                    x-kubernetes-validations:
+                    - message: order must be a 32-bit integer without quotes, or unlimited
+                      rule: 'type(self) == int ? self >= -2147483648 && self <= 2147483647
+                        : self == ''unlimited'''
+                  revertWindowSeconds:
+                    description: |-
+                      revertWindowSeconds is how long after a rollout a revert needs no rollout slot, wave or health check. Defaults to
+                      86400.
+                    format: int32
+                    maximum: 31536000
                     minimum: 0
                     type: integer
                   snapshotBefore:

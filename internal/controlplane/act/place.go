@@ -7,13 +7,14 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/controlplane/rolloutlimit"
+	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
 )
 
 func (a *Actor) takePlace(ctx context.Context, s *scope.Scope, snap model.Observation) error {
 	// Without a limit, a place only records a rollout with health checks.
-	isLimited := a.Places != nil && !rolloutlimit.IsUnlimited(s.ControlPlane)
+	isLimited := a.Places != nil && !desired.IsUnlimited(s.ControlPlane)
 	if isLimited && !a.Places.Claim(s.ControlPlane) {
 		return refuse("the rollout slot is no longer offered")
 	}

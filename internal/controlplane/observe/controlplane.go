@@ -10,6 +10,7 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/input/address"
+	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/version"
@@ -22,6 +23,7 @@ const loadBalancerSettle = 5 * time.Second
 
 func controlPlane(s *scope.Scope) model.ControlPlane {
 	cp := s.ControlPlane
+	held, heldBy := desired.Hold(cp)
 	return model.ControlPlane{
 		Namespace:                cp.Namespace,
 		Name:                     cp.Name,
@@ -30,7 +32,8 @@ func controlPlane(s *scope.Scope) model.ControlPlane {
 		Version:                  cp.Spec.Version,
 		InPlace:                  inPlaceMode(cp),
 		ForeignMachines:          slices.Sorted(maps.Keys(s.Foreign)),
-		RolloutHeld:              rolloutHeld(cp),
+		RolloutHeld:              held,
+		HeldBy:                   heldBy,
 		Deleting:                 !cp.DeletionTimestamp.IsZero(),
 		Initialized:              s.InitializedOnRecord(),
 		Datastore:                datastore(s),

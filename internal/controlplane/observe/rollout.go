@@ -1,7 +1,6 @@
 package observe
 
 import (
-	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -10,16 +9,6 @@ import (
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/scope"
 )
-
-// rolloutHeld returns the reason for which rollouts are held, empty if rollouts
-// are not held. An annotation without a reason also holds rollouts.
-func rolloutHeld(cp *controlplanev1.RKE2ControlPlane) string {
-	reason, held := cp.Annotations[controlplanev1.HoldRolloutAnnotation]
-	if held && strings.TrimSpace(reason) == "" {
-		return "no reason is given"
-	}
-	return reason
-}
 
 // pendingVersion returns the next version of the Cluster's topology, empty if
 // the control plane already has that version. During an upgrade over several

@@ -39,22 +39,6 @@ func TestPendingVersion(t *testing.T) {
 	}
 }
 
-func TestRolloutHeld(t *testing.T) {
-	for name, c := range map[string]struct {
-		annotations map[string]string
-		want        string
-	}{
-		"not held":         {nil, ""},
-		"with a reason":    {map[string]string{controlplanev1.HoldRolloutAnnotation: "freeze"}, "freeze"},
-		"without a reason": {map[string]string{controlplanev1.HoldRolloutAnnotation: ""}, "no reason is given"},
-	} {
-		cp := &controlplanev1.RKE2ControlPlane{ObjectMeta: metav1.ObjectMeta{Annotations: c.annotations}}
-		if got := rolloutHeld(cp); got != c.want {
-			t.Errorf("%s: %q, want %q", name, got, c.want)
-		}
-	}
-}
-
 func TestNetworkOptional(t *testing.T) {
 	made := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 	node := func(status corev1.ConditionStatus, since time.Duration) *corev1.Node {

@@ -11,7 +11,7 @@ import (
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/internal/controlplane/rolloutlimit"
+	"github.com/drover-project/drover/internal/management/desired"
 )
 
 // Cluster is the summary of one control plane. Texts may contain any character.
@@ -103,8 +103,8 @@ func clusterAt(cp *controlplanev1.RKE2ControlPlane, now time.Time) Cluster {
 		c.Versions = []clusterv1.StatusVersion{{Version: s.Version}}
 	}
 	_, c.HasPlace = cp.Annotations[controlplanev1.RolloutPlaceAnnotation]
-	if s.Wave != nil && !rolloutlimit.IsUnlimited(cp) {
-		c.Wave = ptr.To(rolloutlimit.Order(cp))
+	if s.Wave != nil && !desired.IsUnlimited(cp) {
+		c.Wave = ptr.To(desired.Order(cp))
 	}
 	if s.NewestSnapshot != nil {
 		c.NewestSnapshotAt = s.NewestSnapshot.TakenAt.UTC()
