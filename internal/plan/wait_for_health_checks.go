@@ -2,6 +2,7 @@ package plan
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/drover-project/drover/internal/model"
@@ -33,11 +34,14 @@ var waitForHealthChecks = Rule{
 		w := model.Wait{
 			Cause: model.CauseHealth, Remedies: []model.WaitRemedy{model.RemedyCorrectBlocker, model.RemedyChangeSpec},
 			Message: "the rollout waits, because " + v.failingChecks(), Recheck: checksRecheck,
+			NeedsOperator: slices.ContainsFunc(v.FailingChecks, func(c model.FailingCheck) bool { return c.Stuck }),
 		}
 		for _, c := range v.FailingChecks {
-			w.Blockers = append(w.Blockers, model.Blocker{
-				Kind: "health check", Name: c.Name, Unblock: "wait until the check passes, repair the workload, or set the spec back (docs/operate/health-checks.md)",
-			})
+			unblock := "wait until the check passes, repair the workload, or set the spec back (docs/operate/health-checks.md)"
+			if c.Progressing {
+				unblock = "wait until the workload is rolled out"
+			}
+			w.Blockers = append(w.Blockers, model.Blocker{Kind: "health check", Name: c.Name, Unblock: unblock})
 		}
 		return wait(w)
 	},
@@ -56,11 +60,14 @@ func (v *view) needsHealth() bool {
 	return spreadsChange && !v.isResting() && v.reverted() == nil
 }
 
-// failingChecks describes the first check that fails.
+// failingChecks describes the first check that fails, or else the first one that waits for a rollout of its workload.
 func (v *view) failingChecks() string {
-	first := v.FailingChecks[0]
-	text := fmt.Sprintf("health check %s fails: %s", first.Name, first.Problem)
-	if n := len(v.FailingChecks); n > 1 {
+	failing := slices.DeleteFunc(slices.Clone(v.FailingChecks), func(c model.FailingCheck) bool { return c.Progressing })
+	if len(failing) == 0 {
+		return fmt.Sprintf("health check %s does not hold yet: %s", v.FailingChecks[0].Name, v.FailingChecks[0].Problem)
+	}
+	text := fmt.Sprintf("health check %s fails: %s", failing[0].Name, failing[0].Problem)
+	if n := len(failing); n > 1 {
 		text += fmt.Sprintf(" (%d checks fail)", n)
 	}
 	return text

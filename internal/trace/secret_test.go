@@ -68,6 +68,7 @@ var texts = []string{
 	"VirtualIP.Unmanaged",
 	"Wait.Cause", "Wait.Machine", "Wait.Message", "Wait.Remedies", "Wait.Rule",
 	"WaveHold.ControlPlane", "WaveHold.Message", "WaveHold.Unblock",
+	"WorkloadRollout.Object", "WorkloadRollout.Revision",
 }
 
 func TestEveryTextIsKnown(t *testing.T) {

@@ -55,6 +55,8 @@ type concern struct {
 	left     Left
 	// began is set if the concern is older than its first observation.
 	began time.Time
+	// progressed is the last progress that left does not show, zero for none.
+	progressed time.Time
 	// grace replaces that of the cause, unless zero.
 	grace       time.Duration
 	neverStalls bool
@@ -157,7 +159,7 @@ func (j *judge) start(c concern) Timer {
 }
 
 func (j *judge) advance(t Timer, c concern) Timer {
-	if c.left.isLessThan(t.Left) {
+	if c.left.isLessThan(t.Left) || c.progressed.Truncate(time.Second).After(t.Since) {
 		t = j.start(c)
 	}
 	if t.Left.Objects == nil && t.Left.Steps == c.left.Steps {

@@ -40,8 +40,8 @@ func (j *judge) ofWaits(waits []model.Wait) []concern {
 			c.subject = taskOf(w)
 			c.patience = cmp.Or(plan.Of(w.Rule).Patience, j.defaultPatience(w))
 		case model.CauseHealth:
-			policy := j.s.ControlPlane.HealthPolicy
-			c.patience = policy.Timeout + max(policy.BeforeRelease, policy.BetweenServers)
+			out = append(out, j.forHealth(c)...)
+			continue
 		case model.CauseUnreachable:
 			c = j.forContact(c)
 		case model.CausePrerequisite:

@@ -83,6 +83,7 @@ func (o *Observer) durations(s *scope.Scope, snap *model.Observation, healthy st
 	complete := changeAges(s, snap, ages)
 	o.memory.measure(string(s.Cluster.UID), snap.Now, ages, facts)
 	complete()
+	o.progress.follow(string(s.Cluster.UID), snap)
 	for i := range snap.Machines {
 		m := &snap.Machines[i]
 		if limit := snap.ControlPlane.Remediation.UnreachableLimit; m.Unhealthy == nil && limit > 0 && m.UnreachableFor >= limit {

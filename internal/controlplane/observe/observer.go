@@ -67,7 +67,8 @@ type Options struct {
 // safe for concurrent use.
 type Observer struct {
 	Options
-	memory memory
+	memory   memory
+	progress *progress
 }
 
 // New returns an Observer.
@@ -78,7 +79,7 @@ func New(o Options) *Observer {
 	if o.Dial == nil {
 		o.Dial = (&net.Dialer{}).DialContext
 	}
-	return &Observer{Options: o, memory: newMemory()}
+	return &Observer{Options: o, memory: newMemory(), progress: &progress{clusters: map[string]*rollouts{}}}
 }
 
 // Observe returns an Observation of the control plane. The duration depends on the

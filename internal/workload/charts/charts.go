@@ -18,6 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/drover-project/drover/internal/workload"
+	"github.com/drover-project/drover/internal/workload/podowner"
 )
 
 const (
@@ -133,15 +134,11 @@ func (r Reader) installation(ctx context.Context, chart *unstructured.Unstructur
 
 // rollout returns why a DaemonSet is not rolled out, "" if it is.
 func (r Reader) rollout(ctx context.Context, set *appsv1.DaemonSet) (string, error) {
-	name, status := "DaemonSet "+client.ObjectKeyFromObject(set).String(), set.Status
-	if status.ObservedGeneration < set.Generation {
+	name, owner := "DaemonSet "+client.ObjectKeyFromObject(set).String(), podowner.OfDaemonSet(set)
+	if !owner.Observed {
 		return "the rollout of " + name + " has not begun", nil
 	}
-	done := status.NumberAvailable
-	if set.Spec.UpdateStrategy.Type != appsv1.OnDeleteDaemonSetStrategyType {
-		done = min(done, status.UpdatedNumberScheduled)
-	}
-	if done >= status.DesiredNumberScheduled {
+	if owner.Done() >= owner.Desired {
 		return "", nil
 	}
 	// An excused pod uses up maxUnavailable, so the other pods may never be updated.
@@ -149,5 +146,5 @@ func (r Reader) rollout(ctx context.Context, set *appsv1.DaemonSet) (string, err
 	if err != nil || pods.allExcused() {
 		return "", err
 	}
-	return fmt.Sprintf("%s has %d of %d pods up-to-date and available%s", name, done, status.DesiredNumberScheduled, pods.problem), nil
+	return fmt.Sprintf("%s has %d of %d pods up-to-date and available%s", name, owner.Done(), owner.Desired, pods.problem), nil
 }

@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/drover-project/drover/internal/workload"
+	"github.com/drover-project/drover/internal/workload/podowner"
 )
 
 // pods is the state of the pods of a Job or DaemonSet that are not ready.
@@ -25,17 +26,13 @@ func (p pods) allExcused() bool { return p.excused > 0 && p.problem == "" }
 
 func (r Reader) podsOf(ctx context.Context, namespace string, labels *metav1.LabelSelector) (pods, error) {
 	var out pods
-	selector, err := metav1.LabelSelectorAsSelector(labels)
+	list, err := podowner.Pods(ctx, r.Client, namespace, labels)
 	if err != nil {
 		return out, err
 	}
-	list := &corev1.PodList{}
-	if err := r.Client.List(ctx, list, client.InNamespace(namespace), client.MatchingLabelsSelector{Selector: selector}); err != nil {
-		return out, err
-	}
-	for i := range list.Items {
-		pod := &list.Items[i]
-		if conditionOf(pod, corev1.PodReady).Status == corev1.ConditionTrue && pod.DeletionTimestamp == nil {
+	for i := range list {
+		pod := &list[i]
+		if podowner.IsReady(pod) && pod.DeletionTimestamp == nil {
 			continue
 		}
 		excused, err := r.isExcused(ctx, pod)
@@ -54,7 +51,7 @@ func (r Reader) podsOf(ctx context.Context, namespace string, labels *metav1.Lab
 // isExcused reports whether a pod has no Node to run on, or needs the upgrade of its worker.
 func (r Reader) isExcused(ctx context.Context, pod *corev1.Pod) (bool, error) {
 	if pod.Spec.NodeName == "" {
-		return conditionOf(pod, corev1.PodScheduled).Reason == corev1.PodReasonUnschedulable, nil
+		return podowner.Condition(pod, corev1.PodScheduled).Reason == corev1.PodReasonUnschedulable, nil
 	}
 	node := &corev1.Node{}
 	if err := r.Client.Get(ctx, client.ObjectKey{Name: pod.Spec.NodeName}, node); err != nil {
@@ -63,20 +60,9 @@ func (r Reader) isExcused(ctx context.Context, pod *corev1.Pod) (bool, error) {
 	if workload.IsServer(node) {
 		return false, nil
 	}
-	unreachable := slices.ContainsFunc(node.Status.Conditions, func(c corev1.NodeCondition) bool {
-		return c.Type == corev1.NodeReady && c.Status == corev1.ConditionUnknown
-	})
+	unreachable := podowner.NodeReady(node) == corev1.ConditionUnknown
 	lacksImage := slices.Contains([]string{"ErrImagePull", "ImagePullBackOff", "ErrImageNeverPull"}, waitingReason(pod))
 	return unreachable || r.AirGapped && lacksImage, nil
-}
-
-func conditionOf(pod *corev1.Pod, kind corev1.PodConditionType) corev1.PodCondition {
-	for _, c := range pod.Status.Conditions {
-		if c.Type == kind {
-			return c
-		}
-	}
-	return corev1.PodCondition{}
 }
 
 // waitingReason returns why the first container waits that does not only wait for an init container.

@@ -4,74 +4,95 @@ package health
 import (
 	"context"
 	"fmt"
-	"sync"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/workload"
+	"github.com/drover-project/drover/internal/workload/podowner"
 )
 
-const (
-	// mostObjects is the maximum number of objects that one check selects.
-	mostObjects = 50
-	// mostPods is the number of pods of one object whose restarts count.
-	mostPods = 200
-)
+// mostObjects is the maximum number of objects that one check selects.
+const mostObjects = 50
 
-// Read returns the checks that are not known to hold, and the restarts in the pods of the other checks.
+// Read returns the checks that are not known to hold, and the restarts in the pods of all checks.
 func Read(ctx context.Context, c client.Reader, checks []controlplanev1.HealthCheck) ([]model.FailingCheck, Restarts) {
-	ctx, cancel := workload.ForCalls(ctx, 2)
+	ctx, cancel := workload.ForCalls(ctx, 3)
 	defer cancel()
-	problems, restarts := make([]string, len(checks)), make([]Restarts, len(checks))
-	// A far cluster has no time for one request after the other.
-	var wg sync.WaitGroup
-	for i, check := range checks {
-		wg.Go(func() { problems[i], restarts[i] = read(ctx, c, check) })
-	}
-	wg.Wait()
-	var failing []model.FailingCheck
-	var all Restarts
-	for i, check := range checks {
-		if all = append(all, restarts[i]...); problems[i] != "" {
-			failing = append(failing, model.FailingCheck{Name: check.Name, Problem: model.Stable(problems[i])})
+	objects, unread := make([][]object, len(checks)), make([]string, len(checks))
+	inParallel(len(checks), func(i int) { objects[i], unread[i] = read(ctx, c, checks[i]) })
+	var restarts Restarts
+	names := sets.New[string]()
+	for _, o := range slices.Concat(objects...) {
+		for i := range o.pods {
+			restarts = append(restarts, RestartsOf(&o.pods[i])...)
+			names.Insert(o.pods[i].Spec.NodeName)
 		}
 	}
-	return failing, all
+	nodes, err := readNodes(ctx, c, names.Delete("").UnsortedList())
+	var out []model.FailingCheck
+	for i, check := range checks {
+		result := model.FailingCheck{Problem: unread[i]}
+		switch {
+		case unread[i] != "":
+		case err != nil && check.SelectsPodOwners():
+			result.Problem = fmt.Sprintf("the Nodes of the pods can't be read: %v", err)
+		default:
+			result = judge(objects[i], check, nodes)
+		}
+		if result.Problem != "" {
+			result.Name, result.Problem = check.Name, model.Stable(result.Problem)
+			out = append(out, result)
+		}
+	}
+	return out, restarts
 }
 
-func read(ctx context.Context, c client.Reader, check controlplanev1.HealthCheck) (problem string, restarts Restarts) {
-	objects, problem := selected(ctx, c, check)
-	if problem != "" {
-		return problem, nil
-	}
-	for i := range objects {
-		if problem := problemOf(&objects[i], check); problem != "" {
-			return describe(&objects[i]) + " " + problem, nil
+// judge describes the worst problem of the objects, so that the rollout of one object hides no failure of another.
+func judge(objects []object, check controlplanev1.HealthCheck, nodes readyNodes) model.FailingCheck {
+	var out model.FailingCheck
+	var rollouts []model.WorkloadRollout
+	worst := healthy
+	for _, o := range objects {
+		p := o.problem(check, nodes)
+		if p.rank() > worst {
+			worst, out.Problem = p.rank(), describe(o.Unstructured)+" "+p.text
+		}
+		if p.rollout != nil {
+			p.rollout.Object = describe(o.Unstructured)
+			rollouts = append(rollouts, *p.rollout)
 		}
 	}
-	if !check.SelectsPodOwners() {
-		return "", nil
+	out.Progressing, out.Stuck = worst == progressing, worst == stuck
+	if out.Progressing {
+		out.Rollouts = rollouts
 	}
-	found, errs := make([]Restarts, len(objects)), make([]error, len(objects))
-	var wg sync.WaitGroup
-	for i := range objects {
-		wg.Go(func() { found[i], errs[i] = restartsOfPods(ctx, c, &objects[i]) })
-	}
-	wg.Wait()
-	for i := range objects {
-		if errs[i] != nil {
-			return fmt.Sprintf("the pods of %s can't be read: %v", describe(&objects[i]), errs[i]), nil
+	return out
+}
+
+// read returns the objects of a check with their pods, or else why they are not known.
+func read(ctx context.Context, c client.Reader, check controlplanev1.HealthCheck) ([]object, string) {
+	items, unread := selected(ctx, c, check)
+	objects, errs := make([]object, len(items)), make([]error, len(items))
+	inParallel(len(items), func(i int) {
+		if objects[i].Unstructured = &items[i]; check.SelectsPodOwners() {
+			errs[i] = objects[i].readPods(ctx, c)
 		}
-		restarts = append(restarts, found[i]...)
+	})
+	for i, err := range errs {
+		if err != nil {
+			return nil, fmt.Sprintf("the pods of %s can't be read: %v", describe(&items[i]), err)
+		}
 	}
-	return "", restarts
+	return objects, unread
 }
 
 // selected returns the objects of a check. A typing error must not pass, so there is at least one.
@@ -109,24 +130,15 @@ func selected(ctx context.Context, c client.Reader, check controlplanev1.HealthC
 	}
 }
 
-func restartsOfPods(ctx context.Context, c client.Reader, object *unstructured.Unstructured) (Restarts, error) {
-	owner, err := podOwnerOf(object)
+func (o *object) readPods(ctx context.Context, c client.Reader) error {
+	owner, err := podowner.Of(o.Unstructured)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	selector, err := metav1.LabelSelectorAsSelector(&owner.Spec.Selector)
-	if err != nil {
-		return nil, err
-	}
-	pods := &corev1.PodList{}
-	if err := c.List(ctx, pods, client.InNamespace(object.GetNamespace()), client.MatchingLabelsSelector{Selector: selector}, client.Limit(mostPods)); err != nil {
-		return nil, err
-	}
-	var out Restarts
-	for i := range pods.Items {
-		out = append(out, RestartsOf(&pods.Items[i])...)
-	}
-	return out, nil
+	pods, err := podowner.Pods(ctx, c, owner.Namespace, owner.Selector)
+	o.pods = slices.DeleteFunc(pods, func(pod corev1.Pod) bool { return !owner.Owns(&pod) })
+	o.owner = owner.WithPods(o.pods)
+	return err
 }
 
 func describe(object *unstructured.Unstructured) string {

@@ -64,7 +64,7 @@ func (c cluster) deployment(name string, desired, available int32) {
 	c.add(&appsv1.Deployment{
 		ObjectMeta: named(name), Spec: appsv1.DeploymentSpec{Replicas: &desired, Selector: selector, Template: template},
 		Status: appsv1.DeploymentStatus{
-			ObservedGeneration: 1, Replicas: available, ReadyReplicas: available, AvailableReplicas: available,
+			ObservedGeneration: 1, Replicas: desired, UpdatedReplicas: desired, ReadyReplicas: available, AvailableReplicas: available,
 			Conditions: []appsv1.DeploymentCondition{{Type: "Available", Status: "True"}, {Type: "Progressing", Status: "False", Reason: "Slow", Message: "secret"}},
 		},
 	})
@@ -74,7 +74,7 @@ func (c cluster) daemonSet(name string, desired, available int32) {
 	selector, template := podsOf(name)
 	c.add(&appsv1.DaemonSet{
 		ObjectMeta: named(name), Spec: appsv1.DaemonSetSpec{Selector: selector, Template: template},
-		Status: appsv1.DaemonSetStatus{ObservedGeneration: 1, DesiredNumberScheduled: desired, NumberAvailable: available},
+		Status: appsv1.DaemonSetStatus{ObservedGeneration: 1, DesiredNumberScheduled: desired, UpdatedNumberScheduled: desired, NumberAvailable: available},
 	})
 }
 
@@ -99,7 +99,7 @@ func TestChecks(t *testing.T) {
 	selector, template := podsOf("db")
 	c.add(&appsv1.StatefulSet{
 		ObjectMeta: named("db"), Spec: appsv1.StatefulSetSpec{Selector: selector, Template: template},
-		Status: appsv1.StatefulSetStatus{ObservedGeneration: 1, Replicas: 1, ReadyReplicas: 1},
+		Status: appsv1.StatefulSetStatus{ObservedGeneration: 1, Replicas: 1, UpdatedReplicas: 1, ReadyReplicas: 1},
 	})
 	c.add(&corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "n"}, Status: corev1.NodeStatus{Conditions: []corev1.NodeCondition{{Type: "Ready", Status: "True"}}}})
 	for i := range 51 {
@@ -114,7 +114,7 @@ func TestChecks(t *testing.T) {
 	}{
 		{check{Kind: "Deployment", Namespace: "default", ObjectName: "web"}, ""},
 		{check{Kind: "Deployment", Selector: labeled("web")}, ""},
-		{check{Kind: "Deployment", ObjectName: "idle"}, ""},
+		{check{Kind: "Deployment", ObjectName: "idle"}, "Deployment default/idle has 0 replicas"},
 		{check{Kind: "Deployment", ObjectName: "half"}, "Deployment default/half has 1 of 2 pods available"},
 		{check{Kind: "Deployment", ObjectName: "half", MaxUnavailable: 1}, ""},
 		{check{Kind: "Deployment", ObjectName: "down", MaxUnavailable: 1}, "Deployment default/down has 0 of 1 pods available"},

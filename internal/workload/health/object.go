@@ -3,74 +3,78 @@ package health
 import (
 	"fmt"
 
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/input/shorten"
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/workload/podowner"
 )
 
 // longestReason limits the text that an object of the workload cluster adds to the status.
 const longestReason = 100
 
-// podOwner has the fields of Deployments, StatefulSets and DaemonSets.
-type podOwner struct {
-	Spec struct {
-		Replicas int32                `json:"replicas"`
-		Selector metav1.LabelSelector `json:"selector"`
-	} `json:"spec"`
-	Status struct {
-		ObservedGeneration     int64 `json:"observedGeneration"`
-		AvailableReplicas      int32 `json:"availableReplicas"`
-		DesiredNumberScheduled int32 `json:"desiredNumberScheduled"`
-		NumberAvailable        int32 `json:"numberAvailable"`
-	} `json:"status"`
-}
-
-func podOwnerOf(object *unstructured.Unstructured) (podOwner, error) {
-	var owner podOwner
-	err := runtime.DefaultUnstructuredConverter.FromUnstructured(object.Object, &owner)
-	return owner, err
-}
-
 const notObserved = "has no status for its current spec"
 
-// problemOf returns what is wrong with an object, as a predicate, and empty for a healthy object.
-func problemOf(object *unstructured.Unstructured, check controlplanev1.HealthCheck) string {
-	switch {
-	case check.Condition != "":
-		return conditionProblem(object, check.Condition)
-	case check.SelectsPodOwners():
-		return availabilityProblem(object, check.MaxUnavailable)
-	default:
-		return "has no pods that Drover knows: set the condition of the check"
-	}
+// problem is what is wrong with an object. The zero value is for a healthy object.
+type problem struct {
+	// text is a predicate.
+	text string
+	// rollout is set if an ordinary rollout is all that is wrong.
+	rollout *model.WorkloadRollout
+	// stuck is true if the object itself reports that its rollout has failed.
+	stuck bool
 }
 
-func availabilityProblem(object *unstructured.Unstructured, maxUnavailable int32) string {
-	owner, err := podOwnerOf(object)
-	if err != nil {
-		return "can't be read: " + err.Error()
+// object is an object that a check selects. Only a Deployment, StatefulSet or DaemonSet has an owner and pods.
+type object struct {
+	*unstructured.Unstructured
+	owner podowner.Owner
+	pods  []corev1.Pod
+}
+
+func (o object) problem(check controlplanev1.HealthCheck, nodes readyNodes) problem {
+	var ofCondition, ofPods problem
+	if check.Condition != "" {
+		ofCondition = conditionProblem(o.Unstructured, check.Condition)
 	}
-	if owner.Status.ObservedGeneration < object.GetGeneration() {
-		return notObserved
+	switch {
+	case check.SelectsPodOwners():
+		ofPods = ownerProblem(o.owner, o.pods, nodes, check)
+	case check.Condition == "":
+		ofPods.text = "has no pods that Drover knows: set the condition of the check"
 	}
-	desired, available := owner.Spec.Replicas, owner.Status.AvailableReplicas
-	if object.GetKind() == "DaemonSet" {
-		// A change that removes a label of the Nodes leaves a DaemonSet without any desired pod.
-		if desired, available = owner.Status.DesiredNumberScheduled, owner.Status.NumberAvailable; desired == 0 {
-			return "matches no Node"
-		}
+	if ofCondition.rank() > ofPods.rank() || (ofCondition.rank() == failing && ofPods.rank() == failing) {
+		return ofCondition
 	}
-	if required := max(desired-maxUnavailable, min(desired, 1)); available < required {
-		return fmt.Sprintf("has %d of %d pods available", available, desired)
+	return ofPods
+}
+
+// The ranks of problems, from harmless to bad.
+const (
+	healthy = iota
+	progressing
+	failing
+	stuck
+)
+
+func (p problem) rank() int {
+	switch {
+	case p.stuck:
+		return stuck
+	case p.rollout != nil:
+		return progressing
+	case p.text != "":
+		return failing
+	default:
+		return healthy
 	}
-	return ""
 }
 
 // conditionProblem leaves out the message of a condition, which may contain a secret.
-func conditionProblem(object *unstructured.Unstructured, kind string) string {
+func conditionProblem(object *unstructured.Unstructured, kind string) problem {
 	isBehind := func(fields map[string]any, path ...string) bool {
 		observed, found, _ := unstructured.NestedInt64(fields, path...)
 		return found && observed < object.GetGeneration()
@@ -88,12 +92,12 @@ func conditionProblem(object *unstructured.Unstructured, kind string) string {
 			if reason != "" {
 				status += " (" + reason + ")"
 			}
-			return fmt.Sprintf("has the condition %s=%s", kind, shorten.To(longestReason, status))
+			return problem{text: fmt.Sprintf("has the condition %s=%s", kind, shorten.To(longestReason, status))}
 		case isBehind(condition, "observedGeneration"), isBehind(object.Object, "status", "observedGeneration"):
-			return notObserved
+			return problem{text: notObserved, rollout: &model.WorkloadRollout{}}
 		default:
-			return ""
+			return problem{}
 		}
 	}
-	return "has no condition " + kind
+	return problem{text: "has no condition " + kind}
 }

@@ -122,6 +122,8 @@ func causes() []cause {
 		{
 			name: model.CauseHealth, waitsFor: "a health check, or for the minimum time of health",
 			needsOperator: after(defaults.HealthCheckTimeout()+defaults.MinHealthy()) + " by default, which is `spec.rollout.healthCheckTimeoutSeconds` plus the minimum time of health",
+			note: "The time begins again when the rollout of a checked workload advances, and does not end while health lasts. " +
+				"A rollout of a workload that is stuck needs an operator at once.",
 		},
 		{name: model.CauseQuorumLost, waitsFor: "etcd's quorum", needsOperator: atOnce},
 		{name: model.CauseAlarm, waitsFor: "the end of an alarm of etcd", needsOperator: atOnce},

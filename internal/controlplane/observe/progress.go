@@ -1,0 +1,87 @@
+package observe
+
+import (
+	"fmt"
+	"maps"
+	"sync"
+	"time"
+
+	"github.com/drover-project/drover/internal/model"
+)
+
+// progress compares successive observations of the rollouts of checked workloads.
+type progress struct {
+	mu sync.Mutex
+	// clusters are by UID. A cluster is forgotten after a gap.
+	clusters map[string]*rollouts
+}
+
+// rollouts is what is known about one cluster.
+type rollouts struct {
+	seenAt, progressedAt time.Time
+	// calm is true if only rollouts let checks fail in the last observation.
+	calm bool
+	// objects are the rollouts since all checks last held, by object.
+	objects map[string]advance
+}
+
+// advance is the furthest state of a rollout. A pod that becomes available again and again is no progress.
+type advance struct {
+	model.WorkloadRollout
+	at time.Time
+}
+
+// follow sets ProgressedAt, lets FailingFor begin with the last progress, and finds the rollouts that are stuck.
+func (p *progress) follow(cluster string, snap *model.Observation) {
+	if snap.ControlPlane.HealthPolicy == (model.HealthPolicy{}) && len(snap.FailingChecks) == 0 {
+		return // at rest
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	maps.DeleteFunc(p.clusters, func(_ string, r *rollouts) bool { return snap.Now.Sub(r.seenAt) > maxGap })
+	r := p.clusters[cluster]
+	if r == nil {
+		r = &rollouts{objects: map[string]advance{}}
+		p.clusters[cluster] = r
+	}
+	progressed := false
+	for i := range snap.FailingChecks {
+		progressed = r.see(&snap.FailingChecks[i], snap.Now, snap.ControlPlane.HealthPolicy.Timeout) || progressed
+	}
+	if len(snap.FailingChecks) == 0 {
+		progressed = r.calm && len(r.objects) > 0
+		clear(r.objects)
+	}
+	r.seenAt, r.calm = snap.Now, snap.OnlyRolloutsFail()
+	if progressed && r.calm {
+		r.progressedAt = snap.Now
+	}
+	if snap.ProgressedAt = r.progressedAt; !r.progressedAt.IsZero() {
+		snap.FailingFor = min(snap.FailingFor, snap.Now.Sub(r.progressedAt))
+	}
+}
+
+// see reports whether a rollout of a check has begun or advanced, and marks a check that is stuck.
+func (r *rollouts) see(check *model.FailingCheck, now time.Time, timeout time.Duration) (progressed bool) {
+	for _, rollout := range check.Rollouts {
+		furthest, known := r.objects[rollout.Object]
+		switch {
+		case !known: // a new manager can't tell for how long the rollout has been there
+			furthest, progressed = advance{rollout, now}, progressed || r.calm
+		case rollout.Revision != furthest.Revision: // else a template that changes all the time would wait forever
+			furthest.WorkloadRollout = rollout
+		case rollout.StepsLeft < furthest.StepsLeft:
+			furthest, progressed = advance{rollout, now}, true
+		}
+		r.objects[rollout.Object] = furthest
+		// Kubernetes applies the deadline, unless a pod in a crash loop is ready for moments.
+		if limit := rollout.Deadline + timeout; now.Sub(furthest.at) > limit && !check.Stuck {
+			check.Progressing, check.Stuck = false, true
+			if len(check.Rollouts) > 1 {
+				check.Problem = rollout.Object + " is rolling out"
+			}
+			check.Problem += fmt.Sprintf(", and has made no progress for %s", limit)
+		}
+	}
+	return progressed
+}

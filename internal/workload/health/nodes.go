@@ -1,0 +1,45 @@
+package health
+
+import (
+	"cmp"
+	"context"
+	"sync"
+
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/drover-project/drover/internal/workload/podowner"
+)
+
+// mostSingleNodes is the number of Nodes up to which single requests cost less than the list of a large cluster.
+const mostSingleNodes = 10
+
+// readyNodes contains true for each Node that exists and is ready.
+type readyNodes map[string]bool
+
+// readNodes reads at least the Nodes with the names.
+func readNodes(ctx context.Context, c client.Reader, names []string) (readyNodes, error) {
+	list, errs := &corev1.NodeList{}, make([]error, len(names))
+	if len(names) > mostSingleNodes {
+		errs[0] = c.List(ctx, list)
+	} else {
+		list.Items = make([]corev1.Node, len(names))
+		inParallel(len(names), func(i int) {
+			errs[i] = client.IgnoreNotFound(c.Get(ctx, client.ObjectKey{Name: names[i]}, &list.Items[i]))
+		})
+	}
+	ready := readyNodes{}
+	for i := range list.Items {
+		ready[list.Items[i].Name] = podowner.NodeReady(&list.Items[i]) == corev1.ConditionTrue
+	}
+	return ready, cmp.Or(errs...)
+}
+
+// inParallel exists because a far cluster has no time for one request after the other.
+func inParallel(n int, do func(i int)) {
+	var wg sync.WaitGroup
+	for i := range n {
+		wg.Go(func() { do(i) })
+	}
+	wg.Wait()
+}
