@@ -5,6 +5,8 @@ import (
 	"path"
 	"slices"
 	"strings"
+
+	"github.com/drover-project/drover/internal/input/spelling"
 )
 
 // managedKeys are the keys that Drover's decisions depend on, as patterns, with the advice for the user.
@@ -88,7 +90,7 @@ func unknownKey(in *Input, name string) string {
 	given := letters.Replace(strings.ToLower(name))
 	nearest, least := "", min(len(given)/3, 2)+1
 	for _, known := range sortedKeys(keyTable) {
-		if d := editDistance(given, letters.Replace(known)); d < least {
+		if d := spelling.Distance(given, letters.Replace(known)); d < least {
 			nearest, least = known, d
 		}
 	}
@@ -96,23 +98,4 @@ func unknownKey(in *Input, name string) string {
 		return text
 	}
 	return text + ": the nearest key is " + nearest
-}
-
-// editDistance returns the number of bytes to insert, remove or replace to turn a into b.
-func editDistance(a, b string) int {
-	row := make([]int, len(b)+1)
-	for j := range row {
-		row[j] = j
-	}
-	for i := range len(a) {
-		diagonal := row[0]
-		row[0]++
-		for j := range len(b) {
-			if a[i] != b[j] {
-				diagonal++
-			}
-			diagonal, row[j+1] = row[j+1], min(diagonal, row[j]+1, row[j+1]+1)
-		}
-	}
-	return row[len(b)]
 }

@@ -44,6 +44,7 @@ func nodeSyntaxes() []Syntax {
 		{Fields: []string{"cloudProviderName"}, Refused: "missing with `cloudProviderConfigMap`", Warning: "unknown names"},
 		{Fields: []string{"airGappedChecksum"}, Refused: "not a SHA-256 checksum"},
 		{Fields: []string{"install"}, Parts: []string{"scriptURL", "artifactURL", "channelURL"}, Refused: "not a URL"},
+		{Fields: []string{"rollout.order"}, Refused: "anything but a 32-bit integer or `unlimited`"},
 		{Fields: []string{"rollout.inPlace.extraPaths"}, Refused: "not an absolute path; the root directory"},
 		{
 			Fields:  []string{"files"},

@@ -16,7 +16,9 @@ type key struct {
 }
 
 // keysPage returns the keys by section. The template has the keys of other projects for which Drover has no constant.
-func keysPage(s *source) (any, error) {
+func keysPage(s *source) (any, error) { return keysBySection(s) }
+
+func keysBySection(s *source) (map[string][]key, error) {
 	sections := map[string][]key{}
 	for _, f := range s.files {
 		for _, d := range f.constants {
@@ -53,4 +55,29 @@ func sectionOf(constant, setBy string) string {
 	default:
 		return "Annotations"
 	}
+}
+
+// tableRow is a key for package keys.
+type tableRow struct {
+	key
+	IsLabel bool
+}
+
+// Kinds returns the kinds as a list of Go strings.
+func (r tableRow) Kinds() string { return `"` + strings.ReplaceAll(r.On, ", ", `", "`) + `"` }
+
+// keysTable returns the keys that admission knows. A record with a shorter prefix is left out, because Cluster API or
+// CAPRKE2 also writes it.
+func keysTable(s *source) (any, error) {
+	sections, err := keysBySection(s)
+	var rows []tableRow
+	for _, section := range []string{"YourAnnotations", "YourLabels", "Annotations", "Labels"} {
+		for _, k := range sections[section] {
+			if k.By == "you" || strings.HasPrefix(k.Value, "rke2.") {
+				rows = append(rows, tableRow{key: k, IsLabel: strings.HasSuffix(section, "Labels")})
+			}
+		}
+	}
+	slices.SortFunc(rows, func(a, b tableRow) int { return cmp.Compare(a.Value, b.Value) })
+	return rows, err
 }

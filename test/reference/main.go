@@ -1,5 +1,5 @@
 // Command reference writes the pages of the manual about conditions and events, about annotations and labels, and about
-// metrics and alerts. Run the command in the root of the repository.
+// metrics and alerts, and the table of keys for admission. Run the command in the root of the repository.
 //
 // The pages take their texts from the first paragraph of doc comments, from the help of metrics, and from the alerts.
 package main
@@ -13,7 +13,7 @@ import (
 	"text/template"
 )
 
-//go:embed *.md.tmpl
+//go:embed *.tmpl
 var templates embed.FS
 
 // contents maps each page to the function that collects the data for its template.
@@ -21,6 +21,8 @@ var contents = map[string]func(*source) (any, error){
 	"docs/reference/conditions.md":  conditionsPage,
 	"docs/reference/annotations.md": keysPage,
 	"docs/operate/metrics.md":       metricsPage,
+
+	"internal/management/keys/zz_generated.keys.go": keysTable,
 }
 
 func main() {

@@ -7,6 +7,7 @@ import (
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/keys"
 	"github.com/drover-project/drover/internal/render"
 	"github.com/drover-project/drover/internal/webhook/admission/finding"
 	"github.com/drover-project/drover/internal/webhook/admission/reference"
@@ -20,6 +21,7 @@ func Config(stored, object *bootstrapv1.RKE2Config, crossNamespace bool) finding
 		return Settings(field.NewPath("spec"), machine, reference.Policy{Namespace: c.Namespace, CrossNamespace: crossNamespace})
 	}
 	found := check(object)
+	found.WarnAboutKeys(keys.OfConfig(object))
 	if stored == nil {
 		return found
 	}
@@ -39,6 +41,7 @@ func Template(stored, object *bootstrapv1.RKE2ConfigTemplate, crossNamespace boo
 		return found
 	}
 	found := check(object)
+	found.WarnAboutKeys(keys.OfConfigTemplate(object))
 	if stored == nil {
 		return found
 	}

@@ -1,7 +1,6 @@
 package controlplane
 
 import (
-	"slices"
 	"strings"
 
 	metavalidation "k8s.io/apimachinery/pkg/apis/meta/v1/validation"
@@ -10,7 +9,6 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/webhook/admission/finding"
 )
 
@@ -41,15 +39,5 @@ func healthCheck(l *finding.List, path *field.Path, c controlplanev1.HealthCheck
 		l.Refuse(field.Required(path.Child("apiVersion"), "set the apiVersion of "+c.Kind+", such as v1 or cert-manager.io/v1"))
 	case c.Condition != "" && c.MaxUnavailable > 0:
 		l.Refuse(field.Forbidden(path.Child("maxUnavailable"), "has no effect beside condition: remove one of the two fields"))
-	}
-}
-
-// ignoredHealthChecks warns about a typing error, with which the rollout would still wait.
-func ignoredHealthChecks(l *finding.List, cp *controlplanev1.RKE2ControlPlane) {
-	const key = controlplanev1.IgnoredHealthChecksAnnotation
-	for _, name := range desired.ListedIn(cp, key) {
-		if !slices.ContainsFunc(cp.Spec.Rollout.HealthChecks, func(c controlplanev1.HealthCheck) bool { return c.Name == name }) {
-			l.Warn(field.NewPath("metadata", "annotations").Key(key), "spec.rollout.healthChecks has no check with the name %q", name)
-		}
 	}
 }

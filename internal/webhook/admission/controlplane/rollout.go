@@ -5,7 +5,6 @@ import (
 	"maps"
 	slashpath "path"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -47,6 +46,9 @@ func (s *settings) rolling(l *finding.List, path *field.Path) {
 			l.Refuse(field.Invalid(path.Child("rollout", "inPlace", "extraPaths").Index(i), pattern,
 				"use an absolute path below /, such as /etc/site or /opt/*/settings.json, and one item for each path"))
 		}
+	}
+	if order := s.rollout.Order; order != nil && order.Type == intstr.String && order.StrVal != controlplanev1.RolloutOrderUnlimited {
+		l.Refuse(field.Invalid(path.Child("rollout", "order"), order.StrVal, "use a 32-bit integer without quotes, or "+controlplanev1.RolloutOrderUnlimited))
 	}
 	if s.rollout.SnapshotBefore != "" {
 		s.snapshots(l, path)
@@ -119,37 +121,6 @@ func (s *settings) remediating(l *finding.List, path *field.Path) {
 // differs returns the message for contradicting values.
 func differs(other *field.Path, value string) string {
 	return fmt.Sprintf("%s contains %s for the same setting: remove one of the two fields", other, value)
-}
-
-// annotations validates the annotations that control rollouts.
-func annotations(l *finding.List, cp *controlplanev1.RKE2ControlPlane) {
-	if order, ok := cp.Annotations[controlplanev1.RolloutOrderAnnotation]; ok && order != controlplanev1.RolloutOrderUnlimited {
-		if _, err := strconv.ParseInt(order, 10, 32); err != nil {
-			l.Refuse(field.Invalid(field.NewPath("metadata", "annotations").Key(controlplanev1.RolloutOrderAnnotation), order,
-				"use a whole number of up to 9 digits, or "+controlplanev1.RolloutOrderUnlimited))
-		}
-	}
-	if pass, ok := cp.Annotations[controlplanev1.PassWaveAnnotation]; ok {
-		if _, err := strconv.ParseUint(pass, 10, 63); err != nil {
-			l.Warn(field.NewPath("metadata", "annotations").Key(controlplanev1.PassWaveAnnotation),
-				"%q is not a revision, so later waves still wait: use the number in status.wave.revision", pass)
-		}
-	}
-	ignoredHealthChecks(l, cp)
-	inPlaceAnnotation(l, field.NewPath("metadata", "annotations"), cp.Annotations)
-	inPlaceAnnotation(l, specPath.Child("machineTemplate", "metadata", "annotations"), cp.Spec.MachineTemplate.ObjectMeta.Annotations)
-	key := controlplanev1.RestartedAtAnnotation
-	text, ok := cp.Annotations[key]
-	if _, err := time.Parse(time.RFC3339, text); ok && err != nil {
-		l.Warn(field.NewPath("metadata", "annotations").Key(key), "%q is not a valid time, so no server is replaced: use a time such as 2026-03-09T09:00:00Z", text)
-	}
-}
-
-// inPlaceAnnotation warns about the annotation of MachineDeployments.
-func inPlaceAnnotation(l *finding.List, path *field.Path, annotations map[string]string) {
-	if _, ok := annotations[controlplanev1.InPlaceAnnotation]; ok {
-		l.Warn(path.Key(controlplanev1.InPlaceAnnotation), "has an effect only on a MachineDeployment: for servers, set spec.rollout.inPlace.mode")
-	}
 }
 
 // changeOfMirrors warns about added and removed mirrors without settings. Such mirrors do not count in the comparison

@@ -5,6 +5,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/keys"
 	"github.com/drover-project/drover/internal/version"
 	"github.com/drover-project/drover/internal/webhook/admission/bootstrap"
 	"github.com/drover-project/drover/internal/webhook/admission/finding"
@@ -34,8 +35,7 @@ func ValidateTemplate(stored, object *controlplanev1.RKE2ControlPlaneTemplate, c
 func checkTemplate(t *controlplanev1.RKE2ControlPlaneTemplate, crossNamespace bool) finding.List {
 	template := field.NewPath("spec", "template")
 	l := finding.List{Errors: t.Spec.Template.ObjectMeta.Validate(template.Child("metadata"))}
-	inPlaceAnnotation(&l, field.NewPath("metadata", "annotations"), t.Annotations)
-	inPlaceAnnotation(&l, template.Child("metadata", "annotations"), t.Spec.Template.ObjectMeta.Annotations)
+	l.WarnAboutKeys(keys.OfControlPlaneTemplate(t))
 	spec := bootstrap.WithoutPlaceholders(t.Spec.Template.Spec)
 	common := templateSettings(&spec)
 	found := common.check(template.Child("spec"), version.Version{}, reference.Policy{Namespace: t.Namespace, CrossNamespace: crossNamespace, Template: true})

@@ -3,10 +3,12 @@ package controlplane
 import (
 	"errors"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	controlplanev1beta1 "github.com/drover-project/drover/api/controlplane/v1beta1"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/keys"
 	"github.com/drover-project/drover/internal/webhook/admission/bootstrap"
 	"github.com/drover-project/drover/internal/webhook/admission/finding"
 	"github.com/drover-project/drover/internal/webhook/admission/serve"
@@ -44,13 +46,26 @@ func SetupUnsetWithManager(mgr ctrl.Manager) error {
 				if object.Spec.File == "" {
 					object.Spec.File = stored.Spec.File
 				}
-				return finding.List{}
+				return operationKeys(stored, object, keys.Snapshot)
 			},
 		}),
 		serve.Register(mgr, serve.Kind[*controlplanev1.RKE2Restore]{
 			Empty: func() *controlplanev1.RKE2Restore { return &controlplanev1.RKE2Restore{} },
+			Keep: func(stored, object *controlplanev1.RKE2Restore) finding.List {
+				return operationKeys(stored, object, keys.Restore)
+			},
 		}),
 		serve.Register(mgr, serve.Kind[*controlplanev1.RKE2Rotation]{
 			Empty: func() *controlplanev1.RKE2Rotation { return &controlplanev1.RKE2Rotation{} },
+			Keep: func(stored, object *controlplanev1.RKE2Rotation) finding.List {
+				return operationKeys(stored, object, keys.Rotation)
+			},
 		}))
+}
+
+// operationKeys warns about the labels and annotations of an operation, which has no validating webhook.
+func operationKeys(stored, object metav1.Object, kind keys.Kind) finding.List {
+	var l finding.List
+	l.WarnAboutKeys(append(keys.OfOperation(object, kind), keys.EditedRecords(stored, object, kind)...))
+	return l
 }

@@ -19,12 +19,14 @@ var specPath = field.NewPath("spec")
 func Validate(stored, object *controlplanev1.RKE2ControlPlane, crossNamespace bool) finding.List {
 	found := check(object, crossNamespace)
 	if stored == nil {
+		changeOfMetadata(&found, &controlplanev1.RKE2ControlPlane{}, object)
 		return found
 	}
 	found = found.Ratchet(check(stored, crossNamespace))
 	changeOfVersion(&found, stored, object)
 	changeInAirGap(&found, stored, object)
 	changeOfAgreement(&found, stored, object)
+	changeOfMetadata(&found, stored, object)
 	changeOfMirrors(&found, stored, object)
 	return found
 }

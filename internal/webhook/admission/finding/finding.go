@@ -7,6 +7,8 @@ import (
 	"regexp"
 
 	"k8s.io/apimachinery/pkg/util/validation/field"
+
+	"github.com/drover-project/drover/internal/management/keys"
 )
 
 // List contains the errors and warnings about one object. The zero value means
@@ -26,6 +28,13 @@ func (l *List) Refuse(err *field.Error) {
 // Warn adds a warning about a field.
 func (l *List) Warn(path *field.Path, format string, args ...any) {
 	l.Warnings = append(l.Warnings, path.String()+": "+fmt.Sprintf(format, args...))
+}
+
+// WarnAboutKeys adds a warning for each label or annotation.
+func (l *List) WarnAboutKeys(found []keys.Finding) {
+	for _, f := range found {
+		l.Warnings = append(l.Warnings, f.String())
+	}
 }
 
 // Add adds all findings of another list.
