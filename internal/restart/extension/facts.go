@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+	"sigs.k8s.io/cluster-api/util/annotations"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/drover-project/drover/internal/input/window"
@@ -30,6 +31,8 @@ type surroundings struct {
 	skew string
 	// other is the restart of another worker that must end first.
 	other string
+	// pausedSet is why the MachineSet allows no deletion. It is only read for a worker that may need a replacement.
+	pausedSet string
 }
 
 // survey does not fail for an unreachable workload cluster, because an update must also end without that cluster.
@@ -42,6 +45,9 @@ func (e *Extension) survey(ctx context.Context, d *deployment, w *worker) (surro
 	if s.other, err = e.otherRestart(ctx, d, w.machine); err != nil {
 		return s, err
 	}
+	if f := d.compare(w); f.Mode == model.InPlaceNever || f.Obstacle != "" {
+		s.pausedSet = e.pausedSet(ctx, w.machine)
+	}
 	name := w.machine.Status.NodeRef.Name
 	cluster, err := e.changer.Clusters.Connect(ctx, client.ObjectKeyFromObject(d.cluster))
 	if err == nil {
@@ -51,6 +57,19 @@ func (e *Extension) survey(ctx context.Context, d *deployment, w *worker) (surro
 		s.noNode = err.Error()
 	}
 	return s, nil
+}
+
+// pausedSet returns why the MachineSet of a worker counts as paused, empty if it does not. Cluster API deletes and
+// replaces no Machine of a paused MachineSet. The manager may list MachineSets, but not get one.
+func (e *Extension) pausedSet(ctx context.Context, m *clusterv1.Machine) string {
+	name, sets := setOf(m), &clusterv1.MachineSetList{}
+	if err := e.live.List(ctx, sets, client.InNamespace(m.Namespace), client.MatchingFields{"metadata.name": name}); err != nil {
+		return fmt.Sprintf("failed to read MachineSet %s: %v", name, err)
+	}
+	if len(sets.Items) > 0 && annotations.HasPaused(&sets.Items[0]) {
+		return "MachineSet " + name + " is paused"
+	}
+	return ""
 }
 
 // otherRestart names a restart in another MachineSet. If the MachineDeployment changes during a restart, Cluster API
@@ -115,6 +134,7 @@ func (u *update) Facts() engine.Facts {
 		return f
 	}
 	f.Update = u.d.compare(w)
+	f.Update.Paused = cmp.Or(f.Update.Paused, u.around.pausedSet)
 	f.Update.ClosedWindow = u.d.closedWindow(u.Now())
 	if r, ok := restart.RecordOf(w.machine); ok {
 		lasted := u.changer.Lasted(r)

@@ -7,6 +7,7 @@ import (
 
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -323,6 +324,24 @@ func TestNeverReplacesAMovedMachine(t *testing.T) {
 	w.says("the Machine is replaced: the mode is Never")
 	w.Expect(w.exists("worker", &clusterv1.Machine{})).To(BeFalse())
 	w.Expect(w.tasks()).To(BeEmpty())
+}
+
+func TestAPausedMachineSetLosesNoWorker(t *testing.T) {
+	w := newWorld(t, require)
+	w.rollOut(first, patched)
+	m := get[clusterv1.Machine](w, "worker")
+	set := &clusterv1.MachineSet{
+		ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: metav1.GetControllerOf(m).Name, Annotations: map[string]string{clusterv1.PausedAnnotation: ""}},
+		Spec: clusterv1.MachineSetSpec{
+			ClusterName: m.Spec.ClusterName, Selector: metav1.LabelSelector{MatchLabels: m.Labels}, Template: clusterv1.MachineTemplateSpec{Spec: m.Spec},
+		},
+	}
+	w.create(set)
+	w.setMode("Never")
+	w.says("MachineSet " + set.Name + " is paused")
+	w.Expect(w.exists("worker", &clusterv1.Machine{})).To(BeTrue())
+	edit(w, set.Name, func(s *clusterv1.MachineSet) { s.Annotations = nil })
+	w.says("the Machine is replaced: the mode is Never")
 }
 
 func TestNewWorkersAreRecordedWithoutAHook(t *testing.T) {
