@@ -79,6 +79,10 @@ rules:
 - apiGroups: [bootstrap.cluster.x-k8s.io]
   resources: [rke2configtemplates]
   verbs: [get]
+# While a rollout waits for a window, a failed worker is deleted only if its MachineHealthChecks still agree.
+- apiGroups: [cluster.x-k8s.io]
+  resources: [machinehealthchecks]
+  verbs: [list]
 # The token has its Cluster as owner, with blockOwnerDeletion.
 - apiGroups: [cluster.x-k8s.io]
   resources: [clusters/finalizers]

@@ -4,7 +4,8 @@
 // that a server does not run. That lasts for days if the rollout waits. This controller skips the responsible preflight
 // checks while no server changes. It reads only objects of the management cluster, and no decision of the planner (ADR 34).
 //
-// Cluster API also remediates no worker of a rollout that waits for a window. This controller deletes such a worker.
+// Cluster API also remediates no worker of a rollout that waits for a window. This controller deletes such a worker if
+// the rules of package remediation allow that.
 package preflight
 
 import (
@@ -79,7 +80,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 		r.waitingSince.Delete(req.NamespacedName)
 		return ctrl.Result{}, err
 	}
-	cluster, cp, err := r.read(ctx, req.NamespacedName)
+	cluster, cp, err := read(ctx, r.Client, req.NamespacedName)
 	if err != nil || !r.manages(cluster, cp) {
 		r.waitingSince.Delete(req.NamespacedName)
 		return ctrl.Result{}, client.IgnoreNotFound(err)
@@ -88,16 +89,17 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	if err != nil {
 		return ctrl.Result{}, err
 	}
-	recheck, err := r.remediate(ctx, cluster, cp)
-	result, outcomes := ctrl.Result{RequeueAfter: recheck}, []error{err}
-	if w != nil && w.remaining > 0 {
-		result.RequeueAfter = w.remaining
-	}
+	var outcomes, errs []error
 	for _, set := range sets {
 		outcomes = append(outcomes, r.keep(ctx, set, w))
 	}
-	var errs []error
-	for _, err := range outcomes {
+	// The annotations come first, because a replacement must not rely on a check that is about to apply again.
+	recheck, err := r.remediate(ctx, cluster, cp)
+	result := ctrl.Result{RequeueAfter: recheck}
+	if w != nil && w.remaining > 0 {
+		result.RequeueAfter = w.remaining
+	}
+	for _, err := range append(outcomes, err) {
 		switch {
 		case apierrors.IsConflict(err):
 			result.RequeueAfter = conflictRetry
@@ -111,18 +113,18 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	return result, nil
 }
 
-// read returns a Cluster and its control plane, nil for that of another provider. Both belong to the cache and must not
-// be changed.
-func (r *Reconciler) read(ctx context.Context, key client.ObjectKey) (*clusterv1.Cluster, *controlplanev1.RKE2ControlPlane, error) {
+// read returns a Cluster and its control plane, nil for that of another provider. Both may belong to a cache and must
+// not be changed.
+func read(ctx context.Context, from client.Reader, key client.ObjectKey) (*clusterv1.Cluster, *controlplanev1.RKE2ControlPlane, error) {
 	cluster, cp := &clusterv1.Cluster{}, &controlplanev1.RKE2ControlPlane{}
-	if err := r.Client.Get(ctx, key, cluster, client.UnsafeDisableDeepCopy); err != nil {
+	if err := from.Get(ctx, key, cluster, client.UnsafeDisableDeepCopy); err != nil {
 		return nil, nil, fmt.Errorf("failed to read Cluster %s: %w", key, err)
 	}
 	key, ours := scope.ControlPlaneOf(cluster)
 	if !ours {
 		return cluster, nil, nil
 	}
-	if err := r.Client.Get(ctx, key, cp, client.UnsafeDisableDeepCopy); err != nil {
+	if err := from.Get(ctx, key, cp, client.UnsafeDisableDeepCopy); err != nil {
 		return nil, nil, fmt.Errorf("failed to read RKE2ControlPlane %s: %w", key, err)
 	}
 	return cluster, cp, nil

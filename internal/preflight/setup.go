@@ -92,7 +92,7 @@ func isServer(m client.Object) bool {
 	return is
 }
 
-func isFailedWorker(m client.Object) bool { return isLeftToRollout(m.(*clusterv1.Machine)) }
+func isFailedWorker(m client.Object) bool { return isLeftToRollout(*m.(*clusterv1.Machine)) }
 
 func requestOfMachine(_ context.Context, m client.Object) []ctrl.Request {
 	return []ctrl.Request{{NamespacedName: client.ObjectKey{Namespace: m.GetNamespace(), Name: m.GetLabels()[clusterv1.ClusterNameLabel]}}}

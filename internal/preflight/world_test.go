@@ -58,6 +58,7 @@ var (
 func TestMain(m *testing.M) {
 	ctrl.SetLogger(logr.Discard())
 	options := apiserver.Options{Kinds: []apiserver.Kinds{apiserver.Drover, apiserver.ClusterAPI}}
+	options.CRDs = append(options.CRDs, apiserver.InfrastructureKind("infrastructure.cluster.x-k8s.io", "v1", "TestMachineTemplate"))
 	os.Exit(apiserver.Main(m, options, apiserver.WithControlPlaneManager(func(_ context.Context, mgr ctrl.Manager, admin client.Client) error {
 		api, shipped = admin, mgr.GetConfig()
 		return nil

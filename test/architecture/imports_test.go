@@ -25,6 +25,7 @@ var pure = []string{
 	"internal/model", "internal/quorum", "internal/plan", "internal/trace", "internal/verdict", "internal/version",
 	"internal/sim/environment", "internal/sim/explorer", "internal/sim/storytest",
 	"internal/plan/worker", "internal/sim/workers", "internal/wave", "internal/sim/waves", "internal/sim/reach",
+	"internal/plan/remediation", "internal/sim/remediations",
 	"internal/plugin/check", "internal/plugin/explain", "internal/plugin/forecast", "internal/plugin/replay",
 }
 
@@ -55,7 +56,7 @@ var mayImport = map[string]string{
 	"rolloutlimit": "management plan wave version model api",
 	"restore":      "snapshot operation workload management input plan version model api",
 	"rotation":     "restart operation workload management render plan version model api",
-	"preflight":    "restart management input version model api",
+	"preflight":    "restart management input plan version model api",
 	"restart":      "bootstrap workload management render input plan version model api",
 	"bootstrap":    "workload management render input version model api",
 	"snapshot":     "operation workload management input model api",

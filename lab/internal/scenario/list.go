@@ -31,7 +31,7 @@ func All() []harness.Scenario {
 		rotation.Keys, rotation.Token, rotation.Certificates,
 		rollout.FoundingBug, adoption.Takeover, move.Cluster, move.SelfHosted, move.SelfHostedSingle, rollout.ClusterClassUpgrade,
 		scripted.BadChangeSurgeZero, scripted.BadChangeReverted,
-		inplace.Three, inplace.PowerLoss, inplace.ManagerKilled, inplace.Workers, inplace.BadFlag, inplace.HealthGate, inplace.WaitingUpgrade,
+		inplace.Three, inplace.PowerLoss, inplace.ManagerKilled, inplace.Workers, inplace.FailedWorker, inplace.BadFlag, inplace.HealthGate, inplace.WaitingUpgrade,
 		rotation.KeysSingle, rotation.Secretbox, rotation.CertificatesSingle, rotation.TokenSingle, rotation.TokenAdopted,
 		rotation.Three, inplace.PatchThree, metal3.Upgrade,
 		rollout.CanaryStopsFleet, rollout.FleetHalts, rollout.MaintenanceWindow, move.InRollout,
