@@ -93,6 +93,14 @@ spec:
         summary: Control plane {{ $labels.namespace }}/{{ $labels.name }} has kept its rollout slot for 3 hours.
         description: A control plane has had a rollout slot for 3 hours. A healthy rollout has no slot while its window is closed.
         runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/monitoring.md#a-rollout-keeps-its-slot
+    - alert: DroverPDBOverridden
+      expr: time() - (max by (namespace, name) (max_over_time(drover_pdb_override_timestamp_seconds[10m])) > 0) < 3600
+      labels:
+        severity: warning
+      annotations:
+        summary: A drain of control plane {{ $labels.namespace }}/{{ $labels.name }} has overridden a PDB. kubectl drover status names the pods.
+        description: A drain of a server has ended in the last hour while a PodDisruptionBudget protected pods on its Node.
+        runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/stuck-drain.md#limit-the-time
     - alert: DroverUpkeepFails
       expr: max by (namespace, name, step) (max_over_time(drover_upkeep_failing[10m])) == 1
       for: 1h

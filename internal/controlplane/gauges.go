@@ -59,6 +59,8 @@ type state struct {
 	servers              servers
 	// certificatesExpire is zero if the time is unknown.
 	certificatesExpire time.Time
+	// overridden is the value of overrideGauge.
+	overridden int64
 	// health is nil if the control plane has no etcd members, or is paused.
 	health *report.MemberHealth
 	quorum report.Quorum
@@ -109,7 +111,7 @@ func (s *state) pause() { s.paused, s.health, s.needsOperator = true, nil, nil }
 func (*gauges) Describe(to chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{
 		waitGauge, operatorGauge, verdictGauge, settledGauge, membersGauge, membersKnownGauge, failureToleranceGauge, quorumGauge, alarmGauge, upkeepGauge, mayFailGauge,
-		pausedGauge, placeGauge, versionGauge, serversGauge, desiredGauge, outdatedGauge, certificatesGauge,
+		pausedGauge, placeGauge, versionGauge, serversGauge, desiredGauge, outdatedGauge, certificatesGauge, overrideGauge,
 	} {
 		to <- d
 	}
@@ -137,6 +139,7 @@ func (s state) collect(set func(d *prometheus.Desc, value float64, labels ...str
 	if s.decided || s.paused {
 		set(pausedGauge, number(s.paused))
 		set(placeGauge, number(s.hasPlace))
+		set(overrideGauge, float64(s.overridden))
 	}
 	if !s.decided {
 		return

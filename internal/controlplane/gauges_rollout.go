@@ -22,6 +22,7 @@ var (
 	certificatesGauge = describe("drover_certificates_expiry_timestamp_seconds",
 		"Unix time at which the first certificate of a server's API server expires. Not exposed while the time is "+
 			"unknown.")
+	overrideGauge = describe("drover_pdb_override_timestamp_seconds", "Unix time of the last drain in status.pdbOverrides, 0 for none.")
 )
 
 // servers are the servers of the last observation. The map is replaced, and never changed.
@@ -60,8 +61,12 @@ func (i *instruments) showObjects(s *scope.Scope, paused bool) {
 			first = at
 		}
 	}
+	var overridden int64
+	if o := s.ControlPlane.Status.PDBOverrides; o != nil && len(o.Drains) > 0 {
+		overridden = o.Drains[len(o.Drains)-1].Time.Unix()
+	}
 	i.gauges.update(client.ObjectKeyFromObject(s.ControlPlane), func(shown *state) {
-		shown.certificatesExpire = first
+		shown.certificatesExpire, shown.overridden = first, overridden
 		if paused {
 			shown.pause()
 			_, shown.hasPlace = s.ControlPlane.Annotations[controlplanev1.RolloutPlaceAnnotation]

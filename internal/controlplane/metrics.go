@@ -14,12 +14,13 @@ import (
 
 // instruments are the metrics of Drover. docs/operate/metrics.md is generated from their help texts.
 type instruments struct {
-	gauges   gauges
-	waits    *prometheus.CounterVec
-	actions  *prometheus.CounterVec
-	held     *prometheus.HistogramVec
-	phases   *prometheus.HistogramVec
-	removals *prometheus.CounterVec
+	gauges    gauges
+	waits     *prometheus.CounterVec
+	actions   *prometheus.CounterVec
+	held      *prometheus.HistogramVec
+	phases    *prometheus.HistogramVec
+	removals  *prometheus.CounterVec
+	overrides *prometheus.CounterVec
 }
 
 // measured are the metrics of this process.
@@ -45,13 +46,15 @@ func newInstruments(to prometheus.Registerer) *instruments {
 			"Removed etcd members by path (rke2: requested from RKE2, call: removed through another voter) and by reason "+
 				"(drained, host_failed or no_machine). A removal that needed both paths counts twice. The label ground is "+
 				"deprecated.", "path", "reason", formerReasonLabel),
+		overrides: counter("drover_pdb_overrides_total",
+			"Drains of servers that ended while a PodDisruptionBudget protected pods, by what follows: deletion or restart.", "before"),
 	}
 	to.MustRegister(i.collectors()...)
 	return i
 }
 
 func (i *instruments) collectors() []prometheus.Collector {
-	return []prometheus.Collector{&i.gauges, i.waits, i.actions, i.held, i.phases, i.removals}
+	return []prometheus.Collector{&i.gauges, i.waits, i.actions, i.held, i.phases, i.removals, i.overrides}
 }
 
 func counter(name, help string, labels ...string) *prometheus.CounterVec {
@@ -97,6 +100,14 @@ func (i *instruments) count(action model.Action, s model.Observation, err error)
 
 func (i *instruments) countRemoval(path string, why model.Precondition) {
 	i.removals.WithLabelValues(path, removalReasons[why], formerReason(removalReasons[why])).Inc()
+}
+
+func (i *instruments) countOverride(inPlace bool) {
+	before := "deletion"
+	if inPlace {
+		before = "restart"
+	}
+	i.overrides.WithLabelValues(before).Inc()
 }
 
 func (i *instruments) observeHeld(s model.Observation, machine, hook string, phase model.Phase) {

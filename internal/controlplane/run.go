@@ -86,6 +86,9 @@ func (r *Reconciler) run(ctx context.Context, s *scope.Scope) run {
 			out.err = fmt.Errorf("observe: %w", err)
 			return out
 		}
+		if out.err = r.recordOverrides(ctx, s, snapshot); out.err != nil {
+			return out
+		}
 		out.scope, out.snapshot, out.observed = s, snapshot, true
 		out.decision = plan.Decide(snapshot)
 		switch {

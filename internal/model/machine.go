@@ -123,6 +123,9 @@ type Machine struct {
 	// Remaining is the number of pods on a Node that is being drained, or of its volumes in
 	// PhaseWaitingForVolumes. Nil if unknown. Remaining is for the verdict only.
 	Remaining *int `json:"remaining,omitzero"`
+	// Protected is what a drain has left behind that has ended without success, nil for no such drain. Protected is for
+	// reports only.
+	Protected *ProtectedPods `json:"protected,omitzero"`
 
 	// PreDrainHook and PreTerminateHook are true while Drover's hooks are set.
 	PreDrainHook     bool `json:"preDrainHook,omitzero"`

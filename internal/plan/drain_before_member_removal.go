@@ -22,7 +22,7 @@ var drainBeforeMemberRemoval = Rule{
 	Next:     "the Machine controller waits for volumes and foreign hooks; then another voter leads and the member is removed",
 	Options: []string{
 		"free the remaining pods: raise the PodDisruptionBudget or the number of replicas, remove a stuck finalizer, or delete the pod",
-		"bound the drain with spec.machineTemplate.spec.deletion.nodeDrainTimeoutSeconds (nodeVolumeDetachTimeoutSeconds for volumes)",
+		"change spec.machineTemplate.spec.deletion.nodeDrainTimeoutSeconds (nodeVolumeDetachTimeoutSeconds for volumes): any limit but 0 overrides PDBs",
 	},
 	decide: func(v *view) (model.Decision, bool) {
 		m := v.leaver

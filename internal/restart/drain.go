@@ -16,21 +16,31 @@ import (
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/workload"
 	"github.com/drover-project/drover/internal/workload/drainrule"
+	"github.com/drover-project/drover/internal/workload/pdb"
 )
 
 // maxNamed is the number of pods that a message names.
 const maxNamed = 3
 
 // drain cordons the Node and evicts its pods once. The Machine's settings for a drain apply as in a deletion.
-func (c *Changer) drain(ctx context.Context, cluster *workload.Cluster, s *Subject, r Record) (model.ChangeState, string, error) {
+// drain also sets the fields of the record that are about the timeout.
+func (c *Changer) drain(ctx context.Context, cluster *workload.Cluster, s *Subject, r *Record) (model.ChangeState, string, error) {
+	r.DrainEndsAt, r.Protected = metav1.Time{}, model.ProtectedPods{}
 	if _, excluded := s.Machine.Annotations[clusterv1.ExcludeNodeDrainingAnnotation]; excluded {
 		return model.ChangeSucceeded, "the Machine is excluded from drains", nil
 	}
-	if limit := time.Duration(ptr.Deref(s.Machine.Spec.Deletion.NodeDrainTimeoutSeconds, 0)) * time.Second; limit > 0 && c.ages.of(r.ID+" drain", c.now()) > limit {
-		return model.ChangeSucceeded, "nodeDrainTimeoutSeconds has passed", nil
-	}
 	if alone, err := cluster.HasOneNode(ctx); err != nil || alone {
 		return model.ChangeSucceeded, "the pods stay, because the cluster has no other Node", err
+	}
+	if limit := time.Duration(ptr.Deref(s.Machine.Spec.Deletion.NodeDrainTimeoutSeconds, 0)) * time.Second; limit > 0 {
+		now := c.now()
+		left := limit - c.ages.of(r.ID+" drain", now)
+		if left < 0 {
+			var err error
+			r.Protected, err = c.protected(ctx, cluster, s)
+			return model.ChangeSucceeded, "nodeDrainTimeoutSeconds has passed", err
+		}
+		r.DrainEndsAt = metav1.NewTime(now.Add(left))
 	}
 	node, err := cluster.Node(ctx, s.node())
 	if err != nil || node == nil {
@@ -47,6 +57,15 @@ func (c *Changer) drain(ctx context.Context, cluster *workload.Cluster, s *Subje
 		left = append(left[:maxNamed], fmt.Sprintf("%d more pods", len(left)-maxNamed))
 	}
 	return model.ChangeRunning, strings.Join(left, "; "), nil
+}
+
+func (c *Changer) protected(ctx context.Context, cluster *workload.Cluster, s *Subject) (model.ProtectedPods, error) {
+	rules, err := drainrule.For(ctx, c.Live, s.Cluster, s.Machine)
+	if err != nil {
+		return model.ProtectedPods{}, err
+	}
+	names, err := pdb.Protected(ctx, cluster, rules, s.node())
+	return model.Protect(names), err
 }
 
 func cordon(node *corev1.Node) {

@@ -94,6 +94,7 @@ func TestDrainEndsWithoutEviction(t *testing.T) {
 			w.addNode()
 			w.editMachine(func(m *clusterv1.Machine) { m.Spec.Deletion.NodeDrainTimeoutSeconds = ptr.To[int32](60) })
 			w.g.Expect(w.follow().State).To(Equal(model.ChangeRunning))
+			w.g.Expect(w.follow().DrainEndsAt.Time).To(BeTemporally("==", w.now.Add(time.Minute).Truncate(time.Second)))
 			w.now = w.now.Add(61 * time.Second)
 		},
 	} {
@@ -106,6 +107,11 @@ func TestDrainEndsWithoutEviction(t *testing.T) {
 				r := w.follow()
 				w.g.Expect(r.State).To(Equal(model.ChangeSucceeded))
 				w.g.Expect(r.Message).To(ContainSubstring(want))
+				if want == "nodeDrainTimeoutSeconds" {
+					w.g.Expect(r.Protected).To(Equal(model.Protect([]string{"default/" + db.Name})))
+				} else {
+					w.g.Expect(r.Protected).To(BeZero())
+				}
 			}
 			w.g.Expect(w.terminates(db)).To(BeFalse())
 		})

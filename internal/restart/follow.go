@@ -46,7 +46,7 @@ func (c *Changer) Follow(ctx context.Context, s *Subject) error {
 			return c.restartTask(ctx, s, r)
 		})
 	case model.StepDrain:
-		r.State, r.Message, err = c.drain(ctx, cluster, s, r)
+		r.State, r.Message, err = c.drain(ctx, cluster, s, &r)
 	case model.StepSwitch:
 		r.State, r.Message, err = c.outcome(ctx, cluster, s, r)
 	case model.StepAnnounce, model.StepEnded:

@@ -32,6 +32,10 @@ type Record struct {
 	Sequence int `json:"sequence,omitzero"`
 	// NeedsDrain is true if the minor version changes.
 	NeedsDrain bool `json:"needsDrain,omitzero"`
+	// DrainEndsAt is when the timeout of the drain ends, zero for never. DrainEndsAt is for messages only.
+	DrainEndsAt metav1.Time `json:"drainEndsAt,omitzero"`
+	// Protected are the pods that a PDB protected when the timeout ended the drain.
+	Protected model.ProtectedPods `json:"protected,omitzero"`
 	// Retries is how often the host has already failed to prepare this change of the release.
 	Retries int `json:"retries,omitzero"`
 	// Empty is true if the change has no effect on the host, and therefore no tasks.

@@ -47,6 +47,7 @@ var texts = []string{
 	"Node.Ready",
 	"PendingChart.Name", "PendingChart.Problem",
 	"PrepareChange.Machine",
+	"ProtectedPods.Names",
 	"Record.ControlPlane", "Record.UID",
 	"RefuseRestore.Restore", "RefuseRestore.Why", "RefuseRotation.Rotation", "RefuseRotation.Why",
 	"ReleasePreDrainHook.Machine", "ReleasePreTerminateHook.Machine",

@@ -74,6 +74,11 @@ type RKE2ControlPlaneStatus struct {
 	// +optional
 	Rollout *controlplanev1.RolloutStatus `json:"rollout,omitempty"`
 
+	// pdbOverrides are the drains that have ended while a PodDisruptionBudget protected pods. They stay until the next
+	// rollout begins.
+	// +optional
+	PDBOverrides *controlplanev1.PDBOverridesStatus `json:"pdbOverrides,omitempty"`
+
 	// wave is set while the manager rolls out in waves.
 	// +optional
 	Wave *controlplanev1.WaveStatus `json:"wave,omitempty"`

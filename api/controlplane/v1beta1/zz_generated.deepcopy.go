@@ -190,6 +190,11 @@ func (in *RKE2ControlPlaneStatus) DeepCopyInto(out *RKE2ControlPlaneStatus) {
 		*out = new(controlplanev1beta2.RolloutStatus)
 		(*in).DeepCopyInto(*out)
 	}
+	if in.PDBOverrides != nil {
+		in, out := &in.PDBOverrides, &out.PDBOverrides
+		*out = new(controlplanev1beta2.PDBOverridesStatus)
+		(*in).DeepCopyInto(*out)
+	}
 	if in.Wave != nil {
 		in, out := &in.Wave, &out.Wave
 		*out = new(controlplanev1beta2.WaveStatus)

@@ -19,8 +19,8 @@ const IgnoredHealthChecksAnnotation = "rke2.controlplane.cluster.x-k8s.io/ignore
 const PreviousConfigurationAnnotation = "rke2.controlplane.cluster.x-k8s.io/previous-configuration"
 
 // HealthCheck selects objects of the workload cluster that must be healthy during a rollout. A check fails if it
-// selects no object or more than 50, or if Drover can't read the objects. A DaemonSet that matches no Node is
-// unhealthy.
+// selects no object or more than 50, or if Drover can't read the objects. A workload with 0 replicas and a
+// DaemonSet that matches no Node are unhealthy.
 type HealthCheck struct {
 	// name identifies the check in messages.
 	// +required
@@ -34,7 +34,8 @@ type HealthCheck struct {
 	// +kubebuilder:validation:MaxLength=317
 	APIVersion string `json:"apiVersion,omitempty"`
 
-	// kind is Deployment, StatefulSet or DaemonSet, whose pods must be available. Any other kind needs a condition.
+	// kind is Deployment, StatefulSet or DaemonSet, which must be rolled out and available. Any other kind needs a
+	// condition.
 	// +required
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=63
@@ -60,7 +61,8 @@ type HealthCheck struct {
 	Condition string `json:"condition,omitempty"`
 
 	// maxUnavailable is the number of pods of each Deployment, StatefulSet or DaemonSet that may be unavailable. At least
-	// one pod must be available. Defaults to 0.
+	// one pod must be available. maxUnavailable excuses no unfinished rollout, and no new pod beside pods of a previous
+	// revision. Defaults to 0.
 	// +optional
 	// +kubebuilder:validation:Minimum=0
 	MaxUnavailable int32 `json:"maxUnavailable,omitempty"`

@@ -64,6 +64,11 @@ type RKE2ControlPlaneStatus struct {
 	// +optional
 	Rollout *RolloutStatus `json:"rollout,omitempty"`
 
+	// pdbOverrides are the drains that have ended while a PodDisruptionBudget protected pods. They stay until the next
+	// rollout begins.
+	// +optional
+	PDBOverrides *PDBOverridesStatus `json:"pdbOverrides,omitempty"`
+
 	// wave is set while the manager rolls out in waves.
 	// +optional
 	Wave *WaveStatus `json:"wave,omitempty"`

@@ -1071,8 +1071,8 @@ spec:
                             items:
                               description: |-
                                 HealthCheck selects objects of the workload cluster that must be healthy during a rollout. A check fails if it
-                                selects no object or more than 50, or if Drover can't read the objects. A DaemonSet that matches no Node is
-                                unhealthy.
+                                selects no object or more than 50, or if Drover can't read the objects. A workload with 0 replicas and a
+                                DaemonSet that matches no Node are unhealthy.
                               properties:
                                 apiVersion:
                                   description: apiVersion is the group and version
@@ -1087,16 +1087,17 @@ spec:
                                   maxLength: 316
                                   type: string
                                 kind:
-                                  description: kind is Deployment, StatefulSet or
-                                    DaemonSet, whose pods must be available. Any other
-                                    kind needs a condition.
+                                  description: |-
+                                    kind is Deployment, StatefulSet or DaemonSet, which must be rolled out and available. Any other kind needs a
+                                    condition.
                                   maxLength: 63
                                   minLength: 1
                                   type: string
                                 maxUnavailable:
                                   description: |-
                                     maxUnavailable is the number of pods of each Deployment, StatefulSet or DaemonSet that may be unavailable. At least
-                                    one pod must be available. Defaults to 0.
+                                    one pod must be available. maxUnavailable excuses no unfinished rollout, and no new pod beside pods of a previous
+                                    revision. Defaults to 0.
                                   format: int32
                                   minimum: 0
                                   type: integer
@@ -2251,6 +2252,54 @@ spec:
                   this status was computed from.
                 format: int64
                 type: integer
+              pdbOverrides:
+                description: |-
+                  pdbOverrides are the drains that have ended while a PodDisruptionBudget protected pods. They stay until the next
+                  rollout begins.
+                properties:
+                  drains:
+                    description: drains are the last 10 such drains, the oldest first.
+                    items:
+                      description: PDBOverride is a drain that has ended while a PodDisruptionBudget
+                        protected pods on the Node.
+                      properties:
+                        inPlace:
+                          description: inPlace is true if RKE2 restarts under the
+                            pods. Otherwise the pods end with the host.
+                          type: boolean
+                        machine:
+                          description: machine is the name of the Machine.
+                          maxLength: 253
+                          type: string
+                        podCount:
+                          description: podCount is the number of protected pods. If
+                            not set, the pods could not be read.
+                          format: int32
+                          type: integer
+                        pods:
+                          description: pods are the first 10 protected pods, as namespace/name.
+                          items:
+                            maxLength: 317
+                            type: string
+                          maxItems: 10
+                          type: array
+                          x-kubernetes-list-type: atomic
+                        time:
+                          description: time is when Drover saw the end of the drain.
+                          format: date-time
+                          type: string
+                      required:
+                      - machine
+                      - time
+                      type: object
+                    maxItems: 10
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  rolloutEnded:
+                    description: rolloutEnded is true if all servers have been up-to-date
+                      since the last drain. The next rollout then empties the list.
+                    type: boolean
+                type: object
               ready:
                 description: ready is true while at least one server is ready.
                 type: boolean
@@ -3662,8 +3711,8 @@ spec:
                             items:
                               description: |-
                                 HealthCheck selects objects of the workload cluster that must be healthy during a rollout. A check fails if it
-                                selects no object or more than 50, or if Drover can't read the objects. A DaemonSet that matches no Node is
-                                unhealthy.
+                                selects no object or more than 50, or if Drover can't read the objects. A workload with 0 replicas and a
+                                DaemonSet that matches no Node are unhealthy.
                               properties:
                                 apiVersion:
                                   description: apiVersion is the group and version
@@ -3678,16 +3727,17 @@ spec:
                                   maxLength: 316
                                   type: string
                                 kind:
-                                  description: kind is Deployment, StatefulSet or
-                                    DaemonSet, whose pods must be available. Any other
-                                    kind needs a condition.
+                                  description: |-
+                                    kind is Deployment, StatefulSet or DaemonSet, which must be rolled out and available. Any other kind needs a
+                                    condition.
                                   maxLength: 63
                                   minLength: 1
                                   type: string
                                 maxUnavailable:
                                   description: |-
                                     maxUnavailable is the number of pods of each Deployment, StatefulSet or DaemonSet that may be unavailable. At least
-                                    one pod must be available. Defaults to 0.
+                                    one pod must be available. maxUnavailable excuses no unfinished rollout, and no new pod beside pods of a previous
+                                    revision. Defaults to 0.
                                   format: int32
                                   minimum: 0
                                   type: integer

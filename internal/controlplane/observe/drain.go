@@ -13,6 +13,9 @@ import (
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/restart"
+	"github.com/drover-project/drover/internal/workload/drainrule"
+	"github.com/drover-project/drover/internal/workload/pdb"
 )
 
 // drainEnded reports whether the status of a Machine shows that the drain and the wait
@@ -66,6 +69,42 @@ func countRemaining(ctx context.Context, w workloadView, snap *model.Observation
 			}
 		}
 	}
+}
+
+// findProtected adds the pods that PDBs protect on each Node whose drain has ended without success. The Machine
+// controller reports nothing about these pods when its timeout ends. On a host that is gone, no drain ends a pod.
+func (o *Observer) findProtected(ctx context.Context, s *scope.Scope, w workloadView, snap *model.Observation) {
+	for i := range snap.Machines {
+		m := &snap.Machines[i]
+		machine := s.Machines[m.Name]
+		switch {
+		case !m.Deleting:
+			if r, _ := restart.RecordOf(machine); r.Protected.Count > 0 {
+				m.Protected = &r.Protected
+			}
+		case !isPastDrain(m), m.HostGone(), drainSucceeded(machine):
+		case w.session != nil:
+			m.Protected = &model.ProtectedPods{Unknown: true}
+			rules, _ := drainrule.For(ctx, o.Live, s.Cluster, machine) // without the rules, more pods count
+			if names, err := pdb.Protected(ctx, w.session.Workload, rules, m.NodeName); err == nil {
+				m.Protected = new(model.Protect(names))
+			}
+		case !snap.ControlPlane.HasMembers(): // else the Machine is not released before the cluster responds
+			m.Protected = &model.ProtectedPods{Unknown: true}
+		}
+	}
+}
+
+// isPastDrain reports whether the Machine controller has left the drain behind, while Drover still keeps the host.
+func isPastDrain(m *model.Machine) bool {
+	isPast := m.Phase == model.PhaseWaitingForVolumes || (m.Phase == model.PhaseWaitingForPreTerm && !m.DrainSkipped)
+	return isPast && m.NodeName != "" && m.PreTerminateHook && !m.PreDrainHook
+}
+
+func drainSucceeded(m *clusterv1.Machine) bool {
+	return slices.ContainsFunc(m.GetV1Beta1Conditions(), func(c clusterv1.Condition) bool { //nolint:staticcheck // see drainEnded
+		return c.Type == clusterv1.DrainingSucceededV1Beta1Condition && c.Status == corev1.ConditionTrue
+	})
 }
 
 func hasEnded(pod corev1.Pod) bool {

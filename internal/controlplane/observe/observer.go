@@ -101,6 +101,7 @@ func (o *Observer) Observe(ctx context.Context, s *scope.Scope) (model.Observati
 	}
 	addKubeProxies(ctx, s, w, &snap)
 	countRemaining(ctx, w, &snap)
+	o.findProtected(ctx, s, w, &snap)
 	snap.ControlPlane.Problems = problems(s.ControlPlane, snap.Machines)
 	snap.ControlPlane.Initialized = snap.ControlPlane.Initialized || w.hasServer()
 	snap.ControlPlane.NetworkOptional = networkOptional(s, w)

@@ -54,7 +54,7 @@ func Concerns(m model.Machine) bool {
 
 func (f Finder) ofMachine(ctx context.Context, s *scope.Scope, m model.Machine, now time.Time) ([]explain.Obstacle, error) {
 	switch {
-	case (m.Phase == model.PhaseDraining || !m.Deleting) && f.Workload != nil && m.NodeName != "":
+	case isDrained(m) && f.Workload != nil:
 		return f.pods(ctx, s, m, now)
 	case m.Phase == model.PhaseWaitingForVolumes && f.Workload != nil && m.NodeName != "":
 		return f.volumes(ctx, m)

@@ -88,7 +88,7 @@ func leaving(phase model.Phase) (*scope.Scope, model.Observation) {
 		Finalizers: []string{clusterv1.MachineFinalizer, "example.com/audit"},
 	}}
 	s := &scope.Scope{Cluster: &clusterv1.Cluster{}, Machines: collections.FromMachines(machine), Infrastructure: map[string]scope.External{}}
-	return s, model.Observation{Now: now, Machines: []model.Machine{{Name: "m1", NodeName: "n1", Deleting: true, Phase: phase}, {Name: "m2", NodeName: "n1"}}}
+	return s, model.Observation{Now: now, Machines: []model.Machine{{Name: "m1", NodeName: "n1", Deleting: true, Phase: phase, PhaseSince: at(time.Minute).Time}, {Name: "m2", NodeName: "n1"}}}
 }
 
 func found(t *testing.T, f Finder, s *scope.Scope, snap model.Observation) []explain.Obstacle {
@@ -165,7 +165,7 @@ func TestPodsThatAreLeft(t *testing.T) {
 		if o.Machine != "m1" || o.Kind != "Pod" || o.Unblock == "" {
 			t.Errorf("%+v", o)
 		}
-		if o.Name == "shop/budgeted" && !o.Since.Equal(now.Add(-time.Hour)) {
+		if o.Name == "shop/budgeted" && !o.Since.Equal(now.Add(-time.Minute)) {
 			t.Errorf("since %s", o.Since)
 		}
 	}

@@ -9,7 +9,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
@@ -17,6 +16,7 @@ import (
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plugin/explain"
 	"github.com/drover-project/drover/internal/workload/drainrule"
+	"github.com/drover-project/drover/internal/workload/pdb"
 )
 
 // overdue is how long a pod may exceed its grace period before the kubelet is
@@ -35,8 +35,10 @@ func (f Finder) pods(ctx context.Context, s *scope.Scope, m model.Machine, now t
 	slices.SortFunc(pods, func(a, b corev1.Pod) int { return strings.Compare(a.Namespace+"/"+a.Name, b.Namespace+"/"+b.Name) })
 	// Without the permission to read rules or namespaces, the default applies.
 	var rules drainrule.Rules
+	var began time.Time
 	if machine := s.Machines[m.Name]; machine != nil {
 		rules, _ = drainrule.For(ctx, f.Client, s.Cluster, machine)
+		began, _ = drainTimes(m, machine)
 	}
 	budgets := map[string][]policyv1.PodDisruptionBudget{}
 	var out []explain.Obstacle
@@ -53,7 +55,7 @@ func (f Finder) pods(ctx context.Context, s *scope.Scope, m model.Machine, now t
 				failed = err
 			}
 		}
-		o := why(pod, behavior, budgets[pod.Namespace], now)
+		o := why(pod, behavior, budgets[pod.Namespace], began, now)
 		o.Machine, o.Kind, o.Name = m.Name, "Pod", pod.Namespace+"/"+pod.Name
 		out = append(out, o)
 	}
@@ -69,18 +71,19 @@ func rank(o explain.Obstacle) int {
 	return 1
 }
 
-// why returns the reason for which a pod remains on its Node.
-func why(pod *corev1.Pod, behavior clusterv1.MachineDrainRuleDrainBehavior, budgets []policyv1.PodDisruptionBudget, now time.Time) explain.Obstacle {
+// why returns the reason for which a pod remains on its Node, in a drain since a time.
+func why(pod *corev1.Pod, behavior clusterv1.MachineDrainRuleDrainBehavior, budgets []policyv1.PodDisruptionBudget, began, now time.Time) explain.Obstacle {
 	switch {
 	case !pod.DeletionTimestamp.IsZero():
 		return ending(pod, now)
 	case behavior == clusterv1.MachineDrainRuleDrainBehaviorWaitCompleted:
 		return explain.Obstacle{
-			Why: "must complete first (" + clusterv1.PodDrainLabel + ": wait-completed, or a MachineDrainRule)", Since: pod.CreationTimestamp.Time,
+			Why: "must complete first (" + clusterv1.PodDrainLabel + ": wait-completed, or a MachineDrainRule)", Since: began,
 			Unblock: "it ends when the pod has completed",
 		}
 	}
 	if o, held := Budget(pod, budgets); held {
+		o.Since = began
 		return o
 	}
 	return explain.Obstacle{Why: "is about to be evicted", Unblock: "no action is needed"}
@@ -88,16 +91,7 @@ func why(pod *corev1.Pod, behavior clusterv1.MachineDrainRuleDrainBehavior, budg
 
 // Budget reports whether the budgets of its namespace prevent the eviction of a pod, by the rules of the eviction API.
 func Budget(pod *corev1.Pod, budgets []policyv1.PodDisruptionBudget) (explain.Obstacle, bool) {
-	notRunning := []corev1.PodPhase{corev1.PodPending, corev1.PodSucceeded, corev1.PodFailed}
-	if slices.Contains(notRunning, pod.Status.Phase) || !pod.DeletionTimestamp.IsZero() {
-		return explain.Obstacle{}, false
-	}
-	var covering []policyv1.PodDisruptionBudget
-	for _, b := range budgets {
-		if b.Spec.Selector != nil && drainrule.Selects(b.Spec.Selector, pod.Labels) {
-			covering = append(covering, b)
-		}
-	}
+	covering := pdb.Covering(pod, budgets)
 	if len(covering) > 1 {
 		names := make([]string, 0, len(covering))
 		for _, b := range covering {
@@ -108,38 +102,16 @@ func Budget(pod *corev1.Pod, budgets []policyv1.PodDisruptionBudget) (explain.Ob
 			Unblock: "change the budgets so that only one covers the pod",
 		}, true
 	}
-	if len(covering) == 1 && forbids(&covering[0], pod) {
+	if len(covering) == 1 && pdb.Forbids(covering[0], pod, 1) {
 		b := covering[0]
-		o := explain.Obstacle{
+		return explain.Obstacle{
 			Stuck: true,
 			Why: fmt.Sprintf("PodDisruptionBudget %s allows %d disruptions: %s, %d required", b.Name,
 				b.Status.DisruptionsAllowed, explain.Plural(int(b.Status.CurrentHealthy), "healthy pod"), b.Status.DesiredHealthy),
 			Unblock: "add healthy pods, or change the budget",
-		}
-		for _, c := range b.Status.Conditions {
-			if c.Type == policyv1.DisruptionAllowedCondition && c.Status == metav1.ConditionFalse {
-				o.Since = c.LastTransitionTime.Time
-			}
-		}
-		return o, true
+		}, true
 	}
 	return explain.Obstacle{}, false
-}
-
-// forbids reports whether the only budget of a running pod prevents the eviction.
-func forbids(b *policyv1.PodDisruptionBudget, pod *corev1.Pod) bool {
-	if b.Status.DisruptionsAllowed > 0 {
-		return false
-	}
-	ready := slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool { return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue })
-	switch {
-	case ready:
-		return true
-	case ptr.Deref(b.Spec.UnhealthyPodEvictionPolicy, policyv1.IfHealthyBudget) == policyv1.AlwaysAllow:
-		return false
-	default:
-		return b.Status.DesiredHealthy <= 0 || b.Status.CurrentHealthy < b.Status.DesiredHealthy
-	}
 }
 
 // ending returns the obstacle for a deleted pod. The deletionTimestamp includes

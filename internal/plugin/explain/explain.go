@@ -32,6 +32,8 @@ type Input struct {
 	Decision model.Decision
 	// Obstacles are the objects that block Machines, beyond the Observation.
 	Obstacles []Obstacle
+	// Drains are the running drains that have a timeout.
+	Drains []Drain
 	// Denied are the missing permissions.
 	Denied []Denied
 	// Limited is the reason for which etcd or the workload cluster could not be
@@ -99,6 +101,8 @@ type Explanation struct {
 	Waits []Wait `json:"waits,omitzero"`
 	// Obstacles are the objects that block Machines.
 	Obstacles []Obstacle `json:"obstacles,omitzero"`
+	// Drains are the running drains that have a timeout.
+	Drains []Drain `json:"drains,omitzero"`
 	// Next is what follows, Options what an operator can do.
 	Next    string   `json:"next"`
 	Options []string `json:"options,omitzero"`
@@ -162,7 +166,7 @@ func Explain(in Input) Explanation {
 		Namespace: s.ControlPlane.Namespace, Cluster: s.Cluster.Name, ControlPlane: s.ControlPlane.Name, Version: s.ControlPlane.Version,
 		Now: s.Now, Servers: count(s), Leaving: leaving(s, d), Obstacles: in.Obstacles, Quorum: quorumLine(s), UnhealthyMembers: unhealthyMembers(s), UnhealthyComponents: unhealthyComponents(s),
 		Paused: in.Paused, Failures: in.Reported.Failures, Limited: in.Limited, Denied: in.Denied, Changes: changes(s), NotInPlace: notInPlace(s),
-		Rotation: rotation(in),
+		Rotation: rotation(in), Drains: in.Drains,
 	}
 	if e.HasPlace = s.ControlPlane.Place == model.PlaceTaken; e.Servers.Rollout > 0 {
 		e.ClosedWindow = s.ControlPlane.ClosedWindow
@@ -194,6 +198,7 @@ func Explain(in Input) Explanation {
 	}
 	e.Doing = doing(s, d, e)
 	e.Next, e.Options = next(d, e.State)
+	e.adviseOnDrains()
 	e.adviseOnVerdict()
 	e.Runbook = e.runbook(d)
 	e.DownForRestore = e.State == InProgress && len(in.Denied) == 0 && downForRestore(s)

@@ -25,6 +25,7 @@ const (
 	headBecause   = "because"
 	headBlockedBy = "blocked by"
 	headStuck     = "blocked by!"
+	headTimeout   = "Timeout"
 	headError     = "Error"
 	headNeedsYou  = "Needs you"
 	headNext      = "Next"
@@ -56,6 +57,7 @@ func Headings() []Term {
 		{headBecause, "The reason for the rule."},
 		{headBlockedBy, "An object that the wait depends on, and what ends the wait."},
 		{headStuck, "An object that needs you. The mark appears only while the control plane is blocked."},
+		{headTimeout, "The time that a drain has left, and the pods whose PDBs are overridden afterwards."},
 		{headError, "An action that has failed. Drover tries again."},
 		{headNeedsYou, "The reason of the verdict (docs/operate/verdict.md) if no wait shows it, such as the time without progress."},
 		{headNext, "What happens after the current step."},

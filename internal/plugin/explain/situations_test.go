@@ -161,6 +161,15 @@ var usualSituations = map[string]func() *Input{
 		}
 		return in
 	},
+	"draining, a timeout overrides a PodDisruptionBudget": func() *Input {
+		in := rolling()
+		in.deleted("cp-a", model.PhaseDraining, ago(100*time.Second), "")
+		in.Obstacles = []Obstacle{
+			{Machine: "cp-a", Kind: "Pod", Name: "shop/cart-0", Why: "PodDisruptionBudget cart allows 0 disruptions: 1 healthy pod, 1 required", Stuck: true, Since: ago(100 * time.Second)},
+		}
+		in.Drains = []Drain{{Machine: "cp-a", TimeoutSeconds: 120, EndsAt: ago(-20 * time.Second), AtStake: model.Protect([]string{"shop/cart-0"})}}
+		return in
+	},
 	"volumes left": func() *Input {
 		in := rolling()
 		in.deleted("cp-a", model.PhaseWaitingForVolumes, ago(40*time.Second), "Waiting for Node volumes to be detached")

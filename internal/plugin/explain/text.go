@@ -52,6 +52,7 @@ func (e Explanation) Text() string {
 	e.writeChanges(p)
 	e.writeWaits(p)
 	e.writeObstacles(p)
+	e.writeDrains(p)
 	for _, failure := range e.Failures {
 		p.line(headError, "%s", failure)
 	}

@@ -87,7 +87,7 @@ func (t *Table) cells(c Cluster, now time.Time) map[string]string {
 	for _, column := range t.columns() {
 		out[column] = cmp.Or(explain.Printable(all[column]), "-")
 	}
-	out[colMessage] = explain.Printable(strings.Join(slices.DeleteFunc(append([]string{c.Message}, c.Warnings...), func(s string) bool { return s == "" }), "; "))
+	out[colMessage] = explain.Printable(strings.Join(slices.DeleteFunc(slices.Concat([]string{c.Message, c.overridesText()}, c.Warnings), func(s string) bool { return s == "" }), "; "))
 	return out
 }
 

@@ -37,6 +37,8 @@ type Cluster struct {
 	Since time.Time `json:"since,omitzero"`
 	// Warnings need an operator in any State, one sentence each.
 	Warnings []string `json:"warnings,omitzero"`
+	// PDBOverrides are the drains since the begin of the last rollout that have ended against a PodDisruptionBudget.
+	PDBOverrides []controlplanev1.PDBOverride `json:"pdbOverrides,omitzero"`
 
 	// Version is the desired version. Versions are those of the servers, the lowest first.
 	Version  string                    `json:"version"`
@@ -105,6 +107,9 @@ func clusterAt(cp *controlplanev1.RKE2ControlPlane, now time.Time) Cluster {
 	_, c.HasPlace = cp.Annotations[controlplanev1.RolloutPlaceAnnotation]
 	if s.Wave != nil && !desired.IsUnlimited(cp) {
 		c.Wave = ptr.To(desired.Order(cp))
+	}
+	if s.PDBOverrides != nil {
+		c.PDBOverrides = s.PDBOverrides.Drains
 	}
 	if s.NewestSnapshot != nil {
 		c.NewestSnapshotAt = s.NewestSnapshot.TakenAt.UTC()

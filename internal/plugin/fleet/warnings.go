@@ -2,11 +2,13 @@ package fleet
 
 import (
 	"cmp"
+	"fmt"
 	"time"
 
 	"sigs.k8s.io/cluster-api/util/conditions"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/controlplane/report"
 	"github.com/drover-project/drover/internal/model"
 )
 
@@ -49,6 +51,15 @@ func (c *Cluster) warn(now time.Time) {
 	if upkeep := controlplanev1.UpkeepSucceededCondition; conditions.IsFalse(c.Object, upkeep) {
 		c.addWarning(runbookUpkeep, "upkeep fails: "+oneLine(conditions.GetMessage(c.Object, upkeep)))
 	}
+}
+
+// overridesText describes the last drain that has ended against a PDB. That is no warning: no operator can end it.
+func (c *Cluster) overridesText() string {
+	n := len(c.PDBOverrides)
+	if n == 0 {
+		return ""
+	}
+	return "PDB overridden" + mark(n > 1, fmt.Sprintf(" in %d drains", n)) + ": " + report.DescribeOverride(c.PDBOverrides[n-1])
 }
 
 func (c *Cluster) addWarning(runbook, text string) {

@@ -191,6 +191,7 @@ func (s *Session) Explain(ctx context.Context) (explain.Explanation, error) {
 		}
 	}
 	in.Obstacles, _ = finder.Find(ctx, v.scope, v.Observation) // unreadable objects are in Denied or Limited
+	in.Drains = finder.Drains(ctx, v.scope, v.Observation)
 	in.Denied = s.Denied.Denied()
 	return explain.Explain(in), nil
 }

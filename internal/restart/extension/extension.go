@@ -79,6 +79,10 @@ const (
 	//
 	// Warning event on: MachineDeployment.
 	revertedReason = "InPlaceReverted"
+	// overriddenReason names the pods that a PodDisruptionBudget still protected when the drain of a worker timed out.
+	//
+	// Warning event on: MachineDeployment.
+	overriddenReason = "InPlacePDBOverridden"
 	// appliedReason reports that a worker was changed in place.
 	//
 	// Normal event on: MachineDeployment.

@@ -62,7 +62,7 @@ func (u *update) Do(ctx context.Context, d engine.Decision) error {
 	case engine.Prepare:
 		return u.changer.Prepare(ctx, s, *w.host, w.spec())
 	case engine.Follow:
-		return u.changer.Follow(ctx, s)
+		return u.follow(ctx, s)
 	case engine.Announce:
 		return u.changer.Announce(ctx, s)
 	case engine.Drain:
@@ -91,6 +91,16 @@ func (u *update) Do(ctx context.Context, d engine.Decision) error {
 	default:
 		return fmt.Errorf("an update has no step %s", d.Step)
 	}
+}
+
+// follow reports a drain that has just ended against a PDB.
+func (u *update) follow(ctx context.Context, s *restart.Subject) error {
+	before, _ := restart.RecordOf(s.Machine)
+	err := u.changer.Follow(ctx, s)
+	if r, _ := restart.RecordOf(s.Machine); r.Protected.Count > 0 && before.Protected.Count == 0 {
+		u.event(u.d, corev1.EventTypeWarning, overriddenReason, fmt.Sprintf("The drain before the restart of Machine %s ended with %s", s.Machine.Name, r.Protected))
+	}
+	return err
 }
 
 // accept records the new state of the host first, so that an interrupted end is repeated.

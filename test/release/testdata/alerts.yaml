@@ -274,6 +274,27 @@ tests:
         description: A step of the upkeep has failed for 1 hour.
         runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/monitoring.md#upkeep-fails
 
+- name: a drain overrides a PDB, and the leader changes
+  interval: 1m
+  input_series:
+  - series: drover_pdb_override_timestamp_seconds{namespace="shop", name="prod", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: 0x9 600x5 stale
+  - series: drover_pdb_override_timestamp_seconds{namespace="shop", name="prod", job="drover-control-plane", pod="b", instance="10.0.0.2:8443", container="manager", endpoint="metrics"}
+    values: _x20 600x60
+  - series: drover_pdb_override_timestamp_seconds{namespace="shop", name="calm", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
+    values: 0x80
+  alert_rule_test:
+  - {eval_time: 9m, alertname: DroverPDBOverridden, exp_alerts: []}
+  - eval_time: 18m
+    alertname: DroverPDBOverridden
+    exp_alerts:
+    - exp_labels: {severity: warning, namespace: shop, name: prod}
+      exp_annotations:
+        summary: A drain of control plane shop/prod has overridden a PDB. kubectl drover status names the pods.
+        description: A drain of a server has ended in the last hour while a PodDisruptionBudget protected pods on its Node.
+        runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/stuck-drain.md#limit-the-time
+  - {eval_time: 71m, alertname: DroverPDBOverridden, exp_alerts: []}
+
 - name: certificates expire in 6 and in 8 days
   interval: 1m
   input_series:
