@@ -1,6 +1,7 @@
 package explorer
 
 import (
+	"flag"
 	"runtime"
 	"slices"
 	"testing"
@@ -9,6 +10,8 @@ import (
 	"github.com/drover-project/drover/internal/sim/environment"
 	"github.com/drover-project/drover/test/need"
 )
+
+var pairServers = flag.Int("pair-servers", 1, "Number of servers in TestAnyTwoFaults.")
 
 // mustHold fails the test if an invariant is broken or the goal is never
 // reached. With -short, more than one fault ends the test.
@@ -100,23 +103,29 @@ func withClientPorts(o Options) Options {
 }
 
 // TestTwoFailuresAndTwoDeletes explores two failures of hosts and two deletions
-// of Machines, at any time.
+// of Machines, at any time. `make explore` adds the rows with more than three
+// Machines at a time.
 func TestTwoFailuresAndTwoDeletes(t *testing.T) {
 	need.Time(t)
 	for _, r := range Runs() {
 		o := r.Explorations[0]
-		if o.Servers > 3 || len(r.Explorations) > 1 {
+		if o.Servers+o.Surge > 3 || len(r.Explorations) > 1 {
 			continue
 		}
 		t.Run(r.Name, func(t *testing.T) { mustHold(t, o) })
 	}
 }
 
-// TestAnyTwoFaults explores any two faults with one and two servers. `make
-// explore` does so with three servers.
+// TestAnyTwoFaults explores any two faults with one server. `make explore` does
+// so with two and three servers.
 func TestAnyTwoFaults(t *testing.T) {
 	need.Time(t)
-	for _, o := range slices.Concat(Pairs(1, 1), Pairs(2, 1), KubeletFailurePairs(1, 1), KubeletFailurePairs(2, 1), ExternalDatastorePairs(1, 1), ExternalDatastorePairs(2, 1), RestorePairs(1, 1)) {
+	n := *pairServers
+	all := slices.Concat(Pairs(n, 1), KubeletFailurePairs(n, 1), ExternalDatastorePairs(n, 1))
+	if n == 1 {
+		all = append(all, RestorePairs(1, 1)...)
+	}
+	for _, o := range all {
 		r, err := Explore(o)
 		if err != nil {
 			t.Fatal(err)
