@@ -33,7 +33,7 @@ func All() []harness.Scenario {
 		scripted.BadChangeSurgeZero, scripted.BadChangeReverted,
 		inplace.Three, inplace.PowerLoss, inplace.ManagerKilled, inplace.Workers, inplace.FailedWorker, inplace.BadFlag, inplace.HealthGate, inplace.WaitingUpgrade,
 		rotation.KeysSingle, rotation.Secretbox, rotation.CertificatesSingle, rotation.TokenSingle, rotation.TokenAdopted,
-		rotation.Three, inplace.PatchThree, metal3.Upgrade,
+		rotation.Three, inplace.PatchThree, rotation.One, metal3.Upgrade,
 		rollout.CanaryStopsFleet, rollout.FleetHalts, rollout.MaintenanceWindow, move.InRollout,
 		rollout.WorkersWhileWaiting, rollout.WorkersWhileWaitingClass,
 		sshhosts.Guide,
