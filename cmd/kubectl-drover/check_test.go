@@ -63,6 +63,8 @@ func TestCheck(t *testing.T) {
 	t.Run("passes", w.passes)
 	t.Run("version and skew", w.versions)
 	t.Run("health check and pause", w.rolloutWaits)
+	t.Run("gates", w.gates)
+	t.Run("settings", w.settings)
 	t.Run("removed APIs", w.removedAPIs)
 	t.Run("removed flags", w.removedFlags)
 	t.Run("budgets", w.budgets)

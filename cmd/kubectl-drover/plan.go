@@ -32,6 +32,10 @@ If a step needs you, the plan stops there and names the wait. If a restore waits
 confirmation, the plan also lists the steps after it. If admission would refuse the change, the plan
 shows the reason.
 
+Before the steps, the plan names what the rollout waits for now: a hold, a window, a wave, a rollout
+slot or a health check. A line BLOCKED is a wait that needs you: a failing health check, a stop by a
+canary, or what "kubectl drover status" reports. With -o json, these waits are in the key "gates".
+
 If no maintenance window is open, the plan names the next opening, and lists all steps as if that
 window stayed open. The plugin does not know the manager's limit of concurrent rollouts, so the plan
 shows the wait for a rollout slot only if the rollout already waits for one.
@@ -58,7 +62,7 @@ or v1beta1. The other flags take precedence over the manifest.
   rules of Drover's webhook, and warns.`, exitCodes(map[int]string{
 		0:           "In the end, the control plane matches the spec.",
 		exitFailure: "The command has failed.",
-		exitBlocked: "The change is refused, or a step needs you or your confirmation.",
+		exitBlocked: "The change is refused, a line says BLOCKED, or a step needs you or your confirmation.",
 	}))
 }
 

@@ -73,6 +73,10 @@ A cluster with one of these warnings needs you in every state except "deleting":
 - A certificate expires in less than 30 days. With spec.rollout.before.certificatesExpiryDays, the
   limit is half of these days, and at most 30.
 - The condition UpkeepSucceeded is false.
+- The Cluster or the control plane has a label or an annotation that is mistyped, in the wrong
+  place, or has an invalid value (docs/reference/annotations.md).
+
+With waves, a note points out each cluster without an order. A note does not need you.
 
 JSON:
 The keys are "clusters" and "summary". Each cluster also has its "verdict", all its waits and etcd

@@ -71,6 +71,7 @@ func TestStatus(t *testing.T) {
 	t.Run("json", w.json)
 	t.Run("ui", w.ui)
 	t.Run("errors", w.errors)
+	t.Run("settings", w.settings)
 	t.Run("columns of kubectl get", w.columns)
 	t.Run("interrupted watch", w.interrupted)
 	t.Run("watch", w.watchStatus)
@@ -262,5 +263,8 @@ func (w statusWorld) watchStatus(t *testing.T) {
 
 	plain := newGate(t, w.reader)
 	g.Expect(command(t, "status", "-n", "demo", "--kubeconfig", plain.kubeconfig)).To(HaveSuffix("1 cluster: 1 ready.\n"))
-	g.Expect(plain.seen()).To(Equal([]string{"GET /apis/controlplane.cluster.x-k8s.io/v1beta2/namespaces/demo/rke2controlplanes watch="}))
+	g.Expect(plain.seen()).To(Equal([]string{
+		"GET /apis/controlplane.cluster.x-k8s.io/v1beta2/namespaces/demo/rke2controlplanes watch=",
+		"GET /apis/cluster.x-k8s.io/v1beta2/namespaces/demo/clusters watch=",
+	}))
 }

@@ -23,7 +23,7 @@ func block(t *testing.T, heading, text string) string {
 
 func TestFluxKeepsEachPauseAndHoldOfThePages(t *testing.T) {
 	g := NewWithT(t)
-	stops := regexp.MustCompile("kubectl [^`\n]*(/paused=|/hold-rollout=|\"paused\": ?true)[^`\n]*")
+	stops := regexp.MustCompile("kubectl [^`\n]*(/paused=|/hold-rollout=|\"(paused|hold)\": ?true)[^`\n]*")
 	docs := os.DirFS("../../docs")
 	var commands []string
 	g.Expect(fs.WalkDir(docs, ".", func(path string, entry fs.DirEntry, err error) error {

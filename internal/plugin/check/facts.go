@@ -18,6 +18,8 @@ type Facts struct {
 	Unreachable string
 	Denied      []explain.Denied
 
+	// Doubtful are the labels and annotations without the intended effect, and a missing order.
+	Doubtful []string
 	// Step is what admission finds about the change of the version itself.
 	Step Admission
 	// Settings are those of the servers, and then those of each group of workers.
@@ -130,6 +132,12 @@ type Plan struct {
 	Paused []string
 	// Waits do not end without an operator.
 	Waits []model.Wait
+	// Gates are the present waits and problems whose end the forecast assumes.
+	Gates []model.Wait
+	// ClosedWindow is the next maintenance window, nil if the rollout needs none or one is open.
+	ClosedWindow *model.ClosedWindow
+	// Wave is the wave of the rollout, nil for none.
+	Wave *int64
 	// Settled is true if the control plane matches the spec in the end.
 	Settled bool
 	// Replaced and InPlace are numbers of servers.

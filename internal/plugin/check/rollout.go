@@ -1,19 +1,29 @@
 package check
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
 	"github.com/drover-project/drover/internal/plugin/explain"
+	"github.com/drover-project/drover/internal/plugin/forecast"
 )
 
 // reportedBy contains the rules whose waits another check reports.
 var reportedBy = map[string]Name{plan.NeverDowngradeServers: Version, plan.EtcdUpgradePath: EtcdVersion}
 
-// rollout finds everything else for which the planner would wait.
+// rollout finds everything else for which the planner would wait, and the settings that fail to make it wait.
 func (u *upgrade) rollout() []Finding {
+	found := u.waits()
+	for _, text := range u.Doubtful {
+		found = append(found, finding(Warning, "%s", text))
+	}
+	return found
+}
+
+func (u *upgrade) waits() []Finding {
 	if u.Observation.ControlPlane.Deleting || u.Observation.Cluster.Deleting {
 		return []Finding{finding(Blocked, "the cluster is being deleted")}
 	}
@@ -44,26 +54,59 @@ func (u *upgrade) rollout() []Finding {
 			found = append(found, ofWait(w))
 		}
 	}
+	found = append(found, gates(p.Gates, found)...)
 	if p.Doubt != "" {
 		found = append(found, unknown(p.Doubt)...)
 	}
-	if !p.Settled && len(found) == 0 {
-		return unknown("the plan does not end with the desired servers: see kubectl drover plan")
+	if !p.Settled && !slices.ContainsFunc(found, func(f Finding) bool { return f.Result != Warning }) {
+		return append(found, unknown("the plan does not end with the desired servers: see kubectl drover plan")...)
 	}
-	return orPassed(found, "the plan completes: %s replaced, %d changed in place", explain.Plural(p.Replaced, "server"), p.InPlace)
+	return orPassed(found, "the plan completes%s: %s replaced, %d changed in place", p.turn(), explain.Plural(p.Replaced, "server"), p.InPlace)
+}
+
+// turn returns what a rollout that has not begun will wait for.
+func (p Plan) turn() string {
+	var text string
+	if p.Wave != nil {
+		text += fmt.Sprintf(" in wave %d", *p.Wave)
+	}
+	if p.ClosedWindow != nil {
+		text += " after the maintenance window has opened on " + p.ClosedWindow.Opening
+	}
+	return text
+}
+
+// gates returns the gates for which there is no finding yet.
+func gates(waits []model.Wait, found []Finding) []Finding {
+	var out []Finding
+	for _, w := range waits {
+		f := ofWait(w)
+		if !w.NeedsOperator {
+			f.Result = Warning
+		}
+		isBlocked := slices.ContainsFunc(found, func(other Finding) bool { return other.Result == Blocked })
+		hasOwnFinding := w.Rule == plan.WaitForHealthChecks && (isBlocked || !w.NeedsOperator)
+		if !hasOwnFinding && !slices.ContainsFunc(found, func(other Finding) bool { return other.Message == f.Message }) {
+			out = append(out, f)
+		}
+	}
+	return out
 }
 
 // healthChecks returns the items of spec.rollout.healthChecks that do not hold, which a forecast ignores.
 func (u *upgrade) healthChecks() []Finding {
 	var found []Finding
-	// An observation does not read the checks while a server is on its way.
-	unread := slices.ContainsFunc(u.Observation.Machines, func(m model.Machine) bool { return m.Deleting || m.NodeName == "" || m.Restarting() })
 	for _, c := range u.Observation.FailingChecks {
-		if unread {
+		switch {
+		case u.Observation.ControlPlane.HealthPolicy.Waived:
+			found = append(found, finding(Warning, "health check %s does not hold, but this change does not wait for checks: %s", c.Name, c.Problem))
+		case forecast.ChecksUnread(u.Observation):
 			found = append(found, finding(Unknown, "health check %s: %s", c.Name, c.Problem))
-			continue
+		case c.Progressing:
+			found = append(found, finding(Warning, "the rollout would wait, because health check %s does not hold yet: %s", c.Name, c.Problem))
+		default:
+			found = append(found, finding(Blocked, "health check %s fails: %s", c.Name, c.Problem).advise("repair the workload, or correct spec.rollout.healthChecks"))
 		}
-		found = append(found, finding(Blocked, "health check %s fails: %s", c.Name, c.Problem).advise("repair the workload, or correct spec.rollout.healthChecks"))
 	}
 	return found
 }

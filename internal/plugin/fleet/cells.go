@@ -87,7 +87,7 @@ func (t *Table) cells(c Cluster, now time.Time) map[string]string {
 	for _, column := range t.columns() {
 		out[column] = cmp.Or(explain.Printable(all[column]), "-")
 	}
-	out[colMessage] = explain.Printable(strings.Join(slices.DeleteFunc(slices.Concat([]string{c.Message, c.overridesText()}, c.Warnings), func(s string) bool { return s == "" }), "; "))
+	out[colMessage] = explain.Printable(strings.Join(slices.DeleteFunc(slices.Concat([]string{c.Message, c.overridesText()}, c.Warnings, c.Notes), func(s string) bool { return s == "" }), "; "))
 	return out
 }
 
@@ -154,6 +154,8 @@ type Summary struct {
 	Places int `json:"places"`
 	// Waves are in ascending order, and empty without waves.
 	Waves []WaveSummary `json:"waves,omitzero"`
+	// KeysUnchecked is true if KeysUnchecked is true for a cluster.
+	KeysUnchecked bool `json:"keysUnchecked,omitzero"`
 }
 
 // WaveSummary counts the clusters of one wave.
@@ -199,6 +201,7 @@ func Summarize(clusters []Cluster) Summary {
 		default:
 			s.InProgress++
 		}
+		s.KeysUnchecked = s.KeysUnchecked || c.KeysUnchecked
 		if c.HasPlace {
 			s.Places++
 		}
@@ -227,5 +230,6 @@ func (s Summary) Text() string {
 	add(s.InProgress, "in progress", "in progress")
 	add(s.Ready, "ready", "ready")
 	text := count(s.Total, "cluster", "clusters") + mark(len(parts) > 0, ": ") + strings.Join(parts, ", ") + "."
-	return text + mark(s.Places > 0, " "+count(s.Places, "has", "have")+" a rollout slot (*).") + s.wavesText()
+	return text + mark(s.Places > 0, " "+count(s.Places, "has", "have")+" a rollout slot (*).") + s.wavesText() +
+		mark(s.KeysUnchecked, " Annotations of Clusters are not checked: you may not list or watch Clusters.")
 }

@@ -37,6 +37,13 @@ type Cluster struct {
 	Since time.Time `json:"since,omitzero"`
 	// Warnings need an operator in any State, one sentence each.
 	Warnings []string `json:"warnings,omitzero"`
+	// Notes need no operator, one sentence each.
+	Notes []string `json:"notes,omitzero"`
+	// KeysUnchecked is true if the labels and annotations of the Cluster were not checked, because the user may not read
+	// Clusters.
+	KeysUnchecked bool `json:"keysUnchecked,omitzero"`
+	// NoManager is true if the State is Stale, and a running manager would have reported by now.
+	NoManager bool `json:"-"`
 	// PDBOverrides are the drains since the begin of the last rollout that have ended against a PodDisruptionBudget.
 	PDBOverrides []controlplanev1.PDBOverride `json:"pdbOverrides,omitzero"`
 
@@ -88,6 +95,11 @@ func (c Cluster) CanRotate() bool {
 func ClusterOf(cp *controlplanev1.RKE2ControlPlane) Cluster { return clusterAt(cp, time.Now()) }
 
 func clusterAt(cp *controlplanev1.RKE2ControlPlane, now time.Time) Cluster {
+	return summarize(nil, cp, now)
+}
+
+// summarize returns the summary of a control plane and its Cluster, which may be nil.
+func summarize(owner *clusterv1.Cluster, cp *controlplanev1.RKE2ControlPlane, now time.Time) Cluster {
 	s := &cp.Status
 	c := Cluster{
 		Namespace: cp.Namespace, Name: clusterName(cp), ControlPlane: cp.Name,
@@ -117,6 +129,7 @@ func clusterAt(cp *controlplanev1.RKE2ControlPlane, now time.Time) Cluster {
 	r := reader{cp: cp, now: now, replicas: c.Replicas}
 	v := r.read()
 	c.State, c.NeedsOperator, c.Message, c.Rule, c.Since = v.state, r.needsOperator(v), v.message, v.rule, v.since.UTC()
+	c.NoManager = v.state == Stale && v.unobserved
 	if c.NeedsOperator {
 		c.Runbook = r.runbook(v)
 	}
@@ -129,6 +142,7 @@ func clusterAt(cp *controlplanev1.RKE2ControlPlane, now time.Time) Cluster {
 	}
 	if c.State != Deleting {
 		c.warn(now)
+		c.warnAboutSettings(owner)
 	}
 	return c
 }

@@ -18,7 +18,6 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/serializer"
 	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/apimachinery/pkg/watch"
-	"k8s.io/client-go/metadata"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/pager"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
@@ -36,7 +35,8 @@ type Filter struct {
 	Selector string
 }
 
-// Source reads control planes from a management cluster. Only with a selector, a Source also reads the metadata of Clusters.
+// Source reads control planes and Clusters from a management cluster. Without a selector, a Source also works for a
+// user who may not read Clusters.
 type Source struct {
 	filter   Filter
 	selector labels.Selector
@@ -51,9 +51,14 @@ type kind struct {
 	resource schema.GroupVersionResource
 	list     func(context.Context, metav1.ListOptions) (runtime.Object, error)
 	watch    func(context.Context, metav1.ListOptions) (watch.Interface, error)
+	// isOptional is true if a missing permission is no error.
+	isOptional bool
 }
 
-// objects contains the objects of one kind by namespace/name.
+// doesWithout reports whether a Source goes on without the objects after a failed request.
+func (k kind) doesWithout(err error) bool { return k.isOptional && apierrors.IsForbidden(err) }
+
+// objects contains the objects of one kind by namespace/name. The map is nil if the user may not read the kind.
 type objects map[string]metav1.Object
 
 func keyOf(o metav1.Object) string { return o.GetNamespace() + "/" + o.GetName() }
@@ -81,26 +86,21 @@ func NewSource(config *rest.Config, filter Filter) (*Source, error) {
 	if err != nil {
 		return nil, fmt.Errorf("failed to make a client of the management cluster: %w", err)
 	}
-	accesses := []func(*rest.Config, *http.Client, string) (kind, error){controlPlanes}
-	if !selector.Empty() {
-		accesses = append(accesses, clusters)
+	planes, planesErr := access(config, client, filter.Namespace, controlplanev1.GroupVersion.WithResource("rke2controlplanes"), &controlplanev1.RKE2ControlPlaneList{})
+	clusters, clustersErr := access(config, client, filter.Namespace, clusterv1.GroupVersion.WithResource("clusters"), &clusterv1.ClusterList{})
+	if err := errors.Join(planesErr, clustersErr); err != nil {
+		return nil, fmt.Errorf("failed to make a client of the management cluster: %w", err)
 	}
-	for _, access := range accesses {
-		k, err := access(config, client, filter.Namespace)
-		if err != nil {
-			return nil, fmt.Errorf("failed to make a client of the management cluster: %w", err)
-		}
-		s.kinds = append(s.kinds, k)
-	}
+	clusters.isOptional = selector.Empty()
+	s.kinds = []kind{planes, clusters}
 	return s, nil
 }
 
-func controlPlanes(config *rest.Config, client *http.Client, namespace string) (kind, error) {
+func access(config *rest.Config, client *http.Client, namespace string, resource schema.GroupVersionResource, empty runtime.Object) (kind, error) {
 	scheme := runtime.NewScheme()
-	if err := controlplanev1.AddToScheme(scheme); err != nil {
+	if err := errors.Join(controlplanev1.AddToScheme(scheme), clusterv1.AddToScheme(scheme)); err != nil {
 		return kind{}, err
 	}
-	resource := controlplanev1.GroupVersion.WithResource("rke2controlplanes")
 	config = rest.CopyConfig(config)
 	config.APIPath, config.GroupVersion = "/apis", new(resource.GroupVersion())
 	config.NegotiatedSerializer = serializer.NewCodecFactory(scheme).WithoutConversion()
@@ -112,7 +112,7 @@ func controlPlanes(config *rest.Config, client *http.Client, namespace string) (
 	return kind{
 		resource: resource,
 		list: func(ctx context.Context, o metav1.ListOptions) (runtime.Object, error) {
-			list := &controlplanev1.RKE2ControlPlaneList{}
+			list := empty.DeepCopyObject()
 			return list, get(o).Do(ctx).Into(list)
 		},
 		watch: func(ctx context.Context, o metav1.ListOptions) (watch.Interface, error) {
@@ -120,17 +120,6 @@ func controlPlanes(config *rest.Config, client *http.Client, namespace string) (
 			return get(o).Watch(ctx)
 		},
 	}, err
-}
-
-func clusters(config *rest.Config, client *http.Client, namespace string) (kind, error) {
-	c, err := metadata.NewForConfigAndClient(config, client)
-	if err != nil {
-		return kind{}, err
-	}
-	resource := clusterv1.GroupVersion.WithResource("clusters")
-	in := c.Resource(resource).Namespace(namespace)
-	list := func(ctx context.Context, o metav1.ListOptions) (runtime.Object, error) { return in.List(ctx, o) }
-	return kind{resource: resource, list: list, watch: in.Watch}, nil
 }
 
 // List returns the clusters, sorted with Compare.
@@ -146,7 +135,7 @@ func (s *Source) List(ctx context.Context) ([]Cluster, error) {
 func (s *Source) listAll(ctx context.Context) (all []objects, versions []string, err error) {
 	for _, k := range s.kinds {
 		found, version, err := s.list(ctx, k)
-		if err != nil {
+		if err != nil && !k.doesWithout(err) {
 			return nil, nil, s.explain("list", k, err)
 		}
 		all, versions = append(all, found), append(versions, version)
@@ -187,17 +176,20 @@ func (s *Source) clusters(all []objects) []Cluster {
 		if s.filter.Name != "" && s.filter.Name != name && s.filter.Name != cp.Name {
 			continue
 		}
+		owner, _ := all[1][cp.Namespace+"/"+name].(*clusterv1.Cluster)
 		if !s.selector.Empty() {
 			both := labels.Set{}
 			maps.Copy(both, cp.Labels)
-			if cluster := all[1][cp.Namespace+"/"+name]; cluster != nil {
-				maps.Copy(both, cluster.GetLabels())
+			if owner != nil {
+				maps.Copy(both, owner.Labels)
 			}
 			if !s.selector.Matches(both) {
 				continue
 			}
 		}
-		out = append(out, clusterAt(cp, now))
+		c := summarize(owner, cp, now)
+		c.KeysUnchecked = all[1] == nil
+		out = append(out, c)
 	}
 	slices.SortFunc(out, Compare)
 	return out

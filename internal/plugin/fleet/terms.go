@@ -25,7 +25,7 @@ var stateMeanings = map[State]string{
 	Queued:       "The rollout waits for a rollout slot, or for an earlier wave.",
 	WindowClosed: "The rollout waits for a maintenance window.",
 	Paused:       "The Cluster or the control plane is paused. The other columns show the time before the pause. Needs you.",
-	Held:         "The annotation hold-rollout holds a rollout, or a Machine that is to change is paused. Needs you.",
+	Held:         "spec.rollout.hold or the annotation hold-rollout holds a rollout, or a Machine that is to change is paused. Needs you.",
 	Ready:        "All servers are healthy and up-to-date: the verdict is Settled.",
 }
 
@@ -56,7 +56,7 @@ var columnMeanings = map[string]string{
 	colCert:    `The time until the first certificate of a server expires. "!" means soon.`,
 	colSince:   "The age of the wait or the problem in MESSAGE.",
 	colRule:    "The rule that waits (docs/rules.md). Only with -o wide.",
-	colMessage: "What the control plane waits for, or else the reason of the state. Warnings follow.",
+	colMessage: "What the control plane waits for, or else the reason of the state. Warnings and notes follow.",
 }
 
 // ColumnTerms returns all columns that a Table can have, with their meanings.

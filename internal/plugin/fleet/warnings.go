@@ -5,10 +5,13 @@ import (
 	"fmt"
 	"time"
 
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/cluster-api/util/conditions"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/controlplane/report"
+	"github.com/drover-project/drover/internal/management/desired"
+	"github.com/drover-project/drover/internal/management/keys"
 	"github.com/drover-project/drover/internal/model"
 )
 
@@ -18,6 +21,7 @@ const day = 24 * time.Hour
 const (
 	runbookCertificates = model.Manual + "operate/certificates.md#certificates-on-servers-expire-soon"
 	runbookUpkeep       = model.Manual + "operate/monitoring.md#upkeep-fails"
+	runbookKeys         = model.Manual + "reference/annotations.md"
 )
 
 // certificateNotice returns how long before the expiry of a certificate an operator is needed. If Drover
@@ -60,6 +64,22 @@ func (c *Cluster) overridesText() string {
 		return ""
 	}
 	return "PDB overridden" + mark(n > 1, fmt.Sprintf(" in %d drains", n)) + ": " + report.DescribeOverride(c.PDBOverrides[n-1])
+}
+
+// warnAboutSettings adds the labels and annotations without the intended effect, and a missing order.
+func (c *Cluster) warnAboutSettings(owner *clusterv1.Cluster) {
+	for _, text := range keys.Describe(owner, c.Object) {
+		c.addWarning(runbookKeys, text)
+	}
+	c.Notes = Notes(c.Object)
+}
+
+// Notes returns the settings of a control plane that are valid, and may not be intended.
+func Notes(cp *controlplanev1.RKE2ControlPlane) []string {
+	if cp.Status.Wave != nil && !desired.HasOrder(cp) {
+		return []string{"the control plane has no order, and so is in wave 0: set spec.rollout.order"}
+	}
+	return nil
 }
 
 func (c *Cluster) addWarning(runbook, text string) {

@@ -119,18 +119,25 @@ func (w *watcher) connect(ctx context.Context) error {
 	var wg sync.WaitGroup
 	defer wg.Wait()
 	defer cancel(nil)
-	var streams []stream
+	streams := map[int]stream{}
 	for i, k := range w.kinds {
+		if all[i] == nil {
+			continue
+		}
 		events, err := w.open(ctx, k, versions[i])
+		if k.doesWithout(err) {
+			all[i] = nil
+			continue
+		}
 		if err != nil {
 			return err
 		}
 		defer events.close()
-		streams = append(streams, events)
+		streams[i] = events
 	}
 	w.update(func() { w.all, w.disconnected = all, nil })
-	for i, k := range w.kinds {
-		wg.Go(func() { cancel(w.follow(ctx, k, streams[i], all[i])) })
+	for i, events := range streams {
+		wg.Go(func() { cancel(w.follow(ctx, w.kinds[i], events, all[i])) })
 	}
 	wg.Wait()
 	return context.Cause(ctx)

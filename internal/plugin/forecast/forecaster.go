@@ -53,7 +53,9 @@ func newForecaster(s model.Observation) (*forecaster, error) {
 		return nil, err
 	}
 	f.names, f.out.FailingChecks = sighting.Names, s.FailingChecks
-	f.out.EarlierWave = s.ControlPlane.Waves.WaitsFor.Message
+	if s.ControlPlane.Place == model.PlaceQueued {
+		f.out.EarlierWave = s.ControlPlane.Waves.WaitsFor.Message
+	}
 	v := sighting.View
 	f.world = environment.World{
 		Replicas: v.Replicas, Surge: v.Surge, Initialized: v.Initialized, WholeDeleted: v.WholeDeleted, Placeholder: v.Placeholder,

@@ -28,6 +28,8 @@ type Seen struct {
 	Observation model.Observation
 	// reported is the status that the manager reported.
 	reported explain.Reported
+	// hasNewSpec is true if the manager has not reported on the spec of the Observation.
+	hasNewSpec bool
 	// hiddenConfigs are the Machines whose RKE2Config the operator may not read.
 	hiddenConfigs []string
 	// hiddenRotation is what the operator may not read of a rotation, empty for nothing.
@@ -55,6 +57,7 @@ func (s *Session) See(ctx context.Context, change func(*scope.Scope) error) (*Se
 	}
 	estimateDurations(sc, &snapshot)
 	out := &Seen{scope: sc, Observation: snapshot, reported: Reported(sc.ControlPlane), hiddenConfigs: hidden, hiddenRotation: hiddenRotation}
+	out.hasNewSpec = out.reported.Stale || differs(stored, sc.ControlPlane)
 	s.complete(out)
 	return out, nil
 }

@@ -9,6 +9,8 @@ import (
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/controlplane/rolloutlimit"
+	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
@@ -64,14 +66,34 @@ func (s *Session) foresee(ctx context.Context, v *Seen, result Outlook) (Outlook
 	s.SkipDrains(ctx, v.scope, steps)
 	markRenewals(v, steps)
 	result.Forecast = *steps
+	result.addGates(v)
 	return result, nil
 }
 
-// Blocked reports whether the change is refused, or a step needs an operator.
+// addGates adds what comes before the steps.
+func (o *Outlook) addGates(v *Seen) {
+	o.Gates = v.gates(&o.Forecast)
+	s, cp := &v.Observation, v.scope.ControlPlane
+	if slices.ContainsFunc(s.Machines, func(m model.Machine) bool { return !m.UpToDate() }) {
+		o.Hold = s.ControlPlane.RolloutHeld
+	}
+	if cp.Status.Wave != nil && s.ControlPlane.Place != model.PlaceTaken && rolloutlimit.IsNeeded(v.scope, s.Machines, s.Now) {
+		o.Wave = new(desired.Order(cp))
+	}
+}
+
+// Blocked reports whether the change is refused, or a gate or a step needs an operator.
 func (o Outlook) Blocked() bool {
 	completes := o.Settled || o.Gone
-	return o.held || o.Consent != nil || !completes
+	return o.held || o.Consent != nil || !completes || o.isGated()
 }
+
+func (o Outlook) isGated() bool {
+	return slices.ContainsFunc(o.Gates, func(w model.Wait) bool { return w.NeedsOperator })
+}
+
+// HoldsOperation reports whether the manager holds an operation for a cause that the plan does not know.
+func (o Outlook) HoldsOperation() bool { return o.held }
 
 // warnAboutObstacle reports whether the manager holds an operation for a cause that the plan does not know.
 func (o *Outlook) warnAboutObstacle(v *Seen) bool {
@@ -151,6 +173,12 @@ type Outlook struct {
 	Denied []explain.Denied `json:"denied,omitzero"`
 	// HealthTimeoutSeconds is how long a host waits for a healthy RKE2, zero with the mode Never.
 	HealthTimeoutSeconds int `json:"healthTimeoutSeconds,omitzero"`
+	// Hold is the reason for which the rollout is held, empty for none.
+	Hold string `json:"hold,omitzero"`
+	// Wave is the wave of a rollout that has not begun, nil if the rollout belongs to none.
+	Wave *int64 `json:"wave,omitzero"`
+	// Gates are the present waits and problems whose end the Events assume.
+	Gates []model.Wait `json:"gates,omitzero"`
 	forecast.Forecast
 
 	// held is true if the manager holds an operation for a cause that the plan does not know.

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/drover-project/drover/internal/controlplane/report"
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/plan"
 	"github.com/drover-project/drover/internal/plugin/explain"
 	"github.com/drover-project/drover/internal/plugin/forecast"
 )
@@ -24,15 +26,7 @@ func (o Outlook) Text() string {
 	for _, reason := range o.Paused {
 		explain.WriteLine(&b, "Paused: %s. No step is carried out until the pause ends.", reason)
 	}
-	if w := o.ClosedWindow; w != nil {
-		explain.WriteLine(&b, "Window: the rollout begins its next server on %s. If the window closes before the end, the rollout goes on in the following window.", w.Opening)
-	}
-	if o.EarlierWave != "" {
-		explain.WriteLine(&b, "Wave: %s. The steps assume that the earlier waves succeed.", o.EarlierWave)
-	}
-	for _, c := range o.FailingChecks {
-		explain.WriteLine(&b, "Health check %s is not known to hold: %s. The steps assume that the check holds.", c.Name, c.Problem)
-	}
+	o.writeGates(&b)
 	if r := o.rotation; r != nil {
 		explain.WriteLine(&b, "Rotation: RKE2Rotation %s rotates %s. While the rotation is in progress, a rollout waits.", r.Name, explain.Subject(r.What))
 	}
@@ -57,6 +51,41 @@ func (o Outlook) Text() string {
 	}
 	explain.WriteDenied(&b, o.Denied)
 	return b.String()
+}
+
+// writeGates writes what comes before the steps.
+func (o Outlook) writeGates(b *strings.Builder) {
+	if o.Hold != "" {
+		explain.WriteLine(b, "Hold: %s. No outdated server is changed until the hold ends.", o.Hold)
+	}
+	if w := o.ClosedWindow; w != nil {
+		explain.WriteLine(b, "Window: the rollout begins its next server on %s. If the window closes before the end, the rollout goes on in the following window.", w.Opening)
+	}
+	if o.EarlierWave != "" {
+		explain.WriteLine(b, "Wave: %s. The steps assume that the earlier waves succeed.", o.EarlierWave)
+	} else if o.Wave != nil {
+		explain.WriteLine(b, "Wave: the control plane is in wave %d. The steps assume that earlier waves, if there are any, succeed.", *o.Wave)
+	}
+	for _, c := range o.FailingChecks {
+		explain.WriteLine(b, "Health check %s is not known to hold: %s. The steps assume that the check holds.", c.Name, c.Problem)
+	}
+	for _, w := range o.Gates {
+		isNamed := (w.Cause == model.CauseWindow && o.ClosedWindow != nil) || (w.Rule == plan.WaitForRolloutPlace && o.EarlierWave != "")
+		switch {
+		case w.NeedsOperator:
+			explain.WriteLine(b, "BLOCKED: %s", gateText(w))
+		case !isNamed && w.Rule != plan.WaitForHealthChecks:
+			explain.WriteLine(b, "Wait: %s. The steps assume that the wait ends.", w.Message)
+		}
+	}
+}
+
+// gateText returns the text of a wait. A problem that no rule waits for has one blocker with the advice.
+func gateText(w model.Wait) string {
+	if w.Rule == "" && len(w.Blockers) > 0 {
+		return w.Message + ": " + w.Blockers[0].Unblock
+	}
+	return report.WaitText(w)
 }
 
 // writeServers writes what happens to each server. Servers with the same text share the text.
@@ -134,6 +163,11 @@ func (o Outlook) writeEvents(b *strings.Builder) {
 
 func (o Outlook) writeEnd(b *strings.Builder) {
 	switch {
+	case len(o.Events) == 0 && o.Settled && o.isGated():
+		b.WriteString("There are no steps, but the control plane needs an operator: see BLOCKED above.\n")
+		return
+	case (o.Settled || o.Gone) && o.isGated():
+		b.WriteString("The change does not complete without an operator: see BLOCKED above.\n")
 	case len(o.Events) == 0 && o.Settled:
 		b.WriteString("No steps are necessary.\n")
 		return

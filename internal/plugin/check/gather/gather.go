@@ -13,9 +13,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/keys"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plugin/check"
+	"github.com/drover-project/drover/internal/plugin/fleet"
 	"github.com/drover-project/drover/internal/plugin/forecast"
 	"github.com/drover-project/drover/internal/plugin/inspect"
 	admission "github.com/drover-project/drover/internal/webhook/admission/controlplane"
@@ -56,6 +58,7 @@ func Facts(ctx context.Context, s *inspect.Session, o check.Options) (check.Fact
 	var servers []forecast.Server
 	f.Plan, servers = r.plan(ctx, seen)
 	f.Observation, f.Step = seen.Observation, r.step()
+	f.Doubtful = append(keys.Describe(r.scope.Cluster, r.stored), fleet.Notes(r.stored)...)
 
 	var wg sync.WaitGroup
 	for name, read := range map[check.Name]func(){
@@ -118,6 +121,7 @@ func (r *reader) plan(ctx context.Context, seen *inspect.Seen) (model.Fact[check
 	outlook, err := r.Foresee(ctx, seen)
 	p := check.Plan{
 		Paused: outlook.Paused, Waits: outlook.Waits, Settled: outlook.Settled,
+		Gates: outlook.Gates, ClosedWindow: outlook.ClosedWindow, Wave: outlook.Wave,
 		Replaced: outlook.Totals.Replaced, InPlace: outlook.Totals.ChangedInPlace,
 	}
 	if outlook.Consent != nil {
@@ -126,7 +130,7 @@ func (r *reader) plan(ctx context.Context, seen *inspect.Seen) (model.Fact[check
 	switch {
 	case len(outlook.Denied) > 0:
 		p.Doubt = "the plan may lack a wait, because a permission is missing"
-	case outlook.Settled && outlook.Blocked() && outlook.Consent == nil:
+	case outlook.Settled && outlook.HoldsOperation() && outlook.Consent == nil:
 		p.Doubt = "the manager holds an operation for a cause that the plugin can't see: run kubectl drover explain"
 	}
 	return fact(p, err), outlook.Servers
