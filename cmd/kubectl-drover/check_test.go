@@ -65,6 +65,7 @@ func TestCheck(t *testing.T) {
 	t.Run("health check and pause", w.rolloutWaits)
 	t.Run("gates", w.gates)
 	t.Run("settings", w.settings)
+	t.Run("topology", w.topology)
 	t.Run("removed APIs", w.removedAPIs)
 	t.Run("removed flags", w.removedFlags)
 	t.Run("budgets", w.budgets)

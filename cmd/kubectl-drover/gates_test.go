@@ -112,6 +112,16 @@ func (w *checked) settings(t *testing.T) {
 	w.status(w.cp)
 }
 
+func (w *checked) topology(t *testing.T) {
+	g := NewWithT(t)
+	w.edit(w.cluster, func() {
+		w.cluster.Spec.Topology = clusterv1.Topology{ClassRef: clusterv1.ClusterClassRef{Name: "class"}, Version: oldVersion}
+	})
+	g.Expect(w.check(t, newVersion).of(check.Rollout)).To(HavePrefix("passed: the plan completes: 3 servers replaced"))
+	g.Expect((&planning{proposal: inspect.Proposal{Version: newVersion}}).run(t.Context(), w.session(), io.Discard)).To(Succeed())
+	w.edit(w.cluster, func() { w.cluster.Spec.Topology = clusterv1.Topology{} })
+}
+
 func (w statusWorld) settings(t *testing.T) {
 	g, cp := NewWithT(t), settledPlane(t, "demo", "typo")
 	cp.Status.Wave = &controlplanev1.WaveStatus{Revision: 1, Record: "{}"}

@@ -2,11 +2,22 @@ package plan_test
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
 )
+
+func TestHoldNamesEachSettingThatHolds(t *testing.T) {
+	for by, want := range map[model.HoldSetting][2]bool{model.HeldByAnnotation: {true, false}, model.HeldByField: {false, true}, model.HeldByBoth: {true, true}} {
+		waits := plan.RolloutHeld(healthy(3, func(s *model.Observation) { s.ControlPlane.RolloutHeld, s.ControlPlane.HeldBy = "freeze", by }))
+		unblock := waits[0].Blockers[0].Unblock
+		if got := [2]bool{strings.Contains(unblock, "/hold-rollout"), strings.Contains(unblock, "spec.rollout.hold")}; got != want {
+			t.Errorf("held by %q: %s", by, unblock)
+		}
+	}
+}
 
 func TestHeldRollout(t *testing.T) {
 	held := func(s *model.Observation) { s.ControlPlane.RolloutHeld = "freeze until Monday" }

@@ -3,8 +3,10 @@ package desired_test
 import (
 	"math"
 	"testing"
+	"time"
 
 	"k8s.io/apimachinery/pkg/util/intstr"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/desired"
@@ -65,5 +67,19 @@ func TestAnnotationOverridesOrder(t *testing.T) {
 		if desired.Order(cp) != c.order || desired.IsUnlimited(cp) != c.isUnlimited || desired.HasOrder(cp) != c.hasOne {
 			t.Errorf("%s: order %d, unlimited %t, set %t", name, desired.Order(cp), desired.IsUnlimited(cp), desired.HasOrder(cp))
 		}
+	}
+}
+
+func TestHoldAndOrderOutdateNoMachine(t *testing.T) {
+	cp := &controlplanev1.RKE2ControlPlane{Spec: controlplanev1.RKE2ControlPlaneSpec{Version: "v1.36.3+rke2r1"}}
+	cluster := &clusterv1.Cluster{}
+	machine, err := desired.Machine(cp, cluster, "a", "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	config := desired.Config(cp, cluster, "a")
+	cp.Spec.Rollout = controlplanev1.RolloutSpec{Hold: new(true), Order: new(intstr.FromInt32(3)), RevertWindowSeconds: new(int32(0))}
+	if differences := desired.Differences(cp, machine, config, nil, time.Now()); len(differences) > 0 {
+		t.Errorf("the Machine is outdated: %v", desired.Texts(differences))
 	}
 }

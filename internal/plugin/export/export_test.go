@@ -129,7 +129,7 @@ func TestExport(t *testing.T) {
 	for _, lost := range []string{"lost-host", "other-generated", "revision", "pending-hooks"} {
 		m.Expect(string(content)).NotTo(ContainSubstring(lost))
 	}
-	for _, kept := range []string{"dataSecretName: own-data", "id: 9007199254740993", "host: 192.0.2.1", "immutable: true"} {
+	for _, kept := range []string{"dataSecretName: own-data", "id: 9007199254740993", "host: 192.0.2.1", "immutable: true", "hold: true", "order: unlimited"} {
 		m.Expect(string(content)).To(ContainSubstring(kept))
 	}
 

@@ -50,6 +50,7 @@ func (s *Session) See(ctx context.Context, change func(*scope.Scope) error) (*Se
 			return nil, err
 		}
 	}
+	assumeTopology(sc, stored)
 	hidden := s.assumeConfigs(sc, stored)
 	snapshot, err := s.Observe(ctx, sc)
 	if err != nil {
@@ -60,6 +61,15 @@ func (s *Session) See(ctx context.Context, change func(*scope.Scope) error) (*Se
 	out.hasNewSpec = out.reported.Stale || differs(stored, sc.ControlPlane)
 	s.complete(out)
 	return out, nil
+}
+
+// assumeTopology gives a proposed version also to the Cluster's topology, where the user would set it. The rollout would
+// otherwise wait until the topology has set the version back.
+func assumeTopology(sc *scope.Scope, stored *controlplanev1.RKE2ControlPlane) {
+	if proposed := sc.ControlPlane.Spec.Version; proposed != stored.Spec.Version && sc.Cluster.Spec.Topology.IsDefined() {
+		sc.Cluster = sc.Cluster.DeepCopy()
+		sc.Cluster.Spec.Topology.Version = proposed
+	}
 }
 
 // assumeConfigs returns the Machines whose RKE2Config the operator may not read. For changes in place, such an

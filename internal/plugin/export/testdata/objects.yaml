@@ -59,6 +59,7 @@ spec:
   version: v1.36.3+rke2r1
   machineTemplate: {spec: {infrastructureRef: {apiGroup: infrastructure.cluster.x-k8s.io, kind: MetalMachineTemplate, name: hosts}}}
   manifestsConfigMapReference: {name: manifests}
+  rollout: {hold: true, order: unlimited}
   serverConfig:
     etcd: {backupConfig: {s3: {endpoint: s3.example.com, bucket: backups, s3CredentialSecret: {name: s3}, endpointCAsecret: {name: s3}}}}
 ---
