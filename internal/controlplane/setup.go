@@ -116,6 +116,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, connections Source, opti
 	}
 	if r.Places != nil {
 		r.Places.Wake = func(ctx context.Context, key client.ObjectKey) { wake(ctx, r.watches.woken, key) }
+		b = b.Watches(&controlplanev1.RKE2ControlPlane{}, handler.Funcs{UpdateFunc: r.noteEdit})
 		if err := mgr.Add(r.Places); err != nil {
 			return fmt.Errorf("failed to set up the queue of rollouts: %w", err)
 		}
@@ -127,6 +128,13 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, connections Source, opti
 		return fmt.Errorf("failed to set up controller %s: %w", upkeepControllerName, err)
 	}
 	return nil
+}
+
+func (r *Reconciler) noteEdit(_ context.Context, e event.UpdateEvent, _ workqueue.TypedRateLimitingInterface[reconcile.Request]) {
+	before, wasPlane := e.ObjectOld.(*controlplanev1.RKE2ControlPlane)
+	if after, isPlane := e.ObjectNew.(*controlplanev1.RKE2ControlPlane); wasPlane && isPlane {
+		r.Places.NoteEdit(before, after)
+	}
 }
 
 // watching returns a builder with the watches that both controllers need.

@@ -45,6 +45,25 @@ func TestRollbackOfTheCanaryStopsLaterWaves(t *testing.T) {
 	production.g.Expect(production.get().Status.Verdict.State).To(Equal(controlplanev1.VerdictWaiting))
 	production.g.Expect(production.machines()).To(HaveLen(1))
 
+	// Without the canary, production asks by itself, also outside of its window.
+	setWindows := func(windows []controlplanev1.MaintenanceWindow) {
+		production.update(func(cp *controlplanev1.RKE2ControlPlane) { cp.Spec.Rollout.Windows = windows })
+	}
+	setOrder := func(order string) {
+		canary.update(func(cp *controlplanev1.RKE2ControlPlane) {
+			cp.Annotations[controlplanev1.RolloutOrderAnnotation] = order
+		})
+	}
+	setWindows(cp.Spec.Rollout.Windows)
+	setOrder(controlplanev1.RolloutOrderUnlimited)
+	production.g.Eventually(production.get).WithTimeout(patience).Should(And(
+		HaveField("Status.Verdict.State", controlplanev1.VerdictNeedsOperator), HaveField("Status.Verdict.Cause", BeEquivalentTo(model.CauseWave)),
+		HaveField("Status.Waits", ConsistOf(HaveField("Blockers", ConsistOf(HaveField("Unblock", ContainSubstring(controlplanev1.PassStopAnnotation))))))))
+	setWindows(nil)
+	setOrder("0")
+	awaitReason("had the same change of files")
+	production.g.Expect(production.machines()).To(HaveLen(1))
+
 	canary.update(func(cp *controlplanev1.RKE2ControlPlane) {
 		cp.Annotations[controlplanev1.PassWaveAnnotation] = strconv.FormatInt(cp.Status.Wave.Revision, 10)
 	})

@@ -19,6 +19,8 @@ type Health struct {
 	HealthyFor time.Duration `json:"healthyForNanoseconds,omitzero"`
 	// LastRestart describes the container that has restarted last, empty for none. LastRestart is for messages only.
 	LastRestart string `json:"lastRestart,omitzero"`
+	// Restarts counts the restarts by the UID of the pod and the name of the container, only while Watched is true.
+	Restarts map[string]int32 `json:"restarts,omitempty"`
 	// Watched is true while another control plane depends on this Health.
 	Watched bool `json:"watched,omitzero"`
 }

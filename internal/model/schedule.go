@@ -44,9 +44,13 @@ type WaveHold struct {
 	// Message and Unblock are the texts of the wait.
 	Message string `json:"message"`
 	Unblock string `json:"unblock"`
+	// IsStopped is true if the wait does not end without an operator. NeedsOperator is true if, in addition, the other
+	// control plane can't ask for one. Both are only for WaitsFor.
+	IsStopped     bool `json:"isStopped,omitzero"`
+	NeedsOperator bool `json:"needsOperator,omitzero"`
 }
 
-// CauseWave is a control plane that stops later waves.
+// CauseWave is a control plane that stops later waves, or that is stopped and has no canary that reports the stop.
 const CauseWave WaitCause = "Wave"
 
 // BlockerEarlierWave is the kind of the blocker in WaitsFor.

@@ -14,7 +14,7 @@ var stopLaterWaves = Rule{
 		"The canary asks for an operator, so that the clusters of the later waves do not have to.",
 	Next: "the later waves begin when all earlier waves have been healthy for the soak time",
 	Options: []string{
-		"revert the change in all clusters, or give all clusters a corrected change",
+		"revert the change in all clusters, or let a canary soak the values that the later waves have",
 		"if the problem concerns only this cluster, set the annotation rke2.controlplane.cluster.x-k8s.io/pass-wave to status.wave.revision",
 	},
 	decide: func(v *view) (model.Decision, bool) {

@@ -35,7 +35,14 @@ func queueWait(waves model.Waves) model.Wait {
 	}
 	switch earlier := waves.WaitsFor; {
 	case earlier.ControlPlane != "":
-		return because(earlier.Message, model.Blocker{Kind: model.BlockerEarlierWave, Name: earlier.ControlPlane, Unblock: earlier.Unblock})
+		w := because(earlier.Message, model.Blocker{Kind: model.BlockerEarlierWave, Name: earlier.ControlPlane, Unblock: earlier.Unblock})
+		if earlier.IsStopped {
+			w.Remedies = []model.WaitRemedy{model.RemedyChangeSpec, model.RemedyCorrectBlocker}
+		}
+		if earlier.NeedsOperator {
+			w.Cause, w.NeedsOperator = model.CauseWave, true
+		}
+		return w
 	case waves.WithoutLimit:
 		return because("the rollout waits until Drover has checked the earlier waves",
 			model.Blocker{Kind: "flag", Name: "--wave-soak-time", Unblock: "wait some seconds"})

@@ -153,6 +153,8 @@ func (c *Changer) Announce(ctx context.Context, s *Subject) error {
 		if _, skips := m.Annotations[clusterv1.MachineSkipRemediationAnnotation]; !skips {
 			m.Annotations[clusterv1.MachineSkipRemediationAnnotation] = ownMark
 		}
+		// The end of the restart would make an expired value recent again.
+		delete(m.Annotations, controlplanev1.PreviousConfigurationAnnotation)
 		if s.Previous != "" {
 			m.Annotations[controlplanev1.PreviousConfigurationAnnotation] = s.Previous
 		}

@@ -36,7 +36,7 @@ var texts = []string{
 	"ExcludeFromLoadBalancers.Machine",
 	"Fact.Reason", "FailingCheck.Name", "FailingCheck.Problem",
 	"FormerNode.Machine", "FormerNode.Name", "FormerNode.ResourceVersion", "FormerNode.Worker",
-	"Health.LastRestart",
+	"Health.LastRestart", "Health.Restarts",
 	"Hook.Name", "Hook.Owner",
 	"HostReport.Address", "HostReport.Object", "HostReport.Text",
 	"Machine.Addresses", "Machine.Components", "Machine.Detail", "Machine.FailureDomain", "Machine.InheritedNode", "Machine.Name", "Machine.NodeName", "Machine.Obstacles", "Machine.Outdated",

@@ -2,8 +2,12 @@ package wave
 
 import (
 	"cmp"
+	"maps"
+	"math"
 	"slices"
 	"time"
+
+	"github.com/drover-project/drover/internal/model"
 )
 
 // Member is a control plane in a wave.
@@ -14,36 +18,46 @@ type Member struct {
 	// Current is true if Record and Watch describe the current spec, and the Record is stored.
 	Current bool
 	Paused  bool
-	// Passed is true if an operator has decided that later waves do not wait for the current revision.
-	Passed bool
+	// Passed is true if an operator has decided that later waves do not wait for the current revision, and
+	// PassesStops if nothing that the Member remembers holds its own current revision.
+	Passed, PassesStops bool
 	// Ready is true if the control plane would begin a server as soon as the barrier opens.
 	Ready  bool
 	Record Record
 	Watch  Watch
-	// AskedAt is that of the last Standing.
-	AskedAt time.Time
 }
 
+func (m *Member) field(name string) Field { return m.Record.Fields[name] }
+
 // See updates the Record and the Watch after an observation of a spec.
-func (m *Member) See(spec Settings, generation int64, s Sighting, soak time.Duration) {
-	r := m.Record.withWatch(m.Watch, s.At, soak).withSpec(spec, generation)
-	m.Watch = m.Watch.see(s, r.Revision, soak)
-	m.Record, m.Paused = r.withWatch(m.Watch, s.At, soak), false
+func (m *Member) See(spec Settings, s Sighting, soak time.Duration) {
+	m.Record.seeWatch(&m.Watch, s.At, soak)
+	m.Record.seeSpec(spec, s.At, m.Passed, func(name string) bool {
+		_, isPending := s.Running[name]
+		return isPending && s.Waits
+	})
+	m.Watch.see(s, m.Record.Revision, soak)
+	m.Record.seeWatch(&m.Watch, s.At, soak)
+	m.Paused = false
 }
 
 // SeePaused updates the Record with the spec of a paused control plane. The soak time begins again after the pause.
-func (m *Member) SeePaused(spec Settings, generation int64) {
-	m.Record, m.Watch, m.Paused = m.Record.withSpec(spec, generation), Watch{}, true
+func (m *Member) SeePaused(spec Settings, now time.Time) {
+	fields := m.Record.Fields
+	m.Record.seeSpec(spec, now, m.Passed, func(name string) bool { return spec[name] != fields[name].Soaked })
+	m.Watch, m.Paused = Watch{}, true
 }
 
 // Standing is the result for one Member.
 type Standing struct {
 	// Hold is why the pending change may not begin. Hold is zero if the barrier is open, and without a pending change.
 	Hold Hold
-	// IsFirst is true if there is no earlier wave.
+	// NeedsOperator is true if the Hold needs a decision, and its Blocker can't ask for one.
+	NeedsOperator bool
+	// Wait is the next Record.Wait.
+	Wait Wait
+	// IsFirst is true if there is no earlier wave, and the Member remembers none.
 	IsFirst bool
-	// AskedAt is since when the Member waits only for a last look at the earlier waves, zero otherwise.
-	AskedAt time.Time
 	// Watched is true while a later wave needs observations of the Member.
 	Watched bool
 	// Stops is what an operator has to decide about the Member before a later wave can begin, zero for nothing.
@@ -54,55 +68,135 @@ type Standing struct {
 type Barrier struct {
 	// Soak is how long each Member of the earlier waves must have been healthy.
 	Soak time.Duration
-	// Checks are asked in their order, see AllChecks.
-	Checks []Check
 }
+
+// Patience is how long a wait may last while no earlier Member soaks a change, before the wait needs an operator.
+func (b Barrier) Patience() time.Duration { return 12*time.Hour + 3*b.Soak }
 
 // Judge returns the Standing of each Member.
 func (b Barrier) Judge(members []Member, now time.Time) []Standing {
-	out := make([]Standing, len(members))
-	if len(members) == 0 {
-		return out
+	out, peers := make([]Standing, len(members)), make([]*peer, len(members))
+	e := &earlier{
+		Barrier: b, now: now, byName: map[string]*peer{}, holding: map[Reason]*peer{}, versions: map[string]*peer{},
+		rejected: map[string]*peer{}, dropped: map[setting]*peer{}, latest: map[setting]*peer{},
 	}
-	first := slices.MinFunc(members, func(a, b Member) int { return cmp.Compare(a.Wave, b.Wave) }).Wave
 	for i := range members {
-		later := &members[i]
-		out[i].IsFirst = later.Wave == first
-		if !out[i].IsFirst && later.Watch.Last.Waits {
-			b.judge(members, i, out, now)
-		}
+		peers[i] = &peer{Member: &members[i], standing: &out[i]}
 	}
+	slices.SortStableFunc(peers, func(a, b *peer) int { return cmp.Compare(a.Wave, b.Wave) })
+	added := 0
+	for _, p := range peers {
+		for ; peers[added].Wave < p.Wave; added++ {
+			e.add(peers[added])
+		}
+		e.judge(p)
+	}
+	watch(peers[:added], peers, now)
 	return out
 }
 
-// judge sets the Hold of one Member, and what that Member needs from the earlier waves.
-func (b Barrier) judge(members []Member, i int, out []Standing, now time.Time) {
-	later := &members[i]
-	p := pair{later: later, soak: b.Soak, now: now, askedAt: cmp.Or(later.AskedAt, now), changes: changesOf(later)}
-	var worst Hold
-	var stale []int
-	for k := range members {
-		if p.earlier = &members[k]; p.earlier.Wave >= later.Wave {
-			continue
-		}
-		h := p.hold(b.Checks)
-		if h.Reason == LastLook {
-			stale = append(stale, k)
-		}
-		out[k].Watched = out[k].Watched || p.needsWatch()
-		if p.needsOperator(h.Reason) && (out[k].Stops.Reason == Open || h.isBefore(out[k].Stops)) {
-			out[k].Stops = h
-		}
-		if h.Reason != Open && (worst.Reason == Open || h.isBefore(worst)) {
-			worst = h
-		}
-	}
-	out[i].Hold = worst
-	if worst.Reason != LastLook || !later.Ready {
+// judge sets the Standing of one Member against the earlier waves.
+func (e *earlier) judge(p *peer) {
+	m, out := p.Member, p.standing
+	out.Wait = m.Record.Wait
+	out.IsFirst = e.first == nil && len(out.Wait.Stops) == 0 && out.Wait.Awaits == nil
+	pending := m.Watch.Last.Running
+	if m.Paused {
+		pending = m.Record.unsoaked()
+	} else if !m.Watch.Last.Waits {
 		return
 	}
-	out[i].AskedAt = p.askedAt
-	for _, k := range stale {
-		out[k].Watched = true
+	out.Wait.Stops = e.stopsOf(m, pending)
+	h := e.holdOfAll(m, pending, &out.Wait)
+	if m.Paused {
+		return
+	}
+	out.Hold = h
+	isPlanned := h.Reason == Open || h.Reason == Resting || h.Reason == MayArrive || (h.Reason == LastLook && !m.Ready)
+	if out.Wait.Since = cmp.Or(out.Wait.Since, e.now); isPlanned {
+		out.Wait.Since = time.Time{}
+	}
+	out.Hold.IsOverdue = !isPlanned && min(e.now.Sub(out.Wait.Since), e.now.Sub(e.soakedAt)) >= e.Patience()
+	e.ask(p)
+}
+
+// holdOfAll returns the most urgent Hold of a Member, and updates Awaits.
+func (e *earlier) holdOfAll(m *Member, pending Settings, w *Wait) Hold {
+	var holds []Hold
+	hasEarlier, behind := e.holding[MayArrive].precedes(m), e.withOlderVersion(m, pending)
+	if w.Awaits != nil && *w.Awaits < m.Wave && (!hasEarlier || e.first.Wave > *w.Awaits) && !m.PassesStops {
+		holds = append(holds, Hold{Reason: Alone, Wave: *w.Awaits, IsGone: true})
+	} else if w.Awaits = nil; e.onTrial.precedes(m) {
+		w.Awaits = new(e.onTrial.Wave)
+	} else if behind != nil {
+		w.Awaits = new(behind.Wave)
+	}
+	for _, name := range slices.Sorted(maps.Keys(w.Stops)) {
+		if _, isPending := pending[name]; isPending && !m.PassesStops {
+			holds = append(holds, e.holdOf(m, name, w.Stops[name]))
+		}
+	}
+	if behind != nil {
+		holds = append(holds, behind.hold(OlderVersion))
+	}
+	for r := Failing; r > Open; r-- {
+		if p := e.holding[r]; p.precedes(m) && (r != MayArrive || !e.hasWaited(m)) {
+			holds = append(holds, p.hold(r))
+		}
+	}
+	return slices.MaxFunc(append(holds, Hold{}), func(a, b Hold) int { return cmp.Compare(a.Reason, b.Reason) })
+}
+
+// hasWaited reports whether a commit has had the soak time to reach the earlier waves.
+func (e *earlier) hasWaited(m *Member) bool { return e.now.Sub(m.Record.ChangedAt) >= e.Soak }
+
+// ask decides who reports a Hold that does not end by itself. One canary asks for hundreds of later Members if it can.
+func (e *earlier) ask(later *peer) {
+	h := later.standing.Hold
+	// Otherwise, the commit that ends the Hold may still be on its way.
+	stop := later.standing.Wait.Stops[h.Field]
+	isRollback := stop.Kind == Rejected && !stop.At.Before(later.Record.ChangedAt)
+	isDecided := (h.Reason == Stopped || h.Reason == OlderVersion) && (isRollback || e.hasWaited(later.Member))
+	switch by := e.byName[h.Blocker]; {
+	case h.IsGone:
+		later.standing.NeedsOperator = true
+	case isDecided || h.IsOverdue:
+		isSilent := !by.Watch.Last.NeedsOperator && (!by.Current || !by.Watch.Last.Complete)
+		later.standing.NeedsOperator = by.Paused || (h.IsOverdue && isSilent)
+		if !by.Paused {
+			by.standing.Stops, later.asksFor = h, h.Field
+		}
+	}
+}
+
+// watch sets what later waves need from the earlier peers. Both lists are sorted by wave.
+func watch(earlier, all []*peer, now time.Time) {
+	var waiting *Member
+	asked := map[string]*Member{}
+	asking, next := int64(math.MinInt64), len(all)-1
+	for _, p := range slices.Backward(earlier) {
+		for ; all[next].Wave > p.Wave; next-- {
+			later := all[next]
+			if later.Watch.Last.Waits && (waiting == nil || later.Record.ChangedAt.After(waiting.Record.ChangedAt)) {
+				waiting = later.Member
+			}
+			asked[later.asksFor] = later.Member
+			if r := later.standing.Hold.Reason; later.Ready && (r == LastLook || r == Unconfirmed) {
+				asking = max(asking, later.Wave)
+			}
+		}
+		if waiting == nil || p.Passed {
+			continue
+		}
+		isStale := asking > p.Wave && p.Watch.Soaked && now.Sub(p.Watch.HealthyAt) >= model.FailureAfter/2
+		p.standing.Watched = isStale || p.Watch.needsLook()
+		for name, later := range asked {
+			if p.rejects(name, later) && p.standing.Stops.Reason == Open {
+				p.standing.Stops = p.stop(Rejected, name)
+			}
+		}
+		if p.Watch.isDown() && p.precedes(waiting) {
+			p.standing.Stops = p.hold(Failing)
+		}
 	}
 }

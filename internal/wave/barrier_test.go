@@ -1,14 +1,17 @@
 package wave
 
 import (
-	"fmt"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 )
 
 const soak = time.Hour
 
-// fleet has a clock, and a canary before a production cluster.
+var barrier = Barrier{Soak: soak}
+
+// fleet has a clock, and one cluster in each wave.
 type fleet struct {
 	*testing.T
 	now     time.Time
@@ -21,24 +24,23 @@ const canary, production = 0, 1
 func newFleet(t *testing.T, running ...Settings) *fleet {
 	f := &fleet{T: t, now: time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC), running: running}
 	for i, settings := range running {
-		f.members = append(f.members, Member{Name: string(rune('a' + i)), Wave: int64(i), Current: true, Ready: true, Record: NewRecord(settings, 1)})
+		f.members = append(f.members, Member{Name: string(rune('a' + i)), Wave: int64(i), Current: true, Ready: true, Record: NewRecord(settings, 1, time.Time{})})
 		f.see(i, settings, Sighting{Complete: true})
 	}
 	return f
 }
 
+// see lets the barrier follow each observation, as the queue does.
 func (f *fleet) see(i int, spec Settings, s Sighting) {
-	m := &f.members[i]
+	f.now = f.now.Add(time.Millisecond)
 	s.At = f.now
-	m.See(spec, m.Record.Generation+int64(min(1, len(m.Record.differences(spec)))), s, soak)
+	f.members[i].See(spec, s, soak)
+	f.judge()
 }
 
 // give changes the spec, and begins no rollout.
 func (f *fleet) give(i int, spec Settings) {
-	running := Settings{}
-	for _, name := range NewRecord(f.running[i], 0).differences(spec) {
-		running[name] = f.running[i][name]
-	}
+	running := Differences(f.running[i], spec)
 	f.see(i, spec, Sighting{Running: running, Waits: len(running) > 0, Complete: len(running) == 0})
 }
 
@@ -54,20 +56,46 @@ func (f *fleet) look(i int, h Health, healthyFor time.Duration) {
 	f.see(i, f.running[i], Sighting{Complete: true, Watched: true, Health: h, HealthyFor: healthyFor})
 }
 
+// lookAfter observes the canary after a time. A Healthy canary has just become so.
+func (f *fleet) lookAfter(d time.Duration, h Health) {
+	f.now = f.now.Add(d)
+	f.look(canary, h, 0)
+}
+
 func (f *fleet) judge() []Standing {
-	return Barrier{Soak: soak, Checks: AllChecks()}.Judge(f.members, f.now)
+	all := barrier.Judge(f.members, f.now)
+	for i, s := range all {
+		f.members[i].Record.Wait = s.Wait
+	}
+	return all
 }
 
 // expect checks the Hold of the last member, and what the canary asks an operator for.
-func (f *fleet) expect(hold, stops Reason) {
+func (f *fleet) expect(hold, stops Reason) Standing {
 	f.Helper()
 	all := f.judge()
-	if got := all[len(all)-1].Hold; got.Reason != hold || all[canary].Stops.Reason != stops {
-		f.Fatalf("want reasons %d and %d, got %q and %q", hold, stops, got.Text(soak), all[canary].Stops.Text(soak))
+	last := all[len(all)-1]
+	if last.Hold.Reason != hold || all[canary].Stops.Reason != stops {
+		f.Fatalf("want reasons %d and %d, got %+v and %+v", hold, stops, last.Hold, all[canary].Stops)
 	}
+	return last
+}
+
+func (f *fleet) remove(i int) {
+	f.members, f.running = slices.Delete(f.members, i, i+1), slices.Delete(f.running, i, i+1)
 }
 
 func files(value string) Settings { return Settings{"files": value} }
+
+// soaked returns a fleet whose canary has soaked the pending change of production.
+func soaked(t *testing.T) *fleet {
+	f := newFleet(t, files("old"), files("old"))
+	f.give(production, files("new"))
+	f.give(canary, files("new"))
+	f.complete(canary, files("new"))
+	f.expect(Open, Open)
+	return f
+}
 
 func TestStepsOfAGoodChange(t *testing.T) {
 	f := newFleet(t, files("old"), files("old"))
@@ -95,79 +123,74 @@ func TestStepsOfAGoodChange(t *testing.T) {
 	f.expect(Open, Open)
 	expectWatched(false)
 
-	f.now = f.now.Add(freshFor + time.Second)
+	f.now = f.now.Add(2 * time.Minute)
 	f.members[production].Ready = false
 	f.expect(LastLook, Open)
 	expectWatched(false)
 	f.members[production].Ready = true
 	expectWatched(true)
-	f.look(canary, Unreachable, 0)
-	f.expect(Offline, Open)
-	f.look(canary, Healthy, 0)
-	f.expect(Open, Open)
-
-	f.look(canary, Unhealthy, 0)
-	f.expect(Failing, Open)
-	f.now = f.now.Add(2 * time.Minute)
-	f.expect(Failing, Failing)
-	f.look(canary, Healthy, 0)
-	f.expect(Soaking, Open)
-}
-
-func TestCrashLoopNeedsAnOperator(t *testing.T) {
-	f := newFleet(t, files("new"), files("old"))
-	f.give(production, files("new"))
-	for range maxSetbacks {
-		f.expect(Soaking, Open)
-		f.look(canary, Healthy, time.Minute)
-		f.look(canary, Healthy, 0)
+	for _, h := range []Health{Unreachable, Progressing, Unhealthy} {
+		f.look(canary, h, 0)
+		f.expect(Unconfirmed, Open)
 	}
-	f.expect(Unstable, Unstable)
-	f.complete(canary, files("new"))
+	f.look(canary, Healthy, 0)
 	f.expect(Open, Open)
 }
 
 func TestWhatAHistoryAllows(t *testing.T) {
 	const notRun = "!"
 	for name, c := range map[string]struct {
-		// The clusters begin with the first value. A value with notRun stays pending.
-		canary, production []string
+		// The clusters begin with the first value, and get each further one with one commit. A value with notRun stays pending.
+		canary, production string
 		want               Reason
 	}{
-		"only the later wave":       {[]string{"a"}, []string{"a", "!b"}, Open},
-		"promotion":                 {[]string{"a", "b", "c"}, []string{"a", "!b"}, Open},
-		"rollback before the begin": {[]string{"a", "!b", "a"}, []string{"a", "!b"}, Withdrawn},
-		"rollback after success":    {[]string{"a", "b", "a"}, []string{"a", "!b"}, Withdrawn},
-		"rollback to no value":      {[]string{"", "!b", ""}, []string{"", "!b"}, Withdrawn},
-		"rollback of two attempts":  {[]string{"a", "!b", "!c", "a"}, []string{"x", "!y"}, RolledBack},
-		"fix of the canary alone":   {[]string{"a", "!b", "c"}, []string{"a", "!b"}, Withdrawn},
-		"retry that works":          {[]string{"a", "!b", "a", "b"}, []string{"a", "!b"}, Open},
-		"revert, then a fix":        {[]string{"a", "!b", "a", "c"}, []string{"x", "!y", "x", "!z"}, Open},
-		"all set one field back":    {[]string{"a", "b", "a"}, []string{"x", "y", "!x"}, Open},
-		"a step back, rolled back":  {[]string{"a", "b", "!a", "b"}, []string{"a", "b", "!a"}, Withdrawn},
-		"the same with own values":  {[]string{"a", "b", "!a", "b"}, []string{"x", "y", "!x"}, RolledBack},
-		"the same in a new cluster": {[]string{"a", "b", "!a", "b"}, []string{"y", "!x"}, RolledBack},
-		"two steps back":            {[]string{"a", "b", "c", "!a", "!b", "c"}, []string{"x", "y", "z", "!x", "!y"}, RolledBack},
-		"rollback to a new value":   {[]string{"a", "!b", "!c", "b"}, []string{"x", "!y", "!z"}, RolledBack},
-		"retry with own values":     {[]string{"a", "!b", "a", "b"}, []string{"x", "!y"}, Open},
-		"revert, then a later wave": {[]string{"a", "!b", "a"}, []string{"a", "!b", "a", "!c"}, Open},
-		"rollback, then more of it": {[]string{"a", "!b", "a"}, []string{"a", "!b", "!c"}, RolledBack},
-		"revert, then a rollback":   {[]string{"a", "!b", "a", "!c", "a"}, []string{"a", "!b", "a", "!z"}, RolledBack},
-		"the value of the rollback": {[]string{"a", "b", "a"}, []string{"x", "!a"}, Open},
+		"only the later wave":              {"a", "a !b", Open},
+		"promotion":                        {"a b c", "a a !b", Open},
+		"two commits":                      {"a !b c", "a !b !c", Open},
+		"two commits with own values":      {"a !b c", "x !y !z", Open},
+		"rollback before the begin":        {"a !b a", "a !b", Stopped},
+		"rollback after success":           {"a b a", "a !b", Stopped},
+		"rollback to no value":             {"- !b -", "- !b", Stopped},
+		"rollback of two attempts":         {"a !b !c a", "x !y", Stopped},
+		"rollback, then a promotion":       {"a !b a a", "x x x !y", Stopped},
+		"an item joins the bad one":        {"a !b a c", "a !b !b !b+c", Stopped},
+		"the same without a rollback":      {"a !b c", "a !b !b+c", Stopped},
+		"the same in a lagging cluster":    {"a !b a c c", "a a a a !b+c", Stopped},
+		"the item replaces the bad one":    {"a !b a c", "a !b !b !c", Open},
+		"fix of the canary alone":          {"a !b c", "a !b", Stopped},
+		"retry that works":                 {"a !b a b", "a !b", Open},
+		"retry with own values":            {"a !b a b", "x !y", Stopped},
+		"revert, then a fix":               {"a !b a c", "x !y x !z", Open},
+		"revert of production first":       {"a !b !b a c", "x !y x x !z", Open},
+		"revert, then the value again":     {"a !b a", "x !y x !y", Stopped},
+		"revert, then a later wave":        {"a !b a", "a !b a !c", Open},
+		"revert, then a rollback":          {"a !b a !c a", "a !b a !z", Stopped},
+		"all set one field back":           {"a b a", "a b !a", Open},
+		"a step back, rolled back":         {"a b !a b", "a b !a", Stopped},
+		"the same with own values":         {"a b !a b", "x y !x", Stopped},
+		"two steps back":                   {"a b c !a !b c", "x y z !x !y", Stopped},
+		"rollback, then more of it":        {"a !b a", "a !b !c", Stopped},
+		"the value of the rollback":        {"a b a", "x !a", Open},
+		"a completed change stops no more": {"a !b a c d", "a !b !b c !z", Open},
 	} {
 		t.Run(name, func(t *testing.T) {
-			f := newFleet(t, files(c.canary[0]), files(c.production[0]))
-			for i, values := range [][]string{c.canary, c.production} {
-				for _, value := range values[1:] {
-					if value != "" && value[:1] == notRun {
-						f.give(i, files(value[1:]))
-					} else {
-						f.complete(i, files(value))
+			values := [][]string{strings.Fields(c.canary), strings.Fields(c.production)}
+			settings := func(value string) Settings { return files(strings.Trim(value, notRun+"-")) }
+			f := newFleet(t, settings(values[canary][0]), settings(values[production][0]))
+			for commit := 1; commit < max(len(values[canary]), len(values[production])); commit++ {
+				for i := range values {
+					if commit < len(values[i]) && strings.HasPrefix(values[i][commit], notRun) {
+						f.give(i, settings(values[i][commit]))
+					} else if commit < len(values[i]) {
+						f.give(i, settings(values[i][commit]))
+						f.complete(i, settings(values[i][commit]))
 					}
 				}
 			}
 			f.complete(canary, f.running[canary])
-			f.expect(c.want, c.want)
+			if f.expect(c.want, c.want).NeedsOperator {
+				t.Error("production asks, although the canary can")
+			}
 			f.members[canary].Passed = true
 			f.expect(Open, Open)
 		})
@@ -184,7 +207,7 @@ func TestRollbackConcernsOnlyItsField(t *testing.T) {
 
 	f.give(production, Settings{"ntp": "new", "files": "bad"})
 	f.complete(canary, Settings{"ntp": "new"})
-	f.expect(Withdrawn, Withdrawn)
+	f.expect(Stopped, Stopped)
 }
 
 func TestLaterWavesNeedTheCorrection(t *testing.T) {
@@ -195,15 +218,20 @@ func TestLaterWavesNeedTheCorrection(t *testing.T) {
 		next    Settings
 		want    Reason
 	}{
-		"a rollback":               {func(f *fleet) { f.give(canary, files("old")) }, withFix, Corrected},
-		"a failed check":           {unhealthy, withFix, Corrected},
-		"a failed rollout":         {func(f *fleet) { f.see(canary, files("bad"), Sighting{NeedsOperator: true}) }, withFix, Corrected},
-		"a rollout that has begun": {func(f *fleet) { f.see(canary, files("bad"), Sighting{HasBegun: true}) }, withFix, Corrected},
+		"a rollback":               {func(f *fleet) { f.give(canary, files("old")) }, withFix, Stopped},
+		"a failed check":           {unhealthy, withFix, Stopped},
+		"a failed rollout":         {func(f *fleet) { f.see(canary, files("bad"), Sighting{NeedsOperator: true}) }, withFix, Stopped},
+		"a rollout that has begun": {func(f *fleet) { f.see(canary, files("bad"), Sighting{HasBegun: true}) }, withFix, Stopped},
 		"a restarted container": {func(f *fleet) {
 			f.running[canary] = files("bad")
-			f.look(canary, Healthy, time.Minute)
-			f.look(canary, Healthy, 0)
-		}, withFix, Corrected},
+			f.restarts(0, 0)
+			f.restarts(time.Minute, 1)
+		}, withFix, Stopped},
+		"a failure after the soak time": {func(f *fleet) {
+			f.complete(canary, files("bad"))
+			f.lookAfter(0, Unhealthy)
+			f.lookAfter(2*time.Minute, Unhealthy)
+		}, withFix, Stopped},
 		"no problem":               {func(*fleet) {}, withFix, Open},
 		"a problem that ended":     {func(f *fleet) { unhealthy(f); f.complete(canary, files("bad")) }, withFix, Open},
 		"a restart of all servers": {unhealthy, Settings{"files": "bad", Restart: "now"}, Open},
@@ -215,32 +243,69 @@ func TestLaterWavesNeedTheCorrection(t *testing.T) {
 			c.problem(f)
 			f.give(canary, c.next)
 			f.complete(canary, c.next)
-			f.expect(c.want, c.want)
+			if h := f.expect(c.want, c.want).Hold; c.want == Stopped && h.Detail != "args" {
+				t.Errorf("the text lacks the correction: %s", h.Text(barrier))
+			}
 
 			f.give(production, withFix)
-			f.complete(canary, Settings{"files": "bad", "args": c.next["args"], "ntp": "only here"})
+			f.complete(canary, c.next)
 			f.expect(Open, Open)
 		})
 	}
 }
 
-func TestWhichValueIsTheCorrection(t *testing.T) {
-	with := func(value, args string) Settings { return Settings{"files": value, "args": args} }
-	f := newFleet(t, files("old"), files("old"))
-	f.complete(canary, with("old", "first"))
-	f.give(production, with("bad", "first"))
-	f.running[canary] = with("bad", "first")
-	f.look(canary, Unhealthy, 0)
-	f.complete(canary, with("bad", "fix of the canary"))
-	f.expect(Corrected, Corrected)
+func TestStopOutlastsItsCanary(t *testing.T) {
+	for name, c := range map[string]struct {
+		before func(*fleet)
+		want   Reason
+	}{
+		"a rollback": {func(f *fleet) { f.give(canary, files("old")) }, Stopped},
+		"a failure":  {func(f *fleet) { f.see(canary, files("new"), Sighting{NeedsOperator: true}) }, Stopped},
+		"a failure after the soak time": {func(f *fleet) {
+			f.complete(canary, files("new"))
+			f.lookAfter(0, Unhealthy)
+			f.lookAfter(2*time.Minute, Unhealthy)
+		}, Stopped},
+		"a rollout":   {func(*fleet) {}, Alone},
+		"a soak time": {func(f *fleet) { f.complete(canary, files("new")) }, Open},
+		"a recovery": {func(f *fleet) {
+			f.see(canary, files("new"), Sighting{NeedsOperator: true})
+			f.complete(canary, files("new"))
+		}, Open},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := newFleet(t, files("old"), files("old"))
+			f.give(production, files("new"))
+			f.give(canary, files("new"))
+			c.before(f)
+			f.remove(canary)
+			f.now = f.now.AddDate(0, 1, 0)
+			if got := f.expect(c.want, Open); got.NeedsOperator != (c.want != Open) {
+				t.Errorf("needs an operator: %t", got.NeedsOperator)
+			}
+			f.members[0].PassesStops = true
+			f.expect(Open, Open)
+		})
+	}
+}
 
-	f.give(production, with("bad", "fix of production"))
-	f.complete(canary, f.running[canary])
-	f.expect(Open, Open)
+func TestAnotherCanaryMustSoakAfterTheStop(t *testing.T) {
+	f := newFleet(t, files("old"), files("old"), files("old"))
+	f.members[1].Wave = 0
+	for i := range f.members {
+		f.give(i, files("bad"))
+	}
+	f.give(canary, files("old"))
+	f.complete(1, files("bad"))
+	f.complete(canary, files("old"))
+	f.expect(Stopped, Stopped)
+	f.remove(canary)
+	f.expect(Stopped, Open)
 
-	f.complete(production, with("bad", "fix of production"))
-	f.give(production, with("only here", "fix of production"))
-	f.complete(canary, f.running[canary])
+	f.give(production, files("good"))
+	f.give(canary, files("good"))
+	f.expect(Incomplete, Open)
+	f.complete(canary, files("good"))
 	f.expect(Open, Open)
 }
 
@@ -249,17 +314,7 @@ func TestRollbackOfTheFirstValue(t *testing.T) {
 	f.give(production, files("bad"))
 	f.look(canary, Unhealthy, 0)
 	f.complete(canary, files("old"))
-	f.expect(Withdrawn, Withdrawn)
-}
-
-func TestRollbackAfterManyAttempts(t *testing.T) {
-	f := newFleet(t, files("a"), files("x"))
-	for i := range 2 * maxKnown {
-		f.give(production, files(fmt.Sprint("y", i)))
-		f.give(canary, files(fmt.Sprint("b", i)))
-		f.complete(canary, files("a"))
-		f.expect(RolledBack, RolledBack)
-	}
+	f.expect(Stopped, Stopped)
 }
 
 func TestRemovedRequestIsNoRollback(t *testing.T) {
@@ -274,7 +329,7 @@ func TestStepsOfATopologyAreNotWithdrawn(t *testing.T) {
 	release := func(minor string) Settings {
 		return Settings{Version: "v1." + minor + ".1+rke2r1", "machineTemplate": minor}
 	}
-	for isStep, want := range map[bool]Reason{true: Open, false: Withdrawn} {
+	for isStep, want := range map[bool]Reason{true: Open, false: Stopped} {
 		f := newFleet(t, release("34"), release("34"))
 		f.give(production, release("35"))
 		f.see(canary, release("35"), Sighting{HasBegun: true, IsStep: isStep})
@@ -291,7 +346,7 @@ func TestVersionMustReachTheCanary(t *testing.T) {
 			f := newFleet(t, Settings{Version: has}, Settings{Version: "v1.35.1+rke2r1"})
 			f.give(production, Settings{Version: "v1.35.2+rke2r2"})
 			if stops := f.judge()[canary].Stops; stops.Reason != Open {
-				t.Errorf("the commit may still arrive, but: %s", stops.Text(soak))
+				t.Errorf("the commit may still arrive, but: %s", stops.Text(barrier))
 			}
 			f.complete(canary, f.running[canary])
 			f.expect(want, want)
@@ -305,24 +360,18 @@ func TestHoldNamesTheCause(t *testing.T) {
 	f.give(2, files("new"))
 	expect := func(want string) {
 		t.Helper()
-		if got := f.judge()[2].Hold.Text(soak); got != want {
+		if got := f.judge()[2].Hold.Text(barrier); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}
 	expect("control plane a of wave 0 has not been observed healthy for 1h0m0s yet")
 	f.see(1, files("new"), Sighting{NeedsOperator: true, Detail: "the drain is stuck"})
 	expect("control plane b of wave 1 has a problem: the drain is stuck")
-	f.members[1].SeePaused(files("new"), 2)
+	f.members[1].SeePaused(files("new"), f.now)
 	expect("control plane b of wave 1 is paused")
-}
-
-func TestRecordStaysSmall(t *testing.T) {
-	r := NewRecord(files("0"), 1)
-	for i := range int64(100) {
-		r = r.withSpec(files(string(rune('a'+i))), i+2)
-	}
-	if n := len(r.Fields["files"].Known); n != maxKnown || r.Revision != 101 {
-		t.Errorf("%d values in revision %d", n, r.Revision)
+	f.remove(1)
+	if got, want := f.judge()[1].Hold.Text(barrier), "control plane b, which is in no earlier wave now, has failed while the change of files was waiting"; got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
 
@@ -333,4 +382,14 @@ func TestAnOldPassDoesNotCoverTheNextCommit(t *testing.T) {
 	f.expect(MayArrive, Open)
 	f.now = f.now.Add(soak)
 	f.expect(Open, Open)
+}
+
+func TestAGapStopsOnlyTheChangesOfItsTime(t *testing.T) {
+	for after, want := range map[time.Duration]Reason{0: Stopped, soak: Open} {
+		f := newFleet(t, files("old"), files("old"))
+		f.members[canary].Record.GapAt, f.now = f.now, f.now.Add(after)
+		f.give(production, files("new"))
+		f.complete(canary, files("old"))
+		f.expect(want, want)
+	}
 }

@@ -1,118 +1,122 @@
 package wave
 
 import (
-	"cmp"
 	"fmt"
 	"strings"
 	"time"
+
+	"github.com/drover-project/drover/internal/model"
 )
 
-// Reason is why a control plane keeps a later wave from beginning. A lower value is more urgent.
+// Reason is why a change may not begin. A higher value is more urgent.
 type Reason int
 
 // The reasons. Hold.Text describes each.
 const (
 	Open Reason = iota
-	Withdrawn
-	RolledBack
-	Corrected
-	Gap
-	Failing
-	Unstable
-	Paused
-	Offline
-	OlderVersion
-	NotObserved
-	Incomplete
-	Soaking
-	MayArrive
 	LastLook
+	Unconfirmed
+	MayArrive
+	Resting
+	Soaking
+	Incomplete
+	NotObserved
+	OlderVersion
+	Paused
+	Failing
+	Alone
+	Stopped
 )
 
 // Hold names a control plane of an earlier wave, and the Reason.
 type Hold struct {
 	Reason Reason
-	// Blocker, Wave and Revision describe the control plane.
+	// Blocker, Wave and Revision describe the control plane. IsGone is true if the Blocker is in no earlier wave now.
 	Blocker        string
 	Wave, Revision int64
-	// Detail is the name of a field, or the Detail of a Sighting.
+	IsGone         bool
+	// Kind and Field describe a Stop.
+	Kind  Kind
+	Field string
+	// Detail is a correction that the later control plane lacks, or a text of a Sighting.
 	Detail string
+	// IsOverdue is true after Barrier.Patience.
+	IsOverdue bool
+}
+
+// hold accepts a nil peer, which is one that is gone.
+func (p *peer) hold(r Reason) Hold {
+	if p == nil || r == Open {
+		return Hold{Reason: r, IsGone: p == nil}
+	}
+	h, last := Hold{Reason: r, Blocker: p.Name, Wave: p.Wave, Revision: p.Record.Revision}, &p.Watch.Last
+	switch {
+	case r == Failing && p.Watch.Loops:
+		h.Detail = "a container restarts again and again; the last restart was that of " + last.LastRestart
+	case r == Failing, r == Incomplete, r == Resting:
+		h.Detail = last.Detail
+	}
+	return h
+}
+
+func (p *peer) stop(kind Kind, field string) Hold {
+	h := p.hold(Stopped)
+	h.Kind, h.Field = kind, field
+	return h
 }
 
 // Blocks reports whether the barrier stays closed for more than one observation.
-func (h Hold) Blocks() bool { return h.Reason != Open && h.Reason != LastLook }
+func (h Hold) Blocks() bool { return h.Reason > LastLook || h.IsOverdue }
 
-// isBefore reports whether h is the better explanation. Rollout slots go by name, so the last name stays true longest.
-func (h Hold) isBefore(other Hold) bool {
-	return cmp.Or(cmp.Compare(h.rank(), other.rank()), cmp.Compare(h.Wave, other.Wave), cmp.Compare(h.Reason, other.Reason),
-		cmp.Compare(other.Blocker, h.Blocker)) < 0
+var stopTexts = map[Kind]string{
+	Failed:   "has failed while the change of %s was waiting",
+	Unseen:   "may have rolled back a change of %s unobserved",
+	Dropped:  "had the same change of %s, and the change was rolled back or replaced",
+	Rejected: "has rolled back or corrected a change of %s, and no canary has soaked the value of the later wave since",
 }
 
-// rank puts the earliest wave first among the usual steps, because the waves between wait for that wave too.
-func (h Hold) rank() Reason {
-	if h.Reason == Soaking {
-		return Incomplete
+// Text returns a sentence about the Hold.
+func (h Hold) Text(b Barrier) string {
+	text := map[Reason]string{
+		LastLook:     "is being observed once more",
+		Unconfirmed:  "has not been observed healthy in the last " + model.FailureAfter.String(),
+		MayArrive:    "may still get the change within " + b.Soak.String(),
+		Resting:      "has not completed its rollout: " + h.Detail,
+		Soaking:      "has not been observed healthy for " + b.Soak.String() + " yet",
+		Incomplete:   "has not completed its rollout: " + h.Detail,
+		NotObserved:  "has not been observed with its current spec",
+		OlderVersion: "does not have the version in its spec",
+		Paused:       "is paused",
+		Failing:      "has a problem: " + h.Detail,
+		Stopped:      fmt.Sprintf(stopTexts[h.Kind], h.Field),
+	}[h.Reason]
+	if h.Reason == Stopped && h.Detail != "" {
+		text = fmt.Sprintf("has rolled back or corrected a change of %s, and has a value of %s since, which a later wave lacks", h.Field, h.Detail)
 	}
-	return h.Reason
-}
-
-// Text returns a sentence whose subject is the Blocker.
-func (h Hold) Text(soak time.Duration) string {
-	withDetail := func(text string) string { return strings.TrimSuffix(text+": "+h.Detail, ": ") }
-	var text string
-	switch h.Reason {
-	case Open:
-		return ""
-	case Withdrawn:
-		text = "had the same change of " + h.Detail + ", and the change was rolled back or replaced"
-	case RolledBack:
-		text = "has rolled back its last change of " + h.Detail
-	case Corrected:
-		text = "has run the change successfully only with a change of " + h.Detail + ", which a later wave lacks"
-	case Gap:
-		text = "lacks the change of " + h.Detail + ", and may have rolled the change back unobserved"
-	case Failing:
-		text = withDetail("has a problem")
-	case Unstable:
-		text = "does not stay healthy for " + soak.String()
-		if h.Detail != "" {
-			text += "; the last restart was that of " + h.Detail
-		}
-	case Paused:
-		text = "is paused"
-	case Offline:
-		text = "is unreachable"
-	case OlderVersion:
-		text = "does not have the version in its spec"
-	case NotObserved:
-		text = "has not been observed with its current spec"
-	case Incomplete:
-		text = withDetail("has not completed its rollout")
-	case Soaking:
-		text = "has not been observed healthy for " + soak.String() + " yet"
-	case MayArrive:
-		text = "may still get the change within " + soak.String()
-	case LastLook:
-		text = "is being observed once more"
+	switch text = strings.TrimSuffix(text, ": "); {
+	case h.Reason == Alone:
+		return fmt.Sprintf("no control plane of wave %d is left, and the change had not soaked there", h.Wave)
+	case h.IsGone:
+		return fmt.Sprintf("control plane %s, which is in no earlier wave now, %s", h.Blocker, text)
+	case h.IsOverdue && h.Reason != Stopped:
+		text += fmt.Sprintf(", and no earlier control plane has soaked a change for %s", b.Patience().Round(time.Minute))
 	}
 	return fmt.Sprintf("control plane %s of wave %d %s", h.Blocker, h.Wave, text)
 }
 
 // Remedy returns what ends the Hold.
 func (h Hold) Remedy() string {
-	switch h.Reason {
-	case Withdrawn, RolledBack, Gap:
-		return "revert the change in all clusters, or give all clusters a corrected change"
-	case Corrected:
-		return "give all clusters the correction, or revert the change in all clusters"
-	case Failing, Unstable:
+	switch {
+	case h.Reason == Stopped, h.Reason == Alone:
+		return "revert the change in all clusters, or let a canary soak the same values"
+	case h.Reason == Failing:
 		return "repair the control plane, or revert the change in all clusters"
-	case Paused:
+	case h.Reason == Paused:
 		return "end the pause"
-	case Offline:
-		return "restore the connection to the cluster"
-	case OlderVersion:
+	case h.Reason == OlderVersion:
 		return "upgrade the control plane first"
+	case h.IsOverdue:
+		return "find out why the control plane does not complete its rollout and stay healthy"
 	default:
 		return "wait"
 	}

@@ -1,11 +1,14 @@
-// Package wave decides whether a control plane may begin a change, given the control planes of earlier waves.
+// Package wave decides whether a control plane may begin a change, given the control planes of earlier waves. The rules
+// are at the top of docs/operate/waves.md.
 //
-// The package is pure. A Record is what must survive a restart of the manager. A Watch is only in memory, so a restart
-// closes the barrier until the earlier waves have been observed for the soak time again.
+// The package is pure. A Record is what must survive a restart of the manager and a move. A Watch is only in memory, so
+// a restart closes the barrier until the earlier waves have been observed for the soak time again. All times are by
+// Drover's own clock.
 package wave
 
 import (
-	"slices"
+	"cmp"
+	"maps"
 	"time"
 )
 
@@ -20,121 +23,173 @@ const (
 	Restart = "rollout.after"
 )
 
-// Record is the history of the settings of one control plane. A rollback leaves healthy servers and an old spec, so only
-// the Record shows that there was a change. The methods never modify their receiver.
+// Record is what Drover remembers about the settings of one control plane. A copy shares its maps, so a method clones a
+// map before it writes.
 type Record struct {
 	// Revision counts the changes of the settings, from 1.
 	Revision int64 `json:"revision"`
-	// Worked is the last revision that the servers have run for the soak time.
-	Worked int64 `json:"worked,omitzero"`
-	// Failed is true from a problem with the current revision until the control plane has been healthy for the soak time.
-	Failed bool `json:"failed,omitzero"`
-	// Unfinished is true from the begin of the rollout of the current revision, or from a problem, until the rollout is complete.
-	Unfinished bool `json:"unfinished,omitzero"`
-	// IsStep is true if the version is only a step of an upgrade over several minor versions.
-	IsStep bool `json:"isStep,omitzero"`
 	// Generation is that of the last spec that Drover has seen.
 	Generation int64 `json:"generation"`
-	// HasGap is true if a change may have come and gone unobserved since the current revision began.
-	HasGap bool             `json:"hasGap,omitzero"`
+	// Created is zero for a control plane that ran before Drover first saw it.
+	Created time.Time `json:"created,omitzero"`
+	// ChangedAt is when the revision began, and SoakedAt when a change has last soaked.
+	ChangedAt time.Time `json:"changedAt"`
+	SoakedAt  time.Time `json:"soakedAt,omitzero"`
+	// GapAt is when Drover last found that it had missed a spec.
+	GapAt time.Time `json:"gapAt,omitzero"`
+	// Failed is true from a problem until the control plane has soaked, and Unfinished while a rollout is under way.
+	Failed     bool `json:"failed,omitzero"`
+	Unfinished bool `json:"unfinished,omitzero"`
+	// IsStep is true if the version is only a step of an upgrade over several minor versions.
+	IsStep bool             `json:"isStep,omitzero"`
 	Fields map[string]Field `json:"fields,omitzero"`
+	Wait   Wait             `json:"wait,omitzero"`
+}
+
+// Field is one setting.
+type Field struct {
+	Value string `json:"value,omitzero"`
+	// Since is when the field got its Value, or was last rejected.
+	Since time.Time `json:"since,omitzero"`
+	// Soaked is the last value that has soaked, and Previous the value before Value.
+	Soaked   string `json:"soaked,omitzero"`
+	Previous string `json:"previous,omitzero"`
+	// IsDropped is true if Previous was rolled back, or was replaced before it had soaked or after a problem.
+	IsDropped bool `json:"isDropped,omitzero"`
+	// RejectedAt is when a value was last rolled back, or when the spec was last changed after a problem with a value.
+	// The field had that value from RejectedFrom.
+	RejectedAt   time.Time `json:"rejectedAt,omitzero"`
+	RejectedFrom time.Time `json:"rejectedFrom,omitzero"`
+	// Cleared is when this control plane last withdrew or completed a change that earlier waves may reject. A value that
+	// an earlier wave got before that time no longer stops the control plane.
+	Cleared time.Time `json:"cleared,omitzero"`
 }
 
 // NewRecord returns the Record of a control plane whose servers run with these settings.
-func NewRecord(running Settings, generation int64) Record {
-	r := Record{Revision: 1, Generation: generation, Fields: map[string]Field{}}
+func NewRecord(running Settings, generation int64, created time.Time) Record {
+	r := Record{Revision: 1, Generation: generation, Created: created, Fields: map[string]Field{}}
 	for name, value := range running {
-		r.Fields[name] = Field{Value: value}
+		r.Fields[name] = Field{Value: value, Soaked: value, Previous: value, Since: created}
 	}
 	return r
 }
 
-// withSpec returns the Record after Drover has seen a spec.
-func (r Record) withSpec(spec Settings, generation int64) Record {
-	next := r
-	next.Generation = generation
-	changed, hasMissedSpecs := r.differences(spec), generation > r.Generation+1
+// unsoaked returns the fields whose value has not soaked, with the last value that has.
+func (r *Record) unsoaked() Settings {
+	out := Settings{}
+	for name, f := range r.Fields {
+		if f.Value != f.Soaked {
+			out[name] = f.Soaked
+		}
+	}
+	return out
+}
+
+// Differences returns the fields in which two Settings differ, with the values of the first.
+func Differences(from, to Settings) Settings {
+	out := Settings{}
+	for _, settings := range []Settings{from, to} {
+		for name := range settings {
+			if from[name] != to[name] {
+				out[name] = from[name]
+			}
+		}
+	}
+	return out
+}
+
+// seeSpec records a spec. isGated reports whether the new value of a field has to wait for the earlier waves.
+func (r *Record) seeSpec(spec Settings, now time.Time, isPassed bool, isGated func(name string) bool) {
+	r.ChangedAt = cmp.Or(r.ChangedAt, now)
+	recorded := Settings{}
+	for name, f := range r.Fields {
+		recorded[name] = f.Value
+	}
+	changed := Differences(recorded, spec)
 	if len(changed) == 0 {
-		next.HasGap = r.HasGap || hasMissedSpecs
-		return next
+		return
 	}
-	next.Revision++
-	next.Failed, next.Unfinished, next.HasGap = false, false, false
 	// A topology replaces a step as soon as the servers have it, and each later cluster has to take the same step.
-	passesStep := r.IsStep && !r.Failed && slices.Contains(changed, Version)
-	worked := r.Worked
-	if passesStep {
-		worked = r.Revision
-	}
-	next.IsStep = r.IsStep && !slices.Contains(changed, Version)
-	next.Fields = map[string]Field{}
+	passesStep := r.IsStep && !r.Failed && r.Fields[Version].Value != spec[Version]
+	mayBeCorrection := (r.Failed || r.Unfinished) && !passesStep && !isPassed
+	fields := map[string]Field{}
 	for name, f := range r.Fields {
-		if !passesStep && r.suspects(f) {
-			f = f.failedIn(r.Revision)
+		isSuspect := f.Value != f.Soaked || (r.Failed && f.Since.Equal(r.ChangedAt))
+		switch {
+		case passesStep:
+			f.Soaked = f.Value
+		case isPassed:
+			f.RejectedAt, f.RejectedFrom, f.IsDropped = time.Time{}, time.Time{}, false
+		case mayBeCorrection && isSuspect:
+			f = f.rejected(now)
 		}
-		next.Fields[name] = f
+		fields[name] = f
 	}
-	for _, name := range changed {
-		next.Fields[name] = next.Fields[name].changedTo(spec[name], next.Revision, worked)
-		next.HasGap = next.HasGap || (hasMissedSpecs && next.Fields[name].Returned)
-	}
-	for name, f := range next.Fields {
-		if failedIn := f.known(f.Value).FailedIn; failedIn > 0 && !f.hasWorked(r.Worked) {
-			f.Corrections = next.changedSince(failedIn, name)
-			next.Fields[name] = f
+	for name := range changed {
+		f := fields[name]
+		returns := spec[name] == f.Previous || spec[name] == f.Soaked
+		if returns && name != Restart { // a request that is removed after its rollout is no rollback
+			f = f.rejected(now)
 		}
+		switch {
+		case returns && isGated(name): // the withdrawn value is back
+			f.Cleared = time.Time{}
+		case returns:
+			f.Cleared, r.Wait.Stops = now, maps.Clone(r.Wait.Stops)
+			delete(r.Wait.Stops, name)
+		}
+		f.IsDropped = f.Value != f.Soaked || f.RejectedAt.Equal(now) || (r.Failed && !isPassed)
+		f.Value, f.Previous, f.Since = spec[name], f.Value, now
+		fields[name] = f
 	}
-	return next
+	r.IsStep = r.IsStep && r.Fields[Version].Value == spec[Version]
+	r.Revision, r.ChangedAt, r.Fields, r.Failed, r.Unfinished = r.Revision+1, now, fields, false, false
 }
 
-// suspects reports whether a field may be the cause of a problem with the current revision.
-func (r Record) suspects(f Field) bool {
-	isUnproven := r.Worked == 0 || f.Revision == r.Revision || !f.hasWorked(r.Worked)
-	return isUnproven && (r.Failed || r.Unfinished)
+func (f Field) rejected(now time.Time) Field {
+	if !f.RejectedAt.Equal(now) {
+		f.RejectedFrom, f.RejectedAt, f.Since = cmp.Or(f.Since, now), now, now
+	}
+	return f
 }
 
-func (r Record) differences(spec Settings) []string {
-	var names []string
-	for name, f := range r.Fields {
-		if f.Value != spec[name] {
-			names = append(names, name)
-		}
-	}
-	for name := range spec {
-		if _, known := r.Fields[name]; !known {
-			names = append(names, name)
-		}
-	}
-	return names
-}
-
-// changedSince returns the sorted names of the fields whose change may have corrected another field.
-func (r Record) changedSince(revision int64, corrected string) []string {
-	var names []string
-	for name, f := range r.Fields {
-		if f.Revision > revision && name != corrected && name != Restart {
-			names = append(names, name)
-		}
-	}
-	slices.Sort(names)
-	return names
-}
-
-// withWatch returns the Record with what a Watch shows about the current revision. If no later wave waits, the health
-// checks are not read, and a revision has worked after the soak time without a known problem.
-func (r Record) withWatch(w Watch, now time.Time, soak time.Duration) Record {
-	hasLasted := now.Sub(w.CompleteSince) >= soak && w.Last.Health == NotChecked
+// seeWatch records what a Watch shows. If no later wave waits, the health checks are not read, and a change has soaked
+// after the soak time without a known problem.
+func (r *Record) seeWatch(w *Watch, now time.Time, soak time.Duration) {
 	if w.Revision != r.Revision {
-		return r
+		return
 	}
-	r.IsStep = r.IsStep || w.Last.IsStep
-	r.Unfinished = !w.Last.Complete && (r.Unfinished || w.Last.HasBegun || w.Last.NeedsOperator)
+	last := &w.Last
+	hasLasted := last.Complete && last.Health == NotChecked && now.Sub(w.CompleteSince) >= soak
+	isOnTrial := len(r.unsoaked()) > 0
+	hasSoaked := (w.Soaked || (hasLasted && !r.Failed)) && !w.isFailing()
+	if last.Complete && (r.Unfinished || hasSoaked) {
+		r.endWait()
+	}
+	r.IsStep = r.IsStep || last.IsStep
+	r.Unfinished = !last.Complete && (r.Unfinished || last.HasBegun || last.NeedsOperator)
 	switch {
-	case !w.Last.Complete:
-	case w.Last.Health == Unhealthy && w.Last.Watched, w.Setbacks > 0:
-		r.Failed = true
-	case w.Soaked, hasLasted && !r.Failed:
-		r.Worked, r.Failed = r.Revision, false
+	case hasSoaked && isOnTrial:
+		r.Failed, r.SoakedAt, r.Fields = false, now, maps.Clone(r.Fields)
+		for name, f := range r.Fields {
+			f.Soaked = f.Value
+			r.Fields[name] = f
+		}
+	case hasSoaked:
+		r.Failed = false
+	case last.Complete && (isOnTrial || last.Watched):
+		r.Failed = r.Failed || w.isFailing() || w.IsDisturbed
 	}
-	return r
+}
+
+// endWait records that the servers have the spec, so that what has stopped this change does not stop the next one.
+func (r *Record) endWait() {
+	r.Fields = maps.Clone(r.Fields)
+	for name, stop := range r.Wait.Stops {
+		if f := r.Fields[name]; stop.Kind == Rejected {
+			f.Cleared = stop.From.Add(time.Nanosecond)
+			r.Fields[name] = f
+		}
+	}
+	r.Wait = Wait{}
 }

@@ -1,6 +1,12 @@
 package wave
 
-import "time"
+import (
+	"cmp"
+	"maps"
+	"time"
+
+	"github.com/drover-project/drover/internal/model"
+)
 
 // Health is what an observation shows about a control plane.
 type Health int
@@ -15,18 +21,19 @@ const (
 	Unhealthy
 	// Unreachable means that the workload cluster could not be read.
 	Unreachable
+	// Progressing means that only an ordinary rollout of a checked workload keeps the control plane from being Healthy.
+	Progressing
 )
 
 // Sighting is one observation of a control plane.
 type Sighting struct {
-	// At is the time by Drover's own clock.
 	At time.Time
 	// Running has an entry for each field in which a server differs from the spec: the value of that server.
 	Running Settings
 	// Waits is true if the pending change may not begin before the barrier opens.
 	Waits bool
-	// HasBegun is true if the control plane has a rollout slot.
-	HasBegun bool
+	// HasBegun is true if the control plane has a rollout slot, and Rests if the rollout is held or waits for a window.
+	HasBegun, Rests bool
 	// IsStep is true if the topology asks for a later version than the spec.
 	IsStep bool
 	// Complete is true if no change is pending, and the control plane has released its rollout slot.
@@ -36,65 +43,108 @@ type Sighting struct {
 	Health  Health
 	// HealthyFor is how long Healthy has been observed without interruption.
 	HealthyFor time.Duration
+	// Restarts counts the restarts of each container. Restarts is read only while Watched.
+	Restarts map[string]int32
 	// NeedsOperator is the control plane's own verdict.
 	NeedsOperator bool
-	// Detail is the problem, or what the rollout waits for. Detail is for messages only.
-	Detail string
-	// LastRestart describes the container that has restarted last, for messages.
-	LastRestart string
+	// Detail is the problem, or what the rollout waits for. LastRestart describes a container. Both are for messages.
+	Detail, LastRestart string
 }
 
-// maxSetbacks is the number of Setbacks that show a problem: a container in a crash loop is healthy most of the time.
-const maxSetbacks = 3
+const (
+	// suspectRestarts restarts of one container without calmAfter between them may be a crash loop. A further one proves it.
+	suspectRestarts = 3
+	// calmAfter is the time without a restart after which the kubelet ends its back-off.
+	calmAfter = 10 * time.Minute
+	// cleanEnd is the last part of a soak time, in which not even noise is allowed. No busy cluster has a day without noise.
+	cleanEnd = 30 * time.Minute
+)
 
 // Watch is what the manager remembers about the current revision of a control plane. The zero value proves nothing.
 type Watch struct {
 	Revision int64
 	Last     Sighting
 	// Each time is zero unless the last Sighting shows the state.
-	WaitsSince, CompleteSince, UnhealthySince time.Time
-	// Soaked is true if the control plane has been healthy for the soak time, and not unhealthy since.
+	CompleteSince, UnhealthySince time.Time
+	// HealthyAt is the last time at which the control plane was Healthy, and SoakingSince is when the soak time began.
+	HealthyAt, SoakingSince time.Time
+	// Soaked is true if the control plane has been healthy for the soak time. Only a lasting problem ends that.
 	Soaked bool
-	// Setbacks counts how often the soak time has begun again, up to maxSetbacks.
-	Setbacks int
-	// HealthyAt is the last time at which the control plane was Healthy, zero after a problem.
-	HealthyAt time.Time
+	// IsDisturbed is true if the last Sighting shows a problem or a restart, however short.
+	IsDisturbed bool
+	// MayLoop and Loops are the suspicion and the proof of a crash loop.
+	MayLoop, Loops bool
+
+	// counts are the last known restarts, calm those after the last calm time, and restartedAt is when counts last rose.
+	counts, calm map[string]int32
+	restartedAt  time.Time
 }
 
-// see returns the Watch after a Sighting of a revision.
-func (w Watch) see(s Sighting, revision int64, soak time.Duration) Watch {
-	if revision != w.Revision {
-		w = Watch{Revision: revision}
+// see updates the Watch after a Sighting of a revision.
+func (w *Watch) see(s Sighting, revision int64, soak time.Duration) {
+	if revision != w.Revision || !s.Complete {
+		*w = Watch{Revision: revision}
 	}
-	since := func(before time.Time, holds bool) time.Time {
-		switch {
-		case !holds:
-			return time.Time{}
-		case before.IsZero():
-			return s.At
-		default:
-			return before
-		}
+	if w.Last = s; !s.Complete {
+		return
 	}
-	isObserved := s.Health == Healthy || s.Health == Unhealthy
-	if w.Last.Health == Healthy && isObserved && s.HealthyFor < w.Last.HealthyFor {
-		w.Setbacks = min(w.Setbacks+1, maxSetbacks)
+	if w.CompleteSince.IsZero() {
+		w.CompleteSince = s.At
 	}
-	w.Last = s
-	w.WaitsSince = since(w.WaitsSince, s.Waits)
-	w.CompleteSince = since(w.CompleteSince, s.Complete)
-	w.UnhealthySince = since(w.UnhealthySince, s.Health == Unhealthy)
+	if s.Health != Unhealthy {
+		w.UnhealthySince = time.Time{}
+	} else if w.UnhealthySince.IsZero() {
+		w.UnhealthySince = s.At
+	}
+	hasRestarted := s.Watched && s.Health != Unreachable && w.seeRestarts(&s)
+	w.IsDisturbed = hasRestarted || s.Health == Unhealthy
+	if w.isFailing() || hasRestarted || !s.Watched {
+		w.SoakingSince = time.Time{}
+	}
 	switch {
-	case !s.Complete, s.Health == Unhealthy:
-		w.Soaked, w.HealthyAt = false, time.Time{}
-	case s.Health == Unreachable: // a bad link is no failure of the change
-		w.HealthyAt = time.Time{}
+	case w.isDown():
+		w.Soaked = false
 	case s.Health == Healthy:
-		w.HealthyAt = s.At
-		w.Soaked = w.Soaked || min(s.HealthyFor, s.At.Sub(w.CompleteSince)) >= soak
+		healthyFor := min(s.HealthyFor, s.At.Sub(w.CompleteSince))
+		w.HealthyAt, w.SoakingSince = s.At, cmp.Or(w.SoakingSince, s.At.Add(-healthyFor))
+		w.Soaked = w.Soaked || healthyFor >= soak || (s.At.Sub(w.SoakingSince) >= soak && healthyFor >= cleanEnd)
 	}
-	if w.Soaked || !s.Complete {
-		w.Setbacks = 0
+}
+
+// seeRestarts compares counts, which also show what has happened between two looks that are days apart.
+func (w *Watch) seeRestarts(s *Sighting) (hasRestarted bool) {
+	isFirst, mayLoop := w.counts == nil, false
+	counts := map[string]int32{}
+	if s.Health != Healthy { // a check that was not read has no containers
+		maps.Copy(counts, w.counts)
 	}
-	return w
+	for container, n := range s.Restarts {
+		counts[container] = n
+		if rose := n > w.counts[container]; rose && !isFirst {
+			hasRestarted = true
+			w.Loops = w.Loops || w.counts[container]-w.calm[container] >= suspectRestarts
+		}
+		mayLoop = mayLoop || n-w.calm[container] >= suspectRestarts
+	}
+	if hasRestarted {
+		w.restartedAt = s.At
+	}
+	if w.counts, w.MayLoop = counts, mayLoop; s.At.Sub(w.restartedAt) >= calmAfter {
+		w.calm, w.MayLoop, w.Loops = counts, false, false
+	}
+	return hasRestarted
+}
+
+// isDown reports a lasting problem that the control plane's own verdict does not cover.
+func (w *Watch) isDown() bool {
+	isUnhealthy := !w.UnhealthySince.IsZero() && w.Last.At.Sub(w.UnhealthySince) >= model.FailureAfter
+	return isUnhealthy || (w.Loops && w.Last.Watched)
+}
+
+func (w *Watch) isFailing() bool { return w.Last.NeedsOperator || w.isDown() }
+
+// needsLook reports whether the control plane has yet to show that it is healthy.
+func (w *Watch) needsLook() bool {
+	isFine := w.Last.Health == Healthy || w.Last.Health == NotChecked
+	return w.Last.Complete && (!w.Soaked || w.MayLoop || !isFine || w.isFailing())
 }

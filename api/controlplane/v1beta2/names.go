@@ -111,10 +111,16 @@ const (
 	RolloutChangeAnnotation = "rke2.controlplane.cluster.x-k8s.io/rollout-change"
 
 	// RolloutFromAnnotation contains a digest of the servers' configuration before the last rollout that took a rollout
-	// slot. A change back to that configuration is a revert, and needs no slot.
+	// slot. A change back to that configuration is a revert, and needs no slot within spec.rollout.revertWindowSeconds.
 	//
 	// Set by Drover on: control plane.
 	RolloutFromAnnotation = "rke2.controlplane.cluster.x-k8s.io/rollout-from"
+
+	// RolloutEndedAtAnnotation contains when the last rollout that took a rollout slot has ended (RFC 3339).
+	// spec.rollout.revertWindowSeconds counts from this time.
+	//
+	// Set by Drover on: control plane.
+	RolloutEndedAtAnnotation = "rke2.controlplane.cluster.x-k8s.io/rollout-ended-at"
 
 	// RestoreAnnotation contains the name of the RKE2Restore that deletes or has deleted the servers. The same
 	// annotation of a Machine means that the server starts with the restored data.

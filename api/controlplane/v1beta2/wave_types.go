@@ -7,8 +7,14 @@ const (
 	// Set by you on: control plane.
 	PassWaveAnnotation = "rke2.controlplane.cluster.x-k8s.io/pass-wave"
 
+	// PassStopAnnotation contains the number in status.wave.revision of a control plane that a canary has stopped. This
+	// revision then waits only for the present state of the earlier waves. See docs/operate/waves.md.
+	//
+	// Set by you on: control plane.
+	PassStopAnnotation = "rke2.controlplane.cluster.x-k8s.io/pass-stop"
+
 	// WaveRecordAnnotation contains a copy of status.wave.record, so that a move to another management cluster
-	// preserves which changes were rolled back.
+	// preserves which changes were rolled back or stopped.
 	//
 	// Set by Drover on: control plane.
 	WaveRecordAnnotation = "rke2.controlplane.cluster.x-k8s.io/wave-record"
@@ -21,7 +27,7 @@ type WaveStatus struct {
 	// +kubebuilder:validation:Minimum=1
 	Revision int64 `json:"revision"`
 
-	// record contains digests of the current and of the rolled back settings. Only Drover should read the record.
+	// record contains digests of the settings, and what has stopped a change. Only Drover should read the record.
 	// +required
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=65536

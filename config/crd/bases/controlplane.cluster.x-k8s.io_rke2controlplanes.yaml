@@ -2599,8 +2599,8 @@ spec:
                 description: wave is set while the manager rolls out in waves.
                 properties:
                   record:
-                    description: record contains digests of the current and of the
-                      rolled back settings. Only Drover should read the record.
+                    description: record contains digests of the settings, and what
+                      has stopped a change. Only Drover should read the record.
                     maxLength: 65536
                     minLength: 1
                     type: string
@@ -5191,8 +5191,8 @@ spec:
                 description: wave is set while the manager rolls out in waves.
                 properties:
                   record:
-                    description: record contains digests of the current and of the
-                      rolled back settings. Only Drover should read the record.
+                    description: record contains digests of the settings, and what
+                      has stopped a change. Only Drover should read the record.
                     maxLength: 65536
                     minLength: 1
                     type: string

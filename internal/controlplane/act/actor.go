@@ -154,7 +154,7 @@ func (a *Actor) do(ctx context.Context, s *scope.Scope, snap model.Observation, 
 	case model.TakePlace:
 		return a.takePlace(ctx, s, snap)
 	case model.ReleasePlace:
-		return a.releasePlace(ctx, s)
+		return a.releasePlace(ctx, s, snap)
 	case model.PrepareChange, model.AnnounceRestart, model.DrainNode, model.RestartServer, model.AllowRemediation, model.EndChange:
 		return a.change(ctx, s, action)
 	default:

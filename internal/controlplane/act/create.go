@@ -15,7 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/internal/controlplane/rolloutlimit"
+	"github.com/drover-project/drover/internal/controlplane/revert"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/record"
 	"github.com/drover-project/drover/internal/management/scope"
@@ -57,7 +57,7 @@ func (a *Actor) createMachine(ctx context.Context, s *scope.Scope, snap model.Ob
 	}
 	server.Machine.Annotations[controlplanev1.CreatedAtAnnotation] = a.Now().UTC().Format(time.RFC3339)
 	server.Machine.Annotations[controlplanev1.SequenceAnnotation] = strconv.Itoa(desired.NextSequence(s.Machines))
-	if previous := rolloutlimit.PreviousOfNew(s, act.Like); previous != "" {
+	if previous := revert.PreviousOfNew(s, act.Like, a.Now()); previous != "" {
 		server.Machine.Annotations[controlplanev1.PreviousConfigurationAnnotation] = previous
 	}
 	if prefix := desired.RecordedSnapshotPrefix(s.ControlPlane, s.Machines); prefix != "" {

@@ -10,6 +10,7 @@ import (
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/controlplane/revert"
 	"github.com/drover-project/drover/internal/controlplane/rolloutlimit"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/workload/clustertest"
@@ -93,7 +94,7 @@ func TestARestartInPlaceRecordsWhatARevertReturnsTo(t *testing.T) {
 	m := f.machine("m0")
 	m.Annotations[controlplanev1.ChangeAnnotation] = `{"id":"a","step":"` + string(model.StepPrepare) + `"}`
 	f.Expect(f.Management.Update(t.Context(), m)).To(Succeed())
-	before := rolloutlimit.From(f.Scope(), f.observe().Machines)
+	before := revert.From(f.Scope(), f.observe().Machines)
 	f.Expect(before).NotTo(BeEmpty())
 	f.Expect(f.do(model.AnnounceRestart{Machine: "m0"})).To(Succeed())
 	f.Expect(f.machine("m0").Annotations).To(HaveKeyWithValue(controlplanev1.PreviousConfigurationAnnotation, before))

@@ -2,10 +2,12 @@ package act
 
 import (
 	"context"
+	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/controlplane/revert"
 	"github.com/drover-project/drover/internal/controlplane/rolloutlimit"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
@@ -21,14 +23,21 @@ func (a *Actor) takePlace(ctx context.Context, s *scope.Scope, snap model.Observ
 	cp := s.ControlPlane.DeepCopy()
 	metav1.SetMetaDataAnnotation(&cp.ObjectMeta, controlplanev1.RolloutPlaceAnnotation, "true")
 	cp.Annotations[controlplanev1.RolloutChangeAnnotation] = rolloutlimit.ChangeOf(cp)
-	if from := rolloutlimit.From(s, snap.Machines); from != "" {
+	if from := revert.From(s, snap.Machines); from != "" {
 		cp.Annotations[controlplanev1.RolloutFromAnnotation] = from
+		delete(cp.Annotations, controlplanev1.RolloutEndedAtAnnotation)
+	} else if revert.RecentFrom(s, a.Now()) == "" {
+		delete(cp.Annotations, controlplanev1.RolloutFromAnnotation)
 	}
 	return a.patchControlPlane(ctx, s, cp)
 }
 
-func (a *Actor) releasePlace(ctx context.Context, s *scope.Scope) error {
+func (a *Actor) releasePlace(ctx context.Context, s *scope.Scope, snap model.Observation) error {
 	cp := s.ControlPlane.DeepCopy()
+	hasEnded := metav1.HasAnnotation(cp.ObjectMeta, controlplanev1.RolloutEndedAtAnnotation)
+	if !hasEnded && revert.From(s, snap.Machines) == "" {
+		metav1.SetMetaDataAnnotation(&cp.ObjectMeta, controlplanev1.RolloutEndedAtAnnotation, a.Now().UTC().Format(time.RFC3339))
+	}
 	delete(cp.Annotations, controlplanev1.RolloutPlaceAnnotation)
 	delete(cp.Annotations, controlplanev1.RolloutChangeAnnotation)
 	return a.patchControlPlane(ctx, s, cp)

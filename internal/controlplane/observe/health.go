@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/controlplane/revert"
 	"github.com/drover-project/drover/internal/controlplane/rolloutlimit"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
@@ -40,9 +41,12 @@ func (o *Observer) health(ctx context.Context, s *scope.Scope, w workloadView, s
 		}
 	}
 	snap.LastRestart = restarts.Last()
+	if snap.Watched && len(restarts) > 0 {
+		snap.Restarts = restarts.Counts()
+	}
 	snap.ControlPlane.HealthPolicy = healthPolicy(s.ControlPlane, crashes)
-	snap.ControlPlane.HealthPolicy.Waived = pending && !rolloutlimit.SpreadsChange(s, snap.Machines, o.Now())
-	snap.ControlPlane.HealthPolicy.AfterChange = pending && rolloutlimit.HasReachedServer(s)
+	snap.ControlPlane.HealthPolicy.Waived = pending && !revert.SpreadsChange(s, snap.Machines, o.Now())
+	snap.ControlPlane.HealthPolicy.AfterChange = pending && revert.HasReachedServer(s)
 	if len(snap.FailingChecks) > 0 || slices.ContainsFunc(snap.Machines, func(m model.Machine) bool { return !isUndisturbed(snap, &m) }) {
 		return ""
 	}

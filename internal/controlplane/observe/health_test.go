@@ -13,7 +13,7 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/controlplane/observe"
-	"github.com/drover-project/drover/internal/controlplane/rolloutlimit"
+	"github.com/drover-project/drover/internal/controlplane/revert"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
 	"github.com/drover-project/drover/internal/workload/clustertest"
@@ -132,7 +132,8 @@ func TestARolloutWithChecksHasAPlaceWithoutALimit(t *testing.T) {
 		BeforeRelease: time.Minute, BetweenServers: time.Minute, Timeout: 5 * time.Minute,
 	})))
 
-	metav1.SetMetaDataAnnotation(&p.ControlPlane.ObjectMeta, controlplanev1.RolloutFromAnnotation, rolloutlimit.From(p.Scope, p.observe().Machines))
+	metav1.SetMetaDataAnnotation(&p.ControlPlane.ObjectMeta, controlplanev1.RolloutFromAnnotation, revert.From(p.Scope, p.observe().Machines))
+	metav1.SetMetaDataAnnotation(&p.ControlPlane.ObjectMeta, controlplanev1.RolloutEndedAtAnnotation, time.Now().Format(time.RFC3339))
 	p.complete()
 	p.ControlPlane.Spec.Version = clustertest.Version
 	g.Expect(observed()).To(And(HaveField("Place", model.PlaceNotNeeded), HaveField("HealthPolicy.Waived", true)), "the revert of the only server")

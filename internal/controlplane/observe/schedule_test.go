@@ -2,12 +2,13 @@ package observe_test
 
 import (
 	"testing"
+	"time"
 
 	. "github.com/onsi/gomega"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/internal/controlplane/rolloutlimit"
+	"github.com/drover-project/drover/internal/controlplane/revert"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
@@ -57,7 +58,8 @@ func (p *limitedPlane) complete() {
 func (p *limitedPlane) rollOut(change func(*planeSpec)) {
 	change(&p.ControlPlane.Spec)
 	NewWithT(p.t).Expect(p.place()).To(Equal(model.PlaceQueued), "the change")
-	metav1.SetMetaDataAnnotation(&p.ControlPlane.ObjectMeta, controlplanev1.RolloutFromAnnotation, rolloutlimit.From(p.Scope, p.observe().Machines))
+	metav1.SetMetaDataAnnotation(&p.ControlPlane.ObjectMeta, controlplanev1.RolloutFromAnnotation, revert.From(p.Scope, p.observe().Machines))
+	metav1.SetMetaDataAnnotation(&p.ControlPlane.ObjectMeta, controlplanev1.RolloutEndedAtAnnotation, time.Now().Format(time.RFC3339))
 	p.complete()
 }
 
@@ -114,7 +116,7 @@ func TestRestartNeedsAPlaceAndKeepsTheRevert(t *testing.T) {
 	p.Machines["m0"].CreationTimestamp = metav1.Unix(1, 0)
 	p.ControlPlane.Spec.Rollout.After = metav1.Unix(2, 0)
 	g.Expect(p.place()).To(Equal(model.PlaceQueued))
-	g.Expect(rolloutlimit.From(p.Scope, p.observe().Machines)).To(BeEmpty())
+	g.Expect(revert.From(p.Scope, p.observe().Machines)).To(BeEmpty())
 	metav1.SetMetaDataAnnotation(&p.ControlPlane.ObjectMeta, controlplanev1.RolloutOrderAnnotation, controlplanev1.RolloutOrderUnlimited)
 	g.Expect(p.place()).To(Equal(model.PlaceNotNeeded))
 }

@@ -23,6 +23,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/model"
 )
 
@@ -195,7 +196,7 @@ func (q *Queue) offer(ctx context.Context) ([]client.ObjectKey, error) {
 	slices.SortFunc(c.waiting, q.compare)
 	for _, cp := range c.waiting {
 		e := q.entry(cp)
-		if c.free(Order(cp)) <= 0 || (q.Soak > 0 && !e.mayBegin(cp)) {
+		if c.free(desired.Order(cp)) <= 0 || (q.Soak > 0 && !e.mayBegin(cp)) {
 			continue
 		}
 		c.used++
@@ -226,7 +227,7 @@ func (q *Queue) compare(a, b *controlplanev1.RKE2ControlPlane) int {
 	since := func(cp *controlplanev1.RKE2ControlPlane) time.Time {
 		return cmp.Or(pendingSince(cp), q.entry(cp).since)
 	}
-	return cmp.Or(cmp.Compare(Order(a), Order(b)), cmp.Compare(rank(a), rank(b)), since(a).Compare(since(b)),
+	return cmp.Or(cmp.Compare(desired.Order(a), desired.Order(b)), cmp.Compare(rank(a), rank(b)), since(a).Compare(since(b)),
 		cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name))
 }
 
@@ -262,7 +263,7 @@ func (q *Queue) count(all []controlplanev1.RKE2ControlPlane, now time.Time) *cen
 	current := make(map[types.UID]*entry, len(all))
 	for i := range all {
 		cp := &all[i]
-		if !cp.DeletionTimestamp.IsZero() || IsUnlimited(cp) {
+		if !cp.DeletionTimestamp.IsZero() || desired.IsUnlimited(cp) {
 			continue
 		}
 		e := q.entry(cp)
@@ -279,7 +280,7 @@ func (q *Queue) count(all []controlplanev1.RKE2ControlPlane, now time.Time) *cen
 		case IsTaken(cp) || e.claim != "" || e.use == Busy || !e.offered.IsZero():
 			c.used++
 			if e.standing.Hold.Blocks() {
-				c.behindBarrier = append(c.behindBarrier, Order(cp))
+				c.behindBarrier = append(c.behindBarrier, desired.Order(cp))
 			}
 		case e.use == Waiting:
 			c.waiting = append(c.waiting, cp)

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -17,25 +18,54 @@ import (
 
 // storedRecord returns the record of a control plane, with the revision zero for none. The status comes first: a Git tool
 // can remove the annotation, or write an old value back.
-func storedRecord(cp *controlplanev1.RKE2ControlPlane) wave.Record {
+func storedRecord(cp *controlplanev1.RKE2ControlPlane, now time.Time) wave.Record {
 	text, exists := cp.Annotations[controlplanev1.WaveRecordAnnotation]
 	if status := cp.Status.Wave; status != nil {
 		text, exists = status.Record, true
 	}
-	var r wave.Record
-	if err := json.Unmarshal([]byte(text), &r); err != nil || r.Revision < 1 {
-		return wave.Record{HasGap: exists}
+	r, isValid := wave.Parse(text, now)
+	if exists && !isValid {
+		r.GapAt = now
 	}
 	return r
 }
 
 // firstRecord returns the record of a control plane that has none, as if Drover had seen the spec of its servers.
-func firstRecord(spec, running wave.Settings, generation int64, wasUnreadable bool) wave.Record {
-	before := maps.Clone(spec)
-	maps.Copy(before, running)
-	r := wave.NewRecord(before, generation)
-	r.HasGap = wasUnreadable
+func firstRecord(cp *controlplanev1.RKE2ControlPlane, spec wave.Settings, seen wave.Sighting, gapAt time.Time) wave.Record {
+	before, created := maps.Clone(spec), time.Time{}
+	maps.Copy(before, seen.Running)
+	if !scope.Initialized(cp) {
+		created = seen.At
+	}
+	r := wave.NewRecord(before, cp.Generation, created)
+	r.GapAt = gapAt
 	return r
+}
+
+// NoteEdit sees each edit of a control plane. A reconcile sees only the last one, and would take two edits that change
+// no server for a change and its rollback.
+func (q *Queue) NoteEdit(before, after *controlplanev1.RKE2ControlPlane) {
+	if q.Soak == 0 || after.Generation != before.Generation+1 || ChangeOf(before) != ChangeOf(after) {
+		return
+	}
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	q.entry(after).harmless = append(q.entry(after).harmless, after.Generation)
+}
+
+// seeGeneration records a gap if a spec may have come and gone.
+func (m *member) seeGeneration(generation int64, now time.Time) {
+	edits, later := generation-m.Record.Generation, m.harmless[:0]
+	for _, g := range m.harmless {
+		if g > generation {
+			later = append(later, g)
+		} else if g > m.Record.Generation {
+			edits--
+		}
+	}
+	if m.Record.Generation, m.harmless = generation, later; edits > 1 {
+		m.Record.GapAt = now
+	}
 }
 
 // store writes the record where it differs, and updates the scope.

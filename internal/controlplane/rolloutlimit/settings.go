@@ -6,7 +6,11 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"strings"
 	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/desired"
@@ -65,15 +69,25 @@ func ChangeOf(cp *controlplanev1.RKE2ControlPlane) string {
 	return digestOf(fmt.Append(nil, specSettings(cp))) // fmt sorts the keys
 }
 
-// recordedSettings returns the settings of the spec, with the content of the template: a topology gives the template a
-// new name in each cluster, also for a rollback. Without the template, the last value stays.
-func recordedSettings(s *scope.Scope, last wave.Record) wave.Settings {
-	out := specSettings(s.ControlPlane)
-	if template := s.Template.Object; template != nil {
-		out[templateField] = desired.TemplateDigest(template)
-	} else if f, known := last.Fields[templateField]; known {
-		out[templateField] = f.Value
+// recordedSettings returns the settings of the spec, with the content of the template. The name counts too, because a
+// provider may look up an image again, except in a topology: there, each cluster and each rollback has its own name.
+// Without the template, the last content stays.
+func recordedSettings(s *scope.Scope, last *wave.Record) wave.Settings {
+	out, f := specSettings(s.ControlPlane), last.Fields[templateField]
+	content, _, hasName := strings.Cut(f.Value, "/")
+	var name string
+	if !metav1.HasLabel(s.ControlPlane.ObjectMeta, clusterv1.ClusterTopologyOwnedLabel) {
+		name = out[templateField]
 	}
+	if content != "" && !hasName { // earlier releases have recorded only the content
+		f.Value, f.Soaked = f.Value+"/"+name, f.Soaked+"/"+name
+		last.Fields = maps.Clone(last.Fields)
+		last.Fields[templateField] = f
+	}
+	if template := s.Template.Object; template != nil {
+		content = desired.TemplateDigest(template)
+	}
+	out[templateField] = content + "/" + name
 	return out
 }
 
@@ -86,14 +100,7 @@ func runningSettings(s *scope.Scope, machines []model.Machine, now time.Time) wa
 			continue
 		}
 		from, to := desired.ServerStates(s.ControlPlane, m, s.Configs[m.Name])
-		was, is := settingsOf(from), settingsOf(to)
-		all := maps.Clone(was)
-		maps.Copy(all, is)
-		for name := range all {
-			if was[name] != is[name] {
-				out[name] = was[name]
-			}
-		}
+		maps.Copy(out, wave.Differences(settingsOf(from), settingsOf(to)))
 		for _, d := range desired.Differences(s.ControlPlane, m, s.Configs[m.Name], s.Infrastructure[m.Name].Object, now) {
 			if name, listed := fieldOfPart[d.Part]; listed {
 				out[name] = former

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"reflect"
 	"slices"
 	"strconv"
 	"strings"
@@ -12,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
@@ -35,8 +37,10 @@ type member struct {
 	change   string
 	// admitted is the change for which the barrier has opened, empty for none.
 	admitted string
-	// hasNoCluster is true for a control plane that has no servers, and is never observed.
+	// hasNoCluster is true for a control plane that is never observed.
 	hasNoCluster bool
+	// harmless are generations after that of the Record that changed no setting.
+	harmless []int64
 	// told is the last result of Waves.
 	told model.Waves
 	// woken is when the queue last asked for an observation.
@@ -61,21 +65,24 @@ func (q *Queue) Record(ctx context.Context, c client.Client, s *scope.Scope, o O
 	if !cp.DeletionTimestamp.IsZero() {
 		return cp.Status.Wave, nil
 	}
-	m := q.memberOf(cp)
-	seen := sighting(s, o)
-	seen.At = q.Now()
-	spec, change := recordedSettings(s, m.Record), ChangeOf(cp)
-	if m.Record.Revision == 0 {
-		m.Record = firstRecord(spec, seen.Running, cp.Generation, m.Record.HasGap)
+	seen, change := sighting(s, o), ChangeOf(cp)
+	q.mu.Lock()
+	seen.At = q.Now().UTC()
+	e := q.loaded(cp, seen.At)
+	spec := recordedSettings(s, &e.Record)
+	if e.Record.Revision == 0 {
+		e.Record = firstRecord(cp, spec, seen, e.Record.GapAt)
 	}
-	m.See(spec, cp.Generation, seen, q.Soak)
-	err := store(ctx, c, s, m.Record)
+	e.seeGeneration(cp.Generation, seen.At)
+	e.See(spec, seen, q.Soak)
+	record := e.Record
+	q.mu.Unlock()
+
+	err := store(ctx, c, s, record)
 
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	e := q.entry(cp)
-	e.Member, e.recorded, e.change, e.hasNoCluster = m, cp.Generation, change, false
-	q.changed = true
+	e.recorded, e.change, e.hasNoCluster, q.changed = cp.Generation, change, false, true
 	if err != nil {
 		e.recorded = 0
 	}
@@ -89,20 +96,23 @@ func sighting(s *scope.Scope, o Outcome) wave.Sighting {
 	snap := &o.Observation
 	running := runningSettings(s, snap.Machines, snap.Now)
 	out := wave.Sighting{
-		Running: running, Watched: snap.Watched, HealthyFor: snap.HealthyFor, NeedsOperator: o.Problem != "",
+		Running: running, Watched: snap.Watched, HealthyFor: snap.HealthyFor, Restarts: snap.Restarts, LastRestart: snap.LastRestart,
+		Rests: slices.Contains(lastingWaits, o.Decision.Rule), NeedsOperator: o.Problem != "" && o.Decision.Rule != plan.HoldRollout,
 		HasBegun: IsTaken(s.ControlPlane), IsStep: isStep(s),
 		Waits:    snap.ControlPlane.Place == model.PlaceQueued || snap.ControlPlane.Place == model.PlaceOffered,
 		Complete: len(running) == 0 && snap.ControlPlane.Initialized && snap.Cluster.PendingVersion == "" && !IsTaken(s.ControlPlane),
 	}
-	hasProblem := func(m model.Machine) bool { return snap.IsUnhealthy(&m) || snap.Unreachable(&m) }
+	hasProblem := slices.ContainsFunc(snap.Machines, func(m model.Machine) bool { return snap.IsUnhealthy(&m) || snap.Unreachable(&m) })
 	why := plan.Unhealthy(*snap)
 	switch {
 	case snap.ControlPlane.Initialized && !snap.WorkloadObserved():
 		out.Health = wave.Unreachable
-	case !snap.Watched && (why == "" || !slices.ContainsFunc(snap.Machines, hasProblem)):
+	case !snap.Watched && (why == "" || !hasProblem):
 		out.Health = wave.NotChecked
 	case why == "":
-		out.Health, out.LastRestart = wave.Healthy, snap.LastRestart
+		out.Health = wave.Healthy
+	case len(snap.FailingChecks) > 0 && snap.OnlyRolloutsFail() && !hasProblem:
+		out.Health = wave.Progressing
 	default:
 		out.Health, out.Detail = wave.Unhealthy, why
 	}
@@ -112,7 +122,7 @@ func sighting(s *scope.Scope, o Outcome) wave.Sighting {
 	case o.Problem != "":
 		out.Detail = o.Problem
 	case out.Complete:
-	case slices.Contains(lastingWaits, o.Decision.Rule) && len(o.Decision.Waits) > 0:
+	case out.Rests && len(o.Decision.Waits) > 0:
 		out.Detail = o.Decision.Waits[0].Message
 	default: // the steps of a rollout would change the waits of all later waves
 		out.Detail = ""
@@ -135,17 +145,19 @@ func (q *Queue) Pause(s *scope.Scope) {
 	if q == nil || q.Soak == 0 {
 		return
 	}
-	m := q.memberOf(cp)
-	if m.Record.Revision > 0 {
-		m.SeePaused(recordedSettings(s, m.Record), cp.Generation)
-	}
-	m.Paused = true
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	q.entry(cp).member = member{Member: m}
+	now := q.Now().UTC()
+	e := q.loaded(cp, now)
+	if e.Record.Revision > 0 {
+		e.seeGeneration(cp.Generation, now)
+		e.SeePaused(recordedSettings(s, &e.Record), now)
+	}
+	e.Paused, q.changed = true, true
+	e.member = member{Member: e.Member, harmless: e.harmless}
 }
 
-// NoteNoCluster records that no Cluster owns a control plane. Later waves do not wait for such a control plane.
+// NoteNoCluster records that no Cluster owns a control plane. Such a control plane is in no wave.
 func (q *Queue) NoteNoCluster(cp *controlplanev1.RKE2ControlPlane) {
 	if q == nil {
 		return
@@ -153,20 +165,20 @@ func (q *Queue) NoteNoCluster(cp *controlplanev1.RKE2ControlPlane) {
 	q.Note(cp, Idle)
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	q.entry(cp).hasNoCluster = !scope.Initialized(cp)
+	q.entry(cp).hasNoCluster = true
 }
 
-// memberOf returns what is known about a control plane.
-func (q *Queue) memberOf(cp *controlplanev1.RKE2ControlPlane) wave.Member {
-	stored := storedRecord(cp)
-	q.mu.Lock()
-	defer q.mu.Unlock()
-	m := q.entry(cp).Member
-	// The memory is ahead after a pause, and after a write that has failed.
-	if cmp.Or(cmp.Compare(m.Record.Revision, stored.Revision), cmp.Compare(m.Record.Generation, stored.Generation)) <= 0 {
-		m.Record = stored
+// loaded returns the entry of a control plane with its Record. Only this manager writes Records, so the memory is never behind.
+func (q *Queue) loaded(cp *controlplanev1.RKE2ControlPlane, now time.Time) *entry {
+	e := q.entry(cp)
+	if e.Record.Revision == 0 {
+		e.Record = storedRecord(cp, now)
 	}
-	return m
+	revision := strconv.FormatInt(e.Record.Revision, 10)
+	e.Name, e.Wave = cp.Namespace+"/"+cp.Name, desired.Order(cp)
+	e.Passed = cp.Annotations[controlplanev1.PassWaveAnnotation] == revision
+	e.PassesStops = cp.Annotations[controlplanev1.PassStopAnnotation] == revision
+	return e
 }
 
 // Watched reports whether the next observation of a control plane has to include its health checks.
@@ -178,7 +190,7 @@ func (q *Queue) Watched(cp *controlplanev1.RKE2ControlPlane) bool {
 
 // Waves returns the state of a control plane between the waves.
 func (q *Queue) Waves(cp *controlplanev1.RKE2ControlPlane) model.Waves {
-	if IsUnlimited(cp) {
+	if desired.IsUnlimited(cp) {
 		return model.Waves{}
 	}
 	q.mu.Lock()
@@ -193,38 +205,37 @@ func (q *Queue) wavesOf(e *entry) model.Waves {
 		if !h.Blocks() {
 			return model.WaveHold{}
 		}
-		namespace, name, _ := strings.Cut(h.Blocker, "/")
-		return model.WaveHold{ControlPlane: h.Blocker, Message: prefix + h.Text(q.Soak), Unblock: fmt.Sprintf(
-			"%s; to continue without the control plane: kubectl annotate --overwrite -n %s rke2controlplane %s %s=%d",
-			h.Remedy(), namespace, name, controlplanev1.PassWaveAnnotation, h.Revision)}
+		whom, key, revision := h.Blocker, controlplanev1.PassWaveAnnotation, h.Revision
+		if h.IsGone {
+			whom, key, revision = e.Name, controlplanev1.PassStopAnnotation, e.Record.Revision
+		}
+		namespace, name, _ := strings.Cut(whom, "/")
+		return model.WaveHold{
+			ControlPlane: cmp.Or(h.Blocker, fmt.Sprint("wave ", h.Wave)), Message: prefix + h.Text(wave.Barrier{Soak: q.Soak}),
+			Unblock: fmt.Sprintf("%s; to continue without the control plane: kubectl annotate --overwrite -n %s rke2controlplane %s %s=%d",
+				h.Remedy(), namespace, name, key, revision),
+		}
 	}
-	return model.Waves{
-		WaitsFor:     describe("the rollout waits because ", e.standing.Hold),
-		Stops:        describe("later waves are stopped because ", e.standing.Stops),
-		WithoutLimit: q.Limit == 0,
-	}
+	waitsFor := describe("the rollout waits because ", e.standing.Hold)
+	waitsFor.NeedsOperator = e.standing.NeedsOperator
+	waitsFor.IsStopped = e.standing.Hold.Reason >= wave.Failing || e.standing.NeedsOperator || e.standing.Hold.IsOverdue
+	return model.Waves{WaitsFor: waitsFor, Stops: describe("later waves are stopped because ", e.standing.Stops), WithoutLimit: q.Limit == 0}
 }
 
 // judge asks the barrier about all control planes, and returns those whose last observation no longer matches.
 func (q *Queue) judge(all []*controlplanev1.RKE2ControlPlane, free func(order int64) int, now time.Time) []client.ObjectKey {
-	members := make([]wave.Member, len(all))
-	for i, cp := range all {
-		e := q.entry(cp)
-		m := e.Member
-		if m.Record.Revision == 0 {
-			m.Record = storedRecord(cp)
+	members, planes := make([]wave.Member, 0, len(all)), make([]*controlplanev1.RKE2ControlPlane, 0, len(all))
+	for _, cp := range all {
+		e := q.loaded(cp, now.UTC())
+		e.Current, e.Ready = e.recorded >= cp.Generation, IsTaken(cp) || (e.use == Waiting && free(e.Wave) > 0)
+		if isUnborn := e.Record.Revision == 0 && !scope.Initialized(cp); !e.hasNoCluster && !isUnborn {
+			members, planes = append(members, e.Member), append(planes, cp)
 		}
-		m.Name, m.Wave, m.AskedAt = cp.Namespace+"/"+cp.Name, Order(cp), e.standing.AskedAt
-		m.Current = e.recorded >= cp.Generation
-		passed, err := strconv.ParseInt(cp.Annotations[controlplanev1.PassWaveAnnotation], 10, 64)
-		m.Passed = e.hasNoCluster || (err == nil && passed == m.Record.Revision)
-		m.Ready = IsTaken(cp) || (e.use == Waiting && free(m.Wave) > 0)
-		members[i] = m
 	}
 	var outdated []client.ObjectKey
-	for i, standing := range (wave.Barrier{Soak: q.Soak, Checks: wave.AllChecks()}).Judge(members, now) {
-		if q.apply(all[i], standing, now) {
-			outdated = append(outdated, client.ObjectKeyFromObject(all[i]))
+	for i, standing := range (wave.Barrier{Soak: q.Soak}).Judge(members, now.UTC()) {
+		if q.apply(planes[i], standing, now) {
+			outdated = append(outdated, client.ObjectKeyFromObject(planes[i]))
 		}
 	}
 	return outdated
@@ -233,8 +244,8 @@ func (q *Queue) judge(all []*controlplanev1.RKE2ControlPlane, free func(order in
 // apply stores a Standing, and reports whether the control plane has to be observed.
 func (q *Queue) apply(cp *controlplanev1.RKE2ControlPlane, standing wave.Standing, now time.Time) bool {
 	e := q.entry(cp)
-	isUrgent := standing.Watched && !e.standing.Watched
-	e.standing = standing
+	isUrgent := (standing.Watched && !e.standing.Watched) || !reflect.DeepEqual(standing.Wait, e.Record.Wait)
+	e.standing, e.Record.Wait = standing, standing.Wait
 	switch {
 	case standing.Hold.Blocks():
 		e.admitted, e.offered = "", time.Time{}
@@ -245,6 +256,7 @@ func (q *Queue) apply(cp *controlplanev1.RKE2ControlPlane, standing wave.Standin
 	stopsDiffer := next.Stops != e.told.Stops
 	waitDiffers := e.use == Waiting && next.WaitsFor != e.told.WaitsFor
 	isUrgent = isUrgent || (stopsDiffer && (next.Stops == none || e.told.Stops == none)) || (waitDiffers && e.told.WaitsFor == none)
+	isUrgent = isUrgent || next.WaitsFor.NeedsOperator != e.told.WaitsFor.NeedsOperator
 	isDue := (stopsDiffer || waitDiffers) && now.Sub(e.woken) >= messageInterval
 	if !isUrgent && !isDue {
 		return false

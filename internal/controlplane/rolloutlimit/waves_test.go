@@ -16,8 +16,10 @@ import (
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/wave"
 )
 
 const soak = time.Hour
@@ -48,15 +50,17 @@ func (w statusWriter) Patch(ctx context.Context, o client.Object, p client.Patch
 // waves is a fleet whose clusters have one healthy server, and a command as their only setting.
 type waves struct {
 	*fleet
-	api  *writer
-	runs map[string][]string
+	api *writer
+	// observe changes the observations of the canary, nil for no change.
+	observe func(*model.Observation)
+	runs    map[string][]string
 }
 
 func newWaves(t *testing.T, limit int) *waves {
 	w := &waves{fleet: newFleet(t, limit), api: &writer{}, runs: map[string][]string{}}
 	w.Soak = soak
-	w.add("canary", "0", Idle)
-	w.add("prod", "1", Idle)
+	w.add("canary", "0", Idle).Annotations[controlplanev1.InitializedAnnotation] = "true"
+	w.add("prod", "1", Idle).Annotations[controlplanev1.InitializedAnnotation] = "true"
 	w.pass(0)
 	return w
 }
@@ -91,6 +95,9 @@ func (w *waves) reconcile(name string) model.Place {
 		}
 	}
 	o.Machines = []model.Machine{m}
+	if name == "canary" && w.observe != nil {
+		w.observe(&o)
+	}
 	w.Note(cp, use)
 	_, err := w.Record(w.ctx, w.api, s, Outcome{Observation: o})
 	if !errors.Is(err, w.api.err) {
@@ -182,7 +189,7 @@ func TestRollbackDuringAPause(t *testing.T) {
 		w.Pause(w.scope("canary"))
 	}
 	w.g.Expect(w.api.patches).To(BeZero())
-	w.expectWait("has rolled back its last change of preRKE2Commands")
+	w.expectWait("has rolled back or corrected a change of preRKE2Commands")
 }
 
 func TestOtherEditsDuringAPauseAreNoGap(t *testing.T) {
@@ -196,6 +203,32 @@ func TestOtherEditsDuringAPauseAreNoGap(t *testing.T) {
 	w.expectStanding(model.PlaceOffered)
 }
 
+func TestTwoEditsBetweenTwoReconciles(t *testing.T) {
+	for name, c := range map[string]struct {
+		areSeen bool
+		after   time.Duration
+		want    model.Place
+	}{
+		"the manager has seen that they are harmless": {true, 0, model.PlaceOffered},
+		"they may be this change and its rollback":    {false, 0, model.PlaceQueued},
+		"they are older than this change":             {false, 2 * soak, model.PlaceOffered},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWaves(t, 0)
+			for range 2 {
+				before := w.planes["canary"].DeepCopy()
+				if w.planes["canary"].Generation++; c.areSeen {
+					w.NoteEdit(before, w.planes["canary"])
+				}
+			}
+			w.pass(c.after)
+			w.edit("prod", "only here")
+			w.pass(soak)
+			w.expectStanding(c.want)
+		})
+	}
+}
+
 func TestAControlPlaneWithoutAClusterStopsNoWave(t *testing.T) {
 	w := newWaves(t, 0)
 	w.edit("prod", "new")
@@ -205,9 +238,68 @@ func TestAControlPlaneWithoutAClusterStopsNoWave(t *testing.T) {
 		w.after(waveInterval)
 		return w.Waves(w.planes["prod"]).WaitsFor.ControlPlane
 	}
+	w.g.Expect(waitsFor()).To(BeEmpty(), "a new control plane")
+	orphan.Annotations[controlplanev1.InitializedAnnotation] = "true"
 	w.g.Expect(waitsFor()).To(Equal("/orphan"))
 	w.NoteNoCluster(orphan)
-	w.g.Expect(waitsFor()).NotTo(Equal("/orphan"))
+	w.g.Expect(waitsFor()).To(BeEmpty())
+}
+
+func TestAClusterThatIsCreatedAfterTheChangeStopsNoWave(t *testing.T) {
+	w := newWaves(t, 0)
+	w.edit("prod", "new")
+	w.pass(soak / 2)
+	w.add("young", "", Idle)
+	w.pass(0)
+	w.planes["young"].Annotations[controlplanev1.InitializedAnnotation] = "true"
+	w.restartManager()
+	w.pass(soak)
+	w.planes["young"].Generation++
+	w.after(waveInterval)
+	w.g.Expect(w.reconcile("prod")).To(Equal(model.PlaceOffered))
+}
+
+func TestNextCommitDoesNotCarryARejectedItem(t *testing.T) {
+	w := rolledBack(t)
+	w.edit("prod", "bad", "ntp")
+	w.edit("canary", "ntp")
+	w.rollOut("canary")
+	w.pass(soak)
+	w.expectWait("has rolled back or corrected a change of preRKE2Commands")
+	w.g.Expect(w.Waves(w.planes["canary"]).Stops.Message).To(ContainSubstring("preRKE2Commands"))
+	w.g.Expect(w.Waves(w.planes["prod"]).WaitsFor).To(And(HaveField("IsStopped", true), HaveField("NeedsOperator", false)))
+
+	w.edit("prod", "ntp")
+	w.expectStanding(model.PlaceOffered)
+}
+
+func TestAStoppedClusterStaysStoppedWithoutItsCanary(t *testing.T) {
+	order := func(value string) func(*waves) {
+		return func(w *waves) { w.planes["canary"].Annotations[controlplanev1.RolloutOrderAnnotation] = value }
+	}
+	for name, separate := range map[string]func(*waves){
+		"the canary is deleted or moved": func(w *waves) { delete(w.planes, "canary") },
+		"production is moved": func(w *waves) {
+			delete(w.planes, "canary")
+			w.planes["prod"].Status.Wave, w.planes["prod"].Generation = nil, 1
+			w.restartManager()
+		},
+		"the canary is unlimited":      order("unlimited"),
+		"the canary is in a last wave": order("first"),
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := rolledBack(t)
+			separate(w)
+			w.expectWait("control plane /canary, which is in no earlier wave now")
+			w.g.Expect(w.Waves(w.planes["prod"]).WaitsFor).To(And(
+				HaveField("NeedsOperator", true), HaveField("Unblock", HaveSuffix(" prod "+controlplanev1.PassStopAnnotation+"=2"))))
+
+			w.planes["prod"].Annotations[controlplanev1.PassStopAnnotation] = "2"
+			w.expectStanding(model.PlaceOffered)
+			w.edit("prod", "bad", "more")
+			w.expectWait("no earlier wave")
+		})
+	}
 }
 
 func TestWaysPastACanary(t *testing.T) {
@@ -218,9 +310,7 @@ func TestWaysPastACanary(t *testing.T) {
 			w.expectWait("rolled")
 			w.planes["canary"].Annotations[controlplanev1.PassWaveAnnotation] = "3"
 		},
-		"unlimited": func(_ *waves, cp *plane) { cp.Annotations[controlplanev1.RolloutOrderAnnotation] = "unlimited" },
-		"invalid":   func(_ *waves, cp *plane) { cp.Annotations[controlplanev1.RolloutOrderAnnotation] = "first" },
-		"deleted":   func(w *waves, _ *plane) { delete(w.planes, "canary") },
+		"pass of the stop": func(w *waves, _ *plane) { w.planes["prod"].Annotations[controlplanev1.PassStopAnnotation] = "2" },
 		"good change": func(w *waves, _ *plane) {
 			w.edit("prod", "good")
 			w.edit("canary", "good")
@@ -233,11 +323,50 @@ func TestWaysPastACanary(t *testing.T) {
 			w.pass(soak)
 			w.pass(0)
 			w.g.Expect(w.reconcile("prod")).To(Equal(model.PlaceOffered))
-			if cp := w.planes["canary"]; cp != nil {
-				w.g.Expect(w.Waves(cp).Stops).To(BeZero())
-			}
+			w.g.Expect(w.Waves(w.planes["canary"]).Stops).To(BeZero())
 		})
 	}
+}
+
+func TestWhatKeepsACanaryFromSoaking(t *testing.T) {
+	failing := func(progressing bool) func(*waves) {
+		return func(w *waves) {
+			w.observe = func(o *model.Observation) {
+				if o.Watched {
+					o.FailingChecks = []model.FailingCheck{{Name: "shop", Problem: "no pods", Progressing: progressing}}
+				}
+			}
+		}
+	}
+	for name, c := range map[string]struct {
+		begin func(*waves)
+		want  string
+	}{
+		"a slot": {func(w *waves) { w.planes["canary"].Annotations[controlplanev1.RolloutPlaceAnnotation] = "true" }, "has not completed its rollout"},
+		"a version of its topology": {func(w *waves) {
+			w.observe = func(o *model.Observation) { o.Cluster.PendingVersion = "v1.36.3+rke2r1" }
+		}, "has not completed its rollout"},
+		"a failing check":         {failing(false), "has a problem: health check shop fails: no pods"},
+		"a rollout of a workload": {failing(true), "has not been observed healthy"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWaves(t, 0)
+			c.begin(w)
+			w.edit("prod", "new")
+			w.pass(soak)
+			w.expectWait(c.want)
+		})
+	}
+}
+
+func TestAnOfferEndsWhenTheBarrierCloses(t *testing.T) {
+	w := newWaves(t, 0)
+	w.edit("prod", "new")
+	w.expectStanding(model.PlaceOffered)
+	w.Pause(w.scope("canary"))
+	w.after(time.Second)
+	w.g.Expect(w.Standing(w.planes["prod"])).To(Equal(model.PlaceQueued))
+	w.g.Expect(w.Claim(w.planes["prod"])).To(BeFalse())
 }
 
 func TestUnstoredRecordKeepsTheBarrierClosed(t *testing.T) {
@@ -288,13 +417,22 @@ func TestNothingHappensAtRest(t *testing.T) {
 	w.g.Expect(w.after(waveInterval)).To(BeEmpty())
 }
 
-func TestTemplateCountsByItsContent(t *testing.T) {
+func TestHowATemplateCounts(t *testing.T) {
 	g, s := NewWithT(t), &scope.Scope{ControlPlane: &plane{}}
 	value := func(name, image string) string {
 		s.ControlPlane.Spec.MachineTemplate.Spec.InfrastructureRef.Name = name
 		s.Template.Object = &unstructured.Unstructured{Object: map[string]any{"spec": map[string]any{"image": image}}}
-		return recordedSettings(s, storedRecord(s.ControlPlane))[templateField]
+		return recordedSettings(s, &wave.Record{})[templateField]
 	}
+	g.Expect(value("a", "old")).NotTo(Or(Equal(value("b", "old")), Equal(value("a", "new"))))
+
+	want := value("a", "old")
+	content := desired.TemplateDigest(s.Template.Object)
+	earlier := wave.NewRecord(wave.Settings{templateField: content}, 1, time.Time{})
+	g.Expect(recordedSettings(s, &earlier)).To(HaveKeyWithValue(templateField, want))
+	g.Expect(earlier.Fields[templateField]).To(And(HaveField("Value", want), HaveField("Soaked", want)), "an upgrade of Drover is no change")
+
+	s.ControlPlane.Labels = map[string]string{clusterv1.ClusterTopologyOwnedLabel: ""}
 	g.Expect(value("a", "old")).To(And(Equal(value("c", "old")), Not(Equal(value("b", "new")))))
 }
 

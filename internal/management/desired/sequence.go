@@ -23,7 +23,7 @@ func NextSequence(machines collections.Machines) int {
 // release or of another provider have no number, and their times come from one API server.
 func ConfiguredBefore(a, b *clusterv1.Machine) bool {
 	if sequence(a) == 0 && sequence(b) == 0 {
-		return configuredAt(a).Before(configuredAt(b))
+		return ConfiguredAt(a).Before(ConfiguredAt(b))
 	}
 	return sequence(a) < sequence(b)
 }
@@ -37,7 +37,8 @@ func sequence(m *clusterv1.Machine) int {
 	return int(n)
 }
 
-func configuredAt(m *clusterv1.Machine) time.Time {
+// ConfiguredAt returns when a server got its configuration.
+func ConfiguredAt(m *clusterv1.Machine) time.Time {
 	created := controlplanev1.CreatedAt(m)
 	if at, err := time.Parse(time.RFC3339, m.Annotations[controlplanev1.ChangedAtAnnotation]); err == nil && at.After(created) {
 		return at

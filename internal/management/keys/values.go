@@ -24,6 +24,7 @@ type syntax struct {
 var syntaxes = map[string]syntax{
 	controlplanev1.HoldRolloutAnnotation:           {isReason, "holds the rollout, like any value: to end the hold, remove the annotation"},
 	controlplanev1.RolloutOrderAnnotation:          {IsOrder, "is not an order: " + OrderAdvice},
+	controlplanev1.PassStopAnnotation:              {isNumber, "is not a revision, so the control plane stays stopped: use the number in status.wave.revision"},
 	controlplanev1.PassWaveAnnotation:              {isNumber, "is not a revision, so later waves still wait: use the number in status.wave.revision"},
 	controlplanev1.RestartedAtAnnotation:           {isTime, "is not a valid time, so no server is replaced: use a time such as 2026-03-09T09:00:00Z"},
 	controlplanev1.LoadBalancerExclusionAnnotation: {isBoolean, `counts as "true": use "true" or "false"`},

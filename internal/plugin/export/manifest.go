@@ -26,7 +26,7 @@ var lasting = []string{
 	// Settings of users.
 	controlplanev1.AcceptedTemplatesAnnotation, controlplanev1.HoldRolloutAnnotation, controlplanev1.IgnoredChartsAnnotation,
 	controlplanev1.InPlaceAnnotation, controlplanev1.LoadBalancerExclusionAnnotation, controlplanev1.RemediateSingleServerAnnotation,
-	controlplanev1.RolloutOrderAnnotation, controlplanev1.PassWaveAnnotation, controlplanev1.IgnoredHealthChecksAnnotation,
+	controlplanev1.RolloutOrderAnnotation, controlplanev1.PassWaveAnnotation, controlplanev1.PassStopAnnotation, controlplanev1.IgnoredHealthChecksAnnotation,
 	// A change that was rolled back stays stopped, and a pass keeps its revision.
 	controlplanev1.WaveRecordAnnotation,
 	// The cluster has data, so no empty cluster starts in its place.

@@ -17,7 +17,6 @@ import (
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/bootstrap/bootstrapdata"
 	"github.com/drover-project/drover/internal/controlplane/observe"
-	"github.com/drover-project/drover/internal/controlplane/rolloutlimit"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/plugin/permission"
 	"github.com/drover-project/drover/internal/plugin/readonly"
@@ -62,7 +61,7 @@ func NewSession(config *rest.Config, key client.ObjectKey) (*Session, error) {
 	s := &Session{Client: c, Denied: denied, Key: key, dryRuns: dryRuns}
 	s.Connector = &connect.Connector{Secrets: c, Clusters: workload.New(clusters), Kubeconfigs: &clusters, Members: etcd.NewPool(time.Now)}
 	s.observer = observe.New(observe.Options{
-		Client: c, Live: c, Connector: s.Connector, Dial: notFromHere, AskSurvivors: true, Standing: rolloutlimit.Reported, Waves: rolloutlimit.ReportedWaves,
+		Client: c, Live: c, Connector: s.Connector, Dial: notFromHere, AskSurvivors: true, Standing: reportedPlace, Waves: reportedWaves,
 		// The flags of the manager are not known here.
 		BootstrapData: bootstrapdata.Settings{CrossNamespaceReferences: true},
 	})

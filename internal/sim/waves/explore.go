@@ -68,9 +68,9 @@ func Explore(m Manager, o Options) (Result, error) {
 	return Result{States: len(g), Violations: found}, nil
 }
 
-// isGoal reports whether all commits are made, and each cluster runs what Git asks for, unless that is the bad change.
+// isGoal reports whether all commits are made, and each cluster runs what Git asks for, unless that harms.
 func (x *expansion) isGoal() bool {
-	lags := func(c cluster) bool { return c.isDue || (c.git != Bad && c.runs != c.git) }
+	lags := func(c cluster) bool { return !c.isGone && (c.isDue || (!c.git.harms() && c.runs != c.git)) }
 	return int(x.from.commits) == len(x.Commits) && !x.from.any(lags)
 }
 

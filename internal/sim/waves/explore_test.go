@@ -2,8 +2,8 @@ package waves
 
 import (
 	"maps"
-	"slices"
 	"testing"
+	"time"
 
 	"github.com/drover-project/drover/internal/wave"
 	"github.com/drover-project/drover/test/need"
@@ -11,31 +11,42 @@ import (
 
 var (
 	two   = []int64{0, 1}
-	all   = func(v Value) Commit { return Commit{v, 0, 2} }
-	first = func(v Value) Commit { return Commit{v, 0, 0} }
+	all   = func(v Value) Commit { return Commit{Value: v, Last: 2} }
+	add   = func(v Value) Commit { return Commit{Value: v, Last: 2, Adds: true} }
+	first = func(v Value) Commit { return Commit{Value: v} }
+	later = func(v Value) Commit { return Commit{Value: v, First: 1, Last: 2} }
 )
 
-var runs = map[string]Options{
-	"revert and fix":      {Waves: two, Commits: []Commit{all(Bad), all(Old), all(Good)}, Faults: 1},
-	"fix":                 {Waves: two, Commits: []Commit{all(Bad), all(Good)}, Faults: 1},
-	"fix of the canary":   {Waves: two, Commits: []Commit{all(Bad), first(Good)}, Faults: 1},
-	"own texts":           {Waves: two, Kind: Own, Commits: []Commit{all(Bad), all(Good)}, Faults: 1},
-	"version":             {Waves: two, Kind: Version, Commits: []Commit{all(Bad), all(Good)}, Faults: 1},
-	"only the later wave": {Waves: two, Commits: []Commit{{Good, 1, 1}}, Faults: 1},
-	"promotion":           {Waves: two, Commits: []Commit{first(Good), {Good, 1, 1}}, Faults: 1},
-	"good, then bad":      {Waves: two, Commits: []Commit{all(Good), all(Bad)}, Faults: 1},
-	"good and back":       {Waves: two, Commits: []Commit{all(Good), all(Old), all(Good)}, Faults: 1},
+const usual = Restarts | Troubles | Noise
 
-	"own texts, good, then bad":  {Waves: two, Kind: Own, Commits: []Commit{all(Good), all(Bad)}},
-	"own texts, good and back":   {Waves: two, Kind: Own, Commits: []Commit{all(Good), all(Old), all(Good)}},
-	"own texts, retries":         {Waves: two, Kind: Own, Commits: []Commit{all(Bad), all(Good)}, Retries: true},
-	"old value is bad":           {Waves: two, HadBad: 2, Commits: []Commit{all(Bad), all(Good)}, Faults: 1},
-	"own old value is bad":       {Waves: two, HadBad: 2, Kind: Own, Commits: []Commit{all(Bad), all(Good)}},
-	"only the canary had it":     {Waves: two, HadBad: 1, Kind: Own, Commits: []Commit{all(Bad), all(Good)}},
-	"correction of the canary":   {Waves: two, Commits: []Commit{all(Bad), first(Corrected)}, Faults: 1},
-	"correction, then promotion": {Waves: two, Kind: Own, Commits: []Commit{all(Bad), first(Corrected), {Corrected, 1, 1}}},
-	"good, back, then bad":       {Waves: two, Commits: []Commit{all(Good), all(Old), all(Bad)}},
-	"revert, then a later wave":  {Waves: two, Commits: []Commit{all(Bad), all(Old), {Good, 1, 1}}},
+// Without Operator, a run also shows that its commits need nobody.
+var runs = map[string]Options{
+	"noise":                      {Waves: two, Commits: []Commit{all(Good)}, Faults: Noise, MaxFaults: 4},
+	"good":                       {Waves: two, Kind: Own, Commits: []Commit{all(Good)}, Faults: usual, MaxFaults: 1},
+	"fix":                        {Waves: two, Commits: []Commit{all(Bad), all(Good)}, Faults: Restarts, MaxFaults: 1},
+	"fix of the canary":          {Waves: two, Commits: []Commit{all(Bad), first(Good)}},
+	"an item is added":           {Waves: two, Commits: []Commit{all(Bad), add(Good)}, Operator: true},
+	"own texts, an item":         {Waves: two, Kind: Own, Commits: []Commit{all(Bad), add(Good)}, Operator: true},
+	"own texts, a fix":           {Waves: two, Kind: Own, Commits: []Commit{all(Bad), all(Good)}, Operator: true},
+	"a fix, then an item":        {Waves: two, Commits: []Commit{all(Bad), first(Good), add(Good)}},
+	"the canary vanishes":        {Waves: two, Commits: []Commit{all(Bad), add(Good)}, Faults: Vanishing, MaxFaults: 1, Operator: true},
+	"a good canary vanishes":     {Waves: two, Commits: []Commit{all(Good)}, Faults: Vanishing | Restarts, MaxFaults: 2, Operator: true},
+	"version":                    {Waves: two, Kind: Version, Commits: []Commit{all(Bad), all(Good)}},
+	"only the later wave":        {Waves: two, Commits: []Commit{later(Good)}, Faults: usual, MaxFaults: 1},
+	"promotion":                  {Waves: two, Commits: []Commit{first(Good), later(Good)}, Faults: usual, MaxFaults: 1},
+	"good, then bad":             {Waves: two, Commits: []Commit{all(Good), all(Bad)}},
+	"correction of the canary":   {Waves: two, Commits: []Commit{all(Bad), first(Bad | Fix)}},
+	"correction, then promotion": {Waves: two, Commits: []Commit{all(Bad), first(Bad | Fix), later(Bad | Fix)}},
+}
+
+var longRuns = map[string]Options{
+	"revert and fix":            {Waves: two, Commits: []Commit{all(Bad), all(Old), all(Good)}},
+	"good and back":             {Waves: two, Commits: []Commit{all(Good), all(Old), all(Good)}},
+	"own texts, good, then bad": {Waves: two, Kind: Own, Commits: []Commit{all(Good), all(Bad)}, Operator: true},
+	"retries":                   {Waves: two, Kind: Own, Commits: []Commit{all(Bad)}, Retries: true},
+	"troubles":                  {Waves: two, Commits: []Commit{all(Bad), all(Good)}, Faults: Troubles | Noise, MaxFaults: 1},
+	"three waves":               {Waves: []int64{0, 1, 2}, Commits: []Commit{all(Bad)}, Faults: Vanishing | Restarts, MaxFaults: 1},
+	"two canaries":              {Waves: []int64{0, 0, 1}, Commits: []Commit{all(Bad)}, Faults: Vanishing, MaxFaults: 1},
 }
 
 func violations(t *testing.T, m Manager, o Options) map[Invariant]string {
@@ -43,69 +54,69 @@ func violations(t *testing.T, m Manager, o Options) map[Invariant]string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Logf("waves: %v, faults: %d, states: %d", o.Waves, o.Faults, result.States)
+	t.Logf("states: %d", result.States)
 	return result.Violations
 }
 
-func holds(t *testing.T, name string, o Options) {
-	t.Run(name, func(t *testing.T) {
-		for invariant, path := range violations(t, Manager{Checks: wave.AllChecks()}, o) {
-			t.Errorf("violated: %s:\n%s", invariant, path)
-		}
-	})
-}
-
-func TestTwoWaves(t *testing.T) {
+func hold(t *testing.T, runs map[string]Options) {
 	for name, o := range runs {
-		holds(t, name, o)
+		t.Run(name, func(t *testing.T) {
+			for invariant, path := range violations(t, Manager{}, o) {
+				t.Errorf("violated: %s:\n%s", invariant, path)
+			}
+		})
 	}
 }
 
-func TestLargerFleets(t *testing.T) {
+func TestTwoWaves(t *testing.T) { hold(t, runs) }
+
+func TestLongerRuns(t *testing.T) {
 	need.Time(t)
-	o := runs["fix"]
-	o.Faults = 2
-	holds(t, "two faults", o)
-	o.Faults, o.Waves = 1, []int64{0, 1, 2}
-	holds(t, "three waves", o)
-	o.Faults, o.Waves = 0, []int64{0, 0, 1}
-	holds(t, "two canaries", o)
+	hold(t, longRuns)
 }
 
-// The checks overlap, because each names its own cause. A row leaves out all checks that cover one case.
+func inFields(change func(*wave.Field)) Manager {
+	return Manager{Distorts: func(m *wave.Member) {
+		m.Record.Fields = maps.Clone(m.Record.Fields)
+		for name, f := range m.Record.Fields {
+			change(&f)
+			m.Record.Fields[name] = f
+		}
+	}}
+}
+
 func TestMutationsAreCaught(t *testing.T) {
+	distorting := func(change func(*wave.Member)) Manager { return Manager{Distorts: change} }
 	for name, c := range map[string]struct {
 		run      string
-		without  []wave.Reason
-		forgets  bool
+		mistake  Manager
 		violates Invariant
 	}{
-		"a rollback opens":            {run: "own texts", without: []wave.Reason{wave.RolledBack}, violates: BadChangeStops},
-		"a fix of the canary opens":   {run: "fix of the canary", without: []wave.Reason{wave.Withdrawn}, violates: BadChangeStops},
-		"a correction is left out":    {run: "correction of the canary", without: []wave.Reason{wave.Corrected}, violates: BadChangeStops},
-		"a rollback is not seen":      {run: "fix", without: []wave.Reason{wave.Gap}, violates: BadChangeStops},
-		"the record is not stored":    {run: "fix", forgets: true, violates: BadChangeStops},
-		"a late version is missed":    {run: "version", without: []wave.Reason{wave.OlderVersion}, violates: BadChangeStops},
-		"a late commit is missed":     {run: "good, then bad", without: []wave.Reason{wave.MayArrive}, violates: BadChangeStops},
-		"there is no soak time":       {run: "good and back", without: []wave.Reason{wave.Soaking}, violates: EarlierWavesFirst},
-		"an old proof is enough":      {run: "promotion", without: []wave.Reason{wave.LastLook}, violates: TroubleStops},
-		"an offline canary is passed": {run: "promotion", without: []wave.Reason{wave.Offline, wave.LastLook}, violates: TroubleStops},
+		"a rollback opens":          {"own texts, an item", inFields(func(f *wave.Field) { f.RejectedAt = time.Time{} }), BadChangeStops},
+		"a fix of the canary opens": {"fix of the canary", inFields(func(f *wave.Field) { f.IsDropped = false }), BadChangeStops},
+		"a rollback is not seen":    {"fix", distorting(func(m *wave.Member) { m.Record.GapAt = time.Time{} }), BadChangeStops},
+		"a stop is not stored":      {"the canary vanishes", distorting(func(m *wave.Member) { m.Record.Wait.Stops = nil }), BadChangeStops},
+		"a wait is not stored":      {"the canary vanishes", distorting(func(m *wave.Member) { m.Record.Wait.Awaits = nil }), BadChangeStops},
+		"the record is not stored":  {"fix", Manager{ForgetsRecords: true}, BadChangeStops},
+		"a late version is missed":  {"version", Manager{Ignores: wave.OlderVersion}, BadChangeStops},
+		"a late commit is missed":   {"good, then bad", Manager{Ignores: wave.MayArrive}, BadChangeStops},
+		"there is no soak time":     {"good", Manager{Ignores: wave.Soaking}, EarlierWavesFirst},
+		"an old proof is enough":    {"promotion", Manager{Ignores: wave.LastLook}, TroubleStops},
+		"noise is a failure":        {"noise", distorting(func(m *wave.Member) { m.Watch.Loops = m.Watch.IsDisturbed }), NoiseIsNoFailure},
 	} {
 		t.Run(name, func(t *testing.T) {
-			checks := slices.DeleteFunc(wave.AllChecks(), func(check wave.Check) bool { return slices.Contains(c.without, check.Reason) })
-			found := violations(t, Manager{Checks: checks, ForgetsRecords: c.forgets}, runs[c.run])
-			if _, violated := found[c.violates]; !violated {
+			if found := violations(t, c.mistake, runs[c.run]); found[c.violates] == "" {
 				t.Errorf("want a violation of %q, got %q", c.violates, found)
 			}
 		})
 	}
 }
 
-// A version for a later wave alone waits for an operator, so this run shows that the search for dead ends works.
+// With its own texts, a cluster can't show that its correction is the one of the canary.
 func TestDeadEndIsFound(t *testing.T) {
-	o := runs["only the later wave"]
-	o.Kind = Version
-	if found := violations(t, Manager{Checks: wave.AllChecks()}, o); len(found) != 1 || !slices.Contains(slices.Collect(maps.Keys(found)), NoDeadEnd) {
+	o := runs["own texts, a fix"]
+	o.Operator = false
+	if found := violations(t, Manager{}, o); len(found) != 1 || found[NoDeadEnd] == "" {
 		t.Errorf("got %q", found)
 	}
 }

@@ -3,56 +3,83 @@ package waves
 import (
 	"maps"
 	"slices"
-	"strings"
+	"time"
 
 	"github.com/drover-project/drover/internal/wave"
 )
 
-// key returns the same text for states that behave the same.
+// keyWriter builds a text that is the same for states that behave the same.
+type keyWriter struct {
+	now   time.Time
+	bytes []byte
+	// ordered are the times of which only the order matters.
+	ordered []time.Time
+}
+
 func (w world) key() string {
-	b := []byte{w.commits, w.lag, w.faults}
+	k := &keyWriter{now: w.now, bytes: []byte{w.commits, w.lag, w.faults}}
 	for i := range w.clusters {
-		c := &w.clusters[i]
-		r, watch := c.member.Record, c.member.Watch
-		b = append(b, byte(c.git), byte(c.spec), byte(c.runs), byte(c.from), byte(c.released), c.age, byte(c.watchedFor), c.edits)
-		b = append(b, byte(watch.Last.Health), byte(watch.Setbacks), byte(watch.Last.HealthyFor/tick))
-		b = append(b, flags(c.isDue, c.broken, c.offline, c.paused, c.troubleLasts, c.isStale, c.member.Current, c.member.Paused))
-		b = append(b, flags(watch.Soaked, watch.Last.Waits, watch.Last.Complete, watch.Revision == r.Revision, watch.Last.Watched, c.hasShownHarm))
-		for _, t := range c.times() {
-			b = append(b, byte(min(now.Sub(*t)/tick, soakTicks+1)))
-		}
-		for _, name := range slices.Sorted(maps.Keys(watch.Last.Running)) {
-			b = append(b, name[:1]+watch.Last.Running[name]...)
-		}
-		b = append(b, byte(min(r.Generation-c.stored.Generation, 2)))
-		b = appendRecord(appendRecord(b, r), c.stored)
-	}
-	return string(b)
-}
-
-// appendRecord leaves out the numbers of revisions, because only their order matters.
-func appendRecord(b []byte, r wave.Record) []byte {
-	b = append(b, flags(r.Failed, r.Unfinished, r.HasGap, r.Worked == 0, r.Worked == r.Revision))
-	names := slices.Sorted(maps.Keys(r.Fields))
-	for _, name := range names {
-		f := r.Fields[name]
-		b = append(b, flags(f.Returned, f.Revision <= r.Worked, f.Revision == r.Revision))
-		b = append(b, f.Value+"/"+f.Previous+"/"+strings.Join(f.Corrections, "/")...)
-		for _, k := range f.Known {
-			isFollowed := func(other string) bool { return other != name && r.Fields[other].Revision > k.FailedIn }
-			isSuspect := k.Value == f.Value && k.FailedIn >= r.Worked
-			b = append(append(b, k.Value...), flags(k.HasLasted, k.WasUndone, k.FailedIn > 0, isSuspect, slices.ContainsFunc(names, isFollowed)))
+		if c := &w.clusters[i]; c.isGone {
+			k.flags(true)
+		} else {
+			k.cluster(c, w)
 		}
 	}
-	return append(b, '|')
+	ranks := slices.CompactFunc(slices.SortedFunc(slices.Values(k.ordered), time.Time.Compare), time.Time.Equal)
+	for _, t := range k.ordered {
+		k.bytes = append(k.bytes, byte(slices.IndexFunc(ranks, t.Equal)))
+	}
+	return string(k.bytes)
 }
 
-func flags(all ...bool) byte {
+func (k *keyWriter) cluster(c *cluster, w world) {
+	m, watch := &c.member, &c.member.Watch
+	k.bytes = append(k.bytes, byte(c.git), byte(c.spec), byte(c.runs), byte(c.from), byte(c.released), c.age, byte(c.watchedFor), c.edits)
+	k.bytes = append(k.bytes, byte(watch.Last.Health), byte(len(watch.Last.Running)), byte(m.Record.Generation-c.stored.Generation))
+	k.flags(c.isDue, c.broken, c.offline, c.paused, c.troubleLasts, c.isStale, c.isNoisy, c.hasShownHarm)
+	k.flags(m.Current, m.Paused, m.Passed, m.PassesStops, watch.Revision == m.Record.Revision, watch.Last.NeedsOperator)
+	k.flags(watch.Soaked, watch.Last.Waits, watch.Last.Complete, watch.Last.Watched)
+	k.age(watch.CompleteSince, soakTicks)
+	k.age(watch.SoakingSince, soakTicks)
+	k.age(watch.UnhealthySince, 1)
+	k.age(watch.HealthyAt, 1)
+	k.flags(watch.Last.At.Sub(watch.UnhealthySince) >= tick)
+	for _, other := range w.clusters {
+		k.flags(m.Record.ChangedAt.Sub(other.member.Record.GapAt) < soak)
+	}
+	k.record(&m.Record)
+	k.record(&c.stored)
+}
+
+func (k *keyWriter) record(r *wave.Record) {
+	k.flags(r.Failed, r.Unfinished, r.Wait.Awaits != nil, r.Wait.Awaits != nil && *r.Wait.Awaits == 0)
+	k.age(r.ChangedAt, soakTicks)
+	k.age(r.GapAt, soakTicks)
+	k.order(r.ChangedAt, r.GapAt)
+	for _, name := range slices.Sorted(maps.Keys(r.Fields)) {
+		f, stop := r.Fields[name], r.Wait.Stops[name]
+		k.bytes = append(k.bytes, f.Value+","+f.Soaked+","+f.Previous+","+stop.By...)
+		k.bytes = append(k.bytes, byte(stop.Kind))
+		k.flags(f.IsDropped)
+		k.order(f.Since, f.RejectedAt, f.RejectedFrom, f.Cleared, stop.At, stop.From)
+	}
+}
+
+func (k *keyWriter) order(times ...time.Time) {
+	k.ordered = append(append(k.ordered, time.Time{}), times...)
+}
+
+func (k *keyWriter) age(t time.Time, limit time.Duration) {
+	k.flags(t.IsZero())
+	k.bytes = append(k.bytes, byte(min(k.now.Sub(t)/tick, limit)))
+}
+
+func (k *keyWriter) flags(all ...bool) {
 	var bits byte
 	for i, set := range all {
 		if set {
 			bits |= 1 << i
 		}
 	}
-	return bits
+	k.bytes = append(k.bytes, bits)
 }

@@ -3,7 +3,6 @@ package waves
 import (
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/drover-project/drover/internal/wave"
 )
@@ -13,24 +12,19 @@ type Invariant string
 
 // The invariants.
 const (
-	// BadChangeStops means that no cluster begins a bad change that an earlier wave was given.
+	// BadChangeStops means that no later cluster begins a harmful change, also not as a part of another change.
 	BadChangeStops Invariant = "a bad change stays in its first wave"
 	// EarlierWavesFirst means that each earlier cluster has completed the commit, and has run it for the soak time.
 	EarlierWavesFirst Invariant = "earlier waves have run the change for the soak time"
 	// TroubleStops means that no cluster begins while an earlier cluster is unhealthy, offline or paused.
 	TroubleStops Invariant = "a lasting problem of an earlier wave stops later waves"
+	// NoiseIsNoFailure means that noise neither ends a completed soak time, nor lets a good change need an operator.
+	NoiseIsNoFailure Invariant = "noise is no failure"
 	// NoWatchAtRest means that no cluster is watched unless a later wave waits.
 	NoWatchAtRest Invariant = "no idle cluster is watched"
-	// NoDeadEnd means that all commits can still take effect, without an operator's pass.
+	// NoDeadEnd means that all commits can still take effect. An operator passes a change only if Drover asks.
 	NoDeadEnd Invariant = "the last commit reaches its clusters"
 )
-
-// Manager is the code under test.
-type Manager struct {
-	Checks []wave.Check
-	// ForgetsRecords is a mistake for tests: a restart loses the Records.
-	ForgetsRecords bool
-}
 
 type move struct {
 	to      world
@@ -70,23 +64,12 @@ func (x *expansion) event(possible bool, what string, i int, change func(*world,
 	}
 	w := x.from.clone()
 	change(&w, &w.clusters[max(i, 0)])
-	members := make([]wave.Member, len(w.clusters))
-	for k, c := range w.clusters {
-		members[k] = c.member
-		members[k].Current = c.member.Current && c.edits == 0
-		members[k].Ready = c.member.Watch.Last.Waits
-	}
-	for k, s := range (wave.Barrier{Soak: soakTicks * tick, Checks: x.manager.Checks}).Judge(members, now) {
-		c := &w.clusters[k]
-		c.isStale = c.isStale || (s.Watched && !c.standing.Watched)
-		c.standing, c.member.AskedAt = s, s.AskedAt
-	}
+	x.judge(&w)
 	x.moves = append(x.moves, move{w, what, i})
 }
 
-// fault adds a move that no path to the goal may rely on.
-func (x *expansion) fault(possible bool, what string, i int, change func(*world, *cluster)) {
-	x.event(possible && x.from.faults > 0, what, i, func(w *world, c *cluster) {
+func (x *expansion) fault(kind Fault, possible bool, what string, i int, change func(*world, *cluster)) {
+	x.event(possible && x.Faults&kind != 0 && x.from.faults > 0, what, i, func(w *world, c *cluster) {
 		w.faults--
 		change(w, c)
 	})
@@ -96,42 +79,43 @@ func (x *expansion) expand(w world) {
 	x.from, x.moves, x.violated = w, x.moves[:0], x.violated[:0]
 	x.event(x.mayCommit(), "commit", fleet, x.commit)
 	x.event(x.mayTick(), "time passes", fleet, passTime)
-	x.fault(true, "the manager restarts", fleet, x.restart)
+	x.fault(Restarts, true, "the manager restarts", fleet, x.restart)
+	isOnlyNoisy := x.Faults == Noise && len(x.Commits) == 1 && !x.Commits[0].Value.harms()
 	for i, c := range w.clusters {
+		if c.isGone {
+			continue
+		}
 		x.event(c.isDue, "gets the commit", i, func(_ *world, c *cluster) { c.isDue = false; c.edit(c.git) })
 		// A tool rolls back after a failure or a timeout, so also before the rollout has begun.
-		isSeen := c.edits == 0 || x.allowsGap()
-		isTools := c.git == Bad && !c.isDue && isSeen && c.standing.IsFirst
-		x.event(isTools && c.spec == Bad, "is rolled back", i, func(_ *world, c *cluster) { c.hasShownHarm = true; c.edit(c.released) })
-		x.event(isTools && c.spec == Bad && c.released != Old, "is rolled back twice", i, func(_ *world, c *cluster) { c.edit(Old) })
-		x.event(isTools && c.spec != Bad && x.Retries, "is tried again", i, func(_ *world, c *cluster) { c.edit(Bad) })
-		x.event(c.isStale, "is reconciled", i, func(_ *world, c *cluster) { x.reconcile(i, c) })
+		isTools := c.git.harms() && !c.isDue && c.member.Wave == x.Waves[0]
+		x.event(isTools && c.spec.harms(), "is rolled back", i, func(_ *world, c *cluster) { c.hasShownHarm = true; c.edit(c.released) })
+		x.event(isTools && !c.spec.harms() && x.Retries, "is tried again", i, func(_ *world, c *cluster) { c.edit(c.git) })
+		x.event(c.isStale, "is reconciled", i, func(w *world, c *cluster) {
+			wasSoaked := c.member.Watch.Soaked && c.edits == 0
+			x.reconcile(i, c, w.now)
+			x.expect(NoiseIsNoFailure, !isOnlyNoisy || !wasSoaked || c.member.Watch.Soaked)
+		})
 		x.rollOut(i)
 		x.troubles(i)
+		x.pass(i)
+		x.expect(NoiseIsNoFailure, !isOnlyNoisy || (c.standing.Stops.Reason == wave.Open && !c.standing.NeedsOperator))
 		x.expect(NoWatchAtRest, !c.standing.Watched || w.any(func(c cluster) bool { return c.member.Watch.Last.Waits }))
 	}
 }
 
-// mayCommit states an assumption: a correction follows a harm that has shown in a canary.
+// mayCommit states an assumption: only a harm that has shown lets people give the canaries a correction.
 func (x *expansion) mayCommit() bool {
 	w := x.from
-	if int(w.commits) == len(x.Commits) || w.any(func(c cluster) bool { return c.isDue || c.isStale }) {
+	if int(w.commits) == len(x.Commits) || !w.isCalm() {
 		return false
 	}
-	return x.Commits[w.commits].Value != Corrected || w.any(func(c cluster) bool { return c.hasShownHarm })
+	return x.Commits[w.commits].Value&Fix == 0 || w.any(func(c cluster) bool { return c.hasShownHarm })
 }
 
-// allowsGap states an assumption. If the manager has seen neither a change nor its rollback, the next commit has
-// to reach all clusters.
-func (x *expansion) allowsGap() bool {
-	isPartial := func(c Commit) bool { return !c.reaches(x.Waves[0]) || !c.reaches(x.Waves[len(x.Waves)-1]) }
-	return !slices.ContainsFunc(x.Commits, isPartial)
-}
-
-func (w world) any(matches func(cluster) bool) bool { return slices.ContainsFunc(w.clusters, matches) }
+func (w world) isCalm() bool { return !w.any(func(c cluster) bool { return c.isDue || c.isStale }) }
 
 func (c *cluster) edit(v Value) {
-	if v == Bad && c.spec != Bad {
+	if v.harms() && !c.spec.harms() {
 		c.released = c.spec
 	}
 	if c.spec != v {
@@ -143,8 +127,10 @@ func (x *expansion) commit(w *world, _ *cluster) {
 	commit := x.Commits[w.commits]
 	w.commits, w.lag = w.commits+1, 0
 	for i := range w.clusters {
-		if c := &w.clusters[i]; commit.reaches(c.member.Wave) {
-			c.git, c.isDue = commit.Value, true
+		if c := &w.clusters[i]; commit.reaches(c.member.Wave) && !c.isGone {
+			if c.git, c.isDue = commit.Value, true; commit.Adds {
+				c.git |= c.spec
+			}
 		}
 	}
 }
@@ -159,19 +145,14 @@ func (x *expansion) mayTick() bool {
 }
 
 func passTime(w *world, _ *cluster) {
-	if w.lag = min(w.lag+1, soakTicks); !w.any(func(c cluster) bool { return c.isDue }) {
+	if w.now, w.lag = w.now.Add(tick), min(w.lag+1, soakTicks); !w.any(func(c cluster) bool { return c.isDue }) {
 		w.lag = 0
 	}
 	for i := range w.clusters {
 		c := &w.clusters[i]
-		for _, t := range c.times() {
-			if !t.IsZero() && now.Sub(*t) < soakTicks*tick {
-				*t = t.Add(-tick)
-			}
-		}
 		c.age = min(c.age+1, soakTicks)
 		c.troubleLasts = c.broken || c.offline || c.paused
-		c.isStale = c.standing.Watched
+		c.isStale = !c.isGone && (c.standing.Watched || c.offline)
 		if !c.standing.Watched {
 			c.watchedFor = -1
 		} else if c.watchedFor >= 0 {
@@ -180,54 +161,14 @@ func passTime(w *world, _ *cluster) {
 	}
 }
 
-func (x *expansion) restart(w *world, _ *cluster) {
-	for i := range w.clusters {
-		c := &w.clusters[i]
-		c.edits = min(c.edits+uint8(c.member.Record.Generation-c.stored.Generation), 2)
-		c.member = wave.Member{Name: c.member.Name, Wave: c.member.Wave, Record: c.stored}
-		c.watchedFor, c.isStale = -1, true
-		if x.manager.ForgetsRecords {
-			c.stored, c.edits = wave.NewRecord(x.settings(i, c.runs), 0), 0
-			c.member.Record = c.stored
-		}
-	}
-}
-
-func (x *expansion) reconcile(i int, c *cluster) {
-	c.isStale = false
-	m := &c.member
-	if c.paused {
-		m.SeePaused(x.settings(i, c.spec), m.Record.Generation+int64(c.edits))
-		m.Current, c.edits, c.watchedFor = false, 0, -1
-		return
-	}
-	s := wave.Sighting{At: now, Waits: c.needsTurn(), Complete: c.spec == c.runs, Watched: c.standing.Watched, Running: x.running(i, c)}
-	switch {
-	case c.offline:
-		s.Health = wave.Unreachable
-	case !s.Watched:
-		s.Health = wave.NotChecked
-	case c.isUnhealthy():
-		s.Health, c.hasShownHarm = wave.Unhealthy, c.hasShownHarm || c.spec == Bad && s.Complete
-	default:
-		s.Health = wave.Healthy
-	}
-	if c.watchedFor = max(c.watchedFor, 0); s.Health != wave.Healthy {
-		c.watchedFor = -1
-	}
-	s.HealthyFor = time.Duration(max(c.watchedFor, 0)) * tick
-	m.See(x.settings(i, c.spec), m.Record.Generation+int64(c.edits), s, soakTicks*tick)
-	m.Current, c.edits, c.stored = true, 0, m.Record
-}
-
 // rollOut lets a cluster begin. A revert does not ask the barrier.
 func (x *expansion) rollOut(i int) {
 	c := &x.from.clusters[i]
-	isOpen := c.member.Watch.Last.Waits && c.standing.Hold.Reason == wave.Open
+	isOpen := c.member.Watch.Last.Waits && (c.standing.Hold.Reason == wave.Open || c.standing.Hold.Reason == x.manager.Ignores)
 	if c.spec == c.runs || c.isStale || c.paused || c.offline || (c.needsTurn() && !isOpen) {
 		return
 	}
-	if c.needsTurn() {
+	if c.needsTurn() && c.member.Wave > x.Waves[0] {
 		x.inspect(c)
 	}
 	x.event(true, "rolls out", i, func(_ *world, c *cluster) {
@@ -240,16 +181,31 @@ func (x *expansion) rollOut(i int) {
 
 // inspect compares the begin of a rollout with the truth about the earlier waves.
 func (x *expansion) inspect(later *cluster) {
+	x.expect(BadChangeStops, !later.spec.harms())
 	last := x.Commits[x.from.commits-1]
 	for _, e := range x.from.clusters {
-		if e.member.Wave >= later.member.Wave {
+		if e.member.Wave >= later.member.Wave || e.isGone || e.member.Passed {
 			continue
 		}
 		x.expect(TroubleStops, !e.troubleLasts)
-		x.expect(BadChangeStops, later.spec != Bad)
-		if later.spec == last.Value && last.reaches(e.member.Wave) {
-			x.expect(EarlierWavesFirst, e.runs == last.Value && e.age >= soakTicks)
+		if later.spec == later.git && last.reaches(e.member.Wave) && last.reaches(later.member.Wave) && !e.git.harms() {
+			x.expect(EarlierWavesFirst, e.runs == e.git && e.age >= soakTicks)
 		}
+	}
+}
+
+// pass lets an operator run the command that Drover prints, once all commits have arrived.
+func (x *expansion) pass(i int) {
+	w := x.from
+	c := &w.clusters[i]
+	if !x.Operator || int(w.commits) < len(x.Commits) || !w.isCalm() || c.spec.harms() {
+		return
+	}
+	h := c.standing.Hold
+	x.event(c.standing.NeedsOperator && h.IsGone, "is passed", i, func(_ *world, c *cluster) { c.member.PassesStops = true })
+	by := slices.IndexFunc(w.clusters, func(e cluster) bool { return e.member.Name == h.Blocker && !e.isGone })
+	if by >= 0 && w.clusters[by].standing.Stops.Reason != wave.Open {
+		x.event(true, "is passed", by, func(_ *world, c *cluster) { c.member.Passed = true })
 	}
 }
 
@@ -258,9 +214,13 @@ func (x *expansion) troubles(i int) {
 	c := x.from.clusters[i]
 	hasLater := c.member.Wave < x.Waves[len(x.Waves)-1]
 	isFine := hasLater && !c.broken && !c.offline && !c.paused
-	x.fault(isFine, "fails", i, func(_ *world, c *cluster) { c.broken, c.isStale = true, c.isStale || c.standing.Watched })
-	x.fault(isFine, "goes offline", i, func(_ *world, c *cluster) { c.offline, c.isStale = true, true })
-	x.fault(isFine, "is paused", i, func(_ *world, c *cluster) { c.paused, c.isStale = true, true })
+	x.fault(Troubles, isFine, "fails", i, func(_ *world, c *cluster) { c.broken, c.isStale = true, c.isStale || c.standing.Watched })
+	x.fault(Troubles, isFine, "goes offline", i, func(_ *world, c *cluster) { c.offline, c.isStale = true, true })
+	x.fault(Troubles, isFine, "is paused", i, func(_ *world, c *cluster) { c.paused, c.isStale = true, true })
+	x.fault(Noise, isFine && c.standing.Watched, "lacks a pod", i, func(_ *world, c *cluster) { c.isNoisy, c.isStale = true, true })
+	// A commit that comes after its canary has left is one without a canary.
+	mayVanish := c.member.Wave == x.Waves[0] && x.from.commits > 0 && x.from.isCalm()
+	x.fault(Vanishing, mayVanish, "vanishes", i, func(_ *world, c *cluster) { c.isGone, c.member.Watch, c.standing = true, wave.Watch{}, wave.Standing{} })
 	x.event(hasLater && !isFine, "recovers", i, func(_ *world, c *cluster) {
 		c.broken, c.offline, c.paused, c.troubleLasts, c.isStale = false, false, false, false, true
 	})

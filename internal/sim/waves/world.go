@@ -1,8 +1,9 @@
 // Package waves is a model of a small fleet around the barrier of package wave, and explores all states of the model.
 //
-// The model has commits that reach the clusters one by one, a bad change whose harm shows late, rollbacks, pauses, lost
-// connections, failures and restarts of the manager. One rollout is one step, because the planner's explorer covers the
-// servers. The model knows the truth about each cluster, and the barrier knows only what a manager has observed.
+// The model has commits that reach the clusters one by one, a list with a bad item whose harm shows late, rollbacks,
+// canaries that vanish, noise, pauses, lost connections, failures and restarts of the manager. One rollout is one step,
+// because the planner's explorer covers the servers. The model knows the truth about each cluster, and the barrier knows
+// only what a manager has observed.
 package waves
 
 import (
@@ -14,34 +15,35 @@ import (
 	"github.com/drover-project/drover/internal/wave"
 )
 
-// Time passes in ticks. The clock of a state is always now, so a tick moves all stored times back.
+// Time passes in ticks. Each other move takes an instant, so that the times show the order of events.
 const (
 	tick      = time.Hour
+	instant   = time.Millisecond
 	soakTicks = 2
+	soak      = soakTicks * tick
 )
 
-var now = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
-
-// Value is the content of the settings that commits change.
+// Value is the content of the settings that commits change: a set of items.
 type Value uint8
 
-// The values. All clusters begin with Old.
+// The items. All clusters begin with Old, which has none. Fix is in a second field, and makes Bad harmless.
 const (
-	Old Value = iota
-	Bad
+	Old Value = 0
+	Bad Value = 1 << iota
 	Good
-	// Corrected is Bad with a second setting that makes Bad harmless.
-	Corrected
+	Fix
 )
+
+func (v Value) harms() bool { return v&Bad != 0 && v&Fix == 0 }
 
 // Kind is how the setting looks to the barrier.
 type Kind uint8
 
 // The kinds.
 const (
-	// Shared is a setting that has the same text in all clusters.
+	// Shared is a list that has the same text in all clusters.
 	Shared Kind = iota
-	// Own is a setting whose text differs from cluster to cluster.
+	// Own is a list whose text differs from cluster to cluster.
 	Own
 	// Version is the RKE2 version.
 	Version
@@ -51,7 +53,24 @@ const (
 type Commit struct {
 	Value       Value
 	First, Last int64
+	// Adds is true if each cluster keeps the items that its spec has.
+	Adds bool
 }
+
+// Fault is a kind of event that no path to the goal may rely on.
+type Fault uint8
+
+// The faults.
+const (
+	// Restarts are those of the manager.
+	Restarts Fault = 1 << iota
+	// Troubles are failures, lost connections and pauses that last.
+	Troubles
+	// Noise is one observation without health.
+	Noise
+	// Vanishing is a canary that is deleted, moved or given the order unlimited.
+	Vanishing
+)
 
 // Options describe one exploration.
 type Options struct {
@@ -60,19 +79,20 @@ type Options struct {
 	Kind  Kind
 	// Commits are made in this order, each at any moment after the one before has reached all its clusters.
 	Commits []Commit
-	// HadBad is the number of clusters, from the first, that have run Bad before Old, when Bad was harmless.
-	HadBad int
 	// Retries is true if a tool applies a change again that it has rolled back.
 	Retries bool
-	// Faults is the highest number of faults on a path. A rollback is no fault.
-	Faults uint8
+	// Operator is true if a person passes a harmless change when Drover asks.
+	Operator bool
+	// Faults are the kinds of faults, and MaxFaults is their highest number on a path. A rollback is no fault.
+	Faults    Fault
+	MaxFaults uint8
 }
 
 // truth is what is true about a cluster.
 type truth struct {
 	// git is what the last commit asks for, and from is what a revert returns to.
 	git, spec, runs, from Value
-	// released is the spec before Bad.
+	// released is the spec before the harmful one.
 	released Value
 	// hasShownHarm is true after a rollback, and after an observation of the harm.
 	hasShownHarm bool
@@ -84,6 +104,7 @@ type truth struct {
 	watchedFor int8
 	// A trouble has lasted once a tick has passed.
 	broken, offline, paused, troubleLasts bool
+	isGone, isNoisy                       bool
 	// isStale is true if the cluster has changed since its last reconcile.
 	isStale bool
 	// edits is the number of changes of the spec that the Record lacks, up to 2.
@@ -101,76 +122,45 @@ type cluster struct {
 
 type world struct {
 	clusters []cluster
+	now      time.Time
 	// commits is the number of commits so far, and lag the number of ticks since the last one.
 	commits, lag, faults uint8
 }
 
 func (w world) clone() world {
-	w.clusters = slices.Clone(w.clusters)
+	w.clusters, w.now = slices.Clone(w.clusters), w.now.Add(instant)
 	return w
 }
 
-// isUnhealthy reports whether the workloads fail. The harm of the bad change shows one tick after the rollout.
-func (c *truth) isUnhealthy() bool { return c.broken || (c.runs == Bad && c.age > 0) }
+func (w world) any(matches func(cluster) bool) bool { return slices.ContainsFunc(w.clusters, matches) }
+
+// isUnhealthy reports whether the workloads fail. The harm shows one tick after the rollout.
+func (c *truth) isUnhealthy() bool { return c.broken || c.isNoisy || (c.runs.harms() && c.age > 0) }
 
 // needsTurn reports whether the pending change is no revert.
 func (c *truth) needsTurn() bool { return c.spec != c.runs && c.spec != c.from }
 
 func (o Options) settings(cluster int, v Value) wave.Settings {
-	if v == Corrected {
-		out := o.settings(cluster, Bad)
-		out["arguments"] = o.settings(cluster, Good)["files"]
-		return out
+	own := ""
+	if o.Kind == Own {
+		own = strconv.Itoa(cluster)
 	}
-	switch o.Kind {
-	case Version:
-		return wave.Settings{wave.Version: fmt.Sprintf("v1.36.%d+rke2r1", v)}
-	case Own:
-		return wave.Settings{"files": fmt.Sprint(cluster, v)}
-	default:
-		return wave.Settings{"files": fmt.Sprint(v)}
+	out := wave.Settings{"files": own + "/" + strconv.Itoa(int(v&^Fix))}
+	if o.Kind == Version {
+		out = wave.Settings{wave.Version: fmt.Sprintf("v1.36.%d+rke2r1", v&^Fix)}
 	}
-}
-
-// running returns the settings in which the servers of a cluster differ from the spec.
-func (o Options) running(i int, c *cluster) wave.Settings {
-	runs, spec, out := o.settings(i, c.runs), o.settings(i, c.spec), wave.Settings{}
-	for _, settings := range []wave.Settings{runs, spec} {
-		for name := range settings {
-			if runs[name] != spec[name] {
-				out[name] = runs[name]
-			}
-		}
+	if v&Fix != 0 {
+		out["arguments"] = own + "fix"
 	}
 	return out
 }
 
-func (o Options) firstRecord(i int) wave.Record {
-	if i >= o.HadBad {
-		return wave.NewRecord(o.settings(i, Old), 0)
-	}
-	m := wave.Member{Record: wave.NewRecord(o.settings(i, Bad), 0)}
-	for _, at := range []time.Time{now.Add(-soakTicks * tick), now} {
-		m.See(o.settings(i, Old), 0, wave.Sighting{At: at, Complete: true}, soakTicks*tick)
-	}
-	return m.Record
-}
-
 func (o Options) start() world {
-	w := world{faults: o.Faults}
+	w := world{faults: o.MaxFaults, now: time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)}
 	for i, number := range o.Waves {
-		record := o.firstRecord(i)
-		w.clusters = append(w.clusters, cluster{
-			truth:  truth{age: soakTicks, watchedFor: -1, isStale: true},
-			member: wave.Member{Name: strconv.Itoa(i), Wave: number, Record: record},
-			stored: record,
-		})
+		m := wave.Member{Name: strconv.Itoa(i), Wave: number, Current: true, Record: wave.NewRecord(o.settings(i, Old), 0, time.Time{})}
+		m.See(o.settings(i, Old), wave.Sighting{At: w.now.Add(-soak), Complete: true}, soak)
+		w.clusters = append(w.clusters, cluster{truth: truth{age: soakTicks, watchedFor: -1}, member: m, stored: m.Record})
 	}
 	return w
-}
-
-// times returns all times that the manager remembers about a cluster.
-func (c *cluster) times() []*time.Time {
-	w := &c.member.Watch
-	return []*time.Time{&w.WaitsSince, &w.CompleteSince, &w.UnhealthySince, &w.HealthyAt, &c.member.AskedAt}
 }

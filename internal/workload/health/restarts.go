@@ -17,7 +17,7 @@ type Restarts []Restart
 type Restart struct {
 	// Count is the number of restarts.
 	Count int32
-	// id differs after each restart.
+	// id identifies the container.
 	id   string
 	text string
 	// ended is by the clock of the Node, and only orders messages.
@@ -31,7 +31,7 @@ func RestartsOf(pod *corev1.Pod) Restarts {
 		if c.RestartCount == 0 {
 			continue
 		}
-		r := Restart{Count: c.RestartCount, id: fmt.Sprint(pod.UID, "/", c.Name, "/", c.RestartCount)}
+		r := Restart{Count: c.RestartCount, id: fmt.Sprint(pod.UID, "/", c.Name)}
 		detail := fmt.Sprintf("restart %d", c.RestartCount)
 		if last := c.LastTerminationState.Terminated; last != nil {
 			r.ended = last.FinishedAt.Time
@@ -43,14 +43,18 @@ func RestartsOf(pod *corev1.Pod) Restarts {
 	return out
 }
 
+// Counts returns the number of restarts of each container.
+func (r Restarts) Counts() map[string]int32 {
+	counts := make(map[string]int32, len(r))
+	for _, restart := range r {
+		counts[restart.id] = restart.Count
+	}
+	return counts
+}
+
 // Digest returns a text that changes with each restart.
 func (r Restarts) Digest() string {
-	ids := make([]string, len(r))
-	for i := range r {
-		ids[i] = r[i].id
-	}
-	slices.Sort(ids)
-	return fmt.Sprintf("%x", sha256.Sum256(fmt.Append(nil, ids)))
+	return fmt.Sprintf("%x", sha256.Sum256(fmt.Append(nil, r.Counts()))) // fmt sorts the keys
 }
 
 // Last describes the latest restart, empty for none.

@@ -91,7 +91,7 @@ func causes() []cause {
 		{name: model.CauseWindow, waitsFor: "a maintenance window", needsOperator: never},
 		{name: model.CauseQueue, waitsFor: "a rollout slot, or for an earlier wave", needsOperator: never},
 		{name: model.CauseTopology, waitsFor: "the next version of the Cluster's topology", needsOperator: never},
-		{name: model.CauseWave, waitsFor: "your decision about a cluster that stops later waves", needsOperator: atOnce},
+		{name: model.CauseWave, waitsFor: "your decision about a cluster that stops later waves, or about a stop that no canary can report", needsOperator: atOnce},
 		{
 			name: model.CauseDrain, waitsFor: "the pods or volumes of a Node", needsOperator: after(drain) + " without progress",
 			note: fmt.Sprintf("A drain makes progress when its Node has fewer pods or volumes than ever before in that drain. Without progress, the control plane stalls after %s in all. "+

@@ -1,0 +1,37 @@
+package inspect
+
+import (
+	"slices"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/controlplane/rolloutlimit"
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/plan"
+)
+
+// reportedPlace returns the standing that the status of a control plane shows. Only the manager has the queue.
+func reportedPlace(cp *controlplanev1.RKE2ControlPlane) model.Place {
+	if slices.ContainsFunc(cp.Status.Waits, func(w controlplanev1.Wait) bool { return w.Rule == plan.WaitForRolloutPlace }) {
+		return model.PlaceQueued
+	}
+	if rolloutlimit.IsTaken(cp) {
+		return model.PlaceTaken
+	}
+	return model.PlaceNotNeeded
+}
+
+// reportedWaves returns the state between the waves that the status of a control plane shows.
+func reportedWaves(cp *controlplanev1.RKE2ControlPlane) model.Waves {
+	var out model.Waves
+	for _, w := range cp.Status.Waits {
+		for _, b := range w.Blockers {
+			hold := model.WaveHold{ControlPlane: b.Name, Message: w.Message, Unblock: b.Unblock, NeedsOperator: w.NeedsOperator, IsStopped: len(w.Remedies) > 0}
+			if b.Kind == model.BlockerEarlierWave {
+				out.WaitsFor = hold
+			} else if w.Rule == plan.StopLaterWaves {
+				out.Stops = hold
+			}
+		}
+	}
+	return out
+}

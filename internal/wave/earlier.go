@@ -1,0 +1,131 @@
+package wave
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/version"
+)
+
+// peer is a Member as later waves see it.
+type peer struct {
+	*Member
+	standing *Standing
+	// reason is why the Member holds every later change, Open for no reason.
+	reason Reason
+	// asksFor is the field about which the Member waits for a decision, empty for none.
+	asksFor string
+}
+
+type setting struct{ field, value string }
+
+// earlier summarizes the waves so far, so that no later Member has to be compared with each earlier one.
+type earlier struct {
+	Barrier
+	now    time.Time
+	byName map[string]*peer
+	// holding has the oldest peer for each Reason, and versions for each version.
+	holding  map[Reason]*peer
+	versions map[string]*peer
+	// first is of the first wave, and onTrial of the first wave with a change that has not soaked.
+	first, onTrial *peer
+	// soakedAt is the last progress.
+	soakedAt time.Time
+	gaps     []*peer
+	// Each has the peer that was the last to get a value that it has rejected, to drop a value, or to get a value.
+	rejected        map[string]*peer
+	dropped, latest map[setting]*peer
+}
+
+func (e *earlier) add(p *peer) {
+	e.byName[p.Name], e.first = p, cmp.Or(e.first, p)
+	// A pass may be left from an earlier commit, and the next commit ends it only on its arrival.
+	e.holding[MayArrive] = older(e.holding[MayArrive], p)
+	if p.Passed {
+		return
+	}
+	r := &p.Record
+	p.reason = p.reasonAt(e.now)
+	e.holding[p.reason] = older(e.holding[p.reason], p)
+	e.versions[r.Fields[Version].Value] = older(e.versions[r.Fields[Version].Value], p)
+	if e.onTrial == nil && len(r.unsoaked()) > 0 {
+		e.onTrial = p
+	}
+	if r.SoakedAt.After(e.soakedAt) {
+		e.soakedAt = r.SoakedAt
+	}
+	if !r.GapAt.IsZero() {
+		e.gaps = append(e.gaps, p)
+	}
+	for name, f := range r.Fields {
+		if has := (setting{name, f.Value}); f.Since.After(e.latest[has].since(name)) {
+			e.latest[has] = p
+		}
+		if had := (setting{name, f.Previous}); f.IsDropped && !f.Since.Before(e.dropped[had].since(name)) {
+			e.dropped[had] = p
+		}
+		if last := e.rejected[name]; last == nil || f.RejectedFrom.After(last.field(name).RejectedFrom) {
+			e.rejected[name] = p
+		}
+	}
+}
+
+func (p *peer) since(name string) time.Time {
+	if p == nil {
+		return time.Time{}
+	}
+	return p.field(name).Since
+}
+
+// older prefers the last name of the first wave among peers of one age: rollout slots go by name, so that one stays true longest.
+func older(a, b *peer) *peer {
+	if a == nil || cmp.Or(b.Record.Created.Compare(a.Record.Created), cmp.Compare(b.Wave, a.Wave), cmp.Compare(a.Name, b.Name)) < 0 {
+		return b
+	}
+	return a
+}
+
+// precedes reports whether the peer exists, and was created before the change of a later Member.
+func (p *peer) precedes(later *Member) bool {
+	return p != nil && !p.Record.Created.After(later.Record.ChangedAt)
+}
+
+func (p *peer) reasonAt(now time.Time) Reason {
+	w := &p.Watch
+	switch {
+	case p.Paused:
+		return Paused
+	case w.isFailing():
+		return Failing
+	case !p.Current:
+		return NotObserved
+	case !w.Last.Complete && (w.Last.Rests || p.standing.Hold.Blocks()):
+		return Resting
+	case !w.Last.Complete:
+		return Incomplete
+	case !w.Soaked, w.MayLoop:
+		return Soaking
+	case now.Sub(w.HealthyAt) < model.FailureAfter:
+		return Open
+	case w.needsLook():
+		return Unconfirmed
+	default:
+		return LastLook
+	}
+}
+
+// withOlderVersion returns a peer that has yet to get the version of a later Member, nil for none. A peer with a
+// version before that of the later servers belongs to another series.
+func (e *earlier) withOlderVersion(later *Member, pending Settings) *peer {
+	from, fromErr := version.Parse(pending[Version])
+	to, toErr := version.Parse(later.field(Version).Value)
+	var found *peer
+	for text, p := range e.versions {
+		v, err := version.Parse(text)
+		if cmp.Or(err, fromErr, toErr) == nil && v.Compare(from) >= 0 && v.Compare(to) < 0 && p.precedes(later) {
+			found = older(found, p)
+		}
+	}
+	return found
+}

@@ -1,0 +1,122 @@
+package wave
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+)
+
+// Wait is what a control plane remembers about the earlier waves, so that no barrier opens because a canary is gone.
+type Wait struct {
+	// Stops has the fields in question.
+	Stops map[string]Stop `json:"stops,omitempty"`
+	// Awaits is the first wave in which a change has yet to soak, nil for none.
+	Awaits *int64 `json:"awaits,omitzero"`
+	// Since is when the wait began, zero during a wait that is planned.
+	Since time.Time `json:"since,omitzero"`
+}
+
+// Stop is why a change of one field may not begin.
+type Stop struct {
+	Kind Kind `json:"kind"`
+	// By is the canary. At and From are RejectedAt and RejectedFrom for the Kind Rejected. Otherwise, From is zero.
+	By   string    `json:"by"`
+	At   time.Time `json:"at"`
+	From time.Time `json:"from,omitzero"`
+}
+
+// Kind is what has happened to a canary. The values are stored, and a higher one replaces a lower one.
+type Kind int
+
+// The kinds.
+const (
+	// Failed ends when the canary has soaked again.
+	Failed Kind = iota + 1
+	// Dropped is a Field.IsDropped of a value that the later control plane was given too.
+	Dropped
+	// Unseen is a Record.GapAt.
+	Unseen
+	// Rejected is a Field.RejectedAt, whatever value the later control plane has: a list may still contain the bad item.
+	Rejected
+)
+
+// stopsOf returns the stored Stops that still hold, with the new ones.
+func (e *earlier) stopsOf(m *Member, pending Settings) map[string]Stop {
+	var stops map[string]Stop
+	add := func(name string, stop Stop) {
+		if old := stops[name]; cmp.Or(cmp.Compare(stop.Kind, old.Kind), stop.At.Compare(old.At)) > 0 {
+			if stops == nil {
+				stops = map[string]Stop{}
+			}
+			stops[name] = stop
+		}
+	}
+	for name, stop := range m.Record.Wait.Stops {
+		by := e.byName[stop.By]
+		isThere := by != nil && !by.Record.Created.After(stop.At)
+		if hasEnded := isThere && (by.Passed || (stop.Kind == Failed && by.reason < Resting)); !hasEnded {
+			add(name, stop)
+		}
+	}
+	for name := range pending {
+		f := m.Record.Fields[name]
+		if p := e.holding[Failing]; p.precedes(m) && stops[name].Kind == 0 {
+			add(name, Stop{Kind: Failed, By: p.Name, At: e.now})
+		}
+		if p := e.dropped[setting{name, f.Previous}]; p != nil && f.IsDropped {
+			add(name, Stop{Kind: Dropped, By: p.Name, At: p.field(name).Since})
+		}
+		if p := e.dropped[setting{name, f.Value}]; p != nil {
+			add(name, Stop{Kind: Dropped, By: p.Name, At: p.field(name).Since})
+		}
+		for _, p := range e.gaps {
+			if m.Record.ChangedAt.Sub(p.Record.GapAt) < e.Soak && p.field(name).Value != f.Value {
+				add(name, Stop{Kind: Unseen, By: p.Name, At: p.Record.GapAt})
+			}
+		}
+		if p := e.rejected[name]; p != nil && p.rejects(name, m) {
+			add(name, Stop{Kind: Rejected, By: p.Name, At: p.field(name).RejectedAt, From: p.field(name).RejectedFrom})
+		}
+	}
+	return stops
+}
+
+// rejects reports whether the peer has a rejection of a field that concerns a later Member.
+func (p *peer) rejects(name string, later *Member) bool {
+	from := p.field(name).RejectedFrom
+	return !from.IsZero() && !from.Before(later.field(name).Cleared) && !from.Before(later.Record.Created)
+}
+
+// holdOf returns why a Stop holds. The result is zero if a canary has soaked the value.
+func (e *earlier) holdOf(m *Member, name string, stop Stop) Hold {
+	by, wanted := e.byName[stop.By], setting{name, m.field(name).Value}
+	if p := e.dropped[wanted]; p != nil {
+		return p.stop(Dropped, name)
+	}
+	if stop.Kind == Failed && by != nil {
+		return by.hold(max(by.reason, Soaking))
+	}
+	h := by.stop(stop.Kind, name)
+	h.Blocker = stop.By
+	for _, p := range []*peer{by, e.latest[wanted]} {
+		if p == nil || p.field(name).Value != wanted.value || p.field(name).Since.Before(stop.At) {
+			continue
+		}
+		if h.Detail = p.missingCorrection(m, stop); h.Detail == "" {
+			return p.hold(p.reason)
+		}
+	}
+	return h
+}
+
+// missingCorrection returns a field that the peer has changed since a rejection, and in which a later Member differs.
+func (p *peer) missingCorrection(later *Member, stop Stop) string {
+	for _, name := range slices.Sorted(maps.Keys(p.Record.Fields)) {
+		mayCorrect := stop.Kind >= Unseen && name != Restart && !p.field(name).Since.Before(stop.At)
+		if mayCorrect && p.field(name).Value != later.field(name).Value {
+			return name
+		}
+	}
+	return ""
+}
