@@ -33,9 +33,13 @@ func (h *host) startPlane(ctx context.Context, name string, site *machine.Site, 
 	if err := h.lab.cloud.StartProvider(ctx, plane.REST()); err != nil {
 		return nil, nil, err
 	}
-	for _, p := range now {
+	for i, p := range now {
 		step("provider " + p.Name)
-		running, err := plane.StartProvider(ctx, p, control.StartRequest{})
+		var request control.StartRequest
+		if isUnderTest := i == 1; isUnderTest {
+			request.Args = h.lab.lastArgs()
+		}
+		running, err := plane.StartProvider(ctx, p, request)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -44,8 +48,8 @@ func (h *host) startPlane(ctx context.Context, name string, site *machine.Site, 
 	return plane, ends, nil
 }
 
-// addPlane starts another management cluster with the same programs as the first one. The cluster runs until life ends;
-// wait limits only the start.
+// addPlane starts another management cluster with the same programs and flags as the first one. The cluster runs until
+// life ends; wait limits only the start.
 func (h *host) addPlane(life, wait context.Context, name string) error {
 	site, err := h.lab.machines.AddSite()
 	if err != nil {

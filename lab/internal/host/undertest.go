@@ -17,6 +17,14 @@ type underTest struct {
 	mu    sync.Mutex
 	begin startFunc // nil while there is nothing that could be started
 	end   func()    // nil while the provider does not run
+	// args are those of the last start.
+	args []string
+}
+
+func (u *underTest) lastArgs() []string {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	return u.args
 }
 
 // provide makes the provider available. end is nil if the provider does not run yet.
@@ -36,6 +44,7 @@ func (u *underTest) StartProvider(wait context.Context, request control.StartReq
 	case u.end != nil:
 		return errors.New("the provider under test is running already")
 	}
+	u.args = request.Args
 	u.end, err = u.begin(wait, request)
 	return err
 }

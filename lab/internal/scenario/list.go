@@ -34,7 +34,7 @@ func All() []harness.Scenario {
 		inplace.Three, inplace.PowerLoss, inplace.ManagerKilled, inplace.Workers, inplace.FailedWorker, inplace.BadFlag, inplace.HealthGate, inplace.WaitingUpgrade,
 		rotation.KeysSingle, rotation.Secretbox, rotation.CertificatesSingle, rotation.TokenSingle, rotation.TokenAdopted,
 		rotation.Three, inplace.PatchThree, rotation.One, metal3.Upgrade,
-		rollout.CanaryStopsFleet, rollout.FleetHalts, rollout.MaintenanceWindow, move.InRollout,
+		rollout.CanaryStopsFleet, rollout.FleetHalts, rollout.MaintenanceWindow, move.InRollout, move.Stopped,
 		rollout.WorkersWhileWaiting, rollout.WorkersWhileWaitingClass,
 		sshhosts.Guide,
 		endpoint.KubeVIP, endpoint.KubeVIPInPlace, endpoint.KubeVIPStatic, endpoint.AddressStays,

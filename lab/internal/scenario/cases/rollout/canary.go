@@ -13,6 +13,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/yaml"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/lab/internal/host/control"
@@ -24,8 +25,8 @@ import (
 // CanaryStopsFleet is the scenario canary-stops-fleet.
 var CanaryStopsFleet = harness.Scenario{
 	Name: "canary-stops-fleet",
-	Purpose: "Six clusters in three waves get a change that leaves the servers Ready and breaks a workload. Only the first wave gets the " +
-		"change, also after a killed manager and after a rollback of that wave. The revert heals the fleet, and a good change reaches all.",
+	Purpose: "Six clusters in three waves get a change that breaks a workload, and later one whose new pods never become ready. Only the " +
+		"first wave gets them, also after a killed manager, a rollback of that wave and a further commit. A good change reaches all.",
 	Setup: harness.Setup{ProviderLater: true},
 	Play:  playCanaryStopsFleet,
 }
@@ -84,13 +85,37 @@ func playCanaryStopsFleet(ctx context.Context, r *harness.Run) {
 	f.checkStopped(ctx, "after the rollback and another killed manager", "rolled back")
 	f.checkStatus(ctx)
 
+	r.Note("adding a harmless file to the list of each cluster, which still has the bad file in later waves")
+	motd := harness.Fields{"path": "/etc/motd", "content": "welcome"}
+	f.setFiles(ctx, f.later(), append(filesOf(badContent, shop()), motd))
+	f.setFiles(ctx, f.canaries(), append(filesOf(firstContent, shop()), motd))
+	f.awaitOperator(ctx, "stop_later_waves")
+	f.checkStopped(ctx, "after the canaries have soaked a further commit", "has rolled back or corrected a change of files")
+
 	r.Note("reverting the change in all clusters")
-	f.set(ctx, f.later(), firstContent)
+	f.set(ctx, f.all(), firstContent)
 	f.awaitSettled(ctx, firstContent)
 
+	f.rollOutStuckWorkload(ctx)
 	f.rollOutGoodChange(ctx)
 	r.CheckNone("fleet", "no Machine was created", f.replacedSince(began), "%d clusters", len(f.all()))
 	f.canaries()[0].DrawPage("A bad change stops at the canaries")
+}
+
+// rollOutStuckWorkload gives the workload new pods that never become ready, while its old pod stays available.
+func (f *wavedFleet) rollOutStuckWorkload(ctx context.Context) {
+	f.r.Note("giving all clusters a manifest whose pods never become ready")
+	stuck := shop()
+	stuck.Spec.ProgressDeadlineSeconds = new(int32(30))
+	stuck.Spec.Template.Spec.Containers[0].ReadinessProbe.Exec.Command = []string{"/bin/sh", "-c", "false"}
+	f.setFiles(ctx, f.all(), filesOf(firstContent, stuck))
+	f.awaitOperator(ctx, "wait_for_health_checks")
+	for _, c := range f.canaries() {
+		f.r.Check(c.Spec.Name, "needs an operator although the old pod is available", isShopReady(ctx, c), "%s", verdictOf(ctx, c).Message)
+	}
+	f.checkStopped(ctx, "while the rollout of the workload is stuck", "health check "+shopName+" fails")
+	f.set(ctx, f.all(), firstContent)
+	f.awaitSettled(ctx, firstContent)
 }
 
 // createWaves creates the clusters at the same time, each with a workload and a health check.
@@ -101,7 +126,7 @@ func createWaves(ctx context.Context, r *harness.Run) *wavedFleet {
 	for i := range all {
 		s := harness.Spec{
 			Name: fmt.Sprintf("site-%c", 'f'-i), Servers: 1, Version: harness.VersionOld, MaxSurge: 1, DrainSeconds: 60,
-			InPlace: changes.RequireInPlace, Files: settingFile(firstContent),
+			InPlace: changes.RequireInPlace, Files: filesOf(firstContent, shop()),
 			Annotations: map[string]string{controlplanev1.RolloutOrderAnnotation: strconv.Itoa(i / 2)},
 		}
 		group.Go(func() { errs[i] = harness.Attempt(func() { all[i] = r.Create(ctx, s) }) })
@@ -111,7 +136,6 @@ func createWaves(ctx context.Context, r *harness.Run) *wavedFleet {
 	f.waves = slices.Collect(slices.Chunk(all, 2))
 	for _, c := range all {
 		f.servers[c] = harness.Must(c.Servers(ctx))[0].Spec.InfrastructureRef.Name
-		harness.Create(ctx, c.Workload, shop())
 		c.PatchPlane(ctx, harness.Fields{"rollout": harness.Fields{
 			"minHealthySeconds": 10, "healthCheckTimeoutSeconds": 60,
 			"healthChecks": []any{harness.Fields{"name": shopName, "kind": "Deployment", "namespace": harness.Namespace, "objectName": shopName}},
@@ -121,8 +145,13 @@ func createWaves(ctx context.Context, r *harness.Run) *wavedFleet {
 	return f
 }
 
-func settingFile(content string) []any {
-	return []any{harness.Fields{"path": harness.SettingFile, "content": content}}
+// filesOf returns the file with the setting, and a manifest that RKE2 applies.
+func filesOf(content string, workload *appsv1.Deployment) []any {
+	workload.APIVersion, workload.Kind = "apps/v1", "Deployment"
+	return []any{
+		harness.Fields{"path": harness.SettingFile, "content": content},
+		harness.Fields{"path": "/var/lib/rancher/rke2/server/manifests/shop.yaml", "content": string(harness.Must(yaml.Marshal(workload)))},
+	}
 }
 
 // shop returns a workload that is ready unless the file on its host has the bad content.
@@ -141,8 +170,12 @@ func shop() *appsv1.Deployment {
 }
 
 func (f *wavedFleet) set(ctx context.Context, clusters []*harness.Cluster, content string) {
+	f.setFiles(ctx, clusters, filesOf(content, shop()))
+}
+
+func (f *wavedFleet) setFiles(ctx context.Context, clusters []*harness.Cluster, files []any) {
 	for _, c := range slices.Backward(clusters) {
-		c.PatchPlane(ctx, harness.Fields{"files": settingFile(content)})
+		c.PatchPlane(ctx, harness.Fields{"files": files})
 	}
 }
 
@@ -153,7 +186,7 @@ func (f *wavedFleet) content(ctx context.Context, c *harness.Cluster) string {
 
 func isShopReady(ctx context.Context, c *harness.Cluster) bool {
 	d := &appsv1.Deployment{}
-	harness.Require(c.Workload.Get(ctx, client.ObjectKey{Namespace: harness.Namespace, Name: shopName}, d))
+	harness.Require(client.IgnoreNotFound(c.Workload.Get(ctx, client.ObjectKey{Namespace: harness.Namespace, Name: shopName}, d)))
 	return d.Status.AvailableReplicas == 1
 }
 
