@@ -14,7 +14,7 @@ import (
 // mostSingleNodes is the number of Nodes up to which single requests cost less than the list of a large cluster.
 const mostSingleNodes = 10
 
-// readyNodes contains true for each Node that exists and is ready.
+// readyNodes contains true for each Node that is ready, and is not being deleted.
 type readyNodes map[string]bool
 
 // readNodes reads at least the Nodes with the names.
@@ -30,7 +30,9 @@ func readNodes(ctx context.Context, c client.Reader, names []string) (readyNodes
 	}
 	ready := readyNodes{}
 	for i := range list.Items {
-		ready[list.Items[i].Name] = podowner.NodeReady(&list.Items[i]) == corev1.ConditionTrue
+		// RKE2's finalizers can keep the Node of a deleted host, which stays Ready until its Lease is overdue.
+		node := &list.Items[i]
+		ready[node.Name] = node.DeletionTimestamp == nil && podowner.NodeReady(node) == corev1.ConditionTrue
 	}
 	return ready, cmp.Or(errs...)
 }

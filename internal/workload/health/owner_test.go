@@ -85,6 +85,8 @@ func world(pods string, objects ...client.Object) client.WithWatch {
 				pod.DeletionTimestamp, pod.Finalizers = new(metav1.NewTime(began)), []string{"example.com/keep"}
 			case "nodeGone":
 				pod.Spec.NodeName = "gone"
+			case "nodeDeleted":
+				node.DeletionTimestamp, node.Finalizers = new(metav1.NewTime(began)), []string{"wrangler.cattle.io/node"}
 			case "nodeOff":
 				node.Status.Conditions[0].Status = corev1.ConditionUnknown
 			case "ofJob":
@@ -137,6 +139,7 @@ func TestACheckMeansRolledOut(t *testing.T) {
 		"an evicted pod is excused":       {deployment(numbers{2, 1, 1, 1}, complete), "ok terminating", 1, "holds"},
 		"an evicted pod is replaced":      {deployment(numbers{2, 2, 2, 2}, complete), "ok ok terminating", 0, "holds"},
 		"the Node is gone":                {deployment(numbers{2, 2, 2, 2}, complete), "nodeGone nodeGone", 1, "fails"},
+		"a finalizer keeps the Node":      {deployment(numbers{2, 2, 2, 2}, complete), "nodeDeleted nodeDeleted", 1, "fails"},
 		"the Node is not ready":           {deployment(numbers{2, 2, 2, 2}, complete), "ok nodeOff", 0, "fails"},
 		"a lost pod is excused":           {deployment(numbers{2, 2, 2, 2}, complete), "ok nodeOff", 1, "holds"},
 		"the status counts a deleted pod": {deployment(numbers{2, 2, 2, 2}, complete), "ok terminating", 0, "fails"},
