@@ -11,6 +11,7 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/desired"
+	"github.com/drover-project/drover/internal/management/keys"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/management/secrets"
 )
@@ -24,6 +25,7 @@ var recordPrefixes = []string{
 // lasting are the annotations with one of these prefixes that stay.
 var lasting = []string{
 	// Settings of users.
+	keys.ReturnedAtAnnotation,
 	controlplanev1.AcceptedTemplatesAnnotation, controlplanev1.HoldRolloutAnnotation, controlplanev1.IgnoredChartsAnnotation,
 	controlplanev1.InPlaceAnnotation, controlplanev1.LoadBalancerExclusionAnnotation, controlplanev1.RemediateSingleServerAnnotation,
 	controlplanev1.RolloutOrderAnnotation, controlplanev1.PassWaveAnnotation, controlplanev1.PassStopAnnotation, controlplanev1.IgnoredHealthChecksAnnotation,
