@@ -78,7 +78,7 @@ func (v *Seen) stands(w model.Wait) (model.Wait, bool) {
 	switch {
 	case w.Rule == plan.WaitForRolloutPlace:
 		// A stop lasts through further changes. Only a change that needs no slot ends the wait.
-		w.NeedsOperator = w.NeedsOperator || len(w.Remedies) > 0
+		w.NeedsOperator = w.NeedsOperator || cp.Waves.WaitsFor.IsStopped
 		return w, cp.Place == model.PlaceQueued
 	case w.Cause == model.CauseWindow:
 		return w, cp.ClosedWindow != nil
