@@ -20,7 +20,7 @@ type Health struct {
 	// LastRestart describes the container that has restarted last, empty for none. LastRestart is for messages only.
 	LastRestart string `json:"lastRestart,omitzero"`
 	// Restarts counts the restarts by the UID of the pod and the name of the container, only while Watched is true.
-	Restarts map[string]int32 `json:"restarts,omitempty"`
+	Restarts map[string]int `json:"restarts,omitzero"`
 	// Watched is true while another control plane depends on this Health.
 	Watched bool `json:"watched,omitzero"`
 }

@@ -27,7 +27,7 @@ var waitForMaintenanceWindow = Rule{
 			return pass()
 		case v.rotationAwaitsWindow():
 			return wait(v.rotationWindowWait())
-		case v.lacksPlace() && v.ControlPlane.Waves.WaitsFor.NeedsOperator: // the operator must not learn of that only in the window
+		case v.isStoppedByWave(): // the operator must not learn of that only in the window
 			return pass()
 		case v.lacksOnlyTurn():
 			return wait(v.windowWait())

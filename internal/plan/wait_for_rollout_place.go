@@ -16,7 +16,7 @@ var waitForRolloutPlace = Rule{
 	Options: []string{
 		"if the wait names a cluster of an earlier wave, run kubectl drover explain for that cluster",
 		"kubectl drover status -A shows the rollouts that have a slot; a rollout that is stuck keeps its slot until you repair or revert the rollout",
-		"to get a slot sooner, set the annotation rke2.controlplane.cluster.x-k8s.io/rollout-order to a lower number, which also skips the waves in between; with the value unlimited, no slot is needed",
+		"to get a slot sooner, set spec.rollout.order, or the annotation rollout-order that overrides it, to a lower number, which also skips the waves in between; with the value unlimited, no slot is needed",
 	},
 	decide: func(v *view) (model.Decision, bool) {
 		if !v.lacksPlace() || !v.lacksOnlyTurn() {
@@ -27,6 +27,10 @@ var waitForRolloutPlace = Rule{
 		}
 		return wait(queueWait(v.ControlPlane.Waves))
 	},
+}
+
+func (v *view) isStoppedByWave() bool {
+	return v.ControlPlane.Place == model.PlaceQueued && v.ControlPlane.Waves.WaitsFor.IsStopped
 }
 
 func queueWait(waves model.Waves) model.Wait {

@@ -11,10 +11,10 @@ import (
 )
 
 // restarts observes the canary after a time, in a moment in which its container is ready.
-func (f *fleet) restarts(after time.Duration, count int32) {
+func (f *fleet) restarts(after time.Duration, count int) {
 	f.now = f.now.Add(after)
 	f.see(canary, f.running[canary], Sighting{
-		Complete: true, Watched: true, Health: Healthy, Restarts: map[string]int32{"web": count}, LastRestart: "container web",
+		Complete: true, Watched: true, Health: Healthy, Restarts: map[string]int{"web": count}, LastRestart: "container web",
 	})
 }
 
@@ -82,7 +82,7 @@ func TestCrashLoopAfterTheSoakTime(t *testing.T) {
 
 func TestSingleRestartsAreNoCrashLoop(t *testing.T) {
 	f := soaked(t)
-	for count := range int32(10) {
+	for count := range 10 {
 		f.restarts(time.Minute, 2*count)
 		f.expect(Open, Open)
 		f.restarts(calmAfter, 2*count)

@@ -44,7 +44,7 @@ type Sighting struct {
 	// HealthyFor is how long Healthy has been observed without interruption.
 	HealthyFor time.Duration
 	// Restarts counts the restarts of each container. Restarts is read only while Watched.
-	Restarts map[string]int32
+	Restarts map[string]int
 	// NeedsOperator is the control plane's own verdict.
 	NeedsOperator bool
 	// Detail is the problem, or what the rollout waits for. LastRestart describes a container. Both are for messages.
@@ -76,7 +76,7 @@ type Watch struct {
 	MayLoop, Loops bool
 
 	// counts are the last known restarts, calm those after the last calm time, and restartedAt is when counts last rose.
-	counts, calm map[string]int32
+	counts, calm map[string]int
 	restartedAt  time.Time
 }
 
@@ -114,7 +114,7 @@ func (w *Watch) see(s Sighting, revision int64, soak time.Duration) {
 // seeRestarts compares counts, which also show what has happened between two looks that are days apart.
 func (w *Watch) seeRestarts(s *Sighting) (hasRestarted bool) {
 	isFirst, mayLoop := w.counts == nil, false
-	counts := map[string]int32{}
+	counts := map[string]int{}
 	if s.Health != Healthy { // a check that was not read has no containers
 		maps.Copy(counts, w.counts)
 	}

@@ -44,10 +44,10 @@ func RestartsOf(pod *corev1.Pod) Restarts {
 }
 
 // Counts returns the number of restarts of each container.
-func (r Restarts) Counts() map[string]int32 {
-	counts := make(map[string]int32, len(r))
+func (r Restarts) Counts() map[string]int {
+	counts := make(map[string]int, len(r))
 	for _, restart := range r {
-		counts[restart.id] = restart.Count
+		counts[restart.id] = int(restart.Count)
 	}
 	return counts
 }

@@ -5,6 +5,9 @@ import (
 	"strings"
 	"time"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/lab/internal/host/control"
 	"github.com/drover-project/drover/lab/internal/scenario/clusterctl"
@@ -40,7 +43,14 @@ func playMoveStopped(ctx context.Context, r *harness.Run) {
 	r.Note("rolling the canary back before its window opens")
 	canary.PatchPlane(ctx, harness.Fields{"files": nil})
 	canary.AwaitWait(ctx, "stop_later_waves")
-	canary.DeleteAll(ctx, "after its rollback")
+	r.Note("deleting the canary")
+	harness.Require(r.Management.Delete(ctx, harness.Object(harness.ClusterKind, canary.Spec.Name, nil)))
+	harness.Require(r.WaitFor(ctx, "the canary to go", func(ctx context.Context) (bool, string, error) {
+		key := client.ObjectKey{Namespace: harness.Namespace, Name: canary.Spec.Name}
+		err := r.Management.Get(ctx, key, harness.Object(harness.ClusterKind, key.Name, nil))
+		return apierrors.IsNotFound(err), "the Cluster exists", client.IgnoreNotFound(err)
+	}))
+	canary.Stop()
 	checkStaysStopped(ctx, c, "without its canary")
 
 	target := r.AddManagement(ctx)
