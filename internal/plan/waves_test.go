@@ -21,6 +21,26 @@ func TestWaitNamesTheEarlierWave(t *testing.T) {
 	}
 }
 
+func TestAClosedWindowHidesNoStop(t *testing.T) {
+	for _, c := range []struct {
+		isStopped, needsOperator bool
+		rule                     string
+		cause                    model.WaitCause
+	}{
+		{false, false, plan.WaitForMaintenanceWindow, model.CauseWindow},
+		{true, false, plan.WaitForRolloutPlace, model.CauseQueue},
+		{true, true, plan.WaitForRolloutPlace, model.CauseWave},
+	} {
+		hold := canary
+		hold.IsStopped, hold.NeedsOperator = c.isStopped, c.needsOperator
+		s := healthy(3, place(model.PlaceQueued), waves(model.Waves{WaitsFor: hold}), windowClosed)
+		s.Machines[0].Outdated = []string{"spec.version"}
+		if d := plan.Decide(s); d.Rule != c.rule || d.Waits[0].Cause != c.cause || d.Waits[0].NeedsOperator != c.needsOperator {
+			t.Errorf("%+v: %+v", c, d)
+		}
+	}
+}
+
 func TestCanaryAsksForAnOperatorOnlyWhenIdle(t *testing.T) {
 	s := healthy(3, waves(model.Waves{Stops: canary}))
 	if d := plan.Decide(s); d.Rule != plan.StopLaterWaves || !d.Waits[0].NeedsOperator || d.Waits[0].Message != canary.Message {
