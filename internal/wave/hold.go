@@ -70,7 +70,7 @@ func (h Hold) Blocks() bool { return h.Reason > LastLook || h.IsOverdue }
 
 var stopTexts = map[Kind]string{
 	Failed:   "has failed while the change of %s was waiting",
-	Unseen:   "may have rolled back a change of %s unobserved",
+	Missed:   "may have rolled back a change of %s unobserved",
 	Dropped:  "had the same change of %s, and the change was rolled back or replaced",
 	Rejected: "has rolled back or corrected a change of %s, and no canary has soaked the value of the later wave since",
 }

@@ -35,9 +35,9 @@ const (
 	Failed Kind = iota + 1
 	// Dropped is a Field.IsDropped of a value that the later control plane was given too.
 	Dropped
-	// Unseen is a Record.GapAt.
-	Unseen
-	// Rejected is a Field.RejectedAt, whatever value the later control plane has: a list may still contain the bad item.
+	// Missed is a Record.GapAt.
+	Missed
+	// Rejected is a Field.RejectedAt, for any value of the later control plane: a list may still contain the bad item.
 	Rejected
 )
 
@@ -72,7 +72,7 @@ func (e *earlier) stopsOf(m *Member, pending Settings) map[string]Stop {
 		}
 		for _, p := range e.gaps {
 			if m.Record.ChangedAt.Sub(p.Record.GapAt) < e.Soak && p.field(name).Value != f.Value {
-				add(name, Stop{Kind: Unseen, By: p.Name, At: p.Record.GapAt})
+				add(name, Stop{Kind: Missed, By: p.Name, At: p.Record.GapAt})
 			}
 		}
 		if p := e.rejected[name]; p != nil && p.rejects(name, m) {
@@ -113,7 +113,7 @@ func (e *earlier) holdOf(m *Member, name string, stop Stop) Hold {
 // missingCorrection returns a field that the peer has changed since a rejection, and in which a later Member differs.
 func (p *peer) missingCorrection(later *Member, stop Stop) string {
 	for _, name := range slices.Sorted(maps.Keys(p.Record.Fields)) {
-		mayCorrect := stop.Kind >= Unseen && name != Restart && !p.field(name).Since.Before(stop.At)
+		mayCorrect := stop.Kind >= Missed && name != Restart && !p.field(name).Since.Before(stop.At)
 		if mayCorrect && p.field(name).Value != later.field(name).Value {
 			return name
 		}
