@@ -137,6 +137,7 @@ func TestStepsOfAGoodChange(t *testing.T) {
 	f.expect(Open, Open)
 }
 
+//nolint:dupword // each word is an item of a list
 func TestWhatAHistoryAllows(t *testing.T) {
 	const notRun = "!"
 	for name, c := range map[string]struct {
@@ -307,6 +308,20 @@ func TestAnotherCanaryMustSoakAfterTheStop(t *testing.T) {
 	f.expect(Incomplete, Open)
 	f.complete(canary, files("good"))
 	f.expect(Open, Open)
+}
+
+func TestAStoppedClusterIsNoCanary(t *testing.T) {
+	f := newFleet(t, files("old"), files("old"), files("old"))
+	for i := range f.members {
+		f.give(i, files("bad"))
+	}
+	f.give(canary, files("old"))
+	f.give(1, files("bad and more"))
+	f.give(2, files("bad and more"))
+	f.complete(canary, files("more"))
+	if h := f.expect(Stopped, Stopped).Hold; h.Blocker != "a" {
+		t.Error(h.Text(barrier))
+	}
 }
 
 func TestRollbackOfTheFirstValue(t *testing.T) {

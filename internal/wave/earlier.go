@@ -33,7 +33,7 @@ type earlier struct {
 	// soakedAt is the last progress.
 	soakedAt time.Time
 	gaps     []*peer
-	// Each has the peer that was the last to get a value that it has rejected, to drop a value, or to get a value.
+	// Each has the peer that was the last to get a value that it has rejected, to drop a value, or to get a value that it may soak.
 	rejected        map[string]*peer
 	dropped, latest map[setting]*peer
 }
@@ -58,8 +58,9 @@ func (e *earlier) add(p *peer) {
 	if !r.GapAt.IsZero() {
 		e.gaps = append(e.gaps, p)
 	}
+	isStopped := p.standing.Hold.Reason >= Alone
 	for name, f := range r.Fields {
-		if has := (setting{name, f.Value}); f.Since.After(e.latest[has].since(name)) {
+		if has := (setting{name, f.Value}); !isStopped && f.Since.After(e.latest[has].since(name)) {
 			e.latest[has] = p
 		}
 		if had := (setting{name, f.Previous}); f.IsDropped && !f.Since.Before(e.dropped[had].since(name)) {

@@ -55,7 +55,7 @@ func writtenByUser(o metav1.Object) (labels, annotations map[string]string) {
 	for _, entry := range o.GetManagedFields() {
 		isUser := slices.ContainsFunc(userTools, func(tool string) bool { return strings.HasPrefix(entry.Manager, tool) })
 		if isUser && entry.FieldsV1 != nil {
-			_ = json.Unmarshal(entry.FieldsV1.Raw, &owned) // the API server has checked the format
+			_ = json.Unmarshal(entry.FieldsV1.GetRawBytes(), &owned) // the API server has checked the format
 		}
 	}
 	only := func(all map[string]string, owned map[string]any) map[string]string {

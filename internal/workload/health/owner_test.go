@@ -114,6 +114,7 @@ func outcome(ctx context.Context, c client.Reader, one check) string {
 	}
 }
 
+//nolint:dupword // each word is an item of a list
 func TestACheckMeansRolledOut(t *testing.T) {
 	paused := func(d *appsv1.Deployment) { d.Spec.Paused = true }
 	edited := func(d *appsv1.Deployment) { d.Generation = 2 }
@@ -172,6 +173,7 @@ func TestACheckMeansRolledOut(t *testing.T) {
 	}
 }
 
+//nolint:dupword // each word is an item of a list
 func TestAConditionExcusesNoRolloutAndNoLostPod(t *testing.T) {
 	g, available := NewWithT(t), check{Kind: "Deployment", Condition: "Available"}
 	g.Expect(outcome(t.Context(), world("ok ok down", deployment(numbers{2, 3, 1, 2}, "ProgressDeadlineExceeded")), available)).
