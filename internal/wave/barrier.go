@@ -22,9 +22,11 @@ type Member struct {
 	// PassesStops if nothing that the Member remembers holds its own current revision.
 	Passed, PassesStops bool
 	// Ready is true if the control plane would begin a server as soon as the barrier opens.
-	Ready  bool
-	Record Record
-	Watch  Watch
+	Ready bool
+	// IsLater is the opposite of the last Standing.IsFirst.
+	IsLater bool
+	Record  Record
+	Watch   Watch
 }
 
 func (m *Member) field(name string) Field { return m.Record.Fields[name] }
@@ -32,7 +34,7 @@ func (m *Member) field(name string) Field { return m.Record.Fields[name] }
 // See updates the Record and the Watch after an observation of a spec.
 func (m *Member) See(spec Settings, s Sighting, soak time.Duration) {
 	m.Record.seeWatch(&m.Watch, s.At, soak)
-	m.Record.seeSpec(spec, s.At, m.Passed, func(name string) bool {
+	m.seeSpec(spec, s.At, func(name string) bool {
 		_, isPending := s.Running[name]
 		return isPending && s.Waits
 	})
@@ -44,8 +46,8 @@ func (m *Member) See(spec Settings, s Sighting, soak time.Duration) {
 // SeePaused updates the Record with the spec of a paused control plane. The soak time begins again after the pause.
 func (m *Member) SeePaused(spec Settings, now time.Time) {
 	fields := m.Record.Fields
-	m.Record.seeSpec(spec, now, m.Passed, func(name string) bool { return spec[name] != fields[name].Soaked })
-	m.Watch, m.Paused = Watch{}, true
+	m.seeSpec(spec, now, func(name string) bool { return spec[name] != fields[name].Soaked })
+	m.Watch, m.Paused = Watch{BlocksSince: cmp.Or(m.Watch.BlocksSince, now)}, true
 }
 
 // Standing is the result for one Member.
@@ -70,7 +72,7 @@ type Barrier struct {
 	Soak time.Duration
 }
 
-// Patience is how long a wait may last while no earlier Member soaks a change, before the wait needs an operator.
+// Patience is how long a wait may last for one Member, or while no earlier Member soaks a change, before the wait needs an operator.
 func (b Barrier) Patience() time.Duration { return 12*time.Hour + 3*b.Soak }
 
 // Judge returns the Standing of each Member.
@@ -113,10 +115,12 @@ func (e *earlier) judge(p *peer) {
 	}
 	out.Hold = h
 	isPlanned := h.Reason == Open || h.Reason == Resting || h.Reason == MayArrive || (h.Reason == LastLook && !m.Ready)
-	if out.Wait.Since = cmp.Or(out.Wait.Since, e.now); isPlanned {
-		out.Wait.Since = time.Time{}
+	out.Wait.Since = since(out.Wait.Since, e.now, !isPlanned)
+	progress := e.soakedAt
+	if by := e.byName[h.Blocker]; by != nil && !by.Watch.BlocksSince.IsZero() && by.Watch.BlocksSince.Before(progress) {
+		progress = by.Watch.BlocksSince
 	}
-	out.Hold.IsOverdue = !isPlanned && min(e.now.Sub(out.Wait.Since), e.now.Sub(e.soakedAt)) >= e.Patience()
+	out.Hold.IsOverdue = !isPlanned && min(e.now.Sub(out.Wait.Since), e.now.Sub(progress)) >= e.Patience()
 	e.ask(p)
 }
 
@@ -125,7 +129,13 @@ func (e *earlier) holdOfAll(m *Member, pending Settings, w *Wait) Hold {
 	var holds []Hold
 	hasEarlier, behind := e.holding[MayArrive].precedes(m), e.withOlderVersion(m, pending)
 	if w.Awaits != nil && *w.Awaits < m.Wave && (!hasEarlier || e.first.Wave > *w.Awaits) && !m.PassesStops {
-		holds = append(holds, Hold{Reason: Alone, Wave: *w.Awaits, IsGone: true})
+		for _, name := range slices.Sorted(maps.Keys(pending)) {
+			h := e.holdOf(m, name, Stop{}) // another canary may have the value
+			if h.IsGone {
+				h = Hold{Reason: Alone, Wave: *w.Awaits, IsGone: true}
+			}
+			holds = append(holds, h)
+		}
 	} else if w.Awaits = nil; e.onTrial.precedes(m) {
 		w.Awaits = new(e.onTrial.Wave)
 	} else if behind != nil {

@@ -65,7 +65,7 @@ func (f *fleet) lookAfter(d time.Duration, h Health) {
 func (f *fleet) judge() []Standing {
 	all := barrier.Judge(f.members, f.now)
 	for i, s := range all {
-		f.members[i].Record.Wait = s.Wait
+		f.members[i].Record.Wait, f.members[i].IsLater = s.Wait, !s.IsFirst
 	}
 	return all
 }
@@ -148,7 +148,7 @@ func TestWhatAHistoryAllows(t *testing.T) {
 		"only the later wave":              {"a", "a !b", Open},
 		"promotion":                        {"a b c", "a a !b", Open},
 		"two commits":                      {"a !b c", "a !b !c", Open},
-		"two commits with own values":      {"a !b c", "x !y !z", Open},
+		"two commits with own values":      {"a !b c", "x !y !z", Stopped},
 		"rollback before the begin":        {"a !b a", "a !b", Stopped},
 		"rollback after success":           {"a b a", "a !b", Stopped},
 		"rollback to no value":             {"- !b -", "- !b", Stopped},
@@ -233,9 +233,10 @@ func TestLaterWavesNeedTheCorrection(t *testing.T) {
 			f.lookAfter(0, Unhealthy)
 			f.lookAfter(2*time.Minute, Unhealthy)
 		}, withFix, Stopped},
-		"no problem":               {func(*fleet) {}, withFix, Open},
-		"a problem that ended":     {func(f *fleet) { unhealthy(f); f.complete(canary, files("bad")) }, withFix, Open},
-		"a restart of all servers": {unhealthy, Settings{"files": "bad", Restart: "now"}, Open},
+		"a soak time that has begun": {func(f *fleet) { f.running[canary] = files("bad"); f.look(canary, Healthy, 0) }, withFix, Stopped},
+		"no rollout yet":             {func(*fleet) {}, withFix, Open},
+		"a problem that ended":       {func(f *fleet) { unhealthy(f); f.complete(canary, files("bad")) }, withFix, Open},
+		"a restart of all servers":   {unhealthy, Settings{"files": "bad", Restart: "now"}, Open},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := newFleet(t, files("old"), files("old"))
@@ -324,12 +325,60 @@ func TestAStoppedClusterIsNoCanary(t *testing.T) {
 	}
 }
 
+func TestOnePassCoversTheWavesThatHaveNotBegun(t *testing.T) {
+	f := newFleet(t, files("a"), files("b"), files("c"))
+	for _, commit := range []string{"first", "second"} {
+		for i, m := range f.members {
+			f.give(i, files(m.Name+commit))
+		}
+	}
+	f.complete(canary, files("asecond"))
+	f.expect(Stopped, Stopped)
+	f.members[canary].Passed = true
+	f.complete(1, files("bsecond"))
+	f.expect(Open, Open)
+}
+
 func TestRollbackOfTheFirstValue(t *testing.T) {
 	f := newFleet(t, files("bad"), files("old"))
 	f.give(production, files("bad"))
-	f.look(canary, Unhealthy, 0)
+	f.lookAfter(0, Unhealthy)
+	f.lookAfter(2*time.Minute, Unhealthy)
 	f.complete(canary, files("old"))
 	f.expect(Stopped, Stopped)
+}
+
+func TestAProblemThatNobodyWatchesIsForgotten(t *testing.T) {
+	f := newFleet(t, files("a"), files("x"))
+	for _, h := range []Health{Unhealthy, Unhealthy, NotChecked, NotChecked} {
+		f.now = f.now.Add(soak)
+		f.see(canary, files("b"), Sighting{Complete: true, Health: h})
+	}
+	f.give(production, files("y"))
+	f.complete(canary, files("c"))
+	f.expect(Open, Open)
+}
+
+func TestANewCanaryWithTheSameName(t *testing.T) {
+	for _, hasFailed := range []bool{false, true} {
+		for value, want := range map[string]Reason{"new": Open, "other": Alone} {
+			f := newFleet(t, files("old"), files("old"))
+			f.give(production, files("new"))
+			f.see(canary, files("new"), Sighting{NeedsOperator: hasFailed})
+			f.now = f.now.Add(soak)
+			f.members[canary] = Member{Name: "a", Current: true, Record: NewRecord(files(value), 1, f.now)}
+			f.running[canary] = files(value)
+			if f.look(canary, Healthy, 0); want == Open {
+				f.expect(Soaking, Open)
+			} else if hasFailed {
+				want = Stopped
+			}
+			f.complete(canary, files(value))
+			f.expect(want, Open)
+			f.members[production].PassesStops = true
+			f.expect(Open, Open)
+		}
+	}
 }
 
 func TestRemovedRequestIsNoRollback(t *testing.T) {

@@ -99,7 +99,7 @@ func (h Hold) Text(b Barrier) string {
 	case h.IsGone:
 		return fmt.Sprintf("control plane %s, which is in no earlier wave now, %s", h.Blocker, text)
 	case h.IsOverdue && h.Reason != Stopped:
-		text += fmt.Sprintf(", and no earlier control plane has soaked a change for %s", b.Patience().Round(time.Minute))
+		text += fmt.Sprintf(", and the wait has made no progress for %s", b.Patience().Round(time.Minute))
 	}
 	return fmt.Sprintf("control plane %s of wave %d %s", h.Blocker, h.Wave, text)
 }

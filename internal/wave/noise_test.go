@@ -159,6 +159,17 @@ func TestALongWaitNeedsAnOperator(t *testing.T) {
 	}
 }
 
+func TestTheProgressOfOthersHidesNoLongWait(t *testing.T) {
+	f := newFleet(t, files("new"), files("old"), files("old"))
+	f.members[1].Wave = 0
+	f.give(2, files("new"))
+	for i := range barrier.Patience()/soak + 1 {
+		f.look(canary, Healthy, 0)
+		f.complete(1, Settings{"files": "old", "ntp": fmt.Sprint(i)})
+	}
+	f.expect(Soaking, Soaking)
+}
+
 // site is a cluster of a large fleet.
 type site struct {
 	ends, badUntil, healthySince time.Time

@@ -26,7 +26,7 @@ const (
 // Record is what Drover remembers about the settings of one control plane. A copy shares its maps, so a method clones a
 // map before it writes.
 type Record struct {
-	// Revision counts the changes of the settings, from 1.
+	// Revision counts the changes of the settings and the missed specs, from 1.
 	Revision int64 `json:"revision"`
 	// Generation is that of the last spec that Drover has seen.
 	Generation int64 `json:"generation"`
@@ -37,9 +37,11 @@ type Record struct {
 	SoakedAt  time.Time `json:"soakedAt,omitzero"`
 	// GapAt is when Drover last found that it had missed a spec.
 	GapAt time.Time `json:"gapAt,omitzero"`
-	// Failed is true from a problem until the control plane has soaked, and Unfinished while a rollout is under way.
+	// Failed is true from a lasting problem until the control plane has soaked. Unfinished is true while the rollout of
+	// the revision is under way, and HasRun after that.
 	Failed     bool `json:"failed,omitzero"`
 	Unfinished bool `json:"unfinished,omitzero"`
+	HasRun     bool `json:"hasRun,omitzero"`
 	// IsStep is true if the version is only a step of an upgrade over several minor versions.
 	IsStep bool             `json:"isStep,omitzero"`
 	Fields map[string]Field `json:"fields,omitzero"`
@@ -54,10 +56,10 @@ type Field struct {
 	// Soaked is the last value that has soaked, and Previous the value before Value.
 	Soaked   string `json:"soaked,omitzero"`
 	Previous string `json:"previous,omitzero"`
-	// IsDropped is true if Previous was rolled back, or was replaced before it had soaked or after a problem.
+	// IsDropped is true if Previous was rejected, or has not soaked.
 	IsDropped bool `json:"isDropped,omitzero"`
-	// RejectedAt is when a value was last rolled back, or when the spec was last changed after a problem with a value.
-	// The field had that value from RejectedFrom.
+	// RejectedAt is when a value was last rolled back, replaced before it had soaked, or followed by what may be its
+	// correction. The field had that value from RejectedFrom.
 	RejectedAt   time.Time `json:"rejectedAt,omitzero"`
 	RejectedFrom time.Time `json:"rejectedFrom,omitzero"`
 	// Cleared is when this control plane last withdrew or completed a change that earlier waves may reject. A value that
@@ -99,7 +101,8 @@ func Differences(from, to Settings) Settings {
 }
 
 // seeSpec records a spec. isGated reports whether the new value of a field has to wait for the earlier waves.
-func (r *Record) seeSpec(spec Settings, now time.Time, isPassed bool, isGated func(name string) bool) {
+func (m *Member) seeSpec(spec Settings, now time.Time, isGated func(name string) bool) {
+	r := &m.Record
 	r.ChangedAt = cmp.Or(r.ChangedAt, now)
 	recorded := Settings{}
 	for name, f := range r.Fields {
@@ -111,14 +114,14 @@ func (r *Record) seeSpec(spec Settings, now time.Time, isPassed bool, isGated fu
 	}
 	// A topology replaces a step as soon as the servers have it, and each later cluster has to take the same step.
 	passesStep := r.IsStep && !r.Failed && r.Fields[Version].Value != spec[Version]
-	mayBeCorrection := (r.Failed || r.Unfinished) && !passesStep && !isPassed
+	mayBeCorrection := (r.Failed || r.Unfinished || r.HasRun) && !passesStep && !m.Passed
 	fields := map[string]Field{}
 	for name, f := range r.Fields {
 		isSuspect := f.Value != f.Soaked || (r.Failed && f.Since.Equal(r.ChangedAt))
 		switch {
 		case passesStep:
 			f.Soaked = f.Value
-		case isPassed:
+		case m.Passed:
 			f.RejectedAt, f.RejectedFrom, f.IsDropped = time.Time{}, time.Time{}, false
 		case mayBeCorrection && isSuspect:
 			f = f.rejected(now)
@@ -128,7 +131,8 @@ func (r *Record) seeSpec(spec Settings, now time.Time, isPassed bool, isGated fu
 	for name := range changed {
 		f := fields[name]
 		returns := spec[name] == f.Previous || spec[name] == f.Soaked
-		if returns && name != Restart { // a request that is removed after its rollout is no rollback
+		// A later wave that has not begun is no canary yet. A restart whose request is removed afterwards is no rollback.
+		if (f.Value != f.Soaked && !m.IsLater) || (returns && name != Restart) {
 			f = f.rejected(now)
 		}
 		switch {
@@ -138,12 +142,13 @@ func (r *Record) seeSpec(spec Settings, now time.Time, isPassed bool, isGated fu
 			f.Cleared, r.Wait.Stops = now, maps.Clone(r.Wait.Stops)
 			delete(r.Wait.Stops, name)
 		}
-		f.IsDropped = f.Value != f.Soaked || f.RejectedAt.Equal(now) || (r.Failed && !isPassed)
+		f.IsDropped = f.Value != f.Soaked || f.RejectedAt.Equal(now) || (r.Failed && !m.Passed)
 		f.Value, f.Previous, f.Since = spec[name], f.Value, now
 		fields[name] = f
 	}
 	r.IsStep = r.IsStep && r.Fields[Version].Value == spec[Version]
-	r.Revision, r.ChangedAt, r.Fields, r.Failed, r.Unfinished = r.Revision+1, now, fields, false, false
+	r.Revision, r.ChangedAt, r.Fields = r.Revision+1, now, fields
+	r.Failed, r.Unfinished, r.HasRun = false, false, false
 }
 
 func (f Field) rejected(now time.Time) Field {
@@ -160,13 +165,13 @@ func (r *Record) seeWatch(w *Watch, now time.Time, soak time.Duration) {
 		return
 	}
 	last := &w.Last
-	hasLasted := last.Complete && last.Health == NotChecked && now.Sub(w.CompleteSince) >= soak
+	hasLasted := last.Complete && last.Health == NotChecked && now.Sub(w.CalmSince) >= soak
 	isOnTrial := len(r.unsoaked()) > 0
-	hasSoaked := (w.Soaked || (hasLasted && !r.Failed)) && !w.isFailing()
+	hasSoaked := (w.Soaked || hasLasted) && !w.isFailing()
 	if last.Complete && (r.Unfinished || hasSoaked) {
 		r.endWait()
 	}
-	r.IsStep = r.IsStep || last.IsStep
+	r.IsStep, r.HasRun = r.IsStep || last.IsStep, r.HasRun || last.Complete
 	r.Unfinished = !last.Complete && (r.Unfinished || last.HasBegun || last.NeedsOperator)
 	switch {
 	case hasSoaked && isOnTrial:
@@ -178,7 +183,7 @@ func (r *Record) seeWatch(w *Watch, now time.Time, soak time.Duration) {
 	case hasSoaked:
 		r.Failed = false
 	case last.Complete && (isOnTrial || last.Watched):
-		r.Failed = r.Failed || w.isFailing() || w.IsDisturbed
+		r.Failed = r.Failed || w.isFailing()
 	}
 }
 

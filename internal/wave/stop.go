@@ -33,7 +33,7 @@ type Kind int
 const (
 	// Failed ends when the canary has soaked again.
 	Failed Kind = iota + 1
-	// Dropped is a Field.IsDropped of a value that the later control plane was given too.
+	// Dropped is a Field.IsDropped of the value that the later control plane has.
 	Dropped
 	// Missed is a Record.GapAt.
 	Missed
@@ -53,9 +53,8 @@ func (e *earlier) stopsOf(m *Member, pending Settings) map[string]Stop {
 		}
 	}
 	for name, stop := range m.Record.Wait.Stops {
-		by := e.byName[stop.By]
-		isThere := by != nil && !by.Record.Created.After(stop.At)
-		if hasEnded := isThere && (by.Passed || (stop.Kind == Failed && by.reason < Resting)); !hasEnded {
+		by := e.canaryOf(stop)
+		if hasEnded := by != nil && (by.Passed || (stop.Kind == Failed && by.reason < Resting)); !hasEnded {
 			add(name, stop)
 		}
 	}
@@ -63,9 +62,6 @@ func (e *earlier) stopsOf(m *Member, pending Settings) map[string]Stop {
 		f := m.Record.Fields[name]
 		if p := e.holding[Failing]; p.precedes(m) && stops[name].Kind == 0 {
 			add(name, Stop{Kind: Failed, By: p.Name, At: e.now})
-		}
-		if p := e.dropped[setting{name, f.Previous}]; p != nil && f.IsDropped {
-			add(name, Stop{Kind: Dropped, By: p.Name, At: p.field(name).Since})
 		}
 		if p := e.dropped[setting{name, f.Value}]; p != nil {
 			add(name, Stop{Kind: Dropped, By: p.Name, At: p.field(name).Since})
@@ -82,6 +78,14 @@ func (e *earlier) stopsOf(m *Member, pending Settings) map[string]Stop {
 	return stops
 }
 
+// canaryOf returns nil if the canary is gone, also if a new one has its name.
+func (e *earlier) canaryOf(stop Stop) *peer {
+	if by := e.byName[stop.By]; by != nil && !by.Record.Created.After(stop.At) {
+		return by
+	}
+	return nil
+}
+
 // rejects reports whether the peer has a rejection of a field that concerns a later Member.
 func (p *peer) rejects(name string, later *Member) bool {
 	from := p.field(name).RejectedFrom
@@ -90,7 +94,7 @@ func (p *peer) rejects(name string, later *Member) bool {
 
 // holdOf returns why a Stop holds. The result is zero if a canary has soaked the value.
 func (e *earlier) holdOf(m *Member, name string, stop Stop) Hold {
-	by, wanted := e.byName[stop.By], setting{name, m.field(name).Value}
+	by, wanted := e.canaryOf(stop), setting{name, m.field(name).Value}
 	if p := e.dropped[wanted]; p != nil {
 		return p.stop(Dropped, name)
 	}

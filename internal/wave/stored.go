@@ -11,6 +11,7 @@ type earlierRecord struct {
 	HasGap bool  `json:"hasGap"`
 	Fields map[string]struct {
 		Revision    int64    `json:"revision"`
+		Returned    bool     `json:"returned"`
 		Corrections []string `json:"corrections"`
 		Known       []struct {
 			Value     string `json:"value"`
@@ -19,6 +20,10 @@ type earlierRecord struct {
 		} `json:"known"`
 	} `json:"fields"`
 }
+
+// Times for an earlierRecord, of which only the order matters. A rejection in the past concerns only pending changes. The
+// present one also concerns later changes, except in a control plane that has withdrawn its own.
+var past, atRest, present, withdrawn = time.Unix(1, 0).UTC(), time.Unix(2, 0).UTC(), time.Unix(3, 0).UTC(), time.Unix(4, 0).UTC()
 
 // Parse returns a stored Record of any release, and reports whether the text is one.
 func Parse(text string, now time.Time) (Record, bool) {
@@ -33,7 +38,7 @@ func Parse(text string, now time.Time) (Record, bool) {
 	if r.ChangedAt = now; old.HasGap {
 		r.GapAt = now
 	}
-	longAgo, corrections := time.Unix(1, 0).UTC(), map[string]bool{}
+	corrections := map[string]bool{}
 	for _, history := range old.Fields {
 		for _, name := range history.Corrections {
 			corrections[name] = true
@@ -49,15 +54,20 @@ func Parse(text string, now time.Time) (Record, bool) {
 			if history.Revision > old.Worked && (i == 0 || k.HasLasted) {
 				f.Soaked = k.Value
 			}
-			if k.FailedIn > 0 && name != Restart && (!isCurrent || len(history.Corrections) > 0) {
-				f.RejectedAt, f.RejectedFrom, f.Since = longAgo, longAgo, longAgo
+			if k.FailedIn > 0 && name != Restart && !isCurrent {
+				f.RejectedAt = past
 			}
 		}
-		if f.Value == f.Soaked && f.IsDropped {
-			f.Cleared = longAgo.Add(time.Nanosecond)
+		if (history.Returned && name != Restart) || len(history.Corrections) > 0 {
+			f.RejectedAt = present
 		}
-		if corrections[name] {
-			f.Since = longAgo
+		if f.RejectedFrom, f.Since = f.RejectedAt, f.RejectedAt; corrections[name] {
+			f.Since = present
+		}
+		if f.Value == f.Soaked && f.IsDropped {
+			f.Cleared = withdrawn
+		} else if f.Value == f.Soaked {
+			f.Cleared = atRest
 		}
 		r.Fields[name] = f
 	}

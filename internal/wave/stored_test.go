@@ -14,6 +14,7 @@ const (
 	storedReverted   = `{"revision":3,"generation":3,"fields":{"files":{"value":"old","revision":3,"returned":true,"previous":"bad","known":[{"value":"old","hasLasted":true},{"value":"bad","wasUndone":true,"failedIn":3}]}}}`
 	storedCorrected  = `{"revision":3,"worked":3,"generation":3,"fields":{"args":{"value":"fix","revision":3,"known":[{"hasLasted":true},{"value":"fix"}]},"files":{"value":"bad","revision":2,"known":[{"value":"old","hasLasted":true},{"value":"bad","failedIn":2}],"corrections":["args"]}}}`
 	storedReplaced   = `{"revision":4,"worked":4,"generation":4,"fields":{"files":{"value":"good","revision":4,"known":[{"value":"old","hasLasted":true},{"value":"bad","failedIn":3},{"value":"x","failedIn":4},{"value":"good"}]}}}`
+	storedAtRest     = `{"revision":1,"generation":1,"fields":{"files":{"value":"old"}}}`
 	storedGap        = `{"revision":1,"generation":3,"hasGap":true,"fields":{"files":{"value":"old"}}}`
 )
 
@@ -24,15 +25,17 @@ func TestRecordsOfEarlierReleases(t *testing.T) {
 		runs, wants        Settings
 		want               Reason
 	}{
-		"a good change":           {storedSoaked, storedPending, files("bad"), files("bad"), Open},
-		"a rollback":              {storedRolledBack, storedPending, files("old"), files("bad"), Stopped},
-		"a rollback and an item":  {storedRolledBack, storedPending, files("old"), files("bad and more"), Stopped},
-		"a revert everywhere":     {storedRolledBack, storedReverted, files("old"), files("next"), Open},
-		"a missing correction":    {storedCorrected, storedPending, withFix, files("bad"), Stopped},
-		"a correction everywhere": {storedCorrected, storedPending, withFix, withFix, Open},
-		"a replaced value":        {storedReplaced, storedPending, files("good"), files("bad"), Stopped},
-		"its replacement":         {storedReplaced, storedPending, files("good"), files("good"), Open},
-		"a gap":                   {storedGap, storedPending, files("old"), files("bad"), Stopped},
+		"a good change":                {storedSoaked, storedPending, files("bad"), files("bad"), Open},
+		"a rollback":                   {storedRolledBack, storedPending, files("old"), files("bad"), Stopped},
+		"a rollback and an item":       {storedRolledBack, storedPending, files("old"), files("bad and more"), Stopped},
+		"a revert everywhere":          {storedRolledBack, storedReverted, files("old"), files("next"), Open},
+		"a missing correction":         {storedCorrected, storedPending, withFix, files("bad"), Stopped},
+		"a correction everywhere":      {storedCorrected, storedPending, withFix, withFix, Open},
+		"a replaced value":             {storedReplaced, storedPending, files("good"), files("bad"), Stopped},
+		"its replacement":              {storedReplaced, storedPending, files("good"), files("good"), Open},
+		"a history that is over":       {storedReplaced, storedAtRest, files("good"), files("own"), Open},
+		"a rollback, then a promotion": {storedRolledBack, storedAtRest, files("old"), files("own"), Stopped},
+		"a gap":                        {storedGap, storedPending, files("old"), files("bad"), Stopped},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := newFleet(t, c.runs, files("old"))

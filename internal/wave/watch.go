@@ -64,14 +64,14 @@ const (
 type Watch struct {
 	Revision int64
 	Last     Sighting
-	// Each time is zero unless the last Sighting shows the state.
-	CompleteSince, UnhealthySince time.Time
+	// CalmSince is when the rollout or the last known problem ended.
+	CalmSince time.Time
+	// Each time is zero unless the last Sighting shows the state. A control plane blocks while it is paused, or is watched and has not soaked.
+	UnhealthySince, BlocksSince time.Time
 	// HealthyAt is the last time at which the control plane was Healthy, and SoakingSince is when the soak time began.
 	HealthyAt, SoakingSince time.Time
 	// Soaked is true if the control plane has been healthy for the soak time. Only a lasting problem ends that.
 	Soaked bool
-	// IsDisturbed is true if the last Sighting shows a problem or a restart, however short.
-	IsDisturbed bool
 	// MayLoop and Loops are the suspicion and the proof of a crash loop.
 	MayLoop, Loops bool
 
@@ -88,16 +88,12 @@ func (w *Watch) see(s Sighting, revision int64, soak time.Duration) {
 	if w.Last = s; !s.Complete {
 		return
 	}
-	if w.CompleteSince.IsZero() {
-		w.CompleteSince = s.At
+	if w.CalmSince.IsZero() || s.Health == Unhealthy || s.NeedsOperator {
+		w.CalmSince = s.At
 	}
-	if s.Health != Unhealthy {
-		w.UnhealthySince = time.Time{}
-	} else if w.UnhealthySince.IsZero() {
-		w.UnhealthySince = s.At
-	}
+	w.UnhealthySince = since(w.UnhealthySince, s.At, s.Health == Unhealthy)
+	w.BlocksSince = since(w.BlocksSince, s.At, s.Watched && !w.Soaked)
 	hasRestarted := s.Watched && s.Health != Unreachable && w.seeRestarts(&s)
-	w.IsDisturbed = hasRestarted || s.Health == Unhealthy
 	if w.isFailing() || hasRestarted || !s.Watched {
 		w.SoakingSince = time.Time{}
 	}
@@ -105,10 +101,17 @@ func (w *Watch) see(s Sighting, revision int64, soak time.Duration) {
 	case w.isDown():
 		w.Soaked = false
 	case s.Health == Healthy:
-		healthyFor := min(s.HealthyFor, s.At.Sub(w.CompleteSince))
+		healthyFor := min(s.HealthyFor, s.At.Sub(w.CalmSince))
 		w.HealthyAt, w.SoakingSince = s.At, cmp.Or(w.SoakingSince, s.At.Add(-healthyFor))
 		w.Soaked = w.Soaked || healthyFor >= soak || (s.At.Sub(w.SoakingSince) >= soak && healthyFor >= cleanEnd)
 	}
+}
+
+func since(before, now time.Time, holds bool) time.Time {
+	if !holds {
+		return time.Time{}
+	}
+	return cmp.Or(before, now)
 }
 
 // seeRestarts compares counts, which also show what has happened between two looks that are days apart.

@@ -64,7 +64,8 @@ func (m *member) seeGeneration(generation int64, now time.Time) {
 		}
 	}
 	if m.Record.Generation, m.harmless = generation, later; edits > 1 {
-		m.Record.GapAt = now
+		// No number is used again that a manager has printed during a pause, and has not stored.
+		m.Record.GapAt, m.Record.Revision = now, m.Record.Revision+edits
 	}
 }
 

@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
-	"strings"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -23,6 +22,7 @@ import (
 const (
 	registrationField = "registrationMethod"
 	templateField     = "machineTemplate"
+	templateNameField = "infrastructureRef"
 	// former stands for the value of such a setting on a server that differs from the spec.
 	former = "former"
 )
@@ -69,25 +69,23 @@ func ChangeOf(cp *controlplanev1.RKE2ControlPlane) string {
 	return digestOf(fmt.Append(nil, specSettings(cp))) // fmt sorts the keys
 }
 
-// recordedSettings returns the settings of the spec, with the content of the template. The name counts too, because a
-// provider may look up an image again, except in a topology: there, each cluster and each rollback has its own name.
-// Without the template, the last content stays.
+// recordedSettings returns the settings of the spec, with the content of the template. Without the template, the last
+// content stays. The name counts too, because a provider may look up an image again, except in a topology: there, each
+// cluster and each rollback has its own name.
 func recordedSettings(s *scope.Scope, last *wave.Record) wave.Settings {
-	out, f := specSettings(s.ControlPlane), last.Fields[templateField]
-	content, _, hasName := strings.Cut(f.Value, "/")
-	var name string
-	if !metav1.HasLabel(s.ControlPlane.ObjectMeta, clusterv1.ClusterTopologyOwnedLabel) {
-		name = out[templateField]
-	}
-	if content != "" && !hasName { // earlier releases have recorded only the content
-		f.Value, f.Soaked = f.Value+"/"+name, f.Soaked+"/"+name
-		last.Fields = maps.Clone(last.Fields)
-		last.Fields[templateField] = f
+	out := specSettings(s.ControlPlane)
+	if name := out[templateField]; !isInTopology(s) {
+		out[templateNameField] = name
+		if _, known := last.Fields[templateNameField]; !known && last.Fields != nil { // the record of an earlier release
+			last.Fields = maps.Clone(last.Fields)
+			last.Fields[templateNameField] = wave.Field{Value: name, Soaked: name, Previous: name}
+		}
 	}
 	if template := s.Template.Object; template != nil {
-		content = desired.TemplateDigest(template)
+		out[templateField] = desired.TemplateDigest(template)
+	} else if f, known := last.Fields[templateField]; known {
+		out[templateField] = f.Value
 	}
-	out[templateField] = content + "/" + name
 	return out
 }
 
@@ -107,5 +105,12 @@ func runningSettings(s *scope.Scope, machines []model.Machine, now time.Time) wa
 			}
 		}
 	}
+	if out[templateField] != "" && !isInTopology(s) {
+		out[templateNameField] = former
+	}
 	return out
+}
+
+func isInTopology(s *scope.Scope) bool {
+	return metav1.HasLabel(s.ControlPlane.ObjectMeta, clusterv1.ClusterTopologyOwnedLabel)
 }

@@ -245,7 +245,7 @@ func (q *Queue) judge(all []*controlplanev1.RKE2ControlPlane, free func(order in
 func (q *Queue) apply(cp *controlplanev1.RKE2ControlPlane, standing wave.Standing, now time.Time) bool {
 	e := q.entry(cp)
 	isUrgent := (standing.Watched && !e.standing.Watched) || !reflect.DeepEqual(standing.Wait, e.Record.Wait)
-	e.standing, e.Record.Wait = standing, standing.Wait
+	e.standing, e.Record.Wait, e.IsLater = standing, standing.Wait, !standing.IsFirst
 	switch {
 	case standing.Hold.Blocks():
 		e.admitted, e.offered = "", time.Time{}

@@ -16,7 +16,6 @@ import (
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/wave"
@@ -417,23 +416,64 @@ func TestNothingHappensAtRest(t *testing.T) {
 	w.g.Expect(w.after(waveInterval)).To(BeEmpty())
 }
 
-func TestHowATemplateCounts(t *testing.T) {
-	g, s := NewWithT(t), &scope.Scope{ControlPlane: &plane{}}
-	value := func(name, image string) string {
-		s.ControlPlane.Spec.MachineTemplate.Spec.InfrastructureRef.Name = name
-		s.Template.Object = &unstructured.Unstructured{Object: map[string]any{"spec": map[string]any{"image": image}}}
-		return recordedSettings(s, &wave.Record{})[templateField]
+func TestWhichRollbackOfATemplateStops(t *testing.T) {
+	for name, c := range map[string]struct {
+		inTopology bool
+		// Each template is a name and an image. Both clusters get the second, and the canary then gets the third.
+		templates [3][2]string
+		want      wave.Reason
+	}{
+		"a new name for the same image": {false, [3][2]string{{"march", "a"}, {"april", "a"}, {"march", "a"}}, wave.Stopped},
+		"a copy of the good template":   {false, [3][2]string{{"v1", "good"}, {"v2", "bad"}, {"v3", "good"}}, wave.Stopped},
+		"a topology":                    {true, [3][2]string{{"x", "good"}, {"y", "bad"}, {"z", "good"}}, wave.Stopped},
+		"a new name in a topology":      {true, [3][2]string{{"x", "a"}, {"y", "b"}, {"z", "b"}}, wave.Open},
+	} {
+		now, s := time.Now(), &scope.Scope{ControlPlane: &plane{}}
+		if c.inTopology {
+			s.ControlPlane.Labels = map[string]string{clusterv1.ClusterTopologyOwnedLabel: ""}
+		}
+		settings := func(i int) wave.Settings {
+			s.ControlPlane.Spec.MachineTemplate.Spec.InfrastructureRef.Name = c.templates[i][0]
+			s.Template.Object = &unstructured.Unstructured{Object: map[string]any{"spec": c.templates[i][1]}}
+			return recordedSettings(s, &wave.Record{})
+		}
+		canary := wave.Member{Name: "canary", Current: true, Record: wave.NewRecord(settings(0), 1, time.Time{})}
+		prod := wave.Member{Name: "prod", Wave: 1, Record: canary.Record}
+		prod.See(settings(1), wave.Sighting{At: now, Running: wave.Settings{templateField: former, templateNameField: former}, Waits: true}, soak)
+		for _, i := range []int{1, 1, 2, 2} {
+			now = now.Add(soak)
+			canary.See(settings(i), wave.Sighting{At: now, Complete: true, Watched: true, Health: wave.Healthy, HealthyFor: soak}, soak)
+		}
+		NewWithT(t).Expect(wave.Barrier{Soak: soak}.Judge([]wave.Member{canary, prod}, now)[1].Hold.Reason).To(Equal(c.want), name)
 	}
-	g.Expect(value("a", "old")).NotTo(Or(Equal(value("b", "old")), Equal(value("a", "new"))))
+}
 
-	want := value("a", "old")
-	content := desired.TemplateDigest(s.Template.Object)
-	earlier := wave.NewRecord(wave.Settings{templateField: content}, 1, time.Time{})
-	g.Expect(recordedSettings(s, &earlier)).To(HaveKeyWithValue(templateField, want))
-	g.Expect(earlier.Fields[templateField]).To(And(HaveField("Value", want), HaveField("Soaked", want)), "an upgrade of Drover is no change")
+func TestARecordWithoutTheNameOfTheTemplateKeepsItsRevision(t *testing.T) {
+	w := newWaves(t, 0)
+	record := storedRecord(w.planes["canary"], w.now)
+	w.g.Expect(record.Fields).To(HaveKey(templateNameField))
+	delete(record.Fields, templateNameField)
+	s := w.scope("canary")
+	w.g.Expect(store(w.ctx, w.api, s, record)).To(Succeed())
+	w.planes["canary"] = s.ControlPlane
+	w.restartManager()
+	w.pass(0)
+	w.g.Expect(w.planes["canary"].Status.Wave.Revision).To(Equal(record.Revision))
+}
 
-	s.ControlPlane.Labels = map[string]string{clusterv1.ClusterTopologyOwnedLabel: ""}
-	g.Expect(value("a", "old")).To(And(Equal(value("c", "old")), Not(Equal(value("b", "new")))))
+func TestAPassFromAPauseDoesNotCoverTheNextCommit(t *testing.T) {
+	w := newWaves(t, 0)
+	for _, command := range []string{"first", "second"} {
+		w.planes["canary"].Spec.PreRKE2Commands = []string{command}
+		w.planes["canary"].Generation++
+		w.Pause(w.scope("canary"))
+	}
+	w.planes["canary"].Annotations[controlplanev1.PassWaveAnnotation] = "3"
+	w.restartManager()
+	w.pass(2 * soak)
+	w.edit("canary", "bad")
+	w.edit("prod", "bad")
+	w.expectWait("has not completed its rollout")
 }
 
 func TestHalfDoneAndLongestWaitComeFirst(t *testing.T) {

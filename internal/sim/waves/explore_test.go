@@ -25,6 +25,7 @@ var runs = map[string]Options{
 	"good":                       {Waves: two, Kind: Own, Commits: []Commit{all(Good)}, Faults: usual, MaxFaults: 1},
 	"fix":                        {Waves: two, Commits: []Commit{all(Bad), all(Good)}, Faults: Restarts, MaxFaults: 1},
 	"fix of the canary":          {Waves: two, Commits: []Commit{all(Bad), first(Good)}},
+	"own texts, one fix":         {Waves: two, Kind: Own, Commits: []Commit{all(Bad), first(Good)}},
 	"an item is added":           {Waves: two, Commits: []Commit{all(Bad), add(Good)}, Operator: true},
 	"own texts, an item":         {Waves: two, Kind: Own, Commits: []Commit{all(Bad), add(Good)}, Operator: true},
 	"own texts, a fix":           {Waves: two, Kind: Own, Commits: []Commit{all(Bad), all(Good)}, Operator: true},
@@ -92,8 +93,8 @@ func TestMutationsAreCaught(t *testing.T) {
 		mistake  Manager
 		violates Invariant
 	}{
-		"a rollback opens":          {"own texts, an item", inFields(func(f *wave.Field) { f.RejectedAt = time.Time{} }), BadChangeStops},
-		"a fix of the canary opens": {"fix of the canary", inFields(func(f *wave.Field) { f.IsDropped = false }), BadChangeStops},
+		"a rollback opens":          {"own texts, an item", inFields(func(f *wave.Field) { f.RejectedFrom = time.Time{} }), BadChangeStops},
+		"a fix of the canary opens": {"own texts, one fix", inFields(func(f *wave.Field) { f.RejectedFrom = time.Time{} }), BadChangeStops},
 		"a rollback is not seen":    {"fix", distorting(func(m *wave.Member) { m.Record.GapAt = time.Time{} }), BadChangeStops},
 		"a stop is not stored":      {"the canary vanishes", distorting(func(m *wave.Member) { m.Record.Wait.Stops = nil }), BadChangeStops},
 		"a wait is not stored":      {"the canary vanishes", distorting(func(m *wave.Member) { m.Record.Wait.Awaits = nil }), BadChangeStops},
@@ -102,7 +103,7 @@ func TestMutationsAreCaught(t *testing.T) {
 		"a late commit is missed":   {"good, then bad", Manager{Ignores: wave.MayArrive}, BadChangeStops},
 		"there is no soak time":     {"good", Manager{Ignores: wave.Soaking}, EarlierWavesFirst},
 		"an old proof is enough":    {"promotion", Manager{Ignores: wave.LastLook}, TroubleStops},
-		"noise is a failure":        {"noise", distorting(func(m *wave.Member) { m.Watch.Loops = m.Watch.IsDisturbed }), NoiseIsNoFailure},
+		"noise is a failure":        {"noise", distorting(func(m *wave.Member) { m.Watch.Loops = m.Watch.Last.Health == wave.Unhealthy }), NoiseIsNoFailure},
 	} {
 		t.Run(name, func(t *testing.T) {
 			if found := violations(t, c.mistake, runs[c.run]); found[c.violates] == "" {
@@ -116,7 +117,8 @@ func TestMutationsAreCaught(t *testing.T) {
 func TestDeadEndIsFound(t *testing.T) {
 	o := runs["own texts, a fix"]
 	o.Operator = false
-	if found := violations(t, Manager{}, o); len(found) != 1 || found[NoDeadEnd] == "" {
+	found := violations(t, Manager{}, o)
+	if _, isDeadEnd := found[NoDeadEnd]; len(found) != 1 || !isDeadEnd {
 		t.Errorf("got %q", found)
 	}
 }

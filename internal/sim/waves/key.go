@@ -38,8 +38,8 @@ func (k *keyWriter) cluster(c *cluster, w world) {
 	k.bytes = append(k.bytes, byte(watch.Last.Health), byte(len(watch.Last.Running)), byte(m.Record.Generation-c.stored.Generation))
 	k.flags(c.isDue, c.broken, c.offline, c.paused, c.troubleLasts, c.isStale, c.isNoisy, c.hasShownHarm)
 	k.flags(m.Current, m.Paused, m.Passed, m.PassesStops, watch.Revision == m.Record.Revision, watch.Last.NeedsOperator)
-	k.flags(watch.Soaked, watch.Last.Waits, watch.Last.Complete, watch.Last.Watched)
-	k.age(watch.CompleteSince, soakTicks)
+	k.flags(watch.Soaked, watch.Last.Waits, watch.Last.Complete, watch.Last.Watched, m.IsLater)
+	k.age(watch.CalmSince, soakTicks)
 	k.age(watch.SoakingSince, soakTicks)
 	k.age(watch.UnhealthySince, 1)
 	k.age(watch.HealthyAt, 1)
@@ -52,7 +52,7 @@ func (k *keyWriter) cluster(c *cluster, w world) {
 }
 
 func (k *keyWriter) record(r *wave.Record) {
-	k.flags(r.Failed, r.Unfinished, r.Wait.Awaits != nil, r.Wait.Awaits != nil && *r.Wait.Awaits == 0)
+	k.flags(r.Failed, r.Unfinished, r.HasRun, r.Wait.Awaits != nil, r.Wait.Awaits != nil && *r.Wait.Awaits == 0)
 	k.age(r.ChangedAt, soakTicks)
 	k.age(r.GapAt, soakTicks)
 	k.order(r.ChangedAt, r.GapAt)

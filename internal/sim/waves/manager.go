@@ -35,7 +35,7 @@ func (x *expansion) judge(w *world) {
 		c := present[i]
 		s.Wait.Since = time.Time{} // the model has no overdue waits
 		c.isStale = c.isStale || (s.Watched && !c.standing.Watched) || !reflect.DeepEqual(s.Wait, c.member.Record.Wait)
-		c.standing, c.member.Record.Wait = s, s.Wait
+		c.standing, c.member.Record.Wait, c.member.IsLater = s, s.Wait, !s.IsFirst
 	}
 }
 

@@ -103,13 +103,13 @@ func (x *expansion) expand(w world) {
 	}
 }
 
-// mayCommit states an assumption: only a harm that has shown lets people give the canaries a correction.
+// mayCommit states an assumption: people give the canaries a correction only after a rollback, or when a canary runs the harm.
 func (x *expansion) mayCommit() bool {
 	w := x.from
 	if int(w.commits) == len(x.Commits) || !w.isCalm() {
 		return false
 	}
-	return x.Commits[w.commits].Value&Fix == 0 || w.any(func(c cluster) bool { return c.hasShownHarm })
+	return x.Commits[w.commits].Value&Fix == 0 || w.any(func(c cluster) bool { return c.hasShownHarm || c.git&Fix != 0 || (c.runs.harms() && c.age == 0) })
 }
 
 func (w world) isCalm() bool { return !w.any(func(c cluster) bool { return c.isDue || c.isStale }) }
