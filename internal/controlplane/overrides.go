@@ -31,8 +31,11 @@ func (r *Reconciler) recordOverrides(ctx context.Context, s *scope.Scope, snap m
 	measured.showObjects(s, false)
 	for _, drain := range added {
 		measured.countOverride(drain.InPlace)
-		note := "A PDB is overridden: " + report.DescribeOverride(drain) + ". To let drains wait, set nodeDrainTimeoutSeconds to 0."
+		note := "A PDB is overridden: " + report.DescribeOverride(drain) + ". To let drains wait, set nodeDrainTimeoutSeconds to 0, and exclude no Machine from drains."
 		action := "Drain " + drain.Machine
+		if drain.InPlace { // events with the same action are merged, and keep the first text
+			action += " in place"
+		}
 		r.Recorder.Eventf(updated, nil, corev1.EventTypeWarning, report.PDBOverriddenEvent, action, "%s", note)
 		if m := s.Machines[drain.Machine]; m != nil {
 			r.Recorder.Eventf(m, updated, corev1.EventTypeWarning, report.PDBOverriddenEvent, action, "%s", note)

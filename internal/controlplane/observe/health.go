@@ -18,10 +18,6 @@ import (
 	"github.com/drover-project/drover/internal/workload/health"
 )
 
-// crashLoop is the number of restarts from which a container is under suspicion. Up to two are usual while a server
-// starts, because components end when they can't reach the API server.
-const crashLoop = 3
-
 // health adds the Health, except for its duration. The result names the state whose duration HealthyFor is, and is empty
 // unless everything is healthy. At rest, nothing is read.
 func (o *Observer) health(ctx context.Context, s *scope.Scope, w workloadView, snap *model.Observation) (state string) {
@@ -37,7 +33,7 @@ func (o *Observer) health(ctx context.Context, s *scope.Scope, w workloadView, s
 		for _, pod := range w.pods[m.NodeName] {
 			own := health.RestartsOf(pod)
 			restarts = append(restarts, own...)
-			crashes = crashes || m.UpToDate() && slices.ContainsFunc(own, func(r health.Restart) bool { return r.Count >= crashLoop })
+			crashes = crashes || m.UpToDate() && own.InCrashLoop()
 		}
 	}
 	snap.LastRestart = restarts.Last()

@@ -28,7 +28,8 @@ type rollouts struct {
 // advance is the furthest state of a rollout. A pod that becomes available again and again is no progress.
 type advance struct {
 	model.WorkloadRollout
-	at time.Time
+	// at is the time of that state, and seenAt that of the last observation of the rollout.
+	at, seenAt time.Time
 }
 
 // follow sets ProgressedAt, lets FailingFor begin with the last progress, and finds the rollouts that are stuck.
@@ -67,12 +68,15 @@ func (r *rollouts) see(check *model.FailingCheck, now time.Time, timeout time.Du
 		furthest, known := r.objects[rollout.Object]
 		switch {
 		case !known: // a new manager can't tell for how long the rollout has been there
-			furthest, progressed = advance{rollout, now}, progressed || r.calm
+			furthest, progressed = advance{WorkloadRollout: rollout, at: now}, progressed || r.calm
+		case rollout.Revision != furthest.Revision && furthest.seenAt.Before(r.seenAt): // the previous rollout has ended
+			furthest, progressed = advance{WorkloadRollout: rollout, at: now}, true
 		case rollout.Revision != furthest.Revision: // else a template that changes all the time would wait forever
 			furthest.WorkloadRollout = rollout
 		case rollout.StepsLeft < furthest.StepsLeft:
-			furthest, progressed = advance{rollout, now}, true
+			furthest, progressed = advance{WorkloadRollout: rollout, at: now}, true
 		}
+		furthest.seenAt = now
 		r.objects[rollout.Object] = furthest
 		// Kubernetes applies the deadline, unless a pod in a crash loop is ready for moments.
 		if limit := rollout.Deadline + timeout; now.Sub(furthest.at) > limit && !check.Stuck {

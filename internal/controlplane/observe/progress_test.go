@@ -8,6 +8,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
 )
@@ -62,5 +63,69 @@ func TestARolloutOfAWorkloadWithoutProgressIsStuck(t *testing.T) {
 			p.Expect(seen.FailingFor).To(Equal(time.Duration(minute)*time.Minute), name)
 			p.Expect(plan.Decide(seen).Waits[0].NeedsOperator).To(Equal(stuck), name)
 		}
+	}
+}
+
+func checkedDaemonSet(p *timedPlane, name string) func(rev string, observed bool, updated, available int32) {
+	d := &appsv1.DaemonSet{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: name, Generation: 2}, Spec: appsv1.DaemonSetSpec{Selector: &metav1.LabelSelector{}}}
+	p.Expect(p.Workload.Create(p.t.Context(), d)).To(Succeed())
+	return func(rev string, observed bool, updated, available int32) {
+		d.Annotations = map[string]string{appsv1.DeprecatedTemplateGeneration: rev}
+		p.Expect(p.Workload.Update(p.t.Context(), d)).To(Succeed())
+		d.Status = appsv1.DaemonSetStatus{ObservedGeneration: d.Generation, DesiredNumberScheduled: 20, UpdatedNumberScheduled: updated, NumberAvailable: available}
+		if !observed {
+			d.Status.ObservedGeneration--
+		}
+		p.Expect(p.Workload.Status().Update(p.t.Context(), d)).To(Succeed())
+	}
+}
+
+func planeWithDaemonSets(t *testing.T) *timedPlane {
+	p := newTimedPlane(t)
+	p.edit(takePlace)
+	p.edit(func(cp *controlplanev1.RKE2ControlPlane) {
+		cp.Spec.Rollout.HealthChecks = []controlplanev1.HealthCheck{{Name: "net", Kind: "DaemonSet", Namespace: "shop", Selector: &metav1.LabelSelector{}}}
+	})
+	return p
+}
+
+func expectAwaited(t *testing.T, minute int32, s model.Observation) {
+	t.Helper()
+	if w := plan.Decide(s).Waits[0]; w.NeedsOperator {
+		t.Fatalf("minute %d: needs an operator: %s", minute, w.Message)
+	}
+}
+
+func TestADaemonSetThatIsSeenBeforeItsControllerIsAwaited(t *testing.T) {
+	for name, observed := range map[string]bool{"observed": true, "early": false} {
+		t.Run(name, func(t *testing.T) {
+			p := planeWithDaemonSets(t)
+			set := checkedDaemonSet(p, "canal")
+			if set("2", true, 0, 20); !observed {
+				set("2", false, 20, 20) // the API server raises the annotation with the spec
+			}
+			p.after(time.Minute)
+			for m := range int32(15) {
+				set("2", true, m+1, 19)
+				expectAwaited(t, m+1, p.after(time.Minute))
+			}
+		})
+	}
+}
+
+func TestASecondRolloutBesideASlowOneIsAwaited(t *testing.T) {
+	p := planeWithDaemonSets(t)
+	slow, quick := checkedDaemonSet(p, "canal"), checkedDaemonSet(p, "logs")
+	for m := range int32(15) {
+		slow("2", true, m+1, 19)
+		switch m {
+		case 0:
+			quick("2", true, 10, 19)
+		case 8:
+			quick("3", true, 1, 19)
+		default:
+			quick("2", true, 20, 20)
+		}
+		expectAwaited(t, m, p.after(time.Minute))
 	}
 }

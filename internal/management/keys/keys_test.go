@@ -70,7 +70,7 @@ func TestNearMissesNameTheKey(t *testing.T) {
 }
 
 func TestKeysOfOthersAreNoMistakes(t *testing.T) {
-	for name := range strings.FieldsSeq(`example.com/hold-rollout wave order hold paused in-place argocd.argoproj.io/sync-wave
+	for name := range strings.FieldsSeq(`example.com/hold-rollout rollout-wave wave order hold paused in-place argocd.argoproj.io/sync-wave
 		controlplane.cluster.x-k8s.io/skip-coredns controlplane.cluster.x-k8s.io/legacy controlplane.cluster.x-k8s.io/remediation-for
 		controlplane.cluster.x-k8s.io/rke2-server-configuration topology.cluster.x-k8s.io/hold-upgrade-sequence topology.cluster.x-k8s.io/defer-upgrade
 		clusterctl.cluster.x-k8s.io/block-move cluster.x-k8s.io/managed-by cluster.x-k8s.io/provider kubectl.kubernetes.io/restartedAt`) {

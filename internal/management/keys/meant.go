@@ -10,7 +10,7 @@ import (
 	"github.com/drover-project/drover/internal/input/spelling"
 )
 
-// otherNames are what users call a setting, in the form of letters.
+// otherNames are what users call a setting, in the form of letters. Without a prefix, they are the user's own keys.
 var otherNames = map[string]string{
 	"hold": controlplanev1.HoldRolloutAnnotation, "rollouthold": controlplanev1.HoldRolloutAnnotation,
 	"order": controlplanev1.RolloutOrderAnnotation, "wave": controlplanev1.RolloutOrderAnnotation, "rolloutwave": controlplanev1.RolloutOrderAnnotation,
@@ -38,7 +38,7 @@ func meant(name string) (key, bool) {
 	if !isBare && !isRelated(prefix) {
 		return key{}, false
 	}
-	if other, ok := otherNames[given]; ok {
+	if other, ok := otherNames[given]; ok && !isBare {
 		return find(other)
 	}
 	nearest, least := key{}, min(len(given)/5, mostMistakes)+1

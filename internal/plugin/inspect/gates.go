@@ -66,9 +66,10 @@ func (v *Seen) reportedWaits() []model.Wait {
 	})
 }
 
-// reportsOperator reports whether the manager asks for an operator under a rule, for the spec of the observation.
+// reportsOperator reports whether the manager asks for an operator under a rule. That also counts for a new spec, which
+// ends no stuck rollout of a workload.
 func (v *Seen) reportsOperator(rule string) bool {
-	return !v.hasNewSpec && slices.ContainsFunc(v.reportedWaits(), func(w model.Wait) bool { return w.Rule == rule && w.NeedsOperator })
+	return slices.ContainsFunc(v.reportedWaits(), func(w model.Wait) bool { return w.Rule == rule && w.NeedsOperator })
 }
 
 // stands returns a reported wait as a gate. The result is false for the ordinary wait for a step, and if the observation

@@ -2,6 +2,7 @@ package health
 
 import (
 	"fmt"
+	"math"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -20,6 +21,8 @@ type census struct {
 	starting, down int32
 	// previousDown counts the pods of previous revisions that do not work.
 	previousDown int32
+	// crashing counts the other pods that do not work, and have a container in a crash loop.
+	crashing int32
 }
 
 func count(o podowner.Owner, pods []corev1.Pod, nodes readyNodes) census {
@@ -40,6 +43,8 @@ func count(o podowner.Owner, pods []corev1.Pod, nodes readyNodes) census {
 		}
 		if o.IsPrevious(pod) {
 			n.previousDown++
+		} else if hasNode && !ends && RestartsOf(pod).InCrashLoop() {
+			n.crashing++
 		}
 	}
 	return n
@@ -67,6 +72,7 @@ func ownerProblem(reported podowner.Owner, pods []corev1.Pod, nodes readyNodes, 
 	rollout := &model.WorkloadRollout{Revision: string(o.UID) + "/" + o.Revision, StepsLeft: o.StepsLeft(), Deadline: o.Deadline}
 	switch {
 	case !o.Observed:
+		rollout.StepsLeft = math.MaxInt32 // the numbers are those of the previous spec
 		return problem{text: notObserved, rollout: rollout}
 	case o.Desired == 0 && o.Kind == "DaemonSet": // a change may have removed a label of the Nodes
 		return problem{text: "matches no Node"}
@@ -78,6 +84,8 @@ func ownerProblem(reported podowner.Owner, pods []corev1.Pod, nodes readyNodes, 
 		return problem{text: "is paused in a rollout, " + stage(o)}
 	case o.RollsOut && o.Previous > 0 && unavailable > o.AtOnce+maxUnavailable:
 		return problem{text: availability(o, n) + ", fewer than its rollout explains"}
+	case o.RollsOut && o.Kind != "Deployment" && n.crashing > 0: // these kinds have no deadline that says so
+		return problem{text: "has a new pod in a crash loop, " + stage(o)}
 	case o.RollsOut:
 		return problem{text: "is rolling out, " + stage(o), rollout: rollout}
 	case unavailable <= n.tolerated(o, maxUnavailable):

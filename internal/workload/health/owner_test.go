@@ -81,6 +81,11 @@ func world(pods string, objects ...client.Object) client.WithWatch {
 				ready.Status, ready.LastTransitionTime = corev1.ConditionFalse, metav1.NewTime(began.Add(-time.Second))
 			case "crashed":
 				main.RestartCount = 1
+			case "looping":
+				main.RestartCount = 3
+			case "ofWeb", "ofNeighbour":
+				name := map[string]string{"ofWeb": "web-5d4f", "ofNeighbour": "web-canary-5d4f"}[word]
+				pod.OwnerReferences = []metav1.OwnerReference{{Kind: "ReplicaSet", Name: name, Controller: new(true)}}
 			case "terminating":
 				pod.DeletionTimestamp, pod.Finalizers = new(metav1.NewTime(began)), []string{"example.com/keep"}
 			case "nodeGone":
@@ -140,6 +145,10 @@ func TestACheckMeansRolledOut(t *testing.T) {
 		"an evicted pod is excused":       {deployment(numbers{2, 1, 1, 1}, complete), "ok terminating", 1, "holds"},
 		"an evicted pod is replaced":      {deployment(numbers{2, 2, 2, 2}, complete), "ok ok terminating", 0, "holds"},
 		"the Node is gone":                {deployment(numbers{2, 2, 2, 2}, complete), "nodeGone nodeGone", 1, "fails"},
+		"pods of another Deployment":      {deployment(numbers{1, 1, 1, 1}, complete), "ofWeb,nodeGone ofNeighbour", 0, "fails"},
+		"a new pod in a crash loop":       {daemonSet(numbers{3, 3, 1, 2}, rolling), "down,looping old old", 1, "fails"},
+		"a previous pod in a crash loop":  {daemonSet(numbers{3, 3, 1, 2}, rolling), "ok old,down,looping old", 1, "waits"},
+		"OnDelete, an evicted pod":        {statefulSet(numbers{3, 3, 2, 2}, "1", -1), "ok ok terminating,down,nodeOff", 1, "holds"},
 		"a finalizer keeps the Node":      {deployment(numbers{2, 2, 2, 2}, complete), "nodeDeleted nodeDeleted", 1, "fails"},
 		"the Node is not ready":           {deployment(numbers{2, 2, 2, 2}, complete), "ok nodeOff", 0, "fails"},
 		"a lost pod is excused":           {deployment(numbers{2, 2, 2, 2}, complete), "ok nodeOff", 1, "holds"},

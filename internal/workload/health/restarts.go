@@ -43,6 +43,12 @@ func RestartsOf(pod *corev1.Pod) Restarts {
 	return out
 }
 
+// InCrashLoop reports whether a container is under suspicion. Up to two restarts are usual while a server starts, because
+// programs end when they can't reach the API server.
+func (r Restarts) InCrashLoop() bool {
+	return slices.ContainsFunc(r, func(restart Restart) bool { return restart.Count >= 3 })
+}
+
 // Counts returns the number of restarts of each container.
 func (r Restarts) Counts() map[string]int {
 	counts := make(map[string]int, len(r))

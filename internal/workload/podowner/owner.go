@@ -5,6 +5,7 @@ package podowner
 import (
 	"fmt"
 	"math"
+	"strings"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -151,7 +152,7 @@ func atOnce(maxUnavailable *intstr.IntOrString, desired int32) int32 {
 
 // WithPods corrects the status of a StatefulSet, in which an evicted pod looks like a pod of a previous revision.
 func (o Owner) WithPods(pods []corev1.Pod) Owner {
-	if !o.oneRevision {
+	if o.Kind != "StatefulSet" {
 		return o
 	}
 	for i := range pods {
@@ -159,7 +160,7 @@ func (o Owner) WithPods(pods []corev1.Pod) Owner {
 			o.Previous--
 		}
 	}
-	o.RollsOut = o.RollsOut && o.Previous > 0
+	o.RollsOut = o.RollsOut && (o.Previous > 0 || !o.oneRevision)
 	return o
 }
 
@@ -185,7 +186,8 @@ func (o Owner) Owns(pod *corev1.Pod) bool {
 	case controller == nil: // the Owner adopts the pod
 		return true
 	case o.Kind == "Deployment":
-		return controller.Kind == "ReplicaSet"
+		hash, hasName := strings.CutPrefix(controller.Name, o.Name+"-")
+		return controller.Kind == "ReplicaSet" && hasName && !strings.Contains(hash, "-")
 	default:
 		return controller.Kind == o.Kind && controller.Name == o.Name
 	}
