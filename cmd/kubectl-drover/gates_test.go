@@ -11,6 +11,8 @@ import (
 	"time"
 
 	. "github.com/onsi/gomega"
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -40,6 +42,14 @@ func (w *checked) gates(t *testing.T) {
 	crashes := needing(reportedWait(plan.WaitForLastingHealth, model.CauseHealth, "Cluster", "containers restart", "ChangeSpec"))
 	closed := []controlplanev1.MaintenanceWindow{{Start: time.Now().UTC().Add(6 * time.Hour).Format("15:04"), Length: "1h"}}
 	cart := []controlplanev1.HealthCheck{{Name: "cart", Kind: "Deployment", Namespace: "shop", ObjectName: "cart"}}
+	// No controller runs here, so the rollout of this Deployment never advances.
+	labels := map[string]string{"app": "slow"}
+	w.create(&appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "slow"}, Spec: appsv1.DeploymentSpec{
+		Selector: &metav1.LabelSelector{MatchLabels: labels},
+		Template: corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: labels}, Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "a", Image: "a"}}}},
+	}})
+	slow := []controlplanev1.HealthCheck{{Name: "slow", Kind: "Deployment", Namespace: "default", ObjectName: "slow"}}
+	stuck := needing(reportedWait(plan.WaitForHealthChecks, model.CauseHealth, "health check", "no progress", "ChangeSpec"))
 	type rollout = controlplanev1.RolloutSpec
 	type waits = []controlplanev1.Wait
 	const later = "v1.36.4+rke2r1"
@@ -50,13 +60,18 @@ func (w *checked) gates(t *testing.T) {
 		failure, version string
 		// check begins the result of the check, and plan is before the first step.
 		check, plan string
-		code        int
+		// warnings is the number of further lines of the check.
+		code, warnings int
 	}{
 		"held":   {rollout: rollout{Hold: new(true)}, check: "blocked: rollouts are held: spec.rollout.hold", plan: "Hold: spec.rollout.hold", code: exitBlocked},
 		"window": {rollout: rollout{Windows: closed}, check: "passed: the plan completes after the maintenance window has opened on ", plan: "Window: "},
 		"check":  {rollout: rollout{HealthChecks: cart}, check: "blocked: health check cart fails", plan: "BLOCKED: the rollout waits, because health check cart", code: exitBlocked},
 		"check behind a window": {
 			rollout: rollout{HealthChecks: cart, Windows: closed}, check: "blocked: health check cart fails", plan: "BLOCKED: ", code: exitBlocked,
+		},
+		"stuck workload, new version": {
+			rollout: rollout{HealthChecks: slow}, waits: waits{stuck}, version: later,
+			check: "blocked: the rollout waits, because health check slow", plan: "BLOCKED: ", code: exitBlocked, warnings: 1,
 		},
 		"slot": {waits: waits{reportedWait(plan.WaitForRolloutPlace, model.CauseQueue, "flag", "no slot")}, check: "warning: no slot", plan: "Wait: no slot"},
 		"soak": {
@@ -78,7 +93,8 @@ func (w *checked) gates(t *testing.T) {
 		}
 		w.status(w.cp)
 		a := w.check(t, cmp.Or(c.version, newVersion))
-		g.Expect(a.of(check.Rollout)).To(And(HavePrefix(c.check), Not(ContainSubstring("\n"))), name)
+		g.Expect(a.of(check.Rollout)).To(HavePrefix(c.check), name)
+		g.Expect(strings.Count(a.of(check.Rollout), "\n")).To(Equal(c.warnings), name)
 		g.Expect(a.code).To(Equal(c.code), name)
 
 		var out bytes.Buffer
