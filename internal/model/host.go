@@ -11,6 +11,8 @@ type HostReport struct {
 	BootstrapFailed bool `json:"bootstrapFailed,omitzero"`
 	// Address is an address of the host, empty if unknown.
 	Address string `json:"address,omitzero"`
+	// DataDir is the directory of RKE2's state and logs on the host, empty if unknown.
+	DataDir string `json:"dataDir,omitzero"`
 }
 
 // UnlinkedNode is a Node that runs on the host of a Machine, but lacks the Machine's provider ID. The Machine
