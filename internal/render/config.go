@@ -104,6 +104,7 @@ func (s settings) addAgent(agent *bootstrapv1.RKE2AgentConfig) {
 	s.setString("kubelet-path", agent.KubeletPath)
 	s.setString("runtime-image", agent.RuntimeImage)
 	s.setInt("lb-server-port", agent.LoadBalancerPort)
+	s.setString("resolv-conf", agent.ResolvConfPath)
 	if agent.ResolvConf != nil {
 		s["resolv-conf"] = resolvConfPath
 	}

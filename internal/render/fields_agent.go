@@ -34,6 +34,8 @@ func agentFields() []Field {
 		key("containerRuntimeEndpoint", "container-runtime-endpoint").with(Replace, ofContainers),
 		key("snapshotter", "snapshotter").with(Replace, ofContainers), profile.with(Replace, "the first boot prepares the host"),
 		key("podSecurityAdmissionConfigFile", "pod-security-admission-config-file").with(InPlace, ""),
+		// Before resolvConf: the refusal of a key in extraConfig names the first field, and the key takes a path.
+		key("resolvConfPath", "resolv-conf").with(InPlace, "running pods keep the previous content"),
 		resolvConf.with(InPlace, "running pods keep the previous content"), credentials.with(InPlace, ""),
 		key("protectKernelDefaults", "protect-kernel-defaults").with(Replace, "a missing kernel setting would show only after a reboot"),
 		key("systemDefaultRegistry", "system-default-registry").with(InPlace, ""),

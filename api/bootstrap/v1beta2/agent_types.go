@@ -35,6 +35,7 @@ const (
 
 // RKE2AgentConfig holds the settings of every RKE2 node. Most fields map to a key of /etc/rancher/rke2/config.yaml,
 // which is given in parentheses.
+// +kubebuilder:validation:XValidation:rule="!has(self.resolvConf) || !has(self.resolvConfPath)",message="only one of resolvConf or resolvConfPath may be set"
 type RKE2AgentConfig struct {
 	// dataDir is the directory in which RKE2 stores its state (data-dir). Defaults to /var/lib/rancher/rke2.
 	// +optional
@@ -89,6 +90,12 @@ type RKE2AgentConfig struct {
 	// (resolv-conf).
 	// +optional
 	ResolvConf *corev1.ObjectReference `json:"resolvConf,omitempty"`
+
+	// resolvConfPath is the absolute path of a file on the machine that becomes the kubelet's resolv.conf (resolv-conf),
+	// for example /run/systemd/resolve/resolv.conf. Drover does not write the file. Set this field or resolvConf, not both.
+	// +optional
+	// +kubebuilder:validation:Pattern=`^/.*`
+	ResolvConfPath string `json:"resolvConfPath,omitempty"`
 
 	// protectKernelDefaults makes the kubelet fail if kernel settings differ from the kubelet's defaults
 	// (protect-kernel-defaults).

@@ -37,7 +37,7 @@ const (
 )
 
 // DisabledPluginComponent is a packaged chart that can be disabled.
-// +kubebuilder:validation:Enum=rke2-coredns;rke2-ingress-nginx;rke2-metrics-server;rke2-snapshot-controller;rke2-snapshot-controller-crd;rke2-snapshot-validation-webhook;rke2-traefik;rke2-traefik-crd;rke2-runtimeclasses;rke2-security-responder;rancher-vsphere-cpi;rancher-vsphere-csi;harvester-cloud-provider;harvester-csi-driver;rke2-ovirt-csi-driver
+// +kubebuilder:validation:Enum=rke2-coredns;rke2-ingress-nginx;rke2-metrics-server;rke2-snapshot-controller;rke2-snapshot-controller-crd;rke2-snapshot-validation-webhook;rke2-traefik;rke2-traefik-crd;rke2-runtimeclasses;rke2-security-responder;rancher-vsphere-cpi;rancher-vsphere-csi;harvester-cloud-provider;harvester-csi-driver;rke2-ovirt-csi-driver;rke2-gateway-api-crd
 type DisabledPluginComponent string
 
 // IngressController is an ingress controller that is packaged with RKE2.

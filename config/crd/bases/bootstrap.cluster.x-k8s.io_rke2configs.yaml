@@ -378,6 +378,12 @@ spec:
                         type: string
                     type: object
                     x-kubernetes-map-type: atomic
+                  resolvConfPath:
+                    description: |-
+                      resolvConfPath is the absolute path of a file on the machine that becomes the kubelet's resolv.conf (resolv-conf),
+                      for example /run/systemd/resolve/resolv.conf. Drover does not write the file. Set this field or resolvConf, not both.
+                    pattern: ^/.*
+                    type: string
                   runtimeImage:
                     description: runtimeImage is the image that contains RKE2's binaries
                       (runtime-image).
@@ -390,6 +396,9 @@ spec:
                       images (system-default-registry).
                     type: string
                 type: object
+                x-kubernetes-validations:
+                - message: only one of resolvConf or resolvConfPath may be set
+                  rule: '!has(self.resolvConf) || !has(self.resolvConfPath)'
               files:
                 description: files are files that are written to the machine before
                   RKE2 is installed, after the files of the provider.
@@ -1152,6 +1161,12 @@ spec:
                         type: string
                     type: object
                     x-kubernetes-map-type: atomic
+                  resolvConfPath:
+                    description: |-
+                      resolvConfPath is the absolute path of a file on the machine that becomes the kubelet's resolv.conf (resolv-conf),
+                      for example /run/systemd/resolve/resolv.conf. Drover does not write the file. Set this field or resolvConf, not both.
+                    pattern: ^/.*
+                    type: string
                   runtimeImage:
                     description: runtimeImage is the image that contains RKE2's binaries
                       (runtime-image).
@@ -1164,6 +1179,9 @@ spec:
                       images (system-default-registry).
                     type: string
                 type: object
+                x-kubernetes-validations:
+                - message: only one of resolvConf or resolvConfPath may be set
+                  rule: '!has(self.resolvConf) || !has(self.resolvConfPath)'
               files:
                 description: files are files that are written to the machine before
                   RKE2 is installed, after the files of the provider.

@@ -378,6 +378,12 @@ spec:
                         type: string
                     type: object
                     x-kubernetes-map-type: atomic
+                  resolvConfPath:
+                    description: |-
+                      resolvConfPath is the absolute path of a file on the machine that becomes the kubelet's resolv.conf (resolv-conf),
+                      for example /run/systemd/resolve/resolv.conf. Drover does not write the file. Set this field or resolvConf, not both.
+                    pattern: ^/.*
+                    type: string
                   runtimeImage:
                     description: runtimeImage is the image that contains RKE2's binaries
                       (runtime-image).
@@ -390,6 +396,9 @@ spec:
                       images (system-default-registry).
                     type: string
                 type: object
+                x-kubernetes-validations:
+                - message: only one of resolvConf or resolvConfPath may be set
+                  rule: '!has(self.resolvConf) || !has(self.resolvConfPath)'
               files:
                 description: files are files that are written to the machine before
                   RKE2 is installed, after the files of the provider.
@@ -1554,6 +1563,7 @@ spec:
                           - harvester-cloud-provider
                           - harvester-csi-driver
                           - rke2-ovirt-csi-driver
+                          - rke2-gateway-api-crd
                           type: string
                         type: array
                     type: object
@@ -3026,6 +3036,12 @@ spec:
                         type: string
                     type: object
                     x-kubernetes-map-type: atomic
+                  resolvConfPath:
+                    description: |-
+                      resolvConfPath is the absolute path of a file on the machine that becomes the kubelet's resolv.conf (resolv-conf),
+                      for example /run/systemd/resolve/resolv.conf. Drover does not write the file. Set this field or resolvConf, not both.
+                    pattern: ^/.*
+                    type: string
                   runtimeImage:
                     description: runtimeImage is the image that contains RKE2's binaries
                       (runtime-image).
@@ -3038,6 +3054,9 @@ spec:
                       images (system-default-registry).
                     type: string
                 type: object
+                x-kubernetes-validations:
+                - message: only one of resolvConf or resolvConfPath may be set
+                  rule: '!has(self.resolvConf) || !has(self.resolvConfPath)'
               files:
                 description: files are files that are written to the machine before
                   RKE2 is installed, after the files of the provider.
@@ -4166,6 +4185,7 @@ spec:
                           - harvester-cloud-provider
                           - harvester-csi-driver
                           - rke2-ovirt-csi-driver
+                          - rke2-gateway-api-crd
                           type: string
                         type: array
                     type: object

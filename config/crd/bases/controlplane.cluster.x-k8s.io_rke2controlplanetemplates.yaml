@@ -420,6 +420,12 @@ spec:
                                 type: string
                             type: object
                             x-kubernetes-map-type: atomic
+                          resolvConfPath:
+                            description: |-
+                              resolvConfPath is the absolute path of a file on the machine that becomes the kubelet's resolv.conf (resolv-conf),
+                              for example /run/systemd/resolve/resolv.conf. Drover does not write the file. Set this field or resolvConf, not both.
+                            pattern: ^/.*
+                            type: string
                           runtimeImage:
                             description: runtimeImage is the image that contains RKE2's
                               binaries (runtime-image).
@@ -433,6 +439,10 @@ spec:
                               all system images (system-default-registry).
                             type: string
                         type: object
+                        x-kubernetes-validations:
+                        - message: only one of resolvConf or resolvConfPath may be
+                            set
+                          rule: '!has(self.resolvConf) || !has(self.resolvConfPath)'
                       files:
                         description: files are files that are written to the machine
                           before RKE2 is installed, after the files of the provider.
@@ -1617,6 +1627,7 @@ spec:
                                   - harvester-cloud-provider
                                   - harvester-csi-driver
                                   - rke2-ovirt-csi-driver
+                                  - rke2-gateway-api-crd
                                   type: string
                                 type: array
                             type: object
@@ -3105,6 +3116,12 @@ spec:
                                 type: string
                             type: object
                             x-kubernetes-map-type: atomic
+                          resolvConfPath:
+                            description: |-
+                              resolvConfPath is the absolute path of a file on the machine that becomes the kubelet's resolv.conf (resolv-conf),
+                              for example /run/systemd/resolve/resolv.conf. Drover does not write the file. Set this field or resolvConf, not both.
+                            pattern: ^/.*
+                            type: string
                           runtimeImage:
                             description: runtimeImage is the image that contains RKE2's
                               binaries (runtime-image).
@@ -3118,6 +3135,10 @@ spec:
                               all system images (system-default-registry).
                             type: string
                         type: object
+                        x-kubernetes-validations:
+                        - message: only one of resolvConf or resolvConfPath may be
+                            set
+                          rule: '!has(self.resolvConf) || !has(self.resolvConfPath)'
                       files:
                         description: files are files that are written to the machine
                           before RKE2 is installed, after the files of the provider.
@@ -4257,6 +4278,7 @@ spec:
                                   - harvester-cloud-provider
                                   - harvester-csi-driver
                                   - rke2-ovirt-csi-driver
+                                  - rke2-gateway-api-crd
                                   type: string
                                 type: array
                             type: object
