@@ -38,7 +38,7 @@ var texts = []string{
 	"FormerNode.Machine", "FormerNode.Name", "FormerNode.ResourceVersion", "FormerNode.Worker",
 	"Health.LastRestart", "Health.Restarts",
 	"Hook.Name", "Hook.Owner",
-	"HostReport.Address", "HostReport.Object", "HostReport.Text",
+	"HostReport.Address", "HostReport.DataDir", "HostReport.Object", "HostReport.Text",
 	"Machine.Addresses", "Machine.Components", "Machine.Detail", "Machine.FailureDomain", "Machine.InheritedNode", "Machine.Name", "Machine.NodeName", "Machine.Obstacles", "Machine.Outdated",
 	"Machine.PendingPods", "Machine.Phase", "Machine.Renewal", "Machine.Runs", "Machine.UID", "Machine.Version",
 	"Member.Alarms", "Member.Machine", "Member.Name", "Member.Node", "Member.NodeReady", "Member.Path", "Member.PeerURLs", "Member.Version",
