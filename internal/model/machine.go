@@ -146,6 +146,8 @@ type Machine struct {
 	Host *HostReport `json:"host,omitzero"`
 	// UnlinkedNode is nil unless NodeName is empty although a Node runs on the host.
 	UnlinkedNode *UnlinkedNode `json:"unlinkedNode,omitzero"`
+	// Drift is zero unless the host has another name or address than the cluster has recorded.
+	Drift Drift `json:"drift,omitzero"`
 
 	// NodeName is the name of the Machine's Node, by status.nodeRef or the
 	// provider ID. Empty until the Node is known.

@@ -204,6 +204,8 @@ type Member struct {
 	Answers Fact[bool] `json:"answers"`
 	// Alarms are the alarms raised for this member: NOSPACE, CORRUPT.
 	Alarms []string `json:"alarms,omitzero"`
+	// Database is zero unless the member has responded.
+	Database Database `json:"database,omitzero"`
 	// Lag is how many raft entries the member is behind the furthest one.
 	Lag uint64 `json:"lag,omitzero"`
 	// HostDeletionPending is true when the member's host may be deleted at any

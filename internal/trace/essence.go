@@ -22,9 +22,9 @@ func (e *essence) sameDecision(other essence) bool {
 	return reflect.DeepEqual(*e, other)
 }
 
-// looks are the fields with the time of an observation. Durations whose name
-// ends with For are excluded as well.
-var looks = map[string]bool{"Now": true, "At": true, "Since": true, "Recheck": true}
+// looks are the fields with the time of an observation, and the sizes that each write
+// to etcd changes. Durations whose name ends with For are excluded as well.
+var looks = map[string]bool{"Now": true, "At": true, "Since": true, "Recheck": true, "SizeBytes": true, "InUseBytes": true}
 
 func essenceOf(r Record) essence {
 	return copied(essence{Snapshot: r.Snapshot, Decision: r.Decision, Result: r.Result}, func(field string, v reflect.Value) {
