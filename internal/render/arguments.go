@@ -1,7 +1,6 @@
 package render
 
 import (
-	"path"
 	"slices"
 	"strings"
 
@@ -21,11 +20,6 @@ var argumentKeys = []string{
 
 // argument is an item of a key of config.yaml. file is the drop-in with the item, empty for config.yaml itself.
 type argument struct{ text, file string }
-
-func isDropIn(target string) bool {
-	extension := strings.ToLower(path.Ext(target))
-	return path.Dir(target) == configPath+".d" && (extension == ".yaml" || extension == ".yml")
-}
 
 // keysIn returns the keys of a file in YAML, nil if the keys can't be read.
 func (s *hostState) keysIn(target string) map[string]any {

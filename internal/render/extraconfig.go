@@ -20,9 +20,27 @@ const (
 // dash would name another option.
 var extraKey = regexp.MustCompile(`^[A-Za-z0-9][\w.-]{0,62}\+?$`)
 
-// addExtra adds the keys of extraConfig. A key with a plus is merged here, so that config.yaml has each key once. No
-// finding contains a value, because a value may be secret.
+// addExtra adds the keys of extraConfig. A key with a plus is merged here, so that config.yaml has each key once.
 func (s settings) addExtra(in *Input) {
+	for _, e := range extraEntries(in) {
+		if e.appends {
+			e.value = slices.Concat(items(s[e.name]), items(e.value))
+		}
+		s[e.name] = e.value
+	}
+}
+
+// extraEntry is a valid key of extraConfig. given is the key as it is written, with the plus.
+type extraEntry struct {
+	given, name string
+	appends     bool
+	value       any
+}
+
+// extraEntries returns the valid keys of extraConfig, and reports the others. No finding contains a value, because a
+// value may be secret.
+func extraEntries(in *Input) []extraEntry {
+	var entries []extraEntry
 	extra := in.Config.AgentConfig.ExtraConfig
 	for _, given := range sortedKeys(extra) {
 		if !extraKey.MatchString(given) {
@@ -49,11 +67,9 @@ func (s settings) addExtra(in *Input) {
 		if warning := extraWarning(in, name, value); warning != "" {
 			in.warn(field, "%s", warning)
 		}
-		if appends {
-			value = slices.Concat(items(s[name]), items(value))
-		}
-		s[name] = value
+		entries = append(entries, extraEntry{given, name, appends, value})
 	}
+	return entries
 }
 
 // extraValue returns a value as string, bool, json.Number or []string, or the reason why the value is invalid. Null, an

@@ -5,7 +5,9 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"sync"
 
+	"github.com/drover-project/drover/internal/input/effective"
 	"github.com/drover-project/drover/internal/input/spelling"
 )
 
@@ -38,7 +40,7 @@ var closedLists = []string{
 
 // refusedKey returns the reason why extraConfig can't have a key, empty if the key is allowed.
 func refusedKey(in *Input, name string, appends bool) string {
-	if long, ok := shortKeys[name]; ok {
+	if long, ok := effective.ShortKeys[name]; ok {
 		if problem := refusedKey(in, long, appends); problem != "" {
 			return problem
 		}
@@ -69,10 +71,13 @@ func refusedKey(in *Input, name string, appends bool) string {
 	return ""
 }
 
+// sources returns all rows that can name a key.
+var sources = sync.OnceValue(func() []Field { return append(Fields(), OtherSources()...) })
+
 // fieldOf returns the field or other source of a key, empty if there is none. With ofWorkers, only the fields that reach
 // workers count.
 func fieldOf(name string, ofWorkers bool) string {
-	for _, f := range append(Fields(), OtherSources()...) {
+	for _, f := range sources() {
 		if slices.Contains(f.Keys, name) && (!ofWorkers || slices.Contains(f.Roles, Worker)) {
 			return f.Path
 		}

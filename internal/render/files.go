@@ -34,6 +34,8 @@ type file struct {
 	content  []byte
 	// field is the path of the setting for a user's file.
 	field string
+	// referenced is true for a user's file whose content is in another object.
+	referenced bool
 	// fixed files can't be replaced by users, because the machine can't join the cluster without them.
 	fixed bool
 }
@@ -197,7 +199,7 @@ func userFiles(in *Input) []file {
 		}
 		f := file{
 			path: path.Clean("/" + spec.Path), owner: strings.TrimSpace(spec.Owner), mode: octal(spec.Permissions), encoding: spec.Encoding,
-			content: content, field: fmt.Sprintf("files[%d]", i),
+			content: content, field: fmt.Sprintf("files[%d]", i), referenced: isReferenced(spec),
 		}
 		files = slices.DeleteFunc(files, func(other file) bool { return other.path == f.path })
 		files = append(files, f)

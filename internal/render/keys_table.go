@@ -23,11 +23,6 @@ var sinceRelease = map[string][]release{
 	"nonroot-devices":                        {{30, 7, 1}, {31, 3, 1}, {32, 0, 1}},
 }
 
-// shortKeys contains the short names of keys, which RKE2 also accepts in config.yaml.
-var shortKeys = map[string]string{
-	"c": "config", "d": "data-dir", "i": "node-ip", "l": "log", "o": "write-kubeconfig", "s": "server", "t": "token",
-}
-
 func makeKeyTable() map[string]key {
 	table := map[string]key{}
 	add := func(kind keyKind, serversOnly bool, names []string) {

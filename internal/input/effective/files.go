@@ -1,0 +1,96 @@
+package effective
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"go.yaml.in/yaml/v2"
+)
+
+// File is a file of the spec.
+type File struct {
+	// Field is as in "files[2]", and Path the path on the host.
+	Field, Path string
+}
+
+// ShortKeys contains the short names of keys, which RKE2 also accepts.
+var ShortKeys = map[string]string{
+	"c": "config", "d": "data-dir", "i": "node-ip", "l": "log", "o": "write-kubeconfig", "s": "server", "t": "token",
+}
+
+// Read adds the next file of config.yaml.d. isExpression reports whether cloud-init replaces a part of a text.
+func (c *Config) Read(f File, content string, isExpression func(string) bool) {
+	// RKE2 reads with the same parser, which keeps the order of the keys and allows a key twice.
+	var keys yaml.MapSlice
+	err := yaml.Unmarshal([]byte(content), &keys)
+	hasUnknownKey := slices.ContainsFunc(keys, func(k yaml.MapItem) bool { return isExpression(fmt.Sprint(k.Key)) })
+	if err != nil || hasUnknownKey {
+		c.addUnread(Unread{Field: f.Field, File: f.Path, Invalid: !isExpression(content)})
+		return
+	}
+	for _, k := range keys {
+		given := strings.TrimSpace(fmt.Sprint(k.Key))
+		key, appends := strings.CutSuffix(given, "+")
+		if long, isShort := ShortKeys[key]; isShort {
+			key = long
+		}
+		items := itemsOf(k.Value, fmt.Sprintf("%s.content[%s]", f.Field, given), f.Path)
+		if appends {
+			c.Append(key, items...)
+			continue
+		}
+		for _, former := range c.items[key] {
+			if !slices.Contains(Texts(items), former.Text) {
+				c.Replaced = append(c.Replaced, Replaced{Item: former, Key: key, By: f.Path})
+			}
+		}
+		c.Set(key, items...)
+	}
+}
+
+// Skip adds the next file of config.yaml.d, whose content is unknown.
+func (c *Config) Skip(f File) { c.addUnread(Unread{Field: f.Field, File: f.Path}) }
+
+func (c *Config) addUnread(u Unread) {
+	c.Unread = append(c.Unread, u)
+	c.Edit(func(item *Item) { item.Doubtful = true })
+}
+
+func itemsOf(value any, field, file string) []Item {
+	list, isList := value.([]any)
+	if !isList {
+		list = []any{value}
+	}
+	var items []Item
+	for i, v := range list {
+		item := Item{Text: strings.TrimSpace(fmt.Sprint(v)), Field: field, File: file}
+		if isList {
+			item.Field += fmt.Sprintf("[%d]", i)
+		}
+		if v != nil && item.Text != "" {
+			items = append(items, item)
+		}
+	}
+	return items
+}
+
+// KubeletFile is a KubeletConfiguration.
+type KubeletFile struct {
+	File
+	// Keys is nil if the content is unknown.
+	Keys map[string]any
+}
+
+// Kubelet returns a setting of the kubelet, which is an argument or a key of its files. An argument overrides the files.
+func (c Config) Kubelet(argument, key string) (Item, bool) {
+	if item, isSet := c.Argument("kubelet-arg", argument); isSet {
+		return item, true
+	}
+	for _, f := range slices.Backward(c.KubeletFiles) {
+		if value, isSet := f.Keys[key]; isSet {
+			return Item{Text: fmt.Sprint(value), Field: fmt.Sprintf("%s.content[%s]", f.Field, key), File: f.Path}, true
+		}
+	}
+	return Item{}, false
+}
