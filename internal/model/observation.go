@@ -25,6 +25,9 @@ type Observation struct {
 	// FormerNodes are the Nodes of removed servers, sorted by name. The list is also empty while the Nodes are unknown.
 	FormerNodes []FormerNode `json:"formerNodes,omitzero"`
 
+	// StrandedWorkers are sorted by name. The list is also empty while the Nodes are unknown.
+	StrandedWorkers []StrandedWorker `json:"strandedWorkers,omitzero"`
+
 	// Operation is the operation that was requested or is in progress.
 	Operation
 

@@ -42,9 +42,10 @@ const (
 	RunbookRotationStuck    = Manual + "operate/rotation-stuck.md"
 	RunbookSnapshotsMissing = Manual + "operate/snapshots-missing.md"
 
-	RunbookUnreachable  = Manual + "operate/unreachable.md"
-	RunbookEndpointDown = Manual + "operate/unreachable.md#the-endpoint-is-down"
-	RunbookVirtualIP    = Manual + "operate/unreachable.md#kube-vip-does-not-move"
+	RunbookUnreachable    = Manual + "operate/unreachable.md"
+	RunbookWorkerStranded = Manual + "operate/registration.md#a-worker-does-not-come-back"
+	RunbookEndpointDown   = Manual + "operate/unreachable.md#the-endpoint-is-down"
+	RunbookVirtualIP      = Manual + "operate/unreachable.md#kube-vip-does-not-move"
 
 	RunbookHold         = Manual + "operate/pause.md#hold-a-rollout"
 	RunbookPause        = Manual + "operate/pause.md#pause-a-cluster"

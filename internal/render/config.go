@@ -130,7 +130,11 @@ func (s settings) addCluster(in *Input) {
 	s.setString("service-cidr", strings.Join(in.Cluster.ServiceCIDRs, ","))
 	s.setString("cluster-domain", in.Cluster.Domain)
 	var sans []string
-	for _, san := range slices.Concat(in.Server.TLSSan, []string{in.Cluster.EndpointHost, in.Cluster.RegistrationHost}) {
+	names := in.Server.TLSSan
+	if !in.Cluster.OnlyServerNames {
+		names = slices.Concat(names, []string{in.Cluster.EndpointHost, in.Cluster.RegistrationHost})
+	}
+	for _, san := range names {
 		if san != "" && !slices.Contains(sans, san) {
 			sans = append(sans, san)
 		}

@@ -151,7 +151,7 @@ func OtherSources() []Field {
 		},
 		{
 			Path: "RKE2ControlPlane spec.registrationMethod, spec.registrationAddress", Roles: joining, Keys: []string{"server"},
-			Note: "tls-san of all servers also contains the address", Tests: []string{"TestRoles"}, Update: Replace,
+			Note: "tls-san of new servers also contains the address", Tests: []string{"TestRoles"}, Update: InPlace, Why: noEffect,
 		},
 		{
 			Path: "RKE2ControlPlane spec.manifestsConfigMapReference", Roles: allServers,
@@ -163,7 +163,7 @@ func OtherSources() []Field {
 		},
 		{
 			Path: "Cluster spec.controlPlaneEndpoint.host", Roles: allServers, Keys: []string{"tls-san"},
-			Tests: []string{"TestRoles", "TestNoEmptySAN"},
+			Tests: []string{"TestRoles", "TestNoEmptySAN"}, Update: InPlace, Why: "previous hosts stay in the certificates",
 		},
 		{
 			Path: "Cluster spec.clusterNetwork.pods.cidrBlocks", Roles: allServers, Keys: []string{"cluster-cidr"},

@@ -105,6 +105,8 @@ type Cluster struct {
 	EndpointHost string
 	// RegistrationHost is another address at which nodes join, for the certificates of the servers. May be empty.
 	RegistrationHost string
+	// OnlyServerNames leaves these two hosts out of tls-san, for a caller that adds the hosts to Server.TLSSan itself.
+	OnlyServerNames bool
 	// PodCIDRs and ServiceCIDRs are the address ranges of pods and services. Empty means RKE2's default.
 	PodCIDRs, ServiceCIDRs []string
 	// Domain is the DNS domain of the cluster, used if the settings of the servers contain no domain. Empty means

@@ -54,6 +54,7 @@ var texts = []string{
 	"Remediation.Machine", "RemediationRequest.Why",
 	"RemoveMember.Machine", "RemoveMember.Name", "RemoveMember.Precondition", "RemoveMember.Why",
 	"RequestMemberRemoval.Machine",
+	"StrandedWorker.JoinURL", "StrandedWorker.JoinedAt", "StrandedWorker.Knows", "StrandedWorker.Machine",
 	"RestartServer.Machine", "RestartWorker.Node",
 	"Restore.ChangedSecrets", "Restore.DataVersion", "Restore.FormerNodes", "Restore.Name", "Restore.NewVersion", "Restore.NewerSnapshot", "Restore.OtherCluster", "Restore.Problem",
 	"Restore.Source", "Restore.Supersedes", "Restore.UnconfirmedCluster", "RestoreHooks.Machine",

@@ -90,6 +90,7 @@ var causeRunbooks = map[model.WaitCause]string{
 	model.CauseQueue:        model.RunbookRolloutSlots,
 	model.CauseTopology:     model.RunbookRolloutWaits,
 	model.CauseWave:         model.RunbookWaveStopped,
+	model.CauseWorker:       model.RunbookWorkerStranded,
 	model.CauseHold:         model.RunbookHold,
 	model.CauseForeignHook:  model.RunbookForeignHook,
 	model.CauseUnhealthy:    model.RunbookUnhealthyServers,

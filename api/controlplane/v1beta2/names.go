@@ -150,7 +150,7 @@ const (
 	ServerConfigurationAnnotation = "controlplane.cluster.x-k8s.io/rke2-server-configuration"
 
 	// RegistrationAnnotation contains the registration method that the Machine was created with. For the method
-	// address, "=" and the address follow. If the annotation differs from the spec, the Machine is outdated. A Machine
+	// address, "=" and the address follow. Another registration outdates only a Machine that has not joined. A Machine
 	// without the annotation is adopted, and Drover adds the annotation from the current spec.
 	//
 	// Set by Drover on: Machine.

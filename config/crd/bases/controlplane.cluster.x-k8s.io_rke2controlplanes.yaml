@@ -3535,7 +3535,7 @@ spec:
                 description: |-
                   registrationMethod selects the address that nodes join through (port 9345): control-plane-endpoint (the default),
                   address (registrationAddress), or the address of a server with internal-first, internal-only-ips or
-                  external-only-ips. A change replaces the servers one after the other.
+                  external-only-ips. A change applies to new nodes, and replaces no running server.
                 enum:
                 - internal-first
                 - internal-only-ips

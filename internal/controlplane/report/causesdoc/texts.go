@@ -93,6 +93,10 @@ func causes() []cause {
 		{name: model.CauseTopology, waitsFor: "the next version of the Cluster's topology", needsOperator: never},
 		{name: model.CauseWave, waitsFor: "your decision about a cluster that stops later waves, or about a stop that no canary can report", needsOperator: atOnce},
 		{
+			name: model.CauseWorker, waitsFor: "an unreachable worker that knows no server that stays", needsOperator: atOnce,
+			note: "This is only a warning: rollouts, repairs and later waves go on.",
+		},
+		{
 			name: model.CauseDrain, waitsFor: "the pods or volumes of a Node", needsOperator: after(drain) + " without progress",
 			note: fmt.Sprintf("A drain makes progress when its Node has fewer pods or volumes than ever before in that drain. Without progress, the control plane stalls after %s in all. "+
 				"If a pod needs more than %s to end, do not roll back automatically.", untilStalled(drain, model.CauseDrain), words(drain)),
