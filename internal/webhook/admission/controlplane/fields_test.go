@@ -18,7 +18,7 @@ var withoutRule = map[string]string{
 	`machineTemplate\.metadata\.annotations\{\}`:                                                                  "free text",
 	`.*\.(bucketLookupType|cisProfile|cni|provider|method|snapshotBefore)|registrationMethod|files\[\]\.encoding`: "the schema lists the values",
 	`.*\.(kubernetesComponents|pluginComponents|ingressController)\[\]|rollout\.inPlace\.mode`:                    "the schema lists the values",
-	`.*\.scriptChecksum|machineTemplate\.spec\.(infrastructureRef|readinessGates).*`:                              "the schema has a pattern",
+	`.*\.(scriptChecksum|resolvConfPath)|machineTemplate\.spec\.(infrastructureRef|readinessGates).*`:             "the schema has a pattern",
 	`machineTemplate\.spec\.taints\[\]\.(value|effect|propagation)|rollout\.healthChecks\[\]\.name`:               "the schema has a pattern",
 }
 
