@@ -47,10 +47,35 @@ func (v *view) obstacleOf(m *model.Machine) (joinObstacle, bool) {
 func (v *view) startingWait(m *model.Machine, role string) model.Wait {
 	w := v.joiningWait(m, "")
 	w.Message = fmt.Sprintf("Machine %s %s; its API server has not responded yet%s", m.Name, role, hostReport(m))
-	if o, found := v.obstacleOf(m); found {
+	o, found := v.obstacleOf(m)
+	if found {
 		w.Message = fmt.Sprintf("Machine %s %s and waits for %s", m.Name, role, o.what)
 	}
+	_, hasMember := v.MemberOf(m.Name)
+	switch {
+	case m.HostGone() || m.UnlinkedNode != nil || hasMember:
+	case m.InfrastructureReady && !found:
+		w.Blockers[0].Unblock = "wait; if RKE2 does not start, read " + logsOnHost(m) +
+			". Then repair the server, or correct the spec and delete the Machine"
+	case m.Host != nil && (m.Host.BootstrapFailed || m.Host.Address != ""):
+		// The advice is that of the obstacle. Some providers report a host as provisioned only after RKE2 has started.
+		w.Message += ". If RKE2 does not start, read " + logsOnHost(m)
+	}
 	return w
+}
+
+// logsOnHost lists the logs of a server's start, in the order of the start. RKE2 writes the logs of containerd and of
+// the kubelet to files (rancher/rke2: pkg/cli/defaults; k3s-io/k3s: pkg/agent/config). /var/log/pods has those of etcd and
+// kube-apiserver.
+func logsOnHost(m *model.Machine) string {
+	host, files := "the host", "agent/containerd/containerd.log and agent/logs/kubelet.log in RKE2's data directory"
+	if m.Host != nil {
+		host = hostName(m)
+	}
+	if m.Host != nil && m.Host.DataDir != "" {
+		files = m.Host.DataDir + "/agent/containerd/containerd.log, " + m.Host.DataDir + "/agent/logs/kubelet.log"
+	}
+	return "on " + host + ": /run/cluster-api/bootstrap.log, journalctl -u rke2-server, " + files + ", /var/log/pods"
 }
 
 // hostReport returns the text of the infrastructure provider as the end of a message, empty for none.

@@ -79,6 +79,25 @@ func TestEachNewServerNamesItsObstacle(t *testing.T) {
 	}
 }
 
+func TestWaitForAFirstServerNamesTheLogs(t *testing.T) {
+	dir := "/" + strings.Repeat("d", 63)
+	for name, change := range map[string]func(*model.Machine){
+		"provisioned":         func(*model.Machine) {},
+		"late":                func(m *model.Machine) { m.UnhealthyFor = model.SlowJoin },
+		"a failed bootstrap":  func(m *model.Machine) { m.Host.BootstrapFailed = true },
+		"not reported so far": func(m *model.Machine) { m.InfrastructureReady = false },
+	} {
+		for _, kind := range []string{"first", "restored"} {
+			s := newServers()[kind]
+			s.Machines[0].Host = &model.HostReport{Object: "RemoteMachine x", Address: "2001:db8:1111:2222:3333:4444:5555:6666", DataDir: dir}
+			change(&s.Machines[0])
+			NewWithT(t).Expect(textOf(t, decideChecked(t, s).Waits[0])).To(And(
+				ContainSubstring("on host 2001:db8:"), ContainSubstring("journalctl -u rke2-server"), ContainSubstring("/run/cluster-api/bootstrap.log"),
+				ContainSubstring(dir+"/agent/logs/kubelet.log"), ContainSubstring(dir+"/agent/containerd/containerd.log")), name+"/"+kind)
+		}
+	}
+}
+
 // waitOfVoter returns the text of the wait for the last server, whose member votes and which has no Node.
 func waitOfVoter(t *testing.T, servers int, f func(*model.Machine)) string {
 	t.Helper()
