@@ -90,6 +90,7 @@ func clusterChanged() predicate.Predicate {
 	return onUpdate(func(before, after *clusterv1.Cluster) bool {
 		return ptr.Deref(before.Spec.Paused, false) != ptr.Deref(after.Spec.Paused, false) ||
 			before.Spec.ControlPlaneEndpoint != after.Spec.ControlPlaneEndpoint ||
+			!equality.Semantic.DeepEqual(before.Spec.ClusterNetwork, after.Spec.ClusterNetwork) ||
 			before.Spec.ControlPlaneRef != after.Spec.ControlPlaneRef ||
 			before.Spec.Topology.Version != after.Spec.Topology.Version ||
 			before.Annotations[clusterv1.ClusterTopologyUpgradeStepAnnotation] != after.Annotations[clusterv1.ClusterTopologyUpgradeStepAnnotation] ||

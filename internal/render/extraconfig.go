@@ -185,14 +185,12 @@ func extraWarning(in *Input, name string, value any) string {
 	if first, ok := known.startsAt(in.Version); !ok && !in.Version.IsZero() {
 		return fmt.Sprintf("RKE2 %s ignores this key: use %s or later", in.Version, first)
 	}
-	text, registries := strings.Join(items(value), ","), &in.Config.PrivateRegistriesConfig
+	text := strings.Join(items(value), ",")
 	switch {
 	case in.instanceData == nil && strings.Contains(text, "{{"):
 		return "the expression is not evaluated, because only cloud-init evaluates expressions: use the value"
 	case name == "secrets-encryption":
 		return "has no effect, because RKE2 always encrypts Secrets"
-	case name == "private-registry" && text != registriesPath && len(registries.Mirrors)+len(registries.Configs) > 0:
-		return "RKE2 reads this file instead of privateRegistriesConfig: remove one of the two"
 	}
 	return ""
 }

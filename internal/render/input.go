@@ -77,6 +77,8 @@ type Input struct {
 	Server controlplanev1.RKE2ServerConfig
 	// Cluster contains the settings from the Cluster object.
 	Cluster Cluster
+	// ClusterUnknown is true if Cluster is empty because the caller can't read the object, as in admission.
+	ClusterUnknown bool `json:"-"`
 	// Limit is the maximum size of the data.
 	Limit Limit
 	// Contents contains the values that Config and Server reference.
@@ -112,6 +114,8 @@ type Cluster struct {
 	// Domain is the DNS domain of the cluster, used if the settings of the servers contain no domain. Empty means
 	// RKE2's default.
 	Domain string
+	// APIServerPort is the port that the Cluster asks for, 0 for none. RKE2 has no option for the port.
+	APIServerPort int `json:"-"`
 	// SnapshotPrefix precedes the name of scheduled snapshots if there is a bucket. May be empty.
 	SnapshotPrefix string
 }

@@ -1,7 +1,10 @@
 package render
 
 import (
+	"cmp"
 	"path"
+
+	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 )
 
 // Files that the script creates on a machine. A reboot deletes the files.
@@ -57,6 +60,16 @@ func (in *Input) dataPath(elem ...string) string {
 		dir = defaultDataDir
 	}
 	return path.Join(append([]string{dir}, elem...)...)
+}
+
+// DataDir returns the directory of RKE2's state on the host of a server, empty if only the host knows the directory.
+func DataDir(config bootstrapv1.RKE2ConfigSpec) string {
+	read := Effective(Input{Role: FirstServer, Config: config})
+	dir := read.Value("data-dir")
+	if dir.Expression || dir.Doubtful || (dir.Text == "" && len(read.Unread) > 0) {
+		return ""
+	}
+	return path.Clean(cmp.Or(dir.Text, defaultDataDir))
 }
 
 // proxyDropIn sorts before the drop-in with the kubelet's environment, whose variables take precedence.

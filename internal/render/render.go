@@ -16,13 +16,19 @@ func Bootstrap(in Input) (Output, error) {
 	if err := in.check(); err != nil {
 		return Output{}, err
 	}
-	return bootstrap(&in)
+	fatal := FatalConflicts(in)
+	out, err := bootstrap(&in)
+	if err == nil {
+		out.Warnings = append(out.Warnings, fatal...)
+	}
+	return out, err
 }
 
 func bootstrap(in *Input) (Output, error) {
 	in.found = &findings{}
 	in.readAddresses()
 	warnWithoutEffect(in)
+	warnAboutConflicts(in)
 	warnAboutS3Keys(in)
 	checkS3Release(in)
 	checkInfrastructure(in)

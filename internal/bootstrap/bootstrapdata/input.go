@@ -139,21 +139,28 @@ func serverConfig(t *Target, controlPlane *controlplanev1.RKE2ControlPlane) (con
 
 // clusterSettings returns the settings of the Cluster that apply to all servers.
 func clusterSettings(t *Target, controlPlane *controlplanev1.RKE2ControlPlane, wanted desired.Registration) render.Cluster {
-	network := t.Cluster.Spec.ClusterNetwork
-	settings := render.Cluster{
-		EndpointHost:     t.Cluster.Spec.ControlPlaneEndpoint.Host,
-		PodCIDRs:         network.Pods.CIDRBlocks,
-		ServiceCIDRs:     network.Services.CIDRBlocks,
-		RegistrationHost: wanted.Address,
-	}
+	settings := networkSettings(t.Cluster)
+	settings.RegistrationHost = wanted.Address
 	// All servers must have the same domain. Servers of adopted clusters do not use the domain of the Cluster.
-	if !desired.Adopted(controlPlane) {
-		settings.Domain = network.ServiceDomain
+	if desired.Adopted(controlPlane) {
+		settings.Domain = ""
 	}
 	if t.IsServer() {
 		settings.SnapshotPrefix = cmp.Or(desired.SnapshotPrefix(controlPlane), desired.SnapshotPrefix(t.Machine))
 	}
 	return settings
+}
+
+// networkSettings returns the fields of the Cluster as a new cluster uses them.
+func networkSettings(cluster *clusterv1.Cluster) render.Cluster {
+	network := cluster.Spec.ClusterNetwork
+	return render.Cluster{
+		EndpointHost:  cluster.Spec.ControlPlaneEndpoint.Host,
+		PodCIDRs:      network.Pods.CIDRBlocks,
+		ServiceCIDRs:  network.Services.CIDRBlocks,
+		Domain:        network.ServiceDomain,
+		APIServerPort: int(network.APIServerPort),
+	}
 }
 
 // role returns the role of the machine. The status of the Cluster does not prove that no server exists: the status is

@@ -36,7 +36,29 @@ func (o *Observer) restoredBootstrapData(ctx context.Context, s *scope.Scope) mo
 	if fatal := admission.FatalValues(afterwards.ControlPlane); len(fatal) > 0 {
 		return unhealthy(fatal.ToAggregate().Error(), o.Now())
 	}
+	if !s.InitializedOnRecord() {
+		if fact, fatal := o.fatalForFirstServer(ctx, &afterwards); fatal {
+			return fact
+		}
+	}
 	return o.bootstrapData(ctx, &afterwards)
+}
+
+// fatalForFirstServer returns the settings with which a new cluster can't start, if there are any. A cluster that has
+// run is never judged by these rules, so that no rule can stop its repair.
+func (o *Observer) fatalForFirstServer(ctx context.Context, s *scope.Scope) (model.Fact[bool], bool) {
+	renderer := bootstrapdata.Renderer{Reader: o.Client, Settings: o.BootstrapData}
+	first := renderer.FirstServerSettings(ctx, s)
+	fatal := admission.FatalForFirstServer(s.ControlPlane, &first)
+	if len(fatal) == 0 {
+		return model.Fact[bool]{}, false
+	}
+	return unhealthy(fatal.ToAggregate().Error(), o.Now()), true
+}
+
+// awaitsFirstServer reports whether the next Machine would start a new cluster.
+func awaitsFirstServer(snap model.Observation) bool {
+	return !snap.ControlPlane.Initialized && len(snap.Machines) == 0 && !snap.ControlPlane.Deleting && !snap.Cluster.Deleting
 }
 
 // recentBootstrapData remembers a success for the same spec, because a rollout

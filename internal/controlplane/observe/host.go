@@ -9,6 +9,7 @@ import (
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/bootstrap/bootstrapdata"
 	"github.com/drover-project/drover/internal/input/extra"
 	"github.com/drover-project/drover/internal/input/shorten"
 	"github.com/drover-project/drover/internal/management/scope"
@@ -19,6 +20,8 @@ const (
 	// maxHostText and maxProviderID limit texts of others, so that a wait fits into the status (bytes).
 	maxHostText   = 400
 	maxProviderID = 256
+	// maxDataDir is the longest directory that fits twice into the advice of a wait (bytes).
+	maxDataDir = 64
 	// rke2ProviderID is the begin of the IDs of RKE2's cloud controller, before the Node's name (k3s-io/k3s:
 	// pkg/cloudprovider/instances.go). The controller keeps an ID that the kubelet has set.
 	rke2ProviderID = "rke2://"
@@ -40,6 +43,9 @@ func explainHosts(s *scope.Scope, w workloadView, snap *model.Observation) {
 		}
 		if m.NodeName != "" {
 			continue
+		}
+		if dir := bootstrapdata.DataDir(s, m.Name); m.Host != nil && len(dir) <= maxDataDir {
+			m.Host.DataDir = dir
 		}
 		if node := nodeOnHost(machine, w, snap); node != nil && (node.Spec.ProviderID == "" || node.Spec.ProviderID != machine.Spec.ProviderID) {
 			m.UnlinkedNode = unlinked(s.ControlPlane, machine, node)

@@ -126,6 +126,10 @@ func (o *Observer) Observe(ctx context.Context, s *scope.Scope) (model.Observati
 		if s.Operation.Phase() == record.Verified {
 			snap.Cluster.BootstrapData = o.restoredBootstrapData(ctx, s)
 		}
+	case awaitsFirstServer(snap):
+		if fact, fatal := o.fatalForFirstServer(ctx, s); fatal {
+			snap.Cluster.BootstrapData = fact
+		}
 	case mayCreate(snap):
 		o.registration(ctx, s, &snap.Cluster)
 		snap.Cluster.BootstrapData = o.recentBootstrapData(ctx, s)

@@ -17,6 +17,7 @@ import (
 // path is the path of the settings in the object. The input contains the known properties of the machine.
 func Settings(path *field.Path, machine render.Input, policy reference.Policy) finding.List {
 	var l finding.List
+	machine.ClusterUnknown = true
 	spec := &machine.Config
 	files(&l, path.Child("files"), spec.Files, policy)
 	registries(&l, path.Child("privateRegistriesConfig"), &spec.PrivateRegistriesConfig, policy)
@@ -27,6 +28,8 @@ func Settings(path *field.Path, machine render.Input, policy reference.Policy) f
 		proxy(&l, agent.Child("proxy"), spec.AgentConfig.Proxy)
 	}
 	l.Add(Values(path, &machine, policy.Template))
+	l.Add(Conflicts(path, &machine, policy.Template))
+	registriesInFile(&l, path, &machine)
 	problems, warnings := render.Check(machine)
 	for _, f := range problems {
 		l.Refuse(field.Invalid(path.Child(f.Field), field.OmitValueType{}, f.Text))

@@ -36,6 +36,11 @@ func TestChangeOfAgreement(t *testing.T) {
 	inDropIn := func(cp *controlPlane) {
 		cp.Spec.Files = []bootstrapv1.File{{Path: "/etc/rancher/rke2/config.yaml.d/a.yaml", Content: "enable-servicelb: true"}}
 	}
+	// The embedded registry needs a mirror, and a cluster without kube-proxy another network plugin.
+	complete := func(cp *controlPlane) {
+		cp.Spec.ServerConfig.CNI = "cilium"
+		cp.Spec.PrivateRegistriesConfig.Mirrors = map[string]bootstrapv1.Mirror{"*": {Endpoint: []string{"m.example.org"}}}
+	}
 	const extraPath = "spec.agentConfig.extraConfig"
 	asItWas := func(*controlPlane) {}
 	const path = "spec.serverConfig."
@@ -71,11 +76,11 @@ func TestChangeOfAgreement(t *testing.T) {
 		"anything else":     {was: asItWas, now: func(cp *controlPlane) { cp.Spec.ServerConfig.TLSSan = []string{"a"} }},
 	} {
 		t.Run(name, func(t *testing.T) {
-			stored, object := valid(c.was), valid(c.now)
+			stored, object := valid(complete, c.was), valid(complete, c.now)
 			findingtest.Check(t, Validate(stored, object, false), want{})
 			running("v1.35.3+rke2r1")(stored)
 			findingtest.Check(t, Validate(stored, object, false), c.want)
-			stored = valid(c.was, func(cp *controlPlane) {
+			stored = valid(complete, c.was, func(cp *controlPlane) {
 				cp.Annotations = map[string]string{controlplanev1.InitializedAnnotation: "true"}
 			})
 			findingtest.Check(t, Validate(stored, object, false), c.want)

@@ -60,6 +60,12 @@ func FatalValues(cp *controlplanev1.RKE2ControlPlane) field.ErrorList {
 	return bootstrap.Values(specPath, &machine, false).Errors
 }
 
+// FatalForFirstServer returns the values and conflicts with which a new cluster can't start. In contrast to admission, the
+// caller knows the Cluster.
+func FatalForFirstServer(cp *controlplanev1.RKE2ControlPlane, first *render.Input) field.ErrorList {
+	return append(FatalValues(cp), bootstrap.Conflicts(specPath, first, false).Errors...)
+}
+
 // size validates the number of servers and the fields that depend on the number.
 func size(l *finding.List, spec *controlplanev1.RKE2ControlPlaneSpec) {
 	path, n := specPath.Child("replicas"), spec.ReplicasOrDefault()

@@ -119,7 +119,7 @@ var values = []struct {
 	},
 	{path: "agentConfig.kubelet.extraEnv", accepted: []string{`{A_b: "c d"}`}, warning: []string{`{a-b: c}`}},
 	{path: "agentConfig.kubeProxy.extraArgs", refused: []string{`[proxy-mode ipvs]`}},
-	{path: "agentConfig.kubeProxy.extraArgs", with: "serverConfig: {disableComponents: {kubernetesComponents: [kubeProxy]}}", warning: []string{`[proxy-mode ipvs]`}},
+	{path: "agentConfig.kubeProxy.extraArgs", with: "serverConfig: {cni: cilium, disableComponents: {kubernetesComponents: [kubeProxy]}}", warning: []string{`[proxy-mode ipvs]`}},
 	{path: "serverConfig.kubeAPIServer.overrideImage", accepted: []string{"r.example/api:v1"}, refused: []string{"https://r.example/api"}},
 	{path: "serverConfig.kubeAPIServer.extraEnv", accepted: []string{`{a.b-c: d}`}, warning: []string{`{A=b: ""}`}, refused: []string{`{"": a}`, `{ä: a}`}},
 	{
@@ -199,7 +199,7 @@ var values = []struct {
 	{path: backupConfig + "s3.folder", with: bucketSet, accepted: []string{"a/b c"}, warning: []string{"s3://a/b", "../a"}},
 	{path: "registrationAddress", with: "registrationMethod: address", accepted: []string{`"[fd00::1]"`}, refused: []string{"10.0.0.256", `"[fd00::1]:9345"`}},
 	{path: "files", accepted: []string{`[{path: /a, owner: "1000:1000"}, {path: /b, owner: etcd}]`}, warning: []string{`[{path: /a, owner: root root}]`, `[{path: /a, owner: "a:b:c"}]`}},
-	{path: "privateRegistriesConfig.mirrors", accepted: []string{`{docker.io: {rewrite: {"^a/(.*)": b/$1}}}`}, warning: []string{`{docker.io: {rewrite: {"^(?!a)": b}}}`}},
+	{path: "privateRegistriesConfig.mirrors", accepted: []string{`{docker.io: {endpoint: [m.io], rewrite: {"^a/(.*)": b/$1}}}`}, warning: []string{`{docker.io: {endpoint: [m.io], rewrite: {"^(?!a)": b}}}`}},
 	{
 		path:     "machineTemplate.spec.taints",
 		accepted: []string{`[{key: node.kubernetes.io/out-of-service}, {key: node-role.kubernetes.io/control-plane}]`},

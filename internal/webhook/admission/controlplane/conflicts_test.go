@@ -1,0 +1,42 @@
+package controlplane
+
+import (
+	"testing"
+
+	"github.com/onsi/gomega"
+
+	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
+)
+
+func withOwnFile(path, content string) func(*controlPlane) {
+	return func(cp *controlPlane) { cp.Spec.Files = []bootstrapv1.File{{Path: path, Content: content}} }
+}
+
+func TestProxyWithoutTheHostsGetsAWarning(t *testing.T) {
+	proxy := func(excluded ...string) *controlPlane {
+		return valid(replicas(3), func(cp *controlPlane) {
+			cp.Spec.AgentConfig.Proxy = &bootstrapv1.Proxy{HTTPProxy: "http://proxy:3128", HTTPSProxy: "http://proxy:3128", NoProxy: excluded}
+		})
+	}
+	g, found := gomega.NewWithT(t), Validate(nil, proxy(), false)
+	g.Expect(found.Errors).To(gomega.BeEmpty())
+	g.Expect(found.Warnings).To(gomega.ConsistOf(gomega.And(gomega.HavePrefix("spec.agentConfig.proxy.noProxy: "), gomega.ContainSubstring("etcd members"))))
+	g.Expect(Validate(nil, proxy("192.168.0.0/24"), false).Warnings).To(gomega.BeEmpty())
+}
+
+func TestConflictIsRefusedOnlyWhenItIsNew(t *testing.T) {
+	g := gomega.NewWithT(t)
+	cp := valid(withOwnFile("/etc/rancher/rke2/config.yaml.d/a.yaml", "cluster-cidr: 10.45.0.0/16,fd00:45::/56\nservice-cidr: 10.46.0.0/16"))
+	g.Expect(Validate(nil, cp, false).Errors).To(gomega.ConsistOf(gomega.HaveField("Field", "spec.files[0].content[service-cidr]")))
+	stored := Validate(cp, cp, false)
+	g.Expect(stored.Errors).To(gomega.BeEmpty())
+	g.Expect(stored.Warnings).To(gomega.ContainElement(gomega.ContainSubstring("IP families")))
+	g.Expect(FatalValues(cp)).To(gomega.BeEmpty(), "a conflict stops no rollout")
+}
+
+func TestRegistriesInAFileFollowTheRulesOfTheField(t *testing.T) {
+	cp := valid(withOwnFile("/etc/rancher/rke2/registries.yaml", "mirrors: {'*.example.org': {endpoint: ['ftp://m.example.org']}}"))
+	gomega.NewWithT(t).Expect(Validate(nil, cp, false).Warnings).To(gomega.ConsistOf(
+		gomega.HavePrefix("spec.files[0].content.mirrors[*.example.org]: has no effect"),
+		gomega.HavePrefix("spec.files[0].content.mirrors[*.example.org].endpoint[0]: has no effect")))
+}
