@@ -122,6 +122,7 @@ func (c *Changer) apply(ctx context.Context, s *Subject, r Record) (func(*cluste
 	return func(m *clusterv1.Machine) {
 		r.mark(m, at)
 		m.Spec.Version = to.Version
+		desired.RecordEndpoints(m, to.Endpoint)
 		m.Annotations[controlplanev1.ChangedAtAnnotation] = at.UTC().Format(time.RFC3339)
 		if r.Sequence > 0 {
 			m.Annotations[controlplanev1.SequenceAnnotation] = strconv.Itoa(r.Sequence)

@@ -27,7 +27,7 @@ func IsDue(s *scope.Scope, m *clusterv1.Machine) bool {
 // restart, and the states do not depend on the spec.
 func States(s *scope.Scope, m *clusterv1.Machine, now time.Time) (from, to desired.State) {
 	if !IsDue(s, m) {
-		from, to = desired.ServerStates(s.ControlPlane, m, s.Configs[m.Name])
+		from, to = desired.ChangeStates(s.ControlPlane, s.Cluster, m, s.Configs[m.Name])
 		to.Restart.Certificates = desired.IsRenewalDue(s.ControlPlane, m, s.Configs[m.Name], now)
 		return from, to
 	}

@@ -91,7 +91,7 @@ func (c *Changer) Applied(ctx context.Context, s *Subject) (desired.State, time.
 		return to, writtenAt(secret), nil
 	}
 	// The record says all about a change that only restarts.
-	if _, to = desired.ServerStates(s.ControlPlane, s.Machine, s.Config); r.OnlyRestart || s.IsServer() && to.Digest() == r.Digest {
+	if _, to = desired.ChangeStates(s.ControlPlane, s.Cluster, s.Machine, s.Config); r.OnlyRestart || s.IsServer() && to.Digest() == r.Digest {
 		return to, c.now(), nil
 	}
 	return to, time.Time{}, fmt.Errorf("the new state of Machine %s is unknown, because Secret %s was deleted or edited: set the spec to what the change has applied, or delete the Machine",

@@ -156,7 +156,7 @@ func TestChangesAfterwardsAreSeen(t *testing.T) {
 				continue
 			}
 			message := conditions.GetMessage(&m, clusterv1.MachineUpToDateCondition)
-			g.Expect(message).To(ContainSubstring("registration through internal-first, desired control-plane-endpoint"))
+			g.Expect(message).NotTo(ContainSubstring("registration"), "a running server needs no other registration")
 			g.Expect(message).To(ContainSubstring("server configuration changed: serviceNodePortRange"))
 		}
 	}).WithTimeout(patience).Should(Succeed())

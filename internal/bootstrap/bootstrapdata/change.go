@@ -10,6 +10,7 @@ import (
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/input/address"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/render"
 	"github.com/drover-project/drover/internal/render/hostchange"
@@ -29,6 +30,9 @@ func (r *Renderer) Change(ctx context.Context, t *Target, controlPlane *controlp
 	if err != nil {
 		return hostchange.Change{}, err
 	}
+	if t.IsServer() {
+		addHosts(t, &was, &want, to.Endpoint)
+	}
 	resolver := resolver{reader: r.Reader, namespace: t.Machine.Namespace, crossNamespace: r.CrossNamespaceReferences}
 	if err := resolver.forgetLostFiles(ctx, &was, &want); err != nil {
 		return hostchange.Change{}, err
@@ -42,6 +46,20 @@ func (r *Renderer) Change(ctx context.Context, t *Target, controlPlane *controlp
 	}
 	change.Rotation, err = r.rotation(ctx, t, to.Restart)
 	return change, err
+}
+
+// addHosts adds the hosts of the endpoint and of the registration to the desired names of a server, if its names
+// change. The previous names do not get the hosts: a host leaves out an item that it lacks although both lists have it.
+func addHosts(t *Target, was, want *render.Input, endpoint string) {
+	want.Cluster.OnlyServerNames = true
+	if endpoint == "" && slices.Equal(address.BareAll(was.Server.TLSSan), address.BareAll(want.Server.TLSSan)) {
+		return
+	}
+	hosts := desired.RecordedEndpoints(t.Machine)
+	if len(hosts) == 0 {
+		hosts = []string{want.Cluster.EndpointHost}
+	}
+	want.Server.TLSSan = slices.Concat(want.Server.TLSSan, hosts, []string{endpoint, want.Cluster.RegistrationHost})
 }
 
 // runningInput returns the input of a running node. Tokens and the address to join at never change, and are omitted.

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 
 	"k8s.io/utils/ptr"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
@@ -49,6 +50,10 @@ func (r *Renderer) input(ctx context.Context, t *Target, controlPlane *controlpl
 	in.KubernetesVersion = kubernetesVersion(t)
 	if in.Server, err = serverConfig(t, controlPlane); err != nil {
 		return in, err
+	}
+	if t.IsServer() {
+		previous := slices.DeleteFunc(desired.RecordedEndpoints(t.Machine), func(host string) bool { return host == desired.EndpointHost(t.Cluster) })
+		in.Server.TLSSan = append(in.Server.TLSSan, previous...)
 	}
 	if in.Role, err = role(t, controlPlane, servers); err != nil {
 		return in, err

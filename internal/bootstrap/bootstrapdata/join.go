@@ -32,14 +32,23 @@ func (r registration) wanted() desired.Registration {
 	return desired.RegistrationOf(r.controlPlane)
 }
 
-// current returns the method that the machine joins with. After a change of the method, the former method applies until
-// the certificates of all servers contain the new name, because a joining node does not trust a server without this
-// name.
+// current returns the method that the machine joins with. After a change of the method or of the endpoint, a server uses
+// the former one until the certificates of all servers contain the new name, because a joining server does not trust a
+// server without this name. A worker verifies only the address of its local load balancer (k3s-io/k3s: pkg/agent/proxy).
 func (r registration) current() desired.Registration {
 	wanted := r.wanted()
+	if !r.IsServer() {
+		return wanted
+	}
 	for i := range r.servers {
-		if former, known := desired.RecordedRegistration(&r.servers[i]); known && !r.certified(&r.servers[i], wanted) {
+		server := &r.servers[i]
+		former, known := desired.RecordedRegistration(server)
+		switch {
+		case !known || r.certified(server, wanted):
+		case r.certified(server, former):
 			return former
+		case len(desired.RecordedEndpoints(server)) > 0:
+			return desired.Registration{Method: controlplanev1.RegistrationAddress, Address: desired.RecordedEndpoints(server)[0]}
 		}
 	}
 	return wanted
@@ -50,11 +59,13 @@ func (r registration) host() (string, error) { return r.through(r.current()) }
 
 // directAddresses returns the addresses of servers that a joining server tries before the host. The host may be a load
 // balancer, or a server that is gone when the machine boots. With the method "address" the user has chosen the host, which
-// counts as long as a server stays: load balancers drop deleted Machines. Workers need no answer from etcd.
+// counts as long as a server stays: load balancers drop deleted Machines. A former host may be gone. Workers need no
+// answer from etcd.
 func (r registration) directAddresses() []string {
-	method := r.current().Method
+	current := r.current()
+	method := current.Method
 	stays := func(m clusterv1.Machine) bool { return m.DeletionTimestamp.IsZero() }
-	usesOnlyHost := method == controlplanev1.RegistrationAddress && slices.ContainsFunc(r.servers, stays)
+	usesOnlyHost := method == controlplanev1.RegistrationAddress && current == r.wanted() && slices.ContainsFunc(r.servers, stays)
 	if !r.IsServer() || usesOnlyHost {
 		return nil
 	}
@@ -79,16 +90,13 @@ func (r registration) hasServer() bool {
 }
 
 // certified reports whether the certificate of a server contains the name that nodes use with this method. The
-// certificate always contains the endpoint and the addresses of the server.
+// certificate always contains the addresses of the server.
 func (r registration) certified(server *clusterv1.Machine, wanted desired.Registration) bool {
-	if wanted.Method != controlplanev1.RegistrationAddress || wanted.Address == address.Bare(r.Cluster.Spec.ControlPlaneEndpoint.Host) {
-		return true
+	isEndpoint := wanted.Method == controlplanev1.RegistrationControlPlaneEndpoint || wanted.Address == desired.EndpointHost(r.Cluster)
+	if isEndpoint {
+		return !desired.LacksEndpoint(r.Cluster, server, nil)
 	}
-	if recorded, _ := desired.RecordedRegistration(server); recorded == wanted {
-		return true
-	}
-	config, known := desired.RecordedServerConfig(server)
-	return known && slices.Contains(address.BareAll(config.TLSSan), wanted.Address)
+	return wanted.Method != controlplanev1.RegistrationAddress || desired.Certifies(server, nil, wanted.Address)
 }
 
 // through returns the host for a method. If the host is the address of a server, the server must be in the list of the

@@ -57,6 +57,7 @@ func (a *Actor) createMachine(ctx context.Context, s *scope.Scope, snap model.Ob
 	}
 	server.Machine.Annotations[controlplanev1.CreatedAtAnnotation] = a.Now().UTC().Format(time.RFC3339)
 	server.Machine.Annotations[controlplanev1.SequenceAnnotation] = strconv.Itoa(desired.NextSequence(s.Machines))
+	desired.RecordEndpoints(server.Machine, desired.EndpointsOf(s.Machines)...)
 	if previous := revert.PreviousOfNew(s, act.Like, a.Now()); previous != "" {
 		server.Machine.Annotations[controlplanev1.PreviousConfigurationAnnotation] = previous
 	}

@@ -25,7 +25,7 @@ import (
 
 func (o *Observer) machine(s *scope.Scope, m *clusterv1.Machine, w workloadView) model.Machine {
 	infra, hasInfra := s.Infrastructure[m.Name]
-	differences := desired.Differences(s.ControlPlane, m, s.Configs[m.Name], infra.Object, o.Now())
+	differences := differencesOf(s, m, w, o.Now())
 	out := model.Machine{
 		Name:                m.Name,
 		UID:                 string(m.UID),
@@ -53,7 +53,7 @@ func (o *Observer) machine(s *scope.Scope, m *clusterv1.Machine, w workloadView)
 	hooks(m, &out)
 	deletion(m, &out)
 	out.DrainSkipped = out.Phase == model.PhaseWaitingForPreTerm && !drainEnded(m, infra)
-	out.Superseded = !out.UpToDate() && !out.Deleting && superseded(s, m)
+	out.Superseded = !out.UpToDate() && !out.Deleting && superseded(s, m, w)
 	out.Obstacles = obstacles(s.ControlPlane, differences)
 	out.RestartDue = restart.IsDue(s, m)
 	out.Change = change(s, m, &out)
@@ -68,6 +68,18 @@ func (o *Observer) machine(s *scope.Scope, m *clusterv1.Machine, w workloadView)
 	return out
 }
 
+// differencesOf returns why a server is outdated.
+func differencesOf(s *scope.Scope, m *clusterv1.Machine, w workloadView, now time.Time) []desired.Difference {
+	cp, config := s.ControlPlane, s.Configs[m.Name]
+	out := append(desired.Differences(cp, m, config, s.Infrastructure[m.Name].Object, now), desired.EndpointDifferences(s.Cluster, m, config)...)
+	// After a move to another management cluster, the status of a Machine names no Node for a while.
+	hasNoNode := !m.Status.NodeRef.IsDefined() && membership.NodeOf(m, w.nodes) == nil
+	if hasNoNode && (w.problem == "" || !s.InitializedOnRecord()) {
+		out = append(out, desired.BootDifferences(cp, m, config)...)
+	}
+	return out
+}
+
 // isIrreversible reports whether a server could not return to its release from the later release of the spec.
 func isIrreversible(s *scope.Scope, release string) bool {
 	from, fromErr := version.Parse(release)
@@ -77,9 +89,9 @@ func isIrreversible(s *scope.Scope, release string) bool {
 
 // superseded reports whether a Machine differs from the spec in a part in which a Machine
 // that was configured earlier matches the spec. Reasons that depend on the time do not count.
-func superseded(s *scope.Scope, m *clusterv1.Machine) bool {
+func superseded(s *scope.Scope, m *clusterv1.Machine, w workloadView) bool {
 	differences := func(m *clusterv1.Machine) (parts []desired.Part) {
-		for _, d := range desired.Differences(s.ControlPlane, m, s.Configs[m.Name], s.Infrastructure[m.Name].Object, time.Time{}) {
+		for _, d := range differencesOf(s, m, w, time.Time{}) {
 			parts = append(parts, d.Part)
 		}
 		return parts

@@ -74,7 +74,9 @@ func TestRevertOfACompletedRolloutNeedsNoPlace(t *testing.T) {
 		"template is unknown":  {change: addCommand, unrecorded: true},
 		"server configuration": {change: func(s *planeSpec) { s.ServerConfig.ClusterDomain = "example.org" }},
 		"template":             {change: func(s *planeSpec) { s.MachineTemplate.Spec.InfrastructureRef.Name = "other" }},
-		"registration": {change: func(s *planeSpec) {
+		"with settings of the boot": {change: func(s *planeSpec) {
+			addCommand(s)
+			s.StopOnCommandFailure = true
 			s.RegistrationMethod, s.RegistrationAddress = controlplanev1.RegistrationAddress, "10.0.0.9"
 		}},
 		"with annotations of Nodes": {change: func(s *planeSpec) {

@@ -24,10 +24,16 @@ import (
 
 // isRevert reports whether the spec takes a server back to its configuration from before a recent change.
 func isRevert(s *scope.Scope, machine string, now time.Time) bool {
-	_, to := digests(s, machine)
-	_, byName := digestsWith(s, machine, nil) // a digest may be older than the record of the template
 	before := []string{RecentFrom(s, now), recentPrevious(s, machine, now)}
-	return slices.Contains(before, to) || slices.Contains(before, byName)
+	// A digest may be older than the record of the template, and an earlier release included the settings of the boot.
+	for _, template := range []*unstructured.Unstructured{recordedTemplate(s, machine), nil} {
+		for _, boot := range []*controlplanev1.RKE2ControlPlane{{}, s.ControlPlane} {
+			if _, to := digestsWith(s, machine, template, boot); slices.Contains(before, to) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // RecentFrom returns RolloutFromAnnotation during its rollout and for the revert window after it, and is empty otherwise.
@@ -120,35 +126,38 @@ func From(s *scope.Scope, machines []model.Machine) string {
 }
 
 // digests returns the digests of the current and of the desired configuration of a server. As in desired.Differences,
-// what is not recorded counts as equal to the spec.
+// what is not recorded, or has no effect on a running host, counts as equal to the spec.
 func digests(s *scope.Scope, name string) (from, to string) {
-	return digestsWith(s, name, desired.RecordedTemplate(s.Infrastructure[name].Object, s.Template.Object))
+	return digestsWith(s, name, recordedTemplate(s, name), &controlplanev1.RKE2ControlPlane{})
 }
 
-// digestsWith compares templates by their content if that of the server is given, and otherwise by their names.
-func digestsWith(s *scope.Scope, name string, previous *unstructured.Unstructured) (from, to string) {
-	digest := func(state desired.State, registration desired.Registration, kind, template string) string {
+func recordedTemplate(s *scope.Scope, name string) *unstructured.Unstructured {
+	return desired.RecordedTemplate(s.Infrastructure[name].Object, s.Template.Object)
+}
+
+// digestsWith compares templates by their content if that of the server is given, and otherwise by their names. Both
+// digests have the settings of boot that have no effect on a running host.
+func digestsWith(s *scope.Scope, name string, previous *unstructured.Unstructured, boot *controlplanev1.RKE2ControlPlane) (from, to string) {
+	digest := func(state desired.State, kind, template string) string {
+		state.Config = desired.AfterBoot(state.Config, boot.Spec.RKE2ConfigSpec)
 		// A server gets new annotations of its Node without a rollout.
 		state.Config.AgentConfig.NodeAnnotations = nil
-		sum := sha256.Sum256(fmt.Append(nil, []string{state.Digest(), registration.String(), kind, template}))
+		sum := sha256.Sum256(fmt.Append(nil, []string{state.Digest(), desired.RegistrationOf(boot).String(), kind, template}))
 		return hex.EncodeToString(sum[:8])
 	}
 	cp, m := s.ControlPlane, s.Machines[name]
 	was, is := desired.ServerStates(cp, m, s.Configs[name])
-	registration, ref := desired.RegistrationOf(cp), cp.Spec.MachineTemplate.Spec.InfrastructureRef
-	kind, template, asked := ref.GroupKind().String(), ref.Name, registration
-	if recorded, known := desired.RecordedRegistration(m); known {
-		registration = recorded
-	}
+	ref := cp.Spec.MachineTemplate.Spec.InfrastructureRef
+	kind, template := ref.GroupKind().String(), ref.Name
 	if previous != nil {
-		return digest(was, registration, kind, desired.TemplateDigest(previous)), digest(is, asked, kind, desired.TemplateDigest(s.Template.Object))
+		return digest(was, kind, desired.TemplateDigest(previous)), digest(is, kind, desired.TemplateDigest(s.Template.Object))
 	}
-	to = digest(is, asked, kind, template)
+	to = digest(is, kind, template)
 	if infra := s.Infrastructure[name].Object; infra != nil {
 		kind = cmp.Or(infra.GetAnnotations()[clusterv1.TemplateClonedFromGroupKindAnnotation], kind)
 		if cloned := infra.GetAnnotations()[clusterv1.TemplateClonedFromNameAnnotation]; !desired.AcceptsTemplate(cp, cloned) {
 			template = cmp.Or(cloned, template)
 		}
 	}
-	return digest(was, registration, kind, template), to
+	return digest(was, kind, template), to
 }

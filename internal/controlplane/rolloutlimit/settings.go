@@ -28,7 +28,7 @@ const (
 )
 
 var fieldOfPart = map[desired.Part]string{
-	desired.PartRegistration: registrationField, desired.PartInfrastructure: templateField, desired.PartRestart: wave.Restart,
+	desired.PartInfrastructure: templateField, desired.PartRestart: wave.Restart,
 }
 
 func digestOf(data []byte) string {
@@ -98,6 +98,7 @@ func runningSettings(s *scope.Scope, machines []model.Machine, now time.Time) wa
 			continue
 		}
 		from, to := desired.ServerStates(s.ControlPlane, m, s.Configs[m.Name])
+		from.Config = desired.AfterBoot(from.Config, to.Config)
 		maps.Copy(out, wave.Differences(settingsOf(from), settingsOf(to)))
 		for _, d := range desired.Differences(s.ControlPlane, m, s.Configs[m.Name], s.Infrastructure[m.Name].Object, now) {
 			if name, listed := fieldOfPart[d.Part]; listed {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"crypto"
 	"crypto/x509"
+	"errors"
 	"fmt"
 	"maps"
 	"time"
@@ -29,7 +30,7 @@ import (
 
 // kubeconfig creates the administrator's kubeconfig once the endpoint is known.
 // kubeconfig updates the Secret if the endpoint or one of the certificate authorities
-// changes, or if half of the client certificate's validity has passed.
+// changes, or if half of the client certificate's validity has passed, as soon as the new kubeconfig works.
 // A kubeconfig from another creator is never changed.
 func (u *Upkeep) kubeconfig(ctx context.Context, s *scope.Scope) error {
 	if !s.Cluster.Spec.ControlPlaneEndpoint.IsValid() {
@@ -38,26 +39,29 @@ func (u *Upkeep) kubeconfig(ctx context.Context, s *scope.Scope) error {
 	key := client.ObjectKey{Namespace: s.Cluster.Namespace, Name: secrets.Names(s.Cluster.Name).Kubeconfig}
 	found := &corev1.Secret{}
 	err := u.Client.Get(ctx, key, found)
-	switch {
-	case apierrors.IsNotFound(err):
-		return u.createKubeconfig(ctx, s, key)
-	case err != nil:
+	exists := err == nil
+	if client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("failed to read Secret %s: %w", key, err)
-	case !isManaged(found, s):
+	}
+	if exists && !isManaged(found, s) {
 		return nil
 	}
-	return u.renewKubeconfig(ctx, s, found)
-}
-
-func (u *Upkeep) createKubeconfig(ctx context.Context, s *scope.Scope, key client.ObjectKey) error {
-	server, signer, err := u.kubeconfigAuthorities(ctx, s)
-	if err != nil {
+	c := choice{Upkeep: u, scope: s, current: found.Data[secrets.ValueKey]}
+	if c.server, c.signer, err = u.kubeconfigAuthorities(ctx, s); err != nil {
 		return err
 	}
-	value, err := newKubeconfig(s.Cluster.Name, endpointURL(s.Cluster), server, signer)
-	if err != nil {
-		return fmt.Errorf("failed to generate the kubeconfig for Secret %s: %w", key, err)
+	value, problem := c.choose(ctx)
+	switch {
+	case value == nil:
+		return problem
+	case exists:
+		return errors.Join(problem, u.renewKubeconfig(ctx, found, value))
+	default:
+		return errors.Join(problem, u.createKubeconfig(ctx, s, key, value))
 	}
+}
+
+func (u *Upkeep) createKubeconfig(ctx context.Context, s *scope.Scope, key client.ObjectKey, value []byte) error {
 	secret := &corev1.Secret{
 		ObjectMeta: metav1.ObjectMeta{
 			Namespace:       key.Namespace,
@@ -75,19 +79,7 @@ func (u *Upkeep) createKubeconfig(ctx context.Context, s *scope.Scope, key clien
 	return nil
 }
 
-func (u *Upkeep) renewKubeconfig(ctx context.Context, s *scope.Scope, secret *corev1.Secret) error {
-	server, signer, err := u.kubeconfigAuthorities(ctx, s)
-	if err != nil {
-		return err
-	}
-	url := endpointURL(s.Cluster)
-	if isCurrentKubeconfig(secret.Data[secrets.ValueKey], url, server, signer.certificate, u.Now()) {
-		return nil
-	}
-	value, err := newKubeconfig(s.Cluster.Name, url, server, signer)
-	if err != nil {
-		return fmt.Errorf("renew Secret %s/%s: %w", secret.Namespace, secret.Name, err)
-	}
+func (u *Upkeep) renewKubeconfig(ctx context.Context, secret *corev1.Secret, value []byte) error {
 	updated := secret.DeepCopy()
 	updated.Data = maps.Clone(secret.Data)
 	if updated.Data == nil {

@@ -48,6 +48,8 @@ type Upkeep struct {
 	// Authorities provides etcd's certificate authorities from the servers. Nil
 	// disables the corresponding step.
 	Authorities Authorities
+	// Kubeconfigs tries a kubeconfig before the kubeconfig is written. Nil means that none is tried.
+	Kubeconfigs Kubeconfigs
 	// NodesChanged is called after Nodes of a cluster were annotated, which no watch
 	// reports. NodesChanged may be nil.
 	NodesChanged func(ctx context.Context, cluster client.ObjectKey)
@@ -59,6 +61,8 @@ type Upkeep struct {
 	expiries, passwordRuns schedule
 	// addressReads schedules the reads of Nodes' addresses by Machine.
 	addressReads schedule
+	// lockOutTries schedules the attempts with the kubeconfig of an unreachable cluster, by Cluster.
+	lockOutTries schedule
 }
 
 // Problem is a step that failed.

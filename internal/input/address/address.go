@@ -26,6 +26,16 @@ func Bare(host string) string {
 	return host
 }
 
+// SameHost reports whether two texts are the same name or IP address, in any notation.
+func SameHost(a, b string) bool {
+	left, leftErr := netip.ParseAddr(Bare(a))
+	right, rightErr := netip.ParseAddr(Bare(b))
+	if leftErr == nil && rightErr == nil {
+		return left == right
+	}
+	return strings.EqualFold(a, b)
+}
+
 // BareAll returns a new list with Bare of each host, nil for an empty list.
 func BareAll(hosts []string) []string {
 	var out []string

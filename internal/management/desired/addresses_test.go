@@ -51,9 +51,9 @@ func TestBracketsOutdateNoMachine(t *testing.T) {
 		s.Config.Spec = *cp.Spec.RKE2ConfigSpec.DeepCopy()
 		for _, host := range []string{was, rewritten} {
 			write(cp, host)
-			g.Expect(desired.Texts(desired.Differences(cp, s.Machine, s.Config, s.Infrastructure, now))).To(BeEmpty())
+			g.Expect(beforeJoin(cp, s.Machine, s)).To(BeEmpty())
 		}
 		write(cp, strings.Replace(rewritten, "10", "11", 1))
-		g.Expect(desired.Texts(desired.Differences(cp, s.Machine, s.Config, s.Infrastructure, now))).To(HaveLen(3))
+		g.Expect(beforeJoin(cp, s.Machine, s)).To(HaveLen(3))
 	}
 }

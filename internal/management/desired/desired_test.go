@@ -242,7 +242,7 @@ func TestOutdated(t *testing.T) {
 			if tt.config != nil {
 				tt.config(s.Config)
 			}
-			NewWithT(t).Expect(desired.Texts(desired.Differences(cp, s.Machine, s.Config, s.Infrastructure, now))).To(Equal(tt.want))
+			NewWithT(t).Expect(desired.Texts(beforeJoin(cp, s.Machine, s))).To(Equal(tt.want))
 		})
 	}
 }

@@ -53,7 +53,8 @@ func Annotations(cp *controlplanev1.RKE2ControlPlane) map[string]string {
 	delete(out, controlplanev1.PreviousConfigurationAnnotation)
 	delete(out, controlplanev1.TemplateRecordAnnotation)
 	delete(out, controlplanev1.DeletedAtAnnotation)
-	// Clusters from the same template would share the prefix.
+	// Clusters from the same template would share the prefix and the endpoint.
+	delete(out, EndpointHostsAnnotation)
 	delete(out, SnapshotPrefixAnnotation)
 	return out
 }

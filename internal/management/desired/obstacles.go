@@ -18,7 +18,10 @@ import (
 	"github.com/drover-project/drover/internal/version"
 )
 
-const needsReplacement = " " + render.NeedsReplacement
+const (
+	needsReplacement = " " + render.NeedsReplacement
+	withoutConfig    = "a Machine without its RKE2Config" + needsReplacement
+)
 
 // Obstacles returns why a node can't change from one state to another in place, nothing if the node can. Each text
 // names a field. extraPaths are those of the control plane.
@@ -47,7 +50,7 @@ func addObstacles(differences []Difference, cp *controlplanev1.RKE2ControlPlane,
 	}
 	if config == nil {
 		// Even a new version needs the data directory of the host.
-		add(PartConfig, "a Machine without its RKE2Config"+needsReplacement)
+		add(PartConfig, withoutConfig)
 	}
 	if _, known := RecordedServerConfig(m); !known && index(PartConfig) >= 0 {
 		add(PartConfig, "a Machine without the annotation "+controlplanev1.ServerConfigurationAnnotation+needsReplacement)

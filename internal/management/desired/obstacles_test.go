@@ -63,7 +63,7 @@ func TestObstaclesOfDifferences(t *testing.T) {
 		"privateRegistriesConfig: {configs: {a.b: {tls: {tlsConfigSecret: {name: a}}}}}":                                        "config()",
 		"files: [{path: /a, contentFrom: {secret: {name: a, key: b}}}, {path: /b}], rollout: {inPlace: {extraPaths: [/a, /b]}}": "config()",
 		"rollout: {inPlace: {extraPaths: [/a]}}":                                                                                "",
-		"registrationMethod: internal-first":                                                                                    "registration(spec.registrationMethod or spec.registrationAddress!)",
+		"registrationMethod: internal-first":                                                                                    "",
 		"machineTemplate: {spec: {infrastructureRef: {name: u}}}":                                                               "infrastructure(spec.machineTemplate.spec.infrastructureRef!)",
 		"rollout: {after: '2026-01-01T00:00:00Z'}":                                                                              "restart(spec.rollout.after!)",
 	} {

@@ -26,6 +26,10 @@ const (
 	PartRegistration   Part = "registration"
 	PartConfig         Part = "config"
 	PartInfrastructure Part = "infrastructure"
+	// PartEndpoint is the host of the Cluster's endpoint in the server's certificates.
+	PartEndpoint Part = "endpoint"
+	// PartBoot is the part of the config that has no effect on a running host.
+	PartBoot Part = "boot"
 	// PartRestart is rollout.after or the annotation that requests a restart.
 	PartRestart Part = "restart"
 	// PartCertificates is the expiry of the server's certificates.
@@ -45,7 +49,7 @@ type Difference struct {
 // plane. If an object or an annotation is missing or
 // invalid, the comparison counts as equal, because Drover never replaces a
 // server on a guess. config and infra may be nil. now is the time for reasons
-// that depend on the time.
+// that depend on the time. See also EndpointDifferences and BootDifferences.
 func Differences(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine, config *bootstrapv1.RKE2Config, infra *unstructured.Unstructured, now time.Time) []Difference {
 	var out []Difference
 	add := func(part Part, text string, obstacles ...string) {
@@ -57,7 +61,6 @@ func Differences(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine, conf
 		add(PartVersion, fmt.Sprintf("version %s, desired %s", orNone(m.Spec.Version), cp.Spec.Version))
 	}
 	add(PartServerConfig, serverConfigDiffers(cp, m))
-	add(PartRegistration, registrationDiffers(cp, m), "spec.registrationMethod or spec.registrationAddress"+needsReplacement)
 	if config != nil {
 		add(PartConfig, configDiffers(cp, m, config))
 	}
@@ -112,7 +115,8 @@ func RecordedServerConfig(m *clusterv1.Machine) (controlplanev1.RKE2ServerConfig
 }
 
 func configDiffers(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine, config *bootstrapv1.RKE2Config) string {
-	fields := differingFields(normalized(config.Spec), normalized(desiredConfig(cp, m, config)))
+	want := desiredConfig(cp, m, config)
+	fields := differingFields(normalized(AfterBoot(config.Spec, want)), normalized(want))
 	if len(fields) == 0 {
 		return ""
 	}

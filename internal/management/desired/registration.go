@@ -14,13 +14,11 @@ import (
 // the spec, or the registration that a Machine was created with.
 //
 // On a node, the registration is the entry "server" of RKE2's configuration and,
-// for the method address, a name in the server's certificate. RKE2 reads
-// "server" only until the server has its own data, so an existing server
-// continues to run after a change. But the certificate of the existing server
-// lacks the new name, and nodes that join through that name would not trust the
-// server. The first server has no entry "server" at all, and would start a
-// second cluster if its data were lost. Therefore a change replaces all servers,
-// including the first.
+// for the method address, a name in the server's certificate. A running server
+// needs neither to change. It starts from its own data if "server" does not
+// respond (k3s-io/k3s: pkg/cluster). A worker verifies servers at its local load
+// balancer, and so needs no name, and a new server joins at the address of a
+// server.
 type Registration struct {
 	// Method is never empty.
 	Method controlplanev1.RegistrationMethod

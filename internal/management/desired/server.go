@@ -53,6 +53,9 @@ func Machine(cp *controlplanev1.RKE2ControlPlane, cluster *clusterv1.Cluster, na
 	annotations := Annotations(cp)
 	annotations[controlplanev1.ServerConfigurationAnnotation] = config
 	annotations[controlplanev1.RegistrationAnnotation] = RegistrationOf(cp).String()
+	if host := EndpointHost(cluster); host != "" {
+		annotations[EndpointHostsAnnotation] = host
+	}
 	annotations[controlplanev1.MadeByAnnotation] = controlplanev1.MadeByDrover
 	for key, value := range Hooks() {
 		annotations[key] = value

@@ -18,6 +18,8 @@ type State struct {
 	Config  bootstrapv1.RKE2ConfigSpec `json:"config"`
 	// Server is empty for a worker.
 	Server controlplanev1.RKE2ServerConfig `json:"server,omitzero"`
+	// Endpoint is a host that the change into this state adds to the certificates of a server, empty for none.
+	Endpoint string `json:"endpoint,omitzero"`
 	// Restart is what the restart into this state rotates.
 	Restart Restart `json:"restart,omitzero"`
 }
@@ -28,6 +30,9 @@ func (s State) Digest() string {
 	parts := []any{s.Version, s.tree()}
 	if s.Restart.Mark != "" {
 		parts = append(parts, s.Restart)
+	}
+	if s.Endpoint != "" {
+		parts = append(parts, s.Endpoint)
 	}
 	sum := sha256.Sum256(mustJSON(parts))
 	return hex.EncodeToString(sum[:8])

@@ -27,7 +27,7 @@ func TestRecordsOfAMachineTakenOver(t *testing.T) {
 	cp.Spec.ServerConfig.BindAddress = "1.2.3.4"
 	again := desired.UpdatedMachine(cp, cluster, adopted)
 	g.Expect(again.Annotations).To(Equal(adopted.Annotations))
-	g.Expect(desired.Texts(desired.Differences(cp, again, s.Config, s.Infrastructure, now))).To(HaveLen(2))
+	g.Expect(beforeJoin(cp, again, s)).To(HaveLen(2))
 }
 
 // Unset verification of S3 endpoints means verified in new clusters, and not verified in adopted clusters. If a user

@@ -1,6 +1,7 @@
 package desired
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"time"
@@ -21,6 +22,9 @@ import (
 func UpdatedMachine(cp *controlplanev1.RKE2ControlPlane, cluster *clusterv1.Cluster, m *clusterv1.Machine) *clusterv1.Machine {
 	annotations := Annotations(cp)
 	maps.Copy(annotations, records(cp, m))
+	if hosts := cmp.Or(m.Annotations[EndpointHostsAnnotation], EndpointHost(cluster)); hosts != "" {
+		annotations[EndpointHostsAnnotation] = hosts
+	}
 	for key, value := range Hooks() {
 		annotations[key] = value
 	}
