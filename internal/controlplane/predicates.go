@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/controlplane/observe"
 	"github.com/drover-project/drover/internal/controlplane/report"
 	"github.com/drover-project/drover/internal/management/record"
 	"github.com/drover-project/drover/internal/management/scope"
@@ -73,6 +74,13 @@ func machineChangedForUpkeep() predicate.Predicate {
 	return onUpdate(func(before, after *clusterv1.Machine) bool {
 		return before.Generation != after.Generation || metadataChanged(before, after) || before.Status.NodeRef != after.Status.NodeRef
 	})
+}
+
+// workerBecameUnreachable accepts a worker that stops reporting, or that reports again.
+func workerBecameUnreachable() predicate.Predicate {
+	return predicate.And(predicate.Funcs{CreateFunc: func(event.CreateEvent) bool { return false }}, onUpdate(func(before, after *clusterv1.Machine) bool {
+		return observe.IsUnreachableWorker(before) != observe.IsUnreachableWorker(after)
+	}))
 }
 
 // onlyDeletions accepts only deletions. The deletion of a control plane waits

@@ -207,7 +207,7 @@ func (r *Reconciler) reconcile(ctx context.Context, s *scope.Scope) (ctrl.Result
 // recordWave passes the result of a run to later waves, and completes the report.
 func (r *Reconciler) recordWave(ctx context.Context, run run, rep *report.Report) error {
 	outcome := rolloutlimit.Outcome{Observation: run.snapshot, Decision: run.decision}
-	if v := rep.Verdict; v.State == verdict.NeedsOperator && v.Cause != model.CauseWave {
+	if v := rep.Verdict; v.State == verdict.NeedsOperator && v.Cause != model.CauseWave && v.Cause != model.CauseWorker {
 		outcome.Problem = model.Stable(v.Message)
 	}
 	var err error

@@ -73,7 +73,7 @@ type Input struct {
 // Result is the result of Judge.
 type Result struct {
 	Record
-	// Waits are those of the Decision. NeedsOperator is also true for each wait that has lasted too long.
+	// Waits are those of the Decision, and the warnings about workers. NeedsOperator is also true for each wait that has lasted too long.
 	Waits []model.Wait
 	// FailureLasts is true if the Failure needs an operator.
 	FailureLasts bool
@@ -93,9 +93,11 @@ func Judge(in Input) Result {
 	if in.SpecChanged {
 		j.Last = j.keptForNewSpec()
 	}
-	out := Result{Waits: slices.Clone(in.Decision.Waits)}
+	out := Result{Waits: slices.Concat(in.Decision.Waits, j.workerWaits())}
+	ofPlanner, ofWorkers := out.Waits[:len(in.Decision.Waits)], out.Waits[len(in.Decision.Waits):]
 	out.NewServer = j.followNewServer()
-	concerns := slices.Concat(j.ofEtcd(), j.ofSecrets(), j.ofNewServers(out.NewServer), j.ofAction(), j.ofWaits(out.Waits), j.ofRestarts(), j.ofServers(), j.ofContact())
+	concerns := slices.Concat(j.ofEtcd(), j.ofSecrets(), j.ofNewServers(out.NewServer), j.ofAction(), j.ofWaits(ofPlanner), j.ofRestarts(), j.ofServers(), j.ofContact())
+	concerns = append(concerns, j.ofWaits(ofWorkers)...) // last, so that a worker hides no other problem
 	out.Timers = j.timers(concerns)
 
 	var problems []Verdict

@@ -2,7 +2,9 @@ package workload
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
+	"net/url"
 
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -10,6 +12,24 @@ import (
 
 // nodePage is the number of Nodes in one response.
 const nodePage = 250
+
+// JoinedAt returns the host in the key "server" of a running node, empty if unknown. The arguments in the annotation
+// include config.yaml, and have each value as an item of its own (k3s-io/k3s: pkg/nodeconfig).
+func JoinedAt(node *corev1.Node) string {
+	var args []string
+	if json.Unmarshal([]byte(node.Annotations["rke2.io/node-args"]), &args) != nil {
+		return ""
+	}
+	for i := len(args) - 2; i >= 0; i-- {
+		if args[i] != "--server" && args[i] != "-s" {
+			continue
+		}
+		if server, err := url.Parse(args[i+1]); err == nil {
+			return server.Hostname()
+		}
+	}
+	return ""
+}
 
 // EachWorker calls visit for each Node that is no server. Each page of the list has its own deadline.
 func (c *Cluster) EachWorker(ctx context.Context, visit func(*corev1.Node)) error {

@@ -108,6 +108,7 @@ func (o *Observer) Observe(ctx context.Context, s *scope.Scope) (model.Observati
 	snap.Etcd = o.etcd(ctx, s, w)
 	findInherited(s, w, &snap)
 	snap.FormerNodes = o.formerNodes(ctx, s, w)
+	snap.StrandedWorkers = o.strandedWorkers(ctx, s, w)
 	snap.Cluster.EndpointOutage, snap.Cluster.VirtualIP = w.outage, virtualIP(ctx, s, w, &snap)
 	findForgotten(&snap, w)
 	explainHosts(s, w, &snap)

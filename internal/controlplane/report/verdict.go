@@ -35,7 +35,8 @@ func (r reporter) withVerdict(others []metav1.Condition) []metav1.Condition {
 	unhealthy := r.unhealthy(others)
 	stalled := r.stalled()
 	// The rollback of a canary must be able to succeed, although the canary then stops later waves.
-	onlyOthersWait := r.Decision.Rule == plan.StopLaterWaves || r.onlyRequestWaits()
+	onlyOthersWait := r.Decision.Rule == plan.StopLaterWaves || r.onlyRequestWaits() ||
+		(r.Decision.Settled() && r.verdict.Cause == model.CauseWorker)
 	if r.verdict.State == verdict.Settled || (unhealthy == "" && onlyOthersWait) {
 		return append(others, no(kind, controlplanev1.ReconciledReason, ""), stalled)
 	}

@@ -126,6 +126,9 @@ type Explanation struct {
 	// DownForRestart is true while the workload cluster is unreachable, and its only server
 	// restarts within the expected time. The text then omits the faults.
 	DownForRestart bool `json:"downForRestart,omitzero"`
+
+	// workerWaits are the warnings about workers that know no server that stays.
+	workerWaits []model.Wait
 }
 
 // Servers counts the servers.
@@ -300,6 +303,8 @@ func doing(s model.Observation, d model.Decision, e Explanation) string {
 		return "replacing an unhealthy server"
 	case e.Servers.Leaving > 0, e.Servers.Current > e.Servers.Desired:
 		return "scaling down"
+	case d.Settled() && e.Verdict != nil && e.Verdict.Cause == model.CauseWorker:
+		return "no change is pending, but a worker can't find the servers"
 	case d.Settled() && e.Verdict != nil && e.Verdict.Cause == model.CausePrerequisite:
 		return "no change is pending, but an object is missing or wrong"
 	case d.Settled() && e.State != Settled && e.Verdict != nil && e.Verdict.Cause != model.CauseUnhealthy:

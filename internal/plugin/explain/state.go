@@ -30,6 +30,7 @@ func (e *Explanation) showVerdict(in Input, d model.Decision) {
 		needsOperator = func(w model.Wait) bool { return slices.Contains(own.Rules, w.Rule) }
 	}
 	e.Verdict = &v
+	e.workerWaits = slices.DeleteFunc(own.Waits, func(w model.Wait) bool { return w.Cause != model.CauseWorker })
 	e.State = cmp.Or(states[v.State], InProgress)
 	for i := range e.Waits {
 		e.Waits[i].NeedsOperator = e.State == Blocked && needsOperator(e.Waits[i].Wait)
@@ -73,6 +74,11 @@ func (e *Explanation) adviseOnVerdict() {
 		e.Options = []string{"end the pause; do not delete a paused Machine, which may be moving to another management cluster"}
 	case v.Cause == model.CauseForeignHook && v.Rule != plan.WaitForForeignHooks:
 		e.Options = []string{"ask the owner of the hook", "if the owner is gone permanently: kubectl annotate machine NAME ANNOTATION-"}
+	case v.Cause == model.CauseWorker:
+		e.Next, e.Options = "Drover does not wait for the worker", nil
+		for _, w := range e.workerWaits {
+			e.Options = append(e.Options, w.Machine+": "+w.Blockers[0].Unblock)
+		}
 	case isHidden && v.Cause == model.CausePrerequisite && len(e.Waits) == 0:
 		e.Next = "running servers are not affected, but no server can be added or replaced"
 		e.Options = []string{"correct the named object, or restore it from a backup or from a server; do not delete Machines meanwhile"}
