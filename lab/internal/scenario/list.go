@@ -38,6 +38,7 @@ func All() []harness.Scenario {
 		rollout.WorkersWhileWaiting, rollout.WorkersWhileWaitingClass,
 		sshhosts.Guide,
 		endpoint.KubeVIP, endpoint.KubeVIPInPlace, endpoint.KubeVIPStatic, endpoint.AddressStays,
+		endpoint.Moved, endpoint.WorkerStranded,
 		pool.UsedHost, pool.InheritedNode,
 		lifecycle.Steady, lifecycle.DeleteCluster, failure.ServerReboots, failure.ManagerKilled, failure.EtcdBroken,
 		scripted.AllDeleted, scripted.SurgeZero, rollout.Scale313, scripted.ManagerUpgraded,

@@ -1,0 +1,77 @@
+package endpoint
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+	"sigs.k8s.io/cluster-api/util/conditions"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/lab/internal/beside"
+	"github.com/drover-project/drover/lab/internal/host/control"
+	"github.com/drover-project/drover/lab/internal/scenario/harness"
+)
+
+// registrationPage is relative to the folder of the laboratory's programs.
+const registrationPage = "../docs/operate/registration.md"
+
+// WorkerStranded is the scenario worker-stranded.
+var WorkerStranded = harness.Scenario{
+	Name: "worker-stranded",
+	Purpose: "A worker that joined at the address of the only server is off while that server is replaced. Drover warns before and " +
+		"after, and the commands of the documentation bring the worker back.",
+	Play: playWorkerStranded,
+}
+
+func playWorkerStranded(ctx context.Context, r *harness.Run) {
+	s := harness.Spec{Name: "stranded", Servers: 1, Workers: 1, Version: harness.VersionOld, MaxSurge: 1, DrainSeconds: 60, NodeGraceSeconds: 30}
+	plane := s.PlaneObject().(*unstructured.Unstructured)
+	merge(plane.Object, harness.Fields{"spec": harness.Fields{"registrationMethod": "internal-first"}})
+	c := r.CreateFrom(ctx, s, append(s.WorkerObjects(), s.ClusterObject(), s.InfraCluster(), s.InfraTemplate("servers"), plane))
+	c.WaitNodesSettled(ctx)
+	worker, old := c.Workers(ctx)[0], harness.Must(c.Servers(ctx))[0]
+
+	r.Note("the host of %s is off", worker.Name)
+	c.Disturb(ctx, &worker, control.Kill)
+	c.WaitNone(ctx, "the worker to be unreachable", func(ctx context.Context) []string {
+		reason := conditions.GetReason(&c.Workers(ctx)[0], clusterv1.MachineNodeReadyCondition)
+		return unless(reason == clusterv1.MachineNodeReadyUnknownReason, reason)
+	})
+	r.CheckNone("control plane", "is settled while the worker knows a server that stays", unsettled(ctx, c), "the verdict")
+
+	c.AskForUpgrade(ctx)
+	awaitWarning(ctx, c, old.Name)
+	left := harness.Must(c.Servers(ctx))
+	stays := slices.ContainsFunc(left, func(m clusterv1.Machine) bool { return m.Name == old.Name && m.DeletionTimestamp.IsZero() })
+	r.Check("control plane", "warns before the last server that the worker knows leaves", stays, "servers: %v", harness.MachineNames(left))
+	c.WaitServersGone(ctx, old.Name)
+
+	r.Note("the host of %s boots again", worker.Name)
+	c.Disturb(ctx, &worker, control.Boot)
+	url := "https://" + harness.InternalIP(&harness.Must(c.Servers(ctx))[0]) + ":9345"
+	awaitWarning(ctx, c, "server: "+url)
+	page := harness.Must(os.ReadFile(filepath.Join(harness.Must(beside.Dir()), registrationPage)))
+	r.Note("following the documentation on the host of %s", worker.Name)
+	c.OnServer(ctx, &worker, strings.ReplaceAll(codeBlock(page, "sh"), "URL", url))
+	c.WaitComplete(ctx, 1, harness.VersionNew)
+	c.WaitNone(ctx, "the control plane to be settled", func(ctx context.Context) []string { return unsettled(ctx, c) })
+}
+
+// awaitWarning waits until the verdict is about a worker, and the wait for that worker contains a text.
+func awaitWarning(ctx context.Context, c *harness.Cluster, text string) {
+	c.WaitNone(ctx, "a warning with "+text, func(ctx context.Context) []string {
+		status := c.TypedPlane(ctx).Status
+		for _, w := range status.Waits {
+			if w.Cause == "Worker" && strings.Contains(fmt.Sprint(w.Message, w.Blockers), text) {
+				return unless(status.Verdict.State == controlplanev1.VerdictNeedsOperator, "the verdict is "+string(status.Verdict.State))
+			}
+		}
+		return []string{"none yet"}
+	})
+}
