@@ -17,6 +17,7 @@ var documented = []key{
 	{name: "rke2.controlplane.cluster.x-k8s.io/created-at", isLabel: false, isRecord: true, on: []Kind{"Machine", "RKE2Restore", "RKE2Rotation"}},
 	{name: "rke2.controlplane.cluster.x-k8s.io/deleted-at", isLabel: false, isRecord: true, on: []Kind{"Machine"}},
 	{name: "rke2.controlplane.cluster.x-k8s.io/ended-operations", isLabel: false, isRecord: true, on: []Kind{"control plane"}},
+	{name: "rke2.controlplane.cluster.x-k8s.io/endpoint-hosts", isLabel: false, isRecord: true, on: []Kind{"Machine"}},
 	{name: "rke2.controlplane.cluster.x-k8s.io/first-server-by", isLabel: false, isRecord: true, on: []Kind{"control plane"}},
 	{name: "rke2.controlplane.cluster.x-k8s.io/former-tokens", isLabel: false, isRecord: true, on: []Kind{"control plane"}},
 	{name: "rke2.controlplane.cluster.x-k8s.io/hold-rollout", isLabel: false, isRecord: false, on: []Kind{"control plane"}},
