@@ -86,6 +86,14 @@ func releases() []release {
 				s.Config.Spec.PreRKE2Commands = append(s.Config.Spec.PreRKE2Commands, "sh /opt/system-agent-install.sh")
 			},
 		},
+		{
+			name: "0.26", metadataApplied: true,
+			finalizers: []string{controlplanev1.RKE2ControlPlaneFinalizer},
+			spec: func(s *controlplanev1.RKE2ControlPlaneSpec) {
+				s.AgentConfig.ResolvConfPath = "/run/systemd/resolve/resolv.conf"
+				s.ServerConfig.DisableComponents.PluginComponents = []controlplanev1.DisabledPluginComponent{"rke2-gateway-api-crd"}
+			},
+		},
 	}
 }
 

@@ -124,9 +124,9 @@ func TestComparisonNoticesNarrowing(t *testing.T) {
 			".spec.files[].contentFrom: rule !(has(self.secret) && has(self.configMap)) is gone"},
 		"rule added": {
 			func(p properties) {
-				setConstraint(p, ".spec.agentConfig", "x-kubernetes-validations", []any{map[string]any{"rule": "false"}})
+				setConstraint(p, ".spec.agentConfig.ntp", "x-kubernetes-validations", []any{map[string]any{"rule": "false"}})
 			},
-			".spec.agentConfig: rule false is new"},
+			".spec.agentConfig.ntp: rule false is new"},
 		"merging changed": {
 			func(p properties) {
 				setConstraint(p, ".spec.agentConfig.resolvConf", "x-kubernetes-map-type", "granular")
