@@ -90,7 +90,7 @@ func root() *cobra.Command {
 		Annotations:   map[string]string{cobra.CommandDisplayNameAnnotation: "kubectl drover"},
 	}
 	c.AddCommand(explainCommand(), planCommand(), membersCommand(), snapshotCommand(), restoreCommand(), simulateCommand(), replayCommand(), versionCommand())
-	c.AddCommand(checkCommand(), exportCommand(), rotateCommand(), statusCommand(), uiCommand())
+	c.AddCommand(checkCommand(), migrationCommand(), exportCommand(), rotateCommand(), statusCommand(), uiCommand())
 	c.SetVersionTemplate("{{.Version}}")
 	setUsage(c)
 	return c

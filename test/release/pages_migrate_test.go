@@ -32,6 +32,7 @@ func (m manual) migrates(t *testing.T, r *reader) {
 	g := NewWithT(t)
 	x := migration{m, r, newPredecessor(t)}
 	r.configureClusterctl(t, x.from.entries)
+	r.installsPlugin(t)
 	fetch := m.migrate.Take(t, "Return to CAPRKE2", "clusterctl generate provider")
 	pause := m.migrate.Take(t, "Pause", "migrate.sh pause")
 	for _, c := range components {
@@ -135,10 +136,31 @@ func (x migration) prepares(t *testing.T, replace pages.Block) {
 		g.Expect(err).To(HaveOccurred(), "%s without Drover's files:\n%s", early.Place, out)
 	}
 	x.checksAndPauses(t)
+	x.stopsAtLaterField(t, x.migrate.Take(t, "Check and save", "check-migration"), replace)
 	g.Expect(x.uids(t, installed)).To(Equal(before))
 	for _, c := range components {
 		g.Expect(x.deployment(t, c).Spec.Replicas).To(HaveValue(BeEquivalentTo(1)))
 	}
+}
+
+// stopsAtLaterField checks that blocks fail while an object uses a field that only a later release of CAPRKE2 has.
+func (x migration) stopsAtLaterField(t *testing.T, blocks ...pages.Block) {
+	const (
+		schema = `kubectl patch crd rke2configs.bootstrap.cluster.x-k8s.io --type=json ` +
+			`-p '[{"op":%q,"path":"/spec/versions/1/schema/openAPIV3Schema/properties/spec/properties/later","value":{"type":"string"}}]'`
+		object = `kubectl patch rke2config server --type=merge -o jsonpath={.spec.later} -p '{"spec":{"later":%s}}'`
+	)
+	g := NewWithT(t)
+	x.run(t, typed(fmt.Sprintf(schema, "add")))
+	g.Eventually(func() (string, error) { return x.paste(fmt.Sprintf(object, `"used"`)) }).WithTimeout(patience).Should(Equal("used"))
+	for _, block := range blocks {
+		out, err := x.paste(block.Text)
+		g.Expect(err).To(MatchError("exit status 4"), "%s:\n%s", block.Place, out)
+		g.Expect(out).To(ContainSubstring("RKE2Config default/server spec.later: Drover has no such field"))
+	}
+	g.Expect(x.run(t, typed("kubectl get rke2config server -o jsonpath={.spec.later}"))).To(Equal("used"))
+	x.run(t, typed(fmt.Sprintf(object, "null")))
+	x.run(t, typed(fmt.Sprintf(schema, "remove")))
 }
 
 // pauseFails checks that an error in the first of several control planes is not lost.

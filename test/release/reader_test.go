@@ -67,6 +67,14 @@ func newReader(t *testing.T, s *site, clone string) *reader {
 	return r
 }
 
+// installsPlugin puts the plugin into the PATH.
+func (r *reader) installsPlugin(t *testing.T) {
+	t.Helper()
+	if err := command(t.Context(), root, "go", "build", "-ldflags=-s -w", "-o", filepath.Join(r.home, "bin"), "./cmd/kubectl-drover"); err != nil {
+		t.Fatal(err)
+	}
+}
+
 // filled replaces the placeholders of the pages.
 func (r *reader) filled(text string) string {
 	return strings.NewReplacer("registry.example.com", r.registry, "/path/to/drover", r.clone, "linux_amd64", "linux_"+runtime.GOARCH).Replace(text)

@@ -190,6 +190,8 @@ func (r recipes) migratesWithOperator(t *testing.T) {
 
 	migrate := readPage(t, "migrate-from-caprke2.md")
 	r.builds(t, firstVersion)
+	r.installsPlugin(t)
+	r.run(t, migrate.Take(t, "Check and save", "check-migration"))
 	r.run(t, migrate.Take(t, "Pause", "migrate.sh pause"))
 	r.followsOperatorSteps(t, firstVersion)
 	r.run(t, migrate.Take(t, "Clean up", "migrate.sh clean-up"))
