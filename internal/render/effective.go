@@ -81,6 +81,9 @@ func (f *file) isUnknown() bool {
 // fieldItems returns the items that the fields give to a key.
 func fieldItems(in *Input, key string, texts []string) []effective.Item {
 	field := sourceOf(key)
+	if key == "resolv-conf" && in.Config.AgentConfig.ResolvConf != nil {
+		field = "agentConfig.resolvConf" // two fields have this key
+	}
 	written := writtenAt(in, field)
 	next := 0
 	var out []effective.Item
