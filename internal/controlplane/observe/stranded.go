@@ -105,10 +105,10 @@ func lastReport(ctx context.Context, c client.Reader, node *corev1.Node) (time.T
 	ctx, cancel := workload.ForCalls(ctx, 1)
 	defer cancel()
 	lease := &coordinationv1.Lease{}
-	if c.Get(ctx, client.ObjectKey{Namespace: corev1.NamespaceNodeLease, Name: node.Name}, lease) != nil {
+	if client.IgnoreNotFound(c.Get(ctx, client.ObjectKey{Namespace: corev1.NamespaceNodeLease, Name: node.Name}, lease)) != nil {
 		return time.Time{}, false
 	}
-	var last time.Time
+	last := node.CreationTimestamp.Time // a kubelet creates its Lease some seconds after its Node
 	for _, entry := range lease.ManagedFields {
 		if entry.Time != nil && entry.Time.After(last) {
 			last = entry.Time.Time

@@ -27,7 +27,8 @@ func addUnreachableWorker(t *testing.T, w *clustertest.World, host string, last 
 	m.Status.Conditions = []metav1.Condition{{Type: clusterv1.MachineNodeReadyCondition, Status: metav1.ConditionUnknown, Reason: clusterv1.MachineNodeReadyUnknownReason}}
 	NewWithT(t).Expect(w.Management.Status().Update(t.Context(), m)).To(Succeed())
 	w.Create(w.Workload, &corev1.Node{ObjectMeta: metav1.ObjectMeta{
-		Name: "w", Annotations: map[string]string{"rke2.io/node-args": `["agent","--server","https://` + host + `:9345","--token","********"]`},
+		CreationTimestamp: metav1.NewTime(time.Date(2025, 1, 1, 0, 0, 0, 0, time.UTC)),
+		Name:              "w", Annotations: map[string]string{"rke2.io/node-args": `["agent","--server","https://` + host + `:9345","--token","********"]`},
 	}})
 	w.Workload = interceptor.NewClient(w.Workload, interceptor.Funcs{
 		Get: func(ctx context.Context, c client.WithWatch, key client.ObjectKey, obj client.Object, opts ...client.GetOption) error {
@@ -74,4 +75,13 @@ func TestStrandedWorkers(t *testing.T) {
 			g.Expect(observeScope(t, w, s).StrandedWorkers).To(Equal(want))
 		})
 	}
+}
+
+func TestWorkerThatWentOffBeforeItsFirstLease(t *testing.T) {
+	g, w := NewWithT(t), clustertest.New(t, 0)
+	w.AddServer(0)
+	withoutLease := w.Workload
+	addUnreachableWorker(t, w, "127.63.0.9", time.Time{})
+	w.Workload = withoutLease
+	g.Expect(look(t, w, observer(w, &network{})).StrandedWorkers).To(ConsistOf(HaveField("Knows", ConsistOf("m0"))))
 }

@@ -8,9 +8,11 @@ import (
 	"slices"
 	"strings"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/cluster-api/util/conditions"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/lab/internal/beside"
@@ -36,6 +38,12 @@ func playWorkerStranded(ctx context.Context, r *harness.Run) {
 	c := r.CreateFrom(ctx, s, append(s.WorkerObjects(), s.ClusterObject(), s.InfraCluster(), s.InfraTemplate("servers"), plane))
 	c.WaitNodesSettled(ctx)
 	worker, old := c.Workers(ctx)[0], harness.Must(c.Servers(ctx))[0]
+	c.WaitNone(ctx, "the Lease of the worker", func(ctx context.Context) []string {
+		lease := &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: "coordination.k8s.io/v1", Kind: "Lease"}}
+		harness.Require(c.Workload.Get(ctx, client.ObjectKey{Namespace: "kube-node-lease", Name: c.Workers(ctx)[0].Status.NodeRef.Name}, lease))
+		timed := func(entry metav1.ManagedFieldsEntry) bool { return entry.Time != nil }
+		return unless(slices.ContainsFunc(lease.ManagedFields, timed), "the API server has recorded no write")
+	})
 
 	r.Note("the host of %s is off", worker.Name)
 	c.Disturb(ctx, &worker, control.Kill)
