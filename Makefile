@@ -174,6 +174,7 @@ generate: $(BIN)/controller-gen $(BIN)/crd-ref-docs ## Generate deep copies, CRD
 	go run ./internal/plan/rulesdoc >$(BIN)/rules.md && mv $(BIN)/rules.md docs/rules.md
 	go run ./internal/controlplane/report/causesdoc >$(BIN)/causes.md && mv $(BIN)/causes.md docs/reference/causes.md
 	go run ./internal/render/nodeconfigdoc >$(BIN)/node-config.md && mv $(BIN)/node-config.md docs/reference/node-config.md
+	go run ./internal/release/page >$(BIN)/releases.md && mv $(BIN)/releases.md docs/reference/releases.md
 	go run ./test/reference
 	go test -vet=off ./cmd/drover ./cmd/kubectl-drover ./test/templates -run '^TestReference$$' -rewrite
 	go -C lab run ./internal/scenario/scenariosdoc >$(BIN)/scenarios.md && mv $(BIN)/scenarios.md docs/reference/scenarios.md

@@ -68,6 +68,7 @@ func TestCheck(t *testing.T) {
 	t.Run("topology", w.topology)
 	t.Run("removed APIs", w.removedAPIs)
 	t.Run("removed flags", w.removedFlags)
+	t.Run("charts and hosts", w.chartsAndHosts)
 	t.Run("budgets", w.budgets)
 	t.Run("permissions", w.permissions)
 	t.Run("many clusters", w.manyClusters)

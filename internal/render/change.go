@@ -14,6 +14,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
+	"github.com/drover-project/drover/internal/release"
 	"github.com/drover-project/drover/internal/render/hostchange"
 	"github.com/drover-project/drover/internal/version"
 )
@@ -34,8 +35,8 @@ func Change(from, to Input) (hostchange.Change, error) {
 		return hostchange.Change{}, Problems(found)
 	}
 	change := hostchange.Change{
-		Service: to.Role.service(), DataDir: to.dataPath(), From: from.Version.String(), To: to.Version.String(),
-		Source:     source(want.in),
+		Service: to.Role.service(), DataDir: want.dataDir(&to), From: from.Version.String(), To: to.Version.String(),
+		Source: source(want.in), Demands: release.Demands(was.node, want.node),
 		Reversible: to.Role == Worker || version.Reversible(from.Version, to.Version, to.keepsEtcd()) && !changesDataImage(was, want),
 	}
 	for _, name := range keysToWrite(was, want) {
@@ -53,8 +54,10 @@ func Change(from, to Input) (hostchange.Change, error) {
 
 // hostState is a rendered configuration. Its texts have marks in place of expressions for cloud-init.
 type hostState struct {
-	in       *Input
+	in *Input
+	// settings are the keys of config.yaml itself, and node has what RKE2 reads from all files.
 	settings settings
+	node     release.Node
 	// files has no fixed files.
 	files map[string]file
 }
@@ -83,7 +86,7 @@ func renderHost(in *Input) (*hostState, error) {
 	// machineFiles has reported the findings about the settings.
 	quiet := *in
 	quiet.found = &findings{}
-	state := &hostState{in: in, settings: nodeSettings(&quiet), files: map[string]file{}}
+	state := &hostState{in: in, settings: nodeSettings(&quiet), node: releaseNode(in, effectiveOf(in)), files: map[string]file{}}
 	state.settings.addExtra(&quiet)
 	for _, f := range files {
 		if !f.fixed {
@@ -91,6 +94,14 @@ func renderHost(in *Input) (*hostState, error) {
 		}
 	}
 	return state, nil
+}
+
+// dataDir returns the directory of RKE2's state, which a file may set. in is the input without marks.
+func (s *hostState) dataDir(in *Input) string {
+	if dir := s.node.Config.Value("data-dir"); dir.File != "" && !dir.Expression {
+		return dir.Text
+	}
+	return in.dataPath()
 }
 
 // canonical returns a text that is equal in two states if the text is equal on the host. The numbers of marks are not.

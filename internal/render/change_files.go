@@ -10,7 +10,7 @@ import (
 
 	"sigs.k8s.io/yaml"
 
-	"github.com/drover-project/drover/internal/input/removed"
+	"github.com/drover-project/drover/internal/input/effective"
 )
 
 // extraPathsField is the field with which users extend KnownPaths.
@@ -59,6 +59,12 @@ var pathKeys = []string{
 	"private-registry", "resolv-conf",
 }
 
+// argumentKeys are the keys of config.yaml with the arguments of components.
+var argumentKeys = []string{
+	"etcd-arg", "kube-apiserver-arg", "kube-cloud-controller-manager-arg", "kube-controller-manager-arg", "kube-proxy-arg",
+	"kube-scheduler-arg", "kubelet-arg",
+}
+
 // trustStores contain CAs that only a command makes the host trust, even if a setting also names the file.
 var trustStores = []string{"/usr/local/share/ca-certificates", "/usr/share/ca-certificates", "/usr/share/pki", "/etc/pki/ca-trust", "/etc/pki/trust"}
 
@@ -66,10 +72,10 @@ var trustStores = []string{"/usr/local/share/ca-certificates", "/usr/share/ca-ce
 // (rancher/rke2: pkg/podtemplate, FILE_HASH). etcd receives no arguments.
 func (s *hostState) reads(target string) bool {
 	for _, key := range slices.Concat(pathKeys, argumentKeys) {
-		for _, a := range s.effective(key) {
-			value := a.text
+		for _, a := range s.node.Config.Items(key) {
+			value := a.Text
 			if slices.Contains(argumentKeys, key) {
-				_, value = removed.Split(value)
+				_, value = effective.Split(value)
 			}
 			if key != "etcd-arg" && path.Clean(value) == target {
 				return !matches(target, trustStores...)
@@ -127,7 +133,7 @@ func contentObstacle(was, want *hostState, target string) string {
 	if isDropIn(target) {
 		return dropInObstacle(was, want, target)
 	}
-	if slices.Contains(was.kubeletFiles(), target) || slices.Contains(want.kubeletFiles(), target) {
+	if was.isKubeletFile(target) || want.isKubeletFile(target) {
 		return kubeletFileObstacle(was, want, target)
 	}
 	before, after := was.files[target], want.files[target]
@@ -174,41 +180,23 @@ func dropInObstacle(was, want *hostState, target string) string {
 		return why
 	}
 	for _, given := range keysOfBoth(keys[0], keys[1]) {
-		before, after := dropInItems(keys[0][given]), dropInItems(keys[1][given])
+		name := effective.KeyOf(given)
+		before, after := was.effectiveValues(name), want.effectiveValues(name)
 		if slices.Equal(before, after) {
 			continue
 		}
-		name := strings.TrimSuffix(given, "+")
 		if why, blocked := was.keyObstacle(name, before, after); blocked {
 			return cmp.Or(why, fmt.Sprintf("the key %.64s does not change in place", given))
-		}
-		// A key without a plus also replaces the arguments of earlier files.
-		if why, blocked := was.keyObstacle(name, was.constants(name), want.constants(name)); blocked {
-			return why
 		}
 	}
 	return ""
 }
 
-// constants returns the effective items of a key that have no expression.
-func (s *hostState) constants(key string) []string {
+// effectiveValues returns the canonical items of a key, as RKE2 reads the key from all files.
+func (s *hostState) effectiveValues(key string) []string {
 	var out []string
-	for _, a := range s.effective(key) {
-		if !isMarked(a.text) {
-			out = append(out, a.text)
-		}
-	}
-	return out
-}
-
-func dropInItems(value any) []string {
-	list, ok := value.([]any)
-	if !ok {
-		return items(value)
-	}
-	var out []string
-	for _, item := range list {
-		out = append(out, fmt.Sprint(item))
+	for _, item := range s.node.Config.Items(key) {
+		out = append(out, s.canonical(item.Text))
 	}
 	return out
 }

@@ -1,12 +1,11 @@
 package render
 
 import (
-	"path"
 	"reflect"
 	"slices"
 	"strings"
 
-	"github.com/drover-project/drover/internal/input/removed"
+	"github.com/drover-project/drover/internal/input/effective"
 )
 
 // kubeletSetting is a setting of the kubelet as an argument, and as a key of a KubeletConfiguration. One may be empty.
@@ -45,35 +44,16 @@ func kubeletNames(settings []kubeletSetting) (arguments, keys []string) {
 // KubeletKeyExceptions returns the keys of the kubelet's configuration files that do not change in place.
 func KubeletKeyExceptions() []string { return fixedKubeletKeys }
 
-// kubeletFiles returns the files of the spec that the kubelet reads as its configuration.
-func (s *hostState) kubeletFiles() []string {
-	var named []string
-	directories := []string{s.in.dataPath("agent", "etc", "kubelet.conf.d")}
-	for _, a := range s.effective("kubelet-arg") {
-		switch name, value := removed.Split(a.text); name {
-		case "config":
-			named = append(named, path.Clean(value))
-		case "config-dir":
-			directories = append(directories, path.Clean(value))
-		}
-	}
-	return slices.DeleteFunc(sortedKeys(s.files), func(target string) bool {
-		inside := func(directory string) bool { return strings.HasPrefix(target, directory+"/") }
-		return !slices.Contains(named, target) && (path.Ext(target) != ".conf" || !slices.ContainsFunc(directories, inside))
-	})
+// isKubeletFile reports whether the kubelet reads a file of the spec as its configuration.
+func (s *hostState) isKubeletFile(target string) bool {
+	return slices.ContainsFunc(s.node.Config.KubeletFiles, func(f effective.KubeletFile) bool { return f.Path == target })
 }
 
 // hasStaticPolicy reports whether the kubelet assigns CPUs or memory to pods.
 func (s *hostState) hasStaticPolicy() bool {
-	for _, a := range s.effective("kubelet-arg") {
-		if name, value := removed.Split(a.text); strings.HasSuffix(name, "-manager-policy") && strings.EqualFold(value, "static") {
-			return true
-		}
-	}
-	return slices.ContainsFunc(s.kubeletFiles(), func(target string) bool {
-		keys := s.keysIn(target)
-		return keys["cpuManagerPolicy"] == "static" || keys["memoryManagerPolicy"] == "Static"
-	})
+	cpu, _ := s.node.Config.Kubelet("cpu-manager-policy", "cpuManagerPolicy")
+	memory, _ := s.node.Config.Kubelet("memory-manager-policy", "memoryManagerPolicy")
+	return strings.EqualFold(cpu.Text, "static") || strings.EqualFold(memory.Text, "static")
 }
 
 // fixedInKubelet returns the settings that the running kubelet can't change.

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/internal/input/removed"
+	"github.com/drover-project/drover/internal/input/effective"
 )
 
 // NeedsReplacement is the start of the text of an obstacle.
@@ -98,7 +98,7 @@ func (s *hostState) keyObstacle(name string, was, want []string) (why string, bl
 	}
 	for _, argument := range fixed {
 		sets := func(item string) bool {
-			given, _ := removed.Split(item)
+			given, _ := effective.Split(item)
 			return given == argument
 		}
 		if differIn(was, want, sets) {

@@ -1,9 +1,11 @@
 package render
 
 import (
+	"cmp"
 	"encoding/json"
 	"strings"
 
+	"github.com/drover-project/drover/internal/input/effective"
 	"github.com/drover-project/drover/internal/render/hostchange"
 )
 
@@ -15,11 +17,36 @@ func Restart(in Input) hostchange.Change {
 	}
 }
 
-// DataDirOf returns the data directory that RKE2 reports in the annotations of its Node. The arguments there include
+// Reported returns the configuration that RKE2 reports in the annotations of its Node. The arguments there include
 // config.yaml, and have each value as an item of its own (k3s: pkg/nodeconfig). The second result is false without a report.
-func DataDirOf(annotations map[string]string) (string, bool) {
+func Reported(annotations map[string]string) (effective.Config, bool) {
+	var config effective.Config
 	var args []string
 	if json.Unmarshal([]byte(annotations["rke2.io/node-args"]), &args) != nil || len(args) == 0 {
+		return config, false
+	}
+	for i := 0; i < len(args); i++ {
+		if !strings.HasPrefix(args[i], "-") {
+			continue
+		}
+		key, value := effective.KeyOf(strings.TrimLeft(args[i], "-")), "true"
+		// On the command line, an option that is true or false needs no value.
+		if i+1 < len(args) && (keyTable[key].kind != flagKey || !strings.HasPrefix(args[i+1], "-")) {
+			i++
+			value = args[i]
+		}
+		if value != "" {
+			config.Append(key, effective.Item{Text: value})
+		}
+	}
+	return config, true
+}
+
+// DataDirOf returns the data directory that RKE2 reports in the annotations of its Node. The second result is false
+// without a report.
+func DataDirOf(annotations map[string]string) (string, bool) {
+	config, isReported := Reported(annotations)
+	if !isReported {
 		return "", false
 	}
 	dir := defaultDataDir
@@ -27,10 +54,6 @@ func DataDirOf(annotations map[string]string) (string, bool) {
 	if json.Unmarshal([]byte(annotations["rke2.io/node-env"]), &env) == nil && env["RKE2_DATA_DIR"] != "" {
 		dir = env["RKE2_DATA_DIR"]
 	}
-	for i, arg := range args[:len(args)-1] {
-		if arg == "--data-dir" || arg == "-d" {
-			dir = args[i+1]
-		}
-	}
+	dir = cmp.Or(config.Value("data-dir").Text, dir)
 	return dir, strings.HasPrefix(dir, "/")
 }

@@ -42,10 +42,8 @@ func nodeOf(in Input) conflict.Node {
 		in.Cluster = Cluster{PodCIDRs: []string{"unknown"}, ServiceCIDRs: []string{"unknown"}}
 	}
 	marked := in.withMarks()
-	// Admission checks an RKE2Config as a single worker without a version, although a server may use the config.
-	roleKnown := in.Shared || !in.Version.IsZero()
 	node := conflict.Node{
-		Config: Effective(in), Server: in.Role != Worker || !roleKnown, Agent: in.Role == Worker, Minor: in.Version.Minor,
+		Config: Effective(in), Server: !in.isKnownWorker(), Agent: in.Role == Worker, Minor: in.Version.Minor,
 		Cluster:     conflict.Cluster{EndpointHost: marked.Cluster.EndpointHost, Domain: in.Cluster.Domain, APIServerPort: in.Cluster.APIServerPort},
 		Environment: environmentOf(&in), Registries: registriesOf(&in),
 	}

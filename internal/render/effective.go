@@ -11,8 +11,10 @@ import (
 	"sigs.k8s.io/yaml"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/input/effective"
 	"github.com/drover-project/drover/internal/input/extra"
+	"github.com/drover-project/drover/internal/version"
 )
 
 // Effective returns the configuration that RKE2 reads on a node: the fields, extraConfig, and the files of the spec in
@@ -23,6 +25,17 @@ func Effective(in Input) effective.Config {
 	config := effectiveOf(marked)
 	config.Edit(func(item *effective.Item) { item.Text = marked.instanceData.restore(item.Text) })
 	return config
+}
+
+// ServerOf returns the input of a further server of a control plane, as far as the spec shows. An invalid version is zero.
+func ServerOf(spec *controlplanev1.RKE2ControlPlaneSpec) Input {
+	asked, _ := version.Parse(spec.Version)
+	return Input{Role: JoiningServer, Shared: true, Version: asked, Config: spec.RKE2ConfigSpec, Server: spec.ServerConfig}
+}
+
+// OfServers returns the effective configuration of the servers of a control plane, as far as the spec shows.
+func OfServers(spec *controlplanev1.RKE2ControlPlaneSpec) effective.Config {
+	return Effective(ServerOf(spec))
 }
 
 // withMarks returns the input as the renderer reads it, without findings.
@@ -39,6 +52,9 @@ func (in Input) withMarks() *Input {
 func effectiveOf(marked *Input) effective.Config {
 	in := *marked
 	in.found = &findings{} // Rendering reports the findings.
+	if in.Contents.Datastore == nil {
+		in.Contents.Datastore = &Datastore{Endpoint: unknownContent}
+	}
 	var config effective.Config
 	for key, value := range nodeSettings(&in) {
 		config.Set(key, fieldItems(&in, key, items(value))...)
@@ -61,9 +77,31 @@ func effectiveOf(marked *Input) effective.Config {
 			config.Read(f.source(), f.text(), isMarked)
 		}
 	}
+	if in.isKnownWorker() {
+		leaveToServers(&in, &config)
+	}
 	config.Edit(func(item *effective.Item) { item.Expression = isMarked(item.Text) })
 	config.KubeletFiles = kubeletFiles(&in, config, files)
 	return config
+}
+
+// isKnownWorker reports whether the node is certainly a worker. Admission checks an RKE2Config as a single worker without
+// a version, although a server may use the config.
+func (in *Input) isKnownWorker() bool {
+	return in.Role == Worker && (in.Shared || !in.Version.IsZero())
+}
+
+// leaveToServers removes the keys that a worker skips. A worker learns from the servers whether kube-proxy runs.
+func leaveToServers(in *Input, config *effective.Config) {
+	for _, key := range config.Keys() {
+		if keyTable[key].serversOnly {
+			config.OfServers = append(config.OfServers, config.Items(key)[0])
+			config.Set(key)
+		}
+	}
+	if slices.Contains(in.Server.DisableComponents.KubernetesComponents, controlplanev1.DisableKubeProxy) {
+		config.Set("disable-kube-proxy", effective.Item{Text: "true", Field: sourceOf("disable-kube-proxy")})
+	}
 }
 
 func isDropIn(target string) bool {

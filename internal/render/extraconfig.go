@@ -14,6 +14,8 @@ const (
 	extraConfigField = "agentConfig.extraConfig"
 	// maxExtraValue is the maximum size of one value as JSON, in bytes.
 	maxExtraValue = 16 << 10
+
+	externalIPWithCloud = "RKE2 does not start with this key and a cloud provider: remove the key"
 )
 
 // extraKey matches a key of extraConfig. RKE2 turns a key into the option --KEY=VALUE, so a key with = or with a leading
@@ -58,7 +60,11 @@ func extraEntries(in *Input) []extraEntry {
 			problem = refusedKey(in, name, appends)
 		}
 		if problem == "" {
-			problem = refusedValue(in, name, value)
+			problem = refusedValue(name, value)
+		}
+		hasCloud := in.Server.CloudProviderName != "" || in.Server.CloudProviderConfigMap != nil
+		if problem == "" && name == "node-external-ip" && hasCloud {
+			problem = externalIPWithCloud
 		}
 		if problem != "" {
 			in.refuse(field, "%s", problem)
@@ -137,7 +143,7 @@ func items(value any) []string {
 }
 
 // refusedValue returns the reason why RKE2 does not accept a value, empty for a valid value and for an unknown key.
-func refusedValue(in *Input, name string, value any) string {
+func refusedValue(name string, value any) string {
 	known, ok := keyTable[name]
 	if !ok {
 		return ""
@@ -167,10 +173,6 @@ func refusedValue(in *Input, name string, value any) string {
 		// YAML has turned 0644 into 420 before the value arrives.
 		if mode, err := strconv.ParseUint(text, 8, 12); err != nil || number != "" && mode < 0o600 {
 			return `RKE2 requires octal digits: put the mode in quotes, for example "0640"`
-		}
-	case "node-external-ip":
-		if in.Server.CloudProviderName != "" || in.Server.CloudProviderConfigMap != nil {
-			return "RKE2 does not start with this key and a cloud provider: remove the key"
 		}
 	}
 	return ""

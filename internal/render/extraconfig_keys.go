@@ -9,6 +9,7 @@ import (
 
 	"github.com/drover-project/drover/internal/input/effective"
 	"github.com/drover-project/drover/internal/input/spelling"
+	"github.com/drover-project/drover/internal/release"
 )
 
 // managedKeys are the keys that Drover's decisions depend on, as patterns, with the advice for the user.
@@ -57,11 +58,9 @@ func refusedKey(in *Input, name string, appends bool) string {
 	if !ok {
 		return ""
 	}
-	// Admission checks an RKE2Config as a single worker without a version, although a server may use the config.
-	roleKnown := in.Shared || !in.Version.IsZero()
 	source := fieldOf(name, in.Role == Worker && !known.serversOnly)
 	switch {
-	case known.serversOnly && in.Role == Worker && roleKnown:
+	case known.serversOnly && in.isKnownWorker():
 		return "is valid for servers only: set the key or its field in the RKE2ControlPlane"
 	case source != "" && (!appends || known.kind != listKey || slices.Contains(closedLists, name)):
 		return "has a field of its own: use " + source
@@ -87,8 +86,8 @@ func fieldOf(name string, ofWorkers bool) string {
 
 // unknownKey returns the warning about a key that is not in the table.
 func unknownKey(in *Input, name string) string {
-	text := fmt.Sprintf("is no key of RKE2 1.%d to 1.%d, and RKE2 ignores unknown keys", firstMinor, lastMinor)
-	if tableCovers(in.Version) {
+	text := fmt.Sprintf("is no key of RKE2 1.%d to 1.%d, and RKE2 ignores unknown keys", release.FirstMinor, release.LastMinor)
+	if release.Covers(in.Version) {
 		text = fmt.Sprintf("is no known key of RKE2 %s, and RKE2 ignores unknown keys", in.Version)
 	}
 	letters := strings.NewReplacer("-", "", "_", "", ".", "")

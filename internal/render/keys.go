@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/drover-project/drover/internal/release"
 	"github.com/drover-project/drover/internal/version"
 )
 
@@ -44,35 +45,18 @@ type key struct {
 	kind keyKind
 	// serversOnly keys are not valid for agents.
 	serversOnly bool
-	// since contains the first patch release with the key for each minor release. Empty means that all releases have
-	// the key. Earlier minor releases than the first in the list do not have the key. Later minor releases than the
-	// last in the list have the key.
-	since []release
-}
-
-// release is a release vX.MINOR.PATCH+rke2rBUILD.
-type release struct{ minor, patch, build int }
-
-// Range of minor releases that the table of keys covers.
-const (
-	firstMinor = 31
-	lastMinor  = 37
-)
-
-// tableCovers reports whether the table covers a release. Other releases are not validated.
-func tableCovers(v version.Version) bool {
-	return v.Major == 1 && v.Minor >= firstMinor && v.Minor <= lastMinor
+	// since is empty if all covered releases have the key.
+	since release.Start
 }
 
 // checkSettings validates config.yaml. RKE2 does not start with a value of the wrong type, and ignores an unknown key
 // with a log message.
 func checkSettings(in *Input, s settings) {
-	checkProfile(in)
-	checkIngress(in)
+	checkRelease(in)
 	if dir := in.Config.AgentConfig.DataDir; dir != "" && !path.IsAbs(dir) {
 		in.refuse("agentConfig.dataDir", "%q is not absolute: use an absolute path", dir)
 	}
-	if !in.Version.IsZero() && !tableCovers(in.Version) {
+	if !in.Version.IsZero() && !release.Covers(in.Version) {
 		return
 	}
 	for _, name := range sortedKeys(s) {
@@ -108,14 +92,10 @@ func checkKey(role Role, v version.Version, name string, value any) string {
 
 // startsAt reports whether a release supports the key, and returns the first release that does.
 func (k key) startsAt(v version.Version) (string, bool) {
-	for i, r := range k.since {
-		if v.Minor > r.minor && i+1 < len(k.since) {
-			continue
-		}
-		first := version.Version{Major: 1, Minor: r.minor, Patch: r.patch, Release: r.build}
-		return first.String(), v.Compare(first) >= 0
+	if k.since.IsReached(v) {
+		return "", true
 	}
-	return "", true
+	return k.since.Next(v), false
 }
 
 // fits reports whether RKE2 accepts the value. Numbers and durations may be strings, and a string is also valid for a

@@ -1,5 +1,9 @@
 package render
 
+import (
+	"github.com/drover-project/drover/internal/release"
+)
+
 // keyTable contains the keys of config.yaml in RKE2 1.31 to 1.37. A key is the name of an option of `rke2 server` or
 // `rke2 agent`. Sources: the definitions of the options in github.com/rancher/rke2 (pkg/cli/cmds: server.go, agent.go,
 // root.go) and github.com/k3s-io/k3s (pkg/cli/cmds), compared between the tags of the minor releases; `rke2 server
@@ -7,27 +11,11 @@ package render
 // https://docs.rke2.io/reference/linux_agent_config.
 var keyTable = makeKeyTable()
 
-// sinceRelease contains the keys that some releases from 1.31 on do not support.
-var sinceRelease = map[string][]release{
-	"etcd-s3-retention":          {{31, 12, 1}, {32, 8, 1}, {33, 4, 1}, {34, 0, 1}},
-	"etcd-s3-session-token":      {{30, 10, 1}, {31, 6, 1}, {32, 2, 1}, {33, 0, 1}},
-	"etcd-s3-bucket-lookup-type": {{30, 13, 1}, {31, 9, 1}, {32, 5, 1}, {33, 1, 1}},
-	"helm-controller-arg":        {{33, 13, 2}, {34, 10, 1}, {35, 7, 1}, {36, 3, 1}, {37, 0, 1}},
-	"prime":                      {{32, 13, 2}, {33, 10, 1}, {34, 6, 1}, {35, 3, 1}, {36, 0, 1}},
-	"write-kubeconfig-name":      {{36, 4, 1}},
-
-	"etcd-snapshot-reconcile-interval":       {{30, 11, 1}, {31, 7, 1}, {32, 3, 1}, {33, 0, 1}},
-	"node-external-dns":                      {{30, 9, 1}, {31, 5, 1}, {32, 0, 1}},
-	"node-internal-dns":                      {{30, 9, 1}, {31, 5, 1}, {32, 0, 1}},
-	"node-name-from-cloud-provider-metadata": {{30, 7, 1}, {31, 3, 1}, {32, 0, 1}},
-	"nonroot-devices":                        {{30, 7, 1}, {31, 3, 1}, {32, 0, 1}},
-}
-
 func makeKeyTable() map[string]key {
 	table := map[string]key{}
 	add := func(kind keyKind, serversOnly bool, names []string) {
 		for _, name := range names {
-			table[name] = key{kind: kind, serversOnly: serversOnly, since: sinceRelease[name]}
+			table[name] = key{kind: kind, serversOnly: serversOnly, since: release.NewKeys[name]}
 		}
 	}
 	add(textKey, true, serverTexts)

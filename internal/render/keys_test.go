@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/release"
 	"github.com/drover-project/drover/internal/version"
 )
 
@@ -91,7 +92,7 @@ func TestDataDirIsAbsolute(t *testing.T) {
 
 // TestKeysOfAllReleases renders everything for every release of the table.
 func TestKeysOfAllReleases(t *testing.T) {
-	for minor := firstMinor; minor <= lastMinor; minor++ {
+	for minor := release.FirstMinor; minor <= release.LastMinor; minor++ {
 		for _, in := range []Input{everything(), joiningServer(), worker(), airGapped()} {
 			in.Version.Minor, in.Version.Patch = minor, 0
 			if _, err := Bootstrap(in); err != nil {
@@ -108,9 +109,9 @@ func TestProfile(t *testing.T) {
 		want       string
 	}{
 		{36, "cis", "cis", ""}, {36, "cis-1.23", "cis", ""}, {30, "cis-1.23", "cis-1.23", ""}, {24, "cis-1.6", "cis-1.6", ""},
-		{36, "cis-1.6", "", `agentConfig.cisProfile: RKE2 v1.36.3+rke2r1 does not support the profile "cis-1.6": use "cis"`},
-		{36, "etcd", "etcd", ""}, {31, "etcd", "", `does not support the profile "etcd": use v1.31.10+rke2r1 or later`},
-		{37, "cis-1.5", "", `does not support the profile "cis-1.5"`},
+		{36, "cis-1.6", "", `agentConfig.cisProfile: RKE2 1.25 and later do not support the profiles cis-1.5 and cis-1.6: use "cis"`},
+		{36, "etcd", "etcd", ""}, {31, "etcd", "", `does not support the profile etcd: use 1.31.10, 1.32.6, 1.33.2 or later`},
+		{37, "cis-1.5", "", `do not support the profiles cis-1.5`}, {38, "cis-1.23", "cis", ""},
 	} {
 		in := worker()
 		in.Version.Minor = c.minor

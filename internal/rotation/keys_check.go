@@ -6,8 +6,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/drover-project/drover/internal/input/effective"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/render"
 	"github.com/drover-project/drover/internal/version"
 	"github.com/drover-project/drover/internal/workload/supervisor"
 )
@@ -101,10 +103,7 @@ func keysRefusedBySpec(s *scope.Scope) string {
 			return "spec.files contains " + keyFile + ", so new servers would start with the previous key: remove the entry first"
 		}
 	}
-	if api := spec.ServerConfig.KubeAPIServer; api != nil {
-		return keysRefusedByArguments(api.ExtraArgs)
-	}
-	return ""
+	return keysRefusedByArguments(effective.Texts(render.OfServers(spec).Items("kube-apiserver-arg")))
 }
 
 // keysRefusedByArguments checks that an API server follows RKE2's key file.

@@ -10,10 +10,10 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/bootstrap/bootstrapdata"
-	"github.com/drover-project/drover/internal/input/extra"
 	"github.com/drover-project/drover/internal/input/shorten"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/render"
 )
 
 const (
@@ -73,7 +73,7 @@ func nodeOnHost(m *clusterv1.Machine, w workloadView, snap *model.Observation) *
 }
 
 func unlinked(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine, node *corev1.Node) *model.UnlinkedNode {
-	disabled := slices.Contains(cp.Spec.ServerConfig.DisableComponents.KubernetesComponents, controlplanev1.DisableCloudController)
+	disabled := render.OfServers(&cp.Spec).IsTrue("disable-cloud-controller")
 	return &model.UnlinkedNode{
 		Name:              node.Name,
 		ProviderID:        shorten.To(maxProviderID, node.Spec.ProviderID),
@@ -84,15 +84,8 @@ func unlinked(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine, node *c
 	}
 }
 
-// setsProviderID reports whether the spec has the kubelet argument provider-id.
+// setsProviderID reports whether the spec gives the kubelet a provider ID.
 func setsProviderID(cp *controlplanev1.RKE2ControlPlane) bool {
-	agent := &cp.Spec.AgentConfig
-	arguments := slices.Concat(extra.Items(agent.ExtraConfig["kubelet-arg"].Raw), extra.Items(agent.ExtraConfig["kubelet-arg+"].Raw))
-	if agent.Kubelet != nil {
-		arguments = append(arguments, agent.Kubelet.ExtraArgs...)
-	}
-	return slices.ContainsFunc(arguments, func(argument string) bool {
-		name, _, _ := strings.Cut(argument, "=")
-		return strings.TrimLeft(name, "- ") == "provider-id"
-	})
+	_, isSet := render.OfServers(&cp.Spec).Kubelet("provider-id", "providerID")
+	return isSet
 }

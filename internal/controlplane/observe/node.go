@@ -11,6 +11,7 @@ import (
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/render"
 	"github.com/drover-project/drover/internal/workload"
 )
 
@@ -18,7 +19,7 @@ import (
 // plane runs.
 func Components(cp *controlplanev1.RKE2ControlPlane) []string {
 	out := []string{workload.APIServer, workload.ControllerManager}
-	if !slices.Contains(cp.Spec.ServerConfig.DisableComponents.KubernetesComponents, controlplanev1.DisableScheduler) {
+	if !render.OfServers(&cp.Spec).IsTrue("disable-scheduler") {
 		out = append(out, workload.Scheduler)
 	}
 	if cp.Spec.ServerConfig.ExternalDatastoreSecret == nil {

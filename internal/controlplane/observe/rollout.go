@@ -8,6 +8,7 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/render"
 )
 
 // pendingVersion returns the next version of the Cluster's topology, empty if
@@ -32,7 +33,7 @@ func pendingVersion(s *scope.Scope) string {
 // none, and no Node was ever Ready. If a Node was Ready, its Ready condition
 // changed after the Node was created.
 func networkOptional(s *scope.Scope, w workloadView) bool {
-	if s.ControlPlane.Spec.ServerConfig.CNI != controlplanev1.None || w.problem != "" {
+	if w.problem != "" || !render.OfServers(&s.ControlPlane.Spec).Contains("cni", string(controlplanev1.None)) {
 		return false
 	}
 	for _, node := range w.nodes {

@@ -30,7 +30,10 @@ type Config struct {
 	items map[string][]Item
 	// Replaced are the items that RKE2 does not read, because a file sets their key again.
 	Replaced []Replaced
-	// Unread are the files whose keys are unknown.
+	// OfServers are the items that a worker does not read, because only servers have their key.
+	OfServers []Item
+	// Files are the paths of the files in config.yaml.d whose keys are known, and Unread are the others.
+	Files  []string
 	Unread []Unread
 	// KubeletFiles are the configuration files of the kubelet. A later file overrides an earlier one.
 	KubeletFiles []KubeletFile
@@ -136,14 +139,39 @@ func Texts(items []Item) []string {
 	return out
 }
 
-// Edit changes each item, also those that are replaced.
+// Edit changes each item, also those that RKE2 does not read.
 func (c *Config) Edit(change func(*Item)) {
 	for _, items := range c.items {
 		for i := range items {
 			change(&items[i])
 		}
 	}
+	for i := range c.OfServers {
+		change(&c.OfServers[i])
+	}
 	for i := range c.Replaced {
 		change(&c.Replaced[i].Item)
+	}
+}
+
+// Unused returns why no program reads a key of a component, empty if the component runs.
+func (c Config) Unused(key string) string {
+	const disabled = "the component is disabled"
+	of := func(component string) bool {
+		setting, found := strings.CutPrefix(key, component+"-")
+		return found && slices.Contains([]string{"arg", "image", "extra-env", "extra-mount"}, setting)
+	}
+	ofCloud := of("cloud-controller-manager") || of("kube-cloud-controller-manager")
+	switch {
+	case of("kube-proxy") && c.IsTrue("disable-kube-proxy"), of("kube-scheduler") && c.IsTrue("disable-scheduler"):
+		return disabled
+	case ofCloud && c.Has("cloud-provider-name"):
+		return "cloudProviderName replaces the cloud controller of RKE2"
+	case ofCloud && c.IsTrue("disable-cloud-controller"):
+		return disabled
+	case of("etcd") && c.Has("datastore-endpoint"):
+		return "the datastore is external"
+	default:
+		return ""
 	}
 }

@@ -1,6 +1,7 @@
 package effective
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -19,6 +20,12 @@ var ShortKeys = map[string]string{
 	"c": "config", "d": "data-dir", "i": "node-ip", "l": "log", "o": "write-kubeconfig", "s": "server", "t": "token",
 }
 
+// KeyOf returns the name of a key as it is written, without the plus and in full.
+func KeyOf(given string) string {
+	key := strings.TrimSuffix(given, "+")
+	return cmp.Or(ShortKeys[key], key)
+}
+
 // Read adds the next file of config.yaml.d. isExpression reports whether cloud-init replaces a part of a text.
 func (c *Config) Read(f File, content string, isExpression func(string) bool) {
 	// RKE2 reads with the same parser, which keeps the order of the keys and allows a key twice.
@@ -29,14 +36,12 @@ func (c *Config) Read(f File, content string, isExpression func(string) bool) {
 		c.addUnread(Unread{Field: f.Field, File: f.Path, Invalid: !isExpression(content)})
 		return
 	}
+	c.Files = append(c.Files, f.Path)
 	for _, k := range keys {
 		given := strings.TrimSpace(fmt.Sprint(k.Key))
-		key, appends := strings.CutSuffix(given, "+")
-		if long, isShort := ShortKeys[key]; isShort {
-			key = long
-		}
+		key := KeyOf(given)
 		items := itemsOf(k.Value, fmt.Sprintf("%s.content[%s]", f.Field, given), f.Path)
-		if appends {
+		if strings.HasSuffix(given, "+") {
 			c.Append(key, items...)
 			continue
 		}

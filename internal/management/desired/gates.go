@@ -6,6 +6,7 @@ import (
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/render"
 )
 
 // ReadinessGates returns the readiness gates of a Machine: the conditions that
@@ -14,7 +15,7 @@ import (
 // spec.
 func ReadinessGates(cp *controlplanev1.RKE2ControlPlane) []clusterv1.MachineReadinessGate {
 	kinds := []string{controlplanev1.MachineAPIServerPodHealthyCondition, controlplanev1.MachineControllerManagerPodHealthyCondition}
-	if !slices.Contains(cp.Spec.ServerConfig.DisableComponents.KubernetesComponents, controlplanev1.DisableScheduler) {
+	if !render.OfServers(&cp.Spec).IsTrue("disable-scheduler") {
 		kinds = append(kinds, controlplanev1.MachineSchedulerPodHealthyCondition)
 	}
 	if cp.Spec.ServerConfig.ExternalDatastoreSecret == nil && !cp.IsLegacy() {

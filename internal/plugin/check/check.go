@@ -20,6 +20,8 @@ const (
 	Version      Name = "version"
 	RemovedAPIs  Name = "removed-apis"
 	RemovedFlags Name = "removed-flags"
+	Charts       Name = "charts"
+	Hosts        Name = "hosts"
 	Budgets      Name = "budgets"
 	WorkerSkew   Name = "worker-skew"
 	EtcdVersion  Name = "etcd-version"
@@ -38,6 +40,8 @@ var checks = []struct {
 	{Version, (*upgrade).version},
 	{RemovedAPIs, (*upgrade).removedAPIs},
 	{RemovedFlags, (*upgrade).removedFlags},
+	{Charts, (*upgrade).charts},
+	{Hosts, (*upgrade).hosts},
 	{Budgets, (*upgrade).budgets},
 	{WorkerSkew, (*upgrade).workerSkew},
 	{EtcdVersion, withEtcd((*upgrade).etcdVersion)},

@@ -24,7 +24,7 @@ func known[T any](value T) model.Fact[T] { return model.Known(value, now) }
 // ready returns three servers that may be upgraded from v1.36.3 to v1.37.1.
 func ready() *upgrade {
 	u := &upgrade{Options{MinUptime: day, MaxSnapshotAge: day}, Facts{
-		Namespace: "shop", Name: "prod", FlagsKnown: true,
+		Namespace: "shop", Name: "prod", Hosts: known([]Host{}),
 		Observation: model.Observation{
 			Now: now, ControlPlane: model.ControlPlane{Name: "prod-cp", Replicas: 3, MaxSurge: 1, Initialized: true},
 			Etcd: model.Etcd{Members: known([]model.Member{}), Path: model.PortForward},
@@ -110,8 +110,10 @@ func TestEachCheck(t *testing.T) {
 
 		{RemovedFlags, Blocked, "RKE2ControlPlane prod-cp: flag", func(u *upgrade) { u.Settings[0].Added.Value.Errors = []string{"flag"} }},
 		{RemovedFlags, Unknown, "forbidden", func(u *upgrade) { u.Settings[0].Added = model.Unknown[Admission]("forbidden", now) }},
-		{RemovedFlags, Unknown, "does not know the flags", func(u *upgrade) { u.FlagsKnown = false }},
-		{RemovedFlags, Passed, "no removed flag", func(u *upgrade) { u.FlagsKnown = false; u.to("v1.36.9+rke2r1") }},
+		{RemovedFlags, Unknown, "does not know what RKE2 1.38 changes", func(u *upgrade) { u.to("v1.38.0+rke2r1") }},
+		{Charts, Unknown, "does not know what RKE2 1.38 changes", func(u *upgrade) { u.to("v1.38.0+rke2r1") }},
+		{Hosts, Unknown, "does not know what RKE2 1.38 changes", func(u *upgrade) { u.to("v1.38.0+rke2r1") }},
+		{Hosts, Unknown, "forbidden", func(u *upgrade) { u.Hosts = model.Unknown[[]Host]("forbidden", now) }},
 
 		{Budgets, Blocked, "pod c0 on Node w1, c1 on Node w1, c2 on Node w1 and 2 more: Pod", func(u *upgrade) {
 			for i := range 5 {

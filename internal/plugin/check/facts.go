@@ -5,6 +5,7 @@ import (
 
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plugin/explain"
+	"github.com/drover-project/drover/internal/release"
 )
 
 // Facts are everything that was read about one cluster. The Reason of an unknown fact is a whole message.
@@ -24,8 +25,10 @@ type Facts struct {
 	Step Admission
 	// Settings are those of the servers, and then those of each group of workers.
 	Settings []Settings
-	// FlagsKnown is true if Drover knows the flags that the target has removed.
-	FlagsKnown bool
+	// Servers is what the servers have in common, with the facts about the cluster.
+	Servers Host
+	// Hosts has one item for each Node.
+	Hosts model.Fact[[]Host]
 	// APIServers are the API servers with a lower minor version than the target.
 	APIServers []APIServer
 	// Holds are the pods that Kubernetes does not evict, on Nodes that the upgrade drains or may drain.
@@ -49,6 +52,18 @@ type Settings struct {
 	// Added is what admission finds with the target, and not with the current version.
 	Added model.Fact[Admission]
 }
+
+// Host is a node before and after the upgrade.
+type Host struct {
+	// Name is that of the Node.
+	Name          string
+	Before, After release.Node
+	// Unread says for each missing fact why the fact is missing.
+	Unread map[string]string
+}
+
+// OnHost is the Field of an item that a Node reports, and that its spec does not have.
+const OnHost = "on the host"
 
 // APIServer is one source of the metrics.
 type APIServer struct {

@@ -11,9 +11,6 @@ func (u *upgrade) removedFlags() []Finding {
 		}
 		found = append(found, s.Added.Value.findings(s.Object+": ")...)
 	}
-	if !u.FlagsKnown && u.Target.HasNewerMinor(Lowest(&u.Observation)) {
-		found = append(found, finding(Unknown, "this plugin does not know the flags that Kubernetes %s has removed", minor(u.Target)).
-			advise("upgrade the plugin, or read the changelog of Kubernetes"))
-	}
+	found = append(found, u.beyondTable()...)
 	return orPassed(found, "no removed flag or feature gate for the servers and %s", explain.Plural(len(u.Settings)-1, "worker group"))
 }

@@ -3,10 +3,15 @@ package check
 import "github.com/drover-project/drover/internal/plugin/explain"
 
 var checkMeanings = map[Name]string{
-	Version:     "Blocked by a downgrade or a skipped minor version, by the spec or by what the Nodes run. Warns if admission warns.",
+	Version: "Blocked by a downgrade or a skipped minor version, by the spec or by what the Nodes run. " +
+		"Warns if admission warns. Names the defaults that the release changes (docs/reference/releases.md).",
 	RemovedAPIs: "Blocked if a client has called an API that the release removes.",
 	RemovedFlags: "Blocked if the release has removed a flag or a feature gate of the control plane, a MachineDeployment or a MachinePool. " +
 		"Warns if admission warns.",
+	Charts: "Blocked if the release would install an ingress controller that you have not chosen, or remove yours. " +
+		"Warns about charts that end or come, and names the CRDs that a chart takes over.",
+	Hosts: "Blocked if the kubelet would refuse a host, as with cgroup v1. " +
+		"Warns about kernels and runtimes, and about removed flags that a Node runs with and its spec does not have.",
 	Budgets: "Blocked if a PodDisruptionBudget (PDB) holds a pod that a drain evicts. " +
 		"Only warns if the drain has a time limit, or if the worker may change in place without a drain.",
 	WorkerSkew:  "Blocked if a kubelet would be newer than the servers, or more than three minor versions older.",

@@ -14,6 +14,7 @@ func (u *upgrade) version() []Finding {
 	if len(u.Step.Errors) > 0 {
 		return found
 	}
+	found = append(found, u.changedDefaults()...)
 	if waits := ask(plan.NeverDowngradeServers, u.Observation); len(waits) > 0 {
 		return append(found, waits...)
 	}

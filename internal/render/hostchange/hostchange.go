@@ -2,6 +2,8 @@
 // on the node applies the Change.
 package hostchange
 
+import "github.com/drover-project/drover/internal/release"
+
 // Change is the difference between two rendered configurations of one node. A Change contains secrets.
 type Change struct {
 	// Service is "server" or "agent".
@@ -16,6 +18,8 @@ type Change struct {
 	// etcd, or the image of etcd or the API server changes on a server. The host then does not revert, and saves a
 	// local snapshot first.
 	Reversible bool
+	// Demands are what the host tests before it changes anything.
+	Demands []release.Demand
 	// Settings are the keys of config.yaml that change, sorted.
 	Settings []Setting
 	// Files are the other files that change, sorted by path.

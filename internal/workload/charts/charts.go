@@ -86,17 +86,23 @@ func (r Reader) problemOf(ctx context.Context, chart *unstructured.Unstructured,
 	return "", nil
 }
 
-// bundled returns the HelmCharts of RKE2 that count.
-func (r Reader) bundled(ctx context.Context) ([]unstructured.Unstructured, error) {
+// all returns the HelmCharts in kube-system.
+func (r Reader) all(ctx context.Context) ([]unstructured.Unstructured, error) {
 	list := &unstructured.UnstructuredList{}
 	list.SetGroupVersionKind(chartList)
 	err := r.Client.List(ctx, list, client.InNamespace(workload.SystemNamespace))
 	if err != nil && !meta.IsNoMatchError(err) && !apierrors.IsNotFound(err) {
 		return nil, fmt.Errorf("failed to list HelmCharts: %w", err)
 	}
-	return slices.DeleteFunc(list.Items, func(chart unstructured.Unstructured) bool {
+	return list.Items, nil
+}
+
+// bundled returns the HelmCharts of RKE2 that count.
+func (r Reader) bundled(ctx context.Context) ([]unstructured.Unstructured, error) {
+	charts, err := r.all(ctx)
+	return slices.DeleteFunc(charts, func(chart unstructured.Unstructured) bool {
 		return chart.GetAnnotations()[bundledAnnotation] == "" || chart.GetDeletionTimestamp() != nil || slices.Contains(r.Ignored, chart.GetName())
-	}), nil
+	}), err
 }
 
 func chartOf(set *appsv1.DaemonSet) string {

@@ -110,8 +110,8 @@ func contents(t Task) map[string]string {
 	c := t.Change
 	files := map[string]string{
 		"task.sh": script("common.sh", "source.sh", "release.sh", "archives.sh", "images.sh", "runtime.sh", "room.sh",
-			"files.sh", "health.sh", "token.sh", "rotation.sh", "dependents.sh", "recheck.sh", "main.sh"),
-		"merge.awk": script("merge.awk"), "redact.awk": script("redact.awk"),
+			"files.sh", "demands.sh", "health.sh", "token.sh", "rotation.sh", "dependents.sh", "recheck.sh", "main.sh"),
+		"merge.awk": script("merge.awk"), "redact.awk": script("redact.awk"), "demands.awk": script("demands.awk"),
 		"node": t.Node, "service": c.Service, "data-dir": path.Clean(c.DataDir), "from": c.From, "to": c.To,
 		"health-timeout": strconv.Itoa(int(t.HealthTimeout.Seconds())),
 		"url":            releasesURL(c.Source),
@@ -126,6 +126,7 @@ func contents(t Task) map[string]string {
 		}
 	}
 	maps.Copy(files, rotationFiles(c))
+	maps.Copy(files, demandFiles(c.Demands))
 	for i, f := range c.Files {
 		folder := fmt.Sprintf("files/%04d/", i)
 		files[folder+"path"] = f.Path

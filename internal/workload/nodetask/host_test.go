@@ -13,7 +13,7 @@ import (
 )
 
 const (
-	release    = "v1.34.2+rke2r1"
+	installed  = "v1.34.2+rke2r1"
 	dataDir    = "/data"
 	configFile = "/etc/rancher/rke2/config.yaml"
 	oldToken   = "old-s3cret"
@@ -72,7 +72,7 @@ func (h *fakeHost) want(commands, want string) {
 }
 
 func (h *fakeHost) change(r hostchange.Rotation) hostchange.Change {
-	return hostchange.Change{Service: h.service, DataDir: h.root + dataDir + "/", From: release, To: release, Rotation: r}
+	return hostchange.Change{Service: h.service, DataDir: h.root + dataDir + "/", From: installed, To: installed, Rotation: r}
 }
 
 func (h *fakeHost) prepare(id string, c hostchange.Change, want State, parts ...string) {
@@ -82,7 +82,7 @@ func (h *fakeHost) prepare(id string, c hostchange.Change, want State, parts ...
 		h.t.Fatal(err)
 	}
 	paths := []string{"\nexport LC_ALL=C PATH=", "\n. " + h.root + "/host.sh\n: "}
-	for _, path := range []string{"/etc/", "/var/l", "/run/", "/proc/"} {
+	for _, path := range []string{"/etc/", "/var/l", "/run/", "/proc/", "/sys/"} {
 		paths = append(paths, path, h.root+path)
 	}
 	h.work = "var/lib/rancher/drover/tasks/" + id + "/work"

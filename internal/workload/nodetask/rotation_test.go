@@ -135,7 +135,7 @@ func TestKeysOfAnotherFileBlock(t *testing.T) {
 
 func TestInvalidRotationsAreRefused(t *testing.T) {
 	for _, r := range []hostchange.Rotation{{Token: "s3cret\nx: y"}, {Token: "K10::a:s3cret"}, {Token: "s3cret\xff"}, {Keys: hostchange.KeysReload}} {
-		c := hostchange.Change{Service: "agent", DataDir: dataDir, From: release, To: release, Rotation: r}
+		c := hostchange.Change{Service: "agent", DataDir: dataDir, From: installed, To: installed, Rotation: r}
 		_, err := archive(Task{Change: c, HealthTimeout: time.Second})
 		if err == nil || strings.Contains(err.Error(), "s3cret") || errors.As(err, new(Refused)) != (r.Token != "") {
 			t.Errorf("%+v: got %v", r, err)

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -37,6 +38,8 @@ type reader struct {
 	unreachable error
 	// groups lists the MachineDeployments and MachinePools once.
 	groups func() ([]group, error)
+	// serverNodes lists the Nodes of the servers once.
+	serverNodes func() ([]*corev1.Node, error)
 }
 
 // Facts reads a cluster. If the objects of the control plane can't be read, there is an error, and the Facts say so too.
@@ -55,15 +58,18 @@ func Facts(ctx context.Context, s *inspect.Session, o check.Options) (check.Fact
 		f.Unreachable = r.unreachable.Error()
 	}
 	r.groups = sync.OnceValues(func() ([]group, error) { return r.listGroups(ctx) })
+	r.serverNodes = sync.OnceValues(func() ([]*corev1.Node, error) { return r.listServerNodes(ctx) })
 	var servers []forecast.Server
 	f.Plan, servers = r.plan(ctx, seen)
 	f.Observation, f.Step = seen.Observation, r.step()
 	f.Doubtful = append(keys.Describe(r.scope.Cluster, r.stored), fleet.Notes(r.stored)...)
 
 	var wg sync.WaitGroup
+	wg.Go(func() { f.Servers = r.servers(ctx) })
 	for name, read := range map[check.Name]func(){
 		check.RemovedAPIs:  func() { f.APIServers = r.apiServers(ctx) },
-		check.RemovedFlags: func() { f.Settings, f.FlagsKnown = r.settings(ctx) },
+		check.RemovedFlags: func() { f.Settings = r.settings(ctx) },
+		check.Hosts:        func() { f.Hosts = fact(r.hosts(ctx)) },
 		check.Budgets:      func() { f.Holds = fact(r.holds(ctx, servers, f.Plan.Known)) },
 		check.WorkerSkew:   func() { f.Kubelets = fact(r.kubelets(ctx)) },
 		check.EtcdSpace:    func() { f.Databases = r.databases(ctx) },

@@ -18,6 +18,8 @@ type group struct {
 	machine    clusterv1.MachineSpec
 	// inPlace is true if the workers may be changed in place.
 	inPlace bool
+	// nodes are the Nodes of a MachinePool.
+	nodes []string
 }
 
 func (r *reader) listGroups(ctx context.Context) ([]group, error) {
@@ -34,7 +36,11 @@ func (r *reader) listGroups(ctx context.Context) ([]group, error) {
 		return out, fmt.Errorf("failed to list MachinePools: %w", err)
 	}
 	for _, p := range pools.Items {
-		out = append(out, group{kind: "MachinePool", name: p.Name, machine: p.Spec.Template.Spec})
+		g := group{kind: "MachinePool", name: p.Name, machine: p.Spec.Template.Spec}
+		for _, node := range p.Status.NodeRefs {
+			g.nodes = append(g.nodes, node.Name)
+		}
+		out = append(out, g)
 	}
 	return out, nil
 }

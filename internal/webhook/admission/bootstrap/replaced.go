@@ -1,11 +1,13 @@
 package bootstrap
 
 import (
+	"path"
 	"regexp"
 	"slices"
 	"strings"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
+	"github.com/drover-project/drover/internal/input/effective"
 )
 
 // A value in the spec is not always the value that RKE2 reads. This file recognizes the values that are replaced first.
@@ -32,14 +34,16 @@ func mask(text string) string {
 // unknown.
 type scripts []string
 
-func scriptsOf(config *bootstrapv1.RKE2ConfigSpec) scripts {
+// scriptsOf leaves out the files whose keys are part of the effective configuration.
+func scriptsOf(config *bootstrapv1.RKE2ConfigSpec, read effective.Config) scripts {
 	var all scripts
 	if len(config.PreRKE2Commands) > 0 {
 		all = append(all, strings.Join(config.PreRKE2Commands, "\n"))
 	}
 	for i := range config.Files {
 		// Manifests are for the cluster, and other programs use the same words there.
-		if f := &config.Files[i]; !strings.Contains(f.Path, "/server/manifests/") {
+		f := &config.Files[i]
+		if !strings.Contains(f.Path, "/server/manifests/") && !slices.Contains(read.Files, path.Clean("/"+f.Path)) {
 			all = append(all, f.Content)
 		}
 	}
@@ -53,12 +57,9 @@ func scriptsOf(config *bootstrapv1.RKE2ConfigSpec) scripts {
 	return all
 }
 
-// HasUnreadableDropIn reports whether a file in config.yaml.d is encoded or comes from another object. Such a file may
-// set any key.
-func HasUnreadableDropIn(config *bootstrapv1.RKE2ConfigSpec) bool {
-	return slices.ContainsFunc(config.Files, func(f bootstrapv1.File) bool {
-		return strings.Contains(f.Path, "/config.yaml.d/") && (f.ContentFrom != nil || f.Encoding != "")
-	})
+// MaySet reports whether something that Drover can't read may set a key: a command, user data, or a file.
+func MaySet(config *bootstrapv1.RKE2ConfigSpec, read effective.Config, key string) bool {
+	return len(read.Unread) > 0 || slices.ContainsFunc(scriptsOf(config, read), func(script string) bool { return strings.Contains(script, key) })
 }
 
 var (

@@ -27,12 +27,17 @@ func Settings(path *field.Path, machine render.Input, policy reference.Policy) f
 	if spec.AgentConfig.Proxy != nil {
 		proxy(&l, agent.Child("proxy"), spec.AgentConfig.Proxy)
 	}
-	l.Add(Values(path, &machine, policy.Template))
+	checked := values(path, &machine, policy.Template)
+	l.Add(checked.found)
+	l.Add(checked.unprotected)
 	l.Add(Conflicts(path, &machine, policy.Template))
 	registriesInFile(&l, path, &machine)
 	problems, warnings := render.Check(machine)
 	for _, f := range problems {
-		l.Refuse(field.Invalid(path.Child(f.Field), field.OmitValueType{}, f.Text))
+		isReported := slices.ContainsFunc(checked.found.Errors, func(err *field.Error) bool { return err.Detail == f.Text })
+		if !isReported {
+			l.Refuse(field.Invalid(path.Child(f.Field), field.OmitValueType{}, f.Text))
+		}
 	}
 	for _, f := range warnings {
 		l.Warn(path.Child(f.Field), "%s", f.Text)

@@ -10,9 +10,10 @@ import (
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	"github.com/drover-project/drover/internal/input/address"
+	"github.com/drover-project/drover/internal/input/effective"
 	"github.com/drover-project/drover/internal/input/etcdarg"
+	"github.com/drover-project/drover/internal/release"
 	"github.com/drover-project/drover/internal/render"
-	"github.com/drover-project/drover/internal/version"
 	"github.com/drover-project/drover/internal/webhook/admission/finding"
 )
 
@@ -20,40 +21,43 @@ import (
 // can't start. These rules are not part of the renderer, because stored objects must keep their bootstrap data.
 // template means that patches of a ClusterClass can replace placeholders.
 func Values(path *field.Path, machine *render.Input, template bool) finding.List {
-	var l finding.List
+	return values(path, machine, template).found
+}
+
+func values(path *field.Path, machine *render.Input, template bool) *valueContext {
+	node := render.Node(*machine)
 	root := value{path: path, machine: &valueContext{
-		found: &l, version: machine.Version, template: template, scripts: scriptsOf(&machine.Config),
-		expressions: machine.Config.AgentConfig.Format != bootstrapv1.Ignition, unreadableDropIn: HasUnreadableDropIn(&machine.Config),
-		etcd: etcdOf(machine),
+		node: node, template: template, scripts: scriptsOf(&machine.Config, node.Config),
+		expressions: machine.Config.AgentConfig.Format != bootstrapv1.Ignition, etcd: release.Etcd(node),
 	}}
-	agentValues(root.child("agentConfig"), machine)
-	server := address.InServer(machine.Server)
-	serverValues(root.child("serverConfig"), &server)
+	keyValues(root)
+	dropIns(root, machine)
+	releaseValues(root)
+	agentValues(root.child("agentConfig"), &machine.Config.AgentConfig)
+	bucketValues(root.child("serverConfig", "etcd", "backupConfig", "s3"), address.InServer(machine.Server).Etcd.BackupConfig.S3)
 	for i := range machine.Config.Files {
 		root.child("files").index(i).child("owner").check(machine.Config.Files[i].Owner, "", owner)
 	}
-	unsupportedInFiles(root, machine)
 	mirrors := machine.Config.PrivateRegistriesConfig.Mirrors
 	for _, name := range sorted(mirrors) {
 		for _, pattern := range sorted(mirrors[name].Rewrite) {
 			root.child("privateRegistriesConfig", "mirrors").entry(name).child("rewrite").entry(pattern).check(pattern, "", rewrite)
 		}
 	}
-	return l
+	return root.machine
 }
 
 // valueContext is what all values of a machine have in common.
 type valueContext struct {
-	found *finding.List
-	// version is zero if the version is unknown.
-	version  version.Version
-	template bool
+	found finding.List
+	// unprotected are the errors with which a node starts.
+	unprotected finding.List
+	node        release.Node
+	template    bool
 	// expressions reports whether cloud-init replaces expressions.
 	expressions bool
 	scripts     scripts
-	// unreadableDropIn reports whether a file may set any key.
-	unreadableDropIn bool
-	etcd             etcdarg.Config
+	etcd        etcdarg.Config
 }
 
 // value is one field, or one item of a field.
@@ -67,6 +71,15 @@ type value struct {
 	key string
 	// unused is the reason why no program reads the value, if there is one.
 	unused string
+	// doubtful is true if a file in config.yaml.d with unknown content may replace the value.
+	doubtful bool
+}
+
+// item returns the value of an item of the effective configuration. v is the root of the settings.
+func (v value) item(key string, item effective.Item) value {
+	v = v.child(item.Field).with(item.Text, key)
+	v.unused, v.doubtful = v.machine.node.Config.Unused(key), item.Doubtful
+	return v
 }
 
 func (v value) child(name string, more ...string) value {
@@ -119,10 +132,14 @@ func (v value) warn(part, format string, args ...any) {
 // refuse reports a fault with which the node can't start. part is the wrong part of the text. If the program may
 // receive another value, the result is a warning.
 func (v value) refuse(part, format string, args ...any) {
+	v.machine.found.Add(v.refusal(part, fmt.Sprintf(format, args...)))
+}
+
+func (v value) refusal(part, text string) finding.List {
 	if v.isReplaced(part) {
-		return
+		return finding.List{}
 	}
-	found := finding.List{Errors: field.ErrorList{field.Invalid(v.path, v.shown, fmt.Sprintf(format, args...))}}
+	found := finding.List{Errors: field.ErrorList{field.Invalid(v.path, v.shown, text)}}
 	switch scripts := v.machine.scripts; {
 	case v.unused != "":
 		found = found.Soften("accepted because " + v.unused)
@@ -130,12 +147,12 @@ func (v value) refuse(part, format string, args ...any) {
 		found = found.Soften("accepted because your commands may replace the placeholder")
 	case scripts.set(v.key):
 		found = found.Soften("accepted because your files or commands also set " + v.key)
-	case v.key != "" && v.machine.unreadableDropIn:
+	case v.doubtful:
 		found = found.Soften("accepted because a file in config.yaml.d may set " + v.key)
 	case scripts.mayReplace(v.key, part):
 		found = found.Soften("accepted because your commands may change the configuration")
 	}
-	v.machine.found.Add(found)
+	return found
 }
 
 // isReplaced reports whether cloud-init, a patch or a command replaces a part of the text.

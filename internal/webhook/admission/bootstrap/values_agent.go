@@ -12,37 +12,22 @@ import (
 	"github.com/google/go-containerregistry/pkg/name"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
-	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/internal/render"
+	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 )
 
-func agentValues(v value, machine *render.Input) {
-	agent := &machine.Config.AgentConfig
-	v.child("nodeLabels").checkEach(agent.NodeLabels, "node-label", labels)
-	v.child("nodeTaints").checkEach(agent.NodeTaints, "node-taint", taintSet{}.item)
-	extraValues(v.child("extraConfig"), machine)
+// agentValues validates the fields that are no key of config.yaml.
+func agentValues(v value, agent *bootstrapv1.RKE2AgentConfig) {
 	for _, key := range sorted(agent.NodeAnnotations) {
 		annotationKey(v.child("nodeAnnotations").entry(key).with(key, ""))
-	}
-	// The renderer omits the other names, with a warning.
-	if !machine.Shared && IsConstant(agent.NodeName) {
-		v.child("nodeName").check(agent.NodeName, "node-name", nodeName)
 	}
 	if agent.NTP != nil {
 		v.child("ntp", "servers").checkEach(agent.NTP.Servers, "", timeServer)
 	}
-	v.child("containerRuntimeEndpoint").check(agent.ContainerRuntimeEndpoint, "container-runtime-endpoint", runtimeEndpoint)
-	v.child("snapshotter").check(agent.Snapshotter, "snapshotter", snapshotter)
-	v.child("podSecurityAdmissionConfigFile").check(agent.PodSecurityAdmissionConfigFile, "", absolute)
-	v.child("systemDefaultRegistry").check(agent.SystemDefaultRegistry, "system-default-registry", defaultRegistry)
-	v.child("runtimeImage").check(agent.RuntimeImage, "runtime-image", image)
-	if port := agent.LoadBalancerPort; port < 0 || port > math.MaxUint16 {
-		at := v.child("loadBalancerPort").with(strconv.Itoa(port), "lb-server-port")
-		at.shown = port
-		at.refuse(at.text, "not a port: use a number from 1 to 65535")
+	if agent.Kubelet != nil {
+		for _, name := range sorted(agent.Kubelet.ExtraEnv) {
+			systemdVariable(v.child("kubelet", "extraEnv").entry(name).with(name, ""))
+		}
 	}
-	kubelet(v.child("kubelet"), agent.Kubelet)
-	component(v.child("kubeProxy").unless(&machine.Server, controlplanev1.DisableKubeProxy), "kube-proxy", "kube-proxy-arg", agent.KubeProxy)
 	if agent.AirGapped {
 		v.child("airGappedChecksum").check(agent.AirGappedChecksum, "", checksum)
 	}
@@ -52,6 +37,23 @@ func agentValues(v value, machine *render.Input) {
 			v.child("install", "scriptURL").check(install.ScriptURL, "", download)
 			v.child("install", "channelURL").check(install.ChannelURL, "", download)
 		}
+	}
+}
+
+var variableName = regexp.MustCompile(`^[A-Za-z_]\w*$`)
+
+// systemdVariable validates the name of a variable of the kubelet, which is not a static Pod.
+func systemdVariable(v value) {
+	if !variableName.MatchString(v.text) {
+		v.warn(v.text, "systemd ignores the variable: use letters, digits and underscores")
+	}
+}
+
+// port leaves other texts to the rules for the types of keys.
+func port(v value) {
+	if number, err := strconv.Atoi(v.text); err == nil && (number < 0 || number > math.MaxUint16) {
+		v.shown = number
+		v.refuse(v.text, "not a port: use a number from 1 to 65535")
 	}
 }
 

@@ -10,54 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	cliflag "k8s.io/component-base/cli/flag"
-
-	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
-	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/internal/input/removed"
 )
-
-// unless marks the values of a disabled component as unused.
-func (v value) unless(server *controlplanev1.RKE2ServerConfig, disabled controlplanev1.DisabledKubernetesComponent) value {
-	if slices.Contains(server.DisableComponents.KubernetesComponents, disabled) {
-		v.unused = "the component is disabled"
-	}
-	return v
-}
-
-var systemdVariable = regexp.MustCompile(`^[A-Za-z_]\w*$`)
-
-// kubelet validates the settings that have an effect on the kubelet, which is not a static Pod.
-func kubelet(v value, config *bootstrapv1.ComponentConfig) {
-	if config == nil {
-		return
-	}
-	v.child("extraArgs").checkEach(config.ExtraArgs, "kubelet-arg", kubeletArgument)
-	for _, name := range sorted(config.ExtraEnv) {
-		if !systemdVariable.MatchString(name) {
-			v.child("extraEnv").entry(name).with(name, "").warn(name, "systemd ignores the variable: use letters, digits and underscores")
-		}
-	}
-}
-
-// component validates the settings of a static Pod. name begins its keys of config.yaml, except argKey.
-func component(v value, name, argKey string, config *bootstrapv1.ComponentConfig) {
-	if config == nil {
-		return
-	}
-	rule := func(v value) { argument(v) }
-	if name == "etcd" {
-		rule = etcdArgument
-	}
-	v.child("extraArgs").checkEach(config.ExtraArgs, argKey, rule)
-	v.child("overrideImage").check(config.OverrideImage, name+"-image", image)
-	for _, key := range sorted(config.ExtraEnv) {
-		variable(v.child("extraEnv").entry(key).with(key, name+"-extra-env"))
-	}
-	targets := map[string]bool{}
-	for _, source := range sorted(config.ExtraMounts) {
-		mount(v.child("extraMounts").entry(source).with(source+":"+config.ExtraMounts[source], name+"-extra-mount"), targets)
-	}
-}
 
 var flagName = regexp.MustCompile(`^[A-Za-z0-9][\w.-]*$`)
 
@@ -75,9 +28,6 @@ func argument(v value) (string, value) {
 	if strings.Contains(text, " --") {
 		v.warn(text, "everything after the first = is the value of %s: use one item for each argument", flag)
 		return "", content
-	}
-	for _, why := range removed.InArgument(v.key, v.text, v.machine.version.Minor) {
-		v.unsupported(flag, why)
 	}
 	// Kubernetes accepts underscores instead of dashes.
 	flag = strings.ReplaceAll(flag, "_", "-")
@@ -100,13 +50,20 @@ func kubeletArgument(v value) {
 	}
 }
 
-// variable validates the name of an environment variable of a static Pod.
+// variable validates NAME=value for a static Pod. Findings do not contain the value, which can be secret.
 func variable(v value) {
-	name, _, cut := strings.Cut(v.text, "=")
-	if faults := validation.IsRelaxedEnvVarName(name); len(faults) > 0 {
-		v.refuse(name, "the kubelet refuses a static Pod with this variable: %s", faults[0])
-	} else if cut {
-		v.warn(v.text, "the name of the variable ends at the first =: use the name as the key, and the value as the value")
+	name, _, hasValue := strings.Cut(v.text, "=")
+	faults := validation.IsRelaxedEnvVarName(name)
+	// The key of a map is part of the field.
+	hasNameWithValue := strings.Contains(v.path.String(), "extraEnv["+name+"=")
+	switch {
+	case !hasValue:
+		v.shown = field.OmitValueType{}
+		v.warn(v.text, "RKE2 ignores the variable: use NAME=value")
+	case len(faults) > 0:
+		v.with(name, v.key).refuse(name, "the kubelet refuses a static Pod with this variable: %s", faults[0])
+	case hasNameWithValue:
+		v.with(name, v.key).warn(name, "the name of the variable ends at the first =: use the name as the key, and the value as the value")
 	}
 }
 

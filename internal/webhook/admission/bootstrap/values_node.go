@@ -40,19 +40,6 @@ type taintSet map[string]bool
 
 var taintEffects = []corev1.TaintEffect{corev1.TaintEffectNoSchedule, corev1.TaintEffectPreferNoSchedule, corev1.TaintEffectNoExecute}
 
-// item validates an item of node-taint. Until 1.31, RKE2 joins the items for the kubelet's flag, which splits at
-// commas. Later releases parse each item (k3s-io/k3s: pkg/daemons/agent, defaultKubeletConfig).
-func (seen taintSet) item(v value) {
-	if strings.Contains(v.text, ",") {
-		report := v.warn
-		if v.machine.version.Minor >= 32 {
-			report = v.refuse
-		}
-		report(v.text, "RKE2 1.32 and later do not start with several taints in one item: use one item for each taint")
-	}
-	seen.add(v)
-}
-
 // add validates taints with commas between them. The rules are those of ParseTaints in k8s.io/kubernetes, which is not
 // a library.
 func (seen taintSet) add(v value) {

@@ -1,51 +1,70 @@
 package bootstrap
 
 import (
+	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
-	"github.com/drover-project/drover/internal/input/etcdarg"
-	"github.com/drover-project/drover/internal/input/extra"
+	"github.com/drover-project/drover/internal/release"
 	"github.com/drover-project/drover/internal/render"
+	"github.com/drover-project/drover/internal/webhook/admission/finding"
 )
 
-// unsupported reports a setting that a release does not have. The version of a worker is in its MachineDeployment, so the
-// result for an unknown version is a warning.
-func (v value) unsupported(part, why string) {
-	if v.machine.version.IsZero() {
-		v.warn(part, "%s before you use that version", why)
-		return
-	}
-	v.refuse(part, "%s", why)
-}
-
-func unsupportedInFiles(v value, machine *render.Input) {
-	at := func(f render.Finding) value {
-		file := v.child(f.Field)
-		file.shown = field.OmitValueType{}
-		return file
-	}
-	fatal, ignored := render.UnsupportedInFiles(*machine)
-	for _, f := range fatal {
-		at(f).unsupported("", f.Text)
-	}
-	for _, f := range ignored {
-		at(f).warn("", "%s", f.Text)
+// releaseValues reports the settings that the release does not have. The version of a worker is in its MachineDeployment,
+// so the result for an unknown version is a warning.
+func releaseValues(root value) {
+	m := root.machine
+	for _, f := range release.Find(m.node) {
+		if f.Area != release.Settings {
+			continue
+		}
+		v, part := root.ofRelease(f)
+		switch {
+		case m.node.Version.IsZero():
+			v.warn(part, "%s before you use that version", f.Text())
+		case f.Effect == release.Unprotected:
+			m.unprotected.Add(v.refusal(part, f.Text()))
+		default:
+			v.refuse(part, "%s", f.Text())
+		}
 	}
 }
 
-// etcdOf returns the settings that etcd receives from the fields of a server.
-func etcdOf(machine *render.Input) etcdarg.Config {
-	var arguments []string
-	if custom := machine.Server.Etcd.CustomConfig; custom != nil {
-		arguments = append(arguments, custom.ExtraArgs...)
+// ofRelease returns the value that causes a finding, and the part that a command would have to change.
+func (v value) ofRelease(f release.Finding) (cause value, part string) {
+	f.Item.Field, f.Item.Doubtful = f.Place(), f.Doubtful
+	cause = v.item(f.Key, f.Item)
+	cause.shown = field.OmitValueType{}
+	part, _, _ = strings.Cut(strings.TrimLeft(f.Item.Text, "-"), "=")
+	return cause, part
+}
+
+// Release reports what an update of a machine's release or settings brings, beyond the settings that Settings refuses:
+// changed defaults, charts, and demands on the host. before is nil for a machine that does not run yet.
+func Release(path *field.Path, before, after *render.Input) finding.List {
+	node := render.Node(*after)
+	root := value{path: path, machine: &valueContext{node: node, scripts: scriptsOf(&after.Config, node.Config)}}
+	found := slices.DeleteFunc(release.Find(node), func(f release.Finding) bool { return f.Area == release.Settings || !f.IsCertain() })
+	if before != nil {
+		found = append(found, slices.DeleteFunc(release.Between(render.Node(*before), node), func(f release.Finding) bool {
+			isLasting := !f.AtUpgrade && f.IsCertain()
+			return isLasting || !f.IsCertain() && f.If == ""
+		})...)
 	}
-	arguments = append(arguments, extra.Items(machine.Config.AgentConfig.ExtraConfig["etcd-arg+"].Raw)...)
-	for i := range arguments {
-		arguments[i] = mask(arguments[i])
+	for _, f := range found {
+		v, part := root.ofRelease(f)
+		setsException := slices.ContainsFunc(f.Unless, func(c release.Condition) bool { return slices.ContainsFunc(c.Keys, root.machine.scripts.set) })
+		switch {
+		case !f.IsCertain():
+			v.warn("", "%s; kubectl drover check tells whether this applies", f.Text())
+		case f.Effect.Refuses() && !setsException:
+			v.refuse(part, "%s", f.Text())
+		default:
+			v.warn("", "%s", f.Text())
+		}
 	}
-	return etcdarg.New(arguments, render.EtcdMinor(machine.Version, &machine.Server))
+	return root.machine.found
 }
 
 // etcdArgument validates name=value. RKE2 skips other items, and etcd ignores unknown names.

@@ -15,35 +15,6 @@ import (
 	"github.com/drover-project/drover/internal/input/schedule"
 )
 
-func serverValues(v value, server *controlplanev1.RKE2ServerConfig) {
-	v.child("bindAddress").check(server.BindAddress, "bind-address", func(v value) { ipAddress(v, v.text) })
-	v.child("advertiseAddress").check(server.AdvertiseAddress, "advertise-address", advertiseAddress)
-	v.child("tlsSan").checkEach(server.TLSSan, "tls-san", alternativeNames)
-	v.child("serviceNodePortRange").check(server.ServiceNodePortRange, "service-node-port-range", portRange)
-	v.child("clusterDNS").check(strings.TrimSpace(server.ClusterDNS), "cluster-dns", ipAddresses)
-	v.child("clusterDomain").check(server.ClusterDomain, "cluster-domain", clusterDomain)
-	v.child("pauseImage").check(server.PauseImage, "pause-image", image)
-	v.child("cloudProviderName").check(server.CloudProviderName, "cloud-provider-name", cloudProvider)
-	if server.CloudProviderConfigMap != nil && server.CloudProviderName == "" && !v.machine.template {
-		v.child("cloudProviderName").with("", "cloud-provider-name").refuse("", "RKE2 does not start with cloudProviderConfigMap alone: set a name such as external")
-	}
-
-	component(v.child("kubeAPIServer"), "kube-apiserver", "kube-apiserver-arg", server.KubeAPIServer)
-	component(v.child("kubeControllerManager"), "kube-controller-manager", "kube-controller-manager-arg", server.KubeControllerManager)
-	component(v.child("kubeScheduler").unless(server, controlplanev1.DisableScheduler), "kube-scheduler", "kube-scheduler-arg", server.KubeScheduler)
-	cloud := v.child("cloudControllerManager").unless(server, controlplanev1.DisableCloudController)
-	if server.CloudProviderName != "" {
-		cloud.unused = "cloudProviderName replaces the cloud controller of RKE2"
-	}
-	component(cloud, "cloud-controller-manager", "kube-cloud-controller-manager-arg", server.CloudControllerManager)
-	etcd := v.child("etcd", "customConfig")
-	if server.ExternalDatastoreSecret != nil {
-		etcd.unused = "the datastore is external"
-	}
-	component(etcd, "etcd", "etcd-arg", server.Etcd.CustomConfig)
-	snapshotValues(v.child("etcd", "backupConfig"), &server.Etcd.BackupConfig)
-}
-
 // ipAddress validates one IP address of a value. The result is nil if the address is invalid.
 func ipAddress(v value, text string) net.IP {
 	ip := net.ParseIP(text)
@@ -103,42 +74,56 @@ func cloudProvider(v value) {
 	}
 }
 
-// snapshotValues only warns, because a cluster runs without snapshots.
-func snapshotValues(v value, backup *controlplanev1.EtcdBackupConfig) {
-	v.child("scheduleCron").check(backup.ScheduleCron, "", func(v value) {
-		if _, err := schedule.Parse(v.text); err != nil {
-			v.warn(v.text, "RKE2 takes no snapshots: use five fields such as \"0 */6 * * *\": %v", err)
-		}
-	})
-	v.child("snapshotName").check(backup.SnapshotName, "", func(v value) {
-		if strings.Contains(v.text, "/") {
-			v.warn(v.text, "snapshots fail or are never deleted, because the name is part of a file name: use a name without /")
-		}
-	})
-	v.child("retention").check(backup.Retention, "", func(v value) {
-		if strings.HasPrefix(v.text, "-") {
-			v.warn(v.text, "RKE2 deletes no snapshots: use the number of snapshots to keep")
-		}
-	})
-	if backup.S3 == nil {
+// The rules for snapshots only warn, because a cluster runs without snapshots.
+
+func snapshotSchedule(v value) {
+	if _, err := schedule.Parse(v.text); err != nil {
+		v.warn(v.text, "RKE2 takes no snapshots: use five fields such as \"0 */6 * * *\": %v", err)
+	}
+}
+
+func snapshotName(v value) {
+	if strings.Contains(v.text, "/") {
+		v.warn(v.text, "snapshots fail or are never deleted, because the name is part of a file name: use a name without /")
+	}
+}
+
+func retention(v value) {
+	if strings.HasPrefix(v.text, "-") {
+		v.warn(v.text, "RKE2 deletes no snapshots: use the number of snapshots to keep")
+	}
+}
+
+var bucketRules = map[string]func(value){
+	"etcd-s3-endpoint": bucketEndpoint, "etcd-s3-bucket": bucketName, "etcd-s3-region": bucketRegion, "etcd-s3-folder": bucketFolder,
+}
+
+func bucketValues(v value, s3 *controlplanev1.EtcdS3) {
+	if s3 == nil {
 		return
 	}
-	v.child("s3", "endpoint").check(backup.S3.Endpoint, "", bucketEndpoint)
-	v.child("s3", "bucket").check(backup.S3.Bucket, "", func(v value) {
-		if err := s3utils.CheckValidBucketName(v.text); err != nil {
-			v.warn(v.text, "no snapshot reaches the bucket: use only the name of the bucket, and folder for a path: %v", err)
-		}
-	})
-	v.child("s3", "region").check(backup.S3.Region, "", func(v value) {
-		if strings.ContainsAny(v.text, "/, \t\r\n") {
-			v.warn(v.text, "the endpoint may refuse the signatures of requests: use a name such as eu-central-1")
-		}
-	})
-	v.child("s3", "folder").check(backup.S3.Folder, "", func(v value) {
-		if strings.Contains(v.text, "://") || slices.Contains(strings.Split(v.text, "/"), "..") {
-			v.warn(v.text, "is not a folder: use a path inside the bucket, such as clusters/production")
-		}
-	})
+	v.child("endpoint").check(s3.Endpoint, "", bucketEndpoint)
+	v.child("bucket").check(s3.Bucket, "", bucketName)
+	v.child("region").check(s3.Region, "", bucketRegion)
+	v.child("folder").check(s3.Folder, "", bucketFolder)
+}
+
+func bucketName(v value) {
+	if err := s3utils.CheckValidBucketName(v.text); err != nil {
+		v.warn(v.text, "no snapshot reaches the bucket: use only the name of the bucket, and folder for a path: %v", err)
+	}
+}
+
+func bucketRegion(v value) {
+	if strings.ContainsAny(v.text, "/, \t\r\n") {
+		v.warn(v.text, "the endpoint may refuse the signatures of requests: use a name such as eu-central-1")
+	}
+}
+
+func bucketFolder(v value) {
+	if strings.Contains(v.text, "://") || slices.Contains(strings.Split(v.text, "/"), "..") {
+		v.warn(v.text, "is not a folder: use a path inside the bucket, such as clusters/production")
+	}
 }
 
 func bucketEndpoint(v value) {

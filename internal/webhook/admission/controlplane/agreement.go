@@ -2,9 +2,7 @@ package controlplane
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -12,6 +10,9 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/input/effective"
+	"github.com/drover-project/drover/internal/release"
+	"github.com/drover-project/drover/internal/render"
 	"github.com/drover-project/drover/internal/webhook/admission/bootstrap"
 	"github.com/drover-project/drover/internal/webhook/admission/finding"
 )
@@ -31,26 +32,23 @@ func (a agreement) changedFrom(was string) *field.Error {
 		"restore %q, or create a new cluster", a.key, was))
 }
 
-// agreements returns these settings. Settings from the Cluster (cluster-cidr,
-// service-cidr), and agent-token, can't be changed here.
+// agreedKeys are the keys that RKE2 compares, with their defaults (k3s-io/k3s: pkg/daemons/config, CriticalControlArgs).
+// An empty default depends on the Cluster.
+var agreedKeys = []struct{ key, rke2Default string }{
+	{"cluster-cidr", ""}, {"service-cidr", ""}, {"cluster-dns", ""}, {"cluster-domain", ""},
+	{"disable-kube-proxy", "false"}, {"disable-cloud-controller", "false"}, {"embedded-registry", "false"},
+	{"supervisor-metrics", "false"}, {"secrets-encryption-provider", "aescbc"}, {"egress-selector-mode", "agent"},
+	{"enable-servicelb", "false"},
+}
+
+// agreements returns the settings that are no key of config.yaml.
 func agreements(cp *controlplanev1.RKE2ControlPlane) []agreement {
 	s, path := &cp.Spec.ServerConfig, specPath.Child("serverConfig")
-	disabled := func(c controlplanev1.DisabledKubernetesComponent) string {
-		if slices.Contains(s.DisableComponents.KubernetesComponents, c) {
-			return string(c) + " listed"
-		}
-		return string(c) + " not listed"
+	var key string
+	if s.SecretsEncryption != nil {
+		key = target(s.SecretsEncryption.EncryptionKeySecret, cp.Namespace)
 	}
-	components := path.Child("disableComponents", "kubernetesComponents")
-	provider, key := encryption(cp)
 	return []agreement{
-		{path.Child("clusterDNS"), "cluster-dns", s.ClusterDNS},
-		{path.Child("clusterDomain"), "cluster-domain", s.ClusterDomain},
-		{components, "disable-kube-proxy", disabled(controlplanev1.DisableKubeProxy)},
-		{components, "disable-cloud-controller", disabled(controlplanev1.DisableCloudController)},
-		{path.Child("embeddedRegistry"), "embedded-registry", fmt.Sprint(s.EmbeddedRegistry)},
-		{path.Child("supervisorMetrics"), "supervisor-metrics", fmt.Sprint(s.SupervisorMetrics)},
-		{path.Child("secretsEncryption", "provider"), "secrets-encryption-provider", provider},
 		{path.Child("secretsEncryption", "encryptionKeySecret"), "the encryption key of Secrets", key},
 		{path.Child("externalDatastoreSecret"), "the datastore", datastore(s)},
 	}
@@ -61,21 +59,6 @@ func datastore(s *controlplanev1.RKE2ServerConfig) string {
 		return "embedded etcd"
 	}
 	return "an external datastore"
-}
-
-// encryption returns the encryption provider for Secrets, and the Secret with
-// the key.
-func encryption(cp *controlplanev1.RKE2ControlPlane) (provider, key string) {
-	const rke2Default = "aescbc"
-	encryption := cp.Spec.ServerConfig.SecretsEncryption
-	if encryption == nil {
-		return rke2Default, ""
-	}
-	provider = string(encryption.Provider)
-	if provider == "" {
-		provider = rke2Default
-	}
-	return provider, target(encryption.EncryptionKeySecret, cp.Namespace)
 }
 
 // target returns namespace and name of a referenced object.
@@ -103,12 +86,7 @@ func changeOfAgreement(l *finding.List, stored, object *controlplanev1.RKE2Contr
 		}
 		l.Refuse(now.changedFrom(was))
 	}
-	changeOfExtraAgreement(l, stored, object)
-	const cni = "cni"
-	if now, was := object.Spec.ServerConfig.CNI, stored.Spec.ServerConfig.CNI; now != was {
-		l.Warn(specPath.Child("serverConfig", cni), "RKE2 installs %q in addition to the running network plugin %q and does not migrate pods: "+
-			"restore the previous value unless you migrate manually", now, was)
-	}
+	changeOfAgreedKeys(l, stored, object)
 	external := specPath.Child("serverConfig", "externalDatastoreSecret")
 	now, was := object.Spec.ServerConfig.ExternalDatastoreSecret, stored.Spec.ServerConfig.ExternalDatastoreSecret
 	if now != nil && was != nil && target(now, object.Namespace) != target(was, stored.Namespace) {
@@ -116,45 +94,53 @@ func changeOfAgreement(l *finding.List, stored, object *controlplanev1.RKE2Contr
 	}
 }
 
-// changeOfExtraAgreement rejects changes of the keys of extraConfig that must be equal on all servers. A key that moves
-// from or to a file in config.yaml.d may keep its value, so this change gets a warning. RKE2 compares
-// enable-servicelb as DisableServiceLB (k3s-io/k3s: pkg/daemons/config, CriticalControlArgs).
-func changeOfExtraAgreement(l *finding.List, stored, object *controlplanev1.RKE2ControlPlane) {
-	for _, c := range []struct{ key, rke2Default string }{{"egress-selector-mode", "agent"}, {"enable-servicelb", "false"}} {
-		was, now := extraValue(stored, c.key), extraValue(object, c.key)
-		change := agreement{specPath.Child("agentConfig", "extraConfig").Key(c.key), c.key, cmp.Or(now, c.rke2Default)}
+// changeOfAgreedKeys compares what RKE2 reads, so a value may move between a field, extraConfig and a file. Both specs
+// count with the release that runs: what a later release changes is in the table of releases.
+func changeOfAgreedKeys(l *finding.List, stored, object *controlplanev1.RKE2ControlPlane) {
+	before := render.Node(runningServer(stored))
+	after := render.Node(render.ServerOf(&object.Spec)).With(before.Version)
+	placeOf := func(key string) *field.Path {
+		return specPath.Child(cmp.Or(after.Config.Value(key).Field, before.Config.Value(key).Field, before.Config.Value("cloud-provider-name").Field))
+	}
+	for _, c := range agreedKeys {
+		was, now := agreedValue(&before, c.key), agreedValue(&after, c.key)
+		change := agreement{placeOf(c.key), c.key, cmp.Or(now, c.rke2Default)}
+		wasElsewhere := was == "" && bootstrap.MaySet(&stored.Spec.RKE2ConfigSpec, before.Config, c.key)
+		isElsewhere := now == "" && bootstrap.MaySet(&object.Spec.RKE2ConfigSpec, after.Config, c.key)
+		// The Cluster has fields for these keys, which admission does not see.
+		hasFieldInCluster := strings.HasSuffix(c.key, "-cidr") || c.key == "cluster-domain"
+		isInFile := before.Config.Value(c.key).File+after.Config.Value(c.key).File != ""
+		mayBeOfCluster := hasFieldInCluster && isInFile && (was == "" || now == "")
 		switch {
 		case change.value == cmp.Or(was, c.rke2Default):
-		case was == "" && mentions(stored, c.key) || now == "" && mentions(object, c.key):
-			l.Warn(change.path, "must be equal on all servers of a cluster: use the same value as in files or commands, or new servers can't join")
+		case wasElsewhere || isElsewhere || mayBeOfCluster:
+			l.Warn(change.path, "must be equal on all servers of a cluster: keep the value that the servers run with, or new servers can't join")
 		default:
 			l.Refuse(change.changedFrom(cmp.Or(was, c.rke2Default)))
 		}
 	}
+	if now, was := networkPlugin(after.Config), networkPlugin(before.Config); now != was {
+		l.Warn(placeOf("cni"), "RKE2 installs %q in addition to the running network plugin %q and does not migrate pods: "+
+			"restore the previous value unless you migrate manually", now, was)
+	}
 }
 
-// extraValue returns the value of a key of extraConfig as text, empty if the key is not set or is no single value.
-func extraValue(cp *controlplanev1.RKE2ControlPlane, key string) string {
-	raw := cp.Spec.AgentConfig.ExtraConfig[key].Raw
-	var text string
-	if json.Unmarshal(raw, &text) != nil {
-		text = string(raw)
+// agreedValue returns the value of a key as text, empty if the key is not set.
+func agreedValue(n *release.Node, key string) string {
+	if value, decides := n.Decides(key); decides {
+		return value
 	}
-	text = strings.TrimSpace(strings.TrimPrefix(text, "\ufeff"))
+	text := strings.Join(effective.Texts(n.Config.Items(key)), ",")
 	if flag, err := strconv.ParseBool(text); err == nil {
 		return strconv.FormatBool(flag)
-	}
-	if strings.HasPrefix(text, "[") || strings.HasPrefix(text, "{") {
-		return ""
 	}
 	return text
 }
 
-// mentions reports whether files, commands or user data may set a key.
-func mentions(cp *controlplanev1.RKE2ControlPlane, key string) bool {
-	texts := slices.Concat(cp.Spec.PreRKE2Commands, []string{cp.Spec.AgentConfig.AdditionalUserData.Config})
-	for i := range cp.Spec.Files {
-		texts = append(texts, cp.Spec.Files[i].Content)
+// networkPlugin returns the last plugin, which follows Multus.
+func networkPlugin(config effective.Config) string {
+	if plugins := config.List("cni"); len(plugins) > 0 {
+		return plugins[len(plugins)-1].Text
 	}
-	return bootstrap.HasUnreadableDropIn(&cp.Spec.RKE2ConfigSpec) || strings.Contains(strings.Join(texts, "\n"), key)
+	return "canal"
 }

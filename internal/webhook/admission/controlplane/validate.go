@@ -20,9 +20,11 @@ func Validate(stored, object *controlplanev1.RKE2ControlPlane, crossNamespace bo
 	found := check(object, crossNamespace)
 	if stored == nil {
 		changeOfMetadata(&found, &controlplanev1.RKE2ControlPlane{}, object)
+		found.Add(OfRelease(nil, object))
 		return found
 	}
 	found = found.Ratchet(check(stored, crossNamespace))
+	found.Add(OfRelease(stored, object))
 	changeOfVersion(&found, stored, object)
 	changeInAirGap(&found, stored, object)
 	changeOfAgreement(&found, stored, object)

@@ -25,8 +25,8 @@ func changeOfVersion(l *finding.List, stored, object *controlplanev1.RKE2Control
 	if err != nil {
 		return // check reports the invalid version
 	}
-	if !initialized(stored) && conditions.IsFalse(stored, controlplanev1.InitializedCondition) {
-		return // no server has started yet
+	if hasNoServer(stored) {
+		return
 	}
 	path := specPath.Child("version")
 	asked, errAsked := version.Parse(stored.Spec.Version)
@@ -57,6 +57,11 @@ func changeOfVersion(l *finding.List, stored, object *controlplanev1.RKE2Control
 		return
 	}
 	step(l, path, stored, from, to)
+}
+
+// hasNoServer reports whether no server has started yet.
+func hasNoServer(cp *controlplanev1.RKE2ControlPlane) bool {
+	return !initialized(cp) && conditions.IsFalse(cp, controlplanev1.InitializedCondition)
 }
 
 // wayBack says how upgraded servers return to an earlier release.
@@ -90,10 +95,6 @@ func step(l *finding.List, path *field.Path, stored *controlplanev1.RKE2ControlP
 		}
 		l.Refuse(field.Invalid(path, to.String(), detail))
 		return
-	}
-	if len(stored.Spec.ServerConfig.IngressController) == 0 && from.Major == 1 && from.Minor < 37 && to.Minor >= 37 {
-		l.Warn(specPath.Child("serverConfig", "ingressController"), "is not set: a cluster that was created before RKE2 1.36 runs ingress-nginx, "+
-			"which RKE2 1.37 no longer includes: migrate to Traefik first (kubectl -n kube-system get helmcharts)")
 	}
 	runs, joining := version.EtcdIn(from), version.EtcdIn(to)
 	if stored.Spec.ServerConfig.ExternalDatastoreSecret == nil && runs.TooOldFor(joining) {

@@ -78,6 +78,7 @@ pull_new_images() { while IFS= read -r image; do pull "$image" </dev/null; done 
 check_before_download() {
     rm -rf release packages
     stage
+    check_demands
     discard
     check_rotation
     # On a host with image archives, the archives of the new release may have these images.

@@ -1,7 +1,7 @@
 # Applies settings to config.yaml, and copies all other lines. Usage: awk -f merge.awk SETTINGS CONFIG
 # SETTINGS has the lines "list KEY" or "scalar KEY", each followed by its lines "old VALUE" and "new VALUE". A value is a
 # YAML scalar. The line "any" stands for an unknown former value.
-# With the variable show, the program prints the value of each key instead.
+# With the variable show, the program prints the value of each key instead. With show=all, it prints all items, also of JSON.
 # The variable unended is 1 if CONFIG has no line break at its end. An error names a key, never a value.
 
 function refuse(why) {
@@ -101,6 +101,16 @@ function quote(text,    i, c, out) {
     return "\"" out "\""
 }
 
+# flow_list reads a list in brackets from rest into items and value.
+function flow_list() {
+    take(1)
+    for (skip(); !sub(/^\]/, "", rest); skip()) {
+        value[++items] = scalar(1) ""
+        skip()
+        if (!sub(/^,/, "", rest) && rest !~ /^\]/) unreadable()
+    }
+}
+
 # parse reads the lines first to last into head, items and value. raw has the text of each item as a block list has it.
 function parse(first, last,    i, text) {
     items = 0; dash = "  - "; head = key ":\n"
@@ -121,12 +131,8 @@ function parse(first, last,    i, text) {
     for (i = first + 1; i <= last; i++) text = text "\n" lines[i]
     rest = text "\n"
     skip()
-    if (sub(/^\[/, "", rest)) {
-        for (skip(); !sub(/^\]/, "", rest); skip()) {
-            value[++items] = scalar(1) ""
-            skip()
-            if (!sub(/^,/, "", rest) && rest !~ /^\]/) unreadable()
-        }
+    if (rest ~ /^\[/) {
+        flow_list()
         skip()
         if (rest != "") unreadable()
     } else if (rest !~ /^(null|~)[ \t\r\n]*$/ && (value[1] = whole(text)) != "") items = 1
@@ -163,6 +169,31 @@ function merge_list(k,    i, v, at, ours, was, wanted, count, used, before) {
     return 1
 }
 
+# show_items prints a line for each item. A key without a plus first gets a line of its own.
+function show_items(    i, name) {
+    name = key
+    if (!sub(/\+$/, "", name)) print name
+    for (i = 1; i <= items; i++) { gsub(/[\t\r\n]/, " ", value[i]); sub(/^ +/, "", value[i]); sub(/ +$/, "", value[i]); print name "\t" value[i] }
+}
+
+# show_json is show_items for a whole file in JSON, as Rancher writes it.
+function show_json(    i, asked) {
+    for (i = 1; i <= settings; i++) asked[keys[i]] = 1
+    rest = ""
+    for (i = 1; i <= total; i++) rest = rest lines[i] "\n"
+    skip()
+    if (!sub(/^\{/, "", rest)) unreadable()
+    for (skip(); rest !~ /^\}/; skip()) {
+        if (rest !~ /^["']/) unreadable()
+        key = quoted()
+        if (!sub(/^[ \t\r\n]*:[ \t\r\n]*/, "", rest)) unreadable()
+        items = 0
+        if (rest ~ /^\[/) flow_list(); else value[++items] = scalar(1) ""
+        if (key in asked) show_items()
+        sub(/^[ \t\r\n]*,/, "", rest)
+    }
+}
+
 BEGIN {
     count = split("0 0 a 7 b 8 t 9 n a v b f c r d e 1b \" 22 / 2f \\ 5c N 85 _ a0 L 2028 P 2029", pairs, " ")
     for (i = 1; i < count; i += 2) escapes[pairs[i]] = pairs[i + 1]
@@ -189,11 +220,13 @@ keyed && /^([ \t]|-([ \r]|$))/ { ends[name] = total; next }
 { foreign = 1 }
 
 END {
+    if (show == "all" && foreign) { show_json(); exit }
     for (k = 1; k <= settings; k++) {
         key = keys[k]
         if (foreign) refuse("the file is not one YAML document with a key at the start of each line.")
         if (found[key] > 1) refuse("the file has the key more than once.")
         parse(begins[key], ends[key])
+        if (show == "all") { if (found[key]) show_items(); continue }
         if (show) { if (items) print value[1]; continue }
         if (!(kinds[k] == "list" ? merge_list(k) : merge_scalar(k))) continue
         # A key with a plus adds to the value before it.

@@ -1,8 +1,6 @@
-package removed
+package release
 
-// Source: the definitions of the feature gates in the modules k8s.io/kubernetes, apiserver, controller-manager and
-// component-base, compared between the first releases of 1.30 to 1.37. From 1.33 on, Kubernetes lists them in
-// test/compatibility_lifecycle/reference/versioned_feature_list.yaml.
+// From 1.33 on, Kubernetes lists its gates in test/compatibility_lifecycle/reference/versioned_feature_list.yaml.
 
 // removedGates contains the minor version that has removed a gate.
 var removedGates = byName(map[int]string{

@@ -1,0 +1,162 @@
+package gather
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+
+	corev1 "k8s.io/api/core/v1"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+	"sigs.k8s.io/cluster-api/util/labels/format"
+
+	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
+	"github.com/drover-project/drover/internal/input/effective"
+	"github.com/drover-project/drover/internal/plugin/check"
+	"github.com/drover-project/drover/internal/release"
+	"github.com/drover-project/drover/internal/render"
+	"github.com/drover-project/drover/internal/version"
+	"github.com/drover-project/drover/internal/workload"
+	"github.com/drover-project/drover/internal/workload/charts"
+)
+
+const (
+	// cgroupMetric is 1 or 2, from Kubernetes 1.31 on.
+	cgroupMetric = "kubelet_cgroup_version"
+	// kubeletsAtOnce is the number of kubelets that are asked at the same time.
+	kubeletsAtOnce = 16
+)
+
+// servers returns the settings of the servers, with the facts about the cluster that the table of releases asks for.
+func (r *reader) servers(ctx context.Context) check.Host {
+	node := &corev1.Node{}
+	if nodes, _ := r.serverNodes(); len(nodes) > 0 { // The check hosts reports the error.
+		node = nodes[0]
+	}
+	h := r.hostOf(render.ServerOf(&r.stored.Spec), node)
+	h.Before.Version = check.Lowest(r.observation)
+	if r.Runs(check.Charts) {
+		r.learn(h, release.HelmCharts, func() ([]string, error) { return charts.Reader{Client: r.cluster.Workload.Client()}.Names(ctx) })
+		r.learn(h, release.ForeignCRDs, func() ([]string, error) { return charts.Reader{Client: r.cluster.Workload.Client()}.ForeignCRDs(ctx) })
+	}
+	return h
+}
+
+// listServerNodes returns the Nodes of the servers, sorted by name.
+func (r *reader) listServerNodes(ctx context.Context) ([]*corev1.Node, error) {
+	if r.unreachable != nil {
+		return nil, r.unreachable
+	}
+	nodes, err := r.cluster.Workload.Nodes(ctx, workload.ControlPlaneRoleLabel, nil)
+	return slices.SortedFunc(maps.Values(nodes), func(a, b *corev1.Node) int { return strings.Compare(a.Name, b.Name) }), err
+}
+
+// hosts returns all Nodes, each with the settings of its control plane or group.
+func (r *reader) hosts(ctx context.Context) ([]check.Host, error) {
+	servers, err := r.serverNodes()
+	if err != nil {
+		return nil, err
+	}
+	var hosts []check.Host
+	for _, node := range servers {
+		hosts = append(hosts, r.hostOf(render.ServerOf(&r.stored.Spec), node))
+	}
+	workers, err := r.workersByNode(ctx)
+	if err != nil {
+		return nil, err
+	}
+	err = r.cluster.Workload.EachWorker(ctx, func(node *corev1.Node) {
+		in, hasGroup := workers[node.Name]
+		if !hasGroup {
+			in = render.Input{Role: render.Worker, Shared: true}
+		}
+		if node.Status.NodeInfo.OperatingSystem != string(corev1.Windows) {
+			hosts = append(hosts, r.hostOf(in, node))
+		}
+	})
+	var wg sync.WaitGroup
+	slots := make(chan struct{}, kubeletsAtOnce)
+	for _, h := range hosts {
+		slots <- struct{}{}
+		wg.Go(func() {
+			defer func() { <-slots }()
+			r.learn(h, release.Cgroup, func() ([]string, error) {
+				number, err := r.cluster.Workload.KubeletGauge(ctx, h.Name, cgroupMetric)
+				return []string{number}, err
+			})
+		})
+	}
+	wg.Wait()
+	return hosts, err
+}
+
+// workersByNode returns the input of each worker that belongs to a group.
+func (r *reader) workersByNode(ctx context.Context) (map[string]render.Input, error) {
+	groups, err := r.groups()
+	if err != nil {
+		return nil, err
+	}
+	machines := &clusterv1.MachineList{}
+	if err := r.Client.List(ctx, machines, r.ofCluster()...); err != nil {
+		return nil, fmt.Errorf("failed to list Machines: %w", err)
+	}
+	workers := map[string]render.Input{}
+	for _, g := range groups {
+		if g.machine.Bootstrap.ConfigRef.APIGroup != bootstrapv1.GroupVersion.Group {
+			continue
+		}
+		in, _, err := r.worker(ctx, g.machine.Bootstrap.ConfigRef)
+		if err != nil {
+			return nil, err
+		}
+		for _, name := range g.nodes {
+			workers[name] = in
+		}
+		for i := range machines.Items {
+			if m := &machines.Items[i]; g.kind == "MachineDeployment" && format.MustEqualValue(g.name, m.Labels[clusterv1.MachineDeploymentNameLabel]) {
+				workers[m.Status.NodeRef.Name] = in
+			}
+		}
+	}
+	return workers, nil
+}
+
+// hostOf adds to the settings of a spec what its Node reports: commands and images write settings too.
+func (r *reader) hostOf(in render.Input, node *corev1.Node) check.Host {
+	in.Version = r.Target
+	after := render.Node(in)
+	reported, _ := render.Reported(node.Annotations)
+	for _, key := range reported.Keys() {
+		known := effective.Texts(after.Config.Items(key))
+		for _, item := range reported.Items(key) {
+			if !slices.Contains(known, item.Text) {
+				// The item comes first, because a change of the spec overrides what the host runs with.
+				after.Config.Set(key, append([]effective.Item{{Text: item.Text, Field: check.OnHost}}, after.Config.Items(key)...)...)
+			}
+		}
+	}
+	after.Facts[release.Kernel] = []string{node.Status.NodeInfo.KernelVersion}
+	after.Facts[release.Runtime] = []string{node.Status.NodeInfo.ContainerRuntimeVersion}
+	runs, isValid := version.OfKubernetes(node.Status.NodeInfo.KubeletVersion)
+	if !isValid {
+		runs = check.Lowest(r.observation)
+	}
+	return check.Host{Name: node.Name, Before: after.With(runs), After: after, Unread: map[string]string{}}
+}
+
+// learn reads a fact about a host if the upgrade depends on the fact. Both states of the host share their facts.
+func (r *reader) learn(h check.Host, name string, read func() ([]string, error)) {
+	lacks := func(f release.Finding) bool { return slices.Contains(f.Unknown, name) }
+	if !slices.ContainsFunc(release.Between(h.Before, h.After), lacks) {
+		return
+	}
+	if r.unreachable != nil {
+		h.Unread[name] = r.unreachable.Error()
+	} else if values, err := read(); err != nil {
+		h.Unread[name] = err.Error()
+	} else {
+		h.After.Facts[name] = values
+	}
+}

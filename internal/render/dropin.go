@@ -1,0 +1,48 @@
+package render
+
+import (
+	"path"
+
+	"github.com/drover-project/drover/internal/input/effective"
+)
+
+// KeyFinding is an error or a warning about a key of the effective configuration. The text contains no value.
+type KeyFinding struct {
+	Key  string
+	Item effective.Item
+	Text string
+}
+
+// CheckDropIns applies the rules for the keys and values of extraConfig to the files in config.yaml.d. With a problem,
+// RKE2 does not start. The renderer accepts these files, because stored objects must keep their bootstrap data.
+func CheckDropIns(in Input) (problems, warnings []KeyFinding) {
+	if len(in.Config.Files) == 0 {
+		return nil, nil
+	}
+	marked := in.withMarks()
+	config := effectiveOf(marked)
+	for _, key := range config.Keys() {
+		last := config.Value(key)
+		if last.File == "" {
+			continue
+		}
+		var value any = last.Text
+		if keyTable[key].kind == listKey {
+			value = effective.Texts(config.Items(key))
+		}
+		if problem := refusedValue(key, value); problem != "" {
+			problems = append(problems, KeyFinding{key, last, problem})
+		} else if warning := extraWarning(marked, key, value); warning != "" {
+			warnings = append(warnings, KeyFinding{key, last, warning})
+		}
+	}
+	if dir := config.Value("data-dir"); dir.File != "" && path.Clean(dir.Text) != marked.dataPath() && !marked.isKnownWorker() {
+		warnings = append(warnings, KeyFinding{"data-dir", dir, "Drover writes the CAs and manifests of a server to another directory: use agentConfig.dataDir"})
+	}
+	address, provider := config.Value("node-external-ip"), config.Value("cloud-provider-name")
+	hasBoth := address.Text != "" && provider.Text != ""
+	if hasBoth && address.File+provider.File != "" {
+		problems = append(problems, KeyFinding{"node-external-ip", address, externalIPWithCloud})
+	}
+	return problems, warnings
+}
