@@ -144,7 +144,7 @@ func hostOf(t *testing.T, in Input) (config map[string]any, files map[string]str
 
 func apply(t *testing.T, change hostchange.Change, config map[string]any, files map[string]string) {
 	for _, s := range change.Settings {
-		if old := dropInItems(config[s.Key]); !slices.Equal(old, s.Old) && !slices.Contains(s.Old, unknownContent) {
+		if old := itemsOfKey(config[s.Key]); !slices.Equal(old, s.Old) && !slices.Contains(s.Old, unknownContent) {
 			t.Errorf("%s was %v, not %v", s.Key, old, s.Old)
 		}
 		var value any
@@ -182,4 +182,16 @@ func mustChange(t *testing.T, from, to Input) hostchange.Change {
 		t.Fatal(err)
 	}
 	return change
+}
+
+func itemsOfKey(value any) []string {
+	list, isList := value.([]any)
+	if !isList {
+		return items(value)
+	}
+	var out []string
+	for _, item := range list {
+		out = append(out, items(item)...)
+	}
+	return out
 }

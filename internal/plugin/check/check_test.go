@@ -24,7 +24,7 @@ func known[T any](value T) model.Fact[T] { return model.Known(value, now) }
 // ready returns three servers that may be upgraded from v1.36.3 to v1.37.1.
 func ready() *upgrade {
 	u := &upgrade{Options{MinUptime: day, MaxSnapshotAge: day}, Facts{
-		Namespace: "shop", Name: "prod", Hosts: known([]Host{}),
+		Namespace: "shop", Name: "prod", Hosts: known(make([]Host, 5)),
 		Observation: model.Observation{
 			Now: now, ControlPlane: model.ControlPlane{Name: "prod-cp", Replicas: 3, MaxSurge: 1, Initialized: true},
 			Etcd: model.Etcd{Members: known([]model.Member{}), Path: model.PortForward},
@@ -233,7 +233,7 @@ func TestACauseIsShownOnce(t *testing.T) {
 
 func TestTableOfManyClusters(t *testing.T) {
 	g, table, u := NewWithT(t), Table{Width: 9}, ready()
-	g.Expect(table.Rows(u.judge())).To(Equal("shop/prod  all            passed   11 passed\n"))
+	g.Expect(table.Rows(u.judge())).To(Equal("shop/prod  all            passed   13 passed\n"))
 	for i := range maxShown + 2 {
 		u.Step.Errors = append(u.Step.Errors, fmt.Sprint("\x1b[2J", i))
 	}

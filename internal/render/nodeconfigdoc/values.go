@@ -16,7 +16,7 @@ A value is a string, a boolean, a number or a list, with at most 16 KiB. 'null',
 A key that is unknown, or too new for the release, gets a warning. Drover writes the key, and RKE2 ignores it.
 A key that has a field, a short name such as 'i', and a value of the wrong type are refused.
 A key for servers is refused in an RKE2ConfigTemplate. The RKE2Config of a worker gets no bootstrap data with such a key, and the condition 'DataSecretAvailable' names the key.
-If you move a [frozen key](#keys) from or to a file in 'config.yaml.d', you get a warning instead of a refusal.
+A [frozen key](#keys) may move between its field, 'extraConfig' and a file in 'config.yaml.d' if its value stays. If a command or a referenced file may set the key, you get a warning instead of a refusal.
 
 A key with a plus cannot append to these lists, because Drover validates or reads their items: %s.
 
@@ -30,7 +30,7 @@ const syntaxText = `
 ## Syntax of values
 
 [Admission](../admission.md) refuses a value with which a node cannot start, and warns if the node runs anyway.
-The rules also apply to items that 'extraConfig' appends, as with 'kubelet-arg+'. The settings of a disabled component give only warnings.
+The rules apply to what RKE2 reads, from a field, from 'extraConfig' or from a file in 'config.yaml.d'. A value that such a file replaces gets a warning, and a file that is no YAML is refused. The settings of a disabled component give only warnings.
 Drover does not check whether a flag of Kubernetes has ever existed, or whether 'clusterDNS' is in the service network.
 
 | Field | Refused | Warning |
@@ -62,7 +62,7 @@ An invalid value is not refused if cloud-init or your commands may replace the v
 | is an argument of 'sed', 'perl', 'awk', 'yq', 'envsubst' or 'replace', in 'preRKE2Commands', a file or user data that names 'config.yaml' or '/etc/rancher' | accepted |
 | occurs in commands, a file or user data with one of these tools or names; or one of these tools edits the key of the value | warning |
 | looks like a placeholder ('${ZONE}', '__zone__', '@zone@', 'NODE_IP'), and the spec has commands, files or user data | warning |
-| belongs to a key of 'config.yaml' that your commands or files also set, or that a file in 'config.yaml.d' with 'contentFrom' or 'encoding' may set | warning |
+| belongs to a key of 'config.yaml' that your commands or scripts also set, or that a later file in 'config.yaml.d' with 'contentFrom' may set | warning |
 `
 
 // values writes the sections about the keys and values that admission accepts.

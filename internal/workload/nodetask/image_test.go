@@ -32,7 +32,7 @@ func staticPod(node, image string) *corev1.Pod {
 func (c *cluster) wantImage(args string, listed []string, want image) {
 	c.t.Helper()
 	node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "w", Annotations: map[string]string{"rke2.io/node-args": args}}}
-	node.Status.NodeInfo.KubeletVersion = release
+	node.Status.NodeInfo.KubeletVersion = installed
 	for _, name := range listed {
 		node.Status.Images = append(node.Status.Images, corev1.ContainerImage{Names: []string{name}})
 	}

@@ -27,7 +27,7 @@ func TestCertificatesAreRotatedWhileRKE2IsStopped(t *testing.T) {
 		h := newFakeHost(t, service)
 		change := h.change(certificates)
 		change.From, change.To = "v1.34.3+rke2r1", "v1.34.3+rke2r1"
-		h.prepare("other-version", change, Blocked, "The host has RKE2 "+release)
+		h.prepare("other-version", change, Blocked, "The host has RKE2 "+installed)
 		change.From, change.To = "v1.34.2+rke2r2", "v1.34.2+rke2r2"
 		h.prepare("a", change, Succeeded)
 		h.run("touch power-loss.start power-loss.check")

@@ -41,6 +41,9 @@ func TestChangeOfAgreement(t *testing.T) {
 		cp.Spec.ServerConfig.CNI = "cilium"
 		cp.Spec.PrivateRegistriesConfig.Mirrors = map[string]bootstrapv1.Mirror{"*": {Endpoint: []string{"m.example.org"}}}
 	}
+	inCommand := func(cp *controlPlane) {
+		cp.Spec.PreRKE2Commands = []string{"echo 'enable-servicelb: true' >>/etc/rancher/rke2/config.yaml"}
+	}
 	const extraPath = "spec.agentConfig.extraConfig"
 	asItWas := func(*controlPlane) {}
 	const path = "spec.serverConfig."
@@ -53,8 +56,8 @@ func TestChangeOfAgreement(t *testing.T) {
 		"cluster DNS":      {was: asItWas, now: func(cp *controlPlane) { cp.Spec.ServerConfig.ClusterDNS = "10.0.0.10" }, want: want{Errors: []string{path + `clusterDNS: Invalid value: "10.0.0.10": cluster-dns must be equal on all servers of a cluster`}}},
 		"metrics":          {was: asItWas, now: func(cp *controlPlane) { cp.Spec.ServerConfig.SupervisorMetrics = true }, want: want{Errors: []string{path + `supervisorMetrics: Invalid value: "true"`}}},
 		"registry":         {was: asItWas, now: func(cp *controlPlane) { cp.Spec.ServerConfig.EmbeddedRegistry = true }, want: want{Errors: []string{path + `embeddedRegistry: Invalid value: "true"`}}},
-		"kube-proxy":       {was: asItWas, now: disabled(controlplanev1.DisableKubeProxy), want: want{Errors: []string{path + `disableComponents.kubernetesComponents: Invalid value: "kubeProxy listed": disable-kube-proxy must be equal on all servers of a cluster`}}},
-		"cloud controller": {was: disabled(controlplanev1.DisableCloudController), now: asItWas, want: want{Errors: []string{path + `disableComponents.kubernetesComponents: Invalid value: "cloudController not listed": disable-cloud-controller must be equal on all servers of a cluster`}}},
+		"kube-proxy":       {was: asItWas, now: disabled(controlplanev1.DisableKubeProxy), want: want{Errors: []string{path + `disableComponents.kubernetesComponents: Invalid value: "true": disable-kube-proxy must be equal on all servers of a cluster`}}},
+		"cloud controller": {was: disabled(controlplanev1.DisableCloudController), now: asItWas, want: want{Errors: []string{path + `disableComponents.kubernetesComponents: Invalid value: "false": disable-cloud-controller must be equal on all servers of a cluster`}}},
 		"scheduler":        {was: asItWas, now: disabled(controlplanev1.DisableScheduler)},
 		"order":            {was: disabled(controlplanev1.DisableKubeProxy, controlplanev1.DisableScheduler), now: disabled(controlplanev1.DisableScheduler, controlplanev1.DisableKubeProxy)},
 		"encryption":       {was: asItWas, now: encrypted("secretbox", nil), want: want{Errors: []string{path + `secretsEncryption.provider: Invalid value: "secretbox": secrets-encryption-provider must be equal on all servers of a cluster`}}},
@@ -66,12 +69,13 @@ func TestChangeOfAgreement(t *testing.T) {
 		"datastore":         {was: asItWas, now: externalDatastore, want: want{Errors: []string{path + `externalDatastoreSecret: Invalid value: "an external datastore": the datastore must be equal on all servers of a cluster, so a rollout can't change the value: restore "embedded etcd"`}}},
 		"another datastore": {was: datastore("a"), now: datastore("b"), want: want{Warnings: []string{path + "externalDatastoreSecret: new servers use the datastore in Secret own/b, which must be the same datastore as before"}}},
 		"network plugin":    {was: cni("canal"), now: cni("cilium"), want: want{Warnings: []string{path + `cni: RKE2 installs "cilium" in addition to the running network plugin "canal" and does not migrate pods`}}},
-		"egress":            {was: asItWas, now: extra("egress-selector-mode", `"pod"`), want: want{Errors: []string{extraPath + `[egress-selector-mode]: Invalid value: "pod": egress-selector-mode must be equal on all servers of a cluster, so a rollout can't change the value: restore "agent"`}}},
+		"egress":            {was: asItWas, now: extra("egress-selector-mode", `"pod"`), want: want{Errors: []string{extraPath + `[egress-selector-mode][0]: Invalid value: "pod": egress-selector-mode must be equal on all servers of a cluster, so a rollout can't change the value: restore "agent"`}}},
 		"default egress":    {was: asItWas, now: extra("egress-selector-mode", `"agent"`)},
-		"servicelb removed": {was: extra("enable-servicelb", "true"), now: asItWas, want: want{Errors: []string{extraPath + `[enable-servicelb]: Invalid value: "false"`}}},
+		"servicelb removed": {was: extra("enable-servicelb", "true"), now: asItWas, want: want{Errors: []string{extraPath + `[enable-servicelb][0]: Invalid value: "false"`}}},
 		"servicelb as text": {was: extra("enable-servicelb", "true"), now: extra("enable-servicelb", `"True"`)},
 		"servicelb null":    {was: extra("enable-servicelb", "false"), now: extra("enable-servicelb", "null")},
-		"from a drop-in":    {was: inDropIn, now: extra("enable-servicelb", "true"), want: want{Warnings: []string{extraPath + "[enable-servicelb]: must be equal on all servers"}}},
+		"from a drop-in":    {was: inDropIn, now: extra("enable-servicelb", "true")},
+		"from a command":    {was: inCommand, now: extra("enable-servicelb", "true"), want: want{Warnings: []string{extraPath + "[enable-servicelb][0]: must be equal on all servers"}}},
 		"another extra key": {was: asItWas, now: extra("debug", "true")},
 		"anything else":     {was: asItWas, now: func(cp *controlPlane) { cp.Spec.ServerConfig.TLSSan = []string{"a"} }},
 	} {

@@ -216,7 +216,7 @@ var values = []struct {
 	{path: "serverConfig.advertiseAddress", with: `preRKE2Commands: ["ip -4 addr show eth1 | awk '{print $2}'; echo eth2", ls /etc/rancher]`, warning: []string{"eth1", "eth2"}},
 	{path: "serverConfig.advertiseAddress", with: `preRKE2Commands: [cd /etc/rancher/rke2, "sed -i -e 's|a|b|;' \\\n -e 's|myip|c|' *.yaml"]`, accepted: []string{"myip"}},
 	{path: "serverConfig.cloudProviderName", with: "{serverConfig: {cloudProviderConfigMap: {name: a}}, files: [{" + dropIn + "contentFrom: {secret: {name: a, key: b}}}]}", warning: []string{`""`}},
-	{path: "serverConfig.bindAddress", with: "files: [{" + dropIn + "encoding: base64, content: YTogYg==}]", warning: []string{"eth0"}},
+	{path: "serverConfig.bindAddress", with: "files: [{" + dropIn + "encoding: base64, content: ZGVidWc6IHRydWU=}]", refused: []string{"eth0"}},
 	{path: "serverConfig.bindAddress", with: `preRKE2Commands: ['echo "bind-address: $IP" >/etc/rancher/rke2/config.yaml.d/a.yaml']`, warning: []string{"eth0"}},
 	{path: "agentConfig.nodeLabels", with: `preRKE2Commands: ['sed -i "/node-label:/a\- a=b" a', 'echo "node-label+: [a]" >b']`, refused: []string{`[kubernetes.io/role=a]`}},
 	{path: "serverConfig.bindAddress", with: "agentConfig: {format: ignition}", refused: []string{`"{{ ds.meta_data.local_ipv4 }}"`}},

@@ -21,7 +21,7 @@ func TestChangeOfVersion(t *testing.T) {
 		return func(cp *controlPlane) { cp.Spec.ServerConfig.IngressController = names }
 	}
 	require := func(cp *controlPlane) { cp.Spec.Rollout.InPlace.Mode = controlplanev1.InPlaceRequire }
-	const nginx = "spec.serverConfig.ingressController: is not set: a cluster that was created before RKE2 1.36 runs ingress-nginx"
+	const nginx = "spec.serverConfig.ingressController: if the cluster runs ingress-nginx"
 	type changes = []func(*controlPlane)
 	for name, c := range map[string]struct {
 		from   string
@@ -72,7 +72,7 @@ func TestChangeOfVersion(t *testing.T) {
 		"by way of etcd 3.6.12": {from: "v1.36.2+rke2r1", to: "v1.37.2+rke2r1", want: want{Warnings: []string{nginx}}},
 		"with Traefik":          {from: "v1.36.2+rke2r1", stored: changes{ingress("traefik")}, to: "v1.37.2+rke2r1"},
 		"with ingress-nginx": {from: "v1.36.2+rke2r1", stored: changes{ingress("ingress-nginx")}, to: "v1.37.2+rke2r1", want: want{Errors: []string{
-			"spec.serverConfig.ingressController: Invalid value: RKE2 v1.37.2+rke2r1 supports ingress-nginx only in combination"}}},
+			"spec.serverConfig.ingressController: Invalid value: RKE2 1.37 supports ingress-nginx only in combination"}}},
 		"with both":                        {from: "v1.36.2+rke2r1", stored: changes{ingress("traefik", "ingress-nginx")}, to: "v1.37.2+rke2r1"},
 		"by way of etcd 3.5.26":            {from: "v1.33.7+rke2r3", to: "v1.34.2+rke2r1"},
 		"across it with another datastore": {from: "v1.33.6+rke2r1", stored: changes{externalDatastore}, to: "v1.34.2+rke2r1"},
