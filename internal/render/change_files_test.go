@@ -96,11 +96,11 @@ func TestUpgradeNamesWhatTheReleaseHasRemoved(t *testing.T) {
 		from, to, both, want string
 		role                 Role
 	}{
-		"flag":              {"34", "35", flag, "agentConfig.kubelet.extraArgs: Kubernetes 1.35 has removed the flag --pod-infra-container-image", JoiningServer},
+		"flag":              {"34", "35", flag, "agentConfig.kubelet.extraArgs[0]: Kubernetes 1.35 has removed the flag --pod-infra-container-image", JoiningServer},
 		"worker":            {"34", "35", flag, "--pod-infra-container-image", Worker},
 		"earlier release":   {"33", "34", flag, "", JoiningServer},
 		"runs already":      {"35", "36", flag, "", JoiningServer},
-		"extraConfig":       {"36", "37", "agentConfig: {extraConfig: {kubelet-arg+: [--containerd=a]}}", "extraConfig[kubelet-arg+]: Kubernetes 1.37", Worker},
+		"extraConfig":       {"36", "37", "agentConfig: {extraConfig: {kubelet-arg+: [--containerd=a]}}", "extraConfig[kubelet-arg+][0]: Kubernetes 1.37", Worker},
 		"API server":        {"32", "33", "serverConfig: {kubeAPIServer: {extraArgs: [cloud-provider=external]}}", "--cloud-provider", JoiningServer},
 		"not on the worker": {"32", "33", "serverConfig: {kubeAPIServer: {extraArgs: [cloud-provider=external]}}", "", Worker},
 		"removed gate":      {"36", "37", "serverConfig: {kubeScheduler: {extraArgs: [feature-gates=SchedulerQueueingHints=true]}}", "SchedulerQueueingHints", JoiningServer},
@@ -110,7 +110,7 @@ func TestUpgradeNamesWhatTheReleaseHasRemoved(t *testing.T) {
 			"etcd 3.7 has removed experimental-memory-mlock, and ignores the argument: use memory-mlock", JoiningServer,
 		},
 		"drop-in": {
-			"34", "35", "files: [{path: " + configPath + ".d/a.yaml, content: 'kubelet-arg+: pod-infra-container-image=a'}]", "a.yaml]: Kubernetes 1.35", Worker,
+			"34", "35", "files: [{path: " + configPath + ".d/a.yaml, content: 'kubelet-arg+: pod-infra-container-image=a'}]", "files[0].content[kubelet-arg+]: Kubernetes 1.35", Worker,
 		},
 		"replaced by a drop-in": {"34", "35", flag + ", files: [{path: " + configPath + ".d/a.yaml, content: 'kubelet-arg: v=2'}]", "", Worker},
 	} {

@@ -29,9 +29,12 @@ func Reported(annotations map[string]string) (effective.Config, bool) {
 		if !strings.HasPrefix(args[i], "-") {
 			continue
 		}
-		key, value := effective.KeyOf(strings.TrimLeft(args[i], "-")), "true"
+		key, value := effective.KeyOf(strings.TrimLeft(args[i], "-")), ""
 		// On the command line, an option that is true or false needs no value.
-		if i+1 < len(args) && (keyTable[key].kind != flagKey || !strings.HasPrefix(args[i+1], "-")) {
+		isLast := i+1 == len(args)
+		if keyTable[key].kind == flagKey && (isLast || strings.HasPrefix(args[i+1], "-")) {
+			value = "true"
+		} else if !isLast {
 			i++
 			value = args[i]
 		}

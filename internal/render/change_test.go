@@ -10,6 +10,7 @@ import (
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/release"
 	"github.com/drover-project/drover/internal/render/hostchange"
 	"github.com/drover-project/drover/internal/version"
 )
@@ -176,7 +177,8 @@ func TestChange(t *testing.T) {
 			{Path: "/packed", Owner: "root:adm", Mode: "0600", Content: []byte("\x00binary")},
 		},
 	}
-	if diff := cmp.Diff(want, mustChange(t, from, to)); diff != "" {
+	want.Demands = release.Demands(Node(from), Node(to))
+	if diff := cmp.Diff(want, mustChange(t, from, to)); diff != "" || len(want.Demands) == 0 {
 		t.Error(diff)
 	}
 }

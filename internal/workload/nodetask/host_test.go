@@ -81,7 +81,7 @@ func (h *fakeHost) prepare(id string, c hostchange.Change, want State, parts ...
 	if err := validate(task); err != nil {
 		h.t.Fatal(err)
 	}
-	paths := []string{"\nexport LC_ALL=C PATH=", "\n. " + h.root + "/host.sh\n: "}
+	paths := []string{"\nexport LC_ALL=C PATH=", "\n. " + h.root + "/host.sh\n: ", "/agent/etc/", "/agent/etc/"}
 	for _, path := range []string{"/etc/", "/var/l", "/run/", "/proc/", "/sys/"} {
 		paths = append(paths, path, h.root+path)
 	}

@@ -42,7 +42,7 @@ func ruleOf(key string) func(value) {
 	case "node-label":
 		return labels
 	case "node-taint":
-		return taintSet{}.add
+		return taintSet{}.item
 	case "node-name":
 		return nodeName
 	case "container-runtime-endpoint":

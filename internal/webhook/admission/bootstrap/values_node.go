@@ -40,6 +40,14 @@ type taintSet map[string]bool
 
 var taintEffects = []corev1.TaintEffect{corev1.TaintEffectNoSchedule, corev1.TaintEffectPreferNoSchedule, corev1.TaintEffectNoExecute}
 
+// item validates an item of node-taint. The table of releases refuses commas in the releases that don't split at them.
+func (seen taintSet) item(v value) {
+	if runs := v.machine.node.Version; strings.Contains(v.text, ",") && !runs.IsZero() && runs.Minor < 32 {
+		v.warn(v.text, "RKE2 1.32 and later do not start with several taints in one item: use one item for each taint")
+	}
+	seen.add(v)
+}
+
 // add validates taints with commas between them. The rules are those of ParseTaints in k8s.io/kubernetes, which is not
 // a library.
 func (seen taintSet) add(v value) {

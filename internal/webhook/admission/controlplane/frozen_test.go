@@ -1,6 +1,7 @@
 package controlplane
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -18,6 +19,11 @@ func TestFrozenFieldsAreRefused(t *testing.T) {
 		if row.Update == render.Frozen {
 			frozen[row.Path] = true
 		}
+		for _, agreed := range agreedKeys {
+			if slices.Contains(row.Keys, agreed.key) {
+				refused[row.Path] = true
+			}
+		}
 	}
 	for _, a := range agreements(valid()) {
 		refused[strings.TrimPrefix(a.path.String(), "spec.")] = true
@@ -28,8 +34,12 @@ func TestFrozenFieldsAreRefused(t *testing.T) {
 	for _, exception := range render.KeyExceptions() {
 		for _, key := range exception.Names {
 			var l finding.List
+			value := "true"
+			if key == "egress-selector-mode" {
+				value = `"pod"`
+			}
 			changeOfAgreement(&l, valid(running("v1.35.3+rke2r1")), valid(func(cp *controlPlane) {
-				cp.Spec.AgentConfig.ExtraConfig = map[string]apiextensionsv1.JSON{key: {Raw: []byte("true")}}
+				cp.Spec.AgentConfig.ExtraConfig = map[string]apiextensionsv1.JSON{key: {Raw: []byte(value)}}
 			}))
 			if (len(l.Errors) > 0) != (exception.Update == render.Frozen) {
 				t.Errorf("%s is %q, and admission reports %v", key, exception.Update, l.Errors)

@@ -123,7 +123,7 @@ func TestEachRuleGivesOneResultInEveryNotation(t *testing.T) {
 		for field, document := range c.documents() {
 			g := gomega.NewWithT(t)
 			object := written(t, c.with, document)
-			g.Expect(texts(Validate(nil, object, false), c.part)).To(gomega.HaveExactElements(gomega.HavePrefix(c.result+" "+field)), document)
+			g.Expect(texts(Validate(nil, object, false), c.part)).To(gomega.HaveExactElements(gomega.And(gomega.HavePrefix(c.result+" "), gomega.ContainSubstring(" "+field))), document)
 			g.Expect(Validate(object, object, false).Errors).To(gomega.BeEmpty(), "a stored value: %s", document)
 		}
 	}

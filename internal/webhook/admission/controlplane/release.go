@@ -26,14 +26,15 @@ func OfRelease(stored, object *controlplanev1.RKE2ControlPlane) finding.List {
 	}
 	var before *render.Input
 	if stored != nil && !hasNoServer(stored) {
-		before = new(render.ServerOf(&stored.Spec))
-		// Until the last server has the release, the upgrade is still to come.
+		server := render.ServerOf(&stored.Spec)
+		// During a rollout, a new version follows the one that still runs.
 		if object.Spec.Version != stored.Spec.Version {
-			before = new(runningServer(stored))
+			server = runningServer(stored)
 		}
-	}
-	if before != nil && before.Version.IsZero() {
-		before = nil
+		// changeOfVersion refuses a skipped minor version.
+		if !server.Version.IsZero() && !version.SkipsMinor(server.Version, after.Version) {
+			before = &server
+		}
 	}
 	found := bootstrap.Release(specPath, before, &after)
 	isNewVersion := stored == nil || stored.Spec.Version != object.Spec.Version

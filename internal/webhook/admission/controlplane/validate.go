@@ -24,8 +24,8 @@ func Validate(stored, object *controlplanev1.RKE2ControlPlane, crossNamespace bo
 		return found
 	}
 	found = found.Ratchet(check(stored, crossNamespace))
-	found.Add(OfRelease(stored, object))
 	changeOfVersion(&found, stored, object)
+	found.Add(OfRelease(stored, object))
 	changeInAirGap(&found, stored, object)
 	changeOfAgreement(&found, stored, object)
 	changeOfMetadata(&found, stored, object)

@@ -22,6 +22,7 @@ func TestChangeOfVersion(t *testing.T) {
 	}
 	require := func(cp *controlPlane) { cp.Spec.Rollout.InPlace.Mode = controlplanev1.InPlaceRequire }
 	const nginx = "spec.serverConfig.ingressController: if the cluster runs ingress-nginx"
+	const cgroup = "spec.version: if a host has cgroup v1"
 	type changes = []func(*controlPlane)
 	for name, c := range map[string]struct {
 		from   string
@@ -45,14 +46,14 @@ func TestChangeOfVersion(t *testing.T) {
 
 		"rollout on its way, next minor": {from: "v1.35.3+rke2r1", stored: changes{running("v1.34.3+rke2r1")}, to: "v1.36.0+rke2r1", want: want{Errors: []string{
 			`spec.version: Invalid value: "v1.36.0+rke2r1": servers still run v1.34.3+rke2r1, and Kubernetes supports one minor version at a time: wait until all servers run v1.35.3+rke2r1`}}},
-		"rollout on its way, next patch": {from: "v1.35.3+rke2r1", stored: changes{running("v1.34.3+rke2r1")}, to: "v1.35.4+rke2r1"},
+		"rollout on its way, next patch": {from: "v1.35.3+rke2r1", stored: changes{running("v1.34.3+rke2r1")}, to: "v1.35.4+rke2r1", want: want{Warnings: []string{cgroup}}},
 		"rollout turned round": {from: "v1.35.99+rke2r1", stored: changes{running("v1.34.3+rke2r1")}, to: "v1.34.3+rke2r1", want: want{Warnings: []string{
 			"spec.version: a server still runs v1.34.3+rke2r1: servers that already run v1.35.99+rke2r1 are replaced again"}}},
 		"turned round in place": {from: "v1.35.9+rke2r1", stored: changes{running("v1.35.3+rke2r1"), require}, to: "v1.35.3+rke2r1", want: want{Warnings: []string{
 			"spec.version: a server still runs v1.35.3+rke2r1: servers that already run v1.35.9+rke2r1 are changed again"}}},
 		"turned round from a minor version in place": {from: "v1.35.9+rke2r1", stored: changes{running("v1.34.3+rke2r1"), require}, to: "v1.34.3+rke2r1", want: want{Warnings: []string{
 			"spec.version: a server still runs v1.34.3+rke2r1: servers that already run v1.35.9+rke2r1 can't go back in place"}}},
-		"rollout turned round to something between": {from: "v1.35.99+rke2r1", stored: changes{running("v1.34.3+rke2r1")}, to: "v1.35.3+rke2r1", want: want{Warnings: []string{"spec.version: a server still runs v1.35.3+rke2r1"}}},
+		"rollout turned round to something between": {from: "v1.35.99+rke2r1", stored: changes{running("v1.34.3+rke2r1")}, to: "v1.35.3+rke2r1", want: want{Warnings: []string{"spec.version: a server still runs v1.35.3+rke2r1", cgroup}}},
 		"rollout turned too far":                    {from: "v1.35.99+rke2r1", stored: changes{running("v1.34.3+rke2r1")}, to: "v1.34.2+rke2r1", want: want{Errors: []string{`spec.version: Invalid value: "v1.34.2+rke2r1": a downgrade from v1.35.99+rke2r1`}}},
 
 		"raised to what runs":                     {from: "v1.33.1+rke2r1", stored: changes{running("v1.35.3+rke2r1")}, to: "v1.35.3+rke2r1"},
