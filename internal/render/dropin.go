@@ -42,6 +42,7 @@ func CheckDropIns(in Input) (problems, warnings []KeyFinding) {
 	address, provider := config.Value("node-external-ip"), config.Value("cloud-provider-name")
 	hasBoth := address.Text != "" && provider.Text != ""
 	if hasBoth && address.File+provider.File != "" {
+		address.Text = "" // Any value is wrong, also one that something replaces.
 		problems = append(problems, KeyFinding{"node-external-ip", address, externalIPWithCloud})
 	}
 	return problems, warnings
