@@ -73,7 +73,7 @@ func nodeSettings(in *Input) settings {
 
 // nodeName returns the node name of the spec. A constant name is omitted if other machines would get the same name,
 // because RKE2 refuses a second node with this name. An expression that nothing replaces is also omitted. The node then
-// has the name of its host, unless a user sets node-name in config.yaml.d on the machine.
+// keeps the first name of its host (sh/pin-name.sh), unless a user sets node-name on the machine.
 func nodeName(in *Input) string {
 	name := in.Config.AgentConfig.NodeName
 	switch {

@@ -96,7 +96,9 @@ type Input struct {
 	// ExtraPaths are further paths at which files change in place. The bootstrap data do not depend on them.
 	ExtraPaths []string `json:"-"`
 
-	found        *findings
+	found *findings
+	// withoutPin leaves the step out that pins the name of the Node.
+	withoutPin   bool
 	instanceData *instanceData
 }
 

@@ -43,6 +43,11 @@ func bootstrap(in *Input) (Output, error) {
 	default:
 		in.refuse("agentConfig.format", "%q is unknown: use cloud-config or ignition", out.Format)
 	}
+	if err == nil && in.exceedsLimit(out.Data) && !in.withoutPin {
+		if smaller, fits := withoutPin(*in); fits {
+			return smaller, nil
+		}
+	}
 	if err == nil && len(in.found.problems) == 0 {
 		err = checkSize(in, out.Data)
 	}

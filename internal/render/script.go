@@ -79,6 +79,9 @@ func nodeSteps(b *strings.Builder, in *Input) {
 	part(b, "mark-data", nil)
 	install(b, in)
 	part(b, "check-release", nil)
+	if !in.withoutPin {
+		part(b, "pin-name", nil)
+	}
 	part(b, "labels", nil)
 	if agent.CISProfile != "" {
 		part(b, "cis", nil)

@@ -21,6 +21,23 @@ type Limit struct {
 	Reason string
 }
 
+func (in *Input) exceedsLimit(data []byte) bool {
+	return in.Limit.Bytes > 0 && len(data) > in.Limit.Bytes
+}
+
+// withoutPin renders the data without the step that pins the name of the Node. A spec that has fitted into the limit
+// before that step existed must still get a machine.
+func withoutPin(in Input) (out Output, fits bool) {
+	in.withoutPin = true
+	out, err := bootstrap(&in)
+	if err != nil {
+		return Output{}, false
+	}
+	in.warn("", "the bootstrap data have no room for the step that pins the node name: the node gets another name if its host does")
+	out.Warnings = in.found.warnings
+	return out, true
+}
+
 // largestParts is the number of parts in a message about the size.
 const largestParts = 3
 

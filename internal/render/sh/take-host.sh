@@ -4,7 +4,7 @@
 bootstrap_claim
 if [ -e "$bootstrap_home/used" ] && ! bootstrap_names_us "$bootstrap_home/used"; then
     systemctl disable --now drover-task.service || true
-    rm -f /var/lib/rancher/drover/current
+    rm -f /var/lib/rancher/drover/current "$bootstrap_config.d/00-node-name.yaml"
     for bootstrap_file in "$bootstrap_proxy" "$bootstrap_kubelet" drover-token; do
         rm -f /etc/systemd/system/rke2-*.service.d/"$bootstrap_file.conf"
     done
