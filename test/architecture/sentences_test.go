@@ -23,6 +23,8 @@ var foreignTexts = map[string]string{
 	`strings.Contains(answer.Error(), name)`:       "the name of Drover's policy in a denial of the API server",
 
 	`strings.ReplaceAll(err.Error(), t.meta().Name, "drover-" + string(t.Verb))`: "the name of Drover's pod in an error of the API server",
+
+	`author.pattern.FindStringSubmatch(status.ErrStatus.Message)`: "the name of a webhook, policy or quota in a refusal of the API server, only for a message",
 }
 
 // productFiles returns the Go files of the product by their paths. What reads the output of earlier releases is left out.

@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/management/secretwrite"
 	"github.com/drover-project/drover/internal/version"
 	"github.com/drover-project/drover/internal/workload"
 )
@@ -106,7 +107,7 @@ func eachMetadata(ctx context.Context, c client.Client, kind string, do func(met
 func deletePassword(ctx context.Context, c client.Client, secret *metav1.PartialObjectMetadata) error {
 	secret.SetGroupVersionKind(corev1.SchemeGroupVersion.WithKind("Secret"))
 	same := client.Preconditions{UID: &secret.UID}
-	if err := c.Delete(ctx, secret, same); client.IgnoreNotFound(err) != nil && !apierrors.IsConflict(err) {
+	if err := secretwrite.Delete(ctx, c, secret, same); client.IgnoreNotFound(err) != nil && !apierrors.IsConflict(err) {
 		return fmt.Errorf("failed to delete Secret %s/%s: %w", secret.Namespace, secret.Name, err)
 	}
 	return nil

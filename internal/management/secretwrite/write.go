@@ -1,11 +1,9 @@
 // Package secretwrite writes Secrets beside strict admission. No error contains the text of a refusal, because a policy
-// or a webhook can quote the data.
+// or a webhook can quote the data. An error names the webhook, the policy or the quota.
 package secretwrite
 
 import (
 	"context"
-	"errors"
-	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
@@ -45,18 +43,7 @@ func PatchWhole(ctx context.Context, c client.Writer, before, after *corev1.Secr
 	return withoutQuotes(c.Patch(ctx, after, optimistic.From(before)))
 }
 
-// statusOnlyError is the refusal of a write, without its text.
-type statusOnlyError struct{ status *apierrors.StatusError }
-
-func (e statusOnlyError) Error() string {
-	return fmt.Sprintf("status %d; kubectl shows the refusal with --dry-run=server (check permissions, quotas and admission policies)", e.status.ErrStatus.Code)
-}
-
-func (e statusOnlyError) Unwrap() error { return e.status }
-
-func withoutQuotes(err error) error {
-	if status, ok := errors.AsType[*apierrors.StatusError](err); ok && !apierrors.IsConflict(err) && !apierrors.IsAlreadyExists(err) {
-		return statusOnlyError{status}
-	}
-	return err
+// Delete deletes a Secret, which may be given by its metadata. Admission sees the data of the deleted Secret.
+func Delete(ctx context.Context, c client.Writer, secret client.Object, options ...client.DeleteOption) error {
+	return withoutQuotes(c.Delete(ctx, secret, options...))
 }

@@ -123,7 +123,13 @@ func get(ctx context.Context, c client.Client, t Task, into client.Object) (exis
 }
 
 func remove(ctx context.Context, c client.Client, object client.Object) error {
-	if err := c.Delete(ctx, object, client.GracePeriodSeconds(0)); client.IgnoreNotFound(err) != nil {
+	var err error
+	if _, isSecret := object.(*corev1.Secret); isSecret || object.GetObjectKind().GroupVersionKind().Kind == "Secret" {
+		err = secretwrite.Delete(ctx, c, object)
+	} else {
+		err = c.Delete(ctx, object, client.GracePeriodSeconds(0))
+	}
+	if client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("failed to delete the task %s: %w", object.GetName(), err)
 	}
 	return nil
