@@ -153,6 +153,19 @@ spec:
         summary: etcd of control plane {{ $labels.namespace }}/{{ $labels.name }} rejects writes because of the alarm {{ $labels.alarm }}.
         description: etcd has an alarm, such as NOSPACE.
         runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/quorum-lost.md#etcd-has-an-alarm
+    # The quota limits the file, also if the file has free pages.
+    - alert: DroverEtcdAlmostFull
+      expr: |-
+        max by (namespace, name) (
+          last_over_time(drover_etcd_database_size_bytes[5m]) / last_over_time(drover_etcd_database_quota_bytes[5m])
+        ) >= 0.8
+      for: 10m
+      labels:
+        severity: warning
+      annotations:
+        summary: etcd of control plane {{ $labels.namespace }}/{{ $labels.name }} fills 80% of its quota. Raise quota-backend-bytes while etcd accepts writes.
+        description: The database of an etcd member has filled 80% of its quota for 10 minutes.
+        runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/quorum-lost.md#etcd-has-an-alarm
     - alert: DroverEtcdWithoutTolerance
       expr: |-
         max by (namespace, name) (last_over_time(drover_etcd_failure_tolerance[5m])) == 0

@@ -62,8 +62,9 @@ type state struct {
 	// overridden is the value of overrideGauge.
 	overridden int64
 	// health is nil if the control plane has no etcd members, or is paused.
-	health *report.MemberHealth
-	quorum report.Quorum
+	health   *report.MemberHealth
+	quorum   report.Quorum
+	database database
 	// mayFail is the value of mayFailGauge.
 	mayFail *float64
 	// needsQuorum is false before the first server has started, and during the deletion.
@@ -100,6 +101,7 @@ func (s *state) decide(snapshot model.Observation, d model.Decision, v verdict.R
 	if snapshot.ControlPlane.HasMembers() {
 		health := report.HealthOf(snapshot)
 		s.health, s.quorum, s.mayFail = &health, report.QuorumOf(snapshot), mayFail(snapshot)
+		s.database = fullestDatabase(snapshot)
 		s.needsQuorum = snapshot.ControlPlane.Initialized && !snapshot.ControlPlane.Deleting && !snapshot.Cluster.Deleting
 	}
 }
@@ -112,6 +114,7 @@ func (*gauges) Describe(to chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{
 		waitGauge, operatorGauge, verdictGauge, settledGauge, membersGauge, membersKnownGauge, failureToleranceGauge, quorumGauge, alarmGauge, upkeepGauge, mayFailGauge,
 		pausedGauge, placeGauge, versionGauge, serversGauge, desiredGauge, outdatedGauge, certificatesGauge, overrideGauge,
+		sizeGauge, inUseGauge, quotaGauge,
 	} {
 		to <- d
 	}
@@ -158,6 +161,7 @@ func (s state) collect(set func(d *prometheus.Desc, value float64, labels ...str
 	if s.health == nil {
 		return
 	}
+	s.database.collect(set)
 	set(membersKnownGauge, number(s.health.Known))
 	if s.needsQuorum {
 		set(quorumGauge, number(s.quorum.Confirmed))

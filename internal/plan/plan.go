@@ -167,6 +167,7 @@ func DecideWith(rules []Rule, s model.Observation) model.Decision {
 			if d.Waits[i].Rule == "" {
 				d.Waits[i].Rule = rule
 			}
+			d.Waits[i] = v.withRealCause(d.Waits[i])
 		}
 		d.Waits = append(d.Waits, v.heldBack()...)
 		d.Waits = append(d.Waits, v.rotationHeld()...)

@@ -4,18 +4,16 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
 	"strconv"
-	"strings"
 
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/cluster-api/util/annotations"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/internal/input/extra"
 	"github.com/drover-project/drover/internal/management/record"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/management/secrets"
+	"github.com/drover-project/drover/internal/render"
 	"github.com/drover-project/drover/internal/version"
 )
 
@@ -101,18 +99,12 @@ const (
 
 // Quota returns etcd's quota in bytes according to the spec, negative for none.
 func Quota(cp *controlplanev1.RKE2ControlPlane) int64 {
-	var arguments []string
-	if c := cp.Spec.ServerConfig.Etcd.CustomConfig; c != nil {
-		arguments = c.ExtraArgs
+	config := render.Effective(render.Input{Role: render.FirstServer, Config: cp.Spec.RKE2ConfigSpec, Server: cp.Spec.ServerConfig})
+	argument, _ := config.Argument("etcd-arg", "quota-backend-bytes")
+	if quota, err := strconv.ParseInt(argument.Text, 10, 64); err == nil && quota != 0 {
+		return quota
 	}
-	quota := int64(defaultQuota)
-	for _, arg := range slices.Concat(arguments, extra.Items(cp.Spec.AgentConfig.ExtraConfig["etcd-arg+"].Raw)) {
-		value, ok := strings.CutPrefix(strings.TrimLeft(arg, "-"), "quota-backend-bytes=")
-		if n, err := strconv.ParseInt(value, 10, 64); ok && err == nil {
-			quota = cmp.Or(n, defaultQuota)
-		}
-	}
-	return quota
+	return defaultQuota
 }
 
 // quotaProblem checks that etcd accepts writes to a database of a size. Above its quota, etcd

@@ -29,7 +29,7 @@ var texts = []string{
 	"CreateMachine.FailureDomain", "CreateMachine.Like", "CreateMachine.Purpose", "CreateMachine.Replaces",
 	"Decision.Rule",
 	"DeleteMachine.Machine", "DeleteMachine.Why", "DeleteNode.Node",
-	"DrainNode.Machine", "DropHooks.Machine",
+	"DrainNode.Machine", "Drift.Address", "Drift.PreviousAddress", "Drift.Twin", "DropHooks.Machine",
 	"EndChange.Machine", "EndChange.Outcome",
 	"EndpointOutage.Problem", "EndpointOutage.Through",
 	"Etcd.Leaderless", "Etcd.Path",

@@ -39,10 +39,23 @@ func (j *judge) ofContact() []concern {
 		return nil
 	}
 	c := newConcern(model.CauseUnreachable, plan.RequireHealthyControlPlane, "the workload cluster is unreachable", model.RemedyReconnect)
+	if drift := j.drift(); drift != "" {
+		c.wait.Message += ": " + drift
+	}
 	if len(j.Decision.Waits) > 0 {
 		c.wait.Rule = j.Decision.Waits[0].Rule
 	}
 	return []concern{j.forContact(c)}
+}
+
+// drift returns the problem of the first server whose host has another name or address, empty for none.
+func (j *judge) drift() string {
+	for i := range j.s.Machines {
+		if problem := j.s.Machines[i].DriftProblem(); problem != "" {
+			return problem
+		}
+	}
+	return ""
 }
 
 func (j *judge) forContact(c concern) concern {
@@ -106,9 +119,9 @@ func (j *judge) ofServers() []concern {
 		switch {
 		case m.Deleting, m.NodeName == "", m.Restarting():
 		case j.isIdle() && j.s.IsUnhealthy(&m):
-			out = append(out, j.forServer(unhealthy(cmp.Or(j.Unready, "Machine "+m.Name+" is unhealthy")), server))
+			out = append(out, j.forServer(unhealthy(cmp.Or(m.DriftProblem(), j.Unready, "Machine "+m.Name+" is unhealthy")), server))
 		case j.s.Unreachable(&m) && !isReplaced:
-			out = append(out, j.forServer(unhealthy("Machine "+m.Name+" is unreachable"), server))
+			out = append(out, j.forServer(unhealthy(cmp.Or(m.DriftProblem(), "Machine "+m.Name+" is unreachable")), server))
 		}
 	}
 	isExplained := len(out) > 0 || j.lacksSecrets()

@@ -55,7 +55,7 @@ var mayImport = map[string]string{
 	"report":       "management input verdict plan quorum version model api",
 	"rolloutlimit": "revert management plan wave version model api",
 	"revert":       "management model api",
-	"restore":      "snapshot operation workload management input plan version model api",
+	"restore":      "snapshot operation workload management render input plan version model api",
 	"rotation":     "restart operation workload management render input plan version model api",
 	"preflight":    "restart management input plan version model api",
 	"restart":      "bootstrap workload management render input plan version model api",

@@ -25,7 +25,11 @@ func (o *Observer) findLeaderless(ctx context.Context, s *scope.Scope, snap *mod
 	ctx, cancel := context.WithTimeout(ctx, leaderTimeout)
 	defer cancel()
 	survivors, err := o.Connector.Survivors(ctx, s)
-	if err != nil || slices.ContainsFunc(survivors.Members, func(m connect.Survivor) bool { return m.Leader != 0 }) {
+	if err != nil {
+		return
+	}
+	findMovedSurvivors(ctx, s, survivors, snap)
+	if slices.ContainsFunc(survivors.Members, func(m connect.Survivor) bool { return m.Leader != 0 }) {
 		return
 	}
 	for _, m := range survivors.Members {

@@ -112,6 +112,7 @@ func (o *Observer) Observe(ctx context.Context, s *scope.Scope) (model.Observati
 	snap.Cluster.EndpointOutage, snap.Cluster.VirtualIP = w.outage, virtualIP(ctx, s, w, &snap)
 	findForgotten(&snap, w)
 	explainHosts(s, w, &snap)
+	findDrift(s, w, &snap)
 	o.findLeaderless(ctx, s, &snap)
 	snap.Restore = o.restores().Observe(ctx, s, w.nodes)
 	snap.Rotation = o.rotation(ctx, s)
@@ -251,6 +252,7 @@ func (o *Observer) etcd(ctx context.Context, s *scope.Scope, w workloadView) mod
 	}
 	if read.Members.Known {
 		addNodes(s, w, read)
+		addQuotas(s, read)
 	}
 	return model.Etcd{Members: read.Members, Path: read.Path, Placeholder: read.Placeholder}
 }

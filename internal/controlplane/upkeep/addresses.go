@@ -3,6 +3,7 @@ package upkeep
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -50,6 +51,12 @@ func addressesOfNode(ctx context.Context, c client.Reader, name string) []cluste
 	defer cancel()
 	node := &corev1.Node{}
 	if c.Get(ctx, client.ObjectKey{Name: name}, node) != nil {
+		return nil
+	}
+	// The addresses of such a Node are old, and a record of them would hide that the host has another address.
+	if slices.ContainsFunc(node.Status.Conditions, func(c corev1.NodeCondition) bool {
+		return c.Type == corev1.NodeReady && c.Status == corev1.ConditionUnknown
+	}) {
 		return nil
 	}
 	var out []clusterv1.MachineAddress

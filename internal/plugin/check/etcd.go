@@ -60,15 +60,22 @@ func (u *upgrade) etcdVersion() []Finding {
 	return orPassed(found, "etcd %d.%d may join members with etcd %s", joining.Major, joining.Minor, strings.Join(slices.Compact(versions), ", "))
 }
 
+// raiseOnHosts is the advice for an etcd that refuses the writes with which Drover would apply a change of the spec.
+const raiseOnHosts = "raise the quota on each server with the steps that kubectl drover explain prints; a change of the spec alone has no effect"
+
 func (u *upgrade) etcdAlarms() []Finding {
 	if reason := u.membersUnknown(); reason != "" {
 		return unknown(reason)
 	}
 	var found []Finding
 	for _, m := range u.Observation.Etcd.Members.Value {
+		advice := "end the alarm first (docs/operate/quorum-lost.md)"
+		if slices.Contains(m.Alarms, model.AlarmNoSpace) {
+			advice = raiseOnHosts
+		}
 		if len(m.Alarms) > 0 {
 			found = append(found, finding(Blocked, "etcd member %s has the alarm %s", m.Label(), strings.Join(m.Alarms, ", ")).
-				advise("end the alarm first (docs/operate/quorum-lost.md)"))
+				advise("%s", advice))
 		}
 	}
 	return orPassed(found, "no alarm on %s", explain.Plural(len(u.Observation.Etcd.Members.Value), "member"))
@@ -86,7 +93,7 @@ func (u *upgrade) etcdSpace() []Finding {
 	if reason := u.membersUnknown(); reason != "" {
 		return unknown(reason)
 	}
-	const raise = "raise quota-backend-bytes in spec.serverConfig.etcd.customConfig.extraArgs"
+	const raise = "raise quota-backend-bytes in spec.serverConfig.etcd.customConfig.extraArgs before etcd is full"
 	var found []Finding
 	var largest Database
 	for _, m := range u.Observation.Etcd.Members.Value {
@@ -100,6 +107,8 @@ func (u *upgrade) etcdSpace() []Finding {
 		case !fact.Known:
 			found = append(found, finding(Unknown, "the size of etcd member %s is unknown: %s", m.Label(), fact.Reason))
 		case db.Quota < 0:
+		case u.Observation.Etcd.IsFull() && db.share(db.Size) >= largeShare:
+			found = append(found, finding(Blocked, "%s", usage).advise(raiseOnHosts))
 		case db.share(db.InUse) >= fullShare:
 			found = append(found, finding(Blocked, "%s", usage).advise("delete objects and defragment the member, or %s", raise))
 		case db.Size >= db.Quota:

@@ -34,6 +34,10 @@ type Input struct {
 	Obstacles []Obstacle
 	// Drains are the running drains that have a timeout.
 	Drains []Drain
+	// Workers are the workers whose host has another name or address.
+	Workers []Worker
+	// Quota is etcd's quota according to the spec in bytes, negative for none.
+	Quota int64
 	// Denied are the missing permissions.
 	Denied []Denied
 	// Limited is the reason for which etcd or the workload cluster could not be
@@ -103,6 +107,8 @@ type Explanation struct {
 	Obstacles []Obstacle `json:"obstacles,omitzero"`
 	// Drains are the running drains that have a timeout.
 	Drains []Drain `json:"drains,omitzero"`
+	// Repairs are the problems that need steps on a host.
+	Repairs []Repair `json:"repairs,omitzero"`
 	// Next is what follows, Options what an operator can do.
 	Next    string   `json:"next"`
 	Options []string `json:"options,omitzero"`
@@ -169,7 +175,7 @@ func Explain(in Input) Explanation {
 		Namespace: s.ControlPlane.Namespace, Cluster: s.Cluster.Name, ControlPlane: s.ControlPlane.Name, Version: s.ControlPlane.Version,
 		Now: s.Now, Servers: count(s), Leaving: leaving(s, d), Obstacles: in.Obstacles, Quorum: quorumLine(s), UnhealthyMembers: unhealthyMembers(s), UnhealthyComponents: unhealthyComponents(s),
 		Paused: in.Paused, Failures: in.Reported.Failures, Limited: in.Limited, Denied: in.Denied, Changes: changes(s), NotInPlace: notInPlace(s),
-		Rotation: rotation(in), Drains: in.Drains,
+		Rotation: rotation(in), Drains: in.Drains, Repairs: repairs(in),
 	}
 	if e.HasPlace = s.ControlPlane.Place == model.PlaceTaken; e.Servers.Rollout > 0 {
 		e.ClosedWindow = s.ControlPlane.ClosedWindow
@@ -207,6 +213,7 @@ func Explain(in Input) Explanation {
 	e.DownForRestore = e.State == InProgress && len(in.Denied) == 0 && downForRestore(s)
 	e.DownForRestart = e.State == InProgress && downForRestart(s)
 	e.leadWithOutage(in)
+	e.adviseOnDrift(s)
 	return e
 }
 

@@ -28,6 +28,8 @@ const (
 	headTimeout   = "Timeout"
 	headError     = "Error"
 	headNeedsYou  = "Needs you"
+	headCause     = "Cause"
+	headWayOut    = "Way out"
 	headNext      = "Next"
 	headYouCan    = "You can"
 	headRunbook   = "Runbook"
@@ -60,6 +62,8 @@ func Headings() []Term {
 		{headTimeout, "The time that a drain has left, and the pods whose PDBs are overridden afterwards."},
 		{headError, "An action that has failed. Drover tries again."},
 		{headNeedsYou, "The reason of the verdict (docs/operate/verdict.md) if no wait shows it, such as the time without progress."},
+		{headCause, "A full etcd, or a server or worker whose host has another name or address (docs/design/hosts.md)."},
+		{headWayOut, "The steps that end this cause, with their commands."},
 		{headNext, "What happens after the current step."},
 		{headYouCan, "What you can do."},
 		{headRunbook, "The page of the manual for the problem that needs you."},

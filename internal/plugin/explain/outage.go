@@ -22,6 +22,9 @@ func (e *Explanation) leadWithOutage(in Input) {
 		e.block(quorum.LostMessage, model.RunbookQuorumLost, "Drover continues when more than half of the voters work",
 			"start the hosts of the other voters, and RKE2 on the hosts; do not delete hosts (docs/operate/quorum-lost.md)",
 			"if too many servers are lost, create an RKE2Restore (docs/operate/restore.md)")
+	case s.Etcd.IsFull() && len(alarms) == 1:
+		e.block("etcd has the alarm "+model.AlarmNoSpace, model.RunbookAlarm, "etcd accepts writes again when no member has the alarm",
+			"follow the way out above; do not delete Machines, because a new server gets the same data")
 	case len(alarms) > 0:
 		e.block("etcd has the alarm "+strings.Join(alarms, ", "), model.RunbookAlarm, "etcd accepts writes again when all alarms are disarmed",
 			"remove the cause and disarm the alarm (docs/operate/quorum-lost.md#etcd-has-an-alarm)")
@@ -51,7 +54,7 @@ func (e *Explanation) adviseOnContact() {
 	e.Next = "Drover continues when a server responds"
 	e.Options = []string{
 		"check that the hosts and RKE2 run; do not delete Machines, because a host may have the only data",
-		"check the network and the load balancer (docs/operate/unreachable.md)",
+		"check the network, the load balancer, and whether a host has another address (docs/operate/unreachable.md)",
 		"if the servers are lost, create an RKE2Restore (docs/operate/restore.md)",
 	}
 }

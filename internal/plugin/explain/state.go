@@ -170,6 +170,9 @@ func unhealthyComponents(s model.Observation) []string {
 		if !m.NodeReady() {
 			out = append(out, "Node "+m.NodeName+" of Machine "+m.Name+" is not Ready"+since(m.Node.Value.ReadySince, s.Now))
 		}
+		if m.Drift.Disrupts() {
+			continue // the components would blame the kubelet
+		}
 		for _, name := range slices.Sorted(maps.Keys(m.Components)) {
 			if c := m.Components[name]; !c.Known || !c.Value {
 				out = append(out, name+" of Machine "+m.Name+": "+c.Reason)

@@ -57,6 +57,7 @@ func (e Explanation) Text() string {
 		p.line(headError, "%s", failure)
 	}
 	e.writeVerdict(p)
+	e.writeRepairs(p)
 	if e.State != Settled {
 		p.line(headNext, "%s", e.Next)
 	}

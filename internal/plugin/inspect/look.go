@@ -20,6 +20,7 @@ import (
 	"github.com/drover-project/drover/internal/plugin/explain"
 	"github.com/drover-project/drover/internal/plugin/permission"
 	"github.com/drover-project/drover/internal/restart"
+	"github.com/drover-project/drover/internal/restore"
 )
 
 // Seen is one observation of a control plane.
@@ -195,7 +196,7 @@ func (s *Session) Explain(ctx context.Context) (explain.Explanation, error) {
 	}
 	in := explain.Input{
 		Snapshot: v.Observation, Decision: plan.Decide(v.Observation), Limited: v.limited(), Paused: paused(v.scope),
-		Reported: v.reported,
+		Reported: v.reported, Workers: s.driftedWorkers(ctx, v), Quota: restore.Quota(v.scope.ControlPlane),
 	}
 	finder := blocker.Finder{Client: s.Client}
 	if slices.ContainsFunc(v.Observation.Machines, blocker.Concerns) && !awaitsRestoredServer(v.scope) { // a restore drains no Node

@@ -198,6 +198,7 @@ func combine(list listing, servers []Server, answers []answer, at time.Time) Mem
 		if own, ok := byID[listed.ID]; ok {
 			m.Answers = model.Known(own.status.Leader != 0, at)
 			m.Version, m.Path = own.status.Version, own.path
+			m.Database = model.Database{SizeBytes: own.status.Size, InUseBytes: own.status.SizeInUse, QuotaBytes: own.status.Quota}
 			m.Lag = furthest - min(furthest, own.status.Applied)
 		} else {
 			m.Answers = unanswered(listed, node, byNode[node], at)

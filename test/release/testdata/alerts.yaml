@@ -396,6 +396,31 @@ tests:
   - {eval_time: 11m, alertname: DroverEtcdAlarm, exp_alerts: *EtcdAlarm}
   - {eval_time: 21m, alertname: DroverEtcdAlarm, exp_alerts: []}
 
+- name: etcd grows across a change of leader, until its quota is raised
+  interval: 1m
+  input_series:
+  - series: drover_etcd_database_size_bytes{namespace="shop", name="prod", job="drover-control-plane", pod="a"}
+    values: 790x4 800x5 stale
+  - series: drover_etcd_database_quota_bytes{namespace="shop", name="prod", job="drover-control-plane", pod="a"}
+    values: 1000x10 stale
+  - series: drover_etcd_database_size_bytes{namespace="shop", name="prod", job="drover-control-plane", pod="b"}
+    values: _x13 810x20
+  - series: drover_etcd_database_quota_bytes{namespace="shop", name="prod", job="drover-control-plane", pod="b"}
+    values: _x13 1000x7 2000x12
+  - series: drover_etcd_database_size_bytes{namespace="shop", name="no-quota", job="drover-control-plane", pod="a"}
+    values: 9000x30
+  alert_rule_test:
+  - {eval_time: 14m, alertname: DroverEtcdAlmostFull, exp_alerts: []}
+  - eval_time: 16m
+    alertname: DroverEtcdAlmostFull
+    exp_alerts:
+    - exp_labels: {severity: warning, namespace: shop, name: prod}
+      exp_annotations:
+        summary: etcd of control plane shop/prod fills 80% of its quota. Raise quota-backend-bytes while etcd accepts writes.
+        description: The database of an etcd member has filled 80% of its quota for 10 minutes.
+        runbook_url: https://github.com/drover-project/drover/blob/main/docs/operate/quorum-lost.md#etcd-has-an-alarm
+  - {eval_time: 23m, alertname: DroverEtcdAlmostFull, exp_alerts: []}
+
 - name: one of three members is unreachable, and two members never have tolerance
   interval: 1m
   input_series:

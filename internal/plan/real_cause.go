@@ -1,0 +1,58 @@
+package plan
+
+import (
+	"slices"
+
+	"github.com/drover-project/drover/internal/model"
+)
+
+// The ways out that an operator takes on a host.
+const (
+	raiseQuota = "raise etcd's quota on each server with the steps that kubectl drover explain prints; do not delete Machines"
+	mendDrift  = "follow the steps that kubectl drover explain prints; do not delete a Node"
+)
+
+// withRealCause returns a wait for a server with the cause that is behind the symptom. No rule has to know these
+// causes, because they change only the advice.
+func (v *view) withRealCause(w model.Wait) model.Wait {
+	blamesServer := w.Cause == model.CauseUnhealthy || w.Offers(model.RemedyDeleteMachine)
+	if blamesServer && v.Etcd.IsFull() {
+		return whileEtcdIsFull(w)
+	}
+	if !blamesServer && w.Cause != model.CauseUnreachable {
+		return w
+	}
+	for _, m := range v.staying {
+		if m.Drift.Disrupts() {
+			w = v.withDrift(w, m)
+		}
+	}
+	return w
+}
+
+// whileEtcdIsFull returns a wait that only a higher quota ends. A new server would get the same data and could not
+// register, and a task needs a write for its pod.
+func whileEtcdIsFull(w model.Wait) model.Wait {
+	w.Blockers = slices.Clone(w.Blockers)
+	for i := range w.Blockers {
+		w.Blockers[i].Unblock = raiseQuota
+	}
+	w.NeedsOperator = true
+	return w.Because(model.CauseAlarm, model.RemedyRepairServer)
+}
+
+// withDrift names the Drift of a server if the wait is for that server, or for an answer of the cluster.
+func (v *view) withDrift(w model.Wait, m *model.Machine) model.Wait {
+	member, listed := v.MemberOf(m.Name)
+	i := slices.IndexFunc(w.Blockers, func(b model.Blocker) bool {
+		return b.Name == m.Name || (listed && b.Name == member.Label())
+	})
+	if i >= 0 {
+		w.Blockers = slices.Clone(w.Blockers)
+		w.Blockers[i].Unblock = mendDrift
+	}
+	if i >= 0 || w.Cause == model.CauseUnreachable {
+		w.Message += "; " + m.DriftProblem()
+	}
+	return w
+}

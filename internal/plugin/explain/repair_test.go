@@ -1,0 +1,47 @@
+package explain
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/drover-project/drover/internal/model"
+)
+
+func TestWaysOut(t *testing.T) {
+	moved := model.Drift{PreviousAddress: "10.0.0.1", Address: "10.0.0.9"}
+	drifts := func(d model.Drift) func(*Input) {
+		return func(in *Input) {
+			m := in.machine("cp-a")
+			m.Drift, m.Node.Value.Ready = d, model.ConditionUnknown
+			m.Components = map[string]model.Fact[bool]{"etcd": model.Unknown[bool]("the kubelet does not report", now)}
+		}
+	}
+	full := func(quota int64) func(*Input) {
+		return func(in *Input) {
+			in.member("cp-b").Alarms, in.member("cp-b").Database.SizeBytes, in.Quota = []string{model.AlarmNoSpace}, 2<<30, quota
+		}
+	}
+	for name, c := range map[string]struct {
+		servers   int
+		change    func(*Input)
+		want, not string
+	}{
+		"a renamed server":      {3, drifts(model.Drift{Twin: "long"}), `node-name: "node-cp-a"`, "kubelet"},
+		"a twin has the member": {3, drifts(model.Drift{Twin: "long", TwinIsLeftOver: true}), "node-role.kubernetes.io/etcd- && kubectl delete node long", "node-name:"},
+		"a renamed worker": {
+			3, func(in *Input) { in.Workers = []Worker{{"w", "short", model.Drift{Twin: "long"}}} }, "systemctl restart rke2-agent", "kubectl label",
+		},
+		"a moved worker":  {3, func(in *Input) { in.Workers = []Worker{{"w", "short", moved}} }, "Machine w has the address 10.0.0.9", "delete node"},
+		"the only server": {1, func(in *Input) { drifts(moved)(in); in.disconnect() }, "rke2 server --cluster-reset --server=", "delete Machine cp-a"},
+		"one of three":    {3, drifts(moved), "otherwise, delete Machine cp-a", "cluster-reset"},
+		"no quorum":       {3, func(in *Input) { drifts(moved)(in); in.disconnect() }, "reset etcd by hand", "delete Machine cp-a"},
+		"a full etcd":     {3, full(2 << 30), "add quota-backend-bytes=4294967296 to spec", "delete its Machine"},
+		"a raised quota":  {3, full(8 << 30), "etcd-arg+: [quota-backend-bytes=8589934592]", "to spec"},
+	} {
+		in := healthy(c.servers)
+		c.change(in)
+		if text := explained(in).Text(); !strings.Contains(text, c.want) || strings.Contains(text, c.not) {
+			t.Errorf("%s: want %q and not %q:\n%s", name, c.want, c.not, text)
+		}
+	}
+}
