@@ -53,6 +53,8 @@ func newMachineCommand(dir *string) *cobra.Command {
 		control.Thaw:   "Continue a frozen machine",
 		control.Cut:    "Disconnect a machine from the network",
 		control.Heal:   "Connect a machine to the network again",
+
+		control.Readdress: "Start a killed machine again, with the same disk and another address",
 	} {
 		c.AddCommand(&cobra.Command{
 			Use: string(fault) + " NAME", Short: short, Args: cobra.ExactArgs(1),

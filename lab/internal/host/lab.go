@@ -61,7 +61,7 @@ func (l *lab) Balancers() []infra.Balancer { return l.cloud.Balancers() }
 func (l *lab) Disturb(name string, fault control.Fault) error {
 	apply := map[control.Fault]func(string) error{
 		control.Kill: l.machines.Kill, control.Boot: l.machines.BootAgain, control.Freeze: l.machines.Freeze, control.Thaw: l.machines.Thaw,
-		control.Cut: l.machines.Cut, control.Heal: l.machines.Heal,
+		control.Cut: l.machines.Cut, control.Heal: l.machines.Heal, control.Readdress: l.machines.Readdress,
 	}[fault]
 	if apply == nil {
 		return fmt.Errorf("unknown fault %q", fault)

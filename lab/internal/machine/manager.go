@@ -166,8 +166,20 @@ func (m *Manager) add(mc *machine) {
 
 // BootAgain starts a killed machine again, with the same disk and address. BootAgain returns when the machine's first
 // process runs.
-func (m *Manager) BootAgain(name string) error {
-	mc, err := m.reset(name)
+func (m *Manager) BootAgain(name string) error { return m.bootAgain(name, netip.Addr{}) }
+
+// Readdress is BootAgain with another address.
+func (m *Manager) Readdress(name string) error {
+	ip, err := m.network.machines.take()
+	if err != nil {
+		return err
+	}
+	return m.bootAgain(name, ip)
+}
+
+// bootAgain keeps the address if ip is zero.
+func (m *Manager) bootAgain(name string, ip netip.Addr) error {
+	mc, err := m.reset(name, ip)
 	if err == nil {
 		err = m.start(mc, func(string, Spec) error { return nil })
 	}
@@ -178,7 +190,7 @@ func (m *Manager) BootAgain(name string) error {
 }
 
 // reset prepares a killed machine for another start.
-func (m *Manager) reset(name string) (*machine, error) {
+func (m *Manager) reset(name string, ip netip.Addr) (*machine, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	old, ok := m.machines[name]
@@ -190,6 +202,7 @@ func (m *Manager) reset(name string) (*machine, error) {
 	}
 	mc := &machine{info: old.info, spec: old.spec, disk: old.disk}
 	mc.info.State, mc.info.Reason, mc.info.Cut = Starting, "", false
+	mc.info.IP = cmp.Or(ip, mc.info.IP)
 	m.add(mc)
 	return mc, nil
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/drover-project/drover/lab/internal/scenario/cases/adoption"
+	"github.com/drover-project/drover/lab/internal/scenario/cases/drift"
 	"github.com/drover-project/drover/lab/internal/scenario/cases/endpoint"
 	"github.com/drover-project/drover/lab/internal/scenario/cases/failure"
 	"github.com/drover-project/drover/lab/internal/scenario/cases/inplace"
@@ -39,6 +40,7 @@ func All() []harness.Scenario {
 		sshhosts.Guide,
 		endpoint.KubeVIP, endpoint.KubeVIPInPlace, endpoint.KubeVIPStatic, endpoint.AddressStays,
 		endpoint.Moved, endpoint.WorkerStranded,
+		drift.EtcdFullOfThree, drift.EtcdFull, drift.NewAddressOfThree, drift.NewAddress, drift.Renamed,
 		pool.UsedHost, pool.InheritedNode,
 		lifecycle.Steady, lifecycle.DeleteCluster, failure.ServerReboots, failure.ManagerKilled, failure.EtcdBroken,
 		scripted.AllDeleted, scripted.SurgeZero, rollout.Scale313, scripted.ManagerUpgraded,

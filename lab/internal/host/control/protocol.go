@@ -63,13 +63,15 @@ const (
 	Thaw   Fault = "thaw"
 	Cut    Fault = "cut"
 	Heal   Fault = "heal"
+	// Readdress is Boot with another address, as after an expired lease of DHCP.
+	Readdress Fault = "readdress"
 )
 
 // Blackhole makes a load balancer accept all data without forwarding any. Heal ends the fault.
 const Blackhole Fault = "blackhole"
 
 // Faults lists all faults of a machine.
-var Faults = []Fault{Kill, Boot, Freeze, Thaw, Cut, Heal}
+var Faults = []Fault{Kill, Boot, Freeze, Thaw, Cut, Heal, Readdress}
 
 // viaFolder calls f with a short path of the socket, because a socket address is limited to 108 bytes (unix(7)).
 func viaFolder(socket string, f func(path string) error) error {

@@ -89,7 +89,7 @@ func (s *systemctl) run(verb string, names []string) int {
 	case verb == "is-system-running":
 		s.print("running")
 		return 0
-	case slices.Contains([]string{"daemon-reload", "reset-failed"}, verb):
+	case slices.Contains([]string{"daemon-reload", "reset-failed", "show-environment"}, verb):
 		return 0
 	case !known:
 		return s.failf("Unknown command verb %s.", verb)

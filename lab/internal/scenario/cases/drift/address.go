@@ -1,0 +1,71 @@
+package drift
+
+import (
+	"context"
+
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/drover-project/drover/lab/internal/host/control"
+	"github.com/drover-project/drover/lab/internal/scenario/harness"
+)
+
+// NewAddress is the scenario new-address.
+var NewAddress = harness.Scenario{
+	Name: "new-address",
+	Purpose: "A worker and the only server boot with other addresses. The worker returns by itself. The steps of `explain` move " +
+		"etcd to the new address with its data.",
+	WithoutModel: true,
+	Play:         playNewAddress,
+}
+
+func playNewAddress(ctx context.Context, r *harness.Run) {
+	c, checkData := begin(ctx, r, harness.Spec{Name: "lease", Servers: 1, Workers: 1, MaxSurge: 1})
+	server, worker := harness.Must(c.Servers(ctx))[0], c.Workers(ctx)[0]
+	machines := harness.Must(c.MachineIdentities(ctx))
+	awaitReady(ctx, c, worker.Status.NodeRef.Name, readdress(ctx, c, worker))
+
+	address := readdress(ctx, c, server)
+	awaitVerdict(ctx, c, "has the address "+address)
+	output := awaitExplanation(ctx, c, "Cause ", address, harness.InternalIP(&server))
+	c.OnServer(ctx, &server, wayOut(output, address, 1)[0])
+	awaitReady(ctx, c, server.Status.NodeRef.Name, address)
+	checkData()
+	c.CheckMachines(ctx, "none was deleted or created", machines)
+}
+
+// NewAddressOfThree is the scenario new-address-three.
+var NewAddressOfThree = harness.Scenario{
+	Name:         "new-address-three",
+	Purpose:      "One of three servers boots with another address. Its Machine is deleted as `explain` advises, and Drover replaces the server.",
+	WithoutModel: true,
+	Play:         playNewAddressOfThree,
+}
+
+func playNewAddressOfThree(ctx context.Context, r *harness.Run) {
+	c, checkData := begin(ctx, r, harness.Spec{Name: "leases", Servers: 3, MaxSurge: 1, DrainSeconds: 30})
+	server := c.Follower(ctx)
+	address := readdress(ctx, c, *server)
+	awaitVerdict(ctx, c, "has the address "+address)
+	awaitExplanation(ctx, c, "otherwise, delete Machine "+server.Name)
+	c.DeleteMachine(ctx, server)
+	c.WaitServersGone(ctx, server.Name)
+	checkData()
+	c.CheckVoters(ctx)
+}
+
+// readdress boots a host with another address, and returns that address when the Machine has it.
+func readdress(ctx context.Context, c *harness.Cluster, m clusterv1.Machine) string {
+	c.Run.Note("the host of %s boots with another address", m.Name)
+	c.Disturb(ctx, &m, control.Kill)
+	c.Disturb(ctx, &m, control.Readdress)
+	now := &clusterv1.Machine{}
+	c.WaitNone(ctx, "the new address of "+m.Name, func(ctx context.Context) []string {
+		harness.Require(c.Run.Management.Get(ctx, client.ObjectKeyFromObject(&m), now))
+		if harness.InternalIP(now) == harness.InternalIP(&m) {
+			return []string{"not yet"}
+		}
+		return nil
+	})
+	return harness.InternalIP(now)
+}
