@@ -108,14 +108,14 @@ func movedServer(s *model.Observation, m model.Machine) []RepairStep {
 
 // fullEtcd raises the quota without a write to etcd. At each start, RKE2 defragments its member and disarms that member's
 // alarm (k3s-io/k3s: pkg/etcd, Test). The first start may still reach the previous etcd, which raises the alarm again.
-// RKE2 may not become ready while another member has the alarm, so the command does not wait.
+// RKE2 may not become ready while another member has the alarm, so the command does not wait. Without an alarm,
+// Drover restarts the servers, and a restart by hand could cost the quorum.
 func fullEtcd(s *model.Observation, desired int64) Repair {
 	largest := slices.MaxFunc(s.Etcd.Members.Value, func(a, b model.Member) int { return cmp.Compare(a.Database.SizeBytes, b.Database.SizeBytes) }).Database
 	quota := desired
 	if hasRoom := desired < 0 || desired > largest.SizeBytes+largest.SizeBytes/4; !hasRoom {
 		quota = (2*largest.SizeBytes + quotaStep - 1) / quotaStep * quotaStep
 	}
-	const restart = "systemctl restart --no-block rke2-server"
 	argument := fmt.Sprintf("quota-backend-bytes=%d", quota)
 	inSpec := "add " + argument + " to spec.serverConfig.etcd.customConfig.extraArgs; "
 	if quota == desired {
@@ -125,8 +125,8 @@ func fullEtcd(s *model.Observation, desired int64) Repair {
 		Problem: fmt.Sprintf("etcd is full: the database has %d MiB, with %d MiB in use, and Drover can't apply a change without writes",
 			largest.SizeBytes>>20, largest.InUseBytes>>20),
 		Steps: []RepairStep{
-			{"on each server, two minutes apart, run", fmt.Sprintf("mkdir -p %s && echo 'etcd-arg+: [%s]' >%s && %s", dropIns, argument, quotaFile, restart)},
-			{"on each server whose member still has the alarm after two minutes, run", restart},
+			{"on each server, run", fmt.Sprintf("mkdir -p %s && echo 'etcd-arg+: [%s]' >%s", dropIns, argument, quotaFile)},
+			{"while a member has the alarm, run on its server, and wait two minutes", "systemctl restart --no-block rke2-server"},
 			{inSpec + "when all servers are up-to-date, run on each server", "rm -f " + quotaFile},
 		},
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"strings"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -17,8 +18,10 @@ import (
 // withKubectl lets a command on a server reach the workload cluster.
 const withKubectl = "export PATH=$PATH:/var/lib/rancher/rke2/bin KUBECONFIG=/etc/rancher/rke2/rke2.yaml; "
 
-// explain returns the output of the plugin.
+// explain returns the output of the plugin. Without an API server, the plugin needs longer than one look of a wait.
 func explain(ctx context.Context, c *harness.Cluster) string {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 2*time.Minute)
+	defer cancel()
 	cmd := harness.Must(c.Run.Lab.Inside(ctx, harness.Must(beside.Program("kubectl-drover")),
 		"explain", c.Spec.Name, "--kubeconfig", runfolder.Folder(c.Run.Dir).Plane("").Kubeconfig()))
 	output, _ := cmd.CombinedOutput() // the exit code is part of the answer

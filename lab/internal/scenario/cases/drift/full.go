@@ -4,12 +4,14 @@ import (
 	"context"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
 	admissionv1 "k8s.io/api/admissionregistration/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/drover-project/drover/lab/internal/await"
@@ -55,14 +57,21 @@ func playFull(ctx context.Context, r *harness.Run, count int) {
 		"%s", harness.Text(wait))
 
 	commands := wayOut(awaitExplanation(ctx, c, "Cause ", "etcd is full"), "etcd is full", 3)
-	for _, command := range commands[:2] {
-		for _, m := range servers {
-			if command == commands[0] || hasAlarm(ctx, c, m.Name) {
-				r.Note("on %s: %s", m.Name, command)
-				c.OnServer(ctx, &m, command)
-				harness.Require(await.Duration(ctx, restartPause))
-			}
+	for _, m := range servers {
+		c.OnServer(ctx, &m, commands[0])
+	}
+	for restarts := 0; ; restarts++ {
+		output := explain(ctx, c)
+		i := slices.IndexFunc(servers, func(m clusterv1.Machine) bool { return strings.Contains(output, "of Machine "+m.Name+" has the alarm") })
+		if i < 0 {
+			break
 		}
+		if restarts == 2*count {
+			harness.Require(fmt.Errorf("the alarm outlasts %d restarts: %s", restarts, output))
+		}
+		r.Note("on %s: %s", servers[i].Name, commands[1])
+		c.OnServer(ctx, &servers[i], commands[1])
+		harness.Require(await.Duration(ctx, restartPause))
 	}
 	awaitUpToDate(ctx, c)
 	for _, m := range servers {
@@ -126,8 +135,4 @@ func fill(ctx context.Context, c *harness.Cluster) {
 		}
 	}
 	harness.Require(fmt.Errorf("etcd accepts far more than %s", smallQuota))
-}
-
-func hasAlarm(ctx context.Context, c *harness.Cluster, machine string) bool {
-	return harness.ContainsLine(explain(ctx, c), "of Machine "+machine+" has the alarm")
 }
