@@ -53,8 +53,8 @@ client, the finding stays until the next restart.
 Limits:
 - The plugin does not see the free space of disks, the certificates of workers, and snapshots
   outside of the bucket.
-- Settings come from the current specs, and from what RKE2 has reported at its last start. Files that
-  were edited since, and patches of a ClusterClass for the new version, are not seen.
+- Settings come from the current specs, and from what RKE2 has reported at its last start. Files
+  that were edited since, and patches of a ClusterClass for the new version, are not seen.
 - A later patch release than this plugin knows counts as its minor version.
 - The quota of etcd 3.5 comes from the spec.
 - The plugin does not check that the release exists.`, exitCodes(map[int]string{

@@ -6,10 +6,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-
-	"github.com/drover-project/drover/internal/input/effective"
-	"github.com/drover-project/drover/internal/input/etcdarg"
-	"github.com/drover-project/drover/internal/version"
 )
 
 // The keys of config.yaml with the arguments of the components of Kubernetes.
@@ -143,15 +139,4 @@ func gateChanges() []Change {
 		}
 	}
 	return rows
-}
-
-// Etcd returns the settings that the etcd of a server receives.
-func Etcd(n Node) etcdarg.Config {
-	n.Version.Pre = ""
-	etcd := version.EtcdIn(n.Version)
-	if image, _, _ := strings.Cut(n.Config.Value("etcd-image").Text, "@"); image != "" {
-		etcd = version.ParseEtcd(strings.TrimPrefix(image[strings.LastIndex(image, ":")+1:], "v"))
-	}
-	known := slices.DeleteFunc(slices.Clone(n.Config.Items("etcd-arg")), func(item effective.Item) bool { return item.Expression })
-	return etcdarg.New(effective.Texts(known), etcd.Minor)
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	. "github.com/onsi/gomega"
+	"sigs.k8s.io/yaml"
 
 	"github.com/drover-project/drover/internal/input/effective"
 	"github.com/drover-project/drover/internal/version"
@@ -27,8 +28,11 @@ func server(t *testing.T, release, config string, known facts) Node {
 	for name, values := range known {
 		n.Facts[name] = values
 	}
-	n.Config.Read(effective.File{Field: "files[0]", Path: "a.yaml"}, config, func(string) bool { return false })
-	NewWithT(t).Expect(n.Config.Unread).To(BeEmpty())
+	var keys map[string]any
+	NewWithT(t).Expect(yaml.Unmarshal([]byte(config), &keys)).To(Succeed())
+	for key, value := range keys {
+		n.Config.Read(effective.File{Field: "files[0]", Path: "a.yaml"}, effective.Entry{Key: key, Value: value})
+	}
 	return n
 }
 

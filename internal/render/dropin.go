@@ -1,10 +1,31 @@
 package render
 
 import (
+	"fmt"
 	"path"
+
+	"go.yaml.in/yaml/v2"
 
 	"github.com/drover-project/drover/internal/input/effective"
 )
+
+// readDropIn adds the next file of config.yaml.d to a configuration.
+func readDropIn(config *effective.Config, f *file) {
+	// RKE2 reads with the same parser, which keeps the order of the keys and allows a key twice.
+	var keys yaml.MapSlice
+	isRead := !f.isUnknown() && yaml.Unmarshal([]byte(f.text()), &keys) == nil
+	var entries []effective.Entry
+	for _, k := range keys {
+		name := fmt.Sprint(k.Key)
+		isRead = isRead && !isMarked(name)
+		entries = append(entries, effective.Entry{Key: name, Value: k.Value})
+	}
+	if !isRead {
+		config.Skip(effective.Unread{Field: f.field, File: f.path, Invalid: !f.isUnknown() && !isMarked(f.text())})
+		return
+	}
+	config.Read(f.source(), entries...)
+}
 
 // KeyFinding is an error or a warning about a key of the effective configuration. The text contains no value.
 type KeyFinding struct {

@@ -69,12 +69,8 @@ func effectiveOf(marked *Input) effective.Config {
 	files := userFiles(&in)
 	slices.SortFunc(files, func(a, b file) int { return cmp.Compare(a.path, b.path) })
 	for _, f := range files {
-		switch {
-		case !isDropIn(f.path):
-		case f.isUnknown():
-			config.Skip(f.source())
-		default:
-			config.Read(f.source(), f.text(), isMarked)
+		if isDropIn(f.path) {
+			readDropIn(&config, &f)
 		}
 	}
 	if in.isKnownWorker() {
@@ -145,6 +141,8 @@ func fieldItems(in *Input, key string, texts []string) []effective.Item {
 				item.Field = domainField
 			}
 		}
+		part, _, _ := strings.Cut(item.Field, ".")
+		item.Added = part != "agentConfig" && part != "serverConfig"
 		if item.Text != "" {
 			out = append(out, item)
 		}

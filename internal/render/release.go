@@ -3,9 +3,12 @@ package render
 import (
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/drover-project/drover/internal/input/effective"
+	"github.com/drover-project/drover/internal/input/etcdarg"
 	"github.com/drover-project/drover/internal/release"
+	"github.com/drover-project/drover/internal/version"
 )
 
 // Node returns what the table of releases knows about a node from its spec.
@@ -53,13 +56,24 @@ func newlyUnsupported(was, want *hostState) []Finding {
 	return found
 }
 
+// Etcd returns the settings that the etcd of a server receives.
+func Etcd(n release.Node) etcdarg.Config {
+	n.Version.Pre = ""
+	etcd := version.EtcdIn(n.Version)
+	if image, _, _ := strings.Cut(n.Config.Value("etcd-image").Text, "@"); image != "" {
+		etcd = version.ParseEtcd(strings.TrimPrefix(image[strings.LastIndex(image, ":")+1:], "v"))
+	}
+	known := slices.DeleteFunc(slices.Clone(n.Config.Items("etcd-arg")), func(item effective.Item) bool { return item.Expression })
+	return etcdarg.New(effective.Texts(known), etcd.Minor)
+}
+
 // faultsOfEtcd returns the arguments with which etcd does not start, or that etcd has removed.
 func (s *hostState) faultsOfEtcd() []Finding {
 	if s.node.Config.Unused("etcd-arg") != "" {
 		return nil
 	}
 	var found []Finding
-	etcd := release.Etcd(s.node)
+	etcd := Etcd(s.node)
 	for _, item := range s.node.Config.Items("etcd-arg") {
 		for _, why := range []string{etcd.Fatal(item.Text), etcd.Removed(item.Text)} {
 			if why != "" && !item.Expression {

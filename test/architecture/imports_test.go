@@ -25,7 +25,7 @@ var pure = []string{
 	"internal/model", "internal/quorum", "internal/plan", "internal/trace", "internal/verdict", "internal/version",
 	"internal/sim/environment", "internal/sim/explorer", "internal/sim/storytest",
 	"internal/plan/worker", "internal/sim/workers", "internal/wave", "internal/sim/waves", "internal/sim/reach",
-	"internal/plan/remediation", "internal/sim/remediations",
+	"internal/plan/remediation", "internal/sim/remediations", "internal/release", "internal/input/effective",
 	"internal/plugin/check", "internal/plugin/explain", "internal/plugin/forecast", "internal/plugin/replay",
 }
 

@@ -86,7 +86,7 @@ func TestBootstrapDataThatCannotBeRendered(t *testing.T) {
 			cp.Spec.AgentConfig.Format = bootstrapv1.Ignition
 			cp.Spec.Files = []bootstrapv1.File{{Path: "/etc/a", Content: secret, Encoding: bootstrapv1.Gzip}}
 		}, "files[0]: (/etc/a) the content is not gzip"},
-		"CIS profile": {func(cp *controlplanev1.RKE2ControlPlane) { cp.Spec.AgentConfig.CISProfile = "cis-1.6" }, `agentConfig.cisProfile: RKE2 v1.36.4+rke2r1 does not support the profile "cis-1.6"`},
+		"CIS profile": {func(cp *controlplanev1.RKE2ControlPlane) { cp.Spec.AgentConfig.CISProfile = "cis-1.6" }, `agentConfig.cisProfile: RKE2 1.25 and later do not support the profiles cis-1.5 and cis-1.6`},
 		"size": {func(cp *controlplanev1.RKE2ControlPlane) {
 			cp.Spec.Files = []bootstrapv1.File{{Path: "/etc/a", Content: strings.Repeat(secret, 200_000)}}
 		}, "the largest parts are /etc/a (1400001)"},

@@ -19,6 +19,8 @@ type Item struct {
 	Field string
 	// File is the path of the file with the item, empty for config.yaml.
 	File string
+	// Added is true if the item is not written in the spec of the node, but comes from another object or from Drover.
+	Added bool
 	// Expression is true if cloud-init replaces a part of the text.
 	Expression bool
 	// Doubtful is true if a later file, whose content is unknown, may replace the item.

@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-
-	"go.yaml.in/yaml/v2"
 )
 
 // File is a file of the spec.
@@ -26,19 +24,17 @@ func KeyOf(given string) string {
 	return cmp.Or(ShortKeys[key], key)
 }
 
-// Read adds the next file of config.yaml.d. isExpression reports whether cloud-init replaces a part of a text.
-func (c *Config) Read(f File, content string, isExpression func(string) bool) {
-	// RKE2 reads with the same parser, which keeps the order of the keys and allows a key twice.
-	var keys yaml.MapSlice
-	err := yaml.Unmarshal([]byte(content), &keys)
-	hasUnknownKey := slices.ContainsFunc(keys, func(k yaml.MapItem) bool { return isExpression(fmt.Sprint(k.Key)) })
-	if err != nil || hasUnknownKey {
-		c.addUnread(Unread{Field: f.Field, File: f.Path, Invalid: !isExpression(content)})
-		return
-	}
+// Entry is a key of a file as it is written, with its value as a YAML parser returns it.
+type Entry struct {
+	Key   string
+	Value any
+}
+
+// Read adds the next file of config.yaml.d.
+func (c *Config) Read(f File, entries ...Entry) {
 	c.Files = append(c.Files, f.Path)
-	for _, k := range keys {
-		given := strings.TrimSpace(fmt.Sprint(k.Key))
+	for _, k := range entries {
+		given := strings.TrimSpace(k.Key)
 		key := KeyOf(given)
 		items := itemsOf(k.Value, fmt.Sprintf("%s.content[%s]", f.Field, given), f.Path)
 		if strings.HasSuffix(given, "+") {
@@ -54,10 +50,8 @@ func (c *Config) Read(f File, content string, isExpression func(string) bool) {
 	}
 }
 
-// Skip adds the next file of config.yaml.d, whose content is unknown.
-func (c *Config) Skip(f File) { c.addUnread(Unread{Field: f.Field, File: f.Path}) }
-
-func (c *Config) addUnread(u Unread) {
+// Skip adds the next file of config.yaml.d, whose keys are unknown.
+func (c *Config) Skip(u Unread) {
 	c.Unread = append(c.Unread, u)
 	c.Edit(func(item *Item) { item.Doubtful = true })
 }

@@ -28,7 +28,7 @@ func values(path *field.Path, machine *render.Input, template bool) *valueContex
 	node := render.Node(*machine)
 	root := value{path: path, machine: &valueContext{
 		node: node, template: template, scripts: scriptsOf(&machine.Config, node.Config),
-		expressions: machine.Config.AgentConfig.Format != bootstrapv1.Ignition, etcd: release.Etcd(node),
+		expressions: machine.Config.AgentConfig.Format != bootstrapv1.Ignition, etcd: render.Etcd(node),
 	}}
 	keyValues(root)
 	dropIns(root, machine)

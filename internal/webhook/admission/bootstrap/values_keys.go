@@ -22,8 +22,7 @@ func keyValues(root value) {
 			continue
 		}
 		for _, item := range config.Items(key) {
-			// Nobody writes the hosts that Drover adds to a list as an item of that list.
-			if isOfSpec := !strings.HasPrefix(item.Field, "Cluster ") && item.Field != "registrationAddress"; isOfSpec {
+			if !item.Added {
 				rule(root.item(key, item))
 			}
 		}
@@ -135,8 +134,7 @@ func dropIns(root value, machine *render.Input) {
 	}
 	reported := map[string]bool{}
 	for _, r := range config.Replaced {
-		isWritten := !strings.HasPrefix(r.Field, "Secret ") && !strings.HasPrefix(r.Field, "RKE2ControlPlane ")
-		if isWritten && !reported[r.Key] {
+		if !r.Added && !reported[r.Key] {
 			hidden(r.Key, r.Item).warn("", "has no effect, because %s sets %s again: remove one of the two, or write %s+ to add to a list", r.By, r.Key, r.Key)
 		}
 		reported[r.Key] = true
