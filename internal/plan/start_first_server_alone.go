@@ -16,7 +16,7 @@ var startFirstServerAlone = Rule{
 	Why:      "Two first servers would start two separate clusters with the same name.",
 	Next:     "the other servers join one after the other",
 	Options: []string{
-		"check the first Machine: the bootstrap log (/run/cluster-api/bootstrap.log, journalctl -u rke2-server)",
+		"if the first Machine exists, read its bootstrap log (/run/cluster-api/bootstrap.log, journalctl -u rke2-server)",
 		"delete a Machine that never comes up; another first server is created, and may get the same host",
 	},
 	decide: func(v *view) (model.Decision, bool) {

@@ -5,8 +5,10 @@ import (
 	"slices"
 	"strings"
 
+	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	"github.com/drover-project/drover/internal/input/conflict"
 	"github.com/drover-project/drover/internal/input/effective"
+	userscript "github.com/drover-project/drover/internal/input/script"
 )
 
 // FatalConflicts returns the settings with which a server certainly does not start. They are no error of Bootstrap,
@@ -59,7 +61,8 @@ func nodeOf(in Input) conflict.Node {
 	node.Config.Edit(func(item *effective.Item) {
 		item.Expression = item.Expression || (in.ClusterUnknown && conflict.IsOfCluster(item.Field))
 	})
-	node.Files, node.Scripts = filesAndScripts(marked, node.Config.Value("private-registry").Text)
+	node.Files = filesForConflicts(marked)
+	node.Scripts = scriptsForConflicts(in.Config, node)
 	return node
 }
 
@@ -71,26 +74,27 @@ func ofServers(key string, texts ...string) []effective.Item {
 	return out
 }
 
-// filesAndScripts returns the user's files, and all texts that may change RKE2's configuration before its start.
-// registries is the value of private-registry.
-func filesAndScripts(marked *Input, registries string) ([]conflict.File, string) {
-	userData := &marked.Config.AgentConfig.AdditionalUserData
-	scripts := slices.Concat(marked.Config.PreRKE2Commands, []string{userData.Config})
-	for _, key := range sortedKeys(userData.Data) {
-		scripts = append(scripts, userData.Data[key])
-	}
+func filesForConflicts(marked *Input) []conflict.File {
 	var files []conflict.File
 	for _, f := range userFiles(marked) {
-		text := f.text()
-		files = append(files, conflict.File{File: f.source(), Text: text, Unknown: f.isUnknown() || isMarked(text)})
-		isData := isDropIn(f.path) || f.path == registriesPath || f.path == registries ||
-			strings.HasPrefix(f.path, "/etc/default/rke2-") || strings.Contains(f.path, "/server/manifests/")
-		if !isData {
-			scripts = append(scripts, text)
-		}
+		files = append(files, conflict.File{File: f.source(), Text: f.text(), Unknown: f.isUnknown() || isMarked(f.text())})
 	}
 	slices.SortFunc(files, func(a, b conflict.File) int { return cmp.Compare(a.Path, b.Path) })
-	return files, strings.Join(scripts, "\n")
+	return files
+}
+
+// scriptsForConflicts returns the scripts of a spec, with the files as the node has them: decoded, and with the content of
+// references. The files that the rules read as data are no scripts.
+func scriptsForConflicts(config bootstrapv1.RKE2ConfigSpec, node conflict.Node) userscript.All {
+	config.Files = nil
+	for _, f := range node.Files {
+		isData := f.Path == registriesPath || f.Path == node.Config.Value("private-registry").Text ||
+			isDropIn(f.Path) || strings.HasPrefix(f.Path, "/etc/default/rke2-")
+		if !isData {
+			config.Files = append(config.Files, bootstrapv1.File{Path: f.Path, Content: f.Text})
+		}
+	}
+	return userscript.Of(&config, node.Config)
 }
 
 // environmentOf returns the variables that the fields give to the service. The list of hosts without a proxy has only

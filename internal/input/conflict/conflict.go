@@ -5,11 +5,11 @@ package conflict
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/drover-project/drover/internal/input/effective"
+	"github.com/drover-project/drover/internal/input/script"
 )
 
 // Node is what the rules know about a node.
@@ -26,7 +26,7 @@ type Node struct {
 	// Files are the user's files, sorted by path.
 	Files []File
 	// Scripts are the user's texts that can change the configuration before RKE2 starts.
-	Scripts string
+	Scripts script.All
 	// Environment contains the variables of the service that come from fields.
 	Environment map[string]effective.Item
 	// Registries is the content of privateRegistriesConfig.
@@ -113,24 +113,11 @@ func (c *checker) mayDiffer(key string) bool {
 	if len(items) == 0 && len(c.Config.Unread) > 0 {
 		return true
 	}
-	edits := strings.Contains(c.Scripts, "config.yaml") || strings.Contains(c.Scripts, "/etc/rancher")
-	return (edits && c.scriptsName(key)) || slices.ContainsFunc(items, func(item effective.Item) bool {
-		return item.Doubtful || (edits && c.scriptsReplace(item.Text))
+	return c.Scripts.Set(key) || slices.ContainsFunc(items, func(item effective.Item) bool {
+		// sed needs a backslash before a slash, so a script may name only the address of a range.
+		beforeSlash, _, _ := strings.Cut(item.Text, "/")
+		return item.Doubtful || c.Scripts.MayReplace(key, beforeSlash)
 	})
-}
-
-// placeholder matches the words that commands usually replace.
-var placeholder = regexp.MustCompile(`[A-Z][A-Z0-9_]+[A-Z0-9]`)
-
-// scriptsReplace reports whether a script names a value or a placeholder in it. sed needs a backslash before a slash.
-func (c *checker) scriptsReplace(value string) bool {
-	beforeSlash, _, _ := strings.Cut(value, "/")
-	return c.scriptsName(beforeSlash) || slices.ContainsFunc(placeholder.FindAllString(value, -1), c.scriptsName) ||
-		(strings.Contains(value, "$") && c.scriptsName("envsubst"))
-}
-
-func (c *checker) scriptsName(word string) bool {
-	return word != "" && strings.Contains(c.Scripts, word)
 }
 
 // file returns the user's file at a path.

@@ -108,8 +108,8 @@ func (c *checker) proxy() {
 		services = services[:1]
 	}
 	env, known := c.environment(services)
-	commandsExclude := c.scriptsName(strings.ToLower(noProxy)) || c.scriptsName(noProxy)
-	if !known || (commandsExclude && slices.ContainsFunc(services, c.scriptsName)) {
+	commandsExclude := c.Scripts.Mention(strings.ToLower(noProxy)) || c.Scripts.Mention(noProxy)
+	if !known || (commandsExclude && slices.ContainsFunc(services, c.Scripts.Mention)) {
 		return
 	}
 	plain, secure, excluded := env.get(httpProxy), env.get(httpsProxy), env.get(noProxy)

@@ -84,7 +84,7 @@ func (c *checker) readRegistries() (Registries, bool) {
 		r.warn(other.Field, "%s has no effect: RKE2 reads only %s", other.Path, path.Base(registriesPath))
 	}
 	switch {
-	case c.scriptsName(path.Base(target)) || f.Unknown:
+	case c.Scripts.Mention(path.Base(target)) || f.Unknown:
 		return Registries{}, false
 	case exists:
 		return c.parseRegistries(f)

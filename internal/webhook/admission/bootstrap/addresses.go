@@ -12,6 +12,7 @@ import (
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/input/address"
 	"github.com/drover-project/drover/internal/input/effective"
+	"github.com/drover-project/drover/internal/input/script"
 	"github.com/drover-project/drover/internal/render"
 	"github.com/drover-project/drover/internal/webhook/admission/finding"
 )
@@ -20,11 +21,11 @@ import (
 // registration address of a control plane.
 func SharedAddresses(l *finding.List, at *field.Path, config *bootstrapv1.RKE2ConfigSpec, server *controlplanev1.RKE2ServerConfig, registration string) {
 	read := render.Effective(render.Input{Role: render.JoiningServer, Config: *config, Server: *server})
-	scripts := scriptsOf(config, read)
+	scripts := script.Of(config, read)
 	check := func(key, advice string) {
 		for _, item := range read.List(key) {
 			ip := net.ParseIP(address.Bare(strings.TrimSpace(item.Text)))
-			if ip != nil && !ip.IsUnspecified() && !ip.IsLoopback() && !scripts.set(key) && !scripts.replace(item.Text) {
+			if ip != nil && !ip.IsUnspecified() && !ip.IsLoopback() && !scripts.Set(key) && !scripts.Replace(item.Text) {
 				l.Warn(at.Child(item.Field), "all machines receive the address %s, but only one machine can have the address: %s", ip, advice)
 				return
 			}
@@ -41,7 +42,7 @@ func SharedAddresses(l *finding.List, at *field.Path, config *bootstrapv1.RKE2Co
 			texts = append(texts, f.Content)
 		}
 	}
-	if !hasWord(strings.Join(texts, "\n"), read.Value("advertise-address").Text) {
+	if !script.HasWord(strings.Join(texts, "\n"), read.Value("advertise-address").Text) {
 		check("advertise-address", advice+"; add a virtual address to tlsSan")
 	}
 }

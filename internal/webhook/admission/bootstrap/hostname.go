@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
+	"github.com/drover-project/drover/internal/input/script"
 	"github.com/drover-project/drover/internal/render"
 	"github.com/drover-project/drover/internal/webhook/admission/finding"
 )
@@ -27,16 +28,16 @@ var (
 // SharedHostname warns about settings that give several machines the same host name, and so their Nodes the same name.
 func SharedHostname(l *finding.List, at *field.Path, config *bootstrapv1.RKE2ConfigSpec) {
 	agent, read := &config.AgentConfig, render.Effective(render.Input{Role: render.JoiningServer, Config: *config})
-	scripts := scriptsOf(config, read)
+	scripts := script.Of(config, read)
 	const fromCloud = "node-name-from-cloud-provider-metadata"
 	name := read.Value("node-name")
-	mayDiffer := name.Doubtful || read.IsTrue("with-node-id") || scripts.replace(name.Text) || scripts.set("node-name")
+	mayDiffer := name.Doubtful || read.IsTrue("with-node-id") || scripts.Replace(name.Text) || scripts.Set("node-name")
 	if name.File != "" && isFixed(name.Text) && !mayDiffer {
 		l.Warn(at.Child(name.Field), "all machines receive the same node name, so only one machine can join: "+
 			"remove the name, or use an expression of cloud-init such as {{ ds.meta_data.local_hostname }}")
 	}
 	hasOwnName := name.Text != "" || read.IsTrue("with-node-id") || read.IsTrue(fromCloud)
-	if hasOwnName || slices.ContainsFunc([]string{"node-name", "with-node-id", fromCloud}, scripts.set) ||
+	if hasOwnName || slices.ContainsFunc([]string{"node-name", "with-node-id", fromCloud}, scripts.Set) ||
 		slices.ContainsFunc(scripts, ownHostname.MatchString) {
 		return
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/drover-project/drover/internal/input/address"
 	"github.com/drover-project/drover/internal/input/effective"
 	"github.com/drover-project/drover/internal/input/etcdarg"
+	"github.com/drover-project/drover/internal/input/script"
 	"github.com/drover-project/drover/internal/release"
 	"github.com/drover-project/drover/internal/render"
 	"github.com/drover-project/drover/internal/webhook/admission/finding"
@@ -27,7 +28,7 @@ func Values(path *field.Path, machine *render.Input, template bool) finding.List
 func values(path *field.Path, machine *render.Input, template bool) *valueContext {
 	node := render.Node(*machine)
 	root := value{path: path, machine: &valueContext{
-		node: node, template: template, scripts: scriptsOf(&machine.Config, node.Config),
+		node: node, template: template, scripts: script.Of(&machine.Config, node.Config),
 		expressions: machine.Config.AgentConfig.Format != bootstrapv1.Ignition, etcd: render.Etcd(node),
 	}}
 	keyValues(root)
@@ -56,7 +57,7 @@ type valueContext struct {
 	template    bool
 	// expressions reports whether cloud-init replaces expressions.
 	expressions bool
-	scripts     scripts
+	scripts     script.All
 	etcd        etcdarg.Config
 }
 
@@ -143,13 +144,13 @@ func (v value) refusal(part, text string) finding.List {
 	switch scripts := v.machine.scripts; {
 	case v.unused != "":
 		found = found.Soften("accepted because " + v.unused)
-	case len(scripts) > 0 && (marker.MatchString(part) || capitals.FindString(part) == part && part != ""):
+	case len(scripts) > 0 && (marker.MatchString(part) || script.IsCapitals(part)):
 		found = found.Soften("accepted because your commands may replace the placeholder")
-	case scripts.set(v.key):
+	case scripts.Set(v.key):
 		found = found.Soften("accepted because your files or commands also set " + v.key)
 	case v.doubtful:
 		found = found.Soften("accepted because a file in config.yaml.d may set " + v.key)
-	case scripts.mayReplace(v.key, part):
+	case scripts.MayReplace(v.key, part):
 		found = found.Soften("accepted because your commands may change the configuration")
 	}
 	return found
@@ -161,7 +162,7 @@ func (v value) isReplaced(part string) bool {
 	if m.expressions && (strings.Contains(part, "{{") || strings.Contains(v.text, "{%")) {
 		return true
 	}
-	return m.template && (marker.MatchString(part) || patched.MatchString(part) || placeholder.MatchString(v.text)) || m.scripts.replace(part)
+	return m.template && (marker.MatchString(part) || patched.MatchString(part) || placeholder.MatchString(v.text)) || m.scripts.Replace(part)
 }
 
 func sorted[V any](m map[string]V) []string {

@@ -117,7 +117,7 @@ func dropIns(root value, machine *render.Input) {
 			continue
 		}
 		v := hidden("", effective.Item{Field: f.Field})
-		if root.machine.scripts.mayReplace("", path.Base(f.File)) {
+		if root.machine.scripts.MayReplace("", path.Base(f.File)) {
 			v.unused = "your commands may change the file"
 		}
 		v.refuse("", "RKE2 does not start, because %s is not a YAML map: correct the file", f.File)

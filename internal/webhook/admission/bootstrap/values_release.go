@@ -6,6 +6,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
+	"github.com/drover-project/drover/internal/input/script"
 	"github.com/drover-project/drover/internal/release"
 	"github.com/drover-project/drover/internal/render"
 	"github.com/drover-project/drover/internal/webhook/admission/finding"
@@ -44,7 +45,7 @@ func (v value) ofRelease(f release.Finding) (cause value, part string) {
 // changed defaults, charts, and demands on the host. before is nil for a machine that does not run yet.
 func Release(path *field.Path, before, after *render.Input) finding.List {
 	node := render.Node(*after)
-	root := value{path: path, machine: &valueContext{node: node, scripts: scriptsOf(&after.Config, node.Config)}}
+	root := value{path: path, machine: &valueContext{node: node, scripts: script.Of(&after.Config, node.Config)}}
 	found := slices.DeleteFunc(release.Find(node), func(f release.Finding) bool { return f.Area == release.Settings || !f.IsCertain() })
 	if before != nil {
 		found = append(found, slices.DeleteFunc(release.Between(render.Node(*before), node), func(f release.Finding) bool {
@@ -54,7 +55,7 @@ func Release(path *field.Path, before, after *render.Input) finding.List {
 	}
 	for _, f := range found {
 		v, part := root.ofRelease(f)
-		setsException := slices.ContainsFunc(f.Unless, func(c release.Condition) bool { return slices.ContainsFunc(c.Keys, root.machine.scripts.set) })
+		setsException := slices.ContainsFunc(f.Unless, func(c release.Condition) bool { return slices.ContainsFunc(c.Keys, root.machine.scripts.Set) })
 		switch {
 		case !f.IsCertain():
 			v.warn("", "%s; kubectl drover check tells whether this applies", f.Text())
