@@ -32,7 +32,7 @@ Each change has one of these results:
 
 Admission sees the fields, ´extraConfig´ and the files of the spec, but neither the cluster nor its hosts. For a worker, admission only warns, because its config has no version.
 ´check´ also reads the HelmCharts, the CRDs, the hosts, and the settings that each Node reports.
-Before a change in place, the host tests the rows with "no start" on its own files, including those that your commands or the image have written.
+Before a change in place, the host tests the rows with "no start" on its own files, including those that your commands or the image have written. If such a file has a tested key in an unusual form of YAML, the host asks you to simplify the file.
 `
 
 const listsText = `

@@ -11,7 +11,7 @@ import (
 // demandFiles returns the input of demands.awk, and the keys of config.yaml that it needs.
 func demandFiles(demands []release.Demand) map[string]string {
 	var rows []string
-	keys := map[string]bool{}
+	keys := map[string]bool{"kubelet-arg": true} // The arguments name the files of the kubelet.
 	add := func(verb string, conditions []release.Condition) {
 		for _, c := range conditions {
 			rows = append(rows, strings.Join([]string{verb, strings.Join(c.Keys, " "), c.Pattern, c.LastOf}, "\t"))

@@ -1,6 +1,7 @@
 package nodetask
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/drover-project/drover/internal/release"
@@ -14,12 +15,14 @@ func demandsOf(minor int) []release.Demand {
 	return release.Demands(before, before.With(version.Version{Major: 1, Minor: minor, Patch: 99}))
 }
 
+//nolint:funlen // a table
 func TestAHostTestsTheDemandsOnItsFilesAfterTheChange(t *testing.T) {
 	const (
 		cgroupV2, cgroupV1 = "/sys/fs/cgroup/cgroup.controllers", "cgroup v1"
 		first, later       = configFile + ".d/10.yaml", configFile + ".d/20.YML"
 		kubelet            = dataDir + "/agent/etc/kubelet.conf.d/"
 		allow, removed     = "kubelet-arg:\n  - fail-cgroupv1=false\n", "kubelet-arg+: [--pod_infra_container_image=s3cret]"
+		gate               = "featureGates:\n  SidecarContainers: true\n"
 	)
 	type files = map[string]string
 	allowInSpec := []hostchange.Setting{{Key: "kubelet-arg", List: true, New: []string{"fail-cgroupv1=false"}}}
@@ -47,18 +50,34 @@ func TestAHostTestsTheDemandsOnItsFilesAfterTheChange(t *testing.T) {
 		"RKE2's own file":     {minor: 35, host: files{kubelet + "00-rke2-defaults.conf": "failCgroupV1: false"}, blocked: cgroupV1},
 		"a removed flag": {
 			minor: 35, host: files{cgroupV2: "", first: removed},
-			blocked: "for the key kubelet-arg in /etc/rancher/rke2/config.yaml or config.yaml.d, Kubernetes 1.35 has removed the flag --pod-infra-container-image",
+			blocked: "for the key kubelet-arg in " + first + ", Kubernetes 1.35 has removed the flag --pod-infra-container-image",
 		},
-		"a replaced flag": {minor: 35, host: files{cgroupV2: "", first: removed, later: "kubelet-arg: []"}},
-		"a removed gate":  {minor: 37, host: files{kubelet + "a.conf": `{"featureGates": {"A": true, "SidecarContainers": true}}`}, blocked: "SidecarContainers"},
-		"ingress-nginx":   {minor: 37, host: files{first: "ingress-controller: ingress-nginx"}, blocked: "only in combination with traefik"},
-		"with Traefik":    {minor: 37, host: files{first: "ingress-controller: ingress-nginx", later: "ingress-controller+: traefik"}},
+		"a repeated key":       {minor: 35, host: files{cgroupV2: "", first: "kubelet-arg+: [v=2]\n" + removed}, blocked: "has removed the flag"},
+		"a key after its plus": {minor: 35, host: files{cgroupV2: "", first: removed + "\nkubelet-arg: v=2\n"}},
+		"an unsupported form":  {minor: 35, host: files{cgroupV2: "", first: "  " + removed}, blocked: "the form of the YAML in " + first},
+		"with other keys only": {minor: 35, host: files{cgroupV2: "", first: "  debug: true"}},
+		"a source of the kubelet": {
+			minor: 37, host: files{first: "kubelet-arg: [config=ROOT/kubelet.yaml]", "/kubelet.yaml": gate}, blocked: "in /kubelet.yaml, Kubernetes 1.37 has removed",
+		},
+		"a corrected source": {
+			minor: 37, host: files{first: "kubelet-arg: [config=ROOT/kubelet.yaml]", "/kubelet.yaml": gate, kubelet + "10-cli-config.conf": gate},
+			changed: files{"/kubelet.yaml": "maxPods: 200"},
+		},
+		"a corrected folder": {
+			minor: 37, host: files{first: "kubelet-arg: [--config-dir=ROOT/k/]", "/k/a.conf": gate, kubelet + "20-cli-config-dir/a.conf": gate},
+			changed: files{"/k/a.conf": "maxPods: 200"},
+		},
+		"a copy that stays": {minor: 37, host: files{kubelet + "10-cli-config.conf": gate}, blocked: "10-cli-config.conf, Kubernetes 1.37"},
+		"a replaced flag":   {minor: 35, host: files{cgroupV2: "", first: removed, later: "kubelet-arg: []"}},
+		"a removed gate":    {minor: 37, host: files{kubelet + "a.conf": `{"featureGates": {"A": true, "SidecarContainers": true}}`}, blocked: "SidecarContainers"},
+		"ingress-nginx":     {minor: 37, host: files{first: "ingress-controller: ingress-nginx"}, blocked: "only in combination with traefik"},
+		"with Traefik":      {minor: 37, host: files{first: "ingress-controller: ingress-nginx", later: "ingress-controller+: traefik"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			h := newFakeHost(t, "server")
 			for path, content := range c.host {
-				h.write(path, content)
+				h.write(path, strings.ReplaceAll(content, "ROOT", h.root))
 			}
 			change := h.change(hostchange.Rotation{})
 			change.Demands, change.Settings = demandsOf(c.minor), c.settings

@@ -169,6 +169,12 @@ function merge_list(k,    i, v, at, ours, was, wanted, count, used, before) {
     return 1
 }
 
+# isAsked reports whether SETTINGS has the key, with or without its plus.
+function isAsked(    i) {
+    for (i = 1; i <= settings; i++) if (key == keys[i] || key == keys[i] "+") return 1
+    return 0
+}
+
 # show_items prints a line for each item. A key without a plus first gets a line of its own.
 function show_items(    i, name) {
     name = key
@@ -176,9 +182,16 @@ function show_items(    i, name) {
     for (i = 1; i <= items; i++) { gsub(/[\t\r\n]/, " ", value[i]); sub(/^ +/, "", value[i]); sub(/ +$/, "", value[i]); print name "\t" value[i] }
 }
 
+# show_yaml is show_items for the keys in the order of the file. RKE2 also reads a key that is repeated.
+function show_yaml(    e) {
+    for (e = 1; e <= entries; e++) {
+        key = entryKey[e]
+        if (isAsked()) { parse(entryBegins[e], entryEnds[e]); show_items() }
+    }
+}
+
 # show_json is show_items for a whole file in JSON, as Rancher writes it.
-function show_json(    i, asked) {
-    for (i = 1; i <= settings; i++) asked[keys[i]] = 1
+function show_json(    i) {
     rest = ""
     for (i = 1; i <= total; i++) rest = rest lines[i] "\n"
     skip()
@@ -189,7 +202,7 @@ function show_json(    i, asked) {
         if (!sub(/^[ \t\r\n]*:[ \t\r\n]*/, "", rest)) unreadable()
         items = 0
         if (rest ~ /^\[/) flow_list(); else value[++items] = scalar(1) ""
-        if (key in asked) show_items()
+        if (isAsked()) show_items()
         sub(/^[ \t\r\n]*,/, "", rest)
     }
 }
@@ -213,20 +226,20 @@ FILENAME == ARGV[1] {
     gsub(/["' \t]/, "", name)
     keyed = 1
     if (!found[name]++) begins[name] = total
-    ends[name] = total
+    entryKey[++entries] = name
+    ends[name] = entryBegins[entries] = entryEnds[entries] = total
     next
 }
-keyed && /^([ \t]|-([ \r]|$))/ { ends[name] = total; next }
+keyed && /^([ \t]|-([ \r]|$))/ { ends[name] = entryEnds[entries] = total; next }
 { foreign = 1 }
 
 END {
-    if (show == "all" && foreign) { show_json(); exit }
+    if (show == "all") { if (foreign) show_json(); else show_yaml(); exit }
     for (k = 1; k <= settings; k++) {
         key = keys[k]
         if (foreign) refuse("the file is not one YAML document with a key at the start of each line.")
         if (found[key] > 1) refuse("the file has the key more than once.")
         parse(begins[key], ends[key])
-        if (show == "all") { if (found[key]) show_items(); continue }
         if (show) { if (items) print value[1]; continue }
         if (!(kinds[k] == "list" ? merge_list(k) : merge_scalar(k))) continue
         # A key with a plus adds to the value before it.
