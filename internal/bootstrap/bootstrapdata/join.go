@@ -92,8 +92,8 @@ func (r registration) hasServer() bool {
 // certified reports whether the certificate of a server contains the name that nodes use with this method. The
 // certificate always contains the addresses of the server.
 func (r registration) certified(server *clusterv1.Machine, wanted desired.Registration) bool {
-	isEndpoint := wanted.Method == controlplanev1.RegistrationControlPlaneEndpoint || wanted.Address == desired.EndpointHost(r.Cluster)
-	if isEndpoint {
+	namesEndpoint := wanted.Address != "" && wanted.Address == desired.EndpointHost(r.Cluster)
+	if wanted.Method == controlplanev1.RegistrationControlPlaneEndpoint || namesEndpoint {
 		return !desired.LacksEndpoint(r.Cluster, server, nil)
 	}
 	return wanted.Method != controlplanev1.RegistrationAddress || desired.Certifies(server, nil, wanted.Address)

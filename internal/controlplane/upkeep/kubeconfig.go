@@ -141,13 +141,13 @@ func newKubeconfig(cluster, url string, server []byte, signer authority) ([]byte
 
 // isCurrentKubeconfig reports whether a kubeconfig is valid and not due for
 // renewal. A restore replaces the two certificate authorities one after the other.
-func isCurrentKubeconfig(value []byte, url string, server []byte, signer *x509.Certificate, now time.Time) bool {
+func isCurrentKubeconfig(value []byte, r route, server []byte, signer *x509.Certificate, now time.Time) bool {
 	config, err := clientcmd.Load(value)
 	if err != nil || len(config.Clusters) == 0 || len(config.AuthInfos) == 0 {
 		return false
 	}
 	for _, cluster := range config.Clusters {
-		if cluster.Server != url || !firstCertificateEqual(cluster.CertificateAuthorityData, server) {
+		if (route{cluster.Server, cluster.TLSServerName}) != r || !firstCertificateEqual(cluster.CertificateAuthorityData, server) {
 			return false
 		}
 	}

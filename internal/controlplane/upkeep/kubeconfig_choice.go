@@ -64,12 +64,12 @@ type choice struct {
 // one, unless a rollout is about to change that. Both results can be set.
 func (c choice) choose(ctx context.Context) ([]byte, error) {
 	final := route{url: endpointURL(c.scope.Cluster)}
-	isFinal := routeOf(c.current) == final && c.isFresh()
-	switch {
-	case !c.canTry() && isFinal:
+	isFinal := c.isCurrent(final)
+	switch canTry := c.canTry(final); {
+	case !canTry && isFinal:
 		return nil, nil
-	case !c.canTry():
-		return c.issue(final)
+	case !canTry:
+		return c.untried(final)
 	case isFinal && !c.isLockedOut(ctx):
 		return nil, nil
 	}
@@ -89,7 +89,7 @@ func (c choice) choose(ctx context.Context) ([]byte, error) {
 func (c choice) meanwhile(ctx context.Context, final route, problem error) ([]byte, error) {
 	previous := routeOf(c.current)
 	isValid := previous != route{}
-	if isValid && previous != final && !c.isFresh() {
+	if isValid && previous != final && !c.isCurrent(previous) {
 		if value, err := c.try(ctx, previous); err == nil {
 			return value, problem
 		}
@@ -105,11 +105,7 @@ func (c choice) meanwhile(ctx context.Context, final route, problem error) ([]by
 	if problem == nil {
 		problem = c.explain(final, err)
 	}
-	for _, host := range desired.EndpointsOf(c.scope.Machines) {
-		former := route{url: "https://" + address.WithPort(host, int(c.scope.Cluster.Spec.ControlPlaneEndpoint.Port))}
-		if former == final || former == previous {
-			continue
-		}
+	for _, former := range c.formerRoutes(final, previous) {
 		if value, err := c.try(ctx, former); err == nil {
 			return value, problem
 		}
@@ -124,22 +120,67 @@ func (c choice) meanwhile(ctx context.Context, final route, problem error) ([]by
 	return c.issue(final)
 }
 
-// canTry reports whether servers exist that the current kubeconfig may lead to. A restore ends all of them.
-func (c choice) canTry() bool {
-	restores := c.scope.Operation.Is(record.Restores) && c.scope.Operation.Phase() == record.Started
-	return c.Kubeconfigs != nil && len(c.scope.Machines) > 0 && !restores
+// formerRoutes returns the other routes that may have worked before. The certificate may have lost the host of the
+// previous route.
+func (c choice) formerRoutes(final, previous route) []route {
+	var routes []route
+	for _, host := range desired.EndpointsOf(c.scope.Machines) {
+		former := route{url: "https://" + address.WithPort(host, int(c.scope.Cluster.Spec.ControlPlaneEndpoint.Port))}
+		if former != final && former != previous {
+			routes = append(routes, former)
+		}
+	}
+	if previous.url != "" && previous.url != final.url && previous.serverName == "" {
+		routes = append(routes, route{previous.url, builtInName})
+	}
+	return routes
 }
 
-// isFresh reports whether the current kubeconfig has the current CAs, and is not due for renewal.
-func (c choice) isFresh() bool {
-	return isCurrentKubeconfig(c.current, routeOf(c.current).url, c.server, c.signer.certificate, c.Now())
+// canTry reports whether a server exists that can show which kubeconfig works. A restore may bring other CAs, which no
+// previous server has, so only another route is tried then.
+func (c choice) canTry(final route) bool {
+	if c.Kubeconfigs == nil || len(c.scope.Machines) == 0 {
+		return false
+	}
+	return !c.restores() || c.hasOtherRoute(final)
+}
+
+// untried chooses while no server can be asked. A cluster with data keeps its route until a server responds at the new one.
+func (c choice) untried(final route) ([]byte, error) {
+	hasData := c.scope.InitializedOnRecord() || c.restores()
+	switch previous := routeOf(c.current); {
+	case c.Kubeconfigs == nil || !hasData || !c.hasOtherRoute(final):
+		return c.issue(final)
+	case c.isCurrent(previous):
+		return nil, nil
+	default:
+		return c.issue(previous)
+	}
+}
+
+func (c choice) restores() bool {
+	return c.scope.Operation.Is(record.Restores) && c.scope.Operation.Phase() == record.Started
+}
+
+// hasOtherRoute reports whether the current kubeconfig is valid, and leads to another URL.
+func (c choice) hasOtherRoute(final route) bool {
+	url := routeOf(c.current).url
+	return url != "" && url != final.url
+}
+
+// isCurrent reports whether the current kubeconfig has a route and the current CAs, and is not due for renewal.
+func (c choice) isCurrent(r route) bool {
+	return isCurrentKubeconfig(c.current, r, c.server, c.signer.certificate, c.Now())
 }
 
 // isLockedOut reports whether there is no connection because a certificate lacks the endpoint. Earlier releases wrote
-// such kubeconfigs.
+// such kubeconfigs, and a file in config.yaml.d can replace the names of a first server.
 func (c choice) isLockedOut(ctx context.Context) bool {
 	s, now := c.scope, c.Now()
-	if !s.InitializedOnRecord() || !c.lockOutTries.due(s.Cluster.UID, now) {
+	if !s.InitializedOnRecord() && !c.lockOutTries.known(s.Cluster.UID) {
+		c.lockOutTries.set(s.Cluster.UID, now, now.Add(lockOutInterval)) // the first server boots
+	}
+	if !c.lockOutTries.due(s.Cluster.UID, now) {
 		return false
 	}
 	if connection, _ := c.connected(ctx, s); connection != nil {
@@ -201,6 +242,9 @@ func (c choice) try(ctx context.Context, r route) ([]byte, error) {
 func (c choice) explain(r route, err error) error {
 	advice := "let spec.controlPlaneEndpoint of the Cluster lead to the servers, or set the field back"
 	switch {
+	case desired.EndpointHost(c.scope.Cluster) == "":
+		return fmt.Errorf("spec.controlPlaneEndpoint.host of the Cluster is %q: use a host name or an address, without a scheme, a port and spaces",
+			c.scope.Cluster.Spec.ControlPlaneEndpoint.Host)
 	case lacksName(err):
 		return fmt.Errorf("the certificate at %s lacks the host: add %s to spec.serverConfig.tlsSan, and to any tls-san that replaces this field",
 			r.url, desired.EndpointHost(c.scope.Cluster))

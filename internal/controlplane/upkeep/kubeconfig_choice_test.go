@@ -242,3 +242,54 @@ func TestCurrentKubeconfigOfAConnectedClusterIsNotTried(t *testing.T) {
 	m.Expect(m.kubeconfig(t.Context(), m.s)).To(Succeed())
 	m.Expect(m.requests.Load()).To(Equal(before))
 }
+
+func TestAnEndpointThatIsNoHostChangesNothing(t *testing.T) {
+	for _, host := range []string{newHost + " ", newHost + ":6443", newHost + "," + oldHost, "https://" + newHost} {
+		m := newMoving(t)
+		m.s.Cluster.Spec.ControlPlaneEndpoint.Host = host
+		m.Expect(desired.RecordedEndpoints(m.s.Machines["m0"])).To(ConsistOf(oldHost))
+		m.Expect(desired.EndpointDifferences(m.s.Cluster, m.s.Machines["m0"], m.s.Configs["m0"])).To(BeEmpty())
+		m.expect(route{url: m.old.URL}, "use a host name or an address")
+	}
+}
+
+func TestKubeconfigOutlivesItsNameInTheCertificate(t *testing.T) {
+	m := newMoving(t)
+	m.moveTo(m.fresh)
+	m.fresh.Close()
+	m.rollOut()
+	m.certify(newHost)
+	m.expect(route{m.old.URL, builtInName}, "does not work yet")
+}
+
+func TestAnEndpointFromTLSSanIsRecorded(t *testing.T) {
+	m := newMoving(t)
+	m.moveTo(m.fresh)
+	server := m.s.Machines["m0"]
+	recorded := func() []string {
+		want := desired.UpdatedMachine(m.s.ControlPlane, m.s.Cluster, server)
+		desired.KeepCertifiedEndpoint(want, m.s.Cluster, server, nil)
+		return desired.RecordedEndpoints(want)
+	}
+	m.Expect(recorded()).To(ConsistOf(oldHost))
+	server.Annotations[controlplanev1.ServerConfigurationAnnotation] = `{"tlsSan":["` + newHost + `"]}`
+	m.Expect(recorded()).To(ConsistOf(oldHost, newHost))
+}
+
+func TestKubeconfigKeepsItsRouteWithoutAServer(t *testing.T) {
+	m := newMoving(t)
+	m.moveTo(m.fresh)
+	m.s.Machines = nil
+	m.expect(route{url: m.old.URL}, "")
+}
+
+func TestAFirstServerWithoutTheEndpointIsReached(t *testing.T) {
+	m := newMoving(t)
+	m.s.ControlPlane.Annotations, m.s.ControlPlane.Status = nil, controlplanev1.RKE2ControlPlaneStatus{}
+	m.s.Cluster.Status, m.s.Machines["m0"] = clusterv1.ClusterStatus{}, &clusterv1.Machine{}
+	m.lockOutTries.next = nil
+	m.certify(newHost)
+	m.Expect(m.kubeconfig(t.Context(), m.s)).To(Succeed())
+	m.Now = func() time.Time { return time.Now().Add(lockOutInterval) }
+	m.expect(route{m.old.URL, builtInName}, "any tls-san that replaces this field")
+}

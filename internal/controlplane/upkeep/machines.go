@@ -32,6 +32,7 @@ func (u *Upkeep) machines(ctx context.Context, s *scope.Scope) error {
 			return err
 		}
 		want := desired.UpdatedMachine(s.ControlPlane, s.Cluster, m)
+		desired.KeepCertifiedEndpoint(want, s.Cluster, m, s.Configs[name])
 		if !machineDiffers(m, want) {
 			return nil
 		}

@@ -111,7 +111,7 @@ func TestKubeconfigIsRenewedInTime(t *testing.T) {
 		"empty":                      {nil, url, server, signer, 0, false},
 		"more certificates in a row": {value, url, append(append([]byte{}, server...), otherServer...), signer, 0, true},
 	} {
-		if got := isCurrentKubeconfig(test.value, test.url, test.server, test.signer.certificate, time.Now().Add(test.after)); got != test.want {
+		if got := isCurrentKubeconfig(test.value, route{url: test.url}, test.server, test.signer.certificate, time.Now().Add(test.after)); got != test.want {
 			t.Errorf("%s: fits is %v", name, got)
 		}
 	}

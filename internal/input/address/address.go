@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"net"
 	"net/netip"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -24,6 +25,14 @@ func Bare(host string) string {
 		return inner + after
 	}
 	return host
+}
+
+var hostName = regexp.MustCompile(`^[\w.-]{1,254}$`)
+
+// IsHost reports whether a text without brackets is a name or an IP address that a certificate can contain.
+func IsHost(text string) bool {
+	ip, err := netip.ParseAddr(text)
+	return (err == nil && ip.Zone() == "") || hostName.MatchString(text)
 }
 
 // SameHost reports whether two texts are the same name or IP address, in any notation.

@@ -19,9 +19,13 @@ import (
 // Set by Drover on: Machine.
 const EndpointHostsAnnotation = "rke2.controlplane.cluster.x-k8s.io/endpoint-hosts"
 
-// EndpointHost returns the host of the Cluster's endpoint as a certificate has the host, empty for none.
+// EndpointHost returns the host of the Cluster's endpoint as a certificate has the host. The result is empty without a
+// host, and for a text that no certificate can contain: no server is changed for that.
 func EndpointHost(cluster *clusterv1.Cluster) string {
-	return address.Bare(cluster.Spec.ControlPlaneEndpoint.Host)
+	if host := address.Bare(cluster.Spec.ControlPlaneEndpoint.Host); address.IsHost(host) {
+		return host
+	}
+	return ""
 }
 
 // RecordedEndpoints returns the hosts in EndpointHostsAnnotation, nothing if they are unknown.
@@ -35,6 +39,14 @@ func RecordEndpoints(m *clusterv1.Machine, hosts ...string) {
 	if len(all) > 0 {
 		slices.Sort(all)
 		m.Annotations[EndpointHostsAnnotation] = strings.Join(slices.Compact(all), ",")
+	}
+}
+
+// KeepCertifiedEndpoint adds the Cluster's endpoint to the record of want if the settings of the server have the host, as
+// with tlsSan. The host then stays in the certificates when those settings change.
+func KeepCertifiedEndpoint(want *clusterv1.Machine, cluster *clusterv1.Cluster, m *clusterv1.Machine, config *bootstrapv1.RKE2Config) {
+	if host := EndpointHost(cluster); mayLackEndpoint(cluster, m) && Certifies(m, config, host) {
+		RecordEndpoints(want, host)
 	}
 }
 

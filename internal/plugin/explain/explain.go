@@ -58,7 +58,7 @@ type Reported struct {
 	Stale bool
 	// Waits are the controller's waits, the deciding wait first.
 	Waits []Wait
-	// Failures are the actions that failed, each a sentence.
+	// Failures are the actions and steps of the upkeep that failed, each a sentence.
 	Failures []string
 	// Settled is true when the controller neither acts nor waits.
 	Settled bool

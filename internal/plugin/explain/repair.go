@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/quorum"
@@ -93,17 +94,30 @@ func movedServer(s *model.Observation, m model.Machine) []RepairStep {
 	back := RepairStep{Text: `confirm that journalctl -u rke2-server shows "not a member of the etcd cluster"; ` +
 		"if you can, give the host the address " + m.Drift.PreviousAddress + " back, and restart rke2-server"}
 	member, _ := s.MemberOf(m.Name)
+	// A worker does not learn an address that a server gets while no server responds.
+	workers := RepairStep{Text: "give each worker that joined at " + m.Drift.PreviousAddress + " the server https://" + inURL(m.Drift.Address) +
+		":9345 (docs/operate/registration.md#a-worker-does-not-come-back)"}
 	switch {
+	case strings.HasPrefix(s.Cluster.Endpoint, inURL(m.Drift.PreviousAddress)+":"):
+		return []RepairStep{back, {Text: "there is no other way, because that address is the control-plane endpoint"}}
 	case len(s.Machines) == 1 && len(s.Etcd.Members.Value) <= 1:
 		return []RepairStep{back, {
 			"otherwise, keep the Machine, and move etcd with its data to the new address: " + onHost,
 			"systemctl stop rke2-server && { rke2 server --cluster-reset --server=; systemctl start rke2-server; }",
-		}}
+		}, workers}
 	case s.Etcd.Members.Known && quorum.AfterRemoval(s.Etcd.Members.Value, member.ID).OK:
 		return []RepairStep{back, {Text: "otherwise, delete Machine " + m.Name + ": the other servers have the data, and Drover replaces the server"}}
 	default:
 		return []RepairStep{back, {Text: "otherwise, keep all Machines, and reset etcd by hand (docs/operate/quorum-lost.md#3-reset-etcd-by-hand)"}}
 	}
+}
+
+// inURL returns an IP address as a URL has it.
+func inURL(address string) string {
+	if strings.Contains(address, ":") {
+		return "[" + address + "]"
+	}
+	return address
 }
 
 // fullEtcd raises the quota without a write to etcd. At each start, RKE2 defragments its member and disarms that member's

@@ -33,10 +33,14 @@ func TestWaysOut(t *testing.T) {
 		},
 		"a moved worker":  {3, func(in *Input) { in.Workers = []Worker{{"w", "short", moved}} }, "Machine w has the address 10.0.0.9", "delete node"},
 		"the only server": {1, func(in *Input) { drifts(moved)(in); in.disconnect() }, "rke2 server --cluster-reset --server=", "delete Machine cp-a"},
-		"one of three":    {3, drifts(moved), "otherwise, delete Machine cp-a", "cluster-reset"},
-		"no quorum":       {3, func(in *Input) { drifts(moved)(in); in.disconnect() }, "reset etcd by hand", "delete Machine cp-a"},
-		"a full etcd":     {3, full(2 << 30), "add quota-backend-bytes=4294967296 to spec", "delete its Machine"},
-		"a raised quota":  {3, full(8 << 30), "etcd-arg+: [quota-backend-bytes=8589934592]", "to spec"},
+		"its workers":     {1, func(in *Input) { drifts(moved)(in); in.disconnect() }, "joined at 10.0.0.1 the server https://10.0.0.9:9345", "no other way"},
+		"the endpoint": {
+			1, func(in *Input) { drifts(moved)(in); in.Snapshot.Cluster.Endpoint = "10.0.0.1:6443" }, "is the control-plane endpoint", "cluster-reset",
+		},
+		"one of three":   {3, drifts(moved), "otherwise, delete Machine cp-a", "cluster-reset"},
+		"no quorum":      {3, func(in *Input) { drifts(moved)(in); in.disconnect() }, "reset etcd by hand", "delete Machine cp-a"},
+		"a full etcd":    {3, full(2 << 30), "add quota-backend-bytes=4294967296 to spec", "delete its Machine"},
+		"a raised quota": {3, full(8 << 30), "etcd-arg+: [quota-backend-bytes=8589934592]", "to spec"},
 	} {
 		in := healthy(c.servers)
 		c.change(in)

@@ -27,6 +27,9 @@ func Reported(cp *controlplanev1.RKE2ControlPlane) explain.Reported {
 		}
 		out.Waits = append(out.Waits, explain.Wait{Since: w.Since.Time, Wait: report.WaitOf(w)})
 	}
+	if upkeep := controlplanev1.UpkeepSucceededCondition; conditions.IsFalse(cp, upkeep) {
+		out.Failures = append(out.Failures, "the upkeep fails: "+conditions.GetMessage(cp, upkeep))
+	}
 	if last, found := report.RecordOf(cp); found {
 		out.Verdict = &last.Verdict
 		out.Stale = cp.Status.ObservedGeneration < cp.Generation

@@ -73,3 +73,11 @@ func TestReportedOutdated(t *testing.T) {
 		}
 	}
 }
+
+func TestAFailingUpkeepIsReported(t *testing.T) {
+	cp := &controlplanev1.RKE2ControlPlane{}
+	cp.Status.Conditions = []metav1.Condition{{Type: controlplanev1.UpkeepSucceededCondition, Status: metav1.ConditionFalse, Message: "no route"}}
+	if got := Reported(cp).Failures; !slices.Equal(got, []string{"the upkeep fails: no route"}) {
+		t.Errorf("got %q", got)
+	}
+}
