@@ -9,6 +9,9 @@ import (
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+	"sigs.k8s.io/cluster-api/util/conditions"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
@@ -64,6 +67,10 @@ func (w *checked) chartsAndHosts(t *testing.T) {
 	}
 	reports(`"--selinux", "--kubelet-arg", "--containerd=/a"`)
 	g.Expect(w.check(t, nextMinor).of(check.Hosts)).To(HavePrefix("warning: Node w0: RKE2 runs with a value of kubelet-arg that the spec does not have"))
+	w.g.Expect(w.api.Get(t.Context(), client.ObjectKeyFromObject(w.worker), w.worker)).To(Succeed())
+	conditions.Set(w.worker, metav1.Condition{Type: clusterv1.MachineUpToDateCondition, Status: metav1.ConditionTrue, Reason: clusterv1.MachineUpToDateReason})
+	w.status(w.worker)
+	g.Expect(w.check(t, nextMinor).of(check.Hosts)).To(HavePrefix("blocked: Node w0: RKE2 runs with"), "no change of the spec removes the flag")
 
 	// No kubelet answers here.
 	const withCgroupV2 = "v1.35.7+rke2r1"

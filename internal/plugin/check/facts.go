@@ -58,6 +58,8 @@ type Host struct {
 	// Name is that of the Node.
 	Name          string
 	Before, After release.Node
+	// IsUpToDate is true if the host is known to have all changes of its spec.
+	IsUpToDate bool
 	// Unread says for each missing fact why the fact is missing.
 	Unread map[string]string
 }

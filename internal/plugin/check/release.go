@@ -23,6 +23,9 @@ func (u *upgrade) changedDefaults() []Finding {
 
 func (u *upgrade) charts() []Finding {
 	found := u.ofServers(func(f release.Finding) bool { return f.Area == release.Charts })
+	if reason, isUnread := u.Servers.Unread[OnHost]; isUnread && !slices.Contains(found, unknown(reason)[0]) {
+		found = append(found, unknown(reason)...)
+	}
 	return orPassed(append(found, u.beyondTable()...), "no known change of a chart affects the cluster")
 }
 
@@ -54,9 +57,7 @@ func (u *upgrade) hosts() []Finding {
 			}
 			one := h.judge(f)
 			if isOnlyOnHost {
-				// A pending change of the spec may remove the setting.
-				one = finding(Warning, "RKE2 runs with a value of %s that the spec does not have: %s", f.Key, f.Problem).
-					advise("%s on the host, and in the commands or the image that write it", f.Advice)
+				one = h.judgeOwn(f)
 			}
 			if len(nodes[one]) == 0 {
 				found = append(found, one)
@@ -68,6 +69,16 @@ func (u *upgrade) hosts() []Finding {
 		found[i].Message = "Node " + some(nodes[f]) + ": " + f.Message
 	}
 	return orPassed(append(found, u.beyondTable()...), "no known demand of the release is unmet on %s", explain.Plural(len(u.Hosts.Value), "Node"))
+}
+
+// judgeOwn returns the result of a setting that only the host has.
+func (h Host) judgeOwn(f release.Finding) Finding {
+	result := Warning // A pending change of the spec may remove the setting.
+	if h.IsUpToDate && f.Effect.Refuses() {
+		result = Blocked
+	}
+	return finding(result, "RKE2 runs with a value of %s that the spec does not have: %s", f.Key, f.Problem).
+		advise("%s on the host, and in the commands or the image that write it; then restart RKE2", f.Advice)
 }
 
 // judge returns the result of a row of the table of releases.

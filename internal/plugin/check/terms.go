@@ -11,7 +11,7 @@ var checkMeanings = map[Name]string{
 	Charts: "Blocked if the release would install an ingress controller that you have not chosen, or remove yours. " +
 		"Warns about charts that end or come, and names the CRDs that a chart takes over.",
 	Hosts: "Blocked if the kubelet would refuse a host, as with cgroup v1. " +
-		"Warns about kernels and runtimes, and about removed flags that a Node runs with and its spec does not have.",
+		"Also blocked by a removed flag that only the Node of an up-to-date Machine has. Warns about other such flags, kernels and runtimes.",
 	Budgets: "Blocked if a PodDisruptionBudget (PDB) holds a pod that a drain evicts. " +
 		"Only warns if the drain has a time limit, or if the worker may change in place without a drain.",
 	WorkerSkew:  "Blocked if a kubelet would be newer than the servers, or more than three minor versions older.",

@@ -10,6 +10,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+	"sigs.k8s.io/cluster-api/util/conditions"
 	"sigs.k8s.io/cluster-api/util/labels/format"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
@@ -32,11 +33,15 @@ const (
 // servers returns the settings of the servers, with the facts about the cluster that the table of releases asks for.
 func (r *reader) servers(ctx context.Context) check.Host {
 	node := &corev1.Node{}
-	if nodes, _ := r.serverNodes(); len(nodes) > 0 { // The check hosts reports the error.
+	nodes, err := r.serverNodes()
+	if len(nodes) > 0 {
 		node = nodes[0]
 	}
 	h := r.hostOf(render.ServerOf(&r.stored.Spec), node)
 	h.Before.Version = check.Lowest(r.observation)
+	if err != nil {
+		h.Unread[check.OnHost] = err.Error()
+	}
 	if r.Runs(check.Charts) {
 		r.learn(h, release.HelmCharts, func() ([]string, error) { return charts.Reader{Client: r.cluster.Workload.Client()}.Names(ctx) })
 		r.learn(h, release.ForeignCRDs, func() ([]string, error) { return charts.Reader{Client: r.cluster.Workload.Client()}.ForeignCRDs(ctx) })
@@ -63,7 +68,11 @@ func (r *reader) hosts(ctx context.Context) ([]check.Host, error) {
 	for _, node := range servers {
 		hosts = append(hosts, r.hostOf(render.ServerOf(&r.stored.Spec), node))
 	}
-	workers, err := r.workersByNode(ctx)
+	machines := &clusterv1.MachineList{}
+	if err := r.Client.List(ctx, machines, r.ofCluster()...); err != nil {
+		return nil, fmt.Errorf("failed to list Machines: %w", err)
+	}
+	workers, err := r.workersByNode(ctx, machines)
 	if err != nil {
 		return nil, err
 	}
@@ -76,6 +85,19 @@ func (r *reader) hosts(ctx context.Context) ([]check.Host, error) {
 			hosts = append(hosts, r.hostOf(in, node))
 		}
 	})
+	upToDate := map[string]bool{}
+	for i := range machines.Items {
+		upToDate[machines.Items[i].Status.NodeRef.Name] = conditions.IsTrue(&machines.Items[i], clusterv1.MachineUpToDateCondition)
+	}
+	for i := range hosts {
+		hosts[i].IsUpToDate = upToDate[hosts[i].Name]
+	}
+	r.learnCgroups(ctx, hosts)
+	return hosts, err
+}
+
+// learnCgroups asks the kubelets whose version of cgroups matters.
+func (r *reader) learnCgroups(ctx context.Context, hosts []check.Host) {
 	var wg sync.WaitGroup
 	slots := make(chan struct{}, kubeletsAtOnce)
 	for _, h := range hosts {
@@ -89,18 +111,13 @@ func (r *reader) hosts(ctx context.Context) ([]check.Host, error) {
 		})
 	}
 	wg.Wait()
-	return hosts, err
 }
 
 // workersByNode returns the input of each worker that belongs to a group.
-func (r *reader) workersByNode(ctx context.Context) (map[string]render.Input, error) {
+func (r *reader) workersByNode(ctx context.Context, machines *clusterv1.MachineList) (map[string]render.Input, error) {
 	groups, err := r.groups()
 	if err != nil {
 		return nil, err
-	}
-	machines := &clusterv1.MachineList{}
-	if err := r.Client.List(ctx, machines, r.ofCluster()...); err != nil {
-		return nil, fmt.Errorf("failed to list Machines: %w", err)
 	}
 	workers := map[string]render.Input{}
 	for _, g := range groups {
