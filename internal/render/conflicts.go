@@ -39,11 +39,11 @@ func conflictsOf(in Input) []conflict.Finding { return conflict.Find(nodeOf(in))
 
 // nodeOf returns what the rules for conflicts read.
 func nodeOf(in Input) conflict.Node {
-	if in.ClusterUnknown {
-		// A file can add to the ranges of the Cluster, or replace them.
-		in.Cluster = Cluster{PodCIDRs: []string{"unknown"}, ServiceCIDRs: []string{"unknown"}}
-	}
 	marked := in.withMarks()
+	if in.ClusterUnknown {
+		// A file can add to the values of the Cluster, or replace them.
+		in.Cluster = Cluster{PodCIDRs: []string{"unknown"}, ServiceCIDRs: []string{"unknown"}, EndpointHost: "unknown"}
+	}
 	node := conflict.Node{
 		Config: Effective(in), Server: !in.isKnownWorker(), Agent: in.Role == Worker, Minor: in.Version.Minor,
 		Cluster:     conflict.Cluster{EndpointHost: marked.Cluster.EndpointHost, Domain: in.Cluster.Domain, APIServerPort: in.Cluster.APIServerPort},

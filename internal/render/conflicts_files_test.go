@@ -117,3 +117,24 @@ func TestRegistriesInEveryNotation(t *testing.T) {
 		})
 	}
 }
+
+func TestAFileThatDropsTheEndpointFromTheCertificate(t *testing.T) {
+	const known, unknown = "Cluster: {EndpointHost: api.example}", ""
+	for _, c := range []struct{ cluster, content, want string }{
+		{known, "tls-san: [a.example]", "warning: files[0]: replaces the names"},
+		{unknown, "tls-san: [a.example]", "warning: write tls-san+"},
+		{known, "tls-san: [a.example, api.example]", ""},
+		{unknown, "tls-san+: [a.example]", ""},
+	} {
+		in := withKeys(t, inField, "", c.cluster)
+		in.ClusterUnknown = c.cluster == unknown
+		addFile(&in, configPath+".d/a.yaml", c.content)
+		expectConflicts(t, in, c.want)
+	}
+}
+
+func TestTheCISProfileNeedsTheKernelDefaults(t *testing.T) {
+	in := withKeys(t, inField, "profile=cis", "")
+	addFile(&in, configPath+".d/a.yaml", "protect-kernel-defaults: false")
+	expectConflicts(t, in, "fatal: requires protect-kernel-defaults")
+}

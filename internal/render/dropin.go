@@ -1,8 +1,10 @@
 package render
 
 import (
+	"encoding/json"
 	"fmt"
 	"path"
+	"strings"
 
 	"go.yaml.in/yaml/v2"
 
@@ -51,7 +53,9 @@ func CheckDropIns(in Input) (problems, warnings []KeyFinding) {
 		if keyTable[key].kind == listKey {
 			value = effective.Texts(config.Items(key))
 		}
-		if problem := refusedValue(key, value); problem != "" {
+		if warning := dropInWarning(marked, config, key); warning != "" {
+			warnings = append(warnings, KeyFinding{key, last, warning})
+		} else if problem := refusedValue(key, value); problem != "" {
 			problems = append(problems, KeyFinding{key, last, problem})
 		} else if warning := extraWarning(marked, key, value); warning != "" {
 			warnings = append(warnings, KeyFinding{key, last, warning})
@@ -60,6 +64,9 @@ func CheckDropIns(in Input) (problems, warnings []KeyFinding) {
 	if dir := config.Value("data-dir"); dir.File != "" && path.Clean(dir.Text) != marked.dataPath() && !marked.isKnownWorker() {
 		warnings = append(warnings, KeyFinding{"data-dir", dir, "Drover writes the CAs and manifests of a server to another directory: use agentConfig.dataDir"})
 	}
+	if reset := config.Value("cluster-reset"); config.IsTrue("cluster-reset") {
+		problems = append(problems, KeyFinding{"cluster-reset", reset, "RKE2 resets etcd and exits at each start: remove the key, and use an RKE2Restore"})
+	}
 	address, provider := config.Value("node-external-ip"), config.Value("cloud-provider-name")
 	hasBoth := address.Text != "" && provider.Text != ""
 	if hasBoth && address.File+provider.File != "" {
@@ -67,4 +74,22 @@ func CheckDropIns(in Input) (problems, warnings []KeyFinding) {
 		problems = append(problems, KeyFinding{"node-external-ip", address, externalIPWithCloud})
 	}
 	return problems, warnings
+}
+
+// dropInWarning returns the warning about a key that extraConfig refuses, although RKE2 may start with the key. The result is
+// empty for other keys.
+func dropInWarning(in *Input, config effective.Config, key string) string {
+	text := config.Value(key).Text
+	switch {
+	case key == "config", key == "etcd-s3-timeout": // These keys belong in a file.
+		return ""
+	case key == "cluster-reset", keyTable[key].kind == flagKey && !config.IsTrue(key):
+		return ""
+	case key == "write-kubeconfig-mode" && !isMarked(text) && !strings.HasPrefix(text, "0"):
+		return refusedValue(key, json.Number(text))
+	case key == "profile" && in.Config.AgentConfig.CISProfile == "":
+		return "RKE2 does not start unless the host is prepared for the profile, which Drover does only for agentConfig.cisProfile: use that field"
+	default:
+		return managedKey(key)
+	}
 }

@@ -41,7 +41,7 @@ files:
 	g.Expect(config.Items("tls-san")).To(Equal([]effective.Item{
 		{Text: "a.example.com", Field: "serverConfig.tlsSan[0]"},
 		{Text: "b.example.com", Field: "serverConfig.tlsSan[2]"},
-		{Text: "api.example.com", Field: "Cluster spec.controlPlaneEndpoint.host"},
+		{Text: "api.example.com", Field: "Cluster spec.controlPlaneEndpoint.host", Added: true},
 	}))
 	g.Expect(config.Value("kube-apiserver-extra-env")).To(Equal(effective.Item{Text: "B=2", Field: "serverConfig.kubeAPIServer.extraEnv[B]"}))
 	g.Expect(config.Value("node-ip")).To(Equal(

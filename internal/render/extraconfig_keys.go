@@ -39,6 +39,18 @@ var closedLists = []string{
 	"cluster-cidr", "cluster-dns", "cni", "etcd-arg", "ingress-controller", "node-label", "node-taint", "service-cidr",
 }
 
+// managedKey returns the advice for one of the managedKeys, and is empty for another key.
+func managedKey(name string) string {
+	for _, managed := range managedKeys {
+		for _, pattern := range managed.patterns {
+			if ok, _ := path.Match(pattern, name); ok {
+				return fmt.Sprintf("Drover manages %s: %s", name, managed.advice)
+			}
+		}
+	}
+	return ""
+}
+
 // refusedKey returns the reason why extraConfig can't have a key, empty if the key is allowed.
 func refusedKey(in *Input, name string, appends bool) string {
 	if long, ok := effective.ShortKeys[name]; ok {
@@ -47,12 +59,8 @@ func refusedKey(in *Input, name string, appends bool) string {
 		}
 		return "use the full name " + long
 	}
-	for _, managed := range managedKeys {
-		for _, pattern := range managed.patterns {
-			if ok, _ := path.Match(pattern, name); ok {
-				return fmt.Sprintf("Drover manages %s: %s", name, managed.advice)
-			}
-		}
+	if advice := managedKey(name); advice != "" {
+		return advice
 	}
 	known, ok := keyTable[name]
 	if !ok {

@@ -54,7 +54,7 @@ var restoreCases = map[string]scriptCase{
 		change:   restoring(writing(restoreConfigPath, "etcd-s3-bucket: b")),
 		stub:     map[string]string{"rke2": resetWorks + `ls /etc/rancher/rke2/config.yaml.d >>"$CALLS"`, "systemctl": listingSystemctl},
 		sentinel: true,
-		calls:    restoreCalls(resetCall, "~restore.yaml"),
+		calls:    slices.Insert(restoreCalls(resetCall, pinFile, "~restore.yaml"), len(restoreCalls())+1, pinFile),
 	},
 	"the restore fails at first": {
 		change:   restoring(),
@@ -98,7 +98,7 @@ var restoreCases = map[string]scriptCase{
 	"systemctl does not show the unit": {
 		change: restoring(writing("/etc/sysconfig/rke2-server", "HTTPS_PROXY=http://proxy\n")),
 		stub: map[string]string{
-			"rke2": resetWorks + `echo "$HTTPS_PROXY" >>"$CALLS"`, "systemctl": `[ "$1" != cat ] && echo "systemctl $*" >>"$CALLS"`,
+			"rke2": resetWorks + `echo "$HTTPS_PROXY" >>"$CALLS"`, "systemctl": `[ "$1" != cat ] && [ "$1" != show-environment ] && echo "systemctl $*" >>"$CALLS"`,
 		},
 		sentinel: true,
 		calls:    restoreCalls(resetCall, "http://proxy"),
@@ -120,7 +120,7 @@ var restoreCases = map[string]scriptCase{
 			writing("/opt/rke2-server.env", "T_J=\"two\nT_K=lines\"\n"), writing("/opt/dropped", "T_L=dropped\n")),
 		stub: map[string]string{
 			"rke2": resetWorks + `env | grep -E '^(T_|HTTPS_PROXY)' | LC_ALL=C sort >>"$CALLS"`,
-			"systemctl": `[ "$1" = cat ] || { echo "systemctl $*$T_B" >>"$CALLS"; exit; }
+			"systemctl": `[ "$1" != show-environment ] || exit 0; [ "$1" = cat ] || { echo "systemctl $*$T_B" >>"$CALLS"; exit; }
 cat <<'X'
 [Service]
 EnvironmentFile=/opt/dropped
@@ -142,7 +142,10 @@ X`,
 
 // listingSystemctl also notes the drop-ins with which the service starts.
 const listingSystemctl = `[ "$1" != start ] || ls /etc/rancher/rke2/config.yaml.d >>"$CALLS"
-[ "$1" = cat ] || echo "systemctl $*" >>"$CALLS"`
+[ "$1" = cat ] || [ "$1" = show-environment ] || echo "systemctl $*" >>"$CALLS"`
+
+// pinFile is the drop-in with the name of the Node.
+const pinFile = "00-node-name.yaml"
 
 // The script, and so the arguments of RKE2, contain no secret.
 func TestSettingsOfARestore(t *testing.T) {

@@ -276,7 +276,7 @@ var installCases = map[string]scriptCase{
 	"installed without the role's service": {
 		stub: map[string]string{
 			"rke2":      `echo "rke2 version v1.36.3+rke2r1 (0123abc)"`,
-			"systemctl": `[ "$1" != cat ] || exit 1; echo "systemctl $*" >>"$CALLS"`,
+			"systemctl": `[ "$1" != cat ] || exit 1; [ "$1" = show-environment ] || echo "systemctl $*" >>"$CALLS"`,
 		},
 		sentinel: true,
 		calls:    append([]string{"curl https://get.rke2.io", goodInstall}, startServer...),

@@ -1,10 +1,10 @@
 package conflict
 
 import (
-	"net/netip"
 	"regexp"
 	"slices"
-	"strings"
+
+	"github.com/drover-project/drover/internal/input/address"
 )
 
 // The fields of the Cluster.
@@ -31,6 +31,10 @@ func (c *checker) clusterFields() {
 		if isRange && IsOfCluster(item.Field) && !item.Expression {
 			c.reading().warn(item.Field, "has no effect on RKE2, because %s sets %s: use the same ranges in both places", item.By, item.Key)
 		}
+		if item.Field == endpointField {
+			c.reading().warn(c.fieldOf(item.By), "replaces the names to which Drover adds the Cluster's endpoint, "+
+				"and clients can't verify a server at a host that the certificate lacks: write tls-san+")
+		}
 	}
 	switch domain := c.Config.Value("cluster-domain"); {
 	case domain.Field == domainField && !domainCharacters.MatchString(domain.Text):
@@ -41,8 +45,13 @@ func (c *checker) clusterFields() {
 	if port := c.Cluster.APIServerPort; port != 0 && port != 6443 {
 		c.reading().warn(portField, "has no effect on RKE2, whose API server always listens on port 6443: let the load balancer forward port %d to 6443", port)
 	}
-	host := c.Cluster.EndpointHost
-	if _, err := netip.ParseAddr(host); err != nil && strings.ContainsAny(host, ":/ ") {
+	if host := c.Cluster.EndpointHost; host != "" && !address.IsHost(host) {
 		c.reading().refuse(endpointField, "no client can reach the API server at this host: use a host name or an address, without a scheme, a port and a path")
 	}
+}
+
+// fieldOf returns the field of the user's file at a path.
+func (c *checker) fieldOf(path string) string {
+	f, _ := c.file(path)
+	return f.Field
 }

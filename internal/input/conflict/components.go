@@ -2,6 +2,7 @@ package conflict
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/drover-project/drover/internal/input/effective"
@@ -62,5 +63,14 @@ func (c *checker) ingress() {
 		case c.Config.Contains("disable", "rke2-"+item.Text):
 			r.warn(item.Field, "%s is not installed, because the chart rke2-%[1]s is disabled: use none, or enable the chart", item.Text)
 		}
+	}
+}
+
+// profile applies RKE2's rule for the CIS profile (rancher/rke2: pkg/cli/cmds, setCISFlags).
+func (c *checker) profile() {
+	const key = "protect-kernel-defaults"
+	given := c.Config.Value(key)
+	if on, err := strconv.ParseBool(given.Text); err == nil && !on && c.Config.Value("profile").Text == "cis" {
+		c.reading("profile", key).refuse(given.Field, "RKE2 does not start, because the CIS profile requires %s: remove the key", key)
 	}
 }

@@ -68,6 +68,7 @@ func Find(node Node) []Finding {
 		c.networkPlugin()
 		c.ingress()
 	}
+	c.profile()
 	c.proxy()
 	c.registries()
 	return c.found

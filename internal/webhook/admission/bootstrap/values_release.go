@@ -58,7 +58,7 @@ func Release(path *field.Path, before, after *render.Input) finding.List {
 		setsException := slices.ContainsFunc(f.Unless, func(c release.Condition) bool { return slices.ContainsFunc(c.Keys, root.machine.scripts.Set) })
 		switch {
 		case !f.IsCertain():
-			v.warn("", "%s; kubectl drover check tells whether this applies", f.Text())
+			v.warn("", "%s; kubectl drover check reports whether this applies", f.Text())
 		case f.Effect.Refuses() && !setsException:
 			v.refuse(part, "%s", f.Text())
 		default:

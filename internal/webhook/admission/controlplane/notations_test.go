@@ -139,6 +139,28 @@ func TestAFileThatReplacesAKeyDecides(t *testing.T) {
 	g.Expect(texts(found, "")).To(gomega.HaveExactElements(gomega.And(gomega.MatchRegexp(`^refused spec.files\[0\]: .* is not a YAML map`), gomega.Not(gomega.ContainSubstring("hunter2")))))
 }
 
+func TestKeysThatAFileShouldNotHave(t *testing.T) {
+	for content, want := range map[string]string{
+		"write-kubeconfig-mode: 0600":   "^warning .* put the mode in quotes",
+		"write-kubeconfig-mode: 0644":   "^warning .* put the mode in quotes",
+		`write-kubeconfig-mode: "0400"`: "",
+		"profile: cis":                  "^warning .* agentConfig.cisProfile",
+		"cluster-reset: true":           "^refused .* exits at each start",
+		"disable-apiserver: true":       "^warning .* Drover manages disable-apiserver",
+		"disable-apiserver: false":      "",
+		"token: hunter2":                `^warning \S+ Drover manages token`,
+		"etcd-s3-timeout: 1m":           "",
+		"tls-san: [a.example]":          `^warning .* write tls-san\+`,
+	} {
+		found := texts(Validate(nil, written(t, fmt.Sprintf("files: [{%scontent: %q}]", dropIn, content)), false), "")
+		matches := gomega.BeEmpty()
+		if want != "" {
+			matches = gomega.HaveExactElements(gomega.MatchRegexp(want))
+		}
+		gomega.NewWithT(t).Expect(found).To(matches, content)
+	}
+}
+
 func TestAnAgreedValueMayChangeItsNotationOnly(t *testing.T) {
 	g := gomega.NewWithT(t)
 	for _, c := range []struct{ was, now notation }{
