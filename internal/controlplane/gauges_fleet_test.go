@@ -46,6 +46,7 @@ func TestSeriesOfAFleet(t *testing.T) {
 	i, now := newInstruments(registry), time.Date(2020, 1, 1, 0, 0, 0, 0, time.UTC)
 	works := model.Member{Name: "m", Answers: model.Known(true, now)}
 	full := model.Member{Name: "m", Answers: model.Known(true, now), Alarms: []string{"NOSPACE"}}
+	full.Database = model.Database{SizeBytes: 2 << 30, InUseBytes: 1 << 30, QuotaBytes: 2 << 30}
 	list := func(members ...model.Member) model.Etcd {
 		return model.Etcd{Path: model.PortForward, Members: model.Known(members, now)}
 	}

@@ -14,8 +14,7 @@ func TestQuota(t *testing.T) {
 		"{}":  2 << 30,
 		field: 100,
 		field + "files: [{path: /etc/rancher/rke2/config.yaml.d/a.yaml, content: 'etcd-arg+: quota-backend-bytes=300'}]": 300,
-		field + "agentConfig: {extraConfig: {etcd-arg+: [quota-backend-bytes=200]}}":                                     200,
-		field + "agentConfig: {extraConfig: {etcd-arg+: quota-backend-bytes=0}}":                                         2 << 30,
+		field + "files: [{path: /etc/rancher/rke2/config.yaml.d/a.yaml, content: 'etcd-arg+: quota-backend-bytes=0'}]":   2 << 30,
 	} {
 		cp := &controlplanev1.RKE2ControlPlane{}
 		if err := yaml.UnmarshalStrict([]byte(spec), &cp.Spec); err != nil {

@@ -85,6 +85,7 @@ func TestRemovedFlagIsNamed(t *testing.T) {
 	const named = "Kubernetes 1.35 has removed the flag --pod-infra-container-image"
 	upgrade := client.RawPatch(types.MergePatchType, []byte(`{"spec":{"version":"v1.35.3+rke2r1"}}`))
 	refused(t, kube.Patch(t.Context(), cp, upgrade), "spec.agentConfig.kubelet.extraArgs[0]: Invalid value: "+named)
+	warnings(t, "spec.version: if a host has cgroup v1")
 	applyAgain(t, worker, "create")
 	warnings(t, "spec.agentConfig.kubelet.extraArgs[0]: "+named)
 }

@@ -78,6 +78,7 @@ func TestMachinesAreRefused(t *testing.T) {
 	template := parse(t, namespace, `{apiVersion: bootstrap.cluster.x-k8s.io/v1beta2, kind: RKE2ConfigTemplate, metadata: {name: a}}`)
 	set(t, template, "proxy.example", "spec", "template", "spec", "agentConfig", "proxy", "httpProxy")
 	refused(t, kube.Create(t.Context(), template, client.DryRunAll), "spec.template.spec.agentConfig.proxy.httpProxy")
+	warnings(t, "spec.agentConfig.proxy.noProxy", "spec.template.spec.agentConfig.proxy.noProxy")
 
 	servers := parse(t, namespace, `{apiVersion: controlplane.cluster.x-k8s.io/v1beta2, kind: RKE2ControlPlaneTemplate, metadata: {name: a}}`)
 	set(t, servers, "https://join:9345", "spec", "template", "spec", "registrationAddress")
