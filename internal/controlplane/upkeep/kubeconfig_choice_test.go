@@ -285,8 +285,8 @@ func TestKubeconfigKeepsItsRouteWithoutAServer(t *testing.T) {
 
 func TestAFirstServerWithoutTheEndpointIsReached(t *testing.T) {
 	m := newMoving(t)
-	m.s.ControlPlane.Annotations, m.s.ControlPlane.Status = nil, controlplanev1.RKE2ControlPlaneStatus{}
-	m.s.Cluster.Status, m.s.Machines["m0"] = clusterv1.ClusterStatus{}, &clusterv1.Machine{}
+	m.s.ControlPlane.Annotations, m.s.ControlPlane.Status = nil, controlplanev1.RKE2ControlPlaneStatus{ObservedGeneration: 1}
+	m.s.Cluster.Status = clusterv1.ClusterStatus{}
 	m.lockOutTries.next = nil
 	m.certify(newHost)
 	m.Expect(m.kubeconfig(t.Context(), m.s)).To(Succeed())
