@@ -94,8 +94,11 @@ func (c choice) meanwhile(ctx context.Context, final route, problem error) ([]by
 			return value, problem
 		}
 	}
-	if isValid && c.Kubeconfigs.Try(ctx, c.current) == nil {
-		return nil, problem
+	var failure error
+	if isValid {
+		if failure = c.Kubeconfigs.Try(ctx, c.current); failure == nil {
+			return nil, problem
+		}
 	}
 	interim := route{final.url, builtInName}
 	value, err := c.try(ctx, interim)
@@ -105,7 +108,7 @@ func (c choice) meanwhile(ctx context.Context, final route, problem error) ([]by
 	if problem == nil {
 		problem = c.explain(final, err)
 	}
-	for _, former := range c.formerRoutes(final, previous) {
+	for _, former := range c.formerRoutes(final, previous, failure) {
 		if value, err := c.try(ctx, former); err == nil {
 			return value, problem
 		}
@@ -120,9 +123,9 @@ func (c choice) meanwhile(ctx context.Context, final route, problem error) ([]by
 	return c.issue(final)
 }
 
-// formerRoutes returns the other routes that may have worked before. The certificate may have lost the host of the
-// previous route.
-func (c choice) formerRoutes(final, previous route) []route {
+// formerRoutes returns the other routes that may have worked before. failure is the error of the previous route,
+// whose host the certificate may have lost.
+func (c choice) formerRoutes(final, previous route, failure error) []route {
 	var routes []route
 	for _, host := range desired.EndpointsOf(c.scope.Machines) {
 		former := route{url: "https://" + address.WithPort(host, int(c.scope.Cluster.Spec.ControlPlaneEndpoint.Port))}
@@ -130,7 +133,7 @@ func (c choice) formerRoutes(final, previous route) []route {
 			routes = append(routes, former)
 		}
 	}
-	if previous.url != "" && previous.url != final.url && previous.serverName == "" {
+	if lacksName(failure) && previous.url != final.url {
 		routes = append(routes, route{previous.url, builtInName})
 	}
 	return routes

@@ -1,6 +1,7 @@
 package upkeep
 
 import (
+	"context"
 	"crypto/ecdsa"
 	"crypto/elliptic"
 	"crypto/rand"
@@ -292,4 +293,26 @@ func TestAFirstServerWithoutTheEndpointIsReached(t *testing.T) {
 	m.Expect(m.kubeconfig(t.Context(), m.s)).To(Succeed())
 	m.Now = func() time.Time { return time.Now().Add(lockOutInterval) }
 	m.expect(route{m.old.URL, builtInName}, "any tls-san that replaces this field")
+}
+
+// restarting fails the first attempts, as a server that restarts meanwhile.
+type restarting struct {
+	Kubeconfigs
+	failures int
+}
+
+func (r *restarting) Try(ctx context.Context, kubeconfig []byte) error {
+	if r.failures--; r.failures >= 0 {
+		return io.EOF
+	}
+	return r.Kubeconfigs.Try(ctx, kubeconfig)
+}
+
+func TestKubeconfigStaysDuringARestart(t *testing.T) {
+	m := newMoving(t)
+	m.moveTo(m.fresh)
+	m.fresh.Close()
+	m.rollOut()
+	m.Kubeconfigs = &restarting{m.Kubeconfigs, 2}
+	m.expect(route{url: m.old.URL}, "does not work yet")
 }
