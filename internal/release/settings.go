@@ -68,7 +68,6 @@ func settingChanges() []Change {
 	return slices.Concat(changesOfRKE2(), changesOfProfiles(), changesOfKubernetes())
 }
 
-//nolint:funlen // a table
 func changesOfRKE2() []Change {
 	return []Change{
 		{

@@ -15,7 +15,6 @@ func demandsOf(minor int) []release.Demand {
 	return release.Demands(before, before.With(version.Version{Major: 1, Minor: minor, Patch: 99}))
 }
 
-//nolint:funlen // a table
 func TestAHostTestsTheDemandsOnItsFilesAfterTheChange(t *testing.T) {
 	const (
 		cgroupV2, cgroupV1 = "/sys/fs/cgroup/cgroup.controllers", "cgroup v1"

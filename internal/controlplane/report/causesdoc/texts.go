@@ -79,8 +79,9 @@ func untilStalled(patience time.Duration, c model.WaitCause) string {
 	return words(patience + grace)
 }
 
-func causes() []cause {
-	var defaults controlplanev1.RolloutSpec
+func causes() []cause { return append(causesOfSteps(), causesOfProblems()...) }
+
+func causesOfSteps() []cause {
 	drain, deletion := plan.Of(plan.DrainBeforeMemberRemoval).Patience, plan.Of(plan.WaitForHostDeletion).Patience
 	return []cause{
 		{
@@ -117,6 +118,12 @@ func causes() []cause {
 				"If the server already has an etcd member or a Node, the verdict is `Overdue`, which stalls sooner.",
 				untilStalled(model.SlowJoin, model.CauseJoin), untilStalled(model.JoinTime, model.CauseJoin)),
 		},
+	}
+}
+
+func causesOfProblems() []cause {
+	var defaults controlplanev1.RolloutSpec
+	return []cause{
 		{
 			name: model.CauseUnhealthy, waitsFor: "a server or an etcd member that nothing repairs",
 			needsOperator: after(model.FailureAfter) + ", or " + after(verdict.UnmatchedPatience) + " for an etcd member without a Machine",

@@ -60,7 +60,6 @@ func texts(found finding.List, part string) []string {
 	return all
 }
 
-//nolint:funlen // a table
 func TestEachRuleGivesOneResultInEveryNotation(t *testing.T) {
 	const agent, server, kubelet = "agentConfig.", "serverConfig.", "agentConfig.kubelet.extraArgs"
 	const plugins = server + "disableComponents.pluginComponents"
