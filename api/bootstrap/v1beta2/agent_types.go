@@ -94,7 +94,7 @@ type RKE2AgentConfig struct {
 	// resolvConfPath is the absolute path of a file on the machine that becomes the kubelet's resolv.conf (resolv-conf),
 	// for example /run/systemd/resolve/resolv.conf. Drover does not write the file. Set this field or resolvConf, not both.
 	// +optional
-	// +kubebuilder:validation:Pattern=`^(/.*)?$`
+	// +kubebuilder:validation:Pattern=`^$|^/.*`
 	ResolvConfPath string `json:"resolvConfPath,omitempty"`
 
 	// protectKernelDefaults makes the kubelet fail if kernel settings differ from the kubelet's defaults

@@ -74,10 +74,12 @@ func compareConstraint(path, name string, want, have any) []string {
 	return []string{fmt.Sprintf("%s: %s was %s, is %s", path, name, text(want), text(have))}
 }
 
-// wider reports whether have accepts every value that want accepts. Two different patterns or formats never count as
-// wider.
+// wider reports whether have accepts every value that want accepts. Two different formats never count as wider, and a
+// pattern only if it adds the empty text.
 func wider(name string, want, have any) bool {
 	switch {
+	case name == "pattern":
+		return want != nil && have == fmt.Sprint("^$|", want)
 	case name == "enum":
 		for _, value := range asList(want) {
 			if !slices.Contains(asList(have), value) {
