@@ -382,7 +382,7 @@ spec:
                     description: |-
                       resolvConfPath is the absolute path of a file on the machine that becomes the kubelet's resolv.conf (resolv-conf),
                       for example /run/systemd/resolve/resolv.conf. Drover does not write the file. Set this field or resolvConf, not both.
-                    pattern: ^(/.*)?$
+                    pattern: ^$|^/.*
                     type: string
                   runtimeImage:
                     description: runtimeImage is the image that contains RKE2's binaries
@@ -1165,7 +1165,7 @@ spec:
                     description: |-
                       resolvConfPath is the absolute path of a file on the machine that becomes the kubelet's resolv.conf (resolv-conf),
                       for example /run/systemd/resolve/resolv.conf. Drover does not write the file. Set this field or resolvConf, not both.
-                    pattern: ^(/.*)?$
+                    pattern: ^$|^/.*
                     type: string
                   runtimeImage:
                     description: runtimeImage is the image that contains RKE2's binaries

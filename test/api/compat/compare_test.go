@@ -79,7 +79,7 @@ func compareConstraint(path, name string, want, have any) []string {
 func wider(name string, want, have any) bool {
 	switch {
 	case name == "pattern":
-		return want != nil && have == fmt.Sprint("^$|", want)
+		return have == fmt.Sprint("^$|", want)
 	case name == "enum":
 		for _, value := range asList(want) {
 			if !slices.Contains(asList(have), value) {
