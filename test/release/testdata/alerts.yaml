@@ -399,15 +399,15 @@ tests:
 - name: etcd grows across a change of leader, until its quota is raised
   interval: 1m
   input_series:
-  - series: drover_etcd_database_size_bytes{namespace="shop", name="prod", job="drover-control-plane", pod="a"}
+  - series: drover_etcd_database_size_bytes{namespace="shop", name="prod", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
     values: 790x4 800x5 stale
-  - series: drover_etcd_database_quota_bytes{namespace="shop", name="prod", job="drover-control-plane", pod="a"}
+  - series: drover_etcd_database_quota_bytes{namespace="shop", name="prod", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
     values: 1000x10 stale
-  - series: drover_etcd_database_size_bytes{namespace="shop", name="prod", job="drover-control-plane", pod="b"}
+  - series: drover_etcd_database_size_bytes{namespace="shop", name="prod", job="drover-control-plane", pod="b", instance="10.0.0.2:8443", container="manager", endpoint="metrics"}
     values: _x13 810x20
-  - series: drover_etcd_database_quota_bytes{namespace="shop", name="prod", job="drover-control-plane", pod="b"}
+  - series: drover_etcd_database_quota_bytes{namespace="shop", name="prod", job="drover-control-plane", pod="b", instance="10.0.0.2:8443", container="manager", endpoint="metrics"}
     values: _x13 1000x7 2000x12
-  - series: drover_etcd_database_size_bytes{namespace="shop", name="no-quota", job="drover-control-plane", pod="a"}
+  - series: drover_etcd_database_size_bytes{namespace="shop", name="no-quota", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
     values: 9000x30
   alert_rule_test:
   - {eval_time: 14m, alertname: DroverEtcdAlmostFull, exp_alerts: []}
