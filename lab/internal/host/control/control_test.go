@@ -126,7 +126,7 @@ func TestQuestionsAndCommands(t *testing.T) {
 			t.Error(err)
 		}
 	}
-	if diff := cmp.Diff([]string{"kill", "boot", "freeze", "thaw", "cut", "heal"}, lab.faults); diff != "" {
+	if diff := cmp.Diff([]string{"kill", "boot", "freeze", "thaw", "cut", "heal", "readdress"}, lab.faults); diff != "" {
 		t.Error(diff)
 	}
 	for _, fault := range []Fault{Blackhole, Heal} {
