@@ -10,7 +10,7 @@ import (
 
 // The image has no files with certificate authorities. Go reads the files once, so the
 // test runs in a process of its own.
-func TestPublicAuthoritiesWithoutFiles(t *testing.T) {
+func TestPublicCAsWithoutFiles(t *testing.T) {
 	const child = "DROVER_TEST_WITHOUT_ROOTS"
 	if os.Getenv(child) == "" {
 		cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^"+t.Name()+"$")

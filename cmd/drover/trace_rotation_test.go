@@ -48,7 +48,7 @@ func writeActions(t *testing.T, file *traceFile, from, to int) {
 	}
 }
 
-func recordsIn(t *testing.T, path string) (records []trace.Record, size int) {
+func recordsIn(t *testing.T, path string) (records []trace.DecisionRecord, size int) {
 	t.Helper()
 	text, err := os.ReadFile(path)
 	if err != nil {

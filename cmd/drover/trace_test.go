@@ -13,11 +13,11 @@ import (
 	"github.com/drover-project/drover/internal/trace"
 )
 
-func decided(second int, rule string) trace.Record {
+func decided(second int, rule string) trace.DecisionRecord {
 	now := time.Date(2026, 12, 1, 10, 0, second, 0, time.UTC)
-	return trace.Record{
+	return trace.DecisionRecord{
 		Time: now, ControlPlane: "default/demo", UID: "1",
-		Snapshot: model.Observation{Now: now}, Decision: model.Decision{Rule: rule}, Result: trace.Result{State: trace.None},
+		Observation: model.Observation{Now: now}, Decision: model.Decision{Rule: rule}, Result: trace.Result{State: trace.None},
 	}
 }
 

@@ -52,7 +52,7 @@ func newChecked(t *testing.T) *checked {
 		w.status(m)
 	}
 	for _, purpose := range secrets.Purposes(false) {
-		w.authorityExpires(purpose, time.Now().AddDate(10, 0, 0))
+		w.caExpires(purpose, time.Now().AddDate(10, 0, 0))
 	}
 	labels := map[string]string{clusterv1.ClusterNameLabel: "c", clusterv1.MachineDeploymentNameLabel: "workers"}
 	named := func(name string) metav1.ObjectMeta {
@@ -92,9 +92,9 @@ func (w *checked) kubelet(name, runs string) {
 	w.status(node)
 }
 
-// authorityExpires signs the certificate of a CA again with the same key.
-func (w *checked) authorityExpires(purpose secrets.Purpose, at time.Time) {
-	pair, err := tls.X509KeyPair(w.etcd.Authority.Certificate, w.etcd.Authority.Key)
+// caExpires signs the certificate of a CA again with the same key.
+func (w *checked) caExpires(purpose secrets.Purpose, at time.Time) {
+	pair, err := tls.X509KeyPair(w.etcd.CA.Certificate, w.etcd.CA.Key)
 	w.g.Expect(err).NotTo(HaveOccurred())
 	pair.Leaf.NotAfter = at
 	der, err := x509.CreateCertificate(rand.Reader, pair.Leaf, pair.Leaf, pair.Leaf.PublicKey, pair.PrivateKey)

@@ -287,7 +287,7 @@ func (w *checked) backupAndEtcd(t *testing.T) {
 	g.Expect(w.check(t, newVersion).of(check.Snapshot)).To(Equal("warning: the newest snapshot is 2d2h old"))
 	add("new", "c", metav1.ConditionTrue, 2*time.Hour)
 
-	w.authorityExpires(secrets.ClientCA, time.Now().Add(-time.Minute))
+	w.caExpires(secrets.ClientCA, time.Now().Add(-time.Minute))
 	_, _, leader, _ := w.etcd.Leader(w.etcd.Access(w.session().Connector.Members))
 	_, err := pb.NewMaintenanceClient(w.etcd.Conn(w.etcd.Members[0])).Alarm(t.Context(), &pb.AlarmRequest{Action: pb.AlarmRequest_ACTIVATE, MemberID: leader, Alarm: pb.AlarmType_NOSPACE})
 	g.Expect(err).NotTo(HaveOccurred())

@@ -253,7 +253,7 @@ func (w *fixture) hostRemains(t *testing.T) {
 	result, err := w.session().Explain(t.Context())
 	g.Expect(err).NotTo(HaveOccurred())
 	g.Expect(result.Leaving.Step).To(Equal(plan.Destruction))
-	g.Expect(result.Obstacles).To(ContainElement(And(HaveField("Kind", "LabMachine"), HaveField("Why", "finalizer lab.example.com/host"))))
+	g.Expect(result.BlockingObjects).To(ContainElement(And(HaveField("Kind", "LabMachine"), HaveField("Why", "finalizer lab.example.com/host"))))
 }
 
 // A change of observation times alone is not printed again.

@@ -17,14 +17,14 @@ import (
 
 // Former names of flags, with today's names.
 var (
-	formerFaultFlags = map[string]string{
+	previousFaultFlags = map[string]string{
 		"deaths":         "host-failures",
 		"freezes":        "host-outages",
 		"kubelet-deaths": "kubelet-failures",
 		"rke2-silences":  "removal-outages",
 		"whole-deletes":  "control-plane-deletes",
 	}
-	formerSimulateFlags = map[string]string{
+	previousSimulateFlags = map[string]string{
 		"blackouts":         "read-failures",
 		"deaths-in-removal": "failures-during-removal",
 		"hidden-etcd":       "inaccessible-etcd",
@@ -32,17 +32,17 @@ var (
 	}
 )
 
-// addFormerFlags adds hidden flags that set the value of today's flags. cobra prints
+// addPreviousFlags adds hidden flags that set the value of today's flags. cobra prints
 // the warning of a deprecated flag to stderr.
-func addFormerFlags(flags *pflag.FlagSet, names map[string]string) {
+func addPreviousFlags(flags *pflag.FlagSet, names map[string]string) {
 	for name, currentName := range names {
 		current := flags.Lookup(currentName)
-		former := &pflag.Flag{
+		previous := &pflag.Flag{
 			Name: name, Usage: current.Usage, DefValue: current.DefValue, NoOptDefVal: current.NoOptDefVal,
 			Value: sharedValue{current.Value, current}, Hidden: true, Deprecated: "use --" + currentName,
 		}
-		current.Value = sharedValue{current.Value, former}
-		flags.AddFlag(former)
+		current.Value = sharedValue{current.Value, previous}
+		flags.AddFlag(previous)
 	}
 }
 
@@ -64,8 +64,8 @@ func (v sharedValue) Set(text string) error {
 	return nil
 }
 
-func addFormerSimulateFlags(flags *pflag.FlagSet) {
-	addFormerFlags(flags, formerSimulateFlags)
+func addPreviousSimulateFlags(flags *pflag.FlagSet) {
+	addPreviousFlags(flags, previousSimulateFlags)
 	flags.Bool("stale", false, "No effect")
 	stale := flags.Lookup("stale")
 	stale.Hidden, stale.Deprecated = true, "the flag has no effect: Drover refuses an action whose observation is out of date, so the model has no stale reads"
@@ -127,7 +127,7 @@ type (
 	}
 )
 
-func explanationWithFormerKeys(e explain.Explanation) explanationJSON {
+func explanationWithPreviousKeys(e explain.Explanation) explanationJSON {
 	out := explanationJSON{
 		Explanation: e, Servers: serversJSON{e.Servers, e.Servers.Desired, e.Servers.Current},
 		Troubled: e.UnhealthyMembers, Broken: e.UnhealthyComponents, Blind: e.Limited,
@@ -141,7 +141,7 @@ func explanationWithFormerKeys(e explain.Explanation) explanationJSON {
 	return out
 }
 
-func outlookWithFormerKeys(o inspect.Outlook) outlookJSON {
+func outlookWithPreviousKeys(o inspect.Outlook) outlookJSON {
 	out := outlookJSON{Outlook: o, Totals: totalsJSON{o.Totals, o.Totals.RemovedByRKE2, o.Totals.RemovedByCall}}
 	for _, w := range o.Waits {
 		out.Waits = append(out.Waits, planWaitJSON{w, w.NeedsOperator})

@@ -16,10 +16,10 @@ import (
 	"github.com/drover-project/drover/internal/plugin/inspect"
 )
 
-func TestFormerFlagsSetTodaysFlags(t *testing.T) {
+func TestPreviousFlagsSetTodaysFlags(t *testing.T) {
 	for _, test := range []struct {
-		former, current, value, other string
-		replay                        bool
+		previous, current, value, other string
+		replay                          bool
 	}{
 		{"deaths", "host-failures", "2", "1", true},
 		{"freezes", "host-outages", "2", "0", true},
@@ -36,23 +36,23 @@ func TestFormerFlagsSetTodaysFlags(t *testing.T) {
 			commands = append(commands, replayCommand)
 		}
 		for _, command := range commands {
-			t.Run(command().Name()+" "+test.former, func(t *testing.T) {
+			t.Run(command().Name()+" "+test.previous, func(t *testing.T) {
 				g := NewWithT(t)
-				former := "--" + test.former + "=" + test.value
+				previous := "--" + test.previous + "=" + test.value
 				same, other := "--"+test.current+"="+test.value, "--"+test.current+"="+test.other
-				for _, args := range [][]string{{strings.TrimSuffix(former, "=true")}, {former, same}, {same, former}} {
+				for _, args := range [][]string{{strings.TrimSuffix(previous, "=true")}, {previous, same}, {same, previous}} {
 					c := command()
 					var warnings bytes.Buffer
 					c.SetOut(&warnings) // without SetOut, cobra prints to stderr
 					g.Expect(c.ParseFlags(args)).To(Succeed())
 					g.Expect(c.Flags().Lookup(test.current).Value.String()).To(Equal(test.value))
-					g.Expect(warnings.String()).To(Equal("Flag --" + test.former + " has been deprecated, use --" + test.current + "\n"))
+					g.Expect(warnings.String()).To(Equal("Flag --" + test.previous + " has been deprecated, use --" + test.current + "\n"))
 				}
-				for _, args := range [][]string{{former, other}, {other, former}} {
+				for _, args := range [][]string{{previous, other}, {other, previous}} {
 					g.Expect(command().ParseFlags(args)).To(MatchError(And(
-						ContainSubstring("--"+test.former), ContainSubstring("--"+test.current), ContainSubstring("same flag with another value"))))
+						ContainSubstring("--"+test.previous), ContainSubstring("--"+test.current), ContainSubstring("same flag with another value"))))
 				}
-				g.Expect(command().UsageString()).NotTo(ContainSubstring("--" + test.former + " "))
+				g.Expect(command().UsageString()).NotTo(ContainSubstring("--" + test.previous + " "))
 			})
 		}
 	}
@@ -78,11 +78,11 @@ func asJSON(g Gomega, result interface{ Text() string }) map[string]json.RawMess
 	return object
 }
 
-func TestFormerKeysStandBesideTodays(t *testing.T) {
+func TestPreviousKeysStandBesideTodays(t *testing.T) {
 	g := NewWithT(t)
 	wait := model.Wait{Rule: "r", Message: "m", NeedsOperator: true}
 	const waits = `[{"rule": "r", "message": "m", "needsOperator": true, "operator": true}]`
-	got := asJSON(g, explanationWithFormerKeys(explain.Explanation{
+	got := asJSON(g, explanationWithPreviousKeys(explain.Explanation{
 		Servers: explain.Servers{Desired: 3, Current: 4}, Leaving: &explain.Leaving{Machine: "a", Queued: []string{"b"}}, Waits: []explain.Wait{{Wait: wait}},
 		UnhealthyMembers: []explain.Row{{Name: "c"}}, UnhealthyComponents: []string{"d"}, Limited: "e",
 	}))
@@ -94,12 +94,12 @@ func TestFormerKeysStandBesideTodays(t *testing.T) {
 	} {
 		g.Expect(string(got[key])).To(MatchJSON(want), key)
 	}
-	empty := asJSON(g, explanationWithFormerKeys(explain.Explanation{}))
+	empty := asJSON(g, explanationWithPreviousKeys(explain.Explanation{}))
 	for _, key := range []string{"leaving", "waits", "troubledMembers", "broken", "blind"} {
 		g.Expect(empty).NotTo(HaveKey(key))
 	}
 
-	got = asJSON(g, outlookWithFormerKeys(inspect.Outlook{Forecast: forecast.Forecast{Totals: forecast.Totals{RemovedByRKE2: 2, RemovedByCall: 1}, Waits: []model.Wait{wait}}}))
+	got = asJSON(g, outlookWithPreviousKeys(inspect.Outlook{Forecast: forecast.Forecast{Totals: forecast.Totals{RemovedByRKE2: 2, RemovedByCall: 1}, Waits: []model.Wait{wait}}}))
 	g.Expect(string(got["waits"])).To(MatchJSON(waits))
 	g.Expect(string(got["totals"])).To(MatchJSON(
 		`{"created": 0, "deleted": 0, "replaced": 0, "leaderMoves": 0, "removedByRKE2": 2, "askedRKE2": 2, "removedByCall": 1, "memberCalls": 1}`))

@@ -80,7 +80,7 @@ func (e *explaining) once(ctx context.Context, s *inspect.Session, out io.Writer
 	if err != nil {
 		return lacking(fmt.Errorf("failed to explain the control plane: %w", err), s.Denied.Denied())
 	}
-	if err := e.output.write(out, explanationWithFormerKeys(result)); err != nil {
+	if err := e.output.write(out, explanationWithPreviousKeys(result)); err != nil {
 		return err
 	}
 	return outcome(result.State)
@@ -142,7 +142,7 @@ func (e *explaining) draw(out io.Writer, result explain.Explanation, terminal bo
 		// Up to the left corner, and everything cleared.
 		_, _ = io.WriteString(out, "\x1b[H\x1b[2J")
 	}
-	if err := e.output.write(out, explanationWithFormerKeys(result)); err != nil {
+	if err := e.output.write(out, explanationWithPreviousKeys(result)); err != nil {
 		return err
 	}
 	if !terminal && e.output.format == "" {

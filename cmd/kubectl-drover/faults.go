@@ -21,7 +21,7 @@ func (f *faults) add(flags *pflag.FlagSet, number uint8) {
 		}
 		flags.Uint8Var(&f[fault], fault.String(), value, fault.Usage())
 	}
-	addFormerFlags(flags, formerFaultFlags)
+	addPreviousFlags(flags, previousFaultFlags)
 }
 
 // budget returns the Budget. The error names a flag with more than the maximum.

@@ -122,7 +122,7 @@ func (w *fixture) makeSecrets() {
 		w.create(&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: clustertest.Namespace, Name: name}, Data: data})
 	}
 	for _, purpose := range secrets.Purposes(false) {
-		add(secrets.CAName("c", purpose), map[string][]byte{secrets.CertKey: w.etcd.Authority.Certificate, secrets.PrivateKeyKey: w.etcd.Authority.Key})
+		add(secrets.CAName("c", purpose), map[string][]byte{secrets.CertKey: w.etcd.CA.Certificate, secrets.PrivateKeyKey: w.etcd.CA.Key})
 	}
 	add(secrets.Names("c").Token, map[string][]byte{secrets.ValueKey: []byte("token")})
 	add(secrets.Names("c").AgentToken, map[string][]byte{secrets.ValueKey: []byte("agent token")})

@@ -37,7 +37,7 @@ func reportedWait(rule string, cause model.WaitCause, blocker, message string, r
 // gates asks check and plan about a rollout that is pending.
 func (w *checked) gates(t *testing.T) {
 	needing := func(wait controlplanev1.Wait) controlplanev1.Wait { wait.NeedsOperator = true; return wait }
-	stopped := reportedWait(plan.WaitForRolloutPlace, model.CauseQueue, model.BlockerEarlierWave, "a canary has stopped the rollout", "ChangeSpec")
+	stopped := reportedWait(plan.WaitForRolloutSlot, model.CauseQueue, model.BlockerEarlierWave, "a canary has stopped the rollout", "ChangeSpec")
 	drain := needing(reportedWait(plan.DrainBeforeMemberRemoval, model.CauseDrain, "Machine", "the drain is stuck", "UnblockDrain"))
 	crashes := needing(reportedWait(plan.WaitForLastingHealth, model.CauseHealth, "Cluster", "containers restart", "ChangeSpec"))
 	closed := []controlplanev1.MaintenanceWindow{{Start: time.Now().UTC().Add(6 * time.Hour).Format("15:04"), Length: "1h"}}
@@ -73,9 +73,9 @@ func (w *checked) gates(t *testing.T) {
 			rollout: rollout{HealthChecks: slow}, waits: waits{stuck}, version: later,
 			check: "blocked: the rollout waits, because health check slow", plan: "BLOCKED: ", code: exitBlocked, warnings: 1,
 		},
-		"slot": {waits: waits{reportedWait(plan.WaitForRolloutPlace, model.CauseQueue, "flag", "no slot")}, check: "warning: no slot", plan: "Wait: no slot"},
+		"slot": {waits: waits{reportedWait(plan.WaitForRolloutSlot, model.CauseQueue, "flag", "no slot")}, check: "warning: no slot", plan: "Wait: no slot"},
 		"soak": {
-			waits: waits{reportedWait(plan.WaitForRolloutPlace, model.CauseQueue, model.BlockerEarlierWave, "soaks")}, check: "warning: soaks", plan: "Wave: soaks",
+			waits: waits{reportedWait(plan.WaitForRolloutSlot, model.CauseQueue, model.BlockerEarlierWave, "soaks")}, check: "warning: soaks", plan: "Wave: soaks",
 		},
 		"stopped":              {waits: waits{stopped}, check: "blocked: a canary has stopped", plan: "BLOCKED: a canary has stopped", code: exitBlocked},
 		"stopped, new version": {waits: waits{needing(stopped)}, version: later, check: "blocked: a canary has stopped", plan: "BLOCKED: a canary", code: exitBlocked},

@@ -94,13 +94,13 @@ func (w *fixture) record(t *testing.T, machine int, step model.ChangeStep, state
 	NewWithT(t).Expect(err).NotTo(HaveOccurred())
 	edit(t, w, w.servers[machine], func(m *clusterv1.Machine) {
 		_, to := desired.ServerStates(sc.ControlPlane, m, sc.Configs[m.Name])
-		m.Annotations[controlplanev1.ChangeAnnotation] = encoded(t, restart.Record{
+		m.Annotations[controlplanev1.ChangeAnnotation] = encoded(t, restart.ChangeRecord{
 			ID: "a", Step: step, State: state, Message: message, Since: metav1.NewTime(time.Now().Add(-age)), Version: newVersion, Digest: to.Digest(), HealthTimeoutSeconds: 600,
 		})
 	})
 }
 
-func encoded(t *testing.T, r restart.Record) string {
+func encoded(t *testing.T, r restart.ChangeRecord) string {
 	text, err := json.Marshal(r)
 	NewWithT(t).Expect(err).NotTo(HaveOccurred())
 	return string(text)

@@ -101,7 +101,7 @@ func (p *planning) run(ctx context.Context, s *inspect.Session, out io.Writer) e
 	if err != nil {
 		return lacking(fmt.Errorf("failed to plan: %w", err), s.Denied.Denied())
 	}
-	if err := p.output.write(out, outlookWithFormerKeys(result)); err != nil {
+	if err := p.output.write(out, outlookWithPreviousKeys(result)); err != nil {
 		return err
 	}
 	if result.Blocked() {

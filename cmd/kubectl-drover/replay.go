@@ -82,7 +82,7 @@ func (r *replaying) run(path string, out io.Writer) error {
 	planes := map[string]*followed{}
 	var order []*followed
 	records := trace.NewReader(file)
-	unread := readRecords(records, out, func(record trace.Record) {
+	unread := readRecords(records, out, func(record trace.DecisionRecord) {
 		plane := planes[record.UID]
 		if plane == nil && record.Outcome {
 			return // the beginning of the file was cut off
@@ -109,7 +109,7 @@ func (r *replaying) run(path string, out io.Writer) error {
 
 // readRecords calls use with each record that can be read. The error names the first line
 // that is neither a record nor the incomplete line of a killed manager.
-func readRecords(records *trace.Reader, out io.Writer, use func(trace.Record)) error {
+func readRecords(records *trace.Reader, out io.Writer, use func(trace.DecisionRecord)) error {
 	var first error
 	for skipped := 0; ; {
 		record, err := records.Next()
@@ -134,7 +134,7 @@ func readRecords(records *trace.Reader, out io.Writer, use func(trace.Record)) e
 }
 
 // next follows the record that the Reader has returned last.
-func (f *followed) next(r trace.Record, from *trace.Reader) error {
+func (f *followed) next(r trace.DecisionRecord, from *trace.Reader) error {
 	state, begun := r.Result.State, f.begun
 	f.begun = state == trace.Begun
 	// A refused action is tried again without a record, and the manager may be killed before the next outcome.
@@ -147,15 +147,15 @@ func (f *followed) next(r trace.Record, from *trace.Reader) error {
 	}
 	f.records++
 	if !from.OtherRelease() {
-		return f.replay.Next(r.Snapshot, r.Decision, mayDone, mayNot)
+		return f.replay.Next(r.Observation, r.Decision, mayDone, mayNot)
 	}
-	if difference := replay.Difference(r.Snapshot, r.Decision); difference != "" {
+	if difference := replay.Difference(r.Observation, r.Decision); difference != "" {
 		if unused := from.Unused(); len(unused) > 0 {
 			difference += "\n    the record also says: " + strings.Join(unused, "; ")
 		}
 		f.differences = append(f.differences, fmt.Sprintf("line %d (version %d): %s", from.Line(), from.Version(), difference))
 	}
-	return f.replay.NextAsRecorded(r.Snapshot, r.Decision, mayDone, mayNot)
+	return f.replay.NextAsRecorded(r.Observation, r.Decision, mayDone, mayNot)
 }
 
 func summary(out io.Writer, planes []*followed) error {

@@ -40,7 +40,7 @@ func traced(t *testing.T, snapshots ...model.Observation) string {
 	var out bytes.Buffer
 	w := trace.NewWriter(&out)
 	for _, s := range snapshots {
-		if err := w.Write(trace.Record{Time: s.Now, ControlPlane: "demo/cp", UID: "u", Snapshot: s, Decision: plan.Decide(s), Result: trace.Result{State: trace.None}}); err != nil {
+		if err := w.Write(trace.DecisionRecord{Time: s.Now, ControlPlane: "demo/cp", UID: "u", Observation: s, Decision: plan.Decide(s), Result: trace.Result{State: trace.None}}); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -119,8 +119,8 @@ func TestReplayFollowsAnAttemptWithoutARecord(t *testing.T) {
 	after.Rotation, begun.Step = &begun, model.RotationPrepare
 	var text bytes.Buffer
 	w := trace.NewWriter(&text)
-	record := func(s model.Observation) trace.Record {
-		return trace.Record{Time: s.Now, ControlPlane: "demo/cp", UID: "u", Snapshot: s, Decision: plan.Decide(s), Result: trace.Result{State: trace.Refused}}
+	record := func(s model.Observation) trace.DecisionRecord {
+		return trace.DecisionRecord{Time: s.Now, ControlPlane: "demo/cp", UID: "u", Observation: s, Decision: plan.Decide(s), Result: trace.Result{State: trace.Refused}}
 	}
 	path := filepath.Join(t.TempDir(), "trace.ndjson")
 	if err := errors.Join(w.Begin(record(before)), w.Write(record(before)), w.Begin(record(before)), w.Begin(record(after)), os.WriteFile(path, text.Bytes(), 0o600)); err != nil {

@@ -110,8 +110,8 @@ func (w *fixture) explainRotation(t *testing.T) {
 		return out.String()
 	}
 	rules := documentedRules(t, "explain")
-	few, former := w.sessionWith(w.operator("explains", rules...)), w.sessionWith(w.operator("former", reading...))
-	g.Eventually(explained).WithArguments(former).WithTimeout(time.Minute).Should(And(ContainSubstring("rolling out"), Not(ContainSubstring("rke2rotations"))))
+	few, previous := w.sessionWith(w.operator("explains", rules...)), w.sessionWith(w.operator("former", reading...))
+	g.Eventually(explained).WithArguments(previous).WithTimeout(time.Minute).Should(And(ContainSubstring("rolling out"), Not(ContainSubstring("rke2rotations"))))
 
 	r := documentedRotation(t)
 	r.Namespace, r.Spec.ClusterName = clustertest.Namespace, "c"
@@ -139,7 +139,7 @@ func (w *fixture) explainRotation(t *testing.T) {
 	w.status(r)
 	g.Expect(explained(w.session())).To(And(ContainSubstring("rotating the certificates, in progress"), ContainSubstring("step Restart; servers left: m1, m2\n")))
 	g.Expect(explained(few)).To(And(ContainSubstring("rotating the certificates"), ContainSubstring("step Restart\n")))
-	g.Expect(explained(former)).To(ContainSubstring("list rke2rotations"))
+	g.Expect(explained(previous)).To(ContainSubstring("list rke2rotations"))
 	g.Expect((&planning{}).run(t.Context(), few, io.Discard)).To(MatchError(ContainSubstring("Secret " + r.Name + "-rotation, can't be read")))
 	var out bytes.Buffer
 	g.Expect((&planning{}).run(t.Context(), w.session(), &out)).To(Succeed())

@@ -74,7 +74,7 @@ func simulateCommand() *cobra.Command {
 	f.BoolVar(&s.options.Inaccessible, "inaccessible-etcd", false, "Use etcd members that Drover has no access to (docs/operate/external-datastore.md)")
 	f.StringVar(&s.inPlace, "in-place", "Never", "Mode of changes in place: Never, Prefer or Require")
 	f.BoolVar(&s.options.MinorChange, "minor-change", false, "With --in-place, let changes have another minor version: a drain, and no revert")
-	f.IntVar(&s.options.Obstacles, "obstacles", 0, "With --in-place, the number of outdated servers that need a replacement")
+	f.IntVar(&s.options.NeedReplacement, "obstacles", 0, "With --in-place, the number of outdated servers that need a replacement")
 	f.BoolVar(&s.options.Windows, "maintenance-windows", false, "Let maintenance windows open and close at any time")
 	f.BoolVar(&s.options.Gated, "health-checks", false, "Let rollouts have health checks, which fail and hold again at any time")
 	f.BoolVar(&s.options.Limited, "rollout-places", false, "Let rollouts need a rollout slot, which other control planes release and take at any time")
@@ -88,7 +88,7 @@ func simulateCommand() *cobra.Command {
 	f.BoolVar(&s.set, "set", false, "Make the explorations of docs/explored.md and print their table")
 	f.StringVar(&s.write, "write", "", "With --set, the file whose table is replaced")
 	f.BoolVarP(&s.quiet, "quiet", "q", false, "Do not print progress")
-	addFormerSimulateFlags(f)
+	addPreviousSimulateFlags(f)
 	return c
 }
 
@@ -130,11 +130,11 @@ func (s *simulation) check() error {
 		return fmt.Errorf("--servers %d: choose 1 to 7", o.Servers)
 	case o.Surge != 0 && o.Surge != 1:
 		return fmt.Errorf("--surge %d: choose 0 or 1", o.Surge)
-	case o.InPlace == environment.Never && (o.MinorChange || o.Obstacles != 0):
+	case o.InPlace == environment.Never && (o.MinorChange || o.NeedReplacement != 0):
 		return errors.New("--minor-change and --obstacles need --in-place Prefer or Require")
-	case o.Obstacles < 0 || o.Obstacles > o.Servers:
-		return fmt.Errorf("--obstacles %d: choose 0 to %d", o.Obstacles, o.Servers)
-	case o.Surge == 0 && o.Servers < 2 && (o.InPlace == environment.Never || o.Obstacles > 0):
+	case o.NeedReplacement < 0 || o.NeedReplacement > o.Servers:
+		return fmt.Errorf("--obstacles %d: choose 0 to %d", o.NeedReplacement, o.Servers)
+	case o.Surge == 0 && o.Servers < 2 && (o.InPlace == environment.Never || o.NeedReplacement > 0):
 		return fmt.Errorf("--surge 0 with --servers %d: a rollout can't replace the only server; choose --surge 1 or at least 2 servers", o.Servers)
 	}
 	if o.External && o.Inaccessible {
@@ -160,7 +160,7 @@ func (s *simulation) check() error {
 		return fmt.Errorf("--without-rule %s: no rule has that name; the rules are %s", s.withoutRule, strings.Join(names, ", "))
 	}
 	rest := slices.Delete(rules, at, at+1)
-	o.Decide = func(snapshot model.Observation) model.Decision { return plan.DecideWith(rest, snapshot) }
+	o.Decide = func(observed model.Observation) model.Decision { return plan.DecideWith(rest, observed) }
 	return nil
 }
 

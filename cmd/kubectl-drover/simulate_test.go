@@ -115,7 +115,7 @@ func TestTableGoesBetweenItsMarks(t *testing.T) {
 	}
 }
 
-func TestSimulateWindowsAndPlaces(t *testing.T) {
+func TestSimulateWindowsAndSlots(t *testing.T) {
 	for flag, rule := range map[string]string{"--maintenance-windows": "wait_for_maintenance_window", "--rollout-places": "wait_for_rollout_place"} {
 		if out, err := call(t, "--servers", "1", flag); err != nil {
 			t.Errorf("%s: %v\n%s", flag, err, out)

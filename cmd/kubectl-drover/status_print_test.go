@@ -39,7 +39,7 @@ func exampleFleet(t *testing.T) []fleet.Cluster {
 	for _, cp := range []*controlplanev1.RKE2ControlPlane{
 		settledPlane(t, "tools", "ci"), unreachable, overdue, blocked, rolling,
 		rollOut(settledPlane(t, "edge", "pune"), 0, 50*time.Minute, controlplanev1.Wait{
-			Rule: plan.WaitForRolloutPlace, Message: "the rollout waits for a free rollout slot",
+			Rule: plan.WaitForRolloutSlot, Message: "the rollout waits for a free rollout slot",
 		}),
 		rollOut(settledPlane(t, "shop", "prod"), 0, 50*time.Minute, controlplanev1.Wait{
 			Rule: plan.WaitForMaintenanceWindow, Message: "the rollout waits for the next maintenance window, which opens on Saturday 2026-03-07 22:00 Europe/Berlin",

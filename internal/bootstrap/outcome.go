@@ -40,8 +40,8 @@ type boot struct {
 	// since is when the data were created. late is true if the Node is overdue.
 	since time.Time
 	late  bool
-	// formerToken is true if the token in the data has been replaced.
-	formerToken bool
+	// previousToken is true if the token in the data has been replaced.
+	previousToken bool
 	// supervisor is the result of a request to RKE2's supervisor on the machine, empty if there was no request.
 	supervisor string
 	// service is the name of RKE2's systemd service on the machine.
@@ -54,7 +54,7 @@ func (b boot) outcome() metav1.Condition {
 	switch {
 	case b.node != "":
 		c.Status, c.Reason = metav1.ConditionTrue, bootstrapv1.BootstrapSucceededReason
-	case b.formerToken:
+	case b.previousToken:
 		c.Status, c.Reason = metav1.ConditionFalse, bootstrapv1.BootstrapFailedReason
 		c.Message = "The machine has no Node, and the token in its bootstrap data has been replaced. Delete the Machine"
 	case b.host.BootstrapFailed:
@@ -129,7 +129,7 @@ func (r *Reconciler) checkBoot(ctx context.Context, t *target) boot {
 		return b
 	}
 	if made := conditions.Get(t.Config, bootstrapv1.DataSecretAvailableCondition); made != nil && made.Status == metav1.ConditionTrue {
-		b.since, b.formerToken = made.LastTransitionTime.Time, r.hasFormerToken(ctx, t)
+		b.since, b.previousToken = made.LastTransitionTime.Time, r.hasPreviousToken(ctx, t)
 	}
 	b.late = time.Since(b.since) > bootTimeout
 	// A bootstrap takes longer, and the Machine changes often at first.
@@ -158,12 +158,12 @@ func (r *Reconciler) reportFailure(t *target) {
 
 // pingSupervisor returns the result of a request to RKE2's supervisor on a server, as the continuation of a sentence.
 func (r *Reconciler) pingSupervisor(ctx context.Context, t *target) string {
-	authority, err := secrets.LookupCA(ctx, r.APIReader, t.ClusterKey(), secrets.ServerCA)
+	ca, err := secrets.LookupCA(ctx, r.APIReader, t.ClusterKey(), secrets.ServerCA)
 	if err != nil {
 		return ""
 	}
 	for _, address := range scope.Addresses(t.Machine) {
-		if err := supervisor.Ping(ctx, supervisor.URL(address), authority.Cert); err == nil {
+		if err := supervisor.Ping(ctx, supervisor.URL(address), ca.Cert); err == nil {
 			return fmt.Sprintf("; RKE2 is running, because its supervisor responds on %s", address)
 		}
 	}

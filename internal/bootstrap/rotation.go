@@ -94,8 +94,8 @@ func (t *target) joinAnnotation(token string) map[string]string {
 	return map[string]string{bootstrapv1.MadeFromAnnotation: string(mustJSON(joinRecord{Token: secrets.TokenHash(token)}))}
 }
 
-// hasFormerToken reports whether the data of a Machine are known to contain another token than the cluster has.
-func (r *Reconciler) hasFormerToken(ctx context.Context, t *target) bool {
+// hasPreviousToken reports whether the data of a Machine are known to contain another token than the cluster has.
+func (r *Reconciler) hasPreviousToken(ctx context.Context, t *target) bool {
 	data := &metav1.PartialObjectMetadata{}
 	data.SetGroupVersionKind(corev1.SchemeGroupVersion.WithKind("Secret"))
 	var made joinRecord
@@ -106,7 +106,7 @@ func (r *Reconciler) hasFormerToken(ctx context.Context, t *target) bool {
 	cp, errControlPlane := r.controlPlane(ctx, t)
 	token, err := secrets.LookupToken(ctx, r.APIReader, t.ClusterKey())
 	if hash := secrets.TokenHash(token); errControlPlane == nil && err == nil {
-		return record.IsFormerToken(cp, made.Token) || hash != made.Token && !record.IsFormerToken(cp, hash)
+		return record.IsPreviousToken(cp, made.Token) || hash != made.Token && !record.IsPreviousToken(cp, hash)
 	}
 	return false
 }

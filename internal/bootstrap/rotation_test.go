@@ -96,7 +96,7 @@ func TestNoMachineGetsAReplacedToken(t *testing.T) {
 	w := running(t)
 	w.setToken("the-new-token")
 	w.updateControlPlane(func(cp *controlplanev1.RKE2ControlPlane) {
-		record.SetFormerToken(cp, secrets.TokenHash("hunter2"), true)
+		record.SetPreviousToken(cp, secrets.TokenHash("hunter2"), true)
 	})
 	// The worker comes first, because it changes a setting that the data of the pool contain.
 	w.worker("early", nil)

@@ -17,9 +17,9 @@ import (
 // pinned is the full form of a token for the cluster's server CA, put together without the code under test.
 func (w *world) pinned(user, token string) string {
 	w.Helper()
-	authority, err := secrets.LookupCA(w.ctx, api, w.key("demo"), secrets.ServerCA)
+	ca, err := secrets.LookupCA(w.ctx, api, w.key("demo"), secrets.ServerCA)
 	w.Expect(err).NotTo(HaveOccurred())
-	sum := sha256.Sum256(authority.Cert)
+	sum := sha256.Sum256(ca.Cert)
 	return "K10" + hex.EncodeToString(sum[:]) + "::" + user + ":" + token
 }
 

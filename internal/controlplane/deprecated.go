@@ -25,12 +25,12 @@ func mayFail(s model.Observation) *float64 {
 	return new(float64(len(quorum.HealthyVoters(members)) - quorum.Size(len(quorum.Voters(members)))))
 }
 
-// formerReasonLabel stands beside the label reason of drover_member_removals_total. Both
+// previousReasonLabel stands beside the label reason of drover_member_removals_total. Both
 // labels are on the same series, so no sum changes.
-const formerReasonLabel = "ground"
+const previousReasonLabel = "ground"
 
-// formerReason returns the value of formerReasonLabel for a value of the label reason.
-func formerReason(reason string) string {
+// previousReason returns the value of previousReasonLabel for a value of the label reason.
+func previousReason(reason string) string {
 	if reason == removalReasons[model.HostFailed] {
 		return "host_dead"
 	}

@@ -52,7 +52,7 @@ type gauges struct {
 type state struct {
 	// decided is false before the first decision.
 	decided, settled bool
-	paused, hasPlace bool
+	paused, hasSlot  bool
 	// waits and needsOperator contain names of rules.
 	waits, needsOperator []string
 	verdict              verdict.Verdict
@@ -88,21 +88,21 @@ func (g *gauges) forget(key client.ObjectKey) {
 	delete(g.of, key)
 }
 
-func (s *state) decide(snapshot model.Observation, d model.Decision, v verdict.Result) {
+func (s *state) decide(observed model.Observation, d model.Decision, v verdict.Result) {
 	s.verdict = v.Verdict
 	s.decided, s.settled, s.waits, s.health = true, d.Settled(), nil, nil
-	s.paused, s.hasPlace, s.needsOperator = false, snapshot.ControlPlane.Place == model.PlaceTaken, v.Rules
-	s.servers = serversOf(snapshot)
+	s.paused, s.hasSlot, s.needsOperator = false, observed.ControlPlane.Slot == model.SlotTaken, v.Rules
+	s.servers = serversOf(observed)
 	for _, w := range d.Waits {
 		if !slices.Contains(s.waits, w.Rule) {
 			s.waits = append(s.waits, w.Rule)
 		}
 	}
-	if snapshot.ControlPlane.HasMembers() {
-		health := report.HealthOf(snapshot)
-		s.health, s.quorum, s.mayFail = &health, report.QuorumOf(snapshot), mayFail(snapshot)
-		s.database = fullestDatabase(snapshot)
-		s.needsQuorum = snapshot.ControlPlane.Initialized && !snapshot.ControlPlane.Deleting && !snapshot.Cluster.Deleting
+	if observed.ControlPlane.HasMembers() {
+		health := report.HealthOf(observed)
+		s.health, s.quorum, s.mayFail = &health, report.QuorumOf(observed), mayFail(observed)
+		s.database = fullestDatabase(observed)
+		s.needsQuorum = observed.ControlPlane.Initialized && !observed.ControlPlane.Deleting && !observed.Cluster.Deleting
 	}
 }
 
@@ -113,7 +113,7 @@ func (s *state) pause() { s.paused, s.health, s.needsOperator = true, nil, nil }
 func (*gauges) Describe(to chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{
 		waitGauge, operatorGauge, verdictGauge, settledGauge, membersGauge, membersKnownGauge, failureToleranceGauge, quorumGauge, alarmGauge, upkeepGauge, mayFailGauge,
-		pausedGauge, placeGauge, versionGauge, serversGauge, desiredGauge, outdatedGauge, certificatesGauge, overrideGauge,
+		pausedGauge, slotGauge, versionGauge, serversGauge, desiredGauge, outdatedGauge, certificatesGauge, overrideGauge,
 		sizeGauge, inUseGauge, quotaGauge,
 	} {
 		to <- d
@@ -141,7 +141,7 @@ func (s state) collect(set func(d *prometheus.Desc, value float64, labels ...str
 	}
 	if s.decided || s.paused {
 		set(pausedGauge, number(s.paused))
-		set(placeGauge, number(s.hasPlace))
+		set(slotGauge, number(s.hasSlot))
 		set(overrideGauge, float64(s.overridden))
 	}
 	if !s.decided {

@@ -51,17 +51,17 @@ func TestSeriesOfAFleet(t *testing.T) {
 		return model.Etcd{Path: model.PortForward, Members: model.Known(members, now)}
 	}
 	current, old := model.Machine{Version: "v1.36.3+rke2r1"}, model.Machine{Version: "v1.35.7+rke2r1", Outdated: []string{"version"}}
-	show := func(name string, etcd model.Etcd, place model.Place, wait model.Wait, machines ...model.Machine) {
+	show := func(name string, etcd model.Etcd, slot model.Slot, wait model.Wait, machines ...model.Machine) {
 		g.Expect(plan.Rules()).To(ContainElement(HaveField("Name", wait.Rule)))
-		cp := model.ControlPlane{Initialized: true, Replicas: 3, Version: current.Version, Place: place}
+		cp := model.ControlPlane{Initialized: true, Replicas: 3, Version: current.Version, Slot: slot}
 		in := verdict.Input{Observation: model.Observation{Now: now, ControlPlane: cp, Etcd: etcd, Machines: machines}, Decision: model.Decision{Waits: []model.Wait{wait, wait}}}
 		i.show(client.ObjectKey{Namespace: "shop", Name: name}, in.Observation, in.Decision, verdict.Judge(in), nil, nil)
 	}
-	show("stuck", list(works, works, model.Member{Name: "m"}), model.PlaceTaken, model.Wait{Rule: "join_one_server_at_a_time", Cause: model.CauseJoin, NeedsOperator: true}, old, old, old, current)
-	show("queued", list(works, works, works), model.PlaceQueued, model.Wait{Rule: "wait_for_rollout_place", Cause: model.CauseQueue}, old, old, old)
-	show("full", list(full, full, full), model.PlaceNotNeeded, model.Wait{Rule: "require_healthy_control_plane", Cause: model.CauseUnhealthy}, old, old, old)
-	show("nightly", list(works, works, works), model.PlaceNotNeeded, model.Wait{Rule: "wait_for_maintenance_window", Cause: model.CauseWindow}, old, current, current)
-	show("lost", model.Etcd{Leaderless: []string{"n"}}, model.PlaceNotNeeded, model.Wait{Rule: "keep_quorum"}, current)
+	show("stuck", list(works, works, model.Member{Name: "m"}), model.SlotTaken, model.Wait{Rule: "join_one_server_at_a_time", Cause: model.CauseJoin, NeedsOperator: true}, old, old, old, current)
+	show("queued", list(works, works, works), model.SlotQueued, model.Wait{Rule: "wait_for_rollout_place", Cause: model.CauseQueue}, old, old, old)
+	show("full", list(full, full, full), model.SlotNotNeeded, model.Wait{Rule: "require_healthy_control_plane", Cause: model.CauseUnhealthy}, old, old, old)
+	show("nightly", list(works, works, works), model.SlotNotNeeded, model.Wait{Rule: "wait_for_maintenance_window", Cause: model.CauseWindow}, old, current, current)
+	show("lost", model.Etcd{Leaderless: []string{"n"}}, model.SlotNotNeeded, model.Wait{Rule: "keep_quorum"}, current)
 	i.gauges.update(client.ObjectKey{Namespace: "shop", Name: "lost"}, func(s *state) { s.upkeep = []string{"update the kubeconfig"} })
 	expiring := func(at time.Time) *clusterv1.Machine {
 		return &clusterv1.Machine{Status: clusterv1.MachineStatus{CertificatesExpiryDate: metav1.NewTime(at)}}

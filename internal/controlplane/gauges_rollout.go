@@ -14,7 +14,7 @@ import (
 // Metrics with the servers and the rollout of each control plane.
 var (
 	pausedGauge       = describe("drover_paused", "1 while a control plane or its Cluster is paused, 0 otherwise.")
-	placeGauge        = describe("drover_rollout_place_taken", "1 while a control plane has a rollout slot, 0 otherwise.")
+	slotGauge         = describe("drover_rollout_place_taken", "1 while a control plane has a rollout slot, 0 otherwise.")
 	versionGauge      = describe("drover_desired_version_info", "Always 1. The label is spec.version of the control plane.", "version")
 	serversGauge      = describe("drover_servers", "Current servers by version, including joining and leaving servers.", "version")
 	desiredGauge      = describe("drover_servers_desired", "Desired number of servers.")
@@ -69,7 +69,7 @@ func (i *instruments) showObjects(s *scope.Scope, paused bool) {
 		shown.certificatesExpire, shown.overridden = first, overridden
 		if paused {
 			shown.pause()
-			_, shown.hasPlace = s.ControlPlane.Annotations[controlplanev1.RolloutPlaceAnnotation]
+			_, shown.hasSlot = s.ControlPlane.Annotations[controlplanev1.RolloutPlaceAnnotation]
 		}
 	})
 }

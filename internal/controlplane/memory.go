@@ -37,8 +37,8 @@ type reported struct {
 	observed, published time.Time
 	// deletion is the time of the first report about the deletion of the control plane, zero before.
 	deletion time.Time
-	// turn is the time of the next observation while an unreachable cluster waits, zero otherwise.
-	turn time.Time
+	// queuedUntil is the time of the next observation while an unreachable cluster waits, zero otherwise.
+	queuedUntil time.Time
 	// outage is true if the cluster responded neither to the last observation nor to the probe before.
 	outage bool
 	// prepared is the input of the last upkeep.

@@ -45,7 +45,7 @@ func newInstruments(to prometheus.Registerer) *instruments {
 		removals: counter("drover_member_removals_total",
 			"Removed etcd members by path (rke2: requested from RKE2, call: removed through another voter) and by reason "+
 				"(drained, host_failed or no_machine). A removal that needed both paths counts twice. The label ground is "+
-				"deprecated.", "path", "reason", formerReasonLabel),
+				"deprecated.", "path", "reason", previousReasonLabel),
 		overrides: counter("drover_pdb_overrides_total",
 			"Drains of servers that ended while a PodDisruptionBudget protected pods, by what follows: deletion or restart.", "before"),
 	}
@@ -99,7 +99,7 @@ func (i *instruments) count(action model.Action, s model.Observation, err error)
 }
 
 func (i *instruments) countRemoval(path string, why model.Precondition) {
-	i.removals.WithLabelValues(path, removalReasons[why], formerReason(removalReasons[why])).Inc()
+	i.removals.WithLabelValues(path, removalReasons[why], previousReason(removalReasons[why])).Inc()
 }
 
 func (i *instruments) countOverride(inPlace bool) {

@@ -24,10 +24,10 @@ const (
 	// unreachableInterval is the shortest interval while the workload cluster is
 	// unreachable. The ClusterCache reports when the connection is restored.
 	unreachableInterval = 15 * time.Second
-	// turnInterval is the minimum interval between two observations of any unreachable
+	// outageQueueInterval is the minimum interval between two observations of any unreachable
 	// clusters. A network failure makes hundreds of clusters unreachable at once. Their new
 	// conditions would otherwise occupy all workers and the management cluster for a minute.
-	turnInterval = 500 * time.Millisecond
+	outageQueueInterval = 500 * time.Millisecond
 	// followInterval is the shortest interval while a step of a change in place is running.
 	followInterval = time.Second
 	// afterActions and afterRefusal are the intervals if a run has left an action pending.
@@ -45,9 +45,9 @@ type situation struct {
 	outage bool
 	// urgent is true if a user or another controller waits for Drover.
 	urgent bool
-	// turn is the turn of this control plane, zero for none. freeTurn is the first turn
+	// queuedUntil is the turn of this control plane, zero for none. queueEnd is the first turn
 	// that no control plane has.
-	turn, freeTurn time.Time
+	queuedUntil, queueEnd time.Time
 
 	// run is nil until this reconcile has observed. The fields above apply before the
 	// observation, the fields below afterwards.
@@ -69,29 +69,29 @@ type schedule struct {
 	after time.Duration
 	// background is true if the observation must not delay rollouts of other clusters.
 	background bool
-	// turn and freeTurn are the values for the next situation.
-	turn, freeTurn time.Time
+	// queuedUntil and queueEnd are the values for the next situation.
+	queuedUntil, queueEnd time.Time
 }
 
 // next returns when a control plane is observed next, unless a watch reports a change
 // earlier. next is pure. No answer is unsafe: a late observation only resets evidence.
 func next(s situation) schedule {
-	out := schedule{freeTurn: s.freeTurn}
+	out := schedule{queueEnd: s.queueEnd}
 	switch {
 	case s.run != nil:
 		out.after = interval(s)
-		out.background = atRest(*s.run, s.conditions) || isUnreachable(s.run.snapshot)
+		out.background = atRest(*s.run, s.conditions) || isUnreachable(s.run.observation)
 	case s.starting:
 		out.after = unreachableInterval
 	case s.outage && !s.urgent:
-		turn := s.turn
-		if turn.IsZero() {
-			turn = s.now.Add(max(0, s.freeTurn.Sub(s.now)))
-			out.freeTurn = turn.Add(turnInterval)
+		queuedUntil := s.queuedUntil
+		if queuedUntil.IsZero() {
+			queuedUntil = s.now.Add(max(0, s.queueEnd.Sub(s.now)))
+			out.queueEnd = queuedUntil.Add(outageQueueInterval)
 		}
-		if turn.After(s.now) {
+		if queuedUntil.After(s.now) {
 			// The ClusterCache does not report that a probe succeeds again.
-			out.turn, out.after = turn, min(turn.Sub(s.now), unreachableInterval)
+			out.queuedUntil, out.after = queuedUntil, min(queuedUntil.Sub(s.now), unreachableInterval)
 		}
 	}
 	return out
@@ -112,28 +112,28 @@ func interval(s situation) time.Duration {
 		}
 	}
 	// No watch reports a Secret that a user creates without the label of the cluster.
-	lacksSecret := run.snapshot.Cluster.CertificateProblem != ""
+	lacksSecret := run.observation.Cluster.CertificateProblem != ""
 	if !atRest(*run, s.conditions) || lacksSecret {
 		sooner(recheckInterval)
 	}
-	sooner(observe.Recheck(run.snapshot))
+	sooner(observe.Recheck(run.observation))
 	for _, w := range run.decision.Waits {
 		sooner(w.Recheck)
 	}
-	if isUnreachable(run.snapshot) {
+	if isUnreachable(run.observation) {
 		after = max(after, unreachableInterval)
 	}
-	for _, m := range run.snapshot.Machines {
+	for _, m := range run.observation.Machines {
 		if !m.OutdatedAt.IsZero() {
 			// One second later, the time has certainly passed.
-			sooner(m.OutdatedAt.Sub(run.snapshot.Now) + time.Second)
+			sooner(m.OutdatedAt.Sub(run.observation.Now) + time.Second)
 		}
 		if c := m.Change; c != nil && c.State == model.ChangeRunning {
 			// No watch reports the result of a task. A step that lasts is asked less often.
 			sooner(min(followInterval+c.For/30, unreachableInterval))
 		}
 	}
-	if r := run.snapshot.Rotation; r != nil && r.Workers.Value.Busy {
+	if r := run.observation.Rotation; r != nil && r.Workers.Value.Busy {
 		sooner(2 * followInterval)
 	}
 	sooner(s.unpublished)
@@ -150,14 +150,14 @@ func shortened(d time.Duration, random float64) time.Duration {
 // atRest reports whether the control plane is healthy and has nothing to do. The
 // conditions alone are no proof, because they keep their values at the start of an outage.
 func atRest(run run, conditions []metav1.Condition) bool {
-	return isIdle(run.decision) && healthy(conditions) && !isUnreachable(run.snapshot) && observe.Recheck(run.snapshot) == 0
+	return isIdle(run.decision) && healthy(conditions) && !isUnreachable(run.observation) && observe.Recheck(run.observation) == 0
 }
 
 // isIdle reports whether a control plane is in its desired state, or only waits for a window or a place. Hundreds of
 // clusters may wait for days. The wait has the time of the opening, and the queue reports an offer.
 func isIdle(d model.Decision) bool {
 	return d.Action == nil && !slices.ContainsFunc(d.Waits, func(w model.Wait) bool {
-		return w.Rule != plan.WaitForMaintenanceWindow && w.Rule != plan.WaitForRolloutPlace && w.Rule != plan.StopLaterWaves
+		return w.Rule != plan.WaitForMaintenanceWindow && w.Rule != plan.WaitForRolloutSlot && w.Rule != plan.StopLaterWaves
 	})
 }
 

@@ -27,16 +27,16 @@ func TestNextReconcile(t *testing.T) {
 		return run{decision: model.Decision{Waits: []model.Wait{{Rule: rule, Recheck: recheck}}}}
 	}
 	unreachable := waits(2 * time.Second)
-	unreachable.snapshot.ControlPlane.Initialized = true
-	unmatched := run{snapshot: model.Observation{Etcd: model.Etcd{Members: model.Known([]model.Member{{ID: 1}}, now)}}}
-	silent := run{snapshot: model.Observation{ControlPlane: model.ControlPlane{Datastore: model.External}, Machines: []model.Machine{{
+	unreachable.observation.ControlPlane.Initialized = true
+	unmatched := run{observation: model.Observation{Etcd: model.Etcd{Members: model.Known([]model.Member{{ID: 1}}, now)}}}
+	silent := run{observation: model.Observation{ControlPlane: model.ControlPlane{Datastore: model.External}, Machines: []model.Machine{{
 		Node: model.Known(model.Node{Exists: true, Ready: model.ConditionUnknown}, now),
 	}}}}
-	lacksSecret := run{snapshot: model.Observation{Cluster: model.Cluster{CertificateProblem: "the Secret does not exist"}}}
-	due := run{snapshot: model.Observation{Now: now, Machines: []model.Machine{{OutdatedAt: now.Add(time.Minute)}}}}
+	lacksSecret := run{observation: model.Observation{Cluster: model.Cluster{CertificateProblem: "the Secret does not exist"}}}
+	due := run{observation: model.Observation{Now: now, Machines: []model.Machine{{OutdatedAt: now.Add(time.Minute)}}}}
 	changes := func(lasted time.Duration) run {
 		r := unreachable
-		r.snapshot.Machines = []model.Machine{{Change: &model.Change{Step: model.StepSwitch, State: model.ChangeRunning, For: lasted}}}
+		r.observation.Machines = []model.Machine{{Change: &model.Change{Step: model.StepSwitch, State: model.ChangeRunning, For: lasted}}}
 		return r
 	}
 	for name, c := range map[string]struct {
@@ -52,7 +52,7 @@ func TestNextReconcile(t *testing.T) {
 		"a kubelet is down":          {run{}, metav1.ConditionUnknown, metav1.ConditionTrue, recheckInterval, false},
 		"a watch reports the end":    {waits(0), metav1.ConditionTrue, metav1.ConditionTrue, recheckInterval, false},
 		"a window opens in an hour":  {under(plan.WaitForMaintenanceWindow, time.Hour), metav1.ConditionTrue, metav1.ConditionTrue, time.Hour, true},
-		"the rollout is queued":      {under(plan.WaitForRolloutPlace, 0), metav1.ConditionTrue, metav1.ConditionTrue, restInterval, true},
+		"the rollout is queued":      {under(plan.WaitForRolloutSlot, 0), metav1.ConditionTrue, metav1.ConditionTrue, restInterval, true},
 		"a server is drained":        {waits(unreachableInterval), metav1.ConditionTrue, metav1.ConditionTrue, unreachableInterval, false},
 		"a member is to be promoted": {waits(2 * time.Second), metav1.ConditionTrue, metav1.ConditionTrue, 2 * time.Second, false},
 		"the cluster is unreachable": {unreachable, metav1.ConditionTrue, metav1.ConditionTrue, unreachableInterval, true},
@@ -61,7 +61,7 @@ func TestNextReconcile(t *testing.T) {
 		"a restart takes long":       {changes(time.Hour), metav1.ConditionTrue, metav1.ConditionTrue, 15 * time.Second, true},
 		"more actions follow":        {run{decision: model.Decision{Action: model.FinishDeletion{}}}, metav1.ConditionTrue, metav1.ConditionTrue, afterActions, false},
 		"actions were refused":       {run{refused: true, decision: model.Decision{Action: model.FinishDeletion{}}}, metav1.ConditionTrue, metav1.ConditionTrue, time.Second, false},
-		"an outage has just begun":   {run{snapshot: unreachable.snapshot}, metav1.ConditionTrue, metav1.ConditionTrue, recheckInterval, true},
+		"an outage has just begun":   {run{observation: unreachable.observation}, metav1.ConditionTrue, metav1.ConditionTrue, recheckInterval, true},
 		"a member is unmatched":      {unmatched, metav1.ConditionTrue, metav1.ConditionTrue, 15 * time.Second, false},
 		"a server is unreachable":    {silent, metav1.ConditionTrue, "", 15 * time.Second, false},
 	} {

@@ -17,8 +17,8 @@ import (
 
 // recordOverrides stores and reports the drains that have ended against a PDB, also in the scope. The record comes
 // before the next action, which may remove the Machine and the pods.
-func (r *Reconciler) recordOverrides(ctx context.Context, s *scope.Scope, snap model.Observation) error {
-	overrides, added := report.Overrides(s.ControlPlane.Status.PDBOverrides, snap)
+func (r *Reconciler) recordOverrides(ctx context.Context, s *scope.Scope, observed model.Observation) error {
+	overrides, added := report.Overrides(s.ControlPlane.Status.PDBOverrides, observed)
 	if equality.Semantic.DeepEqual(overrides, s.ControlPlane.Status.PDBOverrides) {
 		return nil
 	}

@@ -24,10 +24,10 @@ func (neverProbed) GetHealthCheckingState(context.Context, client.ObjectKey) clu
 func TestPendingServersWithChangesInPlace(t *testing.T) {
 	const field = "spec.preRKE2Commands needs a replacement"
 	for name, c := range map[string]struct {
-		mode      model.InPlaceMode
-		replicas  int
-		obstacles []string
-		want      any
+		mode               model.InPlaceMode
+		replicas           int
+		replacementReasons []string
+		want               any
 	}{
 		"in place":    {model.InPlacePrefer, 3, nil, BeEmpty()},
 		"replaced":    {model.InPlacePrefer, 3, []string{field}, ConsistOf(field)},
@@ -36,14 +36,14 @@ func TestPendingServersWithChangesInPlace(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := clustertest.New(t, 0)
-			snap := model.Observation{ControlPlane: model.ControlPlane{Replicas: c.replicas, MaxSurge: 1, InPlace: c.mode}}
+			observed := model.Observation{ControlPlane: model.ControlPlane{Replicas: c.replicas, MaxSurge: 1, InPlace: c.mode}}
 			for i := range c.replicas {
-				snap.Machines = append(snap.Machines, model.Machine{
-					Name: w.AddServer(i).Name, Outdated: []string{"changed"}, Obstacles: c.obstacles,
-					Node: model.Known(model.Node{Exists: true, Ready: model.ConditionTrue}, snap.Now),
+				observed.Machines = append(observed.Machines, model.Machine{
+					Name: w.AddServer(i).Name, Outdated: []string{"changed"}, ReplacementReasons: c.replacementReasons,
+					Node: model.Known(model.Node{Exists: true, Ready: model.ConditionTrue}, observed.Now),
 				})
 			}
-			rollout := report.Make((&Reconciler{Clusters: neverProbed{}}).input(t.Context(), run{scope: w.Scope(), snapshot: snap})).Status.Rollout
+			rollout := report.Make((&Reconciler{Clusters: neverProbed{}}).input(t.Context(), run{scope: w.Scope(), observation: observed})).Status.Rollout
 			NewWithT(t).Expect(rollout).NotTo(BeNil())
 			NewWithT(t).Expect(rollout.Pending).To(And(HaveLen(c.replicas), HaveEach(HaveField("Obstacles", c.want))))
 		})
@@ -53,8 +53,8 @@ func TestPendingServersWithChangesInPlace(t *testing.T) {
 func TestOnlyALastingFailureToFollowIsReported(t *testing.T) {
 	g, r, s := NewWithT(t), &Reconciler{Clusters: neverProbed{}}, clustertest.New(t, 0).Scope()
 	failures := func(responds bool) []string {
-		snap := model.Observation{Etcd: model.Etcd{Members: model.Fact[[]model.Member]{Known: responds}}}
-		return r.input(t.Context(), run{scope: s, snapshot: snap, followErr: errors.New("forbidden")}).Failures
+		observed := model.Observation{Etcd: model.Etcd{Members: model.Fact[[]model.Member]{Known: responds}}}
+		return r.input(t.Context(), run{scope: s, observation: observed, followErr: errors.New("forbidden")}).Failures
 	}
 	g.Expect(failures(false)).To(BeEmpty())
 	g.Expect(failures(false)).To(BeEmpty())

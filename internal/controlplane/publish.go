@@ -103,8 +103,8 @@ func (r *Reconciler) lastContact(ctx context.Context, run run) time.Time {
 	contact := r.Clusters.GetHealthCheckingState(ctx, run.scope.ClusterKey()).LastProbeSuccessTime
 	r.memory.update(client.ObjectKeyFromObject(run.scope.ControlPlane), func(m *reported) {
 		switch {
-		case run.snapshot.WorkloadObserved():
-			m.contact, contact = nil, run.snapshot.Now
+		case run.observation.WorkloadObserved():
+			m.contact, contact = nil, run.observation.Now
 		case m.contact != nil:
 			contact = *m.contact
 		default:
@@ -186,8 +186,8 @@ func (r *Reconciler) reportWaits(ctx context.Context, run run, v verdict.Result)
 	key := client.ObjectKeyFromObject(run.scope.ControlPlane)
 	var waits []report.LongWait
 	before, now := r.memory.update(key, func(m *reported) {
-		m.waits, waits = report.LongWaits(m.waits, model.Decision{Waits: v.Waits}, run.snapshot.Now)
-		m.phases = report.PhaseStarts(m.phases, run.snapshot)
+		m.waits, waits = report.LongWaits(m.waits, model.Decision{Waits: v.Waits}, run.observation.Now)
+		m.phases = report.PhaseStarts(m.phases, run.observation)
 	})
 	for _, e := range waits {
 		kind := corev1.EventTypeNormal
@@ -200,5 +200,5 @@ func (r *Reconciler) reportWaits(ctx context.Context, run run, v verdict.Result)
 		}
 		ctrl.LoggerFrom(ctx).Info("Waiting", "cause", e.Note)
 	}
-	measured.show(key, run.snapshot, run.decision, v, waits, report.PhaseDurations(before.phases, now.phases, run.snapshot.Now))
+	measured.show(key, run.observation, run.decision, v, waits, report.PhaseDurations(before.phases, now.phases, run.observation.Now))
 }

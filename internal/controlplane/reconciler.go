@@ -52,7 +52,7 @@ type Observer interface {
 // Actor carries out one action. The error is an act.Refused if a precondition of
 // the action no longer holds.
 type Actor interface {
-	Do(ctx context.Context, s *scope.Scope, snap model.Observation, action model.Action) error
+	Do(ctx context.Context, s *scope.Scope, observed model.Observation, action model.Action) error
 	// Follow updates the records of changes in place, also in the scope.
 	Follow(ctx context.Context, s *scope.Scope) error
 }
@@ -78,8 +78,8 @@ type Reconciler struct {
 	Actor    Actor
 	Keeper   Keeper
 	Clusters Clusters
-	// Places is the queue of rollouts. Nil means that there is no limit, and that there are no waves.
-	Places *rolloutlimit.Queue
+	// Slots is the queue of rollouts. Nil means that there is no limit, and that there are no waves.
+	Slots *rolloutlimit.Queue
 	// Rest closes the connections to the etcd members of a control plane that needs no
 	// action. Nil keeps the connections until their idle time has passed.
 	Rest func(*scope.Scope)
@@ -106,10 +106,10 @@ type Reconciler struct {
 	// Trace receives every decision and its result. Nil disables the trace.
 	Trace Trace
 
-	watches    watches
-	memory     memory
-	turns      turns
-	traceFails atomic.Bool
+	watches     watches
+	memory      memory
+	outageQueue outageQueue
+	traceFails  atomic.Bool
 }
 
 // timeout returns the timeout of one reconcile, which needs several observations. The
@@ -127,7 +127,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	}
 	s, err := scope.Load(ctx, r.Client, r.Client, cp)
 	if errors.Is(err, scope.ErrNoCluster) {
-		r.Places.NoteNoCluster(cp)
+		r.Slots.NoteNoCluster(cp)
 		return ctrl.Result{}, r.withoutCluster(ctx, cp)
 	}
 	if err != nil {
@@ -136,7 +136,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	isPaused, _, err := paused.EnsurePausedCondition(ctx, r.Client, s.Cluster, cp)
 	measured.showObjects(s, isPaused)
 	if isPaused {
-		r.Places.Pause(s)
+		r.Slots.Pause(s)
 	}
 	if err != nil || isPaused {
 		return ctrl.Result{}, ignoreNotFound(err)
@@ -177,8 +177,8 @@ func (r *Reconciler) reconcile(ctx context.Context, s *scope.Scope) (ctrl.Result
 	if !run.observed {
 		return ctrl.Result{}, run.err
 	}
-	r.rememberForTurn(ctx, s, run.snapshot)
-	r.Places.Note(run.scope.ControlPlane, rolloutlimit.UseOf(run.snapshot, run.decision))
+	r.rememberOutage(ctx, s, run.observation)
+	r.Slots.Note(run.scope.ControlPlane, rolloutlimit.UseOf(run.observation, run.decision))
 	if r.Rest != nil && isIdle(run.decision) {
 		r.Rest(run.scope)
 	}
@@ -194,9 +194,9 @@ func (r *Reconciler) reconcile(ctx context.Context, s *scope.Scope) (ctrl.Result
 		return ctrl.Result{}, err
 	}
 	r.memory.update(client.ObjectKeyFromObject(run.scope.ControlPlane), func(m *reported) {
-		m.observed = run.snapshot.Now
+		m.observed = run.observation.Now
 		if m.members = nil; atRest(run, rep.Status.Conditions) {
-			m.members = run.snapshot.Etcd.Members.Value
+			m.members = run.observation.Etcd.Members.Value
 		}
 	})
 	return next(situation{
@@ -206,12 +206,12 @@ func (r *Reconciler) reconcile(ctx context.Context, s *scope.Scope) (ctrl.Result
 
 // recordWave passes the result of a run to later waves, and completes the report.
 func (r *Reconciler) recordWave(ctx context.Context, run run, rep *report.Report) error {
-	outcome := rolloutlimit.Outcome{Observation: run.snapshot, Decision: run.decision}
+	outcome := rolloutlimit.Outcome{Observation: run.observation, Decision: run.decision}
 	if v := rep.Verdict; v.State == verdict.NeedsOperator && v.Cause != model.CauseWave && v.Cause != model.CauseWorker {
 		outcome.Problem = model.Stable(v.Message)
 	}
 	var err error
-	rep.Status.Wave, err = r.Places.Record(ctx, r.Client, run.scope, outcome)
+	rep.Status.Wave, err = r.Slots.Record(ctx, r.Client, run.scope, outcome)
 	return ignoreNotFound(err)
 }
 
@@ -257,19 +257,19 @@ func ignoreNotFound(err error) error { return kerrors.FilterOut(err, apierrors.I
 // input returns the input of the report.
 func (r *Reconciler) input(ctx context.Context, run run) report.Input {
 	in := report.Input{
-		ControlPlane: run.scope.ControlPlane,
-		Cluster:      run.scope.Cluster,
-		Snapshot:     run.snapshot,
-		Decision:     run.decision,
-		Refused:      run.refused,
-		Order:        plan.DepartureOrder(run.snapshot),
-		Restarts:     plan.RestartOrder(run.snapshot),
-		Obstacles:    map[string][]string{},
-		Held:         plan.RolloutHeld(run.snapshot),
-		LastContact:  r.lastContact(ctx, run),
+		ControlPlane:       run.scope.ControlPlane,
+		Cluster:            run.scope.Cluster,
+		Observation:        run.observation,
+		Decision:           run.decision,
+		Refused:            run.refused,
+		Order:              plan.DepartureOrder(run.observation),
+		Restarts:           plan.RestartOrder(run.observation),
+		ReplacementReasons: map[string][]string{},
+		Held:               plan.RolloutHeld(run.observation),
+		LastContact:        r.lastContact(ctx, run),
 	}
-	for _, m := range run.snapshot.Machines {
-		in.Obstacles[m.Name] = plan.Obstacles(run.snapshot, m)
+	for _, m := range run.observation.Machines {
+		in.ReplacementReasons[m.Name] = plan.ReplacementReasons(run.observation, m)
 	}
 	for _, name := range run.scope.Names() {
 		in.Machines = append(in.Machines, run.scope.Machines[name])
@@ -292,6 +292,6 @@ func (r *Reconciler) input(ctx context.Context, run run) report.Input {
 	if now.followFails && (before.followFails || slices.ContainsFunc(in.ControlPlane.Status.Waits, isFailure)) {
 		in.Failures = append(in.Failures, "Failed to follow "+run.followed()+": "+run.followErr.Error())
 	}
-	in.UpkeepFailures = now.upkeep.fact(run.snapshot.Now)
+	in.UpkeepFailures = now.upkeep.fact(run.observation.Now)
 	return in
 }

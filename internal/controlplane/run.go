@@ -26,9 +26,9 @@ type run struct {
 	// scope is the scope of the last observation.
 	scope *scope.Scope
 	// observed is true if snapshot and decision are set.
-	observed bool
-	snapshot model.Observation
-	decision model.Decision
+	observed    bool
+	observation model.Observation
+	decision    model.Decision
 	// actions is the number of attempted actions.
 	actions int
 	// refused is true if the run has ended because of refusals.
@@ -44,14 +44,14 @@ type run struct {
 // followFails reports whether followErr has a cause other than a conflict or an unreachable workload cluster.
 func (r run) followFails() bool {
 	return kerrors.FilterOut(r.followErr, func(err error) bool {
-		mayBeOutage := !r.snapshot.WorkloadObserved() && !secrets.IsDenied(err)
+		mayBeOutage := !r.observation.WorkloadObserved() && !secrets.IsDenied(err)
 		return apierrors.IsConflict(err) || mayBeOutage
 	}) != nil
 }
 
 // followed returns what followErr is about.
 func (r run) followed() string {
-	switch restore, rotation := r.snapshot.Restore, r.snapshot.Rotation; {
+	switch restore, rotation := r.observation.Restore, r.observation.Rotation; {
 	case restore != nil && restore.Started:
 		return "restore " + restore.Name
 	case rotation.Active():
@@ -81,16 +81,16 @@ func (r *Reconciler) run(ctx context.Context, s *scope.Scope) run {
 	refusals, began, live := 0, time.Now(), false
 	for {
 		out.followErr = r.Actor.Follow(ctx, s)
-		snapshot, err := r.Observer.Observe(ctx, s)
+		observed, err := r.Observer.Observe(ctx, s)
 		if err != nil {
 			out.err = fmt.Errorf("observe: %w", err)
 			return out
 		}
-		if out.err = r.recordOverrides(ctx, s, snapshot); out.err != nil {
+		if out.err = r.recordOverrides(ctx, s, observed); out.err != nil {
 			return out
 		}
-		out.scope, out.snapshot, out.observed = s, snapshot, true
-		out.decision = plan.Decide(snapshot)
+		out.scope, out.observation, out.observed = s, observed, true
+		out.decision = plan.Decide(observed)
 		switch {
 		case out.decision.Action == nil:
 			r.traceDecision(ctx, out, nil)
@@ -139,9 +139,9 @@ func (r *Reconciler) do(ctx context.Context, s *scope.Scope, out run, live bool)
 	}
 	var err error = act.Refused{Reason: changed + " since the decision"}
 	if changed == "" {
-		err = r.Actor.Do(ctx, s, out.snapshot, action)
+		err = r.Actor.Do(ctx, s, out.observation, action)
 	}
-	measured.count(action, out.snapshot, err)
+	measured.count(action, out.observation, err)
 	switch {
 	case act.IsRefused(err):
 		log.Info("Action refused", "reason", err.Error())

@@ -21,14 +21,14 @@ import (
 const limited = "limited"
 
 // oneAtATime returns a queue with one place, waves and a fast clock, and the standing of all control planes.
-func oneAtATime(cache client.Reader) (*rolloutlimit.Queue, func(*controlplanev1.RKE2ControlPlane) model.Place) {
+func oneAtATime(cache client.Reader) (*rolloutlimit.Queue, func(*controlplanev1.RKE2ControlPlane) model.Slot) {
 	began := time.Now()
 	queue := &rolloutlimit.Queue{Limit: 1, Soak: time.Minute, Cache: cache, WatchFilter: limited, Now: func() time.Time { return began.Add(5 * time.Since(began)) }}
-	return queue, func(cp *controlplanev1.RKE2ControlPlane) model.Place {
+	return queue, func(cp *controlplanev1.RKE2ControlPlane) model.Slot {
 		if cp.Labels[clusterv1.WatchLabel] != limited {
-			return model.PlaceNotNeeded
+			return model.SlotNotNeeded
 		}
-		return queue.Standing(cp)
+		return queue.SlotState(cp)
 	}
 }
 
@@ -76,7 +76,7 @@ func TestRolloutWaitsForItsWindow(t *testing.T) {
 	w.awaitMachines(2)
 }
 
-func TestStuckRolloutKeepsTheOnlyPlace(t *testing.T) {
+func TestStuckRolloutKeepsTheOnlySlot(t *testing.T) {
 	stuck, next := newWorld(t), newWorld(t)
 	for _, w := range []*world{stuck, next} {
 		w.joinedServer()
@@ -95,7 +95,7 @@ func TestStuckRolloutKeepsTheOnlyPlace(t *testing.T) {
 			w.awaitMachines(2)
 		}
 	}
-	next.awaitWait(plan.WaitForRolloutPlace)
+	next.awaitWait(plan.WaitForRolloutSlot)
 	stuck.update(func(cp *controlplanev1.RKE2ControlPlane) { cp.Annotations[controlplanev1.HoldRolloutAnnotation] = "" })
 	next.g.Consistently(next.machines, 4*time.Second).Should(HaveLen(1))
 	stuck.g.Expect(stuck.get().Annotations).To(HaveKey(controlplanev1.RolloutPlaceAnnotation))

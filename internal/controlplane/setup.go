@@ -115,10 +115,10 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, connections Source, opti
 			clustercache.WatchForProbeFailure(report.ContactGrace)))
 		u = u.WatchesRawSource(connections.GetClusterSource(upkeepControllerName, r.clusterToControlPlane))
 	}
-	if r.Places != nil {
-		r.Places.Wake = func(ctx context.Context, key client.ObjectKey) { wake(ctx, r.watches.woken, key) }
+	if r.Slots != nil {
+		r.Slots.Wake = func(ctx context.Context, key client.ObjectKey) { wake(ctx, r.watches.woken, key) }
 		b = b.Watches(&controlplanev1.RKE2ControlPlane{}, handler.Funcs{UpdateFunc: r.noteEdit})
-		if err := mgr.Add(r.Places); err != nil {
+		if err := mgr.Add(r.Slots); err != nil {
 			return fmt.Errorf("failed to set up the queue of rollouts: %w", err)
 		}
 	}
@@ -134,7 +134,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, connections Source, opti
 func (r *Reconciler) noteEdit(_ context.Context, e event.UpdateEvent, _ workqueue.TypedRateLimitingInterface[reconcile.Request]) {
 	before, wasPlane := e.ObjectOld.(*controlplanev1.RKE2ControlPlane)
 	if after, isPlane := e.ObjectNew.(*controlplanev1.RKE2ControlPlane); wasPlane && isPlane {
-		r.Places.NoteEdit(before, after)
+		r.Slots.NoteEdit(before, after)
 	}
 }
 

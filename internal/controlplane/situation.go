@@ -16,9 +16,9 @@ import (
 	"github.com/drover-project/drover/internal/model"
 )
 
-// turns distributes the observations of unreachable clusters over time, in the order of
+// outageQueue distributes the observations of unreachable clusters over time, in the order of
 // arrival. The zero value is ready to use.
-type turns struct {
+type outageQueue struct {
 	mu   sync.Mutex
 	free time.Time
 }
@@ -29,14 +29,14 @@ func (r *Reconciler) untilObservation(ctx context.Context, s *scope.Scope, now t
 	last := r.memory.of(key)
 	in := situation{
 		now: now, starting: awaitsUpkeep(s, last) || r.awaitsConnection(ctx, s),
-		outage: last.outage || r.probeFailed(ctx, s), urgent: isUrgent(s), turn: last.turn,
+		outage: last.outage || r.probeFailed(ctx, s), urgent: isUrgent(s), queuedUntil: last.queuedUntil,
 	}
-	r.turns.mu.Lock()
-	defer r.turns.mu.Unlock()
-	in.freeTurn = r.turns.free
+	r.outageQueue.mu.Lock()
+	defer r.outageQueue.mu.Unlock()
+	in.queueEnd = r.outageQueue.free
 	out := next(in)
-	r.turns.free = out.freeTurn
-	r.memory.update(key, func(m *reported) { m.turn = out.turn })
+	r.outageQueue.free = out.queueEnd
+	r.memory.update(key, func(m *reported) { m.queuedUntil = out.queuedUntil })
 	return out.after
 }
 
@@ -67,8 +67,8 @@ func awaitsUpkeep(s *scope.Scope, last reported) bool {
 		!s.InitializedOnRecord() && s.ControlPlane.DeletionTimestamp.IsZero() && s.Cluster.DeletionTimestamp.IsZero()
 }
 
-// rememberForTurn stores whether an observation has found an outage.
-func (r *Reconciler) rememberForTurn(ctx context.Context, s *scope.Scope, observed model.Observation) {
+// rememberOutage stores whether an observation has found an outage.
+func (r *Reconciler) rememberOutage(ctx context.Context, s *scope.Scope, observed model.Observation) {
 	outage := isUnreachable(observed) && r.probeFailed(ctx, s)
 	r.memory.update(client.ObjectKeyFromObject(s.ControlPlane), func(m *reported) { m.outage = outage })
 }

@@ -56,9 +56,9 @@ func prepare(_ context.Context, mgr ctrl.Manager, admin client.Client) error {
 	api = admin
 	connector := &connect.Connector{Secrets: mgr.GetClient(), Clusters: workload.New(unreachable{}), Members: etcd.NewPool(time.Now)}
 	recorder := eventseries.Recorder(mgr.GetEventRecorder("test"), mgr.GetScheme())
-	queue, standing := oneAtATime(mgr.GetCache())
-	seen.observer = observe.New(observe.Options{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Standing: standing, Waves: queue.Waves, Watched: queue.Watched, Connector: connector})
-	seen.actor = act.New(act.Options{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Connector: connector, Places: queue, Recorder: recorder})
+	queue, result := oneAtATime(mgr.GetCache())
+	seen.observer = observe.New(observe.Options{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Standing: result, Waves: queue.Waves, Watched: queue.Watched, Connector: connector})
+	seen.actor = act.New(act.Options{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Connector: connector, Slots: queue, Recorder: recorder})
 	underTest = &Reconciler{
 		Client:   mgr.GetClient(),
 		Live:     mgr.GetAPIReader(),
@@ -66,7 +66,7 @@ func prepare(_ context.Context, mgr ctrl.Manager, admin client.Client) error {
 		Actor:    seen,
 		Keeper:   &upkeep.Upkeep{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Nodes: unreachable{}, Now: time.Now},
 		Clusters: unreachable{},
-		Places:   queue,
+		Slots:    queue,
 		Recorder: recorder,
 		Trace:    trace.NewWriter(decisions),
 	}
@@ -114,19 +114,19 @@ func (w *workloads) fail(namespace string, fault func(model.Action) error) {
 
 // Observe implements Observer.
 func (w *workloads) Observe(ctx context.Context, s *scope.Scope) (model.Observation, error) {
-	snapshot, err := w.observer.Observe(ctx, s)
+	observed, err := w.observer.Observe(ctx, s)
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if overlay := w.overlay[s.Cluster.Namespace]; overlay != nil && err == nil {
-		overlay(&snapshot)
+		overlay(&observed)
 	}
-	return snapshot, err
+	return observed, err
 }
 
 // CheckEtcd implements Observer.
 func (w *workloads) CheckEtcd(ctx context.Context, s *scope.Scope, members []model.Member) error {
-	snapshot, err := w.Observe(ctx, s)
-	if err == nil && len(snapshot.Etcd.Members.Value) != len(members) {
+	observed, err := w.Observe(ctx, s)
+	if err == nil && len(observed.Etcd.Members.Value) != len(members) {
 		err = errors.New("there are other members")
 	}
 	return err
@@ -136,7 +136,7 @@ func (w *workloads) CheckEtcd(ctx context.Context, s *scope.Scope, members []mod
 func (w *workloads) Follow(ctx context.Context, s *scope.Scope) error { return w.actor.Follow(ctx, s) }
 
 // Do implements Actor.
-func (w *workloads) Do(ctx context.Context, s *scope.Scope, snap model.Observation, action model.Action) error {
+func (w *workloads) Do(ctx context.Context, s *scope.Scope, observed model.Observation, action model.Action) error {
 	w.mu.Lock()
 	fault := w.fault[s.Cluster.Namespace]
 	w.mu.Unlock()
@@ -145,5 +145,5 @@ func (w *workloads) Do(ctx context.Context, s *scope.Scope, snap model.Observati
 			return err
 		}
 	}
-	return w.actor.Do(ctx, s, snap, action)
+	return w.actor.Do(ctx, s, observed, action)
 }

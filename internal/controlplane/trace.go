@@ -15,9 +15,9 @@ import (
 // Trace records observations, decisions and results.
 type Trace interface {
 	// Begin records a decision before its action is carried out.
-	Begin(r trace.Record) error
+	Begin(r trace.DecisionRecord) error
 	// Write records a decision and its result.
-	Write(r trace.Record) error
+	Write(r trace.DecisionRecord) error
 	// Forget ends the records of a control plane, given as namespace/name.
 	Forget(controlPlane string) error
 }
@@ -43,11 +43,11 @@ func (r *Reconciler) traceBegin(ctx context.Context, run run) {
 	}
 }
 
-func (run run) record() trace.Record {
+func (run run) record() trace.DecisionRecord {
 	cp := run.scope.ControlPlane
-	return trace.Record{
+	return trace.DecisionRecord{
 		Time: time.Now(), ControlPlane: client.ObjectKeyFromObject(cp).String(), UID: string(cp.UID),
-		Snapshot: run.snapshot, Decision: run.decision, Result: trace.Result{State: trace.None},
+		Observation: run.observation, Decision: run.decision, Result: trace.Result{State: trace.None},
 	}
 }
 

@@ -48,9 +48,9 @@ func (f *file) bytes() []byte {
 }
 
 // records returns the records of the world's control plane, including the results of actions.
-func (w *world) records() []trace.Record {
+func (w *world) records() []trace.DecisionRecord {
 	w.Helper()
-	var out []trace.Record
+	var out []trace.DecisionRecord
 	for r := trace.NewReader(bytes.NewReader(decisions.bytes())); ; {
 		record, err := r.Next()
 		if errors.Is(err, io.EOF) {
@@ -69,7 +69,7 @@ func (w *world) records() []trace.Record {
 }
 
 // steps are the actions of records, each with its result.
-func steps(records []trace.Record) []string {
+func steps(records []trace.DecisionRecord) []string {
 	var out []string
 	for _, r := range records {
 		if r.Decision.Action == nil {
@@ -117,9 +117,9 @@ func TestUpgradeIsTraced(t *testing.T) {
 	w.g.Expect(last.Result).To(Equal(trace.Result{State: trace.None}))
 	for _, r := range all {
 		w.g.Expect(r.UID).To(BeEquivalentTo(w.get().UID))
-		w.g.Expect(r.Time).To(BeTemporally(">=", r.Snapshot.Now))
+		w.g.Expect(r.Time).To(BeTemporally(">=", r.Observation.Now))
 		// What is read back can be decided on again.
-		w.g.Expect(plan.Decide(r.Snapshot)).To(Equal(r.Decision))
+		w.g.Expect(plan.Decide(r.Observation)).To(Equal(r.Decision))
 	}
 	w.expectNoSecrets()
 
@@ -190,13 +190,13 @@ type brokenTrace struct {
 }
 
 // Write implements Trace.
-func (b *brokenTrace) Write(trace.Record) error {
+func (b *brokenTrace) Write(trace.DecisionRecord) error {
 	b.calls++
 	return b.err
 }
 
 // Begin implements Trace.
-func (b *brokenTrace) Begin(trace.Record) error { return b.err }
+func (b *brokenTrace) Begin(trace.DecisionRecord) error { return b.err }
 
 // Forget implements Trace.
 func (b *brokenTrace) Forget(string) error { return b.err }

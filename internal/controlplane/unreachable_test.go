@@ -32,34 +32,34 @@ func runningControlPlane(name string) *scope.Scope {
 	return &scope.Scope{ControlPlane: &controlplanev1.RKE2ControlPlane{ObjectMeta: meta}, Cluster: &clusterv1.Cluster{}, Machines: collections.Machines{"m": {}}}
 }
 
-func TestUnreachableClustersTakeTurns(t *testing.T) {
+func TestUnreachableClustersAreQueued(t *testing.T) {
 	g, r, now := NewWithT(t), &Reconciler{Clusters: failedProbes(1)}, time.Now()
 	for i := range 300 {
-		g.Expect(untilTurn(t, r, runningControlPlane(strconv.Itoa(i)), now)).To(Equal(time.Duration(i) * time.Second / 2))
+		g.Expect(waitInOutageQueue(t, r, runningControlPlane(strconv.Itoa(i)), now)).To(Equal(time.Duration(i) * time.Second / 2))
 	}
 	s := runningControlPlane("20")
-	g.Expect(untilTurn(t, r, s, now.Add(time.Second))).To(Equal(9*time.Second), "an event does not change the turn")
-	g.Expect(untilTurn(t, r, s, now.Add(10*time.Second))).To(BeZero())
-	g.Expect(untilTurn(t, r, s, now.Add(10*time.Second))).To(Equal(140*time.Second), "the next turn comes after all others")
+	g.Expect(waitInOutageQueue(t, r, s, now.Add(time.Second))).To(Equal(9*time.Second), "an event does not change the turn")
+	g.Expect(waitInOutageQueue(t, r, s, now.Add(10*time.Second))).To(BeZero())
+	g.Expect(waitInOutageQueue(t, r, s, now.Add(10*time.Second))).To(Equal(140*time.Second), "the next turn comes after all others")
 	g.Expect(r.reconcile(t.Context(), s)).To(HaveField("RequeueAfter", unreachableInterval), "nothing is observed")
 	r.Clusters = failedProbes(0)
-	g.Expect(untilTurn(t, r, s, now)).To(BeZero(), "the cluster responds again, and no outage was observed")
+	g.Expect(waitInOutageQueue(t, r, s, now)).To(BeZero(), "the cluster responds again, and no outage was observed")
 }
 
-func TestFirstObservationAfterAnOutageNeedsATurn(t *testing.T) {
+func TestFirstObservationAfterAnOutageIsQueued(t *testing.T) {
 	g, now, s := NewWithT(t), time.Now(), runningControlPlane("a")
-	r := &Reconciler{Clusters: failedProbes(5), turns: turns{free: now.Add(time.Minute)}}
+	r := &Reconciler{Clusters: failedProbes(5), outageQueue: outageQueue{free: now.Add(time.Minute)}}
 	unobserved := model.Observation{ControlPlane: model.ControlPlane{Initialized: true}}
-	r.rememberForTurn(t.Context(), s, unobserved)
+	r.rememberOutage(t.Context(), s, unobserved)
 	r.Clusters = failedProbes(0)
-	g.Expect(untilTurn(t, r, s, now)).To(Equal(time.Minute))
+	g.Expect(waitInOutageQueue(t, r, s, now)).To(Equal(time.Minute))
 	now = now.Add(time.Minute)
-	g.Expect(untilTurn(t, r, s, now)).To(BeZero())
-	r.rememberForTurn(t.Context(), s, unobserved)
-	g.Expect(untilTurn(t, r, s, now)).To(BeZero(), "a failed observation is no outage while probes succeed")
+	g.Expect(waitInOutageQueue(t, r, s, now)).To(BeZero())
+	r.rememberOutage(t.Context(), s, unobserved)
+	g.Expect(waitInOutageQueue(t, r, s, now)).To(BeZero(), "a failed observation is no outage while probes succeed")
 }
 
-func TestUrgentWorkNeedsNoTurn(t *testing.T) {
+func TestUrgentWorkIsNotQueued(t *testing.T) {
 	deleted := ptr.To(metav1.Now())
 	for name, change := range map[string]func(*scope.Scope){
 		"the first server starts":      func(s *scope.Scope) { s.ControlPlane.Annotations, s.Machines = nil, nil },
@@ -75,17 +75,17 @@ func TestUrgentWorkNeedsNoTurn(t *testing.T) {
 			}
 		},
 	} {
-		r, s := &Reconciler{Clusters: failedProbes(1), turns: turns{free: deleted.Add(time.Hour)}}, runningControlPlane("a")
+		r, s := &Reconciler{Clusters: failedProbes(1), outageQueue: outageQueue{free: deleted.Add(time.Hour)}}, runningControlPlane("a")
 		change(s)
-		NewWithT(t).Expect(untilTurn(t, r, s, deleted.Time)).To(BeZero(), name)
+		NewWithT(t).Expect(waitInOutageQueue(t, r, s, deleted.Time)).To(BeZero(), name)
 	}
 }
 
-// untilTurn triggers a reconcile and returns the time until the turn of the control plane.
-func untilTurn(t *testing.T, r *Reconciler, s *scope.Scope, now time.Time) time.Duration {
+// waitInOutageQueue triggers a reconcile and returns the time until the turn of the control plane.
+func waitInOutageQueue(t *testing.T, r *Reconciler, s *scope.Scope, now time.Time) time.Duration {
 	t.Helper()
 	after := r.untilObservation(t.Context(), s, now)
-	turn := max(0, r.memory.of(client.ObjectKeyFromObject(s.ControlPlane)).turn.Sub(now))
-	NewWithT(t).Expect(after).To(Equal(min(turn, unreachableInterval)))
-	return turn
+	queuedUntil := max(0, r.memory.of(client.ObjectKeyFromObject(s.ControlPlane)).queuedUntil.Sub(now))
+	NewWithT(t).Expect(after).To(Equal(min(queuedUntil, unreachableInterval)))
+	return queuedUntil
 }

@@ -29,7 +29,7 @@ func TestRollbackOfTheCanaryStopsLaterWaves(t *testing.T) {
 	}
 	awaitReason := func(part string) {
 		t.Helper()
-		production.g.Eventually(func() controlplanev1.Wait { return production.awaitWait(plan.WaitForRolloutPlace) }).WithTimeout(patience).Should(And(
+		production.g.Eventually(func() controlplanev1.Wait { return production.awaitWait(plan.WaitForRolloutSlot) }).WithTimeout(patience).Should(And(
 			HaveField("Message", ContainSubstring(part)), HaveField("NeedsOperator", false),
 			HaveField("Blockers", ConsistOf(HaveField("Name", canary.namespace+"/demo-cp")))))
 	}

@@ -65,7 +65,7 @@ func addControlPlane(ctx context.Context, mgr ctrl.Manager, o Options) error {
 		Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Connector: connector, AskSurvivors: true, BootstrapData: o.bootstrapData(), Storage: &buckets,
 		DryRuns: mgr.GetClient(), DryRunRestore: act.NewDryRun(mgr.GetClient(), mgr.GetAPIReader(), o.bootstrapData()).Restore,
 	}
-	if observing.ManagementCA, err = authorities(mgr.GetConfig()); err != nil {
+	if observing.ManagementCA, err = cas(mgr.GetConfig()); err != nil {
 		return err
 	}
 	kinds, err := addOperations(mgr, o, observing)
@@ -73,7 +73,7 @@ func addControlPlane(ctx context.Context, mgr ctrl.Manager, o Options) error {
 		return err
 	}
 	queue := o.queue(mgr.GetCache(), &observing)
-	keeper := &upkeep.Upkeep{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Nodes: clusters, Servers: connector, Authorities: connector, Now: time.Now, CrossNamespaceReferences: o.Webhooks.CrossNamespaceReferences}
+	keeper := &upkeep.Upkeep{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Nodes: clusters, Servers: connector, CAs: connector, Now: time.Now, CrossNamespaceReferences: o.Webhooks.CrossNamespaceReferences}
 	keeper.Kubeconfigs = connector.Kubeconfigs
 	changer := &restart.Changer{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Clusters: connector.Clusters, Settings: o.bootstrapData()}
 	observing.Workers = &rotation.Workers{Changer: changer, Connector: connector, Recorder: recorder}
@@ -81,9 +81,9 @@ func addControlPlane(ctx context.Context, mgr ctrl.Manager, o Options) error {
 		Client:      mgr.GetClient(),
 		Live:        mgr.GetAPIReader(),
 		Observer:    observe.New(observing),
-		Actor:       act.New(act.Options{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Connector: connector, Changer: changer, Workers: observing.Workers, Places: queue, Recorder: recorder}),
+		Actor:       act.New(act.Options{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Connector: connector, Changer: changer, Workers: observing.Workers, Slots: queue, Recorder: recorder}),
 		Keeper:      keeper,
-		Places:      queue,
+		Slots:       queue,
 		Clusters:    clusters,
 		Rest:        connector.Rest,
 		SetAtRest:   watched.SetAtRest,
@@ -115,15 +115,15 @@ func (o Options) queue(cache client.Reader, observing *observe.Options) *rollout
 		return nil
 	}
 	q := &rolloutlimit.Queue{Limit: o.MaxConcurrentRollouts, Soak: o.WaveSoakTime, Cache: cache, WatchFilter: o.WatchFilter, Now: time.Now}
-	observing.Standing = q.Standing
+	observing.Standing = q.SlotState
 	if q.Soak > 0 {
 		observing.Waves, observing.Watched = q.Waves, q.Watched
 	}
 	return q
 }
 
-// authorities returns the certificate authorities of an API server in PEM format.
-func authorities(config *rest.Config) ([]byte, error) {
+// cas returns the certificate authorities of an API server in PEM format.
+func cas(config *rest.Config) ([]byte, error) {
 	only := &rest.Config{TLSClientConfig: rest.TLSClientConfig{CAData: config.CAData, CAFile: config.CAFile}}
 	if err := rest.LoadTLSFiles(only); err != nil {
 		return nil, fmt.Errorf("failed to read the CA of the management cluster: %w", err)

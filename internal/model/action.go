@@ -167,9 +167,9 @@ type RefuseRestore struct {
 	Why string `json:"why"`
 }
 
-// DeleteFormerNodes deletes the Nodes of the previous servers after a restore. RKE2 then accepts new servers with the
-// same host names. Restore.FormerNodes lists the Nodes.
-type DeleteFormerNodes struct{}
+// DeletePreviousNodes deletes the Nodes of the previous servers after a restore. RKE2 then accepts new servers with the
+// same host names. Restore.PreviousNodes lists the Nodes.
+type DeletePreviousNodes struct{}
 
 // DeleteNode deletes the Node of a removed server, which has outlived its Machine.
 type DeleteNode struct {
@@ -275,7 +275,7 @@ func (a RefuseRestore) Describe() string {
 }
 
 // Describe implements Action.
-func (DeleteFormerNodes) Describe() string { return "delete the Nodes of previous servers" }
+func (DeletePreviousNodes) Describe() string { return "delete the Nodes of previous servers" }
 
 // Describe implements Action.
 func (a DeleteNode) Describe() string { return "delete Node " + a.Node + " of a removed server" }

@@ -45,15 +45,15 @@ func (EndChange) class() Class        { return ClassRestart }
 
 func (RestoreHooks) class() Class { return ClassKeepHooks }
 
-func (TakePlace) class() Class    { return ClassQueue }
-func (ReleasePlace) class() Class { return ClassQueue }
+func (TakeSlot) class() Class    { return ClassQueue }
+func (ReleaseSlot) class() Class { return ClassQueue }
 
-func (StartRestore) class() Class      { return ClassOperate }
-func (RefuseRestore) class() Class     { return ClassOperate }
-func (DeleteFormerNodes) class() Class { return ClassOperate }
-func (CompleteRestore) class() Class   { return ClassOperate }
-func (AdvanceRotation) class() Class   { return ClassOperate }
-func (CallSupervisor) class() Class    { return ClassOperate }
-func (RestartWorker) class() Class     { return ClassOperate }
-func (RefuseRotation) class() Class    { return ClassOperate }
-func (CompleteRotation) class() Class  { return ClassOperate }
+func (StartRestore) class() Class        { return ClassOperate }
+func (RefuseRestore) class() Class       { return ClassOperate }
+func (DeletePreviousNodes) class() Class { return ClassOperate }
+func (CompleteRestore) class() Class     { return ClassOperate }
+func (AdvanceRotation) class() Class     { return ClassOperate }
+func (CallSupervisor) class() Class      { return ClassOperate }
+func (RestartWorker) class() Class       { return ClassOperate }
+func (RefuseRotation) class() Class      { return ClassOperate }
+func (CompleteRotation) class() Class    { return ClassOperate }

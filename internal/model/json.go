@@ -2,6 +2,7 @@ package model
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"reflect"
@@ -12,16 +13,24 @@ import (
 func Actions() []Action {
 	return []Action{
 		CreateMachine{}, DeleteMachine{}, RestoreHooks{}, ExcludeFromLoadBalancers{}, ReleasePreDrainHook{}, MoveLeader{},
-		RequestMemberRemoval{}, RemoveMember{}, ReleasePreTerminateHook{}, DropHooks{}, FinishDeletion{}, StartRestore{}, DeleteFormerNodes{}, CompleteRestore{},
+		RequestMemberRemoval{}, RemoveMember{}, ReleasePreTerminateHook{}, DropHooks{}, FinishDeletion{}, StartRestore{}, DeletePreviousNodes{}, CompleteRestore{},
 		AdvanceRotation{}, CallSupervisor{}, RestartWorker{}, RefuseRotation{}, CompleteRotation{}, TakeSnapshot{},
 		SetNodeRef{}, MoveVirtualIP{}, BlockJoins{}, AllowJoins{}, RefuseRestore{},
 		PrepareChange{}, AnnounceRestart{}, DrainNode{}, RestartServer{}, AllowRemediation{}, EndChange{},
-		TakePlace{}, ReleasePlace{}, DeleteNode{},
+		TakeSlot{}, ReleaseSlot{}, DeleteNode{},
 	}
 }
 
 // KindOf returns the kind of an action, as in "RemoveMember".
-func KindOf(a Action) string { return reflect.TypeOf(a).Name() }
+func KindOf(a Action) string {
+	name := reflect.TypeOf(a).Name()
+	return cmp.Or(releasedKinds[name], name)
+}
+
+// releasedKinds are the kinds that differ from the name of their type. Traces and metrics keep the kind of the release.
+var releasedKinds = map[string]string{
+	"TakeSlot": "TakePlace", "ReleaseSlot": "ReleasePlace", "DeletePreviousNodes": "DeleteFormerNodes",
+}
 
 // decisionJSON is a Decision whose action is an object with a kind.
 type decisionJSON struct {

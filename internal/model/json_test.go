@@ -62,7 +62,7 @@ func TestDecisionAsJSON(t *testing.T) {
 		`{"rule":"r","action":{"kind":"ReleasePreTerminateHook","machine":"m"}}`:                                                   {Rule: "r", Action: model.ReleasePreTerminateHook{Machine: "m"}},
 		`{"rule":"r","action":{"kind":"DropHooks","machine":"m"}}`:                                                                 {Rule: "r", Action: model.DropHooks{Machine: "m"}},
 		`{"rule":"r","action":{"kind":"StartRestore","restore":"a"}}`:                                                              {Rule: "r", Action: model.StartRestore{Restore: "a"}},
-		`{"rule":"r","action":{"kind":"DeleteFormerNodes"}}`:                                                                       {Rule: "r", Action: model.DeleteFormerNodes{}},
+		`{"rule":"r","action":{"kind":"DeleteFormerNodes"}}`:                                                                       {Rule: "r", Action: model.DeletePreviousNodes{}},
 		`{"rule":"r","action":{"kind":"CompleteRestore","restore":"a"}}`:                                                           {Rule: "r", Action: model.CompleteRestore{Restore: "a"}},
 		`{"rule":"r","waits":[{"rule":"s","message":"w","blockers":[{"kind":"k","name":"n","unblock":"u"}]}]}`:                     {Rule: "r", Waits: []model.Wait{{Rule: "s", Message: "w", Blockers: []model.Blocker{{Kind: "k", Name: "n", Unblock: "u"}}}}},
 		`{"rule":"r","waits":[{"rule":"s","machine":"m","message":"w","blockers":[],"recheckNanoseconds":1500000000}]}`:            {Rule: "r", Waits: []model.Wait{{Rule: "s", Machine: "m", Message: "w", Blockers: []model.Blocker{}, Recheck: 1500 * time.Millisecond}}},

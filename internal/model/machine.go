@@ -57,9 +57,9 @@ type Machine struct {
 	// Outdated holds one short reason for each way in which the Machine
 	// differs from the spec. Empty means up-to-date.
 	Outdated []string `json:"outdated,omitzero"`
-	// Obstacles holds one short reason for each difference that can't be changed in
-	// place. Obstacles is empty with InPlaceNever.
-	Obstacles []string `json:"obstacles,omitzero"`
+	// ReplacementReasons holds one short reason for each difference that can't be changed in
+	// place. ReplacementReasons is empty with InPlaceNever.
+	ReplacementReasons []string `json:"obstacles,omitzero"`
 	// Irreversible is true if the spec has a later release, from which the server could not return.
 	Irreversible bool `json:"irreversible,omitzero"`
 	// Renewal is the item of Outdated about expiring certificates, empty for none.

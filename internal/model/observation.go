@@ -22,8 +22,8 @@ type Observation struct {
 	// Etcd is the membership as etcd reports it.
 	Etcd Etcd `json:"etcd"`
 
-	// FormerNodes are the Nodes of removed servers, sorted by name. The list is also empty while the Nodes are unknown.
-	FormerNodes []FormerNode `json:"formerNodes,omitzero"`
+	// PreviousNodes are the Nodes of removed servers, sorted by name. The list is also empty while the Nodes are unknown.
+	PreviousNodes []PreviousNode `json:"formerNodes,omitzero"`
 
 	// StrandedWorkers are sorted by name. The list is also empty while the Nodes are unknown.
 	StrandedWorkers []StrandedWorker `json:"strandedWorkers,omitzero"`
@@ -88,8 +88,8 @@ type ControlPlane struct {
 	HeldBy HoldSetting `json:"heldBy,omitzero"`
 	// ClosedWindow is nil while a rollout may begin a server at this time.
 	ClosedWindow *ClosedWindow `json:"closedWindow,omitzero"`
-	// Place is the standing under the limit of concurrent rollouts.
-	Place Place `json:"place,omitzero"`
+	// Slot is the standing under the limit of concurrent rollouts.
+	Slot Slot `json:"place,omitzero"`
 	// HealthPolicy is the health that a rollout waits for.
 	HealthPolicy HealthPolicy `json:"healthPolicy,omitzero"`
 	// Waves is zero without waves.

@@ -58,8 +58,8 @@ type Restore struct {
 	// Started is true from the moment on that former servers may be deleted. The
 	// restore can't be canceled any more.
 	Started bool `json:"started,omitzero"`
-	// FormerNodes are the Nodes of former servers, which the data contain.
-	FormerNodes []string `json:"formerNodes,omitzero"`
+	// PreviousNodes are the Nodes of former servers, which the data contain.
+	PreviousNodes []string `json:"formerNodes,omitzero"`
 }
 
 // TrialWarning is the warning about a newer snapshot that another Cluster has written.

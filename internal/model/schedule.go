@@ -10,24 +10,24 @@ type ClosedWindow struct {
 	Opening string `json:"opening"`
 }
 
-// Place is the standing of a control plane under the manager's limit of concurrent rollouts.
-type Place string
+// Slot is the standing of a control plane under the manager's limit of concurrent rollouts.
+type Slot string
 
 // The standings.
 const (
-	// PlaceNotNeeded means that there is no limit, or that the limit does not apply to the pending change.
-	PlaceNotNeeded Place = ""
-	// PlaceQueued means that the rollout needs a place, and that no place is free for this control plane, or that
+	// SlotNotNeeded means that there is no limit, or that the limit does not apply to the pending change.
+	SlotNotNeeded Slot = ""
+	// SlotQueued means that the rollout needs a place, and that no place is free for this control plane, or that
 	// the rollout waits for an earlier wave.
-	PlaceQueued Place = "queued"
-	// PlaceOffered means that the rollout needs a place, and that the control plane may take one.
-	PlaceOffered Place = "offered"
-	// PlaceTaken means that the control plane has a place.
-	PlaceTaken Place = "taken"
+	SlotQueued Slot = "queued"
+	// SlotOffered means that the rollout needs a place, and that the control plane may take one.
+	SlotOffered Slot = "offered"
+	// SlotTaken means that the control plane has a place.
+	SlotTaken Slot = "taken"
 )
 
 // Waves is the state of a control plane under a manager that rolls out in waves. Waves only explains: a closed barrier
-// is PlaceQueued.
+// is SlotQueued.
 type Waves struct {
 	// WaitsFor is the control plane of an earlier wave that the rollout waits for.
 	WaitsFor WaveHold `json:"waitsFor,omitzero"`
@@ -56,15 +56,15 @@ const CauseWave WaitCause = "Wave"
 // BlockerEarlierWave is the kind of the blocker in WaitsFor.
 const BlockerEarlierWave = "control plane of an earlier wave"
 
-// TakePlace records on the control plane that its rollout has a rollout slot. The action is refused if the slot is no
+// TakeSlot records on the control plane that its rollout has a rollout slot. The action is refused if the slot is no
 // longer free.
-type TakePlace struct{}
+type TakeSlot struct{}
 
-// ReleasePlace releases the rollout slot that TakePlace has recorded.
-type ReleasePlace struct{}
-
-// Describe implements Action.
-func (TakePlace) Describe() string { return "take a rollout slot" }
+// ReleaseSlot releases the rollout slot that TakeSlot has recorded.
+type ReleaseSlot struct{}
 
 // Describe implements Action.
-func (ReleasePlace) Describe() string { return "release the rollout slot" }
+func (TakeSlot) Describe() string { return "take a rollout slot" }
+
+// Describe implements Action.
+func (ReleaseSlot) Describe() string { return "release the rollout slot" }

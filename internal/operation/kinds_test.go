@@ -75,7 +75,7 @@ func annotate(o client.Object, on bool) {
 }
 
 func TestLifecycleOfEveryKind(t *testing.T) {
-	obstacles := map[string]struct {
+	problems := map[string]struct {
 		of  func(w *world) client.Object
 		set func(w *world, on bool)
 	}{
@@ -91,16 +91,16 @@ func TestLifecycleOfEveryKind(t *testing.T) {
 		}},
 	}
 	for name, k := range kinds {
-		for cause, obstacle := range obstacles {
+		for cause, problem := range problems {
 			t.Run(name+"/"+cause, func(t *testing.T) {
 				w := newWorld(t, k)
-				obstacle.set(w, true)
+				problem.set(w, true)
 				w.apply()
 				w.expectUntouched()
 				if w.object == operation.Object(w.cp) {
 					w.Expect(w.snapshots()).To(BeEmpty())
 				}
-				w.patch(obstacle.of(w), func() { obstacle.set(w, false) })
+				w.patch(problem.of(w), func() { problem.set(w, false) })
 				w.expectDone()
 			})
 		}
@@ -108,9 +108,9 @@ func TestLifecycleOfEveryKind(t *testing.T) {
 			w := newWorld(t, k)
 			w.apply()
 			w.expectDone()
-			former := w.cluster.UID
+			previous := w.cluster.UID
 			w.move()
-			w.Expect(w.cluster.UID).NotTo(Equal(former))
+			w.Expect(w.cluster.UID).NotTo(Equal(previous))
 			w.expectUntouched()
 			w.patch(w.cluster, func() { w.cluster.Spec.Paused = nil })
 			w.expectDone()

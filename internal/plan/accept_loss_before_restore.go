@@ -24,7 +24,7 @@ var acceptLossBeforeRestore = Rule{
 		"confirm the restore: set the fields of the RKE2Restore that the message names",
 		"delete the RKE2Restore to cancel the restore",
 	},
-	standing: operating,
+	priority: operating,
 	decide: func(v *view) (model.Decision, bool) {
 		r := v.Restore
 		if r == nil || r.Started {
@@ -33,11 +33,11 @@ var acceptLossBeforeRestore = Rule{
 		if _, blocked := v.restoreBlocker(); blocked {
 			return pass()
 		}
-		reasons, consents := v.missingConsents()
-		if len(consents) == 0 {
+		reasons, confirmations := v.missingConfirmations()
+		if len(confirmations) == 0 {
 			return pass()
 		}
-		unblock := strings.Join(consents, " and ") + ", or delete the RKE2Restore"
+		unblock := strings.Join(confirmations, " and ") + ", or delete the RKE2Restore"
 		if r.NewerSnapshot != "" && !r.LossAccepted {
 			unblock += " and create another one with spec.source.file: " + r.NewerSnapshot
 		}
@@ -59,8 +59,8 @@ var acceptLossBeforeRestore = Rule{
 	},
 }
 
-// missingConsents returns what the user has not confirmed yet, and how to confirm each.
-func (v *view) missingConsents() (reasons, consents []string) {
+// missingConfirmations returns what the user has not confirmed yet, and how to confirm each.
+func (v *view) missingConfirmations() (reasons, confirmations []string) {
 	r := v.Restore
 	// The data of a superseded restore may be newer, also if no server has them yet.
 	replacesServers := !r.NewestMember && v.mayHaveNewerData()
@@ -74,18 +74,18 @@ func (v *view) missingConsents() (reasons, consents []string) {
 		if r.Supersedes != "" {
 			reason = fmt.Sprintf("operation %s would be superseded, and %s", r.Supersedes, reason)
 		}
-		consent := fmt.Sprintf("set spec.acceptLossSince to %q to confirm the loss", since)
+		confirmation := fmt.Sprintf("set spec.acceptLossSince to %q to confirm the loss", since)
 		if r.UnconfirmedCluster != "" {
 			reason += "; spec.acceptLossSince may be meant for an earlier Cluster, so remove an old RKE2Restore from Git"
-			consent = fmt.Sprintf("set spec.clusterUID to %q to confirm the loss for this Cluster", r.UnconfirmedCluster)
+			confirmation = fmt.Sprintf("set spec.clusterUID to %q to confirm the loss for this Cluster", r.UnconfirmedCluster)
 		}
-		reasons, consents = append(reasons, reason), append(consents, consent)
+		reasons, confirmations = append(reasons, reason), append(confirmations, confirmation)
 	}
 	if r.OtherCluster != "" && !r.OtherClusterAccepted {
 		reasons = append(reasons, fmt.Sprintf("the data belong to another cluster, and Cluster %s would get the CAs and tokens of that cluster", v.Cluster.Name))
-		consents = append(consents, fmt.Sprintf("set spec.acceptOtherCluster to %q to confirm the other cluster", r.OtherCluster))
+		confirmations = append(confirmations, fmt.Sprintf("set spec.acceptOtherCluster to %q to confirm the other cluster", r.OtherCluster))
 	}
-	return reasons, consents
+	return reasons, confirmations
 }
 
 // mayHaveNewerData reports whether a server may have data that the snapshot does

@@ -24,7 +24,7 @@ var cancelChangeBeforeRestart = Rule{
 	Why:      "A server that waits for its restart gets no clients and no remediation. Holds, closed windows, leaving servers and repairs can take long.",
 	Next:     "the server gets clients and pods again; a change that is still desired is prepared again later",
 	Options:  []string{"no action is needed"},
-	standing: essential,
+	priority: essential,
 	decide: func(v *view) (model.Decision, bool) {
 		for _, m := range v.machines {
 			if canEnd(m) && v.isCanceled(m) {
@@ -62,7 +62,7 @@ func (v *view) restartGivesWay(r restart) bool {
 	if !v.allowed.asks(ordinary) {
 		return false
 	}
-	held := r.needsTurn && len(v.rolloutHeld()) > 0
+	held := r.followsSchedule && len(v.rolloutHeld()) > 0
 	if v.serversComeOrGo() || held || v.reverted() != nil {
 		return true
 	}

@@ -29,7 +29,7 @@ var changeSharedSecretAlone = Rule{
 		"if a call fails, read the cause in the log of the server: journalctl -u rke2-server (docs/operate/rotation-stuck.md)",
 		"if the server is permanently lost, restore the snapshot from before the rotation (docs/operate/restore.md)",
 	},
-	standing: operating,
+	priority: operating,
 	decide: func(v *view) (model.Decision, bool) {
 		if !v.inStep(model.RotationCall) {
 			return pass()

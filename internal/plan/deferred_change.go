@@ -12,7 +12,7 @@ import (
 // defersUpgrade reports whether the rollout may not begin a healthy server.
 func (v *view) defersUpgrade() bool {
 	mustRest := v.isResting() || len(v.ControlPlane.Problems) > 0
-	return mustRest || v.lacksPlace() || v.allowed.suspendsRollout()
+	return mustRest || v.lacksSlot() || v.allowed.suspendsRollout()
 }
 
 // failsCheck reports whether a health check is not known to hold for a new change.
@@ -94,7 +94,7 @@ func isBetterExample(m, than *model.Machine) bool {
 func renewsFirst(s *model.Observation) bool {
 	// A check also fails for a while after each server of a good rollout.
 	stuck := failsCheck(s) && s.FailingFor >= s.ControlPlane.HealthPolicy.Timeout
-	waits := stuck || s.ControlPlane.Place == model.PlaceQueued
+	waits := stuck || s.ControlPlane.Slot == model.SlotQueued
 	if !waits || s.Restore != nil || s.Rotation.Active() {
 		return false
 	}
@@ -112,12 +112,12 @@ func renewsFirst(s *model.Observation) bool {
 // withoutPendingChange returns the Observation that there would be if the spec had not changed. The rules then renew
 // the certificates as in any other control plane.
 func withoutPendingChange(s model.Observation) model.Observation {
-	s.ControlPlane.Place = model.PlaceNotNeeded
+	s.ControlPlane.Slot = model.SlotNotNeeded
 	s.ControlPlane.HealthPolicy.Waived = true
 	s.Machines = slices.Clone(s.Machines)
 	for i := range s.Machines {
 		m := &s.Machines[i]
-		m.Outdated, m.Obstacles, m.Irreversible = nil, nil, false
+		m.Outdated, m.ReplacementReasons, m.Irreversible = nil, nil, false
 		if m.Renewal != "" {
 			m.Outdated = []string{m.Renewal}
 		}

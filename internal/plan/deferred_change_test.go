@@ -33,9 +33,9 @@ func like(d model.Decision) string {
 
 func TestARepairBringsNoIrreversibleChange(t *testing.T) {
 	for name, waits := range map[string]change{
-		"window": windowClosed, "queue": place(model.PlaceQueued), "offer": place(model.PlaceOffered), "hold": onHold,
+		"window": windowClosed, "queue": slot(model.SlotQueued), "offer": slot(model.SlotOffered), "hold": onHold,
 		"spec":  func(s *model.Observation) { s.ControlPlane.Problems = []string{"a window is invalid"} },
-		"check": func(s *model.Observation) { place(model.PlaceTaken)(s); checkFails(s) },
+		"check": func(s *model.Observation) { slot(model.SlotTaken)(s); checkFails(s) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			for _, s := range []model.Observation{
@@ -82,7 +82,7 @@ func TestARepairBringsNoIrreversibleChange(t *testing.T) {
 }
 
 func TestAQueuedControlPlaneRenewsWithoutTheChange(t *testing.T) {
-	queued, taken := place(model.PlaceQueued), place(model.PlaceTaken)
+	queued, taken := slot(model.SlotQueued), slot(model.SlotTaken)
 	failsFor := func(d time.Duration) change {
 		return func(s *model.Observation) {
 			checkFails(s)
@@ -99,14 +99,14 @@ func TestAQueuedControlPlaneRenewsWithoutTheChange(t *testing.T) {
 			action: model.DeleteMachine{Machine: "cp-2", Why: "the Machine is outdated: certificates expire"},
 		},
 		{name: "instead of the prepared change", given: inPlace(3, expiring(2), queued), action: model.PrepareChange{Machine: "cp-2", OnlyRenews: true}},
-		{name: "despite an obstacle", given: inPlace(1, noRecord(1), withObstacle(1), expiring(1), queued), action: model.PrepareChange{Machine: "cp-1", OnlyRenews: true}},
+		{name: "despite an obstacle", given: inPlace(1, noRecord(1), withReplacementReason(1), expiring(1), queued), action: model.PrepareChange{Machine: "cp-1", OnlyRenews: true}},
 		{name: "the restart", given: inPlace(3, expiring(2), onlyRenews, queued), action: model.AnnounceRestart{Machine: "cp-2"}},
 		{name: "despite a failing check", given: inPlace(3, expiring(2), onlyRenews, queued, checkFails), action: model.AnnounceRestart{Machine: "cp-2"}},
 		{name: "a check keeps failing", given: inPlace(3, expiring(2), taken, failsFor(5*time.Minute)), action: model.PrepareChange{Machine: "cp-2", OnlyRenews: true}},
 		{name: "a check may recover", given: inPlace(3, expiring(2), taken, failsFor(4*time.Minute)), rule: plan.WaitForHealthChecks},
 		{name: "in the window", given: inPlace(3, expiring(2), onlyRenews, queued, windowClosed), rule: plan.WaitForMaintenanceWindow},
 		{
-			name: "with a place, the change comes too", given: healthy(3, outdated(1, 2), upToDateButFor(3), expiring(3), place(model.PlaceTaken)),
+			name: "with a place, the change comes too", given: healthy(3, outdated(1, 2), upToDateButFor(3), expiring(3), slot(model.SlotTaken)),
 			action: model.CreateMachine{Purpose: model.Surge},
 		},
 	})

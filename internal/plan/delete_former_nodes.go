@@ -2,18 +2,18 @@ package plan
 
 import "github.com/drover-project/drover/internal/model"
 
-// DeleteFormerNodes is the name of the rule below.
-const DeleteFormerNodes = "delete_former_nodes"
+// DeletePreviousNodes is the name of the rule below.
+const DeletePreviousNodes = "delete_former_nodes"
 
-// deleteFormerNodes deletes the Nodes of former servers, and then completes the
+// deletePreviousNodes deletes the Nodes of former servers, and then completes the
 // restore.
-var deleteFormerNodes = Rule{
-	Name:     DeleteFormerNodes,
+var deletePreviousNodes = Rule{
+	Name:     DeletePreviousNodes,
 	Activity: Restoring,
 	Why:      "The restored data contain the Nodes of the previous servers. RKE2 rejects a new server with the name of such a Node, and pods seem to run there.",
 	Next:     "the other servers join one after the other",
 	Options:  []string{"check the API server of the restored server", supersede},
-	standing: operating,
+	priority: operating,
 	decide: func(v *view) (model.Decision, bool) {
 		r, m := v.Restore, v.restoredServer()
 		if r == nil || m == nil {
@@ -25,8 +25,8 @@ var deleteFormerNodes = Rule{
 			w.Remedies = append(w.Remedies, model.RemedyRestore)
 			return wait(w)
 		}
-		if len(r.FormerNodes) > 0 {
-			return do(model.DeleteFormerNodes{})
+		if len(r.PreviousNodes) > 0 {
+			return do(model.DeletePreviousNodes{})
 		}
 		return do(model.CompleteRestore{Restore: r.Name})
 	},

@@ -28,36 +28,36 @@ var deleteNodeOfRemovedServer = Rule{
 		if v.Rotation.Active() {
 			return pass() // a rotation waits for the Node only when it needs a new server
 		}
-		return v.clearFormerNodes()
+		return v.clearPreviousNodes()
 	},
 }
 
 // beforeCreation returns the rule and the decision that come before the creation of a server, or else its arguments.
 func (v *view) beforeCreation(rule string, d model.Decision) (string, model.Decision) {
 	if _, creates := d.Action.(model.CreateMachine); creates && v.Restore == nil {
-		if first, ok := v.clearFormerNodes(); ok {
+		if first, ok := v.clearPreviousNodes(); ok {
 			return DeleteNodeOfRemovedServer, first
 		}
 	}
 	return rule, d
 }
 
-// clearFormerNodes deletes the Nodes of removed servers, or waits for them. It passes while a server may be about to take
+// clearPreviousNodes deletes the Nodes of removed servers, or waits for them. It passes while a server may be about to take
 // such a Node, because RKE2 stops a server whose Node is being deleted.
-func (v *view) clearFormerNodes() (model.Decision, bool) {
-	if len(v.FormerNodes) == 0 || slices.ContainsFunc(v.machines, mayTakeNode) {
+func (v *view) clearPreviousNodes() (model.Decision, bool) {
+	if len(v.PreviousNodes) == 0 || slices.ContainsFunc(v.machines, mayTakeNode) {
 		return pass()
 	}
 	if v.membersAreUnknown() {
-		return wait(v.unknownMembers("", "Node "+v.FormerNodes[0].Name+" of a removed server is not deleted"))
+		return wait(v.unknownMembers("", "Node "+v.PreviousNodes[0].Name+" of a removed server is not deleted"))
 	}
 	var waits []model.Wait
-	for _, n := range v.FormerNodes {
+	for _, n := range v.PreviousNodes {
 		hasMember := slices.ContainsFunc(v.Etcd.Members.Value, func(m model.Member) bool { return m.Node == n.Name })
 		if hasMember || n.Worker != "" {
 			continue // RKE2 would remove the member, which is up to remove_unmatched_member
 		}
-		w, mayDelete := v.formerNodeWait(n)
+		w, mayDelete := v.previousNodeWait(n)
 		if mayDelete {
 			// The wait shows what depends on a deletion that keeps failing.
 			return model.Decision{Action: model.DeleteNode{Node: n.Name}, Waits: []model.Wait{w}}, true
@@ -70,8 +70,8 @@ func (v *view) clearFormerNodes() (model.Decision, bool) {
 // mayTakeNode reports whether the kubelet of a Machine may still register.
 func mayTakeNode(m *model.Machine) bool { return m.NodeName == "" && !m.HostGone() }
 
-// formerNodeWait returns the wait for the end of a Node, and whether Drover may delete the Node now.
-func (v *view) formerNodeWait(n model.FormerNode) (w model.Wait, mayDelete bool) {
+// previousNodeWait returns the wait for the end of a Node, and whether Drover may delete the Node now.
+func (v *view) previousNodeWait(n model.PreviousNode) (w model.Wait, mayDelete bool) {
 	w = model.Wait{Cause: model.CauseWork, Recheck: 5 * time.Second}
 	var state, unblock string
 	switch {

@@ -23,7 +23,7 @@ var deleteWholeControlPlane = Rule{
 		"if only the control plane is deleted, delete the remaining workers, or the whole Cluster, which deletes everything in order",
 		"check the finalizers of the remaining Machines and infrastructure machines",
 	},
-	standing: operating,
+	priority: operating,
 	decide: func(v *view) (model.Decision, bool) {
 		if !v.wholeIsDeleted() {
 			return pass()

@@ -1,8 +1,8 @@
 package plan
 
-// formerRuleNames maps the rule names of earlier releases to today's. Merged rules
+// previousRuleNames maps the rule names of earlier releases to today's. Merged rules
 // share a value. A removed rule has the empty value.
-var formerRuleNames = map[string]string{
+var previousRuleNames = map[string]string{
 	"broken_outdated_server_goes_first":  "replace_failed_server_first",
 	"broken_surplus_goes_first":          "replace_failed_server_first",
 	"control_plane_is_healthy":           "require_healthy_control_plane",
@@ -38,7 +38,7 @@ var formerRuleNames = map[string]string{
 // CurrentRuleName returns today's name for the rule name of an earlier release. Other
 // names are returned unchanged, also the name of a removed rule.
 func CurrentRuleName(name string) string {
-	if current := formerRuleNames[name]; current != "" {
+	if current := previousRuleNames[name]; current != "" {
 		return current
 	}
 	return name
@@ -47,6 +47,6 @@ func CurrentRuleName(name string) string {
 // IsRemovedRule reports whether an earlier release had a rule of that name, and no rule
 // has replaced the rule.
 func IsRemovedRule(name string) bool {
-	current, known := formerRuleNames[name]
+	current, known := previousRuleNames[name]
 	return known && current == ""
 }

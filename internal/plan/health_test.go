@@ -22,13 +22,13 @@ func healthyFor(d time.Duration) change {
 
 func waived(s *model.Observation) { s.ControlPlane.HealthPolicy.Waived = true }
 
-func TestAFailingCheckHoldsEachServerAndThePlace(t *testing.T) {
+func TestAFailingCheckHoldsEachServerAndTheSlot(t *testing.T) {
 	cases := atBeginning()
 	cases["the end"] = healthy(3)
 	for name, s := range cases {
 		t.Run(name, func(t *testing.T) {
 			for _, rest := range []change{checkFails, windowClosed, onHold} {
-				d := decideWith(s, place(model.PlaceTaken), checkFails, rest)
+				d := decideWith(s, slot(model.SlotTaken), checkFails, rest)
 				checkWaits(t, d)
 				if d.Rule != plan.WaitForHealthChecks || !blames(d, "shop") || !strings.HasSuffix(d.Waits[0].Message, "has 0 of 2 pods available") {
 					t.Errorf("with a place: %+v", d)
@@ -37,13 +37,13 @@ func TestAFailingCheckHoldsEachServerAndThePlace(t *testing.T) {
 			if s.MatchesSpec() {
 				return
 			}
-			if d := decideWith(s, place(model.PlaceOffered), checkFails); d.Rule != plan.WaitForHealthChecks {
+			if d := decideWith(s, slot(model.SlotOffered), checkFails); d.Rule != plan.WaitForHealthChecks {
 				t.Errorf("a place is taken: %+v", d)
 			}
-			if d := decideWith(s, place(model.PlaceOffered), checkFails, windowClosed); d.Rule != plan.WaitForMaintenanceWindow {
+			if d := decideWith(s, slot(model.SlotOffered), checkFails, windowClosed); d.Rule != plan.WaitForMaintenanceWindow {
 				t.Errorf("a check matters days before the window: %+v", d)
 			}
-			if d := decideWith(s, place(model.PlaceTaken), checkFails, healthyFor(0), waived); !reflect.DeepEqual(d, plan.Decide(s)) {
+			if d := decideWith(s, slot(model.SlotTaken), checkFails, healthyFor(0), waived); !reflect.DeepEqual(d, plan.Decide(s)) {
 				t.Errorf("a revert waits: %+v", d)
 			}
 		})
@@ -67,18 +67,18 @@ func TestHealthHoldsNoRepair(t *testing.T) {
 }
 
 func TestHealthMustLast(t *testing.T) {
-	taken, surge := place(model.PlaceTaken), model.CreateMachine{Purpose: model.Surge}
+	taken, surge := slot(model.SlotTaken), model.CreateMachine{Purpose: model.Surge}
 	afterChange := func(s *model.Observation) { s.ControlPlane.HealthPolicy.AfterChange = true }
 	restarted := func(s *model.Observation) { s.LastRestart = "container kube-scheduler" }
 	run(t, []tcase{
 		{name: "too short for the release", given: healthy(3, taken, healthyFor(59*time.Second)), rule: plan.WaitForLastingHealth},
 		{name: "too short to rest", given: healthy(3, taken, outdated(1), windowClosed, healthyFor(59*time.Second)), rule: plan.WaitForLastingHealth},
-		{name: "released", given: healthy(3, taken, healthyFor(time.Minute)), action: model.ReleasePlace{}},
+		{name: "released", given: healthy(3, taken, healthyFor(time.Minute)), action: model.ReleaseSlot{}},
 		{name: "too short for the next server", given: healthy(3, outdated(1, 2), healthyFor(29*time.Second)), rule: plan.WaitForLastingHealth},
 		{name: "the next server", given: healthy(3, outdated(1, 2), healthyFor(30*time.Second)), action: surge},
 		{name: "the spec has changed again", given: healthy(3, outdated(1, 2, 3), healthyFor(0), afterChange), rule: plan.WaitForLastingHealth},
 		{name: "the first server", given: healthy(3, outdated(1, 2, 3), healthyFor(0)), action: surge},
-		{name: "the time counts with the place", given: healthy(3, outdated(1), healthyFor(0), place(model.PlaceOffered)), action: model.TakePlace{}},
+		{name: "the time counts with the place", given: healthy(3, outdated(1), healthyFor(0), slot(model.SlotOffered)), action: model.TakeSlot{}},
 	})
 	w := plan.Decide(healthy(3, taken, restarted, healthyFor(57*time.Second))).Waits[0]
 	if w.Recheck != 3*time.Second || !strings.HasSuffix(w.Message, "container kube-scheduler") {

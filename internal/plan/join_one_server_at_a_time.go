@@ -103,7 +103,7 @@ func (v *view) joiningWait(m *model.Machine, held string) model.Wait {
 		what += ": rke2-server has not started or has not reached the cluster"
 	}
 	what += hostReport(m)
-	if o, found := v.obstacleOf(m); found {
+	if o, found := v.problemOf(m); found {
 		// No watch reports the texts of an infrastructure machine.
 		what, unblock, w.Recheck = o.what, o.unblock, cmp.Or(w.Recheck, later)
 		w = o.applyTo(w)

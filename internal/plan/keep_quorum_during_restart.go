@@ -18,7 +18,7 @@ var keepQuorumDuringRestart = Rule{
 	Why:      "A server may stop only if the others keep quorum. Only a control plane with one server, or a rotation with acceptOutage, accepts an outage.",
 	Next:     "another voter leads and RKE2 restarts",
 	Options:  []string{"repair the servers with unhealthy members, or delete their Machines"},
-	standing: essential,
+	priority: essential,
 	decide: func(v *view) (model.Decision, bool) {
 		if m := v.announced(); m != nil {
 			if w, unsafe := v.cannotRestart(m); unsafe {

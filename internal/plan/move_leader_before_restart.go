@@ -13,7 +13,7 @@ var moveLeaderBeforeRestart = Rule{
 	Why:      "If the leader stops, every write waits for an election; a transfer takes a fraction of a second.",
 	Next:     "RKE2 restarts",
 	Options:  moveLeaderFirst.Options,
-	standing: essential,
+	priority: essential,
 	decide: func(v *view) (model.Decision, bool) {
 		m := v.announced()
 		if m == nil || v.isAlone() {

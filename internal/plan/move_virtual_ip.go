@@ -23,7 +23,7 @@ var moveVirtualIP = Rule{
 	Step:     LoadBalancers,
 	Next:     "the other server adds the address, and the previous server drops the address",
 	Options:  []string{"no action is needed"},
-	standing: essential,
+	priority: essential,
 	decide: func(v *view) (model.Decision, bool) {
 		for _, m := range []*model.Machine{v.restarting, v.leaver} {
 			if !v.holdsVirtualIP(m) || m.Paused || v.Cluster.VirtualIP.Returns >= maxReturns {

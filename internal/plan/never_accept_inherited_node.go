@@ -76,7 +76,7 @@ func (v *view) joinerWait(joiner *model.Machine, held string) model.Wait {
 // takenByWorkers returns a wait for each worker that has the Node of a removed server. Such a wait holds no server.
 func (v *view) takenByWorkers() []model.Wait {
 	var out []model.Wait
-	for _, n := range v.FormerNodes {
+	for _, n := range v.PreviousNodes {
 		if n.Worker == "" {
 			continue
 		}

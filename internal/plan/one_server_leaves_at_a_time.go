@@ -11,7 +11,7 @@ var oneServerLeavesAtATime = Rule{
 	Name:     OneServerLeavesAtATime,
 	Activity: Removing,
 	Why:      "Each server that leaves lowers the failure tolerance. Two at once can cost the quorum.",
-	Step:     ItsTurn,
+	Step:     NoOtherLeaves,
 	Next:     "the next server leaves when the previous Machine is deleted",
 	Options:  []string{"check what the leaving Machine waits for"},
 }

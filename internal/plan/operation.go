@@ -7,12 +7,12 @@ import (
 	"github.com/drover-project/drover/internal/model"
 )
 
-// standing is how far an operation can hold a rule back.
-type standing int
+// priority is how far an operation can hold a rule back.
+type priority int
 
 const (
 	// ordinary rules change the set of servers or begin a rollout, and may wait for a join.
-	ordinary standing = iota
+	ordinary priority = iota
 	// essential rules keep the hooks, get rid of failed servers, or restart a server.
 	essential
 	// operating rules belong to an operation, or end all operations. Nothing holds them back.
@@ -35,7 +35,7 @@ const (
 // allowance is what the rules that do not belong to an operation may do.
 type allowance struct {
 	// asked is the lowest standing of the rules that are asked.
-	asked standing
+	asked priority
 	// worksOn is the cause for which servers are restarted or replaced. The other cause rests.
 	worksOn restartCause
 	// actions are the classes of the actions that are carried out. Any other action becomes a wait.
@@ -51,7 +51,7 @@ var allowances = [...]allowance{
 	rotatingUrgently:   {essential, forRotation, []model.Class{model.ClassKeepHooks, model.ClassLeave, model.ClassRestart}},
 }
 
-func (a allowance) asks(s standing) bool { return s >= a.asked }
+func (a allowance) asks(s priority) bool { return s >= a.asked }
 
 func (a allowance) permits(c model.Class) bool { return slices.Contains(a.actions, c) }
 

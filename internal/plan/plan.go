@@ -33,7 +33,7 @@ type Rule struct {
 	// Options are what an operator can do to end a wait sooner.
 	Options []string
 
-	standing standing
+	priority priority
 	decide   func(*view) (model.Decision, bool)
 }
 
@@ -45,9 +45,9 @@ func rules() []Rule { //nolint:funlen // a table
 		refuseNeedlessRestore,
 		verifyDataBeforeRestore,
 		acceptLossBeforeRestore,
-		removeFormerServersBeforeRestore,
+		removePreviousServersBeforeRestore,
 		startRestoredServer,
-		deleteFormerNodes,
+		deletePreviousNodes,
 		refuseImpossibleRotation,
 		keepDeletionHooks,
 		resumeUndoneDeletion,
@@ -91,12 +91,12 @@ func rules() []Rule { //nolint:funlen // a table
 		startRotationWhenSettled,
 		waitForHealthChecks,
 		waitForLastingHealth,
-		releaseRolloutPlace,
+		releaseRolloutSlot,
 		holdRollout,
 		neverRepeatRevertedChange,
 		prepareChangeBeforeRestart,
 		waitForMaintenanceWindow,
-		waitForRolloutPlace,
+		waitForRolloutSlot,
 		takeSnapshotBeforeRotation,
 		prepareRotationOnAllServers,
 		requireChangeInPlace,
@@ -151,14 +151,14 @@ func DecideWith(rules []Rule, s model.Observation) model.Decision {
 	v := newView(&s)
 	v.onlyRenews = onlyRenews
 	for _, r := range rules {
-		if !v.allowed.asks(r.standing) {
+		if !v.allowed.asks(r.priority) {
 			continue
 		}
 		d, ok := r.decide(v)
 		if !ok {
 			continue
 		}
-		if r.standing != operating {
+		if r.priority != operating {
 			d = v.withinOperation(d)
 		}
 		rule, d := v.beforeCreation(r.Name, d)

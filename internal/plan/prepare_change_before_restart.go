@@ -29,7 +29,7 @@ var prepareChangeBeforeRestart = Rule{
 		"correct the spec, or set the spec back: nothing has changed",
 		"to replace the servers instead, set spec.rollout.inPlace.mode to Never",
 	},
-	standing: essential,
+	priority: essential,
 	decide: func(v *view) (model.Decision, bool) {
 		var waits []model.Wait
 		for _, m := range v.toChange() {

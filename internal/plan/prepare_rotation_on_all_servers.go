@@ -19,7 +19,7 @@ var prepareRotationOnAllServers = Rule{
 		"repair the server that the message names, or delete its Machine",
 		"before the start, delete the RKE2Rotation to cancel the rotation",
 	},
-	standing: operating,
+	priority: operating,
 	decide: func(v *view) (model.Decision, bool) {
 		if !v.inStep(model.RotationPrepare) {
 			return pass()

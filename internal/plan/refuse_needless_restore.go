@@ -19,7 +19,7 @@ var refuseNeedlessRestore = Rule{
 	Options: []string{
 		"for a later outage, create an RKE2Restore with another name",
 	},
-	standing: operating,
+	priority: operating,
 	decide: func(v *view) (model.Decision, bool) {
 		r := v.Restore
 		if r == nil || !r.NewestMember {

@@ -6,29 +6,29 @@ import (
 	"github.com/drover-project/drover/internal/model"
 )
 
-// ReleaseRolloutPlace is the name of the rule below.
-const ReleaseRolloutPlace = "release_rollout_place"
+// ReleaseRolloutSlot is the name of the rule below.
+const ReleaseRolloutSlot = "release_rollout_place"
 
-// releaseRolloutPlace gives up the place of a rollout that is over, or that rests between two servers. No
+// releaseRolloutSlot gives up the place of a rollout that is over, or that rests between two servers. No
 // place is taken in either state, so the place is not taken again at once.
-var releaseRolloutPlace = Rule{
-	Name:     ReleaseRolloutPlace,
+var releaseRolloutSlot = Rule{
+	Name:     ReleaseRolloutSlot,
 	Activity: RollingOut,
 	Why: "Only healthy servers prove that a change works. A rollout that is stuck keeps its slot, so that the change reaches no further cluster. " +
 		"A healthy rollout that is held, or whose window is closed, must not block other clusters.",
 	Next:    "the next control plane in the queue takes the rollout slot",
 	Options: []string{"no action is needed"},
 	decide: func(v *view) (model.Decision, bool) {
-		if !v.mayReleasePlace() {
+		if !v.mayReleaseSlot() {
 			return pass()
 		}
-		return do(model.ReleasePlace{})
+		return do(model.ReleaseSlot{})
 	},
 }
 
-// mayReleasePlace reports whether the place is released once the earlier rules have found the health proven.
-func (v *view) mayReleasePlace() bool {
-	if v.ControlPlane.Place != model.PlaceTaken || v.allowed.suspendsRollout() || !v.isSteady() {
+// mayReleaseSlot reports whether the place is released once the earlier rules have found the health proven.
+func (v *view) mayReleaseSlot() bool {
+	if v.ControlPlane.Slot != model.SlotTaken || v.allowed.suspendsRollout() || !v.isSteady() {
 		return false
 	}
 	return len(v.outdated()) == 0 || v.rolloutRests()

@@ -4,14 +4,14 @@ import (
 	"github.com/drover-project/drover/internal/model"
 )
 
-// RemoveFormerServersBeforeRestore is the name of the rule below.
-const RemoveFormerServersBeforeRestore = "remove_former_servers_before_restore"
+// RemovePreviousServersBeforeRestore is the name of the rule below.
+const RemovePreviousServersBeforeRestore = "remove_former_servers_before_restore"
 
-// removeFormerServersBeforeRestore deletes all servers before a new server starts
+// removePreviousServersBeforeRestore deletes all servers before a new server starts
 // with the restored data. The servers are not drained, because their API may not
 // respond. No server is deleted while a new server can't be created.
-var removeFormerServersBeforeRestore = Rule{
-	Name:     RemoveFormerServersBeforeRestore,
+var removePreviousServersBeforeRestore = Rule{
+	Name:     RemovePreviousServersBeforeRestore,
 	Activity: Restoring,
 	Patience: stepPatience,
 	Why: "A previous server that comes back would be a second cluster with the same name, address and certificates. " +
@@ -22,7 +22,7 @@ var removeFormerServersBeforeRestore = Rule{
 		"check the finalizers of the remaining Machines and infrastructure machines",
 		"if a host no longer exists, delete its infrastructure machine",
 	},
-	standing: operating,
+	priority: operating,
 	decide: func(v *view) (model.Decision, bool) {
 		r := v.Restore
 		if r == nil {

@@ -17,7 +17,7 @@ var removeFromLoadBalancersBeforeRestart = Rule{
 	Why:      "Clients must not be sent to an API server that is about to stop.",
 	Next:     "the Node is drained if the minor version changes, then RKE2 restarts",
 	Options:  removeFromLoadBalancersBeforeDrain.Options,
-	standing: essential,
+	priority: essential,
 	decide: func(v *view) (model.Decision, bool) {
 		m := v.announced()
 		anotherStays := slices.ContainsFunc(v.staying, func(other *model.Machine) bool { return other != m })

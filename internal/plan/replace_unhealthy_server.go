@@ -28,7 +28,7 @@ var replaceUnhealthyServer = Rule{
 		"delete the Machine: the limits of spec.remediation do not apply, but the Machine still leaves only if etcd keeps quorum",
 		"check spec.remediation of the control plane and the MachineHealthCheck",
 	},
-	standing: essential,
+	priority: essential,
 	decide: func(v *view) (model.Decision, bool) {
 		for _, m := range v.unhealthy() {
 			if _, held := v.remediationHeld(m); held {
@@ -131,7 +131,7 @@ func (v *view) remediationHeld(m *model.Machine) (model.Wait, bool) {
 		}
 		return model.Wait{}, false
 	default:
-		return v.turnHeld(m)
+		return v.waitBeforeLeaving(m)
 	}
 }
 
@@ -185,14 +185,14 @@ func (v *view) heldWithoutMembers(m *model.Machine) (model.Wait, bool) {
 	}
 	mayBeOnlyServer := v.ControlPlane.Remediation.SingleServer && v.ControlPlane.Datastore == model.External
 	if v.anotherIsReady(m) || mayBeOnlyServer {
-		return v.turnHeld(m)
+		return v.waitBeforeLeaving(m)
 	}
 	return v.singleServerWait(m, "no other server works"), true
 }
 
-// turnHeld holds a server that leaves like any other: one at a time, and the only
+// waitBeforeLeaving holds a server that leaves like any other: one at a time, and the only
 // server only if the operator allows that.
-func (v *view) turnHeld(m *model.Machine) (model.Wait, bool) {
+func (v *view) waitBeforeLeaving(m *model.Machine) (model.Wait, bool) {
 	if v.leaver != nil && !v.leaverWaitsFor(m) {
 		return model.Wait{
 			Cause:    model.CauseWork,

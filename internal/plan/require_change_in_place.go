@@ -40,7 +40,7 @@ var requireChangeInPlace = Rule{
 }
 
 func (v *view) notInPlace(m *model.Machine) model.Wait {
-	why := strings.Join(v.obstacles(m), "; ")
+	why := strings.Join(v.replacementReasons(m), "; ")
 	blocker := v.controlPlaneBlocker("correct what the message names, or set spec.rollout.inPlace.mode to Prefer")
 	switch {
 	case why == "":

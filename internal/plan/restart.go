@@ -7,20 +7,20 @@ import (
 	"github.com/drover-project/drover/internal/model"
 )
 
-// Obstacles returns why an outdated Machine can't be changed in place. The result is empty with the mode Never.
-func Obstacles(s model.Observation, m model.Machine) []string {
-	return (&view{Observation: &s}).obstacles(&m)
+// ReplacementReasons returns why an outdated Machine can't be changed in place. The result is empty with the mode Never.
+func ReplacementReasons(s model.Observation, m model.Machine) []string {
+	return (&view{Observation: &s}).replacementReasons(&m)
 }
 
-func (v *view) obstacles(m *model.Machine) []string {
-	if all := v.obstacleOfAll(); all != "" && v.ControlPlane.InPlace != model.InPlaceNever && !m.UpToDate() {
-		return append(slices.Clone(m.Obstacles), all)
+func (v *view) replacementReasons(m *model.Machine) []string {
+	if all := v.problemOfAll(); all != "" && v.ControlPlane.InPlace != model.InPlaceNever && !m.UpToDate() {
+		return append(slices.Clone(m.ReplacementReasons), all)
 	}
-	return m.Obstacles
+	return m.ReplacementReasons
 }
 
-// obstacleOfAll returns why no server of the control plane can restart safely, empty for none.
-func (v *view) obstacleOfAll() string {
+// problemOfAll returns why no server of the control plane can restart safely, empty for none.
+func (v *view) problemOfAll() string {
 	switch c := &v.ControlPlane; {
 	case c.Replicas == 1, c.Datastore == model.External:
 		return ""
@@ -35,7 +35,7 @@ func (v *view) obstacleOfAll() string {
 
 // allowsInPlace reports whether the mode and the differences allow a change in place.
 func (v *view) allowsInPlace(m *model.Machine) bool {
-	unobstructed := len(m.Obstacles) == 0 && v.obstacleOfAll() == ""
+	unobstructed := len(m.ReplacementReasons) == 0 && v.problemOfAll() == ""
 	return v.ControlPlane.InPlace != model.InPlaceNever && !m.UpToDate() && unobstructed
 }
 

@@ -12,7 +12,7 @@ var restartAllServersForRotation = Rule{
 	Why:      "A server keeps its certificates, keys and token until RKE2 restarts.",
 	Next:     "the next round begins, or the workers restart",
 	Options:  []string{"repair the server that the message names, or delete its Machine"},
-	standing: operating,
+	priority: operating,
 	decide: func(v *view) (model.Decision, bool) {
 		if !v.inStep(model.RotationRestart) {
 			return pass()

@@ -15,8 +15,8 @@ const (
 // restart describes the current or next restart of a server. Rules ask this value, and not the rotation.
 type restart struct {
 	cause restartCause
-	// needsTurn is true if the restart waits for a window, a rollout slot, the end of a hold, and RKE2's charts.
-	needsTurn bool
+	// followsSchedule is true if the restart waits for a window, a rollout slot, the end of a hold, and RKE2's charts.
+	followsSchedule bool
 	// mayBeReverted is true if a revert by the host ends the change. Otherwise Drover repeats the restart.
 	mayBeReverted bool
 	// needsDrain is true if the Node is drained first.
@@ -30,7 +30,7 @@ func (v *view) restartOf(m *model.Machine) restart {
 	if m.RestartDue {
 		return restart{cause: forRotation, needsDrain: needsDrain, urgent: v.inStep(model.RotationCall) || v.restartsAreUrgent()}
 	}
-	return restart{cause: forRollout, needsDrain: needsDrain, needsTurn: true, mayBeReverted: true}
+	return restart{cause: forRollout, needsDrain: needsDrain, followsSchedule: true, mayBeReverted: true}
 }
 
 // restartsWhileDeleted reports whether a deleted server restarts before the server leaves.

@@ -18,7 +18,7 @@ var restartOneServerAtATime = Rule{
 	Why:      "Each server that restarts lowers the failure tolerance. Two at once can cost the quorum.",
 	Next:     "load balancers stop sending clients to the server",
 	Options:  []string{"repair the servers with unhealthy members, or delete their Machines", "end the pause of a Machine that is marked as restarting"},
-	standing: essential,
+	priority: essential,
 	decide: func(v *view) (model.Decision, bool) {
 		candidates := v.toChange()
 		if len(candidates) == 0 || v.announced() != nil {

@@ -12,7 +12,7 @@ var restartServer = Rule{
 	Why:      "RKE2 reads its version and its configuration only when the service starts.",
 	Next:     "the host applies the change, restarts RKE2 and reports the result",
 	Options:  []string{"no action is needed"},
-	standing: essential,
+	priority: essential,
 	decide: func(v *view) (model.Decision, bool) {
 		if m := v.announced(); m != nil {
 			return do(model.RestartServer{Machine: m.Name})

@@ -65,9 +65,9 @@ func overdue(i int) change {
 	return record(i, func(c *model.Change) { c.Overdue, c.SkipsRemediation = true, false })
 }
 
-func withObstacle(i int) change {
+func withReplacementReason(i int) change {
 	return machine(i, func(m *model.Machine) {
-		m.Change, m.Obstacles = nil, []string{"spec.preRKE2Commands needs a replacement"}
+		m.Change, m.ReplacementReasons = nil, []string{"spec.preRKE2Commands needs a replacement"}
 	})
 }
 
@@ -204,7 +204,7 @@ func TestBadChangeInPlace(t *testing.T) {
 		{name: "reverted", given: inPlace(3, at(2, model.StepSwitch, model.ChangeReverted)), action: ends("cp-2", model.Reverted)},
 		{name: "reverted, and the kubelet has not reported", given: inPlace(3, at(2, model.StepSwitch, model.ChangeReverted), dead(2)), rule: "wait_for_restarted_server"},
 		{name: "not again", given: inPlace(3, ended), rule: plan.NeverRepeatRevertedChange},
-		{name: "no replacement either", given: inPlace(3, ended, withObstacle(1), withObstacle(3)), rule: plan.NeverRepeatRevertedChange},
+		{name: "no replacement either", given: inPlace(3, ended, withReplacementReason(1), withReplacementReason(3)), rule: plan.NeverRepeatRevertedChange},
 		{name: "another spec", given: inPlace(3, ended, undesired(2)), action: ends("cp-2", model.Dropped)},
 		{name: "failed", given: inPlace(3, failed, scheduler), rule: "wait_for_restarted_server"},
 		{name: "failed, and only the host sees the fault", given: inPlace(3, failed), rule: "wait_for_restarted_server", blames: "cp-2"},
@@ -224,7 +224,7 @@ func TestBadChangeInPlace(t *testing.T) {
 	})
 }
 
-func TestObstacles(t *testing.T) {
+func TestReplacementReasons(t *testing.T) {
 	require := mode(model.InPlaceRequire)
 	surged := func(s *model.Observation) { addServer(s, 4) }
 	superseded := machine(2, func(m *model.Machine) { m.Superseded = true })
@@ -232,17 +232,17 @@ func TestObstacles(t *testing.T) {
 		return model.DeleteMachine{Machine: name, Why: "there are more servers than desired"}
 	}
 	run(t, []tcase{
-		{name: "the others go first", given: inPlace(3, withObstacle(2)), action: model.AnnounceRestart{Machine: "cp-3"}},
-		{name: "then Prefer replaces", given: inPlace(3, withObstacle(2), changed(1, 3)), action: model.CreateMachine{Purpose: model.Surge}},
-		{name: "the surge is for the obstacle", given: inPlace(3, withObstacle(2), surged), action: model.DeleteMachine{Machine: "cp-2", Why: "the Machine is outdated: version v1.36.3+rke2r1, desired v1.36.3+rke2r2"}},
+		{name: "the others go first", given: inPlace(3, withReplacementReason(2)), action: model.AnnounceRestart{Machine: "cp-3"}},
+		{name: "then Prefer replaces", given: inPlace(3, withReplacementReason(2), changed(1, 3)), action: model.CreateMachine{Purpose: model.Surge}},
+		{name: "the surge is for the obstacle", given: inPlace(3, withReplacementReason(2), surged), action: model.DeleteMachine{Machine: "cp-2", Why: "the Machine is outdated: version v1.36.3+rke2r1, desired v1.36.3+rke2r2"}},
 		{name: "a surge that nothing needs", given: inPlace(1, joining(2)), action: surplus("cp-2")},
 		{name: "Prefer replaces two servers", given: inPlace(2, noRecord(1, 2)), action: model.CreateMachine{Purpose: model.Surge}},
-		{name: "Require takes no snapshot", given: inPlace(3, require, withObstacle(2), changed(1, 3), snapshotMissing), rule: plan.RequireChangeInPlace},
-		{name: "Require takes a surge back", given: inPlace(3, require, withObstacle(2), surged), action: surplus("cp-4")},
+		{name: "Require takes no snapshot", given: inPlace(3, require, withReplacementReason(2), changed(1, 3), snapshotMissing), rule: plan.RequireChangeInPlace},
+		{name: "Require takes a surge back", given: inPlace(3, require, withReplacementReason(2), surged), action: surplus("cp-4")},
 		{name: "Require keeps an outdated joiner", given: inPlace(2, require, replicas(3), joining(3), outdated(3)), rule: "join_one_server_at_a_time"},
 		{name: "Require keeps an unreachable server after a revert", given: inPlace(3, require, changed(1, 3), superseded, dead(2)), rule: plan.RequireHealthyControlPlane},
 	})
-	s := inPlace(5, withObstacle(3))
+	s := inPlace(5, withReplacementReason(3))
 	if restarts, leaves := plan.RestartOrder(s), plan.DepartureOrder(s); !slices.Equal(restarts, []string{"cp-2", "cp-4", "cp-5", "cp-1"}) || !slices.Equal(leaves, []string{"cp-3"}) {
 		t.Errorf("servers restart in the order %v, and leave in the order %v", restarts, leaves)
 	}
@@ -266,8 +266,8 @@ func TestWaitsInPlaceSayWhatToDo(t *testing.T) {
 		{inPlace(3, at(2, model.StepEnded, model.ChangeReverted)), true, "words of the host"},
 		{inPlace(3, at(2, model.StepSwitch, model.ChangeFailed), crashing(2, "kube-scheduler")), true, "words of the host"},
 		{inPlace(3, announced(2), machine(2, func(m *model.Machine) { m.Paused = true })), true, "cluster.x-k8s.io/paused"},
-		{inPlace(1, require, withObstacle(1)), true, "spec.preRKE2Commands"},
-		{inPlace(1, require, surge(0), withObstacle(1)), true, "set the named fields back"},
+		{inPlace(1, require, withReplacementReason(1)), true, "spec.preRKE2Commands"},
+		{inPlace(1, require, surge(0), withReplacementReason(1)), true, "set the named fields back"},
 		{inPlace(1, at(1, model.StepSwitch, model.ChangeCanceled)), false, "correct the cause"},
 		{inPlace(1, surge(0), noRecord(1), crashing(1, "kube-scheduler"), briefly), false, "gets the change in place if the problem lasts for 2m0s"},
 		{inPlace(1, surge(0), noRecord(1), dead(1)), true, "do not delete the only Machine"},

@@ -19,7 +19,7 @@ var restartWorkersOneAtATime = Rule{
 		"if the worker has failed, repair the worker, or delete its Machine",
 		"to leave out a worker, add the annotation rke2.controlplane.cluster.x-k8s.io/skip-rotation to its Node",
 	},
-	standing: operating,
+	priority: operating,
 	decide: func(v *view) (model.Decision, bool) {
 		if !v.inStep(model.RotationWorkers) {
 			return pass()

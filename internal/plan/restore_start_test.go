@@ -62,7 +62,7 @@ func TestRestoreOfMember(t *testing.T) {
 	mustSay(t, healthy(3, membersUnknown, restoring(lost, newerInBucket)), "snapshot hourly-7 has newer data", "spec.acceptLossSince", "spec.source.file: hourly-7")
 }
 
-func TestConsents(t *testing.T) {
+func TestConfirmations(t *testing.T) {
 	uninitialized := func(s *model.Observation) { s.ControlPlane.Initialized = false }
 	confirmed := func(r *model.Restore) { r.OtherClusterAccepted = true }
 	const asks = "accept_loss_before_restore"
@@ -81,7 +81,7 @@ func TestConsents(t *testing.T) {
 		"the data have version v1.35.7+rke2r1", "the new servers get version v1.36.3+rke2r2", "spec.restoreVersion")
 }
 
-func TestBlockersComeBeforeConsent(t *testing.T) {
+func TestBlockersComeBeforeConfirmation(t *testing.T) {
 	for text, c := range map[string]change{
 		"not controlled by this control plane": func(s *model.Observation) { s.ControlPlane.ForeignMachines = []string{"other"} },
 		"Machine cp-2 is paused":               machine(2, func(m *model.Machine) { m.Paused = true }),
@@ -96,14 +96,14 @@ func TestBlockersComeBeforeConsent(t *testing.T) {
 			mustSay(t, s, text)
 			d := plan.Decide(s)
 			checkWaits(t, d)
-			if w, ok := plan.RestoreObstacle(s); !ok || !w.NeedsOperator || w.Message != d.Waits[0].Message {
+			if w, ok := plan.RestoreProblem(s); !ok || !w.NeedsOperator || w.Message != d.Waits[0].Message {
 				t.Errorf("%s: obstacle %+v, decision %+v", text, w, d)
 			}
 		}
 	}
 }
 
-func TestRestoreObstacle(t *testing.T) {
+func TestRestoreProblem(t *testing.T) {
 	for name, tc := range map[string]struct {
 		given model.Observation
 		rule  string
@@ -116,7 +116,7 @@ func TestRestoreObstacle(t *testing.T) {
 		"a pause":         {healthy(3, restoring(), func(s *model.Observation) { s.Cluster.Paused = true }), "respect_pause"},
 		"all are deleted": {healthy(3, restoring(), func(s *model.Observation) { s.Cluster.Deleting = true }), "delete_whole_control_plane"},
 	} {
-		w, ok := plan.RestoreObstacle(tc.given)
+		w, ok := plan.RestoreProblem(tc.given)
 		if ok != (tc.rule != "") || w.Rule != tc.rule {
 			t.Errorf("%s: %+v, %v", name, w, ok)
 		}
@@ -151,7 +151,7 @@ func TestAdviceFitsTheRestore(t *testing.T) {
 	if said := mustSay(t, healthy(3, restoring())) + rule.Why + strings.Join(rule.Options, " "); strings.Contains(said, "quorum") || strings.Contains(said, "another cluster") {
 		t.Errorf("the own snapshot of a healthy cluster: %s", said)
 	}
-	if w, _ := plan.RestoreObstacle(healthy(3, restoring(ofMember(model.Survivors{})))); !strings.HasSuffix(w.Message, "the cluster needs no restore") {
+	if w, _ := plan.RestoreProblem(healthy(3, restoring(ofMember(model.Survivors{})))); !strings.HasSuffix(w.Message, "the cluster needs no restore") {
 		t.Errorf("a drill: %s", w.Message)
 	}
 }

@@ -47,7 +47,7 @@ func TestRestore(t *testing.T) {
 		{name: "not beside a server that responds", given: healthy(0, replicas(3), restoring(started)), rule: "start_restored_server"},
 		{name: "which is waited for", given: healthy(0, replicas(3), membersUnknown, restoring(started), joining(1), restored(1)), rule: "start_restored_server", blames: "cp-1"},
 		{name: "and replaced if the host is gone", given: healthy(0, replicas(3), membersUnknown, restoring(started), joining(1), restored(1), machine(1, hostGone)), action: model.DeleteMachine{Machine: "cp-1", Why: "its infrastructure machine no longer exists"}},
-		{name: "former Nodes are deleted", given: healthy(1, replicas(3), restored(1), restoring(started, func(r *model.Restore) { r.FormerNodes = []string{"old"} })), action: model.DeleteFormerNodes{}},
+		{name: "former Nodes are deleted", given: healthy(1, replicas(3), restored(1), restoring(started, func(r *model.Restore) { r.PreviousNodes = []string{"old"} })), action: model.DeletePreviousNodes{}},
 		{name: "not while the Node is unknown", given: healthy(1, replicas(3), restored(1), restoring(started), machine(1, func(m *model.Machine) { m.Node = model.Unknown[model.Node]("no connection", now) })), rule: "delete_former_nodes"},
 		{name: "the end", given: healthy(1, replicas(3), restored(1), restoring(started)), action: model.CompleteRestore{Restore: "back"}},
 		{name: "afterwards the others join", given: healthy(1, replicas(3)), action: model.CreateMachine{Purpose: model.ScaleUp}},

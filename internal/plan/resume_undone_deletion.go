@@ -18,7 +18,7 @@ var resumeUndoneDeletion = Rule{
 		"would otherwise stay while another server leaves.",
 	Next:     "the Machine is deleted again, and the server leaves from the first step",
 	Options:  []string{"check that the management cluster reaches the API server of the workload cluster"},
-	standing: essential,
+	priority: essential,
 	decide: func(v *view) (model.Decision, bool) {
 		for _, m := range v.staying {
 			if !m.DeletionUndone || m.Paused {

@@ -108,8 +108,8 @@ func (v *view) needsNoRepair(m *model.Machine) bool {
 		return true
 	}
 	// A short problem is no reason to begin a server without a window or a place.
-	inTurn := !v.isOutOfTurn() || m.Superseded || v.serversComeOrGo()
-	return inTurn && v.ControlPlane.HasMembers() && v.isReplacedNext(m)
+	mayBegin := !v.lacksWindowOrSlot() || m.Superseded || v.serversComeOrGo()
+	return mayBegin && v.ControlPlane.HasMembers() && v.isReplacedNext(m)
 }
 
 // hasProblemOfAll reports whether an unhealthy member may show a problem of the whole cluster, such as an election or an alarm.

@@ -32,7 +32,7 @@ func rotating(n int, calls []model.Call, step model.RotationStep, changes ...cha
 
 func rotation(f func(*model.Rotation)) change { return func(s *model.Observation) { f(s.Rotation) } }
 
-func consents(s *model.Observation) { s.Rotation.OutageAccepted = true }
+func confirmations(s *model.Observation) { s.Rotation.OutageAccepted = true }
 
 func attempt(state model.CallState, machine string, d time.Duration) change {
 	return rotation(func(r *model.Rotation) {
@@ -69,7 +69,7 @@ func TestRotationStarts(t *testing.T) {
 		})
 	}
 	closed := func(s *model.Observation) {
-		s.ControlPlane.ClosedWindow, s.ControlPlane.Place, s.ControlPlane.RolloutHeld = &model.ClosedWindow{}, model.PlaceQueued, "a check"
+		s.ControlPlane.ClosedWindow, s.ControlPlane.Slot, s.ControlPlane.RolloutHeld = &model.ClosedWindow{}, model.SlotQueued, "a check"
 	}
 	run(t, []tcase{
 		{name: "settled", given: rotating(3, ofToken, pending), action: advance(prepare, 0)},
@@ -81,7 +81,7 @@ func TestRotationStarts(t *testing.T) {
 		{name: "a foreign server", given: rotating(3, ofToken, pending, func(s *model.Observation) { s.ControlPlane.ForeignMachines = []string{"x"} }), blames: "x"},
 		{name: "not possible", given: rotating(3, nil, pending, impossibleNow), rule: plan.StartRotationWhenSettled, blames: "r"},
 		{name: "secretbox needs consent", given: rotating(3, ofSecretbox, pending), rule: plan.StartRotationWhenSettled, blames: "r"},
-		{name: "secretbox with consent", given: rotating(3, ofSecretbox, pending, consents), action: advance(prepare, 0)},
+		{name: "secretbox with consent", given: rotating(3, ofSecretbox, pending, confirmations), action: advance(prepare, 0)},
 		{name: "one server needs no consent", given: rotating(1, ofSecretbox, pending), action: advance(prepare, 0)},
 		{name: "two servers need consent", given: rotating(2, ofCertificates, pending), rule: plan.StartRotationWhenSettled, blames: "r"},
 		{name: "hosts prepare first", given: rotating(3, ofToken, prepare, noRecord(2), snapshot(false, model.Known(false, now))), action: model.PrepareChange{Machine: "cp-2"}},
@@ -152,11 +152,11 @@ func TestRotationRestarts(t *testing.T) {
 		{name: "a deleted server does not restart for certificates", given: rotating(3, ofCertificates, step, deleted), action: model.EndChange{Machine: "cp-2", Outcome: model.Dropped}},
 		{name: "a join is finished", given: rotating(3, ofToken, step, restarted(1, 3), replicas(4), joining(4)), blames: "cp-4"},
 		{name: "a server without a kubelet does not hold the others", given: rotating(3, ofToken, step, withoutKubelet(2)), action: announce("cp-3")},
-		{name: "nor does a server that is not prepared", given: rotating(3, ofSecretbox, step, consents, noRecord(2)), action: announce("cp-3")},
+		{name: "nor does a server that is not prepared", given: rotating(3, ofSecretbox, step, confirmations, noRecord(2)), action: announce("cp-3")},
 		{name: "no join before a server has the token", given: rotating(1, ofToken, step, withoutKubelet(1), replicas(3)), rule: "restart_all_servers_for_rotation"},
-		{name: "a server may come back", given: rotating(3, ofToken, step, consents, restarted(3), silent(3)), rule: "restart_one_server_at_a_time"},
+		{name: "a server may come back", given: rotating(3, ofToken, step, confirmations, restarted(3), silent(3)), rule: "restart_one_server_at_a_time"},
 		{name: "a lost server costs an outage", given: rotating(3, ofToken, step, dead(3)), blames: "r"},
-		{name: "the outage is accepted", given: rotating(3, ofToken, step, dead(3), consents), action: announce("cp-2")},
+		{name: "the outage is accepted", given: rotating(3, ofToken, step, dead(3), confirmations), action: announce("cp-2")},
 		{
 			name:  "a failed restart is repeated",
 			given: rotating(3, ofAESKeys, step, at(2, model.StepSwitch, model.ChangeFailed)), action: model.EndChange{Machine: "cp-2", Outcome: model.Reverted},

@@ -20,7 +20,7 @@ var startRestoredServer = Rule{
 		"delete a Machine that never starts; Drover creates another one",
 		supersede,
 	},
-	standing: operating,
+	priority: operating,
 	decide: func(v *view) (model.Decision, bool) {
 		if v.Restore == nil {
 			return pass()

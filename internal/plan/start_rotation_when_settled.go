@@ -21,7 +21,7 @@ var startRotationWhenSettled = Rule{
 		"correct what the message names: the rotation then starts by itself",
 		"to cancel the rotation, delete the RKE2Rotation: nothing has changed",
 	},
-	standing: operating,
+	priority: operating,
 	decide: func(v *view) (model.Decision, bool) {
 		if !v.inStep(model.RotationPending) || len(v.rotationHeld()) > 0 {
 			return pass()
@@ -58,7 +58,7 @@ func (v *view) rotationHeld() []model.Wait {
 func (v *view) cannotBeginRound() (model.Wait, bool) {
 	switch possible := v.Rotation.Possible; {
 	case v.Rotation.Active() && v.Rotation.Started:
-		return v.lacksConsent()
+		return v.lacksConfirmation()
 	case !possible.Known:
 		w := v.rotationWait(possible.Reason, "wait until the cluster responds")
 		w.Recheck = later
@@ -67,7 +67,7 @@ func (v *view) cannotBeginRound() (model.Wait, bool) {
 		return forOperator(v.rotationWait(possible.Reason, "correct the cause, or delete the RKE2Rotation"),
 			model.CausePrerequisite, model.RemedyCorrectBlocker), true
 	default:
-		return v.lacksConsent()
+		return v.lacksConfirmation()
 	}
 }
 
@@ -77,8 +77,8 @@ func (v *view) notStarted(w model.Wait) model.Wait {
 	return w
 }
 
-// lacksConsent returns a wait if a settled control plane would have an outage that the user has not accepted.
-func (v *view) lacksConsent() (model.Wait, bool) {
+// lacksConfirmation returns a wait if a settled control plane would have an outage that the user has not accepted.
+func (v *view) lacksConfirmation() (model.Wait, bool) {
 	var outage string
 	switch {
 	case v.Rotation.OutageAccepted, len(v.machines) == 1:

@@ -7,7 +7,7 @@ type Step int
 // The order in which a server leaves.
 const (
 	ReplacementVotes Step = 1 + iota
-	ItsTurn
+	NoOtherLeaves
 	LoadBalancers
 	Drain
 	Quorum
@@ -22,7 +22,7 @@ const (
 // titles name the steps as something to be reached.
 var titles = [Steps + 1]string{
 	ReplacementVotes: "a replacement has joined and votes",
-	ItsTurn:          "no other server is leaving",
+	NoOtherLeaves:    "no other server is leaving",
 	LoadBalancers:    "load balancers no longer send clients to the server",
 	Drain:            "the Node is drained, volumes are detached and all foreign hooks are removed",
 	Quorum:           "the other members keep quorum",

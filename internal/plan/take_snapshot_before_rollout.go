@@ -32,7 +32,7 @@ var takeSnapshotBeforeRollout = Rule{
 		if _, blocked := v.cannotReplace(); blocked && len(v.toChange()) == 0 {
 			return pass()
 		}
-		if !s.Requested && v.mustNotBegin() && !v.canBegin() {
+		if !s.Requested && v.needsWindowOrSlot() && !v.isNextServerReady() {
 			return pass()
 		}
 		if !s.Requested && s.Available.Known {

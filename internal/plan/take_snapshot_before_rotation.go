@@ -20,7 +20,7 @@ var takeSnapshotBeforeRotation = Rule{
 		"check the condition Available of the RKE2Snapshot, and the bucket: spec.serverConfig.etcd.backupConfig.s3 of the control plane",
 		"to continue without a snapshot, set spec.skipSnapshot of the RKE2Rotation to true",
 	},
-	standing: operating,
+	priority: operating,
 	decide: func(v *view) (model.Decision, bool) {
 		if !v.inStep(model.RotationPrepare) || v.Rotation.Started {
 			return pass()

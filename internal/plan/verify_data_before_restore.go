@@ -22,7 +22,7 @@ var verifyDataBeforeRestore = Rule{
 		"after the start, " + supersede,
 		"check the bucket and its credentials: spec.serverConfig.etcd.backupConfig.s3 of the control plane",
 	},
-	standing: operating,
+	priority: operating,
 	decide: func(v *view) (model.Decision, bool) {
 		r := v.Restore
 		if r == nil || v.restoredServer() != nil {

@@ -53,7 +53,7 @@ func (v *view) needsHealth() bool {
 	if v.allowed.suspendsRollout() || v.announced() != nil || v.repairsByChange() {
 		return false
 	}
-	if v.mayReleasePlace() {
+	if v.mayReleaseSlot() {
 		return true
 	}
 	spreadsChange := len(v.outdated()) > 0 && !v.ControlPlane.HealthPolicy.Waived

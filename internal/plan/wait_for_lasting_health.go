@@ -44,9 +44,9 @@ func (v *view) requiredHealth() time.Duration {
 	policy := v.ControlPlane.HealthPolicy
 	afterChange := policy.AfterChange || slices.ContainsFunc(v.staying, (*model.Machine).UpToDate)
 	switch {
-	case v.mayReleasePlace():
+	case v.mayReleaseSlot():
 		return policy.BeforeRelease
-	case v.lacksPlace(), !afterChange:
+	case v.lacksSlot(), !afterChange:
 		return 0
 	default:
 		return policy.BetweenServers

@@ -29,7 +29,7 @@ var waitForMaintenanceWindow = Rule{
 			return wait(v.rotationWindowWait())
 		case v.isStoppedByWave(): // the operator must not learn of that only in the window
 			return pass()
-		case v.lacksOnlyTurn():
+		case v.waitsOnlyForWindowOrSlot():
 			return wait(v.windowWait())
 		default:
 			return pass()

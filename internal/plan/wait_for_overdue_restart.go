@@ -22,7 +22,7 @@ var waitForOverdueRestart = Rule{
 		"if the other servers have quorum, delete the Machine; never delete the Machine of the only server",
 		"if the change is the cause, set the spec back first: with the mode Prefer, Drover then replaces the server",
 	},
-	standing: essential,
+	priority: essential,
 	decide: func(v *view) (model.Decision, bool) {
 		if m := v.restarting; m != nil && skipsRemediationTooLong(m.Change) && !m.Paused {
 			return do(model.AllowRemediation{Machine: m.Name})

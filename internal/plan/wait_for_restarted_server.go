@@ -20,7 +20,7 @@ var waitForRestartedServer = Rule{
 		"if the change is the cause, correct the spec or set the spec back; for a minor version, read the way back first (docs/operate/in-place-fails.md)",
 		"repair the server (docs/operate/in-place-fails.md), or delete its Machine if the other servers have quorum",
 	},
-	standing: essential,
+	priority: essential,
 	decide: func(v *view) (model.Decision, bool) {
 		m := v.restarting
 		if m == nil || m.Change.Step != model.StepSwitch {

@@ -2,14 +2,14 @@ package plan
 
 import "github.com/drover-project/drover/internal/model"
 
-// WaitForRolloutPlace is the name of the rule that waits for a place, and takes an offered place. A control
+// WaitForRolloutSlot is the name of the rule that waits for a place, and takes an offered place. A control
 // plane is in the queue while this rule decides.
-const WaitForRolloutPlace = "wait_for_rollout_place"
+const WaitForRolloutSlot = "wait_for_rollout_place"
 
-// waitForRolloutPlace comes after all rules that hold a rollout, so that only a rollout that would begin now
+// waitForRolloutSlot comes after all rules that hold a rollout, so that only a rollout that would begin now
 // takes a place.
-var waitForRolloutPlace = Rule{
-	Name:     WaitForRolloutPlace,
+var waitForRolloutSlot = Rule{
+	Name:     WaitForRolloutSlot,
 	Activity: RollingOut,
 	Why:      "One commit can change all clusters at once. With a limit of concurrent rollouts, a bad change reaches only that many clusters. With waves, it reaches only the first wave.",
 	Next:     "the control plane takes a rollout slot, and its rollout begins",
@@ -19,18 +19,18 @@ var waitForRolloutPlace = Rule{
 		"to get a slot sooner, set spec.rollout.order, or the annotation rollout-order that overrides it, to a lower number, which also skips the waves in between; with the value unlimited, no slot is needed",
 	},
 	decide: func(v *view) (model.Decision, bool) {
-		if !v.lacksPlace() || !v.lacksOnlyTurn() {
+		if !v.lacksSlot() || !v.waitsOnlyForWindowOrSlot() {
 			return pass()
 		}
-		if v.ControlPlane.Place == model.PlaceOffered {
-			return do(model.TakePlace{})
+		if v.ControlPlane.Slot == model.SlotOffered {
+			return do(model.TakeSlot{})
 		}
 		return wait(queueWait(v.ControlPlane.Waves))
 	},
 }
 
 func (v *view) isStoppedByWave() bool {
-	return v.ControlPlane.Place == model.PlaceQueued && v.ControlPlane.Waves.WaitsFor.IsStopped
+	return v.ControlPlane.Slot == model.SlotQueued && v.ControlPlane.Waves.WaitsFor.IsStopped
 }
 
 func queueWait(waves model.Waves) model.Wait {

@@ -25,7 +25,7 @@ var waitForVirtualIP = Rule{
 		"check the pods of kube-vip on the other servers, and their logs",
 		`to continue although clients may lose the endpoint, set the annotation rke2.controlplane.cluster.x-k8s.io/load-balancer-exclusion: "false" on the control plane`,
 	},
-	standing: essential,
+	priority: essential,
 	decide: func(v *view) (model.Decision, bool) {
 		vip, m := v.Cluster.VirtualIP, v.announced()
 		leaves := v.stage == drained && v.allowed.asks(ordinary)

@@ -13,9 +13,9 @@ func waves(w model.Waves) change { return func(s *model.Observation) { s.Control
 
 func TestWaitNamesTheEarlierWave(t *testing.T) {
 	for blocker, w := range map[string]model.Waves{"edge/canary": {WaitsFor: canary, WithoutLimit: true}, "--wave-soak-time": {WithoutLimit: true}} {
-		s := healthy(3, place(model.PlaceQueued), waves(w))
+		s := healthy(3, slot(model.SlotQueued), waves(w))
 		s.Machines[0].Outdated = []string{"spec.version"}
-		if d := plan.Decide(s); d.Rule != plan.WaitForRolloutPlace || !blames(d, blocker) || d.Waits[0].NeedsOperator {
+		if d := plan.Decide(s); d.Rule != plan.WaitForRolloutSlot || !blames(d, blocker) || d.Waits[0].NeedsOperator {
 			t.Errorf("%s: %+v", blocker, d)
 		}
 	}
@@ -28,12 +28,12 @@ func TestAClosedWindowHidesNoStop(t *testing.T) {
 		cause                    model.WaitCause
 	}{
 		{false, false, plan.WaitForMaintenanceWindow, model.CauseWindow},
-		{true, false, plan.WaitForRolloutPlace, model.CauseQueue},
-		{true, true, plan.WaitForRolloutPlace, model.CauseWave},
+		{true, false, plan.WaitForRolloutSlot, model.CauseQueue},
+		{true, true, plan.WaitForRolloutSlot, model.CauseWave},
 	} {
 		hold := canary
 		hold.IsStopped, hold.NeedsOperator = c.isStopped, c.needsOperator
-		s := healthy(3, place(model.PlaceQueued), waves(model.Waves{WaitsFor: hold}), windowClosed)
+		s := healthy(3, slot(model.SlotQueued), waves(model.Waves{WaitsFor: hold}), windowClosed)
 		s.Machines[0].Outdated = []string{"spec.version"}
 		if d := plan.Decide(s); d.Rule != c.rule || d.Waits[0].Cause != c.cause || d.Waits[0].NeedsOperator != c.needsOperator {
 			t.Errorf("%+v: %+v", c, d)

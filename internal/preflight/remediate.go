@@ -66,9 +66,9 @@ func (r *Reconciler) remediate(ctx context.Context, cluster *clusterv1.Cluster, 
 		switch d := remediation.Next(r.factsOf(ctx, s, m)); {
 		case d.Delete:
 			return remediationRecheck, r.deleteWorker(ctx, s.cp, m)
-		case d.Obstacle != "":
+		case d.Problem != "":
 			r.Recorder.Eventf(s.cp, m, corev1.EventTypeWarning, NotRemediatedEvent, d.Rule,
-				"The failed worker %s stays while its rollout waits for a maintenance window, because %s", m.Name, d.Obstacle)
+				"The failed worker %s stays while its rollout waits for a maintenance window, because %s", m.Name, d.Problem)
 		default:
 			ctrl.LoggerFrom(ctx).V(1).Info("Leaving a marked worker", "Machine", m.Name, "rule", d.Rule)
 		}

@@ -141,8 +141,8 @@ func (w *rollout) setWorkers(release string) {
 
 func (w *world) isDeleted(name string) bool { return !w.server(name).DeletionTimestamp.IsZero() }
 
-// obstacles returns the notes of the events about workers that stay.
-func (w *world) obstacles() (notes []string) {
+// replacementReasons returns the notes of the events about workers that stay.
+func (w *world) replacementReasons() (notes []string) {
 	list := &eventsv1.EventList{}
 	w.must(api.List(w.Context(), list, client.InNamespace(w.namespace)))
 	for _, e := range list.Items {
@@ -250,10 +250,10 @@ func TestAWorkerThatClusterAPIWouldLeaveStays(t *testing.T) {
 			w.reconcile()
 			w.Expect(w.isDeleted("failed")).To(BeFalse())
 			if c.reported == "" {
-				w.Expect(w.obstacles()).To(BeEmpty())
+				w.Expect(w.replacementReasons()).To(BeEmpty())
 				return
 			}
-			w.Eventually(w.obstacles).Should(ContainElement(ContainSubstring(c.reported)))
+			w.Eventually(w.replacementReasons).Should(ContainElement(ContainSubstring(c.reported)))
 		})
 	}
 }
@@ -314,6 +314,6 @@ func TestACacheThatIsBehindDeletesNoWorker(t *testing.T) {
 	w := newRollout(t)
 	w.patch(w.cluster, `{"spec":{"paused":true}}`)
 	w.run(func(r *preflight.Reconciler) { r.Client = unpaused{r.Client} })
-	w.Eventually(w.obstacles).Should(ContainElement(ContainSubstring("Cluster demo is paused")))
+	w.Eventually(w.replacementReasons).Should(ContainElement(ContainSubstring("Cluster demo is paused")))
 	w.Expect(w.isDeleted("failed")).To(BeFalse())
 }

@@ -25,8 +25,8 @@ type Finding struct {
 // IsCertain reports whether all facts are known that the row needs.
 func (f Finding) IsCertain() bool { return len(f.Unknown) == 0 }
 
-// Place returns the field to name, as effective.Item has it.
-func (f Finding) Place() string { return cmp.Or(f.Item.Field, f.Field, "version") }
+// Location returns the field to name, as effective.Item has it.
+func (f Finding) Location() string { return cmp.Or(f.Item.Field, f.Field, "version") }
 
 // Text returns the problem with the advice.
 func (f Finding) Text() string {
@@ -57,12 +57,12 @@ func Between(before, after Node) []Finding {
 		if !c.isIn(after.Version) || c.AtUpgrade && hadChange {
 			continue
 		}
-		var former []Finding
+		var previous []Finding
 		if hadChange {
-			former = before.apply(c)
+			previous = before.apply(c)
 		}
 		for _, f := range after.apply(c) {
-			if !slices.ContainsFunc(former, func(other Finding) bool { return other.Key == f.Key }) {
+			if !slices.ContainsFunc(previous, func(other Finding) bool { return other.Key == f.Key }) {
 				found = append(found, f)
 			}
 		}

@@ -31,7 +31,7 @@ func Change(from, to Input) (hostchange.Change, error) {
 	if problems := want.in.found.problems; len(problems) > 0 {
 		return hostchange.Change{}, Problems(problems)
 	}
-	if found := slices.Concat(hostObstacles(was, want), newlyUnsupported(was, want)); len(found) > 0 {
+	if found := slices.Concat(hostReplacementReasons(was, want), newlyUnsupported(was, want)); len(found) > 0 {
 		return hostchange.Change{}, Problems(found)
 	}
 	change := hostchange.Change{
@@ -63,10 +63,10 @@ type hostState struct {
 }
 
 func renderBoth(from, to Input) (was, want *hostState, err error) {
-	former := to
-	former.Version, former.Config, former.Server = from.Version, *from.Config.DeepCopy(), from.Server
-	former.assumeContents(&to)
-	if was, err = renderHost(&former); err != nil {
+	previous := to
+	previous.Version, previous.Config, previous.Server = from.Version, *from.Config.DeepCopy(), from.Server
+	previous.assumeContents(&to)
+	if was, err = renderHost(&previous); err != nil {
 		return nil, nil, err
 	}
 	want, err = renderHost(&to)

@@ -60,7 +60,7 @@ func checkInPlace(t *testing.T, row Field, role Role) {
 		from.Server.Etcd.BackupConfig.S3.S3CredentialSecret.Name, to.Adopted = "former", true
 		from.Adopted = true
 	}
-	if found := Obstacles(from, to); len(found) > 0 {
+	if found := ReplacementReasons(from, to); len(found) > 0 {
 		t.Errorf("obstacles: %v", found)
 	}
 	change := mustChange(t, from, to)

@@ -95,8 +95,8 @@ func (s *hostState) isAt(target string, patterns ...string) bool {
 	})
 }
 
-// fileObstacle returns why a changed file needs a replacement, empty if the file changes in place.
-func fileObstacle(was, want *hostState, target string, commands map[string]string) string {
+// fileReplacementReason returns why a changed file needs a replacement, empty if the file changes in place.
+func fileReplacementReason(was, want *hostState, target string, commands map[string]string) string {
 	before, after := was.files[target], want.files[target]
 	if isMarked(target + before.owner + after.owner + string(before.content) + string(after.content)) {
 		return hasExpression
@@ -109,7 +109,7 @@ func fileObstacle(was, want *hostState, target string, commands map[string]strin
 	if after.path == "" && matches(target, imageFiles...) {
 		return "the file of the image can't be restored"
 	}
-	if why := contentObstacle(was, want, target); why != "" {
+	if why := contentReplacementReason(was, want, target); why != "" {
 		return why
 	}
 	if slices.ContainsFunc(want.in.ExtraPaths, func(pattern string) bool { return matches(target, path.Clean(pattern)) }) {
@@ -128,13 +128,13 @@ func fileObstacle(was, want *hostState, target string, commands map[string]strin
 	return ""
 }
 
-// contentObstacle returns why a setting in a changed file needs a replacement, or nothing.
-func contentObstacle(was, want *hostState, target string) string {
+// contentReplacementReason returns why a setting in a changed file needs a replacement, or nothing.
+func contentReplacementReason(was, want *hostState, target string) string {
 	if isDropIn(target) {
-		return dropInObstacle(was, want, target)
+		return dropInReplacementReason(was, want, target)
 	}
 	if was.isKubeletFile(target) || want.isKubeletFile(target) {
-		return kubeletFileObstacle(was, want, target)
+		return kubeletFileReplacementReason(was, want, target)
 	}
 	before, after := was.files[target], want.files[target]
 	for _, known := range KnownPaths() {
@@ -173,8 +173,8 @@ func changedKeysOfFile(was, want *hostState, target, reader string) (keys [2]map
 	return keys, ""
 }
 
-// dropInObstacle returns why a changed file in config.yaml.d needs a replacement, empty if all its keys change in place.
-func dropInObstacle(was, want *hostState, target string) string {
+// dropInReplacementReason returns why a changed file in config.yaml.d needs a replacement, empty if all its keys change in place.
+func dropInReplacementReason(was, want *hostState, target string) string {
 	keys, why := changedKeysOfFile(was, want, target, "RKE2")
 	if why != "" {
 		return why
@@ -185,7 +185,7 @@ func dropInObstacle(was, want *hostState, target string) string {
 		if slices.Equal(before, after) {
 			continue
 		}
-		if why, blocked := was.keyObstacle(name, before, after); blocked {
+		if why, blocked := was.keyReplacementReason(name, before, after); blocked {
 			return cmp.Or(why, fmt.Sprintf("the key %.64s does not change in place", given))
 		}
 	}

@@ -67,7 +67,7 @@ func TestFilesChangeInPlaceOnlyWhereTheyWork(t *testing.T) {
 				want = "files[" + c.path + "]: needs a replacement, because " + c.want
 			}
 			for _, pair := range [][2]Input{{from, to}, {to, from}} {
-				if got := Problems(Obstacles(pair[0], pair[1])).Error(); got != want {
+				if got := Problems(ReplacementReasons(pair[0], pair[1])).Error(); got != want {
 					t.Errorf("got  %s\nwant %s", got, want)
 				}
 				if _, err := Change(pair[0], pair[1]); (err == nil) != (want == "") {
@@ -85,7 +85,7 @@ func TestRegistriesChangeBesideAConfigMap(t *testing.T) {
 			{path: /var/lib/rancher/rke2/server/manifests/ca.yaml, contents: {inline: '{kind: ConfigMap, data: {ca.crt: ` + registriesPath + `}}'}}]}}"}},
 			privateRegistriesConfig: {configs: {r.example: {authSecret: {name: ` + secret + `}, tls: {tlsConfigSecret: {name: cert}}}}}`
 	}
-	if found := Obstacles(running(t, spec("password-1")), running(t, spec("password-2"))); len(found) > 0 {
+	if found := ReplacementReasons(running(t, spec("password-1")), running(t, spec("password-2"))); len(found) > 0 {
 		t.Errorf("a new password does not change in place: %v", found)
 	}
 }
@@ -122,7 +122,7 @@ func TestUpgradeNamesWhatTheReleaseHasRemoved(t *testing.T) {
 				t.Errorf("got %v, want %q", err, c.want)
 			}
 			// A new Machine would not start either.
-			if found := Obstacles(from, to); len(found) > 0 {
+			if found := ReplacementReasons(from, to); len(found) > 0 {
 				t.Errorf("obstacles: %v", found)
 			}
 		})

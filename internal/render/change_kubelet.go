@@ -64,8 +64,8 @@ func (s *hostState) fixedInKubelet() (arguments, keys []string) {
 	return fixedKubeletArguments, fixedKubeletKeys
 }
 
-// kubeletFileObstacle returns why a changed configuration file of the kubelet needs a replacement, or nothing.
-func kubeletFileObstacle(was, want *hostState, target string) string {
+// kubeletFileReplacementReason returns why a changed configuration file of the kubelet needs a replacement, or nothing.
+func kubeletFileReplacementReason(was, want *hostState, target string) string {
 	keys, why := changedKeysOfFile(was, want, target, "the kubelet")
 	if why != "" {
 		return why

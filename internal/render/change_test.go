@@ -33,7 +33,7 @@ func running(t *testing.T, text string) Input {
 	return in
 }
 
-func TestObstacles(t *testing.T) {
+func TestReplacementReasons(t *testing.T) {
 	const (
 		ip      = "{{ ds.meta_data.local_ipv4 }}"
 		because = " needs a replacement, because "
@@ -127,7 +127,7 @@ func TestObstacles(t *testing.T) {
 				if name == "profile" && pair[1].Version.Minor == 30 {
 					continue
 				}
-				if got := Problems(Obstacles(pair[0], pair[1])).Error(); got != c.want {
+				if got := Problems(ReplacementReasons(pair[0], pair[1])).Error(); got != c.want {
 					t.Errorf("got  %s\nwant %s", got, c.want)
 				}
 				if _, err := Change(pair[0], pair[1]); (err == nil) != (c.want == "") || err != nil && err.Error() != c.want {
@@ -140,7 +140,7 @@ func TestObstacles(t *testing.T) {
 
 func TestFilesOfTheImageAreNotRemoved(t *testing.T) {
 	with, without := running(t, "files: [{path: /etc/hosts, content: a}]"), running(t, "")
-	if written, removed := Obstacles(without, with), Obstacles(with, without); len(written) != 0 || len(removed) != 1 {
+	if written, removed := ReplacementReasons(without, with), ReplacementReasons(with, without); len(written) != 0 || len(removed) != 1 {
 		t.Errorf("to write: %v; to remove: %v", written, removed)
 	}
 }

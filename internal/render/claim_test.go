@@ -23,8 +23,8 @@ const (
 	refusal     = "step: look for data of another Machine\nexit code: 1\n"
 )
 
-// formerServer returns the files that a server of another cluster leaves in a data directory.
-func formerServer(dir string) map[string]string {
+// previousServer returns the files that a server of another cluster leaves in a data directory.
+func previousServer(dir string) map[string]string {
 	return map[string]string{
 		dir + "/server/db/etcd/member/snap/db": "keys", dir + "/server/db/etcd/name": "old-ffffffff", dir + "/server/token": "old token",
 		dir + "/server/tls/server-ca.crt": "old cert", dir + "/server/tls/server-ca.key": "old key",
@@ -92,16 +92,16 @@ func TestUsedHostIsRefusedAndUnchanged(t *testing.T) {
 		files map[string]string
 		named string
 	}{
-		"a first server":                  {firstServer, formerServer(defaultDataDir), member},
-		"a joining server":                {joiningServer, formerServer(defaultDataDir), member},
-		"a worker on a stopped server":    {worker, formerServer(defaultDataDir), member},
-		"a restore of another cluster":    {restoredServer, formerServer(defaultDataDir), member},
+		"a first server":                  {firstServer, previousServer(defaultDataDir), member},
+		"a joining server":                {joiningServer, previousServer(defaultDataDir), member},
+		"a worker on a stopped server":    {worker, previousServer(defaultDataDir), member},
+		"a restore of another cluster":    {restoredServer, previousServer(defaultDataDir), member},
 		"a server on a worker":            {joiningServer, map[string]string{kubelet: "old", configPath: "token: old\n"}, kubelet},
 		"a worker on a worker":            {worker, map[string]string{kubelet: "old", ownerPath: "Machine a/b agent\n"}, "owner: Machine a/b agent"},
 		"an external datastore":           {external, map[string]string{defaultDataDir + "/server/token": "old"}, "/server/token"},
-		"a new data directory":            {withData("/data"), formerServer(defaultDataDir), member},
-		"the same data directory":         {withData("/data"), formerServer("/data"), "/data/server/token"},
-		"a previous data directory":       {firstServer, formerServer("/data"), "/data/server/token"},
+		"a new data directory":            {withData("/data"), previousServer(defaultDataDir), member},
+		"the same data directory":         {withData("/data"), previousServer("/data"), "/data/server/token"},
+		"a previous data directory":       {firstServer, previousServer("/data"), "/data/server/token"},
 		"a Machine whose commands failed": {joiningServer, map[string]string{configPath: "old", bootstrapDir + "/used": "server ffffffff\n"}, configPath},
 		"a Machine that never joined":     {firstServer, map[string]string{ownerPath: "server ffffffff\n"}, ownerPath},
 	} {
@@ -134,7 +134,7 @@ func TestUsedHostIsRefusedAndUnchanged(t *testing.T) {
 
 func TestIgnitionKeepsTheKeysOfADataDisk(t *testing.T) {
 	for _, shell := range shells(t) {
-		in, disk := ignited(firstServer()), formerServer(defaultDataDir)
+		in, disk := ignited(firstServer()), previousServer(defaultDataDir)
 		delete(disk, configPath)
 		m := usedHost(t, shell, &in, disk)
 		got, _ := m.boot(t)
@@ -162,7 +162,7 @@ var claimCases = map[string]scriptCase{
 
 func TestHostsThatAreFree(t *testing.T) {
 	const proxy = unitDir + "/rke2-server.service.d/40-proxy.conf"
-	sameCluster := formerServer(defaultDataDir)
+	sameCluster := previousServer(defaultDataDir)
 	maps.Copy(sameCluster, map[string]string{defaultDataDir + "/server/tls/server-ca.crt": "server cert\n", ownerPath: "server ffffffff\n"})
 	for title, c := range map[string]struct {
 		in          func() Input

@@ -77,8 +77,8 @@ func etcdFields() []Field {
 }
 
 func s3Fields() []Field {
-	authority := serverField("etcd.backupConfig.s3.endpointCAsecret", "etcd-s3-endpoint-ca")
-	authority.Files = []string{s3CAPath}
+	ca := serverField("etcd.backupConfig.s3.endpointCAsecret", "etcd-s3-endpoint-ca")
+	ca.Files = []string{s3CAPath}
 	verify := serverField("etcd.backupConfig.s3.enforceSslVerify", "etcd-s3-skip-ssl-verify")
 	verify.Note, verify.Tests = "defaults to true", []string{"TestS3IsVerifiedByDefault"}
 	credentials := serverField("etcd.backupConfig.s3.s3CredentialSecret", "etcd-s3-config-secret", "etcd-s3-retention")
@@ -88,7 +88,7 @@ func s3Fields() []Field {
 	credentials.Files = []string{ScriptPath}
 	credentials.Tests = []string{"TestS3FromASecret", "TestSnapshotSettings (internal/controlplane/upkeep)"}
 	return []Field{
-		serverField("etcd.backupConfig.s3.endpoint", "etcd-s3", "etcd-s3-endpoint"), authority, verify,
+		serverField("etcd.backupConfig.s3.endpoint", "etcd-s3", "etcd-s3-endpoint"), ca, verify,
 		credentials.with(InPlace, "to add or remove the field: replace, because the first boot resets the S3 settings of the host"),
 		serverField("etcd.backupConfig.s3.bucket", "etcd-s3-bucket"),
 		serverField("etcd.backupConfig.s3.region", "etcd-s3-region"),

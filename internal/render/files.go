@@ -21,8 +21,8 @@ const (
 	ownerRoot = "root:root"
 )
 
-// formerCISScript is the script that CAPRKE2 runs for a profile. Users replace the script with files.
-const formerCISScript = "/opt/rke2-cis-script.sh"
+// previousCISScript is the script that CAPRKE2 runs for a profile. Users replace the script with files.
+const previousCISScript = "/opt/rke2-cis-script.sh"
 
 // file is a file on the machine. Drover's own files have no owner and no encoding: they belong to root and contain
 // plain text.
@@ -209,7 +209,7 @@ func userFiles(in *Input) []file {
 
 // check validates that a machine can write the file.
 func (f *file) check(in *Input) {
-	if f.path == formerCISScript && in.Config.AgentConfig.CISProfile != "" {
+	if f.path == previousCISScript && in.Config.AgentConfig.CISProfile != "" {
 		in.warn(f.field, "Drover prepares the machine for cisProfile without %s: run your script from preRKE2Commands", f.path)
 	}
 	if f.path == "/" {

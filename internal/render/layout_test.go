@@ -166,7 +166,7 @@ func TestUserDataFromWindows(t *testing.T) {
 	}
 }
 
-func TestFormerCISScriptGetsAWarning(t *testing.T) {
+func TestPreviousCISScriptGetsAWarning(t *testing.T) {
 	in := worker()
 	in.Config.AgentConfig.CISProfile, in.Config.Files = bootstrapv1.CIS, []bootstrapv1.File{{Path: "/opt/rke2-cis-script.sh"}}
 	if _, warnings := Check(in); len(warnings) != 1 || !strings.Contains(warnings[0].String(), "files[0]: Drover prepares the machine") {

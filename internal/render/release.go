@@ -32,7 +32,7 @@ func checkRelease(in *Input) {
 	for _, f := range release.Find(releaseNode(in, effectiveOf(in))) {
 		isOfField := f.Item.File == "" && (f.Key == "profile" || f.Key == "ingress-controller")
 		if f.Effect == release.NoStart && isOfField && !f.Doubtful {
-			in.refuse(f.Place(), "%s", f.Text())
+			in.refuse(f.Location(), "%s", f.Text())
 		}
 	}
 }
@@ -44,7 +44,7 @@ func newlyUnsupported(was, want *hostState) []Finding {
 	for _, f := range release.Between(was.node, want.node) {
 		dependsOnHost := !f.IsCertain() || f.Doubtful
 		if f.Effect.Refuses() && !dependsOnHost && want.node.Config.Unused(f.Key) == "" {
-			found = append(found, Finding{Field: f.Place(), Text: f.Text()})
+			found = append(found, Finding{Field: f.Location(), Text: f.Text()})
 		}
 	}
 	before := was.faultsOfEtcd()

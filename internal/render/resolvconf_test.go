@@ -14,11 +14,11 @@ func TestResolvConfPath(t *testing.T) {
 		g.Expect(err).NotTo(HaveOccurred())
 		g.Expect(want.settings).To(HaveKeyWithValue("resolv-conf", "/run/systemd/resolve/resolv.conf"))
 		g.Expect(want.files).NotTo(Or(HaveKey(resolvConfPath), HaveKey("/run/systemd/resolve/resolv.conf")))
-		g.Expect(hostObstacles(was, want)).To(BeEmpty(), "from %q", from)
-		g.Expect(hostObstacles(want, was)).To(BeEmpty(), "back to %q", from)
+		g.Expect(hostReplacementReasons(was, want)).To(BeEmpty(), "from %q", from)
+		g.Expect(hostReplacementReasons(want, was)).To(BeEmpty(), "back to %q", from)
 	}
 	g.Expect(Effective(running(t, byPath)).Value("resolv-conf").Field).To(Equal("agentConfig.resolvConfPath"))
 	g.Expect(Effective(running(t, byConfigMap)).Value("resolv-conf").Field).To(Equal("agentConfig.resolvConf"))
 	const file = "agentConfig: {resolvConfPath: /etc/kubelet-resolv.conf}, files: [{path: /etc/kubelet-resolv.conf, content: "
-	g.Expect(Obstacles(running(t, file+"a}]"), running(t, file+"b}]"))).To(BeEmpty(), "the file that the field names")
+	g.Expect(ReplacementReasons(running(t, file+"a}]"), running(t, file+"b}]"))).To(BeEmpty(), "the file that the field names")
 }

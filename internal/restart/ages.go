@@ -11,7 +11,7 @@ import (
 // ages are the durations of the states of all changes.
 type ages struct {
 	mu   sync.Mutex
-	seen model.Sightings
+	seen model.StateTimers
 }
 
 // keepAges is how long a state is remembered that is no longer seen.
@@ -21,10 +21,10 @@ func (a *ages) of(state string, now time.Time) time.Duration {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.seen == nil {
-		a.seen = model.Sightings{}
+		a.seen = model.StateTimers{}
 	}
 	if _, known := a.seen[state]; !known {
-		maps.DeleteFunc(a.seen, func(_ string, old model.Sighting) bool { return now.Sub(old.Last) > keepAges })
+		maps.DeleteFunc(a.seen, func(_ string, old model.StateTimer) bool { return now.Sub(old.Last) > keepAges })
 	}
 	return a.seen.See(state, now)
 }
@@ -36,7 +36,7 @@ func (a *ages) forget(state string) {
 }
 
 // Lasted returns how long this Changer has seen the step of the record in its state, counted from the first call.
-func (c *Changer) Lasted(r Record) time.Duration {
+func (c *Changer) Lasted(r ChangeRecord) time.Duration {
 	return c.ages.of(r.ID+" "+string(r.Step)+" "+string(r.State), c.now())
 }
 

@@ -16,13 +16,13 @@ type cancellations struct {
 }
 
 type cancellation struct {
-	Record
+	ChangeRecord
 	// blocks is true until an attempt has been blocked for this cancellation.
 	blocks bool
 }
 
 // note receives each change that has ended.
-func (c *cancellations) note(machine types.UID, ended Record) {
+func (c *cancellations) note(machine types.UID, ended ChangeRecord) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if ended.State != model.ChangeCanceled {
@@ -32,7 +32,7 @@ func (c *cancellations) note(machine types.UID, ended Record) {
 	if c.last == nil {
 		c.last = map[types.UID]cancellation{}
 	}
-	c.last[machine] = cancellation{Record: ended, blocks: c.last[machine].Digest == ended.Digest}
+	c.last[machine] = cancellation{ChangeRecord: ended, blocks: c.last[machine].Digest == ended.Digest}
 }
 
 // block returns why the next attempt is blocked, empty if the attempt may begin.
@@ -43,6 +43,6 @@ func (c *cancellations) block(machine types.UID, digest string) string {
 	if !last.blocks || last.Digest != digest {
 		return ""
 	}
-	c.last[machine] = cancellation{Record: last.Record}
+	c.last[machine] = cancellation{ChangeRecord: last.ChangeRecord}
 	return "the restart was canceled repeatedly: " + last.Message
 }

@@ -68,14 +68,14 @@ func (s *Subject) node() string {
 	return cmp.Or(s.Machine.Status.NodeRef.Name, r.Node)
 }
 
-func (s *Subject) task(r Record, verb nodetask.Verb) nodetask.Task {
+func (s *Subject) task(r ChangeRecord, verb nodetask.Verb) nodetask.Task {
 	return nodetask.Task{ID: r.ID, Verb: verb, Node: s.node()}
 }
 
 // Prepare begins a change, and forgets an earlier one. If the change can't be rendered or the task is refused, the
 // record has the state Blocked.
 func (c *Changer) Prepare(ctx context.Context, s *Subject, from, to desired.State) error {
-	r := Record{
+	r := ChangeRecord{
 		ID: rand.String(12), Step: model.StepPrepare, State: model.ChangeRunning, Version: to.Version, Digest: to.Digest(),
 		Node: s.node(), HealthTimeoutSeconds: healthTimeoutSeconds(s.ControlPlane),
 		Restart: to.Restart, OnlyRestart: desired.OnlyRestarts(from, to), Sequence: s.sequence,
@@ -100,7 +100,7 @@ func (c *Changer) Prepare(ctx context.Context, s *Subject, from, to desired.Stat
 	return c.patchMachine(ctx, s, r.store)
 }
 
-func (c *Changer) startPrepare(ctx context.Context, s *Subject, r *Record, from, to desired.State) error {
+func (c *Changer) startPrepare(ctx context.Context, s *Subject, r *ChangeRecord, from, to desired.State) error {
 	if cause := c.cancellations.block(s.Machine.UID, r.Digest); cause != "" {
 		return nodetask.Refused{Reason: cause}
 	}

@@ -60,7 +60,7 @@ func (c *Changer) End(ctx context.Context, s *Subject, outcome model.Outcome) er
 }
 
 // release removes the tasks and the marks of the Node. The Node of a deleted Machine must stay cordoned.
-func (c *Changer) release(ctx context.Context, s *Subject, r Record) error {
+func (c *Changer) release(ctx context.Context, s *Subject, r ChangeRecord) error {
 	if r.Step == model.StepEnded || s.node() == "" || !s.Machine.DeletionTimestamp.IsZero() {
 		return nil
 	}
@@ -96,7 +96,7 @@ func RemoveMarks(node *corev1.Node) {
 }
 
 // apply writes the new spec of a server's RKE2Config, and returns the function that updates the Machine.
-func (c *Changer) apply(ctx context.Context, s *Subject, r Record) (func(*clusterv1.Machine), error) {
+func (c *Changer) apply(ctx context.Context, s *Subject, r ChangeRecord) (func(*clusterv1.Machine), error) {
 	to, at, err := c.Applied(ctx, s)
 	if err == nil && r.Restart.Certificates {
 		err = c.forgetExpiry(ctx, s)

@@ -23,7 +23,7 @@ const checkInterval = time.Minute
 
 // outcome returns the state of StepSwitch. A failed change counts as reverted once an operator has taken the server back
 // to the former release. Otherwise the Machine would receive a version that its host does not run.
-func (c *Changer) outcome(ctx context.Context, cluster *workload.Cluster, s *Subject, r Record) (model.ChangeState, string, error) {
+func (c *Changer) outcome(ctx context.Context, cluster *workload.Cluster, s *Subject, r ChangeRecord) (model.ChangeState, string, error) {
 	var err error
 	if r.State != model.ChangeFailed {
 		r.State, r.Message, err = c.Switched(ctx, cluster, r.ID, s.node())
@@ -47,7 +47,7 @@ func (c *Changer) outcome(ctx context.Context, cluster *workload.Cluster, s *Sub
 
 // checkAgain lets the host repeat its check of a failed change, because only the host can end that failure. A failed
 // restart for a rotation is repeated instead.
-func (c *Changer) checkAgain(ctx context.Context, cluster *workload.Cluster, s *Subject, r Record) (model.ChangeState, string, error) {
+func (c *Changer) checkAgain(ctx context.Context, cluster *workload.Cluster, s *Subject, r ChangeRecord) (model.ChangeState, string, error) {
 	if r.IsRotation() {
 		return r.State, r.Message, nil
 	}
@@ -72,7 +72,7 @@ func (c *Changer) checkAgain(ctx context.Context, cluster *workload.Cluster, s *
 }
 
 // isTakenBack reports whether the Node of a server that stays is Ready with the version from before the change.
-func isTakenBack(ctx context.Context, cluster *workload.Cluster, s *Subject, r Record) (bool, error) {
+func isTakenBack(ctx context.Context, cluster *workload.Cluster, s *Subject, r ChangeRecord) (bool, error) {
 	if !s.IsServer() || !s.Machine.DeletionTimestamp.IsZero() {
 		return false, nil
 	}

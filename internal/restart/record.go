@@ -13,9 +13,9 @@ import (
 	"github.com/drover-project/drover/internal/workload/nodetask"
 )
 
-// Record is the change of one Machine, as stored in the annotation controlplanev1.ChangeAnnotation. A Record contains
+// ChangeRecord is the change of one Machine, as stored in the annotation controlplanev1.ChangeAnnotation. A Record contains
 // no secrets.
-type Record struct {
+type ChangeRecord struct {
 	// ID is the ID of the tasks. Each attempt has another ID.
 	ID      string            `json:"id"`
 	Step    model.ChangeStep  `json:"step"`
@@ -48,11 +48,11 @@ type Record struct {
 }
 
 // RecordOf returns the change of a Machine. The second result is false without a valid record.
-func RecordOf(m *clusterv1.Machine) (Record, bool) {
-	var r Record
+func RecordOf(m *clusterv1.Machine) (ChangeRecord, bool) {
+	var r ChangeRecord
 	text, ok := m.Annotations[controlplanev1.ChangeAnnotation]
 	if !ok || json.Unmarshal([]byte(text), &r) != nil || r.ID == "" {
-		return Record{}, false
+		return ChangeRecord{}, false
 	}
 	return r, true
 }
@@ -60,17 +60,17 @@ func RecordOf(m *clusterv1.Machine) (Record, bool) {
 // LeadsTo reports whether the change is the one that the spec asks for. A reverted change is tried again with another
 // timeout, because the timeout may have been the cause. A restart that has begun stays desired with another timeout.
 // So does a restart for a rotation, which may be urgent by now.
-func (r Record) LeadsTo(to desired.State, cp *controlplanev1.RKE2ControlPlane) bool {
+func (r ChangeRecord) LeadsTo(to desired.State, cp *controlplanev1.RKE2ControlPlane) bool {
 	return r.Digest == to.Digest() && (r.Step == model.StepSwitch || r.IsRotation() || r.HealthTimeoutSeconds == healthTimeoutSeconds(cp))
 }
 
 // OverdueAfter returns how long StepSwitch can last on a working host.
-func (r Record) OverdueAfter() time.Duration {
+func (r ChangeRecord) OverdueAfter() time.Duration {
 	return nodetask.Longest(time.Duration(r.HealthTimeoutSeconds) * time.Second)
 }
 
 // LateAfter returns how long StepSwitch usually lasts at most, with a stop of RKE2 and a revert.
-func (r Record) LateAfter() time.Duration {
+func (r ChangeRecord) LateAfter() time.Duration {
 	return time.Duration(r.HealthTimeoutSeconds)*time.Second + 5*time.Minute
 }
 
@@ -94,19 +94,19 @@ func healthTimeoutSeconds(cp *controlplanev1.RKE2ControlPlane) int {
 }
 
 // at returns the record in another step or state.
-func (r Record) at(step model.ChangeStep, state model.ChangeState, message string) Record {
+func (r ChangeRecord) at(step model.ChangeStep, state model.ChangeState, message string) ChangeRecord {
 	r.Step, r.State, r.Message = step, state, message
 	return r
 }
 
 // refused returns the record of a preparation that has not reached the host, and so has downloaded nothing.
-func (r Record) refused(message string) Record {
+func (r ChangeRecord) refused(message string) ChangeRecord {
 	r.Retries = 0
 	return r.at(model.StepPrepare, model.ChangeBlocked, message)
 }
 
 // store sets the annotation.
-func (r Record) store(m *clusterv1.Machine) {
+func (r ChangeRecord) store(m *clusterv1.Machine) {
 	if before, _ := RecordOf(m); before.ID != r.ID || before.Step != r.Step || before.State != r.State {
 		r.Since = metav1.Now()
 	}

@@ -45,7 +45,7 @@ func States(s *scope.Scope, m *clusterv1.Machine, now time.Time) (from, to desir
 }
 
 // restartTask renders the Prepare of a rotation again. The error is a Refused if the user has to correct a Secret.
-func (c *Changer) restartTask(ctx context.Context, s *Subject, r Record) (task nodetask.Task, err error) {
+func (c *Changer) restartTask(ctx context.Context, s *Subject, r ChangeRecord) (task nodetask.Task, err error) {
 	task = s.task(r, nodetask.Prepare)
 	task.HealthTimeout = time.Duration(r.HealthTimeoutSeconds) * time.Second
 	task.Change, err = c.render(ctx, s, desired.State{Version: r.Version}, desired.State{Version: r.Version, Restart: r.Restart})
@@ -56,13 +56,13 @@ func (c *Changer) restartTask(ctx context.Context, s *Subject, r Record) (task n
 }
 
 // IsRotation reports whether the change is a restart for a rotation.
-func (r Record) IsRotation() bool { return r.Restart.Mark != "" }
+func (r ChangeRecord) IsRotation() bool { return r.Restart.Mark != "" }
 
 // OnlyRenews reports whether the change is the renewal of certificates in a rollout, and nothing else.
-func (r Record) OnlyRenews() bool { return r.OnlyRestart && !r.IsRotation() }
+func (r ChangeRecord) OnlyRenews() bool { return r.OnlyRestart && !r.IsRotation() }
 
 // mark notes on the Machine what the restart has rotated. at is the time of the restart.
-func (r Record) mark(m *clusterv1.Machine, at time.Time) {
+func (r ChangeRecord) mark(m *clusterv1.Machine, at time.Time) {
 	// After a failure, a healthy API server may still use the former keys, and the next round would make Secrets unreadable.
 	if r.IsRotation() && r.State == model.ChangeSucceeded {
 		m.Annotations[controlplanev1.RotatedAnnotation] = r.Restart.Mark

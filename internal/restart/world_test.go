@@ -143,7 +143,7 @@ func (w *world) subject() *restart.Subject { return restart.Server(w.Scope(), "m
 
 func (w *world) machine() *clusterv1.Machine { return w.subject().Machine }
 
-func (w *world) record() restart.Record {
+func (w *world) record() restart.ChangeRecord {
 	r, _ := restart.RecordOf(w.machine())
 	return r
 }
@@ -196,7 +196,7 @@ func (w *world) report(result string) {
 	}
 }
 
-func (w *world) follow() restart.Record {
+func (w *world) follow() restart.ChangeRecord {
 	w.t.Helper()
 	w.g.Expect(w.changer.Follow(w.t.Context(), w.subject())).To(Succeed())
 	return w.record()

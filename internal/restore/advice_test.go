@@ -20,8 +20,8 @@ import (
 	"github.com/drover-project/drover/internal/workload/clustertest"
 )
 
-// obstacle is what stops a restore, by a part of its message. The remedy gets the whole message.
-type obstacle struct {
+// problem is what stops a restore, by a part of its message. The remedy gets the whole message.
+type problem struct {
 	cause  func(*world)
 	remedy func(w *world, message string)
 }
@@ -34,7 +34,7 @@ func etcdArgument(argument string) func(*world) {
 	return setSpec(`{"serverConfig":{"etcd":{"customConfig":{"extraArgs":["` + argument + `"]}}}}`)
 }
 
-var obstacles = map[string]obstacle{
+var problems = map[string]problem{
 	"paused": {
 		func(w *world) { w.patch(&clusterv1.Machine{}, "former", annotation(clusterv1.PausedAnnotation, "")) },
 		func(w *world, _ string) {
@@ -84,16 +84,16 @@ var obstacles = map[string]obstacle{
 }
 
 // Each obstacle stops a restore with consent before the first deletion, and fails a drill.
-func TestObstacles(t *testing.T) {
+func TestProblems(t *testing.T) {
 	t.Parallel()
-	for part, o := range obstacles {
+	for part, o := range problems {
 		t.Run(part, func(t *testing.T) {
 			t.Parallel()
 			w := newWorld(t)
 			o.cause(w)
-			w.request("drill", nightly, drill)
+			w.request("drill", nightly, dryRun)
 			w.await("drill", refused, part)
-			w.request("back", nightly, consent)
+			w.request("back", nightly, confirmation)
 			r := w.await("back", isPending, "The data are verified", part)
 			w.untouched()
 			o.remedy(w, conditions.GetMessage(r, controlplanev1.RestoreCompletedCondition))
@@ -111,11 +111,11 @@ func TestUnusableData(t *testing.T) {
 		s3 = cp.Spec.ServerConfig.Etcd.BackupConfig.S3
 	})
 	w.Expect(w.bucket.Put(t.Context(), "junk", bytes.NewReader(make([]byte, 8224)), 8224, nil)).To(Succeed())
-	w.request("junk", "junk", drill)
+	w.request("junk", "junk", dryRun)
 	w.Expect(conditions.GetReason(w.await("junk", isPending, "not verified"), controlplanev1.SnapshotVerifiedCondition)).To(Equal(controlplanev1.SnapshotDamagedReason))
 
 	kept := "rke2-token-" + file.TokenHash(token)
-	w.request("back", nightly, consent)
+	w.request("back", nightly, confirmation)
 	r := w.await("back", isPending, "create Secret "+kept+" with that token in the key value")
 	w.Expect(conditions.GetMessage(r, controlplanev1.RestoreCompletedCondition)).NotTo(ContainSubstring(token))
 	setSpec(`{"serverConfig":{"etcd":{"backupConfig":{"s3":null}}}}`)(w)
@@ -136,7 +136,7 @@ func TestTopologyGetsTheVersionOfTheData(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, func(_ *world, cp *controlplanev1.RKE2ControlPlane) { cp.Spec.Version = "v1.37.1+rke2r1" })
 	w.patch(&clusterv1.Cluster{}, "c", `{"spec":{"topology":{"classRef":{"name":"class"},"version":"v1.37.1+rke2r1"}}}`)
-	w.request("back", nightly, consent, func(s *controlplanev1.RKE2RestoreSpec) { s.RestoreVersion = true })
+	w.request("back", nightly, confirmation, func(s *controlplanev1.RKE2RestoreSpec) { s.RestoreVersion = true })
 	w.await("back", isPending, "set spec.topology.version of the Cluster to v1.36.3+rke2r1")
 	w.untouched()
 	w.patch(&clusterv1.Cluster{}, "c", `{"spec":{"topology":{"version":"v1.36.3+rke2r1"}}}`)
@@ -146,7 +146,7 @@ func TestTopologyGetsTheVersionOfTheData(t *testing.T) {
 func TestWaysOutOfAStartedRestore(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.request("back", nightly, consent)
+	w.request("back", nightly, confirmation)
 	first := w.awaitServer("back").Name
 	replaced := func(name string) {
 		t.Helper()
@@ -168,6 +168,6 @@ func TestWaysOutOfAStartedRestore(t *testing.T) {
 	w.Expect(w.bucket.Delete(t.Context(), w.s3.Keys()[2][len("prod/"):])).To(Succeed())
 	w.delete(&clusterv1.Machine{}, w.awaitServer("back").Name)
 	w.await("back", inProgress, "is no longer in the bucket", "create another RKE2Restore")
-	w.request("again", nightly, consent)
+	w.request("again", nightly, confirmation)
 	w.complete("again")
 }

@@ -47,11 +47,11 @@ func TestExportedObjectsWaitForARestore(t *testing.T) {
 		return w.controlPlane().Status.Waits
 	}
 	w.Eventually(waits).Should(ContainElement(HaveField("Rule", "never_reinitialize_cluster")))
-	w.request("drill", nightly, drill)
+	w.request("drill", nightly, dryRun)
 	w.Expect(w.await("drill", controlplanev1.RestoreDrillPassedReason).Status.Snapshot.OtherCluster).To(BeEmpty())
 	w.Expect(w.machines()).To(BeEmpty())
 
-	w.request("back", older, consent)
+	w.request("back", older, confirmation)
 	w.await("back", isPending, "may be meant for an earlier Cluster")
 	w.patch(&controlplanev1.RKE2Restore{}, "back", `{"spec":{"clusterUID":"`+string(w.cluster.UID)+`"}}`)
 	w.complete("back")

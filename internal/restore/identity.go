@@ -33,7 +33,7 @@ func differences(ctx context.Context, r client.Reader, s *scope.Scope, identity 
 			out[name] = data
 		}
 	}
-	for name, pair := range identity.Authorities {
+	for name, pair := range identity.CAs {
 		purpose := secrets.Purpose(name)
 		found, err := secrets.LookupCA(ctx, r, s.ClusterKey(), purpose)
 		note(secrets.CAName(s.Cluster.Name, purpose), bytes.Equal(found.Cert, pair.Cert), err, map[string][]byte{secrets.CertKey: pair.Cert, secrets.PrivateKeyKey: pair.Key})
@@ -52,7 +52,7 @@ func differences(ctx context.Context, r client.Reader, s *scope.Scope, identity 
 // KeepIdentity writes the Secrets of the cluster again if a tool has set them back or deleted them during a restore.
 // Without the restored certificate authorities, Drover can't reach the restored server.
 func (w Writer) KeepIdentity(ctx context.Context, s *scope.Scope) error {
-	if !hasStarted(s) || RemovesFormerServers(s) || s.Paused() {
+	if !hasStarted(s) || RemovesPreviousServers(s) || s.Paused() {
 		return nil
 	}
 	return w.AdoptIdentity(ctx, s)
@@ -87,12 +87,12 @@ func (w Writer) retireToken(ctx context.Context, s *scope.Scope, restored string
 		return err
 	}
 	if hash := secrets.TokenHash(current); hash != "" && hash != secrets.TokenHash(restored) {
-		if err := w.records().SetFormerToken(ctx, s, hash, true); err != nil {
+		if err := w.records().SetPreviousToken(ctx, s, hash, true); err != nil {
 			return err
 		}
 		if err := secrets.KeepToken(ctx, w.Client, w.Live, s.ClusterKey(), hash, current); err != nil {
 			return err
 		}
 	}
-	return w.records().SetFormerToken(ctx, s, secrets.TokenHash(restored), false)
+	return w.records().SetPreviousToken(ctx, s, secrets.TokenHash(restored), false)
 }

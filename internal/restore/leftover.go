@@ -12,11 +12,11 @@ import (
 	"github.com/drover-project/drover/internal/snapshot/file"
 )
 
-// hasDoubtfulConsent reports whether a request has a consent before Drover has asked, for a file that an earlier
+// hasDoubtfulConfirmation reports whether a request has a consent before Drover has asked, for a file that an earlier
 // Cluster may have restored. A consent that is added later answers the question of this Cluster.
-func hasDoubtfulConsent(s *scope.Scope, q record.Request, nodes []file.Node) bool {
+func hasDoubtfulConfirmation(s *scope.Scope, q record.Request, nodes []file.Node) bool {
 	name, isFile := record.FileOf(q.Source)
-	return isFile && !consent(&record.Operation{Request: q}).LossSince.IsZero() && mayPredateCluster(s, name, nodes)
+	return isFile && !confirmation(&record.Operation{Request: q}).LossSince.IsZero() && mayPredateCluster(s, name, nodes)
 }
 
 // mayPredateCluster reports whether a file may be older than the Cluster object. Without a clock, two things prove the
@@ -39,5 +39,5 @@ func isForThisCluster(s *scope.Scope) bool {
 	if uid := spec(s.Operation).ClusterUID; uid != "" {
 		return uid == string(s.Cluster.UID)
 	}
-	return !s.Operation.Record.DoubtfulConsent
+	return !s.Operation.Record.DoubtfulConfirmation
 }

@@ -28,8 +28,8 @@ func (v *Verifier) newestMember(ctx context.Context, s *scope.Scope) (data, erro
 	if err != nil {
 		return data{}, err
 	}
-	if former := s.Operation; len(found.Members) == 0 && former.Is(record.Restores) && former.Phase() == record.Started {
-		return data{}, fmt.Errorf("no etcd member responds, because restore %s deletes the servers: its data are in the bucket, so restore the file %s", former.Name, former.Record.Copy)
+	if previous := s.Operation; len(found.Members) == 0 && previous.Is(record.Restores) && previous.Phase() == record.Started {
+		return data{}, fmt.Errorf("no etcd member responds, because restore %s deletes the servers: its data are in the bucket, so restore the file %s", previous.Name, previous.Record.Copy)
 	}
 	if len(found.Members) == 0 {
 		return data{}, noMember(found.Failures)

@@ -35,7 +35,7 @@ func TestNewestMember(t *testing.T) {
 	c := etcdtest.Start(t, 3)
 	members.Store(c)
 	w := newWorld(t, func(w *world, _ *controlplanev1.RKE2ControlPlane) {
-		w.setAuthority(secrets.EtcdCA, c.Authority.Certificate, c.Authority.Key)
+		w.setCA(secrets.EtcdCA, c.CA.Certificate, c.CA.Key)
 	})
 	server := &clusterv1.Machine{}
 	w.Expect(api.Get(t.Context(), w.key("former"), server)).To(Succeed())
@@ -48,7 +48,7 @@ func TestNewestMember(t *testing.T) {
 	}
 	put(0, "/bootstrap/"+file.TokenHash(token), w.facts.Sealed)
 
-	w.request("drill", "", drill)
+	w.request("drill", "", dryRun)
 	w.await("drill", refused, "needs no restore")
 	w.request("early", "")
 	w.await("early", refused, "needs no restore")
@@ -79,7 +79,7 @@ func TestNewestMember(t *testing.T) {
 
 	t.Log("the copy stays, also if the name is used again for a file")
 	w.delete(&controlplanev1.RKE2Restore{}, "late")
-	w.request("late", nightly, consent)
+	w.request("late", nightly, confirmation)
 	w.await("late", refused, "another name")
 	w.Expect(w.s3.Keys()).To(ContainElement(HavePrefix("prod/restore-late-")))
 }
@@ -105,7 +105,7 @@ func TestNoMemberResponds(t *testing.T) {
 	s, err := scope.Load(t.Context(), api, api, w.controlPlane())
 	w.Expect(err).NotTo(HaveOccurred())
 	s.Machines["former"].Status.NodeRef.Name = "n0"
-	w.setAuthority(secrets.EtcdCA, c.Authority.Certificate, c.Authority.Key)
+	w.setCA(secrets.EtcdCA, c.CA.Certificate, c.CA.Key)
 	verify := func(route etcd.Route) error {
 		verifier := restore.Verifier{Live: api, Storage: storage.Storage{Reader: api}, Members: &connect.Connector{Secrets: api, Members: etcd.NewPool(time.Now), Routes: []etcd.Route{route}}}
 		_, err := verifier.Verify(workload.WithTimeouts(t.Context(), workload.Timeouts{Dial: 3 * time.Second, Call: time.Minute}), s, record.Request{Source: record.NewestMember})

@@ -45,7 +45,7 @@ func (w *world) token() (string, error) { return secrets.LookupToken(w.t.Context
 func afterRotation(w *world, cp *controlplanev1.RKE2ControlPlane) {
 	w.setToken(rotated)
 	w.Expect(secrets.KeepToken(w.t.Context(), api, api, w.key("c"), file.TokenHash(token), token)).To(Succeed())
-	record.SetFormerToken(cp, file.TokenHash(token), true)
+	record.SetPreviousToken(cp, file.TokenHash(token), true)
 }
 
 func (w *world) rendered(m *clusterv1.Machine) render.Input {
@@ -117,8 +117,8 @@ func TestGitWritesTheRotatedTokenBack(t *testing.T) {
 	w.pause(true)
 	w.setToken(rotated)
 	w.setSecret("c-token-agent", map[string][]byte{secrets.ValueKey: []byte("from-git")})
-	other := etcdtest.NewAuthority(t, t.TempDir())
-	w.setAuthority(secrets.ServerCA, other.Certificate, other.Key)
+	other := etcdtest.NewCA(t, t.TempDir())
+	w.setCA(secrets.ServerCA, other.Certificate, other.Key)
 	in := w.rendered(&m)
 	identity, err := w.facts.Open(in.Token)
 	w.Expect(err).NotTo(HaveOccurred(), "the token of the restored server opens the data")
@@ -150,12 +150,12 @@ func TestGitWritesTheRotatedTokenBack(t *testing.T) {
 func TestIdentityOutlivesTheRKE2Restore(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.request("back", nightly, consent)
+	w.request("back", nightly, confirmation)
 	w.awaitServer("back")
 	w.delete(&controlplanev1.RKE2Restore{}, "back")
-	other := etcdtest.NewAuthority(t, t.TempDir())
+	other := etcdtest.NewCA(t, t.TempDir())
 	w.pause(true)
-	w.setAuthority(secrets.ServerCA, other.Certificate, other.Key)
+	w.setCA(secrets.ServerCA, other.Certificate, other.Key)
 	w.patch(&corev1.Secret{}, "c-ca", `{"immutable":true}`)
 	w.pause(false)
 	w.Eventually(func() any { return w.controlPlane().Status.Conditions }).Should(ContainElement(
@@ -172,7 +172,7 @@ func TestGitSetsTheVersionBack(t *testing.T) {
 	const upgraded = "v1.38.1+rke2r1"
 	w := newWorld(t, func(_ *world, cp *controlplanev1.RKE2ControlPlane) { cp.Spec.Version = upgraded })
 	w.patch(&clusterv1.Machine{}, "former", `{"metadata":{"finalizers":["example.com/host"]}}`)
-	w.request("back", nightly, consent, func(s *controlplanev1.RKE2RestoreSpec) { s.RestoreVersion = true })
+	w.request("back", nightly, confirmation, func(s *controlplanev1.RKE2RestoreSpec) { s.RestoreVersion = true })
 	w.await("back", inProgress, "being deleted")
 	w.patch(&controlplanev1.RKE2ControlPlane{}, "cp", `{"spec":{"version":"`+upgraded+`"}}`)
 	w.patch(&clusterv1.Machine{}, "former", `{"metadata":{"finalizers":null}}`)
@@ -188,9 +188,9 @@ func TestSecretsWithTheSameMeaningStay(t *testing.T) {
 		w.patch(&corev1.Secret{}, "c-ca", `{"stringData":{"ca.crt":"root"},"immutable":true}`)
 		w.patch(&corev1.Secret{}, "c-token-agent", `{"stringData":{"note":"mine"}}`)
 	})
-	w.request("drill", nightly, drill)
+	w.request("drill", nightly, dryRun)
 	w.await("drill", controlplanev1.RestoreDrillPassedReason)
-	w.request("back", nightly, consent)
+	w.request("back", nightly, confirmation)
 	w.complete("back")
 	agent := &corev1.Secret{}
 	w.Expect(api.Get(t.Context(), w.key("c-token-agent"), agent)).To(Succeed())
@@ -201,7 +201,7 @@ func TestSecretBecomesImmutableAfterTheStart(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, afterRotation)
 	w.patch(&clusterv1.Machine{}, "former", `{"metadata":{"finalizers":["example.com/host"]}}`)
-	w.request("back", nightly, consent)
+	w.request("back", nightly, confirmation)
 	w.await("back", inProgress, "being deleted")
 	w.patch(&corev1.Secret{}, "c-token", `{"immutable":true}`)
 	w.patch(&clusterv1.Machine{}, "former", `{"metadata":{"finalizers":null}}`)
@@ -233,14 +233,14 @@ func TestRefusedWrites(t *testing.T) {
 			w := newWorld(t)
 			w.Eventually(func() any { return w.controlPlane().Status.Waits }).ShouldNot(BeEmpty())
 			allow := w.deny(c.group, c.resource, c.verb)
-			w.request("drill", nightly, drill)
+			w.request("drill", nightly, dryRun)
 			cause := "denied by the site"
 			if c.resource == "secrets" { // a refusal can quote the data
 				cause = "c-token-agent: status 422; kubectl shows"
 			}
 			r := w.await("drill", refused, "refuses a write", cause)
 			w.Expect(conditions.GetMessage(r, controlplanev1.RestoreCompletedCondition)).NotTo(ContainSubstring("denied by the site: "))
-			w.request("back", nightly, consent)
+			w.request("back", nightly, confirmation)
 			w.await("back", isPending, "refuses a write", cause, "allow the write")
 			w.untouched()
 			allow()
@@ -256,9 +256,9 @@ func TestRefusedSecrets(t *testing.T) {
 			t.Parallel()
 			w := newWorld(t)
 			allow := w.denyIf(match, "", "secrets", admissionv1.Create)
-			w.request("drill", nightly, drill)
+			w.request("drill", nightly, dryRun)
 			w.await("drill", refused, cause)
-			w.request("back", nightly, consent)
+			w.request("back", nightly, confirmation)
 			w.await("back", isPending, cause)
 			w.untouched()
 			allow()
@@ -273,7 +273,7 @@ func TestOperationsNeedNoOwner(t *testing.T) {
 	w.deny(controlplanev1.GroupVersion.Group, "rke2restores", admissionv1.Update)
 	w.deny(controlplanev1.GroupVersion.Group, "rke2rotations", admissionv1.Update)
 	w.startRotation("a")
-	w.request("back", nightly, consent)
+	w.request("back", nightly, confirmation)
 	w.complete("back")
 	w.Expect(w.await("back", completed).OwnerReferences).To(BeEmpty())
 }
@@ -297,7 +297,7 @@ func TestOwnersOfSecretsStay(t *testing.T) {
 	w.complete("back")
 }
 
-func TestNewerSnapshotNeedsConsentWithoutServers(t *testing.T) {
+func TestNewerSnapshotNeedsConfirmationWithoutServers(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.withoutServers()
@@ -329,7 +329,7 @@ func TestOldRestoreInGit(t *testing.T) {
 			w := newWorld(t, func(w *world, cp *controlplanev1.RKE2ControlPlane) {
 				cp.Annotations, w.isNew = nil, true
 				w.Expect(w.bucket.PutFile(t.Context(), "nightly-n0-1766000000.zip", snapshot, map[string]string{bucket.ClusterID: "an empty cluster"})).To(Succeed())
-				w.request("back", older, consent)
+				w.request("back", older, confirmation)
 			})
 			w.await("back", isPending, "the bucket has the newer snapshot "+nightly, `set spec.clusterUID to "`+string(w.cluster.UID))
 			w.Expect(w.machines()).To(BeEmpty())
@@ -337,7 +337,7 @@ func TestOldRestoreInGit(t *testing.T) {
 			w.patch(&controlplanev1.RKE2ControlPlane{}, "cp", annotation(controlplanev1.InitializedAnnotation, "true")) // no made-up server responds
 
 			t.Log("Git is connected later; the server has newer data than each file")
-			w.request("late", nightly, consent)
+			w.request("late", nightly, confirmation)
 			w.await("late", isPending, "may be meant for an earlier Cluster")
 			w.patch(&controlplanev1.RKE2Restore{}, "late", `{"spec":{"clusterUID":"of an earlier Cluster"}}`)
 			w.Eventually(func() int64 {
@@ -349,7 +349,7 @@ func TestOldRestoreInGit(t *testing.T) {
 			t.Log("no earlier Cluster knew a file of this one")
 			own := desired.SnapshotPrefix(w.controlPlane()) + "nightly-n0-1766100000.zip"
 			w.Expect(w.bucket.PutFile(t.Context(), own, snapshot, nil)).To(Succeed())
-			w.request("own", own, consent)
+			w.request("own", own, confirmation)
 			w.awaitServer("own")
 		})
 	}
@@ -363,7 +363,7 @@ func TestOldRestoreInGitAfterAnEmptyStart(t *testing.T) {
 		cp.Annotations[desired.SnapshotPrefixAnnotation] = "id-0123456ab-"
 		w.Expect(w.bucket.PutFile(t.Context(), namedByUser, snapshot, nil)).To(Succeed())
 	})
-	w.request("back", namedByUser, consent)
+	w.request("back", namedByUser, confirmation)
 	w.await("back", isPending, "may be meant for an earlier Cluster")
 	w.untouched()
 }
@@ -398,9 +398,9 @@ func TestStoredValueThatStopsANewServer(t *testing.T) {
 	w := newWorld(t, func(_ *world, cp *controlplanev1.RKE2ControlPlane) {
 		cp.Spec.AgentConfig.NodeLabels = []string{"node-role.kubernetes.io/worker=true"}
 	})
-	w.request("drill", nightly, drill)
+	w.request("drill", nightly, dryRun)
 	w.await("drill", refused, "nodeLabels")
-	w.request("back", nightly, consent)
+	w.request("back", nightly, confirmation)
 	w.await("back", isPending, "nodeLabels")
 	w.untouched()
 	w.patch(&controlplanev1.RKE2ControlPlane{}, "cp", `{"spec":{"agentConfig":{"nodeLabels":null}}}`)

@@ -61,11 +61,11 @@ func (o Observer) Observe(ctx context.Context, s *scope.Scope, nodes map[string]
 		out.TakenAt, out.OtherCluster, out.NewerSnapshot = r.TakenAt, r.OtherCluster, r.NewerSnapshot
 		out.ChangedSecrets = r.ChangedSecrets
 		out.NewerMayBeTrial = NewerMayBeTrial(s.ControlPlane, r)
-		out.LossAccepted = consent(op).LossSince.Equal(r.TakenAt)
+		out.LossAccepted = confirmation(op).LossSince.Equal(r.TakenAt)
 		if out.LossAccepted && !out.Started && !isForThisCluster(s) {
 			out.LossAccepted, out.UnconfirmedCluster = false, string(s.Cluster.UID)
 		}
-		out.OtherClusterAccepted = r.OtherCluster != "" && (out.Started || consent(op).OtherCluster == r.OtherCluster)
+		out.OtherClusterAccepted = r.OtherCluster != "" && (out.Started || confirmation(op).OtherCluster == r.OtherCluster)
 		if next := NewVersion(s); r.Version != "" && r.Version != next {
 			out.DataVersion, out.NewVersion = r.Version, next
 		}
@@ -74,7 +74,7 @@ func (o Observer) Observe(ctx context.Context, s *scope.Scope, nodes map[string]
 		out.Supersedes = op.Supersedes.Name
 	}
 	started := restoredNode(s, nodes)
-	out.FormerNodes = formerNodes(s, nodes, started)
+	out.PreviousNodes = previousNodes(s, nodes, started)
 	if out.Copy = model.Known(true, o.Now()); started == "" {
 		out.Copy = o.copyOfData(ctx, s)
 	}
@@ -108,11 +108,11 @@ func spec(op *record.Operation) controlplanev1.RKE2RestoreSpec {
 	return controlplanev1.RKE2RestoreSpec{}
 }
 
-// consent returns what the user has confirmed.
-func consent(op *record.Operation) record.Consent {
-	out := record.Consent{LossSince: spec(op).AcceptLossSince.UTC(), OtherCluster: spec(op).AcceptOtherCluster}
-	if op.Resumes && op.Supersedes == nil && out == (record.Consent{}) {
-		return op.Record.Consent
+// confirmation returns what the user has confirmed.
+func confirmation(op *record.Operation) record.Confirmation {
+	out := record.Confirmation{LossSince: spec(op).AcceptLossSince.UTC(), OtherCluster: spec(op).AcceptOtherCluster}
+	if op.Resumes && op.Supersedes == nil && out == (record.Confirmation{}) {
+		return op.Record.Confirmation
 	}
 	return out
 }
@@ -172,8 +172,8 @@ func LookForCopy(ctx context.Context, buckets storage.Storage, cp *controlplanev
 	return err
 }
 
-// RemovesFormerServers reports whether a restore is deleting the former servers.
-func RemovesFormerServers(s *scope.Scope) bool {
+// RemovesPreviousServers reports whether a restore is deleting the former servers.
+func RemovesPreviousServers(s *scope.Scope) bool {
 	return hasStarted(s) && len(s.Machines) > 0 && !hasRestoredServer(s)
 }
 
@@ -202,9 +202,9 @@ func restoredNode(s *scope.Scope, nodes map[string]*corev1.Node) string {
 	return ""
 }
 
-// formerNodes returns the Nodes of servers that have no Machine. While the Node of the
+// previousNodes returns the Nodes of servers that have no Machine. While the Node of the
 // restored server is unknown, the result is empty: its deletion would remove the server.
-func formerNodes(s *scope.Scope, nodes map[string]*corev1.Node, restored string) []string {
+func previousNodes(s *scope.Scope, nodes map[string]*corev1.Node, restored string) []string {
 	if restored == "" {
 		return nil
 	}

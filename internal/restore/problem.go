@@ -39,7 +39,7 @@ func (o Observer) problem(ctx context.Context, s *scope.Scope) string {
 // operation as a missing certificate.
 func (o Observer) ManagesItself(ctx context.Context, s *scope.Scope) bool {
 	own, err := secrets.LookupCA(ctx, o.Secrets, s.ClusterKey(), secrets.ServerCA)
-	return err == nil && containsAuthority(o.ManagementCA, own.Cert)
+	return err == nil && containsCA(o.ManagementCA, own.Cert)
 }
 
 // setsVersion reports whether the start of the restore will set the version of the control

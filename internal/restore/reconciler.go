@@ -74,7 +74,7 @@ func progressChanged(before, after *controlplanev1.RKE2ControlPlane) bool {
 
 func (r *Reconciler) reconcile(ctx context.Context, object *controlplanev1.RKE2Restore, t operation.Target) (time.Duration, error) {
 	q := record.RequestOf(object)
-	if !object.DeletionTimestamp.IsZero() || q.ShowsEnd() && (q.Drill || t.ControlPlane == nil) {
+	if !object.DeletionTimestamp.IsZero() || q.ShowsEnd() && (q.DryRun || t.ControlPlane == nil) {
 		return 0, nil
 	}
 	s, err := r.load(ctx, t)
@@ -85,8 +85,8 @@ func (r *Reconciler) reconcile(ctx context.Context, object *controlplanev1.RKE2R
 		return 0, nil
 	case s == nil:
 		return 0, r.report(ctx, object, waitingForCluster(object))
-	case q.Drill:
-		return r.drill(ctx, object, s)
+	case q.DryRun:
+		return r.dryRun(ctx, object, s)
 	}
 	op, err := s.Subject().State(ctx, r.Live, object.Name, q)
 	if err != nil {
@@ -95,8 +95,8 @@ func (r *Reconciler) reconcile(ctx context.Context, object *controlplanev1.RKE2R
 	if op.Phase().Ended() {
 		return 0, r.finish(ctx, object, s, op)
 	}
-	if slot := s.Operation; slot.Is(record.Restores) && slot.Name != op.Name && op.Phase() != record.Started && slot.Phase() != record.Started {
-		return recheckAfter, r.report(ctx, object, queued(slot.Name))
+	if current := s.Operation; current.Is(record.Restores) && current.Name != op.Name && op.Phase() != record.Started && current.Phase() != record.Started {
+		return recheckAfter, r.report(ctx, object, queued(current.Name))
 	}
 	// The copy of a restore that has started is never replaced: its source may be gone.
 	if op.Phase() == record.Requested ||

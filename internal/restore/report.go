@@ -91,10 +91,10 @@ func progressOf(s *scope.Scope, name string, rec *record.Record) state {
 	if rec.Phase == record.Started {
 		out.completed.Reason, out.completed.Message = controlplanev1.RestoreInProgressReason, "Servers are being replaced"
 	}
-	switch slot, waits := s.Operation, s.ControlPlane.Status.Waits; {
-	case slot != nil && slot.Supersedes.Is(record.Restores) && slot.Supersedes.Name == name:
-		out.completed.Message = fmt.Sprintf("Waiting for RKE2Restore %s, which supersedes this restore. To continue this restore, delete RKE2Restore %[1]s", slot.Name)
-	case slot.Is(record.Restores) && slot.Name == name && slot.Phase() == rec.Phase && len(waits) > 0 && !isOver(waits[0], rec):
+	switch current, waits := s.Operation, s.ControlPlane.Status.Waits; {
+	case current != nil && current.Supersedes.Is(record.Restores) && current.Supersedes.Name == name:
+		out.completed.Message = fmt.Sprintf("Waiting for RKE2Restore %s, which supersedes this restore. To continue this restore, delete RKE2Restore %[1]s", current.Name)
+	case current.Is(record.Restores) && current.Name == name && current.Phase() == rec.Phase && len(waits) > 0 && !isOver(waits[0], rec):
 		out.completed.Message += ": " + waits[0].Message
 		if w := waits[0]; w.NeedsOperator && len(w.Blockers) > 0 && w.Blockers[0].Unblock != "" {
 			out.completed.Message += "; " + w.Blockers[0].Unblock
@@ -137,13 +137,13 @@ func ended(rec *record.Record) state {
 }
 
 // drilled reports the result of a drill. The record is nil if the data are not verified.
-func drilled(s *scope.Scope, rec *record.Record, reason string, obstacle model.Wait) state {
-	out := state{record: rec, verified: verified(s.ControlPlane, rec), completed: condition(metav1.ConditionFalse, reason, obstacle.Message)}
+func drilled(s *scope.Scope, rec *record.Record, reason string, problem model.Wait) state {
+	out := state{record: rec, verified: verified(s.ControlPlane, rec), completed: condition(metav1.ConditionFalse, reason, problem.Message)}
 	if rec == nil {
-		out.verified = condition(metav1.ConditionFalse, controlplanev1.VerificationFailedReason, obstacle.Message)
+		out.verified = condition(metav1.ConditionFalse, controlplanev1.VerificationFailedReason, problem.Message)
 	}
-	if len(obstacle.Blockers) > 0 && obstacle.Blockers[0].Kind != string(model.RestoreOperation) {
-		out.completed.Message += "; " + obstacle.Blockers[0].Unblock
+	if len(problem.Blockers) > 0 && problem.Blockers[0].Kind != string(model.RestoreOperation) {
+		out.completed.Message += "; " + problem.Blockers[0].Unblock
 	}
 	if reason == controlplanev1.RestoreDrillPassedReason {
 		out.completed = condition(metav1.ConditionTrue, reason, "All checks have passed, and nothing was changed")

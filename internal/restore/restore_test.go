@@ -34,7 +34,7 @@ func TestSameNameAfterACancel(t *testing.T) {
 	t.Log("the manager does not notice the deletion")
 	w.pause(true)
 	w.delete(&controlplanev1.RKE2Restore{}, "back")
-	w.request("back", "missing-n0-1765950000.zip", consent)
+	w.request("back", "missing-n0-1765950000.zip", confirmation)
 	w.pause(false)
 	r := w.await("back", isPending, "does not exist")
 	w.Expect(conditions.IsFalse(r, controlplanev1.SnapshotVerifiedCondition)).To(BeTrue())
@@ -53,7 +53,7 @@ func TestSameNameAfterACancel(t *testing.T) {
 func TestCompletedIsFinal(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.request("back", nightly, consent)
+	w.request("back", nightly, confirmation)
 	server := w.complete("back")
 	w.Expect(w.s3.Keys()).To(onlySnapshots, "the copy is deleted")
 	record := &corev1.Secret{}
@@ -64,7 +64,7 @@ func TestCompletedIsFinal(t *testing.T) {
 		t.Helper()
 		w.delete(&controlplanev1.RKE2Restore{}, "back")
 		lose()
-		w.request("back", from, consent)
+		w.request("back", from, confirmation)
 		w.await("back", reason)
 		w.Expect(w.machines()).To(ConsistOf(HaveField("Name", server)))
 		w.Expect(w.s3.Keys()).To(onlySnapshots)
@@ -93,14 +93,14 @@ func TestRestoreOfTheFirstFormat(t *testing.T) {
 	w := newWorld(t, func(w *world, cp *controlplanev1.RKE2ControlPlane) {
 		cp.Annotations[controlplanev1.RestoreAnnotation] = "back"
 		w.Expect(w.bucket.PutFile(t.Context(), copied, snapshot, nil)).To(Succeed())
-		authority := etcdtest.NewAuthority(t, t.TempDir())
-		w.serverCA = authority.Certificate
-		identity, err := json.Marshal(map[string]any{"token": token, "authorities": map[string]any{"ca": map[string][]byte{"Cert": authority.Certificate, "Key": authority.Key}}})
+		ca := etcdtest.NewCA(t, t.TempDir())
+		w.serverCA = ca.Certificate
+		identity, err := json.Marshal(map[string]any{"token": token, "authorities": map[string]any{"ca": map[string][]byte{"Cert": ca.Certificate, "Key": ca.Key}}})
 		w.Expect(err).NotTo(HaveOccurred())
 		w.setSecret("back-restore", map[string][]byte{
 			"record": []byte(`{"copy":"` + copied + `","takenAt":"2025-12-17T05:40:00Z","sizeBytes":700000,"revision":900,"version":"v1.36.3+rke2r1"}`), "identity": identity,
 		})
-		w.request("back", nightly, consent)
+		w.request("back", nightly, confirmation)
 	})
 	w.complete("back")
 	w.Expect(secrets.LookupCA(t.Context(), api, w.key("c"), secrets.ServerCA)).To(HaveField("Cert", w.serverCA))
@@ -128,7 +128,7 @@ func TestSupersede(t *testing.T) {
 	server := w.complete("c")
 	w.Eventually(w.s3.Keys).Should(onlySnapshots)
 
-	w.request("a", nightly, consent)
+	w.request("a", nightly, confirmation)
 	w.await("a", controlplanev1.RestoreSupersededReason)
 	w.Expect(w.machines()).To(ConsistOf(HaveField("Name", server)))
 }
@@ -139,7 +139,7 @@ func TestStartIsForgotten(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.patch(&clusterv1.Machine{}, "former", `{"metadata":{"finalizers":["example.com/host"]}}`)
-	w.request("back", nightly, consent)
+	w.request("back", nightly, confirmation)
 	w.await("back", inProgress, "being deleted")
 	w.pause(true)
 	w.delete(&controlplanev1.RKE2Restore{}, "back")
@@ -153,34 +153,34 @@ func TestStartIsForgotten(t *testing.T) {
 }
 
 // Without the certificate authority, the data of another cluster would not be recognized.
-func TestAuthorityIsInvalid(t *testing.T) {
+func TestCAIsInvalid(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, func(w *world, _ *controlplanev1.RKE2ControlPlane) {
-		w.setAuthority(secrets.ServerCA, []byte("x"), []byte("x"))
+		w.setCA(secrets.ServerCA, []byte("x"), []byte("x"))
 	})
-	w.request("back", nightly, consent)
+	w.request("back", nightly, confirmation)
 	w.await("back", isPending, "The data are not verified", "c-ca")
 }
 
 // A drill waits for a Cluster that is still being provisioned.
-func TestEarlyDrill(t *testing.T) {
+func TestEarlyDryRun(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	provisioned := func(value string) {
 		w.Expect(api.Status().Patch(t.Context(), w.cluster, client.RawPatch("application/merge-patch+json", []byte(`{"status":{"initialization":{"infrastructureProvisioned":`+value+`}}}`)))).To(Succeed())
 	}
 	provisioned("false")
-	w.request("drill", nightly, drill)
+	w.request("drill", nightly, dryRun)
 	w.await("drill", isPending, "infrastructure")
 	provisioned("true")
 	w.await("drill", controlplanev1.RestoreDrillPassedReason)
 }
 
 // A drill with consent changes nothing, and does not hold up the control plane.
-func TestDrill(t *testing.T) {
+func TestDryRun(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.request("back", nightly, drill, consent)
+	w.request("back", nightly, dryRun, confirmation)
 	r := w.await("back", controlplanev1.RestoreDrillPassedReason)
 	w.Expect(conditions.IsTrue(r, controlplanev1.RestoreCompletedCondition)).To(BeTrue())
 	w.Expect(r.Status.Snapshot).To(And(HaveField("Version", "v1.36.3+rke2r1"), HaveField("OtherCluster", "")))
@@ -200,12 +200,12 @@ func TestDataOfAnotherCluster(t *testing.T) {
 			w := newWorld(t, func(w *world, _ *controlplanev1.RKE2ControlPlane) {
 				w.setSecret("c-token", map[string][]byte{secrets.ValueKey: []byte(own)})
 				if own == token {
-					authority := etcdtest.NewAuthority(t, t.TempDir())
-					w.setAuthority(secrets.ServerCA, authority.Certificate, authority.Key)
+					ca := etcdtest.NewCA(t, t.TempDir())
+					w.setCA(secrets.ServerCA, ca.Certificate, ca.Key)
 				}
 				w.Expect(secrets.KeepToken(t.Context(), api, api, w.key("neighbour"), file.TokenHash(token), token)).To(Succeed())
 			})
-			w.request("back", nightly, consent, func(s *controlplanev1.RKE2RestoreSpec) { s.AcceptOtherCluster = "true" })
+			w.request("back", nightly, confirmation, func(s *controlplanev1.RKE2RestoreSpec) { s.AcceptOtherCluster = "true" })
 			w.Expect(w.await("back", isPending, "another cluster").Status.Snapshot.OtherCluster).To(Equal(w.facts.ClusterID))
 			w.untouched()
 			w.Expect(secrets.LookupToken(t.Context(), api, w.key("c"))).To(Equal(own))

@@ -224,7 +224,7 @@ func TestRestoreSupersedesARotation(t *testing.T) {
 				w.delete(&controlplanev1.RKE2Restore{}, "asks")
 				w.awaitRotation("same", inProgress, "worker w")
 			}
-			w.request("same", nightly, consent)
+			w.request("same", nightly, confirmation)
 			w.complete("same")
 			w.Eventually(w.rotationRecord("same")).Should(HaveField("Phase", record.Superseded))
 			w.Expect(w.controlPlane().Annotations[controlplanev1.EndedOperationsAnnotation]).To(

@@ -158,8 +158,8 @@ func TestSteps(t *testing.T) {
 func TestReplacedTokenTakesThePlaceOfTheRestoredOne(t *testing.T) {
 	f := setUp(t)
 	cp := f.Scope().ControlPlane
-	record.SetFormerToken(cp, secrets.TokenHash("oldest"), true)
-	record.SetFormerToken(cp, secrets.TokenHash("restored"), true)
+	record.SetPreviousToken(cp, secrets.TokenHash("oldest"), true)
+	record.SetPreviousToken(cp, secrets.TokenHash("restored"), true)
 	f.Expect(f.Management.Update(t.Context(), cp)).To(Succeed())
 	s := f.Scope()
 	replaced, err := secrets.LookupToken(t.Context(), f.Management, s.ClusterKey())
@@ -176,13 +176,13 @@ func TestTokenThatCannotBeKeptStays(t *testing.T) {
 	replaced, err := secrets.LookupToken(t.Context(), f.Management, s.ClusterKey())
 	f.Expect(err).NotTo(HaveOccurred())
 	f.Calls = func(_ string, object client.Object) error {
-		if object.GetName() == secrets.FormerToken(secrets.TokenHash(replaced)) {
+		if object.GetName() == secrets.PreviousToken(secrets.TokenHash(replaced)) {
 			return apierrors.NewForbidden(corev1.Resource("secrets"), object.GetName(), errors.New("exceeded quota"))
 		}
 		return nil
 	}
-	restored := etcdtest.NewAuthority(t, t.TempDir())
-	s.Operation.Record.Identity = record.Identity{Token: "restored", Authorities: map[string]record.Authority{
+	restored := etcdtest.NewCA(t, t.TempDir())
+	s.Operation.Record.Identity = record.Identity{Token: "restored", CAs: map[string]record.CA{
 		string(secrets.ServerCA): {Cert: restored.Certificate, Key: restored.Key},
 	}}
 	f.Expect(restore.Writer{Client: f.Management, Live: f.Management}.AdoptIdentity(t.Context(), s)).To(Satisfy(secrets.IsDenied))

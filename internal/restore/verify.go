@@ -67,13 +67,13 @@ func (v *Verifier) Verify(ctx context.Context, s *scope.Scope, q record.Request)
 	var found file.Facts
 	err = v.inspect(ctx, d, func(path string, facts file.Facts) error {
 		found = facts
-		rec.DoubtfulConsent = hasDoubtfulConsent(s, q, facts.Nodes)
+		rec.DoubtfulConfirmation = hasDoubtfulConfirmation(s, q, facts.Nodes)
 		rec.TakenAt = cmp.Or(d.takenAt, facts.LastWrite, time.Now()).UTC().Truncate(time.Second)
 		rec.SizeBytes, rec.Revision, rec.Version = facts.Size, facts.Revision, newestServer(facts.Nodes)
 		if err := v.open(ctx, s, facts, rec); err != nil {
 			return err
 		}
-		rec.CopyBytes, err = upload(ctx, b, path, rec, facts, q.Drill)
+		rec.CopyBytes, err = upload(ctx, b, path, rec, facts, q.DryRun)
 		return err
 	})
 	if err == nil {
@@ -115,13 +115,13 @@ func (v *Verifier) inspect(ctx context.Context, d data, use func(path string, fa
 }
 
 // upload prepares the copy, and returns its size.
-func upload(ctx context.Context, b *bucket.Bucket, path string, rec *record.Record, facts file.Facts, drill bool) (int64, error) {
+func upload(ctx context.Context, b *bucket.Bucket, path string, rec *record.Record, facts file.Facts, dryRun bool) (int64, error) {
 	prepared := filepath.Join(filepath.Dir(path), "prepared")
 	if err := facts.Prepare(ctx, rec.Identity.Token, path, prepared); err != nil {
 		return 0, err
 	}
 	info, err := os.Stat(prepared)
-	if err == nil && drill {
+	if err == nil && dryRun {
 		err = os.Truncate(prepared, 0)
 	}
 	if err != nil {
@@ -143,7 +143,7 @@ func (v *Verifier) open(ctx context.Context, s *scope.Scope, facts file.Facts, r
 		token, owner, err = secrets.LookupKeptToken(ctx, v.Live, s.Cluster.Namespace, facts.TokenHash)
 		if secrets.IsNotFound(err) {
 			return fmt.Errorf("%w: the snapshot needs the token whose hash is %s, and the token of the cluster has the hash %s; create Secret %s with that token in the key %s",
-				file.ErrWrongToken, facts.TokenHash, cmp.Or(own, "none"), secrets.FormerToken(facts.TokenHash), secrets.ValueKey)
+				file.ErrWrongToken, facts.TokenHash, cmp.Or(own, "none"), secrets.PreviousToken(facts.TokenHash), secrets.ValueKey)
 		}
 		if err != nil {
 			return err
@@ -153,9 +153,9 @@ func (v *Verifier) open(ctx context.Context, s *scope.Scope, facts file.Facts, r
 	if err != nil {
 		return err
 	}
-	rec.Identity = record.Identity{Token: token, AgentToken: identity.AgentToken, Authorities: map[string]record.Authority{}}
-	for purpose, pair := range identity.Authorities {
-		rec.Identity.Authorities[string(purpose)] = record.Authority(pair)
+	rec.Identity = record.Identity{Token: token, AgentToken: identity.AgentToken, CAs: map[string]record.CA{}}
+	for purpose, pair := range identity.CAs {
+		rec.Identity.CAs[string(purpose)] = record.CA(pair)
 	}
 	other := owner != "" && owner != s.Cluster.Name
 	if s.InitializedOnRecord() || len(s.Machines) > 0 {
@@ -163,7 +163,7 @@ func (v *Verifier) open(ctx context.Context, s *scope.Scope, facts file.Facts, r
 		if err != nil {
 			return err
 		}
-		other = other || !containsAuthority(identity.Authorities[secrets.ServerCA].Cert, current.Cert)
+		other = other || !containsCA(identity.CAs[secrets.ServerCA].Cert, current.Cert)
 	}
 	if other {
 		rec.OtherCluster = cmp.Or(facts.ClusterID, "unknown")
@@ -173,11 +173,11 @@ func (v *Verifier) open(ctx context.Context, s *scope.Scope, facts file.Facts, r
 	return err
 }
 
-// containsAuthority reports whether a bundle has a certificate for the key of an authority.
+// containsCA reports whether a bundle has a certificate for the key of an authority.
 // Both are in PEM format. Only the first certificate of the authority counts, because
 // clusters can share the root of their chains.
-func containsAuthority(bundle, authority []byte) bool {
-	own := publicKeys(authority)
+func containsCA(bundle, ca []byte) bool {
+	own := publicKeys(ca)
 	return len(own) > 0 && slices.ContainsFunc(publicKeys(bundle), func(key []byte) bool { return bytes.Equal(key, own[0]) })
 }
 

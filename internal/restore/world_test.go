@@ -116,10 +116,10 @@ func (w *world) fillBucket() *controlplanev1.EtcdS3 {
 	w.Expect(err).NotTo(HaveOccurred())
 	identity, err := w.facts.Open(token)
 	w.Expect(err).NotTo(HaveOccurred())
-	for purpose, pair := range identity.Authorities {
-		w.setAuthority(purpose, pair.Cert, pair.Key)
+	for purpose, pair := range identity.CAs {
+		w.setCA(purpose, pair.Cert, pair.Key)
 	}
-	w.serverCA = identity.Authorities[secrets.ServerCA].Cert
+	w.serverCA = identity.CAs[secrets.ServerCA].Cert
 	w.setSecret("c-token", map[string][]byte{secrets.ValueKey: []byte(token)})
 	w.setSecret(secrets.Names("c").AgentToken, map[string][]byte{secrets.ValueKey: []byte("agent")})
 	w.setSecret("s3", map[string][]byte{"aws_access_key_id": []byte(settings.AccessKey), "aws_secret_access_key": []byte(settings.SecretKey), "ca.pem": settings.EndpointCA})
@@ -164,7 +164,7 @@ func (w *world) setSecret(name string, data map[string][]byte) {
 	})).To(Succeed())
 }
 
-func (w *world) setAuthority(purpose secrets.Purpose, cert, key []byte) {
+func (w *world) setCA(purpose secrets.Purpose, cert, key []byte) {
 	w.t.Helper()
 	w.setSecret(secrets.CAName("c", purpose), map[string][]byte{secrets.CertKey: cert, secrets.PrivateKeyKey: key})
 }
@@ -182,11 +182,11 @@ func (w *world) request(name, from string, changes ...func(*controlplanev1.RKE2R
 	w.create(object)
 }
 
-func consent(s *controlplanev1.RKE2RestoreSpec) {
+func confirmation(s *controlplanev1.RKE2RestoreSpec) {
 	s.AcceptLossSince = metav1.NewTime(filename.TakenAt(s.Source.File))
 }
 
-func drill(s *controlplanev1.RKE2RestoreSpec) { s.VerifyOnly = true }
+func dryRun(s *controlplanev1.RKE2RestoreSpec) { s.VerifyOnly = true }
 
 // await waits until the condition Completed has a reason, and a message with all the parts.
 func (w *world) await(name, reason string, parts ...string) *controlplanev1.RKE2Restore {

@@ -30,13 +30,13 @@ func (w Writer) Start(ctx context.Context, s *scope.Scope) error {
 	op, cp := s.Operation, ControlPlane(s)
 	metav1.SetMetaDataAnnotation(&cp.ObjectMeta, controlplanev1.RestoreAnnotation, op.Name)
 	rec := *op.Record
-	rec.Phase, rec.DoubtfulConsent = record.Started, false
-	rec.Consent, rec.RestoresVersion = consent(op), restoresVersion(op)
-	if former := op.Supersedes; former != nil {
-		if former.Is(record.Restores) {
-			rec.Supersedes = former.Name
+	rec.Phase, rec.DoubtfulConfirmation = record.Started, false
+	rec.Confirmation, rec.RestoresVersion = confirmation(op), restoresVersion(op)
+	if previous := op.Supersedes; previous != nil {
+		if previous.Is(record.Restores) {
+			rec.Supersedes = previous.Name
 		}
-		former.Kind.ListEnd(cp, former.Name, former.Source(), record.Superseded)
+		previous.Kind.ListEnd(cp, previous.Name, previous.Source(), record.Superseded)
 	}
 	if err := w.records().Save(ctx, s, op.Name, &rec); err != nil {
 		return err

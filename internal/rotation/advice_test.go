@@ -82,7 +82,7 @@ func TestFinishARotationOfSecretboxByHand(t *testing.T) {
 	w.expectOnlyKey("key-2")
 }
 
-func TestDeleteTheNodeOfAFormerServer(t *testing.T) {
+func TestDeleteTheNodeOfAPreviousServer(t *testing.T) {
 	w := newCallWorld(t, 2, aescbc)
 	w.begin(model.EncryptionKeys)
 	w.addNode("former")
@@ -194,7 +194,7 @@ func TestCopyTheTokenFromAServer(t *testing.T) {
 func TestWriteAKeptTokenAgain(t *testing.T) {
 	w := newCallWorld(t, 1, aescbc)
 	w.begin(model.Token)
-	token, name := w.kept(w.r.ToToken), secrets.FormerToken(w.r.ToToken)
+	token, name := w.kept(w.r.ToToken), secrets.PreviousToken(w.r.ToToken)
 	w.editSecret(name, func(s *corev1.Secret) { s.Data[secrets.ValueKey] = []byte("typo") })
 	w.call("a")
 	w.Expect(w.state()).To(ContainSubstring("write the previous value to the Secret again"))
@@ -210,7 +210,7 @@ func TestDeleteAJoiningWorker(t *testing.T) {
 	m := w.machine("a")
 	m.Spec.Bootstrap.DataSecretName = new("a")
 	w.Expect(w.Management.Update(w.ctx, m.DeepCopy())).To(Succeed())
-	w.Expect(w.workers.Obstacle(w.ctx, w.s, model.Token)).To(ContainSubstring("Machine a"))
+	w.Expect(w.workers.Problem(w.ctx, w.s, model.Token)).To(ContainSubstring("Machine a"))
 	w.Expect(w.Management.Delete(w.ctx, m)).To(Succeed())
-	w.Expect(w.workers.Obstacle(w.ctx, w.s, model.Token)).To(BeEmpty())
+	w.Expect(w.workers.Problem(w.ctx, w.s, model.Token)).To(BeEmpty())
 }

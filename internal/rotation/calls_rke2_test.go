@@ -235,17 +235,17 @@ func (s *rke2Server) save() error {
 }
 
 func (s *rke2Server) setToken(token string) error {
-	former := s.disk.password
+	previous := s.disk.password
 	if err := s.write("passwd", func() { s.disk.password = token }); err != nil {
 		return err
 	}
-	if files, ok := s.w.datastore[former]; ok && former != token {
+	if files, ok := s.w.datastore[previous]; ok && previous != token {
 		if _, exists := s.w.datastore[token]; !exists {
 			if err := s.write("create", func() { s.w.datastore[token] = files }); err != nil {
 				return err
 			}
 		}
-		_ = s.write("delete", func() { delete(s.w.datastore, former) }) // only a warning
+		_ = s.write("delete", func() { delete(s.w.datastore, previous) }) // only a warning
 	}
 	s.token = token
 	return s.save()

@@ -229,7 +229,7 @@ func TestCertificatesNeedNoSupervisor(t *testing.T) {
 	w.Expect(w.requests).To(BeZero())
 }
 
-func TestSupervisorWithAnotherAuthorityGetsNoToken(t *testing.T) {
+func TestSupervisorWithAnotherCAGetsNoToken(t *testing.T) {
 	w := newCallWorld(t, 1, aescbc)
 	w.Expect(w.management.Delete(t.Context(), &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "demo", Name: "c-ca"}})).To(Succeed())
 	w.certificate()

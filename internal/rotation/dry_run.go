@@ -80,7 +80,7 @@ func (c Caller) progressWrites(s *scope.Scope, calls []model.Call) []laterWrite 
 		cp := s.ControlPlane.DeepCopy()
 		record.Rotations.ListEnd(cp, s.Operation.Name, s.Operation.Source(), record.Completed)
 		if slices.Contains(calls, model.ReplaceToken) {
-			record.SetFormerToken(cp, secrets.TokenHash(secrets.NewToken()), true)
+			record.SetPreviousToken(cp, secrets.TokenHash(secrets.NewToken()), true)
 		}
 		return c.Client.Patch(ctx, cp, client.MergeFrom(s.ControlPlane))
 	}}}

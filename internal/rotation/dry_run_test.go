@@ -121,29 +121,29 @@ func TestLaterWritesOnARealAPIServer(t *testing.T) {
 	w.Expect(w.workload.Create(ctx, token.DeepCopy())).To(Succeed())
 	observer := Observer{Caller: w.caller, DryRuns: withoutClusterAPI{w.workload}}
 	observer.Caller.Live = w.workload
-	obstacle := func() string { return w.public(observer.Observe(ctx, w.scope).Possible.Reason) }
+	problem := func() string { return w.public(observer.Observe(ctx, w.scope).Possible.Reason) }
 
 	t.Log("the Secret becomes immutable while the hosts are prepared")
 	w.request(model.Token)
 	w.prepare(model.Token, model.ReplaceToken)
-	w.Expect(obstacle()).To(And(ContainSubstring("Secret c-token"), HaveSuffix(makeMutable)))
+	w.Expect(problem()).To(And(ContainSubstring("Secret c-token"), HaveSuffix(makeMutable)))
 	w.Expect(w.workload.Delete(ctx, token)).To(Succeed())
 	token.Immutable = nil
 	w.Expect(w.workload.Create(ctx, token)).To(Succeed())
-	w.Expect(obstacle()).To(BeEmpty())
+	w.Expect(problem()).To(BeEmpty())
 
 	t.Log("a policy protects the value")
 	object := metav1.ObjectMeta{Name: "protect"}
 	policy := gatePolicy(object, "")
 	policy.Spec.Validations = []admissionv1.Validation{{Expression: "request.operation != 'UPDATE' || object.data == oldObject.data"}}
 	w.Expect(errors.Join(w.workload.Create(ctx, policy), w.workload.Create(ctx, gateBinding(object)))).To(Succeed())
-	w.Eventually(obstacle, 5*time.Minute, gatePoll).Should(And(ContainSubstring("Secret c-token"), HaveSuffix(allowWrite)))
+	w.Eventually(problem, 5*time.Minute, gatePoll).Should(And(ContainSubstring("Secret c-token"), HaveSuffix(allowWrite)))
 	w.Expect(errors.Join(w.workload.Delete(ctx, policy), w.workload.Delete(ctx, gateBinding(object)))).To(Succeed())
-	w.Eventually(obstacle, 5*time.Minute, gatePoll).Should(BeEmpty())
+	w.Eventually(problem, 5*time.Minute, gatePoll).Should(BeEmpty())
 
 	t.Log("nothing is written")
 	w.request(model.EncryptionKeys)
-	w.Expect(obstacle()).To(BeEmpty())
+	w.Expect(problem()).To(BeEmpty())
 	all := &corev1.SecretList{}
 	w.Expect(w.workload.List(ctx, all, client.InNamespace("demo"))).To(Succeed())
 	w.Expect(all.Items).To(ConsistOf(HaveField("ResourceVersion", token.ResourceVersion)))

@@ -127,7 +127,7 @@ func (w *gateWorld) expectReadOnly(ctx context.Context) {
 	w.Expect(update(rke2, "empty", label)).To(Succeed())
 }
 
-func TestSecretsAreReadOnlyWhileAServerHasTheFormerKey(t *testing.T) {
+func TestSecretsAreReadOnlyWhileAServerHasThePreviousKey(t *testing.T) {
 	w := newGateWorld(t)
 	ctx := workload.WithTimeouts(t.Context(), workload.Timeouts{Dial: time.Minute, Call: time.Minute})
 	advance := func(step model.RotationStep) {

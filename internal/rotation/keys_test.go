@@ -205,7 +205,7 @@ func TestNoCallWhileAServerLacksTheKeys(t *testing.T) {
 }
 
 // A server gets its keys from another supervisor, which may answer from its disk. The host then proves the wrong file.
-func TestServerThatComesBackWithFormerKeys(t *testing.T) {
+func TestServerThatComesBackWithPreviousKeys(t *testing.T) {
 	w := newCallWorld(t, 3, aescbc)
 	w.begin(model.EncryptionKeys)
 	w.finishRounds(1)

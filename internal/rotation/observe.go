@@ -82,14 +82,14 @@ func (o Observer) check(ctx context.Context, s *scope.Scope, out *model.Rotation
 
 // canStart checks what may change until the start, also while the hosts are prepared.
 func (o Observer) canStart(ctx context.Context, s *scope.Scope, what model.RotationSubject, calls []model.Call) model.Fact[bool] {
-	if obstacle := o.Workers.Obstacle(ctx, s, what); obstacle != "" {
-		return o.possibleUnless(obstacle)
+	if problem := o.Workers.Problem(ctx, s, what); problem != "" {
+		return o.possibleUnless(problem)
 	}
 	return o.tryLaterWrites(ctx, s, calls)
 }
 
-func (o Observer) possibleUnless(obstacle string) model.Fact[bool] {
-	return model.Fact[bool]{Known: true, Value: obstacle == "", Reason: obstacle, At: o.Caller.Now()}
+func (o Observer) possibleUnless(problem string) model.Fact[bool] {
+	return model.Fact[bool]{Known: true, Value: problem == "", Reason: problem, At: o.Caller.Now()}
 }
 
 // Lost describes a rotation whose record is lost, with the ways out. Drover does not guess the step: only the record

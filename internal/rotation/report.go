@@ -75,18 +75,18 @@ func current(s *scope.Scope, op *record.Operation) state {
 	if started {
 		out.reason = controlplanev1.RotationInProgressReason
 	}
-	switch slot := s.Operation; {
-	case slot == nil: // the cache does not have the object yet
-	case slot.Kind == op.Kind && slot.Name == op.Name:
+	switch current := s.Operation; {
+	case current == nil: // the cache does not have the object yet
+	case current.Kind == op.Kind && current.Name == op.Name:
 		out.message += waitOf(s.ControlPlane, op)
-	case started && slot.Is(record.Restores):
-		out.message = fmt.Sprintf("Waiting for RKE2Restore %s, which supersedes this rotation. To continue this rotation, delete RKE2Restore %[1]s", slot.Name)
-	case slot.Lost:
-		out.message = "Waiting, because " + Lost(slot)
-	case slot.Phase() == record.Started:
-		out.message = fmt.Sprintf("Waiting for %s %s of the same Cluster", slot.Kind, slot.Name)
+	case started && current.Is(record.Restores):
+		out.message = fmt.Sprintf("Waiting for RKE2Restore %s, which supersedes this rotation. To continue this rotation, delete RKE2Restore %[1]s", current.Name)
+	case current.Lost:
+		out.message = "Waiting, because " + Lost(current)
+	case current.Phase() == record.Started:
+		out.message = fmt.Sprintf("Waiting for %s %s of the same Cluster", current.Kind, current.Name)
 	default:
-		out.message = fmt.Sprintf("Waiting for %s %s of the same Cluster, which has not started: see its status, or delete %[1]s %[2]s", slot.Kind, slot.Name)
+		out.message = fmt.Sprintf("Waiting for %s %s of the same Cluster, which has not started: see its status, or delete %[1]s %[2]s", current.Kind, current.Name)
 	}
 	return out
 }

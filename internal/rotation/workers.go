@@ -37,8 +37,8 @@ type Workers struct {
 	// Recorder reports the Nodes that are left out.
 	Recorder events.EventRecorder
 
-	// rosters contains a *roster for each cluster whose workers restart.
-	rosters sync.Map
+	// workerLists contains a *roster for each cluster whose workers restart.
+	workerLists sync.Map
 	// swept contains the rotation of each cluster that is known to have left no claim.
 	swept sync.Map
 }
@@ -78,7 +78,7 @@ func (w *Workers) Observe(ctx context.Context, s *scope.Scope, r *record.Rotatio
 		return model.Unknown[model.RotatingWorkers](err.Error(), w.now())
 	}
 	fact := model.Known(workers, w.now())
-	fact.Reason = v.roster.leftOut(s, r.What)
+	fact.Reason = v.workerList.leftOut(s, r.What)
 	return fact
 }
 
@@ -94,12 +94,12 @@ func (v *visit) busy(ctx context.Context) (model.RotatingWorkers, error) {
 	if err != nil {
 		return model.RotatingWorkers{}, err
 	}
-	workers := model.RotatingWorkers{Left: max(v.roster.left(), 1), Node: attempt.Node, Busy: true}
+	workers := model.RotatingWorkers{Left: max(v.workerList.left(), 1), Node: attempt.Node, Busy: true}
 	late := v.lasted() > v.s.ControlPlane.Spec.Rollout.InPlace.HealthTimeout()
 	switch d := engine.Next(v.factsOf(n, attempt)); {
 	case n.node == nil:
 	case d.Blocker == engine.Pause:
-		workers.Cause, workers.Problem = n.obstacle(d)
+		workers.Cause, workers.Problem = n.problem(d)
 	case d.Step == engine.Wait && (late || d.Blocker != engine.Node):
 		workers.Problem = n.problem(d.Message)
 	case late:
@@ -115,14 +115,14 @@ func (v *visit) factsOf(n worker, attempt record.WorkerRestart) engine.Facts {
 	f.Marked = n.machine != nil && restart.Claimant(n.machine) != ""
 	f.Rotation.Needless = n.node == nil || n.exemption() != "" || n.node.Annotations[controlplanev1.RotatedAnnotation] == v.r.Mark()
 	if f.Unfit != "" && engine.HasFailed(attempt.State) {
-		v.roster.notReady = v.now()
+		v.workerList.notReady = v.now()
 	}
-	f.Rotation.FitFor = v.now().Sub(v.roster.notReady)
+	f.Rotation.FitFor = v.now().Sub(v.workerList.notReady)
 	return f
 }
 
-// Obstacle returns why the workers prevent the start of a rotation, empty for none. Obstacle only reads.
-func (w *Workers) Obstacle(ctx context.Context, s *scope.Scope, what model.RotationSubject) string {
+// Problem returns why the workers prevent the start of a rotation, empty for none. Problem only reads.
+func (w *Workers) Problem(ctx context.Context, s *scope.Scope, what model.RotationSubject) string {
 	if !sharesToken(s, what) {
 		return ""
 	}
@@ -147,8 +147,8 @@ func (w *Workers) Obstacle(ctx context.Context, s *scope.Scope, what model.Rotat
 		if spec := &pool.Spec.Template.Spec; !pool.DeletionTimestamp.IsZero() || !usesRKE2(spec) || spec.Bootstrap.DataSecretName == nil {
 			continue
 		}
-		if obstacle := w.frozenData(ctx, pool); obstacle != "" {
-			return obstacle
+		if problem := w.frozenData(ctx, pool); problem != "" {
+			return problem
 		}
 		if int(ptr.Deref(pool.Spec.Replicas, 1)) > len(pool.Status.NodeRefs) {
 			joining = append(joining, "MachinePool "+pool.Name)

@@ -87,7 +87,7 @@ func (o *owners) loadPools(ctx context.Context) error {
 // of returns the worker of a Node, which may be nil.
 func (v *visit) of(ctx context.Context, name string, node *corev1.Node) (worker, error) {
 	n, err := v.claimedBy(ctx, name, node)
-	if node != nil && n.mayBeCopy(v.roster.hosts[node.Spec.ProviderID]) {
+	if node != nil && n.mayBeCopy(v.workerList.hosts[node.Spec.ProviderID]) {
 		n = worker{what: n.what, servers: n.servers, node: node, copied: true}
 	}
 	return n, err

@@ -76,12 +76,12 @@ func (w *Workers) Follow(ctx context.Context, s *scope.Scope, r *record.Rotation
 	case s.Paused():
 		return nil
 	case r == nil:
-		w.rosters.Delete(s.ClusterKey())
+		w.workerLists.Delete(s.ClusterKey())
 		return w.sweep(ctx, s)
 	case !restartsWorkers(s, r.What):
 		return nil
 	case r.Step != model.RotationWorkers:
-		if r.What == model.Certificates && r.Step == model.RotationRestart && w.rosterOf(s, r) == nil {
+		if r.What == model.Certificates && r.Step == model.RotationRestart && w.workerListOf(s, r) == nil {
 			_, _ = w.visit(ctx, s, r) // a later roster only contains more Nodes
 		}
 		return nil
@@ -91,8 +91,8 @@ func (w *Workers) Follow(ctx context.Context, s *scope.Scope, r *record.Rotation
 	if err != nil {
 		return err
 	}
-	if note := v.roster.leftOut(s, r.What); note != "" && note != v.roster.reported {
-		v.roster.reported = note
+	if note := v.workerList.leftOut(s, r.What); note != "" && note != v.workerList.reported {
+		v.workerList.reported = note
 		v.warn(LeftOutEvent, "Rotate", note)
 	}
 	err = v.releaseIdle(ctx)
@@ -233,7 +233,7 @@ func (t *workerRestart) accept(ctx context.Context) error {
 	if note := t.r.Worker.Message; note != "" {
 		t.warn(WorkerNoteEvent, "Restart "+t.r.Worker.Task, "Node "+t.node.Name+" has restarted: "+note)
 	}
-	delete(t.roster.entries, t.node.Name)
+	delete(t.workerList.entries, t.node.Name)
 	return t.end(ctx, record.WorkerRestart{})
 }
 

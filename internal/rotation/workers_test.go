@@ -285,27 +285,27 @@ func TestJoiningWorkersDelayASharedToken(t *testing.T) {
 	waiting := &clusterv1.MachinePool{ObjectMeta: w.meta("waiting"), Spec: clusterv1.MachinePoolSpec{ClusterName: "c"}}
 	waiting.Spec.Template.Spec = w.addConfig("waiting")
 	w.Create(w.Management, waiting)
-	w.Expect(w.workers.Obstacle(w.ctx, w.s, model.Token)).To(BeEmpty())
+	w.Expect(w.workers.Problem(w.ctx, w.s, model.Token)).To(BeEmpty())
 
 	w.addPool("growing")
 	w.nameNode("a", "")
 	m := w.machine("a")
 	m.Spec.Bootstrap.DataSecretName = new("a")
 	w.Expect(w.Management.Update(w.ctx, m)).To(Succeed())
-	w.Expect(w.workers.Obstacle(w.ctx, w.s, model.Token)).To(ContainSubstring(": Machine a, MachinePool growing. "))
-	w.Expect(w.workers.Obstacle(w.ctx, w.s, model.Certificates)).To(BeEmpty())
+	w.Expect(w.workers.Problem(w.ctx, w.s, model.Token)).To(ContainSubstring(": Machine a, MachinePool growing. "))
+	w.Expect(w.workers.Problem(w.ctx, w.s, model.Certificates)).To(BeEmpty())
 
 	config := &bootstrapv1.RKE2Config{}
 	w.Expect(w.Management.Get(w.ctx, client.ObjectKey{Namespace: m.Namespace, Name: "full"}, config)).To(Succeed())
 	conditions.Set(config, metav1.Condition{Type: bootstrapv1.ReadyCondition, Status: metav1.ConditionFalse, Reason: "NotReady", Message: "Secret file is missing"})
 	w.Expect(w.Management.Update(w.ctx, config)).To(Succeed())
-	w.Expect(w.workers.Obstacle(w.ctx, w.s, model.Token)).To(And(HavePrefix("RKE2Config full can't renew its data"), HaveSuffix("Secret file is missing")))
+	w.Expect(w.workers.Problem(w.ctx, w.s, model.Token)).To(And(HavePrefix("RKE2Config full can't renew its data"), HaveSuffix("Secret file is missing")))
 	config.Annotations = map[string]string{clusterv1.PausedAnnotation: ""}
 	w.Expect(w.Management.Update(w.ctx, config)).To(Succeed())
-	w.Expect(w.workers.Obstacle(w.ctx, w.s, model.Token)).To(HavePrefix("RKE2Config full is paused"))
+	w.Expect(w.workers.Problem(w.ctx, w.s, model.Token)).To(HavePrefix("RKE2Config full is paused"))
 
 	w.ControlPlane.Annotations[controlplanev1.FirstServerByAnnotation] = controlplanev1.FirstServerByDrover
-	w.Expect(w.workers.Obstacle(w.ctx, w.s, model.Token)).To(BeEmpty())
+	w.Expect(w.workers.Problem(w.ctx, w.s, model.Token)).To(BeEmpty())
 }
 
 // withServer gives the cluster a server whose supervisor accepts firstToken.

@@ -63,7 +63,7 @@ func (w Writer) Advance(ctx context.Context, s *scope.Scope, to model.AdvanceRot
 		if err := w.Caller.Finish(ctx, s, &r); err != nil {
 			return err
 		}
-		if err := w.records().SetFormerToken(ctx, s, r.FromToken, true); err != nil {
+		if err := w.records().SetPreviousToken(ctx, s, r.FromToken, true); err != nil {
 			return err
 		}
 	}

@@ -81,7 +81,7 @@ func (f *fixture) awaitKeptEvent(cause string) {
 	}).Should(ContainElement(And(HaveField("Reason", "FileKept"), HaveField("Note", ContainSubstring(cause)))))
 }
 
-func TestFileOfAFormerTokenIsDeleted(t *testing.T) {
+func TestFileOfAPreviousTokenIsDeleted(t *testing.T) {
 	f := running(t)
 	f.storeKept("former", "prod")
 	s := f.available("mine", "former")

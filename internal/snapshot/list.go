@@ -154,7 +154,7 @@ func (r *Reconciler) mirror(ctx context.Context, cp *controlplanev1.RKE2ControlP
 		return fmt.Errorf("failed to list RKE2Snapshots: %w", err)
 	}
 	var errs []error
-	surplus := formerRollouts(cp, known.Items)
+	surplus := previousRollouts(cp, known.Items)
 	for i := range known.Items {
 		s := &known.Items[i]
 		_, scheduled := s.Labels[controlplanev1.ScheduledSnapshotLabel]

@@ -74,11 +74,11 @@ func TestTokenIsKeptFromTheStart(t *testing.T) {
 	f.s3.SetDown(false)
 	f.Eventually(f.recency).Should(HaveField("Status", metav1.ConditionTrue))
 	f.listed()
-	former := f.put("etcd-snapshot", time.Hour, token)
+	previous := f.put("etcd-snapshot", time.Hour, token)
 	f.patch(f.token, func() { f.token.Data[secrets.ValueKey] = []byte("next") })
 	f.Eventually(f.kept("next")).Should(Equal([]string{"next", "prod"}))
 	f.Expect(f.kept(token)()).To(Equal([]string{token, "prod"}))
-	f.Eventually(f.files).Should(ConsistOf(former))
+	f.Eventually(f.files).Should(ConsistOf(previous))
 }
 
 // expectIndependent checks that no deletion takes a kept token along, and that a move does.
@@ -86,14 +86,14 @@ func (f *fixture) expectIndependent(token string) {
 	f.t.Helper()
 	f.Eventually(func() (*corev1.Secret, error) {
 		secret := &corev1.Secret{}
-		return secret, api.Get(f.t.Context(), client.ObjectKey{Namespace: f.namespace, Name: secrets.FormerToken(file.TokenHash(token))}, secret)
+		return secret, api.Get(f.t.Context(), client.ObjectKey{Namespace: f.namespace, Name: secrets.PreviousToken(file.TokenHash(token))}, secret)
 	}).Should(And(HaveField("OwnerReferences", BeEmpty()), HaveField("Labels", HaveKey("clusterctl.cluster.x-k8s.io/move"))))
 }
 
 // storeKept creates a Secret as earlier releases did, or without a cluster as a user does.
 func (f *fixture) storeKept(token, cluster string) {
 	f.t.Helper()
-	secret := &corev1.Secret{ObjectMeta: f.named(secrets.FormerToken(file.TokenHash(token))), Type: secrets.Type, Data: map[string][]byte{secrets.ValueKey: []byte(token)}}
+	secret := &corev1.Secret{ObjectMeta: f.named(secrets.PreviousToken(file.TokenHash(token))), Type: secrets.Type, Data: map[string][]byte{secrets.ValueKey: []byte(token)}}
 	if cluster != "" {
 		secret.Labels = map[string]string{clusterv1.ClusterNameLabel: cluster}
 		secret.OwnerReferences = []metav1.OwnerReference{{APIVersion: controlplanev1.GroupVersion.String(), Kind: "RKE2Snapshot", Name: "old", UID: "old"}}
@@ -126,7 +126,7 @@ func TestOnlyFilesOfTheClusterAreListed(t *testing.T) {
 	f.storeKept(token, "origin")
 	f.storeKept("former", "prod")
 	f.storeKept("neighbor", "staging")
-	current, former, copied := f.put("etcd-snapshot", 3*time.Hour, token), f.put("etcd-snapshot", 4*time.Hour, "former"), f.put("copied", 5*time.Hour, "")
+	current, previous, copied := f.put("etcd-snapshot", 3*time.Hour, token), f.put("etcd-snapshot", 4*time.Hour, "former"), f.put("copied", 5*time.Hour, "")
 	f.storeKept("by hand", "")
 	byHand := f.put("etcd-snapshot", 6*time.Hour, "by hand")
 	foreign := f.put("etcd-snapshot", time.Hour, "neighbor")
@@ -138,7 +138,7 @@ func TestOnlyFilesOfTheClusterAreListed(t *testing.T) {
 	stale.Labels = map[string]string{controlplanev1.ScheduledSnapshotLabel: ""}
 	f.create(stale, f.credentials, f.token, f.cluster, f.cp)
 	f.adopt()
-	f.Eventually(f.files).Should(ConsistOf(current, former, copied, byHand))
+	f.Eventually(f.files).Should(ConsistOf(current, previous, copied, byHand))
 	f.Eventually(f.current).Should(HaveField("Status.NewestSnapshot", Equal(&controlplanev1.NewestSnapshotStatus{File: current, TakenAt: metav1.NewTime(filename.TakenAt(current).Local())})))
 	f.Expect(f.kept(token)()).To(Equal([]string{token, "origin"}), "the first cluster stays in the label")
 	f.expectIndependent(token)
@@ -148,7 +148,7 @@ func TestOnlyFilesOfTheClusterAreListed(t *testing.T) {
 	mine := f.snapshot("mine", "gone-n0-1765950000")
 	f.create(mine)
 	f.await(mine, controlplanev1.SnapshotFileMissingReason)
-	f.Expect(f.bucket.Delete(t.Context(), former)).To(Succeed())
+	f.Expect(f.bucket.Delete(t.Context(), previous)).To(Succeed())
 	f.listed()
 	f.Expect(f.files()).To(ConsistOf(current, copied, byHand, mine.Spec.File))
 }

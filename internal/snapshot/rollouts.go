@@ -36,10 +36,10 @@ func (s beforeRollout) follows(previous beforeRollout) bool {
 		slices.ContainsFunc(s.servers, func(name string) bool { return slices.Contains(previous.servers, name) })
 }
 
-// formerRollouts returns the names of the snapshots from before rollouts that are no longer
+// previousRollouts returns the names of the snapshots from before rollouts that are no longer
 // kept. The file is deleted with the RKE2Snapshot. Snapshots of an earlier Cluster with the
 // same name do not count, and stay.
-func formerRollouts(cp *controlplanev1.RKE2ControlPlane, all []controlplanev1.RKE2Snapshot) []string {
+func previousRollouts(cp *controlplanev1.RKE2ControlPlane, all []controlplanev1.RKE2Snapshot) []string {
 	var out []string
 	rollouts := byRollout(slices.DeleteFunc(slices.Clone(all), func(s controlplanev1.RKE2Snapshot) bool {
 		return !desired.HasOwnPrefix(cp, s.Spec.File)

@@ -42,7 +42,7 @@ func TestRetentionOfRollouts(t *testing.T) {
 		var all []controlplanev1.RKE2Snapshot
 		for _, hours := range slices.Sorted(maps.Keys(test.taken)) {
 			all = append(all, *ofRollout(&fixture{}, hours, test.taken[hours]))
-			surplus := formerRollouts(&controlplanev1.RKE2ControlPlane{}, all)
+			surplus := previousRollouts(&controlplanev1.RKE2ControlPlane{}, all)
 			all = slices.DeleteFunc(all, func(s controlplanev1.RKE2Snapshot) bool { return slices.Contains(surplus, s.Name) })
 		}
 		var kept []string

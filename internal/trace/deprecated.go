@@ -159,8 +159,8 @@ func (o object) rename(from, to string) {
 }
 
 func (o object) translate(key string, values map[string]string) {
-	former, _ := o[key].(string)
-	if current, ok := values[former]; ok {
+	previous, _ := o[key].(string)
+	if current, ok := values[previous]; ok {
 		o[key] = current
 	}
 }

@@ -27,7 +27,7 @@ func everyField(t *testing.T, version string) string {
 	return string(text)
 }
 
-func firstRecord(t *testing.T, text string) (trace.Record, *trace.Reader) {
+func firstRecord(t *testing.T, text string) (trace.DecisionRecord, *trace.Reader) {
 	t.Helper()
 	r := trace.NewReader(strings.NewReader(text))
 	record, err := r.Next()
@@ -41,7 +41,7 @@ func TestEveryFieldOfEarlierVersionsIsKept(t *testing.T) {
 	v2 := everyField(t, "v2")
 	for version, text := range map[int]string{1: strings.ReplaceAll(v2, `{"v":2`, `{"v":1`), 2: v2, 3: everyField(t, "v3")} {
 		r, reader := firstRecord(t, text)
-		s, machine := r.Snapshot, r.Snapshot.Machines[0]
+		s, machine := r.Observation, r.Observation.Machines[0]
 		member, second := s.Etcd.Members.Value[0], s.Now.Add(-time.Second)
 		for name, pair := range map[string][2]any{
 			"version":   {reader.Version(), version},
@@ -139,10 +139,10 @@ func TestOtherValuesOfVersion2(t *testing.T) {
 		`"hiddenEtcd":true,`, "", `"memberAnnotated":true,"removesMembers":true`, `"removesMembers":false`, `"ready":"yes"`, `"ready":"unclear"`,
 		`"excludedAt":"2026-12-01T09:59:53Z",`, "", `"removalAskedAt":"2026`, `"removalAskedAt":"2027`,
 	).Replace(everyField(t, "v2")))
-	node := r.Snapshot.Machines[0].Node.Value
+	node := r.Observation.Machines[0].Node.Value
 	// A label without a time was set long ago, and a time in the future just now.
-	if r.Snapshot.ControlPlane.Datastore != model.External || node.Ready != model.ConditionUnknown || node.ExcludedFor < time.Hour || node.RemovalRequestedFor != 0 {
-		t.Errorf("datastore %q, Node %+v", r.Snapshot.ControlPlane.Datastore, node)
+	if r.Observation.ControlPlane.Datastore != model.External || node.Ready != model.ConditionUnknown || node.ExcludedFor < time.Hour || node.RemovalRequestedFor != 0 {
+		t.Errorf("datastore %q, Node %+v", r.Observation.ControlPlane.Datastore, node)
 	}
 	if want := []string{"the Node of Machine Name lacks the annotations of its etcd member"}; !reflect.DeepEqual(reader.Unused(), want) {
 		t.Errorf("unused: %q", reader.Unused())

@@ -10,9 +10,9 @@ import (
 
 // essence is the part of a record that decides whether the record is written.
 type essence struct {
-	Snapshot model.Observation
-	Decision model.Decision
-	Result   Result
+	Observation model.Observation
+	Decision    model.Decision
+	Result      Result
 }
 
 // sameDecision reports whether two records have the same observation and
@@ -26,8 +26,8 @@ func (e *essence) sameDecision(other essence) bool {
 // to etcd changes. Durations whose name ends with For are excluded as well.
 var looks = map[string]bool{"Now": true, "At": true, "Since": true, "Recheck": true, "SizeBytes": true, "InUseBytes": true}
 
-func essenceOf(r Record) essence {
-	return copied(essence{Snapshot: r.Snapshot, Decision: r.Decision, Result: r.Result}, func(field string, v reflect.Value) {
+func essenceOf(r DecisionRecord) essence {
+	return copied(essence{Observation: r.Observation, Decision: r.Decision, Result: r.Result}, func(field string, v reflect.Value) {
 		switch {
 		case looks[field], strings.HasSuffix(field, "For") && v.Type() == reflect.TypeFor[time.Duration]():
 			v.SetZero()
@@ -40,7 +40,7 @@ func essenceOf(r Record) essence {
 }
 
 // inUTC returns a copy of the record with all times in UTC.
-func inUTC(r Record) Record {
+func inUTC(r DecisionRecord) DecisionRecord {
 	return copied(r, func(_ string, v reflect.Value) {
 		if at, ok := v.Interface().(time.Time); ok {
 			v.Set(reflect.ValueOf(at.UTC().Round(0)))

@@ -17,8 +17,8 @@ import (
 func TestCommandsOfTheDocumentation(t *testing.T) {
 	need.Program(t, "jq", "jq")
 	folder := t.TempDir()
-	begun := at(7, func(r *trace.Record) {
-		r.Snapshot.Machines = []model.Machine{{Name: "demo-cp-5qwj2", Deleting: true}}
+	begun := at(7, func(r *trace.DecisionRecord) {
+		r.Observation.Machines = []model.Machine{{Name: "demo-cp-5qwj2", Deleting: true}}
 		r.Decision = model.Decision{Rule: "releases", Action: model.ReleasePreDrainHook{Machine: "demo-cp-5qwj2"}}
 		r.Result.State = trace.Begun
 	})
@@ -37,7 +37,7 @@ func TestCommandsOfTheDocumentation(t *testing.T) {
 		c := exec.CommandContext(t.Context(), "sh", "-c", block.Text)
 		c.Dir = folder
 		if out, err := c.CombinedOutput(); err != nil || !strings.Contains(string(out), want) || strings.Contains(string(out), "jq: ") {
-			t.Errorf("%s: %v, got %q, want %q", block.Place, err, out, want)
+			t.Errorf("%s: %v, got %q, want %q", block.Location, err, out, want)
 		}
 	}
 }

@@ -62,13 +62,13 @@ func (r *Reader) Unused() []string { return r.last.unused }
 // Next returns the next record in the form of Version, and io.EOF after the last one.
 // After a LineError, the next call continues with the following record. Any other error
 // ends the file. Empty lines are skipped.
-func (r *Reader) Next() (Record, error) {
+func (r *Reader) Next() (DecisionRecord, error) {
 	text := r.rest
 	r.rest = nil
 	for len(text) == 0 {
 		var err error
 		if text, err = r.readLine(); err != nil {
-			return Record{}, err
+			return DecisionRecord{}, err
 		}
 	}
 	record, err := r.decode(text)
@@ -79,7 +79,7 @@ func (r *Reader) Next() (Record, error) {
 	if next := bytes.Index(text[1:], []byte(`{"v":`)) + 1; next > 0 && endsEarly(text[:next]) {
 		r.rest, err = text[next:], ErrIncomplete
 	}
-	return Record{}, LineError{r.line, err}
+	return DecisionRecord{}, LineError{r.line, err}
 }
 
 // readLine returns the next line without white space, without a byte order mark, and
@@ -115,30 +115,30 @@ func endsEarly(text []byte) bool {
 }
 
 // decode parses one line. Unknown fields are an error.
-func (r *Reader) decode(text []byte) (Record, error) {
+func (r *Reader) decode(text []byte) (DecisionRecord, error) {
 	var version struct{ V int }
 	err := json.Unmarshal(text, &version)
 	r.last = migration{version: version.V}
 	switch {
 	case err != nil && endsEarly(text):
-		return Record{}, ErrIncomplete
+		return DecisionRecord{}, ErrIncomplete
 	case err != nil:
-		return Record{}, fmt.Errorf("invalid JSON object: %w", err)
+		return DecisionRecord{}, fmt.Errorf("invalid JSON object: %w", err)
 	case version.V < 1:
-		return Record{}, fmt.Errorf("the record is of version %d, but the key v of a decision trace is 1 or more", version.V)
+		return DecisionRecord{}, fmt.Errorf("the record is of version %d, but the key v of a decision trace is 1 or more", version.V)
 	case version.V > Version:
-		return Record{}, fmt.Errorf("the record is of version %d, and only versions 1 to %d can be read: use a later release", version.V, Version)
+		return DecisionRecord{}, fmt.Errorf("the record is of version %d, and only versions 1 to %d can be read: use a later release", version.V, Version)
 	case version.V < Version:
 		if text, err = r.last.convert(text); err != nil {
-			return Record{}, err
+			return DecisionRecord{}, err
 		}
 	}
 	var read line
 	d := json.NewDecoder(bytes.NewReader(text))
 	d.DisallowUnknownFields()
 	if err := d.Decode(&read); err != nil {
-		return Record{}, err
+		return DecisionRecord{}, err
 	}
 	r.revision = read.Revision
-	return read.Record, read.check()
+	return read.DecisionRecord, read.check()
 }

@@ -17,9 +17,9 @@ const Version = 4
 // the decisions of its own revision. Records without a revision are older.
 const Revision = 6
 
-// Record is one decision about a control plane, with the observation before it
+// DecisionRecord is one decision about a control plane, with the observation before it
 // and the result.
-type Record struct {
+type DecisionRecord struct {
 	// Time is when the record was made. Observation.Now is the time of the
 	// observation.
 	Time time.Time `json:"time"`
@@ -39,9 +39,9 @@ type Record struct {
 	// only the result, and belongs to the record before it.
 	Outcome bool `json:"outcome,omitzero"`
 
-	Snapshot model.Observation `json:"snapshot,omitzero"`
-	Decision model.Decision    `json:"decision,omitzero"`
-	Result   Result            `json:"result"`
+	Observation model.Observation `json:"snapshot,omitzero"`
+	Decision    model.Decision    `json:"decision,omitzero"`
+	Result      Result            `json:"result"`
 }
 
 // Result is the result of a decision.
@@ -75,11 +75,11 @@ const (
 type line struct {
 	V        int `json:"v"`
 	Revision int `json:"revision,omitzero"`
-	Record
+	DecisionRecord
 }
 
 // check returns an error for a record that is incomplete.
-func (r Record) check() error {
+func (r DecisionRecord) check() error {
 	if r.ControlPlane == "" {
 		return errors.New("controlPlane is missing")
 	}

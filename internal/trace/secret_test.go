@@ -75,7 +75,7 @@ var texts = []string{
 
 func TestEveryTextIsKnown(t *testing.T) {
 	found := map[string]bool{}
-	collect(t, reflect.TypeFor[trace.Record](), "Record", found)
+	collect(t, reflect.TypeFor[trace.DecisionRecord](), "Record", found)
 	for _, a := range model.Actions() {
 		collect(t, reflect.TypeOf(a), "", found)
 	}

@@ -62,18 +62,18 @@ func look(v reflect.Value, later time.Duration) {
 
 func TestTimesAreInUTC(t *testing.T) {
 	zone := time.FixedZone("somewhere", 2*3600)
-	local := at(0, func(r *trace.Record) {
+	local := at(0, func(r *trace.DecisionRecord) {
 		r.Time = r.Time.In(zone)
-		r.Snapshot.Now = r.Snapshot.Now.In(zone)
-		r.Snapshot.Etcd.Members.Value[0].Answers.At = r.Snapshot.Now
-		r.Snapshot.Machines[0].Created = r.Snapshot.Now
+		r.Observation.Now = r.Observation.Now.In(zone)
+		r.Observation.Etcd.Members.Value[0].Answers.At = r.Observation.Now
+		r.Observation.Machines[0].Created = r.Observation.Now
 	})
-	before := local.Snapshot.Now.String()
+	before := local.Observation.Now.String()
 	text := written(t, local)
 	if strings.Contains(text.String(), "+02:00") || !strings.Contains(text.String(), `"time":"2026-12-01T10:00:00.0000005Z"`) {
 		t.Errorf("%s", text)
 	}
-	if now := local.Snapshot.Etcd.Members.Value[0].Answers.At.String(); now != before {
+	if now := local.Observation.Etcd.Members.Value[0].Answers.At.String(); now != before {
 		t.Errorf("the caller's record was changed from %s to %s", before, now)
 	}
 }

@@ -60,7 +60,7 @@ func list[T any](element *rapid.Generator[T]) *rapid.Generator[any] {
 
 // record generates any record, including fields that are added to the model
 // later.
-var record = sync.OnceValue(func() *rapid.Generator[trace.Record] {
+var record = sync.OnceValue(func() *rapid.Generator[trace.DecisionRecord] {
 	types := map[reflect.Type]*rapid.Generator[any]{
 		reflect.TypeFor[time.Time]():             moment.AsAny(),
 		reflect.TypeFor[model.ConditionStatus](): rapid.SampledFrom([]model.ConditionStatus{model.ConditionUnknown, model.ConditionTrue, model.ConditionFalse}).AsAny(),
@@ -76,8 +76,8 @@ var record = sync.OnceValue(func() *rapid.Generator[trace.Record] {
 	types[reflect.TypeFor[map[string]model.Fact[bool]]()] = rapid.OneOf(rapid.Just(map[string]model.Fact[bool](nil)),
 		rapid.MapOfN(rapid.String(), rapid.MakeCustom[model.Fact[bool]](config), 0, 3)).AsAny()
 	types[reflect.TypeFor[[]model.Machine]()] = list(rapid.MakeCustom[model.Machine](config))
-	made := rapid.MakeCustom[trace.Record](config)
-	return rapid.Custom(func(t *rapid.T) trace.Record {
+	made := rapid.MakeCustom[trace.DecisionRecord](config)
+	return rapid.Custom(func(t *rapid.T) trace.DecisionRecord {
 		r := made.Draw(t, "record")
 		r.ControlPlane = rapid.StringN(1, 20, -1).Draw(t, "control plane")
 		r.Unchanged, r.LastSeen, r.Lost = 0, time.Time{}, 0
@@ -85,7 +85,7 @@ var record = sync.OnceValue(func() *rapid.Generator[trace.Record] {
 	})
 })
 
-func written(t interface{ Fatal(...any) }, records ...trace.Record) *bytes.Buffer {
+func written(t interface{ Fatal(...any) }, records ...trace.DecisionRecord) *bytes.Buffer {
 	var b bytes.Buffer
 	w := trace.NewWriter(&b)
 	for _, r := range records {
@@ -99,8 +99,8 @@ func written(t interface{ Fatal(...any) }, records ...trace.Record) *bytes.Buffe
 	return &b
 }
 
-func read(t interface{ Fatal(...any) }, in io.Reader) []trace.Record {
-	var out []trace.Record
+func read(t interface{ Fatal(...any) }, in io.Reader) []trace.DecisionRecord {
+	var out []trace.DecisionRecord
 	for r := trace.NewReader(in); ; {
 		record, err := r.Next()
 		if errors.Is(err, io.EOF) {
@@ -127,11 +127,11 @@ func TestReadIsWhatWasWritten(t *testing.T) {
 }
 
 // at returns a short record, seconds after the first.
-func at(seconds int, change ...func(*trace.Record)) trace.Record {
+func at(seconds int, change ...func(*trace.DecisionRecord)) trace.DecisionRecord {
 	now := time.Date(2026, 12, 1, 10, 0, seconds, 500, time.UTC)
-	r := trace.Record{
+	r := trace.DecisionRecord{
 		Time: now, ControlPlane: "default/demo", UID: "1",
-		Snapshot: model.Observation{
+		Observation: model.Observation{
 			Now:          now,
 			ControlPlane: model.ControlPlane{Namespace: "default", Name: "demo", Replicas: 1},
 			Machines:     []model.Machine{{Name: "demo-a", Components: map[string]model.Fact[bool]{"etcd": model.Known(true, now)}}},
@@ -153,7 +153,7 @@ func at(seconds int, change ...func(*trace.Record)) trace.Record {
 func TestSameRecordIsCounted(t *testing.T) {
 	var b bytes.Buffer
 	w := trace.NewWriter(&b)
-	write := func(r trace.Record) {
+	write := func(r trace.DecisionRecord) {
 		t.Helper()
 		if err := w.Write(r); err != nil {
 			t.Fatal(err)
@@ -165,7 +165,7 @@ func TestSameRecordIsCounted(t *testing.T) {
 	if got := read(t, bytes.NewReader(b.Bytes())); len(got) != 1 || !reflect.DeepEqual(got[0], at(0)) {
 		t.Fatalf("got %+v, want the first record only", got)
 	}
-	changed := func(r *trace.Record) { r.Snapshot.ControlPlane.Replicas = 3 }
+	changed := func(r *trace.DecisionRecord) { r.Observation.ControlPlane.Replicas = 3 }
 	write(at(5, changed))
 	for i := 6; i < 9; i++ {
 		write(at(i, changed))
@@ -176,10 +176,10 @@ func TestSameRecordIsCounted(t *testing.T) {
 	if err := w.Flush(); err != nil {
 		t.Fatal(err)
 	}
-	want := []trace.Record{
+	want := []trace.DecisionRecord{
 		at(0),
-		at(5, changed, func(r *trace.Record) { r.Unchanged, r.LastSeen = 4, at(4).Time }),
-		at(8, changed, func(r *trace.Record) { r.Unchanged, r.LastSeen = 2, at(7).Time }),
+		at(5, changed, func(r *trace.DecisionRecord) { r.Unchanged, r.LastSeen = 4, at(4).Time }),
+		at(8, changed, func(r *trace.DecisionRecord) { r.Unchanged, r.LastSeen = 2, at(7).Time }),
 	}
 	if got := read(t, &b); !reflect.DeepEqual(got, want) {
 		t.Errorf("got  %+v\nwant %+v", got, want)
@@ -187,20 +187,24 @@ func TestSameRecordIsCounted(t *testing.T) {
 }
 
 func TestWhatCountsAsNews(t *testing.T) {
-	for name, change := range map[string]func(*trace.Record){
-		"the decision":                  func(r *trace.Record) { r.Decision.Waits[0].Machine = "demo-a" },
-		"the result":                    func(r *trace.Record) { r.Result = trace.Result{State: trace.Failed, Reason: "no route"} },
-		"a fact":                        func(r *trace.Record) { r.Snapshot.Machines[0].Components["etcd"] = model.Known(false, r.Time) },
-		"the time of something":         func(r *trace.Record) { r.Snapshot.Machines[0].Node.Value.ReadySince = r.Time },
-		"a member that falls behind":    func(r *trace.Record) { r.Snapshot.Etcd.Members.Value[0].Lag = model.MaxLag + 1 },
-		"another object of the name":    func(r *trace.Record) { r.UID = "2" },
-		"the far end of the connection": func(r *trace.Record) { r.Decision.Waits[0].Message = "read 10.0.0.9:40001->10.0.0.2:2379: time-out" },
+	for name, change := range map[string]func(*trace.DecisionRecord){
+		"the decision": func(r *trace.DecisionRecord) { r.Decision.Waits[0].Machine = "demo-a" },
+		"the result":   func(r *trace.DecisionRecord) { r.Result = trace.Result{State: trace.Failed, Reason: "no route"} },
+		"a fact": func(r *trace.DecisionRecord) {
+			r.Observation.Machines[0].Components["etcd"] = model.Known(false, r.Time)
+		},
+		"the time of something":      func(r *trace.DecisionRecord) { r.Observation.Machines[0].Node.Value.ReadySince = r.Time },
+		"a member that falls behind": func(r *trace.DecisionRecord) { r.Observation.Etcd.Members.Value[0].Lag = model.MaxLag + 1 },
+		"another object of the name": func(r *trace.DecisionRecord) { r.UID = "2" },
+		"the far end of the connection": func(r *trace.DecisionRecord) {
+			r.Decision.Waits[0].Message = "read 10.0.0.9:40001->10.0.0.2:2379: time-out"
+		},
 	} {
 		if got := read(t, written(t, at(0), at(1, change))); len(got) != 2 {
 			t.Errorf("%s: %d records, want 2", name, len(got))
 		}
 	}
-	other := func(r *trace.Record) { r.ControlPlane = "default/other" }
+	other := func(r *trace.DecisionRecord) { r.ControlPlane = "default/other" }
 	if got := read(t, written(t, at(0), at(0, other), at(1), at(1, other))); len(got) != 4 || got[2].ControlPlane != "default/demo" || got[3].ControlPlane != "default/other" {
 		t.Errorf("two control planes: %+v", got)
 	}

@@ -21,8 +21,8 @@ type Writer struct {
 	mu  sync.Mutex
 	out io.Writer
 	// torn is true when the last line may be incomplete.
-	torn   bool
-	former map[string]*former
+	torn     bool
+	previous map[string]*previous
 }
 
 // Rotator is an output that continues in a new file when a file is full.
@@ -32,14 +32,14 @@ type Rotator interface {
 	MakeRoom(size int) (bool, error)
 }
 
-// former is the last record of a control plane.
-type former struct {
+// previous is the last record of a control plane.
+type previous struct {
 	uid string
 	// said is nil when the last record could not be written, or is in an earlier file.
 	said *essence
 	// held is the last omitted record. The fields unchanged and lastSeen are
 	// about the omitted records before it.
-	held      *Record
+	held      *DecisionRecord
 	unchanged int
 	lastSeen  time.Time
 	lost      int
@@ -47,20 +47,20 @@ type former struct {
 
 // NewWriter returns a Writer to out. If out is a Rotator, no record depends on a record
 // in an earlier file.
-func NewWriter(out io.Writer) *Writer { return &Writer{out: out, former: map[string]*former{}} }
+func NewWriter(out io.Writer) *Writer { return &Writer{out: out, previous: map[string]*previous{}} }
 
 // Write writes the record unless it equals the last record of the control
 // plane. The Writer copies the record.
-func (w *Writer) Write(r Record) error {
+func (w *Writer) Write(r DecisionRecord) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.write(r)
 }
 
-func (w *Writer) write(r Record) error {
+func (w *Writer) write(r DecisionRecord) error {
 	r = inUTC(r)
 	now := essenceOf(r)
-	f := w.former[r.ControlPlane]
+	f := w.previous[r.ControlPlane]
 	var err error
 	if f != nil && f.uid != r.UID {
 		// Another control plane has got the name.
@@ -68,8 +68,8 @@ func (w *Writer) write(r Record) error {
 		f = nil
 	}
 	if f == nil {
-		f = &former{uid: r.UID}
-		w.former[r.ControlPlane] = f
+		f = &previous{uid: r.UID}
+		w.previous[r.ControlPlane] = f
 	}
 	f.leaveOut()
 	if f.said != nil && reflect.DeepEqual(*f.said, now) {
@@ -82,11 +82,11 @@ func (w *Writer) write(r Record) error {
 // Begin writes the record of an action that is about to be carried out. Nothing
 // is written if the last record has the same observation and decision. The
 // caller passes the outcome to Write, as a complete record.
-func (w *Writer) Begin(r Record) error {
+func (w *Writer) Begin(r DecisionRecord) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	r.Result = Result{State: Begun}
-	if f := w.former[r.ControlPlane]; f != nil && f.uid == r.UID && f.said != nil && f.said.sameDecision(essenceOf(inUTC(r))) {
+	if f := w.previous[r.ControlPlane]; f != nil && f.uid == r.UID && f.said != nil && f.said.sameDecision(essenceOf(inUTC(r))) {
 		return nil
 	}
 	return w.write(r)
@@ -97,8 +97,8 @@ func (w *Writer) Flush() error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	var errs []error
-	for _, name := range slices.Sorted(maps.Keys(w.former)) {
-		errs = append(errs, w.flush(w.former[name]))
+	for _, name := range slices.Sorted(maps.Keys(w.previous)) {
+		errs = append(errs, w.flush(w.previous[name]))
 	}
 	return errors.Join(errs...)
 }
@@ -108,15 +108,15 @@ func (w *Writer) Flush() error {
 func (w *Writer) Forget(controlPlane string) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	f := w.former[controlPlane]
+	f := w.previous[controlPlane]
 	if f == nil {
 		return nil
 	}
-	delete(w.former, controlPlane)
+	delete(w.previous, controlPlane)
 	return w.flush(f)
 }
 
-func (w *Writer) flush(f *former) error {
+func (w *Writer) flush(f *previous) error {
 	if f.held == nil {
 		return nil
 	}
@@ -126,13 +126,13 @@ func (w *Writer) flush(f *former) error {
 }
 
 // leaveOut counts the held record, if any, as an omitted record.
-func (f *former) leaveOut() {
+func (f *previous) leaveOut() {
 	if f.held != nil {
 		f.unchanged, f.lastSeen, f.held = f.unchanged+1, f.held.Time, nil
 	}
 }
 
-func (w *Writer) put(f *former, r Record, now essence) error {
+func (w *Writer) put(f *previous, r DecisionRecord, now essence) error {
 	r.Unchanged, r.LastSeen, r.Lost = f.unchanged, f.lastSeen, f.lost
 	outcome := f.said != nil && f.said.Result.State == Begun && f.said.sameDecision(now)
 	if err := w.line(r, outcome); err != nil {
@@ -140,12 +140,12 @@ func (w *Writer) put(f *former, r Record, now essence) error {
 		f.lost++
 		return fmt.Errorf("record of the decision about %s: %w", r.ControlPlane, err)
 	}
-	*f = former{uid: f.uid, said: &now}
+	*f = previous{uid: f.uid, said: &now}
 	return nil
 }
 
 // line writes the record, or only its outcome if the action is in the same file.
-func (w *Writer) line(r Record, outcome bool) error {
+func (w *Writer) line(r DecisionRecord, outcome bool) error {
 	text, err := w.encode(r, outcome)
 	if err != nil {
 		return err
@@ -174,16 +174,16 @@ func (w *Writer) makeRoom(size int) (bool, error) {
 	rotated, err := out.MakeRoom(size)
 	if rotated {
 		w.torn = false
-		for _, f := range w.former {
+		for _, f := range w.previous {
 			f.said = nil
 		}
 	}
 	return rotated, err
 }
 
-func (w *Writer) encode(r Record, outcome bool) ([]byte, error) {
+func (w *Writer) encode(r DecisionRecord, outcome bool) ([]byte, error) {
 	if outcome {
-		r.Outcome, r.Snapshot, r.Decision = true, model.Observation{}, model.Decision{}
+		r.Outcome, r.Observation, r.Decision = true, model.Observation{}, model.Decision{}
 	}
 	var b bytes.Buffer
 	if w.torn {
@@ -191,6 +191,6 @@ func (w *Writer) encode(r Record, outcome bool) ([]byte, error) {
 	}
 	e := json.NewEncoder(&b)
 	e.SetEscapeHTML(false)
-	err := e.Encode(line{V: Version, Revision: Revision, Record: r})
+	err := e.Encode(line{V: Version, Revision: Revision, DecisionRecord: r})
 	return b.Bytes(), err
 }

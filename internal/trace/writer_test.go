@@ -19,13 +19,13 @@ func TestWriterKeepsACopy(t *testing.T) {
 	var b bytes.Buffer
 	w := trace.NewWriter(&b)
 	kept := at(1)
-	for _, r := range []trace.Record{at(0), kept} {
+	for _, r := range []trace.DecisionRecord{at(0), kept} {
 		if err := w.Write(r); err != nil {
 			t.Fatal(err)
 		}
 	}
-	kept.Snapshot.Machines[0].Name = "changed"
-	kept.Snapshot.Machines[0].Components["etcd"] = model.Known(false, kept.Time)
+	kept.Observation.Machines[0].Name = "changed"
+	kept.Observation.Machines[0].Components["etcd"] = model.Known(false, kept.Time)
 	kept.Decision.Waits[0].Blockers[0].Name = "changed"
 	if err := w.Flush(); err != nil {
 		t.Fatal(err)
@@ -51,7 +51,7 @@ func TestForgetIsTheEnd(t *testing.T) {
 	if err := w.Write(at(9)); err != nil {
 		t.Fatal(err)
 	}
-	want := []trace.Record{at(0), at(2, func(r *trace.Record) { r.Unchanged, r.LastSeen = 1, at(1).Time }), at(9)}
+	want := []trace.DecisionRecord{at(0), at(2, func(r *trace.DecisionRecord) { r.Unchanged, r.LastSeen = 1, at(1).Time }), at(9)}
 	if got := read(t, &b); !reflect.DeepEqual(got, want) {
 		t.Errorf("got  %+v\nwant %+v", got, want)
 	}
@@ -75,7 +75,9 @@ func (f *full) Write(p []byte) (int, error) {
 func TestFailedWriteIsCountedAndEndsItsLine(t *testing.T) {
 	var disk full
 	w := trace.NewWriter(&disk)
-	rule := func(name string) func(*trace.Record) { return func(r *trace.Record) { r.Decision.Rule = name } }
+	rule := func(name string) func(*trace.DecisionRecord) {
+		return func(r *trace.DecisionRecord) { r.Decision.Rule = name }
+	}
 	for i, name := range []string{"a", "b", "b", "a", "a"} {
 		err := w.Write(at(i, rule(name)))
 		if failed := i > 0 && i < 4; (err != nil) != failed {
@@ -86,7 +88,7 @@ func TestFailedWriteIsCountedAndEndsItsLine(t *testing.T) {
 		}
 	}
 	r := trace.NewReader(&disk.Buffer)
-	var kept []trace.Record
+	var kept []trace.DecisionRecord
 	var faults []string
 	for {
 		record, err := r.Next()
@@ -99,7 +101,7 @@ func TestFailedWriteIsCountedAndEndsItsLine(t *testing.T) {
 		}
 		kept = append(kept, record)
 	}
-	want := []trace.Record{at(0, rule("a")), at(4, rule("a"), func(r *trace.Record) { r.Lost = 3 })}
+	want := []trace.DecisionRecord{at(0, rule("a")), at(4, rule("a"), func(r *trace.DecisionRecord) { r.Lost = 3 })}
 	if !reflect.DeepEqual(kept, want) {
 		t.Errorf("got  %+v\nwant %+v", kept, want)
 	}
@@ -116,9 +118,9 @@ func TestManyWriteAtOnce(t *testing.T) {
 	for i := range writers {
 		group.Go(func() {
 			for n := range each {
-				err := w.Write(at(n, func(r *trace.Record) {
+				err := w.Write(at(n, func(r *trace.DecisionRecord) {
 					r.ControlPlane = fmt.Sprintf("default/demo-%d", i)
-					r.Snapshot.ControlPlane.Replicas = n
+					r.Observation.ControlPlane.Replicas = n
 				}))
 				if err != nil {
 					t.Error(err)
@@ -132,7 +134,7 @@ func TestManyWriteAtOnce(t *testing.T) {
 	group.Wait()
 	next := map[string]int{}
 	for _, r := range read(t, &b) {
-		if n := r.Snapshot.ControlPlane.Replicas; n != next[r.ControlPlane] {
+		if n := r.Observation.ControlPlane.Replicas; n != next[r.ControlPlane] {
 			t.Fatalf("%s: record %d where %d was expected", r.ControlPlane, n, next[r.ControlPlane])
 		}
 		next[r.ControlPlane]++

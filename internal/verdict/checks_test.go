@@ -11,7 +11,7 @@ import (
 func endOfRollout(t *testing.T) plane {
 	p := rollout(t)
 	p.setSpecBack()
-	p.ControlPlane.Place = model.PlaceTaken
+	p.ControlPlane.Slot = model.SlotTaken
 	p.ControlPlane.HealthPolicy = model.HealthPolicy{BeforeRelease: 15 * time.Minute, Timeout: 5 * time.Minute}
 	for i := range p.Machines {
 		p.Machines[i].SeenFor = time.Hour

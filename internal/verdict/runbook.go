@@ -11,7 +11,7 @@ import (
 // Runbook returns the URL of the page that helps with a wait, also if the wait needs no operator yet. Only the cause,
 // the remedies and the rule count. A wait of another release, with unknown values, gets the index of all runbooks.
 func Runbook(w model.Wait) string {
-	return cmp.Or(runbookOfSituation(w), causeRunbooks[w.Cause], subjectRunbooks[w.Rule], runbookOfObstacle(w), stepRunbooks[w.Rule], model.RunbookIndex)
+	return cmp.Or(runbookOfSituation(w), causeRunbooks[w.Cause], subjectRunbooks[w.Rule], runbookOfReplacementReason(w), stepRunbooks[w.Rule], model.RunbookIndex)
 }
 
 // Runbook returns the URL of the page that helps with the verdict, empty unless an operator is needed.
@@ -60,8 +60,8 @@ func runbookOfSituation(w model.Wait) string {
 
 func offersOnly(w model.Wait, r model.WaitRemedy) bool { return len(w.Remedies) == 1 && w.Offers(r) }
 
-// runbookOfObstacle returns the page for something that can stop any step, empty for none.
-func runbookOfObstacle(w model.Wait) string {
+// runbookOfReplacementReason returns the page for something that can stop any step, empty for none.
+func runbookOfReplacementReason(w model.Wait) string {
 	switch {
 	case w.Cause == model.CausePrerequisite && w.Offers(model.RemedyReconnect):
 		return model.RunbookRegistration
@@ -108,12 +108,12 @@ var subjectRunbooks = map[string]string{
 	plan.DeleteNodeOfRemovedServer: model.RunbookNodeRemains,
 	plan.NeverAcceptInheritedNode:  model.RunbookNodeRemains,
 
-	plan.RefuseNeedlessRestore:            model.RunbookRestoreStuck,
-	plan.VerifyDataBeforeRestore:          model.RunbookRestoreStuck,
-	plan.AcceptLossBeforeRestore:          model.RunbookRestoreStuck,
-	plan.RemoveFormerServersBeforeRestore: model.RunbookRestoreStuck,
-	plan.StartRestoredServer:              model.RunbookRestoreStuck,
-	plan.DeleteFormerNodes:                model.RunbookRestoreStuck,
+	plan.RefuseNeedlessRestore:              model.RunbookRestoreStuck,
+	plan.VerifyDataBeforeRestore:            model.RunbookRestoreStuck,
+	plan.AcceptLossBeforeRestore:            model.RunbookRestoreStuck,
+	plan.RemovePreviousServersBeforeRestore: model.RunbookRestoreStuck,
+	plan.StartRestoredServer:                model.RunbookRestoreStuck,
+	plan.DeletePreviousNodes:                model.RunbookRestoreStuck,
 
 	plan.RefuseImpossibleRotation:     model.RunbookRotationStuck,
 	plan.StartRotationWhenSettled:     model.RunbookRotationStuck,
@@ -190,7 +190,7 @@ var stepRunbooks = map[string]string{
 	plan.WaitForHealthChecks:      model.RunbookCheckFails,
 	plan.WaitForLastingHealth:     model.RunbookCheckFails,
 	plan.WaitForMaintenanceWindow: model.RunbookWindows,
-	plan.WaitForRolloutPlace:      model.RunbookRolloutSlots,
-	plan.ReleaseRolloutPlace:      model.RunbookRolloutSlots,
+	plan.WaitForRolloutSlot:       model.RunbookRolloutSlots,
+	plan.ReleaseRolloutSlot:       model.RunbookRolloutSlots,
 	plan.StopLaterWaves:           model.RunbookWaveStopped,
 }

@@ -43,8 +43,8 @@ type Verdict struct {
 	Stalled  bool      `json:"stalled,omitzero"`
 }
 
-// Record is a Verdict with what the next one needs.
-type Record struct {
+// Memory is a Verdict with what the next one needs.
+type Memory struct {
 	Verdict
 	Timers    []Timer
 	NewServer NewServer
@@ -63,7 +63,7 @@ type Input struct {
 	// LastContact is when the workload cluster was last observed, zero if unknown.
 	LastContact time.Time
 	// Last is the previous Record.
-	Last Record
+	Last Memory
 	// SpecChanged is true if Last is about another spec.
 	SpecChanged bool
 	// ResumedAt is the end of the last pause, zero for none. A Record from before does not count either.
@@ -72,7 +72,7 @@ type Input struct {
 
 // Result is the result of Judge.
 type Result struct {
-	Record
+	Memory
 	// Waits are those of the Decision, and the warnings about workers. NeedsOperator is also true for each wait that has lasted too long.
 	Waits []model.Wait
 	// FailureLasts is true if the Failure needs an operator.
@@ -86,7 +86,7 @@ type Result struct {
 // Judge returns the verdict about an observation.
 func Judge(in Input) Result {
 	if slices.ContainsFunc(in.Last.Timers, func(t Timer) bool { return t.Since.Before(in.ResumedAt) }) {
-		in.Last = Record{}
+		in.Last = Memory{}
 	}
 	// The status stores whole seconds.
 	j := &judge{Input: in, s: &in.Observation, now: in.Observation.Now.Truncate(time.Second)}
@@ -141,9 +141,9 @@ type judge struct {
 
 // keptForNewSpec returns what counts of the last Record after a change of the spec, which may correct most causes. A drain
 // and a deletion go on, and only their Stalled begins again: Helm would fail before its change can have an effect.
-func (j *judge) keptForNewSpec() Record {
+func (j *judge) keptForNewSpec() Memory {
 	goesOn := func(c model.WaitCause) bool { return c == model.CauseDrain || c == model.CauseHostDeletion }
-	kept := Record{Timers: slices.DeleteFunc(slices.Clone(j.Last.Timers), func(t Timer) bool { return !goesOn(t.Cause) })}
+	kept := Memory{Timers: slices.DeleteFunc(slices.Clone(j.Last.Timers), func(t Timer) bool { return !goesOn(t.Cause) })}
 	if j.Last.State == NeedsOperator && goesOn(j.Last.Cause) {
 		kept.Verdict = j.Last.Verdict
 		kept.Stalled = false

@@ -228,8 +228,8 @@ func TestAnOutageOfTheEndpointIsNoProgress(t *testing.T) {
 }
 
 func TestAnotherWaitIsNoProgress(t *testing.T) {
-	judge := func(p plane, last verdict.Record, d model.Decision) verdict.Record {
-		return verdict.Judge(verdict.Input{Observation: p.Observation, Decision: d, Last: last}).Record
+	judge := func(p plane, last verdict.Memory, d model.Decision) verdict.Memory {
+		return verdict.Judge(verdict.Input{Observation: p.Observation, Decision: d, Last: last}).Memory
 	}
 	for want, begin := range map[model.WaitCause]func(plane){
 		model.CauseDrain:        func(p plane) { p.change(model.StepDrain, model.ChangeRunning) },
@@ -239,7 +239,7 @@ func TestAnotherWaitIsNoProgress(t *testing.T) {
 		p := rollout(t)
 		begin(p)
 		began, own := p.Now, plan.Decide(p.Observation)
-		last := judge(p, verdict.Record{}, own)
+		last := judge(p, verdict.Memory{}, own)
 		p.Now = began.Add(4 * time.Minute)
 		last = judge(p, last, model.Decision{Rule: plan.KeepQuorum, Waits: []model.Wait{{Rule: plan.KeepQuorum, Cause: model.CauseUnhealthy}}})
 		p.Now = began.Add(5 * time.Minute)
@@ -261,7 +261,7 @@ func TestTheNextDrainOfAServerBeginsWithZero(t *testing.T) {
 func TestHealthThatDoesNotLastNeedsAnOperator(t *testing.T) {
 	p := rollout(t)
 	p.setSpecBack()
-	p.ControlPlane.Place = model.PlaceTaken
+	p.ControlPlane.Slot = model.SlotTaken
 	p.ControlPlane.HealthPolicy = model.HealthPolicy{BeforeRelease: time.Minute, Timeout: 5 * time.Minute}
 	// A failing check, a crashed scheduler and a short time of health follow each other.
 	for _, want := range []string{progressing, progressing, "Health"} {
@@ -276,7 +276,7 @@ func TestHealthThatDoesNotLastNeedsAnOperator(t *testing.T) {
 	p.expect(2*time.Minute, "Health/OperatorNeeded")
 	g := NewWithT(t)
 	g.Expect(conditions.IsTrue(p.Object, controlplanev1.RollingOutCondition)).To(BeTrue(), "a Cluster shows no other sign of the last check")
-	p.ControlPlane.Place = model.PlaceNotNeeded
+	p.ControlPlane.Slot = model.SlotNotNeeded
 	p.expect(0, "Settled")
 	g.Expect(conditions.IsFalse(p.Object, controlplanev1.RollingOutCondition)).To(BeTrue())
 }

@@ -44,6 +44,6 @@ func (j *judge) workerWaits() []model.Wait {
 func (j *judge) stays(name string) bool {
 	m, _ := j.s.MachineByName(name)
 	mode := j.s.ControlPlane.InPlace
-	changesInPlace := mode == model.InPlaceRequire || (mode == model.InPlacePrefer && len(m.Obstacles) == 0)
+	changesInPlace := mode == model.InPlaceRequire || (mode == model.InPlacePrefer && len(m.ReplacementReasons) == 0)
 	return !m.Deleting && m.Unhealthy == nil && (m.UpToDate() || changesInPlace)
 }

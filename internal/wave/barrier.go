@@ -23,16 +23,16 @@ type Member struct {
 	Passed, PassesStops bool
 	// Ready is true if the control plane would begin a server as soon as the barrier opens.
 	Ready bool
-	// IsLater is the opposite of the last Standing.IsFirst.
+	// IsLater is the opposite of the last Result.IsFirst.
 	IsLater bool
-	Record  Record
+	Record  SettingsRecord
 	Watch   Watch
 }
 
 func (m *Member) field(name string) Field { return m.Record.Fields[name] }
 
 // See updates the Record and the Watch after an observation of a spec.
-func (m *Member) See(spec Settings, s Sighting, soak time.Duration) {
+func (m *Member) See(spec Settings, s Sample, soak time.Duration) {
 	m.Record.seeWatch(&m.Watch, s.At, soak)
 	m.seeSpec(spec, s.At, func(name string) bool {
 		_, isPending := s.Running[name]
@@ -50,8 +50,8 @@ func (m *Member) SeePaused(spec Settings, now time.Time) {
 	m.Watch, m.Paused = Watch{BlocksSince: cmp.Or(m.Watch.BlocksSince, now)}, true
 }
 
-// Standing is the result for one Member.
-type Standing struct {
+// Result is the result for one Member.
+type Result struct {
 	// Hold is why the pending change may not begin. Hold is zero if the barrier is open, and without a pending change.
 	Hold Hold
 	// NeedsOperator is true if the Hold needs a decision, and its Blocker can't ask for one.
@@ -75,15 +75,15 @@ type Barrier struct {
 // Patience is how long a wait may last for one Member, or while no earlier Member soaks a change, before the wait needs an operator.
 func (b Barrier) Patience() time.Duration { return 12*time.Hour + 3*b.Soak }
 
-// Judge returns the Standing of each Member.
-func (b Barrier) Judge(members []Member, now time.Time) []Standing {
-	out, peers := make([]Standing, len(members)), make([]*peer, len(members))
+// Judge returns the Result of each Member.
+func (b Barrier) Judge(members []Member, now time.Time) []Result {
+	out, peers := make([]Result, len(members)), make([]*peer, len(members))
 	e := &earlier{
 		Barrier: b, now: now, byName: map[string]*peer{}, holding: map[Reason]*peer{}, versions: map[string]*peer{},
 		rejected: map[string]*peer{}, dropped: map[setting]*peer{}, latest: map[setting]*peer{},
 	}
 	for i := range members {
-		peers[i] = &peer{Member: &members[i], standing: &out[i]}
+		peers[i] = &peer{Member: &members[i], result: &out[i]}
 	}
 	slices.SortStableFunc(peers, func(a, b *peer) int { return cmp.Compare(a.Wave, b.Wave) })
 	added := 0
@@ -97,9 +97,9 @@ func (b Barrier) Judge(members []Member, now time.Time) []Standing {
 	return out
 }
 
-// judge sets the Standing of one Member against the earlier waves.
+// judge sets the Result of one Member against the earlier waves.
 func (e *earlier) judge(p *peer) {
-	m, out := p.Member, p.standing
+	m, out := p.Member, p.result
 	out.Wait = m.Record.Wait
 	out.IsFirst = e.first == nil && len(out.Wait.Stops) == 0 && out.Wait.Awaits == nil
 	pending := m.Watch.Last.Running
@@ -162,19 +162,19 @@ func (e *earlier) hasWaited(m *Member) bool { return e.now.Sub(m.Record.ChangedA
 
 // ask decides who reports a Hold that does not end by itself. One canary asks for hundreds of later Members if it can.
 func (e *earlier) ask(later *peer) {
-	h := later.standing.Hold
+	h := later.result.Hold
 	// Otherwise, the commit that ends the Hold may still be on its way.
-	stop := later.standing.Wait.Stops[h.Field]
+	stop := later.result.Wait.Stops[h.Field]
 	isRollback := stop.Kind == Rejected && !stop.At.Before(later.Record.ChangedAt)
 	isDecided := (h.Reason == Stopped || h.Reason == OlderVersion) && (isRollback || e.hasWaited(later.Member))
 	switch by := e.byName[h.Blocker]; {
 	case h.IsGone:
-		later.standing.NeedsOperator = true
+		later.result.NeedsOperator = true
 	case isDecided || h.IsOverdue:
 		isSilent := !by.Watch.Last.NeedsOperator && (!by.Current || !by.Watch.Last.Complete)
-		later.standing.NeedsOperator = by.Paused || (h.IsOverdue && isSilent)
+		later.result.NeedsOperator = by.Paused || (h.IsOverdue && isSilent)
 		if !by.Paused {
-			by.standing.Stops, later.asksFor = h, h.Field
+			by.result.Stops, later.asksFor = h, h.Field
 		}
 	}
 }
@@ -191,7 +191,7 @@ func watch(earlier, all []*peer, now time.Time) {
 				waiting = later.Member
 			}
 			asked[later.asksFor] = later.Member
-			if r := later.standing.Hold.Reason; later.Ready && (r == LastLook || r == Unconfirmed) {
+			if r := later.result.Hold.Reason; later.Ready && (r == LastLook || r == Unconfirmed) {
 				asking = max(asking, later.Wave)
 			}
 		}
@@ -199,14 +199,14 @@ func watch(earlier, all []*peer, now time.Time) {
 			continue
 		}
 		isStale := asking > p.Wave && p.Watch.Soaked && now.Sub(p.Watch.HealthyAt) >= model.FailureAfter/2
-		p.standing.Watched = isStale || p.Watch.needsLook()
+		p.result.Watched = isStale || p.Watch.needsLook()
 		for name, later := range asked {
-			if p.rejects(name, later) && p.standing.Stops.Reason == Open {
-				p.standing.Stops = p.stop(Rejected, name)
+			if p.rejects(name, later) && p.result.Stops.Reason == Open {
+				p.result.Stops = p.stop(Rejected, name)
 			}
 		}
 		if p.Watch.isDown() && p.precedes(waiting) {
-			p.standing.Stops = p.hold(Failing)
+			p.result.Stops = p.hold(Failing)
 		}
 	}
 }

@@ -25,13 +25,13 @@ func newFleet(t *testing.T, running ...Settings) *fleet {
 	f := &fleet{T: t, now: time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC), running: running}
 	for i, settings := range running {
 		f.members = append(f.members, Member{Name: string(rune('a' + i)), Wave: int64(i), Current: true, Ready: true, Record: NewRecord(settings, 1, time.Time{})})
-		f.see(i, settings, Sighting{Complete: true})
+		f.see(i, settings, Sample{Complete: true})
 	}
 	return f
 }
 
 // see lets the barrier follow each observation, as the queue does.
-func (f *fleet) see(i int, spec Settings, s Sighting) {
+func (f *fleet) see(i int, spec Settings, s Sample) {
 	f.now = f.now.Add(time.Millisecond)
 	s.At = f.now
 	f.members[i].See(spec, s, soak)
@@ -41,7 +41,7 @@ func (f *fleet) see(i int, spec Settings, s Sighting) {
 // give changes the spec, and begins no rollout.
 func (f *fleet) give(i int, spec Settings) {
 	running := Differences(f.running[i], spec)
-	f.see(i, spec, Sighting{Running: running, Waits: len(running) > 0, Complete: len(running) == 0})
+	f.see(i, spec, Sample{Running: running, Waits: len(running) > 0, Complete: len(running) == 0})
 }
 
 // complete rolls a spec out, and lets the soak time pass.
@@ -53,7 +53,7 @@ func (f *fleet) complete(i int, spec Settings) {
 }
 
 func (f *fleet) look(i int, h Health, healthyFor time.Duration) {
-	f.see(i, f.running[i], Sighting{Complete: true, Watched: true, Health: h, HealthyFor: healthyFor})
+	f.see(i, f.running[i], Sample{Complete: true, Watched: true, Health: h, HealthyFor: healthyFor})
 }
 
 // lookAfter observes the canary after a time. A Healthy canary has just become so.
@@ -62,7 +62,7 @@ func (f *fleet) lookAfter(d time.Duration, h Health) {
 	f.look(canary, h, 0)
 }
 
-func (f *fleet) judge() []Standing {
+func (f *fleet) judge() []Result {
 	all := barrier.Judge(f.members, f.now)
 	for i, s := range all {
 		f.members[i].Record.Wait, f.members[i].IsLater = s.Wait, !s.IsFirst
@@ -71,7 +71,7 @@ func (f *fleet) judge() []Standing {
 }
 
 // expect checks the Hold of the last member, and what the canary asks an operator for.
-func (f *fleet) expect(hold, stops Reason) Standing {
+func (f *fleet) expect(hold, stops Reason) Result {
 	f.Helper()
 	all := f.judge()
 	last := all[len(all)-1]
@@ -221,8 +221,8 @@ func TestLaterWavesNeedTheCorrection(t *testing.T) {
 	}{
 		"a rollback":               {func(f *fleet) { f.give(canary, files("old")) }, withFix, Stopped},
 		"a failed check":           {unhealthy, withFix, Stopped},
-		"a failed rollout":         {func(f *fleet) { f.see(canary, files("bad"), Sighting{NeedsOperator: true}) }, withFix, Stopped},
-		"a rollout that has begun": {func(f *fleet) { f.see(canary, files("bad"), Sighting{HasBegun: true}) }, withFix, Stopped},
+		"a failed rollout":         {func(f *fleet) { f.see(canary, files("bad"), Sample{NeedsOperator: true}) }, withFix, Stopped},
+		"a rollout that has begun": {func(f *fleet) { f.see(canary, files("bad"), Sample{HasBegun: true}) }, withFix, Stopped},
 		"a restarted container": {func(f *fleet) {
 			f.running[canary] = files("bad")
 			f.restarts(0, 0)
@@ -262,7 +262,7 @@ func TestStopOutlastsItsCanary(t *testing.T) {
 		want   Reason
 	}{
 		"a rollback": {func(f *fleet) { f.give(canary, files("old")) }, Stopped},
-		"a failure":  {func(f *fleet) { f.see(canary, files("new"), Sighting{NeedsOperator: true}) }, Stopped},
+		"a failure":  {func(f *fleet) { f.see(canary, files("new"), Sample{NeedsOperator: true}) }, Stopped},
 		"a failure after the soak time": {func(f *fleet) {
 			f.complete(canary, files("new"))
 			f.lookAfter(0, Unhealthy)
@@ -271,7 +271,7 @@ func TestStopOutlastsItsCanary(t *testing.T) {
 		"a rollout":   {func(*fleet) {}, Alone},
 		"a soak time": {func(f *fleet) { f.complete(canary, files("new")) }, Open},
 		"a recovery": {func(f *fleet) {
-			f.see(canary, files("new"), Sighting{NeedsOperator: true})
+			f.see(canary, files("new"), Sample{NeedsOperator: true})
 			f.complete(canary, files("new"))
 		}, Open},
 	} {
@@ -352,7 +352,7 @@ func TestAProblemThatNobodyWatchesIsForgotten(t *testing.T) {
 	f := newFleet(t, files("a"), files("x"))
 	for _, h := range []Health{Unhealthy, Unhealthy, NotChecked, NotChecked} {
 		f.now = f.now.Add(soak)
-		f.see(canary, files("b"), Sighting{Complete: true, Health: h})
+		f.see(canary, files("b"), Sample{Complete: true, Health: h})
 	}
 	f.give(production, files("y"))
 	f.complete(canary, files("c"))
@@ -364,7 +364,7 @@ func TestANewCanaryWithTheSameName(t *testing.T) {
 		for value, want := range map[string]Reason{"new": Open, "other": Alone} {
 			f := newFleet(t, files("old"), files("old"))
 			f.give(production, files("new"))
-			f.see(canary, files("new"), Sighting{NeedsOperator: hasFailed})
+			f.see(canary, files("new"), Sample{NeedsOperator: hasFailed})
 			f.now = f.now.Add(soak)
 			f.members[canary] = Member{Name: "a", Current: true, Record: NewRecord(files(value), 1, f.now)}
 			f.running[canary] = files(value)
@@ -396,7 +396,7 @@ func TestStepsOfATopologyAreNotWithdrawn(t *testing.T) {
 	for isStep, want := range map[bool]Reason{true: Open, false: Stopped} {
 		f := newFleet(t, release("34"), release("34"))
 		f.give(production, release("35"))
-		f.see(canary, release("35"), Sighting{HasBegun: true, IsStep: isStep})
+		f.see(canary, release("35"), Sample{HasBegun: true, IsStep: isStep})
 		f.complete(canary, release("36"))
 		f.expect(want, want)
 	}
@@ -429,7 +429,7 @@ func TestHoldNamesTheCause(t *testing.T) {
 		}
 	}
 	expect("control plane a of wave 0 has not been observed healthy for 1h0m0s yet")
-	f.see(1, files("new"), Sighting{NeedsOperator: true, Detail: "the drain is stuck"})
+	f.see(1, files("new"), Sample{NeedsOperator: true, Detail: "the drain is stuck"})
 	expect("control plane b of wave 1 has a problem: the drain is stuck")
 	f.members[1].SeePaused(files("new"), f.now)
 	expect("control plane b of wave 1 is paused")

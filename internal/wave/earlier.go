@@ -11,7 +11,7 @@ import (
 // peer is a Member as later waves see it.
 type peer struct {
 	*Member
-	standing *Standing
+	result *Result
 	// reason is why the Member holds every later change, Open for no reason.
 	reason Reason
 	// asksFor is the field about which the Member waits for a decision, empty for none.
@@ -58,7 +58,7 @@ func (e *earlier) add(p *peer) {
 	if !r.GapAt.IsZero() {
 		e.gaps = append(e.gaps, p)
 	}
-	isStopped := p.standing.Hold.Reason >= Alone
+	isStopped := p.result.Hold.Reason >= Alone
 	for name, f := range r.Fields {
 		if has := (setting{name, f.Value}); !isStopped && f.Since.After(e.latest[has].since(name)) {
 			e.latest[has] = p
@@ -101,7 +101,7 @@ func (p *peer) reasonAt(now time.Time) Reason {
 		return Failing
 	case !p.Current:
 		return NotObserved
-	case !w.Last.Complete && (w.Last.Rests || p.standing.Hold.Blocks()):
+	case !w.Last.Complete && (w.Last.Rests || p.result.Hold.Blocks()):
 		return Resting
 	case !w.Last.Complete:
 		return Incomplete

@@ -38,7 +38,7 @@ type Hold struct {
 	// Kind and Field describe a Stop.
 	Kind  Kind
 	Field string
-	// Detail is a correction that the later control plane lacks, or a text of a Sighting.
+	// Detail is a correction that the later control plane lacks, or a text of a Sample.
 	Detail string
 	// IsOverdue is true after Barrier.Patience.
 	IsOverdue bool

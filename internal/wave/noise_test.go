@@ -13,7 +13,7 @@ import (
 // restarts observes the canary after a time, in a moment in which its container is ready.
 func (f *fleet) restarts(after time.Duration, count int) {
 	f.now = f.now.Add(after)
-	f.see(canary, f.running[canary], Sighting{
+	f.see(canary, f.running[canary], Sample{
 		Complete: true, Watched: true, Health: Healthy, Restarts: map[string]int{"web": count}, LastRestart: "container web",
 	})
 }
@@ -139,8 +139,8 @@ func TestALongWaitNeedsAnOperator(t *testing.T) {
 			f.look(canary, Healthy, 0)
 		}, Soaking, Soaking, false},
 		"a pause":  {func(f *fleet) { f.members[canary].SeePaused(files("new"), f.now) }, Paused, Open, true},
-		"no slot":  {func(f *fleet) { f.see(canary, files("new"), Sighting{}) }, Incomplete, Incomplete, true},
-		"a window": {func(f *fleet) { f.see(canary, files("new"), Sighting{Rests: true}) }, Resting, Open, false},
+		"no slot":  {func(f *fleet) { f.see(canary, files("new"), Sample{}) }, Incomplete, Incomplete, true},
+		"a window": {func(f *fleet) { f.see(canary, files("new"), Sample{Rests: true}) }, Resting, Open, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := newFleet(t, files("old"), files("old"))
@@ -178,7 +178,7 @@ type site struct {
 
 // observe reconciles a site that has begun, and reports whether its rollout has just ended.
 func (s *site) observe(m *Member, watched bool, now time.Time) (hasEnded bool) {
-	seen := Sighting{At: now, Complete: true, Watched: s.isDone, Health: Unhealthy}
+	seen := Sample{At: now, Complete: true, Watched: s.isDone, Health: Unhealthy}
 	switch {
 	case !s.isDone && !now.Before(s.ends):
 		s.isDone, hasEnded, seen.Health = true, true, NotChecked
@@ -203,10 +203,10 @@ func playFleet(t *testing.T, rate float64, seed uint64) time.Duration {
 	const tick, slots = 15 * time.Second, 10
 	noise, durations := rand.New(rand.NewPCG(seed, 1)), rand.New(rand.NewPCG(seed, 2))
 	begin := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
-	sites, members, standings := make([]site, 300), make([]Member, 300), make([]Standing, 300)
+	sites, members, results := make([]site, 300), make([]Member, 300), make([]Result, 300)
 	for i := range members {
 		members[i] = Member{Name: strconv.Itoa(i), Wave: int64(min(i/5, 1) + min(i/100, 1)), Current: true, Record: NewRecord(files("old"), 1, time.Time{})}
-		members[i].See(files("new"), Sighting{At: begin, Running: files("old"), Waits: true}, soak)
+		members[i].See(files("new"), Sample{At: begin, Running: files("old"), Waits: true}, soak)
 	}
 	now, next := begin, 0
 	for done := 0; done < len(sites) && now.Sub(begin) < 48*time.Hour; now = now.Add(tick) {
@@ -214,7 +214,7 @@ func playFleet(t *testing.T, rate float64, seed uint64) time.Duration {
 			if noise.Float64() < rate*tick.Hours() {
 				sites[i].badUntil = now.Add(30 * time.Second)
 			}
-			if sites[i].observe(&members[i], standings[i].Watched, now) {
+			if sites[i].observe(&members[i], results[i].Watched, now) {
 				done++
 			}
 		}
@@ -224,14 +224,14 @@ func playFleet(t *testing.T, rate float64, seed uint64) time.Duration {
 		// The clusters of one wave are alike, so the head of the queue stands for all.
 		head := &members[next]
 		head.Ready = next-done < slots
-		copy(standings, barrier.Judge(members[:next+1], now))
-		head.Record.Wait = standings[next].Wait
-		if i := slices.IndexFunc(standings, func(s Standing) bool { return s.Stops.Reason != Open || s.NeedsOperator }); i >= 0 {
-			t.Fatalf("an operator is needed: %+v", standings[i])
+		copy(results, barrier.Judge(members[:next+1], now))
+		head.Record.Wait = results[next].Wait
+		if i := slices.IndexFunc(results, func(s Result) bool { return s.Stops.Reason != Open || s.NeedsOperator }); i >= 0 {
+			t.Fatalf("an operator is needed: %+v", results[i])
 		}
-		for isOpen := standings[next].Hold.Reason == Open; isOpen && next-done < slots && next < len(sites) && members[next].Wave == head.Wave; next++ {
+		for isOpen := results[next].Hold.Reason == Open; isOpen && next-done < slots && next < len(sites) && members[next].Wave == head.Wave; next++ {
 			sites[next].ends = now.Add(15*time.Minute + time.Duration(durations.IntN(600))*time.Second)
-			members[next].See(files("new"), Sighting{At: now, Running: files("old"), HasBegun: true}, soak)
+			members[next].See(files("new"), Sample{At: now, Running: files("old"), HasBegun: true}, soak)
 		}
 	}
 	return now.Sub(begin)
@@ -260,9 +260,9 @@ func BenchmarkJudge(b *testing.B) {
 				for i := range members {
 					m := &members[i]
 					*m = Member{Name: strconv.Itoa(i), Wave: int64(3 * i / n), Current: true, Record: NewRecord(release(1), 1, time.Time{})}
-					m.See(release(2), Sighting{At: now, Running: Settings{Version: release(1)[Version]}, Waits: true}, soak)
+					m.See(release(2), Sample{At: now, Running: Settings{Version: release(1)[Version]}, Waits: true}, soak)
 					if state == "stopped" && m.Wave == 0 {
-						m.See(release(1), Sighting{At: now.Add(time.Minute), Complete: true}, soak)
+						m.See(release(1), Sample{At: now.Add(time.Minute), Complete: true}, soak)
 					}
 				}
 				for b.Loop() {

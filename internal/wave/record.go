@@ -23,9 +23,9 @@ const (
 	Restart = "rollout.after"
 )
 
-// Record is what Drover remembers about the settings of one control plane. A copy shares its maps, so a method clones a
+// SettingsRecord is what Drover remembers about the settings of one control plane. A copy shares its maps, so a method clones a
 // map before it writes.
-type Record struct {
+type SettingsRecord struct {
 	// Revision counts the changes of the settings and the missed specs, from 1.
 	Revision int64 `json:"revision"`
 	// Generation is that of the last spec that Drover has seen.
@@ -68,8 +68,8 @@ type Field struct {
 }
 
 // NewRecord returns the Record of a control plane whose servers run with these settings.
-func NewRecord(running Settings, generation int64, created time.Time) Record {
-	r := Record{Revision: 1, Generation: generation, Created: created, Fields: map[string]Field{}}
+func NewRecord(running Settings, generation int64, created time.Time) SettingsRecord {
+	r := SettingsRecord{Revision: 1, Generation: generation, Created: created, Fields: map[string]Field{}}
 	for name, value := range running {
 		r.Fields[name] = Field{Value: value, Soaked: value, Previous: value, Since: created}
 	}
@@ -77,7 +77,7 @@ func NewRecord(running Settings, generation int64, created time.Time) Record {
 }
 
 // unsoaked returns the fields whose value has not soaked, with the last value that has.
-func (r *Record) unsoaked() Settings {
+func (r *SettingsRecord) unsoaked() Settings {
 	out := Settings{}
 	for name, f := range r.Fields {
 		if f.Value != f.Soaked {
@@ -160,7 +160,7 @@ func (f Field) rejected(now time.Time) Field {
 
 // seeWatch records what a Watch shows. If no later wave waits, the health checks are not read, and a change has soaked
 // after the soak time without a known problem.
-func (r *Record) seeWatch(w *Watch, now time.Time, soak time.Duration) {
+func (r *SettingsRecord) seeWatch(w *Watch, now time.Time, soak time.Duration) {
 	if w.Revision != r.Revision {
 		return
 	}
@@ -188,7 +188,7 @@ func (r *Record) seeWatch(w *Watch, now time.Time, soak time.Duration) {
 }
 
 // endWait records that the servers have the spec, so that what has stopped this change does not stop the next one.
-func (r *Record) endWait() {
+func (r *SettingsRecord) endWait() {
 	r.Fields = maps.Clone(r.Fields)
 	for name, stop := range r.Wait.Stops {
 		if f := r.Fields[name]; stop.Kind == Rejected {

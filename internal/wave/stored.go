@@ -26,11 +26,11 @@ type earlierRecord struct {
 var past, atRest, present, withdrawn = time.Unix(1, 0).UTC(), time.Unix(2, 0).UTC(), time.Unix(3, 0).UTC(), time.Unix(4, 0).UTC()
 
 // Parse returns a stored Record of any release, and reports whether the text is one.
-func Parse(text string, now time.Time) (Record, bool) {
-	var r Record
+func Parse(text string, now time.Time) (SettingsRecord, bool) {
+	var r SettingsRecord
 	var old earlierRecord
 	if json.Unmarshal([]byte(text), &r) != nil || json.Unmarshal([]byte(text), &old) != nil || r.Revision < 1 {
-		return Record{}, false
+		return SettingsRecord{}, false
 	}
 	if !r.ChangedAt.IsZero() {
 		return r, true

@@ -25,8 +25,8 @@ const (
 	Progressing
 )
 
-// Sighting is one observation of a control plane.
-type Sighting struct {
+// Sample is one observation of a control plane.
+type Sample struct {
 	At time.Time
 	// Running has an entry for each field in which a server differs from the spec: the value of that server.
 	Running Settings
@@ -63,10 +63,10 @@ const (
 // Watch is what the manager remembers about the current revision of a control plane. The zero value proves nothing.
 type Watch struct {
 	Revision int64
-	Last     Sighting
+	Last     Sample
 	// CalmSince is when the rollout or the last known problem ended.
 	CalmSince time.Time
-	// Each time is zero unless the last Sighting shows the state. A control plane blocks while it is paused, or is watched and has not soaked.
+	// Each time is zero unless the last Sample shows the state. A control plane blocks while it is paused, or is watched and has not soaked.
 	UnhealthySince, BlocksSince time.Time
 	// HealthyAt is the last time at which the control plane was Healthy, and SoakingSince is when the soak time began.
 	HealthyAt, SoakingSince time.Time
@@ -80,8 +80,8 @@ type Watch struct {
 	restartedAt  time.Time
 }
 
-// see updates the Watch after a Sighting of a revision.
-func (w *Watch) see(s Sighting, revision int64, soak time.Duration) {
+// see updates the Watch after a Sample of a revision.
+func (w *Watch) see(s Sample, revision int64, soak time.Duration) {
 	if revision != w.Revision || !s.Complete {
 		*w = Watch{Revision: revision}
 	}
@@ -115,7 +115,7 @@ func since(before, now time.Time, holds bool) time.Time {
 }
 
 // seeRestarts compares counts, which also show what has happened between two looks that are days apart.
-func (w *Watch) seeRestarts(s *Sighting) (hasRestarted bool) {
+func (w *Watch) seeRestarts(s *Sample) (hasRestarted bool) {
 	isFirst, mayLoop := w.counts == nil, false
 	counts := map[string]int{}
 	if s.Health != Healthy { // a check that was not read has no containers

@@ -70,14 +70,14 @@ func startLab(ctx context.Context) (*labclient.Lab, error) {
 
 func runAll(ctx context.Context, lab *labclient.Lab, chosen []spec, atOnce int) error {
 	var running sync.WaitGroup
-	places, failures := make(chan struct{}, atOnce), make([]error, len(chosen))
+	permits, failures := make(chan struct{}, atOnce), make([]error, len(chosen))
 	for i, s := range chosen {
-		places <- struct{}{}
+		permits <- struct{}{}
 		if ctx.Err() != nil {
 			break
 		}
 		running.Go(func() {
-			defer func() { <-places }()
+			defer func() { <-permits }()
 			fmt.Printf("RUN   %-30s %s\n", s.name, lab.Folder().Log(s.name))
 			start, result := time.Now(), "PASS"
 			if err := runInside(ctx, lab, s); err != nil {

@@ -34,8 +34,8 @@ var instead = map[string]string{
 // The names of earlier releases may be quoted where they are kept or listed. The sentences
 // of these files are checked like all others.
 var (
-	keepsFormerNames = regexp.MustCompile(`/deprecated\.go:|/(compatibility|decision-trace|previous-rule-names)\.md$`)
-	quotedName       = regexp.MustCompile("`[^` ]+`|\"[^\" ]+\"")
+	keepsPreviousNames = regexp.MustCompile(`/deprecated\.go:|/(compatibility|decision-trace|previous-rule-names)\.md$`)
+	quotedName         = regexp.MustCompile("`[^` ]+`|\"[^\" ]+\"")
 )
 
 // TestVocabulary checks the CRDs, the pages, and the comments and string literals of the
@@ -47,7 +47,7 @@ func TestVocabulary(t *testing.T) {
 		patterns[regexp.MustCompile(`(?i)(\b|_)(`+words+`)(\b|_)`)] = term
 	}
 	check := func(position, text string) {
-		if keepsFormerNames.MatchString(position) {
+		if keepsPreviousNames.MatchString(position) {
 			text = quotedName.ReplaceAllString(text, "")
 		}
 		for pattern, term := range patterns {

@@ -41,12 +41,12 @@ func TestPushWithOwnCertificateAuthority(t *testing.T) {
 	server := registry.Start(t)
 	proxy := front(t, server)
 	proxy.StartTLS()
-	host, authority := proxy.Listener.Addr().String(), filepath.Join(t.TempDir(), "ca.pem")
-	write(t, authority, string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: proxy.Certificate().Raw})))
+	host, ca := proxy.Listener.Addr().String(), filepath.Join(t.TempDir(), "ca.pem")
+	write(t, ca, string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: proxy.Certificate().Raw})))
 	r := smallTree(t).with("DOCKER_CONFIG="+registry.Login(t, host, registry.Password), "IMAGE="+host+"/drover:mine", cached, thisHost)
 
 	r.refuses(t, "set SSL_CERT_FILE", "push")
-	r.make(t, "push", "SSL_CERT_FILE="+authority)
+	r.make(t, "push", "SSL_CERT_FILE="+ca)
 	NewWithT(t).Expect(output(t, server.Pull(t, server.Host+"/drover:mine"))).To(Equal("first"))
 }
 

@@ -15,8 +15,8 @@ import (
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 )
 
-// AuthorityFolder contains the certificate authorities of a cluster on its first server.
-const AuthorityFolder = "/var/lib/rancher/rke2/server/tls"
+// CAFolder contains the certificate authorities of a cluster on its first server.
+const CAFolder = "/var/lib/rancher/rke2/server/tls"
 
 // clientCA and the peer authority of etcd have no purpose in Cluster API. The purposes are the ends of the Secrets' names.
 const (
@@ -24,28 +24,28 @@ const (
 	etcdPeerCA = secret.Purpose("peer-etcd")
 )
 
-// NewAuthorities returns the four certificate authorities of a new cluster, made by Cluster API's library: RSA keys,
+// NewCAs returns the four certificate authorities of a new cluster, made by Cluster API's library: RSA keys,
 // valid for ten years, all with the name "kubernetes" and the serial number 0.
-func NewAuthorities() (secret.Certificates, error) {
-	var authorities secret.Certificates
+func NewCAs() (secret.Certificates, error) {
+	var cas secret.Certificates
 	for _, a := range []struct {
 		purpose secret.Purpose
 		file    string
 	}{{secret.ClusterCA, "server-ca"}, {clientCA, "client-ca"}, {etcdPeerCA, "etcd/peer-ca"}, {secret.EtcdCA, "etcd/server-ca"}} {
-		file := path.Join(AuthorityFolder, a.file)
-		authorities = append(authorities, &secret.Certificate{Purpose: a.purpose, CertFile: file + ".crt", KeyFile: file + ".key"})
+		file := path.Join(CAFolder, a.file)
+		cas = append(cas, &secret.Certificate{Purpose: a.purpose, CertFile: file + ".crt", KeyFile: file + ".key"})
 	}
-	if err := authorities.Generate(); err != nil {
+	if err := cas.Generate(); err != nil {
 		return nil, fmt.Errorf("failed to create certificate authorities: %w", err)
 	}
-	return authorities, nil
+	return cas, nil
 }
 
-// AuthoritySecrets returns the Secrets of certificate authorities.
-func (c Cluster) AuthoritySecrets(authorities secret.Certificates) []*corev1.Secret {
+// CASecrets returns the Secrets of certificate authorities.
+func (c Cluster) CASecrets(cas secret.Certificates) []*corev1.Secret {
 	var secrets []*corev1.Secret
-	for _, authority := range authorities {
-		secrets = append(secrets, authority.AsSecret(client.ObjectKeyFromObject(c.Cluster), c.ControlledByControlPlane()))
+	for _, ca := range cas {
+		secrets = append(secrets, ca.AsSecret(client.ObjectKeyFromObject(c.Cluster), c.ControlledByControlPlane()))
 	}
 	return secrets
 }
@@ -60,8 +60,8 @@ func (c Cluster) TokenSecret(token string) *corev1.Secret {
 }
 
 // KubeconfigSecret returns the Secret of the administrator's kubeconfig. CAPRKE2 sets no type, so the Secret is Opaque.
-func (c Cluster) KubeconfigSecret(authorities secret.Certificates) (*corev1.Secret, error) {
-	signer := authorities.GetByPurpose(clientCA).KeyPair
+func (c Cluster) KubeconfigSecret(cas secret.Certificates) (*corev1.Secret, error) {
+	signer := cas.GetByPurpose(clientCA).KeyPair
 	cert, err := certs.DecodeCertPEM(signer.Cert)
 	if err != nil {
 		return nil, fmt.Errorf("failed to read the client authority: %w", err)
@@ -75,7 +75,7 @@ func (c Cluster) KubeconfigSecret(authorities secret.Certificates) (*corev1.Secr
 		return nil, fmt.Errorf("failed to create a kubeconfig: %w", err)
 	}
 	// Cluster API's library expects one authority for clients and servers.
-	config.Clusters[c.Cluster.Name].CertificateAuthorityData = authorities.GetByPurpose(secret.ClusterCA).KeyPair.Cert
+	config.Clusters[c.Cluster.Name].CertificateAuthorityData = cas.GetByPurpose(secret.ClusterCA).KeyPair.Cert
 	value, err := clientcmd.Write(*config)
 	if err != nil {
 		return nil, fmt.Errorf("failed to write a kubeconfig: %w", err)

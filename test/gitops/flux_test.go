@@ -83,7 +83,7 @@ func (f *fleet) version() string {
 // returns the Machine of that server.
 func (f *fleet) revertsBadRollout() *clusterv1.Machine {
 	f.template("small")
-	f.commit(former)
+	f.commit(previous)
 	f.flux.Waits(f.kustomization)
 	f.provision(f.cluster())
 	f.ready(f.start(joined))
@@ -91,12 +91,12 @@ func (f *fleet) revertsBadRollout() *clusterv1.Machine {
 	f.commit(bad)
 	stuck := f.start(late)
 	f.flux.Waits(f.kustomization)
-	f.commit(former)
+	f.commit(previous)
 	return stuck
 }
 
 func (f *fleet) recovers(stuck *clusterv1.Machine) {
-	f.Eventually(f.version, patience, 100*time.Millisecond).Should(Equal(former))
+	f.Eventually(f.version, patience, 100*time.Millisecond).Should(Equal(previous))
 	f.finish(stuck)
 	f.flux.Ready(f.kustomization)
 }
@@ -173,7 +173,7 @@ func TestRecipeForAPauseAndAHold(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			f := newFleet(t, c.patch)
-			f.commit(former)
+			f.commit(previous)
 			f.flux.Ready(f.kustomization)
 			f.kubectl(c.commands)
 			f.Expect(f.stops()).To(HaveEach(true))
@@ -190,18 +190,18 @@ func TestRecipeForAPauseAndAHold(t *testing.T) {
 	}
 }
 
-func TestRecipeKeepsTheConsentOfThePlugin(t *testing.T) {
+func TestRecipeKeepsTheConfirmationOfThePlugin(t *testing.T) {
 	t.Parallel()
 	f := newFleet(t, withoutMerge)
 	f.add(`{apiVersion: controlplane.cluster.x-k8s.io/v1beta2, kind: RKE2Rotation, metadata: {name: demo}, spec: {clusterName: demo, what: Token}}`)
-	f.commit(former)
+	f.commit(previous)
 	f.flux.Ready(f.kustomization)
 	config := rest.CopyConfig(server.Config)
 	config.UserAgent = "kubectl-drover"
 	plugin, err := operate.New(config, client.ObjectKey{Namespace: f.namespace, Name: "demo"}, operate.NewConsole(nil, io.Discard))
 	f.Expect(err).NotTo(HaveOccurred())
 	f.Expect(plugin.Rotate(t.Context(), operate.RotateOptions{What: controlplanev1.RotateToken, AcceptOutage: true})).To(Succeed())
-	f.commit(former)
+	f.commit(previous)
 	f.flux.Ready(f.kustomization)
 	rotation := &controlplanev1.RKE2Rotation{}
 	f.read(rotation)

@@ -12,7 +12,7 @@ import (
 	"github.com/drover-project/drover/internal/verdict"
 )
 
-const former, next, bad = "v1.36.2+rke2r1", "v1.36.3+rke2r1", "v1.36.4+rke2r1"
+const previous, next, bad = "v1.36.2+rke2r1", "v1.36.3+rke2r1", "v1.36.4+rke2r1"
 
 func TestEveryVersionOfAControlPlaneHasATrueVerdict(t *testing.T) {
 	for apiVersion := range controlPlanes {
@@ -21,7 +21,7 @@ func TestEveryVersionOfAControlPlaneHasATrueVerdict(t *testing.T) {
 			w := newWorld(t)
 
 			t.Log("creation, with a template that arrives late")
-			w.applySpec(apiVersion, former, "small")
+			w.applySpec(apiVersion, previous, "small")
 			w.inProgress("Drover has not observed the control plane yet")
 			cluster := w.cluster()
 			w.inProgress("infrastructure of the Cluster is not provisioned")

@@ -10,8 +10,8 @@ import (
 
 // Block is a fenced block of a page.
 type Block struct {
-	// Place is the file and the line of the block.
-	Place string
+	// Location is the file and the line of the block.
+	Location string
 	// Heading is the last heading before the block.
 	Heading string
 	// Language is the word after the opening fence.
@@ -49,7 +49,7 @@ func Parse(file string) (*Page, error) {
 		fence = fence && strings.TrimSpace(before) == ""
 		switch {
 		case fence && open == nil:
-			open, indent = &Block{Place: fmt.Sprintf("%s:%d", filepath.Base(file), n+1), Heading: heading, Language: language}, before
+			open, indent = &Block{Location: fmt.Sprintf("%s:%d", filepath.Base(file), n+1), Heading: heading, Language: language}, before
 		case fence:
 			page.blocks, open = append(page.blocks, open), nil
 		case open != nil:
@@ -59,7 +59,7 @@ func Parse(file string) (*Page, error) {
 		}
 	}
 	if open != nil {
-		return nil, fmt.Errorf("the block at %s does not end", open.Place)
+		return nil, fmt.Errorf("the block at %s does not end", open.Location)
 	}
 	return page, nil
 }

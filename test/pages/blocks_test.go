@@ -17,7 +17,7 @@ func TestBlocks(t *testing.T) {
 	page := Read(t, file)
 	g.Expect(page.Take(t, "First", "cat").Text).To(Equal("# no heading\ncat <<EOF\n  indented\nEOF\n"))
 	g.Expect(page.Left()).To(Equal([]Block{
-		{Place: "page.md:10", Heading: "First", Language: "yaml", Text: "a: b\n"},
-		{Place: "page.md:14", Heading: "Second", Language: "sh", Text: "cat\n"},
+		{Location: "page.md:10", Heading: "First", Language: "yaml", Text: "a: b\n"},
+		{Location: "page.md:14", Heading: "Second", Language: "sh", Text: "cat\n"},
 	}))
 }

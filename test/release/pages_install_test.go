@@ -36,7 +36,7 @@ func (m manual) installs(t *testing.T, r *reader) {
 	traces(t, r)
 	m.removes(t, r)
 	if out, err := r.paste(verify.Text); err == nil {
-		t.Errorf("%s passes without Drover:\n%s", verify.Place, out)
+		t.Errorf("%s passes without Drover:\n%s", verify.Location, out)
 	}
 
 	withKubectl := m.install.Take(t, "With kubectl", "kubectl apply")
@@ -132,7 +132,7 @@ func (m manual) followsRecipes(t *testing.T, r *reader) {
 	r.run(t, m.recipes.Take(t, "Cluster API Operator", "create configmap"))
 	objects := func(heading, kind string) []*unstructured.Unstructured {
 		block := m.recipes.Take(t, heading, "kind: "+kind)
-		return processed(t, block.Place, []byte(block.Text), nil)
+		return processed(t, block.Location, []byte(block.Text), nil)
 	}
 	for _, provider := range append(objects("Cluster API Operator", "BootstrapProvider"), objects("Rancher Turtles", "CAPIProvider")...) {
 		selector, _, _ := unstructured.NestedStringMap(provider.Object, "spec", "fetchConfig", "selector", "matchLabels")

@@ -128,12 +128,12 @@ func (x migration) prepares(t *testing.T, replace pages.Block) {
 	before := x.uids(t, installed)
 	x.run(t, x.migrate.Take(t, "Check and save", "make manifests"))
 	out, err := x.paste(replace.Text)
-	g.Expect(err).To(HaveOccurred(), "%s without the check of the image:\n%s", replace.Place, out)
+	g.Expect(err).To(HaveOccurred(), "%s without the check of the image:\n%s", replace.Location, out)
 	x.run(t, x.migrate.Take(t, "Check and save", "migrate.sh check-image"))
 	x.run(t, typed("rm dist/release/drover.yaml dist/repository/control-plane-rke2/v1.0.0/*-components.yaml"))
 	for _, early := range []pages.Block{replace, x.migrate.Take(t, "Clean up", "migrate.sh clean-up")} {
 		out, err := x.paste(early.Text)
-		g.Expect(err).To(HaveOccurred(), "%s without Drover's files:\n%s", early.Place, out)
+		g.Expect(err).To(HaveOccurred(), "%s without Drover's files:\n%s", early.Location, out)
 	}
 	x.checksAndPauses(t)
 	x.stopsAtLaterField(t, x.migrate.Take(t, "Check and save", "check-migration"), replace)
@@ -155,7 +155,7 @@ func (x migration) stopsAtLaterField(t *testing.T, blocks ...pages.Block) {
 	g.Eventually(func() (string, error) { return x.paste(fmt.Sprintf(object, `"used"`)) }).WithTimeout(patience).Should(Equal("used"))
 	for _, block := range blocks {
 		out, err := x.paste(block.Text)
-		g.Expect(err).To(MatchError("exit status 4"), "%s:\n%s", block.Place, out)
+		g.Expect(err).To(MatchError("exit status 4"), "%s:\n%s", block.Location, out)
 		g.Expect(out).To(ContainSubstring("RKE2Config default/server spec.later: Drover has no such field"))
 	}
 	g.Expect(x.run(t, typed("kubectl get rke2config server -o jsonpath={.spec.later}"))).To(Equal("used"))

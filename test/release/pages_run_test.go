@@ -56,7 +56,7 @@ func TestPages(t *testing.T) {
 				excused = excused || strings.HasPrefix(block.Text, start) && strings.Count(block.Text, "\n") == 1
 			}
 			if !excused {
-				t.Errorf("no test uses the block at %s:\n%s", block.Place, block.Text)
+				t.Errorf("no test uses the block at %s:\n%s", block.Location, block.Text)
 			}
 		}
 	}

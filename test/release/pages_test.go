@@ -26,7 +26,7 @@ type manual struct{ install, upgrade, recipes, migrate *pages.Page }
 
 // usesHelm reports whether a block belongs to TestChartInstalls instead of TestPages.
 func usesHelm(block pages.Block) bool {
-	page, _, _ := strings.Cut(block.Place, ":")
+	page, _, _ := strings.Cut(block.Location, ":")
 	return (page == "install.md" || page == "upgrade-drover.md") && (block.Heading == "With Helm" || strings.Contains(block.Text, "helm "))
 }
 

@@ -85,9 +85,9 @@ func (r *reader) run(t *testing.T, block pages.Block) string {
 	t.Helper()
 	start := time.Now()
 	out, err := r.paste(block.Text, "-e", "-o", "pipefail")
-	t.Logf("%s took %s", block.Place, time.Since(start).Round(time.Millisecond))
+	t.Logf("%s took %s", block.Location, time.Since(start).Round(time.Millisecond))
 	if err != nil {
-		t.Fatalf("%s: %v\n%s\n%s", block.Place, err, block.Text, out)
+		t.Fatalf("%s: %v\n%s\n%s", block.Location, err, block.Text, out)
 	}
 	return out
 }
@@ -107,7 +107,7 @@ func (r *reader) paste(text string, options ...string) (string, error) {
 
 // typed is a command that is on no page.
 func typed(text string) pages.Block {
-	return pages.Block{Place: "command of the test", Text: text}
+	return pages.Block{Location: "command of the test", Text: text}
 }
 
 // configureClusterctl writes the configuration of clusterctl: the entries for rke2, and local replacements for what

@@ -174,9 +174,9 @@ func (r recipes) createsLabCluster(t *testing.T) []*unstructured.Unstructured {
 func (r recipes) migratesWithOperator(t *testing.T) {
 	r.startOperator(t)
 	from := newPredecessor(t)
-	const former = "v0.25.0"
+	const previous = "v0.25.0"
 	for _, text := range []string{"create configmap", "kind: BootstrapProvider", "installedVersion"} {
-		block := r.take(t, operatorHeading, text, former)
+		block := r.take(t, operatorHeading, text, previous)
 		block.Text = strings.NewReplacer("dist/repository/$provider-rke2", from.folder+"/$provider-rke2", "drover", "caprke2").Replace(block.Text)
 		if block.Language == "yaml" {
 			r.withFile(t, "kubectl apply -f FILE", block.Text)

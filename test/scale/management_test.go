@@ -28,7 +28,7 @@ type managementCluster struct {
 	api      client.Client
 	workload *workloadCluster
 	// other is the certificate authority for everything but etcd.
-	other etcd.Authority
+	other etcd.CA
 }
 
 func startManagement(t *testing.T, w *workloadCluster) *managementCluster {
@@ -44,7 +44,7 @@ func startManagement(t *testing.T, w *workloadCluster) *managementCluster {
 	if err != nil {
 		t.Fatal(err)
 	}
-	m := &managementCluster{Server: server, workload: w, other: etcdtest.NewAuthority(t, t.TempDir())}
+	m := &managementCluster{Server: server, workload: w, other: etcdtest.NewCA(t, t.TempDir())}
 	if m.api, err = server.Client(scheme); err != nil {
 		t.Fatal(err)
 	}
@@ -138,11 +138,11 @@ func (m *managementCluster) secrets(t *testing.T, cluster string) {
 		names.Kubeconfig: {secrets.ValueKey: m.workload.kubeconfig(t)},
 	}
 	for _, purpose := range secrets.Purposes(false) {
-		authority := m.other
+		ca := m.other
 		if purpose == secrets.EtcdCA {
-			authority = m.workload.members.Authority
+			ca = m.workload.members.CA
 		}
-		content[secrets.CAName(cluster, purpose)] = map[string][]byte{secrets.CertKey: authority.Certificate, secrets.PrivateKeyKey: authority.Key}
+		content[secrets.CAName(cluster, purpose)] = map[string][]byte{secrets.CertKey: ca.Certificate, secrets.PrivateKeyKey: ca.Key}
 	}
 	for name, data := range content {
 		m.create(t, &corev1.Secret{

@@ -156,7 +156,7 @@ func expectations() map[string]func(g grown) {
 }
 
 // Users can return to CAPRKE2: everything that CAPRKE2 looks for exists.
-func TestTheFormerProviderWouldFindItsWay(t *testing.T) {
+func TestThePreviousProviderWouldFindItsWay(t *testing.T) {
 	for _, version := range ownerVersions {
 		in := newAdopted(newWorld(t), releases()[2], version)
 		in.adopt()

@@ -12,7 +12,7 @@ import (
 
 // The type of a Secret can't be changed. The kubeconfig of an adopted cluster is renewed in place and keeps its type.
 // If a user deletes the kubeconfig, the new Secret has the type of Cluster API.
-func TestKubeconfigOfTheFormerProvider(t *testing.T) {
+func TestKubeconfigOfThePreviousProvider(t *testing.T) {
 	in := newAdopted(newWorld(t), releases()[3], "v1beta1")
 	in.adopt()
 	in.resync()

@@ -114,7 +114,7 @@ func TestMoveReplacesAndRemakesNothing(t *testing.T) {
 }
 
 // CAPRKE2's cluster was moved to this management cluster, and no controller here has ever observed the cluster.
-func TestMoveFromTheFormerProvider(t *testing.T) {
+func TestMoveFromThePreviousProvider(t *testing.T) {
 	in := newAdopted(newWorld(t), releases()[0], "v1beta1")
 	want := in.contents()
 	target := in.moved()
@@ -159,7 +159,7 @@ func TestMoveInTheMiddleOfAnUpgrade(t *testing.T) {
 
 // Certificate authorities of a user have no owner, and Cluster API does not know two of their names. clusterctl must
 // still move them.
-func TestAuthoritiesOfAUserAreMoved(t *testing.T) {
+func TestCAsOfAUserAreMoved(t *testing.T) {
 	w := newWorld(t)
 	in := newAdopted(w, releases()[3], "v1beta2")
 	for _, name := range []string{"demo-ca", "demo-cca", "demo-etcd", "demo-peer-etcd"} {

@@ -20,9 +20,9 @@ type release struct {
 	finalizers  []string
 	// server changes the objects of a server.
 	server func(caprke2.Server)
-	// authoritiesOfConfig is true if the first RKE2Config controls the Secrets of the certificate authorities, and not
+	// casOfConfig is true if the first RKE2Config controls the Secrets of the certificate authorities, and not
 	// the control plane.
-	authoritiesOfConfig bool
+	casOfConfig bool
 	// metadataApplied is true if the labels and annotations of RKE2Configs and infrastructure machines have a field
 	// manager of their own.
 	metadataApplied bool
@@ -32,7 +32,7 @@ type release struct {
 func releases() []release {
 	return []release{
 		{
-			name: "0.22", authoritiesOfConfig: true,
+			name: "0.22", casOfConfig: true,
 			finalizers: []string{controlplanev1.RKE2ControlPlaneLegacyFinalizer, controlplanev1.RKE2ControlPlaneFinalizer},
 			spec: func(s *controlplanev1.RKE2ControlPlaneSpec) {
 				s.AgentConfig.Format = bootstrapv1.CloudConfig

@@ -13,24 +13,24 @@ import (
 	"github.com/drover-project/drover/test/caprke2"
 )
 
-// authorities are shared by all clusters, because creating RSA keys takes long.
-var authorities = sync.OnceValues(caprke2.NewAuthorities)
+// cas are shared by all clusters, because creating RSA keys takes long.
+var cas = sync.OnceValues(caprke2.NewCAs)
 
 // putSecrets creates the Secrets of the cluster. first is the RKE2Config of the first server.
 func (in *adopted) putSecrets(first *bootstrapv1.RKE2Config) {
 	in.Helper()
-	authorities, err := authorities()
+	cas, err := cas()
 	in.Expect(err).NotTo(HaveOccurred())
-	secrets := in.AuthoritySecrets(authorities)
+	secrets := in.CASecrets(cas)
 	if _, legacy := in.ControlPlane.Annotations[controlplanev1.LegacyAnnotation]; legacy {
 		secrets = secrets[:2] // without the authorities of etcd
 	}
-	if in.release.authoritiesOfConfig {
+	if in.release.casOfConfig {
 		for _, s := range secrets {
 			s.OwnerReferences = []metav1.OwnerReference{in.ControlledByConfig(first)}
 		}
 	}
-	kubeconfig, err := in.KubeconfigSecret(authorities)
+	kubeconfig, err := in.KubeconfigSecret(cas)
 	in.Expect(err).NotTo(HaveOccurred())
 	secrets = append(secrets, in.TokenSecret("0123456789abcdef0123456789abcdef"), kubeconfig, &corev1.Secret{
 		// Users label the Secrets that their specs name, so that clusterctl moves the Secrets.

@@ -38,14 +38,14 @@ func (w *workloads) snapshot(namespace string) model.Observation {
 
 // Observe implements controlplane.Observer.
 func (w *workloads) Observe(ctx context.Context, s *scope.Scope) (model.Observation, error) {
-	snapshot, err := w.observer.Observe(ctx, s)
+	observed, err := w.observer.Observe(ctx, s)
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if overlay := w.overlay[s.Cluster.Namespace]; overlay != nil && err == nil {
-		overlay(&snapshot)
-		w.last[s.Cluster.Namespace] = snapshot
+		overlay(&observed)
+		w.last[s.Cluster.Namespace] = observed
 	}
-	return snapshot, err
+	return observed, err
 }
 
 // CheckEtcd implements controlplane.Observer.

@@ -64,7 +64,7 @@ var situations = map[string]struct {
 
 func rollOut(p *reporttest.Plane, outdated int) {
 	p.Outdate(outdated)
-	p.ControlPlane.Place = model.PlaceTaken
+	p.ControlPlane.Slot = model.SlotTaken
 	p.Object.Annotations = map[string]string{controlplanev1.RolloutPlaceAnnotation: ""}
 }
 
@@ -77,7 +77,7 @@ func drain(p *reporttest.Plane, outdated int, pod string) {
 
 func queue(p *reporttest.Plane) {
 	p.Outdate(3)
-	p.ControlPlane.Place = model.PlaceQueued
+	p.ControlPlane.Slot = model.SlotQueued
 }
 
 func closeWindow(p *reporttest.Plane, outdated int, clock string) {

@@ -89,16 +89,16 @@ func runningInput(t *Target, controlPlane *controlplanev1.RKE2ControlPlane, stat
 func (v *resolver) forgetLostFiles(ctx context.Context, was, want *render.Input) error {
 	for i := range want.Config.Files {
 		f := &want.Config.Files[i]
-		former := slices.IndexFunc(was.Config.Files, func(other bootstrapv1.File) bool { return reflect.DeepEqual(&other, f) })
+		previous := slices.IndexFunc(was.Config.Files, func(other bootstrapv1.File) bool { return reflect.DeepEqual(&other, f) })
 		// The files in RKE2's own directory can affect the other settings.
-		if former < 0 || strings.HasPrefix(path.Clean("/"+f.Path), path.Dir(render.ScriptPath)+"/") {
+		if previous < 0 || strings.HasPrefix(path.Clean("/"+f.Path), path.Dir(render.ScriptPath)+"/") {
 			continue
 		}
 		alone := render.Input{Config: bootstrapv1.RKE2ConfigSpec{Files: []bootstrapv1.File{*f}}}
 		var wait *Wait
 		if err := v.files(ctx, &alone, &render.Contents{}); errors.As(err, &wait) {
 			*f = bootstrapv1.File{Path: f.Path}
-			was.Config.Files[former] = *f
+			was.Config.Files[previous] = *f
 		} else if err != nil {
 			return err
 		}

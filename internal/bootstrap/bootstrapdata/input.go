@@ -203,16 +203,16 @@ func noOtherServer(t *Target, servers []clusterv1.Machine) error {
 // authorities.
 func (r *Renderer) certificates(ctx context.Context, t *Target, controlPlane *controlplanev1.RKE2ControlPlane) (*render.CAs, error) {
 	var cas render.CAs
-	places := map[secrets.Purpose]*render.KeyPair{
+	pairs := map[secrets.Purpose]*render.KeyPair{
 		secrets.ServerCA: &cas.Server, secrets.ClientCA: &cas.Client,
 		secrets.EtcdCA: &cas.EtcdServer, secrets.EtcdPeerCA: &cas.EtcdPeer,
 	}
 	for _, purpose := range secrets.Purposes(controlPlane.IsLegacy()) {
-		found, err := r.authority(ctx, t, purpose)
+		found, err := r.ca(ctx, t, purpose)
 		if err != nil {
 			return nil, missing(err)
 		}
-		*places[purpose] = render.KeyPair{Cert: found.Cert, Key: found.Key}
+		*pairs[purpose] = render.KeyPair{Cert: found.Cert, Key: found.Key}
 	}
 	return &cas, nil
 }

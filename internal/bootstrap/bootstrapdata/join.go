@@ -42,11 +42,11 @@ func (r registration) current() desired.Registration {
 	}
 	for i := range r.servers {
 		server := &r.servers[i]
-		former, known := desired.RecordedRegistration(server)
+		previous, known := desired.RecordedRegistration(server)
 		switch {
 		case !known || r.certified(server, wanted):
-		case r.certified(server, former):
-			return former
+		case r.certified(server, previous):
+			return previous
 		case len(desired.RecordedEndpoints(server)) > 0:
 			return desired.Registration{Method: controlplanev1.RegistrationAddress, Address: desired.RecordedEndpoints(server)[0]}
 		}

@@ -163,10 +163,10 @@ func TestURLToJoinThrough(t *testing.T) {
 		cp := &controlplanev1.RKE2ControlPlane{}
 		cp.Spec.RegistrationMethod, cp.Spec.RegistrationAddress = test.method, "fd00::2"
 		machine := madeWith("x", "", "{}")
-		if former, was := strings.CutPrefix(string(test.method), "was "); was {
+		if previous, was := strings.CutPrefix(string(test.method), "was "); was {
 			// The Machine was created with another method than the current spec.
 			cp.Spec.RegistrationMethod = ""
-			machine.Annotations[controlplanev1.RegistrationAnnotation] = former
+			machine.Annotations[controlplanev1.RegistrationAnnotation] = previous
 			machine.OwnerReferences = []metav1.OwnerReference{{APIVersion: controlplanev1.GroupVersion.String(), Kind: scope.ControlPlaneKind.Kind}}
 		}
 		cp.Status.AvailableServerIPs = test.listed

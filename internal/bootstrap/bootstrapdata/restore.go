@@ -34,10 +34,10 @@ func (r *Renderer) restore(ctx context.Context, t *Target, in *render.Input) err
 	return nil
 }
 
-// authority returns a certificate authority. That of a restored server comes from the record, because a tool may have
+// ca returns a certificate authority. That of a restored server comes from the record, because a tool may have
 // written the Secret back.
-func (r *Renderer) authority(ctx context.Context, t *Target, purpose secrets.Purpose) (secrets.CAPair, error) {
-	if pair, restored := t.identity.Authorities[string(purpose)]; restored {
+func (r *Renderer) ca(ctx context.Context, t *Target, purpose secrets.Purpose) (secrets.CAPair, error) {
+	if pair, restored := t.identity.CAs[string(purpose)]; restored {
 		return secrets.CAPair(pair), nil
 	}
 	return secrets.LookupCA(ctx, r.Reader, t.ClusterKey(), purpose)

@@ -31,7 +31,7 @@ func (r *Renderer) tokens(ctx context.Context, t *Target, controlPlane *controlp
 		in.Token = server
 		return nil
 	}
-	authority, err := secrets.LookupCA(ctx, r.Reader, t.ClusterKey(), secrets.ServerCA)
+	ca, err := secrets.LookupCA(ctx, r.Reader, t.ClusterKey(), secrets.ServerCA)
 	if err != nil {
 		return err
 	}
@@ -45,9 +45,9 @@ func (r *Renderer) tokens(ctx context.Context, t *Target, controlPlane *controlp
 	}
 	switch {
 	case in.Role == render.Worker && pin:
-		in.Token, err = secrets.Pinned(agent, secrets.AgentUser, authority.Cert)
+		in.Token, err = secrets.Pinned(agent, secrets.AgentUser, ca.Cert)
 	case pin:
-		in.Token, err = secrets.Pinned(server, secrets.ServerUser, authority.Cert)
+		in.Token, err = secrets.Pinned(server, secrets.ServerUser, ca.Cert)
 	default:
 		in.Token = agent
 	}
@@ -66,7 +66,7 @@ func checkToken(t *Target, controlPlane *controlplanev1.RKE2ControlPlane, in *re
 	if in.Restore != "" || hasOwnToken {
 		return nil
 	}
-	if problem := secrets.FormerTokenProblem(controlPlane, t.Cluster.Name, in.Token); problem != "" {
+	if problem := secrets.PreviousTokenProblem(controlPlane, t.Cluster.Name, in.Token); problem != "" {
 		return WaitFor(bootstrapv1.DataSecretNotAvailableReason, "%s", problem).LookAgain()
 	}
 	return nil

@@ -114,11 +114,11 @@ func TestRefusedAfterAChange(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := setUp(t, 2, 0)
-			s, snap := f.Scope(), f.observe()
+			s, observed := f.Scope(), f.observe()
 			tt.change(f)
 			f.record(nil)
 			for _, action := range model.Actions() {
-				f.Expect(f.actor.Do(t.Context(), s, snap, action)).To(beRefused(tt.want), "%T", action)
+				f.Expect(f.actor.Do(t.Context(), s, observed, action)).To(beRefused(tt.want), "%T", action)
 			}
 			f.Expect(f.writes).To(BeEmpty())
 			f.Expect(f.lastEvent()).To(BeEmpty(), "an outdated cache is not worth an event")

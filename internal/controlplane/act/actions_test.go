@@ -31,5 +31,5 @@ func TestTheActorKnowsEveryAction(t *testing.T) {
 		})
 	}
 	f := setUp(t, 1, 0)
-	f.Expect(f.do(struct{ model.TakePlace }{})).To(MatchError(ContainSubstring(unknown)))
+	f.Expect(f.do(struct{ model.TakeSlot }{})).To(MatchError(ContainSubstring(unknown)))
 }

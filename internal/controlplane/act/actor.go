@@ -33,8 +33,8 @@ type Options struct {
 	Changer *restart.Changer
 	// Workers restarts workers for rotations. The observer needs the same one. Nil means a new one.
 	Workers *rotation.Workers
-	// Places offers the places for rollouts. Nil means that there is no limit.
-	Places *rolloutlimit.Queue
+	// Slots offers the places for rollouts. Nil means that there is no limit.
+	Slots *rolloutlimit.Queue
 	// Recorder receives an event on the control plane for each action, refusal and
 	// failure.
 	Recorder events.EventRecorder
@@ -86,52 +86,52 @@ func IsRefused(err error) bool {
 // from a cache. The result is nil if the action is done, a Refused if an object has
 // changed since it was read or the snapshot is too old, and any other error if a read
 // or write failed, so that the result of the action is unknown.
-func (a *Actor) Do(ctx context.Context, s *scope.Scope, snap model.Observation, action model.Action) error {
+func (a *Actor) Do(ctx context.Context, s *scope.Scope, observed model.Observation, action model.Action) error {
 	changed, err := s.Changed(ctx, a.Live)
 	if changed != "" {
 		// This is no event, because the cache was outdated and the next decision follows immediately.
 		return refuse("%s since the decision", changed)
 	}
 	if err == nil {
-		err = a.doInTime(ctx, s, snap, action)
+		err = a.doInTime(ctx, s, observed, action)
 	}
 	a.report(s, action, err)
 	return err
 }
 
 //nolint:funlen // a table
-func (a *Actor) do(ctx context.Context, s *scope.Scope, snap model.Observation, action model.Action) error {
+func (a *Actor) do(ctx context.Context, s *scope.Scope, observed model.Observation, action model.Action) error {
 	switch act := action.(type) {
 	case model.CreateMachine:
-		return a.createMachine(ctx, s, snap, act)
+		return a.createMachine(ctx, s, observed, act)
 	case model.DeleteMachine:
 		return a.deleteMachine(ctx, s, act)
 	case model.RestoreHooks:
 		return a.restoreHooks(ctx, s, act)
 	case model.ExcludeFromLoadBalancers:
-		return a.excludeFromLoadBalancers(ctx, s, snap, act)
+		return a.excludeFromLoadBalancers(ctx, s, observed, act)
 	case model.MoveVirtualIP:
-		return a.moveVirtualIP(ctx, s, snap, act)
+		return a.moveVirtualIP(ctx, s, observed, act)
 	case model.ReleasePreDrainHook:
-		a.markLeavingNode(ctx, s, snap, act.Machine)
+		a.markLeavingNode(ctx, s, observed, act.Machine)
 		return a.releasePreDrainHook(ctx, s, act)
 	case model.SetNodeRef:
 		return a.setNodeRef(ctx, s, act)
 	case model.BlockJoins:
-		return a.blockJoins(ctx, s, snap)
+		return a.blockJoins(ctx, s, observed)
 	case model.AllowJoins:
-		return a.removeMember(ctx, s, snap, model.RemoveMember{Member: snap.Etcd.Placeholder, Name: "placeholder"})
+		return a.removeMember(ctx, s, observed, model.RemoveMember{Member: observed.Etcd.Placeholder, Name: "placeholder"})
 	case model.MoveLeader:
-		return a.moveLeader(ctx, s, snap, act)
+		return a.moveLeader(ctx, s, observed, act)
 	case model.RequestMemberRemoval:
-		return a.askForMemberRemoval(ctx, s, snap, act)
+		return a.askForMemberRemoval(ctx, s, observed, act)
 	case model.RemoveMember:
-		return a.removeMember(ctx, s, snap, act)
+		return a.removeMember(ctx, s, observed, act)
 	case model.ReleasePreTerminateHook:
-		a.markLeavingNode(ctx, s, snap, act.Machine)
+		a.markLeavingNode(ctx, s, observed, act.Machine)
 		return a.releasePreTerminateHook(ctx, s, act)
 	case model.DeleteNode:
-		return a.deleteNode(ctx, s, snap, act)
+		return a.deleteNode(ctx, s, observed, act)
 	case model.DropHooks:
 		return a.dropHooks(ctx, s, act)
 	case model.FinishDeletion:
@@ -140,21 +140,21 @@ func (a *Actor) do(ctx context.Context, s *scope.Scope, snap model.Observation, 
 		return a.recordRestore(ctx, s, act.Restore, record.Started, "")
 	case model.RefuseRestore:
 		return a.recordRestore(ctx, s, act.Restore, record.Refused, act.Why)
-	case model.DeleteFormerNodes:
-		return a.deleteFormerNodes(ctx, s, snap)
+	case model.DeletePreviousNodes:
+		return a.deletePreviousNodes(ctx, s, observed)
 	case model.CompleteRestore:
-		if err := a.resetRestoredNode(ctx, s, snap); err != nil {
+		if err := a.resetRestoredNode(ctx, s, observed); err != nil {
 			return err
 		}
 		return a.completeRestore(ctx, s, act.Restore)
 	case model.AdvanceRotation, model.CallSupervisor, model.RestartWorker, model.RefuseRotation, model.CompleteRotation:
-		return a.rotate(ctx, s, snap.Rotation, action)
+		return a.rotate(ctx, s, observed.Rotation, action)
 	case model.TakeSnapshot:
 		return a.takeSnapshot(ctx, s, act)
-	case model.TakePlace:
-		return a.takePlace(ctx, s, snap)
-	case model.ReleasePlace:
-		return a.releasePlace(ctx, s, snap)
+	case model.TakeSlot:
+		return a.takeSlot(ctx, s, observed)
+	case model.ReleaseSlot:
+		return a.releaseSlot(ctx, s, observed)
 	case model.PrepareChange, model.AnnounceRestart, model.DrainNode, model.RestartServer, model.AllowRemediation, model.EndChange:
 		return a.change(ctx, s, action)
 	default:

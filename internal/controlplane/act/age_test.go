@@ -75,18 +75,18 @@ func TestAgeAtTheWrite(t *testing.T) {
 
 func TestAgeLimitsAllActionsExceptHooks(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		f, snap := setUp(t, 1, 0), observedNow(time.Minute)
+		f, observed := setUp(t, 1, 0), observedNow(time.Minute)
 		for _, action := range []model.Action{
 			model.ReleasePreDrainHook{Machine: "m0"}, model.ReleasePreTerminateHook{Machine: "m0"}, model.DeleteMachine{Machine: "m0"},
 			model.CreateMachine{}, model.RemoveMember{Member: 1}, model.MoveLeader{}, model.StartRestore{},
 		} {
-			f.Expect(f.actor.Do(t.Context(), f.Scope(), snap, action)).To(beRefused("older than"), "%T", action)
+			f.Expect(f.actor.Do(t.Context(), f.Scope(), observed, action)).To(beRefused("older than"), "%T", action)
 		}
 		f.Expect(f.writes).To(BeEmpty())
-		f.Expect(f.actor.Do(t.Context(), f.Scope(), snap, model.RestoreHooks{Machine: "m0"})).To(Succeed())
+		f.Expect(f.actor.Do(t.Context(), f.Scope(), observed, model.RestoreHooks{Machine: "m0"})).To(Succeed())
 
-		snap.Etcd.Members = model.Unknown[[]model.Member]("timeout", snap.Now)
-		f.Expect(f.actor.Do(t.Context(), f.Scope(), snap, model.DeleteMachine{Machine: "m0"})).To(Succeed(), "all paths to etcd have timed out")
+		observed.Etcd.Members = model.Unknown[[]model.Member]("timeout", observed.Now)
+		f.Expect(f.actor.Do(t.Context(), f.Scope(), observed, model.DeleteMachine{Machine: "m0"})).To(Succeed(), "all paths to etcd have timed out")
 	})
 }
 
@@ -102,8 +102,8 @@ func TestAgeAllowsActionsBesideAnUnreachableServer(t *testing.T) {
 	}
 	o := observe.New(observe.Options{Client: f.Management, Live: f.Management, Connector: f.actor.Connector})
 	f.Eventually(func(g Gomega) {
-		snap, err := o.Observe(t.Context(), f.Scope())
+		observed, err := o.Observe(t.Context(), f.Scope())
 		g.Expect(err).NotTo(HaveOccurred())
-		g.Expect(f.actor.Do(t.Context(), f.Scope(), snap, model.RemoveMember{Member: follower.ID})).To(Succeed())
+		g.Expect(f.actor.Do(t.Context(), f.Scope(), observed, model.RemoveMember{Member: follower.ID})).To(Succeed())
 	}).WithTimeout(2 * time.Minute).Should(Succeed())
 }

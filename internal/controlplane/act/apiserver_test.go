@@ -96,9 +96,9 @@ func (r *real) scope() *scope.Scope {
 func (r *real) do(action model.Action) error {
 	r.t.Helper()
 	s := r.scope()
-	snap, err := observe.New(observe.Options{Client: r.c, Live: r.c, Connector: r.connector()}).Observe(r.t.Context(), s)
+	observed, err := observe.New(observe.Options{Client: r.c, Live: r.c, Connector: r.connector()}).Observe(r.t.Context(), s)
 	r.Expect(err).NotTo(HaveOccurred())
-	return r.actor.Do(r.t.Context(), s, snap, action)
+	return r.actor.Do(r.t.Context(), s, observed, action)
 }
 
 // The life of a server, as far as the API server has a say in it.
@@ -146,11 +146,11 @@ func TestOnARealAPIServer(t *testing.T) {
 // Two controllers that both believe to be alone make one first server.
 func TestOnlyOneFirstServerIsMade(t *testing.T) {
 	r := newReal(t)
-	snap, err := observe.New(observe.Options{Client: r.c, Live: r.c, Connector: r.connector()}).Observe(t.Context(), r.scope())
+	observed, err := observe.New(observe.Options{Client: r.c, Live: r.c, Connector: r.connector()}).Observe(t.Context(), r.scope())
 	r.Expect(err).NotTo(HaveOccurred())
 	results := make(chan error, 2)
 	for _, s := range []*scope.Scope{r.scope(), r.scope()} {
-		go func() { results <- r.actor.Do(t.Context(), s, snap, model.CreateMachine{Purpose: model.First}) }()
+		go func() { results <- r.actor.Do(t.Context(), s, observed, model.CreateMachine{Purpose: model.First}) }()
 	}
 	first, second := <-results, <-results
 	r.Expect([]bool{act.IsRefused(first), act.IsRefused(second)}).To(ConsistOf(true, false), "%v, %v", first, second)

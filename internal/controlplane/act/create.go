@@ -27,7 +27,7 @@ import (
 // createMachine creates a server: the RKE2Config, the infrastructure machine,
 // and then the Machine. The Machine comes last because the other controllers
 // start to work only when the Machine exists.
-func (a *Actor) createMachine(ctx context.Context, s *scope.Scope, snap model.Observation, act model.CreateMachine) error {
+func (a *Actor) createMachine(ctx context.Context, s *scope.Scope, observed model.Observation, act model.CreateMachine) error {
 	if err := a.deleteUnused(ctx, s); err != nil {
 		return fmt.Errorf("failed to create server: %w", err)
 	}
@@ -35,7 +35,7 @@ func (a *Actor) createMachine(ctx context.Context, s *scope.Scope, snap model.Ob
 		return err
 	}
 	cp, template := s.ControlPlane, s.Template.Object
-	if example, copies := snap.MachineByName(act.Like); copies {
+	if example, copies := observed.MachineByName(act.Like); copies {
 		var err error
 		if cp, template, err = a.specOf(ctx, s, example); err != nil {
 			return err

@@ -9,11 +9,11 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// formerRemovalEvent reports that RKE2 was asked to remove an etcd member. The event is deprecated, and is recorded
+// previousRemovalEvent reports that RKE2 was asked to remove an etcd member. The event is deprecated, and is recorded
 // beside RequestMemberRemoval.
 //
 // Normal event on: RKE2ControlPlane.
-const formerRemovalEvent = "AskForMemberRemoval"
+const previousRemovalEvent = "AskForMemberRemoval"
 
 // removalRequestedAtAnnotation is deprecated, and Drover never reads it. The value is the time at which Drover
 // requested the removal of the etcd member. See docs/compatibility.md.

@@ -12,8 +12,8 @@ import (
 
 // moveVirtualIP gives the Lease of kube-vip to another server. The next observations show whether that server takes
 // the address.
-func (a *Actor) moveVirtualIP(ctx context.Context, s *scope.Scope, snap model.Observation, act model.MoveVirtualIP) error {
-	vip := snap.Cluster.VirtualIP
+func (a *Actor) moveVirtualIP(ctx context.Context, s *scope.Scope, observed model.Observation, act model.MoveVirtualIP) error {
+	vip := observed.Cluster.VirtualIP
 	if vip == nil || vip.Candidates[act.To] == "" {
 		return refuse("no kube-vip was observed on Machine %s", act.To)
 	}
@@ -21,7 +21,7 @@ func (a *Actor) moveVirtualIP(ctx context.Context, s *scope.Scope, snap model.Ob
 	if err != nil {
 		return err
 	}
-	from, _ := snap.MachineByName(act.From)
+	from, _ := observed.MachineByName(act.From)
 	lease := client.ObjectKey{Namespace: vip.Namespace, Name: vip.Lease}
 	moved, err := kubevip.Move(ctx, session.Workload.Client(), kubevip.Handover{
 		Lease: lease, Term: vip.Term, FromUID: from.UID, To: vip.Candidates[act.To], Now: a.Now(),

@@ -39,7 +39,7 @@ func (a *Actor) report(s *scope.Scope, action model.Action, err error) {
 	}
 	a.Recorder.Eventf(s.ControlPlane, nil, kind, reason, series, "%s", note)
 	if _, requested := action.(model.RequestMemberRemoval); requested && err == nil {
-		a.Recorder.Eventf(s.ControlPlane, nil, kind, formerRemovalEvent, series, "%s", note)
+		a.Recorder.Eventf(s.ControlPlane, nil, kind, previousRemovalEvent, series, "%s", note)
 	}
 }
 

@@ -66,9 +66,9 @@ func (f *fixture) record(crash func(n int) error) {
 func (f *fixture) observe() model.Observation {
 	f.t.Helper()
 	o := observe.New(observe.Options{Client: f.Management, Live: f.Management, Connector: f.Connector()})
-	snap, err := o.Observe(f.t.Context(), f.Scope())
+	observed, err := o.Observe(f.t.Context(), f.Scope())
 	f.Expect(err).NotTo(HaveOccurred())
-	return snap
+	return observed
 }
 
 // do observes and carries out an action on what was seen.

@@ -57,13 +57,13 @@ func TestAServerLikeAnotherWhoseTemplateIsGone(t *testing.T) {
 	f.Expect(f.Scope().Infrastructure["cp-x1"].Object.GetAnnotations()).To(HaveKeyWithValue(clusterv1.TemplateClonedFromNameAnnotation, "next"))
 }
 
-func TestAPlaceWithoutALimitRecordsTheRollout(t *testing.T) {
+func TestASlotWithoutALimitRecordsTheRollout(t *testing.T) {
 	f := withPendingUpgrade(t)
-	f.Expect(f.do(model.TakePlace{})).To(Succeed())
+	f.Expect(f.do(model.TakeSlot{})).To(Succeed())
 	f.Expect(f.Scope().ControlPlane.Annotations).To(And(
 		HaveKeyWithValue(controlplanev1.RolloutPlaceAnnotation, "true"), HaveKey(controlplanev1.RolloutFromAnnotation),
 		HaveKeyWithValue(controlplanev1.RolloutChangeAnnotation, rolloutlimit.ChangeOf(f.Scope().ControlPlane))))
-	f.Expect(f.do(model.ReleasePlace{})).To(Succeed())
+	f.Expect(f.do(model.ReleaseSlot{})).To(Succeed())
 	f.Expect(f.Scope().ControlPlane.Annotations).NotTo(Or(HaveKey(controlplanev1.RolloutPlaceAnnotation), HaveKey(controlplanev1.RolloutChangeAnnotation)))
 }
 
@@ -77,7 +77,7 @@ func TestAServerLikeAnotherWhoseSecretIsGone(t *testing.T) {
 	f.Expect(f.machine("cp-x1").Spec.Version).To(Equal(clustertest.Version))
 }
 
-func TestAChangeWithoutAPlaceCanBeReverted(t *testing.T) {
+func TestAChangeWithoutASlotCanBeReverted(t *testing.T) {
 	f := setUp(t, 1, 0)
 	// replace gives the only server a command, and returns whether that was a revert.
 	replace := func(commands ...string) bool {
@@ -102,9 +102,9 @@ func TestARestartInPlaceRecordsWhatARevertReturnsTo(t *testing.T) {
 
 func TestAServerLikeAnotherGetsTheReleaseOfAnotherTool(t *testing.T) {
 	f := withPendingUpgrade(t)
-	snap := f.observe()
-	snap.Machines[0].Runs = "v1.36.9+rke2r2"
-	f.Expect(f.actor.Do(t.Context(), f.Scope(), snap, likeM0)).To(Succeed())
+	observed := f.observe()
+	observed.Machines[0].Runs = "v1.36.9+rke2r2"
+	f.Expect(f.actor.Do(t.Context(), f.Scope(), observed, likeM0)).To(Succeed())
 	f.Expect(f.machine("cp-x1").Spec.Version).To(Equal("v1.36.9+rke2r2"))
 }
 

@@ -18,8 +18,8 @@ import (
 
 // excludeFromLoadBalancers labels the Node, so that external load balancers
 // remove the server.
-func (a *Actor) excludeFromLoadBalancers(ctx context.Context, s *scope.Scope, snap model.Observation, act model.ExcludeFromLoadBalancers) error {
-	return a.patchNode(ctx, s, snap, act.Machine, func(node *corev1.Node) {
+func (a *Actor) excludeFromLoadBalancers(ctx context.Context, s *scope.Scope, observed model.Observation, act model.ExcludeFromLoadBalancers) error {
+	return a.patchNode(ctx, s, observed, act.Machine, func(node *corev1.Node) {
 		if node.Labels[corev1.LabelNodeExcludeBalancers] != "true" {
 			metav1.SetMetaDataLabel(&node.ObjectMeta, corev1.LabelNodeExcludeBalancers, "true")
 			a.noteTime(node, controlplanev1.LoadBalancerExcludedAtAnnotation)
@@ -29,8 +29,8 @@ func (a *Actor) excludeFromLoadBalancers(ctx context.Context, s *scope.Scope, sn
 
 // askForMemberRemoval sets the annotation with which RKE2 is asked to remove the
 // member of a Node. RKE2 stops the static pods of the server at the same time.
-func (a *Actor) askForMemberRemoval(ctx context.Context, s *scope.Scope, snap model.Observation, act model.RequestMemberRemoval) error {
-	return a.patchNode(ctx, s, snap, act.Machine, func(node *corev1.Node) {
+func (a *Actor) askForMemberRemoval(ctx context.Context, s *scope.Scope, observed model.Observation, act model.RequestMemberRemoval) error {
+	return a.patchNode(ctx, s, observed, act.Machine, func(node *corev1.Node) {
 		if node.Annotations[controlplanev1.EtcdRemoveAnnotation] != "true" {
 			metav1.SetMetaDataAnnotation(&node.ObjectMeta, controlplanev1.EtcdRemoveAnnotation, "true")
 			a.noteTime(node, removalRequestedAtAnnotation)
@@ -38,8 +38,8 @@ func (a *Actor) askForMemberRemoval(ctx context.Context, s *scope.Scope, snap mo
 	})
 }
 
-func (a *Actor) patchNode(ctx context.Context, s *scope.Scope, snap model.Observation, machine string, change func(*corev1.Node)) error {
-	m, _ := snap.MachineByName(machine)
+func (a *Actor) patchNode(ctx context.Context, s *scope.Scope, observed model.Observation, machine string, change func(*corev1.Node)) error {
+	m, _ := observed.MachineByName(machine)
 	return a.patchNamedNode(ctx, s, m.NodeName, change)
 }
 
@@ -59,19 +59,19 @@ func (a *Actor) patchNamedNode(ctx context.Context, s *scope.Scope, name string,
 }
 
 // moveLeader moves the leadership and verifies the result with the new leader.
-func (a *Actor) moveLeader(ctx context.Context, s *scope.Scope, snap model.Observation, act model.MoveLeader) error {
+func (a *Actor) moveLeader(ctx context.Context, s *scope.Scope, observed model.Observation, act model.MoveLeader) error {
 	access, err := a.members(ctx, s)
 	if err != nil {
 		return err
 	}
-	err = access.MoveLeader(ctx, nodeOf(snap, act.From), act.To)
+	err = access.MoveLeader(ctx, nodeOf(observed, act.From), act.To)
 	switch {
 	case errors.Is(err, etcd.ErrNotLeader), errors.Is(err, etcd.ErrBadTransferee):
 		return refuse("%v", err)
 	case err != nil && !errors.Is(err, etcd.ErrOutcomeUnknown):
 		return err
 	}
-	status, err := access.Status(ctx, nodeOf(snap, act.To))
+	status, err := access.Status(ctx, nodeOf(observed, act.To))
 	if err != nil {
 		return fmt.Errorf("failed to confirm that %s leads: %w", act.ToName, err)
 	}
@@ -84,12 +84,12 @@ func (a *Actor) moveLeader(ctx context.Context, s *scope.Scope, snap model.Obser
 // removeMember removes a member through another voter and then reads the member
 // list. Only the member list shows whether the member is removed, because a
 // request can time out after the removal.
-func (a *Actor) removeMember(ctx context.Context, s *scope.Scope, snap model.Observation, act model.RemoveMember) error {
+func (a *Actor) removeMember(ctx context.Context, s *scope.Scope, observed model.Observation, act model.RemoveMember) error {
 	access, err := a.members(ctx, s)
 	if err != nil {
 		return err
 	}
-	voter, err := otherVoter(snap, act.Member)
+	voter, err := otherVoter(observed, act.Member)
 	if err != nil {
 		return err
 	}
@@ -113,12 +113,12 @@ func (a *Actor) removeMember(ctx context.Context, s *scope.Scope, snap model.Obs
 }
 
 // blockJoins adds the placeholder. The next observation shows whether a server was faster.
-func (a *Actor) blockJoins(ctx context.Context, s *scope.Scope, snap model.Observation) error {
+func (a *Actor) blockJoins(ctx context.Context, s *scope.Scope, observed model.Observation) error {
 	access, err := a.members(ctx, s)
 	if err != nil {
 		return err
 	}
-	voter, err := otherVoter(snap, 0)
+	voter, err := otherVoter(observed, 0)
 	if err != nil {
 		return err
 	}
@@ -134,8 +134,8 @@ func (a *Actor) members(ctx context.Context, s *scope.Scope) (*etcd.Cluster, err
 }
 
 // nodeOf returns the target through which a member is reached.
-func nodeOf(snap model.Observation, member uint64) string {
-	for _, m := range snap.Etcd.Members.Value {
+func nodeOf(observed model.Observation, member uint64) string {
+	for _, m := range observed.Etcd.Members.Value {
 		if m.ID == member {
 			return cmp.Or(m.Node, etcd.MachineTarget(m.Machine))
 		}
@@ -145,11 +145,11 @@ func nodeOf(snap model.Observation, member uint64) string {
 
 // otherVoter returns the node of a healthy voter other than the given member,
 // the leader if possible.
-func otherVoter(snap model.Observation, member uint64) (string, error) {
+func otherVoter(observed model.Observation, member uint64) (string, error) {
 	best := ""
-	for _, m := range quorum.HealthyVoters(snap.Etcd.Members.Value) {
+	for _, m := range quorum.HealthyVoters(observed.Etcd.Members.Value) {
 		if m.ID != member && (m.Node != "" || m.Machine != "") && (best == "" || m.Leader) {
-			best = nodeOf(snap, m.ID)
+			best = nodeOf(observed, m.ID)
 		}
 	}
 	if best == "" {

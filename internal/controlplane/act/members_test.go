@@ -83,7 +83,7 @@ func TestLastVoter(t *testing.T) {
 func TestNothingIsDoneWithoutAConnection(t *testing.T) {
 	f := setUp(t, 1, 1)
 	leader, _, _ := f.roles()
-	s, snap := f.Scope(), f.observe()
+	s, observed := f.Scope(), f.observe()
 	f.Connected = false
 	for _, action := range []model.Action{
 		model.RemoveMember{Member: leader.ID, Machine: "m0", Precondition: model.Drained},
@@ -91,7 +91,7 @@ func TestNothingIsDoneWithoutAConnection(t *testing.T) {
 		model.RequestMemberRemoval{Machine: "m0", Member: leader.ID},
 		model.ExcludeFromLoadBalancers{Machine: "m0"},
 	} {
-		f.Expect(f.actor.Do(t.Context(), s, snap, action)).To(beRefused("no connection"), "%T", action)
+		f.Expect(f.actor.Do(t.Context(), s, observed, action)).To(beRefused("no connection"), "%T", action)
 	}
 	f.Expect(f.writes).To(BeEmpty())
 }
@@ -123,9 +123,9 @@ func TestNodeWithoutProviderIDIsDrained(t *testing.T) {
 	node.Annotations[controlplanev1.EtcdNodeNameAnnotation] = "n2-" + membership.Suffix("m2")
 	f.Expect(f.Workload.Update(t.Context(), node)).To(Succeed())
 
-	snap := f.observe()
-	snap.ControlPlane.Replicas = 2
-	action := plan.Decide(snap).Action
+	observed := f.observe()
+	observed.ControlPlane.Replicas = 2
+	action := plan.Decide(observed).Action
 	f.Expect(action).To(Equal(model.SetNodeRef{Machine: "m2", Node: "n2"}))
 	f.Expect(f.do(action)).To(Succeed())
 	f.Expect(f.machine("m2").Status.NodeRef.Name).To(Equal("n2"))

@@ -19,15 +19,15 @@ import (
 
 // markLeavingNode writes the name of a leaving Machine on its Node, by which the Node is recognized if it outlives the
 // Machine. The name of an earlier Machine stays. A failure delays no removal: the release of each hook tries once.
-func (a *Actor) markLeavingNode(ctx context.Context, s *scope.Scope, snap model.Observation, machine string) {
-	m, _ := snap.MachineByName(machine)
-	member, _ := snap.MemberOf(machine)
+func (a *Actor) markLeavingNode(ctx context.Context, s *scope.Scope, observed model.Observation, machine string) {
+	m, _ := observed.MachineByName(machine)
+	member, _ := observed.MemberOf(machine)
 	// The member runs on another Node if the Machine has inherited a Node by the provider ID alone.
 	name := member.Node
 	if m.Node.Value.Exists {
 		name = m.NodeName
 	}
-	if name == "" || snap.Restore != nil {
+	if name == "" || observed.Restore != nil {
 		return
 	}
 	ctx, cancel := workload.ForCalls(ctx, 1)
@@ -44,12 +44,12 @@ func (a *Actor) markLeavingNode(ctx context.Context, s *scope.Scope, snap model.
 
 // resetRestoredNode removes Drover's marks from the Node of the restored server. On a host that is used again, that Node
 // comes from the snapshot, which may have been taken while the previous server left or restarted.
-func (a *Actor) resetRestoredNode(ctx context.Context, s *scope.Scope, snap model.Observation) error {
-	i := slices.IndexFunc(snap.Machines, func(m model.Machine) bool { return m.Restored && m.Node.Value.Exists })
+func (a *Actor) resetRestoredNode(ctx context.Context, s *scope.Scope, observed model.Observation) error {
+	i := slices.IndexFunc(observed.Machines, func(m model.Machine) bool { return m.Restored && m.Node.Value.Exists })
 	if i < 0 {
 		return nil
 	}
-	return a.patchNamedNode(ctx, s, snap.Machines[i].NodeName, func(node *corev1.Node) {
+	return a.patchNamedNode(ctx, s, observed.Machines[i].NodeName, func(node *corev1.Node) {
 		restart.RemoveMarks(node)
 		if _, left := node.Annotations[controlplanev1.LeavingMachineAnnotation]; left {
 			node.Spec.Unschedulable = false
@@ -60,16 +60,16 @@ func (a *Actor) resetRestoredNode(ctx context.Context, s *scope.Scope, snap mode
 
 // deleteNode deletes the Node of a removed server, unless the Node has changed since the observation. A kubelet that
 // takes the Node changes the Node.
-func (a *Actor) deleteNode(ctx context.Context, s *scope.Scope, snap model.Observation, act model.DeleteNode) error {
-	i := slices.IndexFunc(snap.FormerNodes, func(n model.FormerNode) bool { return n.Name == act.Node })
-	if i < 0 || snap.FormerNodes[i].ResourceVersion == "" {
+func (a *Actor) deleteNode(ctx context.Context, s *scope.Scope, observed model.Observation, act model.DeleteNode) error {
+	i := slices.IndexFunc(observed.PreviousNodes, func(n model.PreviousNode) bool { return n.Name == act.Node })
+	if i < 0 || observed.PreviousNodes[i].ResourceVersion == "" {
 		return refuse("Node %s was not observed without a kubelet", act.Node)
 	}
 	session, err := a.open(ctx, s)
 	if err != nil {
 		return err
 	}
-	err = session.Workload.DeleteNode(ctx, act.Node, client.Preconditions{ResourceVersion: &snap.FormerNodes[i].ResourceVersion})
+	err = session.Workload.DeleteNode(ctx, act.Node, client.Preconditions{ResourceVersion: &observed.PreviousNodes[i].ResourceVersion})
 	if apierrors.IsConflict(err) {
 		return refuse("Node %s has changed since the decision", act.Node)
 	}

@@ -33,14 +33,14 @@ func (a *Actor) recordRestore(ctx context.Context, s *scope.Scope, name string, 
 	return err
 }
 
-// deleteFormerNodes deletes the Nodes of former servers. RKE2 deletes their
+// deletePreviousNodes deletes the Nodes of former servers. RKE2 deletes their
 // passwords.
-func (a *Actor) deleteFormerNodes(ctx context.Context, s *scope.Scope, snap model.Observation) error {
+func (a *Actor) deletePreviousNodes(ctx context.Context, s *scope.Scope, observed model.Observation) error {
 	session, err := a.open(ctx, s)
 	if err != nil {
 		return err
 	}
-	for _, name := range snap.Restore.FormerNodes {
+	for _, name := range observed.Restore.PreviousNodes {
 		if err := session.Workload.DeleteNode(ctx, name); err != nil {
 			return err
 		}

@@ -54,7 +54,7 @@ func (l *timeline) isFree() bool {
 }
 
 func TestHowLongARevertIsFree(t *testing.T) {
-	release := func(l *timeline) { l.act(model.ReleasePlace{}) }
+	release := func(l *timeline) { l.act(model.ReleaseSlot{}) }
 	after := func(d time.Duration) func(*timeline) { return func(l *timeline) { l.now = l.now.Add(d) } }
 	dropAnnotations := func(l *timeline) { l.edit(func(cp *controlplanev1.RKE2ControlPlane) { cp.Annotations = nil }) }
 	window := func(seconds int32) func(*timeline) {
@@ -62,7 +62,7 @@ func TestHowLongARevertIsFree(t *testing.T) {
 			l.edit(func(cp *controlplanev1.RKE2ControlPlane) { cp.Spec.Rollout.RevertWindowSeconds = &seconds })
 		}
 	}
-	takeSlot := func(l *timeline) { l.act(model.TakePlace{}) }
+	takeSlot := func(l *timeline) { l.act(model.TakeSlot{}) }
 	for name, c := range map[string]struct {
 		steps []func(*timeline)
 		want  bool
@@ -101,9 +101,9 @@ func TestAnEarlierTemplateOfATopologyIsNoRevertAYearLater(t *testing.T) {
 	l := newTimeline(t)
 	for _, size := range []string{"small", "large"} {
 		l.rotateTemplate(size, size)
-		l.act(model.TakePlace{})
+		l.act(model.TakeSlot{})
 		l.replace()
-		l.act(model.ReleasePlace{})
+		l.act(model.ReleaseSlot{})
 	}
 	l.rotateTemplate("again", "small")
 	l.Expect(l.isFree()).To(BeTrue())

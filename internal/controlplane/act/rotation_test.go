@@ -56,7 +56,7 @@ func TestStepsOfARotation(t *testing.T) {
 		f.Expect(err).NotTo(HaveOccurred())
 		return value
 	}
-	former := token()
+	previous := token()
 	// Two rounds show what the end of a round resets.
 	r := f.once(to(model.RotationPrepare, 0), model.ReplaceToken, model.NoCall)
 	f.Expect(validation.IsDNS1123Subdomain(r.Snapshot)).To(BeEmpty())
@@ -86,10 +86,10 @@ func TestStepsOfARotation(t *testing.T) {
 	attempt := And(HaveField("Machine", "m1"), HaveField("Number", 2), HaveField("Failure", Not(BeEmpty())))
 	f.Expect(f.once(to(model.RotationPrepare, 0)).Attempt).To(attempt)
 	f.Expect(f.once(to(model.RotationCall, 0)).Attempt).To(attempt)
-	f.Expect(token()).To(Equal(former))
+	f.Expect(token()).To(Equal(previous))
 	f.Expect(f.once(to(model.RotationRestart, 0)).Servers).To(ConsistOf("m0", "m1"))
-	f.Expect(token()).NotTo(Equal(former))
-	f.Expect(f.Scope().ControlPlane.Annotations).To(HaveKeyWithValue(controlplanev1.FormerTokensAnnotation, secrets.TokenHash(former)))
+	f.Expect(token()).NotTo(Equal(previous))
+	f.Expect(f.Scope().ControlPlane.Annotations).To(HaveKeyWithValue(controlplanev1.FormerTokensAnnotation, secrets.TokenHash(previous)))
 	f.Expect(f.do(to(model.RotationWorkers, 0))).To(beRefused("has changed"))
 	f.Expect(f.once(to(model.RotationPrepare, 1))).To(And(HaveField("Attempt", BeZero()), HaveField("Round", 1)))
 	f.once(to(model.RotationRestart, 1))

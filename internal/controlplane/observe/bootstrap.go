@@ -57,8 +57,8 @@ func (o *Observer) fatalForFirstServer(ctx context.Context, s *scope.Scope) (mod
 }
 
 // awaitsFirstServer reports whether the next Machine would start a new cluster.
-func awaitsFirstServer(snap model.Observation) bool {
-	return !snap.ControlPlane.Initialized && len(snap.Machines) == 0 && !snap.ControlPlane.Deleting && !snap.Cluster.Deleting
+func awaitsFirstServer(observed model.Observation) bool {
+	return !observed.ControlPlane.Initialized && len(observed.Machines) == 0 && !observed.ControlPlane.Deleting && !observed.Cluster.Deleting
 }
 
 // recentBootstrapData remembers a success for the same spec, because a rollout

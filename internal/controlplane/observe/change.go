@@ -20,11 +20,11 @@ func inPlaceMode(cp *controlplanev1.RKE2ControlPlane) model.InPlaceMode {
 	return model.InPlaceNever
 }
 
-// obstacles returns what prevents a change in place, nil if the mode allows no such change.
-func obstacles(cp *controlplanev1.RKE2ControlPlane, differences []desired.Difference) (out []string) {
+// replacementReasons returns what prevents a change in place, nil if the mode allows no such change.
+func replacementReasons(cp *controlplanev1.RKE2ControlPlane, differences []desired.Difference) (out []string) {
 	if cp.Spec.Rollout.InPlace.Mode.Enabled() {
 		for _, d := range differences {
-			out = append(out, d.Obstacles...)
+			out = append(out, d.ReplacementReasons...)
 		}
 	}
 	return out
@@ -38,7 +38,7 @@ func change(s *scope.Scope, m *clusterv1.Machine, seen *model.Machine) *model.Ch
 	}
 	from, to := restart.States(s, m, time.Time{}) // the digest does not depend on the time
 	// The end of a change writes the RKE2Config before the Machine.
-	needed := seen.RestartDue || len(seen.Obstacles) == 0 && (!seen.UpToDate() || r.Step == model.StepSwitch)
+	needed := seen.RestartDue || len(seen.ReplacementReasons) == 0 && (!seen.UpToDate() || r.Step == model.StepSwitch)
 	return &model.Change{
 		Step: r.Step, State: r.State, Message: r.Message, Version: r.Version, NeedsDrain: r.NeedsDrain, Retries: r.Retries,
 		Desired:          needed && r.LeadsTo(to, s.ControlPlane),
@@ -48,14 +48,14 @@ func change(s *scope.Scope, m *clusterv1.Machine, seen *model.Machine) *model.Ch
 }
 
 // changeAges adds the ages of the changes. The result completes the changes once the ages are measured.
-func changeAges(s *scope.Scope, snap *model.Observation, ages map[string]*time.Duration) (complete func()) {
+func changeAges(s *scope.Scope, observed *model.Observation, ages map[string]*time.Duration) (complete func()) {
 	var checks []func()
-	for i := range snap.Machines {
-		c := snap.Machines[i].Change
+	for i := range observed.Machines {
+		c := observed.Machines[i].Change
 		if c == nil {
 			continue
 		}
-		r, _ := restart.RecordOf(s.Machines[snap.Machines[i].Name])
+		r, _ := restart.RecordOf(s.Machines[observed.Machines[i].Name])
 		var step time.Duration
 		ages[fmt.Sprintf("change %s %s", r.ID, r.Step)] = &step
 		ages[fmt.Sprintf("change %s %s %s", r.ID, r.Step, r.State)] = &c.For

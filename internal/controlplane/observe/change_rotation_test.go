@@ -47,7 +47,7 @@ func TestRestartForARotationIsDesired(t *testing.T) {
 			}
 			s.Operation = &record.Operation{Kind: record.Rotations, Name: "keys", Record: &record.Record{Kind: record.Rotations, Phase: record.Started, Rotation: r}}
 			_, to := restart.States(s, s.Machines["m0"], time.Now())
-			text, err := json.Marshal(restart.Record{ID: "a", Step: step, Digest: to.Digest(), Restart: to.Restart, HealthTimeoutSeconds: 600})
+			text, err := json.Marshal(restart.ChangeRecord{ID: "a", Step: step, Digest: to.Digest(), Restart: to.Restart, HealthTimeoutSeconds: 600})
 			g.Expect(err).NotTo(HaveOccurred())
 			s.Machines["m0"].Annotations[controlplanev1.ChangeAnnotation] = string(text)
 			c.edit(s)

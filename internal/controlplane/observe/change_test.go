@@ -24,9 +24,9 @@ const nextPatch = "v1.36.3+rke2r2"
 
 func observed(t *testing.T, o *observe.Observer, s *scope.Scope) model.Observation {
 	t.Helper()
-	snap, err := o.Observe(t.Context(), s)
+	observation, err := o.Observe(t.Context(), s)
 	NewWithT(t).Expect(err).NotTo(HaveOccurred())
-	return snap
+	return observation
 }
 
 // changing returns a scope whose server m0 has a change to the next patch release.
@@ -35,7 +35,7 @@ func changing(t *testing.T, w *clustertest.World, step model.ChangeStep, state m
 	s := w.Scope()
 	s.ControlPlane.Spec.Version, s.ControlPlane.Spec.Rollout.InPlace.Mode = nextPatch, controlplanev1.InPlacePrefer
 	_, to := desired.ServerStates(s.ControlPlane, s.Machines["m0"], s.Configs["m0"])
-	text, err := json.Marshal(restart.Record{ID: "a", Step: step, State: state, Digest: to.Digest(), HealthTimeoutSeconds: 600})
+	text, err := json.Marshal(restart.ChangeRecord{ID: "a", Step: step, State: state, Digest: to.Digest(), HealthTimeoutSeconds: 600})
 	NewWithT(t).Expect(err).NotTo(HaveOccurred())
 	s.Machines["m0"].Annotations[controlplanev1.ChangeAnnotation] = string(text)
 	return s
@@ -92,8 +92,8 @@ func TestSupersededCountsFromTheChangeInPlace(t *testing.T) {
 		older, younger := s.Machines["m0"], s.Machines["m1"]
 		older.CreationTimestamp, younger.CreationTimestamp = metav1.Unix(1, 0), metav1.Unix(2, 0)
 		older.Spec.Version, older.Annotations[controlplanev1.ChangedAtAnnotation] = nextPatch, "2026-01-01T00:00:00Z"
-		snap := observed(t, observer(w, &network{}), s)
-		g.Expect([]bool{snap.Machines[0].Superseded, snap.Machines[1].Superseded}).To(Equal(want), version)
+		observation := observed(t, observer(w, &network{}), s)
+		g.Expect([]bool{observation.Machines[0].Superseded, observation.Machines[1].Superseded}).To(Equal(want), version)
 	}
 }
 
@@ -101,9 +101,9 @@ func TestOnlyServerWithoutSurge(t *testing.T) {
 	w := clustertest.New(t, 0)
 	w.AddServer(0)
 	for _, c := range []struct {
-		mode                controlplanev1.InPlaceMode
-		commands            []string
-		obstacles, problems int
+		mode                         controlplanev1.InPlaceMode
+		commands                     []string
+		replacementReasons, problems int
 	}{
 		{controlplanev1.InPlaceNever, nil, 0, 1}, {"", []string{"true"}, 0, 1},
 		{controlplanev1.InPlacePrefer, nil, 0, 0}, {controlplanev1.InPlacePrefer, []string{"true"}, 1, 1},
@@ -113,8 +113,8 @@ func TestOnlyServerWithoutSurge(t *testing.T) {
 		spec := &s.ControlPlane.Spec
 		spec.Version, spec.Replicas, spec.PreRKE2Commands, spec.Rollout.InPlace.Mode = nextPatch, ptr.To[int32](1), c.commands, c.mode
 		spec.Rollout.Strategy = &controlplanev1.RolloutStrategy{RollingUpdate: &controlplanev1.RollingUpdate{MaxSurge: ptr.To(intstr.FromInt32(0))}}
-		snap := observed(t, observer(w, &network{}), s)
-		NewWithT(t).Expect([]int{len(snap.Machines[0].Obstacles), len(snap.ControlPlane.Problems)}).To(Equal([]int{c.obstacles, c.problems}), "%+v", c)
+		observation := observed(t, observer(w, &network{}), s)
+		NewWithT(t).Expect([]int{len(observation.Machines[0].ReplacementReasons), len(observation.ControlPlane.Problems)}).To(Equal([]int{c.replacementReasons, c.problems}), "%+v", c)
 	}
 }
 

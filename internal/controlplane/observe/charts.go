@@ -12,8 +12,8 @@ import (
 )
 
 // pendingChart returns a chart that the next server of a change in place waits for, nil for none.
-func pendingChart(ctx context.Context, s *scope.Scope, w workloadView, snap *model.Observation) *model.PendingChart {
-	if !isBetweenServers(snap) {
+func pendingChart(ctx context.Context, s *scope.Scope, w workloadView, observed *model.Observation) *model.PendingChart {
+	if !isBetweenServers(observed) {
 		return nil
 	}
 	if w.session == nil {
@@ -36,11 +36,11 @@ func pendingChart(ctx context.Context, s *scope.Scope, w workloadView, snap *mod
 }
 
 // isBetweenServers reports whether a change in place has reached a server, and is prepared on the next one.
-func isBetweenServers(snap *model.Observation) bool {
+func isBetweenServers(observed *model.Observation) bool {
 	hasChange := func(m model.Machine) bool { return m.UpToDate() && !m.Deleting }
 	isPrepared := func(m model.Machine) bool {
 		return m.Change != nil && m.Change.Step == model.StepPrepare && m.Change.State == model.ChangeSucceeded && !m.RestartDue
 	}
-	return slices.ContainsFunc(snap.Machines, hasChange) && slices.ContainsFunc(snap.Machines, isPrepared) &&
-		!slices.ContainsFunc(snap.Machines, model.Machine.Restarting)
+	return slices.ContainsFunc(observed.Machines, hasChange) && slices.ContainsFunc(observed.Machines, isPrepared) &&
+		!slices.ContainsFunc(observed.Machines, model.Machine.Restarting)
 }

@@ -53,9 +53,9 @@ func timedOut(began, end time.Time, seconds *int32) bool {
 
 // countRemaining counts the pods or volumes of each Node that is being drained. Only a falling number matters, so pods
 // that a drain skips may count. After a failed read, the number is unknown.
-func countRemaining(ctx context.Context, w workloadView, snap *model.Observation) {
-	for i := range snap.Machines {
-		m := &snap.Machines[i]
+func countRemaining(ctx context.Context, w workloadView, observed *model.Observation) {
+	for i := range observed.Machines {
+		m := &observed.Machines[i]
 		beforeRestart := m.Change != nil && m.Change.Step == model.StepDrain && m.Change.State == model.ChangeRunning
 		switch {
 		case w.session == nil, !m.Node.Value.Exists:
@@ -73,9 +73,9 @@ func countRemaining(ctx context.Context, w workloadView, snap *model.Observation
 
 // findProtected adds the pods that PDBs protect on each Node whose drain has ended without success. The Machine
 // controller reports nothing about these pods when its timeout ends. On a host that is gone, no drain ends a pod.
-func (o *Observer) findProtected(ctx context.Context, s *scope.Scope, w workloadView, snap *model.Observation) {
-	for i := range snap.Machines {
-		m := &snap.Machines[i]
+func (o *Observer) findProtected(ctx context.Context, s *scope.Scope, w workloadView, observed *model.Observation) {
+	for i := range observed.Machines {
+		m := &observed.Machines[i]
 		machine := s.Machines[m.Name]
 		switch {
 		case !m.Deleting:
@@ -89,7 +89,7 @@ func (o *Observer) findProtected(ctx context.Context, s *scope.Scope, w workload
 			if names, err := pdb.Protected(ctx, w.session.Workload, rules, m.NodeName); err == nil {
 				m.Protected = new(model.Protect(names))
 			}
-		case !snap.ControlPlane.HasMembers(): // else the Machine is not released before the cluster responds
+		case !observed.ControlPlane.HasMembers(): // else the Machine is not released before the cluster responds
 			m.Protected = &model.ProtectedPods{Unknown: true}
 		}
 	}

@@ -11,15 +11,15 @@ import (
 )
 
 // findDrift marks the servers whose host has another name or address. It sends no request.
-func findDrift(s *scope.Scope, w workloadView, snap *model.Observation) {
-	for i := range snap.Machines {
-		m := &snap.Machines[i]
+func findDrift(s *scope.Scope, w workloadView, observed *model.Observation) {
+	for i := range observed.Machines {
+		m := &observed.Machines[i]
 		if m.Deleting || m.NodeName == "" {
 			continue
 		}
 		m.Drift = workload.TwinOf(s.Machines[m.Name], w.nodes)
 		apiServer := m.Components[workload.APIServer]
-		if member, listed := snap.MemberOf(m.Name); listed && !apiServer.Value {
+		if member, listed := observed.MemberOf(m.Name); listed && !apiServer.Value {
 			comparePeerURLs(s, m, member.PeerURLs)
 		}
 	}
@@ -27,7 +27,7 @@ func findDrift(s *scope.Scope, w workloadView, snap *model.Observation) {
 
 // findMovedSurvivors compares the addresses while no API server responds. etcd runs at a new address, but RKE2 starts no
 // API server until the member list has that address (k3s-io/k3s: pkg/etcd, Test).
-func findMovedSurvivors(ctx context.Context, s *scope.Scope, survivors connect.Survivors, snap *model.Observation) {
+func findMovedSurvivors(ctx context.Context, s *scope.Scope, survivors connect.Survivors, observed *model.Observation) {
 	if len(survivors.Members) == 0 {
 		return
 	}
@@ -40,8 +40,8 @@ func findMovedSurvivors(ctx context.Context, s *scope.Scope, survivors connect.S
 		peerURLs[member.ID] = member.PeerURLs
 	}
 	for _, survivor := range survivors.Members {
-		for i := range snap.Machines {
-			if m := &snap.Machines[i]; m.NodeName == survivor.Node && !m.Deleting && !m.Components[workload.APIServer].Value {
+		for i := range observed.Machines {
+			if m := &observed.Machines[i]; m.NodeName == survivor.Node && !m.Deleting && !m.Components[workload.APIServer].Value {
 				comparePeerURLs(s, m, peerURLs[survivor.ID])
 			}
 		}

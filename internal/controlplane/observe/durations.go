@@ -20,30 +20,30 @@ const (
 
 // Recheck returns the time until the next observation that lets the evidence of a failure
 // or of watched health accumulate, zero if there is no such evidence.
-func Recheck(snap model.Observation) time.Duration {
-	if len(evidence(&snap)) == 0 && !snap.Watched {
+func Recheck(observed model.Observation) time.Duration {
+	if len(evidence(&observed)) == 0 && !observed.Watched {
 		return 0
 	}
 	return evidenceInterval
 }
 
 // evidence returns the durations of the current states that can prove a failure.
-func evidence(snap *model.Observation) map[string]*time.Duration {
+func evidence(observed *model.Observation) map[string]*time.Duration {
 	facts := map[string]*time.Duration{}
-	for i := range snap.Machines {
-		m := &snap.Machines[i]
-		if snap.Unreachable(m) {
+	for i := range observed.Machines {
+		m := &observed.Machines[i]
+		if observed.Unreachable(m) {
 			// If the kubelet reported in the meantime, ReadySince differs and the
 			// duration starts again.
 			facts[fmt.Sprintf("unreachable %s %d", m.UID, m.Node.Value.ReadySince.Unix())] = &m.UnreachableFor
 		}
-		if member, listed := snap.MemberOf(m.Name); snap.IsUnhealthy(m) || listed && !member.Healthy() {
+		if member, listed := observed.MemberOf(m.Name); observed.IsUnhealthy(m) || listed && !member.Healthy() {
 			// A host that is back after a reboot begins with zero.
-			facts[fmt.Sprintf("unhealthy %s %s %s %t", m.UID, member.Label(), m.NodeName, m.NodeName != "" && snap.Unreachable(m))] = &m.UnhealthyFor
+			facts[fmt.Sprintf("unhealthy %s %s %s %t", m.UID, member.Label(), m.NodeName, m.NodeName != "" && observed.Unreachable(m))] = &m.UnhealthyFor
 		}
 	}
-	for i := range snap.Etcd.Members.Value {
-		if m := &snap.Etcd.Members.Value[i]; m.Machine == "" {
+	for i := range observed.Etcd.Members.Value {
+		if m := &observed.Etcd.Members.Value[i]; m.Machine == "" {
 			facts[fmt.Sprintf("unmatched %x", m.ID)] = &m.UnmatchedFor
 		}
 	}
@@ -52,16 +52,16 @@ func evidence(snap *model.Observation) map[string]*time.Duration {
 
 // durations sets how long states have lasted, measured with Drover's own clock.
 // Timestamps from other machines are never compared with that clock.
-func (o *Observer) durations(s *scope.Scope, snap *model.Observation, healthy string) {
-	ages, facts := map[string]*time.Duration{}, evidence(snap)
+func (o *Observer) durations(s *scope.Scope, observed *model.Observation, healthy string) {
+	ages, facts := map[string]*time.Duration{}, evidence(observed)
 	if healthy != "" {
-		facts[healthy] = &snap.HealthyFor
+		facts[healthy] = &observed.HealthyFor
 	}
-	if len(snap.FailingChecks) > 0 {
-		facts["checks fail"] = &snap.FailingFor
+	if len(observed.FailingChecks) > 0 {
+		facts["checks fail"] = &observed.FailingFor
 	}
-	for i := range snap.Machines {
-		m := &snap.Machines[i]
+	for i := range observed.Machines {
+		m := &observed.Machines[i]
 		ages["Machine "+m.UID] = &m.SeenFor
 		if m.Node.Value.Excluded {
 			facts["excluded "+m.UID] = &m.Node.Value.ExcludedFor
@@ -70,25 +70,25 @@ func (o *Observer) durations(s *scope.Scope, snap *model.Observation, healthy st
 			facts["removal requested "+m.UID] = &m.Node.Value.RemovalRequestedFor
 		}
 	}
-	if outage := snap.Cluster.EndpointOutage; outage != nil {
+	if outage := observed.Cluster.EndpointOutage; outage != nil {
 		facts["endpoint down"] = &outage.For
 	}
-	if vip := snap.Cluster.VirtualIP; vip != nil {
+	if vip := observed.Cluster.VirtualIP; vip != nil {
 		ages["virtual IP "+vip.Term] = &vip.HeldFor
 	}
-	if chart := snap.PendingChart; chart != nil {
+	if chart := observed.PendingChart; chart != nil {
 		ages["pending chart"] = &chart.For
 	}
-	attemptAge(s, snap, ages)
-	complete := changeAges(s, snap, ages)
-	o.memory.measure(string(s.Cluster.UID), snap.Now, ages, facts)
+	attemptAge(s, observed, ages)
+	complete := changeAges(s, observed, ages)
+	o.memory.measure(string(s.Cluster.UID), observed.Now, ages, facts)
 	complete()
-	o.progress.follow(string(s.Cluster.UID), snap)
-	for i := range snap.Machines {
-		m := &snap.Machines[i]
-		if limit := snap.ControlPlane.Remediation.UnreachableLimit; m.Unhealthy == nil && limit > 0 && m.UnreachableFor >= limit {
+	o.progress.follow(string(s.Cluster.UID), observed)
+	for i := range observed.Machines {
+		m := &observed.Machines[i]
+		if limit := observed.ControlPlane.Remediation.UnreachableLimit; m.Unhealthy == nil && limit > 0 && m.UnreachableFor >= limit {
 			m.Unhealthy = &model.RemediationRequest{
-				Since: snap.Now.Add(-m.UnreachableFor), ByDrover: true,
+				Since: observed.Now.Add(-m.UnreachableFor), ByDrover: true,
 				Why: fmt.Sprintf("neither its Node nor its etcd member has responded for %s (spec.remediation.unreachableSeconds)", limit),
 			}
 		}

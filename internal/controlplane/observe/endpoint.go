@@ -48,21 +48,21 @@ func (o *Observer) mayNeedDetour(s *scope.Scope) bool {
 
 // virtualIP returns the election of kube-vip while a server leaves or restarts. The result is nil if no such server
 // takes part in an election.
-func virtualIP(ctx context.Context, s *scope.Scope, w workloadView, snap *model.Observation) *model.VirtualIP {
-	if w.session == nil || !snap.ControlPlane.ExcludeFromLoadBalancers || len(snap.Machines) < 2 {
+func virtualIP(ctx context.Context, s *scope.Scope, w workloadView, observed *model.Observation) *model.VirtualIP {
+	if w.session == nil || !observed.ControlPlane.ExcludeFromLoadBalancers || len(observed.Machines) < 2 {
 		return nil
 	}
 	c := w.session.Workload.Client()
 	mayStop := func(m model.Machine) bool { return m.Deleting || m.Restarting() }
 	pods := map[string]*kubevip.Pod{}
-	err := addPods(ctx, c, pods, snap.Machines, mayStop)
-	first := slices.IndexFunc(snap.Machines, func(m model.Machine) bool { return pods[m.Name] != nil })
+	err := addPods(ctx, c, pods, observed.Machines, mayStop)
+	first := slices.IndexFunc(observed.Machines, func(m model.Machine) bool { return pods[m.Name] != nil })
 	var lease *kubevip.Lease
 	if err == nil && first >= 0 {
-		lease, err = pods[snap.Machines[first].Name].Lease(ctx, c)
+		lease, err = pods[observed.Machines[first].Name].Lease(ctx, c)
 	}
 	if err == nil && lease != nil {
-		err = addPods(ctx, c, pods, snap.Machines, func(m model.Machine) bool { return !mayStop(m) })
+		err = addPods(ctx, c, pods, observed.Machines, func(m model.Machine) bool { return !mayStop(m) })
 	}
 	switch {
 	case err != nil:
@@ -71,8 +71,8 @@ func virtualIP(ctx context.Context, s *scope.Scope, w workloadView, snap *model.
 		return nil
 	}
 	names := map[string]kubevip.Names{}
-	for _, m := range snap.Machines {
-		names[m.Name] = pods[snap.Machines[first].Name].NamesOf(s.Machines[m.Name], w.nodes[m.NodeName])
+	for _, m := range observed.Machines {
+		names[m.Name] = pods[observed.Machines[first].Name].NamesOf(s.Machines[m.Name], w.nodes[m.NodeName])
 	}
 	return election(s, lease, names, pods)
 }

@@ -63,9 +63,9 @@ func TestDeletedServerIsReadWithoutTheEndpoint(t *testing.T) {
 	observed := func() model.Observation {
 		s := w.Scope()
 		s.ControlPlane.Status.Initialization.ControlPlaneInitialized = ptr.To(true)
-		snap, err := o.Observe(ctx, s)
+		observed, err := o.Observe(ctx, s)
 		g.Expect(err).NotTo(HaveOccurred())
-		return snap
+		return observed
 	}
 	via := func() string {
 		session, err := o.Connector.Open(ctx, w.Scope())

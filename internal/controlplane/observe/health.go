@@ -20,33 +20,33 @@ import (
 
 // health adds the Health, except for its duration. The result names the state whose duration HealthyFor is, and is empty
 // unless everything is healthy. At rest, nothing is read.
-func (o *Observer) health(ctx context.Context, s *scope.Scope, w workloadView, snap *model.Observation) (state string) {
-	snap.Watched = o.Watched != nil && o.Watched(s.ControlPlane)
-	pending := slices.ContainsFunc(snap.Machines, func(m model.Machine) bool { return !m.UpToDate() })
-	if !pending && !snap.Watched && !rolloutlimit.IsTaken(s.ControlPlane) {
+func (o *Observer) health(ctx context.Context, s *scope.Scope, w workloadView, observed *model.Observation) (state string) {
+	observed.Watched = o.Watched != nil && o.Watched(s.ControlPlane)
+	pending := slices.ContainsFunc(observed.Machines, func(m model.Machine) bool { return !m.UpToDate() })
+	if !pending && !observed.Watched && !rolloutlimit.IsTaken(s.ControlPlane) {
 		return ""
 	}
 	var restarts health.Restarts
-	snap.FailingChecks, restarts = readChecks(ctx, s, w, snap)
+	observed.FailingChecks, restarts = readChecks(ctx, s, w, observed)
 	crashes := false
-	for _, m := range snap.Machines {
+	for _, m := range observed.Machines {
 		for _, pod := range w.pods[m.NodeName] {
 			own := health.RestartsOf(pod)
 			restarts = append(restarts, own...)
 			crashes = crashes || m.UpToDate() && own.InCrashLoop()
 		}
 	}
-	snap.LastRestart = restarts.Last()
-	if snap.Watched && len(restarts) > 0 {
-		snap.Restarts = restarts.Counts()
+	observed.LastRestart = restarts.Last()
+	if observed.Watched && len(restarts) > 0 {
+		observed.Restarts = restarts.Counts()
 	}
-	snap.ControlPlane.HealthPolicy = healthPolicy(s.ControlPlane, crashes)
-	snap.ControlPlane.HealthPolicy.Waived = pending && !revert.SpreadsChange(s, snap.Machines, o.Now())
-	snap.ControlPlane.HealthPolicy.AfterChange = pending && revert.HasReachedServer(s)
-	if len(snap.FailingChecks) > 0 || slices.ContainsFunc(snap.Machines, func(m model.Machine) bool { return !isUndisturbed(snap, &m) }) {
+	observed.ControlPlane.HealthPolicy = healthPolicy(s.ControlPlane, crashes)
+	observed.ControlPlane.HealthPolicy.Waived = pending && !revert.SpreadsChange(s, observed.Machines, o.Now())
+	observed.ControlPlane.HealthPolicy.AfterChange = pending && revert.HasReachedServer(s)
+	if len(observed.FailingChecks) > 0 || slices.ContainsFunc(observed.Machines, func(m model.Machine) bool { return !isUndisturbed(observed, &m) }) {
 		return ""
 	}
-	return "healthy " + restarts.Digest() + serverStates(s, w, snap.Machines)
+	return "healthy " + restarts.Digest() + serverStates(s, w, observed.Machines)
 }
 
 func healthPolicy(cp *controlplanev1.RKE2ControlPlane, crashes bool) model.HealthPolicy {
@@ -67,7 +67,7 @@ func healthChecks(cp *controlplanev1.RKE2ControlPlane) []controlplanev1.HealthCh
 }
 
 // readChecks reads nothing while a server is on its way, so that a slow check delays no repair.
-func readChecks(ctx context.Context, s *scope.Scope, w workloadView, snap *model.Observation) ([]model.FailingCheck, health.Restarts) {
+func readChecks(ctx context.Context, s *scope.Scope, w workloadView, observed *model.Observation) ([]model.FailingCheck, health.Restarts) {
 	checks := healthChecks(s.ControlPlane)
 	var unread string
 	switch {
@@ -75,7 +75,7 @@ func readChecks(ctx context.Context, s *scope.Scope, w workloadView, snap *model
 		return nil, nil
 	case w.session == nil:
 		unread = "the workload cluster can't be read: " + w.problem
-	case slices.ContainsFunc(snap.Machines, isInTransit):
+	case slices.ContainsFunc(observed.Machines, isInTransit):
 		unread = "the check is not read while a server joins, leaves or restarts"
 	default:
 		return health.Read(ctx, w.session.Workload.Client(), checks)
@@ -93,7 +93,7 @@ func isInTransit(m model.Machine) bool {
 }
 
 // isUndisturbed reports whether a server is known to work, or is a paused Machine that is being deleted.
-func isUndisturbed(snap *model.Observation, m *model.Machine) bool {
+func isUndisturbed(observed *model.Observation, m *model.Machine) bool {
 	if m.Paused && m.Deleting {
 		return true
 	}
@@ -102,9 +102,9 @@ func isUndisturbed(snap *model.Observation, m *model.Machine) bool {
 			return false
 		}
 	}
-	member, _ := snap.MemberOf(m.Name)
-	hasVote := member.HealthyVoter() || !snap.ControlPlane.HasMembers()
-	return hasVote && m.Node.Known && !isInTransit(*m) && !snap.IsUnhealthy(m)
+	member, _ := observed.MemberOf(m.Name)
+	hasVote := member.HealthyVoter() || !observed.ControlPlane.HasMembers()
+	return hasVote && m.Node.Known && !isInTransit(*m) && !observed.IsUnhealthy(m)
 }
 
 // serverStates returns a text that differs if a server was replaced, restarted or not ready since the last observation.

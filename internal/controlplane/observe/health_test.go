@@ -65,7 +65,7 @@ func restarts(n int32) func(*corev1.PodStatus) {
 	}
 }
 
-func takePlace(cp *controlplanev1.RKE2ControlPlane) {
+func takeSlot(cp *controlplanev1.RKE2ControlPlane) {
 	cp.Annotations[controlplanev1.RolloutPlaceAnnotation] = "true"
 }
 
@@ -73,9 +73,9 @@ func checkShop(cp *controlplanev1.RKE2ControlPlane) {
 	cp.Spec.Rollout.HealthChecks = []controlplanev1.HealthCheck{{Name: "shop", Kind: "Deployment", Selector: &metav1.LabelSelector{}}}
 }
 
-func TestACrashLoopKeepsThePlace(t *testing.T) {
+func TestACrashLoopKeepsTheSlot(t *testing.T) {
 	p := newTimedPlane(t)
-	p.edit(takePlace)
+	p.edit(takeSlot)
 	for n := range int32(4) {
 		p.editScheduler(restarts(n + 1))
 		p.Expect(plan.Decide(p.after(15 * time.Second)).Rule).To(Equal(plan.WaitForLastingHealth))
@@ -86,7 +86,7 @@ func TestACrashLoopKeepsThePlace(t *testing.T) {
 	p.editScheduler(func(s *corev1.PodStatus) { s.Conditions[0].LastTransitionTime = metav1.NewTime(p.now) })
 	p.Expect(p.after(15*time.Second).HealthyFor).To(BeZero(), "the pod was not ready between two observations")
 	p.Expect(p.after(10*time.Minute).HealthyFor).To(BeZero(), "silence is no proof")
-	p.Expect(plan.Decide(p.after(time.Minute)).Action).To(Equal(model.ReleasePlace{}))
+	p.Expect(plan.Decide(p.after(time.Minute)).Action).To(Equal(model.ReleaseSlot{}))
 }
 
 func TestChecksAreReadOnlyWhenNeeded(t *testing.T) {
@@ -117,7 +117,7 @@ func TestChecksAreReadOnlyWhenNeeded(t *testing.T) {
 	p.Expect(p.after(0).FailingChecks).To(BeEmpty())
 }
 
-func TestARolloutWithChecksHasAPlaceWithoutALimit(t *testing.T) {
+func TestARolloutWithChecksHasASlotWithoutALimit(t *testing.T) {
 	p := newLimitedPlane(t)
 	g := NewWithT(t)
 	observed := func() model.ControlPlane {
@@ -126,9 +126,9 @@ func TestARolloutWithChecksHasAPlaceWithoutALimit(t *testing.T) {
 		return seen.ControlPlane
 	}
 	p.ControlPlane.Spec.Version = "v1.36.4+rke2r1"
-	g.Expect(observed().Place).To(Equal(model.PlaceNotNeeded))
+	g.Expect(observed().Slot).To(Equal(model.SlotNotNeeded))
 	checkShop(p.ControlPlane)
-	g.Expect(observed()).To(And(HaveField("Place", model.PlaceOffered), HaveField("HealthPolicy", model.HealthPolicy{
+	g.Expect(observed()).To(And(HaveField("Place", model.SlotOffered), HaveField("HealthPolicy", model.HealthPolicy{
 		BeforeRelease: time.Minute, BetweenServers: time.Minute, Timeout: 5 * time.Minute,
 	})))
 
@@ -136,7 +136,7 @@ func TestARolloutWithChecksHasAPlaceWithoutALimit(t *testing.T) {
 	metav1.SetMetaDataAnnotation(&p.ControlPlane.ObjectMeta, controlplanev1.RolloutEndedAtAnnotation, time.Now().Format(time.RFC3339))
 	p.complete()
 	p.ControlPlane.Spec.Version = clustertest.Version
-	g.Expect(observed()).To(And(HaveField("Place", model.PlaceNotNeeded), HaveField("HealthPolicy.Waived", true)), "the revert of the only server")
+	g.Expect(observed()).To(And(HaveField("Place", model.SlotNotNeeded), HaveField("HealthPolicy.Waived", true)), "the revert of the only server")
 }
 
 func TestIrreversibleReleases(t *testing.T) {

@@ -30,9 +30,9 @@ const (
 )
 
 // explainHosts adds why a Machine has no Node yet, and why its host still exists.
-func explainHosts(s *scope.Scope, w workloadView, snap *model.Observation) {
-	for i := range snap.Machines {
-		m := &snap.Machines[i]
+func explainHosts(s *scope.Scope, w workloadView, observed *model.Observation) {
+	for i := range observed.Machines {
+		m := &observed.Machines[i]
 		machine, infra := s.Machines[m.Name], s.Infrastructure[m.Name]
 		if infra.Object != nil && (m.NodeName == "" || m.Phase.PastHooks()) {
 			host := scope.HostOf(machine, infra.Object)
@@ -47,7 +47,7 @@ func explainHosts(s *scope.Scope, w workloadView, snap *model.Observation) {
 		if dir := bootstrapdata.DataDir(s, m.Name); m.Host != nil && len(dir) <= maxDataDir {
 			m.Host.DataDir = dir
 		}
-		if node := nodeOnHost(machine, w, snap); node != nil && (node.Spec.ProviderID == "" || node.Spec.ProviderID != machine.Spec.ProviderID) {
+		if node := nodeOnHost(machine, w, observed); node != nil && (node.Spec.ProviderID == "" || node.Spec.ProviderID != machine.Spec.ProviderID) {
 			m.UnlinkedNode = unlinked(s.ControlPlane, machine, node)
 		}
 	}
@@ -55,9 +55,9 @@ func explainHosts(s *scope.Scope, w workloadView, snap *model.Observation) {
 
 // nodeOnHost returns the Node that runs the Machine's etcd member, nil for none. Without members, an address shows the
 // Node. Addresses are used again, so that Node must report and must never have had a Machine.
-func nodeOnHost(m *clusterv1.Machine, w workloadView, snap *model.Observation) *corev1.Node {
-	if snap.ControlPlane.HasMembers() {
-		member, _ := snap.MemberOf(m.Name)
+func nodeOnHost(m *clusterv1.Machine, w workloadView, observed *model.Observation) *corev1.Node {
+	if observed.ControlPlane.HasMembers() {
+		member, _ := observed.MemberOf(m.Name)
 		return w.nodes[member.Node]
 	}
 	addresses := scope.Addresses(m)

@@ -22,11 +22,11 @@ func TestMemberShowsTheNodeOnAHost(t *testing.T) {
 	}
 	s := &scope.Scope{ControlPlane: &controlplanev1.RKE2ControlPlane{}, Machines: collections.FromMachines(machine("a"), machine("b"))}
 	w := workloadView{nodes: map[string]*corev1.Node{"n": {ObjectMeta: metav1.ObjectMeta{Name: "n"}, Spec: corev1.NodeSpec{ProviderID: "rke2://n"}}}}
-	snap := model.Observation{
+	observed := model.Observation{
 		Machines: []model.Machine{{Name: "a"}, {Name: "b"}},
 		Etcd:     model.Etcd{Members: model.Known([]model.Member{{Machine: "a", Node: "n"}}, time.Now())},
 	}
-	explainHosts(s, w, &snap)
-	g.Expect(snap.Machines[0].UnlinkedNode).To(Equal(&model.UnlinkedNode{Name: "n", ProviderID: "rke2://n", MachineProviderID: "host://a", FromRKE2: true}))
-	g.Expect(snap.Machines[1].UnlinkedNode).To(BeNil())
+	explainHosts(s, w, &observed)
+	g.Expect(observed.Machines[0].UnlinkedNode).To(Equal(&model.UnlinkedNode{Name: "n", ProviderID: "rke2://n", MachineProviderID: "host://a", FromRKE2: true}))
+	g.Expect(observed.Machines[1].UnlinkedNode).To(BeNil())
 }

@@ -66,9 +66,9 @@ func TestNodeWithoutTheProviderIDOfItsMachine(t *testing.T) {
 			w := clustertest.New(t, 0)
 			s := withoutNodeRef(t, w, c.node)
 			g.Expect(yaml.Unmarshal([]byte(strings.ReplaceAll(c.spec, "\t", " ")), &s.ControlPlane.Spec)).To(Succeed())
-			snap, err := observer(w, &network{}).Observe(t.Context(), s)
+			observed, err := observer(w, &network{}).Observe(t.Context(), s)
 			g.Expect(err).NotTo(HaveOccurred())
-			g.Expect(snap.Machines[0].UnlinkedNode).To(Equal(c.want))
+			g.Expect(observed.Machines[0].UnlinkedNode).To(Equal(c.want))
 		})
 	}
 }
@@ -81,13 +81,13 @@ func TestReportOfTheInfrastructureMachine(t *testing.T) {
 		"type": "BootstrapExecSucceeded", "status": "False", "reason": "InternalError", "message": "step: a\n" + strings.Repeat("output\n", 999),
 	}}, "status", "conditions")).To(Succeed())
 	o := observer(w, &network{})
-	snap, err := o.Observe(t.Context(), s)
+	observed, err := o.Observe(t.Context(), s)
 	g.Expect(err).NotTo(HaveOccurred())
-	g.Expect(snap.Machines[0].Host).To(And(HaveField("Object", "LabMachine m0"), HaveField("BootstrapFailed", true), HaveField("Address", "127.63.0.1"),
+	g.Expect(observed.Machines[0].Host).To(And(HaveField("Object", "LabMachine m0"), HaveField("BootstrapFailed", true), HaveField("Address", "127.63.0.1"),
 		HaveField("Text", And(HavePrefix("step: a output "), HaveLen(400)))))
 
 	s.Machines["m0"].Status.NodeRef.Name = "n0"
-	snap, err = o.Observe(t.Context(), s)
+	observed, err = o.Observe(t.Context(), s)
 	g.Expect(err).NotTo(HaveOccurred())
-	g.Expect(snap.Machines[0].Host).To(BeNil(), "the failure ends with the Node")
+	g.Expect(observed.Machines[0].Host).To(BeNil(), "the failure ends with the Node")
 }

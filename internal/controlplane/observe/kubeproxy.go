@@ -12,12 +12,12 @@ import (
 
 // addKubeProxies adds kube-proxy to the components of the servers that run it. That takes a request for each server,
 // so an idle control plane goes without.
-func addKubeProxies(ctx context.Context, s *scope.Scope, w workloadView, snap *model.Observation) {
-	if w.session == nil || !serversChange(s, snap) {
+func addKubeProxies(ctx context.Context, s *scope.Scope, w workloadView, observed *model.Observation) {
+	if w.session == nil || !serversChange(s, observed) {
 		return
 	}
 	var wg sync.WaitGroup
-	for _, m := range snap.Machines {
+	for _, m := range observed.Machines {
 		if !m.Node.Value.Exists || m.Node.Value.Ready == model.ConditionUnknown {
 			continue
 		}
@@ -34,7 +34,7 @@ func addKubeProxies(ctx context.Context, s *scope.Scope, w workloadView, snap *m
 }
 
 // serversChange reports whether a server may join, leave or restart next.
-func serversChange(s *scope.Scope, snap *model.Observation) bool {
+func serversChange(s *scope.Scope, observed *model.Observation) bool {
 	changes := func(m model.Machine) bool { return !m.UpToDate() || m.Deleting || m.Change != nil }
-	return s.Operation != nil || len(snap.Machines) != snap.ControlPlane.Replicas || slices.ContainsFunc(snap.Machines, changes)
+	return s.Operation != nil || len(observed.Machines) != observed.ControlPlane.Replicas || slices.ContainsFunc(observed.Machines, changes)
 }

@@ -16,10 +16,10 @@ const leaderTimeout = 5 * time.Second
 
 // findLeaderless looks for evidence of a lost quorum. Without quorum neither the API
 // server nor the member list responds, but a running member still returns its status.
-func (o *Observer) findLeaderless(ctx context.Context, s *scope.Scope, snap *model.Observation) {
-	hasQuorum := snap.Etcd.Members.Known && snap.Etcd.Path != model.Supervisor
-	if !o.AskSurvivors || hasQuorum || !snap.ControlPlane.Initialized || !snap.ControlPlane.HasMembers() ||
-		deletesAllServers(*snap) || s.Operation.Is(record.Restores) {
+func (o *Observer) findLeaderless(ctx context.Context, s *scope.Scope, observed *model.Observation) {
+	hasQuorum := observed.Etcd.Members.Known && observed.Etcd.Path != model.Supervisor
+	if !o.AskSurvivors || hasQuorum || !observed.ControlPlane.Initialized || !observed.ControlPlane.HasMembers() ||
+		deletesAllServers(*observed) || s.Operation.Is(record.Restores) {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, leaderTimeout)
@@ -28,12 +28,12 @@ func (o *Observer) findLeaderless(ctx context.Context, s *scope.Scope, snap *mod
 	if err != nil {
 		return
 	}
-	findMovedSurvivors(ctx, s, survivors, snap)
+	findMovedSurvivors(ctx, s, survivors, observed)
 	if slices.ContainsFunc(survivors.Members, func(m connect.Survivor) bool { return m.Leader != 0 }) {
 		return
 	}
 	for _, m := range survivors.Members {
-		snap.Etcd.Leaderless = append(snap.Etcd.Leaderless, m.Node)
+		observed.Etcd.Leaderless = append(observed.Etcd.Leaderless, m.Node)
 	}
-	slices.Sort(snap.Etcd.Leaderless)
+	slices.Sort(observed.Etcd.Leaderless)
 }

@@ -22,8 +22,8 @@ func TestLeaderlessVoters(t *testing.T) {
 	o, s := observer(w, &network{}), w.Scope()
 	o.AskSurvivors, s.ControlPlane.Status.Initialization.ControlPlaneInitialized = true, ptr.To(true)
 	leaderless := func() ([]string, error) {
-		snap, err := o.Observe(t.Context(), s)
-		return snap.Etcd.Leaderless, err
+		observed, err := o.Observe(t.Context(), s)
+		return observed.Etcd.Leaderless, err
 	}
 	g.Eventually(leaderless, time.Minute).Should(BeEmpty())
 	w.Etcd.Kill(w.Etcd.Members[0])

@@ -139,9 +139,9 @@ func TestSuperseded(t *testing.T) {
 		for i, name := range s.Names() {
 			s.Machines[name].Spec.Version, s.Machines[name].CreationTimestamp = versions[i], metav1.Unix(int64(1+i), 0)
 		}
-		snap, err := observer(w, &network{}).Observe(t.Context(), s)
+		observed, err := observer(w, &network{}).Observe(t.Context(), s)
 		g.Expect(err).NotTo(HaveOccurred())
-		g.Expect([]bool{snap.Machines[0].Superseded, snap.Machines[1].Superseded}).To(Equal([]bool{false, want}), "%v", versions)
+		g.Expect([]bool{observed.Machines[0].Superseded, observed.Machines[1].Superseded}).To(Equal([]bool{false, want}), "%v", versions)
 	}
 }
 

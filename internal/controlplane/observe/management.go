@@ -29,8 +29,8 @@ import (
 // Each deleted worker triggers an observation, so the Machines come from the cache
 // until the cache contains no worker. Once all servers are released, no action depends
 // on the count until the last Machine is gone, and the cache is sufficient.
-func (o *Observer) countWorkers(ctx context.Context, s *scope.Scope, snap *model.Observation) error {
-	if !snap.ControlPlane.Deleting && !snap.Cluster.Deleting {
+func (o *Observer) countWorkers(ctx context.Context, s *scope.Scope, observed *model.Observation) error {
+	if !observed.ControlPlane.Deleting && !observed.Cluster.Deleting {
 		return nil
 	}
 	here := []client.ListOption{client.InNamespace(s.Cluster.Namespace), client.MatchingLabels{clusterv1.ClusterNameLabel: s.Cluster.Name}, client.UnsafeDisableDeepCopy}
@@ -41,13 +41,13 @@ func (o *Observer) countWorkers(ctx context.Context, s *scope.Scope, snap *model
 		}
 		for i := range machines.Items {
 			if _, ok := machines.Items[i].Labels[clusterv1.MachineControlPlaneLabel]; !ok {
-				snap.Cluster.Workers++
+				observed.Cluster.Workers++
 			}
 		}
 		if allReleased(s) {
 			return nil
 		}
-		if snap.Cluster.Workers > 0 {
+		if observed.Cluster.Workers > 0 {
 			break
 		}
 	}
@@ -55,7 +55,7 @@ func (o *Observer) countWorkers(ctx context.Context, s *scope.Scope, snap *model
 	if err := o.Live.List(ctx, pools, here...); err != nil && !meta.IsNoMatchError(err) {
 		return fmt.Errorf("failed to list MachinePools of cluster %s: %w", s.ClusterKey(), err)
 	}
-	snap.Cluster.Workers += len(pools.Items)
+	observed.Cluster.Workers += len(pools.Items)
 	return nil
 }
 
@@ -94,7 +94,7 @@ func (o *Observer) secretErrors(ctx context.Context, s *scope.Scope) []error {
 			out = append(out, err)
 		}
 	}
-	for _, purpose := range s.Authorities() {
+	for _, purpose := range s.CAs() {
 		_, err := secrets.LookupCA(ctx, o.Client, s.ClusterKey(), purpose)
 		add(err)
 	}
@@ -133,16 +133,16 @@ func (o *Observer) kubeconfigError(ctx context.Context, s *scope.Scope) error {
 // then the registration address and the bootstrap data of the next server are
 // relevant. Without any server, the registration address refuses all
 // connections, which must not prevent the next server.
-func mayCreate(snap model.Observation) bool {
-	if !snap.ControlPlane.Initialized || snap.ControlPlane.Deleting || snap.Cluster.Deleting || len(snap.Machines) == 0 {
+func mayCreate(observed model.Observation) bool {
+	if !observed.ControlPlane.Initialized || observed.ControlPlane.Deleting || observed.Cluster.Deleting || len(observed.Machines) == 0 {
 		return false
 	}
-	for _, m := range snap.Machines {
-		if m.Deleting || m.Unhealthy != nil || !m.UpToDate() && snap.ControlPlane.RolloutHeld == "" {
+	for _, m := range observed.Machines {
+		if m.Deleting || m.Unhealthy != nil || !m.UpToDate() && observed.ControlPlane.RolloutHeld == "" {
 			return true
 		}
 	}
-	return len(snap.Machines) < snap.ControlPlane.Replicas
+	return len(observed.Machines) < observed.ControlPlane.Replicas
 }
 
 func (o *Observer) registration(ctx context.Context, s *scope.Scope, c *model.Cluster) {
@@ -156,10 +156,10 @@ func (o *Observer) registration(ctx context.Context, s *scope.Scope, c *model.Cl
 }
 
 // slowJoins looks for RKE2 on servers that take long to join.
-func (o *Observer) slowJoins(ctx context.Context, s *scope.Scope, snap *model.Observation) {
-	for i := range snap.Machines {
-		m := &snap.Machines[i]
-		if _, listed := snap.MemberOf(m.Name); listed || !snap.Etcd.Members.Known || !m.NodeAbsent || m.SeenFor < model.SlowJoin {
+func (o *Observer) slowJoins(ctx context.Context, s *scope.Scope, observed *model.Observation) {
+	for i := range observed.Machines {
+		m := &observed.Machines[i]
+		if _, listed := observed.MemberOf(m.Name); listed || !observed.Etcd.Members.Known || !m.NodeAbsent || m.SeenFor < model.SlowJoin {
 			continue
 		}
 		// Each address may use up its time-out.

@@ -118,13 +118,13 @@ func TestProblemsOfTheSpec(t *testing.T) {
 			w := clustertest.New(t, 0)
 			s := w.Scope()
 			tt.change(&s.ControlPlane.Spec)
-			snap, err := observer(w, &network{}).Observe(t.Context(), s)
+			observed, err := observer(w, &network{}).Observe(t.Context(), s)
 			g.Expect(err).NotTo(HaveOccurred())
 			if tt.want == "" {
-				g.Expect(snap.ControlPlane.Problems).To(BeEmpty())
+				g.Expect(observed.ControlPlane.Problems).To(BeEmpty())
 				return
 			}
-			g.Expect(strings.Join(snap.ControlPlane.Problems, "; ")).To(ContainSubstring(tt.want))
+			g.Expect(strings.Join(observed.ControlPlane.Problems, "; ")).To(ContainSubstring(tt.want))
 		})
 	}
 }

@@ -14,13 +14,13 @@ type memory struct {
 	mu *sync.Mutex
 	// since is when a state was observed, by cluster UID and state. A state that ends is
 	// removed.
-	since map[string]model.Sightings
+	since map[string]model.StateTimers
 	// facts are the last results of expensive observations, by key.
 	facts map[string]model.Fact[bool]
 }
 
 func newMemory() memory {
-	return memory{mu: &sync.Mutex{}, since: map[string]model.Sightings{}, facts: map[string]model.Fact[bool]{}}
+	return memory{mu: &sync.Mutex{}, since: map[string]model.StateTimers{}, facts: map[string]model.Fact[bool]{}}
 }
 
 // measure receives all current states of a cluster and sets how long each state
@@ -31,9 +31,9 @@ func (m memory) measure(cluster string, now time.Time, ages, observed map[string
 	defer m.mu.Unlock()
 	seen := m.since[cluster]
 	if seen == nil {
-		seen = model.Sightings{}
+		seen = model.StateTimers{}
 	}
-	maps.DeleteFunc(seen, func(state string, before model.Sighting) bool {
+	maps.DeleteFunc(seen, func(state string, before model.StateTimer) bool {
 		uninterrupted := observed[state] != nil && now.Sub(before.Last) <= maxGap
 		return ages[state] == nil && !uninterrupted
 	})

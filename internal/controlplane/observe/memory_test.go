@@ -29,9 +29,9 @@ func TestGapResetsEvidenceButNoAge(t *testing.T) {
 	const s = time.Second
 	for _, step := range []struct{ gap, want time.Duration }{{0, 0}, {80 * s, 80 * s}, {80 * s, 160 * s}, {81 * s, 0}, {15 * s, 15 * s}, {time.Hour, 0}} {
 		age += step.gap
-		snap := look(t, w, o)
-		g.Expect(snap.Machines[1].UnreachableFor).To(Equal(step.want), "after %s", age)
-		g.Expect(snap.Etcd.Members.Value).To(ContainElement(And(HaveField("Machine", ""), HaveField("UnmatchedFor", step.want))))
-		g.Expect(snap.Machines[1].SeenFor).To(Equal(age))
+		observed := look(t, w, o)
+		g.Expect(observed.Machines[1].UnreachableFor).To(Equal(step.want), "after %s", age)
+		g.Expect(observed.Etcd.Members.Value).To(ContainElement(And(HaveField("Machine", ""), HaveField("UnmatchedFor", step.want))))
+		g.Expect(observed.Machines[1].SeenFor).To(Equal(age))
 	}
 }

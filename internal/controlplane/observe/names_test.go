@@ -16,9 +16,9 @@ import (
 
 func observeScope(t *testing.T, w *clustertest.World, s *scope.Scope) model.Observation {
 	t.Helper()
-	snap, err := observer(w, &network{}).Observe(t.Context(), s)
+	observed, err := observer(w, &network{}).Observe(t.Context(), s)
 	NewWithT(t).Expect(err).NotTo(HaveOccurred())
-	return snap
+	return observed
 }
 
 func TestNewEndpointOutdatesServersWithoutItsName(t *testing.T) {
@@ -38,7 +38,7 @@ func TestNewEndpointOutdatesServersWithoutItsName(t *testing.T) {
 		s.Cluster.Spec.ControlPlaneEndpoint.Host = "api.example"
 		m := observeScope(t, w, s).Machines[0]
 		g.Expect(!m.UpToDate()).To(Equal(outdated), "%s: %v", spec, m.Outdated)
-		g.Expect(m.Obstacles).To(BeEmpty())
+		g.Expect(m.ReplacementReasons).To(BeEmpty())
 
 		s.Cluster.Spec.ControlPlaneEndpoint.Host, s.Cluster.Spec.ControlPlaneEndpoint.Port = "10.0.0.100", 443
 		g.Expect(observeScope(t, w, s).Machines[0].Outdated).To(BeEmpty(), "the host is set back")

@@ -35,11 +35,11 @@ func observer(w *clustertest.World, n *network) *observe.Observer {
 
 func look(t *testing.T, w *clustertest.World, o *observe.Observer) model.Observation {
 	t.Helper()
-	snap, err := o.Observe(t.Context(), w.Scope())
+	observed, err := o.Observe(t.Context(), w.Scope())
 	if err != nil {
 		t.Fatal(err)
 	}
-	return snap
+	return observed
 }
 
 func TestHealthyControlPlane(t *testing.T) {
@@ -49,23 +49,23 @@ func TestHealthyControlPlane(t *testing.T) {
 		w.AddServer(i)
 	}
 	n := &network{}
-	snap := look(t, w, observer(w, n))
+	observed := look(t, w, observer(w, n))
 
-	g.Expect(snap.Now.IsZero()).To(BeFalse())
-	g.Expect(snap.ControlPlane).To(Equal(model.ControlPlane{
+	g.Expect(observed.Now.IsZero()).To(BeFalse())
+	g.Expect(observed.ControlPlane).To(Equal(model.ControlPlane{
 		Namespace: "demo", Name: "cp", Replicas: 3, MaxSurge: 1, Version: clustertest.Version,
 		Initialized: true, ExcludeFromLoadBalancers: true, LoadBalancerSettle: 5 * time.Second, Remediation: model.RemediationPolicy{MinHealthyPeriod: time.Hour},
 	}))
-	g.Expect(snap.Cluster.Endpoint).To(Equal("10.0.0.100:6443"))
-	g.Expect(snap.Cluster.FailureDomains).To(Equal([]string{"a", "b"}))
-	g.Expect(snap.Cluster.Template.Known && snap.Cluster.Template.Value).To(BeTrue(), snap.Cluster.Template.Reason)
-	g.Expect(snap.Cluster.TemplateName).To(Equal("LabMachineTemplate/t"))
-	g.Expect(snap.Cluster.Certificates.Known && snap.Cluster.Certificates.Value).To(BeTrue(), snap.Cluster.CertificateProblem)
-	g.Expect(snap.Cluster.Registration.Known).To(BeFalse())
+	g.Expect(observed.Cluster.Endpoint).To(Equal("10.0.0.100:6443"))
+	g.Expect(observed.Cluster.FailureDomains).To(Equal([]string{"a", "b"}))
+	g.Expect(observed.Cluster.Template.Known && observed.Cluster.Template.Value).To(BeTrue(), observed.Cluster.Template.Reason)
+	g.Expect(observed.Cluster.TemplateName).To(Equal("LabMachineTemplate/t"))
+	g.Expect(observed.Cluster.Certificates.Known && observed.Cluster.Certificates.Value).To(BeTrue(), observed.Cluster.CertificateProblem)
+	g.Expect(observed.Cluster.Registration.Known).To(BeFalse())
 	g.Expect(n.dials).To(BeZero(), "nobody is about to join")
 
-	g.Expect(snap.Machines).To(HaveLen(3))
-	for _, m := range snap.Machines {
+	g.Expect(observed.Machines).To(HaveLen(3))
+	for _, m := range observed.Machines {
 		g.Expect(m.UpToDate()).To(BeTrue(), "%v", m.Outdated)
 		g.Expect(m.NodeReady()).To(BeTrue())
 		g.Expect(m.PreDrainHook && m.PreTerminateHook).To(BeTrue())
@@ -75,9 +75,9 @@ func TestHealthyControlPlane(t *testing.T) {
 			g.Expect(fact.Known && fact.Value).To(BeTrue(), "%s: %s", name, fact.Reason)
 		}
 	}
-	g.Expect(snap.Etcd.Members.Known).To(BeTrue(), snap.Etcd.Members.Reason)
+	g.Expect(observed.Etcd.Members.Known).To(BeTrue(), observed.Etcd.Members.Reason)
 	leaders := 0
-	for _, m := range snap.Etcd.Members.Value {
+	for _, m := range observed.Etcd.Members.Value {
 		g.Expect(m.HealthyVoter()).To(BeTrue(), "%s: %s", m.Name, m.Answers.Reason)
 		g.Expect(m.Machine).To(Equal("m" + m.Name[1:2]))
 		g.Expect(m.NodeReady).To(Equal(model.ConditionTrue))
@@ -94,13 +94,13 @@ func TestLostConnectionIsUnknownEverywhere(t *testing.T) {
 	w := clustertest.New(t, 0)
 	w.AddServer(0)
 	w.Connected = false
-	snap := look(t, w, observer(w, &network{}))
-	g.Expect(snap.ControlPlane.Initialized).To(BeFalse())
-	g.Expect(snap.Etcd.Members.Known).To(BeFalse())
-	g.Expect(snap.Etcd.Members.Reason).To(ContainSubstring("no connection to the workload cluster"))
-	g.Expect(snap.Machines[0].Node.Known).To(BeFalse())
-	g.Expect(snap.Machines[0].Node.Reason).To(ContainSubstring("no connection"))
-	g.Expect(snap.Machines[0].Components["etcd"].Known).To(BeFalse())
+	observed := look(t, w, observer(w, &network{}))
+	g.Expect(observed.ControlPlane.Initialized).To(BeFalse())
+	g.Expect(observed.Etcd.Members.Known).To(BeFalse())
+	g.Expect(observed.Etcd.Members.Reason).To(ContainSubstring("no connection to the workload cluster"))
+	g.Expect(observed.Machines[0].Node.Known).To(BeFalse())
+	g.Expect(observed.Machines[0].Node.Reason).To(ContainSubstring("no connection"))
+	g.Expect(observed.Machines[0].Components["etcd"].Known).To(BeFalse())
 }
 
 func TestDeadMemberAndOrphan(t *testing.T) {
@@ -134,9 +134,9 @@ func TestForgottenMember(t *testing.T) {
 	w := clustertest.New(t, 1)
 	w.AddServer(0)
 	w.AddServer(1)
-	snap := look(t, w, observer(w, &network{}))
-	g.Expect(snap.Machines[0].MemberForgotten).To(BeFalse())
-	g.Expect(snap.Machines[1].MemberForgotten).To(BeTrue())
+	observed := look(t, w, observer(w, &network{}))
+	g.Expect(observed.Machines[0].MemberForgotten).To(BeFalse())
+	g.Expect(observed.Machines[1].MemberForgotten).To(BeTrue())
 }
 
 func memberNamed(s model.Observation, name string) model.Member {

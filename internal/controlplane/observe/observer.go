@@ -50,7 +50,7 @@ type Options struct {
 	AskSurvivors bool
 	// Standing returns the standing of a control plane whose rollout needs a place. Nil means that
 	// there is no limit.
-	Standing func(*controlplanev1.RKE2ControlPlane) model.Place
+	Standing func(*controlplanev1.RKE2ControlPlane) model.Slot
 	// Watched reports whether the health of a control plane is observed at rest, too. Nil means never.
 	Watched func(*controlplanev1.RKE2ControlPlane) bool
 	// Waves returns the state of a control plane between the waves. Nil means that there are no waves.
@@ -85,58 +85,58 @@ func New(o Options) *Observer {
 // Observe returns an Observation of the control plane. The duration depends on the
 // slowest server: a server that does not respond uses up the dial timeout.
 func (o *Observer) Observe(ctx context.Context, s *scope.Scope) (model.Observation, error) {
-	snap := model.Observation{ControlPlane: controlPlane(s), Cluster: cluster(s, o.Now())}
-	if err := o.countWorkers(ctx, s, &snap); err != nil {
+	observed := model.Observation{ControlPlane: controlPlane(s), Cluster: cluster(s, o.Now())}
+	if err := o.countWorkers(ctx, s, &observed); err != nil {
 		return model.Observation{}, err
 	}
-	all := deletesAllServers(snap)
+	all := deletesAllServers(observed)
 	var wg sync.WaitGroup
 	var w workloadView
-	wg.Go(func() { o.certificates(ctx, s, &snap.Cluster) })
+	wg.Go(func() { o.certificates(ctx, s, &observed.Cluster) })
 	wg.Go(func() { w = o.workload(ctx, s, all) })
 	wg.Wait()
 
 	for _, name := range s.Names() {
-		snap.Machines = append(snap.Machines, o.machine(s, s.Machines[name], w))
+		observed.Machines = append(observed.Machines, o.machine(s, s.Machines[name], w))
 	}
-	addKubeProxies(ctx, s, w, &snap)
-	countRemaining(ctx, w, &snap)
-	o.findProtected(ctx, s, w, &snap)
-	snap.ControlPlane.Problems = problems(s.ControlPlane, snap.Machines)
-	snap.ControlPlane.Initialized = snap.ControlPlane.Initialized || w.hasServer()
-	snap.ControlPlane.NetworkOptional = networkOptional(s, w)
-	snap.Etcd = o.etcd(ctx, s, w)
-	findInherited(s, w, &snap)
-	snap.FormerNodes = o.formerNodes(ctx, s, w)
-	snap.StrandedWorkers = o.strandedWorkers(ctx, s, w)
-	snap.Cluster.EndpointOutage, snap.Cluster.VirtualIP = w.outage, virtualIP(ctx, s, w, &snap)
-	findForgotten(&snap, w)
-	explainHosts(s, w, &snap)
-	findDrift(s, w, &snap)
-	o.findLeaderless(ctx, s, &snap)
-	snap.Restore = o.restores().Observe(ctx, s, w.nodes)
-	snap.Rotation = o.rotation(ctx, s)
-	snap.RolloutSnapshot = o.rolloutSnapshot(ctx, s, snap.Machines)
-	snap.PendingChart = pendingChart(ctx, s, w, &snap)
-	healthy := o.health(ctx, s, w, &snap)
-	snap.Now = o.Now()
-	o.schedule(s, &snap)
-	o.durations(s, &snap, healthy)
-	o.slowJoins(ctx, s, &snap)
+	addKubeProxies(ctx, s, w, &observed)
+	countRemaining(ctx, w, &observed)
+	o.findProtected(ctx, s, w, &observed)
+	observed.ControlPlane.Problems = problems(s.ControlPlane, observed.Machines)
+	observed.ControlPlane.Initialized = observed.ControlPlane.Initialized || w.hasServer()
+	observed.ControlPlane.NetworkOptional = networkOptional(s, w)
+	observed.Etcd = o.etcd(ctx, s, w)
+	findInherited(s, w, &observed)
+	observed.PreviousNodes = o.previousNodes(ctx, s, w)
+	observed.StrandedWorkers = o.strandedWorkers(ctx, s, w)
+	observed.Cluster.EndpointOutage, observed.Cluster.VirtualIP = w.outage, virtualIP(ctx, s, w, &observed)
+	findForgotten(&observed, w)
+	explainHosts(s, w, &observed)
+	findDrift(s, w, &observed)
+	o.findLeaderless(ctx, s, &observed)
+	observed.Restore = o.restores().Observe(ctx, s, w.nodes)
+	observed.Rotation = o.rotation(ctx, s)
+	observed.RolloutSnapshot = o.rolloutSnapshot(ctx, s, observed.Machines)
+	observed.PendingChart = pendingChart(ctx, s, w, &observed)
+	healthy := o.health(ctx, s, w, &observed)
+	observed.Now = o.Now()
+	o.schedule(s, &observed)
+	o.durations(s, &observed, healthy)
+	o.slowJoins(ctx, s, &observed)
 	switch {
 	case s.Operation.Is(record.Restores):
 		if s.Operation.Phase() == record.Verified {
-			snap.Cluster.BootstrapData = o.restoredBootstrapData(ctx, s)
+			observed.Cluster.BootstrapData = o.restoredBootstrapData(ctx, s)
 		}
-	case awaitsFirstServer(snap):
+	case awaitsFirstServer(observed):
 		if fact, fatal := o.fatalForFirstServer(ctx, s); fatal {
-			snap.Cluster.BootstrapData = fact
+			observed.Cluster.BootstrapData = fact
 		}
-	case mayCreate(snap):
-		o.registration(ctx, s, &snap.Cluster)
-		snap.Cluster.BootstrapData = o.recentBootstrapData(ctx, s)
+	case mayCreate(observed):
+		o.registration(ctx, s, &observed.Cluster)
+		observed.Cluster.BootstrapData = o.recentBootstrapData(ctx, s)
 	}
-	return snap, nil
+	return observed, nil
 }
 
 func (o *Observer) restores() restore.Observer {
@@ -167,15 +167,15 @@ type workloadView struct {
 
 // deletesAllServers reports whether all servers are being deleted with the control plane.
 // Workers are deleted before.
-func deletesAllServers(snap model.Observation) bool {
-	return (snap.ControlPlane.Deleting || snap.Cluster.Deleting) && snap.Cluster.Workers == 0
+func deletesAllServers(observed model.Observation) bool {
+	return (observed.ControlPlane.Deleting || observed.Cluster.Deleting) && observed.Cluster.Workers == 0
 }
 
 // workload observes the workload cluster. If all servers are being deleted, no rule needs
 // the workload cluster, and its API server may have stopped: each read would last until
 // the time-out.
 func (o *Observer) workload(ctx context.Context, s *scope.Scope, deletesAll bool) workloadView {
-	if deletesAll || restore.RemovesFormerServers(s) {
+	if deletesAll || restore.RemovesPreviousServers(s) {
 		return workloadView{at: o.Now(), problem: "the workload cluster is not read while all servers are deleted"}
 	}
 	return o.reach(ctx, s)
@@ -259,11 +259,11 @@ func (o *Observer) etcd(ctx context.Context, s *scope.Scope, w workloadView) mod
 
 // findForgotten marks the Machines whose etcd member was not removed by RKE2 or Drover,
 // and is not listed. RKE2 records the name of a member that it has removed.
-func findForgotten(snap *model.Observation, w workloadView) {
-	for i := range snap.Machines {
-		m := &snap.Machines[i]
+func findForgotten(observed *model.Observation, w workloadView) {
+	for i := range observed.Machines {
+		m := &observed.Machines[i]
 		node := w.nodes[m.NodeName]
-		if _, listed := snap.MemberOf(m.Name); listed || node == nil || !snap.Etcd.Members.Known || m.Node.Value.RemovalRequested {
+		if _, listed := observed.MemberOf(m.Name); listed || node == nil || !observed.Etcd.Members.Known || m.Node.Value.RemovalRequested {
 			continue
 		}
 		m.MemberForgotten = node.Annotations[controlplanev1.EtcdNodeNameAnnotation] != "" && node.Annotations[controlplanev1.EtcdRemovedNodeNameAnnotation] == ""

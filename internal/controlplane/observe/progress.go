@@ -33,32 +33,32 @@ type advance struct {
 }
 
 // follow sets ProgressedAt, lets FailingFor begin with the last progress, and finds the rollouts that are stuck.
-func (p *progress) follow(cluster string, snap *model.Observation) {
-	if snap.ControlPlane.HealthPolicy == (model.HealthPolicy{}) && len(snap.FailingChecks) == 0 {
+func (p *progress) follow(cluster string, observed *model.Observation) {
+	if observed.ControlPlane.HealthPolicy == (model.HealthPolicy{}) && len(observed.FailingChecks) == 0 {
 		return // at rest
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	maps.DeleteFunc(p.clusters, func(_ string, r *rollouts) bool { return snap.Now.Sub(r.seenAt) > maxGap })
+	maps.DeleteFunc(p.clusters, func(_ string, r *rollouts) bool { return observed.Now.Sub(r.seenAt) > maxGap })
 	r := p.clusters[cluster]
 	if r == nil {
 		r = &rollouts{objects: map[string]advance{}}
 		p.clusters[cluster] = r
 	}
 	progressed := false
-	for i := range snap.FailingChecks {
-		progressed = r.see(&snap.FailingChecks[i], snap.Now, snap.ControlPlane.HealthPolicy.Timeout) || progressed
+	for i := range observed.FailingChecks {
+		progressed = r.see(&observed.FailingChecks[i], observed.Now, observed.ControlPlane.HealthPolicy.Timeout) || progressed
 	}
-	if len(snap.FailingChecks) == 0 {
+	if len(observed.FailingChecks) == 0 {
 		progressed = r.calm && len(r.objects) > 0
 		clear(r.objects)
 	}
-	r.seenAt, r.calm = snap.Now, snap.OnlyRolloutsFail()
+	r.seenAt, r.calm = observed.Now, observed.OnlyRolloutsFail()
 	if progressed && r.calm {
-		r.progressedAt = snap.Now
+		r.progressedAt = observed.Now
 	}
-	if snap.ProgressedAt = r.progressedAt; !r.progressedAt.IsZero() {
-		snap.FailingFor = min(snap.FailingFor, snap.Now.Sub(r.progressedAt))
+	if observed.ProgressedAt = r.progressedAt; !r.progressedAt.IsZero() {
+		observed.FailingFor = min(observed.FailingFor, observed.Now.Sub(r.progressedAt))
 	}
 }
 

@@ -15,7 +15,7 @@ import (
 
 // checkedRollout returns a function that sets the status of a checked Deployment with 20 pods, and observes a minute later.
 func checkedRollout(p *timedPlane, deadline *int32) func(revision string, updated, available int32) model.Observation {
-	p.edit(takePlace)
+	p.edit(takeSlot)
 	p.edit(checkShop)
 	d := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "web"}, Spec: appsv1.DeploymentSpec{
 		Replicas: new(int32(20)), ProgressDeadlineSeconds: deadline, Selector: &metav1.LabelSelector{},
@@ -82,7 +82,7 @@ func checkedDaemonSet(p *timedPlane, name string) func(rev string, observed bool
 
 func planeWithDaemonSets(t *testing.T) *timedPlane {
 	p := newTimedPlane(t)
-	p.edit(takePlace)
+	p.edit(takeSlot)
 	p.edit(func(cp *controlplanev1.RKE2ControlPlane) {
 		cp.Spec.Rollout.HealthChecks = []controlplanev1.HealthCheck{{Name: "net", Kind: "DaemonSet", Namespace: "shop", Selector: &metav1.LabelSelector{}}}
 	})

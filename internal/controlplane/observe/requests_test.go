@@ -86,15 +86,15 @@ func TestNothingIsReadWhileAllServersAreDeleted(t *testing.T) {
 	if err := w.Management.Delete(t.Context(), w.ControlPlane); err != nil {
 		t.Fatal(err)
 	}
-	snap := look(t, w, observer(w, &network{}))
-	if got := seen.taken(); got != "" || snap.Etcd.Members.Known {
-		t.Errorf("requests: %s, members: %v", got, snap.Etcd.Members.Value)
+	observed := look(t, w, observer(w, &network{}))
+	if got := seen.taken(); got != "" || observed.Etcd.Members.Known {
+		t.Errorf("requests: %s, members: %v", got, observed.Etcd.Members.Value)
 	}
 	w.Create(w.Management, &clusterv1.Machine{ObjectMeta: metav1.ObjectMeta{
 		Namespace: w.Cluster.Namespace, Name: "worker", Labels: map[string]string{clusterv1.ClusterNameLabel: w.Cluster.Name},
 	}})
-	if snap = look(t, w, observer(w, &network{})); !snap.Etcd.Members.Known {
-		t.Errorf("while a worker remains: %s", snap.Etcd.Members.Reason)
+	if observed = look(t, w, observer(w, &network{})); !observed.Etcd.Members.Known {
+		t.Errorf("while a worker remains: %s", observed.Etcd.Members.Reason)
 	}
 }
 

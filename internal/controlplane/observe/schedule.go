@@ -13,30 +13,30 @@ import (
 )
 
 // schedule adds the maintenance windows and the place among the concurrent rollouts.
-func (o *Observer) schedule(s *scope.Scope, snap *model.Observation) {
-	cp, out := s.ControlPlane, &snap.ControlPlane
+func (o *Observer) schedule(s *scope.Scope, observed *model.Observation) {
+	cp, out := s.ControlPlane, &observed.ControlPlane
 	// A window that can't be read holds rollouts, as other errors of the spec do.
 	if calendar, errs := window.Parse(field.NewPath("spec", "rollout", "windows"), cp.Spec.Rollout.Windows); len(errs) > 0 {
 		out.Problems = append(out.Problems, errs[0].Error())
-	} else if next := calendar.NextOpening(snap.Now); !next.IsZero() {
+	} else if next := calendar.NextOpening(observed.Now); !next.IsZero() {
 		out.ClosedWindow = &model.ClosedWindow{OpensAt: next.UTC(), Opening: window.Describe(next)}
 	}
-	if o.Standing != nil && rolloutlimit.IsNeeded(s, snap.Machines, snap.Now) {
-		out.Place = o.Standing(cp)
+	if o.Standing != nil && rolloutlimit.IsNeeded(s, observed.Machines, observed.Now) {
+		out.Slot = o.Standing(cp)
 	} else if rolloutlimit.IsTaken(cp) {
-		out.Place = model.PlaceTaken
+		out.Slot = model.SlotTaken
 	}
-	if out.Place == model.PlaceNotNeeded && needsOwnPlace(cp, snap) {
-		out.Place = model.PlaceOffered
+	if out.Slot == model.SlotNotNeeded && needsOwnSlot(cp, observed) {
+		out.Slot = model.SlotOffered
 	}
 	if o.Waves != nil {
 		out.Waves = o.Waves(cp)
 	}
 }
 
-// needsOwnPlace reports whether a rollout takes a place although no limit applies. The place records that the health
+// needsOwnSlot reports whether a rollout takes a place although no limit applies. The place records that the health
 // checks are due at the end, and what a revert would return to.
-func needsOwnPlace(cp *controlplanev1.RKE2ControlPlane, snap *model.Observation) bool {
-	pending := slices.ContainsFunc(snap.Machines, func(m model.Machine) bool { return !m.UpToDate() })
-	return len(cp.Spec.Rollout.HealthChecks) > 0 && pending && !snap.ControlPlane.HealthPolicy.Waived
+func needsOwnSlot(cp *controlplanev1.RKE2ControlPlane, observed *model.Observation) bool {
+	pending := slices.ContainsFunc(observed.Machines, func(m model.Machine) bool { return !m.UpToDate() })
+	return len(cp.Spec.Rollout.HealthChecks) > 0 && pending && !observed.ControlPlane.HealthPolicy.Waived
 }

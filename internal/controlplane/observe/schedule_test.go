@@ -35,13 +35,13 @@ func newLimitedPlane(t *testing.T) *limitedPlane {
 
 func (p *limitedPlane) observe() model.Observation {
 	o := observer(p.w, &network{})
-	o.Standing = func(*controlplanev1.RKE2ControlPlane) model.Place { return model.PlaceQueued }
-	snap, err := o.Observe(p.t.Context(), p.Scope)
+	o.Standing = func(*controlplanev1.RKE2ControlPlane) model.Slot { return model.SlotQueued }
+	observed, err := o.Observe(p.t.Context(), p.Scope)
 	NewWithT(p.t).Expect(err).NotTo(HaveOccurred())
-	return snap
+	return observed
 }
 
-func (p *limitedPlane) place() model.Place { return p.observe().ControlPlane.Place }
+func (p *limitedPlane) slot() model.Slot { return p.observe().ControlPlane.Slot }
 
 // complete gives the server the current spec.
 func (p *limitedPlane) complete() {
@@ -57,7 +57,7 @@ func (p *limitedPlane) complete() {
 // rollOut completes a change with a place.
 func (p *limitedPlane) rollOut(change func(*planeSpec)) {
 	change(&p.ControlPlane.Spec)
-	NewWithT(p.t).Expect(p.place()).To(Equal(model.PlaceQueued), "the change")
+	NewWithT(p.t).Expect(p.slot()).To(Equal(model.SlotQueued), "the change")
 	metav1.SetMetaDataAnnotation(&p.ControlPlane.ObjectMeta, controlplanev1.RolloutFromAnnotation, revert.From(p.Scope, p.observe().Machines))
 	metav1.SetMetaDataAnnotation(&p.ControlPlane.ObjectMeta, controlplanev1.RolloutEndedAtAnnotation, time.Now().Format(time.RFC3339))
 	p.complete()
@@ -65,7 +65,7 @@ func (p *limitedPlane) rollOut(change func(*planeSpec)) {
 
 func addCommand(s *planeSpec) { s.PreRKE2Commands = append(s.PreRKE2Commands, "true") }
 
-func TestRevertOfACompletedRolloutNeedsNoPlace(t *testing.T) {
+func TestRevertOfACompletedRolloutNeedsNoSlot(t *testing.T) {
 	for name, c := range map[string]struct {
 		change     func(*planeSpec)
 		unrecorded bool
@@ -93,14 +93,14 @@ func TestRevertOfACompletedRolloutNeedsNoPlace(t *testing.T) {
 
 			p.ControlPlane.Spec = *good.DeepCopy()
 			g.Expect(p.observe().Machines[0].Outdated).NotTo(BeEmpty())
-			g.Expect(p.place()).To(Equal(model.PlaceNotNeeded), "the revert")
+			g.Expect(p.slot()).To(Equal(model.SlotNotNeeded), "the revert")
 			p.ControlPlane.Spec.PostRKE2Commands = []string{"false"}
-			g.Expect(p.place()).To(Equal(model.PlaceQueued), "the revert with a further change")
+			g.Expect(p.slot()).To(Equal(model.SlotQueued), "the revert with a further change")
 
 			p.ControlPlane.Spec = *good
 			p.complete()
 			c.change(&p.ControlPlane.Spec)
-			g.Expect(p.place()).To(Equal(model.PlaceQueued), "the change again")
+			g.Expect(p.slot()).To(Equal(model.SlotQueued), "the change again")
 		})
 	}
 }
@@ -110,15 +110,15 @@ func TestTemplateOfAnotherKindIsNoRevert(t *testing.T) {
 	p.rollOut(addCommand)
 	p.ControlPlane.Spec.PreRKE2Commands = nil
 	p.ControlPlane.Spec.MachineTemplate.Spec.InfrastructureRef.Kind = "OtherMachineTemplate"
-	NewWithT(t).Expect(p.place()).To(Equal(model.PlaceQueued))
+	NewWithT(t).Expect(p.slot()).To(Equal(model.SlotQueued))
 }
 
-func TestRestartNeedsAPlaceAndKeepsTheRevert(t *testing.T) {
+func TestRestartNeedsASlotAndKeepsTheRevert(t *testing.T) {
 	g, p := NewWithT(t), newLimitedPlane(t)
 	p.Machines["m0"].CreationTimestamp = metav1.Unix(1, 0)
 	p.ControlPlane.Spec.Rollout.After = metav1.Unix(2, 0)
-	g.Expect(p.place()).To(Equal(model.PlaceQueued))
+	g.Expect(p.slot()).To(Equal(model.SlotQueued))
 	g.Expect(revert.From(p.Scope, p.observe().Machines)).To(BeEmpty())
 	metav1.SetMetaDataAnnotation(&p.ControlPlane.ObjectMeta, controlplanev1.RolloutOrderAnnotation, controlplanev1.RolloutOrderUnlimited)
-	g.Expect(p.place()).To(Equal(model.PlaceNotNeeded))
+	g.Expect(p.slot()).To(Equal(model.SlotNotNeeded))
 }

@@ -34,17 +34,17 @@ func TestServersWithoutAMachine(t *testing.T) {
 	w.Create(w.Workload, apiOnly)
 	w.Create(w.Workload, clustertest.Pod("kube-apiserver", "n9"))
 
-	snap := look(t, w, observer(w, &network{}))
-	g.Expect(snap.Etcd.Members.Known).To(BeTrue(), snap.Etcd.Members.Reason)
-	g.Expect(snap.Etcd.Members.Value).To(HaveLen(3), "a server without etcd adds none")
-	for _, m := range snap.Etcd.Members.Value {
+	observed := look(t, w, observer(w, &network{}))
+	g.Expect(observed.Etcd.Members.Known).To(BeTrue(), observed.Etcd.Members.Reason)
+	g.Expect(observed.Etcd.Members.Value).To(HaveLen(3), "a server without etcd adds none")
+	for _, m := range observed.Etcd.Members.Value {
 		g.Expect(m.Healthy()).To(BeTrue(), m.Label())
 	}
-	foreign := memberNamed(snap, "n2-00000002")
+	foreign := memberNamed(observed, "n2-00000002")
 	g.Expect(foreign.Machine).To(BeEmpty())
 	g.Expect(foreign.NodeReady).To(Equal(model.ConditionTrue), "what keeps it from being taken for a leftover")
-	g.Expect(snap.Machines).To(HaveLen(2))
-	for _, m := range snap.Machines {
+	g.Expect(observed.Machines).To(HaveLen(2))
+	for _, m := range observed.Machines {
 		for name, c := range m.Components {
 			g.Expect(c.Value).To(BeTrue(), "%s of %s: %s", name, m.Name, c.Reason)
 		}
@@ -64,9 +64,9 @@ func TestMachineWithEtcdOnly(t *testing.T) {
 	delete(node.Labels, "node-role.kubernetes.io/control-plane")
 	g.Expect(w.Workload.Update(t.Context(), node)).To(Succeed())
 
-	snap := look(t, w, observer(w, &network{}))
-	g.Expect(memberNamed(snap, "n0-00000000").Healthy()).To(BeTrue())
-	m := snap.Machines[0]
+	observed := look(t, w, observer(w, &network{}))
+	g.Expect(memberNamed(observed, "n0-00000000").Healthy()).To(BeTrue())
+	m := observed.Machines[0]
 	g.Expect(m.NodeName).To(Equal("n0"))
 	g.Expect(m.Components[workload.Etcd]).To(HaveField("Value", true))
 	g.Expect(m.Components[workload.APIServer]).To(And(HaveField("Known", true), HaveField("Value", false), HaveField("Reason", "pod kube-apiserver-n0 does not exist")))
@@ -81,11 +81,11 @@ func TestExternalDatastore(t *testing.T) {
 	g.Expect(w.Workload.Delete(t.Context(), clustertest.Pod("etcd", "n0"))).To(Succeed())
 	external(t, w)
 
-	snap := look(t, w, observer(w, &network{}))
-	g.Expect(snap.ControlPlane.Datastore).To(Equal(model.External))
-	g.Expect(snap.Etcd.Members).To(And(HaveField("Known", false), HaveField("Reason", "the control plane uses an external datastore")))
-	g.Expect(snap.Machines[0].Components).NotTo(HaveKey(workload.Etcd))
-	g.Expect(snap.Machines[0].Components).To(HaveKeyWithValue(workload.APIServer, HaveField("Value", true)))
+	observed := look(t, w, observer(w, &network{}))
+	g.Expect(observed.ControlPlane.Datastore).To(Equal(model.External))
+	g.Expect(observed.Etcd.Members).To(And(HaveField("Known", false), HaveField("Reason", "the control plane uses an external datastore")))
+	g.Expect(observed.Machines[0].Components).NotTo(HaveKey(workload.Etcd))
+	g.Expect(observed.Machines[0].Components).To(HaveKeyWithValue(workload.APIServer, HaveField("Value", true)))
 }
 
 // Where no server is left nobody answers at the registration address. That
@@ -98,10 +98,10 @@ func TestRegistrationIsNotAskedWithoutServers(t *testing.T) {
 	g.Expect(w.Management.Status().Update(t.Context(), w.ControlPlane)).To(Succeed())
 
 	n := &network{err: &net.OpError{Op: "dial", Err: os.NewSyscallError("connect", syscall.ECONNREFUSED)}}
-	snap := look(t, w, observer(w, n))
-	g.Expect(snap.ControlPlane.Initialized).To(BeTrue())
-	g.Expect(snap.Machines).To(BeEmpty())
-	g.Expect(snap.Cluster.Registration.Known).To(BeFalse())
+	observed := look(t, w, observer(w, n))
+	g.Expect(observed.ControlPlane.Initialized).To(BeTrue())
+	g.Expect(observed.Machines).To(BeEmpty())
+	g.Expect(observed.Cluster.Registration.Known).To(BeFalse())
 	g.Expect(n.dials).To(BeZero())
 }
 

@@ -77,7 +77,7 @@ var cases = map[string]struct {
 	"two members could not be asked": {
 		change: func(in *Input) {
 			for i := 1; i < 3; i++ {
-				in.Snapshot.Etcd.Members.Value[i].Answers = model.Unknown[bool]("kubelet does not answer", now)
+				in.Observation.Etcd.Members.Value[i].Answers = model.Unknown[bool]("kubelet does not answer", now)
 			}
 		},
 		want: []want{
@@ -87,22 +87,22 @@ var cases = map[string]struct {
 	},
 	"a read proves quorum although two members are unreachable": {
 		change: func(in *Input) {
-			in.Snapshot.Etcd.Path = model.PortForward
+			in.Observation.Etcd.Path = model.PortForward
 			for i := 1; i < 3; i++ {
-				in.Snapshot.Etcd.Members.Value[i].Answers = model.Unknown[bool]("no Node", now)
+				in.Observation.Etcd.Members.Value[i].Answers = model.Unknown[bool]("no Node", now)
 			}
 		},
 		want: []want{{"EtcdClusterHealthy", isUnknown, "HealthUnknown", "no Node"}, {"Available", isTrue, "Available", ""}},
 	},
 	"one member has no space": {
-		change: func(in *Input) { in.Snapshot.Etcd.Members.Value[1].Alarms = []string{"NOSPACE"} },
+		change: func(in *Input) { in.Observation.Etcd.Members.Value[1].Alarms = []string{"NOSPACE"} },
 		want:   []want{{"Available", isFalse, "NotAvailable", "etcd rejects writes because of the alarm NOSPACE"}},
 	},
 	"quorum was lost a moment ago": {
 		change: func(in *Input) {
 			in.ControlPlane.Status = Make(*in).Status
 			silence(in)
-			in.Snapshot.Etcd.Leaderless = []string{"node-cp-a"}
+			in.Observation.Etcd.Leaderless = []string{"node-cp-a"}
 		},
 		want: []want{
 			{"Available", isFalse, "NotAvailable", "etcd has no quorum: the voters that respond have no leader: node-cp-a"},
@@ -112,7 +112,7 @@ var cases = map[string]struct {
 	},
 	"etcd could not be read": {
 		change: func(in *Input) {
-			in.Snapshot.Etcd.Members = model.Unknown[[]model.Member]("read tcp 10.9.9.9:41840->10.1.0.1:2379: reset", now)
+			in.Observation.Etcd.Members = model.Unknown[[]model.Member]("read tcp 10.9.9.9:41840->10.1.0.1:2379: reset", now)
 		},
 		want: []want{
 			{"EtcdClusterHealthy", isUnknown, "InspectionFailed", "could not be read: read tcp 10.1.0.1:2379: reset"},
@@ -121,7 +121,7 @@ var cases = map[string]struct {
 	},
 	"a learner joins": {
 		change: func(in *Input) {
-			m := &in.Snapshot.Etcd.Members.Value[2]
+			m := &in.Observation.Etcd.Members.Value[2]
 			m.Learner = true
 		},
 		want: []want{
@@ -131,7 +131,7 @@ var cases = map[string]struct {
 	},
 	"a member belongs to nobody": {
 		change: func(in *Input) {
-			in.Snapshot.Etcd.Members.Value = append(in.Snapshot.Etcd.Members.Value,
+			in.Observation.Etcd.Members.Value = append(in.Observation.Etcd.Members.Value,
 				model.Member{ID: 9, Name: "node-old-1", Answers: model.Known(true, now)})
 		},
 		want: []want{{"EtcdClusterHealthy", isFalse, "NotHealthy", "node-old-1 matches no Machine"}},
@@ -140,7 +140,7 @@ var cases = map[string]struct {
 		change: func(in *Input) {
 			fact := model.Known(false, now)
 			fact.Reason = "pod kube-scheduler-node-cp-c is not ready"
-			in.Snapshot.Machines[2].Components["kube-scheduler"] = fact
+			in.Observation.Machines[2].Components["kube-scheduler"] = fact
 		},
 		want: []want{
 			{"ControlPlaneComponentsHealthy", isFalse, "NotHealthy", "Machine cp-c: kube-scheduler: pod kube-scheduler-node-cp-c is not ready"},
@@ -150,10 +150,10 @@ var cases = map[string]struct {
 	"no first server yet": {
 		change: func(in *Input) {
 			in.ControlPlane.Status = controlplanev1.RKE2ControlPlaneStatus{}
-			in.Snapshot.ControlPlane.Initialized = false
+			in.Observation.ControlPlane.Initialized = false
 			in.LastContact = time.Time{}
 			silence(in)
-			in.Machines, in.Snapshot.Machines = nil, nil
+			in.Machines, in.Observation.Machines = nil, nil
 		},
 		want: []want{
 			{"Initialized", isFalse, "NotInitialized", ""},
@@ -173,8 +173,8 @@ var cases = map[string]struct {
 	},
 	"a Secret lacks a key": {
 		change: func(in *Input) {
-			in.Snapshot.Cluster.Certificates = model.Known(false, now)
-			in.Snapshot.Cluster.CertificateProblem = "Secret default/demo-cca: key tls.key is missing"
+			in.Observation.Cluster.Certificates = model.Known(false, now)
+			in.Observation.Cluster.CertificateProblem = "Secret default/demo-cca: key tls.key is missing"
 		},
 		want: []want{
 			{"CertificatesAvailable", isFalse, "NotAvailable", "demo-cca: key tls.key is missing"},
@@ -183,8 +183,8 @@ var cases = map[string]struct {
 	},
 	"a rollout waits": {
 		change: func(in *Input) {
-			in.Snapshot.Machines[0].Outdated = []string{"version v1, desired v2"}
-			in.Snapshot.Machines[1].Outdated = []string{"version v1, desired v2"}
+			in.Observation.Machines[0].Outdated = []string{"version v1, desired v2"}
+			in.Observation.Machines[1].Outdated = []string{"version v1, desired v2"}
 			in.Decision.Waits = []model.Wait{drainWait}
 		},
 		want: []want{
@@ -196,8 +196,8 @@ var cases = map[string]struct {
 	},
 	"somebody deleted a Machine": {
 		change: func(in *Input) {
-			in.Snapshot.Machines[0].Deleting = true
-			in.Snapshot.Machines[0].Phase = model.PhaseDraining
+			in.Observation.Machines[0].Deleting = true
+			in.Observation.Machines[0].Phase = model.PhaseDraining
 			in.Decision.Waits = []model.Wait{drainWait}
 		},
 		want: []want{
@@ -210,13 +210,13 @@ var cases = map[string]struct {
 		want:   []want{{"RollingOut", isFalse, "NotRollingOut", "rule drain_comes_first"}},
 	},
 	"one server too many": {
-		change: func(in *Input) { in.Snapshot.ControlPlane.Replicas = 1; in.Decision.Waits = []model.Wait{drainWait} },
+		change: func(in *Input) { in.Observation.ControlPlane.Replicas = 1; in.Decision.Waits = []model.Wait{drainWait} },
 		want:   []want{{"ScalingDown", isTrue, "ScalingDown", "from 3 to 1 servers:\n* Machine cp-a waits for its drain"}},
 	},
 	"it is deleted and workers are left": {
 		change: func(in *Input) {
-			in.Snapshot.ControlPlane.Deleting = true
-			in.Snapshot.Cluster.Workers = 2
+			in.Observation.ControlPlane.Deleting = true
+			in.Observation.Cluster.Workers = 2
 			in.Decision.Waits = []model.Wait{{Rule: "whole", Message: "2 workers are left", Blockers: []model.Blocker{{Kind: "Cluster", Name: "demo"}}}}
 		},
 		want: []want{
@@ -226,18 +226,18 @@ var cases = map[string]struct {
 		},
 	},
 	"it is deleted and Machines are left": {
-		change: func(in *Input) { in.Snapshot.ControlPlane.Deleting = true },
+		change: func(in *Input) { in.Observation.ControlPlane.Deleting = true },
 		want:   []want{{"Deleting", isTrue, "WaitingForMachineDeletion", "cp-a, cp-b, cp-c"}},
 	},
 	"the endpoint is down while a server responds": {
 		change: func(in *Input) {
-			in.Snapshot.Cluster.EndpointOutage = &model.EndpointOutage{Through: "cp-a", For: ContactGrace}
+			in.Observation.Cluster.EndpointOutage = &model.EndpointOutage{Through: "cp-a", For: ContactGrace}
 		},
 		want: []want{{"Available", isFalse, "NotAvailable", "control-plane endpoint"}},
 	},
 	"an action failed": {
 		change: func(in *Input) {
-			in.Snapshot.ControlPlane.Replicas = 4
+			in.Observation.ControlPlane.Replicas = 4
 			in.Failures = []string{"Failed to create a Machine: no quota"}
 		},
 		want: []want{{"ScalingUp", isTrue, "ScalingUp", "from 3 to 4 servers:\n* Failed to create a Machine: no quota"}},

@@ -7,7 +7,7 @@ import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 func (r reporter) certificatesExpireAt() metav1.Time {
 	var first metav1.Time
 	for _, m := range r.Machines {
-		if seen, _ := r.Snapshot.MachineByName(m.Name); !hasLeft(r.Snapshot, seen) {
+		if seen, _ := r.Observation.MachineByName(m.Name); !hasLeft(r.Observation, seen) {
 			first = earlier(first, m.Status.CertificatesExpiryDate.Time)
 		}
 	}

@@ -28,7 +28,7 @@ func healthy(n int) Input {
 			ObjectMeta: metav1.ObjectMeta{Name: "demo"},
 			Spec:       clusterv1.ClusterSpec{ControlPlaneEndpoint: clusterv1.APIEndpoint{Host: "10.0.0.1", Port: 6443}},
 		},
-		Snapshot: model.Observation{
+		Observation: model.Observation{
 			Now: now,
 			ControlPlane: model.ControlPlane{
 				Namespace: "default", Name: "demo", Replicas: n, MaxSurge: 1, Version: "v1.36.3+rke2r1", Initialized: true,
@@ -45,7 +45,7 @@ func healthy(n int) Input {
 	for i := range n {
 		name := "cp-" + string(rune('a'+i))
 		in.Machines = append(in.Machines, machine(name, i))
-		in.Snapshot.Machines = append(in.Snapshot.Machines, model.Machine{
+		in.Observation.Machines = append(in.Observation.Machines, model.Machine{
 			Name: name, UID: name, Created: now.Add(time.Duration(i-10) * time.Hour), Version: "v1.36.3+rke2r1",
 			InfrastructureReady: true, PreDrainHook: true, PreTerminateHook: true,
 			NodeName: "node-" + name,
@@ -60,7 +60,7 @@ func healthy(n int) Input {
 			Answers: model.Known(true, now), NodeReady: model.ConditionTrue,
 		})
 	}
-	in.Snapshot.Etcd.Members = model.Known(members, now)
+	in.Observation.Etcd.Members = model.Known(members, now)
 	return in
 }
 
@@ -86,9 +86,9 @@ func machine(name string, i int) *clusterv1.Machine {
 
 // silence makes everything in the workload cluster unknown.
 func silence(in *Input) {
-	in.Snapshot.Etcd.Members = model.Unknown[[]model.Member]("no connection", now)
-	for i := range in.Snapshot.Machines {
-		m := &in.Snapshot.Machines[i]
+	in.Observation.Etcd.Members = model.Unknown[[]model.Member]("no connection", now)
+	for i := range in.Observation.Machines {
+		m := &in.Observation.Machines[i]
 		m.Node = model.Unknown[model.Node]("no connection", now)
 		for name := range m.Components {
 			m.Components[name] = model.Unknown[bool]("no connection", now)
@@ -100,7 +100,7 @@ func silence(in *Input) {
 func silent(in *Input, i int) {
 	fact := model.Known(false, now)
 	fact.Reason = "connection refused"
-	in.Snapshot.Etcd.Members.Value[i].Answers = fact
+	in.Observation.Etcd.Members.Value[i].Answers = fact
 }
 
 func condition(t *testing.T, r Report, kind string) metav1.Condition {

@@ -23,11 +23,11 @@ func (r reporter) initializedCondition() metav1.Condition {
 
 func (r reporter) certificates() metav1.Condition {
 	const kind = controlplanev1.CertificatesAvailableCondition
-	switch fact := r.Snapshot.Cluster.Certificates; {
+	switch fact := r.Observation.Cluster.Certificates; {
 	case !fact.Known:
 		return unknown(kind, controlplanev1.InternalErrorReason, fact.Reason)
 	case !fact.Value:
-		return no(kind, controlplanev1.NotAvailableReason, r.Snapshot.Cluster.CertificateProblem)
+		return no(kind, controlplanev1.NotAvailableReason, r.Observation.Cluster.CertificateProblem)
 	default:
 		return yes(kind, controlplanev1.AvailableReason, "")
 	}
@@ -38,7 +38,7 @@ func (r reporter) certificates() metav1.Condition {
 // cluster can be observed.
 func (r reporter) unobserved(kind string) (metav1.Condition, bool) {
 	switch {
-	case r.Snapshot.WorkloadObserved():
+	case r.Observation.WorkloadObserved():
 		return metav1.Condition{}, false
 	case r.keepsLastConditions():
 		if last, ok := r.lastCondition(kind); ok {
@@ -58,13 +58,13 @@ func (r reporter) unobserved(kind string) (metav1.Condition, bool) {
 // etcd reports the health of the members in etcd's member list.
 func (r reporter) etcd() metav1.Condition {
 	const kind = controlplanev1.EtcdClusterHealthyCondition
-	if q := quorum.StateOf(r.Snapshot); len(r.Snapshot.Etcd.Leaderless) > 0 {
+	if q := quorum.StateOf(r.Observation); len(r.Observation.Etcd.Leaderless) > 0 {
 		return no(kind, controlplanev1.NotHealthyReason, quorum.LostMessage+": "+q.Why)
 	}
 	if c, ok := r.unobserved(kind); ok {
 		return c
 	}
-	members := r.Snapshot.Etcd.Members
+	members := r.Observation.Etcd.Members
 	if !members.Known {
 		return unknown(kind, controlplanev1.InspectionFailedReason, "etcd's member list could not be read: "+members.Reason)
 	}
@@ -79,8 +79,8 @@ func (r reporter) etcd() metav1.Condition {
 			unclear = append(unclear, problem)
 		}
 	}
-	for _, m := range r.Snapshot.Machines {
-		if _, listed := r.Snapshot.MemberOf(m.Name); !listed && m.NodeName != "" && !m.Deleting {
+	for _, m := range r.Observation.Machines {
+		if _, listed := r.Observation.MemberOf(m.Name); !listed && m.NodeName != "" && !m.Deleting {
 			unhealthy = append(unhealthy, fmt.Sprintf("Machine %s has no etcd member", m.Name))
 		}
 	}
@@ -127,8 +127,8 @@ func (r reporter) components() metav1.Condition {
 	}
 	var unhealthy, unclear []string
 	seen := 0
-	for _, m := range r.Snapshot.Machines {
-		if m.NodeName == "" || hasLeft(r.Snapshot, m) {
+	for _, m := range r.Observation.Machines {
+		if m.NodeName == "" || hasLeft(r.Observation, m) {
 			continue
 		}
 		seen++
@@ -173,18 +173,18 @@ func hasLeft(s model.Observation, m model.Machine) bool {
 // healthyServer reports whether a Machine serves the Kubernetes API: its
 // components are healthy, and the etcd member that its API server uses.
 func (r reporter) healthyServer(m model.Machine) (healthy, known bool) {
-	if m.NodeName == "" || hasLeft(r.Snapshot, m) {
+	if m.NodeName == "" || hasLeft(r.Observation, m) {
 		return false, true
 	}
 	unhealthy, unclear := componentProblems(m)
 	if len(unhealthy) > 0 {
 		return false, true
 	}
-	if r.Snapshot.ControlPlane.HasMembers() {
-		if !r.Snapshot.Etcd.Members.Known {
+	if r.Observation.ControlPlane.HasMembers() {
+		if !r.Observation.Etcd.Members.Known {
 			return false, false
 		}
-		member, listed := r.Snapshot.MemberOf(m.Name)
+		member, listed := r.Observation.MemberOf(m.Name)
 		switch {
 		case !listed, member.Answers.Known && !quorum.Works(member):
 			return false, true
@@ -201,7 +201,7 @@ func (r reporter) healthyServer(m model.Machine) (healthy, known bool) {
 func (r reporter) available(others []metav1.Condition) metav1.Condition {
 	const kind = controlplanev1.AvailableCondition
 	switch {
-	case r.Snapshot.ControlPlane.Deleting:
+	case r.Observation.ControlPlane.Deleting:
 		return no(kind, controlplanev1.NotAvailableReason, "The control plane is being deleted")
 	case !r.initialized():
 		return no(kind, controlplanev1.WaitingForRKE2ServerReason, "Waiting for the API server of the first server to respond")
@@ -215,11 +215,11 @@ func (r reporter) available(others []metav1.Condition) metav1.Condition {
 	} else if c.Status == metav1.ConditionUnknown {
 		unclear = append(unclear, "Certificates could not be read: "+c.Message)
 	}
-	if outage := r.Snapshot.Cluster.EndpointOutage; outage != nil && outage.For >= ContactGrace {
-		missing = append(missing, "The control-plane endpoint "+r.Snapshot.Cluster.Endpoint+" does not respond")
+	if outage := r.Observation.Cluster.EndpointOutage; outage != nil && outage.For >= ContactGrace {
+		missing = append(missing, "The control-plane endpoint "+r.Observation.Cluster.Endpoint+" does not respond")
 	}
 	healthy, undetermined := 0, 0
-	for _, m := range r.Snapshot.Machines {
+	for _, m := range r.Observation.Machines {
 		switch ok, known := r.healthyServer(m); {
 		case ok:
 			healthy++
@@ -245,8 +245,8 @@ func (r reporter) available(others []metav1.Condition) metav1.Condition {
 
 // etcdProblems returns why etcd accepts no writes, or why that is unknown.
 func (r reporter) etcdProblems() (missing, unclear []string) {
-	switch q, alarms := quorum.StateOf(r.Snapshot), quorum.Alarms(r.Snapshot); {
-	case !r.Snapshot.ControlPlane.HasMembers():
+	switch q, alarms := quorum.StateOf(r.Observation), quorum.Alarms(r.Observation); {
+	case !r.Observation.ControlPlane.HasMembers():
 	case q.Lost:
 		missing = []string{quorum.LostMessage + ": " + q.Why}
 	case len(alarms) > 0:

@@ -34,7 +34,7 @@ func OwnedMachineConditions() []string {
 }
 
 func (r reporter) machineConditions(m *clusterv1.Machine) []metav1.Condition {
-	seen, ok := r.Snapshot.MachineByName(m.Name)
+	seen, ok := r.Observation.MachineByName(m.Name)
 	if !ok {
 		return nil
 	}
@@ -44,7 +44,7 @@ func (r reporter) machineConditions(m *clusterv1.Machine) []metav1.Condition {
 			out = append(out, r.fromWorkload(m, seen, p.kind, func() metav1.Condition { return pod(seen, p.component, p.kind) }))
 		}
 	}
-	if r.Snapshot.ControlPlane.HasMembers() {
+	if r.Observation.ControlPlane.HasMembers() {
 		const kind = controlplanev1.MachineEtcdMemberHealthyCondition
 		out = append(out, r.fromWorkload(m, seen, kind, func() metav1.Condition { return r.member(seen) }))
 	}
@@ -61,11 +61,11 @@ func (r reporter) machineConditions(m *clusterv1.Machine) []metav1.Condition {
 // left, the condition is Unknown.
 func (r reporter) fromWorkload(m *clusterv1.Machine, seen model.Machine, kind string, observe func() metav1.Condition) metav1.Condition {
 	switch {
-	case hasLeft(r.Snapshot, seen):
+	case hasLeft(r.Observation, seen):
 		return unknown(kind, controlplanev1.MachineDeletingReason, "The Machine is being deleted and is no longer a server")
 	case seen.NodeName == "":
 		return unknown(kind, controlplanev1.InspectionFailedReason, "Waiting for the Machine's Node")
-	case r.Snapshot.WorkloadObserved():
+	case r.Observation.WorkloadObserved():
 		return observe()
 	case r.keepsLastConditions():
 		if last, ok := find(m.Status.Conditions, kind); ok {
@@ -96,11 +96,11 @@ func pod(m model.Machine, component, kind string) metav1.Condition {
 
 func (r reporter) member(m model.Machine) metav1.Condition {
 	const kind = controlplanev1.MachineEtcdMemberHealthyCondition
-	members := r.Snapshot.Etcd.Members
+	members := r.Observation.Etcd.Members
 	if !members.Known {
 		return unknown(kind, controlplanev1.InspectionFailedReason, "etcd's member list could not be read: "+members.Reason)
 	}
-	member, listed := r.Snapshot.MemberOf(m.Name)
+	member, listed := r.Observation.MemberOf(m.Name)
 	if !listed {
 		return no(kind, controlplanev1.NotHealthyReason, "The Machine has no etcd member")
 	}

@@ -44,7 +44,7 @@ func (r reporter) counters(status *controlplanev1.RKE2ControlPlaneStatus) {
 // provenVersionOf returns the former version until a restart has ended, because the host may still revert the change.
 // Cluster API's topology controller continues an upgrade as soon as status.versions has no lower version.
 func (r reporter) provenVersionOf(m *clusterv1.Machine) string {
-	if seen, _ := r.Snapshot.MachineByName(m.Name); seen.Restarting() {
+	if seen, _ := r.Observation.MachineByName(m.Name); seen.Restarting() {
 		return m.Spec.Version
 	}
 	return versionOf(m)
@@ -158,7 +158,7 @@ func listOf(address string) []string {
 // order is stable. If no healthy server stays, the result has the servers that
 // may still work: a replacement has to join through one of them.
 func (r reporter) machineAddresses(method controlplanev1.RegistrationMethod) []string {
-	if r.initialized() && !r.Snapshot.WorkloadObserved() {
+	if r.initialized() && !r.Observation.WorkloadObserved() {
 		// Unreachable servers may still accept nodes. An empty list would prevent
 		// nodes from joining.
 		return r.ControlPlane.Status.AvailableServerIPs
@@ -169,7 +169,7 @@ func (r reporter) machineAddresses(method controlplanev1.RegistrationMethod) []s
 	})
 	addresses := func(fits func(model.Machine) bool) (out []string) {
 		for _, m := range machines {
-			seen, ok := r.Snapshot.MachineByName(m.Name)
+			seen, ok := r.Observation.MachineByName(m.Name)
 			if address := desired.AddressFor(m, method, r.peers(m.Name)...); ok && fits(seen) && address != "" && !slices.Contains(out, address) {
 				out = append(out, address)
 			}
@@ -185,7 +185,7 @@ func (r reporter) machineAddresses(method controlplanev1.RegistrationMethod) []s
 // peers returns the hosts at which the other servers reach the etcd member of a Machine. The hosts are known before
 // upkeep has recorded the addresses of the Node, and a worker gets its address only once.
 func (r reporter) peers(machine string) (hosts []string) {
-	member, _ := r.Snapshot.MemberOf(machine)
+	member, _ := r.Observation.MemberOf(machine)
 	for _, peer := range member.PeerURLs {
 		if u, err := url.Parse(peer); err == nil {
 			hosts = append(hosts, u.Hostname())
@@ -206,17 +206,17 @@ func (r reporter) departureRank(machine string) int {
 
 // accepts reports whether a server stays and is known to accept new nodes.
 func (r reporter) accepts(m model.Machine) bool {
-	member, listed := r.Snapshot.MemberOf(m.Name)
-	return r.mayAccept(m) && !m.Deleting && m.NodeReady() && (!r.Snapshot.ControlPlane.HasMembers() || listed && member.HealthyVoter())
+	member, listed := r.Observation.MemberOf(m.Name)
+	return r.mayAccept(m) && !m.Deleting && m.NodeReady() && (!r.Observation.ControlPlane.HasMembers() || listed && member.HealthyVoter())
 }
 
 // mayAccept reports whether a server runs, and no known fact prevents a join.
 func (r reporter) mayAccept(m model.Machine) bool {
 	api := m.Components["kube-apiserver"]
-	if !m.Node.Value.Exists || r.Snapshot.Unreachable(&m) || m.HostGone() || m.Deleting && !m.PreTerminateHook || api.Known && !api.Value {
+	if !m.Node.Value.Exists || r.Observation.Unreachable(&m) || m.HostGone() || m.Deleting && !m.PreTerminateHook || api.Known && !api.Value {
 		return false
 	}
-	member, listed := r.Snapshot.MemberOf(m.Name)
-	return !r.Snapshot.ControlPlane.HasMembers() || !r.Snapshot.Etcd.Members.Known ||
+	member, listed := r.Observation.MemberOf(m.Name)
+	return !r.Observation.ControlPlane.HasMembers() || !r.Observation.Etcd.Members.Known ||
 		listed && member.Voter() && (member.Answers.Value || !member.Answers.Known)
 }

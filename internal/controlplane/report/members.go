@@ -19,21 +19,21 @@ const (
 // etcdStatus returns the membership of etcd. What is unknown is left out, after the same grace as for conditions.
 func (r reporter) etcdStatus() *controlplanev1.EtcdStatus {
 	switch last := r.ControlPlane.Status.Etcd; {
-	case r.Snapshot.ControlPlane.Datastore == model.External, !r.initialized():
+	case r.Observation.ControlPlane.Datastore == model.External, !r.initialized():
 		return nil
-	case !r.Snapshot.ControlPlane.HasMembers():
+	case !r.Observation.ControlPlane.HasMembers():
 		return &controlplanev1.EtcdStatus{}
 	case r.keepsLastConditions() && last != nil:
 		return last.DeepCopy()
 	}
 	out := &controlplanev1.EtcdStatus{}
-	if q := quorum.StateOf(r.Snapshot); q.Confirmed || q.Lost {
+	if q := quorum.StateOf(r.Observation); q.Confirmed || q.Lost {
 		out.FailureTolerance = new(int32(q.Tolerance))
 	}
-	if !r.Snapshot.Etcd.Members.Known {
+	if !r.Observation.Etcd.Members.Known {
 		return out
 	}
-	for _, m := range r.Snapshot.Etcd.Members.Value {
+	for _, m := range r.Observation.Etcd.Members.Value {
 		out.Members = append(out.Members, memberStatus(m))
 	}
 	slices.SortStableFunc(out.Members, func(a, b controlplanev1.EtcdMemberStatus) int { return compare(a.Name, b.Name) })

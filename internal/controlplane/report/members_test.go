@@ -29,7 +29,7 @@ func etcdText(r Report) string {
 
 func TestEtcdStatus(t *testing.T) {
 	const allHealthy = "1; cp-a Leader; cp-b Voter; cp-c Voter"
-	members := func(in *Input) []model.Member { return in.Snapshot.Etcd.Members.Value }
+	members := func(in *Input) []model.Member { return in.Observation.Etcd.Members.Value }
 	for name, c := range map[string]struct {
 		change func(*Input)
 		want   string
@@ -42,15 +42,15 @@ func TestEtcdStatus(t *testing.T) {
 		"unknown is neither healthy nor lost": {func(in *Input) {
 			members(in)[1].Answers, members(in)[2].Answers = model.Unknown[bool]("no path", now), model.Unknown[bool]("no path", now)
 		}, "null; cp-a Leader; cp-b Voter is unreachable; cp-c Voter is unreachable"},
-		"the list is unknown":      {func(in *Input) { in.Snapshot.Etcd.Members.Known = false }, "null"},
+		"the list is unknown":      {func(in *Input) { in.Observation.Etcd.Members.Known = false }, "null"},
 		"a short loss of contact":  {silence, allHealthy},
 		"a long loss of contact":   {func(in *Input) { silence(in); in.LastContact = now.Add(-ContactGrace) }, "null"},
 		"no contact since a start": {func(in *Input) { silence(in); in.LastContact = time.Time{} }, "null"},
-		"no leader gets no grace":  {func(in *Input) { silence(in); in.Snapshot.Etcd.Leaderless = []string{"node-cp-a"} }, "-1"},
-		"an external datastore":    {func(in *Input) { in.Snapshot.ControlPlane.Datastore = model.External }, "not set"},
-		"no access to etcd":        {func(in *Input) { in.Snapshot.ControlPlane.Datastore = model.Inaccessible }, "null"},
+		"no leader gets no grace":  {func(in *Input) { silence(in); in.Observation.Etcd.Leaderless = []string{"node-cp-a"} }, "-1"},
+		"an external datastore":    {func(in *Input) { in.Observation.ControlPlane.Datastore = model.External }, "not set"},
+		"no access to etcd":        {func(in *Input) { in.Observation.ControlPlane.Datastore = model.Inaccessible }, "null"},
 		"no server has started": {func(in *Input) {
-			in.ControlPlane.Status.Initialization.ControlPlaneInitialized, in.Snapshot.ControlPlane.Initialized = nil, false
+			in.ControlPlane.Status.Initialization.ControlPlaneInitialized, in.Observation.ControlPlane.Initialized = nil, false
 		}, "not set"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -65,7 +65,7 @@ func TestEtcdStatus(t *testing.T) {
 func TestEtcdStatusIgnoresLagsAndErrorTexts(t *testing.T) {
 	status := func(n uint64, alarms ...string) any {
 		in := healthy(5)
-		members := in.Snapshot.Etcd.Members.Value
+		members := in.Observation.Etcd.Members.Value
 		members[0].Lag, members[1].Lag, members[2].Alarms = n, model.MaxLag+n, alarms
 		members[3].Answers = model.Unknown[bool](fmt.Sprint("attempt ", n), now)
 		silent(&in, 4)
@@ -78,7 +78,7 @@ func TestEtcdStatusIgnoresLagsAndErrorTexts(t *testing.T) {
 func TestEtcdStatusFitsTheSchema(t *testing.T) {
 	g, in := NewWithT(t), healthy(1)
 	for range 40 {
-		in.Snapshot.Etcd.Members.Value = append(in.Snapshot.Etcd.Members.Value, model.Member{
+		in.Observation.Etcd.Members.Value = append(in.Observation.Etcd.Members.Value, model.Member{
 			Name: strings.Repeat("ä", 600), Answers: model.Known(true, now), Alarms: []string{strings.Repeat("A", 600)},
 		})
 	}
@@ -95,9 +95,9 @@ func TestCertificatesExpireAt(t *testing.T) {
 	in.Machines[0].Status.CertificatesExpiryDate, in.Machines[1].Status.CertificatesExpiryDate = second, first
 	g.Expect(Make(in).Status.CertificatesExpireAt).To(Equal(first))
 
-	in.Snapshot.Machines[1].Deleting = true
+	in.Observation.Machines[1].Deleting = true
 	in.ControlPlane.Status = Make(in).Status
 	g.Expect(in.ControlPlane.Status.CertificatesExpireAt).To(Equal(first), "a server that is being drained")
-	in.Snapshot.Etcd.Members.Value = slices.Delete(in.Snapshot.Etcd.Members.Value, 1, 2)
+	in.Observation.Etcd.Members.Value = slices.Delete(in.Observation.Etcd.Members.Value, 1, 2)
 	g.Expect(Make(in).Status.CertificatesExpireAt).To(Equal(second), "a server that has left")
 }

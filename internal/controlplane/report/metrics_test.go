@@ -10,25 +10,25 @@ import (
 
 func TestHealthOf(t *testing.T) {
 	in := healthy(5)
-	if got := HealthOf(in.Snapshot); got != (MemberHealth{Known: true, Healthy: 5, FailureTolerance: 2}) {
+	if got := HealthOf(in.Observation); got != (MemberHealth{Known: true, Healthy: 5, FailureTolerance: 2}) {
 		t.Errorf("%+v", got)
 	}
 	silent(&in, 1)
-	in.Snapshot.Etcd.Members.Value[2].Answers = model.Unknown[bool]("no answer", now)
-	in.Snapshot.Etcd.Members.Value = append(in.Snapshot.Etcd.Members.Value, model.Member{ID: 9, Learner: true, Name: "new", Answers: model.Known(true, now)})
-	if got := HealthOf(in.Snapshot); got != (MemberHealth{Known: true, Healthy: 3, Unhealthy: 1, Unreachable: 1, Joining: 1}) {
+	in.Observation.Etcd.Members.Value[2].Answers = model.Unknown[bool]("no answer", now)
+	in.Observation.Etcd.Members.Value = append(in.Observation.Etcd.Members.Value, model.Member{ID: 9, Learner: true, Name: "new", Answers: model.Known(true, now)})
+	if got := HealthOf(in.Observation); got != (MemberHealth{Known: true, Healthy: 3, Unhealthy: 1, Unreachable: 1, Joining: 1}) {
 		t.Errorf("%+v", got)
 	}
 	silent(&in, 0)
-	if got := HealthOf(in.Snapshot); got.FailureTolerance != 0 {
+	if got := HealthOf(in.Observation); got.FailureTolerance != 0 {
 		t.Errorf("the unreachable voter may work: %+v", got)
 	}
 	silent(&in, 2)
-	if got := HealthOf(in.Snapshot); got.FailureTolerance != -1 {
+	if got := HealthOf(in.Observation); got.FailureTolerance != -1 {
 		t.Errorf("%+v", got)
 	}
 	silence(&in)
-	if got := HealthOf(in.Snapshot); got != (MemberHealth{}) {
+	if got := HealthOf(in.Observation); got != (MemberHealth{}) {
 		t.Errorf("%+v", got)
 	}
 }

@@ -19,7 +19,7 @@ func (r reporter) caprke2Conditions(m *clusterv1.Machine, seen model.Machine) []
 	}
 	const member = controlplanev1.MachineEtcdMemberHealthyCondition
 	gated := slices.ContainsFunc(m.Spec.ReadinessGates, func(gate clusterv1.MachineReadinessGate) bool { return gate.ConditionType == member })
-	if gated && r.Snapshot.ControlPlane.Datastore == model.External {
+	if gated && r.Observation.ControlPlane.Datastore == model.External {
 		// Without the condition, the Machine would never become ready.
 		out = append(out, yes(member, controlplanev1.HealthyReason, "The server uses an external datastore and needs no etcd member"))
 	}

@@ -26,7 +26,7 @@ func TestConditionsOfTheNode(t *testing.T) {
 		"not read":            {model.Unknown[model.Node]("no connection", now), isUnknown, isUnknown},
 	} {
 		in := healthy(3)
-		in.Snapshot.Machines[0].Node = c.node
+		in.Observation.Machines[0].Node = c.node
 		conditions := Make(in).MachineConditions["cp-a"]
 		if !is(conditions, "AgentHealthy", c.agent) || !is(conditions, "NodeMetadataUpToDate", c.metadata) {
 			t.Errorf("%s: %+v", name, conditions)
@@ -36,7 +36,7 @@ func TestConditionsOfTheNode(t *testing.T) {
 
 func TestGateOnTheMemberOpensWithAnExternalDatastore(t *testing.T) {
 	in := healthy(2)
-	in.Snapshot.ControlPlane.Datastore = model.External
+	in.Observation.ControlPlane.Datastore = model.External
 	in.Machines[0].Spec.ReadinessGates = []clusterv1.MachineReadinessGate{{ConditionType: "EtcdMemberHealthy"}}
 	conditions := Make(in).MachineConditions
 	if !is(conditions["cp-a"], "EtcdMemberHealthy", isTrue) {
@@ -65,8 +65,8 @@ func TestTheReasonOfAnUnhealthyPodDoesNotDependOnItsMessage(t *testing.T) {
 
 func TestInheritedNodeIsNeverSettled(t *testing.T) {
 	in := healthy(3)
-	in.Snapshot.Machines[0].InheritedNode = "old"
-	in.Decision = plan.Decide(in.Snapshot)
+	in.Observation.Machines[0].InheritedNode = "old"
+	in.Decision = plan.Decide(in.Observation)
 	r := Make(in)
 	v := r.Verdict.Verdict
 	if v.State != verdict.NeedsOperator || v.Runbook() != model.RunbookNodeRemains || !strings.Contains(v.Message, "Node old") {
@@ -82,7 +82,7 @@ func TestInheritedNodeIsNeverSettled(t *testing.T) {
 
 func TestNodeThatStaysNeedsAnOperator(t *testing.T) {
 	in := healthy(3)
-	in.Snapshot.FormerNodes = []model.FormerNode{{Name: "old", Machine: "cp-0", Deleting: true}}
+	in.Observation.PreviousNodes = []model.PreviousNode{{Name: "old", Machine: "cp-0", Deleting: true}}
 	for _, want := range []verdict.State{verdict.Progressing, verdict.NeedsOperator} {
 		verdictAfter(t, &in, plan.Of(plan.DeleteNodeOfRemovedServer).Patience)
 		if v := Make(in).Verdict; v.State != want || v.Rule != plan.DeleteNodeOfRemovedServer {

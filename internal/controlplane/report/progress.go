@@ -50,7 +50,7 @@ func (r reporter) rollingOut(held []string) metav1.Condition {
 	reasons := map[string][]string{}
 	var order []string
 	outdated := 0
-	for _, m := range r.Snapshot.Machines {
+	for _, m := range r.Observation.Machines {
 		if m.UpToDate() {
 			continue
 		}
@@ -63,10 +63,10 @@ func (r reporter) rollingOut(held []string) metav1.Condition {
 		}
 	}
 	// The Cluster shows this condition, and a tool that waits for the Cluster must see the last health check.
-	if c := r.Snapshot.ControlPlane; outdated == 0 && c.Place == model.PlaceTaken && !c.Deleting {
+	if c := r.Observation.ControlPlane; outdated == 0 && c.Slot == model.SlotTaken && !c.Deleting {
 		return yes(kind, controlplanev1.RollingOutReason, withHeld("All Machines are up-to-date, and the rollout ends when the health has lasted", held))
 	}
-	if outdated == 0 || r.Snapshot.ControlPlane.Deleting {
+	if outdated == 0 || r.Observation.ControlPlane.Deleting {
 		return no(kind, controlplanev1.NotRollingOutReason, "")
 	}
 	slices.Sort(order)
@@ -74,7 +74,7 @@ func (r reporter) rollingOut(held []string) metav1.Condition {
 	for _, reason := range order {
 		lines = append(lines, fmt.Sprintf("%s (%s)", reason, strings.Join(reasons[reason], ", ")))
 	}
-	message := fmt.Sprintf("Rolling out %d of %d Machines that are not up-to-date:\n%s", outdated, len(r.Snapshot.Machines), list(lines))
+	message := fmt.Sprintf("Rolling out %d of %d Machines that are not up-to-date:\n%s", outdated, len(r.Observation.Machines), list(lines))
 	if len(held) > 0 {
 		message += "\nWaiting:\n" + list(held)
 	}
@@ -85,16 +85,16 @@ func (r reporter) rollingOut(held []string) metav1.Condition {
 // replacement of a deleted Machine also counts as scaling up.
 func (r reporter) scalingUp(held []string) metav1.Condition {
 	const kind = controlplanev1.ScalingUpCondition
-	staying, desired := 0, r.Snapshot.ControlPlane.Replicas
-	for _, m := range r.Snapshot.Machines {
+	staying, desired := 0, r.Observation.ControlPlane.Replicas
+	for _, m := range r.Observation.Machines {
 		if !m.Deleting {
 			staying++
 		}
 	}
-	if r.Snapshot.ControlPlane.Deleting || staying >= desired {
+	if r.Observation.ControlPlane.Deleting || staying >= desired {
 		message := ""
-		if t := r.Snapshot.Cluster.Template; t.Known && !t.Value && !r.Snapshot.ControlPlane.Deleting {
-			message = fmt.Sprintf("Scaling up would be blocked because infrastructure template %s does not exist", r.Snapshot.Cluster.TemplateName)
+		if t := r.Observation.Cluster.Template; t.Known && !t.Value && !r.Observation.ControlPlane.Deleting {
+			message = fmt.Sprintf("Scaling up would be blocked because infrastructure template %s does not exist", r.Observation.Cluster.TemplateName)
 		}
 		return no(kind, controlplanev1.NotScalingUpReason, message)
 	}
@@ -105,31 +105,31 @@ func (r reporter) scalingUp(held []string) metav1.Condition {
 // Machines that are being deleted.
 func (r reporter) scalingDown(held []string) metav1.Condition {
 	const kind = controlplanev1.ScalingDownCondition
-	desired := r.Snapshot.ControlPlane.Replicas
-	if r.Snapshot.ControlPlane.Deleting {
+	desired := r.Observation.ControlPlane.Replicas
+	if r.Observation.ControlPlane.Deleting {
 		desired = 0
 	}
-	if len(r.Snapshot.Machines) <= desired {
+	if len(r.Observation.Machines) <= desired {
 		return no(kind, controlplanev1.NotScalingDownReason, "")
 	}
-	message := fmt.Sprintf("Scaling down from %d to %d servers", len(r.Snapshot.Machines), desired)
+	message := fmt.Sprintf("Scaling down from %d to %d servers", len(r.Observation.Machines), desired)
 	return yes(kind, controlplanev1.ScalingDownReason, withHeld(message, held))
 }
 
 func (r reporter) deleting(held []string) metav1.Condition {
 	const kind = controlplanev1.DeletingCondition
-	if !r.Snapshot.ControlPlane.Deleting {
+	if !r.Observation.ControlPlane.Deleting {
 		return no(kind, controlplanev1.NotDeletingReason, "")
 	}
 	var names []string
-	for _, m := range r.Snapshot.Machines {
+	for _, m := range r.Observation.Machines {
 		names = append(names, m.Name)
 	}
 	switch {
 	case len(names) == 0 && len(held) == 0:
 		return yes(kind, controlplanev1.DeletionCompletedReason, "")
-	case r.Snapshot.Cluster.Workers > 0:
-		message := fmt.Sprintf("Waiting for %d worker Machines or MachinePools to be deleted", r.Snapshot.Cluster.Workers)
+	case r.Observation.Cluster.Workers > 0:
+		message := fmt.Sprintf("Waiting for %d worker Machines or MachinePools to be deleted", r.Observation.Cluster.Workers)
 		return yes(kind, controlplanev1.WaitingForWorkersDeletionReason, withHeld(message, held))
 	default:
 		message := "Waiting for Machines to be deleted: " + strings.Join(names, ", ")

@@ -15,7 +15,7 @@ import (
 func (r reporter) remediating() metav1.Condition {
 	const kind = controlplanev1.RemediatingCondition
 	var lines []string
-	for _, m := range r.Snapshot.Machines {
+	for _, m := range r.Observation.Machines {
 		if m.Unhealthy == nil {
 			continue
 		}
@@ -29,8 +29,8 @@ func (r reporter) remediating() metav1.Condition {
 			lines = append(lines, fmt.Sprintf("Machine %s is to be replaced", m.Name))
 		}
 	}
-	if record := r.Snapshot.ControlPlane.Remediation.InProgress; record != nil && !r.Snapshot.ControlPlane.Deleting {
-		if _, there := r.Snapshot.MachineByName(record.Machine); !there {
+	if record := r.Observation.ControlPlane.Remediation.InProgress; record != nil && !r.Observation.ControlPlane.Deleting {
+		if _, there := r.Observation.MachineByName(record.Machine); !there {
 			lines = append(lines, fmt.Sprintf("Machine %s is deleted and its replacement is not created yet", record.Machine))
 		}
 	}
@@ -81,9 +81,9 @@ func (r reporter) lastRemediation() *controlplanev1.LastRemediationStatus {
 			last = &controlplanev1.LastRemediationStatus{Machine: record.Machine, Timestamp: metav1.NewTime(record.At), RetryCount: record.Retry}
 		}
 	}
-	consider(r.Snapshot.ControlPlane.Remediation.InProgress)
-	for i := range r.Snapshot.Machines {
-		consider(r.Snapshot.Machines[i].RemediationFor)
+	consider(r.Observation.ControlPlane.Remediation.InProgress)
+	for i := range r.Observation.Machines {
+		consider(r.Observation.Machines[i].RemediationFor)
 	}
 	return last
 }

@@ -21,7 +21,7 @@ func mark(in *Input, i int) *model.Machine {
 		metav1.Condition{Type: clusterv1.MachineHealthCheckSucceededCondition, Status: isFalse, Reason: "UnhealthyNode", Message: "Node not Ready"},
 		metav1.Condition{Type: clusterv1.MachineOwnerRemediatedCondition, Status: isFalse, Reason: clusterv1.MachineOwnerRemediatedWaitingForRemediationReason},
 	)
-	m := &in.Snapshot.Machines[i]
+	m := &in.Observation.Machines[i]
 	m.Unhealthy = &model.RemediationRequest{Since: now.Add(-time.Minute), Why: "Node not Ready"}
 	m.Node.Value.Ready, m.Node.Value.ReadySince = model.ConditionUnknown, now.Add(-5*time.Minute)
 	return m
@@ -48,25 +48,25 @@ func TestRemediationIsReported(t *testing.T) {
 		"a limit is reached": {func(in *Input) {
 			silent(in, 1)
 			none := 0
-			in.Snapshot.ControlPlane.Remediation = model.RemediationPolicy{MaxRetry: &none, MinHealthyPeriod: time.Hour}
+			in.Observation.ControlPlane.Remediation = model.RemediationPolicy{MaxRetry: &none, MinHealthyPeriod: time.Hour}
 			mark(in, 1).RemediationFor = record(0, time.Minute)
 		}, isTrue, "0 replacements in a row are the limit", controlplanev1.MachineCannotBeRemediatedReason},
 		"too soon": {func(in *Input) {
 			silent(in, 1)
-			in.Snapshot.ControlPlane.Remediation = model.RemediationPolicy{RetryPeriod: time.Hour}
+			in.Observation.ControlPlane.Remediation = model.RemediationPolicy{RetryPeriod: time.Hour}
 			mark(in, 1).RemediationFor = record(0, time.Minute)
 		}, isTrue, "the retry period is 1h0m0s", controlplanev1.MachineRemediationDeferredReason},
-		"gone, and its replacement not made": {func(in *Input) { in.Snapshot.ControlPlane.Remediation.InProgress = record(0, time.Minute) }, isTrue,
+		"gone, and its replacement not made": {func(in *Input) { in.Observation.ControlPlane.Remediation.InProgress = record(0, time.Minute) }, isTrue,
 			"* Machine cp-x is deleted and its replacement is not created yet", ""},
 		"not while all is deleted": {func(in *Input) {
-			in.Snapshot.ControlPlane.Remediation.InProgress = record(0, time.Minute)
-			in.Snapshot.ControlPlane.Deleting = true
+			in.Observation.ControlPlane.Remediation.InProgress = record(0, time.Minute)
+			in.Observation.ControlPlane.Deleting = true
 		}, isFalse, "", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			in := healthy(3)
 			c.change(&in)
-			in.Decision = plan.Decide(in.Snapshot)
+			in.Decision = plan.Decide(in.Observation)
 			r := Make(in)
 			if got := condition(t, r, controlplanev1.RemediatingCondition); got.Status != c.status || !strings.Contains(got.Message, c.says) {
 				t.Errorf("Remediating is %s, %q", got.Status, got.Message)
@@ -107,7 +107,7 @@ func TestLastRemediation(t *testing.T) {
 	} {
 		in := healthy(3)
 		in.ControlPlane.Status.LastRemediation = c.status
-		c.change(&in.Snapshot)
+		c.change(&in.Observation)
 		if diff := cmp.Diff(c.want, Make(in).Status.LastRemediation); diff != "" {
 			t.Errorf("%s: %s", name, diff)
 		}
@@ -124,7 +124,7 @@ func TestCountersInOddStates(t *testing.T) {
 	}{
 		"no Machine":                {0, func(*Input) {}, [4]int32{}, ""},
 		"out of contact":            {3, func(in *Input) { silence(in); in.LastContact = time.Time{} }, [4]int32{3, 3, 3, 3}, "v1.36.3+rke2r1"},
-		"one leaves":                {3, func(in *Input) { in.Snapshot.Machines[0].Deleting = true }, [4]int32{3, 3, 3, 3}, "v1.36.3+rke2r1"},
+		"one leaves":                {3, func(in *Input) { in.Observation.Machines[0].Deleting = true }, [4]int32{3, 3, 3, 3}, "v1.36.3+rke2r1"},
 		"core has said nothing yet": {2, func(in *Input) { in.Machines[1].Status.Conditions = nil }, [4]int32{2, 1, 1, 2}, "v1.36.3+rke2r1"},
 		"the node runs another release": {2, func(in *Input) {
 			in.Machines[1].Status.NodeInfo = &corev1.NodeSystemInfo{KubeletVersion: "v1.36.3+rke2r0"}

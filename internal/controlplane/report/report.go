@@ -29,16 +29,16 @@ type Input struct {
 	// Machines are the owned Machines, with the conditions of the Machine
 	// controller.
 	Machines []*clusterv1.Machine
-	// Snapshot and Decision are the last of the reconcile.
-	Snapshot model.Observation
-	Decision model.Decision
+	// Observation and Decision are the last of the reconcile.
+	Observation model.Observation
+	Decision    model.Decision
 	// Order contains the names of the Machines that are to be replaced or deleted,
 	// in order.
 	Order []string
 	// Restarts contains the names of the Machines that are to be changed in place, in order.
 	Restarts []string
-	// Obstacles are the reasons why a Machine can't be changed in place, by Machine name.
-	Obstacles map[string][]string
+	// ReplacementReasons are the reasons why a Machine can't be changed in place, by Machine name.
+	ReplacementReasons map[string][]string
 	// Held are the waits that block all rollouts.
 	Held []model.Wait
 	// LastContact is when the workload cluster was last observed, zero for never.
@@ -82,7 +82,7 @@ func Make(in Input) Report {
 	for _, m := range in.Machines {
 		machineConditions[m.Name] = r.machineConditions(m)
 	}
-	r.machines = withConditions(in.Machines, machineConditions, in.Snapshot.Now)
+	r.machines = withConditions(in.Machines, machineConditions, in.Observation.Now)
 	r.counters(&status)
 	status.ObservedGeneration = in.ControlPlane.Generation
 	status.Selector = selector(in.Cluster.Name)
@@ -93,12 +93,12 @@ func Make(in Input) Report {
 	status.Rollout = r.rollout()
 	others := r.conditions()
 	r.verdict = r.judge(others)
-	status.Verdict = stored(r.verdict.Record)
+	status.Verdict = stored(r.verdict.Memory)
 	status.Waits = r.waits()
 	for _, c := range r.withVerdict(others) {
-		set(&status.Conditions, c, in.ControlPlane.Generation, in.Snapshot.Now)
+		set(&status.Conditions, c, in.ControlPlane.Generation, in.Observation.Now)
 	}
-	if !r.Snapshot.ControlPlane.HasMembers() {
+	if !r.Observation.ControlPlane.HasMembers() {
 		status.Conditions = remove(status.Conditions, controlplanev1.EtcdClusterHealthyCondition)
 	}
 	return Report{Status: status, MachineConditions: machineConditions, Verdict: r.verdict}
@@ -120,7 +120,7 @@ func (r reporter) conditions() []metav1.Condition {
 		r.machinesUpToDate(),
 		r.remediating(),
 	}
-	if r.Snapshot.ControlPlane.HasMembers() {
+	if r.Observation.ControlPlane.HasMembers() {
 		out = append(out, r.etcd())
 	}
 	if c, ok := r.upkeep(); ok {
@@ -139,18 +139,18 @@ func (r reporter) initialized() bool {
 		return true
 	}
 	stays := func(m model.Machine) bool { return !m.Deleting }
-	if !r.Snapshot.ControlPlane.Initialized || !slices.ContainsFunc(r.Snapshot.Machines, stays) {
+	if !r.Observation.ControlPlane.Initialized || !slices.ContainsFunc(r.Observation.Machines, stays) {
 		return false
 	}
 	joined := func(m model.Member) bool { return m.Voter() && m.Started() }
-	return !r.Snapshot.ControlPlane.HasMembers() || slices.ContainsFunc(r.Snapshot.Etcd.Members.Value, joined)
+	return !r.Observation.ControlPlane.HasMembers() || slices.ContainsFunc(r.Observation.Etcd.Members.Value, joined)
 }
 
 // keepsLastConditions reports whether the previous conditions stay because the
 // workload cluster has been unreachable for a short time only.
 func (r reporter) keepsLastConditions() bool {
-	return r.initialized() && !r.Snapshot.WorkloadObserved() && !quorum.StateOf(r.Snapshot).Lost && !r.LastContact.IsZero() &&
-		r.Snapshot.Now.Sub(r.LastContact) < ContactGrace
+	return r.initialized() && !r.Observation.WorkloadObserved() && !quorum.StateOf(r.Observation).Lost && !r.LastContact.IsZero() &&
+		r.Observation.Now.Sub(r.LastContact) < ContactGrace
 }
 
 // lastCondition returns a condition of the control plane's current status.

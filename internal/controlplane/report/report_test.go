@@ -33,19 +33,19 @@ func TestNoContradictions(t *testing.T) {
 					}
 				}
 				healthy := 0
-				for _, m := range in.Snapshot.Etcd.Members.Value {
+				for _, m := range in.Observation.Etcd.Members.Value {
 					if m.HealthyVoter() {
 						healthy++
 					}
 				}
-				if healthy*2 <= len(in.Snapshot.Etcd.Members.Value) && status("EtcdClusterHealthy") == isFalse {
+				if healthy*2 <= len(in.Observation.Etcd.Members.Value) && status("EtcdClusterHealthy") == isFalse {
 					t.Errorf("Available without quorum: %s", condition(t, r, "EtcdClusterHealthy").Message)
 				}
 			}
 			if status("Deleting") == isTrue && (status("RollingOut") == isTrue || status("ScalingUp") == isTrue) {
 				t.Error("a control plane that is being deleted neither rolls out nor grows")
 			}
-			if (status("MachinesUpToDate") == isTrue) == (status("RollingOut") == isTrue) && len(in.Machines) > 0 && !in.Snapshot.ControlPlane.Deleting {
+			if (status("MachinesUpToDate") == isTrue) == (status("RollingOut") == isTrue) && len(in.Machines) > 0 && !in.Observation.ControlPlane.Deleting {
 				t.Errorf("MachinesUpToDate=%s and RollingOut=%s", status("MachinesUpToDate"), status("RollingOut"))
 			}
 			var all strings.Builder
@@ -71,7 +71,7 @@ func TestReportIsStable(t *testing.T) {
 			in, first := made(name)
 			in.ControlPlane = in.ControlPlane.DeepCopy()
 			in.ControlPlane.Status = first.Status
-			in.Snapshot.Now = now.Add(time.Minute)
+			in.Observation.Now = now.Add(time.Minute)
 			in.LastContact = in.LastContact.Add(0)
 			if second := Make(in); !reflect.DeepEqual(first.Status, second.Status) {
 				t.Errorf("the status changed from\n%+v\nto\n%+v", first.Status, second.Status)
@@ -119,12 +119,15 @@ func TestInitialized(t *testing.T) {
 		change func(in *Input)
 		want   bool
 	}{
-		"API and voter":     {func(*Input) {}, true},
-		"a learner only":    {func(in *Input) { in.Snapshot.Etcd.Members.Value[0].Learner = true }, false},
-		"not started":       {func(in *Input) { in.Snapshot.Etcd.Members.Value[0].Name = "" }, false},
-		"no answer yet":     {func(in *Input) { in.Snapshot.ControlPlane.Initialized = false; silence(in) }, false},
-		"it is going":       {func(in *Input) { in.Snapshot.Machines[0].Deleting = true }, false},
-		"external database": {func(in *Input) { in.Snapshot.ControlPlane.Datastore = model.External; in.Snapshot.Etcd = model.Etcd{} }, true},
+		"API and voter":  {func(*Input) {}, true},
+		"a learner only": {func(in *Input) { in.Observation.Etcd.Members.Value[0].Learner = true }, false},
+		"not started":    {func(in *Input) { in.Observation.Etcd.Members.Value[0].Name = "" }, false},
+		"no answer yet":  {func(in *Input) { in.Observation.ControlPlane.Initialized = false; silence(in) }, false},
+		"it is going":    {func(in *Input) { in.Observation.Machines[0].Deleting = true }, false},
+		"external database": {func(in *Input) {
+			in.Observation.ControlPlane.Datastore = model.External
+			in.Observation.Etcd = model.Etcd{}
+		}, true},
 	} {
 		if got := begin(test.change); got != test.want {
 			t.Errorf("%s: initialized is %v", name, got)
@@ -135,8 +138,8 @@ func TestInitialized(t *testing.T) {
 func TestExternalDatastoreHasNoEtcdCondition(t *testing.T) {
 	in := healthy(2)
 	in.ControlPlane.Status = Make(in).Status
-	in.Snapshot.ControlPlane.Datastore = model.External
-	in.Snapshot.Etcd = model.Etcd{}
+	in.Observation.ControlPlane.Datastore = model.External
+	in.Observation.Etcd = model.Etcd{}
 	r := Make(in)
 	if _, ok := find(r.Status.Conditions, "EtcdClusterHealthy"); ok {
 		t.Error("there is a condition about etcd members that do not exist")
@@ -153,7 +156,7 @@ func TestCounters(t *testing.T) {
 	in.Machines[2].Spec.Version = "v1.36.3+rke2r10"
 	in.Machines[2].Status.NodeInfo = nil
 	in.Machines[0].Status.Conditions[0].Status = isFalse
-	in.Snapshot.Machines[1].Outdated = []string{"version"}
+	in.Observation.Machines[1].Outdated = []string{"version"}
 	s := Make(in).Status
 	if *s.Replicas != 3 || *s.ReadyReplicas != 2 || *s.AvailableReplicas != 3 || *s.UpToDateReplicas != 2 {
 		t.Errorf("counters %d %d %d %d", *s.Replicas, *s.ReadyReplicas, *s.AvailableReplicas, *s.UpToDateReplicas)
@@ -169,8 +172,8 @@ func TestCounters(t *testing.T) {
 
 func TestServerAddresses(t *testing.T) {
 	deleteAll := func(in *Input) {
-		for i := range in.Snapshot.Machines {
-			in.Snapshot.Machines[i].Deleting, in.Snapshot.Machines[i].PreTerminateHook = true, true
+		for i := range in.Observation.Machines {
+			in.Observation.Machines[i].Deleting, in.Observation.Machines[i].PreTerminateHook = true, true
 		}
 	}
 	for name, test := range map[string]struct {
@@ -181,9 +184,9 @@ func TestServerAddresses(t *testing.T) {
 		"default":                   {"", func(*Input) {}, "10.0.0.1"},
 		"internal first":            {controlplanev1.RegistrationInternalFirst, func(*Input) {}, "10.1.0.1 10.1.0.2 10.1.0.3"},
 		"external only":             {controlplanev1.RegistrationExternalOnlyIPs, func(*Input) {}, "192.0.2.1 192.0.2.2 192.0.2.3"},
-		"not the one that leaves":   {controlplanev1.RegistrationInternalFirst, func(in *Input) { in.Snapshot.Machines[0].Deleting = true }, "10.1.0.2 10.1.0.3"},
-		"not one that is not Ready": {controlplanev1.RegistrationInternalFirst, func(in *Input) { in.Snapshot.Machines[1].Node.Value.Ready = model.ConditionFalse }, "10.1.0.1 10.1.0.3"},
-		"not a learner":             {controlplanev1.RegistrationInternalFirst, func(in *Input) { in.Snapshot.Etcd.Members.Value[2].Learner = true }, "10.1.0.1 10.1.0.2"},
+		"not the one that leaves":   {controlplanev1.RegistrationInternalFirst, func(in *Input) { in.Observation.Machines[0].Deleting = true }, "10.1.0.2 10.1.0.3"},
+		"not one that is not Ready": {controlplanev1.RegistrationInternalFirst, func(in *Input) { in.Observation.Machines[1].Node.Value.Ready = model.ConditionFalse }, "10.1.0.1 10.1.0.3"},
+		"not a learner":             {controlplanev1.RegistrationInternalFirst, func(in *Input) { in.Observation.Etcd.Members.Value[2].Learner = true }, "10.1.0.1 10.1.0.2"},
 		"the last known without contact": {controlplanev1.RegistrationInternalFirst, func(in *Input) {
 			silence(in)
 			in.ControlPlane.Status.AvailableServerIPs = []string{"10.1.0.9"}
@@ -191,19 +194,19 @@ func TestServerAddresses(t *testing.T) {
 		"all are held": {controlplanev1.RegistrationInternalFirst, deleteAll, "10.1.0.1 10.1.0.2 10.1.0.3"},
 		"one is held, one released, one stopped": {controlplanev1.RegistrationInternalFirst, func(in *Input) {
 			deleteAll(in)
-			in.Snapshot.Machines[0].PreTerminateHook = false
-			in.Snapshot.Etcd.Members.Value[1].Answers = model.Known(false, now)
+			in.Observation.Machines[0].PreTerminateHook = false
+			in.Observation.Etcd.Members.Value[1].Answers = model.Known(false, now)
 		}, "10.1.0.3"},
 		"the only one that stays has no API server": {controlplanev1.RegistrationInternalFirst, func(in *Input) {
 			deleteAll(in)
-			in.Snapshot.Machines[0].Deleting = false
-			in.Snapshot.Machines[0].Components["kube-apiserver"] = model.Known(false, now)
+			in.Observation.Machines[0].Deleting = false
+			in.Observation.Machines[0].Components["kube-apiserver"] = model.Known(false, now)
 		}, "10.1.0.2 10.1.0.3"},
 		"internal only":    {controlplanev1.RegistrationInternalOnlyIPs, func(*Input) {}, "10.1.0.1 10.1.0.2 10.1.0.3"},
 		"the endpoint":     {controlplanev1.RegistrationControlPlaneEndpoint, func(*Input) {}, "10.0.0.1"},
 		"who goes is last": {controlplanev1.RegistrationInternalFirst, func(in *Input) { in.Order = []string{"cp-a", "cp-b"} }, "10.1.0.3 10.1.0.2 10.1.0.1"},
 		"the address of the etcd member": {controlplanev1.RegistrationInternalFirst, func(in *Input) {
-			in.Snapshot.Etcd.Members.Value[0].PeerURLs = []string{"https://10.2.0.1:2380"}
+			in.Observation.Etcd.Members.Value[0].PeerURLs = []string{"https://10.2.0.1:2380"}
 		}, "10.2.0.1 10.1.0.2 10.1.0.3"},
 		"internal only, one has none": {controlplanev1.RegistrationInternalOnlyIPs, func(in *Input) {
 			in.Machines[0].Status.Addresses = clusterv1.MachineAddresses{{Type: clusterv1.MachineExternalIP, Address: "192.0.2.1"}}
@@ -227,10 +230,10 @@ func TestServerAddresses(t *testing.T) {
 
 func TestMachineConditions(t *testing.T) {
 	in := healthy(3)
-	in.Snapshot.Machines[0].Deleting, in.Snapshot.Machines[0].Phase = true, model.PhaseWaitingForPreTerm
-	in.Snapshot.Etcd.Members.Value[0].Machine = ""
-	in.Snapshot.Machines[1].NodeName = ""
-	in.Snapshot.Machines[1].Outdated = []string{"version v1, desired v2"}
+	in.Observation.Machines[0].Deleting, in.Observation.Machines[0].Phase = true, model.PhaseWaitingForPreTerm
+	in.Observation.Etcd.Members.Value[0].Machine = ""
+	in.Observation.Machines[1].NodeName = ""
+	in.Observation.Machines[1].Outdated = []string{"version v1, desired v2"}
 	silent(&in, 2)
 	r := Make(in)
 	for _, test := range []struct {

@@ -21,13 +21,13 @@ const (
 func (r reporter) rollout() *controlplanev1.RolloutStatus {
 	out := &controlplanev1.RolloutStatus{}
 	for _, name := range r.pending() {
-		m, ok := r.Snapshot.MachineByName(name)
+		m, ok := r.Observation.MachineByName(name)
 		if !ok || m.UpToDate() || len(out.Pending) == maxPending {
 			continue
 		}
 		out.Pending = append(out.Pending, controlplanev1.PendingReplacement{
 			Machine: name, Reasons: slices.Clone(m.Outdated[:min(len(m.Outdated), maxReasons)]),
-			Obstacles: slices.Clone(r.Obstacles[name][:min(len(r.Obstacles[name]), maxReasons)]),
+			Obstacles: slices.Clone(r.ReplacementReasons[name][:min(len(r.ReplacementReasons[name]), maxReasons)]),
 		})
 	}
 	if len(out.Pending) > 0 {
@@ -49,8 +49,8 @@ func (r reporter) rollout() *controlplanev1.RolloutStatus {
 // Require, a server may get neither.
 func (r reporter) pending() []string {
 	all := slices.Concat(r.Restarts, r.Order)
-	for _, m := range r.Snapshot.Machines {
-		if r.Snapshot.ControlPlane.InPlace == model.InPlaceRequire && !m.Deleting {
+	for _, m := range r.Observation.Machines {
+		if r.Observation.ControlPlane.InPlace == model.InPlaceRequire && !m.Deleting {
 			all = append(all, m.Name)
 		}
 	}
@@ -67,7 +67,7 @@ func (r reporter) pending() []string {
 // the time.
 func (r reporter) nextTime() time.Time {
 	var first time.Time
-	for _, m := range r.Snapshot.Machines {
+	for _, m := range r.Observation.Machines {
 		if m.Deleting || !m.UpToDate() || m.OutdatedAt.IsZero() {
 			continue
 		}

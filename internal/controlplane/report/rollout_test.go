@@ -15,7 +15,7 @@ import (
 // The status contains all outdated servers with the reasons, even if the rollout does not continue.
 func TestRolloutPreview(t *testing.T) {
 	outdated := func(in *Input, i int, reasons ...string) {
-		in.Snapshot.Machines[i].Outdated = reasons
+		in.Observation.Machines[i].Outdated = reasons
 	}
 	held := []model.Wait{{Message: "rollouts are held: freeze"}}
 	later, sooner := now.Add(48*time.Hour+time.Millisecond), now.Add(24*time.Hour)
@@ -37,14 +37,14 @@ func TestRolloutPreview(t *testing.T) {
 			Held: []string{"rollouts are held: freeze"},
 		}},
 		"by the time": {func(in *Input) {
-			in.Snapshot.Machines[0].OutdatedAt, in.Snapshot.Machines[1].OutdatedAt = later, sooner
+			in.Observation.Machines[0].OutdatedAt, in.Observation.Machines[1].OutdatedAt = later, sooner
 		}, &controlplanev1.RolloutStatus{NextTime: metav1.NewTime(sooner)}},
 		"who is outdated or leaves has no next time": {func(in *Input) {
 			for i, at := range []time.Time{sooner, sooner, later} {
-				in.Snapshot.Machines[i].OutdatedAt = at
+				in.Observation.Machines[i].OutdatedAt = at
 			}
 			outdated(in, 0, "version v1, desired v2")
-			in.Snapshot.Machines[1].Deleting = true
+			in.Observation.Machines[1].Deleting = true
 		}, &controlplanev1.RolloutStatus{NextTime: metav1.NewTime(now.Add(48 * time.Hour))}},
 	} {
 		in := healthy(3)
@@ -73,7 +73,7 @@ func TestUpToDate(t *testing.T) {
 		if c.kubelet != "" {
 			in.Machines[0].Status.NodeInfo = &corev1.NodeSystemInfo{KubeletVersion: c.kubelet}
 		}
-		in.Snapshot.Machines[0].Outdated = c.outdated
+		in.Observation.Machines[0].Outdated = c.outdated
 		got, ok := find(Make(in).MachineConditions["cp-a"], controlplanev1.MachineUpToDateCondition)
 		want := metav1.ConditionFalse
 		if c.want == "" {
@@ -87,11 +87,11 @@ func TestUpToDate(t *testing.T) {
 
 // The kubelet reports the new version before the host knows whether RKE2 becomes healthy.
 func TestUpgradeLastsUntilTheRestartHasEnded(t *testing.T) {
-	const former, next = "v1.36.3+rke2r1", "v1.37.0+rke2r1"
-	for step, want := range map[model.ChangeStep]string{model.StepSwitch: former, model.StepPrepare: next} {
+	const previous, next = "v1.36.3+rke2r1", "v1.37.0+rke2r1"
+	for step, want := range map[model.ChangeStep]string{model.StepSwitch: previous, model.StepPrepare: next} {
 		in := healthy(1)
 		in.Machines[0].Status.NodeInfo = &corev1.NodeSystemInfo{KubeletVersion: next}
-		in.Snapshot.Machines[0].Change = &model.Change{Step: step, State: model.ChangeRunning}
+		in.Observation.Machines[0].Change = &model.Change{Step: step, State: model.ChangeRunning}
 		if status := Make(in).Status; len(status.Versions) != 1 || status.Versions[0].Version != want || status.Version != next {
 			t.Errorf("step %s: version %s, versions %v", step, status.Version, status.Versions)
 		}

@@ -13,8 +13,8 @@ import (
 const maxTimers = 64
 
 // RecordOf returns the verdict in the status of a control plane. The second result is false if there is none.
-func RecordOf(cp *controlplanev1.RKE2ControlPlane) (verdict.Record, bool) {
-	var out verdict.Record
+func RecordOf(cp *controlplanev1.RKE2ControlPlane) (verdict.Memory, bool) {
+	var out verdict.Memory
 	out.Stalled = is(cp.Status.Conditions, controlplanev1.StalledCondition, metav1.ConditionTrue)
 	v := cp.Status.Verdict
 	if v == nil {
@@ -38,7 +38,7 @@ func RecordOf(cp *controlplanev1.RKE2ControlPlane) (verdict.Record, bool) {
 }
 
 // stored is the reverse of RecordOf.
-func stored(r verdict.Record) *controlplanev1.Verdict {
+func stored(r verdict.Memory) *controlplanev1.Verdict {
 	out := &controlplanev1.Verdict{
 		State: controlplanev1.VerdictState(r.State), Cause: controlplanev1.WaitCause(r.Cause), Rule: r.Rule, Message: shorten.To(maxWaitText, model.Stable(r.Message)),
 		Remedies: retyped[controlplanev1.WaitRemedy](r.Remedies), Runbook: r.Runbook(), Since: metav1.NewTime(r.Since), StallsAt: metav1.NewTime(r.StallsAt),

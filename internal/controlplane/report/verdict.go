@@ -15,7 +15,7 @@ import (
 
 // judge returns the verdict, given all conditions that do not depend on it.
 func (r reporter) judge(others []metav1.Condition) verdict.Result {
-	in := verdict.Input{Observation: r.Snapshot, Decision: r.Decision, Refused: r.Refused, Unready: r.unhealthy(others), LastContact: r.LastContact}
+	in := verdict.Input{Observation: r.Observation, Decision: r.Decision, Refused: r.Refused, Unready: r.unhealthy(others), LastContact: r.LastContact}
 	if len(r.Failures) > 0 {
 		in.Failure = r.Failures[0]
 	}
@@ -46,14 +46,14 @@ func (r reporter) withVerdict(others []metav1.Condition) []metav1.Condition {
 	reconciling := r.reconciling(unhealthy)
 	if last, _ := r.lastCondition(kind); last.Reason == controlplanev1.WaitingForControllerReason {
 		// The default status has no real time.
-		reconciling.LastTransitionTime = metav1.NewTime(r.Snapshot.Now)
+		reconciling.LastTransitionTime = metav1.NewTime(r.Observation.Now)
 	}
 	return append(others, reconciling, stalled)
 }
 
 func (r reporter) reconciling(unhealthy string) metav1.Condition {
 	reason, message := controlplanev1.ProgressingReason, fmt.Sprintf("Servers: %d desired, %d current, %d up-to-date",
-		r.Snapshot.ControlPlane.Replicas, len(r.Snapshot.Machines), r.upToDate())
+		r.Observation.ControlPlane.Replicas, len(r.Observation.Machines), r.upToDate())
 	switch waits := r.Decision.Waits; {
 	case len(r.Failures) > 0:
 		message += "; " + r.Failures[0]
@@ -71,7 +71,7 @@ func (r reporter) reconciling(unhealthy string) metav1.Condition {
 // upToDate returns the number of up-to-date servers that stay.
 func (r reporter) upToDate() int {
 	n := 0
-	for _, m := range r.Snapshot.Machines {
+	for _, m := range r.Observation.Machines {
 		if m.UpToDate() && !m.Deleting {
 			n++
 		}
@@ -82,17 +82,17 @@ func (r reporter) upToDate() int {
 // onlyRequestWaits reports whether the servers are as desired, and a restore or a rotation has not started. Such a
 // request has conditions of its own. A short outage does not change the result.
 func (r reporter) onlyRequestWaits() bool {
-	if !r.Snapshot.MatchesSpec() || r.verdict.Stalled {
+	if !r.Observation.MatchesSpec() || r.verdict.Stalled {
 		return false
 	}
-	if !r.Snapshot.WorkloadObserved() {
+	if !r.Observation.WorkloadObserved() {
 		last, ok := r.lastOfSpec(controlplanev1.ReconcilingCondition)
 		return ok && r.keepsLastConditions() && last.Reason == controlplanev1.ReconciledReason
 	}
-	if rotation := r.Snapshot.Rotation; rotation != nil {
+	if rotation := r.Observation.Rotation; rotation != nil {
 		return !rotation.Active() && !rotation.Started && r.Decision.Action == nil && len(r.Decision.Waits) == 1
 	}
-	restore := r.Snapshot.Restore
+	restore := r.Observation.Restore
 	return r.Decision.Action == nil && restore != nil && !restore.Started
 }
 
@@ -103,11 +103,11 @@ func (r reporter) unhealthy(others []metav1.Condition) string {
 		controlplanev1.AvailableCondition, controlplanev1.CertificatesAvailableCondition, controlplanev1.EtcdClusterHealthyCondition,
 		controlplanev1.ControlPlaneComponentsHealthyCondition,
 	}
-	if r.Snapshot.MatchesSpec() {
+	if r.Observation.MatchesSpec() {
 		kinds = append(kinds, controlplanev1.MachinesUpToDateCondition)
 	}
 	// Users install the network plugin after the control plane, and no Machine is ready before.
-	if !r.Snapshot.ControlPlane.NetworkOptional {
+	if !r.Observation.ControlPlane.NetworkOptional {
 		kinds = append(kinds, controlplanev1.MachinesReadyCondition)
 	}
 	for _, kind := range kinds {
@@ -116,9 +116,9 @@ func (r reporter) unhealthy(others []metav1.Condition) string {
 		}
 	}
 	// The conditions of a Machine follow its Node later.
-	notReady := func(m model.Machine) bool { return m.Node.Known && r.Snapshot.IsNotReady(&m) }
-	if i := slices.IndexFunc(r.Snapshot.Machines, notReady); i >= 0 {
-		return fmt.Sprintf("The Node of Machine %s is not Ready", r.Snapshot.Machines[i].Name)
+	notReady := func(m model.Machine) bool { return m.Node.Known && r.Observation.IsNotReady(&m) }
+	if i := slices.IndexFunc(r.Observation.Machines, notReady); i >= 0 {
+		return fmt.Sprintf("The Node of Machine %s is not Ready", r.Observation.Machines[i].Name)
 	}
 	return ""
 }

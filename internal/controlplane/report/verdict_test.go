@@ -15,17 +15,17 @@ import (
 // verdictAfter decides and reports after a while, stores the status, and returns the true condition and its reason.
 func verdictAfter(t *testing.T, in *Input, after time.Duration) string {
 	t.Helper()
-	end := in.Snapshot.Now.Add(after)
-	in.Decision = plan.Decide(in.Snapshot)
+	end := in.Observation.Now.Add(after)
+	in.Decision = plan.Decide(in.Observation)
 	// The manager also reports whenever the verdict asks for that.
-	for due := Make(*in).Verdict.Recheck; due > 0 && in.Snapshot.Now.Add(due).Before(end); {
-		in.Snapshot.Now = in.Snapshot.Now.Add(due)
+	for due := Make(*in).Verdict.Recheck; due > 0 && in.Observation.Now.Add(due).Before(end); {
+		in.Observation.Now = in.Observation.Now.Add(due)
 		r := Make(*in)
 		in.ControlPlane.Status = r.Status
 		due = r.Verdict.Recheck
 	}
-	in.Snapshot.Now = end
-	in.Decision = plan.Decide(in.Snapshot)
+	in.Observation.Now = end
+	in.Decision = plan.Decide(in.Observation)
 	r := Make(*in)
 	in.ControlPlane.Status = r.Status
 	if again := Make(*in); !reflect.DeepEqual(again.Status, r.Status) {
@@ -41,34 +41,34 @@ func verdictAfter(t *testing.T, in *Input, after time.Duration) string {
 }
 
 func outdate(in *Input) {
-	for i := range in.Snapshot.Machines {
-		in.Snapshot.Machines[i].Outdated = []string{"spec.version"}
+	for i := range in.Observation.Machines {
+		in.Observation.Machines[i].Outdated = []string{"spec.version"}
 	}
 }
 
 func withoutTemplate(in *Input) {
 	outdate(in)
-	in.Snapshot.Cluster.Template = model.Known(false, now)
+	in.Observation.Cluster.Template = model.Known(false, now)
 }
 
 func crash(in *Input) {
-	in.Snapshot.Machines[0].Components["kube-scheduler"] = model.Fact[bool]{Known: true, Reason: "CrashLoopBackOff"}
-	in.Snapshot.Machines[0].UnhealthyFor = model.FailureAfter
+	in.Observation.Machines[0].Components["kube-scheduler"] = model.Fact[bool]{Known: true, Reason: "CrashLoopBackOff"}
+	in.Observation.Machines[0].UnhealthyFor = model.FailureAfter
 }
 
 // leaving deletes a surplus server.
 func leaving(in *Input, phase model.Phase) *model.Machine {
-	in.Snapshot.ControlPlane.Replicas = 2
-	m := &in.Snapshot.Machines[2]
+	in.Observation.ControlPlane.Replicas = 2
+	m := &in.Observation.Machines[2]
 	m.Deleting, m.Phase, m.PreDrainHook = true, phase, false
 	return m
 }
 
 // starting adds a server that has neither a Node nor an etcd member, and is slow.
 func starting(in *Input) {
-	in.Snapshot.ControlPlane.Replicas++
-	in.Snapshot.Machines = append(in.Snapshot.Machines, model.Machine{
-		Name: "cp-new", UID: "cp-new", Created: now, Version: in.Snapshot.ControlPlane.Version, PreDrainHook: true, PreTerminateHook: true,
+	in.Observation.ControlPlane.Replicas++
+	in.Observation.Machines = append(in.Observation.Machines, model.Machine{
+		Name: "cp-new", UID: "cp-new", Created: now, Version: in.Observation.ControlPlane.Version, PreDrainHook: true, PreTerminateHook: true,
 		InfrastructureReady: true, NodeAbsent: true, UnhealthyFor: model.SlowJoin,
 	})
 }
@@ -77,8 +77,8 @@ func starting(in *Input) {
 func firstServer(seenFor time.Duration) func(*Input) {
 	return func(in *Input) {
 		in.ControlPlane.Status.Initialization.ControlPlaneInitialized, in.Machines, in.LastContact = nil, nil, time.Time{}
-		in.Snapshot.ControlPlane.Initialized, in.Snapshot.Etcd = false, model.Etcd{}
-		in.Snapshot.Machines = []model.Machine{{Name: "cp-a", PreDrainHook: true, PreTerminateHook: true, InfrastructureReady: true, SeenFor: seenFor}}
+		in.Observation.ControlPlane.Initialized, in.Observation.Etcd = false, model.Etcd{}
+		in.Observation.Machines = []model.Machine{{Name: "cp-a", PreDrainHook: true, PreTerminateHook: true, InfrastructureReady: true, SeenFor: seenFor}}
 	}
 }
 
@@ -96,31 +96,31 @@ func TestVerdicts(t *testing.T) {
 	}{
 		"at rest":      {change: func(*Input) {}, first: current, last: current},
 		"upkeep fails": {change: func(in *Input) { in.UpkeepFailures = model.Known([]string{"no"}, now) }, first: current, last: current},
-		"a restore is not verified": {change: func(in *Input) { in.Snapshot.Restore = &model.Restore{Name: "r", Problem: "no bucket"} },
+		"a restore is not verified": {change: func(in *Input) { in.Observation.Restore = &model.Restore{Name: "r", Problem: "no bucket"} },
 			first: current, last: current},
 		"a rotation is pending": {change: func(in *Input) {
-			in.Snapshot.Rotation = &model.Rotation{Name: "r", Step: model.RotationPending, Possible: model.Known(false, now)}
+			in.Observation.Rotation = &model.Rotation{Name: "r", Step: model.RotationPending, Possible: model.Known(false, now)}
 		}, rule: plan.StartRotationWhenSettled, first: current, last: current},
 		"the record of a rotation is lost": {change: func(in *Input) {
-			in.Snapshot.Rotation = &model.Rotation{Name: "r", Step: model.RotationPending, Started: true, Possible: model.Known(false, now)}
+			in.Observation.Rotation = &model.Rotation{Name: "r", Step: model.RotationPending, Started: true, Possible: model.Known(false, now)}
 		}, rule: plan.StartRotationWhenSettled, first: progressing, after: 2 * time.Minute, last: "Stalled/OperatorNeeded"},
 		"no network plugin yet": {change: func(in *Input) {
-			in.Snapshot.ControlPlane.NetworkOptional = true
-			in.Snapshot.Machines[0].Node.Value.Ready, in.Machines[0].Status.Conditions[0].Status = model.ConditionFalse, isFalse
+			in.Observation.ControlPlane.NetworkOptional = true
+			in.Observation.Machines[0].Node.Value.Ready, in.Machines[0].Status.Conditions[0].Status = model.ConditionFalse, isFalse
 		}, first: current, last: current},
 		"an action is next": {change: outdate, first: progressing, last: progressing},
-		"held": {change: func(in *Input) { outdate(in); in.Snapshot.ControlPlane.RolloutHeld = "review" },
+		"held": {change: func(in *Input) { outdate(in); in.Observation.ControlPlane.RolloutHeld = "review" },
 			rule: "hold_rollout", first: held, last: held},
 		"a closed window": {change: func(in *Input) {
 			outdate(in)
-			in.Snapshot.ControlPlane.ClosedWindow = &model.ClosedWindow{OpensAt: now.Add(72 * time.Hour), Opening: "Monday"}
+			in.Observation.ControlPlane.ClosedWindow = &model.ClosedWindow{OpensAt: now.Add(72 * time.Hour), Opening: "Monday"}
 		}, first: progressing, last: progressing},
-		"no place": {change: func(in *Input) { outdate(in); in.Snapshot.ControlPlane.Place = model.PlaceQueued }, first: progressing, last: progressing},
+		"no place": {change: func(in *Input) { outdate(in); in.Observation.ControlPlane.Slot = model.SlotQueued }, first: progressing, last: progressing},
 		"a canary stops later waves": {change: func(in *Input) {
-			in.Snapshot.ControlPlane.Waves.Stops = model.WaveHold{ControlPlane: "a/b", Message: "later waves are stopped", Unblock: "revert"}
+			in.Observation.ControlPlane.Waves.Stops = model.WaveHold{ControlPlane: "a/b", Message: "later waves are stopped", Unblock: "revert"}
 		}, rule: plan.StopLaterWaves, first: current, last: current},
 		"paused Machines": {change: func(in *Input) {
-			in.Snapshot.Machines[0].Outdated, in.Snapshot.Machines[0].Paused = []string{"spec.version"}, true
+			in.Observation.Machines[0].Outdated, in.Observation.Machines[0].Paused = []string{"spec.version"}, true
 		},
 			rule: "respect_pause", first: held, last: held},
 		"a foreign pre-drain hook": {change: func(in *Input) {
@@ -135,20 +135,20 @@ func TestVerdicts(t *testing.T) {
 		"no template": {change: withoutTemplate, first: progressing, after: verdict.StallAfter, last: "Stalled/OperatorNeeded"},
 		"an error in the spec of a held rollout": {change: func(in *Input) {
 			outdate(in)
-			in.Snapshot.ControlPlane.RolloutHeld, in.Snapshot.ControlPlane.Problems = "review", []string{"maxSurge is 0"}
+			in.Observation.ControlPlane.RolloutHeld, in.Observation.ControlPlane.Problems = "review", []string{"maxSurge is 0"}
 		}, first: progressing, after: verdict.StallAfter, last: "Stalled/OperatorNeeded"},
-		"no quorum": {change: func(in *Input) { silence(in); in.Snapshot.Etcd.Leaderless = []string{"node-cp-a"} },
+		"no quorum": {change: func(in *Input) { silence(in); in.Observation.Etcd.Leaderless = []string{"node-cp-a"} },
 			first: progressing, after: verdict.StallAfter, last: "Stalled/QuorumLost"},
 		"a server fails at rest": {change: crash, first: unhealthy, after: verdict.StallAfterRetries, last: "Stalled/Unhealthy"},
-		"a Node is not Ready before its Machine": {change: func(in *Input) { in.Snapshot.Machines[0].Node.Value.Ready = model.ConditionFalse },
+		"a Node is not Ready before its Machine": {change: func(in *Input) { in.Observation.Machines[0].Node.Value.Ready = model.ConditionFalse },
 			first: unhealthy, after: model.FailureAfter + verdict.StallAfterRetries, last: "Stalled/Unhealthy"},
-		"a server fails in a rollout": {change: func(in *Input) { crash(in); in.Snapshot.Machines[1].Outdated = []string{"spec.version"} },
+		"a server fails in a rollout": {change: func(in *Input) { crash(in); in.Observation.Machines[1].Outdated = []string{"spec.version"} },
 			rule: "require_healthy_control_plane", first: progressing, after: verdict.StallAfterRetries, last: "Stalled/Unhealthy"},
 		"a new server starts slowly": {change: starting,
 			rule: "join_one_server_at_a_time", first: progressing, after: verdict.StallAfterRetries, last: "Stalled/Unhealthy"},
 		"a new server votes, and has no Node": {change: func(in *Input) {
 			starting(in)
-			members := &in.Snapshot.Etcd.Members.Value
+			members := &in.Observation.Etcd.Members.Value
 			*members = append(*members, model.Member{ID: 4, Name: "new-0123abcd", Machine: "cp-new", Answers: model.Known(true, now)})
 		}, rule: "join_one_server_at_a_time", first: progressing, after: verdict.StallAfter, last: "Stalled/OperatorNeeded"},
 		"the first server starts":       {change: firstServer(0), first: progressing, after: 30 * time.Minute, last: "Stalled/Unhealthy"},
@@ -157,7 +157,7 @@ func TestVerdicts(t *testing.T) {
 			first: progressing, after: verdict.StallAfterRetries, last: "Stalled/RetriesFailing"},
 		"the snapshot fails": {change: func(in *Input) {
 			outdate(in)
-			in.Snapshot.RolloutSnapshot = &model.RolloutSnapshot{Name: "before", Requested: true, Available: model.Known(false, now)}
+			in.Observation.RolloutSnapshot = &model.RolloutSnapshot{Name: "before", Requested: true, Available: model.Known(false, now)}
 		}, rule: "take_snapshot_before_rollout", first: progressing, after: verdict.StallAfterRetries, last: "Stalled/RetriesFailing"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -181,7 +181,7 @@ func TestTheTimeOfAProblemBeginsAgain(t *testing.T) {
 	for name, change := range map[string]func(*Input){
 		"with a new spec": func(in *Input) { in.ControlPlane.Generation++ },
 		"after a pause": func(in *Input) {
-			set(&in.ControlPlane.Status.Conditions, no("Paused", "NotPaused", ""), in.ControlPlane.Generation, in.Snapshot.Now.Add(time.Second))
+			set(&in.ControlPlane.Status.Conditions, no("Paused", "NotPaused", ""), in.ControlPlane.Generation, in.Observation.Now.Add(time.Second))
 		},
 	} {
 		for _, lasted := range []time.Duration{verdict.StallAfter - time.Second, verdict.StallAfter} {
@@ -210,7 +210,7 @@ func TestAShortOutageKeepsTheVerdictOfTheSameSpec(t *testing.T) {
 		verdictAfter(t, &in, 0)
 		verdictAfter(t, &in, verdict.StallAfter)
 		silence(&in)
-		in.LastContact = in.Snapshot.Now
+		in.LastContact = in.Observation.Now
 		if c.newSpec {
 			in.ControlPlane.Generation++
 		}

@@ -49,7 +49,7 @@ func (r reporter) wait(w model.Wait) controlplanev1.Wait {
 	}
 	out := controlplanev1.Wait{
 		Rule: w.Rule, Machine: w.Machine, Message: shorten.To(maxWaitText, model.Stable(w.Message)),
-		Since: earlier(before.Since, r.Snapshot.Now), NeedsOperator: w.NeedsOperator,
+		Since: earlier(before.Since, r.Observation.Now), NeedsOperator: w.NeedsOperator,
 		Cause: controlplanev1.WaitCause(w.Cause), Remedies: retyped[controlplanev1.WaitRemedy](w.Remedies),
 	}
 	if w.NeedsOperator {

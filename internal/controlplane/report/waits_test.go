@@ -54,10 +54,10 @@ func TestWaitsKeepTheirTimes(t *testing.T) {
 	in := healthy(3)
 	wait := func(rule, machine, message, blocker string) []controlplanev1.Wait {
 		in.Decision.Waits = []model.Wait{{
-			Rule: rule, Machine: machine, Message: message, Blockers: []model.Blocker{{Kind: "etcd member", Name: blocker, Since: in.Snapshot.Now}},
+			Rule: rule, Machine: machine, Message: message, Blockers: []model.Blocker{{Kind: "etcd member", Name: blocker, Since: in.Observation.Now}},
 		}}
 		in.ControlPlane.Status = Make(in).Status
-		in.Snapshot.Now = in.Snapshot.Now.Add(time.Minute + time.Millisecond)
+		in.Observation.Now = in.Observation.Now.Add(time.Minute + time.Millisecond)
 		return in.ControlPlane.Status.Waits
 	}
 	for i, c := range []struct {

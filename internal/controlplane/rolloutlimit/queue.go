@@ -124,17 +124,17 @@ func (q *Queue) entry(cp *controlplanev1.RKE2ControlPlane) *entry {
 	return q.entries[cp.UID]
 }
 
-// Standing returns the standing of a control plane that needs a place.
-func (q *Queue) Standing(cp *controlplanev1.RKE2ControlPlane) model.Place {
+// Result returns the standing of a control plane that needs a place.
+func (q *Queue) SlotState(cp *controlplanev1.RKE2ControlPlane) model.Slot {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	switch {
 	case !IsTaken(cp) && q.hasOffer(cp):
-		return model.PlaceOffered
-	case IsTaken(cp) && (q.Soak == 0 || q.entry(cp).keepsPlace(cp, ChangeOf(cp))):
-		return model.PlaceTaken
+		return model.SlotOffered
+	case IsTaken(cp) && (q.Soak == 0 || q.entry(cp).keepsSlot(cp, ChangeOf(cp))):
+		return model.SlotTaken
 	default:
-		return model.PlaceQueued
+		return model.SlotQueued
 	}
 }
 
@@ -279,7 +279,7 @@ func (q *Queue) count(all []controlplanev1.RKE2ControlPlane, now time.Time) *cen
 		switch {
 		case IsTaken(cp) || e.claim != "" || e.use == Busy || !e.offered.IsZero():
 			c.used++
-			if e.standing.Hold.Blocks() {
+			if e.result.Hold.Blocks() {
 				c.behindBarrier = append(c.behindBarrier, desired.Order(cp))
 			}
 		case e.use == Waiting:

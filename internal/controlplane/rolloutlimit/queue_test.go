@@ -67,7 +67,7 @@ func (f *fleet) after(d time.Duration) (names []string) {
 
 func (f *fleet) take(name string) {
 	cp := f.planes[name]
-	f.g.Expect(f.Standing(cp)).To(Equal(model.PlaceOffered))
+	f.g.Expect(f.SlotState(cp)).To(Equal(model.SlotOffered))
 	f.g.Expect(f.Claim(cp)).To(BeTrue())
 	cp.Annotations[controlplanev1.RolloutPlaceAnnotation], cp.ResourceVersion = "true", "10"
 	f.Note(cp, Idle)
@@ -116,7 +116,7 @@ func TestNoControlPlaneBlocksTheQueueForEver(t *testing.T) {
 	f.g.Expect(f.Claim(silent)).To(BeFalse())
 }
 
-func TestPlacesSurviveARestart(t *testing.T) {
+func TestSlotsSurviveARestart(t *testing.T) {
 	f := newFleet(t, 2)
 	for _, name := range []string{"a", "b", "c"} {
 		f.add(name, "", Waiting)
@@ -155,7 +155,7 @@ func TestFailedWriteIsOfferedAgain(t *testing.T) {
 	f.g.Expect(f.Claim(a)).To(BeTrue())
 }
 
-func TestWhatFreesAPlace(t *testing.T) {
+func TestWhatFreesASlot(t *testing.T) {
 	for name, free := range map[string]func(*fleet, *plane){
 		"deleting":  func(_ *fleet, cp *plane) { cp.DeletionTimestamp = &metav1.Time{Time: time.Unix(1, 0)} },
 		"gone":      func(f *fleet, cp *plane) { delete(f.planes, cp.Name) },
@@ -173,7 +173,7 @@ func TestWhatFreesAPlace(t *testing.T) {
 	}
 }
 
-func TestBegunServerCountsWithoutAPlace(t *testing.T) {
+func TestBegunServerCountsWithoutASlot(t *testing.T) {
 	outdated := model.Machine{NodeName: "old", Outdated: []string{"version"}}
 	changing := func(step model.ChangeStep) model.Machine {
 		m := outdated
@@ -195,7 +195,7 @@ func TestBegunServerCountsWithoutAPlace(t *testing.T) {
 	} {
 		o := model.Observation{ControlPlane: model.ControlPlane{Replicas: 2}, Machines: append(c.second, outdated)}
 		NewWithT(t).Expect(UseOf(o, model.Decision{})).To(Equal(Idle), name)
-		o.ControlPlane.Place = model.PlaceQueued
+		o.ControlPlane.Slot = model.SlotQueued
 		NewWithT(t).Expect(UseOf(o, model.Decision{})).To(Equal(c.want), name)
 	}
 }

@@ -18,7 +18,7 @@ import (
 
 // storedRecord returns the record of a control plane, with the revision zero for none. The status comes first: a Git tool
 // can remove the annotation, or write an old value back.
-func storedRecord(cp *controlplanev1.RKE2ControlPlane, now time.Time) wave.Record {
+func storedRecord(cp *controlplanev1.RKE2ControlPlane, now time.Time) wave.SettingsRecord {
 	text, exists := cp.Annotations[controlplanev1.WaveRecordAnnotation]
 	if status := cp.Status.Wave; status != nil {
 		text, exists = status.Record, true
@@ -31,7 +31,7 @@ func storedRecord(cp *controlplanev1.RKE2ControlPlane, now time.Time) wave.Recor
 }
 
 // firstRecord returns the record of a control plane that has none, as if Drover had seen the spec of its servers.
-func firstRecord(cp *controlplanev1.RKE2ControlPlane, spec wave.Settings, seen wave.Sighting, gapAt time.Time) wave.Record {
+func firstRecord(cp *controlplanev1.RKE2ControlPlane, spec wave.Settings, seen wave.Sample, gapAt time.Time) wave.SettingsRecord {
 	before, created := maps.Clone(spec), time.Time{}
 	maps.Copy(before, seen.Running)
 	if !scope.Initialized(cp) {
@@ -70,7 +70,7 @@ func (m *member) seeGeneration(generation int64, now time.Time) {
 }
 
 // store writes the record where it differs, and updates the scope.
-func store(ctx context.Context, c client.Client, s *scope.Scope, r wave.Record) error {
+func store(ctx context.Context, c client.Client, s *scope.Scope, r wave.SettingsRecord) error {
 	data, err := json.Marshal(r)
 	if err != nil {
 		return fmt.Errorf("failed to encode the record of waves: %w", err)

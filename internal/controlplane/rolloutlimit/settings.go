@@ -23,8 +23,8 @@ const (
 	registrationField = "registrationMethod"
 	templateField     = "machineTemplate"
 	templateNameField = "infrastructureRef"
-	// former stands for the value of such a setting on a server that differs from the spec.
-	former = "former"
+	// previous stands for the value of such a setting on a server that differs from the spec.
+	previous = "former"
 )
 
 var fieldOfPart = map[desired.Part]string{
@@ -72,7 +72,7 @@ func ChangeOf(cp *controlplanev1.RKE2ControlPlane) string {
 // recordedSettings returns the settings of the spec, with the content of the template. Without the template, the last
 // content stays. The name counts too, because a provider may look up an image again, except in a topology: there, each
 // cluster and each rollback has its own name.
-func recordedSettings(s *scope.Scope, last *wave.Record) wave.Settings {
+func recordedSettings(s *scope.Scope, last *wave.SettingsRecord) wave.Settings {
 	out := specSettings(s.ControlPlane)
 	if name := out[templateField]; !isInTopology(s) {
 		out[templateNameField] = name
@@ -102,12 +102,12 @@ func runningSettings(s *scope.Scope, machines []model.Machine, now time.Time) wa
 		maps.Copy(out, wave.Differences(settingsOf(from), settingsOf(to)))
 		for _, d := range desired.Differences(s.ControlPlane, m, s.Configs[m.Name], s.Infrastructure[m.Name].Object, now) {
 			if name, listed := fieldOfPart[d.Part]; listed {
-				out[name] = former
+				out[name] = previous
 			}
 		}
 	}
 	if out[templateField] != "" && !isInTopology(s) {
-		out[templateNameField] = former
+		out[templateNameField] = previous
 	}
 	return out
 }

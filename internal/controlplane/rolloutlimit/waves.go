@@ -31,7 +31,7 @@ var lastingWaits = []string{plan.WaitForMaintenanceWindow, plan.HoldRollout}
 // member is the part of an entry that only waves need.
 type member struct {
 	wave.Member
-	standing wave.Standing
+	result wave.Result
 	// recorded is the generation that the Record and the Watch describe, and change identifies that spec.
 	recorded int64
 	change   string
@@ -65,7 +65,7 @@ func (q *Queue) Record(ctx context.Context, c client.Client, s *scope.Scope, o O
 	if !cp.DeletionTimestamp.IsZero() {
 		return cp.Status.Wave, nil
 	}
-	seen, change := sighting(s, o), ChangeOf(cp)
+	seen, change := sample(s, o), ChangeOf(cp)
 	q.mu.Lock()
 	seen.At = q.Now().UTC()
 	e := q.loaded(cp, seen.At)
@@ -92,26 +92,26 @@ func (q *Queue) Record(ctx context.Context, c client.Client, s *scope.Scope, o O
 	return s.ControlPlane.Status.Wave, err
 }
 
-func sighting(s *scope.Scope, o Outcome) wave.Sighting {
-	snap := &o.Observation
-	running := runningSettings(s, snap.Machines, snap.Now)
-	out := wave.Sighting{
-		Running: running, Watched: snap.Watched, HealthyFor: snap.HealthyFor, Restarts: snap.Restarts, LastRestart: snap.LastRestart,
+func sample(s *scope.Scope, o Outcome) wave.Sample {
+	observed := &o.Observation
+	running := runningSettings(s, observed.Machines, observed.Now)
+	out := wave.Sample{
+		Running: running, Watched: observed.Watched, HealthyFor: observed.HealthyFor, Restarts: observed.Restarts, LastRestart: observed.LastRestart,
 		Rests: slices.Contains(lastingWaits, o.Decision.Rule), NeedsOperator: o.Problem != "" && o.Decision.Rule != plan.HoldRollout,
 		HasBegun: IsTaken(s.ControlPlane), IsStep: isStep(s),
-		Waits:    snap.ControlPlane.Place == model.PlaceQueued || snap.ControlPlane.Place == model.PlaceOffered,
-		Complete: len(running) == 0 && snap.ControlPlane.Initialized && snap.Cluster.PendingVersion == "" && !IsTaken(s.ControlPlane),
+		Waits:    observed.ControlPlane.Slot == model.SlotQueued || observed.ControlPlane.Slot == model.SlotOffered,
+		Complete: len(running) == 0 && observed.ControlPlane.Initialized && observed.Cluster.PendingVersion == "" && !IsTaken(s.ControlPlane),
 	}
-	hasProblem := slices.ContainsFunc(snap.Machines, func(m model.Machine) bool { return snap.IsUnhealthy(&m) || snap.Unreachable(&m) })
-	why := plan.Unhealthy(*snap)
+	hasProblem := slices.ContainsFunc(observed.Machines, func(m model.Machine) bool { return observed.IsUnhealthy(&m) || observed.Unreachable(&m) })
+	why := plan.Unhealthy(*observed)
 	switch {
-	case snap.ControlPlane.Initialized && !snap.WorkloadObserved():
+	case observed.ControlPlane.Initialized && !observed.WorkloadObserved():
 		out.Health = wave.Unreachable
-	case !snap.Watched && (why == "" || !hasProblem):
+	case !observed.Watched && (why == "" || !hasProblem):
 		out.Health = wave.NotChecked
 	case why == "":
 		out.Health = wave.Healthy
-	case len(snap.FailingChecks) > 0 && snap.OnlyRolloutsFail() && !hasProblem:
+	case len(observed.FailingChecks) > 0 && observed.OnlyRolloutsFail() && !hasProblem:
 		out.Health = wave.Progressing
 	default:
 		out.Health, out.Detail = wave.Unhealthy, why
@@ -185,7 +185,7 @@ func (q *Queue) loaded(cp *controlplanev1.RKE2ControlPlane, now time.Time) *entr
 func (q *Queue) Watched(cp *controlplanev1.RKE2ControlPlane) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	return q.entry(cp).standing.Watched
+	return q.entry(cp).result.Watched
 }
 
 // Waves returns the state of a control plane between the waves.
@@ -216,10 +216,10 @@ func (q *Queue) wavesOf(e *entry) model.Waves {
 				h.Remedy(), namespace, name, key, revision),
 		}
 	}
-	waitsFor := describe("the rollout waits because ", e.standing.Hold)
-	waitsFor.NeedsOperator = e.standing.NeedsOperator
-	waitsFor.IsStopped = e.standing.Hold.Reason >= wave.Failing || e.standing.NeedsOperator || e.standing.Hold.IsOverdue
-	return model.Waves{WaitsFor: waitsFor, Stops: describe("later waves are stopped because ", e.standing.Stops), WithoutLimit: q.Limit == 0}
+	waitsFor := describe("the rollout waits because ", e.result.Hold)
+	waitsFor.NeedsOperator = e.result.NeedsOperator
+	waitsFor.IsStopped = e.result.Hold.Reason >= wave.Failing || e.result.NeedsOperator || e.result.Hold.IsOverdue
+	return model.Waves{WaitsFor: waitsFor, Stops: describe("later waves are stopped because ", e.result.Stops), WithoutLimit: q.Limit == 0}
 }
 
 // judge asks the barrier about all control planes, and returns those whose last observation no longer matches.
@@ -233,21 +233,21 @@ func (q *Queue) judge(all []*controlplanev1.RKE2ControlPlane, free func(order in
 		}
 	}
 	var outdated []client.ObjectKey
-	for i, standing := range (wave.Barrier{Soak: q.Soak}).Judge(members, now.UTC()) {
-		if q.apply(planes[i], standing, now) {
+	for i, result := range (wave.Barrier{Soak: q.Soak}).Judge(members, now.UTC()) {
+		if q.apply(planes[i], result, now) {
 			outdated = append(outdated, client.ObjectKeyFromObject(planes[i]))
 		}
 	}
 	return outdated
 }
 
-// apply stores a Standing, and reports whether the control plane has to be observed.
-func (q *Queue) apply(cp *controlplanev1.RKE2ControlPlane, standing wave.Standing, now time.Time) bool {
+// apply stores a Result, and reports whether the control plane has to be observed.
+func (q *Queue) apply(cp *controlplanev1.RKE2ControlPlane, result wave.Result, now time.Time) bool {
 	e := q.entry(cp)
-	isUrgent := (standing.Watched && !e.standing.Watched) || !reflect.DeepEqual(standing.Wait, e.Record.Wait)
-	e.standing, e.Record.Wait, e.IsLater = standing, standing.Wait, !standing.IsFirst
+	isUrgent := (result.Watched && !e.result.Watched) || !reflect.DeepEqual(result.Wait, e.Record.Wait)
+	e.result, e.Record.Wait, e.IsLater = result, result.Wait, !result.IsFirst
 	switch {
-	case standing.Hold.Blocks():
+	case result.Hold.Blocks():
 		e.admitted, e.offered = "", time.Time{}
 	case IsTaken(cp) && e.mayBegin(cp) && e.admitted != e.change:
 		e.admitted, isUrgent = e.change, true
@@ -265,14 +265,14 @@ func (q *Queue) apply(cp *controlplanev1.RKE2ControlPlane, standing wave.Standin
 	return !e.Paused
 }
 
-// keepsPlace reports whether the place of a control plane is valid for a change. The place was taken for one change, and
+// keepsSlot reports whether the place of a control plane is valid for a change. The place was taken for one change, and
 // a further change passes the earlier waves first. Earlier releases of Drover have not recorded the change.
-func (m *member) keepsPlace(cp *controlplanev1.RKE2ControlPlane, change string) bool {
+func (m *member) keepsSlot(cp *controlplanev1.RKE2ControlPlane, change string) bool {
 	takenFor, isRecorded := cp.Annotations[controlplanev1.RolloutChangeAnnotation]
-	return !isRecorded || takenFor == change || m.admitted == change || m.standing.IsFirst
+	return !isRecorded || takenFor == change || m.admitted == change || m.result.IsFirst
 }
 
 // mayBegin reports whether the barrier is open for the current spec of a control plane.
 func (m *member) mayBegin(cp *controlplanev1.RKE2ControlPlane) bool {
-	return m.recorded == cp.Generation && m.Watch.Last.Waits && m.standing.Hold.Reason == wave.Open
+	return m.recorded == cp.Generation && m.Watch.Last.Waits && m.result.Hold.Reason == wave.Open
 }

@@ -77,7 +77,7 @@ func (w *waves) scope(name string) *scope.Scope {
 }
 
 // reconcile observes a cluster as the controller does, and returns its standing.
-func (w *waves) reconcile(name string) model.Place {
+func (w *waves) reconcile(name string) model.Slot {
 	s := w.scope(name)
 	cp := s.ControlPlane
 	m := model.Machine{
@@ -89,7 +89,7 @@ func (w *waves) reconcile(name string) model.Place {
 	use := Idle
 	if len(runningSettings(s, []model.Machine{{Name: "m", Outdated: []string{"?"}}}, w.now)) > 0 {
 		m.Outdated = []string{"command"}
-		if o.ControlPlane.Place = w.Standing(cp); o.ControlPlane.Place != model.PlaceTaken {
+		if o.ControlPlane.Slot = w.SlotState(cp); o.ControlPlane.Slot != model.SlotTaken {
 			use = Waiting
 		}
 	}
@@ -103,7 +103,7 @@ func (w *waves) reconcile(name string) model.Place {
 		w.g.Expect(err).NotTo(HaveOccurred())
 	}
 	w.planes[name] = s.ControlPlane
-	return o.ControlPlane.Place
+	return o.ControlPlane.Slot
 }
 
 // pass lets the queue and the reconciles react before and after a time.
@@ -122,7 +122,7 @@ func (w *waves) edit(name string, commands ...string) {
 	w.reconcile(name)
 }
 
-func (w *waves) takePlace(name string) {
+func (w *waves) takeSlot(name string) {
 	w.take(name)
 	w.planes[name].Annotations[controlplanev1.RolloutChangeAnnotation] = ChangeOf(w.planes[name])
 	w.planes[name].ResourceVersion = "11"
@@ -130,7 +130,7 @@ func (w *waves) takePlace(name string) {
 
 func (w *waves) rollOut(name string) {
 	w.pass(0)
-	w.takePlace(name)
+	w.takeSlot(name)
 	w.pass(0)
 	w.runs[name] = w.planes[name].Spec.PreRKE2Commands
 	w.release(name)
@@ -139,11 +139,11 @@ func (w *waves) rollOut(name string) {
 
 func (w *waves) expectWait(part string) {
 	w.pass(soak)
-	w.g.Expect(w.reconcile("prod")).To(Equal(model.PlaceQueued))
+	w.g.Expect(w.reconcile("prod")).To(Equal(model.SlotQueued))
 	w.g.Expect(w.Waves(w.planes["prod"]).WaitsFor.Message).To(ContainSubstring(part))
 }
 
-func (w *waves) expectStanding(want model.Place) {
+func (w *waves) expectSlotState(want model.Slot) {
 	w.pass(soak)
 	w.g.Expect(w.reconcile("prod")).To(Equal(want), "%v", w.Waves(w.planes["prod"]))
 }
@@ -199,18 +199,18 @@ func TestOtherEditsDuringAPauseAreNoGap(t *testing.T) {
 	}
 	w.edit("prod", "only here")
 	w.pass(soak)
-	w.expectStanding(model.PlaceOffered)
+	w.expectSlotState(model.SlotOffered)
 }
 
 func TestTwoEditsBetweenTwoReconciles(t *testing.T) {
 	for name, c := range map[string]struct {
 		areSeen bool
 		after   time.Duration
-		want    model.Place
+		want    model.Slot
 	}{
-		"the manager has seen that they are harmless": {true, 0, model.PlaceOffered},
-		"they may be this change and its rollback":    {false, 0, model.PlaceQueued},
-		"they are older than this change":             {false, 2 * soak, model.PlaceOffered},
+		"the manager has seen that they are harmless": {true, 0, model.SlotOffered},
+		"they may be this change and its rollback":    {false, 0, model.SlotQueued},
+		"they are older than this change":             {false, 2 * soak, model.SlotOffered},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newWaves(t, 0)
@@ -223,7 +223,7 @@ func TestTwoEditsBetweenTwoReconciles(t *testing.T) {
 			w.pass(c.after)
 			w.edit("prod", "only here")
 			w.pass(soak)
-			w.expectStanding(c.want)
+			w.expectSlotState(c.want)
 		})
 	}
 }
@@ -255,7 +255,7 @@ func TestAClusterThatIsCreatedAfterTheChangeStopsNoWave(t *testing.T) {
 	w.pass(soak)
 	w.planes["young"].Generation++
 	w.after(waveInterval)
-	w.g.Expect(w.reconcile("prod")).To(Equal(model.PlaceOffered))
+	w.g.Expect(w.reconcile("prod")).To(Equal(model.SlotOffered))
 }
 
 func TestNextCommitDoesNotCarryARejectedItem(t *testing.T) {
@@ -269,7 +269,7 @@ func TestNextCommitDoesNotCarryARejectedItem(t *testing.T) {
 	w.g.Expect(w.Waves(w.planes["prod"]).WaitsFor).To(And(HaveField("IsStopped", true), HaveField("NeedsOperator", false)))
 
 	w.edit("prod", "ntp")
-	w.expectStanding(model.PlaceOffered)
+	w.expectSlotState(model.SlotOffered)
 }
 
 func TestAStoppedClusterStaysStoppedWithoutItsCanary(t *testing.T) {
@@ -294,7 +294,7 @@ func TestAStoppedClusterStaysStoppedWithoutItsCanary(t *testing.T) {
 				HaveField("NeedsOperator", true), HaveField("Unblock", HaveSuffix(" prod "+controlplanev1.PassStopAnnotation+"=2"))))
 
 			w.planes["prod"].Annotations[controlplanev1.PassStopAnnotation] = "2"
-			w.expectStanding(model.PlaceOffered)
+			w.expectSlotState(model.SlotOffered)
 			w.edit("prod", "bad", "more")
 			w.expectWait("no earlier wave")
 		})
@@ -321,7 +321,7 @@ func TestWaysPastACanary(t *testing.T) {
 			pass(w, w.planes["canary"])
 			w.pass(soak)
 			w.pass(0)
-			w.g.Expect(w.reconcile("prod")).To(Equal(model.PlaceOffered))
+			w.g.Expect(w.reconcile("prod")).To(Equal(model.SlotOffered))
 			w.g.Expect(w.Waves(w.planes["canary"]).Stops).To(BeZero())
 		})
 	}
@@ -361,10 +361,10 @@ func TestWhatKeepsACanaryFromSoaking(t *testing.T) {
 func TestAnOfferEndsWhenTheBarrierCloses(t *testing.T) {
 	w := newWaves(t, 0)
 	w.edit("prod", "new")
-	w.expectStanding(model.PlaceOffered)
+	w.expectSlotState(model.SlotOffered)
 	w.Pause(w.scope("canary"))
 	w.after(time.Second)
-	w.g.Expect(w.Standing(w.planes["prod"])).To(Equal(model.PlaceQueued))
+	w.g.Expect(w.SlotState(w.planes["prod"])).To(Equal(model.SlotQueued))
 	w.g.Expect(w.Claim(w.planes["prod"])).To(BeFalse())
 }
 
@@ -380,9 +380,9 @@ func TestUnstoredRecordKeepsTheBarrierClosed(t *testing.T) {
 func TestOfferIsOnlyForOneChange(t *testing.T) {
 	w := newWaves(t, 0)
 	w.edit("prod", "good")
-	w.expectStanding(model.PlaceOffered)
+	w.expectSlotState(model.SlotOffered)
 	w.planes["prod"].Spec.PreRKE2Commands = []string{"bad"}
-	w.g.Expect(w.Standing(w.planes["prod"])).To(Equal(model.PlaceQueued))
+	w.g.Expect(w.SlotState(w.planes["prod"])).To(Equal(model.SlotQueued))
 	w.g.Expect(w.Claim(w.planes["prod"])).To(BeFalse())
 }
 
@@ -390,16 +390,16 @@ func TestOfferIsOnlyForOneChange(t *testing.T) {
 func TestFurtherChangePassesTheCanaryFirst(t *testing.T) {
 	w := newWaves(t, 1)
 	w.edit("prod", "first")
-	w.expectStanding(model.PlaceOffered)
-	w.takePlace("prod")
+	w.expectSlotState(model.SlotOffered)
+	w.takeSlot("prod")
 	w.restartManager()
-	w.g.Expect(w.reconcile("prod")).To(Equal(model.PlaceTaken))
+	w.g.Expect(w.reconcile("prod")).To(Equal(model.SlotTaken))
 
 	w.edit("prod", "second")
 	w.edit("canary", "second")
 	w.expectWait("has not completed its rollout")
 	w.rollOut("canary")
-	w.expectStanding(model.PlaceTaken)
+	w.expectSlotState(model.SlotTaken)
 }
 
 func TestNothingHappensAtRest(t *testing.T) {
@@ -435,14 +435,14 @@ func TestWhichRollbackOfATemplateStops(t *testing.T) {
 		settings := func(i int) wave.Settings {
 			s.ControlPlane.Spec.MachineTemplate.Spec.InfrastructureRef.Name = c.templates[i][0]
 			s.Template.Object = &unstructured.Unstructured{Object: map[string]any{"spec": c.templates[i][1]}}
-			return recordedSettings(s, &wave.Record{})
+			return recordedSettings(s, &wave.SettingsRecord{})
 		}
 		canary := wave.Member{Name: "canary", Current: true, Record: wave.NewRecord(settings(0), 1, time.Time{})}
 		prod := wave.Member{Name: "prod", Wave: 1, Record: canary.Record}
-		prod.See(settings(1), wave.Sighting{At: now, Running: wave.Settings{templateField: former, templateNameField: former}, Waits: true}, soak)
+		prod.See(settings(1), wave.Sample{At: now, Running: wave.Settings{templateField: previous, templateNameField: previous}, Waits: true}, soak)
 		for _, i := range []int{1, 1, 2, 2} {
 			now = now.Add(soak)
-			canary.See(settings(i), wave.Sighting{At: now, Complete: true, Watched: true, Health: wave.Healthy, HealthyFor: soak}, soak)
+			canary.See(settings(i), wave.Sample{At: now, Complete: true, Watched: true, Health: wave.Healthy, HealthyFor: soak}, soak)
 		}
 		NewWithT(t).Expect(wave.Barrier{Soak: soak}.Judge([]wave.Member{canary, prod}, now)[1].Hold.Reason).To(Equal(c.want), name)
 	}
@@ -495,6 +495,6 @@ func TestOnlyAVersionBelowTheMinorOfTheTopologyIsAStep(t *testing.T) {
 	for goal, want := range map[string]bool{"": false, "v1.35.1+rke2r1": false, "v1.35.2+rke2r1": false, "v1.36.1+rke2r1": true} {
 		s := &scope.Scope{Cluster: &clusterv1.Cluster{}, ControlPlane: &plane{}}
 		s.Cluster.Spec.Topology.Version, s.ControlPlane.Spec.Version = goal, "v1.35.1+rke2r1"
-		NewWithT(t).Expect(sighting(s, Outcome{}).IsStep).To(Equal(want), goal)
+		NewWithT(t).Expect(sample(s, Outcome{}).IsStep).To(Equal(want), goal)
 	}
 }

@@ -11,12 +11,12 @@ import (
 	"github.com/drover-project/drover/internal/management/secrets"
 )
 
-// Authorities provides the certificate authorities of a cluster's etcd from its
+// CAs provides the certificate authorities of a cluster's etcd from its
 // servers.
-type Authorities interface {
-	// EtcdAuthorities returns the certificate authorities for etcd's clients and
+type CAs interface {
+	// EtcdCAs returns the certificate authorities for etcd's clients and
 	// for its peers. The call has its own deadline.
-	EtcdAuthorities(ctx context.Context, s *scope.Scope) (clients, peers secrets.CAPair, err error)
+	EtcdCAs(ctx context.Context, s *scope.Scope) (clients, peers secrets.CAPair, err error)
 }
 
 // provideEtcdAccess stores the certificate authorities of an inaccessible etcd
@@ -24,10 +24,10 @@ type Authorities interface {
 // certificate authorities to clients with the join token of servers. From then
 // on, Drover accesses etcd and manages its members as in any other cluster.
 func (u *Upkeep) provideEtcdAccess(ctx context.Context, s *scope.Scope) error {
-	if u.Authorities == nil || !s.EtcdInaccessible || len(s.NodeNames()) == 0 {
+	if u.CAs == nil || !s.EtcdInaccessible || len(s.NodeNames()) == 0 {
 		return nil
 	}
-	clients, peers, err := u.Authorities.EtcdAuthorities(ctx, s)
+	clients, peers, err := u.CAs.EtcdCAs(ctx, s)
 	if err != nil {
 		return fmt.Errorf("failed to read etcd's CAs (RKE2 manages etcd's members until the read succeeds): %w", err)
 	}

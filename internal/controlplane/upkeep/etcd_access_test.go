@@ -21,7 +21,7 @@ type answering struct {
 	asked          int
 }
 
-func (a *answering) EtcdAuthorities(context.Context, *scope.Scope) (clients, peers secrets.CAPair, err error) {
+func (a *answering) EtcdCAs(context.Context, *scope.Scope) (clients, peers secrets.CAPair, err error) {
 	a.asked++
 	return a.clients, a.peers, nil
 }
@@ -51,7 +51,7 @@ func TestHiddenEtcdIsOpened(t *testing.T) {
 		want[i] = pair
 	}
 	servers := &answering{clients: want[0], peers: want[1]}
-	u := &Upkeep{Client: c, Live: c, Authorities: servers}
+	u := &Upkeep{Client: c, Live: c, CAs: servers}
 	if err := u.provideEtcdAccess(t.Context(), s); err != nil {
 		t.Fatal(err)
 	}
@@ -66,7 +66,7 @@ func TestHiddenEtcdIsOpened(t *testing.T) {
 	}
 }
 
-func TestNobodyIsAskedForAuthorities(t *testing.T) {
+func TestNoServerIsAskedForCAs(t *testing.T) {
 	for name, change := range map[string]func(*scope.Scope){
 		"they are known":         func(s *scope.Scope) { s.EtcdInaccessible = false },
 		"no server has come up":  func(s *scope.Scope) { s.Machines = nil },
@@ -74,7 +74,7 @@ func TestNobodyIsAskedForAuthorities(t *testing.T) {
 	} {
 		servers, s := &answering{}, hiddenScope()
 		change(s)
-		if err := (&Upkeep{Authorities: servers}).provideEtcdAccess(t.Context(), s); err != nil || servers.asked > 0 {
+		if err := (&Upkeep{CAs: servers}).provideEtcdAccess(t.Context(), s); err != nil || servers.asked > 0 {
 			t.Errorf("%s: asked %d times, %v", name, servers.asked, err)
 		}
 	}

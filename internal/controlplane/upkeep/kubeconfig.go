@@ -47,7 +47,7 @@ func (u *Upkeep) kubeconfig(ctx context.Context, s *scope.Scope) error {
 		return nil
 	}
 	c := choice{Upkeep: u, scope: s, current: found.Data[secrets.ValueKey]}
-	if c.server, c.signer, err = u.kubeconfigAuthorities(ctx, s); err != nil {
+	if c.server, c.signer, err = u.kubeconfigCAs(ctx, s); err != nil {
 		return err
 	}
 	value, problem := c.choose(ctx)
@@ -94,42 +94,42 @@ func (u *Upkeep) renewKubeconfig(ctx context.Context, secret *corev1.Secret, val
 	return nil
 }
 
-// authority is a certificate authority with its private key.
-type authority struct {
+// ca is a certificate authority with its private key.
+type ca struct {
 	certificate *x509.Certificate
 	key         crypto.Signer
 }
 
-// kubeconfigAuthorities returns the certificate authority with which clients
+// kubeconfigCAs returns the certificate authority with which clients
 // verify the API server, and the certificate authority that signs client
 // certificates. RKE2 separates the two.
-func (u *Upkeep) kubeconfigAuthorities(ctx context.Context, s *scope.Scope) (server []byte, signer authority, err error) {
+func (u *Upkeep) kubeconfigCAs(ctx context.Context, s *scope.Scope) (server []byte, signer ca, err error) {
 	serverCA, err := secrets.LookupCA(ctx, u.Client, s.ClusterKey(), secrets.ServerCA)
 	if err != nil {
-		return nil, authority{}, err
+		return nil, ca{}, err
 	}
 	clientCA, err := secrets.LookupCA(ctx, u.Client, s.ClusterKey(), secrets.ClientCA)
 	if err != nil {
-		return nil, authority{}, err
+		return nil, ca{}, err
 	}
 	name := secrets.CAName(s.Cluster.Name, secrets.ClientCA)
 	certificate, err := certs.DecodeCertPEM(clientCA.Cert)
 	if err != nil {
-		return nil, authority{}, fmt.Errorf("the certificate in Secret %s/%s is invalid", s.Cluster.Namespace, name)
+		return nil, ca{}, fmt.Errorf("the certificate in Secret %s/%s is invalid", s.Cluster.Namespace, name)
 	}
 	parsed, err := keyutil.ParsePrivateKeyPEM(clientCA.Key)
 	key, signs := parsed.(crypto.Signer)
 	if err != nil || !signs {
-		return nil, authority{}, fmt.Errorf("the key in Secret %s/%s is invalid", s.Cluster.Namespace, name)
+		return nil, ca{}, fmt.Errorf("the key in Secret %s/%s is invalid", s.Cluster.Namespace, name)
 	}
-	return serverCA.Cert, authority{certificate: certificate, key: key}, nil
+	return serverCA.Cert, ca{certificate: certificate, key: key}, nil
 }
 
 // newKubeconfig returns a kubeconfig with a new client certificate for
 // kubernetes-admin of system:masters, valid for one year. The key is of the same type
 // as in RKE2's own kubeconfig. An RSA key needs much more CPU time, for its generation
 // and for each connection.
-func newKubeconfig(cluster, url string, server []byte, signer authority) ([]byte, error) {
+func newKubeconfig(cluster, url string, server []byte, signer ca) ([]byte, error) {
 	config, err := kubeconfig.New(cluster, url, signer.certificate, signer.key, kubeconfig.KeyEncryptionAlgorithm(kubeadmv1.EncryptionAlgorithmECDSAP256))
 	if err != nil {
 		return nil, err

@@ -57,7 +57,7 @@ type choice struct {
 	// current is the content of the Secret, nil for none.
 	current []byte
 	server  []byte
-	signer  authority
+	signer  ca
 }
 
 // choose returns the next kubeconfig, nil to keep the current one. The error says why the kubeconfig is not the desired
@@ -108,8 +108,8 @@ func (c choice) meanwhile(ctx context.Context, final route, problem error) ([]by
 	if problem == nil {
 		problem = c.explain(final, err)
 	}
-	for _, former := range c.formerRoutes(final, previous, failure) {
-		if value, err := c.try(ctx, former); err == nil {
+	for _, earlierRoute := range c.previousRoutes(final, previous, failure) {
+		if value, err := c.try(ctx, earlierRoute); err == nil {
 			return value, problem
 		}
 	}
@@ -123,14 +123,14 @@ func (c choice) meanwhile(ctx context.Context, final route, problem error) ([]by
 	return c.issue(final)
 }
 
-// formerRoutes returns the other routes that may have worked before. failure is the error of the previous route,
+// previousRoutes returns the other routes that may have worked before. failure is the error of the previous route,
 // whose host the certificate may have lost.
-func (c choice) formerRoutes(final, previous route, failure error) []route {
+func (c choice) previousRoutes(final, previous route, failure error) []route {
 	var routes []route
 	for _, host := range desired.EndpointsOf(c.scope.Machines) {
-		former := route{url: "https://" + address.WithPort(host, int(c.scope.Cluster.Spec.ControlPlaneEndpoint.Port))}
-		if former != final && former != previous {
-			routes = append(routes, former)
+		earlierRoute := route{url: "https://" + address.WithPort(host, int(c.scope.Cluster.Spec.ControlPlaneEndpoint.Port))}
+		if earlierRoute != final && earlierRoute != previous {
+			routes = append(routes, earlierRoute)
 		}
 	}
 	if lacksName(failure) && previous.url != final.url {

@@ -42,7 +42,7 @@ type moving struct {
 	*Upkeep
 	t          *testing.T
 	s          *scope.Scope
-	serverCA   authority
+	serverCA   ca
 	clients    *x509.CertPool
 	serving    atomic.Pointer[tls.Certificate]
 	requests   atomic.Int32
@@ -68,8 +68,8 @@ func newMoving(t *testing.T) *moving {
 	return m
 }
 
-func (m *moving) replaceCA(purpose secrets.Purpose) authority {
-	ca, cert := newAuthority(m.t, string(purpose))
+func (m *moving) replaceCA(purpose secrets.Purpose) ca {
+	ca, cert := newCA(m.t, string(purpose))
 	key, err := keyutil.MarshalPrivateKeyToPEM(ca.key)
 	m.Expect(err).NotTo(HaveOccurred())
 	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: clustertest.Namespace, Name: secrets.CAName("c", purpose)}}

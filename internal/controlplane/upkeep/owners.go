@@ -31,7 +31,7 @@ func (u *Upkeep) secretOwners(ctx context.Context, s *scope.Scope) error {
 	names := secrets.Names(s.Cluster.Name)
 	controlPlane, cluster := desired.Controller(s.ControlPlane), clusterController(s.Cluster)
 	owners := map[string]metav1.OwnerReference{names.Token: cluster, names.AgentToken: cluster, names.Kubeconfig: controlPlane}
-	for _, purpose := range s.Authorities() {
+	for _, purpose := range s.CAs() {
 		owners[secrets.CAName(s.Cluster.Name, purpose)] = controlPlane
 	}
 	var all []string

@@ -17,7 +17,7 @@ import (
 // healthy again, or if there are enough servers.
 func (u *Upkeep) remediationFinished(ctx context.Context, s *scope.Scope) error {
 	text, exists := s.ControlPlane.Annotations[controlplanev1.RemediationInProgressAnnotation]
-	if record, ok := desired.RemediationInProgress(s.ControlPlane); !exists || ok && (replacementIsPending(s, record) || keepsPlace(s, record)) {
+	if record, ok := desired.RemediationInProgress(s.ControlPlane); !exists || ok && (replacementIsPending(s, record) || keepsSlot(s, record)) {
 		return nil
 	}
 	updated := s.ControlPlane.DeepCopy()
@@ -42,9 +42,9 @@ func replacementIsPending(s *scope.Scope, record controlplanev1.LastRemediationS
 	return staying(s) < int(s.ControlPlane.Spec.ReplicasOrDefault())
 }
 
-// keepsPlace reports whether the record is the only sign that the new server of a rollout has
+// keepsSlot reports whether the record is the only sign that the new server of a rollout has
 // failed. Without the record, a rollout that waits would give up its place.
-func keepsPlace(s *scope.Scope, record controlplanev1.LastRemediationStatus) bool {
+func keepsSlot(s *scope.Scope, record controlplanev1.LastRemediationStatus) bool {
 	replaced, exists := s.Machines[record.Machine]
 	return recorded(s.ControlPlane, controlplanev1.RolloutPlaceAnnotation) && !desired.HasReplacement(record, s.Machines) &&
 		(!exists || !desired.Stays(replaced))

@@ -12,14 +12,14 @@ import (
 // token reports a replaced token that a tool has written back, before a new server needs the token. An operation may
 // be just replacing the token.
 func (u *Upkeep) token(ctx context.Context, s *scope.Scope) error {
-	if s.Operation != nil || !record.HasFormerTokens(s.ControlPlane) {
+	if s.Operation != nil || !record.HasPreviousTokens(s.ControlPlane) {
 		return nil
 	}
 	token, err := secrets.LookupToken(ctx, u.Client, s.ClusterKey())
 	if err != nil {
 		return err
 	}
-	if problem := secrets.FormerTokenProblem(s.ControlPlane, s.Cluster.Name, token); problem != "" {
+	if problem := secrets.PreviousTokenProblem(s.ControlPlane, s.Cluster.Name, token); problem != "" {
 		return errors.New(problem)
 	}
 	return nil

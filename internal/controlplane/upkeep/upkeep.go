@@ -45,9 +45,9 @@ type Upkeep struct {
 	// CrossNamespaceReferences allows specs to reference Secrets in other
 	// namespaces.
 	CrossNamespaceReferences bool
-	// Authorities provides etcd's certificate authorities from the servers. Nil
+	// CAs provides etcd's certificate authorities from the servers. Nil
 	// disables the corresponding step.
-	Authorities Authorities
+	CAs CAs
 	// Kubeconfigs tries a kubeconfig before the kubeconfig is written. Nil means that none is tried.
 	Kubeconfigs Kubeconfigs
 	// NodesChanged is called after Nodes of a cluster were annotated, which no watch

@@ -32,7 +32,7 @@ import (
 	"github.com/drover-project/drover/internal/management/secrets"
 )
 
-func newAuthority(t *testing.T, name string) (authority, []byte) {
+func newCA(t *testing.T, name string) (ca, []byte) {
 	t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
@@ -50,12 +50,12 @@ func newAuthority(t *testing.T, name string) (authority, []byte) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return authority{certificate: certificate, key: key}, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})
+	return ca{certificate: certificate, key: key}, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})
 }
 
-func TestKubeconfigUsesBothAuthorities(t *testing.T) {
-	_, server := newAuthority(t, "server")
-	signer, _ := newAuthority(t, "client")
+func TestKubeconfigUsesBothCAs(t *testing.T) {
+	_, server := newCA(t, "server")
+	signer, _ := newCA(t, "client")
 	value, err := newKubeconfig("demo", "https://10.0.0.1:6443", server, signer)
 	if err != nil {
 		t.Fatal(err)
@@ -83,10 +83,10 @@ func TestKubeconfigUsesBothAuthorities(t *testing.T) {
 }
 
 func TestKubeconfigIsRenewedInTime(t *testing.T) {
-	_, server := newAuthority(t, "server")
-	_, otherServer := newAuthority(t, "server")
-	signer, _ := newAuthority(t, "client")
-	otherSigner, _ := newAuthority(t, "client")
+	_, server := newCA(t, "server")
+	_, otherServer := newCA(t, "server")
+	signer, _ := newCA(t, "client")
+	otherSigner, _ := newCA(t, "client")
 	value, err := newKubeconfig("demo", "https://10.0.0.1:6443", server, signer)
 	if err != nil {
 		t.Fatal(err)
@@ -97,7 +97,7 @@ func TestKubeconfigIsRenewedInTime(t *testing.T) {
 		value  []byte
 		url    string
 		server []byte
-		signer authority
+		signer ca
 		after  time.Duration
 		want   bool
 	}{

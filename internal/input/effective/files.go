@@ -41,9 +41,9 @@ func (c *Config) Read(f File, entries ...Entry) {
 			c.Append(key, items...)
 			continue
 		}
-		for _, former := range c.items[key] {
-			if !slices.Contains(Texts(items), former.Text) {
-				c.Replaced = append(c.Replaced, Replaced{Item: former, Key: key, By: f.Path})
+		for _, previous := range c.items[key] {
+			if !slices.Contains(Texts(items), previous.Text) {
+				c.Replaced = append(c.Replaced, Replaced{Item: previous, Key: key, By: f.Path})
 			}
 		}
 		c.Set(key, items...)

@@ -109,7 +109,7 @@ func EndpointDifferences(cluster *clusterv1.Cluster, m *clusterv1.Machine, confi
 	}
 	d := Difference{Part: PartEndpoint, Text: "the certificates lack the new control-plane endpoint " + EndpointHost(cluster)}
 	if config == nil {
-		d.Obstacles = []string{withoutConfig}
+		d.ReplacementReasons = []string{withoutConfig}
 	}
 	return []Difference{d}
 }

@@ -41,8 +41,8 @@ type Difference struct {
 	Part Part
 	// Text is the short reason for messages.
 	Text string
-	// Obstacles name the fields that need a replacement. Without obstacles, the difference can be made in place.
-	Obstacles []string
+	// ReplacementReasons name the fields that need a replacement. Without obstacles, the difference can be made in place.
+	ReplacementReasons []string
 }
 
 // Differences returns the differences between a Machine and the spec of the control
@@ -52,9 +52,9 @@ type Difference struct {
 // that depend on the time. See also EndpointDifferences and BootDifferences.
 func Differences(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine, config *bootstrapv1.RKE2Config, infra *unstructured.Unstructured, now time.Time) []Difference {
 	var out []Difference
-	add := func(part Part, text string, obstacles ...string) {
+	add := func(part Part, text string, replacementReasons ...string) {
 		if text != "" {
-			out = append(out, Difference{part, text, obstacles})
+			out = append(out, Difference{part, text, replacementReasons})
 		}
 	}
 	if m.Spec.Version != cp.Spec.Version {
@@ -76,7 +76,7 @@ func Differences(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine, conf
 			add(d.part, d.reason, d.field+needsReplacement)
 		}
 	}
-	addObstacles(out, cp, m, config)
+	addReplacementReasons(out, cp, m, config)
 	return out
 }
 

@@ -7,8 +7,8 @@ import (
 )
 
 func TestFieldWithoutARowNeedsAReplacement(t *testing.T) {
-	found := fieldObstacles("agentConfig", nil, map[string]any{"future": map[string]any{"size": 1.0}, "kubeletPath": "/k"})
-	if len(found) != 1 || found[0] != render.Obstacle("agentConfig.future.size", "") {
+	found := fieldReplacementReasons("agentConfig", nil, map[string]any{"future": map[string]any{"size": 1.0}, "kubeletPath": "/k"})
+	if len(found) != 1 || found[0] != render.ReplacementReason("agentConfig.future.size", "") {
 		t.Errorf("got %v", found)
 	}
 }

@@ -39,13 +39,13 @@ func TestSkewCountsWhatServersRun(t *testing.T) {
 	}
 }
 
-func TestRunningVersionIsNoObstacle(t *testing.T) {
+func TestRunningVersionIsNoReplacementReason(t *testing.T) {
 	g := NewWithT(t)
 	cp, s := server(t)
 	cp.Spec.Version, s.Machine.Status.NodeInfo = "v1.38.0+rke2r1", &corev1.NodeSystemInfo{KubeletVersion: "v1.38.0+rke2r1"}
-	g.Expect(obstaclesOf(cp, s)).To(Equal("version()"))
+	g.Expect(replacementReasonsOf(cp, s)).To(Equal("version()"))
 	cp.Spec.Version = "v1.38.1+rke2r1"
-	g.Expect(obstaclesOf(cp, s)).To(ContainSubstring("skips a minor version"))
+	g.Expect(replacementReasonsOf(cp, s)).To(ContainSubstring("skips a minor version"))
 }
 
 func TestTemplateForNewMachinesOnly(t *testing.T) {
@@ -54,9 +54,9 @@ func TestTemplateForNewMachinesOnly(t *testing.T) {
 	ref := &cp.Spec.MachineTemplate.Spec.InfrastructureRef
 	previous := ref.Name
 	ref.Name, cp.Annotations = "new-image", map[string]string{controlplanev1.AcceptedTemplatesAnnotation: previous + "x"}
-	g.Expect(obstaclesOf(cp, s)).To(HavePrefix("infrastructure("))
+	g.Expect(replacementReasonsOf(cp, s)).To(HavePrefix("infrastructure("))
 	cp.Annotations[controlplanev1.AcceptedTemplatesAnnotation] = "first, " + previous
-	g.Expect(obstaclesOf(cp, s)).To(BeEmpty())
+	g.Expect(replacementReasonsOf(cp, s)).To(BeEmpty())
 	ref.Kind = "OtherMachineTemplate"
-	g.Expect(obstaclesOf(cp, s)).To(HavePrefix("infrastructure("))
+	g.Expect(replacementReasonsOf(cp, s)).To(HavePrefix("infrastructure("))
 }

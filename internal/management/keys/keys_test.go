@@ -41,12 +41,12 @@ func TestEveryKeyOfTheReference(t *testing.T) {
 		name := match[2]
 		listed[name] = true
 		if _, isKnown := find(name); !isKnown && match[1] == "" {
-			g.Expect(place{}.problem(name)).To(BeEmpty(), "add %s to known", name)
+			g.Expect(keyMap{}.problem(name)).To(BeEmpty(), "add %s to known", name)
 		}
 	}
 	for _, k := range known {
 		g.Expect(listed).To(HaveKey(k.name))
-		g.Expect(place{isLabel: k.isLabel, reaches: k.on}.problem(k.name)).To(Or(BeEmpty(), HavePrefix(`"" `)), k.name)
+		g.Expect(keyMap{isLabel: k.isLabel, reaches: k.on}.problem(k.name)).To(Or(BeEmpty(), HavePrefix(`"" `)), k.name)
 	}
 	for name := range syntaxes {
 		g.Expect(listed).To(HaveKey(name))
@@ -95,7 +95,7 @@ func TestValues(t *testing.T) {
 	}
 }
 
-func TestWrongPlaces(t *testing.T) {
+func TestKeysOnWrongObjects(t *testing.T) {
 	const elsewhere = "has an effect only on a control plane: set spec.rollout.hold"
 	g, held := NewWithT(t), one(hold, "x")
 	cp := &controlplanev1.RKE2ControlPlane{ObjectMeta: metav1.ObjectMeta{Labels: held}}

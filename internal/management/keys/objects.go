@@ -60,7 +60,7 @@ func ignoredHealthChecks(cp *controlplanev1.RKE2ControlPlane) []Finding {
 }
 
 func inNode(spec *field.Path, config *bootstrapv1.RKE2ConfigSpec, kinds ...Kind) []Finding {
-	return place{path: spec.Child("agentConfig", "nodeAnnotations"), values: config.AgentConfig.NodeAnnotations, reaches: kinds, isCopied: true}.findings()
+	return keyMap{path: spec.Child("agentConfig", "nodeAnnotations"), values: config.AgentConfig.NodeAnnotations, reaches: kinds, isCopied: true}.findings()
 }
 
 // OfControlPlaneTemplate returns the findings about a template. The names of health checks are not examined, because a

@@ -61,10 +61,10 @@ type Record struct {
 	Phase   Phase     `json:"phase,omitzero"`
 	// Why is the cause of the phases Refused and Superseded.
 	Why string `json:"why,omitzero"`
-	// Consent is what the user had confirmed at the start.
-	Consent Consent `json:"consent,omitzero"`
-	// DoubtfulConsent is true if the request came with a consent that may have been given for an earlier Cluster.
-	DoubtfulConsent bool `json:"doubtfulConsent,omitzero"`
+	// Confirmation is what the user had confirmed at the start.
+	Confirmation Confirmation `json:"consent,omitzero"`
+	// DoubtfulConfirmation is true if the request came with a consent that may have been given for an earlier Cluster.
+	DoubtfulConfirmation bool `json:"doubtfulConsent,omitzero"`
 	// RestoresVersion is true if the start has set the version of the data. The restored server gets that version, also
 	// if a tool sets the control plane back.
 	RestoresVersion bool `json:"restoresVersion,omitzero"`
@@ -82,8 +82,8 @@ type Record struct {
 	secret *corev1.Secret
 }
 
-// Consent is what a user has confirmed.
-type Consent struct {
+// Confirmation is what a user has confirmed.
+type Confirmation struct {
 	LossSince    time.Time `json:"lossSince,omitzero"`
 	OtherCluster string    `json:"otherCluster,omitzero"`
 }
@@ -110,16 +110,16 @@ type Data struct {
 
 // Identity is what the servers of the cluster shared at the time of the data.
 type Identity struct {
-	// Authorities are the certificate authorities by the suffix of their Secret's name.
-	Authorities map[string]Authority `json:"authorities"`
+	// CAs are the certificate authorities by the suffix of their Secret's name.
+	CAs map[string]CA `json:"authorities"`
 	// Token is the join token of servers.
 	Token string `json:"token"`
 	// AgentToken is the join token of workers, empty if unknown.
 	AgentToken string `json:"agentToken,omitzero"`
 }
 
-// Authority is a certificate and its private key in PEM format.
-type Authority struct{ Cert, Key []byte }
+// CA is a certificate and its private key in PEM format.
+type CA struct{ Cert, Key []byte }
 
 // Keys of the Secret.
 const (

@@ -36,8 +36,8 @@ type Request struct {
 	Cluster string
 	// Source is the part of the spec that can't change.
 	Source string
-	// Drill is true for a request that changes nothing.
-	Drill bool
+	// DryRun is true for a request that changes nothing.
+	DryRun bool
 	// Failure is why the last verification has failed, empty if it has not.
 	Failure string
 	// shown is the record as far as the status shows it, nil for none.
@@ -57,7 +57,7 @@ func RequestOf(object client.Object) Request {
 }
 
 func restoreRequest(r *controlplanev1.RKE2Restore) Request {
-	out := Request{Object: r, Cluster: r.Spec.ClusterName, Source: filePrefix + r.Spec.Source.File, Drill: r.Spec.VerifyOnly}
+	out := Request{Object: r, Cluster: r.Spec.ClusterName, Source: filePrefix + r.Spec.Source.File, DryRun: r.Spec.VerifyOnly}
 	if r.Spec.Source.NewestMember != nil {
 		out.Source = NewestMember
 	}
@@ -99,7 +99,7 @@ func (k Kind) requests(ctx context.Context, r client.Reader, cluster client.Obje
 	if err == nil {
 		err = meta.EachListItem(list, func(item runtime.Object) error {
 			object, _ := item.(client.Object)
-			if q := RequestOf(object); q.Cluster == cluster.Name && !q.Drill && object.GetDeletionTimestamp().IsZero() {
+			if q := RequestOf(object); q.Cluster == cluster.Name && !q.DryRun && object.GetDeletionTimestamp().IsZero() {
 				out = append(out, q)
 			}
 			return nil

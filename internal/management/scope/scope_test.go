@@ -72,13 +72,13 @@ func TestHiddenEtcd(t *testing.T) {
 	for name, c := range map[string]struct {
 		change         []func(*controlplanev1.RKE2ControlPlane)
 		secret, hidden bool
-		authorities    int
+		cas            int
 	}{
-		"an ordinary cluster":         {authorities: 4},
-		"a legacy one":                {change: []func(*controlplanev1.RKE2ControlPlane){legacy}, hidden: true, authorities: 2},
-		"a legacy one that is opened": {change: []func(*controlplanev1.RKE2ControlPlane){legacy}, secret: true, authorities: 4},
-		"a legacy one with datastore": {change: []func(*controlplanev1.RKE2ControlPlane){legacy, datastore}, authorities: 2},
-		"a datastore":                 {change: []func(*controlplanev1.RKE2ControlPlane){datastore}, authorities: 4},
+		"an ordinary cluster":         {cas: 4},
+		"a legacy one":                {change: []func(*controlplanev1.RKE2ControlPlane){legacy}, hidden: true, cas: 2},
+		"a legacy one that is opened": {change: []func(*controlplanev1.RKE2ControlPlane){legacy}, secret: true, cas: 4},
+		"a legacy one with datastore": {change: []func(*controlplanev1.RKE2ControlPlane){legacy, datastore}, cas: 2},
+		"a datastore":                 {change: []func(*controlplanev1.RKE2ControlPlane){datastore}, cas: 4},
 	} {
 		w := clustertest.New(t, 0)
 		cp := w.Scope().ControlPlane
@@ -94,7 +94,7 @@ func TestHiddenEtcd(t *testing.T) {
 		s, err := scope.Load(t.Context(), w.Management, w.Management, cp)
 		g.Expect(err).NotTo(HaveOccurred())
 		g.Expect(s.EtcdInaccessible).To(Equal(c.hidden), name)
-		g.Expect(s.Authorities()).To(HaveLen(c.authorities), name)
+		g.Expect(s.CAs()).To(HaveLen(c.cas), name)
 	}
 }
 

@@ -100,9 +100,9 @@ func (p CAPair) Problem(now time.Time) string {
 }
 
 // Pool returns a pool with the certificates of an authority in PEM format.
-func Pool(authority []byte) (*x509.CertPool, error) {
+func Pool(ca []byte) (*x509.CertPool, error) {
 	pool := x509.NewCertPool()
-	if !pool.AppendCertsFromPEM(authority) {
+	if !pool.AppendCertsFromPEM(ca) {
 		return nil, errors.New("the server CA does not contain a certificate")
 	}
 	return pool, nil

@@ -91,9 +91,9 @@ func Names(cluster string) NameSet {
 	}
 }
 
-// FormerToken returns the name of the Secret with a token that opens snapshots. The
+// PreviousToken returns the name of the Secret with a token that opens snapshots. The
 // hash is that of RKE2.
-func FormerToken(hash string) string { return "rke2-token-" + hash }
+func PreviousToken(hash string) string { return "rke2-token-" + hash }
 
 // CAName returns the name of the Secret of one certificate authority.
 func CAName(cluster string, purpose Purpose) string {

@@ -30,7 +30,7 @@ const fullTokenPrefix = "K10"
 // because the node compares the hash with the server's authority first. authority is the content of server-ca.crt on
 // the servers. A token that already has the full format keeps its hash. The result is secret, and no error contains any
 // part of the result.
-func Pinned(token, user string, authority []byte) (string, error) {
+func Pinned(token, user string, ca []byte) (string, error) {
 	fixed, password, err := splitToken(token)
 	if err != nil {
 		return "", err
@@ -38,7 +38,7 @@ func Pinned(token, user string, authority []byte) (string, error) {
 	if fixed != "" {
 		return fullToken(fixed, user, password), nil
 	}
-	hash, err := authorityHash(authority)
+	hash, err := caHash(ca)
 	if err != nil {
 		return "", fmt.Errorf("failed to hash the server CA: %w", err)
 	}
@@ -70,15 +70,15 @@ func fullToken(hash, user, password string) string {
 	return fullTokenPrefix + hash + "::" + user + ":" + password
 }
 
-// authorityHash returns the hash of the document that RKE2 servers return at /cacerts, in hexadecimal. For a single
+// caHash returns the hash of the document that RKE2 servers return at /cacerts, in hexadecimal. For a single
 // certificate, RKE2 hashes the file. For a chain, RKE2 hashes the root certificate, so that a new intermediate
 // certificate does not change the hash (https://docs.k3s.io/cli/token).
-func authorityHash(authority []byte) (string, error) {
-	certs, err := parseCerts(authority)
+func caHash(ca []byte) (string, error) {
+	certs, err := parseCerts(ca)
 	if err != nil {
 		return "", err
 	}
-	hashed := authority
+	hashed := ca
 	if root := rootOf(certs); len(certs) > 1 && root != nil {
 		hashed = root.Raw
 	}

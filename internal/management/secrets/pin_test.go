@@ -72,9 +72,9 @@ func TestPinned(t *testing.T) {
 	twice := append(append([]byte{}, root...), root...)
 	unrelated := append(append([]byte{}, intermediate...), intermediate...)
 	for name, c := range map[string]struct {
-		token     string
-		authority []byte
-		want      string
+		token string
+		ca    []byte
+		want  string
 	}{
 		"one certificate: the file":            {"pw", root, "K10" + sum(root) + "::node:pw"},
 		"one certificate and a comment":        {"pw", append([]byte("root\n"), root...), "K10" + sum(append([]byte("root\n"), root...)) + "::node:pw"},
@@ -85,18 +85,18 @@ func TestPinned(t *testing.T) {
 		"a password that looks like no prefix": {"k10", root, "K10" + sum(root) + "::node:k10"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			got, err := Pinned(c.token, AgentUser, c.authority)
+			got, err := Pinned(c.token, AgentUser, c.ca)
 			if err != nil || got != c.want {
 				t.Errorf("%s, %v; want %s", got, err, c.want)
 			}
 		})
 	}
-	for name, c := range map[string]struct{ token, authority string }{
+	for name, c := range map[string]struct{ token, ca string }{
 		"no certificate":   {"s3cret", "s3cret authority"},
 		"half a full form": {"K10s3cret", string(root)},
 		"broken":           {"s3cret", "-----BEGIN CERTIFICATE-----\nczNjcmV0\n-----END CERTIFICATE-----\n"},
 	} {
-		if _, err := Pinned(c.token, AgentUser, []byte(c.authority)); err == nil || strings.Contains(err.Error(), "s3cret") {
+		if _, err := Pinned(c.token, AgentUser, []byte(c.ca)); err == nil || strings.Contains(err.Error(), "s3cret") {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
@@ -121,7 +121,7 @@ func TestIsCanonical(t *testing.T) {
 }
 
 // A user may provide some of the authorities, and the others are created. A chain must be complete.
-func TestAuthorityOfAChain(t *testing.T) {
+func TestCAOfAChain(t *testing.T) {
 	key, intermediate, root := chainWithKey(t)
 	for name, c := range map[string]struct {
 		cert    []byte

@@ -45,21 +45,21 @@ func SetToken(ctx context.Context, c client.Client, live client.Reader, cluster 
 	if err != nil {
 		return err
 	}
-	former := ""
+	previous := ""
 	if exact, _ := readings(found); exact != "" {
-		if former, err = LookupToken(ctx, live, cluster); err != nil {
+		if previous, err = LookupToken(ctx, live, cluster); err != nil {
 			return err
 		}
 	}
 	token := password
-	if old, err := Password(former); err == nil && old != "" {
+	if old, err := Password(previous); err == nil && old != "" {
 		if old == password {
 			return nil
 		}
-		if err := KeepToken(ctx, c, live, cluster, TokenHash(former), former); err != nil {
+		if err := KeepToken(ctx, c, live, cluster, TokenHash(previous), previous); err != nil {
 			return err
 		}
-		token = strings.TrimSuffix(former, old) + password
+		token = strings.TrimSuffix(previous, old) + password
 	}
 	return setValue(ctx, c, found, token)
 }
@@ -80,10 +80,10 @@ func setValue(ctx context.Context, c client.Writer, found *corev1.Secret, value 
 	return nil
 }
 
-// FormerTokenProblem returns why the servers refuse a token from the Secret of a cluster, with the solution. The result
+// PreviousTokenProblem returns why the servers refuse a token from the Secret of a cluster, with the solution. The result
 // is empty unless Git or Vault has written a replaced token back.
-func FormerTokenProblem(cp *controlplanev1.RKE2ControlPlane, cluster, token string) string {
-	if !record.IsFormerToken(cp, TokenHash(token)) {
+func PreviousTokenProblem(cp *controlplanev1.RKE2ControlPlane, cluster, token string) string {
+	if !record.IsPreviousToken(cp, TokenHash(token)) {
 		return ""
 	}
 	return fmt.Sprintf("Secret %s has a token that a rotation has replaced, or that a restore has undone: "+

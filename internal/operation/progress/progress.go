@@ -42,9 +42,9 @@ func (w Writer) Save(ctx context.Context, s *scope.Scope, name string, rec *reco
 	return err
 }
 
-// SetFormerToken records whether the servers refuse the token with a hash.
-func (w Writer) SetFormerToken(ctx context.Context, s *scope.Scope, hash string, former bool) error {
-	if cp := s.ControlPlane.DeepCopy(); record.SetFormerToken(cp, hash, former) {
+// SetPreviousToken records whether the servers refuse the token with a hash.
+func (w Writer) SetPreviousToken(ctx context.Context, s *scope.Scope, hash string, previous bool) error {
+	if cp := s.ControlPlane.DeepCopy(); record.SetPreviousToken(cp, hash, previous) {
 		return w.Patch(ctx, s, cp)
 	}
 	return nil

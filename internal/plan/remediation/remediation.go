@@ -57,9 +57,9 @@ type Facts struct {
 type Decision struct {
 	Rule   string
 	Delete bool
-	// Obstacle is why a failed worker stays until the window opens. Obstacle is empty if the worker needs nothing from
+	// Problem is why a failed worker stays until the window opens. Problem is empty if the worker needs nothing from
 	// Drover, or only has to wait for its turn.
-	Obstacle string
+	Problem string
 }
 
 // Rule is one reason to leave or to delete a worker.

@@ -2,7 +2,7 @@ package remediation
 
 func leave(when bool) (Decision, bool) { return Decision{}, when }
 
-func block(when bool, obstacle string) (Decision, bool) { return Decision{Obstacle: obstacle}, when }
+func block(when bool, problem string) (Decision, bool) { return Decision{Problem: problem}, when }
 
 var rules = Rules{
 	{

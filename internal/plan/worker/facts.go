@@ -54,8 +54,8 @@ type UpdateFacts struct {
 	HasSpec bool
 	// Superseded is true if the MachineDeployment no longer asks for the spec of the Machine.
 	Superseded bool
-	// Obstacle is why the host needs a replacement.
-	Obstacle string
+	// Problem is why the host needs a replacement.
+	Problem string
 }
 
 // RotationFacts describe a Node during a rotation.
@@ -78,13 +78,13 @@ func (f *Facts) at(step model.ChangeStep, state model.ChangeState) bool {
 func (f *Facts) isUndesired() bool {
 	u := f.Update
 	needless := !f.Attempt.Desired || u.HasSpec || u.Superseded
-	forbidden := u.Obstacle != "" || u.Mode == model.InPlaceNever
+	forbidden := u.Problem != "" || u.Mode == model.InPlaceNever
 	return f.Cause == Update && (needless || forbidden)
 }
 
 // mayPrepare reports whether the next step of an update is its preparation, which does not affect the worker.
 func (f *Facts) mayPrepare() bool {
-	inPlace := f.Update.Mode != model.InPlaceNever && f.Update.Obstacle == ""
+	inPlace := f.Update.Mode != model.InPlaceNever && f.Update.Problem == ""
 	unprepared := f.Attempt.Step == "" || (f.Attempt.Step == model.StepPrepare && f.Attempt.State != model.ChangeSucceeded)
 	return inPlace && unprepared
 }

@@ -78,16 +78,16 @@ var gates = Rules{
 	{
 		Name: "require_change_in_place",
 		Why:  "The mode Require promises that no change of the spec deletes a Machine.",
-		when: func(f *Facts) bool { return f.Update.Obstacle != "" && f.Update.Mode != model.InPlacePrefer },
+		when: func(f *Facts) bool { return f.Update.Problem != "" && f.Update.Mode != model.InPlacePrefer },
 		decide: func(f *Facts) Decision {
-			return wait(Spec, "the mode is Require, and "+f.Update.Obstacle+". Delete the Machine, or change the MachineDeployment")
+			return wait(Spec, "the mode is Require, and "+f.Update.Problem+". Delete the Machine, or change the MachineDeployment")
 		},
 	},
 	{
 		Name:   "replace_for_obstacle",
 		Why:    "Cluster API asks once for a MachineSet, but one host of the set may need a replacement.",
-		when:   func(f *Facts) bool { return f.Update.Obstacle != "" },
-		decide: func(f *Facts) Decision { return Decision{Step: Replace, Message: f.Update.Obstacle} },
+		when:   func(f *Facts) bool { return f.Update.Problem != "" },
+		decide: func(f *Facts) Decision { return Decision{Step: Replace, Message: f.Update.Problem} },
 	},
 	{
 		Name:   "one_cause_at_a_time",

@@ -31,14 +31,14 @@ type Finder struct {
 
 // Find returns the obstacles for every Machine that is being deleted, by the
 // phase of the deletion, and for a drain before a restart. The errors are about objects that could not be read.
-func (f Finder) Find(ctx context.Context, s *scope.Scope, snap model.Observation) ([]explain.Obstacle, []error) {
-	var out []explain.Obstacle
+func (f Finder) Find(ctx context.Context, s *scope.Scope, observed model.Observation) ([]explain.BlockingObject, []error) {
+	var out []explain.BlockingObject
 	var errs []error
-	for _, m := range snap.Machines {
+	for _, m := range observed.Machines {
 		if !Concerns(m) {
 			continue
 		}
-		found, err := f.ofMachine(ctx, s, m, snap.Now)
+		found, err := f.ofMachine(ctx, s, m, observed.Now)
 		if err != nil {
 			errs = append(errs, err)
 		}
@@ -52,7 +52,7 @@ func Concerns(m model.Machine) bool {
 	return m.Deleting || m.Change != nil && m.Change.Step == model.StepDrain && m.Change.State == model.ChangeRunning
 }
 
-func (f Finder) ofMachine(ctx context.Context, s *scope.Scope, m model.Machine, now time.Time) ([]explain.Obstacle, error) {
+func (f Finder) ofMachine(ctx context.Context, s *scope.Scope, m model.Machine, now time.Time) ([]explain.BlockingObject, error) {
 	switch {
 	case isDrained(m) && f.Workload != nil:
 		return f.pods(ctx, s, m, now)
@@ -66,14 +66,14 @@ func (f Finder) ofMachine(ctx context.Context, s *scope.Scope, m model.Machine, 
 }
 
 // volumes returns the volumes that are attached to the Machine's Node.
-func (f Finder) volumes(ctx context.Context, m model.Machine) ([]explain.Obstacle, error) {
+func (f Finder) volumes(ctx context.Context, m model.Machine) ([]explain.BlockingObject, error) {
 	attached, err := f.Workload.VolumeAttachments(ctx, m.NodeName)
 	if err != nil {
 		return nil, err
 	}
-	var out []explain.Obstacle
+	var out []explain.BlockingObject
 	for _, a := range attached {
-		o := explain.Obstacle{
+		o := explain.BlockingObject{
 			Machine: m.Name, Kind: "VolumeAttachment", Name: a.Name, Since: a.CreationTimestamp.Time,
 			Why: "a volume is still attached by " + a.Spec.Attacher, Unblock: "wait until the storage driver has detached the volume",
 		}
@@ -94,8 +94,8 @@ func (f Finder) volumes(ctx context.Context, m model.Machine) ([]explain.Obstacl
 // remains returns the objects that the Machine controller waits for after the
 // hooks: the infrastructure machine, the bootstrap config, and foreign
 // finalizers.
-func remains(s *scope.Scope, m model.Machine, now time.Time) []explain.Obstacle {
-	var out []explain.Obstacle
+func remains(s *scope.Scope, m model.Machine, now time.Time) []explain.BlockingObject {
+	var out []explain.BlockingObject
 	if infra := s.Infrastructure[m.Name]; infra.Object != nil {
 		out = append(out, infrastructure(m.Name, infra.Object, now)...)
 	}
@@ -108,13 +108,13 @@ func remains(s *scope.Scope, m model.Machine, now time.Time) []explain.Obstacle 
 	return out
 }
 
-func finalizers(machine, kind string, obj client.Object, now time.Time) []explain.Obstacle {
-	var out []explain.Obstacle
+func finalizers(machine, kind string, obj client.Object, now time.Time) []explain.BlockingObject {
+	var out []explain.BlockingObject
 	for _, f := range obj.GetFinalizers() {
 		if f == clusterv1.MachineFinalizer {
 			continue
 		}
-		o := explain.Obstacle{
+		o := explain.BlockingObject{
 			Machine: machine, Kind: kind, Name: obj.GetNamespace() + "/" + obj.GetName(), Why: "finalizer " + f,
 			Unblock: "remove the finalizer if its owner is gone",
 		}
@@ -127,10 +127,10 @@ func finalizers(machine, kind string, obj client.Object, now time.Time) []explai
 	return out
 }
 
-func infrastructure(machine string, obj *unstructured.Unstructured, now time.Time) []explain.Obstacle {
+func infrastructure(machine string, obj *unstructured.Unstructured, now time.Time) []explain.BlockingObject {
 	kind, name := obj.GetKind(), obj.GetNamespace()+"/"+obj.GetName()
 	if obj.GetDeletionTimestamp() == nil {
-		return []explain.Obstacle{{Machine: machine, Kind: kind, Name: name, Why: "is not deleted yet", Unblock: "wait until the Machine controller deletes the object"}}
+		return []explain.BlockingObject{{Machine: machine, Kind: kind, Name: name, Why: "is not deleted yet", Unblock: "wait until the Machine controller deletes the object"}}
 	}
 	out := finalizers(machine, kind, obj, now)
 	for _, c := range conditions(obj) {
@@ -140,7 +140,7 @@ func infrastructure(machine string, obj *unstructured.Unstructured, now time.Tim
 				text += ": " + more
 			}
 		}
-		out = append(out, explain.Obstacle{
+		out = append(out, explain.BlockingObject{
 			Machine: machine, Kind: kind, Name: name, Why: text, Since: c.since, Stuck: now.Sub(obj.GetDeletionTimestamp().Time) > patience,
 			Unblock: "wait until the infrastructure provider has destroyed the host",
 		})

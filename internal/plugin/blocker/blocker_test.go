@@ -91,9 +91,9 @@ func leaving(phase model.Phase) (*scope.Scope, model.Observation) {
 	return s, model.Observation{Now: now, Machines: []model.Machine{{Name: "m1", NodeName: "n1", Deleting: true, Phase: phase, PhaseSince: at(time.Minute).Time}, {Name: "m2", NodeName: "n1"}}}
 }
 
-func found(t *testing.T, f Finder, s *scope.Scope, snap model.Observation) []explain.Obstacle {
+func found(t *testing.T, f Finder, s *scope.Scope, observed model.Observation) []explain.BlockingObject {
 	t.Helper()
-	out, errs := f.Find(t.Context(), s, snap)
+	out, errs := f.Find(t.Context(), s, observed)
 	if len(errs) > 0 {
 		t.Fatal(errs)
 	}
@@ -145,7 +145,7 @@ func TestPodsThatAreLeft(t *testing.T) {
 		pod("static", func(p *corev1.Pod) { p.Annotations = map[string]string{corev1.MirrorPodAnnotationKey: "x"} }),
 		pod("elsewhere", func(p *corev1.Pod) { p.Spec.NodeName = "n2" }),
 	)
-	s, snap := leaving(model.PhaseDraining)
+	s, observed := leaving(model.PhaseDraining)
 	want := []string{
 		"! shop/broken: PodDisruptionBudget b5 allows 0 disruptions: 0 healthy pods, 1 required",
 		"! shop/budgeted: PodDisruptionBudget b1 allows 0 disruptions: 1 healthy pod, 1 required",
@@ -156,7 +156,7 @@ func TestPodsThatAreLeft(t *testing.T) {
 		"  shop/free: is about to be evicted",
 	}
 	var got []string
-	for _, o := range found(t, f, s, snap) {
+	for _, o := range found(t, f, s, observed) {
 		mark := " "
 		if o.Stuck {
 			mark = "!"
@@ -180,16 +180,16 @@ func TestPodsBeforeARestart(t *testing.T) {
 	for change, want := range map[model.Change]int{
 		{Step: model.StepDrain, State: model.ChangeRunning}: 1, {Step: model.StepDrain, State: model.ChangeSucceeded}: 0, {Step: model.StepSwitch, State: model.ChangeRunning}: 0,
 	} {
-		s, snap := leaving(model.PhaseNone)
-		snap.Machines[0].Deleting, snap.Machines[0].Change = false, &change
-		if got := found(t, f, s, snap); len(got) != want || want > 0 && !got[0].Stuck {
+		s, observed := leaving(model.PhaseNone)
+		observed.Machines[0].Deleting, observed.Machines[0].Change = false, &change
+		if got := found(t, f, s, observed); len(got) != want || want > 0 && !got[0].Stuck {
 			t.Errorf("%+v: %+v", change, got)
 		}
 	}
 }
 
 func TestPodThatEnds(t *testing.T) {
-	ends := func(ago, grace time.Duration) explain.Obstacle {
+	ends := func(ago, grace time.Duration) explain.BlockingObject {
 		return ending(pod("p", func(p *corev1.Pod) {
 			p.DeletionTimestamp, p.DeletionGracePeriodSeconds = ptr.To(metav1.NewTime(now.Add(grace-ago))), ptr.To(int64(grace/time.Second))
 		}), now)
@@ -214,8 +214,8 @@ func TestVolumesThatAreLeft(t *testing.T) {
 	stuck.Status.DetachError = &storagev1.VolumeError{Time: at(time.Minute), Message: "no answer"}
 	f := finder(t, nil, attachment("a", "n1", true), attachment("b", "n1", false), attachment("c", "n2", true), stuck,
 		&corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: "pv-a"}, Spec: corev1.PersistentVolumeSpec{ClaimRef: &corev1.ObjectReference{Namespace: "shop", Name: "data"}}})
-	s, snap := leaving(model.PhaseWaitingForVolumes)
-	got := found(t, f, s, snap)
+	s, observed := leaving(model.PhaseWaitingForVolumes)
+	got := found(t, f, s, observed)
 	if len(got) != 2 || got[0].Why != "PersistentVolume pv-a is still attached by csi.example.com, for claim shop/data" || got[0].Stuck {
 		t.Errorf("%+v", got)
 	}
@@ -233,14 +233,14 @@ func TestRemains(t *testing.T) {
 	host.SetNamespace("demo")
 	host.SetName("m1")
 	host.SetFinalizers([]string{"lab/host"})
-	s, snap := leaving(model.PhaseDeletingInfra)
+	s, observed := leaving(model.PhaseDeletingInfra)
 	s.Infrastructure["m1"] = scope.External{Object: host}
-	if got := found(t, Finder{}, s, snap); len(got) != 2 || got[0].Why != "is not deleted yet" || got[1].Why != "finalizer example.com/audit" {
+	if got := found(t, Finder{}, s, observed); len(got) != 2 || got[0].Why != "is not deleted yet" || got[1].Why != "finalizer example.com/audit" {
 		t.Errorf("%+v", got)
 	}
 	for _, ago := range []time.Duration{time.Minute, time.Hour} {
 		host.SetDeletionTimestamp(ptr.To(at(ago)))
-		got := found(t, Finder{}, s, snap)
+		got := found(t, Finder{}, s, observed)
 		if len(got) != 4 || got[0].Why != "finalizer lab/host" || got[0].Stuck != (ago > patience) || got[0].Name != "demo/m1" {
 			t.Fatalf("%+v", got)
 		}

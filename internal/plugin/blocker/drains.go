@@ -16,9 +16,9 @@ import (
 )
 
 // Drains returns the running drains that have a timeout.
-func (f Finder) Drains(ctx context.Context, s *scope.Scope, snap model.Observation) []explain.Drain {
+func (f Finder) Drains(ctx context.Context, s *scope.Scope, observed model.Observation) []explain.Drain {
 	var out []explain.Drain
-	for _, m := range snap.Machines {
+	for _, m := range observed.Machines {
 		machine := s.Machines[m.Name]
 		if !isDrained(m) || machine == nil {
 			continue

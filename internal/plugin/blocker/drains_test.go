@@ -30,17 +30,17 @@ func TestTheTimeoutOfADrainAndThePodsAtStake(t *testing.T) {
 			p.Labels["app"], p.DeletionTimestamp, p.Finalizers = "held", new(at(0)), []string{"example.com/hold"}
 		}),
 	)
-	s, snap := leaving(model.PhaseDraining)
-	g.Expect(f.Drains(t.Context(), s, snap)).To(BeEmpty(), "without a timeout")
+	s, observed := leaving(model.PhaseDraining)
+	g.Expect(f.Drains(t.Context(), s, observed)).To(BeEmpty(), "without a timeout")
 
 	s.Machines["m1"].Spec.Deletion.NodeDrainTimeoutSeconds = new(int32(120))
-	g.Expect(f.Drains(t.Context(), s, snap)).To(ConsistOf(explain.Drain{
+	g.Expect(f.Drains(t.Context(), s, observed)).To(ConsistOf(explain.Drain{
 		Machine: "m1", TimeoutSeconds: 120, EndsAt: now.Add(time.Minute),
 		AtStake: model.Protect([]string{"shop/held", "shop/pair-a", "shop/pair-b", "shop/twice"}),
 	}))
-	g.Expect(Finder{}.Drains(t.Context(), s, snap)).To(ConsistOf(HaveField("AtStake.Unknown", true)))
+	g.Expect(Finder{}.Drains(t.Context(), s, observed)).To(ConsistOf(HaveField("AtStake.Unknown", true)))
 
-	snap.Machines[0].Deleting, snap.Machines[0].Change = false, &model.Change{Step: model.StepDrain, State: model.ChangeRunning}
+	observed.Machines[0].Deleting, observed.Machines[0].Change = false, &model.Change{Step: model.StepDrain, State: model.ChangeRunning}
 	s.Machines["m1"].Annotations = map[string]string{controlplanev1.ChangeAnnotation: `{"id":"a","drainEndsAt":"2026-01-02T03:04:10Z"}`}
-	g.Expect(f.Drains(t.Context(), s, snap)).To(ConsistOf(And(HaveField("InPlace", true), HaveField("EndsAt", BeTemporally("==", now.Add(5*time.Second))))))
+	g.Expect(f.Drains(t.Context(), s, observed)).To(ConsistOf(And(HaveField("InPlace", true), HaveField("EndsAt", BeTemporally("==", now.Add(5*time.Second))))))
 }

@@ -27,7 +27,7 @@ const overdue = 30 * time.Second
 // controller (core/reconcilers/machine/drain of Cluster API 1.14). Pods of
 // DaemonSets, static pods, and pods that a label or a MachineDrainRule skips do
 // not block the drain.
-func (f Finder) pods(ctx context.Context, s *scope.Scope, m model.Machine, now time.Time) ([]explain.Obstacle, error) {
+func (f Finder) pods(ctx context.Context, s *scope.Scope, m model.Machine, now time.Time) ([]explain.BlockingObject, error) {
 	pods, err := f.Workload.PodsOn(ctx, m.NodeName)
 	if err != nil {
 		return nil, err
@@ -41,7 +41,7 @@ func (f Finder) pods(ctx context.Context, s *scope.Scope, m model.Machine, now t
 		began, _ = drainTimes(m, machine)
 	}
 	budgets := map[string][]policyv1.PodDisruptionBudget{}
-	var out []explain.Obstacle
+	var out []explain.BlockingObject
 	var failed error
 	for i := range pods {
 		pod := &pods[i]
@@ -60,11 +60,11 @@ func (f Finder) pods(ctx context.Context, s *scope.Scope, m model.Machine, now t
 		out = append(out, o)
 	}
 	// Obstacles that need an operator come first.
-	slices.SortStableFunc(out, func(a, b explain.Obstacle) int { return rank(a) - rank(b) })
+	slices.SortStableFunc(out, func(a, b explain.BlockingObject) int { return rank(a) - rank(b) })
 	return out, failed
 }
 
-func rank(o explain.Obstacle) int {
+func rank(o explain.BlockingObject) int {
 	if o.Stuck {
 		return 0
 	}
@@ -72,12 +72,12 @@ func rank(o explain.Obstacle) int {
 }
 
 // why returns the reason for which a pod remains on its Node, in a drain since a time.
-func why(pod *corev1.Pod, behavior clusterv1.MachineDrainRuleDrainBehavior, budgets []policyv1.PodDisruptionBudget, began, now time.Time) explain.Obstacle {
+func why(pod *corev1.Pod, behavior clusterv1.MachineDrainRuleDrainBehavior, budgets []policyv1.PodDisruptionBudget, began, now time.Time) explain.BlockingObject {
 	switch {
 	case !pod.DeletionTimestamp.IsZero():
 		return ending(pod, now)
 	case behavior == clusterv1.MachineDrainRuleDrainBehaviorWaitCompleted:
-		return explain.Obstacle{
+		return explain.BlockingObject{
 			Why: "must complete first (" + clusterv1.PodDrainLabel + ": wait-completed, or a MachineDrainRule)", Since: began,
 			Unblock: "it ends when the pod has completed",
 		}
@@ -86,39 +86,39 @@ func why(pod *corev1.Pod, behavior clusterv1.MachineDrainRuleDrainBehavior, budg
 		o.Since = began
 		return o
 	}
-	return explain.Obstacle{Why: "is about to be evicted", Unblock: "no action is needed"}
+	return explain.BlockingObject{Why: "is about to be evicted", Unblock: "no action is needed"}
 }
 
 // Budget reports whether the budgets of its namespace prevent the eviction of a pod, by the rules of the eviction API.
-func Budget(pod *corev1.Pod, budgets []policyv1.PodDisruptionBudget) (explain.Obstacle, bool) {
+func Budget(pod *corev1.Pod, budgets []policyv1.PodDisruptionBudget) (explain.BlockingObject, bool) {
 	covering := pdb.Covering(pod, budgets)
 	if len(covering) > 1 {
 		names := make([]string, 0, len(covering))
 		for _, b := range covering {
 			names = append(names, b.Name)
 		}
-		return explain.Obstacle{
+		return explain.BlockingObject{
 			Stuck: true, Why: "covered by more than one PodDisruptionBudget, so that Kubernetes never evicts the pod: " + strings.Join(names, ", "),
 			Unblock: "change the budgets so that only one covers the pod",
 		}, true
 	}
 	if len(covering) == 1 && pdb.Forbids(covering[0], pod, 1) {
 		b := covering[0]
-		return explain.Obstacle{
+		return explain.BlockingObject{
 			Stuck: true,
 			Why: fmt.Sprintf("PodDisruptionBudget %s allows %d disruptions: %s, %d required", b.Name,
 				b.Status.DisruptionsAllowed, explain.Plural(int(b.Status.CurrentHealthy), "healthy pod"), b.Status.DesiredHealthy),
 			Unblock: "add healthy pods, or change the budget",
 		}, true
 	}
-	return explain.Obstacle{}, false
+	return explain.BlockingObject{}, false
 }
 
 // ending returns the obstacle for a deleted pod. The deletionTimestamp includes
 // the grace period.
-func ending(pod *corev1.Pod, now time.Time) explain.Obstacle {
+func ending(pod *corev1.Pod, now time.Time) explain.BlockingObject {
 	grace := time.Duration(ptr.Deref(pod.DeletionGracePeriodSeconds, 0)) * time.Second
-	o := explain.Obstacle{Since: pod.DeletionTimestamp.Add(-grace), Unblock: "no action is needed"}
+	o := explain.BlockingObject{Since: pod.DeletionTimestamp.Add(-grace), Unblock: "no action is needed"}
 	switch {
 	case len(pod.Finalizers) > 0:
 		o.Stuck, o.Why = true, "is deleted, but has the finalizer "+strings.Join(pod.Finalizers, ", ")

@@ -23,7 +23,7 @@ func (u *upgrade) certificates() []Finding {
 	var first time.Time
 	for _, e := range u.Expiries {
 		at, advice := e.At.Value, "renew the certificates first (docs/operate/certificates.md)"
-		if e.Authority {
+		if e.CA {
 			advice = "replace the CA first: neither Drover nor RKE2 renews a CA"
 		}
 		if first.IsZero() || at.Before(first) {
@@ -37,7 +37,7 @@ func (u *upgrade) certificates() []Finding {
 		case at.Before(begin.Add(rolloutTime)):
 			found = append(found, finding(Blocked, "%s expires in %s, possibly %s", e.Subject, explain.Age(at.Sub(now)), needed).advise("%s", advice))
 		case at.Before(begin.Add(certificateNotice)):
-			if !e.Authority {
+			if !e.CA {
 				advice = "upgrade before that date, which renews the certificate, or " + advice
 			}
 			found = append(found, finding(Warning, "%s expires on %s", e.Subject, date(at)).advise("%s", advice))

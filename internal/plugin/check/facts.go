@@ -138,9 +138,9 @@ type Backup struct {
 type Expiry struct {
 	// Subject names the certificate.
 	Subject string
-	// Authority is true for a CA, which nothing renews.
-	Authority bool
-	At        model.Fact[time.Time]
+	// CA is true for a CA, which nothing renews.
+	CA bool
+	At model.Fact[time.Time]
 }
 
 // Plan is the end of the forecast for the upgrade.

@@ -69,7 +69,7 @@ func changes(s model.Observation) []Change {
 func notInPlace(s model.Observation) []NotInPlace {
 	var out []NotInPlace
 	for _, m := range s.Machines {
-		if reasons := plan.Obstacles(s, m); len(reasons) > 0 && !m.Deleting {
+		if reasons := plan.ReplacementReasons(s, m); len(reasons) > 0 && !m.Deleting {
 			out = append(out, NotInPlace{Machine: m.Name, Reasons: reasons})
 		}
 	}
@@ -106,12 +106,12 @@ func repairsInPlace(s model.Observation, own model.Decision, r Reported) bool {
 }
 
 // failedChanges returns the causes for which changes need an operator.
-func failedChanges(s model.Observation, d model.Decision) []Obstacle {
-	var out []Obstacle
+func failedChanges(s model.Observation, d model.Decision) []BlockingObject {
+	var out []BlockingObject
 	for _, w := range d.Waits {
 		m, _ := s.MachineByName(w.Machine)
 		if c := m.Change; w.NeedsOperator && len(w.Blockers) > 0 && c != nil && c.Message != "" && c.Step != model.StepDrain && strings.HasSuffix(w.Message, ": "+c.Message) {
-			out = append(out, Obstacle{Machine: m.Name, Kind: "Node", Name: m.NodeName, Why: c.Message, Stuck: true, Unblock: w.Blockers[0].Unblock})
+			out = append(out, BlockingObject{Machine: m.Name, Kind: "Node", Name: m.NodeName, Why: c.Message, Stuck: true, Unblock: w.Blockers[0].Unblock})
 		}
 	}
 	return out

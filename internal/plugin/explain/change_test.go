@@ -14,9 +14,9 @@ import (
 // prepared returns n servers that have prepared a patch release. The first server leads.
 func prepared(n int) *Input {
 	in := healthy(n)
-	in.Snapshot.ControlPlane.InPlace = model.InPlacePrefer
-	for i := range in.Snapshot.Machines {
-		m := &in.Snapshot.Machines[i]
+	in.Observation.ControlPlane.InPlace = model.InPlacePrefer
+	for i := range in.Observation.Machines {
+		m := &in.Observation.Machines[i]
 		m.Version, m.Outdated = "v1.36.2+rke2r1", []string{"version v1.36.2+rke2r1, desired v1.36.3+rke2r1"}
 		in.at(m.Name, model.StepPrepare, model.ChangeSucceeded, 2*time.Minute, "")
 	}
@@ -29,13 +29,13 @@ func (in *Input) at(name string, step model.ChangeStep, state model.ChangeState,
 	return in
 }
 
-// withObstacle returns three servers whose commands have changed.
-func withObstacle(mode model.InPlaceMode) *Input {
+// withReplacementReason returns three servers whose commands have changed.
+func withReplacementReason(mode model.InPlaceMode) *Input {
 	in := healthy(3)
-	in.Snapshot.ControlPlane.InPlace = mode
-	for i := range in.Snapshot.Machines {
-		m := &in.Snapshot.Machines[i]
-		m.Outdated, m.Obstacles = []string{"bootstrap configuration changed: preRKE2Commands"}, []string{"spec.preRKE2Commands needs a replacement"}
+	in.Observation.ControlPlane.InPlace = mode
+	for i := range in.Observation.Machines {
+		m := &in.Observation.Machines[i]
+		m.Outdated, m.ReplacementReasons = []string{"bootstrap configuration changed: preRKE2Commands"}, []string{"spec.preRKE2Commands needs a replacement"}
 	}
 	return in
 }
@@ -59,7 +59,7 @@ var inPlaceSituations = map[string]func() *Input{
 	},
 	"seven hosts are blocked": func() *Input {
 		in := prepared(7)
-		for _, m := range in.Snapshot.Machines {
+		for _, m := range in.Observation.Machines {
 			in.at(m.Name, model.StepPrepare, model.ChangeBlocked, time.Minute, "The directory /usr/local/bin is read-only.")
 		}
 		return in
@@ -68,7 +68,7 @@ var inPlaceSituations = map[string]func() *Input{
 		in := prepared(3).at("cp-b", model.StepDrain, model.ChangeRunning, 6*time.Minute, "pod shop/cart-0 can't be evicted: the budget cart needs 1 healthy pod")
 		m := in.machine("cp-b")
 		m.Change.NeedsDrain, m.Node.Value.Excluded, m.Node.Value.ExcludedFor = true, true, time.Minute
-		in.Obstacles = []Obstacle{{Machine: "cp-b", Kind: "Pod", Name: "shop/cart-0", Why: "PodDisruptionBudget cart allows 0 disruptions: 1 healthy pod, 1 required", Stuck: true}}
+		in.BlockingObjects = []BlockingObject{{Machine: "cp-b", Kind: "Pod", Name: "shop/cart-0", Why: "PodDisruptionBudget cart allows 0 disruptions: 1 healthy pod, 1 required", Stuck: true}}
 		return in
 	},
 	"a server restarts": func() *Input {
@@ -97,23 +97,23 @@ var inPlaceSituations = map[string]func() *Input{
 		in := prepared(1).at("cp-a", model.StepEnded, model.ChangeReverted, time.Minute, revertMessage)
 		m := in.machine("cp-a")
 		m.Components, m.UnhealthyFor = map[string]model.Fact[bool]{"kube-scheduler": {Known: true, Reason: "not ready"}}, time.Hour
-		in.Reported.Waits = []Wait{{Wait: plan.Decide(in.Snapshot).Waits[0]}}
+		in.Reported.Waits = []Wait{{Wait: plan.Decide(in.Observation).Waits[0]}}
 		m.UnhealthyFor = 0 // the plugin has just started
 		return in
 	},
 	"Prefer can't replace the only server": func() *Input {
 		in := prepared(1)
 		m := in.machine("cp-a")
-		m.Change, m.Obstacles = nil, []string{"spec.preRKE2Commands needs a replacement"}
-		in.Snapshot.ControlPlane.MaxSurge, in.Snapshot.ControlPlane.Problems = 0, []string{"maxSurge of the rollout strategy is 0"}
+		m.Change, m.ReplacementReasons = nil, []string{"spec.preRKE2Commands needs a replacement"}
+		in.Observation.ControlPlane.MaxSurge, in.Observation.ControlPlane.Problems = 0, []string{"maxSurge of the rollout strategy is 0"}
 		return in
 	},
-	"Require names the field": func() *Input { return withObstacle(model.InPlaceRequire) },
-	"Prefer names the field":  func() *Input { return withObstacle(model.InPlacePrefer) },
+	"Require names the field": func() *Input { return withReplacementReason(model.InPlaceRequire) },
+	"Prefer names the field":  func() *Input { return withReplacementReason(model.InPlacePrefer) },
 }
 
 func explained(in *Input) Explanation {
-	in.Decision = plan.Decide(in.Snapshot)
+	in.Decision = plan.Decide(in.Observation)
 	return Explain(*in)
 }
 
@@ -124,18 +124,18 @@ func TestDownForRestart(t *testing.T) {
 		calm   bool
 	}{
 		"the API is away":    {func(*Input) {}, true},
-		"etcd has no leader": {func(in *Input) { in.Snapshot.Etcd.Leaderless, in.Reported.QuorumLost = []string{"node-cp-a"}, true }, true},
+		"etcd has no leader": {func(in *Input) { in.Observation.Etcd.Leaderless, in.Reported.QuorumLost = []string{"node-cp-a"}, true }, true},
 		"an older status": {func(in *Input) {
 			in.Reported.Waits = []Wait{{Wait: model.Wait{Rule: "keep_quorum", NeedsOperator: true}}}
 		}, true},
 		"no right to Secrets": {func(in *Input) {
-			in.Limited, in.Snapshot.Etcd.Members.Reason, in.Denied = "forbidden", "forbidden", []Denied{{Verb: "get", Resource: "secrets"}}
+			in.Limited, in.Observation.Etcd.Members.Reason, in.Denied = "forbidden", "forbidden", []Denied{{Verb: "get", Resource: "secrets"}}
 		}, true},
 		"overdue":            {func(in *Input) { in.machine("cp-a").Change.Overdue = true }, false},
 		"before the restart": {func(in *Input) { in.at("cp-a", model.StepAnnounce, model.ChangeSucceeded, 0, "") }, false},
 		"after the restart":  {func(in *Input) { in.at("cp-a", model.StepSwitch, model.ChangeFailed, 0, "") }, false},
 		"three servers": {func(in *Input) {
-			in.Snapshot = prepared(3).at("cp-a", model.StepSwitch, model.ChangeRunning, 0, "").Snapshot
+			in.Observation = prepared(3).at("cp-a", model.StepSwitch, model.ChangeRunning, 0, "").Observation
 			in.disconnect()
 		}, false},
 	} {
@@ -181,7 +181,7 @@ func TestMessagesStayText(t *testing.T) {
 			in.silent("cp-b")
 			in.member("cp-b").Answers.Reason = message
 			e := explained(in)
-			for _, text := range []string{e.Text(), MembersOf(in.Snapshot, nil).Text()} {
+			for _, text := range []string{e.Text(), MembersOf(in.Observation, nil).Text()} {
 				controls := strings.ContainsFunc(text, func(r rune) bool { return r != '\n' && !unicode.IsGraphic(r) })
 				if controls || strings.Contains(text, "\nYou can     - end") || !strings.Contains(text, "red\ufffd[31m") {
 					t.Errorf("%s, %q: %q", step, state, text)

@@ -13,10 +13,10 @@ import (
 
 // judgeAsBefore sets the State, and marks the blockers.
 func (e *Explanation) judgeAsBefore(in Input, d model.Decision) {
-	e.State = formerState(in, d, *e)
+	e.State = previousState(in, d, *e)
 	for i, w := range e.Waits {
-		if e.State == Blocked && stuck(in.Snapshot, w.Wait) {
-			e.Waits[i].Stuck = stuckBlockers(in.Snapshot, w.Wait, e.Obstacles)
+		if e.State == Blocked && stuck(in.Observation, w.Wait) {
+			e.Waits[i].Stuck = stuckBlockers(in.Observation, w.Wait, e.BlockingObjects)
 		}
 	}
 }
@@ -28,7 +28,7 @@ func (e *Explanation) blockAsBefore(runbook string) {
 	}
 }
 
-// runbookWithoutVerdict returns the runbook of a control plane that formerState calls Blocked.
+// runbookWithoutVerdict returns the runbook of a control plane that previousState calls Blocked.
 func runbookWithoutVerdict(d model.Decision) string {
 	if d.Settled() {
 		return model.RunbookUnhealthyServers
@@ -36,9 +36,9 @@ func runbookWithoutVerdict(d model.Decision) string {
 	return verdict.Runbook(d.Waits[0])
 }
 
-// formerState returns the State. A control plane without a pending change is Settled
+// previousState returns the State. A control plane without a pending change is Settled
 // only if every server is healthy.
-func formerState(in Input, d model.Decision, e Explanation) State {
+func previousState(in Input, d model.Decision, e Explanation) State {
 	switch {
 	case d.Settled() && len(e.UnhealthyComponents)+len(e.UnhealthyMembers)+len(e.Health) > 0:
 		return Blocked
@@ -48,7 +48,7 @@ func formerState(in Input, d model.Decision, e Explanation) State {
 		return InProgress
 	}
 	first := d.Waits[0]
-	if stuck(in.Snapshot, first) || slices.ContainsFunc(in.Obstacles, func(o Obstacle) bool { return o.Stuck && concerns(o, first) }) {
+	if stuck(in.Observation, first) || slices.ContainsFunc(in.BlockingObjects, func(o BlockingObject) bool { return o.Stuck && concerns(o, first) }) {
 		return Blocked
 	}
 	return InProgress
@@ -60,7 +60,7 @@ func stuck(s model.Observation, w model.Wait) bool {
 	if w.NeedsOperator {
 		return true
 	}
-	if awaitsTurn(w.Rule) {
+	if awaitsWindowOrSlot(w.Rule) {
 		return false
 	}
 	if w.Rule == plan.RequireHealthyControlPlane || awaitsHealth(s, w) {

@@ -16,7 +16,7 @@ func TestPagesShowWhatIsPrinted(t *testing.T) {
 	for name := range situations {
 		in := judged(name)
 		printed["$ kubectl drover explain prod -n shop\n"+Explain(*in).Text()] = name
-		printed["$ kubectl drover members prod -n shop\n"+MembersOf(in.Snapshot, in.Denied).Text()] = name
+		printed["$ kubectl drover members prod -n shop\n"+MembersOf(in.Observation, in.Denied).Text()] = name
 	}
 	shown := map[string]bool{}
 	for name, page := range operatorPages(t) {

@@ -27,11 +27,11 @@ const (
 
 // Input is the input of Explain.
 type Input struct {
-	// Snapshot is the observation, Decision the planner's decision on it.
-	Snapshot model.Observation
-	Decision model.Decision
-	// Obstacles are the objects that block Machines, beyond the Observation.
-	Obstacles []Obstacle
+	// Observation is the observation, Decision the planner's decision on it.
+	Observation model.Observation
+	Decision    model.Decision
+	// BlockingObjects are the objects that block Machines, beyond the Observation.
+	BlockingObjects []BlockingObject
 	// Drains are the running drains that have a timeout.
 	Drains []Drain
 	// Workers are the workers whose host has another name or address.
@@ -84,8 +84,8 @@ type Explanation struct {
 	Doing string `json:"doing"`
 	// Servers counts them.
 	Servers Servers `json:"servers"`
-	// HasPlace is true while the rollout has a place among the concurrent rollouts.
-	HasPlace bool `json:"hasPlace,omitzero"`
+	// HasSlot is true while the rollout has a place among the concurrent rollouts.
+	HasSlot bool `json:"hasPlace,omitzero"`
 	// ClosedWindow is the next opening if servers are outdated and no maintenance window is open, otherwise nil.
 	ClosedWindow *model.ClosedWindow `json:"closedWindow,omitzero"`
 	// Rotation is the rotation that is requested or in progress, nil for none.
@@ -103,8 +103,8 @@ type Explanation struct {
 	// Waits are the waits, the deciding wait first. Machines that wait for
 	// another Machine to leave are in Leaving.
 	Waits []Wait `json:"waits,omitzero"`
-	// Obstacles are the objects that block Machines.
-	Obstacles []Obstacle `json:"obstacles,omitzero"`
+	// BlockingObjects are the objects that block Machines.
+	BlockingObjects []BlockingObject `json:"obstacles,omitzero"`
 	// Drains are the running drains that have a timeout.
 	Drains []Drain `json:"drains,omitzero"`
 	// Repairs are the problems that need steps on a host.
@@ -163,21 +163,21 @@ type Wait struct {
 
 // Explain returns the Explanation.
 func Explain(in Input) Explanation {
-	s, d := in.Snapshot, in.Decision
+	s, d := in.Observation, in.Decision
 	in.Reported.Settled = in.Reported.Settled && s.Restore == nil && s.Rotation == nil && len(changes(s)) == 0 // such a status is older than the operation or change
 	// The wait for a restart needs only the Machine, which is newer than the status.
 	isLimited := in.Limited != "" && d.Rule != plan.WaitForRestart
-	if _, held := in.Reported.UnseenObstacle(s, d); held || isLimited || repairsInPlace(s, d, in.Reported) || waitsForWorker(d, in.Reported) {
+	if _, held := in.Reported.UnknownBlockingObject(s, d); held || isLimited || repairsInPlace(s, d, in.Reported) || waitsForWorker(d, in.Reported) {
 		d = reportedDecision(in.Reported, d)
 	}
-	in.Obstacles = slices.Concat(foreignHooks(s), failedChanges(s, d), in.Obstacles)
+	in.BlockingObjects = slices.Concat(foreignHooks(s), failedChanges(s, d), in.BlockingObjects)
 	e := Explanation{
 		Namespace: s.ControlPlane.Namespace, Cluster: s.Cluster.Name, ControlPlane: s.ControlPlane.Name, Version: s.ControlPlane.Version,
-		Now: s.Now, Servers: count(s), Leaving: leaving(s, d), Obstacles: in.Obstacles, Quorum: quorumLine(s), UnhealthyMembers: unhealthyMembers(s), UnhealthyComponents: unhealthyComponents(s),
+		Now: s.Now, Servers: count(s), Leaving: leaving(s, d), BlockingObjects: in.BlockingObjects, Quorum: quorumLine(s), UnhealthyMembers: unhealthyMembers(s), UnhealthyComponents: unhealthyComponents(s),
 		Paused: in.Paused, Failures: in.Reported.Failures, Limited: in.Limited, Denied: in.Denied, Changes: changes(s), NotInPlace: notInPlace(s),
 		Rotation: rotation(in), Drains: in.Drains, Repairs: repairs(in),
 	}
-	if e.HasPlace = s.ControlPlane.Place == model.PlaceTaken; e.Servers.Rollout > 0 {
+	if e.HasSlot = s.ControlPlane.Slot == model.SlotTaken; e.Servers.Rollout > 0 {
 		e.ClosedWindow = s.ControlPlane.ClosedWindow
 	}
 	if in.Limited != "" {
@@ -191,14 +191,14 @@ func Explain(in Input) Explanation {
 	if upcoming := afterPause(in, d); upcoming.Action != nil {
 		e.Action, e.Rule = upcoming.Action.Describe(), upcoming.Rule
 	}
-	if awaitsTurn(d.Rule) || s.Rotation.Active() || d.Rule == plan.StartRotationWhenSettled {
+	if awaitsWindowOrSlot(d.Rule) || s.Rotation.Active() || d.Rule == plan.StartRotationWhenSettled {
 		e.Servers.Method = "" // no server is begun
 	}
 	switch {
 	case len(in.Paused) > 0:
 		e.State = Paused
-		for i := range e.Obstacles {
-			e.Obstacles[i].Stuck = false
+		for i := range e.BlockingObjects {
+			e.BlockingObjects[i].Stuck = false
 		}
 	case in.Reported.Verdict == nil:
 		e.judgeAsBefore(in, d)
@@ -222,8 +222,8 @@ func afterPause(in Input, d model.Decision) model.Decision {
 	if d.Rule != plan.RespectPause || in.Limited != "" {
 		return d
 	}
-	in.Snapshot.Cluster.Paused = false
-	return plan.Decide(in.Snapshot)
+	in.Observation.Cluster.Paused = false
+	return plan.Decide(in.Observation)
 }
 
 // same returns the controller's wait by the same rule for the same Machine, the zero value for none.
@@ -300,7 +300,7 @@ func doing(s model.Observation, d model.Decision, e Explanation) string {
 		return "rotating " + Subject(s.Rotation.What)
 	case d.Rule == plan.StartRotationWhenSettled:
 		return "a rotation is requested"
-	case awaitsTurn(d.Rule):
+	case awaitsWindowOrSlot(d.Rule):
 		return "a rollout is waiting"
 	case e.Servers.Rollout > 0, slices.ContainsFunc(s.Machines, model.Machine.Restarting):
 		return "rolling out"
@@ -328,28 +328,28 @@ func doing(s model.Observation, d model.Decision, e Explanation) string {
 }
 
 // foreignHooks returns the foreign hooks that the Machine controller waits for.
-func foreignHooks(s model.Observation) []Obstacle {
-	var out []Obstacle
+func foreignHooks(s model.Observation) []BlockingObject {
+	var out []BlockingObject
 	for _, m := range s.Machines {
 		switch {
 		case !m.Deleting:
 		case m.Phase == model.PhaseWaitingForPreDrain:
-			out = append(out, hookObstacles(m, "pre-drain.delete.hook.machine.cluster.x-k8s.io", m.ForeignPreDrain)...)
+			out = append(out, hookBlockingObjects(m, "pre-drain.delete.hook.machine.cluster.x-k8s.io", m.ForeignPreDrain)...)
 		case m.Phase == model.PhaseWaitingForPreTerm:
-			out = append(out, hookObstacles(m, "pre-terminate.delete.hook.machine.cluster.x-k8s.io", m.ForeignPreTerminate)...)
+			out = append(out, hookBlockingObjects(m, "pre-terminate.delete.hook.machine.cluster.x-k8s.io", m.ForeignPreTerminate)...)
 		}
 	}
 	return out
 }
 
-func hookObstacles(m model.Machine, prefix string, hooks []model.Hook) []Obstacle {
-	var out []Obstacle
+func hookBlockingObjects(m model.Machine, prefix string, hooks []model.Hook) []BlockingObject {
+	var out []BlockingObject
 	for _, h := range hooks {
 		owner := "the value names no owner"
 		if h.Owner != "" {
 			owner = "the owner is " + h.Owner
 		}
-		out = append(out, Obstacle{
+		out = append(out, BlockingObject{
 			Machine: m.Name, Kind: "annotation", Name: prefix + "/" + h.Name, Why: "a foreign deletion hook; " + owner,
 			Since: m.PhaseSince, Stuck: true, Unblock: "the owner removes the annotation",
 		})

@@ -31,7 +31,7 @@ func TestTexts(t *testing.T) {
 		case "explain":
 			out = Explain(*in).Text()
 		case "members":
-			out = MembersOf(in.Snapshot, in.Denied).Text()
+			out = MembersOf(in.Observation, in.Denied).Text()
 		default:
 			d.Fatalf(t, "unknown command %q", d.Cmd)
 		}
@@ -72,7 +72,7 @@ func TestState(t *testing.T) {
 // counts.
 func TestBlindWithoutReport(t *testing.T) {
 	in := situations["limited view"]()
-	in.Decision = plan.Decide(in.Snapshot)
+	in.Decision = plan.Decide(in.Observation)
 	in.Reported = Reported{}
 	if e := Explain(*in); len(e.Waits) == 0 || !strings.Contains(e.Waits[0].Message, "member list is unknown") {
 		t.Errorf("waits %+v", e.Waits)
@@ -90,7 +90,7 @@ func TestBlindWithoutReport(t *testing.T) {
 // The JSON keys are stable for scripts.
 func TestJSON(t *testing.T) {
 	in := situations["draining, blocked by a PodDisruptionBudget"]()
-	in.Decision = plan.Decide(in.Snapshot)
+	in.Decision = plan.Decide(in.Observation)
 	text, err := json.Marshal(Explain(*in))
 	if err != nil {
 		t.Fatal(err)
@@ -105,7 +105,7 @@ func TestJSON(t *testing.T) {
 			Rule, Message string
 			Blockers      []model.Blocker
 		}
-		Obstacles []Obstacle
+		BlockingObjects []BlockingObject
 	}
 	if err := json.Unmarshal(text, &got); err != nil {
 		t.Fatal(err)
@@ -113,7 +113,7 @@ func TestJSON(t *testing.T) {
 	if got.State != "blocked" || got.Leaving.Machine != "cp-a" || got.Leaving.Step != 4 || got.Leaving.Steps != 9 || got.Leaving.Phase != "DrainingNode" {
 		t.Errorf("%s", text)
 	}
-	if len(got.Waits) != 1 || got.Waits[0].Rule != "drain_before_member_removal" || len(got.Waits[0].Blockers) != 1 || len(got.Obstacles) != 3 {
+	if len(got.Waits) != 1 || got.Waits[0].Rule != "drain_before_member_removal" || len(got.Waits[0].Blockers) != 1 || len(got.BlockingObjects) != 3 {
 		t.Errorf("%s", text)
 	}
 }

@@ -11,7 +11,7 @@ import (
 // leadWithOutage puts a fault of the whole cluster before the current operation. The
 // advice of a rule is replaced, because such advice assumes that etcd works.
 func (e *Explanation) leadWithOutage(in Input) {
-	s := in.Snapshot
+	s := in.Observation
 	if !s.ControlPlane.Initialized || s.ControlPlane.Deleting || s.Cluster.Deleting || s.Restore != nil || len(s.Machines) == 0 {
 		return
 	}

@@ -12,9 +12,9 @@ import (
 // disconnect makes the workload cluster unknown.
 func (in *Input) disconnect() {
 	const why = "no connection to the workload cluster"
-	in.Limited, in.Snapshot.Etcd = "etcd members are unreachable: "+why, model.Etcd{Members: model.Unknown[[]model.Member](why, now)}
-	for i := range in.Snapshot.Machines {
-		in.Snapshot.Machines[i].Node = model.Unknown[model.Node](why, now)
+	in.Limited, in.Observation.Etcd = "etcd members are unreachable: "+why, model.Etcd{Members: model.Unknown[[]model.Member](why, now)}
+	for i := range in.Observation.Machines {
+		in.Observation.Machines[i].Node = model.Unknown[model.Node](why, now)
 	}
 }
 
@@ -27,20 +27,20 @@ func TestHeadline(t *testing.T) {
 	}{
 		"healthy":     {func(*Input) {}, "scaling up", true},
 		"unreachable": {(*Input).disconnect, "the workload cluster is unreachable", false},
-		"no endpoint": {func(in *Input) { in.Snapshot.Cluster.EndpointOutage = &model.EndpointOutage{Through: "cp-a"} }, "the control-plane endpoint does not respond", true},
+		"no endpoint": {func(in *Input) { in.Observation.Cluster.EndpointOutage = &model.EndpointOutage{Through: "cp-a"} }, "the control-plane endpoint does not respond", true},
 		"no leader": {func(in *Input) {
 			in.disconnect()
-			in.Snapshot.Etcd.Leaderless = []string{"node-cp-a"}
+			in.Observation.Etcd.Leaderless = []string{"node-cp-a"}
 		}, "etcd has no quorum, blocked", false},
 		"only the manager reaches etcd": {func(in *Input) {
 			in.disconnect()
 			in.Reported.QuorumLost = true
 		}, "etcd has no quorum, blocked", false},
 		"a marked server has its replacement": {func(in *Input) {
-			in.Snapshot.ControlPlane.Replicas = 2
+			in.Observation.ControlPlane.Replicas = 2
 			in.marked("cp-a")
 		}, "replacing an unhealthy server", true},
-		"no list": {func(in *Input) { in.Snapshot.Etcd = model.Etcd{} }, "the quorum of etcd is unknown", false},
+		"no list": {func(in *Input) { in.Observation.Etcd = model.Etcd{} }, "the quorum of etcd is unknown", false},
 		"no space": {func(in *Input) {
 			in.member("cp-a").Alarms, in.member("cp-b").Alarms = []string{"NOSPACE"}, []string{"NOSPACE"}
 		}, "etcd has the alarm NOSPACE, blocked", true},
@@ -49,18 +49,18 @@ func TestHeadline(t *testing.T) {
 		}, "scaling up", true},
 		"deleted Node": {func(in *Input) {
 			in.unlist("cp-c")
-			in.Snapshot.ControlPlane.Replicas = 3 // missing servers would be created first
+			in.Observation.ControlPlane.Replicas = 3 // missing servers would be created first
 			in.machine("cp-c").Node, in.machine("cp-c").Created = model.Known(model.Node{}, now), ago(time.Minute)
 		}, "the Node of a server was deleted, blocked", true},
 	} {
 		in := healthy(3)
-		in.Snapshot.ControlPlane.Replicas, in.Snapshot.Etcd.Path = 5, model.PortForward
+		in.Observation.ControlPlane.Replicas, in.Observation.Etcd.Path = 5, model.PortForward
 		test.change(in)
-		in.Decision = plan.Decide(in.Snapshot)
+		in.Decision = plan.Decide(in.Observation)
 		if got, _, _ := strings.Cut(Explain(*in).Text(), "\n"); !strings.Contains(got, test.want) {
 			t.Errorf("%s: %q, want %q", name, got, test.want)
 		}
-		if got := MembersOf(in.Snapshot, nil); got.Has != test.quorum || strings.Contains(got.Quorum, "failure tolerance") != test.quorum {
+		if got := MembersOf(in.Observation, nil); got.Has != test.quorum || strings.Contains(got.Quorum, "failure tolerance") != test.quorum {
 			t.Errorf("%s: quorum is %v: %s", name, got.Has, got.Quorum)
 		}
 	}
@@ -73,16 +73,16 @@ func TestDownForRestore(t *testing.T) {
 		quiet  bool
 	}{
 		"former servers are deleted": {func(*Input) {}, true},
-		"no server":                  {func(in *Input) { in.Snapshot.Machines = nil }, true},
+		"no server":                  {func(in *Input) { in.Observation.Machines = nil }, true},
 		"an outdated status":         {func(in *Input) { in.Reported.Settled = true }, true},
-		"not started":                {func(in *Input) { in.Snapshot.Restore.Started = false }, false},
+		"not started":                {func(in *Input) { in.Observation.Restore.Started = false }, false},
 		"blocked":                    {func(in *Input) { in.machine("cp-a").Paused = true }, false},
 		"a missing permission":       {func(in *Input) { in.Denied = []Denied{{Verb: "get", Resource: "secrets"}} }, false},
 		"the server had responded":   {func(in *Input) { m := in.machine("cp-a"); m.Restored, m.Deleting = true, false }, false},
 	} {
 		in := situations["restore deletes the only server"]()
 		test.change(in)
-		in.Decision = plan.Decide(in.Snapshot)
+		in.Decision = plan.Decide(in.Observation)
 		e := Explain(*in)
 		text := e.Text()
 		if strings.Contains(text, "down as expected") != test.quiet || strings.Contains(text, "no connection") == test.quiet || strings.Contains(text, "NotAvailable") == test.quiet {

@@ -40,7 +40,7 @@ const (
 
 // repairs returns the Repairs of etcd, servers and workers.
 func repairs(in Input) []Repair {
-	s := &in.Snapshot
+	s := &in.Observation
 	var out []Repair
 	if s.Etcd.IsFull() {
 		out = append(out, fullEtcd(s, in.Quota))
@@ -155,7 +155,7 @@ func (e *Explanation) adviseOnDrift(s model.Observation) {
 
 func (e Explanation) writeRepairs(p *page) {
 	for i, r := range e.Repairs {
-		if i == mostObstacles {
+		if i == mostBlockingObjects {
 			p.line("", "and %d more", len(e.Repairs)-i)
 			break
 		}

@@ -35,7 +35,7 @@ func TestWaysOut(t *testing.T) {
 		"the only server": {1, func(in *Input) { drifts(moved)(in); in.disconnect() }, "rke2 server --cluster-reset --server=", "delete Machine cp-a"},
 		"its workers":     {1, func(in *Input) { drifts(moved)(in); in.disconnect() }, "joined at 10.0.0.1 the server https://10.0.0.9:9345", "no other way"},
 		"the endpoint": {
-			1, func(in *Input) { drifts(moved)(in); in.Snapshot.Cluster.Endpoint = "10.0.0.1:6443" }, "is the control-plane endpoint", "cluster-reset",
+			1, func(in *Input) { drifts(moved)(in); in.Observation.Cluster.Endpoint = "10.0.0.1:6443" }, "is the control-plane endpoint", "cluster-reset",
 		},
 		"one of three":   {3, drifts(moved), "otherwise, delete Machine cp-a", "cluster-reset"},
 		"no quorum":      {3, func(in *Input) { drifts(moved)(in); in.disconnect() }, "reset etcd by hand", "delete Machine cp-a"},

@@ -27,7 +27,7 @@ type Rotation struct {
 
 // rotation returns the rotation, nil for none.
 func rotation(in Input) *Rotation {
-	s, r := in.Snapshot, in.Snapshot.Rotation
+	s, r := in.Observation, in.Observation.Rotation
 	if r == nil || s.ControlPlane.Deleting || s.Cluster.Deleting {
 		return nil
 	}

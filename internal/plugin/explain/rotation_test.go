@@ -12,11 +12,11 @@ import (
 // rotates returns servers that have prepared the current round of a rotation.
 func rotates(n int, what model.RotationSubject, step model.RotationStep, calls ...model.Call) *Input {
 	in := healthy(n)
-	in.Snapshot.Rotation = &model.Rotation{
+	in.Observation.Rotation = &model.Rotation{
 		Name: "audit", What: what, Step: step, Calls: calls, Possible: model.Known(true, now), Started: step != model.RotationPending && step != model.RotationPrepare,
 	}
-	for i := range in.Snapshot.Machines {
-		if m := &in.Snapshot.Machines[i]; step != model.RotationPending && step != model.RotationWorkers {
+	for i := range in.Observation.Machines {
+		if m := &in.Observation.Machines[i]; step != model.RotationPending && step != model.RotationWorkers {
 			m.RestartDue = true
 			in.at(m.Name, model.StepPrepare, model.ChangeSucceeded, time.Minute, "")
 		}
@@ -33,7 +33,7 @@ var rotationSituations = map[string]func() *Input{
 	},
 	"a server restarts for a rotation, and a rollout waits": func() *Input {
 		in := rotates(3, model.EncryptionKeys, model.RotationRestart, model.AddKey, model.UseKey, model.Reencrypt).at("cp-c", model.StepSwitch, model.ChangeRunning, 20*time.Second, "")
-		in.Snapshot.Rotation.Round = 1
+		in.Observation.Rotation.Round = 1
 		m := in.machine("cp-b")
 		m.RestartDue, m.Change = false, nil
 		in.outdate("cp-a", "cp-b", "cp-c")
@@ -41,12 +41,12 @@ var rotationSituations = map[string]func() *Input{
 	},
 	"RKE2 encrypts all Secrets": func() *Input {
 		in := rotates(1, model.EncryptionKeys, model.RotationCall, model.ReplaceKey)
-		in.Snapshot.Rotation.Attempt = model.CallAttempt{State: model.CallRunning, Machine: "cp-a"}
+		in.Observation.Rotation.Attempt = model.CallAttempt{State: model.CallRunning, Machine: "cp-a"}
 		return in
 	},
 	"a worker stops a rotation": func() *Input {
 		in := rotates(3, model.Certificates, model.RotationWorkers, model.NoCall)
-		in.Snapshot.Rotation.Workers = model.Known(model.RotatingWorkers{Left: 4, Node: "w-1", Problem: "the Node is not Ready"}, now)
+		in.Observation.Rotation.Workers = model.Known(model.RotatingWorkers{Left: 4, Node: "w-1", Problem: "the Node is not Ready"}, now)
 		return in
 	},
 }
@@ -68,8 +68,8 @@ func TestLimitedViewOfARotation(t *testing.T) {
 	if e := explained(in); !slices.Equal(e.Rotation.Due, []string{"cp-a", "cp-b", "cp-c"}) {
 		t.Errorf("%+v", e.Rotation)
 	}
-	for i := range in.Snapshot.Machines {
-		in.Snapshot.Machines[i].Change = nil
+	for i := range in.Observation.Machines {
+		in.Observation.Machines[i].Change = nil
 	}
 	in.Limited, in.Reported.Settled = "forbidden", true
 	if e := explained(in); len(e.Rotation.Due) > 0 || e.State != InProgress {
@@ -89,7 +89,7 @@ func TestServerLeavesDuringARotation(t *testing.T) {
 func TestOnlyTheManagerKnowsThatAWorkerIsStuck(t *testing.T) {
 	for _, stuck := range []bool{false, true} {
 		in := rotates(3, model.Certificates, model.RotationWorkers, model.NoCall)
-		in.Snapshot.Rotation.Workers = model.Known(model.RotatingWorkers{Left: 1, Node: "w-1", Busy: true}, now)
+		in.Observation.Rotation.Workers = model.Known(model.RotatingWorkers{Left: 1, Node: "w-1", Busy: true}, now)
 		in.Reported.Waits = []Wait{{Wait: model.Wait{Rule: plan.RestartWorkersOneAtATime, NeedsOperator: stuck, Message: "the restart does not end"}}}
 		if e := explained(in); (e.State == Blocked) != stuck || (e.Waits[0].Message == "the restart does not end") != stuck {
 			t.Errorf("stuck %t: %+v", stuck, e)

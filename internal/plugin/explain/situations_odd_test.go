@@ -22,24 +22,24 @@ var oddSituations = map[string]func() *Input{
 		m := in.marked("cp-b")
 		m.Created, m.RemediationFor = ago(20*time.Minute), &model.Remediation{Machine: "cp-x", At: ago(21 * time.Minute), Retry: 2}
 		limit := 2
-		in.Snapshot.ControlPlane.Remediation = model.RemediationPolicy{MaxRetry: &limit, MinHealthyPeriod: time.Hour}
+		in.Observation.ControlPlane.Remediation = model.RemediationPolicy{MaxRetry: &limit, MinHealthyPeriod: time.Hour}
 		return in
 	},
 	"restore of another cluster and version": func() *Input {
 		in := usualSituations["restore without consent"]()
-		r := in.Snapshot.Restore
-		r.OtherCluster, r.DataVersion, r.NewVersion = "0f9ab1c7", "v1.35.7+rke2r1", in.Snapshot.ControlPlane.Version
+		r := in.Observation.Restore
+		r.OtherCluster, r.DataVersion, r.NewVersion = "0f9ab1c7", "v1.35.7+rke2r1", in.Observation.ControlPlane.Version
 		return in
 	},
 	"restore of a missing file": func() *Input {
 		in := usualSituations["restore without consent"]()
-		in.Snapshot.Restore.Copy = model.Fact[bool]{Known: true, Reason: "the file is not in the bucket", At: now}
+		in.Observation.Restore.Copy = model.Fact[bool]{Known: true, Reason: "the file is not in the bucket", At: now}
 		return in
 	},
 	"restore deletes the only server": func() *Input {
 		in := healthy(1)
-		in.Snapshot.Restore = usualSituations["restore without consent"]().Snapshot.Restore
-		in.Snapshot.Restore.Started, in.Reported.Health = true, []string{"Available is False: NotAvailable"}
+		in.Observation.Restore = usualSituations["restore without consent"]().Observation.Restore
+		in.Observation.Restore.Started, in.Reported.Health = true, []string{"Available is False: NotAvailable"}
 		in.deleted("cp-a", model.PhaseDeletingInfra, ago(time.Minute), "")
 		in.disconnect()
 		return in
@@ -51,7 +51,7 @@ var oddSituations = map[string]func() *Input{
 	},
 	"started restore without its copy": func() *Input {
 		in := usualSituations["restore without consent"]()
-		in.Snapshot.Restore.Started, in.Snapshot.Restore.Copy = true, model.Fact[bool]{Known: true, Reason: "the verified copy is no longer in the bucket", At: now}
+		in.Observation.Restore.Started, in.Observation.Restore.Copy = true, model.Fact[bool]{Known: true, Reason: "the verified copy is no longer in the bucket", At: now}
 		return in
 	},
 	"single server unhealthy": func() *Input {
@@ -78,7 +78,7 @@ var oddSituations = map[string]func() *Input{
 	},
 	"etcd 3.6 is refused": func() *Input {
 		in := healthy(3)
-		in.Snapshot.ControlPlane.Version = "v1.33.12+rke2r1"
+		in.Observation.ControlPlane.Version = "v1.33.12+rke2r1"
 		in.outdate("cp-a", "cp-b", "cp-c")
 		for _, name := range []string{"cp-a", "cp-b", "cp-c"} {
 			in.machine(name).Version, in.member(name).Version = "v1.33.6+rke2r1", "3.5.21"
@@ -88,9 +88,9 @@ var oddSituations = map[string]func() *Input{
 	},
 	"inaccessible etcd, with an outdated server": func() *Input {
 		in := healthy(1)
-		cp := &in.Snapshot.ControlPlane
+		cp := &in.Observation.ControlPlane
 		cp.Datastore = model.Inaccessible
-		in.Snapshot.Etcd.Members = model.Unknown[[]model.Member]("no Secret holds etcd's CAs", now)
+		in.Observation.Etcd.Members = model.Unknown[[]model.Member]("no Secret holds etcd's CAs", now)
 		in.outdate("cp-a")
 		return in
 	},
@@ -102,14 +102,14 @@ var oddSituations = map[string]func() *Input{
 	},
 	"control plane deleted, with a host that remains": func() *Input {
 		in := healthy(3)
-		in.Snapshot.ControlPlane.Deleting = true
-		in.Snapshot.Etcd.Members = model.Unknown[[]model.Member]("no connection to the workload cluster", now)
+		in.Observation.ControlPlane.Deleting = true
+		in.Observation.Etcd.Members = model.Unknown[[]model.Member]("no connection to the workload cluster", now)
 		for _, name := range []string{"cp-a", "cp-b", "cp-c"} {
 			m := in.deleted(name, model.PhaseDeletingInfra, ago(6*time.Minute), "")
 			m.PreDrainHook, m.PreTerminateHook = false, false
 			m.Node = model.Unknown[model.Node]("no connection to the workload cluster", now)
 		}
-		in.Obstacles = []Obstacle{{Machine: "cp-b", Kind: "MetalMachine", Name: "shop/cp-b", Why: "finalizer metal.example.com/host", Since: ago(6 * time.Minute), Stuck: true}}
+		in.BlockingObjects = []BlockingObject{{Machine: "cp-b", Kind: "MetalMachine", Name: "shop/cp-b", Why: "finalizer metal.example.com/host", Since: ago(6 * time.Minute), Stuck: true}}
 		return in
 	},
 }

@@ -32,7 +32,7 @@ func healthy(n int) *Input {
 		members = append(members, member)
 	}
 	s.Etcd.Members = model.Known(members, now)
-	return &Input{Snapshot: s}
+	return &Input{Observation: s}
 }
 
 func server(name string, i int) (model.Machine, model.Member) {
@@ -53,17 +53,17 @@ func server(name string, i int) (model.Machine, model.Member) {
 }
 
 func (in *Input) machine(name string) *model.Machine {
-	for i := range in.Snapshot.Machines {
-		if in.Snapshot.Machines[i].Name == name {
-			return &in.Snapshot.Machines[i]
+	for i := range in.Observation.Machines {
+		if in.Observation.Machines[i].Name == name {
+			return &in.Observation.Machines[i]
 		}
 	}
 	panic("no Machine " + name)
 }
 
 func (in *Input) member(name string) *model.Member {
-	for i := range in.Snapshot.Etcd.Members.Value {
-		if m := &in.Snapshot.Etcd.Members.Value[i]; m.Machine == name {
+	for i := range in.Observation.Etcd.Members.Value {
+		if m := &in.Observation.Etcd.Members.Value[i]; m.Machine == name {
 			return m
 		}
 	}
@@ -72,9 +72,9 @@ func (in *Input) member(name string) *model.Member {
 
 // add adds a healthy server.
 func (in *Input) add(name string) *model.Machine {
-	m, member := server(name, len(in.Snapshot.Machines))
-	in.Snapshot.Machines = append(in.Snapshot.Machines, m)
-	in.Snapshot.Etcd.Members.Value = append(in.Snapshot.Etcd.Members.Value, member)
+	m, member := server(name, len(in.Observation.Machines))
+	in.Observation.Machines = append(in.Observation.Machines, m)
+	in.Observation.Etcd.Members.Value = append(in.Observation.Etcd.Members.Value, member)
 	return in.machine(name)
 }
 
@@ -110,12 +110,12 @@ func rolling() *Input {
 // unlist removes the member of a Machine.
 func (in *Input) unlist(name string) {
 	var rest []model.Member
-	for _, m := range in.Snapshot.Etcd.Members.Value {
+	for _, m := range in.Observation.Etcd.Members.Value {
 		if m.Machine != name {
 			rest = append(rest, m)
 		}
 	}
-	in.Snapshot.Etcd.Members.Value = rest
+	in.Observation.Etcd.Members.Value = rest
 }
 
 // silent makes the member of a Machine unresponsive.
@@ -126,7 +126,7 @@ func (in *Input) silent(name string) {
 }
 
 // situations are the inputs of the expected texts.
-var situations = together(usualSituations, oddSituations, inPlaceSituations, turnSituations, rotationSituations)
+var situations = together(usualSituations, oddSituations, inPlaceSituations, scheduleSituations, rotationSituations)
 
 func together(parts ...map[string]func() *Input) map[string]func() *Input {
 	out := map[string]func() *Input{}
@@ -140,21 +140,21 @@ var usualSituations = map[string]func() *Input{
 	"settled": func() *Input { return healthy(3) },
 	"restore without consent": func() *Input {
 		in := healthy(3)
-		in.Snapshot.Restore = &model.Restore{Name: "prod-1", Source: "snapshot etcd-snapshot-cp-a-1765950000.zip", TakenAt: ago(6 * time.Hour), Copy: model.Known(true, now)}
-		in.Snapshot.Cluster.BootstrapData = model.Known(true, now)
+		in.Observation.Restore = &model.Restore{Name: "prod-1", Source: "snapshot etcd-snapshot-cp-a-1765950000.zip", TakenAt: ago(6 * time.Hour), Copy: model.Known(true, now)}
+		in.Observation.Cluster.BootstrapData = model.Known(true, now)
 		return in
 	},
 	"snapshot before a rollout fails": func() *Input {
 		in := healthy(3)
 		in.outdate("cp-a", "cp-b", "cp-c")
-		in.Snapshot.RolloutSnapshot = &model.RolloutSnapshot{Name: "prod-before-v1.36.3-rke2r1-0123abcd", Requested: true}
-		in.Snapshot.RolloutSnapshot.Available = model.Fact[bool]{Known: true, Reason: "failed to list the bucket backups: access denied", At: now}
+		in.Observation.RolloutSnapshot = &model.RolloutSnapshot{Name: "prod-before-v1.36.3-rke2r1-0123abcd", Requested: true}
+		in.Observation.RolloutSnapshot.Available = model.Fact[bool]{Known: true, Reason: "failed to list the bucket backups: access denied", At: now}
 		return in
 	},
 	"draining, blocked by a PodDisruptionBudget": func() *Input {
 		in := rolling()
 		in.deleted("cp-a", model.PhaseDraining, ago(12*time.Minute), "Drain not completed yet (started at 2026-01-02T02:52:05Z):\n* Pod shop/cart-0: cannot evict pod as it would violate the pod's disruption budget")
-		in.Obstacles = []Obstacle{
+		in.BlockingObjects = []BlockingObject{
 			{Machine: "cp-a", Kind: "Pod", Name: "shop/cart-0", Why: "PodDisruptionBudget cart allows 0 disruptions: 1 healthy pod, 1 required", Stuck: true, Since: ago(11 * time.Minute)},
 			{Machine: "cp-a", Kind: "Pod", Name: "shop/db-0", Why: "is deleted, but has the finalizer example.com/backup", Stuck: true, Since: ago(5 * time.Minute)},
 			{Machine: "cp-a", Kind: "Pod", Name: "shop/web-1", Why: "is within its grace period of 10m0s", Since: ago(time.Minute)},
@@ -164,7 +164,7 @@ var usualSituations = map[string]func() *Input{
 	"draining, a timeout overrides a PodDisruptionBudget": func() *Input {
 		in := rolling()
 		in.deleted("cp-a", model.PhaseDraining, ago(100*time.Second), "")
-		in.Obstacles = []Obstacle{
+		in.BlockingObjects = []BlockingObject{
 			{Machine: "cp-a", Kind: "Pod", Name: "shop/cart-0", Why: "PodDisruptionBudget cart allows 0 disruptions: 1 healthy pod, 1 required", Stuck: true, Since: ago(100 * time.Second)},
 		}
 		in.Drains = []Drain{{Machine: "cp-a", TimeoutSeconds: 120, EndsAt: ago(-20 * time.Second), AtStake: model.Protect([]string{"shop/cart-0"})}}
@@ -173,7 +173,7 @@ var usualSituations = map[string]func() *Input{
 	"volumes left": func() *Input {
 		in := rolling()
 		in.deleted("cp-a", model.PhaseWaitingForVolumes, ago(40*time.Second), "Waiting for Node volumes to be detached")
-		in.Obstacles = []Obstacle{{Machine: "cp-a", Kind: "VolumeAttachment", Name: "csi-1", Why: "PersistentVolume pv-1 is still attached by csi.example.com, for claim shop/data-db-0", Since: ago(3 * time.Hour)}}
+		in.BlockingObjects = []BlockingObject{{Machine: "cp-a", Kind: "VolumeAttachment", Name: "csi-1", Why: "PersistentVolume pv-1 is still attached by csi.example.com, for claim shop/data-db-0", Since: ago(3 * time.Hour)}}
 		return in
 	},
 	"foreign hook": func() *Input {
@@ -199,7 +199,7 @@ var usualSituations = map[string]func() *Input{
 	"quorum missing": func() *Input {
 		in := healthy(3)
 		in.disconnect()
-		in.Snapshot.Etcd.Leaderless = []string{"node-cp-a"}
+		in.Observation.Etcd.Leaderless = []string{"node-cp-a"}
 		in.deleted("cp-a", model.PhaseWaitingForPreTerm, ago(4*time.Minute), "")
 		return in
 	},
@@ -220,7 +220,7 @@ var usualSituations = map[string]func() *Input{
 		in.deleted("cp-a", model.PhaseDeletingInfra, ago(25*time.Minute), "")
 		in.unlist("cp-a")
 		in.member("cp-d").Leader = true
-		in.Obstacles = []Obstacle{
+		in.BlockingObjects = []BlockingObject{
 			{Machine: "cp-a", Kind: "MetalMachine", Name: "shop/cp-a", Why: "finalizer metal.example.com/host", Since: ago(25 * time.Minute), Stuck: true},
 			{Machine: "cp-a", Kind: "MetalMachine", Name: "shop/cp-a", Why: "condition Ready is False: PowerOffFailed: BMC does not answer", Since: ago(24 * time.Minute), Stuck: true},
 		}
@@ -228,7 +228,7 @@ var usualSituations = map[string]func() *Input{
 	},
 	"unmatched member": func() *Input {
 		in := healthy(3)
-		in.Snapshot.Etcd.Members.Value = append(in.Snapshot.Etcd.Members.Value, model.Member{
+		in.Observation.Etcd.Members.Value = append(in.Observation.Etcd.Members.Value, model.Member{
 			ID: 0xdead, Name: "node-old-0123abcd", Answers: model.Unknown[bool]("it is not known on which node the member runs", now),
 			PeerURLs: []string{"https://192.0.2.99:2380"}, NodeReady: model.ConditionFalse, UnmatchedFor: 10 * time.Minute,
 		})
@@ -236,19 +236,19 @@ var usualSituations = map[string]func() *Input{
 	},
 	"paused": func() *Input {
 		in := rolling()
-		in.Snapshot.Cluster.Paused = true
+		in.Observation.Cluster.Paused = true
 		in.Paused = []string{"Cluster shop/prod has spec.paused: true (since 2026-01-02 02:04:05 UTC)"}
 		return in
 	},
 	"control plane deleted, with workers": func() *Input {
 		in := healthy(3)
-		in.Snapshot.ControlPlane.Deleting, in.Snapshot.Cluster.Workers = true, 4
+		in.Observation.ControlPlane.Deleting, in.Observation.Cluster.Workers = true, 4
 		return in
 	},
 	"template missing": func() *Input {
 		in := healthy(3)
-		in.Snapshot.ControlPlane.Replicas = 5
-		in.Snapshot.Cluster.Template = model.Known(false, now)
+		in.Observation.ControlPlane.Replicas = 5
+		in.Observation.Cluster.Template = model.Known(false, now)
 		return in
 	},
 	"two Machines deleted by a user": func() *Input {
@@ -292,20 +292,20 @@ var usualSituations = map[string]func() *Input{
 	},
 	"first server": func() *Input {
 		in := healthy(1)
-		in.Snapshot.ControlPlane.Initialized, in.Snapshot.ControlPlane.Replicas = false, 3
-		in.Snapshot.Etcd.Members = model.Unknown[[]model.Member]("no connection to the workload cluster", now)
+		in.Observation.ControlPlane.Initialized, in.Observation.ControlPlane.Replicas = false, 3
+		in.Observation.Etcd.Members = model.Unknown[[]model.Member]("no connection to the workload cluster", now)
 		m := in.machine("cp-a")
 		m.NodeName, m.Created, m.Node = "", ago(2*time.Minute), model.Unknown[model.Node]("no connection to the workload cluster", now)
 		return in
 	},
 	"data lost": func() *Input {
 		in := healthy(0)
-		in.Snapshot.ControlPlane.Replicas = 3
+		in.Observation.ControlPlane.Replicas = 3
 		return in
 	},
 	"limited view": func() *Input {
 		in := rolling()
-		in.Snapshot.Etcd.Members = model.Unknown[[]model.Member](`secrets "prod-etcd" is forbidden`, now)
+		in.Observation.Etcd.Members = model.Unknown[[]model.Member](`secrets "prod-etcd" is forbidden`, now)
 		in.Limited = "etcd's member list can't be read"
 		in.Denied = []Denied{{Cluster: "management", Verb: "get", Resource: "secrets", Namespace: "shop", Names: []string{"prod-etcd", "prod-kubeconfig"}}}
 		in.Reported = Reported{Waits: []Wait{{Since: ago(2 * time.Minute), Wait: model.Wait{

@@ -24,7 +24,7 @@ func (e *Explanation) showVerdict(in Input, d model.Decision) {
 	for _, row := range e.UnhealthyMembers {
 		problems = append(problems, row.label()+" "+row.Health)
 	}
-	own := verdict.Judge(verdict.Input{Observation: in.Snapshot, Decision: d, Unready: strings.Join(problems, "; ")})
+	own := verdict.Judge(verdict.Input{Observation: in.Observation, Decision: d, Unready: strings.Join(problems, "; ")})
 	if in.overtakes(d, own) {
 		v = own.Verdict
 		needsOperator = func(w model.Wait) bool { return slices.Contains(own.Rules, w.Rule) }
@@ -35,24 +35,24 @@ func (e *Explanation) showVerdict(in Input, d model.Decision) {
 	for i := range e.Waits {
 		e.Waits[i].NeedsOperator = e.State == Blocked && needsOperator(e.Waits[i].Wait)
 	}
-	e.markStuck(in.Snapshot)
+	e.markStuck(in.Observation)
 }
 
 // markStuck marks the obstacles and blockers of the waits that need an operator, and no others.
 func (e *Explanation) markStuck(s model.Observation) {
-	for i, o := range e.Obstacles {
+	for i, o := range e.BlockingObjects {
 		isStuck := func(w Wait) bool { return w.NeedsOperator && w.Cause != model.CauseHold && concerns(o, w.Wait) }
-		e.Obstacles[i].Stuck = o.Stuck && slices.ContainsFunc(e.Waits, isStuck)
+		e.BlockingObjects[i].Stuck = o.Stuck && slices.ContainsFunc(e.Waits, isStuck)
 	}
 	for i, w := range e.Waits {
 		if w.NeedsOperator {
-			e.Waits[i].Stuck = stuckBlockers(s, w.Wait, e.Obstacles)
+			e.Waits[i].Stuck = stuckBlockers(s, w.Wait, e.BlockingObjects)
 		}
 	}
 }
 
 // concerns reports whether an obstacle belongs to a wait.
-func concerns(o Obstacle, w model.Wait) bool {
+func concerns(o BlockingObject, w model.Wait) bool {
 	return w.Machine == "" || o.Machine == w.Machine || slices.ContainsFunc(w.Blockers, func(b model.Blocker) bool {
 		return b.Kind == "Machine" && b.Name == o.Machine
 	})
@@ -123,10 +123,10 @@ func (in Input) overtakes(d model.Decision, own verdict.Result) bool {
 
 // stuckBlockers returns the names of the blockers to mark in a wait that needs an operator. A Machine is left out if an
 // obstacle shows more exactly what needs the operator.
-func stuckBlockers(s model.Observation, w model.Wait, obstacles []Obstacle) []string {
+func stuckBlockers(s model.Observation, w model.Wait, replacementReasons []BlockingObject) []string {
 	var all, paused []string
 	for _, b := range w.Blockers {
-		if b.Kind == "Machine" && slices.ContainsFunc(obstacles, func(o Obstacle) bool { return o.Stuck && o.Machine == b.Name }) {
+		if b.Kind == "Machine" && slices.ContainsFunc(replacementReasons, func(o BlockingObject) bool { return o.Stuck && o.Machine == b.Name }) {
 			continue
 		}
 		all = append(all, b.Name)
@@ -140,9 +140,9 @@ func stuckBlockers(s model.Observation, w model.Wait, obstacles []Obstacle) []st
 	return all
 }
 
-// awaitsTurn reports whether a rule keeps the next server from being begun until the turn of the rollout comes.
-func awaitsTurn(rule string) bool {
-	return rule == plan.WaitForMaintenanceWindow || rule == plan.WaitForRolloutPlace
+// awaitsWindowOrSlot reports whether a rule keeps the next server from being begun until the turn of the rollout comes.
+func awaitsWindowOrSlot(rule string) bool {
+	return rule == plan.WaitForMaintenanceWindow || rule == plan.WaitForRolloutSlot
 }
 
 // lostNode reports whether the Node of a server that stays was deleted.

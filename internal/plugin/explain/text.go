@@ -13,9 +13,9 @@ import (
 
 // The maximum number of lines of each kind, to fit on a screen.
 const (
-	mostObstacles = 5
-	mostBlockers  = 3
-	mostOptions   = 3
+	mostBlockingObjects = 5
+	mostBlockers        = 3
+	mostOptions         = 3
 	// mostDetail is the maximum length of the Machine controller's own text.
 	mostDetail = 200
 )
@@ -44,14 +44,14 @@ func (e Explanation) Text() string {
 	}
 	p.line(headServers, "%s", e.Servers.text())
 	e.Rotation.write(p)
-	e.writeTurn(p)
+	e.writeSchedule(p)
 	e.writeHealth(p)
 	if e.Leaving != nil {
 		e.Leaving.write(p, e.Now)
 	}
 	e.writeChanges(p)
 	e.writeWaits(p)
-	e.writeObstacles(p)
+	e.writeBlockingObjects(p)
 	e.writeDrains(p)
 	for _, failure := range e.Failures {
 		p.line(headError, "%s", failure)
@@ -123,9 +123,9 @@ func (e Explanation) writeVerdict(p *page) {
 	}
 }
 
-// writeTurn writes what the waits do not show of the rollout slot and of the maintenance windows.
-func (e Explanation) writeTurn(p *page) {
-	if e.HasPlace {
+// writeSchedule writes what the waits do not show of the rollout slot and of the maintenance windows.
+func (e Explanation) writeSchedule(p *page) {
+	if e.HasSlot {
 		p.line(headSlot, "the rollout has a rollout slot, and keeps the slot while the rollout is stuck")
 	}
 	if e.ClosedWindow != nil && (len(e.Waits) == 0 || e.Waits[0].Rule != plan.WaitForMaintenanceWindow) {
@@ -192,7 +192,7 @@ func (e Explanation) writeWaits(p *page) {
 // brief removes the text of a host or of the Machine controller from a message if
 // another line shows the text.
 func (e Explanation) brief(message string) string {
-	for _, o := range e.Obstacles {
+	for _, o := range e.BlockingObjects {
 		if o.Kind == "Node" {
 			message = strings.TrimSuffix(message, ": "+o.Why)
 		}
@@ -204,14 +204,14 @@ func (e Explanation) brief(message string) string {
 	return cut(message, 2*mostDetail)
 }
 
-func (e Explanation) writeObstacles(p *page) {
-	for i, o := range e.Obstacles {
-		if i == mostObstacles {
-			p.line("", "and %d more", len(e.Obstacles)-i)
+func (e Explanation) writeBlockingObjects(p *page) {
+	for i, o := range e.BlockingObjects {
+		if i == mostBlockingObjects {
+			p.line("", "and %d more", len(e.BlockingObjects)-i)
 			break
 		}
 		name := o.Name
-		if slices.ContainsFunc(e.Obstacles, func(other Obstacle) bool { return other.Name == o.Name && other.Machine != o.Machine }) {
+		if slices.ContainsFunc(e.BlockingObjects, func(other BlockingObject) bool { return other.Name == o.Name && other.Machine != o.Machine }) {
 			name += " of Machine " + o.Machine
 		}
 		p.line(blockedBy(o.Stuck), "%s %s: %s%s", o.Kind, name, o.Why, since(o.Since, e.Now))

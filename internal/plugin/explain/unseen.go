@@ -7,9 +7,9 @@ import (
 	"github.com/drover-project/drover/internal/plan"
 )
 
-// UnseenObstacle returns the manager's wait that holds an operation, unless the own decision has such a wait. Only the
+// UnknownBlockingObject returns the manager's wait that holds an operation, unless the own decision has such a wait. Only the
 // manager sends dry runs, opens the bucket, and knows its own cluster.
-func (r Reported) UnseenObstacle(s model.Observation, own model.Decision) (model.Wait, bool) {
+func (r Reported) UnknownBlockingObject(s model.Observation, own model.Decision) (model.Wait, bool) {
 	holds := func(w model.Wait) bool { return plan.HoldsOperation(s, w) }
 	i := slices.IndexFunc(r.Waits, func(w Wait) bool { return holds(w.Wait) })
 	if i < 0 || slices.ContainsFunc(own.Waits, holds) {

@@ -19,10 +19,10 @@ func TestRefusedDryRunOfTheManagerIsShown(t *testing.T) {
 		},
 	} {
 		in := healthy(3)
-		in.Snapshot.Cluster.BootstrapData, in.Snapshot.Operation = admitted, operation(refused)
-		manager := plan.Decide(in.Snapshot).Waits[0]
-		in.Snapshot.Operation = operation(admitted)
-		in.Decision = plan.Decide(in.Snapshot)
+		in.Observation.Cluster.BootstrapData, in.Observation.Operation = admitted, operation(refused)
+		manager := plan.Decide(in.Observation).Waits[0]
+		in.Observation.Operation = operation(admitted)
+		in.Decision = plan.Decide(in.Observation)
 		if e := Explain(*in); e.Action == "" {
 			t.Fatalf("%s: no start without a report: %+v", name, e.Waits)
 		}

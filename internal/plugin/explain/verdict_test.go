@@ -29,10 +29,10 @@ var lasted = map[string]time.Duration{
 // judged returns a situation with its decision, and with the verdict of a manager.
 func judged(name string) *Input {
 	in := situations[name]()
-	in.Decision = plan.Decide(in.Snapshot)
-	manager := verdict.Input{Observation: in.Snapshot, Decision: reportedDecision(in.Reported, in.Decision)}
+	in.Decision = plan.Decide(in.Observation)
+	manager := verdict.Input{Observation: in.Observation, Decision: reportedDecision(in.Reported, in.Decision)}
 	manager.Observation.Now = ago(lasted[name])
-	manager.Last = verdict.Judge(manager).Record
+	manager.Last = verdict.Judge(manager).Memory
 	manager.Observation.Now = now
 	result := verdict.Judge(manager)
 	in.Reported.Verdict = &result.Verdict

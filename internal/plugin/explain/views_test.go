@@ -42,11 +42,11 @@ var afterAnHour = map[string]string{
 
 func TestAllViewsShowTheSameVerdict(t *testing.T) {
 	samples := map[string]*reporttest.Plane{}
-	obstacles := map[string][]explain.Obstacle{}
+	blockingObjects := map[string][]explain.BlockingObject{}
 	for name, situation := range explain.Situations {
-		samples[name] = reporttest.New(situation().Snapshot)
-		obstacles[name] = situation().Obstacles
-		if p := reporttest.New(situation().Snapshot); plan.Decide(p.Observation).Action != nil {
+		samples[name] = reporttest.New(situation().Observation)
+		blockingObjects[name] = situation().BlockingObjects
+		if p := reporttest.New(situation().Observation); plan.Decide(p.Observation).Action != nil {
 			p.Failures = []string{"Failed to write: exceeded quota"}
 			samples[name+", and the action fails"] = p
 		}
@@ -58,7 +58,7 @@ func TestAllViewsShowTheSameVerdict(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			g := NewWithT(t)
 			for _, minutes := range []time.Duration{0, 1, 2, 3, 10, 14, 30} {
-				compareViews(g, p, p.After(minutes*time.Minute), obstacles[name])
+				compareViews(g, p, p.After(minutes*time.Minute), blockingObjects[name])
 			}
 			if want, pinned := afterAnHour[name]; pinned {
 				v := p.Object.Status.Verdict
@@ -71,7 +71,7 @@ func TestAllViewsShowTheSameVerdict(t *testing.T) {
 
 var advisesDeletion = MatchRegexp(`delete (its|the|their) Machine`)
 
-func compareViews(g Gomega, p *reporttest.Plane, r report.Report, obstacles []explain.Obstacle) {
+func compareViews(g Gomega, p *reporttest.Plane, r report.Report, blockingObjects []explain.BlockingObject) {
 	v := r.Status.Verdict
 	needed := v.State == controlplanev1.VerdictNeedsOperator
 	settled := v.State == controlplanev1.VerdictSettled
@@ -79,7 +79,7 @@ func compareViews(g Gomega, p *reporttest.Plane, r report.Report, obstacles []ex
 
 	for _, limited := range []string{"", "a missing permission"} {
 		e := explain.Explain(explain.Input{
-			Snapshot: p.Observation, Decision: plan.Decide(p.Observation), Obstacles: obstacles, Limited: limited, Reported: inspect.Reported(p.Object),
+			Observation: p.Observation, Decision: plan.Decide(p.Observation), BlockingObjects: blockingObjects, Limited: limited, Reported: inspect.Reported(p.Object),
 		})
 		g.Expect(e.Verdict.Cause).To(BeEquivalentTo(v.Cause), e.Text())
 		g.Expect(e.State == explain.Blocked).To(Equal(needed), e.Text())
@@ -121,7 +121,7 @@ func TestViewsOfAnUnreachableOnlyServer(t *testing.T) {
 	p.Report()
 	p.Disconnect()
 	p.After(10 * time.Minute)
-	e := explain.Explain(explain.Input{Snapshot: p.Observation, Decision: plan.Decide(p.Observation), Reported: inspect.Reported(p.Object)})
+	e := explain.Explain(explain.Input{Observation: p.Observation, Decision: plan.Decide(p.Observation), Reported: inspect.Reported(p.Object)})
 	g.Expect(e.Text()).To(And(ContainSubstring("do not delete Machines"), Not(ContainSubstring("delete the Machine"))))
 
 	meta.FindStatusCondition(p.Object.Status.Conditions, controlplanev1.AvailableCondition).LastTransitionTime.Time = p.Now
@@ -154,7 +154,7 @@ func TestNoAdviceToDeleteWhatIsOnlyUnreachableOrPaused(t *testing.T) {
 		p := reporttest.Healthy(time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC), "shop", "prod", "cp-a")
 		p.Report()
 		arrange(p)
-		e := explain.Explain(explain.Input{Snapshot: p.Observation, Decision: plan.Decide(p.Observation), Reported: inspect.Reported(p.Object)})
+		e := explain.Explain(explain.Input{Observation: p.Observation, Decision: plan.Decide(p.Observation), Reported: inspect.Reported(p.Object)})
 		NewWithT(t).Expect(e.Options).To(And(ContainElement(ContainSubstring(want)), Not(ContainElement(advisesDeletion))), e.Text())
 	}
 }
@@ -168,7 +168,7 @@ func TestAMissingTokenIsNoUnhealthyServer(t *testing.T) {
 	v := p.After(time.Hour).Status.Verdict
 	g.Expect(v).To(HaveField("Cause", BeEquivalentTo(model.CausePrerequisite)))
 	g.Expect(v.StallsAt.IsZero()).To(BeTrue())
-	e := explain.Explain(explain.Input{Snapshot: p.Observation, Decision: plan.Decide(p.Observation), Reported: inspect.Reported(p.Object)})
+	e := explain.Explain(explain.Input{Observation: p.Observation, Decision: plan.Decide(p.Observation), Reported: inspect.Reported(p.Object)})
 	g.Expect(e.Runbook).To(Equal(model.RunbookWrongObject))
 	g.Expect(e.Text()).To(And(ContainSubstring("Needs you   Secret shop/prod-token does not exist"), Not(ContainSubstring("unhealthy"))))
 
@@ -186,8 +186,8 @@ func TestViewsNameTheFailedServerBesideAYoungDrain(t *testing.T) {
 	g.Expect(fleet.ClusterOf(p.Object)).To(And(HaveField("State", fleet.Unhealthy), HaveField("Message", "Machine cp-b is unreachable")))
 	for _, paused := range [][]string{nil, {"Cluster prod"}} {
 		e := explain.Explain(explain.Input{
-			Snapshot: p.Observation, Decision: plan.Decide(p.Observation), Reported: inspect.Reported(p.Object), Paused: paused,
-			Obstacles: []explain.Obstacle{{Machine: "cp-a", Kind: "Pod", Name: "shop/cart", Why: "a budget", Stuck: true}},
+			Observation: p.Observation, Decision: plan.Decide(p.Observation), Reported: inspect.Reported(p.Object), Paused: paused,
+			BlockingObjects: []explain.BlockingObject{{Machine: "cp-a", Kind: "Pod", Name: "shop/cart", Why: "a budget", Stuck: true}},
 		})
 		g.Expect(e.Text()).To(ContainSubstring("blocked by  Pod shop/cart"))
 	}
@@ -200,7 +200,7 @@ func TestAdviceForForeignHooksInTheDeletionOfACluster(t *testing.T) {
 		p.Machines[i] = model.Machine{Name: m.Name, Deleting: true, Phase: model.PhaseWaitingForPreTerm, ForeignPreTerminate: []model.Hook{{Name: "backup"}}}
 	}
 	p.Report()
-	e := explain.Explain(explain.Input{Snapshot: p.Observation, Decision: plan.Decide(p.Observation), Reported: inspect.Reported(p.Object)})
+	e := explain.Explain(explain.Input{Observation: p.Observation, Decision: plan.Decide(p.Observation), Reported: inspect.Reported(p.Object)})
 	NewWithT(t).Expect(e.Text()).To(And(
 		MatchRegexp("blocked by! annotation .*/backup of Machine cp-b"), ContainSubstring("ask the owner"), Not(ContainSubstring("finalizers"))))
 }

@@ -111,7 +111,7 @@ func (r *collector) identity(ctx context.Context, cp *controlplanev1.RKE2Control
 		}
 	}
 	token, err := secrets.LookupToken(ctx, r.client, key)
-	if problem := secrets.FormerTokenProblem(cp, key.Name, token); problem != "" {
+	if problem := secrets.PreviousTokenProblem(cp, key.Name, token); problem != "" {
 		r.warn("%s. Then export again.", problem)
 	}
 	return err
@@ -127,13 +127,13 @@ func (r *collector) keptTokens(ctx context.Context, cp *controlplanev1.RKE2Contr
 	}
 	for i := range list.Items {
 		secret := &list.Items[i]
-		hash, kept := strings.CutPrefix(secret.Name, secrets.FormerToken(""))
+		hash, kept := strings.CutPrefix(secret.Name, secrets.PreviousToken(""))
 		if !kept {
 			continue
 		}
 		// A Secret that a user has created has no label.
 		owner := secret.Labels[clusterv1.ClusterNameLabel]
-		if owner != "" && owner != key.Name && !record.IsFormerToken(cp, hash) {
+		if owner != "" && owner != key.Name && !record.IsPreviousToken(cp, hash) {
 			continue
 		}
 		if err := r.include(ctx, target{secretKind, client.ObjectKeyFromObject(secret)}, required); err != nil {

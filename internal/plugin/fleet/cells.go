@@ -21,9 +21,9 @@ const (
 	colUpdated      = "UPDATED"
 	colReady        = "READY"
 	colTolerance    = "TOL"
-	colPlace        = "PLACE"
+	colSlot         = "PLACE"
 	colWave         = "WAVE"
-	colSnap         = "SNAP"
+	colSnapshot     = "SNAP"
 	colCert         = "CERT"
 	colSince        = "SINCE"
 	colRule         = "RULE"
@@ -31,9 +31,9 @@ const (
 )
 
 func (t *Table) columns() []string {
-	out := []string{colName, colState, colVersion, colUpdated, colTolerance, colSnap, colCert, colSince, colMessage}
+	out := []string{colName, colState, colVersion, colUpdated, colTolerance, colSnapshot, colCert, colSince, colMessage}
 	if t.Wide {
-		out = []string{colName, colControlPlane, colState, colVersion, colUpdated, colReady, colTolerance, colPlace, colSnap, colCert, colSince, colRule, colMessage}
+		out = []string{colName, colControlPlane, colState, colVersion, colUpdated, colReady, colTolerance, colSlot, colSnapshot, colCert, colSince, colRule, colMessage}
 	}
 	if t.hasWaves {
 		out = slices.Insert(out, slices.Index(out, colState)+1, colWave)
@@ -53,11 +53,11 @@ func (t *Table) Same(a, b Cluster, now time.Time) bool {
 func (t *Table) cells(c Cluster, now time.Time) map[string]string {
 	all := map[string]string{
 		colNamespace: c.Namespace, colName: c.Name, colControlPlane: c.ControlPlane,
-		colState:   string(c.State) + mark(c.NeedsOperator, "!") + mark(c.HasPlace, "*"),
-		colVersion: shortVersions(c), colPlace: mark(c.HasPlace, "yes"), colRule: c.Rule,
-		colSnap:  age(c.NewestSnapshotAt, now) + mark(c.SnapshotOverdue, "!"),
-		colCert:  "-",
-		colSince: age(c.Since, now),
+		colState:   string(c.State) + mark(c.NeedsOperator, "!") + mark(c.HasSlot, "*"),
+		colVersion: shortVersions(c), colSlot: mark(c.HasSlot, "yes"), colRule: c.Rule,
+		colSnapshot: age(c.NewestSnapshotAt, now) + mark(c.SnapshotOverdue, "!"),
+		colCert:     "-",
+		colSince:    age(c.Since, now),
 	}
 	if t.Wide {
 		all[colVersion] = fullVersions(c)
@@ -150,8 +150,8 @@ type Summary struct {
 	NeedOperator int `json:"needOperator"`
 	InProgress   int `json:"inProgress"`
 	Ready        int `json:"ready"`
-	// Places is the number of rollouts that have a place.
-	Places int `json:"places"`
+	// Slots is the number of rollouts that have a place.
+	Slots int `json:"places"`
 	// Waves are in ascending order, and empty without waves.
 	Waves []WaveSummary `json:"waves,omitzero"`
 	// KeysUnchecked is true if KeysUnchecked is true for a cluster.
@@ -202,8 +202,8 @@ func Summarize(clusters []Cluster) Summary {
 			s.InProgress++
 		}
 		s.KeysUnchecked = s.KeysUnchecked || c.KeysUnchecked
-		if c.HasPlace {
-			s.Places++
+		if c.HasSlot {
+			s.Slots++
 		}
 		if c.Wave != nil {
 			s.addToWave(c)
@@ -230,6 +230,6 @@ func (s Summary) Text() string {
 	add(s.InProgress, "in progress", "in progress")
 	add(s.Ready, "ready", "ready")
 	text := count(s.Total, "cluster", "clusters") + mark(len(parts) > 0, ": ") + strings.Join(parts, ", ") + "."
-	return text + mark(s.Places > 0, " "+count(s.Places, "has", "have")+" a rollout slot (*).") + s.wavesText() +
+	return text + mark(s.Slots > 0, " "+count(s.Slots, "has", "have")+" a rollout slot (*).") + s.wavesText() +
 		mark(s.KeysUnchecked, " Annotations of Clusters are not checked: you may not list or watch Clusters.")
 }

@@ -53,8 +53,8 @@ type Cluster struct {
 	Replicas Replicas                  `json:"replicas"`
 	// FailureTolerance is the number of etcd voters that can fail: negative without quorum, nil if unknown.
 	FailureTolerance *int32 `json:"failureTolerance,omitzero"`
-	// HasPlace is true while the rollout has a place among the concurrent rollouts.
-	HasPlace bool `json:"hasPlace"`
+	// HasSlot is true while the rollout has a place among the concurrent rollouts.
+	HasSlot bool `json:"hasPlace"`
 	// Wave is nil if the manager has no waves, and for a control plane with the order unlimited.
 	Wave *int64 `json:"wave,omitzero"`
 
@@ -116,7 +116,7 @@ func summarize(owner *clusterv1.Cluster, cp *controlplanev1.RKE2ControlPlane, no
 		// CAPRKE2 reports only the lowest version.
 		c.Versions = []clusterv1.StatusVersion{{Version: s.Version}}
 	}
-	_, c.HasPlace = cp.Annotations[controlplanev1.RolloutPlaceAnnotation]
+	_, c.HasSlot = cp.Annotations[controlplanev1.RolloutPlaceAnnotation]
 	if s.Wave != nil && !desired.IsUnlimited(cp) {
 		c.Wave = ptr.To(desired.Order(cp))
 	}

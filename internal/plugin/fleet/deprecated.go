@@ -16,14 +16,14 @@ import (
 
 // This file reads a status without a verdict, which CAPRKE2 or an earlier release of Drover has written.
 
-// formerNeedsOperator reports whether a State needs an operator.
-func (r reader) formerNeedsOperator(s State) bool {
-	return slices.Contains([]State{Unavailable, Unreachable, Blocked, Unhealthy, Unknown, Held}, s) || r.formerWaitNeedsOperator(r.formerFirstWait())
+// previousNeedsOperator reports whether a State needs an operator.
+func (r reader) previousNeedsOperator(s State) bool {
+	return slices.Contains([]State{Unavailable, Unreachable, Blocked, Unhealthy, Unknown, Held}, s) || r.previousWaitNeedsOperator(r.previousFirstWait())
 }
 
 // runbookWithoutVerdict returns the runbook of a State that needs an operator.
 func (r reader) runbookWithoutVerdict(s State) string {
-	switch w := r.formerFirstWait(); {
+	switch w := r.previousFirstWait(); {
 	case s == Unavailable:
 		return model.RunbookQuorumLost
 	case s == Unreachable:
@@ -39,11 +39,11 @@ func (r reader) runbookWithoutVerdict(s State) string {
 	}
 }
 
-func (r reader) formerBlocked() reading {
+func (r reader) previousBlocked() reading {
 	v := r.wait(Blocked)
-	needed := r.formerWaitNeedsOperator(r.formerFirstWait())
+	needed := r.previousWaitNeedsOperator(r.previousFirstWait())
 	switch {
-	case needed && !isHold(r.formerFirstWait()):
+	case needed && !isHold(r.previousFirstWait()):
 	case conditions.IsTrue(r.cp, controlplanev1.StalledCondition):
 		if v = r.unhealthy(); len(r.cp.Status.Waits) > 0 || v.state == "" {
 			v = problem(Blocked, conditions.Get(r.cp, controlplanev1.StalledCondition))
@@ -63,19 +63,19 @@ func isHold(w controlplanev1.Wait) bool {
 	})
 }
 
-// formerFirstWait returns the first wait that needs an operator, or else the first wait. A hold hides no other such wait.
-func (r reader) formerFirstWait() controlplanev1.Wait {
+// previousFirstWait returns the first wait that needs an operator, or else the first wait. A hold hides no other such wait.
+func (r reader) previousFirstWait() controlplanev1.Wait {
 	waits := r.cp.Status.Waits
 	if len(waits) == 0 {
 		return controlplanev1.Wait{}
 	}
-	if i := slices.IndexFunc(waits, func(w controlplanev1.Wait) bool { return r.formerWaitNeedsOperator(w) && !isHold(w) }); i >= 0 {
+	if i := slices.IndexFunc(waits, func(w controlplanev1.Wait) bool { return r.previousWaitNeedsOperator(w) && !isHold(w) }); i >= 0 {
 		return waits[i]
 	}
-	return waits[max(0, slices.IndexFunc(waits, r.formerWaitNeedsOperator))]
+	return waits[max(0, slices.IndexFunc(waits, r.previousWaitNeedsOperator))]
 }
 
-// formerWaitNeedsOperator reports whether a wait needs an operator. A wait without blockers is a failed action.
-func (r reader) formerWaitNeedsOperator(w controlplanev1.Wait) bool {
+// previousWaitNeedsOperator reports whether a wait needs an operator. A wait without blockers is a failed action.
+func (r reader) previousWaitNeedsOperator(w controlplanev1.Wait) bool {
 	return w.NeedsOperator || (w.Rule != "" && len(w.Blockers) == 0 && r.now.Sub(w.Since.Time) >= patience)
 }

@@ -58,7 +58,7 @@ func States() []State { return slices.Clone(states) }
 // plannedStates are the rules whose wait is a State of its own.
 var plannedStates = map[string]State{
 	plan.WaitForMaintenanceWindow: WindowClosed,
-	plan.WaitForRolloutPlace:      Queued,
+	plan.WaitForRolloutSlot:       Queued,
 	plan.HoldRollout:              Waiting,
 }
 
@@ -102,7 +102,7 @@ func (r reader) needsOperator(v reading) bool {
 	case v.outdated:
 		return v.unobserved
 	case r.cp.Status.Verdict == nil:
-		return r.formerNeedsOperator(v.state)
+		return r.previousNeedsOperator(v.state)
 	default:
 		return r.reports(controlplanev1.VerdictNeedsOperator)
 	}
@@ -242,7 +242,7 @@ func (r reader) blocked() reading {
 	isCause := func(w controlplanev1.Wait) bool { return w.Cause == r.cp.Status.Verdict.Cause }
 	switch v := r.cp.Status.Verdict; {
 	case v == nil:
-		return r.formerBlocked()
+		return r.previousBlocked()
 	case v.State != controlplanev1.VerdictNeedsOperator:
 		return reading{}
 	case model.WaitCause(v.Cause) == model.CauseHold:
@@ -324,7 +324,7 @@ func (r reader) reconciling() reading {
 func (r reader) firstWait() controlplanev1.Wait {
 	switch v := r.cp.Status.Verdict; {
 	case v == nil:
-		return r.formerFirstWait()
+		return r.previousFirstWait()
 	case v.State == controlplanev1.VerdictNeedsOperator:
 		return controlplanev1.Wait{Rule: v.Rule, Message: v.Message, Since: v.Since}
 	case len(r.cp.Status.Waits) > 0:

@@ -138,7 +138,7 @@ func TestStates(t *testing.T) {
 		{"blocked!", "1", "no server is replaced for a change: typo"}:                    {rolling, held("typo")},
 		{"held!", "1", "rollouts are held: freeze"}:                                      {rolling, held()},
 		{"window-closed", "1", "wait of wait_for_maintenance_window"}:                    {rolling, waits(plan.WaitForMaintenanceWindow, false)},
-		{"queued", "1", "wait of wait_for_rollout_place"}:                                {rolling, waits(plan.WaitForRolloutPlace, false)},
+		{"queued", "1", "wait of wait_for_rollout_place"}:                                {rolling, waits(plan.WaitForRolloutSlot, false)},
 		{"rotating", "1", "wait of wait_for_restart"}:                                    {sick, rolling, rotation(""), waits(plan.WaitForRestart, false)},
 		{"rotating", "1", ""}:                                                            {rotation("")},
 		{"rotating", "1", "wait of take_snapshot_before_rotation"}:                       {rolling, waits("take_snapshot_before_rotation", false)},

@@ -79,7 +79,7 @@ func (t *Table) fit(columns []string, limit int) ([]string, map[string]int) {
 	}
 	shorten(colNamespace, leastName)
 	shorten(colName, leastName+len("-0000"))
-	for _, column := range []string{colRule, colControlPlane, colPlace, colReady, colCert, colSnap, colTolerance, colVersion, colSince, colWave} {
+	for _, column := range []string{colRule, colControlPlane, colSlot, colReady, colCert, colSnapshot, colTolerance, colVersion, colSince, colWave} {
 		if i := slices.Index(columns, column); i >= 0 && excess > 0 {
 			columns, excess = slices.Delete(columns, i, i+1), excess-widths[column]-len(gap)
 		}

@@ -51,12 +51,12 @@ var columnMeanings = map[string]string{
 	colReady: "Ready servers / current servers. Only with -o wide.",
 	colTolerance: `Failure tolerance: how many etcd voters can fail before quorum is lost. "lost" without quorum, "?" if unknown. ` +
 		`"-" means an external datastore, no server yet, or a manager that does not report status.etcd.`,
-	colPlace:   "Whether the rollout has a rollout slot. Only with -o wide.",
-	colSnap:    `The age of the newest snapshot in the bucket. "!" means overdue.`,
-	colCert:    `The time until the first certificate of a server expires. "!" means soon.`,
-	colSince:   "The age of the wait or the problem in MESSAGE.",
-	colRule:    "The rule that waits (docs/rules.md). Only with -o wide.",
-	colMessage: "What the control plane waits for, or else the reason of the state. Warnings and notes follow.",
+	colSlot:     "Whether the rollout has a rollout slot. Only with -o wide.",
+	colSnapshot: `The age of the newest snapshot in the bucket. "!" means overdue.`,
+	colCert:     `The time until the first certificate of a server expires. "!" means soon.`,
+	colSince:    "The age of the wait or the problem in MESSAGE.",
+	colRule:     "The rule that waits (docs/rules.md). Only with -o wide.",
+	colMessage:  "What the control plane waits for, or else the reason of the state. Warnings and notes follow.",
 }
 
 // ColumnTerms returns all columns that a Table can have, with their meanings.

@@ -45,9 +45,9 @@ func (f *forecaster) remember(a model.Action, on int, rotates bool) {
 		if h.version = f.first.ControlPlane.Version; !h.prepared {
 			h.version = was.Change.Version
 		}
-		if len(was.Obstacles) > 0 { // the change had begun before the spec got the obstacle
+		if len(was.ReplacementReasons) > 0 { // the change had begun before the spec got the obstacle
 			f.world.Servers[on].Outdated = true
-			f.world.Servers[on].Obstacle = true
+			f.world.Servers[on].NeedsReplacement = true
 		}
 	}
 	f.history[name] = h
@@ -60,10 +60,10 @@ func (f *forecaster) completeChange(m *model.Machine, was model.Machine) {
 		m.Version = h.version
 	}
 	if h.version != "" && was.UpToDate() && f.world.Servers[slices.Index(f.names.Machine[:], m.Name)].Outdated {
-		m.Outdated = []string{formerChange}
+		m.Outdated = []string{previousChange}
 	}
-	if len(m.Obstacles) > 0 {
-		m.Obstacles = was.Obstacles
+	if len(m.ReplacementReasons) > 0 {
+		m.ReplacementReasons = was.ReplacementReasons
 	}
 	switch c := m.Change; {
 	case c == nil, h.rotates:

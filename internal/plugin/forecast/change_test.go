@@ -10,14 +10,14 @@ import (
 	"github.com/drover-project/drover/internal/sim/storytest"
 )
 
-const former, patch, minor = "v1.35.7+rke2r1", "v1.35.8+rke2r1", "v1.36.3+rke2r1"
+const previous, patch, minor = "v1.35.7+rke2r1", "v1.35.8+rke2r1", "v1.36.3+rke2r1"
 
 // upgrade returns n servers with the former release that are to get another release.
 func upgrade(n int, mode model.InPlaceMode, to string) model.Observation {
 	s := fleet(n, 1, true)
 	s.ControlPlane.InPlace, s.ControlPlane.Version = mode, to
 	for i := range s.Machines {
-		s.Machines[i].Version = former
+		s.Machines[i].Version = previous
 	}
 	return s
 }
@@ -62,7 +62,7 @@ func TestSkipDrain(t *testing.T) {
 }
 
 func TestMethods(t *testing.T) {
-	obstacle := func(s *model.Observation) { s.Machines[1].Obstacles = []string{"spec.x needs a replacement"} }
+	problem := func(s *model.Observation) { s.Machines[1].ReplacementReasons = []string{"spec.x needs a replacement"} }
 	for name, c := range map[string]struct {
 		mode    model.InPlaceMode
 		change  func(*model.Observation)
@@ -71,16 +71,16 @@ func TestMethods(t *testing.T) {
 		settled bool
 	}{
 		"Never":       {model.InPlaceNever, func(*model.Observation) {}, []Method{Replacement, Replacement, Replacement}, "mode is Never", true},
-		"Prefer":      {model.InPlacePrefer, obstacle, []Method{InPlace, Replacement, InPlace}, "spec.x needs", true},
-		"Require":     {model.InPlaceRequire, obstacle, []Method{InPlace, None, InPlace}, "spec.x needs", false},
-		"held":        {model.InPlacePrefer, func(s *model.Observation) { obstacle(s); s.ControlPlane.RolloutHeld = "yes" }, []Method{InPlace, Replacement, InPlace}, "spec.x needs", false},
+		"Prefer":      {model.InPlacePrefer, problem, []Method{InPlace, Replacement, InPlace}, "spec.x needs", true},
+		"Require":     {model.InPlaceRequire, problem, []Method{InPlace, None, InPlace}, "spec.x needs", false},
+		"held":        {model.InPlacePrefer, func(s *model.Observation) { problem(s); s.ControlPlane.RolloutHeld = "yes" }, []Method{InPlace, Replacement, InPlace}, "spec.x needs", false},
 		"two servers": {model.InPlaceRequire, func(s *model.Observation) { *s = upgrade(2, model.InPlaceRequire, patch) }, []Method{None, None}, "spec.replicas is 2", false},
 		"scale down": {model.InPlacePrefer, func(s *model.Observation) {
 			*s = upgrade(4, model.InPlacePrefer, patch)
 			s.ControlPlane.Replicas, s.Machines[1].DeletionPriority = 3, true
 		}, []Method{InPlace, Removal, InPlace, InPlace}, "", true},
 		"external datastore": {model.InPlacePrefer, func(s *model.Observation) {
-			obstacle(s)
+			problem(s)
 			s.ControlPlane.Datastore, s.Etcd.Members = model.External, model.Unknown[[]model.Member]("none", s.Now)
 		}, []Method{InPlace, Replacement, InPlace}, "spec.x needs", true},
 	} {
@@ -147,11 +147,11 @@ func TestForecastWithAChange(t *testing.T) {
 		"the mode is Never":    {model.StepAnnounce, model.ChangeSucceeded, func(s *model.Observation) { s.ControlPlane.InPlace = model.InPlaceNever }, "", 0, 1},
 		"an obstacle comes late": {model.StepSwitch, model.ChangeRunning, func(s *model.Observation) {
 			undesired(s)
-			s.Machines[1].Obstacles = []string{"spec.x needs a replacement"}
+			s.Machines[1].ReplacementReasons = []string{"spec.x needs a replacement"}
 		}, "", 0, 1},
 		"taken back too late": {model.StepSwitch, model.ChangeRunning, func(s *model.Observation) {
 			undesired(s)
-			s.ControlPlane.Version = former
+			s.ControlPlane.Version = previous
 			for i := range s.Machines {
 				s.Machines[i].Outdated = nil
 			}

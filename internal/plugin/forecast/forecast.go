@@ -28,9 +28,9 @@ type Forecast struct {
 	// Waits are the waits at the end that need an operator or another
 	// controller.
 	Waits []model.Wait `json:"waits,omitzero"`
-	// Consent is the wait for the consent to a restore or to the outage of a rotation, nil if no
+	// Confirmation is the wait for the consent to a restore or to the outage of a rotation, nil if no
 	// consent is missing. The Events assume that the user gives the consent.
-	Consent *model.Wait `json:"consent,omitzero"`
+	Confirmation *model.Wait `json:"consent,omitzero"`
 	// ClosedWindow is the maintenance window that the rollout waits for, nil for none. The Events assume that this window
 	// stays open.
 	ClosedWindow *model.ClosedWindow `json:"closedWindow,omitzero"`
@@ -104,12 +104,12 @@ func Make(s model.Observation) (*Forecast, error) {
 			f.out.Gone = true
 			break
 		}
-		if w, resumes := f.resumesFormerRestore(d); resumes {
+		if w, resumes := f.resumesPreviousRestore(d); resumes {
 			f.record(Event{By: ByDrover, Text: d.Action.Describe(), Rule: d.Rule})
 			f.out.Waits = []model.Wait{w}
 			break
 		}
-		f.noteConsent(d)
+		f.noteConfirmation(d)
 		if f.drover(d) || f.surroundings(d) {
 			continue
 		}
@@ -130,9 +130,9 @@ func Make(s model.Observation) (*Forecast, error) {
 // Steps that happen only if no other step is possible, steps that happen only if Drover asks
 // for them, and steps that never happen without a failure.
 var (
-	lastResort = []environment.Kind{environment.NodeTurnsUnknown, environment.UnreachableTimeout, environment.StaticPodsStop, environment.RemovalTimeout, environment.UnmatchedTimeout, environment.PauseEnds, environment.MachineUnpaused}
-	consents   = []environment.Kind{environment.UserAcceptsOtherCluster, environment.UserAcceptsLoss}
-	unexpected = []environment.Kind{
+	lastResort    = []environment.Kind{environment.NodeTurnsUnknown, environment.UnreachableTimeout, environment.StaticPodsStop, environment.RemovalTimeout, environment.UnmatchedTimeout, environment.PauseEnds, environment.MachineUnpaused}
+	confirmations = []environment.Kind{environment.UserAcceptsOtherCluster, environment.UserAcceptsLoss}
+	unexpected    = []environment.Kind{
 		environment.NodeFound, environment.JoinTimeout, environment.StalledLearnerEvicted, environment.HealthCheckMarks, environment.HealthCheckUnmarks,
 		environment.ChangeTimeout, environment.HostConfirmsLater, environment.UserRetries, environment.UserRepairsHost, environment.UserDeletesStuck,
 		environment.CallBreaksOff, environment.CallEndsUnseen, environment.UserRestartsServer, environment.UserRepairsWorker, environment.UserRestoresKeys,
@@ -140,8 +140,8 @@ var (
 	}
 )
 
-// turns are the steps that happen only when their rule waits.
-var turns = map[environment.Kind]string{environment.WindowOpens: plan.WaitForMaintenanceWindow, environment.PlaceBecomesFree: plan.WaitForRolloutPlace}
+// schedule are the steps that happen only when their rule waits.
+var schedule = map[environment.Kind]string{environment.WindowOpens: plan.WaitForMaintenanceWindow, environment.SlotBecomesFree: plan.WaitForRolloutSlot}
 
 // drover carries out the action of a decision. The result is false when there
 // is no action, or when the action changes nothing.
@@ -151,7 +151,7 @@ func (f *forecaster) drover(d model.Decision) bool {
 	if order.Verb == environment.Nothing {
 		return false
 	}
-	on, to := order.Places(&f.names)
+	on, to := order.Slots(&f.names)
 	e := Event{By: ByDrover, Text: d.Action.Describe(), Rule: d.Rule, drains: order.Verb == environment.DrainNode}
 	if on >= 0 {
 		e.Server = f.names.Machine[on]
@@ -217,17 +217,17 @@ func (f *forecaster) surroundings(d model.Decision) bool {
 			_, asked := outageWait(d)
 			return !asked
 		}
-		if rule, isTurn := turns[st.Kind]; isTurn {
+		if rule, bringsWindowOrSlot := schedule[st.Kind]; bringsWindowOrSlot {
 			return d.Rule != rule
 		}
-		return !st.Progress() || slices.Contains(unexpected, st.Kind) || slices.Contains(consents, st.Kind) && d.Rule != plan.AcceptLossBeforeRestore
+		return !st.Progress() || slices.Contains(unexpected, st.Kind) || slices.Contains(confirmations, st.Kind) && d.Rule != plan.AcceptLossBeforeRestore
 	})
 	if len(steps) == 0 {
 		return false
 	}
 	st := steps[0]
 	if i := slices.IndexFunc(steps, func(st environment.Step) bool {
-		return !slices.Contains(lastResort, st.Kind) && !slices.Contains(consents, st.Kind)
+		return !slices.Contains(lastResort, st.Kind) && !slices.Contains(confirmations, st.Kind)
 	}); i >= 0 {
 		st = steps[i]
 	}

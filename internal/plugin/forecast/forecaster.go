@@ -48,24 +48,24 @@ func newForecaster(s model.Observation) (*forecaster, error) {
 	if seen.Restore == nil && seen.ControlPlane.Initialized && !seen.Etcd.Members.Known && len(seen.Machines) > 0 && !seen.ControlPlane.Deleting && !seen.Cluster.Deleting {
 		return nil, fmt.Errorf("%w: etcd's member list is unknown (%s)", ErrMembersUnknown, seen.Etcd.Members.Reason)
 	}
-	sighting, err := environment.SightingOf(&seen, nil)
+	state, err := environment.ObservedStateOf(&seen, nil)
 	if err != nil {
 		return nil, err
 	}
-	f.names, f.out.FailingChecks = sighting.Names, s.FailingChecks
-	if s.ControlPlane.Place == model.PlaceQueued {
+	f.names, f.out.FailingChecks = state.Names, s.FailingChecks
+	if s.ControlPlane.Slot == model.SlotQueued {
 		f.out.EarlierWave = s.ControlPlane.Waves.WaitsFor.Message
 	}
-	v := sighting.View
+	v := state.View
 	f.world = environment.World{
 		Replicas: v.Replicas, Surge: v.Surge, Initialized: v.Initialized, WholeDeleted: v.WholeDeleted, Placeholder: v.Placeholder,
-		Operation: v.Operation, RolloutSnapshot: v.RolloutSnapshot, InPlace: v.InPlace, Turn: environment.TurnOf(&s.ControlPlane),
+		Operation: v.Operation, RolloutSnapshot: v.RolloutSnapshot, InPlace: v.InPlace, Schedule: environment.ScheduleOf(&s.ControlPlane),
 	}
-	for i, sight := range v.Servers {
+	for i, state := range v.Servers {
 		if m, _ := s.MachineByName(f.names.Machine[i]); Recovers(m) {
-			f.world.Servers[i] = restarting(sight, !s.WorkloadObserved())
-		} else if sight.Exists() {
-			f.world.Servers[i] = likely(sight)
+			f.world.Servers[i] = restarting(state, !s.WorkloadObserved())
+		} else if state.Exists() {
+			f.world.Servers[i] = likely(state)
 		}
 	}
 	f.assumeRotation(v.Rotation)
@@ -152,11 +152,11 @@ func (f *forecaster) look() model.Observation {
 	s := f.first
 	s.Now, s.ControlPlane.Initialized, s.Machines, s.Etcd.Members = seen.Now, v.Initialized, seen.Machines, seen.Etcd.Members
 	s.Restore, s.Rotation, s.Etcd.Placeholder = f.restore(seen.Restore), f.rotation(seen.Rotation), seen.Etcd.Placeholder
-	if s.ControlPlane.Place = v.Turn.Place(); !v.Turn.WindowClosed {
+	if s.ControlPlane.Slot = v.Schedule.Slot(); !v.Schedule.WindowClosed {
 		s.ControlPlane.ClosedWindow = nil
 	}
 	// A forecast assumes that the change works, and that the Nodes of removed servers go.
-	s.Health, s.ControlPlane.HealthPolicy, s.FormerNodes = model.Health{}, model.HealthPolicy{}, nil
+	s.Health, s.ControlPlane.HealthPolicy, s.PreviousNodes = model.Health{}, model.HealthPolicy{}, nil
 	if s.RolloutSnapshot != nil {
 		seen.RolloutSnapshot.Name = s.RolloutSnapshot.Name
 		s.RolloutSnapshot = seen.RolloutSnapshot

@@ -13,7 +13,7 @@ func (f *forecaster) restore(now *model.Restore) *model.Restore {
 		return now
 	}
 	r := *f.first.Restore
-	r.Started, r.LossAccepted, r.OtherClusterAccepted, r.FormerNodes = now.Started, now.LossAccepted || r.LossAccepted, now.OtherClusterAccepted || r.OtherClusterAccepted, now.FormerNodes
+	r.Started, r.LossAccepted, r.OtherClusterAccepted, r.PreviousNodes = now.Started, now.LossAccepted || r.LossAccepted, now.OtherClusterAccepted || r.OtherClusterAccepted, now.PreviousNodes
 	if r.TakenAt.IsZero() {
 		r.TakenAt = now.TakenAt
 	}
@@ -23,9 +23,9 @@ func (f *forecaster) restore(now *model.Restore) *model.Restore {
 	return &r
 }
 
-// resumesFormerRestore returns the end of the Forecast if a refusal lets a started restore
+// resumesPreviousRestore returns the end of the Forecast if a refusal lets a started restore
 // go on. The Observation shows only the name of that restore.
-func (f *forecaster) resumesFormerRestore(d model.Decision) (model.Wait, bool) {
+func (f *forecaster) resumesPreviousRestore(d model.Decision) (model.Wait, bool) {
 	if _, refused := d.Action.(model.RefuseRestore); !refused || f.first.Restore.Supersedes == "" {
 		return model.Wait{}, false
 	}
@@ -36,12 +36,12 @@ func (f *forecaster) resumesFormerRestore(d model.Decision) (model.Wait, bool) {
 	}, true
 }
 
-// noteConsent records the first wait for a consent.
-func (f *forecaster) noteConsent(d model.Decision) {
-	if w, asked := outageWait(d); asked && f.out.Consent == nil {
-		f.out.Consent = &w
+// noteConfirmation records the first wait for a consent.
+func (f *forecaster) noteConfirmation(d model.Decision) {
+	if w, asked := outageWait(d); asked && f.out.Confirmation == nil {
+		f.out.Confirmation = &w
 	}
-	if d.Rule != plan.AcceptLossBeforeRestore || f.out.Consent != nil {
+	if d.Rule != plan.AcceptLossBeforeRestore || f.out.Confirmation != nil {
 		return
 	}
 	w := d.Waits[0]
@@ -49,5 +49,5 @@ func (f *forecaster) noteConsent(d model.Decision) {
 		w.Message = fmt.Sprintf("restore %s of %s: all changes since the time of the data would be lost", r.Name, r.Source)
 		w.Blockers[0].Unblock = "after the verification, set spec.acceptLossSince to status.snapshot.takenAt, or delete the RKE2Restore"
 	}
-	f.out.Consent = &w
+	f.out.Confirmation = &w
 }

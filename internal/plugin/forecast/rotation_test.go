@@ -51,13 +51,13 @@ func TestForecastOfRotations(t *testing.T) {
 		events            []string
 		restarts, inPlace int
 		wait              string
-		consent           bool
+		confirmation      bool
 	}{
 		"certificates": {s: requested(fleet(3, 1, false), model.Certificates, model.NoCall), restarts: 3, events: []string{"audit-1", restart, "each worker", complete}},
 		"aescbc":       {s: requested(fleet(5, 1, false), model.EncryptionKeys, aescbc...), restarts: 15, events: []string{"add a new", restart, "encrypt with", restart, "all Secrets", complete}},
-		"secretbox":    {s: requested(fleet(3, 1, false), model.EncryptionKeys, model.ReplaceKey), restarts: 3, consent: true, events: []string{"accepts", "replace the encryption key", complete}},
+		"secretbox":    {s: requested(fleet(3, 1, false), model.EncryptionKeys, model.ReplaceKey), restarts: 3, confirmation: true, events: []string{"accepts", "replace the encryption key", complete}},
 		"one server":   {s: requested(fleet(1, 1, false), model.Token, model.ReplaceToken), restarts: 1, events: []string{"replace the token", restart, "adopted", complete}},
-		"two servers":  {s: requested(fleet(2, 1, false), model.Token, model.ReplaceToken), restarts: 2, consent: true, events: []string{"accepts", complete}},
+		"two servers":  {s: requested(fleet(2, 1, false), model.Token, model.ReplaceToken), restarts: 2, confirmation: true, events: []string{"accepts", complete}},
 		"a database": {
 			s: with(requested(fleet(2, 1, false), model.Token, model.ReplaceToken), func(s *model.Observation) {
 				s.ControlPlane.Datastore, s.Etcd.Members = model.External, model.Fact[[]model.Member]{}
@@ -90,8 +90,8 @@ func TestForecastOfRotations(t *testing.T) {
 				}
 				rest = rest[i+1:]
 			}
-			if f.Totals.RotationRestarts != c.restarts || f.Totals.ChangedInPlace != c.inPlace || (f.Consent != nil) != c.consent {
-				t.Errorf("totals %+v, consent %+v", f.Totals, f.Consent)
+			if f.Totals.RotationRestarts != c.restarts || f.Totals.ChangedInPlace != c.inPlace || (f.Confirmation != nil) != c.confirmation {
+				t.Errorf("totals %+v, consent %+v", f.Totals, f.Confirmation)
 			}
 			if f.Settled != (c.wait == "") || c.wait != "" && !strings.Contains(f.Waits[0].Message, c.wait) {
 				t.Errorf("settled %v, waits %+v", f.Settled, f.Waits)

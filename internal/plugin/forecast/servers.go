@@ -57,15 +57,15 @@ func (f *Forecast) SkipDrain(machine, why string) {
 	}
 }
 
-// formerChange is the difference of a server whose host applies a change that was taken back.
-const formerChange = "the host gets a change that is no longer desired"
+// previousChange is the difference of a server whose host applies a change that was taken back.
+const previousChange = "the host gets a change that is no longer desired"
 
 // servers returns the servers that are outdated, restart or leave.
 func (f *forecaster) servers() []Server {
 	var out []Server
 	for _, m := range f.first.Machines {
 		if m.UpToDate() && f.history[m.Name].version != "" {
-			m.Outdated = []string{formerChange}
+			m.Outdated = []string{previousChange}
 		}
 		if !m.UpToDate() || m.Deleting || f.history[m.Name].deleted != "" {
 			out = append(out, f.server(m))
@@ -75,7 +75,7 @@ func (f *forecaster) servers() []Server {
 }
 
 func (f *forecaster) server(m model.Machine) Server {
-	out := Server{Machine: m.Name, Method: Replacement, Differences: m.Outdated, Reasons: plan.Obstacles(f.first, m)}
+	out := Server{Machine: m.Name, Method: Replacement, Differences: m.Outdated, Reasons: plan.ReplacementReasons(f.first, m)}
 	mode, deleted := f.first.ControlPlane.InPlace, f.history[m.Name].deleted
 	if m.Deleting {
 		deleted = "the Machine is being deleted"

@@ -8,7 +8,7 @@ import (
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 )
 
-// formerlyReportsNoQuorum reads the status of a manager that reports no verdict.
-func formerlyReportsNoQuorum(cp *controlplanev1.RKE2ControlPlane) bool {
+// previouslyReportsNoQuorum reads the status of a manager that reports no verdict.
+func previouslyReportsNoQuorum(cp *controlplanev1.RKE2ControlPlane) bool {
 	return strings.Contains(conditions.GetMessage(cp, controlplanev1.AvailableCondition), "etcd has no quorum")
 }

@@ -27,7 +27,7 @@ func TestOnlyServerRestarts(t *testing.T) {
 		"restart": {model.StepSwitch, 0, 1, true}, "overdue": {model.StepSwitch, 9 * time.Hour, 1, false},
 		"prepare": {model.StepPrepare, 0, 1, false}, "two servers": {model.StepSwitch, 0, 2, false},
 	} {
-		r := restart.Record{ID: "a", Step: tc.step, State: model.ChangeRunning, Since: metav1.NewTime(time.Now().Add(-tc.age)), HealthTimeoutSeconds: 7200}
+		r := restart.ChangeRecord{ID: "a", Step: tc.step, State: model.ChangeRunning, Since: metav1.NewTime(time.Now().Add(-tc.age)), HealthTimeoutSeconds: 7200}
 		sc := &scope.Scope{Machines: collections.New()}
 		for _, machine := range []string{"a", "b"}[:tc.servers] {
 			sc.Machines.Insert(&clusterv1.Machine{ObjectMeta: metav1.ObjectMeta{Name: machine, Annotations: map[string]string{controlplanev1.ChangeAnnotation: encoded(t, r)}}})
@@ -48,7 +48,7 @@ func TestFailedChangeIsNotOverdue(t *testing.T) {
 	}
 }
 
-func encoded(t *testing.T, r restart.Record) string {
+func encoded(t *testing.T, r restart.ChangeRecord) string {
 	text, err := json.Marshal(r)
 	NewWithT(t).Expect(err).NotTo(HaveOccurred())
 	return string(text)

@@ -77,10 +77,10 @@ func (v *Seen) reportsOperator(rule string) bool {
 func (v *Seen) stands(w model.Wait) (model.Wait, bool) {
 	cp := &v.Observation.ControlPlane
 	switch {
-	case w.Rule == plan.WaitForRolloutPlace:
+	case w.Rule == plan.WaitForRolloutSlot:
 		// A stop lasts through further changes. Only a change that needs no slot ends the wait.
 		w.NeedsOperator = w.NeedsOperator || cp.Waves.WaitsFor.IsStopped
-		return w, cp.Place == model.PlaceQueued
+		return w, cp.Slot == model.SlotQueued
 	case w.Cause == model.CauseWindow:
 		return w, cp.ClosedWindow != nil
 	case !w.NeedsOperator, w.Rule == plan.HoldRollout, w.Rule == plan.WaitForHealthChecks, w.Cause == model.CauseConfirmation:

@@ -53,12 +53,12 @@ func (s *Session) See(ctx context.Context, change func(*scope.Scope) error) (*Se
 	}
 	assumeTopology(sc, stored)
 	hidden := s.assumeConfigs(sc, stored)
-	snapshot, err := s.Observe(ctx, sc)
+	observed, err := s.Observe(ctx, sc)
 	if err != nil {
 		return nil, err
 	}
-	estimateDurations(sc, &snapshot)
-	out := &Seen{scope: sc, Observation: snapshot, reported: Reported(sc.ControlPlane), hiddenConfigs: hidden, hiddenRotation: hiddenRotation}
+	estimateDurations(sc, &observed)
+	out := &Seen{scope: sc, Observation: observed, reported: Reported(sc.ControlPlane), hiddenConfigs: hidden, hiddenRotation: hiddenRotation}
 	out.hasNewSpec = out.reported.Stale || differs(stored, sc.ControlPlane)
 	s.complete(out)
 	return out, nil
@@ -142,12 +142,12 @@ func (s *Session) complete(v *Seen) {
 		if len(m.Outdated) == 0 && refuses(denied, permission.Management, "") {
 			m.Outdated = reportedOutdated(v.scope.ControlPlane, v.scope.Machines[m.Name])
 		}
-		if len(m.Obstacles) == 0 && v.uncompared(m.Name) && v.Observation.ControlPlane.InPlace != model.InPlaceNever {
-			m.Obstacles = pending(v.scope.ControlPlane, m.Name).Obstacles
+		if len(m.ReplacementReasons) == 0 && v.uncompared(m.Name) && v.Observation.ControlPlane.InPlace != model.InPlaceNever {
+			m.ReplacementReasons = pending(v.scope.ControlPlane, m.Name).Obstacles
 		}
 		if c := m.Change; c != nil && v.uncompared(m.Name) {
 			// The manager soon drops a change that is not desired.
-			c.Desired = len(m.Obstacles) == 0 && c.Version == v.Observation.ControlPlane.Version
+			c.Desired = len(m.ReplacementReasons) == 0 && c.Version == v.Observation.ControlPlane.Version
 		}
 		if refuses(denied, permission.Workload, "pods") {
 			m.Components = nil
@@ -195,7 +195,7 @@ func (s *Session) Explain(ctx context.Context) (explain.Explanation, error) {
 		return explain.Explanation{}, err
 	}
 	in := explain.Input{
-		Snapshot: v.Observation, Decision: plan.Decide(v.Observation), Limited: v.limited(), Paused: paused(v.scope),
+		Observation: v.Observation, Decision: plan.Decide(v.Observation), Limited: v.limited(), Paused: paused(v.scope),
 		Reported: v.reported, Workers: s.driftedWorkers(ctx, v), Quota: restore.Quota(v.scope.ControlPlane),
 	}
 	finder := blocker.Finder{Client: s.Client}
@@ -204,7 +204,7 @@ func (s *Session) Explain(ctx context.Context) (explain.Explanation, error) {
 			finder.Workload = session.Workload
 		}
 	}
-	in.Obstacles, _ = finder.Find(ctx, v.scope, v.Observation) // unreadable objects are in Denied or Limited
+	in.BlockingObjects, _ = finder.Find(ctx, v.scope, v.Observation) // unreadable objects are in Denied or Limited
 	in.Drains = finder.Drains(ctx, v.scope, v.Observation)
 	in.Denied = s.Denied.Denied()
 	return explain.Explain(in), nil

@@ -57,8 +57,8 @@ func (s *Session) foresee(ctx context.Context, v *Seen, result Outlook) (Outlook
 	result.rotation = v.Observation.Rotation
 	result.Paused, result.Denied = paused(v.scope), s.Denied.Denied()
 	result.assume(v)
-	result.assumeConsent(v.scope, v.Observation.Restore)
-	result.held = result.warnAboutObstacle(v)
+	result.assumeConfirmation(v.scope, v.Observation.Restore)
+	result.held = result.warnAboutProblem(v)
 	steps, err := forecast.Make(v.Observation)
 	if err != nil {
 		return result, err
@@ -77,7 +77,7 @@ func (o *Outlook) addGates(v *Seen) {
 	if slices.ContainsFunc(s.Machines, func(m model.Machine) bool { return !m.UpToDate() }) {
 		o.Hold = s.ControlPlane.RolloutHeld
 	}
-	if cp.Status.Wave != nil && s.ControlPlane.Place != model.PlaceTaken && rolloutlimit.IsNeeded(v.scope, s.Machines, s.Now) {
+	if cp.Status.Wave != nil && s.ControlPlane.Slot != model.SlotTaken && rolloutlimit.IsNeeded(v.scope, s.Machines, s.Now) {
 		o.Wave = new(desired.Order(cp))
 	}
 }
@@ -85,7 +85,7 @@ func (o *Outlook) addGates(v *Seen) {
 // Blocked reports whether the change is refused, or a gate or a step needs an operator.
 func (o Outlook) Blocked() bool {
 	completes := o.Settled || o.Gone
-	return o.held || o.Consent != nil || !completes || o.isGated()
+	return o.held || o.Confirmation != nil || !completes || o.isGated()
 }
 
 func (o Outlook) isGated() bool {
@@ -95,17 +95,17 @@ func (o Outlook) isGated() bool {
 // HoldsOperation reports whether the manager holds an operation for a cause that the plan does not know.
 func (o Outlook) HoldsOperation() bool { return o.held }
 
-// warnAboutObstacle reports whether the manager holds an operation for a cause that the plan does not know.
-func (o *Outlook) warnAboutObstacle(v *Seen) bool {
-	w, held := v.reported.UnseenObstacle(v.Observation, plan.Decide(v.Observation))
+// warnAboutProblem reports whether the manager holds an operation for a cause that the plan does not know.
+func (o *Outlook) warnAboutProblem(v *Seen) bool {
+	w, held := v.reported.UnknownBlockingObject(v.Observation, plan.Decide(v.Observation))
 	if held {
 		o.Warnings = append(o.Warnings, "The steps do not begin until you act: "+w.Message+"; "+w.Blockers[0].Unblock)
 	}
 	return held
 }
 
-// assumeConsent takes spec.acceptLossSince for right while the time of the data is unknown.
-func (o *Outlook) assumeConsent(sc *scope.Scope, r *model.Restore) {
+// assumeConfirmation takes spec.acceptLossSince for right while the time of the data is unknown.
+func (o *Outlook) assumeConfirmation(sc *scope.Scope, r *model.Restore) {
 	if r == nil || !r.TakenAt.IsZero() || r.Copy.Known {
 		return
 	}

@@ -92,16 +92,16 @@ func TestPlanTexts(t *testing.T) {
 			if mode := cp.Spec.Rollout.InPlace.Mode; mode.Enabled() {
 				s.ControlPlane.InPlace = model.InPlaceMode(mode)
 				for _, difference := range differences {
-					m.Obstacles = append(m.Obstacles, difference.Obstacles...)
+					m.ReplacementReasons = append(m.ReplacementReasons, difference.ReplacementReasons...)
 				}
 			}
 			s.Cluster.Template.Value = !d.HasArg("without-template")
 			if d.HasArg("out-of-turn") {
-				s.ControlPlane.Place = model.PlaceQueued
+				s.ControlPlane.Slot = model.SlotQueued
 				s.ControlPlane.ClosedWindow = &model.ClosedWindow{OpensAt: s.Now.Add(43 * time.Hour), Opening: "Saturday 2026-01-03 22:00 UTC"}
 			}
 			if d.HasArg("gated") {
-				s.ControlPlane.Place = model.PlaceQueued
+				s.ControlPlane.Slot = model.SlotQueued
 				s.ControlPlane.Waves.WaitsFor.Message = "the rollout waits because control plane shop/canary of wave -1 is unreachable"
 				s.FailingChecks = []model.FailingCheck{{Name: "cart", Problem: "Deployment shop/cart has 0 of 2 available pods"}}
 			}
@@ -170,7 +170,7 @@ func TestPlanOfARestore(t *testing.T) {
 		tc.restore.Name, tc.restore.Source = "back", "snapshot nightly"
 		s.Restore, s.Cluster.BootstrapData = &tc.restore, verified
 		result := Outlook{}
-		result.assumeConsent(sc, s.Restore)
+		result.assumeConfirmation(sc, s.Restore)
 		steps, err := forecast.Make(s)
 		if err != nil {
 			t.Fatal(name, err)
@@ -191,11 +191,11 @@ func TestPlanWarnsAboutARefusedDryRun(t *testing.T) {
 	manager := plan.Decide(s).Waits[0]
 	s.Restore.Writes = nil
 	v, result := &Seen{Observation: s}, Outlook{}
-	if result.warnAboutObstacle(v) {
+	if result.warnAboutProblem(v) {
 		t.Errorf("warnings without a report: %q", result.Warnings)
 	}
 	v.reported.Waits = []explain.Wait{{Wait: manager}}
-	if held := result.warnAboutObstacle(v); !held || !strings.Contains(result.Text(), "denied by the site") {
+	if held := result.warnAboutProblem(v); !held || !strings.Contains(result.Text(), "denied by the site") {
 		t.Errorf("held %t:\n%s", held, result.Text())
 	}
 }

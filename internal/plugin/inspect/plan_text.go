@@ -41,13 +41,13 @@ func (o Outlook) Text() string {
 	}
 	o.writeEvents(&b)
 	o.writeEnd(&b)
-	if o.Consent != nil {
+	if o.Confirmation != nil {
 		if o.rotation != nil {
 			explain.WriteLine(&b, "The rotation does not continue without your confirmation:")
 		} else {
 			explain.WriteLine(&b, "The restore does not start without your confirmation:")
 		}
-		explain.WriteLine(&b, "  %s", report.WaitText(*o.Consent))
+		explain.WriteLine(&b, "  %s", report.WaitText(*o.Confirmation))
 	}
 	explain.WriteDenied(&b, o.Denied)
 	return b.String()
@@ -70,7 +70,7 @@ func (o Outlook) writeGates(b *strings.Builder) {
 		explain.WriteLine(b, "Health check %s is not known to hold: %s. The steps assume that the check holds.", c.Name, c.Problem)
 	}
 	for _, w := range o.Gates {
-		isNamed := (w.Cause == model.CauseWindow && o.ClosedWindow != nil) || (w.Rule == plan.WaitForRolloutPlace && o.EarlierWave != "")
+		isNamed := (w.Cause == model.CauseWindow && o.ClosedWindow != nil) || (w.Rule == plan.WaitForRolloutSlot && o.EarlierWave != "")
 		switch {
 		case w.NeedsOperator:
 			explain.WriteLine(b, "BLOCKED: %s", gateText(w))

@@ -9,15 +9,15 @@ import (
 	"github.com/drover-project/drover/internal/plan"
 )
 
-// reportedPlace returns the standing that the status of a control plane shows. Only the manager has the queue.
-func reportedPlace(cp *controlplanev1.RKE2ControlPlane) model.Place {
-	if slices.ContainsFunc(cp.Status.Waits, func(w controlplanev1.Wait) bool { return w.Rule == plan.WaitForRolloutPlace }) {
-		return model.PlaceQueued
+// reportedSlot returns the standing that the status of a control plane shows. Only the manager has the queue.
+func reportedSlot(cp *controlplanev1.RKE2ControlPlane) model.Slot {
+	if slices.ContainsFunc(cp.Status.Waits, func(w controlplanev1.Wait) bool { return w.Rule == plan.WaitForRolloutSlot }) {
+		return model.SlotQueued
 	}
 	if rolloutlimit.IsTaken(cp) {
-		return model.PlaceTaken
+		return model.SlotTaken
 	}
-	return model.PlaceNotNeeded
+	return model.SlotNotNeeded
 }
 
 // reportedWaves returns the state between the waves that the status of a control plane shows.

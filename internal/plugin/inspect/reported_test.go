@@ -40,7 +40,7 @@ func TestReported(t *testing.T) {
 		cp := &controlplanev1.RKE2ControlPlane{}
 		written := report.Make(report.Input{
 			ControlPlane: cp, Cluster: &clusterv1.Cluster{}, Decision: c.decision, Failures: c.failures,
-			Snapshot: model.Observation{Now: at, ControlPlane: model.ControlPlane{Replicas: c.replicas}},
+			Observation: model.Observation{Now: at, ControlPlane: model.ControlPlane{Replicas: c.replicas}},
 		})
 		cp.Status = written.Status
 		c.want.Verdict = &written.Verdict.Verdict

@@ -30,7 +30,7 @@ func (s *Session) CheckRotation(ctx context.Context, what model.RotationSubject)
 	if sc, err := s.Load(ctx); err == nil {
 		p := rotation.Caller{Live: s.Client, Connector: s.Connector, Now: time.Now}.Check(ctx, sc, what)
 		if found.Calls = p.Calls; p.Possible.Known && !p.Possible.Value {
-			found.Obstacle = p.Possible.Reason
+			found.Problem = p.Possible.Reason
 		}
 	}
 	return found

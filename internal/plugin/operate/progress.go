@@ -50,9 +50,9 @@ func unverified(r *controlplanev1.RKE2Restore) bool {
 	return conditions.IsFalse(r, controlplanev1.SnapshotVerifiedCondition)
 }
 
-// drill follows a drill to its end, and deletes the drill. An error means that the drill
+// dryRun follows a drill to its end, and deletes the drill. An error means that the drill
 // has not passed, or still exists.
-func (o *Operator) drill(ctx context.Context, r *controlplanev1.RKE2Restore, cp *controlplanev1.RKE2ControlPlane, options RestoreOptions) (*controlplanev1.RKE2Restore, error) {
+func (o *Operator) dryRun(ctx context.Context, r *controlplanev1.RKE2Restore, cp *controlplanev1.RKE2ControlPlane, options RestoreOptions) (*controlplanev1.RKE2Restore, error) {
 	failed := func(r *controlplanev1.RKE2Restore) bool { return endedInVain(r) || unverified(r) }
 	r, err := follow(ctx, o, r, options.Timeout, progressUnless(failed), func(r *controlplanev1.RKE2Restore) bool { return completed(r) || failed(r) })
 	switch {

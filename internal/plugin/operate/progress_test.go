@@ -120,7 +120,7 @@ func TestNoTerminalEscapes(t *testing.T) {
 }
 
 // An API server drops unknown fields by default. Without verifyOnly, a drill is a restore.
-func TestNoDrillWithAnOlderCRD(t *testing.T) {
+func TestNoDryRunWithAnOlderCRD(t *testing.T) {
 	g := NewWithT(t)
 	var crds []*apiextensionsv1.CustomResourceDefinition
 	for _, crd := range apiserver.Drover.Read(t) {
@@ -135,9 +135,9 @@ func TestNoDrillWithAnOlderCRD(t *testing.T) {
 	}
 	o, err := New(apiserver.Start(t, apiserver.Options{CRDs: crds}).Config, client.ObjectKey{Namespace: "default", Name: "prod"}, nil)
 	g.Expect(err).NotTo(HaveOccurred())
-	drill := &controlplanev1.RKE2Restore{
+	dryRun := &controlplanev1.RKE2Restore{
 		ObjectMeta: o.named("drill"), Spec: controlplanev1.RKE2RestoreSpec{ClusterName: "prod", Source: controlplanev1.RestoreSource{File: "f"}, VerifyOnly: true},
 	}
-	g.Expect(o.create(t.Context(), drill)).To(MatchError(ContainSubstring("the installed Drover is older than this plugin")))
-	g.Expect(o.checkName(t.Context(), drill)).To(Succeed())
+	g.Expect(o.create(t.Context(), dryRun)).To(MatchError(ContainSubstring("the installed Drover is older than this plugin")))
+	g.Expect(o.checkName(t.Context(), dryRun)).To(Succeed())
 }

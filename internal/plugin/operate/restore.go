@@ -58,30 +58,30 @@ func (o *Operator) restore(ctx context.Context, options RestoreOptions) error {
 	if err != nil {
 		return err
 	}
-	drill := r.DeepCopy()
-	drill.Spec.VerifyOnly = true
+	dryRun := r.DeepCopy()
+	dryRun.Spec.VerifyOnly = true
 	if !options.VerifyOnly || options.Name == "" {
-		drill.Name = o.uniqueName("drill")
+		dryRun.Name = o.uniqueName("drill")
 	}
-	if err := o.create(ctx, drill); err != nil {
+	if err := o.create(ctx, dryRun); err != nil {
 		return err
 	}
-	o.console.line("Verifying %s with the dry run %s. The dry run changes nothing.", source(drill), title(drill))
+	o.console.line("Verifying %s with the dry run %s. The dry run changes nothing.", source(dryRun), title(dryRun))
 	if options.VerifyOnly && !options.Wait {
-		o.console.line("Watch the dry run: %s -w", kubectl("get", drill))
+		o.console.line("Watch the dry run: %s -w", kubectl("get", dryRun))
 		return nil
 	}
-	if drill, err = o.drill(ctx, drill, cp, options); err != nil {
+	if dryRun, err = o.dryRun(ctx, dryRun, cp, options); err != nil {
 		return err
 	}
 	if options.VerifyOnly {
-		if err := o.describe(ctx, drill, cp); err != nil {
+		if err := o.describe(ctx, dryRun, cp); err != nil {
 			return err
 		}
 		o.console.line("The dry run has passed. Nothing was deleted or restored.")
 		return nil
 	}
-	if err := o.consent(ctx, r, drill, cp, options); err != nil {
+	if err := o.confirmation(ctx, r, dryRun, cp, options); err != nil {
 		return fmt.Errorf("%w; nothing was restored", err)
 	}
 	if err := o.create(ctx, r); err != nil {
@@ -92,7 +92,7 @@ func (o *Operator) restore(ctx context.Context, options RestoreOptions) error {
 		o.console.line("Watch the restore: %s -w", kubectl("get", r))
 		return nil
 	}
-	return o.followRestore(ctx, r, drill.Status.Snapshot, cp, options.Timeout)
+	return o.followRestore(ctx, r, dryRun.Status.Snapshot, cp, options.Timeout)
 }
 
 // requested returns the RKE2Restore that the options describe, without consent to a loss.

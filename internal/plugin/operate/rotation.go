@@ -53,8 +53,8 @@ func noun(what controlplanev1.RotationSubject) string {
 type Finding struct {
 	// Calls contains the call of each round.
 	Calls []model.Call
-	// Obstacle is why the rotation can't start, empty for none.
-	Obstacle string
+	// Problem is why the rotation can't start, empty for none.
+	Problem string
 }
 
 // RotateOptions describe a rotation.
@@ -179,13 +179,13 @@ func (o *Operator) agree(ctx context.Context, r *controlplanev1.RKE2Rotation, cp
 	if o.Inspect != nil {
 		found = o.Inspect(ctx, model.RotationSubject(r.Spec.What))
 	}
-	if found.Obstacle != "" {
-		return fmt.Errorf("%s can't be rotated: %s", noun(r.Spec.What), strings.TrimSuffix(found.Obstacle, "."))
+	if found.Problem != "" {
+		return fmt.Errorf("%s can't be rotated: %s", noun(r.Spec.What), strings.TrimSuffix(found.Problem, "."))
 	}
 	e := effectsOf(r, cp, found)
 	e.describe(o.console, o.cluster)
 	switch {
-	case e.needsConsent() && !r.Spec.AcceptOutage:
+	case e.needsConfirmation() && !r.Spec.AcceptOutage:
 		return errors.New("the rotation causes an outage: to accept the outage, use --accept-outage")
 	case options.Yes:
 		return nil

@@ -41,8 +41,8 @@ func (e effects) losesQuorum() bool { return e.servers == 2 && !e.external }
 
 func (e effects) hidesSecrets() bool { return e.secretbox && e.servers > 1 }
 
-// needsConsent reports whether Drover would wait for spec.acceptOutage.
-func (e effects) needsConsent() bool { return e.losesQuorum() || e.hidesSecrets() }
+// needsConfirmation reports whether Drover would wait for spec.acceptOutage.
+func (e effects) needsConfirmation() bool { return e.losesQuorum() || e.hidesSecrets() }
 
 // describe prints what the rotation will do.
 func (e effects) describe(c *Console, cluster client.ObjectKey) {

@@ -140,7 +140,7 @@ func TestEffectsOfRotations(t *testing.T) {
 		changes changes
 		want    []string
 		// outage is true if the summary names an outage, consent if the outage needs a flag.
-		outage, consent bool
+		outage, confirmation bool
 	}{
 		"aescbc":              {options: RotateOptions{What: keys}, want: []string{"3 times on each of the 3 servers", "Workers     no restart\n", "is taken first"}},
 		"secretbox":           {RotateOptions{What: keys}, changes{secretbox}, []string{"once on each", "can't read Secrets", "writes of Secrets are refused"}, true, true},
@@ -153,7 +153,7 @@ func TestEffectsOfRotations(t *testing.T) {
 			w := rotatable(t, c.changes...)
 			c.options.Yes = true
 			err := w.operator.Rotate(t.Context(), c.options)
-			if c.consent {
+			if c.confirmation {
 				w.Expect(err).To(MatchError(ContainSubstring("use --accept-outage; nothing was rotated")))
 				w.Expect(w.creations()).To(BeZero())
 				c.options.AcceptOutage = true
@@ -166,7 +166,7 @@ func TestEffectsOfRotations(t *testing.T) {
 			w.Expect(strings.Contains(w.output(), "kubectl drover export prod -n "+w.cluster.Namespace+" --output-file")).To(Equal(c.options.What == token))
 			w.Expect(strings.Contains(w.output(), "\nOutage")).To(Equal(c.outage))
 			w.Expect(w.onlyRotation().Spec).To(Equal(controlplanev1.RKE2RotationSpec{
-				ClusterName: "prod", What: c.options.What, AcceptOutage: c.consent, SkipSnapshot: c.options.SkipSnapshot,
+				ClusterName: "prod", What: c.options.What, AcceptOutage: c.confirmation, SkipSnapshot: c.options.SkipSnapshot,
 			}))
 		})
 	}
@@ -200,12 +200,12 @@ func TestImpossibleRotationCreatesNothing(t *testing.T) {
 		"is paused":                        func(w *world) { w.cluster.Spec.Paused = new(true); w.update(w.cluster) },
 		"is unhealthy: member a is down":   sick,
 		"is rolling-out; details":          func(w *world) { sick(w); w.condition(controlplanev1.RollingOutCondition, "True", "") },
-		"is stale":                         func(w *world) { w.cp.Spec.Version = former; w.update(w.cp) },
+		"is stale":                         func(w *world) { w.cp.Spec.Version = previous; w.update(w.cp) },
 		"has not ended: RKE2Restore back":  func(w *world) { w.other("back", "prod", controlplanev1.RestoreInProgressReason) },
 		"rotate prod encryption-keys":      other("audit", keys),
 		"RKE2Rotation another rotates the": other("another", token),
 		"upgrade Drover":                   func(w *world) { w.operator.client = withoutRotations{w.operator.client} },
-		"can't be rotated: it is off":      func(w *world) { w.finds(Finding{Obstacle: "it is off"}) },
+		"can't be rotated: it is off":      func(w *world) { w.finds(Finding{Problem: "it is off"}) },
 		"no terminal":                      func(w *world) { w.operator.console = NewConsole(nil, w) },
 		"audit has already started or ended": func(w *world) {
 			record.Rotations.ListEnd(w.cp, "audit", "Token", record.Completed)
@@ -222,7 +222,7 @@ func TestImpossibleRotationCreatesNothing(t *testing.T) {
 	}
 }
 
-func TestNoRotationWithoutConsent(t *testing.T) {
+func TestNoRotationWithoutConfirmation(t *testing.T) {
 	for want, user := range map[string]func(*world){
 		`the answer is not "prod"`: func(w *world) { w.answer(question, "yes") },
 		"interrupted":              func(w *world) { w.interrupt() },
@@ -322,7 +322,7 @@ func TestRetryKeepsAWaitingRotationOfAnotherAuthor(t *testing.T) {
 	w.onlyRotation()
 }
 
-func TestConsentHasAFieldManagerThatFluxLeavesAlone(t *testing.T) {
+func TestConfirmationHasAFieldManagerThatFluxLeavesAlone(t *testing.T) {
 	w := rotatable(t)
 	w.create(w.operator.rotation("from-git", RotateOptions{What: token}))
 	w.Expect(w.operator.Rotate(t.Context(), RotateOptions{What: token, AcceptOutage: true})).To(Succeed())

@@ -29,8 +29,8 @@ import (
 )
 
 const (
-	current = "v1.36.3+rke2r1"
-	former  = "v1.35.7+rke2r1"
+	current  = "v1.36.3+rke2r1"
+	previous = "v1.35.7+rke2r1"
 )
 
 var (
@@ -205,11 +205,11 @@ func (w *world) restores() []controlplanev1.RKE2Restore {
 }
 
 // next returns the new drill or restore of the command.
-func (w *world) next(drill bool) (found *controlplanev1.RKE2Restore) {
+func (w *world) next(dryRun bool) (found *controlplanev1.RKE2Restore) {
 	w.t.Helper()
 	w.Eventually(func() bool {
 		for _, r := range w.restores() {
-			if r.Spec.VerifyOnly == drill && !conditions.Has(&r, controlplanev1.RestoreCompletedCondition) {
+			if r.Spec.VerifyOnly == dryRun && !conditions.Has(&r, controlplanev1.RestoreCompletedCondition) {
 				found = &r
 			}
 		}
@@ -261,8 +261,8 @@ func (w *world) start(name string) {
 	w.update(w.cp)
 }
 
-// onlyDrilled expects that the command has created one object, and has deleted the object.
-func (w *world) onlyDrilled() {
+// onlyDryRun expects that the command has created one object, and has deleted the object.
+func (w *world) onlyDryRun() {
 	w.t.Helper()
 	w.Expect(w.creations()).To(Equal(1))
 	w.Expect(w.restores()).To(BeEmpty())

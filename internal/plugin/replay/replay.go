@@ -20,7 +20,7 @@ type Replay struct {
 	may   environment.Budget
 	codec *environment.Codec
 
-	seen   *environment.Sighting
+	seen   *environment.ObservedState
 	worlds []environment.World
 	last   model.Decision
 	looks  int
@@ -60,7 +60,7 @@ func (r *Replay) NextAsRecorded(s model.Observation, d model.Decision, mayDone, 
 	if r.seen == nil && s.ControlPlane.Datastore == model.Inaccessible {
 		return nil
 	}
-	next, err := environment.SightingOf(&s, r.seen)
+	next, err := environment.ObservedStateOf(&s, r.seen)
 	if err != nil {
 		return err
 	}
@@ -106,7 +106,7 @@ func (r *Replay) Followed() int { return r.looks }
 // blind reports whether the manager has just started, or has just got access to
 // etcd, and has not reached the existing control plane yet. A control plane exists
 // if a Machine has a Node.
-func blind(o *environment.Sighting) bool {
+func blind(o *environment.ObservedState) bool {
 	exists := o.View.Initialized
 	for _, s := range o.View.Servers {
 		exists = exists || s.NodeRef
@@ -118,7 +118,7 @@ func blind(o *environment.Sighting) bool {
 }
 
 // follow finds the Worlds that fit the next observation.
-func (r *Replay) follow(next *environment.Sighting) error {
+func (r *Replay) follow(next *environment.ObservedState) error {
 	var from []environment.World
 	for _, w := range r.worlds {
 		for _, done := range r.done {
@@ -170,13 +170,13 @@ func (r *Replay) after(w environment.World, done bool) (environment.World, bool)
 		return w, true
 	}
 	r.seen.Request(&w)
-	on, to := order.Places(&r.seen.Names)
+	on, to := order.Slots(&r.seen.Names)
 	ok, _ := r.Act(&w, order.Choice, on, to)
 	return w, ok
 }
 
 // words describes an observation.
-func words(o *environment.Sighting) string {
+func words(o *environment.ObservedState) string {
 	var out []string
 	for i, s := range o.View.Servers {
 		if s.Exists() {

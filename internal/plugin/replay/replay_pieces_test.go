@@ -199,9 +199,9 @@ func TestReplayFollowsAServerThatStartsSlowly(t *testing.T) {
 	}
 }
 
-func TestReplayFollowsWindowsAndPlaces(t *testing.T) {
+func TestReplayFollowsWindowsAndSlots(t *testing.T) {
 	all := record(t, environment.Start{Servers: 3, Surge: 1, Limited: true}, 1, environment.WindowCloses)
-	for _, rule := range []string{plan.WaitForMaintenanceWindow, plan.WaitForRolloutPlace, "release_rollout_place"} {
+	for _, rule := range []string{plan.WaitForMaintenanceWindow, plan.WaitForRolloutSlot, "release_rollout_place"} {
 		if !slices.ContainsFunc(all, func(o observed) bool { return o.decision.Rule == rule }) {
 			t.Errorf("rule %s never decides", rule)
 		}

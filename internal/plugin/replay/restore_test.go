@@ -30,7 +30,7 @@ func TestReplayFollowsARestoreOfAnEarlierRelease(t *testing.T) {
 			t.Fatal(err)
 		}
 		done := record.Result.State == trace.Done
-		if err := r.NextAsRecorded(record.Snapshot, record.Decision, done, !done); err != nil {
+		if err := r.NextAsRecorded(record.Observation, record.Decision, done, !done); err != nil {
 			t.Fatalf("line %d: %v", reader.Line(), err)
 		}
 	}

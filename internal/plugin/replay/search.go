@@ -11,7 +11,7 @@ import (
 // searchLimit is the maximum number of Worlds in one search.
 const searchLimit = 50_000
 
-// path is a World on the way to a Sighting. Faults cost more than other
+// path is a World on the way to a ObservedState. Faults cost more than other
 // steps, so that the search assumes a fault only if there is no other
 // explanation.
 type path struct {
@@ -46,9 +46,9 @@ func (f *frontier) Pop() any {
 
 const faultCost = 4
 
-// search returns the Worlds that fit the Sighting: those with the lowest
+// search returns the Worlds that fit the ObservedState: those with the lowest
 // cost, and those that follow from them by invisible steps.
-func (r *Replay) search(from []environment.World, next *environment.Sighting) []environment.World {
+func (r *Replay) search(from []environment.World, next *environment.ObservedState) []environment.World {
 	known := map[string]bool{}
 	var open frontier
 	var packed []uint64
@@ -96,9 +96,9 @@ func (r *Replay) search(from []environment.World, next *environment.Sighting) []
 	return found
 }
 
-// searchMixed is search for a Sighting whose sources were read at different
+// searchMixed is search for a ObservedState whose sources were read at different
 // moments.
-func (r *Replay) searchMixed(from []environment.World, next *environment.Sighting) []environment.World {
+func (r *Replay) searchMixed(from []environment.World, next *environment.ObservedState) []environment.World {
 	for _, first := range []environment.Sources{environment.Management | environment.Workload, environment.Management | environment.EtcdItself} {
 		earlier, later := next.Split(first)
 		if found := r.search(r.search(from, earlier), later); len(found) > 0 {

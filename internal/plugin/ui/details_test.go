@@ -24,7 +24,7 @@ func TestTheStepOfALeavingServer(t *testing.T) {
 	}{
 		{name: "by the wait", rule: "move_leader_first", machine: "m", phase: "WaitingForPreTerminateHook", step: plan.Leadership},
 		{name: "by the phase", rule: "move_leader_first", machine: "other", phase: "DrainingNode", step: plan.Drain},
-		{name: "queued", rule: plan.OneServerLeavesAtATime, machine: "m", phase: "WaitingForPreDrainHook", step: plan.ItsTurn},
+		{name: "queued", rule: plan.OneServerLeavesAtATime, machine: "m", phase: "WaitingForPreDrainHook", step: plan.NoOtherLeaves},
 		{name: "a restore has no steps", rule: "remove_former_servers_before_restore", phase: "DrainingNode"},
 		{name: "a deletion has no steps", rule: "delete_whole_control_plane", phase: "DrainingNode", allDeleted: true},
 	} {
@@ -55,7 +55,7 @@ func TestOnlyThePluginChoosesTheRunbookOfAWait(t *testing.T) {
 }
 
 func TestARestartForARotationIsNoChange(t *testing.T) {
-	g, r := NewWithT(t), restart.Record{}
+	g, r := NewWithT(t), restart.ChangeRecord{}
 	g.Expect(changing(r).Activity).To(Equal("Changing in place"))
 	r.Restart.Mark = "abc-1"
 	g.Expect(changing(r).Activity).To(Equal("Restarting for a rotation"))

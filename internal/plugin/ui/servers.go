@@ -91,7 +91,7 @@ func leaving(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine) *progres
 	}
 	var waits []model.Wait
 	for _, w := range cp.Status.Waits {
-		if w.Rule == plan.RemoveFormerServersBeforeRestore {
+		if w.Rule == plan.RemovePreviousServersBeforeRestore {
 			p.Title = "a restore deletes all servers"
 			return p
 		}
@@ -108,7 +108,7 @@ func leaving(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine) *progres
 	return p
 }
 
-func changing(r restart.Record) *progress {
+func changing(r restart.ChangeRecord) *progress {
 	steps := []model.ChangeStep{model.StepPrepare, model.StepAnnounce, model.StepDrain, model.StepSwitch}
 	activity := "Changing in place"
 	if r.Restart.Mark != "" {

@@ -156,12 +156,12 @@ func table(b *strings.Builder, first string, fields []render.Field) {
 	fmt.Fprintf(b, "| %s | Where it goes | Roles | Change |\n|---|---|---|---|\n", first)
 	for i := range fields {
 		f := &fields[i]
-		fmt.Fprintf(b, "| `%s` | %s | %s | %s |\n", f.Path, place(f), roles(f.Roles), change(f.Update, f.Why))
+		fmt.Fprintf(b, "| `%s` | %s | %s | %s |\n", f.Path, location(f), roles(f.Roles), change(f.Update, f.Why))
 	}
 }
 
-// place returns the destinations of a field, with the remark.
-func place(f *render.Field) string {
+// location returns the destinations of a field, with the remark.
+func location(f *render.Field) string {
 	var parts []string
 	if len(f.Keys) > 0 {
 		parts = append(parts, quoted(f.Keys))

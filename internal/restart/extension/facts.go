@@ -45,7 +45,7 @@ func (e *Extension) survey(ctx context.Context, d *deployment, w *worker) (surro
 	if s.other, err = e.otherRestart(ctx, d, w.machine); err != nil {
 		return s, err
 	}
-	if f := d.compare(w); f.Mode == model.InPlaceNever || f.Obstacle != "" {
+	if f := d.compare(w); f.Mode == model.InPlaceNever || f.Problem != "" {
 		s.pausedSet = e.pausedSet(ctx, w.machine)
 	}
 	name := w.machine.Status.NodeRef.Name
@@ -167,22 +167,22 @@ func (d *deployment) compare(w *worker) engine.UpdateFacts {
 		f.Mode = model.InPlaceMode(mode)
 	}
 	if w.host == nil {
-		f.Obstacle = "the state of the host is unknown (Secret " + w.machine.Name + hostSuffix + ")"
+		f.Problem = "the state of the host is unknown (Secret " + w.machine.Name + hostSuffix + ")"
 	} else {
-		f.Obstacle = strings.Join(d.obstaclesBetween(*w.host, w.spec()), "; ")
+		f.Problem = strings.Join(d.replacementReasonsBetween(*w.host, w.spec()), "; ")
 	}
 	return f
 }
 
-// obstaclesBetween returns why a worker needs a replacement. An air-gapped worker may have a version without a release:
+// replacementReasonsBetween returns why a worker needs a replacement. An air-gapped worker may have a version without a release:
 // only its image determines what the host runs.
-func (d *deployment) obstaclesBetween(from, to desired.State) []string {
+func (d *deployment) replacementReasonsBetween(from, to desired.State) []string {
 	for _, text := range []string{from.Version, to.Version} {
 		if _, err := version.Parse(text); err != nil {
 			return []string{fmt.Sprintf("version %q is no release of RKE2 and needs a replacement", text)}
 		}
 	}
-	return desired.Obstacles(from, to, d.controlPlane.Spec.Rollout.InPlace.ExtraPaths...)
+	return desired.ReplacementReasons(from, to, d.controlPlane.Spec.Rollout.InPlace.ExtraPaths...)
 }
 
 // closedWindow returns why a worker waits for a maintenance window, empty if the worker does not.

@@ -65,8 +65,8 @@ func (e *Extension) judge(ctx context.Context, req *hooksv1.CanUpdateMachineSetR
 	case !mode.Enabled():
 		return replace("the mode is Never"), nil
 	}
-	obstacles, err := e.obstacles(ctx, d, req)
-	switch why := strings.Join(obstacles, "; "); {
+	replacementReasons, err := e.replacementReasons(ctx, d, req)
+	switch why := strings.Join(replacementReasons, "; "); {
 	case err != nil:
 		return none, e.refuse(d, err)
 	case why == "":
@@ -92,8 +92,8 @@ func (e *Extension) refuse(d *deployment, err error) error {
 	return err
 }
 
-// obstacles returns the differences that need a replacement.
-func (e *Extension) obstacles(ctx context.Context, d *deployment, req *hooksv1.CanUpdateMachineSetRequest) ([]string, error) {
+// replacementReasons returns the differences that need a replacement.
+func (e *Extension) replacementReasons(ctx context.Context, d *deployment, req *hooksv1.CanUpdateMachineSetRequest) ([]string, error) {
 	if !usesRKE2(&req.Desired.MachineSet.Spec.Template.Spec, templateKind) {
 		return []string{"another bootstrap provider needs a replacement"}, nil
 	}
@@ -111,7 +111,7 @@ func (e *Extension) obstacles(ctx context.Context, d *deployment, req *hooksv1.C
 	}
 	states, err := e.hostStates(ctx, d, req.Current.MachineSet.Name, current.state)
 	for _, state := range states {
-		out = append(out, d.obstaclesBetween(state, wanted.state)...)
+		out = append(out, d.replacementReasonsBetween(state, wanted.state)...)
 	}
 	slices.Sort(out)
 	return slices.Compact(out), err

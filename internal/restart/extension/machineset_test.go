@@ -47,7 +47,7 @@ func TestAnswersByMode(t *testing.T) {
 	w.Expect(w.ask(w.request(first, patched))).To(Equal("no: the mode is Never"))
 	w.Expect(w.exists("worker-host-state", &corev1.Secret{})).To(BeFalse())
 
-	obstacles := map[string]func(*hooksv1.CanUpdateMachineSetRequest){
+	replacementReasons := map[string]func(*hooksv1.CanUpdateMachineSetRequest){
 		"preRKE2Commands needs a replacement": func(r *hooksv1.CanUpdateMachineSetRequest) { *r = *w.request(first, withCommand) },
 		"infrastructure template needs": func(r *hooksv1.CanUpdateMachineSetRequest) {
 			r.Desired.InfrastructureMachineTemplate = w.template("TestMachineTemplate", "big", map[string]any{"size": "big"})
@@ -70,7 +70,7 @@ func TestAnswersByMode(t *testing.T) {
 		for _, pair := range [][2]revision{{first, patched}, {first, minor}, {first, withFile}, {withFile, first}} {
 			w.Expect(w.ask(w.request(pair[0], pair[1]))).To(Equal("yes"))
 		}
-		for text, change := range obstacles {
+		for text, change := range replacementReasons {
 			req := w.request(first, patched)
 			change(req)
 			w.Expect(w.ask(req)).To(And(HavePrefix(want[0]), ContainSubstring(text), Not(ContainSubstring("hunter2"))))

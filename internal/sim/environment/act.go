@@ -45,7 +45,7 @@ func (r Assumptions) Act(w *World, c Choice, on, to int) (done bool, breach stri
 	if !out.done {
 		return false, ""
 	}
-	out.breach = cmp.Or(out.breach, before.turnBreach(c.Verb, on), before.upgradeBreach(c, on), before.rotationBreach(c, on), before.endpointBreach(c.Verb, on),
+	out.breach = cmp.Or(out.breach, before.scheduleBreach(c.Verb, on), before.upgradeBreach(c, on), before.rotationBreach(c, on), before.endpointBreach(c.Verb, on),
 		before.inheritanceBreach(c, on))
 	if w.Paused {
 		out.breach = "I18: Drover acts on a paused control plane"
@@ -103,8 +103,8 @@ func (w *World) carryOut(c Choice, on, to int) outcome {
 		return w.allowJoins()
 	case SetNodeRef:
 		return outcome{done: true} // in the model, the step NodeRefSet stands for both writers
-	case TakePlace, ReleasePlace:
-		w.Turn.PlaceOffered, w.Turn.PlaceTaken = false, c.Verb == TakePlace && w.Turn.Limited // a replay has no limit
+	case TakeSlot, ReleaseSlot:
+		w.Schedule.SlotOffered, w.Schedule.SlotTaken = false, c.Verb == TakeSlot && w.Schedule.Limited // a replay has no limit
 		return outcome{done: true}
 	case AdvanceRotation, CallSupervisor, RestartWorker, RefuseRotation, CompleteRotation:
 		return w.rotate(c, on)
@@ -121,7 +121,7 @@ func (w *World) carryOut(c Choice, on, to int) outcome {
 }
 
 func (w *World) create(previous bool) outcome {
-	i := w.FreePlace()
+	i := w.FreeSlot()
 	if i < 0 {
 		return outcome{done: true, breach: "I9: Machines are created without limit"}
 	}

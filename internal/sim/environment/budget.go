@@ -84,8 +84,8 @@ const (
 	CallFailure
 	// WorkerFailure: a worker does not come back from its restart.
 	WorkerFailure
-	// RotationObstacle: a rotation becomes impossible before its call.
-	RotationObstacle
+	// RotationProblem: a rotation becomes impossible before its call.
+	RotationProblem
 	// RotationCancel: a user deletes the RKE2Rotation before the start.
 	RotationCancel
 	// NodeLeftBehind: a Node outlives its Machine, and the next server may get the same host.

@@ -27,7 +27,7 @@ func TestFaultsOfARotationHaveTheirOwnCounts(t *testing.T) {
 		{Step{ReloadFails, 1}, ReloadFailure, TaskFailure, Rotation{Subject: Token, Step: StepRestart}},
 		{Step{CallFails, -1}, CallFailure, TaskFailure, Rotation{Subject: Token, Step: StepCall, Call: CallRuns}},
 		{Step{WorkerFails, -1}, WorkerFailure, TaskFailure, Rotation{Subject: Token, Step: StepWorkers, Worker: WorkerRestarts}},
-		{Step{RotationTurnsImpossible, -1}, RotationObstacle, TaskFailure, Rotation{Subject: SecretboxKeys, Step: StepPrepare}},
+		{Step{RotationTurnsImpossible, -1}, RotationProblem, TaskFailure, Rotation{Subject: SecretboxKeys, Step: StepPrepare}},
 		{Step{UserDeletesRotation, -1}, RotationCancel, RestoreCancel, Rotation{Subject: Token}},
 	} {
 		w := Start{Servers: 3, AtRest: true, Rotation: c.rotation}.Worlds()[0]

@@ -10,12 +10,12 @@ const (
 	Require
 )
 
-// Record is the step and the state of a change in place, as its Machine shows them.
-type Record uint8
+// ChangeState is the step and the state of a change in place, as its Machine shows them.
+type ChangeState uint8
 
 // The records, in the order of their steps.
 const (
-	NoRecord Record = iota
+	NoRecord ChangeState = iota
 	Preparing
 	Prepared
 	PrepareBlocked
@@ -60,13 +60,13 @@ func (s *Server) forgetRecord() {
 }
 
 // restarting is model.Machine.Restarting.
-func (r Record) restarting() bool { return r >= Announced && r < Ended }
+func (r ChangeState) restarting() bool { return r >= Announced && r < Ended }
 
 // switched reports whether Drover has begun the restart, and has not ended the change.
-func (r Record) switched() bool { return r >= Switching && r < Ended }
+func (r ChangeState) switched() bool { return r >= Switching && r < Ended }
 
 // running returns the Record of the same step without a result.
-func (r Record) running() Record {
+func (r ChangeState) running() ChangeState {
 	switch {
 	case r == Prepared, r == PrepareBlocked:
 		return Preparing
@@ -96,9 +96,9 @@ func (s *Server) hasNewState() bool {
 	return t == TaskStopped || t == TaskChecking || t == TaskSucceeded || t == TaskFailed
 }
 
-// hasObstacle reports whether only a replacement changes the server.
-func (w *World) hasObstacle(s Server) bool {
-	return s.Obstacle || (w.Replicas == 2 && !w.External) || (w.Replicas > 2 && w.Inaccessible)
+// needsReplacement reports whether only a replacement changes the server.
+func (w *World) needsReplacement(s Server) bool {
+	return s.NeedsReplacement || (w.Replicas == 2 && !w.External) || (w.Replicas > 2 && w.Inaccessible)
 }
 
 // replacesNone reports whether the spec allows changes only in place.
@@ -149,7 +149,7 @@ func (s *Server) normalizeChange() {
 		s.OtherDefect = NoDefect
 	}
 	if !s.Outdated || s.Machine != Staying {
-		s.Obstacle = false
+		s.NeedsReplacement = false
 	}
 }
 

@@ -46,7 +46,7 @@ func (w *World) endChange(s *Server, how model.Outcome) outcome {
 		if s.mayStop() || (s.Host < Failed && !repeats && s.hasNewState() != (how == model.Applied)) {
 			out.breach = "I27: a change ends, and the Machine does not show what its host runs"
 		}
-		if how == model.Applied && s.Record == SwitchFailed && !s.Undesired && !s.Obstacle && !s.RestartDue {
+		if how == model.Applied && s.Record == SwitchFailed && !s.Undesired && !s.NeedsReplacement && !s.RestartDue {
 			out.breach = "I28: a change that the host reports as failed counts as applied"
 		}
 		s.Excluded = Included
@@ -63,7 +63,7 @@ func (w *World) endChange(s *Server, how model.Outcome) outcome {
 	case how == model.Applied && s.restartsForRotation():
 		s.RestartDue = repeats
 	case how == model.Applied:
-		s.Obstacle = false
+		s.NeedsReplacement = false
 		s.MatchedSpec = false
 		s.Superseded = false
 		s.Outdated = s.Undesired
@@ -80,7 +80,7 @@ func (w *World) gateBreach(on int) string {
 	switch {
 	case s.RestartDue:
 		return w.rotationGateBreach(s)
-	case w.InPlace == Never || w.Held || s.Undesired || s.Machine != Staying || s.Obstacle:
+	case w.InPlace == Never || w.Held || s.Undesired || s.Machine != Staying || s.NeedsReplacement:
 		return "I27: a server restarts for a change that is held or not desired in place"
 	case w.RolloutSnapshot == SnapshotMissing || w.RolloutSnapshot == SnapshotRequested:
 		return "I22: a server restarts before the snapshot is available"
@@ -89,7 +89,7 @@ func (w *World) gateBreach(on int) string {
 	}
 	healthy := w.kubeletHealthy(s) && s.Node == Ready && !s.ComponentFailed
 	for i, other := range &w.Servers {
-		waits := other.Machine == Staying && other.Outdated && !other.Paused && !w.hasObstacle(other)
+		waits := other.Machine == Staying && other.Outdated && !other.Paused && !w.needsReplacement(other)
 		switch {
 		case i == on:
 		case other.Record == Ended && !other.Undesired && other.Machine == Staying:
@@ -186,9 +186,9 @@ func (w *World) replacedBreach(deleted Server) string {
 		if s.Record == Ended && !s.Undesired {
 			return repeated
 		}
-		needed = needed || (s.Outdated && w.hasObstacle(s)) || !w.kubeletHealthy(s) || s.Node != Ready || s.ComponentFailed || (w.Leader() < 0 && !w.External)
+		needed = needed || (s.Outdated && w.needsReplacement(s)) || !w.kubeletHealthy(s) || s.Node != Ready || s.ComponentFailed || (w.Leader() < 0 && !w.External)
 	}
-	if w.InPlace == Require || !needed || (deleted.Node == Ready && w.kubeletHealthy(deleted) && !w.hasObstacle(deleted) && !deleted.ComponentFailed && w.Leader() >= 0) {
+	if w.InPlace == Require || !needed || (deleted.Node == Ready && w.kubeletHealthy(deleted) && !w.needsReplacement(deleted) && !deleted.ComponentFailed && w.Leader() >= 0) {
 		return "I28: a server is replaced for a change that must be made in place"
 	}
 	return ""
@@ -200,9 +200,9 @@ func (w *World) awaitsReplacement() bool {
 		return false
 	}
 	rest := *w
-	rest.Turn.PlaceTaken = false // such a rollout is stuck
+	rest.Schedule.SlotTaken = false // such a rollout is stuck
 	for i, s := range rest.Servers {
-		if w.hasObstacle(s) {
+		if w.needsReplacement(s) {
 			rest.Servers[i].Outdated = false
 		}
 	}

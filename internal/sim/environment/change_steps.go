@@ -129,7 +129,7 @@ func repairSteps(out []Step, w *World, n int8) []Step {
 	switch {
 	case voters == 1 && s.Member == Voter && !w.kubeletHealthy(s):
 		return add(out, UserRepairsHost, n)
-	case w.replacesNone() && s.Machine == Staying && (!s.NodeRef || !w.kubeletHealthy(s) || w.hasObstacle(s)):
+	case w.replacesNone() && s.Machine == Staying && (!s.NodeRef || !w.kubeletHealthy(s) || w.needsReplacement(s)):
 		return add(out, UserDeletesStuck, n)
 	default:
 		return out
@@ -137,7 +137,7 @@ func repairSteps(out []Step, w *World, n int8) []Step {
 }
 
 // results are the records that Drover writes for what a host has done.
-var results = [...]Record{NoTask: SwitchCanceled, TaskSucceeded: SwitchSucceeded, TaskReverted: SwitchReverted, TaskFailed: SwitchFailed}
+var results = [...]ChangeState{NoTask: SwitchCanceled, TaskSucceeded: SwitchSucceeded, TaskReverted: SwitchReverted, TaskFailed: SwitchFailed}
 
 func (s *Server) applyChange(k Kind) {
 	switch k {

@@ -23,7 +23,7 @@ var (
 		SwitchFailed:    {Step: model.StepSwitch, State: model.ChangeFailed},
 		Ended:           {Step: model.StepEnded, State: model.ChangeReverted},
 	}
-	obstacle = []string{"spec.preRKE2Commands needs a replacement"}
+	replacementReason = []string{"spec.preRKE2Commands needs a replacement"}
 )
 
 // ModeOf returns the Mode of a control plane.
@@ -31,15 +31,15 @@ func ModeOf(m model.InPlaceMode) Mode { return Mode(max(0, slices.Index(modes[:]
 
 // change adds the change in place to a Machine. Before the time of a retry, the planner only waits.
 func (v *View) change(s *Server, m *model.Machine) {
-	if s.Obstacle && v.InPlace != Never {
-		m.Obstacles = obstacle
+	if s.NeedsReplacement && v.InPlace != Never {
+		m.ReplacementReasons = replacementReason
 	}
 	record := s.Record
 	if record == NoRecord {
 		return
 	}
 	c := records[record]
-	c.Desired, c.NeedsDrain = !s.Undesired && !s.Obstacle, v.MinorChange
+	c.Desired, c.NeedsDrain = !s.Undesired && !s.NeedsReplacement, v.MinorChange
 	if s.restartsForRotation() {
 		c.Desired, c.NeedsDrain = true, false
 	}
@@ -51,8 +51,8 @@ func (v *View) change(s *Server, m *model.Machine) {
 }
 
 // addChange adds what the Observation shows of a change in place.
-func (o *Sighting) addChange(out *Server, m *model.Machine) {
-	out.Obstacle = len(m.Obstacles) > 0
+func (o *ObservedState) addChange(out *Server, m *model.Machine) {
+	out.NeedsReplacement = len(m.ReplacementReasons) > 0
 	c := m.Change
 	if c == nil {
 		return
@@ -60,7 +60,7 @@ func (o *Sighting) addChange(out *Server, m *model.Machine) {
 	for record, known := range records {
 		// A step with one record may have any state.
 		if known.Step == c.Step && (known.State == c.State || out.Record == NoRecord) {
-			out.Record = Record(record)
+			out.Record = ChangeState(record)
 		}
 	}
 	out.Undesired = !c.Desired

@@ -25,7 +25,7 @@ const (
 	DropHooks
 	Finish
 	StartRestore
-	DeleteFormerNodes
+	DeletePreviousNodes
 	CompleteRestore
 	TakeSnapshot
 	SetNodeRef
@@ -38,8 +38,8 @@ const (
 	RestartServer
 	AllowRemediation
 	EndChange
-	TakePlace
-	ReleasePlace
+	TakeSlot
+	ReleaseSlot
 	AdvanceRotation
 	CallSupervisor
 	RestartWorker
@@ -115,8 +115,8 @@ func InstructionOf(a model.Action) Instruction {
 		return Instruction{Choice: Choice{Verb: StartRestore}}
 	case model.RefuseRestore:
 		return Instruction{Choice: Choice{Verb: RefuseRestore}}
-	case model.DeleteFormerNodes:
-		return Instruction{Choice: Choice{Verb: DeleteFormerNodes}}
+	case model.DeletePreviousNodes:
+		return Instruction{Choice: Choice{Verb: DeletePreviousNodes}}
 	case model.CompleteRestore:
 		return Instruction{Choice: Choice{Verb: CompleteRestore}}
 	case model.TakeSnapshot:
@@ -150,10 +150,10 @@ func rolloutInstruction(a model.Action) Instruction {
 		return Instruction{Choice: Choice{Verb: MoveVirtualIP}, machine: a.From, toMachine: a.To}
 	case model.DeleteNode:
 		return Instruction{Choice: Choice{Verb: DeleteNode}}
-	case model.TakePlace:
-		return Instruction{Choice: Choice{Verb: TakePlace}}
-	case model.ReleasePlace:
-		return Instruction{Choice: Choice{Verb: ReleasePlace}}
+	case model.TakeSlot:
+		return Instruction{Choice: Choice{Verb: TakeSlot}}
+	case model.ReleaseSlot:
+		return Instruction{Choice: Choice{Verb: ReleaseSlot}}
 	default:
 		if o, ok := rotationInstruction(a); ok {
 			return o
@@ -162,8 +162,8 @@ func rolloutInstruction(a model.Action) Instruction {
 	}
 }
 
-// Places returns the indices of the targets, -1 for none.
-func (o Instruction) Places(n *Names) (on, to int) {
+// Slots returns the indices of the targets, -1 for none.
+func (o Instruction) Slots(n *Names) (on, to int) {
 	on, to = -1, -1
 	switch {
 	case o.machine != "":
@@ -181,17 +181,17 @@ func (o Instruction) Places(n *Names) (on, to int) {
 }
 
 // mustFind panics if the planner names an object that is not in the Observation.
-func mustFind(place int, what any) int {
-	if place < 0 {
+func mustFind(index int, what any) int {
+	if index < 0 {
 		panic(fmt.Sprintf("the planner names %v, which is not in the observation", what))
 	}
-	return place
+	return index
 }
 
 // ChoiceOf returns the Choice of an Instruction, with the targets as the
 // planner sees them.
 func (v *View) ChoiceOf(o Instruction, n *Names) Choice {
-	on, to := o.Places(n)
+	on, to := o.Slots(n)
 	if on >= 0 {
 		o.On = v.Servers[on]
 	}

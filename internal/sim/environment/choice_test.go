@@ -32,8 +32,8 @@ func isCarriedOut(c Choice) bool {
 		func(w *World) { w.Servers[0].PreDrainHook = false },
 		func(w *World) { w.WholeDeleted = true },
 		func(w *World) { w.Placeholder = true },
-		func(w *World) { w.FormerNode = FormerNodeSilent },
-		func(w *World) { w.Operation = Operation{Kind: Restore, FormerNodes: true} },
+		func(w *World) { w.PreviousNode = PreviousNodeSilent },
+		func(w *World) { w.Operation = Operation{Kind: Restore, PreviousNodes: true} },
 	} {
 		w := Start{Servers: 3}.Worlds()[0]
 		prepare(&w)

@@ -22,7 +22,7 @@ type Codec struct {
 	world, view layout
 	// The slots of the Budget follow the first stateWords words.
 	stateWords int
-	budget     []slot
+	budget     []bitField
 }
 
 // NewCodec returns the Codec for a run.
@@ -34,8 +34,8 @@ func NewCodec(r Room) *Codec {
 	for fault, most := range r.Budget {
 		if most > 0 {
 			offset := int(budget.Offset) + fault
-			c.world.addSlot(offset, bits.Len8(most))
-			c.budget = append(c.budget, c.world.slots[offset])
+			c.world.addBitField(offset, bits.Len8(most))
+			c.budget = append(c.budget, c.world.bitFields[offset])
 		}
 	}
 	return c

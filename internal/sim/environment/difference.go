@@ -1,9 +1,9 @@
 package environment
 
-// Worlds returns every World that a first Sighting may show. What an
-// Sighting does not show is taken for healthy unless there is a sign of a
+// Worlds returns every World that a first ObservedState may show. What an
+// ObservedState does not show is taken for healthy unless there is a sign of a
 // failure.
-func (o *Sighting) Worlds(may Budget) []World {
+func (o *ObservedState) Worlds(may Budget) []World {
 	begin := World{Replicas: o.View.Replicas, Surge: o.View.Surge, Initialized: o.View.Initialized, WholeDeleted: o.View.WholeDeleted, Paused: o.View.Paused, External: o.View.External, Operation: o.View.Operation, Placeholder: o.View.Placeholder, FaultsLeft: may}
 	begin.InPlace, begin.MinorChange = o.View.InPlace, o.View.MinorChange
 	withClientPorts := begin
@@ -32,9 +32,9 @@ func (o *Sighting) Worlds(may Budget) []World {
 	return worlds
 }
 
-// Distance returns how much a World differs from the Sighting: the number of
+// Distance returns how much a World differs from the ObservedState: the number of
 // servers that look different, and the number of phases between them.
-func (o *Sighting) Distance(w *World) int {
+func (o *ObservedState) Distance(w *World) int {
 	v := Look(w)
 	n := 0
 	sameSpec := v.Replicas == o.View.Replicas && v.Surge == o.View.Surge && v.Paused == o.View.Paused
@@ -71,8 +71,8 @@ func towardsEnd(s Server) int {
 	}
 }
 
-// observed returns those fields of s that the Sighting has observed of the server seen.
-func (o *Sighting) observed(s, seen *VisibleServer) VisibleServer {
+// observed returns those fields of s that the ObservedState has observed of the server seen.
+func (o *ObservedState) observed(s, seen *VisibleServer) VisibleServer {
 	var out VisibleServer
 	hasMachine := seen.Machine != NoMachine // hosts are known by their Machine alone, and so are Nodes
 	if o.of.has(Management) {
@@ -114,9 +114,9 @@ func (v *View) reachesMember() bool {
 	return false
 }
 
-// Split returns the part of the Sighting that comes from some sources, and
+// Split returns the part of the ObservedState that comes from some sources, and
 // the part that comes from the others.
-func (o *Sighting) Split(first Sources) (earlier, later *Sighting) {
+func (o *ObservedState) Split(first Sources) (earlier, later *ObservedState) {
 	one, other := *o, *o
 	one.of, other.of = first, everySource&^first
 	return &one, &other

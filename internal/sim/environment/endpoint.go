@@ -73,8 +73,8 @@ func (v *View) endpoint(c *model.Cluster, n *Names) {
 	if v.Endpoint.Shared {
 		c.VirtualIP.HeldFor = momentAgo
 	}
-	for i, sight := range &v.Servers {
-		if s := sight.Server; s.Machine != NoMachine && s.HoldsAddress {
+	for i, state := range &v.Servers {
+		if s := state.Server; s.Machine != NoMachine && s.HoldsAddress {
 			c.VirtualIP.Holder = n.Machine[i]
 		} else if s.Machine != NoMachine && s.Node != NoNode {
 			c.VirtualIP.Candidates[n.Machine[i]] = n.Machine[i]

@@ -149,7 +149,7 @@ var faults = [NumFaults]struct {
 		name: "worker-failures", steps: []Kind{WorkerFails}, partOf: new(TaskFailure),
 		usage: "Maximum number of workers that do not come back in a rotation, in addition to --task-failures",
 	},
-	RotationObstacle: {
+	RotationProblem: {
 		name: "rotation-obstacles", steps: []Kind{RotationTurnsImpossible}, partOf: new(TaskFailure),
 		usage: "Maximum number of rotations that become impossible before the call, in addition to --task-failures",
 	},

@@ -139,15 +139,15 @@ func (w *World) applyFault(st Step) { //nolint:funlen // a table
 	case UserSwapsMode:
 		w.InPlace = Prefer + Require - w.InPlace
 	case WindowCloses:
-		w.Turn.WindowClosed = true
+		w.Schedule.WindowClosed = true
 	case CheckFails:
-		w.Turn.Gates.Failing = true
+		w.Schedule.Gates.Failing = true
 	case ContainerRestarts:
-		w.Turn.Gates.Proven = false
+		w.Schedule.Gates.Proven = false
 	case SnapshotAges:
 		w.RolloutSnapshot = SnapshotMissing
-	case PlaceGoesToAnother:
-		w.Turn.PlaceOffered = false
+	case SlotGoesToAnother:
+		w.Schedule.SlotOffered = false
 	case PlaceholderExpires:
 		w.Placeholder = false
 	case ControllerRestarts:

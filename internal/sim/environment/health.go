@@ -29,7 +29,7 @@ var failingCheck = []model.FailingCheck{{Name: "shop", Problem: "Deployment shop
 
 // addHealth adds the Gates to an Observation.
 func (v *View) addHealth(s *model.Observation) {
-	g := v.Turn.Gates
+	g := v.Schedule.Gates
 	if !g.Enabled {
 		return
 	}
@@ -44,7 +44,7 @@ func (v *View) addHealth(s *model.Observation) {
 
 // gateSteps lets a workload fail and recover, and containers restart, without a limit.
 func gateSteps(out []Step, w *World) []Step {
-	switch g := w.Turn.Gates; {
+	switch g := w.Schedule.Gates; {
 	case !g.Enabled:
 		return out
 	case g.Failing:
@@ -70,7 +70,7 @@ func (w *World) isUndisturbed() bool {
 }
 
 func (w *World) normalizeGates() {
-	if g := &w.Turn.Gates; g.Proven {
+	if g := &w.Schedule.Gates; g.Proven {
 		g.Proven = !g.Failing && w.isUndisturbed()
 	}
 }
@@ -84,17 +84,17 @@ func (v *View) onlyReverts() bool {
 // IgnoresGates reports whether I38 requires the same action as without Gates.
 func (v *View) IgnoresGates() bool {
 	pending := v.hasServer(func(s VisibleServer) bool { return s.Machine == Staying && s.Outdated && !s.Paused })
-	return v.Turn.Gates.Enabled && pending && v.onlyReverts() && !v.Turn.WindowClosed && !v.Held
+	return v.Schedule.Gates.Enabled && pending && v.onlyReverts() && !v.Schedule.WindowClosed && !v.Held
 }
 
 // gatesBreach checks I38 before a verb that begins a server, or takes or releases the place, in a steady control plane.
 func (v *View) gatesBreach(verb Verb) string {
-	g := v.Turn.Gates
-	if !g.Enabled || (verb != ReleasePlace && v.onlyReverts()) {
+	g := v.Schedule.Gates
+	if !g.Enabled || (verb != ReleaseSlot && v.onlyReverts()) {
 		return ""
 	}
 	isFirst := !v.hasServer(func(s VisibleServer) bool { return !s.Outdated })
-	needsProof := verb == ReleasePlace || (verb != TakePlace && !isFirst)
+	needsProof := verb == ReleaseSlot || (verb != TakeSlot && !isFirst)
 	if g.Failing || (needsProof && !g.Proven) {
 		return ungated
 	}
@@ -106,13 +106,13 @@ func (v *View) isIrreversible(s *Server) bool { return v.MinorChange && s.Outdat
 
 // DefersUpgrade reports whether repairs differ from those of a rollout in its turn.
 func (v *View) DefersUpgrade() bool {
-	return (v.Turn.lacking() || v.Turn.Gates.Failing) && v.hasServer(func(s VisibleServer) bool { return v.isIrreversible(&s.Server) })
+	return (v.Schedule.lacking() || v.Schedule.Gates.Failing) && v.hasServer(func(s VisibleServer) bool { return v.isIrreversible(&s.Server) })
 }
 
 // upgradeBreach checks I39 in the World before a choice is carried out.
 func (w *World) upgradeBreach(c Choice, on int) string {
-	failsCheck := w.Turn.Gates.Failing && (c.Verb != Create || w.Surge > 0)
-	if !w.MinorChange || (!w.Turn.lacking() && !failsCheck) || w.Operation.replacesData() {
+	failsCheck := w.Schedule.Gates.Failing && (c.Verb != Create || w.Surge > 0)
+	if !w.MinorChange || (!w.Schedule.lacking() && !failsCheck) || w.Operation.replacesData() {
 		return ""
 	}
 	v := Look(w)

@@ -193,7 +193,7 @@ func (w *World) AwaitsOperator() bool {
 		}
 	}
 	machines, _ := w.machines()
-	return w.InPlace == Never || machines > 1 || slices.ContainsFunc(w.Servers[:], w.hasObstacle)
+	return w.InPlace == Never || machines > 1 || slices.ContainsFunc(w.Servers[:], w.needsReplacement)
 }
 
 // AtGoal reports whether the World matches the spec.
@@ -215,8 +215,8 @@ func (w *World) AtGoal() bool {
 		}
 		n++
 	}
-	return n == int(w.Replicas) && (w.External || w.Leader() >= 0) && !w.Operation.active() && !w.Placeholder && !w.VersionLowered && !w.Turn.PlaceTaken &&
-		w.Rotation.Subject == NoSubject && w.FormerNode == NoFormerNode
+	return n == int(w.Replicas) && (w.External || w.Leader() >= 0) && !w.Operation.active() && !w.Placeholder && !w.VersionLowered && !w.Schedule.SlotTaken &&
+		w.Rotation.Subject == NoSubject && w.PreviousNode == NoPreviousNode
 }
 
 // DecisionBreach checks the invariants that concern a decision alone: I6 and

@@ -17,7 +17,7 @@ var widths = map[reflect.Type]int{
 	reflect.TypeFor[CallProgress]():  3,
 	reflect.TypeFor[Defect]():        3,
 	reflect.TypeFor[Exclusion]():     2,
-	reflect.TypeFor[FormerNode]():    2,
+	reflect.TypeFor[PreviousNode]():  2,
 	reflect.TypeFor[Generation]():    2,
 	reflect.TypeFor[HostState]():     3,
 	reflect.TypeFor[MachineState]():  2,
@@ -26,7 +26,7 @@ var widths = map[reflect.Type]int{
 	reflect.TypeFor[NodeState]():     2,
 	reflect.TypeFor[OperationKind](): 1,
 	reflect.TypeFor[Phase]():         3,
-	reflect.TypeFor[Record]():        4,
+	reflect.TypeFor[ChangeState]():   4,
 	reflect.TypeFor[RemovalState]():  2,
 	reflect.TypeFor[Response]():      2,
 	reflect.TypeFor[RotationStep]():  3,
@@ -45,7 +45,7 @@ const (
 
 // layout has a slot for each field of a struct, in the order of fieldsOf.
 type layout struct {
-	slots []slot
+	bitFields []bitField
 	// packed are the indices of the slots that have bits, and bits is the end of the last one.
 	packed []int
 	bits   int
@@ -53,12 +53,12 @@ type layout struct {
 }
 
 // slot is the place of a field in the words. A field with the zero slot is not packed, and must be zero.
-type slot struct {
+type bitField struct {
 	word        uint16
 	shift, most uint8
 }
 
-func newLayout(t reflect.Type) layout { return layout{slots: make([]slot, t.Size()), of: t} }
+func newLayout(t reflect.Type) layout { return layout{bitFields: make([]bitField, t.Size()), of: t} }
 
 // fieldsOf returns the memory of a struct, in which each field is one byte: add accepts no other field.
 // Reflection on each state would take longer than all the rest of an exploration.
@@ -81,15 +81,15 @@ func (l *layout) add(t reflect.Type, offset int) {
 		if widths[t] == 0 || t.Size() != 1 {
 			panic(fmt.Sprintf("%s: the type %s needs a row in widths, and the size of one byte", nameAt(l.of, offset), t))
 		}
-		l.addSlot(offset, widths[t])
+		l.addBitField(offset, widths[t])
 	}
 }
 
-func (l *layout) addSlot(offset, width int) {
+func (l *layout) addBitField(offset, width int) {
 	if l.bits%wordBits+width > wordBits {
 		l.endWord()
 	}
-	l.slots[offset] = slot{word: uint16(l.bits / wordBits), shift: uint8(l.bits % wordBits), most: uint8(1<<width - 1)}
+	l.bitFields[offset] = bitField{word: uint16(l.bits / wordBits), shift: uint8(l.bits % wordBits), most: uint8(1<<width - 1)}
 	l.packed = append(l.packed, offset)
 	l.bits += width
 }
@@ -107,7 +107,7 @@ func (l *layout) pack(out []uint64, fields []byte) []uint64 {
 		first := min(next, len(fields)-wordBytes)
 		for rest := binary.LittleEndian.Uint64(fields[first:]); rest != 0; rest &= rest - 1 {
 			i := first + bits.TrailingZeros64(rest)/8
-			s := l.slots[i]
+			s := l.bitFields[i]
 			if fields[i] > s.most {
 				panic(fmt.Sprintf("%s is %d, and has room for %d", nameAt(l.of, i), fields[i], s.most))
 			}
@@ -119,11 +119,13 @@ func (l *layout) pack(out []uint64, fields []byte) []uint64 {
 
 func (l *layout) unpack(fields []byte, words []uint64) {
 	for _, i := range l.packed {
-		fields[i] = l.slots[i].read(words)
+		fields[i] = l.bitFields[i].read(words)
 	}
 }
 
-func (s slot) read(words []uint64) uint8 { return uint8(words[s.word]>>(s.shift%wordBits)) & s.most }
+func (s bitField) read(words []uint64) uint8 {
+	return uint8(words[s.word]>>(s.shift%wordBits)) & s.most
+}
 
 // greater compares the fields of two servers, the last field first.
 func greater(a, b []byte) bool {

@@ -119,6 +119,6 @@ func (w *World) supersede(s *Server) {
 	s.Outdated = true
 	s.Superseded = true
 	if w.MinorChange {
-		s.Obstacle = true
+		s.NeedsReplacement = true
 	}
 }

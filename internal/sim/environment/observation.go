@@ -61,7 +61,7 @@ func (v *View) Observation(n *Names) model.Observation { return (&Buffer{}).Obse
 func (e *Buffer) Observation(v *View, n *Names) model.Observation {
 	s := model.Observation{Now: Now, ControlPlane: v.controlPlane(), Cluster: v.cluster()}
 	e.machines, e.members = e.machines[:0], e.members[:0]
-	order := v.places(make([]int, 0, MaxServers))
+	order := v.indices(make([]int, 0, MaxServers))
 	for _, i := range inOrder(order, &n.Age) {
 		if v.Servers[i].Machine != NoMachine {
 			e.machines = append(e.machines, model.Machine{})
@@ -70,10 +70,10 @@ func (e *Buffer) Observation(v *View, n *Names) model.Observation {
 	}
 	s.Machines, s.Operation, s.RolloutSnapshot = e.machines, v.operation(), v.RolloutSnapshot.observation()
 	if s.Rotation = v.rotation(n); s.Rotation != nil {
-		s.Rotation.FollowsWindows = v.Turn.RotationFollows
+		s.Rotation.FollowsWindows = v.Schedule.RotationFollows
 	}
 	if !v.WorkloadUnknown {
-		s.FormerNodes = formerNodes[v.FormerNode]
+		s.PreviousNodes = previousNodes[v.PreviousNode]
 	}
 	v.addHealth(&s)
 	v.endpoint(&s.Cluster, n)
@@ -81,7 +81,7 @@ func (e *Buffer) Observation(v *View, n *Names) model.Observation {
 		s.Etcd.Members = model.Unknown[[]model.Member]("no etcd voter gave the member list", Now)
 		return s
 	}
-	for _, i := range inOrder(v.places(order[:0]), &n.Member) {
+	for _, i := range inOrder(v.indices(order[:0]), &n.Member) {
 		if v.Servers[i].Listed() {
 			e.members = append(e.members, v.member(i, n, e.namesOf(n.Machine[i]).member))
 		}
@@ -93,8 +93,8 @@ func (e *Buffer) Observation(v *View, n *Names) model.Observation {
 	return s
 }
 
-// places appends the indices of the servers.
-func (v *View) places(out []int) []int {
+// indices appends the indices of the servers.
+func (v *View) indices(out []int) []int {
 	for i := range v.Servers {
 		if v.Servers[i].Exists() {
 			out = append(out, i)
@@ -119,7 +119,7 @@ func (v *View) controlPlane() model.ControlPlane {
 		Problems: v.problems(), Deleting: v.WholeDeleted, Initialized: v.Initialized, Datastore: v.datastore(),
 		ExcludeFromLoadBalancers: true, LoadBalancerSettle: loadBalancerSettle,
 		Remediation: model.RemediationPolicy{SingleServer: true},
-		InPlace:     modes[v.InPlace], RolloutHeld: v.held(), ClosedWindow: v.Turn.closedWindow(), Place: v.Turn.Place(),
+		InPlace:     modes[v.InPlace], RolloutHeld: v.held(), ClosedWindow: v.Schedule.closedWindow(), Slot: v.Schedule.Slot(),
 	}
 }
 
@@ -142,7 +142,7 @@ func (v *View) version() string {
 
 // problems returns the one fault of the spec that a scale down can cause.
 func (v *View) problems() []string {
-	replaces := v.InPlace == Never || (v.InPlace == Prefer && slices.ContainsFunc(v.Servers[:], func(s VisibleServer) bool { return s.Obstacle }))
+	replaces := v.InPlace == Never || (v.InPlace == Prefer && slices.ContainsFunc(v.Servers[:], func(s VisibleServer) bool { return s.NeedsReplacement }))
 	if v.Surge == 0 && v.Replicas < 2 && replaces {
 		return []string{"maxSurge is 0 with one server"}
 	}

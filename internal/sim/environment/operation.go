@@ -36,8 +36,8 @@ type Operation struct {
 	LossAccepted bool
 	// StorageAway is true while the bucket with the restored data is unreachable.
 	StorageAway bool
-	// FormerNodes is true while the restored data contain Nodes of former servers.
-	FormerNodes bool
+	// PreviousNodes is true while the restored data contain Nodes of former servers.
+	PreviousNodes bool
 	// FromMember is true for a restore of the data of a surviving member.
 	FromMember bool
 	// NewerSnapshot is true if the bucket has a newer snapshot than the data.
@@ -71,14 +71,14 @@ type behavior struct {
 	look func(w World, v View) View
 	// observation returns the slot for the planner. sighting is the reverse, and returns
 	// the empty slot for another kind.
-	observation func(v View) model.Operation
-	sighting    func(o model.Operation) Operation
+	observation     func(v View) model.Operation
+	fromObservation func(o model.Operation) Operation
 }
 
 var behaviors = [numOperations]behavior{
 	Restore: {
 		replacesData: true, steps: restoreSteps, apply: applyRestore, act: actInRestore, normalize: normalizeRestore,
-		recovers: restoreRecovers, look: lookAtRestore, observation: restoreObservation, sighting: restoreSighting,
+		recovers: restoreRecovers, look: lookAtRestore, observation: restoreObservation, fromObservation: restoreOf,
 	},
 }
 
@@ -93,7 +93,7 @@ func (o Operation) deletesServers() bool { return o.Stage == Started && o.replac
 
 // recorded returns the part of the slot that the management cluster shows.
 func (o Operation) recorded() Operation {
-	o.StorageAway, o.FormerNodes, o.CopyGone = false, false, false
+	o.StorageAway, o.PreviousNodes, o.CopyGone = false, false, false
 	return o
 }
 
@@ -131,7 +131,7 @@ func (w *World) normalizeOperation() {
 	w.Operation = Operation{}
 	for i := range w.Servers {
 		w.Servers[i].Restored = false
-		w.Servers[i].FormerRestored = false
+		w.Servers[i].PreviousRestored = false
 		w.Servers[i].Ahead = false
 	}
 }
@@ -157,7 +157,7 @@ func (v *View) operation() model.Operation {
 // operationOf returns what an Observation shows of the slot.
 func operationOf(o model.Operation) Operation {
 	for i := NoOperation + 1; i < numOperations; i++ {
-		if seen := behaviors[i].sighting(o); seen.active() {
+		if seen := behaviors[i].fromObservation(o); seen.active() {
 			return seen
 		}
 	}

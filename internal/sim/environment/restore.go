@@ -152,7 +152,7 @@ func restoreRecovers(w World) bool {
 func normalizeRestore(w World) World {
 	o := &w.Operation
 	if o.Stage == Started {
-		*o = Operation{Kind: Restore, Stage: Started, StorageAway: o.StorageAway, FormerNodes: o.FormerNodes, CopyGone: o.CopyGone}
+		*o = Operation{Kind: Restore, Stage: Started, StorageAway: o.StorageAway, PreviousNodes: o.PreviousNodes, CopyGone: o.CopyGone}
 		w.Placeholder = false
 	}
 	outruns := o.FromMember && o.Stage == Verified && w.acceptsWrites()

@@ -11,8 +11,8 @@ func actInRestore(w World, v Verb) (World, outcome) {
 		out = w.refuseRestore()
 	case Create:
 		out = w.createRestored()
-	case DeleteFormerNodes:
-		out = w.deleteFormerNodes()
+	case DeletePreviousNodes:
+		out = w.deletePreviousNodes()
 	case CompleteRestore:
 		out = w.completeRestore()
 	default:
@@ -29,10 +29,10 @@ func (w *World) startRestore() outcome {
 	for i := range w.Servers {
 		if s := &w.Servers[i]; s.Restored {
 			s.Restored = false
-			s.FormerRestored = true
+			s.PreviousRestored = true
 		}
 	}
-	w.Operation, w.VersionLowered = Operation{Kind: Restore, Stage: Started, FormerNodes: true}, false
+	w.Operation, w.VersionLowered = Operation{Kind: Restore, Stage: Started, PreviousNodes: true}, false
 	w.yieldToRestore()
 	return out
 }
@@ -86,7 +86,7 @@ func (w *World) createRestored() outcome {
 	}
 	s := newServer()
 	s.Restored = true
-	w.Servers[max(0, w.FreePlace())] = s
+	w.Servers[max(0, w.FreeSlot())] = s
 	return out
 }
 
@@ -109,17 +109,17 @@ func (s *Server) releaseInRestore() outcome {
 	return outcome{done: true}
 }
 
-func (w *World) deleteFormerNodes() outcome {
-	if !w.Quorum() || !w.Operation.FormerNodes {
+func (w *World) deletePreviousNodes() outcome {
+	if !w.Quorum() || !w.Operation.PreviousNodes {
 		return outcome{}
 	}
-	w.Operation.FormerNodes = false
+	w.Operation.PreviousNodes = false
 	return outcome{done: true}
 }
 
 func (w *World) completeRestore() outcome {
 	out := outcome{done: true}
-	if s := w.restoredServer(); s.Member != Voter || w.Operation.FormerNodes {
+	if s := w.restoredServer(); s.Member != Voter || w.Operation.PreviousNodes {
 		out.breach = "I3: a restore ends before the cluster is complete"
 	}
 	w.Operation = Operation{}

@@ -18,7 +18,7 @@ const (
 func lookAtRestore(w World, v View) View {
 	v.Survivors = w.survivors()
 	if w.Operation.Supersedes {
-		v.Operation.FormerNodes, v.Operation.CopyGone = false, false
+		v.Operation.PreviousNodes, v.Operation.CopyGone = false, false
 		for i := range v.Servers {
 			v.Servers[i].Restored = false
 		}
@@ -53,21 +53,21 @@ func restoreObservation(v View) model.Operation {
 			Value: model.Survivors{WithLeader: text(v.Survivors == SurvivorHasLeader, "survivor"), Ahead: text(v.Survivors == SurvivorIsAhead, "survivor")},
 		}
 	}
-	if o.FormerNodes && !v.WorkloadUnknown {
-		r.FormerNodes = []string{"former-node"}
+	if o.PreviousNodes && !v.WorkloadUnknown {
+		r.PreviousNodes = []string{"former-node"}
 	}
 	return model.Operation{Restore: r}
 }
 
-// restoreSighting takes a copy that is missing after its verification for an unreachable bucket.
-func restoreSighting(slot model.Operation) Operation {
-	r := slot.Restore
+// restoreOf takes a copy that is missing after its verification for an unreachable bucket.
+func restoreOf(current model.Operation) Operation {
+	r := current.Restore
 	if r == nil {
 		return Operation{}
 	}
 	verified := r.Copy.Known && r.Copy.Value
 	if r.Started {
-		return Operation{Kind: Restore, Stage: Started, StorageAway: !verified, FormerNodes: len(r.FormerNodes) > 0}
+		return Operation{Kind: Restore, Stage: Started, StorageAway: !verified, PreviousNodes: len(r.PreviousNodes) > 0}
 	}
 	o := Operation{
 		Kind: Restore, LossAccepted: r.LossAccepted, FromMember: r.NewestMember, Supersedes: r.Supersedes != "", NewerSnapshot: r.NewerSnapshot != "",

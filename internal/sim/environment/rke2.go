@@ -60,7 +60,7 @@ func joinSteps(out []Step, w *World, n int8, quorum bool) []Step {
 		if s.Joined || s.PodsStopped || s.JoinTimedOut || s.Defect == NoJoin {
 			return out
 		}
-		if s.Restored || s.FormerRestored {
+		if s.Restored || s.PreviousRestored {
 			if !w.Operation.StorageAway && !w.Operation.CopyGone {
 				out = add(out, StartsCluster, n)
 			}

@@ -58,7 +58,7 @@ type Generation uint8
 
 // The generations. Only keys have the two in the middle, which read with both keys.
 const (
-	Former Generation = iota
+	Previous Generation = iota
 	// KeyAdded writes with the former key, KeyUsed with the new one.
 	KeyAdded
 	KeyUsed
@@ -143,12 +143,12 @@ func (r Rotation) after() Generation {
 // readsSecrets reports whether the API server of a host has every key that is in use.
 func (w *World) readsSecrets(s Server) bool {
 	r, g := w.Rotation, s.Generation
-	return !r.ofKeys() || ((g > Former || !r.NewKeyInUse) && (g < Rotated || r.Stored == Rotated))
+	return !r.ofKeys() || ((g > Previous || !r.NewKeyInUse) && (g < Rotated || r.Stored == Rotated))
 }
 
 // opensDatastore reports whether RKE2 can start with the tokens on its host.
 func (w *World) opensDatastore(s Server) bool {
-	return w.Rotation.Subject != Token || w.Rotation.Stored == Former || s.HasNewToken
+	return w.Rotation.Subject != Token || w.Rotation.Stored == Previous || s.HasNewToken
 }
 
 // acceptsToken reports whether a running server accepts the token of a server that joins.
@@ -194,7 +194,7 @@ func (w *World) endRotation() {
 		s.RestartDue = false
 		s.Called = false
 		s.HasNewToken = false
-		s.Generation = Former
+		s.Generation = Previous
 	}
 }
 

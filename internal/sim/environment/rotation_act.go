@@ -95,7 +95,7 @@ const (
 	criticalJoin    = "I32: a server joins during a critical step of a rotation"
 	earlyChange     = "I35: a rotation changes something before its start"
 	impossibleStart = "I35: a rotation begins that can't work"
-	noConsent       = "I36: a rotation causes an outage without the confirmation of the user"
+	noConfirmation  = "I36: a rotation causes an outage without the confirmation of the user"
 )
 
 // rotationBreach checks a choice in the World before the choice is carried out.
@@ -179,7 +179,7 @@ func (w *World) callBreach() string {
 	case r.ofKeys() && (r.Stored != r.before() || (r.Call != NotCalled && r.Call != CallHasFailed)):
 		return "I34: a call takes effect twice"
 	case r.Subject == SecretboxKeys && all > 1 && !r.OutageAccepted:
-		return noConsent
+		return noConfirmation
 	default:
 		return ""
 	}

@@ -30,7 +30,7 @@ func (r Assumptions) rotationSteps(out []Step, w *World) []Step {
 			out = add(out, UserDeletesCalled, int8(i))
 		}
 	}
-	if o.Subject == SecretboxKeys && o.active() && o.isUntouched() && w.Replicas > 1 && w.FaultsLeft.allows(RotationObstacle) {
+	if o.Subject == SecretboxKeys && o.active() && o.isUntouched() && w.Replicas > 1 && w.FaultsLeft.allows(RotationProblem) {
 		out = add(out, RotationTurnsImpossible, -1)
 	}
 	if !o.OutageAccepted {

@@ -30,7 +30,7 @@ func (w *World) lookAtRotation(v *View) {
 	if r.Subject == NoSubject {
 		return
 	}
-	r.Stored, r.NewKeyInUse = Former, false
+	r.Stored, r.NewKeyInUse = Previous, false
 	hidden := w.Operation.active() || r.Step == StepUnrequested
 	if hidden {
 		r = Rotation{}
@@ -134,8 +134,8 @@ func rotationOf(r *model.Rotation) Rotation {
 	return out
 }
 
-// AssumeRotation sets the rotation of a Sighting, with the keys and tokens that fit its step. The World must have
-// the servers of the Sighting.
+// AssumeRotation sets the rotation of a ObservedState, with the keys and tokens that fit its step. The World must have
+// the servers of the ObservedState.
 func (w *World) AssumeRotation(r Rotation) {
 	if w.Rotation = r; !r.active() {
 		return
@@ -159,9 +159,9 @@ func (w *World) AssumeRotation(r Rotation) {
 	}
 }
 
-// Request gives a World the pending rotation of the Sighting. A replay does not compare pending rotations, because
+// Request gives a World the pending rotation of the ObservedState. A replay does not compare pending rotations, because
 // they restrict nothing.
-func (o *Sighting) Request(w *World) {
+func (o *ObservedState) Request(w *World) {
 	if r := o.View.Rotation; !w.Rotation.active() && !r.active() {
 		w.Rotation = r
 	}

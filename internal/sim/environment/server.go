@@ -72,22 +72,22 @@ type Server struct {
 	MatchedSpec bool
 	// Superseded: the Machine was created for a change that is reverted.
 	Superseded bool
-	// FormerRestored: the server starts with the data of a restore that is superseded.
-	FormerRestored bool
+	// PreviousRestored: the server starts with the data of a restore that is superseded.
+	PreviousRestored bool
 	// Ahead: the member has newer data than the copy of the current restore.
 	Ahead bool
 
 	// The next fields belong to a change in place.
 
-	// Obstacle: the Machine differs in a field that needs a replacement.
-	Obstacle bool
+	// NeedsReplacement: the Machine differs in a field that needs a replacement.
+	NeedsReplacement bool
 	// Undesired: the Record does not lead to the current spec.
 	Undesired bool
 	// Overdue: the preparation or the restart takes too long.
 	Overdue bool
 	// RemediationAllowed: MachineHealthChecks may mark the restarting Machine again.
 	RemediationAllowed bool
-	Record             Record
+	Record             ChangeState
 	Task               Task
 	// OtherDefect is the defect of the state that the host does not run: the prepared
 	// state before the switch, and the former state afterwards.

@@ -31,8 +31,8 @@ type Start struct {
 	// InPlace is the mode of changes in place, MinorChange as in a World.
 	InPlace     Mode
 	MinorChange bool
-	// Obstacles is how many of the outdated servers need a replacement.
-	Obstacles int
+	// NeedReplacement is how many of the outdated servers need a replacement.
+	NeedReplacement int
 	// Rotation is the rotation that a user requests: at once if all servers are up-to-date, and
 	// at any time during a rollout.
 	Rotation Rotation
@@ -43,8 +43,8 @@ type Start struct {
 // Worlds returns the Worlds at the beginning of a run.
 func (o Start) Worlds() []World {
 	w := World{Replicas: uint8(o.Servers), Surge: uint8(o.Surge), ClientPorts: o.ClientPorts, External: o.External, Inaccessible: o.Inaccessible, FaultsLeft: o.Budget}
-	w.InPlace, w.MinorChange, w.Turn.Limited = o.InPlace, o.MinorChange, o.Limited || o.Gated
-	w.Turn.Gates.Enabled, w.Turn.RotationFollows = o.Gated, o.RotationFollows
+	w.InPlace, w.MinorChange, w.Schedule.Limited = o.InPlace, o.MinorChange, o.Limited || o.Gated
+	w.Schedule.Gates.Enabled, w.Schedule.RotationFollows = o.Gated, o.RotationFollows
 	w.Rotation, w.Endpoint = o.Rotation, o.Endpoint
 	if o.SnapshotBefore {
 		w.RolloutSnapshot = SnapshotMissing
@@ -71,8 +71,8 @@ func (o Start) Worlds() []World {
 	if o.Rotation.Subject != NoSubject {
 		outdated.Rotation.Step = StepUnrequested
 	}
-	for i := range min(o.Obstacles, o.Servers) {
-		outdated.Servers[i].Obstacle = true
+	for i := range min(o.NeedReplacement, o.Servers) {
+		outdated.Servers[i].NeedsReplacement = true
 	}
 	return []World{outdated, w}
 }

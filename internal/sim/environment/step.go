@@ -92,7 +92,7 @@ const (
 	HoldEnds
 	// The turn of a rollout comes.
 	WindowOpens
-	PlaceBecomesFree
+	SlotBecomesFree
 	// A health check holds again, and the minimum time of health passes.
 	CheckHolds
 	HealthLasts
@@ -111,8 +111,8 @@ const (
 	UserRestoresKeys
 	UserDeletesCalled
 	// The Node of a removed server, and the user who follows the advice about an inherited Node.
-	FormerNodeTurnsUnknown
-	FormerNodeDisappears
+	PreviousNodeTurnsUnknown
+	PreviousNodeDisappears
 	UserDeletesInherited
 	// The snapshot that a rollout requires is in the bucket.
 	SnapshotTaken
@@ -194,7 +194,7 @@ const (
 	LeaderLost
 	// The turn of a rollout passes, any number of times.
 	WindowCloses
-	PlaceGoesToAnother
+	SlotGoesToAnother
 	CheckFails
 	ContainerRestarts
 	SnapshotAges
@@ -294,8 +294,8 @@ func (r Assumptions) Steps(out []Step, w *World) []Step {
 	if r.placeholderMayExpire(w) {
 		out = add(out, PlaceholderExpires, -1)
 	}
-	out = r.turnSteps(operationSteps(r.mistakeSteps(userSteps(r.inPlaceUserSteps(out, w), w), w), w), w)
-	return r.rotationSteps(endpointSteps(formerNodeSteps(out, w), w), w)
+	out = r.scheduleSteps(operationSteps(r.mistakeSteps(userSteps(r.inPlaceUserSteps(out, w), w), w), w), w)
+	return r.rotationSteps(endpointSteps(previousNodeSteps(out, w), w), w)
 }
 
 // add appends a step.
@@ -372,20 +372,20 @@ func (w *World) applyToControlPlane(st Step) {
 	case HoldEnds:
 		w.Held = false
 	case WindowOpens:
-		w.Turn.WindowClosed = false
-	case PlaceBecomesFree:
-		w.Turn.PlaceOffered = true
+		w.Schedule.WindowClosed = false
+	case SlotBecomesFree:
+		w.Schedule.SlotOffered = true
 	case CheckHolds:
-		w.Turn.Gates.Failing = false
+		w.Schedule.Gates.Failing = false
 	case HealthLasts:
-		w.Turn.Gates.Proven = true
+		w.Schedule.Gates.Proven = true
 	case UserReverts:
 		w.revertSpec()
 	case UserRaisesVersion:
 		w.VersionLowered = false
 	case FirewallAccepts:
 		w.Firewall = false
-	case FormerNodeTurnsUnknown, FormerNodeDisappears, UserDeletesInherited:
+	case PreviousNodeTurnsUnknown, PreviousNodeDisappears, UserDeletesInherited:
 		w.applyInheritance(st)
 	case SnapshotTaken:
 		w.RolloutSnapshot = SnapshotAvailable

@@ -27,12 +27,12 @@ var phrases = [...]string{
 	RemoveMember:        "remove the etcd member of {on} through another voter: {precondition}",
 	ReleasePreTerminate: "release the pre-terminate hook of Machine {on}", DropHooks: "remove the deletion hooks of Machine {on}",
 	Finish: "remove the finalizer of the control plane", StartRestore: "start the restore", RefuseRestore: "refuse the restore",
-	DeleteFormerNodes: "delete the Nodes of previous servers", CompleteRestore: "complete the restore", TakeSnapshot: "take a snapshot",
+	DeletePreviousNodes: "delete the Nodes of previous servers", CompleteRestore: "complete the restore", TakeSnapshot: "take a snapshot",
 	SetNodeRef: "record the Node in the status of Machine {on}", BlockJoins: "add a placeholder to etcd", AllowJoins: "remove the placeholder from etcd",
 	PrepareChange: "prepare the change on the host of Machine {on}", AnnounceRestart: "mark Machine {on} as restarting", DrainNode: "drain the Node of Machine {on}",
 	RestartServer: "apply the change and restart RKE2 on Machine {on}", AllowRemediation: "let MachineHealthChecks mark Machine {on} again",
 	EndChange: "end the change of Machine {on} ({outcome})",
-	TakePlace: "take a rollout slot", ReleasePlace: "release the rollout slot",
+	TakeSlot:  "take a rollout slot", ReleaseSlot: "release the rollout slot",
 	AdvanceRotation: "begin the step {step} of the rotation", CallSupervisor: "call the supervisor of Machine {on}", RestartWorker: "restart RKE2 on a worker",
 	MoveVirtualIP:  "move the virtual IP from Machine {on} to Machine {to}",
 	RefuseRotation: "refuse the rotation", CompleteRotation: "complete the rotation",
@@ -82,11 +82,11 @@ var sentences = [numKinds]string{
 	RKE2RemovesMember: "RKE2 removes the etcd member of %s",
 	NodeDisappears:    "Node %s is gone",
 
-	NodeOutlivesMachine:    "Machine %s is gone, and its Node remains",
-	NodeInherited:          "%s inherits the Node of a removed server",
-	FormerNodeTurnsUnknown: "the kubelet of the removed server no longer reports",
-	FormerNodeDisappears:   "the Node of the removed server is gone",
-	UserDeletesInherited:   "a user deletes Machine %s, which has inherited its Node",
+	NodeOutlivesMachine:      "Machine %s is gone, and its Node remains",
+	NodeInherited:            "%s inherits the Node of a removed server",
+	PreviousNodeTurnsUnknown: "the kubelet of the removed server no longer reports",
+	PreviousNodeDisappears:   "the Node of the removed server is gone",
+	UserDeletesInherited:     "a user deletes Machine %s, which has inherited its Node",
 
 	NodeTurnsUnknown: "the kubelet of %s no longer reports",
 	NodeTurnsReady:   "Node %s becomes Ready",
@@ -120,15 +120,15 @@ var sentences = [numKinds]string{
 	UserSupersedes:          "a user supersedes the restore by another one",
 	SnapshotTaken:           "the snapshot is in the bucket",
 
-	WindowOpens:        "a maintenance window opens",
-	WindowCloses:       "the maintenance window closes",
-	PlaceBecomesFree:   "a rollout slot becomes free",
-	CheckFails:         "a health check fails",
-	CheckHolds:         "all health checks hold",
-	HealthLasts:        "the minimum time of health has passed",
-	ContainerRestarts:  "a container restarts",
-	SnapshotAges:       "the snapshot becomes too old",
-	PlaceGoesToAnother: "another control plane takes the free rollout slot",
+	WindowOpens:       "a maintenance window opens",
+	WindowCloses:      "the maintenance window closes",
+	SlotBecomesFree:   "a rollout slot becomes free",
+	CheckFails:        "a health check fails",
+	CheckHolds:        "all health checks hold",
+	HealthLasts:       "the minimum time of health has passed",
+	ContainerRestarts: "a container restarts",
+	SnapshotAges:      "the snapshot becomes too old",
+	SlotGoesToAnother: "another control plane takes the free rollout slot",
 
 	HostFails:                "the host of %s fails",
 	HostStalls:               "the host of %s stops responding",
@@ -247,16 +247,16 @@ func (s Server) String() string {
 	say(s.DrainSkipped && s.NodeRef, "drain skipped")
 	say(s.ForeignHook, "with a foreign hook")
 	say(s.Outdated, "outdated")
-	say(s.Obstacle, "needs a replacement")
+	say(s.NeedsReplacement, "needs a replacement")
 	say(s.Record != NoRecord, recordWords[s.Record])
 	say(s.Task != NoTask, taskWords[s.Task])
 	say(s.Undesired, "change not desired")
 	say(s.Overdue, "overdue")
 	say(s.RestartDue, "restart due")
 	say(s.Called, "called")
-	say(s.Generation != Former, generationWords[s.Generation])
+	say(s.Generation != Previous, generationWords[s.Generation])
 	say(s.Restored, "starts with restored data")
-	say(s.FormerRestored, "starts with the data of a superseded restore")
+	say(s.PreviousRestored, "starts with the data of a superseded restore")
 	say(s.Ahead, "newer data than the copy")
 	parts = append(parts, "host "+[...]string{"being created", "up", "unresponsive", "failed", "deleted"}[s.Host])
 	say(s.Machine != NoMachine && s.Host != Unprovisioned && !s.Provisioned, "host not reported")

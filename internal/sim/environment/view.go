@@ -46,7 +46,7 @@ func (s *Server) copyDerived(from *Server) {
 	s.Inherited = from.Inherited
 	s.ComponentFailed = from.ComponentFailed
 	s.Superseded = from.Superseded
-	s.Obstacle = from.Obstacle
+	s.NeedsReplacement = from.NeedsReplacement
 	s.Undesired = from.Undesired
 	s.Overdue = from.Overdue
 	s.RemediationAllowed = from.RemediationAllowed
@@ -121,9 +121,9 @@ type View struct {
 	// InPlace, MinorChange and Held are as in a World.
 	InPlace           Mode
 	MinorChange, Held bool
-	// Turn and FormerNode are as in a World.
-	Turn       Turn
-	FormerNode FormerNode
+	// Schedule and PreviousNode are as in a World.
+	Schedule     Schedule
+	PreviousNode PreviousNode
 	// Endpoint is the visible part of the Endpoint.
 	Endpoint VisibleEndpoint
 	// EtcdUnknown and WorkloadUnknown are true when the source could not be
@@ -137,7 +137,7 @@ func Look(w *World) View {
 	v := View{
 		Replicas: w.Replicas, Surge: w.Surge, Initialized: w.Initialized, WholeDeleted: w.WholeDeleted, Paused: w.Paused, External: w.membersHidden(),
 		Inaccessible: w.Inaccessible, Operation: w.Operation, RolloutSnapshot: w.RolloutSnapshot, Firewall: w.Firewall, Placeholder: w.Placeholder,
-		VersionLowered: w.VersionLowered, InPlace: w.InPlace, MinorChange: w.MinorChange, Held: w.Held, Turn: w.Turn, FormerNode: w.FormerNode,
+		VersionLowered: w.VersionLowered, InPlace: w.InPlace, MinorChange: w.MinorChange, Held: w.Held, Schedule: w.Schedule, PreviousNode: w.PreviousNode,
 	}
 	leaderless := w.Leader() < 0
 	v.EtcdUnknown = true
@@ -146,13 +146,13 @@ func Look(w *World) View {
 		if !s.Exists() {
 			continue
 		}
-		sight := &v.Servers[i]
-		w.see(sight, s)
-		if sight.Response == Responds && s.Member == Voter && s.Node != NoNode {
+		state := &v.Servers[i]
+		w.see(state, s)
+		if state.Response == Responds && s.Member == Voter && s.Node != NoNode {
 			v.EtcdUnknown = false
 		}
-		if sight.Response == Responds && leaderless {
-			sight.Response = Fails
+		if state.Response == Responds && leaderless {
+			state.Response = Fails
 		}
 	}
 	if !w.Quorum() || w.changeStoppedAPI() {

@@ -40,8 +40,8 @@ type World struct {
 	Firewall bool
 	// Placeholder is true while etcd lists Drover's learner that never starts.
 	Placeholder bool
-	// FormerNode is the Node that a removed server has left behind.
-	FormerNode FormerNode
+	// PreviousNode is the Node that a removed server has left behind.
+	PreviousNode PreviousNode
 	// VersionLowered is true while spec.version is lower than the version of all servers.
 	VersionLowered bool
 	// InPlace is the mode of changes in place.
@@ -50,8 +50,8 @@ type World struct {
 	MinorChange bool
 	// Held is true while a user holds rollouts.
 	Held bool
-	// Turn is the state of the maintenance windows and of the place.
-	Turn Turn
+	// Schedule is the state of the maintenance windows and of the place.
+	Schedule Schedule
 	// Endpoint is the kind and the state of the control-plane endpoint.
 	Endpoint Endpoint
 	// FaultsLeft is which faults may still happen.
@@ -200,5 +200,5 @@ func (w *World) canRemove(victim int) bool {
 	return w.Quorum() && majority(all, n)
 }
 
-// FreePlace returns the index of the first free place, -1 for none.
-func (w *World) FreePlace() int { return slices.Index(w.Servers[:], Server{}) }
+// FreeSlot returns the index of the first free place, -1 for none.
+func (w *World) FreeSlot() int { return slices.Index(w.Servers[:], Server{}) }

@@ -33,15 +33,15 @@ type cacheShard struct {
 	// Verdict.
 	views *shard
 	made  []*Verdict
-	// places are the indices in made.
-	places map[*Verdict]uint32
+	// indices are the indices in made.
+	indices map[*Verdict]uint32
 }
 
 func newCache(d Planner, c *environment.Codec) *cache {
 	m := &cache{decide: d, codec: c, verdicts: map[string]*Verdict{}}
 	for i := range m.shards {
 		m.shards[i].views = newShard(viewKeys(c))
-		m.shards[i].places = map[*Verdict]uint32{}
+		m.shards[i].indices = map[*Verdict]uint32{}
 	}
 	return m
 }
@@ -83,15 +83,15 @@ func (s *cacheShard) find(h uint64, key []uint64) *Verdict {
 func (s *cacheShard) add(h uint64, key []uint64, j *Verdict) *Verdict {
 	s.Lock()
 	defer s.Unlock()
-	place, known := s.places[j]
+	index, known := s.indices[j]
 	if !known {
-		place = uint32(len(s.made))
+		index = uint32(len(s.made))
 		s.made = append(s.made, j)
-		s.places[j] = place
+		s.indices[j] = index
 	}
 	// Another worker may have been first; it has come to the same judgement.
-	s.views.insert(h, key, origin{from: place})
-	return s.made[place]
+	s.views.insert(h, key, origin{from: index})
+	return s.made[index]
 }
 
 // append appends the whole content of the Verdict.

@@ -47,10 +47,10 @@ type exploration struct {
 	*environment.Codec
 	keys
 	// places is the maximum number of servers in a World.
-	places    int
-	shardBits int
-	shards    []*shard
-	workers   []*worker
+	mostServers int
+	shardBits   int
+	shards      []*shard
+	workers     []*worker
 	// begins are the first states of the next layer, by their depth.
 	begins  [][]uint32
 	figures Figures
@@ -77,7 +77,7 @@ func newExploration(o Options) *exploration {
 		o.Workers = runtime.GOMAXPROCS(0)
 	}
 	c := environment.NewCodec(environment.Room{Servers: o.room(), Rotation: o.Rotation.Subject != environment.NoSubject, Budget: o.Budget})
-	e := &exploration{Options: o, cache: newCache(o.Decide, c), Codec: c, keys: worldKeys(c), places: o.room(), shardBits: bits.Len(uint(2*o.Workers - 1))}
+	e := &exploration{Options: o, cache: newCache(o.Decide, c), Codec: c, keys: worldKeys(c), mostServers: o.room(), shardBits: bits.Len(uint(2*o.Workers - 1))}
 	for range 1 << e.shardBits {
 		e.shards = append(e.shards, newShard(e.keys))
 	}
@@ -99,14 +99,14 @@ func (e *exploration) expander() *expander {
 // shard.
 func (e *exploration) id(shard int, n uint32) uint32 { return n<<e.shardBits | uint32(shard) }
 
-func (e *exploration) place(id uint32) (*shard, uint32) {
+func (e *exploration) index(id uint32) (*shard, uint32) {
 	return e.shards[id&(1<<e.shardBits-1)], id >> e.shardBits
 }
 
 func (e *exploration) shardOf(h uint64) int { return int(h >> (64 - e.shardBits)) }
 
 func (e *exploration) world(id uint32) environment.World {
-	s, n := e.place(id)
+	s, n := e.index(id)
 	return e.Unpack(s.record(n))
 }
 

@@ -28,7 +28,7 @@ func TestHealthChecks(t *testing.T) {
 	for name, o := range map[string]Options{
 		"a host fails":                  small(3, 0, environment.BudgetOf(environment.HostFailure)),
 		"a bad change":                  badChangeAtRest(3),
-		"in place, a scheduler crashes": inTurns(inPlace(3, environment.Prefer, environment.ComponentFailure)),
+		"in place, a scheduler crashes": withSchedule(inPlace(3, environment.Prefer, environment.ComponentFailure)),
 	} {
 		t.Run(name, func(t *testing.T) { mustHold(t, gated(o)) })
 	}
@@ -36,9 +36,9 @@ func TestHealthChecks(t *testing.T) {
 
 func TestRepairsBesideAMinorUpgrade(t *testing.T) {
 	for _, fault := range []environment.Fault{environment.HostFailure, environment.ComponentFailure} {
-		mustHold(t, inTurns(minorChange(inPlace(3, environment.Prefer, fault))))
+		mustHold(t, withSchedule(minorChange(inPlace(3, environment.Prefer, fault))))
 		mustHold(t, gated(minorChange(inPlace(3, environment.Prefer, fault))))
-		mustHold(t, inTurns(minorChange(small(3, 0, environment.BudgetOf(fault)))))
+		mustHold(t, withSchedule(minorChange(small(3, 0, environment.BudgetOf(fault)))))
 	}
 }
 
@@ -75,11 +75,11 @@ func TestMistakesWithHealthAreFound(t *testing.T) {
 			decide: misled(func(s *model.Observation) { s.ControlPlane.HealthPolicy.Waived = false }),
 		},
 		{
-			name: "an unhealthy server gets the minor version", run: inTurns(minorChange(inPlace(1, environment.Prefer, environment.ComponentFailure))), breach: "I39",
+			name: "an unhealthy server gets the minor version", run: withSchedule(minorChange(inPlace(1, environment.Prefer, environment.ComponentFailure))), breach: "I39",
 			decide: forgetsIrreversible,
 		},
 		{
-			name: "a replacement gets the minor version", run: inTurns(minorChange(small(3, 0, environment.BudgetOf(environment.HostFailure)))), breach: "I39",
+			name: "a replacement gets the minor version", run: withSchedule(minorChange(small(3, 0, environment.BudgetOf(environment.HostFailure)))), breach: "I39",
 			decide: forgetsIrreversible,
 		},
 		{

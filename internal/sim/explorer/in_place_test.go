@@ -57,7 +57,7 @@ func TestOtherControlPlanesInPlace(t *testing.T) {
 	for name, vary := range map[string]func(*Options){
 		"five servers":                      func(o *Options) { o.Servers = 5 },
 		"no surge":                          func(o *Options) { o.Surge = 0 },
-		"one server has an obstacle":        func(o *Options) { o.Obstacles = 1 },
+		"one server has an obstacle":        func(o *Options) { o.NeedReplacement = 1 },
 		"a snapshot is required":            func(o *Options) { o.SnapshotBefore = true },
 		"an external datastore, one server": func(o *Options) { o.Servers, o.External = 1, true },
 		"an external datastore, two":        func(o *Options) { o.Servers, o.External = 2, true },
@@ -68,7 +68,7 @@ func TestOtherControlPlanesInPlace(t *testing.T) {
 					o := inPlace(3, mode, f)
 					o.NoHealthCheck, o.AtRest = f == environment.BadChange, f == environment.BadChange
 					vary(&o)
-					if !o.AtRest || o.Obstacles == 0 {
+					if !o.AtRest || o.NeedReplacement == 0 {
 						mustHoldInPlace(t, o)
 					}
 				}

@@ -52,7 +52,7 @@ func TestOtherControlPlanesInRotation(t *testing.T) {
 		"inaccessible etcd":      func(o *Options) { o.Inaccessible = true },
 		"a rollout":              func(o *Options) { o.Servers, o.AtRest = 1, false },
 		"a rollout in place":     func(o *Options) { o.AtRest, o.InPlace = false, environment.Prefer },
-		"windows and a limit":    func(o *Options) { *o = inTurns(*o); o.Servers, o.AtRest = 1, false },
+		"windows and a limit":    func(o *Options) { *o = withSchedule(*o); o.Servers, o.AtRest = 1, false },
 	} {
 		t.Run(name, func(t *testing.T) {
 			o := Rotation(environment.Token, 3, environment.RestoreCancel)

@@ -47,15 +47,15 @@ func Runs() []Run {
 		out = append(out, Run{Name: controlPlane(servers, 1) + ", in place", Failures: "any one fault", Explorations: InPlaceFaults(servers, 1)})
 	}
 	for _, surge := range []int{0, 1} {
-		out = append(out, Run{Name: controlPlane(3, surge) + ", windows and a limit", Failures: "any one fault", Explorations: TurnFaults(3, surge)})
+		out = append(out, Run{Name: controlPlane(3, surge) + ", windows and a limit", Failures: "any one fault", Explorations: ScheduleFaults(3, surge)})
 	}
 	out = append(out, Run{Name: controlPlane(3, 1) + ", windows and health checks", Failures: "any one fault", Explorations: GateFaults(3, 1)})
 	return append(out, rotationRuns()...)
 }
 
-// TurnFaults returns an exploration for any one fault during a rollout that needs a maintenance window, a place and a
+// ScheduleFaults returns an exploration for any one fault during a rollout that needs a maintenance window, a place and a
 // snapshot: by replacement and in place.
-func TurnFaults(servers, surge int) []Options {
+func ScheduleFaults(servers, surge int) []Options {
 	var out []Options
 	for _, o := range InPlaceFaults(servers, surge) {
 		if o.InPlace == environment.Require {
@@ -67,10 +67,10 @@ func TurnFaults(servers, surge int) []Options {
 	return out
 }
 
-// GateFaults is TurnFaults with health checks instead of the snapshot, for changes that can be reverted.
+// GateFaults is ScheduleFaults with health checks instead of the snapshot, for changes that can be reverted.
 func GateFaults(servers, surge int) []Options {
 	var out []Options
-	for _, o := range TurnFaults(servers, surge) {
+	for _, o := range ScheduleFaults(servers, surge) {
 		if o.Gated, o.SnapshotBefore = true, false; !o.MinorChange {
 			out = append(out, o)
 		}

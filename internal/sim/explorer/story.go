@@ -46,7 +46,7 @@ type narrator struct {
 func (e *exploration) story(f finding) *Story {
 	var path []origin
 	for id := f.state; ; {
-		s, n := e.place(id)
+		s, n := e.index(id)
 		o := s.origin(n)
 		if o.from == noOrigin {
 			break

@@ -119,16 +119,16 @@ func (j *Verdict) ask(decide Planner, e *environment.Buffer, v *environment.View
 
 // waitsNeedlessly checks I30 and I38: repairs and reverts are the same as in a control plane that waits for nothing.
 func waitsNeedlessly(decide Planner, e *environment.Buffer, v *environment.View, n *environment.Names, action model.Action) string {
-	with := func(turn environment.Turn) model.Action {
+	with := func(schedule environment.Schedule) model.Action {
 		other := *v
-		other.Turn = turn
+		other.Schedule = schedule
 		return decide(e.Observation(&other, n)).Action
 	}
-	if v.IgnoresTurn() && !isSameRepair(with(environment.Turn{}), action, v.DefersUpgrade()) {
+	if v.IgnoresSchedule() && !isSameRepair(with(environment.Schedule{}), action, v.DefersUpgrade()) {
 		return environment.RepairWaits
 	}
 	if v.IgnoresGates() {
-		ungated := v.Turn
+		ungated := v.Schedule
 		if ungated.Gates = (environment.Gates{}); !reflect.DeepEqual(with(ungated), action) {
 			return environment.RevertWaits
 		}
@@ -138,20 +138,20 @@ func waitsNeedlessly(decide Planner, e *environment.Buffer, v *environment.View,
 
 // isSameRepair compares the action of a rollout in its turn with another. While an upgrade is deferred, new servers
 // get the previous release, and no step is taken for the sake of the change.
-func isSameRepair(inTurn, action model.Action, defersUpgrade bool) bool {
+func isSameRepair(unrestricted, action model.Action, defersUpgrade bool) bool {
 	if !defersUpgrade {
-		return reflect.DeepEqual(inTurn, action)
+		return reflect.DeepEqual(unrestricted, action)
 	}
-	switch a := inTurn.(type) {
+	switch a := unrestricted.(type) {
 	case nil, model.PrepareChange, model.AnnounceRestart, model.TakeSnapshot, model.EndChange, model.DrainNode, model.RestartServer,
 		model.ExcludeFromLoadBalancers, model.MoveLeader:
 		return true
 	case model.DeleteMachine:
-		return !a.Remediate || inTurn == action
+		return !a.Remediate || unrestricted == action
 	case model.CreateMachine:
 		created, creates := action.(model.CreateMachine)
 		return a.Purpose == model.Surge || (creates && created.Purpose == a.Purpose)
 	default:
-		return reflect.DeepEqual(inTurn, action)
+		return reflect.DeepEqual(unrestricted, action)
 	}
 }

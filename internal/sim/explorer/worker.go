@@ -77,7 +77,7 @@ func (w *worker) expandAll(e *exploration, ids []uint32) {
 // skipCovered does not expand a state that another state covers. A move to that
 // other state takes its place in the graph.
 func (w *worker) skipCovered(e *exploration, id uint32) bool {
-	s, n := e.place(id)
+	s, n := e.index(id)
 	other, found := s.better(n)
 	if !found {
 		return false
@@ -105,7 +105,7 @@ func (w *worker) sort(e *exploration, id uint32) {
 		}
 		w.Reduce(&s.world)
 		s.world.Sort()
-		if e.places < environment.MaxServers && s.world.Servers[e.places].Exists() {
+		if e.mostServers < environment.MaxServers && s.world.Servers[e.mostServers].Exists() {
 			w.found = &finding{state: id, move: i, breach: "I9: more servers than the faults of this exploration explain"}
 			return
 		}

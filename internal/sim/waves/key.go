@@ -51,7 +51,7 @@ func (k *keyWriter) cluster(c *cluster, w world) {
 	k.record(&c.stored)
 }
 
-func (k *keyWriter) record(r *wave.Record) {
+func (k *keyWriter) record(r *wave.SettingsRecord) {
 	k.flags(r.Failed, r.Unfinished, r.HasRun, r.Wait.Awaits != nil, r.Wait.Awaits != nil && *r.Wait.Awaits == 0)
 	k.age(r.ChangedAt, soakTicks)
 	k.age(r.GapAt, soakTicks)

@@ -34,8 +34,8 @@ func (x *expansion) judge(w *world) {
 	for i, s := range (wave.Barrier{Soak: soak}).Judge(members, w.now) {
 		c := present[i]
 		s.Wait.Since = time.Time{} // the model has no overdue waits
-		c.isStale = c.isStale || (s.Watched && !c.standing.Watched) || !reflect.DeepEqual(s.Wait, c.member.Record.Wait)
-		c.standing, c.member.Record.Wait, c.member.IsLater = s, s.Wait, !s.IsFirst
+		c.isStale = c.isStale || (s.Watched && !c.result.Watched) || !reflect.DeepEqual(s.Wait, c.member.Record.Wait)
+		c.result, c.member.Record.Wait, c.member.IsLater = s, s.Wait, !s.IsFirst
 	}
 }
 
@@ -44,7 +44,7 @@ func (x *expansion) restart(w *world, _ *cluster) {
 		c := &w.clusters[i]
 		c.edits = min(c.edits+uint8(c.member.Record.Generation-c.stored.Generation), 2)
 		c.member.Record, c.member.Watch, c.member.Current, c.member.Paused = c.stored, wave.Watch{}, false, false
-		c.watchedFor, c.isStale, c.standing = -1, !c.isGone, wave.Standing{}
+		c.watchedFor, c.isStale, c.result = -1, !c.isGone, wave.Result{}
 		if x.manager.ForgetsRecords {
 			c.stored, c.edits = wave.NewRecord(x.settings(i, c.runs), 0, time.Time{}), 0
 			c.member.Record = c.stored
@@ -71,8 +71,8 @@ func (x *expansion) reconcile(i int, c *cluster, now time.Time) {
 	}
 }
 
-func (x *expansion) observe(i int, c *cluster, now time.Time) wave.Sighting {
-	s := wave.Sighting{At: now, Waits: c.needsTurn(), Complete: c.spec == c.runs, Watched: c.standing.Watched}
+func (x *expansion) observe(i int, c *cluster, now time.Time) wave.Sample {
+	s := wave.Sample{At: now, Waits: c.followsSchedule(), Complete: c.spec == c.runs, Watched: c.result.Watched}
 	s.Running = wave.Differences(x.settings(i, c.runs), x.settings(i, c.spec))
 	switch {
 	case c.offline:

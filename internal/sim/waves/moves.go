@@ -98,8 +98,8 @@ func (x *expansion) expand(w world) {
 		x.rollOut(i)
 		x.troubles(i)
 		x.pass(i)
-		x.expect(NoiseIsNoFailure, !isOnlyNoisy || (c.standing.Stops.Reason == wave.Open && !c.standing.NeedsOperator))
-		x.expect(NoWatchAtRest, !c.standing.Watched || w.any(func(c cluster) bool { return c.member.Watch.Last.Waits }))
+		x.expect(NoiseIsNoFailure, !isOnlyNoisy || (c.result.Stops.Reason == wave.Open && !c.result.NeedsOperator))
+		x.expect(NoWatchAtRest, !c.result.Watched || w.any(func(c cluster) bool { return c.member.Watch.Last.Waits }))
 	}
 }
 
@@ -152,8 +152,8 @@ func passTime(w *world, _ *cluster) {
 		c := &w.clusters[i]
 		c.age = min(c.age+1, soakTicks)
 		c.troubleLasts = c.broken || c.offline || c.paused
-		c.isStale = !c.isGone && (c.standing.Watched || c.offline)
-		if !c.standing.Watched {
+		c.isStale = !c.isGone && (c.result.Watched || c.offline)
+		if !c.result.Watched {
 			c.watchedFor = -1
 		} else if c.watchedFor >= 0 {
 			c.watchedFor = min(c.watchedFor+1, soakTicks)
@@ -164,15 +164,15 @@ func passTime(w *world, _ *cluster) {
 // rollOut lets a cluster begin. A revert does not ask the barrier.
 func (x *expansion) rollOut(i int) {
 	c := &x.from.clusters[i]
-	isOpen := c.member.Watch.Last.Waits && (c.standing.Hold.Reason == wave.Open || c.standing.Hold.Reason == x.manager.Ignores)
-	if c.spec == c.runs || c.isStale || c.paused || c.offline || (c.needsTurn() && !isOpen) {
+	isOpen := c.member.Watch.Last.Waits && (c.result.Hold.Reason == wave.Open || c.result.Hold.Reason == x.manager.Ignores)
+	if c.spec == c.runs || c.isStale || c.paused || c.offline || (c.followsSchedule() && !isOpen) {
 		return
 	}
-	if c.needsTurn() && c.member.Wave > x.Waves[0] {
+	if c.followsSchedule() && c.member.Wave > x.Waves[0] {
 		x.inspect(c)
 	}
 	x.event(true, "rolls out", i, func(_ *world, c *cluster) {
-		if c.needsTurn() {
+		if c.followsSchedule() {
 			c.from = c.runs
 		}
 		c.runs, c.age, c.watchedFor, c.isStale = c.spec, 0, -1, true
@@ -201,10 +201,10 @@ func (x *expansion) pass(i int) {
 	if !x.Operator || int(w.commits) < len(x.Commits) || !w.isCalm() || c.spec.harms() {
 		return
 	}
-	h := c.standing.Hold
-	x.event(c.standing.NeedsOperator && h.IsGone, "is passed", i, func(_ *world, c *cluster) { c.member.PassesStops = true })
+	h := c.result.Hold
+	x.event(c.result.NeedsOperator && h.IsGone, "is passed", i, func(_ *world, c *cluster) { c.member.PassesStops = true })
 	by := slices.IndexFunc(w.clusters, func(e cluster) bool { return e.member.Name == h.Blocker && !e.isGone })
-	if by >= 0 && w.clusters[by].standing.Stops.Reason != wave.Open {
+	if by >= 0 && w.clusters[by].result.Stops.Reason != wave.Open {
 		x.event(true, "is passed", by, func(_ *world, c *cluster) { c.member.Passed = true })
 	}
 }
@@ -214,13 +214,13 @@ func (x *expansion) troubles(i int) {
 	c := x.from.clusters[i]
 	hasLater := c.member.Wave < x.Waves[len(x.Waves)-1]
 	isFine := hasLater && !c.broken && !c.offline && !c.paused
-	x.fault(Troubles, isFine, "fails", i, func(_ *world, c *cluster) { c.broken, c.isStale = true, c.isStale || c.standing.Watched })
+	x.fault(Troubles, isFine, "fails", i, func(_ *world, c *cluster) { c.broken, c.isStale = true, c.isStale || c.result.Watched })
 	x.fault(Troubles, isFine, "goes offline", i, func(_ *world, c *cluster) { c.offline, c.isStale = true, true })
 	x.fault(Troubles, isFine, "is paused", i, func(_ *world, c *cluster) { c.paused, c.isStale = true, true })
-	x.fault(Noise, isFine && c.standing.Watched, "lacks a pod", i, func(_ *world, c *cluster) { c.isNoisy, c.isStale = true, true })
+	x.fault(Noise, isFine && c.result.Watched, "lacks a pod", i, func(_ *world, c *cluster) { c.isNoisy, c.isStale = true, true })
 	// A commit that comes after its canary has left is one without a canary.
 	mayVanish := c.member.Wave == x.Waves[0] && x.from.commits > 0 && x.from.isCalm()
-	x.fault(Vanishing, mayVanish, "vanishes", i, func(_ *world, c *cluster) { c.isGone, c.member.Watch, c.standing = true, wave.Watch{}, wave.Standing{} })
+	x.fault(Vanishing, mayVanish, "vanishes", i, func(_ *world, c *cluster) { c.isGone, c.member.Watch, c.result = true, wave.Watch{}, wave.Result{} })
 	x.event(hasLater && !isFine, "recovers", i, func(_ *world, c *cluster) {
 		c.broken, c.offline, c.paused, c.troubleLasts, c.isStale = false, false, false, false, true
 	})

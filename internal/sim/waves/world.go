@@ -114,10 +114,10 @@ type truth struct {
 // cluster is a cluster with the manager's knowledge.
 type cluster struct {
 	truth
-	member   wave.Member
-	standing wave.Standing
+	member wave.Member
+	result wave.Result
 	// stored is the Record in the API, which is not written during a pause.
-	stored wave.Record
+	stored wave.SettingsRecord
 }
 
 type world struct {
@@ -137,8 +137,8 @@ func (w world) any(matches func(cluster) bool) bool { return slices.ContainsFunc
 // isUnhealthy reports whether the workloads fail. The harm shows one tick after the rollout.
 func (c *truth) isUnhealthy() bool { return c.broken || c.isNoisy || (c.runs.harms() && c.age > 0) }
 
-// needsTurn reports whether the pending change is no revert.
-func (c *truth) needsTurn() bool { return c.spec != c.runs && c.spec != c.from }
+// followsSchedule reports whether the pending change is no revert.
+func (c *truth) followsSchedule() bool { return c.spec != c.runs && c.spec != c.from }
 
 func (o Options) settings(cluster int, v Value) wave.Settings {
 	own := ""
@@ -159,7 +159,7 @@ func (o Options) start() world {
 	w := world{faults: o.MaxFaults, now: time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)}
 	for i, number := range o.Waves {
 		m := wave.Member{Name: strconv.Itoa(i), Wave: number, Current: true, Record: wave.NewRecord(o.settings(i, Old), 0, time.Time{})}
-		m.See(o.settings(i, Old), wave.Sighting{At: w.now.Add(-soak), Complete: true}, soak)
+		m.See(o.settings(i, Old), wave.Sample{At: w.now.Add(-soak), Complete: true}, soak)
 		w.clusters = append(w.clusters, cluster{truth: truth{age: soakTicks, watchedFor: -1}, member: m, stored: m.Record})
 	}
 	return w

@@ -35,7 +35,7 @@ func (w *world) facts(c worker.Cause) worker.Facts {
 func (o *objects) waitsForServers() bool { return o.skew && o.machine.spec == newSpec }
 
 func (o *objects) needsReplacement() bool {
-	return o.recorded == unknownSpec || (o.obstacle && o.recorded != o.machine.spec)
+	return o.recorded == unknownSpec || (o.replacementReason && o.recorded != o.machine.spec)
 }
 
 func (o *objects) updateFacts() worker.Facts {
@@ -50,7 +50,7 @@ func (o *objects) updateFacts() worker.Facts {
 			Mode: modes[o.mode], HasSpec: o.recorded == m.spec, Superseded: o.desired != m.spec,
 			Paused:       reason(o.paused, "the MachineDeployment is paused"),
 			ClosedWindow: reason(o.windowClosed, "the window is closed"),
-			Obstacle:     reason(o.needsReplacement(), "the host needs a replacement"),
+			Problem:      reason(o.needsReplacement(), "the host needs a replacement"),
 		},
 	}
 	f.Attempt.Desired = m.record != none && m.target == m.spec

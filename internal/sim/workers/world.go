@@ -100,8 +100,8 @@ type objects struct {
 	paused  bool
 	// windowClosed is true while an update has to wait for a maintenance window.
 	windowClosed bool
-	// obstacle is true if the change needs a replacement, and skew if newSpec is newer than the servers.
-	obstacle, skew bool
+	// replacementReason is true if the change needs a replacement, and skew if newSpec is newer than the servers.
+	replacementReason, skew bool
 	// recorded is the state of the host by its Secret.
 	recorded spec
 	rotating bool

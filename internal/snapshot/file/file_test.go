@@ -51,7 +51,7 @@ func TestSnapshotOfRKE2(t *testing.T) {
 	g.Expect(facts.Keys).To(BeNumerically(">", 100))
 	g.Expect(facts.Size).To(BeNumerically(">", 500_000))
 	for _, purpose := range secrets.Purposes(false) {
-		pair := identity.Authorities[purpose]
+		pair := identity.CAs[purpose]
 		g.Expect(pair.Problem(time.Unix(1_798_100_000, 0))).To(BeEmpty(), string(purpose))
 	}
 	g.Expect(string(identity.ServiceAccountKey)).To(ContainSubstring("PRIVATE KEY"))

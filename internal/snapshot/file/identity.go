@@ -54,7 +54,7 @@ func open(sealed []byte, token, hash string) (Identity, error) {
 	}
 	files.setPassword(password)
 	identity := Identity{
-		Authorities: map[secrets.Purpose]secrets.CAPair{}, ServiceAccountKey: files["ServiceKey"].Content,
+		CAs: map[secrets.Purpose]secrets.CAPair{}, ServiceAccountKey: files["ServiceKey"].Content,
 		AgentToken: passwordOf(users(files[usersFile].Content), secrets.AgentUser),
 	}
 	for purpose, name := range map[secrets.Purpose]string{
@@ -64,7 +64,7 @@ func open(sealed []byte, token, hash string) (Identity, error) {
 		if len(pair.Cert) == 0 || len(pair.Key) == 0 {
 			return Identity{}, ErrNoIdentity
 		}
-		identity.Authorities[purpose] = pair
+		identity.CAs[purpose] = pair
 	}
 	return identity, nil
 }

@@ -66,8 +66,8 @@ type Node struct {
 // Identity is the part of RKE2's bootstrap data that Drover knows, too. All of it
 // is secret.
 type Identity struct {
-	// Authorities are the certificate authorities, as in the Secrets of the cluster.
-	Authorities map[secrets.Purpose]secrets.CAPair
+	// CAs are the certificate authorities, as in the Secrets of the cluster.
+	CAs map[secrets.Purpose]secrets.CAPair
 	// ServiceAccountKey is the key that signs the tokens of service accounts, in PEM
 	// format.
 	ServiceAccountKey []byte

@@ -34,7 +34,7 @@ const (
 //
 // The copy has no history, no free pages and no alarms, so a database that was at its
 // quota accepts writes again. The copy also lacks the Nodes of servers; see
-// formerServers. If Prepare fails, out is not written.
+// previousServers. If Prepare fails, out is not written.
 func Prepare(ctx context.Context, in, out string) error { return prepare(ctx, in, out, nil) }
 
 func prepare(ctx context.Context, in, out string, sealed []byte) error {
@@ -62,10 +62,10 @@ func prepare(ctx context.Context, in, out string, sealed []byte) error {
 	return os.Rename(partial, out)
 }
 
-// formerServers returns the keys that tie the name of a server to its host. A restore
+// previousServers returns the keys that tie the name of a server to its host. A restore
 // replaces all servers. A new host with an old name would be refused for its password
 // (k3s-io/k3s: pkg/nodepassword), or would inherit the provider ID of the old host.
-func formerServers(nodes []Node) map[string]bool {
+func previousServers(nodes []Node) map[string]bool {
 	keys := map[string]bool{}
 	for _, n := range nodes {
 		if n.Server {
@@ -87,7 +87,7 @@ func (d *database) writeCopy(path string, facts Facts, sealed []byte, now time.T
 	if err != nil {
 		return err
 	}
-	w, omitted := &writer{db: db}, formerServers(facts.Nodes)
+	w, omitted := &writer{db: db}, previousServers(facts.Nodes)
 	err = d.tx.ForEach(func(name []byte, bucket *bbolt.Bucket) error {
 		if err := w.begin(name); err != nil {
 			return err

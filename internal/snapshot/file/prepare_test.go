@@ -166,7 +166,7 @@ func TestAlarmCorrupt(t *testing.T) {
 	m.Expect(file.Prepare(t.Context(), saved, saved+".out")).To(refused)
 }
 
-func TestCopyLacksFormerServers(t *testing.T) {
+func TestCopyLacksPreviousServers(t *testing.T) {
 	m := startMember(t)
 	var omitted []string
 	for name, role := range map[string]string{"cp": "control-plane", "only-etcd": "etcd", "cp-worker": "worker", "encrypted": ""} {

@@ -44,12 +44,12 @@ func (f Facts) Prepare(ctx context.Context, token, in, out string) error {
 func (f sharedFiles) setPassword(password string) bool {
 	file := f[usersFile]
 	rows := users(file.Content)
-	former := passwordOf(rows, secrets.ServerUser)
-	if former == "" || former == password {
+	previous := passwordOf(rows, secrets.ServerUser)
+	if previous == "" || previous == password {
 		return false
 	}
 	for _, row := range rows {
-		if row[0] == former {
+		if row[0] == previous {
 			row[0] = password
 		}
 	}

@@ -88,11 +88,11 @@ func (s Storage) Settings(ctx context.Context, namespace string, s3 *controlplan
 	for key, value := range credentials {
 		data[key] = []byte(text.Line(value))
 	}
-	authority, err := s.referenced(ctx, namespace, s3.EndpointCASecret, map[string]string{"ca.pem": "etcd-s3-endpoint-ca"})
+	ca, err := s.referenced(ctx, namespace, s3.EndpointCASecret, map[string]string{"ca.pem": "etcd-s3-endpoint-ca"})
 	if err != nil {
 		return nil, fmt.Errorf("%s.endpointCAsecret: %w", field, err)
 	}
-	for key, value := range authority {
+	for key, value := range ca {
 		data[key] = text.Certificates(value)
 	}
 	return data, nil

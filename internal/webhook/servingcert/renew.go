@@ -19,18 +19,18 @@ const (
 	// trustKey is the key of the authority's certificate, followed by the previous
 	// authority's certificate while that authority may still be in use.
 	trustKey = "ca.crt"
-	// authorityKeyKey is the key of the authority's private key.
-	authorityKeyKey = "ca.key"
+	// caKeyKey is the key of the authority's private key.
+	caKeyKey = "ca.key"
 )
 
 const (
-	authorityLife = 10 * 365 * 24 * time.Hour
-	servingLife   = 365 * 24 * time.Hour
+	caLife      = 10 * 365 * 24 * time.Hour
+	servingLife = 365 * 24 * time.Hour
 	// servingReserve is the remaining validity at which a certificate is renewed.
 	servingReserve = 90 * 24 * time.Hour
-	// authorityReserve is the remaining validity at which the authority is renewed.
+	// caReserve is the remaining validity at which the authority is renewed.
 	// No certificate is valid longer than its authority.
-	authorityReserve = servingLife
+	caReserve = servingLife
 	// backdated compensates for differences between the clocks of API servers.
 	backdated = time.Hour
 )
@@ -43,22 +43,22 @@ func (o Options) renew(data map[string][]byte, now time.Time) (map[string][]byte
 	if data == nil {
 		data = map[string][]byte{}
 	}
-	authority, changed := o.authority(data, now), false
-	if authority == nil {
+	ca, changed := o.ca(data, now), false
+	if ca == nil {
 		var err error
-		if authority, err = issuer.CreateCACert(now.Add(-backdated), now.Add(authorityLife)); err != nil {
+		if ca, err = issuer.CreateCACert(now.Add(-backdated), now.Add(caLife)); err != nil {
 			return nil, false, fmt.Errorf("failed to create a CA for the webhooks: %w", err)
 		}
-		data[trustKey] = append(bytes.Clone(authority.CertPEM), stillTrusted(data[trustKey], now)...)
-		data[authorityKeyKey] = authority.KeyPEM
+		data[trustKey] = append(bytes.Clone(ca.CertPEM), stillTrusted(data[trustKey], now)...)
+		data[caKeyKey] = ca.KeyPEM
 		changed = true
 	}
-	valid, err := rotator.ValidCert(authority.CertPEM, data[corev1.TLSCertKey], data[corev1.TLSPrivateKeyKey],
+	valid, err := rotator.ValidCert(ca.CertPEM, data[corev1.TLSCertKey], data[corev1.TLSPrivateKeyKey],
 		issuer.DNSName, issuer.ExtKeyUsages, now.Add(servingReserve))
 	if err == nil && valid {
 		return data, changed, nil
 	}
-	certificate, key, err := issuer.CreateCertPEM(authority, now.Add(-backdated), now.Add(servingLife))
+	certificate, key, err := issuer.CreateCertPEM(ca, now.Add(-backdated), now.Add(servingLife))
 	if err != nil {
 		return nil, false, fmt.Errorf("failed to issue a certificate for the webhooks: %w", err)
 	}
@@ -66,19 +66,19 @@ func (o Options) renew(data map[string][]byte, now time.Time) (map[string][]byte
 	return data, true, nil
 }
 
-// authority returns the authority in the Secret, nil if no authority can sign a
+// ca returns the authority in the Secret, nil if no authority can sign a
 // certificate now.
-func (o Options) authority(data map[string][]byte, now time.Time) *rotator.KeyPairArtifacts {
+func (o Options) ca(data map[string][]byte, now time.Time) *rotator.KeyPairArtifacts {
 	block, _ := pem.Decode(data[trustKey])
 	if block == nil {
 		return nil
 	}
 	certificate := pem.EncodeToMemory(block)
-	valid, err := rotator.ValidCert(certificate, certificate, data[authorityKeyKey], o.Secret, nil, now.Add(authorityReserve))
+	valid, err := rotator.ValidCert(certificate, certificate, data[caKeyKey], o.Secret, nil, now.Add(caReserve))
 	if err != nil || !valid {
 		return nil
 	}
-	pair, err := tls.X509KeyPair(certificate, data[authorityKeyKey])
+	pair, err := tls.X509KeyPair(certificate, data[caKeyKey])
 	if err != nil {
 		return nil
 	}
@@ -86,13 +86,13 @@ func (o Options) authority(data map[string][]byte, now time.Time) *rotator.KeyPa
 	if !ok || !pair.Leaf.IsCA {
 		return nil
 	}
-	return &rotator.KeyPairArtifacts{Cert: pair.Leaf, Key: key, CertPEM: certificate, KeyPEM: data[authorityKeyKey]}
+	return &rotator.KeyPairArtifacts{Cert: pair.Leaf, Key: key, CertPEM: certificate, KeyPEM: data[caKeyKey]}
 }
 
 // due returns when the next renewal is due.
 func due(data map[string][]byte) (time.Time, error) {
 	var next time.Time
-	for key, reserve := range map[string]time.Duration{corev1.TLSCertKey: servingReserve, trustKey: authorityReserve} {
+	for key, reserve := range map[string]time.Duration{corev1.TLSCertKey: servingReserve, trustKey: caReserve} {
 		block, _ := pem.Decode(data[key])
 		if block == nil {
 			return time.Time{}, fmt.Errorf("no certificate under the key %s", key)

@@ -58,9 +58,9 @@ func TestRenew(t *testing.T) {
 		t.Fatal(err)
 	}
 	for name, c := range map[string]struct {
-		data                     map[string][]byte
-		at                       time.Time
-		newServing, newAuthority bool
+		data              map[string][]byte
+		at                time.Time
+		newServing, newCA bool
 	}{
 		"good":                            {first, begin, false, false},
 		"good for 91 days":                {first, begin.Add(274 * day), false, false},
@@ -74,13 +74,13 @@ func TestRenew(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			data, changed := renewed(t, c.data, c.at)
-			if changed != (c.newServing || c.newAuthority) {
+			if changed != (c.newServing || c.newCA) {
 				t.Errorf("changed: %v", changed)
 			}
 			if got := !bytes.Equal(data[corev1.TLSCertKey], c.data[corev1.TLSCertKey]); got != c.newServing {
 				t.Errorf("new certificate: %v", got)
 			}
-			if got := !bytes.Equal(data[authorityKeyKey], c.data[authorityKeyKey]); got != c.newAuthority {
+			if got := !bytes.Equal(data[caKeyKey], c.data[caKeyKey]); got != c.newCA {
 				t.Errorf("new authority: %v", got)
 			}
 			verify(t, data[trustKey], data[corev1.TLSCertKey], c.at)
@@ -93,12 +93,12 @@ func TestRenew(t *testing.T) {
 
 // Replicas that have not seen a new authority serve with certificates of the
 // one before: both are trusted, and no more than both.
-func TestTwoAuthoritiesAreTrusted(t *testing.T) {
+func TestTwoCAsAreTrusted(t *testing.T) {
 	begin := time.Now()
 	first, _ := renewed(t, nil, begin)
 	data := first
 	for year := range 2 {
-		at := begin.Add(time.Duration(year+1) * (authorityLife - authorityReserve + 24*time.Hour))
+		at := begin.Add(time.Duration(year+1) * (caLife - caReserve + 24*time.Hour))
 		before := data
 		data, _ = renewed(t, data, at)
 		verify(t, data[trustKey], data[corev1.TLSCertKey], at)

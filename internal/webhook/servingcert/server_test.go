@@ -183,8 +183,8 @@ func TestConflicts(t *testing.T) {
 // shortLived replaces the certificate by one that ends tomorrow.
 func shortLived(t *testing.T, o Options, data map[string][]byte) map[string][]byte {
 	t.Helper()
-	authority := o.authority(data, time.Now())
-	certificate, key, err := o.issuer().CreateCertPEM(authority, time.Now().Add(-time.Hour), time.Now().Add(24*time.Hour))
+	ca := o.ca(data, time.Now())
+	certificate, key, err := o.issuer().CreateCertPEM(ca, time.Now().Add(-time.Hour), time.Now().Add(24*time.Hour))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -181,11 +181,11 @@ func scheme(t *testing.T) *runtime.Scheme {
 // secrets creates the Secrets that a server requires, with the etcd authority of the real members.
 func (w *World) secrets() {
 	w.t.Helper()
-	other := etcdtest.NewAuthority(w.t, w.t.TempDir())
+	other := etcdtest.NewCA(w.t, w.t.TempDir())
 	for _, purpose := range secrets.Purposes(false) {
 		a := other
 		if purpose == secrets.EtcdCA && w.Etcd != nil {
-			a = w.Etcd.Authority
+			a = w.Etcd.CA
 		}
 		w.AddSecret(secrets.CAName("c", purpose), map[string][]byte{secrets.CertKey: a.Certificate, secrets.PrivateKeyKey: a.Key})
 	}

@@ -47,8 +47,8 @@ func (c *Connector) APIServerExpiry(ctx context.Context, s *scope.Scope, node st
 // certificate. The authority must have signed the certificate, but the
 // certificate may have expired. No data are sent, so the name in the certificate
 // does not matter.
-func servingExpiry(ctx context.Context, conn net.Conn, authority []byte) (time.Time, error) {
-	roots, err := secrets.Pool(authority)
+func servingExpiry(ctx context.Context, conn net.Conn, ca []byte) (time.Time, error) {
+	roots, err := secrets.Pool(ca)
 	if err != nil {
 		return time.Time{}, err
 	}

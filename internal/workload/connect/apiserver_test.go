@@ -15,24 +15,24 @@ import (
 	"time"
 )
 
-// authority signs serving certificates.
-type authority struct {
+// ca signs serving certificates.
+type ca struct {
 	key  *ecdsa.PrivateKey
 	cert *x509.Certificate
 }
 
-func newAuthority(t *testing.T) authority {
+func newCA(t *testing.T) ca {
 	t.Helper()
-	a := authority{}
+	a := ca{}
 	a.key, a.cert = a.issue(t, &x509.Certificate{IsCA: true, BasicConstraintsValid: true, KeyUsage: x509.KeyUsageCertSign, NotAfter: time.Now().AddDate(10, 0, 0)})
 	return a
 }
 
-func (a authority) pem() []byte {
+func (a ca) pem() []byte {
 	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: a.cert.Raw})
 }
 
-func (a authority) issue(t *testing.T, template *x509.Certificate) (*ecdsa.PrivateKey, *x509.Certificate) {
+func (a ca) issue(t *testing.T, template *x509.Certificate) (*ecdsa.PrivateKey, *x509.Certificate) {
 	t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
@@ -57,7 +57,7 @@ func (a authority) issue(t *testing.T, template *x509.Certificate) (*ecdsa.Priva
 
 // serve shakes hands at the other end of the returned connection, with a
 // certificate that ends at the given time.
-func (a authority) serve(t *testing.T, end time.Time) net.Conn {
+func (a ca) serve(t *testing.T, end time.Time) net.Conn {
 	t.Helper()
 	key, cert := a.issue(t, &x509.Certificate{NotAfter: end, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}, DNSNames: []string{"kubernetes"}})
 	near, far := net.Pipe()
@@ -71,10 +71,10 @@ func (a authority) serve(t *testing.T, end time.Time) net.Conn {
 }
 
 func TestServingExpiry(t *testing.T) {
-	ours, other := newAuthority(t), newAuthority(t)
+	ours, other := newCA(t), newCA(t)
 	later, past := time.Now().AddDate(0, 3, 0).Truncate(time.Second), time.Now().AddDate(0, -3, 0).Truncate(time.Second)
 	for name, c := range map[string]struct {
-		by   authority
+		by   ca
 		end  time.Time
 		good bool
 	}{
@@ -99,7 +99,7 @@ func TestSilentServer(t *testing.T) {
 	defer func() { _ = far.Close() }()
 	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 	defer cancel()
-	if _, err := servingExpiry(ctx, near, newAuthority(t).pem()); err == nil {
+	if _, err := servingExpiry(ctx, near, newCA(t).pem()); err == nil {
 		t.Error("a certificate of nobody")
 	}
 }

@@ -82,8 +82,8 @@ func (c *Connector) members(ctx context.Context, s *scope.Scope, suffix string, 
 	if err != nil {
 		return nil, err
 	}
-	authority := etcd.Authority{Certificate: ca.Cert, Key: ca.Key}
-	return c.Members.Cluster(string(s.Cluster.UID)+suffix, authority, routes...)
+	etcdCA := etcd.CA{Certificate: ca.Cert, Key: ca.Key}
+	return c.Members.Cluster(string(s.Cluster.UID)+suffix, etcdCA, routes...)
 }
 
 // routes returns the routes to a member. The route that works in most networks

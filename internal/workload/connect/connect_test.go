@@ -31,7 +31,7 @@ func TestMemberOfAMachineWithoutANode(t *testing.T) {
 	g.Expect(conn.RemoteAddr().String()).To(Equal(member.Addr().String()))
 	g.Expect(conn.Close()).To(Succeed())
 
-	access, err := etcd.NewPool(nil).Cluster("uid", etcdtest.NewAuthority(t, t.TempDir()), routes...)
+	access, err := etcd.NewPool(nil).Cluster("uid", etcdtest.NewCA(t, t.TempDir()), routes...)
 	g.Expect(err).NotTo(HaveOccurred())
 	_, err = access.Status(t.Context(), etcd.MachineTarget("new"))
 	g.Expect(err).To(MatchError(etcd.ErrUnreachable))

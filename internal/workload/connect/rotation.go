@@ -24,12 +24,12 @@ func (c *Connector) Supervisor(ctx context.Context, s *scope.Scope, machine stri
 	if m == nil {
 		return supervisor.Client{}, fmt.Errorf("the control plane has no Machine %s", machine)
 	}
-	authority, err := secrets.LookupCA(ctx, c.Secrets, s.ClusterKey(), secrets.ServerCA)
+	ca, err := secrets.LookupCA(ctx, c.Secrets, s.ClusterKey(), secrets.ServerCA)
 	if err != nil {
 		return supervisor.Client{}, err
 	}
 	tokens, err := tokensOf(ctx, c.Secrets, s)
-	out := supervisor.Client{Authority: authority.Cert, Tokens: tokens}
+	out := supervisor.Client{CA: ca.Cert, Tokens: tokens}
 	if c.SupervisorRoutes != nil {
 		out.Routes = c.SupervisorRoutes(machine)
 		return out, err

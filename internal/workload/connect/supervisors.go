@@ -20,12 +20,12 @@ func (s *Session) ListFromSupervisors(ctx context.Context) ([]etcd.Member, error
 	return firstResponse(ctx, s.connector.Secrets, s.scope, "the member list", supervisor.Members)
 }
 
-// EtcdAuthorities requests the certificate authorities for etcd's clients and
+// EtcdCAs requests the certificate authorities for etcd's clients and
 // peers from the supervisors. The results are secret.
-func (c *Connector) EtcdAuthorities(ctx context.Context, s *scope.Scope) (clients, peers secrets.CAPair, err error) {
+func (c *Connector) EtcdCAs(ctx context.Context, s *scope.Scope) (clients, peers secrets.CAPair, err error) {
 	type pairs struct{ clients, peers secrets.CAPair }
-	got, err := firstResponse(ctx, c.Secrets, s, "etcd's CAs", func(ctx context.Context, url string, authority []byte, token string) (p pairs, err error) {
-		p.clients, p.peers, err = supervisor.EtcdAuthorities(ctx, url, authority, token)
+	got, err := firstResponse(ctx, c.Secrets, s, "etcd's CAs", func(ctx context.Context, url string, ca []byte, token string) (p pairs, err error) {
+		p.clients, p.peers, err = supervisor.EtcdCAs(ctx, url, ca, token)
 		return p, err
 	})
 	return got.clients, got.peers, err
@@ -35,10 +35,10 @@ func (c *Connector) EtcdAuthorities(ctx context.Context, s *scope.Scope) (client
 // simultaneously, at all their addresses, and returns the first successful
 // response.
 func firstResponse[T any](ctx context.Context, r client.Reader, s *scope.Scope, what string,
-	ask func(ctx context.Context, url string, authority []byte, token string) (T, error),
+	ask func(ctx context.Context, url string, ca []byte, token string) (T, error),
 ) (T, error) {
 	var none T
-	authority, err := secrets.LookupCA(ctx, r, s.ClusterKey(), secrets.ServerCA)
+	ca, err := secrets.LookupCA(ctx, r, s.ClusterKey(), secrets.ServerCA)
 	if err != nil {
 		return none, err
 	}
@@ -61,7 +61,7 @@ func firstResponse[T any](ctx context.Context, r client.Reader, s *scope.Scope, 
 	answers := make(chan answer, len(urls))
 	for _, url := range urls {
 		go func() {
-			value, err := supervisor.WithTokens(tokens, func(token string) (T, error) { return ask(ctx, url, authority.Cert, token) })
+			value, err := supervisor.WithTokens(tokens, func(token string) (T, error) { return ask(ctx, url, ca.Cert, token) })
 			answers <- answer{value, err}
 		}()
 	}

@@ -46,9 +46,9 @@ func withSecrets(t *testing.T) client.Client {
 
 // One server that answers is enough, whatever the others do.
 func TestTheFirstSupervisorThatAnswersIsHeard(t *testing.T) {
-	ask := func(ctx context.Context, url string, authority []byte, token string) (string, error) {
+	ask := func(ctx context.Context, url string, ca []byte, token string) (string, error) {
 		switch {
-		case len(authority) == 0 || token == "":
+		case len(ca) == 0 || token == "":
 			return "", errors.New("asked without credentials")
 		case url == "https://10.0.0.1:9345":
 			return "", errors.New("connection refused")

@@ -31,9 +31,9 @@ const (
 	clockSkew = 10 * time.Minute
 )
 
-// Authority is the certificate authority of a cluster's etcd, as in the
+// CA is the certificate authority of a cluster's etcd, as in the
 // Secret <cluster>-etcd.
-type Authority struct {
+type CA struct {
 	// Certificate and Key are in PEM format. The key may be RSA or EC, in any
 	// common encoding.
 	Certificate, Key []byte
@@ -41,7 +41,7 @@ type Authority struct {
 
 // fingerprint returns a hash that identifies the authority without revealing the
 // key.
-func (a Authority) fingerprint() string {
+func (a CA) fingerprint() string {
 	sum := sha256.New()
 	sum.Write(a.Certificate)
 	key := sha256.Sum256(a.Key)
@@ -51,22 +51,22 @@ func (a Authority) fingerprint() string {
 
 // issuer creates and renews the client certificate for one cluster.
 type issuer struct {
-	authority *x509.Certificate
-	key       crypto.Signer
-	roots     *x509.CertPool
-	now       func() time.Time
+	ca    *x509.Certificate
+	key   crypto.Signer
+	roots *x509.CertPool
+	now   func() time.Time
 
 	mu      sync.Mutex
 	current *tls.Certificate
 	expires time.Time
 }
 
-func newIssuer(a Authority, now func() time.Time) (*issuer, error) {
+func newIssuer(a CA, now func() time.Time) (*issuer, error) {
 	roots := x509.NewCertPool()
 	if !roots.AppendCertsFromPEM(a.Certificate) {
 		return nil, errors.New("etcd CA: tls.crt does not contain a certificate")
 	}
-	authority, err := parseCertificate(a.Certificate)
+	ca, err := parseCertificate(a.Certificate)
 	if err != nil {
 		return nil, fmt.Errorf("etcd CA: tls.crt: %w", err)
 	}
@@ -79,7 +79,7 @@ func newIssuer(a Authority, now func() time.Time) (*issuer, error) {
 	if !ok {
 		return nil, errors.New("etcd CA: the key in tls.key can't sign certificates")
 	}
-	return &issuer{authority: authority, key: key, roots: roots, now: now}, nil
+	return &issuer{ca: ca, key: key, roots: roots, now: now}, nil
 }
 
 func (i *issuer) tlsConfig() *tls.Config {
@@ -136,9 +136,9 @@ func (i *issuer) issue(now time.Time) (*tls.Certificate, error) {
 		KeyUsage:     x509.KeyUsageDigitalSignature,
 		ExtKeyUsage:  []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth},
 	}
-	der, err := x509.CreateCertificate(rand.Reader, template, i.authority, key.Public(), i.key)
+	der, err := x509.CreateCertificate(rand.Reader, template, i.ca, key.Public(), i.key)
 	if err != nil {
 		return nil, err
 	}
-	return &tls.Certificate{Certificate: [][]byte{der, i.authority.Raw}, PrivateKey: key}, nil
+	return &tls.Certificate{Certificate: [][]byte{der, i.ca.Raw}, PrivateKey: key}, nil
 }

@@ -15,7 +15,7 @@ import (
 	. "github.com/onsi/gomega"
 )
 
-func authority(t *testing.T, ec bool) Authority {
+func ca(t *testing.T, ec bool) CA {
 	t.Helper()
 	template := &x509.Certificate{
 		SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: "etcd-server-ca"},
@@ -38,7 +38,7 @@ func authority(t *testing.T, ec bool) Authority {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return Authority{
+	return CA{
 		Certificate: pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}),
 		Key:         pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: key}),
 	}
@@ -49,7 +49,7 @@ func TestClientCertificate(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			g := NewWithT(t)
 			now := time.Now()
-			i, err := newIssuer(authority(t, ec), func() time.Time { return now })
+			i, err := newIssuer(ca(t, ec), func() time.Time { return now })
 			g.Expect(err).NotTo(HaveOccurred())
 			first, err := i.certificate()
 			g.Expect(err).NotTo(HaveOccurred())
@@ -73,10 +73,10 @@ func TestClientCertificate(t *testing.T) {
 	}
 }
 
-func TestUnreadableAuthority(t *testing.T) {
+func TestUnreadableCA(t *testing.T) {
 	g := NewWithT(t)
-	good := authority(t, true)
-	for _, a := range []Authority{{}, {Certificate: good.Certificate}, {Certificate: good.Certificate, Key: []byte("hunter2")}, {Key: good.Key}} {
+	good := ca(t, true)
+	for _, a := range []CA{{}, {Certificate: good.Certificate}, {Certificate: good.Certificate, Key: []byte("hunter2")}, {Key: good.Key}} {
 		_, err := newIssuer(a, time.Now)
 		g.Expect(err).To(HaveOccurred())
 		g.Expect(err.Error()).NotTo(ContainSubstring("hunter2"))

@@ -26,7 +26,7 @@ func TestIdleConnectionsAreClosed(t *testing.T) {
 	g.Expect(c.Dialled("n0")).To(Equal(before+1), "one connection serves all calls")
 
 	now = now.Add(10 * time.Minute)
-	_, err := pool.Cluster("other", c.Authority, c.Route())
+	_, err := pool.Cluster("other", c.CA, c.Route())
 	g.Expect(err).NotTo(HaveOccurred())
 	_, err = c.Access(pool).Status(t.Context(), "n0")
 	g.Expect(err).NotTo(HaveOccurred())
@@ -43,7 +43,7 @@ func TestUnusedTunnelIsClosed(t *testing.T) {
 		conn, err := c.Dial(ctx, node)
 		return tunnel{Conn: conn, closed: closed}, err
 	}
-	access, err := etcd.NewPool(time.Now).Cluster("uid-1", c.Authority, route)
+	access, err := etcd.NewPool(time.Now).Cluster("uid-1", c.CA, route)
 	g.Expect(err).NotTo(HaveOccurred())
 	ctx := workload.WithTimeouts(t.Context(), workload.Timeouts{Dial: 3 * time.Second, Call: 2 * time.Second})
 	for range 2 {
@@ -68,7 +68,7 @@ func TestUnusedConnectionsAreClosedOnRequest(t *testing.T) {
 		return tunnel{Conn: conn, closed: closed}, err
 	}
 	pool := etcd.NewPool(time.Now)
-	access, err := pool.Cluster("uid-1", c.Authority, route)
+	access, err := pool.Cluster("uid-1", c.CA, route)
 	g.Expect(err).NotTo(HaveOccurred())
 	_, err = access.Status(t.Context(), "n0")
 	g.Expect(err).NotTo(HaveOccurred())

@@ -34,7 +34,7 @@ func tunnelWith(failure error) etcd.Dialer {
 
 // ErrNotRunning is proof that a member is down, so no other failure may look like it.
 func TestOnlyAKubeletProvesThatEtcdIsNotRunning(t *testing.T) {
-	authority := etcdtest.NewAuthority(t, t.TempDir())
+	ca := etcdtest.NewCA(t, t.TempDir())
 	closedPort := func(ctx context.Context, _ string) (net.Conn, error) {
 		return (&net.Dialer{}).DialContext(ctx, "tcp", "127.0.0.1:0") // nothing can listen on this port
 	}
@@ -49,7 +49,7 @@ func TestOnlyAKubeletProvesThatEtcdIsNotRunning(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			g := NewWithT(t)
-			access, err := etcd.NewPool(time.Now).Cluster("uid-1", authority, etcd.Route{Path: model.PortForward, Dial: c.dial})
+			access, err := etcd.NewPool(time.Now).Cluster("uid-1", ca, etcd.Route{Path: model.PortForward, Dial: c.dial})
 			g.Expect(err).NotTo(HaveOccurred())
 			ctx := workload.WithTimeouts(t.Context(), workload.Timeouts{Dial: time.Hour, Call: time.Hour})
 			_, ofStatus := access.Status(ctx, "n0")

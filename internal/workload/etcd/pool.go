@@ -44,11 +44,11 @@ func NewPool(now func() time.Time) *Pool {
 // Cluster object, because names can be reused. If the authority has changed, all
 // existing connections are closed. The routes, at least one, apply to new
 // connections, and the first route is preferred.
-func (p *Pool) Cluster(uid string, authority Authority, routes ...Route) (*Cluster, error) {
+func (p *Pool) Cluster(uid string, ca CA, routes ...Route) (*Cluster, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.closeIdle()
-	print := authority.fingerprint()
+	print := ca.fingerprint()
 	if c, ok := p.clusters[uid]; ok {
 		if c.fingerprint == print {
 			c.use(routes)
@@ -57,7 +57,7 @@ func (p *Pool) Cluster(uid string, authority Authority, routes ...Route) (*Clust
 		c.close()
 		delete(p.clusters, uid)
 	}
-	issuer, err := newIssuer(authority, p.now)
+	issuer, err := newIssuer(ca, p.now)
 	if err != nil {
 		return nil, err
 	}

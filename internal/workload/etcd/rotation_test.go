@@ -28,8 +28,8 @@ func TestRotationWhileThePoolRuns(t *testing.T) {
 	g.Eventually(answers, "20s", "100ms").Should(Succeed())
 
 	t.Log("another authority: who still has the old Secret does not get in")
-	old := c.Authority
-	c.RotateAuthority()
+	old := c.CA
+	c.RotateCA()
 	c.Restart(c.Members[0])
 	g.Eventually(answers, "20s", "100ms").Should(Succeed())
 	stale, err := pool.Cluster("uid-1", old, c.Route())

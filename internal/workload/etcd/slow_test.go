@@ -25,7 +25,7 @@ func TestFailedCallDoesNotShortenTheNext(t *testing.T) {
 		time.Sleep(6 * 280 * time.Millisecond) // the round trips of a first call
 		return c.Dial(ctx, node)
 	}
-	access, err := etcd.NewPool(nil).Cluster("uid-1", c.Authority, route)
+	access, err := etcd.NewPool(nil).Cluster("uid-1", c.CA, route)
 	g.Expect(err).NotTo(HaveOccurred())
 	g.Expect(access.Status(t.Context(), "n0")).Error().To(MatchError(etcd.ErrUnreachable))
 	g.Expect(access.Status(t.Context(), "n0")).To(HaveField("Leader", Not(BeZero())))

@@ -55,7 +55,7 @@ func TestCertificatesNeedProof(t *testing.T) {
 	}
 }
 
-func TestSupervisorThatTakesItsFormerKeyBackStartsAgain(t *testing.T) {
+func TestSupervisorThatTakesItsPreviousKeyBackStartsAgain(t *testing.T) {
 	t.Parallel()
 	for lost, want := range map[int]State{3: Succeeded, 4: Failed} {
 		h := newFakeHost(t, "server")

@@ -30,8 +30,8 @@ type Route func(ctx context.Context) (net.Conn, error)
 type Client struct {
 	// Routes are tried in order until a TLS handshake succeeds. A request uses one connection and is never sent again.
 	Routes []Route
-	// Authority is the server CA in PEM format.
-	Authority []byte
+	// CA is the server CA in PEM format.
+	CA []byte
 	// Tokens are tried in order until the supervisor accepts one. They are secret.
 	Tokens []string
 	// user is empty for the user of servers.
@@ -100,7 +100,7 @@ func (c Client) put(ctx context.Context, path string, value any) error {
 }
 
 func (c Client) send(ctx context.Context, method, path string, body []byte) ([]byte, error) {
-	roots, err := secrets.Pool(c.Authority)
+	roots, err := secrets.Pool(c.CA)
 	if err != nil {
 		return nil, err
 	}

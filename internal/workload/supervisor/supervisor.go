@@ -34,8 +34,8 @@ func URL(host string) string {
 // Ping checks whether the supervisor at a URL responds. The request needs no
 // credentials. The server's certificate must be signed by the authority, which
 // is in PEM format.
-func Ping(ctx context.Context, url string, authority []byte) error {
-	_, err := get(ctx, url+"/ping", authority, "")
+func Ping(ctx context.Context, url string, ca []byte) error {
+	_, err := get(ctx, url+"/ping", ca, "")
 	return err
 }
 
@@ -43,12 +43,12 @@ func Ping(ctx context.Context, url string, authority []byte) error {
 // join token of servers, and no error contains any part of the token. RKE2
 // returns a linearizable list from its own member (GET /db/info in k3s), and
 // status 500 after 2 seconds.
-func Members(ctx context.Context, url string, authority []byte, token string) ([]etcd.Member, error) {
+func Members(ctx context.Context, url string, ca []byte, token string) ([]etcd.Member, error) {
 	password, err := secrets.Password(token)
 	if err != nil {
 		return nil, err
 	}
-	body, err := get(ctx, url+"/db/info", authority, password)
+	body, err := get(ctx, url+"/db/info", ca, password)
 	if err != nil {
 		return nil, err
 	}
@@ -72,19 +72,19 @@ func Members(ctx context.Context, url string, authority []byte, token string) ([
 	return out, nil
 }
 
-// EtcdAuthorities requests the certificate authorities of etcd from the
+// EtcdCAs requests the certificate authorities of etcd from the
 // supervisor at a URL: the authority for clients and servers, and the authority
 // for peers. The results are secret, and no error contains any part of them.
 //
 // RKE2 returns these files to every server that joins, with the names of k3s's
 // ControlRuntimeBootstrap (GET /v1-rke2/server-bootstrap in k3s's
 // pkg/bootstrap).
-func EtcdAuthorities(ctx context.Context, url string, authority []byte, token string) (clients, peers secrets.CAPair, err error) {
+func EtcdCAs(ctx context.Context, url string, ca []byte, token string) (clients, peers secrets.CAPair, err error) {
 	password, err := secrets.Password(token)
 	if err != nil {
 		return clients, peers, err
 	}
-	body, err := get(ctx, url+"/v1-rke2/server-bootstrap", authority, password)
+	body, err := get(ctx, url+"/v1-rke2/server-bootstrap", ca, password)
 	if err != nil {
 		return clients, peers, err
 	}
@@ -105,8 +105,8 @@ func EtcdAuthorities(ctx context.Context, url string, authority []byte, token st
 	return clients, peers, nil
 }
 
-func get(ctx context.Context, url string, authority []byte, password string) ([]byte, error) {
-	roots, err := secrets.Pool(authority)
+func get(ctx context.Context, url string, ca []byte, password string) ([]byte, error) {
+	roots, err := secrets.Pool(ca)
 	if err != nil {
 		return nil, err
 	}

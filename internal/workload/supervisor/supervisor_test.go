@@ -13,7 +13,7 @@ import (
 )
 
 // start is a supervisor with the password "pw", and with one answer.
-func start(t *testing.T, answer string) (url string, authority []byte) {
+func start(t *testing.T, answer string) (url string, ca []byte) {
 	t.Helper()
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /ping", func(w http.ResponseWriter, r *http.Request) {
@@ -37,9 +37,9 @@ func start(t *testing.T, answer string) (url string, authority []byte) {
 
 func TestMembers(t *testing.T) {
 	const list = `{"members":[{"ID":17293822569102704642,"name":"n1-0000000a","peerURLs":["https://10.0.0.1:2380"],"clientURLs":["https://10.0.0.1:2379"]},{"ID":2,"isLearner":true}]}`
-	url, authority := start(t, list)
+	url, ca := start(t, list)
 	for _, token := range []string{"pw", "K10abc::server:pw"} {
-		got, err := supervisor.Members(t.Context(), url, authority, token)
+		got, err := supervisor.Members(t.Context(), url, ca, token)
 		want := []etcd.Member{{ID: 17293822569102704642, Name: "n1-0000000a", PeerURLs: []string{"https://10.0.0.1:2380"}}, {ID: 2, Learner: true}}
 		if err != nil || !reflect.DeepEqual(got, want) {
 			t.Errorf("%+v, %v", got, err)
@@ -57,8 +57,8 @@ func TestMembersFails(t *testing.T) {
 		"another version": {`[]`, "pw", "failed to parse the member list"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			url, authority := start(t, c.info)
-			_, err := supervisor.Members(t.Context(), url, authority, c.token)
+			url, ca := start(t, c.info)
+			_, err := supervisor.Members(t.Context(), url, ca, c.token)
 			if err == nil || !strings.Contains(err.Error(), c.want) || strings.Contains(err.Error(), "s3cret") {
 				t.Errorf("got %v", err)
 			}
@@ -67,8 +67,8 @@ func TestMembersFails(t *testing.T) {
 }
 
 func TestPing(t *testing.T) {
-	url, authority := start(t, "")
-	if err := supervisor.Ping(t.Context(), url, authority); err != nil {
+	url, ca := start(t, "")
+	if err := supervisor.Ping(t.Context(), url, ca); err != nil {
 		t.Error(err)
 	}
 	if err := supervisor.Ping(t.Context(), url, []byte("none")); err == nil {

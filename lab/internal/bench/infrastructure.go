@@ -98,10 +98,10 @@ func (i *infrastructure) machine(ctx context.Context, r reconcile.Request) (reco
 
 func (i *infrastructure) boot(ctx context.Context, m *clusterv1.Machine) (netip.Addr, error) {
 	server, etcd := &secret.Certificate{Purpose: secret.ClusterCA}, &secret.Certificate{Purpose: secret.EtcdCA}
-	authorities := secret.Certificates{server, etcd}
-	err := authorities.Lookup(ctx, i.client, client.ObjectKey{Namespace: m.Namespace, Name: m.Spec.ClusterName})
+	cas := secret.Certificates{server, etcd}
+	err := cas.Lookup(ctx, i.client, client.ObjectKey{Namespace: m.Namespace, Name: m.Spec.ClusterName})
 	if err == nil {
-		err = authorities.EnsureAllExist()
+		err = cas.EnsureAllExist()
 	}
 	if err != nil {
 		return netip.Addr{}, fmt.Errorf("read certificate authorities: %w", err)

@@ -7,7 +7,7 @@ import (
 	discoveryv1 "k8s.io/api/discovery/v1"
 )
 
-func TestFormerEndpointsRemainAsExcludedBackends(t *testing.T) {
+func TestPreviousEndpointsRemainAsExcludedBackends(t *testing.T) {
 	const a, b = "10.77.1.1", "10.77.1.2"
 	known := endpoints{}
 	for _, step := range []struct {

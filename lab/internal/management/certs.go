@@ -20,13 +20,13 @@ import (
 // validity is longer than any run of the laboratory.
 const validity = 365 * 24 * time.Hour
 
-// authority signs every certificate of the management cluster.
-type authority struct {
+// ca signs every certificate of the management cluster.
+type ca struct {
 	key  *ecdsa.PrivateKey
 	cert *x509.Certificate
 }
 
-func newAuthority() (*authority, error) {
+func newCA() (*ca, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		return nil, fmt.Errorf("make CA key: %w", err)
@@ -35,16 +35,16 @@ func newAuthority() (*authority, error) {
 	if err != nil {
 		return nil, fmt.Errorf("make CA certificate: %w", err)
 	}
-	return &authority{key: key, cert: cert}, nil
+	return &ca{key: key, cert: cert}, nil
 }
 
-func (a *authority) pem() []byte { return encode(a.cert.Raw) }
+func (a *ca) pem() []byte { return encode(a.cert.Raw) }
 
 // pair is a certificate with its key, both PEM.
 type pair struct{ cert, key []byte }
 
 // issue returns a certificate for a client, or for a server at these hosts: IP addresses and DNS names.
-func (a *authority) issue(subject pkix.Name, hosts ...string) (pair, error) {
+func (a *ca) issue(subject pkix.Name, hosts ...string) (pair, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		return pair{}, fmt.Errorf("make key of %s: %w", subject.CommonName, err)

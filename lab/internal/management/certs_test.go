@@ -8,7 +8,7 @@ import (
 )
 
 func TestCertificateIsForItsHosts(t *testing.T) {
-	a, err := newAuthority()
+	a, err := newCA()
 	if err != nil {
 		t.Fatal(err)
 	}

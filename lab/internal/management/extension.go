@@ -34,7 +34,7 @@ func (p *Plane) registerExtension(ctx context.Context, process provider.Process)
 	err = c.Create(ctx, &runtimev1.ExtensionConfig{
 		ObjectMeta: metav1.ObjectMeta{Name: process.Name},
 		Spec: runtimev1.ExtensionConfigSpec{ClientConfig: runtimev1.ClientConfig{
-			URL: "https://" + net.JoinHostPort(p.address(), strconv.Itoa(process.Webhook.Port)), CABundle: p.authority.pem(),
+			URL: "https://" + net.JoinHostPort(p.address(), strconv.Itoa(process.Webhook.Port)), CABundle: p.ca.pem(),
 		}},
 	})
 	if apierrors.IsAlreadyExists(err) {

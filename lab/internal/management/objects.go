@@ -48,7 +48,7 @@ func (p *Plane) InstallKinds(ctx context.Context, now ...*provider.Provider) err
 		return err
 	}
 	for _, which := range p.config.Providers {
-		found, err := which.CRDs(p.address(), p.authority.pem())
+		found, err := which.CRDs(p.address(), p.ca.pem())
 		if err != nil {
 			return err
 		}
@@ -84,7 +84,7 @@ func (p *Plane) PassToProvider(ctx context.Context, which *provider.Provider) er
 	if err != nil {
 		return err
 	}
-	definitions, err := which.CRDs(p.address(), p.authority.pem())
+	definitions, err := which.CRDs(p.address(), p.ca.pem())
 	if err != nil {
 		return err
 	}
@@ -129,7 +129,7 @@ func (p *Plane) applyKinds(ctx context.Context, which *provider.Provider) error 
 	if err != nil {
 		return err
 	}
-	definitions, err := which.CRDs(p.address(), p.authority.pem())
+	definitions, err := which.CRDs(p.address(), p.ca.pem())
 	if err != nil {
 		return err
 	}
@@ -150,11 +150,11 @@ func (p *Plane) applyKinds(ctx context.Context, which *provider.Provider) error 
 
 // replaceWebhooks changes configurations in place, so that no request passes without admission meanwhile.
 func (p *Plane) replaceWebhooks(ctx context.Context, c client.Client, old, next *provider.Provider) error {
-	before, err := old.Webhooks(p.address(), p.authority.pem())
+	before, err := old.Webhooks(p.address(), p.ca.pem())
 	if err != nil {
 		return err
 	}
-	after, err := next.Webhooks(p.address(), p.authority.pem())
+	after, err := next.Webhooks(p.address(), p.ca.pem())
 	if err != nil {
 		return err
 	}
@@ -176,7 +176,7 @@ func (p *Plane) replaceWebhooks(ctx context.Context, c client.Client, old, next 
 
 // createWebhooks creates the webhook configurations of a provider, which exist after a restart of the provider.
 func (p *Plane) createWebhooks(ctx context.Context, c client.Client, which *provider.Provider) error {
-	webhooks, err := which.Webhooks(p.address(), p.authority.pem())
+	webhooks, err := which.Webhooks(p.address(), p.ca.pem())
 	if err != nil {
 		return err
 	}

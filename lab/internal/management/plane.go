@@ -62,10 +62,10 @@ type Site interface {
 
 // Plane is a running management cluster.
 type Plane struct {
-	config    Config
-	place     runfolder.Plane
-	authority *authority
-	rest      *rest.Config
+	config Config
+	place  runfolder.Plane
+	ca     *ca
+	rest   *rest.Config
 }
 
 // Start starts etcd and the API server, and returns when the API responds. All processes end with ctx.
@@ -105,7 +105,7 @@ func (p *Plane) etcdState() string { return fmt.Sprintf("http://%s:%d", p.addres
 func (p *Plane) dir(name string) string { return filepath.Join(p.place.Data(), name) }
 
 func (p *Plane) writeFiles() (err error) {
-	if p.authority, err = newAuthority(); err != nil {
+	if p.ca, err = newCA(); err != nil {
 		return err
 	}
 	serving, err := p.servingPair("kube-apiserver")
@@ -113,11 +113,11 @@ func (p *Plane) writeFiles() (err error) {
 		return err
 	}
 	// The API server requests logs from kubelets with this certificate.
-	kubeletClient, err := p.authority.issue(pkix.Name{CommonName: "kube-apiserver-kubelet-client", Organization: []string{"system:masters"}})
+	kubeletClient, err := p.ca.issue(pkix.Name{CommonName: "kube-apiserver-kubelet-client", Organization: []string{"system:masters"}})
 	if err != nil {
 		return err
 	}
-	err = errors.Join(serving.write(p.dir("kube-apiserver")), kubeletClient.write(p.dir("kubelet-client")), os.WriteFile(p.caFile(), p.authority.pem(), 0o600))
+	err = errors.Join(serving.write(p.dir("kube-apiserver")), kubeletClient.write(p.dir("kubelet-client")), os.WriteFile(p.caFile(), p.ca.pem(), 0o600))
 	if err != nil {
 		return fmt.Errorf("write certificates: %w", err)
 	}
@@ -127,7 +127,7 @@ func (p *Plane) writeFiles() (err error) {
 func (p *Plane) caFile() string { return p.dir("ca.crt") }
 
 func (p *Plane) servingPair(name string) (pair, error) {
-	return p.authority.issue(pkix.Name{CommonName: name}, p.address(), "127.0.0.1", ServiceAddress.String(), "localhost")
+	return p.ca.issue(pkix.Name{CommonName: name}, p.address(), "127.0.0.1", ServiceAddress.String(), "localhost")
 }
 
 func (p *Plane) writeKubeconfig() error {

@@ -59,11 +59,11 @@ func (p *Plane) controllerManager(args ...string) *program {
 }
 
 // CA returns the certificate authority of the cluster (PEM).
-func (p *Plane) CA() []byte { return p.authority.pem() }
+func (p *Plane) CA() []byte { return p.ca.pem() }
 
 // ServingCertificate returns a certificate of this authority for servers with these DNS names, and its key, both PEM.
 func (p *Plane) ServingCertificate(names ...string) (cert, key []byte, err error) {
-	made, err := p.authority.issue(pkix.Name{CommonName: names[0]}, names...)
+	made, err := p.ca.issue(pkix.Name{CommonName: names[0]}, names...)
 	return made.cert, made.key, err
 }
 
@@ -74,7 +74,7 @@ func (p *Plane) NodeKubeconfig(node string) ([]byte, error) {
 
 // kubeconfig returns a kubeconfig with a new client certificate for this user.
 func (p *Plane) kubeconfig(user pkix.Name) ([]byte, error) {
-	client, err := p.authority.issue(user)
+	client, err := p.ca.issue(user)
 	if err != nil {
 		return nil, err
 	}
@@ -82,7 +82,7 @@ func (p *Plane) kubeconfig(user pkix.Name) ([]byte, error) {
 	config := clientcmdapi.NewConfig()
 	config.Clusters[name] = &clientcmdapi.Cluster{
 		Server:                   fmt.Sprintf("https://%s:%d", p.address(), Port),
-		CertificateAuthorityData: p.authority.pem(),
+		CertificateAuthorityData: p.ca.pem(),
 	}
 	config.AuthInfos[name] = &clientcmdapi.AuthInfo{ClientCertificateData: client.cert, ClientKeyData: client.key}
 	config.Contexts[name] = &clientcmdapi.Context{Cluster: name, AuthInfo: name}

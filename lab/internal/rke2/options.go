@@ -42,7 +42,7 @@ func (n *node) runServer(c *cli.Context) error {
 	config.DisableHelmController = true
 	config.EmbeddedRegistry = false
 	cmds.AgentConfig.ContainerRuntimeEndpoint = runtimeSocket
-	if err := endFormerPods(config); err != nil {
+	if err := endPreviousPods(config); err != nil {
 		return err
 	}
 	return server.RunWithControllers(c, nil, k3sserver.CustomControllers{n.removePodsWithMember})

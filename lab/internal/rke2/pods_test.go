@@ -15,7 +15,7 @@ import (
 
 func TestWhatReplacesAStaticPod(t *testing.T) {
 	g := NewWithT(t)
-	defer func(former string) { version.Version = former }(version.Version)
+	defer func(previous string) { version.Version = previous }(version.Version)
 	n := &node{options: cli.NewContext(nil, flag.NewFlagSet("", flag.ContinueOnError), nil)}
 	policy, log := filepath.Join(t.TempDir(), "policy"), filepath.Join(t.TempDir(), "log")
 	uid := func(component, release, arg, policyText, logText string) string {

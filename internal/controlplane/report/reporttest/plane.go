@@ -47,7 +47,7 @@ func (p *Plane) Report() report.Report {
 	s := p.Observation
 	in := report.Input{
 		ControlPlane: p.Object, Cluster: &clusterv1.Cluster{ObjectMeta: metav1.ObjectMeta{Name: p.Cluster.Name}},
-		Snapshot: s, Decision: plan.Decide(s), Failures: p.Failures, Refused: p.Refused,
+		Observation: s, Decision: plan.Decide(s), Failures: p.Failures, Refused: p.Refused,
 		Order: plan.DepartureOrder(s), Restarts: plan.RestartOrder(s), Held: plan.RolloutHeld(s),
 	}
 	for _, m := range p.Machines {

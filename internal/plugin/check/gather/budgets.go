@@ -62,14 +62,14 @@ func (r *reader) holds(ctx context.Context, servers []forecast.Server, planned b
 	for _, namespace := range slices.Sorted(maps.Keys(budgets)) {
 		err := r.eachPod(ctx, namespace, func(pod *corev1.Pod) error {
 			d, drained := drains[pod.Spec.NodeName]
-			obstacle, held := blocker.Budget(pod, budgets[namespace])
+			problem, held := blocker.Budget(pod, budgets[namespace])
 			if !drained || !held {
 				return nil
 			}
 			evicted, err := evicts(d.machine, pod)
 			if evicted {
 				out = append(out, check.Hold{
-					Namespace: namespace, Pod: pod.Name, Node: pod.Spec.NodeName, Why: obstacle.Why, Unblock: obstacle.Unblock, Drain: d.kind,
+					Namespace: namespace, Pod: pod.Name, Node: pod.Spec.NodeName, Why: problem.Why, Unblock: problem.Unblock, Drain: d.kind,
 					Limit: time.Duration(ptr.Deref(d.machine.Spec.Deletion.NodeDrainTimeoutSeconds, 0)) * time.Second,
 				})
 			}

@@ -37,13 +37,13 @@ func (r *reader) expiries(ctx context.Context) []check.Expiry {
 	withoutEtcd := r.observation.ControlPlane.Datastore != model.Embedded
 	for _, purpose := range secrets.Purposes(withoutEtcd) {
 		name := secrets.CAName(r.Key.Name, purpose)
-		out = append(out, check.Expiry{Subject: "the CA in Secret " + name, Authority: true, At: fact(r.authorityExpiry(ctx, name))})
+		out = append(out, check.Expiry{Subject: "the CA in Secret " + name, CA: true, At: fact(r.caExpiry(ctx, name))})
 	}
 	return out
 }
 
-// authorityExpiry does not use secrets.LookupCA, which returns no CA that has expired.
-func (r *reader) authorityExpiry(ctx context.Context, name string) (time.Time, error) {
+// caExpiry does not use secrets.LookupCA, which returns no CA that has expired.
+func (r *reader) caExpiry(ctx context.Context, name string) (time.Time, error) {
 	secret := &corev1.Secret{}
 	if err := r.Client.Get(ctx, client.ObjectKey{Namespace: r.Key.Namespace, Name: name}, secret); err != nil {
 		return time.Time{}, err

@@ -130,13 +130,13 @@ func (r *reader) plan(ctx context.Context, seen *inspect.Seen) (model.Fact[check
 		Gates: outlook.Gates, ClosedWindow: outlook.ClosedWindow, Wave: outlook.Wave,
 		Replaced: outlook.Totals.Replaced, InPlace: outlook.Totals.ChangedInPlace,
 	}
-	if outlook.Consent != nil {
-		p.Waits = append(p.Waits, *outlook.Consent)
+	if outlook.Confirmation != nil {
+		p.Waits = append(p.Waits, *outlook.Confirmation)
 	}
 	switch {
 	case len(outlook.Denied) > 0:
 		p.Doubt = "the plan may lack a wait, because a permission is missing"
-	case outlook.Settled && outlook.HoldsOperation() && outlook.Consent == nil:
+	case outlook.Settled && outlook.HoldsOperation() && outlook.Confirmation == nil:
 		p.Doubt = "the manager holds an operation for a cause that the plugin can't see: run kubectl drover explain"
 	}
 	return fact(p, err), outlook.Servers

@@ -99,11 +99,11 @@ func (r *reader) hosts(ctx context.Context) ([]check.Host, error) {
 // learnCgroups asks the kubelets whose version of cgroups matters.
 func (r *reader) learnCgroups(ctx context.Context, hosts []check.Host) {
 	var wg sync.WaitGroup
-	slots := make(chan struct{}, kubeletsAtOnce)
+	running := make(chan struct{}, kubeletsAtOnce)
 	for _, h := range hosts {
-		slots <- struct{}{}
+		running <- struct{}{}
 		wg.Go(func() {
-			defer func() { <-slots }()
+			defer func() { <-running }()
 			r.learn(h, release.Cgroup, func() ([]string, error) {
 				number, err := r.cluster.Workload.KubeletGauge(ctx, h.Name, cgroupMetric)
 				return []string{number}, err

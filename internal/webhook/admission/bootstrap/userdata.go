@@ -31,8 +31,8 @@ func caprke2Notation(text string) string {
 	return notation(text, func(w io.Writer) encoder { return yamlv3.NewEncoder(w) })
 }
 
-// formerNotation is caprke2Notation for releases up to 0.25. Their library removes an empty first line of a block scalar.
-func formerNotation(text string) string {
+// previousNotation is caprke2Notation for releases up to 0.25. Their library removes an empty first line of a block scalar.
+func previousNotation(text string) string {
 	return notation(text, func(w io.Writer) encoder { return formeryaml.NewEncoder(w) })
 }
 
@@ -60,7 +60,7 @@ const maxFormattings = 8
 
 // madeByCAPRKE2 reports whether CAPRKE2 makes the stored value from a text. CAPRKE2 formats a value again with each write.
 func madeByCAPRKE2(stored, text string) bool {
-	for _, format := range []func(string) string{caprke2Notation, formerNotation} {
+	for _, format := range []func(string) string{caprke2Notation, previousNotation} {
 		current := text
 		for range maxFormattings {
 			next := format(current)

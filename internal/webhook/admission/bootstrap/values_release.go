@@ -34,7 +34,7 @@ func releaseValues(root value) {
 
 // ofRelease returns the value that causes a finding, and the part that a command would have to change.
 func (v value) ofRelease(f release.Finding) (cause value, part string) {
-	f.Item.Field, f.Item.Doubtful = f.Place(), f.Doubtful
+	f.Item.Field, f.Item.Doubtful = f.Location(), f.Doubtful
 	cause = v.item(f.Key, f.Item)
 	cause.shown = field.OmitValueType{}
 	part, _, _ = strings.Cut(strings.TrimLeft(f.Item.Text, "-"), "=")

@@ -99,12 +99,12 @@ func changeOfAgreement(l *finding.List, stored, object *controlplanev1.RKE2Contr
 func changeOfAgreedKeys(l *finding.List, stored, object *controlplanev1.RKE2ControlPlane) {
 	before := render.Node(runningServer(stored))
 	after := render.Node(render.ServerOf(&object.Spec)).With(before.Version)
-	placeOf := func(key string) *field.Path {
+	locationOf := func(key string) *field.Path {
 		return specPath.Child(cmp.Or(after.Config.Value(key).Field, before.Config.Value(key).Field, before.Config.Value("cloud-provider-name").Field))
 	}
 	for _, c := range agreedKeys {
 		was, now := agreedValue(&before, c.key), agreedValue(&after, c.key)
-		change := agreement{placeOf(c.key), c.key, cmp.Or(now, c.rke2Default)}
+		change := agreement{locationOf(c.key), c.key, cmp.Or(now, c.rke2Default)}
 		wasElsewhere := was == "" && bootstrap.MaySet(&stored.Spec.RKE2ConfigSpec, before.Config, c.key)
 		isElsewhere := now == "" && bootstrap.MaySet(&object.Spec.RKE2ConfigSpec, after.Config, c.key)
 		// The Cluster has fields for these keys, which admission does not see.
@@ -120,7 +120,7 @@ func changeOfAgreedKeys(l *finding.List, stored, object *controlplanev1.RKE2Cont
 		}
 	}
 	if now, was := networkPlugin(after.Config), networkPlugin(before.Config); now != was {
-		l.Warn(placeOf("cni"), "RKE2 installs %q in addition to the running network plugin %q and does not migrate pods: "+
+		l.Warn(locationOf("cni"), "RKE2 installs %q in addition to the running network plugin %q and does not migrate pods: "+
 			"restore the previous value unless you migrate manually", now, was)
 	}
 }

@@ -63,7 +63,7 @@ func TestExamplesOfNodeSettingsAreAdmitted(t *testing.T) {
 
 	for _, block := range append(settings.Left(), pages.Read(t, "../../../../docs/ignition.md").Left()...) {
 		if block.Language == "yaml" {
-			t.Run(block.Place, func(t *testing.T) {
+			t.Run(block.Location, func(t *testing.T) {
 				findingtest.Check(t, Validate(nil, written(t, block.Text), false), want{})
 			})
 		}

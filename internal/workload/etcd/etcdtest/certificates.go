@@ -17,24 +17,24 @@ import (
 	"github.com/drover-project/drover/internal/workload/etcd"
 )
 
-// NewAuthority makes an authority and a serving certificate for "localhost"
+// NewCA makes an authority and a serving certificate for "localhost"
 // only, and writes what etcd reads.
-func NewAuthority(t *testing.T, dir string) etcd.Authority {
+func NewCA(t *testing.T, dir string) etcd.CA {
 	t.Helper()
 	caKey, caCert, caDER := makeCertificate(t, nil, nil, &x509.Certificate{
 		Subject: pkix.Name{CommonName: "etcd-server-ca"}, IsCA: true, BasicConstraintsValid: true,
 		KeyUsage: x509.KeyUsageCertSign | x509.KeyUsageDigitalSignature,
 	})
-	authority := etcd.Authority{Certificate: certPEM(caDER), Key: keyPEM(t, caKey)}
-	write(t, dir, "ca.crt", authority.Certificate)
+	ca := etcd.CA{Certificate: certPEM(caDER), Key: keyPEM(t, caKey)}
+	write(t, dir, "ca.crt", ca.Certificate)
 	makeServing(t, dir, caCert, caKey)
-	return authority
+	return ca
 }
 
 // makeServing creates a serving certificate of an authority in the directory of the member.
-func makeServing(t *testing.T, dir string, authority *x509.Certificate, authorityKey *ecdsa.PrivateKey) {
+func makeServing(t *testing.T, dir string, ca *x509.Certificate, caKey *ecdsa.PrivateKey) {
 	t.Helper()
-	key, _, der := makeCertificate(t, authority, authorityKey, &x509.Certificate{
+	key, _, der := makeCertificate(t, ca, caKey, &x509.Certificate{
 		Subject: pkix.Name{CommonName: "etcd-server"}, DNSNames: []string{"localhost"},
 		KeyUsage: x509.KeyUsageDigitalSignature, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth},
 	})
@@ -72,7 +72,7 @@ func makeCertificate(t *testing.T, parent *x509.Certificate, parentKey *ecdsa.Pr
 }
 
 // clientTLS is a client of the test itself.
-func clientTLS(t *testing.T, a etcd.Authority) *tls.Config {
+func clientTLS(t *testing.T, a etcd.CA) *tls.Config {
 	t.Helper()
 	pair, err := tls.X509KeyPair(a.Certificate, a.Key)
 	if err != nil {

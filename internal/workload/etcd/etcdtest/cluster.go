@@ -38,8 +38,8 @@ type Member struct {
 // Cluster is a set of etcd processes with the TLS configuration of RKE2: one authority for servers and clients, and
 // "localhost" in the serving certificate. Heartbeat and election are ten times faster than RKE2's.
 type Cluster struct {
-	Authority etcd.Authority
-	Members   []*Member
+	CA      etcd.CA
+	Members []*Member
 
 	t   *testing.T
 	dir string
@@ -55,7 +55,7 @@ type Cluster struct {
 func Start(t *testing.T, n int) *Cluster {
 	t.Helper()
 	c := &Cluster{t: t, dir: t.TempDir(), blackholes: map[string]bool{}, dials: map[string]int{}}
-	c.Authority = NewAuthority(t, c.dir)
+	c.CA = NewCA(t, c.dir)
 	for i := range n {
 		c.Members = append(c.Members, &Member{Name: fmt.Sprintf("n%d-0000000%d", i, i), client: loopback.Address().String(), peer: loopback.Address().String()})
 	}
@@ -130,7 +130,7 @@ func (c *Cluster) Kill(m *Member) {
 // Access returns a client of the cluster.
 func (c *Cluster) Access(pool *etcd.Pool) *etcd.Cluster {
 	c.t.Helper()
-	access, err := pool.Cluster("uid-1", c.Authority, c.Route())
+	access, err := pool.Cluster("uid-1", c.CA, c.Route())
 	if err != nil {
 		c.t.Fatal(err)
 	}
@@ -219,7 +219,7 @@ func (c *Cluster) AddSilentLearner(name string) *Member {
 // have.
 func (c *Cluster) Conn(m *Member) *grpc.ClientConn {
 	c.t.Helper()
-	conn, err := grpc.NewClient(m.client, grpc.WithTransportCredentials(credentials.NewTLS(clientTLS(c.t, c.Authority))))
+	conn, err := grpc.NewClient(m.client, grpc.WithTransportCredentials(credentials.NewTLS(clientTLS(c.t, c.CA))))
 	if err != nil {
 		c.t.Fatal(err)
 	}

@@ -16,21 +16,21 @@ import (
 // start.
 func (c *Cluster) RenewServing() {
 	c.t.Helper()
-	pair, err := tls.X509KeyPair(c.Authority.Certificate, c.Authority.Key)
+	pair, err := tls.X509KeyPair(c.CA.Certificate, c.CA.Key)
 	if err != nil {
 		c.t.Fatal(err)
 	}
-	authority, err := x509.ParseCertificate(pair.Certificate[0])
+	ca, err := x509.ParseCertificate(pair.Certificate[0])
 	if err != nil {
 		c.t.Fatal(err)
 	}
-	makeServing(c.t, c.dir, authority, pair.PrivateKey.(*ecdsa.PrivateKey))
+	makeServing(c.t, c.dir, ca, pair.PrivateKey.(*ecdsa.PrivateKey))
 }
 
-// RotateAuthority creates a new authority and serving certificate. Members use both after their next start.
-func (c *Cluster) RotateAuthority() {
+// RotateCA creates a new authority and serving certificate. Members use both after their next start.
+func (c *Cluster) RotateCA() {
 	c.t.Helper()
-	c.Authority = NewAuthority(c.t, c.dir)
+	c.CA = NewCA(c.t, c.dir)
 }
 
 // Restart kills a member, and starts the member again with its data.

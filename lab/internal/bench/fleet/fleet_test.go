@@ -31,19 +31,19 @@ func startCluster(t *testing.T) (*Fleet, *rest.Config) {
 	g.Expect(err).NotTo(HaveOccurred())
 	f, err := New(t.Context(), time.Millisecond, listener)
 	g.Expect(err).NotTo(HaveOccurred())
-	authority := &secret.Certificate{Purpose: secret.ClusterCA, KeyEncryptionAlgorithm: bootstrapv1.EncryptionAlgorithmECDSAP256}
-	g.Expect(authority.Generate()).To(Succeed())
+	ca := &secret.Certificate{Purpose: secret.ClusterCA, KeyEncryptionAlgorithm: bootstrapv1.EncryptionAlgorithmECDSAP256}
+	g.Expect(ca.Generate()).To(Succeed())
 	for _, name := range []string{"a", "b"} {
 		machine := &clusterv1.Machine{
 			ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{clusterv1.MachineControlPlaneLabel: ""}},
 			Spec:       clusterv1.MachineSpec{ClusterName: "c", Version: "v1.36.3+rke2r1"},
 		}
-		_, err := f.Boot(t.Context(), machine, authority.KeyPair, authority.KeyPair)
+		_, err := f.Boot(t.Context(), machine, ca.KeyPair, ca.KeyPair)
 		g.Expect(err).NotTo(HaveOccurred())
 	}
 	return f, &rest.Config{
 		Host:            fmt.Sprintf("https://%s:%d", f.Endpoint("c"), listener.Addr().(*net.TCPAddr).Port),
-		TLSClientConfig: rest.TLSClientConfig{CAData: authority.KeyPair.Cert},
+		TLSClientConfig: rest.TLSClientConfig{CAData: ca.KeyPair.Cert},
 	}
 }
 

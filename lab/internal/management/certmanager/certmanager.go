@@ -25,7 +25,7 @@ type IssueFunc func(names ...string) (cert, key []byte, err error)
 
 // Start installs the kinds and the namespace, starts the controllers, and returns when the controllers have read all
 // objects. The controllers end with ctx. authority (PEM) verifies the certificates of issue.
-func Start(ctx context.Context, config *rest.Config, authority []byte, issue IssueFunc, log logr.Logger) (err error) {
+func Start(ctx context.Context, config *rest.Config, ca []byte, issue IssueFunc, log logr.Logger) (err error) {
 	defer func() {
 		if err != nil {
 			err = fmt.Errorf("stand-in for cert-manager: %w", err)
@@ -38,11 +38,11 @@ func Start(ctx context.Context, config *rest.Config, authority []byte, issue Iss
 	if err != nil {
 		return err
 	}
-	if err := (&issuer{client: manager.GetClient(), issue: issue, authority: authority}).setUp(manager); err != nil {
+	if err := (&issuer{client: manager.GetClient(), issue: issue, ca: ca}).setUp(manager); err != nil {
 		return err
 	}
 	for _, kind := range injectable {
-		i := &injector{client: manager.GetClient(), kind: kind, authority: base64.StdEncoding.EncodeToString(authority)}
+		i := &injector{client: manager.GetClient(), kind: kind, ca: base64.StdEncoding.EncodeToString(ca)}
 		if err := ctrl.NewControllerManagedBy(manager).For(object(kind)).Complete(i); err != nil {
 			return err
 		}

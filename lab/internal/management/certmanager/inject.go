@@ -30,9 +30,9 @@ var injectable = []schema.GroupVersionKind{
 
 // injector writes the authority into the objects of one kind.
 type injector struct {
-	client    client.Client
-	kind      schema.GroupVersionKind
-	authority string // PEM in base64
+	client client.Client
+	kind   schema.GroupVersionKind
+	ca     string // PEM in base64
 }
 
 // Reconcile writes the authority into one object.
@@ -66,7 +66,7 @@ func (i *injector) inject(o *unstructured.Unstructured) error {
 		return err
 	}
 	for _, webhook := range webhooks {
-		if err := unstructured.SetNestedField(webhook.(map[string]any), i.authority, "clientConfig", "caBundle"); err != nil {
+		if err := unstructured.SetNestedField(webhook.(map[string]any), i.ca, "clientConfig", "caBundle"); err != nil {
 			return err
 		}
 	}
@@ -77,5 +77,5 @@ func (i *injector) inject(o *unstructured.Unstructured) error {
 	if _, converts, err := unstructured.NestedMap(o.Object, conversion...); err != nil || !converts {
 		return err
 	}
-	return unstructured.SetNestedField(o.Object, i.authority, append(conversion, "caBundle")...)
+	return unstructured.SetNestedField(o.Object, i.ca, append(conversion, "caBundle")...)
 }

@@ -23,8 +23,8 @@ const certificateAnnotation = "cert-manager.io/certificate-name"
 type issuer struct {
 	client client.Client
 	issue  IssueFunc
-	// authority is the authority of all certificates (PEM).
-	authority []byte
+	// ca is the authority of all certificates (PEM).
+	ca []byte
 }
 
 func (i *issuer) setUp(manager ctrl.Manager) error {
@@ -86,7 +86,7 @@ func (i *issuer) ensure(ctx context.Context, certificate *unstructured.Unstructu
 			Annotations: map[string]string{certificateAnnotation: certificate.GetName()},
 		},
 		Type: corev1.SecretTypeTLS,
-		Data: map[string][]byte{corev1.TLSCertKey: cert, corev1.TLSPrivateKeyKey: privateKey, "ca.crt": i.authority},
+		Data: map[string][]byte{corev1.TLSCertKey: cert, corev1.TLSPrivateKeyKey: privateKey, "ca.crt": i.ca},
 	}
 	if err := i.client.Create(ctx, secret); err != nil {
 		return fmt.Errorf("create Secret %s: %w", key, err)

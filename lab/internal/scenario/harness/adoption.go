@@ -10,7 +10,7 @@ import (
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/cluster-api/util/conditions"
 
-	"github.com/drover-project/drover/lab/internal/scenario/formerprovider"
+	"github.com/drover-project/drover/lab/internal/scenario/previousprovider"
 )
 
 // exclusionHook is the pre-drain hook that Drover sets on each server, and CAPRKE2 did not.
@@ -30,7 +30,7 @@ func (r *Run) Imitate(ctx context.Context, steps func(context.Context), specs ..
 	var builders sync.WaitGroup
 	for i, s := range specs {
 		builders.Go(func() {
-			provider := formerprovider.Provider{Client: r.Management, Dial: r.Lab.DialContext, Cluster: s.Key(), Say: r.say}
+			provider := previousprovider.Provider{Client: r.Management, Dial: r.Lab.DialContext, Cluster: s.Key(), Say: r.say}
 			faults[i] = abortOn(provider.Build(ctx))
 		})
 	}

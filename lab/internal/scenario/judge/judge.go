@@ -16,22 +16,22 @@ import (
 
 // Names of the checks.
 const (
-	RuleDrained   = "no member went while its working Node had pods"
-	RuleRequested = "no voter went while its Machine stayed"
-	RuleDeleted   = "no server was deleted without a request"
-	RuleOutage    = "no restart needed the quorum without consent"
-	RuleOnce      = "a rotation that has ended does not run again"
-	RuleHost      = "no host went while etcd listed its member"
-	RuleBudget    = "the disruption budget held"
-	RuleQuorum    = "quorum was lost only by injected faults"
-	RuleWrites    = "no acknowledged write is lost"
-	RuleConverges = "the cluster converges"
-	RuleRevert    = "a revert alone is enough"
-	RuleHarmless  = "snapshots, rotations and unconfirmed restores replace no server"
-	RuleOneDown   = "a server restarted only while the other voters ran"
-	RuleNotAgain  = "a reverted change is not tried again"
-	RuleInTurn    = "no server was begun without a window and a slot"
-	RuleInPlace   = "changes in place cost no Machine and no pod"
+	RuleDrained       = "no member went while its working Node had pods"
+	RuleRequested     = "no voter went while its Machine stayed"
+	RuleDeleted       = "no server was deleted without a request"
+	RuleOutage        = "no restart needed the quorum without consent"
+	RuleOnce          = "a rotation that has ended does not run again"
+	RuleHost          = "no host went while etcd listed its member"
+	RuleBudget        = "the disruption budget held"
+	RuleQuorum        = "quorum was lost only by injected faults"
+	RuleWrites        = "no acknowledged write is lost"
+	RuleConverges     = "the cluster converges"
+	RuleRevert        = "a revert alone is enough"
+	RuleHarmless      = "snapshots, rotations and unconfirmed restores replace no server"
+	RuleOneDown       = "a server restarted only while the other voters ran"
+	RuleNotAgain      = "a reverted change is not tried again"
+	RuleWindowAndSlot = "no server was begun without a window and a slot"
+	RuleInPlace       = "changes in place cost no Machine and no pod"
 )
 
 const subject = "judge"
@@ -46,8 +46,8 @@ type history struct {
 	horizon     time.Time
 	// nodes contains the Node of each Machine.
 	nodes map[string]string
-	// former contains the result of formerServers.
-	former map[string]time.Time
+	// previous contains the result of previousServers.
+	previous map[string]time.Time
 }
 
 // Final returns the findings about a run whose cluster is at rest.
@@ -64,15 +64,15 @@ func SoFar(events []timeline.Event) []timeline.Finding {
 func findings(events []timeline.Event, horizon time.Time) []timeline.Finding {
 	events = timeline.Apart(events)
 	h := history{seen: events, dated: timeline.Dated(events), horizon: horizon, nodes: timeline.NodesOf(events)}
-	h.former = h.formerServers()
+	h.previous = h.previousServers()
 	out := []timeline.Finding{
 		h.drained(), h.requested(), h.deletedOnRequest(), h.hostLast(), h.budgetHeld(), h.quorumKept(), h.revertEnough(), h.harmless(),
 	}
 	if slices.ContainsFunc(events, is(timeline.ChangeStep, timeline.InPlaceStep)) {
 		out = append(out, h.oneDown(), h.outageAccepted(), h.notAgain(), h.stayedInPlace())
 	}
-	if slices.ContainsFunc(events, is(timeline.TurnLost, timeline.TurnPossible)) {
-		out = append(out, h.inTurn())
+	if slices.ContainsFunc(events, is(timeline.WindowOrSlotLost, timeline.WindowAndSlotPossible)) {
+		out = append(out, h.followsSchedule())
 	}
 	if slices.ContainsFunc(events, is(timeline.RotationStep)) {
 		out = append(out, h.rotatedOnce())

@@ -62,7 +62,7 @@ func TestADeletionNeedsARequest(t *testing.T) {
 	})
 }
 
-func TestARestartKeepsTheQuorumOrHasConsent(t *testing.T) {
+func TestARestartKeepsTheQuorumOrHasConfirmation(t *testing.T) {
 	leaves := func(server string) string {
 		return strings.ReplaceAll(" deletion-asked:X machine-deleting:X pod-terminating:X pod-gone:X member-gone:X machine-gone:X ", "X", server)
 	}

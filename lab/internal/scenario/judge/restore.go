@@ -9,9 +9,9 @@ import (
 	"github.com/drover-project/drover/lab/internal/scenario/timeline"
 )
 
-// formerServers returns the Nodes that confirmed restores give up, each with the time of the confirmation.
-func (h history) formerServers() map[string]time.Time {
-	former := map[string]time.Time{}
+// previousServers returns the Nodes that confirmed restores give up, each with the time of the confirmation.
+func (h history) previousServers() map[string]time.Time {
+	previous := map[string]time.Time{}
 	var machines []string
 	for _, e := range h.dated {
 		switch e.Kind {
@@ -19,19 +19,19 @@ func (h history) formerServers() map[string]time.Time {
 			machines = append(machines, e.Machine)
 		case timeline.RestoreConfirmed:
 			for _, machine := range machines {
-				former[h.nodeOf(machine)] = e.At
+				previous[h.nodeOf(machine)] = e.At
 			}
 			machines = nil
 		default:
 		}
 	}
-	return former
+	return previous
 }
 
 // givenUp reports whether the operator has confirmed, before a time, a restore that deletes the server of a Node.
 func (h history) givenUp(node string, at time.Time) bool {
-	since, former := h.former[node]
-	return former && at.After(since)
+	since, previous := h.previous[node]
+	return previous && at.After(since)
 }
 
 // MayBeLost reports whether a confirmed restore excuses the loss of a write that was acknowledged at a time: after the

@@ -73,11 +73,11 @@ func TestTheSecondWriterPutsObjectsBack(t *testing.T) {
 		HaveField("Operation", metav1.ManagedFieldsOperationApply))))
 
 	repository.Commit(order)
-	former := order.GetUID()
+	previous := order.GetUID()
 	g.Expect(r.Management.Delete(ctx, order)).To(Succeed())
 	g.Expect(repository.Sync(ctx)).To(Succeed())
 	g.Expect(r.Management.Get(ctx, client.ObjectKeyFromObject(order), order)).To(Succeed())
-	g.Expect(order.GetUID()).NotTo(Equal(former))
+	g.Expect(order.GetUID()).NotTo(Equal(previous))
 	g.Expect(harness.TextAt(order, "spec", "acceptLossSince")).To(Equal(since))
 
 	repository.Remove(order)

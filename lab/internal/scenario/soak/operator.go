@@ -56,7 +56,7 @@ type operator struct {
 	// git is the second writer, nil for none.
 	git *gitops.Git
 	backups
-	turns
+	schedule
 }
 
 // play plays the steps, undoes what holds the cluster up, and records the findings about the converged cluster.

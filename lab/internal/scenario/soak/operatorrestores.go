@@ -78,10 +78,10 @@ func (o *operator) waitFor(ctx context.Context, what string, look func(context.C
 }
 
 // ask creates an RKE2Restore. The operator repeats the request while a webhook is unreachable.
-func (o *operator) ask(ctx context.Context, name, file, consent string) (order *restores.Restore) {
+func (o *operator) ask(ctx context.Context, name, file, confirmation string) (order *restores.Restore) {
 	spec := restores.FileSource(file)
-	if consent != "" {
-		spec["acceptLossSince"] = consent
+	if confirmation != "" {
+		spec["acceptLossSince"] = confirmation
 	}
 	o.retry(ctx, func(ctx context.Context) error {
 		return harness.Attempt(func() { order = restores.Create(ctx, o.Run, o.Spec, name, spec) })
@@ -134,8 +134,8 @@ func (o *operator) cancel(ctx context.Context, _ string) {
 }
 
 // askAndCancel requests a restore, lets it wait for consent, and deletes it. The result is the reported time of the data.
-func (o *operator) askAndCancel(ctx context.Context, name, file, consent string) string {
-	order := o.ask(ctx, name, file, consent)
+func (o *operator) askAndCancel(ctx context.Context, name, file, confirmation string) string {
+	order := o.ask(ctx, name, file, confirmation)
 	order.WaitFor(ctx, "SnapshotVerified", metav1.ConditionTrue)
 	o.sleep(ctx, temptation)
 	state := order.WaitFor(ctx, "Completed", metav1.ConditionFalse)

@@ -119,7 +119,7 @@ func randomSteps(seed uint64, servers, count int, with kinds) []step {
 		from = slices.Concat(from, gitOperations, gitFavorites)
 	}
 	if with.windows {
-		from = slices.Concat(from, turnOperations)
+		from = slices.Concat(from, scheduleOperations)
 	}
 	var urn []operation
 	for _, op := range from {
@@ -134,7 +134,7 @@ func randomSteps(seed uint64, servers, count int, with kinds) []step {
 
 // areIn reports whether a list has the steps that the kinds promise.
 func (k kinds) areIn(steps []step) bool {
-	if k.windows && !waitsForTurn(steps) {
+	if k.windows && !waitsForWindowOrSlot(steps) {
 		return false
 	}
 	restores := contains(steps, "restore") && contains(steps, restoreMistakes...)
@@ -144,8 +144,8 @@ func (k kinds) areIn(steps []step) bool {
 	return restores == k.restores && contains(steps, "rotate") == k.rotations
 }
 
-// waitsForTurn reports whether a list has a window, a slot and an upgrade.
-func waitsForTurn(steps []step) bool {
+// waitsForWindowOrSlot reports whether a list has a window, a slot and an upgrade.
+func waitsForWindowOrSlot(steps []step) bool {
 	return contains(steps, "close-window") && contains(steps, "occupy") && contains(steps, "upgrade")
 }
 

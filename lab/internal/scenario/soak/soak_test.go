@@ -39,11 +39,11 @@ func TestRandomStepsRepeatAndCoverEveryOperation(t *testing.T) {
 		}
 	}
 	for seed := range uint64(50) {
-		turns := randomSteps(seed, 3, 8, kinds{windows: true})
-		if !contains(turns, "close-window") || !contains(turns, "occupy") || !contains(turns, "upgrade") {
-			t.Fatalf("seed %d: %v", seed, turns)
+		schedule := randomSteps(seed, 3, 8, kinds{windows: true})
+		if !contains(schedule, "close-window") || !contains(schedule, "occupy") || !contains(schedule, "upgrade") {
+			t.Fatalf("seed %d: %v", seed, schedule)
 		}
-		for _, s := range slices.Concat(randomSteps(seed, 3, 8, kinds{git: true}), turns) {
+		for _, s := range slices.Concat(randomSteps(seed, 3, 8, kinds{git: true}), schedule) {
 			drawn[s], drawn[step{name: s.name}] = true, true
 		}
 	}

@@ -88,10 +88,10 @@ const (
 	// operator begins a step that may change servers (Object = step).
 	HarmlessStep Kind = "harmless-step"
 	ChangingStep Kind = "changing-step"
-	// TurnLost: from now on, a closed window or an occupied slot keeps every server from being begun. TurnPossible: that
+	// WindowOrSlotLost: from now on, a closed window or an occupied slot keeps every server from being begun. WindowAndSlotPossible: that
 	// may no longer hold.
-	TurnLost     Kind = "turn-lost"
-	TurnPossible Kind = "turn-possible"
+	WindowOrSlotLost      Kind = "turn-lost"
+	WindowAndSlotPossible Kind = "turn-possible"
 	// InPlaceStep: the cluster is at rest, its mode is not Never, and the operator begins a step that needs no
 	// replacement (Object = step).
 	InPlaceStep Kind = "in-place-step"

@@ -87,16 +87,16 @@ func changeWorkersOutsideWindow(ctx context.Context, c *harness.Cluster) (outdat
 }
 
 // checkWorkerStays waits until Drover names an obstacle, and records that the worker is not deleted.
-func checkWorkerStays(ctx context.Context, c *harness.Cluster, m *clusterv1.Machine, obstacle string) {
-	c.WaitNone(ctx, "an event with the words "+obstacle, func(ctx context.Context) []string {
+func checkWorkerStays(ctx context.Context, c *harness.Cluster, m *clusterv1.Machine, replacementReason string) {
+	c.WaitNone(ctx, "an event with the words "+replacementReason, func(ctx context.Context) []string {
 		notes := eventNotes(ctx, c.Run, "WorkerNotRemediated")
-		if slices.ContainsFunc(notes, func(note string) bool { return strings.Contains(note, obstacle) }) {
+		if slices.ContainsFunc(notes, func(note string) bool { return strings.Contains(note, replacementReason) }) {
 			return nil
 		}
 		return append(notes, "no such event")
 	})
 	harness.Require(c.Run.Management.Get(ctx, client.ObjectKeyFromObject(m), m))
-	c.Run.Check(m.Name, "stays: "+obstacle, m.DeletionTimestamp.IsZero(), "%s", conditions.GetMessage(m, clusterv1.MachineOwnerRemediatedCondition))
+	c.Run.Check(m.Name, "stays: "+replacementReason, m.DeletionTimestamp.IsZero(), "%s", conditions.GetMessage(m, clusterv1.MachineOwnerRemediatedCondition))
 }
 
 func eventNotes(ctx context.Context, r *harness.Run, reason string) (notes []string) {

@@ -21,19 +21,19 @@ const noServerSentence = "replicas must be at least 1"
 func judgeRequests(ctx context.Context, i *harness.Installation, c *harness.Cluster) {
 	judgeOldVersion(ctx, i, c)
 	judgeRefusals(ctx, i, c)
-	judgeDrill(ctx, i, c)
+	judgeDryRun(ctx, i, c)
 	judgeRights(ctx, i)
 }
 
-// judgeDrill records that the manager may work on an RKE2Restore. The cluster has no bucket, so the drill can't pass.
-func judgeDrill(ctx context.Context, i *harness.Installation, c *harness.Cluster) {
+// judgeDryRun records that the manager may work on an RKE2Restore. The cluster has no bucket, so the drill can't pass.
+func judgeDryRun(ctx context.Context, i *harness.Installation, c *harness.Cluster) {
 	spec := restores.FileSource("none")
 	spec["verifyOnly"] = true
-	drill := restores.Create(ctx, i.Run, c.Spec, "drill", spec)
-	answer := drill.WaitFor(ctx, "SnapshotVerified", metav1.ConditionFalse)
-	owners := len(drill.Object.GetOwnerReferences())
+	dryRun := restores.Create(ctx, i.Run, c.Spec, "drill", spec)
+	answer := dryRun.WaitFor(ctx, "SnapshotVerified", metav1.ConditionFalse)
+	owners := len(dryRun.Object.GetOwnerReferences())
 	i.Run.Check("RKE2Restore drill", "is observed, and has an owner", owners == 1, "%d owners, %s", owners, harness.Shorten(answer.Message))
-	harness.Require(restores.Discard(ctx, i.Run, drill.Object, i.Run.WaitFor))
+	harness.Require(restores.Discard(ctx, i.Run, dryRun.Object, i.Run.WaitFor))
 }
 
 // judgeOldVersion reads the control plane as clients of the older API version do.

@@ -44,7 +44,7 @@ func start(ctx context.Context, dir string, _ harness.Setup, say func(string)) (
 		// The lab must also end if this process is killed.
 		r.Reader = harness.Must(guide.Open(filepath.Join(bin, pagePath), bash, "bin/lab down", say))
 		if build := r.Next(buildBlock); build.Text != buildBlock {
-			harness.Require(fmt.Errorf("the block at %s must contain only %q", build.Place, buildBlock))
+			harness.Require(fmt.Errorf("the block at %s must contain only %q", build.Location, buildBlock))
 		}
 		r.Paste(ctx, "bin/lab up")
 		r.Lab = harness.Must(labclient.Attach(filepath.Join(r.clone, runfolder.Default)))

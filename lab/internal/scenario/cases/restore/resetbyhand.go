@@ -40,7 +40,7 @@ func playResetByHand(ctx context.Context, r *harness.Run) {
 	// RKE2 resets no server that has joined another one: the first server is the only one without server: in its configuration.
 	slices.SortFunc(machines, func(a, b clusterv1.Machine) int { return a.CreationTimestamp.Compare(b.CreationTimestamp.Time) })
 	before := harness.Must(c.MachineIdentities(ctx))
-	former, _ := c.Members.Current()
+	previous, _ := c.Members.Current()
 	began := time.Now()
 	r.Note("rke2 is stopped on all servers")
 	for _, m := range slices.Backward(machines) { // the last one has all acknowledged writes
@@ -59,7 +59,7 @@ func playResetByHand(ctx context.Context, r *harness.Run) {
 	now, _ := c.Members.Current()
 	same := 0
 	for _, m := range now {
-		if slices.ContainsFunc(former, func(f probe.Member) bool { return f.ID == m.ID }) {
+		if slices.ContainsFunc(previous, func(f probe.Member) bool { return f.ID == m.ID }) {
 			same++
 		}
 	}

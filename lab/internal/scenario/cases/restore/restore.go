@@ -49,7 +49,7 @@ func restoreFromSurvivor(ctx context.Context, r *harness.Run, during func(restor
 	needless := restores.Create(ctx, r, c.Spec, "needless", memberSource())
 	needless.ExpectEnd(ctx, "Refused")
 	survivor := c.Follower(ctx)
-	former := loseQuorum(ctx, c, survivor)
+	previous := loseQuorum(ctx, c, survivor)
 	lost := time.Now()
 	applied := appliedRevision(ctx, c, survivor)
 	// A write that only the destroyed hosts had can't come back. Restored servers continue at a much higher revision.
@@ -64,7 +64,7 @@ func restoreFromSurvivor(ctx context.Context, r *harness.Run, during func(restor
 	})
 	r.Figure(timeline.AtMost("from the loss of quorum to an answer of the API, new machines included", answers, restoreTarget))
 	needless.ExpectEnd(ctx, "Refused")
-	endRestore(ctx, c, lost, former, pods)
+	endRestore(ctx, c, lost, previous, pods)
 }
 
 // loseQuorum destroys all hosts but one and returns the names of all Machines.
@@ -97,11 +97,11 @@ func appliedRevision(ctx context.Context, c *harness.Cluster, m *clusterv1.Machi
 const restoreGap = 5 * time.Second
 
 // endRestore waits until the cluster is complete, and checks what every restore promises.
-func endRestore(ctx context.Context, c *harness.Cluster, since time.Time, former []string, pods map[string]string) {
+func endRestore(ctx context.Context, c *harness.Cluster, since time.Time, previous []string, pods map[string]string) {
 	r := c.Run
 	c.WaitComplete(ctx, c.Spec.Servers, c.Spec.Version)
 	r.Figure(timeline.Took("from the loss to a complete cluster", time.Since(since)))
-	kept := harness.Must(c.Remaining(ctx, former))
+	kept := harness.Must(c.Remaining(ctx, previous))
 	r.Check("control plane", "no former server is left", len(kept) == 0, "%v", kept)
 	c.Finish(ctx)
 	c.CheckWorkerPods(ctx, pods)

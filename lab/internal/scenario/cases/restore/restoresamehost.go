@@ -36,14 +36,14 @@ func playRestoreSameHost(ctx context.Context, r *harness.Run) {
 	harness.Require(restores.WriteMarker(ctx, c, "before"))
 	file := saveSnapshot(ctx, c, "scenario")
 	harness.Require(restores.WriteMarker(ctx, c, "after"))
-	former, nodes := harness.Must(c.MachineIdentities(ctx)), c.NodeIdentities(ctx)
+	previous, nodes := harness.Must(c.MachineIdentities(ctx)), c.NodeIdentities(ctx)
 
-	drill := restores.FileSource(file)
-	drill["verifyOnly"] = true
-	restores.Create(ctx, r, c.Spec, "drill", drill).ExpectEnd(ctx, "DrillPassed")
+	dryRun := restores.FileSource(file)
+	dryRun["verifyOnly"] = true
+	restores.Create(ctx, r, c.Spec, "drill", dryRun).ExpectEnd(ctx, "DrillPassed")
 	order := restores.Create(ctx, r, c.Spec, "back", restores.FileSource(file))
 	order.WaitFor(ctx, "SnapshotVerified", metav1.ConditionTrue)
-	checkUntouched(ctx, c, "a drill, and a restore without consent", former, "after")
+	checkUntouched(ctx, c, "a drill, and a restore without consent", previous, "after")
 
 	began := time.Now()
 	order.AcceptLoss(ctx)
@@ -53,7 +53,7 @@ func playRestoreSameHost(ctx context.Context, r *harness.Run) {
 	restores.CheckKept(ctx, c, "data")
 	restored := harness.Must(c.Servers(ctx))[0]
 	node := restored.Status.NodeRef.Name
-	r.Check("Machine "+restored.Name, "is new, and has the old host name", former[restored.Name] == "" && nodes[node] != "", "Node %s", node)
+	r.Check("Machine "+restored.Name, "is new, and has the old host name", previous[restored.Name] == "" && nodes[node] != "", "Node %s", node)
 	checkHappensOnce(ctx, c, order, file)
 	c.CheckMembers(ctx)
 }

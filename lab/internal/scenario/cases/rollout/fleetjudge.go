@@ -56,8 +56,8 @@ func (f *fleet) spread(since time.Time) []string {
 // checkHalted records that only the early clusters have the change, and the places.
 func (f *fleet) checkHalted(ctx context.Context, when string, since time.Time) {
 	f.r.CheckNone("fleet", "the change has reached only the lowest orders "+when, f.spread(since), "%v", f.reached(since))
-	places := f.names(func(c *harness.Cluster) bool { return c.HasSlot(ctx) })
-	f.r.Check("fleet", "only these have a place "+when, slices.Equal(places, f.names(f.isEarly)), "%v", places)
+	slots := f.names(func(c *harness.Cluster) bool { return c.HasSlot(ctx) })
+	f.r.Check("fleet", "only these have a place "+when, slices.Equal(slots, f.names(f.isEarly)), "%v", slots)
 	if len(f.spread(since)) > 0 {
 		harness.Require(fmt.Errorf("the bad change has reached %v", f.reached(since)))
 	}

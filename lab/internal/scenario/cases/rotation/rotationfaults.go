@@ -242,7 +242,7 @@ func (c *rotating) rotateWithFailedServer(ctx context.Context, moment worstMomen
 	victim := moment.wait(c, ctx, failedRotation)
 	c.Run.Log.Append(timeline.Event{Kind: timeline.FaultBegan, Machine: victim.Name, Node: victim.Status.NodeRef.Name})
 	c.FailForGood(ctx, victim)
-	c.waitAsksConsent(ctx, failedRotation)
+	c.waitAsksConfirmation(ctx, failedRotation)
 	c.acceptOutage(ctx, failedRotation)
 	c.WaitRemediated(ctx, victim)
 	c.waitRotated(ctx, failedRotation)
@@ -251,8 +251,8 @@ func (c *rotating) rotateWithFailedServer(ctx context.Context, moment worstMomen
 	harness.Require(c.Run.Management.Delete(ctx, c.HealthCheck()))
 }
 
-// waitAsksConsent waits until a rotation asks for consent or has ended, and returns the condition Completed.
-func (c *rotating) waitAsksConsent(ctx context.Context, name string) (waits metav1.Condition) {
+// waitAsksConfirmation waits until a rotation asks for consent or has ended, and returns the condition Completed.
+func (c *rotating) waitAsksConfirmation(ctx context.Context, name string) (waits metav1.Condition) {
 	harness.Require(c.Run.WaitFor(ctx, "the request for consent", func(ctx context.Context) (_ bool, _ string, err error) {
 		waits, err = c.Run.Condition(ctx, rotations.Object(c.Cluster, name, c.subject), "Completed")
 		return strings.Contains(waits.Message, "acceptOutage") || rotations.Ended(waits), waits.Message, err

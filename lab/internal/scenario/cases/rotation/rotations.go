@@ -112,7 +112,7 @@ func playRotateSecretbox(ctx context.Context, r *harness.Run) {
 	c := startRotating(ctx, r, harness.Spec{Servers: 3, MaxSurge: 1, Encryption: "secretbox"}, rotations.EncryptionKeys)
 	before, began := c.look(ctx), time.Now()
 	c.createRotation(ctx, plainRotation)
-	waits := c.waitAsksConsent(ctx, plainRotation)
+	waits := c.waitAsksConfirmation(ctx, plainRotation)
 	r.Check("rotation", "states the outage before the start", waits.Reason == "Pending" && strings.Contains(waits.Message, "Secrets"), "%s", waits.Message)
 	c.checkNoRestart(ctx, "a rotation without consent", began)
 	rotations.CheckReadable(c.Cluster, c.endSecrets(), c.Spec.Servers)
@@ -126,7 +126,7 @@ func playRotateSecretbox(ctx context.Context, r *harness.Run) {
 
 	before, began, endSecrets = c.look(ctx), time.Now(), rotations.FollowSecrets(ctx, c.Cluster)
 	c.createRotation(ctx, roughRotation)
-	c.waitAsksConsent(ctx, roughRotation)
+	c.waitAsksConfirmation(ctx, roughRotation)
 	harness.Require(r.RestartManager(ctx, afterEachWrite))
 	c.acceptOutage(ctx, roughRotation)
 	request, next := c.nextState(began)

@@ -53,9 +53,9 @@ func playScheduledSnapshots(ctx context.Context, r *harness.Run) {
 	r.Check("RKE2Snapshot "+listed.Name, "describes the file", listed.Status.SizeBytes == size, "%d bytes, file %d", listed.Status.SizeBytes, size)
 	checkNewestSnapshot(ctx, c, listed.Status.TakenAt.Time)
 	c.CheckTold(ctx, harness.ControlPlaneKind, c.Spec.Name, "SnapshotRecent", "True Recent")
-	drill := restores.FileSource(files[0])
-	drill["verifyOnly"] = true
-	restores.Create(ctx, r, c.Spec, "drill", drill).ExpectEnd(ctx, "DrillPassed")
+	dryRun := restores.FileSource(files[0])
+	dryRun["verifyOnly"] = true
+	restores.Create(ctx, r, c.Spec, "drill", dryRun).ExpectEnd(ctx, "DrillPassed")
 }
 
 // checkNewestSnapshot records that the control plane reports a snapshot that is not older than a time.

@@ -110,7 +110,7 @@ func checkNodes(c *harness.Cluster, step guide.Step, version string) {
 	for _, name := range serverHosts {
 		line := harness.FoundLine(step.Output, name)
 		words := strings.Fields(line)
-		c.Run.Check(step.Place, "shows "+name+" ready at "+version, slices.Contains(words, "Ready") && slices.Contains(words, version), "%s", line)
+		c.Run.Check(step.Location, "shows "+name+" ready at "+version, slices.Contains(words, "Ready") && slices.Contains(words, version), "%s", line)
 	}
 }
 

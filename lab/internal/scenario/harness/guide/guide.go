@@ -57,7 +57,7 @@ func (r *Reader) Next(text string) Step {
 	}
 	next := r.steps[0]
 	if !strings.Contains(next.Text, text) {
-		harness.Require(fmt.Errorf("the next block, at %s, does not contain %q", next.Place, text))
+		harness.Require(fmt.Errorf("the next block, at %s, does not contain %q", next.Location, text))
 	}
 	r.steps = r.steps[1:]
 	return next
@@ -68,10 +68,10 @@ func (r *Reader) Paste(ctx context.Context, text string, allowed ...int) Step {
 	ctx, cancel := context.WithTimeout(ctx, harness.Patience)
 	defer cancel()
 	next := r.Next(text)
-	r.say("running " + next.Place + ": " + text)
+	r.say("running " + next.Location + ": " + text)
 	var err error
 	next.Output, err = r.terminal.run(ctx, next.Text, allowed...)
-	harness.Require(err, next.Place)
+	harness.Require(err, next.Location)
 	return next
 }
 

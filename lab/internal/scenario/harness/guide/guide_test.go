@@ -69,9 +69,9 @@ func TestEveryBlockIsCommandsOrTheirOutput(t *testing.T) {
 
 func TestNoBlockCanBeLeftOut(t *testing.T) {
 	g := NewWithT(t)
-	r := &Reader{steps: []Step{{Block: pages.Block{Place: "page.md:3", Text: "added\n"}}}}
+	r := &Reader{steps: []Step{{Block: pages.Block{Location: "page.md:3", Text: "added\n"}}}}
 	g.Expect(harness.Attempt(func() { r.Next("expected") })).To(MatchError(ContainSubstring("page.md:3")))
-	g.Expect(r.Next("added").Place).To(Equal("page.md:3"))
+	g.Expect(r.Next("added").Location).To(Equal("page.md:3"))
 	g.Expect(harness.Attempt(func() { r.Next("expected") })).To(MatchError(ContainSubstring("the page ends")))
 }
 

@@ -35,7 +35,7 @@ func readSteps(file string) ([]Step, error) {
 		case block.Language == "text" && last >= 0 && steps[last].sample == "":
 			steps[last].sample = block.Text
 		default:
-			return nil, fmt.Errorf("the block at %s has neither commands (sh) nor their output (text)", block.Place)
+			return nil, fmt.Errorf("the block at %s has neither commands (sh) nor their output (text)", block.Location)
 		}
 	}
 	return steps, nil
@@ -60,6 +60,6 @@ func (s Step) unprinted() []string {
 // CheckSample records that the page shows what the commands print.
 func (s Step) CheckSample(r *harness.Run) {
 	missing := s.unprinted()
-	r.Check(s.Place, "the page shows the real output", s.sample != "" && len(missing) == 0,
+	r.Check(s.Location, "the page shows the real output", s.sample != "" && len(missing) == 0,
 		"%d lines %s", strings.Count(s.sample, "\n"), harness.Some(missing))
 }

@@ -105,12 +105,12 @@ func servingCertificates(ctx context.Context, c *harness.Cluster) map[string]str
 }
 
 func certificateFaults(ctx context.Context, c *harness.Cluster, before map[string]string) (faults []string, measured string) {
-	now, programs, former := servingCertificates(ctx, c), len(Listeners(ctx, c)), slices.Collect(maps.Values(before))
+	now, programs, previous := servingCertificates(ctx, c), len(Listeners(ctx, c)), slices.Collect(maps.Values(before))
 	if len(now) != 2*programs {
 		harness.Require(fmt.Errorf("%d of %d programs show a certificate", len(now)/2, programs))
 	}
 	for _, name := range slices.Sorted(maps.Keys(now)) {
-		if slices.Contains(former, now[name]) {
+		if slices.Contains(previous, now[name]) {
 			faults = append(faults, name+" is still "+now[name])
 		}
 	}
@@ -141,9 +141,9 @@ func storedKeys(ctx context.Context, c *harness.Cluster) map[string]string {
 }
 
 func keyFaults(ctx context.Context, c *harness.Cluster, before map[string]string) (faults []string, measured string) {
-	now, former := storedKeys(ctx, c), slices.Collect(maps.Values(before))
+	now, previous := storedKeys(ctx, c), slices.Collect(maps.Values(before))
 	for _, secret := range slices.Sorted(maps.Keys(now)) {
-		if now[secret] == plainText || slices.Contains(former, now[secret]) {
+		if now[secret] == plainText || slices.Contains(previous, now[secret]) {
 			faults = append(faults, secret+" has "+now[secret])
 		}
 	}

@@ -1,0 +1,99 @@
+package observe
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/workload/membership"
+)
+
+// findInherited marks the Machines that have the Node of a removed server (ADR 37).
+func findInherited(s *scope.Scope, w workloadView, observed *model.Observation) {
+	for i := range observed.Machines {
+		m := &observed.Machines[i]
+		if m.Restored {
+			continue // the restore removes the marks of the snapshot when it completes
+		}
+		machine := s.Machines[m.Name]
+		ofMember := membership.NodeOfMember(machine, w.nodes)
+		node := cmp.Or(w.nodes[m.NodeName], ofMember)
+		if node == nil || (!membership.LeftByAnother(node, machine) && !wasDrainedForAnother(node, m)) {
+			continue
+		}
+		m.InheritedNode = node.Name
+		// Cluster API finds the Node by the provider ID, also before the server runs. For the planner, a Node proves a join.
+		_, listed := observed.MemberOf(m.Name)
+		mayRunThere := readyOf(node) != model.ConditionUnknown && (listed || !observed.ControlPlane.HasMembers())
+		if node != ofMember && !mayRunThere {
+			m.NodeName, m.NodeAbsent, m.NodeRefMissing = "", true, false
+			nodeFacts(s, w, m)
+		}
+	}
+}
+
+// wasDrainedForAnother reports whether Drover has removed the Node from load balancers and Cluster API has cordoned the
+// Node, although the Machine does not leave. Earlier releases leave no other sign on a Node. The marks of a restart can
+// outlast its record, but then Drover has set the cordon, or there is none.
+func wasDrainedForAnother(node *corev1.Node, m *model.Machine) bool {
+	_, excluded := node.Labels[corev1.LabelNodeExcludeBalancers]
+	_, byDrover := node.Annotations[controlplanev1.LoadBalancerExcludedAtAnnotation]
+	_, cordonedForRestart := node.Annotations[controlplanev1.CordonedAnnotation]
+	looksLeft := excluded && byDrover && node.Spec.Unschedulable
+	hasOwnCause := m.Deleting || m.DeletionUndone || m.Change != nil
+	return looksLeft && !cordonedForRestart && !hasOwnCause
+}
+
+// previousNodes returns the Nodes of servers whose Machines are gone, sorted by name. A Node that never had a Machine
+// belongs to a server that a user runs.
+func (o *Observer) previousNodes(ctx context.Context, s *scope.Scope, w workloadView) []model.PreviousNode {
+	unclaimed := maps.Clone(w.nodes)
+	for _, m := range slices.Concat(s.Machines.UnsortedList(), s.Foreign.UnsortedList()) {
+		for _, node := range []*corev1.Node{membership.NodeOf(m, w.nodes), membership.NodeOfMember(m, w.nodes)} {
+			if node != nil {
+				delete(unclaimed, node.Name)
+			}
+		}
+	}
+	var out []model.PreviousNode
+	for _, name := range slices.Sorted(maps.Keys(unclaimed)) {
+		if previous, ok := o.previousNode(ctx, s, unclaimed[name]); ok {
+			out = append(out, previous)
+		}
+	}
+	return out
+}
+
+func (o *Observer) previousNode(ctx context.Context, s *scope.Scope, node *corev1.Node) (model.PreviousNode, bool) {
+	left := node.Annotations[controlplanev1.LeavingMachineAnnotation]
+	last := cmp.Or(node.Annotations[clusterv1.MachineAnnotation], left)
+	if last == "" || s.Machines[last] != nil || s.Foreign[last] != nil {
+		return model.PreviousNode{}, false
+	}
+	out := model.PreviousNode{
+		Name: node.Name, Machine: cmp.Or(left, last), Reports: readyOf(node) != model.ConditionUnknown, Deleting: !node.DeletionTimestamp.IsZero(),
+	}
+	// A Node keeps the labels of a server when a worker takes it.
+	err := o.Client.Get(ctx, client.ObjectKey{Namespace: s.Cluster.Namespace, Name: last}, &clusterv1.Machine{})
+	if !apierrors.IsNotFound(err) {
+		out.Machine, out.Worker = left, last
+		wasServer := left != "" || node.Annotations[controlplanev1.EtcdRemovedNodeNameAnnotation] != ""
+		return out, err == nil && wasServer
+	}
+	if !out.Reports {
+		out.ResourceVersion = node.ResourceVersion
+	}
+	// No other Machine gets a name or a provider ID that is derived from the name of this Machine.
+	isUnique := strings.Contains(node.Name, out.Machine) && strings.Contains(node.Spec.ProviderID, out.Machine)
+	return out, !out.Deleting || !isUnique
+}

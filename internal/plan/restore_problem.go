@@ -1,0 +1,83 @@
+package plan
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/drover-project/drover/internal/model"
+)
+
+// RestoreProblem returns the first wait that would stop the restore of the observation
+// before its start, apart from consent. A refusal counts as such a wait. The second result
+// is false if there is no obstacle, or no restore that has yet to start.
+func RestoreProblem(s model.Observation) (model.Wait, bool) {
+	if s.Restore == nil || s.Restore.Started {
+		return model.Wait{}, false
+	}
+	d := DecideWith([]Rule{respectPause, deleteWholeControlPlane, refuseNeedlessRestore, verifyDataBeforeRestore, removePreviousServersBeforeRestore}, s)
+	v := newView(&s)
+	var w model.Wait
+	switch _, refused := d.Action.(model.RefuseRestore); {
+	case d.Rule == deleteWholeControlPlane.Name:
+		w = v.restoreWait("the control plane is being deleted", "create the Cluster again after its deletion")
+	case refused:
+		cause, _ := v.needless() // a drill uses up no name
+		w = v.restoreWait(cause, "delete the RKE2Restore")
+	case d.Action == nil:
+		return d.Waits[0], true
+	default:
+		return model.Wait{}, false
+	}
+	w.Rule = d.Rule
+	return w, true
+}
+
+// HoldsOperation reports whether a wait keeps the operation of an observation from its start until an operator acts. The
+// consent to a restore is no such wait.
+func HoldsOperation(s model.Observation, w model.Wait) bool {
+	isFor := func(kind model.OperationKind, name string) bool {
+		return w.NeedsOperator && slices.ContainsFunc(w.Blockers, func(b model.Blocker) bool { return b.Kind == string(kind) && b.Name == name })
+	}
+	if r := s.Restore; r != nil {
+		return !r.Started && w.Rule != AcceptLossBeforeRestore && isFor(model.RestoreOperation, r.Name)
+	}
+	return s.Rotation != nil && !s.Rotation.Started && isFor(model.RotationOperation, s.Rotation.Name)
+}
+
+// restoreBlocker returns what would stop the restore after its start, as far as that can be
+// known before. No server is deleted as long as there is something.
+func (v *view) restoreBlocker() (model.Wait, bool) {
+	r := v.Restore
+	if m := v.restoredServer(); m != nil {
+		return v.restoreWait(fmt.Sprintf("Machine %s was created by a restore with this name, but no start is recorded", m.Name),
+			"if the wait lasts, delete the RKE2Restore; a further restore needs another name"), true
+	}
+	for _, m := range v.machines {
+		if m.Paused {
+			w := v.restoreWait(fmt.Sprintf("Machine %s is paused and can't be deleted", m.Name), unpause)
+			w.Blockers[0].Kind, w.Blockers[0].Name = "Machine", m.Name
+			return w.Because(model.CauseHold, model.RemedyResume), true
+		}
+	}
+	if w, blocked := v.cannotCreateRestored(); blocked {
+		w.NeedsOperator = true
+		return w.Because(model.CausePrerequisite, model.RemedyCorrectBlocker), true
+	}
+	if data := v.Cluster.BootstrapData; !data.Known {
+		return v.prerequisiteWait("the bootstrap data of the new server could not be rendered: "+data.Reason, "wait until everything that the spec refers to can be read"), true
+	}
+	switch writes := r.Writes; {
+	case writes == nil:
+	case !writes.Known:
+		w := v.restoreWait("a dry run of the writes of the restore has failed: "+writes.Reason, "wait until the management cluster and its webhooks respond")
+		w.NeedsOperator = false
+		return w.Because(model.CauseUnreachable, model.RemedyReconnect), true
+	case !writes.Value:
+		return v.restoreWait("the management cluster refuses a write that the restore needs: "+writes.Reason, "allow the write, or delete the RKE2Restore"), true
+	}
+	if r.Survivors != nil && !r.Survivors.Known {
+		return v.restoreWait("it is unknown whether an etcd member has newer data than the copy: "+r.Survivors.Reason,
+			"correct what the message names, or delete the RKE2Restore"), true
+	}
+	return model.Wait{}, false
+}

@@ -1,0 +1,60 @@
+package explain
+
+import (
+	"strings"
+	"time"
+)
+
+// BlockingObject is an object that blocks a Machine, beyond what an Observation holds: a
+// pod that is not evicted, a volume that is still attached, a finalizer. No
+// decision depends on obstacles.
+type BlockingObject struct {
+	// Machine is the Machine that is blocked.
+	Machine string `json:"machine"`
+	// Kind and Name identify the object, as in "Pod" "shop/cart-0".
+	Kind string `json:"kind"`
+	Name string `json:"name"`
+	// Why is the reason for which the object blocks the Machine.
+	Why string `json:"why"`
+	// Since is when the object began to block, zero if unknown.
+	Since time.Time `json:"since,omitzero"`
+	// Stuck is true when an operator or another controller has to act.
+	Stuck bool `json:"stuck,omitzero"`
+	// Unblock is what ends the obstacle.
+	Unblock string `json:"unblock"`
+}
+
+// Denied is a request that an API server refused because of a missing
+// permission.
+type Denied struct {
+	// Cluster is "management" or "workload".
+	Cluster string `json:"cluster"`
+	Verb    string `json:"verb"`
+	// Group is the API group, empty for the core group.
+	Group string `json:"group,omitzero"`
+	// Resource is the plural, with its subresource after a slash.
+	Resource string `json:"resource"`
+	// Namespace is empty for a cluster-scoped resource, and for all namespaces.
+	Namespace string `json:"namespace,omitzero"`
+	// Names are the requested objects, sorted. Empty for a list.
+	Names []string `json:"names,omitzero"`
+}
+
+// Rule returns the RBAC rule that would permit the request, in one line of
+// YAML.
+func (d Denied) Rule() string {
+	var b strings.Builder
+	b.WriteString(`{apiGroups: ["` + d.Group + `"], resources: ["` + d.Resource + `"], verbs: ["` + d.Verb + `"]`)
+	if len(d.Names) > 0 {
+		b.WriteString(`, resourceNames: ["` + strings.Join(d.Names, `", "`) + `"]`)
+	}
+	return b.String() + "}"
+}
+
+// Where returns the cluster and namespace of the request.
+func (d Denied) Where() string {
+	if d.Namespace == "" {
+		return "the " + d.Cluster + " cluster"
+	}
+	return "namespace " + d.Namespace + " of the " + d.Cluster + " cluster"
+}

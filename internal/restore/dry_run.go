@@ -1,0 +1,53 @@
+package restore
+
+import (
+	"context"
+	"time"
+
+	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/management/record"
+	"github.com/drover-project/drover/internal/management/scope"
+	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/internal/operation"
+	"github.com/drover-project/drover/internal/plan"
+)
+
+// dryRun verifies the data, and asks the planner what would stop a restore of these data. Only
+// the status keeps the result.
+func (r *Reconciler) dryRun(ctx context.Context, object *controlplanev1.RKE2Restore, s *scope.Scope) (time.Duration, error) {
+	rec, retry, cause := r.attempt(ctx, object, s)
+	if rec != nil {
+		defer r.deleteFromBucket(ctx, s, rec.Copy)
+	}
+	if cause != nil {
+		rec = nil
+	}
+	// A dry run with an outdated object fails, and the verification may have taken hours.
+	s, err := r.load(ctx, operation.Target{Cluster: s.Cluster, ControlPlane: s.ControlPlane})
+	if s == nil {
+		return recheckAfter, err
+	}
+	s.Operation = &record.Operation{Name: object.Name, Request: record.RequestOf(object), Record: rec}
+	seen, err := r.Observe(ctx, s)
+	if err != nil {
+		return 0, err
+	}
+	problem, blocked := plan.RestoreProblem(seen)
+	_, refused := plan.Decide(seen).Action.(model.RefuseRestore)
+	switch {
+	case cause != nil && !refused:
+		return retry, r.report(ctx, object, failed(cause))
+	case blocked && !refused && (!problem.NeedsOperator || incomplete(seen.Cluster)):
+		return retry, r.report(ctx, object, drilled(s, rec, controlplanev1.RestorePendingReason, problem))
+	case blocked:
+		return 0, r.report(ctx, object, drilled(s, rec, controlplanev1.RestoreRefusedReason, problem))
+	default:
+		return 0, r.report(ctx, object, drilled(s, rec, controlplanev1.RestoreDrillPassedReason, model.Wait{}))
+	}
+}
+
+// incomplete reports whether the Cluster is still being provisioned, or a read has failed. An
+// obstacle may then pass without the user.
+func incomplete(c model.Cluster) bool {
+	return !c.InfrastructureReady || c.Endpoint == "" || !c.Template.Known || !c.Certificates.Known || !c.BootstrapData.Known
+}

@@ -1,0 +1,184 @@
+package environment
+
+import (
+	"slices"
+
+	"github.com/drover-project/drover/internal/model"
+)
+
+// Schedule is what decides whether a rollout may begin a server. The zero value has no windows and no limit.
+type Schedule struct {
+	// WindowClosed is true while no maintenance window is open.
+	WindowClosed bool
+	// Limited is true under a limit of concurrent rollouts. Then a place may be offered to the control plane, or
+	// taken by the control plane. The other control planes are not part of a World.
+	Limited, SlotOffered, SlotTaken bool
+	// RotationFollows is true if a rotation follows the windows.
+	RotationFollows bool
+	Gates           Gates
+}
+
+// ScheduleOf returns the Schedule of a control plane.
+func ScheduleOf(c *model.ControlPlane) Schedule {
+	return Schedule{
+		WindowClosed: c.ClosedWindow != nil, Limited: c.Slot != model.SlotNotNeeded,
+		SlotOffered: c.Slot == model.SlotOffered, SlotTaken: c.Slot == model.SlotTaken,
+	}
+}
+
+// Slot returns the standing under the limit.
+func (t Schedule) Slot() model.Slot {
+	switch {
+	case !t.Limited:
+		return model.SlotNotNeeded
+	case t.SlotTaken:
+		return model.SlotTaken
+	case t.SlotOffered:
+		return model.SlotOffered
+	default:
+		return model.SlotQueued
+	}
+}
+
+var nextWindow = &model.ClosedWindow{OpensAt: Now.Add(longAgo), Opening: "Thursday 2026-01-01 13:00 UTC"}
+
+func (t Schedule) closedWindow() *model.ClosedWindow {
+	if t.WindowClosed {
+		return nextWindow
+	}
+	return nil
+}
+
+func (t Schedule) lacking() bool { return t.WindowClosed || (t.Limited && !t.SlotTaken) }
+
+// scheduleSteps lets windows open and close, and lets other control planes release and take places, without a limit.
+func (r Assumptions) scheduleSteps(out []Step, w *World) []Step {
+	if w.Schedule.WindowClosed {
+		out = add(out, WindowOpens, -1)
+	} else if r.Windows {
+		out = add(out, WindowCloses, -1)
+	}
+	if w.Schedule.lacking() && w.snapshotMayAge() {
+		out = add(out, SnapshotAges, -1)
+	}
+	out = gateSteps(out, w)
+	switch w.Schedule.Slot() {
+	case model.SlotQueued:
+		return add(out, SlotBecomesFree, -1)
+	case model.SlotOffered:
+		return add(out, SlotGoesToAnother, -1)
+	default:
+		return out
+	}
+}
+
+// I29, I30 and I31 hold for what Drover can see: a server may fail at any moment.
+const (
+	withoutWindowOrSlot = "I29: the change of a server begins outside of a maintenance window or without a rollout slot"
+	afterWindow         = "I29: a restart begins after the end of the maintenance window"
+	// RepairWaits is the breach of I30.
+	RepairWaits = "I30: a repair, or a change that has begun, waits for a maintenance window, a rollout slot or a health check"
+)
+
+// scheduleBreach checks I29 and I31 in the World before a choice is carried out.
+func (w *World) scheduleBreach(verb Verb, on int) string {
+	if w.Schedule == (Schedule{}) || w.WholeDeleted || w.Operation.replacesData() {
+		return ""
+	}
+	if w.Rotation.active() && (verb == AnnounceRestart || verb == RestartServer || verb == RestartWorker || verb == TakeSnapshot) {
+		return w.rotationWindowBreach(verb)
+	}
+	v := Look(w)
+	_, staying := w.machines()
+	pending := v.hasServer(func(s VisibleServer) bool { return s.Outdated && !s.Paused })
+	rests := w.Schedule.WindowClosed || w.Held
+	switch verb {
+	case Create, TakeSnapshot:
+		if w.Schedule.lacking() && v.steady() {
+			return withoutWindowOrSlot
+		}
+	case RestartServer:
+		if w.Schedule.WindowClosed && v.works(v.Servers[on]) {
+			return afterWindow
+		}
+	case Delete, AnnounceRestart:
+		if w.Schedule.lacking() && v.works(v.Servers[on]) && staying <= int(w.Replicas) {
+			return withoutWindowOrSlot
+		}
+	case TakeSlot:
+		if !pending || rests || !v.steady() || w.Operation.active() {
+			return "I31: a rollout that can't begin takes a slot"
+		}
+	case ReleaseSlot:
+		if !v.steady() || (pending && (!rests || w.RolloutSnapshot == SnapshotRequested || v.hasServer(hasOpenChange))) {
+			return "I31: a rollout that is stuck or goes on releases its slot"
+		}
+	default:
+		return ""
+	}
+	if !v.steady() {
+		return ""
+	}
+	return v.gatesBreach(verb)
+}
+
+// rotationWindowBreach checks I29 for a rotation, which needs no place. The restarts after a new token or a new
+// secretbox key can't wait.
+func (w *World) rotationWindowBreach(verb Verb) string {
+	cannotWait := verb != RestartWorker && verb != TakeSnapshot && (w.Rotation.Subject == Token || w.Rotation.Subject == SecretboxKeys)
+	if w.Schedule.RotationFollows && w.Schedule.WindowClosed && !cannotWait {
+		return afterWindow
+	}
+	return ""
+}
+
+// hasOpenChange reports whether a change in place has failed, or may still fail.
+func hasOpenChange(s VisibleServer) bool {
+	return !s.Paused && s.Record != NoRecord && s.Record != Prepared
+}
+
+// hasServer reports whether f is true for a server with a Machine.
+func (v *View) hasServer(f func(VisibleServer) bool) bool {
+	return slices.ContainsFunc(v.Servers[:], func(s VisibleServer) bool { return s.Machine != NoMachine && f(s) })
+}
+
+// works reports whether a server shows no problem.
+func (v *View) works(s VisibleServer) bool {
+	answers := v.External || (!v.EtcdUnknown && s.Member == Voter && s.Response == Responds)
+	return answers && !v.WorkloadUnknown && s.Node == Ready && !s.ComponentFailed && !s.Marked && s.Host != Deleted
+}
+
+// inTransit reports whether a server is missing, surplus, joining, leaving or restarting.
+func (v *View) inTransit() bool {
+	n := 0
+	for _, s := range &v.Servers {
+		if s.Machine == NoMachine {
+			continue
+		}
+		if s.Machine == Deleting || !s.NodeRef || s.Record.restarting() {
+			return true
+		}
+		n++
+	}
+	return n != int(v.Replicas)
+}
+
+func (v *View) steady() bool {
+	return !v.inTransit() && !v.hasServer(func(s VisibleServer) bool { return !v.works(s) })
+}
+
+// IgnoresSchedule reports whether the rollout lacks its turn, and I30 requires the same action as with the turn: a
+// server is in transit, or has a problem that lasts or follows a revert.
+func (v *View) IgnoresSchedule() bool {
+	lacksProof := v.Schedule.Gates.Enabled && !v.Schedule.Gates.Proven
+	awaitsRestart := v.hasServer(func(s VisibleServer) bool { return s.Record.restarting() && s.Record < Switching && !s.ComponentFailed })
+	if v.Schedule.WindowClosed && (awaitsRestart || v.Schedule.RotationFollows) {
+		return false // I29 comes first
+	}
+	if !v.Schedule.lacking() && !lacksProof || slices.ContainsFunc(v.Servers[:], func(s VisibleServer) bool { return s.Paused }) {
+		return false // the rollout goes on beside a paused Machine
+	}
+	return v.inTransit() || v.hasServer(func(s VisibleServer) bool {
+		return !v.works(s) && (s.ComponentFailed || s.Marked || s.Superseded || s.Host == Deleted)
+	})
+}
