@@ -63,7 +63,7 @@ linters:
       - path: _test\.go
         linters: [exhaustive, funlen, noctx, revive, unparam]
       # The fields that v1beta1 deprecates are what conversion is about.
-      - path: (internal/webhook|test)/conversion/
+      - path: (internal/webhook|test)/conversion(test)?/
         linters: [staticcheck]
         text: "SA1019: .*(InfrastructureRef|NodeDrainTimeout) is deprecated"
       # Its conditions and references are part of v1beta1 here.

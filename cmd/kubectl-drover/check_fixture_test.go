@@ -28,8 +28,8 @@ import (
 	"github.com/drover-project/drover/internal/plugin/check"
 	"github.com/drover-project/drover/internal/plugin/inspect"
 	"github.com/drover-project/drover/internal/version"
-	"github.com/drover-project/drover/internal/workload/clustertest"
 	"github.com/drover-project/drover/internal/workload/supervisor"
+	"github.com/drover-project/drover/test/clustertest"
 )
 
 const nextMinor = "v1.37.1+rke2r1"

@@ -25,10 +25,10 @@ import (
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/plugin/inspect"
-	"github.com/drover-project/drover/internal/workload/clustertest"
 	"github.com/drover-project/drover/internal/workload/etcd"
-	"github.com/drover-project/drover/internal/workload/etcd/etcdtest"
 	"github.com/drover-project/drover/test/apiserver"
+	"github.com/drover-project/drover/test/clustertest"
+	"github.com/drover-project/drover/test/etcdtest"
 )
 
 const (

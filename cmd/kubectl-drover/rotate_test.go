@@ -23,8 +23,8 @@ import (
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/operation/progress"
 	"github.com/drover-project/drover/internal/plugin/inspect"
-	"github.com/drover-project/drover/internal/workload/clustertest"
 	"github.com/drover-project/drover/test/apiserver"
+	"github.com/drover-project/drover/test/clustertest"
 	"github.com/drover-project/drover/test/pages"
 )
 

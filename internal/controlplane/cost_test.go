@@ -22,7 +22,7 @@ import (
 	"github.com/drover-project/drover/internal/controlplane/report"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
-	"github.com/drover-project/drover/internal/workload/clustertest"
+	"github.com/drover-project/drover/test/clustertest"
 )
 
 // The Actor needs three reads without a cache to find a change.

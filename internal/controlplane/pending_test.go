@@ -11,7 +11,7 @@ import (
 
 	"github.com/drover-project/drover/internal/controlplane/report"
 	"github.com/drover-project/drover/internal/model"
-	"github.com/drover-project/drover/internal/workload/clustertest"
+	"github.com/drover-project/drover/test/clustertest"
 )
 
 type neverProbed struct{}

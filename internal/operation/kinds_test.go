@@ -18,8 +18,8 @@ import (
 	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/operation"
 	"github.com/drover-project/drover/internal/snapshot/bucket"
-	"github.com/drover-project/drover/internal/snapshot/buckettest"
 	"github.com/drover-project/drover/internal/snapshot/file"
+	"github.com/drover-project/drover/test/buckettest"
 )
 
 const snapshotFile = "etcd-snapshot-n0-1765950000"

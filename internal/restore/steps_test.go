@@ -26,10 +26,10 @@ import (
 	"github.com/drover-project/drover/internal/plan"
 	"github.com/drover-project/drover/internal/restore"
 	"github.com/drover-project/drover/internal/snapshot/bucket"
-	"github.com/drover-project/drover/internal/snapshot/buckettest"
 	"github.com/drover-project/drover/internal/snapshot/storage"
-	"github.com/drover-project/drover/internal/workload/clustertest"
-	"github.com/drover-project/drover/internal/workload/etcd/etcdtest"
+	"github.com/drover-project/drover/test/buckettest"
+	"github.com/drover-project/drover/test/clustertest"
+	"github.com/drover-project/drover/test/etcdtest"
 )
 
 // fixture is a control plane with one server, and a verified restore with consent.

@@ -36,11 +36,11 @@ import (
 	"github.com/drover-project/drover/internal/rotation"
 	"github.com/drover-project/drover/internal/snapshot/storage"
 	"github.com/drover-project/drover/internal/workload"
-	"github.com/drover-project/drover/internal/workload/clustertest"
 	"github.com/drover-project/drover/internal/workload/connect"
 	"github.com/drover-project/drover/internal/workload/etcd"
-	"github.com/drover-project/drover/internal/workload/etcd/etcdtest"
 	"github.com/drover-project/drover/test/apiserver"
+	"github.com/drover-project/drover/test/clustertest"
+	"github.com/drover-project/drover/test/etcdtest"
 )
 
 var (

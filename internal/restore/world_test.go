@@ -23,9 +23,9 @@ import (
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/snapshot/bucket"
-	"github.com/drover-project/drover/internal/snapshot/buckettest"
 	"github.com/drover-project/drover/internal/snapshot/file"
-	"github.com/drover-project/drover/internal/workload/clustertest"
+	"github.com/drover-project/drover/test/buckettest"
+	"github.com/drover-project/drover/test/clustertest"
 	"github.com/drover-project/drover/test/kstatus"
 )
 

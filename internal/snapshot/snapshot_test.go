@@ -20,8 +20,8 @@ import (
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/snapshot/bucket"
 	"github.com/drover-project/drover/internal/snapshot/file"
-	"github.com/drover-project/drover/internal/workload/clustertest"
 	"github.com/drover-project/drover/internal/workload/connect"
+	"github.com/drover-project/drover/test/clustertest"
 	"github.com/drover-project/drover/test/kstatus"
 )
 

@@ -28,12 +28,12 @@ import (
 	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/operation"
 	"github.com/drover-project/drover/internal/snapshot/bucket"
-	"github.com/drover-project/drover/internal/snapshot/buckettest"
 	"github.com/drover-project/drover/internal/snapshot/file"
 	"github.com/drover-project/drover/internal/snapshot/storage"
-	"github.com/drover-project/drover/internal/workload/clustertest"
 	"github.com/drover-project/drover/internal/workload/connect"
 	"github.com/drover-project/drover/test/apiserver"
+	"github.com/drover-project/drover/test/buckettest"
+	"github.com/drover-project/drover/test/clustertest"
 )
 
 const token = "token"

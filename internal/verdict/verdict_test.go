@@ -9,10 +9,10 @@ import (
 	"sigs.k8s.io/cluster-api/util/conditions"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/internal/controlplane/report/reporttest"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
 	"github.com/drover-project/drover/internal/verdict"
+	"github.com/drover-project/drover/test/reporttest"
 )
 
 // plane is a rollout of three servers. Each verdict goes through the status, as in the manager.

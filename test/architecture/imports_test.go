@@ -23,9 +23,9 @@ const module = "github.com/drover-project/drover/"
 // clock.
 var pure = []string{
 	"internal/model", "internal/quorum", "internal/plan", "internal/trace", "internal/verdict", "internal/version",
-	"internal/sim/environment", "internal/sim/explorer", "internal/sim/storytest",
-	"internal/plan/worker", "internal/sim/workers", "internal/wave", "internal/sim/waves", "internal/sim/reach",
-	"internal/plan/remediation", "internal/sim/remediations", "internal/release", "internal/input/effective",
+	"internal/sim/environment", "internal/sim/explorer", "test/sim/storytest",
+	"internal/plan/worker", "test/sim/workers", "internal/wave", "test/sim/waves", "test/sim/reach",
+	"internal/plan/remediation", "test/sim/remediations", "internal/release", "internal/input/effective",
 	"internal/plugin/check", "internal/plugin/explain", "internal/plugin/forecast", "internal/plugin/replay",
 }
 
@@ -172,16 +172,11 @@ func TestTheManagerDoesNotContainTheModel(t *testing.T) {
 	}
 }
 
-// forTests reports whether a package is used only by tests.
-func forTests(importPath string) bool {
-	return inTestDirectory(importPath) || strings.HasSuffix(importPath, "test")
-}
-
 // Only tests and packages for tests may import packages for tests.
 func TestTheProductImportsNothingMadeForTests(t *testing.T) {
 	for _, p := range list(t) {
 		for _, imported := range p.Imports {
-			if strings.HasPrefix(imported, module) && forTests(imported) && !forTests(p.ImportPath) {
+			if inTestDirectory(imported) && !inTestDirectory(p.ImportPath) {
 				t.Errorf("%s imports %s", p.ImportPath, imported)
 			}
 		}

@@ -26,10 +26,10 @@ import (
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/webhook/conversion"
 	"github.com/drover-project/drover/internal/workload"
-	"github.com/drover-project/drover/internal/workload/clustertest"
 	"github.com/drover-project/drover/internal/workload/connect"
 	"github.com/drover-project/drover/internal/workload/etcd"
 	"github.com/drover-project/drover/test/apiserver"
+	"github.com/drover-project/drover/test/clustertest"
 )
 
 const infrastructure = "infrastructure.cluster.x-k8s.io"

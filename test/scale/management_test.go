@@ -15,10 +15,10 @@ import (
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/secrets"
-	"github.com/drover-project/drover/internal/workload/clustertest"
 	"github.com/drover-project/drover/internal/workload/etcd"
-	"github.com/drover-project/drover/internal/workload/etcd/etcdtest"
 	"github.com/drover-project/drover/test/apiserver"
+	"github.com/drover-project/drover/test/clustertest"
+	"github.com/drover-project/drover/test/etcdtest"
 	"github.com/drover-project/drover/test/loopback"
 )
 

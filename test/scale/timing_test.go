@@ -16,8 +16,8 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/scope"
-	"github.com/drover-project/drover/internal/workload/clustertest"
 	"github.com/drover-project/drover/internal/workload/etcd"
+	"github.com/drover-project/drover/test/clustertest"
 )
 
 func named(name string) metav1.ObjectMeta {

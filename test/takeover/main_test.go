@@ -19,10 +19,10 @@ import (
 	"github.com/drover-project/drover/internal/controlplane/upkeep"
 	product "github.com/drover-project/drover/internal/manager"
 	"github.com/drover-project/drover/internal/workload"
-	"github.com/drover-project/drover/internal/workload/clustertest"
 	"github.com/drover-project/drover/internal/workload/connect"
 	"github.com/drover-project/drover/internal/workload/etcd"
 	"github.com/drover-project/drover/test/apiserver"
+	"github.com/drover-project/drover/test/clustertest"
 )
 
 var (

@@ -14,8 +14,8 @@ import (
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/internal/controlplane/report/reporttest"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/test/reporttest"
 )
 
 const day = 24 * time.Hour

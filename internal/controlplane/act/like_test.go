@@ -13,7 +13,7 @@ import (
 	"github.com/drover-project/drover/internal/controlplane/revert"
 	"github.com/drover-project/drover/internal/controlplane/rolloutlimit"
 	"github.com/drover-project/drover/internal/model"
-	"github.com/drover-project/drover/internal/workload/clustertest"
+	"github.com/drover-project/drover/test/clustertest"
 )
 
 // withPendingUpgrade returns a control plane whose spec differs from its only server m0 in each part.

@@ -18,8 +18,8 @@ import (
 	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/workload"
-	"github.com/drover-project/drover/internal/workload/clustertest"
 	"github.com/drover-project/drover/test/apiserver"
+	"github.com/drover-project/drover/test/clustertest"
 	"github.com/drover-project/drover/test/loopback"
 )
 

@@ -16,7 +16,7 @@ import (
 	"github.com/drover-project/drover/internal/controlplane/revert"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
-	"github.com/drover-project/drover/internal/workload/clustertest"
+	"github.com/drover-project/drover/test/clustertest"
 )
 
 // timedPlane is a healthy control plane with one server and a clock.

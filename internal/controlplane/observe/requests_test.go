@@ -14,7 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
-	"github.com/drover-project/drover/internal/workload/clustertest"
+	"github.com/drover-project/drover/test/clustertest"
 )
 
 // requests are the reads of a client, each with the number of objects it gave.

@@ -12,7 +12,7 @@ import (
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
-	"github.com/drover-project/drover/internal/workload/clustertest"
+	"github.com/drover-project/drover/test/clustertest"
 )
 
 type planeSpec = controlplanev1.RKE2ControlPlaneSpec

@@ -11,12 +11,12 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/controlplane/report"
-	"github.com/drover-project/drover/internal/controlplane/report/reporttest"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
 	"github.com/drover-project/drover/internal/plugin/explain"
 	"github.com/drover-project/drover/internal/plugin/fleet"
 	"github.com/drover-project/drover/internal/plugin/inspect"
+	"github.com/drover-project/drover/test/reporttest"
 )
 
 // afterAnHour is the verdict about some samples that last, with the status of Stalled and the state in the list of all clusters.

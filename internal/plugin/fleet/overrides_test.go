@@ -8,7 +8,7 @@ import (
 	. "github.com/onsi/gomega"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/internal/controlplane/report/reporttest"
+	"github.com/drover-project/drover/test/reporttest"
 )
 
 func TestAnOverriddenPDBIsShownAfterTheRollout(t *testing.T) {

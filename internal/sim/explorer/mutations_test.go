@@ -130,7 +130,7 @@ var unnoticed = map[string]string{
 	plan.ResumeUndoneDeletion:     "a World has one management cluster",
 	plan.KeepVirtualIPDuringDrain: "no drain deletes kube-vip in a World",
 	plan.EtcdUpgradePath:          "a World has no releases",
-	plan.StopLaterWaves:           "a World has one control plane, and the rule only reports; internal/sim/waves explores the barrier",
+	plan.StopLaterWaves:           "a World has one control plane, and the rule only reports; test/sim/waves explores the barrier",
 	plan.WaitForCharts:            "a World has no charts",
 	plan.NeverDowngradeServers:    "the rules that create and replace servers also check the version, and this rule names the cause",
 	plan.WaitForRestartedServer:   "restart_one_server_at_a_time also waits, and this rule names the result of the restart",

@@ -8,7 +8,7 @@ import (
 	. "github.com/onsi/gomega"
 
 	"github.com/drover-project/drover/internal/snapshot/bucket"
-	"github.com/drover-project/drover/internal/snapshot/buckettest"
+	"github.com/drover-project/drover/test/buckettest"
 )
 
 func TestObjects(t *testing.T) {

@@ -10,8 +10,8 @@ import (
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	"github.com/drover-project/drover/internal/render"
 	"github.com/drover-project/drover/internal/webhook/admission/bootstrap"
-	"github.com/drover-project/drover/internal/webhook/admission/findingtest"
 	"github.com/drover-project/drover/internal/webhook/admission/reference"
+	"github.com/drover-project/drover/test/findingtest"
 )
 
 type (

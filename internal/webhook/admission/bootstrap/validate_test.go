@@ -9,7 +9,7 @@ import (
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	"github.com/drover-project/drover/internal/webhook/admission/bootstrap"
 	"github.com/drover-project/drover/internal/webhook/admission/finding"
-	"github.com/drover-project/drover/internal/webhook/admission/findingtest"
+	"github.com/drover-project/drover/test/findingtest"
 )
 
 func config(change func(*spec)) *bootstrapv1.RKE2Config {

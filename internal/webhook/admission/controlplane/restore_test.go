@@ -10,7 +10,7 @@ import (
 	"github.com/drover-project/drover/internal/management/record"
 	"github.com/drover-project/drover/internal/webhook/admission/controlplane"
 	"github.com/drover-project/drover/internal/webhook/admission/finding"
-	"github.com/drover-project/drover/internal/workload/clustertest"
+	"github.com/drover-project/drover/test/clustertest"
 )
 
 // A lower version is admitted only as long as a restore has data of that version.

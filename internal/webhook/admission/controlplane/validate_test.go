@@ -9,7 +9,7 @@ import (
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/internal/webhook/admission/findingtest"
+	"github.com/drover-project/drover/test/findingtest"
 )
 
 var elsewhere = &corev1.ObjectReference{Name: "a", Namespace: "other"}

@@ -31,7 +31,7 @@ const (
 //	servers                         prints the servers
 //	goal                            reports whether the servers match the spec
 func TestStories(t *testing.T) {
-	datadriven.Walk(t, "../stories", func(t *testing.T, path string) {
+	datadriven.Walk(t, "../../../internal/sim/stories", func(t *testing.T, path string) {
 		var stage *Stage
 		found := false
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {

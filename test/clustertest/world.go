@@ -35,8 +35,8 @@ import (
 	"github.com/drover-project/drover/internal/workload"
 	"github.com/drover-project/drover/internal/workload/connect"
 	"github.com/drover-project/drover/internal/workload/etcd"
-	"github.com/drover-project/drover/internal/workload/etcd/etcdtest"
 	"github.com/drover-project/drover/internal/workload/supervisor"
+	"github.com/drover-project/drover/test/etcdtest"
 )
 
 // World is one control plane with its surroundings.
