@@ -99,7 +99,7 @@ func (v *visit) busy(ctx context.Context) (model.RotatingWorkers, error) {
 	switch d := engine.Next(v.factsOf(n, attempt)); {
 	case n.node == nil:
 	case d.Blocker == engine.Pause:
-		workers.Cause, workers.Problem = n.problem(d)
+		workers.Cause, workers.Problem = n.waitOf(d)
 	case d.Step == engine.Wait && (late || d.Blocker != engine.Node):
 		workers.Problem = n.problem(d.Message)
 	case late:

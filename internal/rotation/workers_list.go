@@ -181,7 +181,7 @@ func (v *visit) next(ctx context.Context) (model.RotatingWorkers, error) {
 		if still, cause := v.workerList.first(v.now()); still == first {
 			workers := model.RotatingWorkers{Left: v.workerList.left(), Node: first.name}
 			if d := engine.Next(n.facts()); d.Step == engine.Wait {
-				workers.Cause, workers.Problem = n.problem(d)
+				workers.Cause, workers.Problem = n.waitOf(d)
 			} else if cause != "" {
 				workers.Problem = n.problem(cause)
 			}

@@ -20,8 +20,8 @@ func (n worker) advise(cause, remedy string) string {
 		strings.TrimSuffix(cause, "."), remedy, n.node.Name, controlplanev1.SkipRotationAnnotation)
 }
 
-// problem describes the wait for a worker that may not restart, although its restart has not failed.
-func (n worker) problem(d engine.Decision) (model.WaitCause, string) {
+// waitOf describes the wait for a worker that may not restart, although its restart has not failed.
+func (n worker) waitOf(d engine.Decision) (model.WaitCause, string) {
 	switch {
 	case d.Blocker == engine.Pause:
 		return model.CauseHold, n.advise(d.Message, "End the pause")
