@@ -105,7 +105,7 @@ func TestRemediation(t *testing.T) {
 		"one of each": {&RKE2ControlPlaneSpec{RemediationStrategy: old, Remediation: RemediationSpec{RetryPeriodSeconds: n(0)}}, n(2), 0, 2 * time.Hour},
 	} {
 		maxRetry, retryPeriod, minHealthyPeriod := c.spec.RemediationOrDefault()
-		if (maxRetry == nil) != (c.maxRetry == nil) || maxRetry != nil && *maxRetry != *c.maxRetry || retryPeriod != c.retryPeriod || minHealthyPeriod != c.minHealthyPeriod {
+		if (maxRetry == nil) != (c.maxRetry == nil) || (maxRetry != nil && *maxRetry != *c.maxRetry) || retryPeriod != c.retryPeriod || minHealthyPeriod != c.minHealthyPeriod {
 			t.Errorf("%s: %v %v %v", name, maxRetry, retryPeriod, minHealthyPeriod)
 		}
 	}

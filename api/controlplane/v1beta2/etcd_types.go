@@ -58,7 +58,7 @@ type EtcdBackupConfig struct {
 // BucketRetention returns the value of etcd-s3-retention, empty for RKE2's default of five. The bucket contains the
 // snapshots of all servers, so a lower number would leave no earlier ones. 0 keeps all snapshots.
 func (c *EtcdBackupConfig) BucketRetention() string {
-	if n, err := strconv.Atoi(c.Retention); err != nil || n >= 1 && n <= 5 {
+	if n, err := strconv.Atoi(c.Retention); err != nil || (n >= 1 && n <= 5) {
 		return ""
 	}
 	return c.Retention

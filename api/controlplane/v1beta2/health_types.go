@@ -78,7 +78,8 @@ func (c HealthCheck) APIVersionOrDefault() string {
 
 // SelectsPodOwners reports whether the check is about Deployments, StatefulSets or DaemonSets.
 func (c HealthCheck) SelectsPodOwners() bool {
-	return c.APIVersionOrDefault() == "apps/v1" && (c.Kind == "Deployment" || c.Kind == "StatefulSet" || c.Kind == "DaemonSet")
+	ownsPods := c.Kind == "Deployment" || c.Kind == "StatefulSet" || c.Kind == "DaemonSet"
+	return c.APIVersionOrDefault() == "apps/v1" && ownsPods
 }
 
 // MinHealthy returns minHealthySeconds or its default.

@@ -162,13 +162,13 @@ const (
 	// Deleting the RKE2Restore cancels the restore and frees the name; the Secret NAME-restore stays until the Cluster
 	// is deleted.
 	RestorePendingReason = "Pending"
-	// RestoreRefusedReason means that the restore will never start, or a dry run has found an obstacle. The
+	// RestoreRefusedReason means that the restore will never start, or a dry run has found a problem. The
 	// message contains the cause. The reason is final, and deleting the RKE2Restore changes nothing.
 	RestoreRefusedReason = "Refused"
 	// RestoreSupersededReason means that another restore has replaced this one after its start. The restore never runs
 	// again, and deleting the RKE2Restore changes nothing.
 	RestoreSupersededReason = "Superseded"
-	// RestoreDrillPassedReason means that a dry run (verifyOnly) has found no obstacle. Deleting the RKE2Restore frees
+	// RestoreDrillPassedReason means that a dry run (verifyOnly) has found no problem. Deleting the RKE2Restore frees
 	// the name.
 	RestoreDrillPassedReason = "DrillPassed"
 	// SnapshotDamagedReason means that the file is not a usable etcd snapshot. Restore another snapshot.
