@@ -32,7 +32,7 @@ func productFiles(t *testing.T) map[string]*ast.File {
 	out := map[string]*ast.File{}
 	for _, p := range list(t) {
 		for _, name := range p.GoFiles {
-			if forTests(p.ImportPath) || name == "deprecated.go" {
+			if inTestDirectory(p.ImportPath) || name == "deprecated.go" {
 				continue
 			}
 			file, err := parser.ParseFile(token.NewFileSet(), filepath.Join(p.Dir, name), nil, parser.SkipObjectResolution)
