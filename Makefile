@@ -171,14 +171,8 @@ generate: $(BIN)/controller-gen $(BIN)/crd-ref-docs ## Generate deep copies, CRD
 	$(BIN)/controller-gen webhook paths=./internal/webhook/admission/controlplane/... output:webhook:artifacts:config=config/webhook/control-plane
 	$(BIN)/crd-ref-docs --log-level=ERROR --source-path=api --config=docs/reference/generator.yaml --templates-dir=docs/reference/templates \
 		--renderer=markdown --output-path=docs/reference/api.md
-	go run ./internal/plan/rulesdoc >$(BIN)/rules.md && mv $(BIN)/rules.md docs/rules.md
-	go run ./internal/controlplane/report/causesdoc >$(BIN)/causes.md && mv $(BIN)/causes.md docs/reference/causes.md
-	go run ./internal/render/nodeconfigdoc >$(BIN)/node-config.md && mv $(BIN)/node-config.md docs/reference/node-config.md
-	go run ./internal/release/page >$(BIN)/releases.md && mv $(BIN)/releases.md docs/reference/releases.md
-	go run ./test/reference
-	go test -vet=off ./cmd/drover ./cmd/kubectl-drover ./test/templates -run '^TestReference$$' -rewrite
-	go -C lab run ./internal/scenario/scenariosdoc >$(BIN)/scenarios.md && mv $(BIN)/scenarios.md docs/reference/scenarios.md
-	go run ./test/surface rule-names >$(BIN)/previous-rule-names.md && mv $(BIN)/previous-rule-names.md docs/reference/previous-rule-names.md
+	go test -vet=off ./cmd/drover ./cmd/kubectl-drover ./test/reference ./test/templates -run '^TestReference$$' -rewrite
+	go -C lab test -vet=off ./internal/scenario -run '^TestReference$$' -rewrite
 
 $(BIN)/crd-ref-docs: tools/go.mod tools/go.sum
 	@$(PROGRESS) "building bin/crd-ref-docs" go -C tools build -o $@ github.com/elastic/crd-ref-docs

@@ -60,7 +60,7 @@ const BlockerEarlierWave = "control plane of an earlier wave"
 // longer free.
 type TakeSlot struct{}
 
-// ReleaseSlot releases the rollout slot that TakeSlot has recorded.
+// ReleaseSlot releases the rollout slot of the control plane.
 type ReleaseSlot struct{}
 
 // Describe implements Action.

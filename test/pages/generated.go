@@ -12,8 +12,8 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// Generated compares a generated page with its text, or writes the page if the flag -rewrite is set. A package main
-// can't be imported, so its test generates the page about its commands or flags.
+// Generated compares a generated page with its text, or writes the page if the flag -rewrite is set. The test
+// must be called TestReference, and its package must be in the recipe of `make generate`.
 func Generated(t testing.TB, file, text string) {
 	t.Helper()
 	if rewrites() {

@@ -11,7 +11,7 @@
 //	git worktree remove ../released
 //
 // To rename something, keep the previous name in the deprecated.go of its package, and add it to
-// docs/compatibility.md. For rules, "make generate" does that with the argument rule-names.
+// docs/compatibility.md. For rules, "make generate" does that.
 package main
 
 import (
@@ -38,23 +38,14 @@ func main() {
 const releasedPath = "test/surface/" + releasedFile
 
 func run(ctx context.Context, args []string) error {
+	if len(args) != 2 {
+		return errors.New("usage: go run ./test/surface VERSION CHECKOUT")
+	}
 	content, err := os.ReadFile(releasedPath)
 	if err != nil {
 		return fmt.Errorf("failed to read the list; run the command in the root of the repository: %w", err)
 	}
-	switch {
-	case len(args) == 2:
-		return addRelease(ctx, content, args[0], args[1])
-	case slices.Equal(args, []string{"rule-names"}):
-		page, err := ruleNamesPage(parseList(string(content)))
-		if err != nil {
-			return err
-		}
-		_, err = os.Stdout.WriteString(page)
-		return err
-	default:
-		return errors.New("usage: go run ./test/surface NAME CHECKOUT, or go run ./test/surface rule-names")
-	}
+	return addRelease(ctx, content, args[0], args[1])
 }
 
 // addRelease appends the items of a release that no earlier release had.

@@ -72,25 +72,6 @@ func TestTheListHasEveryKind(t *testing.T) {
 	}
 }
 
-// A rule name that is no longer reported still works as input, and the page names its successor.
-func TestReleasedRuleNamesLeadToARule(t *testing.T) {
-	want, err := ruleNamesPage(readList(t, releasedFile))
-	if err != nil {
-		t.Fatal(err)
-	}
-	const file = "docs/reference/previous-rule-names.md"
-	page, err := os.ReadFile("../../" + file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if string(page) != want {
-		t.Errorf("%s is stale: run make generate", file)
-	}
-	if _, err := ruleNamesPage(parseList("rule never_existed")); err == nil {
-		t.Error("a name without a successor is accepted")
-	}
-}
-
 func TestFaultsNameTheItem(t *testing.T) {
 	released := parseList("# v1\nflag a\nflag b\nflag c\n# v2\nflag d\nflag e\nflag f\n")
 	removed := parseList("# A reason.\nflag b\nflag c\nflag x\n\nflag e\n")

@@ -1,7 +1,8 @@
-package main
+package reference
 
 import (
 	"cmp"
+	"reflect"
 	"regexp"
 	"slices"
 	"strings"
@@ -40,13 +41,13 @@ func (s *source) events() ([]event, error) {
 func (s *source) actions() ([]event, error) {
 	var out []event
 	for _, action := range model.Actions() {
-		kind := model.KindOf(action)
-		text, err := s.firstParagraph(s.packages[module+"internal/model"][kind])
+		// A kind keeps its released name, so it may differ from the name of the type.
+		text, err := s.firstParagraph(s.packages[module+"internal/model"][reflect.TypeOf(action).Name()])
 		if err != nil {
 			return nil, err
 		}
 		first, _, _ := strings.Cut(text+" ", ". ")
-		out = append(out, event{entry: entry{kind, withoutSubject(first) + "."}})
+		out = append(out, event{entry: entry{model.KindOf(action), withoutSubject(first) + "."}})
 	}
 	slices.SortFunc(out, byReason)
 	return out, nil

@@ -1,10 +1,11 @@
-package main
+package reference
 
 import (
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
+	"testing"
 
 	"sigs.k8s.io/yaml"
 
@@ -87,8 +88,8 @@ func modes() (map[string][]string, error) {
 	return paths, nil
 }
 
-// files writes the section about the modes and the layout of files.
-func files(b *strings.Builder) error {
+// writeFiles writes the section about the modes and the layout of files.
+func writeFiles(b *strings.Builder) error {
 	paths, err := modes()
 	if err != nil {
 		return err
@@ -100,4 +101,19 @@ func files(b *strings.Builder) error {
 	}
 	b.WriteString(markdown(layoutText))
 	return nil
+}
+
+func TestEveryFileHasAMode(t *testing.T) {
+	paths, err := modes()
+	if err != nil {
+		t.Fatal(err)
+	}
+	listed := slices.Concat(slices.Collect(maps.Values(paths))...)
+	for _, field := range render.Fields() {
+		for _, file := range field.Files {
+			if !slices.Contains(listed, file) {
+				t.Errorf("the page has no mode for %s: set %s in everyFile", file, field.Path)
+			}
+		}
+	}
 }

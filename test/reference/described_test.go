@@ -1,4 +1,4 @@
-package main
+package reference
 
 import (
 	"go/ast"
@@ -11,11 +11,7 @@ import (
 	. "github.com/onsi/gomega"
 	"github.com/prometheus/client_golang/prometheus"
 	"sigs.k8s.io/controller-runtime/pkg/metrics"
-
-	"github.com/drover-project/drover/test/pages"
 )
-
-const root = "../.."
 
 // notReported are names that Drover has or reads, and does not report, with their origin.
 var notReported = map[string]string{
@@ -41,16 +37,9 @@ func mustReadSource(t *testing.T) *source {
 
 func mustRender(t *testing.T, s *source, page string) string {
 	t.Helper()
-	text, err := render(s, page)
+	text, err := fromTemplate(s, page)
 	NewWithT(t).Expect(err).NotTo(HaveOccurred())
 	return text
-}
-
-func TestPagesAreUpToDate(t *testing.T) {
-	s := mustReadSource(t)
-	for page := range contents {
-		pages.Generated(t, path.Join(root, page), mustRender(t, s, page))
-	}
 }
 
 // reportedNames returns the conditions, reasons and events of all releases and of today's constants, as in "reason Held".

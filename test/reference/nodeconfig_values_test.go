@@ -1,4 +1,4 @@
-package main
+package reference
 
 import (
 	"fmt"
@@ -65,8 +65,8 @@ An invalid value is not refused if cloud-init or your commands may replace the v
 | belongs to a key of 'config.yaml' that your commands or scripts also set, or that a later file in 'config.yaml.d' with 'contentFrom' may set | warning |
 `
 
-// values writes the sections about the keys and values that admission accepts.
-func values(b *strings.Builder) {
+// writeValues writes the sections about the keys and values that admission accepts.
+func writeValues(b *strings.Builder) {
 	fmt.Fprintf(b, markdown(extraConfigText), quoted(render.ClosedLists()))
 	for _, managed := range render.ManagedKeys() {
 		fmt.Fprintf(b, "| %s | %s |\n", quoted(managed.Patterns), strings.ReplaceAll(managed.Advice, "<", `\<`))
