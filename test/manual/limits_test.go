@@ -1,6 +1,7 @@
 package manual
 
 import (
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -9,7 +10,7 @@ import (
 	. "github.com/onsi/gomega"
 )
 
-// CONTRIBUTING.md states these limits.
+// CONTRIBUTING.md states these lengths. They are advice, because a hard limit makes authors compress their sentences.
 const (
 	maxWordsOfReadme    = 600
 	maxWordsOfUserPages = 38_000
@@ -18,39 +19,48 @@ const (
 	maxShareOfTables    = 0.15
 )
 
-func TestManualIsShort(t *testing.T) {
-	g := NewWithT(t)
+// TestLengths reports the lengths of the manual with `go test -v`. It fails only if it finds nothing to count.
+func TestLengths(t *testing.T) {
 	var forUsers, inGuides, inTables int
-	for _, p := range allPages(t) {
-		if p.forUsers && !p.isGenerated() {
+	for _, p := range slices.DeleteFunc(allPages(t), page.isGenerated) {
+		if p.forUsers {
 			forUsers += words(p.text)
 		}
-		if !p.isGuideOrRunbook() {
-			continue
+		if p.isGuideOrRunbook() {
+			inGuides += words(p.text)
+			inTables += words(strings.Join(p.tableRows(), "\n"))
 		}
-		inGuides += words(p.text)
-		inTables += words(strings.Join(p.tableRows(), "\n"))
-		if n := words(p.text); n > maxWordsOfGuide {
-			t.Errorf("%s has %d words; move edge cases to a runbook or to the reference", p.path, n)
+		for _, note := range longParts(p) {
+			t.Logf("%s has %s", p.path, note)
 		}
 	}
-	share := float64(inTables) / float64(inGuides)
-	t.Logf("%d words in user pages that are not generated; %.1f%% of guides and runbooks are tables", forUsers, 100*share)
-	g.Expect(forUsers).To(BeNumerically("<=", maxWordsOfUserPages))
-	g.Expect(share).To(BeNumerically("<=", maxShareOfTables))
-	g.Expect(words(read(t, "README.md"))).To(BeNumerically("<=", maxWordsOfReadme))
+	NewWithT(t).Expect([]int{forUsers, inGuides, inTables}).NotTo(ContainElement(0))
+	t.Logf("README.md has %d words; aim for %d", words(read(t, "README.md")), maxWordsOfReadme)
+	t.Logf("user pages that are not generated have %d words; aim for %d", forUsers, maxWordsOfUserPages)
+	t.Logf("%.1f%% of guides and runbooks are tables; aim for %.0f%%", 100*float64(inTables)/float64(inGuides), 100*maxShareOfTables)
 }
 
-func TestCellsAreShort(t *testing.T) {
-	for _, p := range slices.DeleteFunc(allPages(t), page.isGenerated) {
-		for _, row := range p.tableRows() {
-			for cell := range strings.SplitSeq(strings.ReplaceAll(row, `\|`, ""), "|") {
-				if words(cell) > maxWordsOfCell {
-					t.Errorf("%s has a cell of %d words:%s", p.path, words(cell), cell)
-				}
+// longParts returns a note if a guide or runbook is long, and one for each long cell of a table.
+func longParts(p page) (notes []string) {
+	if n := words(p.text); p.isGuideOrRunbook() && n > maxWordsOfGuide {
+		notes = append(notes, fmt.Sprintf("%d words; consider moving edge cases to a runbook or to the reference", n))
+	}
+	for _, row := range p.tableRows() {
+		for cell := range strings.SplitSeq(strings.ReplaceAll(row, `\|`, ""), "|") {
+			if n := words(cell); n > maxWordsOfCell {
+				notes = append(notes, fmt.Sprintf("a cell of %d words:%s", n, cell))
 			}
 		}
 	}
+	return notes
+}
+
+func TestLongPartsAreFound(t *testing.T) {
+	g := NewWithT(t)
+	guide := func(text string) page { return page{forUsers: true, text: text} }
+	g.Expect(longParts(guide(strings.Repeat("word ", maxWordsOfGuide)))).To(BeEmpty())
+	g.Expect(longParts(guide(strings.Repeat("word ", maxWordsOfGuide+1)))).To(HaveLen(1))
+	g.Expect(longParts(guide("| short | " + strings.Repeat("word ", maxWordsOfCell+1) + "|"))).To(HaveLen(1))
 }
 
 func TestReleasesAreNamedByCommitsOnOnePage(t *testing.T) {
