@@ -14,6 +14,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 )
 
@@ -38,42 +39,53 @@ var pureImports = []string{
 	"path", "reflect", "regexp", "runtime", "slices", "strconv", "strings", "sync", "time", "unicode", "unsafe",
 }
 
-// mayImport lists what each directory imports from lower rows, so that a new dependency is a decision. These are
-// missing on purpose:
-//   - Only the planner judges safety, and only the loop asks the planner: observe, act and upkeep do not know plan.
-//   - Reports and admission read no workload cluster.
-//   - The model counts votes by itself, so that a mistake in quorum shows.
-//   - The plugin carries out no step.
-var mayImport = map[string]string{
-	"cmd":          "plugin manager bootstrap workload sim plan trace version model buildinfo api",
-	"plugin":       "observe report rolloutlimit restore rotation restart bootstrap webhook workload management render release input sim verdict plan trace quorum version model api",
-	"manager":      "controlplane observe act upkeep rolloutlimit preflight restore rotation restart bootstrap snapshot operation webhook workload management model api",
-	"controlplane": "observe act upkeep report rolloutlimit workload management verdict plan trace quorum model api",
-	"observe":      "revert rolloutlimit restore rotation restart bootstrap snapshot webhook workload management render input version model api",
-	"act":          "revert rolloutlimit restore rotation restart bootstrap operation workload management quorum version model api",
-	"upkeep":       "snapshot workload management input version api",
-	"report":       "management input verdict plan quorum version model api",
-	"rolloutlimit": "revert management plan wave version model api",
-	"revert":       "management model api",
-	"restore":      "snapshot operation workload management render input plan version model api",
-	"rotation":     "restart operation workload management render input plan version model api",
-	"preflight":    "restart management input plan version model api",
-	"restart":      "bootstrap workload management render input plan version model api",
-	"bootstrap":    "workload management render input version model api",
-	"snapshot":     "operation workload management input model api",
-	"operation":    "management input api",
-	"webhook":      "management render release input version api",
-	"workload":     "management render release input model api",
-	"management":   "render input version model api",
-	"render":       "release input version api",
-	"release":      "input version",
-	"input":        "api",
-	"sim":          "plan wave model",
-	"verdict":      "plan quorum model",
-	"plan":         "quorum version model",
-	"trace":        "model",
-	"wave":         "version model",
-	"quorum":       "model",
+// prohibition is an import that the rows of docs/architecture.md would allow, and the design does not. A directory
+// includes its subdirectories.
+type prohibition struct {
+	from, to []string
+	// alsoIndirectly forbids to reach the directories through other packages, too.
+	alsoIndirectly bool
+	why            string
+}
+
+var prohibitions = []prohibition{
+	{
+		from: []string{"internal/controlplane/observe", "internal/controlplane/act", "internal/controlplane/upkeep"},
+		to:   []string{"internal/plan"},
+		why:  "only the planner judges safety, and only the loop asks the planner",
+	},
+	{
+		from: []string{"internal/controlplane/report", "internal/webhook"},
+		to:   []string{"internal/workload"}, alsoIndirectly: true,
+		why: "reports and admission read no workload cluster",
+	},
+	{
+		from: []string{"internal/sim", "test/sim"},
+		to:   []string{"internal/quorum"},
+		why:  "the model counts votes by itself, so that a mistake in quorum shows",
+	},
+	{
+		from: []string{"cmd/kubectl-drover", "internal/plugin"},
+		to:   []string{"internal/controlplane/act", "internal/controlplane/upkeep"}, alsoIndirectly: true,
+		why: "the plugin carries out no step",
+	},
+}
+
+// violations returns the packages that p must not use, and does.
+func (r prohibition) violations(p listed) []string {
+	if !isIn(p.ImportPath, r.from...) {
+		return nil
+	}
+	used := p.Imports
+	if r.alsoIndirectly {
+		used = p.Deps
+	}
+	return slices.DeleteFunc(slices.Clone(used), func(other string) bool { return !isIn(other, r.to...) })
+}
+
+// isIn reports whether a package is in one of the directories of the module, or below.
+func isIn(importPath string, directories ...string) bool {
+	return slices.ContainsFunc(directories, func(dir string) bool { return strings.HasPrefix(importPath+"/", module+dir+"/") })
 }
 
 // layout is the table of packages in docs/architecture.md: the number of the row for each directory.
@@ -107,10 +119,12 @@ type listed struct {
 	GoFiles    []string
 }
 
+// goList runs only once, because it reads all dependencies.
+var goList = sync.OnceValues(exec.Command("go", "list", "-deps=false", "-json=ImportPath,Dir,Imports,Deps,GoFiles", "../../...").Output)
+
 func list(t *testing.T) []listed {
 	t.Helper()
-	cmd := exec.CommandContext(t.Context(), "go", "list", "-deps=false", "-json=ImportPath,Dir,Imports,Deps,GoFiles", "../../...")
-	out, err := cmd.Output()
+	out, err := goList()
 	if err != nil {
 		t.Fatalf("go list: %v", err)
 	}
@@ -155,9 +169,56 @@ func TestImportsGoDownwards(t *testing.T) {
 			case !strings.HasPrefix(imported, module), inTestDirectory(imported), to == from:
 			case rows[to] <= rows[from]:
 				t.Errorf("%s imports %s, which is not in a lower row of docs/architecture.md", p.ImportPath, imported)
-			case !slices.Contains(strings.Fields(mayImport[path.Base(from)]), path.Base(to)):
-				t.Errorf("%s imports %s, which mayImport does not list for %s", p.ImportPath, imported, from)
 			}
+		}
+	}
+}
+
+func TestNoImportIsProhibited(t *testing.T) {
+	for _, p := range list(t) {
+		for _, r := range prohibitions {
+			for _, other := range r.violations(p) {
+				t.Errorf("%s uses %s, but %s", p.ImportPath, other, r.why)
+			}
+		}
+	}
+}
+
+func TestProhibitedImportsAreFound(t *testing.T) {
+	for _, c := range []struct {
+		from, to                 string
+		isIndirect, isProhibited bool
+	}{
+		{from: "controlplane/observe", to: "plan", isProhibited: true},
+		{from: "controlplane/act", to: "plan/worker", isProhibited: true},
+		{from: "controlplane/act", to: "plan", isIndirect: true},
+		{from: "controlplane", to: "plan"},
+		{from: "webhook/admission", to: "workload/etcd", isProhibited: true},
+		{from: "controlplane/report", to: "workload", isIndirect: true, isProhibited: true},
+		{from: "sim/environment", to: "quorum", isProhibited: true},
+		{from: "sim/environment", to: "quorum", isIndirect: true},
+		{from: "plugin/operate", to: "controlplane/act", isIndirect: true, isProhibited: true},
+		{from: "plugin/inspect", to: "controlplane/observe"},
+	} {
+		p := listed{ImportPath: module + "internal/" + c.from, Deps: []string{module + "internal/" + c.to}}
+		if !c.isIndirect {
+			p.Imports = p.Deps
+		}
+		if found := slices.ContainsFunc(prohibitions, func(r prohibition) bool { return len(r.violations(p)) > 0 }); found != c.isProhibited {
+			t.Errorf("%+v: found is %t", c, found)
+		}
+	}
+}
+
+// After a move, a rule about the previous directory would check nothing.
+func TestTheListedDirectoriesExist(t *testing.T) {
+	directories, packages := slices.Clone(pure), list(t)
+	for _, r := range prohibitions {
+		directories = slices.Concat(directories, r.from, r.to)
+	}
+	for _, dir := range directories {
+		if !slices.ContainsFunc(packages, func(p listed) bool { return isIn(p.ImportPath, dir) }) {
+			t.Errorf("%s has no package", dir)
 		}
 	}
 }
