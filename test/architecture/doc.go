@@ -1,3 +1,3 @@
-// Package architecture holds the test that keeps imports going one way, and
-// the planner and its neighbours free of I/O and of the clock.
+// Package architecture checks rules about the source: imports go one way, the planner and its neighbors have no I/O and
+// no clock, conditions are easy to read, and no code matches a sentence.
 package architecture

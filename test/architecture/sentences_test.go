@@ -137,7 +137,8 @@ func TestNoCodeMatchesSentences(t *testing.T) {
 			if e, ok := n.(ast.Expr); ok {
 				code = types.ExprString(e)
 			}
-			if delete(unused, code); foreignTexts[code] == "" {
+			delete(unused, code)
+			if foreignTexts[code] == "" {
 				t.Errorf("%s matches a text for people; use a typed value: %s", path, code)
 			}
 		}

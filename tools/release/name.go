@@ -79,7 +79,9 @@ func fullName(image, version string) (string, error) {
 		return "", err
 	}
 	// Container runtimes differ in the registry that they assume.
-	if host, _, found := strings.Cut(image, "/"); !found || !strings.ContainsAny(host, ".:") && host != "localhost" {
+	host, _, hasRepository := strings.Cut(image, "/")
+	namesRegistry := strings.ContainsAny(host, ".:") || host == "localhost"
+	if !hasRepository || !namesRegistry {
 		return "", errors.New("the registry or the repository is missing (the registry of Docker Hub is docker.io)")
 	}
 	named, ok := parsed.(reference.Named)
