@@ -1,4 +1,4 @@
-# Linters for all three modules. Run by `make lint`.
+# Linters for the five modules with Go code: the root, api, lab, tools and tools/registry. Run by `make lint`.
 version: "2"
 run:
   build-tags: [chart, history, host, recipes, release, ui]

@@ -36,7 +36,7 @@ test: ## Run the quick tests, which need no cluster, and list what they leave ou
 ##@ Building
 
 .PHONY: laboratory
-laboratory: prerequisites $(BIN)/kube $(BIN)/capi-core drover kubectl-drover lab providers ## Build what a lab runs
+laboratory: prerequisites $(BIN)/kube $(BIN)/capi-core drover kubectl-drover lab providers ## Build all that a lab needs to start: bin/lab, Kubernetes, Cluster API, the manager and the plugin
 
 .PHONY: build
 build: laboratory $(BIN)/clusterctl $(BIN)/versitygw repository metal3 ## Build everything that scenarios use, except the earlier Drover
@@ -62,7 +62,7 @@ kubectl-drover: ## Build the plugin for kubectl
 	@$(PROGRESS) "building bin/kubectl-drover" go build -o $(BIN)/kubectl-drover ./cmd/kubectl-drover
 
 .PHONY: lab
-lab: ## Build the lab's own binary
+lab: ## Build only the command bin/lab; to start a lab, run `make laboratory` instead
 	@$(PROGRESS) "building bin/lab" go -C lab build -o $(BIN)/lab ./cmd/lab
 
 # The laboratory builds k3s from a copy, in which a few packages are replaced.
@@ -77,7 +77,7 @@ $(BIN)/kube: lab/go.mod lab/go.sum $(BIN)/k3s/go.mod $(wildcard lab/cmd/kube/*.g
 	@$(PROGRESS) "building bin/kube: etcd, Kubernetes $(KUBE_VERSION), k3s" \
 		go -C lab build -ldflags '$(KUBE_LDFLAGS)' -o $@ ./cmd/kube
 
-# Another release of Cluster API's core for the laboratory, as a version of its Go module. Nothing chosen: that of lab/go.mod.
+# Another release of Cluster API's core for the laboratory, as a version of its Go module. Default: that of lab/go.mod.
 CAPI_VERSION ?=
 CAPI_MODULE := $(if $(CAPI_VERSION),$(BIN)/capi/$(CAPI_VERSION),lab)
 # Prints the directory of Cluster API's source for a Go module. Go names no directory before the download.
@@ -253,7 +253,7 @@ $(BIN)/capi-operator: tools/installers/go.mod tools/installers/go.sum
 $(BIN)/kustomize-controller: tools/installers/go.mod tools/installers/go.sum
 	@$(PROGRESS) "building bin/kustomize-controller" go -C tools/installers build -ldflags '-s -w' -o $@ github.com/fluxcd/kustomize-controller
 
-# Nothing chosen: all of them. A pattern for `go test -run`.
+# Default: all of them. A pattern for `go test -run`.
 HOST_TESTS ?=
 
 .PHONY: host-test
@@ -287,7 +287,7 @@ explore: ## Walk all states of larger control planes than the tests do, and writ
 	go test -vet=off -count=1 -timeout 60m ./internal/sim/explorer -run '^TestAnyTwoFaults$$' -pair-servers=2
 	go run ./cmd/kubectl-drover simulate --set --write docs/explored.md
 
-# Nothing chosen: all of them, as many side by side as processors and memory have room for.
+# Default: all of them, as many side by side as processors and memory have room for.
 SCENARIOS ?=
 SCENARIOS_AT_ONCE ?=
 # Flags of bin/lab scenario run, such as SCENARIO_FLAGS="--components DIR --image NAME=BINARY".
@@ -324,7 +324,7 @@ SAMPLES ?= lab/samples
 compat: build ## Apply the manifests in SAMPLES=DIR, written for any RKE2 provider, in the lab, boot their servers, and print what becomes of each file
 	$(BIN)/lab compat --samples "$(SAMPLES)"
 
-# Nothing chosen: all of them. docs/conformance.md lists the names.
+# Default: all of them. docs/conformance.md lists the names.
 SPECS ?=
 
 .PHONY: conformance
