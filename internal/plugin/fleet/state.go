@@ -47,13 +47,11 @@ const (
 	Ready        State = "ready"
 )
 
+// states lists the most urgent state first.
 var states = []State{
 	Unavailable, Unreachable, Blocked, Unhealthy, Unknown, Stale, AtRisk, Restoring, Repairing, Rotating, RollingOut, Scaling,
 	Provisioning, Deleting, Waiting, Queued, WindowClosed, Paused, Held, Ready,
 }
-
-// States returns all states, the most urgent state first.
-func States() []State { return slices.Clone(states) }
 
 // plannedStates are the rules whose wait is a State of its own.
 var plannedStates = map[string]State{

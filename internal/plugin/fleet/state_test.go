@@ -198,8 +198,8 @@ func TestStates(t *testing.T) {
 	g := NewWithT(t)
 	page, err := os.ReadFile("../../../docs/reference/commands.md")
 	g.Expect(err).NotTo(HaveOccurred())
-	g.Expect(seen).To(HaveLen(len(States())))
-	for _, s := range States() {
+	g.Expect(seen).To(HaveLen(len(states)))
+	for _, s := range states {
 		g.Expect(seen).To(HaveKey(s))
 		g.Expect(string(page)).To(ContainSubstring("\n| `%s` |", s))
 	}

@@ -214,11 +214,6 @@ type Step struct {
 // count for I3, the promise that the goal remains reachable.
 func (s Step) Progress() bool { return s.Kind <= lastProgress }
 
-// EndsPause reports whether the step ends a pause or a hold.
-func (s Step) EndsPause() bool {
-	return s.Kind == PauseEnds || s.Kind == MachineUnpaused || s.Kind == HoldEnds
-}
-
 // Assumptions decide which steps are possible in a run, and what is checked.
 type Assumptions struct {
 	// FailuresDuringRemoval lets servers fail between the request to RKE2 to

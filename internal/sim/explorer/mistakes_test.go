@@ -48,10 +48,24 @@ func TestMistakesWithoutASpareHost(t *testing.T) {
 	}
 }
 
+// mistakePairs returns an exploration for a mistake in the configuration and any fault
+// of Pairs, beginning with up-to-date servers.
+func mistakePairs(servers, surge int) []Options {
+	var out []Options
+	for mistake := environment.BadChange; mistake < environment.TaskFailure; mistake++ {
+		for f := range environment.RestoreRequest {
+			if f != environment.KubeletFailure {
+				out = append(out, Options{Start: environment.Start{Servers: servers, Surge: surge, AtRest: true, ClientPorts: true, Budget: environment.BudgetOf(mistake, f)}})
+			}
+		}
+	}
+	return out
+}
+
 // TestMistakeAndAnyFault explores one server.
 func TestMistakeAndAnyFault(t *testing.T) {
 	need.Time(t)
-	for _, o := range MistakePairs(1, 1) {
+	for _, o := range mistakePairs(1, 1) {
 		mustHold(t, o)
 	}
 }

@@ -153,23 +153,9 @@ func RestorePairs(servers, surge int) []Options {
 	return out
 }
 
-// MistakePairs returns an exploration for a mistake in the configuration and any fault
-// of Pairs, beginning with up-to-date servers.
-func MistakePairs(servers, surge int) []Options {
-	var out []Options
-	for mistake := environment.BadChange; mistake < environment.TaskFailure; mistake++ {
-		for f := range environment.RestoreRequest {
-			if f != environment.KubeletFailure {
-				out = append(out, Options{Start: environment.Start{Servers: servers, Surge: surge, AtRest: true, ClientPorts: true, Budget: environment.BudgetOf(mistake, f)}})
-			}
-		}
-	}
-	return out
-}
-
 func pairs(start environment.Start, excluded func(a, b environment.Fault) bool) []Options {
 	var out []Options
-	// RestorePairs and MistakePairs explore the faults from RestoreRequest on.
+	// RestorePairs and TestMistakeAndAnyFault explore the faults from RestoreRequest on.
 	for a := range environment.RestoreRequest {
 		for b := a; b < environment.RestoreRequest; b++ {
 			if !excluded(a, b) {

@@ -143,9 +143,9 @@ func (s *Stage) Run(until string, limit int, tell func(string)) error {
 			v := environment.Look(&s.World)
 			var advice environment.Advice
 			advice.Add(&d, &v)
-			at := slices.IndexFunc(steps, func(st environment.Step) bool { return st.Progress() && !st.EndsPause() && advice.Allows(st) })
+			at := slices.IndexFunc(steps, func(st environment.Step) bool { return st.Progress() && !endsPause(st) && advice.Allows(st) })
 			if at < 0 {
-				at = slices.IndexFunc(steps, environment.Step.EndsPause) // a pause ends last
+				at = slices.IndexFunc(steps, endsPause) // a pause ends last
 			}
 			if at < 0 {
 				return nil
@@ -165,3 +165,8 @@ func (s *Stage) Run(until string, limit int, tell func(string)) error {
 
 // Reached reports whether the servers match the spec.
 func (s *Stage) Reached() bool { return s.World.AtGoal() }
+
+// endsPause reports whether the step ends a pause or a hold.
+func endsPause(s environment.Step) bool {
+	return s.Kind == environment.PauseEnds || s.Kind == environment.MachineUnpaused || s.Kind == environment.HoldEnds
+}
