@@ -39,7 +39,8 @@ func paceCollections() {
 		if now.Sub(began) > startTime {
 			debug.SetGCPercent(garbagePercent(float64(samples[0].Value.Uint64()), float64(total-allocated)/now.Sub(last).Seconds()))
 		}
-		last, allocated = now, total
+		last = now
+		allocated = total
 	})
 }
 

@@ -199,7 +199,8 @@ func (s *settings) setProviders(o *manager.Options) error {
 	case controlPlaneProvider:
 		o.ControlPlane = true
 	case bothProviders:
-		o.Bootstrap, o.ControlPlane = true, true
+		o.Bootstrap = true
+		o.ControlPlane = true
 	default:
 		return fmt.Errorf("--provider %q is invalid: use %s, %s or %s", s.provider, bootstrapProvider, controlPlaneProvider, bothProviders)
 	}
@@ -225,7 +226,8 @@ func (s *settings) setRollouts(o *manager.Options) error {
 	if s.soak > 0 && !o.ControlPlane {
 		return fmt.Errorf("--wave-soak-time requires --provider %s or %s", controlPlaneProvider, bothProviders)
 	}
-	o.MaxConcurrentRollouts, o.WaveSoakTime = s.rollouts, s.soak
+	o.MaxConcurrentRollouts = s.rollouts
+	o.WaveSoakTime = s.soak
 	return nil
 }
 
@@ -241,7 +243,8 @@ func (s *settings) setTimes(o *manager.Options) error {
 	if s.syncPeriod < 0 {
 		return fmt.Errorf("--sync-period %s is invalid: the interval must not be negative", s.syncPeriod)
 	}
-	o.SyncPeriod, o.Timeouts = s.syncPeriod, s.timeouts
+	o.SyncPeriod = s.syncPeriod
+	o.Timeouts = s.timeouts
 	if s.flags.Changed("sync-period") {
 		o.ControlPlaneSyncPeriod = s.syncPeriod
 	}

@@ -28,7 +28,8 @@ func (s *traceSize) Set(text string) error {
 	q, err := resource.ParseQuantity(text)
 	// A unit without a number is zero for Kubernetes.
 	valid := err == nil && strings.ContainsAny(text, "0123456789") && q.CmpInt64(math.MaxInt64) <= 0
-	if !valid || !q.IsZero() && q.CmpInt64(int64(minTraceSize)) < 0 {
+	tooSmall := !q.IsZero() && q.CmpInt64(int64(minTraceSize)) < 0
+	if !valid || tooSmall {
 		return errors.New("use a size of at least 16Ki, such as 100Mi or 1Gi, or 0 for no limit")
 	}
 	*s = traceSize(q.Value())

@@ -68,7 +68,8 @@ func addPreviousSimulateFlags(flags *pflag.FlagSet) {
 	addPreviousFlags(flags, previousSimulateFlags)
 	flags.Bool("stale", false, "No effect")
 	stale := flags.Lookup("stale")
-	stale.Hidden, stale.Deprecated = true, "the flag has no effect: Drover refuses an action whose observation is out of date, so the model has no stale reads"
+	stale.Hidden = true
+	stale.Deprecated = "the flag has no effect: Drover refuses an action whose observation is out of date, so the model has no stale reads"
 }
 
 // currentRule returns today's name of the rule in --without-rule, and warns about a former

@@ -156,7 +156,8 @@ func (e *explaining) draw(out io.Writer, result explain.Explanation, terminal bo
 func essence(e explain.Explanation) string {
 	e = e.Quiet()
 	e.Now = time.Time{}
-	e.Waits, e.UnhealthyMembers = slices.Clone(e.Waits), slices.Clone(e.UnhealthyMembers)
+	e.Waits = slices.Clone(e.Waits)
+	e.UnhealthyMembers = slices.Clone(e.UnhealthyMembers)
 	for i := range e.Waits {
 		e.Waits[i].Blockers = slices.Clone(e.Waits[i].Blockers)
 		for n := range e.Waits[i].Blockers {

@@ -51,7 +51,8 @@ func hanging(prefix, text string) string {
 	line := prefix
 	for word := range strings.FieldsSeq(text) {
 		if len(line) > len(prefix) && len(line)+len(word) > helpWidth {
-			lines, line = append(lines, strings.TrimRight(line, " ")), strings.Repeat(" ", len(prefix))
+			lines = append(lines, strings.TrimRight(line, " "))
+			line = strings.Repeat(" ", len(prefix))
 		}
 		line += word + " "
 	}

@@ -96,7 +96,8 @@ func (r *replaying) run(path string, out io.Writer) error {
 			return
 		}
 		if err := plane.next(record, records); err != nil {
-			plane.ended, plane.gap = fmt.Sprintf("line %d: %v", records.Line(), err), replay.IsGap(err)
+			plane.ended = fmt.Sprintf("line %d: %v", records.Line(), err)
+			plane.gap = replay.IsGap(err)
 		}
 	})
 	err = summary(out, order)
@@ -124,7 +125,8 @@ func readRecords(records *trace.Reader, out io.Writer, use func(trace.DecisionRe
 			_, _ = fmt.Fprintf(out, "line %d is incomplete and skipped, as after a killed manager\n", records.Line())
 		case errors.As(err, &trace.LineError{}):
 			first = cmp.Or(first, err)
-			if skipped++; skipped <= mostSkipped {
+			skipped++
+			if skipped <= mostSkipped {
 				_, _ = fmt.Fprintf(out, "skipped %v\n", err)
 			}
 		default:

@@ -125,6 +125,7 @@ func (s *simulation) check() error {
 		return fmt.Errorf("--in-place: %w", err)
 	}
 	o.InPlace = environment.ModeOf(model.InPlaceMode(s.inPlace))
+	replacesServers := o.InPlace == environment.Never || o.NeedReplacement > 0
 	switch {
 	case o.Servers < 1 || o.Servers > 7:
 		return fmt.Errorf("--servers %d: choose 1 to 7", o.Servers)
@@ -134,7 +135,7 @@ func (s *simulation) check() error {
 		return errors.New("--minor-change and --obstacles need --in-place Prefer or Require")
 	case o.NeedReplacement < 0 || o.NeedReplacement > o.Servers:
 		return fmt.Errorf("--obstacles %d: choose 0 to %d", o.NeedReplacement, o.Servers)
-	case o.Surge == 0 && o.Servers < 2 && (o.InPlace == environment.Never || o.NeedReplacement > 0):
+	case o.Surge == 0 && o.Servers < 2 && replacesServers:
 		return fmt.Errorf("--surge 0 with --servers %d: a rollout can't replace the only server; choose --surge 1 or at least 2 servers", o.Servers)
 	}
 	if o.External && o.Inaccessible {
@@ -176,7 +177,8 @@ func (s *simulation) addRotation() error {
 	case o.External && (subject == environment.AESKeys || subject == environment.SecretboxKeys):
 		return errors.New("--external-datastore: Drover rotates no keys of such a cluster; choose --rotate certificates or token")
 	default:
-		o.Rotation, o.AtRest = explorer.Rotation(subject, o.Servers).Rotation, true
+		o.Rotation = explorer.Rotation(subject, o.Servers).Rotation
+		o.AtRest = true
 	}
 	return nil
 }

@@ -40,7 +40,8 @@ func BenchmarkStatus(b *testing.B) {
 			for b.Loop() {
 				c := exec.CommandContext(b.Context(), program, append(strings.Fields("status "+args), "--kubeconfig", kubeconfig)...)
 				out, err := c.CombinedOutput()
-				if err != nil || !strings.Contains(string(out), "1000 ready") && !strings.Contains(string(out), `"ready": 1000`) {
+				allReady := strings.Contains(string(out), "1000 ready") || strings.Contains(string(out), `"ready": 1000`)
+				if err != nil || !allReady {
 					b.Fatalf("%v: %.500s", err, out)
 				}
 				seconds += (c.ProcessState.UserTime() + c.ProcessState.SystemTime()).Seconds()

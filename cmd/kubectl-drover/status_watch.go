@@ -45,7 +45,10 @@ func (p *statusPrinter) follow(ctx context.Context, source *fleet.Source) error 
 }
 
 func (w *statusWatch) show(v fleet.View, now time.Time) error {
-	defer func() { w.started, w.last = true, v }()
+	defer func() {
+		w.started = true
+		w.last = v
+	}()
 	if w.last.Disconnected == nil {
 		w.lostAt = now
 	}
@@ -171,7 +174,8 @@ func (w *statusWatch) redraw(v fleet.View, now time.Time, columns, rows int) err
 	for _, text := range lines[:min(len(lines), max(1, rows-1))] {
 		screen += "\x1b[2K" + fleet.Cut(text, columns) + "\n"
 	}
-	if screen += "\x1b[J"; screen == w.screen {
+	screen += "\x1b[J"
+	if screen == w.screen {
 		return nil
 	}
 	w.screen = screen

@@ -55,7 +55,8 @@ func (s *simulation) runSet(ctx context.Context, out, progress io.Writer) error 
 func (s *simulation) runAll(ctx context.Context, run explorer.Run, progress io.Writer) (*explorer.Result, error) {
 	var sum explorer.Result
 	for _, o := range run.Explorations {
-		o.MaxStates, o.Workers = s.options.MaxStates, s.options.Workers
+		o.MaxStates = s.options.MaxStates
+		o.Workers = s.options.Workers
 		r, err := s.explore(ctx, o, progress)
 		if err != nil {
 			return nil, err

@@ -49,7 +49,8 @@ func (f Finder) Find(ctx context.Context, s *scope.Scope, observed model.Observa
 
 // Concerns reports whether Find looks at a Machine.
 func Concerns(m model.Machine) bool {
-	return m.Deleting || m.Change != nil && m.Change.Step == model.StepDrain && m.Change.State == model.ChangeRunning
+	drainsForRestart := m.Change != nil && m.Change.Step == model.StepDrain && m.Change.State == model.ChangeRunning
+	return m.Deleting || drainsForRestart
 }
 
 func (f Finder) ofMachine(ctx context.Context, s *scope.Scope, m model.Machine, now time.Time) ([]explain.BlockingObject, error) {
@@ -84,7 +85,9 @@ func (f Finder) volumes(ctx context.Context, m model.Machine) ([]explain.Blockin
 			}
 		}
 		if e := a.Status.DetachError; e != nil {
-			o.Stuck, o.Since, o.Why = true, e.Time.Time, o.Why+": "+e.Message
+			o.Stuck = true
+			o.Since = e.Time.Time
+			o.Why = o.Why + ": " + e.Message
 		}
 		out = append(out, o)
 	}
@@ -169,7 +172,9 @@ func conditions(obj *unstructured.Unstructured) []condition {
 		}
 		c := condition{kind: text("type"), status: text("status"), reason: text("reason"), message: text("message")}
 		c.since, _ = time.Parse(time.RFC3339, text("lastTransitionTime"))
-		if c.kind == "Ready" && c.status != "True" || c.kind == "Deleting" && c.status == "True" {
+		notReady := c.kind == "Ready" && c.status != "True"
+		deleting := c.kind == "Deleting" && c.status == "True"
+		if notReady || deleting {
 			out = append(out, c)
 		}
 	}

@@ -182,7 +182,7 @@ func TestPodsBeforeARestart(t *testing.T) {
 	} {
 		s, observed := leaving(model.PhaseNone)
 		observed.Machines[0].Deleting, observed.Machines[0].Change = false, &change
-		if got := found(t, f, s, observed); len(got) != want || want > 0 && !got[0].Stuck {
+		if got := found(t, f, s, observed); len(got) != want || (want > 0 && !got[0].Stuck) {
 			t.Errorf("%+v: %+v", change, got)
 		}
 	}

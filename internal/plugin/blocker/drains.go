@@ -44,7 +44,11 @@ func (f Finder) Drains(ctx context.Context, s *scope.Scope, observed model.Obser
 
 // isDrained reports whether the drain of a Node is running.
 func isDrained(m model.Machine) bool {
-	return Concerns(m) && m.NodeName != "" && (m.Phase == model.PhaseDraining || !m.Deleting)
+	if !Concerns(m) || m.NodeName == "" {
+		return false
+	}
+	// Concerns is true for a Machine that stays only during the drain before a restart.
+	return !m.Deleting || m.Phase == model.PhaseDraining
 }
 
 // drainTimes returns when a running drain began, and when its timeout ends. The Machine controller counts from the

@@ -56,7 +56,9 @@ func (f Finder) pods(ctx context.Context, s *scope.Scope, m model.Machine, now t
 			}
 		}
 		o := why(pod, behavior, budgets[pod.Namespace], began, now)
-		o.Machine, o.Kind, o.Name = m.Name, "Pod", pod.Namespace+"/"+pod.Name
+		o.Machine = m.Name
+		o.Kind = "Pod"
+		o.Name = pod.Namespace + "/" + pod.Name
 		out = append(out, o)
 	}
 	// Obstacles that need an operator come first.
@@ -121,10 +123,12 @@ func ending(pod *corev1.Pod, now time.Time) explain.BlockingObject {
 	o := explain.BlockingObject{Since: pod.DeletionTimestamp.Add(-grace), Unblock: "no action is needed"}
 	switch {
 	case len(pod.Finalizers) > 0:
-		o.Stuck, o.Why = true, "is deleted, but has the finalizer "+strings.Join(pod.Finalizers, ", ")
+		o.Stuck = true
+		o.Why = "is deleted, but has the finalizer " + strings.Join(pod.Finalizers, ", ")
 		o.Unblock = "remove the finalizer if its owner is gone"
 	case now.Sub(pod.DeletionTimestamp.Time) > overdue:
-		o.Stuck, o.Why = true, fmt.Sprintf("has exceeded its grace period of %s: the kubelet does not stop the pod", grace)
+		o.Stuck = true
+		o.Why = fmt.Sprintf("has exceeded its grace period of %s: the kubelet does not stop the pod", grace)
 		o.Unblock = "check the kubelet of the Node, or delete the pod with --grace-period=0 --force if the host is gone"
 	default:
 		o.Why = fmt.Sprintf("is within its grace period of %s", grace)

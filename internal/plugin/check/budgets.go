@@ -15,7 +15,9 @@ func (u *upgrade) budgets() []Finding {
 	pods := map[Hold][]string{}
 	for _, h := range u.Holds.Value {
 		pod := h.Pod + " on Node " + h.Node
-		if h.Pod, h.Node = "", ""; !slices.Contains(kinds, h) {
+		h.Pod = ""
+		h.Node = ""
+		if !slices.Contains(kinds, h) {
 			kinds = append(kinds, h)
 		}
 		pods[h] = append(pods[h], pod)
@@ -25,11 +27,14 @@ func (u *upgrade) budgets() []Finding {
 		f := finding(Blocked, "namespace %s, pod %s: %s", h.Namespace, some(pods[h]), h.Why).advise("%s", h.Unblock)
 		switch {
 		case h.Limit > 0:
-			f.Result, f.Message = Warning, f.Message+"; a drain ends after "+explain.Age(h.Limit)+" without the eviction"
+			f.Result = Warning
+			f.Message = f.Message + "; a drain ends after " + explain.Age(h.Limit) + " without the eviction"
 		case h.Drain == DrainedIfReplaced:
-			f.Result, f.Message = Warning, f.Message+"; the worker is drained only if it is not changed in place"
+			f.Result = Warning
+			f.Message = f.Message + "; the worker is drained only if it is not changed in place"
 		case h.Drain == DrainUnknown:
-			f.Result, f.Message = Unknown, f.Message+"; the steps of the server are unknown, and may include a drain"
+			f.Result = Unknown
+			f.Message = f.Message + "; the steps of the server are unknown, and may include a drain"
 		}
 		found = append(found, f)
 	}

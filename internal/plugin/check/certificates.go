@@ -17,7 +17,8 @@ func (u *upgrade) certificates() []Finding {
 	now := u.Observation.Now
 	begin, needed := now, "before a rollout can end"
 	if w := u.Observation.ControlPlane.ClosedWindow; w != nil {
-		begin, needed = w.OpensAt, needed+" in the window of "+w.Opening
+		begin = w.OpensAt
+		needed = needed + " in the window of " + w.Opening
 	}
 	var found []Finding
 	var first time.Time

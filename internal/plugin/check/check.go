@@ -120,7 +120,8 @@ func Judge(o Options, f Facts) Cluster {
 		}
 		slices.SortStableFunc(result.Findings, func(a, b Finding) int { return b.Result.weight() - a.Result.weight() })
 		result.Result = result.Findings[0].Result
-		out.Checks, out.Result = append(out.Checks, result), worse(out.Result, result.Result)
+		out.Checks = append(out.Checks, result)
+		out.Result = worse(out.Result, result.Result)
 	}
 	return out
 }

@@ -51,7 +51,8 @@ func (u *upgrade) hosts() []Finding {
 	for _, h := range u.Hosts.Value {
 		for _, f := range release.Between(h.Before, h.After) {
 			// The check removed-flags has the settings of the spec.
-			isOnlyOnHost := f.Area == release.Settings && !f.AtUpgrade && f.Item.Field == OnHost && h.After.Config.Unused(f.Key) == ""
+			isRemovedFlag := f.Area == release.Settings && !f.AtUpgrade
+			isOnlyOnHost := isRemovedFlag && f.Item.Field == OnHost && h.After.Config.Unused(f.Key) == ""
 			if f.Area != release.Hosts && !isOnlyOnHost {
 				continue
 			}
@@ -91,7 +92,8 @@ func (h Host) judge(f release.Finding) Finding {
 		out.Result = Warning
 	}
 	if f.Doubtful && out.Result == Blocked {
-		out.Result, out.Message = Unknown, "unless a referenced file in config.yaml.d prevents it, "+f.Problem
+		out.Result = Unknown
+		out.Message = "unless a referenced file in config.yaml.d prevents it, " + f.Problem
 	}
 	if len(f.Names) > 0 && f.When[0].Keys[0] == release.ForeignCRDs {
 		out.Message += ": " + strings.Join(f.Names, ", ")

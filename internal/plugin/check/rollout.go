@@ -115,7 +115,8 @@ func (u *upgrade) healthChecks() []Finding {
 // route or a permission that the plugin lacks. Such facts are therefore reported as unknown, and hidden from the planner.
 func (u *upgrade) health() (doubts, unhealthy []Finding) {
 	s := u.Observation
-	s.Machines, s.Etcd.Members.Value = slices.Clone(s.Machines), slices.Clone(s.Etcd.Members.Value)
+	s.Machines = slices.Clone(s.Machines)
+	s.Etcd.Members.Value = slices.Clone(s.Etcd.Members.Value)
 	for i := range s.Etcd.Members.Value {
 		if m := &s.Etcd.Members.Value[i]; m.Started() && !m.Answers.Known {
 			doubts = append(doubts, finding(Unknown, "etcd member %s is unreachable: %s", m.Label(), m.Answers.Reason))

@@ -35,7 +35,9 @@ func (u *upgrade) version() []Finding {
 // ask returns the waits of one rule of the planner, as if every server were outdated, without an operation and a queue.
 // In the whole planner, the first rule that waits hides the others.
 func ask(rule string, s model.Observation) []Finding {
-	s.Operation, s.ControlPlane.Slot, s.Machines = model.Operation{}, model.SlotNotNeeded, slices.Clone(s.Machines)
+	s.Operation = model.Operation{}
+	s.ControlPlane.Slot = model.SlotNotNeeded
+	s.Machines = slices.Clone(s.Machines)
 	for i := range s.Machines {
 		s.Machines[i].Outdated = []string{"version"}
 	}

@@ -110,7 +110,12 @@ func failedChanges(s model.Observation, d model.Decision) []BlockingObject {
 	var out []BlockingObject
 	for _, w := range d.Waits {
 		m, _ := s.MachineByName(w.Machine)
-		if c := m.Change; w.NeedsOperator && len(w.Blockers) > 0 && c != nil && c.Message != "" && c.Step != model.StepDrain && strings.HasSuffix(w.Message, ": "+c.Message) {
+		c := m.Change
+		if c == nil || c.Message == "" || c.Step == model.StepDrain {
+			continue
+		}
+		waitsForChange := strings.HasSuffix(w.Message, ": "+c.Message)
+		if w.NeedsOperator && len(w.Blockers) > 0 && waitsForChange {
 			out = append(out, BlockingObject{Machine: m.Name, Kind: "Node", Name: m.NodeName, Why: c.Message, Stuck: true, Unblock: w.Blockers[0].Unblock})
 		}
 	}
@@ -137,12 +142,14 @@ func (e Explanation) writeChanges(p *page) {
 			line("%s", cut(c.Message, 2*mostDetail))
 		}
 	}
-	if len(e.Waits) > 0 && e.Waits[0].Rule == plan.RequireChangeInPlace || len(e.NotInPlace) == 0 {
+	waitNamesReasons := len(e.Waits) > 0 && e.Waits[0].Rule == plan.RequireChangeInPlace
+	if waitNamesReasons || len(e.NotInPlace) == 0 {
 		return
 	}
 	var names, reasons []string
 	for _, n := range e.NotInPlace {
-		names, reasons = append(names, n.Machine), append(reasons, n.Reasons...)
+		names = append(names, n.Machine)
+		reasons = append(reasons, n.Reasons...)
 	}
 	slices.Sort(reasons)
 	line("not possible for %s: %s", strings.Join(names, ", "), cut(strings.Join(slices.Compact(reasons), "; "), 2*mostDetail))

@@ -24,7 +24,8 @@ func (e *Explanation) judgeAsBefore(in Input, d model.Decision) {
 // blockAsBefore is for a fault of etcd.
 func (e *Explanation) blockAsBefore(runbook string) {
 	if e.Verdict == nil {
-		e.State, e.Runbook = Blocked, runbook
+		e.State = Blocked
+		e.Runbook = runbook
 	}
 }
 
@@ -73,7 +74,10 @@ func blocked(s model.Observation, b model.Blocker) bool {
 	switch b.Kind {
 	case "Machine":
 		m, ok := s.MachineByName(b.Name)
-		return ok && (foreignHolds(m) || lostNode(m) || neverJoins(s, m))
+		if !ok {
+			return false
+		}
+		return foreignHolds(m) || lostNode(m) || neverJoins(s, m)
 	case model.BlockerMember:
 		return !slices.ContainsFunc(s.Etcd.Members.Value, func(m model.Member) bool { return m.Label() == b.Name && m.Learner })
 	case "Cluster":
@@ -93,7 +97,10 @@ func foreignHolds(m model.Machine) bool {
 // starts reports whether a new server may still be starting.
 func starts(s model.Observation, b model.Blocker) bool {
 	m, ok := s.MachineByName(b.Name)
-	return b.Kind == "Machine" && ok && !m.Deleting && !lostNode(m) && s.Now.Sub(m.Created) < model.JoinTime
+	if b.Kind != "Machine" || !ok {
+		return false
+	}
+	return !m.Deleting && !lostNode(m) && s.Now.Sub(m.Created) < model.JoinTime
 }
 
 // neverJoins reports whether a server had enough time to join, or can't join
@@ -113,9 +120,15 @@ func neverJoins(s model.Observation, m model.Machine) bool {
 
 // awaitsHealth reports whether a rotation waits for a server that stays, and that is unhealthy without a restart.
 func awaitsHealth(s model.Observation, w model.Wait) bool {
-	return s.Rotation != nil && (w.Rule == plan.StartRotationWhenSettled || s.Rotation.Step == model.RotationPrepare) &&
-		slices.ContainsFunc(w.Blockers, func(b model.Blocker) bool {
-			m, ok := s.MachineByName(b.Name)
-			return ok && b.Kind == "Machine" && !m.Deleting && !m.Restarting() && s.IsUnhealthy(&m)
-		})
+	if s.Rotation == nil {
+		return false
+	}
+	beforeRestarts := w.Rule == plan.StartRotationWhenSettled || s.Rotation.Step == model.RotationPrepare
+	return beforeRestarts && slices.ContainsFunc(w.Blockers, func(b model.Blocker) bool {
+		m, ok := s.MachineByName(b.Name)
+		if !ok || b.Kind != "Machine" {
+			return false
+		}
+		return !m.Deleting && !m.Restarting() && s.IsUnhealthy(&m)
+	})
 }

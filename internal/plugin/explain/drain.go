@@ -43,7 +43,8 @@ func (e Explanation) writeDrains(p *page) {
 // adviseOnDrains replaces the advice for a drain that waits, if the drain is about to end against a budget.
 func (e *Explanation) adviseOnDrains() {
 	i := slices.IndexFunc(e.Drains, Drain.overridesBudget)
-	if i < 0 || e.State == Paused || len(e.Waits) == 0 || e.Waits[0].Cause != model.CauseDrain {
+	waitsForDrain := len(e.Waits) > 0 && e.Waits[0].Cause == model.CauseDrain
+	if i < 0 || e.State == Paused || !waitsForDrain {
 		return
 	}
 	e.Options = []string{

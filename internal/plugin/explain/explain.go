@@ -164,10 +164,10 @@ type Wait struct {
 // Explain returns the Explanation.
 func Explain(in Input) Explanation {
 	s, d := in.Observation, in.Decision
-	in.Reported.Settled = in.Reported.Settled && s.Restore == nil && s.Rotation == nil && len(changes(s)) == 0 // such a status is older than the operation or change
-	// The wait for a restart needs only the Machine, which is newer than the status.
-	isLimited := in.Limited != "" && d.Rule != plan.WaitForRestart
-	if _, held := in.Reported.UnknownBlockingObject(s, d); held || isLimited || repairsInPlace(s, d, in.Reported) || waitsForWorker(d, in.Reported) {
+	if s.Restore != nil || s.Rotation != nil || len(changes(s)) > 0 {
+		in.Reported.Settled = false // such a status is older than the operation or change
+	}
+	if in.managerKnowsMore() {
 		d = reportedDecision(in.Reported, d)
 	}
 	in.BlockingObjects = slices.Concat(foreignHooks(s), failedChanges(s, d), in.BlockingObjects)
@@ -177,7 +177,8 @@ func Explain(in Input) Explanation {
 		Paused: in.Paused, Failures: in.Reported.Failures, Limited: in.Limited, Denied: in.Denied, Changes: changes(s), NotInPlace: notInPlace(s),
 		Rotation: rotation(in), Drains: in.Drains, Repairs: repairs(in),
 	}
-	if e.HasSlot = s.ControlPlane.Slot == model.SlotTaken; e.Servers.Rollout > 0 {
+	e.HasSlot = s.ControlPlane.Slot == model.SlotTaken
+	if e.Servers.Rollout > 0 {
 		e.ClosedWindow = s.ControlPlane.ClosedWindow
 	}
 	if in.Limited != "" {
@@ -189,7 +190,8 @@ func Explain(in Input) Explanation {
 		}
 	}
 	if upcoming := afterPause(in, d); upcoming.Action != nil {
-		e.Action, e.Rule = upcoming.Action.Describe(), upcoming.Rule
+		e.Action = upcoming.Action.Describe()
+		e.Rule = upcoming.Rule
 	}
 	if awaitsWindowOrSlot(d.Rule) || s.Rotation.Active() || d.Rule == plan.StartRotationWhenSettled {
 		e.Servers.Method = "" // no server is begun
@@ -215,6 +217,18 @@ func Explain(in Input) Explanation {
 	e.leadWithOutage(in)
 	e.adviseOnDrift(s)
 	return e
+}
+
+// managerKnowsMore reports whether the manager's decision replaces the plugin's own. The manager may read what the
+// operator can't, and only the manager knows how long a problem has lasted.
+func (in Input) managerKnowsMore() bool {
+	s, d := in.Observation, in.Decision
+	if _, held := in.Reported.UnknownBlockingObject(s, d); held {
+		return true
+	}
+	// The wait for a restart needs only the Machine, which is newer than the status.
+	isLimited := in.Limited != "" && d.Rule != plan.WaitForRestart
+	return isLimited || repairsInPlace(s, d, in.Reported) || waitsForWorker(d, in.Reported)
 }
 
 // afterPause returns the decision at the end of a pause, and d for a control plane that is not paused or not fully visible.
@@ -285,6 +299,7 @@ func count(s model.Observation) Servers {
 }
 
 func doing(s model.Observation, d model.Decision, e Explanation) string {
+	causeIsNotHealth := e.Verdict != nil && e.Verdict.Cause != model.CauseUnhealthy
 	switch {
 	case s.ControlPlane.Deleting || s.Cluster.Deleting:
 		return "being deleted"
@@ -314,7 +329,7 @@ func doing(s model.Observation, d model.Decision, e Explanation) string {
 		return "no change is pending, but a worker can't find the servers"
 	case d.Settled() && e.Verdict != nil && e.Verdict.Cause == model.CausePrerequisite:
 		return "no change is pending, but an object is missing or wrong"
-	case d.Settled() && e.State != Settled && e.Verdict != nil && e.Verdict.Cause != model.CauseUnhealthy:
+	case d.Settled() && e.State != Settled && causeIsNotHealth:
 		return "the manager has not confirmed the desired state"
 	case d.Settled() && e.State != Settled:
 		return "no change is pending, but a server is unhealthy"

@@ -12,7 +12,9 @@ import (
 // advice of a rule is replaced, because such advice assumes that etcd works.
 func (e *Explanation) leadWithOutage(in Input) {
 	s := in.Observation
-	if !s.ControlPlane.Initialized || s.ControlPlane.Deleting || s.Cluster.Deleting || s.Restore != nil || len(s.Machines) == 0 {
+	isDeleted := s.ControlPlane.Deleting || s.Cluster.Deleting
+	hasStarted := s.ControlPlane.Initialized && len(s.Machines) > 0
+	if !hasStarted || isDeleted || s.Restore != nil {
 		return
 	}
 	switch q, alarms := quorum.StateOf(s), quorum.Alarms(s); {
@@ -71,25 +73,38 @@ func (e *Explanation) block(doing, runbook, next string, options ...string) {
 // downForRestore reports whether the workload cluster is unreachable between the start of a
 // restore and the first Node of the restored server.
 func downForRestore(s model.Observation) bool {
-	return s.Restore != nil && s.Restore.Started && !s.WorkloadObserved() &&
-		!slices.ContainsFunc(s.Machines, func(m model.Machine) bool { return m.Restored && m.NodeName != "" })
+	if s.Restore == nil || !s.Restore.Started || s.WorkloadObserved() {
+		return false
+	}
+	return !slices.ContainsFunc(s.Machines, func(m model.Machine) bool { return m.Restored && m.NodeName != "" })
 }
 
 // downForRestart reports whether the restart of the only server explains that the workload cluster or etcd does not respond.
 func downForRestart(s model.Observation) bool {
-	return len(s.Machines) == 1 && s.Machines[0].MayBeDownForRestart() && s.Machines[0].Change.State == model.ChangeRunning &&
-		(!s.WorkloadObserved() || s.ControlPlane.HasMembers() && !quorum.StateOf(s).Confirmed)
+	onlyServerRestarts := len(s.Machines) == 1 && s.Machines[0].MayBeDownForRestart() && s.Machines[0].Change.State == model.ChangeRunning
+	if !onlyServerRestarts {
+		return false
+	}
+	if !s.WorkloadObserved() {
+		return true
+	}
+	return s.ControlPlane.HasMembers() && !quorum.StateOf(s).Confirmed
 }
 
 // Quiet returns the Explanation without the faults that a restore or a restart causes on purpose.
 func (e Explanation) Quiet() Explanation {
 	switch {
 	case e.DownForRestore:
-		e.Limited, e.Health, e.Quorum = "", nil, "down as expected: etcd and the API server return with the restored server"
+		e.Limited = ""
+		e.Health = nil
+		e.Quorum = "down as expected: etcd and the API server return with the restored server"
 	case e.DownForRestart && len(e.Denied) > 0:
 		e.Health = nil
 	case e.DownForRestart:
-		e.Limited, e.Health, e.UnhealthyMembers, e.UnhealthyComponents = "", nil, nil, nil
+		e.Limited = ""
+		e.Health = nil
+		e.UnhealthyMembers = nil
+		e.UnhealthyComponents = nil
 		e.Quorum = "down as expected: the API server returns when RKE2 has restarted"
 	}
 	return e

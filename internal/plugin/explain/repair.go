@@ -163,7 +163,8 @@ func (e Explanation) writeRepairs(p *page) {
 		heading := headWayOut
 		for n, step := range r.Steps {
 			p.line(heading, "%d. %s", n+1, step.Text)
-			if heading = ""; step.Command != "" {
+			heading = ""
+			if step.Command != "" {
 				p.line("", "$ %s", step.Command)
 			}
 		}

@@ -35,7 +35,8 @@ func rotation(in Input) *Rotation {
 	if !r.Active() {
 		return out
 	}
-	out.Round, out.Rounds = r.Round+1, len(r.Calls)
+	out.Round = r.Round + 1
+	out.Rounds = len(r.Calls)
 	out.HoldsRollout = slices.ContainsFunc(s.Machines, func(m model.Machine) bool { return !m.UpToDate() && !m.Deleting })
 	for _, m := range s.Machines {
 		if m.RestartDue && r.Step == model.RotationRestart && in.Limited == "" {
@@ -77,5 +78,8 @@ func (r *Rotation) write(p *page) {
 // waitsForWorker reports whether the manager needs an operator for a worker. Only the manager knows how long a restart
 // has lasted, and which workers were tried before.
 func waitsForWorker(own model.Decision, r Reported) bool {
-	return own.Rule == plan.RestartWorkersOneAtATime && len(r.Waits) > 0 && r.Waits[0].Rule == own.Rule && r.Waits[0].NeedsOperator
+	if own.Rule != plan.RestartWorkersOneAtATime || len(r.Waits) == 0 {
+		return false
+	}
+	return r.Waits[0].Rule == own.Rule && r.Waits[0].NeedsOperator
 }

@@ -16,7 +16,8 @@ func rotates(n int, what model.RotationSubject, step model.RotationStep, calls .
 		Name: "audit", What: what, Step: step, Calls: calls, Possible: model.Known(true, now), Started: step != model.RotationPending && step != model.RotationPrepare,
 	}
 	for i := range in.Observation.Machines {
-		if m := &in.Observation.Machines[i]; step != model.RotationPending && step != model.RotationWorkers {
+		m := &in.Observation.Machines[i]
+		if step != model.RotationPending && step != model.RotationWorkers {
 			m.RestartDue = true
 			in.at(m.Name, model.StepPrepare, model.ChangeSucceeded, time.Minute, "")
 		}

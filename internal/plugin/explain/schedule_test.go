@@ -10,7 +10,8 @@ import (
 
 func withSchedule(in *Input, closed bool, slot model.Slot) *Input {
 	in.outdate("cp-a", "cp-b", "cp-c")
-	if in.Observation.ControlPlane.Slot = slot; closed {
+	in.Observation.ControlPlane.Slot = slot
+	if closed {
 		in.Observation.ControlPlane.ClosedWindow = &model.ClosedWindow{OpensAt: now.Add(43 * time.Hour), Opening: "Saturday 2026-01-03 22:00 UTC"}
 	}
 	return in

@@ -75,7 +75,8 @@ func (e *Explanation) adviseOnVerdict() {
 	case v.Cause == model.CauseForeignHook && v.Rule != plan.WaitForForeignHooks:
 		e.Options = []string{"ask the owner of the hook", "if the owner is gone permanently: kubectl annotate machine NAME ANNOTATION-"}
 	case v.Cause == model.CauseWorker:
-		e.Next, e.Options = "Drover does not wait for the worker", nil
+		e.Next = "Drover does not wait for the worker"
+		e.Options = nil
 		for _, w := range e.workerWaits {
 			e.Options = append(e.Options, w.Machine+": "+w.Blockers[0].Unblock)
 		}

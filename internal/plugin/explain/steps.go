@@ -46,7 +46,9 @@ func leaving(s model.Observation, d model.Decision) *Leaving {
 			step = min(step, plan.Quorum) // a later step would suggest that the member is removed
 		}
 		if m.Phase == model.PhaseNotDeleting {
-			m.Phase, m.PhaseSince, m.Detail = model.PhaseNone, m.DeletingSince, ""
+			m.Phase = model.PhaseNone
+			m.PhaseSince = m.DeletingSince
+			m.Detail = ""
 		}
 		return &Leaving{
 			Machine: m.Name, Step: step, Steps: plan.Steps, Title: step.String(),
@@ -61,7 +63,8 @@ func leaving(s model.Observation, d model.Decision) *Leaving {
 func stepOf(m model.Machine, d model.Decision) plan.Step {
 	for _, w := range d.Waits {
 		step := plan.Of(w.Rule).Step
-		if step == plan.Drain && m.PreDrainHook && (m.Phase == model.PhaseNone || m.Phase == model.PhaseNotDeleting) {
+		beforeHook := m.Phase == model.PhaseNone || m.Phase == model.PhaseNotDeleting
+		if step == plan.Drain && m.PreDrainHook && beforeHook {
 			return plan.LoadBalancers // the deletion has not reached Drover's hook
 		}
 		if w.Machine == m.Name && step != 0 {

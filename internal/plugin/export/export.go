@@ -121,7 +121,8 @@ func (r *collector) identity(ctx context.Context, cp *controlplanev1.RKE2Control
 func (r *collector) keptTokens(ctx context.Context, cp *controlplanev1.RKE2ControlPlane) error {
 	key := r.export.Cluster
 	list := &metav1.PartialObjectMetadataList{}
-	list.APIVersion, list.Kind = "v1", "SecretList"
+	list.APIVersion = "v1"
+	list.Kind = "SecretList"
 	if err := r.client.List(ctx, list, client.InNamespace(key.Namespace)); err != nil {
 		return fmt.Errorf("failed to list the Secrets of namespace %s: %w", key.Namespace, err)
 	}
@@ -175,7 +176,8 @@ func (r *collector) include(ctx context.Context, t target, how treatment) error 
 		return err
 	}
 	if how == alone {
-		r.seen[t], r.export.Objects = true, append(r.export.Objects, manifest(o))
+		r.seen[t] = true
+		r.export.Objects = append(r.export.Objects, manifest(o))
 		return nil
 	}
 	return r.add(ctx, o)

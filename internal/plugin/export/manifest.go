@@ -50,7 +50,8 @@ func manifest(o *unstructured.Unstructured) *unstructured.Unstructured {
 	out.SetName(o.GetName())
 	out.SetLabels(o.GetLabels())
 	annotations := o.GetAnnotations()
-	if maps.DeleteFunc(annotations, func(key, _ string) bool { return isRecord(key) }); len(annotations) > 0 {
+	maps.DeleteFunc(annotations, func(key, _ string) bool { return isRecord(key) })
+	if len(annotations) > 0 {
 		out.SetAnnotations(annotations)
 	}
 	if o.GroupVersionKind().GroupKind() == scope.ControlPlaneKind && desired.SnapshotPrefix(o) == "" {
@@ -68,5 +69,5 @@ func isRecord(annotation string) bool {
 	prefixed := slices.ContainsFunc(recordPrefixes, func(prefix string) bool { return strings.HasPrefix(annotation, prefix) })
 	// Both contain an earlier copy of the object.
 	copied := annotation == corev1.LastAppliedConfigAnnotation || annotation == "cluster.x-k8s.io/conversion-data"
-	return copied || prefixed && !slices.Contains(lasting, annotation)
+	return copied || (prefixed && !slices.Contains(lasting, annotation))
 }

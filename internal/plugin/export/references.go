@@ -77,7 +77,8 @@ func referencesOf(o *unstructured.Unstructured) []reference {
 		case map[string]any:
 			for _, key := range slices.Sorted(maps.Keys(value)) {
 				// These fields contain any values of users.
-				if free := from.kind.Group == clusterKind.Group && (key == "variables" || key == "patches" || key == "metadata"); !free {
+				isFreeForm := from.kind.Group == clusterKind.Group && slices.Contains([]string{"variables", "patches", "metadata"}, key)
+				if !isFreeForm {
 					walk(path+"."+key, key, value[key])
 				}
 			}
@@ -113,7 +114,8 @@ func ownReference(from target, field string, value any) (reference, bool) {
 	case "bootstrap":
 		// With a configRef, the Secret is the result of the bootstrap provider.
 		if fields["configRef"] == nil {
-			ref.kind, ref.key.Name = secretKind, text(fields, "dataSecretName")
+			ref.kind = secretKind
+			ref.key.Name = text(fields, "dataSecretName")
 		}
 	default:
 		ref.kind = kindByField(field)
@@ -128,7 +130,8 @@ func foreignReference(from target, field string, value any) (reference, bool) {
 	ref := reference{target: target{kindByField(field), client.ObjectKey{Namespace: text(fields, "namespace"), Name: text(fields, "name")}}, treatment: outside}
 	switch name, _ := value.(string); {
 	case strings.HasSuffix(strings.ToLower(field), "secretname"):
-		ref.kind, ref.key.Name = secretKind, name
+		ref.kind = secretKind
+		ref.key.Name = name
 	case text(fields, "kind") != "":
 		ref.kind = schema.GroupKind{Kind: text(fields, "kind")}
 	case field == "identityRef", field == "credentialsRef":
@@ -136,7 +139,8 @@ func foreignReference(from target, field string, value any) (reference, bool) {
 	}
 	local := ref.key.Namespace == "" || ref.key.Namespace == from.key.Namespace
 	if local && (ref.kind == secretKind || ref.kind == configMapKind) {
-		ref.key.Namespace, ref.treatment = from.key.Namespace, presumed
+		ref.key.Namespace = from.key.Namespace
+		ref.treatment = presumed
 	}
 	return ref, ref.kind.Kind != "" && ref.key.Name != ""
 }

@@ -128,7 +128,11 @@ func summarize(owner *clusterv1.Cluster, cp *controlplanev1.RKE2ControlPlane, no
 	}
 	r := reader{cp: cp, now: now, replicas: c.Replicas}
 	v := r.read()
-	c.State, c.NeedsOperator, c.Message, c.Rule, c.Since = v.state, r.needsOperator(v), v.message, v.rule, v.since.UTC()
+	c.State = v.state
+	c.NeedsOperator = r.needsOperator(v)
+	c.Message = v.message
+	c.Rule = v.rule
+	c.Since = v.since.UTC()
 	c.NoManager = v.state == Stale && v.unobserved
 	if c.NeedsOperator {
 		c.Runbook = r.runbook(v)
@@ -138,7 +142,8 @@ func summarize(owner *clusterv1.Cluster, cp *controlplanev1.RKE2ControlPlane, no
 		c.Verdict.Timers = nil
 	}
 	if s.Etcd != nil && !v.unobserved {
-		c.FailureTolerance, c.Members = s.Etcd.FailureTolerance, s.Etcd.Members
+		c.FailureTolerance = s.Etcd.FailureTolerance
+		c.Members = s.Etcd.Members
 	}
 	if c.State != Deleting {
 		c.warn(now)

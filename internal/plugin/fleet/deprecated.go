@@ -45,7 +45,8 @@ func (r reader) previousBlocked() reading {
 	switch {
 	case needed && !isHold(r.previousFirstWait()):
 	case conditions.IsTrue(r.cp, controlplanev1.StalledCondition):
-		if v = r.unhealthy(); len(r.cp.Status.Waits) > 0 || v.state == "" {
+		v = r.unhealthy()
+		if len(r.cp.Status.Waits) > 0 || v.state == "" {
 			v = problem(Blocked, conditions.Get(r.cp, controlplanev1.StalledCondition))
 		}
 	case needed:
@@ -77,5 +78,6 @@ func (r reader) previousFirstWait() controlplanev1.Wait {
 
 // previousWaitNeedsOperator reports whether a wait needs an operator. A wait without blockers is a failed action.
 func (r reader) previousWaitNeedsOperator(w controlplanev1.Wait) bool {
-	return w.NeedsOperator || (w.Rule != "" && len(w.Blockers) == 0 && r.now.Sub(w.Since.Time) >= patience)
+	isFailedAction := w.Rule != "" && len(w.Blockers) == 0
+	return w.NeedsOperator || (isFailedAction && r.now.Sub(w.Since.Time) >= patience)
 }

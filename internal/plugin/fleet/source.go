@@ -81,7 +81,8 @@ func NewSource(config *rest.Config, filter Filter) (*Source, error) {
 	}
 	config = rest.CopyConfig(config)
 	// The timeout of a client would also end each watch. Requests follow each other, and need no rate limit.
-	config.Timeout, config.QPS = 0, -1
+	config.Timeout = 0
+	config.QPS = -1
 	client, err := rest.HTTPClientFor(config)
 	if err != nil {
 		return nil, fmt.Errorf("failed to make a client of the management cluster: %w", err)
@@ -102,7 +103,8 @@ func access(config *rest.Config, client *http.Client, namespace string, resource
 		return kind{}, err
 	}
 	config = rest.CopyConfig(config)
-	config.APIPath, config.GroupVersion = "/apis", new(resource.GroupVersion())
+	config.APIPath = "/apis"
+	config.GroupVersion = new(resource.GroupVersion())
 	config.NegotiatedSerializer = serializer.NewCodecFactory(scheme).WithoutConversion()
 	c, err := rest.RESTClientForConfigAndClient(config, client)
 	get := func(o metav1.ListOptions) *rest.Request {
@@ -138,7 +140,8 @@ func (s *Source) listAll(ctx context.Context) (all []objects, versions []string,
 		if err != nil && !k.doesWithout(err) {
 			return nil, nil, s.explain("list", k, err)
 		}
-		all, versions = append(all, found), append(versions, version)
+		all = append(all, found)
+		versions = append(versions, version)
 	}
 	return all, versions, nil
 }

@@ -131,7 +131,8 @@ func (r reader) paused() reading {
 	v := reading{state: Paused, outdated: true, unobserved: true}
 	switch {
 	case c != nil && c.Status == metav1.ConditionTrue:
-		v.message, v.since = oneLine(c.Message), c.LastTransitionTime.Time
+		v.message = oneLine(c.Message)
+		v.since = c.LastTransitionTime.Time
 	case annotations.HasPaused(r.cp):
 		v.message = "the control plane has the annotation " + clusterv1.PausedAnnotation
 	default:

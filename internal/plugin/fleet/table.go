@@ -75,13 +75,15 @@ func (t *Table) fit(columns []string, limit int) ([]string, map[string]int) {
 	}
 	shorten := func(column string, least int) {
 		by := max(0, min(excess, widths[column]-least))
-		widths[column], excess = widths[column]-by, excess-by
+		widths[column] = widths[column] - by
+		excess = excess - by
 	}
 	shorten(colNamespace, leastName)
 	shorten(colName, leastName+len("-0000"))
 	for _, column := range []string{colRule, colControlPlane, colSlot, colReady, colCert, colSnapshot, colTolerance, colVersion, colSince, colWave} {
 		if i := slices.Index(columns, column); i >= 0 && excess > 0 {
-			columns, excess = slices.Delete(columns, i, i+1), excess-widths[column]-len(gap)
+			columns = slices.Delete(columns, i, i+1)
+			excess = excess - widths[column] - len(gap)
 		}
 	}
 	return columns, widths
@@ -95,7 +97,8 @@ func Cut(text string, limit int) string {
 	}
 	used := 0
 	for i, r := range text {
-		if used += runeWidth(r); used >= limit {
+		used += runeWidth(r)
+		if used >= limit {
 			return text[:i] + "…"
 		}
 	}

@@ -83,7 +83,9 @@ func Notes(cp *controlplanev1.RKE2ControlPlane) []string {
 }
 
 func (c *Cluster) addWarning(runbook, text string) {
-	c.Warnings, c.NeedsOperator, c.Runbook = append(c.Warnings, text), true, cmp.Or(c.Runbook, runbook)
+	c.Warnings = append(c.Warnings, text)
+	c.NeedsOperator = true
+	c.Runbook = cmp.Or(c.Runbook, runbook)
 	if c.State == Ready {
 		c.State = AtRisk
 	}

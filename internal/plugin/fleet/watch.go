@@ -135,7 +135,10 @@ func (w *watcher) connect(ctx context.Context) error {
 		defer events.close()
 		streams[i] = events
 	}
-	w.update(func() { w.all, w.disconnected = all, nil })
+	w.update(func() {
+		w.all = all
+		w.disconnected = nil
+	})
 	for i, events := range streams {
 		wg.Go(func() { cancel(w.follow(ctx, w.kinds[i], events, all[i])) })
 	}

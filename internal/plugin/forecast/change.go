@@ -28,7 +28,8 @@ func (f *forecaster) remember(a model.Action, on int, rotates bool) {
 	was, _ := f.first.MachineByName(name)
 	switch a := a.(type) {
 	case model.PrepareChange:
-		h.prepared, h.rotates = !rotates, rotates
+		h.prepared = !rotates
+		h.rotates = rotates
 	case model.DeleteMachine:
 		h.deleted = a.Why
 	case model.EndChange:
@@ -42,7 +43,8 @@ func (f *forecaster) remember(a model.Action, on int, rotates bool) {
 		if h.version == "" {
 			f.out.Totals.ChangedInPlace++
 		}
-		if h.version = f.first.ControlPlane.Version; !h.prepared {
+		h.version = f.first.ControlPlane.Version
+		if !h.prepared {
 			h.version = was.Change.Version
 		}
 		if len(was.ReplacementReasons) > 0 { // the change had begun before the spec got the obstacle
@@ -70,7 +72,8 @@ func (f *forecaster) completeChange(m *model.Machine, was model.Machine) {
 	case h.prepared:
 		c.NeedsDrain = version.ChangesMinor(m.Version, f.first.ControlPlane.Version)
 	default:
-		if c.NeedsDrain = was.Change.NeedsDrain; c.State == was.Change.State && (c.Step == was.Change.Step || c.Step == model.StepEnded) {
+		c.NeedsDrain = was.Change.NeedsDrain
+		if c.State == was.Change.State && (c.Step == was.Change.Step || c.Step == model.StepEnded) {
 			c.Message = was.Change.Message
 		}
 		if c.State == model.ChangeBlocked {

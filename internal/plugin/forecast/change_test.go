@@ -170,7 +170,7 @@ func TestForecastWithAChange(t *testing.T) {
 		count := func(prefix string) int {
 			return len(slices.DeleteFunc(f.steps(prefix), func(m string) bool { return m != "m2" }))
 		}
-		ends := f.Settled == (c.wait == "") && (f.Settled || f.Waits[0].Rule == c.wait && strings.HasSuffix(f.Waits[0].Message, ": the cause"))
+		ends := f.Settled == (c.wait == "") && (f.Settled || (f.Waits[0].Rule == c.wait && strings.HasSuffix(f.Waits[0].Message, ": the cause")))
 		described := slices.ContainsFunc(f.Servers, func(s Server) bool { return s.Machine == "m2" && (s.Method == InPlace) == (c.deletions == 0) })
 		if !ends || !described || count("apply the change") != c.restarts || count("delete Machine") != c.deletions {
 			t.Errorf("%s: %+v", name, f)

@@ -220,7 +220,8 @@ func (f *forecaster) surroundings(d model.Decision) bool {
 		if rule, bringsWindowOrSlot := schedule[st.Kind]; bringsWindowOrSlot {
 			return d.Rule != rule
 		}
-		return !st.Progress() || slices.Contains(unexpected, st.Kind) || slices.Contains(confirmations, st.Kind) && d.Rule != plan.AcceptLossBeforeRestore
+		confirmsUnasked := slices.Contains(confirmations, st.Kind) && d.Rule != plan.AcceptLossBeforeRestore
+		return !st.Progress() || slices.Contains(unexpected, st.Kind) || confirmsUnasked
 	})
 	if len(steps) == 0 {
 		return false

@@ -268,7 +268,7 @@ func TestForecastFromTheMiddle(t *testing.T) {
 			if limit == 0 {
 				t.Fatalf("%+v: nothing settles", o)
 			}
-			if f, err := Make(s); err == nil && !f.Settled || err != nil && !errors.Is(err, ErrMembersUnknown) {
+			if f, err := Make(s); (err == nil && !f.Settled) || (err != nil && !errors.Is(err, ErrMembersUnknown)) {
 				t.Fatalf("%+v: %v, %+v from\n%s", o, err, f, strings.Join(stage.Servers(), "\n"))
 			}
 			if err := stage.Run("", 1, func(string) {}); err != nil && !strings.Contains(err.Error(), "nothing is settled") {

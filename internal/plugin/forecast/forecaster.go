@@ -45,14 +45,18 @@ func newForecaster(s model.Observation) (*forecaster, error) {
 	if f.external {
 		seen = withMembers(seen)
 	}
-	if seen.Restore == nil && seen.ControlPlane.Initialized && !seen.Etcd.Members.Known && len(seen.Machines) > 0 && !seen.ControlPlane.Deleting && !seen.Cluster.Deleting {
+	isDeleted := seen.ControlPlane.Deleting || seen.Cluster.Deleting
+	hasStarted := seen.ControlPlane.Initialized && len(seen.Machines) > 0
+	needsMembers := hasStarted && !isDeleted && seen.Restore == nil
+	if needsMembers && !seen.Etcd.Members.Known {
 		return nil, fmt.Errorf("%w: etcd's member list is unknown (%s)", ErrMembersUnknown, seen.Etcd.Members.Reason)
 	}
 	state, err := environment.ObservedStateOf(&seen, nil)
 	if err != nil {
 		return nil, err
 	}
-	f.names, f.out.FailingChecks = state.Names, s.FailingChecks
+	f.names = state.Names
+	f.out.FailingChecks = s.FailingChecks
 	if s.ControlPlane.Slot == model.SlotQueued {
 		f.out.EarlierWave = s.ControlPlane.Waves.WaitsFor.Message
 	}
@@ -116,7 +120,8 @@ func (f *forecaster) name(domain string) string {
 	name := fmt.Sprintf("new-%d", f.made)
 	for i, s := range f.world.Servers {
 		if s.Exists() && f.names.Machine[i] == "" {
-			f.names.Machine[i], f.names.Member[i] = name, slices.Max(f.names.Member[:])+1
+			f.names.Machine[i] = name
+			f.names.Member[i] = slices.Max(f.names.Member[:]) + 1
 		}
 	}
 	f.domains[name] = domain
@@ -128,14 +133,17 @@ func (f *forecaster) name(domain string) string {
 func (f *forecaster) forget() {
 	for i, s := range f.world.Servers {
 		if !s.Exists() {
-			f.names.Machine[i], f.names.Member[i] = "", 0
+			f.names.Machine[i] = ""
+			f.names.Member[i] = 0
 			continue
 		}
 		if f.names.Member[i] == 0 {
 			f.names.Member[i] = slices.Max(f.names.Member[:]) + 1 // for when it becomes a member
 		}
 		if f.external && s.Machine == environment.NoMachine {
-			f.world.Servers[i], f.names.Machine[i], f.names.Member[i] = environment.Server{}, "", 0
+			f.world.Servers[i] = environment.Server{}
+			f.names.Machine[i] = ""
+			f.names.Member[i] = 0
 			continue
 		}
 		if s.Machine == environment.Deleting && !slices.Contains(f.deleted, f.names.Machine[i]) {
@@ -150,13 +158,21 @@ func (f *forecaster) look() model.Observation {
 	v := environment.Look(&f.world)
 	seen := v.Observation(&f.names)
 	s := f.first
-	s.Now, s.ControlPlane.Initialized, s.Machines, s.Etcd.Members = seen.Now, v.Initialized, seen.Machines, seen.Etcd.Members
-	s.Restore, s.Rotation, s.Etcd.Placeholder = f.restore(seen.Restore), f.rotation(seen.Rotation), seen.Etcd.Placeholder
-	if s.ControlPlane.Slot = v.Schedule.Slot(); !v.Schedule.WindowClosed {
+	s.Now = seen.Now
+	s.ControlPlane.Initialized = v.Initialized
+	s.Machines = seen.Machines
+	s.Etcd.Members = seen.Etcd.Members
+	s.Restore = f.restore(seen.Restore)
+	s.Rotation = f.rotation(seen.Rotation)
+	s.Etcd.Placeholder = seen.Etcd.Placeholder
+	s.ControlPlane.Slot = v.Schedule.Slot()
+	if !v.Schedule.WindowClosed {
 		s.ControlPlane.ClosedWindow = nil
 	}
 	// A forecast assumes that the change works, and that the Nodes of removed servers go.
-	s.Health, s.ControlPlane.HealthPolicy, s.PreviousNodes = model.Health{}, model.HealthPolicy{}, nil
+	s.Health = model.Health{}
+	s.ControlPlane.HealthPolicy = model.HealthPolicy{}
+	s.PreviousNodes = nil
 	if s.RolloutSnapshot != nil {
 		seen.RolloutSnapshot.Name = s.RolloutSnapshot.Name
 		s.RolloutSnapshot = seen.RolloutSnapshot
@@ -169,7 +185,8 @@ func (f *forecaster) look() model.Observation {
 		m := &s.Etcd.Members.Value[i]
 		for _, was := range f.first.Etcd.Members.Value {
 			if was.ID == m.ID && was.Name != "" {
-				m.Name, m.PeerURLs = was.Name, was.PeerURLs
+				m.Name = was.Name
+				m.PeerURLs = was.PeerURLs
 			}
 		}
 	}
@@ -206,14 +223,17 @@ func (f *forecaster) complete(m *model.Machine) {
 		m.DeletingSince = environment.Now.Add(-justNow + time.Duration(slices.Index(f.deleted, m.Name))*time.Millisecond)
 		m.PhaseSince = m.DeletingSince
 	}
-	m.Version, m.FailureDomain = f.first.ControlPlane.Version, f.domains[m.Name]
+	m.Version = f.first.ControlPlane.Version
+	m.FailureDomain = f.domains[m.Name]
 	was, ok := f.first.MachineByName(m.Name)
 	// A new server is outdated only if a repair has kept the release.
 	m.Irreversible = s.Outdated && (was.Irreversible || !ok)
 	if !ok {
 		return
 	}
-	m.Version, m.FailureDomain, m.DeletionPriority = was.Version, was.FailureDomain, was.DeletionPriority
+	m.Version = was.Version
+	m.FailureDomain = was.FailureDomain
+	m.DeletionPriority = was.DeletionPriority
 	if s.Outdated {
 		m.Outdated = was.Outdated
 	}
@@ -233,9 +253,12 @@ func (f *forecaster) complete(m *model.Machine) {
 	if s.NodeRef && was.NodeName != "" {
 		m.NodeName = was.NodeName
 	}
-	m.Components, m.UnhealthyFor = nil, was.UnhealthyFor
+	m.Components = nil
+	m.UnhealthyFor = was.UnhealthyFor
 	// A restart may be the cause of a fault, and a change may be the repair.
-	if h := f.history[m.Name]; Recovers(was) || h.prepared && (h.version != "" || m.MayBeDownForRestart()) {
+	h := f.history[m.Name]
+	changeRepairs := h.prepared && (h.version != "" || m.MayBeDownForRestart())
+	if Recovers(was) || changeRepairs {
 		return
 	}
 	for name, c := range was.Components {

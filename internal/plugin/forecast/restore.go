@@ -13,7 +13,10 @@ func (f *forecaster) restore(now *model.Restore) *model.Restore {
 		return now
 	}
 	r := *f.first.Restore
-	r.Started, r.LossAccepted, r.OtherClusterAccepted, r.PreviousNodes = now.Started, now.LossAccepted || r.LossAccepted, now.OtherClusterAccepted || r.OtherClusterAccepted, now.PreviousNodes
+	r.Started = now.Started
+	r.LossAccepted = now.LossAccepted || r.LossAccepted
+	r.OtherClusterAccepted = now.OtherClusterAccepted || r.OtherClusterAccepted
+	r.PreviousNodes = now.PreviousNodes
 	if r.TakenAt.IsZero() {
 		r.TakenAt = now.TakenAt
 	}

@@ -42,7 +42,7 @@ func TestForecastOfTheStartOfARestore(t *testing.T) {
 			if !slices.EqualFunc(first, tc.events, func(e Event, text string) bool { return strings.HasPrefix(e.Text, text) }) {
 				t.Errorf("events: %+v", f.Events)
 			}
-			if f.Settled != (tc.wait == "") || tc.wait != "" && !strings.Contains(f.Waits[0].Message, tc.wait) {
+			if f.Settled != (tc.wait == "") || (tc.wait != "" && !strings.Contains(f.Waits[0].Message, tc.wait)) {
 				t.Errorf("settled %v, waits %+v", f.Settled, f.Waits)
 			}
 		})

@@ -37,14 +37,20 @@ func (f *forecaster) rotation(now *model.Rotation) *model.Rotation {
 		return nil
 	}
 	r := *first
-	r.Step, r.Round, r.Started, r.OutageAccepted, r.Attempt = now.Step, now.Round, now.Started || first.Started, now.OutageAccepted, now.Attempt
-	if r.Snapshot = now.Snapshot; r.Snapshot != nil {
+	r.Step = now.Step
+	r.Round = now.Round
+	r.Started = now.Started || first.Started
+	r.OutageAccepted = now.OutageAccepted
+	r.Attempt = now.Attempt
+	r.Snapshot = now.Snapshot
+	if r.Snapshot != nil {
 		r.Snapshot.Name = first.Snapshot.Name
 	}
 	if r.Attempt.State == first.Attempt.State {
 		r.Attempt.Message = first.Attempt.Message
 	}
-	if first.Step != model.RotationWorkers || first.Workers.Known && first.Workers.Value.Problem == "" {
+	workersCanRestart := first.Workers.Known && first.Workers.Value.Problem == ""
+	if first.Step != model.RotationWorkers || workersCanRestart {
 		r.Workers = now.Workers
 	}
 	return &r

@@ -25,7 +25,8 @@ func running(what model.RotationSubject, step model.RotationStep, round int, cal
 	r := s.Rotation
 	r.Step, r.Round, r.Started, r.Snapshot = step, round, true, nil
 	for i := range s.Machines {
-		if m := &s.Machines[i]; step != model.RotationWorkers {
+		m := &s.Machines[i]
+		if step != model.RotationWorkers {
 			m.RestartDue, m.Change = true, &model.Change{Step: model.StepPrepare, State: model.ChangeSucceeded, Version: m.Version, Desired: true}
 		}
 	}
@@ -93,7 +94,7 @@ func TestForecastOfRotations(t *testing.T) {
 			if f.Totals.RotationRestarts != c.restarts || f.Totals.ChangedInPlace != c.inPlace || (f.Confirmation != nil) != c.confirmation {
 				t.Errorf("totals %+v, consent %+v", f.Totals, f.Confirmation)
 			}
-			if f.Settled != (c.wait == "") || c.wait != "" && !strings.Contains(f.Waits[0].Message, c.wait) {
+			if f.Settled != (c.wait == "") || (c.wait != "" && !strings.Contains(f.Waits[0].Message, c.wait)) {
 				t.Errorf("settled %v, waits %+v", f.Settled, f.Waits)
 			}
 			if c.s.Machines[0].UpToDate() && len(f.Servers) > 0 {

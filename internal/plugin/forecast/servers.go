@@ -52,7 +52,8 @@ func (f *Forecast) SkipDrain(machine, why string) {
 	f.Events = slices.DeleteFunc(f.Events, func(e Event) bool { return e.drains && e.Server == machine })
 	for _, s := range f.Servers {
 		if s.Machine == machine && s.Restart != nil {
-			s.Restart.Drained, s.Restart.DrainSkipped = false, why
+			s.Restart.Drained = false
+			s.Restart.DrainSkipped = why
 		}
 	}
 }
@@ -85,20 +86,24 @@ func (f *forecaster) server(m model.Machine) Server {
 		out.Reasons = []string{"spec.rollout.inPlace.mode is Never"}
 	case mode == model.InPlacePrefer && len(out.Reasons) > 0:
 	case deleted != "":
-		if out.Reasons = []string{deleted}; f.out.Totals.Created == 0 {
+		out.Reasons = []string{deleted}
+		if f.out.Totals.Created == 0 {
 			out.Method = Removal
 		}
 	case len(out.Reasons) > 0:
 		out.Method = None
 	default:
-		out.Method, out.Restart = InPlace, f.restart(m)
+		out.Method = InPlace
+		out.Restart = f.restart(m)
 	}
 	return out
 }
 
 func (f *forecaster) restart(m model.Machine) *Restart {
 	cp := f.first.ControlPlane
-	if c := m.Change; c != nil && !c.Desired && c.Step == model.StepSwitch && f.history[m.Name].version != "" {
+	c := m.Change
+	appliesPreviousChange := c != nil && !c.Desired && c.Step == model.StepSwitch
+	if appliesPreviousChange && f.history[m.Name].version != "" {
 		m.Version = c.Version // that change comes first
 	}
 	from, fromErr := version.Parse(m.Version)

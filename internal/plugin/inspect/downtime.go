@@ -22,7 +22,8 @@ const BriefCall = 2 * time.Second
 // timeout replaces the default. A cluster that responds is then observed as usual.
 func (s *Session) Observe(ctx context.Context, sc *scope.Scope) (model.Observation, error) {
 	timeouts := workload.TimeoutsOf(ctx)
-	if timeouts.Call != DefaultCall || !awaitsRestoredServer(sc) && !onlyServerRestarts(sc) {
+	triesBriefly := timeouts.Call == DefaultCall && (awaitsRestoredServer(sc) || onlyServerRestarts(sc))
+	if !triesBriefly {
 		return s.observer.Observe(ctx, sc)
 	}
 	timeouts.Call = BriefCall

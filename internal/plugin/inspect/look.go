@@ -119,7 +119,8 @@ func (s *Session) complete(v *Seen) {
 	cluster := &v.Observation.Cluster
 	if !cluster.Certificates.Known {
 		if c := conditions.Get(v.scope.ControlPlane, controlplanev1.CertificatesAvailableCondition); c != nil && c.Status != "Unknown" {
-			cluster.Certificates, cluster.CertificateProblem = model.Known(c.Status == "True", v.Observation.Now), c.Message
+			cluster.Certificates = model.Known(c.Status == "True", v.Observation.Now)
+			cluster.CertificateProblem = c.Message
 		}
 	}
 	if !cluster.Template.Known && apierrors.IsForbidden(v.scope.Template.Err) {
@@ -128,7 +129,8 @@ func (s *Session) complete(v *Seen) {
 	for _, w := range v.reported.Waits {
 		for _, b := range w.Blockers {
 			if b.Kind == model.BlockerRegistration {
-				cluster.Registration, cluster.RegistrationAddress = model.Known(false, v.Observation.Now), b.Name
+				cluster.Registration = model.Known(false, v.Observation.Now)
+				cluster.RegistrationAddress = b.Name
 			}
 		}
 	}
@@ -165,8 +167,9 @@ func refuses(denied []explain.Denied, cluster, resource string) bool {
 // be read, empty if both were read.
 func (v *Seen) limited() string {
 	s := v.Observation
+	restoreHasStarted := s.Restore != nil && s.Restore.Started
 	switch {
-	case s.Restore != nil && s.Restore.Started && len(s.Machines) == 0 && !s.WorkloadObserved():
+	case restoreHasStarted && len(s.Machines) == 0 && !s.WorkloadObserved():
 		// The manager waits longer for a former server that still responds.
 		return "the workload cluster is unreachable: " + s.Etcd.Members.Reason
 	case !s.ControlPlane.Initialized, len(s.Machines) == 0:

@@ -55,7 +55,8 @@ func (s *Session) foresee(ctx context.Context, v *Seen, result Outlook) (Outlook
 	}
 	assumeSnapshot(v.scope, &v.Observation)
 	result.rotation = v.Observation.Rotation
-	result.Paused, result.Denied = paused(v.scope), s.Denied.Denied()
+	result.Paused = paused(v.scope)
+	result.Denied = s.Denied.Denied()
 	result.assume(v)
 	result.assumeConfirmation(v.scope, v.Observation.Restore)
 	result.held = result.warnAboutProblem(v)

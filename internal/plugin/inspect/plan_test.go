@@ -135,7 +135,8 @@ func TestPagesShowPlans(t *testing.T) {
 		}
 	}
 	datadriven.RunTest(t, "testdata/plans", func(t *testing.T, d *datadriven.TestData) string {
-		if pinned = append(pinned, d.Expected); d.HasArg("shown") && !slices.Contains(shown, d.Expected) {
+		pinned = append(pinned, d.Expected)
+		if d.HasArg("shown") && !slices.Contains(shown, d.Expected) {
 			t.Errorf("no page shows this:\n%s", d.Expected)
 		}
 		return d.Expected

@@ -70,7 +70,9 @@ func (o Outlook) writeGates(b *strings.Builder) {
 		explain.WriteLine(b, "Health check %s is not known to hold: %s. The steps assume that the check holds.", c.Name, c.Problem)
 	}
 	for _, w := range o.Gates {
-		isNamed := (w.Cause == model.CauseWindow && o.ClosedWindow != nil) || (w.Rule == plan.WaitForRolloutSlot && o.EarlierWave != "")
+		hasWindowLine := w.Cause == model.CauseWindow && o.ClosedWindow != nil
+		hasWaveLine := w.Rule == plan.WaitForRolloutSlot && o.EarlierWave != ""
+		isNamed := hasWindowLine || hasWaveLine
 		switch {
 		case w.NeedsOperator:
 			explain.WriteLine(b, "BLOCKED: %s", gateText(w))
@@ -94,7 +96,8 @@ func (o Outlook) writeServers(b *strings.Builder) {
 	names := map[string][]string{}
 	for _, s := range o.Servers {
 		text := o.serverText(s)
-		if names[text] = append(names[text], s.Machine); len(names[text]) == 1 {
+		names[text] = append(names[text], s.Machine)
+		if len(names[text]) == 1 {
 			texts = append(texts, text)
 		}
 	}

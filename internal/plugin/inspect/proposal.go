@@ -63,7 +63,9 @@ func (p Proposal) apply(ctx context.Context, stored *controlplanev1.RKE2ControlP
 // error is errRefused if admission refuses the change.
 func (o *Outlook) change(ctx context.Context, sc *scope.Scope, p Proposal) error {
 	stored := sc.ControlPlane
-	o.Namespace, o.Cluster, o.ControlPlane = stored.Namespace, sc.Cluster.Name, stored.Name
+	o.Namespace = stored.Namespace
+	o.Cluster = sc.Cluster.Name
+	o.ControlPlane = stored.Name
 	changed, err := p.apply(ctx, stored)
 	if refused := manifest.Refused(err); len(refused) > 0 {
 		return o.refuse(texts(refused))
@@ -104,7 +106,8 @@ func texts(errs field.ErrorList) []string {
 
 // refuse records why the change is refused, and returns errRefused.
 func (o *Outlook) refuse(reasons []string) error {
-	o.Refused, o.Events = reasons, []forecast.Event{}
+	o.Refused = reasons
+	o.Events = []forecast.Event{}
 	return errRefused
 }
 
@@ -174,7 +177,8 @@ func changes(stored, changed *controlplanev1.RKE2ControlPlane) ([]string, error)
 	}
 	var out []string
 	add := func(path string, was, is any) {
-		if others = slices.DeleteFunc(others, func(p string) bool { return p == path }); was != is {
+		others = slices.DeleteFunc(others, func(p string) bool { return p == path })
+		if was != is {
 			out = append(out, fmt.Sprintf("%s: %v -> %v", path, was, is))
 		}
 	}

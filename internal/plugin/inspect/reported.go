@@ -78,7 +78,8 @@ func pending(cp *controlplanev1.RKE2ControlPlane, machine string) controlplanev1
 // an operator, but the manager allows remediation only after the time has passed.
 func reportedOverdue(cp *controlplanev1.RKE2ControlPlane, m *model.Machine) bool {
 	return !m.Change.SkipsRemediation && slices.ContainsFunc(cp.Status.Waits, func(w controlplanev1.Wait) bool {
-		return w.Machine == m.Name && w.NeedsOperator && (w.Rule == plan.WaitForOverdueRestart || w.Rule == plan.WaitForRestartedServer)
+		isAboutRestart := w.Rule == plan.WaitForOverdueRestart || w.Rule == plan.WaitForRestartedServer
+		return w.Machine == m.Name && w.NeedsOperator && isAboutRestart
 	})
 }
 

@@ -29,7 +29,8 @@ func (s *Session) CheckRotation(ctx context.Context, what model.RotationSubject)
 	defer cancel()
 	if sc, err := s.Load(ctx); err == nil {
 		p := rotation.Caller{Live: s.Client, Connector: s.Connector, Now: time.Now}.Check(ctx, sc, what)
-		if found.Calls = p.Calls; p.Possible.Known && !p.Possible.Value {
+		found.Calls = p.Calls
+		if p.Possible.Known && !p.Possible.Value {
 			found.Problem = p.Possible.Reason
 		}
 	}
@@ -61,7 +62,9 @@ func (s *Session) hiddenRotation(sc *scope.Scope) string {
 
 // estimateAttempt takes the age of a rotation's call from the wait that the manager has reported.
 func estimateAttempt(cp *controlplanev1.RKE2ControlPlane, s *model.Observation) {
-	if r := s.Rotation; r != nil && r.Step == model.RotationCall && r.Attempt.State != model.CallFailed && len(cp.Status.Waits) > 0 && cp.Status.Waits[0].NeedsOperator {
+	r := s.Rotation
+	awaitsCall := r != nil && r.Step == model.RotationCall && r.Attempt.State != model.CallFailed
+	if awaitsCall && len(cp.Status.Waits) > 0 && cp.Status.Waits[0].NeedsOperator {
 		r.Attempt.For = max(model.FailureAfter, s.Now.Sub(cp.Status.Waits[0].Since.Time))
 	}
 }
@@ -71,7 +74,8 @@ func markRenewals(v *Seen, f *forecast.Forecast) {
 	sc := v.scope
 	for _, s := range f.Servers {
 		if s.Restart != nil && len(s.Differences) == 1 && desired.IsRenewalDue(sc.ControlPlane, sc.Machines[s.Machine], sc.Configs[s.Machine], v.Observation.Now) {
-			s.Restart.RenewsOnly, s.Restart.Reversible = true, false
+			s.Restart.RenewsOnly = true
+			s.Restart.Reversible = false
 		}
 	}
 }

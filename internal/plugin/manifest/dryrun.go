@@ -31,7 +31,8 @@ func (m Manifest) DryRun(ctx context.Context, config *rest.Config, stored *contr
 		return nil, err
 	}
 	config = rest.CopyConfig(config)
-	config.WarningHandler, config.WarningHandlerWithContext = rest.NoWarnings{}, nil
+	config.WarningHandler = rest.NoWarnings{}
+	config.WarningHandlerWithContext = nil
 	if err := mayPatch(ctx, config, stored); err != nil {
 		return nil, err
 	}

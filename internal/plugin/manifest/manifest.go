@@ -75,7 +75,8 @@ func (m *Manifest) add(raw []byte) error {
 // Find returns the objects of a kind and name that are in a namespace or have no namespace.
 func (m Manifest) Find(kind schema.GroupKind, namespace, name string) Manifest {
 	return slices.DeleteFunc(slices.Clone(m), func(o unstructured.Unstructured) bool {
-		return o.GroupVersionKind().GroupKind() != kind || o.GetName() != name || o.GetNamespace() != "" && o.GetNamespace() != namespace
+		inOtherNamespace := o.GetNamespace() != "" && o.GetNamespace() != namespace
+		return o.GroupVersionKind().GroupKind() != kind || o.GetName() != name || inOtherNamespace
 	})
 }
 
@@ -107,7 +108,9 @@ func (m Manifest) Apply(ctx context.Context, stored *controlplanev1.RKE2ControlP
 		return nil, fmt.Errorf("failed to apply RKE2ControlPlane %s of the manifest: %w", stored.Name, err)
 	}
 	out := stored.DeepCopy()
-	out.Spec, out.Labels, out.Annotations = applied.Spec, applied.Labels, applied.Annotations
+	out.Spec = applied.Spec
+	out.Labels = applied.Labels
+	out.Annotations = applied.Annotations
 	return out, nil
 }
 

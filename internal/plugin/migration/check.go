@@ -139,7 +139,8 @@ func (s *survey) each(ctx context.Context, kind kinds.GroupVersionKind, visit fu
 				return err
 			}
 		}
-		if next = list.GetContinue(); next == "" {
+		next = list.GetContinue()
+		if next == "" {
 			return nil
 		}
 	}

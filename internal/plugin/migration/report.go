@@ -87,7 +87,8 @@ func (r Report) Text() string {
 	default:
 		explain.WriteLine(&b, "Do not replace the providers yet.")
 	}
-	if slices.Sort(losses); len(losses) > 0 {
+	slices.Sort(losses)
+	if len(losses) > 0 {
 		explain.WriteLine(&b, "Use a later release of Drover, or remove these settings from your manifests.")
 		explain.WriteLine(&b, "To migrate without the settings, add: --accept-loss '%s'", strings.Join(slices.Compact(losses), ","))
 	}

@@ -155,9 +155,11 @@ func (p position) child(name string) position {
 	child := position{name, name, fieldOf(p.ours, name), installedFieldOf(p.installed, name)}
 	switch {
 	case p.installed.AdditionalProperties != nil:
-		child.field, child.loss = fmt.Sprintf("%s[%s]", p.field, name), p.loss
+		child.field = fmt.Sprintf("%s[%s]", p.field, name)
+		child.loss = p.loss
 	case p.field != "":
-		child.field, child.loss = p.field+"."+name, p.loss+"."+name
+		child.field = p.field + "." + name
+		child.loss = p.loss + "." + name
 	}
 	return child
 }

@@ -45,7 +45,8 @@ func (o *Operator) confirmation(ctx context.Context, r, dryRun *controlplanev1.R
 	r.Spec.AcceptOtherCluster = data.OtherCluster
 	// Otherwise the time would also confirm a newer snapshot that the user has not seen.
 	if losesKnownData(r, data) || mayRunRestore(now) {
-		r.Spec.AcceptLossSince, r.Spec.ClusterUID = data.TakenAt, clusterUID(now)
+		r.Spec.AcceptLossSince = data.TakenAt
+		r.Spec.ClusterUID = clusterUID(now)
 	}
 	return nil
 }

@@ -23,7 +23,8 @@ func reread[T client.Object](ctx context.Context, o *Operator, obj T) (T, error)
 	err := o.client.Get(ctx, client.ObjectKeyFromObject(obj), now)
 	// A proxy, or an API server that starts, responds with 404 as well.
 	missing := apierrors.IsNotFound(err) && !apierrors.IsUnexpectedServerError(err)
-	if missing || err == nil && (now.GetUID() != obj.GetUID() || now.GetDeletionTimestamp() != nil) {
+	replacedOrDeleting := err == nil && (now.GetUID() != obj.GetUID() || now.GetDeletionTimestamp() != nil)
+	if missing || replacedOrDeleting {
 		return obj, fmt.Errorf("%s %w", title(obj), errDeleted)
 	}
 	if err != nil {

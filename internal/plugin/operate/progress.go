@@ -79,12 +79,16 @@ func (o *Operator) dryRun(ctx context.Context, r *controlplanev1.RKE2Restore, cp
 // cancels a restore that has not started.
 func (o *Operator) followRestore(ctx context.Context, r *controlplanev1.RKE2Restore, confirmed controlplanev1.RestoredSnapshot, cp *controlplanev1.RKE2ControlPlane, timeout time.Duration) error {
 	r, err := follow(ctx, o, r, timeout, progressUnless(endedInVain), func(r *controlplanev1.RKE2Restore) bool {
-		return ended(r) || !inProgress(r) && unconfirmed(r, confirmed) != nil
+		if ended(r) {
+			return true
+		}
+		return !inProgress(r) && unconfirmed(r, confirmed) != nil
 	})
 	if !ended(r) {
 		var outcome error
 		why := cmp.Or(err, unconfirmed(r, confirmed))
-		if r, outcome = o.cancel(ctx, r, cp); !ended(r) {
+		r, outcome = o.cancel(ctx, r, cp)
+		if !ended(r) {
 			return join(why, outcome)
 		}
 	}
@@ -105,7 +109,8 @@ func (o *Operator) cancel(ctx context.Context, r *controlplanev1.RKE2Restore, cp
 	err := o.cleanUp(ctx, func(ctx context.Context) (err error) {
 		for !started {
 			r, err = reread(ctx, o, r)
-			if deleted = errors.Is(err, errDeleted); err != nil && !deleted {
+			deleted = errors.Is(err, errDeleted)
+			if err != nil && !deleted {
 				return err
 			}
 			// The control plane shows the start earlier than the status, and also after a

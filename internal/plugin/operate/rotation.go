@@ -153,7 +153,8 @@ func (o *Operator) attach(ctx context.Context, r *controlplanev1.RKE2Rotation, o
 	}
 	o.console.line("%s already rotates %s. No further rotation is requested.", title(r), noun(r.Spec.What))
 	before := r.DeepCopy()
-	r.Spec.AcceptOutage, r.Spec.SkipSnapshot = r.Spec.AcceptOutage || options.AcceptOutage, r.Spec.SkipSnapshot || options.SkipSnapshot
+	r.Spec.AcceptOutage = r.Spec.AcceptOutage || options.AcceptOutage
+	r.Spec.SkipSnapshot = r.Spec.SkipSnapshot || options.SkipSnapshot
 	if r.Spec != before.Spec {
 		if err := o.client.Patch(ctx, r, client.MergeFrom(before)); err != nil {
 			return fmt.Errorf("failed to change %s: %w", title(r), err)
@@ -197,10 +198,14 @@ func (o *Operator) agree(ctx context.Context, r *controlplanev1.RKE2Rotation, cp
 	}
 	// A question can stay open for hours.
 	now, err := o.settled(ctx)
-	if err == nil && (now.UID != cp.UID || effectsOf(r, now, found) != e || now.Annotations[controlplanev1.RotationAnnotation] != cp.Annotations[controlplanev1.RotationAnnotation]) {
+	if err != nil {
+		return err
+	}
+	otherHasStarted := now.Annotations[controlplanev1.RotationAnnotation] != cp.Annotations[controlplanev1.RotationAnnotation]
+	if now.UID != cp.UID || effectsOf(r, now, found) != e || otherHasStarted {
 		return fmt.Errorf("%s has changed meanwhile: run the command again", title(cp))
 	}
-	return err
+	return nil
 }
 
 // settled returns the control plane, or why Drover would not start a rotation now. The states come from the status.
@@ -219,7 +224,8 @@ func (o *Operator) settled(ctx context.Context) (cp *controlplanev1.RKE2ControlP
 			return false, err
 		}
 		first := c.State == ""
-		if c = fleet.ClusterOf(cp); c.CanRotate() {
+		c = fleet.ClusterOf(cp)
+		if c.CanRotate() {
 			return true, nil
 		}
 		if time.Since(began) >= o.lag {

@@ -30,7 +30,8 @@ func effectsOf(r *controlplanev1.RKE2Rotation, cp *controlplanev1.RKE2ControlPla
 	}
 	switch {
 	case len(found.Calls) > 0:
-		e.rounds, e.secretbox = len(found.Calls), slices.Contains(found.Calls, model.ReplaceKey)
+		e.rounds = len(found.Calls)
+		e.secretbox = slices.Contains(found.Calls, model.ReplaceKey)
 	case r.Spec.What == controlplanev1.RotateEncryptionKeys && !e.secretbox:
 		e.rounds = 3
 	}
@@ -53,13 +54,16 @@ func (e effects) describe(c *Console, cluster client.ObjectKey) {
 	}
 	switch e.spec.What {
 	case controlplanev1.RotateCertificates:
-		rotates, keeps = "the certificates of servers and workers, with their keys", "the CAs, so existing kubeconfigs stay valid"
+		rotates = "the certificates of servers and workers, with their keys"
+		keeps = "the CAs, so existing kubeconfigs stay valid"
 		workers = "RKE2 restarts once on each worker, one at a time, after the servers"
 	case controlplanev1.RotateEncryptionKeys:
-		rotates, keeps = "the key that encrypts Secrets in the datastore; all Secrets are written again", "the certificates and the tokens"
+		rotates = "the key that encrypts Secrets in the datastore; all Secrets are written again"
+		keeps = "the certificates and the tokens"
 		workers = "no restart"
 	case controlplanev1.RotateToken:
-		rotates, keeps = "the token of the servers, in Secret "+cluster.Name+"-token", "the CAs, the agent token, and the previous token for older snapshots"
+		rotates = "the token of the servers, in Secret " + cluster.Name + "-token"
+		keeps = "the CAs, the agent token, and the previous token for older snapshots"
 		workers = "no restart, unless the cluster is adopted: there RKE2 restarts once on each worker, which shares the token"
 	}
 	c.field("Cluster", "%s, control plane %s", cluster, e.controlPlane)

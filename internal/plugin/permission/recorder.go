@@ -94,7 +94,8 @@ type transport struct {
 // RoundTrip implements http.RoundTripper.
 func (t *transport) RoundTrip(req *http.Request) (*http.Response, error) {
 	resp, err := t.next.RoundTrip(req)
-	if err == nil && resp.StatusCode == http.StatusForbidden || refusedUpgrade(err) {
+	forbidden := err == nil && resp.StatusCode == http.StatusForbidden
+	if forbidden || refusedUpgrade(err) {
 		t.note(req)
 	}
 	return resp, err

@@ -17,7 +17,8 @@ func Difference(s model.Observation, recorded model.Decision) string {
 		return ""
 	}
 	if s.Cluster.BootstrapData.Reason == trace.NotRecorded {
-		if today = plan.Decide(asAssumed(s)); same(today, recorded) {
+		today = plan.Decide(asAssumed(s))
+		if same(today, recorded) {
 			return ""
 		}
 	}
@@ -35,10 +36,12 @@ func withoutTexts(action model.Action) model.Action {
 		a.Why = ""
 		return a
 	case model.RemoveMember:
-		a.Why, a.Name = "", ""
+		a.Why = ""
+		a.Name = ""
 		return a
 	case model.MoveLeader:
-		a.FromName, a.ToName = "", ""
+		a.FromName = ""
+		a.ToName = ""
 		return a
 	case model.RefuseRotation:
 		a.Why = ""

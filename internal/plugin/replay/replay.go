@@ -73,7 +73,8 @@ func (r *Replay) NextAsRecorded(s model.Observation, d model.Decision, mayDone, 
 		return err
 	}
 	r.looks++
-	r.seen, r.last = next, d
+	r.seen = next
+	r.last = d
 	r.done = r.done[:0]
 	if mayDone && d.Action != nil {
 		r.done = append(r.done, true)

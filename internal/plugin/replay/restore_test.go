@@ -78,7 +78,8 @@ func TestReplayFollowsRestores(t *testing.T) {
 func observeUntil(t *testing.T, s *storytest.Stage, until string) (all []observed) {
 	t.Helper()
 	for range 200 {
-		if all = append(all, observe(t, s)); all[len(all)-1].decision.Settled() {
+		all = append(all, observe(t, s))
+		if all[len(all)-1].decision.Settled() {
 			return all
 		}
 		steps, texts := s.Steps()

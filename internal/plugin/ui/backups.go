@@ -58,7 +58,9 @@ func (b backup) with(c *metav1.Condition) backup {
 	if c == nil {
 		c = &metav1.Condition{Reason: controlplanev1.SnapshotPendingReason}
 	}
-	b.Done, b.Reason, b.Message = c.Status == metav1.ConditionTrue, c.Reason, c.Message
+	b.Done = c.Status == metav1.ConditionTrue
+	b.Reason = c.Reason
+	b.Message = c.Message
 	return b
 }
 

@@ -58,12 +58,15 @@ func (b *Board) Show(v fleet.View) {
 		if !ok || !reflect.DeepEqual(r.Cluster, c) {
 			r = row{c, b.revision}
 		}
-		rows[c.Key()], order = r, append(order, c.Key())
+		rows[c.Key()] = r
+		order = append(order, c.Key())
 	}
 	if !slices.Equal(order, b.order) {
-		b.order, b.ordered = order, b.revision
+		b.order = order
+		b.ordered = b.revision
 	}
-	b.rows, b.disconnected = rows, ""
+	b.rows = rows
+	b.disconnected = ""
 	if v.Disconnected != nil {
 		b.disconnected = v.Disconnected.Error()
 	}

@@ -86,7 +86,8 @@ func waitsOf(reported []controlplanev1.Wait) []wait {
 	for _, w := range reported {
 		rule := plan.Of(w.Rule)
 		// The page makes a link of the URL, so the URL must not come from the cluster.
-		if w.Runbook = ""; w.NeedsOperator {
+		w.Runbook = ""
+		if w.NeedsOperator {
 			w.Runbook = verdict.Runbook(report.WaitOf(w))
 		}
 		out = append(out, wait{Wait: w, Why: rule.Why, Next: rule.Next, Options: rule.Options})

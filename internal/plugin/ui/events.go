@@ -55,7 +55,8 @@ func eventOf(e *corev1.Event) event {
 		Reason: e.Reason, Object: e.InvolvedObject.Name, Message: e.Message, Count: max(e.Count, 1),
 	}
 	if e.Series != nil {
-		out.Time, out.Count = e.Series.LastObservedTime.Time, e.Series.Count
+		out.Time = e.Series.LastObservedTime.Time
+		out.Count = e.Series.Count
 	}
 	return out
 }

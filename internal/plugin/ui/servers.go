@@ -65,7 +65,8 @@ func serverOf(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine) server 
 		Created: m.CreationTimestamp.Time, Ready: metav1.ConditionUnknown,
 	}
 	if c := conditions.Get(m, clusterv1.MachineReadyCondition); c != nil {
-		if s.Ready = c.Status; c.Status != metav1.ConditionTrue {
+		s.Ready = c.Status
+		if c.Status != metav1.ConditionTrue {
 			s.NotReady = c.Message
 		}
 	}
@@ -87,7 +88,8 @@ func leaving(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine) *progres
 	observed := model.Machine{Name: m.Name, Deleting: true}
 	_, observed.PreDrainHook = m.Annotations[controlplanev1.PreDrainHookLoadBalancerExclusionAnnotation]
 	if c := conditions.Get(m, clusterv1.MachineDeletingCondition); c != nil {
-		observed.Phase, p.Detail = model.Phase(c.Reason), c.Message
+		observed.Phase = model.Phase(c.Reason)
+		p.Detail = c.Message
 	}
 	var waits []model.Wait
 	for _, w := range cp.Status.Waits {
@@ -104,7 +106,8 @@ func leaving(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine) *progres
 		return p
 	}
 	step := explain.ReportedStep(observed, waits)
-	p.Step, p.Title = int(step), "waits until "+step.String()
+	p.Step = int(step)
+	p.Title = "waits until " + step.String()
 	return p
 }
 

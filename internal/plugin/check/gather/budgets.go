@@ -113,7 +113,8 @@ func (r *reader) drains(ctx context.Context, servers []forecast.Server, planned 
 func serverDrain(servers []forecast.Server, machine string) check.Drain {
 	for _, s := range servers {
 		leaves := s.Method == forecast.Replacement || s.Method == forecast.Removal
-		if s.Machine == machine && (leaves || (s.Restart != nil && s.Restart.Drained)) {
+		drainsForRestart := s.Restart != nil && s.Restart.Drained
+		if s.Machine == machine && (leaves || drainsForRestart) {
 			return check.Drained
 		}
 	}
@@ -171,7 +172,8 @@ func (r *reader) eachPod(ctx context.Context, namespace string, visit func(*core
 				return err
 			}
 		}
-		if next = list.Continue; next == "" {
+		next = list.Continue
+		if next == "" {
 			return nil
 		}
 	}

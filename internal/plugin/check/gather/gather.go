@@ -48,20 +48,23 @@ func Facts(ctx context.Context, s *inspect.Session, o check.Options) (check.Fact
 	r := &reader{Session: s, Options: o}
 	seen, err := r.observe(ctx)
 	if err != nil {
-		f.Unreadable, f.Denied = err.Error(), s.Denied.Denied()
+		f.Unreadable = err.Error()
+		f.Denied = s.Denied.Denied()
 		return f, err
 	}
 	defer s.Connector.Members.Forget(string(r.scope.Cluster.UID))
 	ctx, cancel := context.WithTimeout(ctx, inspect.LookTimeout(ctx))
 	defer cancel()
-	if r.cluster, r.unreachable = r.open(ctx); r.unreachable != nil {
+	r.cluster, r.unreachable = r.open(ctx)
+	if r.unreachable != nil {
 		f.Unreachable = r.unreachable.Error()
 	}
 	r.groups = sync.OnceValues(func() ([]group, error) { return r.listGroups(ctx) })
 	r.serverNodes = sync.OnceValues(func() ([]*corev1.Node, error) { return r.listServerNodes(ctx) })
 	var servers []forecast.Server
 	f.Plan, servers = r.plan(ctx, seen)
-	f.Observation, f.Step = seen.Observation, r.step()
+	f.Observation = seen.Observation
+	f.Step = r.step()
 	f.Doubtful = append(keys.Describe(r.scope.Cluster, r.stored), fleet.Notes(r.stored)...)
 
 	var wg sync.WaitGroup
@@ -90,7 +93,8 @@ func (r *reader) observe(ctx context.Context) (*inspect.Seen, error) {
 	ctx, cancel := context.WithTimeout(ctx, inspect.LookTimeout(ctx))
 	defer cancel()
 	seen, err := r.See(ctx, func(sc *scope.Scope) error {
-		r.scope, r.stored = sc, sc.ControlPlane
+		r.scope = sc
+		r.stored = sc.ControlPlane
 		sc.ControlPlane = r.withVersion(r.Target.String())
 		return nil
 	})

@@ -86,7 +86,9 @@ func (r *reader) worker(ctx context.Context, ref clusterv1.ContractVersionedObje
 	template, config := &bootstrapv1.RKE2ConfigTemplate{}, &bootstrapv1.RKE2Config{}
 	object, spec, path := client.Object(config), &config.Spec, field.NewPath("spec")
 	if ref.Kind == "RKE2ConfigTemplate" {
-		object, spec, path = template, &template.Spec.Template.Spec, path.Child("template", "spec")
+		object = template
+		spec = &template.Spec.Template.Spec
+		path = path.Child("template", "spec")
 	}
 	if err := r.Client.Get(ctx, client.ObjectKey{Namespace: r.Key.Namespace, Name: ref.Name}, object); err != nil {
 		return render.Input{}, nil, fmt.Errorf("failed to read %s %s: %w", ref.Kind, ref.Name, err)
