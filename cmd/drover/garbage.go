@@ -28,7 +28,7 @@ func garbagePercent(live, rate float64) int {
 }
 
 // paceCollections sets GOGC now, and again after each collection. Go collects at least every
-// two minutes, so a manager at rest returns to garbageCollection.
+// two minutes, so an idle manager returns to garbageCollection.
 func paceCollections() {
 	debug.SetGCPercent(garbageCollection)
 	samples := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/heap/allocs:bytes"}}

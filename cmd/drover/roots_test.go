@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// The image has no files with certificate authorities. Go reads the files once, so the
+// The image has no CA files. Go reads the files once, so the
 // test runs in a process of its own.
 func TestPublicCAsWithoutFiles(t *testing.T) {
 	const child = "DROVER_TEST_WITHOUT_ROOTS"

@@ -15,7 +15,7 @@ import (
 	"github.com/drover-project/drover/internal/plugin/inspect"
 )
 
-// Former names of flags, with today's names.
+// Previous names of flags, with today's names.
 var (
 	previousFaultFlags = map[string]string{
 		"deaths":         "host-failures",
@@ -72,7 +72,7 @@ func addPreviousSimulateFlags(flags *pflag.FlagSet) {
 	stale.Deprecated = "the flag has no effect: Drover refuses an action whose observation is out of date, so the model has no stale reads"
 }
 
-// currentRule returns today's name of the rule in --without-rule, and warns about a former
+// currentRule returns today's name of the rule in --without-rule, and warns about a previous
 // name. The result is empty for a removed rule: the planner is without that rule already.
 func currentRule(name string, warnings io.Writer) string {
 	if plan.IsRemovedRule(name) {
@@ -86,7 +86,7 @@ func currentRule(name string, warnings io.Writer) string {
 	return current
 }
 
-// The JSON of explain and plan, with the former keys beside today's. A field hides the
+// The JSON of explain and plan, with the previous keys beside today's. A field hides the
 // embedded field of the same key.
 type (
 	explanationJSON struct {

@@ -112,7 +112,7 @@ func (w *fixture) explainInPlace(t *testing.T) {
 	secrets := rbacv1.PolicyRule{APIGroups: []string{""}, Resources: []string{"secrets"}, Verbs: []string{"get"}}
 	kubeconfigs := []string{w.operator("viewer", reading...), w.operator("secret-viewer", append([]rbacv1.PolicyRule{secrets}, reading...)...)}
 
-	t.Run("obstacles without RKE2Configs", func(t *testing.T) {
+	t.Run("replacement reasons without RKE2Configs", func(t *testing.T) {
 		g := NewWithT(t)
 		w.cp.Status.Rollout = &controlplanev1.RolloutStatus{Pending: []controlplanev1.PendingReplacement{{Machine: "m2", Obstacles: []string{"spec.x needs a replacement"}}}}
 		w.status(w.cp)

@@ -110,7 +110,7 @@ func (w *fixture) explainRotation(t *testing.T) {
 		return out.String()
 	}
 	rules := documentedRules(t, "explain")
-	few, previous := w.sessionWith(w.operator("explains", rules...)), w.sessionWith(w.operator("former", reading...))
+	few, previous := w.sessionWith(w.operator("explains", rules...)), w.sessionWith(w.operator("previous", reading...))
 	g.Eventually(explained).WithArguments(previous).WithTimeout(time.Minute).Should(And(ContainSubstring("rolling out"), Not(ContainSubstring("rke2rotations"))))
 
 	r := documentedRotation(t)

@@ -21,7 +21,7 @@ import (
 // patience is how long the deletion of a host may take before its remains are marked.
 var patience = plan.Of(plan.WaitForHostDeletion).Patience
 
-// Finder finds obstacles.
+// Finder finds the objects that block a Machine.
 type Finder struct {
 	// Client reads the management cluster.
 	Client client.Reader
@@ -29,8 +29,8 @@ type Finder struct {
 	Workload *workload.Cluster
 }
 
-// Find returns the obstacles for every Machine that is being deleted, by the
-// phase of the deletion, and for a drain before a restart. The errors are about objects that could not be read.
+// Find returns the objects that block a Machine in the current phase of its deletion, or in the drain before its
+// restart. The errors are about objects that could not be read.
 func (f Finder) Find(ctx context.Context, s *scope.Scope, observed model.Observation) ([]explain.BlockingObject, []error) {
 	var out []explain.BlockingObject
 	var errs []error
@@ -55,7 +55,7 @@ func Concerns(m model.Machine) bool {
 
 func (f Finder) ofMachine(ctx context.Context, s *scope.Scope, m model.Machine, now time.Time) ([]explain.BlockingObject, error) {
 	switch {
-	case isDrained(m) && f.Workload != nil:
+	case isBeingDrained(m) && f.Workload != nil:
 		return f.pods(ctx, s, m, now)
 	case m.Phase == model.PhaseWaitingForVolumes && f.Workload != nil && m.NodeName != "":
 		return f.volumes(ctx, m)

@@ -20,7 +20,7 @@ func (f Finder) Drains(ctx context.Context, s *scope.Scope, observed model.Obser
 	var out []explain.Drain
 	for _, m := range observed.Machines {
 		machine := s.Machines[m.Name]
-		if !isDrained(m) || machine == nil {
+		if !isBeingDrained(m) || machine == nil {
 			continue
 		}
 		_, ends := drainTimes(m, machine)
@@ -42,8 +42,8 @@ func (f Finder) Drains(ctx context.Context, s *scope.Scope, observed model.Obser
 	return out
 }
 
-// isDrained reports whether the drain of a Node is running.
-func isDrained(m model.Machine) bool {
+// isBeingDrained reports whether the drain of a Node is running.
+func isBeingDrained(m model.Machine) bool {
 	if !Concerns(m) || m.NodeName == "" {
 		return false
 	}

@@ -61,7 +61,7 @@ func (f Finder) pods(ctx context.Context, s *scope.Scope, m model.Machine, now t
 		o.Name = pod.Namespace + "/" + pod.Name
 		out = append(out, o)
 	}
-	// Obstacles that need an operator come first.
+	// Pods that need an operator come first.
 	slices.SortStableFunc(out, func(a, b explain.BlockingObject) int { return rank(a) - rank(b) })
 	return out, failed
 }
@@ -116,7 +116,7 @@ func Budget(pod *corev1.Pod, budgets []policyv1.PodDisruptionBudget) (explain.Bl
 	return explain.BlockingObject{}, false
 }
 
-// ending returns the obstacle for a deleted pod. The deletionTimestamp includes
+// ending returns why a deleted pod still exists. The deletionTimestamp includes
 // the grace period.
 func ending(pod *corev1.Pod, now time.Time) explain.BlockingObject {
 	grace := time.Duration(ptr.Deref(pod.DeletionGracePeriodSeconds, 0)) * time.Second

@@ -61,11 +61,11 @@ func (u *upgrade) waits() []Finding {
 	if !p.Settled && !slices.ContainsFunc(found, func(f Finding) bool { return f.Result != Warning }) {
 		return append(found, unknown("the plan does not end with the desired servers: see kubectl drover plan")...)
 	}
-	return orPassed(found, "the plan completes%s: %s replaced, %d changed in place", p.turn(), explain.Plural(p.Replaced, "server"), p.InPlace)
+	return orPassed(found, "the plan completes%s: %s replaced, %d changed in place", p.scheduleText(), explain.Plural(p.Replaced, "server"), p.InPlace)
 }
 
-// turn returns what a rollout that has not begun will wait for.
-func (p Plan) turn() string {
+// scheduleText names the wave and the maintenance window that a rollout will wait for, empty for neither.
+func (p Plan) scheduleText() string {
 	var text string
 	if p.Wave != nil {
 		text += fmt.Sprintf(" in wave %d", *p.Wave)
@@ -76,7 +76,7 @@ func (p Plan) turn() string {
 	return text
 }
 
-// gates returns the gates for which there is no finding yet.
+// gates returns a finding for each wait before the first step of the plan, unless found already reports the wait.
 func gates(waits []model.Wait, found []Finding) []Finding {
 	var out []Finding
 	for _, w := range waits {

@@ -32,7 +32,7 @@ func (u *upgrade) version() []Finding {
 	return orPassed(found, "the servers already run %s", u.Target)
 }
 
-// ask returns the waits of one rule of the planner, as if every server were outdated, without an operation and a queue.
+// ask returns the waits of one rule of the planner, as if every server were outdated, without an operation or a limit of rollouts.
 // In the whole planner, the first rule that waits hides the others.
 func ask(rule string, s model.Observation) []Finding {
 	s.Operation = model.Operation{}

@@ -7,7 +7,7 @@ import (
 
 // BlockingObject is an object that blocks a Machine, beyond what an Observation holds: a
 // pod that is not evicted, a volume that is still attached, a finalizer. No
-// decision depends on obstacles.
+// decision depends on these objects.
 type BlockingObject struct {
 	// Machine is the Machine that is blocked.
 	Machine string `json:"machine"`
@@ -20,7 +20,7 @@ type BlockingObject struct {
 	Since time.Time `json:"since,omitzero"`
 	// Stuck is true when an operator or another controller has to act.
 	Stuck bool `json:"stuck,omitzero"`
-	// Unblock is what ends the obstacle.
+	// Unblock is what makes the object stop blocking.
 	Unblock string `json:"unblock"`
 }
 

@@ -9,7 +9,7 @@ import (
 )
 
 // This file is for a status without a verdict, which CAPRKE2 or an earlier release of Drover has written. Such a
-// manager measures no progress, so the obstacles have to show whether a wait ends.
+// manager measures no progress, so the blocking objects have to show whether a wait ends.
 
 // judgeAsBefore sets the State, and marks the blockers.
 func (e *Explanation) judgeAsBefore(in Input, d model.Decision) {
@@ -21,7 +21,7 @@ func (e *Explanation) judgeAsBefore(in Input, d model.Decision) {
 	}
 }
 
-// blockAsBefore is for a fault of etcd.
+// blockAsBefore sets the State Blocked for a fault of etcd, unless the manager has reported a verdict.
 func (e *Explanation) blockAsBefore(runbook string) {
 	if e.Verdict == nil {
 		e.State = Blocked

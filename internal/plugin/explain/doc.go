@@ -3,5 +3,5 @@
 // what an operator can do.
 //
 // The package is pure. An Explanation depends on an Observation, the planner's
-// decision, and the obstacles that were found.
+// decision, and the blocking objects that were found.
 package explain

@@ -84,7 +84,7 @@ type Explanation struct {
 	Doing string `json:"doing"`
 	// Servers counts them.
 	Servers Servers `json:"servers"`
-	// HasSlot is true while the rollout has a place among the concurrent rollouts.
+	// HasSlot is true while the rollout has a rollout slot.
 	HasSlot bool `json:"hasPlace,omitzero"`
 	// ClosedWindow is the next opening if servers are outdated and no maintenance window is open, otherwise nil.
 	ClosedWindow *model.ClosedWindow `json:"closedWindow,omitzero"`

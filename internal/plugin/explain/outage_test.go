@@ -72,13 +72,13 @@ func TestDownForRestore(t *testing.T) {
 		change func(*Input)
 		quiet  bool
 	}{
-		"former servers are deleted": {func(*Input) {}, true},
-		"no server":                  {func(in *Input) { in.Observation.Machines = nil }, true},
-		"an outdated status":         {func(in *Input) { in.Reported.Settled = true }, true},
-		"not started":                {func(in *Input) { in.Observation.Restore.Started = false }, false},
-		"blocked":                    {func(in *Input) { in.machine("cp-a").Paused = true }, false},
-		"a missing permission":       {func(in *Input) { in.Denied = []Denied{{Verb: "get", Resource: "secrets"}} }, false},
-		"the server had responded":   {func(in *Input) { m := in.machine("cp-a"); m.Restored, m.Deleting = true, false }, false},
+		"previous servers are deleted": {func(*Input) {}, true},
+		"no server":                    {func(in *Input) { in.Observation.Machines = nil }, true},
+		"an outdated status":           {func(in *Input) { in.Reported.Settled = true }, true},
+		"not started":                  {func(in *Input) { in.Observation.Restore.Started = false }, false},
+		"blocked":                      {func(in *Input) { in.machine("cp-a").Paused = true }, false},
+		"a missing permission":         {func(in *Input) { in.Denied = []Denied{{Verb: "get", Resource: "secrets"}} }, false},
+		"the server had responded":     {func(in *Input) { m := in.machine("cp-a"); m.Restored, m.Deleting = true, false }, false},
 	} {
 		in := situations["restore deletes the only server"]()
 		test.change(in)

@@ -59,8 +59,8 @@ func repairs(in Input) []Repair {
 	return out
 }
 
-// repair does not claim that a worker has another address, because some providers report outdated addresses. RKE2
-// chooses the address at each start.
+// repair returns the steps for a worker. They do not claim that the worker has another address, because some providers
+// report outdated addresses. RKE2 chooses the address at each start.
 func (w Worker) repair() Repair {
 	if w.Drift.Twin != "" {
 		return Repair{w.Machine, w.Drift.Problem(w.Machine, w.Node), renamed(w.Drift, w.Node, "rke2-agent", false)}

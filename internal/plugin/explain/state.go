@@ -38,7 +38,7 @@ func (e *Explanation) showVerdict(in Input, d model.Decision) {
 	e.markStuck(in.Observation)
 }
 
-// markStuck marks the obstacles and blockers of the waits that need an operator, and no others.
+// markStuck marks the blocking objects and blockers of the waits that need an operator, and no others.
 func (e *Explanation) markStuck(s model.Observation) {
 	for i, o := range e.BlockingObjects {
 		isStuck := func(w Wait) bool { return w.NeedsOperator && w.Cause != model.CauseHold && concerns(o, w.Wait) }
@@ -51,7 +51,7 @@ func (e *Explanation) markStuck(s model.Observation) {
 	}
 }
 
-// concerns reports whether an obstacle belongs to a wait.
+// concerns reports whether a blocking object belongs to a wait.
 func concerns(o BlockingObject, w model.Wait) bool {
 	return w.Machine == "" || o.Machine == w.Machine || slices.ContainsFunc(w.Blockers, func(b model.Blocker) bool {
 		return b.Kind == "Machine" && b.Name == o.Machine
@@ -122,12 +122,12 @@ func (in Input) overtakes(d model.Decision, own verdict.Result) bool {
 	}
 }
 
-// stuckBlockers returns the names of the blockers to mark in a wait that needs an operator. A Machine is left out if an
-// obstacle shows more exactly what needs the operator.
-func stuckBlockers(s model.Observation, w model.Wait, replacementReasons []BlockingObject) []string {
+// stuckBlockers returns the names of the blockers to mark in a wait that needs an operator. A Machine is left out if a
+// blocking object shows more exactly what needs the operator.
+func stuckBlockers(s model.Observation, w model.Wait, objects []BlockingObject) []string {
 	var all, paused []string
 	for _, b := range w.Blockers {
-		if b.Kind == "Machine" && slices.ContainsFunc(replacementReasons, func(o BlockingObject) bool { return o.Stuck && o.Machine == b.Name }) {
+		if b.Kind == "Machine" && slices.ContainsFunc(objects, func(o BlockingObject) bool { return o.Stuck && o.Machine == b.Name }) {
 			continue
 		}
 		all = append(all, b.Name)
@@ -141,7 +141,7 @@ func stuckBlockers(s model.Observation, w model.Wait, replacementReasons []Block
 	return all
 }
 
-// awaitsWindowOrSlot reports whether a rule keeps the next server from being begun until the turn of the rollout comes.
+// awaitsWindowOrSlot reports whether a rule makes the rollout wait for a maintenance window or a rollout slot.
 func awaitsWindowOrSlot(rule string) bool {
 	return rule == plan.WaitForMaintenanceWindow || rule == plan.WaitForRolloutSlot
 }

@@ -96,12 +96,12 @@ func (r *collector) warnAboutData(cp *controlplanev1.RKE2ControlPlane) {
 	}
 }
 
-// identity adds the current tokens and the certificate authorities. Drover creates none of them for a cluster that
+// identity adds the current tokens and the CAs. Drover creates none of them for a cluster that
 // had servers, and recognizes the data of another cluster by them.
 func (r *collector) identity(ctx context.Context, cp *controlplanev1.RKE2ControlPlane) error {
 	key := r.export.Cluster
 	names := secrets.Names(key.Name)
-	// Drover finds out by the Secrets whether an adopted cluster has these authorities, and whether it is adopted.
+	// Drover finds out by the Secrets whether an adopted cluster has these CAs, and whether it is adopted.
 	adopted := desired.Adopted(cp)
 	optional := map[string]bool{names.AgentToken: adopted, names.EtcdCA: adopted || cp.IsLegacy(), names.EtcdPeerCA: adopted || cp.IsLegacy()}
 	for _, name := range []string{names.Token, names.AgentToken, names.ServerCA, names.ClientCA, names.EtcdCA, names.EtcdPeerCA} {

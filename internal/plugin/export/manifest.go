@@ -33,7 +33,7 @@ var lasting = []string{
 	controlplanev1.WaveRecordAnnotation,
 	// The cluster has data, so no empty cluster starts in its place.
 	controlplanev1.InitializedAnnotation,
-	// Which tokens, authorities and service domain the data have.
+	// Which tokens, CAs and service domain the data have.
 	controlplanev1.FirstServerByAnnotation, controlplanev1.LegacyAnnotation, secrets.TokenFormatAnnotation,
 	// The files of the cluster are listed. The restore then replaces the prefix.
 	desired.SnapshotPrefixAnnotation,

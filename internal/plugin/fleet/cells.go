@@ -150,7 +150,7 @@ type Summary struct {
 	NeedOperator int `json:"needOperator"`
 	InProgress   int `json:"inProgress"`
 	Ready        int `json:"ready"`
-	// Slots is the number of rollouts that have a place.
+	// Slots is the number of rollouts that have a rollout slot.
 	Slots int `json:"places"`
 	// Waves are in ascending order, and empty without waves.
 	Waves []WaveSummary `json:"waves,omitzero"`

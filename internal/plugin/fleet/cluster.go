@@ -53,7 +53,7 @@ type Cluster struct {
 	Replicas Replicas                  `json:"replicas"`
 	// FailureTolerance is the number of etcd voters that can fail: negative without quorum, nil if unknown.
 	FailureTolerance *int32 `json:"failureTolerance,omitzero"`
-	// HasSlot is true while the rollout has a place among the concurrent rollouts.
+	// HasSlot is true while the rollout has a rollout slot.
 	HasSlot bool `json:"hasPlace"`
 	// Wave is nil if the manager has no waves, and for a control plane with the order unlimited.
 	Wave *int64 `json:"wave,omitzero"`
@@ -85,7 +85,7 @@ type Replicas struct {
 func (c Cluster) Key() string { return c.Namespace + "/" + c.ControlPlane }
 
 // CanRotate reports whether the status shows the desired number of healthy servers. A rotation also begins between two
-// servers of a rollout, and a warning is no obstacle.
+// servers of a rollout, and a warning does not prevent it.
 func (c Cluster) CanRotate() bool {
 	return slices.Contains([]State{Ready, AtRisk, Held, WindowClosed, Queued, Waiting, RollingOut, Blocked}, c.State) &&
 		c.Replicas.Current == c.Replicas.Desired && reader{cp: c.Object, replicas: c.Replicas}.unhealthy().state == ""

@@ -257,8 +257,8 @@ func (r reader) blocked() reading {
 	}
 }
 
-// changing ignores the health, because a server that joins or leaves is not healthy. If the problem lasts, the wait
-// for the server needs an operator.
+// changing returns the reading for a control plane whose servers change. It ignores the health, because a server that
+// joins or leaves is not healthy. If the problem lasts, the wait for the server needs an operator.
 func (r reader) changing() reading {
 	is := func(kind string) bool { return conditions.IsTrue(r.cp, kind) }
 	n, rule := r.replicas, r.firstWait().Rule

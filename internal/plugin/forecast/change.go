@@ -47,7 +47,7 @@ func (f *forecaster) remember(a model.Action, on int, rotates bool) {
 		if !h.prepared {
 			h.version = was.Change.Version
 		}
-		if len(was.ReplacementReasons) > 0 { // the change had begun before the spec got the obstacle
+		if len(was.ReplacementReasons) > 0 { // the change had begun before the spec needed a replacement
 			f.world.Servers[on].Outdated = true
 			f.world.Servers[on].NeedsReplacement = true
 		}
@@ -87,8 +87,8 @@ func Recovers(m model.Machine) bool {
 	return m.MayBeDownForRestart() && m.Change.State != model.ChangeFailed && m.Change.State != model.ChangeCanceled
 }
 
-// withRestartingServer returns the Observation with the Node and the member that the only server hides while the
-// server restarts.
+// withRestartingServer adds the Node and the etcd member of the only server to an Observation. Neither can be read
+// while that server restarts.
 func withRestartingServer(s model.Observation) model.Observation {
 	if len(s.Machines) != 1 || !Recovers(s.Machines[0]) || s.Etcd.Members.Known {
 		return s

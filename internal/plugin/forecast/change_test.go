@@ -12,7 +12,7 @@ import (
 
 const previous, patch, minor = "v1.35.7+rke2r1", "v1.35.8+rke2r1", "v1.36.3+rke2r1"
 
-// upgrade returns n servers with the former release that are to get another release.
+// upgrade returns n servers with the previous release that are to get another release.
 func upgrade(n int, mode model.InPlaceMode, to string) model.Observation {
 	s := fleet(n, 1, true)
 	s.ControlPlane.InPlace, s.ControlPlane.Version = mode, to
@@ -145,7 +145,7 @@ func TestForecastWithAChange(t *testing.T) {
 		"reverted":             {model.StepEnded, model.ChangeReverted, nil, "never_repeat_reverted_change", 0, 0},
 		"reverted, new spec":   {model.StepEnded, model.ChangeReverted, undesired, "", 1, 0},
 		"the mode is Never":    {model.StepAnnounce, model.ChangeSucceeded, func(s *model.Observation) { s.ControlPlane.InPlace = model.InPlaceNever }, "", 0, 1},
-		"an obstacle comes late": {model.StepSwitch, model.ChangeRunning, func(s *model.Observation) {
+		"a replacement is needed late": {model.StepSwitch, model.ChangeRunning, func(s *model.Observation) {
 			undesired(s)
 			s.Machines[1].ReplacementReasons = []string{"spec.x needs a replacement"}
 		}, "", 0, 1},

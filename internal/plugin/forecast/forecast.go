@@ -28,8 +28,8 @@ type Forecast struct {
 	// Waits are the waits at the end that need an operator or another
 	// controller.
 	Waits []model.Wait `json:"waits,omitzero"`
-	// Confirmation is the wait for the consent to a restore or to the outage of a rotation, nil if no
-	// consent is missing. The Events assume that the user gives the consent.
+	// Confirmation is the wait for the user to confirm a restore or the outage of a rotation, nil if no
+	// confirmation is missing. The Events assume that the user confirms.
 	Confirmation *model.Wait `json:"consent,omitzero"`
 	// ClosedWindow is the maintenance window that the rollout waits for, nil for none. The Events assume that this window
 	// stays open.
@@ -82,7 +82,7 @@ var (
 )
 
 // Make returns the Forecast for an Observation: the planner and a model of the
-// environment without failures take turns.
+// environment without failures act alternately.
 func Make(s model.Observation) (*Forecast, error) {
 	f, err := newForecaster(s)
 	if err != nil {
@@ -140,7 +140,7 @@ var (
 	}
 )
 
-// schedule are the steps that happen only when their rule waits.
+// schedule contains the steps that open a maintenance window or free a rollout slot. Each happens only while its rule waits.
 var schedule = map[environment.Kind]string{environment.WindowOpens: plan.WaitForMaintenanceWindow, environment.SlotBecomesFree: plan.WaitForRolloutSlot}
 
 // drover carries out the action of a decision. The result is false when there

@@ -278,7 +278,7 @@ func TestForecastFromTheMiddle(t *testing.T) {
 	}
 }
 
-// The forecast of a restore lists all steps, the consent of the user included, even if
+// The forecast of a restore lists all steps, the confirmation of the user included, even if
 // etcd has lost quorum.
 func TestForecastOfARestore(t *testing.T) {
 	s := fleet(3, 1, false)

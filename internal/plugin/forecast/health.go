@@ -7,7 +7,7 @@ import (
 	"github.com/drover-project/drover/internal/plan"
 )
 
-// ChecksUnread reports whether an observation has not read the health checks, because a server is on its way.
+// ChecksUnread reports whether an observation has not read the health checks, because a server joins, restarts or leaves.
 func ChecksUnread(s model.Observation) bool {
 	return slices.ContainsFunc(s.Machines, func(m model.Machine) bool {
 		if m.Paused {

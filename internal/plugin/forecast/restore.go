@@ -39,7 +39,7 @@ func (f *forecaster) resumesPreviousRestore(d model.Decision) (model.Wait, bool)
 	}, true
 }
 
-// noteConfirmation records the first wait for a consent.
+// noteConfirmation records the first wait for a confirmation.
 func (f *forecaster) noteConfirmation(d model.Decision) {
 	if w, asked := outageWait(d); asked && f.out.Confirmation == nil {
 		f.out.Confirmation = &w

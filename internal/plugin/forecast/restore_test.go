@@ -28,7 +28,7 @@ func TestForecastOfTheStartOfARestore(t *testing.T) {
 			change: func(s *model.Observation) { s.Restore.NewestMember, s.Restore.Supersedes = true, "stuck" },
 			events: []string{"refuse restore back"}, wait: "restore stuck is not superseded",
 		},
-		"no consent is given for a blocked restore": {change: func(s *model.Observation) { s.ControlPlane.ForeignMachines = []string{"stranger"} }, wait: "stranger"},
+		"no confirmation is given for a blocked restore": {change: func(s *model.Observation) { s.ControlPlane.ForeignMachines = []string{"stranger"} }, wait: "stranger"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := fleet(3, 1, false)

@@ -9,7 +9,7 @@ import (
 	"github.com/drover-project/drover/internal/sim/environment"
 )
 
-// ErrUnusualRotation is returned for the rounds that the model lacks.
+// ErrUnusualRotation is returned for a rotation with more rounds than the model has.
 var ErrUnusualRotation = errors.New("the rotation first finishes an interrupted rotation of the encryption keys, and a plan can't list these rounds")
 
 // mostRounds is the number of rounds of a rotation that finds no interrupted rotation.
@@ -71,7 +71,7 @@ func (f *forecaster) describeWorkers() string {
 	}
 }
 
-// outageWait returns the wait that asks for the consent to an outage.
+// outageWait returns the wait that asks the user to confirm an outage.
 func outageWait(d model.Decision) (model.Wait, bool) {
 	i := slices.IndexFunc(d.Waits, func(w model.Wait) bool { return w.Offers(model.RemedyAcceptOutage) })
 	if i < 0 {

@@ -92,7 +92,7 @@ func TestForecastOfRotations(t *testing.T) {
 				rest = rest[i+1:]
 			}
 			if f.Totals.RotationRestarts != c.restarts || f.Totals.ChangedInPlace != c.inPlace || (f.Confirmation != nil) != c.confirmation {
-				t.Errorf("totals %+v, consent %+v", f.Totals, f.Confirmation)
+				t.Errorf("totals %+v, confirmation %+v", f.Totals, f.Confirmation)
 			}
 			if f.Settled != (c.wait == "") || (c.wait != "" && !strings.Contains(f.Waits[0].Message, c.wait)) {
 				t.Errorf("settled %v, waits %+v", f.Settled, f.Waits)

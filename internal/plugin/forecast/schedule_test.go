@@ -26,7 +26,7 @@ func TestForecastWaitsForWindowAndSlotAndListsAllSteps(t *testing.T) {
 		s := fleet(3, 1, true)
 		s.ControlPlane.Slot, s.ControlPlane.ClosedWindow = slot, &model.ClosedWindow{OpensAt: s.Now.Add(time.Hour), Opening: "Saturday"}
 		if f := foresee(t, s); !f.Settled || f.ClosedWindow == nil || !slices.Equal(texts(f), want) {
-			t.Errorf("place %q: settled %t, window %v, steps %q", slot, f.Settled, f.ClosedWindow, texts(f))
+			t.Errorf("slot %q: settled %t, window %v, steps %q", slot, f.Settled, f.ClosedWindow, texts(f))
 		}
 	}
 }

@@ -170,7 +170,7 @@ func (v *Seen) limited() string {
 	restoreHasStarted := s.Restore != nil && s.Restore.Started
 	switch {
 	case restoreHasStarted && len(s.Machines) == 0 && !s.WorkloadObserved():
-		// The manager waits longer for a former server that still responds.
+		// The manager waits longer for a previous server that still responds.
 		return "the workload cluster is unreachable: " + s.Etcd.Members.Reason
 	case !s.ControlPlane.Initialized, len(s.Machines) == 0:
 		return ""

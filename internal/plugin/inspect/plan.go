@@ -105,7 +105,7 @@ func (o *Outlook) warnAboutProblem(v *Seen) bool {
 	return held
 }
 
-// assumeConfirmation takes spec.acceptLossSince for right while the time of the data is unknown.
+// assumeConfirmation assumes that spec.acceptLossSince is correct while the time of the data is unknown.
 func (o *Outlook) assumeConfirmation(sc *scope.Scope, r *model.Restore) {
 	if r == nil || !r.TakenAt.IsZero() || r.Copy.Known {
 		return
@@ -138,8 +138,8 @@ func (s *Session) SkipDrains(ctx context.Context, sc *scope.Scope, f *forecast.F
 	}
 }
 
-// assume adds a warning for each thing that the forecast can't see and takes
-// for right.
+// assume adds a warning for each thing that the forecast can't see, and assumes
+// to be correct.
 func (o *Outlook) assume(v *Seen) {
 	s := v.Observation
 	if o.showsServers && slices.ContainsFunc(v.scope.Names(), v.uncompared) {

@@ -148,7 +148,7 @@ func TestPagesShowPlans(t *testing.T) {
 	}
 }
 
-// The plan lists the steps after a missing consent, but does not succeed.
+// The plan lists the steps after a missing confirmation, but does not succeed.
 func TestPlanOfARestore(t *testing.T) {
 	taken := time.Date(2026, 1, 1, 21, 4, 5, 0, time.UTC)
 	verified := model.Known(true, taken)
@@ -158,12 +158,12 @@ func TestPlanOfARestore(t *testing.T) {
 		blocked  bool
 		says     string
 	}{
-		"no consent":      {model.Restore{TakenAt: taken, Copy: verified}, time.Time{}, true, `set spec.acceptLossSince to "2026-01-01T21:04:05Z"`},
-		"wrong consent":   {model.Restore{TakenAt: taken, Copy: verified}, taken.Add(time.Hour), true, "does not start without your confirmation"},
-		"another cluster": {model.Restore{TakenAt: taken, Copy: verified, LossAccepted: true, OtherCluster: "0f9a"}, taken, true, "spec.acceptOtherCluster"},
-		"consent":         {model.Restore{TakenAt: taken, Copy: verified, LossAccepted: true}, taken, false, "matches the spec"},
-		"unverified":      {model.Restore{}, time.Time{}, true, "set spec.acceptLossSince to status.snapshot.takenAt"},
-		"early consent":   {model.Restore{}, taken, false, "The plan assumes that spec.acceptLossSince"},
+		"no confirmation":    {model.Restore{TakenAt: taken, Copy: verified}, time.Time{}, true, `set spec.acceptLossSince to "2026-01-01T21:04:05Z"`},
+		"wrong confirmation": {model.Restore{TakenAt: taken, Copy: verified}, taken.Add(time.Hour), true, "does not start without your confirmation"},
+		"another cluster":    {model.Restore{TakenAt: taken, Copy: verified, LossAccepted: true, OtherCluster: "0f9a"}, taken, true, "spec.acceptOtherCluster"},
+		"confirmation":       {model.Restore{TakenAt: taken, Copy: verified, LossAccepted: true}, taken, false, "matches the spec"},
+		"unverified":         {model.Restore{}, time.Time{}, true, "set spec.acceptLossSince to status.snapshot.takenAt"},
+		"early confirmation": {model.Restore{}, taken, false, "The plan assumes that spec.acceptLossSince"},
 	} {
 		sc, s := single()
 		object := &controlplanev1.RKE2Restore{Spec: controlplanev1.RKE2RestoreSpec{AcceptLossSince: metav1.NewTime(tc.accepted)}}

@@ -9,7 +9,7 @@ import (
 	"github.com/drover-project/drover/internal/plan"
 )
 
-// reportedSlot returns the standing that the status of a control plane shows. Only the manager has the queue.
+// reportedSlot returns whether a rollout has a slot or waits for one, according to the status. Only the manager has the queue.
 func reportedSlot(cp *controlplanev1.RKE2ControlPlane) model.Slot {
 	if slices.ContainsFunc(cp.Status.Waits, func(w controlplanev1.Wait) bool { return w.Rule == plan.WaitForRolloutSlot }) {
 		return model.SlotQueued

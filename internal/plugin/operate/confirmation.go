@@ -76,13 +76,13 @@ func losesKnownData(r *controlplanev1.RKE2Restore, data controlplanev1.RestoredS
 }
 
 // mayRunRestore reports whether a restore has started whose end the control plane does not
-// list. Its object may be deleted. To supersede a restore always needs consent.
+// list. Its object may be deleted. To supersede a restore always needs confirmation.
 func mayRunRestore(cp *controlplanev1.RKE2ControlPlane) bool {
 	names := usedNames(cp)
 	return names[0] != "" && !slices.Contains(names[1:], names[0])
 }
 
-// unconfirmed returns an error if the verified data of a restore need other consent than
+// unconfirmed returns an error if the verified data of a restore need another confirmation than
 // the data that the user has confirmed.
 func unconfirmed(r *controlplanev1.RKE2Restore, confirmed controlplanev1.RestoredSnapshot) error {
 	var difference string
@@ -103,7 +103,7 @@ func unconfirmed(r *controlplanev1.RKE2Restore, confirmed controlplanev1.Restore
 	return errors.New("the data differ from what you confirmed: " + difference)
 }
 
-// describe prints what a drill has found, and what a restore would cost.
+// describe prints what a dry run has found, and what a restore would cost.
 func (o *Operator) describe(ctx context.Context, dryRun *controlplanev1.RKE2Restore, cp *controlplanev1.RKE2ControlPlane) error {
 	c, data := o.console, dryRun.Status.Snapshot
 	c.line("")

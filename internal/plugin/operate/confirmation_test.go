@@ -88,9 +88,9 @@ func TestRestoreIsRefusedEarly(t *testing.T) {
 	w.restore(RestoreOptions{Options: Options{Name: "My/Restore"}, File: "f", Yes: true})
 	w.fails(`invalid name "My/Restore"`)
 	w.start("first")
-	record.Restores.ListEnd(w.cp, "former", "", record.Completed)
+	record.Restores.ListEnd(w.cp, "previous", "", record.Completed)
 	w.update(w.cp)
-	for _, name := range []string{"first", "former"} {
+	for _, name := range []string{"first", "previous"} {
 		w.restore(RestoreOptions{Options: Options{Name: name}, File: "f", Yes: true})
 		w.fails("the name " + name + " has already started or ended")
 	}
@@ -277,7 +277,7 @@ func TestDryRun(t *testing.T) {
 	})
 }
 
-// The planner asks for consent before a member supersedes a restore, also a deleted one.
+// The planner asks for confirmation before a member supersedes a restore, also a deleted one.
 func TestMemberSupersedes(t *testing.T) {
 	w := newWorld(t)
 	cp, err := w.operator.controlPlane(t.Context())

@@ -145,7 +145,7 @@ func (o *Operator) create(ctx context.Context, obj client.Object) error {
 	if ctx.Err() != nil {
 		return errInterrupted
 	}
-	// An older CRD would silently drop verifyOnly, and a drill would be a restore.
+	// An older CRD would silently drop verifyOnly, and a dry run would be a restore.
 	err := o.client.Create(context.WithoutCancel(ctx), obj, client.FieldValidation(metav1.FieldValidationStrict))
 	var status apierrors.APIStatus
 	switch {

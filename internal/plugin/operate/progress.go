@@ -50,7 +50,7 @@ func unverified(r *controlplanev1.RKE2Restore) bool {
 	return conditions.IsFalse(r, controlplanev1.SnapshotVerifiedCondition)
 }
 
-// dryRun follows a drill to its end, and deletes the drill. An error means that the drill
+// dryRun follows a dry run to its end, and deletes it. An error means that the dry run
 // has not passed, or still exists.
 func (o *Operator) dryRun(ctx context.Context, r *controlplanev1.RKE2Restore, cp *controlplanev1.RKE2ControlPlane, options RestoreOptions) (*controlplanev1.RKE2Restore, error) {
 	failed := func(r *controlplanev1.RKE2Restore) bool { return endedInVain(r) || unverified(r) }

@@ -119,7 +119,7 @@ func TestNoTerminalEscapes(t *testing.T) {
 	w.Expect(w.output()).NotTo(MatchRegexp("[\x1b\u009b\u202e\r]"))
 }
 
-// An API server drops unknown fields by default. Without verifyOnly, a drill is a restore.
+// An API server drops unknown fields by default. Without verifyOnly, a dry run is a restore.
 func TestNoDryRunWithAnOlderCRD(t *testing.T) {
 	g := NewWithT(t)
 	var crds []*apiextensionsv1.CustomResourceDefinition
@@ -136,7 +136,7 @@ func TestNoDryRunWithAnOlderCRD(t *testing.T) {
 	o, err := New(apiserver.Start(t, apiserver.Options{CRDs: crds}).Config, client.ObjectKey{Namespace: "default", Name: "prod"}, nil)
 	g.Expect(err).NotTo(HaveOccurred())
 	dryRun := &controlplanev1.RKE2Restore{
-		ObjectMeta: o.named("drill"), Spec: controlplanev1.RKE2RestoreSpec{ClusterName: "prod", Source: controlplanev1.RestoreSource{File: "f"}, VerifyOnly: true},
+		ObjectMeta: o.named("dry-run"), Spec: controlplanev1.RKE2RestoreSpec{ClusterName: "prod", Source: controlplanev1.RestoreSource{File: "f"}, VerifyOnly: true},
 	}
 	g.Expect(o.create(t.Context(), dryRun)).To(MatchError(ContainSubstring("the installed Drover is older than this plugin")))
 	g.Expect(o.checkName(t.Context(), dryRun)).To(Succeed())

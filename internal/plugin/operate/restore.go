@@ -24,7 +24,7 @@ type RestoreOptions struct {
 	Snapshot string
 	// NewestMember chooses the data of the etcd member with the newest data.
 	NewestMember bool
-	// VerifyOnly ends after the drill.
+	// VerifyOnly ends after the dry run.
 	VerifyOnly bool
 	// Yes confirms the loss without a question.
 	Yes bool
@@ -34,10 +34,10 @@ type RestoreOptions struct {
 	RestoreVersion *bool
 }
 
-// Restore verifies data with a drill, asks for consent, and restores the data. Without a
+// Restore verifies data with a dry run, asks for confirmation, and restores the data. Without a
 // source, Restore lists the newest RKE2Snapshots and fails.
 //
-// An RKE2Restore can start without consent, and stops all repairs. So only a drill exists
+// An RKE2Restore can start without confirmation, and stops all repairs. So only a dry run exists
 // until the user has confirmed.
 func (o *Operator) Restore(ctx context.Context, options RestoreOptions) error {
 	return printableError(o.restore(ctx, options))
@@ -95,7 +95,7 @@ func (o *Operator) restore(ctx context.Context, options RestoreOptions) error {
 	return o.followRestore(ctx, r, dryRun.Status.Snapshot, cp, options.Timeout)
 }
 
-// requested returns the RKE2Restore that the options describe, without consent to a loss.
+// requested returns the RKE2Restore that the options describe, without a confirmation of the loss.
 func (o *Operator) requested(ctx context.Context, options RestoreOptions) (r *controlplanev1.RKE2Restore, err error) {
 	r = &controlplanev1.RKE2Restore{
 		ObjectMeta: o.named(cmp.Or(options.Name, o.uniqueName("restore"))),
@@ -122,7 +122,7 @@ func (o *Operator) requested(ctx context.Context, options RestoreOptions) (r *co
 }
 
 // usedNames returns the name of the latest start, and then those of all ends. An RKE2Restore with
-// such a name shows the former end, which would look like a success.
+// such a name shows the previous end, which would look like a success.
 func usedNames(cp *controlplanev1.RKE2ControlPlane) []string {
 	var ended []struct {
 		Name string `json:"name"`

@@ -67,7 +67,7 @@ type RotateOptions struct {
 	AcceptOutage, SkipSnapshot bool
 }
 
-// Rotate describes a rotation, asks for consent, and requests the rotation. If the same
+// Rotate describes a rotation, asks for confirmation, and requests the rotation. If the same
 // rotation has not ended, Rotate follows that rotation instead.
 func (o *Operator) Rotate(ctx context.Context, options RotateOptions) error {
 	return printableError(o.rotate(ctx, options))
@@ -133,7 +133,7 @@ func (o *Operator) unfinished(ctx context.Context) (*controlplanev1.RKE2ControlP
 	})), nil
 }
 
-// attach follows a rotation that has not ended, and adds the consent of the options.
+// attach follows a rotation that has not ended, and adds what the options accept or skip.
 func (o *Operator) attach(ctx context.Context, r *controlplanev1.RKE2Rotation, options RotateOptions) error {
 	deleted := r.UID == ""
 	switch {
@@ -164,7 +164,7 @@ func (o *Operator) attach(ctx context.Context, r *controlplanev1.RKE2Rotation, o
 	return o.followRotation(ctx, r, options, existing)
 }
 
-// agree checks a new rotation, describes the rotation, and asks for consent.
+// agree checks a new rotation, describes the rotation, and asks for confirmation.
 func (o *Operator) agree(ctx context.Context, r *controlplanev1.RKE2Rotation, cp *controlplanev1.RKE2ControlPlane, options RotateOptions) error {
 	if slices.Contains(usedNames(cp), r.Name) || r.Name == cp.Annotations[controlplanev1.RotationAnnotation] {
 		return fmt.Errorf("an operation with the name %s has already started or ended: choose another --name", r.Name)

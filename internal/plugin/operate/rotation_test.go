@@ -139,7 +139,7 @@ func TestEffectsOfRotations(t *testing.T) {
 		options RotateOptions
 		changes changes
 		want    []string
-		// outage is true if the summary names an outage, consent if the outage needs a flag.
+		// outage is true if the summary names an outage, confirmation if the outage needs a flag.
 		outage, confirmation bool
 	}{
 		"aescbc":              {options: RotateOptions{What: keys}, want: []string{"3 times on each of the 3 servers", "Workers     no restart\n", "is taken first"}},

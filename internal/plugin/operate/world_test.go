@@ -204,7 +204,7 @@ func (w *world) restores() []controlplanev1.RKE2Restore {
 	return list.Items
 }
 
-// next returns the new drill or restore of the command.
+// next returns the new dry run or restore of the command.
 func (w *world) next(dryRun bool) (found *controlplanev1.RKE2Restore) {
 	w.t.Helper()
 	w.Eventually(func() bool {
@@ -245,7 +245,7 @@ func (w *world) pass(found controlplanev1.RestoredSnapshot) {
 	w.report(w.next(true), found, controlplanev1.RestoreDrillPassedReason, "")
 }
 
-// confirmed returns the restore of a file after the drill and the consent.
+// confirmed returns the restore of a file after the dry run and the confirmation.
 func (w *world) confirmed() *controlplanev1.RKE2Restore {
 	w.t.Helper()
 	w.restore(RestoreOptions{File: "nightly", Yes: true})

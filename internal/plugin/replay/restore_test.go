@@ -74,7 +74,7 @@ func TestReplayFollowsRestores(t *testing.T) {
 	}
 }
 
-// observeUntil lets Drover and its surroundings take turns, up to a step or to the goal.
+// observeUntil lets Drover and its surroundings act alternately, up to a step or to the goal.
 func observeUntil(t *testing.T, s *storytest.Stage, until string) (all []observed) {
 	t.Helper()
 	for range 200 {

@@ -11,7 +11,7 @@ import (
 // searchLimit is the maximum number of Worlds in one search.
 const searchLimit = 50_000
 
-// path is a World on the way to a ObservedState. Faults cost more than other
+// path is a World on the way to an ObservedState. Faults cost more than other
 // steps, so that the search assumes a fault only if there is no other
 // explanation.
 type path struct {
@@ -96,7 +96,7 @@ func (r *Replay) search(from []environment.World, next *environment.ObservedStat
 	return found
 }
 
-// searchMixed is search for a ObservedState whose sources were read at different
+// searchMixed is search for an ObservedState whose sources were read at different
 // moments.
 func (r *Replay) searchMixed(from []environment.World, next *environment.ObservedState) []environment.World {
 	for _, first := range []environment.Sources{environment.Management | environment.Workload, environment.Management | environment.EtcdItself} {

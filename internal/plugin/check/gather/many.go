@@ -10,7 +10,7 @@ import (
 	"github.com/drover-project/drover/internal/plugin/inspect"
 )
 
-// concurrency is the number of clusters that are read at the same time. An unreachable cluster keeps one of the places
+// concurrency is the number of clusters that are read at the same time. An unreachable cluster counts
 // until its timeout.
 const concurrency = 32
 
