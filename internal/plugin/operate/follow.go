@@ -72,6 +72,31 @@ func follow[T client.Object](ctx context.Context, o *Operator, obj T, timeout ti
 	return obj, err
 }
 
+// silentIf returns message, but no text for a state that the command's last line or error describes.
+func silentIf[T client.Object](isDescribedLater func(T) bool, message func(T) string) func(T) string {
+	return func(obj T) string {
+		if isDescribedLater(obj) {
+			return ""
+		}
+		return message(obj)
+	}
+}
+
+// endedError describes a restore or a rotation that has ended without success.
+func endedError(obj client.Object, reason, message string) error {
+	return fmt.Errorf("%s has ended (%s): %s", title(obj), reason, message)
+}
+
+// startedError reports that it is too late to cancel an operation, which is "restore" or "rotation".
+func (o *Operator) startedError(operation string) error {
+	return fmt.Errorf("the %[1]s has started and goes on; watch the %[1]s: %[2]s --watch", operation, o.explainCommand())
+}
+
+// canceledError reports that the object of an operation was deleted in time.
+func canceledError(operation string) error {
+	return fmt.Errorf("the %s is canceled before its start", operation)
+}
+
 // cleanUp repeats a step until the step succeeds or is forbidden, also after an interrupt.
 func (o *Operator) cleanUp(ctx context.Context, step func(context.Context) error) error {
 	var last error

@@ -21,16 +21,6 @@ func progress(r *controlplanev1.RKE2Restore) string {
 	return conditions.GetMessage(r, controlplanev1.RestoreCompletedCondition)
 }
 
-// progressUnless returns progress, without the message of a failure that the error of the command repeats.
-func progressUnless(failed func(*controlplanev1.RKE2Restore) bool) func(*controlplanev1.RKE2Restore) string {
-	return func(r *controlplanev1.RKE2Restore) string {
-		if failed(r) {
-			return ""
-		}
-		return progress(r)
-	}
-}
-
 // endedInVain reports whether a restore was refused or superseded.
 func endedInVain(r *controlplanev1.RKE2Restore) bool { return ended(r) && !completed(r) }
 
@@ -54,7 +44,7 @@ func unverified(r *controlplanev1.RKE2Restore) bool {
 // has not passed, or still exists.
 func (o *Operator) dryRun(ctx context.Context, r *controlplanev1.RKE2Restore, cp *controlplanev1.RKE2ControlPlane, options RestoreOptions) (*controlplanev1.RKE2Restore, error) {
 	failed := func(r *controlplanev1.RKE2Restore) bool { return endedInVain(r) || unverified(r) }
-	r, err := follow(ctx, o, r, options.Timeout, progressUnless(failed), func(r *controlplanev1.RKE2Restore) bool { return completed(r) || failed(r) })
+	r, err := follow(ctx, o, r, options.Timeout, silentIf(failed, progress), func(r *controlplanev1.RKE2Restore) bool { return completed(r) || failed(r) })
 	switch {
 	case err != nil, completed(r) && reason(r) == controlplanev1.RestoreDrillPassedReason:
 	case unverified(r):
@@ -78,7 +68,7 @@ func (o *Operator) dryRun(ctx context.Context, r *controlplanev1.RKE2Restore, cp
 // followRestore follows a restore to its end. If the wait ends earlier, followRestore
 // cancels a restore that has not started.
 func (o *Operator) followRestore(ctx context.Context, r *controlplanev1.RKE2Restore, confirmed controlplanev1.RestoredSnapshot, cp *controlplanev1.RKE2ControlPlane, timeout time.Duration) error {
-	r, err := follow(ctx, o, r, timeout, progressUnless(endedInVain), func(r *controlplanev1.RKE2Restore) bool {
+	r, err := follow(ctx, o, r, timeout, silentIf(endedInVain, progress), func(r *controlplanev1.RKE2Restore) bool {
 		if ended(r) {
 			return true
 		}
@@ -93,7 +83,7 @@ func (o *Operator) followRestore(ctx context.Context, r *controlplanev1.RKE2Rest
 		}
 	}
 	if !completed(r) {
-		return fmt.Errorf("%s has ended (%s): %s", title(r), reason(r), progress(r))
+		return endedError(r, reason(r), progress(r))
 	}
 	if err := unconfirmed(r, confirmed); err != nil {
 		o.console.field("Warning", "The restore has started without further confirmation, but %s.", err)
@@ -129,15 +119,14 @@ func (o *Operator) cancel(ctx context.Context, r *controlplanev1.RKE2Restore, cp
 		}
 		return nil
 	})
-	explain := o.explainCommand() + " --watch"
 	switch {
 	case started:
-		return r, errors.New("the restore has started and goes on; watch the restore: " + explain)
+		return r, o.startedError("restore")
 	case err != nil && deleted:
-		return r, fmt.Errorf("%s is deleted, but may have started: %w; check: %s", title(r), err, explain)
+		return r, fmt.Errorf("%s is deleted, but may have started: %w; check: %s --watch", title(r), err, o.explainCommand())
 	case err != nil:
 		return r, fmt.Errorf("failed to cancel the restore: %w; the restore may still start, and stops all repairs; to cancel: %s", err, kubectl("delete", r))
 	default:
-		return r, errors.New("the restore is canceled before its start")
+		return r, canceledError("restore")
 	}
 }

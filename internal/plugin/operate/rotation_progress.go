@@ -78,54 +78,114 @@ func (o *Operator) otherSubject(r *controlplanev1.RKE2Rotation) error {
 	return fmt.Errorf("another operation is in progress: %s has another subject, which %s shows", title(r), o.explainCommand())
 }
 
+// rotationState is what a command makes of the status of a rotation. Every state but stateWaiting ends the wait.
+type rotationState int
+
+const (
+	// stateWaiting means that the rotation runs, or may still start.
+	stateWaiting rotationState = iota
+	// stateCompleted, stateRefused and stateSuperseded are the ends that the manager reports.
+	stateCompleted
+	stateRefused
+	stateSuperseded
+	// stateUnobserved means that no manager has written a status for the command's object in time.
+	stateUnobserved
+	// stateAccepted means that the manager has not refused the object, and that the user does not wait for the end.
+	stateAccepted
+	// stateBlocked means that the command's rotation needs an operator before its first step.
+	stateBlocked
+)
+
+// rotationWatch finds the state of a rotation that a command follows.
+type rotationWatch struct {
+	operator *Operator
+	// created is true if the command has created the object, and waitsForEnd if the user waits for the end.
+	created, waitsForEnd bool
+	// began is the start of the wait, and lastUnblocked the last time at which nothing blocked the rotation.
+	began, lastUnblocked time.Time
+}
+
+// state returns the state after a read of the object. A block counts only after it has lasted, because the status of
+// the control plane may be behind the cluster.
+func (w *rotationWatch) state(ctx context.Context, r *controlplanev1.RKE2Rotation) rotationState {
+	isObserved := rotationReason(r) != ""
+	switch {
+	case rotationCompleted(r):
+		return stateCompleted
+	case rotationReason(r) == controlplanev1.RotationRefusedReason:
+		return stateRefused
+	case rotationReason(r) == controlplanev1.RotationSupersededReason:
+		return stateSuperseded
+	case !isObserved && w.created && time.Since(w.began) > w.operator.patience:
+		return stateUnobserved
+	case isObserved && !w.waitsForEnd:
+		return stateAccepted
+	}
+	isBlocked := w.created && w.operator.cannotStart(ctx, r)
+	if !isBlocked {
+		w.lastUnblocked = time.Now()
+		return stateWaiting
+	}
+	if time.Since(w.lastUnblocked) < w.operator.lag {
+		return stateWaiting
+	}
+	return stateBlocked
+}
+
 // followRotation follows a rotation to its end. If the command has created the object, and the rotation can't start,
 // followRotation deletes the object. Otherwise the rotation would start at a time that the user does not expect.
 func (o *Operator) followRotation(ctx context.Context, r *controlplanev1.RKE2Rotation, options RotateOptions, from origin) error {
-	leave := func() error {
-		o.console.line("Watch the rotation: %s -w", kubectl("get", r))
+	if !options.Wait && from != recreated {
+		o.printWatchCommand(r)
 		return nil
 	}
-	if !options.Wait && from != recreated {
-		return leave()
-	}
-	began, hopeful, created := time.Now(), time.Now(), from != existing
-	r, err := follow(ctx, o, r, options.Timeout, func(r *controlplanev1.RKE2Rotation) string {
-		if rotationEnded(r) {
-			return "" // the last line shows the end
-		}
-		return o.rotationProgress(ctx, r)
-	}, func(r *controlplanev1.RKE2Rotation) bool {
-		blocked := created && o.cannotStart(ctx, r)
-		if !blocked {
-			hopeful = time.Now()
-		}
-		unobserved := rotationReason(r) == "" && time.Since(began) > o.patience
-		return rotationEnded(r) || !options.Wait && rotationReason(r) != "" || created && unobserved || blocked && time.Since(hopeful) >= o.lag
+	created := from != existing
+	watch := rotationWatch{operator: o, created: created, waitsForEnd: options.Wait, began: time.Now(), lastUnblocked: time.Now()}
+	message := func(r *controlplanev1.RKE2Rotation) string { return o.rotationProgress(ctx, r) }
+	var state rotationState
+	r, err := follow(ctx, o, r, options.Timeout, silentIf(rotationEnded, message), func(r *controlplanev1.RKE2Rotation) bool {
+		state = watch.state(ctx, r)
+		return state != stateWaiting
 	})
+	if err != nil {
+		return o.afterFailedWait(ctx, r, err)
+	}
+	ownIsRefused := state == stateRefused && created
+	switch {
+	case state == stateCompleted:
+		if text := message(r); text != "" {
+			o.console.line("%s", text)
+		}
+		o.console.line("%s is completed.", title(r))
+		return nil
+	case state == stateAccepted:
+		o.printWatchCommand(r)
+		return nil
+	case state == stateUnobserved:
+		return join(fmt.Errorf("no manager has observed %s for %s: check that the manager runs, and is not older than this plugin", title(r), o.patience), o.withdraw(ctx, r))
+	case ownIsRefused && o.goesOn(ctx, r.Name):
+		return join(fmt.Errorf("%w; wait for the end of that rotation", o.otherSubject(r)), o.withdraw(ctx, r))
+	case ownIsRefused, state == stateBlocked:
+		return join(fmt.Errorf("%s can't start: %s", title(r), strings.TrimSuffix(message(r), ".")), o.withdraw(ctx, r))
+	default:
+		return endedError(r, rotationReason(r), message(r))
+	}
+}
+
+func (o *Operator) printWatchCommand(r *controlplanev1.RKE2Rotation) {
+	o.console.line("Watch the rotation: %s -w", kubectl("get", r))
+}
+
+// afterFailedWait adds to the error of a wait what becomes of the rotation.
+func (o *Operator) afterFailedWait(ctx context.Context, r *controlplanev1.RKE2Rotation, err error) error {
 	const again = "to follow the rotation, run the command again"
 	switch {
 	case errors.Is(err, errDeleted):
 		return join(err, o.afterDeletion(ctx, r))
-	case err != nil && rotationReason(r) == controlplanev1.RotationInProgressReason:
+	case rotationReason(r) == controlplanev1.RotationInProgressReason:
 		return fmt.Errorf("%w; the rotation has started and goes on; %s", err, again)
-	case err != nil:
-		return fmt.Errorf("%w; the rotation goes on; %s; to cancel the rotation before its start: %s", err, again, kubectl("delete", r))
-	case rotationCompleted(r):
-		if message := o.rotationProgress(ctx, r); message != "" {
-			o.console.line("%s", message)
-		}
-		o.console.line("%s is completed.", title(r))
-		return nil
-	case rotationReason(r) == "":
-		return join(fmt.Errorf("no manager has observed %s for %s: check that the manager runs, and is not older than this plugin", title(r), o.patience), o.withdraw(ctx, r))
-	case created && rotationReason(r) == controlplanev1.RotationRefusedReason && o.goesOn(ctx, r.Name):
-		return join(fmt.Errorf("%w; wait for the end of that rotation", o.otherSubject(r)), o.withdraw(ctx, r))
-	case !options.Wait && !rotationEnded(r):
-		return leave()
-	case created && rotationReason(r) != controlplanev1.RotationSupersededReason:
-		return join(fmt.Errorf("%s can't start: %s", title(r), strings.TrimSuffix(o.rotationProgress(ctx, r), ".")), o.withdraw(ctx, r))
 	default:
-		return fmt.Errorf("%s has ended (%s): %s", title(r), rotationReason(r), o.rotationProgress(ctx, r))
+		return fmt.Errorf("%w; the rotation goes on; %s; to cancel the rotation before its start: %s", err, again, kubectl("delete", r))
 	}
 }
 
@@ -153,8 +213,8 @@ func (o *Operator) afterDeletion(ctx context.Context, r *controlplanev1.RKE2Rota
 	case err != nil:
 		return fmt.Errorf("the rotation may have started: %w", err)
 	case cp.Annotations[controlplanev1.RotationAnnotation] == r.Name:
-		return errors.New("the rotation has started and goes on; watch the rotation: " + o.explainCommand() + " --watch")
+		return o.startedError("rotation")
 	default:
-		return errors.New("the rotation is canceled before its start")
+		return canceledError("rotation")
 	}
 }
