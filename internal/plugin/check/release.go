@@ -53,12 +53,14 @@ func (u *upgrade) hosts() []Finding {
 			// The check removed-flags has the settings of the spec.
 			isRemovedFlag := f.Area == release.Settings && !f.AtUpgrade
 			isOnlyOnHost := isRemovedFlag && f.Item.Field == OnHost && h.After.Config.Unused(f.Key) == ""
-			if f.Area != release.Hosts && !isOnlyOnHost {
-				continue
-			}
-			one := h.judge(f)
-			if isOnlyOnHost {
+			var one Finding
+			switch {
+			case isOnlyOnHost:
 				one = h.judgeOwn(f)
+			case f.Area == release.Hosts:
+				one = h.judge(f)
+			default:
+				continue
 			}
 			if len(nodes[one]) == 0 {
 				found = append(found, one)
