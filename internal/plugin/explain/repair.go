@@ -112,7 +112,7 @@ func movedServer(s *model.Observation, m model.Machine) []RepairStep {
 	}
 }
 
-// inURL returns an IP address as a URL has it.
+// inURL returns an IP address with brackets if it is IPv6. Package address is not pure, so it can't be used here.
 func inURL(address string) string {
 	if strings.Contains(address, ":") {
 		return "[" + address + "]"

@@ -9,6 +9,7 @@ import (
 
 func TestWaysOut(t *testing.T) {
 	moved := model.Drift{PreviousAddress: "10.0.0.1", Address: "10.0.0.9"}
+	movedV6 := model.Drift{PreviousAddress: "fd00::1", Address: "fd00::9"}
 	drifts := func(d model.Drift) func(*Input) {
 		return func(in *Input) {
 			m := in.machine("cp-a")
@@ -36,6 +37,10 @@ func TestWaysOut(t *testing.T) {
 		"its workers":     {1, func(in *Input) { drifts(moved)(in); in.disconnect() }, "joined at 10.0.0.1 the server https://10.0.0.9:9345", "no other way"},
 		"the endpoint": {
 			1, func(in *Input) { drifts(moved)(in); in.Observation.Cluster.Endpoint = "10.0.0.1:6443" }, "is the control-plane endpoint", "cluster-reset",
+		},
+		"IPv6 in a URL": {1, drifts(movedV6), "joined at fd00::1 the server https://[fd00::9]:9345", "no other way"},
+		"an IPv6 endpoint": {
+			1, func(in *Input) { drifts(movedV6)(in); in.Observation.Cluster.Endpoint = "[fd00::1]:6443" }, "is the control-plane endpoint", "cluster-reset",
 		},
 		"one of three":   {3, drifts(moved), "otherwise, delete Machine cp-a", "cluster-reset"},
 		"no quorum":      {3, func(in *Input) { drifts(moved)(in); in.disconnect() }, "reset etcd by hand", "delete Machine cp-a"},
