@@ -105,12 +105,24 @@ func (r *reader) learnCgroups(ctx context.Context, hosts []check.Host) {
 		wg.Go(func() {
 			defer func() { <-running }()
 			r.learn(h, release.Cgroup, func() ([]string, error) {
-				number, err := r.cluster.Workload.KubeletGauge(ctx, h.Name, cgroupMetric)
-				return []string{number}, err
+				return r.cgroupVersion(ctx, h.Name)
 			})
 		})
 	}
 	wg.Wait()
+}
+
+// cgroupVersion returns the fact release.Cgroup of a Node. A version other than 1 or 2 is an error, because the table of
+// releases looks only for version 1, and would pass any other value.
+func (r *reader) cgroupVersion(ctx context.Context, node string) ([]string, error) {
+	number, err := r.cluster.Workload.KubeletGauge(ctx, node, cgroupMetric)
+	if err != nil {
+		return nil, err
+	}
+	if number != "1" && number != "2" {
+		return nil, fmt.Errorf("the kubelet reports the cgroup version %q, which is neither 1 nor 2", number)
+	}
+	return []string{number}, nil
 }
 
 // workersByNode returns the input of each worker that belongs to a group.
