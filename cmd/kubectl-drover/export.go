@@ -44,14 +44,7 @@ What the file contains:
 - Each Secret and ConfigMap that the control plane and the settings of the workers refer to, such as
   the credentials of the bucket. If one is missing, the command fails.
 - Secrets and ConfigMaps of the same namespace that the objects of other providers name in a usual
-  way, such as identityRef or secretRef.
-
-The objects have no status, UIDs, owners or finalizers. Of the annotations that Drover sets
-(docs/reference/annotations.md#annotations-that-drover-sets), only "initialized", "first-server-by",
-"legacy", "token-format", "former-tokens", "snapshot-prefix" and "ended-operations" stay. Do not
-remove "initialized": this annotation keeps Drover from starting an empty cluster.
-
-What the file lacks:
+  way, such as identityRef or secretRef.`, exportedMetadataHelp(), `What the file lacks:
 The file contains no snapshots, Machines, MachineSets, MachineDrainRules or ClusterResourceSets. It
 also lacks other objects of your infrastructure provider, such as an AWSClusterRoleIdentity, IP
 pools, BareMetalHosts or a Metal3DataTemplate. The command warns about the references to such
@@ -59,6 +52,15 @@ objects that it recognizes. Keep these manifests yourself.`, exitCodes(map[int]s
 		0:           "The file is written.",
 		exitFailure: "The command has failed. An existing file is unchanged.",
 	}))
+}
+
+// exportedMetadataHelp returns the paragraph about the metadata that an export keeps.
+func exportedMetadataHelp() string {
+	names := export.LastingRecords()
+	last := len(names) - 1
+	return hanging("", fmt.Sprintf(`The objects have no status, UIDs, owners or finalizers. Of the annotations that Drover sets
+(docs/reference/annotations.md#annotations-that-drover-sets), only "%s" and "%s" stay. Do not
+remove "initialized": this annotation keeps Drover from starting an empty cluster.`, strings.Join(names[:last], `", "`), names[last]))
 }
 
 func exportCommand() *cobra.Command {

@@ -50,6 +50,6 @@ func TestAnnotationsOfUsersStay(t *testing.T) {
 	rows := regexp.MustCompile("(?m)^\\| `([^`]+)` \\| [^|]*(?:control plane|MachineDeployment|RKE2Config)").FindAllStringSubmatch(section, -1)
 	g.Expect(len(rows)).To(BeNumerically(">=", 10))
 	for _, row := range rows {
-		g.Expect(isRecord(row[1])).To(BeFalse(), "add %s to lasting", row[1])
+		g.Expect(isRecord(row[1])).To(BeFalse(), "add %s to lastingSettings", row[1])
 	}
 }

@@ -17,18 +17,21 @@ import (
 )
 
 // recordPrefixes begin the annotations in which controllers record the state of objects and machines that are gone in a
-// new management cluster. An annotation that Drover adds later is therefore left out until it is listed in lasting.
+// new management cluster. An annotation that Drover adds later is therefore left out until it is listed below.
 var recordPrefixes = []string{
 	"rke2.controlplane.cluster.x-k8s.io/", "controlplane.cluster.x-k8s.io/", "machinedeployment.clusters.x-k8s.io/", "runtime.cluster.x-k8s.io/",
 }
 
-// lasting are the annotations with one of these prefixes that stay.
-var lasting = []string{
-	// Settings of users.
+// lastingSettings are the annotations with one of these prefixes that users set. They stay.
+var lastingSettings = []string{
 	keys.ReturnedAtAnnotation,
 	controlplanev1.AcceptedTemplatesAnnotation, controlplanev1.HoldRolloutAnnotation, controlplanev1.IgnoredChartsAnnotation,
 	controlplanev1.InPlaceAnnotation, controlplanev1.LoadBalancerExclusionAnnotation, controlplanev1.RemediateSingleServerAnnotation,
 	controlplanev1.RolloutOrderAnnotation, controlplanev1.PassWaveAnnotation, controlplanev1.PassStopAnnotation, controlplanev1.IgnoredHealthChecksAnnotation,
+}
+
+// lastingRecords are the annotations with one of these prefixes that Drover sets, and that stay.
+var lastingRecords = []string{
 	// A change that was rolled back stays stopped, and a pass keeps its revision.
 	controlplanev1.WaveRecordAnnotation,
 	// The cluster has data, so no empty cluster starts in its place.
@@ -39,6 +42,16 @@ var lasting = []string{
 	desired.SnapshotPrefixAnnotation,
 	// An old RKE2Restore or RKE2Rotation in Git does not run again, and no new machine gets an old token from there.
 	controlplanev1.EndedOperationsAnnotation, controlplanev1.FormerTokensAnnotation,
+}
+
+// LastingRecords returns the names, without their prefixes, of the annotations that Drover sets and that an export keeps.
+func LastingRecords() []string {
+	var names []string
+	for _, annotation := range lastingRecords {
+		_, name, _ := strings.Cut(annotation, "/")
+		names = append(names, name)
+	}
+	return names
 }
 
 // manifest returns what a user would write to create an object.
@@ -69,5 +82,6 @@ func isRecord(annotation string) bool {
 	prefixed := slices.ContainsFunc(recordPrefixes, func(prefix string) bool { return strings.HasPrefix(annotation, prefix) })
 	// Both contain an earlier copy of the object.
 	copied := annotation == corev1.LastAppliedConfigAnnotation || annotation == "cluster.x-k8s.io/conversion-data"
-	return copied || (prefixed && !slices.Contains(lasting, annotation))
+	stays := slices.Contains(lastingSettings, annotation) || slices.Contains(lastingRecords, annotation)
+	return copied || (prefixed && !stays)
 }
