@@ -105,7 +105,7 @@ func TestJSON(t *testing.T) {
 			Rule, Message string
 			Blockers      []model.Blocker
 		}
-		BlockingObjects []BlockingObject
+		BlockingObjects []BlockingObject `json:"obstacles"`
 	}
 	if err := json.Unmarshal(text, &got); err != nil {
 		t.Fatal(err)
