@@ -1,6 +1,7 @@
 package model
 
 import (
+	"cmp"
 	"slices"
 	"time"
 )
@@ -57,6 +58,8 @@ type Machine struct {
 	// Outdated holds one short reason for each way in which the Machine
 	// differs from the spec. Empty means up-to-date.
 	Outdated []string `json:"outdated,omitzero"`
+	// OutdatedParts holds the Part of each item of Outdated.
+	OutdatedParts []Part `json:"outdatedParts,omitzero"`
 	// ReplacementReasons holds one short reason for each difference that can't be changed in
 	// place. ReplacementReasons is empty with InPlaceNever.
 	ReplacementReasons []string `json:"obstacles,omitzero"`
@@ -72,6 +75,8 @@ type Machine struct {
 	// Superseded is true for an outdated Machine that was created for a change which
 	// the spec no longer asks for, while servers from before that change exist.
 	Superseded bool `json:"superseded,omitzero"`
+	// Reverts is true for an outdated Machine that the spec takes back to its configuration from before a recent change.
+	Reverts bool `json:"reverts,omitzero"`
 	// OutdatedAt is when an up-to-date Machine becomes outdated only because
 	// time passes. Zero for never.
 	OutdatedAt time.Time `json:"outdatedAt,omitzero"`
@@ -202,6 +207,9 @@ func (m Machine) LastProgress() time.Time {
 	}
 	return m.Created
 }
+
+// RunningVersion returns the version that the server runs.
+func (m *Machine) RunningVersion() string { return cmp.Or(m.Runs, m.Version) }
 
 // UpToDate reports whether the Machine matches the spec.
 func (m Machine) UpToDate() bool { return len(m.Outdated) == 0 }

@@ -60,7 +60,7 @@ func (v *view) riskyUpgrade() (model.Wait, bool) {
 // the member is unreachable, by the release.
 func (v *view) etcdOf(member *model.Member) (version.Version, version.Etcd) {
 	machine, _ := v.MachineByName(member.Machine)
-	release, err := version.Parse(runningVersion(&machine))
+	release, err := version.Parse(machine.RunningVersion())
 	if member.Version != "" || err != nil {
 		return release, version.ParseEtcd(member.Version)
 	}

@@ -1,7 +1,6 @@
 package plan
 
 import (
-	"cmp"
 	"fmt"
 
 	"github.com/drover-project/drover/internal/model"
@@ -86,18 +85,17 @@ func (v *view) upgradedBeyond(desired version.Version) *model.Machine {
 // lowestRunning returns the lowest version that a server runs, zero if any version is unknown.
 func (v *view) lowestRunning() (text string, lowest version.Version) {
 	for _, m := range v.machines {
-		runs, known := version.OfKubernetes(runningVersion(m))
+		runs, known := version.OfKubernetes(m.RunningVersion())
 		if !known {
 			return "", version.Version{}
 		}
 		if lowest.IsZero() || runs.Compare(lowest) < 0 {
-			text, lowest = runningVersion(m), runs
+			text = m.RunningVersion()
+			lowest = runs
 		}
 	}
 	return text, lowest
 }
-
-func runningVersion(m *model.Machine) string { return cmp.Or(m.Runs, m.Version) }
 
 func (v *view) versionWait(relation, unblock string) model.Wait {
 	return model.Wait{

@@ -1,7 +1,6 @@
 package preflight
 
 import (
-	"cmp"
 	"slices"
 
 	"k8s.io/utils/ptr"
@@ -27,7 +26,7 @@ type server struct {
 
 func serverOf(m *clusterv1.Machine) server {
 	joins, leaves := !m.Status.NodeRef.IsDefined(), !desired.Stays(m)
-	return server{runs: cmp.Or(desired.OtherVersion(m, ""), m.Spec.Version), changes: joins || leaves || restarts(m)}
+	return server{runs: desired.RunningVersion(m), changes: joins || leaves || restarts(m)}
 }
 
 func restarts(m *clusterv1.Machine) bool {

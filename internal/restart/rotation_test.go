@@ -279,7 +279,7 @@ func TestRenewalIsNotRepeatedIfThePeriodIsTheLifeOfTheCertificates(t *testing.T)
 	w.now = w.now.Add(time.Minute)
 	w.g.Expect(w.differences()).To(BeEmpty())
 	w.now = w.now.AddDate(0, 0, 23)
-	w.g.Expect(w.differences()).To(ConsistOf(HaveField("Part", desired.PartCertificates)))
+	w.g.Expect(w.differences()).To(ConsistOf(HaveField("Part", model.PartCertificates)))
 }
 
 func TestRenewalThatBecomesDueDuringAChangeComesAfterwards(t *testing.T) {
@@ -291,6 +291,6 @@ func TestRenewalThatBecomesDueDuringAChangeComesAfterwards(t *testing.T) {
 	w.switchTo("Succeeded")
 	w.g.Expect(w.end(model.Applied)).To(Succeed())
 	w.g.Expect(w.machine().Annotations).NotTo(HaveKey(controlplanev1.CertificatesRenewedAtAnnotation))
-	w.g.Expect(w.differences()).To(ConsistOf(HaveField("Part", desired.PartCertificates)))
+	w.g.Expect(w.differences()).To(ConsistOf(HaveField("Part", model.PartCertificates)))
 	w.g.Expect(w.staged()).To(And(HaveKey("certificates"), HaveKey("alone")))
 }

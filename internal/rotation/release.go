@@ -1,7 +1,6 @@
 package rotation
 
 import (
-	"cmp"
 	"fmt"
 
 	"github.com/drover-project/drover/internal/management/desired"
@@ -18,7 +17,7 @@ func refusedByRelease(s *scope.Scope, hasFeature func(version.Version) bool, lac
 	}
 	for _, name := range s.Names() {
 		m := s.Machines[name]
-		if runs := cmp.Or(desired.OtherVersion(m, ""), m.Spec.Version); lacksFeature(runs) {
+		if runs := desired.RunningVersion(m); lacksFeature(runs) {
 			return fmt.Sprintf("RKE2 %s %s, and Machine %s runs that release: upgrade all servers first", runs, lack, name)
 		}
 	}

@@ -11,7 +11,6 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/controlplane/revert"
-	"github.com/drover-project/drover/internal/controlplane/rolloutlimit"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
@@ -20,10 +19,10 @@ import (
 
 // health adds the Health, except for its duration. The result names the state whose duration HealthyFor is, and is empty
 // unless everything is healthy. At rest, nothing is read.
-func (o *Observer) health(ctx context.Context, s *scope.Scope, w workloadView, observed *model.Observation) (state string) {
+func (o *Observer) health(ctx context.Context, s *scope.Scope, w workloadView, observed *model.Observation, compared revert.Comparison) (state string) {
 	observed.Watched = o.Watched != nil && o.Watched(s.ControlPlane)
 	pending := slices.ContainsFunc(observed.Machines, func(m model.Machine) bool { return !m.UpToDate() })
-	if !pending && !observed.Watched && !rolloutlimit.IsTaken(s.ControlPlane) {
+	if !pending && !observed.Watched && !desired.HasSlot(s.ControlPlane) {
 		return ""
 	}
 	var restarts health.Restarts
@@ -41,8 +40,8 @@ func (o *Observer) health(ctx context.Context, s *scope.Scope, w workloadView, o
 		observed.Restarts = restarts.Counts()
 	}
 	observed.ControlPlane.HealthPolicy = healthPolicy(s.ControlPlane, crashes)
-	observed.ControlPlane.HealthPolicy.Waived = pending && !revert.SpreadsChange(s, observed.Machines, o.Now())
-	observed.ControlPlane.HealthPolicy.AfterChange = pending && revert.HasReachedServer(s)
+	observed.ControlPlane.HealthPolicy.Waived = pending && !observed.SpreadsChange()
+	observed.ControlPlane.HealthPolicy.AfterChange = pending && compared.ChangeHasReachedServer
 	if len(observed.FailingChecks) > 0 || slices.ContainsFunc(observed.Machines, func(m model.Machine) bool { return !isUndisturbed(observed, &m) }) {
 		return ""
 	}

@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/cluster-api/util/conditions"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/controlplane/revert"
 	"github.com/drover-project/drover/internal/input/address"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
@@ -23,16 +24,33 @@ import (
 	"github.com/drover-project/drover/internal/workload/membership"
 )
 
-func (o *Observer) machine(s *scope.Scope, m *clusterv1.Machine, w workloadView) model.Machine {
+// compare compares each server with the spec.
+func (o *Observer) compare(s *scope.Scope, w workloadView) revert.Comparison {
+	// After a move to another management cluster, the status of a Machine names no Node for a while.
+	knowsNodes := w.problem == "" || !s.InitializedOnRecord()
+	return revert.Compare(s, func(m *clusterv1.Machine) revert.Host {
+		name := m.Status.NodeRef.Name
+		if node := membership.NodeOf(m, w.nodes); node != nil {
+			name = node.Name
+		}
+		return revert.Host{KubeletVersion: w.kubeletVersion(name), HasNotJoined: name == "" && knowsNodes}
+	}, o.Now())
+}
+
+func (o *Observer) machine(s *scope.Scope, m *clusterv1.Machine, w workloadView, compared revert.Server) model.Machine {
 	infra, hasInfra := s.Infrastructure[m.Name]
-	differences := differencesOf(s, m, w, o.Now())
 	out := model.Machine{
 		Name:                m.Name,
 		UID:                 string(m.UID),
 		Created:             controlplanev1.CreatedAt(m),
 		Version:             m.Spec.Version,
 		FailureDomain:       m.Spec.FailureDomain,
-		Outdated:            desired.Texts(differences),
+		Outdated:            desired.Texts(compared.Differences),
+		OutdatedParts:       compared.Parts,
+		ReplacementReasons:  replacementReasons(s.ControlPlane, compared.Differences),
+		Runs:                compared.Runs,
+		Superseded:          compared.Superseded,
+		Reverts:             compared.Reverts,
 		OutdatedAt:          desired.OutdatedAt(s.ControlPlane, m, s.Configs[m.Name], o.Now()),
 		InfrastructureReady: ptr.Deref(m.Status.Initialization.InfrastructureProvisioned, false),
 		InfrastructureGone:  goneFact(infra, hasInfra, o.Now()),
@@ -53,30 +71,15 @@ func (o *Observer) machine(s *scope.Scope, m *clusterv1.Machine, w workloadView)
 	hooks(m, &out)
 	deletion(m, &out)
 	out.DrainSkipped = out.Phase == model.PhaseWaitingForPreTerm && !drainEnded(m, infra)
-	out.Superseded = !out.UpToDate() && !out.Deleting && superseded(s, m, w)
-	out.ReplacementReasons = replacementReasons(s.ControlPlane, differences)
 	out.RestartDue = restart.IsDue(s, m)
 	out.Change = change(s, m, &out)
-	out.Runs = desired.OtherVersion(m, w.kubeletVersion(out.NodeName))
-	out.Irreversible = isIrreversible(s, cmp.Or(out.Runs, out.Version))
-	for _, d := range differences {
-		if d.Part == desired.PartCertificates {
+	out.Irreversible = isIrreversible(s, out.RunningVersion())
+	for _, d := range compared.Differences {
+		if d.Part == model.PartCertificates {
 			out.Renewal = d.Text
 		}
 	}
 	nodeFacts(s, w, &out)
-	return out
-}
-
-// differencesOf returns why a server is outdated.
-func differencesOf(s *scope.Scope, m *clusterv1.Machine, w workloadView, now time.Time) []desired.Difference {
-	cp, config := s.ControlPlane, s.Configs[m.Name]
-	out := append(desired.Differences(cp, m, config, s.Infrastructure[m.Name].Object, now), desired.EndpointDifferences(s.Cluster, m, config)...)
-	// After a move to another management cluster, the status of a Machine names no Node for a while.
-	hasNoNode := !m.Status.NodeRef.IsDefined() && membership.NodeOf(m, w.nodes) == nil
-	if hasNoNode && (w.problem == "" || !s.InitializedOnRecord()) {
-		out = append(out, desired.BootDifferences(cp, m, config)...)
-	}
 	return out
 }
 
@@ -85,29 +88,6 @@ func isIrreversible(s *scope.Scope, release string) bool {
 	from, fromErr := version.Parse(release)
 	to, toErr := version.Parse(s.ControlPlane.Spec.Version)
 	return fromErr == nil && toErr == nil && from.Compare(to) < 0 && !version.Reversible(from, to, datastore(s) != model.External)
-}
-
-// superseded reports whether a Machine differs from the spec in a part in which a Machine
-// that was configured earlier matches the spec. Reasons that depend on the time do not count.
-func superseded(s *scope.Scope, m *clusterv1.Machine, w workloadView) bool {
-	differences := func(m *clusterv1.Machine) (parts []desired.Part) {
-		for _, d := range differencesOf(s, m, w, time.Time{}) {
-			parts = append(parts, d.Part)
-		}
-		return parts
-	}
-	own := differences(m)
-	for _, older := range s.Machines {
-		// Without its objects, a Machine only seems to match the spec.
-		if !desired.ConfiguredBefore(older, m) || s.Configs[older.Name] == nil || s.Infrastructure[older.Name].Object == nil {
-			continue
-		}
-		shared := differences(older)
-		if slices.ContainsFunc(own, func(part desired.Part) bool { return !slices.Contains(shared, part) }) {
-			return true
-		}
-	}
-	return false
 }
 
 // goneFact reports whether the host is deleted, which is known only if the

@@ -96,8 +96,9 @@ func (o *Observer) Observe(ctx context.Context, s *scope.Scope) (model.Observati
 	wg.Go(func() { w = o.workload(ctx, s, all) })
 	wg.Wait()
 
+	compared := o.compare(s, w)
 	for _, name := range s.Names() {
-		observed.Machines = append(observed.Machines, o.machine(s, s.Machines[name], w))
+		observed.Machines = append(observed.Machines, o.machine(s, s.Machines[name], w, compared.Servers[name]))
 	}
 	addKubeProxies(ctx, s, w, &observed)
 	countRemaining(ctx, w, &observed)
@@ -118,7 +119,7 @@ func (o *Observer) Observe(ctx context.Context, s *scope.Scope) (model.Observati
 	observed.Rotation = o.rotation(ctx, s)
 	observed.RolloutSnapshot = o.rolloutSnapshot(ctx, s, observed.Machines)
 	observed.PendingChart = pendingChart(ctx, s, w, &observed)
-	healthy := o.health(ctx, s, w, &observed)
+	healthy := o.health(ctx, s, w, &observed, compared)
 	observed.Now = o.Now()
 	o.schedule(s, &observed)
 	o.durations(s, &observed, healthy)

@@ -8,6 +8,7 @@ import (
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/controlplane/rolloutlimit"
 	"github.com/drover-project/drover/internal/input/window"
+	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
 )
@@ -21,9 +22,9 @@ func (o *Observer) schedule(s *scope.Scope, observed *model.Observation) {
 	} else if next := calendar.NextOpening(observed.Now); !next.IsZero() {
 		out.ClosedWindow = &model.ClosedWindow{OpensAt: next.UTC(), Opening: window.Describe(next)}
 	}
-	if o.Standing != nil && rolloutlimit.IsNeeded(s, observed.Machines, observed.Now) {
+	if o.Standing != nil && rolloutlimit.IsNeeded(cp, observed) {
 		out.Slot = o.Standing(cp)
-	} else if rolloutlimit.IsTaken(cp) {
+	} else if desired.HasSlot(cp) {
 		out.Slot = model.SlotTaken
 	}
 	if out.Slot == model.SlotNotNeeded && needsOwnSlot(cp, observed) {

@@ -129,9 +129,9 @@ func (q *Queue) SlotState(cp *controlplanev1.RKE2ControlPlane) model.Slot {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	switch {
-	case !IsTaken(cp) && q.hasOffer(cp):
+	case !desired.HasSlot(cp) && q.hasOffer(cp):
 		return model.SlotOffered
-	case IsTaken(cp) && (q.Soak == 0 || q.entry(cp).keepsSlot(cp, ChangeOf(cp))):
+	case desired.HasSlot(cp) && (q.Soak == 0 || q.entry(cp).keepsSlot(cp, ChangeOf(cp))):
 		return model.SlotTaken
 	default:
 		return model.SlotQueued
@@ -277,7 +277,7 @@ func (q *Queue) count(all []controlplanev1.RKE2ControlPlane, now time.Time) *cen
 			e.use, e.offered = Idle, time.Time{}
 		}
 		switch {
-		case IsTaken(cp) || e.claim != "" || e.use == Busy || !e.offered.IsZero():
+		case desired.HasSlot(cp) || e.claim != "" || e.use == Busy || !e.offered.IsZero():
 			c.used++
 			if e.result.Hold.Blocks() {
 				c.behindBarrier = append(c.behindBarrier, desired.Order(cp))

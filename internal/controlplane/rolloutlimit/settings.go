@@ -6,7 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
-	"time"
+	"reflect"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
@@ -27,8 +27,8 @@ const (
 	previous = "former"
 )
 
-var fieldOfPart = map[desired.Part]string{
-	desired.PartInfrastructure: templateField, desired.PartRestart: wave.Restart,
+var fieldOfPart = map[model.Part]string{
+	model.PartInfrastructure: templateField, model.PartRestart: wave.Restart,
 }
 
 func digestOf(data []byte) string {
@@ -90,8 +90,9 @@ func recordedSettings(s *scope.Scope, last *wave.SettingsRecord) wave.Settings {
 }
 
 // runningSettings returns the values in which servers differ from the spec.
-func runningSettings(s *scope.Scope, machines []model.Machine, now time.Time) wave.Settings {
+func runningSettings(s *scope.Scope, machines []model.Machine) wave.Settings {
 	out := wave.Settings{}
+	var last [2]desired.State
 	for _, observed := range machines {
 		m := s.Machines[observed.Name]
 		if observed.UpToDate() || m == nil {
@@ -99,9 +100,12 @@ func runningSettings(s *scope.Scope, machines []model.Machine, now time.Time) wa
 		}
 		from, to := desired.ServerStates(s.ControlPlane, m, s.Configs[m.Name])
 		from.Config = desired.AfterBoot(from.Config, to.Config)
-		maps.Copy(out, wave.Differences(settingsOf(from), settingsOf(to)))
-		for _, d := range desired.Differences(s.ControlPlane, m, s.Configs[m.Name], s.Infrastructure[m.Name].Object, now) {
-			if name, listed := fieldOfPart[d.Part]; listed {
+		if states := [2]desired.State{from, to}; !reflect.DeepEqual(states, last) { // most servers have the same states
+			maps.Copy(out, wave.Differences(settingsOf(from), settingsOf(to)))
+			last = states
+		}
+		for _, part := range observed.OutdatedParts {
+			if name, listed := fieldOfPart[part]; listed {
 				out[name] = previous
 			}
 		}

@@ -9,22 +9,14 @@ import (
 	"k8s.io/utils/ptr"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/internal/controlplane/revert"
 	"github.com/drover-project/drover/internal/management/desired"
-	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
 )
 
-// IsTaken reports whether a control plane has a place.
-func IsTaken(cp *controlplanev1.RKE2ControlPlane) bool {
-	_, taken := cp.Annotations[controlplanev1.RolloutPlaceAnnotation]
-	return taken
-}
-
 // IsNeeded reports whether the pending rollout falls under the limit.
-func IsNeeded(s *scope.Scope, machines []model.Machine, now time.Time) bool {
-	return !desired.IsUnlimited(s.ControlPlane) && revert.SpreadsChange(s, machines, now)
+func IsNeeded(cp *controlplanev1.RKE2ControlPlane, observed *model.Observation) bool {
+	return !desired.IsUnlimited(cp) && observed.SpreadsChange()
 }
 
 // UseOf returns what a control plane does after a decision.

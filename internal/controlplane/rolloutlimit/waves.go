@@ -94,13 +94,13 @@ func (q *Queue) Record(ctx context.Context, c client.Client, s *scope.Scope, o O
 
 func sample(s *scope.Scope, o Outcome) wave.Sample {
 	observed := &o.Observation
-	running := runningSettings(s, observed.Machines, observed.Now)
+	running := runningSettings(s, observed.Machines)
 	out := wave.Sample{
 		Running: running, Watched: observed.Watched, HealthyFor: observed.HealthyFor, Restarts: observed.Restarts, LastRestart: observed.LastRestart,
 		Rests: slices.Contains(lastingWaits, o.Decision.Rule), NeedsOperator: o.Problem != "" && o.Decision.Rule != plan.HoldRollout,
-		HasBegun: IsTaken(s.ControlPlane), IsStep: isStep(s),
+		HasBegun: desired.HasSlot(s.ControlPlane), IsStep: isStep(s),
 		Waits:    observed.ControlPlane.Slot == model.SlotQueued || observed.ControlPlane.Slot == model.SlotOffered,
-		Complete: len(running) == 0 && observed.ControlPlane.Initialized && observed.Cluster.PendingVersion == "" && !IsTaken(s.ControlPlane),
+		Complete: len(running) == 0 && observed.ControlPlane.Initialized && observed.Cluster.PendingVersion == "" && !desired.HasSlot(s.ControlPlane),
 	}
 	hasProblem := slices.ContainsFunc(observed.Machines, func(m model.Machine) bool { return observed.IsUnhealthy(&m) || observed.Unreachable(&m) })
 	why := plan.Unhealthy(*observed)
@@ -227,7 +227,7 @@ func (q *Queue) judge(all []*controlplanev1.RKE2ControlPlane, free func(order in
 	members, planes := make([]wave.Member, 0, len(all)), make([]*controlplanev1.RKE2ControlPlane, 0, len(all))
 	for _, cp := range all {
 		e := q.loaded(cp, now.UTC())
-		e.Current, e.Ready = e.recorded >= cp.Generation, IsTaken(cp) || (e.use == Waiting && free(e.Wave) > 0)
+		e.Current, e.Ready = e.recorded >= cp.Generation, desired.HasSlot(cp) || (e.use == Waiting && free(e.Wave) > 0)
 		if isUnborn := e.Record.Revision == 0 && !scope.Initialized(cp); !e.hasNoCluster && !isUnborn {
 			members, planes = append(members, e.Member), append(planes, cp)
 		}
@@ -249,7 +249,7 @@ func (q *Queue) apply(cp *controlplanev1.RKE2ControlPlane, result wave.Result, n
 	switch {
 	case result.Hold.Blocks():
 		e.admitted, e.offered = "", time.Time{}
-	case IsTaken(cp) && e.mayBegin(cp) && e.admitted != e.change:
+	case desired.HasSlot(cp) && e.mayBegin(cp) && e.admitted != e.change:
 		e.admitted, isUrgent = e.change, true
 	}
 	next, none := q.wavesOf(e), model.WaveHold{}

@@ -87,7 +87,7 @@ func (w *waves) reconcile(name string) model.Slot {
 	o := model.Observation{Now: w.now, ControlPlane: model.ControlPlane{Replicas: 1, Initialized: true, Datastore: model.External}}
 	o.Watched, o.HealthyFor, o.ControlPlane.Waves = w.Watched(cp), 100*soak, w.Waves(cp)
 	use := Idle
-	if len(runningSettings(s, []model.Machine{{Name: "m", Outdated: []string{"?"}}}, w.now)) > 0 {
+	if len(runningSettings(s, []model.Machine{{Name: "m", Outdated: []string{"?"}}})) > 0 {
 		m.Outdated = []string{"command"}
 		if o.ControlPlane.Slot = w.SlotState(cp); o.ControlPlane.Slot != model.SlotTaken {
 			use = Waiting

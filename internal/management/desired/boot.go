@@ -8,6 +8,7 @@ import (
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/model"
 )
 
 // BootDifferences returns the differences that have no effect on a running host. They count only for a server that has
@@ -15,14 +16,14 @@ import (
 func BootDifferences(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine, config *bootstrapv1.RKE2Config) []Difference {
 	var out []Difference
 	if text := registrationDiffers(cp, m); text != "" {
-		out = append(out, Difference{PartRegistration, text, []string{"spec.registrationMethod or spec.registrationAddress" + needsReplacement}})
+		out = append(out, Difference{model.PartRegistration, text, []string{"spec.registrationMethod or spec.registrationAddress" + needsReplacement}})
 	}
 	if config == nil {
 		return out
 	}
 	if fields := differingFields(normalized(config.Spec), normalized(AfterBoot(config.Spec, cp.Spec.RKE2ConfigSpec))); len(fields) > 0 {
 		changed := strings.Join(fields, ", ")
-		out = append(out, Difference{PartBoot, "settings of the first boot changed: " + changed, []string{"a server that has not joined" + needsReplacement}})
+		out = append(out, Difference{model.PartBoot, "settings of the first boot changed: " + changed, []string{"a server that has not joined" + needsReplacement}})
 	}
 	return out
 }

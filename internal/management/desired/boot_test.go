@@ -16,7 +16,7 @@ func beforeJoin(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine, s des
 }
 
 func TestMethodOfInstallationOutdatesARunningServer(t *testing.T) {
-	cp, s := server(t)
+	cp, s := serverInPlace(t)
 	edit(t, &cp.Spec, "agentConfig: {install: {method: tar, artifactURL: 'https://mirror.example'}}")
 	NewWithT(t).Expect(replacementReasonsOf(cp, s)).To(Equal("config(spec.agentConfig.install.method!)"))
 }

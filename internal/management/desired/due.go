@@ -9,6 +9,7 @@ import (
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/model"
 )
 
 // due is a time from which on a Machine is outdated although the spec has not
@@ -16,7 +17,7 @@ import (
 type due struct {
 	at     time.Time
 	reason string
-	part   Part
+	part   model.Part
 	// field is the setting that causes the reason.
 	field string
 	// inPlace is true if a restart removes the reason.
@@ -33,7 +34,7 @@ func dues(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine, config *boo
 	}{{cp.Spec.Rollout.After.Time, "rollout.after", "spec."}, {restartedAt(cp), "annotation " + controlplanev1.RestartedAtAnnotation, ""}} {
 		if !restart.after.IsZero() && created.Before(restart.after) {
 			reason := fmt.Sprintf("created before %s (%s)", restart.after.UTC().Format(time.RFC3339), restart.by)
-			out = append(out, due{restart.after, reason, PartRestart, restart.prefix + restart.by, false})
+			out = append(out, due{restart.after, reason, model.PartRestart, restart.prefix + restart.by, false})
 		}
 	}
 	if d, ok := certificatesDue(cp, m, config); ok {
@@ -66,7 +67,7 @@ func certificatesDue(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine, 
 			return due{}, false
 		}
 	}
-	d := due{at: expiry.AddDate(0, 0, -int(*days)), part: PartCertificates, field: "spec.rollout.before.certificatesExpiryDays", inPlace: renewsInPlace(cp)}
+	d := due{at: expiry.AddDate(0, 0, -int(*days)), part: model.PartCertificates, field: "spec.rollout.before.certificatesExpiryDays", inPlace: renewsInPlace(cp)}
 	issuedSince := func(at time.Time) bool { return !controlplanev1.CreatedAt(m).Before(at) || answered(at) }
 	if issuedSince(d.at) || !byUser && issuedSince(d.at.Add(-issueDelay)) {
 		// The certificates were issued within this period, and so would be the next ones.

@@ -10,6 +10,7 @@ import (
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/input/address"
+	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/render"
 )
 
@@ -107,7 +108,7 @@ func EndpointDifferences(cluster *clusterv1.Cluster, m *clusterv1.Machine, confi
 	if !LacksEndpoint(cluster, m, config) {
 		return nil
 	}
-	d := Difference{Part: PartEndpoint, Text: "the certificates lack the new control-plane endpoint " + EndpointHost(cluster)}
+	d := Difference{Part: model.PartEndpoint, Text: "the certificates lack the new control-plane endpoint " + EndpointHost(cluster)}
 	if config == nil {
 		d.ReplacementReasons = []string{withoutConfig}
 	}

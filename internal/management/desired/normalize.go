@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -111,6 +112,9 @@ func withAdditions[T any](have, want []T) []T {
 // differingFields returns the names of the top-level JSON fields in which two
 // values of the same type differ, sorted.
 func differingFields(a, b any) []string {
+	if reflect.DeepEqual(a, b) {
+		return nil // the usual case needs no JSON
+	}
 	left, right := fields(a), fields(b)
 	var out []string
 	for key, value := range left {

@@ -14,34 +14,16 @@ import (
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/input/address"
-)
-
-// Part is the part of the spec in which a Machine differs.
-type Part string
-
-// The parts.
-const (
-	PartVersion        Part = "version"
-	PartServerConfig   Part = "serverConfig"
-	PartRegistration   Part = "registration"
-	PartConfig         Part = "config"
-	PartInfrastructure Part = "infrastructure"
-	// PartEndpoint is the host of the Cluster's endpoint in the server's certificates.
-	PartEndpoint Part = "endpoint"
-	// PartBoot is the part of the config that has no effect on a running host.
-	PartBoot Part = "boot"
-	// PartRestart is rollout.after or the annotation that requests a restart.
-	PartRestart Part = "restart"
-	// PartCertificates is the expiry of the server's certificates.
-	PartCertificates Part = "certificates"
+	"github.com/drover-project/drover/internal/model"
 )
 
 // Difference is one reason why a Machine is outdated.
 type Difference struct {
-	Part Part
+	Part model.Part
 	// Text is the short reason for messages.
 	Text string
-	// ReplacementReasons name the fields that need a replacement. Without obstacles, the difference can be made in place.
+	// ReplacementReasons name the fields that need a replacement. Without any, the difference can be made in place.
+	// The list is complete only if the control plane allows changes in place.
 	ReplacementReasons []string
 }
 
@@ -52,20 +34,20 @@ type Difference struct {
 // that depend on the time. See also EndpointDifferences and BootDifferences.
 func Differences(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine, config *bootstrapv1.RKE2Config, infra *unstructured.Unstructured, now time.Time) []Difference {
 	var out []Difference
-	add := func(part Part, text string, replacementReasons ...string) {
+	add := func(part model.Part, text string, replacementReasons ...string) {
 		if text != "" {
 			out = append(out, Difference{part, text, replacementReasons})
 		}
 	}
 	if m.Spec.Version != cp.Spec.Version {
-		add(PartVersion, fmt.Sprintf("version %s, desired %s", orNone(m.Spec.Version), cp.Spec.Version))
+		add(model.PartVersion, fmt.Sprintf("version %s, desired %s", orNone(m.Spec.Version), cp.Spec.Version))
 	}
-	add(PartServerConfig, serverConfigDiffers(cp, m))
+	add(model.PartServerConfig, serverConfigDiffers(cp, m))
 	if config != nil {
-		add(PartConfig, configDiffers(cp, m, config))
+		add(model.PartConfig, configDiffers(cp, m, config))
 	}
 	if infra != nil {
-		add(PartInfrastructure, templateDiffers(cp, infra), "spec.machineTemplate.spec.infrastructureRef"+needsReplacement)
+		add(model.PartInfrastructure, templateDiffers(cp, infra), "spec.machineTemplate.spec.infrastructureRef"+needsReplacement)
 	}
 	for _, d := range dues(cp, m, config) {
 		switch {
@@ -76,7 +58,9 @@ func Differences(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine, conf
 			add(d.part, d.reason, d.field+needsReplacement)
 		}
 	}
-	addReplacementReasons(out, cp, m, config)
+	if cp.Spec.Rollout.InPlace.Mode.Enabled() { // the reasons may need two rendered configurations
+		addReplacementReasons(out, cp, m, config)
+	}
 	return out
 }
 

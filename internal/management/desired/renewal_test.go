@@ -11,6 +11,7 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/desired"
+	"github.com/drover-project/drover/internal/model"
 )
 
 func TestRenewalOrReplacement(t *testing.T) {
@@ -26,12 +27,12 @@ func TestRenewalOrReplacement(t *testing.T) {
 		cp, s := server(t)
 		cp.Spec.Rollout.InPlace.Mode, cp.Spec.Replicas, cp.Spec.Rollout.Before.CertificatesExpiryDays = c.mode, &c.replicas, ptr.To[int32](30)
 		s.Config.Annotations[clusterv1.MachineCertificatesExpiryDateAnnotation] = "2026-04-01T00:00:00Z"
-		want := desired.Difference{Part: desired.PartCertificates, Text: "certificates expire at 2026-04-01T00:00:00Z, renewal due 30 days before"}
+		want := desired.Difference{Part: model.PartCertificates, Text: "certificates expire at 2026-04-01T00:00:00Z, renewal due 30 days before"}
 		got := desired.Differences(cp, s.Machine, s.Config, s.Infrastructure, now)
 		if c.renews {
 			g.Expect(got).To(ConsistOf(want), "%+v", c)
 		} else {
-			g.Expect(got).To(ConsistOf(And(HaveField("Text", ContainSubstring("replacement due")), HaveField("Obstacles", HaveLen(1)))), "%+v", c)
+			g.Expect(got).To(ConsistOf(And(HaveField("Text", ContainSubstring("replacement due")), HaveField("ReplacementReasons", HaveLen(1)))), "%+v", c)
 		}
 		g.Expect(desired.IsRenewalDue(cp, s.Machine, s.Config, now)).To(Equal(c.renews), "%+v", c)
 		g.Expect(desired.IsRenewalDue(cp, s.Machine, s.Config, now.Add(-10*day))).To(BeFalse())

@@ -14,6 +14,7 @@ import (
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/render"
 	"github.com/drover-project/drover/internal/version"
 )
@@ -39,23 +40,23 @@ func replacementReasonText(found render.Finding) string {
 
 // addReplacementReasons adds the obstacles of a server's states to its differences.
 func addReplacementReasons(differences []Difference, cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine, config *bootstrapv1.RKE2Config) {
-	index := func(parts ...Part) int {
+	index := func(parts ...model.Part) int {
 		return slices.IndexFunc(differences, func(d Difference) bool { return slices.Contains(parts, d.Part) })
 	}
-	first := index(PartVersion, PartServerConfig, PartConfig)
+	first := index(model.PartVersion, model.PartServerConfig, model.PartConfig)
 	if first < 0 {
 		return
 	}
-	add := func(part Part, text string) {
+	add := func(part model.Part, text string) {
 		d := &differences[max(index(part), first)]
 		d.ReplacementReasons = append(d.ReplacementReasons, text)
 	}
 	if config == nil {
 		// Even a new version needs the data directory of the host.
-		add(PartConfig, withoutConfig)
+		add(model.PartConfig, withoutConfig)
 	}
-	if _, known := RecordedServerConfig(m); !known && index(PartConfig) >= 0 {
-		add(PartConfig, "a Machine without the annotation "+controlplanev1.ServerConfigurationAnnotation+needsReplacement)
+	if _, known := RecordedServerConfig(m); !known && index(model.PartConfig) >= 0 {
+		add(model.PartConfig, "a Machine without the annotation "+controlplanev1.ServerConfigurationAnnotation+needsReplacement)
 	}
 	from, to := ServerStates(cp, m, config)
 	from.Server, to.Server = ServerConfig(cp, from.Server), ServerConfig(cp, to.Server)
@@ -66,11 +67,11 @@ func addReplacementReasons(differences []Difference, cp *controlplanev1.RKE2Cont
 	for _, found := range replacementReasons(from, to, cp.Spec.Rollout.InPlace.ExtraPaths) {
 		switch top, _, _ := strings.Cut(found.Field, "."); top {
 		case "version":
-			add(PartVersion, replacementReasonText(found))
+			add(model.PartVersion, replacementReasonText(found))
 		case "serverConfig":
-			add(PartServerConfig, replacementReasonText(found))
+			add(model.PartServerConfig, replacementReasonText(found))
 		default:
-			add(PartConfig, replacementReasonText(found))
+			add(model.PartConfig, replacementReasonText(found))
 		}
 	}
 }

@@ -24,7 +24,15 @@ func edit(t *testing.T, value any, text string) {
 	}
 }
 
-// replacementReasonsOf returns each difference as its part and its obstacles.
+// serverInPlace returns a server whose control plane allows changes in place.
+func serverInPlace(t *testing.T) (*controlplanev1.RKE2ControlPlane, desired.Server) {
+	t.Helper()
+	cp, s := server(t)
+	cp.Spec.Rollout.InPlace.Mode = controlplanev1.InPlacePrefer
+	return cp, s
+}
+
+// replacementReasonsOf returns each difference as its part and its reasons for a replacement.
 func replacementReasonsOf(cp *controlplanev1.RKE2ControlPlane, s desired.Server) string {
 	var out []string
 	for _, d := range desired.Differences(cp, s.Machine, s.Config, s.Infrastructure, now) {
@@ -69,7 +77,7 @@ func TestReplacementReasonsOfDifferences(t *testing.T) {
 	} {
 		t.Run(change, func(t *testing.T) {
 			g := NewWithT(t)
-			cp, s := server(t)
+			cp, s := serverInPlace(t)
 			edit(t, &cp.Spec, change)
 			g.Expect(replacementReasonsOf(cp, s)).To(Equal(want))
 			if !strings.Contains(want, "!") {
@@ -91,7 +99,7 @@ func TestTimesNeedAReplacement(t *testing.T) {
 
 func TestReplacementReasonsOfUnknownStates(t *testing.T) {
 	g := NewWithT(t)
-	cp, s := server(t)
+	cp, s := serverInPlace(t)
 	cp.Spec.Version = "v1.36.4+rke2r1"
 	delete(s.Machine.Annotations, controlplanev1.ServerConfigurationAnnotation)
 	g.Expect(replacementReasonsOf(cp, s)).To(Equal("version()"))
@@ -122,7 +130,7 @@ func TestReplacementReasonsOfWorkers(t *testing.T) {
 
 func TestAdditionsOfTurtlesStay(t *testing.T) {
 	g := NewWithT(t)
-	cp, s := server(t)
+	cp, s := serverInPlace(t)
 	delete(s.Machine.Annotations, controlplanev1.MadeByAnnotation)
 	s.Config.Annotations[bootstrapv1.TurtlesSystemAgentAnnotation] = ""
 	edit(t, &s.Config.Spec, "files: [{path: /a}, {path: /opt/system-agent-install.sh}], postRKE2Commands: [sh /opt/system-agent-install.sh]")

@@ -28,6 +28,12 @@ func Hold(cp *controlplanev1.RKE2ControlPlane) (reason string, by model.HoldSett
 	}
 }
 
+// HasSlot reports whether a control plane has taken a rollout slot.
+func HasSlot(cp *controlplanev1.RKE2ControlPlane) bool {
+	_, taken := cp.Annotations[controlplanev1.RolloutPlaceAnnotation]
+	return taken
+}
+
 // HasOrder reports whether spec.rollout.order or its annotation is set.
 func HasOrder(cp *controlplanev1.RKE2ControlPlane) bool {
 	_, ok := orderText(cp)

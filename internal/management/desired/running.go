@@ -23,6 +23,10 @@ func OtherVersion(m *clusterv1.Machine, kubelet string) string {
 	return kubelet
 }
 
+// RunningVersion returns the version that a node runs according to its Machine. After an observation, ask
+// model.Machine.RunningVersion, which also knows the Node.
+func RunningVersion(m *clusterv1.Machine) string { return cmp.Or(OtherVersion(m, ""), m.Spec.Version) }
+
 // Skew returns why a worker must not run a version yet: a kubelet must not have a higher minor version than any API
 // server. The result is empty if the worker may, or if the versions are unknown.
 func Skew(release string, servers collections.Machines) string {
@@ -31,7 +35,7 @@ func Skew(release string, servers collections.Machines) string {
 		return ""
 	}
 	for _, m := range servers.SortedByCreationTimestamp() {
-		runs := []string{cmp.Or(OtherVersion(m, ""), m.Spec.Version)}
+		runs := []string{RunningVersion(m)}
 		if _, changes := m.Annotations[controlplanev1.ChangeAnnotation]; changes {
 			// The Machine receives a version only when the change has succeeded.
 			runs = append(runs, m.Spec.Version)

@@ -41,7 +41,7 @@ func TestSkewCountsWhatServersRun(t *testing.T) {
 
 func TestRunningVersionIsNoReplacementReason(t *testing.T) {
 	g := NewWithT(t)
-	cp, s := server(t)
+	cp, s := serverInPlace(t)
 	cp.Spec.Version, s.Machine.Status.NodeInfo = "v1.38.0+rke2r1", &corev1.NodeSystemInfo{KubeletVersion: "v1.38.0+rke2r1"}
 	g.Expect(replacementReasonsOf(cp, s)).To(Equal("version()"))
 	cp.Spec.Version = "v1.38.1+rke2r1"

@@ -139,10 +139,6 @@ func Lowest(s *model.Observation) version.Version {
 
 // running returns the version of a server, zero if the version is invalid.
 func running(m model.Machine) version.Version {
-	text := m.Version
-	if m.Runs != "" {
-		text = m.Runs
-	}
-	runs, _ := version.OfKubernetes(text)
+	runs, _ := version.OfKubernetes(m.RunningVersion())
 	return runs
 }

@@ -78,7 +78,7 @@ func (o *Outlook) addGates(v *Seen) {
 	if slices.ContainsFunc(s.Machines, func(m model.Machine) bool { return !m.UpToDate() }) {
 		o.Hold = s.ControlPlane.RolloutHeld
 	}
-	if cp.Status.Wave != nil && s.ControlPlane.Slot != model.SlotTaken && rolloutlimit.IsNeeded(v.scope, s.Machines, s.Now) {
+	if cp.Status.Wave != nil && s.ControlPlane.Slot != model.SlotTaken && rolloutlimit.IsNeeded(cp, s) {
 		o.Wave = new(desired.Order(cp))
 	}
 }

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/internal/controlplane/rolloutlimit"
+	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
 )
@@ -14,7 +14,7 @@ func reportedSlot(cp *controlplanev1.RKE2ControlPlane) model.Slot {
 	if slices.ContainsFunc(cp.Status.Waits, func(w controlplanev1.Wait) bool { return w.Rule == plan.WaitForRolloutSlot }) {
 		return model.SlotQueued
 	}
-	if rolloutlimit.IsTaken(cp) {
+	if desired.HasSlot(cp) {
 		return model.SlotTaken
 	}
 	return model.SlotNotNeeded

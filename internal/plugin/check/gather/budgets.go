@@ -1,7 +1,6 @@
 package gather
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -125,7 +124,7 @@ func (r *reader) workerDrain(m *clusterv1.Machine) (check.Drain, error) {
 	if m.Spec.Version == r.Target.String() && desired.OtherVersion(m, "") == "" {
 		return check.NoDrain, nil
 	}
-	if version.ChangesMinor(cmp.Or(desired.OtherVersion(m, ""), m.Spec.Version), r.Target.String()) {
+	if version.ChangesMinor(desired.RunningVersion(m), r.Target.String()) {
 		return check.Drained, nil
 	}
 	groups, err := r.groups()
