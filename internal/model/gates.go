@@ -1,5 +1,71 @@
 package model
 
+import "time"
+
+// This file decides which gates a rollout has to pass. The manager and the model of package sim both fill their
+// Observations with these functions, so the explorer checks them.
+
+// HealthFacts are the facts, beside the Machines, from which the HealthPolicy follows.
+type HealthFacts struct {
+	// MinHealthy, MinHealthyBetweenServers and Timeout are the settings of spec.rollout. Nil means not set.
+	MinHealthy, Timeout      time.Duration
+	MinHealthyBetweenServers *time.Duration
+	// HasChecks is true if the spec has a health check that is not ignored.
+	HasChecks bool
+	// CrashLoop is true if a static pod of an up-to-date server has restarted CrashLoopRestarts times.
+	CrashLoop bool
+	// ChangeHasReachedServer is true if a server has another configuration than the others, or than before the present
+	// rollout slot was taken.
+	ChangeHasReachedServer bool
+}
+
+// CrashLoopRestarts is the number of restarts from which a container may be in a crash loop. Up to two restarts are
+// usual while a server starts, because programs end when they can't reach the API server.
+const CrashLoopRestarts = 3
+
+// HealthPolicyFor returns the health that the rollout of the Machines waits for.
+func (s *Observation) HealthPolicyFor(f HealthFacts) HealthPolicy {
+	policy := HealthPolicy{BeforeRelease: f.MinHealthy, Timeout: f.Timeout}
+	switch {
+	case f.MinHealthyBetweenServers != nil:
+		policy.BetweenServers = *f.MinHealthyBetweenServers
+	case f.HasChecks, f.CrashLoop:
+		policy.BetweenServers = f.MinHealthy
+	}
+	if s.HasOutdated() {
+		policy.Waived = !s.SpreadsChange()
+		policy.AfterChange = f.ChangeHasReachedServer
+	}
+	return policy
+}
+
+// SlotFacts are the facts, beside the Machines, from which the Slot follows.
+type SlotFacts struct {
+	// InQueue is the answer of the manager's queue, SlotNotNeeded if neither a limit nor waves apply.
+	InQueue Slot
+	// IsTaken is true if the control plane has the annotation of a rollout slot.
+	IsTaken bool
+	// HasChecks is true if the spec has a health check, even an ignored one.
+	HasChecks bool
+}
+
+// SlotFor returns the Slot of the control plane. Only a new change waits in the queue.
+//
+// A new change with health checks takes a slot even without a limit. After the last server, nothing else shows that a
+// rollout has taken place: the slot records that the checks are still due, and what a revert would return to.
+func (s *Observation) SlotFor(f SlotFacts) Slot {
+	switch {
+	case f.InQueue != SlotNotNeeded && s.SpreadsChange():
+		return f.InQueue
+	case f.IsTaken:
+		return SlotTaken
+	case f.HasChecks && s.SpreadsChange():
+		return SlotOffered
+	default:
+		return SlotNotNeeded
+	}
+}
+
 // HasOutdated reports whether a Machine differs from the spec.
 func (s *Observation) HasOutdated() bool {
 	for i := range s.Machines {

@@ -52,8 +52,6 @@ type Sample struct {
 }
 
 const (
-	// suspectRestarts restarts of one container without calmAfter between them may be a crash loop. A further one proves it.
-	suspectRestarts = 3
 	// calmAfter is the time without a restart after which the kubelet ends its back-off.
 	calmAfter = 10 * time.Minute
 	// cleanEnd is the last part of a soak time, in which not even noise is allowed. No busy cluster has a day without noise.
@@ -72,7 +70,8 @@ type Watch struct {
 	HealthyAt, SoakingSince time.Time
 	// Soaked is true if the control plane has been healthy for the soak time. Only a lasting problem ends that.
 	Soaked bool
-	// MayLoop and Loops are the suspicion and the proof of a crash loop.
+	// MayLoop is true if one container has restarted model.CrashLoopRestarts times without calmAfter between the restarts.
+	// Loops is true if a further restart has proven the crash loop.
 	MayLoop, Loops bool
 
 	// counts are the last known restarts, calm those after the last calm time, and restartedAt is when counts last rose.
@@ -125,9 +124,9 @@ func (w *Watch) seeRestarts(s *Sample) (hasRestarted bool) {
 		counts[container] = n
 		if rose := n > w.counts[container]; rose && !isFirst {
 			hasRestarted = true
-			w.Loops = w.Loops || w.counts[container]-w.calm[container] >= suspectRestarts
+			w.Loops = w.Loops || w.counts[container]-w.calm[container] >= model.CrashLoopRestarts
 		}
-		mayLoop = mayLoop || n-w.calm[container] >= suspectRestarts
+		mayLoop = mayLoop || n-w.calm[container] >= model.CrashLoopRestarts
 	}
 	if hasRestarted {
 		w.restartedAt = s.At

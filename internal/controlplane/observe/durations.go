@@ -52,10 +52,10 @@ func evidence(observed *model.Observation) map[string]*time.Duration {
 
 // durations sets how long states have lasted, measured with Drover's own clock.
 // Timestamps from other machines are never compared with that clock.
-func (o *Observer) durations(s *scope.Scope, observed *model.Observation, healthy string) {
+func (o *Observer) durations(s *scope.Scope, observed *model.Observation, healthy *healthyPeriod) {
 	ages, facts := map[string]*time.Duration{}, evidence(observed)
-	if healthy != "" {
-		facts[healthy] = &observed.HealthyFor
+	if healthy != nil {
+		facts["healthy "+healthy.restarts+" "+healthy.servers] = &observed.HealthyFor
 	}
 	if len(observed.FailingChecks) > 0 {
 		facts["checks fail"] = &observed.FailingFor

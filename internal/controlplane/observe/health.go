@@ -17,56 +17,75 @@ import (
 	"github.com/drover-project/drover/internal/workload/health"
 )
 
-// health adds the Health, except for its duration. The result names the state whose duration HealthyFor is, and is empty
-// unless everything is healthy. At rest, nothing is read.
-func (o *Observer) health(ctx context.Context, s *scope.Scope, w workloadView, observed *model.Observation, compared revert.Comparison) (state string) {
-	observed.Watched = o.Watched != nil && o.Watched(s.ControlPlane)
-	pending := slices.ContainsFunc(observed.Machines, func(m model.Machine) bool { return !m.UpToDate() })
-	if !pending && !observed.Watched && !desired.HasSlot(s.ControlPlane) {
-		return ""
+// healthReading is what one observation shows about the health of the servers and of the checked workloads. The zero
+// value means that nothing was read.
+type healthReading struct {
+	// health has no durations yet.
+	health model.Health
+	policy model.HealthPolicy
+	// period is nil unless all servers are undisturbed and all checks hold.
+	period *healthyPeriod
+}
+
+// healthyPeriod identifies a time of health without interruption: Health.HealthyFor grows while successive observations
+// have equal values. A container that restarts between two observations thereby begins a new period, although both
+// observations find it Ready.
+type healthyPeriod struct {
+	// restarts changes with each restart of a container, and servers as serverStates describes.
+	restarts, servers string
+}
+
+// health reads the health during a rollout, and while a later wave depends on it. An idle control plane costs no request.
+func (o *Observer) health(ctx context.Context, s *scope.Scope, w workloadView, observed model.Observation, compared revert.Comparison) healthReading {
+	watched := o.Watched != nil && o.Watched(s.ControlPlane)
+	if !observed.HasOutdated() && !watched && !desired.HasSlot(s.ControlPlane) {
+		return healthReading{}
 	}
-	var restarts health.Restarts
-	observed.FailingChecks, restarts = readChecks(ctx, s, w, observed)
-	crashes := false
+	facts := healthSettings(s.ControlPlane)
+	facts.ChangeHasReachedServer = compared.ChangeHasReachedServer
+	failing, restarts := readChecks(ctx, s, w, observed.Machines)
 	for _, m := range observed.Machines {
 		for _, pod := range w.pods[m.NodeName] {
 			own := health.RestartsOf(pod)
 			restarts = append(restarts, own...)
-			crashes = crashes || m.UpToDate() && own.InCrashLoop()
+			if m.UpToDate() && own.InCrashLoop() {
+				facts.CrashLoop = true
+			}
 		}
 	}
-	observed.LastRestart = restarts.Last()
-	if observed.Watched && len(restarts) > 0 {
-		observed.Restarts = restarts.Counts()
+	out := healthReading{
+		health: model.Health{Watched: watched, FailingChecks: failing, LastRestart: restarts.Last()},
+		policy: observed.HealthPolicyFor(facts),
 	}
-	observed.ControlPlane.HealthPolicy = healthPolicy(s.ControlPlane, crashes)
-	observed.ControlPlane.HealthPolicy.Waived = pending && !observed.SpreadsChange()
-	observed.ControlPlane.HealthPolicy.AfterChange = pending && compared.ChangeHasReachedServer
-	if len(observed.FailingChecks) > 0 || slices.ContainsFunc(observed.Machines, func(m model.Machine) bool { return !isUndisturbed(observed, &m) }) {
-		return ""
+	if watched && len(restarts) > 0 {
+		out.health.Restarts = restarts.Counts()
 	}
-	return "healthy " + restarts.Digest() + serverStates(s, w, observed.Machines)
+	isDisturbed := func(m model.Machine) bool { return !isUndisturbed(&observed, &m) }
+	if len(failing) == 0 && !slices.ContainsFunc(observed.Machines, isDisturbed) {
+		out.period = &healthyPeriod{restarts: restarts.Digest(), servers: serverStates(s, w, observed.Machines)}
+	}
+	return out
 }
 
-func healthPolicy(cp *controlplanev1.RKE2ControlPlane, crashes bool) model.HealthPolicy {
+// healthSettings returns the facts that come from the control plane.
+func healthSettings(cp *controlplanev1.RKE2ControlPlane) model.HealthFacts {
 	rollout := cp.Spec.Rollout
-	policy := model.HealthPolicy{BeforeRelease: rollout.MinHealthy(), Timeout: rollout.HealthCheckTimeout()}
+	facts := model.HealthFacts{MinHealthy: rollout.MinHealthy(), Timeout: rollout.HealthCheckTimeout(), HasChecks: len(healthChecks(cp)) > 0}
 	if seconds := rollout.MinHealthySecondsBetweenServers; seconds != nil {
-		policy.BetweenServers = time.Duration(*seconds) * time.Second
-	} else if crashes || len(healthChecks(cp)) > 0 {
-		policy.BetweenServers = policy.BeforeRelease
+		facts.MinHealthyBetweenServers = new(time.Duration(*seconds) * time.Second)
 	}
-	return policy
+	return facts
 }
 
-// healthChecks returns the checks that count.
+// healthChecks returns the checks of the spec that no annotation ignores.
 func healthChecks(cp *controlplanev1.RKE2ControlPlane) []controlplanev1.HealthCheck {
 	ignored := desired.ListedIn(cp, controlplanev1.IgnoredHealthChecksAnnotation)
 	return slices.DeleteFunc(slices.Clone(cp.Spec.Rollout.HealthChecks), func(c controlplanev1.HealthCheck) bool { return slices.Contains(ignored, c.Name) })
 }
 
-// readChecks reads nothing while a server is on its way, so that a slow check delays no repair.
-func readChecks(ctx context.Context, s *scope.Scope, w workloadView, observed *model.Observation) ([]model.FailingCheck, health.Restarts) {
+// readChecks returns the checks that are not known to hold, and the restarts in their pods. While a server joins, leaves
+// or restarts, all checks count as failing and none is read, so that a slow check delays no repair.
+func readChecks(ctx context.Context, s *scope.Scope, w workloadView, machines []model.Machine) ([]model.FailingCheck, health.Restarts) {
 	checks := healthChecks(s.ControlPlane)
 	var unread string
 	switch {
@@ -74,7 +93,7 @@ func readChecks(ctx context.Context, s *scope.Scope, w workloadView, observed *m
 		return nil, nil
 	case w.session == nil:
 		unread = "the workload cluster can't be read: " + w.problem
-	case slices.ContainsFunc(observed.Machines, isInTransit):
+	case slices.ContainsFunc(machines, isInTransit):
 		unread = "the check is not read while a server joins, leaves or restarts"
 	default:
 		return health.Read(ctx, w.session.Workload.Client(), checks)

@@ -128,7 +128,7 @@ func TestARolloutWithChecksHasASlotWithoutALimit(t *testing.T) {
 	p.ControlPlane.Spec.Version = "v1.36.4+rke2r1"
 	g.Expect(observed().Slot).To(Equal(model.SlotNotNeeded))
 	checkShop(p.ControlPlane)
-	g.Expect(observed()).To(And(HaveField("Place", model.SlotOffered), HaveField("HealthPolicy", model.HealthPolicy{
+	g.Expect(observed()).To(And(HaveField("Slot", model.SlotOffered), HaveField("HealthPolicy", model.HealthPolicy{
 		BeforeRelease: time.Minute, BetweenServers: time.Minute, Timeout: 5 * time.Minute,
 	})))
 
@@ -136,7 +136,7 @@ func TestARolloutWithChecksHasASlotWithoutALimit(t *testing.T) {
 	metav1.SetMetaDataAnnotation(&p.ControlPlane.ObjectMeta, controlplanev1.RolloutEndedAtAnnotation, time.Now().Format(time.RFC3339))
 	p.complete()
 	p.ControlPlane.Spec.Version = clustertest.Version
-	g.Expect(observed()).To(And(HaveField("Place", model.SlotNotNeeded), HaveField("HealthPolicy.Waived", true)), "the revert of the only server")
+	g.Expect(observed()).To(And(HaveField("Slot", model.SlotNotNeeded), HaveField("HealthPolicy.Waived", true)), "the revert of the only server")
 }
 
 func TestIrreversibleReleases(t *testing.T) {

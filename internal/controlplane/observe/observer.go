@@ -119,10 +119,12 @@ func (o *Observer) Observe(ctx context.Context, s *scope.Scope) (model.Observati
 	observed.Rotation = o.rotation(ctx, s)
 	observed.RolloutSnapshot = o.rolloutSnapshot(ctx, s, observed.Machines)
 	observed.PendingChart = pendingChart(ctx, s, w, &observed)
-	healthy := o.health(ctx, s, w, &observed, compared)
+	reading := o.health(ctx, s, w, observed, compared)
+	observed.Health = reading.health
+	observed.ControlPlane.HealthPolicy = reading.policy
 	observed.Now = o.Now()
 	o.schedule(s, &observed)
-	o.durations(s, &observed, healthy)
+	o.durations(s, &observed, reading.period)
 	o.slowJoins(ctx, s, &observed)
 	switch {
 	case s.Operation.Is(record.Restores):

@@ -9,15 +9,9 @@ import (
 	"k8s.io/utils/ptr"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/plan"
 )
-
-// IsNeeded reports whether the pending rollout falls under the limit.
-func IsNeeded(cp *controlplanev1.RKE2ControlPlane, observed *model.Observation) bool {
-	return !desired.IsUnlimited(cp) && observed.SpreadsChange()
-}
 
 // UseOf returns what a control plane does after a decision.
 func UseOf(o model.Observation, d model.Decision) Use {

@@ -9,7 +9,6 @@ import (
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/internal/controlplane/rolloutlimit"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
 	"github.com/drover-project/drover/internal/model"
@@ -78,7 +77,8 @@ func (o *Outlook) addGates(v *Seen) {
 	if slices.ContainsFunc(s.Machines, func(m model.Machine) bool { return !m.UpToDate() }) {
 		o.Hold = s.ControlPlane.RolloutHeld
 	}
-	if cp.Status.Wave != nil && s.ControlPlane.Slot != model.SlotTaken && rolloutlimit.IsNeeded(cp, s) {
+	isInWave := cp.Status.Wave != nil && !desired.IsUnlimited(cp)
+	if isInWave && s.ControlPlane.Slot != model.SlotTaken && s.SpreadsChange() {
 		o.Wave = new(desired.Order(cp))
 	}
 }

@@ -104,7 +104,7 @@ func (w *World) carryOut(c Choice, on, to int) outcome {
 	case SetNodeRef:
 		return outcome{done: true} // in the model, the step NodeRefSet stands for both writers
 	case TakeSlot, ReleaseSlot:
-		w.Schedule.SlotOffered, w.Schedule.SlotTaken = false, c.Verb == TakeSlot && w.Schedule.Limited // a replay has no limit
+		w.Schedule.SlotOffered, w.Schedule.SlotTaken = false, c.Verb == TakeSlot && w.Schedule.hasSlots()
 		return outcome{done: true}
 	case AdvanceRotation, CallSupervisor, RestartWorker, RefuseRotation, CompleteRotation:
 		return w.rotate(c, on)

@@ -21,19 +21,25 @@ const (
 
 	ungated = "I38: a rollout goes on, or releases its slot, before the health is proven"
 	// RevertWaits is a breach of I38.
-	RevertWaits  = "I38: a revert waits for a health check"
-	irreversible = "I39: a repair brings a release that can't be reverted"
+	RevertWaits = "I38: a revert waits for a health check"
+	// ChecksForgotten is a breach of I38.
+	ChecksForgotten = "I38: a rollout with health checks begins without a slot, so that nothing waits for the checks at its end"
+	irreversible    = "I39: a repair brings a release that can't be reverted"
 )
 
 var failingCheck = []model.FailingCheck{{Name: "shop", Problem: "Deployment shop/web has 0 of 2 pods available"}}
 
-// addHealth adds the Gates to an Observation.
+// addHealth adds the Gates to an Observation that has its Machines.
 func (v *View) addHealth(s *model.Observation) {
 	g := v.Schedule.Gates
 	if !g.Enabled {
 		return
 	}
-	s.ControlPlane.HealthPolicy = model.HealthPolicy{BeforeRelease: minHealthy, BetweenServers: minHealthy, Timeout: longAgo, Waived: v.onlyReverts()}
+	s.ControlPlane.HealthPolicy = s.HealthPolicyFor(model.HealthFacts{MinHealthy: minHealthy, Timeout: longAgo, HasChecks: true})
+	// Under a limit, the model is harsher than the manager: even a revert may find no free slot.
+	if !v.Schedule.Limited {
+		s.ControlPlane.Slot = s.SlotFor(model.SlotFacts{IsTaken: v.Schedule.SlotTaken, HasChecks: true})
+	}
 	if g.Failing {
 		s.FailingChecks = failingCheck
 	}
@@ -75,7 +81,8 @@ func (w *World) normalizeGates() {
 	}
 }
 
-// onlyReverts reports whether servers are outdated only because the spec was set back.
+// onlyReverts reports whether servers are outdated only because the spec was set back. Only the invariants ask, so that
+// a mistake in model.HealthPolicy.Waived shows.
 func (v *View) onlyReverts() bool {
 	return v.hasServer(func(s VisibleServer) bool { return s.Outdated }) &&
 		!v.hasServer(func(s VisibleServer) bool { return s.Outdated && !s.Superseded })
@@ -92,6 +99,9 @@ func (v *View) gatesBreach(verb Verb) string {
 	g := v.Schedule.Gates
 	if !g.Enabled || (verb != ReleaseSlot && v.onlyReverts()) {
 		return ""
+	}
+	if !v.Schedule.Limited && !v.Schedule.SlotTaken && verb != TakeSlot {
+		return ChecksForgotten
 	}
 	isFirst := !v.hasServer(func(s VisibleServer) bool { return !s.Outdated })
 	needsProof := verb == ReleaseSlot || (verb != TakeSlot && !isFirst)

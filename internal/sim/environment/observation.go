@@ -177,6 +177,7 @@ var phases = [...]model.Phase{
 // addresses.
 var (
 	outdatedVersion = []string{"version"}
+	versionPart     = []model.Part{model.PartVersion}
 	failedCheck     = &model.RemediationRequest{Since: Now, Why: "Node not Ready"}
 	failedScheduler = map[string]model.Fact[bool]{"kube-scheduler": {Known: true, Reason: "the pod is not ready", At: Now}}
 	foreignHook     = []model.Hook{{Name: "backup", Owner: "example"}}
@@ -205,6 +206,7 @@ func (v *View) machine(m *model.Machine, i int, n *Names, node string) {
 	m.MemberForgotten = s.Forgotten && !v.WorkloadUnknown && !v.EtcdUnknown
 	if s.Outdated || v.VersionLowered {
 		m.Outdated = outdatedVersion
+		m.OutdatedParts = versionPart
 	}
 	m.Irreversible = v.isIrreversible(s)
 	m.Superseded, m.DrainSkipped, m.RestartDue = s.Superseded, s.DrainSkipped, s.RestartDue

@@ -49,6 +49,9 @@ func (t Schedule) closedWindow() *model.ClosedWindow {
 	return nil
 }
 
+// hasSlots reports whether a slot can be taken. A replay has neither a limit nor health checks.
+func (t Schedule) hasSlots() bool { return t.Limited || t.Gates.Enabled }
+
 func (t Schedule) lacking() bool { return t.WindowClosed || (t.Limited && !t.SlotTaken) }
 
 // scheduleSteps lets windows open and close, and lets other control planes release and take places, without a limit.

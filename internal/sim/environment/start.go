@@ -26,6 +26,8 @@ type Start struct {
 	Limited bool
 	// Gated means that a rollout has health checks and a minimum time of health. Such a rollout always has a place.
 	Gated bool
+	// WithoutLimit means that a Gated rollout gets its slot without a queue.
+	WithoutLimit bool
 	// RotationFollows means that the Rotation follows the maintenance windows.
 	RotationFollows bool
 	// InPlace is the mode of changes in place, MinorChange as in a World.
@@ -43,7 +45,7 @@ type Start struct {
 // Worlds returns the Worlds at the beginning of a run.
 func (o Start) Worlds() []World {
 	w := World{Replicas: uint8(o.Servers), Surge: uint8(o.Surge), ClientPorts: o.ClientPorts, External: o.External, Inaccessible: o.Inaccessible, FaultsLeft: o.Budget}
-	w.InPlace, w.MinorChange, w.Schedule.Limited = o.InPlace, o.MinorChange, o.Limited || o.Gated
+	w.InPlace, w.MinorChange, w.Schedule.Limited = o.InPlace, o.MinorChange, o.Limited || (o.Gated && !o.WithoutLimit)
 	w.Schedule.Gates.Enabled, w.Schedule.RotationFollows = o.Gated, o.RotationFollows
 	w.Rotation, w.Endpoint = o.Rotation, o.Endpoint
 	if o.SnapshotBefore {

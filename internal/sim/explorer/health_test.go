@@ -34,6 +34,18 @@ func TestHealthChecks(t *testing.T) {
 	}
 }
 
+func withoutLimit(o Options) Options {
+	o.Gated, o.Limited, o.WithoutLimit = true, false, true
+	return o
+}
+
+func TestHealthChecksWithoutALimit(t *testing.T) {
+	for _, o := range GateFaults(1, 1) {
+		mustHold(t, withoutLimit(o))
+	}
+	mustHold(t, withoutLimit(badChangeAtRest(3)))
+}
+
 func TestRepairsBesideAMinorUpgrade(t *testing.T) {
 	for _, fault := range []environment.Fault{environment.HostFailure, environment.ComponentFailure} {
 		mustHold(t, withSchedule(minorChange(inPlace(3, environment.Prefer, fault))))
@@ -73,6 +85,10 @@ func TestMistakesWithHealthAreFound(t *testing.T) {
 		{
 			name: "a revert waits for the checks", run: gated(inPlace(3, environment.Prefer, environment.BadChange)), breach: environment.RevertWaits,
 			decide: misled(func(s *model.Observation) { s.ControlPlane.HealthPolicy.Waived = false }),
+		},
+		{
+			name: "no slot without a limit", run: withoutLimit(inPlace(1, environment.Prefer)), breach: environment.ChecksForgotten,
+			decide: misled(func(s *model.Observation) { s.ControlPlane.Slot = model.SlotNotNeeded }),
 		},
 		{
 			name: "an unhealthy server gets the minor version", run: withSchedule(minorChange(inPlace(1, environment.Prefer, environment.ComponentFailure))), breach: "I39",

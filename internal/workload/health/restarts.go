@@ -8,6 +8,8 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/drover-project/drover/internal/model"
 )
 
 // Restarts are containers that have restarted.
@@ -43,10 +45,9 @@ func RestartsOf(pod *corev1.Pod) Restarts {
 	return out
 }
 
-// InCrashLoop reports whether a container is under suspicion. Up to two restarts are usual while a server starts, because
-// programs end when they can't reach the API server.
+// InCrashLoop reports whether a container has restarted so often that it may be in a crash loop.
 func (r Restarts) InCrashLoop() bool {
-	return slices.ContainsFunc(r, func(restart Restart) bool { return restart.Count >= 3 })
+	return slices.ContainsFunc(r, func(restart Restart) bool { return restart.Count >= model.CrashLoopRestarts })
 }
 
 // Counts returns the number of restarts of each container.
