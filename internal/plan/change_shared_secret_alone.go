@@ -104,7 +104,7 @@ func (v *view) nextToCall(last int, only bool) *model.Machine {
 		last++
 	}
 	for i := range v.machines {
-		if m := v.machines[(last+i)%len(v.machines)]; !m.Paused && v.isHealthy(m) {
+		if m := v.machines[(last+i)%len(v.machines)]; !m.Paused && v.IsHealthy(m) {
 			return m
 		}
 		if only {

@@ -37,7 +37,7 @@ func (v *view) outcomeOf(m *model.Machine) (model.Outcome, bool) {
 	switch c.State {
 	case model.ChangeSucceeded, model.ChangeFailed:
 		_, listed := v.MemberOf(m.Name)
-		healthy := v.isHealthy(m) && (listed || !v.ControlPlane.HasMembers())
+		healthy := v.IsHealthy(m) && (listed || !v.ControlPlane.HasMembers())
 		stillNeeded := c.Desired && !m.Deleting
 		if stillNeeded && c.State == model.ChangeFailed && v.restartOf(m).cause == forRotation {
 			// Health does not prove that the server has the new key, so the restart is repeated.

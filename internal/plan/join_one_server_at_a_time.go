@@ -49,22 +49,11 @@ var joinOneServerAtATime = Rule{
 // joining returns the first staying Machine that is not yet a full server.
 func (v *view) joining() (*model.Machine, bool) {
 	for _, m := range v.staying {
-		if !v.joined(m) && !v.hasLeft(m) {
+		if !v.joined(m) && !v.HasLeft(m) {
 			return m, true
 		}
 	}
 	return nil, false
-}
-
-// hasLeft reports whether RKE2 has removed the member of a staying server, usually
-// because a user deleted the Node. Such a server does not join again.
-func (v *view) hasLeft(m *model.Machine) bool {
-	if !v.hasNoMember(m) || !m.Node.Known || m.MemberForgotten {
-		return false
-	}
-	// A Node that does not report may remain from a former Machine with the same provider ID.
-	askedToLeave := m.Node.Value.RemovalRequested && m.NodeReady()
-	return !m.Node.Value.Exists || askedToLeave || m.UnhealthyFor >= model.JoinTime
 }
 
 // joiningWait says what a joining Machine waits for. A step of the join that takes

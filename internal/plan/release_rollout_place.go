@@ -47,7 +47,7 @@ func (v *view) isSteady() bool {
 		return false
 	}
 	return !slices.ContainsFunc(v.machines, func(m *model.Machine) bool {
-		return isToLeave(m) || !v.joined(m) || !v.isHealthy(m)
+		return isToLeave(m) || !v.joined(m) || !v.IsHealthy(m)
 	})
 }
 

@@ -47,7 +47,7 @@ func (v *view) isLastHealthy(m *model.Machine) bool {
 	if member, listed := v.MemberOf(m.Name); v.IsUnhealthy(m) || (listed && !member.Healthy()) {
 		return servesAPI(m) && !slices.ContainsFunc(v.machines, func(other *model.Machine) bool { return other != m && v.joined(other) && servesAPI(other) })
 	}
-	return !slices.ContainsFunc(v.staying, v.isHealthy) && v.remainingAfter(m, v.isHealthy) < max(1, v.votersToKeep())
+	return !slices.ContainsFunc(v.staying, v.IsHealthy) && v.remainingAfter(m, v.IsHealthy) < max(1, v.votersToKeep())
 }
 
 // servesAPI reports whether the API server of a server works. A kubelet reports only

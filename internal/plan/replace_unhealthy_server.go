@@ -228,7 +228,7 @@ func (v *view) leaverWaitsFor(m *model.Machine) bool {
 // worseServer returns the wait for another server that stays and is unhealthy while
 // m, although marked, is not.
 func (v *view) worseServer(m *model.Machine) (model.Wait, bool) {
-	if _, unhealthy := v.unhealthyWait(m); unhealthy {
+	if !v.IsHealthy(m) {
 		return model.Wait{}, false
 	}
 	for _, other := range v.staying {

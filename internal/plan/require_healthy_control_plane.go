@@ -31,7 +31,7 @@ var requireHealthyControlPlane = Rule{
 		}
 		changes := !v.nothingToChange() || v.allowed.worksOn == forRotation
 		for _, m := range v.staying {
-			if !changes && !v.hasLeft(m) {
+			if !changes && !v.HasLeft(m) {
 				continue
 			}
 			if w, unhealthy := v.unhealthyWait(m); unhealthy && !v.needsNoRepair(m) {
@@ -63,33 +63,26 @@ func (v *view) nothingToChange() bool {
 	return len(v.staying) == v.ControlPlane.Replicas && len(v.outdated()) == 0
 }
 
-// isHealthy reports whether nothing is known to be wrong with a server whose Node was read.
-func (v *view) isHealthy(m *model.Machine) bool {
-	_, unhealthy := v.unhealthyWait(m)
-	return !unhealthy
-}
-
-// unhealthyWait says what is wrong with a server.
+// unhealthyWait says what is wrong with a server. The second result is false if the server is healthy.
 func (v *view) unhealthyWait(m *model.Machine) (model.Wait, bool) {
-	if m.InheritedNode != "" {
+	switch v.ProblemOf(m) {
+	case model.NoProblem:
+		return model.Wait{}, false
+	case model.HasInheritedNode:
 		return v.inheritedWait(m), true
-	}
-	if v.hasLeft(m) {
+	case model.HasLeftEtcd:
 		return leftWait(m), true
-	}
-	if member, ok := v.MemberOf(m.Name); ok && !member.Healthy() {
+	case model.MemberNotHealthy:
+		member, _ := v.MemberOf(m.Name)
 		trouble, _ := member.UnhealthyReason()
 		return v.waitForServer(m, "etcd member %s of Machine %s is not healthy: the member %s", member.Label(), m.Name, trouble), true
-	}
-	for _, name := range slices.Sorted(maps.Keys(m.Components)) {
-		if c := m.Components[name]; !c.Known || !c.Value {
-			return v.waitForServer(m, "%s of Machine %s is not healthy: %s", name, m.Name, c.Reason), true
-		}
-	}
-	if v.IsNotReady(m) {
+	case model.ComponentNotHealthy:
+		names := slices.Sorted(maps.Keys(m.Components))
+		name := names[slices.IndexFunc(names, func(name string) bool { return !m.Components[name].Known || !m.Components[name].Value })]
+		return v.waitForServer(m, "%s of Machine %s is not healthy: %s", name, m.Name, m.Components[name].Reason), true
+	default:
 		return v.waitForServer(m, "Node %s of Machine %s is not Ready", m.NodeName, m.Name), true
 	}
-	return model.Wait{}, false
 }
 
 func leftWait(m *model.Machine) model.Wait {

@@ -24,7 +24,7 @@ func (v *view) isUndesired(m *model.Machine) bool {
 // mayNeedSurge reports whether one more server than desired may be the replacement of m.
 func (v *view) mayNeedSurge(m *model.Machine) bool {
 	mayBeReplaced := !m.UpToDate() && v.ControlPlane.InPlace != model.InPlaceRequire
-	return mayBeReplaced && (!v.allowsInPlace(m) || !v.isHealthy(m))
+	return mayBeReplaced && (!v.allowsInPlace(m) || !v.IsHealthy(m))
 }
 
 // needNotJoin reports whether a joining server is deleted instead of awaited. Its

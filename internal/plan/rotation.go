@@ -16,7 +16,7 @@ func (v *view) inStep(step model.RotationStep) bool {
 func (v *view) isLost(m *model.Machine) bool {
 	_, failed := v.HasFailed(m)
 	removed := m.Deleting && v.ControlPlane.HasMembers() && v.hasNoMember(m)
-	outOfEtcd := removed || v.hasLeft(m)
+	outOfEtcd := removed || v.HasLeft(m)
 	staysUnreachable := m.UnreachableFor >= model.FailureAfter && !m.MayBeDownForRestart()
 	return failed || outOfEtcd || staysUnreachable
 }
@@ -86,7 +86,7 @@ func (v *view) unsettled() (model.Wait, bool) {
 			return waitFor(m, "is being deleted, or is marked as unhealthy", "wait until the server is replaced or healthy")
 		case m.Restarting():
 			return waitFor(m, "restarts for a change", "wait until the change has ended")
-		case !v.joined(m) && !v.hasLeft(m):
+		case !v.joined(m) && !v.HasLeft(m):
 			return waitFor(m, "is not known to be a full server", "wait until the server has joined, and responds")
 		}
 		if w, unhealthy := v.unhealthyWait(m); unhealthy {
@@ -142,7 +142,7 @@ func (v *view) onlyOutageHelps(restarts *model.Machine) bool {
 		}
 	}
 	return !slices.ContainsFunc(v.machines, func(m *model.Machine) bool {
-		if m == restarts || v.isHealthy(m) {
+		if m == restarts || v.IsHealthy(m) {
 			return false
 		}
 		mayRegainVote := !v.isLost(m) && !v.votes(m)

@@ -47,7 +47,7 @@ var waitForRestartedServer = Rule{
 				Because(model.CauseFailing, model.RemedyCorrectBlocker))
 		case c.State == model.ChangeReverted:
 			return wait(v.changeWait(m, fmt.Sprintf("the host of Machine %s has reverted the change%s", m.Name, hostSays(m)), "wait until the server is back"))
-		case c.State == model.ChangeFailed && v.isHealthy(m):
+		case c.State == model.ChangeFailed && v.IsHealthy(m):
 			return wait(forOperator(v.changeWait(m, fmt.Sprintf("the host of Machine %s has reported the change as failed, and has not found RKE2 healthy since%s", m.Name, hostSays(m)),
 				"Drover asks the host again every minute; repair what the message names, correct the spec, or repeat the restart (docs/operate/in-place-fails.md)"),
 				model.CauseFailed, model.RemedyRepairServer, model.RemedyChangeSpec))

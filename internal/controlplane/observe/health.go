@@ -60,7 +60,7 @@ func (o *Observer) health(ctx context.Context, s *scope.Scope, w workloadView, o
 	if watched && len(restarts) > 0 {
 		out.health.Restarts = restarts.Counts()
 	}
-	isDisturbed := func(m model.Machine) bool { return !isUndisturbed(&observed, &m) }
+	isDisturbed := func(m model.Machine) bool { return !observed.IsUndisturbed(&m) }
 	if len(failing) == 0 && !slices.ContainsFunc(observed.Machines, isDisturbed) {
 		out.period = &healthyPeriod{restarts: restarts.Digest(), servers: serverStates(s, w, observed.Machines)}
 	}
@@ -93,7 +93,7 @@ func readChecks(ctx context.Context, s *scope.Scope, w workloadView, machines []
 		return nil, nil
 	case w.session == nil:
 		unread = "the workload cluster can't be read: " + w.problem
-	case slices.ContainsFunc(machines, isInTransit):
+	case slices.ContainsFunc(machines, model.Machine.IsInTransit):
 		unread = "the check is not read while a server joins, leaves or restarts"
 	default:
 		return health.Read(ctx, w.session.Workload.Client(), checks)
@@ -103,26 +103,6 @@ func readChecks(ctx context.Context, s *scope.Scope, w workloadView, machines []
 		failing[i] = model.FailingCheck{Name: c.Name, Problem: unread}
 	}
 	return failing, nil
-}
-
-// isInTransit leaves out a paused Machine, beside which a rollout goes on.
-func isInTransit(m model.Machine) bool {
-	return !m.Paused && (m.Deleting || m.NodeName == "" || m.Restarting())
-}
-
-// isUndisturbed reports whether a server is known to work, or is a paused Machine that is being deleted.
-func isUndisturbed(observed *model.Observation, m *model.Machine) bool {
-	if m.Paused && m.Deleting {
-		return true
-	}
-	for _, c := range m.Components {
-		if !c.Known {
-			return false
-		}
-	}
-	member, _ := observed.MemberOf(m.Name)
-	hasVote := member.HealthyVoter() || !observed.ControlPlane.HasMembers()
-	return hasVote && m.Node.Known && !isInTransit(*m) && !observed.IsUnhealthy(m)
 }
 
 // serverStates returns a text that differs if a server was replaced, restarted or not ready since the last observation.
