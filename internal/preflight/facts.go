@@ -9,7 +9,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/util/intstr"
-	"k8s.io/apimachinery/pkg/util/validation/field"
 	"k8s.io/utils/ptr"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/cluster-api/util/annotations"
@@ -80,8 +79,8 @@ func isUpdating(m *clusterv1.Machine) bool {
 
 // isWindowClosed is also true for an invalid window, which keeps workers waiting too.
 func (r *Reconciler) isWindowClosed(cp *controlplanev1.RKE2ControlPlane) bool {
-	calendar, errs := window.Parse(field.NewPath("spec", "rollout", "windows"), cp.Spec.Rollout.Windows)
-	return len(errs) > 0 || !calendar.NextOpening(r.Now()).IsZero()
+	next, err := window.ClosedUntil(cp.Spec.Rollout.Windows, r.Now())
+	return err != nil || !next.IsZero()
 }
 
 // ownersOf returns nil twice if an owner is missing. The label with the name of the MachineSet is not used, because a

@@ -1,8 +1,6 @@
 package observe
 
 import (
-	"k8s.io/apimachinery/pkg/util/validation/field"
-
 	"github.com/drover-project/drover/internal/input/window"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
@@ -13,9 +11,9 @@ import (
 func (o *Observer) schedule(s *scope.Scope, observed *model.Observation) {
 	cp, out := s.ControlPlane, &observed.ControlPlane
 	// A window that can't be read holds rollouts, as other errors of the spec do.
-	if calendar, errs := window.Parse(field.NewPath("spec", "rollout", "windows"), cp.Spec.Rollout.Windows); len(errs) > 0 {
-		out.Problems = append(out.Problems, errs[0].Error())
-	} else if next := calendar.NextOpening(observed.Now); !next.IsZero() {
+	if next, err := window.ClosedUntil(cp.Spec.Rollout.Windows, observed.Now); err != nil {
+		out.Problems = append(out.Problems, err.Error())
+	} else if !next.IsZero() {
 		out.ClosedWindow = &model.ClosedWindow{OpensAt: next.UTC(), Opening: window.Describe(next)}
 	}
 	facts := model.SlotFacts{IsTaken: desired.HasSlot(cp), HasChecks: len(cp.Spec.Rollout.HealthChecks) > 0}

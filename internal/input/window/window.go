@@ -60,6 +60,16 @@ func Parse(path *field.Path, windows []controlplanev1.MaintenanceWindow) (Calend
 	return out, errs
 }
 
+// ClosedUntil returns the NextOpening of spec.rollout.windows, zero while a window is open. The error names the first
+// invalid field. An invalid window never opens.
+func ClosedUntil(windows []controlplanev1.MaintenanceWindow, now time.Time) (time.Time, error) {
+	calendar, errs := Parse(field.NewPath("spec", "rollout", "windows"), windows)
+	if len(errs) > 0 {
+		return time.Time{}, errs[0]
+	}
+	return calendar.NextOpening(now), nil
+}
+
 // NextOpening returns when the next window opens, in the time zone of that window. The result is zero if a window is
 // open now.
 func (c Calendar) NextOpening(now time.Time) time.Time {

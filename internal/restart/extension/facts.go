@@ -8,7 +8,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/util/validation/field"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/cluster-api/util/annotations"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -191,11 +190,11 @@ func (d *deployment) closedWindow(now time.Time) string {
 	if !rollout.InPlace.WorkersFollowWindows {
 		return ""
 	}
-	calendar, errs := window.Parse(field.NewPath("spec", "rollout", "windows"), rollout.Windows)
-	if len(errs) > 0 {
-		return fmt.Sprintf("RKE2ControlPlane %s: %v", d.controlPlane.Name, errs[0])
+	next, err := window.ClosedUntil(rollout.Windows, now)
+	if err != nil {
+		return fmt.Sprintf("RKE2ControlPlane %s: %v", d.controlPlane.Name, err)
 	}
-	if next := calendar.NextOpening(now); !next.IsZero() {
+	if !next.IsZero() {
 		return "the worker waits for the next maintenance window, which opens on " + window.Describe(next)
 	}
 	return ""
