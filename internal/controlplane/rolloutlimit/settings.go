@@ -8,9 +8,6 @@ import (
 	"maps"
 	"reflect"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
-
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/scope"
@@ -74,7 +71,7 @@ func ChangeOf(cp *controlplanev1.RKE2ControlPlane) string {
 // cluster and each rollback has its own name.
 func recordedSettings(s *scope.Scope, last *wave.SettingsRecord) wave.Settings {
 	out := specSettings(s.ControlPlane)
-	if name := out[templateField]; !isInTopology(s) {
+	if name := out[templateField]; !desired.IsInTopology(s.ControlPlane) {
 		out[templateNameField] = name
 		if _, known := last.Fields[templateNameField]; !known && last.Fields != nil { // the record of an earlier release
 			last.Fields = maps.Clone(last.Fields)
@@ -110,12 +107,8 @@ func runningSettings(s *scope.Scope, machines []model.Machine) wave.Settings {
 			}
 		}
 	}
-	if out[templateField] != "" && !isInTopology(s) {
+	if out[templateField] != "" && !desired.IsInTopology(s.ControlPlane) {
 		out[templateNameField] = previous
 	}
 	return out
-}
-
-func isInTopology(s *scope.Scope) bool {
-	return metav1.HasLabel(s.ControlPlane.ObjectMeta, clusterv1.ClusterTopologyOwnedLabel)
 }

@@ -19,9 +19,14 @@ import (
 // maxTemplateRecord leaves room for other annotations, which share 256 KiB.
 const maxTemplateRecord = 64 << 10
 
+// IsInTopology reports whether the topology of a Cluster owns the control plane.
+func IsInTopology(cp *controlplanev1.RKE2ControlPlane) bool {
+	return metav1.HasLabel(cp.ObjectMeta, clusterv1.ClusterTopologyOwnedLabel)
+}
+
 // RecordTemplate adds the record of its template to the infrastructure machine of a topology, unless the template is too large.
 func RecordTemplate(cp *controlplanev1.RKE2ControlPlane, infra, template *unstructured.Unstructured) {
-	if !metav1.HasLabel(cp.ObjectMeta, clusterv1.ClusterTopologyOwnedLabel) {
+	if !IsInTopology(cp) {
 		return
 	}
 	record := mustJSON(map[string]any{"apiVersion": template.GetAPIVersion(), "kind": template.GetKind(), "spec": template.Object["spec"]})
