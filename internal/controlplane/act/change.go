@@ -57,9 +57,10 @@ func (a *Actor) change(ctx context.Context, s *scope.Scope, action model.Action)
 		err = a.Changer.Prepare(ctx, subject, from, to)
 	case model.AnnounceRestart:
 		subject = restart.Server(s, act.Machine)
-		subject.Previous = revert.Previous(s, act.Machine, a.Now())
 		if prepared, _ := restart.RecordOf(subject.Machine); prepared.OnlyRestart {
 			subject.Previous = revert.PreviousOfNew(s, act.Machine, a.Now())
+		} else {
+			subject.Previous = revert.Previous(s, act.Machine, a.Now())
 		}
 		err = a.Changer.Announce(ctx, subject)
 	case model.DrainNode:
