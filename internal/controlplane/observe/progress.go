@@ -14,6 +14,8 @@ type progress struct {
 	mu sync.Mutex
 	// clusters are by UID. A cluster is forgotten after a gap.
 	clusters map[string]*rollouts
+	// sweptAt is when forgotten clusters were last removed.
+	sweptAt time.Time
 }
 
 // rollouts is what is known about one cluster.
@@ -39,12 +41,7 @@ func (p *progress) follow(cluster string, observed *model.Observation) {
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	maps.DeleteFunc(p.clusters, func(_ string, r *rollouts) bool { return observed.Now.Sub(r.seenAt) > maxGap })
-	r := p.clusters[cluster]
-	if r == nil {
-		r = &rollouts{objects: map[string]advance{}}
-		p.clusters[cluster] = r
-	}
+	r := p.of(cluster, observed.Now)
 	progressed := false
 	for i := range observed.FailingChecks {
 		progressed = r.see(&observed.FailingChecks[i], observed.Now, observed.ControlPlane.HealthPolicy.Timeout) || progressed
@@ -60,6 +57,22 @@ func (p *progress) follow(cluster string, observed *model.Observation) {
 	if observed.ProgressedAt = r.progressedAt; !r.progressedAt.IsZero() {
 		observed.FailingFor = min(observed.FailingFor, observed.Now.Sub(r.progressedAt))
 	}
+}
+
+// of returns what is known about a cluster, which is nothing after a gap. The other clusters are visited at most once
+// in maxGap, because all observations share the lock.
+func (p *progress) of(cluster string, now time.Time) *rollouts {
+	isForgotten := func(_ string, r *rollouts) bool { return now.Sub(r.seenAt) > maxGap }
+	if now.Sub(p.sweptAt) > maxGap {
+		maps.DeleteFunc(p.clusters, isForgotten)
+		p.sweptAt = now
+	}
+	r := p.clusters[cluster]
+	if r == nil || isForgotten(cluster, r) {
+		r = &rollouts{objects: map[string]advance{}}
+		p.clusters[cluster] = r
+	}
+	return r
 }
 
 // see reports whether a rollout of a check has begun or advanced, and marks a check that is stuck.
