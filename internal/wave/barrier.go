@@ -78,10 +78,7 @@ func (b Barrier) Patience() time.Duration { return 12*time.Hour + 3*b.Soak }
 // Judge returns the Result of each Member.
 func (b Barrier) Judge(members []Member, now time.Time) []Result {
 	out, peers := make([]Result, len(members)), make([]*peer, len(members))
-	e := &earlier{
-		Barrier: b, now: now, byName: map[string]*peer{}, holding: map[Reason]*peer{}, versions: map[string]*peer{},
-		rejected: map[string]*peer{}, dropped: map[setting]*peer{}, latest: map[setting]*peer{},
-	}
+	e := newEarlier(b, members, now)
 	for i := range members {
 		peers[i] = &peer{Member: &members[i], result: &out[i]}
 	}

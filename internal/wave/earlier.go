@@ -32,10 +32,27 @@ type earlier struct {
 	first, onTrial *peer
 	// soakedAt is the last progress.
 	soakedAt time.Time
-	gaps     []*peer
+	// oldestWait is the earliest ChangedAt of the Members that may be held.
+	oldestWait time.Time
+	// gaps are the peers that have missed a spec which may belong to the change of such a Member.
+	gaps []*peer
 	// Each has the peer that was the last to get a value that it has rejected, to drop a value, or to get a value that it may soak.
 	rejected        map[string]*peer
 	dropped, latest map[setting]*peer
+}
+
+// newEarlier returns the summary of no wave.
+func newEarlier(b Barrier, members []Member, now time.Time) *earlier {
+	e := &earlier{
+		Barrier: b, now: now, oldestWait: now, byName: map[string]*peer{}, holding: map[Reason]*peer{}, versions: map[string]*peer{},
+		rejected: map[string]*peer{}, dropped: map[setting]*peer{}, latest: map[setting]*peer{},
+	}
+	for i := range members {
+		if m := &members[i]; (m.Paused || m.Watch.Last.Waits) && m.Record.ChangedAt.Before(e.oldestWait) {
+			e.oldestWait = m.Record.ChangedAt
+		}
+	}
+	return e
 }
 
 func (e *earlier) add(p *peer) {
@@ -55,7 +72,8 @@ func (e *earlier) add(p *peer) {
 	if r.SoakedAt.After(e.soakedAt) {
 		e.soakedAt = r.SoakedAt
 	}
-	if !r.GapAt.IsZero() {
+	// A record keeps its last gap permanently. Only gaps since the soak time before a change concern that change.
+	if !r.GapAt.IsZero() && e.oldestWait.Sub(r.GapAt) < e.Soak {
 		e.gaps = append(e.gaps, p)
 	}
 	isStopped := p.result.Hold.Reason >= Alone
