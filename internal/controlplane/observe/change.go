@@ -37,8 +37,9 @@ func change(s *scope.Scope, m *clusterv1.Machine, seen *model.Machine) *model.Ch
 		return nil
 	}
 	from, to := restart.States(s, m, time.Time{}) // the digest does not depend on the time
-	// The end of a change writes the RKE2Config before the Machine.
-	needed := seen.RestartDue || len(seen.ReplacementReasons) == 0 && (!seen.UpToDate() || r.Step == model.StepSwitch)
+	// The end of a change writes the RKE2Config before the Machine, so a server may seem up-to-date in its last step.
+	isUnfinished := !seen.UpToDate() || r.Step == model.StepSwitch
+	needed := seen.RestartDue || (isUnfinished && len(seen.ReplacementReasons) == 0)
 	return &model.Change{
 		Step: r.Step, State: r.State, Message: r.Message, Version: r.Version, NeedsDrain: r.NeedsDrain, Retries: r.Retries,
 		Desired:          needed && r.LeadsTo(to, s.ControlPlane),
@@ -47,7 +48,8 @@ func change(s *scope.Scope, m *clusterv1.Machine, seen *model.Machine) *model.Ch
 	}
 }
 
-// changeAges adds the ages of the changes. The result completes the changes once the ages are measured.
+// changeAges adds the steps of the changes in place to the states whose age is measured. Call the result after the
+// measurement: it sets Late and Overdue from the age of the step.
 func changeAges(s *scope.Scope, observed *model.Observation, ages map[string]*time.Duration) (complete func()) {
 	var checks []func()
 	for i := range observed.Machines {
@@ -61,7 +63,8 @@ func changeAges(s *scope.Scope, observed *model.Observation, ages map[string]*ti
 		ages[fmt.Sprintf("change %s %s %s", r.ID, r.Step, r.State)] = &c.For
 		checks = append(checks, func() {
 			switches := r.Step == model.StepSwitch
-			c.Late, c.Overdue = switches && step > r.LateAfter(), switches && step > r.OverdueAfter()
+			c.Late = switches && step > r.LateAfter()
+			c.Overdue = switches && step > r.OverdueAfter()
 		})
 	}
 	return func() {

@@ -24,7 +24,7 @@ func TestRestartForARotationIsDesired(t *testing.T) {
 		due, desired bool
 	}{
 		"mode Never, up-to-date": {func(*scope.Scope) {}, true, true},
-		"an obstacle": {func(s *scope.Scope) {
+		"a replacement reason": {func(s *scope.Scope) {
 			spec := &s.ControlPlane.Spec
 			spec.Version, spec.PreRKE2Commands, spec.Rollout.InPlace.Mode = nextPatch, []string{"true"}, controlplanev1.InPlaceRequire
 		}, true, true},

@@ -49,14 +49,14 @@ func TestChangeIsDesired(t *testing.T) {
 		edit func(*scope.Scope)
 		want bool
 	}{
-		"the same spec":       {model.StepPrepare, func(*scope.Scope) {}, true},
-		"another version":     {model.StepPrepare, func(s *scope.Scope) { s.ControlPlane.Spec.Version = "v1.36.3+rke2r3" }, false},
-		"an obstacle":         {model.StepPrepare, func(s *scope.Scope) { s.ControlPlane.Spec.MachineTemplate.Spec.InfrastructureRef.Name = "other" }, false},
-		"nothing to change":   {model.StepPrepare, func(s *scope.Scope) { s.Machines["m0"].Spec.Version = nextPatch }, false},
-		"an interrupted end":  {model.StepSwitch, func(s *scope.Scope) { s.Machines["m0"].Spec.Version = nextPatch }, true},
-		"running, more time":  {model.StepSwitch, func(s *scope.Scope) { s.ControlPlane.Spec.Rollout.InPlace.HealthTimeoutSeconds = ptr.To[int32](900) }, true},
-		"reverted, same spec": {model.StepEnded, func(*scope.Scope) {}, true},
-		"reverted, more time": {model.StepEnded, func(s *scope.Scope) { s.ControlPlane.Spec.Rollout.InPlace.HealthTimeoutSeconds = ptr.To[int32](900) }, false},
+		"the same spec":        {model.StepPrepare, func(*scope.Scope) {}, true},
+		"another version":      {model.StepPrepare, func(s *scope.Scope) { s.ControlPlane.Spec.Version = "v1.36.3+rke2r3" }, false},
+		"a replacement reason": {model.StepPrepare, func(s *scope.Scope) { s.ControlPlane.Spec.MachineTemplate.Spec.InfrastructureRef.Name = "other" }, false},
+		"nothing to change":    {model.StepPrepare, func(s *scope.Scope) { s.Machines["m0"].Spec.Version = nextPatch }, false},
+		"an interrupted end":   {model.StepSwitch, func(s *scope.Scope) { s.Machines["m0"].Spec.Version = nextPatch }, true},
+		"running, more time":   {model.StepSwitch, func(s *scope.Scope) { s.ControlPlane.Spec.Rollout.InPlace.HealthTimeoutSeconds = ptr.To[int32](900) }, true},
+		"reverted, same spec":  {model.StepEnded, func(*scope.Scope) {}, true},
+		"reverted, more time":  {model.StepEnded, func(s *scope.Scope) { s.ControlPlane.Spec.Rollout.InPlace.HealthTimeoutSeconds = ptr.To[int32](900) }, false},
 	} {
 		s := changing(t, w, c.step, model.ChangeSucceeded)
 		c.edit(s)

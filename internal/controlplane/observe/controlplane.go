@@ -63,8 +63,10 @@ func problems(cp *controlplanev1.RKE2ControlPlane, machines []model.Machine) []s
 	if t := cp.Spec.RolloutTypeOrDefault(); t != controlplanev1.RollingUpdateStrategyType {
 		out = append(out, fmt.Sprintf("the type %q of the rollout strategy is unknown: set the type to RollingUpdate or remove the field", t))
 	}
-	mode, needsReplacement := inPlaceMode(cp), func(m model.Machine) bool { return len(m.ReplacementReasons) > 0 }
-	replaces := mode == model.InPlaceNever || mode == model.InPlacePrefer && slices.ContainsFunc(machines, needsReplacement)
+	mode := inPlaceMode(cp)
+	needsReplacement := func(m model.Machine) bool { return len(m.ReplacementReasons) > 0 }
+	fallsBackToReplacement := mode == model.InPlacePrefer && slices.ContainsFunc(machines, needsReplacement)
+	replaces := mode == model.InPlaceNever || fallsBackToReplacement
 	if replaces && cp.Spec.MaxSurgeOrDefault() == 0 && cp.Spec.ReplicasOrDefault() == 1 {
 		out = append(out, "maxSurge of the rollout strategy is 0, and the replacement of the only server would delete all data: "+
 			"set maxSurge to 1, and provide a second host for the rollout")

@@ -37,7 +37,9 @@ func evidence(observed *model.Observation) map[string]*time.Duration {
 			// duration starts again.
 			facts[fmt.Sprintf("unreachable %s %d", m.UID, m.Node.Value.ReadySince.Unix())] = &m.UnreachableFor
 		}
-		if member, listed := observed.MemberOf(m.Name); observed.IsUnhealthy(m) || listed && !member.Healthy() {
+		member, listed := observed.MemberOf(m.Name)
+		memberIsInDoubt := listed && !member.Healthy() // IsUnhealthy leaves out a member that is unreachable
+		if observed.IsUnhealthy(m) || memberIsInDoubt {
 			// A host that is back after a reboot begins with zero.
 			facts[fmt.Sprintf("unhealthy %s %s %s %t", m.UID, member.Label(), m.NodeName, m.NodeName != "" && observed.Unreachable(m))] = &m.UnhealthyFor
 		}

@@ -62,12 +62,14 @@ func (o *Observer) machine(s *scope.Scope, m *clusterv1.Machine, w workloadView,
 		out.NodeName = m.Status.NodeRef.Name
 	}
 	out.NodeAbsent = w.problem == "" && out.NodeName == ""
-	out.Paused, out.Restored = annotations.HasPaused(m), restore.IsRestored(s, m)
+	out.Paused = annotations.HasPaused(m)
+	out.Restored = restore.IsRestored(s, m)
 	_, out.DeletionPriority = m.Annotations[clusterv1.DeleteMachineAnnotation]
 	for _, a := range m.Status.Addresses {
 		out.Addresses = append(out.Addresses, address.Bare(a.Address))
 	}
-	out.Unhealthy, out.RemediationFor = remediationRequest(m), remediation(desired.RemediationFor(m))
+	out.Unhealthy = remediationRequest(m)
+	out.RemediationFor = remediation(desired.RemediationFor(m))
 	hooks(m, &out)
 	deletion(m, &out)
 	out.DrainSkipped = out.Phase == model.PhaseWaitingForPreTerm && !drainEnded(m, infra)
@@ -87,7 +89,10 @@ func (o *Observer) machine(s *scope.Scope, m *clusterv1.Machine, w workloadView,
 func isIrreversible(s *scope.Scope, release string) bool {
 	from, fromErr := version.Parse(release)
 	to, toErr := version.Parse(s.ControlPlane.Spec.Version)
-	return fromErr == nil && toErr == nil && from.Compare(to) < 0 && !version.Reversible(from, to, datastore(s) != model.External)
+	if fromErr != nil || toErr != nil {
+		return false
+	}
+	return from.Compare(to) < 0 && !version.Reversible(from, to, datastore(s) != model.External)
 }
 
 // goneFact reports whether the host is deleted, which is known only if the
@@ -130,7 +135,8 @@ func deletion(m *clusterv1.Machine, out *model.Machine) {
 		out.DeletionUndone = deleted
 		return
 	}
-	out.Deleting, out.DeletingSince = true, at
+	out.Deleting = true
+	out.DeletingSince = at
 	condition := conditions.Get(m, clusterv1.MachineDeletingCondition)
 	if condition == nil {
 		return

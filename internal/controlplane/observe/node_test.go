@@ -24,7 +24,8 @@ func TestOutdatedAnnotationsOfANode(t *testing.T) {
 	} {
 		s, m := &scope.Scope{ControlPlane: &controlplanev1.RKE2ControlPlane{}}, model.Machine{NodeName: "n"}
 		s.ControlPlane.Spec.AgentConfig.NodeAnnotations = c.wanted
-		if nodeFacts(s, w, &m); m.Node.Value.AnnotationsOutdated != c.outdated {
+		nodeFacts(s, w, &m)
+		if m.Node.Value.AnnotationsOutdated != c.outdated {
 			t.Errorf("%s: %+v", name, m.Node)
 		}
 	}

@@ -21,7 +21,7 @@ type progress struct {
 // rollouts is what is known about one cluster.
 type rollouts struct {
 	seenAt, progressedAt time.Time
-	// calm is true if only rollouts let checks fail in the last observation.
+	// calm is true if, in the last observation, no check failed for another reason than an ordinary rollout of its workload.
 	calm bool
 	// objects are the rollouts since all checks last held, by object.
 	objects map[string]advance
@@ -50,11 +50,13 @@ func (p *progress) follow(cluster string, observed *model.Observation) {
 		progressed = r.calm && len(r.objects) > 0
 		clear(r.objects)
 	}
-	r.seenAt, r.calm = observed.Now, observed.OnlyRolloutsFail()
+	r.seenAt = observed.Now
+	r.calm = observed.OnlyRolloutsFail()
 	if progressed && r.calm {
 		r.progressedAt = observed.Now
 	}
-	if observed.ProgressedAt = r.progressedAt; !r.progressedAt.IsZero() {
+	observed.ProgressedAt = r.progressedAt
+	if !r.progressedAt.IsZero() {
 		observed.FailingFor = min(observed.FailingFor, observed.Now.Sub(r.progressedAt))
 	}
 }
@@ -81,19 +83,23 @@ func (r *rollouts) see(check *model.FailingCheck, now time.Time, timeout time.Du
 		furthest, known := r.objects[rollout.Object]
 		switch {
 		case !known: // a new manager can't tell for how long the rollout has been there
-			furthest, progressed = advance{WorkloadRollout: rollout, at: now}, progressed || r.calm
+			furthest = advance{WorkloadRollout: rollout, at: now}
+			progressed = progressed || r.calm
 		case rollout.Revision != furthest.Revision && furthest.seenAt.Before(r.seenAt): // the previous rollout has ended
-			furthest, progressed = advance{WorkloadRollout: rollout, at: now}, true
+			furthest = advance{WorkloadRollout: rollout, at: now}
+			progressed = true
 		case rollout.Revision != furthest.Revision: // else a template that changes all the time would wait forever
 			furthest.WorkloadRollout = rollout
 		case rollout.StepsLeft < furthest.StepsLeft:
-			furthest, progressed = advance{WorkloadRollout: rollout, at: now}, true
+			furthest = advance{WorkloadRollout: rollout, at: now}
+			progressed = true
 		}
 		furthest.seenAt = now
 		r.objects[rollout.Object] = furthest
 		// Kubernetes applies the deadline, unless a pod in a crash loop is ready for moments.
 		if limit := rollout.Deadline + timeout; now.Sub(furthest.at) > limit && !check.Stuck {
-			check.Progressing, check.Stuck = false, true
+			check.Progressing = false
+			check.Stuck = true
 			if len(check.Rollouts) > 1 {
 				check.Problem = rollout.Object + " is rolling out"
 			}

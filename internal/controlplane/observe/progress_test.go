@@ -101,7 +101,8 @@ func TestADaemonSetThatIsSeenBeforeItsControllerIsAwaited(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			p := planeWithDaemonSets(t)
 			set := checkedDaemonSet(p, "canal")
-			if set("2", true, 0, 20); !observed {
+			set("2", true, 0, 20)
+			if !observed {
 				set("2", false, 20, 20) // the API server raises the annotation with the spec
 			}
 			p.after(time.Minute)

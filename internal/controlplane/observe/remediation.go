@@ -19,7 +19,8 @@ func remediationPolicy(cp *controlplanev1.RKE2ControlPlane) model.RemediationPol
 		n := int(*most)
 		out.MaxRetry = &n
 	}
-	out.RetryPeriod, out.MinHealthyPeriod = retry, healthy
+	out.RetryPeriod = retry
+	out.MinHealthyPeriod = healthy
 	out.UnreachableLimit = time.Duration(ptr.Deref(cp.Spec.Remediation.UnreachableSeconds, 0)) * time.Second
 	out.SingleServer = cp.Annotations[controlplanev1.RemediateSingleServerAnnotation] == "true"
 	out.InProgress = remediation(desired.RemediationInProgress(cp))

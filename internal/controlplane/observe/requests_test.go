@@ -93,7 +93,8 @@ func TestNothingIsReadWhileAllServersAreDeleted(t *testing.T) {
 	w.Create(w.Management, &clusterv1.Machine{ObjectMeta: metav1.ObjectMeta{
 		Namespace: w.Cluster.Namespace, Name: "worker", Labels: map[string]string{clusterv1.ClusterNameLabel: w.Cluster.Name},
 	}})
-	if observed = look(t, w, observer(w, &network{})); !observed.Etcd.Members.Known {
+	observed = look(t, w, observer(w, &network{}))
+	if !observed.Etcd.Members.Known {
 		t.Errorf("while a worker remains: %s", observed.Etcd.Members.Reason)
 	}
 }
@@ -133,7 +134,7 @@ func TestWorkersAreOnlyConfirmedBeforeAnAction(t *testing.T) {
 			t.Fatal(err)
 		}
 		look(t, w, o)
-		if got := seen.taken(); (got != "") != confirmed || confirmed && strings.Count(got, "list Machine") != 2 {
+		if got := seen.taken(); (got != "") != confirmed || (confirmed && strings.Count(got, "list Machine") != 2) {
 			t.Errorf("%s: %q", step, got)
 		}
 	}

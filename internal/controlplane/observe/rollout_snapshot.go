@@ -49,7 +49,8 @@ func (o *Observer) rolloutSnapshot(ctx context.Context, s *scope.Scope, machines
 // maxSnapshotAge is how long a snapshot satisfies a rollout that has begun no server.
 const maxSnapshotAge = time.Hour
 
-// lastAttempt returns the last snapshot of a rollout, nil for none. Each one after the first has its number at the end.
+// lastAttempt returns the last snapshot of a rollout and its number, nil for none. If the first one has the name a, the
+// next ones have the names a-2, a-3 and so on.
 func lastAttempt(all []controlplanev1.RKE2Snapshot, first string) (last *controlplanev1.RKE2Snapshot, attempt int) {
 	for i := range all {
 		n := 1
@@ -59,14 +60,15 @@ func lastAttempt(all []controlplanev1.RKE2Snapshot, first string) (last *control
 			continue
 		}
 		if n > attempt {
-			last, attempt = &all[i], n
+			last = &all[i]
+			attempt = n
 		}
 	}
 	return last, attempt
 }
 
-// isTooOld counts from the end of the upload, which has the time of Drover's clock. A slow link would otherwise never
-// deliver a snapshot that is young enough.
+// isTooOld reports whether a snapshot has been available for longer than maxSnapshotAge. The age counts from the end of
+// the upload, by Drover's clock: otherwise a slow link would never deliver a snapshot that is young enough.
 func (o *Observer) isTooOld(snapshot *controlplanev1.RKE2Snapshot) bool {
 	c := conditions.Get(snapshot, controlplanev1.SnapshotAvailableCondition)
 	return c != nil && c.Status == metav1.ConditionTrue && o.Now().Sub(c.LastTransitionTime.Time) > maxSnapshotAge
@@ -92,15 +94,15 @@ func (o *Observer) requiredSnapshot(ctx context.Context, s *scope.Scope, name st
 	return o.stateOf(name, found, o.Live.Get(ctx, client.ObjectKey{Namespace: s.ControlPlane.Namespace, Name: name}, found))
 }
 
+// stateOf returns the state of an RKE2Snapshot after a read that has returned found and err.
 func (o *Observer) stateOf(name string, found *controlplanev1.RKE2Snapshot, err error) *model.RolloutSnapshot {
-	out := &model.RolloutSnapshot{Name: name}
-	if err != nil {
-		if out.Available = model.Unknown[bool](err.Error(), o.Now()); apierrors.IsNotFound(err) {
-			out.Available = unhealthy("the snapshot is not requested yet", o.Now())
-		}
-		return out
+	switch {
+	case apierrors.IsNotFound(err):
+		return &model.RolloutSnapshot{Name: name, Available: unhealthy("the snapshot is not requested yet", o.Now())}
+	case err != nil:
+		return &model.RolloutSnapshot{Name: name, Available: model.Unknown[bool](err.Error(), o.Now())}
 	}
-	out.Requested = true
+	out := &model.RolloutSnapshot{Name: name, Requested: true}
 	switch c := conditions.Get(found, controlplanev1.SnapshotAvailableCondition); {
 	case c == nil:
 		out.Available = model.Unknown[bool]("the snapshot is being taken", o.Now())
@@ -112,8 +114,8 @@ func (o *Observer) stateOf(name string, found *controlplanev1.RKE2Snapshot, err 
 	return out
 }
 
-// outdatedMachines returns the Machines that the rollout replaces, and whether one of them has an
-// earlier minor version.
+// outdatedMachines returns the Machines that the rollout replaces, and whether one of them has
+// another minor version.
 func outdatedMachines(s *scope.Scope, machines []model.Machine) (outdated []*clusterv1.Machine, upgrade bool) {
 	desiredVersion, err := version.Parse(s.ControlPlane.Spec.Version)
 	for i := range machines {
@@ -123,7 +125,9 @@ func outdatedMachines(s *scope.Scope, machines []model.Machine) (outdated []*clu
 		}
 		outdated = append(outdated, s.Machines[m.Name])
 		current, currentErr := version.Parse(m.Version)
-		upgrade = upgrade || err == nil && currentErr == nil && current.Minor != desiredVersion.Minor
+		if err == nil && currentErr == nil && current.Minor != desiredVersion.Minor {
+			upgrade = true
+		}
 	}
 	return outdated, upgrade
 }

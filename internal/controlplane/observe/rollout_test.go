@@ -19,7 +19,7 @@ func TestPendingVersion(t *testing.T) {
 	}{
 		"no topology":                   {"", "", old, ""},
 		"reached":                       {old, "", old, ""},
-		"not our turn yet":              {final, "", old, final},
+		"the step has not begun":        {final, "", old, final},
 		"the next step of several":      {final, next, old, next},
 		"the step is reached":           {final, next, next, ""},
 		"between two steps":             {final, "", next, final},

@@ -14,7 +14,7 @@ import (
 	"github.com/drover-project/drover/internal/rotation"
 )
 
-// rotation returns the rotation in the slot, nil for none.
+// rotation returns the current rotation, nil for none.
 func (o *Observer) rotation(ctx context.Context, s *scope.Scope) *model.Rotation {
 	if !s.Operation.Is(record.Rotations) {
 		return nil

@@ -54,7 +54,7 @@ func (p *limitedPlane) complete() {
 	p.Machines["m0"], p.Configs["m0"], p.Infrastructure["m0"] = server.Machine, server.Config, scope.External{Object: server.Infrastructure}
 }
 
-// rollOut completes a change with a place.
+// rollOut completes a change with a slot.
 func (p *limitedPlane) rollOut(change func(*planeSpec)) {
 	change(&p.ControlPlane.Spec)
 	NewWithT(p.t).Expect(p.slot()).To(Equal(model.SlotQueued), "the change")
