@@ -1,8 +1,8 @@
 // Package rolloutlimit limits the number of control planes that roll out at the same time, and applies the barrier
 // between waves.
 //
-// A place is an annotation on the control plane, so the places survive a restart. The queue is only in memory, and
-// each reconcile renews its entry. The planner decides when a control plane asks for a place and releases it.
+// A slot is an annotation on the control plane, so the slots survive a restart. The queue is only in memory, and
+// each reconcile renews its entry. The planner decides when a control plane asks for a slot and releases it.
 package rolloutlimit
 
 import (
@@ -28,9 +28,9 @@ import (
 )
 
 const (
-	// interval is how often free places are offered.
+	// interval is how often free slots are offered.
 	interval = time.Second
-	// quiet is how long no control plane must have entered the queue before a place is offered. One commit reaches
+	// quiet is how long no control plane must have entered the queue before a slot is offered. One commit reaches
 	// the control planes one after the other, and the first in the order may be the last to arrive.
 	quiet = 10 * time.Second
 	// patience is the longest time that a control plane waits for others to enter the queue, or to take their offer.
@@ -39,22 +39,22 @@ const (
 	waveInterval = 5 * time.Second
 )
 
-// Use is what a control plane without a place does.
+// Use is what a control plane without a slot does.
 type Use int
 
 // The uses.
 const (
-	// Idle control planes need no place now.
+	// Idle control planes need no slot now.
 	Idle Use = iota
-	// Waiting control planes would begin a server if they had a place.
+	// Waiting control planes would begin a server if they had a slot.
 	Waiting
-	// Busy control planes have begun a server, and count as if they had a place.
+	// Busy control planes have begun a server, and count as if they had a slot.
 	Busy
 )
 
-// Queue offers the free places. A Queue is safe for concurrent use. Note, NoteNoCluster, Pause, Record and Claim accept a nil Queue.
+// Queue offers the free slots. A Queue is safe for concurrent use. Note, NoteNoCluster, Pause, Record and Claim accept a nil Queue.
 type Queue struct {
-	// Limit is the number of places. Zero means no limit.
+	// Limit is the number of slots. Zero means no limit.
 	Limit int
 	// Soak is how long all earlier waves must have been healthy before a wave begins. Zero means no waves.
 	Soak time.Duration
@@ -82,12 +82,12 @@ type entry struct {
 	use        Use
 	// since is when the control plane entered the queue, and offered when it got its offer, zero for none.
 	since, offered time.Time
-	// claim is the resource version on which a place is being written, empty for none.
+	// claim is the resource version on which a slot is being written, empty for none.
 	claim string
 	member
 }
 
-// hasOffer reports whether a control plane may take a place. A write that has failed may be repeated.
+// hasOffer reports whether a control plane may take a slot. A write that has failed may be repeated.
 func (q *Queue) hasOffer(cp *controlplanev1.RKE2ControlPlane) bool {
 	e := q.entry(cp)
 	isOffered := !e.offered.IsZero() || (e.claim != "" && e.claim == cp.ResourceVersion)
@@ -109,9 +109,11 @@ func (q *Queue) Note(cp *controlplanev1.RKE2ControlPlane, use Use) {
 	if use != Waiting {
 		e.offered = time.Time{}
 	} else if e.use != Waiting {
-		e.since, q.arrived = q.Now(), q.Now()
+		e.since = q.Now()
+		q.arrived = q.Now()
 	}
-	e.generation, e.use = cp.Generation, use
+	e.generation = cp.Generation
+	e.use = use
 }
 
 func (q *Queue) entry(cp *controlplanev1.RKE2ControlPlane) *entry {
@@ -124,7 +126,7 @@ func (q *Queue) entry(cp *controlplanev1.RKE2ControlPlane) *entry {
 	return q.entries[cp.UID]
 }
 
-// Result returns the standing of a control plane that needs a place.
+// SlotState returns whether a control plane that needs a slot is queued, has an offer, or has taken the slot.
 func (q *Queue) SlotState(cp *controlplanev1.RKE2ControlPlane) model.Slot {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -138,8 +140,8 @@ func (q *Queue) SlotState(cp *controlplanev1.RKE2ControlPlane) model.Slot {
 	}
 }
 
-// Claim reports whether a control plane may write its place. The write must have the resource version of cp as its
-// precondition: a write without an answer may still succeed, so the place counts until the cache has a later version.
+// Claim reports whether a control plane may write its slot. The write must have the resource version of cp as its
+// precondition: a write without an answer may still succeed, so the slot counts until the cache has a later version.
 func (q *Queue) Claim(cp *controlplanev1.RKE2ControlPlane) bool {
 	if q == nil {
 		return false
@@ -153,7 +155,7 @@ func (q *Queue) Claim(cp *controlplanev1.RKE2ControlPlane) bool {
 	return true
 }
 
-// Start offers places until the context ends. Only the leader of several managers runs Start.
+// Start offers slots until the context ends. Only the leader of several managers runs Start.
 func (q *Queue) Start(ctx context.Context) error {
 	wait.UntilWithContext(ctx, func(ctx context.Context) {
 		if err := q.Offer(ctx); err != nil {
@@ -163,7 +165,7 @@ func (q *Queue) Start(ctx context.Context) error {
 	return nil
 }
 
-// Offer gives each free place to the next control plane in the queue.
+// Offer gives each free slot to the next control plane in the queue.
 func (q *Queue) Offer(ctx context.Context) error {
 	offers, err := q.offer(ctx)
 	for _, key := range offers {
@@ -191,7 +193,8 @@ func (q *Queue) offer(ctx context.Context) ([]client.ObjectKey, error) {
 	var wake []client.ObjectKey
 	if q.Soak > 0 {
 		wake = q.judge(c.all, c.free, now)
-		q.judged, q.changed = now, false
+		q.judged = now
+		q.changed = false
 	}
 	slices.SortFunc(c.waiting, q.compare)
 	for _, cp := range c.waiting {
@@ -202,7 +205,8 @@ func (q *Queue) offer(ctx context.Context) ([]client.ObjectKey, error) {
 		c.used++
 		isQuiet := c.complete && now.Sub(q.arrived) >= quiet
 		if q.Limit == 0 || isQuiet || now.Sub(e.since) >= patience {
-			e.offered, e.admitted = now, e.change
+			e.offered = now
+			e.admitted = e.change
 			wake = append(wake, client.ObjectKeyFromObject(cp))
 		}
 	}
@@ -235,15 +239,16 @@ func (q *Queue) compare(a, b *controlplanev1.RKE2ControlPlane) int {
 type census struct {
 	// waiting are those of all that wait without an offer.
 	all, waiting []*controlplanev1.RKE2ControlPlane
-	// used is the number of places that are not free.
+	// used is the number of slots that are not free.
 	limit, used int
-	// behindBarrier are the orders of the control planes that use a place and wait for an earlier wave.
+	// behindBarrier are the orders of the control planes that use a slot and wait for an earlier wave.
 	behindBarrier []int64
 	// complete is true if the current spec of every control plane has been reconciled.
 	complete bool
 }
 
-// free returns the number of places for an order. A stuck cluster does not keep its own repair from the earlier waves.
+// free returns the number of slots for an order. The slot of a later wave that waits for an earlier one counts as free
+// for the earlier one: otherwise, with one slot, each would wait for the other.
 func (c *census) free(order int64) int {
 	if c.limit == 0 {
 		return math.MaxInt
@@ -274,10 +279,12 @@ func (q *Queue) count(all []controlplanev1.RKE2ControlPlane, now time.Time) *cen
 			e.claim = ""
 		}
 		if !e.offered.IsZero() && now.Sub(e.offered) >= patience {
-			e.use, e.offered = Idle, time.Time{}
+			e.use = Idle
+			e.offered = time.Time{}
 		}
+		isAboutToTake := e.claim != "" || !e.offered.IsZero()
 		switch {
-		case desired.HasSlot(cp) || e.claim != "" || e.use == Busy || !e.offered.IsZero():
+		case desired.HasSlot(cp) || isAboutToTake || e.use == Busy:
 			c.used++
 			if e.result.Hold.Blocks() {
 				c.behindBarrier = append(c.behindBarrier, desired.Order(cp))

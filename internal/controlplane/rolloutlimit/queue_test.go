@@ -86,7 +86,7 @@ func TestOrder(t *testing.T) {
 	}
 	for _, want := range []string{"canary", "z-early", "a", "b", "two", "ten", "invalid"} {
 		f.g.Expect(f.after(quiet)).To(Equal([]string{want}))
-		f.g.Expect(f.after(quiet)).To(BeEmpty(), "an offer is a place")
+		f.g.Expect(f.after(quiet)).To(BeEmpty(), "an offer is a slot")
 		f.take(want)
 		f.g.Expect(f.after(time.Hour)).To(BeEmpty())
 		f.release(want)
@@ -143,7 +143,7 @@ func TestWriteWithoutAnAnswerCounts(t *testing.T) {
 	f.g.Expect(f.after(0)).To(Equal([]string{"b"}))
 }
 
-// The control plane still waits, so its own claim must not keep the place from it.
+// The control plane still waits, so its own claim must not keep the slot from it.
 func TestFailedWriteIsOfferedAgain(t *testing.T) {
 	f := newFleet(t, 1)
 	a := f.add("a", "", Waiting)

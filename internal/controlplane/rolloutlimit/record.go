@@ -21,7 +21,8 @@ import (
 func storedRecord(cp *controlplanev1.RKE2ControlPlane, now time.Time) wave.SettingsRecord {
 	text, exists := cp.Annotations[controlplanev1.WaveRecordAnnotation]
 	if status := cp.Status.Wave; status != nil {
-		text, exists = status.Record, true
+		text = status.Record
+		exists = true
 	}
 	r, isValid := wave.Parse(text, now)
 	if exists && !isValid {
@@ -53,7 +54,8 @@ func (q *Queue) NoteEdit(before, after *controlplanev1.RKE2ControlPlane) {
 	q.entry(after).harmless = append(q.entry(after).harmless, after.Generation)
 }
 
-// seeGeneration records a gap if a spec may have come and gone.
+// seeGeneration records a gap if a spec may have come and gone. For example, the record has generation 4 and the control
+// plane has 6: unless 5 or 6 changed no setting, 5 may have been a bad change that 6 has rolled back.
 func (m *member) seeGeneration(generation int64, now time.Time) {
 	edits, later := generation-m.Record.Generation, m.harmless[:0]
 	for _, g := range m.harmless {
@@ -63,9 +65,13 @@ func (m *member) seeGeneration(generation int64, now time.Time) {
 			edits--
 		}
 	}
-	if m.Record.Generation, m.harmless = generation, later; edits > 1 {
-		// No number is used again that a manager has printed during a pause, and has not stored.
-		m.Record.GapAt, m.Record.Revision = now, m.Record.Revision+edits
+	m.Record.Generation = generation
+	m.harmless = later
+	if edits > 1 {
+		// During a pause, a manager may have printed revisions that it has not stored. A pass for one of them must not
+		// apply to another spec, so these numbers are skipped.
+		m.Record.GapAt = now
+		m.Record.Revision = m.Record.Revision + edits
 	}
 }
 

@@ -20,7 +20,7 @@ const (
 	registrationField = "registrationMethod"
 	templateField     = "machineTemplate"
 	templateNameField = "infrastructureRef"
-	// previous stands for the value of such a setting on a server that differs from the spec.
+	// previous stands for the value of such a setting on a server that differs from the spec. Records store the text.
 	previous = "former"
 )
 
@@ -71,7 +71,8 @@ func ChangeOf(cp *controlplanev1.RKE2ControlPlane) string {
 // cluster and each rollback has its own name.
 func recordedSettings(s *scope.Scope, last *wave.SettingsRecord) wave.Settings {
 	out := specSettings(s.ControlPlane)
-	if name := out[templateField]; !desired.IsInTopology(s.ControlPlane) {
+	if !desired.IsInTopology(s.ControlPlane) {
+		name := out[templateField]
 		out[templateNameField] = name
 		if _, known := last.Fields[templateNameField]; !known && last.Fields != nil { // the record of an earlier release
 			last.Fields = maps.Clone(last.Fields)

@@ -40,7 +40,7 @@ func pendingSince(cp *controlplanev1.RKE2ControlPlane) time.Time {
 	return c.LastTransitionTime.Time
 }
 
-// hasBegun reports whether a change is under way on a server of a control plane that needs a place and has none: the
+// hasBegun reports whether a change is under way on a server of a control plane that needs a slot and has none: the
 // limit is new, the annotation was lost, or a repair has brought the change.
 func hasBegun(o model.Observation) bool {
 	if o.ControlPlane.Slot != model.SlotQueued && o.ControlPlane.Slot != model.SlotOffered {
@@ -50,6 +50,7 @@ func hasBegun(o model.Observation) bool {
 		if m.Change != nil {
 			return m.Change.Step != model.StepPrepare
 		}
-		return m.UpToDate() && (len(o.Machines) > o.ControlPlane.Replicas || m.NodeName == "" || m.UnhealthyFor > 0)
+		isUnsettled := len(o.Machines) > o.ControlPlane.Replicas || m.NodeName == "" || m.UnhealthyFor > 0
+		return m.UpToDate() && isUnsettled
 	})
 }

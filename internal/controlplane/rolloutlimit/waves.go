@@ -32,7 +32,7 @@ var lastingWaits = []string{plan.WaitForMaintenanceWindow, plan.HoldRollout}
 type member struct {
 	wave.Member
 	result wave.Result
-	// recorded is the generation that the Record and the Watch describe, and change identifies that spec.
+	// recorded is the generation that Member.Record and Member.Watch describe, and change identifies that spec.
 	recorded int64
 	change   string
 	// admitted is the change for which the barrier has opened, empty for none.
@@ -82,7 +82,10 @@ func (q *Queue) Record(ctx context.Context, c client.Client, s *scope.Scope, o O
 
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	e.recorded, e.change, e.hasNoCluster, q.changed = cp.Generation, change, false, true
+	e.recorded = cp.Generation
+	e.change = change
+	e.hasNoCluster = false
+	q.changed = true
 	if err != nil {
 		e.recorded = 0
 	}
@@ -95,12 +98,13 @@ func (q *Queue) Record(ctx context.Context, c client.Client, s *scope.Scope, o O
 func sample(s *scope.Scope, o Outcome) wave.Sample {
 	observed := &o.Observation
 	running := runningSettings(s, observed.Machines)
+	hasSpec := len(running) == 0 && observed.ControlPlane.Initialized && observed.Cluster.PendingVersion == ""
 	out := wave.Sample{
 		Running: running, Watched: observed.Watched, HealthyFor: observed.HealthyFor, Restarts: observed.Restarts, LastRestart: observed.LastRestart,
 		Rests: slices.Contains(lastingWaits, o.Decision.Rule), NeedsOperator: o.Problem != "" && o.Decision.Rule != plan.HoldRollout,
 		HasBegun: desired.HasSlot(s.ControlPlane), IsStep: isStep(s),
 		Waits:    observed.ControlPlane.Slot == model.SlotQueued || observed.ControlPlane.Slot == model.SlotOffered,
-		Complete: len(running) == 0 && observed.ControlPlane.Initialized && observed.Cluster.PendingVersion == "" && !desired.HasSlot(s.ControlPlane),
+		Complete: hasSpec && !desired.HasSlot(s.ControlPlane),
 	}
 	hasProblem := slices.ContainsFunc(observed.Machines, func(m model.Machine) bool { return observed.IsUnhealthy(&m) || observed.Unreachable(&m) })
 	why := plan.Unhealthy(*observed)
@@ -114,7 +118,8 @@ func sample(s *scope.Scope, o Outcome) wave.Sample {
 	case len(observed.FailingChecks) > 0 && observed.OnlyRolloutsFail() && !hasProblem:
 		out.Health = wave.Progressing
 	default:
-		out.Health, out.Detail = wave.Unhealthy, why
+		out.Health = wave.Unhealthy
+		out.Detail = why
 	}
 	switch {
 	case o.Decision.Rule == plan.WaitForHealthChecks:
@@ -153,7 +158,8 @@ func (q *Queue) Pause(s *scope.Scope) {
 		e.seeGeneration(cp.Generation, now)
 		e.SeePaused(recordedSettings(s, &e.Record), now)
 	}
-	e.Paused, q.changed = true, true
+	e.Paused = true
+	q.changed = true
 	e.member = member{Member: e.Member, harmless: e.harmless}
 }
 
@@ -175,7 +181,8 @@ func (q *Queue) loaded(cp *controlplanev1.RKE2ControlPlane, now time.Time) *entr
 		e.Record = storedRecord(cp, now)
 	}
 	revision := strconv.FormatInt(e.Record.Revision, 10)
-	e.Name, e.Wave = cp.Namespace+"/"+cp.Name, desired.Order(cp)
+	e.Name = cp.Namespace + "/" + cp.Name
+	e.Wave = desired.Order(cp)
 	e.Passed = cp.Annotations[controlplanev1.PassWaveAnnotation] == revision
 	e.PassesStops = cp.Annotations[controlplanev1.PassStopAnnotation] == revision
 	return e
@@ -207,7 +214,9 @@ func (q *Queue) wavesOf(e *entry) model.Waves {
 		}
 		whom, key, revision := h.Blocker, controlplanev1.PassWaveAnnotation, h.Revision
 		if h.IsGone {
-			whom, key, revision = e.Name, controlplanev1.PassStopAnnotation, e.Record.Revision
+			whom = e.Name
+			key = controlplanev1.PassStopAnnotation
+			revision = e.Record.Revision
 		}
 		namespace, name, _ := strings.Cut(whom, "/")
 		return model.WaveHold{
@@ -227,9 +236,11 @@ func (q *Queue) judge(all []*controlplanev1.RKE2ControlPlane, free func(order in
 	members, planes := make([]wave.Member, 0, len(all)), make([]*controlplanev1.RKE2ControlPlane, 0, len(all))
 	for _, cp := range all {
 		e := q.loaded(cp, now.UTC())
-		e.Current, e.Ready = e.recorded >= cp.Generation, desired.HasSlot(cp) || (e.use == Waiting && free(e.Wave) > 0)
+		e.Current = e.recorded >= cp.Generation
+		e.Ready = desired.HasSlot(cp) || (e.use == Waiting && free(e.Wave) > 0)
 		if isUnborn := e.Record.Revision == 0 && !scope.Initialized(cp); !e.hasNoCluster && !isUnborn {
-			members, planes = append(members, e.Member), append(planes, cp)
+			members = append(members, e.Member)
+			planes = append(planes, cp)
 		}
 	}
 	var outdated []client.ObjectKey
@@ -245,31 +256,41 @@ func (q *Queue) judge(all []*controlplanev1.RKE2ControlPlane, free func(order in
 func (q *Queue) apply(cp *controlplanev1.RKE2ControlPlane, result wave.Result, now time.Time) bool {
 	e := q.entry(cp)
 	isUrgent := (result.Watched && !e.result.Watched) || !reflect.DeepEqual(result.Wait, e.Record.Wait)
-	e.result, e.Record.Wait, e.IsLater = result, result.Wait, !result.IsFirst
+	e.result = result
+	e.Record.Wait = result.Wait
+	e.IsLater = !result.IsFirst
 	switch {
 	case result.Hold.Blocks():
-		e.admitted, e.offered = "", time.Time{}
+		e.admitted = ""
+		e.offered = time.Time{}
 	case desired.HasSlot(cp) && e.mayBegin(cp) && e.admitted != e.change:
-		e.admitted, isUrgent = e.change, true
+		e.admitted = e.change
+		isUrgent = true
 	}
 	next, none := q.wavesOf(e), model.WaveHold{}
 	stopsDiffer := next.Stops != e.told.Stops
 	waitDiffers := e.use == Waiting && next.WaitsFor != e.told.WaitsFor
-	isUrgent = isUrgent || (stopsDiffer && (next.Stops == none || e.told.Stops == none)) || (waitDiffers && e.told.WaitsFor == none)
+	stopBeginsOrEnds := stopsDiffer && (next.Stops == none || e.told.Stops == none)
+	waitBegins := waitDiffers && e.told.WaitsFor == none
+	isUrgent = isUrgent || stopBeginsOrEnds || waitBegins
 	isUrgent = isUrgent || next.WaitsFor.NeedsOperator != e.told.WaitsFor.NeedsOperator
 	isDue := (stopsDiffer || waitDiffers) && now.Sub(e.woken) >= messageInterval
 	if !isUrgent && !isDue {
 		return false
 	}
-	e.woken, e.told = now, next
+	e.woken = now
+	e.told = next
 	return !e.Paused
 }
 
-// keepsSlot reports whether the place of a control plane is valid for a change. The place was taken for one change, and
+// keepsSlot reports whether the slot of a control plane is valid for a change. The slot was taken for one change, and
 // a further change passes the earlier waves first. Earlier releases of Drover have not recorded the change.
 func (m *member) keepsSlot(cp *controlplanev1.RKE2ControlPlane, change string) bool {
 	takenFor, isRecorded := cp.Annotations[controlplanev1.RolloutChangeAnnotation]
-	return !isRecorded || takenFor == change || m.admitted == change || m.result.IsFirst
+	if !isRecorded || takenFor == change {
+		return true
+	}
+	return m.admitted == change || m.result.IsFirst
 }
 
 // mayBegin reports whether the barrier is open for the current spec of a control plane.

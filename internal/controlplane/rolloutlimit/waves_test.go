@@ -76,7 +76,7 @@ func (w *waves) scope(name string) *scope.Scope {
 	}
 }
 
-// reconcile observes a cluster as the controller does, and returns its standing.
+// reconcile observes a cluster as the controller does, and returns its Slot.
 func (w *waves) reconcile(name string) model.Slot {
 	s := w.scope(name)
 	cp := s.ControlPlane
@@ -89,7 +89,8 @@ func (w *waves) reconcile(name string) model.Slot {
 	use := Idle
 	if len(runningSettings(s, []model.Machine{{Name: "m", Outdated: []string{"?"}}})) > 0 {
 		m.Outdated = []string{"command"}
-		if o.ControlPlane.Slot = w.SlotState(cp); o.ControlPlane.Slot != model.SlotTaken {
+		o.ControlPlane.Slot = w.SlotState(cp)
+		if o.ControlPlane.Slot != model.SlotTaken {
 			use = Waiting
 		}
 	}
@@ -216,7 +217,8 @@ func TestTwoEditsBetweenTwoReconciles(t *testing.T) {
 			w := newWaves(t, 0)
 			for range 2 {
 				before := w.planes["canary"].DeepCopy()
-				if w.planes["canary"].Generation++; c.areSeen {
+				w.planes["canary"].Generation++
+				if c.areSeen {
 					w.NoteEdit(before, w.planes["canary"])
 				}
 			}
@@ -386,7 +388,7 @@ func TestOfferIsOnlyForOneChange(t *testing.T) {
 	w.g.Expect(w.Claim(w.planes["prod"])).To(BeFalse())
 }
 
-// The only place belongs to the later wave, which needs the canary to get a place.
+// The only slot belongs to the later wave, which needs the canary to get a slot.
 func TestFurtherChangePassesTheCanaryFirst(t *testing.T) {
 	w := newWaves(t, 1)
 	w.edit("prod", "first")
