@@ -32,16 +32,20 @@ func BootDifferences(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine, 
 // host according to render.Fields.
 func AfterBoot(current, desired bootstrapv1.RKE2ConfigSpec) bootstrapv1.RKE2ConfigSpec {
 	out, want := *current.DeepCopy(), desired.DeepCopy()
-	out.GzipUserData, out.StopOnCommandFailure = want.GzipUserData, want.StopOnCommandFailure
+	out.GzipUserData = want.GzipUserData
+	out.StopOnCommandFailure = want.StopOnCommandFailure
 	agent := &out.AgentConfig
 	agent.AdditionalUserData.Strict = want.AgentConfig.AdditionalUserData.Strict
 	if has, wants := agent.Kubelet, want.AgentConfig.Kubelet; has != nil || wants != nil {
-		has, wants = cmp.Or(has, &bootstrapv1.ComponentConfig{}), cmp.Or(wants, &bootstrapv1.ComponentConfig{})
-		has.ExtraMounts, has.OverrideImage = wants.ExtraMounts, wants.OverrideImage
+		has = cmp.Or(has, &bootstrapv1.ComponentConfig{})
+		wants = cmp.Or(wants, &bootstrapv1.ComponentConfig{})
+		has.ExtraMounts = wants.ExtraMounts
+		has.OverrideImage = wants.OverrideImage
 		agent.Kubelet = has
 	}
 	if has, wants := agent.Install, want.AgentConfig.Install; has != nil || wants != nil {
-		has, wants = cmp.Or(has, &bootstrapv1.Install{}), cmp.Or(wants, &bootstrapv1.Install{})
+		has = cmp.Or(has, &bootstrapv1.Install{})
+		wants = cmp.Or(wants, &bootstrapv1.Install{})
 		wants.Method = has.Method
 		agent.Install = wants
 	}

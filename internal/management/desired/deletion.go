@@ -55,7 +55,8 @@ func PreTerminateSince(m *clusterv1.Machine) time.Time {
 // volumes are removed too, so that the wait for a replacement does not use up the timeouts.
 func RestartDeletion(status *clusterv1.MachineStatus) {
 	d := status.Deletion
-	if status.Deletion = nil; d != nil && !d.WaitForPreDrainHookStartTime.IsZero() {
+	status.Deletion = nil
+	if d != nil && !d.WaitForPreDrainHookStartTime.IsZero() {
 		status.Deletion = &clusterv1.MachineDeletionStatus{WaitForPreDrainHookStartTime: d.WaitForPreDrainHookStartTime}
 	}
 	if old := status.Deprecated; old != nil && old.V1Beta1 != nil { //nolint:staticcheck // see PreTerminateSince

@@ -60,8 +60,11 @@ func certificatesDue(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine, 
 	renewedAt, renewed := CertificatesRenewedAt(m)
 	answered := func(at time.Time) bool { return renewed && !renewedAt.Before(at) }
 	expiry, byUser := expiryIn(m.Annotations)
-	// A user's date describes the former certificates once a renewal has answered the date.
-	if byUser = byUser && !answered(expiry.AddDate(0, 0, -int(*days))); !byUser {
+	// A date that a user has set describes the previous certificates once they were renewed because of that date.
+	if byUser && answered(expiry.AddDate(0, 0, -int(*days))) {
+		byUser = false
+	}
+	if !byUser {
 		var known bool
 		if expiry, known = recordedExpiry(config); !known {
 			return due{}, false
@@ -69,11 +72,14 @@ func certificatesDue(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine, 
 	}
 	d := due{at: expiry.AddDate(0, 0, -int(*days)), part: model.PartCertificates, field: "spec.rollout.before.certificatesExpiryDays", inPlace: renewsInPlace(cp)}
 	issuedSince := func(at time.Time) bool { return !controlplanev1.CreatedAt(m).Before(at) || answered(at) }
-	if issuedSince(d.at) || !byUser && issuedSince(d.at.Add(-issueDelay)) {
+	mayBeDatedLater := !byUser && issuedSince(d.at.Add(-issueDelay))
+	if issuedSince(d.at) || mayBeDatedLater {
 		// The certificates were issued within this period, and so would be the next ones.
 		// Without this exception, servers would be replaced or restarted endlessly.
 		d.at = expiry
-		if last := expiry.AddDate(0, 0, -lastRenewalDays); d.inPlace && !byUser && (renewed || controlplanev1.CreatedAt(m).Before(last)) {
+		last := expiry.AddDate(0, 0, -lastRenewalDays)
+		isNewServerInLastDays := !renewed && !controlplanev1.CreatedAt(m).Before(last)
+		if d.inPlace && !byUser && !isNewServerInLastDays {
 			d.at = last
 		}
 	}

@@ -68,7 +68,8 @@ func Certifies(m *clusterv1.Machine, config *bootstrapv1.RKE2Config, host string
 		return true
 	}
 	var current State
-	if current.Server, _ = RecordedServerConfig(m); config != nil {
+	current.Server, _ = RecordedServerConfig(m)
+	if config != nil {
 		current.Config = config.Spec
 	}
 	return current.Certifies(host)

@@ -47,21 +47,21 @@ func TestRenewalNeverLoops(t *testing.T) {
 		recorded, byUser, renewed, want int
 		never                           bool
 	}{
-		"the first year":                    {period: 30, recorded: 365, want: 335},
-		"not read again yet":                {period: 30, renewed: 335},
-		"the second year":                   {period: 30, recorded: 700, renewed: 335, want: 670},
-		"the former certificate is served":  {period: 30, recorded: 365, renewed: 335, want: 358},
-		"and still after a second renewal":  {period: 30, recorded: 365, renewed: 358},
-		"a renewal after the expiry":        {period: 30, recorded: 365, renewed: 366},
-		"a user's date":                     {period: 30, recorded: 365, byUser: 100, want: 70},
-		"a user's date after its renewal":   {period: 30, recorded: 435, byUser: 100, renewed: 70, want: 405},
-		"a user's date without a record":    {period: 30, byUser: 100, renewed: 70},
-		"a user's date for a later renewal": {period: 30, recorded: 435, byUser: 200, renewed: 70, want: 170},
-		"a user's date for a new Machine":   {period: 30, recorded: 365, byUser: 20, want: 20},
-		"a period longer than the life":     {period: 400, recorded: 365, want: 358},
-		"that period in the second year":    {period: 400, recorded: 723, renewed: 358, want: 716},
-		"that period with replacements":     {period: 400, recorded: 723, renewed: 358, want: 723, never: true},
-		"a rotation spares the replacement": {period: 30, recorded: 435, byUser: 100, renewed: 70, want: 405, never: true},
+		"the first year":                     {period: 30, recorded: 365, want: 335},
+		"not read again yet":                 {period: 30, renewed: 335},
+		"the second year":                    {period: 30, recorded: 700, renewed: 335, want: 670},
+		"the previous certificate is served": {period: 30, recorded: 365, renewed: 335, want: 358},
+		"and still after a second renewal":   {period: 30, recorded: 365, renewed: 358},
+		"a renewal after the expiry":         {period: 30, recorded: 365, renewed: 366},
+		"a user's date":                      {period: 30, recorded: 365, byUser: 100, want: 70},
+		"a user's date after its renewal":    {period: 30, recorded: 435, byUser: 100, renewed: 70, want: 405},
+		"a user's date without a record":     {period: 30, byUser: 100, renewed: 70},
+		"a user's date for a later renewal":  {period: 30, recorded: 435, byUser: 200, renewed: 70, want: 170},
+		"a user's date for a new Machine":    {period: 30, recorded: 365, byUser: 20, want: 20},
+		"a period longer than the life":      {period: 400, recorded: 365, want: 358},
+		"that period in the second year":     {period: 400, recorded: 723, renewed: 358, want: 716},
+		"that period with replacements":      {period: 400, recorded: 723, renewed: 358, want: 723, never: true},
+		"a rotation spares the replacement":  {period: 30, recorded: 435, byUser: 100, renewed: 70, want: 405, never: true},
 	} {
 		cp, s := server(t)
 		cp.Spec.Replicas, cp.Spec.Rollout.Before.CertificatesExpiryDays, s.Machine.CreationTimestamp = ptr.To[int32](1), &c.period, metav1.NewTime(now)

@@ -38,7 +38,7 @@ func replacementReasonText(found render.Finding) string {
 	return "spec." + found.Field + " " + found.Text
 }
 
-// addReplacementReasons adds the obstacles of a server's states to its differences.
+// addReplacementReasons adds the reasons for a replacement that follow from a server's states to its differences.
 func addReplacementReasons(differences []Difference, cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine, config *bootstrapv1.RKE2Config) {
 	index := func(parts ...model.Part) int {
 		return slices.IndexFunc(differences, func(d Difference) bool { return slices.Contains(parts, d.Part) })
@@ -59,7 +59,8 @@ func addReplacementReasons(differences []Difference, cp *controlplanev1.RKE2Cont
 		add(model.PartConfig, "a Machine without the annotation "+controlplanev1.ServerConfigurationAnnotation+needsReplacement)
 	}
 	from, to := ServerStates(cp, m, config)
-	from.Server, to.Server = ServerConfig(cp, from.Server), ServerConfig(cp, to.Server)
+	from.Server = ServerConfig(cp, from.Server)
+	to.Server = ServerConfig(cp, to.Server)
 	if version.SameKubernetes(OtherVersion(m, ""), to.Version) {
 		// Another tool has upgraded the host, perhaps by several minor versions. The host checks its release.
 		from.Version = to.Version

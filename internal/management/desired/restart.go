@@ -17,5 +17,8 @@ type Restart struct {
 
 // OnlyRestarts reports whether RKE2 restarts with the release and the configuration that the node has.
 func OnlyRestarts(from, to State) bool {
-	return to.Restart.Mark != "" || to.Restart.Certificates && from.Digest() == to.Digest()
+	if to.Restart.Mark != "" {
+		return true // a rotation
+	}
+	return to.Restart.Certificates && from.Digest() == to.Digest()
 }

@@ -60,7 +60,8 @@ func ServerStates(cp *controlplanev1.RKE2ControlPlane, m *clusterv1.Machine, con
 	to = State{Version: cp.Spec.Version, Config: *cp.Spec.RKE2ConfigSpec.DeepCopy(), Server: *cp.Spec.ServerConfig.DeepCopy()}
 	from = State{Version: m.Spec.Version, Config: *to.Config.DeepCopy(), Server: *to.Server.DeepCopy()}
 	if config != nil {
-		from.Config, to.Config = *config.Spec.DeepCopy(), desiredConfig(cp, m, config)
+		from.Config = *config.Spec.DeepCopy()
+		to.Config = desiredConfig(cp, m, config)
 	}
 	if recorded, known := RecordedServerConfig(m); known {
 		from.Server = recorded
