@@ -154,7 +154,7 @@ type DropHooks struct {
 // Machine is gone.
 type FinishDeletion struct{}
 
-// StartRestore records that the restore has begun. From then on former servers
+// StartRestore records that the restore has begun. From then on previous servers
 // are deleted, and the restore can't be canceled.
 type StartRestore struct {
 	Restore string `json:"restore"`

@@ -9,7 +9,7 @@ type InPlaceMode string
 const (
 	// InPlaceNever replaces outdated servers.
 	InPlaceNever InPlaceMode = ""
-	// InPlacePrefer replaces a server only if an obstacle prevents the change in place.
+	// InPlacePrefer replaces a server only if a difference can't be changed in place.
 	InPlacePrefer InPlaceMode = "Prefer"
 	// InPlaceRequire never replaces a server for a change of the spec.
 	InPlaceRequire InPlaceMode = "Require"
@@ -45,7 +45,7 @@ const (
 	ChangeBlocked ChangeState = "Blocked"
 	// ChangeCanceled means that StepSwitch has changed nothing and never will.
 	ChangeCanceled ChangeState = "Canceled"
-	// ChangeReverted means that RKE2 was not healthy in time, and that the host has restored the former state.
+	// ChangeReverted means that RKE2 was not healthy in time, and that the host has restored the previous state.
 	ChangeReverted ChangeState = "Reverted"
 	// ChangeFailed means that RKE2 was not healthy in time, and that the host keeps the new state. The state becomes
 	// ChangeSucceeded when a later check of the host passes.
@@ -138,7 +138,7 @@ type Outcome string
 const (
 	// Applied means that the host has the new state. The Machine and its RKE2Config receive the new spec.
 	Applied Outcome = "applied"
-	// Reverted means that the host has restored the former state. The change remains with StepEnded.
+	// Reverted means that the host has restored the previous state. The change remains with StepEnded.
 	Reverted Outcome = "reverted"
 	// Dropped means that the change is forgotten.
 	Dropped Outcome = "dropped"

@@ -1,6 +1,6 @@
 package model
 
-// Datastore is the kind of place where a control plane keeps its data. The kind
+// Datastore is the kind of store in which a control plane keeps its data. The kind
 // decides whether Drover can read the etcd membership.
 type Datastore string
 
@@ -12,7 +12,7 @@ const (
 	// members.
 	External Datastore = "external"
 	// Inaccessible means that the servers run etcd members, but no Secret holds
-	// the certificate authority to ask them. RKE2 alone looks after the
+	// the CA to ask them. RKE2 alone looks after the
 	// membership, and the data are lost with the last server.
 	Inaccessible Datastore = "inaccessible"
 )

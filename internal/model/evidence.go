@@ -21,7 +21,8 @@ func (s *Observation) WorkloadObserved() bool {
 // a running kubelet reports that. What could not be read proves nothing.
 func (s *Observation) Unreachable(m *Machine) bool {
 	kubeletReports := m.Node.Value.Exists && m.Node.Value.Ready != ConditionUnknown
-	if !m.Node.Known && !m.NodeAbsent || kubeletReports {
+	nodeIsUnknown := !m.Node.Known && !m.NodeAbsent
+	if nodeIsUnknown || kubeletReports {
 		return false
 	}
 	if !s.ControlPlane.HasMembers() {
@@ -35,7 +36,9 @@ func (s *Observation) Unreachable(m *Machine) bool {
 // IsUnhealthy reports whether a provisioned server is known not to work: the Node is
 // missing, inherited or not Ready, or a component or the etcd member reports a problem.
 func (s *Observation) IsUnhealthy(m *Machine) bool {
-	if m.NodeAbsent && m.InfrastructureReady || m.Node.Known && s.IsNotReady(m) || m.HasUnhealthyComponent() {
+	nodeIsMissing := m.NodeAbsent && m.InfrastructureReady
+	nodeFails := m.Node.Known && s.IsNotReady(m)
+	if nodeIsMissing || nodeFails || m.HasUnhealthyComponent() {
 		return true
 	}
 	member, _ := s.MemberOf(m.Name)
@@ -45,7 +48,8 @@ func (s *Observation) IsUnhealthy(m *Machine) bool {
 // IsNotReady reports whether the Node is worse than it can be. Without a CNI a
 // Node is never Ready, but its kubelet reports.
 func (s *Observation) IsNotReady(m *Machine) bool {
-	lacksNetworkOnly := s.ControlPlane.NetworkOptional && m.Node.Known && m.Node.Value.Exists && m.Node.Value.Ready == ConditionFalse
+	kubeletReportsNotReady := m.Node.Known && m.Node.Value.Exists && m.Node.Value.Ready == ConditionFalse
+	lacksNetworkOnly := s.ControlPlane.NetworkOptional && kubeletReportsNotReady
 	return !m.NodeReady() && !lacksNetworkOnly
 }
 
@@ -74,9 +78,13 @@ func (s *Observation) HasFailed(m *Machine) (evidence string, failed bool) {
 		return "its infrastructure machine no longer exists", true
 	case (m.MemberForgotten || m.MayBeDownForRestart()) && !m.Deleting:
 		return "", false
-	case (m.Deleting || m.DeletionPriority || m.Superseded || m.Unhealthy != nil) && m.UnreachableFor >= FailureAfter:
+	case m.replacementIsRequested() && m.UnreachableFor >= FailureAfter:
 		return "neither its Node nor its etcd member has responded for " + m.UnreachableFor.Truncate(time.Minute).String(), true
 	default:
 		return "", false
 	}
+}
+
+func (m *Machine) replacementIsRequested() bool {
+	return m.Deleting || m.DeletionPriority || m.Superseded || m.Unhealthy != nil
 }

@@ -56,7 +56,7 @@ func (h Health) OnlyRolloutsFail() bool {
 
 // HealthPolicy is the evidence that a rollout requires.
 type HealthPolicy struct {
-	// BeforeRelease is the minimum of HealthyFor before the place is released.
+	// BeforeRelease is the minimum of HealthyFor before the slot is released.
 	BeforeRelease time.Duration `json:"beforeReleaseNanoseconds,omitzero"`
 	// BetweenServers is the minimum of HealthyFor before a further server is begun.
 	BetweenServers time.Duration `json:"betweenServersNanoseconds,omitzero"`

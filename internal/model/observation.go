@@ -88,7 +88,7 @@ type ControlPlane struct {
 	HeldBy HoldSetting `json:"heldBy,omitzero"`
 	// ClosedWindow is nil while a rollout may begin a server at this time.
 	ClosedWindow *ClosedWindow `json:"closedWindow,omitzero"`
-	// Slot is the standing under the limit of concurrent rollouts.
+	// Slot is the state under the limit of concurrent rollouts.
 	Slot Slot `json:"place,omitzero"`
 	// HealthPolicy is the health that a rollout waits for.
 	HealthPolicy HealthPolicy `json:"healthPolicy,omitzero"`

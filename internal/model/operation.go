@@ -1,6 +1,6 @@
 package model
 
-// Operation is the one slot for what a user has requested with an object of its own. At
+// Operation is what a user has requested with an object of its own. At
 // most one field is set.
 type Operation struct {
 	Restore  *Restore  `json:"restore,omitzero"`
@@ -17,7 +17,7 @@ const (
 	RotationOperation OperationKind = "RKE2Rotation"
 )
 
-// ActiveOperation returns the kind and the name of the operation in the slot. A pending
+// ActiveOperation returns the kind and the name of the current operation. A pending
 // rotation does not count, because it restricts nothing.
 func (o Operation) ActiveOperation() (kind OperationKind, name string) {
 	if o.Restore != nil {

@@ -53,12 +53,12 @@ type Restore struct {
 	DataVersion string `json:"dataVersion,omitzero"`
 	NewVersion  string `json:"newVersion,omitzero"`
 	// Supersedes is the name of a started operation that ends when this restore starts,
-	// empty for none. The servers of that operation are former servers.
+	// empty for none. The servers of that operation are previous servers.
 	Supersedes string `json:"supersedes,omitzero"`
-	// Started is true from the moment on that former servers may be deleted. The
+	// Started is true from the moment on that previous servers may be deleted. The
 	// restore can't be canceled any more.
 	Started bool `json:"started,omitzero"`
-	// PreviousNodes are the Nodes of former servers, which the data contain.
+	// PreviousNodes are the Nodes of previous servers, which the data contain.
 	PreviousNodes []string `json:"formerNodes,omitzero"`
 }
 

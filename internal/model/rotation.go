@@ -41,14 +41,14 @@ const (
 	// NoCall is the call of a round that only restarts.
 	NoCall Call = ""
 	// AddKey adds a key for reading, UseKey makes that key the one for writing, and Reencrypt writes all Secrets again and
-	// removes the former key.
+	// removes the previous key.
 	AddKey    Call = "AddKey"
 	UseKey    Call = "UseKey"
 	Reencrypt Call = "Reencrypt"
 	// ReplaceKey does all three at once, for the provider secretbox. Other servers can't read Secrets until they restart.
 	// Until the call has ended, only the called server has the new key.
 	ReplaceKey Call = "ReplaceKey"
-	// ReplaceToken encrypts the shared data with the new token. Servers accept only the former token until they restart.
+	// ReplaceToken encrypts the shared data with the new token. Servers accept only the previous token until they restart.
 	ReplaceToken Call = "ReplaceToken"
 )
 

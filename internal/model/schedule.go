@@ -10,19 +10,19 @@ type ClosedWindow struct {
 	Opening string `json:"opening"`
 }
 
-// Slot is the standing of a control plane under the manager's limit of concurrent rollouts.
+// Slot is the state of a control plane under the manager's limit of concurrent rollouts.
 type Slot string
 
-// The standings.
+// The states.
 const (
 	// SlotNotNeeded means that there is no limit, or that the limit does not apply to the pending change.
 	SlotNotNeeded Slot = ""
-	// SlotQueued means that the rollout needs a place, and that no place is free for this control plane, or that
+	// SlotQueued means that the rollout needs a slot, and that no slot is free for this control plane, or that
 	// the rollout waits for an earlier wave.
 	SlotQueued Slot = "queued"
-	// SlotOffered means that the rollout needs a place, and that the control plane may take one.
+	// SlotOffered means that the rollout needs a slot, and that the control plane may take one.
 	SlotOffered Slot = "offered"
-	// SlotTaken means that the control plane has a place.
+	// SlotTaken means that the control plane has a slot.
 	SlotTaken Slot = "taken"
 )
 
