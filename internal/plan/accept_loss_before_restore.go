@@ -9,12 +9,12 @@ import (
 	"github.com/drover-project/drover/internal/model"
 )
 
-// AcceptLossBeforeRestore is the name of the rule that waits for the consent to a restore.
+// AcceptLossBeforeRestore is the name of the rule that waits for the confirmation of a restore.
 const AcceptLossBeforeRestore = "accept_loss_before_restore"
 
 // acceptLossBeforeRestore starts no restore that may lose data, or that brings the data of
-// another cluster, without the consent of the user. The rule asks only when nothing else
-// prevents the start, so that a consent takes effect at once.
+// another cluster, without the confirmation of the user. The rule asks only when nothing else
+// prevents the start, so that a confirmation takes effect at once.
 var acceptLossBeforeRestore = Rule{
 	Name:     AcceptLossBeforeRestore,
 	Activity: Restoring,
@@ -79,7 +79,8 @@ func (v *view) missingConfirmations() (reasons, confirmations []string) {
 			reason += "; spec.acceptLossSince may be meant for an earlier Cluster, so remove an old RKE2Restore from Git"
 			confirmation = fmt.Sprintf("set spec.clusterUID to %q to confirm the loss for this Cluster", r.UnconfirmedCluster)
 		}
-		reasons, confirmations = append(reasons, reason), append(confirmations, confirmation)
+		reasons = append(reasons, reason)
+		confirmations = append(confirmations, confirmation)
 	}
 	if r.OtherCluster != "" && !r.OtherClusterAccepted {
 		reasons = append(reasons, fmt.Sprintf("the data belong to another cluster, and Cluster %s would get the CAs and tokens of that cluster", v.Cluster.Name))

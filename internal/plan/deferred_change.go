@@ -6,7 +6,7 @@ import (
 	"github.com/drover-project/drover/internal/model"
 )
 
-// A repair and the renewal of certificates do not wait for the turn of a rollout. This file keeps them from bringing
+// A repair and the renewal of certificates wait for no window, slot or health check. This file keeps them from bringing
 // the change that waits.
 
 // defersUpgrade reports whether the rollout may not begin a healthy server.
@@ -117,7 +117,9 @@ func withoutPendingChange(s model.Observation) model.Observation {
 	s.Machines = slices.Clone(s.Machines)
 	for i := range s.Machines {
 		m := &s.Machines[i]
-		m.Outdated, m.ReplacementReasons, m.Irreversible = nil, nil, false
+		m.Outdated = nil
+		m.ReplacementReasons = nil
+		m.Irreversible = false
 		if m.Renewal != "" {
 			m.Outdated = []string{m.Renewal}
 		}

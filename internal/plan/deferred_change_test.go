@@ -45,7 +45,7 @@ func TestARepairBringsNoIrreversibleChange(t *testing.T) {
 				healthy(3, outdated(1, 2, 3), crashing(2, "kube-scheduler"), minorPending),
 			} {
 				if plan.Decide(s).Action == nil {
-					t.Error("no repair in the turn of the rollout")
+					t.Error("no repair with a window and a slot")
 				}
 				d := decideWith(s, waits)
 				if d.Rule != plan.RequireHealthyControlPlane || !strings.Contains(d.Waits[0].Blockers[0].Unblock, "a repair does not bring version") {
@@ -68,7 +68,7 @@ func TestARepairBringsNoIrreversibleChange(t *testing.T) {
 	}
 	missing := healthy(2, replicas(3), outdated(1, 2), minorPending)
 	if got := like(plan.Decide(missing)); got != "" {
-		t.Errorf("in its turn, a missing server is like %q", got)
+		t.Errorf("with a window and a slot, a missing server is like %q", got)
 	}
 	if got := like(decideWith(missing, surge(0), checkFails)); got != "" {
 		t.Errorf("without a surge, the replacement is like %q", got)
@@ -99,14 +99,14 @@ func TestAQueuedControlPlaneRenewsWithoutTheChange(t *testing.T) {
 			action: model.DeleteMachine{Machine: "cp-2", Why: "the Machine is outdated: certificates expire"},
 		},
 		{name: "instead of the prepared change", given: inPlace(3, expiring(2), queued), action: model.PrepareChange{Machine: "cp-2", OnlyRenews: true}},
-		{name: "despite an obstacle", given: inPlace(1, noRecord(1), withReplacementReason(1), expiring(1), queued), action: model.PrepareChange{Machine: "cp-1", OnlyRenews: true}},
+		{name: "despite a replacement reason", given: inPlace(1, noRecord(1), withReplacementReason(1), expiring(1), queued), action: model.PrepareChange{Machine: "cp-1", OnlyRenews: true}},
 		{name: "the restart", given: inPlace(3, expiring(2), onlyRenews, queued), action: model.AnnounceRestart{Machine: "cp-2"}},
 		{name: "despite a failing check", given: inPlace(3, expiring(2), onlyRenews, queued, checkFails), action: model.AnnounceRestart{Machine: "cp-2"}},
 		{name: "a check keeps failing", given: inPlace(3, expiring(2), taken, failsFor(5*time.Minute)), action: model.PrepareChange{Machine: "cp-2", OnlyRenews: true}},
 		{name: "a check may recover", given: inPlace(3, expiring(2), taken, failsFor(4*time.Minute)), rule: plan.WaitForHealthChecks},
 		{name: "in the window", given: inPlace(3, expiring(2), onlyRenews, queued, windowClosed), rule: plan.WaitForMaintenanceWindow},
 		{
-			name: "with a place, the change comes too", given: healthy(3, outdated(1, 2), upToDateButFor(3), expiring(3), slot(model.SlotTaken)),
+			name: "with a slot, the change comes too", given: healthy(3, outdated(1, 2), upToDateButFor(3), expiring(3), slot(model.SlotTaken)),
 			action: model.CreateMachine{Purpose: model.Surge},
 		},
 	})

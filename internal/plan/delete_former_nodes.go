@@ -5,7 +5,7 @@ import "github.com/drover-project/drover/internal/model"
 // DeletePreviousNodes is the name of the rule below.
 const DeletePreviousNodes = "delete_former_nodes"
 
-// deletePreviousNodes deletes the Nodes of former servers, and then completes the
+// deletePreviousNodes deletes the Nodes of previous servers, and then completes the
 // restore.
 var deletePreviousNodes = Rule{
 	Name:     DeletePreviousNodes,

@@ -12,7 +12,7 @@ import (
 const DeleteNodeOfRemovedServer = "delete_node_of_removed_server"
 
 // deleteNodeOfRemovedServer deletes a Node that has outlived its Machine, and waits until the Node is gone (ADR 37).
-// The rule comes after the repairs, which a Node that stays must not hold. The rule also takes the place of every
+// The rule comes after the repairs, which a Node that stays must not hold. The rule also comes before every
 // decision to create a server.
 var deleteNodeOfRemovedServer = Rule{
 	Name:     DeleteNodeOfRemovedServer,
@@ -86,7 +86,8 @@ func (v *view) previousNodeWait(n model.PreviousNode) (w model.Wait, mayDelete b
 		unblock = "if the host no longer runs, delete the Node: RKE2 then removes the member"
 		w = model.Wait{Cause: model.CausePrerequisite, Remedies: []model.WaitRemedy{model.RemedyCorrectBlocker}, NeedsOperator: true, Recheck: later}
 	default:
-		state, mayDelete = "still exists", true
+		state = "still exists"
+		mayDelete = true
 		unblock = "wait until Drover has deleted the Node; if the deletion fails, correct what refuses it, such as an admission policy"
 	}
 	w.Message = fmt.Sprintf("Node %s of the deleted Machine %s %s; no server is created meanwhile, because a server on that host would inherit the Node", n.Name, n.Machine, state)

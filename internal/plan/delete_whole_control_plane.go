@@ -104,7 +104,8 @@ func (v *view) lastMachines() model.Wait {
 			unblock = "wait until the owners of the hooks remove the annotations"
 		}
 		if m.Paused {
-			unblock, w.NeedsOperator = "the Machine is paused: remove the annotation cluster.x-k8s.io/paused", true
+			unblock = "the Machine is paused: remove the annotation cluster.x-k8s.io/paused"
+			w.NeedsOperator = true
 			w = w.Because(model.CauseHold, model.RemedyResume)
 		}
 		w.Blockers = append(w.Blockers, machineBlocker(m, unblock))

@@ -22,7 +22,7 @@ func TestRuleNamesOfEarlierReleases(t *testing.T) {
 	}
 	for _, r := range plan.Rules() {
 		if plan.CurrentRuleName(r.Name) != r.Name || plan.IsRemovedRule(r.Name) {
-			t.Errorf("rule %s has the name of a former rule", r.Name)
+			t.Errorf("rule %s has the name of a previous rule", r.Name)
 		}
 	}
 }

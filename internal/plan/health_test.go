@@ -31,14 +31,14 @@ func TestAFailingCheckHoldsEachServerAndTheSlot(t *testing.T) {
 				d := decideWith(s, slot(model.SlotTaken), checkFails, rest)
 				checkWaits(t, d)
 				if d.Rule != plan.WaitForHealthChecks || !blames(d, "shop") || !strings.HasSuffix(d.Waits[0].Message, "has 0 of 2 pods available") {
-					t.Errorf("with a place: %+v", d)
+					t.Errorf("with a slot: %+v", d)
 				}
 			}
 			if s.MatchesSpec() {
 				return
 			}
 			if d := decideWith(s, slot(model.SlotOffered), checkFails); d.Rule != plan.WaitForHealthChecks {
-				t.Errorf("a place is taken: %+v", d)
+				t.Errorf("a slot is taken: %+v", d)
 			}
 			if d := decideWith(s, slot(model.SlotOffered), checkFails, windowClosed); d.Rule != plan.WaitForMaintenanceWindow {
 				t.Errorf("a check matters days before the window: %+v", d)
@@ -78,7 +78,7 @@ func TestHealthMustLast(t *testing.T) {
 		{name: "the next server", given: healthy(3, outdated(1, 2), healthyFor(30*time.Second)), action: surge},
 		{name: "the spec has changed again", given: healthy(3, outdated(1, 2, 3), healthyFor(0), afterChange), rule: plan.WaitForLastingHealth},
 		{name: "the first server", given: healthy(3, outdated(1, 2, 3), healthyFor(0)), action: surge},
-		{name: "the time counts with the place", given: healthy(3, outdated(1), healthyFor(0), slot(model.SlotOffered)), action: model.TakeSlot{}},
+		{name: "the time counts with the slot", given: healthy(3, outdated(1), healthyFor(0), slot(model.SlotOffered)), action: model.TakeSlot{}},
 	})
 	w := plan.Decide(healthy(3, taken, restarted, healthyFor(57*time.Second))).Waits[0]
 	if w.Recheck != 3*time.Second || !strings.HasSuffix(w.Message, "container kube-scheduler") {

@@ -68,16 +68,21 @@ func (v *view) joiningWait(m *model.Machine, held string) model.Wait {
 	what, unblock := "its Node to register", v.joinAdvice(m, late)
 	switch {
 	case m.HostGone():
-		what, w.Recheck = "nothing any more: its infrastructure machine no longer exists", 0
+		what = "nothing any more: its infrastructure machine no longer exists"
+		w.Recheck = 0
 	case !m.InfrastructureReady:
-		what, w.Recheck, w.NeedsOperator = "its infrastructure to be provisioned", 0, v.joinTimeLeft(m) <= 0
+		what = "its infrastructure to be provisioned"
+		w.Recheck = 0
+		w.NeedsOperator = v.joinTimeLeft(m) <= 0
 		w.Remedies = []model.WaitRemedy{model.RemedyCheckInfrastructure, model.RemedyChangeSpec}
 		unblock = "wait for the infrastructure provider, or check the Machine's condition InfrastructureReady; " +
 			"if a change of the spec is the cause, set the spec back"
 	case listed && !member.Started():
-		what, w.Recheck = "its etcd member to start", shortly
+		what = "its etcd member to start"
+		w.Recheck = shortly
 	case listed && member.Learner:
-		what, w.Recheck = "its etcd member to be promoted to a voter", shortly
+		what = "its etcd member to be promoted to a voter"
+		w.Recheck = shortly
 	case listed && member.Node != "":
 		what = "Node " + member.Node + " to get the provider ID of the Machine, from the kubelet or the cloud-controller-manager"
 	case listed && late:
@@ -94,7 +99,9 @@ func (v *view) joiningWait(m *model.Machine, held string) model.Wait {
 	what += hostReport(m)
 	if o, found := v.problemOf(m); found {
 		// No watch reports the texts of an infrastructure machine.
-		what, unblock, w.Recheck = o.what, o.unblock, cmp.Or(w.Recheck, later)
+		what = o.what
+		unblock = o.unblock
+		w.Recheck = cmp.Or(w.Recheck, later)
 		w = o.applyTo(w)
 	}
 	if listed && member.Voter() {

@@ -16,7 +16,7 @@ type joinProblem struct {
 	needsOperator bool
 }
 
-// applyTo returns the wait with the remedies and the urgency of the obstacle.
+// applyTo returns the wait with the remedies and the urgency of the problem.
 func (o joinProblem) applyTo(w model.Wait) model.Wait {
 	w.NeedsOperator = w.NeedsOperator || o.needsOperator
 	if o.remedies != nil {
@@ -25,7 +25,7 @@ func (o joinProblem) applyTo(w model.Wait) model.Wait {
 	return w
 }
 
-// problemOf returns the obstacle of a new server. The second result is false if nothing shows one.
+// problemOf returns the problem of a new server. The second result is false if nothing shows one.
 func (v *view) problemOf(m *model.Machine) (joinProblem, bool) {
 	switch {
 	case m.HostGone():
@@ -58,7 +58,7 @@ func (v *view) startingWait(m *model.Machine, role string) model.Wait {
 		w.Blockers[0].Unblock = "wait; if RKE2 does not start, read " + logsOnHost(m) +
 			". Then repair the server, or correct the spec and delete the Machine"
 	case m.Host != nil && (m.Host.BootstrapFailed || m.Host.Address != ""):
-		// The advice is that of the obstacle. Some providers report a host as provisioned only after RKE2 has started.
+		// The advice is that of the problem. Some providers report a host as provisioned only after RKE2 has started.
 		w.Message += ". If RKE2 does not start, read " + logsOnHost(m)
 	}
 	return w

@@ -59,7 +59,8 @@ func (v *view) holdForInheritedNode(m *model.Machine, works func(*model.Machine)
 		return pass()
 	}
 	w := v.inheritedWait(v.staying[i])
-	w.Machine, w.Message = m.Name, fmt.Sprintf("Machine %s can't leave: %s", m.Name, w.Message)
+	w.Machine = m.Name
+	w.Message = fmt.Sprintf("Machine %s can't leave: %s", m.Name, w.Message)
 	return wait(w)
 }
 

@@ -34,7 +34,7 @@ const (
 
 // allowance is what the rules that do not belong to an operation may do.
 type allowance struct {
-	// asked is the lowest standing of the rules that are asked.
+	// asked is the lowest priority of the rules that are asked.
 	asked priority
 	// worksOn is the cause for which servers are restarted or replaced. The other cause rests.
 	worksOn restartCause

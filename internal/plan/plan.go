@@ -143,6 +143,9 @@ func Decide(s model.Observation) model.Decision { return DecideWith(ordered, s) 
 
 // DecideWith is Decide for a chosen list of rules. A test can leave a rule out
 // and see what goes wrong.
+//
+// Two steps around the rules keep a change that waits out of repairs: withoutPendingChange may replace the
+// observation, and deferringChange may rewrite the action. The file of a rule shows neither, so add no third.
 func DecideWith(rules []Rule, s model.Observation) model.Decision {
 	onlyRenews := renewsFirst(&s)
 	if onlyRenews {
@@ -162,7 +165,8 @@ func DecideWith(rules []Rule, s model.Observation) model.Decision {
 			d = v.withinOperation(d)
 		}
 		rule, d := v.beforeCreation(r.Name, d)
-		d.Rule, d.Action = rule, v.deferringChange(d.Action)
+		d.Rule = rule
+		d.Action = v.deferringChange(d.Action)
 		for i := range d.Waits {
 			if d.Waits[i].Rule == "" {
 				d.Waits[i].Rule = rule

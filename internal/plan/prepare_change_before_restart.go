@@ -17,7 +17,7 @@ const (
 // PrepareChangeBeforeRestart is the name of the rule below.
 const PrepareChangeBeforeRestart = "prepare_change_before_restart"
 
-// prepareChangeBeforeRestart stages the change on all hosts at once. The rule needs no window and no place, so that
+// prepareChangeBeforeRestart stages the change on all hosts at once. The rule needs no window and no slot, so that
 // a slow download uses up neither, and a wrong mirror shows at once.
 var prepareChangeBeforeRestart = Rule{
 	Name:     PrepareChangeBeforeRestart,

@@ -9,8 +9,8 @@ import (
 // ReleaseRolloutSlot is the name of the rule below.
 const ReleaseRolloutSlot = "release_rollout_place"
 
-// releaseRolloutSlot gives up the place of a rollout that is over, or that rests between two servers. No
-// place is taken in either state, so the place is not taken again at once.
+// releaseRolloutSlot gives up the slot of a rollout that is over, or that rests between two servers. No
+// slot is taken in either state, so the slot is not taken again at once.
 var releaseRolloutSlot = Rule{
 	Name:     ReleaseRolloutSlot,
 	Activity: RollingOut,
@@ -26,7 +26,7 @@ var releaseRolloutSlot = Rule{
 	},
 }
 
-// mayReleaseSlot reports whether the place is released once the earlier rules have found the health proven.
+// mayReleaseSlot reports whether the slot is released once the earlier rules have found the health proven.
 func (v *view) mayReleaseSlot() bool {
 	if v.ControlPlane.Slot != model.SlotTaken || v.allowed.suspendsRollout() || !v.isSteady() {
 		return false

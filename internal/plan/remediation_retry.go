@@ -7,8 +7,8 @@ import (
 	"github.com/drover-project/drover/internal/model"
 )
 
-// retry returns the place of a replacement in a row of replacements, each of which
-// failed in its turn. The second result is set while the row may not go on: the
+// retry returns the number of a replacement in a row of replacements that have
+// all failed. The second result is set while the row may not go on: the
 // limits are the user's.
 func (v *view) retry(m *model.Machine) (int, *model.Wait) {
 	policy, last := v.ControlPlane.Remediation, m.RemediationFor
@@ -22,7 +22,8 @@ func (v *view) retry(m *model.Machine) (int, *model.Wait) {
 	if policy.MaxRetry != nil && last.Retry >= *policy.MaxRetry {
 		w.Message = fmt.Sprintf("%s: the Machine replaces %s, and %d replacements in a row are the limit", notReplaced(m), last.Machine, *policy.MaxRetry)
 		w.Blockers[0].Unblock = "repair the server or delete its Machine; raise spec.remediation.maxRetry for more attempts"
-		w.Recheck, w.NeedsOperator = later, true
+		w.Recheck = later
+		w.NeedsOperator = true
 		return 0, new(w.Because(model.CauseFailed, model.RemedyRepairServer, model.RemedyDeleteMachine, model.RemedyChangeSpec))
 	}
 	if left := policy.RetryPeriod - v.Now.Sub(last.At); left > 0 {

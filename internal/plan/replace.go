@@ -139,14 +139,15 @@ func (v *view) replace(m *model.Machine, why quorum.Verdict) (model.Decision, bo
 }
 
 // makeRoom deletes a staying server that needs no repair, so that the replacement of m
-// gets its place or its host.
+// fits within the replicas and the surge, or gets its host.
 func (v *view) makeRoom(m *model.Machine, held string) (model.Decision, bool) {
 	next := v.nextToDelete()
 	if next == nil || !v.needsNoRepair(next) {
 		return pass()
 	}
 	if waits := v.replacementHeld(); len(waits) > 0 {
-		waits[0].Machine, waits[0].Message = m.Name, held+": "+waits[0].Message
+		waits[0].Machine = m.Name
+		waits[0].Message = held + ": " + waits[0].Message
 		return wait(waits[0])
 	}
 	return v.deleteSurplus(next)
@@ -158,12 +159,14 @@ func (v *view) awaitStaying(m *model.Machine, held string, why quorum.Verdict) (
 	if d, ok := v.makeRoom(m, held); ok {
 		return d, true
 	}
-	if why = v.unhealthyStaying(why); len(why.Members) > 0 {
+	why = v.unhealthyStaying(why)
+	if len(why.Members) > 0 {
 		return wait(v.quorumBlocked(m.Name, fmt.Sprintf("Machine %s can't leave", m.Name), why))
 	}
 	for _, other := range v.staying {
 		if w, unhealthy := v.unhealthyWait(other); unhealthy {
-			w.Machine, w.Message = m.Name, held+": "+w.Message
+			w.Machine = m.Name
+			w.Message = held + ": " + w.Message
 			return wait(w)
 		}
 	}

@@ -109,7 +109,8 @@ func (v *view) remediationHeld(m *model.Machine) (model.Wait, bool) {
 		return forgottenWait(m), true
 	}
 	if w, blocked := v.withoutReplacement(m); blocked {
-		w.Machine, w.Message = m.Name, notReplaced(m)+": "+w.Message
+		w.Machine = m.Name
+		w.Message = notReplaced(m) + ": " + w.Message
 		return w, true
 	}
 	switch {
@@ -207,7 +208,8 @@ func (v *view) waitBeforeLeaving(m *model.Machine) (model.Wait, bool) {
 		return w, true
 	}
 	if w, first := v.worseServer(m); first {
-		w.Machine, w.Message = m.Name, notReplaced(m)+": "+w.Message
+		w.Machine = m.Name
+		w.Message = notReplaced(m) + ": " + w.Message
 		return w, true
 	}
 	if v.ControlPlane.Replicas == 1 && !v.serversComeOrGo() && !v.ControlPlane.Remediation.SingleServer {

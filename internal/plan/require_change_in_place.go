@@ -44,7 +44,8 @@ func (v *view) notInPlace(m *model.Machine) model.Wait {
 	blocker := v.controlPlaneBlocker("correct what the message names, or set spec.rollout.inPlace.mode to Prefer")
 	switch {
 	case why == "":
-		why, blocker = "the server is unhealthy and runs no tasks", machineBlocker(m, v.repairAdvice())
+		why = "the server is unhealthy and runs no tasks"
+		blocker = machineBlocker(m, v.repairAdvice())
 	case v.hasNoSpareHost():
 		blocker.Unblock = "set the named fields back"
 	}

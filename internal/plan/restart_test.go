@@ -234,7 +234,7 @@ func TestReplacementReasons(t *testing.T) {
 	run(t, []tcase{
 		{name: "the others go first", given: inPlace(3, withReplacementReason(2)), action: model.AnnounceRestart{Machine: "cp-3"}},
 		{name: "then Prefer replaces", given: inPlace(3, withReplacementReason(2), changed(1, 3)), action: model.CreateMachine{Purpose: model.Surge}},
-		{name: "the surge is for the obstacle", given: inPlace(3, withReplacementReason(2), surged), action: model.DeleteMachine{Machine: "cp-2", Why: "the Machine is outdated: version v1.36.3+rke2r1, desired v1.36.3+rke2r2"}},
+		{name: "the surge is for the server that needs a replacement", given: inPlace(3, withReplacementReason(2), surged), action: model.DeleteMachine{Machine: "cp-2", Why: "the Machine is outdated: version v1.36.3+rke2r1, desired v1.36.3+rke2r2"}},
 		{name: "a surge that nothing needs", given: inPlace(1, joining(2)), action: surplus("cp-2")},
 		{name: "Prefer replaces two servers", given: inPlace(2, noRecord(1, 2)), action: model.CreateMachine{Purpose: model.Surge}},
 		{name: "Require takes no snapshot", given: inPlace(3, require, withReplacementReason(2), changed(1, 3), snapshotMissing), rule: plan.RequireChangeInPlace},

@@ -8,8 +8,8 @@ import (
 )
 
 // RestoreProblem returns the first wait that would stop the restore of the observation
-// before its start, apart from consent. A refusal counts as such a wait. The second result
-// is false if there is no obstacle, or no restore that has yet to start.
+// before its start, apart from confirmation. A refusal counts as such a wait. The second result
+// is false if there is no problem, or no restore that has yet to start.
 func RestoreProblem(s model.Observation) (model.Wait, bool) {
 	if s.Restore == nil || s.Restore.Started {
 		return model.Wait{}, false
@@ -21,7 +21,7 @@ func RestoreProblem(s model.Observation) (model.Wait, bool) {
 	case d.Rule == deleteWholeControlPlane.Name:
 		w = v.restoreWait("the control plane is being deleted", "create the Cluster again after its deletion")
 	case refused:
-		cause, _ := v.needless() // a drill uses up no name
+		cause, _ := v.needless() // a dry run uses up no name
 		w = v.restoreWait(cause, "delete the RKE2Restore")
 	case d.Action == nil:
 		return d.Waits[0], true
@@ -33,7 +33,7 @@ func RestoreProblem(s model.Observation) (model.Wait, bool) {
 }
 
 // HoldsOperation reports whether a wait keeps the operation of an observation from its start until an operator acts. The
-// consent to a restore is no such wait.
+// confirmation of a restore is no such wait.
 func HoldsOperation(s model.Observation, w model.Wait) bool {
 	isFor := func(kind model.OperationKind, name string) bool {
 		return w.NeedsOperator && slices.ContainsFunc(w.Blockers, func(b model.Blocker) bool { return b.Kind == string(kind) && b.Name == name })
@@ -55,7 +55,8 @@ func (v *view) restoreBlocker() (model.Wait, bool) {
 	for _, m := range v.machines {
 		if m.Paused {
 			w := v.restoreWait(fmt.Sprintf("Machine %s is paused and can't be deleted", m.Name), unpause)
-			w.Blockers[0].Kind, w.Blockers[0].Name = "Machine", m.Name
+			w.Blockers[0].Kind = "Machine"
+			w.Blockers[0].Name = m.Name
 			return w.Because(model.CauseHold, model.RemedyResume), true
 		}
 	}

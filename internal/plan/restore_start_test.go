@@ -49,7 +49,7 @@ func TestRestoreOfMember(t *testing.T) {
 	run(t, []tcase{
 		{name: "quorum is lost", given: healthy(3, membersUnknown, restoring(lost)), action: start},
 		{name: "quorum before the data are verified", given: healthy(3, restoring(lost, unverified)), action: refusedForQuorum},
-		{name: "quorum despite consent", given: healthy(3, restoring(lost, accepted)), action: refusedForQuorum},
+		{name: "quorum despite confirmation", given: healthy(3, restoring(lost, accepted)), action: refusedForQuorum},
 		{name: "only a survivor shows the quorum", given: healthy(3, membersUnknown, restoring(led)), action: refusedForQuorum},
 		{name: "a survivor is ahead", given: healthy(3, membersUnknown, restoring(ofMember(model.Survivors{Ahead: "node-cp-2"}))), action: behind},
 		{name: "the survivors are unknown", given: healthy(3, membersUnknown, restoring(led, unasked)), rule: "remove_former_servers_before_restore", blames: "back"},
@@ -69,12 +69,12 @@ func TestConfirmations(t *testing.T) {
 	run(t, []tcase{
 		{name: "another cluster", given: healthy(3, restoring(accepted, otherCluster)), rule: asks},
 		{name: "also without servers", given: healthy(0, uninitialized, membersUnknown, restoring(otherCluster)), rule: asks},
-		{name: "one consent does not stand for the other", given: healthy(3, restoring(otherCluster, confirmed)), rule: asks},
+		{name: "one confirmation does not stand for the other", given: healthy(3, restoring(otherCluster, confirmed)), rule: asks},
 		{name: "both", given: healthy(3, restoring(accepted, otherCluster, confirmed)), action: start},
 		{name: "a first server may run unseen", given: healthy(0, uninitialized, membersUnknown, joining(1), restoring()), rule: asks},
 		{name: "so may the server of a superseded restore", given: healthy(0, membersUnknown, joining(1), restoring(superseding)), rule: asks},
 		{name: "and so may its copy", given: healthy(0, membersUnknown, restoring(superseding)), rule: asks},
-		{name: "which is superseded with consent", given: healthy(0, membersUnknown, joining(1), restoring(superseding, accepted)), action: start},
+		{name: "which is superseded with confirmation", given: healthy(0, membersUnknown, joining(1), restoring(superseding, accepted)), action: start},
 	})
 	mustSay(t, healthy(3, restoring(otherCluster)), "spec.acceptLossSince", `spec.acceptOtherCluster to "0f9a"`, "CAs and tokens")
 	mustSay(t, healthy(3, restoring(func(r *model.Restore) { r.DataVersion, r.NewVersion = "v1.35.7+rke2r1", "v1.36.3+rke2r2" })),
@@ -97,7 +97,7 @@ func TestBlockersComeBeforeConfirmation(t *testing.T) {
 			d := plan.Decide(s)
 			checkWaits(t, d)
 			if w, ok := plan.RestoreProblem(s); !ok || !w.NeedsOperator || w.Message != d.Waits[0].Message {
-				t.Errorf("%s: obstacle %+v, decision %+v", text, w, d)
+				t.Errorf("%s: problem %+v, decision %+v", text, w, d)
 			}
 		}
 	}
@@ -108,13 +108,13 @@ func TestRestoreProblem(t *testing.T) {
 		given model.Observation
 		rule  string
 	}{
-		"no restore":      {healthy(3), ""},
-		"only consent":    {healthy(3, restoring(otherCluster)), ""},
-		"started":         {healthy(3, restoring(started)), ""},
-		"not verified":    {healthy(3, restoring(unverified)), "verify_data_before_restore"},
-		"a refusal":       {healthy(3, restoring(ofMember(model.Survivors{}))), "refuse_needless_restore"},
-		"a pause":         {healthy(3, restoring(), func(s *model.Observation) { s.Cluster.Paused = true }), "respect_pause"},
-		"all are deleted": {healthy(3, restoring(), func(s *model.Observation) { s.Cluster.Deleting = true }), "delete_whole_control_plane"},
+		"no restore":        {healthy(3), ""},
+		"only confirmation": {healthy(3, restoring(otherCluster)), ""},
+		"started":           {healthy(3, restoring(started)), ""},
+		"not verified":      {healthy(3, restoring(unverified)), "verify_data_before_restore"},
+		"a refusal":         {healthy(3, restoring(ofMember(model.Survivors{}))), "refuse_needless_restore"},
+		"a pause":           {healthy(3, restoring(), func(s *model.Observation) { s.Cluster.Paused = true }), "respect_pause"},
+		"all are deleted":   {healthy(3, restoring(), func(s *model.Observation) { s.Cluster.Deleting = true }), "delete_whole_control_plane"},
 	} {
 		w, ok := plan.RestoreProblem(tc.given)
 		if ok != (tc.rule != "") || w.Rule != tc.rule {
@@ -152,7 +152,7 @@ func TestAdviceFitsTheRestore(t *testing.T) {
 		t.Errorf("the own snapshot of a healthy cluster: %s", said)
 	}
 	if w, _ := plan.RestoreProblem(healthy(3, restoring(ofMember(model.Survivors{})))); !strings.HasSuffix(w.Message, "the cluster needs no restore") {
-		t.Errorf("a drill: %s", w.Message)
+		t.Errorf("a dry run: %s", w.Message)
 	}
 }
 

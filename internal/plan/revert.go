@@ -107,7 +107,7 @@ func (v *view) needsNoRepair(m *model.Machine) bool {
 	if m.UnhealthyFor >= model.FailureAfter || m.DeletionPriority {
 		return true
 	}
-	// A short problem is no reason to begin a server without a window or a place.
+	// A short problem is no reason to begin a server without a window or a slot.
 	mayBegin := !v.lacksWindowOrSlot() || m.Superseded || v.serversComeOrGo()
 	return mayBegin && v.ControlPlane.HasMembers() && v.isReplacedNext(m)
 }

@@ -148,7 +148,7 @@ func TestMissingServerIsCreated(t *testing.T) {
 		{name: "a scheduler crashes", given: healthy(2, replicas(3), crashes(1, "kube-scheduler", 0)), action: create},
 		{name: "a firewall refuses", given: healthy(2, replicas(3), func(s *model.Observation) { s.Cluster.Registration = model.Known(false, now) }), action: create},
 		{name: "a Node was deleted", given: healthy(2, replicas(3), removed(2), machine(2, func(m *model.Machine) { m.Node.Value = model.Node{} })), action: create},
-		{name: "a joining server has the Node of a former one", given: healthy(2, replicas(3), dead(2), removed(2)), rule: "join_one_server_at_a_time"},
+		{name: "a joining server has the Node of a previous one", given: healthy(2, replicas(3), dead(2), removed(2)), rule: "join_one_server_at_a_time"},
 		{name: "etcd accepts no join", given: healthy(4, replicas(5), silent(2)), blames: "cp-2"},
 	})
 }

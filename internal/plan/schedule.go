@@ -6,26 +6,42 @@ import (
 	"github.com/drover-project/drover/internal/model"
 )
 
-// lacksWindowOrSlot reports whether the rollout lacks an open maintenance window or a place.
+// A rollout begins a server only in an open maintenance window, and with a rollout slot if it needs one. The rules
+// wait_for_maintenance_window and wait_for_rollout_place decide only if nothing else stands in the way. For example, a
+// window opens on Saturday, and on Tuesday the infrastructure template is missing. The wait then names the template, so
+// that an operator can correct it before Saturday.
+
+// waitsOnlyForWindowOrSlot reports whether the next server would be begun if the rollout had its window and its slot.
+func (v *view) waitsOnlyForWindowOrSlot() bool {
+	if !v.needsWindowOrSlot() {
+		return false
+	}
+	hasOtherBlocker := v.awaitsSnapshot() || !v.isNextServerReady()
+	return !hasOtherBlocker
+}
+
+// lacksWindowOrSlot reports whether the maintenance windows are closed, or the rollout has yet to take its slot.
 func (v *view) lacksWindowOrSlot() bool {
 	return !v.allowed.suspendsRollout() && (v.ControlPlane.ClosedWindow != nil || v.lacksSlot())
 }
 
+// lacksSlot reports whether the rollout needs a slot and has not taken one.
 func (v *view) lacksSlot() bool {
 	return v.ControlPlane.Slot == model.SlotQueued || v.ControlPlane.Slot == model.SlotOffered
 }
 
-// needsWindowOrSlot reports whether the next step of the rollout needs a turn that the rollout lacks. An
-// announced restart has begun. The change of an unhealthy server is a repair: that server is the next
-// to restart or to leave. Earlier rules finish a replacement and make all other repairs.
+// needsWindowOrSlot reports whether the next step of the rollout has to wait for a window or a slot. Two steps do not: a
+// restart that was announced has already begun, and the change of an unhealthy server is a repair. Earlier rules finish
+// a replacement and make all other repairs.
 func (v *view) needsWindowOrSlot() bool {
 	return v.lacksWindowOrSlot() && v.announced() == nil && !v.repairsByChange()
 }
 
+// repairsByChange reports whether an outdated server is unhealthy, and is the next to restart or to leave.
 func (v *view) repairsByChange() bool { return slices.ContainsFunc(v.outdated(), v.needsNoRepair) }
 
-// isNextServerReady reports whether a server would be begun once the snapshot is
-// taken. If not, the rule for the cause waits, so that an operator learns of the cause before the turn.
+// isNextServerReady reports whether the later rules would restart or replace a server. It does not consider the window,
+// the slot and the snapshot before the rollout.
 func (v *view) isNextServerReady() bool {
 	if !v.allowed.permits(model.ClassRestart) {
 		return false
@@ -36,11 +52,6 @@ func (v *view) isNextServerReady() bool {
 	}
 	d, _ := v.replaceOutdated()
 	return d.Action != nil
-}
-
-// waitsOnlyForWindowOrSlot reports whether nothing but a window or a place keeps the next server from being begun.
-func (v *view) waitsOnlyForWindowOrSlot() bool {
-	return v.needsWindowOrSlot() && !v.awaitsSnapshot() && v.isNextServerReady()
 }
 
 // awaitsSnapshot reports whether the snapshot before the rollout was requested and is not available.

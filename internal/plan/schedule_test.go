@@ -59,13 +59,13 @@ func TestNoServerIsBegunWithoutWindowAndSlot(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			free := plan.Decide(s)
 			if taken := decideWith(s, slot(model.SlotTaken)); free.Action == nil || !reflect.DeepEqual(taken, free) {
-				t.Errorf("with a place: %+v, without a limit: %+v", taken, free)
+				t.Errorf("with a slot: %+v, without a limit: %+v", taken, free)
 			}
 			for _, p := range []model.Slot{model.SlotNotNeeded, model.SlotQueued, model.SlotOffered} {
 				d := decideWith(s, windowClosed, slot(p))
 				checkWaits(t, d)
 				if d.Rule != plan.WaitForMaintenanceWindow || d.Action != nil {
-					t.Fatalf("closed window, place %q: %+v", p, d)
+					t.Fatalf("closed window, slot %q: %+v", p, d)
 				}
 				if w := d.Waits[0]; w.NeedsOperator || w.Recheck != 58*time.Hour || !strings.HasSuffix(w.Message, "Saturday 2026-01-03 22:00 UTC") {
 					t.Errorf("wait for the window: %+v", w)
@@ -84,20 +84,20 @@ func TestNoServerIsBegunWithoutWindowAndSlot(t *testing.T) {
 			}
 			for _, rest := range []change{windowClosed, onHold, versionPending} {
 				if d := decideWith(s, slot(model.SlotTaken), rest); d.Action != (model.ReleaseSlot{}) {
-					t.Errorf("a resting rollout keeps its place: %+v", d)
+					t.Errorf("a resting rollout keeps its slot: %+v", d)
 				}
 			}
 		})
 	}
 }
 
-// sameWithoutWindowOrSlot checks that windows and places do not change the decision.
+// sameWithoutWindowOrSlot checks that windows and slots do not change the decision.
 func sameWithoutWindowOrSlot(t *testing.T, s model.Observation) model.Decision {
 	t.Helper()
 	want := plan.Decide(s)
 	for _, c := range []change{windowClosed, slot(model.SlotQueued), slot(model.SlotOffered)} {
 		if got := decideWith(s, c); !reflect.DeepEqual(got, want) {
-			t.Errorf("out of turn: %+v, want %+v", got, want)
+			t.Errorf("without a window or a slot: %+v, want %+v", got, want)
 		}
 	}
 	return want
@@ -204,7 +204,7 @@ func TestStuckRolloutKeepsItsSlot(t *testing.T) {
 	} {
 		for _, c := range []change{func(*model.Observation) {}, windowClosed, onHold, versionPending} {
 			if d := decideWith(s, slot(model.SlotTaken), c); d.Action == (model.ReleaseSlot{}) {
-				t.Errorf("%s: the place is released", name)
+				t.Errorf("%s: the slot is released", name)
 			}
 		}
 	}
@@ -229,7 +229,7 @@ func TestNoRestartBeginsAfterTheWindow(t *testing.T) {
 				t.Errorf("after the window: %+v", decideWith(s, windowClosed))
 			}
 			if free, queued := plan.Decide(s), decideWith(s, slot(model.SlotQueued)); !reflect.DeepEqual(free, queued) {
-				t.Errorf("without a place: %+v, want %+v", queued, free)
+				t.Errorf("without a slot: %+v, want %+v", queued, free)
 			}
 		})
 	}

@@ -75,7 +75,7 @@ func (v *view) createRestoredServer() (model.Decision, bool) {
 }
 
 // cannotCreateRestored returns what prevents the creation of the restored server when the
-// former servers are gone.
+// previous servers are gone.
 func (v *view) cannotCreateRestored() (model.Wait, bool) {
 	if len(v.ControlPlane.ForeignMachines) > 0 {
 		return v.foreignMachines(), true

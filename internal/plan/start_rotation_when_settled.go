@@ -38,7 +38,8 @@ func (v *view) rotationHeld() []model.Wait {
 	if r := v.Rotation; r.Started { // the record is lost
 		w := forOperator(v.rotationWait(r.Possible.Reason, "create the record again, or end the rotation (docs/operate/rotation-stuck.md)"),
 			model.CauseFailed, model.RemedyCorrectBlocker)
-		w.Rule, w.Recheck = StartRotationWhenSettled, later
+		w.Rule = StartRotationWhenSettled
+		w.Recheck = later
 		return []model.Wait{w}
 	}
 	w, held := v.unsettled()
@@ -46,7 +47,8 @@ func (v *view) rotationHeld() []model.Wait {
 		w, held = v.cannotBeginRound()
 	}
 	if !held && v.Rotation.FollowsWindows && v.ControlPlane.ClosedWindow != nil {
-		w, held = v.rotationWindowWait(), true
+		w = v.rotationWindowWait()
+		held = true
 	}
 	if !held {
 		return nil
@@ -73,7 +75,9 @@ func (v *view) cannotBeginRound() (model.Wait, bool) {
 
 // notStarted returns a wait as the reason for which a rotation has not started.
 func (v *view) notStarted(w model.Wait) model.Wait {
-	w.Rule, w.Machine, w.Message = StartRotationWhenSettled, "", fmt.Sprintf("rotation %s has not started: %s", v.Rotation.Name, w.Message)
+	w.Rule = StartRotationWhenSettled
+	w.Machine = ""
+	w.Message = fmt.Sprintf("rotation %s has not started: %s", v.Rotation.Name, w.Message)
 	return w
 }
 

@@ -32,7 +32,8 @@ var verifyDataBeforeRestore = Rule{
 		remedies := []model.WaitRemedy{model.RemedyCorrectBlocker}
 		if r.Started {
 			remedies = append(remedies, model.RemedyRestore)
-			correct, await = "correct what the message names; "+supersede, await+"; "+supersede
+			correct = "correct what the message names; " + supersede
+			await = await + "; " + supersede
 		}
 		switch {
 		case r.Problem != "":

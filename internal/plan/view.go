@@ -73,7 +73,8 @@ func newView(s *model.Observation) *view {
 			all = append(all, m)
 		}
 	}
-	if v.leaving = all[n+len(v.staying):]; len(v.leaving) > 0 {
+	v.leaving = all[n+len(v.staying):]
+	if len(v.leaving) > 0 {
 		slices.SortStableFunc(v.leaving, v.compareLeaving)
 		v.leaver = v.leaving[0]
 		v.stage = v.stageOf(v.leaver)

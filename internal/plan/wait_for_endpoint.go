@@ -42,7 +42,8 @@ var waitForEndpoint = Rule{
 			Message: "nothing is changed", NeedsOperator: v.outageLasts(), Recheck: shortly,
 		}
 		if m != nil {
-			w.Machine, w.Message = m.Name, "Machine "+m.Name+" is not drained"
+			w.Machine = m.Name
+			w.Message = "Machine " + m.Name + " is not drained"
 		}
 		w.Message += fmt.Sprintf(": the control-plane endpoint %s does not respond, and Drover reads the cluster through a server", v.Cluster.Endpoint)
 		w.Blockers = []model.Blocker{v.endpointBlocker("wait until the endpoint leads to a healthy server, or repair the load balancer")}

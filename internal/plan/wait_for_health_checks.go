@@ -15,8 +15,8 @@ const (
 	checksRecheck = 5 * time.Second
 )
 
-// waitForHealthChecks comes before the rules that let a rollout rest, so that a rollout with a place shows why the
-// place is kept.
+// waitForHealthChecks comes before the rules that let a rollout rest, so that a rollout with a slot shows why the
+// slot is kept.
 var waitForHealthChecks = Rule{
 	Name:     WaitForHealthChecks,
 	Activity: RollingOut,
@@ -48,7 +48,7 @@ var waitForHealthChecks = Rule{
 }
 
 // needsHealth reports whether the next step of the rollout rests on the health: the begin of a healthy server for
-// a new change, or the release of the place.
+// a new change, or the release of the slot.
 func (v *view) needsHealth() bool {
 	if v.allowed.suspendsRollout() || v.announced() != nil || v.repairsByChange() {
 		return false

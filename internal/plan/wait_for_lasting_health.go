@@ -11,7 +11,7 @@ import (
 // WaitForLastingHealth is the name of the rule that waits for the minimum time of health.
 const WaitForLastingHealth = "wait_for_lasting_health"
 
-// waitForLastingHealth does not apply before the first server, and not to a control plane without its place:
+// waitForLastingHealth does not apply before the first server, and not to a control plane without its slot:
 // a queued control plane is not observed often enough to measure the time.
 var waitForLastingHealth = Rule{
 	Name:     WaitForLastingHealth,

@@ -10,7 +10,7 @@ import (
 const WaitForMaintenanceWindow = "wait_for_maintenance_window"
 
 // waitForMaintenanceWindow begins no further server while all windows are closed. The rule comes before
-// the place and the snapshot, which would otherwise be taken days before the rollout.
+// the slot and the snapshot, which would otherwise be taken days before the rollout.
 var waitForMaintenanceWindow = Rule{
 	Name:     WaitForMaintenanceWindow,
 	Activity: RollingOut,

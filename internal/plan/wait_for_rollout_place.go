@@ -2,12 +2,12 @@ package plan
 
 import "github.com/drover-project/drover/internal/model"
 
-// WaitForRolloutSlot is the name of the rule that waits for a place, and takes an offered place. A control
+// WaitForRolloutSlot is the name of the rule that waits for a slot, and takes an offered slot. A control
 // plane is in the queue while this rule decides.
 const WaitForRolloutSlot = "wait_for_rollout_place"
 
 // waitForRolloutSlot comes after all rules that hold a rollout, so that only a rollout that would begin now
-// takes a place.
+// takes a slot.
 var waitForRolloutSlot = Rule{
 	Name:     WaitForRolloutSlot,
 	Activity: RollingOut,
@@ -44,7 +44,8 @@ func queueWait(waves model.Waves) model.Wait {
 			w.Remedies = []model.WaitRemedy{model.RemedyChangeSpec, model.RemedyCorrectBlocker}
 		}
 		if earlier.NeedsOperator {
-			w.Cause, w.NeedsOperator = model.CauseWave, true
+			w.Cause = model.CauseWave
+			w.NeedsOperator = true
 		}
 		return w
 	case waves.WithoutLimit:

@@ -58,7 +58,7 @@ type Decision struct {
 	Rule   string
 	Delete bool
 	// Problem is why a failed worker stays until the window opens. Problem is empty if the worker needs nothing from
-	// Drover, or only has to wait for its turn.
+	// Drover, or only has to wait until other workers are replaced.
 	Problem string
 }
 
