@@ -47,7 +47,8 @@ func (m *Member) See(spec Settings, s Sample, soak time.Duration) {
 func (m *Member) SeePaused(spec Settings, now time.Time) {
 	fields := m.Record.Fields
 	m.seeSpec(spec, now, func(name string) bool { return spec[name] != fields[name].Soaked })
-	m.Watch, m.Paused = Watch{BlocksSince: cmp.Or(m.Watch.BlocksSince, now)}, true
+	m.Watch = Watch{BlocksSince: cmp.Or(m.Watch.BlocksSince, now)}
+	m.Paused = true
 }
 
 // Result is the result for one Member.
@@ -111,7 +112,7 @@ func (e *earlier) judge(p *peer) {
 		return
 	}
 	out.Hold = h
-	isPlanned := h.Reason == Open || h.Reason == Resting || h.Reason == MayArrive || (h.Reason == LastLook && !m.Ready)
+	isPlanned := slices.Contains([]Reason{Open, Resting, MayArrive}, h.Reason) || (h.Reason == LastLook && !m.Ready)
 	out.Wait.Since = since(out.Wait.Since, e.now, !isPlanned)
 	progress := e.soakedAt
 	if by := e.byName[h.Blocker]; by != nil && !by.Watch.BlocksSince.IsZero() && by.Watch.BlocksSince.Before(progress) {
@@ -124,8 +125,9 @@ func (e *earlier) judge(p *peer) {
 // holdOfAll returns the most urgent Hold of a Member, and updates Awaits.
 func (e *earlier) holdOfAll(m *Member, pending Settings, w *Wait) Hold {
 	var holds []Hold
-	hasEarlier, behind := e.holding[MayArrive].precedes(m), e.withOlderVersion(m, pending)
-	if w.Awaits != nil && *w.Awaits < m.Wave && (!hasEarlier || e.first.Wave > *w.Awaits) && !m.PassesStops {
+	behind := e.withOlderVersion(m, pending)
+	switch {
+	case e.hasLostAwaitedWave(m, w.Awaits) && !m.PassesStops:
 		for _, name := range slices.Sorted(maps.Keys(pending)) {
 			h := e.holdOf(m, name, Stop{}) // another canary may have the value
 			if h.IsGone {
@@ -133,10 +135,12 @@ func (e *earlier) holdOfAll(m *Member, pending Settings, w *Wait) Hold {
 			}
 			holds = append(holds, h)
 		}
-	} else if w.Awaits = nil; e.onTrial.precedes(m) {
+	case e.onTrial.precedes(m):
 		w.Awaits = new(e.onTrial.Wave)
-	} else if behind != nil {
+	case behind != nil:
 		w.Awaits = new(behind.Wave)
+	default:
+		w.Awaits = nil
 	}
 	for _, name := range slices.Sorted(maps.Keys(w.Stops)) {
 		if _, isPending := pending[name]; isPending && !m.PassesStops {
@@ -154,16 +158,30 @@ func (e *earlier) holdOfAll(m *Member, pending Settings, w *Wait) Hold {
 	return slices.MaxFunc(append(holds, Hold{}), func(a, b Hold) int { return cmp.Compare(a.Reason, b.Reason) })
 }
 
+// hasLostAwaitedWave reports whether the wave that a Member has waited for has no control plane any more.
+//
+// Example: canary and production get v2, and the canary is deleted before v2 has soaked. Production has stored that it
+// awaits the canary's wave, so it does not become the first wave, and asks for an operator.
+func (e *earlier) hasLostAwaitedWave(m *Member, awaits *int64) bool {
+	if awaits == nil || *awaits >= m.Wave {
+		return false
+	}
+	hasEarlier := e.holding[MayArrive].precedes(m)
+	return !hasEarlier || e.first.Wave > *awaits
+}
+
 // hasWaited reports whether a commit has had the soak time to reach the earlier waves.
 func (e *earlier) hasWaited(m *Member) bool { return e.now.Sub(m.Record.ChangedAt) >= e.Soak }
 
 // ask decides who reports a Hold that does not end by itself. One canary asks for hundreds of later Members if it can.
 func (e *earlier) ask(later *peer) {
 	h := later.result.Hold
-	// Otherwise, the commit that ends the Hold may still be on its way.
+	// A stop needs a decision at once if the canary was rolled back after the later Member got its change. Otherwise,
+	// the commit that ends the Hold may still be on its way, and has the soak time to arrive.
 	stop := later.result.Wait.Stops[h.Field]
 	isRollback := stop.Kind == Rejected && !stop.At.Before(later.Record.ChangedAt)
-	isDecided := (h.Reason == Stopped || h.Reason == OlderVersion) && (isRollback || e.hasWaited(later.Member))
+	needsCommit := h.Reason == Stopped || h.Reason == OlderVersion
+	isDecided := needsCommit && (isRollback || e.hasWaited(later.Member))
 	switch by := e.byName[h.Blocker]; {
 	case h.IsGone:
 		later.result.NeedsOperator = true
@@ -171,7 +189,8 @@ func (e *earlier) ask(later *peer) {
 		isSilent := !by.Watch.Last.NeedsOperator && (!by.Current || !by.Watch.Last.Complete)
 		later.result.NeedsOperator = by.Paused || (h.IsOverdue && isSilent)
 		if !by.Paused {
-			by.result.Stops, later.asksFor = h, h.Field
+			by.result.Stops = h
+			later.asksFor = h.Field
 		}
 	}
 }

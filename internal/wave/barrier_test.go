@@ -368,7 +368,8 @@ func TestANewCanaryWithTheSameName(t *testing.T) {
 			f.now = f.now.Add(soak)
 			f.members[canary] = Member{Name: "a", Current: true, Record: NewRecord(files(value), 1, f.now)}
 			f.running[canary] = files(value)
-			if f.look(canary, Healthy, 0); want == Open {
+			f.look(canary, Healthy, 0)
+			if want == Open {
 				f.expect(Soaking, Open)
 			} else if hasFailed {
 				want = Stopped

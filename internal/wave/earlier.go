@@ -36,8 +36,10 @@ type earlier struct {
 	oldestWait time.Time
 	// gaps are the peers that have missed a spec which may belong to the change of such a Member.
 	gaps []*peer
-	// Each has the peer that was the last to get a value that it has rejected, to drop a value, or to get a value that it may soak.
-	rejected        map[string]*peer
+	// rejected has, for each field, the peer that was the last to get a value which it then rejected.
+	rejected map[string]*peer
+	// dropped has the last peer that gave up a value before it had soaked, and latest the last one that got a value and
+	// may soak it.
 	dropped, latest map[setting]*peer
 }
 
@@ -55,9 +57,13 @@ func newEarlier(b Barrier, members []Member, now time.Time) *earlier {
 	return e
 }
 
+// add adds a peer, whose own Result is complete, to the summary.
 func (e *earlier) add(p *peer) {
-	e.byName[p.Name], e.first = p, cmp.Or(e.first, p)
-	// A pass may be left from an earlier commit, and the next commit ends it only on its arrival.
+	e.byName[p.Name] = p
+	e.first = cmp.Or(e.first, p)
+	// Even a peer that an operator has passed holds a new change for the soak time. Example: the canary was passed with
+	// v2. The commit with v3 reaches production first, while the canary still has v2 and its pass. Production must wait:
+	// when v3 arrives at the canary, the pass ends, and v3 has to soak.
 	e.holding[MayArrive] = older(e.holding[MayArrive], p)
 	if p.Passed {
 		return
@@ -97,7 +103,8 @@ func (p *peer) since(name string) time.Time {
 	return p.field(name).Since
 }
 
-// older prefers the last name of the first wave among peers of one age: rollout slots go by name, so that one stays true longest.
+// older returns the peer that was created first. a may be nil. Among peers of one age it prefers the first wave, and
+// there the last name: rollout slots go by name, so that peer completes last, and a wait that names it changes least.
 func older(a, b *peer) *peer {
 	if a == nil || cmp.Or(b.Record.Created.Compare(a.Record.Created), cmp.Compare(b.Wave, a.Wave), cmp.Compare(a.Name, b.Name)) < 0 {
 		return b
@@ -110,6 +117,7 @@ func (p *peer) precedes(later *Member) bool {
 	return p != nil && !p.Record.Created.After(later.Record.ChangedAt)
 }
 
+// reasonAt returns why the peer holds every later change, Open if it does not.
 func (p *peer) reasonAt(now time.Time) Reason {
 	w := &p.Watch
 	switch {
@@ -136,13 +144,17 @@ func (p *peer) reasonAt(now time.Time) Reason {
 
 // withOlderVersion returns a peer that has yet to get the version of a later Member, nil for none. A peer with a
 // version before that of the later servers belongs to another series.
+//
+// Example: production goes from v1.35 to v1.36. A canary with v1.35 holds production until it has v1.36. A canary with
+// v1.34 is not asked for that version.
 func (e *earlier) withOlderVersion(later *Member, pending Settings) *peer {
 	from, fromErr := version.Parse(pending[Version])
 	to, toErr := version.Parse(later.field(Version).Value)
 	var found *peer
 	for text, p := range e.versions {
 		v, err := version.Parse(text)
-		if cmp.Or(err, fromErr, toErr) == nil && v.Compare(from) >= 0 && v.Compare(to) < 0 && p.precedes(later) {
+		isBetween := cmp.Or(err, fromErr, toErr) == nil && v.Compare(from) >= 0 && v.Compare(to) < 0
+		if isBetween && p.precedes(later) {
 			found = older(found, p)
 		}
 	}

@@ -61,7 +61,8 @@ func (p *peer) hold(r Reason) Hold {
 
 func (p *peer) stop(kind Kind, field string) Hold {
 	h := p.hold(Stopped)
-	h.Kind, h.Field = kind, field
+	h.Kind = kind
+	h.Field = field
 	return h
 }
 

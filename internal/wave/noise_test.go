@@ -116,7 +116,8 @@ func TestNewClustersHoldNobodyBack(t *testing.T) {
 	f.running[canary] = files("new")
 	begin := f.now
 	for minute := range 61 {
-		if f.now = begin.Add(time.Duration(minute) * time.Minute); minute%45 == 0 {
+		f.now = begin.Add(time.Duration(minute) * time.Minute)
+		if minute%45 == 0 {
 			f.members = append(f.members, Member{Name: fmt.Sprint("ci-", minute), Record: NewRecord(files("new"), 1, f.now.Add(time.Second))})
 		}
 		f.members = slices.DeleteFunc(f.members, func(m Member) bool { return m.Wave == 0 && f.now.Sub(m.Record.Created) >= 50*time.Minute })

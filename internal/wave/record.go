@@ -1,7 +1,7 @@
 // Package wave decides whether a control plane may begin a change, given the control planes of earlier waves. The rules
 // are at the top of docs/operate/waves.md.
 //
-// The package is pure. A Record is what must survive a restart of the manager and a move. A Watch is only in memory, so
+// The package is pure. A SettingsRecord is what must survive a restart of the manager and a move. A Watch is only in memory, so
 // a restart closes the barrier until the earlier waves have been observed for the soak time again. All times are by
 // Drover's own clock.
 package wave
@@ -67,7 +67,7 @@ type Field struct {
 	Cleared time.Time `json:"cleared,omitzero"`
 }
 
-// NewRecord returns the Record of a control plane whose servers run with these settings.
+// NewRecord returns the SettingsRecord of a control plane whose servers run with these settings.
 func NewRecord(running Settings, generation int64, created time.Time) SettingsRecord {
 	r := SettingsRecord{Revision: 1, Generation: generation, Created: created, Fields: map[string]Field{}}
 	for name, value := range running {
@@ -114,7 +114,10 @@ func (m *Member) seeSpec(spec Settings, now time.Time, isGated func(name string)
 	}
 	// A topology replaces a step as soon as the servers have it, and each later cluster has to take the same step.
 	passesStep := r.IsStep && !r.Failed && r.Fields[Version].Value != spec[Version]
-	mayBeCorrection := (r.Failed || r.Unfinished || r.HasRun) && !passesStep && !m.Passed
+	// Example: the canary runs a new kubelet argument, and gets a new file before the argument has soaked. The file may
+	// correct a harm that no check shows, so the argument counts as rejected.
+	hasReachedServers := r.Failed || r.Unfinished || r.HasRun
+	mayBeCorrection := hasReachedServers && !passesStep && !m.Passed
 	fields := map[string]Field{}
 	for name, f := range r.Fields {
 		isSuspect := f.Value != f.Soaked || (r.Failed && f.Since.Equal(r.ChangedAt))
@@ -122,7 +125,9 @@ func (m *Member) seeSpec(spec Settings, now time.Time, isGated func(name string)
 		case passesStep:
 			f.Soaked = f.Value
 		case m.Passed:
-			f.RejectedAt, f.RejectedFrom, f.IsDropped = time.Time{}, time.Time{}, false
+			f.RejectedAt = time.Time{}
+			f.RejectedFrom = time.Time{}
+			f.IsDropped = false
 		case mayBeCorrection && isSuspect:
 			f = f.rejected(now)
 		}
@@ -131,29 +136,43 @@ func (m *Member) seeSpec(spec Settings, now time.Time, isGated func(name string)
 	for name := range changed {
 		f := fields[name]
 		returns := spec[name] == f.Previous || spec[name] == f.Soaked
-		// A later wave that has not begun is no canary yet. A restart whose request is removed afterwards is no rollback.
-		if (f.Value != f.Soaked && !m.IsLater) || (returns && name != Restart) {
+		// Example: v1, v2, v3 before v2 has soaked. That rejects v2, but only in the first wave: a later wave that still
+		// waited with v2 has learned nothing about it.
+		replacesUnsoaked := f.Value != f.Soaked && !m.IsLater
+		// Example: v1, v2, v1. To remove the request for a restart afterwards is no rollback.
+		isRollback := returns && name != Restart
+		if replacesUnsoaked || isRollback {
 			f = f.rejected(now)
 		}
 		switch {
 		case returns && isGated(name): // the withdrawn value is back
 			f.Cleared = time.Time{}
 		case returns:
-			f.Cleared, r.Wait.Stops = now, maps.Clone(r.Wait.Stops)
+			f.Cleared = now
+			r.Wait.Stops = maps.Clone(r.Wait.Stops)
 			delete(r.Wait.Stops, name)
 		}
-		f.IsDropped = f.Value != f.Soaked || f.RejectedAt.Equal(now) || (r.Failed && !m.Passed)
-		f.Value, f.Previous, f.Since = spec[name], f.Value, now
+		hasFailed := r.Failed && !m.Passed
+		f.IsDropped = f.Value != f.Soaked || f.RejectedAt.Equal(now) || hasFailed
+		f.Previous = f.Value
+		f.Value = spec[name]
+		f.Since = now
 		fields[name] = f
 	}
 	r.IsStep = r.IsStep && r.Fields[Version].Value == spec[Version]
-	r.Revision, r.ChangedAt, r.Fields = r.Revision+1, now, fields
-	r.Failed, r.Unfinished, r.HasRun = false, false, false
+	r.Revision = r.Revision + 1
+	r.ChangedAt = now
+	r.Fields = fields
+	r.Failed = false
+	r.Unfinished = false
+	r.HasRun = false
 }
 
 func (f Field) rejected(now time.Time) Field {
 	if !f.RejectedAt.Equal(now) {
-		f.RejectedFrom, f.RejectedAt, f.Since = cmp.Or(f.Since, now), now, now
+		f.RejectedFrom = cmp.Or(f.Since, now)
+		f.RejectedAt = now
+		f.Since = now
 	}
 	return f
 }
@@ -171,11 +190,15 @@ func (r *SettingsRecord) seeWatch(w *Watch, now time.Time, soak time.Duration) {
 	if last.Complete && (r.Unfinished || hasSoaked) {
 		r.endWait()
 	}
-	r.IsStep, r.HasRun = r.IsStep || last.IsStep, r.HasRun || last.Complete
-	r.Unfinished = !last.Complete && (r.Unfinished || last.HasBegun || last.NeedsOperator)
+	r.IsStep = r.IsStep || last.IsStep
+	r.HasRun = r.HasRun || last.Complete
+	hasBegun := r.Unfinished || last.HasBegun || last.NeedsOperator
+	r.Unfinished = hasBegun && !last.Complete
 	switch {
 	case hasSoaked && isOnTrial:
-		r.Failed, r.SoakedAt, r.Fields = false, now, maps.Clone(r.Fields)
+		r.Failed = false
+		r.SoakedAt = now
+		r.Fields = maps.Clone(r.Fields)
 		for name, f := range r.Fields {
 			f.Soaked = f.Value
 			r.Fields[name] = f
@@ -191,7 +214,8 @@ func (r *SettingsRecord) seeWatch(w *Watch, now time.Time, soak time.Duration) {
 func (r *SettingsRecord) endWait() {
 	r.Fields = maps.Clone(r.Fields)
 	for name, stop := range r.Wait.Stops {
-		if f := r.Fields[name]; stop.Kind == Rejected {
+		if stop.Kind == Rejected {
+			f := r.Fields[name]
 			f.Cleared = stop.From.Add(time.Nanosecond)
 			r.Fields[name] = f
 		}

@@ -35,7 +35,7 @@ const (
 	Failed Kind = iota + 1
 	// Dropped is a Field.IsDropped of the value that the later control plane has.
 	Dropped
-	// Missed is a Record.GapAt.
+	// Missed is a SettingsRecord.GapAt.
 	Missed
 	// Rejected is a Field.RejectedAt, for any value of the later control plane: a list may still contain the bad item.
 	Rejected
@@ -53,24 +53,29 @@ func (e *earlier) stopsOf(m *Member, pending Settings) map[string]Stop {
 		}
 	}
 	for name, stop := range m.Record.Wait.Stops {
-		by := e.canaryOf(stop)
-		if hasEnded := by != nil && (by.Passed || (stop.Kind == Failed && by.reason < Resting)); !hasEnded {
+		if !e.hasEnded(stop) {
 			add(name, stop)
 		}
 	}
 	for name := range pending {
 		f := m.Record.Fields[name]
+		// Failed: both have v2, and the canary becomes unhealthy while m waits.
 		if p := e.holding[Failing]; p.precedes(m) && stops[name].Kind == 0 {
 			add(name, Stop{Kind: Failed, By: p.Name, At: e.now})
 		}
+		// Dropped: the canary went from v2 to v3 before v2 had soaked, and m asks for v2.
 		if p := e.dropped[setting{name, f.Value}]; p != nil {
 			add(name, Stop{Kind: Dropped, By: p.Name, At: p.field(name).Since})
 		}
+		// Missed: the manager was down while the canary got two edits, and the canary lacks the v2 that m asks for. The
+		// edits may have been v2 and its rollback.
 		for _, p := range e.gaps {
 			if m.Record.ChangedAt.Sub(p.Record.GapAt) < e.Soak && p.field(name).Value != f.Value {
 				add(name, Stop{Kind: Missed, By: p.Name, At: p.Record.GapAt})
 			}
 		}
+		// Rejected: the canary went from the list [a] to [a, bad] and back, and m asks for [a, bad, c]. No canary had that
+		// value, but it may contain what was rejected.
 		if p := e.rejected[name]; p != nil && p.rejects(name, m) {
 			add(name, Stop{Kind: Rejected, By: p.Name, At: p.field(name).RejectedAt, From: p.field(name).RejectedFrom})
 		}
@@ -78,7 +83,18 @@ func (e *earlier) stopsOf(m *Member, pending Settings) map[string]Stop {
 	return stops
 }
 
-// canaryOf returns nil if the canary is gone, also if a new one has its name.
+// hasEnded reports whether the canary of a stored Stop was passed, or has recovered from a failure. A Stop outlives its
+// canary.
+func (e *earlier) hasEnded(stop Stop) bool {
+	by := e.canaryOf(stop)
+	if by == nil {
+		return false
+	}
+	hasRecovered := stop.Kind == Failed && by.reason < Resting
+	return by.Passed || hasRecovered
+}
+
+// canaryOf returns the canary of a Stop. The result is nil if the canary is gone, also if a new one has its name.
 func (e *earlier) canaryOf(stop Stop) *peer {
 	if by := e.byName[stop.By]; by != nil && !by.Record.Created.After(stop.At) {
 		return by
@@ -87,6 +103,9 @@ func (e *earlier) canaryOf(stop Stop) *peer {
 }
 
 // rejects reports whether the peer has a rejection of a field that concerns a later Member.
+//
+// Example: the canary got v2 at 10:00 and was rolled back. That does not concern a Member that was created after 10:00,
+// or that has withdrawn or completed a change of the field since.
 func (p *peer) rejects(name string, later *Member) bool {
 	from := p.field(name).RejectedFrom
 	return !from.IsZero() && !from.Before(later.field(name).Cleared) && !from.Before(later.Record.Created)
@@ -107,7 +126,8 @@ func (e *earlier) holdOf(m *Member, name string, stop Stop) Hold {
 		if p == nil || p.field(name).Value != wanted.value || p.field(name).Since.Before(stop.At) {
 			continue
 		}
-		if h.Detail = p.missingCorrection(m, stop); h.Detail == "" {
+		h.Detail = p.missingCorrection(m, stop)
+		if h.Detail == "" {
 			return p.hold(p.reason)
 		}
 	}
@@ -115,6 +135,9 @@ func (e *earlier) holdOf(m *Member, name string, stop Stop) Hold {
 }
 
 // missingCorrection returns a field that the peer has changed since a rejection, and in which a later Member differs.
+//
+// Example: the canary has rejected a file, and then soaks it together with a new argument. A Member that asks for the
+// file without the argument stays stopped, because the argument may be what makes the file work.
 func (p *peer) missingCorrection(later *Member, stop Stop) string {
 	for _, name := range slices.Sorted(maps.Keys(p.Record.Fields)) {
 		mayCorrect := stop.Kind >= Missed && name != Restart && !p.field(name).Since.Before(stop.At)

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// earlierRecord has the keys of the Records without ChangedAt, which had a history of each field and no times.
+// earlierRecord has the keys that earlier releases stored: a history of each field, and no times.
 type earlierRecord struct {
 	Worked int64 `json:"worked"`
 	HasGap bool  `json:"hasGap"`
@@ -25,7 +25,7 @@ type earlierRecord struct {
 // present one also concerns later changes, except in a control plane that has withdrawn its own.
 var past, atRest, present, withdrawn = time.Unix(1, 0).UTC(), time.Unix(2, 0).UTC(), time.Unix(3, 0).UTC(), time.Unix(4, 0).UTC()
 
-// Parse returns a stored Record of any release, and reports whether the text is one.
+// Parse returns a stored SettingsRecord of any release, and reports whether the text is one.
 func Parse(text string, now time.Time) (SettingsRecord, bool) {
 	var r SettingsRecord
 	var old earlierRecord
@@ -35,7 +35,8 @@ func Parse(text string, now time.Time) (SettingsRecord, bool) {
 	if !r.ChangedAt.IsZero() {
 		return r, true
 	}
-	if r.ChangedAt = now; old.HasGap {
+	r.ChangedAt = now
+	if old.HasGap {
 		r.GapAt = now
 	}
 	corrections := map[string]bool{}
@@ -49,7 +50,8 @@ func Parse(text string, now time.Time) (SettingsRecord, bool) {
 		for i, k := range history.Known {
 			isCurrent := k.Value == f.Value
 			if !isCurrent {
-				f.Previous, f.IsDropped = k.Value, k.FailedIn > 0
+				f.Previous = k.Value
+				f.IsDropped = k.FailedIn > 0
 			}
 			if history.Revision > old.Worked && (i == 0 || k.HasLasted) {
 				f.Soaked = k.Value
@@ -61,7 +63,9 @@ func Parse(text string, now time.Time) (SettingsRecord, bool) {
 		if (history.Returned && name != Restart) || len(history.Corrections) > 0 {
 			f.RejectedAt = present
 		}
-		if f.RejectedFrom, f.Since = f.RejectedAt, f.RejectedAt; corrections[name] {
+		f.RejectedFrom = f.RejectedAt
+		f.Since = f.RejectedAt
+		if corrections[name] {
 			f.Since = present
 		}
 		if f.Value == f.Soaked && f.IsDropped {

@@ -84,7 +84,8 @@ func (w *Watch) see(s Sample, revision int64, soak time.Duration) {
 	if revision != w.Revision || !s.Complete {
 		*w = Watch{Revision: revision}
 	}
-	if w.Last = s; !s.Complete {
+	w.Last = s
+	if !s.Complete {
 		return
 	}
 	if w.CalmSince.IsZero() || s.Health == Unhealthy || s.NeedsOperator {
@@ -101,8 +102,11 @@ func (w *Watch) see(s Sample, revision int64, soak time.Duration) {
 		w.Soaked = false
 	case s.Health == Healthy:
 		healthyFor := min(s.HealthyFor, s.At.Sub(w.CalmSince))
-		w.HealthyAt, w.SoakingSince = s.At, cmp.Or(w.SoakingSince, s.At.Add(-healthyFor))
-		w.Soaked = w.Soaked || healthyFor >= soak || (s.At.Sub(w.SoakingSince) >= soak && healthyFor >= cleanEnd)
+		w.HealthyAt = s.At
+		w.SoakingSince = cmp.Or(w.SoakingSince, s.At.Add(-healthyFor))
+		// Example: a pod was missing for a moment in the third of 24 hours. The soak time still ends after 24 hours.
+		hasSoakedWithNoise := s.At.Sub(w.SoakingSince) >= soak && healthyFor >= cleanEnd
+		w.Soaked = w.Soaked || healthyFor >= soak || hasSoakedWithNoise
 	}
 }
 
@@ -113,7 +117,8 @@ func since(before, now time.Time, holds bool) time.Time {
 	return cmp.Or(before, now)
 }
 
-// seeRestarts compares counts, which also show what has happened between two looks that are days apart.
+// seeRestarts reports whether a container has restarted since the last Sample, and updates MayLoop and Loops. It compares
+// the counts of restarts, which also show what has happened between two observations that are days apart.
 func (w *Watch) seeRestarts(s *Sample) (hasRestarted bool) {
 	isFirst, mayLoop := w.counts == nil, false
 	counts := map[string]int{}
@@ -131,8 +136,12 @@ func (w *Watch) seeRestarts(s *Sample) (hasRestarted bool) {
 	if hasRestarted {
 		w.restartedAt = s.At
 	}
-	if w.counts, w.MayLoop = counts, mayLoop; s.At.Sub(w.restartedAt) >= calmAfter {
-		w.calm, w.MayLoop, w.Loops = counts, false, false
+	w.counts = counts
+	w.MayLoop = mayLoop
+	if s.At.Sub(w.restartedAt) >= calmAfter {
+		w.calm = counts
+		w.MayLoop = false
+		w.Loops = false
 	}
 	return hasRestarted
 }
@@ -148,5 +157,6 @@ func (w *Watch) isFailing() bool { return w.Last.NeedsOperator || w.isDown() }
 // needsLook reports whether the control plane has yet to show that it is healthy.
 func (w *Watch) needsLook() bool {
 	isFine := w.Last.Health == Healthy || w.Last.Health == NotChecked
-	return w.Last.Complete && (!w.Soaked || w.MayLoop || !isFine || w.isFailing())
+	isInDoubt := w.MayLoop || !isFine || w.isFailing()
+	return w.Last.Complete && (!w.Soaked || isInDoubt)
 }
