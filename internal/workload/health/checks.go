@@ -49,7 +49,8 @@ func Read(ctx context.Context, c client.Reader, checks []controlplanev1.HealthCh
 			result = judge(objects[i], check, nodes)
 		}
 		if result.Problem != "" {
-			result.Name, result.Problem = check.Name, model.Stable(result.Problem)
+			result.Name = check.Name
+			result.Problem = model.Stable(result.Problem)
 			out = append(out, result)
 		}
 	}
@@ -64,14 +65,16 @@ func judge(objects []object, check controlplanev1.HealthCheck, nodes readyNodes)
 	for _, o := range objects {
 		p := o.problem(check, nodes)
 		if p.rank() > worst {
-			worst, out.Problem = p.rank(), describe(o.Unstructured)+" "+p.text
+			worst = p.rank()
+			out.Problem = describe(o.Unstructured) + " " + p.text
 		}
 		if p.rollout != nil {
 			p.rollout.Object = describe(o.Unstructured)
 			rollouts = append(rollouts, *p.rollout)
 		}
 	}
-	out.Progressing, out.Stuck = worst == progressing, worst == stuck
+	out.Progressing = worst == progressing
+	out.Stuck = worst == stuck
 	if out.Progressing {
 		out.Rollouts = rollouts
 	}
@@ -83,7 +86,8 @@ func read(ctx context.Context, c client.Reader, check controlplanev1.HealthCheck
 	items, unread := selected(ctx, c, check)
 	objects, errs := make([]object, len(items)), make([]error, len(items))
 	inParallel(len(items), func(i int) {
-		if objects[i].Unstructured = &items[i]; check.SelectsPodOwners() {
+		objects[i].Unstructured = &items[i]
+		if check.SelectsPodOwners() {
 			errs[i] = objects[i].readPods(ctx, c)
 		}
 	})
@@ -99,14 +103,16 @@ func read(ctx context.Context, c client.Reader, check controlplanev1.HealthCheck
 func selected(ctx context.Context, c client.Reader, check controlplanev1.HealthCheck) (objects []unstructured.Unstructured, problem string) {
 	options, wanted := []client.ListOption{client.InNamespace(check.Namespace), client.Limit(mostObjects + 1)}, check.Kind
 	if check.ObjectName != "" {
-		options, wanted = append(options, client.MatchingFields{"metadata.name": check.ObjectName}), wanted+" "+check.ObjectName
+		options = append(options, client.MatchingFields{"metadata.name": check.ObjectName})
+		wanted = wanted + " " + check.ObjectName
 	}
 	if check.Selector != nil {
 		selector, err := metav1.LabelSelectorAsSelector(check.Selector)
 		if err != nil {
 			return nil, "the selector is invalid: " + err.Error()
 		}
-		if options = append(options, client.MatchingLabelsSelector{Selector: selector}); !selector.Empty() {
+		options = append(options, client.MatchingLabelsSelector{Selector: selector})
+		if !selector.Empty() {
 			wanted += " with the labels " + selector.String()
 		}
 	}
