@@ -91,10 +91,12 @@ func (v *View) onlyReverts() bool {
 // IgnoresGates reports whether I38 requires the same action as without Gates.
 func (v *View) IgnoresGates() bool {
 	pending := v.hasServer(func(s VisibleServer) bool { return s.Machine == Staying && s.Outdated && !s.Paused })
-	return v.Schedule.Gates.Enabled && pending && v.onlyReverts() && !v.Schedule.WindowClosed && !v.Held
+	rests := v.Schedule.WindowClosed || v.Held
+	revertIsDue := pending && !rests && v.onlyReverts()
+	return v.Schedule.Gates.Enabled && revertIsDue
 }
 
-// gatesBreach checks I38 before a verb that begins a server, or takes or releases the place, in a steady control plane.
+// gatesBreach checks I38 before a verb that begins a server, or takes or releases the slot, in a steady control plane.
 func (v *View) gatesBreach(verb Verb) string {
 	g := v.Schedule.Gates
 	if !g.Enabled || (verb != ReleaseSlot && v.onlyReverts()) {
@@ -114,7 +116,7 @@ func (v *View) gatesBreach(verb Verb) string {
 // isIrreversible reports whether a server could not return from the pending change.
 func (v *View) isIrreversible(s *Server) bool { return v.MinorChange && s.Outdated && !s.Superseded }
 
-// DefersUpgrade reports whether repairs differ from those of a rollout in its turn.
+// DefersUpgrade reports whether repairs differ from those of a rollout that has its window and its slot.
 func (v *View) DefersUpgrade() bool {
 	return (v.Schedule.lacking() || v.Schedule.Gates.Failing) && v.hasServer(func(s VisibleServer) bool { return v.isIrreversible(&s.Server) })
 }
@@ -122,19 +124,23 @@ func (v *View) DefersUpgrade() bool {
 // upgradeBreach checks I39 in the World before a choice is carried out.
 func (w *World) upgradeBreach(c Choice, on int) string {
 	failsCheck := w.Schedule.Gates.Failing && (c.Verb != Create || w.Surge > 0)
-	if !w.MinorChange || (!w.Schedule.lacking() && !failsCheck) || w.Operation.replacesData() {
+	mustWait := w.Schedule.lacking() || failsCheck
+	if !w.MinorChange || !mustWait || w.Operation.replacesData() {
 		return ""
 	}
 	v := Look(w)
 	hasUpgrade := slices.ContainsFunc(w.Servers[:], func(s Server) bool {
-		return s.Machine != NoMachine && (!v.isIrreversible(&s) || s.Record >= Switching && s.Record.restarting())
+		switches := s.Record >= Switching && s.Record.restarting()
+		return s.Machine != NoMachine && (!v.isIrreversible(&s) || switches)
 	})
 	hasExample := v.hasServer(func(s VisibleServer) bool { return s.NodeRef })
 	_, staying := w.machines()
+	createsWithSpec := c.Verb == Create && !c.Previous
+	restartsForRollout := c.Verb == AnnounceRestart && !w.Servers[on].RestartDue
 	switch {
-	case c.Verb == Create && !c.Previous && hasExample && !hasUpgrade:
+	case createsWithSpec && hasExample && !hasUpgrade:
 		return irreversible
-	case c.Verb == AnnounceRestart && !w.Servers[on].RestartDue && v.isIrreversible(&w.Servers[on]) && staying <= int(w.Replicas):
+	case restartsForRollout && v.isIrreversible(&w.Servers[on]) && staying <= int(w.Replicas):
 		return irreversible
 	default:
 		return ""

@@ -10,7 +10,7 @@ import (
 type Schedule struct {
 	// WindowClosed is true while no maintenance window is open.
 	WindowClosed bool
-	// Limited is true under a limit of concurrent rollouts. Then a place may be offered to the control plane, or
+	// Limited is true under a limit of concurrent rollouts. Then a slot may be offered to the control plane, or
 	// taken by the control plane. The other control planes are not part of a World.
 	Limited, SlotOffered, SlotTaken bool
 	// RotationFollows is true if a rotation follows the windows.
@@ -26,7 +26,7 @@ func ScheduleOf(c *model.ControlPlane) Schedule {
 	}
 }
 
-// Slot returns the standing under the limit.
+// Slot returns the state under the limit.
 func (t Schedule) Slot() model.Slot {
 	switch {
 	case !t.Limited:
@@ -54,7 +54,7 @@ func (t Schedule) hasSlots() bool { return t.Limited || t.Gates.Enabled }
 
 func (t Schedule) lacking() bool { return t.WindowClosed || (t.Limited && !t.SlotTaken) }
 
-// scheduleSteps lets windows open and close, and lets other control planes release and take places, without a limit.
+// scheduleSteps lets windows open and close, and lets other control planes release and take slots, without a limit.
 func (r Assumptions) scheduleSteps(out []Step, w *World) []Step {
 	if w.Schedule.WindowClosed {
 		out = add(out, WindowOpens, -1)
@@ -88,7 +88,7 @@ func (w *World) scheduleBreach(verb Verb, on int) string {
 	if w.Schedule == (Schedule{}) || w.WholeDeleted || w.Operation.replacesData() {
 		return ""
 	}
-	if w.Rotation.active() && (verb == AnnounceRestart || verb == RestartServer || verb == RestartWorker || verb == TakeSnapshot) {
+	if w.Rotation.active() && slices.Contains([]Verb{AnnounceRestart, RestartServer, RestartWorker, TakeSnapshot}, verb) {
 		return w.rotationWindowBreach(verb)
 	}
 	v := Look(w)
@@ -109,11 +109,14 @@ func (w *World) scheduleBreach(verb Verb, on int) string {
 			return withoutWindowOrSlot
 		}
 	case TakeSlot:
-		if !pending || rests || !v.steady() || w.Operation.active() {
+		isDue := pending && !rests
+		if !isDue || !v.steady() || w.Operation.active() {
 			return "I31: a rollout that can't begin takes a slot"
 		}
 	case ReleaseSlot:
-		if !v.steady() || (pending && (!rests || w.RolloutSnapshot == SnapshotRequested || v.hasServer(hasOpenChange))) {
+		mayStillFail := w.RolloutSnapshot == SnapshotRequested || v.hasServer(hasOpenChange)
+		goesOn := pending && (!rests || mayStillFail)
+		if !v.steady() || goesOn {
 			return "I31: a rollout that is stuck or goes on releases its slot"
 		}
 	default:
@@ -125,10 +128,11 @@ func (w *World) scheduleBreach(verb Verb, on int) string {
 	return v.gatesBreach(verb)
 }
 
-// rotationWindowBreach checks I29 for a rotation, which needs no place. The restarts after a new token or a new
+// rotationWindowBreach checks I29 for a rotation, which needs no slot. The restarts after a new token or a new
 // secretbox key can't wait.
 func (w *World) rotationWindowBreach(verb Verb) string {
-	cannotWait := verb != RestartWorker && verb != TakeSnapshot && (w.Rotation.Subject == Token || w.Rotation.Subject == SecretboxKeys)
+	restartsServer := verb != RestartWorker && verb != TakeSnapshot
+	cannotWait := restartsServer && (w.Rotation.Subject == Token || w.Rotation.Subject == SecretboxKeys)
 	if w.Schedule.RotationFollows && w.Schedule.WindowClosed && !cannotWait {
 		return afterWindow
 	}
@@ -147,8 +151,10 @@ func (v *View) hasServer(f func(VisibleServer) bool) bool {
 
 // works reports whether a server shows no problem.
 func (v *View) works(s VisibleServer) bool {
-	answers := v.External || (!v.EtcdUnknown && s.Member == Voter && s.Response == Responds)
-	return answers && !v.WorkloadUnknown && s.Node == Ready && !s.ComponentFailed && !s.Marked && s.Host != Deleted
+	votes := !v.EtcdUnknown && s.Member == Voter && s.Response == Responds
+	isReady := !v.WorkloadUnknown && s.Node == Ready
+	hasFailed := s.ComponentFailed || s.Marked || s.Host == Deleted
+	return (v.External || votes) && isReady && !hasFailed
 }
 
 // inTransit reports whether a server is missing, surplus, joining, leaving or restarting.
@@ -170,7 +176,7 @@ func (v *View) steady() bool {
 	return !v.inTransit() && !v.hasServer(func(s VisibleServer) bool { return !v.works(s) })
 }
 
-// IgnoresSchedule reports whether the rollout lacks its turn, and I30 requires the same action as with the turn: a
+// IgnoresSchedule reports whether the rollout waits at a gate, and I30 requires the same action as without gates: a
 // server is in transit, or has a problem that lasts or follows a revert.
 func (v *View) IgnoresSchedule() bool {
 	lacksProof := v.Schedule.Gates.Enabled && !v.Schedule.Gates.Proven
@@ -178,10 +184,14 @@ func (v *View) IgnoresSchedule() bool {
 	if v.Schedule.WindowClosed && (awaitsRestart || v.Schedule.RotationFollows) {
 		return false // I29 comes first
 	}
-	if !v.Schedule.lacking() && !lacksProof || slices.ContainsFunc(v.Servers[:], func(s VisibleServer) bool { return s.Paused }) {
+	if !v.Schedule.lacking() && !lacksProof {
+		return false
+	}
+	if slices.ContainsFunc(v.Servers[:], func(s VisibleServer) bool { return s.Paused }) {
 		return false // the rollout goes on beside a paused Machine
 	}
 	return v.inTransit() || v.hasServer(func(s VisibleServer) bool {
-		return !v.works(s) && (s.ComponentFailed || s.Marked || s.Superseded || s.Host == Deleted)
+		problemLasts := s.ComponentFailed || s.Marked || s.Host == Deleted
+		return !v.works(s) && (problemLasts || s.Superseded)
 	})
 }
