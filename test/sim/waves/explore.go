@@ -70,7 +70,10 @@ func Explore(m Manager, o Options) (Result, error) {
 
 // isGoal reports whether all commits are made, and each cluster runs what Git asks for, unless that harms.
 func (x *expansion) isGoal() bool {
-	lags := func(c cluster) bool { return !c.isGone && (c.isDue || (!c.git.harms() && c.runs != c.git)) }
+	lags := func(c cluster) bool {
+		lacksGoodChange := !c.git.harms() && c.runs != c.git
+		return !c.isGone && (c.isDue || lacksGoodChange)
+	}
 	return int(x.from.commits) == len(x.Commits) && !x.from.any(lags)
 }
 

@@ -34,7 +34,8 @@ func (x *expansion) judge(w *world) {
 	for i, s := range (wave.Barrier{Soak: soak}).Judge(members, w.now) {
 		c := present[i]
 		s.Wait.Since = time.Time{} // the model has no overdue waits
-		c.isStale = c.isStale || (s.Watched && !c.result.Watched) || !reflect.DeepEqual(s.Wait, c.member.Record.Wait)
+		watchBegins := s.Watched && !c.result.Watched
+		c.isStale = c.isStale || watchBegins || !reflect.DeepEqual(s.Wait, c.member.Record.Wait)
 		c.result, c.member.Record.Wait, c.member.IsLater = s, s.Wait, !s.IsFirst
 	}
 }
@@ -80,11 +81,15 @@ func (x *expansion) observe(i int, c *cluster, now time.Time) wave.Sample {
 	case !s.Watched:
 		s.Health = wave.NotChecked
 	case c.isUnhealthy():
-		s.Health, c.hasShownHarm = wave.Unhealthy, c.hasShownHarm || (c.runs.harms() && c.age > 0 && s.Complete)
+		s.Health = wave.Unhealthy
+		if c.runs.harms() && c.age > 0 && s.Complete {
+			c.hasShownHarm = true
+		}
 	default:
 		s.Health = wave.Healthy
 	}
-	if c.watchedFor = max(c.watchedFor, 0); s.Health != wave.Healthy {
+	c.watchedFor = max(c.watchedFor, 0)
+	if s.Health != wave.Healthy {
 		c.watchedFor = -1
 	}
 	s.HealthyFor = time.Duration(max(c.watchedFor, 0)) * tick

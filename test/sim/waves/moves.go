@@ -109,7 +109,10 @@ func (x *expansion) mayCommit() bool {
 	if int(w.commits) == len(x.Commits) || !w.isCalm() {
 		return false
 	}
-	return x.Commits[w.commits].Value&Fix == 0 || w.any(func(c cluster) bool { return c.hasShownHarm || c.git&Fix != 0 || (c.runs.harms() && c.age == 0) })
+	return x.Commits[w.commits].Value&Fix == 0 || w.any(func(c cluster) bool {
+		hasJustGotHarm := c.runs.harms() && c.age == 0
+		return c.hasShownHarm || c.git&Fix != 0 || hasJustGotHarm
+	})
 }
 
 func (w world) isCalm() bool { return !w.any(func(c cluster) bool { return c.isDue || c.isStale }) }
@@ -128,7 +131,9 @@ func (x *expansion) commit(w *world, _ *cluster) {
 	w.commits, w.lag = w.commits+1, 0
 	for i := range w.clusters {
 		if c := &w.clusters[i]; commit.reaches(c.member.Wave) && !c.isGone {
-			if c.git, c.isDue = commit.Value, true; commit.Adds {
+			c.git = commit.Value
+			c.isDue = true
+			if commit.Adds {
 				c.git |= c.spec
 			}
 		}
@@ -145,7 +150,9 @@ func (x *expansion) mayTick() bool {
 }
 
 func passTime(w *world, _ *cluster) {
-	if w.now, w.lag = w.now.Add(tick), min(w.lag+1, soakTicks); !w.any(func(c cluster) bool { return c.isDue }) {
+	w.now = w.now.Add(tick)
+	w.lag = min(w.lag+1, soakTicks)
+	if !w.any(func(c cluster) bool { return c.isDue }) {
 		w.lag = 0
 	}
 	for i := range w.clusters {
@@ -165,7 +172,9 @@ func passTime(w *world, _ *cluster) {
 func (x *expansion) rollOut(i int) {
 	c := &x.from.clusters[i]
 	isOpen := c.member.Watch.Last.Waits && (c.result.Hold.Reason == wave.Open || c.result.Hold.Reason == x.manager.Ignores)
-	if c.spec == c.runs || c.isStale || c.paused || c.offline || (c.followsSchedule() && !isOpen) {
+	isUnavailable := c.isStale || c.paused || c.offline
+	isHeld := c.followsSchedule() && !isOpen
+	if c.spec == c.runs || isUnavailable || isHeld {
 		return
 	}
 	if c.followsSchedule() && c.member.Wave > x.Waves[0] {
@@ -188,7 +197,8 @@ func (x *expansion) inspect(later *cluster) {
 			continue
 		}
 		x.expect(TroubleStops, !e.troubleLasts)
-		if later.spec == later.git && last.reaches(e.member.Wave) && last.reaches(later.member.Wave) && !e.git.harms() {
+		reachesBoth := last.reaches(e.member.Wave) && last.reaches(later.member.Wave)
+		if later.spec == later.git && reachesBoth && !e.git.harms() {
 			x.expect(EarlierWavesFirst, e.runs == e.git && e.age >= soakTicks)
 		}
 	}
@@ -198,7 +208,8 @@ func (x *expansion) inspect(later *cluster) {
 func (x *expansion) pass(i int) {
 	w := x.from
 	c := &w.clusters[i]
-	if !x.Operator || int(w.commits) < len(x.Commits) || !w.isCalm() || c.spec.harms() {
+	allHaveArrived := int(w.commits) >= len(x.Commits) && w.isCalm()
+	if !x.Operator || !allHaveArrived || c.spec.harms() {
 		return
 	}
 	h := c.result.Hold
@@ -214,13 +225,23 @@ func (x *expansion) troubles(i int) {
 	c := x.from.clusters[i]
 	hasLater := c.member.Wave < x.Waves[len(x.Waves)-1]
 	isFine := hasLater && !c.broken && !c.offline && !c.paused
-	x.fault(Troubles, isFine, "fails", i, func(_ *world, c *cluster) { c.broken, c.isStale = true, c.isStale || c.result.Watched })
-	x.fault(Troubles, isFine, "goes offline", i, func(_ *world, c *cluster) { c.offline, c.isStale = true, true })
-	x.fault(Troubles, isFine, "is paused", i, func(_ *world, c *cluster) { c.paused, c.isStale = true, true })
-	x.fault(Noise, isFine && c.result.Watched, "lacks a pod", i, func(_ *world, c *cluster) { c.isNoisy, c.isStale = true, true })
+	x.fault(Troubles, isFine, "fails", i, func(_ *world, c *cluster) {
+		c.broken, c.isStale = true, c.isStale || c.result.Watched
+	})
+	x.fault(Troubles, isFine, "goes offline", i, func(_ *world, c *cluster) {
+		c.offline, c.isStale = true, true
+	})
+	x.fault(Troubles, isFine, "is paused", i, func(_ *world, c *cluster) {
+		c.paused, c.isStale = true, true
+	})
+	x.fault(Noise, isFine && c.result.Watched, "lacks a pod", i, func(_ *world, c *cluster) {
+		c.isNoisy, c.isStale = true, true
+	})
 	// A commit that comes after its canary has left is one without a canary.
 	mayVanish := c.member.Wave == x.Waves[0] && x.from.commits > 0 && x.from.isCalm()
-	x.fault(Vanishing, mayVanish, "vanishes", i, func(_ *world, c *cluster) { c.isGone, c.member.Watch, c.result = true, wave.Watch{}, wave.Result{} })
+	x.fault(Vanishing, mayVanish, "vanishes", i, func(_ *world, c *cluster) {
+		c.isGone, c.member.Watch, c.result = true, wave.Watch{}, wave.Result{}
+	})
 	x.event(hasLater && !isFine, "recovers", i, func(_ *world, c *cluster) {
 		c.broken, c.offline, c.paused, c.troubleLasts, c.isStale = false, false, false, false, true
 	})
