@@ -38,7 +38,7 @@ func TestActionsListsEveryKind(t *testing.T) {
 		}
 	}
 	for _, a := range model.Actions() {
-		listed = append(listed, model.KindOf(a))
+		listed = append(listed, reflect.TypeOf(a).Name())
 	}
 	slices.Sort(declared)
 	slices.Sort(listed)
