@@ -17,9 +17,13 @@ func setConditions(config *bootstrapv1.RKE2Config, t *target, w *bootstrapdata.W
 	}
 	switch {
 	case err != nil:
-		data.Status, data.Reason, data.Message = metav1.ConditionFalse, clusterv1.InternalErrorReason, err.Error()
+		data.Status = metav1.ConditionFalse
+		data.Reason = clusterv1.InternalErrorReason
+		data.Message = err.Error()
 	case w != nil:
-		data.Status, data.Reason, data.Message = metav1.ConditionFalse, w.Reason, w.Message
+		data.Status = metav1.ConditionFalse
+		data.Reason = w.Reason
+		data.Message = w.Message
 	}
 	ready := data.Status == metav1.ConditionTrue
 	t.keepAvailable(&data)
@@ -31,13 +35,16 @@ func setConditions(config *bootstrapv1.RKE2Config, t *target, w *bootstrapdata.W
 		Type: bootstrapv1.ReadyCondition, Status: metav1.ConditionTrue, Reason: clusterv1.ReadyReason, Message: data.Message,
 	}
 	if !ready {
-		summary.Status, summary.Reason = metav1.ConditionFalse, clusterv1.NotReadyReason
+		summary.Status = metav1.ConditionFalse
+		summary.Reason = clusterv1.NotReadyReason
 	}
 	if t.boot != nil {
 		outcome := t.boot.outcome()
 		conditions.Set(config, outcome)
 		if ready && outcome.Status == metav1.ConditionFalse {
-			summary.Status, summary.Reason, summary.Message = metav1.ConditionFalse, clusterv1.NotReadyReason, outcome.Message
+			summary.Status = metav1.ConditionFalse
+			summary.Reason = clusterv1.NotReadyReason
+			summary.Message = outcome.Message
 		}
 	}
 	conditions.Set(config, summary)
@@ -49,14 +56,17 @@ func setCertificates(config *bootstrapv1.RKE2Config, t *target, w *bootstrapdata
 	condition := metav1.Condition{Type: bootstrapv1.CertificatesAvailableCondition}
 	switch {
 	case w == nil && err == nil, t.SecretsFound:
-		condition.Status, condition.Reason = metav1.ConditionTrue, bootstrapv1.CertificatesAvailableReason
+		condition.Status = metav1.ConditionTrue
+		condition.Reason = bootstrapv1.CertificatesAvailableReason
 	case w != nil && w.Certificates:
-		condition.Status, condition.Reason = metav1.ConditionFalse, bootstrapv1.CertificatesNotAvailableReason
+		condition.Status = metav1.ConditionFalse
+		condition.Reason = bootstrapv1.CertificatesNotAvailableReason
 		condition.Message = w.Message
 	case conditions.Has(config, bootstrapv1.CertificatesAvailableCondition):
 		return
 	default:
-		condition.Status, condition.Reason = metav1.ConditionUnknown, conditions.NotYetReportedReason
+		condition.Status = metav1.ConditionUnknown
+		condition.Reason = conditions.NotYetReportedReason
 		condition.Message = "Certificates have not been checked yet"
 	}
 	conditions.Set(config, condition)

@@ -77,7 +77,8 @@ func (r *Reconciler) reportWarnings(t *target, out *render.Output) {
 // pool are also replaced. The result is true if the Secret is new.
 func (r *Reconciler) saveData(ctx context.Context, t *target, out *render.Output, annotations map[string]string) (created bool, err error) {
 	secret := bootstrapdata.Secret(client.ObjectKeyFromObject(t.Config), t.Cluster.Name, out)
-	secret.Annotations, secret.OwnerReferences = annotations, []metav1.OwnerReference{t.controller()}
+	secret.Annotations = annotations
+	secret.OwnerReferences = []metav1.OwnerReference{t.controller()}
 	err = secretwrite.Create(ctx, r.Client, secret)
 	if err == nil {
 		return true, nil
@@ -94,7 +95,9 @@ func (r *Reconciler) saveData(ctx context.Context, t *target, out *render.Output
 		return false, bootstrapdata.WaitFor(bootstrapv1.DataSecretNotAvailableReason,
 			"Secret %s already exists and does not belong to this RKE2Config; delete or rename the Secret", key).LookAgain()
 	}
-	found.Labels, found.OwnerReferences, found.Data = secret.Labels, secret.OwnerReferences, secret.Data
+	found.Labels = secret.Labels
+	found.OwnerReferences = secret.OwnerReferences
+	found.Data = secret.Data
 	annotate(found, annotations)
 	if err := secretwrite.Update(ctx, r.Client, found); err != nil {
 		return false, fmt.Errorf("failed to update Secret %s: %w", key, err)

@@ -53,12 +53,15 @@ func (b boot) outcome() metav1.Condition {
 	c := metav1.Condition{Type: bootstrapv1.BootstrapSucceededCondition, Status: metav1.ConditionUnknown}
 	switch {
 	case b.node != "":
-		c.Status, c.Reason = metav1.ConditionTrue, bootstrapv1.BootstrapSucceededReason
+		c.Status = metav1.ConditionTrue
+		c.Reason = bootstrapv1.BootstrapSucceededReason
 	case b.previousToken:
-		c.Status, c.Reason = metav1.ConditionFalse, bootstrapv1.BootstrapFailedReason
+		c.Status = metav1.ConditionFalse
+		c.Reason = bootstrapv1.BootstrapFailedReason
 		c.Message = "The machine has no Node, and the token in its bootstrap data has been replaced. Delete the Machine"
 	case b.host.BootstrapFailed:
-		c.Status, c.Reason = metav1.ConditionFalse, bootstrapv1.BootstrapFailedReason
+		c.Status = metav1.ConditionFalse
+		c.Reason = bootstrapv1.BootstrapFailedReason
 		c.Message = fmt.Sprintf("%s reports a failed bootstrap: %s\nRead %s on %s", b.infrastructure, b.host.Text, render.FailurePath, b.hostName())
 	case !b.late:
 		c.Reason = bootstrapv1.WaitingForNodeReason
@@ -129,7 +132,8 @@ func (r *Reconciler) checkBoot(ctx context.Context, t *target) boot {
 		return b
 	}
 	if made := conditions.Get(t.Config, bootstrapv1.DataSecretAvailableCondition); made != nil && made.Status == metav1.ConditionTrue {
-		b.since, b.previousToken = made.LastTransitionTime.Time, r.hasPreviousToken(ctx, t)
+		b.since = made.LastTransitionTime.Time
+		b.previousToken = r.hasPreviousToken(ctx, t)
 	}
 	b.late = time.Since(b.since) > bootTimeout
 	// A bootstrap takes longer, and the Machine changes often at first.

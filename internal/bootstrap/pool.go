@@ -141,6 +141,7 @@ func (t *target) keepAvailable(data *metav1.Condition) {
 	if t.Pool == nil || !hasData(t.Config) || data.Status == metav1.ConditionTrue {
 		return
 	}
-	data.Status, data.Reason = metav1.ConditionTrue, bootstrapv1.DataSecretAvailableReason
+	data.Status = metav1.ConditionTrue
+	data.Reason = bootstrapv1.DataSecretAvailableReason
 	data.Message = "The existing data could not be renewed: " + data.Message
 }

@@ -31,7 +31,9 @@ type inputRecord struct {
 
 func newRecord(in *render.Input) inputRecord {
 	others := *in
-	others.Version, others.JoinAddress, others.Config = version.Version{}, "", bootstrapv1.RKE2ConfigSpec{}
+	others.Version = version.Version{}
+	others.JoinAddress = ""
+	others.Config = bootstrapv1.RKE2ConfigSpec{}
 	return inputRecord{
 		Version:     in.Version.String(),
 		JoinAddress: in.JoinAddress,

@@ -61,8 +61,10 @@ func (r *Reconciler) tokenRotation(ctx context.Context, t *target) (string, erro
 		if err != nil && !errors.Is(err, record.ErrNoRecord) {
 			return "", err
 		}
-		if rec != nil && rec.Cluster == t.Cluster.Name && rec.InProgress() &&
-			rec.Rotation.What == model.Token && rec.Rotation.Step != model.RotationWorkers {
+		if rec == nil || rec.Cluster != t.Cluster.Name || !rec.InProgress() {
+			continue
+		}
+		if rec.Rotation.What == model.Token && rec.Rotation.Step != model.RotationWorkers {
 			return name, nil
 		}
 	}
@@ -105,8 +107,13 @@ func (r *Reconciler) hasPreviousToken(ctx context.Context, t *target) bool {
 	}
 	cp, errControlPlane := r.controlPlane(ctx, t)
 	token, err := secrets.LookupToken(ctx, r.APIReader, t.ClusterKey())
-	if hash := secrets.TokenHash(token); errControlPlane == nil && err == nil {
-		return record.IsPreviousToken(cp, made.Token) || hash != made.Token && !record.IsPreviousToken(cp, hash)
+	if errControlPlane != nil || err != nil {
+		return false
 	}
-	return false
+	if record.IsPreviousToken(cp, made.Token) {
+		return true
+	}
+	// A tool may have written a previous token back to the Secret. A difference then says nothing about the data.
+	hash := secrets.TokenHash(token)
+	return hash != made.Token && !record.IsPreviousToken(cp, hash)
 }

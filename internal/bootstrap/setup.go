@@ -175,7 +175,8 @@ func clusterOfSecret(obj client.Object) string {
 		suffixes.ServerCA, suffixes.ClientCA, suffixes.EtcdPeerCA, suffixes.EtcdCA, suffixes.Token, suffixes.AgentToken,
 	} {
 		cluster, ok := strings.CutSuffix(obj.GetName(), suffix)
-		if ok && cluster != "" && (labelled == "" || labelled == cluster) {
+		labelAgrees := labelled == "" || labelled == cluster
+		if ok && cluster != "" && labelAgrees {
 			return cluster
 		}
 	}

@@ -41,11 +41,13 @@ func (r *Reconciler) target(ctx context.Context, config *bootstrapv1.RKE2Config)
 	ref := bootstrapdata.OwnerOf(config, clusterv1.GroupVersion.Group, machineKind)
 	if ref != nil {
 		t.Machine = &clusterv1.Machine{}
-	} else if ref = bootstrapdata.OwnerOf(config, clusterv1.GroupVersion.Group, poolKind); ref != nil {
-		t.Pool = &clusterv1.MachinePool{}
 	} else {
-		log.V(4).Info("No Machine and no MachinePool owns this RKE2Config yet")
-		return nil, nil
+		ref = bootstrapdata.OwnerOf(config, clusterv1.GroupVersion.Group, poolKind)
+		if ref == nil {
+			log.V(4).Info("No Machine and no MachinePool owns this RKE2Config yet")
+			return nil, nil
+		}
+		t.Pool = &clusterv1.MachinePool{}
 	}
 	err := r.Client.Get(ctx, client.ObjectKey{Namespace: config.Namespace, Name: ref.Name}, t.Owner())
 	if apierrors.IsNotFound(err) {

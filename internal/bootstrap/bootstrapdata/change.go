@@ -70,7 +70,9 @@ func runningInput(t *Target, controlPlane *controlplanev1.RKE2ControlPlane, stat
 		Cluster: clusterSettings(t, controlPlane, registration{Target: t, controlPlane: controlPlane}.wanted()),
 	}
 	if t.IsServer() {
-		in.Role, in.Server, in.Adopted = render.JoiningServer, desired.ServerConfig(controlPlane, state.Server), desired.IsAdopted(t.Machine)
+		in.Role = render.JoiningServer
+		in.Server = desired.ServerConfig(controlPlane, state.Server)
+		in.Adopted = desired.IsAdopted(t.Machine)
 	}
 	var err error
 	in.Version, err = version.Parse(state.Version)

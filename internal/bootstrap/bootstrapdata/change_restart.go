@@ -42,7 +42,8 @@ func (r *Renderer) Restart(ctx context.Context, t *Target, node *corev1.Node, re
 // dataDir returns the data directory of a running node, empty for the default. Only the host knows the value of an expression.
 func dataDir(config *bootstrapv1.RKE2Config, node *corev1.Node) (dir string, known bool) {
 	if config != nil {
-		if dir = config.Spec.AgentConfig.DataDir; !strings.Contains(dir, "{{") && !strings.Contains(dir, "{%") {
+		dir = config.Spec.AgentConfig.DataDir
+		if !strings.Contains(dir, "{{") && !strings.Contains(dir, "{%") {
 			return dir, true
 		}
 	}

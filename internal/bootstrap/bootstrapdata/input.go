@@ -41,7 +41,8 @@ func (r *Renderer) input(ctx context.Context, t *Target, controlPlane *controlpl
 	in.Config = t.Config.Spec
 	_, fromTemplate := t.Config.Annotations[clusterv1.TemplateClonedFromNameAnnotation]
 	in.Shared = t.Pool != nil || fromTemplate
-	in.Owner, in.Infrastructure = t.ownerOnHost(), t.MachineSpec().InfrastructureRef.Kind
+	in.Owner = t.ownerOnHost()
+	in.Infrastructure = t.MachineSpec().InfrastructureRef.Kind
 	join := registration{Target: t, controlPlane: controlPlane, servers: servers}
 	in.Cluster = clusterSettings(t, controlPlane, join.wanted())
 	if in.Version, err = release(t, controlPlane); err != nil {
@@ -59,7 +60,8 @@ func (r *Renderer) input(ctx context.Context, t *Target, controlPlane *controlpl
 		return in, err
 	}
 	if in.Role == render.JoiningServer && in.Server.ExternalDatastoreSecret != nil && !join.hasServer() {
-		in.Role, t.DataOutlived = render.FirstServer, true
+		in.Role = render.FirstServer
+		t.DataOutlived = true
 		if encryption := in.Server.SecretsEncryption; encryption != nil {
 			// RKE2 reads the encryption configuration from the datastore, and does not start if a newer file differs in
 			// one byte. CAPRKE2 names the key differently, and the key may have been rotated.

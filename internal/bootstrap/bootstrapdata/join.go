@@ -121,7 +121,10 @@ func (r registration) through(method desired.Registration) (string, error) {
 			return r.Joined, nil
 		}
 		for _, address := range r.serverAddresses(method) {
-			if address != "" && !r.hasAddress(address) && (r.IsServer() || !r.leaves(address)) {
+			if address == "" || r.hasAddress(address) {
+				continue
+			}
+			if r.IsServer() || !r.leaves(address) {
 				return address, nil
 			}
 		}
@@ -181,7 +184,8 @@ func addressesOf(servers []clusterv1.Machine, method controlplanev1.Registration
 	var best, further []string
 	for i := range servers {
 		if all := desired.AddressesFor(&servers[i], method); len(all) > 0 {
-			best, further = append(best, all[0]), append(further, all[1:]...)
+			best = append(best, all[0])
+			further = append(further, all[1:]...)
 		}
 	}
 	return append(best, further...)

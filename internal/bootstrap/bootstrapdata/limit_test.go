@@ -26,7 +26,7 @@ func TestLimits(t *testing.T) {
 			config.Annotations = map[string]string{"rke2.bootstrap.cluster.x-k8s.io/data-limit": c.annotation}
 		}
 		got, err := DefaultLimits().limit(config, c.infrastructure)
-		if got.Bytes != c.want || (err == nil) != (c.problem == "") || err != nil && !strings.Contains(err.Error(), c.problem) {
+		if got.Bytes != c.want || (err == nil) != (c.problem == "") || (err != nil && !strings.Contains(err.Error(), c.problem)) {
 			t.Errorf("%s: %+v, %v", name, got, err)
 		}
 	}

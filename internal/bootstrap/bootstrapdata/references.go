@@ -69,7 +69,8 @@ func (v *resolver) files(ctx context.Context, in *render.Input, out *render.Cont
 		field := fmt.Sprintf("files[%d].contentFrom (%s)", i, in.Config.Files[i].Path)
 		read, ref := v.secret, source.Secret
 		if ref == nil {
-			read, ref = v.configMap, source.ConfigMap
+			read = v.configMap
+			ref = source.ConfigMap
 		}
 		if ref == nil {
 			continue // the file has its content in the spec
@@ -151,7 +152,9 @@ func (v *resolver) s3(ctx context.Context, s3 *controlplanev1.EtcdS3, out *rende
 		return err
 	}
 	secret, err := value(credentials, ref.Name, data, "aws_secret_access_key")
-	out.S3.AccessKey, out.S3.SecretKey, out.S3.SessionToken = text.Line(access), text.Line(secret), text.Line(data["aws_session_token"])
+	out.S3.AccessKey = text.Line(access)
+	out.S3.SecretKey = text.Line(secret)
+	out.S3.SessionToken = text.Line(data["aws_session_token"])
 	return err
 }
 
@@ -195,7 +198,8 @@ func (v *resolver) registries(ctx context.Context, in *render.Input, out *render
 			if err != nil {
 				return err
 			}
-			registry.Username, registry.Password = text.Line(data["username"]), text.Line(data["password"])
+			registry.Username = text.Line(data["username"])
+			registry.Password = text.Line(data["password"])
 			registry.IdentityToken = text.Line(data["identity-token"])
 			if registry.IdentityToken == "" && (data["username"] == nil || data["password"] == nil) {
 				return WaitFor(bootstrapv1.DataSecretNotAvailableReason,
@@ -209,8 +213,12 @@ func (v *resolver) registries(ctx context.Context, in *render.Input, out *render
 			if err != nil {
 				return err
 			}
-			registry.CA, registry.Cert, registry.Key = text.Certificates(data["ca.crt"]), data[corev1.TLSCertKey], data[corev1.TLSPrivateKeyKey]
-			if len(registry.CA) == 0 && len(registry.Cert) == 0 || (len(registry.Cert) == 0) != (len(registry.Key) == 0) {
+			registry.CA = text.Certificates(data["ca.crt"])
+			registry.Cert = data[corev1.TLSCertKey]
+			registry.Key = data[corev1.TLSPrivateKeyKey]
+			isEmpty := len(registry.CA) == 0 && len(registry.Cert) == 0
+			hasHalfOfPair := (len(registry.Cert) == 0) != (len(registry.Key) == 0)
+			if isEmpty || hasHalfOfPair {
 				return WaitFor(bootstrapv1.DataSecretNotAvailableReason,
 					"%s.tls.tlsConfigSecret: Secret %s needs the key ca.crt, or tls.crt and tls.key, or all three", field, ref.Name).
 					LookAgain()

@@ -56,7 +56,8 @@ func (r *Renderer) NextServer(ctx context.Context, s *scope.Scope) (render.Outpu
 
 	t := &Target{Config: desired.Config(s.ControlPlane, cluster, name), Machine: machine, Cluster: cluster}
 	if s.Operation.Is(record.Restores) {
-		machine.Annotations[controlplanev1.RestoreAnnotation], t.record = s.Operation.Name, s.Operation.Record
+		machine.Annotations[controlplanev1.RestoreAnnotation] = s.Operation.Name
+		t.record = s.Operation.Record
 	}
 	var servers []clusterv1.Machine
 	for _, name := range s.Names() {

@@ -29,7 +29,9 @@ func (r *Renderer) restore(ctx context.Context, t *Target, in *render.Input) err
 	if rec == nil || rec.Phase.Ended() || rec.Phase == record.Canceled {
 		return WaitFor(bootstrapv1.DataSecretNotAvailableReason, "restore %s is already complete or not verified: delete Machine %s", name, t.Machine.Name).LookAgain()
 	}
-	in.Role, in.Restore, t.DataOutlived = render.FirstServer, rec.Copy, true
+	in.Role = render.FirstServer
+	in.Restore = rec.Copy
+	t.DataOutlived = true
 	t.identity = rec.Identity
 	return nil
 }
