@@ -21,7 +21,10 @@ func Bare(host string) string {
 	if !opened || !closed {
 		return host
 	}
-	if network, err := netip.ParsePrefix(inner + after); after == "" && isIPv6(inner) || err == nil && network.Addr().Is6() {
+	if after == "" && isIPv6(inner) {
+		return inner
+	}
+	if network, err := netip.ParsePrefix(inner + after); err == nil && network.Addr().Is6() {
 		return inner + after
 	}
 	return host
@@ -78,7 +81,8 @@ func InServer(config controlplanev1.RKE2ServerConfig) controlplanev1.RKE2ServerC
 	for i, names := range out.TLSSan {
 		out.TLSSan[i] = bareList(names)
 	}
-	out.BindAddress, out.AdvertiseAddress = Bare(out.BindAddress), Bare(out.AdvertiseAddress)
+	out.BindAddress = Bare(out.BindAddress)
+	out.AdvertiseAddress = Bare(out.AdvertiseAddress)
 	out.ClusterDNS = bareList(out.ClusterDNS)
 	if s3 := out.Etcd.BackupConfig.S3; s3 != nil {
 		s3.Endpoint = InURL(s3.Endpoint)

@@ -40,7 +40,7 @@ func (c *checker) networkPlugin() {
 		r.refuse(plugin.Field, "RKE2 does not start with this list: use one network plugin, or multus followed by one network plugin")
 	case !slices.Contains(networkPlugins, plugin.Text):
 		r.refuse(plugin.Field, "RKE2 does not start with this network plugin: use one of %s", strings.Join(networkPlugins, ", "))
-	case (plugin.Text == "canal" || plugin.Text == "flannel") && c.Config.IsTrue("disable-kube-proxy") && !c.Config.Contains("disable", "rke2-"+plugin.Text):
+	case c.needsKubeProxy(plugin.Text) && c.Config.IsTrue("disable-kube-proxy"):
 		r.warn(c.Config.Value("disable-kube-proxy").Field, "without kube-proxy, no Service works with the network plugin %s: "+
 			"keep kube-proxy, install your own, or use cilium or calico in its place", plugin.Text)
 	}
@@ -73,4 +73,9 @@ func (c *checker) profile() {
 	if on, err := strconv.ParseBool(given.Text); err == nil && !on && c.Config.Value("profile").Text == "cis" {
 		c.reading("profile", key).refuse(given.Field, "RKE2 does not start, because the CIS profile requires %s: remove the key", key)
 	}
+}
+
+// needsKubeProxy reports whether RKE2 installs a network plugin that can't replace kube-proxy.
+func (c *checker) needsKubeProxy(plugin string) bool {
+	return (plugin == "canal" || plugin == "flannel") && !c.Config.Contains("disable", "rke2-"+plugin)
 }

@@ -103,7 +103,8 @@ func (r rule) warn(field, format string, args ...any) {
 func (r rule) refuse(field, format string, args ...any) {
 	f := Finding{Field: field, Text: fmt.Sprintf(format, args...), Fatal: !r.guesses}
 	if at := slices.IndexFunc(r.keys, r.mayDiffer); at >= 0 {
-		f.Text, f.Fatal = "unless other files or commands change "+r.keys[at]+", "+f.Text, false
+		f.Text = "unless other files or commands change " + r.keys[at] + ", " + f.Text
+		f.Fatal = false
 	}
 	r.found = append(r.found, f)
 }

@@ -114,7 +114,8 @@ func (r ranges) orDefault(node ranges, forIPv4, forIPv6 string) ranges {
 	if !r.isUnset() || !node.isSet() {
 		return r
 	}
-	r.list, r.isDefault = []netip.Prefix{netip.MustParsePrefix(forIPv4)}, true
+	r.list = []netip.Prefix{netip.MustParsePrefix(forIPv4)}
+	r.isDefault = true
 	if node.startsWithIPv6() {
 		r.list[0] = netip.MustParsePrefix(forIPv6)
 	}
@@ -124,7 +125,9 @@ func (r ranges) orDefault(node ranges, forIPv4, forIPv6 string) ranges {
 // orUsual returns the default of a host with an IPv4 address for ranges that the host decides.
 func (r ranges) orUsual(forIPv4 string) ranges {
 	if r.isUnset() && len(r.list) == 0 {
-		r.list, r.isDefault, r.isGuess = []netip.Prefix{netip.MustParsePrefix(forIPv4)}, true, true
+		r.list = []netip.Prefix{netip.MustParsePrefix(forIPv4)}
+		r.isDefault = true
+		r.isGuess = true
 	}
 	return r
 }
@@ -158,7 +161,8 @@ func (c *checker) networks() {
 	}
 	c.serviceSizes(n.services)
 	if !n.pods.has(ipv6) && !n.services.has(ipv6) {
-		n.pods, n.services = n.pods.orUsual(defaultPods), n.services.orUsual(defaultServices)
+		n.pods = n.pods.orUsual(defaultPods)
+		n.services = n.services.orUsual(defaultServices)
 	}
 	c.podSizes(n.pods)
 	c.overlaps(n)

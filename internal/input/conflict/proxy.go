@@ -122,7 +122,8 @@ func (c *checker) proxy() {
 	proxy, connections := secure, "connections between nodes"
 	switch {
 	case secure.Text == "":
-		proxy, connections = plain, "plain HTTP connections between nodes"
+		proxy = plain
+		connections = "plain HTTP connections between nodes"
 	case c.isServer() && !c.Config.Has("datastore-endpoint"):
 		connections = "connections between etcd members, and to other nodes,"
 	}
@@ -176,7 +177,7 @@ func (c *checker) excludesHosts(list effective.Item, connections string) {
 			return
 		case addressPattern.MatchString(entry):
 			c.reading().warn(list.Field, "RKE2 ignores the entry %s: use a range such as 10.0.0.0/8", entry)
-		case err == nil && !p.Addr().IsLoopback() && !p.Addr().IsUnspecified() && !p.Addr().IsLinkLocalUnicast() && !slices.ContainsFunc(inner, isInner):
+		case err == nil && isHostAddress(p.Addr()) && !slices.ContainsFunc(inner, isInner):
 			hosts.list = append(hosts.list, p)
 		case err == nil && p.Bits() == 0:
 			return
@@ -190,4 +191,9 @@ func (c *checker) excludesHosts(list effective.Item, connections string) {
 		c.reading().warn(list.Field, "%s use the proxy, because noProxy (%s) lacks %s: add the network of the hosts, such as 192.168.0.0/24",
 			connections, noProxy, cmp.Or(missing, "the addresses of the hosts"))
 	}
+}
+
+// isHostAddress reports whether other nodes can reach a node at an address.
+func isHostAddress(a netip.Addr) bool {
+	return !a.IsLoopback() && !a.IsUnspecified() && !a.IsLinkLocalUnicast()
 }

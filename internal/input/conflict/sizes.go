@@ -75,7 +75,8 @@ func (c *checker) podSizes(pods ranges) {
 	}
 	r := c.reading(podsKey, controllerArgs)
 	if pods.isDefault {
-		r.keys, r.guesses = append(r.keys, nodeIPKey), pods.isGuess
+		r.keys = append(r.keys, nodeIPKey)
+		r.guesses = pods.isGuess
 	}
 	if pods.repeatsFamily() {
 		r.refuse(pods.field, "kube-controller-manager does not start with %s: use at most one range of each IP family", pods)
@@ -154,8 +155,9 @@ func (m masks) of(p netip.Prefix) (length int, argument string) {
 func (r rule) masksFit(m masks, pods ranges) bool {
 	const fails = "kube-controller-manager does not start with "
 	common, v4, v6 := m[maskArgument], m[ipv4MaskArgument], m[ipv6MaskArgument]
+	needsMaskPerFamily := pods.isDualStack() || v4.length != 0 || v6.length != 0
 	switch {
-	case common.length != 0 && (pods.isDualStack() || v4.length != 0 || v6.length != 0):
+	case common.length != 0 && needsMaskPerFamily:
 		r.guesses = false // The arguments conflict with each other, or the ranges are set.
 		r.refuse(common.field, fails+"%s and two IP families or an argument for one family: use only %s and %s", maskArgument, ipv4MaskArgument, ipv6MaskArgument)
 	case v4.length != 0 && !pods.has(ipv4):

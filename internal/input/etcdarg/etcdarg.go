@@ -47,7 +47,10 @@ func split(argument string) (name, value string, ok bool) {
 func (c Config) Fatal(argument string) string {
 	name, value, ok := split(argument)
 	s, known := settings[name]
-	if !ok || !known || !s.in(c.minor) || c.values[name] != value {
+	if !ok || !known || !s.in(c.minor) {
+		return ""
+	}
+	if c.values[name] != value {
 		return "" // the last argument with a name counts
 	}
 	if name == "force-new-cluster" && strings.EqualFold(value, "true") {
@@ -107,7 +110,9 @@ func written(value string) kind {
 func wrongKind(name string, want kind, value string) string {
 	got := written(value)
 	switch {
-	case got == want, got == number && (want == duration || want == count && !strings.HasPrefix(value, "-")):
+	case got == want, got == number && want == duration:
+		return ""
+	case got == number && want == count && !strings.HasPrefix(value, "-"):
 		return ""
 	case name == "auto-compaction-retention":
 		return "RKE2 writes a number where etcd needs text: use a duration such as 1h. For the mode revision, add ns to the number of revisions, as in 1000ns"

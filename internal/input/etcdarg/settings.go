@@ -24,7 +24,11 @@ type setting struct {
 }
 
 func (s setting) in(minor int) bool {
-	return minor == 0 || minor >= s.since && (s.until == 0 || minor < s.until)
+	if minor == 0 {
+		return true
+	}
+	isRemoved := s.until != 0 && minor >= s.until
+	return minor >= s.since && !isRemoved
 }
 
 // settings are the keys of etcd 3.5 to 3.7. Source: embed/config.go of go.etcd.io/etcd/server/v3 in 3.5.21, 3.6.7 and 3.7.0.

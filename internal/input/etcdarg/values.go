@@ -59,7 +59,10 @@ func (c Config) wrongValue(name, value string) string {
 func (c Config) timing() string {
 	heartbeat, errHeartbeat := strconv.Atoi(c.values["heartbeat-interval"])
 	election, errElection := strconv.Atoi(c.values["election-timeout"])
-	if errHeartbeat != nil || errElection != nil || heartbeat > 0 && election >= 5*heartbeat && election <= 50000 {
+	if errHeartbeat != nil || errElection != nil {
+		return ""
+	}
+	if heartbeat > 0 && election >= 5*heartbeat && election <= 50000 {
 		return ""
 	}
 	return "election-timeout (5000 in RKE2) must be at most 50000, and at least 5 times heartbeat-interval (500 in RKE2), which must not be 0"
@@ -110,7 +113,7 @@ func urls(value string, listens bool) string {
 		if err == nil && (u.Scheme == "unix" || u.Scheme == "unixs") {
 			continue
 		}
-		if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Port() == "" || u.Path != "" {
+		if err != nil || !isHTTPEndpoint(u) {
 			return "use URLs with a scheme and a port, and without a path, such as http://127.0.0.1:2381"
 		}
 		if host := u.Hostname(); listens && host != "localhost" && net.ParseIP(host) == nil {
@@ -118,4 +121,10 @@ func urls(value string, listens bool) string {
 		}
 	}
 	return ""
+}
+
+// isHTTPEndpoint reports whether a URL has the form http://host:port or https://host:port.
+func isHTTPEndpoint(u *url.URL) bool {
+	isHTTP := u.Scheme == "http" || u.Scheme == "https"
+	return isHTTP && u.Port() != "" && u.Path == ""
 }

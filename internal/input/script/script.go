@@ -75,8 +75,10 @@ func (s All) MayReplace(key, part string) bool {
 
 // names reports whether a text names the part or a placeholder in the part. envsubst replaces all variables.
 func names(text, part string) bool {
-	return strings.Contains(part, "$") && strings.Contains(text, "envsubst") ||
-		slices.ContainsFunc(append(capitals.FindAllString(part, -1), part), func(word string) bool { return len(word) > 1 && HasWord(text, word) })
+	if strings.Contains(part, "$") && strings.Contains(text, "envsubst") {
+		return true
+	}
+	return slices.ContainsFunc(append(capitals.FindAllString(part, -1), part), func(word string) bool { return len(word) > 1 && HasWord(text, word) })
 }
 
 // Set reports whether a script gives a key of config.yaml another value. key+ and sed's /key:/a only add items.

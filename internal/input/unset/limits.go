@@ -57,7 +57,9 @@ func emptyItems(path *field.Path, list any, advice string) Refusal {
 	var out Refusal
 	items, _ := list.([]any)
 	for i, item := range items {
-		if members, isObject := item.(map[string]any); item == nil || item == "" || isObject && len(members) == 0 {
+		members, isObject := item.(map[string]any)
+		isEmptyObject := isObject && len(members) == 0
+		if item == nil || item == "" || isEmptyObject {
 			out = append(out, field.Required(path.Index(i), "the item is empty: "+advice))
 		}
 	}

@@ -40,7 +40,8 @@ func Drop(raw []byte, kind any) ([]byte, error) {
 		if refusal := emptyLimits(field.NewPath("spec"), object["spec"], spec.Type); len(refusal) > 0 {
 			return nil, refusal
 		}
-		if object["spec"] = clean(object["spec"], spec.Type); object["spec"] == nil {
+		object["spec"] = clean(object["spec"], spec.Type)
+		if object["spec"] == nil {
 			delete(object, "spec")
 		}
 	}
@@ -83,14 +84,18 @@ func clean(value any, t reflect.Type) any {
 func cleanField(parent map[string]any, name string, member reflect.StructField) any {
 	value := clean(parent[name], member.Type)
 	members, isObject := value.(map[string]any)
-	if value != "" && (!isObject || len(members) > 0) || !strings.Contains(member.Tag.Get("json"), ",omit") {
+	isEmpty := value == "" || (isObject && len(members) == 0)
+	isOptional := strings.Contains(member.Tag.Get("json"), ",omit")
+	if !isEmpty || !isOptional {
 		return value
 	}
 	drop, listed := neverEmpty[name]
 	if !listed {
 		drop = !isObject && hasSyntax(member.Type)
 	}
-	if other, exists := alternatives[name]; drop || exists && parent[other] != nil {
+	other, exists := alternatives[name]
+	isAlternativeSet := exists && parent[other] != nil
+	if drop || isAlternativeSet {
 		return nil
 	}
 	return value
@@ -100,7 +105,8 @@ func cleanField(parent map[string]any, name string, member reflect.StructField) 
 func cleanList(items []any, t reflect.Type) any {
 	for i, item := range items {
 		// An item of plain text keeps its place, as under other providers: the item may be an empty line of a script.
-		if items[i] = clean(item, t); item == nil && !hasSyntax(t) {
+		items[i] = clean(item, t)
+		if item == nil && !hasSyntax(t) {
 			items[i] = ""
 		}
 	}

@@ -69,7 +69,8 @@ func lengthOf(text string) (time.Duration, bool) {
 		if err != nil || more > float64(week-length) {
 			return 0, false
 		}
-		length, rest = length+time.Duration(more), rest[len(part[0]):]
+		length += time.Duration(more)
+		rest = rest[len(part[0]):]
 	}
 	return length, true
 }
@@ -109,7 +110,8 @@ func loadZone(name string) (*time.Location, bool) {
 	if zone, ok := cached.(*time.Location); ok {
 		return zone, true
 	}
-	if name == "Local" || strings.EqualFold(name, "localtime") || strings.EqualFold(name, "posixrules") || !zoneName.MatchString(name) {
+	dependsOnComputer := name == "Local" || strings.EqualFold(name, "localtime") || strings.EqualFold(name, "posixrules")
+	if dependsOnComputer || !zoneName.MatchString(name) {
 		return nil, false
 	}
 	zone, err := time.LoadLocation(name)

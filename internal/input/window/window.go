@@ -38,7 +38,8 @@ func Parse(path *field.Path, windows []controlplanev1.MaintenanceWindow) (Calend
 		var days []time.Weekday
 		for j, text := range w.Days {
 			d, ok := weekdayOf(string(text))
-			if days = append(days, d); !ok {
+			days = append(days, d)
+			if !ok {
 				errs = append(errs, field.Invalid(path.Index(i).Child("days").Index(j), string(text),
 					"not a day: use one item for each of Monday, Tuesday, Wednesday, Thursday, Friday, Saturday and Sunday"))
 			}
