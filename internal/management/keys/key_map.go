@@ -76,7 +76,7 @@ func (p keyMap) problem(name string) string {
 	switch {
 	case !isKnown:
 		return p.unknown(name)
-	case k.isRecord && (p.isCopied || k.isLabel != p.isLabel || !k.appliesTo(p.reaches)):
+	case k.isRecord && !p.holdsRecord(k):
 		return k.onlyByDrover()
 	case !k.appliesTo(p.reaches):
 		return k.misplaced()
@@ -115,4 +115,9 @@ func (p keyMap) unknown(name string) string {
 	default:
 		return ""
 	}
+}
+
+// holdsRecord reports whether Drover itself writes a record into this map.
+func (p keyMap) holdsRecord(k key) bool {
+	return !p.isCopied && k.isLabel == p.isLabel && k.appliesTo(p.reaches)
 }

@@ -34,7 +34,8 @@ func OfControlPlane(cp *controlplanev1.RKE2ControlPlane) []Finding {
 
 // partition returns the entries of a map that another map has too, and the other entries.
 func partition(all, other map[string]string) (shared, rest map[string]string) {
-	shared, rest = map[string]string{}, maps.Clone(all)
+	shared = map[string]string{}
+	rest = maps.Clone(all)
 	for name, value := range all {
 		if same, ok := other[name]; ok && same == value {
 			shared[name] = value

@@ -78,7 +78,8 @@ func (s Subject) Find(ctx context.Context, r, cached client.Reader) (*Operation,
 		if err != nil {
 			return nil, err
 		}
-		started, waiting = cmp.Or(started, begun), append(waiting, others...)
+		started = cmp.Or(started, begun)
+		waiting = append(waiting, others...)
 	}
 	if started == nil {
 		return cmp.Or(waiting...), nil
@@ -129,8 +130,11 @@ func (s Subject) withoutRequest(ctx context.Context, r client.Reader, k Kind, na
 		return nil, nil //nolint:nilnil // there is no such operation
 	}
 	o, err := s.State(ctx, r, name, Request{Kind: k})
-	if err != nil || o.Phase() != Started && !o.Lost {
+	if err != nil {
 		return nil, err
+	}
+	if o.Phase() != Started && !o.Lost {
+		return nil, nil //nolint:nilnil // there is no such operation
 	}
 	return o, nil
 }
@@ -150,7 +154,8 @@ func (s Subject) State(ctx context.Context, r client.Reader, name string, q Requ
 	}
 	o.Stored = stored
 	s.resolve(o)
-	o.Lost = o.Phase() == Requested && stored == nil && !apierrors.IsForbidden(err) && s.hasLostRotation(o)
+	hasNoRecord := stored == nil && !apierrors.IsForbidden(err)
+	o.Lost = o.Phase() == Requested && hasNoRecord && s.hasLostRotation(o)
 	return o, nil
 }
 
@@ -160,21 +165,25 @@ func (s Subject) resolve(o *Operation) *Operation {
 	q, stored, k := o.Request, o.Stored, kinds[o.Kind]
 	listed, isListed := o.Kind.endingOf(s.ControlPlane, o.Name)
 	// A record of the first format has no phase before its end. A rotation starts with the write of its record.
-	started := stored != nil && (stored.Phase == Started || stored.Phase == Requested) && (o.Is(Rotations) || s.hasBegun(o))
-	binding := started || stored != nil && stored.Phase.Ended()
+	showsStart := stored != nil && (stored.Phase == Started || stored.Phase == Requested)
+	started := showsStart && (o.Is(Rotations) || s.hasBegun(o))
+	hasRecordOfStart := started || (stored != nil && stored.Phase == Started)
+	ended := stored != nil && stored.Phase.Ended()
+	// A record that is only verified or canceled leaves its name free.
+	claimsName := stored != nil && stored.Phase != Verified && stored.Phase != Canceled
 	switch {
-	case stored != nil && stored.Cluster != s.Cluster && stored.Phase != Verified && stored.Phase != Canceled:
+	case claimsName && stored.Cluster != s.Cluster:
 		return o.taken("a " + k.noun + " of Cluster " + stored.Cluster + " has used this name")
-	case isListed && q.differs(listed.Source), binding && (q.differs(stored.Source) || stored.Source == "" && isOfAnotherTime(q, stored)):
+	case isListed && q.differs(listed.Source), (started || ended) && q.asksForOtherThan(stored):
 		return o.taken(k.otherSource + " has used this name")
-	case stored != nil && stored.Phase.Ended():
+	case ended:
 		return o.in(stored.Phase, stored)
 	case q.ShowsEnd() && !started:
 		return o.in(q.shown.Phase, q.shown)
 	case q.ShowsEnd():
 		o.in(q.shown.Phase, stored).Record.Why = q.shown.Why
 		return o
-	case isListed && (started || stored != nil && stored.Phase == Started):
+	case isListed && hasRecordOfStart:
 		return o.in(listed.Phase, stored)
 	case isListed:
 		return o.in(listed.Phase, &Record{Source: listed.Source})
@@ -191,7 +200,8 @@ func (s Subject) resolve(o *Operation) *Operation {
 func (s Subject) unstartedRestore(o *Operation) *Operation {
 	q, stored := o.Request, o.Stored
 	// A start that nothing else shows is repeated, with all checks.
-	interrupted := stored != nil && stored.Phase == Started && q.Object != nil && !q.differs(stored.Source)
+	isForThisSource := stored != nil && q.Object != nil && !q.differs(stored.Source)
+	interrupted := isForThisSource && stored.Phase == Started
 	switch {
 	case stored == nil && s.hasBegun(o) && len(s.Machines) > 0:
 		return o.in(Refused, &Record{Source: q.Source, Why: fmt.Sprintf(
@@ -217,6 +227,11 @@ func (r Request) owns(record *Record) bool {
 	return record != nil && r.Object != nil && record.Request == r.Object.GetUID() && !r.differs(record.Source)
 }
 
+// asksForOtherThan reports whether the object asks for something else than a record has.
+func (r Request) asksForOtherThan(record *Record) bool {
+	return r.differs(record.Source) || (record.Source == "" && isOfAnotherTime(r, record))
+}
+
 // isOfAnotherTime reports whether a request names a file of another time than the record's. A
 // record of the first format has no source.
 func isOfAnotherTime(q Request, record *Record) bool {
@@ -239,14 +254,16 @@ func (s Subject) hasBegun(o *Operation) bool {
 // in sets the Record to a copy of a record in a phase.
 func (o *Operation) in(phase Phase, record *Record) *Operation {
 	copied := *record
-	copied.Kind, copied.Phase = o.Kind, phase
+	copied.Kind = o.Kind
+	copied.Phase = phase
 	o.Record = copied.Replacing(o.Stored)
 	return o
 }
 
 func (o *Operation) taken(why string) *Operation {
 	why = fmt.Sprintf("Nothing is %s: %s. Create an %s with another name", kinds[o.Kind].participle, why, o.Kind)
-	o.NameTaken, o.Record = true, &Record{Kind: o.Kind, Phase: Refused, Why: why}
+	o.NameTaken = true
+	o.Record = &Record{Kind: o.Kind, Phase: Refused, Why: why}
 	return o
 }
 
@@ -277,10 +294,16 @@ func (o *Operation) Changed(ctx context.Context, live client.Reader, namespace s
 			return "", nil, fmt.Errorf("failed to read %s: %w", was.GetName(), err)
 		}
 		// A Secret has no generation.
-		if now.GetUID() != was.GetUID() || now.GetGeneration() != was.GetGeneration() || !now.GetDeletionTimestamp().Equal(was.GetDeletionTimestamp()) ||
-			was != o.Request.Object && now.GetResourceVersion() != was.GetResourceVersion() {
+		isSecret := was != o.Request.Object
+		if isOtherGeneration(was, now) || (isSecret && now.GetResourceVersion() != was.GetResourceVersion()) {
 			return fmt.Sprintf("%s %s or its record has changed", o.Kind, o.Name), []client.Object{now}, nil
 		}
 	}
 	return "", nil, nil
+}
+
+// isOtherGeneration reports whether an object was created again, has another spec, or was deleted between two reads.
+func isOtherGeneration(was, now client.Object) bool {
+	return now.GetUID() != was.GetUID() || now.GetGeneration() != was.GetGeneration() ||
+		!now.GetDeletionTimestamp().Equal(was.GetDeletionTimestamp())
 }

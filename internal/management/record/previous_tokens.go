@@ -33,7 +33,8 @@ func SetPreviousToken(cp *controlplanev1.RKE2ControlPlane, hash string, previous
 	if previous {
 		hashes = append(hashes[max(0, len(hashes)-maxPreviousTokens+1):], hash)
 	}
-	if metav1.SetMetaDataAnnotation(&cp.ObjectMeta, controlplanev1.FormerTokensAnnotation, strings.Join(hashes, " ")); len(hashes) == 0 {
+	metav1.SetMetaDataAnnotation(&cp.ObjectMeta, controlplanev1.FormerTokensAnnotation, strings.Join(hashes, " "))
+	if len(hashes) == 0 {
 		delete(cp.Annotations, controlplanev1.FormerTokensAnnotation)
 	}
 	return true

@@ -176,7 +176,8 @@ func (r *Record) Replacing(stored *Record) *Record {
 // Save writes the record if it has changed, and returns the Secret. The Secret belongs to the
 // Cluster. Save fails with a conflict if the Secret has changed since it was read.
 func (r *Record) Save(ctx context.Context, c client.Writer, cluster *clusterv1.Cluster, name string) (*corev1.Secret, error) {
-	r.Cluster, r.Completed = cluster.Name, r.Phase == Completed
+	r.Cluster = cluster.Name
+	r.Completed = r.Phase == Completed
 	content, err := json.Marshal(r)
 	identity, identityErr := json.Marshal(r.Identity)
 	if err := errors.Join(err, identityErr); err != nil {
@@ -188,7 +189,8 @@ func (r *Record) Save(ctx context.Context, c client.Writer, cluster *clusterv1.C
 	}
 	metav1.SetMetaDataLabel(&secret.ObjectMeta, clusterv1.ClusterNameLabel, cluster.Name)
 	secret.OwnerReferences = []metav1.OwnerReference{*metav1.NewControllerRef(cluster, clusterv1.GroupVersion.WithKind("Cluster"))}
-	if secret.Data = map[string][]byte{recordKey: content}; r.Kind == Restores && r.InProgress() {
+	secret.Data = map[string][]byte{recordKey: content}
+	if r.Kind == Restores && r.InProgress() {
 		secret.Data[identityKey] = identity
 	}
 	if r.secret == nil {

@@ -72,9 +72,11 @@ func restoreRequest(r *controlplanev1.RKE2Restore) Request {
 	case c.Status == metav1.ConditionTrue:
 		out.shown.Phase = Completed
 	case c.Reason == controlplanev1.RestoreRefusedReason:
-		out.shown.Phase, out.shown.Why = Refused, c.Message
+		out.shown.Phase = Refused
+		out.shown.Why = c.Message
 	case c.Reason == controlplanev1.RestoreSupersededReason:
-		out.shown.Phase, out.shown.Why = Superseded, c.Message
+		out.shown.Phase = Superseded
+		out.shown.Why = c.Message
 	case c.Reason == controlplanev1.RestoreInProgressReason:
 		out.shown.Phase = Started
 	case conditions.IsTrue(r, controlplanev1.SnapshotVerifiedCondition):

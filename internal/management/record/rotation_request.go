@@ -18,13 +18,17 @@ func rotationRequest(r *controlplanev1.RKE2Rotation) Request {
 	case c.Status == metav1.ConditionTrue:
 		out.shown.Phase = Completed
 	case c.Reason == controlplanev1.RotationRefusedReason:
-		out.shown.Phase, out.shown.Why = Refused, c.Message
+		out.shown.Phase = Refused
+		out.shown.Why = c.Message
 	case c.Reason == controlplanev1.RotationSupersededReason:
-		out.shown.Phase, out.shown.Why = Superseded, c.Message
+		out.shown.Phase = Superseded
+		out.shown.Why = c.Message
 	case c.Reason == controlplanev1.RotationInProgressReason:
-		out.shown.Phase, out.shown.Rotation = Started, shownRotation(r)
+		out.shown.Phase = Started
+		out.shown.Rotation = shownRotation(r)
 	case r.Status.Step == string(model.RotationPrepare):
-		out.shown.Phase, out.shown.Rotation = Verified, shownRotation(r)
+		out.shown.Phase = Verified
+		out.shown.Rotation = shownRotation(r)
 	default:
 		out.shown = nil
 	}
@@ -54,8 +58,11 @@ func shownRotation(r *controlplanev1.RKE2Rotation) *Rotation {
 // the restored data bring their own token and keys. A paused object is pending again.
 func (s Subject) unstartedRotation(o *Operation) *Operation {
 	stored := o.Stored
-	if !o.Request.owns(stored) || stored.Phase != Verified || annotations.HasPaused(o.Request.Object) ||
-		stored.secret != nil && stored.Rotation.AfterRestore != s.ControlPlane.Annotations[controlplanev1.RestoreAnnotation] {
+	if !o.Request.owns(stored) || stored.Phase != Verified || annotations.HasPaused(o.Request.Object) {
+		return o
+	}
+	// A record that comes from the status does not name the restore.
+	if stored.secret != nil && stored.Rotation.AfterRestore != s.ControlPlane.Annotations[controlplanev1.RestoreAnnotation] {
 		return o
 	}
 	return o.in(Verified, stored)
@@ -65,5 +72,9 @@ func (s Subject) unstartedRotation(o *Operation) *Operation {
 // and not ended.
 func (s Subject) hasLostRotation(o *Operation) bool {
 	_, ended := o.Kind.endingOf(s.ControlPlane, o.Name)
-	return o.Is(Rotations) && !ended && (s.hasBegun(o) || o.Request.shown != nil && o.Request.shown.Phase == Started)
+	if !o.Is(Rotations) || ended {
+		return false
+	}
+	statusShowsStart := o.Request.shown != nil && o.Request.shown.Phase == Started
+	return s.hasBegun(o) || statusShowsStart
 }

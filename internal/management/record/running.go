@@ -6,8 +6,11 @@ import controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2
 // empty for none. The result is for readers that may not read the record.
 func (k Kind) Running(cp *controlplanev1.RKE2ControlPlane) string {
 	name := cp.Annotations[kinds[k].annotation]
-	// A full list may have dropped the end.
-	if _, ended := k.endingOf(cp, name); ended || !CanList(cp) && len(cp.Status.Waits) == 0 {
+	if _, ended := k.endingOf(cp, name); ended {
+		return ""
+	}
+	// A full list of ended operations may have dropped this one. Only a wait in the status then shows that it runs.
+	if !CanList(cp) && len(cp.Status.Waits) == 0 {
 		return ""
 	}
 	return name

@@ -87,7 +87,10 @@ func isFailure(kind string, c *metav1.Condition) bool {
 // reported returns a condition with a limited message, nil if the condition is missing or only a placeholder.
 func reported(all []metav1.Condition, kind string) *metav1.Condition {
 	c := meta.FindStatusCondition(all, kind)
-	if c == nil || (c.Status == metav1.ConditionUnknown && c.Message == "" && c.Reason == conditions.NotYetReportedReason) {
+	if c == nil {
+		return nil
+	}
+	if c.Status == metav1.ConditionUnknown && c.Message == "" && c.Reason == conditions.NotYetReportedReason {
 		return nil
 	}
 	c.Message = shorten.To(maxProviderText, c.Message)

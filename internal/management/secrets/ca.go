@@ -31,7 +31,8 @@ func (p CAPair) readable() (CAPair, error) {
 	_, keyErr := keyutil.ParsePrivateKeyPEM(p.Key)
 	keepKey := keyErr == nil && isPair(cert, p.Key)
 	_, certErr := parseCerts(p.Cert)
-	keepCert := certErr == nil && isPair(p.Cert, key) && (isComplete(p.Cert) || !isComplete(cert))
+	isUsable := certErr == nil && isPair(p.Cert, key)
+	keepCert := isUsable && (isComplete(p.Cert) || !isComplete(cert))
 	if keepKey {
 		key = p.Key
 	}

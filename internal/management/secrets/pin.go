@@ -136,7 +136,8 @@ func parseCerts(document []byte) ([]*x509.Certificate, error) {
 	var certs []*x509.Certificate
 	for {
 		var block *pem.Block
-		if block, document = pem.Decode(document); block == nil {
+		block, document = pem.Decode(document)
+		if block == nil {
 			break
 		}
 		cert, err := x509.ParseCertificate(block.Bytes)

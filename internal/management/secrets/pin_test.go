@@ -138,7 +138,7 @@ func TestCAOfAChain(t *testing.T) {
 				Data:       map[string][]byte{CertKey: c.cert, PrivateKeyKey: key},
 			})
 			_, err := EnsureCA(ctx, api, api, demo, ServerCA, owner)
-			if (err == nil) != (c.problem == "") || err != nil && !strings.Contains(err.Error(), c.problem) {
+			if (err == nil) != (c.problem == "") || (err != nil && !strings.Contains(err.Error(), c.problem)) {
 				t.Errorf("%v", err)
 			}
 			if _, err := EnsureCA(ctx, api, api, demo, ClientCA, owner); err != nil {
