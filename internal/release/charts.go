@@ -76,7 +76,8 @@ func chartChanges() []Change {
 		},
 	}
 	for i := range rows {
-		rows[i].Area, rows[i].Servers = Charts, true
+		rows[i].Area = Charts
+		rows[i].Servers = true
 	}
 	return rows
 }

@@ -54,7 +54,8 @@ func Between(before, after Node) []Finding {
 	for i := range Changes() {
 		c := &Changes()[i]
 		hadChange := c.isIn(before.Version)
-		if !c.isIn(after.Version) || c.AtUpgrade && hadChange {
+		isPastUpgrade := c.AtUpgrade && hadChange
+		if !c.isIn(after.Version) || isPastUpgrade {
 			continue
 		}
 		var previous []Finding
@@ -102,7 +103,9 @@ func (n *Node) apply(c *Change) []Finding {
 			continue
 		}
 		f := finding
-		f.Key, f.Item, f.Doubtful = cause.key, cause.item, f.Doubtful || cause.item.Doubtful
+		f.Key = cause.key
+		f.Item = cause.item
+		f.Doubtful = f.Doubtful || cause.item.Doubtful
 		out = append(out, f)
 	}
 	if len(out) == 0 {
@@ -127,7 +130,8 @@ func Demands(before, after Node) []Demand {
 		comesWithRelease := c.isIn(after.Version) && !c.isIn(before.Version)
 		comesWithSettings := slices.ContainsFunc(found, func(f Finding) bool { return f.Change == c })
 		isOfRole := after.Server || !c.Servers
-		if c.Effect != NoStart || !isOfRole || !comesWithRelease && !comesWithSettings {
+		isNew := comesWithRelease || comesWithSettings
+		if c.Effect != NoStart || !isOfRole || !isNew {
 			continue
 		}
 		when := slices.Clone(c.When)
