@@ -37,7 +37,7 @@ func Change(from, to Input) (hostchange.Change, error) {
 	change := hostchange.Change{
 		Service: to.Role.service(), DataDir: want.dataDir(&to), From: from.Version.String(), To: to.Version.String(),
 		Source: source(want.in), Demands: release.Demands(was.node, want.node),
-		Reversible: to.Role == Worker || version.Reversible(from.Version, to.Version, to.keepsEtcd()) && !changesDataImage(was, want),
+		Reversible: isReversible(&from, &to, was, want),
 	}
 	for _, name := range keysToWrite(was, want) {
 		change.Settings = append(change.Settings, setting(name, was.settings[name], want.settings[name]))
@@ -64,7 +64,9 @@ type hostState struct {
 
 func renderBoth(from, to Input) (was, want *hostState, err error) {
 	previous := to
-	previous.Version, previous.Config, previous.Server = from.Version, *from.Config.DeepCopy(), from.Server
+	previous.Version = from.Version
+	previous.Config = *from.Config.DeepCopy()
+	previous.Server = from.Server
 	previous.assumeContents(&to)
 	if was, err = renderHost(&previous); err != nil {
 		return nil, nil, err
@@ -139,7 +141,8 @@ func changedKeys(was, want *hostState) []string {
 func keysToWrite(was, want *hostState) []string {
 	const guard = "etcd-s3-retention"
 	names := changedKeys(was, want)
-	if want.in.s3FromSecret() && want.settings[guard] != nil && (was.in.Version != want.in.Version || slices.Contains(names, "etcd-snapshot-retention")) {
+	mayIgnoreSecret := was.in.Version != want.in.Version || slices.Contains(names, "etcd-snapshot-retention")
+	if want.in.s3FromSecret() && want.settings[guard] != nil && mayIgnoreSecret {
 		names = append(names, guard)
 		slices.Sort(names)
 	}
@@ -183,8 +186,10 @@ func changedFiles(was, want *hostState) []string {
 func sameFile(was, want *hostState, target string) bool {
 	a, existed := was.files[target]
 	b, desired := want.files[target]
-	if !existed || !desired || was.canonical(hostOwner(a.owner)) != want.canonical(hostOwner(b.owner)) ||
-		cmp.Or(a.mode, modePublic) != cmp.Or(b.mode, modePublic) {
+	if !existed || !desired {
+		return false
+	}
+	if was.canonical(hostOwner(a.owner)) != want.canonical(hostOwner(b.owner)) || cmp.Or(a.mode, modePublic) != cmp.Or(b.mode, modePublic) {
 		return false
 	}
 	if a.encoding == b.encoding && !isMarked(string(a.content)) && bytes.Equal(a.content, b.content) {
@@ -222,7 +227,8 @@ const maxChangedFile = 16 << 20
 // unpacked returns the content as on the host.
 func (f *file) unpacked() ([]byte, error) {
 	content, err := f.decoded()
-	if err != nil || f.encoding != bootstrapv1.Gzip && f.encoding != bootstrapv1.GzipBase64 {
+	isCompressed := f.encoding == bootstrapv1.Gzip || f.encoding == bootstrapv1.GzipBase64
+	if err != nil || !isCompressed {
 		return content, err
 	}
 	packed, err := gzip.NewReader(bytes.NewReader(content))
@@ -257,4 +263,12 @@ func source(in *Input) hostchange.Source {
 		out.Environment = append(out.Environment, name+"="+value, strings.ToLower(name)+"="+value)
 	}
 	return out
+}
+
+// isReversible reports whether a host can return to the previous state. Only a server has data that may prevent this.
+func isReversible(from, to *Input, was, want *hostState) bool {
+	if to.Role == Worker {
+		return true
+	}
+	return version.Reversible(from.Version, to.Version, to.keepsEtcd()) && !changesDataImage(was, want)
 }

@@ -78,7 +78,8 @@ func mentions(text, target string) bool {
 		if matched, _ := path.Match(word, target); matched {
 			return true
 		}
-		hasDirectory, hasName = hasDirectory || word == path.Dir(target), hasName || path.Base(word) == path.Base(target)
+		hasDirectory = hasDirectory || word == path.Dir(target)
+		hasName = hasName || path.Base(word) == path.Base(target)
 	}
 	return hasDirectory && hasName
 }

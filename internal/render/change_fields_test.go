@@ -40,7 +40,7 @@ func TestRowsInPlace(t *testing.T) {
 			continue
 		}
 		for _, role := range []Role{JoiningServer, Worker} {
-			if len(row.Roles) > 0 && !slices.Contains(row.Roles, role) || role == Worker && strings.HasPrefix(row.Path, "serverConfig.") {
+			if (len(row.Roles) > 0 && !slices.Contains(row.Roles, role)) || (role == Worker && strings.HasPrefix(row.Path, "serverConfig.")) {
 				continue
 			}
 			t.Run(row.Path+"/"+role.service(), func(t *testing.T) { checkInPlace(t, row, role) })

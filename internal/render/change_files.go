@@ -90,8 +90,10 @@ func (s *hostState) reads(target string) bool {
 func (s *hostState) isAt(target string, patterns ...string) bool {
 	rest, isData := strings.CutPrefix(target, s.in.dataPath()+"/")
 	return slices.ContainsFunc(patterns, func(pattern string) bool {
-		return isData && strings.HasPrefix(pattern, "<data-dir>") && matches("<data-dir>/"+rest, pattern) ||
-			matches(target, strings.Replace(pattern, "<service>", "server", 1), strings.Replace(pattern, "<service>", "agent", 1))
+		if isData && strings.HasPrefix(pattern, "<data-dir>") && matches("<data-dir>/"+rest, pattern) {
+			return true
+		}
+		return matches(target, strings.Replace(pattern, "<service>", "server", 1), strings.Replace(pattern, "<service>", "agent", 1))
 	})
 }
 
@@ -117,8 +119,12 @@ func fileReplacementReason(was, want *hostState, target string, commands map[str
 	}
 	const advice = ": if a restart of RKE2 is enough, add the path to " + extraPathsField
 	known := slices.ContainsFunc(KnownPaths(), func(k KnownPath) bool { return want.isAt(target, k.Names...) })
-	if !known && !want.reads(target) && (after.path != "" || !was.reads(target)) {
-		return "Drover does not know what applies the file" + advice
+	if !known {
+		isRemoved := after.path == ""
+		isNamedBySetting := want.reads(target) || (isRemoved && was.reads(target))
+		if !isNamedBySetting {
+			return "Drover does not know what applies the file" + advice
+		}
 	}
 	for _, field := range sortedKeys(commands) {
 		if mentions(commands[field], target) {

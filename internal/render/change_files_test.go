@@ -118,7 +118,7 @@ func TestUpgradeNamesWhatTheReleaseHasRemoved(t *testing.T) {
 			from, to := running(t, "version: v1."+c.from+".1+rke2r1, "+c.both), running(t, "version: v1."+c.to+".1+rke2r1, "+c.both)
 			to.Role = c.role
 			_, err := Change(from, to)
-			if (err == nil) != (c.want == "") || err != nil && (!strings.Contains(err.Error(), c.want) || strings.Contains(err.Error(), "hunter2")) {
+			if (err == nil) != (c.want == "") || (err != nil && (!strings.Contains(err.Error(), c.want) || strings.Contains(err.Error(), "hunter2"))) {
 				t.Errorf("got %v, want %q", err, c.want)
 			}
 			// A new Machine would not start either.

@@ -35,7 +35,8 @@ var reservations = []kubeletSetting{{"kube-reserved", "kubeReserved"}, {"system-
 // kubeletNames returns the arguments and the keys of settings.
 func kubeletNames(settings []kubeletSetting) (arguments, keys []string) {
 	for _, s := range settings {
-		arguments, keys = append(arguments, s.argument), append(keys, s.key)
+		arguments = append(arguments, s.argument)
+		keys = append(keys, s.key)
 	}
 	isEmpty := func(name string) bool { return name == "" }
 	return slices.DeleteFunc(arguments, isEmpty), slices.DeleteFunc(keys, isEmpty)

@@ -24,7 +24,8 @@ func (in *Input) assumeContents(to *Input) {
 		c.ResolvConf = unknown
 	}
 	if !reflect.DeepEqual(was.ImageCredentialProviderConfigMap, want.ImageCredentialProviderConfigMap) {
-		c.CredentialProviderConfig, c.CredentialProviderBinaries = unknown, unknownContent
+		c.CredentialProviderConfig = unknown
+		c.CredentialProviderBinaries = unknownContent
 	}
 	if !reflect.DeepEqual(in.Server.AuditPolicySecret, to.Server.AuditPolicySecret) {
 		c.AuditPolicy = unknown
@@ -35,12 +36,15 @@ func (in *Input) assumeContents(to *Input) {
 	wasS3 := ptr.Deref(in.Server.Etcd.BackupConfig.S3, controlplanev1.EtcdS3{})
 	wantS3 := ptr.Deref(to.Server.Etcd.BackupConfig.S3, controlplanev1.EtcdS3{})
 	if !reflect.DeepEqual(wasS3.S3CredentialSecret, wantS3.S3CredentialSecret) {
-		c.S3.AccessKey, c.S3.SecretKey, c.S3.SessionToken = unknownContent, unknownContent, unknownContent
+		c.S3.AccessKey = unknownContent
+		c.S3.SecretKey = unknownContent
+		c.S3.SessionToken = unknownContent
 	}
 	if !reflect.DeepEqual(wasS3.EndpointCASecret, wantS3.EndpointCASecret) {
 		c.S3.CA = unknown
 	}
-	c.Files, c.Registries = in.assumeFiles(to), in.assumeRegistries(to)
+	c.Files = in.assumeFiles(to)
+	c.Registries = in.assumeRegistries(to)
 	in.Contents = c
 }
 
@@ -62,7 +66,8 @@ func (in *Input) assumeFiles(to *Input) map[int][]byte {
 		if same >= 0 {
 			contents[i] = to.Contents.Files[same]
 		} else {
-			contents[i], f.Encoding = []byte(unknownContent), ""
+			contents[i] = []byte(unknownContent)
+			f.Encoding = ""
 		}
 	}
 	return contents
@@ -76,9 +81,13 @@ func (in *Input) assumeRegistries(to *Input) map[string]RegistrySecrets {
 			secrets.Password = unknownContent
 		}
 		if was.TLS.TLSConfigSecret != want.TLS.TLSConfigSecret {
-			secrets.CA, secrets.Cert, secrets.Key = unknown, unknown, unknown
+			secrets.CA = unknown
+			secrets.Cert = unknown
+			secrets.Key = unknown
 			if was.TLS.TLSConfigSecret.Name == "" {
-				secrets.CA, secrets.Cert, secrets.Key = nil, nil, nil
+				secrets.CA = nil
+				secrets.Cert = nil
+				secrets.Key = nil
 			}
 		}
 		contents[name] = secrets

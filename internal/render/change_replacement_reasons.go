@@ -27,7 +27,8 @@ func ReplacementReason(field, why string) Finding {
 // ReplacementReasons returns the exceptions among fields that otherwise change in place. Only Version, Config, Server and
 // ExtraPaths count. Referenced contents are unknown, so Change may find more. Settings that can't be rendered are no obstacle.
 func ReplacementReasons(from, to Input) []Finding {
-	to.Role, to.Contents = Worker, placeholders(&to.Config)
+	to.Role = Worker
+	to.Contents = placeholders(&to.Config)
 	if from.needsServer() || to.needsServer() {
 		to.Role = JoiningServer
 	}
@@ -35,7 +36,9 @@ func ReplacementReasons(from, to Input) []Finding {
 	for name, config := range to.Config.PrivateRegistriesConfig.Configs {
 		secrets := RegistrySecrets{Username: config.AuthSecret.Name}
 		if config.TLS.TLSConfigSecret.Name != "" {
-			secrets.CA, secrets.Cert, secrets.Key = []byte("ca"), []byte("cert"), []byte("key")
+			secrets.CA = []byte("ca")
+			secrets.Cert = []byte("cert")
+			secrets.Key = []byte("key")
 		}
 		to.Contents.Registries[name] = secrets
 	}
@@ -85,8 +88,7 @@ func hostReplacementReasons(was, want *hostState) []Finding {
 
 // keyReplacementReason reports whether a key with these canonical values needs a replacement. The reason may be empty.
 func (s *hostState) keyReplacementReason(name string, was, want []string) (why string, blocked bool) {
-	// The release chooses the name of the profile.
-	if !keyChangesInPlace(name) && (name != "profile" || len(was) != 1 || len(want) != 1 || !strings.HasPrefix(was[0], want[0]+"-")) {
+	if !keyChangesInPlace(name) && !isRenamedProfile(name, was, want) {
 		return "", true
 	}
 	if differIn(was, want, isMarked) {
@@ -143,4 +145,13 @@ func fileField(target string, was, want *hostState) string {
 		}
 	}
 	return "files"
+}
+
+// isRenamedProfile reports whether a key is the profile, and has only lost its version, as from cis-1.23 to cis. The
+// release chooses the name, and the host is already prepared.
+func isRenamedProfile(key string, was, want []string) bool {
+	if key != "profile" || len(was) != 1 || len(want) != 1 {
+		return false
+	}
+	return strings.HasPrefix(was[0], want[0]+"-")
 }

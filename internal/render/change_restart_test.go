@@ -14,7 +14,7 @@ func TestDataDirOf(t *testing.T) {
 		{``, ``, ""}, {`[]`, ``, ""}, {`server`, ``, ""},
 	} {
 		dir, known := DataDirOf(map[string]string{"rke2.io/node-args": c.args, "rke2.io/node-env": c.env})
-		if known != (c.want != "") || known && dir != c.want {
+		if known != (c.want != "") || (known && dir != c.want) {
 			t.Errorf("%+v: got %q, %v", c, dir, known)
 		}
 	}

@@ -130,7 +130,7 @@ func TestReplacementReasons(t *testing.T) {
 				if got := Problems(ReplacementReasons(pair[0], pair[1])).Error(); got != c.want {
 					t.Errorf("got  %s\nwant %s", got, c.want)
 				}
-				if _, err := Change(pair[0], pair[1]); (err == nil) != (c.want == "") || err != nil && err.Error() != c.want {
+				if _, err := Change(pair[0], pair[1]); (err == nil) != (c.want == "") || (err != nil && err.Error() != c.want) {
 					t.Errorf("Change: %v", err)
 				}
 			}

@@ -12,7 +12,8 @@ import (
 // fields of the input are the settings, the role, Shared and the version, which is zero if unknown. The result contains
 // the errors that prevent rendering, and settings without effect.
 func Check(in Input) (problems, warnings []Finding) {
-	in.Token, in.Contents = "placeholder", placeholders(&in.Config)
+	in.Token = "placeholder"
+	in.Contents = placeholders(&in.Config)
 	if in.Role == FirstServer {
 		in.CAs = &CAs{}
 	}

@@ -51,7 +51,8 @@ func (m ignitedMachine) filesIn(t *testing.T, dirs ...string) map[string]string 
 	for _, dir := range dirs {
 		// A directory may be missing.
 		_ = filepath.WalkDir(filepath.Join(m.root, dir), func(path string, entry fs.DirEntry, err error) error {
-			if path = strings.TrimPrefix(path, m.root); err == nil && !entry.IsDir() && path != ScriptPath {
+			path = strings.TrimPrefix(path, m.root)
+			if err == nil && !entry.IsDir() && path != ScriptPath {
 				files[path] = m.read(t, path)
 			}
 			return nil

@@ -85,7 +85,8 @@ func ntpEnabled(ntp *bootstrapv1.NTP) bool {
 // YAML could change is encoded as base64, so that every byte is preserved.
 func (f *file) cloudInit(expressions *instanceData) writeFile {
 	w := writeFile{Path: f.path, Owner: ownerRoot, Permissions: f.mode, Encoding: cloudInitEncoding(f.encoding), Content: string(f.content)}
-	if isPlain(f.content) || isMarked(w.Content) && utf8.Valid(f.content) {
+	hasExpressions := isMarked(w.Content) && utf8.Valid(f.content)
+	if isPlain(f.content) || hasExpressions {
 		return w
 	}
 	// Content that can't be decoded was refused when the file was looked at.
@@ -114,7 +115,14 @@ func cloudInitEncoding(encoding bootstrapv1.Encoding) string {
 // isPlain reports whether the content is readable text that a YAML document preserves.
 func isPlain(content []byte) bool {
 	return utf8.Valid(content) && !bytes.ContainsFunc(content, func(r rune) bool {
-		return r < ' ' && r != '\n' && r != '\t' || r >= 0x7f && r < 0xa0 || r == '\u2028' || r == '\u2029' || r == '\ufeff'
+		switch r {
+		case '\n', '\t':
+			return false
+		case '\u2028', '\u2029', '\ufeff':
+			return true
+		default:
+			return r < ' ' || (r >= 0x7f && r < 0xa0) // control characters
+		}
 	})
 }
 

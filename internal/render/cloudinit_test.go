@@ -113,7 +113,8 @@ func TestInstanceData(t *testing.T) {
 	for text, result := range texts {
 		path := "/x/" + string(rune('a'+len(want)))
 		in.Config.Files = append(in.Config.Files, bootstrapv1.File{Path: path, Content: text})
-		if want[path] = latin1(result); result == "" {
+		want[path] = latin1(result)
+		if result == "" {
 			want[path] = latin1(text) + "\n"
 		}
 	}

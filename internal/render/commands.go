@@ -51,7 +51,8 @@ func newCommandList(in *Input, field string, entries []string) *commandList {
 		lines = append(lines, strings.TrimPrefix(entry, "\ufeff")+"\n")
 	}
 	for _, end := range []string{"\r\n", "\r"} {
-		if end == "\r\n" && in.Config.AgentConfig.Format == bootstrapv1.Ignition || hasBareReturn(strings.Join(lines, "")) {
+		alwaysConverts := end == "\r\n" && in.Config.AgentConfig.Format == bootstrapv1.Ignition
+		if alwaysConverts || hasBareReturn(strings.Join(lines, "")) {
 			for i := range lines {
 				lines[i] = strings.ReplaceAll(lines[i], end, "\n")
 			}
@@ -135,7 +136,8 @@ func (l *commandList) notes() []note {
 			if readsStatus.MatchString(l.text[start:firstCommandEnd(statement)]) {
 				function = prefix + "on"
 			}
-			notes, current = append(notes, note{len(before), function, fmt.Sprintf("%s[%d]", l.field, entry)}), entry
+			notes = append(notes, note{len(before), function, fmt.Sprintf("%s[%d]", l.field, entry)})
+			current = entry
 		}
 		if seesNotes.MatchString(source) {
 			return rest()
@@ -167,8 +169,10 @@ func checkSyntax(in *Input, pre, post *commandList) bool {
 		return true
 	}
 	list, offset := pre, errorOffset(err)
-	if offset >= len(pre.text)+len(steps) && post.text != "" || pre.text == "" {
-		list, offset = post, offset-len(pre.text)-len(steps)
+	isInPost := offset >= len(pre.text)+len(steps) && post.text != ""
+	if isInPost || pre.text == "" {
+		list = post
+		offset -= len(pre.text) + len(steps)
 	}
 	offset = max(0, min(offset, len(list.text)-1))
 	entry := list.entry(offset)

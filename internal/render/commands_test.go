@@ -142,7 +142,8 @@ func TestCommands(t *testing.T) {
 					t.Errorf("warnings: %s", got)
 				}
 				output, notes, _ := runText(t, shell, usersShell(&in))
-				if notes = strings.ReplaceAll(notes, "RKE2Commands", ""); output != c.output || c.notes != "" && notes != c.notes {
+				notes = strings.ReplaceAll(notes, "RKE2Commands", "")
+				if output != c.output || (c.notes != "" && notes != c.notes) {
 					t.Errorf("output %q, want %q\nnotes:\n%s", output, c.output, notes)
 				}
 			})

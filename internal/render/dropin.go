@@ -64,7 +64,8 @@ func CheckDropIns(in Input) (problems, warnings []KeyFinding) {
 	if dir := config.Value("data-dir"); dir.File != "" && path.Clean(dir.Text) != marked.dataPath() && !marked.isKnownWorker() {
 		warnings = append(warnings, KeyFinding{"data-dir", dir, "Drover writes the CAs and manifests of a server to another directory: use agentConfig.dataDir"})
 	}
-	if reset := config.Value("cluster-reset"); config.IsTrue("cluster-reset") {
+	if config.IsTrue("cluster-reset") {
+		reset := config.Value("cluster-reset")
 		problems = append(problems, KeyFinding{"cluster-reset", reset, "RKE2 resets etcd and exits at each start: remove the key, and use an RKE2Restore"})
 	}
 	address, provider := config.Value("node-external-ip"), config.Value("cloud-provider-name")

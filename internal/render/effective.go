@@ -160,10 +160,12 @@ const (
 func writtenAt(in *Input, field string) any {
 	value := reflect.ValueOf(in.Config)
 	if rest, ofServer := strings.CutPrefix(field, "serverConfig."); ofServer {
-		value, field = reflect.ValueOf(in.Server), rest
+		value = reflect.ValueOf(in.Server)
+		field = rest
 	}
 	for name := range strings.SplitSeq(field, ".") {
-		if value = reflect.Indirect(value); value.Kind() != reflect.Struct {
+		value = reflect.Indirect(value)
+		if value.Kind() != reflect.Struct {
 			return nil
 		}
 		at := slices.IndexFunc(reflect.VisibleFields(value.Type()), func(f reflect.StructField) bool {
@@ -181,7 +183,8 @@ func writtenAt(in *Input, field string) any {
 func extraItems(in *Input, e extraEntry) []effective.Item {
 	var out []effective.Item
 	for i, text := range extra.Items(in.Config.AgentConfig.ExtraConfig[e.given].Raw) {
-		if text = extraText(in, text); text != "" {
+		text = extraText(in, text)
+		if text != "" {
 			out = append(out, effective.Item{Text: text, Field: fmt.Sprintf("%s[%s][%d]", extraConfigField, e.given, i)})
 		}
 	}

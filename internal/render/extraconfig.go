@@ -171,7 +171,9 @@ func refusedValue(name string, value any) string {
 		}
 	case "write-kubeconfig-mode":
 		// YAML has turned 0644 into 420 before the value arrives.
-		if mode, err := strconv.ParseUint(text, 8, 12); err != nil || number != "" && mode < 0o600 {
+		mode, err := strconv.ParseUint(text, 8, 12)
+		lostItsZero := number != "" && mode < 0o600
+		if err != nil || lostItsZero {
 			return `RKE2 requires octal digits: put the mode in quotes, for example "0640"`
 		}
 	}

@@ -67,10 +67,11 @@ func refusedKey(in *Input, name string, appends bool) string {
 		return ""
 	}
 	source := fieldOf(name, in.Role == Worker && !known.serversOnly)
+	extendsOpenList := appends && known.kind == listKey && !slices.Contains(closedLists, name)
 	switch {
 	case known.serversOnly && in.isKnownWorker():
 		return "is valid for servers only: set the key or its field in the RKE2ControlPlane"
-	case source != "" && (!appends || known.kind != listKey || slices.Contains(closedLists, name)):
+	case source != "" && !extendsOpenList:
 		return "has a field of its own: use " + source
 	case appends && known.kind != listKey:
 		return "is no list: remove the plus"

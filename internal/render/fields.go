@@ -52,7 +52,8 @@ const (
 
 // with returns the row with a value in the column Update.
 func (f Field) with(update Update, why string) Field {
-	f.Update, f.Why = update, why
+	f.Update = update
+	f.Why = why
 	return f
 }
 

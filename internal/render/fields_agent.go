@@ -10,7 +10,8 @@ func agentFields() []Field {
 		return Field{Path: "agentConfig." + name, Roles: everyNode, Keys: keys}
 	}
 	dataDir := key("dataDir", "data-dir")
-	dataDir.Note, dataDir.Tests = "all paths in `<data-dir>` depend on this field", []string{"TestCAFiles"}
+	dataDir.Note = "all paths in `<data-dir>` depend on this field"
+	dataDir.Tests = []string{"TestCAFiles"}
 	nodeName := key("nodeName", "node-name")
 	nodeName.Roles = []Role{FirstServer, Worker}
 	nodeName.Note = "a constant name is used only if no other machine has the same name; an expression such as `{{ ds.meta_data.local_hostname }}` is used by every node"

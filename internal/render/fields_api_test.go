@@ -94,7 +94,8 @@ func TestRowsAreComplete(t *testing.T) {
 			if found, ok := tests[name]; ok && found {
 				continue
 			}
-			if tests[name] = testExists(t, name); !tests[name] {
+			tests[name] = testExists(t, name)
+			if !tests[name] {
 				t.Errorf("%s: there is no test %s", row.Path, name)
 			}
 		}

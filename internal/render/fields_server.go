@@ -64,9 +64,11 @@ func serverField(name string, keys ...string) Field {
 
 func etcdFields() []Field {
 	retention := serverField("etcd.backupConfig.retention", "etcd-snapshot-retention")
-	retention.Note, retention.Tests = "with s3, etcd-s3-retention is the same number, but 5 instead of 1 to 4", []string{"TestRetentionInTheBucket"}
+	retention.Note = "with s3, etcd-s3-retention is the same number, but 5 instead of 1 to 4"
+	retention.Tests = []string{"TestRetentionInTheBucket"}
 	directory := serverField("etcd.backupConfig.directory", "etcd-snapshot-dir")
-	directory.Files, directory.Note = []string{ScriptPath}, "the script creates the directory"
+	directory.Files = []string{ScriptPath}
+	directory.Note = "the script creates the directory"
 	return append([]Field{
 		serverField("etcd.exposeMetrics", "etcd-expose-metrics"),
 		serverField("etcd.backupConfig.disableAutomaticSnapshots", "etcd-disable-snapshots"),
@@ -80,7 +82,8 @@ func s3Fields() []Field {
 	ca := serverField("etcd.backupConfig.s3.endpointCAsecret", "etcd-s3-endpoint-ca")
 	ca.Files = []string{s3CAPath}
 	verify := serverField("etcd.backupConfig.s3.enforceSslVerify", "etcd-s3-skip-ssl-verify")
-	verify.Note, verify.Tests = "defaults to true", []string{"TestS3IsVerifiedByDefault"}
+	verify.Note = "defaults to true"
+	verify.Tests = []string{"TestS3IsVerifiedByDefault"}
 	credentials := serverField("etcd.backupConfig.s3.s3CredentialSecret", "etcd-s3-config-secret", "etcd-s3-retention")
 	credentials.Note = "the Secret " + controlplanev1.S3ConfigSecretName + " of the workload cluster contains all settings of s3, " +
 		"and config.yaml only the default of etcd-s3-retention; RKE2 before 1.31, or if files or commands set a key etcd-s3-*: " +

@@ -133,7 +133,9 @@ func referencedFiles(in *Input) []file {
 	if in.Server.AuditPolicySecret != nil {
 		add(auditPolicyPath, modePublic, contents.AuditPolicy)
 	}
-	if s3 := in.Server.Etcd.BackupConfig.S3; s3 != nil && s3.EndpointCASecret != nil && (in.Restore != "" || !in.s3FromSecret()) {
+	s3 := in.Server.Etcd.BackupConfig.S3
+	hasS3CA := s3 != nil && s3.EndpointCASecret != nil
+	if hasS3CA && (in.Restore != "" || !in.s3FromSecret()) {
 		add(s3CAPath, modeGroup, contents.S3.CA)
 	}
 	if store := contents.Datastore; in.Server.ExternalDatastoreSecret != nil && store != nil {

@@ -71,7 +71,7 @@ func TestIgnitionGolden(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if out.Format != bootstrapv1.Ignition || len(out.Warnings) > 0 && name != "everything" {
+			if out.Format != bootstrapv1.Ignition || (len(out.Warnings) > 0 && name != "everything") {
 				t.Errorf("format %q, warnings %q", out.Format, out.Warnings)
 			}
 			parseIgnition(t, out.Data)

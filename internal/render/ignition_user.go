@@ -135,7 +135,8 @@ func resolveConflicts(in *Input, own, users *types.Config, fixed []string) {
 func unitPaths(units []types.Unit) []string {
 	var paths []string
 	for _, unit := range units {
-		if unit.Contents != nil || unit.Mask != nil || unit.Enabled != nil && !*unit.Enabled {
+		isDisabled := unit.Enabled != nil && !*unit.Enabled
+		if unit.Contents != nil || unit.Mask != nil || isDisabled {
 			paths = append(paths, path.Join(unitDir, unit.Name))
 		}
 		for _, dropin := range unit.Dropins {

@@ -63,9 +63,11 @@ var (
 func (d *instanceData) takeFrom(in *Input) *Input {
 	out := *in
 	out.instanceData = d
-	out.Config, out.Server = *in.Config.DeepCopy(), *in.Server.DeepCopy()
+	out.Config = *in.Config.DeepCopy()
+	out.Server = *in.Server.DeepCopy()
 	d.learnFromFiles(in)
-	out.Config.PreRKE2Commands, out.Config.PostRKE2Commands = nil, nil
+	out.Config.PreRKE2Commands = nil
+	out.Config.PostRKE2Commands = nil
 	d.takeFromValue(reflect.ValueOf(&out.Config))
 	out.Config.PreRKE2Commands, out.Config.PostRKE2Commands = d.takeFromCommands(in)
 	d.takeFromValue(reflect.ValueOf(&out.Server))
@@ -73,7 +75,8 @@ func (d *instanceData) takeFrom(in *Input) *Input {
 	for _, content := range []*[]byte{&contents.ResolvConf, &contents.CredentialProviderConfig, &contents.AuditPolicy, &contents.CloudProviderConfig} {
 		*content = d.takeFromContent(*content)
 	}
-	contents.Files, contents.Manifests = takeFromEach(d, contents.Files), takeFromEach(d, contents.Manifests)
+	contents.Files = takeFromEach(d, contents.Files)
+	contents.Manifests = takeFromEach(d, contents.Manifests)
 	return &out
 }
 
@@ -163,10 +166,12 @@ func (d *instanceData) takeTags(text string, whole bool, takes func(tag string) 
 		}
 		before, after := "", ""
 		if tag[2] == '-' {
-			tag, before = tag[:2]+tag[3:], trimBefore
+			tag = tag[:2] + tag[3:]
+			before = trimBefore
 		}
 		if end := len(tag) - 3; tag[end] == '-' {
-			tag, after = tag[:end]+tag[end+1:], trimAfter
+			tag = tag[:end] + tag[end+1:]
+			after = trimAfter
 		}
 		if strings.HasPrefix(tag, "{%") {
 			after = cmp.Or(after, trimLine)
@@ -223,7 +228,8 @@ func (d *instanceData) restoreInYAML(document string) string {
 	// depth is the indentation of the current block literal, which the first line of the block has.
 	depth, first := 0, false
 	for line := range strings.Lines(document) {
-		if indent := len(line) - len(strings.TrimLeft(line, " ")); first {
+		indent := len(line) - len(strings.TrimLeft(line, " "))
+		if first {
 			depth = indent
 		} else if indent < depth && line != "\n" {
 			depth = 0

@@ -77,7 +77,8 @@ func TestServerToJoin(t *testing.T) {
 				in.DirectAddresses = c.servers
 				programs := stubs()
 				programs["sleep"], programs["curl"] = "", strings.ReplaceAll(programs["curl"], `>>"$CALLS"`, ">/dev/null")
-				if programs["systemctl"] = c.systemctl; c.systemctl == "" {
+				programs["systemctl"] = c.systemctl
+				if c.systemctl == "" {
 					programs["systemctl"] = startsRKE2
 				}
 				if c.journal != "" {

@@ -54,7 +54,7 @@ func TestKeysAreChecked(t *testing.T) {
 				c.role = FirstServer
 			}
 			got := checkKey(c.role, v, c.key, c.value)
-			if !strings.Contains(got, c.want) || c.want == "" && got != "" {
+			if !strings.Contains(got, c.want) || (c.want == "" && got != "") {
 				t.Errorf("got  %s\nwant %s", got, c.want)
 			}
 			if strings.Contains(got, "hunter2") {

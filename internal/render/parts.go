@@ -34,7 +34,8 @@ func part(b *strings.Builder, name string, variables values, arguments ...string
 		b.WriteString("\n")
 	}
 	for line := range strings.Lines(string(text)) {
-		if line = strings.TrimSpace(line); line != "" && line[0] != '#' {
+		line = strings.TrimSpace(line)
+		if line != "" && line[0] != '#' {
 			b.WriteString(strings.ReplaceAll(line, "bootstrap_", prefix) + "\n")
 		}
 	}

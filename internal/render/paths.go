@@ -66,7 +66,8 @@ func (in *Input) dataPath(elem ...string) string {
 func DataDir(config bootstrapv1.RKE2ConfigSpec) string {
 	read := Effective(Input{Role: FirstServer, Config: config})
 	dir := read.Value("data-dir")
-	if dir.Expression || dir.Doubtful || (dir.Text == "" && len(read.Unread) > 0) {
+	mayBeInUnreadFile := dir.Text == "" && len(read.Unread) > 0
+	if dir.Expression || dir.Doubtful || mayBeInUnreadFile {
 		return ""
 	}
 	return path.Clean(cmp.Or(dir.Text, defaultDataDir))

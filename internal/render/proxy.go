@@ -18,7 +18,10 @@ const (
 // excluded from the proxy.
 func proxyEnvironment(in *Input) map[string]string {
 	proxy := in.Config.AgentConfig.Proxy
-	if proxy == nil || proxy.HTTPProxy == "" && proxy.HTTPSProxy == "" {
+	if proxy == nil {
+		return nil
+	}
+	if proxy.HTTPProxy == "" && proxy.HTTPSProxy == "" {
 		return nil
 	}
 	env := map[string]string{"NO_PROXY": strings.Join(noProxy(in, proxy), ",")}

@@ -106,7 +106,8 @@ func registryTLSFiles(dir string, config *bootstrapv1.RegistryConfig, secrets *R
 	tls := registryTLS{InsecureSkipVerify: config.TLS.InsecureSkipVerify}
 	var files []file
 	place := func(base, mode string, content []byte) string {
-		if content = textFile(content); len(content) == 0 {
+		content = textFile(content)
+		if len(content) == 0 {
 			return ""
 		}
 		target := path.Join(dir, base)

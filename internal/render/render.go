@@ -63,9 +63,12 @@ func bootstrap(in *Input) (Output, error) {
 
 // readAddresses brings IPv6 addresses, which may have brackets, into the form that RKE2 needs.
 func (in *Input) readAddresses() {
-	in.Server, in.Config.AgentConfig = address.InServer(in.Server), address.InAgent(in.Config.AgentConfig)
-	in.Cluster.EndpointHost, in.Cluster.RegistrationHost = address.Bare(in.Cluster.EndpointHost), address.Bare(in.Cluster.RegistrationHost)
-	in.JoinAddress, in.DirectAddresses = address.Bare(in.JoinAddress), address.BareAll(in.DirectAddresses)
+	in.Server = address.InServer(in.Server)
+	in.Config.AgentConfig = address.InAgent(in.Config.AgentConfig)
+	in.Cluster.EndpointHost = address.Bare(in.Cluster.EndpointHost)
+	in.Cluster.RegistrationHost = address.Bare(in.Cluster.RegistrationHost)
+	in.JoinAddress = address.Bare(in.JoinAddress)
+	in.DirectAddresses = address.BareAll(in.DirectAddresses)
 }
 
 // check validates that the input contains everything that the role requires, and nothing that the machine must not

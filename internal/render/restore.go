@@ -35,7 +35,9 @@ func restoreFiles(in *Input) ([]file, error) {
 	}
 	// A host may need its own proxy and authority, but only if the service uses them, too.
 	if in.s3FromSecret() {
-		s["etcd-s3-proxy"], s["etcd-s3-endpoint-ca"], s["etcd-s3-skip-ssl-verify"] = "", "", false
+		s["etcd-s3-proxy"] = ""
+		s["etcd-s3-endpoint-ca"] = ""
+		s["etcd-s3-skip-ssl-verify"] = false
 	}
 	if backup.S3.S3CredentialSecret != nil {
 		s["etcd-s3-session-token"] = ""

@@ -218,7 +218,7 @@ func TestS3SettingsOfLaterReleases(t *testing.T) {
 		in.Server.Etcd.BackupConfig.S3.BucketLookupType, in.Contents.S3.SessionToken, in.Restore = c.lookup, c.token, c.restore
 		in.Config.PreRKE2Commands = []string{c.command}
 		out, err := Bootstrap(in)
-		if (err != nil) != (c.problem != "") || err != nil && !strings.Contains(err.Error(), c.problem) {
+		if (err != nil) != (c.problem != "") || (err != nil && !strings.Contains(err.Error(), c.problem)) {
 			t.Errorf("%+v: %v", c, err)
 		}
 		if got := Problems(out.Warnings).Error(); (got != "") != (c.warning != "") || !strings.Contains(got, c.warning) {

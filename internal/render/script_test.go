@@ -115,7 +115,7 @@ func (c scriptCase) compare(t *testing.T, got scriptResult) {
 	if got.code != c.code {
 		t.Errorf("exit code %d, want %d", got.code, c.code)
 	}
-	if (got.sentinel == "success\n") != c.sentinel || !c.sentinel && got.sentinel != "" {
+	if (got.sentinel == "success\n") != c.sentinel || (!c.sentinel && got.sentinel != "") {
 		t.Errorf("sentinel: %q, wanted: %v", got.sentinel, c.sentinel)
 	}
 	if c.calls != nil && !slices.Equal(got.calls, c.calls) {

@@ -54,7 +54,8 @@ func firstCommandEnd(statement *syntax.Stmt) uint {
 			found = true
 		case *syntax.CallExpr, *syntax.TestClause, *syntax.ArithmCmd, *syntax.DeclClause:
 			if !found {
-				end, found = max(end, node.End().Offset()), true
+				end = max(end, node.End().Offset())
+				found = true
 			}
 		}
 		return !found

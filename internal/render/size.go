@@ -46,7 +46,8 @@ const largestParts = 3
 func checkSize(in *Input, data []byte) error {
 	size, limit, reason := len(data), MaxSize, "a Secret has this maximum size"
 	if in.Limit.Bytes > 0 && in.Limit.Bytes < limit {
-		limit, reason = in.Limit.Bytes, in.Limit.Reason
+		limit = in.Limit.Bytes
+		reason = in.Limit.Reason
 	}
 	if size <= limit {
 		return nil

@@ -28,7 +28,8 @@ func textFile(content []byte) []byte {
 	if binary && !script {
 		return content
 	}
-	if text = strings.TrimRight(text, "\r\n"); text == "" {
+	text = strings.TrimRight(text, "\r\n")
+	if text == "" {
 		return nil
 	}
 	return []byte(text + "\n")

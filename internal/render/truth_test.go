@@ -168,7 +168,7 @@ var secretsOfTruth = []string{"s3cret", "agent t0ken", "hunter2", "a's key", "se
 func (m ignitedMachine) checkModes(t *testing.T) {
 	t.Helper()
 	err := filepath.WalkDir(m.root, func(path string, entry os.DirEntry, err error) error {
-		if err != nil || !entry.Type().IsRegular() || !strings.HasPrefix(path, m.root+"/etc/") && !strings.HasPrefix(path, m.root+"/var/") {
+		if err != nil || !entry.Type().IsRegular() || (!strings.HasPrefix(path, m.root+"/etc/") && !strings.HasPrefix(path, m.root+"/var/")) {
 			return err
 		}
 		info, err := entry.Info()

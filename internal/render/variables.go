@@ -112,7 +112,9 @@ func (d *instanceData) usesUnknownName(tag string, own map[string]bool) bool {
 		if at[2] >= 0 {
 			return tag[at[2]] != '.' && !filtersAndTests[name] && !keywords[name]
 		}
-		known := keywords[name] || own[name] || d.variables[name] || aliases[name] && !fieldAccess.MatchString(rest)
+		isVariable := own[name] || d.variables[name]
+		isAlias := aliases[name] && !fieldAccess.MatchString(rest)
+		known := keywords[name] || isVariable || isAlias
 		return !known && !assigned.MatchString(rest)
 	})
 }
@@ -139,10 +141,13 @@ func (d *instanceData) expressionsOf(tags []string, template bool) func(tag stri
 		case d.usesUnknownName(tag, nil):
 			alias := instanceAlias.FindStringSubmatch(quotedText.ReplaceAllString(tag, "''"))
 			return alias != nil && !fieldAccess.MatchString(alias[1]+"}")
+		case overlap(names, d.variables):
+			return true
+		case overlap(names, aliases) && (!foreign || instanceAlias.MatchString(tag)):
+			return true
 		default:
 			// The shell's {{1,2},{3,4}} is no constant.
-			return overlap(names, d.variables) || overlap(names, aliases) && (!foreign || instanceAlias.MatchString(tag)) ||
-				constants && !strings.Contains(quotedText.ReplaceAllString(tag[2:], ""), "{")
+			return constants && !strings.Contains(quotedText.ReplaceAllString(tag[2:], ""), "{")
 		}
 	}
 }

@@ -41,7 +41,8 @@ func eachToken(text string, change func(entry int, token string) string) string 
 		entry += strings.Count(text[last:at[0]], "\x00")
 		token := text[at[0]:at[1]]
 		out.WriteString(text[last:at[0]] + change(entry, token))
-		last, entry = at[1], entry+strings.Count(token, "\x00")
+		last = at[1]
+		entry += strings.Count(token, "\x00")
 	}
 	return out.String() + text[last:]
 }
@@ -92,7 +93,9 @@ func (d *instanceData) decide(entries []commandEntry) {
 	leading, broken := false, false
 	for _, e := range entries {
 		if e.group == entries[0].group {
-			tags, leading, broken = append(tags, e.tags...), leading || e.leading, broken || e.broken
+			tags = append(tags, e.tags...)
+			leading = leading || e.leading
+			broken = broken || e.broken
 		}
 	}
 	own := definedNames(tags)
@@ -106,10 +109,12 @@ func (d *instanceData) decide(entries []commandEntry) {
 		}
 	}
 	unknown := d.hasUnknownNames(tags)
-	evaluated := certain || !unknown && !broken
+	isValidJinja := !unknown && !broken
+	evaluated := certain || isValidJinja
 	for i := range entries {
 		if e := &entries[i]; e.group == entries[0].group {
-			e.evaluated, e.foreign = evaluated, !evaluated
+			e.evaluated = evaluated
+			e.foreign = !evaluated
 		}
 	}
 	if evaluated {
@@ -129,7 +134,9 @@ func (d *instanceData) classify(entries []commandEntry) bool {
 	}
 	for i := range entries {
 		e := &entries[i]
-		e.foreign = e.foreign || !e.evaluated && !e.leading && d.hasUnknownNames(e.tags)
+		if !e.foreign && !e.evaluated && !e.leading {
+			e.foreign = d.hasUnknownNames(e.tags)
+		}
 		e.takes = d.expressionsOf(e.tags, template && !e.foreign)
 		if e.evaluated {
 			e.takes = func(tag string) bool { return instanceRoot.MatchString(tag) || !isOtherSyntax(tag) }
@@ -137,7 +144,10 @@ func (d *instanceData) classify(entries []commandEntry) bool {
 		for _, tag := range e.tags {
 			takes := e.takes(tag)
 			used = used || takes
-			e.doubtful = e.doubtful || !takes && !isOtherSyntax(tag) && (overlap(usedNames(tag), aliases) || d.usesVariable(tag, nil))
+			if !e.doubtful && !takes && !isOtherSyntax(tag) {
+				// The tag stays as it is, although cloud-init knows one of its names.
+				e.doubtful = overlap(usedNames(tag), aliases) || d.usesVariable(tag, nil)
+			}
 		}
 	}
 	return template || used

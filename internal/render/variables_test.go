@@ -60,7 +60,7 @@ func TestWhoseBraces(t *testing.T) {
 		in.Config.PreRKE2Commands = c.pre
 		documents = append(documents, mustBootstrap(t, in))
 		_, warnings := Check(in)
-		if got := Problems(warnings).Error(); (got != "") != c.warns || c.warns && !strings.Contains(got, "{% raw %}") {
+		if got := Problems(warnings).Error(); (got != "") != c.warns || (c.warns && !strings.Contains(got, "{% raw %}")) {
 			t.Errorf("%q: warnings: %s", c.pre, got)
 		}
 	}
