@@ -71,7 +71,8 @@ func verdictConditions(src []metav1.Condition) clusterv1beta1.Conditions {
 	for _, name := range []string{controlplanev1.ReconcilingCondition, controlplanev1.StalledCondition} {
 		if c := meta.FindStatusCondition(src, name); c != nil && c.Status == metav1.ConditionTrue {
 			dst := convertCondition(*c, clusterv1beta1.ConditionType(name))
-			dst.Reason, dst.Message = cut(c.Reason, longestReason), cut(c.Message, longestMessage)
+			dst.Reason = cut(c.Reason, longestReason)
+			dst.Message = cut(c.Message, longestMessage)
 			out = append(out, dst)
 		}
 	}
@@ -97,7 +98,8 @@ func convertCondition(src metav1.Condition, name clusterv1beta1.ConditionType) c
 	if src.Status == metav1.ConditionTrue {
 		return dst
 	}
-	dst.Reason, dst.Message = cut(src.Reason, longestReason), cut(src.Message, longestMessage)
+	dst.Reason = cut(src.Reason, longestReason)
+	dst.Message = cut(src.Message, longestMessage)
 	if src.Status == metav1.ConditionFalse {
 		dst.Severity = severity(src.Reason)
 	}

@@ -66,7 +66,8 @@ func configStatusFromHub(src bootstrapv1.RKE2ConfigStatus) bootstrapv1beta1.RKE2
 // annotation from another provider is ignored.
 func configTemplateToHub(_ context.Context, src *bootstrapv1beta1.RKE2ConfigTemplate, dst *bootstrapv1.RKE2ConfigTemplate) error {
 	src = src.DeepCopy()
-	dst.ObjectMeta, dst.Spec = src.ObjectMeta, src.Spec
+	dst.ObjectMeta = src.ObjectMeta
+	dst.Spec = src.Spec
 	takeKept[bootstrapv1.RKE2ConfigTemplate](dst)
 	return nil
 }
@@ -74,7 +75,8 @@ func configTemplateToHub(_ context.Context, src *bootstrapv1beta1.RKE2ConfigTemp
 // configTemplateFromHub converts an RKE2ConfigTemplate from v1beta2 to v1beta1.
 func configTemplateFromHub(_ context.Context, src *bootstrapv1.RKE2ConfigTemplate, dst *bootstrapv1beta1.RKE2ConfigTemplate) error {
 	src = src.DeepCopy()
-	dst.ObjectMeta, dst.Spec = src.ObjectMeta, src.Spec
+	dst.ObjectMeta = src.ObjectMeta
+	dst.Spec = src.Spec
 	takeKept[bootstrapv1beta1.RKE2ConfigTemplate](dst)
 	return nil
 }

@@ -73,7 +73,8 @@ func controlPlaneTemplateFromHub(_ context.Context, src *controlplanev1.RKE2Cont
 	kept := takeKept[controlplanev1beta1.RKE2ControlPlaneTemplate](dst)
 	spec := specFromHub(common[controlplanev1.RKE2ControlPlaneSpec](src.Spec.Template.Spec), src.Namespace)
 	restoreMachineFields(&spec, kept.Spec.Template.Spec)
-	spec.Replicas, spec.Version = kept.Spec.Template.Spec.Replicas, kept.Spec.Template.Spec.Version
+	spec.Replicas = kept.Spec.Template.Spec.Replicas
+	spec.Version = kept.Spec.Template.Spec.Version
 	dst.Spec.Template = controlplanev1beta1.RKE2ControlPlaneTemplateResource{
 		ObjectMeta: clusterv1beta1.ObjectMeta(src.Spec.Template.ObjectMeta), Spec: spec,
 	}

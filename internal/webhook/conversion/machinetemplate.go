@@ -68,7 +68,8 @@ func machineTemplateFromHub(src controlplanev1.RKE2ControlPlaneMachineTemplate, 
 func machineFields(src controlplanev1beta1.RKE2ControlPlaneSpec) controlplanev1beta1.RKE2ControlPlaneSpec {
 	template := src.MachineTemplate
 	template.ObjectMeta = clusterv1beta1.ObjectMeta{}
-	template.ReadinessGates, template.Taints = nil, nil
+	template.ReadinessGates = nil
+	template.Taints = nil
 	return controlplanev1beta1.RKE2ControlPlaneSpec{
 		MachineTemplate: template, InfrastructureRef: src.InfrastructureRef, NodeDrainTimeout: src.NodeDrainTimeout,
 	}

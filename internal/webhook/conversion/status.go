@@ -11,7 +11,9 @@ import (
 // because its counters distinguish 0 from unknown.
 func statusToHub(src controlplanev1beta1.RKE2ControlPlaneStatus) controlplanev1.RKE2ControlPlaneStatus {
 	dst := common[controlplanev1.RKE2ControlPlaneStatus](src)
-	dst.Replicas, dst.ReadyReplicas, dst.UpToDateReplicas = count(src.Replicas), count(src.ReadyReplicas), count(src.UpdatedReplicas)
+	dst.Replicas = count(src.Replicas)
+	dst.ReadyReplicas = count(src.ReadyReplicas)
+	dst.UpToDateReplicas = count(src.UpdatedReplicas)
 	dst.Version = ptr.Deref(src.Version, "")
 	if src.Initialized {
 		dst.Initialization.ControlPlaneInitialized = ptr.To(true)
@@ -36,7 +38,9 @@ func statusFromHub(src controlplanev1.RKE2ControlPlaneStatus) controlplanev1beta
 	dst.Ready = ready > 0
 	dst.Initialized = ptr.Deref(src.Initialization.ControlPlaneInitialized, false)
 	dst.Conditions = controlPlaneConditions(src.Conditions)
-	dst.Replicas, dst.ReadyReplicas, dst.UpdatedReplicas = replicas, ready, ptr.Deref(src.UpToDateReplicas, 0)
+	dst.Replicas = replicas
+	dst.ReadyReplicas = ready
+	dst.UpdatedReplicas = ptr.Deref(src.UpToDateReplicas, 0)
 	dst.UnavailableReplicas = max(replicas-ptr.Deref(src.AvailableReplicas, 0), 0)
 	if src.Version != "" {
 		dst.Version = &src.Version
@@ -58,7 +62,8 @@ func hubOnlyStatus(src controlplanev1.RKE2ControlPlaneStatus) controlplanev1.RKE
 
 // restoreHubStatus restores the stored fields, unless the v1beta1 object has other values.
 func restoreHubStatus(dst *controlplanev1.RKE2ControlPlaneStatus, src controlplanev1beta1.RKE2ControlPlaneStatus, kept controlplanev1.RKE2ControlPlaneStatus) {
-	dst.Selector, dst.Versions = kept.Selector, kept.Versions
+	dst.Selector = kept.Selector
+	dst.Versions = kept.Versions
 	if src.Initialized == ptr.Deref(kept.Initialization.ControlPlaneInitialized, false) {
 		dst.Initialization = kept.Initialization
 	}

@@ -54,7 +54,8 @@ func setTrust(caller client.Object, trust []byte) bool {
 	changed := false
 	set := func(bundle *[]byte) {
 		if !bytes.Equal(*bundle, trust) {
-			*bundle, changed = trust, true
+			*bundle = trust
+			changed = true
 		}
 	}
 	switch caller := caller.(type) {

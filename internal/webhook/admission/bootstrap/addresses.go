@@ -25,7 +25,8 @@ func SharedAddresses(l *finding.List, at *field.Path, config *bootstrapv1.RKE2Co
 	check := func(key, advice string) {
 		for _, item := range read.List(key) {
 			ip := net.ParseIP(address.Bare(strings.TrimSpace(item.Text)))
-			if ip != nil && !ip.IsUnspecified() && !ip.IsLoopback() && !scripts.Set(key) && !scripts.Replace(item.Text) {
+			isOfOneHost := ip != nil && !ip.IsUnspecified() && !ip.IsLoopback()
+			if isOfOneHost && !scripts.Set(key) && !scripts.Replace(item.Text) {
 				l.Warn(at.Child(item.Field), "all machines receive the address %s, but only one machine can have the address: %s", ip, advice)
 				return
 			}

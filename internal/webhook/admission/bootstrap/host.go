@@ -19,5 +19,6 @@ func IsHost(s string) bool {
 		return true
 	}
 	// Only digits with dots are a wrong address, not a name.
-	return len(s) <= 253 && hostName.MatchString(s) && (!strings.Contains(s, ".") || strings.Trim(s, "0123456789.") != "")
+	isWrongAddress := strings.Contains(s, ".") && strings.Trim(s, "0123456789.") == ""
+	return len(s) <= 253 && hostName.MatchString(s) && !isWrongAddress
 }

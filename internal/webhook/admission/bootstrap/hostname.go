@@ -90,7 +90,11 @@ func userDataSetsHostname(text string, format bootstrapv1.Format) bool {
 		return false
 	}
 	if format != bootstrapv1.Ignition {
-		return !document.PreserveHostname && (isFixed(document.Hostname) || document.Hostname == "" && isFixed(document.FQDN))
+		name := document.Hostname
+		if name == "" {
+			name = document.FQDN
+		}
+		return !document.PreserveHostname && isFixed(name)
 	}
 	for _, f := range document.Storage.Files {
 		// A server can answer each machine with another name.

@@ -61,5 +61,6 @@ func isPlaceholder(key string, value any) bool {
 	// are placeholders.
 	var document map[string]any
 	err := yaml.Unmarshal([]byte(text), &document)
-	return key == "config" && document == nil && (err == nil || !strings.Contains(strings.TrimSpace(text), "\n"))
+	isCommentOrOneLine := err == nil || !strings.Contains(strings.TrimSpace(text), "\n")
+	return key == "config" && document == nil && isCommentOrOneLine
 }

@@ -44,12 +44,14 @@ func registryName(l *finding.List, path *field.Path, name string) {
 	}
 	scheme, rest, hasScheme := strings.Cut(name, "://")
 	if !hasScheme {
-		rest, scheme = name, ""
+		rest = name
 	}
 	host, rest, hasPath := strings.Cut(rest, "/")
-	if !IsHost(withoutPort(host)) || hasScheme && scheme != "http" && scheme != "https" {
+	hasOtherScheme := hasScheme && !isHTTP(scheme)
+	hasPath = hasPath && rest != "" // A slash at the end is no path.
+	if !IsHost(withoutPort(host)) || hasOtherScheme {
 		l.Warn(path, "has no effect, because the key is not a registry: use the host name or address of the registry, with a port if necessary, for example registry.example.com:5000")
-	} else if hasScheme || hasPath && rest != "" {
+	} else if hasScheme || hasPath {
 		l.Warn(path, "RKE2 identifies registries by host and port only: use %q", host)
 	}
 }
@@ -62,7 +64,7 @@ func mirrorEndpoint(l *finding.List, path *field.Path, endpoint string) {
 		full = "https://" + full
 	}
 	u, err := url.Parse(full)
-	if err != nil || u.Scheme != "http" && u.Scheme != "https" || !IsHost(withoutPort(u.Host)) {
+	if err != nil || !isHTTP(u.Scheme) || !IsHost(withoutPort(u.Host)) {
 		l.Warn(path, "has no effect, because the endpoint is invalid: use a host, or a URL such as https://mirror.example.com:5000")
 		return
 	}
@@ -75,7 +77,8 @@ func mirrorEndpoint(l *finding.List, path *field.Path, endpoint string) {
 // address. The result is empty if the port is invalid.
 func withoutPort(host string) string {
 	if address, port, ok := strings.Cut(host, "]"); ok {
-		if !strings.HasPrefix(address, "[") || port != "" && !isPort(strings.TrimPrefix(port, ":")) {
+		hasInvalidPort := port != "" && !isPort(strings.TrimPrefix(port, ":"))
+		if !strings.HasPrefix(address, "[") || hasInvalidPort {
 			return ""
 		}
 		return address[1:]
@@ -93,3 +96,5 @@ func isPort(s string) bool {
 	n, err := strconv.ParseUint(s, 10, 16)
 	return err == nil && n > 0
 }
+
+func isHTTP(scheme string) bool { return scheme == "http" || scheme == "https" }

@@ -42,7 +42,9 @@ func notation(text string, newEncoder func(io.Writer) encoder) string {
 	var value any = &map[string]any{}
 	lineEnd := "\n  "
 	if yamlv3.Unmarshal([]byte(text), value) != nil {
-		if value, lineEnd = &[]any{}, "\n"; yamlv3.Unmarshal([]byte(text), value) != nil {
+		value = &[]any{}
+		lineEnd = "\n"
+		if yamlv3.Unmarshal([]byte(text), value) != nil {
 			return text
 		}
 	}

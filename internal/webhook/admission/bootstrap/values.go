@@ -79,7 +79,8 @@ type value struct {
 // item returns the value of an item of the effective configuration. v is the root of the settings.
 func (v value) item(key string, item effective.Item) value {
 	v = v.child(item.Field).with(item.Text, key)
-	v.unused, v.doubtful = v.machine.node.Config.Unused(key), item.Doubtful
+	v.unused = v.machine.node.Config.Unused(key)
+	v.doubtful = item.Doubtful
 	return v
 }
 
@@ -100,7 +101,9 @@ func (v value) entry(key string) value {
 
 // with returns the value with its text and its key of config.yaml.
 func (v value) with(text, key string) value {
-	v.text, v.shown, v.key = mask(text), text, key
+	v.text = mask(text)
+	v.shown = text
+	v.key = key
 	return v
 }
 
@@ -162,7 +165,13 @@ func (v value) isReplaced(part string) bool {
 	if m.expressions && (strings.Contains(part, "{{") || strings.Contains(v.text, "{%")) {
 		return true
 	}
-	return m.template && (marker.MatchString(part) || patched.MatchString(part) || placeholder.MatchString(v.text)) || m.scripts.Replace(part)
+	if m.template {
+		awaitsPatch := marker.MatchString(part) || patched.MatchString(part) || placeholder.MatchString(v.text)
+		if awaitsPatch {
+			return true
+		}
+	}
+	return m.scripts.Replace(part)
 }
 
 func sorted[V any](m map[string]V) []string {

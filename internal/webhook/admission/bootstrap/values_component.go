@@ -20,7 +20,8 @@ func argument(v value) (string, value) {
 	content := v
 	v.shown = field.OmitValueType{}
 	flag, text, _ := strings.Cut(strings.TrimPrefix(v.text, "--"), "=")
-	flag, content.text = strings.TrimRight(strings.TrimPrefix(flag, "--"), "+-"), text
+	flag = strings.TrimRight(strings.TrimPrefix(flag, "--"), "+-")
+	content.text = text
 	if !flagName.MatchString(flag) {
 		v.refuse(flag, "the component does not start with this argument: use name=value or --name=value, without spaces around the name")
 		return "", content
@@ -77,7 +78,8 @@ var hostPathTypes = []corev1.HostPathType{
 func mount(v value, targets map[string]bool) {
 	const refused = "the kubelet refuses a static Pod with this mount: "
 	parts := strings.Split(v.text, ":")
-	if len(parts) < 2 || len(parts) > 4 || len(parts) == 3 && !slices.Contains([]string{"ro", "rw"}, strings.ToLower(parts[2])) {
+	hasUnknownMode := len(parts) == 3 && !slices.Contains([]string{"ro", "rw"}, strings.ToLower(parts[2]))
+	if len(parts) < 2 || len(parts) > 4 || hasUnknownMode {
 		v.warn(v.text, "RKE2 ignores the mount: use the path in the container as the value, with :ro or :rw at the end if necessary")
 		return
 	}

@@ -34,7 +34,8 @@ func releaseValues(root value) {
 
 // ofRelease returns the value that causes a finding, and the part that a command would have to change.
 func (v value) ofRelease(f release.Finding) (cause value, part string) {
-	f.Item.Field, f.Item.Doubtful = f.Location(), f.Doubtful
+	f.Item.Field = f.Location()
+	f.Item.Doubtful = f.Doubtful
 	cause = v.item(f.Key, f.Item)
 	cause.shown = field.OmitValueType{}
 	part, _, _ = strings.Cut(strings.TrimLeft(f.Item.Text, "-"), "=")
@@ -50,7 +51,8 @@ func Release(path *field.Path, before, after *render.Input) finding.List {
 	if before != nil {
 		found = append(found, slices.DeleteFunc(release.Between(render.Node(*before), node), func(f release.Finding) bool {
 			isLasting := !f.AtUpgrade && f.IsCertain()
-			return isLasting || !f.IsCertain() && f.If == ""
+			isSilentUntilKnown := !f.IsCertain() && f.If == ""
+			return isLasting || isSilentUntilKnown
 		})...)
 	}
 	for _, f := range found {

@@ -110,7 +110,8 @@ func changeOfAgreedKeys(l *finding.List, stored, object *controlplanev1.RKE2Cont
 		// The Cluster has fields for these keys, which admission does not see.
 		hasFieldInCluster := strings.HasSuffix(c.key, "-cidr") || c.key == "cluster-domain"
 		isInFile := before.Config.Value(c.key).File+after.Config.Value(c.key).File != ""
-		mayBeOfCluster := hasFieldInCluster && isInFile && (was == "" || now == "")
+		isUnsetOnOneSide := was == "" || now == ""
+		mayBeOfCluster := hasFieldInCluster && isInFile && isUnsetOnOneSide
 		switch {
 		case change.value == cmp.Or(was, c.rke2Default):
 		case wasElsewhere || isElsewhere || mayBeOfCluster:

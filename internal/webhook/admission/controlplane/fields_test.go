@@ -87,7 +87,7 @@ func eachText(typ reflect.Type, path string, visit func(path string, set func(re
 			f := typ.Field(i)
 			name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
 			// Drover reads only these two fields of a reference.
-			if name == "" && !f.Anonymous || typ == reflect.TypeFor[corev1.ObjectReference]() && name != "name" && name != "namespace" {
+			if (name == "" && !f.Anonymous) || (typ == reflect.TypeFor[corev1.ObjectReference]() && name != "name" && name != "namespace") {
 				continue
 			}
 			inside(f.Type, strings.TrimSuffix(path+"."+name, "."), func(v reflect.Value, fill func(reflect.Value)) {

@@ -32,7 +32,8 @@ func TestHealthChecks(t *testing.T) {
 		{check{Kind: "Deployment", Selector: &metav1.LabelSelector{MatchLabels: map[string]string{"app": "a b"}}}, ".selector.matchLabels: Invalid value"},
 	} {
 		var expected want
-		if c.check.Name = "shop"; c.error != "" {
+		c.check.Name = "shop"
+		if c.error != "" {
 			expected.Errors = []string{path + c.error}
 		}
 		findingtest.Check(t, Validate(nil, valid(func(cp *controlPlane) { cp.Spec.Rollout.HealthChecks = []check{c.check} }), false), expected)

@@ -12,7 +12,8 @@ import (
 func TestBothFormsOfHoldAndOrder(t *testing.T) {
 	held := func(field *bool, reason string) *controlPlane {
 		return valid(func(cp *controlPlane) {
-			if cp.Spec.Rollout.Hold = field; reason != "" {
+			cp.Spec.Rollout.Hold = field
+			if reason != "" {
 				cp.Annotations = map[string]string{controlplanev1.HoldRolloutAnnotation: reason}
 			}
 		})

@@ -1,7 +1,6 @@
 package controlplane
 
 import (
-	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -94,14 +93,11 @@ func infrastructure(l *finding.List, path *field.Path, ref *clusterv1.ContractVe
 
 // machineTaints refuses the keys with which Cluster API refuses the Machine of a server (ValidateMachineTaints).
 func machineTaints(l *finding.List, path *field.Path, taints []clusterv1.MachineTaint) {
-	reserved := []string{clusterv1.NodeUninitializedTaint.Key, clusterv1.NodeOutdatedRevisionTaint.Key, "node-role.kubernetes.io/master"}
 	for i, taint := range taints {
 		at := path.Index(i).Child("key")
-		prefix, _, _ := strings.Cut(taint.Key, "/")
 		if faults := validation.IsQualifiedName(taint.Key); len(faults) > 0 {
 			l.Refuse(field.Invalid(at, taint.Key, faults[0]))
-		} else if slices.Contains(reserved, taint.Key) || prefix != taint.Key && taint.Key != corev1.TaintNodeOutOfService &&
-			(prefix == "node.kubernetes.io" || prefix == "node.cloudprovider.kubernetes.io") {
+		} else if isReservedTaint(taint.Key) {
 			l.Refuse(field.Invalid(at, taint.Key, "Cluster API refuses a Machine with this reserved taint: use another key"))
 		}
 	}
@@ -160,5 +156,17 @@ func server(l *finding.List, path *field.Path, s *controlplanev1.RKE2ServerConfi
 	} else if s3.Endpoint != "" && s3.EnforceSSLVerify == nil {
 		l.Warn(at.Child("enforceSslVerify"), "is not set, so RKE2 verifies the certificate of %s, in contrast to other providers: "+
 			"set true, with endpointCAsecret for a private CA, or false to disable the verification", s3.Endpoint)
+	}
+}
+
+// isReservedTaint reports whether a key belongs to Cluster API or Kubernetes. Users may set out-of-service.
+func isReservedTaint(key string) bool {
+	switch key {
+	case clusterv1.NodeUninitializedTaint.Key, clusterv1.NodeOutdatedRevisionTaint.Key, "node-role.kubernetes.io/master":
+		return true
+	case corev1.TaintNodeOutOfService:
+		return false
+	default:
+		return strings.HasPrefix(key, "node.kubernetes.io/") || strings.HasPrefix(key, "node.cloudprovider.kubernetes.io/")
 	}
 }

@@ -83,7 +83,8 @@ func size(l *finding.List, spec *controlplanev1.RKE2ControlPlaneSpec) {
 	if n == 2 && embedded && mode.Enabled() {
 		l.Warn(specPath.Child("rollout", "inPlace", "mode"), "no server is changed in place, because the restart of one of 2 etcd members costs the quorum: use 1 or 3 replicas")
 	}
-	if spec.MaxSurgeOrDefault() > 0 || n > 2 || mode == controlplanev1.InPlaceRequire || n == 1 && mode.Enabled() {
+	changesInPlace := mode == controlplanev1.InPlaceRequire || (n == 1 && mode.Enabled())
+	if spec.MaxSurgeOrDefault() > 0 || n > 2 || changesInPlace {
 		return
 	}
 	strategy := specPath.Child("rolloutStrategy")

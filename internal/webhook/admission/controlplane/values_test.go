@@ -35,12 +35,14 @@ func outcome(t *testing.T, found finding.List, path string) string {
 	t.Helper()
 	result := "accepted"
 	for _, warning := range found.Warnings {
-		if result = "warning"; !strings.Contains(warning, path) {
+		result = "warning"
+		if !strings.Contains(warning, path) {
 			t.Errorf("warning about another field than %s: %s", path, warning)
 		}
 	}
 	for _, err := range found.Errors {
-		if result = "refused"; !strings.Contains(err.Field, path) {
+		result = "refused"
+		if !strings.Contains(err.Field, path) {
 			t.Errorf("error about another field than %s: %v", path, err)
 		}
 	}

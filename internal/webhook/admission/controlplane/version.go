@@ -31,7 +31,8 @@ func changeOfVersion(l *finding.List, stored, object *controlplanev1.RKE2Control
 	path := specPath.Child("version")
 	asked, errAsked := version.Parse(stored.Spec.Version)
 	lowest, errLowest := version.Parse(stored.Status.Version)
-	if errAsked == nil && errLowest == nil && asked.Compare(lowest) < 0 && to.Compare(lowest) == 0 {
+	serversAreAhead := errAsked == nil && errLowest == nil && asked.Compare(lowest) < 0
+	if serversAreAhead && to.Compare(lowest) == 0 {
 		return // a restore of older data was canceled
 	}
 	if errAsked == nil && to.Compare(asked) < 0 {

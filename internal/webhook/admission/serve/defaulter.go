@@ -72,10 +72,12 @@ func (d *defaulter[T]) Handle(_ context.Context, req admission.Request) admissio
 	if !bytes.Equal(defaulted, req.Object.Raw) {
 		response = admission.PatchResponseFromRaw(req.Object.Raw, defaulted)
 	}
-	if response.Allowed && len(response.Patches) == 0 && req.RequestKind != nil && *req.RequestKind != req.Kind {
+	wasConverted := req.RequestKind != nil && *req.RequestKind != req.Kind
+	if response.Allowed && len(response.Patches) == 0 && wasConverted {
 		// The conversion has removed empty lists and maps, which would count as a change. Only after a patch does the
 		// API server continue with the converted object, and not with the object of the request.
-		response.PatchType, response.Patch = ptr.To(admissionv1.PatchTypeJSONPatch), []byte(patchWithoutEffect)
+		response.PatchType = ptr.To(admissionv1.PatchTypeJSONPatch)
+		response.Patch = []byte(patchWithoutEffect)
 	}
 	if !topology.IsDryRunRequest(req, object) {
 		response.Warnings = append(doubts(req.Object.Raw), found.Warnings...)
@@ -94,18 +96,24 @@ func doubts(raw []byte) []string {
 // read returns the object of a request without unset fields, and the stored object, which is empty for a new object.
 func (d *defaulter[T]) read(req admission.Request) (raw []byte, object, stored T, err error) {
 	raw, object, err = d.decode(req.Object.Raw)
-	if err != nil || len(req.OldObject.Raw) == 0 || d.keep == nil && d.same == nil {
+	needsStored := d.keep != nil || d.same != nil
+	if err != nil || len(req.OldObject.Raw) == 0 || !needsStored {
 		return raw, object, d.empty(), err
 	}
 	storedRaw, stored, err := d.decode(req.OldObject.Raw)
-	if err != nil || d.same == nil || !topology.IsDryRunRequest(req, object) || !d.same(stored, object) {
+	if err != nil {
 		return raw, object, stored, err
+	}
+	isDryRunOfSameSpec := d.same != nil && topology.IsDryRunRequest(req, object) && d.same(stored, object)
+	if !isDryRunOfSameSpec {
+		return raw, object, stored, nil
 	}
 	var requested, old map[string]json.RawMessage
 	if err := errors.Join(json.Unmarshal(raw, &requested), json.Unmarshal(storedRaw, &old)); err != nil {
 		return nil, object, stored, err
 	}
-	if requested["spec"] = old["spec"]; old["spec"] == nil {
+	requested["spec"] = old["spec"]
+	if old["spec"] == nil {
 		delete(requested, "spec")
 	}
 	if raw, err = json.Marshal(requested); err == nil {

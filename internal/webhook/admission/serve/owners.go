@@ -50,7 +50,8 @@ func dropChanged(fields map[string]any, before, after any) {
 			continue
 		}
 		children, _ := value.(map[string]any)
-		if dropChanged(children, was, is); is == nil || len(children) == 0 {
+		dropChanged(children, was, is)
+		if is == nil || len(children) == 0 {
 			delete(fields, key)
 		}
 	}
