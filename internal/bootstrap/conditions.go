@@ -50,7 +50,7 @@ func setConditions(config *bootstrapv1.RKE2Config, t *target, w *bootstrapdata.W
 	conditions.Set(config, summary)
 }
 
-// setCertificates reports whether the certificate authorities and the token exist. A reconcile that ended before the
+// setCertificates reports whether the CAs and the token exist. A reconcile that ended before the
 // check keeps the previous condition.
 func setCertificates(config *bootstrapv1.RKE2Config, t *target, w *bootstrapdata.Wait, err error) {
 	condition := metav1.Condition{Type: bootstrapv1.CertificatesAvailableCondition}

@@ -34,7 +34,7 @@ func TestServerThatNobodyIsLeftToJoin(t *testing.T) {
 		secret := w.hasData("cp-4")
 		w.Expect(nodeConfig(w, secret)).NotTo(HaveKey("server"))
 		w.Expect(nodeConfig(w, secret)).To(HaveKeyWithValue("datastore-endpoint", "postgres://db"))
-		w.Expect(filesOf(w, secret)).To(HaveKey("/var/lib/rancher/rke2/server/tls/server-ca.crt"), "the authorities are those in the datastore")
+		w.Expect(filesOf(w, secret)).To(HaveKey("/var/lib/rancher/rke2/server/tls/server-ca.crt"), "the CAs are those in the datastore")
 		w.Expect(filesOf(w, secret)).NotTo(HaveKey("/var/lib/rancher/rke2/server/cred/encryption-config.json"), "RKE2 would not start if the datastore has another file")
 		w.Expect(nodeConfig(w, secret)).To(HaveKeyWithValue("secrets-encryption-provider", "secretbox"))
 		w.Expect(apierrors.IsNotFound(api.Get(w.ctx, w.key("demo-lock"), &corev1.ConfigMap{}))).To(BeTrue(), "the lock is of clusters that are not initialized")

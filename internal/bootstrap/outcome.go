@@ -113,7 +113,7 @@ func (b boot) retry() time.Duration {
 	}
 }
 
-// observeBoot observes the bootstrap of a Machine that has its data. The machines of a pool can't be observed.
+// checkBoot observes the bootstrap of a Machine that has its data. The machines of a pool can't be observed.
 func (r *Reconciler) observeBoot(ctx context.Context, t *target) {
 	if t.Pool != nil {
 		return

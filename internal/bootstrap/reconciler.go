@@ -3,7 +3,7 @@
 //
 // The data of a Machine are created once and never change, because the machine may have read them already. The data of
 // a MachinePool follow its version and configuration, because the pool can create machines at any time. The
-// control-plane controller creates certificate authorities and tokens. The bootstrap controller waits until they exist.
+// control-plane controller creates CAs and tokens. The bootstrap controller waits until they exist.
 //
 // If the data can't be created yet, the condition DataSecretAvailable contains the cause. The objects that can end the
 // wait are watched.

@@ -91,7 +91,7 @@ func TestOtherRotationsDelayNoWorker(t *testing.T) {
 	w.Expect(w.hasData("md-1").Annotations).To(BeEmpty())
 }
 
-// Git writes the former token to the Secret again.
+// Git writes the previous token to the Secret again.
 func TestNoMachineGetsAReplacedToken(t *testing.T) {
 	w := running(t)
 	w.setToken("the-new-token")

@@ -163,7 +163,7 @@ func (r *Reconciler) poolConfigsOf(ctx context.Context, namespace, cluster strin
 	return requests
 }
 
-// clusterOfSecret returns the cluster of a certificate authority, a token or a rotation, empty for any other Secret.
+// clusterOfSecret returns the cluster of a CA, a token or a rotation, empty for any other Secret.
 // Without the cluster label, the name of the Secret decides, because users can provide their own Secrets.
 func clusterOfSecret(obj client.Object) string {
 	labelled := obj.GetLabels()[clusterv1.ClusterNameLabel]

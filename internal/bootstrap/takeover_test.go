@@ -82,7 +82,7 @@ func TestConflictIsNoFailure(t *testing.T) {
 	w.Expect(w.config("cp-1").Status).To(Equal(before.Status))
 }
 
-// A legacy cluster has no etcd authorities in Secrets. Its first server needs none.
+// A legacy cluster has no etcd CAs in Secrets. Its first server needs none.
 func TestFirstServerOfALegacyCluster(t *testing.T) {
 	w := newWorld(t)
 	w.updateControlPlane(func(cp *controlplanev1.RKE2ControlPlane) {

@@ -201,8 +201,7 @@ func noOtherServer(t *Target, servers []clusterv1.Machine) error {
 	return nil
 }
 
-// certificates reads the certificate authorities for the first server. In a legacy cluster, RKE2 creates the missing
-// authorities.
+// certificates reads the CAs for the first server. In a legacy cluster, RKE2 creates the missing CAs.
 func (r *Renderer) certificates(ctx context.Context, t *Target, controlPlane *controlplanev1.RKE2ControlPlane) (*render.CAs, error) {
 	var cas render.CAs
 	pairs := map[secrets.Purpose]*render.KeyPair{

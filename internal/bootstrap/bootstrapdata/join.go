@@ -33,7 +33,7 @@ func (r registration) wanted() desired.Registration {
 }
 
 // current returns the method that the machine joins with. After a change of the method or of the endpoint, a server uses
-// the former one until the certificates of all servers contain the new name, because a joining server does not trust a
+// the previous one until the certificates of all servers contain the new name, because a joining server does not trust a
 // server without this name. A worker verifies only the address of its local load balancer (k3s-io/k3s: pkg/agent/proxy).
 func (r registration) current() desired.Registration {
 	wanted := r.wanted()
@@ -59,7 +59,7 @@ func (r registration) host() (string, error) { return r.through(r.current()) }
 
 // directAddresses returns the addresses of servers that a joining server tries before the host. The host may be a load
 // balancer, or a server that is gone when the machine boots. With the method "address" the user has chosen the host, which
-// counts as long as a server stays: load balancers drop deleted Machines. A former host may be gone. Workers need no
+// counts as long as a server stays: load balancers drop deleted Machines. A previous host may be gone. Workers need no
 // answer from etcd.
 func (r registration) directAddresses() []string {
 	current := r.current()

@@ -55,7 +55,7 @@ func TestHostToJoinThrough(t *testing.T) {
 		"the name is among the user's":                {address, "new", "", []clusterv1.Machine{madeWith("a", "address=old", `{"tlsSan":["new"]}`)}, "new"},
 		"the name is the endpoint's":                  {address, "10.0.0.1", "", []clusterv1.Machine{madeWith("a", "address=old", "{}")}, "10.0.0.1"},
 		"addresses of servers are always in":          {controlplanev1.RegistrationInternalFirst, "", "", []clusterv1.Machine{madeWith("a", "address=old", "{}")}, "10.0.0.99"},
-		"nothing on record of a former server":        {address, "new", "", []clusterv1.Machine{{ObjectMeta: metav1.ObjectMeta{Name: "a"}}}, "new"},
+		"nothing on record of a previous server":      {address, "new", "", []clusterv1.Machine{{ObjectMeta: metav1.ObjectMeta{Name: "a"}}}, "new"},
 		"the spec changed after the Machine was made": {address, "newer", "address=new", []clusterv1.Machine{madeWith("a", "address=new", "{}")}, "new"},
 		"no other server":                             {address, "new", "", nil, "new"},
 	} {
@@ -147,18 +147,18 @@ func TestURLToJoinThrough(t *testing.T) {
 		servers []clusterv1.Machine
 		want    string
 	}{
-		"endpoint":                   {"control-plane-endpoint", nil, nil, "https://[fd00::1]:9345"},
-		"default":                    {"", nil, nil, "https://[fd00::1]:9345"},
-		"address":                    {"address", nil, nil, "https://[fd00::2]:9345"},
-		"internal first":             {"internal-first", []string{"fd00::a", "fd00::b"}, nil, "https://[fd00::a]:9345"},
-		"internal only":              {"internal-only-ips", []string{"10.0.0.1"}, nil, "https://10.0.0.1:9345"},
-		"external only":              {"external-only-ips", []string{"2001:db8::a"}, nil, "https://[2001:db8::a]:9345"},
-		"formerly internal":          {"was internal-first", nil, []clusterv1.Machine{a, b}, "https://[fd00::a]:9345"},
-		"formerly external":          {"was external-only-ips", nil, []clusterv1.Machine{a, b}, "https://[2001:db8::a]:9345"},
-		"formerly, one goes before":  {"was internal-first", nil, []clusterv1.Machine{with(a, upToDate, "False"), with(b, upToDate, "True")}, "https://[fd00::b]:9345"},
-		"formerly, one is ill":       {"was internal-first", nil, []clusterv1.Machine{with(a, member, "False"), with(b, upToDate, "False")}, "https://[fd00::b]:9345"},
-		"formerly, one may be ill":   {"was internal-first", nil, []clusterv1.Machine{with(a, member, "Unknown"), b}, "https://[fd00::a]:9345"},
-		"formerly, the one that has": {"was internal-only-ips", nil, []clusterv1.Machine{madeWith("c", "", "{}"), b}, "https://[fd00::b]:9345"},
+		"endpoint":                     {"control-plane-endpoint", nil, nil, "https://[fd00::1]:9345"},
+		"default":                      {"", nil, nil, "https://[fd00::1]:9345"},
+		"address":                      {"address", nil, nil, "https://[fd00::2]:9345"},
+		"internal first":               {"internal-first", []string{"fd00::a", "fd00::b"}, nil, "https://[fd00::a]:9345"},
+		"internal only":                {"internal-only-ips", []string{"10.0.0.1"}, nil, "https://10.0.0.1:9345"},
+		"external only":                {"external-only-ips", []string{"2001:db8::a"}, nil, "https://[2001:db8::a]:9345"},
+		"previously internal":          {"was internal-first", nil, []clusterv1.Machine{a, b}, "https://[fd00::a]:9345"},
+		"previously external":          {"was external-only-ips", nil, []clusterv1.Machine{a, b}, "https://[2001:db8::a]:9345"},
+		"previously, one goes before":  {"was internal-first", nil, []clusterv1.Machine{with(a, upToDate, "False"), with(b, upToDate, "True")}, "https://[fd00::b]:9345"},
+		"previously, one is ill":       {"was internal-first", nil, []clusterv1.Machine{with(a, member, "False"), with(b, upToDate, "False")}, "https://[fd00::b]:9345"},
+		"previously, one may be ill":   {"was internal-first", nil, []clusterv1.Machine{with(a, member, "Unknown"), b}, "https://[fd00::a]:9345"},
+		"previously, the one that has": {"was internal-only-ips", nil, []clusterv1.Machine{madeWith("c", "", "{}"), b}, "https://[fd00::b]:9345"},
 	} {
 		cp := &controlplanev1.RKE2ControlPlane{}
 		cp.Spec.RegistrationMethod, cp.Spec.RegistrationAddress = test.method, "fd00::2"

@@ -36,7 +36,7 @@ func (r *Renderer) restore(ctx context.Context, t *Target, in *render.Input) err
 	return nil
 }
 
-// ca returns a certificate authority. That of a restored server comes from the record, because a tool may have
+// ca returns a CA. That of a restored server comes from the record, because a tool may have
 // written the Secret back.
 func (r *Renderer) ca(ctx context.Context, t *Target, purpose secrets.Purpose) (secrets.CAPair, error) {
 	if pair, restored := t.identity.CAs[string(purpose)]; restored {

@@ -12,7 +12,7 @@ type Wait struct {
 	Reason string
 	// Message contains the field or object with the problem, and the solution.
 	Message string
-	// Certificates is true if certificate authorities or the token are missing.
+	// Certificates is true if CAs or the token are missing.
 	Certificates bool
 	// Retry is the time until the next check of objects that are not watched, zero if all objects are watched.
 	Retry time.Duration
