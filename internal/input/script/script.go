@@ -47,7 +47,7 @@ func (s All) Mention(text string) bool {
 var (
 	// edit matches a program that replaces text, with its arguments up to the end of the command.
 	edit = regexp.MustCompile(`\b(?:sed|perl|awk|yq|envsubst|replace)\b(?:\\".*?\\"|"(?:\\.|[^"\\\n])*"|'.*?'|\\(?s:.)|[^\n;|&])*`)
-	// configuration matches the places of RKE2's configuration.
+	// configuration matches the paths of RKE2's configuration.
 	configuration = regexp.MustCompile(`config\.yaml|/etc/rancher`)
 	// capitals matches a word in capital letters.
 	capitals = regexp.MustCompile(`[A-Z][A-Z0-9_-]*[A-Z0-9]`)

@@ -104,7 +104,7 @@ func cleanField(parent map[string]any, name string, member reflect.StructField) 
 // cleanList returns nil for a list whose items are all unset.
 func cleanList(items []any, t reflect.Type) any {
 	for i, item := range items {
-		// An item of plain text keeps its place, as under other providers: the item may be an empty line of a script.
+		// An item of plain text keeps its position, as under other providers: the item may be an empty line of a script.
 		items[i] = clean(item, t)
 		if item == nil && !hasSyntax(t) {
 			items[i] = ""
