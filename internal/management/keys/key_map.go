@@ -31,7 +31,7 @@ type keyMap struct {
 	isLabel bool
 	// reaches are the kinds of the objects that have or get the keys.
 	reaches []Kind
-	// isCopied is true if the keys are copied to other objects. Drover writes no record into such a place.
+	// isCopied is true if the keys are copied to other objects. Drover writes no record into such a map.
 	isCopied bool
 }
 

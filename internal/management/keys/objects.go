@@ -21,7 +21,8 @@ var (
 
 // OfControlPlane returns the findings about a control plane.
 func OfControlPlane(cp *controlplanev1.RKE2ControlPlane) []Finding {
-	// A topology writes its metadata to both places (computeControlPlane of Cluster API 1.14), and one right place is enough.
+	// A topology writes its metadata to the control plane and to its machineTemplate (computeControlPlane of Cluster API
+	// 1.14). A key that is right in one of them is no mistake.
 	machines := cp.Spec.MachineTemplate.ObjectMeta
 	shared, own := partition(cp.Annotations, machines.Annotations)
 	_, machines.Annotations = partition(machines.Annotations, cp.Annotations)

@@ -25,13 +25,13 @@ type Operation struct {
 	// Record is nil in the phase Requested. Its Phase is the phase of the operation, which
 	// can be ahead of or behind the Secret.
 	Record *Record
-	// Stored is what the Secret contains, which may belong to a former request. Nil for none.
+	// Stored is what the Secret contains, which may belong to a previous request. Nil for none.
 	Stored *Record
 	// NameTaken is true for a request that is refused because of its name. The record and the
 	// entry of the control plane belong to another operation.
 	NameTaken bool
 	// Resumes is true if the control plane has lost the annotation of the start, and all servers
-	// are already being deleted. The consent in the record still counts.
+	// are already being deleted. The confirmation in the record still counts.
 	Resumes bool
 	// Lost is true for a rotation that has started, and whose record no longer exists. The phase is Requested, but the
 	// rotation never starts again.
@@ -67,7 +67,7 @@ type Subject struct {
 	Machines     collections.Machines
 }
 
-// Find returns the operation in the slot of a cluster, nil for none. That is the oldest restore, or else the oldest
+// Find returns the current operation of a cluster, nil for none. That is the oldest restore, or else the oldest
 // rotation, unless an operation has started. A started operation gives way only to a verified restore. The reader
 // cached lists the requests, and the reader r reads the records.
 func (s Subject) Find(ctx context.Context, r, cached client.Reader) (*Operation, error) {
@@ -84,7 +84,7 @@ func (s Subject) Find(ctx context.Context, r, cached client.Reader) (*Operation,
 	if started == nil {
 		return cmp.Or(waiting...), nil
 	}
-	// A rotation without a record does not hold the slot against a restore, because nothing continues.
+	// A rotation that has lost its record never continues, so it also gives way to a restore that is not verified yet.
 	if i := slices.IndexFunc(waiting, func(o *Operation) bool { return o.Is(Restores) && (o.Phase() == Verified || started.Lost) }); i >= 0 {
 		waiting[i].Supersedes = started
 		return waiting[i], nil
@@ -159,12 +159,14 @@ func (s Subject) State(ctx context.Context, r client.Reader, name string, q Requ
 	return o, nil
 }
 
-// resolve combines all witnesses of an operation. If one witness knows of an end, the
-// operation has ended.
+// resolve sets the phase of an operation from three sources: the record in the Secret, the status of the user's object,
+// and the control plane's list of ended operations. If one source shows an end, the operation has ended. For example,
+// a restore whose Secret was deleted after its end stays Completed, because the control plane lists it.
 func (s Subject) resolve(o *Operation) *Operation {
 	q, stored, k := o.Request, o.Stored, kinds[o.Kind]
 	listed, isListed := o.Kind.endingOf(s.ControlPlane, o.Name)
-	// A record of the first format has no phase before its end. A rotation starts with the write of its record.
+	// A record of the first format has no phase before its end, and so reads as Requested. A rotation starts with the
+	// write of its record. A restore has started only if the control plane or a Machine names it too.
 	showsStart := stored != nil && (stored.Phase == Started || stored.Phase == Requested)
 	started := showsStart && (o.Is(Rotations) || s.hasBegun(o))
 	hasRecordOfStart := started || (stored != nil && stored.Phase == Started)
@@ -196,10 +198,11 @@ func (s Subject) resolve(o *Operation) *Operation {
 	}
 }
 
-// unstartedRestore is resolve for a restore whose witnesses show neither an end nor a complete start.
+// unstartedRestore is resolve for a restore for which no source shows an end or a complete start.
 func (s Subject) unstartedRestore(o *Operation) *Operation {
 	q, stored := o.Request, o.Stored
-	// A start that nothing else shows is repeated, with all checks.
+	// If only the record shows the start, and neither the control plane nor a Machine does, the start is repeated with
+	// all checks.
 	isForThisSource := stored != nil && q.Object != nil && !q.differs(stored.Source)
 	interrupted := isForThisSource && stored.Phase == Started
 	switch {

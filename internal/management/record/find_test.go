@@ -26,7 +26,7 @@ func request() *controlplanev1.RKE2Restore {
 	}
 }
 
-// The phase of a request for each combination of witnesses that a user, a tool or a crash
+// The phase of a request for each combination of states that a user, a tool or a crash
 // can leave behind.
 func TestState(t *testing.T) {
 	const firstFormat = `{"copy":"restore-back-0123456789abcdef","takenAt":"2026-01-01T21:04:05Z","sizeBytes":1,"revision":2`
@@ -44,24 +44,24 @@ func TestState(t *testing.T) {
 	}{
 		"nothing":                                {want: record.Requested},
 		"verified":                               {rec: rec("Verified", "file:a", "this"), want: record.Verified},
-		"verified for a deleted object":          {rec: rec("Verified", "file:a", "former"), want: record.Requested},
-		"verified for another source":            {rec: rec("Verified", "file:b", "former"), want: record.Requested},
+		"verified for a deleted object":          {rec: rec("Verified", "file:a", "previous"), want: record.Requested},
+		"verified for another source":            {rec: rec("Verified", "file:b", "previous"), want: record.Requested},
 		"canceled":                               {rec: rec("Canceled", "file:a", "this"), want: record.Requested},
 		"a crash within the start":               {rec: rec("Started", "file:a", "this"), want: record.Verified},
-		"a crash within the start, and a cancel": {rec: rec("Started", "file:a", "former"), want: record.Requested},
+		"a crash within the start, and a cancel": {rec: rec("Started", "file:a", "previous"), want: record.Requested},
 		"started":                                {rec: rec("Started", "file:a", "this"), named: true, want: record.Started},
-		"started, and all else is lost":          {rec: rec("Started", "file:a", "former"), noMachines: true, want: record.Verified},
+		"started, and all else is lost":          {rec: rec("Started", "file:a", "previous"), noMachines: true, want: record.Verified},
 		"first format, another file":             {rec: firstFormat + `,"completed":true}`, file: "a-1765950000", want: record.Refused, nameIsTaken: true},
 		"first format, started for another file": {rec: firstFormat + "}", file: "a-1765950000", named: true, want: record.Refused, nameIsTaken: true},
 		"first format, the same file":            {rec: firstFormat + "}", file: "a-1767301445", named: true, want: record.Started},
-		"started and moved":                      {rec: rec("Started", "file:a", "former"), named: true, want: record.Started},
+		"started and moved":                      {rec: rec("Started", "file:a", "previous"), named: true, want: record.Started},
 		"started, and the annotations are lost":  {rec: rec("Started", "file:a", "this"), machine: true, want: record.Started},
-		"started for another source":             {rec: rec("Started", "file:b", "former"), named: true, want: record.Refused, nameIsTaken: true},
+		"started for another source":             {rec: rec("Started", "file:b", "previous"), named: true, want: record.Refused, nameIsTaken: true},
 		"started, and the record is lost":        {named: true, want: record.Refused},
 		"only a Machine remembers":               {machine: true, want: record.Refused},
 		"nothing is left to delete":              {named: true, noMachines: true, want: record.Requested},
-		"completed":                              {rec: rec("Completed", "file:a", "former"), want: record.Completed},
-		"completed for another source":           {rec: rec("Completed", "newestMember", "former"), want: record.Refused, nameIsTaken: true},
+		"completed":                              {rec: rec("Completed", "file:a", "previous"), want: record.Completed},
+		"completed for another source":           {rec: rec("Completed", "newestMember", "previous"), want: record.Refused, nameIsTaken: true},
 		"completed for another cluster":          {rec: `{"cluster":"d","phase":"Completed","source":"file:a"}`, want: record.Refused, nameIsTaken: true},
 		"only the list remembers":                {listed: record.Completed, listedSource: "file:a", named: true, noMachines: true, want: record.Completed},
 		"the list has another source":            {listed: record.Completed, listedSource: "file:b", want: record.Refused, nameIsTaken: true},

@@ -13,7 +13,7 @@ import (
 // Kind is a kind of operation. Operations of different kinds may have the same name.
 type Kind int
 
-// The kinds, in the order in which their requests get the slot.
+// The kinds, in the order in which their requests become the current operation.
 const (
 	Restores Kind = iota
 	Rotations

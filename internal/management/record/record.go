@@ -63,7 +63,7 @@ type Record struct {
 	Why string `json:"why,omitzero"`
 	// Confirmation is what the user had confirmed at the start.
 	Confirmation Confirmation `json:"consent,omitzero"`
-	// DoubtfulConfirmation is true if the request came with a consent that may have been given for an earlier Cluster.
+	// DoubtfulConfirmation is true if the request came with a confirmation that may have been given for an earlier Cluster.
 	DoubtfulConfirmation bool `json:"doubtfulConsent,omitzero"`
 	// RestoresVersion is true if the start has set the version of the data. The restored server gets that version, also
 	// if a tool sets the control plane back.
@@ -110,7 +110,7 @@ type Data struct {
 
 // Identity is what the servers of the cluster shared at the time of the data.
 type Identity struct {
-	// CAs are the certificate authorities by the suffix of their Secret's name.
+	// CAs are the cluster's certificates and keys, by the suffix of their Secret's name.
 	CAs map[string]CA `json:"authorities"`
 	// Token is the join token of servers.
 	Token string `json:"token"`

@@ -18,7 +18,7 @@ type Rotation struct {
 	Step  model.RotationStep `json:"step"`
 	// Servers are the Machines that have to restart in the step Restart.
 	Servers []string `json:"servers,omitzero"`
-	// Repeated are the Servers that restart a second time in this round, because they came back with former encryption keys.
+	// Repeated are the Servers that restart a second time in this round, because they came back with previous encryption keys.
 	Repeated []string `json:"repeated,omitzero"`
 	// FromToken and ToToken are the hashes of the kept tokens before and after a rotation of the token.
 	FromToken string `json:"fromToken,omitzero"`
@@ -29,7 +29,7 @@ type Rotation struct {
 	AfterRestore string `json:"afterRestore,omitzero"`
 	// Snapshot is the name of the RKE2Snapshot from before the start, empty for none.
 	Snapshot string `json:"snapshot,omitzero"`
-	// OutageAccepted keeps the user's consent from the start on, because the object may be deleted.
+	// OutageAccepted keeps the user's confirmation from the start on, because the object may be deleted.
 	OutageAccepted bool `json:"outageAccepted,omitzero"`
 	// Attempt is the last attempt of the current round's call.
 	Attempt Attempt `json:"attempt,omitzero"`

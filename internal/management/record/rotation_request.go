@@ -48,7 +48,7 @@ func shownRotation(r *controlplanev1.RKE2Rotation) *Rotation {
 	case r.Status.Rounds == 1:
 		out.Calls = []model.Call{model.ReplaceKey}
 	default:
-		// Up to three rounds come first if they end a former rotation. The status does not show their calls.
+		// Up to three rounds come first if they end a previous rotation. The status does not show their calls.
 		out.Calls = append(make([]model.Call, min(max(r.Status.Rounds-3, 0), 3)), model.AddKey, model.UseKey, model.Reencrypt)
 	}
 	return out
@@ -68,8 +68,8 @@ func (s Subject) unstartedRotation(o *Operation) *Operation {
 	return o.in(Verified, stored)
 }
 
-// hasLostRotation reports, for an operation without a valid record, whether a witness shows a rotation that has started
-// and not ended.
+// hasLostRotation reports, for an operation without a valid record, whether the control plane, a Machine or the
+// status of the request shows a rotation that has started and not ended.
 func (s Subject) hasLostRotation(o *Operation) bool {
 	_, ended := o.Kind.endingOf(s.ControlPlane, o.Name)
 	if !o.Is(Rotations) || ended {

@@ -28,10 +28,10 @@ func TestStateOfARotation(t *testing.T) {
 		want                        record.Phase
 	}{
 		"prepared":                            {rec: rec("Verified", "this"), want: record.Verified},
-		"prepared and moved":                  {rec: rec("Verified", "former"), want: record.Requested},
+		"prepared and moved":                  {rec: rec("Verified", "previous"), want: record.Requested},
 		"prepared before a restore":           {rec: rec("Verified", "this"), annotation: restored, want: record.Requested},
 		"a restore has the same name":         {annotation: restored, want: record.Requested},
-		"moved, and the annotation is lost":   {rec: rec("Started", "former"), want: record.Started},
+		"moved, and the annotation is lost":   {rec: rec("Started", "previous"), want: record.Started},
 		"only the annotation remembers":       {annotation: named, lost: true},
 		"only the status remembers":           {showsStart: true, lost: true},
 		"the record has no progress":          {rec: `{"cluster":"c","phase":"Started"}`, annotation: named, lost: true},

@@ -10,7 +10,7 @@ import (
 	"github.com/drover-project/drover/internal/management/secrets"
 )
 
-// CAs returns the certificate authorities for which the cluster needs
+// CAs returns the CAs for which the cluster needs
 // Secrets.
 func (s *Scope) CAs() []secrets.Purpose {
 	return secrets.Purposes(s.ControlPlane.IsLegacy() && (s.EtcdInaccessible || hasExternalDatastore(s.ControlPlane)))
@@ -21,7 +21,7 @@ func hasExternalDatastore(cp *controlplanev1.RKE2ControlPlane) bool {
 }
 
 // lacksEtcdAccess reports whether Drover can't access etcd because the Secret of
-// the certificate authority does not exist. Invalid Secrets are reported
+// the CA does not exist. Invalid Secrets are reported
 // elsewhere.
 func lacksEtcdAccess(ctx context.Context, c client.Reader, cp *controlplanev1.RKE2ControlPlane, cluster client.ObjectKey) (bool, error) {
 	if !cp.IsLegacy() || hasExternalDatastore(cp) {

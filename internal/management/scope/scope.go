@@ -55,7 +55,7 @@ type Scope struct {
 	// Template is the infrastructure template for new servers.
 	Template External
 	// EtcdInaccessible is true if the cluster has embedded etcd and the legacy
-	// annotation, and no Secret contains the certificate authority for access to
+	// annotation, and no Secret contains the CA for access to
 	// etcd.
 	EtcdInaccessible bool
 	// Operation is the operation that is requested or in progress, nil for none.

@@ -60,7 +60,7 @@ func TestLoadWithoutCluster(t *testing.T) {
 	g.Expect(err).To(MatchError(scope.ErrNoCluster))
 }
 
-// Etcd of a legacy cluster is hidden until a Secret holds its authority.
+// Etcd of a legacy cluster is hidden until a Secret holds its CA.
 func TestHiddenEtcd(t *testing.T) {
 	g := NewWithT(t)
 	legacy := func(cp *controlplanev1.RKE2ControlPlane) {

@@ -26,9 +26,9 @@ import (
 // The reader r of the functions below must not be cached. With a stale cache, an existing Secret would be created
 // again.
 
-// EnsureCA returns a certificate authority of a cluster, and creates the certificate authority if necessary.
+// EnsureCA returns a CA of a cluster, and creates it if necessary.
 //
-// Call EnsureCA only before the cluster is initialized. Afterwards a missing authority can't be replaced: use LookupCA.
+// Call EnsureCA only before the cluster is initialized. Afterwards a missing CA can't be replaced: use LookupCA.
 func EnsureCA(ctx context.Context, c client.Writer, r client.Reader, cluster client.ObjectKey, purpose Purpose,
 	owner metav1.OwnerReference) (CAPair, error) {
 	pair, err := LookupCA(ctx, r, cluster, purpose)
@@ -49,7 +49,7 @@ func EnsureCA(ctx context.Context, c client.Writer, r client.Reader, cluster cli
 	return LookupCA(ctx, r, cluster, purpose)
 }
 
-// KeepCA creates the Secret of an existing certificate authority. An existing Secret is not changed, and the result is
+// KeepCA creates the Secret of an existing CA. An existing Secret is not changed, and the result is
 // false.
 func KeepCA(ctx context.Context, c client.Writer, cluster client.ObjectKey, purpose Purpose, pair CAPair,
 	owner metav1.OwnerReference) (created bool, err error) {
@@ -116,13 +116,13 @@ func create(ctx context.Context, c client.Writer, cluster client.ObjectKey, name
 }
 
 const (
-	// caYears is the validity of a new certificate authority in years, as in RKE2.
+	// caYears is the validity of a new CA in years, as in RKE2.
 	caYears = 10
 	// clockSkew is how far a machine's clock may be behind.
 	clockSkew = 5 * time.Minute
 )
 
-// newCA generates a certificate authority with the key type of RKE2 (ECDSA P-256).
+// newCA generates a CA with the key type of RKE2 (ECDSA P-256).
 func newCA(purpose Purpose, now time.Time) (CAPair, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {

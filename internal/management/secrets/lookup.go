@@ -16,7 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// CAPair is the certificate and the private key of a certificate authority in PEM format. The private key is secret.
+// CAPair is the certificate and the private key of a CA in PEM format. The private key is secret.
 type CAPair struct {
 	Cert, Key []byte
 }
@@ -44,7 +44,7 @@ func IsNotFound(err error) bool {
 
 const solution = "add the key, or delete the Secret before the cluster is initialized"
 
-// LookupCA reads and validates a certificate authority of a cluster. The reader must also return Secrets without the
+// LookupCA reads and validates a CA of a cluster. The reader must also return Secrets without the
 // cluster label, because users can provide their own Secrets.
 func LookupCA(ctx context.Context, r client.Reader, cluster client.ObjectKey, purpose Purpose) (CAPair, error) {
 	key := client.ObjectKey{Namespace: cluster.Namespace, Name: CAName(cluster.Name, purpose)}
@@ -99,7 +99,7 @@ func (p CAPair) Problem(now time.Time) string {
 	}
 }
 
-// Pool returns a pool with the certificates of an authority in PEM format.
+// Pool returns a pool with the certificates of a CA in PEM format.
 func Pool(ca []byte) (*x509.CertPool, error) {
 	pool := x509.NewCertPool()
 	if !pool.AppendCertsFromPEM(ca) {

@@ -1,7 +1,7 @@
-// Package secrets reads and creates the Secrets of a cluster: the certificate authorities and the join tokens. Names,
+// Package secrets reads and creates the Secrets of a cluster: the CAs and the join tokens. Names,
 // types, labels and keys are those of the existing RKE2 provider, so that Drover can adopt running clusters.
 //
-// Certificate authorities and tokens are created once, before the cluster is initialized, and are replaced only by a
+// CAs and tokens are created once, before the cluster is initialized, and are replaced only by a
 // restore or a rotation, because the machines have them on disk.
 // An invalid Secret is reported as a *ContentError, which contains the name of
 // the Secret, the problem and its solution. Any other error is failed I/O.
@@ -12,7 +12,7 @@ import (
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 )
 
-// Purpose is the purpose of a certificate authority, and the suffix of its Secret's name.
+// Purpose is the purpose of a CA, and the suffix of its Secret's name.
 type Purpose string
 
 const (
@@ -26,8 +26,8 @@ const (
 	EtcdPeerCA Purpose = "peer-etcd"
 )
 
-// Purposes returns the certificate authorities of a cluster. Clusters with the legacy annotation have no Secrets for
-// the etcd authorities.
+// Purposes returns the CAs of a cluster. Clusters with the legacy annotation have no Secrets for
+// the etcd CAs.
 func Purposes(legacy bool) []Purpose {
 	if legacy {
 		return []Purpose{ServerCA, ClientCA}
@@ -35,7 +35,7 @@ func Purposes(legacy bool) []Purpose {
 	return []Purpose{ServerCA, ClientCA, EtcdCA, EtcdPeerCA}
 }
 
-// commonName returns the common name of a new authority's certificate, as in RKE2.
+// commonName returns the common name of a new CA's certificate, as in RKE2.
 func (p Purpose) commonName() string {
 	switch p {
 	case ServerCA:
@@ -51,9 +51,9 @@ func (p Purpose) commonName() string {
 
 // Keys of the Secrets.
 const (
-	// CertKey is the key of a certificate authority's certificate in PEM format.
+	// CertKey is the key of a CA's certificate in PEM format.
 	CertKey = corev1.TLSCertKey
-	// PrivateKeyKey is the key of a certificate authority's private key in PEM format.
+	// PrivateKeyKey is the key of a CA's private key in PEM format.
 	PrivateKeyKey = corev1.TLSPrivateKeyKey
 	// ValueKey is the key of a token or kubeconfig.
 	ValueKey = "value"
@@ -64,7 +64,7 @@ const Type = clusterv1.ClusterSecretType
 
 // NameSet contains the names of a cluster's objects, which are in the namespace of the Cluster.
 type NameSet struct {
-	// ServerCA, ClientCA, EtcdCA and EtcdPeerCA are the Secrets of the certificate authorities.
+	// ServerCA, ClientCA, EtcdCA and EtcdPeerCA are the Secrets of the CAs.
 	ServerCA, ClientCA, EtcdCA, EtcdPeerCA string
 	// Token is the Secret of the join token of servers.
 	Token string
@@ -95,7 +95,7 @@ func Names(cluster string) NameSet {
 // hash is that of RKE2.
 func PreviousToken(hash string) string { return "rke2-token-" + hash }
 
-// CAName returns the name of the Secret of one certificate authority.
+// CAName returns the name of the Secret of one CA.
 func CAName(cluster string, purpose Purpose) string {
 	return cluster + "-" + string(purpose)
 }

@@ -27,7 +27,7 @@ const (
 const fullTokenPrefix = "K10"
 
 // Pinned returns a token in the full format. With this format, a node only communicates with servers of this cluster,
-// because the node compares the hash with the server's authority first. authority is the content of server-ca.crt on
+// because the node compares the hash with the server's CA first. ca is the content of server-ca.crt on
 // the servers. A token that already has the full format keeps its hash. The result is secret, and no error contains any
 // part of the result.
 func Pinned(token, user string, ca []byte) (string, error) {
@@ -106,8 +106,8 @@ func rootOf(certs []*x509.Certificate) *x509.Certificate {
 	return chains[0][len(chains[0])-1]
 }
 
-// completeChain rejects an intermediate authority without the complete chain to the root. Clients would not trust any
-// certificate of such an authority. The error must be reported before the first server starts, because the document
+// completeChain rejects an intermediate CA without the complete chain to the root. Clients would not trust any
+// certificate of such a CA. The error must be reported before the first server starts, because the document
 // can't change afterwards.
 func completeChain(secret client.ObjectKey, pair CAPair) error {
 	certs, err := parseCerts(pair.Cert)

@@ -20,7 +20,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 )
 
-// chain returns an intermediate authority that a root signed, and the root, in PEM form, and the root's DER form.
+// chain returns an intermediate CA that a root signed, and the root, in PEM form, and the root's DER form.
 func chain(t *testing.T) (intermediate, root, rootDER []byte) {
 	t.Helper()
 	_, intermediate, root = chainWithKey(t)
@@ -28,7 +28,7 @@ func chain(t *testing.T) (intermediate, root, rootDER []byte) {
 	return intermediate, root, block.Bytes
 }
 
-// chainWithKey returns the key of the intermediate authority as well.
+// chainWithKey returns the key of the intermediate CA as well.
 func chainWithKey(t *testing.T) (keyPEM, intermediate, root []byte) {
 	t.Helper()
 	template := func(name string) *x509.Certificate {
@@ -120,7 +120,7 @@ func TestIsCanonical(t *testing.T) {
 	}
 }
 
-// A user may provide some of the authorities, and the others are created. A chain must be complete.
+// A user may provide some of the CAs, and the others are created. A chain must be complete.
 func TestCAOfAChain(t *testing.T) {
 	key, intermediate, root := chainWithKey(t)
 	for name, c := range map[string]struct {
@@ -142,7 +142,7 @@ func TestCAOfAChain(t *testing.T) {
 				t.Errorf("%v", err)
 			}
 			if _, err := EnsureCA(ctx, api, api, demo, ClientCA, owner); err != nil {
-				t.Errorf("the authority that is missing: %v", err)
+				t.Errorf("the CA that is missing: %v", err)
 			}
 		})
 	}

@@ -31,7 +31,7 @@ func TokenIsImmutable(ctx context.Context, r client.Reader, cluster client.Objec
 }
 
 // SetToken replaces the password in the join token of servers. A token in the full format keeps that format, the other
-// keys of the Secret stay, and the former token is kept. The owner is that of a Secret which has to be created.
+// keys of the Secret stay, and the previous token is kept. The owner is that of a Secret which has to be created.
 func SetToken(ctx context.Context, c client.Client, live client.Reader, cluster client.ObjectKey, password string, owner metav1.OwnerReference) error {
 	key := client.ObjectKey{Namespace: cluster.Namespace, Name: Names(cluster.Name).Token}
 	found, err := get(ctx, live, key)

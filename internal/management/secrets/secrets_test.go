@@ -30,7 +30,7 @@ func TestNames(t *testing.T) {
 		t.Errorf("%+v", got)
 	}
 	if got := len(Purposes(true)); got != 2 {
-		t.Errorf("a legacy cluster has %d authorities", got)
+		t.Errorf("a legacy cluster has %d CAs", got)
 	}
 }
 
@@ -89,7 +89,7 @@ func TestEnsureReadsBack(t *testing.T) {
 	})
 	pair, err := EnsureCA(ctx, c, c, demo, ServerCA, owner)
 	if err != nil || string(pair.Cert) != string(theirs.Cert) {
-		t.Errorf("the authority is not the one of the Secret (%v)", err)
+		t.Errorf("the CA is not the one of the Secret (%v)", err)
 	}
 	raced = false
 	token, err := EnsureToken(ctx, c, c, demo, owner)
