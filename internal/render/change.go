@@ -20,7 +20,7 @@ import (
 )
 
 // Change returns the difference between two configurations of a running node. Of from, only Version, Config and Server
-// count: the former references are not read, and a value with another reference always counts as changed. Tokens and
+// count: the previous references are not read, and a value with another reference always counts as changed. Tokens and
 // addresses to join at are not needed. The error has the type Problems if to can't be rendered, or if a key or file can't
 // change in place. Errors never contain secrets.
 func Change(from, to Input) (hostchange.Change, error) {

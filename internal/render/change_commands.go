@@ -88,8 +88,9 @@ func mentions(text, target string) bool {
 // Metal3. The group contains the word.
 var sedPlaceholder = regexp.MustCompile(`\bs[/|#,@][_<%]*([A-Z][A-Z0-9_]{3,})[>%]*[/|#,@]`)
 
-// placeholderObstacle returns the reason if a changed item has a placeholder that a command replaces, and else nothing.
-func placeholderObstacle(was, want []string, commands map[string]string) string {
+// placeholderReplacementReason returns the reason if a changed item has a placeholder that a command replaces, and
+// else nothing.
+func placeholderReplacementReason(was, want []string, commands map[string]string) string {
 	for _, field := range sortedKeys(commands) {
 		for _, match := range sedPlaceholder.FindAllStringSubmatch(commands[field], -1) {
 			if differIn(was, want, func(item string) bool { return strings.Contains(item, match[1]) }) {

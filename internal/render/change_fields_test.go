@@ -57,11 +57,11 @@ func checkInPlace(t *testing.T, row Field, role Role) {
 	if strings.HasSuffix(row.Path, ".s3CredentialSecret") {
 		// Only the Secret in the workload cluster has the credentials, but an adopted server has them in config.yaml.
 		from.Server = *to.Server.DeepCopy()
-		from.Server.Etcd.BackupConfig.S3.S3CredentialSecret.Name, to.Adopted = "former", true
+		from.Server.Etcd.BackupConfig.S3.S3CredentialSecret.Name, to.Adopted = "previous", true
 		from.Adopted = true
 	}
 	if found := ReplacementReasons(from, to); len(found) > 0 {
-		t.Errorf("obstacles: %v", found)
+		t.Errorf("reasons for a replacement: %v", found)
 	}
 	change := mustChange(t, from, to)
 	empty, firstBootOnly := len(change.Settings)+len(change.Files) == 0, row.Why == noEffect || row.Why == sourceOnly

@@ -123,7 +123,7 @@ func TestUpgradeNamesWhatTheReleaseHasRemoved(t *testing.T) {
 			}
 			// A new Machine would not start either.
 			if found := ReplacementReasons(from, to); len(found) > 0 {
-				t.Errorf("obstacles: %v", found)
+				t.Errorf("reasons for a replacement: %v", found)
 			}
 		})
 	}

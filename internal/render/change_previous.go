@@ -11,11 +11,11 @@ import (
 	"github.com/drover-project/drover/internal/render/hostchange"
 )
 
-// unknownContent is the content of a former reference. The object may be deleted, or may have changed since the host
+// unknownContent is the content of a previous reference. The object may be deleted, or may have changed since the host
 // received its content.
 const unknownContent = hostchange.Unknown
 
-// assumeContents sets the contents of a former configuration: the contents of to where the reference is the same, and
+// assumeContents sets the contents of a previous configuration: the contents of to where the reference is the same, and
 // unknownContent elsewhere.
 func (in *Input) assumeContents(to *Input) {
 	c, unknown := to.Contents, []byte(unknownContent)

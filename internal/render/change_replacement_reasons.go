@@ -11,7 +11,7 @@ import (
 	"github.com/drover-project/drover/internal/input/effective"
 )
 
-// NeedsReplacement is the start of the text of an obstacle.
+// NeedsReplacement is the start of the text of a reason for a replacement.
 const NeedsReplacement = "needs a replacement"
 
 const hasExpression = "only cloud-init evaluates the expression in the value"
@@ -25,7 +25,8 @@ func ReplacementReason(field, why string) Finding {
 }
 
 // ReplacementReasons returns the exceptions among fields that otherwise change in place. Only Version, Config, Server and
-// ExtraPaths count. Referenced contents are unknown, so Change may find more. Settings that can't be rendered are no obstacle.
+// ExtraPaths count. Referenced contents are unknown, so Change may find more. Settings that can't be rendered
+// give no reason.
 func ReplacementReasons(from, to Input) []Finding {
 	to.Role = Worker
 	to.Contents = placeholders(&to.Config)
@@ -64,7 +65,7 @@ func hostReplacementReasons(was, want *hostState) []Finding {
 	for _, name := range changedKeys(was, want) {
 		if why, blocked := was.keyReplacementReason(name, was.values(name), want.values(name)); blocked {
 			found = append(found, ReplacementReason(keyField(name, was, want), why))
-		} else if why := placeholderObstacle(was.values(name), want.values(name), commands); why != "" {
+		} else if why := placeholderReplacementReason(was.values(name), want.values(name), commands); why != "" {
 			found = append(found, ReplacementReason(keyField(name, was, want), why))
 		}
 	}

@@ -81,7 +81,7 @@ func TestReplacementReasons(t *testing.T) {
 		},
 		"kernel":          {to: file("/etc/sysctl.d/a.conf", "a"), want: "files[/etc/sysctl.d/a.conf]:" + because + unknownPath},
 		"drop-in of RKE2": {to: file("/etc/systemd/system/rke2-server.service.d/a.conf", "a")},
-		"authority": {
+		"CA": {
 			to: file("/data/server/tls/server-ca.key", "a"), both: ", agentConfig: {dataDir: /data}",
 			want: "files[/data/server/tls/server-ca.key]:" + because + "the file belongs to the state of the node",
 		},
@@ -122,7 +122,7 @@ func TestReplacementReasons(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			from, to := running(t, strings.TrimPrefix(c.from+c.both, ",")), running(t, c.to+c.both)
-			// The way back has the same obstacles.
+			// The way back has the same reasons.
 			for _, pair := range [][2]Input{{from, to}, {to, from}} {
 				if name == "profile" && pair[1].Version.Minor == 30 {
 					continue

@@ -43,7 +43,7 @@ type encryptionKey struct {
 
 // encryptionFiles returns the API server's encryption configuration with the user's key, none without a key of the
 // user. RKE2 generates this file only if it does not exist. Only the first server receives the file. Other servers
-// get the current keys from the datastore, and would not start with a former key after a rotation or a restore.
+// get the current keys from the datastore, and would not start with a previous key after a rotation or a restore.
 func encryptionFiles(in *Input) ([]file, error) {
 	encryption := in.Server.SecretsEncryption
 	if in.Role != FirstServer || encryption == nil || encryption.EncryptionKeySecret == nil {

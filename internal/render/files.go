@@ -162,7 +162,7 @@ func environmentDropIn(env map[string]string) []byte {
 	return []byte(b.String())
 }
 
-// caFiles returns the certificate authorities. RKE2 uses existing files in these locations instead of generating its
+// caFiles returns the CAs. RKE2 uses existing files in these locations instead of generating its
 // own.
 func caFiles(in *Input) []file {
 	var files []file

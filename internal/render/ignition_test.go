@@ -248,7 +248,7 @@ func fromDataURL(t *testing.T, source string) []byte {
 	return url.Data
 }
 
-// readable returns a document as YAML, with the content of data URLs in their place.
+// readable returns a document as YAML, with each data URL replaced by its content.
 func readable(t *testing.T, data []byte) []byte {
 	t.Helper()
 	var document map[string]any

@@ -64,7 +64,7 @@ type Input struct {
 	// MemberSuffix is the end of the name of the server's etcd member. The suffix identifies the Machine of a member.
 	// Only for servers.
 	MemberSuffix string `json:",omitempty"`
-	// CAs are the cluster's certificate authorities. RKE2 creates no authorities if these files exist on the first
+	// CAs sign the cluster's certificates. RKE2 creates none if these files exist on the first
 	// server. Only for FirstServer.
 	CAs *CAs
 	// Restore is the name of a snapshot in the bucket of the servers. The server starts with the data of the snapshot. Only
@@ -122,14 +122,14 @@ type Cluster struct {
 	SnapshotPrefix string
 }
 
-// CAs are the certificate authorities of a cluster.
+// CAs contains the certificate and the key of each CA of a cluster.
 type CAs struct {
 	// Server signs the certificates of the API server and the supervisor.
 	Server KeyPair
 	// Client signs the client certificates for the API server.
 	Client KeyPair
 	// EtcdServer signs the certificates for etcd clients, and EtcdPeer the certificates for connections between
-	// members. Both are empty in a legacy cluster, where RKE2 creates its own authorities.
+	// members. Both are empty in a legacy cluster, where RKE2 creates its own CAs.
 	EtcdServer, EtcdPeer KeyPair
 }
 

@@ -89,7 +89,7 @@ func TestRegistryTLSPaths(t *testing.T) {
 	}{
 		"one with files": {RegistrySecrets{Username: "u"}, below("", "a/")},
 		"the same files": {all, below("", "a/", "b:5000/")},
-		"two authorities": {
+		"two CAs": {
 			RegistrySecrets{CA: []byte("other")},
 			map[string]string{"a/ca.crt": "ca\n", "b:5000/ca.crt": "other\n", "a/tls.crt": "cert\n", "a/tls.key": "key\n"},
 		},
@@ -112,7 +112,7 @@ func TestRegistryTLSPaths(t *testing.T) {
 		}
 		for registry, secrets := range in.Contents.Registries {
 			if len(secrets.CA) > 0 && files[document.Configs[registry].TLS.CAFile] != string(secrets.CA)+"\n" {
-				t.Errorf("%s: %s has the authority of another registry", name, registry)
+				t.Errorf("%s: %s has the CA of another registry", name, registry)
 			}
 		}
 	}

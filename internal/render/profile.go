@@ -6,7 +6,7 @@ import (
 )
 
 // profile returns the value of the key profile. The supported releases accept only the current name of the CIS profile,
-// and do not start with the former name (https://docs.rke2.io/security/hardening_guide).
+// and do not start with the previous name (https://docs.rke2.io/security/hardening_guide).
 func profile(in *Input) string {
 	chosen := in.Config.AgentConfig.CISProfile
 	if chosen == bootstrapv1.CIS123 && (in.Version.IsZero() || in.Version.Minor >= release.FirstMinor) {

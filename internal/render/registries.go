@@ -105,7 +105,7 @@ func tlsFilesDiffer(in *Input) bool {
 func registryTLSFiles(dir string, config *bootstrapv1.RegistryConfig, secrets *RegistrySecrets) (*registryTLS, []file) {
 	tls := registryTLS{InsecureSkipVerify: config.TLS.InsecureSkipVerify}
 	var files []file
-	place := func(base, mode string, content []byte) string {
+	addFile := func(base, mode string, content []byte) string {
 		content = textFile(content)
 		if len(content) == 0 {
 			return ""
@@ -114,9 +114,9 @@ func registryTLSFiles(dir string, config *bootstrapv1.RegistryConfig, secrets *R
 		files = append(files, file{path: target, mode: mode, content: content})
 		return target
 	}
-	tls.CAFile = place("ca.crt", modePublic, secrets.CA)
-	tls.CertFile = place("tls.crt", modePublic, secrets.Cert)
-	tls.KeyFile = place("tls.key", modeSecret, secrets.Key)
+	tls.CAFile = addFile("ca.crt", modePublic, secrets.CA)
+	tls.CertFile = addFile("tls.crt", modePublic, secrets.Cert)
+	tls.KeyFile = addFile("tls.key", modeSecret, secrets.Key)
 	if tls == (registryTLS{}) {
 		return nil, nil
 	}

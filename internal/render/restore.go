@@ -33,7 +33,7 @@ func restoreFiles(in *Input) ([]file, error) {
 		// With a log file, the script would not see the message that proves the reset.
 		"log": "",
 	}
-	// A host may need its own proxy and authority, but only if the service uses them, too.
+	// The host's own proxy and CA for S3 apply only if the service of RKE2 uses them too. With the Secret, it does not.
 	if in.s3FromSecret() {
 		s["etcd-s3-proxy"] = ""
 		s["etcd-s3-endpoint-ca"] = ""

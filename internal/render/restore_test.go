@@ -76,12 +76,12 @@ var restoreCases = map[string]scriptCase{
 		code: 1, calls: failedResets, failure: []string{"step: restore the etcd data\n"},
 	},
 	"the host has data of etcd": {
-		change: restoring(writing("/var/lib/rancher/rke2/server/db/etcd/name", "former\n"),
+		change: restoring(writing("/var/lib/rancher/rke2/server/db/etcd/name", "previous\n"),
 			writing("/var/lib/rancher/rke2/server/tls/server-ca.crt", "server cert\n")),
 		stub: map[string]string{"rke2": resetBegins + firstTry + "exit 1\n" + endOfFirstTry + resetFlag + resetMessage +
 			`cat $db/before-restore-0a1b2c3d/name >>"$CALLS"`},
 		sentinel: true,
-		calls:    restoreCalls(resetCall, "sleep 30", resetCall, "former"),
+		calls:    restoreCalls(resetCall, "sleep 30", resetCall, "previous"),
 	},
 	"the data are restored already": {
 		change:   restoring(writing("/var/lib/rancher/rke2/server/restored-0a1b2c3d", "")),
@@ -168,7 +168,7 @@ func TestSettingsOfARestore(t *testing.T) {
 		t.Error(diff)
 	}
 	if files[s3CAPath] != "CA of S3\n" || filesOf(t, in)[restoreConfigPath].Permissions != modeSecret {
-		t.Error("the authority is missing, or others can read the credentials")
+		t.Error("the CA is missing, or others can read the credentials")
 	}
 	if text := script(&in); strings.Contains(text, "hunter2") || strings.Contains(text, "s secret") {
 		t.Error("the script contains a secret")

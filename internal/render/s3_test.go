@@ -45,7 +45,7 @@ func TestS3FromASecret(t *testing.T) {
 		t.Errorf("%v", config)
 	}
 	if strings.Contains(string(out.Data), "etcd-s3-ca.crt") {
-		t.Error("the authority of S3 is on the machine")
+		t.Error("the CA of S3 is on the machine")
 	}
 	in.Version = version.Version{Major: 1, Minor: 30, Patch: 9, Release: 1}
 	config = nodeConfig(t, in)
@@ -108,7 +108,7 @@ func TestUsersS3Keys(t *testing.T) {
 				}
 			}
 			if contentsOf(t, in)[s3CAPath] == "" || strings.Contains(script(&in), "look for S3 settings") {
-				t.Error("the authority is missing, or the script resets the key")
+				t.Error("the CA is missing, or the script resets the key")
 			}
 			if len(out.Warnings) != 1 || !strings.HasPrefix(out.Warnings[0].String(), c.field+": sets etcd-s3-timeout only for RKE2") {
 				t.Errorf("%v", out.Warnings)

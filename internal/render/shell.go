@@ -31,7 +31,7 @@ func parseShell(text string) (*syntax.File, error) {
 	return nil, err
 }
 
-// errorOffset returns the place of an error of parseShell.
+// errorOffset returns the offset of an error of parseShell.
 func errorOffset(err error) int {
 	var invalid syntax.ParseError
 	if errors.As(err, &invalid) {

@@ -52,7 +52,7 @@ func TestSizeOfOrdinaryData(t *testing.T) {
 	}
 }
 
-// realisticCAs returns authorities with a realistic size, which compress as badly as real ones.
+// realisticCAs returns CAs with a realistic size, which compress as badly as real ones.
 func realisticCAs() *CAs {
 	text, next := noise(8<<10), 0
 	pem := func(kind string, bytes int) []byte {

@@ -41,7 +41,7 @@ func truthCases() []truthCase {
 	return cases
 }
 
-// truthInput has two private registries with authorities of their own, one that is not verified, and more of the user's.
+// truthInput has two private registries with CAs of their own, one that is not verified, and more of the user's.
 func truthInput(in Input, format bootstrapv1.Format) Input {
 	ref := corev1.ObjectReference{Name: "x"}
 	in.Config.AgentConfig.Format = format

@@ -88,6 +88,8 @@ func readEntries(text string, pre int) []commandEntry {
 }
 
 // decide determines whether the statements of the first entry's group are for cloud-init, and notes their variables.
+// They certainly are if an entry begins with a tag, or if a statement uses data of the instance. Otherwise they count as
+// cloud-init's only if all blocks are complete and cloud-init knows all names.
 func (d *instanceData) decide(entries []commandEntry) {
 	var tags []string
 	leading, broken := false, false

@@ -65,7 +65,7 @@ type Source struct {
 	Environment []string
 }
 
-// Setting is a key of config.yaml with its former and its new value. A value is a list of texts: empty if the key is not
+// Setting is a key of config.yaml with its previous and its new value. A value is a list of texts: empty if the key is not
 // set, and one text for a string, number or boolean.
 type Setting struct {
 	Key string

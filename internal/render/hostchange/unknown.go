@@ -1,5 +1,5 @@
 package hostchange
 
-// Unknown is the former value of a Setting that came from a reference which the spec no longer has. The new value
+// Unknown is the previous value of a Setting that came from a reference which the spec no longer has. The new value
 // replaces any value on the host.
 const Unknown = "(the content of a former reference)"
