@@ -159,7 +159,7 @@ func TestChangeInV1Beta2Wins(t *testing.T) {
 	hub.Spec.MachineTemplate.Spec.InfrastructureRef.Name = "b"
 	got := fromHub(t, hub).Spec
 	equal(t, "deprecated reference", corev1.ObjectReference{}, got.InfrastructureRef)
-	equal(t, "reference, with its former version", inTeam(oldRef("b", "v1alpha4")), got.MachineTemplate.InfrastructureRef)
+	equal(t, "reference, with its previous version", inTeam(oldRef("b", "v1alpha4")), got.MachineTemplate.InfrastructureRef)
 	equal(t, "deprecated drain timeout", old.Spec.NodeDrainTimeout, got.NodeDrainTimeout)
 
 	hub.Spec.MachineTemplate.Spec.InfrastructureRef.Kind = "Other"

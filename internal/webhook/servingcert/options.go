@@ -11,7 +11,7 @@ import (
 )
 
 // Options contains the Secret with the certificate, and the objects that need
-// its authority.
+// its CA.
 type Options struct {
 	// Namespace and Secret identify the Secret with the certificate. Drover creates
 	// the Secret if it does not exist.

@@ -16,10 +16,10 @@ import (
 
 // Keys of the Secret, in addition to the keys of every TLS Secret.
 const (
-	// trustKey is the key of the authority's certificate, followed by the previous
-	// authority's certificate while that authority may still be in use.
+	// trustKey is the key of the CA's certificate, followed by the previous
+	// CA's certificate while that CA may still be in use.
 	trustKey = "ca.crt"
-	// caKeyKey is the key of the authority's private key.
+	// caKeyKey is the key of the CA's private key.
 	caKeyKey = "ca.key"
 )
 
@@ -28,8 +28,8 @@ const (
 	servingLife = 365 * 24 * time.Hour
 	// servingReserve is the remaining validity at which a certificate is renewed.
 	servingReserve = 90 * 24 * time.Hour
-	// caReserve is the remaining validity at which the authority is renewed.
-	// No certificate is valid longer than its authority.
+	// caReserve is the remaining validity at which the CA is renewed.
+	// No certificate is valid longer than its CA.
 	caReserve = servingLife
 	// backdated compensates for differences between the clocks of API servers.
 	backdated = time.Hour
@@ -66,7 +66,7 @@ func (o Options) renew(data map[string][]byte, now time.Time) (map[string][]byte
 	return data, true, nil
 }
 
-// ca returns the authority in the Secret, nil if no authority can sign a
+// ca returns the CA in the Secret, nil if no CA can sign a
 // certificate now.
 func (o Options) ca(data map[string][]byte, now time.Time) *rotator.KeyPairArtifacts {
 	block, _ := pem.Decode(data[trustKey])
@@ -109,8 +109,8 @@ func due(data map[string][]byte) (time.Time, error) {
 	return next, nil
 }
 
-// stillTrusted returns the first authority of a bundle unless the authority has
-// expired. Other replicas use certificates of this authority until they have
+// stillTrusted returns the first CA of a bundle unless the CA has
+// expired. Other replicas use certificates of this CA until they have
 // read the Secret.
 func stillTrusted(bundle []byte, now time.Time) []byte {
 	block, _ := pem.Decode(bundle)

@@ -28,7 +28,7 @@ func verify(t *testing.T, trust, certificate []byte, at time.Time) {
 	t.Helper()
 	roots := x509.NewCertPool()
 	if !roots.AppendCertsFromPEM(trust) {
-		t.Fatal("no authority in the bundle")
+		t.Fatal("no CA in the bundle")
 	}
 	block, _ := pem.Decode(certificate)
 	leaf, err := x509.ParseCertificate(block.Bytes)
@@ -62,15 +62,15 @@ func TestRenew(t *testing.T) {
 		at                time.Time
 		newServing, newCA bool
 	}{
-		"good":                            {first, begin, false, false},
-		"good for 91 days":                {first, begin.Add(274 * day), false, false},
-		"good for 89 days":                {first, begin.Add(276 * day), true, false},
-		"expired":                         {first, begin.Add(500 * day), true, false},
-		"authority good for 364 days":     {first, begin.Add(9*365*day + day), true, true},
-		"authority expired":               {first, begin.Add(4000 * day), true, true},
-		"damaged":                         {other, begin, true, true},
-		"issued for another Service":      {moved, begin, true, false},
-		"Secret without an authority key": {map[string][]byte{trustKey: first[trustKey]}, begin, true, true},
+		"good":                       {first, begin, false, false},
+		"good for 91 days":           {first, begin.Add(274 * day), false, false},
+		"good for 89 days":           {first, begin.Add(276 * day), true, false},
+		"expired":                    {first, begin.Add(500 * day), true, false},
+		"CA good for 364 days":       {first, begin.Add(9*365*day + day), true, true},
+		"CA expired":                 {first, begin.Add(4000 * day), true, true},
+		"damaged":                    {other, begin, true, true},
+		"issued for another Service": {moved, begin, true, false},
+		"Secret without a CA key":    {map[string][]byte{trustKey: first[trustKey]}, begin, true, true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			data, changed := renewed(t, c.data, c.at)
@@ -81,7 +81,7 @@ func TestRenew(t *testing.T) {
 				t.Errorf("new certificate: %v", got)
 			}
 			if got := !bytes.Equal(data[caKeyKey], c.data[caKeyKey]); got != c.newCA {
-				t.Errorf("new authority: %v", got)
+				t.Errorf("new CA: %v", got)
 			}
 			verify(t, data[trustKey], data[corev1.TLSCertKey], c.at)
 			if _, again := renewed(t, data, c.at); again {
@@ -91,7 +91,7 @@ func TestRenew(t *testing.T) {
 	}
 }
 
-// Replicas that have not seen a new authority serve with certificates of the
+// Replicas that have not seen a new CA serve with certificates of the
 // one before: both are trusted, and no more than both.
 func TestTwoCAsAreTrusted(t *testing.T) {
 	begin := time.Now()
@@ -106,7 +106,7 @@ func TestTwoCAsAreTrusted(t *testing.T) {
 			verify(t, data[trustKey], before[corev1.TLSCertKey], begin)
 		}
 		if n := bytes.Count(data[trustKey], []byte("BEGIN CERTIFICATE")); n != 2 {
-			t.Errorf("%d authorities are trusted", n)
+			t.Errorf("%d CAs are trusted", n)
 		}
 	}
 }

@@ -30,7 +30,7 @@ func TestFirstStart(t *testing.T) {
 	secret := s.secret(t)
 	g.Expect(secret.Type).To(Equal(corev1.SecretTypeTLS))
 	g.Eventually(func() [][]byte { bundles, _ := s.callers(t); return bundles }).
-		Should(HaveEach(secret.Data[trustKey]), "the callers know the authority in the Secret")
+		Should(HaveEach(secret.Data[trustKey]), "the callers know the CA in the Secret")
 
 	_, before := s.callers(t)
 	_, err := server.keeper.round(t.Context())
@@ -54,7 +54,7 @@ func TestExpiredCertificateIsReplaced(t *testing.T) {
 	g.Eventually(s.asked(t.Context())).WithTimeout(2 * time.Minute).Should(BeTrue())
 	data := s.secret(t).Data
 	g.Expect(bytes.Equal(data[corev1.TLSCertKey], old[corev1.TLSCertKey])).To(BeFalse(), "the expired certificate is still there")
-	g.Expect(data[trustKey]).To(Equal(old[trustKey]), "the authority was good and is kept")
+	g.Expect(data[trustKey]).To(Equal(old[trustKey]), "the CA was good and is kept")
 }
 
 // served is a change of what a server serves.
@@ -69,7 +69,7 @@ func served(t *testing.T, server *Server, before *tls.Certificate) func() bool {
 	}
 }
 
-// Another client overwrites the certificate or the authorities in the webhook configurations, or deletes the Secret,
+// Another client overwrites the certificate or the CAs in the webhook configurations, or deletes the Secret,
 // while the manager runs. The manager restores everything immediately.
 func TestChangesAreSeen(t *testing.T) {
 	g := NewWithT(t)

@@ -127,7 +127,7 @@ func (s site) asked(ctx context.Context) func() bool {
 	}
 }
 
-// callers returns the authorities in all webhook configurations and kinds.
+// callers returns the CAs in all webhook configurations and kinds.
 func (s site) callers(t *testing.T) (bundles [][]byte, versions []string) {
 	t.Helper()
 	for _, caller := range []client.Object{s.mutating, s.validating, s.crd} {

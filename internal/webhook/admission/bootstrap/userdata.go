@@ -18,7 +18,9 @@ import (
 	"github.com/drover-project/drover/internal/webhook/admission/finding"
 )
 
-// CAPRKE2's webhooks store additionalUserData.data in a notation of their own. ADR 26 explains what follows from that.
+// CAPRKE2's webhooks rewrite each value of additionalUserData.data in a notation of their own, so an adopted object
+// differs from the manifest that the user applies. Such a difference must not count as a change, which would replace
+// machines. This file recognizes that notation, and keeps the stored value.
 
 // encoder is the encoder of a YAML library.
 type encoder interface {

@@ -65,7 +65,7 @@ func TestChangeOfAgreement(t *testing.T) {
 		"none given":       {was: encrypted("", nil), now: asItWas},
 		"key": {was: encrypted("", &corev1.ObjectReference{Name: "a"}), now: encrypted("", &corev1.ObjectReference{Name: "b"}), want: want{Errors: []string{
 			path + `secretsEncryption.encryptionKeySecret: Invalid value: "own/b": the encryption key of Secrets must be equal on all servers of a cluster, so a rollout can't change the value: restore "own/a"`}}},
-		"key, same place":   {was: encrypted("", &corev1.ObjectReference{Name: "a"}), now: encrypted("", &corev1.ObjectReference{Name: "a", Namespace: "own", Kind: "Secret"})},
+		"key, same Secret":  {was: encrypted("", &corev1.ObjectReference{Name: "a"}), now: encrypted("", &corev1.ObjectReference{Name: "a", Namespace: "own", Kind: "Secret"})},
 		"datastore":         {was: asItWas, now: externalDatastore, want: want{Errors: []string{path + `externalDatastoreSecret: Invalid value: "an external datastore": the datastore must be equal on all servers of a cluster, so a rollout can't change the value: restore "embedded etcd"`}}},
 		"another datastore": {was: datastore("a"), now: datastore("b"), want: want{Warnings: []string{path + "externalDatastoreSecret: new servers use the datastore in Secret own/b, which must be the same datastore as before"}}},
 		"network plugin":    {was: cni("canal"), now: cni("cilium"), want: want{Warnings: []string{path + `cni: RKE2 installs "cilium" in addition to the running network plugin "canal" and does not migrate pods`}}},

@@ -59,9 +59,9 @@ func TestEveryTextHasARule(t *testing.T) {
 
 // eachText calls visit for each string in a type, with a function that sets the string in a value of the type.
 func eachText(typ reflect.Type, path string, visit func(path string, set func(reflect.Value, string))) {
-	inside := func(inner reflect.Type, path string, place func(outer reflect.Value, fill func(reflect.Value))) {
+	inside := func(inner reflect.Type, path string, enter func(outer reflect.Value, fill func(reflect.Value))) {
 		eachText(inner, path, func(path string, set func(reflect.Value, string)) {
-			visit(path, func(v reflect.Value, text string) { place(v, func(v reflect.Value) { set(v, text) }) })
+			visit(path, func(v reflect.Value, text string) { enter(v, func(v reflect.Value) { set(v, text) }) })
 		})
 	}
 	switch typ.Kind() {
