@@ -86,11 +86,25 @@ func dropInWarning(in *Input, config effective.Config, key string) string {
 		return ""
 	case key == "cluster-reset", keyTable[key].kind == flagKey && !config.IsTrue(key):
 		return ""
-	case key == "write-kubeconfig-mode" && !isMarked(text) && !strings.HasPrefix(text, "0"):
-		return refusedValue(key, json.Number(text))
+	case key == "write-kubeconfig-mode" && !isMarked(text):
+		return kubeconfigModeWarning(text)
 	case key == "profile" && in.Config.AgentConfig.CISProfile == "":
 		return "RKE2 does not start unless the host is prepared for the profile, which Drover does only for agentConfig.cisProfile: use that field"
 	default:
 		return managedKey(key)
 	}
+}
+
+// kubeconfigModeWarning returns the warning about a value of write-kubeconfig-mode, empty for a valid one. RKE2 starts
+// with any value: it only logs a mode that it can't parse (k3s-io/k3s: pkg/server, writeKubeConfig).
+func kubeconfigModeWarning(text string) string {
+	const key = "write-kubeconfig-mode"
+	// Without a leading 0, the text may be a number that YAML has converted, such as 420 for 0644.
+	if !strings.HasPrefix(text, "0") {
+		return refusedValue(key, json.Number(text))
+	}
+	if refusedValue(key, text) != "" {
+		return `is not a file mode: use up to four digits from 0 to 7, for example "0640"`
+	}
+	return ""
 }

@@ -143,6 +143,8 @@ func TestKeysThatAFileShouldNotHave(t *testing.T) {
 		"write-kubeconfig-mode: 0600":   "^warning .* put the mode in quotes",
 		"write-kubeconfig-mode: 0644":   "^warning .* put the mode in quotes",
 		`write-kubeconfig-mode: "0400"`: "",
+		`write-kubeconfig-mode: "0680"`: "^warning .* is not a file mode",
+		`write-kubeconfig-mode: "0o64"`: "^warning .* is not a file mode",
 		"profile: cis":                  "^warning .* agentConfig.cisProfile",
 		"cluster-reset: true":           "^refused .* exits at each start",
 		"disable-apiserver: true":       "^warning .* Drover manages disable-apiserver",
