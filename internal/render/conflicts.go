@@ -14,9 +14,12 @@ import (
 // FatalConflicts returns the settings with which a server certainly does not start. They are no error of Bootstrap,
 // because a cluster that runs must keep its bootstrap data: its hosts may have files that the spec does not show.
 func FatalConflicts(in Input) []Finding {
+	if in.Role == Worker {
+		return nil
+	}
 	var fatal []Finding
 	for _, f := range conflictsOf(in) {
-		if f.Fatal && in.Role != Worker {
+		if f.Fatal {
 			fatal = append(fatal, Finding{Field: f.Field, Text: f.Text})
 		}
 	}
@@ -24,7 +27,12 @@ func FatalConflicts(in Input) []Finding {
 }
 
 // RegistriesInFile returns the registries that RKE2 reads from one of the user's files, zero if there are none.
-func RegistriesInFile(in Input) conflict.Registries { return conflict.RegistriesInFile(nodeOf(in)) }
+func RegistriesInFile(in Input) conflict.Registries {
+	if len(in.Config.Files) == 0 {
+		return conflict.Registries{}
+	}
+	return conflict.RegistriesInFile(nodeOf(in))
+}
 
 // warnAboutConflicts adds a warning for each conflict that FatalConflicts does not return.
 func warnAboutConflicts(in *Input) {
