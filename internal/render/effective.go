@@ -13,7 +13,6 @@ import (
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/input/effective"
-	"github.com/drover-project/drover/internal/input/extra"
 	"github.com/drover-project/drover/internal/version"
 )
 
@@ -182,7 +181,7 @@ func writtenAt(in *Input, field string) any {
 // extraItems returns the items of a key of extraConfig, each with its position in the spec.
 func extraItems(in *Input, e extraEntry) []effective.Item {
 	var out []effective.Item
-	for i, text := range extra.Items(in.Config.AgentConfig.ExtraConfig[e.given].Raw) {
+	for i, text := range effective.ExtraItems(in.Config.AgentConfig.ExtraConfig[e.given].Raw) {
 		text = extraText(in, text)
 		if text != "" {
 			out = append(out, effective.Item{Text: text, Field: fmt.Sprintf("%s[%s][%d]", extraConfigField, e.given, i)})

@@ -15,7 +15,7 @@ import (
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/input/address"
-	"github.com/drover-project/drover/internal/input/extra"
+	"github.com/drover-project/drover/internal/input/effective"
 )
 
 // Adopted reports whether another provider created the first server of the
@@ -58,7 +58,7 @@ func normalized(spec bootstrapv1.RKE2ConfigSpec) bootstrapv1.RKE2ConfigSpec {
 	s.AgentConfig = address.InAgent(s.AgentConfig)
 	for key, value := range s.AgentConfig.ExtraConfig {
 		// prune removes a key without items.
-		value.Raw = mustJSON(slices.DeleteFunc(extra.Items(value.Raw), func(item string) bool { return item == "" }))
+		value.Raw = mustJSON(slices.DeleteFunc(effective.ExtraItems(value.Raw), func(item string) bool { return item == "" }))
 		s.AgentConfig.ExtraConfig[key] = value
 	}
 	s.AgentConfig.AdditionalUserData.Data = normalizedUserData(s.AgentConfig.AdditionalUserData.Data)

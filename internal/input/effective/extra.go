@@ -1,5 +1,4 @@
-// Package extra reads the values of agentConfig.extraConfig.
-package extra
+package effective
 
 import (
 	"bytes"
@@ -8,9 +7,9 @@ import (
 	"strings"
 )
 
-// Items returns a value in JSON as a list of texts, without the white space around each text. An item that is not set,
-// or is an object or a list, is empty and keeps its position.
-func Items(raw []byte) []string {
+// ExtraItems returns a value of agentConfig.extraConfig, in JSON, as a list of texts without the white space around
+// each text. An item that is not set, or is an object or a list, is empty and keeps its position.
+func ExtraItems(raw []byte) []string {
 	var value any
 	decoder := json.NewDecoder(bytes.NewReader(raw))
 	decoder.UseNumber()
