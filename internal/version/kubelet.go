@@ -14,13 +14,22 @@ func OfKubernetes(text string) (Version, bool) {
 
 // HasNewerMinor reports whether v has a higher minor or major version than o.
 func (v Version) HasNewerMinor(o Version) bool {
-	return v.Major > o.Major || v.Major == o.Major && v.Minor > o.Minor
+	if v.Major != o.Major {
+		return v.Major > o.Major
+	}
+	return v.Minor > o.Minor
 }
+
+// sameMinor reports whether v and o have the same major and minor version.
+func (v Version) sameMinor(o Version) bool { return v.Major == o.Major && v.Minor == o.Minor }
 
 // SameKubernetes reports whether two texts name the same version of Kubernetes. A release can contain the kubelet of an
 // earlier release with that version. An invalid text equals no other.
 func SameKubernetes(a, b string) bool {
 	x, okX := OfKubernetes(a)
 	y, okY := OfKubernetes(b)
-	return okX && okY && x.Major == y.Major && x.Minor == y.Minor && x.Patch == y.Patch
+	if !okX || !okY {
+		return false
+	}
+	return x.sameMinor(y) && x.Patch == y.Patch
 }

@@ -11,7 +11,7 @@ func TestVersionsOfKubelets(t *testing.T) {
 		"v1.36.3+rke2r2": "v1.36.3+rke2r2", "v1.36.3": "v1.36.3+rke2r0", "1.36.3": "v1.36.3+rke2r0", "v1.37.0-rc1+other": "v1.37.0-rc1+rke2r0",
 		"": "", "v1.36": "", "latest": "",
 	} {
-		if got, ok := version.OfKubernetes(text); ok != (want != "") || ok && got.String() != want {
+		if got, ok := version.OfKubernetes(text); ok != (want != "") || (ok && got.String() != want) {
 			t.Errorf("%q gives %s, %t", text, got, ok)
 		}
 	}

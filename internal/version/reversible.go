@@ -6,9 +6,10 @@ func Reversible(from, to Version, embeddedEtcd bool) bool {
 	if from == to {
 		return true
 	}
-	if from.Major != to.Major || from.Minor != to.Minor {
+	if !from.sameMinor(to) {
 		return false
 	}
 	was, want := EtcdIn(from), EtcdIn(to)
-	return !embeddedEtcd || was != Etcd{} && was.Major == want.Major && was.Minor == want.Minor
+	keepsEtcdMinor := was != Etcd{} && was.Major == want.Major && was.Minor == want.Minor
+	return !embeddedEtcd || keepsEtcdMinor
 }

@@ -4,9 +4,12 @@ package version
 // same Kubernetes version is not a downgrade, because Kubernetes and etcd data stay valid. RKE2 supports downgrades
 // only by restoring a snapshot.
 func IsDowngrade(from, to Version) bool {
-	from.Pre, from.Release = "", 0
-	to.Pre, to.Release = "", 0
-	return to.Compare(from) < 0
+	return to.withoutSuffixes().Compare(from.withoutSuffixes()) < 0
+}
+
+// withoutSuffixes returns v without its pre-release and its rke2rN.
+func (v Version) withoutSuffixes() Version {
+	return Version{Major: v.Major, Minor: v.Minor, Patch: v.Patch}
 }
 
 // SkipsMinor reports whether an upgrade skips a minor version. Kubernetes does not support this for servers, and RKE2

@@ -66,7 +66,9 @@ func parse(s string) (Version, bool) {
 
 // number parses a decimal number without sign or leading zeros.
 func number(s string) (int, bool) {
-	if s == "" || len(s) > maxDigits || (len(s) > 1 && s[0] == '0') || !allDigits(s) {
+	hasValidLength := s != "" && len(s) <= maxDigits
+	hasLeadingZero := len(s) > 1 && s[0] == '0'
+	if !hasValidLength || hasLeadingZero || !allDigits(s) {
 		return 0, false
 	}
 	n, err := strconv.Atoi(s)
@@ -92,7 +94,9 @@ func validPre(s string) bool {
 }
 
 func notInIdentifier(r rune) bool {
-	letter := r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z'
+	lower := r >= 'a' && r <= 'z'
+	upper := r >= 'A' && r <= 'Z'
+	letter := lower || upper
 	digit := r >= '0' && r <= '9'
 	return !letter && !digit && r != '-'
 }
