@@ -29,7 +29,7 @@ const longAgo = 24 * time.Hour
 type migration struct {
 	version int
 	now     time.Time
-	// unused are the recorded facts that have no place in a model.Observation.
+	// unused are the recorded facts that have no field in a model.Observation.
 	unused []string
 	err    error
 }

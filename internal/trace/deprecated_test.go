@@ -177,8 +177,10 @@ func TestRecordsSurviveDamageAroundThem(t *testing.T) {
 			if errors.Is(err, io.EOF) {
 				break
 			}
-			if got = append(got, "record"); err != nil {
-				got[len(got)-1] = err.Error()
+			if err != nil {
+				got = append(got, err.Error())
+			} else {
+				got = append(got, "record")
 			}
 		}
 		if strings.Join(got, ", ") != c.want {

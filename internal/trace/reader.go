@@ -56,7 +56,7 @@ func (r *Reader) Version() int { return r.last.version }
 // OtherRelease reports whether the last record is from another planner than that of Revision.
 func (r *Reader) OtherRelease() bool { return r.last.version != Version || r.revision != Revision }
 
-// Unused returns the facts of the last record that have no field in a Record, in words.
+// Unused returns the facts of the last record that have no field in a DecisionRecord, in words.
 func (r *Reader) Unused() []string { return r.last.unused }
 
 // Next returns the next record in the form of Version, and io.EOF after the last one.
@@ -77,7 +77,8 @@ func (r *Reader) Next() (DecisionRecord, error) {
 	}
 	// Strings have no bare quotes, so these bytes can only begin a record.
 	if next := bytes.Index(text[1:], []byte(`{"v":`)) + 1; next > 0 && endsEarly(text[:next]) {
-		r.rest, err = text[next:], ErrIncomplete
+		r.rest = text[next:]
+		err = ErrIncomplete
 	}
 	return DecisionRecord{}, LineError{r.line, err}
 }
@@ -89,7 +90,8 @@ func (r *Reader) readLine() ([]byte, error) {
 	err := bufio.ErrBufferFull
 	for errors.Is(err, bufio.ErrBufferFull) {
 		var part []byte
-		if part, err = r.in.ReadSlice('\n'); len(text) <= maxLine {
+		part, err = r.in.ReadSlice('\n')
+		if len(text) <= maxLine {
 			text = append(text, part...)
 		}
 	}

@@ -35,7 +35,8 @@ type Rotator interface {
 // previous is the last record of a control plane.
 type previous struct {
 	uid string
-	// said is nil when the last record could not be written, or is in an earlier file.
+	// said is the part of the last written record that is compared with the next record. It is nil when the last record
+	// could not be written, or is in an earlier file.
 	said *essence
 	// held is the last omitted record. The fields unchanged and lastSeen are
 	// about the omitted records before it.
@@ -86,7 +87,9 @@ func (w *Writer) Begin(r DecisionRecord) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	r.Result = Result{State: Begun}
-	if f := w.previous[r.ControlPlane]; f != nil && f.uid == r.UID && f.said != nil && f.said.sameDecision(essenceOf(inUTC(r))) {
+	f := w.previous[r.ControlPlane]
+	hasLastRecord := f != nil && f.uid == r.UID && f.said != nil
+	if hasLastRecord && f.said.sameDecision(essenceOf(inUTC(r))) {
 		return nil
 	}
 	return w.write(r)
@@ -128,12 +131,16 @@ func (w *Writer) flush(f *previous) error {
 // leaveOut counts the held record, if any, as an omitted record.
 func (f *previous) leaveOut() {
 	if f.held != nil {
-		f.unchanged, f.lastSeen, f.held = f.unchanged+1, f.held.Time, nil
+		f.unchanged++
+		f.lastSeen = f.held.Time
+		f.held = nil
 	}
 }
 
 func (w *Writer) put(f *previous, r DecisionRecord, now essence) error {
-	r.Unchanged, r.LastSeen, r.Lost = f.unchanged, f.lastSeen, f.lost
+	r.Unchanged = f.unchanged
+	r.LastSeen = f.lastSeen
+	r.Lost = f.lost
 	outcome := f.said != nil && f.said.Result.State == Begun && f.said.sameDecision(now)
 	if err := w.line(r, outcome); err != nil {
 		f.said = nil
@@ -183,7 +190,9 @@ func (w *Writer) makeRoom(size int) (bool, error) {
 
 func (w *Writer) encode(r DecisionRecord, outcome bool) ([]byte, error) {
 	if outcome {
-		r.Outcome, r.Observation, r.Decision = true, model.Observation{}, model.Decision{}
+		r.Outcome = true
+		r.Observation = model.Observation{}
+		r.Decision = model.Decision{}
 	}
 	var b bytes.Buffer
 	if w.torn {
