@@ -10,13 +10,15 @@ import (
 // timeToConnect is how long a new manager may need for its first complete observation of a cluster.
 const timeToConnect = time.Minute
 
-// forHealth times a wait for health checks or for lasting health. Both share a timer, because a crash loop alternates
-// between them. A second timer limits the sum of what the first one excuses.
+// forHealth returns two timers for a wait for health checks or for lasting health. Both kinds of wait share the first
+// timer, because a crash loop alternates between them. Progress starts the first timer again. The second timer
+// ignores progress, and limits the total time of a wait for lasting health.
 func (j *judge) forHealth(c concern) []concern {
 	policy := j.s.ControlPlane.HealthPolicy
 	required := max(policy.BeforeRelease, policy.BetweenServers)
 	total := concern{subject: c.subject + "/total", cause: c.cause, wait: c.wait, neverStalls: c.neverStalls}
-	c.patience, c.progressed = policy.Timeout+required, j.s.ProgressedAt
+	c.patience = policy.Timeout + required
+	c.progressed = j.s.ProgressedAt
 	if c.wait.Rule != plan.WaitForLastingHealth {
 		c.patience += j.longestDeadline()
 		return []concern{c, total}

@@ -77,7 +77,8 @@ func TestAnActionThatFailsOrIsRefusedStalls(t *testing.T) {
 	p := rollout(t)
 	for minute, want := range []string{progressing, progressing, progressing, progressing, failing, failing, failing, failing, failing, stalled} {
 		p.Failures = []string{fmt.Sprint("Failed to create a Machine: quota ", minute)}
-		if p.Refused = minute%2 == 0; p.Refused {
+		p.Refused = minute%2 == 0
+		if p.Refused {
 			p.Failures = nil
 		}
 		p.expect(time.Minute, want)

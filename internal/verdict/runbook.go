@@ -26,7 +26,8 @@ func (v Verdict) Runbook() string {
 func runbookOfSituation(w model.Wait) string {
 	activity := plan.Of(w.Rule).Activity
 	// Many rules wait for a new server, and the verdict calls a late join overdue once the host has given a sign.
-	joins := w.Cause == model.CauseJoin || (w.Cause == model.CauseOverdue && w.Offers(model.RemedyChangeSpec) && activity != plan.Restarting)
+	joinsLate := w.Cause == model.CauseOverdue && w.Offers(model.RemedyChangeSpec) && activity != plan.Restarting
+	joins := w.Cause == model.CauseJoin || joinsLate
 	pausesMatter := slices.Contains([]plan.Activity{plan.Pausing, plan.Deleting, plan.Restoring, plan.Rotating, plan.Restarting}, activity)
 	switch {
 	case w.Rule == plan.NeverAcceptInheritedNode:

@@ -90,7 +90,8 @@ func (j *judge) onlyDelaysRequest(w *model.Wait) bool {
 		return !r.Started && j.s.MatchesSpec() && j.Unready == ""
 	}
 	r := j.s.Rotation
-	return r != nil && !r.Started && w.Rule == plan.StartRotationWhenSettled && w.Cause != model.CauseUnhealthy
+	rotationIsPending := r != nil && !r.Started
+	return rotationIsPending && w.Rule == plan.StartRotationWhenSettled && w.Cause != model.CauseUnhealthy
 }
 
 // forJoin times each step of a join.

@@ -45,5 +45,6 @@ func (j *judge) stays(name string) bool {
 	m, _ := j.s.MachineByName(name)
 	mode := j.s.ControlPlane.InPlace
 	changesInPlace := mode == model.InPlaceRequire || (mode == model.InPlacePrefer && len(m.ReplacementReasons) == 0)
-	return !m.Deleting && m.Unhealthy == nil && (m.UpToDate() || changesInPlace)
+	needsReplacement := !m.UpToDate() && !changesInPlace
+	return !m.Deleting && m.Unhealthy == nil && !needsReplacement
 }
