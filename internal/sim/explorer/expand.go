@@ -78,7 +78,8 @@ func (x *expander) expand(w *environment.World) result {
 	x.out = x.out[:0]
 	now := environment.Look(w)
 	j := x.judge(&now)
-	res := result{reached: (j.settled() && w.AtGoal()) || (len(j.Choices) == 0 && w.AwaitsOperator()), breach: j.Fault}
+	done := j.settled() && w.AtGoal()
+	res := result{reached: done || (len(j.Choices) == 0 && w.AwaitsOperator()), breach: j.Fault}
 	x.carryOut(w, &now, j, Move{})
 	if x.readFailures {
 		x.unread(w, now)
@@ -128,7 +129,8 @@ func (x *expander) unread(w *environment.World, v environment.View) {
 func (x *expander) carryOut(w *environment.World, v *environment.View, j *Verdict, m Move) {
 	for k := range j.Choices {
 		c := &j.Choices[k]
-		m.Choice, m.Rule = c, j.rules[k]
+		m.Choice = c
+		m.Rule = j.rules[k]
 		if !c.On.Exists() {
 			m.On, m.To = -1, -1
 			x.try(w, m)

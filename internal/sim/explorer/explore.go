@@ -46,7 +46,7 @@ type exploration struct {
 	Options
 	*environment.Codec
 	keys
-	// places is the maximum number of servers in a World.
+	// mostServers is the maximum number of servers in a World.
 	mostServers int
 	shardBits   int
 	shards      []*shard
@@ -72,7 +72,8 @@ type finding struct {
 
 func newExploration(o Options) *exploration {
 	o.Decide = o.decider()
-	o.HooksGetLost, o.Sorted = o.Budget[environment.HookLoss] > 0, true
+	o.HooksGetLost = o.Budget[environment.HookLoss] > 0
+	o.Sorted = true
 	if o.Workers == 0 {
 		o.Workers = runtime.GOMAXPROCS(0)
 	}
@@ -95,7 +96,7 @@ func (e *exploration) expander() *expander {
 	return &expander{Assumptions: e.Assumptions, readFailures: e.ReadFailures, cache: e.cache}
 }
 
-// id and place convert between a state and its shard with the number in that
+// id and index convert between a state and its shard with the number in that
 // shard.
 func (e *exploration) id(shard int, n uint32) uint32 { return n<<e.shardBits | uint32(shard) }
 
@@ -148,7 +149,8 @@ func (e *exploration) layer(begins [][]uint32) error {
 			batch := rest[:min(len(rest), batchStates*len(e.workers))]
 			rest = rest[len(batch):]
 			n, l := e.batch(batch)
-			next, later = append(next, n...), append(later, l...)
+			next = append(next, n...)
+			later = append(later, l...)
 			if err := e.report(); err != nil || e.found != nil {
 				return err
 			}
@@ -219,7 +221,8 @@ func (e *exploration) batch(ids []uint32) (next, later []uint32) {
 	}
 	wg.Wait()
 	for _, a := range added {
-		next, later = append(next, a.next...), append(later, a.later...)
+		next = append(next, a.next...)
+		later = append(later, a.later...)
 	}
 	for _, w := range e.workers {
 		e.graph.add(w)

@@ -57,7 +57,7 @@ func TestOtherControlPlanesInPlace(t *testing.T) {
 	for name, vary := range map[string]func(*Options){
 		"five servers":                      func(o *Options) { o.Servers = 5 },
 		"no surge":                          func(o *Options) { o.Surge = 0 },
-		"one server has an obstacle":        func(o *Options) { o.NeedReplacement = 1 },
+		"one server needs a replacement":    func(o *Options) { o.NeedReplacement = 1 },
 		"a snapshot is required":            func(o *Options) { o.SnapshotBefore = true },
 		"an external datastore, one server": func(o *Options) { o.Servers, o.External = 1, true },
 		"an external datastore, two":        func(o *Options) { o.Servers, o.External = 2, true },
@@ -140,7 +140,7 @@ func TestMistakesInPlaceAreFound(t *testing.T) {
 			decide: misreading(func(_ *model.Machine, c *model.Change) { c.Overdue = false }),
 		},
 		{
-			name: "the mode Require replaces a server with an obstacle", run: inPlace(2, environment.Require), breach: "I28",
+			name: "the mode Require replaces a server that can't change in place", run: inPlace(2, environment.Require), breach: "I28",
 			decide: func(s model.Observation) model.Decision {
 				s.ControlPlane.InPlace = model.InPlacePrefer
 				return plan.Decide(s)

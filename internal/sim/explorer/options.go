@@ -61,14 +61,16 @@ type Result struct {
 // explorations.
 func (r *Result) Add(o *Result) {
 	if o.States > r.Largest {
-		r.Largest, r.Bytes = o.States, o.Bytes
+		r.Largest = o.States
+		r.Bytes = o.Bytes
 	}
 	r.States += o.States
 	r.Transitions += o.Transitions
 	r.Goals += o.Goals
 	r.Views += o.Views
 	r.Elapsed += o.Elapsed
-	r.Depth, r.Workers = max(r.Depth, o.Depth), o.Workers
+	r.Depth = max(r.Depth, o.Depth)
+	r.Workers = o.Workers
 	if r.Violation == nil {
 		r.Violation = o.Violation
 	}

@@ -2,8 +2,8 @@ package explorer
 
 import "github.com/drover-project/drover/internal/sim/environment"
 
-// Rotation returns an exploration of a rotation that comes with a snapshot and two workers, and without consent
-// to an outage. All servers are up-to-date.
+// Rotation returns an exploration of a rotation that comes with a snapshot and two workers, and without the
+// confirmation of an outage. All servers are up-to-date.
 func Rotation(subject environment.Subject, servers int, faults ...environment.Fault) Options {
 	start := environment.Start{Servers: servers, Surge: 1, AtRest: true, Budget: environment.BudgetOf(faults...)}
 	start.Rotation = environment.Rotation{Subject: subject, Snapshot: environment.SnapshotMissing, Workers: 2}
@@ -16,7 +16,7 @@ func Rotation(subject environment.Subject, servers int, faults ...environment.Fa
 func RotationFaults(subject environment.Subject, servers int) []Options {
 	var out []Options
 	for f := range environment.Hold { // see docs/explored.md
-		if f < environment.RestoreRequest || f == environment.RestoreRequest && servers <= 3 || f == environment.RestoreCancel || f >= environment.BadChange {
+		if f == environment.RestoreCancel || !isLeftOut(f, servers) {
 			out = append(out, Rotation(subject, servers, f))
 		}
 	}

@@ -45,14 +45,14 @@ func TestAnyFaultInRotation(t *testing.T) {
 
 func TestOtherControlPlanesInRotation(t *testing.T) {
 	for name, vary := range map[string]func(*Options){
-		"consent from the begin": func(o *Options) { o.Rotation.OutageAccepted = true },
-		"no snapshot":            func(o *Options) { o.Rotation.Snapshot = environment.NotRequired },
-		"five servers":           func(o *Options) { o.Servers = 5 },
-		"an external datastore":  func(o *Options) { o.External = true },
-		"inaccessible etcd":      func(o *Options) { o.Inaccessible = true },
-		"a rollout":              func(o *Options) { o.Servers, o.AtRest = 1, false },
-		"a rollout in place":     func(o *Options) { o.AtRest, o.InPlace = false, environment.Prefer },
-		"windows and a limit":    func(o *Options) { *o = withSchedule(*o); o.Servers, o.AtRest = 1, false },
+		"confirmed from the start": func(o *Options) { o.Rotation.OutageAccepted = true },
+		"no snapshot":              func(o *Options) { o.Rotation.Snapshot = environment.NotRequired },
+		"five servers":             func(o *Options) { o.Servers = 5 },
+		"an external datastore":    func(o *Options) { o.External = true },
+		"inaccessible etcd":        func(o *Options) { o.Inaccessible = true },
+		"a rollout":                func(o *Options) { o.Servers, o.AtRest = 1, false },
+		"a rollout in place":       func(o *Options) { o.AtRest, o.InPlace = false, environment.Prefer },
+		"windows and a limit":      func(o *Options) { *o = withSchedule(*o); o.Servers, o.AtRest = 1, false },
 	} {
 		t.Run(name, func(t *testing.T) {
 			o := Rotation(environment.Token, 3, environment.RestoreCancel)
@@ -183,13 +183,13 @@ func TestMistakesInRotationAreFound(t *testing.T) {
 				}
 			}),
 		},
-		{name: "a server keeps the former token", run: Rotation(environment.Token, 3), breach: "I34", decide: withoutLeader(0)},
+		{name: "a server keeps the previous token", run: Rotation(environment.Token, 3), breach: "I34", decide: withoutLeader(0)},
 		{
-			name: "the consent is assumed", run: Rotation(environment.SecretboxKeys, 3), breach: "I36",
+			name: "the confirmation is assumed", run: Rotation(environment.SecretboxKeys, 3), breach: "I36",
 			decide: misled(func(_ *model.Observation, r *model.Rotation) { r.OutageAccepted = true }),
 		},
 		{
-			name: "one of two servers restarts without consent", run: Rotation(environment.Certificates, 2), breach: "I26",
+			name: "one of two servers restarts without a confirmation", run: Rotation(environment.Certificates, 2), breach: "I26",
 			decide: misled(func(_ *model.Observation, r *model.Rotation) { r.OutageAccepted = true }),
 		},
 		{

@@ -24,7 +24,8 @@ func Runs() []Run {
 		{1, 1, 2, 2}, {2, 0, 2, 2}, {2, 1, 2, 2}, {3, 0, 2, 2}, {3, 1, 2, 2}, {5, 0, 2, 3}, {5, 1, 2, 3},
 	} {
 		o := Options{Start: environment.Start{Servers: r.servers, Surge: r.surge}, Assumptions: environment.Assumptions{Restarts: true}}
-		o.Budget[environment.HostFailure], o.Budget[environment.UserDelete] = r.failures, r.deletes
+		o.Budget[environment.HostFailure] = r.failures
+		o.Budget[environment.UserDelete] = r.deletes
 		out = append(out, Run{
 			Name:         controlPlane(r.servers, r.surge),
 			Failures:     fmt.Sprintf("host failures ≤ %d, user deletes ≤ %d", r.failures, r.deletes),
@@ -53,15 +54,17 @@ func Runs() []Run {
 	return append(out, rotationRuns()...)
 }
 
-// ScheduleFaults returns an exploration for any one fault during a rollout that needs a maintenance window, a place and a
-// snapshot: by replacement and in place.
+// ScheduleFaults returns an exploration for any one fault during a rollout that needs a maintenance window, a rollout
+// slot and a snapshot: by replacement and in place.
 func ScheduleFaults(servers, surge int) []Options {
 	var out []Options
 	for _, o := range InPlaceFaults(servers, surge) {
 		if o.InPlace == environment.Require {
 			o.InPlace = environment.Never
 		}
-		o.Windows, o.Limited, o.SnapshotBefore = true, true, true
+		o.Windows = true
+		o.Limited = true
+		o.SnapshotBefore = true
 		out = append(out, o)
 	}
 	return out
@@ -71,7 +74,9 @@ func ScheduleFaults(servers, surge int) []Options {
 func GateFaults(servers, surge int) []Options {
 	var out []Options
 	for _, o := range ScheduleFaults(servers, surge) {
-		if o.Gated, o.SnapshotBefore = true, false; !o.MinorChange {
+		o.Gated = true
+		o.SnapshotBefore = false
+		if !o.MinorChange {
 			out = append(out, o)
 		}
 	}
@@ -91,7 +96,7 @@ func InPlaceFaults(servers, surge int) []Options {
 				if f == environment.NodeLeftBehind {
 					continue // no Machine is deleted
 				}
-				if f > environment.RestoreRequest && f < environment.BadChange || f == environment.RestoreRequest && servers > 3 {
+				if isLeftOut(f, servers) {
 					continue // see docs/explored.md
 				}
 				start := environment.Start{Servers: servers, Surge: surge, InPlace: mode, MinorChange: minor, Budget: environment.BudgetOf(f)}
@@ -101,6 +106,15 @@ func InPlaceFaults(servers, surge int) []Options {
 		}
 	}
 	return out
+}
+
+// isLeftOut reports whether the rows with any one fault leave a fault out (docs/explored.md): the failures of a restore,
+// a reset of etcd, and the restore itself with more than three servers.
+func isLeftOut(f environment.Fault, servers int) bool {
+	if f == environment.RestoreRequest {
+		return servers > 3
+	}
+	return f > environment.RestoreRequest && f < environment.BadChange
 }
 
 func controlPlane(servers, surge int) string {
@@ -135,7 +149,8 @@ func ExternalDatastorePairs(servers, surge int) []Options {
 		return f == environment.EtcdFailure || f == environment.NodeDelete || f == environment.RemovalOutage
 	}
 	return pairs(environment.Start{Servers: servers, Surge: surge, External: true}, func(a, b environment.Fault) bool {
-		return a == environment.WholeDelete && b == environment.WholeDelete || ofMembers(a) || ofMembers(b)
+		deletesTwice := a == environment.WholeDelete && b == environment.WholeDelete
+		return deletesTwice || ofMembers(a) || ofMembers(b)
 	})
 }
 

@@ -63,18 +63,18 @@ func TestMistakesWithWindowsAndSlotsAreFound(t *testing.T) {
 			decide: holdsIf(func(m model.Machine) bool { return m.HasUnhealthyComponent() }),
 		},
 		{
-			name: "the place is released when no Machine is outdated", run: crash, breach: "I31",
+			name: "the rollout slot is released when no Machine is outdated", run: crash, breach: "I31",
 			decide: releasesIf(func(s *model.Observation) bool {
 				return !slices.ContainsFunc(s.Machines, func(m model.Machine) bool { return !m.UpToDate() || m.Deleting })
 			}),
 		},
 		{
-			name: "a reverted rollout releases its place when the window closes", run: withSchedule(inPlace(1, environment.Prefer, environment.BadChange)), breach: "I31",
+			name: "a reverted rollout releases its slot when the window closes", run: withSchedule(inPlace(1, environment.Prefer, environment.BadChange)), breach: "I31",
 			decide: releasesIf(func(s *model.Observation) bool {
 				return s.ControlPlane.ClosedWindow != nil && plan.Decide(*s).Rule == plan.NeverRepeatRevertedChange
 			}),
 		},
-		{name: "a place is taken outside of the window", run: crash, breach: "I31", decide: func(s model.Observation) model.Decision {
+		{name: "a rollout slot is taken outside of the window", run: crash, breach: "I31", decide: func(s model.Observation) model.Decision {
 			if s.ControlPlane.Slot == model.SlotOffered {
 				s.ControlPlane.ClosedWindow = nil
 			}

@@ -63,7 +63,7 @@ func (e *exploration) story(f finding) *Story {
 		path = append(path, origin{from: f.state, move: uint32(f.move)})
 	}
 	t := &narrator{expander: e.expander()}
-	// An unreduced World may have more servers than the exploration has places.
+	// An unreduced World may have more servers than the exploration has room for.
 	t.cache = newCache(e.Decide, environment.NewCodec(environment.Room{Servers: environment.MaxServers, Rotation: true}))
 	w := e.world(first)
 	out := &Story{Breach: f.breach, Begin: t.begin(&w)}
@@ -130,7 +130,9 @@ func (t *narrator) follow(w *environment.World, to environment.World, breach str
 			}
 		}
 		for i := range t.out {
-			if s := &t.out[i]; s.move.Stepped && s.move.Choice == nil && s.move.Step.Immediate() && !known[s.world] {
+			s := &t.out[i]
+			isImmediateStep := s.move.Stepped && s.move.Choice == nil && s.move.Step.Immediate()
+			if isImmediateStep && !known[s.world] {
 				known[s.world] = true
 				open = append(open, partialPath{world: s.world, steps: append(slices.Clone(at.steps), s.move.Step)})
 			}

@@ -33,7 +33,8 @@ func decideAll(decide Planner, e *environment.Buffer, v *environment.View, repea
 		out.Fault = repeatable(decide, e, v, &names)
 	}
 	first := out.ask(decide, e, v, &names)
-	if names = namings.backward; out.ask(decide, e, v, &names) == first {
+	names = namings.backward
+	if out.ask(decide, e, v, &names) == first {
 		return out
 	}
 	for i, s := range v.Servers {
@@ -70,7 +71,9 @@ func ordered(backward bool) environment.Names {
 		if backward {
 			rank = environment.MaxServers - 1 - i
 		}
-		n.Age[i], n.Member[i], n.Machine[i] = rank, uint64(rank+1), letters[rank]
+		n.Age[i] = rank
+		n.Member[i] = uint64(rank + 1)
+		n.Machine[i] = letters[rank]
 	}
 	return n
 }
@@ -79,9 +82,11 @@ func ordered(backward bool) environment.Names {
 func naming(oldest, lowest int) environment.Names {
 	var n environment.Names
 	for i := range environment.MaxServers {
-		n.Age[i], n.Member[i] = i+1, uint64(i+2)
+		n.Age[i] = i + 1
+		n.Member[i] = uint64(i + 2)
 	}
-	n.Age[oldest], n.Member[lowest] = 0, 1
+	n.Age[oldest] = 0
+	n.Member[lowest] = 1
 	for i := range environment.MaxServers {
 		n.Machine[i] = letters[n.Age[i]]
 	}
@@ -129,15 +134,17 @@ func waitsNeedlessly(decide Planner, e *environment.Buffer, v *environment.View,
 	}
 	if v.IgnoresGates() {
 		ungated := v.Schedule
-		if ungated.Gates = (environment.Gates{}); !reflect.DeepEqual(with(ungated), action) {
+		ungated.Gates = environment.Gates{}
+		if !reflect.DeepEqual(with(ungated), action) {
 			return environment.RevertWaits
 		}
 	}
 	return ""
 }
 
-// isSameRepair compares the action of a rollout in its turn with another. While an upgrade is deferred, new servers
-// get the previous release, and no step is taken for the sake of the change.
+// isSameRepair reports whether an action is the repair that the planner chooses without windows, rollout slots and
+// health checks, which is the argument unrestricted. While an upgrade is deferred, the two may differ: new servers get
+// the previous release, and no step is taken for the sake of the change.
 func isSameRepair(unrestricted, action model.Action, defersUpgrade bool) bool {
 	if !defersUpgrade {
 		return reflect.DeepEqual(unrestricted, action)

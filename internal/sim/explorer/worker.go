@@ -42,10 +42,16 @@ func (e *exploration) newWorker() *worker {
 
 func (w *worker) reset() {
 	for i := range w.buckets {
-		w.buckets[i].keys, w.buckets[i].entries = w.buckets[i].keys[:0], w.buckets[i].entries[:0]
+		w.buckets[i].keys = w.buckets[i].keys[:0]
+		w.buckets[i].entries = w.buckets[i].entries[:0]
 	}
-	w.expanded, w.degrees, w.reached, w.edges = w.expanded[:0], w.degrees[:0], w.reached[:0], w.edges[:0]
-	w.transitions, w.goals, w.skipped = 0, 0, 0
+	w.expanded = w.expanded[:0]
+	w.degrees = w.degrees[:0]
+	w.reached = w.reached[:0]
+	w.edges = w.edges[:0]
+	w.transitions = 0
+	w.goals = 0
+	w.skipped = 0
 }
 
 func (w *worker) expandAll(e *exploration, ids []uint32) {
@@ -75,7 +81,7 @@ func (w *worker) expandAll(e *exploration, ids []uint32) {
 }
 
 // skipCovered does not expand a state that another state covers. A move to that
-// other state takes its place in the graph.
+// other state stands for it in the graph.
 func (w *worker) skipCovered(e *exploration, id uint32) bool {
 	s, n := e.index(id)
 	other, found := s.better(n)
