@@ -9,7 +9,8 @@ func FirstDeadEnd(n int, isGoal func(state int32) bool, sources func(state int32
 	reaches := make([]bool, n)
 	var queue []int32
 	for i := range reaches {
-		if reaches[i] = isGoal(int32(i)); reaches[i] {
+		reaches[i] = isGoal(int32(i))
+		if reaches[i] {
 			queue = append(queue, int32(i))
 		}
 	}

@@ -7,7 +7,8 @@ func (o *objects) runHealthCheck(h health) {
 	if check.missing {
 		return
 	}
-	if check.status.paused = check.paused || o.clusterPaused; check.status.paused {
+	check.status.paused = check.paused || o.clusterPaused
+	if check.status.paused {
 		return
 	}
 	isTarget := !m.paused && !m.skipsRemediation

@@ -97,7 +97,8 @@ func (x *explorer) expand(at int32) {
 
 func (x *explorer) move(at int32, event string, change func(*world)) {
 	x.next = x.graph[at].world
-	if change(&x.next); x.next != x.graph[at].world {
+	change(&x.next)
+	if x.next != x.graph[at].world {
 		to := x.add(at, event)
 		x.graph[to].sources = append(x.graph[to].sources, at)
 	}

@@ -61,7 +61,7 @@ func TestEachRuleIsNeeded(t *testing.T) {
 	}
 }
 
-// A rule can read several facts, and a new fact needs a place in the model.
+// A rule can read several facts, and the model has to know each new fact.
 func TestEachFactIsNeeded(t *testing.T) {
 	var due objects
 	due.runHealthCheck(health{nodeFailed: true})

@@ -87,7 +87,8 @@ func (x *expansion) try(possible bool, faults uint8, what string, change func(*w
 		return
 	}
 	x.scratch = x.from
-	if change(&x.scratch); x.scratch != x.from {
+	change(&x.scratch)
+	if x.scratch != x.from {
 		x.scratch.faults -= faults
 		x.add(x.scratch, label{what: what})
 	}

@@ -10,7 +10,8 @@ func (x *expansion) host() {
 	}
 	// Until this event, the Node shows an earlier state.
 	x.event(true, "the Node shows the state of the host", func(w *world) {
-		if w.node.ready = !h.down && !h.broken && !h.restarting; w.node.ready {
+		w.node.ready = !h.down && !h.broken && !h.restarting
+		if w.node.ready {
 			w.node.spec = h.spec
 		}
 	})

@@ -49,7 +49,8 @@ func (a actor) patch(change func(*machine)) bool {
 	if !before.exists {
 		return true
 	}
-	if change(&a.seen.machine); a.seen.machine == before {
+	change(&a.seen.machine)
+	if a.seen.machine == before {
 		return true
 	}
 	if a.machine != before {
