@@ -35,7 +35,8 @@ func Targets(c VisibleServer, v *View, w *World, use func(i int)) {
 // what was decided on a live observation.
 func (r Assumptions) Act(w *World, c Choice, on, to int) (done bool, breach string) {
 	before := *w
-	if c.All && r.Restarts && !r.Observed && !r.WholeActions {
+	mayBeInterrupted := r.Restarts && !r.Observed && !r.WholeActions
+	if c.All && mayBeInterrupted {
 		c = w.firstWrite(on)
 	}
 	if c.Verb == DeleteNode && r.Observed {
@@ -104,7 +105,8 @@ func (w *World) carryOut(c Choice, on, to int) outcome {
 	case SetNodeRef:
 		return outcome{done: true} // in the model, the step NodeRefSet stands for both writers
 	case TakeSlot, ReleaseSlot:
-		w.Schedule.SlotOffered, w.Schedule.SlotTaken = false, c.Verb == TakeSlot && w.Schedule.hasSlots()
+		w.Schedule.SlotOffered = false
+		w.Schedule.SlotTaken = c.Verb == TakeSlot && w.Schedule.hasSlots()
 		return outcome{done: true}
 	case AdvanceRotation, CallSupervisor, RestartWorker, RefuseRotation, CompleteRotation:
 		return w.rotate(c, on)
@@ -133,7 +135,8 @@ func (w *World) create(previous bool) outcome {
 		out.breach = downgrade
 	}
 	s := newServer()
-	if s.Outdated = previous; !previous {
+	s.Outdated = previous
+	if !previous {
 		s.Defect = w.Defect
 	}
 	w.joinRotation(&s)
@@ -171,18 +174,29 @@ func (w *World) deleteMachine(on int) outcome {
 	if _, staying := w.machines(); w.VersionLowered && !w.WholeDeleted && staying <= int(w.Replicas) {
 		out.breach = downgrade
 	}
-	returns := (s.NodeRef && s.Host == Unresponsive && !w.looksHealthy(*s) && !s.Marked && !s.Superseded && (!s.Undesired || !s.Overdue)) || (s.Forgotten && s.Host == Up)
-	if returns && !w.WholeDeleted {
+	if w.mayComeBack(s) && !w.WholeDeleted {
 		out.breach = "I17: a server that may come back is deleted without a request"
 	}
 	s.Machine = Deleting
 	return out
 }
 
-// firstWrite returns the part of the deletion of all Machines after which Drover may restart. Without a restart, the
-// next decision continues with the next write.
+// mayComeBack reports whether a server is only absent for now: its member can join again after a reset of etcd, or its
+// host is unresponsive and nothing has requested a replacement.
+func (w *World) mayComeBack(s *Server) bool {
+	if s.Forgotten && s.Host == Up {
+		return true
+	}
+	isUnresponsive := s.NodeRef && s.Host == Unresponsive
+	stuckInUndesiredChange := s.Undesired && s.Overdue
+	replacementRequested := s.Marked || s.Superseded || stuckInUndesiredChange
+	return isUnresponsive && !w.looksHealthy(*s) && !replacementRequested
+}
+
+// firstWrite returns the first write of the action that deletes all Machines: the removal of one Machine's hooks, or
+// else its deletion. Drover may restart after that write. Otherwise the next decision continues with the next write.
 func (w *World) firstWrite(on int) Choice {
-	if s := &w.Servers[on]; s.PreDrainHook || s.PreTerminateHook {
+	if w.Servers[on].hasHook() {
 		return Choice{Verb: DropHooks}
 	}
 	return Choice{Verb: Delete}
@@ -220,7 +234,9 @@ func (w *World) restoreHooks(c Choice, on int) outcome {
 
 func (w *World) exclude(on int) outcome {
 	s := &w.Servers[on]
-	if !w.Quorum() || (s.Machine != Deleting && !s.Record.restarting()) || s.Node == NoNode || s.Excluded != Included {
+	goesDown := s.Machine == Deleting || s.Record.restarting()
+	getsTraffic := s.Node != NoNode && s.Excluded == Included
+	if !w.Quorum() || !goesDown || !getsTraffic {
 		return outcome{}
 	}
 	s.Excluded = JustExcluded
@@ -272,7 +288,7 @@ func (w *World) removeMember(c Choice, on int) outcome {
 
 func (w *World) releasePreTerminate(on int) outcome {
 	s := &w.Servers[on]
-	if (!s.PreDrainHook && !s.PreTerminateHook) || (!w.Operation.deletesServers() && !s.PreTerminateHook) {
+	if !s.hasHook() || (!w.Operation.deletesServers() && !s.PreTerminateHook) {
 		return outcome{}
 	}
 	if w.Operation.deletesServers() {
@@ -285,7 +301,8 @@ func (w *World) releasePreTerminate(on int) outcome {
 	if s.Phase != WaitingForPreTerminate || w.runsPods(*s) {
 		out.breach = "I1: a server is released before its drain"
 	}
-	if s.Listed() && s.matched() && w.Initialized && !w.membersHidden() {
+	seesMember := s.Listed() && s.matched() && !w.membersHidden()
+	if seesMember && w.Initialized {
 		out.breach = "I11: a host is released while etcd lists its member"
 	}
 	s.PreDrainHook = false
@@ -295,7 +312,7 @@ func (w *World) releasePreTerminate(on int) outcome {
 
 func (w *World) dropHooks(on int) outcome {
 	s := &w.Servers[on]
-	if !w.WholeDeleted || s.Machine == NoMachine || (!s.PreDrainHook && !s.PreTerminateHook) {
+	if !w.WholeDeleted || s.Machine == NoMachine || !s.hasHook() {
 		return outcome{}
 	}
 	s.PreDrainHook = false

@@ -28,7 +28,9 @@ func (a *Advice) Add(d *model.Decision, v *View) {
 	for _, w := range d.Waits {
 		for i, way := range waysOut {
 			applies := v.Rotation.Subject != NoSubject || way.step == UserDeletesInherited
-			if applies && w.NeedsOperator && w.Offers(way.remedy) && (way.rule == "" || way.rule == w.Rule) {
+			ruleMatches := way.rule == "" || way.rule == w.Rule
+			asksOperator := applies && w.NeedsOperator && ruleMatches
+			if asksOperator && w.Offers(way.remedy) {
 				a[i] = true
 			}
 		}

@@ -42,7 +42,8 @@ func TestFaultsOfARotationHaveTheirOwnCounts(t *testing.T) {
 		}
 		w.FaultsLeft = BudgetOf(c.own, c.wider)
 		for _, want := range []Budget{BudgetOf(c.wider), {}} {
-			if w.Apply(c.step); w.FaultsLeft != want {
+			w.Apply(c.step)
+			if w.FaultsLeft != want {
 				t.Errorf("%s: the budget is %v, want %v", c.own, w.FaultsLeft, want)
 			}
 		}

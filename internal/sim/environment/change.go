@@ -44,7 +44,7 @@ const (
 	TaskStopped
 	// TaskChecking: RKE2 has started, and the host waits for its health.
 	TaskChecking
-	// TaskReverting: the host has the former state again, and the server is down.
+	// TaskReverting: the host has the previous state again, and the server is down.
 	TaskReverting
 	// The results, which stay on the host until Drover has read them.
 	TaskSucceeded
@@ -59,11 +59,14 @@ func (s *Server) forgetRecord() {
 	s.RemediationAllowed = false
 }
 
-// restarting is model.Machine.Restarting.
+// restarting reports whether the restart is announced, and the change has not ended, like model.Machine.Restarting.
 func (r ChangeState) restarting() bool { return r >= Announced && r < Ended }
 
 // switched reports whether Drover has begun the restart, and has not ended the change.
 func (r ChangeState) switched() bool { return r >= Switching && r < Ended }
+
+// unprepared reports whether the host still prepares the change, or is blocked in that.
+func (r ChangeState) unprepared() bool { return r == Preparing || r == PrepareBlocked }
 
 // running returns the Record of the same step without a result.
 func (r ChangeState) running() ChangeState {
@@ -82,23 +85,33 @@ func (r ChangeState) running() ChangeState {
 // skipsRemediation reports whether MachineHealthChecks ignore the Machine.
 func (s *Server) skipsRemediation() bool { return s.Record.restarting() && !s.RemediationAllowed }
 
+// revertedDesiredChange reports whether the host has reverted a change that the spec still asks for.
+func (s *Server) revertedDesiredChange() bool { return s.Record == Ended && !s.Undesired }
+
 // mayStop reports whether the server is down for its restart, or can go down at any moment.
 func (s *Server) mayStop() bool { return s.Task >= TaskPending && s.Task <= TaskReverting }
 
 // stoppedByChange reports whether a change in place keeps etcd from running.
 func (s *Server) stoppedByChange() bool {
-	return s.Task == TaskStopped || s.Task == TaskReverting || (s.Defect == NoEtcd && s.NodeRef)
+	isDown := s.Task == TaskStopped || s.Task == TaskReverting
+	return isDown || (s.Defect == NoEtcd && s.NodeRef)
 }
 
 // hasNewState reports whether the host runs a change that its Machine does not show yet.
 func (s *Server) hasNewState() bool {
-	t := s.Task
-	return t == TaskStopped || t == TaskChecking || t == TaskSucceeded || t == TaskFailed
+	switch s.Task {
+	case TaskStopped, TaskChecking, TaskSucceeded, TaskFailed:
+		return true
+	default:
+		return false
+	}
 }
 
 // needsReplacement reports whether only a replacement changes the server.
 func (w *World) needsReplacement(s Server) bool {
-	return s.NeedsReplacement || (w.Replicas == 2 && !w.External) || (w.Replicas > 2 && w.Inaccessible)
+	restartCostsQuorum := w.Replicas == 2 && !w.External
+	quorumUnknown := w.Replicas > 2 && w.Inaccessible
+	return s.NeedsReplacement || restartCostsQuorum || quorumUnknown
 }
 
 // replacesNone reports whether the spec allows changes only in place.
@@ -145,7 +158,9 @@ func (s *Server) normalizeChange() {
 	if s.Record == NoRecord {
 		s.forgetRecord()
 	}
-	if s.Host >= Failed || s.Task >= TaskSucceeded || (s.Task == NoTask && (s.Record == NoRecord || s.Record >= Switching)) {
+	awaitsSwitch := s.Record != NoRecord && s.Record < Switching
+	switchesNoMore := s.Task >= TaskSucceeded || (s.Task == NoTask && !awaitsSwitch)
+	if s.Host >= Failed || switchesNoMore {
 		s.OtherDefect = NoDefect
 	}
 	if !s.Outdated || s.Machine != Staying {

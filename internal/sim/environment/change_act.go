@@ -38,15 +38,17 @@ func (w *World) change(c Choice, on int) outcome {
 
 func (w *World) endChange(s *Server, how model.Outcome) outcome {
 	out := outcome{done: true}
-	repeats := s.restartsForRotation() && s.Record == SwitchFailed // the Machine shows no result
+	repeats := s.restartsForRotation() && s.Record == SwitchFailed // the server has to restart again
 	if s.Machine == Staying && s.Record.restarting() {
 		if !w.Quorum() {
 			return outcome{}
 		}
-		if s.mayStop() || (s.Host < Failed && !repeats && s.hasNewState() != (how == model.Applied)) {
+		showsOtherState := s.Host < Failed && !repeats && s.hasNewState() != (how == model.Applied)
+		if s.mayStop() || showsOtherState {
 			out.breach = "I27: a change ends, and the Machine does not show what its host runs"
 		}
-		if how == model.Applied && s.Record == SwitchFailed && !s.Undesired && !s.NeedsReplacement && !s.RestartDue {
+		isDesiredInPlace := !s.Undesired && !s.NeedsReplacement && !s.RestartDue
+		if how == model.Applied && s.Record == SwitchFailed && isDesiredInPlace {
 			out.breach = "I28: a change that the host reports as failed counts as applied"
 		}
 		s.Excluded = Included
@@ -77,26 +79,30 @@ func (w *World) endChange(s *Server, how model.Outcome) outcome {
 // gateBreach checks what must hold when a server is chosen for a restart, and again at the restart.
 func (w *World) gateBreach(on int) string {
 	s := w.Servers[on]
+	isAllowed := w.InPlace != Never && !w.Held
+	isDesiredInPlace := !s.Undesired && s.Machine == Staying && !s.NeedsReplacement
 	switch {
 	case s.RestartDue:
 		return w.rotationGateBreach(s)
-	case w.InPlace == Never || w.Held || s.Undesired || s.Machine != Staying || s.NeedsReplacement:
+	case !isAllowed || !isDesiredInPlace:
 		return "I27: a server restarts for a change that is held or not desired in place"
-	case w.RolloutSnapshot == SnapshotMissing || w.RolloutSnapshot == SnapshotRequested:
+	case w.RolloutSnapshot.awaited():
 		return "I22: a server restarts before the snapshot is available"
-	case s.Record == Preparing || s.Record == PrepareBlocked:
+	case s.Record.unprepared():
 		return unprepared
 	}
-	healthy := w.kubeletHealthy(s) && s.Node == Ready && !s.ComponentFailed
+	healthy := w.fullyHealthy(s)
 	for i, other := range &w.Servers {
-		waits := other.Machine == Staying && other.Outdated && !other.Paused && !w.needsReplacement(other)
+		isPending := other.Machine == Staying && other.Outdated && !other.Paused
+		waits := isPending && !w.needsReplacement(other)
+		hasPrepared := other.Record == Prepared || other.Record.restarting()
 		switch {
 		case i == on:
-		case other.Record == Ended && !other.Undesired && other.Machine == Staying:
+		case other.revertedDesiredChange() && other.Machine == Staying:
 			return repeated
 		case healthy && other.Machine == Staying && other.ComponentFailed:
 			return "I16: a healthy server restarts while an unhealthy server stays"
-		case healthy && waits && other.Record != Prepared && !other.Record.restarting():
+		case healthy && waits && !hasPrepared:
 			return unprepared
 		}
 	}
@@ -115,8 +121,12 @@ func (w *World) restartBreach(on int) string {
 	others := *w
 	others.Servers[on] = Server{}
 	all, n := others.voters(w.looksHealthy)
+	costsQuorum := all > 0 && !majority(all+1, n)
+	if w.External {
+		costsQuorum = staying > 1 && n == 0
+	}
 	switch {
-	case !w.acceptsOutage() && ((w.External && staying > 1 && n == 0) || (!w.External && all > 0 && !majority(all+1, n))):
+	case costsQuorum && !w.acceptsOutage():
 		return "I26: a restart costs the quorum"
 	case staying > 1 && s.Node == Ready && s.Excluded != Settled:
 		return "I14: a server restarts before load balancers have removed it"
@@ -133,7 +143,9 @@ func (w *World) restartBreach(on int) string {
 // no other server away, and adds none. Failures do not count: they may come at any moment.
 func (w *World) outageBreach() string {
 	restarts := func(s Server) bool {
-		leaves := s.Machine == Deleting && (s.Overdue || s.UnreachableLong || s.pastPreDrain() || !s.Listed())
+		givenUp := s.Overdue || s.UnreachableLong
+		removalBegun := s.pastPreDrain() || !s.Listed()
+		leaves := s.Machine == Deleting && (givenUp || removalBegun)
 		return s.mayStop() && s.Host == Up && !leaves
 	}
 	down, joins := 0, false
@@ -146,19 +158,21 @@ func (w *World) outageBreach() string {
 		return ""
 	}
 	for _, s := range &w.Servers {
-		leaves := s.pastPreDrain() && s.PreTerminateHook && !s.PreDrainHook && !s.Paused
+		releasedForDrain := s.PreTerminateHook && !s.PreDrainHook
+		leaves := s.pastPreDrain() && releasedForDrain && !s.Paused
 		if !s.mayStop() && leaves && s.healthyVoter() {
 			down++
 		}
 		joins = joins || (s.Machine == Staying && !s.NodeRef)
 	}
 	all, n := w.voters(func(s Server) bool { return !restarts(s) })
+	lacksQuorum := all > 1 && !w.External && !majority(all, n)
 	switch {
 	case down > 1:
 		return "I26: two servers are down by Drover's doing"
 	case joins:
 		return "I26: a server joins while another server restarts"
-	case all > 1 && !w.External && !majority(all, n) && !w.acceptsOutage():
+	case lacksQuorum && !w.acceptsOutage():
 		return "I26: the other servers have no quorum during a restart"
 	default:
 		return ""
@@ -175,7 +189,10 @@ func (w *World) replacedBreach(deleted Server) string {
 		return "I17: a server is deleted while its restart explains its state"
 	}
 	_, staying := w.machines()
-	if w.InPlace == Never || deleted.Marked || staying > int(w.Replicas) || (!deleted.Exists() && staying < int(w.Replicas)) {
+	scalesDown := staying > int(w.Replicas)
+	scalesUp := !deleted.Exists() && staying < int(w.Replicas)
+	isReplacement := !scalesDown && !scalesUp
+	if w.InPlace == Never || deleted.Marked || !isReplacement {
 		return ""
 	}
 	needed := false
@@ -183,15 +200,29 @@ func (w *World) replacedBreach(deleted Server) string {
 		if s.Machine != Staying {
 			continue
 		}
-		if s.Record == Ended && !s.Undesired {
+		if s.revertedDesiredChange() {
 			return repeated
 		}
-		needed = needed || (s.Outdated && w.needsReplacement(s)) || !w.kubeletHealthy(s) || s.Node != Ready || s.ComponentFailed || (w.Leader() < 0 && !w.External)
+		needed = needed || w.justifiesReplacement(s)
 	}
-	if w.InPlace == Require || !needed || (deleted.Node == Ready && w.kubeletHealthy(deleted) && !w.needsReplacement(deleted) && !deleted.ComponentFailed && w.Leader() >= 0) {
+	if w.InPlace == Require || !needed || w.canChangeInPlace(deleted) {
 		return "I28: a server is replaced for a change that must be made in place"
 	}
 	return ""
+}
+
+// justifiesReplacement reports whether a server keeps a rollout from being made in place: the server needs a
+// replacement or is unhealthy, or etcd has no leader.
+func (w *World) justifiesReplacement(s Server) bool {
+	if s.Outdated && w.needsReplacement(s) {
+		return true
+	}
+	return !w.fullyHealthy(s) || (w.Leader() < 0 && !w.External)
+}
+
+// canChangeInPlace reports whether a server is healthy and needs no replacement, and etcd has a leader.
+func (w *World) canChangeInPlace(s Server) bool {
+	return w.fullyHealthy(s) && !w.needsReplacement(s) && w.Leader() >= 0
 }
 
 // awaitsReplacement reports whether only replacements are left, and the spec allows none.

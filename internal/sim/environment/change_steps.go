@@ -15,6 +15,7 @@ func (r Assumptions) changeSteps(out []Step, w *World, n int8) []Step {
 		return out
 	}
 	finished := !s.mayStop()
+	recovered := works && !s.ComponentFailed
 	switch record := s.Record; {
 	case record == Preparing && works:
 		out = add(out, ChangePrepared, n)
@@ -24,13 +25,21 @@ func (r Assumptions) changeSteps(out []Step, w *World, n int8) []Step {
 		if w.External || w.Leader() >= 0 {
 			out = add(out, ResultRead, n)
 		}
-	case record == SwitchFailed && works && !s.ComponentFailed && !s.RestartDue:
+	case record == SwitchFailed && recovered && !s.RestartDue:
 		out = add(out, HostConfirmsLater, n)
 	case s.Overdue:
-	case record == Preparing, record.switched() && (!works || s.ComponentFailed) && (finished || s.Host != Up || (s.Task == TaskPending && !works)):
+	case record == Preparing, record.switched() && !recovered && !s.taskAdvances(works):
 		out = add(out, ChangeTimeout, n)
 	}
 	return r.changeFaults(out, w, n)
+}
+
+// taskAdvances reports whether the host works on its restart. A pending task begins only through a healthy kubelet.
+func (s *Server) taskAdvances(kubeletHealthy bool) bool {
+	if !s.mayStop() || s.Host != Up {
+		return false
+	}
+	return s.Task != TaskPending || kubeletHealthy
 }
 
 // taskSteps are the steps of the unit on the host, which resumes after a power loss. The
@@ -69,7 +78,8 @@ func (r Assumptions) changeFaults(out []Step, w *World, n int8) []Step {
 	if r.Observed && s.Record.running() != s.Record {
 		out = add(out, StepRunsAgain, n)
 	}
-	if w.FaultsLeft.allows(ReloadFailure) && s.Task == TaskStopped && s.RestartDue && s.Host == Up && !r.Observed {
+	reloads := s.Task == TaskStopped && s.RestartDue && s.Host == Up
+	if w.FaultsLeft.allows(ReloadFailure) && reloads && !r.Observed {
 		out = add(out, ReloadFails, n)
 	}
 	if !w.FaultsLeft.allows(TaskFailure) && !r.Observed {
@@ -78,16 +88,21 @@ func (r Assumptions) changeFaults(out []Step, w *World, n int8) []Step {
 	if s.Record == Preparing {
 		out = add(out, PrepareFails, n)
 	}
-	if s.Task == TaskChecking && w.MinorChange && !s.RestartDue && s.Host == Up && !r.Observed {
+	checksHealth := s.Task == TaskChecking && s.Host == Up
+	changesMinor := w.MinorChange && !s.RestartDue
+	if checksHealth && changesMinor && !r.Observed {
 		out = add(out, HostSeesMore, n)
 	}
 	if s.Task == TaskPending {
 		out = add(out, TaskLost, n)
 	}
-	if s.Record.restarting() && s.Record != Switching && (s.Excluded != Included || s.Record == Evicted) {
+	mayEnd := s.Record.restarting() && s.Record != Switching
+	nodeIsPrepared := s.Excluded != Included || s.Record == Evicted
+	if mayEnd && nodeIsPrepared {
 		out = add(out, EndInterrupted, n)
 	}
-	if s.skipsRemediation() && s.Machine == Staying && !s.Marked && s.failsHealthCheck() {
+	isUnmarked := s.Machine == Staying && !s.Marked
+	if s.skipsRemediation() && isUnmarked && s.failsHealthCheck() {
 		out = add(out, MarkedDespiteRestart, n)
 	}
 	return out
@@ -104,36 +119,45 @@ func (r Assumptions) inPlaceUserSteps(out []Step, w *World) []Step {
 	if w.InPlace != Never && w.FaultsLeft.allows(Hold) && !w.Held {
 		out = add(out, UserHolds, -1)
 	}
-	if w.InPlace != Never && w.FaultsLeft.allows(ModeChange) && (w.Replicas > 1 || w.Surge > 0) {
+	canReplace := w.Replicas > 1 || w.Surge > 0
+	if w.InPlace != Never && w.FaultsLeft.allows(ModeChange) && canReplace {
 		out = add(add(out, UserForbidsInPlace, -1), UserSwapsMode, -1)
 	}
 	for i, s := range &w.Servers {
-		if s.Exists() && w.Defect == NoDefect && (w.InPlace != Never || s.Record.switched()) {
+		changesInPlace := w.InPlace != Never || s.Record.switched()
+		if s.Exists() && w.Defect == NoDefect && changesInPlace {
 			out = repairSteps(out, w, int8(i))
 		}
 	}
 	return out
 }
 
-// repairSteps appends what the waits of the planner ask for after the spec is corrected
+// repairSteps appends what a user does for a server that a bad change has left stuck, after the spec is corrected:
+// retry the change, repair the only host by hand, or delete the Machine. The waits of the planner ask for these steps
 // (docs/safety.md, exceptions of I3).
 func repairSteps(out []Step, w *World, n int8) []Step {
 	s := w.Servers[n]
-	if s.Record == Ended && !s.Undesired && !s.RestartDue {
+	if s.revertedDesiredChange() && !s.RestartDue {
 		out = add(out, UserRetries, n)
 	}
-	if !s.Defect.harms() || s.mayStop() || (s.Record == Switching && !s.Overdue) {
+	awaitsResult := s.Record == Switching && !s.Overdue
+	if !s.Defect.harms() || s.mayStop() || awaitsResult {
 		return out
 	}
 	voters, _ := w.runningVoters()
 	switch {
 	case voters == 1 && s.Member == Voter && !w.kubeletHealthy(s):
 		return add(out, UserRepairsHost, n)
-	case w.replacesNone() && s.Machine == Staying && (!s.NodeRef || !w.kubeletHealthy(s) || w.needsReplacement(s)):
+	case w.replacesNone() && s.Machine == Staying && !w.isRepairableInPlace(s):
 		return add(out, UserDeletesStuck, n)
 	default:
 		return out
 	}
+}
+
+// isRepairableInPlace reports whether a task can bring the corrected spec to a server.
+func (w *World) isRepairableInPlace(s Server) bool {
+	return s.NodeRef && w.kubeletHealthy(s) && !w.needsReplacement(s)
 }
 
 // results are the records that Drover writes for what a host has done.

@@ -29,7 +29,7 @@ var (
 // ModeOf returns the Mode of a control plane.
 func ModeOf(m model.InPlaceMode) Mode { return Mode(max(0, slices.Index(modes[:], m))) }
 
-// change adds the change in place to a Machine. Before the time of a retry, the planner only waits.
+// change adds the change in place to a Machine. A retry is always due at once, because the planner only waits until then.
 func (v *View) change(s *Server, m *model.Machine) {
 	if s.NeedsReplacement && v.InPlace != Never {
 		m.ReplacementReasons = replacementReason
@@ -39,12 +39,17 @@ func (v *View) change(s *Server, m *model.Machine) {
 		return
 	}
 	c := records[record]
-	c.Desired, c.NeedsDrain = !s.Undesired && !s.NeedsReplacement, v.MinorChange
+	c.Desired = !s.Undesired && !s.NeedsReplacement
+	c.NeedsDrain = v.MinorChange
 	if s.restartsForRotation() {
-		c.Desired, c.NeedsDrain = true, false
+		c.Desired = true
+		c.NeedsDrain = false
 	}
-	c.Overdue, c.SkipsRemediation = s.Overdue && record.switched(), s.skipsRemediation()
-	if s.Overdue || record == PrepareBlocked || record == SwitchCanceled || (record == Ended && s.RestartDue) {
+	c.Overdue = s.Overdue && record.switched()
+	c.SkipsRemediation = s.skipsRemediation()
+	awaitsRetry := record == PrepareBlocked || record == SwitchCanceled
+	repeatsRestart := record == Ended && s.RestartDue
+	if s.Overdue || awaitsRetry || repeatsRestart {
 		c.For = longAgo
 	}
 	m.Change = &c
@@ -73,8 +78,8 @@ func (o *ObservedState) addChange(out *Server, m *model.Machine) {
 func (s *Server) assumeTask() {
 	if s.Record == Switching {
 		s.Task = TaskPending
-	} else if task := slices.Index(results[:], s.Record); s.Record.switched() {
-		s.Task = Task(task)
+	} else if s.Record.switched() {
+		s.Task = Task(slices.Index(results[:], s.Record))
 	}
 }
 

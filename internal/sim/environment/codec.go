@@ -9,7 +9,7 @@ import (
 
 // Room is what the Worlds of a run may contain. Everything else takes no memory.
 type Room struct {
-	// Servers is the number of places that may have a server, beginning with the first.
+	// Servers is the number of elements of World.Servers that may be in use, beginning with the first.
 	Servers int
 	// Rotation is true if there may be a Rotation.
 	Rotation bool
@@ -20,7 +20,7 @@ type Room struct {
 // Codec packs Worlds and Views into words, because an exploration holds millions of them.
 type Codec struct {
 	world, view layout
-	// The slots of the Budget follow the first stateWords words.
+	// The bit fields of the Budget follow the first stateWords words.
 	stateWords int
 	budget     []bitField
 }
@@ -80,8 +80,8 @@ func (c *Codec) WithoutBudget(words []uint64) []uint64 { return words[:c.stateWo
 
 // Covers reports whether a packed World is the other one, with at least as many of each fault left.
 func (c *Codec) Covers(words, other []uint64) bool {
-	for _, s := range c.budget {
-		if s.read(words) < s.read(other) {
+	for _, f := range c.budget {
+		if f.read(words) < f.read(other) {
 			return false
 		}
 	}

@@ -94,7 +94,8 @@ func TestSortSeesEveryField(t *testing.T) {
 	var s, before Server
 	eachBit(t, "Server", reflect.ValueOf(&s).Elem(), func(name string) {
 		v := View{Servers: [MaxServers]VisibleServer{1: {before}, MaxServers - 1: {s}}}
-		if v.Sort(); v.Servers != [MaxServers]VisibleServer{{s}, {before}} {
+		v.Sort()
+		if v.Servers != [MaxServers]VisibleServer{{s}, {before}} {
 			t.Errorf("%s is not sorted first", name)
 		}
 		before = s

@@ -30,7 +30,10 @@ func (w *World) looksHealthy(s Server) bool {
 func (w *World) lastServerBreach(on int) string {
 	all, _ := w.machines()
 	s := w.Servers[on]
-	if !w.membersHidden() || !w.kubeletHealthy(s) || !w.looksHealthy(s) || w.WholeDeleted || all > int(w.Replicas+w.Surge) {
+	if !w.membersHidden() || !w.knownHealthy(s) {
+		return ""
+	}
+	if w.WholeDeleted || all > int(w.Replicas+w.Surge) {
 		return ""
 	}
 	for i, other := range &w.Servers {

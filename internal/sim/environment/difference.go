@@ -5,7 +5,8 @@ package environment
 // failure.
 func (o *ObservedState) Worlds(may Budget) []World {
 	begin := World{Replicas: o.View.Replicas, Surge: o.View.Surge, Initialized: o.View.Initialized, WholeDeleted: o.View.WholeDeleted, Paused: o.View.Paused, External: o.View.External, Operation: o.View.Operation, Placeholder: o.View.Placeholder, FaultsLeft: may}
-	begin.InPlace, begin.MinorChange = o.View.InPlace, o.View.MinorChange
+	begin.InPlace = o.View.InPlace
+	begin.MinorChange = o.View.MinorChange
 	withClientPorts := begin
 	withClientPorts.ClientPorts = true
 	worlds := []World{begin, withClientPorts}
@@ -71,7 +72,7 @@ func towardsEnd(s Server) int {
 	}
 }
 
-// observed returns those fields of s that the ObservedState has observed of the server seen.
+// observed returns s with only those fields that the sources of the ObservedState could show for the server seen.
 func (o *ObservedState) observed(s, seen *VisibleServer) VisibleServer {
 	var out VisibleServer
 	hasMachine := seen.Machine != NoMachine // hosts are known by their Machine alone, and so are Nodes
@@ -99,7 +100,8 @@ func (o *ObservedState) observed(s, seen *VisibleServer) VisibleServer {
 			out.Response = s.Response // an unreachable member may be healthy
 		}
 	}
-	if o.of == everySource && nodeKnown && (o.View.External || !o.View.EtcdUnknown) {
+	membersKnown := o.View.External || !o.View.EtcdUnknown
+	if o.of == everySource && nodeKnown && membersKnown {
 		out.UnreachableLong = s.UnreachableLong
 	}
 	return out
@@ -118,6 +120,7 @@ func (v *View) reachesMember() bool {
 // the part that comes from the others.
 func (o *ObservedState) Split(first Sources) (earlier, later *ObservedState) {
 	one, other := *o, *o
-	one.of, other.of = first, everySource&^first
+	one.of = first
+	other.of = everySource &^ first
 	return &one, &other
 }

@@ -48,12 +48,14 @@ func (w *World) lookAtEndpoint(v *View) {
 	if w.endpointDown() {
 		v.Endpoint.Down = w.triesDetour()
 		if !w.hasDetour() {
-			v.EtcdUnknown, v.WorkloadUnknown = true, true
+			v.EtcdUnknown = true
+			v.WorkloadUnknown = true
 		}
 	}
 	mayStop := func(s Server) bool { return s.Machine == Deleting || s.Record.restarting() }
 	if w.Endpoint.VirtualIP && slices.ContainsFunc(w.Servers[:], mayStop) {
-		v.Endpoint.VirtualIP, v.Endpoint.Shared = true, w.Endpoint.Shared
+		v.Endpoint.VirtualIP = true
+		v.Endpoint.Shared = w.Endpoint.Shared
 	}
 }
 
@@ -126,26 +128,31 @@ const (
 
 // endpointBreach checks I37 in the World before an action.
 func (w *World) endpointBreach(verb Verb, on int) string {
-	if w.Endpoint == (Endpoint{}) || on < 0 || w.WholeDeleted || w.Operation.deletesServers() {
+	deletesAllServers := w.WholeDeleted || w.Operation.deletesServers()
+	if w.Endpoint == (Endpoint{}) || on < 0 || deletesAllServers {
 		return ""
 	}
 	s := w.Servers[on]
-	if !w.kubeletHealthy(s) || s.Node != Ready || s.Removal != NotRequested {
+	if !w.nodeHealthy(s) || s.Removal != NotRequested {
 		return ""
 	}
 	after := *w
 	after.Servers[on] = Server{}
 	hasAddress := s.HoldsAddress || w.Endpoint.Shared
 	hasHeir := slices.ContainsFunc(after.Servers[:], func(other Server) bool {
-		return other.Machine == Staying && other.Node == Ready && w.kubeletHealthy(other)
+		return other.Machine == Staying && w.nodeHealthy(other)
 	})
-	// The failed replacement of a deleted server may have the only host for the next replacement (docs/safety.md).
 	machines, staying := w.machines()
-	isLastBackend := w.Endpoint.DropsDeleted && machines == staying && !w.endpointDown() && after.endpointDown()
+	// While another Machine is being deleted, even the last backend may be deleted: it can be a failed replacement that
+	// holds the only host for the next replacement (docs/safety.md).
+	mustKeepBackend := w.Endpoint.DropsDeleted && machines == staying
+	isLastBackend := mustKeepBackend && !w.endpointDown() && after.endpointDown()
+	removesMember := verb == RequestRemoval || verb == RemoveMember
+	restartsWithoutMove := verb == RestartServer && hasHeir
 	switch {
 	case verb == Delete && isLastBackend:
 		return endpointTaken
-	case hasAddress && (verb == RequestRemoval || verb == RemoveMember || (verb == RestartServer && hasHeir)):
+	case hasAddress && (removesMember || restartsWithoutMove):
 		return endpointTaken
 	case verb == ReleasePreDrain && w.endpointDown():
 		return blindDrain

@@ -10,8 +10,7 @@ func (r Assumptions) faultSteps(out []Step, w *World, n int8) []Step {
 	if r.FailuresDuringRemoval || !w.removalWindow(n) {
 		out = hostFaults(out, w, n)
 	}
-	hasNode := s.Machine != NoMachine && s.Node != NoNode && !s.nodeRefPending() && !s.nodeTerminating()
-	if w.FaultsLeft.allows(NodeDelete) && hasNode && (r.FailuresDuringRemoval || (!w.removalWindow(n) && !w.joinerReleased(n))) {
+	if w.FaultsLeft.allows(NodeDelete) && s.hasDeletableNode() && r.mayLoseNode(w, n) {
 		out = add(out, NodeDeleted, n)
 	}
 	if w.FaultsLeft.allows(MachinePause) && s.Machine != NoMachine && !s.Paused {
@@ -26,7 +25,7 @@ func (r Assumptions) faultSteps(out []Step, w *World, n int8) []Step {
 	if w.FaultsLeft.allows(EarlyStart) && host == Unprovisioned {
 		out = add(out, HostStartsEarly, n)
 	}
-	if w.FaultsLeft.allows(HookLoss) && (s.PreDrainHook || s.PreTerminateHook) {
+	if w.FaultsLeft.allows(HookLoss) && s.hasHook() {
 		out = add(out, HooksRemoved, n)
 	}
 	if w.FaultsLeft.allows(UserDelete) && s.Machine == Staying {
@@ -35,23 +34,36 @@ func (r Assumptions) faultSteps(out []Step, w *World, n int8) []Step {
 	return out
 }
 
+// hasDeletableNode reports whether the Machine refers to a Node that exists, and is not deleted yet.
+func (s *Server) hasDeletableNode() bool {
+	hasNode := s.Machine != NoMachine && s.Node != NoNode
+	return hasNode && !s.nodeRefPending() && !s.nodeTerminating()
+}
+
+// mayLoseNode reports whether the Assumptions let a user delete the Node of a server now.
+func (r Assumptions) mayLoseNode(w *World, n int8) bool {
+	return r.FailuresDuringRemoval || (!w.removalWindow(n) && !w.joinerReleased(n))
+}
+
 // hostFaults appends the faults that may stop a voter.
 func hostFaults(out []Step, w *World, n int8) []Step {
 	s := w.Servers[n]
 	host := s.Host
-	if w.FaultsLeft.allows(HostFailure) && (host == Up || host == Unresponsive) {
+	if w.FaultsLeft.allows(HostFailure) && s.hostMayRun() {
 		out = add(out, HostFails, n)
 	}
 	if w.FaultsLeft.allows(HostOutage) && host == Up {
 		out = add(out, HostStalls, n)
 	}
-	if w.FaultsLeft.allows(KubeletFailure) && host == Up && s.Node != NoNode && !s.KubeletFailed {
+	kubeletRuns := host == Up && s.Node != NoNode && !s.KubeletFailed
+	if w.FaultsLeft.allows(KubeletFailure) && kubeletRuns {
 		out = add(out, KubeletFails, n)
 	}
 	if w.FaultsLeft.allows(KubeletRestart) && s.Node == Ready && w.kubeletHealthy(s) {
 		out = add(out, KubeletRestarts, n)
 	}
-	if w.FaultsLeft.allows(InfrastructureLoss) && host != Deleted && host != Unprovisioned && s.Machine != NoMachine {
+	hasInfrastructure := host != Deleted && host != Unprovisioned && s.Machine != NoMachine
+	if w.FaultsLeft.allows(InfrastructureLoss) && hasInfrastructure {
 		out = add(out, InfrastructureDisappears, n)
 	}
 	if w.FaultsLeft.allows(EtcdFailure) && s.healthyVoter() {
@@ -60,7 +72,8 @@ func hostFaults(out []Step, w *World, n int8) []Step {
 	if w.FaultsLeft.allows(EtcdReset) && s.healthyVoter() && s.Machine == Staying && !w.Operation.active() {
 		out = add(out, EtcdResets, n)
 	}
-	if w.FaultsLeft.allows(RestoreFailure) && s.Restored && !s.Joined && host == Up {
+	restoresData := s.Restored && !s.Joined && host == Up
+	if w.FaultsLeft.allows(RestoreFailure) && restoresData {
 		out = add(out, RestoreFails, n)
 	}
 	return out
@@ -72,8 +85,11 @@ func hostFaults(out []Step, w *World, n int8) []Step {
 func (w *World) removalWindow(n int8) bool {
 	for i := range w.Servers {
 		s := &w.Servers[i]
-		joining := s.Listed() && s.Member != Voter && s.stopsSoon()
-		if int8(i) != n && (s.Host == Up || s.Host == Unresponsive) && (joining || (s.Listed() && s.removalRequested())) {
+		if int8(i) == n || !s.Listed() || !s.hostMayRun() {
+			continue
+		}
+		joinsWhileReleased := s.Member != Voter && s.stopsSoon()
+		if joinsWhileReleased || s.removalRequested() {
 			return true
 		}
 	}
@@ -95,10 +111,10 @@ func (w *World) joinerReleased(n int8) bool {
 
 // canStillJoin reports whether a server without a member may still join etcd.
 func (s *Server) canStillJoin() bool {
-	if s.Joined || s.JoinTimedOut || s.PodsStopped || (s.NodeRef && !s.Forgotten) {
+	if s.joinIsOver() || (s.NodeRef && !s.Forgotten) {
 		return false
 	}
-	return s.Host == Unprovisioned || s.Host == Up || s.Host == Unresponsive
+	return s.Host == Unprovisioned || s.hostMayRun()
 }
 
 func (w *World) applyFault(st Step) { //nolint:funlen // a table

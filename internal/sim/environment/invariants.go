@@ -18,13 +18,14 @@ func (w *World) removalBreach(on int, abrupt bool) string {
 	if w.runsPods(s) {
 		return "I1: the member of a healthy server is removed before the drain"
 	}
-	if s.Machine == Staying && (s.Host == Up || s.Host == Unresponsive) {
+	if s.Machine == Staying && s.hostMayRun() {
 		return "I1: the member of a server is removed that may come back and was not deleted"
 	}
 	if s.Leader && w.response(s) == Responds {
 		return "I5: the leader is removed without a move of the leadership"
 	}
-	if s.ForeignHook && s.Removal == NotRequested && w.kubeletHealthy(s) && !s.stopsSoon() && !s.UnreachableLong {
+	stopsAnyway := s.Removal != NotRequested || s.stopsSoon() || s.UnreachableLong
+	if s.ForeignHook && !stopsAnyway && w.kubeletHealthy(s) {
 		return "I13: a foreign hook is ignored"
 	}
 	if breach := w.replacementBreach(on); breach != "" {
@@ -32,7 +33,8 @@ func (w *World) removalBreach(on int, abrupt bool) string {
 	}
 	for i := range w.Servers {
 		other := &w.Servers[i]
-		if i != on && other.Listed() && other.Removal != NotRequested && other.Host == Up && w.kubeletHealthy(s) {
+		isBeingRemoved := other.Listed() && other.Removal != NotRequested && other.Host == Up
+		if i != on && isBeingRemoved && w.kubeletHealthy(s) {
 			return "I4: two members are being removed at once"
 		}
 	}
@@ -52,14 +54,17 @@ func (w *World) removalBreach(on int, abrupt bool) string {
 // a Node that a user has deleted end without a drain.
 func (w *World) runsPods(s Server) bool {
 	drained := s.Phase >= WaitingForPreTerminate && !s.DrainSkipped
-	return w.kubeletHealthy(s) && (s.Node == Ready || s.Node == NotReady) && s.Machine != NoMachine && !s.nodeTerminating() && !drained
+	hasNode := s.nodeReports() && s.Machine != NoMachine && !s.nodeTerminating()
+	return w.kubeletHealthy(s) && hasNode && !drained
 }
 
 // leaveBreach checks I4: no server begins to leave while another healthy server
 // is drained or past the drain.
 func (w *World) leaveBreach(on int) string {
 	for i, other := range &w.Servers {
-		if i == on || other.Machine != Deleting || other.Paused || other.Host != Up || !other.NodeRef || !other.Listed() {
+		leaves := other.Machine == Deleting && !other.Paused
+		isRunningMember := other.Host == Up && other.NodeRef && other.Listed()
+		if i == on || !leaves || !isRunningMember {
 			continue
 		}
 		if other.pastPreDrain() && !other.PreDrainHook && w.kubeletHealthy(other) {
@@ -84,7 +89,8 @@ const (
 func (w *World) replacementBreach(on int) string {
 	all, _ := w.machines()
 	s := w.Servers[on]
-	if !w.kubeletHealthy(s) || !s.NodeRef || s.stopsSoon() || s.Removal != NotRequested {
+	stopsAnyway := s.stopsSoon() || s.Removal != NotRequested
+	if !w.kubeletHealthy(s) || !s.NodeRef || stopsAnyway {
 		return ""
 	}
 	if !w.looksHealthy(s) {
@@ -96,10 +102,14 @@ func (w *World) replacementBreach(on int) string {
 	}
 	schedules := s.ComponentFailed || s.Node != Ready
 	for i, other := range &w.Servers {
-		if i != on && other.remains() && other.NodeRef && (!other.Inherited || other.Machine == Deleting) && w.looksHealthy(other) {
+		if i == on || !other.NodeRef {
+			continue
+		}
+		staysOnInheritedNode := other.Inherited && other.Machine != Deleting
+		if other.remains() && !staysOnInheritedNode && w.looksHealthy(other) {
 			enough--
 		}
-		schedules = schedules || (i != on && other.NodeRef && !other.ComponentFailed)
+		schedules = schedules || !other.ComponentFailed
 	}
 	if (enough > 0 && all <= int(w.Replicas+w.Surge)) || !schedules {
 		return earlyLeave
@@ -107,9 +117,10 @@ func (w *World) replacementBreach(on int) string {
 	return ""
 }
 
-// remains reports whether a server stays, or waits for its turn to leave.
+// remains reports whether a server stays, or is deleted and still waits at both of Drover's hooks.
 func (s *Server) remains() bool {
-	return s.Machine == Staying || (s.Machine == Deleting && s.PreDrainHook && s.PreTerminateHook && s.Host != Deleted)
+	waitsToLeave := s.Machine == Deleting && s.hasBothHooks() && s.Host != Deleted
+	return s.Machine == Staying || waitsToLeave
 }
 
 // downgrade is the breach of I25.
@@ -118,12 +129,16 @@ const downgrade = "I25: a server is created or replaced with a lower minor versi
 // orderBreach checks I16: no healthy server is replaced before a failed server.
 func (w *World) orderBreach(on int) string {
 	s := w.Servers[on]
-	if w.WholeDeleted || !w.kubeletHealthy(s) || !w.looksHealthy(s) || s.stopsSoon() || s.ComponentFailed || s.Node != Ready {
+	showsProblem := s.stopsSoon() || s.ComponentFailed || s.Node != Ready
+	if w.WholeDeleted || !w.knownHealthy(s) || showsProblem {
 		return "" // the server is not healthy, or not known to be healthy
 	}
 	for i := range w.Servers {
 		s := &w.Servers[i]
-		if i != on && s.Machine == Staying && s.Member == Voter && s.needsRepair() && s.Node != Ready {
+		if i == on || s.Machine != Staying {
+			continue
+		}
+		if s.Member == Voter && s.needsRepair() && s.Node != Ready {
 			return wrongOrder
 		}
 	}
@@ -133,7 +148,7 @@ func (w *World) orderBreach(on int) string {
 // drainBreach checks the release of a pre-drain hook.
 func (w *World) drainBreach(on int) string {
 	s := w.Servers[on]
-	if w.kubeletHealthy(s) && s.Node == Ready && s.Excluded != Settled {
+	if w.nodeHealthy(s) && s.Excluded != Settled {
 		return earlyDrain
 	}
 	if breach := w.replacementBreach(on); breach != "" {
@@ -146,7 +161,8 @@ func (w *World) drainBreach(on int) string {
 func (w *World) joinBreach() string {
 	for i := range w.Servers {
 		s := &w.Servers[i]
-		if s.Machine == Staying && s.Member != Voter && !s.NodeRef && (s.Host == Unprovisioned || s.Host == Up) {
+		isNew := s.Machine == Staying && s.Member != Voter && !s.NodeRef
+		if isNew && (s.Host == Unprovisioned || s.Host == Up) {
 			return "I15: two servers join at once"
 		}
 	}
@@ -166,7 +182,9 @@ func lossBreach(after *World, fault bool) string {
 // be lost. If Drover's hooks get lost, I2 does not hold: the host may be
 // deleted before Drover can react.
 func (r Assumptions) StepBreach(st Step, before, after *World) string {
-	if (st.Kind == StaticPodsStop || st.Kind == RKE2RemovesMember) && !before.WholeDeleted && !before.Operation.replacesData() && !r.HooksGetLost {
+	removesMember := st.Kind == StaticPodsStop || st.Kind == RKE2RemovesMember
+	needsQuorum := !before.WholeDeleted && !before.Operation.replacesData()
+	if removesMember && needsQuorum && !r.HooksGetLost {
 		s := before.Servers[st.Server]
 		byUs := s.Removal != NotRequested && !s.nodeTerminating()
 		if byUs && before.Quorum() && !after.Quorum() {
@@ -179,7 +197,7 @@ func (r Assumptions) StepBreach(st Step, before, after *World) string {
 // AwaitsOperator reports whether an operator has to act, although every server
 // is healthy. Without access to etcd, Drover does not replace a single server,
 // and does not scale down from two servers to one.
-// The mode Require replaces no server with an obstacle.
+// The mode Require replaces no server, not even one that needs a replacement.
 func (w *World) AwaitsOperator() bool {
 	if w.awaitsReplacement() {
 		return true
@@ -188,7 +206,10 @@ func (w *World) AwaitsOperator() bool {
 		return false
 	}
 	for _, s := range &w.Servers {
-		if s.Exists() && (s.Machine == NoMachine || s.Node != Ready || !w.kubeletHealthy(s)) {
+		if !s.Exists() {
+			continue
+		}
+		if s.Machine == NoMachine || !w.nodeHealthy(s) {
 			return false
 		}
 	}
@@ -207,7 +228,8 @@ func (w *World) AtGoal() bool {
 		if !s.Exists() {
 			continue
 		}
-		if s.Machine != Staying || s.Outdated || s.ComponentFailed || !s.PreDrainHook || !s.PreTerminateHook || s.Node != Ready || !w.kubeletHealthy(s) {
+		isUpToDate := s.Machine == Staying && !s.Outdated && s.hasBothHooks()
+		if !isUpToDate || !w.fullyHealthy(s) {
 			return false
 		}
 		if s.Record != NoRecord || s.Excluded != Included || s.Inherited {
@@ -215,8 +237,12 @@ func (w *World) AtGoal() bool {
 		}
 		n++
 	}
-	return n == int(w.Replicas) && (w.External || w.Leader() >= 0) && !w.Operation.active() && !w.Placeholder && !w.VersionLowered && !w.Schedule.SlotTaken &&
-		w.Rotation.Subject == NoSubject && w.PreviousNode == NoPreviousNode
+	requestPending := w.Operation.active() || w.Rotation.Subject != NoSubject || w.VersionLowered
+	cleanupPending := w.Placeholder || w.Schedule.SlotTaken || w.PreviousNode != NoPreviousNode
+	if n != int(w.Replicas) || requestPending || cleanupPending {
+		return false
+	}
+	return w.External || w.Leader() >= 0
 }
 
 // DecisionBreach checks the invariants that concern a decision alone: I6 and
@@ -232,7 +258,9 @@ func DecisionBreach(d *model.Decision, v *View) string {
 			}
 		}
 	}
-	if v.EtcdUnknown && !v.External && v.Initialized && !v.WholeDeleted && !v.Operation.deletesServers() && needsMembers(d.Action) {
+	membersUnknown := v.EtcdUnknown && !v.External
+	needsQuorum := v.Initialized && !v.WholeDeleted && !v.Operation.deletesServers()
+	if membersUnknown && needsQuorum && needsMembers(d.Action) {
 		return "I6: etcd's members are unknown, but Drover would " + d.Action.Describe()
 	}
 	return ""
@@ -256,7 +284,7 @@ func needsMembers(a model.Action) bool {
 func (r Assumptions) CanRecover(w *World) bool {
 	for i := range w.Servers {
 		s := &w.Servers[i]
-		if r.NoHealthCheck && s.Machine == Staying && s.needsRepair() && s.Host != Deleted && !s.Defect.harms() {
+		if r.NoHealthCheck && s.awaitsRemediation() {
 			return false
 		}
 	}
@@ -269,4 +297,11 @@ func (r Assumptions) CanRecover(w *World) bool {
 		back.Servers[i].Task = NoTask
 	}
 	return w.operationRecovers() || back.keepsQuorum() || w.WholeDeleted || !w.Initialized
+}
+
+// awaitsRemediation reports whether a server has failed, and Drover replaces it only on request: its host exists, and
+// no bad change is the cause.
+func (s *Server) awaitsRemediation() bool {
+	hasFailed := s.Machine == Staying && s.needsRepair()
+	return hasFailed && s.Host != Deleted && !s.Defect.harms()
 }

@@ -43,16 +43,17 @@ const (
 	wordBytes = 8
 )
 
-// layout has a slot for each field of a struct, in the order of fieldsOf.
+// layout has a bitField for each field of a struct, in the order of fieldsOf.
 type layout struct {
 	bitFields []bitField
-	// packed are the indices of the slots that have bits, and bits is the end of the last one.
+	// packed are the indices of the bit fields that are in use, and bits is the end of the last one.
 	packed []int
 	bits   int
 	of     reflect.Type
 }
 
-// slot is the place of a field in the words. A field with the zero slot is not packed, and must be zero.
+// bitField is where a field of the struct is stored in the packed words, and most is its largest value. A field with the
+// zero bitField is not packed, and must be zero.
 type bitField struct {
 	word        uint16
 	shift, most uint8
@@ -66,7 +67,7 @@ func fieldsOf[T World | View | Server | VisibleServer](v *T) []byte {
 	return unsafe.Slice((*byte)(unsafe.Pointer(v)), unsafe.Sizeof(*v))
 }
 
-// add gives slots to all fields of the value at an offset. It panics for a type without a row in widths.
+// add assigns bit fields to all fields of the value at an offset. It panics for a type without a row in widths.
 func (l *layout) add(t reflect.Type, offset int) {
 	switch t.Kind() {
 	case reflect.Struct:
@@ -107,11 +108,11 @@ func (l *layout) pack(out []uint64, fields []byte) []uint64 {
 		first := min(next, len(fields)-wordBytes)
 		for rest := binary.LittleEndian.Uint64(fields[first:]); rest != 0; rest &= rest - 1 {
 			i := first + bits.TrailingZeros64(rest)/8
-			s := l.bitFields[i]
-			if fields[i] > s.most {
-				panic(fmt.Sprintf("%s is %d, and has room for %d", nameAt(l.of, i), fields[i], s.most))
+			f := l.bitFields[i]
+			if fields[i] > f.most {
+				panic(fmt.Sprintf("%s is %d, and has room for %d", nameAt(l.of, i), fields[i], f.most))
 			}
-			words[s.word] |= uint64(fields[i]) << (s.shift % wordBits)
+			words[f.word] |= uint64(fields[i]) << (f.shift % wordBits)
 		}
 	}
 	return out
@@ -123,8 +124,8 @@ func (l *layout) unpack(fields []byte, words []uint64) {
 	}
 }
 
-func (s bitField) read(words []uint64) uint8 {
-	return uint8(words[s.word]>>(s.shift%wordBits)) & s.most
+func (f bitField) read(words []uint64) uint8 {
+	return uint8(words[f.word]>>(f.shift%wordBits)) & f.most
 }
 
 // greater compares the fields of two servers, the last field first.

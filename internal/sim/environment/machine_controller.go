@@ -83,7 +83,8 @@ func (s *Server) skipsVolumes() bool {
 // canFindNode reports whether the Machine controller may find the Node while
 // the deletion runs, and therefore returns to the pre-drain hook. An inherited Node is found before.
 func (w *World) canFindNode(s Server) bool {
-	if (s.Phase != NotBegun && !s.held()) || !s.PreDrainHook || s.Inherited {
+	mayBeginAgain := s.Phase == NotBegun || s.held()
+	if !mayBeginAgain || !s.PreDrainHook || s.Inherited {
 		return false
 	}
 	known := s
@@ -94,7 +95,8 @@ func (w *World) canFindNode(s Server) bool {
 // nodeRefPending reports whether the Machine controller has found the Node and
 // has not set status.nodeRef yet.
 func (s *Server) nodeRefPending() bool {
-	return (s.Machine == Deleting && s.Node != NoNode && !s.NodeRef) || s.lacksProviderID()
+	foundInDeletion := s.Machine == Deleting && s.Node != NoNode && !s.NodeRef
+	return foundInDeletion || s.lacksProviderID()
 }
 
 // lacksProviderID reports whether the Node of a staying server has registered, and waits for a controller to set
@@ -117,8 +119,11 @@ func providerIDSteps(out []Step, w *World, n int8) []Step {
 // deletesNode reports whether the Machine controller deletes the Node now. The
 // Node disappears before its Machine.
 func (w *World) deletesNode(s Server) bool {
-	return s.Machine == Deleting && s.Phase == DeletingNode && s.Node != NoNode && w.drains(s)
+	return s.inLastPhase() && s.Node != NoNode && w.drains(s)
 }
+
+// inLastPhase reports whether the host is deleted, and only the Node and the Machine are left to delete.
+func (s *Server) inLastPhase() bool { return s.Machine == Deleting && s.Phase == DeletingNode }
 
 // drains reports whether the Machine controller drains and finally deletes the
 // Machine's Node. The Machine controller does so only if status.nodeRef is set,
@@ -126,7 +131,8 @@ func (w *World) deletesNode(s Server) bool {
 // deleted.
 func (w *World) drains(s Server) bool {
 	_, staying := w.machines()
-	return (s.NodeRef || s.Inherited) && !w.WholeDeleted && staying > 0
+	knowsNode := s.NodeRef || s.Inherited
+	return knowsNode && !w.WholeDeleted && staying > 0
 }
 
 func (w *World) applyMachine(st Step, s *Server) {

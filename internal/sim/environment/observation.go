@@ -60,7 +60,8 @@ func (v *View) Observation(n *Names) model.Observation { return (&Buffer{}).Obse
 // call.
 func (e *Buffer) Observation(v *View, n *Names) model.Observation {
 	s := model.Observation{Now: Now, ControlPlane: v.controlPlane(), Cluster: v.cluster()}
-	e.machines, e.members = e.machines[:0], e.members[:0]
+	e.machines = e.machines[:0]
+	e.members = e.members[:0]
 	order := v.indices(make([]int, 0, MaxServers))
 	for _, i := range inOrder(order, &n.Age) {
 		if v.Servers[i].Machine != NoMachine {
@@ -68,8 +69,11 @@ func (e *Buffer) Observation(v *View, n *Names) model.Observation {
 			v.machine(&e.machines[len(e.machines)-1], i, n, e.namesOf(n.Machine[i]).node)
 		}
 	}
-	s.Machines, s.Operation, s.RolloutSnapshot = e.machines, v.operation(), v.RolloutSnapshot.observation()
-	if s.Rotation = v.rotation(n); s.Rotation != nil {
+	s.Machines = e.machines
+	s.Operation = v.operation()
+	s.RolloutSnapshot = v.RolloutSnapshot.observation()
+	s.Rotation = v.rotation(n)
+	if s.Rotation != nil {
 		s.Rotation.FollowsWindows = v.Schedule.RotationFollows
 	}
 	if !v.WorkloadUnknown {
@@ -197,10 +201,14 @@ func (v *View) machine(m *model.Machine, i int, n *Names, node string) {
 	m.Restored = s.Restored
 	m.InfrastructureReady = s.Provisioned
 	m.InfrastructureGone = model.Known(s.Host == Deleted, Now)
-	if m.SeenFor, m.Paused = longAgo, s.Paused; !s.JoinTimedOut && !s.NodeRef {
-		m.Created, m.SeenFor = Now.Add(-momentAgo), model.FailureAfter // before, the planner only waits
+	m.SeenFor = longAgo
+	m.Paused = s.Paused
+	if !s.JoinTimedOut && !s.NodeRef {
+		m.Created = Now.Add(-momentAgo)
+		m.SeenFor = model.FailureAfter // before, the planner only waits
 	}
-	if s.UnreachableLong && !v.WorkloadUnknown && (v.External || !v.EtcdUnknown) {
+	membersKnown := v.External || !v.EtcdUnknown
+	if s.UnreachableLong && !v.WorkloadUnknown && membersKnown {
 		m.UnreachableFor = longAgo
 	}
 	m.MemberForgotten = s.Forgotten && !v.WorkloadUnknown && !v.EtcdUnknown
@@ -209,11 +217,14 @@ func (v *View) machine(m *model.Machine, i int, n *Names, node string) {
 		m.OutdatedParts = versionPart
 	}
 	m.Irreversible = v.isIrreversible(s)
-	m.Superseded, m.DrainSkipped, m.RestartDue = s.Superseded, s.DrainSkipped, s.RestartDue
+	m.Superseded = s.Superseded
+	m.DrainSkipped = s.DrainSkipped
+	m.RestartDue = s.RestartDue
 	if s.ComponentFailed && s.NodeRef && !v.WorkloadUnknown {
 		m.Components = failedScheduler
 	}
-	if s.ComponentFailed || s.Superseded || (v.Rotation.Started && s.Node == Unknown && s.Response == Responds) {
+	kubeletFailsInRotation := v.Rotation.Started && s.Node == Unknown && s.Response == Responds
+	if s.ComponentFailed || s.Superseded || kubeletFailsInRotation {
 		m.UnhealthyFor = longAgo
 	}
 	if s.Marked {
@@ -226,7 +237,8 @@ func (v *View) machine(m *model.Machine, i int, n *Names, node string) {
 		m.Addresses = address
 	}
 	if s.Machine == Deleting {
-		m.Deleting, m.Phase = true, phases[s.Phase]
+		m.Deleting = true
+		m.Phase = phases[s.Phase]
 		m.DeletingSince = Now.Add(-longAgo + time.Duration(n.Age[i])*time.Second)
 		m.PhaseSince = m.DeletingSince
 	}
@@ -278,7 +290,8 @@ func (v *View) member(i int, n *Names, name string) model.Member {
 	m.HostDeletionPending = s.hostDeletionPending()
 	m.HostDeletionPending = m.HostDeletionPending && s.matched()
 	// The remains of a deleted Machine's Node are no Node.
-	if m.NodeReady = model.ConditionFalse; s.Node != Unknown || s.Machine != NoMachine {
+	m.NodeReady = model.ConditionFalse
+	if s.Node != Unknown || s.Machine != NoMachine {
 		m.NodeReady = readiness[s.Node]
 	}
 	switch {

@@ -32,8 +32,10 @@ func ObservedStateOf(s *model.Observation, before *ObservedState) (*ObservedStat
 		Initialized: s.ControlPlane.Initialized, WholeDeleted: s.ControlPlane.Deleting || s.Cluster.Deleting,
 		External: s.ControlPlane.Datastore == model.External, Paused: s.Cluster.Paused, EtcdUnknown: !s.Etcd.Members.Known, Placeholder: s.Etcd.Placeholder != 0,
 	}}
-	out.View.Operation, out.View.InPlace = operationOf(s.Operation), ModeOf(s.ControlPlane.InPlace)
-	out.View.RolloutSnapshot, out.View.Rotation = snapshotStateOf(s.RolloutSnapshot), rotationOf(s.Rotation)
+	out.View.Operation = operationOf(s.Operation)
+	out.View.InPlace = ModeOf(s.ControlPlane.InPlace)
+	out.View.RolloutSnapshot = snapshotStateOf(s.RolloutSnapshot)
+	out.View.Rotation = rotationOf(s.Rotation)
 	for i := range s.Machines {
 		m := &s.Machines[i]
 		at, err := out.index(m.Name, before)
@@ -95,7 +97,7 @@ func anyNodeKnown(s *model.Observation) bool {
 }
 
 // nameOf returns the name of the member's server: that of its Machine, or the
-// former one if the Machine is gone.
+// previous one if the Machine is gone.
 func (o *ObservedState) nameOf(m *model.Member, before *ObservedState) string {
 	if m.Machine != "" {
 		return m.Machine
@@ -108,7 +110,7 @@ func (o *ObservedState) nameOf(m *model.Member, before *ObservedState) string {
 	return fmt.Sprintf("member %x", m.ID)
 }
 
-// index returns the index of a server: the current one, the former one, or a
+// index returns the index of a server: the current one, the previous one, or a
 // free one.
 func (o *ObservedState) index(name string, before *ObservedState) (int, error) {
 	names, previous := &o.Names.Machine, &[MaxServers]string{}
@@ -155,7 +157,8 @@ func (o *ObservedState) machine(s *model.Observation, m *model.Machine) VisibleS
 	out.Called = s.Rotation != nil && s.Rotation.Attempt.Machine == m.Name
 	o.addChange(&out, m)
 	_, listed := s.MemberOf(m.Name)
-	out.JoinTimedOut = m.InfrastructureReady && m.NodeName == "" && !listed && m.SeenFor >= model.JoinTime
+	hasJoined := m.NodeName != "" || listed
+	out.JoinTimedOut = m.InfrastructureReady && !hasJoined && m.SeenFor >= model.JoinTime
 	switch {
 	case m.NodeName == "":
 	case !m.Node.Known:
@@ -253,7 +256,8 @@ func (s VisibleServer) Candidates() []Server {
 	if well.Host != Deleted && (well.Provisioned || well.Listed()) {
 		well.Host = Up
 	}
-	if well.Host != Up || well.Node == Ready || (well.Node == NoNode && !well.NodeRef) {
+	neverRegistered := well.Node == NoNode && !well.NodeRef
+	if well.Host != Up || well.Node == Ready || neverRegistered {
 		return []Server{well}
 	}
 	stopped := well

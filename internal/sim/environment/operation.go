@@ -2,7 +2,7 @@ package environment
 
 import "github.com/drover-project/drover/internal/model"
 
-// OperationKind is the kind of the operation in the slot.
+// OperationKind is the kind of the current operation.
 type OperationKind uint8
 
 // The kinds of operations.
@@ -25,7 +25,7 @@ const (
 	Started
 )
 
-// Operation is the one slot for what a user has requested. The zero value is the empty slot.
+// Operation is the current operation: what a user has requested. There is at most one, and the zero value is none.
 type Operation struct {
 	Kind  OperationKind
 	Stage Stage
@@ -36,7 +36,7 @@ type Operation struct {
 	LossAccepted bool
 	// StorageAway is true while the bucket with the restored data is unreachable.
 	StorageAway bool
-	// PreviousNodes is true while the restored data contain Nodes of former servers.
+	// PreviousNodes is true while the restored data contain Nodes of previous servers.
 	PreviousNodes bool
 	// FromMember is true for a restore of the data of a surviving member.
 	FromMember bool
@@ -57,7 +57,7 @@ type behavior struct {
 	// replacesData is true if the operation deletes all servers without the usual order,
 	// and brings data of its own.
 	replacesData bool
-	// steps appends the possible steps of the kind, also while the slot is empty. apply
+	// steps appends the possible steps of the kind, also without a current operation. apply
 	// carries out a step, and ignores those of other kinds.
 	steps func(out []Step, w World) []Step
 	apply func(w World, k Kind) World
@@ -69,8 +69,8 @@ type behavior struct {
 	recovers func(w World) bool
 	// look adds to a View what Drover sees only during the operation.
 	look func(w World, v View) View
-	// observation returns the slot for the planner. sighting is the reverse, and returns
-	// the empty slot for another kind.
+	// observation returns the current operation for the planner. fromObservation is the reverse,
+	// and returns the zero Operation for another kind.
 	observation     func(v View) model.Operation
 	fromObservation func(o model.Operation) Operation
 }
@@ -82,7 +82,7 @@ var behaviors = [numOperations]behavior{
 	},
 }
 
-// active reports whether the slot contains an operation.
+// active reports whether there is a current operation.
 func (o Operation) active() bool { return o.Kind != NoOperation }
 
 // replacesData reports whether the data of the current servers are no longer needed.
@@ -91,9 +91,11 @@ func (o Operation) replacesData() bool { return behaviors[o.Kind].replacesData }
 // deletesServers reports whether servers are deleted without the usual order.
 func (o Operation) deletesServers() bool { return o.Stage == Started && o.replacesData() }
 
-// recorded returns the part of the slot that the management cluster shows.
+// recorded returns the part of the operation that the management cluster shows.
 func (o Operation) recorded() Operation {
-	o.StorageAway, o.PreviousNodes, o.CopyGone = false, false, false
+	o.StorageAway = false
+	o.PreviousNodes = false
+	o.CopyGone = false
 	return o
 }
 
@@ -146,7 +148,7 @@ func (w *World) lookAtOperation(v *View) {
 	}
 }
 
-// operation returns the slot for the planner.
+// operation returns the current operation for the planner.
 func (v *View) operation() model.Operation {
 	if !v.Operation.active() {
 		return model.Operation{}
@@ -154,7 +156,7 @@ func (v *View) operation() model.Operation {
 	return behaviors[v.Operation.Kind].observation(*v)
 }
 
-// operationOf returns what an Observation shows of the slot.
+// operationOf returns what an Observation shows of the current operation.
 func operationOf(o model.Operation) Operation {
 	for i := NoOperation + 1; i < numOperations; i++ {
 		if seen := behaviors[i].fromObservation(o); seen.active() {

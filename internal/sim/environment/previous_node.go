@@ -39,11 +39,15 @@ func (r Assumptions) inheritanceSteps(out []Step, w *World, n int8) []Step {
 	if !w.Initialized || w.WholeDeleted || w.Operation.active() {
 		return out
 	}
-	if (w.PreviousNode != NoPreviousNode || r.Observed) && s.mayRegister() && s.Host == Up && !s.Inherited {
+	nodeMayRemain := w.PreviousNode != NoPreviousNode || r.Observed
+	mayInherit := s.Host == Up && !s.Inherited && s.mayRegister()
+	if nodeMayRemain && mayInherit {
 		out = add(out, NodeInherited, n)
 	}
-	isLastStep := s.Machine == Deleting && s.Phase == DeletingNode && s.Provisioned && !s.Paused && !w.Paused
-	if w.FaultsLeft.allows(NodeLeftBehind) && isLastStep && !s.Listed() && !w.Inaccessible && !r.Observed {
+	isPaused := s.Paused || w.Paused
+	isLastStep := s.inLastPhase() && s.Provisioned && !isPaused
+	mayLeaveNode := w.FaultsLeft.allows(NodeLeftBehind) && !w.Inaccessible && !r.Observed
+	if mayLeaveNode && isLastStep && !s.Listed() {
 		out = add(out, NodeOutlivesMachine, n)
 	}
 	return out
@@ -51,7 +55,10 @@ func (r Assumptions) inheritanceSteps(out []Step, w *World, n int8) []Step {
 
 // mayRegister reports whether a Machine has no Node yet, and has a host or may get one.
 func (s *Server) mayRegister() bool {
-	return s.Machine != NoMachine && !s.NodeRef && (s.Node == NoNode || s.nodeRefPending()) && s.Host != Deleted
+	if s.Machine == NoMachine || s.NodeRef || s.Host == Deleted {
+		return false
+	}
+	return s.Node == NoNode || s.nodeRefPending()
 }
 
 func (w *World) applyInheritance(st Step) {
@@ -92,14 +99,15 @@ func (w *World) awaitsKubelet() bool {
 
 // inheritanceBreach checks I40 in the World before an action.
 func (w *World) inheritanceBreach(c Choice, on int) string {
-	if c.Verb == Create && !c.Restored && w.PreviousNode != NoPreviousNode && w.Quorum() && !w.awaitsKubelet() {
+	risksInheritance := c.Verb == Create && !c.Restored && w.PreviousNode != NoPreviousNode
+	if risksInheritance && w.Quorum() && !w.awaitsKubelet() {
 		return "I40: a server is created while the Node of a removed server exists"
 	}
 	if c.Verb != Delete || c.All || w.Operation.deletesServers() {
 		return ""
 	}
 	s := w.Servers[on]
-	isHealthy := w.kubeletHealthy(s) && s.Node == Ready && !s.ComponentFailed && !s.Marked && !s.Inherited
+	isHealthy := w.fullyHealthy(s) && !s.Marked && !s.Inherited
 	if isHealthy && slices.ContainsFunc(w.Servers[:], func(other Server) bool { return other.Machine == Staying && other.Inherited }) {
 		return "I40: a healthy server is deleted while another server has an inherited Node"
 	}

@@ -25,7 +25,8 @@ func (r Assumptions) Reduce(w *World) {
 		if w.WholeDeleted {
 			s.forgetAllButMachine()
 		}
-		if s.Machine == Staying && !s.Marked && !s.Superseded && !w.Rotation.Started {
+		replacementRequested := s.Marked || s.Superseded
+		if s.Machine == Staying && !replacementRequested && !w.Rotation.Started {
 			s.UnreachableLong = false // without a request to replace the server, its silence has no effect
 		}
 		if s.Machine != Deleting {
@@ -55,7 +56,8 @@ func (s *Server) forgetAllButMachine() {
 // true if the Machine controller drains the Node.
 func (s *Server) forgetLeaving(drains, hooksGetLost bool) {
 	s.Outdated = false // the Machine is not replaced again
-	if (s.NodeRef && s.Defect == KubeletCrash && !s.mayStop()) || s.Host >= Failed {
+	kubeletHasCrashed := s.NodeRef && s.Defect == KubeletCrash && !s.mayStop()
+	if kubeletHasCrashed || s.Host >= Failed {
 		s.Defect = NoDefect // the defect has had its effect
 	}
 	if s.Phase == NotBegun && drains {
@@ -67,10 +69,13 @@ func (s *Server) forgetLeaving(drains, hooksGetLost bool) {
 	if s.Phase == WaitingForPreDrain && s.PreDrainHook && !hooksGetLost {
 		s.DrainSkipped = false // the release of the hook does the same
 	}
-	if s.Phase == WaitingForPreDrain && !s.PreDrainHook && !s.DrainSkipped && !hooksGetLost {
+	drainIsDue := s.Phase == WaitingForPreDrain && !s.PreDrainHook && !s.DrainSkipped
+	if drainIsDue && !hooksGetLost {
 		s.Phase = Draining // no hook is left
 	}
-	if s.Excluded == JustExcluded && (s.Phase != WaitingForPreDrain || (s.neverResponds() && s.Node == Unknown)) {
+	isDown := s.neverResponds() && s.Node == Unknown
+	exclusionMatters := s.Phase == WaitingForPreDrain && !isDown
+	if s.Excluded == JustExcluded && !exclusionMatters {
 		s.Excluded = Settled
 	}
 }

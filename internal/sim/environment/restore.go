@@ -9,9 +9,11 @@ func restoreSteps(out []Step, w World) []Step {
 	if w.External {
 		return out
 	}
-	if w.FaultsLeft.allows(RestoreRequest) && (!o.active() || (o.Stage == Started && !o.StorageAway)) {
+	maySupersede := o.Stage == Started && !o.StorageAway
+	if w.FaultsLeft.allows(RestoreRequest) && (!o.active() || maySupersede) {
 		out = add(out, UserRestores, -1)
-		if w.Initialized && ((!o.active() && !w.Rotation.Started) || w.survives()) {
+		isIdle := !o.active() && !w.Rotation.Started
+		if w.Initialized && (isIdle || w.survives()) {
 			out = add(out, UserRestoresMember, -1)
 		}
 	}
@@ -38,7 +40,8 @@ func restoreSteps(out []Step, w World) []Step {
 // stepsBeforeStart are the verification of the data, and the answers of the user.
 func stepsBeforeStart(out []Step, w *World) []Step {
 	o := w.Operation
-	if o.Stage == Unverified && !o.StorageAway && (!o.FromMember || w.survives()) {
+	verifies := o.Stage == Unverified && !o.StorageAway
+	if verifies && (!o.FromMember || w.survives()) {
 		out = add(out, DataAreVerified, -1)
 	}
 	if o.OtherCluster && !o.OtherClusterAccepted {
@@ -48,7 +51,8 @@ func stepsBeforeStart(out []Step, w *World) []Step {
 		out = add(out, UserAcceptsLoss, -1)
 	}
 	if w.FaultsLeft.allows(DoubtfulData) && !o.OtherCluster && !o.NewerSnapshot {
-		if out = add(out, NewerSnapshotFound, -1); !o.FromMember {
+		out = add(out, NewerSnapshotFound, -1)
+		if !o.FromMember {
 			out = add(out, OtherClusterFound, -1)
 		}
 	}
@@ -72,9 +76,11 @@ func applyRestore(w World, k Kind) World {
 	switch o := &w.Operation; k {
 	case UserRestores, UserRestoresMember, UserSupersedes:
 		if o.active() || w.Rotation.Started {
-			o.Stage, o.Supersedes = Verified, true // until then, the slot shows the started operation
+			o.Stage = Verified // until the data are verified, the started operation stays the current operation
+			o.Supersedes = true
 		}
-		o.Kind, o.FromMember = Restore, k == UserRestoresMember
+		o.Kind = Restore
+		o.FromMember = k == UserRestoresMember
 	case UserCancels, UserCancelsRollback:
 		w.withdrawRestore()
 		w.VersionLowered = w.VersionLowered || k == UserCancelsRollback
@@ -122,7 +128,7 @@ func (w *World) restoredServer() Server {
 // member can tell the quorum from its loss, and no member gets new data.
 func (w *World) acceptsWrites() bool { return w.Quorum() && w.Leader() >= 0 }
 
-// survivors returns what the members say that run.
+// survivors returns what the running members answer when Drover asks them before the restore of a member.
 func (w *World) survivors() Survivors {
 	switch {
 	case !w.Operation.FromMember:
@@ -136,18 +142,24 @@ func (w *World) survivors() Survivors {
 	}
 }
 
-// restoreRecovers is false for a member that can't be copied or is refused, and after the
-// restored server has registered: that server needs quorum like any other.
+// restoreRecovers reports whether the restore leads to the goal without quorum. It does not if the data of a member
+// are not copied yet or are refused. It also does not after the restored server has registered: that server needs
+// quorum like any other.
 func restoreRecovers(w World) bool {
 	o := w.Operation
-	if o.Stage != Started && (!o.FromMember || (o.Stage == Verified && w.survivors() == SurvivorsAgree)) {
+	if o.Stage != Started && w.restoreCanStart() {
 		return true
 	}
 	return (o.Stage == Started || w.supersedesRestore()) && !w.restoredServer().NodeRef
 }
 
+// restoreCanStart reports whether the data are a snapshot, or a verified copy of a member that no running member contradicts.
+func (w *World) restoreCanStart() bool {
+	return !w.Operation.FromMember || (w.Operation.Stage == Verified && w.survivors() == SurvivorsAgree)
+}
+
 // normalizeRestore marks the members that get newer data than the copy. It removes what has
-// no effect after the start: the request, and the former etcd cluster when its servers are
+// no effect after the start: the request, and the previous etcd cluster when its servers are
 // deleted.
 func normalizeRestore(w World) World {
 	o := &w.Operation

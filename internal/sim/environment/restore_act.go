@@ -20,7 +20,7 @@ func actInRestore(w World, v Verb) (World, outcome) {
 	return w, out
 }
 
-// startRestore also ends a superseded restore, whose server becomes a former server.
+// startRestore also ends a superseded restore, whose server becomes a previous server.
 func (w *World) startRestore() outcome {
 	if w.Operation.Stage == Started {
 		return outcome{}
@@ -32,7 +32,8 @@ func (w *World) startRestore() outcome {
 			s.PreviousRestored = true
 		}
 	}
-	w.Operation, w.VersionLowered = Operation{Kind: Restore, Stage: Started, PreviousNodes: true}, false
+	w.Operation = Operation{Kind: Restore, Stage: Started, PreviousNodes: true}
+	w.VersionLowered = false
 	w.yieldToRestore()
 	return out
 }
@@ -40,9 +41,6 @@ func (w *World) startRestore() outcome {
 // startBreach checks that the data are safe before the first server is deleted.
 func (w *World) startBreach() string {
 	o := w.Operation
-	hasData := func(s Server) bool {
-		return s.Machine != NoMachine && s.Host != Deleted && (w.Initialized || s.Member == Voter)
-	}
 	switch {
 	case o.Stage != Verified:
 		return "I19: servers are deleted before the data are verified"
@@ -54,11 +52,24 @@ func (w *World) startBreach() string {
 		return "I24: a member is restored although a running member has newer data"
 	case o.OtherCluster && !o.OtherClusterAccepted:
 		return "I20: the data of another cluster are restored without the confirmation of the user"
-	case !o.LossAccepted && (o.NewerSnapshot || o.Supersedes || (!o.FromMember && slices.ContainsFunc(w.Servers[:], hasData))):
+	case !o.LossAccepted && w.restoreLosesData():
 		return "I20: data are lost without the confirmation of the user"
 	default:
 		return ""
 	}
+}
+
+// restoreLosesData reports whether newer data than the restored ones may exist: in a snapshot, in a restore that has
+// started before, or on a server.
+func (w *World) restoreLosesData() bool {
+	o := w.Operation
+	if o.NewerSnapshot || o.Supersedes {
+		return true
+	}
+	return !o.FromMember && slices.ContainsFunc(w.Servers[:], func(s Server) bool {
+		hasHost := s.Machine != NoMachine && s.Host != Deleted
+		return hasHost && (w.Initialized || s.Member == Voter)
+	})
 }
 
 func (w *World) refuseRestore() outcome {

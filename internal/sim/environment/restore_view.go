@@ -18,7 +18,8 @@ const (
 func lookAtRestore(w World, v View) View {
 	v.Survivors = w.survivors()
 	if w.Operation.Supersedes {
-		v.Operation.PreviousNodes, v.Operation.CopyGone = false, false
+		v.Operation.PreviousNodes = false
+		v.Operation.CopyGone = false
 		for i := range v.Servers {
 			v.Servers[i].Restored = false
 		}
@@ -59,7 +60,8 @@ func restoreObservation(v View) model.Operation {
 	return model.Operation{Restore: r}
 }
 
-// restoreOf takes a copy that is missing after its verification for an unreachable bucket.
+// restoreOf returns what an Observation shows of a restore. If the copy is missing after its verification, the bucket
+// counts as unreachable.
 func restoreOf(current model.Operation) Operation {
 	r := current.Restore
 	if r == nil {
@@ -75,7 +77,8 @@ func restoreOf(current model.Operation) Operation {
 	}
 	o.OtherClusterAccepted = o.OtherCluster && r.OtherClusterAccepted
 	if verified || o.Supersedes {
-		o.Stage, o.StorageAway = Verified, !verified
+		o.Stage = Verified
+		o.StorageAway = !verified
 	}
 	return o
 }

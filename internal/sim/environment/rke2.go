@@ -57,7 +57,7 @@ func joinSteps(out []Step, w *World, n int8, quorum bool) []Step {
 	s := w.Servers[n]
 	switch s.Member {
 	case NoMember:
-		if s.Joined || s.PodsStopped || s.JoinTimedOut || s.Defect == NoJoin {
+		if s.joinIsOver() || s.Defect == NoJoin {
 			return out
 		}
 		if s.Restored || s.PreviousRestored {
@@ -127,7 +127,7 @@ func (w *World) otherHealthyVoter(n int) bool {
 func nodeSteps(out []Step, w *World, n int8) []Step {
 	s := w.Servers[n]
 	switch works := w.kubeletHealthy(s); {
-	case (s.Node == Ready || s.Node == NotReady) && !works:
+	case s.nodeReports() && !works:
 		return add(out, NodeTurnsUnknown, n)
 	case (s.Node == NotReady || s.Node == Unknown) && works:
 		return add(out, NodeTurnsReady, n)
@@ -137,11 +137,13 @@ func nodeSteps(out []Step, w *World, n int8) []Step {
 
 // canRegister reports whether the kubelet can register the Node.
 func (w *World) canRegister(s Server) bool {
-	if s.Node != NoNode || s.NodeRef || (s.Defect != NoDefect && s.Defect <= NoAPIServer) {
+	defectPreventsNode := s.Defect != NoDefect && s.Defect <= NoAPIServer
+	if s.Node != NoNode || s.NodeRef || defectPreventsNode {
 		return false
 	}
 	if w.External {
-		return s.Host == Up && !s.Joined && !s.PodsStopped && !s.JoinTimedOut && !s.KubeletFailed && (!w.Quorum() || w.acceptsToken(s))
+		starts := s.Host == Up && !s.joinIsOver() && !s.KubeletFailed
+		return starts && (!w.Quorum() || w.acceptsToken(s))
 	}
 	return s.Member == Voter && w.kubeletHealthy(s)
 }

@@ -17,6 +17,9 @@ const (
 	SnapshotAvailable
 )
 
+// awaited reports whether a snapshot is required, and is not available yet.
+func (s SnapshotState) awaited() bool { return s == SnapshotMissing || s == SnapshotRequested }
+
 // takeSnapshot requests the snapshot. A replay does not know that rollouts require a
 // snapshot before the first one is requested.
 func (w *World) takeSnapshot() outcome {
@@ -45,11 +48,13 @@ func (w *World) normalizeSnapshot() {
 // of a server.
 func (w *World) snapshotBreach(deleted Server) string {
 	all, staying := w.machines()
-	if (w.RolloutSnapshot != SnapshotMissing && w.RolloutSnapshot != SnapshotRequested) || w.WholeDeleted || all != staying || staying != int(w.Replicas) {
+	hasDesiredCount := all == staying && staying == int(w.Replicas)
+	if !w.RolloutSnapshot.awaited() || w.WholeDeleted || !hasDesiredCount {
 		return "" // the server is missing, surplus or a rescue
 	}
-	if deleted.Exists() && (!w.kubeletHealthy(deleted) || !w.looksHealthy(deleted) || deleted.Node != Ready || deleted.Marked) {
-		return ""
+	showsProblem := deleted.Node != Ready || deleted.Marked
+	if deleted.Exists() && (showsProblem || !w.knownHealthy(deleted)) {
+		return "" // a repair needs no snapshot
 	}
 	return "I22: a server is replaced before the snapshot is available"
 }

@@ -59,7 +59,7 @@ type Generation uint8
 // The generations. Only keys have the two in the middle, which read with both keys.
 const (
 	Previous Generation = iota
-	// KeyAdded writes with the former key, KeyUsed with the new one.
+	// KeyAdded writes with the previous key, KeyUsed with the new one.
 	KeyAdded
 	KeyUsed
 	Rotated
@@ -81,7 +81,7 @@ const (
 	CallIsDone
 )
 
-// WorkerState is the state of the worker whose turn it is.
+// WorkerState is the state of the worker that restarts now or next.
 type WorkerState uint8
 
 // The states of a worker.
@@ -91,15 +91,15 @@ const (
 	WorkerIsBroken
 )
 
-// Rotation is a rotation with its effect on the datastore. The zero value is no rotation. A Rotation is not in the
-// slot of an Operation, because a rotation outlasts a restore that is canceled.
+// Rotation is a rotation with its effect on the datastore. The zero value is no rotation. A Rotation is kept apart from
+// the current Operation, because a rotation outlasts a restore that is canceled.
 type Rotation struct {
 	Subject Subject
 	Step    RotationStep
 	Round   uint8
 	// Started is true when a deletion no longer cancels the rotation.
 	Started bool
-	// OutageAccepted is the consent of the user.
+	// OutageAccepted is true when the user has confirmed an outage.
 	OutageAccepted bool
 	// Impossible is true if the cluster can never have the rotation.
 	Impossible bool
@@ -129,6 +129,12 @@ func (r Rotation) isUntouched() bool {
 
 func (r Rotation) ofKeys() bool { return r.Subject == AESKeys || r.Subject == SecretboxKeys }
 
+// mayCall reports whether the call of this round is still to be made, or has failed without an effect.
+func (r Rotation) mayCall() bool { return r.Call == NotCalled || r.Call == CallHasFailed }
+
+// leftKeyFileAhead reports whether a broken call has changed only the aescbc key file of the called server.
+func (r Rotation) leftKeyFileAhead() bool { return r.Subject == AESKeys && r.Call == CallIsBroken }
+
 // before and after return the Generation in the datastore at the begin and at the end of the round. An
 // observation has more rounds if RKE2 was in the middle of a rotation; the model does not follow their keys.
 func (r Rotation) before() Generation { return Generation(min(r.Round, uint8(Rotated))) }
@@ -143,7 +149,9 @@ func (r Rotation) after() Generation {
 // readsSecrets reports whether the API server of a host has every key that is in use.
 func (w *World) readsSecrets(s Server) bool {
 	r, g := w.Rotation, s.Generation
-	return !r.ofKeys() || ((g > Previous || !r.NewKeyInUse) && (g < Rotated || r.Stored == Rotated))
+	lacksNewKey := g == Previous && r.NewKeyInUse
+	lacksPreviousKey := g >= Rotated && r.Stored != Rotated
+	return !r.ofKeys() || (!lacksNewKey && !lacksPreviousKey)
 }
 
 // opensDatastore reports whether RKE2 can start with the tokens on its host.
@@ -201,7 +209,8 @@ func (w *World) endRotation() {
 // yieldToRestore ends a started rotation. Any other rotation begins anew after the restore.
 func (w *World) yieldToRestore() {
 	r := w.Rotation
-	if w.endRotation(); !r.Started {
+	w.endRotation()
+	if !r.Started {
 		r.Snapshot = min(r.Snapshot, SnapshotMissing)
 		if r.active() {
 			r.Step = StepPending

@@ -44,11 +44,14 @@ func (w *World) rotate(c Choice, on int) outcome {
 func (w *World) advance(step RotationStep, round uint8) {
 	r := &w.Rotation
 	begins := step == StepPrepare && (r.Step == StepPending || round != r.Round)
-	r.Step, r.Round, r.Started = step, round, r.Started || step > StepPrepare
+	r.Step = step
+	r.Round = round
+	r.Started = r.Started || step > StepPrepare
 	if step == StepRestart {
-		r.Stored, r.Call = r.after(), NotCalled // certificates have no call, and a replay does not follow calls
+		r.Stored = r.after()
+		r.Call = NotCalled // certificates have no call, and a replay does not follow calls
 	}
-	if step == StepCall && r.Subject == AESKeys && r.Call == CallIsBroken && w.called().Machine == NoMachine {
+	if step == StepCall && r.leftKeyFileAhead() && w.called().Machine == NoMachine {
 		r.Call = CallHasFailed // the key file has left with its server
 	}
 	for i := range w.Servers {
@@ -72,7 +75,8 @@ func (w *World) call(on int) {
 	for i := range w.Servers {
 		s := &w.Servers[i]
 		s.Called = false
-		if r.ofKeys() && s.Node != NoNode && s.Machine != NoMachine && !s.runsEtcd() && s.Generation != w.Servers[on].Generation {
+		isDown := s.Node != NoNode && s.Machine != NoMachine && !s.runsEtcd()
+		if r.ofKeys() && isDown && s.Generation != w.Servers[on].Generation {
 			r.Call = CallHasFailed
 		}
 	}
@@ -106,7 +110,8 @@ func (w *World) rotationBreach(c Choice, on int) string {
 	}
 	switch all, staying := w.machines(); c.Verb {
 	case Create:
-		if r.active() && all == staying && staying >= int(w.Replicas) && !w.onlyServerIsMarked() {
+		noneIsMissing := all == staying && staying >= int(w.Replicas)
+		if r.active() && noneIsMissing && !w.onlyServerIsMarked() {
 			return "I35: a server is replaced for a change during a rotation"
 		}
 		if r.Step == StepCall || slices.ContainsFunc(w.Servers[:], w.lagsBehind) {
@@ -147,17 +152,22 @@ func isNotRotated(s Server) bool { return mayRun(s) && s.Generation != Rotated }
 // lagsBehind reports whether a working server would give a joining server a key or token that no longer works.
 func (w *World) lagsBehind(s Server) bool {
 	r := w.Rotation
-	return (r.Subject == Token || r.Subject == SecretboxKeys) && r.Stored == Rotated && isNotRotated(s) && w.kubeletHealthy(s) && s.Node == Ready && s.remains()
+	previousIsInvalid := (r.Subject == Token || r.Subject == SecretboxKeys) && r.Stored == Rotated
+	if !previousIsInvalid || !isNotRotated(s) {
+		return false
+	}
+	return w.nodeHealthy(s) && s.remains()
 }
 
 func (w *World) advanceBreach(step RotationStep, round uint8) string {
 	r := w.Rotation
+	starts := step > StepPrepare && !r.Started
 	switch {
 	case r.Impossible:
 		return impossibleStart
-	case step > StepPrepare && !r.Started && r.Snapshot != NotRequired && r.Snapshot != SnapshotAvailable:
+	case starts && r.Snapshot.awaited():
 		return "I35: a rotation starts before the snapshot is available"
-	case step > StepPrepare && !r.Started && slices.ContainsFunc(w.Servers[:], func(s Server) bool { return s.Machine == Staying && s.Record != Prepared }):
+	case starts && slices.ContainsFunc(w.Servers[:], func(s Server) bool { return s.Machine == Staying && s.Record != Prepared }):
 		return "I35: a rotation starts before all hosts are prepared"
 	case step == StepRestart && r.Subject != Certificates && r.Stored != r.after():
 		return "I34: servers restart before the call has taken effect"
@@ -176,7 +186,7 @@ func (w *World) callBreach() string {
 		return earlyChange
 	case r.Impossible:
 		return impossibleStart
-	case r.ofKeys() && (r.Stored != r.before() || (r.Call != NotCalled && r.Call != CallHasFailed)):
+	case r.ofKeys() && (r.Stored != r.before() || !r.mayCall()):
 		return "I34: a call takes effect twice"
 	case r.Subject == SecretboxKeys && all > 1 && !r.OutageAccepted:
 		return noConfirmation
@@ -203,7 +213,7 @@ func (w *World) rotationGateBreach(s Server) string {
 	switch {
 	case w.Rotation.Step != StepRestart:
 		return earlyChange
-	case s.Undesired || s.Record == Preparing || s.Record == PrepareBlocked:
+	case s.Undesired || s.Record.unprepared():
 		return unprepared
 	default:
 		return ""

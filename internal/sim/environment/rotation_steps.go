@@ -1,7 +1,7 @@
 package environment
 
-// rotationSteps appends the steps of the supervisor, of workers and of users. A replay compares only the record of a
-// rotation, which no other step than the deletion changes.
+// rotationSteps appends the steps of the supervisor, of workers and of users. A replay needs only the deletion of the
+// rotation: it compares only the recorded progress, which the other steps do not change.
 func (r Assumptions) rotationSteps(out []Step, w *World) []Step {
 	o := w.Rotation
 	switch {
@@ -20,28 +20,41 @@ func (r Assumptions) rotationSteps(out []Step, w *World) []Step {
 	}
 	out = workerSteps(callSteps(out, w), w)
 	for i, s := range &w.Servers {
-		if s.Host == Unresponsive && o.Started && o.Subject != Certificates && s.Joined {
+		rebootLoadsSecret := o.Started && o.Subject != Certificates && s.Joined
+		if s.Host == Unresponsive && rebootLoadsSecret {
 			out = add(out, HostReboots, int8(i))
 		}
-		if o.Step == StepRestart && s.RestartDue && s.healthyVoter() && s.KubeletFailed {
+		awaitsRestart := o.Step == StepRestart && s.RestartDue
+		if awaitsRestart && s.healthyVoter() && s.KubeletFailed {
 			out = add(out, UserRestartsServer, int8(i))
 		}
-		if o.Subject == AESKeys && o.Call == CallIsBroken && s.Called && s.Machine == Staying {
+		if o.leftKeyFileAhead() && s.Called && s.Machine == Staying {
 			out = add(out, UserDeletesCalled, int8(i))
 		}
 	}
-	if o.Subject == SecretboxKeys && o.active() && o.isUntouched() && w.Replicas > 1 && w.FaultsLeft.allows(RotationProblem) {
+	awaitsFirstCall := o.Subject == SecretboxKeys && o.active() && o.isUntouched()
+	if awaitsFirstCall && w.Replicas > 1 && w.FaultsLeft.allows(RotationProblem) {
 		out = add(out, RotationTurnsImpossible, -1)
 	}
 	if !o.OutageAccepted {
 		out = add(out, UserAcceptsOutage, -1)
 	}
-	holder := w.called()
-	if o.Subject == SecretboxKeys && o.Step == StepCall && !w.Operation.active() && !w.External &&
-		o.Call != NotCalled && o.Call != CallIsDone && (o.Call == CallIsBroken || !w.kubeletHealthy(holder)) {
+	mayRestore := !w.Operation.active() && !w.External
+	if mayRestore && w.newKeyMayBeLost() {
 		out = add(out, UserRestoresKeys, -1)
 	}
 	return out
+}
+
+// newKeyMayBeLost reports whether only the called server may have the new secretbox key, and its call is broken or the
+// server is unhealthy.
+func (w *World) newKeyMayBeLost() bool {
+	r := w.Rotation
+	callIsOpen := r.Step == StepCall && r.Call != NotCalled && r.Call != CallIsDone
+	if r.Subject != SecretboxKeys || !callIsOpen {
+		return false
+	}
+	return r.Call == CallIsBroken || !w.kubeletHealthy(w.called())
 }
 
 // callSteps are the steps of the supervisor that works on a call (pkg/server/handlers of k3s). The encryption of
@@ -108,7 +121,8 @@ func (w *World) applyRotation(st Step) {
 		r.Call = CallWrites
 		w.setCalled(KeyUsed)
 	case CallEnds, CallEndsUnseen, AnswerLost:
-		r.Stored, r.Call = r.after(), CallIsDone
+		r.Stored = r.after()
+		r.Call = CallIsDone
 		if r.ofKeys() {
 			w.setCalled(r.Stored)
 		} else if st.Kind != CallEnds {
@@ -127,7 +141,8 @@ func (w *World) applyRotation(st Step) {
 	case UserRestartsServer:
 		w.restartByHand(&w.Servers[st.Server])
 	case WorkerReturns, UserRepairsWorker:
-		r.Workers, r.Worker = r.Workers-1, WorkerWaits
+		r.Workers--
+		r.Worker = WorkerWaits
 	case WorkerFails:
 		r.Worker = WorkerIsBroken
 	case UserRestoresKeys:

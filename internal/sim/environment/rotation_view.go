@@ -24,13 +24,14 @@ var callStates = [...]model.CallState{
 	CallHasFailed: model.CallFailed, CallIsBroken: model.CallUnknown, CallIsDone: model.CallDone,
 }
 
-// lookAtRotation adds what Drover sees of the rotation. A restore in the slot hides the rotation.
+// lookAtRotation adds what Drover sees of the rotation. While a restore is the current operation, the rotation is hidden.
 func (w *World) lookAtRotation(v *View) {
 	r := w.Rotation
 	if r.Subject == NoSubject {
 		return
 	}
-	r.Stored, r.NewKeyInUse = Previous, false
+	r.Stored = Previous
+	r.NewKeyInUse = false
 	hidden := w.Operation.active() || r.Step == StepUnrequested
 	if hidden {
 		r = Rotation{}
@@ -46,7 +47,8 @@ func (w *World) lookAtRotation(v *View) {
 	v.Rotation = r
 }
 
-// rotation returns the rotation for the planner, nil for none. Before the time of a retry, the planner only waits.
+// rotation returns the rotation for the planner, nil for none. A retry is always due at once, because the planner only
+// waits until then.
 func (v *View) rotation(n *Names) *model.Rotation {
 	r := v.Rotation
 	if r.Subject == NoSubject {
@@ -59,11 +61,15 @@ func (v *View) rotation(n *Names) *model.Rotation {
 	const unread = "the workload cluster could not be read"
 	switch {
 	case r.Impossible && r.active():
-		out.Possible, out.Refusal = model.Known(false, Now), "the cluster manages itself"
+		out.Possible = model.Known(false, Now)
+		out.Refusal = "the cluster manages itself"
 	case r.Impossible:
-		out.Calls, out.Possible, out.Refusal = nil, model.Known(false, Now), "Secrets are not encrypted"
+		out.Calls = nil
+		out.Possible = model.Known(false, Now)
+		out.Refusal = "Secrets are not encrypted"
 	case r.Step == StepPending && v.WorkloadUnknown:
-		out.Calls, out.Possible = nil, model.Unknown[bool](unread, Now)
+		out.Calls = nil
+		out.Possible = model.Unknown[bool](unread, Now)
 	case r.Step == StepCall:
 		out.Attempt = v.attempt(n)
 	case r.Step == StepWorkers && v.WorkloadUnknown:
@@ -78,7 +84,7 @@ func (v *View) rotation(n *Names) *model.Rotation {
 func (v *View) attempt(n *Names) model.CallAttempt {
 	r := v.Rotation
 	a := model.CallAttempt{State: callStates[r.Call], For: longAgo, Message: "the call has not succeeded"}
-	if r.Subject == AESKeys && r.Call == CallIsBroken {
+	if r.leftKeyFileAhead() {
 		a.HalfDone = true
 		a.Message = "the call has ended halfway, so delete the Machine"
 	}
@@ -134,10 +140,11 @@ func rotationOf(r *model.Rotation) Rotation {
 	return out
 }
 
-// AssumeRotation sets the rotation of a ObservedState, with the keys and tokens that fit its step. The World must have
+// AssumeRotation sets the rotation of an ObservedState, with the keys and tokens that fit its step. The World must have
 // the servers of the ObservedState.
 func (w *World) AssumeRotation(r Rotation) {
-	if w.Rotation = r; !r.active() {
+	w.Rotation = r
+	if !r.active() {
 		return
 	}
 	w.Rotation.Stored = r.before()

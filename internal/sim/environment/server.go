@@ -90,7 +90,7 @@ type Server struct {
 	Record             ChangeState
 	Task               Task
 	// OtherDefect is the defect of the state that the host does not run: the prepared
-	// state before the switch, and the former state afterwards.
+	// state before the switch, and the previous state afterwards.
 	OtherDefect Defect
 
 	// RestartDue: the server has to restart in this round of a rotation. A Record of such a
@@ -199,6 +199,27 @@ func (s *Server) Exists() bool {
 // newServer returns a server whose Machine Drover has just created.
 func newServer() Server { return Server{Machine: Staying, PreDrainHook: true, PreTerminateHook: true} }
 
+// hasHook reports whether the Machine has at least one of Drover's hooks.
+func (s *Server) hasHook() bool { return s.PreDrainHook || s.PreTerminateHook }
+
+// hasBothHooks reports whether the Machine has Drover's pre-drain and pre-terminate hook.
+func (s *Server) hasBothHooks() bool { return s.PreDrainHook && s.PreTerminateHook }
+
+// hostMayRun reports whether the host is up, or is unresponsive and may come back.
+func (s *Server) hostMayRun() bool { return s.Host == Up || s.Host == Unresponsive }
+
+// nodeReports reports whether the Node exists and shows a recent status of its kubelet.
+func (s *Server) nodeReports() bool { return s.Node == Ready || s.Node == NotReady }
+
+// nodeGone reports whether the Machine refers to a Node that no longer exists.
+func (s *Server) nodeGone() bool { return s.Node == NoNode && s.NodeRef }
+
+// etcdEnded reports whether etcd has stopped permanently, regardless of the state of the host.
+func (s *Server) etcdEnded() bool { return s.PodsStopped || s.EtcdFailed }
+
+// joinIsOver reports whether RKE2 makes no further attempt to join.
+func (s *Server) joinIsOver() bool { return s.Joined || s.JoinTimedOut || s.PodsStopped }
+
 // held reports whether a pre-terminate hook keeps the host from its deletion.
 func (s *Server) held() bool {
 	return s.Phase == WaitingForPreTerminate && (s.PreTerminateHook || s.ForeignHook)
@@ -224,7 +245,7 @@ func (s *Server) Listed() bool { return s.Member != NoMember }
 
 // runsEtcd reports whether the etcd process runs.
 func (s *Server) runsEtcd() bool {
-	return s.Host == Up && !s.PodsStopped && !s.EtcdFailed && !s.stoppedByChange()
+	return s.Host == Up && !s.etcdEnded() && !s.stoppedByChange()
 }
 
 // hostDeletionPending reports whether the host may be deleted at any moment.
@@ -243,5 +264,5 @@ func (s *Server) healthyVoter() bool { return s.Member == Voter && s.runsEtcd() 
 // removalRequested reports whether RKE2 removes the member: because of the
 // annotation, or because the Node was deleted.
 func (s *Server) removalRequested() bool {
-	return s.Removal != NotRequested || (s.Node == NoNode && s.NodeRef)
+	return s.Removal != NotRequested || s.nodeGone()
 }

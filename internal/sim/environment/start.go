@@ -22,9 +22,9 @@ type Start struct {
 	Endpoint Endpoint
 	// SnapshotBefore means that a rollout requires a snapshot.
 	SnapshotBefore bool
-	// Limited means that a rollout needs a place.
+	// Limited means that a rollout needs a rollout slot.
 	Limited bool
-	// Gated means that a rollout has health checks and a minimum time of health. Such a rollout always has a place.
+	// Gated means that a rollout has health checks and a minimum time of health. Such a rollout always needs a rollout slot.
 	Gated bool
 	// WithoutLimit means that a Gated rollout gets its slot without a queue.
 	WithoutLimit bool
@@ -45,9 +45,13 @@ type Start struct {
 // Worlds returns the Worlds at the beginning of a run.
 func (o Start) Worlds() []World {
 	w := World{Replicas: uint8(o.Servers), Surge: uint8(o.Surge), ClientPorts: o.ClientPorts, External: o.External, Inaccessible: o.Inaccessible, FaultsLeft: o.Budget}
-	w.InPlace, w.MinorChange, w.Schedule.Limited = o.InPlace, o.MinorChange, o.Limited || (o.Gated && !o.WithoutLimit)
-	w.Schedule.Gates.Enabled, w.Schedule.RotationFollows = o.Gated, o.RotationFollows
-	w.Rotation, w.Endpoint = o.Rotation, o.Endpoint
+	w.InPlace = o.InPlace
+	w.MinorChange = o.MinorChange
+	w.Schedule.Limited = o.Limited || (o.Gated && !o.WithoutLimit)
+	w.Schedule.Gates.Enabled = o.Gated
+	w.Schedule.RotationFollows = o.RotationFollows
+	w.Rotation = o.Rotation
+	w.Endpoint = o.Endpoint
 	if o.SnapshotBefore {
 		w.RolloutSnapshot = SnapshotMissing
 	}

@@ -61,7 +61,7 @@ const (
 	MachineUnpaused
 	// Drover's upkeep restores the hooks, independent of the planner.
 	HooksRestored
-	// A restore: Drover verifies the data, the user gives each consent, and the bucket
+	// A restore: Drover verifies the data, the user gives each confirmation, and the bucket
 	// can be reached again.
 	DataAreVerified
 	UserAcceptsOtherCluster
@@ -90,7 +90,7 @@ const (
 	UserRepairsHost
 	UserDeletesStuck
 	HoldEnds
-	// The turn of a rollout comes.
+	// A maintenance window opens, or a rollout slot becomes free.
 	WindowOpens
 	SlotBecomesFree
 	// A health check holds again, and the minimum time of health passes.
@@ -192,7 +192,7 @@ const (
 	// LeaderLost: etcd elects a new leader because of a delay. Only replays
 	// include this step: the planner waits while there is no leader.
 	LeaderLost
-	// The turn of a rollout passes, any number of times.
+	// A rollout has to wait again, any number of times: for a window, a rollout slot, its health checks or a new snapshot.
 	WindowCloses
 	SlotGoesToAnother
 	CheckFails
@@ -258,7 +258,10 @@ type Assumptions struct {
 func (r Assumptions) Steps(out []Step, w *World) []Step {
 	quorum := w.Quorum()
 	for i, s := range &w.Servers {
-		if !s.Exists() || (r.Sorted && i > 0 && s == w.Servers[i-1]) {
+		if !s.Exists() {
+			continue
+		}
+		if r.Sorted && i > 0 && s == w.Servers[i-1] {
 			continue
 		}
 		n := int8(i)

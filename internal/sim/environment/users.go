@@ -3,8 +3,12 @@ package environment
 // clockSteps let the durations pass that Drover measures.
 func (r Assumptions) clockSteps(out []Step, w *World, n int8) []Step {
 	s := w.Servers[n]
-	quiet := s.Node == Unknown || (s.Node == NoNode && (s.Listed() || s.NodeRef || r.SlowStarts || r.Observed))
-	if quiet && !s.UnreachableLong && s.Machine != NoMachine && !w.reachable(s) {
+	nodeIsExpected := s.Listed() || s.NodeRef
+	startMayBeSlow := r.SlowStarts || r.Observed
+	nodeIsMissing := s.Node == NoNode && (nodeIsExpected || startMayBeSlow)
+	quiet := s.Node == Unknown || nodeIsMissing
+	timerRuns := quiet && !s.UnreachableLong && s.Machine != NoMachine
+	if timerRuns && !w.reachable(s) {
 		out = add(out, UnreachableTimeout, n)
 	}
 	if s.Excluded == JustExcluded {
@@ -16,8 +20,10 @@ func (r Assumptions) clockSteps(out []Step, w *World, n int8) []Step {
 	if s.Machine == NoMachine && s.Listed() && !s.Unmatched {
 		out = add(out, UnmatchedTimeout, n)
 	}
-	// A revert must not depend on this timeout.
-	if s.Machine != NoMachine && s.Provisioned && !s.NodeRef && !s.JoinTimedOut && !s.Listed() && (s.Defect == NoDefect || w.membersHidden()) {
+	hasJoined := s.NodeRef || s.Listed()
+	joins := s.Machine != NoMachine && s.Provisioned && !hasJoined
+	mayTimeOut := s.Defect == NoDefect || w.membersHidden() // a revert must not depend on this timeout
+	if joins && !s.JoinTimedOut && mayTimeOut {
 		out = add(out, JoinTimeout, n)
 	}
 	return out
@@ -42,7 +48,7 @@ func (r Assumptions) otherSteps(out []Step, s Server, n int8) []Step {
 	if s.ForeignHook && (s.Machine == Staying || s.Phase == WaitingForPreTerminate) {
 		out = add(out, ForeignHookRemoved, n)
 	}
-	if r.Upkeep && s.Machine == Staying && (!s.PreDrainHook || !s.PreTerminateHook) {
+	if r.Upkeep && s.Machine == Staying && !s.hasBothHooks() {
 		out = add(out, HooksRestored, n)
 	}
 	return out
@@ -57,7 +63,10 @@ func (s *Server) failsHealthCheck() bool {
 	case s.NodeRef:
 		return s.Node == NoNode
 	default:
-		return (s.Host != Unprovisioned && s.Host != Up) || s.JoinTimedOut || s.EtcdFailed || s.PodsStopped || (s.Joined && !s.Listed())
+		hostIsDown := s.Host != Unprovisioned && s.Host != Up
+		lostMember := s.Joined && !s.Listed()
+		joinFailed := s.JoinTimedOut || s.etcdEnded() || lostMember
+		return hostIsDown || joinFailed
 	}
 }
 
@@ -81,7 +90,8 @@ func userSteps(out []Step, w *World) []Step {
 	if w.FaultsLeft.allows(ScaleUp) {
 		out = add(out, UserScalesUp, -1)
 	}
-	if w.FaultsLeft.allows(ScaleDown) && w.Replicas > 1 && (w.Surge > 0 || w.Replicas > 3) {
+	mayShrink := w.Replicas > 1 && (w.Surge > 0 || w.Replicas > 3)
+	if w.FaultsLeft.allows(ScaleDown) && mayShrink {
 		out = add(out, UserScalesDown, -1)
 	}
 	if w.FaultsLeft.allows(Upgrade) {

@@ -81,8 +81,10 @@ func (w *World) see(out *VisibleServer, s *Server) {
 // kubelet of its Node, or by its client port.
 func (w *World) response(s Server) Response {
 	kubeletAnswers := !s.KubeletFailed && s.Node != NotReady && s.Defect != NoAPIServer
-	byNode := s.Node != NoNode && (!s.nodeRefPending() || s.lacksProviderID()) && (kubeletAnswers || w.ClientPorts)
-	byAddress := w.ClientPorts && s.Provisioned && !s.NodeRef && s.Member == Voter && s.runsEtcd()
+	nodeIsKnown := s.Node != NoNode && (!s.nodeRefPending() || s.lacksProviderID())
+	byNode := nodeIsKnown && (kubeletAnswers || w.ClientPorts)
+	hasOnlyAddress := s.Provisioned && !s.NodeRef
+	byAddress := w.ClientPorts && hasOnlyAddress && s.healthyVoter()
 	switch {
 	case w.membersHidden(), !s.Listed(), s.Host != Up, !byNode && !byAddress:
 		return NoPath
@@ -96,7 +98,7 @@ func (w *World) response(s Server) Response {
 // reachable reports whether the kubelet or the etcd member gives a sign of
 // life.
 func (w *World) reachable(s Server) bool {
-	return s.Node == Ready || s.Node == NotReady || w.response(s) == Responds
+	return s.nodeReports() || w.response(s) == Responds
 }
 
 // View is what Drover sees of a World.
@@ -156,7 +158,8 @@ func Look(w *World) View {
 		}
 	}
 	if !w.Quorum() || w.changeStoppedAPI() {
-		v.EtcdUnknown, v.WorkloadUnknown = true, true
+		v.EtcdUnknown = true
+		v.WorkloadUnknown = true
 	}
 	w.lookAtEndpoint(&v)
 	w.lookAtOperation(&v)

@@ -50,7 +50,7 @@ type World struct {
 	MinorChange bool
 	// Held is true while a user holds rollouts.
 	Held bool
-	// Schedule is the state of the maintenance windows and of the place.
+	// Schedule is the state of the maintenance windows and of the rollout slot.
 	Schedule Schedule
 	// Endpoint is the kind and the state of the control-plane endpoint.
 	Endpoint Endpoint
@@ -71,7 +71,8 @@ func (w *World) voters(ok func(Server) bool) (all, n int) {
 	return all, n
 }
 
-// runningVoters is voters for those that run etcd. Nearly every step asks, so no Server is copied.
+// runningVoters counts the voters, and the voters that run etcd. Unlike voters, it copies no Server, because nearly
+// every step calls it.
 func (w *World) runningVoters() (all, n int) {
 	for i := range w.Servers {
 		if s := &w.Servers[i]; s.Member == Voter {
@@ -105,8 +106,7 @@ func (w *World) keepsQuorum() bool {
 // deleted, or RKE2 stops the server because its Node was deleted.
 func (s *Server) stopsSoon() bool {
 	hostStops := s.Machine == Deleting && (s.released() || s.Phase >= DeletingHost)
-	nodeDeleted := s.Node == NoNode && s.NodeRef
-	return hostStops || nodeDeleted || s.nodeTerminating()
+	return hostStops || s.nodeGone() || s.nodeTerminating()
 }
 
 // Lost reports whether the data are lost for good: even with every unresponsive
@@ -117,7 +117,7 @@ func (w *World) Lost() bool {
 		return false
 	}
 	all, n := w.voters(func(s Server) bool {
-		return (s.Host == Up || s.Host == Unresponsive) && !s.PodsStopped && !s.EtcdFailed && !s.stopsSoon()
+		return s.hostMayRun() && !s.etcdEnded() && !s.stopsSoon()
 	})
 	return !majority(all, n)
 }
@@ -156,6 +156,15 @@ func (w *World) kubeletHealthy(s Server) bool {
 	return s.healthyVoter() && !s.KubeletFailed && s.Defect != NoAPIServer && w.Quorum()
 }
 
+// nodeHealthy reports whether the kubelet is healthy, and the Node shows that.
+func (w *World) nodeHealthy(s Server) bool { return s.Node == Ready && w.kubeletHealthy(s) }
+
+// fullyHealthy reports whether etcd, the kubelet, the Node and all components of a server are healthy.
+func (w *World) fullyHealthy(s Server) bool { return w.nodeHealthy(s) && !s.ComponentFailed }
+
+// knownHealthy reports whether the kubelet is healthy, and Drover has evidence that the server is healthy.
+func (w *World) knownHealthy(s Server) bool { return w.kubeletHealthy(s) && w.looksHealthy(s) }
+
 // apiResponds reports whether Drover can reach an API server.
 func (w *World) apiResponds() bool {
 	if !w.Quorum() {
@@ -163,7 +172,7 @@ func (w *World) apiResponds() bool {
 	}
 	for i := range w.Servers {
 		s := &w.Servers[i]
-		if s.Member == Voter && s.Node != NoNode && s.healthyVoter() && s.Defect != NoAPIServer {
+		if s.healthyVoter() && s.Node != NoNode && s.Defect != NoAPIServer {
 			return true
 		}
 	}
@@ -200,5 +209,5 @@ func (w *World) canRemove(victim int) bool {
 	return w.Quorum() && majority(all, n)
 }
 
-// FreeSlot returns the index of the first free place, -1 for none.
+// FreeSlot returns the index of the first unused element of Servers, -1 for none.
 func (w *World) FreeSlot() int { return slices.Index(w.Servers[:], Server{}) }
