@@ -151,7 +151,7 @@ func (f *forecaster) drover(d model.Decision) bool {
 	if order.Verb == environment.Nothing {
 		return false
 	}
-	on, to := order.Slots(&f.names)
+	on, to := order.Indices(&f.names)
 	e := Event{By: ByDrover, Text: d.Action.Describe(), Rule: d.Rule, drains: order.Verb == environment.DrainNode}
 	if on >= 0 {
 		e.Server = f.names.Machine[on]

@@ -171,7 +171,7 @@ func (r *Replay) after(w environment.World, done bool) (environment.World, bool)
 		return w, true
 	}
 	r.seen.Request(&w)
-	on, to := order.Slots(&r.seen.Names)
+	on, to := order.Indices(&r.seen.Names)
 	ok, _ := r.Act(&w, order.Choice, on, to)
 	return w, ok
 }

@@ -123,7 +123,7 @@ func (w *World) carryOut(c Choice, on, to int) outcome {
 }
 
 func (w *World) create(previous bool) outcome {
-	i := w.FreeSlot()
+	i := w.FreeIndex()
 	if i < 0 {
 		return outcome{done: true, breach: "I9: Machines are created without limit"}
 	}

@@ -162,8 +162,8 @@ func rolloutInstruction(a model.Action) Instruction {
 	}
 }
 
-// Slots returns the indices of the targets, -1 for none.
-func (o Instruction) Slots(n *Names) (on, to int) {
+// Indices returns the indices of the targets, -1 for none.
+func (o Instruction) Indices(n *Names) (on, to int) {
 	on, to = -1, -1
 	switch {
 	case o.machine != "":
@@ -191,7 +191,7 @@ func mustFind(index int, what any) int {
 // ChoiceOf returns the Choice of an Instruction, with the targets as the
 // planner sees them.
 func (v *View) ChoiceOf(o Instruction, n *Names) Choice {
-	on, to := o.Slots(n)
+	on, to := o.Indices(n)
 	if on >= 0 {
 		o.On = v.Servers[on]
 	}

@@ -97,7 +97,7 @@ func (w *World) createRestored() outcome {
 	}
 	s := newServer()
 	s.Restored = true
-	w.Servers[max(0, w.FreeSlot())] = s
+	w.Servers[max(0, w.FreeIndex())] = s
 	return out
 }
 

@@ -209,5 +209,5 @@ func (w *World) canRemove(victim int) bool {
 	return w.Quorum() && majority(all, n)
 }
 
-// FreeSlot returns the index of the first unused element of Servers, -1 for none.
-func (w *World) FreeSlot() int { return slices.Index(w.Servers[:], Server{}) }
+// FreeIndex returns the index of the first unused element of Servers, -1 for none.
+func (w *World) FreeIndex() int { return slices.Index(w.Servers[:], Server{}) }

@@ -116,7 +116,7 @@ func (s *Stage) Drover() (model.Decision, bool, error) {
 	if order.Verb == environment.Nothing {
 		return d, false, nil
 	}
-	on, to := order.Slots(&s.names)
+	on, to := order.Indices(&s.names)
 	done, breach := s.Act(&s.World, order.Choice, on, to)
 	s.name()
 	if breach != "" {

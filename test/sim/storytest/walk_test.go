@@ -47,7 +47,7 @@ func walk(t *rapid.T, s *Stage) {
 		}
 	}
 	for range rapid.IntRange(0, 60).Draw(t, "steps") {
-		if s.World.Lost() || s.World.FreeSlot() < 0 {
+		if s.World.Lost() || s.World.FreeIndex() < 0 {
 			return
 		}
 		if rapid.Bool().Draw(t, "Drover") {
@@ -66,7 +66,7 @@ func walk(t *rapid.T, s *Stage) {
 		tell(texts[i])
 		broken(s.Apply(steps[i]))
 	}
-	if !s.World.Quorum() || s.World.FreeSlot() < 0 {
+	if !s.World.Quorum() || s.World.FreeIndex() < 0 {
 		return
 	}
 	s.World.FaultsLeft = environment.Budget{}
