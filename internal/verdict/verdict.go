@@ -62,11 +62,11 @@ type Input struct {
 	Unready string
 	// LastContact is when the workload cluster was last observed, zero if unknown.
 	LastContact time.Time
-	// Last is the previous Record.
+	// Last is the previous Memory.
 	Last Memory
 	// SpecChanged is true if Last is about another spec.
 	SpecChanged bool
-	// ResumedAt is the end of the last pause, zero for none. A Record from before does not count either.
+	// ResumedAt is the end of the last pause, zero for none. A Memory from before does not count either.
 	ResumedAt time.Time
 }
 
@@ -139,7 +139,7 @@ type judge struct {
 	now time.Time
 }
 
-// keptForNewSpec returns what counts of the last Record after a change of the spec, which may correct most causes. A drain
+// keptForNewSpec returns what counts of the last Memory after a change of the spec, which may correct most causes. A drain
 // and a deletion go on, and only their Stalled begins again: Helm would fail before its change can have an effect.
 func (j *judge) keptForNewSpec() Memory {
 	goesOn := func(c model.WaitCause) bool { return c == model.CauseDrain || c == model.CauseHostDeletion }
