@@ -1,12 +1,12 @@
 // Package trace writes observations, decisions and results to a file of JSON lines:
-// one Record for each decision about a control plane. The Observations of a trace can be
+// one DecisionRecord for each decision about a control plane. The Observations of a trace can be
 // replayed.
 //
 // A Writer omits a record that equals the last record of the same control plane. A
 // settled control plane therefore writes nothing. Two records are equal if they
 // differ only in
 //
-//   - the time of an observation: Record.Time, Observation.Now, Fact.At, Blocker.Since.
+//   - the time of an observation: DecisionRecord.Time, Observation.Now, Fact.At, Blocker.Since.
 //     The time of an event counts;
 //   - the time until the next observation: Wait.Recheck;
 //   - the lag of a member, on the same side of model.MaxLag;
