@@ -57,7 +57,8 @@ func loadFile(root, file string) (s *sample, patches []string) {
 		return newSample(file, raw, err), patches
 	case slices.Contains([]string{".yaml", ".yml", ".json"}, strings.ToLower(path.Ext(file))):
 		raw, err := os.ReadFile(filepath.Join(root, file))
-		if s = newSample(file, raw, err); s.unreadable != nil && isHelmTemplate(root, file) {
+		s = newSample(file, raw, err)
+		if s.unreadable != nil && isHelmTemplate(root, file) {
 			s.unreadable = errors.New("it is a template of a Helm chart: check the output of `helm template`")
 			s.ignored = !bytes.Contains(s.raw, []byte("RKE2"))
 		}

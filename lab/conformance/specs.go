@@ -82,7 +82,7 @@ func deletionPhase(kinds ...string) e2e.ClusterDeletionPhase {
 	return e2e.ClusterDeletionPhase{
 		ObjectFilter: func(object corev1.ObjectReference, owners []metav1.OwnerReference) bool {
 			owned := slices.ContainsFunc(owners, func(owner metav1.OwnerReference) bool { return slices.Contains(kinds, owner.Kind) })
-			if !slices.Contains(kinds, object.Kind) || object.Kind == "Machine" && !owned {
+			if !slices.Contains(kinds, object.Kind) || (object.Kind == "Machine" && !owned) {
 				return false
 			}
 			found = append(found, object.Kind)

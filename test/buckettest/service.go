@@ -158,7 +158,8 @@ func (s *Service) list(begin string) listing {
 		rest, ok := strings.CutPrefix(key, begin)
 		if folder, _, isFolder := strings.Cut(rest, "/"); ok && isFolder {
 			out.CommonPrefixes = append(out.CommonPrefixes, prefix{begin + folder + "/"})
-		} else if object := s.objects[key]; ok {
+		} else if ok {
+			object := s.objects[key]
 			out.Contents = append(out.Contents, entry{key, len(object.content), object.modified.UTC().Truncate(time.Second)})
 		}
 	}

@@ -178,7 +178,8 @@ func (w *world) verdict(u *unstructured.Unstructured) health {
 		return slices.ContainsFunc(all.Status.Conditions, func(c status.BasicCondition) bool { return c.Type == kind && c.Status == "True" })
 	}
 	w.Expect(isTrue("Reconciling") && isTrue("Stalled")).To(BeFalse(), "%v", u)
-	if state, _, _ := unstructured.NestedString(u.Object, "status", "verdict", "state"); isTrue("Stalled") {
+	if isTrue("Stalled") {
+		state, _, _ := unstructured.NestedString(u.Object, "status", "verdict", "state")
 		w.Expect(state).To(BeEquivalentTo(controlplanev1.VerdictNeedsOperator), "%v", u)
 	}
 	return v
@@ -196,7 +197,8 @@ func (w *world) until(want status.Status, argo, text string, also ...status.Stat
 			case e := <-events.ResultChan():
 				u, ok := e.Object.(*unstructured.Unstructured)
 				w.Expect(ok).To(BeTrue(), "%v", e)
-				if last = w.verdict(u); u.GetGeneration() < w.generation {
+				last = w.verdict(u)
+				if u.GetGeneration() < w.generation {
 					continue
 				}
 				reached = last.Status == want && last.argo == argo && strings.Contains(last.Message, text)

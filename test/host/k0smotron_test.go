@@ -77,7 +77,8 @@ func (k *k0smotron) start(h *Host) {
 	must(t, log.Close())
 	t.Cleanup(func() {
 		_ = cmd.Wait() // the end of the test has killed the process
-		if output, _ := os.ReadFile(log.Name()); t.Failed() {
+		if t.Failed() {
+			output, _ := os.ReadFile(log.Name())
 			t.Logf("end of the provider's log:\n%s", output[max(0, len(output)-8000):])
 		}
 	})

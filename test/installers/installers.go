@@ -90,7 +90,8 @@ func start(t testing.TB, server *rest.Config, program string, env []string, args
 	}
 	t.Cleanup(func() {
 		_, _ = cmd.Wait(), log.Close()
-		if text, _ := os.ReadFile(log.Name()); t.Failed() {
+		if t.Failed() {
+			text, _ := os.ReadFile(log.Name())
 			t.Logf("the log of %s:\n%s", program, text)
 		}
 	})

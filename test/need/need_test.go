@@ -62,7 +62,8 @@ func TestMissingThingsAreNeverSilent(t *testing.T) {
 func TestAListThatCannotBeWrittenFailsTheTest(t *testing.T) {
 	t.Setenv(listVariable, t.TempDir())
 	r := &recorder{TB: t}
-	if Capability(r, false, "root"); !strings.HasPrefix(r.failure, "failed to list") {
+	Capability(r, false, "root")
+	if !strings.HasPrefix(r.failure, "failed to list") {
 		t.Errorf("failure: %q", r.failure)
 	}
 }

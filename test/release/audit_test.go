@@ -50,7 +50,7 @@ func (p *plane) stayedWithin(t *testing.T, account string) {
 		if e.ResponseStatus != nil && e.ResponseStatus.Code == http.StatusForbidden {
 			t.Errorf("%s was forbidden to %s %s", account, e.Verb, e.RequestURI)
 		}
-		if e.ObjectRef == nil || e.ObjectRef.Resource != "secrets" || e.Verb != "list" && e.Verb != "watch" {
+		if e.ObjectRef == nil || e.ObjectRef.Resource != "secrets" || (e.Verb != "list" && e.Verb != "watch") {
 			continue
 		}
 		address, err := url.Parse(e.RequestURI)

@@ -53,7 +53,7 @@ func TestPages(t *testing.T) {
 		for _, block := range page.Left() {
 			excused := usesHelm(block)
 			for start := range notRun {
-				excused = excused || strings.HasPrefix(block.Text, start) && strings.Count(block.Text, "\n") == 1
+				excused = excused || (strings.HasPrefix(block.Text, start) && strings.Count(block.Text, "\n") == 1)
 			}
 			if !excused {
 				t.Errorf("no test uses the block at %s:\n%s", block.Location, block.Text)

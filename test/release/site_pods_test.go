@@ -141,7 +141,8 @@ func (s *site) startPod(t *testing.T, d *appsv1.Deployment, folder string) error
 	s.pods[d.Namespace] = p
 	go func() {
 		defer close(p.ended)
-		if err := cmd.Run(); ctx.Err() == nil {
+		err := cmd.Run()
+		if ctx.Err() == nil {
 			s.breaks(fmt.Errorf("the manager of Deployment %s ended: %w\n%s", d.Name, err, &log))
 		}
 	}()

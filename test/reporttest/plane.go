@@ -65,7 +65,8 @@ func (p *Plane) After(d time.Duration) report.Report {
 	for end := p.Now.Add(d); ; {
 		left := end.Sub(p.Now)
 		p.pass(min(cmp.Or(r.Verdict.Recheck, left), left))
-		if r = p.Report(); !p.Now.Before(end) {
+		r = p.Report()
+		if !p.Now.Before(end) {
 			return r
 		}
 	}

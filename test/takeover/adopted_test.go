@@ -33,7 +33,8 @@ func newAdopted(w *world, r release, ownerVersion string) *adopted {
 	in.putControlPlane()
 	var first *bootstrapv1.RKE2Config
 	for i := range 3 {
-		if config := in.putServer(template, i); i == 0 {
+		config := in.putServer(template, i)
+		if i == 0 {
 			first = config
 		}
 	}

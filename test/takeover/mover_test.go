@@ -43,7 +43,7 @@ func movable(objects map[string]*unstructured.Unstructured, moved map[types.UID]
 		left := func(ref metav1.OwnerReference) bool { return moved[ref.UID] == "" }
 		owned := len(obj.GetOwnerReferences()) > 0 && !slices.ContainsFunc(obj.GetOwnerReferences(), left)
 		_, labelled := obj.GetLabels()[clusterctlv1.ClusterctlMoveLabel]
-		if key == "Cluster/demo" || owned || labelled || belongsByName(key) && len(obj.GetOwnerReferences()) == 0 {
+		if key == "Cluster/demo" || owned || labelled || (belongsByName(key) && len(obj.GetOwnerReferences()) == 0) {
 			out = append(out, key)
 		}
 	}

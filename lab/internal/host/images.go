@@ -26,7 +26,8 @@ type Images map[string]string
 // Set adds NAME=PROGRAM, and checks that a container can run the program. A tag or digest in NAME is ignored.
 func (i *Images) Set(value string) error {
 	name, program, _ := strings.Cut(value, "=")
-	if name = cri.Repository(name); name == "" || program == "" || strings.ContainsAny(name, " \t") {
+	name = cri.Repository(name)
+	if name == "" || program == "" || strings.ContainsAny(name, " \t") {
 		return errors.New("expected NAME=PROGRAM, such as registry.example.com/team/provider=bin/manager")
 	}
 	program, err := filepath.Abs(program)

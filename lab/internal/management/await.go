@@ -30,7 +30,8 @@ func (p *Plane) AwaitNodes(ctx context.Context, count int) error {
 	}
 	ready := sets.New[string]()
 	err = await.Object(ctx, c, &corev1.NodeList{}, func(node *corev1.Node) bool {
-		if ready.Delete(node.Name); util.IsNodeReady(node) {
+		ready.Delete(node.Name)
+		if util.IsNodeReady(node) {
 			ready.Insert(node.Name)
 		}
 		return len(ready) >= count

@@ -118,11 +118,13 @@ func (p *program) waitReady(ctx context.Context, ready func(context.Context) err
 		case <-ctx.Done():
 			return fmt.Errorf("%s was not ready in time: %w (last answer: %w; see %s)", p.name, ctx.Err(), last, p.logFile)
 		case err := <-p.ends:
-			if attempts++; attempts == startAttempts {
+			attempts++
+			if attempts == startAttempts {
 				return fmt.Errorf("%s does not start: %w. The end of %s:\n%s", p.name, err, p.logFile, tail(p.logFile, 8))
 			}
 		case <-tick.C:
-			if last = ready(ctx); last == nil {
+			last = ready(ctx)
+			if last == nil {
 				return nil
 			}
 		}

@@ -148,7 +148,10 @@ func (n *node) podFile(component string) string {
 func (n *node) removePodsWithMember(ctx context.Context, sc *server.Context) error {
 	remove := "etcd." + version.Program + ".cattle.io/remove"
 	sc.Core.Core().V1().Node().OnChange(ctx, "static-pods", func(_ string, object *corev1.Node) (*corev1.Node, error) {
-		if object == nil || object.Name != n.config.AgentConfig.NodeName || object.DeletionTimestamp == nil && object.Annotations[remove] != "true" {
+		if object == nil || object.Name != n.config.AgentConfig.NodeName {
+			return object, nil
+		}
+		if object.DeletionTimestamp == nil && object.Annotations[remove] != "true" {
 			return object, nil
 		}
 		logrus.Infof("Removing the static pods of %s", object.Name)

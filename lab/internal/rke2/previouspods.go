@@ -31,7 +31,7 @@ func endPreviousPods(config *cmds.Server) error {
 	marker := filepath.Join(data, forceRestart)
 	var ended []string
 	_, nameErr := os.Stat(filepath.Join(data, "server", "db", "etcd", "name"))
-	if config.ClusterReset || errors.Is(nameErr, fs.ErrNotExist) && config.DatastoreEndpoint == "" {
+	if config.ClusterReset || (errors.Is(nameErr, fs.ErrNotExist) && config.DatastoreEndpoint == "") {
 		ended = []string{apiServer, etcd}
 	}
 	if err := os.Remove(marker); err == nil {

@@ -36,7 +36,7 @@ func rejectsEmpty(name string, s apiextensionsv1.JSONSchemaProps) bool {
 		return !slices.ContainsFunc(s.Enum, func(v apiextensionsv1.JSON) bool { return string(v.Raw) == `""` })
 	}
 	duration := strings.HasSuffix(name, "Timeout") || strings.HasSuffix(name, "Period")
-	return s.XIntOrString || s.Type == "string" && (s.Pattern != "" || s.Format != "" || s.MinLength != nil || duration)
+	return s.XIntOrString || (s.Type == "string" && (s.Pattern != "" || s.Format != "" || s.MinLength != nil || duration))
 }
 
 // fill writes blank into the missing optional fields of an object. An empty string is written only where the schema

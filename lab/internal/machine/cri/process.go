@@ -42,7 +42,8 @@ func startProcess(what launch, logs *logFile) *process {
 	go func() {
 		defer close(p.done)
 		runtime.LockOSThread() // see launch.start
-		if p.startErr = p.run(what, logs, started); p.startErr != nil {
+		p.startErr = p.run(what, logs, started)
+		if p.startErr != nil {
 			p.exitCode, p.finished = 128, now()
 		}
 	}()

@@ -96,9 +96,9 @@ func (s *service) ListPodSandbox(_ context.Context, q *runtimeapi.ListPodSandbox
 	defer s.mu.Unlock()
 	response := &runtimeapi.ListPodSandboxResponse{}
 	for _, sandbox := range s.sandboxes {
-		if filter.GetId() != "" && filter.GetId() != sandbox.Id ||
-			filter.GetState() != nil && filter.GetState().GetState() != sandbox.State ||
-			!labels.SelectorFromSet(filter.GetLabelSelector()).Matches(labels.Set(sandbox.Labels)) {
+		otherID := filter.GetId() != "" && filter.GetId() != sandbox.Id
+		otherState := filter.GetState() != nil && filter.GetState().GetState() != sandbox.State
+		if otherID || otherState || !labels.SelectorFromSet(filter.GetLabelSelector()).Matches(labels.Set(sandbox.Labels)) {
 			continue
 		}
 		response.Items = append(response.Items, &runtimeapi.PodSandbox{

@@ -16,7 +16,8 @@ var configLine = regexp.MustCompile(`^(-*)([^\s=:#]+)[\s=:]*(.*)$`)
 func expandConfig(args []string, stdin io.Reader) ([]string, error) {
 	var out []string
 	for i := 0; i < len(args); i++ {
-		if args[i] != "--config" && args[i] != "-K" || i+1 == len(args) {
+		isConfigFlag := args[i] == "--config" || args[i] == "-K"
+		if !isConfigFlag || i+1 == len(args) {
 			out = append(out, args[i])
 			continue
 		}

@@ -157,7 +157,7 @@ func parseTimeSpan(text string) (time.Duration, error) {
 
 // restarts reports whether the programs run again after they have ended with err.
 func (s *unitSettings) restarts(err error) bool {
-	return s.restart == "always" || s.restart == "on-failure" && err != nil
+	return s.restart == "always" || (s.restart == "on-failure" && err != nil)
 }
 
 func (s *unitSettings) addProgram(phase, value string) error {

@@ -132,6 +132,6 @@ func (h history) notAgain() timeline.Finding {
 // stayedInPlace checks that steps which need no replacement cost neither a Machine nor a pod.
 func (h history) stayedInPlace() timeline.Finding {
 	return h.untouched(RuleInPlace, timeline.InPlaceStep, func(e timeline.Event) bool {
-		return changesMachines(e) || e.Kind == timeline.PodTerminating && h.working(e.Node, e.At)
+		return changesMachines(e) || (e.Kind == timeline.PodTerminating && h.working(e.Node, e.At))
 	})
 }

@@ -82,7 +82,7 @@ func (h history) hostLast() timeline.Finding {
 			continue
 		}
 		member := last(h.seen, func(e timeline.Event) bool { return is(timeline.MemberAdded, timeline.MemberGone)(e) && e.Node == node })
-		if member.Kind == timeline.MemberAdded || member.Kind == timeline.MemberGone && host.Before(member) {
+		if member.Kind == timeline.MemberAdded || (member.Kind == timeline.MemberGone && host.Before(member)) {
 			faults = append(faults, fmt.Sprintf("Machine %s went at %s, before member %s", host.Machine, clock(host), member.Object))
 		}
 	}

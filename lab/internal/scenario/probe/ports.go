@@ -37,7 +37,8 @@ func (m *Machines) FollowPorts(ctx context.Context, dial DialFunc) {
 				continue
 			}
 			open[program] = is
-			if program.Kind = timeline.ProgramDown; is {
+			program.Kind = timeline.ProgramDown
+			if is {
 				program.Kind = timeline.ProgramUp
 			}
 			if known {

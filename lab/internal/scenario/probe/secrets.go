@@ -107,7 +107,8 @@ func (s *Secrets) failed(address string, err error) {
 	defer s.mu.Unlock()
 	f := &s.figures
 	if !unreadable(err) {
-		if f.Unanswered++; s.clients[address].drop != nil {
+		f.Unanswered++
+		if s.clients[address].drop != nil {
 			s.clients[address].drop()
 		}
 		return

@@ -77,7 +77,7 @@ func nodeReady(n *corev1.Node) (corev1.ConditionStatus, string) {
 
 func leaseEvents(before, now *coordinationv1.Lease, gone bool) []timeline.Event {
 	renewed := now.Spec.RenewTime
-	if gone || renewed == nil || before != nil && renewed.Equal(before.Spec.RenewTime) {
+	if gone || renewed == nil || (before != nil && renewed.Equal(before.Spec.RenewTime)) {
 		return nil
 	}
 	return []timeline.Event{{Kind: timeline.LeaseRenewed, At: renewed.Time, Node: now.Name}}
@@ -108,7 +108,7 @@ func podEvents(before, now *corev1.Pod, gone bool) []timeline.Event {
 }
 
 func budgetEvents(before, now *policyv1.PodDisruptionBudget, _ bool) []timeline.Event {
-	if now.Spec.MinAvailable == nil || before != nil && reflect.DeepEqual(before.Spec.MinAvailable, now.Spec.MinAvailable) {
+	if now.Spec.MinAvailable == nil || (before != nil && reflect.DeepEqual(before.Spec.MinAvailable, now.Spec.MinAvailable)) {
 		return nil
 	}
 	return []timeline.Event{{Kind: timeline.BudgetSet, Detail: now.Spec.MinAvailable.String()}}

@@ -60,7 +60,8 @@ func (o *operator) differences(ctx context.Context) (out []string) {
 		for _, asked := range o.uncommitted() {
 			out = append(out, "Git lacks the token of rotation "+asked.name)
 		}
-		if out = append(out, harness.Must(o.Missing(ctx, o.Spec.Servers, o.Spec.Version))...); len(out) == 0 {
+		out = append(out, harness.Must(o.Missing(ctx, o.Spec.Servers, o.Spec.Version))...)
+		if len(out) == 0 {
 			out = o.serverFaults(ctx)
 		}
 		if len(out) == 0 && o.Spec.Pool != nil {
@@ -117,8 +118,9 @@ func (o *operator) advised(ctx context.Context, quiet time.Duration) (*clusterv1
 		destroyed := o.Hurt[m.Name] != nil && !o.checked
 		for _, w := range plane.Status.Waits {
 			for _, blocker := range w.Blockers {
-				named := strings.Contains(blocker.Name, m.Name) || blocker.Kind == harness.ControlPlaneKind.Kind && w.Machine == m.Name
-				if named && adviceToDelete.MatchString(blocker.Unblock) && (destroyed || w.NeedsOperator && quiet > o.stall-lullTime) {
+				named := strings.Contains(blocker.Name, m.Name) || (blocker.Kind == harness.ControlPlaneKind.Kind && w.Machine == m.Name)
+				overdue := w.NeedsOperator && quiet > o.stall-lullTime
+				if named && adviceToDelete.MatchString(blocker.Unblock) && (destroyed || overdue) {
 					return &m, w.Message + ": " + blocker.Unblock
 				}
 			}

@@ -161,7 +161,7 @@ func TestListsWithTheSecondWriterMeetTheWriter(t *testing.T) {
 	for seed := range uint64(40) {
 		with := kinds{git: true, restores: seed%4 == 0, inPlace: seed%5 == 0}
 		steps := harness.Must(parseSteps(stepsText(randomSteps(seed, 1+2*int(seed%2), 8, with))))
-		if !undoesToken(steps) || !contains(steps, "delete-synced") || with.restores && !contains(steps, restoreMistakes...) {
+		if !undoesToken(steps) || !contains(steps, "delete-synced") || (with.restores && !contains(steps, restoreMistakes...)) {
 			t.Errorf("seed %d: %v", seed, steps)
 		}
 		first, again := gitPauses(steps), gitPauses(slices.Clone(steps))

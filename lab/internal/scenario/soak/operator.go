@@ -63,7 +63,8 @@ type operator struct {
 func (o *operator) play(ctx context.Context, steps []step) {
 	o.acted, o.remedies = time.Now(), map[*clusterv1.Machine]control.Fault{}
 	o.Clients.Unexpected = func(w probe.Write) bool { return judge.MayBeLost(o.Run.Log.Events(), w.At) }
-	if o.inPlace = contains(steps, "in-place"); o.inPlace || contains(steps, "rotate") {
+	o.inPlace = contains(steps, "in-place")
+	if o.inPlace || contains(steps, "rotate") {
 		o.Machines.FollowPorts(ctx, o.Run.Lab.DialContext)
 	}
 	if contains(steps, "rotate") {
@@ -114,7 +115,7 @@ func (o *operator) begin(ctx context.Context, op operation, argument string) {
 	case o.replacesNothing(step{op.name, argument}):
 		kind = timeline.InPlaceStep
 	}
-	if kind == timeline.ChangingStep || len(o.remedies) == 0 && len(o.differences(look)) == 0 {
+	if kind == timeline.ChangingStep || (len(o.remedies) == 0 && len(o.differences(look)) == 0) {
 		o.Run.Log.Append(timeline.Event{Kind: kind, Object: op.name})
 	}
 }

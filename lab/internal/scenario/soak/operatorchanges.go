@@ -21,7 +21,7 @@ func changesInPlace(mode string) bool {
 
 // isChange reports whether the step makes servers outdated, in a way that needs no replacement.
 func (s step) isChange() bool {
-	return s.name == "upgrade" || s.name == "setting" || s.name == "bad" && s.argument != "join"
+	return s.name == "upgrade" || s.name == "setting" || (s.name == "bad" && s.argument != "join")
 }
 
 // opensInPlace reports whether a list with changes in place may have a step at a position.
@@ -40,7 +40,7 @@ func (o *operator) replacesNothing(s step) bool {
 	switch {
 	case s.name == "in-place":
 		// With a failing command, Prefer replaces the servers that Require has kept.
-		return s.argument == changes.RequireInPlace || s.argument == changes.Prefer && o.Spec.InPlace != changes.RequireInPlace
+		return s.argument == changes.RequireInPlace || (s.argument == changes.Prefer && o.Spec.InPlace != changes.RequireInPlace)
 	case !changesInPlace(o.Spec.InPlace):
 		return false
 	case s.name == "bad" && o.Spec.InPlace == changes.RequireInPlace:

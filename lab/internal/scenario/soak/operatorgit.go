@@ -114,7 +114,7 @@ func (o *operator) tendGit(ctx context.Context) {
 			return
 		}
 		token := o.serverToken(ctx)
-		if token == "" || len(rotated) == 0 && rotations.PasswordOf(token) == rotations.PasswordOf(o.git.Token(secret)) {
+		if token == "" || (len(rotated) == 0 && rotations.PasswordOf(token) == rotations.PasswordOf(o.git.Token(secret))) {
 			return
 		}
 		o.Run.Note("committing the token of the servers: %s", cause)

@@ -69,7 +69,8 @@ func (o *operator) waitFor(ctx context.Context, what string, look func(context.C
 	began := time.Now()
 	o.poll(ctx, func(ctx context.Context) bool {
 		done, state, lookErr := look(ctx)
-		if done = done && lookErr == nil; !done && o.quiet(began) > o.stall {
+		done = done && lookErr == nil
+		if !done && o.quiet(began) > o.stall {
 			err = fmt.Errorf("no progress for %s: waited for %s: %s: %w", o.stall, what, state, cmp.Or(lookErr, context.DeadlineExceeded))
 		}
 		return done || err != nil

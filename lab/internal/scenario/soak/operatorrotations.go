@@ -74,7 +74,8 @@ func (o *operator) requestRotation(ctx context.Context, asked *askedRotation) {
 func (o *operator) deleteRotation(ctx context.Context, how string) {
 	asked := o.rotations[len(o.rotations)-1]
 	o.discard(ctx, rotations.Object(o.Cluster, asked.name, asked.subject))
-	if asked.deleted = true; how == "recreated" {
+	asked.deleted = true
+	if how == "recreated" {
 		o.requestRotation(ctx, asked)
 	}
 }

@@ -44,7 +44,8 @@ func (o *operator) noteStep(name string) {
 		"upgrade", "setting", "in-place", "hold", "release", "pause", "resume", "protect", "unprotect", "kill-manager", "snapshot",
 		"close-window", "open-window", "occupy", "vacate",
 	}, name)
-	if o.disturbed = o.disturbed || !calm; o.disturbed && (o.closed || o.queued) {
+	o.disturbed = o.disturbed || !calm
+	if o.disturbed && (o.closed || o.queued) {
 		o.noteWindowOrSlot()
 	}
 }
@@ -64,7 +65,8 @@ func (o *operator) loseWindowOrSlot(ctx context.Context, change func()) {
 	defer cancel()
 	atRest := len(o.remedies) == 0 && len(o.differences(look)) == 0
 	o.disturbed = o.disturbed && !atRest
-	if change(); !atRest {
+	change()
+	if !atRest {
 		o.sleep(ctx, scheduleNotice)
 	}
 }

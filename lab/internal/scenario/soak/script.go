@@ -162,7 +162,10 @@ func draw(random *rand.Rand, urn []operation, servers, count int, with kinds) []
 		if with.inPlace && !opensInPlace(drawn, step{op.name, argument}) {
 			continue
 		}
-		if earlier := slices.Concat(op.undoes, op.needs); len(earlier) > 0 && !in.has(earlier...) || op.useful != nil && !op.useful(in, argument) {
+		if earlier := slices.Concat(op.undoes, op.needs); len(earlier) > 0 && !in.has(earlier...) {
+			continue
+		}
+		if op.useful != nil && !op.useful(in, argument) {
 			continue
 		}
 		if slices.Contains(restoreMistakes, op.name) && random.IntN(2) == 0 {

@@ -31,7 +31,7 @@ func TestRandomStepsRepeatAndCoverEveryOperation(t *testing.T) {
 		if with.rotations != contains(steps, "rotate") {
 			t.Fatalf("seed %d: %v", seed, steps)
 		}
-		if begins := changesInPlace(steps[0].argument) && steps[1].isChange(); begins != with.inPlace || !begins && contains(steps, "in-place", "setting") {
+		if begins := changesInPlace(steps[0].argument) && steps[1].isChange(); begins != with.inPlace || (!begins && contains(steps, "in-place", "setting")) {
 			t.Fatalf("seed %d: %v", seed, steps)
 		}
 		for _, s := range steps {

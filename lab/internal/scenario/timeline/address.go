@@ -54,7 +54,7 @@ func CheckAddress(events []Event, supervisor string) []Finding {
 func addressAway(events []Event, machine string, stop Event, rule string) Finding {
 	f := Finding{Rule: rule, Subject: machine, OK: true, Measured: "never had the address before"}
 	for _, e := range events {
-		if e.Machine != machine || e.Kind != AddressTaken && e.Kind != AddressDropped {
+		if e.Machine != machine || (e.Kind != AddressTaken && e.Kind != AddressDropped) {
 			continue
 		}
 		switch when := compare(e, stop); {

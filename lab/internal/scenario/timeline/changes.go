@@ -37,7 +37,8 @@ func (o Outages) Take(e Event) {
 		}
 		o[e.Node][e.Object] = e.At
 	case ProgramUp:
-		if delete(o[e.Node], e.Object); len(o[e.Node]) == 0 {
+		delete(o[e.Node], e.Object)
+		if len(o[e.Node]) == 0 {
 			delete(o, e.Node)
 		}
 	default:

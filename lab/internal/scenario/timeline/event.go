@@ -145,7 +145,7 @@ type Event struct {
 
 // Votes reports whether the event shows a new voter.
 func (e Event) Votes() bool {
-	return e.Kind == MemberVoter || e.Kind == MemberAdded && e.Detail == "voter"
+	return e.Kind == MemberVoter || (e.Kind == MemberAdded && e.Detail == "voter")
 }
 
 // Role is the role of a machine in its cluster.

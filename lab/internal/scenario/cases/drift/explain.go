@@ -32,7 +32,8 @@ func explain(ctx context.Context, c *harness.Cluster) string {
 func awaitExplanation(ctx context.Context, c *harness.Cluster, words ...string) (output string) {
 	what := "names " + strings.Join(words, ", ")
 	c.WaitNone(ctx, "an explanation that "+what, func(ctx context.Context) []string {
-		if output = explain(ctx, c); harness.ContainsLine(output, words...) {
+		output = explain(ctx, c)
+		if harness.ContainsLine(output, words...) {
 			return nil
 		}
 		return []string{harness.OneLine(output)}
@@ -63,7 +64,8 @@ func wayOut(output, word string, count int) []string {
 func awaitVerdict(ctx context.Context, c *harness.Cluster, text string) {
 	var verdict string
 	c.WaitNone(ctx, "a verdict that names "+text, func(ctx context.Context) []string {
-		if verdict = harness.OneLine(harness.Text(c.TypedPlane(ctx).Status.Verdict)); strings.Contains(verdict, text) {
+		verdict = harness.OneLine(harness.Text(c.TypedPlane(ctx).Status.Verdict))
+		if strings.Contains(verdict, text) {
 			return nil
 		}
 		return []string{verdict}

@@ -131,7 +131,8 @@ func losePower(ctx context.Context, c *changes.InPlace, m *clusterv1.Machine, mo
 				return []string{"the change has not ended"}
 			}
 			for _, whole = range states {
-				if faults = changes.HostFaults(ctx, c.Cluster, whole); len(faults) == 0 {
+				faults = changes.HostFaults(ctx, c.Cluster, whole)
+				if len(faults) == 0 {
 					break
 				}
 			}

@@ -61,7 +61,8 @@ func checkWaitsForRestore(ctx context.Context, c *harness.Cluster) {
 	var machines []clusterv1.Machine
 	c.WaitNone(ctx, "the control plane to ask for a restore", func(ctx context.Context) []string {
 		waits := c.TypedPlane(ctx).Status.Waits
-		if machines = harness.Must(c.ListMachines(ctx)); len(machines) > 0 || slices.ContainsFunc(waits, refuses) {
+		machines = harness.Must(c.ListMachines(ctx))
+		if len(machines) > 0 || slices.ContainsFunc(waits, refuses) {
 			return nil
 		}
 		return []string{"it waits for " + harness.Text(waits)}

@@ -26,7 +26,8 @@ func (f *wavedFleet) awaitBlocker(ctx context.Context, part string) (message str
 				return []string{fmt.Sprintf("%s: %s", v.State, v.Message)}
 			}
 			for _, w := range c.TypedPlane(ctx).Status.Waits {
-				if message = w.Message; slices.ContainsFunc(w.Blockers, isCanary) {
+				message = w.Message
+				if slices.ContainsFunc(w.Blockers, isCanary) {
 					return nil
 				}
 			}
@@ -106,7 +107,8 @@ func (f *wavedFleet) rollOutGoodChange(ctx context.Context) {
 		for _, c := range f.all() {
 			asked := time.Now()
 			if c.HasSlot(ctx) {
-				if seenWith[c] = asked; firstWith[c].IsZero() {
+				seenWith[c] = asked
+				if firstWith[c].IsZero() {
 					firstWith[c] = time.Now()
 				}
 			}

@@ -66,7 +66,8 @@ func playRestoreBesideGit(ctx context.Context, r *harness.Run) {
 func checkWaitsForToken(ctx context.Context, c *harness.Cluster) {
 	var message string
 	c.WaitNone(ctx, "a wait that names Secret "+gitops.TokenSecret(c.Spec), func(ctx context.Context) []string {
-		if message = gitops.TokenWait(ctx, c); message == "" {
+		message = gitops.TokenWait(ctx, c)
+		if message == "" {
 			return []string{"no such wait"}
 		}
 		return nil

@@ -46,7 +46,8 @@ func watchRotations(ctx context.Context, c *harness.Cluster, subject rotations.S
 // look returns what the cluster uses before a rotation. Every part must answer.
 func (c *rotating) look(ctx context.Context) (before map[string]string) {
 	c.WaitNone(ctx, "the "+c.subject.Argument+" in use", func(ctx context.Context) []string {
-		if before = c.subject.Look(ctx, c.Cluster); c.subject.What == rotations.Certificates.What && len(before) != 2*len(rotations.Listeners(ctx, c.Cluster)) {
+		before = c.subject.Look(ctx, c.Cluster)
+		if c.subject.What == rotations.Certificates.What && len(before) != 2*len(rotations.Listeners(ctx, c.Cluster)) {
 			return []string{"a program shows no certificate"}
 		}
 		return nil
@@ -72,7 +73,7 @@ func (c *rotating) command(ctx context.Context) func(arguments string) (output s
 		for _, is := range c.TypedPlane(ctx).Status.Conditions {
 			healthy := slices.Contains([]string{"Available", "EtcdClusterHealthy", "ControlPlaneComponentsHealthy"}, is.Type)
 			busy := slices.Contains([]string{"RollingOut", "ScalingUp", "ScalingDown"}, is.Type)
-			if healthy && is.Status != metav1.ConditionTrue || busy && is.Status != metav1.ConditionFalse {
+			if (healthy && is.Status != metav1.ConditionTrue) || (busy && is.Status != metav1.ConditionFalse) {
 				faults = append(faults, is.Type+": "+is.Message)
 			}
 		}

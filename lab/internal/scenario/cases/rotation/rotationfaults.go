@@ -183,7 +183,8 @@ func (c *rotating) rotateRoughly(ctx context.Context, moment worstMoment) {
 	deleted := time.Now()
 	r.KillManager(ctx, request, next, func() {
 		c.firstEvent(ctx, func(e timeline.Event) bool {
-			return e.Rotation == roughRotation && e.Round == 0 || e.At.After(deleted) && (e.Kind == timeline.RotationStep || e.Kind == timeline.ChangeStep)
+			isStep := e.Kind == timeline.RotationStep || e.Kind == timeline.ChangeStep
+			return (e.Rotation == roughRotation && e.Round == 0) || (e.At.After(deleted) && isStep)
 		})
 		r.Note("the rotation goes on without its object; creating RKE2Rotation %s again", roughRotation)
 		c.createRotation(ctx, roughRotation)

@@ -159,7 +159,8 @@ const (
 func StartInPlace(ctx context.Context, r *harness.Run, s harness.Spec, podSeconds int) *InPlace {
 	s.Version = cmp.Or(s.Version, harness.VersionOld)
 	c := r.Incident(ctx, s, podSeconds)
-	if c.Clients.Gap = GapOfThree; s.Servers == 1 {
+	c.Clients.Gap = GapOfThree
+	if s.Servers == 1 {
 		c.Clients.Gap = GapOfOne
 	}
 	harness.Create(ctx, r.Management, c.HealthCheck())

@@ -130,7 +130,7 @@ func (g *Git) Sync(ctx context.Context) error {
 		manifest := g.manifests[name]
 		current := harness.Object(manifest.GroupVersionKind(), manifest.GetName(), nil)
 		err := g.management.Get(ctx, client.ObjectKeyFromObject(current), current)
-		differs := apierrors.IsNotFound(err) || err == nil && !equality.Semantic.DeepDerivative(manifest.Object, current.Object)
+		differs := apierrors.IsNotFound(err) || (err == nil && !equality.Semantic.DeepDerivative(manifest.Object, current.Object))
 		owned := slices.ContainsFunc(current.GetManagedFields(), func(f metav1.ManagedFieldsEntry) bool { return f.Manager == FieldManager })
 		if owned && !differs {
 			continue

@@ -77,7 +77,8 @@ func (o *Restore) Until(ctx context.Context, kind, want string, is func(metav1.C
 		reported, err = o.Run.Condition(ctx, o.Object, kind)
 		return is(reported) || o.end() != nil, fmt.Sprintf("%s: %s", reported.Reason, reported.Message), err
 	}))
-	if end := o.end(); !is(reported) {
+	if !is(reported) {
+		end := o.end()
 		harness.Require(fmt.Errorf("waited for %s, but the restore has ended as %s: %s", what, end.Reason, end.Message))
 	}
 	return reported

@@ -52,7 +52,8 @@ func throughService(manifest string) string {
 	documents := strings.Split(manifest, "\n---\n")
 	for i, document := range documents {
 		var set appsv1.DaemonSet
-		if harness.Require(sigsyaml.Unmarshal([]byte(document), &set)); set.Kind != "DaemonSet" {
+		harness.Require(sigsyaml.Unmarshal([]byte(document), &set))
+		if set.Kind != "DaemonSet" {
 			continue
 		}
 		c := &set.Spec.Template.Spec.Containers[0]
