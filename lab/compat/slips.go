@@ -25,7 +25,7 @@ var slips = []slip{
 	{sentence: "apiGroup: Invalid value", why: "an apiGroup has a version in it", mend: useGroups},
 	{sentence: "apiGroup: Required value", why: "references have an apiVersion, as in v1beta1, where v1beta2 wants an apiGroup", mend: useGroups},
 	{sentence: "spec.version: Required value", why: "there is no version", mend: func(o *unstructured.Unstructured) { set(o, version+build, "version") }},
-	{sentence: "infrastructureRef is required", why: "there is no infrastructure template at this place", mend: addTemplate},
+	{sentence: "infrastructureRef is required", why: "there is no infrastructure template in this field", mend: addTemplate},
 	{sentence: "spec.serverConfig.cni: Invalid value: cniMultusEnable", why: "Multus needs another network plugin beside it", mend: func(o *unstructured.Unstructured) { set(o, "calico", "serverConfig", "cni") }},
 }
 

@@ -98,7 +98,7 @@ func TestImage(t *testing.T) {
 	again := buildImage(t)
 	second, err := os.ReadFile(filepath.Join(string(again), "index.json"))
 	g.Expect(err).NotTo(HaveOccurred())
-	g.Expect(string(second)).To(Equal(string(data)), "a second build, in another folder, has another digest")
+	g.Expect(string(second)).To(Equal(string(data)), "a second build, in another directory, has another digest")
 }
 
 // checkImage checks the image for one platform.
@@ -123,7 +123,7 @@ func (l ociLayout) checkImage(t *testing.T, d descriptor, machine string) {
 	g.Expect(program.mode).To(Equal(int64(0o555)))
 	g.Expect(program.data[:4]).To(Equal([]byte("\x7fELF")))
 	g.Expect(string(program.data[18:20])).To(Equal(machine))
-	g.Expect(bytes.Contains(program.data, []byte(t.Name()))).To(BeFalse(), "the program knows the folder it was built in")
+	g.Expect(bytes.Contains(program.data, []byte(t.Name()))).To(BeFalse(), "the binary knows the directory it was built in")
 }
 
 type packed struct {

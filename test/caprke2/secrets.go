@@ -36,7 +36,7 @@ func NewCAs() (secret.Certificates, error) {
 		cas = append(cas, &secret.Certificate{Purpose: a.purpose, CertFile: file + ".crt", KeyFile: file + ".key"})
 	}
 	if err := cas.Generate(); err != nil {
-		return nil, fmt.Errorf("failed to create certificate authorities: %w", err)
+		return nil, fmt.Errorf("failed to create CAs: %w", err)
 	}
 	return cas, nil
 }
@@ -64,11 +64,11 @@ func (c Cluster) KubeconfigSecret(cas secret.Certificates) (*corev1.Secret, erro
 	signer := cas.GetByPurpose(clientCA).KeyPair
 	cert, err := certs.DecodeCertPEM(signer.Cert)
 	if err != nil {
-		return nil, fmt.Errorf("failed to read the client authority: %w", err)
+		return nil, fmt.Errorf("failed to read the client CA: %w", err)
 	}
 	key, err := certs.DecodePrivateKeyPEM(signer.Key)
 	if err != nil {
-		return nil, fmt.Errorf("failed to read the key of the client authority: %w", err)
+		return nil, fmt.Errorf("failed to read the key of the client CA: %w", err)
 	}
 	config, err := kubeconfig.New(c.Cluster.Name, "https://"+c.Cluster.Spec.ControlPlaneEndpoint.String(), cert, key)
 	if err != nil {

@@ -38,7 +38,7 @@ func TestExpressionOfThePageForClustersWithATopology(t *testing.T) {
 		clusterv1.ClusterRollingOutCondition: "False", clusterv1.ClusterScalingUpCondition: "False", clusterv1.ClusterScalingDownCondition: "False",
 	}
 	g.Expect(isCurrent(1, atRest)).To(BeTrue())
-	g.Expect(isCurrent(2, atRest)).To(BeFalse(), "the conditions belong to the former spec")
+	g.Expect(isCurrent(2, atRest)).To(BeFalse(), "the conditions belong to the previous spec")
 	for kind, value := range atRest {
 		other := maps.Clone(atRest)
 		other[kind] = map[string]string{"True": "False", "False": "True"}[value]

@@ -43,7 +43,7 @@ func TestEveryVersionOfAControlPlaneHasATrueVerdict(t *testing.T) {
 			w.until(status.InProgressStatus, "Suspended", "rollouts are held")
 			w.patch(w.controlPlane(), `{"metadata":{"annotations":{%q:null}}}`, controlplanev1.HoldRolloutAnnotation)
 
-			t.Log("the rollout lasts until the former Machine is gone, and fails while its host remains")
+			t.Log("the rollout lasts until the previous Machine is gone, and fails while its host remains")
 			w.ready(w.start(joined))
 			w.inProgress("1 desired, 2 current, 1 up-to-date; Machine " + first.Name + " is released")
 			w.pass(5 * time.Minute)

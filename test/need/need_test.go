@@ -71,7 +71,7 @@ func TestAListThatCannotBeWrittenFailsTheTest(t *testing.T) {
 func TestFindEnvtest(t *testing.T) {
 	t.Setenv("KUBEBUILDER_ASSETS", t.TempDir())
 	if _, err := FindEnvtest(); err == nil || !strings.Contains(err.Error(), "make envtest") {
-		t.Errorf("with an empty folder: %v", err)
+		t.Errorf("with an empty directory: %v", err)
 	}
 	t.Setenv("KUBEBUILDER_ASSETS", "")
 	want, err := filepath.Abs("../../bin/envtest")

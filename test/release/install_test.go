@@ -165,14 +165,14 @@ func (i installed) tellsAgain(t *testing.T) {
 				return i.kube.Update(ctx, caller)
 			})
 			if len(known) == 0 {
-				t.Fatalf("%T %s knew no authority", caller, key.Name)
+				t.Fatalf("%T %s knew no CA", caller, key.Name)
 			}
 			poll(t, func(ctx context.Context) error {
 				if err := i.kube.Get(ctx, key, caller); err != nil {
 					return err
 				}
 				if !bytes.Equal(*bundle(), known) {
-					return fmt.Errorf("%T %s does not know the authority again", caller, key.Name)
+					return fmt.Errorf("%T %s does not know the CA again", caller, key.Name)
 				}
 				return nil
 			})

@@ -35,7 +35,7 @@ func TestMain(m *testing.M) {
 
 func run(m *testing.M) (int, error) {
 	if os.Getenv("KUBEBUILDER_ASSETS") == "" {
-		return 0, fmt.Errorf("KUBEBUILDER_ASSETS is not set: these tests need a folder with etcd and kube-apiserver")
+		return 0, fmt.Errorf("KUBEBUILDER_ASSETS is not set: these tests need a directory with etcd and kube-apiserver")
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Minute)
 	defer cancel()

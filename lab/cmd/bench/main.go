@@ -115,7 +115,7 @@ func measureAll(ctx context.Context, programs []string) ([]bench.Result, error) 
 func isolated(ctx context.Context, program string) (result bench.Result, err error) {
 	self, err := os.Executable()
 	if err != nil {
-		return result, fmt.Errorf("find own program file: %w", err)
+		return result, fmt.Errorf("find own binary: %w", err)
 	}
 	var out bytes.Buffer
 	cmd := exec.CommandContext(ctx, self, slices.Concat([]string{"measure"}, os.Args[1:], []string{"--compare=" + program})...)

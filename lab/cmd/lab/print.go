@@ -33,7 +33,7 @@ func printStatus(out io.Writer, lab *labclient.Lab, status control.Status, balan
 		provider = status.Provider
 	}
 	err := table(out,
-		[]string{"Folder", string(lab.Folder())},
+		[]string{"Directory", string(lab.Folder())},
 		[]string{"State", state},
 		[]string{"Provider", provider},
 		[]string{"Running for", time.Since(status.StartedAt).Round(time.Second).String()},

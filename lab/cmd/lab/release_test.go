@@ -51,9 +51,9 @@ func TestMistypedReleaseIsRefusedBeforeTheStart(t *testing.T) {
 	}
 	const good = "--components . --image example.com:5000/p:v2=static"
 	for flags, want := range map[string]string{
-		"--image static":                       "expected NAME=PROGRAM",
-		"--image =static":                      "expected NAME=PROGRAM",
-		"--image p=":                           "expected NAME=PROGRAM",
+		"--image static":                       "expected NAME=BINARY",
+		"--image =static":                      "expected NAME=BINARY",
+		"--image p=":                           "expected NAME=BINARY",
 		"--image p=missing":                    "failed to find the binary",
 		"--image p=.":                          "is not a file",
 		"--image p=private":                    "chmod a+rx",
@@ -61,14 +61,14 @@ func TestMistypedReleaseIsRefusedBeforeTheStart(t *testing.T) {
 		"--image p=dynamic":                    "CGO_ENABLED=0",
 		"--image p=static --image p:v1=other":  "image p already has the binary",
 		"--components missing":                 "must contain bootstrap-components.yaml",
-		"--components .":                       "add --image example.com:5000/p=PROGRAM",
+		"--components .":                       "add --image example.com:5000/p=BINARY",
 		good + " --image example.com/q=static": "--image example.com/q: the release in . does not use this image",
 	} {
 		refused("up "+flags, want)
 		refused("scenario run takeover "+flags, want)
 	}
 	refused("scenario run takeover --image p=static", "add --components")
-	refused("scenario run kube-vip", "add --image ghcr.io/kube-vip/kube-vip=PROGRAM")
+	refused("scenario run kube-vip", "add --image ghcr.io/kube-vip/kube-vip=BINARY")
 	refused("up --provider drover "+good, "can't be combined")
 	refused("scenario run manager-killed "+good, "does not run with --components, only takeover")
 }

@@ -28,7 +28,7 @@ func (i *Images) Set(value string) error {
 	name, program, _ := strings.Cut(value, "=")
 	name = cri.Repository(name)
 	if name == "" || program == "" || strings.ContainsAny(name, " \t") {
-		return errors.New("expected NAME=PROGRAM, such as registry.example.com/team/provider=bin/manager")
+		return errors.New("expected NAME=BINARY, such as registry.example.com/team/provider=bin/manager")
 	}
 	program, err := filepath.Abs(program)
 	if err != nil {
@@ -51,7 +51,7 @@ func (i *Images) Set(value string) error {
 func (i *Images) String() string { return strings.Join(slices.Sorted(maps.Keys(*i)), ",") }
 
 // Type returns the form of a value, for the help.
-func (*Images) Type() string { return "NAME=PROGRAM" }
+func (*Images) Type() string { return "NAME=BINARY" }
 
 // Has reports whether nodes can run the image.
 func (i *Images) Has(image string) bool {

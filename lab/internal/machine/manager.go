@@ -68,7 +68,7 @@ type fate struct {
 func NewManager(runDir string) (*Manager, error) {
 	runDir, err := filepath.Abs(runDir)
 	if err != nil {
-		return nil, fmt.Errorf("run folder: %w", err)
+		return nil, fmt.Errorf("run directory: %w", err)
 	}
 	network, err := newNetwork()
 	if err != nil {

@@ -22,7 +22,7 @@ func TestCertificateIsForItsHosts(t *testing.T) {
 	}
 	roots := x509.NewCertPool()
 	if !roots.AppendCertsFromPEM(a.pem()) {
-		t.Fatal("the authority is no PEM")
+		t.Fatal("the CA is no PEM")
 	}
 	for host, want := range map[string]bool{"webhook.system.svc": true, "10.77.0.1": true, "other.system.svc": false, "10.77.0.2": false} {
 		_, err := pair.Leaf.Verify(x509.VerifyOptions{DNSName: host, Roots: roots})

@@ -78,7 +78,7 @@ func Files(version string) (map[string][]byte, error) {
 
 func unit(service string) string {
 	return `[Unit]
-Description=RKE2 of the laboratory (` + service + `)
+Description=RKE2 of the lab (` + service + `)
 Wants=network-online.target
 After=network-online.target
 

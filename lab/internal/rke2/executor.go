@@ -200,7 +200,7 @@ func (*node) KubeProxy(context.Context, []string) error { return nil }
 // CNI does nothing: pods share the network of their machine.
 func (*node) CNI(context.Context, *sync.WaitGroup, *config.Node) error { return nil }
 
-var errNoRuntime = errors.New("the laboratory has a container runtime of its own")
+var errNoRuntime = errors.New("the lab has a container runtime of its own")
 
 // Containerd is not called, because container-runtime-endpoint is set.
 func (*node) Containerd(context.Context, *config.Node) error { return errNoRuntime }

@@ -55,7 +55,7 @@ func setVersions() error {
 	version.UpstreamGolang, _, _ = strings.Cut(runtime.Version(), " ")
 	// The image may name any release. The laboratory's Kubernetes then reports its own version.
 	if _, err := os.Stat(paths.ImageReleaseFile); err != nil && !ownrelease.Runs(version.Version) {
-		return fmt.Errorf("the laboratory cannot run version %q, only releases of %s and %s", version.Version, ownrelease.Kubernetes, ownrelease.NextMinor)
+		return fmt.Errorf("the lab cannot run version %q, only releases of %s and %s", version.Version, ownrelease.Kubernetes, ownrelease.NextMinor)
 	}
 	return nil
 }

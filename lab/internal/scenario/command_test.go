@@ -20,7 +20,7 @@ func TestCommandRefusesNonsense(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := Command(func(context.Context, string, harness.Setup, func(string)) (harness.Lab, error) {
-				t.Error("a laboratory was started")
+				t.Error("a lab was started")
 				return nil, errors.New("no")
 			})
 			c.SetArgs(args)

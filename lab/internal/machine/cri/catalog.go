@@ -89,7 +89,7 @@ func (c Catalog) find(name string) (*Image, error) {
 	}
 	image, ok := c[Repository(name)]
 	if !ok {
-		return nil, fmt.Errorf("the laboratory has no image %s; it has %s", name, strings.Join(slices.Sorted(maps.Keys(c)), ", "))
+		return nil, fmt.Errorf("the lab has no image %s; it has %s", name, strings.Join(slices.Sorted(maps.Keys(c)), ", "))
 	}
 	return &image, nil
 }

@@ -41,7 +41,7 @@ func (l launch) start(ctx context.Context, adjust func(*exec.Cmd)) (*exec.Cmd, e
 	}
 	self, err := os.Executable()
 	if err != nil {
-		return nil, fmt.Errorf("find own program file: %w", err)
+		return nil, fmt.Errorf("find own binary: %w", err)
 	}
 	input, order, err := os.Pipe()
 	if err != nil {

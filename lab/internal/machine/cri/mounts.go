@@ -89,7 +89,7 @@ func create(path string, folder bool) error {
 // openUp mounts a writable folder in memory with the same entries over a folder.
 func openUp(folder string) error {
 	if folder == "/" {
-		return errors.New("a lab machine has no place for new entries there")
+		return errors.New("a lab machine cannot create new entries there")
 	}
 	links, trees, err := readEntries(folder)
 	defer func() {

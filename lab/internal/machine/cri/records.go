@@ -65,7 +65,7 @@ func (s *service) restore() error {
 	}
 	files, err := filepath.Glob(s.recordFile("*"))
 	if err := errors.Join(err, os.MkdirAll(s.stateDir, 0o700)); err != nil {
-		return fmt.Errorf("folder of containers: %w", err)
+		return fmt.Errorf("directory of containers: %w", err)
 	}
 	for _, file := range files {
 		var r record

@@ -69,7 +69,7 @@ func Main(args []string) int {
 	options := Options{Log: os.Stderr, ProgramDir: paths.ProgramDir}
 	flags.StringVar(&options.Socket, "socket", "", "path of the unix socket to serve on")
 	flags.StringVar(&options.NodeIP, "node-ip", "", "address of this machine, which all its pods share")
-	flags.StringVar(&options.StateDir, "state", "", "folder in which containers are recorded")
+	flags.StringVar(&options.StateDir, "state", "", "directory in which containers are recorded")
 	if err := flags.Parse(args); err != nil {
 		return 2
 	}
@@ -94,7 +94,7 @@ func Run(ctx context.Context, options Options) error {
 	defer func() { _ = listener.Close() }()
 	service := newService(options, slog.New(slog.NewTextHandler(options.Log, nil)))
 	if err := os.MkdirAll(service.rootDir, 0o755); err != nil {
-		return fmt.Errorf("folder of root file systems: %w", err)
+		return fmt.Errorf("directory of root file systems: %w", err)
 	}
 	if err := service.restore(); err != nil {
 		return err
@@ -132,7 +132,7 @@ func listen(ctx context.Context, socket string) (net.Listener, error) {
 		return nil, fmt.Errorf("another runtime serves on %s", socket)
 	}
 	if err := os.MkdirAll(filepath.Dir(socket), 0o755); err != nil {
-		return nil, fmt.Errorf("folder of the socket: %w", err)
+		return nil, fmt.Errorf("directory of the socket: %w", err)
 	}
 	if err := os.Remove(socket); err != nil && !errors.Is(err, os.ErrNotExist) {
 		return nil, fmt.Errorf("old socket: %w", err)

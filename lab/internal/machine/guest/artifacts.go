@@ -34,7 +34,7 @@ func writeArtifacts(release string) error {
 // artifactsMain puts the files of a release into a folder, as an administrator does in an air gap.
 func artifactsMain(args []string) int {
 	if len(args) != 2 {
-		fmt.Fprintf(os.Stderr, "usage: %s VERSION FOLDER\n", artifactsCommand)
+		fmt.Fprintf(os.Stderr, "usage: %s VERSION DIR\n", artifactsCommand)
 		return exitFailure
 	}
 	write := writeOwnRelease
@@ -67,7 +67,7 @@ func writeOwnRelease(version, dir string) error {
 func copyPublishedRelease(version, dir string) error {
 	source := filepath.Join(paths.ReleaseDir, version)
 	if !isThere(source) {
-		return fmt.Errorf("the laboratory was started without RKE2 %s", version)
+		return fmt.Errorf("the lab was started without RKE2 %s", version)
 	}
 	return os.CopyFS(dir, os.DirFS(source))
 }

@@ -8,7 +8,7 @@ INSTALL_RKE2_ARTIFACT_PATH="${INSTALL_RKE2_ARTIFACT_PATH:-/run/lab/rke2/${INSTAL
 INSTALL_RKE2_TAR_PREFIX=/usr/local
 if [ "${INSTALL_RKE2_ARTIFACT_PATH}" = /run/lab/rke2/ ] || [ ! -d "${INSTALL_RKE2_ARTIFACT_PATH}" ]; then
     # shellcheck disable=SC2046 # all on one line
-    echo "[ERROR] the laboratory was started without RKE2 '${INSTALL_RKE2_VERSION}', only with:" $(ls -d /run/lab/rke2/v*) >&2
+    echo "[ERROR] the lab was started without RKE2 '${INSTALL_RKE2_VERSION}', only with:" $(ls -d /run/lab/rke2/v*) >&2
     exit 1
 fi
 

@@ -17,19 +17,19 @@ import (
 func ownRoot(disk string) error {
 	root := filepath.Join(disk, "root-folder")
 	if err := os.MkdirAll(root, 0o755); err != nil {
-		return fmt.Errorf("root folder: %w", err)
+		return fmt.Errorf("root directory: %w", err)
 	}
 	// The copies are created first, because the new root would otherwise be part of a copy.
 	folders, err := cloneFolders(root)
 	if err != nil {
-		return fmt.Errorf("root folder: %w", err)
+		return fmt.Errorf("root directory: %w", err)
 	}
 	if err := unix.Mount(root, root, "", unix.MS_BIND, ""); err != nil {
-		return fmt.Errorf("root folder: %w", err)
+		return fmt.Errorf("root directory: %w", err)
 	}
 	for name, folder := range folders {
 		if err := folder.Attach(filepath.Join(root, name)); err != nil {
-			return fmt.Errorf("root folder: %w", err)
+			return fmt.Errorf("root directory: %w", err)
 		}
 	}
 	return sandbox.Pivot(root)

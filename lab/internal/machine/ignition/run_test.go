@@ -86,11 +86,11 @@ func TestRunStops(t *testing.T) {
 	for _, test := range []struct{ name, data, want string }{
 		{"at a config it cannot read", "{}", "not a valid Ignition config"},
 		{"at a file that is there", files(`{"path": "/old", "contents": {"source": "data:,new"}}`), "storage.files (/old): a file is there, and overwrite is false"},
-		{"at a folder in the place of a file", files(`{"path": "/folder"}`), "storage.files (/folder): something that is no file"},
+		{"at a directory in the place of a file", files(`{"path": "/folder"}`), "storage.files (/folder): something that is no file"},
 		{"at an unknown owner", files(`{"path": "/f", "user": {"name": "nobody-of-that-name"}}`), `storage.files (/f): owner "nobody-of-that-name:": user: unknown user`},
 		{"at an unknown group", files(`{"path": "/f", "user": {"id": 0}, "group": {"name": "no-such-group"}}`), `owner "0:no-such-group": group: unknown group`},
-		{"at a file in the place of a folder", config(`"storage": {"directories": [{"path": "/old"}]}`), "storage.directories (/old): something else is there"},
-		{"at a folder below a file", config(`"storage": {"directories": [{"path": "/old/sub"}]}`), "storage.directories (/old/sub): "},
+		{"at a file in the place of a directory", config(`"storage": {"directories": [{"path": "/old"}]}`), "storage.directories (/old): something else is there"},
+		{"at a directory below a file", config(`"storage": {"directories": [{"path": "/old/sub"}]}`), "storage.directories (/old/sub): "},
 		{"at another link", links(`{"path": "/link", "target": "/other"}`), "storage.links (/link): something else is there"},
 		{"at a hard link to nothing", links(`{"path": "/h", "target": "/none", "hard": true}`), "storage.links (/h): "},
 		{"at a unit below a file", config(`"systemd": {"units": [{"name": "blocked.service", "dropins": [{"name": "a.conf", "contents": "[Unit]"}]}]}`), "systemd.units (blocked.service): "},
@@ -117,6 +117,6 @@ func TestRunTakesWhatIsThereAlready(t *testing.T) {
 		t.Error(err)
 	}
 	if info, err := os.Stat(filepath.Join(root, "folder")); err != nil || info.Mode().Perm() != 0o755 {
-		t.Errorf("a folder that is made anew: %v %v", info, err)
+		t.Errorf("a directory that is made anew: %v %v", info, err)
 	}
 }

@@ -105,7 +105,7 @@ func readInstance() (guest.Instance, error) {
 func writeSettings(instance guest.Instance) error {
 	for _, dir := range kubelet.Folders {
 		if err := os.MkdirAll(dir, 0o755); err != nil {
-			return fmt.Errorf("folder of the kubelet: %w", err)
+			return fmt.Errorf("directory of the kubelet: %w", err)
 		}
 	}
 	settings := kubeletconfig.KubeletConfiguration{

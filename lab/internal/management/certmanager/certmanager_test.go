@@ -88,7 +88,7 @@ func TestCertificates(t *testing.T) {
 	g.Eventually(func() bool {
 		return c.Get(t.Context(), client.ObjectKeyFromObject(configuration), configuration) == nil &&
 			bytes.Equal(configuration.Webhooks[0].ClientConfig.CABundle, secret.Data["ca.crt"])
-	}).Should(BeTrue(), "the authority is in the webhook configuration")
+	}).Should(BeTrue(), "the CA is in the webhook configuration")
 
 	bad := certificate("bad", "")
 	g.Eventually(func() string {

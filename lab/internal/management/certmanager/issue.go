@@ -98,14 +98,14 @@ func (i *issuer) ensure(ctx context.Context, certificate *unstructured.Unstructu
 func (i *issuer) checkIssuer(ctx context.Context, certificate *unstructured.Unstructured) error {
 	name, _, _ := unstructured.NestedString(certificate.Object, "spec", "issuerRef", "name")
 	if kind, found, _ := unstructured.NestedString(certificate.Object, "spec", "issuerRef", "kind"); found && kind != "Issuer" {
-		return fmt.Errorf("the laboratory has no issuers of kind %s", kind)
+		return fmt.Errorf("the lab has no issuers of kind %s", kind)
 	}
 	issuer := object(issuerKind)
 	if err := i.client.Get(ctx, client.ObjectKey{Namespace: certificate.GetNamespace(), Name: name}, issuer); err != nil {
 		return fmt.Errorf("issuer %s: %w", name, err)
 	}
 	if _, found, _ := unstructured.NestedMap(issuer.Object, "spec", "selfSigned"); !found {
-		return fmt.Errorf("issuer %s: the laboratory has self-signed certificates only", name)
+		return fmt.Errorf("issuer %s: the lab has self-signed certificates only", name)
 	}
 	return nil
 }

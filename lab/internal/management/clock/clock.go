@@ -24,7 +24,7 @@ import (
 // start must start the process in the calling thread, like cmd.Start.
 func Start(cmd *exec.Cmd, ahead time.Duration, start func(*exec.Cmd) error) error {
 	if runtime.GOARCH != "amd64" {
-		return fmt.Errorf("a program can get a clock of its own only on amd64, not on %s", runtime.GOARCH)
+		return fmt.Errorf("a process can get a clock of its own only on amd64, not on %s", runtime.GOARCH)
 	}
 	// Only the thread that started a process can trace the process.
 	runtime.LockOSThread()

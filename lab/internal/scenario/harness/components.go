@@ -33,7 +33,7 @@ type UserRelease struct {
 func (u *UserRelease) AddFlags(f *pflag.FlagSet) {
 	f.StringVar(&u.Dir, "components", "",
 		"directory with bootstrap-components.yaml, control-plane-components.yaml and metadata.yaml, which clusterctl installs instead of Drover")
-	f.Var(&u.Images, "image", "pods with the image NAME, in any version, run PROGRAM as /manager (repeatable)")
+	f.Var(&u.Images, "image", "pods with the image NAME, in any version, run BINARY as /manager (repeatable)")
 }
 
 // Read reads the manifests, if there are any, and checks that each of their images has a program.
@@ -49,7 +49,7 @@ func (u *UserRelease) Read() (err error) {
 	for _, image := range u.Components.Images {
 		name := cri.Repository(image)
 		if !u.Images.Has(image) && !slices.Contains(used, name) {
-			faults = append(faults, fmt.Errorf("image %s of the release has no binary; add --image %s=PROGRAM", image, name))
+			faults = append(faults, fmt.Errorf("image %s of the release has no binary; add --image %s=BINARY", image, name))
 		}
 		used = append(used, name)
 	}

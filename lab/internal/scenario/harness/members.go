@@ -18,7 +18,7 @@ import (
 func (c *Cluster) followEtcd(ctx context.Context) {
 	r := c.Run
 	var tlsConfig *tls.Config
-	Require(r.WaitFor(ctx, "the authority of etcd", func(ctx context.Context) (_ bool, _ string, err error) {
+	Require(r.WaitFor(ctx, "the CA of etcd", func(ctx context.Context) (_ bool, _ string, err error) {
 		tlsConfig, err = probe.EtcdTLS(ctx, r.Management, c.Spec.Key())
 		return err == nil, "", err
 	}))

@@ -205,7 +205,7 @@ func Text(value any) string {
 // JudgeWorld compares what is outside of the management clusters.
 func (c *Cluster) JudgeWorld(before, after *Picture) {
 	r := c.Run
-	r.CheckNone("laboratory", "no machine was booted or ended", Diff(before.booted, after.booted),
+	r.CheckNone("lab", "no machine was booted or ended", Diff(before.booted, after.booted),
 		"%d machines run since they were booted", len(after.booted))
 	r.CheckNone("workload cluster", "the Nodes are the same objects", Diff(before.nodes, after.nodes), "%d Nodes", len(after.nodes))
 	r.CheckNone("etcd", "the member list is the same", Diff(before.members, after.members), "%d members", len(after.members))

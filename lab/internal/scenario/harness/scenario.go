@@ -131,7 +131,7 @@ func (s Scenario) Missing(brought *UserRelease) error {
 	var flags []string
 	for _, image := range s.Images() {
 		if !brought.Images.Has(image) {
-			flags = append(flags, "--image "+image+"=PROGRAM")
+			flags = append(flags, "--image "+image+"=BINARY")
 		}
 	}
 	if s.InfrastructureImage != "" && brought.Infrastructure == "" {

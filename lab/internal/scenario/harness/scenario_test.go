@@ -44,7 +44,7 @@ func playFake(t *testing.T, ctx context.Context, play func(context.Context, *Run
 		},
 	})
 	if !ended {
-		t.Error("the laboratory was not ended")
+		t.Error("the lab was not ended")
 	}
 	return out.String(), dir, err
 }
@@ -58,7 +58,7 @@ func TestPlayPassesAndLeavesNothing(t *testing.T) {
 		t.Errorf("%v\n%s", err, out)
 	}
 	if _, err := os.Stat(dir); !os.IsNotExist(err) {
-		t.Errorf("run folder is left: %v", err)
+		t.Errorf("run directory is left: %v", err)
 	}
 }
 
@@ -101,7 +101,7 @@ func TestPlayLeavesNothingWhenInterrupted(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 	if _, err := os.Stat(dir); !os.IsNotExist(err) {
-		t.Errorf("run folder is left: %v", err)
+		t.Errorf("run directory is left: %v", err)
 	}
 }
 

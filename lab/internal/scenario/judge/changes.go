@@ -84,7 +84,7 @@ func (h history) outageAccepted() timeline.Finding {
 			faults = append(faults, fmt.Sprintf("the restart of %s began at %s, and etcd had two voters", e.Node, clock(e)))
 		}
 	}
-	return finding(RuleOutage, faults, "%d restarts had consent", accepted)
+	return finding(RuleOutage, faults, "%d restarts were confirmed", accepted)
 }
 
 // isOneOfTwo reports whether etcd has two voters after the events, and one is the member of a Node.

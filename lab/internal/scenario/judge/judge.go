@@ -19,7 +19,7 @@ const (
 	RuleDrained       = "no member went while its working Node had pods"
 	RuleRequested     = "no voter went while its Machine stayed"
 	RuleDeleted       = "no server was deleted without a request"
-	RuleOutage        = "no restart needed the quorum without consent"
+	RuleOutage        = "no restart needed the quorum without confirmation"
 	RuleOnce          = "a rotation that has ended does not run again"
 	RuleHost          = "no host went while etcd listed its member"
 	RuleBudget        = "the disruption budget held"

@@ -77,13 +77,13 @@ func TestARestartKeepsTheQuorumOrHasConfirmation(t *testing.T) {
 		"an accepted outage":         two + "outage-accepted:r rotation-step:r:Restart" + outage,
 		"the record is late":         two + "outage-accepted:r" + restart + "rotation-step:r:Restart",
 	}, map[string]string{
-		"one of two voters":           two + outage,
-		"a short outage":              two + restart + "quorum-missed quorum-back change-step:a:none",
-		"a learner is no third voter": two + "member-added:d:learner" + outage,
-		"a rotation without consent":  two + "rotation-step:r:Restart" + outage,
-		"consent to another rotation": two + "outage-accepted:q rotation-step:r:Restart" + outage,
-		"the rotation has ended":      two + "outage-accepted:r rotation-step:r:Restart rotation-step:r:Completed" + outage,
-		"consent comes later":         two + "rotation-step:r:Restart" + outage + " outage-accepted:r",
+		"one of two voters":                two + outage,
+		"a short outage":                   two + restart + "quorum-missed quorum-back change-step:a:none",
+		"a learner is no third voter":      two + "member-added:d:learner" + outage,
+		"a rotation without confirmation":  two + "rotation-step:r:Restart" + outage,
+		"confirmation of another rotation": two + "outage-accepted:q rotation-step:r:Restart" + outage,
+		"the rotation has ended":           two + "outage-accepted:r rotation-step:r:Restart rotation-step:r:Completed" + outage,
+		"confirmation comes later":         two + "rotation-step:r:Restart" + outage + " outage-accepted:r",
 	})
 }
 

@@ -76,5 +76,5 @@ func (h history) untouched(rule string, step timeline.Kind, forbidden func(timel
 			faults = append(faults, fmt.Sprintf("%s %s at %s, after step %s", e.Kind, cmp.Or(e.Machine, e.Object), clock(e), steps[len(steps)-1]))
 		}
 	}
-	return finding(rule, faults, "%d steps at rest %v", len(steps), slices.Compact(slices.Sorted(slices.Values(steps))))
+	return finding(rule, faults, "%d steps in an idle cluster %v", len(steps), slices.Compact(slices.Sorted(slices.Values(steps))))
 }

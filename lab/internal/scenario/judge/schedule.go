@@ -20,5 +20,5 @@ func (h history) followsSchedule() timeline.Finding {
 			faults = append(faults, fmt.Sprintf("%s %s at %s", e.Kind, e.Machine, clock(e)))
 		}
 	}
-	return finding(RuleWindowAndSlot, faults, "%d times without a turn", times)
+	return finding(RuleWindowAndSlot, faults, "%d times without a window or a rollout slot", times)
 }

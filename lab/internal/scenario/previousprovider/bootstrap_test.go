@@ -64,7 +64,7 @@ func TestBootstrapDataOfServers(t *testing.T) {
 	}
 	for _, a := range cas {
 		if string(files[a.CertFile].Content) != string(a.KeyPair.Cert) || string(files[a.KeyFile].Content) != string(a.KeyPair.Key) {
-			t.Errorf("the files of authority %s do not hold it", a.Purpose)
+			t.Errorf("the files of CA %s do not hold it", a.Purpose)
 		}
 	}
 	var got map[string]any

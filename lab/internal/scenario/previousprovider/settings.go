@@ -21,7 +21,7 @@ func (b *builder) settings(join bool) (map[string]any, error) {
 		Etcd: controlplanev1.EtcdConfig{ExposeMetrics: spec.ServerConfig.Etcd.ExposeMetrics},
 	}
 	if !reflect.DeepEqual(spec.ServerConfig, supported) {
-		return nil, errors.New("the laboratory's imitation of CAPRKE2 supports only cni, tlsSan, disableComponents and etcd.exposeMetrics in serverConfig: remove the other settings")
+		return nil, errors.New("the lab's imitation of CAPRKE2 supports only cni, tlsSan, disableComponents and etcd.exposeMetrics in serverConfig: remove the other settings")
 	}
 	agent := bootstrapv1.RKE2AgentConfig{Format: spec.AgentConfig.Format}
 	// The machines of the laboratory ignore users, so the bootstrap data omits them.
@@ -29,7 +29,7 @@ func (b *builder) settings(join bool) (map[string]any, error) {
 		agent.AdditionalUserData.Data = map[string]string{"users": users}
 	}
 	if !reflect.DeepEqual(spec.AgentConfig, agent) {
-		return nil, errors.New("the laboratory's imitation of CAPRKE2 supports only format and the users of additionalUserData.data in agentConfig: remove the other settings")
+		return nil, errors.New("the lab's imitation of CAPRKE2 supports only format and the users of additionalUserData.data in agentConfig: remove the other settings")
 	}
 	cluster := b.made.Cluster.Spec
 	out := map[string]any{

@@ -23,7 +23,7 @@ func TestPopulationRemembersWhatWasThereShortly(t *testing.T) {
 		p.take(seen[*unstructured.Unstructured]{now: object("p"+string(id), id)})
 	}
 	if got := p.Changes(known); len(got) != 0 || p.Ever() != 3 {
-		t.Fatalf("at rest: %d objects, changes %v", p.Ever(), got)
+		t.Fatalf("idle: %d objects, changes %v", p.Ever(), got)
 	}
 	p.take(seen[*unstructured.Unstructured]{now: object("short", "4")})
 	p.take(seen[*unstructured.Unstructured]{now: object("short", "4"), gone: true})

@@ -140,7 +140,7 @@ func (o *operator) askAndCancel(ctx context.Context, name, file, confirmation st
 	order.WaitFor(ctx, "SnapshotVerified", metav1.ConditionTrue)
 	o.sleep(ctx, temptation)
 	state := order.WaitFor(ctx, "Completed", metav1.ConditionFalse)
-	o.Run.Check(name, "waits for consent", state.Reason == "Pending", "%s: %s", state.Reason, state.Message)
+	o.Run.Check(name, "waits for confirmation", state.Reason == "Pending", "%s: %s", state.Reason, state.Message)
 	o.discard(ctx, order.Object)
 	return order.TakenAt()
 }

@@ -88,7 +88,7 @@ func Command(start harness.StartFunc) *cobra.Command {
 	f.StringVar(&s.list, "play", "", `play these steps instead of random ones, such as "bad=etcd wait=created revert"`)
 	f.StringVar(&s.balancer, "balancer", "", "behavior of the load balancer: "+strings.Join(soakBalancers, ", ")+", kube-vip (default: chosen by the seed)")
 	f.StringVar(&s.pool, "pool", "", "hosts that outlive their Machines: "+strings.Join(soakPools, ", ")+" (default: chosen by the seed)")
-	f.Var(&s.images, "image", "the binary of kube-vip, as "+vip.KubeVIPImage+"=PROGRAM; adds kube-vip to the load balancers")
+	f.Var(&s.images, "image", "the binary of kube-vip, as "+vip.KubeVIPImage+"=BINARY; adds kube-vip to the load balancers")
 	f.BoolVar(&s.dryRun, "dry-run", false, "print the steps and start nothing")
 	f.StringVar(&s.manager, "manager", "", "binary that runs instead of the provider's manager, such as an older build")
 	f.StringVar(&s.provider, "provider", "", "directory of another provider, as for lab up")
@@ -115,7 +115,7 @@ func (s *soak) validate(html string) (err error) {
 	case s.count < s.fewestSteps():
 		return fmt.Errorf("--steps must be at least %d for these kinds of steps, not %d", s.fewestSteps(), s.count)
 	case s.balancer == kubeVIPBalancer && !s.images.Has(vip.KubeVIPImage), len(s.images) > 0 && s.images.String() != vip.KubeVIPImage:
-		return fmt.Errorf("kube-vip needs --image %s=PROGRAM, and the soak test runs no other image", vip.KubeVIPImage)
+		return fmt.Errorf("kube-vip needs --image %s=BINARY, and the soak test runs no other image", vip.KubeVIPImage)
 	case s.balancer != "" && !slices.Contains(s.balancers(), s.balancer):
 		return fmt.Errorf("--balancer must be one of %s, not %q", strings.Join(s.balancers(), ", "), s.balancer)
 	case s.pool != "" && !slices.Contains(soakPools, s.pool):

@@ -105,7 +105,7 @@ func TestSoakExplainsItsFailures(t *testing.T) {
 		"--play=drop-all":     "needs --balancer dropDeletedMachines",
 		"--play=upgrade":      "--balancer default",
 		"--seed=7":            "--balancer " + randomBalancer(7, soakBalancers),
-		"--balancer=kube-vip": "needs --image ghcr.io/kube-vip/kube-vip=PROGRAM",
+		"--balancer=kube-vip": "needs --image ghcr.io/kube-vip/kube-vip=BINARY",
 		"--play=upgrade --balancer=checkOnlyPort": "--balancer checkOnlyPort",
 		"--git --steps=3":                         "at least 4",
 		"--git --play=upgrade":                    "--balancer default --git",
@@ -129,7 +129,7 @@ func TestSoakExplainsItsFailures(t *testing.T) {
 		"--seed=7 --servers=1":                    `seed 7: --servers 1 --play "` + stepsText(randomSteps(7, 1, 8, kinds{})),
 	} {
 		c := Command(func(context.Context, string, harness.Setup, func(string)) (harness.Lab, error) {
-			return nil, errors.New("no laboratory")
+			return nil, errors.New("no lab")
 		})
 		c.SetArgs(strings.Fields(args))
 		c.SetOut(&bytes.Buffer{})

@@ -50,7 +50,7 @@ func playTakeover(ctx context.Context, r *harness.Run) {
 	watch.rest(ctx)
 	watch.judge(ctx)
 	r.CheckNothingReplaced(ctx, "by the migration", untouched, bystander)
-	c.SafeUpgrade(ctx, "An adopted cluster, at rest and upgraded")
+	c.SafeUpgrade(ctx, "An adopted cluster, idle and upgraded")
 	watch.judgeUpgrade(ctx)
 	if r.Installed != nil {
 		goBack(ctx, r, c, bystander)

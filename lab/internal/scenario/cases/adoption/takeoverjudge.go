@@ -108,7 +108,7 @@ func (w *takeoverWatch) judge(ctx context.Context) {
 	// The adoption updates the API version in owner references, which is one write without a change of the data.
 	revisions := secretRevisions(after)
 	differs := harness.Diff(secretRevisions(w.adopted), revisions)
-	r.Check("secrets", "authorities, token, kubeconfig and bootstrap data are not written at rest", len(differs) == 0 && len(revisions) > 0,
+	r.Check("secrets", "CAs, token, kubeconfig and bootstrap data are not written while the cluster is idle", len(differs) == 0 && len(revisions) > 0,
 		"%d Secrets at the same revision %s", len(revisions), harness.Some(differs))
 	r.CheckNone("secrets", "are the same bytes", harness.Diff(before.Secrets(), after.Secrets()), "%d Secrets", len(revisions))
 	w.JudgeWorld(before, after)

@@ -36,7 +36,7 @@ func playInPlaceBadFlag(ctx context.Context, r *harness.Run) {
 	r.Note("stopping the manager")
 	harness.Require(r.Lab.StopProvider(ctx), "stop the manager")
 	c.WaitHost(ctx, changes.HostState{Version: harness.VersionOld})
-	r.Figure(timeline.Took("from the end of the API server to the former state", time.Since(down)))
+	r.Figure(timeline.Took("from the end of the API server to the previous state", time.Since(down)))
 	r.Note("the server is back; starting the manager")
 	harness.Require(r.Lab.StartProvider(ctx, control.StartRequest{}), "start the manager")
 	c.CheckWaits(ctx, "revert")
@@ -44,9 +44,9 @@ func playInPlaceBadFlag(ctx context.Context, r *harness.Run) {
 	c.CheckWaits(ctx, "revert")
 	c.CheckNothingLeft(ctx)
 	server := harness.Must(c.Servers(ctx))[0]
-	r.CheckNone(server.Name, "has the former state",
+	r.CheckNone(server.Name, "has the previous state",
 		changes.HostFaults(ctx, c.Cluster, changes.HostState{Version: harness.VersionOld}), "%s", harness.VersionOld)
-	r.Check(server.Name, "the Machine has the former version", server.Spec.Version == harness.VersionOld, "%s", server.Spec.Version)
+	r.Check(server.Name, "the Machine has the previous version", server.Spec.Version == harness.VersionOld, "%s", server.Spec.Version)
 
 	c.AskWithFlag(ctx, state, good, nil)
 	r.Figure(timeline.Took("corrected change", c.Reach(ctx, state)))

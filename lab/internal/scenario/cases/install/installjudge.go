@@ -49,7 +49,7 @@ func judgeManager(ctx context.Context, i *harness.Installation, d harness.Manage
 		"%d arguments, one is %q", len(process.argv), d.Argument)
 	i.Run.Check(d.Name, "takes the variables of the user", strings.Contains(strings.Join(process.argv, " "), d.Argument), "%s", d.Argument)
 	if !sandbox.Privileged() {
-		i.Run.Step("%s runs as user %s: the laboratory of an ordinary user has no other, so this is not checked", d.Name, process.uid)
+		i.Run.Step("%s runs as user %s: the lab of an ordinary user has no other, so this is not checked", d.Name, process.uid)
 		return
 	}
 	i.Run.Check(d.Name, "is not root, has no capabilities", process.uid == "65532" && strings.Trim(process.capabilities, "0") == "",

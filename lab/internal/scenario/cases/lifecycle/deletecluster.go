@@ -21,7 +21,7 @@ var DeleteCluster = harness.Scenario{
 func playDelete(ctx context.Context, r *harness.Run) {
 	rest := r.Create(ctx, harness.Spec{Name: "at-rest", Servers: 3, Workers: 1, Version: harness.VersionOld, MaxSurge: 1, DrainSeconds: 60})
 	rest.CoverServers(ctx)
-	rest.DeleteAll(ctx, "at rest")
+	rest.DeleteAll(ctx, "while idle")
 	mid := r.Create(ctx, harness.Spec{Name: "mid-rollout", Servers: 3, Version: harness.VersionOld, MaxSurge: 1, DrainSeconds: 300})
 	mid.RunPods(ctx, harness.StopSeconds)
 	asked := time.Now()

@@ -67,6 +67,6 @@ func judgeArrival(c *harness.Cluster, before, after *harness.Picture) {
 	r.CheckNone(there, "every owner reference names an object that is there", dangling, "%d dangling", len(dangling))
 	secrets := after.Secrets()
 	differs := harness.Diff(before.Secrets(), secrets)
-	r.Check("secrets", "authorities, token, kubeconfig and bootstrap data are the same bytes", len(differs) == 0 && len(secrets) > 0,
+	r.Check("secrets", "CAs, token, kubeconfig and bootstrap data are the same bytes", len(differs) == 0 && len(secrets) > 0,
 		"%s %s", strings.Join(slices.Sorted(maps.Keys(secrets)), ", "), harness.Some(differs))
 }

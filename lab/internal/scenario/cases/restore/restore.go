@@ -102,7 +102,7 @@ func endRestore(ctx context.Context, c *harness.Cluster, since time.Time, previo
 	c.WaitComplete(ctx, c.Spec.Servers, c.Spec.Version)
 	r.Figure(timeline.Took("from the loss to a complete cluster", time.Since(since)))
 	kept := harness.Must(c.Remaining(ctx, previous))
-	r.Check("control plane", "no former server is left", len(kept) == 0, "%v", kept)
+	r.Check("control plane", "no previous server is left", len(kept) == 0, "%v", kept)
 	c.Finish(ctx)
 	c.CheckWorkerPods(ctx, pods)
 	c.DrawPage(c.Spec.Name)

@@ -43,13 +43,13 @@ func playRestoreSameHost(ctx context.Context, r *harness.Run) {
 	restores.Create(ctx, r, c.Spec, "drill", dryRun).ExpectEnd(ctx, "DrillPassed")
 	order := restores.Create(ctx, r, c.Spec, "back", restores.FileSource(file))
 	order.WaitFor(ctx, "SnapshotVerified", metav1.ConditionTrue)
-	checkUntouched(ctx, c, "a drill, and a restore without consent", previous, "after")
+	checkUntouched(ctx, c, "a dry run, and a restore without confirmation", previous, "after")
 
 	began := time.Now()
 	order.AcceptLoss(ctx)
 	order.ExpectEnd(ctx, "Completed")
 	c.WaitComplete(ctx, c.Spec.Servers, c.Spec.Version)
-	r.Figure(timeline.Took("from the consent to a complete cluster", time.Since(began)))
+	r.Figure(timeline.Took("from the confirmation to a complete cluster", time.Since(began)))
 	restores.CheckKept(ctx, c, "data")
 	restored := harness.Must(c.Servers(ctx))[0]
 	node := restored.Status.NodeRef.Name

@@ -59,7 +59,7 @@ func playFleetHalts(ctx context.Context, r *harness.Run) {
 	f.checkHalted(ctx, "after a restart of the manager", began)
 	f.checkReports(ctx)
 
-	r.Note("reverting the change, first in the clusters that have a place")
+	r.Note("reverting the change, first in the clusters that have a rollout slot")
 	reverted := time.Now()
 	for _, c := range slices.Backward(f.all) {
 		c.PatchPlane(ctx, harness.Fields{"serverConfig": harness.Fields{"kubeAPIServer": nil}})
@@ -125,7 +125,7 @@ func (f *fleet) upgrade(ctx context.Context) {
 		c.PatchPlane(ctx, harness.Fields{"version": harness.VersionNew})
 	}
 	most := f.mostAtOnce(ctx)
-	r.Check("fleet", "a good change uses the places, and no more", most == fleetLimit, "at most %d rollouts at once", most)
+	r.Check("fleet", "a good change uses the rollout slots, and no more", most == fleetLimit, "at most %d rollouts at once", most)
 	f.waitComplete(ctx, harness.VersionNew)
 	r.Figure(timeline.Took("good change of four clusters", time.Since(began)))
 	reached := f.reached(began)
@@ -146,7 +146,7 @@ func (f *fleet) waitComplete(ctx context.Context, version string) {
 			plane := c.TypedPlane(ctx)
 			stalled, reconciling := reports(ctx, c, controlplanev1.StalledCondition), reports(ctx, c, controlplanev1.ReconcilingCondition)
 			if plane.Status.ObservedGeneration != plane.Generation || harness.HasSlot(plane) || stalled || reconciling {
-				return []string{fmt.Sprintf("place %t, stalled %t, reconciling %t", harness.HasSlot(plane), stalled, reconciling)}
+				return []string{fmt.Sprintf("rollout slot %t, stalled %t, reconciling %t", harness.HasSlot(plane), stalled, reconciling)}
 			}
 			return nil
 		})

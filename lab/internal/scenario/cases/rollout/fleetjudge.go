@@ -57,7 +57,7 @@ func (f *fleet) spread(since time.Time) []string {
 func (f *fleet) checkHalted(ctx context.Context, when string, since time.Time) {
 	f.r.CheckNone("fleet", "the change has reached only the lowest orders "+when, f.spread(since), "%v", f.reached(since))
 	slots := f.names(func(c *harness.Cluster) bool { return c.HasSlot(ctx) })
-	f.r.Check("fleet", "only these have a place "+when, slices.Equal(slots, f.names(f.isEarly)), "%v", slots)
+	f.r.Check("fleet", "only these have a rollout slot "+when, slices.Equal(slots, f.names(f.isEarly)), "%v", slots)
 	if len(f.spread(since)) > 0 {
 		harness.Require(fmt.Errorf("the bad change has reached %v", f.reached(since)))
 	}

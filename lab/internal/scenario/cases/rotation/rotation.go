@@ -48,7 +48,7 @@ func (c *rotating) look(ctx context.Context) (before map[string]string) {
 	c.WaitNone(ctx, "the "+c.subject.Argument+" in use", func(ctx context.Context) []string {
 		before = c.subject.Look(ctx, c.Cluster)
 		if c.subject.What == rotations.Certificates.What && len(before) != 2*len(rotations.Listeners(ctx, c.Cluster)) {
-			return []string{"a program shows no certificate"}
+			return []string{"a process shows no certificate"}
 		}
 		return nil
 	})

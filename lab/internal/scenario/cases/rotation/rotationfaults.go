@@ -254,18 +254,18 @@ func (c *rotating) rotateWithFailedServer(ctx context.Context, moment worstMomen
 
 // waitAsksConfirmation waits until a rotation asks for consent or has ended, and returns the condition Completed.
 func (c *rotating) waitAsksConfirmation(ctx context.Context, name string) (waits metav1.Condition) {
-	harness.Require(c.Run.WaitFor(ctx, "the request for consent", func(ctx context.Context) (_ bool, _ string, err error) {
+	harness.Require(c.Run.WaitFor(ctx, "the request for confirmation", func(ctx context.Context) (_ bool, _ string, err error) {
 		waits, err = c.Run.Condition(ctx, rotations.Object(c.Cluster, name, c.subject), "Completed")
 		return strings.Contains(waits.Message, "acceptOutage") || rotations.Ended(waits), waits.Message, err
 	}))
-	c.Run.Check("rotation "+name, "asks for consent", !rotations.Ended(waits), "%s: %s", waits.Reason, waits.Message)
+	c.Run.Check("rotation "+name, "asks for confirmation", !rotations.Ended(waits), "%s: %s", waits.Reason, waits.Message)
 	return waits
 }
 
 func (c *rotating) acceptOutage(ctx context.Context, name string) {
 	c.Run.Note("accepting the outage")
 	c.Run.Log.Append(timeline.Event{Kind: timeline.OutageAccepted, Rotation: name})
-	c.WaitNone(ctx, "the consent", func(ctx context.Context) []string {
+	c.WaitNone(ctx, "the confirmation", func(ctx context.Context) []string {
 		harness.Patch(ctx, c.Run.Management, rotations.Object(c.Cluster, name, c.subject), harness.Fields{"spec": harness.Fields{"acceptOutage": true}})
 		return nil
 	})

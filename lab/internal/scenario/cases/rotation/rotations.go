@@ -114,7 +114,7 @@ func playRotateSecretbox(ctx context.Context, r *harness.Run) {
 	c.createRotation(ctx, plainRotation)
 	waits := c.waitAsksConfirmation(ctx, plainRotation)
 	r.Check("rotation", "states the outage before the start", waits.Reason == "Pending" && strings.Contains(waits.Message, "Secrets"), "%s", waits.Message)
-	c.checkNoRestart(ctx, "a rotation without consent", began)
+	c.checkNoRestart(ctx, "a rotation without confirmation", began)
 	rotations.CheckReadable(c.Cluster, c.endSecrets(), c.Spec.Servers)
 
 	endSecrets := rotations.FollowSecrets(ctx, c.Cluster)

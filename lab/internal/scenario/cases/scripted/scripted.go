@@ -72,14 +72,14 @@ var VoterWithoutNode = harness.Scenario{
 // BadChangeReverted is the scenario bad-change-reverted.
 var BadChangeReverted = harness.Scenario{
 	Name:    "bad-change-reverted",
-	Purpose: "Each component in turn gets a bad setting in a cluster with one server. Setting the spec back is always enough.",
+	Purpose: "One component after the other gets a bad setting in a cluster with one server. Setting the spec back is always enough.",
 	Play:    soak.Scripted(harness.Spec{Name: "reverted", Servers: 1, MaxSurge: 1}, 0, eachMistake, replaced(len(harness.Mistakes))),
 }
 
 // BadChangeSurgeZero is the scenario bad-change-surge-zero.
 var BadChangeSurgeZero = harness.Scenario{
 	Name:    "bad-change-surge-zero",
-	Purpose: "Each component in turn gets a bad setting in a cluster with three servers and maxSurge 0. Setting the spec back is always enough.",
+	Purpose: "One component after the other gets a bad setting in a cluster with three servers and maxSurge 0. Setting the spec back is always enough.",
 	Play:    soak.Scripted(harness.Spec{Name: "tight", Servers: 3}, 0, eachMistake, replaced(2*len(harness.Mistakes)), votersAtLeast(2)),
 }
 

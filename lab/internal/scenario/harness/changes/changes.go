@@ -195,7 +195,7 @@ func (c *InPlace) Reach(ctx context.Context, to HostState) time.Duration {
 	c.WaitComplete(ctx, c.Spec.Servers, to.Version)
 	took := time.Since(began)
 	// No wait: a server that is reported as up-to-date must have the state.
-	c.Run.CheckNone("servers", "programs and file have the desired state", HostFaults(ctx, c.Cluster, to), "%s, setting %d", to.Version, to.Setting)
+	c.Run.CheckNone("servers", "processes and file have the desired state", HostFaults(ctx, c.Cluster, to), "%s, setting %d", to.Version, to.Setting)
 	return took
 }
 

@@ -57,5 +57,5 @@ func (c *InPlace) WaitAPIDown(ctx context.Context, since time.Time) {
 
 // WaitHost waits until all hosts have a state.
 func (c *InPlace) WaitHost(ctx context.Context, state HostState) {
-	c.WaitNone(ctx, "the former state", func(ctx context.Context) []string { return HostFaults(ctx, c.Cluster, state) })
+	c.WaitNone(ctx, "the previous state", func(ctx context.Context) []string { return HostFaults(ctx, c.Cluster, state) })
 }

@@ -107,14 +107,14 @@ func servingCertificates(ctx context.Context, c *harness.Cluster) map[string]str
 func certificateFaults(ctx context.Context, c *harness.Cluster, before map[string]string) (faults []string, measured string) {
 	now, programs, previous := servingCertificates(ctx, c), len(Listeners(ctx, c)), slices.Collect(maps.Values(before))
 	if len(now) != 2*programs {
-		harness.Require(fmt.Errorf("%d of %d programs show a certificate", len(now)/2, programs))
+		harness.Require(fmt.Errorf("%d of %d processes show a certificate", len(now)/2, programs))
 	}
 	for _, name := range slices.Sorted(maps.Keys(now)) {
 		if slices.Contains(previous, now[name]) {
 			faults = append(faults, name+" is still "+now[name])
 		}
 	}
-	return faults, fmt.Sprintf("serial numbers and keys of %d programs, before of %d", programs, len(before)/2)
+	return faults, fmt.Sprintf("serial numbers and keys of %d processes, before of %d", programs, len(before)/2)
 }
 
 // encrypted matches the provider and the name of the key at the beginning of a value in etcd.
@@ -178,14 +178,14 @@ func tokenFaults(ctx context.Context, c *harness.Cluster, before map[string]stri
 	for _, m := range servers {
 		for _, user := range []string{"server", "node"} {
 			if status := askSupervisor(ctx, c, &m, user, before["password"]); status != http.StatusUnauthorized {
-				faults = append(faults, fmt.Sprintf("%s answers %d to the former token of the user %s", m.Name, status, user))
+				faults = append(faults, fmt.Sprintf("%s answers %d to the previous token of the user %s", m.Name, status, user))
 			}
 		}
 		if status := askSupervisor(ctx, c, &m, "server", current); status != http.StatusOK {
 			faults = append(faults, fmt.Sprintf("%s answers %d to the new token", m.Name, status))
 		}
 	}
-	return faults, fmt.Sprintf("401 for the former token of both users, and 200 for the new token, wanted of %d servers", len(servers))
+	return faults, fmt.Sprintf("401 for the previous token of both users, and 200 for the new token, wanted of %d servers", len(servers))
 }
 
 // KeptSecret is a Secret that no client writes again.
