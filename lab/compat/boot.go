@@ -27,7 +27,7 @@ const (
 	faultsFile = "/run/cluster-api/bootstrap-faults"
 )
 
-// boot boots the first server of each control plane in a machine of the laboratory, with the server's bootstrap data.
+// boot boots the first server of each control plane in a machine of the lab, with the server's bootstrap data.
 func (c *check) boot(ctx context.Context) error {
 	// Machines of a paused Cluster do not boot.
 	if err := c.pause(ctx, false); err != nil {
@@ -58,7 +58,7 @@ func (c *check) boot(ctx context.Context) error {
 func (c *check) bootOne(ctx context.Context, server *clusterv1.Machine) error {
 	c.boots <- struct{}{}
 	defer func() { <-c.boots }()
-	// The laboratory boots the LabMachine of any Machine.
+	// The lab boots the LabMachine of any Machine.
 	booted := &labv1.LabMachine{
 		ObjectMeta: metav1.ObjectMeta{
 			Name: server.Name, Namespace: server.Namespace,

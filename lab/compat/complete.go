@@ -61,7 +61,7 @@ func (c *completion) take(o *unstructured.Unstructured, from *sample) {
 	c.others = before
 }
 
-// nearest returns the other samples: first the samples of the same folder, then of the parent folder, and so on.
+// nearest returns the other samples: first the samples of the same directory, then of the parent directory, and so on.
 func nearest(s *sample, samples []*sample) []*sample {
 	distance := func(other *sample) int {
 		folders := 0

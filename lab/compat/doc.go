@@ -1,4 +1,4 @@
-// Package compat applies a folder of manifests for Cluster API Provider RKE2 to the management cluster of a laboratory.
+// Package compat applies a directory of manifests for Cluster API Provider RKE2 to the management cluster of a lab.
 // For each file, the package reports whether the objects are accepted, whether the first server starts, and whether a
 // running machine would be replaced.
 //

@@ -19,7 +19,7 @@ import (
 // kustomizations are the file names that kustomize recognizes.
 var kustomizations = []string{"kustomization.yaml", "kustomization.yml", "Kustomization"}
 
-// buildFolder returns the output of kustomize for a folder, and the files that contain only patches. Users do not apply
+// buildFolder returns the output of kustomize for a directory, and the files that contain only patches. Users do not apply
 // these files separately.
 func buildFolder(root, file string) (manifest []byte, patches []string, err error) {
 	dir := path.Dir(file)

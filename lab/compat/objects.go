@@ -17,7 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// Groups and versions of Drover's kinds. The laboratory treats the kinds as unstructured objects, like the kinds of any
+// Groups and versions of Drover's kinds. The lab treats the kinds as unstructured objects, like the kinds of any
 // provider.
 const (
 	bootstrapGroup    = "bootstrap.cluster.x-k8s.io"

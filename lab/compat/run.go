@@ -27,13 +27,13 @@ import (
 const (
 	// atOnce is the number of files that are processed at the same time.
 	atOnce = 6
-	// downTimeout limits the end of the laboratory, also after an interrupt.
+	// downTimeout limits the end of the lab, also after an interrupt.
 	downTimeout = time.Minute
 )
 
 // Options configure a run.
 type Options struct {
-	// Samples is the folder of manifests.
+	// Samples is the directory of manifests.
 	Samples string
 	// Only are parts of the paths of the files to check. Empty means all files.
 	Only []string
@@ -72,7 +72,7 @@ func Run(ctx context.Context, o Options) (err error) {
 	return os.RemoveAll(dir)
 }
 
-// choose returns the samples to check. A folder or part of a path that selects none is an error.
+// choose returns the samples to check. A directory or part of a path that selects none is an error.
 func choose(samples []*sample, o Options) ([]*sample, error) {
 	samples = slices.DeleteFunc(samples, func(s *sample) bool { return s.ignored || !s.matches(o.Only) })
 	for _, part := range o.Only {
@@ -86,7 +86,7 @@ func choose(samples []*sample, o Options) ([]*sample, error) {
 	return samples, nil
 }
 
-// runner applies the samples in one laboratory.
+// runner applies the samples in one lab.
 type runner struct {
 	chosen []*sample
 	dir    string
@@ -109,7 +109,7 @@ func (r *runner) say(format string, args ...any) {
 	_, _ = fmt.Fprintf(r.out, "%6.1f s  %s\n", time.Since(r.start).Seconds(), fmt.Sprintf(format, args...))
 }
 
-// inLab starts a laboratory, runs all checks, and ends the laboratory in any case.
+// inLab starts a lab, runs all checks, and ends the lab in any case.
 func (r *runner) inLab(ctx context.Context) (rows []row, err error) {
 	step := func(name string) { r.say("%s", name) }
 	if r.lab, err = labclient.Start(ctx, labclient.Options{Dir: r.dir, Provider: "drover", Step: step, EndWithCaller: true}); err != nil {

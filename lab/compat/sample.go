@@ -15,9 +15,9 @@ import (
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 )
 
-// sample is one file of the folder, with its variables substituted.
+// sample is one file of the directory, with its variables substituted.
 type sample struct {
-	// path is relative to the folder, with slashes.
+	// path is relative to the directory, with slashes.
 	path string
 	// name is the name of the namespace, and the value of variables for names.
 	name string

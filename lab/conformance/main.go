@@ -1,4 +1,4 @@
-// Command conformance runs the end-to-end specs of Cluster API, unmodified, against Drover in a laboratory.
+// Command conformance runs the end-to-end specs of Cluster API, unmodified, against Drover in a lab.
 package main
 
 import (
@@ -15,11 +15,11 @@ import (
 	"github.com/drover-project/drover/lab/internal/host/runfolder"
 )
 
-// insideApplet is the first argument of the process that runs one spec. The run folder and the spec's name follow.
+// insideApplet is the first argument of the process that runs one spec. The run directory and the spec's name follow.
 const insideApplet = "inside-laboratory"
 
 func main() {
-	// A closed output must not end this process before the laboratory.
+	// A closed output must not end this process before the lab.
 	signal.Ignore(syscall.SIGPIPE)
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP)
 	err := newCommand().ExecuteContext(ctx)

@@ -33,7 +33,7 @@ const prepareTimeout = 5 * time.Minute
 //go:embed flavors
 var flavors embed.FS
 
-// home returns the folder for the files of clusterctl and the temporary files of the specs.
+// home returns the directory for the files of clusterctl and the temporary files of the specs.
 func home(folder runfolder.Folder) string { return filepath.Join(string(folder), "conformance") }
 
 func clusterctlConfig(folder runfolder.Folder) string {

@@ -15,7 +15,7 @@ import (
 	"github.com/drover-project/drover/lab/internal/machine/sandbox"
 )
 
-// downTimeout limits the end of the laboratory, which takes about a second.
+// downTimeout limits the end of the lab, which takes about a second.
 const downTimeout = time.Minute
 
 type options struct {
@@ -23,7 +23,7 @@ type options struct {
 	keep   bool
 }
 
-// run runs the specs in a new laboratory, and returns an error unless all specs pass.
+// run runs the specs in a new lab, and returns an error unless all specs pass.
 func run(ctx context.Context, chosen []spec, o options) (err error) {
 	for _, program := range []string{"nsenter", "curl"} {
 		if _, err := exec.LookPath(program); err != nil {
@@ -49,7 +49,7 @@ func run(ctx context.Context, chosen []spec, o options) (err error) {
 	return runAll(ctx, lab, chosen, o.atOnce)
 }
 
-// startLab calls `lab up`, because the program that starts a laboratory is also every small program of its machines.
+// startLab calls `lab up`, because the binary that starts a lab is also every small binary of its machines.
 func startLab(ctx context.Context) (*labclient.Lab, error) {
 	program, err := beside.Program("lab")
 	if err != nil {
@@ -90,7 +90,7 @@ func runAll(ctx context.Context, lab *labclient.Lab, chosen []spec, atOnce int) 
 	return errors.Join(context.Cause(ctx), errors.Join(failures...))
 }
 
-// runInside runs one spec in the laboratory's network, which has no route to other networks. nsenter is needed because
+// runInside runs one spec in the lab's network, which has no route to other networks. nsenter is needed because
 // a Go program has several threads, and Linux does not let such a process enter a user namespace.
 func runInside(ctx context.Context, lab *labclient.Lab, s spec) error {
 	self, err := os.Executable()

@@ -17,7 +17,7 @@ import (
 // commandTimeout bounds one command of the lab.
 const commandTimeout = 3 * time.Minute
 
-// commandLine runs the lab's own commands in one folder, as a user would.
+// commandLine runs the lab's own commands in one directory, as a user would.
 type commandLine struct {
 	t   *testing.T
 	dir string

@@ -1,4 +1,4 @@
-// Package scenarios runs the laboratory's scenarios as tests, one subtest each, on the binaries that `make build` makes.
+// Package scenarios runs the lab's scenarios as tests, one subtest each, on the binaries that `make build` makes.
 package scenarios
 
 import (
@@ -27,7 +27,7 @@ import (
 // binaries are what a scenario needs in bin/.
 var binaries = []string{"lab", "kube", "capi-core", "clusterctl", "drover", "kubectl-drover"}
 
-// endTime is kept free before the test's deadline for the laboratory to be ended in order.
+// endTime is kept free before the test's deadline for the lab to be ended in order.
 const endTime = 90 * time.Second
 
 func TestScenarios(t *testing.T) {
@@ -126,10 +126,10 @@ func printTable(t *testing.T, file string) {
 	}
 }
 
-// memoryEach is what a laboratory takes at its peak, in bytes; 3.6 GiB were seen.
+// memoryEach is what a lab takes at its peak, in bytes; 3.6 GiB were seen.
 const memoryEach = 4 << 30
 
-// watchesEach are the inotify instances of a laboratory at its peak: 17 for each of four servers. Linux lets a user have 128
+// watchesEach are the inotify instances of a lab at its peak: 17 for each of four servers. Linux lets a user have 128
 // of them unless told otherwise, and whoever gets none does not notice what changes: a kubelet its static pods, a machine
 // the word of its bootstrap.
 const watchesEach = 80
@@ -137,7 +137,7 @@ const watchesEach = 80
 // watchesFile holds how many inotify instances a user may have.
 const watchesFile = "/proc/sys/fs/inotify/max_user_instances"
 
-// roomHere is how many laboratories this computer has room for. Each keeps a processor busy most of the time.
+// roomHere is how many labs this computer has room for. Each keeps a processor busy most of the time.
 func roomHere() int {
 	room := runtime.NumCPU()
 	if text, err := os.ReadFile(watchesFile); err == nil {

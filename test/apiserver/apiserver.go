@@ -1,7 +1,7 @@
 // Package apiserver starts a real API server with etcd for the duration of a test (Start) or of all tests in a package
 // (Main).
 //
-// The programs are in bin/envtest (`make envtest`), or in the folder in KUBEBUILDER_ASSETS. Package loopback provides
+// The programs are in bin/envtest (`make envtest`), or in the directory in KUBEBUILDER_ASSETS. Package loopback provides
 // the addresses. The programs are stopped even if tests fail.
 package apiserver
 

@@ -19,13 +19,13 @@ const (
 	clusterAPIModule = "sigs.k8s.io/cluster-api"
 )
 
-// Kinds are definitions in a folder, or one in a file, of a Go module.
+// Kinds are definitions in a directory, or one in a file, of a Go module.
 type Kinds struct{ module, path string }
 
 var (
 	// Drover contains the generated kinds of this project, without conversion.
 	Drover = Kinds{droverModule, "config/crd/bases"}
-	// Laboratory are the kinds of the laboratory's infrastructure provider.
+	// Laboratory are the kinds of the lab's infrastructure provider.
 	Laboratory = Kinds{droverModule, "lab/api/crds"}
 	// ClusterAPI are all kinds of Cluster API's core provider.
 	ClusterAPI = Kinds{clusterAPIModule, "core/config/crd/bases"}
@@ -53,7 +53,7 @@ func (k Kinds) Read(t testing.TB) []*apiextensionsv1.CustomResourceDefinition {
 	return options.CRDs
 }
 
-// moduleFolder returns the folder of a required module, or of the current module.
+// moduleFolder returns the directory of a required module, or of the current module.
 func moduleFolder(ctx context.Context, module string) (string, error) {
 	out, err := exec.CommandContext(ctx, "go", "list", "-m", "-f", "{{.Dir}}", module).Output()
 	if err != nil {

@@ -44,7 +44,7 @@ type (
 	}
 )
 
-// ociLayout is a folder with an image. Files are read by their digest, which is verified.
+// ociLayout is a directory with an image. Files are read by their digest, which is verified.
 type ociLayout string
 
 func (l ociLayout) read(t *testing.T, digest string, into any) []byte {
@@ -64,7 +64,7 @@ func (l ociLayout) read(t *testing.T, digest string, into any) []byte {
 	return data
 }
 
-// buildImage builds the image of a small program for the default platforms, in a new folder.
+// buildImage builds the image of a small binary for the default platforms, in a new directory.
 func buildImage(t *testing.T) ociLayout {
 	t.Helper()
 	r := smallTree(t)
@@ -174,7 +174,7 @@ func TestDockerfile(t *testing.T) {
 	const stamp = "-X github.com/drover-project/drover/internal/buildinfo"
 	g.Expect(strings.ReplaceAll(string(data), "\\\n    ", "")).To(ContainSubstring(
 		`-trimpath -buildvcs=false -o /out/manager -ldflags="-s -w -buildid= ` + stamp + ".version=$VERSION " + stamp + `.commit=$COMMIT"`))
-	// Without go.work, the build would download a published version of the folder api.
+	// Without go.work, the build would download a published version of the directory api.
 	g.Expect(string(data)).To(MatchRegexp(`(?m)^COPY .* go\.work `))
 	g.Expect(strings.Fields(read(t, clone(t).folder, ".dockerignore"))).To(ContainElement("!go.work"))
 }

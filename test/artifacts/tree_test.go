@@ -21,7 +21,7 @@ const (
 	thisHost = "PLATFORMS=linux/" + runtime.GOARCH
 )
 
-// tree is a folder with the Makefile, and the place of its output.
+// tree is a directory with the Makefile, and the directory of its output.
 type tree struct {
 	folder, dist string
 	// environment is all that make gets of the settings in docs/release.md.
@@ -78,7 +78,7 @@ func (r tree) run(t *testing.T, args []string) (string, error) {
 	return string(out), err
 }
 
-// goFolders keeps the caches and settings of Go in another home folder.
+// goFolders keeps the caches and settings of Go in another home directory.
 func goFolders(t *testing.T) []string {
 	t.Helper()
 	var entries []string

@@ -20,7 +20,7 @@ import (
 // Secret is the secret key of the service.
 const Secret = "hunter2"
 
-// Service is as much of S3 as the client uses. The laboratory has a real one. Like
+// Service is as much of S3 as the client uses. The lab has a real one. Like
 // Google Cloud Storage, Service responds with 404 to the deletion of a missing key.
 type Service struct {
 	mu      sync.Mutex

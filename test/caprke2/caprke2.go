@@ -36,7 +36,7 @@ type Cluster struct {
 	OwnerVersion string
 }
 
-// ControlledByControlPlane returns the owner reference of Machines, certificate authorities and the kubeconfig.
+// ControlledByControlPlane returns the owner reference of Machines, CAs and the kubeconfig.
 func (c Cluster) ControlledByControlPlane() metav1.OwnerReference {
 	return c.controlledBy(c.ControlPlane, controlPlaneKind)
 }

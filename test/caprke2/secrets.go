@@ -15,16 +15,16 @@ import (
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 )
 
-// CAFolder contains the certificate authorities of a cluster on its first server.
+// CAFolder contains the CAs of a cluster on its first server.
 const CAFolder = "/var/lib/rancher/rke2/server/tls"
 
-// clientCA and the peer authority of etcd have no purpose in Cluster API. The purposes are the ends of the Secrets' names.
+// clientCA and the peer CA of etcd have no purpose in Cluster API. The purposes are the ends of the Secrets' names.
 const (
 	clientCA   = secret.Purpose("cca")
 	etcdPeerCA = secret.Purpose("peer-etcd")
 )
 
-// NewCAs returns the four certificate authorities of a new cluster, made by Cluster API's library: RSA keys,
+// NewCAs returns the four CAs of a new cluster, made by Cluster API's library: RSA keys,
 // valid for ten years, all with the name "kubernetes" and the serial number 0.
 func NewCAs() (secret.Certificates, error) {
 	var cas secret.Certificates
@@ -41,7 +41,7 @@ func NewCAs() (secret.Certificates, error) {
 	return cas, nil
 }
 
-// CASecrets returns the Secrets of certificate authorities.
+// CASecrets returns the Secrets of CAs.
 func (c Cluster) CASecrets(cas secret.Certificates) []*corev1.Secret {
 	var secrets []*corev1.Secret
 	for _, ca := range cas {
@@ -74,7 +74,7 @@ func (c Cluster) KubeconfigSecret(cas secret.Certificates) (*corev1.Secret, erro
 	if err != nil {
 		return nil, fmt.Errorf("failed to create a kubeconfig: %w", err)
 	}
-	// Cluster API's library expects one authority for clients and servers.
+	// Cluster API's library expects one CA for clients and servers.
 	config.Clusters[c.Cluster.Name].CertificateAuthorityData = cas.GetByPurpose(secret.ClusterCA).KeyPair.Cert
 	value, err := clientcmd.Write(*config)
 	if err != nil {

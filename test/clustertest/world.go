@@ -178,7 +178,7 @@ func scheme(t *testing.T) *runtime.Scheme {
 	return s
 }
 
-// secrets creates the Secrets that a server requires, with the etcd authority of the real members.
+// secrets creates the Secrets that a server requires, with the etcd CA of the real members.
 func (w *World) secrets() {
 	w.t.Helper()
 	other := etcdtest.NewCA(w.t, w.t.TempDir())

@@ -17,7 +17,7 @@ import (
 	"github.com/drover-project/drover/internal/workload/etcd"
 )
 
-// NewCA makes an authority and a serving certificate for "localhost"
+// NewCA makes a CA and a serving certificate for "localhost"
 // only, and writes what etcd reads.
 func NewCA(t *testing.T, dir string) etcd.CA {
 	t.Helper()
@@ -31,7 +31,7 @@ func NewCA(t *testing.T, dir string) etcd.CA {
 	return ca
 }
 
-// makeServing creates a serving certificate of an authority in the directory of the member.
+// makeServing creates a serving certificate of a CA in the directory of the member.
 func makeServing(t *testing.T, dir string, ca *x509.Certificate, caKey *ecdsa.PrivateKey) {
 	t.Helper()
 	key, _, der := makeCertificate(t, ca, caKey, &x509.Certificate{

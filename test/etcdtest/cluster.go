@@ -35,7 +35,7 @@ type Member struct {
 	log          bytes.Buffer
 }
 
-// Cluster is a set of etcd processes with the TLS configuration of RKE2: one authority for servers and clients, and
+// Cluster is a set of etcd processes with the TLS configuration of RKE2: one CA for servers and clients, and
 // "localhost" in the serving certificate. Heartbeat and election are ten times faster than RKE2's.
 type Cluster struct {
 	CA      etcd.CA

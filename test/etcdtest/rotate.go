@@ -12,7 +12,7 @@ import (
 	"github.com/drover-project/drover/internal/workload/etcd"
 )
 
-// RenewServing creates a new serving certificate of the same authority. Members use the certificate after their next
+// RenewServing creates a new serving certificate of the same CA. Members use the certificate after their next
 // start.
 func (c *Cluster) RenewServing() {
 	c.t.Helper()
@@ -27,7 +27,7 @@ func (c *Cluster) RenewServing() {
 	makeServing(c.t, c.dir, ca, pair.PrivateKey.(*ecdsa.PrivateKey))
 }
 
-// RotateCA creates a new authority and serving certificate. Members use both after their next start.
+// RotateCA creates a new CA and serving certificate. Members use both after their next start.
 func (c *Cluster) RotateCA() {
 	c.t.Helper()
 	c.CA = NewCA(c.t, c.dir)

@@ -14,7 +14,7 @@ import (
 
 const module = "github.com/drover-project/drover"
 
-// run runs a program in a folder and returns the output.
+// run runs a program in a directory and returns the output.
 func run(t *testing.T, folder, name string, args ...string) string {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), name, args...)

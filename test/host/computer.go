@@ -11,7 +11,7 @@ import (
 	"testing"
 )
 
-// image returns the folder of the Debian image, and ends the test if this computer cannot boot the image.
+// image returns the directory of the Debian image, and ends the test if this computer cannot boot the image.
 func image(t *testing.T) string {
 	t.Helper()
 	if os.Geteuid() != 0 {

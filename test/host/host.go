@@ -72,7 +72,7 @@ func New(t *testing.T) *Host {
 	return h
 }
 
-// Write puts a file on the disk of a host that is off. The folders of the path must not be links in the image.
+// Write puts a file on the disk of a host that is off. The directories of the path must not be links in the image.
 func (h *Host) Write(path string, content []byte, mode fs.FileMode) {
 	h.t.Helper()
 	must(h.t, os.WriteFile(h.onDisk(path), content, mode))

@@ -27,7 +27,7 @@ import (
 // patience is the timeout for busy machines.
 const patience = 3 * time.Minute
 
-// moduleFolder returns the folder of a module that the module in a folder requires, or is.
+// moduleFolder returns the directory of a module that the module in a directory requires, or is.
 func moduleFolder(t testing.TB, folder, module string) string {
 	t.Helper()
 	out, err := exec.CommandContext(t.Context(), "go", "-C", folder, "list", "-m", "-f", "{{.Dir}}", module).Output()
@@ -69,7 +69,7 @@ func needLoopbackOnly(t testing.TB) {
 	need.Capability(t, !connected, "a network with only the loopback interface (make recipes-test)")
 }
 
-// start runs a program of the folder bin as an administrator until the end of the test, and returns the path of its
+// start runs a program of the directory bin as an administrator until the end of the test, and returns the path of its
 // log. A test that fails shows the log.
 func start(t testing.TB, server *rest.Config, program string, env []string, args ...string) string {
 	t.Helper()

@@ -11,13 +11,13 @@ import (
 	"testing"
 )
 
-// repository returns the root folder of the repository, also in the module of the laboratory.
+// repository returns the root directory of the repository, also in the module of the lab.
 var repository = sync.OnceValues(func() (string, error) {
 	out, err := exec.CommandContext(context.Background(), "go", "list", "-m", "-f", "{{.Dir}}", "github.com/drover-project/drover").Output()
 	return strings.TrimSpace(string(out)), err
 })
 
-// FindEnvtest returns the folder with etcd, kube-apiserver and kubectl: the value of KUBEBUILDER_ASSETS, or
+// FindEnvtest returns the directory with etcd, kube-apiserver and kubectl: the value of KUBEBUILDER_ASSETS, or
 // bin/envtest. If a program is missing, the error names the remedy.
 func FindEnvtest() (string, error) {
 	folder := os.Getenv("KUBEBUILDER_ASSETS")
@@ -36,7 +36,7 @@ func FindEnvtest() (string, error) {
 	return folder, nil
 }
 
-// Envtest returns the folder of FindEnvtest, or fails the test. Only -short skips the test, because make builds these
+// Envtest returns the directory of FindEnvtest, or fails the test. Only -short skips the test, because make builds these
 // programs.
 func Envtest(t testing.TB) string {
 	t.Helper()

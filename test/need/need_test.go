@@ -78,7 +78,7 @@ func TestFindEnvtest(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// Before `make envtest`, the error names the folder.
+	// Before `make envtest`, the error names the directory.
 	if folder, err := FindEnvtest(); folder != want && !strings.Contains(fmt.Sprint(err), want) {
 		t.Errorf("without the variable: %q, %v; want %s", folder, err, want)
 	}

@@ -33,7 +33,7 @@ const (
 type Registry struct {
 	// Host is the address with the port.
 	Host string
-	// DockerConfig is a folder for the variable DOCKER_CONFIG, as after `docker login`.
+	// DockerConfig is a directory for the variable DOCKER_CONFIG, as after `docker login`.
 	DockerConfig string
 }
 
@@ -62,7 +62,7 @@ func Start(t testing.TB) *Registry {
 	return &Registry{Host: host, DockerConfig: Login(t, host, Password)}
 }
 
-// Login returns a folder for DOCKER_CONFIG with a password of User for host.
+// Login returns a directory for DOCKER_CONFIG with a password of User for host.
 func Login(t testing.TB, host, password string) string {
 	t.Helper()
 	auth := base64.StdEncoding.EncodeToString([]byte(User + ":" + password))

@@ -19,7 +19,7 @@ import (
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 )
 
-// cluster is a cluster from the laboratory's template. The test plays Cluster API and the infrastructure provider.
+// cluster is a cluster from the lab's template. The test plays Cluster API and the infrastructure provider.
 type cluster struct {
 	plane           *plane
 	namespace, name string

@@ -137,7 +137,7 @@ func (i installed) refuses(t *testing.T) {
 	}
 }
 
-// tellsAgain removes the authority from all webhook configurations and kinds. The managers restore the authority.
+// tellsAgain removes the CA from all webhook configurations and kinds. The managers restore the CA.
 func (i installed) tellsAgain(t *testing.T) {
 	for n, objects := range [][]*unstructured.Unstructured{
 		released(t, "bootstrap-components.yaml", nil), released(t, "control-plane-components.yaml", nil),

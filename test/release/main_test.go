@@ -19,7 +19,7 @@ import (
 
 const version = "v1.0.3"
 
-// root is the folder of the repository, dist the folder of the release, and drover the manager. Release and manager are
+// root is the directory of the repository, dist the directory of the release, and drover the manager. Release and manager are
 // built for these tests.
 var root, dist, drover string
 
@@ -46,7 +46,7 @@ func run(m *testing.M) (int, error) {
 	if dist, err = os.MkdirTemp("", "release-"); err != nil {
 		return 0, err
 	}
-	defer os.RemoveAll(dist) //nolint:errcheck // a temporary folder
+	defer os.RemoveAll(dist) //nolint:errcheck // a temporary directory
 	drover = filepath.Join(dist, "drover")
 	if err := command(ctx, root, "make", "manifests", "VERSION="+version, "DIST="+dist); err != nil {
 		return 0, err
@@ -57,7 +57,7 @@ func run(m *testing.M) (int, error) {
 	return m.Run(), nil
 }
 
-// command runs a program in a folder. After a failure, the error contains the output.
+// command runs a program in a directory. After a failure, the error contains the output.
 func command(ctx context.Context, folder, name string, args ...string) error {
 	cmd := exec.CommandContext(ctx, name, args...)
 	cmd.Dir = folder
@@ -103,7 +103,7 @@ func processed(t *testing.T, name string, data []byte, variables map[string]stri
 	return objects
 }
 
-// kustomized builds a folder of the repository, and returns the objects as clusterctl reads them.
+// kustomized builds a directory of the repository, and returns the objects as clusterctl reads them.
 func kustomized(t *testing.T, folder string) []*unstructured.Unstructured {
 	t.Helper()
 	out, err := exec.CommandContext(t.Context(), filepath.Join(root, "bin", "kustomize"), "build", filepath.Join(root, folder)).Output()

@@ -109,7 +109,7 @@ func (m manual) createsCluster(t *testing.T, r *reader) []*unstructured.Unstruct
 	return released(t, "cluster-template.yaml", variables("default", "demo"))
 }
 
-// traces switches the decision trace on. The manager does not start if a folder in its arguments has lost its volume.
+// traces switches the decision trace on. The manager does not start if a directory in its arguments has lost its volume.
 func traces(t *testing.T, r *reader) {
 	page := readPage(t, "decision-trace.md")
 	save(t, filepath.Join(r.clone, "trace.yaml"), page.Take(t, "Switch on the trace", "op: add").Text)

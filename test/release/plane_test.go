@@ -33,7 +33,7 @@ import (
 )
 
 // plane is a management cluster: an API server with the kinds of Cluster API
-// and of the laboratory's infrastructure, which logs every request.
+// and of the lab's infrastructure, which logs every request.
 type plane struct {
 	kube   client.Client
 	config *rest.Config

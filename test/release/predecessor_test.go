@@ -15,15 +15,15 @@ import (
 
 const injectAnnotation = "cert-manager.io/inject-ca-from"
 
-// predecessor is a release of CAPRKE2 in a local folder.
+// predecessor is a release of CAPRKE2 in a local directory.
 type predecessor struct {
-	// entries is the configuration of clusterctl for the folder.
+	// entries is the configuration of clusterctl for the directory.
 	folder, entries string
 	// objects are the components, and secrets are what cert-manager creates for them.
 	objects, secrets []*unstructured.Unstructured
 }
 
-// newPredecessor lays out a stand-in for CAPRKE2. If CAPRKE2_COMPONENTS names a folder with bootstrap-components.yaml and
+// newPredecessor lays out a stand-in for CAPRKE2. If CAPRKE2_COMPONENTS names a directory with bootstrap-components.yaml and
 // control-plane-components.yaml, these files are used instead.
 func newPredecessor(t *testing.T) predecessor {
 	t.Helper()

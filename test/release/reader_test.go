@@ -19,7 +19,7 @@ import (
 	"github.com/drover-project/drover/test/pages"
 )
 
-// reader follows the pages on a site: with bash, kubectl, clusterctl and make, and with a new home folder.
+// reader follows the pages on a site: with bash, kubectl, clusterctl and make, and with a new home directory.
 type reader struct {
 	*site
 	home string
@@ -28,7 +28,7 @@ type reader struct {
 	env   []string
 }
 
-// makeWrapper runs make in the repository, with the folder dist of the reader. Linking takes most of the time, so a push
+// makeWrapper runs make in the repository, with the directory dist of the reader. Linking takes most of the time, so a push
 // or a release that has succeeded is not repeated with the same arguments.
 const makeWrapper = `#!/bin/sh
 case $1 in push | release) grep -qsxF "$*" "$PWD/made" && exit ;; esac

@@ -11,7 +11,7 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// A release depends only on the source. A copy in another folder, at another time, gives the same bytes.
+// A release depends only on the source. A copy in another directory, at another time, gives the same bytes.
 func TestReleaseIsReproducible(t *testing.T) {
 	g := NewWithT(t)
 	folder := t.TempDir()

@@ -169,7 +169,7 @@ func (s *site) discoversKinds(ctx context.Context) error {
 	return nil
 }
 
-// mount moves the paths in arguments into a folder. Each path must be in a volume, because the image is read-only.
+// mount moves the paths in arguments into a directory. Each path must be in a volume, because the image is read-only.
 func mount(args []string, mounts []corev1.VolumeMount, folder string) error {
 	for i, argument := range args {
 		flag, path, found := strings.Cut(argument, "=/")

@@ -157,7 +157,7 @@ func (s *site) finalizeNamespaces(ctx context.Context) error {
 	return err
 }
 
-// save writes a file, and creates its folder.
+// save writes a file, and creates its directory.
 func save(t *testing.T, file, content string) {
 	t.Helper()
 	if err := errors.Join(os.MkdirAll(filepath.Dir(file), 0o700), os.WriteFile(file, []byte(content), 0o700)); err != nil {

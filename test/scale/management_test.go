@@ -27,7 +27,7 @@ type managementCluster struct {
 	*apiserver.Server
 	api      client.Client
 	workload *workloadCluster
-	// other is the certificate authority for everything but etcd.
+	// other is the CA for everything but etcd.
 	other etcd.CA
 }
 

@@ -157,7 +157,7 @@ func TestMoveInTheMiddleOfAnUpgrade(t *testing.T) {
 	}
 }
 
-// Certificate authorities of a user have no owner, and Cluster API does not know two of their names. clusterctl must
+// CAs of a user have no owner, and Cluster API does not know two of their names. clusterctl must
 // still move them.
 func TestCAsOfAUserAreMoved(t *testing.T) {
 	w := newWorld(t)

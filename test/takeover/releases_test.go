@@ -20,7 +20,7 @@ type release struct {
 	finalizers  []string
 	// server changes the objects of a server.
 	server func(caprke2.Server)
-	// casOfConfig is true if the first RKE2Config controls the Secrets of the certificate authorities, and not
+	// casOfConfig is true if the first RKE2Config controls the Secrets of the CAs, and not
 	// the control plane.
 	casOfConfig bool
 	// metadataApplied is true if the labels and annotations of RKE2Configs and infrastructure machines have a field

@@ -23,7 +23,7 @@ func (in *adopted) putSecrets(first *bootstrapv1.RKE2Config) {
 	in.Expect(err).NotTo(HaveOccurred())
 	secrets := in.CASecrets(cas)
 	if _, legacy := in.ControlPlane.Annotations[controlplanev1.LegacyAnnotation]; legacy {
-		secrets = secrets[:2] // without the authorities of etcd
+		secrets = secrets[:2] // without the CAs of etcd
 	}
 	if in.release.casOfConfig {
 		for _, s := range secrets {

@@ -27,7 +27,7 @@ func everyRelease(t *testing.T, test func(t *testing.T, in *adopted)) {
 	}
 }
 
-// legacy is a cluster from before etcd's authorities were in Secrets.
+// legacy is a cluster from before etcd's CAs were in Secrets.
 func legacy() release {
 	r := releases()[1]
 	r.name, r.annotations = "legacy", map[string]string{controlplanev1.LegacyAnnotation: ""}

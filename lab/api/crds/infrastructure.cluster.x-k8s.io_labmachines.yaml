@@ -41,7 +41,7 @@ spec:
     name: v1beta2
     schema:
       openAPIV3Schema:
-        description: LabMachine is one machine of the laboratory.
+        description: LabMachine is one machine of the lab.
         properties:
           apiVersion:
             description: |-
@@ -128,7 +128,7 @@ spec:
               release:
                 description: |-
                   release is the RKE2 release in the machine's image (for example v1.34.2+rke2r1), with artifacts and an install
-                  script. The machine then accepts any release, and runs the Kubernetes version of the laboratory.
+                  script. The machine then accepts any release, and runs the Kubernetes version of the lab.
                 maxLength: 64
                 minLength: 1
                 type: string

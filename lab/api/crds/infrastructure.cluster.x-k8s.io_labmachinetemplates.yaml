@@ -139,7 +139,7 @@ spec:
                       release:
                         description: |-
                           release is the RKE2 release in the machine's image (for example v1.34.2+rke2r1), with artifacts and an install
-                          script. The machine then accepts any release, and runs the Kubernetes version of the laboratory.
+                          script. The machine then accepts any release, and runs the Kubernetes version of the lab.
                         maxLength: 64
                         minLength: 1
                         type: string

@@ -1,4 +1,4 @@
-// Package v1beta2 contains the laboratory's infrastructure kinds: LabCluster and LabMachine with their templates. The
+// Package v1beta2 contains the lab's infrastructure kinds: LabCluster and LabMachine with their templates. The
 // kinds follow Cluster API's contract v1beta2.
 //
 // +kubebuilder:object:generate=true

@@ -112,7 +112,7 @@ type LabMachineSpec struct {
 	Pool *HostPool `json:"pool,omitempty"`
 
 	// release is the RKE2 release in the machine's image (for example v1.34.2+rke2r1), with artifacts and an install
-	// script. The machine then accepts any release, and runs the Kubernetes version of the laboratory.
+	// script. The machine then accepts any release, and runs the Kubernetes version of the lab.
 	// +optional
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=64
@@ -172,7 +172,7 @@ type LabMachineInitialization struct {
 	Provisioned *bool `json:"provisioned,omitempty"`
 }
 
-// LabMachine is one machine of the laboratory.
+// LabMachine is one machine of the lab.
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:resource:path=labmachines,scope=Namespaced,categories=cluster-api

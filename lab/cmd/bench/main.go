@@ -29,7 +29,7 @@ import (
 	"github.com/drover-project/drover/lab/internal/machine/sandbox"
 )
 
-// docs is the folder of the page performance.md.
+// docs is the directory of the page performance.md.
 const docs = "docs"
 
 func main() { os.Exit(run()) }

@@ -26,7 +26,7 @@ func newKubectlCommand(dir *string) *cobra.Command {
 			"  lab kubectl --cluster demo get nodes\n" +
 			"  lab kubectl --management second get clusters\n" +
 			"  lab kubectl drover explain demo",
-		// All flags after the laboratory's own leading flags belong to kubectl.
+		// All flags after the lab's own leading flags belong to kubectl.
 		DisableFlagParsing: true,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			own, rest := splitFlags(args)
@@ -46,7 +46,7 @@ type kubectlFlags struct {
 	help                     bool
 }
 
-// splitFlags removes the laboratory's own flags from the start of args.
+// splitFlags removes the lab's own flags from the start of args.
 func splitFlags(args []string) (own kubectlFlags, rest []string) {
 	for len(args) > 0 {
 		name, value, assigned := strings.Cut(args[0], "=")
@@ -81,7 +81,7 @@ func kubectl(cmd *cobra.Command, dir string, own kubectlFlags, args []string) er
 	if err != nil {
 		return err
 	}
-	// kubectl finds the plugin that was built with the laboratory first.
+	// kubectl finds the plugin that was built with the lab first.
 	if err := os.Setenv("PATH", bin+string(os.PathListSeparator)+os.Getenv("PATH")); err != nil {
 		return fmt.Errorf("failed to set PATH: %w", err)
 	}

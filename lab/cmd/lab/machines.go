@@ -14,7 +14,7 @@ import (
 	"github.com/drover-project/drover/lab/internal/labclient"
 )
 
-// onLab returns a command's function that first connects to the laboratory in the folder dir.
+// onLab returns a command's function that first connects to the lab in the directory dir.
 func onLab(dir *string, run func(cmd *cobra.Command, lab *labclient.Lab, args []string) error) func(*cobra.Command, []string) error {
 	return func(cmd *cobra.Command, args []string) error {
 		lab, err := labclient.Attach(*dir)

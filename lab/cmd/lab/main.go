@@ -1,5 +1,5 @@
-// Command lab is the laboratory: real etcd, Kubernetes and Cluster API, with machines, on one Linux computer. Under
-// other names, the same program is every small program inside a laboratory and its machines.
+// Command lab is the lab: real etcd, Kubernetes and Cluster API, with machines, on one Linux computer. Under
+// other names, the same binary is every small binary inside a lab and its machines.
 package main
 
 import (
@@ -49,7 +49,7 @@ type exitCode int
 // Error implements error.
 func (c exitCode) Error() string { return fmt.Sprintf("exit status %d", int(c)) }
 
-// findApplet finds a hidden command by the name of the program file (a link named curl is curl), or else by the first
+// findApplet finds a hidden command by the name of the binary (a link named curl is curl), or else by the first
 // argument.
 func findApplet(args []string) (run func([]string) int, rest []string, found bool) {
 	if len(args) == 0 {

@@ -16,7 +16,7 @@ import (
 	"github.com/drover-project/drover/lab/internal/scenario/harness"
 )
 
-// downTimeout limits the end of a laboratory, which takes about a second.
+// downTimeout limits the end of a lab, which takes about a second.
 const downTimeout = time.Minute
 
 type upOptions struct {
@@ -96,7 +96,7 @@ func up(cmd *cobra.Command, dir string, o upOptions) error {
 		err = lab.Apply(cmd.Context(), objects)
 	}
 	if err != nil {
-		// A laboratory without the requested objects is incomplete, and is ended, also after an interrupt.
+		// A lab without the requested objects is incomplete, and is ended, also after an interrupt.
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(cmd.Context()), downTimeout)
 		defer cancel()
 		return errors.Join(err, lab.Down(ctx))
@@ -109,7 +109,7 @@ func up(cmd *cobra.Command, dir string, o upOptions) error {
 	return nil
 }
 
-// checkedManifests reads the manifests and refuses kinds that the laboratory does not support.
+// checkedManifests reads the manifests and refuses kinds that the lab does not support.
 func checkedManifests(cmd *cobra.Command, o upOptions) ([]manifest.Object, error) {
 	objects, err := manifest.Load(o.manifests, cmd.InOrStdin())
 	if err != nil || len(objects) == 0 {

@@ -1,4 +1,4 @@
-// Package beside finds the programs that `make build` puts into the folder of the laboratory's program.
+// Package beside finds the binaries that `make build` puts into the directory of the lab's binary.
 package beside
 
 import (
@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 )
 
-// Dir returns the folder of this program.
+// Dir returns the directory of this binary.
 func Dir() (string, error) {
 	self, err := os.Executable()
 	if err != nil {
@@ -16,8 +16,8 @@ func Dir() (string, error) {
 	return filepath.Dir(self), nil
 }
 
-// Program returns the file of another program in the same folder. If the file does not exist, the error names the
-// command that builds the program.
+// Program returns the file of another binary in the same directory. If the file does not exist, the error names the
+// command that builds the binary.
 func Program(name string) (string, error) {
 	dir, err := Dir()
 	if err != nil {

@@ -76,7 +76,7 @@ func (h *host) followAPIService(ctx context.Context, cluster *rest.Config) error
 // endpoints contains every address that a Service has had. The value is true for a current endpoint.
 type endpoints map[netip.Addr]bool
 
-// update returns the backends after a change. Former endpoints remain as excluded backends, which keep their connections.
+// update returns the backends after a change. Previous endpoints remain as excluded backends, which keep their connections.
 func (e endpoints) update(slice *discoveryv1.EndpointSlice) []balancer.Backend {
 	for ip := range e {
 		e[ip] = false

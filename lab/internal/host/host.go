@@ -1,5 +1,5 @@
-// Package host is the process that runs a laboratory. Inside a sandbox, the process starts the management cluster and
-// the providers, and contains the infrastructure provider. All processes of the laboratory end with this process.
+// Package host is the process that runs a lab. Inside a sandbox, the process starts the management cluster and
+// the providers, and contains the infrastructure provider. All processes of the lab end with this process.
 package host
 
 import (
@@ -32,7 +32,7 @@ import (
 // Applet is the hidden command of this process. Arguments creates the command line.
 const Applet = "host"
 
-// Main runs a laboratory until a request ends the laboratory. Main reports progress on standard output, and logs to
+// Main runs a lab until a request ends the lab. Main reports progress on standard output, and logs to
 // standard error.
 func Main(args []string) int {
 	var what Arguments
@@ -40,7 +40,7 @@ func Main(args []string) int {
 		fmt.Fprintln(os.Stderr, "host is started by the lab itself")
 		return 2
 	}
-	// If the starting process has ended, a write must not end the laboratory with a broken pipe.
+	// If the starting process has ended, a write must not end the lab with a broken pipe.
 	signal.Ignore(syscall.SIGPIPE)
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
 	defer stop()
@@ -61,7 +61,7 @@ type host struct {
 
 	progress *json.Encoder
 	log      logr.Logger
-	// bin is the folder of the laboratory's programs.
+	// bin is the directory of the lab's binaries.
 	bin string
 	// providers run on the management clusters: Cluster API and the provider under test, if there is one.
 	providers []*provider.Provider
@@ -74,7 +74,7 @@ func (h *host) report(p Progress) { _ = h.progress.Encode(p) }
 
 func (h *host) step(name string) { h.report(Progress{Step: name}) }
 
-// run returns nil after a request to end the laboratory.
+// run returns nil after a request to end the lab.
 func (h *host) run(ctx context.Context, stdin io.Reader) error {
 	lock, err := h.Folder.LockHost()
 	if errors.Is(err, runfolder.ErrLocked) {
@@ -171,7 +171,7 @@ func (h *host) startManagement(ctx context.Context) error {
 	if err := h.startMetal3(ctx, plane); err != nil {
 		return err
 	}
-	// Processes that are started later run as long as the laboratory, not as long as the request.
+	// Processes that are started later run as long as the lab, not as long as the request.
 	h.lab.core.provide(starter(ctx, plane, h.providers[0]), ends[0])
 	if len(h.providers) > 1 {
 		var end func()

@@ -14,16 +14,16 @@ import (
 	"github.com/drover-project/drover/lab/internal/machine/paths"
 )
 
-// managerImages are the images that nodes can always run: the laboratory's program files, by the name of the image.
+// managerImages are the images that nodes can always run: the lab's binaries, by the name of the image.
 var managerImages = map[string]string{
 	"registry.k8s.io/cluster-api/cluster-api-controller": "capi-core",
 	"ghcr.io/drover-project/drover":                      "drover",
 }
 
-// Images are the user's program files, by the name of the image without a tag. Images is the value of a repeatable flag.
+// Images are the user's binaries, by the name of the image without a tag. Images is the value of a repeatable flag.
 type Images map[string]string
 
-// Set adds NAME=PROGRAM, and checks that a container can run the program. A tag or digest in NAME is ignored.
+// Set adds NAME=BINARY, and checks that a container can run the binary. A tag or digest in NAME is ignored.
 func (i *Images) Set(value string) error {
 	name, program, _ := strings.Cut(value, "=")
 	name = cri.Repository(name)
@@ -82,8 +82,8 @@ func checkProgram(path string) error {
 	return nil
 }
 
-// imagesOfNodes returns the program files for nodes, and the images with these files. Programs that were not built have
-// no image. The user's images replace those of the laboratory.
+// imagesOfNodes returns the binaries for nodes, and the images with these files. Binaries that were not built have
+// no image. The user's images replace those of the lab.
 func (h *host) imagesOfNodes() (programs map[string]string, images cri.Catalog, err error) {
 	programs, images = map[string]string{}, cri.Catalog{}
 	add := func(image, name, path string) {
@@ -99,7 +99,7 @@ func (h *host) imagesOfNodes() (programs map[string]string, images cri.Catalog, 
 		}
 		add(image, program, path)
 	}
-	// The machines of clusters have no catalog, and find these programs by their names.
+	// The machines of clusters have no catalog, and find these binaries by their names.
 	for image, path := range h.Images {
 		add(image, cri.ProgramName(image), path)
 	}

@@ -66,7 +66,7 @@ func (h *host) startBare(ctx context.Context) error {
 }
 
 // serveProviders starts for a cluster what clusterctl can't install there: the stand-in for cert-manager, with the
-// authority of signer, and the controllers of the infrastructure provider.
+// CA of signer, and the controllers of the infrastructure provider.
 func (h *host) serveProviders(ctx context.Context, signer *management.Plane, cluster *rest.Config) error {
 	if err := certmanager.Start(ctx, cluster, signer.CA(), signer.ServingCertificate, h.log); err != nil {
 		return err

@@ -48,7 +48,7 @@ func (h *host) startPlane(ctx context.Context, name string, site *machine.Site, 
 	return plane, ends, nil
 }
 
-// addPlane starts another management cluster with the same programs and flags as the first one. The cluster runs until
+// addPlane starts another management cluster with the same binaries and flags as the first one. The cluster runs until
 // life ends; wait limits only the start.
 func (h *host) addPlane(life, wait context.Context, name string) error {
 	site, err := h.lab.machines.AddSite()
@@ -126,7 +126,7 @@ func (m *managements) startWith(begin func(wait context.Context, name string) er
 }
 
 // AddManagement implements control.Lab. Calls run one after the other. After a failed start, the name can't be used again,
-// because its folder is not empty.
+// because its directory is not empty.
 func (m *managements) AddManagement(wait context.Context, name string) error {
 	if problems := validation.IsDNS1123Label(name); len(problems) > 0 {
 		return fmt.Errorf("the name %q of a management cluster must be a DNS label: %s", name, strings.Join(problems, "; "))

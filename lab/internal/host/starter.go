@@ -10,14 +10,14 @@ import (
 	"github.com/drover-project/drover/lab/internal/host/runfolder"
 )
 
-// Arguments configure the laboratory that the host runs.
+// Arguments configure the lab that the host runs.
 type Arguments struct {
 	Folder runfolder.Folder `json:"folder"`
-	// Providers are the folders of Cluster API and of the provider under test, if there is one.
+	// Providers are the directories of Cluster API and of the provider under test, if there is one.
 	Providers []string `json:"providers,omitempty"`
 	// ProviderLater is true if the provider under test starts only on a request through the control socket.
 	ProviderLater bool `json:"providerLater,omitempty"`
-	// Releases is a folder with published releases of RKE2, which machines run; "" for the laboratory's own RKE2.
+	// Releases is a directory with published releases of RKE2, which machines run; "" for the lab's own RKE2.
 	Releases string `json:"releases,omitempty"`
 	// Nodes is the number of nodes of the management cluster. If positive, neither Cluster API nor a provider is
 	// installed.
@@ -43,22 +43,22 @@ func (a Arguments) CommandLine() ([]string, error) {
 	return []string{Applet, string(data)}, nil
 }
 
-// Progress is one message from a starting laboratory to the process that started the laboratory. Exactly one field is
+// Progress is one message from a starting lab to the process that started the lab. Exactly one field is
 // set.
 type Progress struct {
 	// Step names the current step.
 	Step string `json:"step,omitempty"`
-	// Ready is true once the laboratory has started.
+	// Ready is true once the lab has started.
 	Ready bool `json:"ready,omitempty"`
 	// Failure is the reason why the start failed.
 	Failure string `json:"failure,omitempty"`
 }
 
-// keepWord on the host's standard input means that the laboratory continues after the end of the starting process. If
-// the input ends without this word, the laboratory ends.
+// keepWord on the host's standard input means that the lab continues after the end of the starting process. If
+// the input ends without this word, the lab ends.
 const keepWord = "keep\n"
 
-// Follow reads progress and calls step for each step, until the laboratory is ready or the start has failed.
+// Follow reads progress and calls step for each step, until the lab is ready or the start has failed.
 func Follow(in io.Reader, step func(name string)) error {
 	decoder := json.NewDecoder(bufio.NewReader(in))
 	for {
@@ -77,7 +77,7 @@ func Follow(in io.Reader, step func(name string)) error {
 	}
 }
 
-// Keep makes a ready laboratory continue without the starting process.
+// Keep makes a ready lab continue without the starting process.
 func Keep(out io.Writer) error {
 	if _, err := io.WriteString(out, keepWord); err != nil {
 		return fmt.Errorf("leave the lab alone: %w", err)

@@ -1,4 +1,4 @@
-// Package infra is the laboratory's infrastructure provider. The provider boots a machine for each LabMachine and runs
+// Package infra is the lab's infrastructure provider. The provider boots a machine for each LabMachine and runs
 // a load balancer for each LabCluster, according to Cluster API's contract v1beta2 for infrastructure providers.
 package infra
 
@@ -49,17 +49,17 @@ type Machines interface {
 // Config configures a Cloud.
 type Config struct {
 	Machines Machines
-	// LabBinary and KubeBinary are the programs that machines run.
+	// LabBinary and KubeBinary are the binaries that machines run.
 	LabBinary  string
 	KubeBinary string
-	// Programs are further program files of all machines, by name. Pods can run these programs.
+	// Programs are further binaries of all machines, by name. Pods can run them.
 	Programs map[string]string
 	// Timing of the load balancers.
 	Timing balancer.Timing
 	Log    logr.Logger
 }
 
-// Cloud contains machines and load balancers. A laboratory has one Cloud. Each management cluster has its own provider
+// Cloud contains machines and load balancers. A lab has one Cloud. Each management cluster has its own provider
 // for the Cloud, as several management clusters may use one account of a real cloud. After a move to another management
 // cluster, a cluster therefore finds its machines and load balancer.
 type Cloud struct {

@@ -35,7 +35,7 @@ func poolProviderID(hostname string) string { return "lab:///pool/" + hostname }
 // providerID returns the provider ID of a machine. Only a host of a pool may not know its own.
 func providerID(info machine.Info) string { return cmp.Or(info.ProviderID, poolProviderID(info.Name)) }
 
-// Machines returns all machines of the laboratory. A host of a pool has its owner, and a free host has no cluster.
+// Machines returns all machines of the lab. A host of a pool has its owner, and a free host has no cluster.
 func (c *Cloud) Machines() []machine.Info {
 	infos := c.config.Machines.List()
 	for i, info := range infos {

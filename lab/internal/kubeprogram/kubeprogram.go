@@ -1,4 +1,4 @@
-// Package kubeprogram contains the environment of Kubernetes and etcd programs in the laboratory.
+// Package kubeprogram contains the environment of Kubernetes and etcd programs in the lab.
 package kubeprogram
 
 const (

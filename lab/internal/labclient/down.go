@@ -8,7 +8,7 @@ import (
 	"github.com/drover-project/drover/lab/internal/host/runfolder"
 )
 
-// Down ends the laboratory, waits for the end of all processes, and removes the run folder except for the logs.
+// Down ends the lab, waits for the end of all processes, and removes the run directory except for the logs.
 func (l *Lab) Down(ctx context.Context) error {
 	l.Close()
 	if l.wait != nil {
@@ -31,7 +31,7 @@ func (l *Lab) Down(ctx context.Context) error {
 	return l.folder.Remove(true)
 }
 
-// RemoveDead removes the run folder of an ended laboratory, and reports whether the folder existed.
+// RemoveDead removes the run directory of an ended lab, and reports whether the directory existed.
 func RemoveDead(dir string, keepLogs bool) (bool, error) {
 	folder, err := runfolder.At(dir)
 	if err != nil {

@@ -11,8 +11,8 @@ import (
 	"github.com/drover-project/drover/lab/internal/machine/sandbox"
 )
 
-// Inside returns a command that runs in the laboratory's network, with the files, terminal and environment of this
-// process. The command reaches nothing outside of the laboratory.
+// Inside returns a command that runs in the lab's network, with the files, terminal and environment of this
+// process. The command reaches nothing outside of the lab.
 func (l *Lab) Inside(ctx context.Context, program string, args ...string) (*exec.Cmd, error) {
 	if l.process == nil {
 		return nil, fmt.Errorf("the lab in %s is still starting", l.folder)

@@ -1,4 +1,4 @@
-// Package labclient starts and controls laboratories, for the command line and for scenarios.
+// Package labclient starts and controls labs, for the command line and for scenarios.
 package labclient
 
 import (
@@ -17,7 +17,7 @@ import (
 	"github.com/drover-project/drover/lab/internal/host/runfolder"
 )
 
-// Lab is a client of a running laboratory. The methods are safe for concurrent use.
+// Lab is a client of a running lab. The methods are safe for concurrent use.
 type Lab struct {
 	*control.Client
 
@@ -27,7 +27,7 @@ type Lab struct {
 	wait       func() error // waits for the sandbox; nil when another process started it
 }
 
-// Attach connects to the laboratory in the folder dir.
+// Attach connects to the lab in the directory dir.
 func Attach(dir string) (*Lab, error) {
 	folder, err := runfolder.At(dir)
 	if err != nil {
@@ -49,10 +49,10 @@ func attach(folder runfolder.Folder, process *runfolder.Process) (lab *Lab, err 
 	return lab, err
 }
 
-// Folder returns the run folder.
+// Folder returns the run directory.
 func (l *Lab) Folder() runfolder.Folder { return l.folder }
 
-// PID returns the ID of the first process of the laboratory, 0 if unknown. All other processes are its descendants.
+// PID returns the ID of the first process of the lab, 0 if unknown. All other processes are its descendants.
 func (l *Lab) PID() int {
 	if l.process == nil {
 		return 0

@@ -42,14 +42,14 @@ func (l *Lab) managementConfig(name string) (*rest.Config, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read kubeconfig of the management cluster %s: %w", name, err)
 	}
-	// The address is reachable only inside the laboratory.
+	// The address is reachable only inside the lab.
 	config.Dial = l.DialContext
 	// A negative rate disables client-side throttling.
 	config.QPS = -1
 	return config, nil
 }
 
-// ManagementKubeconfig returns the kubeconfig of a management cluster for programs inside of the laboratory.
+// ManagementKubeconfig returns the kubeconfig of a management cluster for programs inside of the lab.
 func (l *Lab) ManagementKubeconfig(name string) ([]byte, error) {
 	data, err := os.ReadFile(l.folder.Plane(name).Kubeconfig())
 	if errors.Is(err, fs.ErrNotExist) {
@@ -64,7 +64,7 @@ func (l *Lab) ManagementKubeconfig(name string) ([]byte, error) {
 	return data, nil
 }
 
-// LocalManagementKubeconfig writes a kubeconfig of a management cluster for programs outside of the laboratory, valid
+// LocalManagementKubeconfig writes a kubeconfig of a management cluster for programs outside of the lab, valid
 // until ctx ends. The name of the first management cluster is empty. The caller deletes the file.
 func (l *Lab) LocalManagementKubeconfig(ctx context.Context, name string) (path string, err error) {
 	inside, err := l.ManagementKubeconfig(name)
@@ -84,7 +84,7 @@ func (l *Lab) LocalWorkloadKubeconfig(ctx context.Context, management string, cl
 	return l.Localise(ctx, inside)
 }
 
-// WorkloadKubeconfig returns the kubeconfig of a workload cluster for programs inside of the laboratory.
+// WorkloadKubeconfig returns the kubeconfig of a workload cluster for programs inside of the lab.
 func (l *Lab) WorkloadKubeconfig(ctx context.Context, management string, cluster client.ObjectKey) ([]byte, error) {
 	config, err := l.managementConfig(management)
 	if err != nil {

@@ -21,28 +21,28 @@ import (
 	"github.com/drover-project/drover/lab/internal/release"
 )
 
-// coreProvider is the folder of Cluster API, relative to the folder of the laboratory's programs.
+// coreProvider is the directory of Cluster API, relative to the directory of the lab's binaries.
 const coreProvider = "providers/cluster-api"
 
-// NoProvider is the value of Options.Provider for a laboratory without a provider under test.
+// NoProvider is the value of Options.Provider for a lab without a provider under test.
 const NoProvider = "none"
 
-// Options configure a laboratory.
+// Options configure a lab.
 type Options struct {
 	// Arguments configure the host. Start sets Folder and Providers.
 	host.Arguments
-	// Dir is the run folder.
+	// Dir is the run directory.
 	Dir string
-	// Provider is the provider under test: the name of a folder beside the laboratory's programs, the path of a folder,
+	// Provider is the provider under test: the name of a directory beside the lab's binaries, the path of a directory,
 	// or NoProvider.
 	Provider string
 	// Step is called before each step of the start.
 	Step func(name string)
-	// EndWithCaller makes the kernel end the laboratory when this process ends for any reason.
+	// EndWithCaller makes the kernel end the lab when this process ends for any reason.
 	EndWithCaller bool
 }
 
-// ProviderDirs returns the folders of the providers for the management cluster: Cluster API and the provider under
+// ProviderDirs returns the directories of the providers for the management cluster: Cluster API and the provider under
 // test, if there is one.
 func ProviderDirs(provider string) ([]string, error) {
 	bin, err := beside.Dir()
@@ -68,7 +68,7 @@ func ProviderDirs(provider string) ([]string, error) {
 	return append(dirs, dir), nil
 }
 
-// checkBinaries returns an error if a program beside this program is missing.
+// checkBinaries returns an error if a binary beside this binary is missing.
 func checkBinaries(o Options) error {
 	bin, err := beside.Dir()
 	if err != nil {
@@ -90,7 +90,7 @@ func checkBinaries(o Options) error {
 	return nil
 }
 
-// Start starts a laboratory and returns when the management cluster is ready. After a failure, or if ctx ends, only the
+// Start starts a lab and returns when the management cluster is ready. After a failure, or if ctx ends, only the
 // logs remain.
 func Start(ctx context.Context, o Options) (*Lab, error) {
 	if err := checkBinaries(o); err != nil {
@@ -176,9 +176,9 @@ func launch(ctx context.Context, o Options) (*Lab, error) {
 	cmd := exec.CommandContext(context.WithoutCancel(ctx), self, args...)
 	cmd.Dir = string(o.Folder)
 	cmd.Stderr = log
-	// The terminal's Ctrl-C must not reach the host, because this process ends the laboratory in order.
+	// The terminal's Ctrl-C must not reach the host, because this process ends the lab in order.
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
-	// The input stays open as long as the laboratory may continue; see host.Keep.
+	// The input stays open as long as the lab may continue; see host.Keep.
 	keep, err := cmd.StdinPipe()
 	if err != nil {
 		return nil, fmt.Errorf("make pipe: %w", err)

@@ -41,7 +41,7 @@ func (l *Lab) Localise(ctx context.Context, inside []byte) (path string, err err
 	return l.WriteKubeconfig(data)
 }
 
-// WriteKubeconfig writes a kubeconfig to a new file in the run folder. The caller deletes the file.
+// WriteKubeconfig writes a kubeconfig to a new file in the run directory. The caller deletes the file.
 func (l *Lab) WriteKubeconfig(data []byte) (path string, err error) {
 	file, err := os.CreateTemp(string(l.folder), "kubeconfig-")
 	if err != nil {
@@ -54,7 +54,7 @@ func (l *Lab) WriteKubeconfig(data []byte) (path string, err error) {
 	return file.Name(), nil
 }
 
-// forward forwards connections from a free port on 127.0.0.1 to an IP address and port in the laboratory's network
+// forward forwards connections from a free port on 127.0.0.1 to an IP address and port in the lab's network
 // until ctx ends, and returns the local address.
 func (l *Lab) forward(ctx context.Context, inside string) (local string, err error) {
 	listener, err := (&net.ListenConfig{}).Listen(ctx, "tcp", "127.0.0.1:0")

@@ -1,4 +1,4 @@
-// Package machine starts, kills and disturbs machines: sets of namespaces with a disk folder and an address on a common
+// Package machine starts, kills and disturbs machines: sets of namespaces with a disk directory and an address on a common
 // bridge, which behave like small virtual machines. The package must run inside a sandbox (package sandbox), so that
 // machines, links and mounts end with the sandbox.
 package machine
@@ -39,7 +39,7 @@ func (f Format) Validate() error {
 
 // Spec describes a new machine.
 type Spec struct {
-	// Name is the name of the machine: a DNS label, unique in the laboratory.
+	// Name is the name of the machine: a DNS label, unique in the lab.
 	Name string
 	// Hostname is the host name inside the machine. Empty means Name.
 	Hostname string
@@ -58,11 +58,11 @@ type Spec struct {
 	Release string
 	// IPFamily is the IP family of the default route: guest.IPv4, guest.IPv6 or guest.DualStack. Empty means IPv4.
 	IPFamily string
-	// LabBinary and KubeBinary are absolute paths of the machine's program files. Without KubeBinary, the machine has
+	// LabBinary and KubeBinary are absolute paths of the machine's binaries. Without KubeBinary, the machine has
 	// no Kubernetes.
 	LabBinary  string
 	KubeBinary string
-	// Programs are absolute paths of further program files, by their name in the machine's paths.ProgramDir.
+	// Programs are absolute paths of further binaries, by their name in the machine's paths.ProgramDir.
 	Programs map[string]string
 }
 

@@ -17,7 +17,7 @@ import (
 	"github.com/drover-project/drover/lab/internal/machine/guest"
 )
 
-// testDir is the run folder of the shared manager.
+// testDir is the run directory of the shared manager.
 var testDir string
 
 // manager is shared: there is one bridge per sandbox.

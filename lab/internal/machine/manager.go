@@ -29,9 +29,9 @@ var (
 	ErrNotRunning = errors.New("the machine is not running")
 )
 
-// Manager manages all machines of one laboratory. The methods are safe for concurrent use.
+// Manager manages all machines of one lab. The methods are safe for concurrent use.
 type Manager struct {
-	// Releases is a folder with published releases of RKE2, which machines run instead of the laboratory's; empty for none.
+	// Releases is a directory with published releases of RKE2, which machines run instead of the lab's; empty for none.
 	Releases string
 
 	runDir  string
@@ -64,7 +64,7 @@ type fate struct {
 }
 
 // NewManager creates the bridge lab0 with the address 10.77.0.1/16 in the network namespace of this process. The
-// machines' disks are in runDir/machines. Machines can't see this folder.
+// machines' disks are in runDir/machines. Machines can't see this directory.
 func NewManager(runDir string) (*Manager, error) {
 	runDir, err := filepath.Abs(runDir)
 	if err != nil {

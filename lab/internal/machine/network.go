@@ -23,7 +23,7 @@ const (
 // cluster.
 var Gateway = netip.AddrFrom4([4]byte{10, 77, 0, 1})
 
-// FirstServiceAddress is the address of the first load balancer of a laboratory.
+// FirstServiceAddress is the address of the first load balancer of a lab.
 var FirstServiceAddress = netip.AddrFrom4([4]byte{10, 77, 0, 10})
 
 // pool contains addresses. Each address is used only once, so that a late packet for a removed machine reaches no other
@@ -85,7 +85,7 @@ func address(ip netip.Addr, bits int) *netlink.Addr {
 // cable returns the name of the bridge's end of the cable to an address.
 func cable(ip netip.Addr) string { return fmt.Sprintf("m%d-%d", ip.As4()[2], ip.As4()[3]) }
 
-// nowheres are routes to addresses that do not exist in the laboratory: the metadata service of clouds, and addresses
+// nowheres are routes to addresses that do not exist in the lab: the metadata service of clouds, and addresses
 // for documentation. Without an immediate error, user data would wait for minutes.
 var nowheres = []netlink.Route{
 	{Type: unix.RTN_UNREACHABLE, Dst: &net.IPNet{IP: net.IPv4(169, 254, 0, 0), Mask: net.CIDRMask(16, 32)}},
@@ -197,7 +197,7 @@ func (m *Manager) AddServiceAddress() (netip.Addr, error) {
 	return ip, m.AddAddress(ip)
 }
 
-// AddAddress adds an address to the bridge. Machines reach addresses outside of the laboratory's network through their
+// AddAddress adds an address to the bridge. Machines reach addresses outside of the lab's network through their
 // gateway.
 func (m *Manager) AddAddress(ip netip.Addr) error {
 	if err := netlink.AddrAdd(m.network.bridge, address(ip, ip.BitLen())); err != nil {

@@ -17,7 +17,7 @@ import (
 	"github.com/drover-project/drover/lab/internal/machine/paths"
 )
 
-// consoleFile, in a machine's disk folder, contains the output of the machine's first processes.
+// consoleFile, in a machine's disk directory, contains the output of the machine's first processes.
 const consoleFile = "console.log"
 
 // start prepares the disk and starts the machine. After an error, no process of the machine remains.
@@ -73,7 +73,7 @@ func (m *Manager) run(mc *machine) error {
 	return nil
 }
 
-// writeDisk creates an empty disk folder. Files of an earlier machine with the same name are deleted.
+// writeDisk creates an empty disk directory. Files of an earlier machine with the same name are deleted.
 func writeDisk(disk string, spec Spec) error {
 	if err := os.RemoveAll(disk); err != nil {
 		return fmt.Errorf("clear disk: %w", err)
@@ -94,7 +94,7 @@ func writeUserData(disk string, spec Spec) error {
 	return writeOnDisk(disk, paths.UserDataFile, spec.BootstrapData)
 }
 
-// writeOnDisk writes a file below /var of a machine that does not run: the folder var of the disk is /var in the machine.
+// writeOnDisk writes a file below /var of a machine that does not run: the directory var of the disk is /var in the machine.
 func writeOnDisk(disk, path string, content []byte) error {
 	file := filepath.Join(disk, path)
 	if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {

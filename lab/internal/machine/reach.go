@@ -16,7 +16,7 @@ func (m *Manager) Exec(ctx context.Context, name string, argv []string, stdin []
 	var result guest.ExecResult
 	mc, err := m.running(name)
 	if err == nil {
-		// The path leads through the root folder of the machine's first process.
+		// The path leads through the root directory of the machine's first process.
 		socket := filepath.Join("/proc", strconv.Itoa(mc.process.Pid), "root", paths.InitSocket)
 		result, err = guest.Exec(ctx, socket, guest.ExecRequest{Argv: argv, Stdin: stdin})
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/vishvananda/netns"
 )
 
-// Site is an address on the laboratory's bridge for a management cluster with its providers. All sites except the first
+// Site is an address on the lab's bridge for a management cluster with its providers. All sites except the first
 // one have a network namespace, so that ports and 127.0.0.1 do not collide.
 type Site struct {
 	address   netip.Addr
@@ -42,7 +42,7 @@ func (m *Manager) AddSite() (*Site, error) {
 	return site, nil
 }
 
-// Address returns the address of the site, which is reachable in the whole laboratory.
+// Address returns the address of the site, which is reachable in the whole lab.
 func (s *Site) Address() netip.Addr { return s.address }
 
 // Start starts a command in the site's network namespace.

@@ -17,7 +17,7 @@ import (
 	"k8s.io/client-go/util/keyutil"
 )
 
-// validity is longer than any run of the laboratory.
+// validity is longer than any run of the lab.
 const validity = 365 * 24 * time.Hour
 
 // ca signs every certificate of the management cluster.

@@ -24,7 +24,7 @@ import (
 	"github.com/drover-project/drover/lab/internal/management/provider"
 )
 
-// LabCRDs returns the kinds of the laboratory's infrastructure provider.
+// LabCRDs returns the kinds of the lab's infrastructure provider.
 func LabCRDs() ([]*apiextensionsv1.CustomResourceDefinition, error) {
 	found, err := provider.ReadCRDs(crds.Files, "*.yaml")
 	if err != nil {

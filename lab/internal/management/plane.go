@@ -1,4 +1,4 @@
-// Package management runs the management clusters of a laboratory: etcd, an API server, the garbage collector, and the
+// Package management runs the management clusters of a lab: etcd, an API server, the garbage collector, and the
 // providers' processes. The package must run inside a sandbox.
 package management
 
@@ -39,14 +39,14 @@ type Config struct {
 	Name string
 	// Site is the address of the management cluster. All management clusters use the same ports.
 	Site Site
-	// Bin is the folder of the laboratory's programs.
+	// Bin is the directory of the lab's binaries.
 	Bin string
 	// Providers are the providers of the cluster, Cluster API first.
 	Providers []*provider.Provider
 	// Pods is true if the cluster has nodes and runs pods. The cluster then has a scheduler and all controllers of
 	// Kubernetes.
 	Pods bool
-	// OnlyRoot is true if the laboratory has no other users. All pods then run as root, and the API server does not
+	// OnlyRoot is true if the lab has no other users. All pods then run as root, and the API server does not
 	// enforce Pod Security Standards.
 	OnlyRoot bool
 	// InPlaceUpdates is true if the providers run with their inPlaceArgs, and their runtime extensions are registered.
@@ -141,7 +141,7 @@ func (p *Plane) writeKubeconfig() error {
 	if p.rest, err = clientcmd.RESTConfigFromKubeConfig(data); err != nil {
 		return fmt.Errorf("read kubeconfig: %w", err)
 	}
-	// Client-side limits must not delay the laboratory's own controllers.
+	// Client-side limits must not delay the lab's own controllers.
 	p.rest.QPS, p.rest.Burst = 200, 400
 	return nil
 }
@@ -164,7 +164,7 @@ func (p *Plane) etcd() *program {
 		"--listen-client-urls="+etcdURL, "--advertise-client-urls="+etcdURL,
 		"--listen-peer-urls=http://127.0.0.1:2380", "--initial-advertise-peer-urls=http://127.0.0.1:2380",
 		"--initial-cluster=management=http://127.0.0.1:2380", "--listen-metrics-urls="+p.etcdState(),
-		// The data is deleted with the laboratory, and must not survive a power failure.
+		// The data is deleted with the lab, and must not survive a power failure.
 		"--unsafe-no-fsync", "--log-level=warn")
 }
 

@@ -58,10 +58,10 @@ func (p *Plane) controllerManager(args ...string) *program {
 	}, args...)...)
 }
 
-// CA returns the certificate authority of the cluster (PEM).
+// CA returns the CA of the cluster (PEM).
 func (p *Plane) CA() []byte { return p.ca.pem() }
 
-// ServingCertificate returns a certificate of this authority for servers with these DNS names, and its key, both PEM.
+// ServingCertificate returns a certificate of this CA for servers with these DNS names, and its key, both PEM.
 func (p *Plane) ServingCertificate(names ...string) (cert, key []byte, err error) {
 	made, err := p.ca.issue(pkix.Name{CommonName: names[0]}, names...)
 	return made.cert, made.key, err

@@ -15,9 +15,9 @@ import (
 
 // StartRequest configures the start of a provider.
 type StartRequest struct {
-	// Program is the program file of the first process. Empty means the program of the provider.
+	// Program is the binary of the first process. Empty means the binary of the provider.
 	Program string `json:"program,omitempty"`
-	// Upgrade is the folder of a provider that replaces the provider from now on, with its kinds and webhooks.
+	// Upgrade is the directory of a provider that replaces the provider from now on, with its kinds and webhooks.
 	Upgrade string `json:"upgrade,omitempty"`
 	// Args are additional arguments for all processes.
 	Args []string `json:"args,omitempty"`

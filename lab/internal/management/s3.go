@@ -9,7 +9,7 @@ import (
 	"strconv"
 )
 
-// S3Program is the program of the S3 service, in the folder of the lab's binaries.
+// S3Program is the binary of the S3 service, in the directory of the lab's binaries.
 const S3Program = "versitygw"
 
 const s3Port = 7070
@@ -21,11 +21,11 @@ type S3 struct {
 	// Bucket is the name of the only bucket.
 	Bucket               string
 	AccessKey, SecretKey string
-	// CA is the certificate authority of the endpoint in PEM format.
+	// CA verifies the certificate of the endpoint (PEM).
 	CA []byte
 }
 
-// S3At returns the access to the S3 service beside the management cluster with that address and authority.
+// S3At returns the access to the S3 service beside the management cluster with that address and CA.
 func S3At(address string, ca []byte) S3 {
 	return S3{
 		Endpoint: net.JoinHostPort(address, strconv.Itoa(s3Port)), Bucket: "snapshots",
@@ -43,7 +43,7 @@ func (s S3) Flags() []string {
 }
 
 // StartS3 starts an S3 service with one bucket beside the management cluster, and returns once the service answers. Machines
-// reach it at the address of the management cluster. The service ends with ctx; the bucket is a folder of the run folder.
+// reach it at the address of the management cluster. The service ends with ctx; the bucket is a directory of the run directory.
 func (p *Plane) StartS3(ctx context.Context) error {
 	service := S3At(p.address(), nil)
 	data, notes := p.dir("s3-data"), p.dir("s3-metadata")

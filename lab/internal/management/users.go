@@ -10,7 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// onlyRoot changes new pods for a laboratory without other users, because the kubelet could not change the owner of
+// onlyRoot changes new pods for a lab without other users, because the kubelet could not change the owner of
 // files.
 const onlyRoot = `Object{spec: Object.spec{
   securityContext: Object.spec.securityContext{runAsNonRoot: false, runAsUser: 0, runAsGroup: 0},

@@ -1,4 +1,4 @@
-// Package ownrelease describes the releases of the laboratory's own RKE2: their versions and their files.
+// Package ownrelease describes the releases of the lab's own RKE2: their versions and their files.
 package ownrelease
 
 import (
@@ -19,9 +19,9 @@ import (
 )
 
 const (
-	// Kubernetes is the version of the laboratory's Kubernetes, KUBE_VERSION in the Makefile.
+	// Kubernetes is the version of the lab's Kubernetes, KUBE_VERSION in the Makefile.
 	Kubernetes = "v1.36.3"
-	// NextMinor is a further name for the same programs.
+	// NextMinor is a further name for the same binaries.
 	NextMinor = "v1.37.0"
 	// Variable is the environment variable in which bin/rke2 of a release passes its version to the program.
 	Variable = "LAB_RKE2_RELEASE"
@@ -61,7 +61,7 @@ func Files(version string) (map[string][]byte, error) {
 		return nil, fmt.Errorf("%q is not an RKE2 version, such as %s+rke2r1", version, Kubernetes)
 	}
 	tarball, err := pack(map[string]string{
-		// The version is in the program file, so a copy of the file keeps its version.
+		// The version is in the binary, so a copy of the file keeps its version.
 		"bin/rke2":                               "#!/bin/sh\n" + Variable + "=" + version + " exec " + paths.RKE2Program + " \"$@\"\n",
 		"bin/rke2-killall.sh":                    killallScript,
 		"bin/rke2-uninstall.sh":                  uninstallScript,

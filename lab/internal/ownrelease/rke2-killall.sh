@@ -15,7 +15,7 @@ family() {
 systemctl stop rke2-server.service
 systemctl stop rke2-agent.service
 
-# The laboratory's container runtime is the parent of all containers.
+# The lab's container runtime is the parent of all containers.
 for process in /proc/[0-9]*; do
     case "$(tr '\0' ' ' 2>/dev/null <"${process}/cmdline")" in
     "/run/lab/sbin/lab cri --socket /run/k3s/"*)

@@ -1,4 +1,4 @@
-// Package release finds published releases of RKE2 in a folder, and checks whether a laboratory can run them here.
+// Package release finds published releases of RKE2 in a directory, and checks whether a lab can run them here.
 package release
 
 import (
@@ -19,8 +19,8 @@ import (
 
 const docs = "See docs/laboratory.md, section \"A published release of RKE2\"."
 
-// Find returns the versions of the releases in a folder, the oldest first. The folder contains RKE2's install script and, for
-// each release, a folder that is named after the version.
+// Find returns the versions of the releases in a directory, the oldest first. The directory contains RKE2's install script and, for
+// each release, a directory that is named after the version.
 func Find(dir string) ([]string, error) {
 	found, err := filepath.Glob(filepath.Join(dir, "v*+rke2r*"))
 	if err != nil {
@@ -57,7 +57,7 @@ func Find(dir string) ([]string, error) {
 	}), nil
 }
 
-// Check returns what a laboratory lacks to run the releases in a folder.
+// Check returns what a lab lacks to run the releases in a directory.
 func Check(dir string) []sandbox.Problem {
 	var problems []sandbox.Problem
 	if _, err := Find(dir); err != nil {

@@ -9,7 +9,7 @@ import (
 	"github.com/urfave/cli/v2"
 )
 
-// forceRestart is the file in the data folder that makes the next start end all static pods.
+// forceRestart is the file in the data directory that makes the next start end all static pods.
 const forceRestart = "force-restart"
 
 // rotateCertificates is `rke2 certificate rotate`, which adds forceRestart to k3s' command (pkg/cli/cmds/cert.go of

@@ -14,7 +14,7 @@ import (
 	"github.com/drover-project/drover/lab/internal/machine/cloudinit"
 )
 
-// notInK3s are the options that only RKE2 has and that the laboratory ignores. Those of a component follow its name.
+// notInK3s are the options that only RKE2 has and that the lab ignores. Those of a component follow its name.
 var notInK3s = []string{
 	"cloud-provider-config", "cloud-provider-name", "cni", "control-plane-probe-configuration", "control-plane-resource-limits",
 	"control-plane-resource-requests", "enable-servicelb", "helm-controller-arg", "ingress-controller", "kubelet-path",

@@ -29,7 +29,7 @@ type node struct {
 	// options are those of `rke2 server`; nil on an agent.
 	options *cli.Context
 	config  *config.Node
-	// data is RKE2's data folder.
+	// data is RKE2's data directory.
 	data                    string
 	apiReady                <-chan struct{}
 	etcdReady, runtimeReady chan struct{}
@@ -48,7 +48,7 @@ func (n *node) Bootstrap(ctx context.Context, config *config.Node, agent cmds.Ag
 		n.link(paths.KubeBinary, "bin/kubectl"), n.link(kubeletLog, "agent/logs/kubelet.log"))
 }
 
-// link makes a file available at RKE2's path in the data folder, where users' commands look for the file.
+// link makes a file available at RKE2's path in the data directory, where users' commands look for the file.
 func (n *node) link(target, path string) error {
 	file := filepath.Join(n.data, path)
 	if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
@@ -140,7 +140,7 @@ func (n *node) apiServerArgs(args []string) []string {
 	return out
 }
 
-// sharePort lets a new pod start while the former pod still runs. RKE2 does not give this flag to the API server.
+// sharePort lets a new pod start while the previous pod still runs. RKE2 does not give this flag to the API server.
 const sharePort = "--permit-port-sharing=true"
 
 // ControllerManager starts the controller manager when the API server is ready.
@@ -194,7 +194,7 @@ func (n *node) CRIReadyChan() <-chan struct{} { return n.runtimeReady }
 // IsSelfHosted reports that etcd needs the kubelet.
 func (*node) IsSelfHosted() bool { return true }
 
-// KubeProxy does nothing: the laboratory has no virtual addresses of Services.
+// KubeProxy does nothing: the lab has no virtual addresses of Services.
 func (*node) KubeProxy(context.Context, []string) error { return nil }
 
 // CNI does nothing: pods share the network of their machine.

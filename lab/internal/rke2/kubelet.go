@@ -32,7 +32,7 @@ const runtimeSocket = "/run/k3s/containerd/containerd.sock"
 // kubeletLog is beside the other logs of a machine. A link leads from RKE2's own path to the file.
 const kubeletLog = "/var/log/kubelet.log"
 
-// CRI starts the laboratory's container runtime, unless the runtime still runs from an earlier start of the service.
+// CRI starts the lab's container runtime, unless the runtime still runs from an earlier start of the service.
 func (n *node) CRI(ctx context.Context, config *config.Node) error {
 	if connection, err := cri.Connection(ctx, runtimeSocket); err == nil {
 		defer close(n.runtimeReady)
@@ -96,7 +96,7 @@ func start(cmd *exec.Cmd, log string) error {
 	return cmd.Start()
 }
 
-// kubeletArgs replaces k3s' folder of settings by one file, which the laboratory's kubelet reads.
+// kubeletArgs replaces k3s' directory of settings by one file, which the lab's kubelet reads.
 func kubeletArgs(args []string) ([]string, error) {
 	var out []string
 	for _, arg := range args {
@@ -129,7 +129,7 @@ func kubeletArgs(args []string) ([]string, error) {
 	return out, nil
 }
 
-// mergeSettings reads the files of a folder as the kubelet does: in the order of their names, and a later one wins.
+// mergeSettings reads the files of a directory as the kubelet does: in the order of their names, and a later one wins.
 func mergeSettings(dir string) (kubeletconfig.KubeletConfiguration, error) {
 	var merged kubeletconfig.KubeletConfiguration
 	err := filepath.WalkDir(dir, func(path string, entry fs.DirEntry, err error) error {

@@ -8,7 +8,7 @@ import (
 	"github.com/urfave/cli/v2"
 )
 
-// The options that RKE2 adds to k3s', as far as the laboratory gives them an effect.
+// The options that RKE2 adds to k3s', as far as the lab gives them an effect.
 const (
 	auditPolicy = "audit-policy-file"
 	podSecurity = "pod-security-admission-config-file"
@@ -38,7 +38,7 @@ func (n *node) runServer(c *cli.Context) error {
 	if err := c.Set("disable", "servicelb"); err != nil {
 		return err
 	}
-	// The laboratory has no charts and no images.
+	// The lab has no charts and no images.
 	config.DisableHelmController = true
 	config.EmbeddedRegistry = false
 	cmds.AgentConfig.ContainerRuntimeEndpoint = runtimeSocket

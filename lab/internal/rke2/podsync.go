@@ -17,7 +17,7 @@ import (
 )
 
 const (
-	// outdatedPodsInterval is how often RKE2 kills pods of former manifests.
+	// outdatedPodsInterval is how often RKE2 kills pods of previous manifests.
 	outdatedPodsInterval = 20 * time.Second
 	// syncInterval is shorter than RKE2's, so that a first start is not delayed.
 	syncInterval = 500 * time.Millisecond
@@ -65,7 +65,7 @@ func (n *node) awaitCurrentPods(ctx context.Context) bool {
 }
 
 // syncPod returns an error unless the pod of a component's manifest is the only one that runs. With kill, syncPod removes
-// the pods of former manifests.
+// the pods of previous manifests.
 func (n *node) syncPod(ctx context.Context, component string, kill bool) error {
 	var pod corev1.Pod
 	data, err := os.ReadFile(n.podFile(component))

@@ -1,4 +1,4 @@
-// Package rke2 is the program rke2 of the laboratory's machines. Registration on port 9345, tokens, certificates, the
+// Package rke2 is the program rke2 of the lab's machines. Registration on port 9345, tokens, certificates, the
 // membership of etcd, the controllers of Nodes, members and passwords, and snapshots are k3s' own code, as in RKE2. This
 // package holds what RKE2 adds to k3s: other defaults, the control plane as static pods, and the removal of these pods.
 package rke2
@@ -53,7 +53,7 @@ func setVersions() error {
 	version.Version, version.GitCommit = os.Getenv(ownrelease.Variable), "lab"
 	// k3s ends when the Go release is not the one that Kubernetes was released with.
 	version.UpstreamGolang, _, _ = strings.Cut(runtime.Version(), " ")
-	// The image may name any release. The laboratory's Kubernetes then reports its own version.
+	// The image may name any release. The lab's Kubernetes then reports its own version.
 	if _, err := os.Stat(paths.ImageReleaseFile); err != nil && !ownrelease.Runs(version.Version) {
 		return fmt.Errorf("the lab cannot run version %q, only releases of %s and %s", version.Version, ownrelease.Kubernetes, ownrelease.NextMinor)
 	}

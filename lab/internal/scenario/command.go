@@ -9,7 +9,7 @@ import (
 	"github.com/drover-project/drover/lab/internal/scenario/harness"
 )
 
-// Command returns `lab scenario`, which lists scenarios, or runs scenarios in laboratories that start creates.
+// Command returns `lab scenario`, which lists scenarios, or runs scenarios in labs that start creates.
 func Command(start harness.StartFunc) *cobra.Command {
 	c := &cobra.Command{Use: "scenario", Short: "List or run the lab's scenarios"}
 	c.AddCommand(listCommand(), runCommand(start))

@@ -21,7 +21,7 @@ const (
 )
 
 // onReleases returns the names of the scenarios that can be started with published releases of RKE2. Some of the others
-// need the laboratory's own container runtime or RKE2.
+// need the lab's own container runtime or RKE2.
 func onReleases() []string {
 	var names []string
 	onBoth := []harness.Scenario{
@@ -84,7 +84,7 @@ func useReleases(dir string, scenarios []harness.Scenario, all bool) ([]harness.
 	return out, nil
 }
 
-// withoutReleases returns the scenarios that run on the laboratory's RKE2.
+// withoutReleases returns the scenarios that run on the lab's RKE2.
 func withoutReleases(scenarios []harness.Scenario, all bool) ([]harness.Scenario, error) {
 	var out []harness.Scenario
 	for _, s := range scenarios {

@@ -31,7 +31,7 @@ func TestUpgradesBetweenReleases(t *testing.T) {
 	}
 }
 
-// runCommandLine runs `lab scenario run` without a way to start a laboratory.
+// runCommandLine runs `lab scenario run` without a way to start a lab.
 func runCommandLine(t *testing.T, args ...string) (output string, err error) {
 	t.Helper()
 	from, to := harness.VersionOld, harness.VersionNew

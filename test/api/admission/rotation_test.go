@@ -9,7 +9,7 @@ import (
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 )
 
-// Only the consent and the snapshot of a rotation can change.
+// Only the confirmation and the snapshot of a rotation can change.
 func TestSpecOfARotation(t *testing.T) {
 	g := NewWithT(t)
 	r := &controlplanev1.RKE2Rotation{

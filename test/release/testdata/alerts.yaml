@@ -217,7 +217,7 @@ tests:
   - {eval_time: 2h, alertname: DroverControlPlaneNotSettled, exp_alerts: []}
   - {eval_time: 3h, alertname: DroverRolloutKeepsPlace, exp_alerts: []}
 
-- name: rollouts wait for a window and for a place, across a restart, and then begin
+- name: rollouts wait for a window and for a rollout slot, across a restart, and then begin
   interval: 1m
   input_series:
   - series: drover_wait{namespace="shop", name="nightly", rule="wait_for_maintenance_window", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}
@@ -244,7 +244,7 @@ tests:
   - {eval_time: 202m, alertname: DroverRolloutKeepsPlace, exp_alerts: []}
   - {eval_time: 340m, alertname: DroverRolloutKeepsPlace, exp_alerts: []}
 
-- name: a rollout whose new server has failed keeps its place while the window is closed
+- name: a rollout whose new server has failed keeps its rollout slot while the window is closed
   interval: 1m
   input_series:
   - series: drover_wait{namespace="shop", name="prod", rule="wait_for_maintenance_window", job="drover-control-plane", pod="a", instance="10.0.0.1:8443", container="manager", endpoint="metrics"}

@@ -28,7 +28,7 @@ const (
 	providerTimeout = 4 * time.Minute
 )
 
-// Client controls a laboratory from outside. The methods are safe for concurrent use.
+// Client controls a lab from outside. The methods are safe for concurrent use.
 type Client struct {
 	socket string
 	http   *http.Client
@@ -46,7 +46,7 @@ func NewClient(socket string) *Client {
 // Close closes idle connections.
 func (c *Client) Close() { c.http.CloseIdleConnections() }
 
-// Status returns the status of the laboratory.
+// Status returns the status of the lab.
 func (c *Client) Status(ctx context.Context) (Status, error) {
 	return get[Status](ctx, c, "/status")
 }
@@ -105,7 +105,7 @@ func (c *Client) AddManagement(ctx context.Context, name string) error {
 	return c.post(ctx, "/managements/"+url.PathEscape(name), nil, nil)
 }
 
-// PrepareManagement prepares a workload cluster of the first management cluster for `clusterctl init`. A laboratory can
+// PrepareManagement prepares a workload cluster of the first management cluster for `clusterctl init`. A lab can
 // prepare one cluster.
 func (c *Client) PrepareManagement(ctx context.Context, cluster types.NamespacedName) error {
 	ctx, cancel := context.WithTimeout(ctx, providerTimeout)
@@ -113,10 +113,10 @@ func (c *Client) PrepareManagement(ctx context.Context, cluster types.Namespaced
 	return c.post(ctx, "/clusters/"+url.PathEscape(cluster.Namespace)+"/"+url.PathEscape(cluster.Name)+"/management", nil, nil)
 }
 
-// Down requests the end of the laboratory, and does not wait for the end.
+// Down requests the end of the lab, and does not wait for the end.
 func (c *Client) Down(ctx context.Context) error { return c.post(ctx, "/down", nil, nil) }
 
-// DialContext connects to an IP address and port in the laboratory's network. The signature is that of rest.Config.Dial
+// DialContext connects to an IP address and port in the lab's network. The signature is that of rest.Config.Dial
 // and of gRPC dialers. The network is always TCP.
 func (c *Client) DialContext(ctx context.Context, _, address string) (net.Conn, error) {
 	conn, err := dialSocket(ctx, c.socket)

@@ -1,5 +1,5 @@
 // Package control is the lab's remote control: HTTP over a unix socket in the
-// run folder, the only way from outside into the lab's network.
+// run directory, the only way from outside into the lab's network.
 //
 //	POST /dial?addr=IP:PORT                  a raw TCP connection (101 Switching Protocols)
 //	GET  /status                             Status
@@ -34,7 +34,7 @@ import (
 // tunnel is the protocol name of /dial in the Upgrade header.
 const tunnel = "lab-tcp"
 
-// Status is the status of the laboratory.
+// Status is the status of the lab.
 type Status struct {
 	// Ready is true once the management cluster and all providers have started.
 	Ready bool `json:"ready"`

@@ -18,10 +18,10 @@ import (
 	"github.com/drover-project/drover/lab/internal/machine"
 )
 
-// dialTimeout limits the attempt to connect inside the laboratory.
+// dialTimeout limits the attempt to connect inside the lab.
 const dialTimeout = 10 * time.Second
 
-// Lab is the laboratory that the server controls.
+// Lab is the lab that the server controls.
 type Lab interface {
 	Status() Status
 	Machines() []machine.Info
@@ -42,7 +42,7 @@ type Lab interface {
 	AddManagement(ctx context.Context, name string) error
 	// PrepareManagement prepares a workload cluster for `clusterctl init`. ctx limits only the wait.
 	PrepareManagement(ctx context.Context, cluster types.NamespacedName) error
-	// Down starts the end of the laboratory, and returns immediately.
+	// Down starts the end of the lab, and returns immediately.
 	Down()
 }
 

@@ -1,6 +1,6 @@
 package runfolder
 
-// Plane contains the paths of one management cluster in a run folder.
+// Plane contains the paths of one management cluster in a run directory.
 type Plane struct {
 	folder Folder
 	name   string
@@ -10,10 +10,10 @@ type Plane struct {
 func (f Folder) Plane(name string) Plane { return Plane{folder: f, name: name} }
 
 // Kubeconfig is the path of the administrator's kubeconfig. The address in the file is reachable only inside the
-// laboratory.
+// lab.
 func (p Plane) Kubeconfig() string { return p.folder.path(p.suffixed("kubeconfig")) }
 
-// Data is the folder with the certificates and data of the management cluster.
+// Data is the directory with the certificates and data of the management cluster.
 func (p Plane) Data() string { return p.folder.path(p.suffixed("management")) }
 
 // Log is the log file of a process of the management cluster.

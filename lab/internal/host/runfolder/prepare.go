@@ -8,19 +8,19 @@ import (
 	"path/filepath"
 )
 
-// Claim is the right to start a laboratory in a folder. Release the Claim when the laboratory runs, or after a failed
+// Claim is the right to start a lab in a directory. Release the Claim when the lab runs, or after a failed
 // start.
 type Claim struct {
-	// Cleaned is true if files of an ended laboratory were removed.
+	// Cleaned is true if files of an ended lab were removed.
 	Cleaned bool
 	lock    *os.File
 }
 
-// Release allows others to start a laboratory in the folder.
+// Release allows others to start a lab in the directory.
 func (c *Claim) Release() { _ = c.lock.Close() }
 
-// Prepare creates an empty run folder, and removes the files of an ended laboratory. Prepare refuses the folder of a
-// running laboratory, and folders that are no run folders.
+// Prepare creates an empty run directory, and removes the files of an ended lab. Prepare refuses the directory of a
+// running lab, and directories that are no run directories.
 func (f Folder) Prepare() (*Claim, error) {
 	if err := os.MkdirAll(string(f), 0o700); err != nil {
 		return nil, fmt.Errorf("make run directory: %w", err)
@@ -65,14 +65,14 @@ func (f Folder) empty() (cleaned bool, err error) {
 	if len(entries) == 0 {
 		return false, nil
 	}
-	// A folder that holds only logs is what `lab down --keep` leaves.
+	// A directory that holds only logs is what `lab down --keep` leaves.
 	if _, known, err := f.ReadState(); err != nil || (!known && !onlyLogs(entries)) {
 		return false, errors.Join(err, fmt.Errorf("%s is not empty and not the run directory of a lab; choose another directory with --dir", f))
 	}
 	return true, f.clear(false)
 }
 
-// clear deletes the content of the run folder. With keepLogs, the logs remain.
+// clear deletes the content of the run directory. With keepLogs, the logs remain.
 func (f Folder) clear(keepLogs bool) error {
 	entries, err := os.ReadDir(string(f))
 	if err != nil {
@@ -93,7 +93,7 @@ func onlyLogs(entries []os.DirEntry) bool {
 	return len(entries) == 1 && entries[0].Name() == "logs" && entries[0].IsDir()
 }
 
-// Remove deletes the run folder of an ended laboratory. With keepLogs, the logs remain.
+// Remove deletes the run directory of an ended lab. With keepLogs, the logs remain.
 func (f Folder) Remove(keepLogs bool) error {
 	if _, alive, err := f.Alive(); err != nil || alive {
 		return errors.Join(err, fmt.Errorf("the run directory %s is not removed: its lab is still running", f))
@@ -104,7 +104,7 @@ func (f Folder) Remove(keepLogs bool) error {
 	return removeAll(string(f))
 }
 
-// removeAll also removes folders without permissions for their owner, such as the working folders of overlay mounts.
+// removeAll also removes directories without permissions for their owner, such as the working directories of overlay mounts.
 func removeAll(path string) error {
 	if os.RemoveAll(path) == nil {
 		return nil

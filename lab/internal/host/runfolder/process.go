@@ -14,7 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 )
 
-// pollInterval is the time between two checks whether a laboratory has ended. Its processes are no child processes of
+// pollInterval is the time between two checks whether a lab has ended. Its processes are no child processes of
 // this process, so the kernel does not report the end.
 const pollInterval = 50 * time.Millisecond
 

@@ -1,4 +1,4 @@
-// Package runfolder describes the folder with all files of a laboratory, and reports whether a laboratory runs in the
+// Package runfolder describes the directory with all files of a lab, and reports whether a lab runs in the
 // folder.
 package runfolder
 
@@ -13,13 +13,13 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Default is the default run folder, below the current folder.
+// Default is the default run directory, below the current directory.
 const Default = ".lab"
 
-// Folder is the absolute path of a run folder.
+// Folder is the absolute path of a run directory.
 type Folder string
 
-// At returns the run folder at path, which need not exist.
+// At returns the run directory at path, which need not exist.
 func At(path string) (Folder, error) {
 	abs, err := filepath.Abs(path)
 	if err != nil {
@@ -35,25 +35,25 @@ func (f Folder) path(parts ...string) string {
 // ControlSocket is the unix socket of package control.
 func (f Folder) ControlSocket() string { return f.path("control.sock") }
 
-// Logs is the folder with one log file for each process.
+// Logs is the directory with one log file for each process.
 func (f Folder) Logs() string { return f.path("logs") }
 
 // Log is the log file of the named process.
 func (f Folder) Log(name string) string { return f.path("logs", name+".log") }
 
-// stateFile marks a folder as a run folder.
+// stateFile marks a directory as a run directory.
 func (f Folder) stateFile() string { return f.path("state.json") }
 
 // hostLock is locked as long as the host process runs.
 func (f Folder) hostLock() string { return f.path("lock") }
 
-// State identifies the process that runs the laboratory.
+// State identifies the process that runs the lab.
 type State struct {
-	// Process is the first process of the sandbox, nil while the laboratory starts.
+	// Process is the first process of the sandbox, nil while the lab starts.
 	Process *Process `json:"process,omitempty"`
 }
 
-// WriteState records the state of the laboratory.
+// WriteState records the state of the lab.
 func (f Folder) WriteState(state State) error {
 	data, err := json.MarshalIndent(state, "", "  ")
 	if err != nil {
@@ -88,7 +88,7 @@ func (f Folder) ReadState() (State, bool, error) {
 // ErrLocked is returned when another process holds the lock.
 var ErrLocked = errors.New("locked by another process")
 
-// LockHost takes the lock of a running laboratory. The kernel releases the lock when the process ends.
+// LockHost takes the lock of a running lab. The kernel releases the lock when the process ends.
 func (f Folder) LockHost() (*os.File, error) { return lock(f.hostLock(), os.O_CREATE|os.O_RDWR) }
 
 func lock(path string, flags int) (*os.File, error) {
@@ -106,7 +106,7 @@ func lock(path string, flags int) (*os.File, error) {
 	return file, nil
 }
 
-// Alive reports whether a laboratory runs in the folder, and returns the state.
+// Alive reports whether a lab runs in the directory, and returns the state.
 func (f Folder) Alive() (State, bool, error) {
 	state, known, err := f.ReadState()
 	if err != nil || !known {

@@ -47,7 +47,7 @@ type Timing struct {
 	Dial time.Duration
 }
 
-// DefaultTiming is faster than most clouds, to shorten the runs of the laboratory.
+// DefaultTiming is faster than most clouds, to shorten the runs of the lab.
 var DefaultTiming = Timing{
 	Interval: time.Second,
 	Timeout:  2 * time.Second,

@@ -13,7 +13,7 @@ import (
 
 // HTTPS requests a path over TLS, with a new connection each time. If statuses are given, the response must have one of
 // them. Otherwise every response is a success. The certificate of the server is not verified, because a load balancer
-// does not know the certificate authority.
+// does not know the CA.
 func HTTPS(path string, statuses ...int) Check {
 	client := &http.Client{
 		Transport: &http.Transport{

@@ -14,7 +14,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Applet is the name of the command in the laboratory's program. The arguments are a verb and the address.
+// Applet is the name of the command in the lab's binary. The arguments are a verb and the address.
 const Applet = "lab-address"
 
 // The verbs of the command. Each verb prints the time of its success, as time.RFC3339Nano.

@@ -1,4 +1,4 @@
-// Package apiproxy serves the Service kubernetes on a server of the laboratory, in place of kube-proxy. Of all choices
+// Package apiproxy serves the Service kubernetes on a server of the lab, in place of kube-proxy. Of all choices
 // that kube-proxy may make, the proxy makes the worst one: a pod reaches the API through another server than its own.
 package apiproxy
 
@@ -19,7 +19,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 )
 
-// Applet is the name of Main in the laboratory's program.
+// Applet is the name of Main in the lab's binary.
 const Applet = "lab-api-proxy"
 
 const (

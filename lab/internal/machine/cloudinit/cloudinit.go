@@ -1,4 +1,4 @@
-// Package cloudinit processes a cloud-config on a machine of the laboratory, as cloud-init does on a real machine. Only
+// Package cloudinit processes a cloud-config on a machine of the lab, as cloud-init does on a real machine. Only
 // the modules that bootstrap data needs are supported: write_files and runcmd. cloud-init continues after some faults
 // with a warning (unknown encoding, invalid permissions, invalid document). This package fails instead, so that tests
 // find the fault.

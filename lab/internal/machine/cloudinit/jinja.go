@@ -25,8 +25,8 @@ var (
 )
 
 // render removes the template header and, if the header exists, replaces expressions. A quoted text is replaced by the
-// text, and data of the instance by the hostname or, for data that the laboratory does not have, by a text with the
-// name of the data. All other template syntax is refused, because the laboratory can't evaluate the syntax like Jinja2.
+// text, and data of the instance by the hostname or, for data that the lab does not have, by a text with the
+// name of the data. All other template syntax is refused, because the lab can't evaluate the syntax like Jinja2.
 // real jinja would evaluate it, or fail, in ways the lab does not copy.
 func render(text string, instance Instance) (string, error) {
 	first, rest, _ := strings.Cut(text, "\n")

@@ -86,7 +86,7 @@ func runScript(ctx context.Context, commands []string, root string, log io.Write
 	if err := os.WriteFile(path, []byte(script), 0o700); err != nil {
 		return fmt.Errorf("write runcmd: %w", err)
 	}
-	// The interpreter is named here, as cloud-init's "#!/bin/sh" does, so that the script also runs in a folder without
+	// The interpreter is named here, as cloud-init's "#!/bin/sh" does, so that the script also runs in a directory without
 	// execution rights (noexec).
 	cmd := exec.CommandContext(ctx, "/bin/sh", path)
 	cmd.Stdout, cmd.Stderr = log, log

@@ -18,7 +18,7 @@ const nonRoot = 65532
 
 // Image defines the files and the command of containers. Containers with an image see no other files of the machine.
 type Image struct {
-	// Files are program files of the machine by their path in the container.
+	// Files are binaries of the machine by their path in the container.
 	Files map[string]string `json:"files"`
 	// Entrypoint is the default command.
 	Entrypoint []string `json:"entrypoint,omitempty"`
@@ -29,7 +29,7 @@ type Image struct {
 // manager is the path of the program in the images of Cluster API providers.
 const manager = "/manager"
 
-// ImageOf returns an image that contains only one program file of the machine.
+// ImageOf returns an image that contains only one binary of the machine.
 func ImageOf(program string) Image {
 	return Image{Files: map[string]string{manager: program}, Entrypoint: []string{manager}}
 }
@@ -42,7 +42,7 @@ func (i *Image) user() int {
 	return nonRoot
 }
 
-// ProgramName returns the name that the program file of an image has in Options.ProgramDir.
+// ProgramName returns the name that the binary of an image has in Options.ProgramDir.
 func ProgramName(image string) string { return url.PathEscape(Repository(image)) }
 
 // store finds images.

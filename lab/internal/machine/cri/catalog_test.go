@@ -17,7 +17,7 @@ import (
 // lookAround is an argument with which this test's own program tells what it sees.
 const lookAround = "look-around"
 
-// look prints who runs it, what is in its root folder, and what it may write.
+// look prints who runs it, what is in its root directory, and what it may write.
 func look() int {
 	fmt.Println("user", os.Getuid(), "group", os.Getgid())
 	entries, err := os.ReadDir("/")

@@ -15,7 +15,7 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 )
 
-// The runtime starts its own program file as its shim.
+// The runtime starts its own binary as its shim.
 func TestMain(m *testing.M) {
 	if len(os.Args) > 1 && os.Args[1] == Applet {
 		os.Exit(Main(os.Args[2:]))

@@ -13,7 +13,7 @@ import (
 	"github.com/drover-project/drover/lab/internal/machine/sandbox"
 )
 
-// mount makes a file or folder of the machine available at another path in a container.
+// mount makes a file or directory of the machine available at another path in a container.
 type mount struct {
 	Source   string `json:"source"`
 	Target   string `json:"target"`
@@ -36,7 +36,7 @@ func mountsOf(config *runtimeapi.ContainerConfig, image *Image) []mount {
 
 // mount creates the mount in the mount namespace of this process.
 func (m mount) mount() error {
-	// A missing source folder is created, as by other runtimes.
+	// A missing source directory is created, as by other runtimes.
 	source, err := os.Stat(m.Source)
 	if errors.Is(err, fs.ErrNotExist) {
 		if err := os.MkdirAll(m.Source, 0o755); err != nil {
@@ -59,7 +59,7 @@ func (m mount) mount() error {
 	return sandbox.SetReadOnly(m.Target, true, 0)
 }
 
-// makeMountPoint creates a missing folder or file for a mount. If the parent folder is read-only, a copy of the parent
+// makeMountPoint creates a missing directory or file for a mount. If the parent directory is read-only, a copy of the parent
 // folder replaces the parent in this container.
 func makeMountPoint(target string, folder bool) error {
 	if _, err := os.Stat(target); !errors.Is(err, fs.ErrNotExist) {
@@ -86,7 +86,7 @@ func create(path string, folder bool) error {
 	return os.WriteFile(path, nil, 0o644)
 }
 
-// openUp mounts a writable folder in memory with the same entries over a folder.
+// openUp mounts a writable directory in memory with the same entries over a directory.
 func openUp(folder string) error {
 	if folder == "/" {
 		return errors.New("a lab machine cannot create new entries there")
@@ -117,7 +117,7 @@ func openUp(folder string) error {
 	return nil
 }
 
-// readEntries returns the targets of the links in a folder, and copies of all other entries, by name. The caller closes
+// readEntries returns the targets of the links in a directory, and copies of all other entries, by name. The caller closes
 // the copies, also after an error.
 func readEntries(folder string) (links map[string]string, trees map[string]sandbox.Tree, err error) {
 	entries, err := os.ReadDir(folder)

@@ -17,7 +17,7 @@ import (
 // root is the file system of a container. root is in memory and contains the files of the image, the volumes of the
 // pod, a few devices, and /proc.
 type root struct {
-	// Dir is an empty folder of the machine for the mount.
+	// Dir is an empty directory of the machine for the mount.
 	Dir string `json:"dir"`
 	// ReadOnly makes everything except for the volumes read-only.
 	ReadOnly bool `json:"readOnly,omitempty"`

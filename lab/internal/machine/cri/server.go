@@ -1,10 +1,10 @@
-// Package cri is the container runtime of the laboratory's machines. The package serves the Kubernetes container
+// Package cri is the container runtime of the lab's machines. The package serves the Kubernetes container
 // runtime interface (CRI, v1). Containers are ordinary processes of the machine. All pods share the machine's network,
 // and resource limits have no effect.
 //
 // Without a Catalog, every image exists. Containers run as root and see all files of the machine, with their volumes
 // mounted. A container without a command sleeps until a request to stop. With a Catalog, only the images of the catalog
-// exist. Containers see only the files of their image and volumes, and run as the user of their pod if the laboratory
+// exist. Containers see only the files of their image and volumes, and run as the user of their pod if the lab
 // has other users. Options.ProgramDir adds such images to a machine without a Catalog.
 //
 // The server is a separate process, so that containers continue when the kubelet or RKE2 restarts. All containers end
@@ -32,7 +32,7 @@ import (
 	"github.com/drover-project/drover/lab/internal/machine/paths"
 )
 
-// Applet is the name of Main in the laboratory's program.
+// Applet is the name of Main in the lab's binary.
 const Applet = "cri"
 
 // stopGrace is the grace period of containers when the server ends.
@@ -47,10 +47,10 @@ type Options struct {
 	// Images are the images that can be pulled. nil means that all images exist, and that containers see all files of
 	// the machine.
 	Images Catalog
-	// ProgramDir counts only without Images. An image with a file in this folder, named by ProgramName, contains only
-	// this program, and runs as root by default. Empty for none.
+	// ProgramDir counts only without Images. An image with a file in this directory, named by ProgramName, contains only
+	// this binary, and runs as root by default. Empty for none.
 	ProgramDir string
-	// StateDir is the folder in which the server records containers for its next start. Empty for none.
+	// StateDir is the directory in which the server records containers for its next start. Empty for none.
 	StateDir string
 	// Log receives a line for each start and end of a container.
 	Log io.Writer

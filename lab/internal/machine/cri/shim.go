@@ -35,7 +35,7 @@ func shimMain() int {
 	return 127
 }
 
-// become replaces this program by the command of the launch.
+// become replaces this binary by the command of the launch.
 func become(order *os.File) error {
 	var what launch
 	if err := json.NewDecoder(order).Decode(&what); err != nil {

@@ -36,7 +36,7 @@ func delaySyncs(file string) error {
 		return fmt.Errorf("slow syncs need seccomp's user notification (Linux 5.5): %w", err)
 	}
 	defer func() { _ = listener.Close() }()
-	cmd := exec.Command("/proc/self/exe", Applet, syncDelayCommand, file) //nolint:noctx // it outlives this program on purpose
+	cmd := exec.Command("/proc/self/exe", Applet, syncDelayCommand, file) //nolint:noctx // it outlives this binary on purpose
 	cmd.ExtraFiles = []*os.File{listener}
 	cmd.Env = []string{}
 	cmd.Stderr = os.Stderr

@@ -31,7 +31,7 @@ func writeArtifacts(release string) error {
 	return errors.Join(replaceFile(imageInstaller, []byte(installScript)), replaceFile(paths.ImageReleaseFile, []byte(release+"\n")))
 }
 
-// artifactsMain puts the files of a release into a folder, as an administrator does in an air gap.
+// artifactsMain puts the files of a release into a directory, as an administrator does in an air gap.
 func artifactsMain(args []string) int {
 	if len(args) != 2 {
 		fmt.Fprintf(os.Stderr, "usage: %s VERSION DIR\n", artifactsCommand)

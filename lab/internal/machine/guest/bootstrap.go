@@ -27,7 +27,7 @@ func followBootstrap(ctx context.Context) {
 	}
 }
 
-// watchBootstrap calls tell after each change of the result in dir, until ctx ends. The folder may not exist yet, but
+// watchBootstrap calls tell after each change of the result in dir, until ctx ends. The directory may not exist yet, but
 // its parent must exist. Files are read after they were closed, so the content is complete.
 func watchBootstrap(ctx context.Context, dir string, tell func(BootstrapResult)) error {
 	fd, err := unix.InotifyInit1(unix.IN_CLOEXEC | unix.IN_NONBLOCK)
@@ -44,7 +44,7 @@ func watchBootstrap(ctx context.Context, dir string, tell func(BootstrapResult))
 	// Every event leads to the same check.
 	ignored := make([]byte, 4096)
 	for {
-		// If the folder is already watched, the call has no effect.
+		// If the directory is already watched, the call has no effect.
 		_, err := unix.InotifyAddWatch(fd, dir, unix.IN_CLOSE_WRITE|unix.IN_MOVED_TO|unix.IN_DELETE)
 		if err != nil && !errors.Is(err, unix.ENOENT) {
 			return fmt.Errorf("watch %s: %w", dir, err)

@@ -14,7 +14,7 @@ import (
 
 // startEnabled enables the services of the preset and starts them one after the other, like systemd at the first boot.
 // If a service fails, the next service starts all the same. Other enabled services do not start, because the machine
-// also sees the units of the computer that runs the laboratory.
+// also sees the units of the computer that runs the lab.
 func (m *manager) startEnabled() error {
 	enabled, err := applyPreset()
 	if err != nil {
@@ -35,7 +35,7 @@ func (m *manager) startEnabled() error {
 }
 
 // startUnits starts the enabled services, like systemd at each later boot: side by side, unless After= or Before= says
-// otherwise. Services of the computer that runs the laboratory do not start.
+// otherwise. Services of the computer that runs the lab do not start.
 func (m *manager) startUnits() {
 	foreign, err := os.ReadFile(computerUnitsFile)
 	if err != nil {

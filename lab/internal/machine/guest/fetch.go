@@ -45,8 +45,8 @@ type download struct {
 	silent bool
 }
 
-// curlMain returns the install script and releases, and runs the computer's curl for addresses in the laboratory's
-// network. All other requests fail, because the laboratory has no access to other networks.
+// curlMain returns the install script and releases, and runs the computer's curl for addresses in the lab's
+// network. All other requests fail, because the lab has no access to other networks.
 func curlMain(args []string) int {
 	args, err := expandConfig(args, os.Stdin)
 	if err != nil {
@@ -137,13 +137,13 @@ func withScheme(address string) string {
 	return "http://" + address
 }
 
-// isLocal reports whether an address can exist in the laboratory. Host names do not exist.
+// isLocal reports whether an address can exist in the lab. Host names do not exist.
 func isLocal(address string) bool {
 	u, err := url.Parse(withScheme(address))
 	return err == nil && (u.Hostname() == "localhost" || net.ParseIP(u.Hostname()) != nil)
 }
 
-// delegate replaces this process by the computer's program with this name.
+// delegate replaces this process by the computer's binary with this name.
 func delegate(name string, args []string) int {
 	for dir := range strings.SplitSeq(paths.SearchPath, ":") {
 		if dir == paths.AppletDir || dir == usualDir {

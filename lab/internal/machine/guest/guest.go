@@ -1,4 +1,4 @@
-// Package guest runs inside a machine of the laboratory: the first process, a small service manager that behaves like
+// Package guest runs inside a machine of the lab: the first process, a small service manager that behaves like
 // systemd for RKE2 and user data, and the commands that user data calls (systemctl, curl, …).
 package guest
 
@@ -33,7 +33,7 @@ const (
 	Interface = "eth0"
 )
 
-// Applets are the commands of this package by name. The first argument or the name of the program file selects the
+// Applets are the commands of this package by name. The first argument or the name of the binary selects the
 // command. Each command returns its exit code.
 var Applets = map[string]func(args []string) int{
 	InitApplet:       initMain,
@@ -105,20 +105,20 @@ type Config struct {
 	Instance Instance `json:"instance"`
 	// Release is the RKE2 release in the machine's image, empty for none.
 	Release string `json:"release,omitempty"`
-	// Releases is the folder, outside of the machine, with published releases of RKE2; empty when the machine runs the
-	// laboratory's RKE2.
+	// Releases is the directory, outside of the machine, with published releases of RKE2; empty when the machine runs the
+	// lab's RKE2.
 	Releases string `json:"releases,omitempty"`
 	// ControlGroups are the machine's own, if it runs a published release.
 	ControlGroups []cgroup.Group `json:"controlGroups,omitempty"`
-	// Disk is the folder outside of the machine with the machine's data.
+	// Disk is the directory outside of the machine with the machine's data.
 	Disk string `json:"disk"`
-	// Hidden is the run folder of the laboratory, which is empty in the machine.
+	// Hidden is the run directory of the lab, which is empty in the machine.
 	Hidden string `json:"hidden"`
-	// LabBinary and KubeBinary are program files outside of the machine. If KubeBinary is empty, the machine has no
+	// LabBinary and KubeBinary are binaries outside of the machine. If KubeBinary is empty, the machine has no
 	// Kubernetes.
 	LabBinary  string `json:"labBinary"`
 	KubeBinary string `json:"kubeBinary,omitempty"`
-	// Programs are further program files outside of the machine, by their name in paths.ProgramDir.
+	// Programs are further binaries outside of the machine, by their name in paths.ProgramDir.
 	Programs map[string]string `json:"programs,omitempty"`
 }
 

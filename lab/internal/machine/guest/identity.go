@@ -28,7 +28,7 @@ func writeIdentity(instance Instance) error {
 	files := []struct{ path, content string }{
 		{"/etc/hostname", instance.Hostname + "\n"},
 		{"/etc/hosts", fmt.Sprintf("127.0.0.1 localhost\n::1 localhost\n%s %s\n", instance.IP, instance.Hostname)},
-		// The laboratory has no name servers. With an empty file, name lookups fail immediately.
+		// The lab has no name servers. With an empty file, name lookups fail immediately.
 		{"/etc/resolv.conf", "# This machine has no name server.\n"},
 		{"/etc/machine-id", hex.EncodeToString(id[:16]) + "\n"},
 		{paths.InstanceFile, string(metadata)},

@@ -1,7 +1,7 @@
 #!/bin/sh
 # Stands in for the RKE2 install script of https://get.rke2.io on a lab machine.
 # It takes the same variables and fails where the original fails; what it
-# installs is a release of the laboratory's own RKE2.
+# installs is a release of the lab's own RKE2.
 set -e
 
 info() { echo "[INFO] " "$@"; }

@@ -12,10 +12,10 @@ import (
 	"github.com/drover-project/drover/lab/internal/machine/sandbox"
 )
 
-// diskMount is the path of the disk while the machine's folders are created.
+// diskMount is the path of the disk while the machine's directories are created.
 const diskMount = paths.RunDir + "/disk"
 
-// mountAll creates the mounts of the machine. The files of the computer become read-only. Writable folders are on the
+// mountAll creates the mounts of the machine. The files of the computer become read-only. Writable directories are on the
 // machine's disk or in memory. All mounts exist only in this machine's mount namespace.
 func mountAll(config Config) error {
 	if err := unix.Mount("", "/", "", unix.MS_REC|unix.MS_PRIVATE, ""); err != nil {
@@ -53,7 +53,7 @@ func mountAll(config Config) error {
 	return mountProc()
 }
 
-// diskFolders are the folders of the disk that replace folders in the machine's root folder.
+// diskFolders are the directories of the disk that replace directories in the machine's root directory.
 var diskFolders = map[string]os.FileMode{"var": 0o755, "root": 0o700, "tmp": 0o777 | os.ModeSticky}
 
 // varFolders exist on every machine below /var.
@@ -148,7 +148,7 @@ func mountRun(trees map[string]sandbox.Tree) error {
 	return nil
 }
 
-// mountDisk mounts the disk's folders and then hides the disk.
+// mountDisk mounts the disk's directories and then hides the disk.
 func mountDisk() error {
 	for name := range diskFolders {
 		if err := unix.Mount(filepath.Join(diskMount, name), "/"+name, "", unix.MS_BIND, ""); err != nil {

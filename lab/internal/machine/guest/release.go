@@ -63,7 +63,7 @@ func ownKubeletSettings() error {
 }
 
 // installer returns what get.rke2.io answers on this machine: RKE2's own script where there are published releases, else the
-// laboratory's.
+// lab's.
 func installer() (string, error) {
 	script, err := os.ReadFile(filepath.Join(paths.ReleaseDir, "install.sh"))
 	if errors.Is(err, fs.ErrNotExist) {

@@ -1,6 +1,6 @@
 #!/bin/sh
 # Comes before RKE2's own install script on a lab machine with published releases. The install script finds the release in a
-# folder, as on a machine without a network (https://docs.rke2.io/install/airgap).
+# directory, as on a machine without a network (https://docs.rke2.io/install/airgap).
 set -e
 
 INSTALL_RKE2_ARTIFACT_PATH="${INSTALL_RKE2_ARTIFACT_PATH:-/run/lab/rke2/${INSTALL_RKE2_VERSION}}"

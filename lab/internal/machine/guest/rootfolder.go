@@ -12,8 +12,8 @@ import (
 	"github.com/drover-project/drover/lab/internal/machine/sandbox"
 )
 
-// ownRoot creates a root folder on the machine's disk, with mounts for the computer's folders, because user data also
-// writes files to the root folder.
+// ownRoot creates a root directory on the machine's disk, with mounts for the computer's directories, because user data also
+// writes files to the root directory.
 func ownRoot(disk string) error {
 	root := filepath.Join(disk, "root-folder")
 	if err := os.MkdirAll(root, 0o755); err != nil {
@@ -35,7 +35,7 @@ func ownRoot(disk string) error {
 	return sandbox.Pivot(root)
 }
 
-// cloneFolders copies the links in the computer's root folder to root, and returns copies of the folders by name.
+// cloneFolders copies the links in the computer's root directory to root, and returns copies of the directories by name.
 func cloneFolders(root string) (map[string]sandbox.Tree, error) {
 	entries, err := os.ReadDir("/")
 	if err != nil {

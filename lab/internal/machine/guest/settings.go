@@ -47,7 +47,7 @@ type program struct {
 	mayFail bool
 }
 
-// withoutEffect are settings that make no difference on a machine of the laboratory.
+// withoutEffect are settings that make no difference on a machine of the lab.
 var withoutEffect = []string{
 	"Description", "Documentation", "Wants", "WantedBy", "StandardOutput", "StandardError", "TimeoutStartSec", "User",
 }

@@ -151,7 +151,7 @@ func (s *systemctl) cat(name string) int {
 	return 0
 }
 
-// show prints only the state. The laboratory stops no unit together with another unit, so no unit has dependents.
+// show prints only the state. The lab stops no unit together with another unit, so no unit has dependents.
 func (s *systemctl) show(name string) int {
 	state := UnitInactive
 	if service, err := s.find(name); err == nil {

@@ -1,5 +1,5 @@
-// Package ignition processes an Ignition config on a machine of the laboratory, as Ignition does on a real machine.
-// Only the parts that bootstrap data needs are supported: folders, files, links and systemd units. As in package
+// Package ignition processes an Ignition config on a machine of the lab, as Ignition does on a real machine.
+// Only the parts that bootstrap data needs are supported: directories, files, links and systemd units. As in package
 // cloudinit, a fault leads to an error that names the entry.
 //
 // Ignition's own code parses and validates the config. The format:
@@ -21,7 +21,7 @@ func Main(args []string) int {
 	})
 }
 
-// Run creates the content of the config below root ("" on a machine): folders, files and links, then units. If the
+// Run creates the content of the config below root ("" on a machine): directories, files and links, then units. If the
 // config is invalid, nothing is changed. The service manager starts the units.
 func Run(data []byte, root string, log io.Writer) error {
 	config, notes, err := parse(data)

@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-// machine returns a root with a file, a folder, a link and a masked unit.
+// machine returns a root with a file, a directory, a link and a masked unit.
 func machine(t *testing.T) string {
 	t.Helper()
 	root := t.TempDir()

@@ -31,7 +31,7 @@ type entry struct {
 	create func(root string, there fs.FileInfo) (note string, err error)
 }
 
-// entriesOf returns the entries sorted by depth, so that the mode of a folder is set before its content is created.
+// entriesOf returns the entries sorted by depth, so that the mode of a directory is set before its content is created.
 func entriesOf(storage types.Storage) ([]entry, error) {
 	var list []entry
 	for _, d := range storage.Directories {

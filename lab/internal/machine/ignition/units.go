@@ -14,7 +14,7 @@ import (
 )
 
 // writeUnits writes units, and the preset with which the service manager enables them at the first boot. The preset is
-// always written, because the machine would otherwise see the preset of the computer that runs the laboratory.
+// always written, because the machine would otherwise see the preset of the computer that runs the lab.
 func writeUnits(root string, units []types.Unit) error {
 	var preset strings.Builder
 	for _, unit := range units {

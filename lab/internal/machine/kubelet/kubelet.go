@@ -1,4 +1,4 @@
-// Package kubelet contains the settings of kubelets on machines of the laboratory.
+// Package kubelet contains the settings of kubelets on machines of the lab.
 package kubelet
 
 import (
@@ -8,7 +8,7 @@ import (
 	"k8s.io/utils/ptr"
 )
 
-// Intervals at which the kubelet checks its pods. RKE2 sets 5 s for files and 30 s for all others. The laboratory
+// Intervals at which the kubelet checks its pods. RKE2 sets 5 s for files and 30 s for all others. The lab
 // checks more often to shorten scenarios.
 const (
 	fileCheck = 2 * time.Second
@@ -36,5 +36,5 @@ func Adapt(c *kubeletconfig.KubeletConfiguration) {
 	c.SyncFrequency.Duration = syncEvery
 }
 
-// Folders are the folders that a kubelet with these settings requires.
+// Folders are the directories that a kubelet with these settings requires.
 var Folders = []string{"/var/log/pods", "/var/log/containers", "/var/lib/kubelet"}

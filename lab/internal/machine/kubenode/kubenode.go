@@ -1,4 +1,4 @@
-// Package kubenode runs a node of the management cluster on a machine, with the real kubelet and the laboratory's
+// Package kubenode runs a node of the management cluster on a machine, with the real kubelet and the lab's
 // container runtime. A node runs only one pod, because pods share the machine's network and their ports would collide.
 package kubenode
 

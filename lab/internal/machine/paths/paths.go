@@ -1,23 +1,23 @@
 // Package paths contains paths inside a machine that several programs use. All paths are in the machine's own /run,
-// /var, /usr/local, /etc or /opt, so the files do not exist on the computer that runs the laboratory.
+// /var, /usr/local, /etc or /opt, so the files do not exist on the computer that runs the lab.
 package paths
 
 const (
-	// RunDir contains the laboratory's own files in a machine.
+	// RunDir contains the lab's own files in a machine.
 	RunDir = "/run/lab"
-	// AppletDir is the first folder in PATH, with links to LabBinary named systemctl, curl and so on.
+	// AppletDir is the first directory in PATH, with links to LabBinary named systemctl, curl and so on.
 	AppletDir = RunDir + "/bin"
-	// LabBinary is the laboratory's program, mounted read-only.
+	// LabBinary is the lab's binary, mounted read-only.
 	LabBinary = RunDir + "/sbin/lab"
 	// KubeBinary is the program with etcd, the Kubernetes components and kubectl, mounted read-only.
 	KubeBinary = RunDir + "/sbin/kube"
-	// RKE2Program is a link to KubeBinary. The file bin/rke2 of the laboratory's releases starts this program.
+	// RKE2Program is a link to KubeBinary. The file bin/rke2 of the lab's releases starts this binary.
 	RKE2Program = RunDir + "/sbin/rke2"
 	// KubeletProgram is a link to KubeBinary, which gives the process the name kubelet.
 	KubeletProgram = RunDir + "/sbin/kubelet"
 	// BootIDFile contains a text that differs at each boot.
 	BootIDFile = RunDir + "/boot-id"
-	// ProgramDir contains further programs of the machine, mounted read-only.
+	// ProgramDir contains further binaries of the machine, mounted read-only.
 	ProgramDir = RunDir + "/programs"
 	// ReleaseDir holds published releases of RKE2, mounted read-only. Most machines have none.
 	ReleaseDir = RunDir + "/rke2"

@@ -28,8 +28,8 @@ func (p Problem) String() string { return p.What + ". " + p.Mend }
 // probeTimeout limits the test of Check, which takes a fraction of a second.
 const probeTimeout = 20 * time.Second
 
-// Check tests the features that a laboratory with the run folder dir needs, in a temporary sandbox, and returns all
-// problems. The folder must exist.
+// Check tests the features that a lab with the run directory dir needs, in a temporary sandbox, and returns all
+// problems. The directory must exist.
 func Check(dir string) []Problem {
 	if problems := checkKernel(); len(problems) > 0 {
 		return problems
@@ -64,7 +64,7 @@ func Check(dir string) []Problem {
 	return problems
 }
 
-// checkKernel refuses kernels without mount_setattr(2), the latest system call that the laboratory needs (5.12).
+// checkKernel refuses kernels without mount_setattr(2), the latest system call that the lab needs (5.12).
 func checkKernel() []Problem {
 	err := unix.MountSetattr(-1, "", unix.AT_EMPTY_PATH, &unix.MountAttr{})
 	if err != unix.ENOSYS {

@@ -10,8 +10,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// MountOverlay makes target writable with an overlay. upper contains the changes. work is the working folder of the
-// kernel, an empty folder on the same file system.
+// MountOverlay makes target writable with an overlay. upper contains the changes. work is the working directory of the
+// kernel, an empty directory on the same file system.
 func MountOverlay(target, upper, work string) error {
 	for _, path := range []string{target, upper, work} {
 		if strings.ContainsAny(path, ",:\\") {
@@ -31,8 +31,8 @@ func MountOverlay(target, upper, work string) error {
 // seedFileLimit is the maximum size of a copied file (bytes). Programs do not change large files in place.
 const seedFileLimit = 64 << 10
 
-// SeedOverlay creates the folder upper for an overlay. In a user namespace, whose root can't write to folders and files
-// of other owners, SeedOverlay also creates the folders of lower, down to the given depth, so that they belong to the
+// SeedOverlay creates the directory upper for an overlay. In a user namespace, whose root can't write to directories and files
+// of other owners, SeedOverlay also creates the directories of lower, down to the given depth, so that they belong to the
 // caller. With copyFiles, regular files are copied as well. A file that can't be read (such as /etc/shadow or a lock)
 // becomes an empty file.
 func SeedOverlay(lower, upper string, depth int, copyFiles bool) error {
@@ -42,7 +42,7 @@ func SeedOverlay(lower, upper string, depth int, copyFiles bool) error {
 	if !InUserNamespace() {
 		return nil
 	}
-	// A folder that can't be read here can't be read in the machine either.
+	// A directory that can't be read here can't be read in the machine either.
 	entries, _ := os.ReadDir(lower)
 	for _, entry := range entries {
 		from, to := filepath.Join(lower, entry.Name()), filepath.Join(upper, entry.Name())

@@ -9,7 +9,7 @@ import (
 	"github.com/vishvananda/netlink"
 )
 
-// OverlayDirs are the folders of the computer that every machine sees through its own writable overlay.
+// OverlayDirs are the directories of the computer that every machine sees through its own writable overlay.
 var OverlayDirs = []string{"/etc", "/usr/local", "/opt"}
 
 // probeMain is the first process of a test sandbox. probeMain prints all problems as a JSON list.

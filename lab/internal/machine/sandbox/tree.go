@@ -7,7 +7,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Tree is a detached copy of a file or folder with its mount, as a file descriptor.
+// Tree is a detached copy of a file or directory with its mount, as a file descriptor.
 type Tree int
 
 // CopyTree returns a detached copy. With the flag unix.AT_RECURSIVE, the copy contains all mounts below path.
@@ -19,7 +19,7 @@ func CopyTree(path string, flags uint) (Tree, error) {
 	return Tree(fd), nil
 }
 
-// Attach mounts the copy at path, and closes the copy. A missing file or folder is created at path.
+// Attach mounts the copy at path, and closes the copy. A missing file or directory is created at path.
 func (t Tree) Attach(path string) error {
 	defer t.Close()
 	var stat unix.Stat_t

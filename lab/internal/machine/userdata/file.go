@@ -17,7 +17,7 @@ type File struct {
 	Append bool
 }
 
-// Write creates the file below root, which is "" on a machine, and all missing folders. The result is a note if the
+// Write creates the file below root, which is "" on a machine, and all missing directories. The result is a note if the
 // owner could not be set, because the machine's user namespace has no such ID.
 func (f File) Write(root string) (note string, err error) {
 	path := filepath.Join(root, f.Path)

@@ -11,7 +11,7 @@ import (
 	"syscall"
 )
 
-// SetOwner changes the owner of a file or folder. name is the path inside the machine. The result is a note if the
+// SetOwner changes the owner of a file or directory. name is the path inside the machine. The result is a note if the
 // machine's user namespace has no such ID.
 func SetOwner(path, name, owner string) (note string, err error) {
 	uid, gid, err := lookUpOwner(owner)

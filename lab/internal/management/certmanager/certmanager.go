@@ -1,6 +1,6 @@
 // Package certmanager replaces cert-manager for the manifests of Cluster API providers. Each Certificate with a
-// self-signed Issuer gets its Secret, and the authority is written into the webhook configurations and kinds that name a
-// Certificate. Unlike with cert-manager, all certificates have the same authority.
+// self-signed Issuer gets its Secret, and the CA is written into the webhook configurations and kinds that name a
+// Certificate. Unlike with cert-manager, all certificates have the same CA.
 package certmanager
 
 import (
@@ -24,7 +24,7 @@ const syncTimeout = time.Minute
 type IssueFunc func(names ...string) (cert, key []byte, err error)
 
 // Start installs the kinds and the namespace, starts the controllers, and returns when the controllers have read all
-// objects. The controllers end with ctx. authority (PEM) verifies the certificates of issue.
+// objects. The controllers end with ctx. ca (PEM) verifies the certificates of issue.
 func Start(ctx context.Context, config *rest.Config, ca []byte, issue IssueFunc, log logr.Logger) (err error) {
 	defer func() {
 		if err != nil {

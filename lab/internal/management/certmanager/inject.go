@@ -15,27 +15,27 @@ import (
 )
 
 const (
-	// injectAnnotation names the Certificate (NAMESPACE/NAME) whose authority is written into the object.
+	// injectAnnotation names the Certificate (NAMESPACE/NAME) whose CA is written into the object.
 	injectAnnotation = "cert-manager.io/inject-ca-from"
 	// certificateRetry is the time between two checks whether this Certificate exists.
 	certificateRetry = time.Second
 )
 
-// injectable are the kinds whose objects can contain an authority.
+// injectable are the kinds whose objects can contain a CA.
 var injectable = []schema.GroupVersionKind{
 	admissionv1.SchemeGroupVersion.WithKind("MutatingWebhookConfiguration"),
 	admissionv1.SchemeGroupVersion.WithKind("ValidatingWebhookConfiguration"),
 	apiextensionsv1.SchemeGroupVersion.WithKind("CustomResourceDefinition"),
 }
 
-// injector writes the authority into the objects of one kind.
+// injector writes the CA into the objects of one kind.
 type injector struct {
 	client client.Client
 	kind   schema.GroupVersionKind
 	ca     string // PEM in base64
 }
 
-// Reconcile writes the authority into one object.
+// Reconcile writes the CA into one object.
 func (i *injector) Reconcile(ctx context.Context, request reconcile.Request) (reconcile.Result, error) {
 	o := object(i.kind)
 	if err := i.client.Get(ctx, request.NamespacedName, o); err != nil {

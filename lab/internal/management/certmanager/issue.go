@@ -23,7 +23,7 @@ const certificateAnnotation = "cert-manager.io/certificate-name"
 type issuer struct {
 	client client.Client
 	issue  IssueFunc
-	// ca is the authority of all certificates (PEM).
+	// ca verifies all certificates (PEM).
 	ca []byte
 }
 

@@ -8,7 +8,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// fieldOwner is the field manager of the laboratory.
+// fieldOwner is the field manager of the lab.
 const fieldOwner = "lab"
 
 // Apply applies the objects with server-side apply: namespaces first, all others in order. The default namespace is

@@ -19,7 +19,7 @@ import (
 // Kinds are the kinds that the management cluster will serve besides the kinds of Kubernetes.
 type Kinds map[schema.GroupVersionKind]struct{}
 
-// KnownKinds returns the kinds of the laboratory and of the providers in these folders.
+// KnownKinds returns the kinds of the lab and of the providers in these directories.
 func KnownKinds(providerDirs ...string) (Kinds, error) {
 	kinds := Kinds{}
 	if err := kinds.read(crds.Files, "*.yaml"); err != nil {

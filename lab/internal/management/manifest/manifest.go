@@ -1,4 +1,4 @@
-// Package manifest reads and applies Kubernetes manifests, and checks them before a laboratory starts.
+// Package manifest reads and applies Kubernetes manifests, and checks them before a lab starts.
 package manifest
 
 import (
@@ -35,7 +35,7 @@ func (o Object) String() string {
 	return fmt.Sprintf("%s: document %d (%s %s)", o.File, o.Document, o.GetKind(), name)
 }
 
-// Load reads manifests. A path may be a file, a folder (all its *.yaml and
+// Load reads manifests. A path may be a file, a directory (all its *.yaml and
 // *.yml), or "-" for standard input.
 func Load(paths []string, stdin io.Reader) ([]Object, error) {
 	var files []string

@@ -9,7 +9,7 @@ import (
 	"testing/fstest"
 )
 
-// checkout returns a folder with the script for earlier builds, and the files that the script takes from a commit.
+// checkout returns a directory with the script for earlier builds, and the files that the script takes from a commit.
 func checkout(t *testing.T) string {
 	t.Helper()
 	files := fstest.MapFS{

@@ -1,5 +1,5 @@
 // Package provider describes the providers of a management cluster: custom resource definitions, webhooks and processes
-// in a folder. Cluster API, Drover and other providers have such folders.
+// in a directory. Cluster API, Drover and other providers have such directories.
 //
 //	DIR/provider.yaml   the processes (type Provider)
 //	DIR/crds/*.yaml     CustomResourceDefinitions
@@ -32,13 +32,13 @@ type Provider struct {
 
 // Process is one program of a provider.
 type Process struct {
-	// Name is the name of the log file. The name is unique in the laboratory.
+	// Name is the name of the log file. The name is unique in the lab.
 	Name string `json:"name"`
 	// Argv is the command line. Variables are replaced: see Variables.
 	Argv []string `json:"argv"`
 	// ServiceAccount is the user in the process's ${KUBECONFIG}, nil for the administrator.
 	ServiceAccount *ServiceAccount `json:"serviceAccount,omitempty"`
-	// InPlaceArgs are further arguments in a laboratory with Cluster API's in-place updates.
+	// InPlaceArgs are further arguments in a lab with Cluster API's in-place updates.
 	InPlaceArgs []string `json:"inPlaceArgs,omitempty"`
 	// Webhook is set if the process serves admission or conversion webhooks.
 	Webhook *Webhook `json:"webhook,omitempty"`
@@ -66,7 +66,7 @@ type Webhook struct {
 	RuntimeExtension bool `json:"runtimeExtension,omitempty"`
 }
 
-// Load reads and checks the provider.yaml of a folder.
+// Load reads and checks the provider.yaml of a directory.
 func Load(dir string) (*Provider, error) {
 	path := filepath.Join(dir, "provider.yaml")
 	data, err := os.ReadFile(path)
@@ -124,13 +124,13 @@ var reserved = []string{"host", "etcd", "kube-apiserver", "kube-controller-manag
 // Variables are the values for ${NAME} in a provider's command lines and URLs:
 //
 //	KUBECONFIG   path of the management cluster's kubeconfig, for the administrator or the process's ServiceAccount
-//	RUNDIR       run folder of the laboratory
+//	RUNDIR       run directory of the lab
 //	LOG          path of the process's log file without the suffix ".log". The process may write further files with this
 //	             prefix. These files are kept as long as the logs.
-//	CERTDIR      folder with tls.crt and tls.key for the webhook server
-//	BIN          folder of the laboratory's programs
+//	CERTDIR      directory with tls.crt and tls.key for the webhook server
+//	BIN          directory of the lab's binaries
 //	ADDRESS      IP address of the management cluster and of its processes
-//	DIR          folder of the provider; Expand adds this variable
+//	DIR          directory of the provider; Expand adds this variable
 type Variables map[string]string
 
 // Expand returns a process with values in place of the variables.

@@ -16,15 +16,15 @@ import (
 	"github.com/drover-project/drover/lab/internal/beside"
 )
 
-// Command is a clusterctl that reads and writes nothing outside of one folder.
+// Command is a clusterctl that reads and writes nothing outside of one directory.
 type Command struct {
 	// Binary is the path of the program.
 	Binary string
-	// Home is the home folder for clusterctl. A missing folder is created.
+	// Home is the home directory for clusterctl. A missing directory is created.
 	Home string
 }
 
-// Beside returns the clusterctl that was built beside this program.
+// Beside returns the clusterctl that was built beside this binary.
 func Beside(home string) (Command, error) {
 	binary, err := beside.Program("clusterctl")
 	if err != nil {

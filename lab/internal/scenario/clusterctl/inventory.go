@@ -15,7 +15,7 @@ import (
 )
 
 // installed are the providers of each management cluster. clusterctl compares the versions in different management
-// clusters. The versions of the laboratory's own providers are fixed, because they are equal in all management clusters.
+// clusters. The versions of the lab's own providers are fixed, because they are equal in all management clusters.
 var installed = []struct {
 	kind                     clusterctlv1.ProviderType
 	name, version, namespace string

@@ -70,7 +70,7 @@ func (r *Run) CreateFrom(ctx context.Context, s Spec, objects []client.Object) *
 	c.Unfollow = unfollow
 	c.Machines = probe.FollowMachines(machines, r.Management, s.Key(), ControlPlaneKind, r.Log)
 	Require(r.WaitFor(ctx, "an API server of "+s.Name, func(ctx context.Context) (bool, string, error) {
-		// A restore replaces the certificate authorities, and the kubeconfig changes.
+		// A restore replaces the CAs, and the kubeconfig changes.
 		if err := c.connect(ctx); err != nil {
 			return false, "", err
 		}

@@ -23,7 +23,7 @@ const InfrastructureFlag = "infrastructure"
 type UserRelease struct {
 	Images host.Images
 	Dir    string
-	// Infrastructure is the folder with the release of an infrastructure provider, "" for none.
+	// Infrastructure is the directory with the release of an infrastructure provider, "" for none.
 	Infrastructure string
 	// Components is nil before Read, and without manifests.
 	Components *repository.Components
@@ -69,7 +69,7 @@ func (u *UserRelease) Nodes() int {
 	return ManagerNodes
 }
 
-// Install installs Cluster API and the release in a laboratory with nodes. Without manifests, Install does nothing.
+// Install installs Cluster API and the release in a lab with nodes. Without manifests, Install does nothing.
 func (u *UserRelease) Install(ctx context.Context, lab Lab, say func(string)) (err error) {
 	if u.Components == nil {
 		return nil

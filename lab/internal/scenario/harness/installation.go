@@ -55,7 +55,7 @@ type Installation struct {
 	Kubeconfig string
 }
 
-// NewInstallation writes a repository for clusterctl to the run folder. Nothing is installed yet.
+// NewInstallation writes a repository for clusterctl to the run directory. Nothing is installed yet.
 func (r *Run) NewInstallation(kubeconfig string) *Installation {
 	return &Installation{Run: r, Repository: Must(repository.Lay(filepath.Join(r.Dir, "repository"))), Kubeconfig: kubeconfig}
 }
@@ -98,7 +98,7 @@ var ManagerDeployments = []ManagerDeployment{
 	{Namespace: "rke2-control-plane-system", Name: "rke2-control-plane-controller-manager", Drover: true, Argument: "--v=" + managerVerbosity},
 }
 
-// KeepLogs puts the managers' logs beside the others of the laboratory.
+// KeepLogs puts the managers' logs beside the others of the lab.
 func (i *Installation) KeepLogs(ctx context.Context) error {
 	return i.EachPod(ctx, func(pod *corev1.Pod, log string) error {
 		return os.WriteFile(filepath.Join(i.Run.Dir, "logs", pod.Name+".log"), []byte(log), 0o644)

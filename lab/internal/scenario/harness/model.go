@@ -29,7 +29,7 @@ func (r *Run) followTraces(ctx context.Context) {
 	}
 }
 
-// Traces returns the paths of the decision traces in the run folder.
+// Traces returns the paths of the decision traces in the run directory.
 func (r *Run) Traces() []string {
 	return Must(filepath.Glob(filepath.Join(r.Dir, "logs", "*-decisions.ndjson")))
 }

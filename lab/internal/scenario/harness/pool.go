@@ -29,7 +29,7 @@ var marksOfLeaving = []string{
 	"etcd.rke2.cattle.io/remove", "etcd.rke2.cattle.io/removed-node-name",
 }
 
-// InheritedMarks lists what the Nodes of a cluster at rest have from previous Machines on their hosts. The cluster must
+// InheritedMarks lists what the Nodes of an idle cluster have from previous Machines on their hosts. The cluster must
 // not have been moved: a move creates the Machines again.
 func (c *Cluster) InheritedMarks(ctx context.Context) (out []string) {
 	machines, nodes := Must(c.ListMachines(ctx)), &corev1.NodeList{}

@@ -25,7 +25,7 @@ func (c *Cluster) Provide(ctx context.Context, version string) {
 	}
 }
 
-// ProvidePublished provides a published release, because no registry of the laboratory has its images.
+// ProvidePublished provides a published release, because no registry of the lab has its images.
 func (c *Cluster) ProvidePublished(ctx context.Context, version string) {
 	if Published {
 		c.Provide(ctx, version)

@@ -19,7 +19,7 @@ type Result struct {
 	// Story repeats Scenario, for readers of the first release's results.
 	Story string `json:"story"`
 	OK    bool   `json:"ok"`
-	// Took is the time from the scenario's beginning to the end of its laboratory.
+	// Took is the time from the scenario's beginning to the end of its lab.
 	Took time.Duration `json:"took"`
 	// WriteGap and ReadGap are the longest silences of the clients through the load balancer; 0 without clients.
 	WriteGap time.Duration `json:"writeGap,omitempty"`

@@ -30,17 +30,17 @@ const (
 	Patience = 12 * time.Minute
 )
 
-// Run is one run of a scenario, with its laboratory and results.
+// Run is one run of a scenario, with its lab and results.
 type Run struct {
 	Lab        Lab
 	Management client.WithWatch
 	Log        *timeline.Log
-	// Setup is the configuration of the laboratory.
+	// Setup is the configuration of the lab.
 	Setup Setup
 	// Page collects what the HTML page of the run shows; scenarios that draw one fill Title and Chart.
 	Page timeline.Page
 
-	// Memory meters everything of the laboratory and of the scenario; nil before the laboratory runs.
+	// Memory meters everything of the lab and of the scenario; nil before the lab runs.
 	Memory *probe.Memory
 	// result is the result of the run as a row of a table.
 	result Result
@@ -52,7 +52,7 @@ type Run struct {
 
 	// Started is when the run began.
 	Started time.Time
-	Dir     string // the run folder of its laboratory
+	Dir     string // the run directory of its lab
 	// Out receives every line of the progress, and stages, if set, only the beginnings of the stages.
 	Out, stages io.Writer
 

@@ -18,10 +18,10 @@ import (
 	"github.com/drover-project/drover/lab/internal/scenario/timeline"
 )
 
-// downTimeout bounds the end of a laboratory after an interrupt. Otherwise the end may take as long as anything else.
+// downTimeout bounds the end of a lab after an interrupt. Otherwise the end may take as long as anything else.
 const downTimeout = 60 * time.Second
 
-// Options configure the laboratories and the output of scenarios.
+// Options configure the labs and the output of scenarios.
 type Options struct {
 	Start StartFunc
 	Out   io.Writer
@@ -40,7 +40,7 @@ type Options struct {
 // ErrFailed means that a scenario ran and did not keep a promise.
 var ErrFailed = errors.New("scenario failed")
 
-// Play runs scenarios one after the other, each in a laboratory of its own. The error is ErrFailed if a scenario fails.
+// Play runs scenarios one after the other, each in a lab of its own. The error is ErrFailed if a scenario fails.
 func Play(ctx context.Context, scenarios []Scenario, o Options) error {
 	var failed []string
 	var results []Result
@@ -122,7 +122,7 @@ func (r *Run) beginOutput(s Scenario, o Options) (report io.Writer, stop func())
 	return report, r.showLive(screen, view)
 }
 
-// inLab starts a laboratory, runs the scenario, and ends the laboratory in any case.
+// inLab starts a lab, runs the scenario, and ends the lab in any case.
 func (r *Run) inLab(ctx context.Context, dir string, start StartFunc, s Scenario) (err error) {
 	for program, debianPackage := range s.Programs {
 		if _, err := exec.LookPath(program); err != nil {
@@ -221,7 +221,7 @@ func (r *Run) writePage(path string) (written string, err error) {
 	return path, nil
 }
 
-// keepLogs leaves only the logs of a run folder, with the event log added, and returns their folder.
+// keepLogs leaves only the logs of a run directory, with the event log added, and returns their directory.
 func (r *Run) keepLogs(dir string) (string, error) {
 	logs := filepath.Join(dir, "logs")
 	if err := os.MkdirAll(logs, 0o755); err != nil {

@@ -31,7 +31,7 @@ type Scenario struct {
 	// InfrastructureImage is the image of an infrastructure provider, empty for none. The user must bring its program
 	// with --image, and its release with --infrastructure.
 	InfrastructureImage string
-	// Setup configures the laboratory. The zero value is the usual configuration.
+	// Setup configures the lab. The zero value is the usual configuration.
 	Setup Setup
 	// Start starts the lab, if the start is part of what the scenario tests. Most scenarios leave it nil.
 	Start StartFunc
@@ -39,7 +39,7 @@ type Scenario struct {
 	Components *repository.Components
 	// MinorUpgrade is true if the scenario needs published releases of two minor versions.
 	MinorUpgrade bool
-	// Lacks is why the scenario can't be played. The scenario then fails without a laboratory.
+	// Lacks is why the scenario can't be played. The scenario then fails without a lab.
 	Lacks error
 	// WithoutModel leaves out the comparison of the decision trace with the model.
 	WithoutModel bool
@@ -47,9 +47,9 @@ type Scenario struct {
 	Play func(ctx context.Context, r *Run)
 }
 
-// Setup configures the laboratory of a scenario.
+// Setup configures the lab of a scenario.
 type Setup struct {
-	// Provider is the folder of the provider under test, "" for Drover.
+	// Provider is the directory of the provider under test, "" for Drover.
 	Provider string
 	// ProviderLater leaves the processes of the provider under test, its admission and its conversion out, until
 	// StartProvider is called. Its kinds are there.
@@ -59,11 +59,11 @@ type Setup struct {
 	Nodes int
 	// Images are further images that the nodes can run.
 	Images host.Images
-	// Hosts is the number of empty machines, which no provider has made. Only a laboratory with Nodes has them.
+	// Hosts is the number of empty machines, which no provider has made. Only a lab with Nodes has them.
 	Hosts int
-	// Infrastructure is the folder with the user's release of an infrastructure provider, "" for none.
+	// Infrastructure is the directory with the user's release of an infrastructure provider, "" for none.
 	Infrastructure string
-	// Releases is a folder with published releases of RKE2, which machines run; "" for the laboratory's own RKE2.
+	// Releases is a directory with published releases of RKE2, which machines run; "" for the lab's own RKE2.
 	Releases string
 	// S3 starts an S3 service beside the first management cluster.
 	S3 bool
@@ -73,13 +73,13 @@ type Setup struct {
 	InPlaceHooks bool
 }
 
-// Lab is a running laboratory, as far as scenarios need one.
+// Lab is a running lab, as far as scenarios need one.
 type Lab interface {
 	// Management is the client configuration of the management cluster.
 	Management() *rest.Config
-	// DialContext opens a connection to an address inside the laboratory.
+	// DialContext opens a connection to an address inside the lab.
 	DialContext(ctx context.Context, network, address string) (net.Conn, error)
-	// Inside returns a command of the computer that runs in the network of the laboratory.
+	// Inside returns a command of the computer that runs in the network of the lab.
 	Inside(ctx context.Context, program string, args ...string) (*exec.Cmd, error)
 	// Exec runs a command inside a machine and returns its combined output and exit code.
 	Exec(ctx context.Context, machine string, argv ...string) (output string, exitCode int, err error)
@@ -96,29 +96,29 @@ type Lab interface {
 	// StopProvider ends the processes of the provider under test, with SIGKILL.
 	StopProvider(ctx context.Context) error
 	// StartProvider starts the provider under test, and returns when the provider is ready and its webhooks are
-	// configured. Call StartProvider in a laboratory with ProviderLater, or after StopProvider.
+	// configured. Call StartProvider in a lab with ProviderLater, or after StopProvider.
 	StartProvider(ctx context.Context, request control.StartRequest) error
 	// RestartCore restarts Cluster API's manager in a management cluster without nodes.
 	RestartCore(ctx context.Context) error
 	// AddManagement starts one more management cluster, on which everything runs that runs on the first one, and returns
-	// its client configuration. The machines and load balancers of the laboratory are common to all.
+	// its client configuration. The machines and load balancers of the lab are common to all.
 	AddManagement(ctx context.Context, name string) (*rest.Config, error)
 	// LocalManagementKubeconfig writes a kubeconfig of a management cluster, "" for the first, that programs outside of
-	// the laboratory can use until ctx ends.
+	// the lab can use until ctx ends.
 	LocalManagementKubeconfig(ctx context.Context, name string) (path string, err error)
 	// LocalWorkloadKubeconfig does the same for a cluster whose objects are in the named management cluster.
 	LocalWorkloadKubeconfig(ctx context.Context, management string, cluster client.ObjectKey) (path string, err error)
 	// PrepareManagement prepares a workload cluster for `clusterctl init`.
 	PrepareManagement(ctx context.Context, cluster client.ObjectKey) error
-	// S3 is the access to the S3 service of a laboratory whose Setup has S3.
+	// S3 is the access to the S3 service of a lab whose Setup has S3.
 	S3() management.S3
-	// PID is the root of the laboratory's process tree.
+	// PID is the root of the lab's process tree.
 	PID() int
 	// Down ends everything.
 	Down(ctx context.Context) error
 }
 
-// StartFunc starts a laboratory in a run folder. Progress is reported to say.
+// StartFunc starts a lab in a run directory. Progress is reported to say.
 type StartFunc func(ctx context.Context, dir string, setup Setup, say func(string)) (Lab, error)
 
 // Images returns the images whose programs the user must bring.

@@ -15,7 +15,7 @@ import (
 	"github.com/drover-project/drover/lab/internal/scenario/timeline"
 )
 
-// fakeLab is a laboratory without machines that remembers that it was ended.
+// fakeLab is a lab without machines that remembers that it was ended.
 type fakeLab struct {
 	Lab
 	ended *bool

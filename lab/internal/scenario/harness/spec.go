@@ -15,7 +15,7 @@ import (
 	"github.com/drover-project/drover/lab/internal/management"
 )
 
-// BackupSecret is the Secret with the credentials and the authority of the S3 service.
+// BackupSecret is the Secret with the credentials and the CA of the S3 service.
 const BackupSecret = "backups"
 
 // SettingFile is the file on the hosts that scenarios change in place.

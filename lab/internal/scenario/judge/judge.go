@@ -50,7 +50,7 @@ type history struct {
 	previous map[string]time.Time
 }
 
-// Final returns the findings about a run whose cluster is at rest.
+// Final returns the findings about a run whose cluster is idle.
 func Final(events []timeline.Event) []timeline.Finding {
 	return findings(events, last(events, func(timeline.Event) bool { return true }).At)
 }

@@ -44,7 +44,7 @@ func (h history) budgetHeld() timeline.Finding {
 		if e.Kind == timeline.RestoreConfirmed {
 			clear(running)
 		}
-		// Restored data contain pods of former servers.
+		// Restored data contain pods of previous servers.
 		if e.Kind == timeline.PodRunning && !h.givenUp(e.Node, e.At) {
 			running[e.Object] = e.Node
 		}

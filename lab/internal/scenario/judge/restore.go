@@ -55,7 +55,7 @@ func MayBeLost(events []timeline.Event, acknowledged time.Time) bool {
 	return false
 }
 
-// harmless checks that a cluster at rest kept its servers until the operator's next step that may change servers.
+// harmless checks that an idle cluster kept its servers until the operator's next step that may change servers.
 func (h history) harmless() timeline.Finding {
 	return h.untouched(RuleHarmless, timeline.HarmlessStep, changesMachines)
 }

@@ -52,7 +52,7 @@ func On(out io.Writer) *Screen {
 }
 
 // Keep draws what lines returns for the current size of the terminal, again and again, until the function that Keep
-// returns is called. The terminal then shows its former content. Further calls of that function do nothing.
+// returns is called. The terminal then shows its previous content. Further calls of that function do nothing.
 func (s *Screen) Keep(lines func(Size) []string) (stop func()) {
 	ctx, end := context.WithCancel(context.Background())
 	ended := make(chan struct{})

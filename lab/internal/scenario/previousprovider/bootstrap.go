@@ -32,7 +32,7 @@ type node struct {
 	version string
 	// settings is the content of config.yaml.
 	settings map[string]any
-	// cas are set only for the first server. Other servers get the authorities from RKE2.
+	// cas are set only for the first server. Other servers get the CAs from RKE2.
 	cas secret.Certificates
 }
 

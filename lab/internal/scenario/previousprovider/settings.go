@@ -24,7 +24,7 @@ func (b *builder) settings(join bool) (map[string]any, error) {
 		return nil, errors.New("the lab's imitation of CAPRKE2 supports only cni, tlsSan, disableComponents and etcd.exposeMetrics in serverConfig: remove the other settings")
 	}
 	agent := bootstrapv1.RKE2AgentConfig{Format: spec.AgentConfig.Format}
-	// The machines of the laboratory ignore users, so the bootstrap data omits them.
+	// The machines of the lab ignore users, so the bootstrap data omits them.
 	if users, ok := spec.AgentConfig.AdditionalUserData.Data["users"]; ok {
 		agent.AdditionalUserData.Data = map[string]string{"users": users}
 	}

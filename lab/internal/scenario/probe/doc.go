@@ -1,4 +1,4 @@
-// Package probe observes a laboratory from outside while a scenario runs, and writes the observations to a
+// Package probe observes a lab from outside while a scenario runs, and writes the observations to a
 // timeline.Log.
 //
 // The package contains clients that write and read through the load balancer, watches on the management and the

@@ -35,7 +35,7 @@ var reconnect = grpc.WithConnectParams(grpc.ConnectParams{
 	Backoff: backoff.Config{BaseDelay: time.Second, Multiplier: 2, MaxDelay: 4 * time.Second}, MinConnectTimeout: 10 * time.Second,
 })
 
-// DialFunc opens a connection to an address inside the laboratory.
+// DialFunc opens a connection to an address inside the lab.
 type DialFunc func(ctx context.Context, network, address string) (net.Conn, error)
 
 // Member is one entry of etcd's member list.

@@ -46,7 +46,7 @@ type EtcdLogs struct {
 	told map[uint64]time.Time
 }
 
-// FollowEtcdLogs reads the logs of all machines of the laboratory until ctx ends.
+// FollowEtcdLogs reads the logs of all machines of the lab until ctx ends.
 func FollowEtcdLogs(ctx context.Context, lab Machinery, members *Membership, log *timeline.Log) *EtcdLogs {
 	l := &EtcdLogs{lab: lab, members: members, log: log, told: map[uint64]time.Time{}}
 	go wait.NonSlidingUntilWithContext(ctx, l.Read, etcdLogPeriod)

@@ -71,7 +71,7 @@ func listens(ctx context.Context, dial DialFunc, address string) (open, certain 
 	defer cancel()
 	conn, err := dial(ctx, "tcp", address)
 	if err != nil {
-		// The error comes from inside the laboratory, as text.
+		// The error comes from inside the lab, as text.
 		return false, strings.Contains(err.Error(), syscall.ECONNREFUSED.Error())
 	}
 	_ = conn.Close()

@@ -24,7 +24,7 @@ type Components struct {
 	Images []string
 }
 
-// ReadComponents reads a folder with the components of both providers and their metadata.
+// ReadComponents reads a directory with the components of both providers and their metadata.
 func ReadComponents(dir string) (*Components, error) {
 	c := &Components{dir: dir}
 	if err := errors.Join(c.readImages(bootstrapComponents), c.readImages(controlPlaneComponents), c.readVersion()); err != nil {

@@ -17,13 +17,13 @@ import (
 )
 
 const (
-	// infrastructureVersion is a fixed version, because the provider is part of the laboratory and has no releases.
+	// infrastructureVersion is a fixed version, because the provider is part of the lab and has no releases.
 	infrastructureVersion   = "v1.0.0"
 	infrastructureNamespace = "lab-system"
 )
 
 // writeInfrastructure writes what clusterctl has to install for the
-// laboratory's infrastructure: its kinds. Its controllers are the laboratory.
+// lab's infrastructure: its kinds. Its controllers are the lab.
 func writeInfrastructure(dir string) error {
 	kinds, err := management.LabCRDs()
 	if err != nil {

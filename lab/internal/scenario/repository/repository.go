@@ -1,5 +1,5 @@
-// Package repository lays out a clusterctl local repository: a folder from which
-// clusterctl installs Cluster API's core, Drover's release and the laboratory's
+// Package repository lays out a clusterctl local repository: a directory from which
+// clusterctl installs Cluster API's core, Drover's release and the lab's
 // infrastructure without a network.
 package repository
 
@@ -20,7 +20,7 @@ import (
 // RKE2 is the name of Drover's providers, as users of clusterctl write it.
 const RKE2 = "rke2"
 
-// Infrastructure is the name of the laboratory's infrastructure provider.
+// Infrastructure is the name of the lab's infrastructure provider.
 const Infrastructure = "lab"
 
 // droverImage is the image of both of Drover's managers.
@@ -36,7 +36,7 @@ const (
 
 // Repository is a local repository that has been laid out.
 type Repository struct {
-	// Dir is its folder.
+	// Dir is its directory.
 	Dir string
 	// Core and Drover are the versions in the repository.
 	Core, Drover string
@@ -44,7 +44,7 @@ type Repository struct {
 	brought []provider
 }
 
-// Lay lays a repository out in dir, which need not exist. The content comes from the folder of this program.
+// Lay lays a repository out in dir, which need not exist. The content comes from the directory of this binary.
 func Lay(dir string) (Repository, error) {
 	bin, err := beside.Dir()
 	if err != nil {
@@ -53,7 +53,7 @@ func Lay(dir string) (Repository, error) {
 	return lay(dir, filepath.Join(bin, "repository"))
 }
 
-// lay copies from a folder with one version of Cluster API (cluster-api/VERSION) and the output of `make release` (rke2).
+// lay copies from a directory with one version of Cluster API (cluster-api/VERSION) and the output of `make release` (rke2).
 func lay(dir, from string) (Repository, error) {
 	core, err := filepath.Glob(filepath.Join(from, "cluster-api", "v*"))
 	if err != nil || len(core) != 1 {

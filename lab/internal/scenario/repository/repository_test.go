@@ -27,7 +27,7 @@ spec:
         image: ghcr.io/drover-project/drover:v1.2.3
 `
 
-// source returns a folder with a version of Cluster API and a release.
+// source returns a directory with a version of Cluster API and a release.
 func source(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()

@@ -20,7 +20,7 @@ const TraceFile = "/var/log/decisions.ndjson"
 // portFlags are the flags of a manager, by the port that they replace.
 var portFlags = map[int32]string{9443: "--webhook-port=", 9440: "--health-addr=:", 8443: "--diagnostics-address=:"}
 
-// AdaptToServers changes the managers so that they can run in a workload cluster of the laboratory. Pods there have no
+// AdaptToServers changes the managers so that they can run in a workload cluster of the lab. Pods there have no
 // images, run as root, and share the ports of their machine. Permissions, probes and leader election stay as released.
 func (r Repository) AdaptToServers() error {
 	for i, p := range r.providers() {

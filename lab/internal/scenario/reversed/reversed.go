@@ -1,5 +1,5 @@
-// Package reversed removes a server in the forbidden order: first the etcd member, then the pods. The laboratory uses
-// the package to prove that this order causes the damage that Drover prevents, and that the checks of the laboratory
+// Package reversed removes a server in the forbidden order: first the etcd member, then the pods. The lab uses
+// the package to prove that this order causes the damage that Drover prevents, and that the checks of the lab
 // report the damage. The package is not part of the product.
 package reversed
 

@@ -87,7 +87,7 @@ func TestTheSecondWriterPutsObjectsBack(t *testing.T) {
 	g.Expect(repository.Corrections()).To(Equal(2))
 }
 
-// hostsWithTokens is a laboratory whose hosts have the file of the token.
+// hostsWithTokens is a lab whose hosts have the file of the token.
 type hostsWithTokens struct {
 	harness.Lab
 	tokens map[string]string
@@ -101,7 +101,7 @@ func (l hostsWithTokens) Exec(_ context.Context, machine string, _ ...string) (s
 }
 
 func TestTheOperatorCommitsTheTokenOnlyAsTheManualSays(t *testing.T) {
-	const named, rotated = "Secret soak-token has a former token", "K10hash::server:new"
+	const named, rotated = "Secret soak-token has a previous token", "K10hash::server:new"
 	both := map[string]string{"a": "new", "b": "new", "leaving": "old"}
 	for name, tc := range map[string]struct {
 		wait, config, rotation, record string

@@ -101,7 +101,7 @@ func (o *operator) play(ctx context.Context, steps []step) {
 	o.DrawPage(o.Spec.Name)
 }
 
-// begin tells the judge whether a step may change servers. After a harmless step in a cluster that is not at rest,
+// begin tells the judge whether a step may change servers. After a harmless step in a cluster that is not idle,
 // servers may change because of earlier steps.
 func (o *operator) begin(ctx context.Context, op operation, argument string) {
 	o.acted = time.Now()

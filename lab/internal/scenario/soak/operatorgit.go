@@ -162,7 +162,7 @@ func (o *operator) isDisturbed(machine string) bool {
 	return o.Hurt[machine] != nil
 }
 
-// deleteSynced deletes all objects of a kind, and leaves them in Git. A restore must show its former end again.
+// deleteSynced deletes all objects of a kind, and leaves them in Git. A restore must show its previous end again.
 func (o *operator) deleteSynced(ctx context.Context, creator string) {
 	objects := o.git.Objects(syncedKinds[creator])
 	if len(objects) == 0 {
@@ -192,7 +192,7 @@ func (o *operator) deleteBehindGit(ctx context.Context, synced client.Object) {
 	})
 }
 
-// disturbRestore commits the consent to a restore, and deletes the RKE2Restore once the restore has started.
+// disturbRestore commits the confirmation of a restore, and deletes the RKE2Restore once the restore has started.
 func (o *operator) disturbRestore(ctx context.Context, order *restores.Restore) {
 	o.git.Commit(order.Object)
 	order.Until(ctx, "Completed", "InProgress", func(c metav1.Condition) bool { return c.Reason == "InProgress" || c.Reason == "Completed" })

@@ -134,7 +134,7 @@ func (o *operator) cancel(ctx context.Context, _ string) {
 	o.latest = request{name: name, file: o.newestFile, takenAt: o.askAndCancel(ctx, name, o.newestFile, "")}
 }
 
-// askAndCancel requests a restore, lets it wait for consent, and deletes it. The result is the reported time of the data.
+// askAndCancel requests a restore, lets it wait for confirmation, and deletes it. The result is the reported time of the data.
 func (o *operator) askAndCancel(ctx context.Context, name, file, confirmation string) string {
 	order := o.ask(ctx, name, file, confirmation)
 	order.WaitFor(ctx, "SnapshotVerified", metav1.ConditionTrue)
@@ -145,7 +145,7 @@ func (o *operator) askAndCancel(ctx context.Context, name, file, confirmation st
 	return order.TakenAt()
 }
 
-// sameName creates the latest RKE2Restore again. A request with another source keeps the consent to the first source.
+// sameName creates the latest RKE2Restore again. A request with another source keeps the confirmation of the first source.
 func (o *operator) sameName(ctx context.Context, source string) {
 	first := o.latest
 	o.discard(ctx, harness.Object(harness.RestoreKind, first.name, nil))
@@ -168,7 +168,7 @@ func (o *operator) sameName(ctx context.Context, source string) {
 	}
 }
 
-// repeat creates a completed RKE2Restore again with its consent, as GitOps and backup tools do.
+// repeat creates a completed RKE2Restore again with its confirmation, as GitOps and backup tools do.
 func (o *operator) repeat(ctx context.Context, completed request) {
 	o.ask(ctx, completed.name, completed.file, completed.takenAt).ExpectEnd(ctx, "Completed")
 	o.sleep(ctx, temptation)

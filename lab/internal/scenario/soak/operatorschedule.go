@@ -26,7 +26,7 @@ const scheduleNotice = "25s"
 type schedule struct {
 	// closed and queued are true while the window or the slot keeps every healthy server from being begun.
 	closed, queued bool
-	// disturbed is true if a step may have made a repair or a revert necessary since the cluster was last at rest.
+	// disturbed is true if a step may have made a repair or a revert necessary since the cluster was last idle.
 	disturbed bool
 }
 
@@ -38,7 +38,7 @@ func managerArgs(steps []step) []string {
 	return nil
 }
 
-// noteStep tells the judge when a step may give the provider a reason to begin a server without a turn.
+// noteStep tells the judge when a step may give the provider a reason to begin a server without a window or a rollout slot.
 func (o *operator) noteStep(name string) {
 	calm := slices.Contains([]string{
 		"upgrade", "setting", "in-place", "hold", "release", "pause", "resume", "protect", "unprotect", "kill-manager", "snapshot",

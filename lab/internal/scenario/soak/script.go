@@ -169,7 +169,7 @@ func draw(random *rand.Rand, urn []operation, servers, count int, with kinds) []
 			continue
 		}
 		if slices.Contains(restoreMistakes, op.name) && random.IntN(2) == 0 {
-			// Only in a cluster at rest is every change of a server a violation.
+			// Only in an idle cluster is every change of a server a violation.
 			steps = append(steps, step{"wait", settled})
 		}
 		in.take(op, argument)

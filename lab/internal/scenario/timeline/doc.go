@@ -1,4 +1,4 @@
-// Package timeline records the observations of one run of the laboratory, and evaluates them.
+// Package timeline records the observations of one run of the lab, and evaluates them.
 //
 // A run appends Events to a Log. All results are computed only from these events: rows with phases and marks (Build),
 // the checks of the order in which a server must leave (CheckLeaving), a table for the terminal (Text) and one

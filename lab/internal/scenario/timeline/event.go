@@ -84,7 +84,7 @@ const (
 	// loss of all changes since that snapshot (Object = name of the snapshot).
 	SnapshotAsked    Kind = "snapshot-asked"
 	RestoreConfirmed Kind = "restore-confirmed"
-	// HarmlessStep: the cluster is at rest, and the operator begins a step that must change no server. ChangingStep: the
+	// HarmlessStep: the cluster is idle, and the operator begins a step that must change no server. ChangingStep: the
 	// operator begins a step that may change servers (Object = step).
 	HarmlessStep Kind = "harmless-step"
 	ChangingStep Kind = "changing-step"
@@ -92,7 +92,7 @@ const (
 	// may no longer hold.
 	WindowOrSlotLost      Kind = "turn-lost"
 	WindowAndSlotPossible Kind = "turn-possible"
-	// InPlaceStep: the cluster is at rest, its mode is not Never, and the operator begins a step that needs no
+	// InPlaceStep: the cluster is idle, its mode is not Never, and the operator begins a step that needs no
 	// replacement (Object = step).
 	InPlaceStep Kind = "in-place-step"
 	// SpecChanged: the operator has changed the control plane.

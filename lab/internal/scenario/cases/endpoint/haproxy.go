@@ -35,7 +35,7 @@ var BehindHAProxy = harness.Scenario{
 }
 
 const (
-	// balancersPage is relative to the folder of the laboratory's programs.
+	// balancersPage is relative to the directory of the lab's binaries.
 	balancersPage = "../docs/operate/load-balancers.md"
 	// statisticsPort is the port of HAProxy's command socket.
 	statisticsPort = "9000"
@@ -97,7 +97,7 @@ func merge(object, change harness.Fields) {
 	}
 }
 
-// startHAProxy runs HAProxy at the endpoint, with the addresses of the laboratory instead of those of the example.
+// startHAProxy runs HAProxy at the endpoint, with the addresses of the lab instead of those of the example.
 func startHAProxy(ctx context.Context, r *harness.Run, endpoint, example string) (stop func()) {
 	r.Note("starting HAProxy at %s", endpoint)
 	if output, err := harness.Must(r.Lab.Inside(ctx, "ip", "address", "add", endpoint+"/32", "dev", "lo")).CombinedOutput(); err != nil {
@@ -115,7 +115,7 @@ func startHAProxy(ctx context.Context, r *harness.Run, endpoint, example string)
 	ctx, cancel := context.WithCancel(ctx)
 	cmd := harness.Must(r.Lab.Inside(ctx, "haproxy", "-db", "-f", file))
 	cmd.Stdout, cmd.Stderr = log, log
-	// HAProxy does not end with the processes of the laboratory.
+	// HAProxy does not end with the processes of the lab.
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	if err := cmd.Start(); err != nil {
 		cancel()

@@ -20,7 +20,7 @@ import (
 	"github.com/drover-project/drover/lab/internal/scenario/harness"
 )
 
-// registrationPage is relative to the folder of the laboratory's programs.
+// registrationPage is relative to the directory of the lab's binaries.
 const registrationPage = "../docs/operate/registration.md"
 
 // WorkerStranded is the scenario worker-stranded.

@@ -86,7 +86,7 @@ func changeWorkersOutsideWindow(ctx context.Context, c *harness.Cluster) (outdat
 	return outdated
 }
 
-// checkWorkerStays waits until Drover names an obstacle, and records that the worker is not deleted.
+// checkWorkerStays waits until Drover names a reason for a replacement, and records that the worker is not deleted.
 func checkWorkerStays(ctx context.Context, c *harness.Cluster, m *clusterv1.Machine, replacementReason string) {
 	c.WaitNone(ctx, "an event with the words "+replacementReason, func(ctx context.Context) []string {
 		notes := eventNotes(ctx, c.Run, "WorkerNotRemediated")

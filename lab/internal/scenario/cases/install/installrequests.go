@@ -25,7 +25,7 @@ func judgeRequests(ctx context.Context, i *harness.Installation, c *harness.Clus
 	judgeRights(ctx, i)
 }
 
-// judgeDryRun records that the manager may work on an RKE2Restore. The cluster has no bucket, so the drill can't pass.
+// judgeDryRun records that the manager may work on an RKE2Restore. The cluster has no bucket, so the dry run can't pass.
 func judgeDryRun(ctx context.Context, i *harness.Installation, c *harness.Cluster) {
 	spec := restores.FileSource("none")
 	spec["verifyOnly"] = true

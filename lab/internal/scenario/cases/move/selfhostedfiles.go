@@ -19,7 +19,7 @@ import (
 )
 
 // keepManagerFiles keeps the logs and decision traces of managers that run on servers, because the disk of a server is
-// deleted with its Machine. dir is the run folder. stop joins the traces into one, which followTraces checks.
+// deleted with its Machine. dir is the run directory. stop joins the traces into one, which followTraces checks.
 func keepManagerFiles(ctx context.Context, dir string) (stop func() error) {
 	ctx, cancel := context.WithCancel(ctx)
 	var linking sync.WaitGroup

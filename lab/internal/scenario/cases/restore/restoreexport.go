@@ -76,7 +76,7 @@ func burnDown(ctx context.Context, r *harness.Run, c *harness.Cluster) {
 	r.Note("all hosts and the manager of the first management cluster are destroyed")
 	c.Stop()
 	harness.Require(r.Lab.StopProvider(ctx), "end the manager")
-	// The load balancer outlives the site, as a DNS name would, and its former owner does nothing any more.
+	// The load balancer outlives the site, as a DNS name would, and its previous owner does nothing any more.
 	c.Annotate(ctx, c.Spec.InfraCluster(), clusterv1.PausedAnnotation, "scenario")
 	for _, m := range harness.Must(c.Servers(ctx)) {
 		c.Disturb(ctx, &m, control.Kill)

@@ -58,7 +58,7 @@ func playRestoreSameHost(ctx context.Context, r *harness.Run) {
 	c.CheckMembers(ctx)
 }
 
-// checkHappensOnce deletes the record of a completed restore, and then creates the RKE2Restore again with its consent.
+// checkHappensOnce deletes the record of a completed restore, and then creates the RKE2Restore again with its confirmation.
 func checkHappensOnce(ctx context.Context, c *harness.Cluster, order *restores.Restore, file string) {
 	r, name, machines := c.Run, order.Object.GetName(), harness.Must(c.MachineIdentities(ctx))
 	harness.Require(restores.WriteMarker(ctx, c, "restored"))

@@ -51,7 +51,7 @@ func playFleetHalts(ctx context.Context, r *harness.Run) {
 	f.checkHalted(ctx, "while the rollouts are stuck", began)
 	r.Note("killing the manager, and starting the manager again")
 	harness.Require(r.RestartManager(ctx, limited))
-	// The conditions need minutes, in which a free place would have been taken.
+	// The conditions need minutes, in which a free rollout slot would have been taken.
 	f.await(ctx, "with the condition Stalled", began, func(ctx context.Context, c *harness.Cluster) bool {
 		return reports(ctx, c, controlplanev1.StalledCondition)
 	})
@@ -139,7 +139,7 @@ func (f *fleet) upgrade(ctx context.Context) {
 	f.queued.DrawPage("A bad change stops after two clusters")
 }
 
-// waitComplete waits until all clusters are complete, and have released their places.
+// waitComplete waits until all clusters are complete, and have released their rollout slots.
 func (f *fleet) waitComplete(ctx context.Context, version string) {
 	for _, c := range f.all {
 		c.WaitNone(ctx, "the end of the rollout of "+c.Spec.Name, func(ctx context.Context) []string {

@@ -53,7 +53,7 @@ func (f *fleet) spread(since time.Time) []string {
 	return faults
 }
 
-// checkHalted records that only the early clusters have the change, and the places.
+// checkHalted records that only the early clusters have the change, and the rollout slots.
 func (f *fleet) checkHalted(ctx context.Context, when string, since time.Time) {
 	f.r.CheckNone("fleet", "the change has reached only the lowest orders "+when, f.spread(since), "%v", f.reached(since))
 	slots := f.names(func(c *harness.Cluster) bool { return c.HasSlot(ctx) })

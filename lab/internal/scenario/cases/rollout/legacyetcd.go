@@ -14,7 +14,7 @@ var LegacyEtcd = harness.Scenario{
 	Play: playLegacy,
 }
 
-// legacyAnnotation marks clusters without Secrets for etcd's authorities. RKE2 creates these authorities.
+// legacyAnnotation marks clusters without Secrets for etcd's CAs. RKE2 creates these CAs.
 const legacyAnnotation = "controlplane.cluster.x-k8s.io/legacy"
 
 func playLegacy(ctx context.Context, r *harness.Run) {

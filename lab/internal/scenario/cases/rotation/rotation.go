@@ -120,7 +120,7 @@ func (c *rotating) rotateByCommand(ctx context.Context, name string) {
 	c.CheckPods(ctx)
 	program := probe.Supervisor
 	if c.subject.Argument == rotations.Certificates.Argument {
-		program = "etcd" // the supervisor alone starts again if it takes its former key back
+		program = "etcd" // the supervisor alone starts again if it takes its previous key back
 	}
 	c.CheckRestartsOf(ctx, program, c.subject.Rounds)
 }

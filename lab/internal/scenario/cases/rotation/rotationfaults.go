@@ -235,7 +235,7 @@ func (c *rotating) checkNoRestart(ctx context.Context, cause string, since time.
 }
 
 // rotateWithFailedServer destroys a host half-way. A MachineHealthCheck marks the Machine. The two other servers
-// must restart before a replacement can join, which needs consent.
+// must restart before a replacement can join, which needs confirmation.
 func (c *rotating) rotateWithFailedServer(ctx context.Context, moment worstMoment) {
 	before := c.look(ctx)
 	c.Run.Note("creating RKE2Rotation %s", failedRotation)
@@ -252,7 +252,7 @@ func (c *rotating) rotateWithFailedServer(ctx context.Context, moment worstMomen
 	harness.Require(c.Run.Management.Delete(ctx, c.HealthCheck()))
 }
 
-// waitAsksConfirmation waits until a rotation asks for consent or has ended, and returns the condition Completed.
+// waitAsksConfirmation waits until a rotation asks for confirmation or has ended, and returns the condition Completed.
 func (c *rotating) waitAsksConfirmation(ctx context.Context, name string) (waits metav1.Condition) {
 	harness.Require(c.Run.WaitFor(ctx, "the request for confirmation", func(ctx context.Context) (_ bool, _ string, err error) {
 		waits, err = c.Run.Condition(ctx, rotations.Object(c.Cluster, name, c.subject), "Completed")

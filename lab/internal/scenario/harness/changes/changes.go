@@ -83,7 +83,7 @@ func Arguments(ctx context.Context, c *harness.Cluster, m *clusterv1.Machine, pr
 func HostFaults(ctx context.Context, c *harness.Cluster, want HostState) (out []string) {
 	apiVersion := want.Version
 	if apiVersion == harness.VersionMinor && !harness.Published {
-		// In the laboratory, only the kubelet reports the next minor version.
+		// In the lab, only the kubelet reports the next minor version.
 		apiVersion = ownrelease.Kubernetes
 	}
 	for _, m := range harness.Must(c.Servers(ctx)) {

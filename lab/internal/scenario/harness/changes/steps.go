@@ -50,7 +50,7 @@ func (c *InPlace) AskWithFlag(ctx context.Context, to HostState, flag string, se
 	c.Run.Log.Append(timeline.Event{Kind: timeline.SpecChanged})
 }
 
-// WaitAPIDown suits only bad changes: a good API server may open the port before the former one has ended.
+// WaitAPIDown suits only bad changes: a good API server may open the port before the previous one has ended.
 func (c *InPlace) WaitAPIDown(ctx context.Context, since time.Time) {
 	c.Run.WaitEvent(ctx, "the API server to stop", timeline.Event{At: since, Kind: timeline.ProgramDown, Object: "kube-apiserver"})
 }

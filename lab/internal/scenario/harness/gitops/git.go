@@ -40,7 +40,7 @@ type Git struct {
 	// report receives each object that the tool has set back or created again.
 	report func(what string)
 
-	// mu is held during a sync, so that no former state is applied after a commit.
+	// mu is held during a sync, so that no previous state is applied after a commit.
 	mu        sync.Mutex
 	manifests map[string]*unstructured.Unstructured
 	undone    int

@@ -71,7 +71,7 @@ func Listeners(ctx context.Context, c *harness.Cluster) map[string]string {
 	return out
 }
 
-// anyServer accepts every certificate: the checks look at certificates and tokens of the laboratory's own machines.
+// anyServer accepts every certificate: the checks look at certificates and tokens of the lab's own machines.
 func anyServer() *tls.Config { return &tls.Config{InsecureSkipVerify: true} }
 
 // servingCertificate returns the serial number and the hash of the key, "" if the program does not answer.

@@ -63,7 +63,7 @@ func throughService(manifest string) string {
 	return strings.Join(documents, "\n---\n")
 }
 
-// templateManifests returns the data of the ConfigMap in a template, with the values of the laboratory.
+// templateManifests returns the data of the ConfigMap in a template, with the values of the lab.
 func templateManifests(file string) map[string]string {
 	template, err := os.ReadFile(file)
 	harness.Require(err, "read the template of the release (`make build` makes it)")

@@ -16,7 +16,7 @@ import (
 	"github.com/drover-project/drover/lab/internal/scenario/timeline"
 )
 
-// Address is the endpoint of the only cluster of a laboratory. Manifests contain the address before it is reserved.
+// Address is the endpoint of the only cluster of a lab. Manifests contain the address before it is reserved.
 var Address = machine.FirstServiceAddress.String()
 
 // longestRun is longer than any soak test.
