@@ -12,13 +12,12 @@ import (
 	. "github.com/onsi/gomega"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
-	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	ctrl "sigs.k8s.io/controller-runtime"
 
-	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/manager"
 	"github.com/drover-project/drover/internal/trace"
 	"github.com/drover-project/drover/test/apiserver"
+	"github.com/drover-project/drover/test/builder"
 )
 
 // asManager in the environment makes this test program the manager.
@@ -41,25 +40,9 @@ func TestDecisionsOfAManagerAreKept(t *testing.T) {
 	g.Expect(err).NotTo(HaveOccurred())
 	api, err := server.Client(scheme)
 	g.Expect(err).NotTo(HaveOccurred())
-	reference := clusterv1.ContractVersionedObjectReference{APIGroup: controlplanev1.GroupVersion.Group, Kind: "RKE2ControlPlane", Name: "demo"}
-	cluster := &clusterv1.Cluster{
-		ObjectMeta: metav1.ObjectMeta{Namespace: metav1.NamespaceDefault, Name: "demo"},
-		Spec:       clusterv1.ClusterSpec{ControlPlaneRef: reference},
-	}
+	cluster := builder.Cluster(metav1.NamespaceDefault, "demo", "demo")
 	g.Expect(api.Create(t.Context(), cluster)).To(Succeed())
-	infrastructure := clusterv1.ContractVersionedObjectReference{APIGroup: "infrastructure.cluster.x-k8s.io", Kind: "NoSuchTemplate", Name: "small"}
-	g.Expect(api.Create(t.Context(), &controlplanev1.RKE2ControlPlane{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: cluster.Namespace, Name: "demo", Labels: map[string]string{clusterv1.ClusterNameLabel: cluster.Name},
-			OwnerReferences: []metav1.OwnerReference{*metav1.NewControllerRef(cluster, clusterv1.GroupVersion.WithKind("Cluster"))},
-		},
-		Spec: controlplanev1.RKE2ControlPlaneSpec{
-			Version: "v1.36.3+rke2r1",
-			MachineTemplate: controlplanev1.RKE2ControlPlaneMachineTemplate{
-				Spec: controlplanev1.RKE2ControlPlaneMachineTemplateSpec{InfrastructureRef: infrastructure},
-			},
-		},
-	})).To(Succeed())
+	g.Expect(api.Create(t.Context(), builder.ControlPlane(cluster, "NoSuchTemplate", "small"))).To(Succeed())
 
 	path := filepath.Join(t.TempDir(), "decisions.ndjson")
 	manager := exec.CommandContext(t.Context(), os.Args[0],

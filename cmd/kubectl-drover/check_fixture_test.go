@@ -29,6 +29,7 @@ import (
 	"github.com/drover-project/drover/internal/plugin/inspect"
 	"github.com/drover-project/drover/internal/version"
 	"github.com/drover-project/drover/internal/workload/supervisor"
+	"github.com/drover-project/drover/test/builder"
 	"github.com/drover-project/drover/test/clustertest"
 )
 
@@ -58,10 +59,8 @@ func newChecked(t *testing.T) *checked {
 	named := func(name string) metav1.ObjectMeta {
 		return metav1.ObjectMeta{Namespace: clustertest.Namespace, Name: name, Labels: labels}
 	}
-	spec := clusterv1.MachineSpec{
-		ClusterName: "c", Version: oldVersion, InfrastructureRef: w.cp.Spec.MachineTemplate.Spec.InfrastructureRef,
-		Bootstrap: clusterv1.Bootstrap{ConfigRef: clusterv1.ContractVersionedObjectReference{APIGroup: bootstrapv1.GroupVersion.Group, Kind: "RKE2ConfigTemplate", Name: "agents"}},
-	}
+	spec := builder.MachineSpec("c", "RKE2ConfigTemplate", "agents", oldVersion)
+	spec.InfrastructureRef = w.cp.Spec.MachineTemplate.Spec.InfrastructureRef
 	w.template = &bootstrapv1.RKE2ConfigTemplate{ObjectMeta: named("agents")}
 	w.template.Spec.Template.Spec.PreRKE2Commands = []string{"true"}
 	w.deployment = &clusterv1.MachineDeployment{ObjectMeta: named("workers"), Spec: clusterv1.MachineDeploymentSpec{

@@ -27,6 +27,7 @@ import (
 	"github.com/drover-project/drover/internal/plugin/inspect"
 	"github.com/drover-project/drover/internal/workload/etcd"
 	"github.com/drover-project/drover/test/apiserver"
+	"github.com/drover-project/drover/test/builder"
 	"github.com/drover-project/drover/test/clustertest"
 	"github.com/drover-project/drover/test/etcdtest"
 )
@@ -91,26 +92,16 @@ func (w *fixture) status(obj client.Object) {
 }
 
 func (w *fixture) makeCluster() {
-	w.cluster = &clusterv1.Cluster{
-		ObjectMeta: metav1.ObjectMeta{Namespace: clustertest.Namespace, Name: "c"},
-		Spec: clusterv1.ClusterSpec{
-			ControlPlaneEndpoint: clusterv1.APIEndpoint{Host: "192.0.2.1", Port: 6443},
-			ControlPlaneRef:      clusterv1.ContractVersionedObjectReference{APIGroup: controlplanev1.GroupVersion.Group, Kind: "RKE2ControlPlane", Name: "cp"},
-			InfrastructureRef:    clusterv1.ContractVersionedObjectReference{APIGroup: clustertest.InfraGroup, Kind: "LabCluster", Name: "c"},
-		},
-	}
+	w.cluster = builder.Cluster(clustertest.Namespace, "c", "cp")
+	w.cluster.Spec.ControlPlaneEndpoint = clusterv1.APIEndpoint{Host: "192.0.2.1", Port: 6443}
+	w.cluster.Spec.InfrastructureRef = builder.Ref("LabCluster", "c")
 	w.create(w.cluster)
 	w.cluster.Status.Initialization = clusterv1.ClusterInitializationStatus{InfrastructureProvisioned: ptr.To(true), ControlPlaneInitialized: ptr.To(true)}
 	w.status(w.cluster)
 	w.create(clustertest.Template("t"))
-	w.cp = &controlplanev1.RKE2ControlPlane{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: clustertest.Namespace, Name: "cp", Labels: map[string]string{clusterv1.ClusterNameLabel: "c"},
-			OwnerReferences: []metav1.OwnerReference{*metav1.NewControllerRef(w.cluster, clusterv1.GroupVersion.WithKind("Cluster"))},
-		},
-		Spec: controlplanev1.RKE2ControlPlaneSpec{Version: newVersion, Replicas: ptr.To[int32](3)},
-	}
-	w.cp.Spec.MachineTemplate.Spec.InfrastructureRef = clusterv1.ContractVersionedObjectReference{APIGroup: clustertest.InfraGroup, Kind: "LabMachineTemplate", Name: "t"}
+	w.cp = builder.ControlPlane(w.cluster, "LabMachineTemplate", "t")
+	w.cp.Spec.Version = newVersion
+	w.cp.Spec.Replicas = ptr.To[int32](3)
 	w.create(w.cp)
 	w.cp.Status.Version = oldVersion
 	w.cp.Status.Initialization.ControlPlaneInitialized = ptr.To(true)

@@ -24,6 +24,7 @@ import (
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/test/apiserver"
+	"github.com/drover-project/drover/test/builder"
 )
 
 // settledPlane returns the control plane of a healthy Cluster with all of its status.
@@ -67,8 +68,8 @@ func rollOut(cp *controlplanev1.RKE2ControlPlane, upToDate int32, since time.Dur
 
 // store creates a control plane with its status, and its Cluster with labels.
 func store(ctx context.Context, api client.Client, cp *controlplanev1.RKE2ControlPlane, labels map[string]string) error {
-	cluster := &clusterv1.Cluster{ObjectMeta: metav1.ObjectMeta{Namespace: cp.Namespace, Name: cp.OwnerReferences[0].Name, Labels: labels}}
-	cluster.Spec.ControlPlaneRef = clusterv1.ContractVersionedObjectReference{APIGroup: controlplanev1.GroupVersion.Group, Kind: "RKE2ControlPlane", Name: cp.Name}
+	cluster := builder.Cluster(cp.Namespace, cp.OwnerReferences[0].Name, cp.Name)
+	cluster.Labels = labels
 	if err := api.Create(ctx, cluster); err != nil {
 		return err
 	}

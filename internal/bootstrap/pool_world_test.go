@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
+	"github.com/drover-project/drover/test/builder"
 )
 
 // running is a world whose cluster can be joined.
@@ -29,18 +30,9 @@ func running(t *testing.T) *world {
 // pool creates a MachinePool with its config, both with the name pool, and with Cluster API's owner references.
 func (w *world) pool(change func(*clusterv1.MachinePool), changeConfig func(*bootstrapv1.RKE2Config)) {
 	w.Helper()
-	pool := &clusterv1.MachinePool{
-		ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: "pool"},
-		Spec: clusterv1.MachinePoolSpec{ClusterName: "demo", Template: clusterv1.MachineTemplateSpec{Spec: clusterv1.MachineSpec{
-			ClusterName: "demo", Version: "v1.36.3+rke2r1",
-			Bootstrap: clusterv1.Bootstrap{ConfigRef: clusterv1.ContractVersionedObjectReference{
-				APIGroup: bootstrapv1.GroupVersion.Group, Kind: configKind, Name: "pool",
-			}},
-			InfrastructureRef: clusterv1.ContractVersionedObjectReference{
-				APIGroup: "infrastructure.cluster.x-k8s.io", Kind: "TestMachinePool", Name: "pool",
-			},
-		}}},
-	}
+	pool := &clusterv1.MachinePool{ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: "pool"}, Spec: clusterv1.MachinePoolSpec{ClusterName: "demo"}}
+	pool.Spec.Template.Spec = builder.MachineSpec("demo", configKind, "pool", builder.Version)
+	pool.Spec.Template.Spec.InfrastructureRef.Kind = "TestMachinePool"
 	if change != nil {
 		change(pool)
 	}

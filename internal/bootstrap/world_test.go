@@ -17,6 +17,8 @@ import (
 	"github.com/drover-project/drover/internal/bootstrap/bootstrapdata"
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/secrets"
+	"github.com/drover-project/drover/test/apiserver"
+	"github.com/drover-project/drover/test/builder"
 )
 
 // world is a namespace with a Cluster and an RKE2ControlPlane, both called demo. The test plays the part of the other
@@ -30,45 +32,19 @@ type world struct {
 
 func newWorld(t *testing.T) *world {
 	t.Helper()
-	w := &world{T: t, WithT: NewWithT(t), ctx: t.Context()}
-	namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "test-"}}
-	w.Expect(api.Create(w.ctx, namespace)).To(Succeed())
-	w.namespace = namespace.Name
-	cluster := &clusterv1.Cluster{
-		ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: "demo"},
-		Spec: clusterv1.ClusterSpec{
-			ClusterNetwork: clusterv1.ClusterNetwork{
-				Pods:          clusterv1.NetworkRanges{CIDRBlocks: []string{"10.45.0.0/16"}},
-				Services:      clusterv1.NetworkRanges{CIDRBlocks: []string{"10.46.0.0/16"}},
-				ServiceDomain: "example.internal",
-			},
-			ControlPlaneEndpoint: clusterv1.APIEndpoint{Host: "10.0.0.1", Port: 6443},
-			ControlPlaneRef: clusterv1.ContractVersionedObjectReference{
-				APIGroup: controlplanev1.GroupVersion.Group, Kind: controlPlaneKind, Name: "demo",
-			},
-			InfrastructureRef: clusterv1.ContractVersionedObjectReference{
-				APIGroup: "infrastructure.cluster.x-k8s.io", Kind: "TestCluster", Name: "demo",
-			},
-		},
+	w := &world{T: t, WithT: NewWithT(t), ctx: t.Context(), namespace: apiserver.Namespace(t, api)}
+	cluster := builder.Cluster(w.namespace, "demo", "demo")
+	cluster.Spec.ClusterNetwork = clusterv1.ClusterNetwork{
+		Pods:          clusterv1.NetworkRanges{CIDRBlocks: []string{"10.45.0.0/16"}},
+		Services:      clusterv1.NetworkRanges{CIDRBlocks: []string{"10.46.0.0/16"}},
+		ServiceDomain: "example.internal",
 	}
+	cluster.Spec.ControlPlaneEndpoint = clusterv1.APIEndpoint{Host: "10.0.0.1", Port: 6443}
+	cluster.Spec.InfrastructureRef = builder.Ref("TestCluster", "demo")
 	w.Expect(api.Create(w.ctx, cluster)).To(Succeed())
-	controlPlane := &controlplanev1.RKE2ControlPlane{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: w.namespace, Name: "demo", Labels: map[string]string{clusterv1.ClusterNameLabel: "demo"},
-		},
-		Spec: controlplanev1.RKE2ControlPlaneSpec{
-			Version: "v1.36.3+rke2r1",
-			ServerConfig: controlplanev1.RKE2ServerConfig{
-				CloudProviderName: "",
-				DisableComponents: controlplanev1.DisableComponents{
-					KubernetesComponents: []controlplanev1.DisabledKubernetesComponent{controlplanev1.DisableCloudController},
-				},
-			},
-		},
-	}
-	controlPlane.Spec.MachineTemplate.Spec.InfrastructureRef = clusterv1.ContractVersionedObjectReference{
-		APIGroup: "infrastructure.cluster.x-k8s.io", Kind: "TestMachineTemplate", Name: "demo",
-	}
+	controlPlane := builder.ControlPlane(cluster, "TestMachineTemplate", "demo")
+	controlPlane.OwnerReferences = nil
+	controlPlane.Spec.ServerConfig.DisableComponents.KubernetesComponents = []controlplanev1.DisabledKubernetesComponent{controlplanev1.DisableCloudController}
 	w.Expect(api.Create(w.ctx, controlPlane)).To(Succeed())
 	return w
 }
@@ -193,23 +169,10 @@ func (w *world) worker(name string, change func(*clusterv1.Machine)) {
 // machineWith creates a Machine with its config and Cluster API's owner references.
 func (w *world) machineWith(name string, server bool, change func(*clusterv1.Machine), changeConfig func(*bootstrapv1.RKE2Config)) {
 	w.Helper()
-	machine := &clusterv1.Machine{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: w.namespace, Name: name, Labels: map[string]string{clusterv1.ClusterNameLabel: "demo"},
-		},
-		Spec: clusterv1.MachineSpec{
-			ClusterName: "demo", Version: "v1.36.3+rke2r1",
-			Bootstrap: clusterv1.Bootstrap{ConfigRef: clusterv1.ContractVersionedObjectReference{
-				APIGroup: bootstrapv1.GroupVersion.Group, Kind: configKind, Name: name,
-			}},
-			InfrastructureRef: clusterv1.ContractVersionedObjectReference{
-				APIGroup: "infrastructure.cluster.x-k8s.io", Kind: "TestMachine", Name: name,
-			},
-		},
-	}
+	cluster := builder.Cluster(w.namespace, "demo", "demo")
+	machine := builder.Worker(cluster, name)
 	if server {
-		machine.Labels[clusterv1.MachineControlPlaneLabel] = ""
-		machine.OwnerReferences = []metav1.OwnerReference{w.owner()}
+		machine = builder.Server(cluster, w.controlPlane(), name)
 	}
 	if change != nil {
 		change(machine)
@@ -220,12 +183,7 @@ func (w *world) machineWith(name string, server bool, change func(*clusterv1.Mac
 		machine.Status = status
 		w.Expect(api.Status().Update(w.ctx, machine)).To(Succeed())
 	}
-	config := &bootstrapv1.RKE2Config{ObjectMeta: metav1.ObjectMeta{
-		Namespace: w.namespace, Name: name, Labels: map[string]string{clusterv1.ClusterNameLabel: "demo"},
-		OwnerReferences: []metav1.OwnerReference{
-			*metav1.NewControllerRef(machine, clusterv1.GroupVersion.WithKind("Machine")),
-		},
-	}}
+	config := builder.Config(machine)
 	if changeConfig != nil {
 		changeConfig(config)
 	}

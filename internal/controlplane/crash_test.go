@@ -12,6 +12,7 @@ import (
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/test/builder"
 )
 
 // A failed action leaves a reason, and the next attempt starts clean.
@@ -48,9 +49,7 @@ func TestCrashWhileAServerIsMade(t *testing.T) {
 			Namespace: w.namespace, Name: "demo-cp-dead", Labels: map[string]string{
 				clusterv1.ClusterNameLabel: "demo", clusterv1.MachineControlPlaneLabel: "", clusterv1.MachineControlPlaneNameLabel: "demo-cp",
 			},
-			OwnerReferences: []metav1.OwnerReference{{
-				APIVersion: controlplanev1.GroupVersion.String(), Kind: "RKE2ControlPlane", Name: "demo-cp", UID: w.get().UID,
-			}},
+			OwnerReferences: builder.OwnedBy(w.get()),
 		}}
 		return errors.Join(errors.New("the manager died"), api.Create(w.ctx, leftover))
 	})

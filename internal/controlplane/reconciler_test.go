@@ -16,6 +16,7 @@ import (
 	"github.com/drover-project/drover/internal/controlplane/report"
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/test/apiserver"
+	"github.com/drover-project/drover/test/builder"
 )
 
 func TestFirstServerIsMadeOnceAndNothingIsWrittenAfterwards(t *testing.T) {
@@ -225,15 +226,11 @@ func TestMetadataAndTimeLimitsReachExistingMachines(t *testing.T) {
 func TestForeignMachinesStopEverythingNew(t *testing.T) {
 	w := newWorld(t)
 	w.create(w.template())
-	w.create(&clusterv1.Machine{
-		ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: "lost", Labels: map[string]string{
-			clusterv1.ClusterNameLabel: "demo", clusterv1.MachineControlPlaneLabel: "",
-		}},
-		Spec: clusterv1.MachineSpec{
-			ClusterName: "demo", Bootstrap: clusterv1.Bootstrap{DataSecretName: ptr.To("lost")},
-			InfrastructureRef: clusterv1.ContractVersionedObjectReference{APIGroup: "infrastructure.cluster.x-k8s.io", Kind: "TestMachine", Name: "lost"},
-		},
-	})
+	lost := builder.Worker(w.cluster, "lost")
+	lost.Labels[clusterv1.MachineControlPlaneLabel] = ""
+	lost.Spec.Version = ""
+	lost.Spec.Bootstrap = clusterv1.Bootstrap{DataSecretName: ptr.To("lost")}
+	w.create(lost)
 	w.controlPlane()
 	w.awaitCondition(controlplanev1.ScalingUpCondition, metav1.ConditionTrue, "Machines lost of Cluster demo are", "not controlled by this control plane")
 	w.g.Expect(w.machines()).To(HaveLen(1))

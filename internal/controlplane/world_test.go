@@ -20,6 +20,8 @@ import (
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/model"
+	"github.com/drover-project/drover/test/apiserver"
+	"github.com/drover-project/drover/test/builder"
 )
 
 const patience = 3 * time.Minute
@@ -35,22 +37,10 @@ type world struct {
 
 func newWorld(t *testing.T) *world {
 	t.Helper()
-	w := &world{T: t, g: NewWithT(t), ctx: t.Context()}
-	namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "test-"}}
-	w.create(namespace)
-	w.namespace = namespace.Name
-	w.cluster = &clusterv1.Cluster{
-		ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: "demo"},
-		Spec: clusterv1.ClusterSpec{
-			ControlPlaneEndpoint: clusterv1.APIEndpoint{Host: "10.0.0.1", Port: 6443},
-			ControlPlaneRef: clusterv1.ContractVersionedObjectReference{
-				APIGroup: controlplanev1.GroupVersion.Group, Kind: "RKE2ControlPlane", Name: "demo-cp",
-			},
-			InfrastructureRef: clusterv1.ContractVersionedObjectReference{
-				APIGroup: "infrastructure.cluster.x-k8s.io", Kind: "TestCluster", Name: "demo",
-			},
-		},
-	}
+	w := &world{T: t, g: NewWithT(t), ctx: t.Context(), namespace: apiserver.Namespace(t, api)}
+	w.cluster = builder.Cluster(w.namespace, "demo", "demo-cp")
+	w.cluster.Spec.ControlPlaneEndpoint = clusterv1.APIEndpoint{Host: "10.0.0.1", Port: 6443}
+	w.cluster.Spec.InfrastructureRef = builder.Ref("TestCluster", "demo")
 	w.create(w.cluster)
 	w.cluster.Status.Initialization.InfrastructureProvisioned = ptr.To(true)
 	w.g.Expect(api.Status().Update(w.ctx, w.cluster)).To(Succeed())
@@ -74,24 +64,8 @@ func (w *world) template() *unstructured.Unstructured {
 // controlPlane stores a control plane, changed by the functions first.
 func (w *world) controlPlane(change ...func(*controlplanev1.RKE2ControlPlane)) *controlplanev1.RKE2ControlPlane {
 	w.Helper()
-	cp := &controlplanev1.RKE2ControlPlane{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: w.namespace, Name: "demo-cp",
-			Labels:          map[string]string{clusterv1.ClusterNameLabel: "demo"},
-			OwnerReferences: []metav1.OwnerReference{*metav1.NewControllerRef(w.cluster, clusterv1.GroupVersion.WithKind("Cluster"))},
-		},
-		Spec: controlplanev1.RKE2ControlPlaneSpec{
-			Version:  "v1.36.3+rke2r1",
-			Replicas: ptr.To[int32](3),
-			MachineTemplate: controlplanev1.RKE2ControlPlaneMachineTemplate{
-				Spec: controlplanev1.RKE2ControlPlaneMachineTemplateSpec{
-					InfrastructureRef: clusterv1.ContractVersionedObjectReference{
-						APIGroup: "infrastructure.cluster.x-k8s.io", Kind: "TestMachineTemplate", Name: "small",
-					},
-				},
-			},
-		},
-	}
+	cp := builder.ControlPlane(w.cluster, "TestMachineTemplate", "small")
+	cp.Spec.Replicas = ptr.To[int32](3)
 	for _, f := range change {
 		f(cp)
 	}

@@ -19,7 +19,9 @@ import (
 	"github.com/drover-project/drover/internal/operation"
 	"github.com/drover-project/drover/internal/snapshot/bucket"
 	"github.com/drover-project/drover/internal/snapshot/file"
+	"github.com/drover-project/drover/test/apiserver"
 	"github.com/drover-project/drover/test/buckettest"
+	"github.com/drover-project/drover/test/builder"
 )
 
 const snapshotFile = "etcd-snapshot-n0-1765950000"
@@ -133,12 +135,9 @@ type world struct {
 
 func newWorld(t *testing.T, k kind) *world {
 	t.Helper()
-	w := &world{Gomega: NewWithT(t), t: t, kind: k}
+	w := &world{Gomega: NewWithT(t), t: t, kind: k, namespace: apiserver.Namespace(t, api)}
 	w.SetDefaultEventuallyTimeout(90 * time.Second)
 	w.SetDefaultEventuallyPollingInterval(100 * time.Millisecond)
-	namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "test-"}}
-	w.create(namespace)
-	w.namespace = namespace.Name
 	var settings bucket.Settings
 	w.s3, settings = buckettest.Start(t)
 	b, err := bucket.New(settings)
@@ -148,12 +147,10 @@ func newWorld(t *testing.T, k kind) *world {
 	w.create(&corev1.Secret{ObjectMeta: w.named("s3"), Data: map[string][]byte{
 		"aws_access_key_id": []byte(settings.AccessKey), "aws_secret_access_key": []byte(settings.SecretKey), "ca.pem": settings.EndpointCA,
 	}})
-	w.cluster = &clusterv1.Cluster{ObjectMeta: w.named("prod"), Spec: clusterv1.ClusterSpec{
-		ControlPlaneRef: clusterv1.ContractVersionedObjectReference{APIGroup: controlplanev1.GroupVersion.Group, Kind: "RKE2ControlPlane", Name: "prod-cp"},
-	}}
+	w.cluster = builder.Cluster(w.namespace, "prod", "prod-cp")
 	w.cluster.Labels = map[string]string{clusterv1.WatchLabel: filter}
-	w.cp = &controlplanev1.RKE2ControlPlane{ObjectMeta: w.named("prod-cp"), Spec: controlplanev1.RKE2ControlPlaneSpec{Version: "v1.36.3+rke2r1", Replicas: ptr.To[int32](1)}}
-	w.cp.Spec.MachineTemplate.Spec.InfrastructureRef = clusterv1.ContractVersionedObjectReference{APIGroup: "infrastructure.cluster.x-k8s.io", Kind: "TestMachineTemplate", Name: "t"}
+	w.cp = builder.UnownedControlPlane(w.cluster, "TestMachineTemplate", "t")
+	w.cp.Spec.Replicas = ptr.To[int32](1)
 	reference := &corev1.ObjectReference{Name: "s3"}
 	w.cp.Spec.ServerConfig.Etcd.BackupConfig.S3 = &controlplanev1.EtcdS3{
 		Endpoint: settings.Endpoint, Bucket: settings.Bucket, Folder: settings.Folder, S3CredentialSecret: reference, EndpointCASecret: reference,
@@ -198,9 +195,7 @@ func (w *world) apply() {
 	w.t.Helper()
 	w.create(w.cluster)
 	w.create(w.cp)
-	w.patch(w.cp, func() {
-		w.cp.OwnerReferences = []metav1.OwnerReference{{APIVersion: clusterv1.GroupVersion.String(), Kind: "Cluster", Name: "prod", UID: w.cluster.UID}}
-	})
+	w.patch(w.cp, func() { w.cp.OwnerReferences = builder.OwnedBy(w.cluster) })
 	if w.object != operation.Object(w.cp) {
 		w.create(w.object)
 	}

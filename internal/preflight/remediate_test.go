@@ -17,6 +17,7 @@ import (
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	"github.com/drover-project/drover/internal/preflight"
+	"github.com/drover-project/drover/test/builder"
 )
 
 // rollout is a MachineDeployment whose worker "waiting" waits for a window. The old MachineSet has the workers "failed"
@@ -44,9 +45,9 @@ func newRollout(t *testing.T) *rollout {
 	}}
 	w.deployment.Annotations = map[string]string{clusterv1.RevisionAnnotation: "2"}
 	w.create(w.deployment)
-	w.old.OwnerReferences = controlledBy(w.deployment, "MachineDeployment")
+	w.old.OwnerReferences = builder.ControlledBy(w.deployment)
 	w.old.Spec.Replicas = ptr.To[int32](2)
-	w.old.Spec.Template.Spec.InfrastructureRef = ref("infrastructure.cluster.x-k8s.io", "TestMachineTemplate", "small")
+	w.old.Spec.Template.Spec.InfrastructureRef = builder.Ref("TestMachineTemplate", "small")
 	w.must(api.Update(w.Context(), w.old))
 
 	w.waiting, w.failed, w.healthy = w.addWorker("waiting", nil), w.addWorker("failed", w.old), w.addWorker("healthy", w.old)
@@ -60,15 +61,11 @@ func newRollout(t *testing.T) *rollout {
 	return w
 }
 
-func controlledBy(owner client.Object, kind string) []metav1.OwnerReference {
-	return []metav1.OwnerReference{*metav1.NewControllerRef(owner, clusterv1.GroupVersion.WithKind(kind))}
-}
-
 func (w *rollout) addWorker(name string, set *clusterv1.MachineSet) *clusterv1.Machine {
-	m := &clusterv1.Machine{ObjectMeta: w.meta(name), Spec: machineSpec("RKE2Config", name, oldRelease)}
+	m := &clusterv1.Machine{ObjectMeta: w.meta(name), Spec: builder.MachineSpec("demo", "RKE2Config", name, oldRelease)}
 	m.Labels[clusterv1.MachineDeploymentNameLabel], m.Finalizers = "pool", []string{clusterv1.MachineFinalizer}
 	if set != nil {
-		m.OwnerReferences = controlledBy(set, "MachineSet")
+		m.OwnerReferences = builder.ControlledBy(set)
 	}
 	w.create(m)
 	return m

@@ -36,6 +36,7 @@ import (
 	"github.com/drover-project/drover/internal/management/written"
 	"github.com/drover-project/drover/internal/preflight"
 	"github.com/drover-project/drover/test/apiserver"
+	"github.com/drover-project/drover/test/builder"
 )
 
 const (
@@ -80,19 +81,15 @@ type world struct {
 }
 
 func newWorld(t *testing.T) *world {
-	w := &world{T: t, WithT: NewWithT(t)}
+	w := &world{T: t, WithT: NewWithT(t), namespace: apiserver.Namespace(t, api)}
 	w.SetDefaultEventuallyTimeout(patience)
-	namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "test-"}}
-	w.create(namespace)
-	w.namespace = namespace.Name
-	w.cluster = &clusterv1.Cluster{ObjectMeta: w.meta("demo")}
-	w.cluster.Spec.ControlPlaneRef = ref(controlplanev1.GroupVersion.Group, "RKE2ControlPlane", "demo-cp")
+	w.cluster = builder.Cluster(w.namespace, "demo", "demo-cp")
+	w.cluster.ObjectMeta = w.meta("demo")
 	w.create(w.cluster)
-	w.cp = &controlplanev1.RKE2ControlPlane{ObjectMeta: w.meta("demo-cp")}
+	w.cp = builder.ControlPlane(w.cluster, "TestMachineTemplate", "small")
 	w.cp.Annotations = map[string]string{controlplanev1.InitializedAnnotation: "true"}
-	w.cp.OwnerReferences = []metav1.OwnerReference{*metav1.NewControllerRef(w.cluster, clusterv1.GroupVersion.WithKind("Cluster"))}
-	w.cp.Spec.Version, w.cp.Spec.Replicas = oldRelease, ptr.To[int32](2)
-	w.cp.Spec.MachineTemplate.Spec.InfrastructureRef = ref("infrastructure.cluster.x-k8s.io", "TestMachineTemplate", "small")
+	w.cp.Spec.Version = oldRelease
+	w.cp.Spec.Replicas = ptr.To[int32](2)
 	w.create(w.cp)
 	w.join(w.addServer("cp-a", oldRelease), oldRelease)
 	w.join(w.addServer("cp-b", oldRelease), oldRelease)
@@ -159,13 +156,7 @@ func (w *world) must(err error) {
 	w.Expect(err).NotTo(HaveOccurred())
 }
 
-func (w *world) meta(name string) metav1.ObjectMeta {
-	return metav1.ObjectMeta{Namespace: w.namespace, Name: name, Labels: map[string]string{clusterv1.ClusterNameLabel: "demo"}}
-}
-
-func ref(group, kind, name string) clusterv1.ContractVersionedObjectReference {
-	return clusterv1.ContractVersionedObjectReference{APIGroup: group, Kind: kind, Name: name}
-}
+func (w *world) meta(name string) metav1.ObjectMeta { return builder.Meta(w.cluster, name) }
 
 func (w *world) create(o client.Object) {
 	w.Helper()
@@ -189,17 +180,10 @@ func (w *world) unannotate(o client.Object, key string) {
 
 func (w *world) setVersion(release string) { w.patch(w.cp, `{"spec":{"version":%q}}`, release) }
 
-func machineSpec(kind, name, release string) clusterv1.MachineSpec {
-	return clusterv1.MachineSpec{
-		ClusterName: "demo", Version: release, InfrastructureRef: ref("infrastructure.cluster.x-k8s.io", "TestMachine", name),
-		Bootstrap: clusterv1.Bootstrap{ConfigRef: ref(bootstrapv1.GroupVersion.Group, kind, name)},
-	}
-}
-
 func (w *world) addServer(name, release string) *clusterv1.Machine {
-	m := &clusterv1.Machine{ObjectMeta: w.meta(name), Spec: machineSpec("RKE2Config", name, release)}
-	m.Labels[clusterv1.MachineControlPlaneLabel], m.Finalizers = "", []string{clusterv1.MachineFinalizer}
-	m.OwnerReferences = []metav1.OwnerReference{*metav1.NewControllerRef(w.cp, controlplanev1.GroupVersion.WithKind("RKE2ControlPlane"))}
+	m := builder.Server(w.cluster, w.cp, name)
+	m.Spec.Version = release
+	m.Finalizers = []string{clusterv1.MachineFinalizer}
 	w.create(m)
 	return m
 }
@@ -232,7 +216,7 @@ func (w *world) applySet(name, release string, annotations map[string]string) {
 	maps.Copy(set.Annotations, annotations)
 	set.Spec = clusterv1.MachineSetSpec{
 		ClusterName: "demo", Selector: metav1.LabelSelector{MatchLabels: map[string]string{"pool": name}},
-		Template: clusterv1.MachineTemplateSpec{Spec: machineSpec("RKE2ConfigTemplate", "workers", release)},
+		Template: clusterv1.MachineTemplateSpec{Spec: builder.MachineSpec("demo", "RKE2ConfigTemplate", "workers", release)},
 	}
 	fields, err := runtime.DefaultUnstructuredConverter.ToUnstructured(set)
 	w.must(err)

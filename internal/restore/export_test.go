@@ -4,7 +4,6 @@ import (
 	"testing"
 
 	. "github.com/onsi/gomega"
-	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
@@ -12,6 +11,8 @@ import (
 	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/plugin/export"
+	"github.com/drover-project/drover/test/apiserver"
+	"github.com/drover-project/drover/test/builder"
 )
 
 // Another namespace stands for the new management cluster. The snapshot is from before a rotation of the token.
@@ -23,9 +24,7 @@ func TestExportedObjectsWaitForARestore(t *testing.T) {
 	exported, err := export.Collect(t.Context(), api, lost.key("c"))
 	lost.Expect(err).NotTo(HaveOccurred())
 
-	namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "test-"}}
-	lost.Expect(api.Create(t.Context(), namespace)).To(Succeed())
-	w := &world{Gomega: lost.Gomega, t: t, namespace: namespace.Name, cluster: &clusterv1.Cluster{}, s3: lost.s3}
+	w := &world{Gomega: lost.Gomega, t: t, namespace: apiserver.Namespace(t, api), cluster: &clusterv1.Cluster{}, s3: lost.s3}
 	for _, object := range exported.Objects {
 		w.create(object)
 	}
@@ -35,7 +34,7 @@ func TestExportedObjectsWaitForARestore(t *testing.T) {
 	w.Expect(api.Status().Update(t.Context(), w.cluster)).To(Succeed())
 	w.Eventually(func() error {
 		cp := w.controlPlane()
-		cp.OwnerReferences = []metav1.OwnerReference{*metav1.NewControllerRef(w.cluster, clusterv1.GroupVersion.WithKind("Cluster"))}
+		cp.OwnerReferences = builder.ControlledBy(w.cluster)
 		return api.Update(t.Context(), cp)
 	}).Should(Succeed())
 	w.pause(false)

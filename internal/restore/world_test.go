@@ -24,7 +24,9 @@ import (
 	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/snapshot/bucket"
 	"github.com/drover-project/drover/internal/snapshot/file"
+	"github.com/drover-project/drover/test/apiserver"
 	"github.com/drover-project/drover/test/buckettest"
+	"github.com/drover-project/drover/test/builder"
 	"github.com/drover-project/drover/test/clustertest"
 	"github.com/drover-project/drover/test/kstatus"
 )
@@ -55,28 +57,19 @@ type world struct {
 
 func newWorld(t *testing.T, changes ...func(*world, *controlplanev1.RKE2ControlPlane)) *world {
 	t.Helper()
-	w := &world{Gomega: NewWithT(t), t: t}
+	w := &world{Gomega: NewWithT(t), t: t, namespace: apiserver.Namespace(t, api)}
 	w.SetDefaultEventuallyTimeout(patience)
 	w.SetDefaultEventuallyPollingInterval(100 * time.Millisecond)
-	namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "test-"}}
-	w.Expect(api.Create(t.Context(), namespace)).To(Succeed())
-	w.namespace = namespace.Name
-	w.cluster = &clusterv1.Cluster{ObjectMeta: metav1.ObjectMeta{Name: "c"}, Spec: clusterv1.ClusterSpec{
-		Paused:               new(true),
-		ControlPlaneEndpoint: clusterv1.APIEndpoint{Host: "127.0.0.1", Port: 1},
-		ControlPlaneRef:      clusterv1.ContractVersionedObjectReference{APIGroup: controlplanev1.GroupVersion.Group, Kind: "RKE2ControlPlane", Name: "cp"},
-	}}
+	w.cluster = builder.Cluster(w.namespace, "c", "cp")
+	w.cluster.Spec.Paused = new(true)
+	w.cluster.Spec.ControlPlaneEndpoint = clusterv1.APIEndpoint{Host: "127.0.0.1", Port: 1}
 	w.create(w.cluster)
 	w.cluster.Status.Initialization.InfrastructureProvisioned = new(true)
 	w.Expect(api.Status().Update(t.Context(), w.cluster)).To(Succeed())
-	cp := &controlplanev1.RKE2ControlPlane{
-		ObjectMeta: metav1.ObjectMeta{
-			Name: "cp", OwnerReferences: []metav1.OwnerReference{*metav1.NewControllerRef(w.cluster, clusterv1.GroupVersion.WithKind("Cluster"))},
-			Annotations: map[string]string{controlplanev1.InitializedAnnotation: "true", controlplanev1.FirstServerByAnnotation: controlplanev1.FirstServerByDrover},
-		},
-		Spec: controlplanev1.RKE2ControlPlaneSpec{Version: clustertest.Version, Replicas: new(int32(1))},
-	}
-	cp.Spec.MachineTemplate.Spec.InfrastructureRef = clusterv1.ContractVersionedObjectReference{APIGroup: clustertest.InfraGroup, Kind: "LabMachineTemplate", Name: "t"}
+	cp := builder.UnownedControlPlane(w.cluster, "LabMachineTemplate", "t")
+	cp.OwnerReferences = builder.ControlledBy(w.cluster)
+	cp.Annotations = map[string]string{controlplanev1.InitializedAnnotation: "true", controlplanev1.FirstServerByAnnotation: controlplanev1.FirstServerByDrover}
+	cp.Spec.Replicas = new(int32(1))
 	cp.Spec.ServerConfig.Etcd.BackupConfig.S3 = w.fillBucket()
 	for _, change := range changes {
 		change(w, cp)

@@ -37,6 +37,7 @@ import (
 	"github.com/drover-project/drover/internal/workload"
 	"github.com/drover-project/drover/internal/workload/connect"
 	"github.com/drover-project/drover/internal/workload/supervisor"
+	"github.com/drover-project/drover/test/builder"
 )
 
 const firstToken = "first-" + hidden
@@ -138,10 +139,9 @@ func (w *callWorld) certificate() tls.Certificate {
 }
 
 func (w *callWorld) addNode(name string) {
-	w.Expect(w.workload.Create(w.t.Context(), &corev1.Node{
-		ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{workload.ControlPlaneRoleLabel: "true"}},
-		Status:     corev1.NodeStatus{Conditions: []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionTrue}}},
-	})).To(Succeed())
+	node := builder.Node(name)
+	node.Labels = map[string]string{workload.ControlPlaneRoleLabel: "true"}
+	w.Expect(w.workload.Create(w.t.Context(), node)).To(Succeed())
 }
 
 // public fails if a message has a secret.

@@ -31,6 +31,7 @@ import (
 	"github.com/drover-project/drover/internal/model"
 	"github.com/drover-project/drover/internal/restart"
 	"github.com/drover-project/drover/internal/workload"
+	"github.com/drover-project/drover/test/builder"
 	"github.com/drover-project/drover/test/clustertest"
 )
 
@@ -118,29 +119,25 @@ func (c withExecs) GetRESTConfig(context.Context, client.ObjectKey) (*rest.Confi
 }
 
 func (w *workerWorld) addNode(name string, changes ...func(*corev1.Node)) {
-	node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name, Annotations: map[string]string{}}, Spec: corev1.NodeSpec{ProviderID: "lab://" + name}}
-	node.Status = corev1.NodeStatus{
-		NodeInfo: corev1.NodeSystemInfo{KubeletVersion: "v1.36.3+rke2r1"}, Images: []corev1.ContainerImage{{Names: []string{"docker.io/rancher/mirrored-pause:3.6"}}},
-		Conditions: []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionTrue}},
-	}
+	node := builder.Node(name)
+	node.Annotations = map[string]string{}
+	node.Spec.ProviderID = "lab://" + name
+	node.Status.NodeInfo.KubeletVersion = builder.Version
+	node.Status.Images = []corev1.ContainerImage{{Names: []string{"docker.io/rancher/mirrored-pause:3.6"}}}
 	for _, change := range changes {
 		change(node)
 	}
 	w.Create(w.Workload, node)
 }
 
-func (w *workerWorld) meta(name string) metav1.ObjectMeta {
-	return metav1.ObjectMeta{Namespace: clustertest.Namespace, Name: name, Labels: map[string]string{clusterv1.ClusterNameLabel: "c"}}
-}
+func (w *workerWorld) meta(name string) metav1.ObjectMeta { return builder.Meta(w.Cluster, name) }
 
 // addConfig creates an RKE2Config, and returns a spec that references the config.
 func (w *workerWorld) addConfig(name string) clusterv1.MachineSpec {
 	config := &bootstrapv1.RKE2Config{ObjectMeta: w.meta(name)}
 	config.Spec.AgentConfig.DataDir = "/data/" + name
 	w.Create(w.Management, config)
-	return clusterv1.MachineSpec{ClusterName: "c", Version: "v1.36.3+rke2r2", Bootstrap: clusterv1.Bootstrap{
-		ConfigRef: clusterv1.ContractVersionedObjectReference{APIGroup: bootstrapv1.GroupVersion.Group, Kind: "RKE2Config", Name: name},
-	}}
+	return clusterv1.MachineSpec{ClusterName: "c", Version: "v1.36.3+rke2r2", Bootstrap: clusterv1.Bootstrap{ConfigRef: builder.Ref("RKE2Config", name)}}
 }
 
 // addWorkers creates Machines and their Nodes.

@@ -33,7 +33,7 @@ import (
 	"github.com/drover-project/drover/internal/workload/connect"
 	"github.com/drover-project/drover/test/apiserver"
 	"github.com/drover-project/drover/test/buckettest"
-	"github.com/drover-project/drover/test/clustertest"
+	"github.com/drover-project/drover/test/builder"
 )
 
 const token = "token"
@@ -124,12 +124,9 @@ type fixture struct {
 
 func manifests(t *testing.T) *fixture {
 	t.Helper()
-	f := &fixture{Gomega: NewWithT(t), t: t}
+	f := &fixture{Gomega: NewWithT(t), t: t, namespace: apiserver.Namespace(t, api)}
 	f.SetDefaultEventuallyTimeout(90 * time.Second)
 	f.SetDefaultEventuallyPollingInterval(100 * time.Millisecond)
-	namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "test-"}}
-	f.create(namespace)
-	f.namespace = namespace.Name
 	fixtures.Store(f.namespace, f)
 	var settings bucket.Settings
 	f.s3, settings = buckettest.Start(t)
@@ -143,11 +140,9 @@ func manifests(t *testing.T) *fixture {
 	}}
 	f.token = &corev1.Secret{ObjectMeta: f.named("prod-token"), Data: map[string][]byte{secrets.ValueKey: []byte(token)}}
 	f.token.Labels = map[string]string{clusterv1.ClusterNameLabel: "prod"}
-	f.cluster = &clusterv1.Cluster{ObjectMeta: f.named("prod"), Spec: clusterv1.ClusterSpec{
-		ControlPlaneRef: clusterv1.ContractVersionedObjectReference{APIGroup: controlplanev1.GroupVersion.Group, Kind: "RKE2ControlPlane", Name: "prod-cp"},
-	}}
-	f.cp = &controlplanev1.RKE2ControlPlane{ObjectMeta: f.named("prod-cp"), Spec: controlplanev1.RKE2ControlPlaneSpec{Version: clustertest.Version, Replicas: ptr.To[int32](1)}}
-	f.cp.Spec.MachineTemplate.Spec.InfrastructureRef = clusterv1.ContractVersionedObjectReference{APIGroup: clustertest.InfraGroup, Kind: "LabMachineTemplate", Name: "t"}
+	f.cluster = builder.Cluster(f.namespace, "prod", "prod-cp")
+	f.cp = builder.UnownedControlPlane(f.cluster, "LabMachineTemplate", "t")
+	f.cp.Spec.Replicas = ptr.To[int32](1)
 	reference := &corev1.ObjectReference{Name: "s3"}
 	f.cp.Spec.ServerConfig.Etcd.BackupConfig.S3 = &controlplanev1.EtcdS3{
 		Endpoint: settings.Endpoint, Bucket: settings.Bucket, Folder: settings.Folder, S3CredentialSecret: reference, EndpointCASecret: reference,

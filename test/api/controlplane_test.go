@@ -6,34 +6,20 @@ import (
 
 	autoscalingv1 "k8s.io/api/autoscaling/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
 	"k8s.io/utils/ptr"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/test/builder"
 )
 
 // controlPlane returns the smallest control plane that is valid.
 func controlPlane() *controlplanev1.RKE2ControlPlane {
-	return &controlplanev1.RKE2ControlPlane{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, GenerateName: "cp-"},
-		Spec: controlplanev1.RKE2ControlPlaneSpec{
-			Version:         "v1.36.3+rke2r1",
-			MachineTemplate: machineTemplate(),
-		},
-	}
-}
-
-func machineTemplate() controlplanev1.RKE2ControlPlaneMachineTemplate {
-	return controlplanev1.RKE2ControlPlaneMachineTemplate{
-		Spec: controlplanev1.RKE2ControlPlaneMachineTemplateSpec{
-			InfrastructureRef: clusterv1.ContractVersionedObjectReference{
-				APIGroup: "infrastructure.cluster.x-k8s.io", Kind: "LabMachineTemplate", Name: "servers",
-			},
-		},
-	}
+	cp := builder.UnownedControlPlane(builder.Cluster(namespace, "c", ""), "LabMachineTemplate", "servers")
+	cp.GenerateName = "cp-"
+	return cp
 }
 
 // surge returns a rollout strategy with a maxSurge and no type.

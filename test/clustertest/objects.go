@@ -11,17 +11,18 @@ import (
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/workload"
+	"github.com/drover-project/drover/test/builder"
 )
 
 const (
 	// Namespace is the namespace of all management objects.
 	Namespace = "demo"
 	// InfraGroup is the group of the infrastructure kinds.
-	InfraGroup = "infrastructure.cluster.x-k8s.io"
+	InfraGroup = builder.InfraGroup
 	// InfraAPIVersion is the served API version of the infrastructure kinds.
 	InfraAPIVersion = InfraGroup + "/v1beta2"
 	// Version is the release of the servers.
-	Version = "v1.36.3+rke2r1"
+	Version = builder.Version
 )
 
 // definition returns the part of an infrastructure kind's CRD with which references are resolved.
@@ -44,14 +45,10 @@ func Template(name string) *unstructured.Unstructured {
 
 // Node returns the Ready Node of a server, with the labels and annotations of RKE2.
 func Node(name string) *corev1.Node {
-	return &corev1.Node{
-		ObjectMeta: metav1.ObjectMeta{
-			Name:        name,
-			Labels:      map[string]string{"node-role.kubernetes.io/control-plane": "true", "node-role.kubernetes.io/etcd": "true"},
-			Annotations: map[string]string{controlplanev1.EtcdNodeNameAnnotation: name + "-0000000" + name[1:], controlplanev1.EtcdNodeAddressAnnotation: "10.0.0.1"},
-		},
-		Status: corev1.NodeStatus{Conditions: []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionTrue}}},
-	}
+	node := builder.Node(name)
+	node.Labels = map[string]string{"node-role.kubernetes.io/control-plane": "true", "node-role.kubernetes.io/etcd": "true"}
+	node.Annotations = map[string]string{controlplanev1.EtcdNodeNameAnnotation: name + "-0000000" + name[1:], controlplanev1.EtcdNodeAddressAnnotation: "10.0.0.1"}
+	return node
 }
 
 // Pod is a Ready static pod of a server.

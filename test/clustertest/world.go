@@ -36,6 +36,7 @@ import (
 	"github.com/drover-project/drover/internal/workload/connect"
 	"github.com/drover-project/drover/internal/workload/etcd"
 	"github.com/drover-project/drover/internal/workload/supervisor"
+	"github.com/drover-project/drover/test/builder"
 	"github.com/drover-project/drover/test/etcdtest"
 )
 
@@ -66,28 +67,19 @@ type World struct {
 func New(t *testing.T, members int) *World {
 	t.Helper()
 	w := &World{t: t, Calls: allow, After: allow, Connected: true, pool: etcd.NewPool(time.Now)}
-	w.Cluster = &clusterv1.Cluster{
-		ObjectMeta: metav1.ObjectMeta{Namespace: Namespace, Name: "c", UID: "cluster-uid"},
-		Spec: clusterv1.ClusterSpec{
-			ControlPlaneEndpoint: clusterv1.APIEndpoint{Host: "10.0.0.100", Port: 6443},
-			ControlPlaneRef:      clusterv1.ContractVersionedObjectReference{APIGroup: controlplanev1.GroupVersion.Group, Kind: "RKE2ControlPlane", Name: "cp"},
-		},
-		Status: clusterv1.ClusterStatus{
-			Initialization: clusterv1.ClusterInitializationStatus{InfrastructureProvisioned: ptr.To(true)},
-			FailureDomains: []clusterv1.FailureDomain{{Name: "b", ControlPlane: ptr.To(true)}, {Name: "a", ControlPlane: ptr.To(true)}, {Name: "w", ControlPlane: ptr.To(false)}},
-		},
-	}
-	w.ControlPlane = &controlplanev1.RKE2ControlPlane{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: Namespace, Name: "cp", UID: "cp-uid", Generation: 1,
-			Finalizers:      []string{controlplanev1.RKE2ControlPlaneFinalizer, controlplanev1.RKE2ControlPlaneLegacyFinalizer},
-			OwnerReferences: []metav1.OwnerReference{{APIVersion: clusterv1.GroupVersion.String(), Kind: "Cluster", Name: "c", UID: "cluster-uid"}},
-		},
-		Spec: controlplanev1.RKE2ControlPlaneSpec{Version: Version, Replicas: ptr.To[int32](3)},
-		// The control plane was observed before, so it was not moved here.
-		Status: controlplanev1.RKE2ControlPlaneStatus{ObservedGeneration: 1},
-	}
-	w.ControlPlane.Spec.MachineTemplate.Spec.InfrastructureRef = clusterv1.ContractVersionedObjectReference{APIGroup: InfraGroup, Kind: "LabMachineTemplate", Name: "t"}
+	w.Cluster = builder.Cluster(Namespace, "c", "cp")
+	w.Cluster.UID = "cluster-uid"
+	w.Cluster.Spec.ControlPlaneEndpoint = clusterv1.APIEndpoint{Host: "10.0.0.100", Port: 6443}
+	w.Cluster.Status.Initialization.InfrastructureProvisioned = ptr.To(true)
+	w.Cluster.Status.FailureDomains = []clusterv1.FailureDomain{{Name: "b", ControlPlane: ptr.To(true)}, {Name: "a", ControlPlane: ptr.To(true)}, {Name: "w", ControlPlane: ptr.To(false)}}
+	w.ControlPlane = builder.UnownedControlPlane(w.Cluster, "LabMachineTemplate", "t")
+	w.ControlPlane.UID = "cp-uid"
+	w.ControlPlane.Generation = 1
+	w.ControlPlane.Finalizers = []string{controlplanev1.RKE2ControlPlaneFinalizer, controlplanev1.RKE2ControlPlaneLegacyFinalizer}
+	w.ControlPlane.OwnerReferences = builder.OwnedBy(w.Cluster)
+	w.ControlPlane.Spec.Replicas = ptr.To[int32](3)
+	// The control plane was observed before, so it was not moved here.
+	w.ControlPlane.Status.ObservedGeneration = 1
 	w.Management = w.fakeManagement()
 	w.Workload = withPodFields(fake.NewClientBuilder().WithScheme(scheme(t))).WithInterceptorFuncs(interceptor.Funcs{
 		Patch: func(ctx context.Context, c client.WithWatch, obj client.Object, patch client.Patch, opts ...client.PatchOption) error {

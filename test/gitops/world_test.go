@@ -8,7 +8,6 @@ import (
 	"time"
 
 	. "github.com/onsi/gomega"
-	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
@@ -20,6 +19,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/test/apiserver"
 )
 
 const patience = 3 * time.Minute
@@ -35,10 +35,7 @@ type world struct {
 }
 
 func newWorld(t *testing.T) *world {
-	w := &world{T: t, Gomega: NewWithT(t), watches: map[string]watch.Interface{}}
-	namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "test-"}}
-	w.Expect(api.Create(t.Context(), namespace)).To(Succeed())
-	w.namespace = namespace.Name
+	w := &world{T: t, Gomega: NewWithT(t), watches: map[string]watch.Interface{}, namespace: apiserver.Namespace(t, api)}
 	for _, version := range []string{"v1beta1", "v1beta2"} {
 		list := &unstructured.UnstructuredList{}
 		list.SetAPIVersion("controlplane.cluster.x-k8s.io/" + version)

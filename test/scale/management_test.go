@@ -17,6 +17,7 @@ import (
 	"github.com/drover-project/drover/internal/management/secrets"
 	"github.com/drover-project/drover/internal/workload/etcd"
 	"github.com/drover-project/drover/test/apiserver"
+	"github.com/drover-project/drover/test/builder"
 	"github.com/drover-project/drover/test/clustertest"
 	"github.com/drover-project/drover/test/etcdtest"
 	"github.com/drover-project/drover/test/loopback"
@@ -71,26 +72,15 @@ func (m *managementCluster) status(t *testing.T, obj client.Object) {
 // add adds a control plane with all its servers.
 func (m *managementCluster) add(t *testing.T, name string) {
 	t.Helper()
-	cluster := &clusterv1.Cluster{
-		ObjectMeta: metav1.ObjectMeta{Namespace: clustertest.Namespace, Name: name},
-		Spec: clusterv1.ClusterSpec{
-			ControlPlaneEndpoint: clusterv1.APIEndpoint{Host: serverAddress, Port: 6443},
-			ControlPlaneRef:      clusterv1.ContractVersionedObjectReference{APIGroup: controlplanev1.GroupVersion.Group, Kind: "RKE2ControlPlane", Name: name},
-			InfrastructureRef:    clusterv1.ContractVersionedObjectReference{APIGroup: clustertest.InfraGroup, Kind: "LabCluster", Name: name},
-		},
-	}
+	cluster := builder.Cluster(clustertest.Namespace, name, name)
+	cluster.Spec.ControlPlaneEndpoint = clusterv1.APIEndpoint{Host: serverAddress, Port: 6443}
+	cluster.Spec.InfrastructureRef = builder.Ref("LabCluster", name)
 	m.create(t, cluster)
 	cluster.Status.Initialization = clusterv1.ClusterInitializationStatus{InfrastructureProvisioned: ptr.To(true), ControlPlaneInitialized: ptr.To(true)}
 	m.status(t, cluster)
-	cp := &controlplanev1.RKE2ControlPlane{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: clustertest.Namespace, Name: name, Labels: map[string]string{clusterv1.ClusterNameLabel: name},
-			Annotations:     map[string]string{controlplanev1.FirstServerByAnnotation: controlplanev1.FirstServerByDrover, controlplanev1.InitializedAnnotation: "true"},
-			OwnerReferences: []metav1.OwnerReference{*metav1.NewControllerRef(cluster, clusterv1.GroupVersion.WithKind("Cluster"))},
-		},
-		Spec: controlplanev1.RKE2ControlPlaneSpec{Version: clustertest.Version, Replicas: ptr.To(int32(len(m.workload.members.Members)))},
-	}
-	cp.Spec.MachineTemplate.Spec.InfrastructureRef = clusterv1.ContractVersionedObjectReference{APIGroup: clustertest.InfraGroup, Kind: "LabMachineTemplate", Name: "t"}
+	cp := builder.ControlPlane(cluster, "LabMachineTemplate", "t")
+	cp.Annotations = map[string]string{controlplanev1.FirstServerByAnnotation: controlplanev1.FirstServerByDrover, controlplanev1.InitializedAnnotation: "true"}
+	cp.Spec.Replicas = ptr.To(int32(len(m.workload.members.Members)))
 	m.create(t, cp)
 	m.secrets(t, name)
 	for i, member := range m.workload.members.Members {

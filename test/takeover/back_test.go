@@ -15,6 +15,7 @@ import (
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/test/builder"
 	"github.com/drover-project/drover/test/caprke2"
 )
 
@@ -44,7 +45,7 @@ func (in *adopted) grow() grown {
 	config := &bootstrapv1.RKE2Config{}
 	in.get(out.machine.Spec.Bootstrap.ConfigRef.Name, config)
 	owned := config.DeepCopy()
-	owned.OwnerReferences = []metav1.OwnerReference{*metav1.NewControllerRef(out.machine, clusterv1.GroupVersion.WithKind("Machine"))}
+	owned.OwnerReferences = builder.ControlledBy(out.machine)
 	in.Expect(api.Patch(in.ctx, owned, client.MergeFrom(config), caprke2.Manager)).To(Succeed())
 	out.config, out.data = &bootstrapv1.RKE2Config{}, &corev1.Secret{}
 	in.Eventually(func(g Gomega) {

@@ -3,10 +3,10 @@ package takeover_test
 import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/utils/ptr"
-	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/test/builder"
 	"github.com/drover-project/drover/test/caprke2"
 )
 
@@ -119,9 +119,7 @@ func commonSpec() controlplanev1.RKE2ControlPlaneSpec {
 	spec.PrivateRegistriesConfig.Configs = map[string]bootstrapv1.RegistryConfig{
 		"registry.example.org": {AuthSecret: corev1.ObjectReference{Name: "registry"}},
 	}
-	spec.MachineTemplate.Spec.InfrastructureRef = clusterv1.ContractVersionedObjectReference{
-		APIGroup: infraGroup, Kind: "TestMachineTemplate", Name: "small",
-	}
+	spec.MachineTemplate.Spec.InfrastructureRef = builder.Ref("TestMachineTemplate", "small")
 	spec.MachineTemplate.Spec.Deletion = controlplanev1.RKE2ControlPlaneMachineTemplateDeletionSpec{
 		NodeDrainTimeoutSeconds: ptr.To[int32](120), NodeVolumeDetachTimeoutSeconds: ptr.To[int32](300), NodeDeletionTimeoutSeconds: ptr.To[int32](10),
 	}

@@ -21,6 +21,7 @@ import (
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/test/apiserver"
+	"github.com/drover-project/drover/test/builder"
 	"github.com/drover-project/drover/test/caprke2"
 )
 
@@ -51,10 +52,7 @@ type world struct {
 
 func newWorld(t *testing.T) *world {
 	t.Helper()
-	w := &world{T: t, WithT: NewWithT(t), ctx: t.Context()}
-	namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "test-"}}
-	w.Expect(api.Create(w.ctx, namespace)).To(Succeed())
-	w.namespace = namespace.Name
+	w := &world{T: t, WithT: NewWithT(t), ctx: t.Context(), namespace: apiserver.Namespace(t, api)}
 	seen.show(w.namespace, working)
 	return w
 }
@@ -79,16 +77,11 @@ func (w *world) setStatus(obj client.Object, set func()) {
 // cluster creates a Cluster that runs.
 func (w *world) cluster(paused *bool) *clusterv1.Cluster {
 	w.Helper()
-	cluster := &clusterv1.Cluster{
-		ObjectMeta: w.meta("demo", nil),
-		Spec: clusterv1.ClusterSpec{
-			Paused:               paused,
-			ClusterNetwork:       clusterv1.ClusterNetwork{ServiceDomain: "example.internal"},
-			ControlPlaneEndpoint: clusterv1.APIEndpoint{Host: "10.0.0.1", Port: 6443},
-			ControlPlaneRef:      clusterv1.ContractVersionedObjectReference{APIGroup: controlplanev1.GroupVersion.Group, Kind: "RKE2ControlPlane", Name: "demo-cp"},
-			InfrastructureRef:    clusterv1.ContractVersionedObjectReference{APIGroup: infraGroup, Kind: "TestCluster", Name: "demo"},
-		},
-	}
+	cluster := builder.Cluster(w.namespace, "demo", "demo-cp")
+	cluster.Spec.Paused = paused
+	cluster.Spec.ClusterNetwork.ServiceDomain = "example.internal"
+	cluster.Spec.ControlPlaneEndpoint = clusterv1.APIEndpoint{Host: "10.0.0.1", Port: 6443}
+	cluster.Spec.InfrastructureRef = builder.Ref("TestCluster", "demo")
 	w.put(cluster)
 	w.setStatus(cluster, func() {
 		cluster.Status.Initialization.InfrastructureProvisioned = ptr.To(true)

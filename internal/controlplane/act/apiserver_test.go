@@ -23,6 +23,7 @@ import (
 	"github.com/drover-project/drover/internal/workload/connect"
 	"github.com/drover-project/drover/internal/workload/etcd"
 	"github.com/drover-project/drover/test/apiserver"
+	"github.com/drover-project/drover/test/builder"
 	"github.com/drover-project/drover/test/clustertest"
 )
 
@@ -61,18 +62,14 @@ func newReal(t *testing.T) *real {
 	t.Helper()
 	r := &real{Gomega: NewWithT(t), t: t, c: kube(t)}
 	r.Expect(r.c.Create(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: clustertest.Namespace}})).To(Succeed())
-	cluster := &clusterv1.Cluster{ObjectMeta: metav1.ObjectMeta{Namespace: clustertest.Namespace, Name: "c"}}
-	cluster.Spec.ControlPlaneRef = clusterv1.ContractVersionedObjectReference{APIGroup: controlplanev1.GroupVersion.Group, Kind: "RKE2ControlPlane", Name: "cp"}
+	cluster := builder.Cluster(clustertest.Namespace, "c", "cp")
 	r.Expect(r.c.Create(t.Context(), cluster)).To(Succeed())
 	r.Expect(r.c.Create(t.Context(), clustertest.Template("t"))).To(Succeed())
-	r.cp = &controlplanev1.RKE2ControlPlane{ObjectMeta: metav1.ObjectMeta{
-		Namespace: clustertest.Namespace, Name: "cp", Finalizers: []string{controlplanev1.RKE2ControlPlaneFinalizer},
-		OwnerReferences: []metav1.OwnerReference{{APIVersion: clusterv1.GroupVersion.String(), Kind: "Cluster", Name: "c", UID: cluster.UID}},
-	}}
-	r.cp.Spec.Version = clustertest.Version
+	r.cp = builder.UnownedControlPlane(cluster, "LabMachineTemplate", "t")
+	r.cp.Finalizers = []string{controlplanev1.RKE2ControlPlaneFinalizer}
+	r.cp.OwnerReferences = builder.OwnedBy(cluster)
 	r.cp.Spec.Replicas = ptr.To[int32](1)
 	r.cp.Spec.MachineTemplate.ObjectMeta.Labels = map[string]string{"team": "x"}
-	r.cp.Spec.MachineTemplate.Spec.InfrastructureRef = clusterv1.ContractVersionedObjectReference{APIGroup: clustertest.InfraGroup, Kind: "LabMachineTemplate", Name: "t"}
 	r.Expect(r.c.Create(t.Context(), r.cp)).To(Succeed())
 	r.actor = act.New(act.Options{Client: r.c, Live: r.c, Connector: r.connector(), Recorder: events.NewFakeRecorder(100)})
 	return r

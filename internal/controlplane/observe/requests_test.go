@@ -9,11 +9,11 @@ import (
 	"testing"
 
 	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
+	"github.com/drover-project/drover/test/builder"
 	"github.com/drover-project/drover/test/clustertest"
 )
 
@@ -90,9 +90,7 @@ func TestNothingIsReadWhileAllServersAreDeleted(t *testing.T) {
 	if got := seen.taken(); got != "" || observed.Etcd.Members.Known {
 		t.Errorf("requests: %s, members: %v", got, observed.Etcd.Members.Value)
 	}
-	w.Create(w.Management, &clusterv1.Machine{ObjectMeta: metav1.ObjectMeta{
-		Namespace: w.Cluster.Namespace, Name: "worker", Labels: map[string]string{clusterv1.ClusterNameLabel: w.Cluster.Name},
-	}})
+	w.Create(w.Management, &clusterv1.Machine{ObjectMeta: builder.Meta(w.Cluster, "worker")})
 	observed = look(t, w, observer(w, &network{}))
 	if !observed.Etcd.Members.Known {
 		t.Errorf("while a worker remains: %s", observed.Etcd.Members.Reason)
@@ -103,9 +101,7 @@ func TestNothingIsReadWhileAllServersAreDeleted(t *testing.T) {
 // deleted if the API server confirms that no worker remains.
 func TestWorkersAreCountedInTheCacheFirst(t *testing.T) {
 	w, withoutWorker := clustertest.New(t, 0), clustertest.New(t, 0)
-	w.Create(w.Management, &clusterv1.Machine{ObjectMeta: metav1.ObjectMeta{
-		Namespace: w.Cluster.Namespace, Name: "worker", Labels: map[string]string{clusterv1.ClusterNameLabel: w.Cluster.Name},
-	}})
+	w.Create(w.Management, &clusterv1.Machine{ObjectMeta: builder.Meta(w.Cluster, "worker")})
 	if err := w.Management.Delete(t.Context(), w.ControlPlane); err != nil {
 		t.Fatal(err)
 	}

@@ -24,8 +24,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
-	"github.com/drover-project/drover/internal/management/desired"
 	"github.com/drover-project/drover/test/apiserver"
+	"github.com/drover-project/drover/test/builder"
 )
 
 const (
@@ -77,21 +77,16 @@ func newWorld(t *testing.T) *world {
 	w := &world{WithT: NewWithT(t), t: t, result: make(chan error, 1)}
 	namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "shop-"}}
 	w.create(namespace)
-	w.cluster = &clusterv1.Cluster{ObjectMeta: metav1.ObjectMeta{Namespace: namespace.Name, Name: "prod"}}
-	w.cluster.Spec.ControlPlaneRef = clusterv1.ContractVersionedObjectReference{APIGroup: controlplanev1.GroupVersion.Group, Kind: "RKE2ControlPlane", Name: "prod-cp"}
+	w.cluster = builder.Cluster(namespace.Name, "prod", "prod-cp")
 	w.create(w.cluster)
-	host := clusterv1.ContractVersionedObjectReference{APIGroup: "infrastructure.cluster.x-k8s.io", Kind: "Host", Name: "h"}
-	w.cp = &controlplanev1.RKE2ControlPlane{ObjectMeta: w.named("prod-cp"), Spec: controlplanev1.RKE2ControlPlaneSpec{Version: current, Replicas: ptr.To[int32](3)}}
-	w.cp.OwnerReferences = []metav1.OwnerReference{{APIVersion: clusterv1.GroupVersion.String(), Kind: "Cluster", Name: "prod", UID: w.cluster.UID}}
-	w.cp.Spec.MachineTemplate.Spec.InfrastructureRef = host
+	w.cp = builder.UnownedControlPlane(w.cluster, "Host", "h")
+	w.cp.OwnerReferences = builder.OwnedBy(w.cluster)
+	w.cp.Spec.Version = current
+	w.cp.Spec.Replicas = ptr.To[int32](3)
 	w.cp.Spec.ServerConfig.Etcd.BackupConfig.S3 = &controlplanev1.EtcdS3{Endpoint: "s3.example.com"}
 	w.create(w.cp)
-	for _, name := range []string{"cp-b", "cp-a", "worker"} {
-		m := &clusterv1.Machine{ObjectMeta: w.named(name), Spec: clusterv1.MachineSpec{ClusterName: "prod", InfrastructureRef: host, Bootstrap: clusterv1.Bootstrap{DataSecretName: &name}}}
-		m.Labels = map[string]string{clusterv1.ClusterNameLabel: "prod"}
-		if name != "worker" {
-			m.Labels[clusterv1.MachineControlPlaneLabel], m.OwnerReferences = "", []metav1.OwnerReference{desired.Controller(w.cp)}
-		}
+	for _, m := range []*clusterv1.Machine{builder.Server(w.cluster, w.cp, "cp-b"), builder.Server(w.cluster, w.cp, "cp-a"), builder.Worker(w.cluster, "worker")} {
+		m.Spec = clusterv1.MachineSpec{ClusterName: "prod", InfrastructureRef: builder.Ref("Host", "h"), Bootstrap: clusterv1.Bootstrap{DataSecretName: new(m.Name)}}
 		w.create(m)
 	}
 	config := rest.CopyConfig(admin)

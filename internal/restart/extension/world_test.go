@@ -1,19 +1,21 @@
 package extension_test
 
 import (
+	"os"
 	"testing"
 
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
 	eventsv1 "k8s.io/api/events/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	bootstrapv1 "github.com/drover-project/drover/api/bootstrap/v1beta2"
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
+	"github.com/drover-project/drover/test/apiserver"
+	"github.com/drover-project/drover/test/builder"
 )
 
 const (
@@ -44,38 +46,30 @@ type world struct {
 	manager string
 }
 
-func ref(group, kind, name string) clusterv1.ContractVersionedObjectReference {
-	return clusterv1.ContractVersionedObjectReference{APIGroup: group, Kind: kind, Name: name}
-}
-
 func machineSpec(configKind, config, version string) clusterv1.MachineSpec {
-	return clusterv1.MachineSpec{
-		ClusterName: "demo", Version: version, InfrastructureRef: ref("infrastructure.cluster.x-k8s.io", "TestMachine", "small"),
-		Bootstrap: clusterv1.Bootstrap{ConfigRef: ref(bootstrapv1.GroupVersion.Group, configKind, config)},
-	}
+	spec := builder.MachineSpec("demo", configKind, config, version)
+	spec.InfrastructureRef.Name = "small"
+	return spec
 }
 
 func ownedBySet(name string) []metav1.OwnerReference {
-	return []metav1.OwnerReference{*metav1.NewControllerRef(&metav1.ObjectMeta{Name: name, UID: "set"}, clusterv1.GroupVersion.WithKind("MachineSet"))}
+	return builder.ControlledBy(&clusterv1.MachineSet{ObjectMeta: metav1.ObjectMeta{Name: name, UID: "set"}})
 }
 
 // newWorld returns a world whose control plane has the mode.
 func newWorld(t *testing.T, mode controlplanev1.InPlaceMode) *world {
-	w := &world{T: t, WithT: NewWithT(t), manager: leader}
-	namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "test-"}}
-	w.create(namespace)
-	w.namespace = namespace.Name
-	w.create(&clusterv1.Cluster{ObjectMeta: w.meta("demo"), Spec: clusterv1.ClusterSpec{
-		ControlPlaneRef:      ref(controlplanev1.GroupVersion.Group, "RKE2ControlPlane", "demo"),
-		ControlPlaneEndpoint: clusterv1.APIEndpoint{Host: "192.0.2.1", Port: 6443},
-	}})
-	cp := &controlplanev1.RKE2ControlPlane{ObjectMeta: w.meta("demo")}
-	cp.Spec.Version, cp.Spec.Rollout.InPlace.Mode = minorRelease, mode
-	cp.Spec.MachineTemplate.Spec.InfrastructureRef = ref("infrastructure.cluster.x-k8s.io", "TestMachineTemplate", "small")
+	w := &world{T: t, WithT: NewWithT(t), manager: leader, namespace: apiserver.Namespace(t, api)}
+	cluster := builder.Cluster(w.namespace, "demo", "demo")
+	cluster.ObjectMeta = w.meta("demo")
+	cluster.Spec.ControlPlaneEndpoint = clusterv1.APIEndpoint{Host: "192.0.2.1", Port: 6443}
+	w.create(cluster)
+	cp := builder.ControlPlane(cluster, "TestMachineTemplate", "small")
+	cp.OwnerReferences = nil
+	cp.Spec.Version = minorRelease
+	cp.Spec.Rollout.InPlace.Mode = mode
 	w.create(cp)
-	cpMachine := &clusterv1.Machine{ObjectMeta: w.meta("server"), Spec: machineSpec("RKE2Config", "server", minorRelease)}
-	cpMachine.Labels[clusterv1.MachineControlPlaneLabel] = ""
-	cpMachine.OwnerReferences = []metav1.OwnerReference{*metav1.NewControllerRef(cp, controlplanev1.GroupVersion.WithKind("RKE2ControlPlane"))}
+	cpMachine := builder.Server(cluster, cp, "server")
+	cpMachine.Spec = machineSpec("RKE2Config", "server", minorRelease)
 	w.create(cpMachine)
 	w.create(&clusterv1.MachineDeployment{ObjectMeta: w.meta("md"), Spec: clusterv1.MachineDeploymentSpec{
 		ClusterName: "demo", Selector: metav1.LabelSelector{MatchLabels: map[string]string{"a": "b"}},
@@ -83,11 +77,8 @@ func newWorld(t *testing.T, mode controlplanev1.InPlaceMode) *world {
 	}})
 	w.addWorker("worker")
 
-	kubeconfig, err := clientcmd.Write(clientcmdapi.Config{
-		Clusters:  map[string]*clientcmdapi.Cluster{"c": {Server: server.Config.Host, CertificateAuthorityData: server.Config.CAData}},
-		AuthInfos: map[string]*clientcmdapi.AuthInfo{"c": {ClientCertificateData: server.Config.CertData, ClientKeyData: server.Config.KeyData}},
-		Contexts:  map[string]*clientcmdapi.Context{"c": {Cluster: "c", AuthInfo: "c"}}, CurrentContext: "c",
-	})
+	admin := &clientcmdapi.AuthInfo{ClientCertificateData: server.Config.CertData, ClientKeyData: server.Config.KeyData}
+	kubeconfig, err := os.ReadFile(apiserver.Kubeconfig(t, server.Config, admin))
 	w.must(err)
 	w.create(&corev1.Secret{ObjectMeta: w.meta("demo-kubeconfig"), Data: map[string][]byte{"value": kubeconfig}})
 	w.create(&corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: w.namespace}})

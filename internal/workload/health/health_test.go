@@ -13,11 +13,11 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
-	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
 	controlplanev1 "github.com/drover-project/drover/api/controlplane/v1beta2"
 	"github.com/drover-project/drover/internal/workload/health"
-	"github.com/drover-project/drover/test/need"
+	"github.com/drover-project/drover/test/apiserver"
+	"github.com/drover-project/drover/test/builder"
 )
 
 type check = controlplanev1.HealthCheck
@@ -31,11 +31,8 @@ type cluster struct {
 
 func start(t *testing.T) cluster {
 	t.Helper()
-	g, environment := NewWithT(t), &envtest.Environment{BinaryAssetsDirectory: need.Envtest(t)}
-	config, err := environment.Start()
-	g.Expect(err).NotTo(HaveOccurred())
-	t.Cleanup(func() { g.Expect(environment.Stop()).To(Succeed()) })
-	c, err := client.NewWithWatch(config, client.Options{})
+	g := NewWithT(t)
+	c, err := client.NewWithWatch(apiserver.Start(t, apiserver.Options{}).Config, client.Options{})
 	g.Expect(err).NotTo(HaveOccurred())
 	return cluster{c, g, t.Context()}
 }
@@ -101,7 +98,7 @@ func TestChecks(t *testing.T) {
 		ObjectMeta: named("db"), Spec: appsv1.StatefulSetSpec{Selector: selector, Template: template},
 		Status: appsv1.StatefulSetStatus{ObservedGeneration: 1, Replicas: 1, UpdatedReplicas: 1, ReadyReplicas: 1},
 	})
-	c.add(&corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "n"}, Status: corev1.NodeStatus{Conditions: []corev1.NodeCondition{{Type: "Ready", Status: "True"}}}})
+	c.add(builder.Node("n"))
 	for i := range 51 {
 		c.Expect(c.Create(c.ctx, &corev1.ConfigMap{ObjectMeta: named(fmt.Sprint("many-", i))})).To(Succeed())
 	}
