@@ -45,9 +45,10 @@ func machineIsUrgent() predicate.Predicate {
 	return onUpdate(func(before, after *clusterv1.Machine) bool {
 		phase := conditions.GetReason(after, clusterv1.MachineDeletingCondition)
 		waits := phase == clusterv1.MachineDeletingWaitingForPreDrainHookReason || phase == clusterv1.MachineDeletingWaitingForPreTerminateHookReason
-		return waits && phase != conditions.GetReason(before, clusterv1.MachineDeletingCondition) ||
-			desired.Marked(before) != desired.Marked(after) ||
-			after.DeletionTimestamp.IsZero() && !maps.Equal(before.Annotations, after.Annotations) ||
-			!equality.Semantic.DeepEqual(before.OwnerReferences, after.OwnerReferences)
+		beginsToWait := waits && phase != conditions.GetReason(before, clusterv1.MachineDeletingCondition)
+		markChanged := desired.Marked(before) != desired.Marked(after)
+		mayLackHooks := after.DeletionTimestamp.IsZero() && !maps.Equal(before.Annotations, after.Annotations)
+		mayLackProtection := mayLackHooks || !equality.Semantic.DeepEqual(before.OwnerReferences, after.OwnerReferences)
+		return beginsToWait || markChanged || mayLackProtection
 	})
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/drover-project/drover/internal/management/secrets"
 )
 
-// Authorities and tokens are never created again once a server may exist: with a new authority or token, no later
+// CAs and tokens are never created again once a server may exist: with a new CA or token, no later
 // server could join.
 func TestSecretsOfServersAreNotMadeAnew(t *testing.T) {
 	for _, name := range []string{"demo-ca", "demo-cca", "demo-etcd", "demo-peer-etcd", secrets.Names("demo").Token, secrets.Names("demo").AgentToken} {

@@ -49,7 +49,8 @@ type refusing struct {
 }
 
 func (r *refusing) Do(context.Context, *scope.Scope, model.Observation, model.Action) error {
-	if r.attempts++; r.attempts%r.of != 0 {
+	r.attempts++
+	if r.attempts%r.of != 0 {
 		return act.Refused{Reason: "test"}
 	}
 	return nil

@@ -15,7 +15,8 @@ var mayFailGauge = describe("drover_etcd_members_may_fail",
 // the value counts unreachable voters as failed: alerts on the gauge have no other way to
 // notice a quorum that is probably lost.
 func mayFail(s model.Observation) *float64 {
-	if q := quorum.StateOf(s); !s.Etcd.Members.Known {
+	q := quorum.StateOf(s)
+	if !s.Etcd.Members.Known {
 		if !q.Lost {
 			return nil
 		}

@@ -90,8 +90,13 @@ func (g *gauges) forget(key client.ObjectKey) {
 
 func (s *state) decide(observed model.Observation, d model.Decision, v verdict.Result) {
 	s.verdict = v.Verdict
-	s.decided, s.settled, s.waits, s.health = true, d.Settled(), nil, nil
-	s.paused, s.hasSlot, s.needsOperator = false, observed.ControlPlane.Slot == model.SlotTaken, v.Rules
+	s.decided = true
+	s.settled = d.Settled()
+	s.waits = nil
+	s.health = nil
+	s.paused = false
+	s.hasSlot = observed.ControlPlane.Slot == model.SlotTaken
+	s.needsOperator = v.Rules
 	s.servers = serversOf(observed)
 	for _, w := range d.Waits {
 		if !slices.Contains(s.waits, w.Rule) {
@@ -100,14 +105,20 @@ func (s *state) decide(observed model.Observation, d model.Decision, v verdict.R
 	}
 	if observed.ControlPlane.HasMembers() {
 		health := report.HealthOf(observed)
-		s.health, s.quorum, s.mayFail = &health, report.QuorumOf(observed), mayFail(observed)
+		s.health = &health
+		s.quorum = report.QuorumOf(observed)
+		s.mayFail = mayFail(observed)
 		s.database = fullestDatabase(observed)
 		s.needsQuorum = observed.ControlPlane.Initialized && !observed.ControlPlane.Deleting && !observed.Cluster.Deleting
 	}
 }
 
 // pause removes the series that ask for an operator, because a paused control plane is not observed.
-func (s *state) pause() { s.paused, s.health, s.needsOperator = true, nil, nil }
+func (s *state) pause() {
+	s.paused = true
+	s.health = nil
+	s.needsOperator = nil
+}
 
 // Describe implements prometheus.Collector.
 func (*gauges) Describe(to chan<- *prometheus.Desc) {

@@ -34,7 +34,7 @@ func exposed(from prometheus.Gatherer, namespace string) []string {
 	response := httptest.NewRecorder()
 	promhttp.HandlerFor(from, promhttp.HandlerOpts{}).ServeHTTP(response, httptest.NewRequest(http.MethodGet, "/metrics", nil))
 	return slices.DeleteFunc(strings.Split(strings.TrimSpace(response.Body.String()), "\n"), func(line string) bool {
-		return !strings.HasPrefix(line, "drover_") || strings.Contains(line, "namespace=") && !strings.Contains(line, `namespace="`+namespace+`"`)
+		return !strings.HasPrefix(line, "drover_") || (strings.Contains(line, "namespace=") && !strings.Contains(line, `namespace="`+namespace+`"`))
 	})
 }
 

@@ -53,7 +53,7 @@ func (s servers) collect(set func(d *prometheus.Desc, value float64, labels ...s
 }
 
 // showObjects updates the gauges that need no observation. A paused control plane is not
-// observed, but keeps its place, and its certificates expire.
+// observed, but keeps its rollout slot, and its certificates expire.
 func (i *instruments) showObjects(s *scope.Scope, paused bool) {
 	var first time.Time
 	for _, m := range s.Machines {
@@ -66,7 +66,8 @@ func (i *instruments) showObjects(s *scope.Scope, paused bool) {
 		overridden = o.Drains[len(o.Drains)-1].Time.Unix()
 	}
 	i.gauges.update(client.ObjectKeyFromObject(s.ControlPlane), func(shown *state) {
-		shown.certificatesExpire, shown.overridden = first, overridden
+		shown.certificatesExpire = first
+		shown.overridden = overridden
 		if paused {
 			shown.pause()
 			_, shown.hasSlot = s.ControlPlane.Annotations[controlplanev1.RolloutPlaceAnnotation]

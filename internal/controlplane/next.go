@@ -45,8 +45,8 @@ type situation struct {
 	outage bool
 	// urgent is true if a user or another controller waits for Drover.
 	urgent bool
-	// queuedUntil is the turn of this control plane, zero for none. queueEnd is the first turn
-	// that no control plane has.
+	// queuedUntil is when the outage queue lets this control plane be observed, zero if it is not queued.
+	// queueEnd is the time that the next queued control plane gets.
 	queuedUntil, queueEnd time.Time
 
 	// run is nil until this reconcile has observed. The fields above apply before the
@@ -91,7 +91,8 @@ func next(s situation) schedule {
 		}
 		if queuedUntil.After(s.now) {
 			// The ClusterCache does not report that a probe succeeds again.
-			out.queuedUntil, out.after = queuedUntil, min(queuedUntil.Sub(s.now), unreachableInterval)
+			out.after = min(queuedUntil.Sub(s.now), unreachableInterval)
+			out.queuedUntil = queuedUntil
 		}
 	}
 	return out
@@ -150,10 +151,11 @@ func shortened(d time.Duration, random float64) time.Duration {
 // atRest reports whether the control plane is healthy and has nothing to do. The
 // conditions alone are no proof, because they keep their values at the start of an outage.
 func atRest(run run, conditions []metav1.Condition) bool {
-	return isIdle(run.decision) && healthy(conditions) && !isUnreachable(run.observation) && observe.Recheck(run.observation) == 0
+	isSeenHealthy := healthy(conditions) && !isUnreachable(run.observation)
+	return isIdle(run.decision) && isSeenHealthy && observe.Recheck(run.observation) == 0
 }
 
-// isIdle reports whether a control plane is in its desired state, or only waits for a window or a place. Hundreds of
+// isIdle reports whether a control plane is in its desired state, or only waits for a window or a rollout slot. Hundreds of
 // clusters may wait for days. The wait has the time of the opening, and the queue reports an offer.
 func isIdle(d model.Decision) bool {
 	return d.Action == nil && !slices.ContainsFunc(d.Waits, func(w model.Wait) bool {

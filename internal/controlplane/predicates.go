@@ -113,9 +113,10 @@ func clusterChanged() predicate.Predicate {
 // record reports all other progress.
 func requestChanged() predicate.Predicate {
 	return onUpdate(func(before, after client.Object) bool {
-		return before.GetGeneration() != after.GetGeneration() || before.GetUID() != after.GetUID() || annotations.HasPaused(before) != annotations.HasPaused(after) ||
-			before.GetDeletionTimestamp().IsZero() != after.GetDeletionTimestamp().IsZero() ||
-			record.RequestOf(before).Failure != record.RequestOf(after).Failure
+		specChanged := before.GetGeneration() != after.GetGeneration() || before.GetUID() != after.GetUID()
+		stoppedOrResumed := annotations.HasPaused(before) != annotations.HasPaused(after) ||
+			before.GetDeletionTimestamp().IsZero() != after.GetDeletionTimestamp().IsZero()
+		return specChanged || stoppedOrResumed || record.RequestOf(before).Failure != record.RequestOf(after).Failure
 	})
 }
 

@@ -51,16 +51,18 @@ func (r *Reconciler) publish(ctx context.Context, s *scope.Scope, rep report.Rep
 	updated := s.ControlPlane
 	later := r.DetailInterval - now.Sub(last.published)
 	nextStep := r.DetailInterval/stepsPerDetail - now.Sub(last.published)
+	showsDeletion := !last.deletion.IsZero() && updated.Status.ObservedGeneration == rep.Status.ObservedGeneration
 	switch {
 	case equality.Semantic.DeepEqual(updated.Status, rep.Status):
 		later = 0
 	case later > 0 && equality.Semantic.DeepEqual(withoutDetails(updated.Status), withoutDetails(rep.Status)):
-	case later > 0 && goneSoon && !last.deletion.IsZero() && updated.Status.ObservedGeneration == rep.Status.ObservedGeneration:
+	case later > 0 && goneSoon && showsDeletion:
 	case nextStep > 0 && s.Operation == nil && isOnlyNextStep(updated.Status, rep.Status):
 		later = nextStep
 	default:
 		updated = updated.DeepCopy()
-		later, updated.Status = 0, rep.Status
+		updated.Status = rep.Status
+		later = 0
 		// The cache contained the last status. Only the listing of snapshots also writes a
 		// condition, and writes it again if this patch has replaced it.
 		if err := ignoreNotFound(r.Client.Status().Patch(ctx, updated, client.MergeFrom(s.ControlPlane))); err != nil {
@@ -86,7 +88,9 @@ func isOnlyNextStep(before, after controlplanev1.RKE2ControlPlaneStatus) bool {
 	}
 	withoutStep := func(s controlplanev1.RKE2ControlPlaneStatus) controlplanev1.RKE2ControlPlaneStatus {
 		s = withoutDetails(s)
-		s.Waits, s.Etcd, s.Verdict = nil, nil, &controlplanev1.Verdict{FailedNewServers: s.Verdict.FailedNewServers}
+		s.Waits = nil
+		s.Etcd = nil
+		s.Verdict = &controlplanev1.Verdict{FailedNewServers: s.Verdict.FailedNewServers}
 		return s
 	}
 	return goesOn(before) && goesOn(after) && equality.Semantic.DeepEqual(withoutStep(before), withoutStep(after))
@@ -104,7 +108,8 @@ func (r *Reconciler) lastContact(ctx context.Context, run run) time.Time {
 	r.memory.update(client.ObjectKeyFromObject(run.scope.ControlPlane), func(m *reported) {
 		switch {
 		case run.observation.WorkloadObserved():
-			m.contact, contact = nil, run.observation.Now
+			m.contact = nil
+			contact = run.observation.Now
 		case m.contact != nil:
 			contact = *m.contact
 		default:

@@ -195,7 +195,8 @@ func (r *Reconciler) reconcile(ctx context.Context, s *scope.Scope) (ctrl.Result
 	}
 	r.memory.update(client.ObjectKeyFromObject(run.scope.ControlPlane), func(m *reported) {
 		m.observed = run.observation.Now
-		if m.members = nil; atRest(run, rep.Status.Conditions) {
+		m.members = nil
+		if atRest(run, rep.Status.Conditions) {
 			m.members = run.observation.Etcd.Members.Value
 		}
 	})

@@ -25,7 +25,7 @@ import (
 type run struct {
 	// scope is the scope of the last observation.
 	scope *scope.Scope
-	// observed is true if snapshot and decision are set.
+	// observed is true if observation and decision are set.
 	observed    bool
 	observation model.Observation
 	decision    model.Decision
@@ -86,7 +86,8 @@ func (r *Reconciler) run(ctx context.Context, s *scope.Scope) run {
 			out.err = fmt.Errorf("observe: %w", err)
 			return out
 		}
-		if out.err = r.recordOverrides(ctx, s, observed); out.err != nil {
+		out.err = r.recordOverrides(ctx, s, observed)
+		if out.err != nil {
 			return out
 		}
 		out.scope, out.observation, out.observed = s, observed, true

@@ -17,10 +17,10 @@ import (
 	"github.com/drover-project/drover/internal/plan"
 )
 
-// limited is the watch filter of the control planes that share one place. The other tests have no limit.
+// limited is the watch filter of the control planes that share one rollout slot. The other tests have no limit.
 const limited = "limited"
 
-// oneAtATime returns a queue with one place, waves and a fast clock, and the standing of all control planes.
+// oneAtATime returns a queue with one rollout slot, waves and a fast clock, and the slot state of all control planes.
 func oneAtATime(cache client.Reader) (*rolloutlimit.Queue, func(*controlplanev1.RKE2ControlPlane) model.Slot) {
 	began := time.Now()
 	queue := &rolloutlimit.Queue{Limit: 1, Soak: time.Minute, Cache: cache, WatchFilter: limited, Now: func() time.Time { return began.Add(5 * time.Since(began)) }}

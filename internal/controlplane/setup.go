@@ -55,8 +55,8 @@ const (
 // tried to connect to an existing cluster yet. The ClusterCache reports a connection,
 // but not a failure. An observation without a connection takes seconds.
 func (r *Reconciler) awaitsConnection(ctx context.Context, s *scope.Scope) bool {
-	return r.watches.started != nil && time.Since(r.watches.started()) < connectionGrace && s.InitializedOnRecord() &&
-		r.Clusters.GetHealthCheckingState(ctx, s.ClusterKey()).LastProbeTime.IsZero()
+	hasJustStarted := r.watches.started != nil && time.Since(r.watches.started()) < connectionGrace
+	return hasJustStarted && s.InitializedOnRecord() && r.Clusters.GetHealthCheckingState(ctx, s.ClusterKey()).LastProbeTime.IsZero()
 }
 
 // WorkloadChanged triggers a reconcile and the upkeep of a Cluster's control plane.
@@ -96,7 +96,8 @@ type Source interface {
 // SetupWithManager registers the main controller, the upkeep controller and
 // their watches. connections may be nil in tests.
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, connections Source, options controller.Options) error {
-	r.watches.woken, r.watches.upkeepWoken = make(chan event.GenericEvent), make(chan event.GenericEvent)
+	r.watches.woken = make(chan event.GenericEvent)
+	r.watches.upkeepWoken = make(chan event.GenericEvent)
 	b := r.watching(mgr, controllerName, machineIsUrgent(), options).
 		Watches(&clusterv1.Machine{}, handler.Funcs{UpdateFunc: r.enqueueOwner}, builder.WithPredicates(machineChanged())).
 		Watches(&clusterv1.Machine{}, handler.EnqueueRequestsFromMapFunc(r.ofLabel), builder.WithPredicates(workerBecameUnreachable())).

@@ -63,8 +63,8 @@ func secretsInputOf(s *scope.Scope) secretsInput {
 // plane. Until then, a missing Secret is no fault. The end of the upkeep triggers the next
 // reconcile.
 func awaitsUpkeep(s *scope.Scope, last reported) bool {
-	return last.prepared != secretsInputOf(s) && len(s.Machines)+len(s.Foreign) == 0 &&
-		!s.InitializedOnRecord() && s.ControlPlane.DeletionTimestamp.IsZero() && s.Cluster.DeletionTimestamp.IsZero()
+	isNew := len(s.Machines)+len(s.Foreign) == 0 && !s.InitializedOnRecord()
+	return last.prepared != secretsInputOf(s) && isNew && !isDeleted(s)
 }
 
 // rememberOutage stores whether an observation has found an outage.
@@ -80,7 +80,8 @@ func (r *Reconciler) probeFailed(ctx context.Context, s *scope.Scope) bool {
 // isUrgent reports whether a user or another controller waits for Drover.
 func isUrgent(s *scope.Scope) bool {
 	cp := s.ControlPlane
-	return !s.InitializedOnRecord() || cp.Generation != cp.Status.ObservedGeneration || s.Operation != nil ||
-		!cp.DeletionTimestamp.IsZero() || !s.Cluster.DeletionTimestamp.IsZero() ||
-		s.HasDeletingMachine() || len(s.Machines.Filter(desired.Marked)) > 0
+	hasNewSpec := !s.InitializedOnRecord() || cp.Generation != cp.Status.ObservedGeneration
+	hasRequest := hasNewSpec || s.Operation != nil || isDeleted(s)
+	serverLeaves := s.HasDeletingMachine() || len(s.Machines.Filter(desired.Marked)) > 0
+	return hasRequest || serverLeaves
 }

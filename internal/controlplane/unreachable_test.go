@@ -38,9 +38,9 @@ func TestUnreachableClustersAreQueued(t *testing.T) {
 		g.Expect(waitInOutageQueue(t, r, runningControlPlane(strconv.Itoa(i)), now)).To(Equal(time.Duration(i) * time.Second / 2))
 	}
 	s := runningControlPlane("20")
-	g.Expect(waitInOutageQueue(t, r, s, now.Add(time.Second))).To(Equal(9*time.Second), "an event does not change the turn")
+	g.Expect(waitInOutageQueue(t, r, s, now.Add(time.Second))).To(Equal(9*time.Second), "an event does not change the time in the queue")
 	g.Expect(waitInOutageQueue(t, r, s, now.Add(10*time.Second))).To(BeZero())
-	g.Expect(waitInOutageQueue(t, r, s, now.Add(10*time.Second))).To(Equal(140*time.Second), "the next turn comes after all others")
+	g.Expect(waitInOutageQueue(t, r, s, now.Add(10*time.Second))).To(Equal(140*time.Second), "the next observation comes after all others")
 	g.Expect(r.reconcile(t.Context(), s)).To(HaveField("RequeueAfter", unreachableInterval), "nothing is observed")
 	r.Clusters = failedProbes(0)
 	g.Expect(waitInOutageQueue(t, r, s, now)).To(BeZero(), "the cluster responds again, and no outage was observed")
@@ -81,7 +81,7 @@ func TestUrgentWorkIsNotQueued(t *testing.T) {
 	}
 }
 
-// waitInOutageQueue triggers a reconcile and returns the time until the turn of the control plane.
+// waitInOutageQueue triggers a reconcile and returns the time until the control plane is observed.
 func waitInOutageQueue(t *testing.T, r *Reconciler, s *scope.Scope, now time.Time) time.Duration {
 	t.Helper()
 	after := r.untilObservation(t.Context(), s, now)

@@ -57,7 +57,8 @@ func (r *Reconciler) ReconcileUpkeep(ctx context.Context, req ctrl.Request) (ctr
 	}
 	problems, now := r.Keeper.Run(ctx, s), time.Now()
 	before, after := r.memory.update(req.NamespacedName, func(m *reported) {
-		m.upkeep, m.prepared = m.upkeep.next(problems, now, cp.Name), secretsInputOf(s)
+		m.upkeep = m.upkeep.next(problems, now, cp.Name)
+		m.prepared = secretsInputOf(s)
 	})
 	if awaitsUpkeep(s, before) {
 		wake(ctx, r.watches.woken, req.NamespacedName)

@@ -56,7 +56,7 @@ func (c confirmingClient) Get(ctx context.Context, key client.ObjectKey, obj cli
 	confirm := apierrors.IsNotFound(err) && !slices.Contains(opts, scope.Unconfirmed)
 	switch o := obj.(type) {
 	case *corev1.Secret:
-		confirm = confirm || err == nil && lacksBootstrapData(o)
+		confirm = confirm || (err == nil && lacksBootstrapData(o))
 	case *metav1.PartialObjectMetadata, *unstructured.Unstructured:
 	default:
 		confirm = false

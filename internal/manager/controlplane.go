@@ -96,7 +96,9 @@ func addControlPlane(ctx context.Context, mgr ctrl.Manager, o Options) error {
 		EventDelay:     time.Second,
 		SyncPeriod:     o.ControlPlaneSyncPeriod,
 	}
-	watched.Connections, watched.Changed, keeper.NodesChanged = clusters, r.WorkloadChanged, r.WorkloadChanged
+	watched.Connections = clusters
+	watched.Changed = r.WorkloadChanged
+	keeper.NodesChanged = r.WorkloadChanged
 	return errors.Join(r.SetupWithManager(mgr, clusters, controller.Options{MaxConcurrentReconciles: o.Concurrency}), addPreflight(mgr, o, recorder))
 }
 
@@ -122,7 +124,7 @@ func (o Options) queue(cache client.Reader, observing *observe.Options) *rollout
 	return q
 }
 
-// cas returns the certificate authorities of an API server in PEM format.
+// cas returns the CAs of an API server in PEM format.
 func cas(config *rest.Config) ([]byte, error) {
 	only := &rest.Config{TLSClientConfig: rest.TLSClientConfig{CAData: config.CAData, CAFile: config.CAFile}}
 	if err := rest.LoadTLSFiles(only); err != nil {
@@ -131,8 +133,8 @@ func cas(config *rest.Config) ([]byte, error) {
 	return only.CAData, nil
 }
 
-// installed returns the kinds of operations whose CustomResourceDefinitions exist: a Deployment of the former provider,
-// or of a former release, may run this image. Each kind needs snapshots and the kinds before it.
+// installed returns the kinds of operations whose CustomResourceDefinitions exist: a Deployment of the previous provider,
+// or of an earlier release, may run this image. Each kind needs snapshots and the kinds before it.
 func installed(mapper meta.RESTMapper, log logr.Logger) ([]record.Kind, error) {
 	var out []record.Kind
 	for _, k := range record.Kinds() {

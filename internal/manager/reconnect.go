@@ -28,7 +28,8 @@ func closeIfHung(ctx context.Context, limit time.Duration, send func(context.Con
 	var used atomic.Pointer[httptrace.GotConnInfo]
 	began := time.Now()
 	failed := send(httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{GotConn: func(c httptrace.GotConnInfo) { used.Store(&c) }}))
-	if c := used.Load(); c != nil && failed && time.Since(began) >= limit && c.Conn.Close() == nil {
+	timedOut := failed && time.Since(began) >= limit
+	if c := used.Load(); c != nil && timedOut && c.Conn.Close() == nil {
 		ctrl.LoggerFrom(ctx).Info("Reconnecting, because the API server does not respond", "address", c.Conn.RemoteAddr().String())
 	}
 }

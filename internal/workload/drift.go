@@ -25,7 +25,8 @@ func TwinOf(m *clusterv1.Machine, nodes map[string]*corev1.Node) model.Drift {
 	for _, name := range slices.Sorted(maps.Keys(nodes)) {
 		node := nodes[name]
 		owner := node.Annotations[clusterv1.MachineAnnotation]
-		isFree := node != own && (owner == "" || owner == m.Name) && node.DeletionTimestamp.IsZero()
+		belongsToAnother := owner != "" && owner != m.Name
+		isFree := node != own && !belongsToAnother && node.DeletionTimestamp.IsZero()
 		switch {
 		case !isFree || !onSameHost(own, node):
 		case reports(node) && !reports(own):

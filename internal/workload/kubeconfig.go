@@ -41,7 +41,8 @@ func (k Kubeconfigs) GetRESTConfig(ctx context.Context, cluster client.ObjectKey
 	if err != nil {
 		return nil, fmt.Errorf("kubeconfig in Secret %s: %w", key, err)
 	}
-	config.Timeout, config.UserAgent = TimeoutsOf(ctx).Call, k.UserAgent
+	config.Timeout = TimeoutsOf(ctx).Call
+	config.UserAgent = k.UserAgent
 	if k.Adjust != nil {
 		k.Adjust(config)
 	}
@@ -61,7 +62,9 @@ func configOf(text []byte) (*rest.Config, error) {
 		return nil, errors.New("the kubeconfig is invalid")
 	}
 	for _, user := range raw.AuthInfos {
-		if user.Exec != nil || user.AuthProvider != nil || user.ClientCertificate != "" || user.ClientKey != "" || user.TokenFile != "" {
+		runsCode := user.Exec != nil || user.AuthProvider != nil
+		readsFiles := user.ClientCertificate != "" || user.ClientKey != "" || user.TokenFile != ""
+		if runsCode || readsFiles {
 			return nil, errors.New("the kubeconfig runs a command or reads local files, which is not allowed")
 		}
 	}

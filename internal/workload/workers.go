@@ -46,7 +46,8 @@ func (c *Cluster) EachWorker(ctx context.Context, visit func(*corev1.Node)) erro
 				visit(&list.Items[i])
 			}
 		}
-		if next = list.Continue; next == "" {
+		next = list.Continue
+		if next == "" {
 			return nil
 		}
 	}

@@ -33,7 +33,7 @@ type Options struct {
 	Changer *restart.Changer
 	// Workers restarts workers for rotations. The observer needs the same one. Nil means a new one.
 	Workers *rotation.Workers
-	// Slots offers the places for rollouts. Nil means that there is no limit.
+	// Slots offers the rollout slots. Nil means that there is no limit.
 	Slots *rolloutlimit.Queue
 	// Recorder receives an event on the control plane for each action, refusal and
 	// failure.
@@ -82,9 +82,9 @@ func IsRefused(err error) bool {
 }
 
 // Do carries out one action on the control plane of the scope. The action must
-// have been decided on this scope and snapshot. The objects in the scope may come
+// have been decided on this scope and observation. The objects in the scope may come
 // from a cache. The result is nil if the action is done, a Refused if an object has
-// changed since it was read or the snapshot is too old, and any other error if a read
+// changed since it was read or the observation is too old, and any other error if a read
 // or write failed, so that the result of the action is unknown.
 func (a *Actor) Do(ctx context.Context, s *scope.Scope, observed model.Observation, action model.Action) error {
 	changed, err := s.Changed(ctx, a.Live)

@@ -37,7 +37,7 @@ func slowed(c client.WithWatch, get, list time.Duration) client.WithWatch {
 	})
 }
 
-// observedNow returns a snapshot whose Node was read some time before etcd.
+// observedNow returns an observation whose Node was read some time before etcd.
 func observedNow(nodeAge time.Duration) model.Observation {
 	now := time.Now()
 	return model.Observation{

@@ -43,7 +43,8 @@ func (a *Actor) Follow(ctx context.Context, s *scope.Scope) error {
 func (a *Actor) change(ctx context.Context, s *scope.Scope, action model.Action) error {
 	var subject *restart.Subject
 	states := func(onlyRenews bool) (from, to desired.State) {
-		if from, to = restart.States(s, subject.Machine, a.Now()); onlyRenews {
+		from, to = restart.States(s, subject.Machine, a.Now())
+		if onlyRenews {
 			to = from
 			to.Restart.Certificates = true
 		}
@@ -80,7 +81,8 @@ func (a *Actor) change(ctx context.Context, s *scope.Scope, action model.Action)
 	default:
 		return fmt.Errorf("unknown action type %T", action)
 	}
-	if s.Newer = append(s.Newer, subject.Machine); subject.Config != nil {
+	s.Newer = append(s.Newer, subject.Machine)
+	if subject.Config != nil {
 		s.Newer = append(s.Newer, subject.Config)
 	}
 	if apierrors.IsConflict(err) || errors.Is(err, workload.ErrNotConnected) {

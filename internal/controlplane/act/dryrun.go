@@ -60,8 +60,10 @@ func (d DryRun) Restore(ctx context.Context, s *scope.Scope) error {
 	for _, step := range steps {
 		// A write also changes the scope and the record in memory.
 		copied, copiedOp, rec := *s, *op, *op.Record
-		copied.Newer, copied.Operation, copiedOp.Record = slices.Clip(s.Newer), &copiedOp, &rec
-		// An object that exists has passed admission. The record of a drill is never read.
+		copied.Newer = slices.Clip(s.Newer)
+		copied.Operation = &copiedOp
+		copiedOp.Record = &rec
+		// An object that exists has passed admission. The record of a dry run is never read.
 		if err := step(&copied); client.IgnoreAlreadyExists(err) != nil {
 			return err
 		}

@@ -33,9 +33,12 @@ func (a *Actor) report(s *scope.Scope, action model.Action, err error) {
 	}
 	switch {
 	case IsRefused(err):
-		reason, note = RefusedEvent, note+": "+err.Error()
+		reason = RefusedEvent
+		note += ": " + err.Error()
 	case err != nil:
-		kind, reason, note = corev1.EventTypeWarning, failure(action, s.ControlPlane), note+": "+err.Error()
+		kind = corev1.EventTypeWarning
+		reason = failure(action, s.ControlPlane)
+		note += ": " + err.Error()
 	}
 	a.Recorder.Eventf(s.ControlPlane, nil, kind, reason, series, "%s", note)
 	if _, requested := action.(model.RequestMemberRemoval); requested && err == nil {

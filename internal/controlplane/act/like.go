@@ -25,9 +25,12 @@ func (a *Actor) specOf(ctx context.Context, s *scope.Scope, example model.Machin
 	if _, err := version.Parse(example.Runs); err == nil && !current.Config.AgentConfig.AirGapped {
 		current.Version = example.Runs // another tool has installed that release
 	}
-	cp.Spec.Version, cp.Spec.RKE2ConfigSpec, cp.Spec.ServerConfig = current.Version, current.Config, current.Server
+	cp.Spec.Version = current.Version
+	cp.Spec.RKE2ConfigSpec = current.Config
+	cp.Spec.ServerConfig = current.Server
 	if a.lacksInput(ctx, s, cp) {
-		cp.Spec.RKE2ConfigSpec, cp.Spec.ServerConfig = s.ControlPlane.Spec.RKE2ConfigSpec, s.ControlPlane.Spec.ServerConfig
+		cp.Spec.RKE2ConfigSpec = s.ControlPlane.Spec.RKE2ConfigSpec
+		cp.Spec.ServerConfig = s.ControlPlane.Spec.ServerConfig
 	}
 
 	infra := s.Infrastructure[machine].Object

@@ -102,7 +102,8 @@ func (a *Actor) patchMachineStatus(ctx context.Context, s *scope.Scope, name str
 	if err := a.Client.Status().Patch(ctx, updated, optimistic.From(s.Machines[name])); err != nil {
 		return refuseIfChanged(err, "Machine "+name, "patch the status of")
 	}
-	s.Machines[name], s.Newer = updated, append(s.Newer, updated)
+	s.Machines[name] = updated
+	s.Newer = append(s.Newer, updated)
 	return nil
 }
 
@@ -165,7 +166,7 @@ func (a *Actor) annotateControlPlane(ctx context.Context, s *scope.Scope, key, v
 }
 
 // finishDeletion removes Drover's finalizer from the control plane, including
-// the misspelled former finalizer.
+// the misspelled previous finalizer.
 func (a *Actor) finishDeletion(ctx context.Context, s *scope.Scope) error {
 	updated := s.ControlPlane.DeepCopy()
 	updated.Finalizers = slices.DeleteFunc(updated.Finalizers, func(f string) bool {
@@ -184,6 +185,7 @@ func (a *Actor) patchControlPlane(ctx context.Context, s *scope.Scope, updated *
 	if err := a.Client.Patch(ctx, updated, optimistic.From(s.ControlPlane)); err != nil {
 		return refuseIfChanged(err, "control plane "+updated.Name, "patch")
 	}
-	s.ControlPlane, s.Newer = updated, append(s.Newer, updated)
+	s.ControlPlane = updated
+	s.Newer = append(s.Newer, updated)
 	return nil
 }

@@ -148,7 +148,8 @@ func nodeOf(observed model.Observation, member uint64) string {
 func otherVoter(observed model.Observation, member uint64) (string, error) {
 	best := ""
 	for _, m := range quorum.HealthyVoters(observed.Etcd.Members.Value) {
-		if m.ID != member && (m.Node != "" || m.Machine != "") && (best == "" || m.Leader) {
+		canBeAsked := m.ID != member && (m.Node != "" || m.Machine != "")
+		if canBeAsked && (best == "" || m.Leader) {
 			best = nodeOf(observed, m.ID)
 		}
 	}

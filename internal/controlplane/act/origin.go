@@ -17,7 +17,8 @@ import (
 // act at the same time, the optimistic lock of this patch stops one of them.
 func (a *Actor) recordOrigin(ctx context.Context, s *scope.Scope, purpose model.Purpose) error {
 	updated := s.ControlPlane.DeepCopy()
-	first := purpose == model.First || purpose == model.Restored && !s.InitializedOnRecord()
+	restoresIntoNewCluster := purpose == model.Restored && !s.InitializedOnRecord()
+	first := purpose == model.First || restoresIntoNewCluster
 	if first && !metav1.HasAnnotation(updated.ObjectMeta, controlplanev1.FirstServerByAnnotation) {
 		metav1.SetMetaDataAnnotation(&updated.ObjectMeta, controlplanev1.FirstServerByAnnotation, controlplanev1.FirstServerByDrover)
 	}

@@ -105,7 +105,8 @@ func TestRemediationSurvivesACrash(t *testing.T) {
 			f.healthCheck("m0", true)
 			n := 0
 			f.After = func(string, client.Object) error {
-				if n++; n == at+1 {
+				n++
+				if n == at+1 {
 					return errCrash
 				}
 				return nil
@@ -128,7 +129,8 @@ func TestRemediationRecordEnds(t *testing.T) {
 		f.healthCheck("m0", true)
 		n := 0
 		f.After = func(string, client.Object) error {
-			if n++; n == 1 {
+			n++
+			if n == 1 {
 				return errCrash
 			}
 			return nil

@@ -18,7 +18,9 @@ func (a *Actor) restores() restore.Writer { return restore.Writer{Client: a.Clie
 // recordRestore writes the next phase of the restore with a name.
 func (a *Actor) recordRestore(ctx context.Context, s *scope.Scope, name string, phase record.Phase, why string) error {
 	op := s.Operation
-	if !op.Is(record.Restores) || op.Name != name || op.Record == nil && phase != record.Refused {
+	isCurrent := op.Is(record.Restores) && op.Name == name
+	needsRecord := phase != record.Refused
+	if !isCurrent || (needsRecord && op.Record == nil) {
 		return refuse("restore %s is not ready", name)
 	}
 	var err error
@@ -33,7 +35,7 @@ func (a *Actor) recordRestore(ctx context.Context, s *scope.Scope, name string, 
 	return err
 }
 
-// deletePreviousNodes deletes the Nodes of former servers. RKE2 deletes their
+// deletePreviousNodes deletes the Nodes of previous servers. RKE2 deletes their
 // passwords.
 func (a *Actor) deletePreviousNodes(ctx context.Context, s *scope.Scope, observed model.Observation) error {
 	session, err := a.open(ctx, s)

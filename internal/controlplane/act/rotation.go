@@ -34,7 +34,8 @@ func (a *Actor) rotate(ctx context.Context, s *scope.Scope, seen *model.Rotation
 	case model.CallSupervisor:
 		var failure string
 		// The record has the failure, and the planner decides about another attempt.
-		if failure, err = a.rotations().Call(ctx, s, act); failure != "" {
+		failure, err = a.rotations().Call(ctx, s, act)
+		if failure != "" {
 			a.Recorder.Eventf(s.ControlPlane, nil, corev1.EventTypeWarning, FailedActionEvent, act.Describe(), "%s", act.Describe()+": "+failure)
 		}
 	case model.RestartWorker:

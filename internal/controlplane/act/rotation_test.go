@@ -30,7 +30,7 @@ func (f *fixture) rotation(what controlplanev1.RotationSubject) *controlplanev1.
 	return object
 }
 
-// once carries out an action of a rotation. The same action is then refused, with the former scope and with a new one.
+// once carries out an action of a rotation. The same action is then refused, with the previous scope and with a new one.
 func (f *fixture) once(action model.Action, calls ...model.Call) *record.Rotation {
 	f.t.Helper()
 	s, stale := f.Scope(), f.Scope()

@@ -15,7 +15,7 @@ import (
 )
 
 func (a *Actor) takeSlot(ctx context.Context, s *scope.Scope, observed model.Observation) error {
-	// Without a limit, a place only records a rollout with health checks.
+	// Without a limit, a rollout slot only records a rollout with health checks.
 	isLimited := a.Slots != nil && !desired.IsUnlimited(s.ControlPlane)
 	if isLimited && !a.Slots.Claim(s.ControlPlane) {
 		return refuse("the rollout slot is no longer offered")

@@ -63,7 +63,8 @@ func ownedBy(s *scope.Scope) []client.ListOption {
 // Machine references the object.
 func isUnused(s *scope.Scope, obj client.Object) bool {
 	owners := obj.GetOwnerReferences()
-	return len(owners) == 1 && owners[0].UID == s.ControlPlane.UID && metav1.GetControllerOf(obj) == nil && !isReferenced(s.Machines, obj.GetName())
+	isAsCreated := len(owners) == 1 && owners[0].UID == s.ControlPlane.UID && metav1.GetControllerOf(obj) == nil
+	return isAsCreated && !isReferenced(s.Machines, obj.GetName())
 }
 
 func (a *Actor) deleteUnchanged(ctx context.Context, obj client.Object) error {

@@ -32,7 +32,7 @@ func (o *Observer) bootstrapData(ctx context.Context, s *scope.Scope) model.Fact
 func (o *Observer) restoredBootstrapData(ctx context.Context, s *scope.Scope) model.Fact[bool] {
 	afterwards := *s
 	afterwards.ControlPlane = restore.ControlPlane(s)
-	// The former servers leave before the new one shows that it can't start.
+	// The previous servers leave before the new one shows that it can't start.
 	if fatal := admission.FatalValues(afterwards.ControlPlane); len(fatal) > 0 {
 		return unhealthy(fatal.ToAggregate().Error(), o.Now())
 	}
@@ -58,7 +58,7 @@ func (o *Observer) fatalForFirstServer(ctx context.Context, s *scope.Scope) (mod
 
 // awaitsFirstServer reports whether the next Machine would start a new cluster.
 func awaitsFirstServer(observed model.Observation) bool {
-	return !observed.ControlPlane.Initialized && len(observed.Machines) == 0 && !observed.ControlPlane.Deleting && !observed.Cluster.Deleting
+	return !observed.ControlPlane.Initialized && len(observed.Machines) == 0 && !isDeleted(observed)
 }
 
 // recentBootstrapData remembers a success for the same spec, because a rollout
@@ -69,7 +69,8 @@ func (o *Observer) recentBootstrapData(ctx context.Context, s *scope.Scope) mode
 	if recent {
 		return fact
 	}
-	if fact = o.bootstrapData(ctx, s); fact.Known && fact.Value {
+	fact = o.bootstrapData(ctx, s)
+	if fact.Known && fact.Value {
 		o.memory.remember(key, fact)
 	}
 	return fact

@@ -39,7 +39,8 @@ func pendingChart(ctx context.Context, s *scope.Scope, w workloadView, observed 
 func isBetweenServers(observed *model.Observation) bool {
 	hasChange := func(m model.Machine) bool { return m.UpToDate() && !m.Deleting }
 	isPrepared := func(m model.Machine) bool {
-		return m.Change != nil && m.Change.Step == model.StepPrepare && m.Change.State == model.ChangeSucceeded && !m.RestartDue
+		hasPrepared := m.Change != nil && m.Change.Step == model.StepPrepare && m.Change.State == model.ChangeSucceeded
+		return hasPrepared && !m.RestartDue
 	}
 	return slices.ContainsFunc(observed.Machines, hasChange) && slices.ContainsFunc(observed.Machines, isPrepared) &&
 		!slices.ContainsFunc(observed.Machines, model.Machine.Restarting)

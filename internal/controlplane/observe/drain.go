@@ -22,7 +22,8 @@ import (
 // for volumes were completed, or waived by the user. The Machine controller also
 // reaches the pre-terminate hook without both (ADR 22).
 func drainEnded(m *clusterv1.Machine, infra scope.External) bool {
-	if infra.Missing || infra.Object != nil && !infra.Object.GetDeletionTimestamp().IsZero() {
+	hostIsDeleted := infra.Object != nil && !infra.Object.GetDeletionTimestamp().IsZero()
+	if infra.Missing || hostIsDeleted {
 		return true // the pods end with the host, and Cluster API 1.14 skips the drain
 	}
 	d, limits := cmp.Or(m.Status.Deletion, &clusterv1.MachineDeletionStatus{}), m.Spec.Deletion
@@ -45,7 +46,8 @@ func drainEnded(m *clusterv1.Machine, infra scope.External) bool {
 // timedOut reports whether a step has lasted for its timeout. Both times come from the
 // Machine controller. Without an end, the step may have been given up at any time.
 func timedOut(began, end time.Time, seconds *int32) bool {
-	if began.IsZero() || end.IsZero() || seconds == nil || *seconds <= 0 {
+	hasTimeout := seconds != nil && *seconds > 0
+	if !hasTimeout || began.IsZero() || end.IsZero() {
 		return false
 	}
 	return end.Sub(began) >= time.Duration(*seconds)*time.Second
@@ -98,7 +100,8 @@ func (o *Observer) findProtected(ctx context.Context, s *scope.Scope, w workload
 // isPastDrain reports whether the Machine controller has left the drain behind, while Drover still keeps the host.
 func isPastDrain(m *model.Machine) bool {
 	isPast := m.Phase == model.PhaseWaitingForVolumes || (m.Phase == model.PhaseWaitingForPreTerm && !m.DrainSkipped)
-	return isPast && m.NodeName != "" && m.PreTerminateHook && !m.PreDrainHook
+	keepsOnlyHost := m.PreTerminateHook && !m.PreDrainHook
+	return isPast && m.NodeName != "" && keepsOnlyHost
 }
 
 func drainSucceeded(m *clusterv1.Machine) bool {

@@ -27,7 +27,8 @@ func (o *Observer) reach(ctx context.Context, s *scope.Scope) workloadView {
 	}
 	direct := o.read(ctx, s, o.Connector.OpenDetour)
 	if direct.session == nil {
-		w.at, w.outage = direct.at, &model.EndpointOutage{Problem: direct.problem}
+		w.at = direct.at
+		w.outage = &model.EndpointOutage{Problem: direct.problem}
 		return w
 	}
 	direct.outage = &model.EndpointOutage{Through: direct.session.Workload.Via()}

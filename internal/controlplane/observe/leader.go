@@ -18,8 +18,10 @@ const leaderTimeout = 5 * time.Second
 // server nor the member list responds, but a running member still returns its status.
 func (o *Observer) findLeaderless(ctx context.Context, s *scope.Scope, observed *model.Observation) {
 	hasQuorum := observed.Etcd.Members.Known && observed.Etcd.Path != model.Supervisor
-	if !o.AskSurvivors || hasQuorum || !observed.ControlPlane.Initialized || !observed.ControlPlane.HasMembers() ||
-		deletesAllServers(*observed) || s.Operation.Is(record.Restores) {
+	etcdHasStarted := observed.ControlPlane.Initialized && observed.ControlPlane.HasMembers()
+	etcdIsGivenUp := deletesAllServers(*observed) || s.Operation.Is(record.Restores)
+	needsQuorum := etcdHasStarted && !etcdIsGivenUp
+	if !o.AskSurvivors || hasQuorum || !needsQuorum {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, leaderTimeout)

@@ -30,7 +30,7 @@ import (
 // until the cache contains no worker. Once all servers are released, no action depends
 // on the count until the last Machine is gone, and the cache is sufficient.
 func (o *Observer) countWorkers(ctx context.Context, s *scope.Scope, observed *model.Observation) error {
-	if !observed.ControlPlane.Deleting && !observed.Cluster.Deleting {
+	if !isDeleted(*observed) {
 		return nil
 	}
 	here := []client.ListOption{client.InNamespace(s.Cluster.Namespace), client.MatchingLabels{clusterv1.ClusterNameLabel: s.Cluster.Name}, client.UnsafeDisableDeepCopy}
@@ -63,7 +63,8 @@ func (o *Observer) countWorkers(ctx context.Context, s *scope.Scope, observed *m
 func allReleased(s *scope.Scope) bool {
 	for _, m := range s.Machines {
 		var facts model.Machine
-		if hooks(m, &facts); m.DeletionTimestamp.IsZero() || facts.PreDrainHook || facts.PreTerminateHook {
+		hooks(m, &facts)
+		if m.DeletionTimestamp.IsZero() || facts.PreDrainHook || facts.PreTerminateHook {
 			return false
 		}
 	}
@@ -134,11 +135,12 @@ func (o *Observer) kubeconfigError(ctx context.Context, s *scope.Scope) error {
 // relevant. Without any server, the registration address refuses all
 // connections, which must not prevent the next server.
 func mayCreate(observed model.Observation) bool {
-	if !observed.ControlPlane.Initialized || observed.ControlPlane.Deleting || observed.Cluster.Deleting || len(observed.Machines) == 0 {
+	if !observed.ControlPlane.Initialized || isDeleted(observed) || len(observed.Machines) == 0 {
 		return false
 	}
 	for _, m := range observed.Machines {
-		if m.Deleting || m.Unhealthy != nil || !m.UpToDate() && observed.ControlPlane.RolloutHeld == "" {
+		isRolledOut := !m.UpToDate() && observed.ControlPlane.RolloutHeld == ""
+		if m.Deleting || m.Unhealthy != nil || isRolledOut {
 			return true
 		}
 	}
@@ -159,7 +161,7 @@ func (o *Observer) registration(ctx context.Context, s *scope.Scope, c *model.Cl
 func (o *Observer) slowJoins(ctx context.Context, s *scope.Scope, observed *model.Observation) {
 	for i := range observed.Machines {
 		m := &observed.Machines[i]
-		if _, listed := observed.MemberOf(m.Name); listed || !observed.Etcd.Members.Known || !m.NodeAbsent || m.SeenFor < model.SlowJoin {
+		if !lacksMember(observed, m.Name) || !m.NodeAbsent || m.SeenFor < model.SlowJoin {
 			continue
 		}
 		// Each address may use up its time-out.

@@ -42,7 +42,8 @@ func (m memory) measure(cluster string, now time.Time, ages, observed map[string
 			*duration = seen.See(state, now)
 		}
 	}
-	if m.since[cluster] = seen; len(seen) == 0 {
+	m.since[cluster] = seen
+	if len(seen) == 0 {
 		delete(m.since, cluster)
 	}
 }

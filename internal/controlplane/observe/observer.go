@@ -41,7 +41,7 @@ type Options struct {
 	// DryRuns is a client of the management cluster, which gets only dry runs of the writes that an operation needs after
 	// its start. Nil means that no write is tried.
 	DryRuns client.Client
-	// ManagementCA contains the certificate authorities of the management cluster's API
+	// ManagementCA contains the CAs of the management cluster's API
 	// server, by which a cluster is recognized that manages itself. Empty if unknown.
 	ManagementCA []byte
 	// DryRunRestore tries the writes that follow the start of a restore. Nil means that they are not tried.
@@ -110,7 +110,8 @@ func (o *Observer) Observe(ctx context.Context, s *scope.Scope) (model.Observati
 	findInherited(s, w, &observed)
 	observed.PreviousNodes = o.previousNodes(ctx, s, w)
 	observed.StrandedWorkers = o.strandedWorkers(ctx, s, w)
-	observed.Cluster.EndpointOutage, observed.Cluster.VirtualIP = w.outage, virtualIP(ctx, s, w, &observed)
+	observed.Cluster.EndpointOutage = w.outage
+	observed.Cluster.VirtualIP = virtualIP(ctx, s, w, &observed)
 	findForgotten(&observed, w)
 	explainHosts(s, w, &observed)
 	findDrift(s, w, &observed)
@@ -171,7 +172,12 @@ type workloadView struct {
 // deletesAllServers reports whether all servers are being deleted with the control plane.
 // Workers are deleted before.
 func deletesAllServers(observed model.Observation) bool {
-	return (observed.ControlPlane.Deleting || observed.Cluster.Deleting) && observed.Cluster.Workers == 0
+	return isDeleted(observed) && observed.Cluster.Workers == 0
+}
+
+// isDeleted reports whether the control plane or its Cluster is being deleted.
+func isDeleted(observed model.Observation) bool {
+	return observed.ControlPlane.Deleting || observed.Cluster.Deleting
 }
 
 // workload observes the workload cluster. If all servers are being deleted, no rule needs
@@ -266,11 +272,17 @@ func findForgotten(observed *model.Observation, w workloadView) {
 	for i := range observed.Machines {
 		m := &observed.Machines[i]
 		node := w.nodes[m.NodeName]
-		if _, listed := observed.MemberOf(m.Name); listed || node == nil || !observed.Etcd.Members.Known || m.Node.Value.RemovalRequested {
+		if !lacksMember(observed, m.Name) || node == nil || m.Node.Value.RemovalRequested {
 			continue
 		}
 		m.MemberForgotten = node.Annotations[controlplanev1.EtcdNodeNameAnnotation] != "" && node.Annotations[controlplanev1.EtcdRemovedNodeNameAnnotation] == ""
 	}
+}
+
+// lacksMember reports whether etcd's member list is known, and has no member of a Machine.
+func lacksMember(observed *model.Observation, machine string) bool {
+	_, listed := observed.MemberOf(machine)
+	return observed.Etcd.Members.Known && !listed
 }
 
 // addNodes adds the Nodes of the members, which etcd does not know.
@@ -278,7 +290,8 @@ func addNodes(s *scope.Scope, w workloadView, read membership.Membership) {
 	for i := range read.Members.Value {
 		m := &read.Members.Value[i]
 		m.Node = read.Node[m.ID]
-		if m.NodeReady = readyOf(w.nodes[m.Node]); m.NodeReady == model.ConditionUnknown && isLeftBehind(s, w.nodes[m.Node]) {
+		m.NodeReady = readyOf(w.nodes[m.Node])
+		if m.NodeReady == model.ConditionUnknown && isLeftBehind(s, w.nodes[m.Node]) {
 			m.NodeReady = model.ConditionFalse
 		}
 	}

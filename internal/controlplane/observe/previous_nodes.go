@@ -36,7 +36,9 @@ func findInherited(s *scope.Scope, w workloadView, observed *model.Observation) 
 		_, listed := observed.MemberOf(m.Name)
 		mayRunThere := readyOf(node) != model.ConditionUnknown && (listed || !observed.ControlPlane.HasMembers())
 		if node != ofMember && !mayRunThere {
-			m.NodeName, m.NodeAbsent, m.NodeRefMissing = "", true, false
+			m.NodeName = ""
+			m.NodeAbsent = true
+			m.NodeRefMissing = false
 			nodeFacts(s, w, m)
 		}
 	}
@@ -86,7 +88,8 @@ func (o *Observer) previousNode(ctx context.Context, s *scope.Scope, node *corev
 	// A Node keeps the labels of a server when a worker takes it.
 	err := o.Client.Get(ctx, client.ObjectKey{Namespace: s.Cluster.Namespace, Name: last}, &clusterv1.Machine{})
 	if !apierrors.IsNotFound(err) {
-		out.Machine, out.Worker = left, last
+		out.Machine = left
+		out.Worker = last
 		wasServer := left != "" || node.Annotations[controlplanev1.EtcdRemovedNodeNameAnnotation] != ""
 		return out, err == nil && wasServer
 	}

@@ -28,8 +28,8 @@ const maxUnreachableWorkers = 10
 // IsUnreachableWorker reports whether the Machine controller has found that the Node of a worker no longer reports.
 func IsUnreachableWorker(m *clusterv1.Machine) bool {
 	_, isServer := m.Labels[clusterv1.MachineControlPlaneLabel]
-	return !isServer && m.DeletionTimestamp.IsZero() && m.Status.NodeRef.IsDefined() &&
-		conditions.GetReason(m, clusterv1.MachineNodeReadyCondition) == clusterv1.MachineNodeReadyUnknownReason
+	isJoinedWorker := !isServer && m.DeletionTimestamp.IsZero() && m.Status.NodeRef.IsDefined()
+	return isJoinedWorker && conditions.GetReason(m, clusterv1.MachineNodeReadyCondition) == clusterv1.MachineNodeReadyUnknownReason
 }
 
 // strandedWorkers returns the unreachable workers that depend on the servers that they know. The workload cluster gets

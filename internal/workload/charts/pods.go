@@ -62,7 +62,7 @@ func (r Reader) isExcused(ctx context.Context, pod *corev1.Pod) (bool, error) {
 	}
 	unreachable := podowner.NodeReady(node) == corev1.ConditionUnknown
 	lacksImage := slices.Contains([]string{"ErrImagePull", "ImagePullBackOff", "ErrImageNeverPull"}, waitingReason(pod))
-	return unreachable || r.AirGapped && lacksImage, nil
+	return unreachable || (r.AirGapped && lacksImage), nil
 }
 
 // waitingReason returns why the first container waits that does not only wait for an init container.

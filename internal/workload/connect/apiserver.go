@@ -44,7 +44,7 @@ func (c *Connector) APIServerExpiry(ctx context.Context, s *scope.Scope, node st
 }
 
 // servingExpiry performs a TLS handshake and returns the expiry of the
-// certificate. The authority must have signed the certificate, but the
+// certificate. The CA must have signed the certificate, but the
 // certificate may have expired. No data are sent, so the name in the certificate
 // does not matter.
 func servingExpiry(ctx context.Context, conn net.Conn, ca []byte) (time.Time, error) {

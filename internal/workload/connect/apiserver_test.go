@@ -78,17 +78,17 @@ func TestServingExpiry(t *testing.T) {
 		end  time.Time
 		good bool
 	}{
-		"valid":                {ours, later, true},
-		"expired":              {ours, past, true},
-		"of another authority": {other, later, false},
+		"valid":         {ours, later, true},
+		"expired":       {ours, past, true},
+		"of another CA": {other, later, false},
 	} {
 		got, err := servingExpiry(t.Context(), c.by.serve(t, c.end), ours.pem())
-		if (err == nil) != c.good || c.good && !got.Equal(c.end) {
+		if (err == nil) != c.good || (c.good && !got.Equal(c.end)) {
 			t.Errorf("%s: %s, %v", name, got, err)
 		}
 	}
 	if _, err := servingExpiry(t.Context(), ours.serve(t, later), []byte("no PEM")); err == nil {
-		t.Error("without an authority any certificate will do")
+		t.Error("without a CA any certificate will do")
 	}
 }
 

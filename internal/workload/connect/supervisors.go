@@ -20,7 +20,7 @@ func (s *Session) ListFromSupervisors(ctx context.Context) ([]etcd.Member, error
 	return firstResponse(ctx, s.connector.Secrets, s.scope, "the member list", supervisor.Members)
 }
 
-// EtcdCAs requests the certificate authorities for etcd's clients and
+// EtcdCAs requests the CAs for etcd's clients and
 // peers from the supervisors. The results are secret.
 func (c *Connector) EtcdCAs(ctx context.Context, s *scope.Scope) (clients, peers secrets.CAPair, err error) {
 	type pairs struct{ clients, peers secrets.CAPair }

@@ -74,9 +74,9 @@ func TestNoSupervisorAnswers(t *testing.T) {
 		servers *scope.Scope
 		want    []string
 	}{
-		"no server":    {withSecrets(t), serversAt(), []string{"no supervisor returned the members"}},
-		"all refuse":   {withSecrets(t), serversAt("10.0.0.1", "10.0.0.2"), []string{"no supervisor returned the members", "connection refused\nconnection refused"}},
-		"no authority": {fake.NewFakeClient(), serversAt("10.0.0.1"), []string{"Secret demo/c-ca: the Secret does not exist"}},
+		"no server":  {withSecrets(t), serversAt(), []string{"no supervisor returned the members"}},
+		"all refuse": {withSecrets(t), serversAt("10.0.0.1", "10.0.0.2"), []string{"no supervisor returned the members", "connection refused\nconnection refused"}},
+		"no CA":      {fake.NewFakeClient(), serversAt("10.0.0.1"), []string{"Secret demo/c-ca: the Secret does not exist"}},
 	} {
 		_, err := firstResponse(t.Context(), c.secrets, c.servers, "the members", refuse)
 		for _, want := range c.want {

@@ -39,7 +39,7 @@ type CA struct {
 	Certificate, Key []byte
 }
 
-// fingerprint returns a hash that identifies the authority without revealing the
+// fingerprint returns a hash that identifies the CA without revealing the
 // key.
 func (a CA) fingerprint() string {
 	sum := sha256.New()
@@ -115,7 +115,8 @@ func (i *issuer) certificate() (*tls.Certificate, error) {
 	if err != nil {
 		return nil, fmt.Errorf("failed to create a client certificate for etcd: %w", err)
 	}
-	i.current, i.expires = issued, now.Add(certificateLife)
+	i.current = issued
+	i.expires = now.Add(certificateLife)
 	return issued, nil
 }
 

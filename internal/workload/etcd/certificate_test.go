@@ -45,7 +45,7 @@ func ca(t *testing.T, ec bool) CA {
 }
 
 func TestClientCertificate(t *testing.T) {
-	for name, ec := range map[string]bool{"RSA authority": false, "EC authority": true} {
+	for name, ec := range map[string]bool{"RSA CA": false, "EC CA": true} {
 		t.Run(name, func(t *testing.T) {
 			g := NewWithT(t)
 			now := time.Now()
@@ -60,7 +60,7 @@ func TestClientCertificate(t *testing.T) {
 			g.Expect(leaf.IsCA).To(BeFalse())
 			g.Expect(leaf.NotAfter.Sub(now)).To(BeNumerically("<=", certificateLife))
 			g.Expect(leaf.SerialNumber.BitLen()).To(BeNumerically(">", 64), "the serial number is random")
-			g.Expect(leaf.PublicKey).NotTo(Equal(i.key.Public()), "the authority's own key is never used as a client's")
+			g.Expect(leaf.PublicKey).NotTo(Equal(i.key.Public()), "the CA's own key is never used as a client's")
 
 			again, err := i.certificate()
 			g.Expect(err).NotTo(HaveOccurred())

@@ -3,7 +3,7 @@
 // members.
 //
 // A connection uses a Dialer, usually a port-forward to the member's static pod.
-// The member's certificate is verified with the cluster's etcd authority. The
+// The member's certificate is verified with the cluster's etcd CA. The
 // client certificate has its own key and is valid for some hours. Connections
 // are reused for a short time, and never shared between clusters.
 package etcd

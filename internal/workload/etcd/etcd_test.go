@@ -44,7 +44,7 @@ func TestThreeMembers(t *testing.T) {
 	g.Expect(err).NotTo(HaveOccurred())
 	g.Expect(status.Leader).To(Equal(followerID))
 
-	t.Log("the former leader is removed, twice with the same result")
+	t.Log("the previous leader is removed, twice with the same result")
 	removeWhenSettled(g, access, follower.Node(), leaderID)
 	g.Expect(access.Remove(ctx, follower.Node(), leaderID)).To(Succeed())
 	members, err = access.Members(ctx, follower.Node())

@@ -50,8 +50,8 @@ type notedHandshake struct {
 }
 
 // ClientHandshake implements credentials.TransportCredentials.
-func (h notedHandshake) ClientHandshake(ctx context.Context, ca string, raw net.Conn) (net.Conn, credentials.AuthInfo, error) {
-	conn, info, err := h.TransportCredentials.ClientHandshake(ctx, ca, raw)
+func (h notedHandshake) ClientHandshake(ctx context.Context, serverName string, raw net.Conn) (net.Conn, credentials.AuthInfo, error) {
+	conn, info, err := h.TransportCredentials.ClientHandshake(ctx, serverName, raw)
 	h.link.note(err)
 	return conn, info, err
 }

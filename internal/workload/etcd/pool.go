@@ -41,7 +41,7 @@ func NewPool(now func() time.Time) *Pool {
 }
 
 // Cluster returns access to the etcd members of a cluster. uid is the UID of the
-// Cluster object, because names can be reused. If the authority has changed, all
+// Cluster object, because names can be reused. If the CA has changed, all
 // existing connections are closed. The routes, at least one, apply to new
 // connections, and the first route is preferred.
 func (p *Pool) Cluster(uid string, ca CA, routes ...Route) (*Cluster, error) {

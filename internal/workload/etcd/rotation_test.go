@@ -11,7 +11,7 @@ import (
 )
 
 // A running pool follows when a member comes back with another certificate, and
-// when the authority itself is another one: the next look has the new Secret.
+// when the CA itself is another one: the next look has the new Secret.
 func TestRotationWhileThePoolRuns(t *testing.T) {
 	g := NewWithT(t)
 	c := etcdtest.Start(t, 1)
@@ -22,12 +22,12 @@ func TestRotationWhileThePoolRuns(t *testing.T) {
 	}
 	g.Expect(answers()).To(Succeed())
 
-	t.Log("the same authority, another serving certificate")
+	t.Log("the same CA, another serving certificate")
 	c.RenewServing()
 	c.Restart(c.Members[0])
 	g.Eventually(answers, "20s", "100ms").Should(Succeed())
 
-	t.Log("another authority: who still has the old Secret does not get in")
+	t.Log("another CA: who still has the old Secret does not get in")
 	old := c.CA
 	c.RotateCA()
 	c.Restart(c.Members[0])

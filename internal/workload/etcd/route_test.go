@@ -57,7 +57,7 @@ func TestTheFirstWayThatOpensIsTaken(t *testing.T) {
 				if took := time.Since(begin); took != c.took {
 					t.Errorf("took %s, want %s", took, c.took)
 				}
-				if path != c.path || (err == nil) != (c.err == "") || err != nil && !strings.Contains(err.Error(), c.err) {
+				if path != c.path || (err == nil) != (c.err == "") || (err != nil && !strings.Contains(err.Error(), c.err)) {
 					t.Errorf("path %q, error %v", path, err)
 				}
 				if (conn != nil) != (c.path != "") {

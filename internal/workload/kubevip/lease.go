@@ -94,7 +94,8 @@ func Move(ctx context.Context, c client.Client, h Handover) (moved bool, err err
 		if err := c.Get(ctx, h.Lease, &l.Lease); err != nil {
 			return err
 		}
-		if moved = l.Term() == h.Term; !moved {
+		moved = l.Term() == h.Term
+		if !moved {
 			return nil
 		}
 		now := metav1.NewMicroTime(h.Now)

@@ -49,7 +49,8 @@ func OnNode(ctx context.Context, c client.Reader, node string) (*Pod, error) {
 		pod := &list.Items[i]
 		for j := range pod.Spec.Containers {
 			container := &pod.Spec.Containers[j]
-			if pod.Spec.HostNetwork && servesControlPlane(container) && (found == nil || !found.Running) {
+			hasRunningOne := found != nil && found.Running
+			if pod.Spec.HostNetwork && servesControlPlane(container) && !hasRunningOne {
 				found = &Pod{
 					Running: runs(pod, container.Name), Unmanaged: metav1.GetControllerOf(pod) == nil,
 					namedByHost: !setsIdentity(container), leases: leasesOf(pod.Namespace, container),

@@ -27,7 +27,8 @@ const watchLife = 30 * time.Minute
 func watchPods(ctx context.Context, config *rest.Config, changed func()) {
 	// The copy uses the same TCP connection, because client-go shares equal transports.
 	config = rest.CopyConfig(config)
-	config.Timeout, config.ContentType = 2*watchLife+time.Minute, runtime.ContentTypeProtobuf
+	config.Timeout = 2*watchLife + time.Minute
+	config.ContentType = runtime.ContentTypeProtobuf
 	core, err := corev1client.NewForConfig(config)
 	if err != nil {
 		ctrl.LoggerFrom(ctx).Error(err, "Failed to watch the workload cluster")
@@ -71,9 +72,14 @@ func (p *pods) Replace(objects []any, _ string) error {
 	p.states = make(map[string]state, len(objects))
 	for _, object := range objects {
 		name, s := stateOf(object)
-		p.states[name], allReady = s, allReady && s.ready
+		p.states[name] = s
+		allReady = allReady && s.ready
 	}
-	if first := before == nil; first && !allReady || !first && !maps.Equal(before, p.states) {
+	isChange := !maps.Equal(before, p.states)
+	if before == nil {
+		isChange = !allReady
+	}
+	if isChange {
 		p.changed()
 	}
 	return nil

@@ -75,7 +75,8 @@ func (r *run) awaitIdle(ctx context.Context) error {
 	idle := 0
 	return until(ctx, func() (string, error) {
 		_, connected, busy, err := r.scrape(ctx)
-		if idle++; connected < r.options.Clusters || busy > 0 {
+		idle++
+		if connected < r.options.Clusters || busy > 0 {
 			idle = 0
 		}
 		if idle == 2 {

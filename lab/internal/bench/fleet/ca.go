@@ -13,7 +13,7 @@ import (
 	"sigs.k8s.io/cluster-api/util/certs"
 )
 
-// issue returns a serving certificate that is valid for a year. The key of the authority is an RSA or EC key.
+// issue returns a serving certificate that is valid for a year. The key of the CA is an RSA or EC key.
 func issue(ca *certs.KeyPair, name string, address netip.Addr) (tls.Certificate, error) {
 	parent, err := certs.DecodeCertPEM(ca.Cert)
 	if err != nil {

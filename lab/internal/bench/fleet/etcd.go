@@ -123,7 +123,8 @@ func (e *etcdServer) MemberRemove(_ context.Context, r *pb.MemberRemoveRequest) 
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	before := len(e.all)
-	if e.all = slices.DeleteFunc(e.all, func(member *pb.Member) bool { return member.ID == r.ID }); len(e.all) == before {
+	e.all = slices.DeleteFunc(e.all, func(member *pb.Member) bool { return member.ID == r.ID })
+	if len(e.all) == before {
 		return nil, rpctypes.ErrGRPCMemberNotFound
 	}
 	return &pb.MemberRemoveResponse{Header: header, Members: slices.Clone(e.all)}, nil

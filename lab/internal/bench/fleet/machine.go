@@ -74,7 +74,8 @@ func (f *Fleet) Boot(ctx context.Context, m *clusterv1.Machine, server, etcd *ce
 		}
 	}
 	address := c.free
-	if c.free = c.free.Next(); !c.network.Contains(c.free) {
+	c.free = c.free.Next()
+	if !c.network.Contains(c.free) {
 		c.free = c.network.Addr().Next().Next()
 	}
 	if err := f.register(ctx, c, m, address); err != nil {

@@ -16,7 +16,8 @@ func (f *Fleet) Reach(name string, reachable bool) {
 	if !ok || c.cut == !reachable {
 		return
 	}
-	if c.cut = !reachable; c.cut {
+	c.cut = !reachable
+	if c.cut {
 		c.traffic.Lock()
 	} else {
 		c.traffic.Unlock()
