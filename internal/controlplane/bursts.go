@@ -6,7 +6,10 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/equality"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/resourceversion"
 	"k8s.io/client-go/util/workqueue"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/cluster-api/util/conditions"
@@ -32,17 +35,74 @@ func enqueueAfter(delay time.Duration) handler.Funcs {
 	}}
 }
 
-// enqueueOwner delays the control plane of a changed Machine.
-func (r *Reconciler) enqueueOwner(_ context.Context, e event.UpdateEvent, q queue) {
-	if owner := metav1.GetControllerOfNoCopy(e.ObjectNew); owner != nil && owner.Kind == scope.ControlPlaneKind.Kind {
-		q.AddAfter(reconcile.Request{NamespacedName: client.ObjectKey{Namespace: e.ObjectNew.GetNamespace(), Name: owner.Name}}, r.EventDelay)
+// machineEvents delays the creations and changes of Machines. The list at the start needs no observation, because each
+// control plane has an event of its own.
+func (r *Reconciler) machineEvents() handler.Funcs {
+	return handler.Funcs{
+		CreateFunc: func(_ context.Context, e event.CreateEvent, q queue) {
+			if !e.IsInInitialList {
+				r.enqueueOwner(e.Object, r.EventDelay, q)
+			}
+		},
+		UpdateFunc: func(_ context.Context, e event.UpdateEvent, q queue) {
+			delay := r.EventDelay
+			if isProgressReport(e.ObjectOld.(*clusterv1.Machine), e.ObjectNew.(*clusterv1.Machine)) {
+				delay = max(delay, r.DetailInterval)
+			}
+			r.enqueueOwner(e.ObjectNew, delay, q)
+		},
 	}
+}
+
+// isProgressReport reports whether a change only shows how far Cluster API is with a Machine's host or drain. Drover's
+// next step needs the Node of a new Machine, or a wait for a hook, which is urgent.
+func isProgressReport(before, after *clusterv1.Machine) bool {
+	if after.DeletionTimestamp.IsZero() {
+		return !after.Status.NodeRef.IsDefined()
+	}
+	return !metadataChanged(before, after) && before.Status.NodeRef == after.Status.NodeRef
+}
+
+// enqueueOwner triggers a reconcile of a Machine's control plane after a delay, unless an observation has included this
+// version of the Machine by then. Drover observes after each of its own writes, for example.
+func (r *Reconciler) enqueueOwner(machine client.Object, delay time.Duration, q queue) {
+	owner := metav1.GetControllerOfNoCopy(machine)
+	if owner == nil || owner.Kind != scope.ControlPlaneKind.Kind {
+		return
+	}
+	key := client.ObjectKey{Namespace: machine.GetNamespace(), Name: owner.Name}
+	time.AfterFunc(delay, func() {
+		if !r.isObserved(key, machine) {
+			q.Add(reconcile.Request{NamespacedName: key})
+		}
+	})
+}
+
+// isObserved reports whether the last observation of a control plane has included a version of a Machine, or a later one.
+func (r *Reconciler) isObserved(key client.ObjectKey, machine client.Object) bool {
+	observed, included := r.memory.of(key).machineVersions[machine.GetUID()]
+	if !included {
+		// A deleted Machine that is gone has an event of its own.
+		err := r.Client.Get(context.Background(), client.ObjectKeyFromObject(machine), &clusterv1.Machine{}, client.UnsafeDisableDeepCopy)
+		return apierrors.IsNotFound(err)
+	}
+	order, err := resourceversion.CompareResourceVersion(observed, machine.GetResourceVersion())
+	return err == nil && order >= 0
+}
+
+// rememberMachines notes which versions of the Machines the next observation includes.
+func (r *Reconciler) rememberMachines(s *scope.Scope) {
+	versions := make(map[types.UID]string, len(s.Machines))
+	for _, m := range s.Machines {
+		versions[m.UID] = m.ResourceVersion
+	}
+	r.memory.update(client.ObjectKeyFromObject(s.ControlPlane), func(m *reported) { m.machineVersions = versions })
 }
 
 // machineIsUrgent accepts the changes that are not delayed: the Machine controller waits for
 // a hook, a replacement is requested, or the Machine may have lost its hooks or its owner.
 func machineIsUrgent() predicate.Predicate {
-	return onUpdate(func(before, after *clusterv1.Machine) bool {
+	return predicate.And(noCreations(), onUpdate(func(before, after *clusterv1.Machine) bool {
 		phase := conditions.GetReason(after, clusterv1.MachineDeletingCondition)
 		waits := phase == clusterv1.MachineDeletingWaitingForPreDrainHookReason || phase == clusterv1.MachineDeletingWaitingForPreTerminateHookReason
 		beginsToWait := waits && phase != conditions.GetReason(before, clusterv1.MachineDeletingCondition)
@@ -50,5 +110,5 @@ func machineIsUrgent() predicate.Predicate {
 		mayLackHooks := after.DeletionTimestamp.IsZero() && !maps.Equal(before.Annotations, after.Annotations)
 		mayLackProtection := mayLackHooks || !equality.Semantic.DeepEqual(before.OwnerReferences, after.OwnerReferences)
 		return beginsToWait || markChanged || mayLackProtection
-	})
+	}))
 }

@@ -3,6 +3,7 @@ package controlplane
 import (
 	"context"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	. "github.com/onsi/gomega"
@@ -66,13 +67,30 @@ func TestOnlyConsecutiveRefusalsEndARun(t *testing.T) {
 	}
 }
 
-// delays is a work queue that notes its delayed requests.
-type delays struct {
+// arrivals is a work queue that notes when requests arrive.
+type arrivals struct {
 	queue
-	of map[string]time.Duration
+	times chan time.Time
 }
 
-func (d delays) AddAfter(r reconcile.Request, delay time.Duration) { d.of[r.Name] = delay }
+func (a arrivals) Add(reconcile.Request) { a.times <- time.Now() }
+
+// delayOf returns the time after which an event triggers a reconcile, or never.
+func delayOf(t *testing.T, send func(queue)) (delay time.Duration) {
+	synctest.Test(t, func(*testing.T) {
+		q, sent := arrivals{times: make(chan time.Time, 1)}, time.Now()
+		send(q)
+		select {
+		case at := <-q.times:
+			delay = at.Sub(sent)
+		case <-time.After(never):
+			delay = never
+		}
+	})
+	return delay
+}
+
+const never = 24 * time.Hour
 
 func TestOnlyUrgentChangesOfMachinesAreObservedAtOnce(t *testing.T) {
 	condition := func(kind, reason string) func(*clusterv1.Machine) {
@@ -99,12 +117,66 @@ func TestOnlyUrgentChangesOfMachinesAreObservedAtOnce(t *testing.T) {
 	} {
 		g, after := NewWithT(t), before.DeepCopy()
 		c.change(after)
-		update, q := event.UpdateEvent{ObjectOld: before, ObjectNew: after}, delays{of: map[string]time.Duration{}}
+		update := event.UpdateEvent{ObjectOld: before, ObjectNew: after}
 		g.Expect(machineIsUrgent().Update(update)).To(Equal(c.urgent), name)
 		g.Expect(machineChanged().Update(update)).To(BeTrue(), name)
-		(&Reconciler{EventDelay: time.Hour}).enqueueOwner(t.Context(), update, q)
-		g.Expect(q.of).To(Equal(map[string]time.Duration{w.ControlPlane.Name: time.Hour}), name)
 	}
+}
+
+func TestProgressOfClusterAPIIsObservedLater(t *testing.T) {
+	w := clustertest.New(t, 0)
+	running := w.AddServer(0)
+	changed := func(m *clusterv1.Machine, change func(*clusterv1.Machine)) *clusterv1.Machine {
+		m = m.DeepCopy()
+		change(m)
+		return m
+	}
+	reports := func(m *clusterv1.Machine) {
+		m.Status.Conditions = append(m.Status.Conditions, metav1.Condition{Type: "Test"})
+	}
+	joining := changed(running, func(m *clusterv1.Machine) { m.Status.NodeRef.Name = "" })
+	leaving := changed(running, func(m *clusterv1.Machine) { m.DeletionTimestamp = new(metav1.Now()) })
+	r := &Reconciler{Client: w.Management, EventDelay: time.Second, DetailInterval: time.Minute}
+	for name, c := range map[string]struct {
+		before, after *clusterv1.Machine
+		want          time.Duration
+	}{
+		"the host is provisioned":    {joining, changed(joining, reports), time.Minute},
+		"the Node is found":          {joining, running, time.Second},
+		"the health of a server":     {running, changed(running, reports), time.Second},
+		"the Machine is deleted":     {running, leaving, time.Second},
+		"the drain goes on":          {leaving, changed(leaving, reports), time.Minute},
+		"a hook of another is gone":  {leaving, changed(leaving, func(m *clusterv1.Machine) { m.Annotations = nil }), time.Second},
+		"a leaving server is joined": {changed(leaving, func(m *clusterv1.Machine) { m.Status.NodeRef.Name = "" }), leaving, time.Second},
+	} {
+		update := event.UpdateEvent{ObjectOld: c.before, ObjectNew: c.after}
+		got := delayOf(t, func(q queue) { r.machineEvents().UpdateFunc(t.Context(), update, q) })
+		NewWithT(t).Expect(got).To(Equal(c.want), name)
+	}
+}
+
+func TestAnObservedChangeTriggersNoReconcile(t *testing.T) {
+	g, w := NewWithT(t), clustertest.New(t, 0)
+	m := w.AddServer(0)
+	r := &Reconciler{Client: w.Management, EventDelay: time.Second}
+	created := func(m *clusterv1.Machine) time.Duration {
+		return delayOf(t, func(q queue) { r.machineEvents().CreateFunc(t.Context(), event.CreateEvent{Object: m}, q) })
+	}
+	g.Expect(created(m)).To(Equal(time.Second))
+
+	world := &sequence{snapshots: []model.Observation{{}}}
+	r.Observer, r.Actor = world, world
+	r.run(t.Context(), w.Scope())
+	g.Expect(created(m)).To(Equal(never))
+
+	later := w.Scope().Machines[m.Name]
+	later.Labels["changed"] = "true"
+	g.Expect(w.Management.Update(t.Context(), later)).To(Succeed())
+	g.Expect(created(later)).To(Equal(time.Second))
+
+	gone := m.DeepCopy()
+	gone.Name, gone.UID = "gone", "gone"
+	g.Expect(created(gone)).To(Equal(never), "the deletion has an event of its own")
 }
 
 func TestAShortDeletionIsReportedOnce(t *testing.T) {

@@ -4,6 +4,7 @@ import (
 	"sync"
 	"time"
 
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/drover-project/drover/internal/controlplane/report"
@@ -41,6 +42,8 @@ type reported struct {
 	queuedUntil time.Time
 	// outage is true if the cluster responded neither to the last observation nor to the probe before.
 	outage bool
+	// machineVersions are the resource versions of the Machines in the last observation.
+	machineVersions map[types.UID]string
 	// prepared is the input of the last upkeep.
 	prepared secretsInput
 }

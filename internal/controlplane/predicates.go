@@ -78,9 +78,13 @@ func machineChangedForUpkeep() predicate.Predicate {
 
 // workerBecameUnreachable accepts a worker that stops reporting, or that reports again.
 func workerBecameUnreachable() predicate.Predicate {
-	return predicate.And(predicate.Funcs{CreateFunc: func(event.CreateEvent) bool { return false }}, onUpdate(func(before, after *clusterv1.Machine) bool {
+	return predicate.And(noCreations(), onUpdate(func(before, after *clusterv1.Machine) bool {
 		return observe.IsUnreachableWorker(before) != observe.IsUnreachableWorker(after)
 	}))
+}
+
+func noCreations() predicate.Predicate {
+	return predicate.Funcs{CreateFunc: func(event.CreateEvent) bool { return false }}
 }
 
 // onlyDeletions accepts only deletions. The deletion of a control plane waits

@@ -80,6 +80,7 @@ func (r *Reconciler) run(ctx context.Context, s *scope.Scope) run {
 	out := run{scope: s}
 	refusals, began, live := 0, time.Now(), false
 	for {
+		r.rememberMachines(s)
 		out.followErr = r.Actor.Follow(ctx, s)
 		observed, err := r.Observer.Observe(ctx, s)
 		if err != nil {

@@ -99,7 +99,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, connections Source, opti
 	r.watches.woken = make(chan event.GenericEvent)
 	r.watches.upkeepWoken = make(chan event.GenericEvent)
 	b := r.watching(mgr, controllerName, machineIsUrgent(), options).
-		Watches(&clusterv1.Machine{}, handler.Funcs{UpdateFunc: r.enqueueOwner}, builder.WithPredicates(machineChanged())).
+		Watches(&clusterv1.Machine{}, r.machineEvents(), builder.WithPredicates(machineChanged())).
 		Watches(&clusterv1.Machine{}, handler.EnqueueRequestsFromMapFunc(r.ofLabel), builder.WithPredicates(workerBecameUnreachable())).
 		WatchesRawSource(source.Channel(r.watches.woken, enqueueAfter(r.EventDelay)))
 	if len(r.Operations) > 0 {

@@ -3,7 +3,6 @@ package plan
 import (
 	"cmp"
 	"fmt"
-	"time"
 
 	"github.com/drover-project/drover/internal/model"
 )
@@ -63,7 +62,8 @@ func (v *view) joiningWait(m *model.Machine, held string) model.Wait {
 	late := m.UnhealthyFor >= model.SlowJoin || (listed && m.UnhealthyFor >= model.FailureAfter)
 	w := model.Wait{
 		Cause: model.CauseJoin, Remedies: []model.WaitRemedy{model.RemedyRepairServer, model.RemedyChangeSpec},
-		Machine: held, NeedsOperator: late, Recheck: 5 * time.Second,
+		Machine: held, NeedsOperator: late,
+		Recheck: later, // watches report the Node and the static pods, but not the etcd member
 	}
 	what, unblock := "its Node to register", v.joinAdvice(m, late)
 	switch {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -42,9 +43,14 @@ const ComponentLabel = "component"
 
 // ServerPods returns a selector for the static pods of servers. The label "tier" is
 // not sufficient: RKE2 also sets it on the kube-proxy pod of every worker.
-func ServerPods() labels.Selector {
+func ServerPods() labels.Selector { return staticPods(serverComponents...) }
+
+// serverComponents are the components that only servers run.
+var serverComponents = []string{APIServer, ControllerManager, Scheduler, Etcd, CloudControllerManager}
+
+func staticPods(components ...string) labels.Selector {
 	tier := labels.SelectorFromValidatedSet(labels.Set{"tier": "control-plane"})
-	component, err := labels.NewRequirement(ComponentLabel, selection.In, []string{APIServer, ControllerManager, Scheduler, Etcd, CloudControllerManager})
+	component, err := labels.NewRequirement(ComponentLabel, selection.In, components)
 	if err != nil {
 		panic(err) // the names are constants
 	}
@@ -177,6 +183,24 @@ func (c *Cluster) ControlPlanePods(ctx context.Context) ([]corev1.Pod, error) {
 		return nil, fmt.Errorf("failed to list control-plane pods in %s: %w", SystemNamespace, err)
 	}
 	return list.Items, nil
+}
+
+// mostStaticPods is enough for five servers and 20 workers. Beyond that, the pods of workers cost more than a request for
+// each server.
+const mostStaticPods = 50
+
+// AllStaticPods lists the static pods of all servers, and the kube-proxy of all Nodes. If the cluster has too many of
+// them, the list is not complete, and must not be used.
+func (c *Cluster) AllStaticPods(ctx context.Context) (pods []corev1.Pod, complete bool, err error) {
+	ctx, cancel := ForCalls(ctx, 1)
+	defer cancel()
+	list := &corev1.PodList{}
+	selector := staticPods(slices.Concat(serverComponents, []string{KubeProxy})...)
+	err = c.client.List(ctx, list, client.InNamespace(SystemNamespace), client.MatchingLabelsSelector{Selector: selector}, client.Limit(mostStaticPods))
+	if err != nil {
+		return nil, false, fmt.Errorf("failed to list control-plane pods in %s: %w", SystemNamespace, err)
+	}
+	return list.Items, list.Continue == "", nil
 }
 
 // KubeProxyPod returns the static pod of kube-proxy on a Node, nil for none. No label separates the pods of servers from

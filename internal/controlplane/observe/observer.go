@@ -167,6 +167,8 @@ type workloadView struct {
 	// pods are the static pods by node name and component.
 	pods        map[string]map[string]*corev1.Pod
 	podsProblem string
+	// kubeProxies are the pods of kube-proxy by node name, nil if they were not listed.
+	kubeProxies map[string]*corev1.Pod
 }
 
 // deletesAllServers reports whether all servers are being deleted with the control plane.
@@ -198,16 +200,16 @@ func (o *Observer) read(ctx context.Context, s *scope.Scope, open func(context.C
 	}
 	began := o.Now() // the age of an observation counts from here
 	var nodes map[string]*corev1.Node
-	var pods []corev1.Pod
+	var pods staticPods
 	var nodesErr, podsErr error
 	var wg sync.WaitGroup
 	wg.Go(func() { nodes, nodesErr = session.Workload.Nodes(ctx, serverRole(s), s.NodeNames()) })
-	wg.Go(func() { pods, podsErr = session.Workload.ControlPlanePods(ctx) })
+	wg.Go(func() { pods, podsErr = o.readStaticPods(ctx, s, session.Workload) })
 	wg.Wait()
 	if nodesErr != nil {
 		return workloadView{at: o.Now(), problem: nodesErr.Error()}
 	}
-	w := workloadView{at: began, session: session, nodes: nodes, pods: podsByNode(pods)}
+	w := workloadView{at: began, session: session, nodes: nodes, pods: podsByNode(pods.ofServers), kubeProxies: pods.kubeProxies}
 	if podsErr != nil {
 		w.podsProblem = podsErr.Error()
 	}

@@ -8,11 +8,13 @@ import (
 	"sync"
 	"testing"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	clusterv1 "sigs.k8s.io/cluster-api/api/core/v1beta2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
+	"github.com/drover-project/drover/internal/workload"
 	"github.com/drover-project/drover/test/builder"
 	"github.com/drover-project/drover/test/clustertest"
 )
@@ -74,6 +76,55 @@ func TestWorkersAreNotRead(t *testing.T) {
 	look(t, w, observer(w, &network{}))
 	if got := seen.taken(); got != "list NodeList 3, list PodList 12" {
 		t.Errorf("one look took: %s", got)
+	}
+}
+
+// paged lets the lists of a client end at their limit, as those of an API server do.
+func paged(c client.WithWatch) client.WithWatch {
+	return interceptor.NewClient(c, interceptor.Funcs{
+		List: func(ctx context.Context, c client.WithWatch, list client.ObjectList, opts ...client.ListOption) error {
+			err := c.List(ctx, list, opts...)
+			limit := int((&client.ListOptions{}).ApplyOptions(opts).Limit)
+			if pods, ok := list.(*corev1.PodList); ok && limit > 0 && len(pods.Items) > limit {
+				pods.Items, pods.Continue = pods.Items[:limit], "more"
+			}
+			return err
+		},
+	})
+}
+
+// A rollout needs the kube-proxy of each server. Only in a large cluster does that take a request for each.
+func TestRequestsOfAnObservationInARollout(t *testing.T) {
+	const perServer = "list NodeList 3, list PodList 1, list PodList 1, list PodList 1, list PodList 12"
+	for workers, want := range map[int][]string{
+		10:  {"list NodeList 3, list PodList 25", "list NodeList 3, list PodList 25"},
+		100: {perServer + ", list PodList 50", perServer},
+	} {
+		w := clustertest.New(t, 0)
+		for i := range workers {
+			w.Create(w.Workload, clustertest.Pod(workload.KubeProxy, fmt.Sprintf("a%d", i)))
+		}
+		for i := range 3 {
+			pod := clustertest.Pod(workload.KubeProxy, w.AddServer(i).Status.NodeRef.Name)
+			pod.Status.Conditions[0].Status = corev1.ConditionFalse
+			w.Create(w.Workload, pod)
+		}
+		var seen *requests
+		w.Workload, seen = counted(paged(w.Workload))
+		o := observer(w, &network{})
+		for _, requests := range want {
+			s := w.Scope()
+			s.ControlPlane.Spec.Version = "v1.37.0+rke2r1"
+			s.ControlPlane.Generation++
+			for _, m := range observed(t, o, s).Machines {
+				if proxy := m.Components[workload.KubeProxy]; !proxy.Known || proxy.Value {
+					t.Errorf("%d workers: kube-proxy of %s is %+v", workers, m.Name, proxy)
+				}
+			}
+			if got := seen.taken(); got != requests {
+				t.Errorf("%d workers: requests are %s, want %s", workers, got, requests)
+			}
+		}
 	}
 }
 

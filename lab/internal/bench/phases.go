@@ -145,7 +145,7 @@ func (r *run) measure(ctx context.Context, phase Phase, do func(context.Context)
 	}
 	if phase == Restart {
 		r.stopProgram()
-		before = Usage{Probes: before.Probes, Workload: before.Workload} // the other totals begin again
+		before = Usage{Probes: before.Probes, Workload: before.Workload, WorkloadByKind: before.WorkloadByKind} // the other totals begin again
 	}
 	began := time.Now()
 	if err := do(ctx); err != nil {

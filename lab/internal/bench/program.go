@@ -15,8 +15,8 @@ import (
 
 const (
 	namespace = "default"
-	// servers is the number of servers of each cluster.
-	servers = 3
+	// Servers is the number of servers of each cluster.
+	Servers = 3
 
 	controlPlaneGroup = "controlplane.cluster.x-k8s.io"
 	bootstrapGroup    = "bootstrap.cluster.x-k8s.io"
@@ -66,7 +66,7 @@ func (p Program) objects(name string, workers int) []client.Object {
 	meta := metav1.ObjectMeta{Namespace: namespace, Name: name}
 	machines := clusterv1.ContractVersionedObjectReference{APIGroup: labv1.GroupVersion.Group, Kind: "LabMachineTemplate", Name: name}
 	controlPlane := p.object(controlPlaneGroup, p.controlPlane, name, map[string]any{
-		"replicas": int64(servers), "version": p.from,
+		"replicas": int64(Servers), "version": p.from,
 		"machineTemplate": map[string]any{"spec": map[string]any{
 			"infrastructureRef": map[string]any{"apiGroup": machines.APIGroup, "kind": machines.Kind, "name": name},
 		}},

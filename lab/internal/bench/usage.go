@@ -26,6 +26,8 @@ type Usage struct {
 	// workload clusters.
 	Probes   float64 `json:"probes"`
 	Workload float64 `json:"workload"`
+	// WorkloadByKind contains the parts of Workload, as in "list nodes".
+	WorkloadByKind map[string]int `json:"workloadByKind,omitempty"`
 	// Memory (resident, in bytes), Goroutines and Files are values at the end.
 	Memory     float64 `json:"memory"`
 	Goroutines float64 `json:"goroutines"`
@@ -43,6 +45,13 @@ func (u Usage) since(before Usage) Usage {
 	u.Writes -= before.Writes
 	u.Probes -= before.Probes
 	u.Workload -= before.Workload
+	kinds := map[string]int{}
+	for kind, total := range u.WorkloadByKind {
+		if n := total - before.WorkloadByKind[kind]; n > 0 {
+			kinds[kind] = n
+		}
+	}
+	u.WorkloadByKind = kinds
 	return u
 }
 
@@ -54,8 +63,8 @@ func (u Usage) CPUPerMinute() float64 { return u.CPU / max(u.Seconds, 1) * 60 }
 
 // String returns the usage in one line.
 func (u Usage) String() string {
-	return fmt.Sprintf("%.0f s, %.2f CPU s, %.0f MB (anonymous %.0f, heap %.0f), %.0f goroutines, %.0f files, management API %.0f reads %.0f writes, workload APIs %.0f probes %.0f requests, hooks %.2f s",
-		u.Seconds, u.CPU, u.Megabytes(), u.Anonymous/1e6, u.Heap/1e6, u.Goroutines, u.Files, u.Reads, u.Writes, u.Probes, u.Workload, u.HookWait)
+	return fmt.Sprintf("%.0f s, %.2f CPU s, %.0f MB (anonymous %.0f, heap %.0f), %.0f goroutines, %.0f files, management API %.0f reads %.0f writes, workload APIs %.0f probes %.0f requests %v, hooks %.2f s",
+		u.Seconds, u.CPU, u.Megabytes(), u.Anonymous/1e6, u.Heap/1e6, u.Goroutines, u.Files, u.Reads, u.Writes, u.Probes, u.Workload, u.WorkloadByKind, u.HookWait)
 }
 
 // scrape reads the metrics of all processes. connected is the number of connected
@@ -72,7 +81,12 @@ func (r *run) scrape(ctx context.Context) (u Usage, connected int, busy float64,
 		connected = max(connected, int(m.Sum("capi_cluster_cache_connection_up")))
 	}
 	probes, others := r.fleet.Requests()
-	u.Probes, u.Workload, u.Anonymous = float64(probes), float64(others), memoryOf(r.provided, "RssAnon:")
+	u.Probes = float64(probes)
+	u.WorkloadByKind = others
+	for _, n := range others {
+		u.Workload += float64(n)
+	}
+	u.Anonymous = memoryOf(r.provided, "RssAnon:")
 	return u, connected, busy, nil
 }
 

@@ -145,7 +145,7 @@ func upToDate(controlPlane map[string]any, version string) bool {
 	generation, _, _ := unstructured.NestedInt64(controlPlane, "metadata", "generation")
 	observed, _, _ := unstructured.NestedInt64(controlPlane, "status", "observedGeneration")
 	for _, field := range []string{"replicas", "upToDateReplicas", "readyReplicas"} {
-		if n, _, _ := unstructured.NestedInt64(controlPlane, "status", field); n != servers {
+		if n, _, _ := unstructured.NestedInt64(controlPlane, "status", field); n != Servers {
 			return false
 		}
 	}

@@ -18,7 +18,6 @@ import (
 	"net/netip"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/go-logr/logr"
@@ -36,7 +35,7 @@ type Fleet struct {
 	api     http.Handler
 	latency time.Duration
 
-	probes, requests atomic.Int64
+	requests requests
 
 	mu       sync.RWMutex
 	created  int // clusters, which also counts those that were deleted
@@ -122,26 +121,8 @@ func (f *Fleet) certificate(info *tls.ClientHelloInfo) (*tls.Certificate, error)
 	return &c.serving, nil
 }
 
-// coreAgent is a part of the user agent of Cluster API's core manager.
-const coreAgent = "cluster-api-controller-manager"
-
-// Requests returns the number of health probes and of all other requests since the
-// start, without the requests of Cluster API's core manager. The metrics of client-go
-// are no substitute, because port-forwards are missing there.
-func (f *Fleet) Requests() (probes, others int64) { return f.probes.Load(), f.requests.Load() }
-
-func (f *Fleet) count(r *http.Request) {
-	switch {
-	case strings.Contains(r.UserAgent(), coreAgent):
-	case r.URL.Path == "/":
-		f.probes.Add(1)
-	default:
-		f.requests.Add(1)
-	}
-}
-
 func (f *Fleet) serve(w http.ResponseWriter, r *http.Request) {
-	f.count(r)
+	f.requests.count(r)
 	switch {
 	case r.URL.Path == "/ping":
 		_, _ = io.WriteString(w, "pong")

@@ -98,7 +98,7 @@ func TestPortForwardByWebSocket(t *testing.T) {
 	g.Expect(err).NotTo(HaveOccurred())
 	g.Expect(connection.Close()).To(Succeed())
 	_, requests := f.Requests()
-	g.Expect(requests).To(BeEquivalentTo(1), "a port-forward is a request")
+	g.Expect(requests).To(Equal(map[string]int{"port-forward": 1}), "a port-forward is a request")
 }
 
 func TestUnreachableClusterDoesNotRespond(t *testing.T) {

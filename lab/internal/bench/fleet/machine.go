@@ -100,9 +100,8 @@ func (c *cluster) certify(server, etcd *certs.KeyPair) (err error) {
 }
 
 func (f *Fleet) register(ctx context.Context, c *cluster, m *clusterv1.Machine, address netip.Addr) error {
-	objects := []client.Object{node(m, address)}
+	objects := append([]client.Object{node(m, address)}, staticPods(m)...)
 	if util.IsControlPlaneMachine(m) {
-		objects = append(objects, staticPods(m)...)
 		c.members.add(m.Name, etcdName(m), address)
 	}
 	if isKubeadm(m) {
@@ -159,9 +158,16 @@ func node(m *clusterv1.Machine, address netip.Addr) *corev1.Node {
 // ProviderID returns the provider ID of a Machine's Node.
 func ProviderID(machine string) string { return "bench://" + machine }
 
-// staticPods returns the Pods of the control plane on a Machine.
+// staticPods returns the static Pods on a Machine. RKE2 also runs kube-proxy as one, on every Node.
 func staticPods(m *clusterv1.Machine) (pods []client.Object) {
-	for _, component := range []string{"etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"} {
+	components := []string{"etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"}
+	if !util.IsControlPlaneMachine(m) {
+		components = nil
+	}
+	if !isKubeadm(m) {
+		components = append(components, "kube-proxy")
+	}
+	for _, component := range components {
 		pods = append(pods, &corev1.Pod{
 			ObjectMeta: metav1.ObjectMeta{
 				Namespace: metav1.NamespaceSystem, Name: component + "-" + m.Name,
@@ -188,8 +194,10 @@ func (f *Fleet) PowerOff(ctx context.Context, machine string) error {
 	}
 	c.members.remove(machine)
 	objects := []client.Object{&corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: machine}}}
+	// A server of RKE2 has all the Pods that a Machine can have.
+	server := &clusterv1.Machine{ObjectMeta: metav1.ObjectMeta{Name: machine, Labels: map[string]string{clusterv1.MachineControlPlaneLabel: ""}}}
 	var problems []error
-	for _, object := range append(objects, staticPods(&clusterv1.Machine{ObjectMeta: metav1.ObjectMeta{Name: machine}})...) {
+	for _, object := range append(objects, staticPods(server)...) {
 		problems = append(problems, client.IgnoreNotFound(f.objects.GetResourceGroup(c.name).GetClient().Delete(ctx, object)))
 	}
 	return errors.Join(problems...)

@@ -1,7 +1,9 @@
 package report
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 	"strings"
@@ -139,6 +141,26 @@ func (r Run) Losses() []string {
 	}
 	return lines
 }
+
+// Replacement returns the requests to the workload cluster for one replaced server by kind, Drover's most frequent first.
+// Kinds that are rare for both programs are left out.
+func (r Run) Replacement() []Row {
+	drover, kcp := r.Drover.Phases[bench.Upgrade].WorkloadByKind, r.KCP.Phases[bench.Upgrade].WorkloadByKind
+	kinds := slices.Concat(slices.Collect(maps.Keys(drover)), slices.Collect(maps.Keys(kcp)))
+	slices.SortFunc(kinds, func(a, b string) int { return cmp.Or(drover[b]-drover[a], kcp[b]-kcp[a], strings.Compare(a, b)) })
+	replaced := float64(r.Drover.Upgrades * bench.Servers)
+	var rows []Row
+	for _, kind := range slices.Compact(kinds) {
+		row := Row{Name: kind, Drover: float64(drover[kind]) / replaced, KCP: float64(kcp[kind]) / replaced}
+		if max(row.Drover, row.KCP) >= rare {
+			rows = append(rows, row)
+		}
+	}
+	return rows
+}
+
+// rare is the number of requests for each replaced server below which a kind is not shown.
+const rare = 0.5
 
 // ProbeRatio returns the probes of KubeadmControlPlane at rest, divided by those of Drover.
 func (r Run) ProbeRatio() float64 {
