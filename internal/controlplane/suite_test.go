@@ -57,7 +57,7 @@ func prepare(_ context.Context, mgr ctrl.Manager, admin client.Client) error {
 	connector := &connect.Connector{Secrets: mgr.GetClient(), Clusters: workload.New(unreachable{}), Members: etcd.NewPool(time.Now)}
 	recorder := eventseries.Recorder(mgr.GetEventRecorder("test"), mgr.GetScheme())
 	queue, result := oneAtATime(mgr.GetCache())
-	seen.observer = observe.New(observe.Options{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Standing: result, Waves: queue.Waves, Watched: queue.Watched, Connector: connector})
+	seen.observer = observe.New(observe.Options{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), SlotState: result, Waves: queue.Waves, Watched: queue.Watched, Connector: connector})
 	seen.actor = act.New(act.Options{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Connector: connector, Slots: queue, Recorder: recorder})
 	underTest = &Reconciler{
 		Client:   mgr.GetClient(),

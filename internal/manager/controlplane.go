@@ -117,7 +117,7 @@ func (o Options) queue(cache client.Reader, observing *observe.Options) *rollout
 		return nil
 	}
 	q := &rolloutlimit.Queue{Limit: o.MaxConcurrentRollouts, Soak: o.WaveSoakTime, Cache: cache, WatchFilter: o.WatchFilter, Now: time.Now}
-	observing.Standing = q.SlotState
+	observing.SlotState = q.SlotState
 	if q.Soak > 0 {
 		observing.Waves, observing.Watched = q.Waves, q.Watched
 	}

@@ -29,7 +29,7 @@ func TestEachServerIsComparedOnce(t *testing.T) {
 			w.Connected = false // the fake clients of the workload cluster would allocate most
 			o := observer(w, &network{})
 			if queue != nil {
-				o.Standing, o.Waves = queue.SlotState, queue.Waves
+				o.SlotState, o.Waves = queue.SlotState, queue.Waves
 			}
 			cp := w.Scope().ControlPlane
 			cp.Spec.Rollout.InPlace.Mode = controlplanev1.InPlacePrefer

@@ -48,9 +48,9 @@ type Options struct {
 	DryRunRestore func(context.Context, *scope.Scope) error
 	// AskSurvivors permits direct connections to etcd members to detect a lost quorum.
 	AskSurvivors bool
-	// Standing returns the standing of a control plane whose rollout needs a place. Nil means that
+	// SlotState returns whether a control plane whose rollout needs a slot has one, may take one, or waits. Nil means that
 	// there is no limit.
-	Standing func(*controlplanev1.RKE2ControlPlane) model.Slot
+	SlotState func(*controlplanev1.RKE2ControlPlane) model.Slot
 	// Watched reports whether the health of a control plane is observed at rest, too. Nil means never.
 	Watched func(*controlplanev1.RKE2ControlPlane) bool
 	// Waves returns the state of a control plane between the waves. Nil means that there are no waves.

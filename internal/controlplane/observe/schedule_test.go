@@ -35,7 +35,7 @@ func newLimitedPlane(t *testing.T) *limitedPlane {
 
 func (p *limitedPlane) observe() model.Observation {
 	o := observer(p.w, &network{})
-	o.Standing = func(*controlplanev1.RKE2ControlPlane) model.Slot { return model.SlotQueued }
+	o.SlotState = func(*controlplanev1.RKE2ControlPlane) model.Slot { return model.SlotQueued }
 	observed, err := o.Observe(p.t.Context(), p.Scope)
 	NewWithT(p.t).Expect(err).NotTo(HaveOccurred())
 	return observed

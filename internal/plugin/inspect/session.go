@@ -61,7 +61,7 @@ func NewSession(config *rest.Config, key client.ObjectKey) (*Session, error) {
 	s := &Session{Client: c, Denied: denied, Key: key, dryRuns: dryRuns}
 	s.Connector = &connect.Connector{Secrets: c, Clusters: workload.New(clusters), Kubeconfigs: &clusters, Members: etcd.NewPool(time.Now)}
 	s.observer = observe.New(observe.Options{
-		Client: c, Live: c, Connector: s.Connector, Dial: notFromHere, AskSurvivors: true, Standing: reportedSlot, Waves: reportedWaves,
+		Client: c, Live: c, Connector: s.Connector, Dial: notFromHere, AskSurvivors: true, SlotState: reportedSlot, Waves: reportedWaves,
 		// The flags of the manager are not known here.
 		BootstrapData: bootstrapdata.Settings{CrossNamespaceReferences: true},
 	})
