@@ -58,8 +58,8 @@ func (r reporter) unobserved(kind string) (metav1.Condition, bool) {
 // etcd reports the health of the members in etcd's member list.
 func (r reporter) etcd() metav1.Condition {
 	const kind = controlplanev1.EtcdClusterHealthyCondition
-	if q := quorum.StateOf(r.Observation); len(r.Observation.Etcd.Leaderless) > 0 {
-		return no(kind, controlplanev1.NotHealthyReason, quorum.LostMessage+": "+q.Why)
+	if len(r.Observation.Etcd.Leaderless) > 0 {
+		return no(kind, controlplanev1.NotHealthyReason, quorum.LostMessage+": "+quorum.StateOf(r.Observation).Why)
 	}
 	if c, ok := r.unobserved(kind); ok {
 		return c
@@ -133,7 +133,8 @@ func (r reporter) components() metav1.Condition {
 		}
 		seen++
 		b, u := componentProblems(m)
-		unhealthy, unclear = append(unhealthy, b...), append(unclear, u...)
+		unhealthy = append(unhealthy, b...)
+		unclear = append(unclear, u...)
 	}
 	if seen == 0 {
 		return unknown(kind, controlplanev1.HealthUnknownReason, "No Machine has a Node yet")

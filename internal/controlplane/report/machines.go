@@ -170,7 +170,10 @@ func (r reporter) machineAddresses(method controlplanev1.RegistrationMethod) []s
 	addresses := func(fits func(model.Machine) bool) (out []string) {
 		for _, m := range machines {
 			seen, ok := r.Observation.MachineByName(m.Name)
-			if address := desired.AddressFor(m, method, r.peers(m.Name)...); ok && fits(seen) && address != "" && !slices.Contains(out, address) {
+			if !ok || !fits(seen) {
+				continue
+			}
+			if address := desired.AddressFor(m, method, r.peers(m.Name)...); address != "" && !slices.Contains(out, address) {
 				out = append(out, address)
 			}
 		}
@@ -206,17 +209,31 @@ func (r reporter) departureRank(machine string) int {
 
 // accepts reports whether a server stays and is known to accept new nodes.
 func (r reporter) accepts(m model.Machine) bool {
+	if !r.mayAccept(m) || m.Deleting || !m.NodeReady() {
+		return false
+	}
+	if !r.Observation.ControlPlane.HasMembers() {
+		return true
+	}
 	member, listed := r.Observation.MemberOf(m.Name)
-	return r.mayAccept(m) && !m.Deleting && m.NodeReady() && (!r.Observation.ControlPlane.HasMembers() || listed && member.HealthyVoter())
+	return listed && member.HealthyVoter()
 }
 
 // mayAccept reports whether a server runs, and no known fact prevents a join.
 func (r reporter) mayAccept(m model.Machine) bool {
-	api := m.Components["kube-apiserver"]
-	if !m.Node.Value.Exists || r.Observation.Unreachable(&m) || m.HostGone() || m.Deleting && !m.PreTerminateHook || api.Known && !api.Value {
+	if !m.Node.Value.Exists || r.Observation.Unreachable(&m) || m.HostGone() {
 		return false
 	}
+	api := m.Components["kube-apiserver"]
+	apiServerIsUnhealthy := api.Known && !api.Value
+	hookIsReleased := m.Deleting && !m.PreTerminateHook
+	if hookIsReleased || apiServerIsUnhealthy {
+		return false
+	}
+	if !r.Observation.ControlPlane.HasMembers() || !r.Observation.Etcd.Members.Known {
+		return true
+	}
 	member, listed := r.Observation.MemberOf(m.Name)
-	return !r.Observation.ControlPlane.HasMembers() || !r.Observation.Etcd.Members.Known ||
-		listed && member.Voter() && (member.Answers.Value || !member.Answers.Known)
+	memberIsDown := member.Answers.Known && !member.Answers.Value
+	return listed && member.Voter() && !memberIsDown
 }

@@ -46,7 +46,8 @@ func Overrides(before *controlplanev1.PDBOverridesStatus, s model.Observation) (
 			PodCount: int32(m.Protected.Count), Pods: m.Protected.Names,
 		}
 		added = append(added, drain)
-		out.Drains, out.RolloutEnded = append(out.Drains, drain), false
+		out.Drains = append(out.Drains, drain)
+		out.RolloutEnded = false
 	}
 	if len(out.Drains) == 0 {
 		return nil, nil

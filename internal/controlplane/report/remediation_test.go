@@ -72,7 +72,10 @@ func TestRemediationIsReported(t *testing.T) {
 				t.Errorf("Remediating is %s, %q", got.Status, got.Message)
 			}
 			owner, said := find(r.MachineConditions["cp-b"], clusterv1.MachineOwnerRemediatedCondition)
-			if said != (c.reason != "") || said && (owner.Status != isFalse || owner.Reason != c.reason) {
+			if said != (c.reason != "") {
+				t.Errorf("OwnerRemediated is reported: %t; want the reason %q", said, c.reason)
+			}
+			if said && (owner.Status != isFalse || owner.Reason != c.reason) {
 				t.Errorf("OwnerRemediated is %s, %s, %q; want the reason %q", owner.Status, owner.Reason, owner.Message, c.reason)
 			}
 		})

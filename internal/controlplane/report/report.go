@@ -149,8 +149,10 @@ func (r reporter) initialized() bool {
 // keepsLastConditions reports whether the previous conditions stay because the
 // workload cluster has been unreachable for a short time only.
 func (r reporter) keepsLastConditions() bool {
-	return r.initialized() && !r.Observation.WorkloadObserved() && !quorum.StateOf(r.Observation).Lost && !r.LastContact.IsZero() &&
-		r.Observation.Now.Sub(r.LastContact) < ContactGrace
+	if !r.initialized() || r.Observation.WorkloadObserved() || quorum.StateOf(r.Observation).Lost {
+		return false
+	}
+	return !r.LastContact.IsZero() && r.Observation.Now.Sub(r.LastContact) < ContactGrace
 }
 
 // lastCondition returns a condition of the control plane's current status.

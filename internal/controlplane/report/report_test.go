@@ -51,7 +51,8 @@ func TestNoContradictions(t *testing.T) {
 			var all strings.Builder
 			for _, c := range r.Status.Conditions {
 				all.WriteString(c.Message)
-				if c.Reason == "" || c.Status == isFalse && c.Reason == "Healthy" || c.Status == isTrue && strings.HasPrefix(c.Reason, "Not") {
+				contradictsStatus := (c.Status == isFalse && c.Reason == "Healthy") || (c.Status == isTrue && strings.HasPrefix(c.Reason, "Not"))
+				if c.Reason == "" || contradictsStatus {
 					t.Errorf("%s is %s with reason %q", c.Type, c.Status, c.Reason)
 				}
 			}

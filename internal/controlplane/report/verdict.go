@@ -34,9 +34,9 @@ func (r reporter) withVerdict(others []metav1.Condition) []metav1.Condition {
 	const kind = controlplanev1.ReconcilingCondition
 	unhealthy := r.unhealthy(others)
 	stalled := r.stalled()
-	// The rollback of a canary must be able to succeed, although the canary then stops later waves.
-	onlyOthersWait := r.Decision.Rule == plan.StopLaterWaves || r.onlyRequestWaits() ||
-		(r.Decision.Settled() && r.verdict.Cause == model.CauseWorker)
+	onlyWorkersWait := r.Decision.Settled() && r.verdict.Cause == model.CauseWorker
+	// A canary that was rolled back stops later waves. It still counts as reconciled, or the rollback could never succeed.
+	onlyOthersWait := r.Decision.Rule == plan.StopLaterWaves || r.onlyRequestWaits() || onlyWorkersWait
 	if r.verdict.State == verdict.Settled || (unhealthy == "" && onlyOthersWait) {
 		return append(others, no(kind, controlplanev1.ReconciledReason, ""), stalled)
 	}
@@ -63,7 +63,8 @@ func (r reporter) reconciling(unhealthy string) metav1.Condition {
 			reason = controlplanev1.HeldReason
 		}
 	case r.Decision.Settled() && unhealthy != "":
-		reason, message = controlplanev1.UnhealthyReason, unhealthy
+		reason = controlplanev1.UnhealthyReason
+		message = unhealthy
 	}
 	return yes(controlplanev1.ReconcilingCondition, reason, shorten.To(maxWaitText, message))
 }
@@ -90,7 +91,8 @@ func (r reporter) onlyRequestWaits() bool {
 		return ok && r.keepsLastConditions() && last.Reason == controlplanev1.ReconciledReason
 	}
 	if rotation := r.Observation.Rotation; rotation != nil {
-		return !rotation.Active() && !rotation.Started && r.Decision.Action == nil && len(r.Decision.Waits) == 1
+		isPending := !rotation.Active() && !rotation.Started
+		return isPending && r.Decision.Action == nil && len(r.Decision.Waits) == 1
 	}
 	restore := r.Observation.Restore
 	return r.Decision.Action == nil && restore != nil && !restore.Started

@@ -69,7 +69,10 @@ func (r reporter) wait(w model.Wait) controlplanev1.Wait {
 
 // earlier returns the earlier of two times. Zero means unknown.
 func earlier(stored metav1.Time, seen time.Time) metav1.Time {
-	if seen.IsZero() || !stored.IsZero() && !seen.Before(stored.Time) {
+	if seen.IsZero() {
+		return stored
+	}
+	if !stored.IsZero() && !seen.Before(stored.Time) {
 		return stored
 	}
 	// The API stores whole seconds.
