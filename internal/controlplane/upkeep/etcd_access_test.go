@@ -61,7 +61,8 @@ func TestHiddenEtcdIsOpened(t *testing.T) {
 			t.Errorf("%s: %v", purpose, err)
 		}
 	}
-	if s.EtcdInaccessible = false; u.provideEtcdAccess(t.Context(), s) != nil || servers.asked != 1 {
+	s.EtcdInaccessible = false
+	if u.provideEtcdAccess(t.Context(), s) != nil || servers.asked != 1 {
 		t.Errorf("asked %d times", servers.asked)
 	}
 }

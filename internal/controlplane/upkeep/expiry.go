@@ -53,7 +53,10 @@ func (u *Upkeep) certificates(ctx context.Context, s *scope.Scope) error {
 	var wg sync.WaitGroup
 	for _, name := range unpaused(s) {
 		m, config := s.Machines[name], s.Configs[name]
-		if !m.DeletionTimestamp.IsZero() || !m.Status.NodeRef.IsDefined() || config != nil && annotations.HasPaused(config) {
+		if !m.DeletionTimestamp.IsZero() || !m.Status.NodeRef.IsDefined() {
+			continue
+		}
+		if config != nil && annotations.HasPaused(config) {
 			continue
 		}
 		key, due := u.expiryDue(s, m, now)
@@ -94,8 +97,9 @@ func (u *Upkeep) expiryDue(s *scope.Scope, m *clusterv1.Machine, now time.Time) 
 		key += types.UID(renewedAt.Format(time.RFC3339))
 	}
 	expiry, recorded := desired.CertificatesExpiry(m, s.Configs[m.Name])
-	if recorded && !u.expiries.known(key) && (!renewed || now.Sub(renewedAt) > expiryInterval) {
-		// After a restart, the servers of all clusters are not asked at the same time.
+	isJustRenewed := renewed && now.Sub(renewedAt) <= expiryInterval
+	if recorded && !u.expiries.known(key) && !isJustRenewed {
+		// After a restart of the manager, a random delay keeps it from asking the servers of all clusters at once.
 		u.expiries.set(key, now, now.Add(rand.N(expiryIntervalOf(s, expiry, now))))
 	}
 	return key, u.expiries.due(key, now)

@@ -19,8 +19,8 @@ type fields map[string]any
 // server-side apply, nil if there are none.
 func appliedBy(obj client.Object, manager string) fields {
 	for _, entry := range obj.GetManagedFields() {
-		if entry.Manager != manager || entry.Operation != metav1.ManagedFieldsOperationApply ||
-			entry.Subresource != "" || entry.FieldsV1 == nil {
+		isOwnApply := entry.Manager == manager && entry.Operation == metav1.ManagedFieldsOperationApply
+		if !isOwnApply || entry.Subresource != "" || entry.FieldsV1 == nil {
 			continue
 		}
 		var tree fields

@@ -46,7 +46,8 @@ func (u *Upkeep) serversMayExist(ctx context.Context, s *scope.Scope) (bool, err
 
 func hasServersOnRecord(s *scope.Scope) bool {
 	_, begun := s.ControlPlane.Annotations[controlplanev1.FirstServerByAnnotation]
-	return begun || s.InitializedOnRecord() || len(s.Machines) > 0 || len(s.Foreign) > 0
+	hasMachines := len(s.Machines) > 0 || len(s.Foreign) > 0
+	return begun || s.InitializedOnRecord() || hasMachines
 }
 
 func clusterController(cluster *clusterv1.Cluster) metav1.OwnerReference {

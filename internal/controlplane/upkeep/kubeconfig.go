@@ -167,9 +167,12 @@ func isCurrentKubeconfig(value []byte, r route, server []byte, signer *x509.Cert
 // firstCertificateEqual compares the first certificates of two authorities. A
 // kubeconfig from another provider may contain only the first certificate.
 func firstCertificateEqual(a, b []byte) bool {
-	left, errLeft := certs.DecodeCertPEM(a)
-	right, errRight := certs.DecodeCertPEM(b)
-	return errLeft == nil && errRight == nil && left != nil && right != nil && bytes.Equal(left.Raw, right.Raw)
+	left, err := certs.DecodeCertPEM(a)
+	if err != nil || left == nil {
+		return false
+	}
+	right, err := certs.DecodeCertPEM(b)
+	return err == nil && right != nil && bytes.Equal(left.Raw, right.Raw)
 }
 
 func endpointURL(cluster *clusterv1.Cluster) string {

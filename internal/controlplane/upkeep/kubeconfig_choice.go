@@ -96,7 +96,8 @@ func (c choice) meanwhile(ctx context.Context, final route, problem error) ([]by
 	}
 	var failure error
 	if isValid {
-		if failure = c.Kubeconfigs.Try(ctx, c.current); failure == nil {
+		failure = c.Kubeconfigs.Try(ctx, c.current)
+		if failure == nil {
 			return nil, problem
 		}
 	}

@@ -134,7 +134,8 @@ func (m *moving) value() []byte { return m.secret().Data[secrets.ValueKey] }
 func (m *moving) expect(want route, problem string) {
 	m.t.Helper()
 	for range 2 {
-		if err := m.kubeconfig(m.t.Context(), m.s); problem == "" {
+		err := m.kubeconfig(m.t.Context(), m.s)
+		if problem == "" {
 			m.Expect(err).NotTo(HaveOccurred())
 		} else {
 			m.Expect(err).To(MatchError(ContainSubstring(problem)))
@@ -302,7 +303,8 @@ type restarting struct {
 }
 
 func (r *restarting) Try(ctx context.Context, kubeconfig []byte) error {
-	if r.failures--; r.failures >= 0 {
+	r.failures--
+	if r.failures >= 0 {
 		return io.EOF
 	}
 	return r.Kubeconfigs.Try(ctx, kubeconfig)

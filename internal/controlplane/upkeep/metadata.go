@@ -62,8 +62,9 @@ func (u *Upkeep) metadata(ctx context.Context, s *scope.Scope, obj client.Object
 		return err
 	}
 	spec := s.ControlPlane.Spec.MachineTemplate.ObjectMeta
-	if includes(obj.GetLabels(), labels) && owned.at("labels").ownsAll(spec.Labels) &&
-		includes(obj.GetAnnotations(), annotations) && owned.at("annotations").ownsAll(spec.Annotations) {
+	labelsAreApplied := includes(obj.GetLabels(), labels) && owned.at("labels").ownsAll(spec.Labels)
+	annotationsAreApplied := includes(obj.GetAnnotations(), annotations) && owned.at("annotations").ownsAll(spec.Annotations)
+	if labelsAreApplied && annotationsAreApplied {
 		return nil
 	}
 	wanted := &unstructured.Unstructured{}

@@ -82,8 +82,11 @@ func (u *Upkeep) patchMetadata(ctx context.Context, secret, updated *corev1.Secr
 // type of the Secret decides or, because another provider's kubeconfig has the
 // default type, its controller.
 func madeByProvider(secret *corev1.Secret, owner metav1.OwnerReference) bool {
+	if secret.Type == secrets.Type {
+		return true
+	}
 	controller := metav1.GetControllerOf(secret)
-	return secret.Type == secrets.Type || controller != nil && (sameObject(*controller, owner) || isConfig(*controller))
+	return controller != nil && (sameObject(*controller, owner) || isConfig(*controller))
 }
 
 // movable returns the labels of a user's Secret with the label for clusterctl
@@ -175,7 +178,8 @@ func (u *Upkeep) templateOwner(ctx context.Context, s *scope.Scope) error {
 		return nil
 	case i >= 0:
 		refs = slices.Clone(refs)
-		refs[i].UID, refs[i].APIVersion = owner.UID, owner.APIVersion
+		refs[i].UID = owner.UID
+		refs[i].APIVersion = owner.APIVersion
 	default:
 		refs = append(slices.Clone(refs), owner)
 	}

@@ -74,7 +74,9 @@ func (u *Upkeep) restoreLegacy(ctx context.Context, s *scope.Scope, cp *controlp
 // the server is deleted or being deleted, and no Machine has been created since.
 func recordIsMissing(s *scope.Scope, last controlplanev1.LastRemediationStatus) bool {
 	for _, m := range s.Machines {
-		if controlplanev1.CreatedAt(m).After(last.Timestamp.Time) || m.Name == last.Machine && desired.Stays(m) {
+		isNewer := controlplanev1.CreatedAt(m).After(last.Timestamp.Time)
+		wasNotDeleted := m.Name == last.Machine && desired.Stays(m)
+		if isNewer || wasNotDeleted {
 			return false
 		}
 	}

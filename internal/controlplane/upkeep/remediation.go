@@ -17,7 +17,10 @@ import (
 // healthy again, or if there are enough servers.
 func (u *Upkeep) remediationFinished(ctx context.Context, s *scope.Scope) error {
 	text, exists := s.ControlPlane.Annotations[controlplanev1.RemediationInProgressAnnotation]
-	if record, ok := desired.RemediationInProgress(s.ControlPlane); !exists || ok && (replacementIsPending(s, record) || keepsSlot(s, record)) {
+	if !exists {
+		return nil
+	}
+	if record, ok := desired.RemediationInProgress(s.ControlPlane); ok && (replacementIsPending(s, record) || keepsSlot(s, record)) {
 		return nil
 	}
 	updated := s.ControlPlane.DeepCopy()
@@ -46,8 +49,8 @@ func replacementIsPending(s *scope.Scope, record controlplanev1.LastRemediationS
 // failed. Without the record, a rollout that waits would give up its place.
 func keepsSlot(s *scope.Scope, record controlplanev1.LastRemediationStatus) bool {
 	replaced, exists := s.Machines[record.Machine]
-	return recorded(s.ControlPlane, controlplanev1.RolloutPlaceAnnotation) && !desired.HasReplacement(record, s.Machines) &&
-		(!exists || !desired.Stays(replaced))
+	isLeavingOrGone := !exists || !desired.Stays(replaced)
+	return recorded(s.ControlPlane, controlplanev1.RolloutPlaceAnnotation) && !desired.HasReplacement(record, s.Machines) && isLeavingOrGone
 }
 
 // staying counts the servers that need no replacement. A marked server may outlive its first replacement.

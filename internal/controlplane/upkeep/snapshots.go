@@ -29,7 +29,10 @@ func (u *Upkeep) snapshots(ctx context.Context, s *scope.Scope) error {
 	config := desired.ServerConfig(s.ControlPlane, s.ControlPlane.Spec.ServerConfig)
 	s3 := config.Etcd.BackupConfig.S3
 	release, _ := version.Parse(s.ControlPlane.Spec.Version)
-	if release.IsZero() || s3 == nil || s3.S3CredentialSecret == nil || !release.HasS3ConfigSecret() {
+	if s3 == nil || s3.S3CredentialSecret == nil {
+		return nil
+	}
+	if release.IsZero() || !release.HasS3ConfigSecret() {
 		return nil
 	}
 	c, err := u.connected(ctx, s)

@@ -24,7 +24,8 @@ func (u *Upkeep) templateRecords(ctx context.Context, s *scope.Scope) error {
 			return nil
 		}
 		updated := infra.DeepCopy()
-		if desired.RecordTemplate(s.ControlPlane, updated, template); maps.Equal(updated.GetAnnotations(), infra.GetAnnotations()) {
+		desired.RecordTemplate(s.ControlPlane, updated, template)
+		if maps.Equal(updated.GetAnnotations(), infra.GetAnnotations()) {
 			return nil
 		}
 		if err := u.Client.Patch(ctx, updated, client.MergeFrom(infra)); client.IgnoreNotFound(err) != nil {
