@@ -86,7 +86,8 @@ func TestLifecycleOfEveryKind(t *testing.T) {
 		"paused object":        {func(w *world) client.Object { return w.object }, func(w *world, on bool) { annotate(w.object, on) }},
 		// In all other cases, only the Cluster has the label.
 		"Cluster of another manager": {func(w *world) client.Object { return w.cluster }, func(w *world, on bool) {
-			if w.cluster.Labels[clusterv1.WatchLabel] = filter; on {
+			w.cluster.Labels[clusterv1.WatchLabel] = filter
+			if on {
 				w.cluster.Labels[clusterv1.WatchLabel] = "theirs"
 				w.object.SetLabels(map[string]string{clusterv1.WatchLabel: filter})
 			}

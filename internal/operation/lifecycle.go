@@ -201,7 +201,10 @@ func (l Lifecycle) target(ctx context.Context, key client.ObjectKey) (Target, er
 // the pause and the watch filter allow work on the Cluster.
 func (l Lifecycle) Admitted(ctx context.Context, cluster client.ObjectKey) (Target, bool, error) {
 	t, err := l.target(ctx, cluster)
-	return t, err == nil && t.Cluster != nil && !l.filtersOut(t) && pausedOf(t.Cluster, t) == "", err
+	if err != nil || t.Cluster == nil {
+		return t, false, err
+	}
+	return t, !l.filtersOut(t) && pausedOf(t.Cluster, t) == "", nil
 }
 
 func (l Lifecycle) filtersOut(t Target) bool {
@@ -225,7 +228,10 @@ func pausedOf(object client.Object, t Target) string {
 // own makes the Cluster an owner, in place of a former Cluster of the same name. The same patch records the creation,
 // so that the queue keeps its order in a move to another management cluster.
 func (r reconciler[T]) own(ctx context.Context, object T, cluster *clusterv1.Cluster) (T, error) {
-	if !r.kind.Owned || cluster == nil || !cluster.DeletionTimestamp.IsZero() || !object.GetDeletionTimestamp().IsZero() {
+	if !r.kind.Owned || cluster == nil {
+		return object, nil
+	}
+	if !cluster.DeletionTimestamp.IsZero() || !object.GetDeletionTimestamp().IsZero() {
 		return object, nil
 	}
 	owned := clone(object)

@@ -74,7 +74,10 @@ func changed(before, after client.Object) bool {
 func (r reconciler[T]) controlPlaneChanged(before, after client.Object) bool {
 	b, _ := before.(*controlplanev1.RKE2ControlPlane)
 	a, _ := after.(*controlplanev1.RKE2ControlPlane)
-	return changed(before, after) || r.kind.ControlPlaneChanged != nil && r.kind.ControlPlaneChanged(b, a)
+	if changed(before, after) {
+		return true
+	}
+	return r.kind.ControlPlaneChanged != nil && r.kind.ControlPlaneChanged(b, a)
 }
 
 func (r reconciler[T]) ofCluster(ctx context.Context, cluster client.Object) []ctrl.Request {

@@ -31,7 +31,8 @@ func Report[T Object](ctx context.Context, c client.Client, object T, change fun
 		change(updated)
 	}
 	for _, condition := range conditions {
-		condition.Message, condition.ObservedGeneration = Shorten(condition.Message), object.GetGeneration()
+		condition.Message = Shorten(condition.Message)
+		condition.ObservedGeneration = object.GetGeneration()
 		capiconditions.Set(updated, condition)
 	}
 	patch, err := statusPatch(object, updated)

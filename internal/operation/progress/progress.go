@@ -29,7 +29,8 @@ func (w Writer) End(ctx context.Context, s *scope.Scope, op *record.Operation, p
 			return err
 		}
 	}
-	rec.Phase, rec.Why = phase, why
+	rec.Phase = phase
+	rec.Why = why
 	return w.Save(ctx, s, op.Name, rec)
 }
 
@@ -55,6 +56,7 @@ func (w Writer) Patch(ctx context.Context, s *scope.Scope, cp *controlplanev1.RK
 	if err := w.Client.Patch(ctx, cp, optimistic.From(s.ControlPlane)); err != nil {
 		return fmt.Errorf("failed to patch control plane %s: %w", cp.Name, err)
 	}
-	s.ControlPlane, s.Newer = cp, append(s.Newer, cp)
+	s.ControlPlane = cp
+	s.Newer = append(s.Newer, cp)
 	return nil
 }
