@@ -68,7 +68,10 @@ func isStable(cluster *clusterv1.Cluster, cp *controlplanev1.RKE2ControlPlane) b
 func isSupportedSkew(servers, workers string) bool {
 	s, serversKnown := version.OfKubernetes(servers)
 	w, workersKnown := version.OfKubernetes(workers)
-	return serversKnown && workersKnown && w.Minor <= s.Minor && s.Minor-w.Minor <= maxMinorSkew
+	if !serversKnown || !workersKnown {
+		return false
+	}
+	return w.Minor <= s.Minor && s.Minor-w.Minor <= maxMinorSkew
 }
 
 // parseChecks returns the known checks in a value of the annotation. Like Cluster API, it ignores other names.
