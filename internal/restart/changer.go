@@ -111,7 +111,8 @@ func (c *Changer) startPrepare(ctx context.Context, s *Subject, r *ChangeRecord,
 	if err != nil {
 		return err
 	}
-	if r.Empty = change.From == change.To && len(change.Settings)+len(change.Files) == 0 && r.Restart == (desired.Restart{}); r.Empty {
+	r.Empty = change.From == change.To && len(change.Settings)+len(change.Files) == 0 && r.Restart == (desired.Restart{})
+	if r.Empty {
 		r.State = model.ChangeSucceeded
 		return nil
 	}
@@ -124,7 +125,8 @@ func (c *Changer) startPrepare(ctx context.Context, s *Subject, r *ChangeRecord,
 		return err
 	}
 	task := s.task(*r, nodetask.Prepare)
-	task.Change, task.HealthTimeout = change, s.ControlPlane.Spec.Rollout.InPlace.HealthTimeout()
+	task.Change = change
+	task.HealthTimeout = s.ControlPlane.Spec.Rollout.InPlace.HealthTimeout()
 	return nodetask.Start(ctx, cluster.Client(), task)
 }
 
@@ -215,7 +217,8 @@ func (c *Changer) patchMachine(ctx context.Context, s *Subject, change func(*clu
 	if updated.Annotations == nil {
 		updated.Annotations = map[string]string{}
 	}
-	if change(updated); equality.Semantic.DeepEqual(updated, s.Machine) {
+	change(updated)
+	if equality.Semantic.DeepEqual(updated, s.Machine) {
 		return nil
 	}
 	if err := c.Client.Patch(ctx, updated, optimistic.From(s.Machine)); err != nil {

@@ -232,7 +232,8 @@ func TestCrashAfterEachWrite(t *testing.T) {
 			w.desire(func(spec *controlplanev1.RKE2ControlPlaneSpec) { spec.Version = minor })
 			writes := 0
 			w.After = func(string, client.Object) error {
-				if writes++; writes == n {
+				writes++
+				if writes == n {
 					return errCrash
 				}
 				return nil

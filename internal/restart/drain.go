@@ -25,7 +25,8 @@ const maxNamed = 3
 // drain cordons the Node and evicts its pods once. The Machine's settings for a drain apply as in a deletion.
 // drain also sets the fields of the record that are about the timeout.
 func (c *Changer) drain(ctx context.Context, cluster *workload.Cluster, s *Subject, r *ChangeRecord) (model.ChangeState, string, error) {
-	r.DrainEndsAt, r.Protected = metav1.Time{}, model.ProtectedPods{}
+	r.DrainEndsAt = metav1.Time{}
+	r.Protected = model.ProtectedPods{}
 	if _, excluded := s.Machine.Annotations[clusterv1.ExcludeNodeDrainingAnnotation]; excluded {
 		return model.ChangeSucceeded, "the Machine is excluded from drains", nil
 	}

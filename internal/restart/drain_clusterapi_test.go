@@ -49,7 +49,8 @@ func drainBoth(t *testing.T, pods []corev1.Pod, rules ...clusterv1.MachineDrainR
 			return c.List(ctx, list, opts...)
 		},
 		SubResourceCreate: func(_ context.Context, _ client.Client, _ string, pod, _ client.Object, _ ...client.SubResourceCreateOption) error {
-			if now.Evicted = append(now.Evicted, pod.GetName()); pod.GetLabels()["is"] == "db" {
+			now.Evicted = append(now.Evicted, pod.GetName())
+			if pod.GetLabels()["is"] == "db" {
 				return apierrors.NewTooManyRequests("budget", 0)
 			}
 			return nil
@@ -125,7 +126,8 @@ func samplePods() (pods []corev1.Pod) {
 				for _, app := range []string{"web", "db"} {
 					pod := samplePod(fmt.Sprintf("%s.%s.%s.%s", kind, label, namespace, app), change)
 					pod.Namespace = namespace
-					if pod.Labels["is"] = app; label != "" {
+					pod.Labels["is"] = app
+					if label != "" {
 						pod.Labels[clusterv1.PodDrainLabel] = label
 					}
 					pods = append(pods, pod)

@@ -48,7 +48,8 @@ func (c *Changer) End(ctx context.Context, s *Subject, outcome model.Outcome) er
 		if s.IsServer() {
 			delete(m.Annotations, clusterv1.UpdateInProgressAnnotation)
 		}
-		if delete(m.Annotations, controlplanev1.ChangeAnnotation); outcome == model.Reverted {
+		delete(m.Annotations, controlplanev1.ChangeAnnotation)
+		if outcome == model.Reverted {
 			r.at(model.StepEnded, model.ChangeReverted, r.Message).store(m)
 		}
 	})

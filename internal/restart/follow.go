@@ -29,7 +29,8 @@ func (c *Changer) Follow(ctx context.Context, s *Subject) error {
 	if err := c.Live.Get(ctx, client.ObjectKeyFromObject(s.Machine), current); err != nil {
 		return fmt.Errorf("failed to read Machine %s: %w", s.Machine.Name, err)
 	}
-	if s.Machine = current; !hasWork(current) {
+	s.Machine = current
+	if !hasWork(current) {
 		return nil
 	}
 	if LostRecord(current) {

@@ -61,7 +61,10 @@ func RecordOf(m *clusterv1.Machine) (ChangeRecord, bool) {
 // timeout, because the timeout may have been the cause. A restart that has begun stays desired with another timeout.
 // So does a restart for a rotation, which may be urgent by now.
 func (r ChangeRecord) LeadsTo(to desired.State, cp *controlplanev1.RKE2ControlPlane) bool {
-	return r.Digest == to.Digest() && (r.Step == model.StepSwitch || r.IsRotation() || r.HealthTimeoutSeconds == healthTimeoutSeconds(cp))
+	if r.Digest != to.Digest() {
+		return false
+	}
+	return r.Step == model.StepSwitch || r.IsRotation() || r.HealthTimeoutSeconds == healthTimeoutSeconds(cp)
 }
 
 // OverdueAfter returns how long StepSwitch can last on a working host.
@@ -95,7 +98,9 @@ func healthTimeoutSeconds(cp *controlplanev1.RKE2ControlPlane) int {
 
 // at returns the record in another step or state.
 func (r ChangeRecord) at(step model.ChangeStep, state model.ChangeState, message string) ChangeRecord {
-	r.Step, r.State, r.Message = step, state, message
+	r.Step = step
+	r.State = state
+	r.Message = message
 	return r
 }
 

@@ -57,7 +57,8 @@ func (w *world) staged() map[string]string {
 	w.g.Expect(w.prepare()).To(Succeed())
 	w.g.Expect(w.tasks()).To(HaveLen(1), w.record().Message)
 	secret, files := &corev1.Secret{}, map[string]string{}
-	if pod := &w.tasks()[0]; w.rotation != nil && w.rotation.What == model.EncryptionKeys {
+	pod := &w.tasks()[0]
+	if w.rotation != nil && w.rotation.What == model.EncryptionKeys {
 		packed, err := base64.StdEncoding.DecodeString(pod.Spec.Containers[0].Env[0].Value)
 		w.g.Expect(err).NotTo(HaveOccurred())
 		secret.Data = map[string][]byte{"": packed}

@@ -90,8 +90,10 @@ func (c *Changer) Applied(ctx context.Context, s *Subject) (desired.State, time.
 	if secret != nil && json.Unmarshal(secret.Data[stateKey], &to) == nil {
 		return to, writtenAt(secret), nil
 	}
-	// The record says all about a change that only restarts.
-	if _, to = desired.ChangeStates(s.ControlPlane, s.Cluster, s.Machine, s.Config); r.OnlyRestart || s.IsServer() && to.Digest() == r.Digest {
+	_, to = desired.ChangeStates(s.ControlPlane, s.Cluster, s.Machine, s.Config)
+	specStillMatches := s.IsServer() && to.Digest() == r.Digest
+	// A change that only restarts needs no Secret, because its record describes all of it.
+	if r.OnlyRestart || specStillMatches {
 		return to, c.now(), nil
 	}
 	return to, time.Time{}, fmt.Errorf("the new state of Machine %s is unknown, because Secret %s was deleted or edited: set the spec to what the change has applied, or delete the Machine",

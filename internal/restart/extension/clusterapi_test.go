@@ -33,7 +33,8 @@ func (w *world) post(path string, body []byte, response any) (status int) {
 		if err != nil {
 			return err
 		}
-		if status = r.StatusCode; status == http.StatusOK {
+		status = r.StatusCode
+		if status == http.StatusOK {
 			w.must(json.NewDecoder(r.Body).Decode(response))
 		}
 		return r.Body.Close()

@@ -52,7 +52,8 @@ func (e *Extension) survey(ctx context.Context, d *deployment, w *worker) (surro
 	if err == nil {
 		s.node, err = cluster.Node(ctx, name)
 	}
-	if s.noNode = "Node " + name + " does not exist"; err != nil {
+	s.noNode = "Node " + name + " does not exist"
+	if err != nil {
 		s.noNode = err.Error()
 	}
 	return s, nil
@@ -104,7 +105,8 @@ func (s surroundings) runs(release string) string {
 	if !restart.IsReady(s.node) {
 		return "Node " + s.node.Name + " is not Ready"
 	}
-	if kubelet := s.node.Status.NodeInfo.KubeletVersion; !restart.Runs(s.node, release) {
+	if !restart.Runs(s.node, release) {
+		kubelet := s.node.Status.NodeInfo.KubeletVersion
 		return fmt.Sprintf("Node %s reports version %s, but the host should run %s. If the version stays, delete the Machine", s.node.Name, kubelet, release)
 	}
 	return ""

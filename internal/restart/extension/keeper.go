@@ -101,7 +101,8 @@ func (e *Extension) keep(ctx context.Context, m *clusterv1.Machine) (bool, error
 // Cluster API's mark was removed during a change, which would leave the Node cordoned.
 func (w *worker) unfinished(d *deployment) bool {
 	_, changing := restart.RecordOf(w.machine)
-	return changing || restart.LostRecord(w.machine) || w.behind && !w.superseded(d)
+	isDesiredAgain := w.behind && !w.superseded(d)
+	return changing || restart.LostRecord(w.machine) || isDesiredAgain
 }
 
 // resume marks a worker as updating. The MachineSet controller then requests UpdateMachine again.

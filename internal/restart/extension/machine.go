@@ -46,7 +46,8 @@ func (e *Extension) updateMachine(ctx context.Context, req *hooksv1.UpdateMachin
 		log.Error(err, "Failed to update a worker in place")
 		a = answer{waitingRetry, err.Error()}
 	}
-	response.CommonResponse, response.RetryAfterSeconds = success(a.message), a.retry
+	response.CommonResponse = success(a.message)
+	response.RetryAfterSeconds = a.retry
 	return response
 }
 

@@ -43,7 +43,8 @@ func (u *update) Read(ctx context.Context) (err error) {
 	if !u.watches(u.d) {
 		return errNotWatched
 	}
-	if u.w = (&worker{machine: m}); u.frozen() != "" {
+	u.w = &worker{machine: m}
+	if u.frozen() != "" {
 		return nil
 	}
 	if u.w, err = loadWorker(ctx, u.live, m); err != nil {

@@ -67,7 +67,8 @@ func loadWorker(ctx context.Context, r client.Reader, m *clusterv1.Machine) (*wo
 	other := slices.ContainsFunc(secret.OwnerReferences, func(owner metav1.OwnerReference) bool { return owner.UID != m.UID })
 	var h hostRecord
 	if !other && json.Unmarshal(secret.Data[hostKey], &h) == nil {
-		w.host, w.behind = h.State, h.Behind
+		w.host = h.State
+		w.behind = h.Behind
 	}
 	return w, nil
 }
@@ -83,7 +84,8 @@ func (w *worker) hasSpec() bool { return w.host != nil && w.host.Digest() == w.s
 func (w *worker) superseded(d *deployment) bool {
 	want := &d.Spec.Template.Spec
 	template, cloned := w.config.Annotations[clusterv1.TemplateClonedFromNameAnnotation]
-	return want.Version != w.machine.Spec.Version || cloned && template != want.Bootstrap.ConfigRef.Name
+	hasOtherTemplate := cloned && template != want.Bootstrap.ConfigRef.Name
+	return want.Version != w.machine.Spec.Version || hasOtherTemplate
 }
 
 // setOf returns the name of a Machine's MachineSet.
@@ -139,6 +141,8 @@ func (w *worker) record(ctx context.Context, c client.Client, h hostRecord) erro
 	if err != nil {
 		return fmt.Errorf("failed to record the state of the host in Secret %s: %w", secret.Name, err)
 	}
-	w.secret, w.host, w.behind = secret, h.State, h.Behind
+	w.secret = secret
+	w.host = h.State
+	w.behind = h.Behind
 	return nil
 }
